@@ -172,7 +172,7 @@ func clientDoor(t *testing.T, n *node) {
 			"a value announces":            "\xdd\xff\xff\xff\xff",
 			"names no command":             "\x80",
 			"text that is not UTF-8":       "\x81\xa1c\xa2\xff\xfe",
-			"bytes behind its end":         "\xc0\xc0",
+			"bytes after its end":         "\xc0\xc0",
 			"begins no value that is used": "\xc1",
 		} {
 			s.sends(t, []byte(payload))

@@ -6,9 +6,9 @@ import (
 	"slices"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/clientlib/likeness"
 	"github.com/faxmesh/faxmesh/cluster/roaming"
 	"github.com/faxmesh/faxmesh/node/addressbook/record"
-	"github.com/faxmesh/faxmesh/node/likeness"
 )
 
 // Named is a book with the name that the account that asks has for it.

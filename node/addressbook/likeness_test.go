@@ -5,7 +5,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
-	"github.com/faxmesh/faxmesh/node/likeness"
+	"github.com/faxmesh/faxmesh/clientlib/likeness"
 )
 
 func TestAlikeNames(t *testing.T) {

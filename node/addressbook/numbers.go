@@ -6,6 +6,7 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/faxmesh/faxmesh/clientlib/likeness"
 	"github.com/faxmesh/faxmesh/clientlib/phone"
 	"github.com/faxmesh/faxmesh/cluster/roaming"
 	"github.com/faxmesh/faxmesh/node/addressbook/record"
@@ -29,6 +30,7 @@ type numbered struct {
 	at    roaming.Vector
 	of    map[string][]string // the numbers of each entry, by its id
 	to    map[string][]string // the entries of each number
+	names map[string]string   // the names of each entry as they look, by its id
 	asked uint64              // when, by the count of numbers
 }
 
@@ -60,6 +62,23 @@ func (s *Books) Listed(ctx context.Context, b record.Book, digits []string) (map
 	return found, nil
 }
 
+// NumbersNamed are the Digits of all entries of a book whose name or company has a word in
+// it. The word is in the form of likeness.Shape.
+func (s *Books) NumbersNamed(ctx context.Context, b record.Book, word string) (numbers []string, err error) {
+	s.numbers.mu.Lock()
+	defer s.numbers.mu.Unlock()
+	n, err := s.numberedLocked(ctx, b)
+	if err != nil {
+		return nil, err
+	}
+	for id, name := range n.names {
+		if strings.Contains(name, word) {
+			numbers = append(numbers, n.of[id]...)
+		}
+	}
+	return numbers, nil
+}
+
 // numberedLocked is the numbers of a book as they are now.
 func (s *Books) numberedLocked(ctx context.Context, b record.Book) (*numbered, error) {
 	n := s.numbers.books[b]
@@ -74,7 +93,7 @@ func (s *Books) numberedLocked(ctx context.Context, b record.Book) (*numbered, e
 		return nil, err
 	}
 	if all {
-		n = &numbered{of: map[string][]string{}, to: map[string][]string{}}
+		n = &numbered{of: map[string][]string{}, to: map[string][]string{}, names: map[string]string{}}
 		err = s.each(b, record.EntryPrefix, "", func(r roaming.Record) bool {
 			n.put(r)
 			return ctx.Err() == nil
@@ -119,6 +138,7 @@ func (x *numbers) dropOldest() {
 
 func (n *numbered) put(r roaming.Record) {
 	e := record.Entry(r)
+	n.names[r.Key.ID] = likeness.Shape(e.Called() + " " + e.Company)
 	for _, has := range e.Numbers {
 		if d := Digits(has.Number); d != "" {
 			n.of[r.Key.ID] = append(n.of[r.Key.ID], d)
@@ -137,4 +157,5 @@ func (n *numbered) drop(key string) {
 		}
 	}
 	delete(n.of, key)
+	delete(n.names, key)
 }

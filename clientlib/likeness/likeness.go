@@ -105,6 +105,9 @@ func Reading(s string) string {
 
 // Shape is a text as it looks.
 func Shape(s string) string {
+	if !strings.ContainsFunc(s, func(r rune) bool { return r > unicode.MaxASCII || r == '`' }) { // as most are
+		return strings.Join(strings.Fields(strings.ToLower(s)), " ")
+	}
 	var b strings.Builder
 	for _, r := range fax.Fold(norm.NFKD.String(Reading(s))) {
 		if unicode.Is(unicode.Mn, r) || unicode.Is(unicode.Cf, r) {

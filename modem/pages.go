@@ -14,8 +14,10 @@ type (
 	Pages        = document.Pages
 	Growing      = document.Growing
 	ReceivedPage = document.Received
-	Conversion   = document.Conversion
-	Shape        = document.Shape
+	// Band is rows of a page.
+	Band       = document.Band
+	Conversion = document.Conversion
+	Shape      = document.Shape
 )
 
 // desk carries out the orders that have to do with pages. Either side is nil in

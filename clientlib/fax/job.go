@@ -183,6 +183,8 @@ type ReceivedFax struct {
 	// Header is the line at the top of its pages, which is put there when they are
 	// shown: Fax is the sender's document. nil: the pages are as they are.
 	Header *PageHeader `msgpack:"hd,omitempty" json:"header,omitempty"`
+	// Damaged says where the BadRows are, if that is known.
+	Damaged []Damage `msgpack:"dm,omitempty" json:"damaged,omitempty"`
 }
 
 // PageHeader is the line at the top edge of each page, beside the page number.

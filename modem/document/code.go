@@ -66,7 +66,7 @@ func Decode(data []byte, s dis.Session) (Received, t30.Quality) {
 			image, q = i, n
 		}
 	}
-	page := Received{Image: image, Resolution: f.Resolution, BadRows: q.BadRows}
+	page := Received{Image: image, Resolution: f.Resolution, BadRows: q.BadRows, Damaged: bandsOf(q.Damaged)}
 	return page, t30.Quality{Rows: q.Rows, BadRows: q.BadRows, LostRows: q.LostRows, ConsecutiveBad: q.ConsecutiveBad, Cut: q.Cut}
 }
 
@@ -89,7 +89,7 @@ func decodeWidth(data []byte, coding string, width int) (image *t4.Bitmap, q t4.
 		image, err = t4.DecodeMMR(data, width, t4.MaxRows)
 		q.Rows = image.Height
 		if err != nil {
-			q.BadRows = 1
+			q.BadRows, q.Damaged = 1, []int{max(image.Height-1, 0)}
 		}
 	case "MR":
 		image, q = t4.DecodeMR(data, width, t4.MaxRows)

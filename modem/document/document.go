@@ -38,7 +38,8 @@ type Received struct {
 	Separate   bool // it begins another document of the call
 	Image      *t4.Bitmap
 	Resolution t4.Resolution
-	BadRows    int // rows damaged on the line and concealed
+	BadRows    int    // rows damaged on the line and concealed
+	Damaged    []Band // where they are
 }
 
 // Conversion is a page that the remote station does not take as it is.

@@ -8,6 +8,7 @@ import (
 	"hash/crc32"
 	"io"
 
+	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/modem"
 	"github.com/faxmesh/faxmesh/modem/t4"
 )
@@ -16,7 +17,8 @@ import (
 const pageMagic = "FXPAGE\x00\x02"
 
 // pageHead follows the magic, big endian; the bitmap's rows, deflated (RFC 1951),
-// and the CRC-32C of all before it follow the head. A page is not coded as on the
+// the damaged bands as two uint32 each, and the CRC-32C of all before it follow the head.
+// The first release writes no bands, and passes over them. A page is not coded as on the
 // line: what is on disk is what was decoded, whatever a coder might do to it.
 type pageHead struct {
 	Width, Height, X, Y, BadRows uint32
@@ -45,7 +47,11 @@ func encodePage(p modem.ReceivedPage) ([]byte, error) {
 	if err != nil {
 		return nil, err // never: it is written to memory
 	}
-	return binary.BigEndian.AppendUint32(file.Bytes(), crc32.Checksum(file.Bytes(), castagnoli)), nil
+	out = file.Bytes()
+	for _, d := range p.Damaged {
+		out = binary.BigEndian.AppendUint32(binary.BigEndian.AppendUint32(out, uint32(d.From)), uint32(d.To))
+	}
+	return binary.BigEndian.AppendUint32(out, crc32.Checksum(out, castagnoli)), nil
 }
 
 func decodePage(data []byte) (modem.ReceivedPage, error) {
@@ -65,13 +71,28 @@ func decodePage(data []byte) (modem.ReceivedPage, error) {
 		return modem.ReceivedPage{}, fmt.Errorf("no page has this size: %w", errDamaged)
 	}
 	stride := (int(head.Width) + 7) / 8
-	rows, err := io.ReadAll(io.LimitReader(flate.NewReader(bytes.NewReader(body[before:])), int64(stride)*int64(head.Height)+1))
+	rest := bytes.NewReader(body[before:]) // an io.ByteReader: flate reads no more than its own
+	rows, err := io.ReadAll(io.LimitReader(flate.NewReader(rest), int64(stride)*int64(head.Height)+1))
 	if err != nil || len(rows) != stride*int(head.Height) {
 		return modem.ReceivedPage{}, fmt.Errorf("size and rows do not agree: %w", errDamaged)
+	}
+	var bands []modem.Band
+	for band := [2]uint32{}; binary.Read(rest, binary.BigEndian, &band) == nil; {
+		bands = append(bands, modem.Band{From: int(band[0]), To: int(band[1])})
 	}
 	return modem.ReceivedPage{
 		Image:      &t4.Bitmap{Width: int(head.Width), Height: int(head.Height), Stride: stride, Pix: rows},
 		Resolution: t4.Resolution{X: int(head.X), Y: int(head.Y)},
 		BadRows:    int(head.BadRows),
+		Damaged:    bands,
 	}, nil
+}
+
+// appendDamage adds where a page is damaged, up to fax.MaxDamaged places.
+func appendDamage(all []fax.Damage, number int, p modem.ReceivedPage) []fax.Damage {
+	height := max(p.Image.Height, 1)
+	for _, b := range p.Damaged[:min(len(p.Damaged), fax.MaxDamaged-len(all))] {
+		all = append(all, fax.Damage{Page: number, From: b.From * 1000 / height, To: (b.To*1000 + height - 1) / height})
+	}
+	return all
 }

@@ -227,7 +227,7 @@ func (s *spool) load(id string) (fax.ReceivedFax, modem.Pages, error) {
 		return f, nil, fmt.Errorf("%s: %w", recordName, errDamaged)
 	}
 	pages := spooled{spool: s, dir: dir}
-	f.BadRows = 0
+	f.BadRows, f.Damaged = 0, nil
 	for pages.n < MaxPages {
 		p, err := pages.read(pages.n)
 		if errors.Is(err, os.ErrNotExist) {
@@ -238,6 +238,7 @@ func (s *spool) load(id string) (fax.ReceivedFax, modem.Pages, error) {
 		}
 		f.BadRows += p.BadRows
 		pages.n++
+		f.Damaged = appendDamage(f.Damaged, pages.n, p)
 	}
 	if pages.n == 0 {
 		return f, nil, errEmpty

@@ -52,9 +52,10 @@ const (
 	ScopeAssign                    // assign received faxes
 	ScopeAdmin                     // what needs the right administer
 	ScopeDelete                    // delete faxes
+	ScopeBooks                     // read and change address books and the profile
 )
 
-var scopeNames = [...]string{"send", "status", "inbox", "view", "assign", "admin", "delete"}
+var scopeNames = [...]string{"send", "status", "inbox", "view", "assign", "admin", "delete", "books"}
 
 // KnownScopes are all that there are.
 const KnownScopes = Scopes(1<<len(scopeNames) - 1)

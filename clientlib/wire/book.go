@@ -5,13 +5,13 @@ import "github.com/faxmesh/faxmesh/clientlib/fax"
 // The commands about address books. A book is named as people name it; the
 // empty name is the account's own.
 var (
-	AskBooks         = list[Done](CmdBooks, func(a *BookList) *[]fax.AddressBook { return &a.Books }, Who{Scopes: fax.ScopeSend})   // those that the account may read
-	AskEntries       = list[Entries](CmdEntries, func(a *EntryList) *[]fax.Entry { return &a.Entries }, Who{Scopes: fax.ScopeSend}) // a page of a book
-	AskFind          = list[Find](CmdFind, func(a *FoundList) *[]fax.Found { return &a.Found }, Who{Scopes: fax.ScopeSend})
-	AskEdit          = safe[Edit, Done](CmdEdit, people)                                                                                     // when the changes are on the node's disk
-	AskBookGroups    = list[OfBook](CmdBookGroups, func(a *BookGroupList) *[]fax.BookGroup { return &a.Groups }, Who{Scopes: fax.ScopeSend}) // of a book, without their members
-	AskBookGroup     = safe[OfBook, BookGroup](CmdBookGroup, Who{Scopes: fax.ScopeSend})                                                     // one, with its members
-	AskEditBookGroup = safe[EditBookGroup, Done](CmdEditBookGroup, people)
+	AskBooks         = list[Done](CmdBooks, func(a *BookList) *[]fax.AddressBook { return &a.Books }, bookReaders)   // those that the account may read
+	AskEntries       = list[Entries](CmdEntries, func(a *EntryList) *[]fax.Entry { return &a.Entries }, bookReaders) // a page of a book
+	AskFind          = list[Find](CmdFind, func(a *FoundList) *[]fax.Found { return &a.Found }, bookReaders)
+	AskEdit          = safe[Edit, Done](CmdEdit, bookWriters)                                                                 // when the changes are on the node's disk
+	AskBookGroups    = list[OfBook](CmdBookGroups, func(a *BookGroupList) *[]fax.BookGroup { return &a.Groups }, bookReaders) // of a book, without their members
+	AskBookGroup     = safe[OfBook, BookGroup](CmdBookGroup, bookReaders)                                                     // one, with its members
+	AskEditBookGroup = safe[EditBookGroup, Done](CmdEditBookGroup, bookWriters)
 	AskPutBook       = safe[PutBook, Done](CmdPutBook, Who{Rights: fax.MayEditShared}) // makes or changes a shared book
 	AskDropBook      = once[ByName, Done](CmdDropBook, Who{Rights: fax.MayEditShared}) // removes one with all that is in it
 )

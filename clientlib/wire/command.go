@@ -50,6 +50,8 @@ type Who struct {
 // Who may ask for most commands.
 var (
 	anybody        = Who{Scopes: fax.KnownScopes}
+	bookReaders    = Who{Scopes: fax.ScopeSend | fax.ScopeBooks}
+	bookWriters    = Who{Scopes: fax.ScopeBooks}
 	people         = Who{} // and no scripts
 	senders        = Who{fax.MaySend, fax.ScopeSend}
 	administrators = Who{fax.MayAdminister, fax.ScopeAdmin}

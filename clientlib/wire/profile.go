@@ -4,9 +4,9 @@ import "github.com/faxmesh/faxmesh/clientlib/fax"
 
 // The commands about the settings that follow an account.
 var (
-	AskProfile    = list[Done](CmdProfile, func(a *Profile) *[]fax.Setting { return &a.Settings }, Who{Scopes: fax.ScopeSend})
-	AskSetProfile = safe[Profile, Done](CmdSetProfile, people)      // when they are on the node's disk
-	AskChanges    = safe[ChangesSince, Changes](CmdChanges, people) // in profile and address books since a token
+	AskProfile    = list[Done](CmdProfile, func(a *Profile) *[]fax.Setting { return &a.Settings }, bookReaders)
+	AskSetProfile = safe[Profile, Done](CmdSetProfile, bookWriters)      // when they are on the node's disk
+	AskChanges    = safe[ChangesSince, Changes](CmdChanges, bookWriters) // in profile and address books since a token
 )
 
 // Limits of the question for changes. A token that is longer, as with very many

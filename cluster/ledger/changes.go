@@ -8,6 +8,7 @@ import (
 	"sync/atomic"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/cluster/search"
 )
 
 // ChangesKept is how many changes of jobs, and how many of accounts' events, are
@@ -21,6 +22,7 @@ type followed struct {
 	cabinets changes // of counts, see ChangedCabinets
 	logins   changes // of accounts and sessions, see ChangedLogins
 	rules    rulesRead
+	cards    *search.Index
 	hear     atomic.Pointer[func([]fax.Event)] // see Foretell
 	ways     atomic.Uint64                     // see Ways
 }
@@ -32,6 +34,7 @@ type touched struct {
 	events   [][]byte // these events
 	cabinets []string // see ChangedCabinets
 	logins   []string // see ChangedLogins
+	filed    []string // keys in inDrawers and inQueue
 	rules    bool     // what Calling has
 	ways     bool     // see Ways
 }
@@ -46,6 +49,8 @@ func (t *touched) note(in bucket, key, value []byte) {
 			t.accounts = append(t.accounts, string(name))
 			t.events = append(t.events, value)
 		}
+	case in == inDrawers || in == inQueue:
+		t.filed = append(t.filed, string(key))
 	case in == inAccounts:
 		t.logins = append(t.logins, loginAccount+string(key))
 	case in == inEnded && value != nil:
@@ -69,6 +74,9 @@ func (t *touched) note(in bucket, key, value []byte) {
 
 // noteChanges takes in what readers of the ledger see already.
 func (l *Ledger) noteChanges(t touched) {
+	for _, key := range t.filed {
+		l.cards.Changed(splitKey(key))
+	}
 	l.changes.note(t.jobs)
 	l.news.note(t.accounts)
 	l.cabinets.note(t.cabinets)
@@ -80,6 +88,7 @@ func (l *Ledger) noteChanges(t touched) {
 
 // loseChanges says that anything may have changed.
 func (l *Ledger) loseChanges() {
+	l.cards.Forget()
 	l.changes.lose()
 	l.news.lose()
 	l.cabinets.lose()

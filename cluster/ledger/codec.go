@@ -94,6 +94,7 @@ var decoders = [...]func([]byte) (Command, error){
 	91: decodeAs[DropDestination],
 	92: decodeAs[TestDestination],
 	93: decodeAs[NoteDelivery],
+	94: decodeAs[TakeFax],
 }
 
 func (AddAccount) number() uint16   { return 1 }

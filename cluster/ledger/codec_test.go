@@ -23,7 +23,7 @@ var numbers = []Command{
 	PutPlanRule{}, DropPlanRule{}, MovePlanRule{}, Deliver{}, PutOffice{}, Expire{},
 	SubmitOrder{}, DirectOrder{}, TellSupervisors{},
 	Learn{}, PutProof{},
-	PutDestination{}, DropDestination{}, TestDestination{}, NoteDelivery{},
+	PutDestination{}, DropDestination{}, TestDestination{}, NoteDelivery{}, TakeFax{},
 }
 
 func TestNumbersStay(t *testing.T) {

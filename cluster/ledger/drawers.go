@@ -143,17 +143,22 @@ func seenBy(st state, account string) ([]owner, error) {
 
 // receivedOf are the faxes in the drawers of owners, each once. It costs what it
 // returns, however full the drawers are.
-func receivedOf(st state, owners []owner, p Page) (faxes []fax.ReceivedFax, err error) {
-	unseen, err := unseenBy(st, p.Viewer)
-	if err != nil {
-		return nil, err
-	}
+func receivedOf(st state, owners []owner, p Page) ([]fax.ReceivedFax, error) {
 	var w walk
 	for _, o := range owners {
 		w.down(st, inDrawers, drawerPrefix(o), Place{p.After.At, p.After.ID}.at())
 	}
+	return receivedAmong(st, w.next, p)
+}
+
+// receivedAmong reads a page of faxes by their ids.
+func receivedAmong(st state, next idSource, p Page) (faxes []fax.ReceivedFax, err error) {
+	unseen, err := unseenBy(st, p.Viewer)
+	if err != nil {
+		return nil, err
+	}
 	for last := ""; len(faxes) < listLimit(p.Limit); {
-		id, ok := w.next()
+		id, ok := next()
 		if !ok {
 			break
 		}

@@ -15,6 +15,7 @@ import (
 
 	"github.com/faxmesh/faxmesh/cluster/diskspace"
 	"github.com/faxmesh/faxmesh/cluster/durable"
+	"github.com/faxmesh/faxmesh/cluster/search"
 	"go.etcd.io/bbolt"
 	bolterrors "go.etcd.io/bbolt/errors"
 )
@@ -69,6 +70,7 @@ type Ledger struct {
 // durable before it is used.
 func Open(path string, log *slog.Logger) (*Ledger, error) {
 	l := &Ledger{path: path, log: log, space: diskspace.Free, bells: make(map[chan struct{}]struct{}), harm: harm{found: make(chan struct{})}}
+	l.cards = search.NewIndex(l.readCards)
 	if _, err := os.Stat(path); errors.Is(err, fs.ErrNotExist) {
 		if err := create(path); err != nil {
 			return nil, fmt.Errorf("make the ledger %s: %w", path, err)

@@ -29,7 +29,7 @@ func Needs(data []byte) int {
 	}
 	switch n {
 	case (Import{}).number(), (Once{}).number(), (Submit{}).number(), (Finish{}).number(), (Assign{}).number(), (Resend{}).number(), (ChangeJob{}).number(),
-		(DropNode{}).number(), (Recover{}).number():
+		(DropNode{}).number(), (Recover{}).number(), (PutAPIToken{}).number(), (Receive{}).number():
 	default:
 		return int(n)
 	}
@@ -70,6 +70,14 @@ func neededFor(c Command) int {
 	case Recover:
 		if c.Hold {
 			needs = max(needs, int(PutProof{}.number()))
+		}
+	case PutAPIToken:
+		if c.Token.Scopes.Has(fax.ScopeBooks) {
+			needs = max(needs, int(TakeFax{}.number()))
+		}
+	case Receive:
+		if len(c.Fax.Damaged) > 0 {
+			needs = max(needs, int(TakeFax{}.number()))
 		}
 	case ChangeJob:
 		if c.Effort.Deadline() != 0 {

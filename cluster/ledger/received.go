@@ -55,6 +55,7 @@ func (d *draft) receive(f *receivedRecord) error {
 	f.Called, f.Caller = clip(f.Called, fax.MaxNumber), clip(f.Caller, fax.MaxNumber)
 	f.Reason, f.Details = clip(f.Reason, fax.MaxReason), clip(f.Details, fax.MaxTitle)
 	f.Unseen, f.Unread = false, false
+	f.Damaged = f.Damaged[:min(len(f.Damaged), fax.MaxDamaged)]
 	assigned, _ := d.existing(f.Assigned)
 	assigned = assigned[:min(len(assigned), fax.MaxAssign)]
 	departments, _ := d.existingDepartments(f.Departments)
@@ -103,6 +104,7 @@ func (c AssignFax) apply(d *draft) (*fax.Job, error) {
 	members := d.file(f, departments, added)
 	d.assign(f, added)
 	d.moved(&before, f.lies())
+	d.reworded(before.ref)
 	if len(f.Departments) > fax.MaxDepartmentsOf {
 		return nil, fax.Errorf(fax.TooLarge, "the fax would be in %d departments; at most %d are allowed", len(f.Departments), fax.MaxDepartmentsOf)
 	}

@@ -5,6 +5,9 @@ package ledger
 // or the other way.
 type walk []run
 
+// idSource gives the ids of faxes one by one, as walk.next does.
+type idSource func() (id string, ok bool)
+
 // run is the part of a walk under one prefix.
 type run struct {
 	step   func() (key, value []byte)

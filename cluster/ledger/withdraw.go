@@ -49,6 +49,7 @@ func (c WithdrawFax) apply(d *draft) (*fax.Job, error) {
 	}
 	d.store(inReceived, f.ID, *f)
 	d.moved(&before, f.lies())
+	d.reworded(before.ref)
 	d.record(fax.Activity{At: c.At, Who: who(c.By, c.Node), Node: c.Node, What: "withdraw", Object: f.ID,
 		Detail: clip("from "+list(c.Accounts)+ofDepartments(c.Departments), maxDetail)})
 	d.tellOf(f, gone, fax.EventWithdrawn, c.Node, c.At)

@@ -38,6 +38,7 @@ FAXMESH_TOKEN needs no login. It may what its scopes name, and no more than you:
   assign  assign received faxes, comment on faxes
   admin   what needs the right administer, but no passwords and tokens
   delete  delete faxes
+  books   read and change address books and your profile
 
 FAXMESH_SERVER names the server, HOST or HOST:PORT, and FAXMESH_FINGERPRINT the
 cluster, where they are not known from an earlier login or from the settings.`,

@@ -58,6 +58,9 @@ func (v *Visit) Session() fax.Session {
 // is over.
 func (v *Visit) Account() (fax.Account, error) { return v.desk.account(v.Session()) }
 
+// CutOff reports whether this server is cut off from the majority now.
+func (v *Visit) CutOff() bool { return v.desk.alone() }
+
 // Client is the other end of a visit that stays. It does not wait: it fails when it takes
 // no more for now.
 type Client = interface {

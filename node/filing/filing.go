@@ -48,6 +48,13 @@ func (c Config) File(ctx context.Context, f fax.ReceivedFax, pages modem.Pages) 
 		return err
 	}
 	f.Assigned, f.Departments = rules.For(routing.Call{Called: f.Called, Line: c.Numbers[f.Line], Place: f.Node + "/" + f.Line, Caller: f.Caller})
+	nodes, err := c.Ledger.Nodes()
+	if err != nil {
+		return err
+	}
+	if !ledger.KnownTo(nodes, ledger.Receive{Fax: f}) { // an older release knows only how many rows are damaged
+		f.Damaged = nil
+	}
 	if _, err := c.Propose(ctx, ledger.Receive{Fax: f}); err != nil {
 		return err
 	}

@@ -27,6 +27,9 @@ const (
 	maxChangeToken = 24 << 10
 )
 
+// reading are the scopes with which a script reads address books and the profile.
+const reading = fax.ScopeSend | fax.ScopeBooks
+
 // Roaming is the profiles and address books that this node has.
 type Roaming interface {
 	addressbook.Store
@@ -117,7 +120,7 @@ func (s *All) Known(a fax.Account) (books []addressbook.Named, err error) {
 
 // Books lists the address books that the account may read, its own first.
 func (l Library) Books(_ context.Context) ([]fax.AddressBook, error) {
-	a, err := l.WhoFor(fax.ScopeSend, 0)
+	a, err := l.WhoFor(reading, 0)
 	if err != nil {
 		return nil, err
 	}
@@ -142,7 +145,7 @@ func (l Library) Books(_ context.Context) ([]fax.AddressBook, error) {
 
 // Entries gives entries of a book: those of the ids in only, or those after one.
 func (l Library) Entries(_ context.Context, book, after string, limit int, only []string) ([]fax.Entry, error) {
-	a, err := l.WhoFor(fax.ScopeSend, 0)
+	a, err := l.WhoFor(reading, 0)
 	if err != nil {
 		return nil, err
 	}
@@ -161,7 +164,7 @@ func (l Library) Entries(_ context.Context, book, after string, limit int, only 
 
 // Find looks for words in one book, or in all that the account may read.
 func (l Library) Find(ctx context.Context, words, book string, all bool, least fax.Likeness, limit int) ([]fax.Found, error) {
-	a, err := l.WhoFor(fax.ScopeSend, 0)
+	a, err := l.WhoFor(reading, 0)
 	if err != nil {
 		return nil, err
 	}
@@ -203,7 +206,7 @@ func (l Library) EditBook(_ context.Context, book string, changes []fax.EntryCha
 // editBook lets an account that may change a book, puts it on record if others
 // read the book, and tells the other sessions that follow it.
 func (l Library) editBook(book, detail string, change func(record.Book) ([]roaming.Key, error)) error {
-	a, err := l.Who(0)
+	a, err := l.WhoFor(fax.ScopeBooks, 0)
 	if err != nil {
 		return err
 	}
@@ -216,7 +219,7 @@ func (l Library) editBook(book, detail string, change func(record.Book) ([]roami
 		return err
 	}
 	if b.Kind == roaming.Shared {
-		l.Note(fax.Activity{At: access.Now(), Who: a.Name, Node: l.Node, What: "edit-book", Object: book, Detail: detail})
+		l.Note(fax.Activity{At: access.Now(), Who: a.By(), Node: l.Node, What: "edit-book", Object: book, Detail: detail})
 	}
 	l.on.news.Changed(keys, l.Client())
 	return nil
@@ -224,7 +227,7 @@ func (l Library) editBook(book, detail string, change func(record.Book) ([]roami
 
 // BookGroups lists the groups of a book, without their members.
 func (l Library) BookGroups(_ context.Context, book string) ([]fax.BookGroup, error) {
-	a, err := l.WhoFor(fax.ScopeSend, 0)
+	a, err := l.WhoFor(reading, 0)
 	if err != nil {
 		return nil, err
 	}
@@ -237,7 +240,7 @@ func (l Library) BookGroups(_ context.Context, book string) ([]fax.BookGroup, er
 
 // BookGroup is one group with its members.
 func (l Library) BookGroup(_ context.Context, book, id string) (fax.BookGroup, error) {
-	a, err := l.WhoFor(fax.ScopeSend, 0)
+	a, err := l.WhoFor(reading, 0)
 	if err != nil {
 		return fax.BookGroup{}, err
 	}

@@ -11,7 +11,7 @@ import (
 // WhoHas finds whose numbers these are, in the address books that the account may read.
 // Each is an entry with its name and the number as it was asked for, nothing more.
 func (l Library) WhoHas(ctx context.Context, numbers []string) (found []fax.Found, err error) {
-	a, err := l.WhoFor(fax.ScopeSend, 0)
+	a, err := l.WhoFor(reading, 0)
 	if err != nil {
 		return nil, err
 	}

@@ -11,7 +11,7 @@ import (
 // Profile is the settings that follow the account, in the order of their names.
 // A script that sends faxes goes by them, and by the names in address books.
 func (l Library) Profile(_ context.Context) ([]fax.Setting, error) {
-	a, err := l.WhoFor(fax.ScopeSend, 0)
+	a, err := l.WhoFor(reading, 0)
 	if err != nil {
 		return nil, err
 	}
@@ -20,7 +20,7 @@ func (l Library) Profile(_ context.Context) ([]fax.Setting, error) {
 
 // SetProfile changes settings; an empty value takes one away.
 func (l Library) SetProfile(_ context.Context, settings []fax.Setting) error {
-	a, err := l.Who(0)
+	a, err := l.WhoFor(fax.ScopeBooks, 0)
 	if err != nil {
 		return err
 	}
@@ -38,7 +38,7 @@ func (l Library) SetProfile(_ context.Context, settings []fax.Setting) error {
 // Changes says what has changed in the account's profile and in the books that
 // it may read since the token of an earlier answer.
 func (l Library) Changes(_ context.Context, token []byte) (fax.Changes, error) {
-	a, err := l.Who(0)
+	a, err := l.WhoFor(fax.ScopeBooks, 0)
 	if err != nil {
 		return fax.Changes{}, err
 	}

@@ -49,6 +49,37 @@ func (d Drawers) AssignTo(ctx context.Context, id string, accounts, departments 
 	return err
 }
 
+// Take assigns a received fax to the account itself, with the rights that assigning needs,
+// unless another account has it. Only people at sites that are cut off from each other can
+// both take one.
+func (d Drawers) Take(ctx context.Context, id string) error {
+	take, err := d.taking(ctx, id)
+	switch {
+	case err != nil:
+	case d.Alone():
+		_, err = d.Propose(ctx, take.AssignFax)
+	default:
+		_, err = d.ProposeNewest(ctx, take, take.AssignFax)
+	}
+	return err
+}
+
+// MayTake reports whether Take would work now.
+func (d Drawers) MayTake(ctx context.Context, id string) bool {
+	_, err := d.taking(ctx, id)
+	return err == nil
+}
+
+func (d Drawers) taking(ctx context.Context, id string) (ledger.TakeFax, error) {
+	self := []string{d.Session().Account}
+	a, f, err := d.assigning(ctx, id, self, nil)
+	if err != nil {
+		return ledger.TakeFax{}, err
+	}
+	take := ledger.TakeFax{AssignFax: ledger.AssignFax{ID: f.ID, Accounts: self, By: a.By(), Node: d.Node, At: access.Now()}}
+	return take, take.Free(f)
+}
+
 // ownReceived is a received fax that was assigned to the account itself.
 func (d Drawers) ownReceived(id string) (fax.ReceivedFax, bool) {
 	a, err := d.WhoFor(fax.ScopeAssign, 0)

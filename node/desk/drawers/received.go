@@ -7,6 +7,7 @@ import (
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
+	"github.com/faxmesh/faxmesh/node/cabinet"
 	"github.com/faxmesh/faxmesh/node/desk/access"
 	"github.com/faxmesh/faxmesh/node/desk/naming"
 	"github.com/faxmesh/faxmesh/node/desk/sight"
@@ -15,23 +16,41 @@ import (
 // Received lists received faxes, the newest first: of a department for its
 // members and for those who see everything that is received, else those that the
 // account may see.
-func (d Drawers) Received(_ context.Context, f fax.InboxFilter) ([]fax.ReceivedFax, error) {
+func (d Drawers) Received(ctx context.Context, f fax.InboxFilter) ([]fax.ReceivedFax, error) {
+	return d.FindReceived(ctx, f, fax.Search{})
+}
+
+// FindReceived lists those of them that a search finds; the zero Search finds all.
+func (d Drawers) FindReceived(ctx context.Context, f fax.InboxFilter, s fax.Search) ([]fax.ReceivedFax, error) {
 	a, err := d.WhoFor(fax.ScopeInbox, 0)
 	if err != nil {
 		return nil, err
 	}
+	var c ledger.Cabinet
+	switch {
+	case f.Own:
+	case f.Department == "":
+		c.All = cabinet.SeesAllReceived(a.Rights)
+	default:
+		c.Department = naming.Composed(f.Department)
+		if err := d.receivesIn(a, c.Department); err != nil {
+			return nil, err
+		}
+	}
 	p := ledger.Page{After: f.After.Or0(), Since: f.Since, Viewer: a.Name, Limit: max(f.Limit, 0)}
-	if f.Own {
-		return d.Ledger.ReceivedSeen(a.Name, p)
+	switch {
+	case s != fax.Search{}:
+		q, err := d.cfg.Books.Query(ctx, a, s)
+		if err != nil {
+			return nil, err
+		}
+		return d.Ledger.FindReceived(ctx, c, p, q)
+	case c.All:
+		return d.Ledger.ReceivedAll(p)
+	case c.Department != "":
+		return d.Ledger.ReceivedIn(c.Department, p)
 	}
-	if f.Department == "" {
-		return sight.Of(d.Office, a).Inbox(p)
-	}
-	department := naming.Composed(f.Department)
-	if err := d.receivesIn(a, department); err != nil {
-		return nil, err
-	}
-	return d.Ledger.ReceivedIn(department, p)
+	return d.Ledger.ReceivedSeen(a.Name, p)
 }
 
 // ReceivedFax is one of them.

@@ -27,7 +27,12 @@ func drawerStates(drawer fax.Drawer) ([]fax.State, error) {
 
 // Jobs lists the account's jobs, with f.All everybody's, with f.Department those
 // of its members; the newest first.
-func (s Sending) Jobs(_ context.Context, f fax.JobFilter) ([]fax.Job, error) {
+func (s Sending) Jobs(ctx context.Context, f fax.JobFilter) ([]fax.Job, error) {
+	return s.FindJobs(ctx, f, "")
+}
+
+// FindJobs lists those of them that some words find (fax.Search); "" finds all.
+func (s Sending) FindJobs(ctx context.Context, f fax.JobFilter, words string) ([]fax.Job, error) {
 	want := fax.Rights(0)
 	if f.All {
 		want = fax.MaySeeAll
@@ -58,12 +63,23 @@ func (s Sending) Jobs(_ context.Context, f fax.JobFilter) ([]fax.Job, error) {
 	case f.All:
 		owner = ""
 	}
-	jobs, err := s.Ledger.Jobs(ledger.JobFilter{Owner: owner, In: in, States: states, Limit: max(f.Limit, 0),
+	jobs, err := s.found(ctx, a, words, ledger.JobFilter{Owner: owner, In: in, States: states, Limit: max(f.Limit, 0),
 		After: ledger.Place{Submitted: f.After.Or0().At, ID: f.After.Or0().ID}, Since: f.Since, Viewer: a.Name})
 	if err == nil {
 		s.Waits(jobs)
 	}
 	return jobs, err
+}
+
+func (s Sending) found(ctx context.Context, a fax.Account, words string, f ledger.JobFilter) ([]fax.Job, error) {
+	if words == "" {
+		return s.Ledger.Jobs(f)
+	}
+	q, err := s.cfg.Books.Query(ctx, a, fax.Search{Words: words})
+	if err != nil {
+		return nil, err
+	}
+	return s.Ledger.FindJobs(ctx, f, q)
 }
 
 // waiting says of a job that was just ordered or changed what it waits for, if that is

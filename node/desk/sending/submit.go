@@ -78,10 +78,10 @@ func (s Sending) maySend(ctx context.Context, a fax.Account, o fax.Order, to []f
 }
 
 // forGood reports whether an order was refused that is refused again with the same
-// documents, and not for want of room or of a majority.
+// documents, and not for want of room, a majority or their password.
 func forGood(err error) bool {
 	var refused *fax.Error
-	return errors.As(err, &refused) && refused.Kind != fax.Full && refused.Kind != fax.Unavailable && refused.Kind != fax.Apart && refused.Kind != fax.Busy
+	return errors.As(err, &refused) && !slices.Contains([]fax.Kind{fax.Full, fax.Unavailable, fax.Apart, fax.Busy, fax.Locked}, refused.Kind)
 }
 
 func checkOrder(o fax.Order) error {

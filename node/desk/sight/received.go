@@ -19,6 +19,9 @@ func (v Sight) Received(id string) (fax.ReceivedFax, error) {
 	if f, err := v.receivedAs(id); fax.KindOf(err) != fax.NotFound {
 		return f, err
 	}
+	if _, err := v.jobAs(id); err == nil { // the whole id of a job is no beginning of another
+		return fax.ReceivedFax{}, NotThere("received fax", id)
+	}
 	faxes, err := v.Inbox(ledger.Page{})
 	if err != nil {
 		return fax.ReceivedFax{}, err

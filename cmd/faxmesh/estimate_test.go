@@ -3,6 +3,7 @@ package main
 import (
 	"testing"
 
+	"github.com/faxmesh/faxmesh/modem/linetime"
 	"github.com/faxmesh/faxmesh/modem/t4"
 )
 
@@ -11,7 +12,7 @@ import (
 func TestSeconds(t *testing.T) {
 	v17, v34 := lineTimes[0], lineTimes[1]
 	for _, c := range []struct {
-		l     lineTime
+		l     linetime.Call
 		pages []int
 		want  int
 	}{
@@ -23,8 +24,8 @@ func TestSeconds(t *testing.T) {
 		{v34, []int{42000}, 21},        // 10 s of page
 		{v34, []int{42000, 42000}, 33},
 	} {
-		if got := c.l.seconds(c.pages); got != c.want {
-			t.Errorf("%d bit/s, %v: %d s, want %d", c.l.rate, c.pages, got, c.want)
+		if got := c.l.Seconds(c.pages); got != c.want {
+			t.Errorf("%d bit/s, %v: %d s, want %d", c.l.Rate, c.pages, got, c.want)
 		}
 	}
 }

@@ -247,7 +247,7 @@ func (a *app) foretell(paper paper, coding string, asJSON bool) error {
 		return err
 	}
 	for _, l := range lineTimes {
-		a.say("about %s at %d bit/s", time.Duration(told.Seconds[strconv.Itoa(l.rate)])*time.Second, l.rate)
+		a.say("about %s at %d bit/s", time.Duration(told.Seconds[strconv.Itoa(l.Rate)])*time.Second, l.Rate)
 	}
 	for _, note := range paper.notes {
 		a.say("%s", clean(note))
@@ -270,7 +270,7 @@ func foresee(f *tiff.File, coding string) (previewed, error) {
 		octets = append(octets, s.in(coding))
 	}
 	for _, l := range lineTimes {
-		told.Seconds[strconv.Itoa(l.rate)] = l.seconds(octets)
+		told.Seconds[strconv.Itoa(l.Rate)] = l.Seconds(octets)
 	}
 	return told, nil
 }

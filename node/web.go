@@ -55,7 +55,7 @@ func (n *Node) openWeb(cfg Config) error {
 	}
 	c := web.Config{Desk: browserDesk{n.desk}, Node: n.cluster.Name(), Site: cfg.Cluster.Site, NewID: func() string { return ids.New(time.Now()) },
 		Scratch: filepath.Join(cfg.Cluster.Dir, "scratch"), Log: n.log}
-	c.Health = health{n}
+	c.Health, c.Visitors = health{n}, cfg.Seating.Visitors != nil
 	browsers := openAsking(n, methodBrowsers, browsersAgain, func() string { return reachedAt(*cfg.Web, ln.Addr()) })
 	c.Others = func() []web.Place { return places(n.cluster.Members(), n.cluster.Name(), browsers.of) }
 	if addr, ok := ln.Addr().(*net.TCPAddr); !ok || !addr.IP.IsLoopback() {

@@ -44,7 +44,7 @@ type Ward struct {
 	Printer     string   `json:"printer,omitempty"`
 }
 
-// Value is a setting of the cluster.
+// Value is a setting of the cluster, or of a profile.
 type Value struct {
 	Value string `json:"value"`
 }
@@ -91,6 +91,13 @@ var administration = []operation{
 		}
 		return all, err
 	}, func(p *Person) string { return p.Name })},
+	{Method: http.MethodPost, Path: "/accounts/{name}", ID: "addAccount", Says: "Make an account. It opens when an administrator has given it a password.", Body: Given{}, does: with(func(c *call, q Given) error {
+		rights, err := fax.ParseRights(q.Rights)
+		if err != nil {
+			return err
+		}
+		return c.who.AddAccount(c.Context(), c.PathValue("name"), "", rights)
+	})},
 	{Method: http.MethodPut, Path: "/accounts/{name}/rights", ID: "setRights", Says: "Replace the rights that an account has without any group.", Body: Given{}, does: with(func(c *call, q Given) error {
 		rights, err := fax.ParseRights(q.Rights)
 		if err != nil {
@@ -150,6 +157,9 @@ var administration = []operation{
 		n, err := c.who.Tell(c.Context(), q.To, q.All, q.Text)
 		return Told{n}, err
 	})},
+	{Method: http.MethodGet, Path: "/activity/export", ID: "exportActivity", Says: "Get the whole activity record as a file that an auditor can check.", Answer: octets{"application/jsonl"}, does: func(c *call) error {
+		return Export(c.Context(), c.who, c.w, c.Log)
+	}},
 	{Method: http.MethodGet, Path: "/activity", ID: "listActivity", Says: "Search the activity record, the oldest entries first.",
 		Query:  []parameter{{"after", "\"next\" of the part before"}, paging[1], {"who", "account that did it, or to which it was done"}, {"what", "as submit or login"}, {"object", "id of a fax, or its beginning"}, {"from", "milliseconds since 1970 UTC"}, {"until", "the same; entries before it"}},
 		Answer: Page[fax.Activity]{}, does: give((*call).activity)},

@@ -33,13 +33,15 @@ type Upload = interface {
 // Visit is what a program may ask; desk.Visit says what its methods do.
 type Visit interface {
 	Session() fax.Session
-	Received(ctx context.Context, f fax.InboxFilter) ([]fax.ReceivedFax, error)
+	FindReceived(ctx context.Context, f fax.InboxFilter, s fax.Search) ([]fax.ReceivedFax, error)
 	ReceivedFax(ctx context.Context, id string) (fax.ReceivedFax, error)
-	Jobs(ctx context.Context, f fax.JobFilter) ([]fax.Job, error)
+	FindJobs(ctx context.Context, f fax.JobFilter, words string) ([]fax.Job, error)
 	Job(ctx context.Context, id string) (fax.Job, error)
 	OpenFax(ctx context.Context, id string) (fax.Document, io.ReadCloser, error)
 	Receipt(ctx context.Context, id, form string) (doc fax.Document, file io.ReadCloser, err error)
 	BeginUpload(ctx context.Context, w fax.Upload) (Upload, error)
+	Preview(ctx context.Context, o fax.Order) (doc fax.Document, notes []string, open func(context.Context) (io.ReadCloser, error), err error)
+	Doubts(ctx context.Context, typed []string) ([]fax.Doubt, error)
 	SubmitTold(ctx context.Context, o fax.Order, told func(done, of int)) (fax.Job, error)
 	SubmitOrder(ctx context.Context, o fax.Order, to []fax.Recipient, told func(done, of int)) (fax.Job, error)
 	Direct(ctx context.Context, id string, to fax.State) (fax.Job, error)
@@ -63,16 +65,19 @@ type Drawers interface {
 	Counts(ctx context.Context) ([]fax.Count, error)
 	Mark(ctx context.Context, ids []string, seen bool) error
 	AssignTo(ctx context.Context, id string, accounts, departments []string) error
+	Take(ctx context.Context, id string) error
 	Withdraw(ctx context.Context, id string, accounts, departments []string) error
 	Delete(ctx context.Context, id string, all bool) (fax.Deletion, error)
 	ChangeJob(ctx context.Context, id string, c fax.JobChange) (fax.Job, error)
 }
 
-// Books is the address books.
+// Books is the address books, and the settings that follow an account.
 type Books interface {
 	Books(ctx context.Context) ([]fax.AddressBook, error)
 	Entries(ctx context.Context, book, after string, limit int, only []string) ([]fax.Entry, error)
 	Find(ctx context.Context, words, book string, all bool, least fax.Likeness, limit int) ([]fax.Found, error)
+	Profile(ctx context.Context) ([]fax.Setting, error)
+	SetProfile(ctx context.Context, settings []fax.Setting) error
 	EditBook(ctx context.Context, book string, changes []fax.EntryChange) error
 }
 
@@ -98,6 +103,7 @@ type Rules interface {
 // Accounts is who there is.
 type Accounts interface {
 	AccountsAfter(ctx context.Context, name string, limit int) ([]fax.Account, error)
+	AddAccount(ctx context.Context, name, password string, rights fax.Rights) error
 	DropAccount(ctx context.Context, name string) error
 	SetRights(ctx context.Context, name string, rights fax.Rights) error
 	Groups(ctx context.Context) ([]fax.Group, error)
@@ -110,13 +116,16 @@ type Accounts interface {
 	Sessions(ctx context.Context) ([]fax.Online, error)
 	EndSessions(ctx context.Context, who, reason string) (int, error)
 	Tell(ctx context.Context, to []string, all bool, text string) (int, error)
+	ActivityHead(ctx context.Context, after uint64) (fax.ActivityHead, error)
 	Activity(ctx context.Context, f fax.ActivityFilter) (entries []fax.Activity, more uint64, err error)
 }
 
 // Config is what the interface needs.
 type Config struct {
 	// Who is whose request this is; the error is for the program.
-	Who   func(*http.Request) (Visit, error)
+	Who func(*http.Request) (Visit, error)
+	// PDF answers with pages as a PDF.
+	PDF   func(ctx context.Context, w http.ResponseWriter, doc fax.Document, open Opener) error
 	NewID func() string
 	Log   *slog.Logger
 }

@@ -28,7 +28,7 @@ type office struct {
 }
 
 func (o *office) Session() fax.Session { return fax.Session{ID: "s"} }
-func (o *office) Jobs(_ context.Context, f fax.JobFilter) ([]fax.Job, error) {
+func (o *office) FindJobs(_ context.Context, f fax.JobFilter, _ string) ([]fax.Job, error) {
 	if f.After != nil {
 		return nil, nil
 	}

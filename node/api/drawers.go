@@ -40,8 +40,17 @@ var drawers = []operation{
 	{Method: http.MethodPost, Path: "/faxes/{id}/assign", ID: "assign", Says: "Give a received fax to people and departments.", Body: Hands{}, does: with(func(c *call, h Hands) error {
 		return c.who.AssignTo(c.Context(), c.PathValue("id"), h.Accounts, h.Departments)
 	})},
+	{Method: http.MethodPost, Path: "/faxes/{id}/take", ID: "take", Says: "Give a received fax to the account itself, unless another account has it.", does: do(func(c *call) error {
+		return c.who.Take(c.Context(), c.PathValue("id"))
+	})},
 	{Method: http.MethodPost, Path: "/faxes/{id}/withdraw", ID: "withdraw", Says: "Take a received fax from people and departments.", Body: Hands{}, does: with(func(c *call, h Hands) error {
 		return c.who.Withdraw(c.Context(), c.PathValue("id"), h.Accounts, h.Departments)
+	})},
+	{Method: http.MethodGet, Path: "/profile", ID: "listProfile", Says: "List the settings that follow the account.", Answer: Page[fax.Setting]{}, does: whole(func(c *call) ([]fax.Setting, error) {
+		return c.who.Profile(c.Context())
+	})},
+	{Method: http.MethodPut, Path: "/profile/{key}", ID: "setProfile", Says: "Change one of them, as notify.sent. An empty value takes it away.", Body: Value{}, does: with(func(c *call, v Value) error {
+		return c.who.SetProfile(c.Context(), []fax.Setting{{Key: c.PathValue("key"), Value: v.Value}})
 	})},
 	{Method: http.MethodGet, Path: "/books", ID: "listBooks", Says: "List the address books that the account may read.", Answer: Page[fax.AddressBook]{}, does: whole(func(c *call) ([]fax.AddressBook, error) {
 		return c.who.Books(c.Context())

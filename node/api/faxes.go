@@ -32,21 +32,31 @@ func (c *call) number(name string, standard int64) (int64, error) {
 }
 
 // part reads from where on, and how many, a program wants of a list.
-func (c *call) part() (after *fax.Place, limit int, err error) {
-	n, err := c.limit()
+func (c *call) part() (f fax.InboxFilter, err error) {
+	f.Department = c.query("department")
+	if f.Limit, err = c.limit(); err != nil {
+		return f, err
+	}
+	from, err := c.number("from", 0)
 	if err != nil {
-		return nil, 0, err
+		return f, err
 	}
-	text := c.URL.Query().Get("after")
-	if text == "" {
-		return nil, n, nil
+	until, err := c.number("until", 0)
+	if err != nil {
+		return f, err
 	}
-	at, id, ok := strings.Cut(text, "-")
-	ms, err := strconv.ParseInt(at, 10, 64)
-	if !ok || err != nil {
-		return nil, 0, fax.Errorf(fax.Invalid, "after=%.80q is no \"next\" of a list", text)
+	if f.Since = fax.Millis(from); until > 0 {
+		f.After = &fax.Place{At: fax.Millis(until)}
 	}
-	return &fax.Place{At: fax.Millis(ms), ID: id}, n, nil
+	if text := c.query("after"); text != "" {
+		at, id, ok := strings.Cut(text, "-")
+		ms, err := strconv.ParseInt(at, 10, 64)
+		if !ok || err != nil {
+			return f, fax.Errorf(fax.Invalid, "after=%.80q is no \"next\" of a list", text)
+		}
+		f.After = &fax.Place{At: fax.Millis(ms), ID: id}
+	}
+	return f, nil
 }
 
 // next is the cursor for the rest of a list; "" at its end.
@@ -58,37 +68,36 @@ func next(p *fax.Place, n, limit int) string {
 }
 
 func (c *call) received() error {
-	after, limit, err := c.part()
+	f, err := c.part()
 	if err != nil {
 		return err
 	}
-	q := c.URL.Query()
-	f := fax.InboxFilter{Department: q.Get("department"), After: after, Limit: limit}
-	f.Own = f.Department == "" && q.Get("all") != "1"
-	list, err := c.who.Received(c.Context(), f)
+	s := fax.Search{Words: c.query("search"), Unassigned: c.yes("unassigned")}
+	f.Own = f.Department == "" && !c.yes("all") && !s.Unassigned
+	list, err := c.who.FindReceived(c.Context(), f, s)
 	if err != nil {
 		return err
 	}
 	p := Page[fax.ReceivedFax]{Items: append([]fax.ReceivedFax{}, list...)}
 	if len(list) > 0 {
-		p.Next = next(list[len(list)-1].Place(), len(list), limit)
+		p.Next = next(list[len(list)-1].Place(), len(list), f.Limit)
 	}
 	return c.answer(p)
 }
 
 func (c *call) jobs() error {
-	after, limit, err := c.part()
+	f, err := c.part()
 	if err != nil {
 		return err
 	}
-	q := c.URL.Query()
-	list, err := c.who.Jobs(c.Context(), fax.JobFilter{Drawer: fax.Drawer(q.Get("drawer")), Department: q.Get("department"), All: q.Get("all") == "1", After: after, Limit: limit})
+	chosen := fax.JobFilter{Drawer: fax.Drawer(c.query("drawer")), Department: f.Department, All: c.yes("all"), After: f.After, Since: f.Since, Limit: f.Limit}
+	list, err := c.who.FindJobs(c.Context(), chosen, c.query("search"))
 	if err != nil {
 		return err
 	}
 	p := Page[fax.Job]{Items: append([]fax.Job{}, list...)}
 	if len(list) > 0 {
-		p.Next = next(list[len(list)-1].Place(), len(list), limit)
+		p.Next = next(list[len(list)-1].Place(), len(list), f.Limit)
 	}
 	return c.answer(p)
 }
@@ -109,33 +118,39 @@ func (c *call) one() error {
 	return c.answer(f)
 }
 
-func (c *call) send() error {
+// order reads a fax that is to be sent, and its numbers.
+func (c *call) order() (o fax.Order, numbers []string, err error) {
 	var q Sending
 	if err := c.read(&q); err != nil {
-		return err
+		return o, nil, err
 	}
 	if len(q.To) == 0 || len(q.Uploads) == 0 {
-		return fax.Errorf(fax.Invalid, "name at least one number in \"to\", and one document in \"uploads\"")
+		return o, nil, fax.Errorf(fax.Invalid, "name at least one number in \"to\", and one document in \"uploads\"")
 	}
-	id, err := c.key()
+	o = fax.Order{Upload: q.Uploads[0], More: q.Uploads[1:], Number: q.To[0], Title: q.Title, NotBefore: q.NotBefore, Cover: q.Cover, Layout: q.Layout, Password: q.Password, Confirm: q.Confirm}
+	if q.Priority != "" || q.Tries != 0 || q.Before != 0 {
+		o.Effort = &fax.Effort{Tries: q.Tries, Before: q.Before}
+	}
+	if q.Priority != "" {
+		if o.Effort.Priority, err = fax.ParsePriority(q.Priority); err != nil {
+			return o, nil, err
+		}
+	}
+	o.ID, err = c.key()
+	return o, q.To, err
+}
+
+func (c *call) send() error {
+	o, numbers, err := c.order()
 	if err != nil {
 		return err
 	}
-	o := fax.Order{ID: id, Upload: q.Uploads[0], More: q.Uploads[1:], Number: q.To[0], Title: q.Title, NotBefore: q.NotBefore, Cover: q.Cover, Confirm: q.Confirm}
-	if q.Priority != "" || q.Tries != 0 {
-		o.Effort = &fax.Effort{Tries: q.Tries}
-		if q.Priority != "" {
-			if o.Effort.Priority, err = fax.ParsePriority(q.Priority); err != nil {
-				return err
-			}
-		}
-	}
 	var j fax.Job
-	if len(q.To) == 1 {
+	if len(numbers) == 1 {
 		j, err = c.who.SubmitTold(c.Context(), o, nil)
 	} else {
-		to := make([]fax.Recipient, len(q.To))
-		for i, number := range q.To {
+		to := make([]fax.Recipient, len(numbers))
+		for i, number := range numbers {
 			to[i].Number = number
 		}
 		j, err = c.who.SubmitOrder(c.Context(), o, to, nil)
@@ -173,11 +188,7 @@ func (c *call) resend() error {
 }
 
 func (c *call) pages() error {
-	_, r, err := c.who.OpenFax(c.Context(), c.PathValue("id"))
-	if err != nil {
-		return err
-	}
-	return c.file(r, "image/tiff")
+	return c.showPages(func() (fax.Document, io.ReadCloser, error) { return c.who.OpenFax(c.Context(), c.PathValue("id")) })
 }
 
 func (c *call) receipt() error {

@@ -3,6 +3,7 @@ package api
 import (
 	"net/http"
 	"slices"
+	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 )
@@ -33,14 +34,17 @@ type Page[T any] struct {
 
 // Sending is a fax to be sent.
 type Sending struct {
-	To        []string   `json:"to"`                   // numbers
-	Uploads   []string   `json:"uploads"`              // ids of the documents, in their order
-	Title     string     `json:"title,omitempty"`      // for the list
-	NotBefore fax.Millis `json:"not_before,omitempty"` // milliseconds since 1970 UTC
-	Cover     *fax.Cover `json:"cover,omitempty"`
-	Priority  string     `json:"priority,omitempty"` // urgent, normal or low
-	Tries     int        `json:"tries,omitempty"`
-	Confirm   []string   `json:"confirm,omitempty"` // numbers once more, where new ones have to be typed twice
+	To        []string    `json:"to"`                   // numbers
+	Uploads   []string    `json:"uploads"`              // ids of the documents, in their order
+	Title     string      `json:"title,omitempty"`      // for the list
+	NotBefore fax.Millis  `json:"not_before,omitempty"` // milliseconds since 1970 UTC
+	Before    fax.Millis  `json:"before,omitempty"`     // the same: what has not arrived by then has failed
+	Layout    *fax.Layout `json:"layout,omitempty"`
+	Password  string      `json:"password,omitempty"` // of documents that are encrypted
+	Cover     *fax.Cover  `json:"cover,omitempty"`
+	Priority  string      `json:"priority,omitempty"` // urgent, normal or low
+	Tries     int         `json:"tries,omitempty"`
+	Confirm   []string    `json:"confirm,omitempty"` // numbers once more, where new ones have to be typed twice
 }
 
 // Uploaded is a document that was handed in, or a part of one.
@@ -69,15 +73,16 @@ type Again struct {
 
 var (
 	drawer = parameter{"drawer", "received, pending, sent or failed"}
-	paging = []parameter{{"after", "\"next\" of the part before"}, {"limit", "most items, up to 500"}, {"department", "of which the faxes are; without it the account's own"}, {"all", "1: those of everybody"}}
+	paging = []parameter{{"after", "\"next\" of the part before"}, {"limit", "most items, up to 500"}, {"department", "of which the faxes are; without it the account's own"}, {"all", "1: those of everybody"},
+		{"search", "parts of names, numbers, titles and comments, and dates; all must fit. Needs the scope view"}, {"from", "milliseconds since 1970 UTC"}, {"until", "the same; faxes before it"}}
 )
 
 // Operations are all that there are.
-var Operations = slices.Concat(faxes, drawers, rules, webhooks, administration, reports)
+var Operations = slices.Concat(faxes, previews, drawers, rules, webhooks, administration, reports)
 
 // faxes are the operations that send, receive and watch.
 var faxes = []operation{
-	{Method: http.MethodGet, Path: "/faxes/received", ID: "listReceived", Says: "List received faxes, the newest first.", Query: paging, Answer: Page[fax.ReceivedFax]{}, does: (*call).received},
+	{Method: http.MethodGet, Path: "/faxes/received", ID: "listReceived", Says: "List received faxes, the newest first.", Query: append([]parameter{{"unassigned", "1: those that no account and no department has"}}, paging...), Answer: Page[fax.ReceivedFax]{}, does: (*call).received},
 	{Method: http.MethodGet, Path: "/faxes/sent", ID: "listSent", Says: "List faxes that were handed in, the newest first.", Query: append([]parameter{drawer}, paging...), Answer: Page[fax.Job]{}, does: (*call).jobs},
 	{Method: http.MethodPost, Path: "/uploads", ID: "upload", Says: "Hand a document in: PDF, picture, text, office document.", Body: octets{"application/octet-stream"}, Answer: Uploaded{}, Creates: true, does: (*call).upload},
 	{Method: http.MethodGet, Path: "/uploads/{sha256}", ID: "uploadState", Says: "Ask how much of a document is here, to go on after a break.", Query: []parameter{{"size", "bytes of the whole"}}, Answer: Uploaded{}, does: (*call).uploadState},
@@ -85,7 +90,7 @@ var faxes = []operation{
 	{Method: http.MethodPost, Path: "/faxes", ID: "send", Says: "Send documents to one or several numbers. The answer is the fax, or the order that stands for all.", Body: Sending{}, Answer: fax.Job{}, Creates: true, does: (*call).send},
 	{Method: http.MethodGet, Path: "/faxes/{id}", ID: "getSent", Says: "Get a fax that was handed in.", Answer: fax.Job{}, does: (*call).job},
 	{Method: http.MethodGet, Path: "/faxes/{id}/received", ID: "getReceived", Says: "Get a received fax.", Answer: fax.ReceivedFax{}, does: (*call).one},
-	{Method: http.MethodGet, Path: "/faxes/{id}/pages", ID: "pages", Says: "Get the pages as TIFF-F.", Answer: octets{"image/tiff"}, does: (*call).pages},
+	{Method: http.MethodGet, Path: "/faxes/{id}/pages", ID: "pages", Says: "Get the pages as TIFF-F or PDF.", Query: []parameter{pagesFormat}, Answer: octets{"image/tiff"}, does: (*call).pages},
 	{Method: http.MethodGet, Path: "/faxes/{id}/receipt", ID: "receipt", Says: "Get the signed receipt of a fax that has ended.", Query: []parameter{{"format", "pdf or text"}}, Answer: octets{"application/pdf"}, does: (*call).receipt},
 	{Method: http.MethodGet, Path: "/faxes/{id}/dialogue", ID: "dialogue", Says: "Get what the modem and the two machines said in the last call for a fax.", Answer: Said{}, does: give(func(c *call) (Said, error) {
 		node, text, err := c.who.Dialogue(c.Context(), c.PathValue("id"))
@@ -100,5 +105,9 @@ var faxes = []operation{
 	})},
 	{Method: http.MethodPost, Path: "/faxes/{id}/comments", ID: "comment", Says: "Write a comment on a fax.", Body: Saying{}, Creates: true, does: (*call).comment},
 	{Method: http.MethodGet, Path: "/events", ID: "listEvents", Says: "List what has happened, the oldest first. Ask again with the number of the last one.", Query: []parameter{{"after", "number of the last event that is known"}, {"limit", "most events"}}, Answer: Page[fax.Event]{}, does: (*call).events},
+	{Method: http.MethodGet, Path: "/attention", ID: "listAttention", Says: "List what needs a person, of what the account may see. Needs the scopes status and inbox.", Answer: Page[Matter]{}, does: whole(func(c *call) ([]Matter, error) {
+		s, err := Survey(c.Context(), c.who, time.Now())
+		return s.Matters, err
+	})},
 	{Method: http.MethodGet, Path: "/nodes", ID: "listNodes", Says: "List the servers with their telephone lines.", Answer: Page[fax.NodeStatus]{}, does: whole(func(c *call) ([]fax.NodeStatus, error) { return c.who.Cluster(c.Context()) })},
 }

@@ -5,13 +5,13 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
-	"slices"
 	"strconv"
 	"strings"
 	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib/attention"
 	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/node/api"
 )
 
 // nowPage is the servers and lines as they are, and what waits.
@@ -31,7 +31,7 @@ type server struct {
 
 // concern is something that needs a person.
 type concern struct {
-	attention.Matter
+	api.Matter
 	Title   string
 	Address string // of the fax it is about, or ""
 	Time    string
@@ -44,53 +44,33 @@ type telephone struct {
 	Fax   string // address of the fax on it, for those who may see it
 }
 
-const (
-	shownWaiting = 10                 // faxes the page lists that wait
-	lookedAt     = 1000               // faxes of each kind, at most, in which it looks for what needs a person
-	lookedBack   = 7 * 24 * time.Hour // how old they are at most
-	readWithin   = 4 * time.Hour      // after that, a received fax that nobody has looked at is one of them
-)
+// shownWaiting is how many of the faxes that wait the page lists.
+const shownWaiting = 10
 
 func (r *request) admin() error {
 	if !r.who().Rights.Has(fax.MayAdminister) {
 		return fax.Errorf(fax.NotAllowed, "This page is for administrators.")
 	}
-	nodes, err := r.visit.Cluster(r.Context())
+	now := time.Now()
+	s, err := api.Survey(r.Context(), r.visit, now)
 	if err != nil {
 		return err
 	}
-	now, p := time.Now(), nowPage{}
-	for _, n := range nodes {
+	p := nowPage{Matters: concernsOf(s.Matters, now)}
+	for _, n := range s.Nodes {
 		p.Servers = append(p.Servers, serverOf(n, now))
 	}
-	jobs, err := r.visit.Jobs(r.Context(), fax.JobFilter{Drawer: fax.Pending, All: r.who().Rights.Has(fax.MaySeeAll)})
-	if err != nil {
-		return err
-	}
-	if p.Matters, err = r.matters(nodes, jobs, now); err != nil {
-		return err
-	}
-	for _, j := range jobs[:min(len(jobs), shownWaiting)] {
+	for _, j := range s.Pending[:min(len(s.Pending), shownWaiting)] {
 		x := r.jobRow(j, now)
 		x.Address = "/all/pending/" + j.ID
 		p.Waiting = append(p.Waiting, x)
 	}
-	p.More = len(jobs) - len(p.Waiting)
+	p.More = len(s.Pending) - len(p.Waiting)
 	return r.answer(http.StatusOK, "admin", "Servers and lines", "/admin", p)
 }
 
-// matters is what needs a person, of what the administrator may see.
-func (r *request) matters(nodes []fax.NodeStatus, pending []fax.Job, now time.Time) (all []concern, err error) {
-	since := fax.At(now.Add(-lookedBack))
-	ended, err := r.visit.Jobs(r.Context(), fax.JobFilter{Since: since, All: r.who().Rights.Has(fax.MaySeeAll), Limit: lookedAt})
-	if err != nil {
-		return nil, err
-	}
-	faxes, err := r.visit.Received(r.Context(), fax.InboxFilter{Since: since, Limit: lookedAt})
-	if err != nil {
-		return nil, err
-	}
-	for _, m := range attention.List(fax.At(now), nodes, slices.Concat(pending, ended), faxes, readWithin) {
+func concernsOf(matters []api.Matter, now time.Time) (all []concern) {
+	for _, m := range matters {
 		c := concern{Matter: m, Title: concerns[m.What]}
 		if m.What != attention.Node && m.What != attention.Line && m.What != attention.Failing {
 			c.Address = "/fax/" + m.Name
@@ -100,7 +80,7 @@ func (r *request) matters(nodes []fax.NodeStatus, pending []fax.Job, now time.Ti
 		}
 		all = append(all, c)
 	}
-	return all, nil
+	return all
 }
 
 var concerns = map[string]string{

@@ -15,6 +15,9 @@ import (
 // cookie has the token of the browser's session.
 const cookie = "faxmesh-session"
 
+// unasked is a header of what a page fetches by itself: it does not show that somebody is there.
+const unasked = "X-Unasked"
+
 // maxForm bounds a form without files, in octets.
 const maxForm = 64 << 10
 
@@ -51,7 +54,7 @@ func (s *Server) known(does page) http.Handler {
 		if q.Method != http.MethodGet && !large[q.URL.Path] {
 			q.Body = http.MaxBytesReader(w, q.Body, maxForm)
 		}
-		if q.URL.Path != newsPath {
+		if q.URL.Path != newsPath && q.Header.Get(unasked) == "" {
 			v.Active()
 		}
 		r := &request{Server: s, Request: q, w: w, visit: v}

@@ -1,6 +1,7 @@
 package web
 
 import (
+	"errors"
 	"net/http"
 	"net/url"
 	"slices"
@@ -16,13 +17,16 @@ func (r *request) deed() error {
 		return unreadable(err)
 	}
 	does, ok := map[string]func(id string) error{
-		"comment": r.comment, "forward": r.forward, "delete": r.delete, "seen": r.seen, "unseen": r.unseen,
+		"comment": r.comment, "forward": r.forward, "take": r.take, "delete": r.delete, "seen": r.seen, "unseen": r.unseen,
 		"stop": r.to(fax.Cancelled), "hold": r.to(fax.Held), "resume": r.to(fax.Queued), "resend": r.resend, "number": r.number,
 	}[r.PathValue("deed")]
 	if !ok {
 		return fax.Errorf(fax.NotFound, "There is no such thing to do with a fax.")
 	}
 	if err := does(r.PathValue("id")); err != nil {
+		if q, ok := errors.AsType[questions](err); ok {
+			return r.ask(q)
+		}
 		return err
 	}
 	if r.Header.Get("Sec-Fetch-Dest") == "empty" {
@@ -60,8 +64,10 @@ func (r *request) forward(id string) error {
 		return fax.Errorf(fax.Invalid, "Say to whom the fax is to go.")
 	}
 	if n, err := phone.Read(who); err == nil && len(n.Digits) > 2 {
-		_, err := r.visit.Resend(r.Context(), id, fax.Order{ID: r.cfg.NewID(), Number: who})
-		return err
+		if err := r.sendTo(id, who); err != nil {
+			return err
+		}
+		return r.comment(id)
 	}
 	names := strings.FieldsFunc(who, func(c rune) bool { return c == ',' || c == ';' })
 	var accounts, departments []string
@@ -78,6 +84,8 @@ func (r *request) forward(id string) error {
 	}
 	return r.comment(id)
 }
+
+func (r *request) take(id string) error { return r.visit.Take(r.Context(), id) }
 
 func (r *request) delete(id string) error {
 	_, err := r.visit.Delete(r.Context(), id, false)
@@ -103,7 +111,15 @@ func (r *request) to(state fax.State) func(string) error {
 
 // resend sends a fax once more, to the same number or another one.
 func (r *request) resend(id string) error {
-	_, err := r.visit.Resend(r.Context(), id, fax.Order{ID: r.cfg.NewID(), Number: strings.TrimSpace(r.PostFormValue("number"))})
+	return r.sendTo(id, strings.TrimSpace(r.PostFormValue("number")))
+}
+
+// sendTo sends the pages of a fax to a number; "" is the one that it had.
+func (r *request) sendTo(id, number string) error {
+	confirmed, err := r.sure(r.PostForm["confirm"], number)
+	if err == nil {
+		_, err = r.visit.Resend(r.Context(), id, fax.Order{ID: r.cfg.NewID(), Number: number, Confirm: confirmed})
+	}
 	return err
 }
 
@@ -120,6 +136,9 @@ func (r *request) number(id string) error {
 	if j.State.Ended() {
 		return r.resend(id)
 	}
-	_, err = r.visit.ChangeJob(r.Context(), id, fax.JobChange{Number: number})
+	confirmed, err := r.sure(r.PostForm["confirm"], number)
+	if err == nil {
+		_, err = r.visit.ChangeJob(r.Context(), id, fax.JobChange{Number: number, Confirm: confirmed})
+	}
 	return err
 }

@@ -31,25 +31,21 @@ type Visit interface {
 	Stay(c Client)
 	Close(ended bool)
 	Active()
+	CutOff() bool
 	Logout(ctx context.Context) error
 	Passage() (string, error)
 
 	Peek(ctx context.Context, id string) (doc fax.Document, full string, open func(context.Context) (io.ReadCloser, error), err error)
+	MayTake(ctx context.Context, id string) bool
 	Viewed(ctx context.Context, id string) error
 
-	// Preview makes the pages of an order, and leaves its uploads for the order itself.
-	Preview(ctx context.Context, o fax.Order) (doc fax.Document, notes []string, open func(context.Context) (io.ReadCloser, error), err error)
 	WhoHas(ctx context.Context, numbers []string) ([]fax.Found, error)
 	BookGroups(ctx context.Context, book string) ([]fax.BookGroup, error)
 	BookGroup(ctx context.Context, book, id string) (fax.BookGroup, error)
 
-	ActivityHead(ctx context.Context, after uint64) (fax.ActivityHead, error)
 	MovePlanRule(ctx context.Context, name string, place int) error
 	DropDialRule(ctx context.Context, prefix string) error
-	Profile(ctx context.Context) ([]fax.Setting, error)
-	SetProfile(ctx context.Context, settings []fax.Setting) error
 	Accounts(ctx context.Context) ([]fax.Account, error)
-	AddAccount(ctx context.Context, name, password string, rights fax.Rights) error
 	ResetPassword(ctx context.Context, name, password string, must, tokens bool) error
 	Unlock(ctx context.Context, name string) error
 	PutDepartment(ctx context.Context, name string, isNew bool, e fax.DepartmentEdit) error

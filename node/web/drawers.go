@@ -117,7 +117,9 @@ type drawerPage struct {
 	Count         string
 	Days          []day
 	Older         string // address of what follows; empty: this is all
-	Search        string // words that are looked for
+	Choice        choice
+	Here          string // address of this list, with its choice
+	Everybody     bool   // it has the faxes of all
 	Open          bool   // the fax was chosen, and does not only lie on top
 	Fax           *paper
 	Received      bool
@@ -130,29 +132,20 @@ func (r *request) drawer() error {
 	if !slices.Contains(fax.Drawers[:], d) {
 		return fax.Errorf(fax.NotFound, "There is no such page. Choose one from the menu.")
 	}
-	after, err := placeOf(r.FormValue("after"))
+	c, err := choiceOf(r.URL.Query())
 	if err != nil {
 		return err
 	}
-	p := drawerPage{Name: drawerName(d), Address: at.address(d), Received: d == fax.Received, Search: strings.TrimSpace(r.FormValue("search"))}
-	var list []row
-	if p.Search != "" {
-		list, after, err = r.search(at, d, after, termsOf(p.Search))
-	} else if list, err = r.list(at, d, after, listed+1); len(list) > listed {
+	p := drawerPage{Name: drawerName(d), Address: at.address(d), Received: d == fax.Received, Choice: c, Everybody: at.all}
+	query := c.query(c.page)
+	p.Here = p.Address + query
+	list, err := r.list(at, d, c, listed+1)
+	if err != nil {
+		return err
+	}
+	if len(list) > listed {
 		list = list[:listed]
-		after = &fax.Place{At: list[listed-1].At, ID: list[listed-1].ID}
-	} else {
-		after = nil
-	}
-	if err != nil {
-		return err
-	}
-	if after != nil {
-		older := url.Values{"after": {placeText(after.At, after.ID)}}
-		if p.Search != "" {
-			older.Set("search", p.Search)
-		}
-		p.Older = p.Address + "?" + older.Encode()
+		p.Older = p.Address + c.query(placeText(list[listed-1].At, list[listed-1].ID))
 	}
 	chosen := r.PathValue("id")
 	p.Open = chosen != ""
@@ -160,7 +153,7 @@ func (r *request) drawer() error {
 		chosen = list[0].ID
 	}
 	for i := range list {
-		list[i].Address = p.Address + "/" + list[i].ID
+		list[i].Address = p.Address + "/" + list[i].ID + query
 		list[i].Chosen = list[i].ID == chosen
 	}
 	p.Days = byDay(list, time.Now())
@@ -176,11 +169,11 @@ func (r *request) drawer() error {
 	return r.answer(http.StatusOK, "drawer", title, p.Address, p)
 }
 
-// list is the rows of a drawer that come after a place. most is how many it may be.
-func (r *request) list(at cabinet, d fax.Drawer, after *fax.Place, most int) (rows []row, err error) {
+// list is the rows of a drawer that are chosen. most is how many it may be.
+func (r *request) list(at cabinet, d fax.Drawer, c choice, most int) (rows []row, err error) {
 	now := time.Now()
 	if d == fax.Received {
-		faxes, err := r.visit.Received(r.Context(), fax.InboxFilter{Own: at == cabinet{}, Department: at.department, After: after, Limit: most})
+		faxes, err := r.visit.FindReceived(r.Context(), fax.InboxFilter{Own: at == cabinet{}, Department: at.department, After: c.after, Since: c.since, Limit: most}, c.Search)
 		if err != nil {
 			return nil, err
 		}
@@ -189,7 +182,7 @@ func (r *request) list(at cabinet, d fax.Drawer, after *fax.Place, most int) (ro
 		}
 		return r.called(rows), nil
 	}
-	jobs, err := r.visit.Jobs(r.Context(), fax.JobFilter{Drawer: d, Department: at.department, All: at.all, After: after, Limit: most})
+	jobs, err := r.visit.FindJobs(r.Context(), fax.JobFilter{Drawer: d, Department: at.department, All: at.all, After: c.after, Since: c.since, Limit: most}, c.Words)
 	if err != nil {
 		return nil, err
 	}
@@ -206,6 +199,11 @@ func (r *request) receivedRow(f fax.ReceivedFax) row {
 	}
 	if f.Status != 0 || f.BadRows > 0 {
 		x.State = look{Colour: "warn", Sign: "alarm", Text: damage(f)}
+	} else if len(f.Assigned) > 0 && !fax.Names(f.Assigned, r.who().Account) {
+		x.State = look{Sign: "me", Text: "With " + f.Assigned[0]}
+		if more := len(f.Assigned) - 1; more > 0 {
+			x.State.Text += " and " + plural(more, "other")
+		}
 	}
 	return x
 }

@@ -151,17 +151,22 @@ func (r *request) news() error {
 	}
 	alive := time.NewTicker(heartbeat)
 	defer alive.Stop()
+	cut := r.visit.CutOff()
 	r.tellWays(out)
 	for out.flush(); out.err == nil; out.flush() {
 		select {
 		case e := <-x.events:
 			out.event(e)
 		case <-x.look:
-			out.printf("event: look\ndata:\n\n")
+			out.lookAgain()
 		case n := <-x.words:
 			out.message("word", told{Text: sentence(n.Text)})
 		case <-alive.C:
 			out.printf(": alive\n\n")
+			if now := r.visit.CutOff(); now != cut {
+				cut = now
+				out.lookAgain()
+			}
 			r.tellWays(out)
 		case <-x.gone:
 			out.printf("event: over\ndata:\n\n")
@@ -188,6 +193,9 @@ func (s *stream) printf(format string, args ...any) {
 		_, s.err = fmt.Fprintf(s.w, format, args...)
 	}
 }
+
+// lookAgain has the page fetch what it shows.
+func (s *stream) lookAgain() { s.printf("event: look\ndata:\n\n") }
 
 func (s *stream) flush() {
 	if s.err == nil {

@@ -24,14 +24,21 @@ type paper struct {
 }
 
 // may is what the person can do with a fax now.
-type may struct{ Stop, Hold, Change, Again, Prove bool }
+type may struct{ Stop, Hold, Change, Again, Prove, Take bool }
 
 // sheet is a page of a fax.
 type sheet struct {
 	Number  int    `json:"number"`
 	Picture string `json:"picture"` // address
 	Small   string `json:"small"`   // address of a small picture
+	Damaged []band `json:"-"`
 }
+
+// band is a damaged place, in thousandths of the page's height.
+type band struct{ Top, Height int }
+
+// bandMargin is added above and below a damaged place: a single row would not be seen.
+const bandMargin = 4
 
 type fact struct{ Name, Value string }
 
@@ -66,7 +73,9 @@ func (r *request) paper(id string, chosen bool) (*paper, error) {
 func (r *request) known(id string, now time.Time) (*paper, error) {
 	f, err := r.visit.ReceivedFax(r.Context(), id)
 	if err == nil {
-		return receivedPaper(f, now), nil
+		p := receivedPaper(f, now)
+		p.May.Take = len(f.Assigned) == 0 && r.visit.MayTake(r.Context(), f.ID)
+		return p, nil
 	}
 	if fax.KindOf(err) != fax.NotFound {
 		return nil, err
@@ -86,6 +95,15 @@ func receivedPaper(f fax.ReceivedFax, now time.Time) *paper {
 	}
 	if f.Status != 0 || f.BadRows > 0 {
 		p.State = look{Colour: "warn", Sign: "alarm", Head: damage(f) + ".", More: "The telephone line was bad. Ask the sender to send it again if you need that part."}
+	}
+	for _, d := range f.Damaged {
+		if d.Page >= 1 && d.Page <= len(p.Pages) {
+			s := &p.Pages[d.Page-1]
+			s.Damaged = append(s.Damaged, band{d.From - bandMargin, d.To - d.From + 2*bandMargin})
+		}
+	}
+	if len(f.Damaged) == fax.MaxDamaged {
+		p.State.More += " Only the first damaged places are marked."
 	}
 	line := f.Node + ", " + f.Line
 	if f.SentAs != "" {
@@ -115,6 +133,9 @@ func jobPaper(j fax.Job, now time.Time) *paper {
 		tries = fmt.Sprint(j.Tries)
 	}
 	p.Facts = facts("Number", j.Number, "The machine calls itself", remote, "Last call", call, "Line", line, "Tries", tries, "Sent by", j.Owner, "Handed in", hour(j.Submitted.Time(), now))
+	if before := j.Effort.Deadline(); before != 0 {
+		p.Facts = append(p.Facts, fact{"Must arrive before", hour(before.Time(), now)})
+	}
 	for _, n := range j.Notes {
 		p.Facts = append(p.Facts, fact{"Please note", n})
 	}
@@ -135,7 +156,7 @@ func facts(pairs ...string) (all []fact) {
 func sheets(at string, n int) []sheet {
 	all := make([]sheet, n)
 	for i := range all {
-		all[i] = sheet{i + 1, fmt.Sprintf("%s/%d.png", at, i+1), fmt.Sprintf("%s/%d-small.png", at, i+1)}
+		all[i] = sheet{Number: i + 1, Picture: fmt.Sprintf("%s/%d.png", at, i+1), Small: fmt.Sprintf("%s/%d-small.png", at, i+1)}
 	}
 	return all
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/modem/pdf"
 	"github.com/faxmesh/faxmesh/modem/tiff"
+	"github.com/faxmesh/faxmesh/node/api"
 	"github.com/faxmesh/faxmesh/node/imaging"
 )
 
@@ -116,18 +117,30 @@ func (r *request) download(id string, doc fax.Document, open func(context.Contex
 		h := r.w.Header()
 		h.Set("Content-Type", types[kind])
 		h.Set("Content-Disposition", mime.FormatMediaType("attachment", map[string]string{"filename": name}))
-		var err error
 		if kind == "pdf" {
-			err = writePDF(r.w, f, pdf.Info{Title: p.Name, Subject: "Fax " + id})
+			r.cutOffIf(writePDF(r.w, f, pdf.Info{Title: p.Name, Subject: "Fax " + id}))
 		} else {
-			err = writeTIFF(r.w, f)
-		}
-		if err != nil { // the answer has begun: the browser has to see that it is not whole
-			r.cfg.Log.Warn("a download of a browser was cut off", "fax", id, "err", err)
-			panic(http.ErrAbortHandler)
+			r.cutOffIf(writeTIFF(r.w, f))
 		}
 		return nil
 	})
+}
+
+// pdf answers a program with pages as a PDF.
+func (s *Server) pdf(ctx context.Context, w http.ResponseWriter, doc fax.Document, open api.Opener) error {
+	return s.papers.use(ctx, doc, open, func(f *tiff.File) error {
+		w.Header().Set("Content-Type", "application/pdf")
+		s.cutOffIf(writePDF(w, f, pdf.Info{}))
+		return nil
+	})
+}
+
+// cutOffIf ends an answer that has begun, so that its reader sees that it is not whole.
+func (s *Server) cutOffIf(err error) {
+	if err != nil {
+		s.cfg.Log.Warn("a download was cut off", "err", err)
+		panic(http.ErrAbortHandler)
+	}
 }
 
 func writePDF(w io.Writer, f *tiff.File, about pdf.Info) error {

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/modem/linetime"
 )
 
 // maxPreviews is how many previews a visit has at once: those of its newest forms.
@@ -21,8 +22,9 @@ type preview struct {
 
 // previewed is what a page is told of them.
 type previewed struct {
-	Pages []sheet  `json:"pages"`
-	Notes []string `json:"notes"`
+	Pages   []sheet  `json:"pages"`
+	Minutes int      `json:"minutes"` // on the line, about
+	Notes   []string `json:"notes"`
 }
 
 // preview makes the pages of a form, exactly as the receiver will get them.
@@ -44,10 +46,11 @@ func (r *request) preview() error {
 	}
 	doc, notes, open, err := r.visit.Preview(r.Context(), o)
 	if err != nil {
-		return err
+		return forTheForm(err)
 	}
 	r.visit.remember(o.ID, preview{doc: doc, open: open})
 	answer := previewed{Notes: append([]string{}, notes...), Pages: sheets("/preview/"+o.ID, doc.Pages)}
+	answer.Minutes = max(1, (linetime.V17.OfDocument(doc.Pages, doc.Size)+30)/60)
 	return r.json(answer)
 }
 

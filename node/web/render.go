@@ -63,20 +63,25 @@ var assets = func() http.Handler {
 
 // shown is what the frame of a page needs, and the page itself.
 type shown struct {
-	Title  string
-	Node   string
-	Site   string
-	Mark   string
-	Me     fax.Session
-	Menu   menu
-	Here   string // address of the menu's entry
-	Last   uint64 // number of the newest event that the page knows
-	Body   any
-	Script bool
+	Title    string
+	Node     string
+	Site     string
+	Mark     string
+	Me       fax.Session
+	Menu     menu
+	Here     string // address of the menu's entry
+	Last     uint64 // number of the newest event that the page knows
+	Body     any
+	Script   bool
+	CutOff   bool
+	Visitors bool // may sign in
 }
 
 // Administers reports whether the menu has pages for administrators.
 func (s shown) Administers() bool { return s.Me.Rights.Has(fax.MayAdminister) }
+
+// Hurries reports whether the person may send urgent faxes.
+func (s shown) Hurries() bool { return s.Me.Rights.Has(fax.MaySendUrgent) }
 
 // AdminEntries are these pages.
 func (shown) AdminEntries() []entry {
@@ -85,7 +90,7 @@ func (shown) AdminEntries() []entry {
 
 // show answers with a page; a fault in it is ours, and the person sees that.
 func (s *Server) show(w http.ResponseWriter, q *http.Request, code int, screen string, body any) {
-	s.write(w, code, screen, shown{Title: titles[screen], Node: s.cfg.Node, Site: s.cfg.Site, Mark: mark(), Body: body})
+	s.write(w, code, screen, shown{Title: titles[screen], Node: s.cfg.Node, Site: s.cfg.Site, Mark: mark(), Body: body, Visitors: s.cfg.Visitors})
 }
 
 func (s *Server) write(w http.ResponseWriter, code int, screen string, page shown) {
@@ -112,7 +117,7 @@ func (r *request) answer(code int, screen, title, here string, body any) error {
 	if title == "" {
 		title = titles[screen]
 	}
-	r.write(r.w, code, screen, shown{Title: title, Node: r.cfg.Node, Site: r.cfg.Site, Mark: mark(), Me: r.who(), Menu: m, Here: here, Last: r.visit.newest(), Body: body, Script: true})
+	r.write(r.w, code, screen, shown{Title: title, Node: r.cfg.Node, Site: r.cfg.Site, Mark: mark(), Me: r.who(), Menu: m, Here: here, Last: r.visit.newest(), Body: body, Script: true, CutOff: r.visit.CutOff()})
 	return nil
 }
 

@@ -1,68 +1,69 @@
 package web
 
 import (
+	"net/url"
 	"strings"
 	"time"
-	"unicode"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 )
 
-// A search goes through a drawer from the newest fax on. What it does not reach in time is
-// found with "Search older faxes".
-const (
-	searchTime = 80 * time.Millisecond
-	searchPage = 500 // faxes that are read at a time
-)
+// choice is which faxes of a drawer a list has, as its address says.
+type choice struct {
+	fax.Search
+	From, Until string // the first and the last day, as 2026-12-14; "": any
 
-// terms are the words of a search, all of which have to be there: in names, numbers,
-// titles or comments. Those of digits are looked for in numbers as they are dialled.
-type terms []string
-
-func termsOf(text string) terms {
-	return strings.FieldsFunc(strings.ToLower(text), unicode.IsSpace)
+	since fax.Millis
+	after *fax.Place
+	page  string // where the list goes on, by placeText
 }
 
-func (t terms) fit(x row) bool {
-	text := strings.ToLower(strings.Join([]string{x.Name, x.More, x.Said, x.Number}, "\n"))
-	digits := fax.Digits(x.Number)
-	for _, word := range t {
-		number := strings.Map(func(r rune) rune {
-			if strings.ContainsRune(" -/.()+", r) {
-				return -1
-			}
-			return r
-		}, word)
-		if !strings.Contains(text, word) && !(len(number) > 2 && strings.Trim(number, "0123456789") == "" && strings.Contains(digits, number)) {
-			return false
-		}
+func choiceOf(q url.Values) (c choice, err error) {
+	c = choice{Search: fax.Search{Words: strings.TrimSpace(q.Get("search")), Unassigned: q.Has("unassigned")}, From: q.Get("from"), Until: q.Get("until"), page: q.Get("after")}
+	if c.Until != "" && c.Until < c.From {
+		c.From, c.Until = c.Until, c.From
 	}
-	return true
+	if c.since, err = beginOfDay(c.From, 0); err != nil {
+		return c, err
+	}
+	end, err := beginOfDay(c.Until, 1)
+	if err != nil {
+		return c, err
+	}
+	if c.after, err = placeOf(c.page); c.after == nil && end != 0 {
+		c.after = &fax.Place{At: end}
+	}
+	return c, err
 }
 
-// search is the faxes of a drawer that fit, and from where on it is to go on; nil: it has
-// been through all.
-func (r *request) search(at cabinet, d fax.Drawer, after *fax.Place, t terms) (found []row, next *fax.Place, err error) {
-	until := time.Now().Add(searchTime)
-	for {
-		rows, err := r.list(at, d, after, searchPage)
-		if err != nil {
-			return nil, nil, err
-		}
-		for _, x := range rows {
-			after = &fax.Place{At: x.At, ID: x.ID}
-			if !t.fit(x) {
-				continue
-			}
-			if found = append(found, x); len(found) == listed {
-				return found, after, nil
-			}
-		}
-		switch {
-		case len(rows) < searchPage:
-			return found, nil, nil
-		case time.Now().After(until):
-			return found, after, nil
+// beginOfDay is when the day begins that is some days later than a chosen one; 0 without one.
+func beginOfDay(day string, later int) (fax.Millis, error) {
+	if day == "" {
+		return 0, nil
+	}
+	t, err := time.ParseInLocation(time.DateOnly, day, time.Local)
+	if err != nil || t.Year() <= 1970 {
+		return 0, fax.Errorf(fax.Invalid, "%.20q is no day on which there can be faxes. Write it as 2026-12-14.", day)
+	}
+	return fax.At(t.AddDate(0, 0, later)), nil
+}
+
+// Narrow reports whether faxes are left out.
+func (c choice) Narrow() bool { return c.query("") != "" }
+
+// query is the end of an address that has the same choice, from a page on.
+func (c choice) query(page string) string {
+	q := url.Values{}
+	for name, value := range map[string]string{"search": c.Words, "from": c.From, "until": c.Until, "after": page} {
+		if value != "" {
+			q.Set(name, value)
 		}
 	}
+	if c.Unassigned {
+		q.Set("unassigned", "1")
+	}
+	if len(q) == 0 {
+		return ""
+	}
+	return "?" + q.Encode()
 }

@@ -1,14 +1,32 @@
 package web
 
-import "testing"
+import (
+	"net/http"
+	"strings"
+	"testing"
+	"time"
 
-func TestFit(t *testing.T) {
-	x := row{Name: "Wexmoor County Court", Number: "+44 1632 960 402", More: "2 pages", Said: "ana: Answer is due on Friday"}
-	for words, want := range map[string]bool{
-		"court": true, "COURT friday": true, "960402": true, "1632-960": true, "court monday": false, "999": false, "": true,
-	} {
-		if got := termsOf(words).fit(x); got != want {
-			t.Errorf("%q: %v", words, got)
+	"github.com/faxmesh/faxmesh/clientlib/fax"
+)
+
+// The desk is asked for what the address says, and the links of the list keep it.
+func TestChoice(t *testing.T) {
+	b, o := open(t)
+	b.signIn()
+	day := func(n int) fax.Millis { return fax.At(time.Date(2026, 3, n, 0, 0, 0, 0, time.Local)) }
+	for _, days := range []string{"from=2026-03-04&until=2026-03-06", "until=2026-03-04&from=2026-03-06"} {
+		page := b.get("/all/received?search=+court+&unassigned=1&" + days).Body.String()
+		if o.search != (fax.Search{Words: "court", Unassigned: true}) || o.filter.Since != day(4) || o.filter.After.Or0().At != day(7) {
+			t.Errorf("%s: the desk is asked for %+v, %+v", days, o.search, o.filter)
 		}
+		if !strings.Contains(page, "/all/received/in1?from=2026-03-04&amp;search=court&amp;unassigned=1&amp;until=2026-03-06") {
+			t.Errorf("%s: opening a fax loses the search", days)
+		}
+	}
+	if b.get("/received?until=2026-03-06&after=5-x"); o.filter.After.Or0() != (fax.Place{At: 5, ID: "x"}) {
+		t.Errorf("the second page begins at %v", o.filter.After)
+	}
+	if w := b.get("/received?from=Monday"); w.Code != http.StatusUnprocessableEntity {
+		t.Errorf("what is no day: %d", w.Code)
 	}
 }

@@ -30,6 +30,8 @@ type Config struct {
 	// Node is the name of this one, Site what stands beside the name of the product.
 	Node string
 	Site string
+	// Visitors says that people without an account may sign in.
+	Visitors bool
 	// NewID makes ids that nobody else makes.
 	NewID func() string
 	// Scratch is a directory for pages that are being looked at.
@@ -107,7 +109,7 @@ func (s *Server) Handler() http.Handler {
 	mux := http.NewServeMux()
 	mux.Handle("GET /static/{file}", assets)
 	s.health(mux)
-	mux.Handle(api.Base+"/", api.Handler(api.Config{Who: s.program, NewID: s.cfg.NewID, Log: s.cfg.Log}))
+	mux.Handle(api.Base+"/", api.Handler(api.Config{Who: s.program, PDF: s.pdf, NewID: s.cfg.NewID, Log: s.cfg.Log}))
 	mux.HandleFunc("GET /sign-in", s.signInPage)
 	mux.HandleFunc("POST /sign-in", s.signIn)
 	s.roaming(mux)

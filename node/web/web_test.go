@@ -36,6 +36,10 @@ type office struct {
 	viewed  []string
 	said    []fax.Comment
 	profile fax.Profile
+	doubts  []fax.Doubt
+	cut     bool
+	filter  fax.InboxFilter // of the last list
+	search  fax.Search
 	listed  string // whom the address book has at the number of a received fax
 }
 
@@ -87,7 +91,10 @@ const hostile = `<script>alert("x")</script>`
 
 var in = fax.ReceivedFax{ID: "in1", Name: hostile, Caller: "0301", At: 1e12, Fax: fax.Document{Hash: strings.Repeat("a", 64), Pages: 1}, Unseen: true}
 
-func (o *office) Received(context.Context, fax.InboxFilter) ([]fax.ReceivedFax, error) {
+func (o *office) CutOff() bool                         { return o.cut }
+func (o *office) MayTake(context.Context, string) bool { return false }
+func (o *office) FindReceived(_ context.Context, f fax.InboxFilter, s fax.Search) ([]fax.ReceivedFax, error) {
+	o.filter, o.search = f, s
 	return []fax.ReceivedFax{in}, nil
 }
 func (o *office) ReceivedFax(_ context.Context, id string) (fax.ReceivedFax, error) {
@@ -505,7 +512,7 @@ func (o *office) TestNumber(_ context.Context, number string) (fax.NumberTest, e
 func (o *office) Activity(context.Context, fax.ActivityFilter) ([]fax.Activity, uint64, error) {
 	return []fax.Activity{{Seq: 9, Who: hostile, What: "login"}}, 8, nil
 }
-func (o *office) Jobs(context.Context, fax.JobFilter) ([]fax.Job, error) {
+func (o *office) FindJobs(context.Context, fax.JobFilter, string) ([]fax.Job, error) {
 	return []fax.Job{{ID: "j1", Number: "0302", State: fax.Queued}}, nil
 }
 

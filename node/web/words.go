@@ -132,6 +132,9 @@ func failedLook(j fax.Job) look {
 		l.Label = "Send again"
 	}
 	l.Text, l.Head = short(int(code)), fmt.Sprintf("Not sent: %s.", lower(cause(int(code))))
+	if before := j.Effort.Deadline(); before != 0 && j.Updated >= before && code != status.Unseen && code != status.MayHaveArrived {
+		l.Text, l.Head, l.More = "Not sent in time", "Not sent in time.", sentence(j.Reason)
+	}
 	if j.Confirmed > 0 && left > 0 && code != status.MayHaveArrived {
 		l.Text = fmt.Sprintf("Cut off after %d of %d pages", j.Confirmed, j.Fax.Pages)
 		l.Head = fmt.Sprintf("Only %d of %d pages arrived.", j.Confirmed, j.Fax.Pages)
@@ -264,7 +267,7 @@ func newsOf(e fax.Event) string {
 	case fax.EventFailed:
 		return fmt.Sprintf("Your fax to %s was not sent.", to)
 	case fax.EventComment:
-		return fmt.Sprintf("%s wrote a comment: %s", e.By, e.Text)
+		return "New comment by " + e.Text // which begins with the name
 	case fax.EventMessage:
 		return fmt.Sprintf("%s: %s", cmp.Or(e.By, "Message"), e.Text)
 	}

@@ -57,7 +57,9 @@ func TestExamplesOfTheAPI(t *testing.T) {
 	l := newLab(t)
 	env := l.program(t)
 	const ended = `until curl -s -H "$AUTH" "$API/faxes/invoice-4711" | jq -e '.state == "sent"'; do sleep 0.1; done` + "\n"
+	const came = `until curl -s -H "$AUTH" "$API/faxes/received?all=1" | jq -e '.items[0]'; do sleep 0.1; done` + "\n"
 	examples = strings.NewReplacer(
+		"# What has come in", came+"# What has come in",
 		"API=http://127.0.0.1:7480/api/v1\n", "",
 		"+45 33 12 34 56", own,
 		"# What became of it", ended+"# What became of it",
@@ -73,9 +75,12 @@ func TestExamplesOfTheAPI(t *testing.T) {
 	if err != nil || !strings.Contains(string(said), `"sent"`) {
 		t.Fatalf("%v\n%s", err, said)
 	}
-	if receipt, err := os.ReadFile(l.path("receipt.pdf")); err != nil || !strings.HasPrefix(string(receipt), "%PDF") {
-		t.Errorf("the receipt is %.80q, %v", receipt, err)
+	for _, name := range []string{"receipt.pdf", "preview.pdf", "received.pdf"} {
+		if file, err := os.ReadFile(l.path(name)); err != nil || !strings.HasPrefix(string(file), "%PDF") {
+			t.Errorf("%s is %.80q, %v", name, file, err)
+		}
 	}
+	l.done(t, "faxmesh", "admin", "activity", "verify", l.path("activity.jsonl"))
 }
 
 // TestGeneratedClient: a client in TypeScript that a public generator has made of the

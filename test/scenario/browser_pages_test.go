@@ -28,16 +28,23 @@ func (b *browser) dark(on bool) {
 	}))
 }
 
-// everywhere holds a page, with all that can be folded out, against what people with a
-// handicap need: on a desk and a telephone, by day and by night.
+// everywhere is onAllScreens of the page at an address.
 func (b *browser) everywhere(path string) {
 	b.t.Helper()
+	b.open(path)
+	b.onAllScreens()
+}
+
+// onAllScreens holds the page as it is, with all that can be folded out, against what people with a
+// handicap need: on a desk and a telephone, by day and by night.
+func (b *browser) onAllScreens() {
+	b.t.Helper()
+	path := b.script("location.pathname + location.search")
 	for _, width := range []int64{1280, 390} {
 		for _, dark := range []bool{false, true} {
 			b.dark(dark)
 			b.do("choose a width", chromedp.EmulateViewport(width, 800))
-			b.open(path)
-			if wide := b.script("document.querySelectorAll('main details').forEach(d => d.open = true); String(document.documentElement.scrollWidth)"); wide != fmt.Sprint(width) {
+			if wide := b.script("document.querySelectorAll('main details:not(.drop)').forEach(d => d.open = true); String(document.documentElement.scrollWidth)"); wide != fmt.Sprint(width) {
 				b.t.Errorf("%s is %s wide on a screen of %d", path, wide, width)
 			}
 			b.accessible(fmt.Sprintf("%s at %d, dark %v", path, width, dark))

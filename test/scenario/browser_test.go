@@ -101,15 +101,18 @@ func (b *browser) accessible(where string) {
 	if path == "" {
 		return
 	}
-	axe, err := os.ReadFile(path)
-	if err != nil {
-		b.t.Fatal(err)
+	if b.script("typeof axe") == "undefined" {
+		axe, err := os.ReadFile(path)
+		if err != nil {
+			b.t.Fatal(err)
+		}
+		b.script(string(axe) + "\n;''")
 	}
 	var found []struct {
 		ID, Help string
 		Nodes    []struct{ HTML string }
 	}
-	if err := json.Unmarshal([]byte(b.script(string(axe)+"\n;axe.run().then(r => JSON.stringify(r.violations))")), &found); err != nil {
+	if err := json.Unmarshal([]byte(b.script("axe.run({resultTypes: ['violations']}).then(r => JSON.stringify(r.violations))")), &found); err != nil {
 		b.t.Fatal(err)
 	}
 	for _, v := range found {

@@ -20,8 +20,8 @@ function say(text) {
   silence = setTimeout(end, 10000);
 }
 
-async function load(address) {
-  const answer = await fetch(address, { headers: { Accept: "text/html" } });
+async function load(address, headers = {}) {
+  const answer = await fetch(address, { headers: { Accept: "text/html", ...headers } });
   if (answer.status === 401) { location.reload(); return null; }
   if (!answer.ok) throw new Error(await answer.text());
   return new DOMParser().parseFromString(await answer.text(), "text/html");
@@ -29,18 +29,24 @@ async function load(address) {
 
 // The list is made new from what the server has. Nothing moves under the eyes of
 // somebody who has scrolled: a button says how much is new.
-let due, again = false, busy = false, looked = 0;
+let due, again = false, busy = false, rested = 0;
 function refresh() {
   clearTimeout(due);
   due = setTimeout(async () => {
     if (busy) { again = true; return; }
     busy = true;
-    looked = performance.now();
-    try { take(await load(location.href)); } catch { /* the next news try it again */ }
+    const begun = performance.now(), address = location.href;
+    try {
+      const fresh = await load(address, { "X-Unasked": "1" });
+      // The first news at once, many together: the longer the server takes, the longer it is left alone.
+      rested = performance.now() + (document.hidden ? 2000 : Math.min(2000, performance.now() - begun));
+      if (address === location.href) take(fresh); else again = true;
+    } catch { /* the next news try it again */ }
     busy = false;
     if (again) { again = false; refresh(); }
-  }, Math.max(0, looked + 200 - performance.now())); // the first news at once, many together
+  }, Math.max(0, rested - performance.now()));
 }
+if (one("[data-live]")) setInterval(() => { if (!document.hidden) refresh(); }, 2000); // servers and lines send no news
 
 function take(fresh) {
   if (!fresh) return;
@@ -51,12 +57,15 @@ function take(fresh) {
     all("details", now).forEach((d, i) => { const n = all("details", next)[i]; if (n) n.open = d.open; });
     if (now.innerHTML !== next.innerHTML) now.replaceChildren(...next.childNodes);
   }
-  swap(one(".page .servers"), one(".page .servers", fresh));
+  for (const part of ["[data-live]", ".side .comments ul"]) swap(one(part), one(part, fresh));
+  const cut = one("#cut", fresh);
+  if (!cut) one("#cut")?.remove(); else if (!one("#cut")) one(".content")?.prepend(cut);
   const rows = one("#rows"), next = one("#rows", fresh);
   if (rows && next) takeRows(rows, next);
   const pane = one("#pane"), other = one("#pane", fresh);
   if (pane && other && pane.dataset.fax === other.dataset.fax) {
     for (const part of [".scroll", ".comments ul"]) swap(one(part, pane), one(part, other));
+    if (!one("#take", other)) one("#take")?.remove();
   } else if (!pane && other) one(".panes").replaceChildren(other);
 }
 
@@ -87,7 +96,7 @@ function takeRows(rows, next) {
   rows.replaceChildren(...next.childNodes);
   if (chosen) mark(document.getElementById(chosen));
   if (focused) document.getElementById(focused)?.firstElementChild.focus({ preventScroll: true });
-  sift();
+  if (!one("[data-asks]")) sift();
 }
 
 // News. The browser comes again by itself, and names the last event that it had.
@@ -107,7 +116,22 @@ function listen() {
 
 // On the desktop, if the person has allowed that, while the page is not looked at.
 function tell(n) {
-  if (n.text && document.hidden && "Notification" in window && Notification.permission === "granted") new Notification("faxmesh", { body: n.text, tag: n.fax });
+  if (n.text && !document.hasFocus() && "Notification" in window && Notification.permission === "granted") new Notification("faxmesh", { body: n.text, tag: n.fax });
+}
+
+const desktop = one("#desktop");
+if (desktop && "Notification" in window) {
+  const show = permission => {
+    one("p", desktop).textContent = {
+      default: "We can tell you the news while you work in another window.",
+      granted: "News appear on the desktop while you work in another window. Keep this page open.",
+      denied: "This browser does not let us show news on the desktop. You can change that in its settings for this site.",
+    }[permission];
+    one(".tools", desktop).hidden = permission !== "default";
+  };
+  one("button", desktop).onclick = () => Notification.requestPermission().then(show);
+  show(Notification.permission);
+  desktop.hidden = false;
 }
 
 // The list: a link for each fax.
@@ -130,7 +154,6 @@ async function open(a) {
     const fresh = await load(a.href + (a.search ? "&" : "?") + "glance=1"); // whoever only passes by has not read it
     if (!fresh || location.pathname !== new URL(a.href).pathname) return;
     one(".panes").replaceChildren(...one(".panes", fresh).childNodes);
-    for (const d of ["forward", "correct"]) one("#" + d)?.replaceWith(one("#" + d, fresh));
     one(".split").classList.add("open");
     if (a.parentElement.classList.contains("new")) reading = setTimeout(async () => { await fetch(`/fax/${id}/seen`, { method: "POST" }); refresh(); }, 1000);
   } catch (e) { say(e.message); }
@@ -141,7 +164,23 @@ function step(by) {
   if (next && next !== chosen()) { next.focus(); open(next); }
 }
 
-// The search looks through what the list shows.
+// Faxes are searched by the server while somebody types.
+let typed;
+function search(form) {
+  clearTimeout(typed);
+  typed = setTimeout(async () => {
+    history.replaceState(null, "", form.action + "?" + new URLSearchParams([...new FormData(form)].filter(([, value]) => value)));
+    const address = location.href, rows = one("#rows");
+    rows.ariaBusy = "true";
+    try {
+      const fresh = await load(address);
+      if (fresh && address === location.href) for (const part of ["#rows", ".panes"]) one(part).replaceChildren(...one(part, fresh).childNodes);
+    } catch (e) { say(e.message); }
+    rows.ariaBusy = null;
+  }, 200);
+}
+
+// Other lists show those of their rows that fit, until Enter asks the server.
 function sift() {
   const words = (one("#search")?.value || "").toLowerCase().split(/\s+/).filter(Boolean);
   for (const row of all(".row")) {
@@ -150,7 +189,7 @@ function sift() {
   }
   all(".rows h2").forEach(h => h.hidden = !one(".row:not([hidden])", h.nextElementSibling));
 }
-document.addEventListener("input", e => { if (e.target.id === "search") sift(); });
+document.addEventListener("input", e => { if ("asks" in e.target.dataset) search(e.target.form); else if (e.target.id === "search") sift(); });
 
 document.addEventListener("click", e => {
   const b = e.target.closest("button, a, summary");
@@ -160,11 +199,20 @@ document.addEventListener("click", e => {
   if (b.matches(".row > a") && !phone.matches && !e.ctrlKey && !e.metaKey && !e.shiftKey && e.button === 0) { e.preventDefault(); open(b); }
   if (b.hash === "#menu" && location.hash === "#menu") { e.preventDefault(); history.back(); }
   if ("back" in d && history.length > 1) { e.preventDefault(); history.back(); }
-  if (d.opens) one("#" + d.opens).showModal();
-  if ("close" in d) b.closest("dialog").close();
-  if ("print" in d) print();
+  if (b.hasAttribute("commandfor") && !("command" in b)) one("#" + b.getAttribute("commandfor")).showModal(); // newer browsers do it themselves
+  if ("print" in d) printPages();
 });
 addEventListener("popstate", () => location.reload());
+
+// Every page has to be here before it is printed. A sent fax shows small ones: it is opened large.
+async function printPages() {
+  if (one("#pane .strip")) return location.assign(`/fax/${one("#pane").dataset.fax}#print`);
+  const whole = await Promise.all(all(".sheet img").map(img => img.complete ? img.naturalWidth > 0 : new Promise(came => {
+    Object.assign(img, { loading: "eager", onload: () => came(true), onerror: () => came(false) });
+  })));
+  if (whole.every(Boolean)) print(); else say("A page is missing, so nothing was printed. Open the fax again.");
+}
+if (location.hash === "#print") { history.replaceState(null, "", location.pathname); printPages(); }
 
 // Keys. Letters can be switched off (WCAG 2.1.4); they never work while somebody types.
 const letters = one("#letters");
@@ -187,7 +235,7 @@ addEventListener("keydown", e => {
   if (letters && !letters.checked) return;
   const pane = one("#pane"), does = {
     j: () => step(1), k: () => step(-1), "/": () => one("#search")?.focus(), n: () => location.href = "/new",
-    f: () => one("#forward")?.showModal(), c: () => one(".comments input")?.focus(), p: () => print(),
+    f: () => one("#forward")?.showModal(), c: () => one(".comments input")?.focus(), p: printPages, t: () => one("#take button")?.click(),
     u: () => one("form[action$='/unseen'] button", pane || document)?.click(), "?": () => one("#keys")?.showModal(),
   }[e.key];
   if (does) { e.preventDefault(); does(); }

@@ -6,7 +6,9 @@ const made = (tag, text, set = {}) => { const e = document.createElement(tag); i
 
 const form = one("#form"), to = one("#to");
 if (form) {
-  one("#zone").value = -new Date().getTimezoneOffset();
+  form.addEventListener("formdata", ({ formData: d }) => { // summer time may begin before the chosen day
+    d.set("zone", -(d.get("when") === "now" ? new Date() : new Date(d.get("day") + "T" + d.get("hour"))).getTimezoneOffset());
+  });
   const hidden = (name, value) => made("input", "", { type: "hidden", name, value });
 
   // Receivers: what the person chooses becomes a label with its number.
@@ -116,17 +118,17 @@ if (form) {
     const answer = await fetch("/preview", { method: "POST", body: new FormData(form) }).catch(() => null);
     if (mine !== drawn || !answer) return;
     if (!answer.ok) { note.textContent = (await answer.text()).trim(); one("#preview").replaceChildren(); return; }
-    const { pages, notes } = await answer.json(), n = pages.length, many = all(".pill").length;
+    const { pages, minutes, notes } = await answer.json(), n = pages.length, many = all(".pill").length;
     one("#preview").replaceChildren(...pages.map(p => {
       const f = made("figure", "", { className: "sheet" });
       f.append(made("img", "", { src: p.picture, alt: "Page " + p.number, loading: "lazy", width: 1728, height: 2292 }), made("figcaption", `Page ${p.number} of ${n}`));
       return f;
     }));
     note.textContent = [n === 1 ? "1 page" : n + " pages", ...notes].join(". ");
-    sum.textContent = (n === 1 ? "1 page" : n + " pages") + (many > 1 ? ` to ${many} receivers` : "");
+    sum.textContent = (n === 1 ? "1 page" : n + " pages") + (minutes === 1 ? ", about 1 minute" : `, about ${minutes} minutes`) + (many > 1 ? ` for each of ${many} receivers` : "");
   };
   form.addEventListener("change", e => { if (e.target !== file && e.target !== to) look(); });
-  const later = () => { const on = one("[name=when]:checked").value === "later"; one("#later").hidden = !on; one("#go").textContent = on ? "Send later" : "Send"; };
+  const later = () => { const when = one("[name=when]:checked").value; one("#later").hidden = when === "now"; one("#go").textContent = when === "later" ? "Send later" : "Send"; };
   all("[name=when]").forEach(r => r.addEventListener("change", later));
   const cover = () => { one("#cover-text").hidden = !one("#cover").checked; };
   one("#cover").addEventListener("change", cover);

@@ -19,9 +19,15 @@ if (form) {
     one("#form h1").after(box);
     box.scrollIntoView({ block: "nearest" });
   };
-  const send = async again => {
+  // Nothing is sent before the person has answered the server's questions about the numbers.
+  const ask = page => {
+    one("#questions").replaceWith(new DOMParser().parseFromString(page, "text/html").querySelector("#questions"));
+    one("#questions .box input").focus();
+  };
+  const send = async (again, answers = []) => {
     if (sending) return;
     const data = new FormData(form);
+    answers.forEach(a => data.append("confirm", a));
     sending = form.inert = go.disabled = true; // it stays as it is handed in
     wrong("");
     for (let answer, end = Date.now() + patience; sending; again = true) {
@@ -31,15 +37,16 @@ if (form) {
       const unsure = answer?.status === 503; // the servers do not agree now, and may have it all the same
       if (!answer || unsure && Date.now() < end) { await new Promise(then => setTimeout(then, 1000)); continue; }
       sending = form.inert = go.disabled = false;
+      if (answer.status === 428) return ask(await answer.text());
       order.value = `${own}-${++tries}`; // what is changed now is another order
       wrong((await answer.text()).trim() + (unsure ? " Look under Pending before you send this fax again: it may be there." : ""));
     }
   };
   form.addEventListener("submit", e => { e.preventDefault(); send(false); });
-  form.addEventListener("leave", ({ detail }) => { if (sending) detail.order = order.value; });
+  form.addEventListener("leave", ({ detail }) => { if (sending) Object.assign(detail, { order: order.value, answers: new FormData(form).getAll("confirm") }); });
   form.addEventListener("come", ({ detail }) => {
     if (!detail.order) return;
     order.value = detail.order;
-    if (!one(".files .error")) send(true);
+    if (!one(".files .error")) send(true, detail.answers);
   });
 }

@@ -1,0 +1,155 @@
+package web
+
+import (
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/faxmesh/faxmesh/clientlib/fax"
+)
+
+// draft is a new fax as the form has it.
+type draft struct {
+	To       []string // numbers and names, as typed
+	Names    []string // of the receivers, where the address book has told them
+	Uploads  []string
+	Titles   []string // names of the files
+	Cover    bool
+	Subject  string
+	Message  string
+	When     string // "later", "before", or now
+	Day      string
+	Hour     string
+	Sharp    bool   // as fine as the receiver takes
+	Only     string // pages
+	Zone     int    // minutes east of UTC
+	Zoned    bool   // the browser has said it; without script it does not
+	Urgent   bool
+	Password string   // of the files
+	Confirm  []string // answers to questions
+	Order    string   // its id: the same one twice is one fax
+	Again    bool     // the answer of a server was lost
+}
+
+func (d *draft) set(name, value string) {
+	if value == "" {
+		return
+	}
+	switch name {
+	case "to":
+		for _, one := range strings.FieldsFunc(value, func(r rune) bool { return r == ';' || r == '\n' }) {
+			if one = strings.TrimSpace(one); one != "" {
+				d.To, d.Names = append(d.To, one), append(d.Names, "")
+			}
+		}
+	case "receiver": // by script: the number, and the name after a line end
+		number, person, _ := strings.Cut(value, "\n")
+		d.To, d.Names = append(d.To, number), append(d.Names, person)
+	case "upload":
+		d.Uploads = append(d.Uploads, value)
+	case "title":
+		d.Titles = append(d.Titles, value)
+	case "cover":
+		d.Cover = true
+	case "subject":
+		d.Subject = value
+	case "message":
+		d.Message = value
+	case "when":
+		d.When = value
+	case "urgent":
+		d.Urgent = true
+	case "confirm":
+		d.Confirm = append(d.Confirm, value)
+	case "day":
+		d.Day = value
+	case "hour":
+		d.Hour = value
+	case "sharp":
+		d.Sharp = true
+	case "only":
+		d.Only = value
+	case "order":
+		d.Order = value
+	case "again":
+		d.Again = true
+	case "zone":
+		zone, err := strconv.Atoi(value)
+		d.Zone, d.Zoned = zone, err == nil
+	}
+}
+
+// file is one that the server has already.
+type file struct{ ID, Name string }
+
+// Files are those of the form, for the form.
+func (d draft) Files() (all []file) {
+	for i, id := range d.Uploads {
+		f := file{id, "Document " + strconv.Itoa(i+1)}
+		if i < len(d.Titles) {
+			f.Name = d.Titles[i]
+		}
+		all = append(all, f)
+	}
+	return all
+}
+
+// order is what all receivers get.
+func (d draft) order() (o fax.Order, err error) {
+	if len(d.Uploads) == 0 {
+		if !d.Cover || d.Subject == "" && d.Message == "" {
+			return o, fax.Errorf(fax.Invalid, "choose a file to send")
+		}
+		return o, fax.Errorf(fax.Invalid, "a cover page does not go alone: choose a file to send with it")
+	}
+	o.Upload, o.More, o.Password = d.Uploads[0], d.Uploads[1:], d.Password
+	if o.Title = d.Subject; o.Title == "" && len(d.Titles) > 0 {
+		o.Title = d.Titles[0]
+	}
+	for len(o.Title) > fax.MaxTitle {
+		o.Title = strings.ToValidUTF8(o.Title[:fax.MaxTitle], "")
+	}
+	if d.Cover {
+		_, east := time.Now().In(d.zone()).Zone()
+		o.Cover = &fax.Cover{Subject: d.Subject, Comments: d.Message, Zone: east / 60}
+	}
+	if d.Sharp || d.Only != "" {
+		o.Layout = &fax.Layout{Pages: d.Only}
+		if d.Sharp {
+			o.Layout.Resolution = "superfine"
+		}
+	}
+	return o, nil
+}
+
+// zone is the person's, or the server's if that is not known.
+func (d draft) zone() *time.Location {
+	if !d.Zoned {
+		return time.Local
+	}
+	return time.FixedZone("", d.Zone*60)
+}
+
+// schedule says in an order when it goes out, and how soon it must arrive.
+func (d draft) schedule(o *fax.Order, now time.Time) error {
+	var e fax.Effort
+	if d.Urgent {
+		e.Priority = fax.Urgent
+	}
+	at, err := time.ParseInLocation("2006-01-02 15:04", d.Day+" "+d.Hour, d.zone())
+	switch {
+	case d.When != "later" && d.When != "before":
+	case err != nil:
+		return fax.Errorf(fax.Invalid, "choose the day and the time")
+	case d.When == "later":
+		o.NotBefore = fax.At(at)
+	case at.Before(now) && !d.Again:
+		return fax.Errorf(fax.Invalid, "the time before which the fax must arrive is over; choose a later one")
+	default:
+		e.Before = fax.At(at)
+	}
+	if e != (fax.Effort{}) {
+		o.Effort = &e
+	}
+	return nil
+}

@@ -1,0 +1,109 @@
+//go:build linux
+
+package scenario
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/chromedp/chromedp"
+
+	"github.com/faxmesh/faxmesh/test/ground"
+)
+
+func (b *browser) write(selector, text string) {
+	b.t.Helper()
+	b.do("write "+text, chromedp.SendKeys(chromedp.CSS(selector), text))
+}
+
+// compose fills in a new fax, and waits for its pages.
+func (b *browser) compose(to, file string) {
+	b.t.Helper()
+	b.open("/new")
+	b.write("#to", to+"\r")
+	b.do("choose a file", chromedp.SetUploadFiles(chromedp.ID("file"), []string{file}), chromedp.WaitVisible(chromedp.CSS("#preview img")))
+}
+
+// TestBrowserDay: a visitor sends a fax and fetches its receipt. A clerk takes it, comments
+// on it, finds it again, hands it on to a new number and deletes it.
+func TestBrowserDay(t *testing.T) {
+	t.Parallel()
+	ground.Long(t, "the tests of node/web")
+	tab := browsers(t)
+	l := newLab(t)
+	l.env = []string{"NCFX_WEB_ADDRESS=" + l.ip, "NCFX_WEB_PORT=7480", "NCFX_NETWORK_ALLOWAUTOACCOUNTCREATION=1"}
+	l.exchange(t, lineSpeed)
+	north := l.found(t, "north", own, "0202")
+	if err := north.login(t, "admin", adminPassword).SetClusterSetting(t.Context(), "new-numbers", "twice"); err != nil {
+		t.Fatal(err)
+	}
+	letter := l.file(t, "referral.txt", []byte("Dear colleagues,\n"))
+
+	b := tab("http://"+l.ip+":7480", 1280, 800)
+	b.open("/")
+	b.sees("Sign in as a visitor")
+	b.onAllScreens()
+	b.signIn("guest", "battery staple")
+	b.compose(own, letter)
+	b.sees("1 page, about 1 minute")
+	b.press("[value=before]", "#day")
+	b.press("#go", "#rows")
+	b.open("/sent?search=referral")
+	b.sees("Must arrive before")
+	if got := b.script("fetch(document.querySelector('[href$=\"receipt.pdf\"]').href).then(r => r.text())"); !strings.HasPrefix(got, "%PDF") {
+		t.Errorf("the receipt is %.80q", got)
+	}
+	b.onAllScreens()
+	b.compose("0555 0102", letter)
+	b.press("#go", "#confirm-0")
+	b.onAllScreens()
+	b.write("#confirm-0", "0555 0120\r")
+	b.sees("The two numbers differ")
+	b.write("#confirm-0", "05550102")
+	b.press("#go", "#rows")
+	b.open("/me")
+	b.sees("Signing out deletes your account")
+	b.sees("on the desktop")
+	b.press("[action='/sign-out'] button", "#who")
+
+	b.signIn("admin", adminPassword)
+	b.everywhere("/admin")
+	b.everywhere("/admin/activity")
+	b.everywhere("/all/received?unassigned=1")
+	b.press("#take button", ".nothing")
+	b.open("/received")
+	b.write(".comments input", "For Dr Müller")
+	b.press(".comments button", ".comments li")
+	b.write(".comments input", "Done")
+	b.press(".comments button", ".comments li + li")
+	b.write("#search", "muller court")
+	b.sees("No fax fits")
+	b.onAllScreens()
+	b.write("#search", strings.Repeat("\b", len("court")))
+	b.sees("For Dr Müller")
+	b.press("[aria-label='Open large']", ".thumbs")
+	b.onAllScreens()
+	b.press("[commandfor=forward]", "#forward-to")
+	b.onAllScreens()
+	b.write("#forward-to", "0555 0199")
+	b.press("#forward .main", "#confirm-0")
+	b.onAllScreens()
+	b.write("#confirm-0", "0555 0199")
+	b.press("main .main", ".thumbs")
+
+	b.open("/book/new-entry")
+	b.write("#name", "County Court")
+	b.write("[name=number]", "0555-0199")
+	b.press(".entry .main", ".pane-head .main")
+	b.open("/failed?search=laboratory")
+	b.sees("No fax fits")
+	b.open("/failed?search=county")
+	b.sees("0555 0199")
+	b.onAllScreens()
+
+	b.open("/received")
+	b.press(".drop summary", "[commandfor=delete]")
+	b.press("[commandfor=delete]", "#delete .delete")
+	b.accessible("the question before a fax is deleted")
+	b.press("#delete .delete", ".nothing")
+}

@@ -58,7 +58,7 @@ func (b *clusterBench) start(ctx context.Context) ([]bar, error) {
 	defer n.proc.kill()
 	took := time.Since(begun)
 	time.Sleep(settleBefore) // what it does first, it has begun
-	memory, err := residentMiB(n.proc.cmd.Process.Pid)
+	memory, err := residentMiB(n.proc.cmd.Process.Pid, "VmRSS")
 	if err != nil {
 		return nil, err
 	}
@@ -82,16 +82,16 @@ func (b *clusterBench) stillThere(ctx context.Context, c *nodes) error {
 	return err
 }
 
-// residentMiB is what the process takes of the memory now (proc(5)), with the
-// pages of its files that it has mapped.
-func residentMiB(pid int) (float64, error) {
+// residentMiB is what the process takes of the memory now (proc(5)): VmRSS has the
+// pages of the files that it has mapped, RssAnon has not.
+func residentMiB(pid int, field string) (float64, error) {
 	status, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", pid))
 	if err != nil {
 		return 0, err
 	}
-	found := regexp.MustCompile(`VmRSS:\s+(\d+) kB`).FindSubmatch(status)
+	found := regexp.MustCompile(field + `:\s+(\d+) kB`).FindSubmatch(status)
 	if found == nil {
-		return 0, errors.New("no VmRSS")
+		return 0, errors.New("no " + field)
 	}
 	kib, err := strconv.Atoi(string(found[1]))
 	return float64(kib) / 1024, err
@@ -193,14 +193,23 @@ func (f *filler) propose(ctx context.Context, batch ledger.Import) (err error) {
 
 func recordID(i int) string { return fmt.Sprintf("record%09d", i) }
 
+// numberOf and nameOf are who has sent the fax of a record: no two have the same number.
+func numberOf(i int) string { return strconv.Itoa(10_000_000 + i*7919%89_999_999) }
+
+func nameOf(i int) string {
+	places := [...]string{"North", "Harbour", "Old Town", "Łódź", "Station Road", "County", "Südstadt"}
+	kinds := [...]string{"Laboratory", "Pharmacy", "Court", "Surgery", "Care Home"}
+	return places[i%len(places)] + " " + kinds[i%len(kinds)]
+}
+
 // recordOf is the commands that leave a record of a fax.
 func recordOf(i int) []ledger.Command {
 	at := fax.At(time.Unix(1_700_000_000, 0)) + fax.Millis(i)*1000
 	document := fax.Document{Hash: fmt.Sprintf("%x", sha256.Sum256(fmt.Append(nil, i))), Size: documentSize, Pages: 2}
 	id := recordID(i)
 	if i%jobEvery != 0 {
-		return []ledger.Command{ledger.Receive{Fax: fax.ReceivedFax{ID: id, Node: "north", Line: "line1", Called: "0301", Caller: "0401",
-			Remote: "+49 30 401", Fax: document, At: at, Details: "V.17 14400, ECM, MMR", Assigned: []string{"admin"}}}}
+		return []ledger.Command{ledger.Receive{Fax: fax.ReceivedFax{ID: id, Node: "north", Line: "line1", Called: "0301", Caller: "030" + numberOf(i),
+			Name: nameOf(i), Remote: "+49 30 " + numberOf(i), Fax: document, At: at, Details: "V.17 14400, ECM, MMR", Assigned: []string{"admin"}}}}
 	}
 	return []ledger.Command{
 		ledger.Submit{Job: fax.Job{ID: id, Owner: "admin", Number: "0401", Title: "letter.pdf", Source: document, Fax: document,

@@ -147,7 +147,7 @@ func (b *webBench) timed(c *http.Client, words string, paths func(i int) string)
 }
 
 // drawers measures lists and searches.
-func (b *webBench) drawers(context.Context) ([]bar, error) {
+func (b *webBench) drawers(ctx context.Context) ([]bar, error) {
 	c, err := b.signIn("admin")
 	if err != nil {
 		return nil, err
@@ -156,17 +156,43 @@ func (b *webBench) drawers(context.Context) ([]bar, error) {
 	if err != nil {
 		return nil, err
 	}
-	found, err := b.timed(c, "id=\"rows\"", func(i int) string {
-		return "/received?search=" + []string{"401", "nobody", "0401+page"}[i%3]
-	})
+	// Each of these finds the oldest fax and few others, so it goes through the whole drawer.
+	oldest := received(0)
+	number, id := numberOf(oldest), recordID(oldest)
+	if err := b.comment(ctx, id, "Answer is due on Friday"); err != nil {
+		return nil, err
+	}
+	searches := []string{"+49 30 " + number, number[2:], nameOf(oldest) + " " + number, "friday answer", "November 2023 due"}
+	search := func(i int) string { return "/received?search=" + url.QueryEscape(searches[i%len(searches)]) }
+	_, cold, err := b.get(c, search(0))
+	if err != nil {
+		return nil, err
+	}
+	found, err := b.timed(c, id, search)
+	if err != nil {
+		return nil, err
+	}
+	memory, err := residentMiB(b.all[0].proc.cmd.Process.Pid, "RssAnon")
 	if err != nil {
 		return nil, err
 	}
 	return []bar{
 		info("ms for the first page of a drawer, half", first.half),
-		atMost(fmt.Sprintf("ms for the first page of a drawer of %d faxes, 99 of 100", b.faxes), first.most, mostPage),
-		atMost("ms for a search in it, 99 of 100", found.most, mostSearch),
+		atMost(fmt.Sprintf("ms for the first page of a drawer, %d faxes in the cabinet, 99 of 100", b.faxes), first.most, mostPage),
+		info("s for the first search through all of it after a start", cold.Seconds()),
+		info("ms for a later search through all of it, half", found.half),
+		atMost("ms for a later search through all of it, 99 of 100", found.most, mostSearch),
+		info("MiB of the node then, without mapped files", memory),
 	}, nil
+}
+
+func (b *webBench) comment(ctx context.Context, id, text string) error {
+	s, err := b.login(ctx, 0)
+	if err != nil {
+		return err
+	}
+	defer s.Close()
+	return s.Comment(ctx, id, text)
 }
 
 // pictures measures pages of letters, each looked at for the first time.

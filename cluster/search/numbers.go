@@ -39,17 +39,27 @@ func (a Asker) numberIn(words []string) (n int) {
 	return n
 }
 
-// shorter are the digits of a typed number, and what is left of them where a fax has the
+// forms are the digits of a typed number, and what stands for them where a fax has the
 // number in another form: 030 555 is in +49 30 555, and the other way round.
-func (a Asker) shorter(typed string) []string {
-	const whole = 6 // digits of a number with its area code, at least; 0102 is the end of one
-	digits := digitsOf(typed)
-	if len(digits) < whole {
-		return []string{digits}
+func (a Asker) forms(typed string) []string {
+	const telling = 6 // digits that few numbers have by chance
+	digits, short := digitsOf(typed), significant(typed)
+	forms := []string{digits}
+	if len(short) >= telling {
+		forms[0] = short
 	}
-	forms := []string{significant(typed)}
-	if len(a.Home) > 0 && (strings.Contains(typed, "+") || strings.HasPrefix(digits, "00")) {
-		forms = append(forms, strings.TrimPrefix(forms[0], digitsOf(a.Home[0])))
+	if len(a.Home) == 0 {
+		return forms
+	}
+	country := digitsOf(a.Home[0])
+	rest, inland := strings.CutPrefix(short, country)
+	switch international := strings.Contains(typed, "+") || strings.HasPrefix(digits, "00"); {
+	case international && inland && len(rest) >= telling:
+		return append(forms, rest)
+	case international && inland:
+		return append(forms, short, "0"+rest)
+	case !international && short != digits:
+		return append(forms, country+short)
 	}
 	return forms
 }

@@ -80,7 +80,7 @@ func (a Asker) term(words []string) (t term, used int, err error) {
 	typed := strings.Join(words[:used], " ")
 	t.add(typed) // also of a date: it may be a birthday in a comment
 	if numeric(typed) {
-		for _, form := range a.shorter(typed) {
+		for _, form := range a.forms(typed) {
 			if len(form) >= leastDigits {
 				t.add(form)
 			}

@@ -66,9 +66,5 @@ func TextIn(data []byte, charset string) (string, error) {
 // say nothing.
 func lines(text string) string {
 	text = strings.ReplaceAll(text, "\x00", "")
-	text = strings.NewReplacer("\r\r\n", "\n", "\r\n", "\n").Replace(text)
-	if !strings.Contains(text, "\n") {
-		text = strings.ReplaceAll(text, "\r", "\n")
-	}
-	return text
+	return strings.NewReplacer("\r\r\n", "\n", "\r\n", "\n", "\r", "\n").Replace(text)
 }

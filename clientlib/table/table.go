@@ -13,6 +13,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"unicode"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/clientlib/intake"
@@ -105,7 +106,7 @@ func take(f *intake.File, as map[string]string, next lines) error {
 		case err != nil:
 			f.Fault(line, "the line is left out: %v", err)
 			continue
-		case strings.TrimSpace(strings.Join(row, "")) == "":
+		case !strings.ContainsFunc(strings.Join(row, ""), func(r rune) bool { return unicode.In(r, unicode.L, unicode.N) }): // empty, or a rule of dashes
 			continue
 		}
 		if len(f.Items) >= MaxRows {

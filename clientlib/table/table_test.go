@@ -56,6 +56,20 @@ func TestExcel(t *testing.T) {
 	}
 }
 
+// TestRowsAsTyped: line ends of several kinds in one file, and rows that only divide it.
+func TestRowsAsTyped(t *testing.T) {
+	for _, file := range []string{
+		"Name,Fax,Notes\rAnna,1,\"two\nlines\"\rBert,2,\r",
+		"Name,Fax\r\nAnna,1\rBert,2\n",
+		"Name,Fax\n----,---\nAnna,1\n***\nBert,2\n```\n",
+	} {
+		f, err := Read(strings.NewReader(file))
+		if err != nil || len(f.Faults) != 0 || len(f.Items) != 2 || f.Items[0].Entry.Name != "Anna" || f.Items[1].Entry.Name != "Bert" {
+			t.Errorf("%q: %+v, %v", file, f, err)
+		}
+	}
+}
+
 func TestRefused(t *testing.T) {
 	for _, file := range []string{"", "Anna,030 1\n", strings.Repeat("name,", MaxColumns) + "\n"} {
 		if _, err := Read(strings.NewReader(file)); err == nil || fax.KindOf(err) == fax.Internal {

@@ -76,8 +76,7 @@ function swap(now, next) {
 function takeRows(rows, next) {
   const known = new Map(all(".row", rows).map(r => [r.id, r]));
   const came = all(".row", next).filter(r => !known.has(r.id));
-  const gone = known.size + came.length !== all(".row", next).length;
-  if (rows.scrollTop > 40 && came.length && !gone) {
+  if (rows.scrollTop > 40 && came.length) {
     let button = one(".fresh", rows);
     if (!button) {
       button = document.createElement("button");
@@ -87,16 +86,29 @@ function takeRows(rows, next) {
     }
     button.textContent = came.length === 1 ? "1 new fax" : `${came.length} new faxes`;
     button.onclick = () => { rows.scrollTop = 0; takeRows(rows, next); };
-    for (const r of all(".row", next)) swap(known.get(r.id), r);
+    for (const r of all(".row", next)) swap(known.get(r.id), r.cloneNode(true)); // the button needs them still
     return;
   }
-  if (rows.innerHTML === next.innerHTML) return;
   const focused = document.activeElement?.closest(".row")?.id, chosen = one(".row > a[aria-current]", rows)?.parentElement.id;
   if (known.size) came.forEach(r => r.classList.add("came"));
-  rows.replaceChildren(...next.childNodes);
-  if (chosen) mark(document.getElementById(chosen));
+  if (chosen) mark(next.ownerDocument.getElementById(chosen));
+  merge(rows, next);
   if (focused) document.getElementById(focused)?.firstElementChild.focus({ preventScroll: true });
   if (!one("[data-asks]")) sift();
+}
+
+// merge makes a list like another one. Rows that are the same stay, with their pictures.
+function merge(now, next) {
+  const key = e => e.matches("ul") ? "rows of " + e.previousElementSibling?.textContent : e.id + e.innerHTML;
+  const there = new Map([...now.children].map(e => [key(e), e]));
+  const wanted = [...next.children].map(e => {
+    const same = there.get(key(e));
+    there.delete(key(e));
+    if (same?.matches("ul")) merge(same, e);
+    return same ?? e;
+  });
+  for (const e of [...now.children]) if (!wanted.includes(e)) e.remove();
+  wanted.forEach((e, i) => { if (now.children[i] !== e) now.insertBefore(e, now.children[i] ?? null); });
 }
 
 // News. The browser comes again by itself, and names the last event that it had.
@@ -139,7 +151,7 @@ const links = () => all(".row:not([hidden]) > a");
 const chosen = () => one(".row > a[aria-current]");
 function mark(row) {
   if (!row) return;
-  all(".row > a[aria-current]").forEach(a => a.removeAttribute("aria-current"));
+  all(".row > a[aria-current]", row.ownerDocument).forEach(a => a.removeAttribute("aria-current"));
   row.firstElementChild.setAttribute("aria-current", "true");
 }
 

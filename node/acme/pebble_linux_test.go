@@ -18,6 +18,8 @@ import (
 	"strconv"
 	"testing"
 	"time"
+
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 const name = "fax1.example"
@@ -121,6 +123,7 @@ func selfSigned(t *testing.T) *tls.Certificate {
 // TestSigned: the first browser gets a certificate that the authority has just signed, the
 // next start of the server has it still, and whoever asks for another name gets another one.
 func TestSigned(t *testing.T) {
+	ground.Long(t, "TestNotSigned, without an authority")
 	ln, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)

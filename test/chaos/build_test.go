@@ -11,6 +11,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 // clockReader writes the wall clock and what has elapsed, in nanoseconds, for
@@ -132,6 +134,7 @@ func TestOtherGo(t *testing.T) {
 // TestNextRelease: a next release can be made of this one: it compiles, and
 // sources that cannot be changed are told.
 func TestNextRelease(t *testing.T) {
+	ground.Long(t, "the tests of newer commands in cluster/ledger")
 	module, err := goSays("list", "-f", "{{.Dir}}", "-m")
 	if err != nil {
 		t.Fatal(err)

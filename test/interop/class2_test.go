@@ -5,10 +5,13 @@ package main
 import (
 	"sync"
 	"testing"
+
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 func TestClass2(t *testing.T) {
 	t.Parallel()
+	ground.Long(t, "the tests of modem/class2")
 	needPeers(t, "gs", "efax")
 	rows := class2Rows(2)
 	f, err := furnish(t.Context(), rows)
@@ -16,7 +19,6 @@ func TestClass2(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer f.close()
-	f.shorten()
 	var calls sync.WaitGroup
 	for _, r := range rows {
 		calls.Go(func() {

@@ -15,16 +15,11 @@ import (
 	"github.com/faxmesh/faxmesh/modem"
 	"github.com/faxmesh/faxmesh/modem/line"
 	"github.com/faxmesh/faxmesh/modem/status"
-	"github.com/faxmesh/faxmesh/modem/t4"
 	"github.com/faxmesh/faxmesh/test/ground"
 	"github.com/faxmesh/faxmesh/test/interop/lab"
 )
 
 const testSpeed = 4
-
-// shortPage is how many rows of a standard page are sent, unless all is asked for: a
-// call takes as long as its pages.
-const shortPage = 600
 
 // skip skips the test, saying why; where peers are required it fails instead.
 func skip(t *testing.T, why error) {
@@ -46,6 +41,7 @@ func needPeers(t *testing.T, programs ...string) {
 // other at the speed of the fastest modem, all at once.
 func TestPeers(t *testing.T) {
 	t.Parallel()
+	ground.Long(t, "the tests of modem/class1")
 	needPeers(t, "gs", "efax")
 	ecm, plain := lab.Mode{ECM: true, Coding: "MMR", Rate: line.V17x14400}, lab.Mode{Coding: "MH", Rate: line.V17x14400}
 	callPeers(t, []row{
@@ -72,16 +68,6 @@ func TestHylaFAX(t *testing.T) {
 	})
 }
 
-// shorten cuts the pages, unless all is asked for.
-func (f *furniture) shorten() {
-	if ground.Full {
-		return
-	}
-	for i, p := range f.pages {
-		f.pages[i].Image = &t4.Bitmap{Width: p.Image.Width, Height: shortPage, Stride: p.Image.Stride, Pix: p.Image.Pix[:shortPage*p.Image.Stride]}
-	}
-}
-
 // callPeers makes the calls at once, for they do little but wait.
 func callPeers(t *testing.T, rows []row) {
 	f, err := furnish(t.Context(), rows)
@@ -89,7 +75,6 @@ func callPeers(t *testing.T, rows []row) {
 		t.Fatal(err)
 	}
 	defer f.close()
-	f.shorten()
 	verdicts := make([]verdict, len(rows))
 	var calls sync.WaitGroup
 	for i, r := range rows {

@@ -33,6 +33,7 @@ const (
 // a call; the fax goes on at the first page that was not confirmed.
 func TestSenderFalls(t *testing.T) {
 	t.Parallel()
+	ground.Long(t, "the tests of node/dispatch")
 	s := begin(t)
 	south := s.sender
 	s.tell(t, "the sender is killed", 2, func(job string) {
@@ -40,9 +41,6 @@ func TestSenderFalls(t *testing.T) {
 		south.proc.kill()
 		south.run(t)
 	})
-	if !ground.Full {
-		return
-	}
 	s.tell(t, "the sender is stopped", 2, func(job string) {
 		s.firstPage(t, job)
 		south.proc.stop(t)

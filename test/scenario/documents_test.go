@@ -61,9 +61,7 @@ func badDocuments(t *testing.T, n *node) {
 			refusedDocument(t, c, name, bad.content, bad.kind, bad.words)
 		}
 		announced(t, n)
-		if ground.Full { // it takes as much as a document may have
-			streamed(t, n)
-		}
+		streamed(t, n)
 	})
 	empty := n.lab.file(t, "empty.txt", nil)
 	n.lab.done(t, "faxmesh", "login", "admin@"+n.clients, "--password-file", n.lab.path("admin.pw"))

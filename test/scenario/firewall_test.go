@@ -14,6 +14,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 // street is hosts with networks of their own, and routers and firewalls between
@@ -168,6 +170,7 @@ func tells(t *testing.T, what, said string, words ...string) {
 // what is missing; the line that it tells to type is typed, and helps.
 func TestFirewalls(t *testing.T) {
 	t.Parallel()
+	ground.Long(t, "the tests of node/notify and clientlib/doctor")
 	s := newStreet(t)
 	s.l.file(t, "admin.pw", []byte(adminPassword+"\n"))
 	s.l.file(t, "page.txt", []byte("good morning\n"))

@@ -33,6 +33,7 @@ const fairMemory = 192
 // other one bad documents, while a clerk goes on working at each.
 func TestHostile(t *testing.T) {
 	t.Parallel()
+	ground.Long(t, "the tests of node/clientconn and cluster/peer")
 	l := newLab(t)
 	north := l.found(t, "north")
 	south := l.join(t, north, "south", 1)
@@ -55,7 +56,6 @@ func TestHostile(t *testing.T) {
 		// as may come at once; those who are slow are refused behind them, and
 		// floods, which use up what is left, come last.
 		t.Run("time", func(t *testing.T) {
-			ground.Long(t, "the tests of package node/clientconn, in virtual time")
 			shown := slowStrangers(t, north)
 			t.Run("passwords", func(t *testing.T) { wrongPasswords(t, north, admin) })
 			shown()
@@ -172,7 +172,7 @@ func clientDoor(t *testing.T, n *node) {
 			"a value announces":            "\xdd\xff\xff\xff\xff",
 			"names no command":             "\x80",
 			"text that is not UTF-8":       "\x81\xa1c\xa2\xff\xfe",
-			"bytes after its end":         "\xc0\xc0",
+			"bytes after its end":          "\xc0\xc0",
 			"begins no value that is used": "\xc1",
 		} {
 			s.sends(t, []byte(payload))

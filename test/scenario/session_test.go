@@ -15,6 +15,7 @@ import (
 
 	"github.com/faxmesh/faxmesh/clientlib"
 	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 // sharedFaxes is how many faxes are handed in while two programs watch.
@@ -25,6 +26,7 @@ const sharedFaxes = 6
 // others of the same login come and go at both nodes.
 func TestSharedSession(t *testing.T) {
 	t.Parallel()
+	ground.Long(t, "the tests of node/notify")
 	l := newLab(t)
 	north := l.found(t, "north", "100")
 	l.exchange(t, lineSpeed)

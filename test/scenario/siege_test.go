@@ -29,7 +29,7 @@ const (
 // what they can get of a node, while a clerk goes on working there and logs in
 // again and again.
 func TestSiege(t *testing.T) {
-	ground.Long(t, "TestHostile, and the tests of package node/clientconn")
+	ground.Long(t, "the tests of package node/clientconn")
 	t.Parallel()
 	l := newLab(t)
 	north := l.found(t, "north")

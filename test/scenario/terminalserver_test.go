@@ -8,6 +8,8 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 // TestTerminalServer: four clients of one machine share a range of four ports;
@@ -16,6 +18,7 @@ import (
 // under 1024 everywhere.
 func TestTerminalServer(t *testing.T) {
 	t.Parallel()
+	ground.Long(t, "the tests of ports in clientlib")
 	l := newLab(t)
 	north := l.found(t, "north", "100", "200")
 	l.exchange(t, lineSpeed)

@@ -28,6 +28,7 @@ var wentOn = regexp.MustCompile(`an upload goes on.* octets=(\d+)`)
 // client that is, cost nothing of what had come: the rest is handed in.
 func TestUploadsGoOn(t *testing.T) {
 	t.Parallel()
+	ground.Long(t, "the tests of node/desk/uploads")
 	l := newLab(t)
 	north := l.found(t, "north")
 	document := noisyPicture(t)

@@ -91,6 +91,7 @@ func (l *lab) traces(t *testing.T, profile string, words ...string) (found []str
 // theirs is gone from every node and from the client, and their faxes are sent.
 func TestVisitor(t *testing.T) {
 	t.Parallel()
+	ground.Long(t, "the tests of visitors in node")
 	l, nodes := visited(t)
 	north, south := nodes[0], nodes[1]
 	visit := func(n *node, name string) *clientlib.Client {
@@ -131,9 +132,6 @@ func TestVisitor(t *testing.T) {
 	}
 	cancel()
 	sentAt(t, north, north.login(t, "admin", adminPassword), id)
-	if !ground.Full {
-		return // package node shows the other ways in virtual time
-	}
 
 	// By kill -9 of the client.
 	l.done(t, "faxmesh", "--profile", "kiosk", "login", "guest two@"+south.clients, "--password-file", "guest.pw")
@@ -238,6 +236,7 @@ func TestVisitorOnAnIsland(t *testing.T) {
 // another; a session that fails over is the same one.
 func TestAccountInUse(t *testing.T) {
 	t.Parallel()
+	ground.Long(t, "the tests of seats in cluster/ledger")
 	l := newLab(t)
 	l.env = []string{"NCFX_NETWORK_ACCOUNTINUSE=REFUSE"}
 	north := l.found(t, "north")

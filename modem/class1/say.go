@@ -102,7 +102,7 @@ func imageData(s line.Signal) ([]byte, error) {
 		return hdlc.AppendBlock(nil, s.Frames, perSecond*int(leadFlags/time.Millisecond)/1000), nil
 	case line.Page:
 		if len(s.Data) > line.MaxPage {
-			return nil, fmt.Errorf("class1: a page of %d octets is too long", len(s.Data))
+			return nil, fmt.Errorf("class1: a page of %d bytes is too long", len(s.Data))
 		}
 		return s.Data, nil
 	}

@@ -87,7 +87,7 @@ func (w *Writer) WriteGroup4(code []byte, width, height int, res t4.Resolution) 
 	case w.done:
 		return errors.New("pdf: write after Close")
 	case width < 1 || width > t4.MaxWidth || height < 1 || height > t4.MaxRows:
-		return fmt.Errorf("%w: it has %d x %d pels", ErrPage, width, height)
+		return fmt.Errorf("%w: it has %d x %d dots", ErrPage, width, height)
 	case w.pages == MaxPages:
 		return fmt.Errorf("%w: a file has at most %d", ErrPage, MaxPages)
 	}
@@ -187,7 +187,7 @@ func (w *Writer) write(p []byte) {
 		return
 	}
 	if w.pos+int64(len(p)) > MaxFile {
-		w.err = fmt.Errorf("%w: the file would have more than %d octets", ErrPage, int64(MaxFile))
+		w.err = fmt.Errorf("%w: the file would have more than %d bytes", ErrPage, int64(MaxFile))
 		return
 	}
 	if _, err := w.w.Write(p); err != nil {

@@ -21,10 +21,10 @@ const maxDensity = 4800
 // wraps ErrTooLarge or ErrResolution.
 func Fit(b *Bitmap, from, to Resolution, width int) (*Bitmap, error) {
 	if b.Width < 1 || b.Width > MaxWidth || b.Height > MaxRows || width < 1 || width > MaxWidth {
-		return nil, fmt.Errorf("%w: %d x %d pels to a width of %d", ErrTooLarge, b.Width, b.Height, width)
+		return nil, fmt.Errorf("%w: %d x %d dots to a width of %d", ErrTooLarge, b.Width, b.Height, width)
 	}
 	if min(from.X, from.Y, to.X, to.Y) < 1 || max(from.X, from.Y, to.X, to.Y) > maxDensity {
-		return nil, fmt.Errorf("%w: from %v to %v pels per inch", ErrResolution, from, to)
+		return nil, fmt.Errorf("%w: from %v to %v dots per inch", ErrResolution, from, to)
 	}
 	from, to = from.inches(), to.inches()
 	w := share(b.Width, to.X, from.X)

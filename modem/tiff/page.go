@@ -90,10 +90,10 @@ func (p *directoryPage) check() error {
 	case p.width < 1 || p.height < 1 || p.strips.rows < 1 || p.orientation < 1 || p.orientation > 8:
 		return fmt.Errorf("%w: its directory is incomplete", ErrFormat)
 	case p.width > t4.MaxWidth || p.height > t4.MaxRows:
-		return fmt.Errorf("%w: it has %d x %d pels, at most %d x %d are read",
+		return fmt.Errorf("%w: it has %d x %d dots, at most %d x %d are read",
 			ErrTooLarge, p.width, p.height, t4.MaxWidth, t4.MaxRows)
 	case p.orientation >= turnedPages && p.height > t4.MaxWidth:
-		return fmt.Errorf("%w: turned upright it is %d pels wide, at most %d are read", ErrTooLarge, p.height, t4.MaxWidth)
+		return fmt.Errorf("%w: turned upright it is %d dots wide, at most %d are read", ErrTooLarge, p.height, t4.MaxWidth)
 	}
 	switch p.compression {
 	case compressionNone, compressionRLE, compressionGroup3, compressionGroup4, compressionPackBits:
@@ -130,7 +130,7 @@ func (f *File) decode(p directoryPage) (*t4.Bitmap, error) {
 			return nil, fmt.Errorf("strip %d: %w", i+1, err)
 		}
 		if left -= int64(len(data)); left < 0 {
-			return nil, fmt.Errorf("%w: its strips have more than %d octets", ErrTooLarge, MaxPageData)
+			return nil, fmt.Errorf("%w: its strips have more than %d bytes", ErrTooLarge, MaxPageData)
 		}
 		first := i * int(rowsPerStrip)
 		rows := min(int(rowsPerStrip), int(p.height)-first)
@@ -223,7 +223,7 @@ func (p *directoryPage) decodeStrip(data []byte, rows int) (b *t4.Bitmap, err er
 func rawRows(data []byte, width, rows int) (*t4.Bitmap, error) {
 	stride := (width + 7) / 8
 	if len(data) < stride*rows {
-		return nil, fmt.Errorf("%w: %d octets are too few for %d rows", ErrFormat, len(data), rows)
+		return nil, fmt.Errorf("%w: %d bytes are too few for %d rows", ErrFormat, len(data), rows)
 	}
 	return &t4.Bitmap{Width: width, Height: rows, Stride: stride, Pix: data[:stride*rows]}, nil
 }

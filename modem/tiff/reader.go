@@ -52,7 +52,7 @@ type field struct {
 func Open(r io.ReaderAt, size int64) (*File, error) {
 	f := &File{r: r, size: size}
 	if size > MaxFile {
-		return nil, fmt.Errorf("%w: the file has more than %d octets", ErrTooLarge, int64(MaxFile))
+		return nil, fmt.Errorf("%w: the file has more than %d bytes", ErrTooLarge, int64(MaxFile))
 	}
 	var head [8]byte
 	if err := f.read(head[:], 0); err != nil {

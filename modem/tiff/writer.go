@@ -84,7 +84,7 @@ func (w *Writer) begin(width, height int, res t4.Resolution) error {
 	case w.done:
 		return errors.New("tiff: write after Close")
 	case width < 1 || width > t4.MaxWidth || height < 1 || height > t4.MaxRows:
-		return fmt.Errorf("%w: a page of %d x %d pels cannot be written", ErrTooLarge, width, height)
+		return fmt.Errorf("%w: a page of %d x %d dots cannot be written", ErrTooLarge, width, height)
 	case res.X < 1 || res.Y < 1:
 		return fmt.Errorf("%w: a page needs a resolution to be written", ErrUnsupported)
 	case w.pages == MaxPages:
@@ -155,7 +155,7 @@ func (w *Writer) flush(more bool) error {
 	next := w.pos + int64(dir.size()+len(w.held.strip))
 	next += next & 1 // a directory begins at an even offset
 	if next > MaxFile {
-		w.err = fmt.Errorf("%w: the file would have more than %d octets", ErrTooLarge, int64(MaxFile))
+		w.err = fmt.Errorf("%w: the file would have more than %d bytes", ErrTooLarge, int64(MaxFile))
 		return w.err
 	}
 	pad := next - w.pos - int64(dir.size()+len(w.held.strip))

@@ -137,7 +137,7 @@ func (s *Books) change(b record.Book, c fax.EntryChange) ([]roaming.Edit, error)
 	var was map[string]string
 	if c.Was != nil {
 		if !live {
-			return nil, fax.Errorf(fax.Conflict, "the entry %q was removed meanwhile; add it anew", c.Now.Called())
+			return nil, fax.Errorf(fax.Conflict, "the entry %q was removed meanwhile; add it again", c.Now.Called())
 		}
 		was = record.Fields(c.Was)
 	}

@@ -260,7 +260,7 @@ func (c *call) announced() (fax.Upload, error) {
 	size, err := c.number("size", 0)
 	sum := strings.ToLower(c.PathValue("sha256"))
 	if raw, bad := hex.DecodeString(sum); err == nil && (bad != nil || len(raw) != sha256.Size || size == 0) {
-		err = fax.Errorf(fax.Invalid, "a document is named by its SHA-256 in hexadecimal, and by its size: %s/uploads/SHA256?size=OCTETS", Base)
+		err = fax.Errorf(fax.Invalid, "a document is named by its SHA-256 in hexadecimal, and by its size: %s/uploads/SHA256?size=BYTES", Base)
 	}
 	return fax.Upload{Size: size, Hash: sum, Client: c.who.Session().ID}, err
 }

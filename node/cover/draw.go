@@ -32,7 +32,7 @@ const (
 // lettering.ErrLetter, or are faults of ours.
 func (t *Template) Draw(fonts *lettering.Fonts, c *fax.Cover, f Facts, res t4.Resolution, width int) ([]*t4.Bitmap, error) {
 	if width < 1 || width > t4.MaxWidth {
-		return nil, fmt.Errorf("cover: a page of %d pels cannot be drawn", width)
+		return nil, fmt.Errorf("cover: a page of %d dots cannot be drawn", width)
 	}
 	body := f.Pages
 	for n := 1; n <= MaxPages; n++ {

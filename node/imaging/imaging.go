@@ -3,7 +3,7 @@
 // What a document is, its content says, not its name. Everything becomes black
 // and white, as wide as a line of T.4, in a TIFF-F file of Group 4 pages. Pages
 // that have this form already are not touched. How a page comes to lie on its
-// sheet is decided in layout.go, what becomes black in package ink.
+// sheet is decided in layout.go, what becomes black in package threshold.
 package imaging
 
 import (
@@ -16,9 +16,9 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/codepage"
 	"github.com/faxmesh/faxmesh/modem/t4"
 	"github.com/faxmesh/faxmesh/modem/tiff"
-	"github.com/faxmesh/faxmesh/node/imaging/ink"
 	"github.com/faxmesh/faxmesh/node/imaging/lettering"
 	"github.com/faxmesh/faxmesh/node/imaging/source"
+	"github.com/faxmesh/faxmesh/node/imaging/threshold"
 )
 
 // Limits on a document.
@@ -49,7 +49,7 @@ type Options struct {
 	Fit        Fit
 	Margin     int // mm
 	Turn       Turn
-	Kind       ink.Kind
+	Kind       threshold.Kind
 	Pages      Ranges
 	Charset    string // of plain text without a mark, one of codepage.Names; "": it is found out
 	// Fonts have the letters of plain text that the built-in font does not have; it may
@@ -138,7 +138,7 @@ func (o *Options) check() error {
 	_, paper := papers[o.Paper]
 	switch {
 	case !slices.Contains([]t4.Resolution{{}, t4.Standard, t4.Fine, t4.Superfine}, o.Resolution):
-		return fmt.Errorf("imaging: pages cannot be made at %d x %d pels/inch", o.Resolution.X, o.Resolution.Y)
+		return fmt.Errorf("imaging: pages cannot be made at %d x %d dots/inch", o.Resolution.X, o.Resolution.Y)
 	case o.Paper != "" && o.Paper != OwnSize && !paper:
 		return fmt.Errorf("imaging: no paper is called %.20q", o.Paper)
 	case !slices.Contains([]Fit{"", Reduce, Fill, Crop}, o.Fit):
@@ -147,7 +147,7 @@ func (o *Options) check() error {
 		return fmt.Errorf("imaging: pages are not turned by %.20q", o.Turn)
 	case o.Margin < 0 || o.Margin > MaxMargin:
 		return fmt.Errorf("imaging: a margin of %d mm is not within 0 to %d", o.Margin, MaxMargin)
-	case o.Kind < ink.Auto || o.Kind > ink.Picture:
+	case o.Kind < threshold.Auto || o.Kind > threshold.Picture:
 		return fmt.Errorf("imaging: there are no pages of kind %d", o.Kind)
 	}
 	if o.Charset != "" && !slices.Contains(codepage.Names(), o.Charset) {

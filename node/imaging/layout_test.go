@@ -11,8 +11,8 @@ import (
 
 	"github.com/faxmesh/faxmesh/modem/t4"
 	"github.com/faxmesh/faxmesh/modem/tiff"
-	"github.com/faxmesh/faxmesh/node/imaging/ink"
 	"github.com/faxmesh/faxmesh/node/imaging/source"
+	"github.com/faxmesh/faxmesh/node/imaging/threshold"
 )
 
 // TestLay: where pages come to lie, at the fine resolution: 8.037 pels and 7.7
@@ -255,7 +255,7 @@ func FuzzParseRanges(f *testing.F) {
 
 // TestOptionsRefused: an option that there is not is an error, no guess.
 func TestOptionsRefused(t *testing.T) {
-	for _, o := range []Options{{Resolution: t4.Inch300}, {Paper: "a7"}, {Fit: "stretch"}, {Turn: "45"}, {Margin: -1}, {Margin: MaxMargin + 1}, {Kind: ink.Picture + 1}} {
+	for _, o := range []Options{{Resolution: t4.Inch300}, {Paper: "a7"}, {Fit: "stretch"}, {Turn: "45"}, {Margin: -1}, {Margin: MaxMargin + 1}, {Kind: threshold.Picture + 1}} {
 		if _, err := Convert(t.Context(), bytes.NewReader([]byte("text")), 4, "doc", &bytes.Buffer{}, o); err == nil {
 			t.Errorf("%+v is taken", o)
 		}
@@ -277,8 +277,8 @@ func TestKinds(t *testing.T) {
 		}
 	}
 	doc := encodePNG(t, img)
-	picture := convertWith(t, Options{Kind: ink.Picture}, doc)[0]
-	text := convertWith(t, Options{Kind: ink.Text}, doc)[0]
+	picture := convertWith(t, Options{Kind: threshold.Picture}, doc)[0]
+	text := convertWith(t, Options{Kind: threshold.Text}, doc)[0]
 	if got := blackness(picture, 0, 60, 100, 100); !near(got, 1-150.0/255, 0.02) {
 		t.Errorf("as a picture, %.3f black", got)
 	}

@@ -17,7 +17,7 @@ import (
 // pixels; a maxWidth of 0 means as it is.
 func PNG(w io.Writer, b *t4.Bitmap, res t4.Resolution, maxWidth int) error {
 	if b.Width < 1 || b.Height < 1 || res.X < 1 || res.Y < 1 {
-		return fmt.Errorf("imaging: a page of %d x %d pels at %d x %d pels/inch cannot be shown",
+		return fmt.Errorf("imaging: a page of %d x %d dots at %d x %d dots/inch cannot be shown",
 			b.Width, b.Height, res.X, res.Y)
 	}
 	x, y := float64(res.X), float64(res.Y)

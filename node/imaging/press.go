@@ -10,8 +10,8 @@ import (
 
 	"github.com/faxmesh/faxmesh/modem/t4"
 	"github.com/faxmesh/faxmesh/modem/tiff"
-	"github.com/faxmesh/faxmesh/node/imaging/ink"
 	"github.com/faxmesh/faxmesh/node/imaging/source"
+	"github.com/faxmesh/faxmesh/node/imaging/threshold"
 )
 
 // MaxDrawing is how many pages of a document are drawn at a time, at most: as
@@ -136,7 +136,7 @@ func (o *Options) draw(ctx context.Context, doc source.Document, i int) (sheets 
 		w, h = h, w
 	}
 	if w > source.MaxSide || h > source.MaxSide || w > source.MaxPixels/h {
-		return nil, lost, fmt.Errorf("%w: it would have %d x %d pels", ErrTooLarge, w, h)
+		return nil, lost, fmt.Errorf("%w: it would have %d x %d dots", ErrTooLarge, w, h)
 	}
 	err = page.Gray(ctx, w, h, func(y int, rows []uint8) error {
 		for ; len(rows) >= w; y, rows = y+1, rows[w:] {
@@ -158,21 +158,21 @@ func (o *Options) draw(ctx context.Context, doc source.Document, i int) (sheets 
 type stack struct {
 	layout
 	res  t4.Resolution
-	as   ink.Kind
-	gray ink.Gray // of the sheet under way
-	top  int      // its first row
+	as   threshold.Kind
+	gray threshold.Gray // of the sheet under way
+	top  int            // its first row
 	done []sheet
 }
 
 // pels are sheets that were in use, for the next ones.
 var pels sync.Pool
 
-func newStack(l layout, res t4.Resolution, as ink.Kind) *stack {
+func newStack(l layout, res t4.Resolution, as threshold.Kind) *stack {
 	rows := l.height
 	if l.cut > 0 && l.turn == 0 {
 		rows = min(rows, l.cut)
 	}
-	s := &stack{layout: l, res: res, as: as, gray: ink.Gray{Width: l.width, Height: rows, Stride: l.width}}
+	s := &stack{layout: l, res: res, as: as, gray: threshold.Gray{Width: l.width, Height: rows, Stride: l.width}}
 	if used, _ := pels.Get().(*[]uint8); used != nil && cap(*used) >= l.width*rows {
 		s.gray.Pix = (*used)[:l.width*rows]
 	} else {
@@ -259,7 +259,7 @@ func (s *stack) next() {
 	rows := s.seam()
 	full, rest := s.gray, s.gray.Pix[rows*s.gray.Stride:]
 	full.Height, full.Pix = rows, s.gray.Pix[:rows*s.gray.Stride]
-	s.done = append(s.done, coded(ink.Page(full, s.res, s.as), s.res))
+	s.done = append(s.done, coded(threshold.Page(full, s.res, s.as), s.res))
 	s.top += rows
 	s.gray.Height = min(s.cut, s.height-s.top)
 	copy(s.gray.Pix, rest)
@@ -299,7 +299,7 @@ func (s *stack) seam() int {
 
 // sheets returns all sheets.
 func (s *stack) sheets() ([]sheet, error) {
-	b := ink.Page(s.gray, s.res, s.as)
+	b := threshold.Page(s.gray, s.res, s.as)
 	pels.Put(&s.gray.Pix)
 	if s.cut == 0 || s.turn == 0 {
 		return used(append(s.done, coded(b, s.res))), nil

@@ -16,7 +16,7 @@ import (
 // read in grey where they cannot in black and white.
 func Shades(b *t4.Bitmap, res t4.Resolution, width, height int) (*image.Gray, error) {
 	if b.Width < 1 || b.Height < 1 || res.X < 1 || res.Y < 1 || width < 1 || height < 1 {
-		return nil, fmt.Errorf("imaging: a page of %d x %d pels at %d x %d pels/inch cannot be shown at %d x %d",
+		return nil, fmt.Errorf("imaging: a page of %d x %d dots at %d x %d dots/inch cannot be shown at %d x %d",
 			b.Width, b.Height, res.X, res.Y, width, height)
 	}
 	across, down := float64(b.Width)/float64(res.X), float64(b.Height)/float64(res.Y) // inches

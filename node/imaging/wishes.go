@@ -4,7 +4,7 @@ import (
 	"fmt"
 
 	"github.com/faxmesh/faxmesh/modem/t4"
-	"github.com/faxmesh/faxmesh/node/imaging/ink"
+	"github.com/faxmesh/faxmesh/node/imaging/threshold"
 )
 
 // Words are Options as people say them; "" and "auto" are what suits most.
@@ -25,7 +25,7 @@ const best = "best"
 
 var resolutions = map[string]t4.Resolution{"": {}, "auto": {}, "standard": t4.Standard, "fine": t4.Fine, "superfine": t4.Superfine, best: t4.Superfine}
 
-var inkKinds = map[string]ink.Kind{"": ink.Auto, "auto": ink.Auto, "text": ink.Text, "picture": ink.Picture}
+var inkKinds = map[string]threshold.Kind{"": threshold.Auto, "auto": threshold.Auto, "text": threshold.Text, "picture": threshold.Picture}
 
 // Wishes makes Options of words.
 func Wishes(w Words) (o Options, err error) {

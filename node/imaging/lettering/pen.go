@@ -51,7 +51,7 @@ type point struct{ x, y int16 }
 // NewPen returns a pen for pages of a resolution.
 func NewPen(fonts *Fonts, res t4.Resolution) (*Pen, error) {
 	if res.X < 1 || res.Y < 1 || res.X > 1200 || res.Y > 1200 {
-		return nil, fmt.Errorf("lettering: letters cannot be drawn at %d x %d pels/inch", res.X, res.Y)
+		return nil, fmt.Errorf("lettering: letters cannot be drawn at %d x %d dots/inch", res.X, res.Y)
 	}
 	return &Pen{fonts: fonts, res: res, glyphs: map[key]glyph{}}, nil
 }
@@ -133,7 +133,7 @@ func (p *Pen) render(font *sfnt.Font, index sfnt.GlyphIndex, s Style) (glyph, er
 	width := int(math.Ceil(float64(bounds.Max.X)*sx)) - left + 1
 	height := int(math.Ceil(float64(bounds.Max.Y)*sy)) - top + 1
 	if width > maxGlyphPels || height > maxGlyphPels || left < -maxGlyphPels || top < -maxGlyphPels || left > maxGlyphPels || top > maxGlyphPels {
-		return glyph{}, fmt.Errorf("the font is damaged: the letter has %d x %d pels", width, height)
+		return glyph{}, fmt.Errorf("the font is damaged: the letter has %d x %d dots", width, height)
 	}
 	ink := Ink(segments, width, height, func(p fixed.Point26_6) (x, y float32) {
 		return float32(float64(p.X)*sx - float64(left)), float32(float64(p.Y)*sy - float64(top))

@@ -1,4 +1,4 @@
-package ink
+package threshold
 
 import (
 	"crypto/sha256"

@@ -1,4 +1,4 @@
-package ink
+package threshold
 
 import (
 	"encoding/binary"

@@ -1,4 +1,4 @@
-// Package ink decides for each pel of a grey page whether it is black.
+// Package threshold decides for each dot of a grey page whether it is black.
 //
 // What is written on grey paper, in bad light or on a dark screen is made black on white
 // first (light.go). Then the page is looked at in tiles of some 4 mm. Where it is text or
@@ -8,7 +8,7 @@
 // feedback in error diffusion halftoning", 1993) and so cost less on the line
 // than single ones. Everything is integers: the same page gives the same pels on
 // every machine.
-package ink
+package threshold
 
 import "github.com/faxmesh/faxmesh/modem/t4"
 

@@ -1,4 +1,4 @@
-package ink_test
+package threshold_test
 
 import (
 	"os"

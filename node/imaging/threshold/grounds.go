@@ -1,4 +1,4 @@
-package ink
+package threshold
 
 // Of a ground that is written on, in percent of its cells.
 const (

@@ -1,4 +1,4 @@
-package ink
+package threshold
 
 // Shares of a tile's pels that are smooth: of one that makes a picture, and of
 // one that goes with a neighbour that does; as 1/n.

@@ -32,16 +32,6 @@ const (
 	highest    = 3
 )
 
-// maxRuns is how many runs of pels are looked at; a page with more is a picture.
-const maxRuns = 1 << 20
-
-// run is pels of a row that are no paper.
-type run struct {
-	y, first, end int32
-	free          int32 // pels with paper above
-	of            int32 // another one of its shape, or its own index; in the end the shape
-}
-
 // shape is what is known of one.
 type shape struct {
 	size, free   int       // pels, and those with paper above
@@ -69,12 +59,19 @@ func (sh *shape) cutOff(level int, from *shape) bool {
 // and what black letters stand on white. It reports whether there were such grounds. On
 // those is no other: again, all is ink.
 func (s *survey) blacken(res t4.Resolution, again bool) (grounds bool) {
-	runs := s.runs(uint8(min(int(s.white()), bright)))
-	shapes := shapesOf(runs)
+	m := spare.Get().(*memory)
+	defer spare.Put(m)
+	m.runs = s.runs(m.runs[:0], uint8(min(int(s.white()), bright)))
+	m.shapes = shapesOf(m.shapes[:0], m.runs)
+	runs, shapes := m.runs, m.shapes
 	count := func(these func(sh *shape) bool) {
+		chosen := make([]bool, len(shapes))
+		for i := range shapes {
+			chosen[i] = these(&shapes[i])
+		}
 		for _, r := range runs {
-			if sh := &shapes[r.of]; these(sh) {
-				s.count(sh, r)
+			if chosen[r.of] {
+				s.count(&shapes[r.of], r)
 			}
 		}
 	}
@@ -140,80 +137,16 @@ func (s *survey) blacken(res t4.Resolution, again bool) (grounds bool) {
 // read what is on it, and below each other, which costs least on the line.
 func isDotOfMark(x, y int) bool { return x%8 == 0 && y%4 == 0 }
 
-// shapesOf makes shapes of runs, which know theirs by its index then.
-func shapesOf(runs []run) (shapes []shape) {
-	for i := range runs {
-		r := &runs[i]
-		if r.of != int32(i) {
-			r.of = runs[r.of].of // that is one before, which knows it
-		} else {
-			r.of = int32(len(shapes))
-			shapes = append(shapes, shape{})
-		}
-		shapes[r.of].add(*r)
-	}
-	return shapes
-}
-
-// runs finds the runs of a page, and which of them touch.
-func (s *survey) runs(paper uint8) (runs []run) {
-	before := 0 // the first run of the row above
-	for y := range s.Height {
-		row, begin := s.Row(y), len(runs)
-		above := before
-		for x := 0; x < s.Width; {
-			if row[x] >= paper {
-				if x+8 <= s.Width && binary.LittleEndian.Uint64(row[x:]) == allWhite {
-					x += 8
-				} else {
-					x++
-				}
-				continue
-			}
-			first := x
-			for x+8 <= s.Width && less(binary.LittleEndian.Uint64(row[x:]), paper) == high {
-				x += 8
-			}
-			for x < s.Width && row[x] < paper {
-				x++
-			}
-			own := int32(len(runs))
-			free := x - first
-			for above < begin && int(runs[above].end) < first {
-				above++
-			}
-			runs = append(runs, run{y: int32(y), first: int32(first), end: int32(x), of: own})
-			for k := above; k < begin && int(runs[k].first) <= x; k++ {
-				free -= max(0, min(int(runs[k].end), x)-max(int(runs[k].first), first))
-				if a, b := root(runs, own), root(runs, int32(k)); a != b {
-					runs[max(a, b)].of = min(a, b)
-				}
-			}
-			runs[own].free = int32(free)
-			if len(runs) > maxRuns {
-				return nil
-			}
-		}
-		before = begin
-	}
-	return runs
-}
-
-// root is the run that stands for the shape of run i.
-func root(runs []run, i int32) int32 {
-	for runs[i].of != i {
-		runs[i].of = runs[runs[i].of].of
-		i = runs[i].of
-	}
-	return i
-}
-
-// add adds a run to its shape.
+// add adds a run to its shape. They come from the top down.
 func (sh *shape) add(r run) {
 	sh.across++
 	sh.size += int(r.end - r.first)
 	sh.free += int(r.free)
-	sh.box = sh.box.Union(image.Rect(int(r.first), int(r.y), int(r.end), int(r.y)+1))
+	b := &sh.box
+	if sh.across == 1 {
+		b.Min = image.Pt(int(r.first), int(r.y))
+	}
+	b.Min.X, b.Max.X, b.Max.Y = min(b.Min.X, int(r.first)), max(b.Max.X, int(r.end)), int(r.y)+1
 }
 
 // isPicture reports whether a shape is too large to be strokes or a ground, whatever its
@@ -231,7 +164,7 @@ func (s *survey) count(sh *shape, r run) {
 	} else {
 		sh.down += len(row)
 	}
-	for len(row) >= 8 {
+	for len(row) >= 4*word { // fewer are counted sooner one by one
 		var t tally
 		for ; len(row) >= 8 && t.words < tallyWords; row, above = row[8:], above[8:] {
 			t.add(binary.LittleEndian.Uint64(row))
@@ -241,12 +174,14 @@ func (s *survey) count(sh *shape, r run) {
 			sh.count[b] += t.at(b)
 		}
 	}
+	down := 0
 	for x, v := range row {
 		sh.count[v/(256/bins)]++
 		if above[x] >= bright {
-			sh.down++
+			down++
 		}
 	}
+	sh.down += down
 }
 
 // ground is the level of a tinted field on which something black is written, 0 of any

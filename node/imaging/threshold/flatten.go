@@ -22,11 +22,11 @@ func (l *lights) write(g *ground, turn bool) {
 			continue
 		}
 		l.writeCell(g, int(c))
-		l.around(c, func(j int32) {
+		for _, j := range l.around(c) {
 			if of := g.of[j]; of != g.of[c] && (g.flip != 0 || len(l.grounds[of-1].cells) < smallBox) { // what is between two
 				l.writeCell(g, int(j))
 			}
-		})
+		}
 	}
 }
 
@@ -152,7 +152,9 @@ func (l *lights) clear(paper *ground) {
 		for r := y; r < min(y+l.height, l.Height); r++ {
 			fill(l.Row(r)[x:min(x+cellWidth, l.Width)])
 		}
-		l.around(int32(i), func(j int32) { outside = append(outside, int(j)) })
+		for _, j := range l.around(int32(i)) {
+			outside = append(outside, int(j))
+		}
 	}
 }
 

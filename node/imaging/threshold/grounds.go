@@ -1,5 +1,7 @@
 package threshold
 
+import "slices"
+
 // Of a ground that is written on, in percent of its cells.
 const (
 	leastInked = 1
@@ -105,9 +107,8 @@ func (l *lights) count(g *ground) (n tallied) {
 
 // isWithin reports whether all around a cell is of the same ground.
 func (l *lights) isWithin(g *ground, c int32) bool {
-	is := true
-	l.around(c, func(j int32) { is = is && g.of[j] == g.of[c] })
-	return is
+	sides := l.around(c)
+	return !slices.ContainsFunc(sides[:], func(j int32) bool { return g.of[j] != g.of[c] })
 }
 
 // middle is the index up to which there are half of so many.

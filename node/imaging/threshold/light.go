@@ -98,52 +98,6 @@ func (s *survey) brighten(res t4.Resolution, all bool) {
 	l.settle()
 }
 
-// Of a page with lines all over, as millimetre paper has them: a tile has less than one in
-// so many of its pels in words that are white, and one in so many tiles is like that.
-const (
-	leastBlank = 10
-	fewBusy    = 10
-)
-
-// Greys of tiles: the darkest one where there is no black ink, how many more there are where
-// there is ink, and how many there are with ink in a tinted box.
-const (
-	pale       = 64
-	leastRange = 16
-	inBox      = 80
-)
-
-// isUneasy reports whether there may be more on a page than black on white or a soft
-// picture: writing on something grey, lines all over, or ink most of which is weak.
-func (s *survey) isUneasy() bool {
-	grey, marked, busy, inked, weak := 0, 0, 0, 0, 0
-	var ranges [256]int // between the darkest and the lightest pel of a grey tile
-	for i := range s.tiles {
-		t := &s.tiles[i]
-		if n := t.pels(); int(t.white)*2 < n {
-			grey++
-			ranges[t.lightest-t.darkest]++
-			if t.lightest-t.darkest >= inBox {
-				marked++
-			}
-		} else if int(t.blank)*leastBlank < n {
-			busy++
-		}
-		if t.darkest < bright {
-			inked++
-		}
-		if t.darkest < bright && t.darkest >= pale {
-			weak++
-		}
-	}
-	// Where there is ink, a tile has more greys than those with nothing but the ground.
-	written := grey
-	for _, n := range ranges[:min(2*middle(ranges[:], grey/5)+leastRange, 256)] {
-		written -= n
-	}
-	return marked >= fewTiles && grey*4 < len(s.tiles) || grey*4 >= len(s.tiles) && written*100 >= grey || busy*fewBusy >= len(s.tiles) || weak*2 > inked && grey < len(s.tiles)/2
-}
-
 // darkPage is how much of a page is dark, in percent, that becomes black on white. Less of
 // it, as the head of a table, stays white on black.
 const darkPage = 25
@@ -204,7 +158,10 @@ func (l *lights) findMargin() {
 	for len(next) > 0 {
 		i := next[len(next)-1]
 		next = next[:len(next)-1]
-		l.around(i, add)
+		sides := l.around(i)
+		for _, j := range &sides {
+			add(j)
+		}
 	}
 	for _, is := range l.margin {
 		if !is {
@@ -215,18 +172,19 @@ func (l *lights) findMargin() {
 
 // measure measures a row of cells.
 func (l *lights) measure(top, bottom int) {
+	pix, stride, cells := l.Pix, l.Stride, top/l.height*l.cols
 	for c := range l.cols {
 		x := max(0, min(c*cellWidth, l.Width-cellWidth))
 		least, most := allWhite, allWhite
-		for y := top; y < bottom; y++ {
-			w := binary.LittleEndian.Uint64(l.Row(y)[x:])
+		for at := top*stride + x; at < bottom*stride; at += stride {
+			w := binary.LittleEndian.Uint64(pix[at : at+8])
 			if w == allWhite {
 				most = 0
 				continue
 			}
 			least, most = darker(least, w), darker(most, ^w)
 		}
-		i := top/l.height*l.cols + c
+		i := cells + c
 		if least == allWhite {
 			l.sides[0].light[i], l.sides[0].dark[i] = 255, 255
 			continue
@@ -243,15 +201,15 @@ func (l *lights) measure(top, bottom int) {
 
 // third returns the darkest and the third darkest of eight greys.
 func third(w uint64) (first, third uint8) {
-	a, b, c := uint8(255), uint8(255), uint8(255)
+	a, b, c := 255, 255, 255 // of bytes, min and max would be branches
 	for range word {
-		v := uint8(w)
+		v := int(w & 255)
 		c = max(b, min(c, v))
 		b = max(a, min(b, v))
 		a = min(a, v)
 		w >>= 8
 	}
-	return a, c
+	return uint8(a), uint8(c)
 }
 
 // ink is how much darker than the ground beside it something large is that is ink, as the
@@ -321,21 +279,18 @@ func darkest(in []uint8, cols, reach int) []uint8 {
 // apart is by how much two greys of one ground differ at most: light falls off slowly.
 func apart(v uint8) int { return 6 + int(v)/20 }
 
-// around calls f for the cells at the sides of one.
-func (l *lights) around(i int32, f func(j int32)) {
-	x := int(i) % l.cols
-	if x > 0 {
-		f(i - 1)
+// around are the cells at the sides of one. Beyond the edge of the page it is the cell itself.
+func (l *lights) around(i int32) [4]int32 {
+	cols := int32(l.cols)
+	x := i % cols
+	left, right, above, below := i-min(x, 1), i+min(cols-1-x, 1), i-cols, i+cols
+	if above < 0 {
+		above = i
 	}
-	if x+1 < l.cols {
-		f(i + 1)
+	if int(below) >= len(l.written) {
+		below = i
 	}
-	if int(i) >= l.cols {
-		f(i - int32(l.cols))
-	}
-	if int(i)+l.cols < len(l.written) {
-		f(i + int32(l.cols))
-	}
+	return [4]int32{left, right, above, below}
 }
 
 // step is by how much a ground changes from one cell to the next at most. A picture on a
@@ -358,11 +313,12 @@ func (l *lights) findGrounds(s *side) {
 		white := s.ground[i] == 255
 		for k := from; k < len(all); k++ {
 			own := s.ground[all[k]]
-			l.around(all[k], func(j int32) {
+			sides := l.around(all[k])
+			for _, j := range &sides {
 				if v := s.ground[j]; s.of[j] == 0 && abs(int(v)-int(own)) <= step(own) && (!white || v >= nearWhite) {
 					all, s.of[j] = append(all, j), n
 				}
-			})
+			}
 		}
 		l.grounds = append(l.grounds, ground{side: s, cells: all[from:len(all):len(all)]})
 	}

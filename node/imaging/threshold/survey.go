@@ -59,6 +59,9 @@ type survey struct {
 	paper      uint8        // see white; 0: not known yet
 }
 
+// Row is that of Gray, without a copy of it for each call.
+func (s *survey) Row(y int) []uint8 { return s.Pix[y*s.Stride:][:s.Width] }
+
 // look counts greys.
 func look(g Gray, res t4.Resolution) *survey {
 	s := &survey{Gray: g, cols: (g.Width + tileWidth - 1) / tileWidth}

@@ -23,6 +23,7 @@ func TestMain(m *testing.M) {
 	if worker.Called(os.Args) {
 		os.Exit(worker.Main())
 	}
+	ground.Roomy()
 	status := m.Run()
 	for _, ws := range kept {
 		if err := ws.Close(); err != nil {

@@ -77,6 +77,11 @@ func Run(ctx context.Context, opt Options) (err error) {
 		return nil
 	}
 	s.invite(opt.Out, opt.JSON)
+	if !opt.JSON { // a program that follows the timeline sends its own faxes
+		line.quiet.Store(true) // the invitation stays on the screen
+		s.keepSending(ctx, s.clerks[0])
+		line.quiet.Store(false)
+	}
 	<-ctx.Done()
 	line.say("demo", "stopping", "the nodes are stopped", nil)
 	return nil

@@ -307,6 +307,7 @@ func (s *stage) invite(out io.Writer, asJSON bool) {
 The three nodes stay up. In a browser: %s
   name reception, password %q
   name records, password %q
+For an hour, reception sends records a fax every 30 seconds.
 
 In another terminal:
 

@@ -6,12 +6,14 @@ import (
 	"io"
 	"maps"
 	"sync"
+	"sync/atomic"
 	"time"
 )
 
 // Timeline is what people and scripts see of the story: one line a step, each
 // with the node that did it.
 type Timeline struct {
+	quiet atomic.Bool // nothing is said
 	began time.Time
 	json  bool
 
@@ -30,6 +32,9 @@ type fields map[string]any
 
 // say prints one step. text is the sentence for people.
 func (t *Timeline) say(node, event, text string, more fields) {
+	if t.quiet.Load() {
+		return
+	}
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	elapsed := time.Since(t.began)

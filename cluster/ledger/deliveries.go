@@ -142,8 +142,8 @@ const refusedToo = 10
 
 // Deliveries are what a node has to print, and what waits for the destinations, in its order:
 // of each destination as many as each says. What it has refused is there as well and does
-// not count, nor does what follows about the same fax: however much a destination refuses,
-// it is told of other faxes.
+// not count, nor does what follows about the same fax: a destination is told of other faxes,
+// as far as refusedToo allows.
 func (l *Ledger) Deliveries(node string, each int) (found []Delivery, err error) {
 	err = l.view(func(st state) error {
 		prints, err := scan[Print](st, inPrints, node+"\x00", MaxList)

@@ -140,11 +140,16 @@ func (l *Ledger) readCards(list string, s search.Span, limit int) (faxes []searc
 		in := bucketOf(list)
 		var w walk
 		w.down(st, in, list, Place{s.Before.At, s.Before.ID}.at())
-		for id, ok := w.next(); ok && len(faxes) < limit; id, ok = w.next() {
-			f, err := cardOf(st, in, id)
-			if err != nil || search.Compare(f.Place, s.From) < 0 {
+		for ; w[0].rest != "" && len(faxes) < limit; w.next() {
+			_, at := splitKey(list + w[0].rest) // under a tail the record may have another time
+			if search.Compare(at, s.From) < 0 {
+				break
+			}
+			f, err := cardOf(st, in, at.ID)
+			if err != nil {
 				return err
 			}
+			f.Place = at
 			faxes = append(faxes, f)
 		}
 		return nil
@@ -161,13 +166,13 @@ func cardOf(st state, in bucket, id string) (f search.Fax, err error) {
 			return f, err
 		}
 		ref = refReceived + id
-		f = search.Fax{Place: *r.Place(), Number: sender(r.ReceivedFax), Numbers: []string{r.Caller, r.Remote}, Texts: []string{r.Name}, Unassigned: len(r.Assigned)+len(r.Departments) == 0}
+		f = search.Fax{Number: sender(r.ReceivedFax), Numbers: []string{r.Caller, r.Remote}, Texts: []string{r.Name}, Unassigned: len(r.Assigned)+len(r.Departments) == 0}
 	} else {
 		j, err := readIn[jobRecord](st, inJobs, id)
 		if err != nil {
 			return f, err
 		}
-		f = search.Fax{Place: *j.Place(), Number: j.Called(), Numbers: []string{j.Number}, Texts: []string{j.Title}}
+		f = search.Fax{Number: j.Called(), Numbers: []string{j.Number}, Texts: []string{j.Title}}
 		if j.Last != nil {
 			f.Numbers = append(f.Numbers, j.Last.Remote)
 		}

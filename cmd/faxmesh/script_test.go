@@ -12,7 +12,7 @@ import (
 
 func TestMain(m *testing.M) {
 	// The scripts wait for other processes now and then.
-	if err := flag.Set("test.parallel", "4"); err != nil {
+	if err := flag.Set("test.parallel", "8"); err != nil {
 		panic(err) // the test program has this flag
 	}
 	testscript.Main(m, map[string]func(){"faxmesh": main})

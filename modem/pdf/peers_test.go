@@ -11,6 +11,7 @@ import (
 
 	"github.com/faxmesh/faxmesh/modem/pdf"
 	"github.com/faxmesh/faxmesh/modem/t4"
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 // peer runs another program, and skips the test where there is none unless
@@ -85,6 +86,7 @@ func TestPopplerDraws(t *testing.T) {
 
 // TestGhostscriptDraws: so does Ghostscript.
 func TestGhostscriptDraws(t *testing.T) {
+	ground.Long(t, "TestPopplerDraws")
 	pages, res := sheets()
 	for i, b := range pages {
 		name := written(t, b, res[i])

@@ -13,6 +13,7 @@ import (
 	"testing"
 
 	"github.com/faxmesh/faxmesh/modem/t4"
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 // last is the object on the last line that a run has printed.
@@ -88,6 +89,7 @@ func TestNothingToMeasure(t *testing.T) {
 // TestCodec runs the whole bench, briefly, on charts that are made here. How
 // fast it is this test does not say: the machine has other things to do.
 func TestCodec(t *testing.T) {
+	ground.Long(t, "the tests of modem/t4")
 	if err := canBuild(t.TempDir()); err != nil {
 		if os.Getenv("FAXMESH_REQUIRE_PEERS") == "1" {
 			t.Fatalf("libtiff-dev and gcc are required: %v", err)

@@ -15,6 +15,7 @@ import (
 // does not say so it shows what was agreed on that long ago.
 func TestMostStale(t *testing.T) {
 	t.Parallel()
+	ground.Long(t, "the tests of cluster/island")
 	synctest.Test(t, func(t *testing.T) {
 		w := eight(t)
 		parts := map[string]string{}
@@ -32,10 +33,6 @@ func TestMostStale(t *testing.T) {
 		}
 		if len(parts) != 4 {
 			t.Fatalf("the parts are %v", parts)
-		}
-		if !ground.Full { // one that counts votes, and one that is told
-			delete(parts, "voter")
-			delete(parts, "stand-by")
 		}
 		for part, name := range parts {
 			c := w.nodes[name]

@@ -14,6 +14,7 @@ import (
 	"github.com/faxmesh/faxmesh/modem/t30"
 	"github.com/faxmesh/faxmesh/modem/t4"
 	"github.com/faxmesh/faxmesh/modem/tiff"
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 // page writes a small image for the scripts of these tests.
@@ -193,6 +194,7 @@ func conformance() string {
 }
 
 func TestOpenScripts(t *testing.T) {
+	ground.Long(t, "TestOwnScripts")
 	file := filepath.Join(conformance(), "t30", "tsb85-open.xml")
 	if _, err := os.Stat(file); err != nil {
 		if os.Getenv("FAXMESH_REQUIRE_PEERS") == "1" {

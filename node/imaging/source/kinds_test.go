@@ -206,6 +206,7 @@ func TestPDFPages(t *testing.T) {
 // TestMemory: a large picture in colours takes a part of the memory that all of
 // its pixels would.
 func TestMemory(t *testing.T) {
+	ground.Long(t, "the tests of each format")
 	side, most := 3200, uint64(30)
 	if ground.Full {
 		side, most = 6400, 100

@@ -151,6 +151,7 @@ func TestParts(t *testing.T) {
 // TestManyPages: after a page that has taken much memory the document is opened anew,
 // with its password, and the next pages are what they are.
 func TestManyPages(t *testing.T) {
+	ground.Long(t, "TestPages")
 	var black bytes.Buffer
 	z := zlib.NewWriter(&black)
 	z.Write(make([]byte, 7000*7000))

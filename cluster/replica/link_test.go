@@ -96,6 +96,8 @@ func TestLinkIsRefused(t *testing.T) {
 		putOne(t, north, "before")
 		w.nodes["south"].full.Store(true)
 		time.AfterFunc(copyAgain/2, func() {
+			dialled.mu.Lock()
+			defer dialled.mu.Unlock()
 			if len(dialled.made) != 1 {
 				t.Errorf("%d connections were dialled", len(dialled.made))
 			}

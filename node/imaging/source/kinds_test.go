@@ -207,10 +207,7 @@ func TestPDFPages(t *testing.T) {
 // its pixels would.
 func TestMemory(t *testing.T) {
 	ground.Long(t, "the tests of each format")
-	side, most := 3200, uint64(30)
-	if ground.Full {
-		side, most = 6400, 100
-	}
+	const side, most = 6400, 100
 	img := image.NewRGBA(image.Rect(0, 0, side, side))
 	for i := range img.Pix {
 		img.Pix[i] = uint8(i>>12) | uint8(i&3)

@@ -120,14 +120,18 @@ func TestNoUDP(t *testing.T) {
 		north.port.Mute.Store(false)
 		within(t, 15*time.Second, "packets go by UDP again", func() bool { return len(north.Detours())+len(south.Detours())+len(west.Detours()) == 0 })
 		for _, v := range all {
+			v.mu.Lock()
 			if v.away > 0 {
 				t.Errorf("%s has taken others for lost %d times", v.port.Name, v.away)
 			}
+			v.mu.Unlock()
 			if err := v.Close(); err != nil {
 				t.Error(err)
 			}
 		}
 		time.Sleep(time.Minute) // for what memberlist does not wait for
+		south.mu.Lock()
+		defer south.mu.Unlock()
 		if log := south.log.String(); !strings.Contains(log, "peer=north open=\"UDP "+north.port.At.String()) || !strings.Contains(log, "again") {
 			t.Errorf("south logs %s", log)
 		}

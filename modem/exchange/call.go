@@ -59,6 +59,7 @@ type socket struct {
 	ex     *Exchange
 	number string
 	modem  *softmodem.Modem
+	gone   chan struct{} // closed when its number is free again
 
 	// Guarded by ex.mu.
 	call       *call
@@ -143,6 +144,7 @@ func (s *socket) unplug() error {
 	known := x.lines[s.number] == s
 	if known {
 		delete(x.lines, s.number)
+		close(s.gone)
 	}
 	x.mu.Unlock()
 	if known {

@@ -128,7 +128,7 @@ func (x *Exchange) PlugLike(number string, habits softmodem.Habits) (io.ReadWrit
 	case len(x.lines) >= MaxLines:
 		return nil, ErrFull
 	}
-	s := &socket{ex: x, number: number}
+	s := &socket{ex: x, number: number, gone: make(chan struct{})}
 	s.modem = habits.New(s, x.clock, x.cfg.Seed^uint64(len(x.lines)+1), s.unplug)
 	x.lines[number] = s
 	x.cfg.Log.Info("simulated modem plugged in", "number", number)

@@ -18,6 +18,7 @@ const (
 	maxPlugs       = 256
 	maxPreface     = 128             // octets of a line of the preface
 	prefaceTimeout = 5 * time.Second // for the whole preface, wall time
+	unplugTime     = 2 * time.Second // see awaitUnplug; less than prefaceTimeout
 )
 
 // The preface, in lines that end in CR LF. The exchange speaks first:
@@ -92,6 +93,7 @@ func (x *Exchange) serveConn(ctx context.Context, conn net.Conn) error {
 		fmt.Fprintf(conn, "%ssay PLUG and a number\r\n", refused)
 		return fmt.Errorf("%.40q is not %sNUMBER", line, plugWord)
 	}
+	x.awaitUnplug(ctx, number)
 	port, err := x.Plug(number)
 	if err != nil {
 		fmt.Fprintf(conn, "%s%v\r\n", refused, err)
@@ -111,6 +113,23 @@ func (x *Exchange) serveConn(ctx context.Context, conn net.Conn) error {
 	port.Close()
 	out.Wait()
 	return nil
+}
+
+// awaitUnplug waits a while for a number to become free. A program that has closed its
+// connection, or was started again, may ask for its number before the exchange has seen
+// the old connection end.
+func (x *Exchange) awaitUnplug(ctx context.Context, number string) {
+	x.mu.Lock()
+	s := x.lines[number]
+	x.mu.Unlock()
+	if s == nil {
+		return
+	}
+	select {
+	case <-s.gone:
+	case <-time.After(unplugTime):
+	case <-ctx.Done():
+	}
 }
 
 // RemotePort is the port of a modem in another process's exchange.

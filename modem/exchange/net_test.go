@@ -8,6 +8,7 @@ import (
 	"net"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 )
 
@@ -40,9 +41,6 @@ func TestPlugFromOutside(t *testing.T) {
 	if p.Speed() != 12.5 {
 		t.Errorf("speed %v", p.Speed())
 	}
-	if _, err := DialPort(t.Context(), addr, "0301"); err == nil || !strings.Contains(err.Error(), ErrInUse.Error()) {
-		t.Errorf("number in use: %v", err)
-	}
 	if _, err := DialPort(t.Context(), addr, "03\r\n01"); !errors.Is(err, ErrNumber) {
 		t.Errorf("no number: %v", err)
 	}
@@ -58,16 +56,37 @@ func TestPlugFromOutside(t *testing.T) {
 		}
 	}
 	p.Close()
-	for deadline := time.Now().Add(5 * time.Second); ; {
-		p, err := DialPort(t.Context(), addr, "0301")
-		if err == nil {
-			p.Close()
-			break
-		}
-		if time.Now().After(deadline) {
-			t.Fatalf("number is not free again: %v", err)
-		}
+	if p, err = DialPort(t.Context(), addr, "0301"); err != nil {
+		t.Fatalf("number is not free again: %v", err)
 	}
+	p.Close()
+}
+
+// A number that is in use is refused. One whose modem goes a moment later is not.
+func TestNumberInUse(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		x := New(Config{})
+		defer x.Close()
+		plug := func() (*RemotePort, error) {
+			near, far := net.Pipe()
+			go x.serveConn(t.Context(), far)
+			p := &RemotePort{Conn: near, r: bufio.NewReader(near)}
+			return p, p.plug("0301")
+		}
+		first, err := plug()
+		if err != nil {
+			t.Fatal(err)
+		}
+		if _, err := plug(); err == nil || !strings.Contains(err.Error(), ErrInUse.Error()) {
+			t.Errorf("number in use: %v", err)
+		}
+		time.AfterFunc(unplugTime/2, func() { first.Close() })
+		second, err := plug()
+		if err != nil {
+			t.Errorf("number that becomes free: %v", err)
+		}
+		second.Close()
+	})
 }
 
 // A stranger gets a refusal or a closed connection, and harms nobody.

@@ -16,6 +16,7 @@ const (
 	scrubRound = 24 * time.Hour
 	scrubStep  = 256 << 10   // octets that are read in one transaction
 	scrubRest  = time.Second // between two, at most
+	scrubBreak = time.Minute // between two rounds: a short ledger is read in a moment
 )
 
 // Scrub reads the whole state again and again, a little at a time, until ctx ends
@@ -25,7 +26,7 @@ func (l *Ledger) Scrub(ctx context.Context) error {
 		if err := l.lookThrough(ctx, scrubPause); err != nil {
 			return err
 		}
-		if err := pause.For(ctx, scrubRest); err != nil {
+		if err := pause.For(ctx, scrubBreak); err != nil {
 			return err
 		}
 	}

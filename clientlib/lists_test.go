@@ -8,11 +8,13 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib"
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/clientlib/wire"
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 // Accounts and sessions are listed whole, in their order and each once, however many
 // there are.
 func TestLongLists(t *testing.T) {
+	ground.Bulk(t)
 	cluster := start(t, "north")
 	const many = wire.MaxList + 2500
 	want := []string{"admin"}

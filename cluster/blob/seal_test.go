@@ -10,6 +10,8 @@ import (
 	"strings"
 	"testing"
 	"testing/iotest"
+
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 // pattern is content of a length, the same each time.
@@ -137,7 +139,8 @@ func (zeros) Read(p []byte) (int, error) { clear(p); return len(p), nil }
 // A document is never whole in memory: storing and reading a large one takes as
 // little as a small one.
 func TestMemoryDoesNotGrowWithTheDocument(t *testing.T) {
-	const size, bound = 64 << 20, 4 << 20
+	const bound = 4 << 20
+	size := ground.Size[int64](16<<20, 64<<20)
 	inBothForms(t, func(t *testing.T, seal bool) {
 		s := open(t, t.TempDir(), seal)
 		var before, after runtime.MemStats

@@ -11,6 +11,7 @@ import (
 	"testing/synctest"
 
 	"github.com/faxmesh/faxmesh/cluster/durable"
+	"github.com/faxmesh/faxmesh/test/ground"
 	"github.com/hashicorp/raft"
 	raftboltdb "github.com/hashicorp/raft-boltdb/v2"
 	"go.etcd.io/bbolt"
@@ -53,6 +54,7 @@ func contentOf(t *testing.T, path string) string {
 // holds the same as before or is damaged: no other command, no other vote, and no
 // panic.
 func TestEveryOctetOfTheLogCounts(t *testing.T) {
+	ground.Bulk(t)
 	t.Parallel()
 	file, content := writtenLog(t)
 	dir, found := t.TempDir(), 0

@@ -7,6 +7,8 @@ import (
 	"testing"
 
 	"github.com/hashicorp/raft"
+
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 // longEntry is the size of the entries of long logs, in octets.
@@ -47,6 +49,7 @@ func reopen(t *testing.T, s logStore, path string) logStore {
 // A log that is opened again has lost nothing, and what it writes takes the
 // room of what was removed before.
 func TestFreePagesAreUsedAgain(t *testing.T) {
+	ground.Bulk(t)
 	t.Parallel()
 	path := filepath.Join(t.TempDir(), "raft.db")
 	s := reopen(t, nil, path)

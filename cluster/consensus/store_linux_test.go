@@ -8,10 +8,13 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 // Opening a log must not take as much memory as it is long.
 func TestOpenedLogIsNotInMemory(t *testing.T) {
+	ground.Bulk(t)
 	t.Parallel()
 	const entries = 1024
 	path := filepath.Join(t.TempDir(), "raft.db")

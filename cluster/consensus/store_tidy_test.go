@@ -15,6 +15,8 @@ import (
 	"time"
 
 	"github.com/hashicorp/raft"
+
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 // checkLong says where a log of storeLong begins and ends, and that nothing in
@@ -133,10 +135,7 @@ func TestTidyChild(t *testing.T) {
 // that is whole. It is killed 5 times, or 15 with FAXMESH_TEST_FULL=1.
 func TestKilledWhileTidying(t *testing.T) {
 	t.Parallel()
-	rounds := 5
-	if os.Getenv("FAXMESH_TEST_FULL") == "1" {
-		rounds = 15
-	}
+	rounds := ground.Size(5, 15)
 	path := filepath.Join(t.TempDir(), "raft.db")
 	stored, began, interrupted := uint64(0), 0, 0
 	for round := range rounds {

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/test/ground"
 	"pgregory.net/rapid"
 )
 
@@ -121,6 +122,7 @@ func cabinetCommand(t *rapid.T, l *Ledger, m *model) Command {
 // while a node goes on alone and after its commands are laid again over what was
 // agreed meanwhile.
 func TestCountsAgainstScan(t *testing.T) {
+	ground.Bulk(t)
 	dir := t.TempDir()
 	var met [2]int // faxes unseen and seen, in all that was counted
 	rapid.Check(t, func(rt *rapid.T) {

@@ -11,6 +11,7 @@ import (
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/durable"
+	"github.com/faxmesh/faxmesh/test/ground"
 	"go.etcd.io/bbolt"
 )
 
@@ -182,6 +183,7 @@ func TestCopiesAreBounded(t *testing.T) {
 // A ledger whose list of free pages was not written, since its node crashed while
 // the state was copied, is opened as it was; if it is damaged, that is said.
 func TestCrashWithoutList(t *testing.T) {
+	ground.Bulk(t)
 	l := fresh(t)
 	must(t, l, account("ann", 0))
 	l.copying.Add(1)

@@ -5,16 +5,18 @@ import (
 	"testing"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 // A search that glances finds what one finds that reads every entry whole.
 func TestGlanceMissesNothing(t *testing.T) {
+	ground.Bulk(t)
 	r := rand.New(rand.NewPCG(1, 2))
 	names := []string{"", "clerk", "Clerk", "CLERK/nightly", "clerks", "Straße 7", "STRAßE 7", "ΟΔΥΣΣΕΎΣ", "Οδυσσεύς", "K\u212a", "kk", "aa11", "aa"}
 	times := []fax.Millis{0, 1, 127, 128, 255, 256, 65535, 65536, 1 << 31, 1 << 32, 1_700_000_000_000}
 	pick := func() string { return names[r.IntN(len(names))] }
-	glanced, found := 0, 0
-	for range 50_000 {
+	entries, glanced, found := ground.Size(10_000, 50_000), 0, 0
+	for range entries {
 		a := fax.Activity{Seq: r.Uint64N(1 << 40), At: times[r.IntN(len(times))], Who: pick(), Node: "north", What: pick(), Object: pick(), Detail: pick(), Chain: "c"}
 		f := fax.ActivityFilter{Account: pick(), From: times[r.IntN(len(times))], Until: times[r.IntN(len(times))]}
 		if r.IntN(2) == 0 {
@@ -37,7 +39,7 @@ func TestGlanceMissesNothing(t *testing.T) {
 			glance(data[:cut])
 		}
 	}
-	if glanced != 50_000 || found < 1000 {
+	if glanced != entries || found < entries/50 {
 		t.Errorf("%d entries were read at a glance, %d were to be found", glanced, found)
 	}
 }

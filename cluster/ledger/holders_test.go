@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/test/ground"
 	"go.etcd.io/bbolt"
 	"pgregory.net/rapid"
 )
@@ -46,6 +47,7 @@ func watching(t *rapid.T, l *Ledger, right fax.Rights) (names []string) {
 // administer where there is somebody now. So it was in the first release, whose nodes
 // may be in the same cluster.
 func TestRightsByWhateverWay(t *testing.T) {
+	ground.Bulk(t)
 	rapid.Check(t, func(rt *rapid.T) {
 		path := filepath.Join(t.TempDir(), "ledger.db")
 		l, err := Open(path, slog.New(slog.DiscardHandler))
@@ -133,6 +135,7 @@ func TestRightsByWhateverWay(t *testing.T) {
 
 // A change of a group writes as much when many are in it as when few are.
 func TestLargeGroupCostsNothing(t *testing.T) {
+	ground.Bulk(t)
 	written := func(accounts int) (writes int) {
 		l := fresh(t)
 		must(t, l, account("root", fax.Administrator))

@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/test/ground"
 	"pgregory.net/rapid"
 )
 
@@ -196,6 +197,7 @@ func TestOnceWithImport(t *testing.T) {
 
 // A node keeps no more results than MaxOpen, and what was dropped is refused.
 func TestOnceIsBounded(t *testing.T) {
+	ground.Bulk(t)
 	l := fresh(t)
 	l.db.NoSync = true
 	entries := make([]Entry, MaxOpen+1)
@@ -221,6 +223,7 @@ func TestOnceIsBounded(t *testing.T) {
 
 // Nodes that were heard long ago make room for others.
 func TestProposersAreBounded(t *testing.T) {
+	ground.Bulk(t)
 	l := fresh(t)
 	l.db.NoSync = true
 	entries := make([]Entry, MaxProposers+1)

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/test/ground"
 	"pgregory.net/rapid"
 )
 
@@ -146,6 +147,7 @@ func checkPresentLife(t *rapid.T, l *Ledger, m *model) {
 // The ledger does what the model does; a refused command changes nothing; the
 // same commands in other batches, and told again, give the same state.
 func TestAgainstModel(t *testing.T) {
+	ground.Bulk(t)
 	rapid.Check(t, func(rt *rapid.T) {
 		one, many, m := fresh(t), fresh(t), newModel()
 		defer one.Close()

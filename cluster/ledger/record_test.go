@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/test/ground"
 	"go.etcd.io/bbolt"
 )
 
@@ -71,6 +72,7 @@ func TestVerifyActivityFindsTampering(t *testing.T) {
 }
 
 func TestEventsAreTrimmed(t *testing.T) {
+	ground.Bulk(t)
 	l := fresh(t)
 	l.db.NoSync = true
 	must(t, l, account("clerk", fax.Individual))

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 func member(name string, n int) PutNode {
@@ -65,6 +66,7 @@ func TestRecover(t *testing.T) {
 
 // There is room for MaxRemoved nodes: the first that were removed are forgotten first.
 func TestRemovedAreBounded(t *testing.T) {
+	ground.Bulk(t)
 	l := fresh(t)
 	must(t, l, member("north", 1))
 	entries := []Entry{}

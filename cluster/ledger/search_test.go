@@ -7,6 +7,7 @@ import (
 
 	"github.com/faxmesh/faxmesh/clientlib/activity"
 	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 func TestFindActivity(t *testing.T) {
@@ -65,6 +66,7 @@ func TestFindActivity(t *testing.T) {
 // TestFindActivityLooksNoFurther: a search for what is rare comes to an end, and
 // is gone on with.
 func TestFindActivityLooksNoFurther(t *testing.T) {
+	ground.Bulk(t)
 	l := openAt(t, filepath.Join(t.TempDir(), "ledger.db"))
 	const n = MaxSearch + 10
 	var entries []Entry

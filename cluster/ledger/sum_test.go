@@ -142,6 +142,7 @@ func TestDamagedSnapshotIsNotTaken(t *testing.T) {
 // Whichever octet of the file is turned over, the ledger holds the same as before
 // or says that it is damaged.
 func TestEveryOctetCounts(t *testing.T) {
+	ground.Bulk(t)
 	file, state := aged(t)
 	path := filepath.Join(t.TempDir(), "ledger.db")
 	found, step := 0, 389

@@ -10,11 +10,13 @@ import (
 	"github.com/faxmesh/faxmesh/modem/exchange"
 	"github.com/faxmesh/faxmesh/modem/hdlc"
 	"github.com/faxmesh/faxmesh/modem/line"
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 // A page that has lines and no end is given up after an hour. What was heard of
 // it is no page.
 func TestPageWithoutEnd(t *testing.T) {
+	ground.Long(t, "TestCallsThatAreCut, for pages that end too early")
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		x := exchange.New(exchange.Config{})

@@ -9,6 +9,7 @@ import (
 	"github.com/faxmesh/faxmesh/modem/line"
 	"github.com/faxmesh/faxmesh/modem/line/linetest"
 	"github.com/faxmesh/faxmesh/modem/status"
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 // honest checks what must hold however a call has gone: whatever the sender
@@ -66,6 +67,7 @@ func badLine(seed uint64) linetest.Damage {
 }
 
 func TestHonestOnBadLines(t *testing.T) {
+	ground.Bulk(t)
 	good := 0
 	const calls = 400
 	for seed := range uint64(calls) {

@@ -8,6 +8,8 @@ import (
 	"testing"
 
 	"golang.org/x/image/ccitt"
+
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 // The twins below code as the Recommendation reads, pel by pel and bit by bit;
@@ -165,7 +167,7 @@ var widths = []int{1, 2, 7, 8, 9, 31, 63, 64, 65, 127, 128, 129, 1728, 2432, 262
 func TestTwins(t *testing.T) {
 	r := rand.New(rand.NewPCG(4, 6))
 	for _, width := range widths {
-		b := randomPage(r, width, 60)
+		b := randomPage(r, width, ground.Size(16, 60))
 		if !bytes.Equal(AppendMMR(nil, b), twinMMR(b)) {
 			t.Errorf("width %d: MMR differs from its twin", width)
 		}

@@ -14,6 +14,7 @@ import (
 	"github.com/faxmesh/faxmesh/cluster/ledger"
 	"github.com/faxmesh/faxmesh/node/desk/people"
 	"github.com/faxmesh/faxmesh/node/desk/tokens"
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 // asker is one kind of person: in the department records or not, with rights.
@@ -169,6 +170,7 @@ func (o *office) table() string {
 // TestRightsTable holds the desk against the table in the manual. An operation that
 // is new needs a row.
 func TestRightsTable(t *testing.T) {
+	ground.Bulk(t)
 	synctest.Test(t, func(t *testing.T) {
 		d, w, _ := withBooks(t)
 		hash, err := passwordHash()

@@ -15,6 +15,7 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
 	"github.com/faxmesh/faxmesh/node/desk/tokens"
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 // elsewhere is where a client has another address than before.
@@ -57,6 +58,7 @@ func (w *world) remove(node string) {
 // password at another one goes on; what the removed one can make or has seen opens
 // nothing.
 func TestReceipts(t *testing.T) {
+	ground.Bulk(t)
 	type place struct {
 		t            *testing.T
 		w            *world

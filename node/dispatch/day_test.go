@@ -3,7 +3,6 @@ package dispatch
 import (
 	"context"
 	"fmt"
-	"os"
 	"strings"
 	"sync"
 	"testing"
@@ -15,6 +14,7 @@ import (
 	"github.com/faxmesh/faxmesh/modem"
 	"github.com/faxmesh/faxmesh/modem/status"
 	"github.com/faxmesh/faxmesh/node/queue"
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 // town is the stations that are called in a day, by the last digit of their
@@ -140,10 +140,7 @@ func TestDay(t *testing.T) {
 			}
 		}
 		lead(0)
-		faxes, stations := 200, 40
-		if os.Getenv("FAXMESH_TEST_FULL") == "1" {
-			faxes, stations = 2000, 400
-		}
+		faxes, stations := ground.Size(200, 2000), ground.Size(40, 400)
 		night := fax.At(time.Now().Add(18 * time.Hour))
 		var ids []string
 		late := map[string]bool{}

@@ -23,6 +23,7 @@ import (
 	"github.com/faxmesh/faxmesh/modem/status"
 	"github.com/faxmesh/faxmesh/node/dialplan"
 	"github.com/faxmesh/faxmesh/node/queue"
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 var quiet = slog.New(slog.NewTextHandler(io.Discard, nil))
@@ -350,6 +351,7 @@ func TestSend(t *testing.T) {
 // TestLongQueue: however many jobs wait for a node whose line is in use, those after
 // them are sent, and tried again at their time; the queue is read once.
 func TestLongQueue(t *testing.T) {
+	ground.Bulk(t)
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t)
 		commands := []ledger.Command{

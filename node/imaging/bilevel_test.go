@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/faxmesh/faxmesh/modem/t4"
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 // lying is a fax of one page in TIFF that says how its pels lie (TIFF 6.0, Orientation).
@@ -23,7 +24,7 @@ func lying(t *testing.T, b *t4.Bitmap, res t4.Resolution, orientation byte) []by
 
 // TestTurnedExactly: a fax that lies on its side, or is turned, comes pel by pel.
 func TestTurnedExactly(t *testing.T) {
-	long(t)
+	ground.Bulk(t)
 	sheet := noise(5, Width, 2000)
 	side, square := t4.Resolution{X: t4.Fine.Y, Y: t4.Fine.X}, t4.Resolution{X: 200, Y: 200}
 	for _, c := range []struct {
@@ -64,7 +65,7 @@ func TestTurnedBitmap(t *testing.T) {
 // TestLostResolution: fax pages that programs have written with the resolution of a
 // screen, or without any, stay as they are.
 func TestLostResolution(t *testing.T) {
-	long(t)
+	ground.Bulk(t)
 	screen := t4.Resolution{X: 72, Y: 72}
 	for i, c := range []struct {
 		width, height int
@@ -93,14 +94,5 @@ func TestLostResolution(t *testing.T) {
 	other := noise(1, 1700, 1100)
 	if got := meant(other, screen); got != screen {
 		t.Errorf("a picture that is no fax is taken for one at %v", got)
-	}
-}
-
-// long leaves a test out with -short that computes at length in the same goroutines as
-// the others: the race detector makes it take twenty times as long and finds no more.
-func long(t *testing.T) {
-	t.Helper()
-	if testing.Short() {
-		t.Skip("needs more time than -short leaves: run it without -short")
 	}
 }

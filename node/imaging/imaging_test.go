@@ -19,6 +19,7 @@ import (
 	"github.com/faxmesh/faxmesh/modem/t4"
 	"github.com/faxmesh/faxmesh/modem/tiff"
 	"github.com/faxmesh/faxmesh/node/imaging/source"
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 // faxPage is one page of a result.
@@ -153,7 +154,7 @@ func noise(seed uint64, width, height int) *t4.Bitmap {
 }
 
 func TestPhotograph(t *testing.T) {
-	long(t)
+	ground.Bulk(t)
 	for _, res := range []t4.Resolution{t4.Standard, t4.Fine, t4.Superfine} {
 		for kind, doc := range map[string][]byte{
 			"PNG":  encodePNG(t, gradient(400, 500)),
@@ -175,7 +176,7 @@ func TestPhotograph(t *testing.T) {
 }
 
 func TestLineArt(t *testing.T) {
-	long(t)
+	ground.Bulk(t)
 	p := mustConvert(t, encodePNG(t, corner(300, 400)), t4.Fine, "PNG", 1)[0]
 	for _, c := range [][4]int{{0, 0, 49, 49}, {51, 0, 100, 49}, {0, 51, 49, 100}, {51, 51, 100, 100}} {
 		want := 0.0
@@ -202,6 +203,7 @@ func TestLineArt(t *testing.T) {
 
 // TestFlat: an empty sheet stays white, however its paper shines.
 func TestFlat(t *testing.T) {
+	ground.Bulk(t)
 	r := rand.New(rand.NewPCG(2, 2))
 	sheet := image.NewGray(image.Rect(0, 0, 300, 400))
 	for i := range sheet.Pix {
@@ -214,6 +216,7 @@ func TestFlat(t *testing.T) {
 }
 
 func TestLandscape(t *testing.T) {
+	ground.Bulk(t)
 	// Turned clockwise, the upper left corner comes to the upper right.
 	p := mustConvert(t, encodePNG(t, corner(400, 300)), t4.Fine, "PNG", 1)[0]
 	if p.Height < Width || blackness(p, 51, 0, 100, 49) != 1 || blackness(p, 0, 0, 49, 49) != 0 || blackness(p, 51, 51, 100, 100) != 0 {
@@ -222,7 +225,7 @@ func TestLandscape(t *testing.T) {
 }
 
 func TestEXIF(t *testing.T) {
-	long(t)
+	ground.Bulk(t)
 	// Where the upper left corner comes to lie, in percent of the page.
 	at := map[byte][2]int{1: {0, 0}, 2: {51, 0}, 3: {51, 51}, 4: {0, 51}, 5: {0, 0}, 6: {51, 0}, 7: {51, 51}, 8: {0, 51}}
 	for o, c := range at {
@@ -245,7 +248,7 @@ func TestEXIF(t *testing.T) {
 }
 
 func TestFaxFormIsExact(t *testing.T) {
-	long(t)
+	ground.Bulk(t)
 	for _, res := range []t4.Resolution{t4.Standard, t4.Fine} {
 		in := []*t4.Bitmap{noise(1, Width, 500), noise(2, Width, 1), noise(3, Width, 6000)}
 		for i, p := range mustConvert(t, encodeTIFF(t, res, in...), t4.Fine, "TIFF", 3) {
@@ -272,6 +275,7 @@ func TestFaxFormIsExact(t *testing.T) {
 }
 
 func TestOtherTIFF(t *testing.T) {
+	ground.Bulk(t)
 	black := func(width, height int) *t4.Bitmap {
 		b := t4.NewBitmap(width, height)
 		for y := range height {
@@ -305,6 +309,7 @@ func TestOtherTIFF(t *testing.T) {
 }
 
 func TestLongPicture(t *testing.T) {
+	ground.Bulk(t)
 	pages := mustConvert(t, encodePNG(t, gradient(400, 2400)), t4.Fine, "PNG", 5)
 	rows := 0
 	for i, p := range pages {

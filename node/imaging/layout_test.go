@@ -13,6 +13,7 @@ import (
 	"github.com/faxmesh/faxmesh/modem/tiff"
 	"github.com/faxmesh/faxmesh/node/imaging/source"
 	"github.com/faxmesh/faxmesh/node/imaging/threshold"
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 // TestLay: where pages come to lie, at the fine resolution: 8.037 pels and 7.7
@@ -74,7 +75,7 @@ func TestLay(t *testing.T) {
 
 // TestTurns: a mark in the upper left quarter comes to the right place.
 func TestTurns(t *testing.T) {
-	long(t)
+	ground.Bulk(t)
 	doc := encodePNG(t, corner(300, 400))
 	for turn, at := range map[Turn][2]int{Upright: {0, 0}, Right: {51, 0}, Over: {51, 51}, Left: {0, 51}} {
 		for _, cut := range []bool{false, true} {
@@ -109,6 +110,7 @@ func TestTurns(t *testing.T) {
 
 // TestSeam: what is longer than a sheet is cut between its lines.
 func TestSeam(t *testing.T) {
+	ground.Bulk(t)
 	img := image.NewGray(image.Rect(0, 0, 400, 2400))
 	for i := range img.Pix {
 		img.Pix[i] = 255
@@ -289,6 +291,7 @@ func TestKinds(t *testing.T) {
 
 // TestEndOfRoll: what is white at the end of a long page makes no sheets, in between it does.
 func TestEndOfRoll(t *testing.T) {
+	ground.Bulk(t)
 	for _, c := range []struct {
 		last, want int // the last black row
 	}{{300, 1}, {2300, 5}} {

@@ -38,7 +38,7 @@ func chart(t *testing.T, i int) *t4.Bitmap {
 // pels/inch are not taken for photographs, and stay readable: most pels are
 // what they were before.
 func TestChartsAreLineArt(t *testing.T) {
-	long(t)
+	ground.Bulk(t)
 	charts := []int{4, 1, 7}
 	if !ground.Full {
 		charts = charts[:1]

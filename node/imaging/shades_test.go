@@ -7,11 +7,13 @@ import (
 	"testing"
 
 	"github.com/faxmesh/faxmesh/modem/t4"
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 // TestShades: each pixel is as dark as a count pel by pel says, whatever the
 // sizes are, and the picture has the shape of the page.
 func TestShades(t *testing.T) {
+	ground.Bulk(t)
 	r := rand.New(rand.NewPCG(1, 2))
 	for i, c := range []struct {
 		width, height int // of the page

@@ -59,6 +59,7 @@ func inked(p faxPage, line int) [2]int {
 }
 
 func TestTextLayout(t *testing.T) {
+	ground.Bulk(t)
 	resolutions := []t4.Resolution{t4.Standard, t4.Fine, t4.Superfine}
 	if !ground.Full {
 		resolutions = resolutions[:1]
@@ -175,6 +176,7 @@ func chinese(t *testing.T) []byte {
 }
 
 func TestPNG(t *testing.T) {
+	ground.Bulk(t)
 	for _, c := range []struct {
 		res                     t4.Resolution
 		height, maxWidth        int

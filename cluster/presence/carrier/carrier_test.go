@@ -6,7 +6,6 @@ import (
 	"log/slog"
 	"math/rand/v2"
 	"net/netip"
-	"os"
 	"slices"
 	"strings"
 	"testing"
@@ -17,6 +16,7 @@ import (
 	"github.com/faxmesh/faxmesh/cluster/gossip"
 	"github.com/faxmesh/faxmesh/cluster/gossip/gossiptest"
 	"github.com/faxmesh/faxmesh/cluster/presence"
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 // town is nodes with real gossip over simulated lines.
@@ -105,10 +105,7 @@ func (n *resident) login(t *testing.T, id int) {
 // that lose a packet of fifty; and what all nodes send at rest is little. There are
 // thirty nodes unless FAXMESH_TEST_FULL=1 asks for all.
 func TestHundredNodes(t *testing.T) {
-	nodes := 30
-	if os.Getenv("FAXMESH_TEST_FULL") == "1" {
-		nodes = 100
-	}
+	nodes := ground.Size(30, 100)
 	synctest.Test(t, func(t *testing.T) {
 		w := found(t, nodes, 0.02)
 		defer w.close()

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/faxmesh/faxmesh/modem/t4"
+	testground "github.com/faxmesh/faxmesh/test/ground"
 )
 
 // seen is a page as a camera or a scanner sees it: paper and ink of some grey, with noise.
@@ -21,6 +22,7 @@ func seen(g Gray, paper, ink, noise float64) Gray {
 // TestWeakInk: whatever its paper and its ink are like, text is what it is in black on
 // white.
 func TestWeakInk(t *testing.T) {
+	testground.Bulk(t)
 	clean := paper(1000, 600, 255)
 	clean.write(100, 100, 700, 400, 0)
 	want := Page(Gray{clean.Width, clean.Height, clean.Stride, append([]uint8(nil), clean.Pix...)}, t4.Fine, Text)
@@ -50,6 +52,7 @@ func TestWeakInk(t *testing.T) {
 
 // TestMillimetrePaper: a curve is seen on it, and of the lines only dots of the strong ones.
 func TestMillimetrePaper(t *testing.T) {
+	testground.Bulk(t)
 	g := paper(1728, 1200, 255)
 	for i := range 150 {
 		wide, grey := 1.0, uint8(205)
@@ -78,6 +81,7 @@ func TestMillimetrePaper(t *testing.T) {
 
 // TestTable: what a sheet of paper lies on is white, a photograph that is on it stays.
 func TestTable(t *testing.T) {
+	testground.Bulk(t)
 	g := paper(1728, 2200, 40)
 	g.fill(150, 130, 1600, 2080, 180)
 	g.write(300, 300, 1500, 1200, 30)
@@ -100,6 +104,7 @@ func TestTable(t *testing.T) {
 
 // TestFur: a smooth part of a photograph with dark hairs on it is no paper with writing.
 func TestFur(t *testing.T) {
+	testground.Bulk(t)
 	g := NewGray(1728, 2200)
 	for i := range g.Pix {
 		x, y := float64(i%g.Width), float64(i/g.Width)

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/faxmesh/faxmesh/modem/t4"
+	testground "github.com/faxmesh/faxmesh/test/ground"
 )
 
 // scanned is a picture of soft shades, printed in dots of 300 to the inch and reduced to a
@@ -47,6 +48,7 @@ func scanned(width, height int, res t4.Resolution) (Gray, func(x, y int) float64
 
 // TestDotsAgain: a picture that was made of dots before keeps its shades.
 func TestDotsAgain(t *testing.T) {
+	testground.Bulk(t)
 	for _, res := range []t4.Resolution{t4.Standard, t4.Fine} {
 		g, dark := scanned(640, 640*res.Y/t4.Fine.Y, res)
 		b := Page(g, res, Auto)

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/faxmesh/faxmesh/modem/t4"
+	testground "github.com/faxmesh/faxmesh/test/ground"
 )
 
 // paper is a page of one grey.
@@ -106,6 +107,7 @@ func TestThinLines(t *testing.T) {
 
 // TestDensity: dots are as dense as the grey is dark, at all resolutions.
 func TestDensity(t *testing.T) {
+	testground.Bulk(t)
 	for _, res := range []t4.Resolution{t4.Standard, t4.Fine, t4.Superfine} {
 		g := NewGray(1728, 600)
 		for i := range g.Pix {
@@ -186,6 +188,7 @@ func TestRegions(t *testing.T) {
 
 // TestBadLight: text on paper that gets darker to one side, with noise, is text.
 func TestBadLight(t *testing.T) {
+	testground.Bulk(t)
 	r := rand.New(rand.NewPCG(3, 4))
 	clean := paper(1728, 1200, 255)
 	clean.write(100, 100, 1600, 1100, 0)
@@ -213,6 +216,7 @@ func TestBadLight(t *testing.T) {
 
 // TestNoisyPaper: what scanners see on an empty sheet stays white.
 func TestNoisyPaper(t *testing.T) {
+	testground.Bulk(t)
 	r := rand.New(rand.NewPCG(5, 6))
 	for _, level := range []float64{250, 225, 190} {
 		g := NewGray(1728, 800)
@@ -228,6 +232,7 @@ func TestNoisyPaper(t *testing.T) {
 // TestCoding: dots hold together, so that a picture costs less than with single
 // ones.
 func TestCoding(t *testing.T) {
+	testground.Bulk(t)
 	g := NewGray(1728, 1100)
 	for y := range g.Height {
 		for x := range g.Width {
@@ -321,6 +326,7 @@ func FuzzPage(f *testing.F) {
 // TestColouredInk: letters in colour are solid, whatever lies beside them; bars of a
 // chart, photographs with shadows, and the insides of light letters are not.
 func TestColouredInk(t *testing.T) {
+	testground.Bulk(t)
 	for _, res := range []t4.Resolution{t4.Standard, t4.Fine, t4.Superfine} {
 		perRow := float64(res.Y) / float64(t4.Fine.Y)
 		g := paper(1728, int(1400*perRow), 255)
@@ -383,9 +389,10 @@ func TestColouredInk(t *testing.T) {
 // TestGreyLines: the lines of a table in grey, between black letters, are there wherever
 // they lie.
 func TestGreyLines(t *testing.T) {
+	testground.Bulk(t)
 	for _, grey := range []int{60, 120, 153, 187, 204} {
 		for wide := range 5 {
-			for at := range 64 {
+			for at := 0; at < 64; at += testground.Size(5, 1) {
 				g := NewGray(200, 200)
 				for i := range g.Pix {
 					x, y := i%200, i/200

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"context"
 	"log/slog"
-	"os"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -19,6 +18,7 @@ import (
 	"github.com/faxmesh/faxmesh/modem/softmodem"
 	"github.com/faxmesh/faxmesh/modem/status"
 	"github.com/faxmesh/faxmesh/modem/t4"
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 // like is a simulated modem that says what one of this make says, and has its habits,
@@ -113,7 +113,7 @@ func openLike(t *testing.T, x *exchange.Exchange, number string, h softmodem.Hab
 func TestKnownModems(t *testing.T) {
 	for i, m := range makes.Table {
 		for _, noECM := range []bool{false, true} {
-			if noECM != (i%2 == 1) && os.Getenv("FAXMESH_TEST_FULL") != "1" {
+			if noECM != (i%2 == 1) && !ground.Full {
 				continue
 			}
 			t.Run(m.Name+map[bool]string{false: " with ECM", true: " without ECM"}[noECM], func(t *testing.T) {

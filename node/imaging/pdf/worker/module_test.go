@@ -13,6 +13,7 @@ import (
 // TestQuickened: letters are drawn as by PDFium alone, wherever they are and whatever ink
 // they are in.
 func TestQuickened(t *testing.T) {
+	ground.Bulk(t)
 	module, err := quickened()
 	if err != nil {
 		t.Fatalf("PDFium draws letters slowly: %v; look at its CompositeMask and CompositeByteMaskLine again", err)

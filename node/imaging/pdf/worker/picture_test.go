@@ -51,6 +51,7 @@ func fetched(doc []byte) *remote {
 // TestPictures: pages with pictures are drawn as PDFium draws them, but as many of these as
 // can be are not drawn by it.
 func TestPictures(t *testing.T) {
+	ground.Bulk(t)
 	e, err := newEngine(pdftest.Cache())
 	if err != nil {
 		t.Fatal(err)

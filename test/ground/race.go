@@ -1,0 +1,5 @@
+//go:build race
+
+package ground
+
+const race = true

@@ -71,7 +71,7 @@ func (l *Ledger) ApplyBatch(entries []Entry) ([]Result, error) {
 		}
 		l.foretell(seen.events)
 		if seen.rules {
-			changed = l.rules.changes()
+			changed = l.rulesChange()
 		}
 		if needs != needed {
 			if err := store(tx, inMeta, []byte(keyNeeds), []byte(number64(needs))); err != nil {

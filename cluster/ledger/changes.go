@@ -21,7 +21,8 @@ type followed struct {
 	news     changes // of accounts' events, by the accounts' folded names
 	cabinets changes // of counts, see ChangedCabinets
 	logins   changes // of accounts and sessions, see ChangedLogins
-	rules    rulesRead
+	rules    kept[Calling]
+	nodes    kept[[]fax.Node]
 	cards    *search.Index
 	hear     atomic.Pointer[func([]fax.Event)] // see Foretell
 	ways     atomic.Uint64                     // see Ways
@@ -94,7 +95,14 @@ func (l *Ledger) loseChanges() {
 	l.cabinets.lose()
 	l.logins.lose()
 	l.ways.Add(1)
-	l.rules.changes()()
+	l.rulesChange()()
+}
+
+// rulesChange is called before the rules or the members change for readers of the ledger,
+// done after that.
+func (l *Ledger) rulesChange() (done func()) {
+	rules, nodes := l.rules.changes(), l.nodes.changes()
+	return func() { rules(); nodes() }
 }
 
 // Ways is how often it may have changed for whom faxes to the cluster's own numbers are:

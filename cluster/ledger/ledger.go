@@ -282,6 +282,7 @@ func (l *Ledger) Close() error {
 	}
 	db := l.db
 	l.db = nil
+	l.rulesChange()() // what is kept is not told any more
 	if l.Damage() == nil {
 		writeList(db)
 	}

@@ -1,6 +1,7 @@
 package ledger
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -128,5 +129,32 @@ func TestRewrittenCall(t *testing.T) {
 	must(t, l, a)
 	if j, err := l.Job("j"); err != nil || j.Last.To != "+4533" {
 		t.Errorf("%+v, %v", j.Last, err)
+	}
+}
+
+// TestNodesAreKept: the members are told as they are after each change, as copies, and not
+// by a ledger that is closed.
+func TestNodesAreKept(t *testing.T) {
+	l := fresh(t)
+	for i, name := range []string{"south", "north", "west"} {
+		if _, err := l.Node(name); fax.KindOf(err) != fax.NotFound {
+			t.Errorf("%s, before it is a member: %v", name, err)
+		}
+		node := fax.Node{Name: name, Fingerprint: hashOf(i + 1)}
+		must(t, l, PutNode{node})
+		nodes, err := l.Nodes()
+		if err != nil || len(nodes) != i+1 {
+			t.Fatalf("with %s there are %+v, %v", name, nodes, err)
+		}
+		clear(nodes)
+		if got, err := l.Node(name); err != nil || got.Fingerprint != node.Fingerprint {
+			t.Errorf("%s is %+v, %v", name, got, err)
+		}
+	}
+	if err := l.Close(); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := l.Node("north"); !errors.Is(err, ErrClosed) {
+		t.Errorf("after Close: %v", err)
 	}
 }

@@ -3,6 +3,8 @@ package ledger
 import (
 	"encoding/binary"
 	"iter"
+	"slices"
+	"strings"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 )
@@ -83,11 +85,38 @@ func (l *Ledger) AccountNames() (names []string, err error) {
 
 // Node returns a member; NotFound.
 func (l *Ledger) Node(name string) (fax.Node, error) {
-	return read[fax.Node](l, inNodes, name, "node", name)
+	nodes, err := l.keptNodes()
+	if err != nil {
+		return fax.Node{}, err
+	}
+	i, found := slices.BinarySearchFunc(nodes, name, func(n fax.Node, name string) int { return strings.Compare(n.Name, name) })
+	if !found {
+		return fax.Node{}, notThere("node", name)
+	}
+	return nodes[i], nil
 }
 
 // Nodes returns all members in the order of their names.
-func (l *Ledger) Nodes() ([]fax.Node, error) { return readAll[fax.Node](l, inNodes) }
+func (l *Ledger) Nodes() ([]fax.Node, error) {
+	nodes, err := l.keptNodes()
+	return slices.Clone(nodes), err
+}
+
+// keptNodes is Nodes without a copy. Each connection and each message between nodes asks
+// who is a member.
+func (l *Ledger) keptNodes() ([]fax.Node, error) {
+	if err := l.Damage(); err != nil {
+		return nil, err
+	}
+	nodes, err := l.nodes.get(func() (*[]fax.Node, error) {
+		nodes, err := readAll[fax.Node](l, inNodes)
+		return &nodes, err
+	})
+	if err != nil {
+		return nil, err
+	}
+	return *nodes, nil
+}
 
 // Routes returns all routes in the order of their numbers.
 func (l *Ledger) Routes() ([]fax.Route, error) { return readAll[fax.Route](l, inRoutes) }

@@ -3,7 +3,6 @@ package ledger
 import (
 	"errors"
 	"slices"
-	"sync"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 )
@@ -15,15 +14,6 @@ type Calling struct {
 	Rules   []fax.DialRule // in the order of their prefixes
 	Blocked []fax.BlockedNumber
 	Nodes   []fax.Node
-}
-
-// rulesRead is Calling as it was read last: the leader needs it again and again, each
-// call asks for it, and it seldom changes.
-type rulesRead struct {
-	mu       sync.Mutex
-	last     *Calling
-	changing int    // they may change at any moment
-	changed  uint64 // how often they may have changed
 }
 
 // Calling returns the rules of the moment: the same pointer as before if nothing has
@@ -51,37 +41,4 @@ func (l *Ledger) DialRules() ([]fax.DialRule, error) {
 		return nil, err
 	}
 	return slices.Clone(c.Rules), nil
-}
-
-func (r *rulesRead) get(read func() (*Calling, error)) (*Calling, error) {
-	r.mu.Lock()
-	last, changed := r.last, r.changed
-	r.mu.Unlock()
-	if last != nil {
-		return last, nil
-	}
-	last, err := read()
-	if err != nil {
-		return nil, err
-	}
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	if r.changing == 0 && r.changed == changed {
-		r.last = last
-	}
-	return last, nil
-}
-
-// changes is told before the rules change for readers of the ledger, done after it.
-func (r *rulesRead) changes() (done func()) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	r.last = nil
-	r.changing++
-	return func() {
-		r.mu.Lock()
-		defer r.mu.Unlock()
-		r.changing--
-		r.changed++
-	}
 }

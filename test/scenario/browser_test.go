@@ -30,7 +30,10 @@ type browser struct {
 // browsers starts Chromium; the test's end closes it.
 func browsers(t *testing.T) func(url string, width, height int) *browser {
 	t.Helper()
-	path, err := exec.LookPath("chromium")
+	path, err := exec.LookPath("chromium-headless-shell") // the same pages, with half the work
+	if err != nil {
+		path, err = exec.LookPath("chromium")
+	}
 	if err != nil && os.Getenv("FAXMESH_REQUIRE_PEERS") == "1" {
 		t.Fatal("there is no chromium")
 	}

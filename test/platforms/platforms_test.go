@@ -1,0 +1,66 @@
+package platforms
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"golang.org/x/tools/go/packages"
+
+	"github.com/faxmesh/faxmesh/test/ground"
+)
+
+const short = "go vet, for the platform of this machine"
+
+func TestMain(m *testing.M) {
+	ground.Roomy()
+	os.Exit(m.Run())
+}
+
+// TestPlatforms: both programs have no errors on any other platform of a release than
+// linux/amd64, where the gate builds them.
+func TestPlatforms(t *testing.T) {
+	ground.Long(t, short)
+	for _, platform := range []string{"linux/arm64", "windows/amd64", "darwin/arm64"} {
+		for _, fault := range faults(t, platform, "./cmd/...") {
+			t.Errorf("%s: %s", platform, fault)
+		}
+	}
+}
+
+// TestFaultIsFound: a call that one platform lacks is an error there, and only there.
+func TestFaultIsFound(t *testing.T) {
+	ground.Long(t, short)
+	const unixOnly = "./test/platforms/testdata/unixonly"
+	if got := faults(t, "windows/amd64", unixOnly); len(got) != 1 || !strings.Contains(got[0], "undefined: syscall.Umask") {
+		t.Errorf("on Windows: %q", got)
+	}
+	if got := faults(t, "darwin/arm64", unixOnly); len(got) != 0 {
+		t.Errorf("on macOS: %q", got)
+	}
+}
+
+// faults lists the errors that some packages, and all that they import, have on a platform.
+func faults(t *testing.T, platform, pattern string) (found []string) {
+	t.Helper()
+	root, err := filepath.Abs(filepath.Join("..", ".."))
+	if err != nil {
+		t.Fatal(err)
+	}
+	system, processor, _ := strings.Cut(platform, "/")
+	loaded, err := packages.Load(&packages.Config{
+		Mode: packages.NeedName | packages.NeedImports | packages.NeedDeps | packages.NeedModule | packages.NeedTypes,
+		Dir:  root,
+		Env:  append(os.Environ(), "GOOS="+system, "GOARCH="+processor, "CGO_ENABLED=0"),
+	}, pattern)
+	if err != nil || len(loaded) == 0 {
+		t.Fatalf("%s for %s: %d packages, %v", pattern, platform, len(loaded), err)
+	}
+	for p := range packages.Postorder(loaded) {
+		for _, e := range p.Errors {
+			found = append(found, e.Error())
+		}
+	}
+	return found
+}

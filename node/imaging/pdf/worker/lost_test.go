@@ -8,6 +8,7 @@ import (
 
 	"github.com/faxmesh/faxmesh/node/imaging/pdf"
 	"github.com/faxmesh/faxmesh/node/imaging/pdf/pdftest"
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 // lettersOf is a page that asks for Arial, which it does not hold, and has one line of four
@@ -24,6 +25,7 @@ func lettersOf(glyph string) []byte {
 // TestLost: letters that no font has are boxes, and are told; those that another font of the
 // system has are drawn.
 func TestLost(t *testing.T) {
+	ground.Bulk(t)
 	ws := workers(1)
 	for _, c := range []struct {
 		name, glyph, font string

@@ -177,6 +177,7 @@ func TestSeam(t *testing.T) {
 
 // TestPhotograph: JPEG is decoded here where its greys are all there is to a picture.
 func TestPhotograph(t *testing.T) {
+	ground.Bulk(t)
 	e, err := newEngine(pdftest.Cache())
 	if err != nil {
 		t.Fatal(err)

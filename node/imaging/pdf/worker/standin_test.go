@@ -8,11 +8,13 @@ import (
 
 	"github.com/faxmesh/faxmesh/node/imaging/pdf"
 	"github.com/faxmesh/faxmesh/node/imaging/pdf/pdftest"
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 // TestStandIn: documents whose page only asks for another program are refused, and those
 // that look like them are not.
 func TestStandIn(t *testing.T) {
+	ground.Bulk(t)
 	const asks = "Please wait... You can upgrade at http://www.Adobe.com/go/reader_download"
 	xfa := func(w *pdftest.Writer) string {
 		return fmt.Sprintf("/AcroForm<</Fields[]/XFA %d 0 R>>", w.Stream("", "<xdp:xdp xmlns:xdp=\"http://ns.adobe.com/xdp/\"/>"))

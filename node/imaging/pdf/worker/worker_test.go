@@ -95,6 +95,7 @@ func quarter(extra string) pdftest.Page {
 }
 
 func TestPages(t *testing.T) {
+	ground.Bulk(t)
 	ws := workers(1)
 	d := open(t, ws, pdftest.Document(
 		quarter(""), quarter("/Rotate 90"), quarter("/Rotate 180"), quarter("/CropBox[0 300 200 600]"),
@@ -133,6 +134,7 @@ func TestPages(t *testing.T) {
 
 // TestParts: a page that is too large for PDFium at once is the same in parts.
 func TestParts(t *testing.T) {
+	ground.Bulk(t)
 	d := open(t, workers(1), pdftest.Document(quarter("")), "")
 	p, err := draw(t.Context(), d, 0, 5000, 7000)
 	if err != nil {
@@ -221,6 +223,7 @@ func TestFieldWithoutForm(t *testing.T) {
 }
 
 func TestPassword(t *testing.T) {
+	ground.Bulk(t)
 	ws := workers(1)
 	w := pdftest.Writer{User: "opensesame", Encrypted: true}
 	locked := w.Document(w.Page(quarter("")))
@@ -243,6 +246,7 @@ func TestPassword(t *testing.T) {
 // and with no other. The files are one page of quarter, encrypted by qpdf 11 with
 // "Schlüssel": 40, 128 and 256 bits, RC4 and AES.
 func TestEncryptions(t *testing.T) {
+	ground.Bulk(t)
 	ws := workers(1)
 	step, wrong := 2, []string{"schlüssel"}
 	if ground.Full {

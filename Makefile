@@ -1,13 +1,16 @@
 # One command per question. Everything but `demo` only reads the tree.
 GO ?= go
 
-.PHONY: test race golden floors fuzz demo lint build dist
+.PHONY: test race stress golden floors fuzz demo lint build dist
 
 test:            ## everything that needs nothing but Go
 	$(GO) test ./...
 
 race:            ## the same under the race detector
 	$(GO) test -race ./...
+
+stress:          ## the tests 50 times on a busy machine; takes hours
+	./.ci/stress
 
 golden:          ## rewrite the golden transcripts; then read the diff
 	$(GO) test ./modem/t30 -run Golden -rewrite

@@ -44,18 +44,22 @@ func TestPercentile(t *testing.T) {
 	}
 }
 
+// TestRate: clients work at once, and what all of them get done counts.
 func TestRate(t *testing.T) {
-	var made atomic.Int64
-	got, err := rate(t.Context(), 3, time.Millisecond, func(_ context.Context, client int) error {
-		made.Add(int64(client + 1))
-		return nil
+	synctest.Test(t, func(t *testing.T) {
+		var made atomic.Int64
+		got, err := rate(t.Context(), 3, time.Second, func(_ context.Context, client int) error {
+			time.Sleep(100 * time.Millisecond)
+			made.Add(int64(client + 1))
+			return nil
+		})
+		if err != nil || got != 30 || made.Load() != 10*(1+2+3) {
+			t.Errorf("%v a second, the numbers of their clients add up to %d, %v", got, made.Load(), err)
+		}
+		if _, err := rate(t.Context(), 2, time.Minute, func(context.Context, int) error { return errors.New("refused") }); err == nil {
+			t.Error("a client that fails is not told")
+		}
 	})
-	if err != nil || got <= 0 || made.Load() == 0 {
-		t.Errorf("%v a second, %v", got, err)
-	}
-	if _, err := rate(t.Context(), 2, time.Minute, func(context.Context, int) error { return errors.New("refused") }); err == nil {
-		t.Error("a client that fails is not told")
-	}
 }
 
 // TestRecords: the commands that make records are taken by a ledger.

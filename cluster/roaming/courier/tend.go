@@ -24,16 +24,19 @@ const (
 
 var errDigests = errors.New("the digests are not well-formed")
 
-// tend looks after the digests and old deletions.
+// tend looks after the digests and old deletions. It compares with the other nodes in
+// turn, so that none is left out for long.
 func (c *Courier) tend() {
 	var checked, swept time.Time
+	turn := rand.N(1 << 16) // so that not all nodes begin with the same one
 	for pause.For(c.ctx, tendEvery*3/4+rand.N(tendEvery/2)) == nil {
 		now := time.Now()
 		c.mu.Lock()
 		soon := c.recheck
 		c.mu.Unlock()
 		if others := c.cfg.Others(); len(others) > 0 && (soon || now.Sub(checked) >= checkEvery) {
-			alike, err := c.check(others[rand.N(len(others))])
+			turn++
+			alike, err := c.check(slices.Sorted(slices.Values(others))[turn%len(others)])
 			if err != nil && c.ctx.Err() == nil {
 				c.cfg.Logger.Debug("profiles and address books could not be compared", "err", err)
 			}

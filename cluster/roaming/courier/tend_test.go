@@ -34,7 +34,7 @@ func TestRepair(t *testing.T) {
 			t.Fatal(err)
 		}
 		time.Sleep(time.Minute)
-		w.alike(6 * checkEvery)
+		w.alike(checkEvery + 3*tendEvery) // until each has compared with both others
 		if !w.have("north", "2", "name", "Anna") || !w.nodes["north"].alarmed("roaming-repaired") {
 			t.Error("it is not repaired, or nobody is told")
 		}

@@ -25,9 +25,12 @@ func (w *town) tested(t *testing.T) {
 		{"one", "", "", "", `"one" is not a number that can be dialled: it has the letter 'o'; a number is made of digits, + * # and separators`},
 	} {
 		got, err := admin.TestNumber(patience(t), c.number)
-		for within := patience(t); err == nil && got.Now.Node != c.node && within.Err() == nil; { // on a busy machine a node may seem to be away
-			got, err = admin.TestNumber(within, c.number)
-		}
+		waitFor(t, c.number+" is for the node "+c.node, func() bool { // a node may seem to be away for a moment
+			if err == nil && got.Now.Node != c.node {
+				got, err = admin.TestNumber(patience(t), c.number)
+			}
+			return err != nil || got.Now.Node == c.node
+		})
 		if err != nil {
 			t.Errorf("%s: %v", c.number, err)
 			continue

@@ -79,7 +79,7 @@ func inTime(t *testing.T, as town, test func(t *testing.T, w *town)) {
 // found makes nodes that live in real time, on this machine's network.
 func found(t *testing.T) *town {
 	t.Helper()
-	return foundAs(t, town{})
+	return foundAs(t, town{speed: speed / 6}) // a busy machine must answer a modem in time, too
 }
 
 // host is the network as a node has it, or the clients, whose name is "".

@@ -373,6 +373,9 @@ func (w *town) crosses(t *testing.T) {
 		if kinds = append(kinds, d.Event.Kind); d.Event.Kind != fax.EventQueued && d.Event.Node != "south" {
 			t.Errorf("%s was done by %s, want south", d.Event.Kind, d.Event.Node)
 		}
+		if w.net == nil && d.Via == clientlib.ViaCatchUp && d.Event.Kind != fax.EventSent {
+			continue // by the real clock south's call may overtake north's, and the client asks
+		}
 		if d.Node != d.Event.Node || d.Via != clientlib.ViaCallback {
 			t.Errorf("%s of %s came from %s by %s, want a callback by the node itself", d.Event.Kind, d.Event.Node, d.Node, d.Via)
 		}

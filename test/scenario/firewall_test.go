@@ -15,6 +15,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/faxmesh/faxmesh/clientlib"
 	"github.com/faxmesh/faxmesh/test/ground"
 )
 
@@ -147,11 +148,14 @@ func (s *street) ways(t *testing.T, host string, env []string) map[string]bool {
 	return ways
 }
 
-// only fails the test unless all events came by one way.
+// only fails the test unless the nodes told events by one way alone. Catch-up is not a
+// way of the nodes: one node's event may overtake another's, as while that one calls
+// in vain, and then the client asks for what is missing.
 func only(t *testing.T, what, way string, ways map[string]bool) {
 	t.Helper()
+	delete(ways, string(clientlib.ViaCatchUp))
 	if len(ways) != 1 || !ways[way] {
-		t.Errorf("%s: the events came by %v, want all by %s", what, ways, way)
+		t.Errorf("%s: the nodes told events by %v, want all by %s", what, ways, way)
 	}
 }
 

@@ -25,7 +25,7 @@ func (w *town) tested(t *testing.T) {
 		{"one", "", "", "", `"one" is not a number that can be dialled: it has the letter 'o'; a number is made of digits, + * # and separators`},
 	} {
 		got, err := admin.TestNumber(patience(t), c.number)
-		waitFor(t, c.number+" is for the node "+c.node, func() bool { // a node may seem to be away for a moment
+		waitFor(t, c.number+" is for the node "+c.node, func() bool { // west has just been restarted: north may not know its lines yet
 			if err == nil && got.Now.Node != c.node {
 				got, err = admin.TestNumber(patience(t), c.number)
 			}

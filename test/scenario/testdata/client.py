@@ -8,6 +8,7 @@ import hashlib, socket, ssl, struct, sys
 
 REQ, RES, ERR, PUSH, DATA, WINDOW, CANCEL, PING, PONG, GOAWAY = range(1, 11)
 MORE, END = 1, 2
+PATIENCE = 90  # seconds; a busy node takes its time to convert a large document
 
 
 def pack(v):
@@ -95,7 +96,7 @@ class Client:
         # The cluster is known by its authority, which this interpreter's library
         # gives only once it has verified; so it is fetched, compared, then trusted.
         context.verify_mode = ssl.CERT_NONE
-        with socket.create_connection((host, int(port)), 10) as tcp, context.wrap_socket(tcp) as tls:
+        with socket.create_connection((host, int(port)), PATIENCE) as tcp, context.wrap_socket(tcp) as tls:
             chain = tls._sslobj.get_unverified_chain()
             authority = ssl.PEM_cert_to_DER_cert(chain[-1].public_bytes())
         if hashlib.sha256(authority).hexdigest() != fingerprint:
@@ -103,7 +104,7 @@ class Client:
         context = ssl.create_default_context(cadata=authority)
         context.minimum_version = ssl.TLSVersion.TLSv1_3
         context.check_hostname = False
-        self.sock = context.wrap_socket(socket.create_connection((host, int(port)), 10))
+        self.sock = context.wrap_socket(socket.create_connection((host, int(port)), PATIENCE))
         names = [n for kind, n in self.sock.getpeercert()["subjectAltName"] if kind == "URI"]
         if len(names) != 1 or not names[0].startswith("faxmesh://") or "/node/" not in names[0]:
             raise SystemExit("not a node")

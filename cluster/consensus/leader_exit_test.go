@@ -29,9 +29,12 @@ func TestElectionAfterLeaderExit(t *testing.T) {
 		name      string
 		refused   []string // the followers that north refuses
 		reachable bool     // north can still dial its followers
+		behind    string   // a follower that lacks the last entry
 		elects    bool     // before the heartbeat timeout
 	}{
 		{name: "the process has exited", refused: []string{"south", "west"}, elects: true},
+		{name: "the first voter is behind", refused: []string{"south", "west"}, behind: "south", elects: true},
+		{name: "the last voter is behind", refused: []string{"south", "west"}, behind: "west", elects: true},
 		{name: "the leader is silent"},
 		{name: "a firewall rejects one follower", refused: []string{"south"}, reachable: true},
 	} {
@@ -49,10 +52,15 @@ func TestElectionAfterLeaderExit(t *testing.T) {
 				agree(t, sites, 1)
 				term := sites["north"].raft().CurrentTerm()
 
+				if c.behind != "" {
+					net.isolate(c.behind, true)
+					sites["north"].apply(t, "last")
+				}
 				for _, name := range c.refused {
 					refuses[name].Store(true)
 				}
 				net.isolate("north", !c.reachable) // closes its connections either way
+				net.isolate(c.behind, false)
 				time.Sleep(defaults.Heartbeat / 2)
 				synctest.Wait()
 				if elected := sites["south"].IsLeader() || sites["west"].IsLeader(); elected != c.elects {

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"net"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/faxmesh/faxmesh/cluster/internal/delay"
@@ -29,6 +30,8 @@ type transport struct {
 	notifier  *commitNotifier
 	acks      *ackTracker
 	responses *responseTimes
+
+	secondTurn *atomic.Pointer[time.Time] // see awaitSecondTurn
 }
 
 func newTransport(cfg Config, log *logger) transport {
@@ -43,6 +46,7 @@ func newTransport(cfg Config, log *logger) transport {
 	t.TimeoutScale = minTransferBytes
 	t.responses = &responseTimes{peers: map[raft.ServerID]*delay.Window{}}
 	t.acks = newAckTracker()
+	t.secondTurn = new(atomic.Pointer[time.Time])
 	t.notifier = newCommitNotifier(t.acks.wrap(t.NetworkTransport.AppendEntries))
 	return t
 }

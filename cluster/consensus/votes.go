@@ -156,7 +156,12 @@ func (p voteFilter) RequestPreVote(id raft.ServerID, at raft.ServerAddress, q *r
 	if !p.may(string(id)) {
 		return errNoVote
 	}
-	return p.responses.measure(id, func() error { return p.transport.RequestPreVote(id, at, q, a) })
+	ask := func() error { return p.transport.RequestPreVote(id, at, q, a) }
+	err := p.responses.measure(id, ask)
+	if err == nil && !a.Granted && a.Term <= q.Term && p.awaitSecondTurn() {
+		return p.responses.measure(id, ask)
+	}
+	return err
 }
 
 // Standpoint is a node's stored term and last log index. It never decreases, except that a

@@ -45,13 +45,12 @@ func (l *Ledger) ApplyBatch(entries []Entry) ([]Result, error) {
 	var writes *memtable
 	var seen touched
 	keys := l.keys.clone()
-	changed := func() {}
-	defer func() { changed() }()
 	err := l.readCommitted(func(st state) (err error) {
 		if p, err = st.position(); err != nil {
 			return err
 		}
-		writes = st.recent.edit(st.base)
+		writes = l.recent.Load().edit() // st lacks the memtable once a flush has stored it
+		writes.flushing = l.background != nil
 		st.recent, st.written = writes, l.written
 		observed := st
 		observed.seen, observed.keys = &seen, keys
@@ -71,10 +70,6 @@ func (l *Ledger) ApplyBatch(entries []Entry) ([]Result, error) {
 			p.state = keys.stateDigest(st)
 			way = append(way, p)
 		}
-		l.runCommitHook(seen.events)
-		if seen.rules {
-			changed = l.invalidateRules()
-		}
 		if needs != needed {
 			if err := st.put(inMeta, []byte(keyNeeds), []byte(number64(needs))); err != nil {
 				return err
@@ -86,10 +81,14 @@ func (l *Ledger) ApplyBatch(entries []Entry) ([]Result, error) {
 			st.put(inMeta, []byte(keyApplied), binary.BigEndian.AppendUint64(nil, p.applied)),
 			st.put(inMeta, []byte(keyChain), p.chain[:]))
 	})
-	if err == nil { // an older release finds keyNeeds only in the file
-		err = l.commit(writes, p, needs != needed)
-	}
 	if err != nil {
+		return nil, err
+	}
+	l.runCommitHook(seen.events)
+	if seen.rules {
+		defer l.invalidateRules()()
+	}
+	if err := l.commit(writes, p, needs != needed); err != nil { // an older release finds keyNeeds only in the file
 		return nil, err
 	}
 	l.keys = keys
@@ -99,8 +98,7 @@ func (l *Ledger) ApplyBatch(entries []Entry) ([]Result, error) {
 	return results, nil
 }
 
-// update runs a write transaction on the file. Readers then ignore the memtable, so change must
-// include it.
+// update runs a write transaction on the file.
 func (l *Ledger) update(change func(*bbolt.Tx) error) error {
 	return l.guard(func() error {
 		return l.db.Update(func(tx *bbolt.Tx) error {

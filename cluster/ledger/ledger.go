@@ -53,12 +53,13 @@ type Ledger struct {
 
 	damage damageState // first corruption found in the file
 
-	applying sync.Mutex  // held from the start of a batch until its position is published
-	written  writtenKeys // keys written since Shrink began, or nil; guarded by applying
-	keys     *keyDigest  // of the committed state, or nil if unknown; guarded by applying, or by file held exclusively
-	wal      *wal.Log    // holds the writes in recent; guarded like keys
-	walLimit int64       // size at which wal is flushed; 0 writes each batch to db
-	writeErr error       // of a write that must not be followed by another; guarded like keys
+	applying   sync.Mutex       // held from the start of a batch until its position is published
+	written    writtenKeys      // keys written since Shrink began, or nil; guarded by applying
+	keys       *keyDigest       // of the committed state, or nil if unknown; guarded by applying, or by file held exclusively
+	wal        *wal.Log         // holds the writes in recent; guarded like keys
+	walLimit   int64            // size at which wal is flushed; 0 writes each batch to db
+	background *backgroundFlush // of a flush that has not ended, or nil; guarded like keys
+	writeErr   error            // of a write that must not be followed by another; guarded like keys
 
 	positionMu sync.Mutex
 	applied    uint64

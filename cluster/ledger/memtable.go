@@ -11,13 +11,13 @@ import (
 	"go.etcd.io/bbolt"
 )
 
-// memtable holds the committed writes that are not in the ledger's file yet. Once it is
+// memtable holds the committed writes that may not be in the ledger's file yet. Once it is
 // published it is immutable, so readers need no lock. Each batch changes a copy that shares
 // the unchanged nodes.
 type memtable struct {
-	txID    int // of the last transaction in the file below
-	version uint64
-	trees   map[bucket]*treeNode
+	version  uint32 // counts the batches
+	trees    map[bucket]*treeNode
+	flushing bool // an earlier version is being stored, so the file may gain its keys
 
 	record []byte // the writes of this version, for the write-ahead log; see replay
 }
@@ -28,15 +28,22 @@ type treeNode struct {
 	value    []byte // starts with overGone or overValue
 	child    [2]*treeNode
 	priority uint32 // random; it affects only the shape
-	version  uint64 // of the memtable that may change the node in place
+	version  uint32 // of the memtable that may change the node in place; no child's is greater
+	written  uint32 // version of the memtable that set the value
 }
 
-// edit returns a writable copy of m for the file as tx sees it. m may be nil.
-func (m *memtable) edit(tx *bbolt.Tx) *memtable {
+// edit returns a writable copy of m, which may be nil.
+func (m *memtable) edit() *memtable {
 	if m == nil {
-		return &memtable{txID: tx.ID(), trees: map[bucket]*treeNode{}}
+		return &memtable{version: 1, trees: map[bucket]*treeNode{}}
 	}
-	return &memtable{txID: tx.ID(), version: m.version + 1, trees: maps.Clone(m.trees), record: make([]byte, 0, 4<<10)}
+	return &memtable{version: m.version + 1, trees: maps.Clone(m.trees), record: make([]byte, 0, 4<<10)}
+}
+
+// isIn reports whether the file, as tx sees it, has all of m's batches.
+func (m *memtable) isIn(tx *bbolt.Tx) bool {
+	key := []byte(keyApplied)
+	return numberOr0(stored(tx, inMeta, key)) >= numberOr0(untagged(m.trees[inMeta].get(key)))
 }
 
 // tree returns the root for a bucket, or nil. m may be nil.
@@ -63,7 +70,7 @@ func (m *memtable) put(tx *bbolt.Tx, in bucket, key, value []byte) error {
 	for _, field := range [...][]byte{[]byte(in), key, tagged} {
 		m.record = append(binary.AppendUvarint(m.record, uint64(len(field))), field...)
 	}
-	if value == nil && stored(tx, in, key) == nil {
+	if value == nil && !m.flushing && stored(tx, in, key) == nil {
 		m.trees[in] = m.remove(m.trees[in], key)
 	} else {
 		m.trees[in] = m.insert(m.trees[in], key, tagged)
@@ -90,25 +97,26 @@ func (m *memtable) replay(record []byte) error {
 	return nil
 }
 
-// writeTo stores the writes in the file. m may be nil.
-func (m *memtable) writeTo(tx *bbolt.Tx) error {
-	if m == nil {
-		return nil
-	}
+// writeTo stores the writes of the versions after the given one in the file.
+func (m *memtable) writeTo(tx *bbolt.Tx, after uint32) error {
 	for _, in := range slices.Sorted(maps.Keys(m.trees)) {
 		if _, err := tx.CreateBucketIfNotExists([]byte(in)); err != nil { // a later release may have written the log
 			return err
 		}
-		if err := m.trees[in].writeTo(tx, in); err != nil {
+		if err := m.trees[in].writeTo(tx, in, after); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-func (n *treeNode) writeTo(tx *bbolt.Tx, in bucket) error {
-	for ; n != nil; n = n.child[1] {
-		if err := errors.Join(n.child[0].writeTo(tx, in), store(tx, in, n.key, untagged(n.value))); err != nil {
+func (n *treeNode) writeTo(tx *bbolt.Tx, in bucket, after uint32) error {
+	for ; n != nil && n.version > after; n = n.child[1] {
+		err := n.child[0].writeTo(tx, in, after)
+		if err == nil && n.written > after {
+			err = store(tx, in, n.key, untagged(n.value))
+		}
+		if err != nil {
 			return err
 		}
 	}
@@ -127,12 +135,12 @@ func (m *memtable) own(n *treeNode) *treeNode {
 // insert returns the tree n with a new value for key.
 func (m *memtable) insert(n *treeNode, key, value []byte) *treeNode {
 	if n == nil {
-		return &treeNode{key: key, value: value, priority: rand.Uint32(), version: m.version}
+		return &treeNode{key: key, value: value, priority: rand.Uint32(), version: m.version, written: m.version}
 	}
 	n = m.own(n)
 	order := bytes.Compare(key, n.key)
 	if order == 0 {
-		n.value = value
+		n.value, n.written = value, m.version
 		return n
 	}
 	side := max(order, 0)

@@ -33,7 +33,7 @@ func TestMemtableAgainstMap(t *testing.T) {
 			if layer == 4 {
 				st = st.with(over)
 			} else if layer > 0 {
-				st.recent = st.recent.edit(st.base)
+				st.recent = st.recent.edit()
 			}
 			for range rapid.IntRange(0, 15).Draw(rt, "writes") {
 				k, value := key.Draw(rt, "key"), []byte(nil)

@@ -87,6 +87,7 @@ func (s *Snapshot) Applied() uint64 { return s.at.applied }
 // Sync stores all applied entries in the file, where older releases find them too, and returns
 // the applied index and chain hash. On a full disk they stay in the write-ahead log.
 func (l *Ledger) Sync() (index uint64, chain [32]byte, err error) {
+	l.prepareFlush()
 	l.applying.Lock()
 	defer l.applying.Unlock()
 	l.file.RLock()

@@ -20,6 +20,7 @@ const (
 // Wipe overwrites the free pages of the ledger's file, and empties its write-ahead log. Both hold
 // former versions of records.
 func (l *Ledger) Wipe(ctx context.Context) error {
+	l.prepareFlush()
 	for page, attempts := 0, 0; ; {
 		next, busy, err := l.wipeStep(page, attempts >= wipePatience)
 		switch {
@@ -53,7 +54,7 @@ func (l *Ledger) wipeStep(page int, insist bool) (next int, busy bool, err error
 	if l.db == nil {
 		return 0, false, ErrClosed
 	}
-	if l.db.Stats().OpenTxN > 0 { // a Scratch reads without the lock
+	if l.db.Stats().OpenTxN > 0 || l.background.running() { // a Scratch and a flush do not hold the lock
 		return 0, true, nil
 	}
 	if page == 0 {

@@ -61,6 +61,7 @@ func TestReplayAfterCrash(t *testing.T) {
 		before, oldLog, oldEnd := dump(t, direct, true), readFile(t, l.path+WALSuffix), l.wal.Size()
 		must(t, l, c)
 		must(t, direct, c)
+		l.awaitFlush()
 		after, file, log := dump(t, direct, true), readFile(t, l.path), readFile(t, l.path+WALSuffix)
 		check := func(when string, log []byte, want string) {
 			again := reopened(t, file, log)
@@ -76,13 +77,67 @@ func TestReplayAfterCrash(t *testing.T) {
 		if l.recent.Load() == nil {
 			flushes++
 			check("between the flush and the truncation of the log", oldLog, after)
-		} else {
+		} else if l.background == nil {
 			appends++
 			check("during the append", log[:(oldEnd+l.wal.Size())/2], before)
 		}
 	}
 	if flushes < 2 || appends < 2*flushes {
 		t.Errorf("%d appends and %d flushes", appends, flushes)
+	}
+}
+
+// holdFlush starts a flush whose first transaction cannot begin until release is called.
+func holdFlush(t *testing.T, l *Ledger) (release func()) {
+	t.Helper()
+	tx, err := l.db.Begin(true)
+	if err != nil {
+		t.Fatal(err)
+	}
+	l.startFlush(l.recent.Load(), l.appliedPosition())
+	release = func() { _ = tx.Rollback() } // fails if repeated
+	t.Cleanup(release)
+	return release
+}
+
+// Commands do not wait for the first transaction of a flush. They survive a crash before and after
+// it, and what they delete does not return with it.
+func TestCommandsDuringFlush(t *testing.T) {
+	earlier := []Command{account("clerk", fax.Individual), job("i", "clerk", 1), account("leaver", fax.Individual), job("j", "clerk", 1)}
+	for name, during := range map[string][]Command{
+		"none":    nil,
+		"several": {DropAccount{Name: "leaver"}, job("k", "clerk", 1), account("nurse", fax.Individual)},
+	} {
+		t.Run(name, func(t *testing.T) {
+			l, direct := buffered(t, maxWAL), fresh(t)
+			apply := func(commands ...Command) {
+				for _, c := range commands {
+					must(t, l, c)
+					must(t, direct, c)
+				}
+			}
+			check := func(when string) {
+				again := reopened(t, readFile(t, l.path), readFile(t, l.path+WALSuffix))
+				if want := dump(t, direct, true); dump(t, l, true) != want || dump(t, again, true) != want {
+					t.Fatalf("%s the state differs, in the ledger or after a crash", when)
+				}
+			}
+			apply(earlier...)
+			flushed := dump(t, direct, true)
+			release := holdFlush(t, l)
+			apply(during...)
+			check("before the first transaction")
+			release()
+			if l.awaitFlush(); fileDump(t, l) != flushed {
+				t.Error("the first transaction did not store the earlier commands")
+			}
+			check("after the first transaction")
+			apply(account("porter", fax.Individual))
+			check("after the second transaction")
+			if fileDump(t, l) != dump(t, direct, true) || l.wal.Size() > 0 {
+				t.Error("the next command did not end the flush")
+			}
+		})
 	}
 }
 

@@ -1,13 +1,14 @@
 // Package wal implements a write-ahead log: a file of changes that are durable but not yet
 // in a database. An append costs one write and one fdatasync.
 //
-// A record is a big-endian u32 length, a u32 CRC-32C and the data. Each checksum continues
-// the one before, and the first continues that of a base, which names the state of the
-// database that the records apply to. The log ends at the first mismatch, so a torn record and
-// records for another base are ignored.
+// An entry is a big-endian u32 length, a u32 CRC-32C of the length and the data, and the data.
+// Each checksum continues the one before. The log ends at the first mismatch, so a torn entry is
+// ignored. An entry is a record, or a mark if the high bit of its length is set. A mark holds a
+// base: the name of the state of the database that the following records apply to.
 package wal
 
 import (
+	"bytes"
 	"encoding/binary"
 	"errors"
 	"hash/crc32"
@@ -20,6 +21,7 @@ import (
 
 const (
 	headSize = 8
+	markBit  = 1 << 31
 	// growth is the step in which the file is extended with zeros. Syncing a write within the
 	// file is much cheaper than syncing one that extends it.
 	growth = 128 << 10
@@ -33,12 +35,14 @@ type Log struct {
 	file *os.File // nil until it is needed
 	end  int64    // of the last record
 	size int64    // of the file
-	sum  uint32   // of the last record, or of the base
+	sum  uint32   // of the last record
+	base []byte   // for a mark before the next record, or nil
 }
 
-// Open returns the log at path and its records for base. The first Append creates a missing file.
+// Open returns the log at path and its records after the mark for base, which must not be empty.
+// The first Append creates a missing file.
 func Open(path string, base []byte) (l *Log, records [][]byte, err error) {
-	l = &Log{path: path, sum: crc32.Checksum(base, castagnoli)}
+	l = &Log{path: path, base: base}
 	data, err := os.ReadFile(path)
 	if errors.Is(err, fs.ErrNotExist) {
 		return l, nil, nil
@@ -46,17 +50,23 @@ func Open(path string, base []byte) (l *Log, records [][]byte, err error) {
 		return nil, nil, err
 	}
 	for l.size = int64(len(data)); len(data) >= headSize; {
-		n := int64(binary.BigEndian.Uint32(data))
+		length := binary.BigEndian.Uint32(data)
+		n := int64(length &^ markBit)
 		if n == 0 || n > int64(len(data)-headSize) {
 			break
 		}
-		record := data[headSize : headSize+n]
-		sum := crc32.Update(l.sum, castagnoli, record)
+		entry := data[:headSize+n]
+		sum := checksum(l.sum, entry)
 		if sum != binary.BigEndian.Uint32(data[4:]) {
 			break
 		}
-		records, data = append(records, record), data[headSize+n:]
-		l.end, l.sum = l.end+headSize+n, sum
+		switch {
+		case length&markBit != 0 && bytes.Equal(entry[headSize:], base):
+			l.base = nil
+		case length&markBit == 0 && l.base == nil:
+			records = append(records, entry[headSize:])
+		}
+		data, l.end, l.sum = data[len(entry):], l.end+int64(len(entry)), sum
 	}
 	if err := l.openFile(); err != nil {
 		return nil, nil, err
@@ -67,6 +77,11 @@ func Open(path string, base []byte) (l *Log, records [][]byte, err error) {
 		}
 	}
 	return l, records, nil
+}
+
+// checksum returns the checksum of an entry that follows one with the checksum previous.
+func checksum(previous uint32, entry []byte) uint32 {
+	return crc32.Update(crc32.Update(previous, castagnoli, entry[:4]), castagnoli, entry[headSize:])
 }
 
 // openFile opens or creates the file and syncs it, because a killed process may have left
@@ -83,7 +98,7 @@ func (l *Log) openFile() error {
 	return nil
 }
 
-// Size returns the number of bytes that the records take.
+// Size returns the number of bytes that the entries take.
 func (l *Log) Size() int64 { return l.end }
 
 // Append durably adds a record, which must not be empty. After an error the record may or may
@@ -94,28 +109,38 @@ func (l *Log) Append(record []byte) error {
 			return err
 		}
 	}
-	end := l.end + headSize + int64(len(record))
-	padded := end
-	if end > l.size {
-		padded += growth - end%growth
+	sum, data := l.sum, make([]byte, 0, 2*headSize+len(l.base)+len(record))
+	add := func(kind uint32, content []byte) {
+		start := len(data)
+		data = append(binary.BigEndian.AppendUint64(data, uint64(kind|uint32(len(content)))<<32), content...)
+		sum = checksum(sum, data[start:])
+		binary.BigEndian.PutUint32(data[start+4:], sum)
 	}
-	sum, data := crc32.Update(l.sum, castagnoli, record), make([]byte, padded-l.end)
-	binary.BigEndian.PutUint32(data, uint32(len(record)))
-	binary.BigEndian.PutUint32(data[4:], sum)
-	copy(data[headSize:], record)
+	if l.base != nil {
+		add(markBit, l.base)
+	}
+	add(0, record)
+	end := l.end + int64(len(data))
+	if end > l.size {
+		data = append(data, make([]byte, growth-end%growth)...)
+	}
 	if _, err := l.file.WriteAt(data, l.end); err != nil {
 		return err
 	}
 	if err := syncData(l.file); err != nil {
 		return err
 	}
-	l.end, l.size, l.sum = end, max(l.size, padded), sum
+	l.end, l.size, l.sum, l.base = end, max(l.size, l.end+int64(len(data))), sum, nil
 	return nil
 }
 
+// Mark names the state after the records so far, before the database starts to store it. Later
+// records are then found whether or not the database reaches that state.
+func (l *Log) Mark(base []byte) { l.base = base }
+
 // Reset empties the log once the database has durably reached base.
 func (l *Log) Reset(base []byte) error {
-	l.end, l.size, l.sum = 0, 0, crc32.Checksum(base, castagnoli)
+	l.end, l.size, l.sum, l.base = 0, 0, 0, base
 	if l.file == nil {
 		return nil
 	}

@@ -54,11 +54,26 @@ func TestRecordsBelongToTheirBase(t *testing.T) {
 	}
 }
 
+// After a mark, the log serves a database at either base.
+func TestMark(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "wal")
+	l := open(t, path, "one")
+	if err := l.Append([]byte("a")); err != nil {
+		t.Fatal(err)
+	}
+	l.Mark([]byte("two"))
+	appendAndClose(t, l, "b", "c")
+	appendAndClose(t, open(t, path, "one", "a", "b", "c"))
+	appendAndClose(t, open(t, path, "two", "b", "c"), "d")
+	appendAndClose(t, open(t, path, "two", "b", "c", "d"))
+}
+
 // The log ends before a damaged record, and the records after it never return.
 func TestDamagedRecord(t *testing.T) {
-	for at := headSize + 1; at < 2*(headSize+1); at++ {
+	const entry = headSize + 1
+	for at := 2 * entry; at < 3*entry; at++ {
 		path := filepath.Join(t.TempDir(), "wal")
-		appendAndClose(t, open(t, path, ""), "a", "b", "c")
+		appendAndClose(t, open(t, path, "1"), "a", "b", "c")
 		data, err := os.ReadFile(path)
 		if err != nil {
 			t.Fatal(err)
@@ -67,7 +82,7 @@ func TestDamagedRecord(t *testing.T) {
 		if err := os.WriteFile(path, data, 0o600); err != nil {
 			t.Fatal(err)
 		}
-		appendAndClose(t, open(t, path, "", "a"), "x")
-		appendAndClose(t, open(t, path, "", "a", "x"))
+		appendAndClose(t, open(t, path, "1", "a"), "x")
+		appendAndClose(t, open(t, path, "1", "a", "x"))
 	}
 }

@@ -262,16 +262,22 @@ func (s *sink) Cancel() error {
 	return nil
 }
 
-// syncPoint is the raft.FSMSnapshot of the local state: its durable index and hash.
+// syncPoint is the raft.FSMSnapshot of the local state: its index and hash.
 type syncPoint struct {
-	applied uint64
-	chain   [32]byte
+	applied  uint64
+	chain    [32]byte
+	unsynced *machine // to sync before the checkpoint is written, or nil
 }
 
 func (m syncPoint) Persist(to raft.SnapshotSink) error {
 	s, ok := to.(*sink)
 	if !ok {
 		return fmt.Errorf("cannot store a Raft checkpoint: the snapshot sink has the unexpected type %T", to)
+	}
+	if m.unsynced != nil {
+		if _, err := m.unsynced.sync(); err != nil {
+			return err
+		}
 	}
 	// A state filled by the feed may be durably ahead of the log.
 	made := newCheckpoint(s.meta, m.applied, m.chain)

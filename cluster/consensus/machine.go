@@ -49,6 +49,14 @@ func (m *machine) probe() func() error {
 	return nil
 }
 
+// positioner is implemented by a StateMachine whose Sync is slow, and may run beside ApplyBatch.
+type positioner interface {
+	// position returns the results of Sync without syncing.
+	position() (applied uint64, chain [32]byte)
+}
+
+var _ positioner = overLedger{}
+
 // Snapshot is a copy of the state to be sent to another node.
 type Snapshot interface {
 	io.WriterTo
@@ -71,6 +79,8 @@ func (o overLedger) Applied() uint64 {
 	index, _ := o.Ledger.Applied()
 	return index
 }
+
+func (o overLedger) position() (uint64, [32]byte) { return o.Ledger.Applied() }
 
 func (o overLedger) Restore(r io.Reader) error { return o.Ledger.RestoreAhead(r) }
 
@@ -147,8 +157,19 @@ func (m *machine) apply(entries []Entry) ([][]byte, error) {
 
 func (m *machine) Apply(l *raft.Log) any { return m.ApplyBatch([]*raft.Log{l})[0] }
 
-// Snapshot syncs the state and returns a checkpoint of it.
+// Snapshot returns a checkpoint of the state. Raft applies no command meanwhile, so the sync is
+// left to the checkpoint's Persist if the state machine allows that.
 func (m *machine) Snapshot() (raft.FSMSnapshot, error) {
+	p, ok := m.state.(positioner)
+	if !ok {
+		return m.sync()
+	}
+	at := syncPoint{unsynced: m}
+	at.applied, at.chain = p.position()
+	return at, nil
+}
+
+func (m *machine) sync() (raft.FSMSnapshot, error) {
 	var at syncPoint
 	err := m.guard.writeProbing(m.probe(), "sync state", func() (err error) {
 		at.applied, at.chain, err = m.state.Sync()

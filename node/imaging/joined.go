@@ -56,6 +56,9 @@ func (d *document) pdfStarts() (starts []int64, err error) {
 	if kind, err := source.SniffDocument(d.ctx, d, d.size); err != nil || kind != source.PDF {
 		return nil, err
 	}
+	if later, err := contains(io.NewSectionReader(d, 1, d.size-1), "%PDF-"); err != nil || !later {
+		return []int64{0}, err // as usual; pdfHeaders is much slower
+	}
 	headers, err := pdfHeaders(d.reader())
 	if err != nil {
 		return nil, err
@@ -71,6 +74,20 @@ func (d *document) pdfStarts() (starts []int64, err error) {
 		}
 	}
 	return starts, nil
+}
+
+// contains reports whether file contains a short text.
+func contains(file io.Reader, text string) (bool, error) {
+	for r := bufio.NewReaderSize(file, 64<<10); ; {
+		ahead, err := r.Peek(r.Size())
+		switch found := bytes.Contains(ahead, []byte(text)); {
+		case found, err == io.EOF:
+			return found, nil
+		case err != nil:
+			return false, err
+		}
+		_, _ = r.Discard(len(ahead) - len(text)) // cannot fail after Peek
+	}
 }
 
 // pdfHeaders returns the offsets of the PDF headers that follow the objects of an earlier document. It

@@ -30,6 +30,7 @@ func TestJoinedPDFsAreSplit(t *testing.T) {
 		"updated":                {update(""), b},
 		"update with a header":   {update("%PDF-1.7\n")},
 		"first is truncated":     {a[:strings.Index(a, "endstream")], b},
+		"header across reads":    {strings.Replace(a, "%PDF-1.4", "untitled", 1) + strings.Repeat(" ", 64<<10-2-len(a)), b[:20]},
 		"last is truncated":      {a, b[:30]},
 	} {
 		file, want := "", []int64{}

@@ -1,6 +1,8 @@
 package threshold
 
 import (
+	"encoding/binary"
+	"slices"
 	"sync"
 
 	"github.com/faxmesh/faxmesh/modem/t4"
@@ -22,22 +24,6 @@ var halftoneRank = [4][halftoneWidth]uint8{
 
 const halftoneWidth = 10
 
-// halftone holds the pattern for each row, first column and grey: the next blockWidth pixels, in
-// the high bits.
-var halftone = sync.OnceValue(func() *[len(halftoneRank)][halftoneWidth][256]uint8 {
-	var t [len(halftoneRank)][halftoneWidth][256]uint8
-	for y, ranks := range halftoneRank {
-		for x := range halftoneWidth {
-			for i := range blockWidth {
-				for grey := range 255 - 255*(int(ranks[(x+i)%halftoneWidth])+1)/(len(t)*halftoneWidth) {
-					t[y][x][grey] |= 0x80 >> i
-				}
-			}
-		}
-	}
-	return &t
-})
-
 // rowsPerDot returns the number of pixel rows in 0.25 mm, the height of a row at standard resolution.
 func (p *page) rowsPerDot() int { return max(p.blockHeight/2, 1) }
 
@@ -51,63 +37,95 @@ const (
 	strokeGain = 24
 )
 
+// cutoffs holds the grey below which a pixel is black, by the mean grey around it and its row and
+// column in the pattern. The columns repeat, so that those of a block are adjacent.
+type cutoffs [256][len(halftoneRank)][halftoneWidth + blockWidth]uint8
+
+// newCutoffs returns the cutoffs with which a difference from the mean is multiplied by gain as far
+// as it exceeds grain. Both apply after curve. Ink and paper stay solid.
+func newCutoffs(curve *[256]int, grain, gain int) *cutoffs {
+	var inverse [256]uint8 // the darkest grey that curve maps to the index or above
+	for v, grey := 0, 0; grey < len(inverse); grey++ {
+		for curve[v] < grey {
+			v++
+		}
+		inverse[grey] = uint8(v)
+	}
+	var reach [2*255 + 1]int // the difference from the mean that is amplified to the index less 255
+	for d := range 256 {
+		reach[255+d] = grain + (d+gain-1)/gain
+		reach[255-d] = -grain - d/gain
+	}
+	c := new(cutoffs)
+	for y, ranks := range halftoneRank {
+		for x := range c[0][y] {
+			level := 255 - 255*(int(ranks[x%halftoneWidth])+1)/(len(halftoneRank)*halftoneWidth) // darker greys are black
+			for v, mean := range curve {
+				c[v][y][x] = inverse[min(max(mean+reach[255+level-mean], 1), 255)]
+			}
+		}
+	}
+	return c
+}
+
 // dither draws the page's photographs into b as a clustered-dot halftone.
 func (p *page) dither(b *t4.Bitmap, photoMask grid, e exposure) {
 	if photoMask.isAll(0) {
 		return
 	}
-	curve, strokes, means, table := toneCurve(e), p.findStrokes(), p.blockMeans(), halftone()
+	curve, strokes := toneCurve(e), p.findStrokes()
+	onDemand := func(grain, gain int) func() *cutoffs {
+		return sync.OnceValue(func() *cutoffs { return newCutoffs(&curve, grain, gain) })
+	}
+	var detailed, plain [maxGrain + 1]func() *cutoffs
+	for grain := range detailed {
+		detailed[grain], plain[grain] = onDemand(grain, detailGain), onDemand(grain, 1)
+	}
+	outlined, blockMeans := onDemand(0, strokeGain), p.blockMeans(photoMask.dilate(0, 1))
 	parallel((p.Height+p.blockHeight-1)/p.blockHeight, func(r int) {
-		top := r * p.blockHeight
-		var buffer [4 * blockWidth]*[halftoneWidth][256]uint8
-		patterns := buffer[:min(p.blockHeight, p.Height-top)]
-		for k := range patterns {
-			patterns[k] = &table[(top+k)/p.rowsPerDot()%len(table)]
+		cells, texture, unscreened := photoMask.row(r/2), p.texture.row(r/2), p.unscreened.row(r/2)
+		if !slices.Contains(cells, 255) {
+			return
 		}
-		cells, texture := photoMask.row(r/2), p.texture.row(r/2)
-		for left := 0; left < p.Width; left += blockWidth {
-			c, i := left/cellWidth, r*means.w+left/blockWidth
-			if cells[c] == 0 {
+		top, means, stroke, light := r*p.blockHeight, blockMeans.around(r), strokes.row(r), p.light.row(r)
+		var buffer [4 * blockWidth]int
+		patternRows := buffer[:min(p.blockHeight, p.Height-top)]
+		for k := range patternRows {
+			patternRows[k] = (top + k) / p.rowsPerDot() % len(halftoneRank)
+		}
+		for c, isPhoto := range cells {
+			if isPhoto == 0 {
 				continue
 			}
-			mean, dark, light := curve[means.around(left/blockWidth, r)], curve[p.dark.v[i]], curve[p.light.v[i]]
-			grain, gain := min(max(minGrain, int(texture[c])), maxGrain), detailGain
-			if strokes.v[i] != 0 {
-				grain, gain = 0, strokeGain
-			} else if p.light.v[i] < nearlyBlack || p.unscreened.row(r / 2)[c] == 0 { // a redaction, or a printed halftone
-				gain = 1
-			}
-			even := dark > 0 && light < 255 && max(light-mean, mean-dark) <= grain
-			if light == 0 || dark == 255 {
-				even, mean = true, dark
-			}
-			phase, shift := left%halftoneWidth, left%cellWidth
-			mask := 0xf0 >> shift & within(c*cellWidth, p.Width)
-			for k, pattern := range patterns {
-				byGrey := &pattern[phase]
-				pixels := byGrey[uint8(mean)]
-				if !even {
-					pixels = 0
-					for x, v := range p.Pix[(top+k)*p.Stride+left:][:min(blockWidth, p.Width-left)] {
-						grey := curve[v]
-						if grey != 0 && grey != 255 { // ink and paper stay solid
-							grey = mean + gain*(grey-mean-min(max(grey-mean, -grain), grain))
-						}
-						pixels |= byGrey[uint8(min(max(grey, 0), 255))] & (0x80 >> (x & 7))
-					}
+			var halves [2]*[len(halftoneRank)][halftoneWidth + blockWidth]uint8
+			for k, grain := 0, min(max(minGrain, texture[c]), maxGrain); k < 2; k++ {
+				i, table := 2*c+k, detailed[grain]
+				if stroke[i] != 0 {
+					table = outlined
+				} else if light[i] < nearlyBlack || unscreened[c] == 0 { // a redaction, or a printed halftone
+					table = plain[grain]
 				}
-				out := &b.Pix[(top+k)*b.Stride+c]
-				*out = *out&^mask | pixels>>(shift&7)&mask
+				halves[k] = &table()[means[i]]
+			}
+			x := c * cellWidth
+			left, right, mask := x%halftoneWidth, (x+blockWidth)%halftoneWidth, within(x, p.Width)
+			for k, y := range patternRows {
+				limits := uint64(binary.LittleEndian.Uint32(halves[0][y][left:])) | uint64(binary.LittleEndian.Uint32(halves[1][y][right:]))<<32
+				b.Pix[(top+k)*b.Stride+c] = pack(less(load(p.Row(top+k), x), limits)) & mask
 			}
 		}
 	})
 }
 
-// blockMeans returns the mean grey of each block (0.5 mm square).
-func (p *page) blockMeans() grid {
+// blockMeans returns the mean grey of each block (0.5 mm square), in the rows of cells in which
+// the mask wanted has any.
+func (p *page) blockMeans(wanted grid) grid {
 	const evenBytes = 0x00ff00ff00ff00ff
 	means, scale := newGrid(p.dark.w, p.dark.h, 0), uint64(1<<20/(blockWidth*p.blockHeight)+1)
 	parallel(means.h, func(r int) {
+		if !slices.Contains(wanted.row(r/2), 255) {
+			return
+		}
 		sums := make([]uint64, p.tone.w) // of pairs of columns
 		for y := r * p.blockHeight; y < (r+1)*p.blockHeight; y++ {
 			row := p.Row(min(y, p.Height-1))
@@ -125,13 +143,17 @@ func (p *page) blockMeans() grid {
 	return means
 }
 
-// around returns the mean of the three by three values centred on x, y. The edges are repeated.
-func (g grid) around(x, y int) uint8 {
-	left, right, sum := max(x-1, 0), min(x+1, g.w-1), uint(0)
-	for _, v := range [...]int{max(y-1, 0), y, min(y+1, g.h-1)} {
-		sum += uint(g.v[v*g.w+left]) + uint(g.v[v*g.w+x]) + uint(g.v[v*g.w+right])
+// around returns the mean of the three by three values centred on each value of row y. The edges
+// are repeated.
+func (g grid) around(y int) []uint8 {
+	above, row, below, means := g.row(max(y-1, 0)), g.row(y), g.row(min(y+1, g.h-1)), make([]uint8, g.w)
+	column := func(x int) uint32 { return uint32(above[x]) + uint32(row[x]) + uint32(below[x]) }
+	left, centre := column(0), column(0)
+	for x := range means {
+		right := column(min(x+1, g.w-1))
+		means[x], left, centre = uint8((left+centre+right)/9), centre, right
 	}
-	return uint8(sum / 9)
+	return means
 }
 
 // toneCurve returns the table that maps the page's greys to those of the halftone. On a light

@@ -1,5 +1,7 @@
 package threshold
 
+import "math/bits"
+
 // Sizes in cells.
 const (
 	minFill    = 9  // a smaller patch of one grey is a detail of a photograph
@@ -68,14 +70,16 @@ func (p *page) findStrokes() grid {
 	behindLight := p.dark.erode(2, 2).dilate(2, 2)      // the background of light strokes
 	unscreened := p.unscreened.dilate(1, 1).erode(4, 4) // away from printed halftones
 	strokes := newGrid(p.dark.w, p.dark.h, 0)
-	for i := range strokes.v {
-		dark, light := int(p.dark.v[i]), int(p.light.v[i])
-		if light-dark < contrast*2/3 || light < half {
-			continue
-		}
-		depth, cell := max(int(p.background.v[i])-dark, light-int(behindLight.v[i])), p.cellOf(i)
-		if depth >= max(contrast, 2*p.noise(cell)) || depth >= certain && unscreened.v[cell] != 0 {
-			strokes.v[i] = 255
+	for first := 0; first < len(strokes.v); first += 8 {
+		darks, lights := load(p.dark.v, first), load(p.light.v, first)
+		found := exceeds(lights, darks, contrast*2/3-1) &^ less(lights, lowBits*half)
+		found &= exceeds(load(p.background.v, first), darks, contrast-1) | exceeds(lights, load(behindLight.v, first), contrast-1)
+		for ; found != 0; found &= found - 1 {
+			i := min(first+bits.TrailingZeros64(found)/8, len(strokes.v)-1)
+			depth, cell := max(int(p.background.v[i])-int(p.dark.v[i]), int(p.light.v[i])-int(behindLight.v[i])), p.cellOf(i)
+			if depth >= 2*p.noise(cell) || depth >= certain && unscreened.v[cell] != 0 {
+				strokes.v[i] = 255
+			}
 		}
 	}
 	return strokes.dilate(1, 1)

@@ -96,6 +96,9 @@ func (p *page) drawShading(b *t4.Bitmap, photoMask grid, e exposure) {
 // findOpenFills returns a mask of the areas within flat fills that are at least 7 by 3 mm large and
 // clear of ink and of the fill's edge.
 func (p *page) findOpenFills(ink *t4.Bitmap, photoMask grid, e exposure) grid {
+	if !p.hasFills {
+		return newGrid(p.tone.w, p.tone.h, 0)
+	}
 	lightest, darkest := p.tone.dilate(1, 1), p.tone.erode(1, 1)
 	return p.tone.mask(func(i int) bool {
 		tone := int(p.tone.v[i])

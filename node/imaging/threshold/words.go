@@ -67,9 +67,10 @@ func exceeds(a, b uint64, margin uint8) uint64 { return less(lowBits*uint64(marg
 
 // below returns one bit for each of the eight pixels in w, set if the pixel is darker than
 // level.
-func below(w uint64, level uint8) uint8 {
-	return uint8(less(w, lowBits*uint64(level)) >> 7 * 0x8040201008040201 >> 56)
-}
+func below(w uint64, level uint8) uint8 { return pack(less(w, lowBits*uint64(level))) }
+
+// pack turns a result of less into a bitmap byte.
+func pack(w uint64) uint8 { return uint8(w >> 7 * 0x8040201008040201 >> 56) }
 
 // darkestHalves returns the darkest value among the left four and among the right four of the
 // eight pixels in w.

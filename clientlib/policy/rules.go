@@ -39,7 +39,8 @@ func (rules Rules) index(key string) int {
 }
 
 func (rules Rules) filter(keep func(fax.PolicyRule) bool) Rules {
-	return slices.DeleteFunc(slices.Clone(rules), func(r fax.PolicyRule) bool { return !keep(r) })
+	kept := slices.DeleteFunc(slices.Clone(rules), func(r fax.PolicyRule) bool { return !keep(r) })
+	return slices.Clone(kept) // sessions keep the result, so it must not hold the space of all rules
 }
 
 // Lock returns the value that the administrator enforces for a setting, or "" if users may change

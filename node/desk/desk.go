@@ -23,6 +23,7 @@ import (
 	"fmt"
 	"log/slog"
 	"path/filepath"
+	"sync/atomic"
 	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
@@ -129,6 +130,7 @@ type Desk struct {
 	limits   logLimits
 
 	directoryLogins nameLocks
+	lastServers     atomic.Pointer[[]fax.Node] // see servers
 
 	islandCodes islandCodes
 	oidc        *relyingParty // nil without Config.OIDC

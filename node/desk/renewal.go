@@ -2,6 +2,7 @@ package desk
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
@@ -49,13 +50,19 @@ func (v *Visit) Renew(_ context.Context, caFingerprint string) (fax.Session, err
 	return s, nil
 }
 
-// servers returns the nodes that a client may connect to.
+// servers returns the nodes that a client may connect to. Sessions keep the list, so they share it
+// while it is current, and must not modify it.
 func (d *Desk) servers() ([]fax.Node, error) {
 	nodes, err := d.office.Ledger.Nodes()
 	if err != nil || d.cfg.Reached == nil {
 		return nodes, err
 	}
-	return d.cfg.Reached(nodes), nil
+	nodes = slices.Clip(d.cfg.Reached(nodes))
+	if last := d.lastServers.Load(); last != nil && slices.Equal(*last, nodes) {
+		return *last, nil
+	}
+	d.lastServers.Store(&nodes)
+	return nodes, nil
 }
 
 // keyPollInterval is how often a node checks for a new session key, in addition to every

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"math"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -24,6 +25,10 @@ const (
 	scaleRequests = 100
 	scaleTimeout  = time.Hour // for the whole benchmark
 	drawerPage    = 50        // faxes
+
+	// The fastest of these backups counts. A virtual machine writes several times more slowly to
+	// page cache that it must first get from its host, and a small backup needs none of that.
+	scaleBackups = 3
 
 	idleWindow  = 500 * time.Millisecond
 	idleWork    = idleWindow / 5 // processor time of all nodes, below which they count as idle
@@ -187,8 +192,16 @@ func (s *scaleCluster) timeTool(ctx context.Context, args ...string) (float64, e
 func (s *scaleCluster) measureBackup(ctx context.Context) (err error) {
 	file, restored := filepath.Join(s.dir, "backup"), filepath.Join(s.dir, "restored")
 	s.awaitIdle()
-	if s.backup, err = s.timeTool(ctx, "backup", "--data", s.all[0].name, file); err != nil {
-		return err
+	s.backup = math.Inf(1)
+	for range scaleBackups {
+		if err := os.RemoveAll(file); err != nil {
+			return err
+		}
+		took, err := s.timeTool(ctx, "backup", "--data", s.all[0].name, file)
+		if err != nil {
+			return err
+		}
+		s.backup = min(s.backup, took)
 	}
 	if s.data, err = fileMiB(file); err != nil {
 		return err

@@ -61,10 +61,15 @@ func (b *clusterBench) start(ctx context.Context) ([]bar, error) {
 	if err != nil {
 		return nil, err
 	}
+	own, err := residentMiB(n.proc.cmd.Process.Pid, "RssAnon")
+	if err != nil {
+		return nil, err
+	}
 	if err := b.checkRecords(ctx, c); err != nil {
 		return nil, err
 	}
-	return []bar{atMost(b.startName(), took.Seconds(), maxStart), atMost(b.startMemoryName(), memory, maxStartMemory)}, nil
+	return []bar{atMost(b.startName(), took.Seconds(), maxStart), atMost(b.startMemoryName(), memory, maxStartMemory),
+		info("MiB of that without mapped files", own)}, nil
 }
 
 // checkRecords checks that the node lists the newest records.

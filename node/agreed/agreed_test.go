@@ -36,6 +36,7 @@ func TestValues(t *testing.T) {
 		{"time", "48h", "2d", ""},
 		{"time", "0s", "", "not between 1s and 2d"},
 		{"time", "5", "", "has no unit"},
+		{"time", "5y", "", "is not a duration"},
 		{"time", "soon", "", "is not a duration"},
 		{"time", "NaN", "", "is not a duration"},
 		{"times", "1m, 2 min;  1 hour 90s", "1m 2m 1h 90s", ""},

@@ -119,11 +119,12 @@ func readSpan(value string, least, most time.Duration) (time.Duration, error) {
 	text := strings.ToLower(strings.Join(strings.Fields(value), ""))
 	count := strings.TrimRight(text, "abcdefghijklmnopqrstuvwxyz")
 	n, err := strconv.ParseFloat(count, 64)
-	if err != nil || n < 0 || n > 1e6 {
-		return 0, fmt.Errorf("%.40q is not a duration; write it as 90s, 10m, 2h or 3d", value)
+	valid := err == nil && n >= 0 && n <= 1e6
+	if valid && count == text {
+		return 0, fmt.Errorf("the duration %.40q has no unit; write it as 90s, 10m, 2h or 3d", value)
 	}
 	for _, unit := range units {
-		if slices.Contains(unit.names, text[len(count):]) {
+		if valid && slices.Contains(unit.names, text[len(count):]) {
 			d := time.Duration(n * float64(unit.length)).Round(time.Second)
 			if d < least || d > most {
 				return 0, fmt.Errorf("the duration %s is not between %s and %s", writeSpan(d), writeSpan(least), writeSpan(most))
@@ -131,7 +132,7 @@ func readSpan(value string, least, most time.Duration) (time.Duration, error) {
 			return d, nil
 		}
 	}
-	return 0, fmt.Errorf("the duration %.40q has no unit; write it as 90s, 10m, 2h or 3d", value)
+	return 0, fmt.Errorf("%.40q is not a duration; write it as 90s, 10m, 2h or 3d", value)
 }
 
 // writeSpan formats d in the largest unit that divides it.

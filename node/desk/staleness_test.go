@@ -114,6 +114,20 @@ func TestFreshRights(t *testing.T) {
 	}
 }
 
+// A node that cannot catch up does not claim that there is nothing to cancel.
+func TestCancelUnknownJob(t *testing.T) {
+	d, w := setUp(t)
+	v := d.VisitOf(login(t, d, "clerk"))
+	for down, want := range map[bool]fax.Kind{false: fax.NotFound, true: fax.Unavailable} {
+		w.mu.Lock()
+		w.down = down
+		w.mu.Unlock()
+		if _, err := v.Direct(t.Context(), "sent-elsewhere", fax.Cancelled); fax.KindOf(err) != want {
+			t.Errorf("without a leader: %v: got %v, want the kind %v", down, err, want)
+		}
+	}
+}
+
 // A node without quorum accepts the accounts it has, and records that it had no quorum.
 func TestLoginWithoutQuorum(t *testing.T) {
 	d, w := setUp(t)

@@ -180,13 +180,20 @@ func (o *Office) Await(ctx context.Context, timeout time.Duration, done func() b
 // Found returns the result of lookup. On NotFound it updates the local ledger and retries,
 // because the object may just have been created at another node. A node without quorum waits
 // up to Staleness for the object to appear.
-func Found[T any](ctx context.Context, o *Office, lookup func() (T, error)) (v T, err error) {
+func Found[T any](ctx context.Context, o *Office, lookup func() (T, error)) (T, error) {
+	v, _, err := Lookup(ctx, o, lookup)
+	return v, err
+}
+
+// Lookup is like Found. It also reports whether a NotFound error may be due to a ledger that could
+// not be updated.
+func Lookup[T any](ctx context.Context, o *Office, lookup func() (T, error)) (v T, stale bool, err error) {
 	found := func() bool {
 		v, err = lookup()
 		return fax.KindOf(err) != fax.NotFound
 	}
 	if found() {
-		return v, err
+		return v, false, err
 	}
 	ctx, cancel := context.WithTimeout(ctx, Staleness)
 	defer cancel()
@@ -194,8 +201,9 @@ func Found[T any](ctx context.Context, o *Office, lookup func() (T, error)) (v T
 		found()
 	} else {
 		o.Await(ctx, Staleness, found)
+		stale = fax.KindOf(err) == fax.NotFound
 	}
-	return v, err
+	return v, stale, err
 }
 
 // CheckMailReceivers returns an error if mail to one of the addresses would come back to be faxed.

@@ -176,7 +176,10 @@ func (s Sending) direct(ctx context.Context, id string, to fax.State, anyway boo
 }
 
 func (s Sending) controllableJob(ctx context.Context, a fax.Account, id string) (fax.Job, error) {
-	j, err := access.Found(ctx, s.Office, func() (fax.Job, error) { return sight.Of(s.Office, a).Job(id) })
+	j, stale, err := access.Lookup(ctx, s.Office, func() (fax.Job, error) { return sight.Of(s.Office, a).Job(id) })
+	if stale { // NotFound would imply that there is nothing to stop
+		err = fax.Errorf(fax.Unavailable, "this node is not up to date and does not know the job %.80q, which may still be sent; retry later or use another node", id)
+	}
 	if err != nil {
 		return fax.Job{}, err
 	}

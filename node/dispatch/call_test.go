@@ -165,8 +165,7 @@ func TestClonedNode(t *testing.T) {
 			defer south.close()
 		}
 		const pages = 50 // a second each: for longer than a lease
-		c.submit("a", "1", pages)
-		c.give("a", "south", "s1")
+		c.give("a", pages, "south", "s1")
 		c.setLine("south", "s1", "busy") // wakes the dispatchers
 		time.Sleep(10 * time.Second)
 		late := c.serve("south", false, t.TempDir(), noCall(t))
@@ -183,8 +182,7 @@ func TestClonedNode(t *testing.T) {
 func TestJournalIsLost(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t)
-		c.submit("a", "1", 3)
-		c.give("a", "south", "s1")
+		c.give("a", 3, "south", "s1")
 		now := fax.At(time.Now())
 		c.applyAll([]ledger.Command{ledger.Progress{Job: "a", Attempt: 1, Node: "south", State: fax.Dialing, At: now, Until: now + 30_000, Begin: true}})
 		var first []int

@@ -14,11 +14,13 @@ import (
 	"github.com/faxmesh/faxmesh/node/queue"
 )
 
-// give assigns a job's first attempt to a line, as an earlier leader would have.
-func (c *cluster) give(job, node, line string) {
+// give submits a job and assigns its first attempt to a line, as an earlier leader would have. It
+// uses one batch, so that no running dispatcher can assign the job first.
+func (c *cluster) give(job string, pages int, node, line string) {
 	c.t.Helper()
 	now := fax.At(time.Now())
-	c.applyAll([]ledger.Command{ledger.Assign{Job: job, Attempt: 1, Node: node, Line: line, At: now, Until: now + fax.Millis(queue.Lease.Milliseconds())}})
+	c.applyAll([]ledger.Command{submit(job, "1", pages),
+		ledger.Assign{Job: job, Attempt: 1, Node: node, Line: line, At: now, Until: now + fax.Millis(queue.Lease.Milliseconds())}})
 }
 
 // An attempt that a dead node has not dialled goes to another node within seconds, although
@@ -66,8 +68,7 @@ func TestTakenBackIsNotDialled(t *testing.T) {
 		c.setLine("north", "n1", "free")
 		c.dead["south"] = true
 		release := make(chan struct{})
-		c.submit("a", "1", 1)
-		c.give("a", "south", "s1")
+		c.give("a", 1, "south", "s1")
 		c.old = map[string][]fax.Job{"south": {c.job("a")}}
 		late := c.open("south", false, t.TempDir(), noCall(t), func(_ context.Context, doc fax.Document) (Document, error) {
 			<-release

@@ -92,8 +92,11 @@ func TestSnapshotInstallLoop(t *testing.T) {
 			eventually(t, "the snapshot is taken", func() bool { return south.raft().AppliedIndex() > snapshot.Index })
 			north.apply(t, "after")
 			agree(t, sites, 21)
-			if n := installed.Load(); n > maxIdleInstalls+3 {
-				t.Errorf("%d installs", n)
+			// The first install advances the state, and maxIdleInstalls+1 more reveal the loop.
+			// Another may begin while Raft stops. Its response is lost, so the leader repeats it.
+			const most = 1 + (maxIdleInstalls + 1) + 2
+			if n := installed.Load(); n > most {
+				t.Errorf("%d installs, want at most %d", n, most)
 			}
 			south.stop(t)
 			delete(sites, "south")

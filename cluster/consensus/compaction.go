@@ -145,7 +145,6 @@ func (n *Node) measureLog(path string) error {
 
 // checkpointLoop takes a checkpoint every checkpointBytes of log growth.
 func (n *Node) checkpointLoop() {
-	n.updateTrailing() // based on the log found at startup
 	for {
 		select {
 		case <-n.disk.growth.due:

@@ -156,6 +156,7 @@ func Open(cfg Config) (*Node, error) {
 		close(n.life.closing)
 		return nil, errors.Join(err, n.transport.shut(), n.disk.Close())
 	}
+	n.updateTrailing() // based on the log found at startup
 	n.running.Go(n.followLeadership)
 	n.running.Go(n.watchLeader)
 	n.running.Go(n.watchFence)

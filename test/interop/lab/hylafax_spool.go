@@ -50,6 +50,14 @@ func (s spool) fill() error {
 			return err
 		}
 	}
+	// HylaFAX creates a missing sequence file exclusively, so one of two simultaneous first
+	// calls or submissions would fail.
+	for _, dir := range []string{"docq", "log", "recvq", "sendq"} {
+		file := s.path(dir, "seqf")
+		if err := errors.Join(os.WriteFile(file, []byte("1"), 0o600), giveTo(hylaOwner, file)); err != nil {
+			return err
+		}
+	}
 	shared, err := os.ReadDir(hylaConfig)
 	if err != nil {
 		return err

@@ -1,10 +1,8 @@
 // The entry point of all pages. Without scripts, everything still works through links and forms.
-import "./marks.js";
-import "./workbar.js";
 import "./viewer.js";
 import "./dialogs.js";
 import "./keys.js";
-import "./comment-drafts.js";
+import "./kept-input.js";
 import { addOlder, open, search } from "./list.js";
 import { listen } from "./live.js";
 import { all, go, one, phone, request, say, writes } from "./page.js";

@@ -1,5 +1,4 @@
 // Dialogs that change or forward a fax are submitted in the background, so that an error stays beside the input.
-import { chosenReceiver } from "./forward-receiver.js";
 import { chosen } from "./list.js";
 import { all, newFormKey, one, post, retryKeys, say } from "./page.js";
 import { t } from "./text.js";
@@ -84,6 +83,48 @@ document.addEventListener("close", e => { if (e.target.id === "forward") copyTic
 for (const type of ["change", "toggle"]) document.addEventListener(type, e => { if (e.target.closest(".some-pages")) describePages(); }, true);
 document.addEventListener("formdata", e => { if (e.target.matches(".chosen-pages")) clearTicks(); }); // the request already has the pages
 describePages(); // pages can be ticked before this file has loaded
+
+// The receiver's text can stand for a colleague, an address book entry and a fax number. The form
+// carries the one that is chosen, and its button says what will happen.
+
+// chosenReceiver returns the offer (see forwardOffer in the server) that the form will submit, if any.
+const chosenReceiver = form => one("[name=receiver]:checked", form)?.offer;
+
+function describeReceiver(form) {
+  const offer = chosenReceiver(form);
+  one(".main", form).textContent = offer?.action ?? t("Forward");
+  form.classList.toggle("dials", !!offer?.dials);
+}
+
+// showChoices lists the receivers that the text stands for. A choice survives newer offers for the same
+// text. Otherwise a colleague is preselected, and a number only if the text has no other meaning.
+function showChoices(form, offers, kept) {
+  const chosen = offers.find(o => o.token === kept?.token) ?? (offers.length === 1 ? offers[0] : offers.find(o => !o.dials));
+  const list = one("#forward-choices", form);
+  list.hidden = offers.length < 2;
+  list.replaceChildren(...offers.map(offer => {
+    const label = Object.assign(document.createElement("label"), { className: "choice" });
+    label.append(Object.assign(document.createElement("input"), { type: "radio", name: "receiver", value: offer.token, checked: offer === chosen, offer }), offer.action);
+    return label;
+  }));
+  describeReceiver(form);
+}
+
+document.addEventListener("input", async ({ target: field }) => {
+  if (field.matches("#forward [name=receiver]")) return describeReceiver(field.form);
+  if (!field.matches("#forward-to, #assign-to")) return;
+  const words = field.value, query = new URLSearchParams({ words }), form = field.form, single = field.id === "forward-to";
+  const address = field.dataset.find ?? `/fax/${new FormData(form).get("fax")}/recipients`;
+  if (single) showChoices(form, all("option", field.list).filter(option => option.value === words).map(option => option.offer));
+  else query.set("colleagues", "1"); // selected faxes are never dialled
+  one(".error", field.closest("dialog")).textContent = "";
+  const offers = await fetch(`${address}?${query}`).then(r => r.json()).catch(() => null);
+  if (!offers || field.value !== words) return; // without offers, the server interprets the text
+  field.list?.replaceChildren(...offers.filter(o => !o.typed).map(offer => Object.assign(new Option(offer.label ?? "", offer.value), { offer })));
+  if (single && field.closest("dialog").open) showChoices(form, offers.filter(o => o.typed), chosenReceiver(form));
+});
+
+document.addEventListener("reset", ({ target: form }) => { if (form.matches("#forward form")) showChoices(form, []); });
 
 // Enter forwards a fax to colleagues, but never dials. Text with a digit may be a fax number, which
 // needs the button unless a colleague is chosen. The server refuses to dial other text.

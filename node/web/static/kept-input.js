@@ -20,3 +20,21 @@ addEventListener("submit", e => {
   discardAfterSignOut();
   sessionStorage.removeItem("list"); // has the last search
 });
+
+// An unsent comment is there again when its fax is shown.
+const me = document.body.dataset.me, drafts = () => keptInput("comments")?.drafts ?? {};
+if (me && keptInput("comments")?.me !== me) discardInput("comments");
+
+function storeComment(form, text) {
+  if (form?.matches(".comments form")) keepInput({ me, drafts: { ...drafts(), [form.action]: text || undefined } }, "comments");
+}
+addEventListener("input", e => storeComment(e.target.form, e.target.value));
+addEventListener("submit", e => storeComment(e.target, ""), true);
+
+function restoreComment() {
+  const form = document.querySelector(".comments form");
+  if (form) form.text.value ||= drafts()[form.action] ?? "";
+}
+restoreComment();
+const panes = document.querySelector(".panes");
+if (panes) new MutationObserver(restoreComment).observe(panes, { childList: true });

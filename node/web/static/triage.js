@@ -162,3 +162,12 @@ document.addEventListener("submit", async e => {
     sayFailure(form.isConnected ? error.message : t("The comment “%s” was not saved. %s", text, error.message));
   }
 });
+
+// The outcome of an action in the large view is shown, with its Undo, on the page that follows.
+const earlier = JSON.parse(sessionStorage.getItem("outcome"));
+sessionStorage.removeItem("outcome");
+if (earlier && earlier.me === document.body.dataset.me) {
+  const showFax = () => one("#work") ? location.replace(earlier.address) : location.reload();
+  const revert = () => post("/triage", { do: earlier.undo, fax: earlier.faxes[0], list: earlier.list }).then(showFax, e => sayFailure(e.message));
+  say(earlier.text, earlier.undo ? revert : null);
+}

@@ -1,5 +1,5 @@
 // The actions of the large view: triage, the next fax, and sending a copy with marks.
-import { all, go, one, post, request, say, sayFailure } from "./page.js";
+import { all, go, one, post, request, sayFailure } from "./page.js";
 import { t } from "./text.js";
 
 const work = one("#work"), form = one("#marked");
@@ -8,21 +8,13 @@ const marking = () => document.body.matches(".marking");
 // replace shows another page without adding a step to Back, which should lead to the list.
 const replace = address => location.replace(address);
 
-// The outcome of an action is shown, with its Undo, on the page that follows.
-const outcome = JSON.parse(sessionStorage.getItem("outcome"));
-sessionStorage.removeItem("outcome");
-if (outcome && outcome.me === document.body.dataset.me) {
-  const revert = () => post("/triage", { do: outcome.undo, fax: outcome.faxes[0], list: outcome.list }).then(() => work ? replace(outcome.address) : location.reload(), e => sayFailure(e.message));
-  say(outcome.text, outcome.undo ? revert : null);
-}
-
 work?.addEventListener("submit", async e => {
   e.preventDefault();
   if (work.ariaBusy) return;
   work.ariaBusy = "true";
   try {
     const result = await post("/triage", new FormData(work, e.submitter));
-    sessionStorage.setItem("outcome", JSON.stringify({ ...result, list: work.elements.list.value, address: location.href, me: document.body.dataset.me }));
+    sessionStorage.setItem("outcome", JSON.stringify({ ...result, list: work.elements.list.value, address: location.href, me: document.body.dataset.me })); // see triage.js
     if (["done", "trash"].includes(e.submitter.value)) replace(work.to.value); else location.reload();
   } catch (error) {
     work.ariaBusy = null;

@@ -33,10 +33,12 @@ func (l *Ledger) PreloadSearch(ctx context.Context) {
 	}
 }
 
-// longLists returns the fax lists whose drawers hold at least n faxes, received ones first.
+// longLists returns the fax lists whose drawers hold at least n faxes, received ones first. The
+// lists of all faxes, which few users may search, follow those of accounts and departments.
 func (l *Ledger) longLists(n uint64) (lists []string, err error) {
 	err = l.view(func(st state) error {
 		for _, in := range []bucket{inDrawers, inQueue} {
+			var ofAll []string
 			c := st.cursor(in)
 			for k, _ := c.Seek(nil); k != nil; {
 				list, _ := splitKey(string(k))
@@ -46,10 +48,15 @@ func (l *Ledger) longLists(n uint64) (lists []string, err error) {
 				}
 				count := list[:ownerLength(list)] + string(drawer) + "\x00" // as in countKey
 				if drawer != fax.Pending && numberOr0(st.get(inCounts, []byte(count))) >= n {
-					lists = append(lists, list)
+					if strings.HasPrefix(list, owner{}.prefix()) {
+						ofAll = append(ofAll, list)
+					} else {
+						lists = append(lists, list)
+					}
 				}
 				k, _ = c.Seek([]byte(list[:len(list)-1] + "\x01")) // the next list
 			}
+			lists = append(lists, ofAll...)
 		}
 		return nil
 	})

@@ -27,7 +27,7 @@ func TestLongLists(t *testing.T) {
 		name, _, _ := strings.Cut(list, "\x00")
 		got = append(got, name+"/"+string(stateOf(list)))
 	}
-	if want := []string{"/", "bob/", "/cancelled", "ann/cancelled"}; err != nil || !slices.Equal(got, want) {
+	if want := []string{"bob/", "/", "ann/cancelled", "/cancelled"}; err != nil || !slices.Equal(got, want) {
 		t.Errorf("longLists = %q, %v; want %q", got, err, want)
 	}
 }

@@ -1,4 +1,4 @@
-# A faxmesh node that runs without root; see docs/containers.md.
+# A faxmesh node that runs without root; see docs/setup/containers.md.
 ARG BASE=docker.io/library/debian:bookworm-slim
 ARG GO=docker.io/library/golang:1.26-bookworm
 

@@ -1,4 +1,4 @@
-# A trial cluster: three nodes with simulated lines. See docs/containers.md.
+# A trial cluster: three nodes with simulated lines. See docs/setup/containers.md.
 x-settings: &settings
   NCFX_SETUP_FOUNDER: north
   NCFX_SETUP_PEERS: north,south,west

@@ -53,7 +53,7 @@ func TestMetrics(t *testing.T) {
 			t.Errorf("there is no line %s in\n%s", want, b.String())
 		}
 	}
-	for _, file := range []string{"grafana.json", "monitoring.md"} { // the dashboard and alerts use only existing metrics
+	for _, file := range []string{"operate/grafana.json", "operate/monitoring.md"} { // the dashboard and alerts use only existing metrics
 		text, err := os.ReadFile("../docs/" + file)
 		if err != nil {
 			t.Fatal(err)

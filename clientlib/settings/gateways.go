@@ -9,7 +9,7 @@ import (
 
 // printerKeys are the keys of [IPP].
 var printerKeys = []Key{
-	{Section: "IPP", Name: "PORT", Kind: Number, Default: "0", High: 65535, Help: "Port of the fax printer, usually 8631 (docs/print-to-fax.md); 0: off."},
+	{Section: "IPP", Name: "PORT", Kind: Number, Default: "0", High: 65535, Help: "Port of the fax printer, usually 8631 (docs/setup/print-to-fax.md); 0: off."},
 	{Section: "IPP", Name: "ADDRESS", Kind: Address, Help: "Listen address of the fax printer; empty: all addresses."},
 	{Section: "IPP", Name: "ADVERTISE", Kind: HostPort, Help: "HOST:PORT in the printer addresses that the web client shows; empty: the web client's host and PORT."},
 	{Section: "IPP", Name: "SECURITY", Kind: Word, Default: "tls", Words: []string{"tls", "none"}, Help: "Encryption of print jobs. tls uses [WEB] CERTIFICATE, or else a self-signed certificate."},
@@ -20,7 +20,7 @@ var printerKeys = []Key{
 
 // inFolderKeys are the keys of [FOLDERn] for sending faxes.
 var inFolderKeys = []Key{
-	{Section: "FOLDER#", Name: "IN", Kind: Text, High: 1000, Help: "Absolute path of an existing folder whose documents are sent as faxes (docs/print-to-fax.md); empty: none."},
+	{Section: "FOLDER#", Name: "IN", Kind: Text, High: 1000, Help: "Absolute path of an existing folder whose documents are sent as faxes (docs/setup/print-to-fax.md); empty: none."},
 	{Section: "FOLDER#", Name: "ACCOUNT", Kind: Text, High: 255, Help: "Account that sends the documents in IN. Nodes that watch the same folder must use the same account."},
 	{Section: "FOLDER#", Name: "SETTLE", Kind: Number, Default: "10", Low: 2, High: 3600, Help: "Seconds for which a file in IN must stay unchanged before it is sent."},
 }

@@ -14,7 +14,7 @@ var mailSecurity = []string{"starttls", "tls", "none"}
 
 // mailKeys are the keys of [MAIL].
 var mailKeys = []Key{
-	{Section: "MAIL", Name: "SERVER", Kind: HostPort, Help: "HOST:PORT of the SMTP server for outgoing mail (docs/mail.md); empty: this node sends no mail."},
+	{Section: "MAIL", Name: "SERVER", Kind: HostPort, Help: "HOST:PORT of the SMTP server for outgoing mail (docs/setup/mail.md); empty: this node sends no mail."},
 	{Section: "MAIL", Name: "SECURITY", Kind: Word, Default: "starttls", Words: mailSecurity, Help: "Encryption of the connection to SERVER: starttls (ports 25 and 587), tls (port 465) or none."},
 	{Section: "MAIL", Name: "FROM", Kind: Text, High: fax.MaxMailAddress, Help: "Sender address of outgoing mail. It may be MAILBOX, which then receives the bounces, but no other fax address."},
 	{Section: "MAIL", Name: "USER", Kind: Text, High: 255, Help: "User name at SERVER; empty: no login."},
@@ -113,7 +113,7 @@ func (v *Values) checkMail() (faults []error) {
 		{m.Certificate != "" && m.Key == "", "CERTIFICATE", "needs KEY"},
 		{m.IMAP.Addr != "" && m.Mailbox == "", "IMAPSERVER", "needs MAILBOX, the address of the mailbox"},
 		{m.IMAP.Addr != "" && m.IMAP.Password == "" && m.OAuthURL == "", "IMAPSERVER", "needs IMAPPASSWORDFILE " + noSecret},
-		{m.IMAP.Addr != "" && m.Verify == "", "IMAPSERVER", "needs IMAPVERIFY, because anybody can write any From address (docs/mail.md)"},
+		{m.IMAP.Addr != "" && m.Verify == "", "IMAPSERVER", "needs IMAPVERIFY, because anybody can write any From address (docs/setup/mail.md)"},
 		{m.OAuthURL != "" && !isWebURL(m.OAuthURL, false), "OAUTHURL", "must be an https:// URL"},
 		{m.OAuthURL != "" && (m.OAuthClient == "" || m.OAuthSecret == ""), "OAUTHURL", "needs OAUTHCLIENT and OAUTHSECRETFILE"},
 	} {

@@ -4,7 +4,7 @@ import "strings"
 
 // oidcKeys are the keys of [OIDC].
 var oidcKeys = []Key{
-	{Section: "OIDC", Name: "ISSUER", Kind: Text, High: 255, Help: "Issuer URL of an OpenID Connect provider for single sign-on (docs/sign-on.md); empty: none. Use the same section on all nodes."},
+	{Section: "OIDC", Name: "ISSUER", Kind: Text, High: 255, Help: "Issuer URL of an OpenID Connect provider for single sign-on (docs/setup/sign-on.md); empty: none. Use the same section on all nodes."},
 	{Section: "OIDC", Name: "CLIENTID", Kind: Text, High: 255, Help: "Client ID under which the cluster is registered at the provider."},
 	{Section: "OIDC", Name: "SECRETFILE", Kind: Text, File: true, High: 1000, Help: "File with the client secret; empty: a public client. Bare file names in this section are relative to this settings file."},
 	{Section: "OIDC", Name: "AUTHORITY", Kind: Text, File: true, High: 1000, Help: "PEM file with the CA certificate that signed the provider's certificate; empty: the system's trusted CAs."},

@@ -31,7 +31,7 @@ type Key struct {
 	Default       string
 	Low, High     int
 	Words         []string // allowed values, in canonical spelling
-	Help          string   // shown in new files and in docs/settings.md
+	Help          string   // shown in new files and in docs/reference/settings.md
 	// File is set if the value names a file that the node reads, and FileList if it names several,
 	// separated by commas. Backups include these files. See Locate.
 	File, FileList bool

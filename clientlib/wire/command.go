@@ -33,7 +33,7 @@ type List[Q, A, T any] struct {
 type About struct {
 	Name    string // at most MaxCommand bytes
 	Request string // name of the request type
-	Answer  string // name of the response type, plus a remark for docs/protocol.md
+	Answer  string // name of the response type, plus a remark for docs/develop/protocol.md
 	Who     Who
 	Once    bool // not idempotent: must not be retried after a lost response
 

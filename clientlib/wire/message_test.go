@@ -19,7 +19,7 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 )
 
-var rewrite = flag.Bool("rewrite", false, "regenerate the golden files and docs/protocol.md; review the diff")
+var rewrite = flag.Bool("rewrite", false, "regenerate the golden files and docs/develop/protocol.md; review the diff")
 
 var sum = strings.Repeat("0123456789abcdef", 4)
 

@@ -20,7 +20,7 @@ import (
 )
 
 // protocolFile is the protocol specification.
-var protocolFile = filepath.Join("..", "..", "docs", "protocol.md")
+var protocolFile = filepath.Join("..", "..", "docs", "develop", "protocol.md")
 
 // These markers enclose the two generated sections: the command table and the message
 // tables.
@@ -29,7 +29,7 @@ const (
 	tablesEnd   = "<!-- end -->\n"
 )
 
-// TestProtocolDocument checks that docs/protocol.md lists exactly the commands, message
+// TestProtocolDocument checks that docs/develop/protocol.md lists exactly the commands, message
 // fields, frame types and error kinds that the code defines.
 func TestProtocolDocument(t *testing.T) {
 	data, err := os.ReadFile(protocolFile)

@@ -62,7 +62,7 @@ func (a *app) stationCommand() *cobra.Command {
 		Use:   "station NUMBER",
 		Short: "Show or forget which fax machines (station IDs) have answered at a number",
 		Long: `Show the station IDs of the machines that have accepted faxes at a number. If a
-different machine answers, the fax is held (docs/numbers.md). Use --forget if a
+different machine answers, the fax is held (docs/setup/numbers.md). Use --forget if a
 wrong machine was accepted: the next machine to answer becomes the known one.`,
 		Example: `  faxmesh admin station "+49 30 5550102"
   faxmesh admin station "+49 30 5550102" --forget`,

@@ -25,7 +25,7 @@ func (a *app) reportCommand() *cobra.Command {
 by account, department, site, line, day or called number. The default period is
 last month.
 
-A fax counts on the day it was submitted or received; see docs/monitoring.md.
+A fax counts on the day it was submitted or received; see docs/operate/monitoring.md.
 Requires the see-all or administer right.
 
 --from and --until take a date, a date and time, or an age such as 48h.`,

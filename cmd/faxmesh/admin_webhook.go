@@ -20,7 +20,7 @@ func (a *app) webhookCommand() *cobra.Command {
 		Use:   "webhook",
 		Short: "Manage webhooks for fax events and alarms",
 		Long: `Manage webhooks. A webhook is a URL to which the cluster sends a signed HTTP request
-for each event. Failed deliveries are retried for three days (docs/api.md).`,
+for each event. Failed deliveries are retried for three days (docs/reference/api.md).`,
 		Example: `  faxmesh admin webhook add archive https://archive.example.org/faxes --events received
   faxmesh admin webhook test archive`,
 	}, a.webhookAdd(), a.webhookList(), a.webhookDeliveries(), a.webhookTest(), a.webhookRotate(),

@@ -49,7 +49,7 @@ nodes. A second signal hangs up at once. Once ready, the node prints its
 addresses on standard output and notifies systemd. The log goes to standard error.
 
 With an empty data directory and the settings of [SETUP], run first creates or
-joins a cluster; see docs/containers.md.
+joins a cluster; see docs/setup/containers.md.
 
 SIGHUP reloads the settings, as faxmeshd reload does. The node keeps running if
 its terminal is closed.`,

@@ -7,7 +7,7 @@ import (
 	"errors"
 )
 
-var errNotWindows = errors.New("this command manages a Windows service; on Linux, use the systemd unit faxmeshd.service (docs/install.md)")
+var errNotWindows = errors.New("this command manages a Windows service; on Linux, use the systemd unit faxmeshd.service (docs/start/install.md)")
 
 func runAsService() (status int, isService bool) { return 0, false }
 

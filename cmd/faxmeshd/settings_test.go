@@ -11,17 +11,17 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/settings"
 )
 
-var rewrite = flag.Bool("rewrite", false, "write the tables of docs/settings.md again")
+var rewrite = flag.Bool("rewrite", false, "write the tables of docs/reference/settings.md again")
 
 // settingsFile is the manual page that lists every key.
-var settingsFile = filepath.Join("..", "..", "docs", "settings.md")
+var settingsFile = filepath.Join("..", "..", "docs", "reference", "settings.md")
 
 const (
 	tablesBegin = "<!-- from the source: go test ./cmd/faxmeshd -run TestSettingsDocument -rewrite -->\n"
 	tablesEnd   = "<!-- end -->\n"
 )
 
-// TestSettingsDocument compares the tables of docs/settings.md with the schemas.
+// TestSettingsDocument compares the tables of docs/reference/settings.md with the schemas.
 func TestSettingsDocument(t *testing.T) {
 	data, err := os.ReadFile(settingsFile)
 	if err != nil {

@@ -9,16 +9,16 @@ import (
 	"testing"
 )
 
-var rewrite = flag.Bool("rewrite", false, "write the table of docs/settings.md again")
+var rewrite = flag.Bool("rewrite", false, "write the table of docs/reference/settings.md again")
 
 const (
 	tableBegin = "<!-- from the source: go test ./node/agreed -run TestDocument -rewrite -->\n"
 	tableEnd   = "<!-- end of the cluster's settings -->\n"
 )
 
-// TestDocument compares the table in docs/settings.md with the declarations.
+// TestDocument compares the table in docs/reference/settings.md with the declarations.
 func TestDocument(t *testing.T) {
-	file := filepath.Join("..", "..", "docs", "settings.md")
+	file := filepath.Join("..", "..", "docs", "reference", "settings.md")
 	data, err := os.ReadFile(file)
 	if err != nil {
 		t.Fatal(err)

@@ -244,7 +244,7 @@ func FuzzParse(f *testing.F) {
 
 // TestDocumented checks that the manual shows the built-in template and lists all fields.
 func TestDocumented(t *testing.T) {
-	doc, err := os.ReadFile(filepath.Join("..", "..", "docs", "documents.md"))
+	doc, err := os.ReadFile(filepath.Join("..", "..", "docs", "use", "documents.md"))
 	if err != nil {
 		t.Fatal(err)
 	}

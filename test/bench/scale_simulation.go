@@ -9,7 +9,7 @@ import (
 	"github.com/faxmesh/faxmesh/cluster/ledger"
 )
 
-// This file simulates the plans in docs/design.md, "Beyond one cluster". Nothing that it models
+// This file simulates the plans in docs/develop/design.md, "Beyond one cluster". Nothing that it models
 // is built. Only unitCosts are measured; the constants are assumptions.
 const (
 	planFaxes       = 100e6 // a day, in all regions

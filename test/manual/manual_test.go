@@ -16,7 +16,7 @@ var (
 	link      = regexp.MustCompile(`\]\(([^)\s]+)\)`)
 	heading   = regexp.MustCompile(`(?m)^#+ (.+)$`)
 	notInSlug = regexp.MustCompile(`[^\pL\pN _-]`)
-	mention   = regexp.MustCompile(`\bdocs/[\w-]+\.md(#[\w-]+)?`)
+	mention   = regexp.MustCompile(`\bdocs/[\w/-]+\.md(#[\w-]+)?`)
 	code      = regexp.MustCompile("`([^`]+)`")
 )
 
@@ -68,7 +68,7 @@ func checkTarget(t *testing.T, from, file, anchor string) {
 }
 
 func TestLinks(t *testing.T) {
-	pages, err := fs.Glob(repository, "docs/*.md")
+	pages, err := fs.Glob(repository, "docs/*/*.md")
 	if err != nil || len(pages) == 0 {
 		t.Fatalf("no pages: %v", err)
 	}
@@ -102,7 +102,7 @@ func TestReferencesInSource(t *testing.T) {
 }
 
 func TestPackageMap(t *testing.T) {
-	_, table, _ := strings.Cut(read(t, "docs/architecture.md"), "\n## Packages\n")
+	_, table, _ := strings.Cut(read(t, "docs/develop/architecture.md"), "\n## Packages\n")
 	table, _, _ = strings.Cut(table, "\n## ")
 	listed := map[string]bool{}
 	for row := range strings.Lines(table) {

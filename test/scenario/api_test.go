@@ -36,7 +36,7 @@ func (l *lab) apiEnv(t *testing.T) (env []string) {
 	return append(os.Environ(), "FAXMESH_TOKEN="+token, "API=http://"+l.ip+":7480/api/v1", "OWN="+ownNumber)
 }
 
-// TestAPIExamples runs the examples in docs/api.md. Each request must succeed.
+// TestAPIExamples runs the examples in docs/reference/api.md. Each request must succeed.
 func TestAPIExamples(t *testing.T) {
 	t.Parallel()
 	for _, program := range []string{"curl", "jq"} {
@@ -46,7 +46,7 @@ func TestAPIExamples(t *testing.T) {
 			t.Skipf("skipped: there is no %s; FAXMESH_REQUIRE_PEERS=1 asks for it", program)
 		}
 	}
-	manual, err := os.ReadFile("../../docs/api.md")
+	manual, err := os.ReadFile("../../docs/reference/api.md")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -13,7 +13,7 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 )
 
-// TestPythonClient runs a client written from docs/protocol.md alone against a node.
+// TestPythonClient runs a client written from docs/develop/protocol.md alone against a node.
 func TestPythonClient(t *testing.T) {
 	t.Parallel()
 	python, err := exec.LookPath("python3")

@@ -31,7 +31,7 @@ const walkTimeout = 150 * time.Second
 // addresses, which must not collide with a node on this machine.
 func TestThreeNodeWalkThrough(t *testing.T) {
 	t.Parallel()
-	script, output := walkThrough(t, "cluster.md", "Three nodes on one machine")
+	script, output := walkThrough(t, "operate/cluster.md", "Three nodes on one machine")
 	const build = "go build -o bin/ ./cmd/..."
 	if !strings.Contains(script, build) {
 		t.Fatalf("the section lacks %q, with which TestMain built the programs", build)
@@ -49,7 +49,7 @@ func TestInstallWalkThrough(t *testing.T) {
 	if north == south {
 		t.Skip("skipped: this system has only one loopback address")
 	}
-	script, output := walkThrough(t, "install.md", "Try it on two machines")
+	script, output := walkThrough(t, "start/install.md", "Try it on two machines")
 	listen := func(ip string) string { return fmt.Sprintf(" --listen %s:7487 --client-listen %[1]s:7488", ip) }
 	script = strings.NewReplacer("north.example", north, "south.example", south,
 		"--name north", "--name north"+listen(north), "--name south", "--name south"+listen(south)).Replace(script)

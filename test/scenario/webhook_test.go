@@ -15,7 +15,7 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 )
 
-// TestWebhookExample checks that the receiver in docs/api.md accepts a cluster's webhooks
+// TestWebhookExample checks that the receiver in docs/reference/api.md accepts a cluster's webhooks
 // and rejects those signed with another secret.
 func TestWebhookExample(t *testing.T) {
 	t.Parallel()
@@ -26,7 +26,7 @@ func TestWebhookExample(t *testing.T) {
 	if err != nil {
 		t.Skip("skipped: there is no python3; FAXMESH_REQUIRE_PEERS=1 asks for it")
 	}
-	manual, err := os.ReadFile(filepath.Join(repository(t), "docs", "api.md"))
+	manual, err := os.ReadFile(filepath.Join(repository(t), "docs", "reference", "api.md"))
 	if err != nil {
 		t.Fatal(err)
 	}

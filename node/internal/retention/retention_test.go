@@ -168,7 +168,7 @@ func bytesIn(t *testing.T, dir string) (total int) {
 }
 
 // TestLedgerGrowth measures the ledger per fax, before and after the purge. With -v it prints
-// the figures for docs/figures.md.
+// the figures for docs/develop/figures.md.
 func TestLedgerGrowth(t *testing.T) {
 	ground.Bulk(t)
 	faxes := ground.Size(3*ledger.MaxPurge+1, 2000)

@@ -1,4 +1,4 @@
-"""A faxmesh client, written from docs/protocol.md alone.
+"""A faxmesh client, written from docs/develop/protocol.md alone.
 
 Usage: client.py HOST:PORT FINGERPRINT ACCOUNT NUMBER FILE, with the password on
 standard input. It logs in, lists the inbox, uploads the file, submits the fax, repeats

@@ -8,7 +8,7 @@ import (
 )
 
 // Newest is the highest command number that this release supports.
-const Newest = max(len(decoders)-1, Revision4)
+const Newest = max(len(decoders)-1, Revision5)
 
 // Release levels. A node reports the highest level that it supports in fax.Node.Knows. A command
 // has its number as its level. A field that is added to a command, or a changed rule, takes the
@@ -24,6 +24,8 @@ const (
 	lastOfRevision3 = 178
 	// Revision4 is the level of release 0.4, whose commands have the numbers from 200 up to it.
 	Revision4 = 239
+	// Revision5 is the level of release 0.5, whose commands have the numbers from 240 up to it.
+	Revision5 = 319
 )
 
 // Releases 0.2 and 0.3 gave some fields a level of their own. The ledger stores the highest level

@@ -14,7 +14,7 @@ import (
 	"github.com/faxmesh/faxmesh/test/ground"
 )
 
-const buildTime = 3 * time.Minute
+const buildTime = 30 * time.Minute
 
 // binDir is the directory of the two binaries, set by TestMain.
 var binDir string

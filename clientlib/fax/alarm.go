@@ -21,10 +21,11 @@ const (
 	AlarmDirectory   AlarmKind = "directory"   // accounts cannot be synchronized with the LDAP directory
 	AlarmRule        AlarmKind = "rule"        // routing rules of a disabled or removed account still mail or forward faxes
 	AlarmLedger      AlarmKind = "ledger"      // a node's data differs from the other nodes' data
+	AlarmDocuments   AlarmKind = "documents"   // pages or archived activity entries have no intact copy on any node
 )
 
 // AlarmKinds lists the kinds that this release raises.
-var AlarmKinds = []AlarmKind{AlarmNode, AlarmLine, AlarmQuorum, AlarmDisk, AlarmClock, AlarmCertificate, AlarmQueue, AlarmWebhook, AlarmDelivery, AlarmMail, AlarmGateway, AlarmBackup, AlarmDirectory, AlarmRule, AlarmLedger}
+var AlarmKinds = []AlarmKind{AlarmNode, AlarmLine, AlarmQuorum, AlarmDisk, AlarmClock, AlarmCertificate, AlarmQueue, AlarmWebhook, AlarmDelivery, AlarmMail, AlarmGateway, AlarmBackup, AlarmDirectory, AlarmRule, AlarmLedger, AlarmDocuments}
 
 // AlarmSource identifies a fault. Each source has at most one active alarm.
 type AlarmSource struct {

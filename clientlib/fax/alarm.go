@@ -16,16 +16,17 @@ const (
 	AlarmWebhook     AlarmKind = "webhook"     // a webhook does not accept its events
 	AlarmDelivery    AlarmKind = "delivery"    // a fax has not reached its printer, folder or mail address
 	AlarmMail        AlarmKind = "mail"        // mail to fax cannot open its port or process its mailbox
-	AlarmGateway     AlarmKind = "gateway"     // the fax printer cannot open its port, or a watched folder cannot be processed
+	AlarmGateway     AlarmKind = "gateway"     // the web server or fax printer cannot open its port, or a watched folder cannot be processed
 	AlarmBackup      AlarmKind = "backup"      // the last scheduled backup is too old
 	AlarmDirectory   AlarmKind = "directory"   // accounts cannot be synchronized with the LDAP directory
 	AlarmRule        AlarmKind = "rule"        // routing rules of a disabled or removed account still mail or forward faxes
+	AlarmSettings    AlarmKind = "settings"    // a setting has no effect, or names something that the node cannot use
 	AlarmLedger      AlarmKind = "ledger"      // a node's data differs from the other nodes' data
 	AlarmDocuments   AlarmKind = "documents"   // pages or archived activity entries have no intact copy on any node
 )
 
 // AlarmKinds lists the kinds that this release raises.
-var AlarmKinds = []AlarmKind{AlarmNode, AlarmLine, AlarmQuorum, AlarmDisk, AlarmClock, AlarmCertificate, AlarmQueue, AlarmWebhook, AlarmDelivery, AlarmMail, AlarmGateway, AlarmBackup, AlarmDirectory, AlarmRule, AlarmLedger, AlarmDocuments}
+var AlarmKinds = []AlarmKind{AlarmNode, AlarmLine, AlarmQuorum, AlarmDisk, AlarmClock, AlarmCertificate, AlarmQueue, AlarmWebhook, AlarmDelivery, AlarmMail, AlarmGateway, AlarmBackup, AlarmDirectory, AlarmRule, AlarmSettings, AlarmLedger, AlarmDocuments}
 
 // AlarmSource identifies a fault. Each source has at most one active alarm.
 type AlarmSource struct {

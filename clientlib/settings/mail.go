@@ -19,7 +19,7 @@ var mailKeys = []Key{
 	{Section: "MAIL", Name: "FROM", Kind: Text, High: fax.MaxMailAddress, Help: "Sender address of outgoing mail. It may be MAILBOX, which then receives the bounces, but no other fax address."},
 	{Section: "MAIL", Name: "USER", Kind: Text, High: 255, Help: "User name at SERVER; empty: no login."},
 	{Section: "MAIL", Name: "PASSWORDFILE", Kind: Text, File: true, High: 1000, Help: "File with the password of USER; empty: OAuth2. Bare file names in this section are relative to this settings file."},
-	{Section: "MAIL", Name: "WEBURL", Kind: Text, High: 255, Help: "Address of the web client for links in mails, such as https://fax.example.com; empty: [WEB] ADVERTISE, if set."},
+	{Section: "MAIL", Name: "WEBURL", Kind: Text, High: 255, Help: "Address of the web client for links in mails, such as https://fax.example.com; empty: [WEB] URL."},
 	{Section: "MAIL", Name: "DOMAIN", Kind: Text, High: 253, Help: "Mail domain for sending faxes, as in NUMBER@fax.example.com."},
 	{Section: "MAIL", Name: "MAILBOX", Kind: Text, High: fax.MaxMailAddress, Help: "Mail address for sending faxes whose number starts the subject. With IMAPSERVER, the address of that mailbox."},
 	{Section: "MAIL", Name: "ADDRESS", Kind: Address, Help: "Listen address for mail to be faxed; empty: all addresses."},
@@ -83,6 +83,9 @@ func (v *Values) Mail() Mail {
 	}
 	if m.IMAP.User == "" {
 		m.IMAP.User = m.Mailbox
+	}
+	if m.WebURL == "" {
+		m.WebURL = v.web().URL
 	}
 	if advertised := v.Text("WEB", "ADVERTISE"); m.WebURL == "" && advertised != "" {
 		m.WebURL = "https://" + advertised

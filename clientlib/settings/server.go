@@ -46,6 +46,7 @@ var serverKeys = []Key{
 	{Section: "NETWORK", Name: "CONNECTTIMEOUT", Kind: Number, Default: "5", Low: 5, High: 60, Help: "Seconds allowed for connecting to another node. Each second above 5 also delays the search for another route. This is a minimum: nodes raise it on slow machines."},
 	{Section: "NETWORK", Name: "COPIES", Kind: Number, Default: "2", Low: 1, High: 9, Help: "Number of nodes that must store a document before it counts as safely stored."},
 	{Section: "CLUSTER", Name: "ENCRYPTATREST", Kind: Flag, Default: "1", Help: "1: encrypt documents on this node's disk; 0: store new documents unencrypted."},
+	{Section: "WEB", Name: "URL", Kind: Text, High: 255, Help: "Public address of the web client, such as https://fax.example.com, for links, certificates, sign-on and proxies; empty: each node's own address."},
 	{Section: "WEB", Name: "ADDRESS", Kind: Address, Default: "127.0.0.1", Help: "Listen address of the web server. Addresses other than loopback use HTTPS. The certificate comes from CERTIFICATE or ACME; without either, it is self-signed."},
 	{Section: "WEB", Name: "PORT", Kind: Number, Default: "7480", High: 65535, Help: "TCP port of the web server; 0: disable it."},
 	{Section: "WEB", Name: "ADVERTISE", Kind: HostPort, Help: "HOST:PORT at which browsers reach this node, for example behind a proxy or if ADDRESS is 0.0.0.0. Browsers fail over to this address when another node goes down."},
@@ -53,7 +54,7 @@ var serverKeys = []Key{
 	{Section: "WEB", Name: "TRUSTEDPROXIES", Kind: Text, High: 1000, Help: "Comma-separated addresses or networks of reverse proxies, such as 127.0.0.1,10.1.0.0/24. Their X-Forwarded-For header gives the client's address for limits and the activity record."},
 	{Section: "WEB", Name: "CERTIFICATE", Kind: Text, File: true, High: 255, Help: "PEM file with the web server's certificate, followed by its issuers. A bare file name is relative to this settings file."},
 	{Section: "WEB", Name: "KEY", Kind: Text, File: true, High: 255, Help: "PEM file with the private key of CERTIFICATE."},
-	{Section: "WEB", Name: "ACME", Kind: Text, High: 253, Help: "Host name, such as fax1.example, for which to obtain a Let's Encrypt certificate. Port 443 of that name must reach this node."},
+	{Section: "WEB", Name: "ACME", Kind: Text, High: 253, Help: "1: obtain a Let's Encrypt certificate for the host name in URL. Another host name may be given instead. Port 443 of that name must reach this node."},
 	{Section: "WEB", Name: "ACMEDIRECTORY", Kind: Text, High: 255, Help: "Directory URL of another ACME certificate authority, such as your organisation's; empty: Let's Encrypt."},
 	{Section: "SESSION", Name: "IDLELIMIT", Kind: Number, Default: "0", High: 60 * 24 * 30, Help: "Idle timeout of a session in minutes; 0: none. A client that only watches for events counts as idle."},
 	{Section: "SESSION", Name: "LIFELIMIT", Kind: Number, Default: "720", High: 24 * 366, Help: "Maximum lifetime of a session in hours, counted from login; 0: no limit while it is in use."},
@@ -140,6 +141,7 @@ type Web struct {
 	Certificate, Key string // file names; empty means the cluster's certificate
 	ACME             string // host name for an ACME certificate; empty disables ACME
 	Authority        string // ACME directory URL; empty means Let's Encrypt
+	URL              string // public origin, such as https://fax.example; may be empty
 }
 
 // TrustedProxies returns the networks in [WEB] TRUSTEDPROXIES. v must come from a server
@@ -257,14 +259,6 @@ func (v *Values) Server() Server {
 	return s
 }
 
-func (v *Values) web() Web {
-	w := Web{Advertise: v.Text("WEB", "ADVERTISE"), Certificate: v.Text("WEB", "CERTIFICATE"), Key: v.Text("WEB", "KEY"), ACME: strings.ToLower(v.Text("WEB", "ACME")), Authority: v.Text("WEB", "ACMEDIRECTORY")}
-	if port := v.Text("WEB", "PORT"); v.Int("WEB", "PORT") != 0 {
-		w.Listen = net.JoinHostPort(v.Text("WEB", "ADDRESS"), port)
-	}
-	return w
-}
-
 func (v *Values) listen(address, port, advertise string) Listen {
 	return Listen{
 		Bind:      net.JoinHostPort(v.Text("NETWORK", address), v.Text("NETWORK", port)),
@@ -288,15 +282,7 @@ func checkServer(v *Values) []error {
 	if samePlace && v.Int("NETWORK", "SERVERTCPPORT") == v.Int("NETWORK", "SERVERUDPPORT") {
 		faults = append(faults, v.fault("NETWORK", "SERVERTCPPORT", "and SERVERUDPPORT are both %s; clients and nodes need different ports", v.Text("NETWORK", "SERVERTCPPORT")))
 	}
-	if (v.Text("WEB", "CERTIFICATE") == "") != (v.Text("WEB", "KEY") == "") {
-		faults = append(faults, v.fault("WEB", "CERTIFICATE", "and KEY must be set together"))
-	}
-	if name := v.Text("WEB", "ACME"); name != "" && (v.Text("WEB", "CERTIFICATE") != "" || strings.ContainsAny(name, ":/*") || !strings.Contains(name, ".")) {
-		faults = append(faults, v.fault("WEB", "ACME", "must be a host name such as fax1.example, and cannot be combined with CERTIFICATE"))
-	}
-	if _, err := parseNetworks(v.Text("WEB", "TRUSTEDPROXIES")); err != nil {
-		faults = append(faults, v.fault("WEB", "TRUSTEDPROXIES", "is invalid: %v", err))
-	}
+	faults = append(faults, v.checkWeb()...)
 	devices := map[string]string{}
 	for _, section := range v.Numbered("LINE") {
 		kind := v.kind(section)

@@ -57,7 +57,10 @@ type Config struct {
 	ConvertsOffice func() bool
 	// Proxies returns the reverse proxies whose X-Forwarded-For header is trusted. It may be nil.
 	Proxies func() []netip.Prefix
-	Log     *slog.Logger
+	// Warnings returns the warnings of faxmeshd status that have no alarm. They are for
+	// administrators only. It may be nil.
+	Warnings func(context.Context) []string
+	Log      *slog.Logger
 }
 
 // Server serves the web client and the HTTP API of one node.

@@ -28,7 +28,7 @@ func (n *Node) openBackups(b *Backups) {
 	}
 	series := n.cluster.BackupSeries(b.Folder)
 	s := autobackup.New(autobackup.Config{
-		Schedule: autobackup.Schedule{Hour: b.Hour, Hours: b.Hours}, Existing: series.Times, Log: n.log,
+		Schedule: autobackup.Schedule{Hour: b.Hour, Hours: b.Hours}, Existing: series.Times, Warning: series.Warning, Log: n.log,
 		Make: func(ctx context.Context, now time.Time) (string, error) { return n.backUp(ctx, b, series, now) },
 	})
 	n.conditions.Watch(fax.AlarmBackup, "", s.Problem)
@@ -47,19 +47,14 @@ func (n *Node) backUp(ctx context.Context, b *Backups, series *backup.Series, no
 		return "", err
 	}
 	n.log.Info("wrote and verified a backup", "file", saved.Path, "documents", saved.Documents, "copied", saved.Copied)
-	switch {
-	case saved.Alone:
-		return "the newest backup was made without quorum and may be out of date; older backups are kept until this node reconnects", nil
-	case saved.Lost > 0:
-		return fmt.Sprintf("the newest backup lacks %d documents that no reachable node has; older backups are kept until the missing nodes are started or removed", saved.Lost), nil
-	}
-	for _, f := range files {
-		if f.Err != nil {
-			return fmt.Sprintf("the newest backup lacks a file: %v; older backups are kept until it can be read", f.Err), nil
-		}
+	if saved.Warning != "" {
+		return saved.Warning, nil
 	}
 	if err := series.RotateGenerations(backup.Generations{Last: b.Keep, Daily: b.Daily, Weekly: b.Weekly, Monthly: b.Monthly}, saved.Path); err != nil {
-		return fmt.Sprintf("cannot delete old backups: %v", err), nil
+		warning = fmt.Sprintf("cannot delete old backups: %v", err)
+		if err := series.SetWarning(now, warning); err != nil {
+			n.log.Warn("cannot store a warning with the backup", "warning", warning, "err", err)
+		}
 	}
-	return "", nil
+	return warning, nil
 }

@@ -59,20 +59,32 @@ func (x *Series) Rotate(keep int, latest string) error {
 }
 
 // RotateGenerations deletes the backups that g does not keep, and then the documents that no
-// remaining backup needs. latest is the path of the backup just made. It counts as the newest,
-// although it can look old if the clock was set back.
+// remaining backup needs. latest is the path of the backup just made.
+//
+// Backups dated after latest were made before the clock was set back. They count as the oldest, so
+// that they displace no others. The last of them may hold the most recent data, so it also stays
+// until g.Last backups have followed it.
 func (x *Series) RotateGenerations(g Generations, latest string) error {
 	times, err := x.Times()
 	if err != nil {
 		return err
 	}
-	pathOf := func(at time.Time) string { return filepath.Join(x.dir, at.Format(timeLayout)+suffixBackup) }
+	pathOf := func(at time.Time) string { return x.stem(at) + suffixBackup }
+	var future []time.Time
 	if i := slices.IndexFunc(times, func(at time.Time) bool { return pathOf(at) == latest }); i >= 0 {
-		made := times[i]
-		times, g.Last = append(slices.Delete(times, i, i+1), made), max(g.Last, 1)
+		future = times[i+1:]
+		times, g.Last = slices.Concat(future, times[:i+1]), max(g.Last, 1)
+	}
+	keeps := g.kept(times, time.Local)
+	if last := len(future) - 1; last >= 0 {
+		successors, err := x.countSuccessor(future[last])
+		if err != nil {
+			return err
+		}
+		keeps[last] = keeps[last] || successors < g.Last
 	}
 	kept := map[string]bool{}
-	for i, keep := range g.kept(times, time.Local) {
+	for i, keep := range keeps {
 		if keep {
 			kept[times[i].Format(timeLayout)] = true
 		} else {
@@ -86,7 +98,8 @@ func (x *Series) RotateGenerations(g Generations, latest string) error {
 	err = sweep(x.dir, func(name string) bool {
 		stem, suffix, _ := strings.Cut(name, ".")
 		_, foreign := time.Parse(timeLayout, stem)
-		return foreign == nil && (strings.HasSuffix(name, suffixPartial) || "."+suffix == suffixIndex && !kept[stem])
+		companion := "."+suffix == suffixIndex || "."+suffix == suffixWarning
+		return foreign == nil && (strings.HasSuffix(name, suffixPartial) || companion && !kept[stem])
 	})
 	return errors.Join(err, x.prune(kept))
 }

@@ -24,6 +24,7 @@ const (
 	timeLayout    = "2006-01-02T150405Z" // a backup's name without its suffix, in UTC
 	suffixBackup  = ".backup"
 	suffixIndex   = ".index"   // the names of the backup's files in the pool, one per line
+	suffixWarning = ".warning" // the backup's Saved.Warning, if it has one
 	suffixPartial = ".partial" // a file that is being written or has not been verified
 )
 
@@ -58,6 +59,8 @@ type Saved struct {
 	Path string
 	Result
 	Copied int // documents that were not yet in the pool
+	// Warning says why the backup may be incomplete, or is "". It is stored with the backup.
+	Warning string
 }
 
 // Add writes a new backup, named after the given time, and verifies it by reading it back with all
@@ -79,7 +82,7 @@ func (x *Series) Add(ctx context.Context, now time.Time, passphrase string, file
 	var stop func()
 	w.meter, stop = progress.Log(x.source.Logger, "making a scheduled backup")
 	defer stop()
-	stem := filepath.Join(x.dir, now.UTC().Format(timeLayout))
+	stem := x.stem(now)
 	saved, err := w.save(ctx, stem)
 	if errors.Is(err, errPoolDamaged) {
 		x.source.Logger.Warn("found damaged documents in the backup folder and will copy them again; check the folder's disk", "err", err)
@@ -133,7 +136,10 @@ func (w *seriesWriter) save(ctx context.Context, stem string) (saved Saved, err 
 	if err := durable.Publish(index, stem+suffixIndex); err != nil {
 		return saved, err
 	}
-	saved.Path = stem + suffixBackup
+	saved.Path, saved.Warning = stem+suffixBackup, incompleteness(saved.Result, w.files)
+	if err := writeWarning(stem, saved.Warning); err != nil {
+		return saved, err
+	}
 	return saved, durable.Publish(file, saved.Path)
 }
 

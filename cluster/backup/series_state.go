@@ -20,6 +20,10 @@ type seriesState struct {
 	// Written is the directory of the last backup. If it has vanished, a disk is probably not
 	// mounted, and a new backup would land on the disk below the mount point.
 	Written string `json:"written,omitempty"`
+	// Future is the time of the last backup that was found to be dated in the future. Successors
+	// is the number of backups made since.
+	Future     time.Time `json:"future,omitzero"`
+	Successors int       `json:"successors,omitempty"`
 }
 
 // StartSeries gives a node that was restored at the given time a new series of backups, so that it
@@ -69,4 +73,14 @@ func (x *Series) prepare() error {
 	}
 	x.state.Written = x.dir
 	return x.state.write(x.own)
+}
+
+// countSuccessor records that another backup has followed the one dated future, and returns how
+// many have.
+func (x *Series) countSuccessor(future time.Time) (int, error) {
+	if !x.state.Future.Equal(future) {
+		x.state.Future, x.state.Successors = future, 0
+	}
+	x.state.Successors++
+	return x.state.Successors, x.state.write(x.own)
 }

@@ -43,6 +43,8 @@ type Config struct {
 	Schedule Schedule
 	// Existing returns the times of the backups in the folder, oldest first.
 	Existing func() ([]time.Time, error)
+	// Warning, if not nil, returns the warning that is stored with an existing backup.
+	Warning func(backup time.Time) (string, error)
 	// Make writes and verifies a backup named after the time now. warning describes a fault
 	// that did not prevent the backup, if any.
 	Make func(ctx context.Context, now time.Time) (warning string, err error)
@@ -65,6 +67,8 @@ func New(cfg Config) *Scheduler { return &Scheduler{cfg: cfg, started: time.Now(
 
 // Run makes backups until ctx is done. A first or missed backup is made a minute after the start.
 func (s *Scheduler) Run(ctx context.Context) {
+	// An alarm from before the start must not end meanwhile. The first attempt reports an error.
+	_, _ = s.readFolder(time.Now())
 	var due time.Time
 	for pause.For(ctx, checkEvery) == nil {
 		now := time.Now()
@@ -87,21 +91,31 @@ func (s *Scheduler) Run(ctx context.Context) {
 
 // attempt makes a backup, unless the folder has a current one.
 func (s *Scheduler) attempt(ctx context.Context, now time.Time) error {
-	times, err := s.cfg.Existing()
-	if err != nil {
+	if current, err := s.readFolder(now); current || err != nil {
 		return err
-	}
-	if times = slices.DeleteFunc(times, now.Before); len(times) > 0 {
-		newest := times[len(times)-1].In(now.Location())
-		if s.record(newest, ""); s.cfg.Schedule.Next(newest).After(now) {
-			return nil
-		}
 	}
 	warning, err := s.cfg.Make(ctx, now)
 	if err == nil {
 		s.record(now, warning)
 	}
 	return err
+}
+
+// readFolder records the newest backup that is not dated after now, with its warning, and reports
+// whether that backup is current.
+func (s *Scheduler) readFolder(now time.Time) (current bool, err error) {
+	times, err := s.cfg.Existing()
+	if times = slices.DeleteFunc(times, now.Before); err != nil || len(times) == 0 {
+		return false, err
+	}
+	newest, warning := times[len(times)-1].In(now.Location()), ""
+	if s.cfg.Warning != nil {
+		if warning, err = s.cfg.Warning(newest); err != nil { // must not prevent the next backup
+			warning = fmt.Sprintf("the newest backup may be incomplete: %v", err)
+		}
+	}
+	s.record(newest, warning)
+	return s.cfg.Schedule.Next(newest).After(now), nil
 }
 
 func (s *Scheduler) record(newest time.Time, warning string) {

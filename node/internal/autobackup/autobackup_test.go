@@ -96,3 +96,28 @@ func TestScheduleAndAlarm(t *testing.T) {
 		after(time.Minute, 6, "") // the missed backup
 	})
 }
+
+// The warning about the newest backup is reported from the start on, and outlasts a failed backup.
+func TestStoredWarning(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		made := time.Now()
+		s := New(Config{Schedule: Schedule{Hours: 1}, Log: slog.New(slog.DiscardHandler),
+			Existing: func() ([]time.Time, error) { return []time.Time{made, made.AddDate(1, 0, 0)}, nil },
+			Warning: func(at time.Time) (string, error) {
+				if at.Equal(made) {
+					return "incomplete", nil
+				}
+				return "", nil
+			},
+			Make: func(context.Context, time.Time) (string, error) { return "", errors.New("disk full") },
+		})
+		go s.Run(t.Context())
+		for _, wait := range []time.Duration{0, checkEvery, 2 * time.Hour} {
+			time.Sleep(wait)
+			synctest.Wait()
+			if got := s.Problem(); got != "incomplete" {
+				t.Errorf("after %v the problem is %q", time.Since(made), got)
+			}
+		}
+	})
+}

@@ -60,6 +60,10 @@ var ruleCommands = []entry{
 	action(wire.AskDropPlanRule, func(ctx context.Context, v fullVisit, q *wire.PlanRuleByName) error {
 		return v.DropPlanRule(ctx, q.Name)
 	}),
+	unary(wire.AskTestSettings, func(ctx context.Context, v fullVisit, q *wire.TestSettings) (a wire.SettingsTested, err error) {
+		a.Result, err = v.TestSettings(ctx, q.Test)
+		return a, err
+	}),
 	unary(wire.AskTestNumber, func(ctx context.Context, v fullVisit, q *wire.TestNumber) (a wire.NumberTest, err error) {
 		a.Test, err = v.TestNumber(ctx, q.Number)
 		return a, err

@@ -186,6 +186,7 @@ func Open(cfg Config) (*Desk, error) {
 	d.people = people.Config{Hashes: d.hashes, Guesses: d.guesses, Books: d.books}
 	d.rules = rules.Config{Reading: d.drawers.LoadReading, Plan: cfg.Plan, Prepare: cfg.Prepare, Folders: cfg.Folders, NewToken: cfg.Cluster.NewToken}
 	d.rules.Drainer, _ = cfg.Cluster.(rules.Drainer)
+	d.rules.Tester, _ = cfg.Cluster.(rules.SettingsTester)
 	if cfg.Seating.Presence != nil {
 		d.enforcePolicy(cfg.Seating)
 	}

@@ -387,6 +387,7 @@ func (o *fixture) administration() map[string]request {
 		wire.AskPutMailAccount.Name:         func(s fax.Session) error { return d.VisitOf(s).PutMailAccount(ctx, fax.MailAccount{Account: "none"}) },
 		wire.AskCalls.Name:                  func(s fax.Session) error { return errorOf(d.VisitOf(s).Calls(ctx, calls.Filter{})) },
 		wire.AskAlarms.Name:                 func(s fax.Session) error { return errorOf(d.VisitOf(s).Alarms(ctx)) },
+		wire.AskTestSettings.Name:           func(s fax.Session) error { return errorOf(d.VisitOf(s).TestSettings(ctx, fax.SettingsTest{})) },
 		wire.AskDrain.Name:                  func(s fax.Session) error { return d.VisitOf(s).Drain(ctx, fax.Drain{Node: "none"}) },
 		wire.AskAcknowledgeAlarm.Name:       func(s fax.Session) error { return d.VisitOf(s).AcknowledgeAlarm(ctx, "none") },
 		wire.AskDeliveries.Name:             func(s fax.Session) error { return errorOf(d.VisitOf(s).Deliveries(ctx, "none")) },

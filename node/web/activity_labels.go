@@ -104,6 +104,7 @@ var actionLabels = map[string]string{
 	"import-refused":      msg("Merge refused#history"),
 	"leave":               msg("Session ended#history"),
 	"line-down":           msg("Line down#history"),
+	"test-settings":       msg("Settings tested#history"),
 	"line-drain":          msg("Line drained#history"),
 	"line-resume":         msg("Line back in service#history"),
 	"line-up":             msg("Line back in service#history"),

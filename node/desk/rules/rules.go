@@ -21,7 +21,8 @@ type Config struct {
 	// Prepare validates the address for a kind of destination and creates the destination's
 	// secret. If it is nil, destinations cannot be added.
 	Prepare func(kind, address string) (secret string, err error)
-	Drainer Drainer // nil: lines cannot be drained
+	Drainer Drainer        // nil: lines cannot be drained
+	Tester  SettingsTester // nil: settings cannot be tested
 	// Folders returns the names of the delivery folders of each node that responds. If it is nil,
 	// folder names are not checked.
 	Folders func(ctx context.Context) map[string][]string

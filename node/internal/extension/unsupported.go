@@ -148,10 +148,13 @@ func (Unsupported) SetPasswordRules(ctx, fax.PasswordRules) error         { retu
 func (Unsupported) APITokens(ctx, string) ([]fax.APIToken, error)         { return nil, errMissing }
 func (Unsupported) NewAPIToken(ctx, fax.APIToken) (string, error)         { return "", errMissing }
 func (Unsupported) DropAPIToken(ctx, string, string) error                { return errMissing }
-func (Unsupported) Calls(ctx, calls.Filter) (calls.List, error)           { return calls.List{}, errMissing }
-func (Unsupported) MovePlanRule(ctx, string, int) error                   { return errMissing }
-func (Unsupported) Station(ctx, string, bool) ([]string, error)           { return nil, errMissing }
-func (Unsupported) RotateSecret(ctx, string) (string, error)              { return "", errMissing }
+func (Unsupported) TestSettings(ctx, fax.SettingsTest) (fax.SettingsTestResult, error) {
+	return fax.SettingsTestResult{}, errMissing
+}
+func (Unsupported) Calls(ctx, calls.Filter) (calls.List, error) { return calls.List{}, errMissing }
+func (Unsupported) MovePlanRule(ctx, string, int) error         { return errMissing }
+func (Unsupported) Station(ctx, string, bool) ([]string, error) { return nil, errMissing }
+func (Unsupported) RotateSecret(ctx, string) (string, error)    { return "", errMissing }
 func (Unsupported) PreviewLink(ctx, string, string) (fax.AccountLink, error) {
 	return fax.AccountLink{}, errMissing
 }

@@ -97,6 +97,7 @@ type Visit interface {
 
 	// Lines and configuration
 	Calls(ctx context.Context, f calls.Filter) (calls.List, error)
+	TestSettings(ctx context.Context, t fax.SettingsTest) (fax.SettingsTestResult, error)
 	MovePlanRule(ctx context.Context, name string, place int) error
 	Station(ctx context.Context, number string, forget bool) ([]string, error)
 	RotateSecret(ctx context.Context, name string) (secret string, err error)

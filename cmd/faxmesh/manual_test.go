@@ -9,6 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/faxmesh/faxmesh/cmd/faxmesh/internal/home"
 	"github.com/faxmesh/faxmesh/cmd/terminal"
 	"github.com/faxmesh/faxmesh/cmd/terminal/terminaltest"
 )
@@ -39,14 +40,14 @@ func TestRightsOfCommands(t *testing.T) {
 	var look func(cmd *cobra.Command)
 	look = func(cmd *cobra.Command) {
 		for _, sub := range cmd.Commands() {
-			path := strings.TrimPrefix(sub.CommandPath(), program+" ")
+			path := strings.TrimPrefix(sub.CommandPath(), home.Program+" ")
 			switch {
 			case sub.Hidden, named[path]:
 			case renamedCommands[path] != "" && named[strings.TrimSuffix(path, sub.Name())+renamedCommands[path]]: // listed under its former name
 			case sub.HasSubCommands():
 				look(sub)
 			default:
-				t.Errorf("the rights table lacks %s %s", program, path)
+				t.Errorf("the rights table lacks %s %s", home.Program, path)
 			}
 		}
 	}

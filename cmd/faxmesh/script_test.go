@@ -8,6 +8,8 @@ import (
 	"testing"
 
 	"github.com/rogpeppe/go-internal/testscript"
+
+	"github.com/faxmesh/faxmesh/cmd/faxmesh/internal/home"
 )
 
 func TestMain(m *testing.M) {
@@ -15,7 +17,7 @@ func TestMain(m *testing.M) {
 	if err := flag.Set("test.parallel", "8"); err != nil {
 		panic(err) // every test binary has this flag
 	}
-	machineDir = func() (string, error) { return os.Getenv("TEST_MACHINE_DIR"), nil } // never the real machine's locks
+	home.MachineDir = func() (string, error) { return os.Getenv("TEST_MACHINE_DIR"), nil } // never the real machine's locks
 	testscript.Main(m, map[string]func(){"faxmesh": main})
 }
 

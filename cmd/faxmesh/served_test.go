@@ -18,6 +18,7 @@ import (
 
 	"github.com/faxmesh/faxmesh/clientlib/clienttest"
 	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/cmd/faxmesh/internal/cli"
 	"github.com/faxmesh/faxmesh/modem/t4"
 	"github.com/faxmesh/faxmesh/modem/tiff"
 )
@@ -277,10 +278,31 @@ func (s *fixture) unauthenticatedPeer(ts *testscript.TestScript, _ bool, args []
 
 // tokenFrom sets FAXMESH_TOKEN from a file: tokenfrom FILE.
 func tokenFrom(ts *testscript.TestScript, _ bool, args []string) {
-	ts.Setenv(tokenVariable, strings.TrimSpace(ts.ReadFile(args[0])))
+	ts.Setenv(cli.TokenVariable, strings.TrimSpace(ts.ReadFile(args[0])))
 }
 
 // capture stores the first match in the last command's output in a variable: capture NAME REGEXP.
 func capture(ts *testscript.TestScript, _ bool, args []string) {
 	ts.Setenv(args[0], regexp.MustCompile(args[1]).FindString(ts.ReadFile("stdout")))
+}
+
+// cmdFingerprint copies the CA fingerprint from a JSON verdict to a file: fingerprint
+// VERDICT FILE.
+func cmdFingerprint(ts *testscript.TestScript, _ bool, args []string) {
+	m := regexp.MustCompile(`"authority": "([0-9a-f]{64})"`).FindStringSubmatch(ts.ReadFile(args[0]))
+	if m == nil {
+		ts.Fatalf("%s names no authority", args[0])
+	}
+	text := "our cluster, since March:\n" + strings.ToUpper(m[1]) + "\n"
+	ts.Check(os.WriteFile(ts.MkAbs(args[1]), []byte(text), 0o600))
+}
+
+// cmdReplace replaces text in a file: replace FILE OLD NEW.
+func cmdReplace(ts *testscript.TestScript, _ bool, args []string) {
+	text := ts.ReadFile(args[0])
+	if !strings.Contains(text, args[1]) {
+		ts.Fatalf("%s does not have %q", args[0], args[1])
+	}
+	text = strings.Replace(text, args[1], args[2], 1)
+	ts.Check(os.WriteFile(ts.MkAbs(args[0]), []byte(text), 0o600))
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/faxmesh/faxmesh/clientlib/clienttest"
 	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/cmd/faxmesh/internal/home"
 	"github.com/faxmesh/faxmesh/cmd/terminal"
 )
 
@@ -34,18 +35,18 @@ func TestCommandsKeepTheKey(t *testing.T) {
 	}
 	faxmesh(terminal.OK, "login", "reception@"+cluster.Server("north").Addr, "--password-file", pw)
 	cluster.Desk.ChangeKey()
-	p := profile{dir}
-	l, err := p.savedLogin()
+	p := home.Profile{dir}
+	l, err := p.SavedLogin()
 	if err != nil {
 		t.Fatal(err)
 	}
 	older := l
 	older.Key = nil // as saved by an older client
-	if err := p.saveSession(older); err != nil {
+	if err := p.SaveSession(older); err != nil {
 		t.Fatal(err)
 	}
 	faxmesh(terminal.NoLogin, "status")
-	if err := p.saveSession(l); err != nil {
+	if err := p.SaveSession(l); err != nil {
 		t.Fatal(err)
 	}
 	faxmesh(terminal.OK, "status")

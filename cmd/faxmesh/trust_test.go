@@ -10,6 +10,7 @@ import (
 
 	"github.com/faxmesh/faxmesh/clientlib/clienttest"
 	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/cmd/faxmesh/internal/home"
 	"github.com/faxmesh/faxmesh/cmd/terminal"
 )
 
@@ -54,7 +55,7 @@ func TestImpostor(t *testing.T) {
 	says("another server of the cluster", login(terminal.OK, south), south+" is new to this client; it belongs to the same cluster as "+north)
 	says("another cluster", login(terminal.OK, west), "WARNING: "+west+" is new", "is not the cluster that you know from", "somebody may be impersonating it")
 
-	known := filepath.Join(dir, knownFile)
+	known := filepath.Join(dir, home.KnownFile)
 	text, err := os.ReadFile(known)
 	if err != nil {
 		t.Fatal(err)
@@ -80,7 +81,7 @@ func TestImpostor(t *testing.T) {
 // forget removes a server's pinned fingerprint.
 func forget(t *testing.T, dir, server string) {
 	t.Helper()
-	path := filepath.Join(dir, knownFile)
+	path := filepath.Join(dir, home.KnownFile)
 	text, err := os.ReadFile(path)
 	if err != nil {
 		t.Fatal(err)

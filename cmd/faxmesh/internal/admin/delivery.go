@@ -1,0 +1,127 @@
+package admin
+
+import (
+	"context"
+	"fmt"
+	"strconv"
+
+	"github.com/spf13/cobra"
+
+	"github.com/faxmesh/faxmesh/clientlib"
+	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/cmd/faxmesh/internal/cli"
+	"github.com/faxmesh/faxmesh/cmd/terminal"
+)
+
+func (a *app) deliveryCommand() *cobra.Command {
+	repeat := a.deliveryAction("repeat", "Repeat deliveries, or attempt pending ones now", "queued delivery %s",
+		func(ctx context.Context, c *clientlib.Client, id string) error {
+			return c.RepeatDelivery(ctx, id, fax.Target{})
+		})
+	cancel := a.deliveryAction("cancel", "Give up pending or failed deliveries", "cancelled delivery %s",
+		func(ctx context.Context, c *clientlib.Client, id string) error { return c.CancelDelivery(ctx, id) })
+	return terminal.Group(&cobra.Command{
+		Use:   "delivery",
+		Short: "List, repeat and redirect deliveries to printers, folders, mail and webhooks",
+		Long: `List, repeat and redirect deliveries to printers, folders, mail addresses and webhooks.
+A fax that could not be delivered raises an alarm until its delivery is repeated,
+redirected or cancelled.`,
+		Example: `  faxmesh admin delivery list --state failed
+  faxmesh admin delivery repeat --failed
+  faxmesh admin delivery redirect DELIVERY printer north/hall`,
+	}, a.deliveryList(), repeat, a.deliveryRedirect(), cancel)
+}
+
+func (a *app) deliveryList() *cobra.Command {
+	var filter fax.DeliveryFilter
+	var asJSON bool
+	cmd := &cobra.Command{
+		Use: "list", Short: "List failed, pending and recent deliveries", Args: cobra.NoArgs,
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			return a.WithClient(cmd.Context(), func(c *clientlib.Client) error {
+				found, err := c.FindDeliveries(cmd.Context(), filter)
+				if err != nil {
+					return err
+				}
+				if len(found) == fax.MaxDeliveriesListed {
+					fmt.Fprintf(a.Err, "only %d deliveries are shown; select others with --state, --kind or --fax\n", len(found))
+				}
+				if asJSON {
+					return a.JSON(cli.OrEmpty(found))
+				}
+				var rows [][]string
+				for _, d := range found {
+					rows = append(rows, []string{d.ID, cli.FormatTime(d.Since()), string(d.Event.Kind), cli.Dash(d.Event.Fax), d.Target.String(),
+						cli.Dash(d.Node), string(d.State()), strconv.Itoa(d.Tries), cli.Dash(d.Result())})
+				}
+				return a.Table("No deliveries.", "DELIVERY QUEUED EVENT FAX TO NODE STATE TRIES RESULT", rows)
+			})
+		},
+	}
+	cmd.Flags().StringVar((*string)(&filter.State), "state", "", "list only pending, failed, delivered or cancelled deliveries")
+	cmd.Flags().StringVar(&filter.Kind, "kind", "", "list only one kind, such as printer, folder, mail or webhook")
+	cmd.Flags().StringVar(&filter.Fax, "fax", "", "list only the deliveries of the fax with this ID")
+	cmd.Flags().BoolVar(&asJSON, "json", false, "print JSON")
+	return cmd
+}
+
+// deliveryAction returns a command that calls act for each delivery ID in its arguments, or with
+// --failed for all failed deliveries. After each success it prints the ID with successFormat.
+func (a *app) deliveryAction(name, short, successFormat string, act func(context.Context, *clientlib.Client, string) error) *cobra.Command {
+	var failed bool
+	cmd := &cobra.Command{
+		Use: name + " [DELIVERY...]", Short: short,
+		RunE: func(cmd *cobra.Command, ids []string) error {
+			if failed == (len(ids) > 0) {
+				return terminal.Usagef("specify either the IDs of deliveries or --failed; see: faxmesh admin delivery list")
+			}
+			return a.WithClient(cmd.Context(), func(c *clientlib.Client) error {
+				if failed {
+					found, err := c.FindDeliveries(cmd.Context(), fax.DeliveryFilter{State: fax.DeliveryFailed})
+					if err != nil {
+						return err
+					}
+					for _, d := range found {
+						if d.Event.Kind != fax.EventTest {
+							ids = append(ids, d.ID)
+						}
+					}
+				}
+				if len(ids) == 0 {
+					a.PrintLine("no delivery has failed")
+				}
+				for _, id := range ids {
+					if err := act(cmd.Context(), c, id); err != nil {
+						return err
+					}
+					a.PrintLine(successFormat, terminal.Clean(id))
+				}
+				return nil
+			})
+		},
+	}
+	cmd.Flags().BoolVar(&failed, "failed", false, fmt.Sprintf("%s all failed deliveries, up to %d", name, fax.MaxDeliveriesListed))
+	return cmd
+}
+
+func (a *app) deliveryRedirect() *cobra.Command {
+	return &cobra.Command{
+		Use: "redirect DELIVERY KIND ADDRESS", Short: "Send a delivery to another printer, folder, mail address or webhook", Args: cobra.ExactArgs(3),
+		Long: `Send a delivery to another target. KIND is printer, folder, mail or webhook. The address
+of a printer or folder may start with a node's name, as in south/hall. An event for a
+webhook can go only to another webhook.`,
+		RunE: func(cmd *cobra.Command, args []string) error {
+			target, err := fax.ParseTarget(args[1], args[2])
+			if err != nil {
+				return err
+			}
+			return a.WithClient(cmd.Context(), func(c *clientlib.Client) error {
+				if err := c.RepeatDelivery(cmd.Context(), args[0], target); err != nil {
+					return err
+				}
+				a.PrintLine("queued delivery %s for %s", terminal.Clean(args[0]), terminal.Clean(target.String()))
+				return nil
+			})
+		},
+	}
+}

@@ -1,0 +1,49 @@
+package send
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/faxmesh/faxmesh/clientlib"
+	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/cmd/terminal"
+)
+
+// consentFlags answer the warnings about a document's content in advance.
+type consentFlags struct{ whole, incomplete, unredacted bool }
+
+func (f *consentFlags) add(cmd *cobra.Command) {
+	cmd.Flags().BoolVar(&f.whole, "whole", false, "refuse a fax that would lack content, without asking")
+	cmd.Flags().BoolVar(&f.incomplete, "allow-incomplete", false, "send a fax even if it lacks content, such as an attachment that cannot be faxed")
+	cmd.Flags().BoolVar(&f.unredacted, "allow-unredacted", false, "send a document even if it has unapplied redaction marks or tracked deletions")
+	cmd.MarkFlagsMutuallyExclusive("whole", "allow-incomplete")
+}
+
+// apply copies the flags to o. asking is set if the user can be asked.
+func (f consentFlags) apply(o *fax.Order, asking bool) {
+	o.Whole, o.AllowIncomplete, o.AllowUnredacted = f.whole, f.incomplete, f.unredacted
+	o.Review = asking && !f.whole
+}
+
+// submitWithConsent is like submit. If the node warns about the content and o.Review is set, it asks
+// the user, and records a consent in o.
+func (a *app) submitWithConsent(ctx context.Context, c *clientlib.Client, parts []document, o *fax.Order, recipients []fax.Recipient) (fax.Job, error) {
+	job, err := a.submit(ctx, c, parts, *o, recipients)
+	if !fax.NeedsConsent(err) || o.Whole && fax.KindOf(err) == fax.Incomplete {
+		return job, err
+	}
+	if !o.Review {
+		return job, fmt.Errorf("%w; to send it anyway, add %s", err, strings.Join(fax.MissingConsents(err, "--allow-"), " "))
+	}
+	if yes, err := a.Confirm("Warning: " + terminal.Clean(err.Error()) + ". Send it anyway?"); err != nil {
+		return job, err
+	} else if !yes {
+		return job, errors.New("you chose not to send it")
+	}
+	o.AllowIncomplete, o.AllowUnredacted = true, true
+	return a.submit(ctx, c, parts, *o, recipients)
+}

@@ -244,7 +244,6 @@ func TestAccountsAgainstModel(t *testing.T) {
 	rapid.Check(t, func(rt *rapid.T) {
 		l, f := fresh(t), newAccountsModel()
 		defer l.Close()
-		l.db.NoSync = true
 		had := false
 		for i := range rapid.IntRange(1, 90).Draw(rt, "commands") {
 			c := someAccountsCommand(rt)

@@ -11,6 +11,7 @@ import (
 
 	"github.com/faxmesh/faxmesh/clientlib/activity"
 	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/cluster/ledger/internal/storage"
 )
 
 // maxDetail is the length in bytes at which an activity detail is truncated.
@@ -162,7 +163,7 @@ func (l *Ledger) FindActivity(f fax.ActivityFilter) (entries []fax.Activity, res
 		k, v := c.Seek([]byte(number64(f.After + 1)))
 		if f.Newest {
 			step = c.Prev
-			k, v = c.below(f.Before)
+			k, v = below(c, f.Before)
 		}
 		account := fax.Fold(f.Account)
 		for looked := 0; within(f, k); k, v = step() {
@@ -187,7 +188,7 @@ func (l *Ledger) FindActivity(f fax.ActivityFilter) (entries []fax.Activity, res
 
 // below moves the cursor to the last entry numbered below seq, or to the last entry if seq is
 // 0.
-func (c *cursor) below(seq uint64) (k, v []byte) {
+func below(c *storage.Cursor, seq uint64) (k, v []byte) {
 	if seq == 0 {
 		return c.Last()
 	}

@@ -8,8 +8,6 @@ import (
 	"strings"
 	"testing"
 
-	"go.etcd.io/bbolt"
-
 	"github.com/faxmesh/faxmesh/clientlib/activity"
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/test/ground"
@@ -157,7 +155,6 @@ func TestVerifyActivityFindsTampering(t *testing.T) {
 func TestEventsAreTrimmed(t *testing.T) {
 	ground.Bulk(t)
 	l := fresh(t)
-	l.db.NoSync = true
 	must(t, l, account("clerk", fax.Individual))
 	const more = 7
 	for i := range EventsKept + more {
@@ -197,7 +194,7 @@ func TestDamagedStateStopsTheNode(t *testing.T) {
 		l := fresh(t)
 		must(t, l, account("clerk", fax.Individual))
 		must(t, l, job("j", "clerk", 1))
-		if err := l.db.Update(func(tx *bbolt.Tx) error { return store(tx, in, []byte(c.key), []byte{0xc1}) }); err != nil {
+		if err := l.update(func(st state) error { return st.put(in, []byte(c.key), []byte{0xc1}) }); err != nil {
 			t.Fatal(err)
 		}
 		before := dump(t, l, true)

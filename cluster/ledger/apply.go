@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
-	"go.etcd.io/bbolt"
+	"github.com/faxmesh/faxmesh/cluster/ledger/internal/storage"
 )
 
 // Entry is a command in the Raft log.
@@ -24,36 +24,26 @@ type Entry struct {
 // An error is fatal for this node and means that no entry was applied: the disk failed, the
 // state is corrupt, or the log holds a command from a newer release (ErrUnknownCommand).
 func (l *Ledger) ApplyBatch(entries []Entry) ([]Result, error) {
-	l.applying.Lock()
-	defer l.applying.Unlock()
-	l.file.RLock()
-	defer l.file.RUnlock()
-	if l.db == nil {
-		return nil, ErrClosed
+	batch, err := l.db.Begin()
+	if err != nil {
+		return nil, err
 	}
+	defer batch.End()
 	begun := time.Now()
 	results := make([]Result, len(entries))
-	if known, _ := l.Applied(); len(entries) == 0 || entries[len(entries)-1].Index <= known {
+	var p position
+	if p.applied, p.chain = l.Applied(); len(entries) == 0 || entries[len(entries)-1].Index <= p.applied {
 		for i, e := range entries {
 			results[i].Index = e.Index
 		}
 		return results, nil // nothing to write
 	}
-	var p position
 	var way []position
 	var needs, needed uint64
-	var writes *memtable
 	var seen touched
 	keys := l.keys.clone()
-	err := l.readCommitted(func(st state) (err error) {
-		if p, err = st.position(); err != nil {
-			return err
-		}
-		writes = l.recent.Load().edit() // st lacks the memtable once a flush has stored it
-		writes.flushing = l.background != nil
-		st.recent, st.written = writes, l.written
-		observed := st
-		observed.seen, observed.keys = &seen, keys
+	err = batch.Write(func(tx storage.Tx) (end storage.Position, err error) {
+		st, observed := state{Tx: tx}, state{Tx: tx, seen: &seen, keys: keys}
 		needed = numberOr0(st.get(inMeta, []byte(keyNeeds)))
 		needs = needed
 		for i, e := range entries {
@@ -63,7 +53,7 @@ func (l *Ledger) ApplyBatch(entries []Entry) ([]Result, error) {
 			}
 			var need int
 			if results[i], need, err = applyOne(observed, e); err != nil {
-				return fmt.Errorf("cannot apply Raft log entry %d: %w", e.Index, err)
+				return end, fmt.Errorf("cannot apply Raft log entry %d: %w", e.Index, err)
 			}
 			needs = max(needs, uint64(need))
 			p = p.after(e)
@@ -72,14 +62,11 @@ func (l *Ledger) ApplyBatch(entries []Entry) ([]Result, error) {
 		}
 		if needs != needed {
 			if err := st.put(inMeta, []byte(keyNeeds), []byte(number64(needs))); err != nil {
-				return err
+				return end, err
 			}
 		}
-		return errors.Join(
-			updateSummaries(st, seen.filed, p.applied),
-			keys.save(st, p.applied),
-			st.put(inMeta, []byte(keyApplied), binary.BigEndian.AppendUint64(nil, p.applied)),
-			st.put(inMeta, []byte(keyChain), p.chain[:]))
+		end = storage.Position{Index: p.applied, Chain: p.chain}
+		return end, errors.Join(updateSummaries(st, seen.filed, p.applied), keys.save(st, p.applied))
 	})
 	if err != nil {
 		return nil, err
@@ -88,7 +75,7 @@ func (l *Ledger) ApplyBatch(entries []Entry) ([]Result, error) {
 	if seen.rules {
 		defer l.invalidateRules()()
 	}
-	if err := l.commit(writes, p, needs != needed); err != nil { // an older release finds keyNeeds only in the file
+	if err := batch.Commit(needs != needed); err != nil { // an older release finds keyNeeds only in the file
 		return nil, err
 	}
 	l.keys = keys
@@ -96,16 +83,6 @@ func (l *Ledger) ApplyBatch(entries []Entry) ([]Result, error) {
 	l.moveTo(p, way...)
 	l.log.Debug("applied committed entries", "index", p.applied, "took", time.Since(begun), "told", seen.accounts)
 	return results, nil
-}
-
-// update runs a write transaction on the file.
-func (l *Ledger) update(change func(*bbolt.Tx) error) error {
-	return l.guard(func() error {
-		return l.db.Update(func(tx *bbolt.Tx) error {
-			l.setFreelistSync()
-			return change(tx)
-		})
-	})
 }
 
 // after returns the ledger's index and chain hash once e has been applied.

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
-	"go.etcd.io/bbolt"
+	"github.com/faxmesh/faxmesh/cluster/ledger/internal/storage"
 )
 
 // FuzzApply applies arbitrary bytes twice to a populated state. Unless the command number
@@ -34,7 +34,6 @@ func FuzzApply(f *testing.F) {
 		f.Add(data)
 	}
 	l := fresh(f)
-	l.db.NoSync = true
 	for _, c := range []Command{
 		account("clerk", fax.Administrator), account("other", fax.Individual), job("j", "clerk", 2), assign("j", 1),
 		PutNode{fax.Node{Name: "south", Fingerprint: hashOf(4)}}, named("w", "south"), PutDialRule{Rule: fax.DialRule{Prefix: "1", Node: "south"}},
@@ -48,39 +47,49 @@ func FuzzApply(f *testing.F) {
 	}
 	before := dump(f, l, true)
 	f.Fuzz(func(t *testing.T, data []byte) {
-		tx, err := l.db.Begin(true)
+		batch, err := l.db.Begin()
 		if err != nil {
 			t.Fatal(err)
 		}
-		defer tx.Rollback()             // every input starts from the same state
-		_, numbered := ProposerOf(data) // a Once stores its rejection
-		for i := range uint64(2) {
-			r, _, err := applyOne(state{base: tx}, Entry{100 + i, data})
-			switch {
-			case errors.Is(err, ErrUnknownCommand):
-				return
-			case err != nil:
-				t.Fatal(err)
-			case i == 0 && r.Err != nil && !numbered && dumpOf(state{base: tx}, true) != before:
-				t.Fatalf("% x was refused (%v) and changed the state", data, r.Err)
-			}
-		}
-		for _, err := range []error{
-			readable[accountRecord](tx, inAccounts), readable[fax.Node](tx, inNodes), readable[tokenRecord](tx, inTokens),
-			readable[fax.DialRule](tx, inRules), readable[fax.Route](tx, inRoutes), readable[jobRecord](tx, inJobs),
-			readable[receivedRecord](tx, inReceived), readable[fax.Event](tx, inEvents), readable[fax.Activity](tx, inActivity),
-			readable[endedRecord](tx, inEnded), readable[groupRecord](tx, inGroups),
-			readable[departmentRecord](tx, inDepartments), readable[apiTokenRecord](tx, inAPITokens), readable[Seat](tx, inSeats), readable[visitorRecord](tx, inVisitors), readable[formerRecord](tx, inFormer),
-			readable[proposer](tx, inProposers), readable[fax.AddressBook](tx, inBooks), readable[Result](tx, inOnce),
-		} {
-			if err != nil {
-				t.Error(err)
-			}
+		defer batch.End() // without a commit, so every input starts from the same state
+		if err := batch.Write(func(tx storage.Tx) (storage.Position, error) {
+			applyTwice(t, state{Tx: tx}, data, before)
+			return tx.Position()
+		}); err != nil {
+			t.Fatal(err)
 		}
 	})
 }
 
-func readable[T any](tx *bbolt.Tx, in bucket) error {
-	_, err := scan[T](state{base: tx}, in, "", 0)
+// applyTwice applies an encoded command to st, whose dump is before, and checks the records.
+func applyTwice(t *testing.T, st state, data []byte, before string) {
+	_, numbered := ProposerOf(data) // a Once stores its rejection
+	for i := range uint64(2) {
+		r, _, err := applyOne(st, Entry{100 + i, data})
+		switch {
+		case errors.Is(err, ErrUnknownCommand):
+			return
+		case err != nil:
+			t.Fatal(err)
+		case i == 0 && r.Err != nil && !numbered && dumpOf(st, true) != before:
+			t.Fatalf("% x was refused (%v) and changed the state", data, r.Err)
+		}
+	}
+	for _, err := range []error{
+		readable[accountRecord](st, inAccounts), readable[fax.Node](st, inNodes), readable[tokenRecord](st, inTokens),
+		readable[fax.DialRule](st, inRules), readable[fax.Route](st, inRoutes), readable[jobRecord](st, inJobs),
+		readable[receivedRecord](st, inReceived), readable[fax.Event](st, inEvents), readable[fax.Activity](st, inActivity),
+		readable[endedRecord](st, inEnded), readable[groupRecord](st, inGroups),
+		readable[departmentRecord](st, inDepartments), readable[apiTokenRecord](st, inAPITokens), readable[Seat](st, inSeats), readable[visitorRecord](st, inVisitors), readable[formerRecord](st, inFormer),
+		readable[proposer](st, inProposers), readable[fax.AddressBook](st, inBooks), readable[Result](st, inOnce),
+	} {
+		if err != nil {
+			t.Error(err)
+		}
+	}
+}
+
+func readable[T any](st state, in bucket) error {
+	_, err := scan[T](st, in, "", 0)
 	return err
 }

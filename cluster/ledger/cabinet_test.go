@@ -125,7 +125,6 @@ func TestCountsAgainstScan(t *testing.T) {
 	rapid.Check(t, func(rt *rapid.T) {
 		l, m := fresh(t), newModel()
 		defer l.Close()
-		l.db.NoSync = true
 		index := uint64(0)
 		agree := func(c Command) {
 			index++

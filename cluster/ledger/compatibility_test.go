@@ -9,7 +9,6 @@ import (
 	"testing"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
-	"go.etcd.io/bbolt"
 )
 
 // Needs includes nested commands, even unknown ones.
@@ -56,8 +55,8 @@ func TestDowngradeIsRejected(t *testing.T) {
 	l := openAt(t, path)
 	needs := func(want uint64) {
 		t.Helper()
-		if err := l.viewFile(func(tx *bbolt.Tx) error {
-			if got := numberOr0(stored(tx, inMeta, []byte(keyNeeds))); got != want {
+		if err := l.viewFile(func(st state) error {
+			if got := numberOr0(st.get(inMeta, []byte(keyNeeds))); got != want {
 				t.Errorf("it needs %d, want %d", got, want)
 			}
 			return nil
@@ -90,8 +89,8 @@ func TestDowngradeIsRejected(t *testing.T) {
 		return b.Bytes()
 	}
 	older := snapshot()
-	if err := l.db.Update(func(tx *bbolt.Tx) error { // simulate a newer release
-		return store(tx, inMeta, []byte(keyNeeds), []byte(number64(uint64(Newest)+1)))
+	if err := l.update(func(st state) error { // simulate a newer release
+		return st.put(inMeta, []byte(keyNeeds), []byte(number64(uint64(Newest)+1)))
 	}); err != nil {
 		t.Fatal(err)
 	}

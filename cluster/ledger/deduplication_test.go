@@ -55,7 +55,6 @@ func TestOnceHoweverDelivered(t *testing.T) {
 			rt.Fatal(err)
 		}
 		defer l.Close()
-		l.db.NoSync = true
 		type sent struct {
 			Once
 			object  string
@@ -199,7 +198,6 @@ func TestOnceWithImport(t *testing.T) {
 func TestOnceIsBounded(t *testing.T) {
 	ground.Bulk(t)
 	l := fresh(t)
-	l.db.NoSync = true
 	entries := make([]Entry, MaxOpen+1)
 	for i := range entries {
 		n := uint64(i + 1)
@@ -225,7 +223,6 @@ func TestOnceIsBounded(t *testing.T) {
 func TestProposersAreBounded(t *testing.T) {
 	ground.Bulk(t)
 	l := fresh(t)
-	l.db.NoSync = true
 	entries := make([]Entry, MaxProposers+1)
 	for i := range entries {
 		c := once(t, 1, 1, 1, SetPassword{})

@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
-	"go.etcd.io/bbolt"
 )
 
 // DeleteFax deletes a received fax or an ended job, with its comments, from all drawers. A
@@ -225,8 +224,8 @@ func (c Finish) recordAfterDeletion(d *draft, err error) error {
 
 // buildRefCounts computes the documents' reference counts for an older ledger file that
 // lacks them.
-func buildRefCounts(tx *bbolt.Tx) error {
-	d := newDraft(state{base: tx}, 0)
+func buildRefCounts(st state) error {
+	d := newDraft(st, 0)
 	err := each(d.state, inJobs, "", func(j jobRecord) bool {
 		d.refDocuments(withReading(documentsOf(j.Job), j.Reading), 1)
 		return true

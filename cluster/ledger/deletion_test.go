@@ -8,7 +8,6 @@ import (
 	"testing"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
-	"go.etcd.io/bbolt"
 )
 
 // namedIn returns the hashOf numbers of the referenced documents.
@@ -159,13 +158,13 @@ func TestOpenBuildsRefCounts(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "ledger")
 	l := openAt(t, path)
 	sharing(t, l)
-	if err := l.db.Update(func(tx *bbolt.Tx) error {
+	if err := l.update(func(st state) error {
 		for n := range 6 {
-			if err := tx.Bucket([]byte(inCounts)).Delete([]byte(refCountKey(hashOf(n)))); err != nil {
+			if err := st.Bolt().Bucket([]byte(inCounts)).Delete([]byte(refCountKey(hashOf(n)))); err != nil {
 				return err
 			}
 		}
-		return tx.DeleteBucket([]byte(inDeleted))
+		return st.Bolt().DeleteBucket([]byte(inDeleted))
 	}); err != nil {
 		t.Fatal(err)
 	}

@@ -7,7 +7,6 @@ import (
 	"testing"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
-	"go.etcd.io/bbolt"
 )
 
 // waits describes the pending deliveries.
@@ -135,7 +134,7 @@ func TestIslandEventsDeliveredAfterImport(t *testing.T) {
 func TestPrintOfTheFirstRelease(t *testing.T) {
 	l := fresh(t)
 	const stored = "\x86\xa1d\xa5north\xa1f\xa1a\xa1p\xa5Wards\xa1q\xa4ward\xa1o\x83\xa1h\xa1h\xa1s\t\xa1p\x02\xa1t\x05"
-	if err := l.update(func(tx *bbolt.Tx) error { return store(tx, inPrints, []byte("north\x00a\x00wards"), []byte(stored)) }); err != nil {
+	if err := l.update(func(st state) error { return st.put(inPrints, []byte("north\x00a\x00wards"), []byte(stored)) }); err != nil {
 		t.Fatal(err)
 	}
 	got, err := l.Deliveries("north", 10)

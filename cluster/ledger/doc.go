@@ -1,6 +1,18 @@
 // Package ledger implements the cluster's replicated state machine, which holds accounts,
 // rules, members, jobs, received faxes, events and the activity record. Package consensus
-// delivers commands to it through Raft, and it stores the state in one bbolt file.
+// delivers commands to it through Raft, and package internal/storage keeps the state on disk.
+//
+// A command is a struct with a number and an apply method, which writes to a draft. Most files hold
+// the commands, records and queries of one subject:
+//   - Core: ledger, apply, commands, codec, draft (the buckets), state, changes, deduplication.
+//   - Releases: compatibility, format, frozen_errors, state_digest.
+//   - People: accounts, account_*, groups, departments, sessions, seats, visitors, external_*, offboarding*.
+//   - Sending: jobs, job_*, orders, resend, failover, dial_plan, stations, trunks, fax_drafts.
+//   - Receiving: received*, routing_rules, assignment, trays, cabinet, readings, answers, search.
+//   - Notification: events, alarms, escalation, deliver*, destinations, mail*.
+//   - Audit and deletion: activity*, segments, retention*, deletion, traces, tombstone_expiry.
+//   - Cluster: members, join_tokens, key_rotation, settings, policy, snapshot, rebuild, maintenance.
+//   - Work without quorum: overlay, island*, offline, merge_*.
 //
 // Invariants:
 //   - Applying a command is deterministic. It uses no clock, randomness or map order; times

@@ -116,8 +116,7 @@ var buckets = [...]bucket{inMeta, inAccounts, inNodes, inTokens, inRules, inRout
 // Keys of the meta bucket.
 const (
 	keyFormat        = "format"   // u16: formatNumber
-	keyApplied       = "applied"  // u64: index of the last applied entry
-	keyChain         = "chain"    // 32 bytes: hash chain over all applied entries
+	keyApplied       = "applied"  // u64: index of the last applied entry; package storage writes it, and "chain"
 	keyNeeds         = "needs"    // u64: highest command number in any applied entry
 	keySummarized    = "summary1" // u64: the log index that the search summaries reflect
 	keyActivity      = "activity" // see activityHead

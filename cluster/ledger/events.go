@@ -78,7 +78,7 @@ func (l *Ledger) Events(account string, afterSeq uint64, limit int) (events []fa
 			}
 			events = append(events, e)
 		}
-		if st.over == nil {
+		if st.Overlay() == nil {
 			return nil
 		}
 		tail, err := latestEvents(st, prefix, max(afterSeq, fax.Tentative), listLimit(limit)-len(events))
@@ -113,8 +113,8 @@ func latestEvents(st state, prefix string, afterSeq uint64, limit int) (events [
 // is treated as 0.
 func (l *Ledger) Tentative(account string, afterSeq uint64, limit int) (events []fax.Event, err error) {
 	err = l.view(func(st state) error {
-		if st.over != nil {
-			if own := (fax.Event{Seq: tentative(l.overlay.era, 0)}); !own.SameTail(afterSeq) {
+		if st.Overlay() != nil {
+			if own := (fax.Event{Seq: tentative(st.Overlay().Era, 0)}); !own.SameTail(afterSeq) {
 				afterSeq = 0
 			}
 			events, err = latestEvents(st, fax.Fold(account)+"\x00", max(afterSeq, fax.Tentative), listLimit(limit))

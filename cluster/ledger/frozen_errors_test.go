@@ -15,8 +15,6 @@ import (
 	"strings"
 	"testing"
 
-	"go.etcd.io/bbolt"
-
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 )
 
@@ -264,7 +262,7 @@ func rejectedCommands(t *testing.T) (*Ledger, []Command) {
 		key   string
 		count uint64
 	}{{inMeta, keyEnded, MaxEnded}, {inCounts, viewerCountKey(refJob + "ended"), maxViewers}} {
-		if err := l.update(func(tx *bbolt.Tx) error { return store(tx, full.in, []byte(full.key), []byte(number64(full.count))) }); err != nil {
+		if err := l.update(func(st state) error { return st.put(full.in, []byte(full.key), []byte(number64(full.count))) }); err != nil {
 			t.Fatal(err)
 		}
 	}

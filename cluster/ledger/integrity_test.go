@@ -15,13 +15,12 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/durable"
 	"github.com/faxmesh/faxmesh/test/ground"
-	"go.etcd.io/bbolt"
 )
 
 const secretNumber = "+49 30 5550199"
 
 // populatedFile returns the bytes of a closed ledger and its state as text.
-func populatedFile(t *testing.T) (file []byte, state string) {
+func populatedFile(t *testing.T) (file []byte, text string) {
 	t.Helper()
 	path := filepath.Join(t.TempDir(), "ledger.db")
 	l := openAt(t, path)
@@ -32,9 +31,9 @@ func populatedFile(t *testing.T) (file []byte, state string) {
 		j.Job.Number = secretNumber
 		must(t, l, j)
 	}
-	state = dump(t, l, true)
+	text = dump(t, l, true)
 	var used int64
-	if err := l.viewFile(func(tx *bbolt.Tx) error { used = tx.Size(); return nil }); err != nil {
+	if err := l.viewFile(func(st state) error { used = st.Bolt().Size(); return nil }); err != nil {
 		t.Fatal(err)
 	}
 	for range 2 { // so that both meta pages describe this state
@@ -50,7 +49,7 @@ func populatedFile(t *testing.T) (file []byte, state string) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return file[:used], state // the rest is unused
+	return file[:used], text // the rest is unused
 }
 
 // A number corrupted on disk never reaches a reader, another node or a backup.
@@ -116,8 +115,8 @@ func TestCorruptSnapshotIsRejected(t *testing.T) {
 	must(t, other, account("bob", 0))
 	must(t, other, account("cat", 0))
 	must(t, other, account("dan", 0))
-	if err := other.db.Update(func(tx *bbolt.Tx) error {
-		return tx.Bucket([]byte(inAccounts)).Put([]byte("bob"), []byte("no checksum"))
+	if err := other.update(func(st state) error {
+		return st.Bolt().Bucket([]byte(inAccounts)).Put([]byte("bob"), []byte("no checksum"))
 	}); err != nil {
 		t.Fatal(err)
 	}
@@ -154,11 +153,7 @@ func TestEveryCorruptByteIsDetected(t *testing.T) {
 		if err := os.WriteFile(path, bad, 0o600); err != nil {
 			t.Fatal(err)
 		}
-		look := readState // saves an fsync
-		if at%60 == 0 {
-			look = openState
-		}
-		got, err := look(path)
+		got, err := openState(path)
 		switch {
 		case errors.Is(err, durable.ErrDamaged):
 			found++
@@ -174,40 +169,16 @@ func TestEveryCorruptByteIsDetected(t *testing.T) {
 }
 
 // openState opens and verifies a ledger and returns its state as text.
-func openState(path string) (state string, err error) {
+func openState(path string) (text string, err error) {
 	l, err := Open(path, slog.New(slog.DiscardHandler))
 	if err != nil {
 		return "", err
 	}
 	defer l.Close() // a corrupt ledger may fail to close
-	err = l.viewFile(func(tx *bbolt.Tx) error {
-		state = searched(tx)
-		return nil
-	})
-	return state, err
-}
-
-// readState is like openState but read-only.
-func readState(path string) (state string, err error) {
-	err = durable.Intact(func() error {
-		db, err := bbolt.Open(path, 0o600, &bbolt.Options{ReadOnly: true})
-		if err != nil {
-			return explainOpen(err)
-		}
-		defer db.Close()
-		return db.View(func(tx *bbolt.Tx) error {
-			state = searched(tx)
-			return nil
-		})
-	})
-	return state, err
-}
-
-func searched(tx *bbolt.Tx) string {
-	for _, in := range buckets {
-		verifyRange(tx, in, nil, 1<<30, true)
+	if err = l.db.Verify(); err == nil {
+		err = l.viewCommitted(func(st state) error { text = dumpOf(st, true); return nil })
 	}
-	return dumpOf(state{base: tx}, true)
+	return text, err
 }
 
 // A truncated file is reported as corrupt and does not cause a crash.
@@ -220,17 +191,6 @@ func TestShortFile(t *testing.T) {
 		}
 		if _, err := openState(path); !errors.Is(err, durable.ErrDamaged) {
 			t.Errorf("%d %% of the file: %v", part, err)
-		}
-	}
-}
-
-func TestScrubPause(t *testing.T) {
-	for _, c := range []struct {
-		size int64
-		want time.Duration
-	}{{0, time.Second}, {1 << 30, time.Second}, {256 << 30, 82 * time.Millisecond}} {
-		if got := scrubPause(c.size); got.Round(time.Millisecond) != c.want {
-			t.Errorf("%d bytes: %v, want %v", c.size, got, c.want)
 		}
 	}
 }

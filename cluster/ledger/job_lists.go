@@ -138,7 +138,7 @@ func (f JobFilter) among(st state, nextID idSource) (jobs []fax.Job, err error) 
 		if err != nil {
 			return nil, err
 		}
-		if st.over != nil && !f.wants(r.State) {
+		if st.Overlay() != nil && !f.wants(r.State) {
 			continue // stale overlay entry
 		}
 		if !f.Oldest && r.Submitted < f.Since {
@@ -189,7 +189,7 @@ func (l *Ledger) tally(s fax.State, startKey string) (n int, nextKey string, err
 				nextKey = string(k)
 				return nil
 			}
-			if st.over != nil && st.over.Bucket([]byte(inQueue)).Get(k) != nil { // the overlay entry may be stale
+			if st.InOverlay(string(inQueue), k) { // the overlay entry may be stale
 				j, err := readIn[jobRecord](st, inJobs, string(k[len(prefix)+8:]))
 				if err != nil {
 					return err

@@ -5,8 +5,6 @@ import (
 	"strings"
 	"testing"
 
-	"go.etcd.io/bbolt"
-
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 )
 
@@ -111,17 +109,16 @@ func TestJoinTokenLifecycle(t *testing.T) {
 // Revoked tokens do not count against the limit; used and unused ones do.
 func TestLimitOfJoinTokens(t *testing.T) {
 	l := fresh(t)
-	l.db.NoSync = true
 	put := func(i int) PutToken {
 		return PutToken{Hash: hashLike(fmt.Sprintf("%08x", i)), Expires: 1000, Uses: 1, By: "admin", At: 1}
 	}
 	const byCommand = 10 // each command scans all tokens
-	if err := l.update(func(tx *bbolt.Tx) error {
+	if err := l.update(func(st state) error {
 		for i := range MaxTokens - byCommand {
 			c := put(i)
 			token, err := marshal(tokenRecord{Hash: c.Hash, Token: fax.JoinToken{ID: c.Hash[:tokenID], Made: c.At, Expires: c.Expires, Uses: c.Uses}})
 			if err == nil {
-				err = store(tx, inTokens, []byte(c.Hash), token)
+				err = st.put(inTokens, []byte(c.Hash), token)
 			}
 			if err != nil {
 				return err

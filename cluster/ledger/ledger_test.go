@@ -89,7 +89,7 @@ func dumpOf(st state, place bool) string {
 	for _, b := range buckets {
 		c := st.cursor(b)
 		for k, v := c.Seek(nil); k != nil; k, v = c.Next() {
-			if !place && b == inMeta && (string(k) == keyApplied || string(k) == keyChain || string(k) == keyNeeds || string(k) == keySummarized || string(k) == keyKeyDigest) {
+			if !place && b == inMeta && (string(k) == keyApplied || string(k) == "chain" || string(k) == keyNeeds || string(k) == keySummarized || string(k) == keyKeyDigest) {
 				continue
 			}
 			fmt.Fprintf(&s, "%s %q %q\n", b, k, v)

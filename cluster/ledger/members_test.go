@@ -106,21 +106,19 @@ func TestRemovedAreBounded(t *testing.T) {
 
 // fill stores n removed nodes, oldest first.
 func (l *Ledger) fill(n int) error {
-	tx, err := l.db.Begin(true)
-	if err != nil {
-		return err
-	}
-	for i := range n {
-		f := fmt.Sprintf("%064x", i)
-		value, err := marshal(Removed{Name: "old", Fingerprint: f, At: fax.Millis(i)})
-		if err != nil {
-			return err
+	return l.update(func(st state) error {
+		for i := range n {
+			f := fmt.Sprintf("%064x", i)
+			value, err := marshal(Removed{Name: "old", Fingerprint: f, At: fax.Millis(i)})
+			if err != nil {
+				return err
+			}
+			if err := st.put(inRemoved, []byte(f), value); err != nil {
+				return err
+			}
 		}
-		if err := store(tx, inRemoved, []byte(f), value); err != nil {
-			return err
-		}
-	}
-	return tx.Commit()
+		return nil
+	})
 }
 
 // A node changes its key in two steps: it announces the next key, then uses it. The old key

@@ -179,10 +179,10 @@ func (d *draft) keepDelivered(c Deliver) error {
 // under the old ID.
 func (l *Ledger) CallCollides() (collides bool, err error) {
 	err = l.view(func(st state) error {
-		if st.over == nil {
+		if st.Overlay() == nil {
 			return nil
 		}
-		local, committed := newDraft(st, 0), newDraft(st.with(nil), 0)
+		local, committed := newDraft(st, 0), newDraft(state{Tx: st.Committed()}, 0)
 		var running []*jobRecord
 		for _, s := range []fax.State{fax.Assigned, fax.Dialing, fax.Sending} {
 			prefix := queuePrefix(owner{}, s)
@@ -191,7 +191,7 @@ func (l *Ledger) CallCollides() (collides bool, err error) {
 			}
 		}
 		collides = slices.ContainsFunc(running, func(j *jobRecord) bool {
-			if j == nil || j.Alone != l.overlay.node || !j.State.Running() {
+			if j == nil || j.Alone != st.Overlay().Node || !j.State.Running() {
 				return false
 			}
 			if merged := load[jobRecord](committed, inJobs, j.ID); merged != nil && merged.identity() == j.identity() {

@@ -5,28 +5,21 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
-	"io/fs"
-	"os"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
-	"go.etcd.io/bbolt"
+	"github.com/faxmesh/faxmesh/cluster/ledger/internal/storage"
 )
 
-// overlay holds the effects of the commands that this node has executed as an island, so
+// The overlay holds the effects of the commands that this node has executed as an island, so
 // that local readers see them before they are imported into the log. The exported API calls
 // it the tail. Its file is a disposable second layer over the committed state: the commands
 // are stored elsewhere, and Rebase rebuilds the layer from them.
 //
 // Committed entries are applied underneath it, so the overlay may be stale until the next
 // Rebase.
-type overlay struct {
-	node string
-	era  uint64 // see tentative
-	db   *bbolt.DB
-}
 
 // ErrNoTail is returned by Try and Rebase when no overlay is open.
-var ErrNoTail = errors.New("the ledger has no overlay (the store for changes made without quorum)")
+var ErrNoTail = storage.ErrNoOverlay
 
 // OpenTail creates an empty overlay at path: a file for the changes that node makes without
 // quorum. era identifies this series of changes. Any previous overlay is closed and
@@ -35,19 +28,9 @@ func (l *Ledger) OpenTail(path, node, era string) error {
 	if err := l.CloseTail(); err != nil {
 		return err
 	}
-	if err := os.Remove(path); err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return fmt.Errorf("cannot remove the ledger's store of offline changes: %w", err)
-	}
-	db, err := bbolt.Open(path, 0o600, &bbolt.Options{Timeout: lockWait, NoSync: true, NoFreelistSync: true, FreelistType: bbolt.FreelistMapType})
-	if err == nil {
-		err = db.Update(clearOverlay)
-	}
-	if err != nil {
+	if err := l.db.OpenOverlay(path, node, eraBits(era)); err != nil {
 		return fmt.Errorf("cannot open the ledger's store of offline changes: %w", err)
 	}
-	l.overlayMu.Lock()
-	l.overlay = &overlay{node: node, era: eraBits(era), db: db}
-	l.overlayMu.Unlock()
 	l.resetChanges()
 	l.wake()
 	return nil
@@ -56,31 +39,14 @@ func (l *Ledger) OpenTail(path, node, era string) error {
 // CloseTail waits for readers and discards the changes made without quorum, leaving only the
 // committed state.
 func (l *Ledger) CloseTail() error {
-	l.overlayMu.Lock()
-	t := l.overlay
-	l.overlay = nil
-	l.overlayMu.Unlock()
-	if t == nil {
+	existed, err := l.db.CloseOverlay()
+	if !existed {
 		return nil
-	}
-	path := t.db.Path()
-	if err := errors.Join(t.db.Close(), os.Remove(path)); err != nil {
+	} else if err != nil {
 		return fmt.Errorf("cannot close the ledger's store of offline changes: %w", err)
 	}
 	l.resetChanges()
 	l.wake()
-	return nil
-}
-
-func clearOverlay(tx *bbolt.Tx) error {
-	for _, b := range buckets {
-		if err := tx.DeleteBucket([]byte(b)); err != nil && tx.Bucket([]byte(b)) != nil {
-			return err
-		}
-		if _, err := tx.CreateBucket([]byte(b)); err != nil {
-			return err
-		}
-	}
 	return nil
 }
 
@@ -95,8 +61,8 @@ func (l *Ledger) Try(seq uint64, c Command, persist func() error) (r Result, per
 // c itself while a member runs an older release.
 func (l *Ledger) TryOffline(seq uint64, c Command, persist func(Command) error) (r Result, persisted bool, err error) {
 	var seen touched
-	err = l.updateOverlay(func(t *overlay, st state) error {
-		d := t.draft(st, seq, &seen)
+	err = l.db.UpdateOverlay(func(tx storage.Tx) error {
+		d := islandDraft(tx, seq, &seen)
 		if err := checkIsland(d, c); err != nil {
 			return refusal(&r, err)
 		}
@@ -142,13 +108,13 @@ func refusal(r *Result, err error) error {
 // [Ashore]). It is then the number of the first command after that request. Jobs reserved
 // before that command appear released, because the request may have been committed.
 func (l *Ledger) Rebase(firstSeq uint64, commands [][]byte, releaseSeq uint64) error {
-	err := l.updateOverlay(func(t *overlay, st state) error {
-		if err := clearOverlay(st.over); err != nil {
+	err := l.db.UpdateOverlay(func(tx storage.Tx) error {
+		if err := tx.ClearOverlay(); err != nil {
 			return err
 		}
 		for i, data := range commands {
 			if firstSeq+uint64(i) == releaseSeq {
-				if err := t.offer(st); err != nil {
+				if err := offerReserved(tx); err != nil {
 					return err
 				}
 			}
@@ -156,7 +122,7 @@ func (l *Ledger) Rebase(firstSeq uint64, commands [][]byte, releaseSeq uint64) e
 			if err != nil {
 				return err
 			}
-			d := t.draft(st, firstSeq+uint64(i), nil)
+			d := islandDraft(tx, firstSeq+uint64(i), nil)
 			if _, err := WithinOnce(c).apply(d); err != nil && d.fault == nil {
 				continue
 			}
@@ -168,7 +134,7 @@ func (l *Ledger) Rebase(firstSeq uint64, commands [][]byte, releaseSeq uint64) e
 			}
 		}
 		if releaseSeq >= firstSeq+uint64(len(commands)) {
-			return t.offer(st)
+			return offerReserved(tx)
 		}
 		return nil
 	})
@@ -180,37 +146,18 @@ func (l *Ledger) Rebase(firstSeq uint64, commands [][]byte, releaseSeq uint64) e
 	return nil
 }
 
-// offer makes the jobs reserved for this node appear to local readers as available to all
+// offerReserved makes the jobs reserved for this node appear to local readers as available to all
 // nodes. The committed state is unchanged.
-func (t *overlay) offer(st state) error {
-	d := t.draft(st, 0, nil)
-	d.release(t.node, 0)
+func offerReserved(tx storage.Tx) error {
+	d := islandDraft(tx, 0, nil)
+	d.release(d.island, 0)
 	return d.commit()
 }
 
-func (t *overlay) draft(st state, number uint64, seen *touched) *draft {
-	st.seen = seen
-	d := newDraft(st, 0)
-	d.island, d.tentative = t.node, tentative(t.era, number)
+func islandDraft(tx storage.Tx, number uint64, seen *touched) *draft {
+	d := newDraft(state{Tx: tx, seen: seen}, 0)
+	d.island, d.tentative = tx.Overlay().Node, tentative(tx.Overlay().Era, number)
 	return d
-}
-
-// updateOverlay calls change with a state whose writes go to the changes made without
-// quorum. An error rolls back.
-func (l *Ledger) updateOverlay(change func(t *overlay, st state) error) error {
-	l.file.RLock()
-	defer l.file.RUnlock()
-	l.overlayMu.RLock()
-	defer l.overlayMu.RUnlock()
-	switch {
-	case l.db == nil:
-		return ErrClosed
-	case l.overlay == nil:
-		return ErrNoTail
-	}
-	return l.readCommitted(func(st state) error {
-		return l.overlay.db.Update(func(over *bbolt.Tx) error { return change(l.overlay, st.with(over)) })
-	})
 }
 
 // A tentative event exists on one node only and has no number in its account's stream yet.

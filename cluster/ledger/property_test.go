@@ -152,7 +152,6 @@ func TestAgainstModel(t *testing.T) {
 		one, many, m := fresh(t), fresh(t), newModel()
 		defer one.Close()
 		defer many.Close()
-		one.db.NoSync, many.db.NoSync = true, true // durability is not tested here
 		var entries []Entry
 		index := uint64(0)
 		for range rapid.IntRange(1, 120).Draw(rt, "commands") {

@@ -1,10 +1,7 @@
 package ledger
 
 import (
-	"bytes"
 	"fmt"
-	"math/rand/v2"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -190,11 +187,8 @@ func TestRetentionHoldPreventsDeletion(t *testing.T) {
 	}
 }
 
-// Shrink returns the space of purged faxes, and keeps every change made while it runs: the
-// result equals a twin that was never shrunk.
+// Shrink returns the space of purged faxes. The result equals a twin that was never shrunk.
 func TestShrink(t *testing.T) {
-	defer func(step int) { shrinkStep = step }(shrinkStep)
-	shrinkStep = 32 << 10
 	path := filepath.Join(t.TempDir(), "ledger.db")
 	l, twin := openAt(t, path), fresh(t)
 	both := func(commands ...Command) {
@@ -229,10 +223,7 @@ func TestShrink(t *testing.T) {
 		both(Purge{Received: batch, At: retentionDay})
 	}
 	before, _ := l.Usage()
-	random := rand.New(rand.NewPCG(1, 2))
-	err := l.shrink(t.Context(), func() {
-		both(receivedOn(1, fmt.Sprint("n", random.Int())), DeleteFax{ID: ids[random.IntN(100)], Received: true})
-	})
+	err := l.Shrink(t.Context())
 	if after, _ := l.Usage(); err != nil || after.Size > before.Size/2 {
 		t.Errorf("shrunk from %+v to %+v: %v", before, after, err)
 	}
@@ -242,55 +233,5 @@ func TestShrink(t *testing.T) {
 	}
 	if dump(t, openAt(t, path), true) != dump(t, twin, true) {
 		t.Error("the shrunk ledger differs from its twin")
-	}
-}
-
-// A process that is killed at any step of Shrink finds its whole ledger, and no leftover file.
-func TestShrinkKilled(t *testing.T) {
-	dir := t.TempDir()
-	l := openAt(t, filepath.Join(dir, "ledger.db"))
-	step := 0
-	err := l.shrink(t.Context(), func() {
-		step++
-		must(t, l, receivedOn(0, fmt.Sprint("f", step)))
-		killed := t.TempDir()
-		if err := os.CopyFS(killed, os.DirFS(dir)); err != nil {
-			t.Fatal(err)
-		}
-		again := openAt(t, filepath.Join(killed, "ledger.db"))
-		if left, _ := filepath.Glob(filepath.Join(killed, "*"+copyInfix+"*")); len(left) > 0 || dump(t, again, true) != dump(t, l, true) {
-			t.Errorf("step %d: the ledger differs, or files remain: %q", step, left)
-		}
-		if err := again.Close(); err != nil {
-			t.Error(err)
-		}
-	})
-	if err != nil {
-		t.Error(err)
-	}
-}
-
-func TestShrinkYieldsToRestore(t *testing.T) {
-	l, newer := fresh(t), fresh(t)
-	must(t, newer, account("clerk", fax.Individual))
-	s, err := newer.Snapshot()
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer s.Release()
-	var snapshot bytes.Buffer
-	if _, err := s.WriteTo(&snapshot); err != nil {
-		t.Fatal(err)
-	}
-	steps := 0
-	err = l.shrink(t.Context(), func() {
-		if steps++; steps == 3 {
-			if err := l.Restore(&snapshot); err != nil {
-				t.Error(err)
-			}
-		}
-	})
-	if err == nil || dump(t, l, true) != dump(t, newer, true) {
-		t.Errorf("Shrink returned %v and left:\n%s", err, dump(t, l, true))
 	}
 }

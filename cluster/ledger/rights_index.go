@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
-	"go.etcd.io/bbolt"
+	"github.com/faxmesh/faxmesh/cluster/ledger/internal/storage"
 )
 
 // maxHolders limits the accounts that are notified of one event because of a right. They
@@ -64,7 +64,7 @@ func (d *draft) prefixesFor(right fax.Rights) (prefixes []string) {
 // index prefixes. It ignores the draft's own writes.
 func (d *draft) accountsUnder(prefixes []string) iter.Seq[string] {
 	type place struct {
-		cursor *cursor
+		cursor *storage.Cursor
 		prefix string
 		name   string
 	}
@@ -167,8 +167,7 @@ func (d *draft) indexAccountRights(account string) {
 	}
 }
 
-func buildRightsIndex(tx *bbolt.Tx) error {
-	st := state{base: tx}
+func buildRightsIndex(st state) error {
 	c := st.cursor(inAccounts)
 	for k, v := c.Seek(nil); k != nil; k, v = c.Next() {
 		var r accountRecord

@@ -8,7 +8,6 @@ import (
 	"slices"
 	"testing"
 
-	"go.etcd.io/bbolt"
 	"pgregory.net/rapid"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
@@ -104,7 +103,7 @@ func TestEventsFollowRights(t *testing.T) {
 	o.told("seer", "received r1", "received r2")
 
 	// Open builds the index for a file that has none.
-	if err := l.db.Update(func(tx *bbolt.Tx) error { return tx.DeleteBucket([]byte(inHolders)) }); err != nil {
+	if err := l.update(func(st state) error { return st.Bolt().DeleteBucket([]byte(inHolders)) }); err != nil {
 		t.Fatal(err)
 	}
 	if err := l.Close(); err != nil {
@@ -177,7 +176,6 @@ func TestRightsIndexAgainstScan(t *testing.T) {
 			rt.Fatal(err)
 		}
 		defer func() { l.Close() }()
-		l.db.NoSync = true
 		name := rapid.SampledFrom([]string{"ann", "Bob", "cat", "bob"})
 		group := rapid.SampledFrom([]string{"desk", "Desk", "staff", "supervisor", "administrator"})
 		rights := rapid.SampledFrom([]fax.Rights{0, fax.Individual, fax.IndividualReceived, fax.MayAdminister, fax.Administrator})
@@ -206,9 +204,9 @@ func TestRightsIndexAgainstScan(t *testing.T) {
 			// Try the command with an extra administrator.
 			left, invalid := 0, false
 			stop := errors.New("only to see")
-			if err := l.db.Update(func(tx *bbolt.Tx) error {
+			if err := l.update(func(st state) error {
 				for _, c := range []Command{AddAccount{Account: fax.Account{Name: "zoe", Rights: fax.Administrator}, Hash: "$argon2id$x"}, c} {
-					d := newDraft(state{base: tx}, index+1)
+					d := newDraft(st, index+1)
 					if _, err := c.apply(d); err != nil {
 						invalid = true
 						return stop
@@ -218,7 +216,7 @@ func TestRightsIndexAgainstScan(t *testing.T) {
 					}
 				}
 				left = -1 // excludes the extra administrator
-				d := newDraft(state{base: tx}, 0)
+				d := newDraft(st, 0)
 				err := each(d.state, inAccounts, "", func(r accountRecord) bool {
 					if d.rights(&r).Has(fax.MayAdminister) {
 						left++
@@ -244,7 +242,6 @@ func TestRightsIndexAgainstScan(t *testing.T) {
 				if l, err = Open(path, slog.New(slog.DiscardHandler)); err != nil {
 					rt.Fatal(err)
 				}
-				l.db.NoSync = true
 			}
 			for _, right := range indexedRights {
 				if got, want := watching(rt, l, right), holders(rt, l, right); !slices.Equal(got, want) {
@@ -305,13 +302,13 @@ func TestIndexOfTheFirstRelease(t *testing.T) {
 	must(t, l, account("chief", fax.Administrator))
 	must(t, l, account("clerk", fax.Individual))
 	for range 2 {
-		if err := l.db.Update(func(tx *bbolt.Tx) error { // like the first release, leave the newer index stale
-			b, err := tx.CreateBucket([]byte(earlierWatchers))
+		if err := l.update(func(st state) error { // like the first release, leave the newer index stale
+			b, err := st.Bolt().CreateBucket([]byte(earlierWatchers))
 			if err != nil {
 				return err
 			}
-			return errors.Join(b.Put([]byte("any"), nil), store(tx, inHolders, []byte(rightPrefix(fax.MayAdminister)+"chief"), nil),
-				store(tx, inHolders, []byte(rightPrefix(fax.MayAdminister)+"clerk"), []byte{}))
+			return errors.Join(b.Put([]byte("any"), nil), st.put(inHolders, []byte(rightPrefix(fax.MayAdminister)+"chief"), nil),
+				st.put(inHolders, []byte(rightPrefix(fax.MayAdminister)+"clerk"), []byte{}))
 		}); err != nil {
 			t.Fatal(err)
 		}

@@ -6,6 +6,7 @@ import (
 	"os"
 	"path/filepath"
 
+	"github.com/faxmesh/faxmesh/cluster/ledger/internal/storage"
 	"github.com/faxmesh/faxmesh/cluster/search"
 )
 
@@ -24,11 +25,8 @@ func (l *Ledger) NewScratch() (*Scratch, error) {
 	if err != nil {
 		return nil, fmt.Errorf("cannot start a dry run: %w", err)
 	}
-	s := &Scratch{View: &Ledger{path: l.path, log: l.log, recent: l.recent, damage: damageState{found: make(chan struct{})}}, path: f.Name()}
+	s := &Scratch{View: &Ledger{path: l.path, log: l.log, db: l.db.Fork()}, path: f.Name()}
 	s.View.searchIndex = search.NewIndex(s.View.readSearchEntries)
-	l.file.RLock()
-	s.View.db = l.db
-	l.file.RUnlock()
 	s.index, _ = l.Applied()
 	if err := errors.Join(f.Close(), s.View.OpenTail(s.path, "", "")); err != nil {
 		s.Discard()
@@ -41,8 +39,8 @@ func (l *Ledger) NewScratch() (*Scratch, error) {
 // Execute applies c as the next log entry would.
 func (s *Scratch) Execute(c Command) (r Result, err error) {
 	s.index++
-	err = s.View.updateOverlay(func(_ *overlay, st state) error {
-		d := newDraft(st, s.index)
+	err = s.View.db.UpdateOverlay(func(tx storage.Tx) error {
+		d := newDraft(state{Tx: tx}, s.index)
 		if r, err = execute(d, c); err != nil || r.Err != nil {
 			return err
 		}

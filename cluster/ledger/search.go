@@ -227,7 +227,7 @@ func (d *draft) reindex(ref string) {
 func (l *Ledger) readSearchEntries(list string, s search.Span, limit int) (faxes []search.Fax, err error) {
 	err = l.view(func(st state) error {
 		in := bucketOf(list)
-		summarized := st.over == nil && summariesValid(st) // an island does not update summaries
+		summarized := st.Overlay() == nil && summariesValid(st) // an island does not update summaries
 		faxes = make([]search.Fax, 0, limit)
 		var arena strings.Builder // holds the ids and summaries, to save allocations
 		keep := func(b []byte) string {
@@ -239,7 +239,7 @@ func (l *Ledger) readSearchEntries(list string, s search.Span, limit int) (faxes
 			return arena.String()[arena.Len()-len(b):]
 		}
 		c := st.cursor(in)
-		for k, summary := before(c, []byte(list+Place{s.Before.At, s.Before.ID}.at())); hasPrefix(k, list) && len(faxes) < limit; k, summary = c.Prev() {
+		for k, summary := c.Before([]byte(list + Place{s.Before.At, s.Before.ID}.at())); hasPrefix(k, list) && len(faxes) < limit; k, summary = c.Prev() {
 			// With an overlay, the record's time may differ from the key's.
 			at := fax.Place{At: fax.Millis(binary.BigEndian.Uint64(k[len(list):])), ID: keep(k[len(list)+8:])}
 			if search.Compare(at, s.From) < 0 {

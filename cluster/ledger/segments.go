@@ -244,8 +244,8 @@ func (l *Ledger) SegmentsAbout(id string) (lasts []uint64, err error) {
 // SegmentHashes is DocumentHashes for only the segments, oldest first.
 func (s *Snapshot) SegmentHashes() (iter.Seq[string], error) {
 	var hashes []string
-	err := s.guard(func() error {
-		return each(state{base: s.tx}, inSegments, segmentByLast, func(s Segment) bool {
+	err := s.view(func(st state) error {
+		return each(st, inSegments, segmentByLast, func(s Segment) bool {
 			hashes = append(hashes, s.Document.Hash)
 			return true
 		})

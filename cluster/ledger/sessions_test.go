@@ -6,7 +6,6 @@ import (
 	"testing"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
-	"go.etcd.io/bbolt"
 )
 
 func endSession(id string, at, expires fax.Millis) EndSession {
@@ -59,15 +58,14 @@ func TestEndSession(t *testing.T) {
 // One command drops at most maxDropped expired records. At MaxEnded, expiry frees space.
 func TestEndedSessionsAreBounded(t *testing.T) {
 	l := fresh(t)
-	l.db.NoSync = true
 	const many = maxDropped + 10
 	for i := range many {
 		must(t, l, endSession(fmt.Sprint("s", i), 1, 100+fax.Millis(many-i)))
 	}
-	full := func(tx *bbolt.Tx) error {
-		return store(tx, inMeta, []byte(keyEnded), []byte(number64(MaxEnded)))
+	full := func(st state) error {
+		return st.put(inMeta, []byte(keyEnded), []byte(number64(MaxEnded)))
 	}
-	if err := l.db.Update(full); err != nil {
+	if err := l.update(full); err != nil {
 		t.Fatal(err)
 	}
 	refused(t, l, fax.Busy, endSession("more", 1, 2))
@@ -85,8 +83,8 @@ func TestEndedSessionsAreBounded(t *testing.T) {
 			t.Errorf("s%d ended: %v; those that expire first are dropped first", i, ended)
 		}
 	}
-	if err := l.viewFile(func(tx *bbolt.Tx) error {
-		if left := newDraft(state{base: tx}, 0).number(inMeta, keyEnded); left != MaxEnded-maxDropped+1 {
+	if err := l.viewFile(func(st state) error {
+		if left := newDraft(st, 0).number(inMeta, keyEnded); left != MaxEnded-maxDropped+1 {
 			t.Errorf("%d are kept, it says", left)
 		}
 		return nil

@@ -2,7 +2,6 @@ package ledger
 
 import (
 	"bytes"
-	"cmp"
 	"context"
 	"crypto/sha256"
 	"encoding/binary"
@@ -10,16 +9,12 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"io/fs"
 	"iter"
-	"os"
 	"slices"
 	"sync"
-	"time"
 
-	"github.com/faxmesh/faxmesh/cluster/durable"
 	"github.com/faxmesh/faxmesh/cluster/internal/progress"
-	"go.etcd.io/bbolt"
+	"github.com/faxmesh/faxmesh/cluster/ledger/internal/storage"
 )
 
 // SnapshotHead is the magic string that starts a snapshot stream.
@@ -35,30 +30,50 @@ const (
 // Snapshot is a point-in-time copy of the state. It has its own file until Release, so a
 // slow reader blocks nothing.
 type Snapshot struct {
-	ledger  *Ledger
-	tx      *bbolt.Tx // reads the copy
-	at      position
-	release func()
+	copy *storage.Copy
+	at   storage.Position
 }
 
 // Snapshot copies the current state to a file next to the ledger, while commands continue
 // to be applied. It fails if the disk has too little free space.
 func (l *Ledger) Snapshot() (*Snapshot, error) { return l.snapshot(nil) }
 
+// BackupSnapshot is like Snapshot, but the copy has no text of deleted faxes, even if the cluster
+// has not erased it yet. The state may thus differ from that of the nodes, and must not be
+// installed in a running cluster.
+func (l *Ledger) BackupSnapshot() (*Snapshot, error) { return l.snapshot(eraseAll) }
+
+// eraseAll erases the traces of deleted faxes in a copy of the state.
+func eraseAll(f storage.File) error {
+	var deleted bool
+	view := func(read func(state) error) error { return f.View(withState(read)) }
+	if err := view(func(st state) error { deleted = hasTombstones(st); return nil }); err != nil || !deleted {
+		return err
+	}
+	for c, err := range tracesIn(view, tracedBuckets) {
+		if err == nil && len(c.Records) > 0 {
+			err = f.Update(func(tx storage.Tx) error {
+				d := newDraft(state{Tx: tx}, 0)
+				_, err := c.apply(d)
+				return errors.Join(err, d.commit())
+			})
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
 // snapshot implements Snapshot. If edit is not nil, it may change the copy before it is opened.
-func (l *Ledger) snapshot(edit func(path string) error) (*Snapshot, error) {
-	c, err := l.newCopy(edit)
+func (l *Ledger) snapshot(edit func(storage.File) error) (*Snapshot, error) {
+	c, err := l.db.Copy(edit)
 	if err != nil {
 		return nil, fmt.Errorf("take snapshot: %w", err)
 	}
-	s := &Snapshot{ledger: l, tx: c.tx, release: sync.OnceFunc(func() {
-		if err := c.remove(); err != nil {
-			l.log.Warn("cannot remove a temporary copy of the ledger; the file stays until the node restarts", "err", err)
-		}
-		l.copies.Add(-1)
-	})}
-	err = s.guard(func() (err error) {
-		s.at, err = state{base: c.tx}.position()
+	s := &Snapshot{copy: c}
+	err = s.view(func(st state) (err error) {
+		s.at, err = st.Position()
 		return err
 	})
 	if err != nil {
@@ -68,42 +83,10 @@ func (l *Ledger) snapshot(edit func(path string) error) (*Snapshot, error) {
 	return s, nil
 }
 
-// guard calls read, which reads the snapshot's file. If that file is corrupt, guard also
-// verifies the ledger from which it was copied.
-func (s *Snapshot) guard(read func() error) error { return s.ledger.guardCopy(read) }
-
-// guardCopy is Snapshot.guard for any copy of the state.
-func (l *Ledger) guardCopy(access func() error) error {
-	err := durable.Intact(access)
-	if errors.Is(err, durable.ErrDamaged) {
-		return cmp.Or(l.scrubOnce(context.Background(), func(int64) time.Duration { return 0 }), err)
-	}
-	return err
-}
+func (s *Snapshot) view(read func(state) error) error { return s.copy.View(withState(read)) }
 
 // Applied returns the log index of the last entry in the snapshot.
-func (s *Snapshot) Applied() uint64 { return s.at.applied }
-
-// Sync stores all applied entries in the file, where older releases find them too, and returns
-// the applied index and chain hash. On a full disk they stay in the write-ahead log.
-func (l *Ledger) Sync() (index uint64, chain [32]byte, err error) {
-	l.prepareFlush()
-	l.applying.Lock()
-	defer l.applying.Unlock()
-	l.file.RLock()
-	defer l.file.RUnlock()
-	if l.db == nil {
-		return 0, chain, ErrClosed
-	}
-	if err = l.flushLocked(); err == nil || rejectedForSpace(err) {
-		err = l.db.Sync()
-	}
-	if err != nil {
-		return 0, chain, fmt.Errorf("sync ledger: %w", err)
-	}
-	index, chain = l.Applied()
-	return index, chain, nil
-}
+func (s *Snapshot) Applied() uint64 { return s.at.Index }
 
 // SnapshotMark identifies the state in a snapshot.
 type SnapshotMark struct {
@@ -115,10 +98,10 @@ type SnapshotMark struct {
 // Mark returns the snapshot's log index and last activity entry. It must not be called
 // after Release.
 func (s *Snapshot) Mark() (m SnapshotMark, err error) {
-	err = s.guard(func() error {
-		d := newDraft(state{base: s.tx}, 0)
+	err = s.view(func(st state) error {
+		d := newDraft(st, 0)
 		head := d.activityHead()
-		m = SnapshotMark{s.at.applied, head.seq, hex.EncodeToString(head.chain[:])}
+		m = SnapshotMark{s.at.Index, head.seq, hex.EncodeToString(head.chain[:])}
 		return d.fault
 	})
 	return m, err
@@ -128,8 +111,8 @@ func (s *Snapshot) Mark() (m SnapshotMark, err error) {
 // must not be called after Release, but its result stays valid and takes 32 bytes per document.
 func (s *Snapshot) DocumentHashes() (iter.Seq[string], error) {
 	var packed []byte
-	err := s.guard(func() (err error) {
-		c := committedCursor(s.tx, inDocs)
+	err := s.view(func(st state) (err error) {
+		c := st.cursor(inDocs)
 		for k, _ := c.Seek(nil); k != nil && err == nil; k, _ = c.Next() {
 			packed, err = hex.AppendDecode(packed, k)
 		}
@@ -147,7 +130,7 @@ func (s *Snapshot) DocumentHashes() (iter.Seq[string], error) {
 // Size returns the number of bytes that WriteTo writes. It must not be called after
 // Release.
 func (s *Snapshot) Size() int64 {
-	return int64(len(snapshotMagic)) + 8 + s.tx.Size() + sha256.Size
+	return int64(len(snapshotMagic)) + 8 + s.copy.Size() + sha256.Size
 }
 
 // WriteTo writes the snapshot in the format that Restore reads, verifying all records. If one
@@ -157,7 +140,7 @@ func (s *Snapshot) WriteTo(w io.Writer) (int64, error) {
 	ctx, cancel := context.WithCancel(context.Background())
 	var damage error
 	var checking sync.WaitGroup
-	checking.Go(func() { damage = s.guard(func() error { return verifyAll(ctx, s.tx) }) })
+	checking.Go(func() { damage = s.copy.Verify(ctx) })
 	defer checking.Wait()
 	defer cancel()
 	n, err := s.write(w, func() error {
@@ -174,19 +157,19 @@ func (s *Snapshot) WriteTo(w io.Writer) (int64, error) {
 func (s *Snapshot) write(w io.Writer, verify func() error) (written int64, err error) {
 	sum := sha256.New()
 	both := io.MultiWriter(w, sum)
-	head := binary.BigEndian.AppendUint64([]byte(snapshotMagic), uint64(s.tx.Size()))
+	head := binary.BigEndian.AppendUint64([]byte(snapshotMagic), uint64(s.copy.Size()))
 	n, err := both.Write(head)
 	written = int64(n)
 	if err != nil {
 		return written, err
 	}
-	m, err := s.tx.WriteTo(both)
+	m, err := s.copy.WriteTo(both)
 	written += m
 	switch {
 	case err != nil:
 		return written, err
-	case m != s.tx.Size():
-		return written, fmt.Errorf("the ledger snapshot is incomplete: wrote %d bytes instead of %d", m, s.tx.Size())
+	case m != s.copy.Size():
+		return written, fmt.Errorf("the ledger snapshot is incomplete: wrote %d bytes instead of %d", m, s.copy.Size())
 	}
 	if err := verify(); err != nil {
 		return written, err
@@ -196,7 +179,7 @@ func (s *Snapshot) write(w io.Writer, verify func() error) (written int64, err e
 }
 
 // Release deletes the snapshot's file. It is idempotent.
-func (s *Snapshot) Release() { s.release() }
+func (s *Snapshot) Release() { s.copy.Release() }
 
 // Restore replaces the state with a snapshot. The current state is kept until the snapshot
 // has been completely received, verified and synced. Restore waits for active readers.
@@ -207,63 +190,27 @@ func (l *Ledger) Restore(r io.Reader) error { return l.restore(r, false) }
 func (l *Ledger) RestoreAhead(r io.Reader) error { return l.restore(r, true) }
 
 func (l *Ledger) restore(r io.Reader, ahead bool) error {
-	temp := l.path + restoreSuffix
-	defer os.Remove(temp)
 	meter, stop := progress.Log(l.log, "installing a copy of the ledger")
 	defer stop()
 	meter.Step("waiting for the data", 0)
-	if err := receiveSnapshot(temp, r, meter); err != nil {
-		return fmt.Errorf("receive snapshot: %w", err)
+	receive := func(w io.Writer) error {
+		defer meter.Step("verifying the records", 0)
+		return checkSnapshot(r, w, meter)
 	}
-	meter.Step("verifying the records", 0)
-	p, err := verifyFile(temp)
-	if err != nil {
-		return fmt.Errorf("cannot verify the received ledger snapshot: %w", err)
-	}
-	l.applying.Lock()
-	defer l.applying.Unlock()
-	if index, _ := l.Applied(); ahead && p.applied <= index {
-		return nil
-	}
-	l.file.Lock()
-	defer l.file.Unlock()
-	if l.db == nil {
-		return ErrClosed
-	}
-	l.positionMu.Lock()
-	l.history = history{}
-	l.positionMu.Unlock()
-	if err := l.install(temp); err != nil {
-		return fmt.Errorf("install snapshot: %w", err)
-	}
-	index, _ := l.Applied()
-	l.log.Info("restored the ledger from a snapshot", "index", index)
-	return nil
-}
-
-// install makes the file at path the ledger's. The caller holds l.file exclusively.
-func (l *Ledger) install(path string) error {
-	err := l.closeFile() // some systems cannot replace an open file
-	if err == nil {
-		err = durable.Rename(path, l.path)
-	}
-	if err == nil { // only now, so that a crash finds either state complete
-		if err = os.Remove(l.path + WALSuffix); errors.Is(err, fs.ErrNotExist) {
-			err = nil
+	replaced, err := l.db.Replace(receive, func(p storage.Position) bool {
+		l.positionMu.Lock()
+		defer l.positionMu.Unlock()
+		if ahead && p.Index <= l.applied {
+			return false
 		}
+		l.history = history{}
+		return true
+	})
+	if replaced {
+		index, _ := l.Applied()
+		l.log.Info("restored the ledger from a snapshot", "index", index)
 	}
-	return errors.Join(err, l.openLocked())
-}
-
-func receiveSnapshot(path string, r io.Reader, meter *progress.Meter) error {
-	f, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o600)
-	if err != nil {
-		return err
-	}
-	if err := checkSnapshot(r, f, meter); err != nil {
-		return errors.Join(err, f.Close())
-	}
-	return errors.Join(f.Sync(), f.Close())
+	return err
 }
 
 // CheckSnapshot copies the state in a snapshot stream to w and then verifies the stream's
@@ -305,26 +252,4 @@ func checkSnapshot(r io.Reader, w io.Writer, meter *progress.Meter) error {
 		return errors.New("snapshot SHA-256 checksum mismatch")
 	}
 	return nil
-}
-
-// verifyFile opens a received ledger file and verifies every bbolt page and record.
-func verifyFile(path string) (p position, err error) {
-	db, err := openFile(path)
-	if err != nil {
-		return p, err
-	}
-	err = intactView(db, func(tx *bbolt.Tx) error {
-		var first error
-		for err := range tx.Check() { // drain the channel: Check reads until it is closed
-			if first == nil {
-				first = err
-			}
-		}
-		if first != nil {
-			return first
-		}
-		p, err = state{base: tx}.position()
-		return errors.Join(err, verifyAll(context.Background(), tx))
-	})
-	return p, errors.Join(err, db.Close())
 }

@@ -11,7 +11,6 @@ import (
 	"testing"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
-	"go.etcd.io/bbolt"
 )
 
 func TestSnapshotRestore(t *testing.T) {
@@ -82,8 +81,8 @@ func TestOpenAgainAndClosed(t *testing.T) {
 	if i, c := l.Applied(); i != index || c != chain || dump(t, l, true) != want {
 		t.Errorf("opened again at %d, closed at %d", i, index)
 	}
-	if err := l.db.Update(func(tx *bbolt.Tx) error {
-		return store(tx, inMeta, []byte(keyFormat), []byte{0, formatNumber + 1})
+	if err := l.update(func(st state) error {
+		return st.put(inMeta, []byte(keyFormat), []byte{0, formatNumber + 1})
 	}); err != nil {
 		t.Fatal(err)
 	}

@@ -4,8 +4,6 @@ import (
 	"path/filepath"
 	"testing"
 
-	"go.etcd.io/bbolt"
-
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 )
 
@@ -43,8 +41,8 @@ func TestStateDigest(t *testing.T) {
 				}
 				do(t, upgraded, command)
 				if i == 5 {
-					if err := upgraded.update(func(tx *bbolt.Tx) error {
-						d := newDraft(state{base: tx}, 0)
+					if err := upgraded.update(func(st state) error {
+						d := newDraft(st, 0)
 						c.edit(d)
 						return d.commit()
 					}); err != nil {

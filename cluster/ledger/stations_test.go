@@ -7,7 +7,6 @@ import (
 	"testing"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
-	"go.etcd.io/bbolt"
 	"pgregory.net/rapid"
 )
 
@@ -120,8 +119,8 @@ func TestStationsAreBounded(t *testing.T) {
 	learn("1", 10)
 	learn("2", 20)
 	learn("1", 30)
-	if err := l.db.Update(func(tx *bbolt.Tx) error {
-		return store(tx, inMeta, []byte(keyStations), []byte(number64(MaxStations)))
+	if err := l.update(func(st state) error {
+		return st.put(inMeta, []byte(keyStations), []byte(number64(MaxStations)))
 	}); err != nil {
 		t.Fatal(err)
 	}

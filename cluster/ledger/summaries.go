@@ -4,9 +4,7 @@ import (
 	"bytes"
 	"slices"
 
-	"go.etcd.io/bbolt"
-
-	"github.com/faxmesh/faxmesh/cluster/durable"
+	"github.com/faxmesh/faxmesh/cluster/ledger/internal/storage"
 	"github.com/faxmesh/faxmesh/cluster/search"
 )
 
@@ -72,34 +70,32 @@ func updateSummaries(st state, touched []string, applied uint64) error {
 
 // rebuildSummaries rewrites the search texts (summaries) of all faxes if they are stale. If it
 // fails, searches still work, more slowly, and the next start tries again.
-func (l *Ledger) rebuildSummaries(db *bbolt.DB) {
-	err := durable.Intact(func() error {
-		valid := false
-		if err := db.View(func(tx *bbolt.Tx) error { valid = summariesValid(state{base: tx}); return nil }); err != nil || valid {
-			return err
-		}
-		l.log.Info("indexing the faxes for search; this happens once after an upgrade")
-		for _, in := range []bucket{inDrawers, inQueue} {
-			for from := []byte{}; from != nil; {
-				err := db.Update(func(tx *bbolt.Tx) error {
-					var keys []string
-					c := committedCursor(tx, in)
-					k, _ := c.Seek(from)
-					for ; k != nil && len(keys) < summariesPerTx; k, _ = c.Next() {
-						keys = append(keys, string(k))
-					}
-					from = bytes.Clone(k)
-					return summarize(state{base: tx}, keys)
-				})
-				if err != nil {
-					return err
+func (l *Ledger) rebuildSummaries(f storage.File) {
+	valid := false
+	err := f.View(withState(func(st state) error { valid = summariesValid(st); return nil }))
+	if valid {
+		return
+	}
+	l.log.Info("indexing the faxes for search; this happens once after an upgrade")
+	for _, in := range []bucket{inDrawers, inQueue} {
+		for from := []byte{}; from != nil && err == nil; {
+			err = f.Update(withState(func(st state) error {
+				var keys []string
+				c := st.cursor(in)
+				k, _ := c.Seek(from)
+				for ; k != nil && len(keys) < summariesPerTx; k, _ = c.Next() {
+					keys = append(keys, string(k))
 				}
-			}
+				from = bytes.Clone(k)
+				return summarize(st, keys)
+			}))
 		}
-		return db.Update(func(tx *bbolt.Tx) error {
-			return store(tx, inMeta, []byte(keySummarized), stored(tx, inMeta, []byte(keyApplied)))
-		})
-	})
+	}
+	if err == nil {
+		err = f.Update(withState(func(st state) error {
+			return st.put(inMeta, []byte(keySummarized), st.get(inMeta, []byte(keyApplied)))
+		}))
+	}
 	if err != nil {
 		l.log.Warn("cannot index the faxes for search; the first search of each drawer will be slow", "err", err)
 	}

@@ -4,8 +4,6 @@ import (
 	"path/filepath"
 	"testing"
 
-	"go.etcd.io/bbolt"
-
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/search"
 )
@@ -37,7 +35,7 @@ func TestSummariesAfterEarlierRelease(t *testing.T) {
 	l := openAt(t, path)
 	must(t, l, account("ann", fax.Individual))
 	must(t, l, Receive{Fax: fax.ReceivedFax{ID: "a", Node: "north", Name: "Laboratory", At: 1, Assigned: []string{"ann"}}})
-	if err := l.update(func(tx *bbolt.Tx) error { return store(tx, inMeta, []byte(keySummarized), nil) }); err != nil {
+	if err := l.update(func(st state) error { return st.put(inMeta, []byte(keySummarized), nil) }); err != nil {
 		t.Fatal(err)
 	}
 	must(t, l, CommentFax{Fax: "a", Comment: fax.Comment{ID: "1", By: "ann", Text: "urgent"}, Account: "ann", Node: "north"})

@@ -2,19 +2,17 @@ package ledger
 
 import (
 	"bytes"
-	"context"
 	"fmt"
+	"io"
 	"os"
 	"path/filepath"
 	"regexp"
-	"runtime"
 	"slices"
 	"strings"
-	"sync"
 	"testing"
-	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/cluster/ledger/internal/storage"
 )
 
 // markersIn returns the distinct words in data that start with prefix and a hyphen.
@@ -125,7 +123,7 @@ func TestErasureLeavesNoText(t *testing.T) {
 	if err := l.Close(); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := verifyFile(path); err != nil {
+	if err := verifyFile(t, path); err != nil {
 		t.Errorf("the wiped file is damaged: %v", err)
 	}
 }
@@ -206,23 +204,9 @@ func TestTracesSinceSkipsOldTombstones(t *testing.T) {
 	}
 }
 
-func TestWipeAmongOverlappingReaders(t *testing.T) {
-	l := withDeletedFaxes(t, 0)
-	eraseTraces(t, l)
-	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
-	var reader sync.WaitGroup
-	l.file.RLock()
-	reader.Go(func() { // yields only to a waiting writer
-		for ctx.Err() == nil && l.file.TryRLock() {
-			l.file.RUnlock()
-			runtime.Gosched()
-		}
-		l.file.RUnlock()
-	})
-	err := l.Wipe(ctx)
-	cancel()
-	if reader.Wait(); err != nil {
-		t.Fatal(err)
-	}
-	checkMarkers(t, l.path, "")
+// verifyFile checks every page and record of the ledger file at path, as Restore does.
+func verifyFile(t *testing.T, path string) error {
+	receive := func(w io.Writer) error { _, err := w.Write(readFile(t, path)); return err }
+	_, err := fresh(t).db.Replace(receive, func(storage.Position) bool { return false })
+	return err
 }

@@ -4,8 +4,6 @@ import (
 	"encoding/binary"
 	"fmt"
 
-	"go.etcd.io/bbolt"
-
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 )
 
@@ -207,8 +205,7 @@ func (d *draft) indexVisitors() {
 	}
 }
 
-func buildVisitorIndex(tx *bbolt.Tx) error {
-	st := state{base: tx}
+func buildVisitorIndex(st state) error {
 	c := st.cursor(inVisitors)
 	for k, value := c.Seek(nil); k != nil; k, value = c.Next() {
 		var v visitorRecord

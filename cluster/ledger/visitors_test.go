@@ -7,7 +7,6 @@ import (
 	"testing"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
-	"go.etcd.io/bbolt"
 )
 
 // The limits on look-alike names, total visitors and visitors per origin match the first
@@ -31,9 +30,9 @@ func TestVisitorIndex(t *testing.T) {
 	expect(visit("bob", "bob", "192.0.2.10"), accepted)
 	must(t, l, DropAccount{Name: "ann", Node: "north", At: 2})
 	expect(visit("Änn", "ann", "192.0.2.1"), accepted)
-	if err := l.db.Update(func(tx *bbolt.Tx) error {
-		_, err := tx.CreateBucket([]byte(earlierWatchers))
-		return errors.Join(err, tx.DeleteBucket([]byte(inVisitorIndex)))
+	if err := l.update(func(st state) error {
+		_, err := st.Bolt().CreateBucket([]byte(earlierWatchers))
+		return errors.Join(err, st.Bolt().DeleteBucket([]byte(inVisitorIndex)))
 	}); err != nil {
 		t.Fatal(err)
 	}

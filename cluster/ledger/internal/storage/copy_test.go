@@ -1,8 +1,9 @@
-package ledger
+package storage
 
 import (
 	"bytes"
 	"errors"
+	"io"
 	"os"
 	"path/filepath"
 	"strings"
@@ -38,59 +39,40 @@ func endsSoon(t *testing.T, what string, do func()) {
 	}
 }
 
-func beside(t *testing.T, l *Ledger) (names []string) {
+func beside(t *testing.T, d *DB) (names []string) {
 	t.Helper()
-	found, err := os.ReadDir(filepath.Dir(l.path))
+	found, err := os.ReadDir(filepath.Dir(d.path))
 	if err != nil {
 		t.Fatal(err)
 	}
 	for _, f := range found {
-		if f.Name() != filepath.Base(l.path) {
+		if f.Name() != filepath.Base(d.path) {
 			names = append(names, f.Name())
 		}
 	}
 	return names
 }
 
-// A slow snapshot reader does not block applying, reading, Restore or Close, and still
-// reads the original state.
-func TestSlowSnapshotReaderDoesNotBlock(t *testing.T) {
+// A slow reader of a copy blocks neither batches, Replace nor Close, and still reads the original state.
+func TestSlowCopyReaderDoesNotBlock(t *testing.T) {
 	tight(t)
-	l, other := fresh(t), fresh(t)
-	must(t, l, account("ann", 0))
-	submitBatch(t, l, 0, 100)
-	want := dump(t, l, true)
-	slow, err := l.Snapshot()
-	if err != nil {
-		t.Fatal(err)
-	}
+	d, other, want := fresh(t), fresh(t), numbered(0, 100)
+	write(t, d, want)
+	slow, err := d.Copy(nil)
+	check(t, err)
 	endsSoon(t, "writing beside a reader", func() {
 		for i := range 30 {
-			submitBatch(t, l, 1000+i*64, 64)
+			write(t, d, numbered(1000+i*64, 64))
 		}
 	})
-	var stream bytes.Buffer
-	if n, err := slow.WriteTo(&stream); err != nil || n != slow.Size() {
+	if n, err := slow.WriteTo(io.Discard); err != nil || n != slow.Size() {
 		t.Fatalf("%d bytes of %d, %v", n, slow.Size(), err)
 	}
-	endsSoon(t, "replacing a ledger that is read", func() {
-		if err := l.Restore(bytes.NewReader(stream.Bytes())); err != nil {
-			t.Error(err)
-		}
-	})
-	endsSoon(t, "closing a ledger that is read", func() {
-		if err := l.Close(); err != nil {
-			t.Error(err)
-		}
-	})
-	if err := other.Restore(&stream); err != nil {
-		t.Fatal(err)
-	}
-	if dump(t, other, true) != want {
-		t.Error("the snapshot is not the state of its beginning")
-	}
+	endsSoon(t, "replacing and closing a database that is read", func() { err = errors.Join(replace(d, slow), d.Close()) })
+	check(t, errors.Join(err, replace(other, slow)))
+	expect(t, "the copy", other, want)
 	slow.Release()
-	if left := beside(t, l); left != nil {
+	if left := beside(t, d); left != nil {
 		t.Errorf("left beside the ledger: %q", left)
 	}
 }
@@ -98,14 +80,13 @@ func TestSlowSnapshotReaderDoesNotBlock(t *testing.T) {
 // A copy in progress aborts if it blocks a command.
 func TestCopyYieldsToWriter(t *testing.T) {
 	tight(t)
-	l := fresh(t)
-	must(t, l, account("ann", 0))
+	d := fresh(t)
 	f, err := os.Create(filepath.Join(t.TempDir(), "copy"))
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer f.Close()
-	tx, err := l.db.Begin(false) // like copyTo
+	tx, err := d.bolt.Begin(false) // like copyTo
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -113,10 +94,10 @@ func TestCopyYieldsToWriter(t *testing.T) {
 	go func() {
 		defer close(written)
 		for i := range 30 {
-			submitBatch(t, l, i*64, 64)
+			write(t, d, numbered(i*64, 64))
 		}
 	}()
-	s := &copyWriter{l: l, f: f, waits: l.probe()}
+	s := &copyWriter{d: d, f: f, waits: d.probe()}
 	for begun := time.Now(); err == nil && time.Since(begun) < 30*time.Second; {
 		s.since = copyStep
 		_, err = s.Write([]byte{0})
@@ -132,7 +113,7 @@ func TestCopyYieldsToWriter(t *testing.T) {
 
 // Copies fail on a full disk and beyond maxCopies. Open deletes copies left by a crash.
 func TestCopiesAreBounded(t *testing.T) {
-	l := fresh(t)
+	d := fresh(t)
 	for _, c := range []struct {
 		free, total uint64
 		refused     bool
@@ -142,8 +123,8 @@ func TestCopiesAreBounded(t *testing.T) {
 		{free: 1 << 30, total: 100 << 30, refused: true},
 		{free: 2 << 30, total: 100 << 30},
 	} {
-		l.space = func(string) (uint64, uint64, error) { return c.free, c.total, nil }
-		s, err := l.Snapshot()
+		d.space = func(string) (uint64, uint64, error) { return c.free, c.total, nil }
+		s, err := d.Copy(nil)
 		if err == nil {
 			s.Release()
 		}
@@ -151,29 +132,29 @@ func TestCopiesAreBounded(t *testing.T) {
 			t.Errorf("%d MiB free of %d: %v", c.free>>20, c.total>>20, err)
 		}
 	}
-	var open []*Snapshot
+	var open []*Copy
 	for range maxCopies {
-		s, err := l.Snapshot()
+		s, err := d.Copy(nil)
 		if err != nil {
 			t.Fatal(err)
 		}
 		open = append(open, s)
 	}
-	if _, err := l.Snapshot(); fax.KindOf(err) != fax.Busy {
+	if _, err := d.Copy(nil); fax.KindOf(err) != fax.Busy {
 		t.Errorf("one more than %d copies: %v", maxCopies, err)
 	}
 	for _, s := range open {
 		s.Release()
 	}
-	if left := beside(t, l); left != nil {
+	if left := beside(t, d); left != nil {
 		t.Errorf("left beside the ledger: %q", left)
 	}
-	old := l.path + copyInfix + "123"
-	if err := errors.Join(l.Close(), os.WriteFile(old, []byte("half a copy"), 0o600)); err != nil {
+	old := d.path + copyInfix + "123"
+	if err := errors.Join(d.Close(), os.WriteFile(old, []byte("half a copy"), 0o600)); err != nil {
 		t.Fatal(err)
 	}
-	l = openAt(t, l.path)
-	if left := beside(t, l); left != nil {
+	d = openAt(t, d.path)
+	if left := beside(t, d); left != nil {
 		t.Errorf("left by a crash and still there: %q", left)
 	}
 }
@@ -182,13 +163,12 @@ func TestCopiesAreBounded(t *testing.T) {
 // corruption.
 func TestCrashWithoutFreelist(t *testing.T) {
 	ground.Bulk(t)
-	l := fresh(t)
-	must(t, l, account("ann", 0))
-	l.copying.Add(1)
-	submitBatch(t, l, 0, 300)
-	l.copying.Add(-1)
-	want := dump(t, l, true)
-	file, err := os.ReadFile(l.path)
+	d := fresh(t)
+	d.copying.Add(1)
+	write(t, d, numbered(0, 300))
+	d.copying.Add(-1)
+	want := contents(t, d)
+	file, err := os.ReadFile(d.path)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -199,13 +179,11 @@ func TestCrashWithoutFreelist(t *testing.T) {
 	if err := os.WriteFile(path, file, 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if got := dump(t, openAt(t, path), true); got != want {
-		t.Error("another state than before the crash")
-	}
-	if err := l.Close(); err != nil {
+	expect(t, "after the crash", openAt(t, path), want)
+	if err := d.Close(); err != nil {
 		t.Fatal(err)
 	}
-	closed, err := os.ReadFile(l.path)
+	closed, err := os.ReadFile(d.path)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -219,7 +197,7 @@ func TestCrashWithoutFreelist(t *testing.T) {
 		if err := os.WriteFile(path+".bad", bad, 0o600); err != nil {
 			t.Fatal(err)
 		}
-		db, err := openFile(path + ".bad")
+		db, err := testSchema.openFile(path + ".bad")
 		if errors.Is(err, durable.ErrDamaged) {
 			found++
 			continue

@@ -1,13 +1,18 @@
-package ledger
+package storage
 
 import (
+	"cmp"
+	"context"
 	"errors"
+	"io"
 	"os"
 	"path/filepath"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/cluster/durable"
 	"go.etcd.io/bbolt"
 )
 
@@ -27,48 +32,48 @@ const (
 	copyInfix    = ".copy-"
 )
 
-// restoreSuffix ends the name of the file that receives a snapshot.
-const restoreSuffix = ".restore"
-
 var (
 	errWaiting       = errors.New("the ledger snapshot was aborted because it was blocking a write to the ledger")
 	errTooManyCopies = fax.Errorf(fax.Busy, "the limit of %d concurrent ledger snapshots is reached; retry later", maxCopies)
 )
 
-// stateCopy is a read-only, point-in-time copy of the state in its own file.
-type stateCopy struct {
-	db *bbolt.DB
-	tx *bbolt.Tx
+// Copy is a read-only, point-in-time copy of the committed records in its own file.
+type Copy struct {
+	source *DB
+	tx     *bbolt.Tx
+	once   sync.Once
 }
 
-func (l *Ledger) newCopy(edit func(path string) error) (c *stateCopy, err error) {
-	if l.copies.Add(1) > maxCopies {
-		l.copies.Add(-1)
+// Copy copies the committed records while batches continue. If edit is not nil, it may change the
+// copy, which then retains no former version of any record.
+func (d *DB) Copy(edit func(File) error) (c *Copy, err error) {
+	if d.copies.Add(1) > maxCopies {
+		d.copies.Add(-1)
 		return nil, errTooManyCopies
 	}
 	defer func() {
 		if err != nil {
-			l.copies.Add(-1)
+			d.copies.Add(-1)
 		}
 	}()
-	if err := l.flush(); err != nil {
+	if err := d.flush(); err != nil {
 		return nil, err
 	}
-	f, err := os.CreateTemp(filepath.Dir(l.path), filepath.Base(l.path)+copyInfix+"*")
+	f, err := os.CreateTemp(filepath.Dir(d.path), filepath.Base(d.path)+copyInfix+"*")
 	if err != nil {
 		return nil, err
 	}
 	for try := 1; ; try++ {
-		if err = l.copyTo(f); !errors.Is(err, errWaiting) || try == copyTries {
+		if err = d.copyTo(f); !errors.Is(err, errWaiting) || try == copyTries {
 			break
 		}
 		time.Sleep(copyMaxBlock) // let the blocked command run first
 	}
 	if err = errors.Join(err, f.Close()); err == nil && edit != nil {
-		err = edit(f.Name())
+		err = d.editCopy(f.Name(), edit)
 	}
 	if err == nil {
-		c, err = openCopy(f.Name())
+		c, err = d.openCopy(f.Name())
 	}
 	if err != nil {
 		return nil, errors.Join(err, os.Remove(f.Name()))
@@ -76,7 +81,7 @@ func (l *Ledger) newCopy(edit func(path string) error) (c *stateCopy, err error)
 	return c, nil
 }
 
-func openCopy(path string) (*stateCopy, error) {
+func (d *DB) openCopy(path string) (*Copy, error) {
 	db, err := openBolt(path, bbolt.Options{Timeout: lockWait, ReadOnly: true})
 	if err != nil {
 		return nil, explainOpen(err)
@@ -85,12 +90,43 @@ func openCopy(path string) (*stateCopy, error) {
 	if err != nil {
 		return nil, errors.Join(err, db.Close())
 	}
-	return &stateCopy{db, tx}, nil
+	return &Copy{source: d, tx: tx}, nil
 }
 
-func (c *stateCopy) remove() error {
-	path := c.db.Path() // Close clears the path
-	return errors.Join(c.tx.Rollback(), c.db.Close(), os.Remove(path))
+// View runs read on the copy.
+func (c *Copy) View(read func(Tx) error) error {
+	return c.source.guardCopy(func() error { return read(Tx{base: c.tx}) })
+}
+
+// Verify checks every record.
+func (c *Copy) Verify(ctx context.Context) error {
+	return c.source.guardCopy(func() error { return c.source.verifyAll(ctx, c.tx) })
+}
+
+// Size returns the number of bytes that WriteTo writes.
+func (c *Copy) Size() int64 { return c.tx.Size() }
+
+// WriteTo writes a file that Replace accepts.
+func (c *Copy) WriteTo(w io.Writer) (int64, error) { return c.tx.WriteTo(w) }
+
+// Release deletes the copy. It is idempotent.
+func (c *Copy) Release() {
+	c.once.Do(func() {
+		db, path := c.tx.DB(), c.tx.DB().Path()
+		if err := errors.Join(c.tx.Rollback(), db.Close(), os.Remove(path)); err != nil {
+			c.source.log.Warn("cannot remove a temporary copy of the ledger; the file stays until the node restarts", "err", err)
+		}
+		c.source.copies.Add(-1)
+	})
+}
+
+// guardCopy calls access, which uses a copy. If the copy is corrupt, it also verifies the original.
+func (d *DB) guardCopy(access func() error) error {
+	err := durable.Intact(access)
+	if errors.Is(err, durable.ErrDamaged) {
+		return cmp.Or(d.Verify(), err)
+	}
+	return err
 }
 
 func removeCopies(path string) error {
@@ -105,26 +141,26 @@ func removeCopies(path string) error {
 }
 
 // copyTo overwrites f with the state. It aborts with errWaiting if it blocks a command.
-func (l *Ledger) copyTo(f *os.File) error {
+func (d *DB) copyTo(f *os.File) error {
 	if err := f.Truncate(0); err != nil {
 		return err
 	}
 	if _, err := f.Seek(0, 0); err != nil {
 		return err
 	}
-	l.file.RLock()
-	defer l.file.RUnlock()
-	if l.db == nil {
+	d.file.RLock()
+	defer d.file.RUnlock()
+	if d.bolt == nil {
 		return ErrClosed
 	}
-	return l.guard(func() error {
-		return l.db.View(func(tx *bbolt.Tx) error {
-			l.copying.Add(1)
-			defer l.copying.Add(-1)
-			if err := l.checkSpace(tx.Size()); err != nil {
+	return d.guard(func() error {
+		return d.bolt.View(func(tx *bbolt.Tx) error {
+			d.copying.Add(1)
+			defer d.copying.Add(-1)
+			if err := d.checkSpace(tx.Size()); err != nil {
 				return err
 			}
-			_, err := tx.WriteTo(&copyWriter{l: l, f: f, waits: l.probe()})
+			_, err := tx.WriteTo(&copyWriter{d: d, f: f, waits: d.probe()})
 			return err
 		})
 	})
@@ -134,7 +170,7 @@ func (l *Ledger) copyTo(f *os.File) error {
 // syncs the file, so that the ledger's own fsync calls stay fast, and aborts if it is
 // blocking other transactions.
 type copyWriter struct {
-	l     *Ledger
+	d     *DB
 	f     *os.File
 	since int // bytes written since the last step
 	waits probe
@@ -146,18 +182,18 @@ func (s *copyWriter) Write(b []byte) (int, error) {
 		if err := s.f.Sync(); err != nil {
 			return 0, err
 		}
-		if err := s.l.checkSpace(0); err != nil {
+		if err := s.d.checkSpace(0); err != nil {
 			return 0, err
 		}
-		if !s.l.file.TryRLock() { // Close or Restore is waiting
+		if !s.d.file.TryRLock() { // Close or Replace is waiting
 			return 0, errWaiting
 		}
-		s.l.file.RUnlock()
+		s.d.file.RUnlock()
 		if s.waits.late() {
 			return 0, errWaiting
 		}
 		if s.waits.over() {
-			s.waits = s.l.probe()
+			s.waits = s.d.probe()
 		}
 	}
 	return s.f.Write(b)
@@ -170,9 +206,9 @@ type probe struct {
 	done  chan struct{}
 }
 
-func (l *Ledger) probe() probe {
+func (d *DB) probe() probe {
 	p := probe{time.Now(), make(chan struct{})}
-	db := l.db
+	db := d.bolt
 	go func() {
 		defer close(p.done)
 		_ = db.View(func(*bbolt.Tx) error { return nil }) // fails only if closed, when no writer waits
@@ -193,9 +229,9 @@ func (p probe) late() bool { return !p.over() && time.Since(p.begun) >= copyMaxB
 
 // checkSpace returns an error if writing size more bytes would leave too little free space
 // for the node's other work.
-func (l *Ledger) checkSpace(size int64) error {
-	dir := filepath.Dir(l.path)
-	free, total, err := l.space(dir)
+func (d *DB) checkSpace(size int64) error {
+	dir := filepath.Dir(d.path)
+	free, total, err := d.space(dir)
 	if err != nil {
 		return nil // free space is unknown; a full disk will fail the write
 	}

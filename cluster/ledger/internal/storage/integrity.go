@@ -1,4 +1,4 @@
-package ledger
+package storage
 
 import (
 	"bytes"
@@ -39,17 +39,17 @@ func (d *Damage) Error() string {
 // Unwrap returns durable.ErrDamaged.
 func (d *Damage) Unwrap() error { return durable.ErrDamaged }
 
-func (in bucket) sum(key, value []byte) uint32 {
+func checksum(in string, key, value []byte) uint32 {
 	sum := crc32.Checksum([]byte(in), castagnoli)
 	return crc32.Update(crc32.Update(sum, castagnoli, key), castagnoli, value)
 }
 
-// value verifies and strips the checksum of a stored value. On a mismatch it panics, and
+// verified verifies and strips the checksum of a stored value. On a mismatch it panics, and
 // guard turns the panic into an error.
-func (in bucket) value(key, stored []byte) []byte {
+func verified(in string, key, stored []byte) []byte {
 	end := len(stored) - sumSize
-	if end < 0 || binary.BigEndian.Uint32(stored[end:]) != in.sum(key, stored[:end]) {
-		panic(&Damage{string(in), string(key), "checksum mismatch"})
+	if end < 0 || binary.BigEndian.Uint32(stored[end:]) != checksum(in, key, stored[:end]) {
+		panic(&Damage{in, string(key), "checksum mismatch"})
 	}
 	return stored[:end:end]
 }
@@ -58,11 +58,11 @@ func (in bucket) value(key, stored []byte) []byte {
 //
 // A corrupt key would look like a missing key, so if the key is not found, the checksums of
 // both neighbouring records are verified.
-func stored(tx *bbolt.Tx, in bucket, key []byte) []byte {
+func stored(tx *bbolt.Tx, in string, key []byte) []byte {
 	c := tx.Bucket([]byte(in)).Cursor()
 	k, v := c.Seek(key)
 	if k != nil {
-		v = in.value(k, v)
+		v = verified(in, k, v)
 		if bytes.Equal(k, key) {
 			return v
 		}
@@ -71,7 +71,7 @@ func stored(tx *bbolt.Tx, in bucket, key []byte) []byte {
 		k, v = lastRecord(c)
 	}
 	if k != nil {
-		in.value(k, v)
+		verified(in, k, v)
 	}
 	return nil
 }
@@ -88,21 +88,21 @@ func lastRecord(c *bbolt.Cursor) (k, v []byte) {
 }
 
 // store writes a committed value with its checksum. A nil value deletes the key.
-func store(tx *bbolt.Tx, in bucket, key, value []byte) error {
+func store(tx *bbolt.Tx, in string, key, value []byte) error {
 	if value == nil {
 		return tx.Bucket([]byte(in)).Delete(key)
 	}
 	with := append(make([]byte, 0, len(value)+sumSize), value...)
-	return tx.Bucket([]byte(in)).Put(key, binary.BigEndian.AppendUint32(with, in.sum(key, value)))
+	return tx.Bucket([]byte(in)).Put(key, binary.BigEndian.AppendUint32(with, checksum(in, key, value)))
 }
 
 // checkedCursor iterates over a bucket's committed records and verifies their checksums.
 type checkedCursor struct {
 	*bbolt.Cursor
-	in bucket
+	in string
 }
 
-func committedCursor(tx *bbolt.Tx, in bucket) *checkedCursor {
+func committedCursor(tx *bbolt.Tx, in string) *checkedCursor {
 	return &checkedCursor{tx.Bucket([]byte(in)).Cursor(), in}
 }
 
@@ -110,24 +110,23 @@ func (c *checkedCursor) verify(k, v []byte) ([]byte, []byte) {
 	if k == nil {
 		return nil, nil
 	}
-	return k, c.in.value(k, v)
+	return k, verified(c.in, k, v)
 }
 
 func (c *checkedCursor) Seek(key []byte) (k, v []byte) { return c.verify(c.Cursor.Seek(key)) }
 func (c *checkedCursor) Next() (k, v []byte)           { return c.verify(c.Cursor.Next()) }
 func (c *checkedCursor) Prev() (k, v []byte)           { return c.verify(c.Cursor.Prev()) }
-func (c *checkedCursor) First() (k, v []byte)          { return c.verify(c.Cursor.First()) }
 func (c *checkedCursor) Last() (k, v []byte)           { return c.verify(lastRecord(c.Cursor)) }
 
 // guard calls access, which uses the ledger's file, and turns corruption panics into errors.
 // After the first, it returns that error without calling access.
-func (l *Ledger) guard(access func() error) error {
-	if damage := l.Damage(); damage != nil {
+func (d *DB) guard(access func() error) error {
+	if damage := d.Damage(); damage != nil {
 		return damage
 	}
 	err := durable.Intact(access)
 	if errors.Is(err, durable.ErrDamaged) {
-		l.noteDamage(err)
+		d.noteDamage(err)
 	}
 	return err
 }
@@ -140,23 +139,23 @@ type damageState struct {
 
 // Damage returns the first corruption found in the ledger's file, as an error that wraps
 // durable.ErrDamaged, or nil.
-func (l *Ledger) Damage() error {
-	l.damage.mu.Lock()
-	defer l.damage.mu.Unlock()
-	return l.damage.err
+func (d *DB) Damage() error {
+	d.damage.mu.Lock()
+	defer d.damage.mu.Unlock()
+	return d.damage.err
 }
 
 // Damaged returns a channel that is closed when corruption is found. All reads and writes
 // fail from then on.
-func (l *Ledger) Damaged() <-chan struct{} { return l.damage.found }
+func (d *DB) Damaged() <-chan struct{} { return d.damage.found }
 
-func (l *Ledger) noteDamage(err error) {
-	l.damage.mu.Lock()
-	defer l.damage.mu.Unlock()
-	if l.damage.err == nil {
-		l.damage.err = err
-		l.log.Error("this node's copy of the ledger is damaged and is no longer used to answer requests", "file", l.path, "err", err)
-		close(l.damage.found)
+func (d *DB) noteDamage(err error) {
+	d.damage.mu.Lock()
+	defer d.damage.mu.Unlock()
+	if d.damage.err == nil {
+		d.damage.err = err
+		d.log.Error("this node's copy of the ledger is damaged and is no longer used to answer requests", "file", d.path, "err", err)
+		close(d.damage.found)
 	}
 }
 
@@ -170,9 +169,9 @@ const (
 
 // Scrub repeatedly verifies the whole state in small steps until ctx ends or it finds
 // corruption. The aim is to find corruption while other nodes still have intact copies.
-func (l *Ledger) Scrub(ctx context.Context) error {
+func (d *DB) Scrub(ctx context.Context) error {
 	for {
-		if err := l.scrubOnce(ctx, scrubPause); err != nil {
+		if err := d.scrubOnce(ctx, scrubPause); err != nil {
 			return err
 		}
 		if err := pause.For(ctx, scrubBreak); err != nil {
@@ -181,15 +180,20 @@ func (l *Ledger) Scrub(ctx context.Context) error {
 	}
 }
 
+// Verify checks every record once.
+func (d *DB) Verify() error {
+	return d.scrubOnce(context.Background(), func(int64) time.Duration { return 0 })
+}
+
 // scrubOnce verifies the checksums of all records in steps, and sleeps for pauseFor(file size)
 // between steps.
-func (l *Ledger) scrubOnce(ctx context.Context, pauseFor func(size int64) time.Duration) error {
-	for _, in := range buckets {
+func (d *DB) scrubOnce(ctx context.Context, pauseFor func(size int64) time.Duration) error {
+	for _, in := range d.schema.Buckets {
 		for after, more := []byte(nil), true; more; {
 			size := int64(0)
-			err := l.viewFile(func(tx *bbolt.Tx) error {
-				size = tx.Size()
-				after, more = verifyRange(tx, in, after, scrubStep, true)
+			err := d.ViewCommitted(func(tx Tx) error {
+				size = tx.base.Size()
+				after, more = verifyRange(tx.base, in, after, scrubStep, true)
 				return nil
 			})
 			if err != nil {
@@ -213,7 +217,7 @@ func scrubPause(size int64) time.Duration {
 // verifyRange verifies about size bytes of a bucket's records, starting past afterKey. It
 // returns the last key and whether more may follow. With checkLookup, it also looks up each
 // key to detect misplaced records.
-func verifyRange(tx *bbolt.Tx, in bucket, afterKey []byte, size int, checkLookup bool) (last []byte, more bool) {
+func verifyRange(tx *bbolt.Tx, in string, afterKey []byte, size int, checkLookup bool) (last []byte, more bool) {
 	c, search := committedCursor(tx, in), tx.Bucket([]byte(in)).Cursor()
 	k, v := c.Seek(afterKey)
 	if afterKey != nil && bytes.Equal(k, afterKey) {
@@ -226,7 +230,7 @@ func verifyRange(tx *bbolt.Tx, in bucket, afterKey []byte, size int, checkLookup
 			found, _ = search.Seek(k)
 		}
 		if last != nil && bytes.Compare(k, last) <= 0 || !bytes.Equal(found, k) {
-			panic(&Damage{string(in), string(k), "key is out of order"})
+			panic(&Damage{in, string(k), "key is out of order"})
 		}
 		last = k
 		if size -= len(k) + len(v); size < 0 {
@@ -236,8 +240,8 @@ func verifyRange(tx *bbolt.Tx, in bucket, afterKey []byte, size int, checkLookup
 	return nil, false
 }
 
-func verifyAll(ctx context.Context, tx *bbolt.Tx) error {
-	for _, in := range buckets {
+func (d *DB) verifyAll(ctx context.Context, tx *bbolt.Tx) error {
+	for _, in := range d.schema.Buckets {
 		for after, more := []byte(nil), true; more; {
 			if err := ctx.Err(); err != nil {
 				return err
@@ -246,10 +250,4 @@ func verifyAll(ctx context.Context, tx *bbolt.Tx) error {
 		}
 	}
 	return nil
-}
-
-// intactView runs a read transaction on a file that is not yet open as a Ledger. It turns
-// corruption panics into errors.
-func intactView(db *bbolt.DB, read func(*bbolt.Tx) error) error {
-	return durable.Intact(func() error { return db.View(read) })
 }

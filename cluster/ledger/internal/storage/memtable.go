@@ -1,4 +1,4 @@
-package ledger
+package storage
 
 import (
 	"bytes"
@@ -16,7 +16,7 @@ import (
 // the unchanged nodes.
 type memtable struct {
 	version  uint32 // counts the batches
-	trees    map[bucket]*treeNode
+	trees    map[string]*treeNode
 	flushing bool // an earlier version is being stored, so the file may gain its keys
 
 	record []byte // the writes of this version, for the write-ahead log; see replay
@@ -35,7 +35,7 @@ type treeNode struct {
 // edit returns a writable copy of m, which may be nil.
 func (m *memtable) edit() *memtable {
 	if m == nil {
-		return &memtable{version: 1, trees: map[bucket]*treeNode{}}
+		return &memtable{version: 1, trees: map[string]*treeNode{}}
 	}
 	return &memtable{version: m.version + 1, trees: maps.Clone(m.trees), record: make([]byte, 0, 4<<10)}
 }
@@ -43,11 +43,11 @@ func (m *memtable) edit() *memtable {
 // isIn reports whether the file, as tx sees it, has all of m's batches.
 func (m *memtable) isIn(tx *bbolt.Tx) bool {
 	key := []byte(keyApplied)
-	return numberOr0(stored(tx, inMeta, key)) >= numberOr0(untagged(m.trees[inMeta].get(key)))
+	return Number(stored(tx, inMeta, key)) >= Number(untagged(m.trees[inMeta].get(key)))
 }
 
 // tree returns the root for a bucket, or nil. m may be nil.
-func (m *memtable) tree(in bucket) *treeNode {
+func (m *memtable) tree(in string) *treeNode {
 	if m == nil {
 		return nil
 	}
@@ -56,7 +56,7 @@ func (m *memtable) tree(in bucket) *treeNode {
 
 // put writes a value; nil deletes the key. A deleted key that is not in the file leaves no
 // marker, because cursors would have to skip one for every short-lived key.
-func (m *memtable) put(tx *bbolt.Tx, in bucket, key, value []byte) error {
+func (m *memtable) put(tx *bbolt.Tx, in string, key, value []byte) error {
 	if value != nil && (len(key) == 0 || len(key) > bbolt.MaxKeySize) {
 		return errors.New("the key is empty or too long") // the file would reject it too late
 	}
@@ -91,7 +91,7 @@ func (m *memtable) replay(record []byte) error {
 			end := size + int(n)
 			fields[i], record = record[size:end:end], record[end:]
 		}
-		in := bucket(fields[0])
+		in := string(fields[0])
 		m.trees[in] = m.insert(m.trees[in], fields[1], fields[2])
 	}
 	return nil
@@ -110,7 +110,7 @@ func (m *memtable) writeTo(tx *bbolt.Tx, after uint32) error {
 	return nil
 }
 
-func (n *treeNode) writeTo(tx *bbolt.Tx, in bucket, after uint32) error {
+func (n *treeNode) writeTo(tx *bbolt.Tx, in string, after uint32) error {
 	for ; n != nil && n.version > after; n = n.child[1] {
 		err := n.child[0].writeTo(tx, in, after)
 		if err == nil && n.written > after {

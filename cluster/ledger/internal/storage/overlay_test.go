@@ -1,4 +1,4 @@
-package ledger
+package storage
 
 import (
 	"slices"
@@ -11,31 +11,31 @@ import (
 // The two layers read as one, forwards and backwards.
 func TestLayers(t *testing.T) {
 	rapid.Check(t, func(rt *rapid.T) {
-		l := fresh(t)
-		i := cutOff(t, l)
+		d := fresh(t)
+		check(t, d.OpenOverlay(d.path+".overlay", "north", 1))
 		keys := []string{"a", "b", "c", "d", "e", "f"}
 		want := map[string]string{}
-		write := func(st state, name string) {
+		write := func(st Tx, name string) {
 			for range rapid.IntRange(0, 8).Draw(rt, name) {
 				k, v := rapid.SampledFrom(keys).Draw(rt, "key"), rapid.StringN(0, 2, -1).Draw(rt, "value")
 				if rapid.Bool().Draw(rt, "delete") {
 					delete(want, k)
-					if err := st.put(inDocs, []byte(k), nil); err != nil {
+					if err := st.Put(inDocs, []byte(k), nil); err != nil {
 						rt.Fatal(err)
 					}
 					continue
 				}
 				want[k] = v
-				if err := st.put(inDocs, []byte(k), []byte(v)); err != nil {
+				if err := st.Put(inDocs, []byte(k), []byte(v)); err != nil {
 					rt.Fatal(err)
 				}
 			}
 		}
-		l.db.NoSync = true
-		if err := l.db.Update(func(tx *bbolt.Tx) error { write(state{base: tx}, "base"); return nil }); err != nil {
+		d.bolt.NoSync = true
+		if err := d.bolt.Update(func(tx *bbolt.Tx) error { write(Tx{base: tx}, "base"); return nil }); err != nil {
 			rt.Fatal(err)
 		}
-		if err := l.updateOverlay(func(_ *overlay, st state) error { write(st, "over"); return nil }); err != nil {
+		if err := d.UpdateOverlay(func(st Tx) error { write(st, "over"); return nil }); err != nil {
 			rt.Fatal(err)
 		}
 		order := make([]string, 0, len(want))
@@ -43,11 +43,11 @@ func TestLayers(t *testing.T) {
 			order = append(order, k)
 		}
 		slices.Sort(order)
-		if err := i.view(func(st state) error {
+		if err := d.View(func(st Tx) error {
 			var up, down []string
-			c := st.cursor(inDocs)
+			c := st.Cursor(inDocs)
 			for k, v := c.Seek([]byte("a")); k != nil; k, v = c.Next() {
-				if up = append(up, string(k)); string(v) != want[string(k)] || string(st.get(inDocs, k)) != string(v) {
+				if up = append(up, string(k)); string(v) != want[string(k)] || string(st.Get(inDocs, k)) != string(v) {
 					rt.Errorf("%s is %q, want %q", k, v, want[string(k)])
 				}
 			}
@@ -70,7 +70,7 @@ func TestLayers(t *testing.T) {
 		}); err != nil {
 			rt.Fatal(err)
 		}
-		if err := l.CloseTail(); err != nil {
+		if _, err := d.CloseOverlay(); err != nil {
 			rt.Fatal(err)
 		}
 	})

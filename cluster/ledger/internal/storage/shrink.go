@@ -1,4 +1,4 @@
-package ledger
+package storage
 
 import (
 	"bytes"
@@ -15,16 +15,13 @@ import (
 // keys that those commands write. Commands wait only while these keys are copied again and the
 // files are exchanged.
 
-// A file is worth rewriting if at least minUnused bytes and a quarter of it are unused.
-const minUnused = 8 << 20
-
 // shrinkStep is the number of bytes copied per transaction.
 var shrinkStep = 4 << 20 // tests override it
 
 // writtenKeys is a set of keys by bucket. A nil set records nothing.
-type writtenKeys map[bucket]map[string]struct{}
+type writtenKeys map[string]map[string]struct{}
 
-func (w writtenKeys) add(in bucket, key []byte) {
+func (w writtenKeys) add(in string, key []byte) {
 	if w == nil {
 		return
 	}
@@ -34,94 +31,86 @@ func (w writtenKeys) add(in bucket, key []byte) {
 	w[in][string(key)] = struct{}{}
 }
 
-// Usage is the size of the ledger's file, in bytes.
-type Usage struct {
-	Size   int64 `json:"size"`
-	Unused int64 `json:"unused"` // the part of Size in free pages
-}
-
-// Wasteful reports whether Shrink would return enough space to be worth its cost.
-func (u Usage) Wasteful() bool { return u.Unused >= max(minUnused, u.Size/4) }
-
-// Usage returns the size of the ledger's file.
-func (l *Ledger) Usage() (u Usage, err error) {
-	err = l.viewFile(func(tx *bbolt.Tx) error {
-		u = Usage{Size: tx.Size(), Unused: int64(tx.DB().Stats().FreeAlloc)}
+// Usage returns the size of the file and of its free pages, in bytes.
+func (d *DB) Usage() (size, unused int64, err error) {
+	err = d.ViewCommitted(func(tx Tx) error {
+		size, unused = tx.base.Size(), int64(d.bolt.Stats().FreeAlloc)
 		return nil
 	})
-	return u, err
+	return size, unused, err
 }
 
 // Shrink rewrites the ledger's file without its free pages. The state does not change, and
 // after a crash either the old or the new file is in place. Shrink fails if the disk has no
 // space for the new file, or if a snapshot is restored meanwhile.
-func (l *Ledger) Shrink(ctx context.Context) error {
-	if err := l.shrink(ctx, func() {}); err != nil {
+func (d *DB) Shrink(ctx context.Context) error {
+	if err := d.shrink(ctx, func() {}); err != nil {
 		return fmt.Errorf("cannot shrink the ledger file: %w", err)
 	}
 	return nil
 }
 
 // shrink implements Shrink. The callback, between, runs after each step of the copy.
-func (l *Ledger) shrink(ctx context.Context, between func()) error {
-	u, err := l.Usage()
+func (d *DB) shrink(ctx context.Context, between func()) error {
+	size, unused, err := d.Usage()
 	if err == nil {
-		err = l.checkSpace(u.Size - u.Unused)
+		err = d.checkSpace(size - unused)
 	}
 	if err != nil {
 		return err
 	}
-	source, err := l.trackWrites()
+	source, err := d.trackWrites()
 	if err != nil {
 		return err
 	}
 	defer func() {
-		l.applying.Lock()
-		defer l.applying.Unlock()
-		l.written = nil
+		d.applying.Lock()
+		defer d.applying.Unlock()
+		d.written = nil
 	}()
-	temp := l.path + copyInfix + "shrunk" // Open removes it after a crash
+	temp := d.path + copyInfix + "shrunk" // Open removes it after a crash
 	defer os.Remove(temp)
-	dst, err := openFile(temp)
+	dst, err := d.schema.openFile(temp)
 	if err != nil {
 		return err
 	}
 	defer dst.Close() // a second Close does nothing
-	for _, in := range buckets {
+	for _, in := range d.schema.Buckets {
 		for from := []byte{}; from != nil; between() {
 			if err := ctx.Err(); err != nil {
 				return err
 			}
-			if from, err = l.copyRange(dst, in, from); err != nil {
+			if from, err = d.copyRange(dst, in, from); err != nil {
 				return err
 			}
 		}
 	}
-	return l.replaceFile(source, dst)
+	return d.replaceFile(source, dst)
 }
 
 // trackWrites starts recording the keys that commands write, and returns the current database.
-func (l *Ledger) trackWrites() (*bbolt.DB, error) {
-	l.applying.Lock()
-	defer l.applying.Unlock()
-	if l.written != nil {
+func (d *DB) trackWrites() (*bbolt.DB, error) {
+	d.applying.Lock()
+	defer d.applying.Unlock()
+	if d.written != nil {
 		return nil, errors.New("the file is already being rewritten")
 	}
-	l.written = writtenKeys{}
-	l.file.RLock()
-	defer l.file.RUnlock()
-	return l.db, nil
+	d.written = writtenKeys{}
+	d.file.RLock()
+	defer d.file.RUnlock()
+	return d.bolt, nil
 }
 
 // copyRange copies about shrinkStep bytes of a bucket to dst, starting at the key from. It
 // returns the key at which to continue, or nil at the end of the bucket.
-func (l *Ledger) copyRange(dst *bbolt.DB, in bucket, from []byte) (next []byte, err error) {
-	var records []write
-	err = l.viewCommitted(func(st state) error {
-		c, size := st.cursor(in), 0
+func (d *DB) copyRange(dst *bbolt.DB, in string, from []byte) (next []byte, err error) {
+	type record struct{ key, value []byte }
+	var records []record
+	err = d.ViewCommitted(func(st Tx) error {
+		c, size := st.Cursor(in), 0
 		k, v := c.Seek(from)
 		for ; k != nil && size < shrinkStep; k, v = c.Next() {
-			records, size = append(records, write{in, bytes.Clone(k), bytes.Clone(v)}), size+len(k)+len(v)
+			records, size = append(records, record{bytes.Clone(k), bytes.Clone(v)}), size+len(k)+len(v)
 		}
 		next = bytes.Clone(k)
 		return nil
@@ -142,17 +131,17 @@ func (l *Ledger) copyRange(dst *bbolt.DB, in bucket, from []byte) (next []byte, 
 
 // replaceFile copies the keys written since trackWrites from source to dst, closes both
 // databases and makes dst the ledger's file.
-func (l *Ledger) replaceFile(source, dst *bbolt.DB) error {
-	l.applying.Lock()
-	defer l.applying.Unlock()
-	err := l.viewCommitted(func(from state) error {
+func (d *DB) replaceFile(source, dst *bbolt.DB) error {
+	d.applying.Lock()
+	defer d.applying.Unlock()
+	err := d.ViewCommitted(func(from Tx) error {
 		if from.base.DB() != source {
 			return errors.New("a snapshot has replaced the file meanwhile")
 		}
 		return dst.Update(func(to *bbolt.Tx) error {
-			for in, keys := range l.written {
+			for in, keys := range d.written {
 				for key := range keys {
-					if err := store(to, in, []byte(key), from.get(in, []byte(key))); err != nil {
+					if err := store(to, in, []byte(key), from.Get(in, []byte(key))); err != nil {
 						return err
 					}
 				}
@@ -164,10 +153,5 @@ func (l *Ledger) replaceFile(source, dst *bbolt.DB) error {
 	if err = errors.Join(err, dst.Close()); err != nil {
 		return err
 	}
-	l.file.Lock()
-	defer l.file.Unlock()
-	if l.db == nil {
-		return ErrClosed
-	}
-	return l.install(temp)
+	return d.install(temp)
 }

@@ -1,4 +1,4 @@
-package ledger
+package storage
 
 import (
 	"encoding/binary"
@@ -8,11 +8,83 @@ import (
 	"io"
 	"io/fs"
 	"os"
+	"runtime"
+	"strings"
+	"time"
 
 	"go.etcd.io/bbolt"
+	bolterrors "go.etcd.io/bbolt/errors"
 
 	"github.com/faxmesh/faxmesh/cluster/durable"
 )
+
+// lockWait is how long Open waits for another process to unlock the file.
+const lockWait = 2 * time.Second
+
+// initialMapSize is the address space reserved for the file. Growing beyond it makes a
+// command wait for open read transactions.
+var initialMapSize = 1 << 30 // tests override it
+
+// create builds an empty ledger in a temporary file and renames it to path, so that a power
+// failure cannot leave a partial file there.
+func (s Schema) create(path string) error {
+	temp := path + ".new"
+	if err := os.Remove(temp); err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return err
+	}
+	db, err := s.openFile(temp)
+	if err != nil {
+		return err
+	}
+	return errors.Join(db.Close(), durable.Rename(temp, path))
+}
+
+// openFile opens a bbolt file and creates missing buckets.
+func (s Schema) openFile(path string) (db *bbolt.DB, err error) {
+	options := bbolt.Options{Timeout: lockWait, FreelistType: bbolt.FreelistMapType, InitialMmapSize: initialMapSize}
+	if runtime.GOOS == "windows" {
+		options.InitialMmapSize = 0 // on Windows the file would grow to the size of the map
+	}
+	if err := precheckFile(path); err != nil {
+		return nil, err
+	}
+	err = durable.Intact(func() (err error) {
+		if db, err = openBolt(path, options); err != nil {
+			return explainOpen(err)
+		}
+		return File{db}.Update(s.Prepare)
+	})
+	if err != nil && db != nil {
+		return nil, errors.Join(err, db.Close())
+	}
+	return db, err
+}
+
+// explainOpen wraps an error from bbolt.Open to say whether the file is locked or damaged.
+func explainOpen(err error) error {
+	switch {
+	case errors.Is(err, bolterrors.ErrTimeout):
+		return fmt.Errorf("the ledger file is locked by another process: %w", err)
+	case errors.Is(err, bolterrors.ErrInvalid), errors.Is(err, bolterrors.ErrChecksum), errors.Is(err, bolterrors.ErrVersionMismatch),
+		strings.Contains(err.Error(), "file size too small"): // bbolt has no sentinel for this error
+		return fmt.Errorf("%w: %w", durable.ErrDamaged, err)
+	}
+	return err
+}
+
+// File is a database file that nothing else uses, and whose write-ahead log is ignored.
+type File struct{ Bolt *bbolt.DB }
+
+// View runs read in a read transaction.
+func (f File) View(read func(Tx) error) error { return intact(f.Bolt.View, read) }
+
+// Update runs change in a write transaction. An error rolls back.
+func (f File) Update(change func(Tx) error) error { return intact(f.Bolt.Update, change) }
+
+// intact runs fn in a transaction, and turns corruption panics into errors.
+func intact(transact func(func(*bbolt.Tx) error) error, fn func(Tx) error) error {
+	return durable.Intact(func() error { return transact(func(tx *bbolt.Tx) error { return fn(Tx{base: tx}) }) })
+}
 
 // bbolt writes its freelist with every transaction. During a state copy the freelist grows
 // with each command, and writing it grows the file further. The file never shrinks, so the
@@ -25,8 +97,8 @@ import (
 const maxFreelist = 4096
 
 // setFreelistSync decides whether the current transaction saves bbolt's list of free pages.
-func (l *Ledger) setFreelistSync() {
-	l.db.NoFreelistSync = l.copying.Load() > 0 || l.db.Stats().FreePageN > max(maxFreelist, int(l.walLimit/8))
+func (d *DB) setFreelistSync() {
+	d.bolt.NoFreelistSync = d.copying.Load() > 0 || d.bolt.Stats().FreePageN > max(maxFreelist, int(d.walLimit/8))
 }
 
 // writeFreelist saves bbolt's list of free pages if the last transaction did not. This
@@ -128,50 +200,4 @@ func newestMeta(f io.ReaderAt) (newest metaPage, ok bool) {
 		}
 	}
 	return newest, ok
-}
-
-// Probe writes and syncs a small file next to the ledger. It tests the disk without taking
-// any of the ledger's locks.
-func (l *Ledger) Probe() error {
-	path := l.path + ".probe"
-	f, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o600)
-	if err != nil {
-		return err
-	}
-	_, err = f.WriteString("the disk answers\n")
-	return errors.Join(err, f.Sync(), f.Close(), os.Remove(path))
-}
-
-// earlierWatchers is the bucket in which the first release indexes rights. That release
-// recreates the bucket if it is missing, and does not update the newer indexes. If the
-// bucket exists, the newer indexes are therefore stale.
-const earlierWatchers = "watchers"
-
-// newerIndexes lists the indexes unknown to the first release and the functions that build
-// them. The functions see the file without its write-ahead log, which the first release never leaves.
-var newerIndexes = [...]struct {
-	in   bucket
-	fill func(*bbolt.Tx) error
-}{{inHolders, buildRightsIndex}, {inVisitorIndex, buildVisitorIndex}}
-
-// staleIndexes deletes outdated index buckets. It returns functions that rebuild the
-// missing indexes; call them after all buckets exist.
-func staleIndexes(tx *bbolt.Tx) (fill []func(*bbolt.Tx) error, err error) {
-	if tx.Bucket([]byte(inAccounts)) == nil {
-		return nil, nil // new file
-	}
-	earlier := tx.Bucket([]byte(earlierWatchers)) != nil
-	if earlier {
-		err = tx.DeleteBucket([]byte(earlierWatchers))
-	}
-	for _, index := range newerIndexes {
-		there := tx.Bucket([]byte(index.in)) != nil
-		if there && earlier {
-			err = errors.Join(err, tx.DeleteBucket([]byte(index.in)))
-		}
-		if !there || earlier {
-			fill = append(fill, index.fill)
-		}
-	}
-	return fill, err
 }

@@ -1,4 +1,4 @@
-package ledger
+package storage
 
 import (
 	"maps"
@@ -12,8 +12,9 @@ import (
 // The file, the memtable and an island's changes read as one sorted map, whichever way a cursor
 // turns. A published memtable never changes.
 func TestMemtableAgainstMap(t *testing.T) {
-	l := fresh(t)
-	cutOff(t, l)
+	d := fresh(t)
+	check(t, d.OpenOverlay(d.path+".overlay", "north", 1))
+	defer d.CloseOverlay()
 	key := rapid.StringOfN(rapid.SampledFrom([]rune("abcd")), 1, 2, -1)
 	rapid.Check(t, func(rt *rapid.T) {
 		begin := func(db *bbolt.DB) *bbolt.Tx {
@@ -23,15 +24,15 @@ func TestMemtableAgainstMap(t *testing.T) {
 			}
 			return tx
 		}
-		st, over := state{base: begin(l.db)}, begin(l.overlay.db)
+		st, over := Tx{base: begin(d.bolt)}, begin(d.overlay.bolt)
 		defer st.base.Rollback()
 		defer over.Rollback()
-		var states []state
+		var states []Tx
 		var wants []map[string]string
 		want := map[string]string{}
 		for layer := range 5 {
 			if layer == 4 {
-				st = st.with(over)
+				st.over = &overlayTx{over, d.overlay}
 			} else if layer > 0 {
 				st.recent = st.recent.edit()
 			}
@@ -41,7 +42,7 @@ func TestMemtableAgainstMap(t *testing.T) {
 					want[k] = rapid.StringN(0, 2, -1).Draw(rt, "value")
 					value = []byte(want[k])
 				}
-				if err := st.put(inDocs, []byte(k), value); err != nil {
+				if err := st.Put(inDocs, []byte(k), value); err != nil {
 					rt.Fatal(err)
 				}
 			}
@@ -49,7 +50,7 @@ func TestMemtableAgainstMap(t *testing.T) {
 		}
 		for i, st := range states {
 			order := slices.Sorted(maps.Keys(wants[i]))
-			c, at := st.cursor(inDocs), -1
+			c, at := st.Cursor(inDocs), -1
 			for range 30 {
 				var k, v []byte
 				switch move := rapid.IntRange(0, 7).Draw(rt, "move"); {
@@ -59,7 +60,7 @@ func TestMemtableAgainstMap(t *testing.T) {
 				case move == 1 || at < 0 || at == len(order):
 					from := key.Draw(rt, "from")
 					at, _ = slices.BinarySearch(order, from)
-					if value, ok := wants[i][from]; st.has(inDocs, from) != ok || string(st.get(inDocs, []byte(from))) != value {
+					if value, ok := wants[i][from]; (st.Get(inDocs, []byte(from)) != nil) != ok || string(st.Get(inDocs, []byte(from))) != value {
 						rt.Fatalf("layer %d: wrong value for %q", i, from)
 					}
 					if k, v = c.Seek([]byte(from)); move%2 == 0 {

@@ -131,11 +131,9 @@ func (l *Ledger) WholeActivity() iter.Seq2[fax.Activity, error] {
 // ActivityEnd returns the number and chain hash (64 hex digits) of the last activity entry,
 // or 0 and activity.Start if there is none.
 func (l *Ledger) ActivityEnd() (seq uint64, chain string, err error) {
-	err = l.view(func(st state) error {
-		d := newDraft(st, 0)
+	err = inspect(l.view, func(d *draft) {
 		head := d.activityHead()
 		seq, chain = head.seq, hex.EncodeToString(head.chain[:])
-		return d.fault
 	})
 	return seq, chain, err
 }

@@ -221,8 +221,7 @@ const maxResends = 16
 // AnswersTo returns the answers to a job, except junk. They include the answers to the jobs that it
 // resends to the same number, because the recipient has pages with either code.
 func (l *Ledger) AnswersTo(id string) (answers []fax.Answer, err error) {
-	err = l.view(func(st state) error {
-		d := newDraft(st, 0)
+	err = inspect(l.view, func(d *draft) {
 		job := load[jobRecord](d, inJobs, id)
 		for j, n := job, 0; j != nil && n <= maxResends && j.Called() == job.Called() && j.owner().is(job.owner()); n++ {
 			for _, f := range d.answersTo(j) {
@@ -232,7 +231,6 @@ func (l *Ledger) AnswersTo(id string) (answers []fax.Answer, err error) {
 			}
 			j = load[jobRecord](d, inJobs, j.ResendOf)
 		}
-		return d.fault
 	})
 	return answers, err
 }
@@ -240,11 +238,10 @@ func (l *Ledger) AnswersTo(id string) (answers []fax.Answer, err error) {
 // Answered returns the jobs that a received fax answers. If one active account owns them all,
 // sender is its name.
 func (l *Ledger) Answered(id string) (answers []fax.Answer, sender string, err error) {
-	err = l.view(func(st state) error {
-		d := newDraft(st, 0)
+	err = inspect(l.view, func(d *draft) {
 		f := load[receivedRecord](d, inReceived, id)
 		if f == nil {
-			return d.fault
+			return
 		}
 		jobs := d.jobsAnswered(f)
 		for _, j := range jobs {
@@ -253,7 +250,6 @@ func (l *Ledger) Answered(id string) (answers []fax.Answer, sender string, err e
 		if len(jobs) > 0 && d.activeOwner(jobs[0]) != nil && !slices.ContainsFunc(jobs, func(j *jobRecord) bool { return !j.owner().is(jobs[0].owner()) }) {
 			sender = jobs[0].Owner
 		}
-		return d.fault
 	})
 	return answers, sender, err
 }

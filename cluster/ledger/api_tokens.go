@@ -179,14 +179,12 @@ func (l *Ledger) APIToken(hash string) (t fax.APIToken, err error) {
 
 // APITokens returns an account's tokens, sorted by name.
 func (l *Ledger) APITokens(account string) (tokens []fax.APIToken, err error) {
-	err = l.view(func(st state) error {
-		d := newDraft(st, 0)
+	err = inspect(l.view, func(d *draft) {
 		for _, hash := range d.apiTokens(d.owner(account)) {
 			if r := load[apiTokenRecord](d, inAPITokens, hash); r != nil {
 				tokens = append(tokens, r.Token)
 			}
 		}
-		return d.fault
 	})
 	return tokens, err
 }

@@ -195,12 +195,10 @@ func (c Once) key(seq uint64) string { return c.Node + "\x00" + number64(seq) }
 // RunOf returns a counter that increases with each start of a node, or 0 if none of its
 // commands was applied. See [Once].
 func (l *Ledger) RunOf(node string) (run uint64, err error) {
-	err = l.viewCommitted(func(st state) error {
-		d := newDraft(st, 0)
+	err = inspect(l.viewCommitted, func(d *draft) {
 		if p := load[proposer](d, inProposers, node); p != nil {
 			run = p.Run
 		}
-		return d.fault
 	})
 	return run, err
 }

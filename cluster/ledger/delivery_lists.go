@@ -49,14 +49,12 @@ func (l *Ledger) Deliveries(node string, limit int) (found []Delivery, err error
 // IslandEvents returns the events that this node raised without quorum and that are still to be
 // delivered to destinations, such as webhooks. limit applies as in [Ledger.Deliveries].
 func (l *Ledger) IslandEvents(limit int) (found []Delivery, err error) {
-	err = l.view(func(st state) error {
-		d := newDraft(st, 0)
+	err = inspect(l.view, func(d *draft) {
 		for _, r := range d.activeDestinations() {
 			for _, one := range d.readFrom(deliveriesOf(r.Name), afterTests|onIsland, limit) {
 				found = append(found, r.address(one))
 			}
 		}
-		return d.fault
 	})
 	return found, err
 }
@@ -136,10 +134,9 @@ func (l *Ledger) DeliveriesTo(destination string, limit int) (found []fax.Delive
 // ones, then pending ones, then the rest, newest first within each group. If a receiver has
 // more than limit pending matches, only the oldest are considered.
 func (l *Ledger) FindDeliveries(filter fax.DeliveryFilter, limit int) (found []fax.Delivery, err error) {
-	err = l.view(func(st state) error {
-		d := newDraft(st, 0)
+	err = inspect(l.view, func(d *draft) {
 		read := func(in bucket, prefix string, most int) {
-			c := st.cursor(in)
+			c := d.state.cursor(in)
 			for k, v := c.Seek([]byte(prefix)); k != nil && hasPrefix(k, prefix) && most != 0; k, v = c.Next() {
 				if !bytes.Contains(v, []byte(filter.Fax)) { // avoids decoding
 					continue
@@ -160,7 +157,6 @@ func (l *Ledger) FindDeliveries(filter fax.DeliveryFilter, limit int) (found []f
 			}
 			found = append(found, slices.DeleteFunc(d.unmergedPrints(), func(e fax.Delivery) bool { return !filter.Matches(e) })...)
 		}
-		return d.fault
 	})
 	rank := map[fax.DeliveryState]int{fax.DeliveryFailed: 2, fax.DeliveryPending: 1}
 	slices.SortStableFunc(found, func(a, b fax.Delivery) int {

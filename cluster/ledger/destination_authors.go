@@ -37,15 +37,13 @@ func (d *draft) activeDestinations() []destinationRecord {
 // OrphanedDestinations returns the suspended destinations, such as webhooks: those whose account is
 // disabled, removed or no longer an administrator.
 func (l *Ledger) OrphanedDestinations() (orphans []fax.Destination, err error) {
-	err = l.view(func(st state) error {
-		d := newDraft(st, 0)
+	err = inspect(l.view, func(d *draft) {
 		for _, r := range all[destinationRecord](d, inDestinations) {
 			if d.suspended(r) {
 				r.By = r.author()
 				orphans = append(orphans, r.Destination)
 			}
 		}
-		return d.fault
 	})
 	return orphans, err
 }

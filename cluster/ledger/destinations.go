@@ -198,13 +198,11 @@ func deliveryKey(destination string, n uint64) string { return deliveriesOf(dest
 
 // Destinations returns all destinations, sorted by name.
 func (l *Ledger) Destinations() (found []fax.Destination, err error) {
-	err = l.view(func(st state) error {
-		d := newDraft(st, 0)
+	err = inspect(l.view, func(d *draft) {
 		for _, r := range all[destinationRecord](d, inDestinations) {
 			r.Waiting, r.Suspended = d.size(inDeliveries, deliveriesOf(r.Name)), d.suspended(r)
 			found = append(found, r.Destination)
 		}
-		return d.fault
 	})
 	return found, err
 }

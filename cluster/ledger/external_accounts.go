@@ -310,12 +310,10 @@ func (l *Ledger) ExternalAccount(source, id string) (a fax.Account, err error) {
 // ExternalGroups returns the provider's groups that a person was in at the last update of the
 // account's memberships, or nil if the person has no account.
 func (l *Ledger) ExternalGroups(source, id string) (groups []string, err error) {
-	err = l.view(func(st state) error {
-		d := newDraft(st, 0)
+	err = inspect(l.view, func(d *draft) {
 		if r := d.externalAccount(source, id); r != nil {
 			groups = r.Sync.MemberOf
 		}
-		return d.fault
 	})
 	return groups, err
 }

@@ -72,19 +72,13 @@ func (d *draft) externalPerson(source, id string) ExternalPerson {
 // ExternalPerson returns the data about the person with the given id at the identity provider
 // named by source. It is zero for an unknown person.
 func (l *Ledger) ExternalPerson(source, id string) (p ExternalPerson, err error) {
-	err = l.view(func(st state) error {
-		d := newDraft(st, 0)
-		p = d.externalPerson(source, id)
-		return d.fault
-	})
-	return p, err
+	return query(l.view, func(d *draft) ExternalPerson { return d.externalPerson(source, id) })
 }
 
 // ExternalPeople returns, by ID, the people from source who have an account or readings.
 func (l *Ledger) ExternalPeople(source string) (people map[string]ExternalPerson, err error) {
 	people = map[string]ExternalPerson{}
-	err = l.view(func(st state) error {
-		d := newDraft(st, 0)
+	err = inspect(l.view, func(d *draft) {
 		for _, prefix := range []string{externalKey(source, ""), readingsKey(source, "")} {
 			for _, key := range d.keys(inExternal, prefix) {
 				id := key[len(prefix):]
@@ -93,7 +87,6 @@ func (l *Ledger) ExternalPeople(source string) (people map[string]ExternalPerson
 				}
 			}
 		}
-		return d.fault
 	})
 	return people, err
 }
@@ -136,8 +129,7 @@ func (d *draft) noteSkipped(r *accountRecord, g fax.Grants) {
 
 // SkippedMembers returns the enabled external accounts that lack a granted membership.
 func (l *Ledger) SkippedMembers() (skipped []SkippedMember, err error) {
-	err = l.view(func(st state) error {
-		d := newDraft(st, 0)
+	err = inspect(l.view, func(d *draft) {
 		for _, key := range d.keys(inExternal, skippedPrefix) {
 			s := cmp.Or(load[SkippedMember](d, inExternal, key), &SkippedMember{})
 			r := load[accountRecord](d, inAccounts, fax.Fold(s.Account))
@@ -148,7 +140,6 @@ func (l *Ledger) SkippedMembers() (skipped []SkippedMember, err error) {
 				skipped = append(skipped, *s)
 			}
 		}
-		return d.fault
 	})
 	return skipped, err
 }

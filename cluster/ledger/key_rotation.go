@@ -107,12 +107,7 @@ func (d *draft) requestRotation() {
 
 // Ring returns the gossip keyring.
 func (l *Ledger) Ring() (r Ring, err error) {
-	err = l.view(func(st state) error {
-		d := newDraft(st, 0)
-		r = d.ring()
-		return d.fault
-	})
-	return r, err
+	return query(l.view, (*draft).ring)
 }
 
 // Limits on Trust.
@@ -233,10 +228,5 @@ func (d *draft) voidTrust(at fax.Millis) {
 
 // Trust returns the valid versions of the session key and CA.
 func (l *Ledger) Trust() (t Trust, err error) {
-	err = l.view(func(st state) error {
-		d := newDraft(st, 0)
-		t = d.trust()
-		return d.fault
-	})
-	return t, err
+	return query(l.view, (*draft).trust)
 }

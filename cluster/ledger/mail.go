@@ -121,25 +121,20 @@ func (j *jobRecord) mailedAs() (messageID string, byMail bool) {
 // names a multi-recipient fax, it returns the first job. The job is zero if it has been
 // deleted.
 func (l *Ledger) JobForMail(id string) (j fax.Job, messageID string, err error) {
-	err = l.view(func(st state) error {
-		d := newDraft(st, 0)
+	err = inspect(l.view, func(d *draft) {
 		if r := cmp.Or(load[jobRecord](d, inJobs, id), load[jobRecord](d, inJobs, fax.JobID(id, 0))); r != nil {
 			j = r.Job
 			messageID, _ = r.mailedAs()
 		}
-		return d.fault
 	})
 	return j, messageID, err
 }
 
 // MailAccount returns the mail settings of an account. Their Address is "" if it has none.
 func (l *Ledger) MailAccount(name string) (m fax.MailAccount, err error) {
-	err = l.view(func(st state) error {
-		d := newDraft(st, 0)
-		m = *cmp.Or(load[fax.MailAccount](d, inMailAccounts, fax.Fold(name)), &fax.MailAccount{Account: name})
-		return d.fault
+	return query(l.view, func(d *draft) fax.MailAccount {
+		return *cmp.Or(load[fax.MailAccount](d, inMailAccounts, fax.Fold(name)), &fax.MailAccount{Account: name})
 	})
-	return m, err
 }
 
 // MailAccounts returns the mail settings of all accounts that have some, sorted by name.

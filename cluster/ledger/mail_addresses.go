@@ -87,11 +87,9 @@ func (d *draft) removeAddressesFromRules(leaver *accountRecord) {
 
 // LeaversAddress reports whether a mail address belongs to a disabled account and to no enabled one.
 func (l *Ledger) LeaversAddress(address string) (left bool, err error) {
-	err = l.view(func(st state) error {
-		d := newDraft(st, 0)
+	err = inspect(l.view, func(d *draft) {
 		accounts := d.accountsWith(address)
 		left = len(accounts) > 0 && !slices.ContainsFunc(accounts, func(r *accountRecord) bool { return !r.Account.Disabled() })
-		return d.fault
 	})
 	return left, err
 }

@@ -60,12 +60,7 @@ func (d *draft) setPassword(r *accountRecord, hash string, mustChange bool, at f
 
 // PasswordRules returns the password policy.
 func (l *Ledger) PasswordRules() (r fax.PasswordRules, err error) {
-	err = l.view(func(st state) error {
-		d := newDraft(st, 0)
-		r = d.passwordRules()
-		return d.fault
-	})
-	return r, err
+	return query(l.view, (*draft).passwordRules)
 }
 
 // PreviousPasswords returns the hashes (PHC strings) of an account's current password and

@@ -54,11 +54,9 @@ func (d *draft) readingProgress() (p fax.ReadingProgress) {
 
 // Readers returns the nodes that read text and bar codes, and those that read only bar codes.
 func (l *Ledger) Readers() (ocr, codes []string, err error) {
-	err = l.view(func(st state) error {
-		d := newDraft(st, 0)
+	err = inspect(l.view, func(d *draft) {
 		p := d.readingProgress()
 		ocr, codes = p.OCRNodes, p.CodeNodes
-		return d.fault
 	})
 	return ocr, codes, err
 }
@@ -66,14 +64,12 @@ func (l *Ledger) Readers() (ocr, codes []string, err error) {
 // ReadingOf returns the stored reading of a received fax or job, which is nil if there is none, and
 // whether the fax is in the reading queue. A queued fax may have a reading of its bar codes.
 func (l *Ledger) ReadingOf(id string) (reading *fax.Document, queued bool, err error) {
-	err = l.view(func(st state) error {
-		d := newDraft(st, 0)
+	err = inspect(l.view, func(d *draft) {
 		if f := load[receivedRecord](d, inReceived, id); f != nil {
 			reading, queued = f.Reading, d.unread(id, true) != nil
 		} else if j := load[jobRecord](d, inJobs, id); j != nil {
 			reading, queued = j.Reading, d.unread(id, false) != nil
 		}
-		return d.fault
 	})
 	return reading, queued, err
 }
@@ -142,19 +138,16 @@ func (c ReadExisting) apply(d *draft) (*fax.Job, error) {
 
 // BackfillDue reports whether a pass over the existing faxes has more batches, and room for one.
 func (l *Ledger) BackfillDue() (due bool, err error) {
-	err = l.view(func(st state) error {
-		d := newDraft(st, 0)
+	err = inspect(l.view, func(d *draft) {
 		b := load[backfillRecord](d, inMeta, keyBackfill)
 		due = b != nil && !b.Ended && d.size(inUnread, string(LaneExisting)) < backfillBatch
-		return d.fault
 	})
 	return due, err
 }
 
 // ReadingProgress returns the state of the reading queue.
 func (l *Ledger) ReadingProgress() (p fax.ReadingProgress, err error) {
-	err = l.view(func(st state) error {
-		d := newDraft(st, 0)
+	err = inspect(l.view, func(d *draft) {
 		p = d.readingProgress()
 		p.Pending = d.size(inUnread, string(LaneRouting)) + d.size(inUnread, string(LaneNew))
 		if b := load[backfillRecord](d, inMeta, keyBackfill); b != nil {
@@ -164,7 +157,6 @@ func (l *Ledger) ReadingProgress() (p fax.ReadingProgress, err error) {
 			}
 			p.Running, p.Done = !b.Ended || queued > 0, max(b.Examined-queued, 0)
 		}
-		return d.fault
 	})
 	return p, err
 }

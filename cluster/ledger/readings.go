@@ -211,15 +211,13 @@ var awaitingOwner = owner{Name: "\x03awaiting"}
 
 // AwaitingRouting returns the received faxes whose routing waits for their reading.
 func (l *Ledger) AwaitingRouting() (faxes []fax.ReceivedFax, err error) {
-	err = l.view(func(st state) error {
-		d := newDraft(st, 0)
+	err = inspect(l.view, func(d *draft) {
 		for _, key := range d.keys(inDrawers, drawerPrefix(awaitingOwner)) {
 			_, at := splitKey(key)
 			if f := load[receivedRecord](d, inReceived, at.ID); f != nil {
 				faxes = append(faxes, f.ReceivedFax)
 			}
 		}
-		return d.fault
 	})
 	return faxes, err
 }

@@ -141,10 +141,5 @@ func (c Rebuild) settle(d *draft, old *jobRecord) {
 // Unsettled reports whether c must be applied again, because restored jobs remain to be
 // held or requeued.
 func (l *Ledger) Unsettled(c Rebuild) (left bool, err error) {
-	err = l.view(func(st state) error {
-		d := newDraft(st, 0)
-		left = len(c.jobs(d)) > 0
-		return d.fault
-	})
-	return left, err
+	return query(l.view, func(d *draft) bool { return len(c.jobs(d)) > 0 })
 }

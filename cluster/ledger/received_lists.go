@@ -17,13 +17,11 @@ func (l *Ledger) Departments() (departments []fax.Department, err error) {
 
 // Memberships returns the departments that an account belongs to.
 func (l *Ledger) Memberships(account string) (in []fax.Membership, err error) {
-	err = l.view(func(st state) error {
-		d := newDraft(st, 0)
+	err = inspect(l.view, func(d *draft) {
 		o := d.owner(account)
 		for _, r := range d.departmentsOf(o) {
 			in = append(in, fax.Membership{Department: r.Department.Name, Supervisor: r.People[r.indexOf(o)].Supervisor})
 		}
-		return d.fault
 	})
 	return in, err
 }

@@ -161,8 +161,7 @@ func (c Purge) apply(d *draft) (*fax.Job, error) {
 // RetentionRules returns the cluster's retention rule, if any, and then the departments' rules
 // sorted by name.
 func (l *Ledger) RetentionRules() (rules []fax.RetentionRule, err error) {
-	err = l.view(func(st state) error {
-		d := newDraft(st, 0)
+	err = inspect(l.view, func(d *draft) {
 		for _, r := range all[retentionRecord](d, inRetention) {
 			if r.Born != 0 {
 				current := load[departmentRecord](d, inDepartments, fax.Fold(r.Rule.Department))
@@ -170,7 +169,6 @@ func (l *Ledger) RetentionRules() (rules []fax.RetentionRule, err error) {
 			}
 			rules = append(rules, r.Rule)
 		}
-		return d.fault
 	})
 	return rules, err
 }

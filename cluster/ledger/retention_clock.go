@@ -52,10 +52,5 @@ func (c RetentionClock) Trusts(now fax.Millis) bool {
 // RetentionClock returns whether any retention rule can expire faxes, and the time of the last
 // purge or rule change.
 func (l *Ledger) RetentionClock() (c RetentionClock, err error) {
-	err = l.view(func(st state) error {
-		d := newDraft(st, 0)
-		c = RetentionClock{d.periods().shortest() > 0, d.retentionClock()}
-		return d.fault
-	})
-	return c, err
+	return query(l.view, func(d *draft) RetentionClock { return RetentionClock{d.periods().shortest() > 0, d.retentionClock()} })
 }

@@ -77,8 +77,7 @@ func (l *Ledger) RoutingRules() (rules []fax.RoutingRule, err error) {
 // disabled or removed account, keyed by that account: the rule's author, or else its ForwardAs.
 func (l *Ledger) OrphanedRules() (map[string][]string, error) {
 	orphans := map[string][]string{}
-	err := l.view(func(st state) error {
-		d := newDraft(st, 0)
+	err := inspect(l.view, func(d *draft) {
 		hasLeft := d.attendance().absent
 		for _, r := range all[routingRecord](d, inRouting) {
 			switch {
@@ -89,7 +88,6 @@ func (l *Ledger) OrphanedRules() (map[string][]string, error) {
 				orphans[r.ForwardAs] = append(orphans[r.ForwardAs], r.Name)
 			}
 		}
-		return d.fault
 	})
 	return orphans, err
 }

@@ -178,10 +178,5 @@ func (l *Ledger) Seat(account, id string) (Seat, error) {
 // ended. Nodes of the first release recheck their sessions when it changes, so newer nodes
 // must still maintain it.
 func (l *Ledger) Voidings() (n uint64, err error) {
-	err = l.view(func(st state) error {
-		d := newDraft(st, 0)
-		n = d.number(inMeta, keyVoidings)
-		return d.fault
-	})
-	return n, err
+	return query(l.view, func(d *draft) uint64 { return d.number(inMeta, keyVoidings) })
 }

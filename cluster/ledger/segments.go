@@ -186,12 +186,7 @@ func (c ExpireActivity) apply(d *draft) (*fax.Job, error) {
 
 // ExpiresActivity reports whether c would delete a segment.
 func (l *Ledger) ExpiresActivity(c ExpireActivity) (expires bool, err error) {
-	err = l.view(func(st state) error {
-		d := newDraft(st, 0)
-		expires = len(c.due(d)) > 0
-		return d.fault
-	})
-	return expires, err
+	return query(l.view, func(d *draft) bool { return len(c.due(d)) > 0 })
 }
 
 // ActivityParts gives the boundaries between the parts of the activity record.
@@ -205,12 +200,7 @@ type ActivityParts struct {
 // ActivityParts returns the current boundaries. Activity, WholeActivity, ActivityUpTo and
 // FindActivity read only the entries after Archived.
 func (l *Ledger) ActivityParts() (p ActivityParts, err error) {
-	err = l.view(func(st state) error {
-		d := newDraft(st, 0)
-		p = ActivityParts{d.checkpoint(), lastArchived(st)}
-		return d.fault
-	})
-	return p, err
+	return query(l.view, func(d *draft) ActivityParts { return ActivityParts{d.checkpoint(), lastArchived(d.state)} })
 }
 
 // SegmentAt returns the segment that holds entry seq, or NotFound.

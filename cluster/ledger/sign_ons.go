@@ -68,15 +68,13 @@ func (c EndAccess) apply(d *draft) (*fax.Job, error) {
 // OpenedBy returns the account of the given source that a person from OpenID Connect last signed on
 // to, and the time of that sign-on if it is recorded. The account is nil if there is none.
 func (l *Ledger) OpenedBy(id, source string) (a *fax.Account, at fax.Millis, err error) {
-	err = l.view(func(st state) error {
-		d := newDraft(st, 0)
+	err = inspect(l.view, func(d *draft) {
 		if source == fax.SourceDirectory {
 			id = *cmp.Or(load[string](d, inExternal, openedKey(id)), new(string))
 		}
 		if r := d.externalAccount(source, id); r != nil {
 			a, at = &r.Account, r.SignedOn
 		}
-		return d.fault
 	})
 	return a, at, err
 }

@@ -38,3 +38,18 @@ func (l *Ledger) view(read func(state) error) error { return l.db.View(withState
 func (l *Ledger) viewCommitted(read func(state) error) error {
 	return l.db.ViewCommitted(withState(read))
 }
+
+// inspect runs read on an empty draft within view, and returns the first fault that the draft met.
+func inspect(view func(func(state) error) error, read func(*draft)) error {
+	return view(func(st state) error {
+		d := newDraft(st, 0)
+		read(d)
+		return d.fault
+	})
+}
+
+// query is inspect for a read that returns a value.
+func query[T any](view func(func(state) error) error, read func(*draft) T) (value T, err error) {
+	err = inspect(view, func(d *draft) { value = read(d) })
+	return value, err
+}

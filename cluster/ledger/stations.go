@@ -231,12 +231,10 @@ func (d *draft) restart(j *jobRecord, c Direct) {
 // Station returns the record of the fax machines at a number, or the zero Station if there
 // is none.
 func (l *Ledger) Station(number string) (s Station, err error) {
-	err = l.view(func(st state) error {
-		d := newDraft(st, 0)
+	err = inspect(l.view, func(d *draft) {
 		if found := load[Station](d, inStations, number); found != nil {
 			s = *found
 		}
-		return d.fault
 	})
 	return s, err
 }
@@ -244,12 +242,10 @@ func (l *Ledger) Station(number string) (s Station, err error) {
 // Past returns the progress of the scan that collects station IDs from old faxes; see
 // Learn.
 func (l *Ledger) Past() (p Past, err error) {
-	err = l.view(func(st state) error {
-		d := newDraft(st, 0)
+	err = inspect(l.view, func(d *draft) {
 		if found := load[Past](d, inMeta, keyPast); found != nil {
 			p = *found
 		}
-		return d.fault
 	})
 	return p, err
 }
@@ -257,14 +253,12 @@ func (l *Ledger) Past() (p Past, err error) {
 // Reached returns the subset of numbers that have ever accepted a fax. Numbers are in the
 // form of StationOf.
 func (l *Ledger) Reached(numbers []string) (reached []string, err error) {
-	err = l.view(func(st state) error {
-		d := newDraft(st, 0)
+	err = inspect(l.view, func(d *draft) {
 		for _, n := range numbers {
 			if s := load[Station](d, inStations, n); s != nil && len(s.Known()) > 0 {
 				reached = append(reached, n)
 			}
 		}
-		return d.fault
 	})
 	return reached, err
 }

@@ -131,12 +131,7 @@ func (c ExpireTombstones) apply(d *draft) (*fax.Job, error) {
 
 // ConfirmationDue reports whether node should propose ConfirmMerged at the time now.
 func (l *Ledger) ConfirmationDue(node string, now fax.Millis) (due bool, err error) {
-	err = l.view(func(st state) error {
-		d := newDraft(st, 0)
-		due = d.confirmation(fax.Node{Name: node}).due(now)
-		return d.fault
-	})
-	return due, err
+	return query(l.view, func(d *draft) bool { return d.confirmation(fax.Node{Name: node}).due(now) })
 }
 
 // ExpiredTombstones yields the commands that delete the expired tombstones. It holds no transaction

@@ -4,7 +4,9 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"slices"
 
+	"github.com/faxmesh/faxmesh/cluster/durable"
 	"github.com/faxmesh/faxmesh/cluster/ledger/internal/storage"
 )
 
@@ -25,6 +27,9 @@ func prepare(st state) error {
 	tx := st.Bolt()
 	if meta := tx.Bucket([]byte(inMeta)); meta != nil && len(meta.Get([]byte(keyFormat))) == 2 {
 		return errors.New("unsupported pre-release file format without checksums; join the cluster again with a new directory")
+	}
+	if err := checkBucketNames(st); err != nil {
+		return err
 	}
 	indexes, err := staleIndexes(st)
 	if err != nil {
@@ -56,6 +61,23 @@ func prepare(st state) error {
 			binary.BigEndian.Uint16(format), formatNumber)
 	}
 	return checkNeeds(numberOr0(st.get(inMeta, []byte(keyNeeds))))
+}
+
+// checkBucketNames detects a corrupt name, which has no checksum and would be replaced by an empty
+// bucket. An older file lacks buckets and a newer one has unknown ones, but no file does both.
+func checkBucketNames(st state) error {
+	c := st.Bolt().Cursor()
+	for name, _ := c.First(); name != nil; name, _ = c.Next() {
+		if string(name) == earlierWatchers || slices.Contains(buckets[:], bucket(name)) {
+			continue
+		}
+		for _, in := range buckets {
+			if len(in) == len(name) && st.Bolt().Bucket([]byte(in)) == nil {
+				return fmt.Errorf("%w: the ledger has a bucket %q instead of %q", durable.ErrDamaged, name, in)
+			}
+		}
+	}
+	return nil
 }
 
 // earlierWatchers is the bucket in which the first release indexes rights. That release

@@ -205,3 +205,14 @@ func TestScrubEnds(t *testing.T) {
 		t.Error(err)
 	}
 }
+
+func TestCorruptBucketNameIsDetected(t *testing.T) {
+	file, _ := populatedFile(t)
+	path := filepath.Join(t.TempDir(), "ledger.db")
+	if err := os.WriteFile(path, bytes.ReplaceAll(file, []byte(inJobs), []byte("jobt")), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := openState(path); !errors.Is(err, durable.ErrDamaged) {
+		t.Errorf("the ledger opens without its jobs: %v", err)
+	}
+}

@@ -74,13 +74,7 @@ func Needs(data []byte) int {
 	if !ok {
 		return 0
 	}
-	switch n {
-	case (Import{}).number(), (Offline{}).number(), (Once{}).number(), (Submit{}).number(), (SubmitOrder{}).number(), (Finish{}).number(), (Progress{}).number(), (Assign{}).number(), (Resend{}).number(), (ChangeJob{}).number(),
-		(PutSetting{}).number(), (PutOffice{}).number(), (PutDestination{}).number(), (PutNode{}).number(), (DropNode{}).number(), (DropAccount{}).number(), (Recover{}).number(), (PutAPIToken{}).number(), (Receive{}).number(), (Deliver{}).number(),
-		(AssignFax{}).number(), (PassFax{}).number(), (TakeFax{}).number(), (ClaimFax{}).number(), (WithdrawFax{}).number(), (MoveFaxes{}).number(), (SplitFax{}).number(), (EraseFax{}).number(),
-		(Direct{}).number(), (DirectOrder{}).number(), (AddAccount{}).number(), (PutExternalAccount{}).number(),
-		(RestoreFax{}).number(), (PutRoutingRule{}).number(), (PutGroup{}).number(), (PutMailAccount{}).number(), (PutDepartment{}).number():
-	default:
+	if !known(n) {
 		return int(n)
 	}
 	c, err := decoders[n](data[2:])
@@ -157,6 +151,10 @@ func neededFor(c Command) int {
 		need(Revision3, c.Track)
 	case Assign:
 		need(revision2Rewriting, c.To != "") // an older node would dial the unmodified number
+	case SubmitAll:
+		for _, s := range c.Each {
+			needs = max(needs, neededFor(s))
+		}
 	case SubmitOrder:
 		needs = max(needs, neededFor(c.Submit))
 		need(Revision3, c.Track)

@@ -2,6 +2,7 @@ package consensus
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"log"
@@ -11,6 +12,7 @@ import (
 	"time"
 
 	"github.com/hashicorp/go-hclog"
+	"github.com/hashicorp/raft"
 )
 
 // logger adapts a slog.Logger to hclog. Raft's info messages become debug messages.
@@ -98,9 +100,28 @@ var levels = map[hclog.Level]slog.Level{
 	hclog.Error: slog.LevelError,
 }
 
+// routine reports whether a warning of Raft occurs at every healthy start or join.
+func routine(msg string, args []any) bool {
+	var last any
+	if len(args) > 0 {
+		last = args[len(args)-1]
+	}
+	switch msg {
+	case "no known peers, aborting election", "not part of stable configuration, aborting election",
+		"appendEntries rejected, sending older logs":
+		return true
+	case "failed to get previous log": // unless the log is damaged, the node merely lags
+		err, _ := last.(error)
+		return errors.Is(err, raft.ErrLogNotFound)
+	case "heartbeat timeout reached, starting election":
+		return last == raft.ServerID("") // no leader was lost
+	}
+	return false
+}
+
 func (l *logger) Log(level hclog.Level, msg string, args ...any) {
 	to, ok := levels[level]
-	if !ok {
+	if !ok || routine(msg, args) {
 		to = slog.LevelDebug
 	}
 	if whom := peerAndError(args); whom != "" && to >= slog.LevelWarn {

@@ -37,15 +37,15 @@ func (n *Node) openGateways(cfg Config) {
 	n.background(func(ctx context.Context) { n.watchDrafts(ctx, cfg.Cluster.Dir) })
 }
 
-// openPrinter starts the IPP server. If its port is in use, the node raises an alarm and runs
-// without it.
+// openPrinter starts the IPP server as soon as its port can be opened.
 func (n *Node) openPrinter(cfg Config) {
-	ln, err := cfg.ClientNetwork.Listen(cfg.IPP.Listen)
-	if err != nil {
-		n.conditions.Raise(fax.AlarmGateway, "IPP", fmt.Sprintf("print to fax is off: cannot open [IPP] PORT: %v", err))
-		return
-	}
-	n.printer = ln.Addr()
+	peers := n.watchPeerGateways(printerAddresses(cfg))
+	n.whenListening(cfg.ClientNetwork, "IPP", cfg.IPP.Listen, func(ln net.Listener) func() error { return n.servePrinter(cfg, ln, peers) })
+}
+
+func (n *Node) servePrinter(cfg Config, ln net.Listener, peers *peerGateways) (stop func() error) {
+	n.printer.Store(&boundAddr{cfg.IPP.Listen, ln.Addr()})
+	n.log.Info("accepting print jobs", "addr", ln.Addr().String(), "tls", cfg.IPP.TLS)
 	if cfg.IPP.TLS {
 		// CUPS pins a printer's certificate, so the short-lived node certificate will not do. An
 		// empty hello selects the self-signed one.
@@ -58,39 +58,38 @@ func (n *Node) openPrinter(cfg Config) {
 		}})
 	}
 	s := &http.Server{ReadHeaderTimeout: 10 * time.Second, IdleTimeout: 2 * time.Minute, MaxHeaderBytes: 32 << 10, ErrorLog: slog.NewLogLogger(n.log.Handler(), slog.LevelDebug),
-		Handler: ipp.Handler(ipp.Config{Desk: printerDesk{n.desk, n.watchPeerGateways(printerAddresses(cfg))}, Cluster: n.cluster.ID(), MaxSize: cfg.IPP.MaxSize, PerHour: cfg.IPP.PerHour, Letter: cfg.IPP.Letter, Log: n.log})}
+		Handler: ipp.Handler(ipp.Config{Desk: printerDesk{n.desk, peers}, Cluster: n.cluster.ID(), MaxSize: cfg.IPP.MaxSize, PerHour: cfg.IPP.PerHour, Letter: cfg.IPP.Letter, Log: n.log})}
 	n.serving.Go(func() {
 		if err := s.Serve(ln); !errors.Is(err, http.ErrServerClosed) {
 			n.conditions.Raise(fax.AlarmGateway, "IPP", fmt.Sprintf("print to fax has failed: %v; restart the node", err))
 		}
 	})
-	n.closers = append(n.closers, func() error {
+	return func() error {
 		ctx, cancel := context.WithTimeout(context.Background(), 5*time.Second)
 		defer cancel()
 		if s.Shutdown(ctx) != nil {
 			return s.Close()
 		}
 		return nil
-	})
-	n.log.Info("accepting print jobs", "addr", n.printer.String(), "tls", cfg.IPP.TLS)
+	}
 }
 
 // printerURL returns a function that builds the IPP URL of a user's fax printer, or nil if the
 // fax printer is off.
 func (n *Node) printerURL(cfg settings.IPP) func(webHost, secret string) string {
-	if n.printer == nil {
+	if cfg.Listen == "" {
 		return nil
 	}
 	scheme := "ipp://"
 	if cfg.TLS {
 		scheme = "ipps://"
 	}
-	host, port, _ := net.SplitHostPort(n.printer.String())
-	if net.ParseIP(host).IsUnspecified() {
-		host = ""
-	}
 	return func(webHost, secret string) string {
-		return scheme + cmp.Or(cfg.Advertise, net.JoinHostPort(cmp.Or(host, webHost), port)) + ipp.PrintPath + "/" + secret
+		addr := cfg.Listen
+		if bound := n.printer.Load(); bound != nil {
+			addr = bound.String()
+		}
+		return scheme + cmp.Or(cfg.Advertise, withHostOf(addr, net.JoinHostPort(webHost, ""))) + ipp.PrintPath + "/" + secret
 	}
 }
 

@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"net/netip"
 	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
@@ -62,7 +63,7 @@ func (n *Node) mailKind(cfg Config) delivery.Kind {
 		if to := a.Target().Address; cfg.Mail.addresses().MakesFax(to) {
 			return mailout.Message{}, delivery.Permanent(fmt.Errorf("cannot send mail to %s: it is a mail-to-fax address, which could cause a loop", to))
 		}
-		m, err := n.composeMail(a, cfg.Mail.WebURL, zone)
+		m, err := n.composeMail(a, n.webURL(cfg.Mail, netip.Addr{}), zone)
 		m.Date = a.Event.Event.At.Time().In(zone)
 		return m, err
 	})

@@ -121,12 +121,12 @@ type Node struct {
 	drawer       *drawing.Drawer
 	clientServer *clientconn.Server
 	listener     net.Listener
-	web          net.Listener // nil without a web server
-	printer      net.Addr     // of the IPP server; nil if it is off
 	counts       metrics.Since
 	conditions   alarm.Conditions // faults of this node, which become alarms
 
 	reloaded  atomic.Pointer[Reloadable]
+	webAddr   atomic.Pointer[boundAddr] // nil until the web server listens
+	printer   atomic.Pointer[boundAddr] // nil until the IPP server listens
 	webFiles  certificateFiles
 	webExpiry atomic.Pointer[time.Time] // of the web certificate; nil or zero if it is self-signed
 	stopping  atomic.Bool               // set by Drain

@@ -9,10 +9,11 @@ import (
 	"net/netip"
 	"path/filepath"
 	"slices"
+	"strings"
 	"time"
 
+	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/members"
-	"github.com/faxmesh/faxmesh/node/acme"
 	"github.com/faxmesh/faxmesh/node/ids"
 	"github.com/faxmesh/faxmesh/node/web"
 )
@@ -21,6 +22,7 @@ import (
 type Web struct {
 	Listen    string // host:port
 	Advertise string // host:port at which browsers reach the node, if different
+	URL       string // the public origin, such as https://fax.example; may be empty
 	// Certificate is used on non-loopback addresses. If nil, browsers get a self-signed
 	// certificate and show a warning.
 	Certificate *tls.Certificate
@@ -36,54 +38,55 @@ type Web struct {
 	SendDelay time.Duration
 }
 
-// webTLSConfig returns the TLS configuration for non-loopback addresses.
-func (n *Node) webTLSConfig(w *Web, dir string) *tls.Config {
-	fallback := n.webCertificate(filepath.Join(dir, "cluster", "web.pem"))
-	if w.ACME != "" {
-		m := acme.New(acme.Config{Name: w.ACME, Authority: w.Authority, Dir: filepath.Join(dir, "cluster", "acme"), Other: fallback, Log: n.log})
-		n.watchWebCertificate(m.Check, m.Expiry)
-		return m.TLS()
-	}
-	n.watchWebCertificate(n.webFiles.check, n.webFiles.expiry)
-	return &tls.Config{MinVersion: tls.VersionTLS12, NextProtos: []string{"h2", "http/1.1"}, GetCertificate: func(hello *tls.ClientHelloInfo) (*tls.Certificate, error) {
-		if own := cmp.Or(n.webFiles.current.Load(), w.Certificate); own != nil {
-			return own, nil
-		}
-		return fallback(hello)
-	}}
-}
+// webSettings returns the web settings in force.
+func (n *Node) webSettings() *Web { return n.reloaded.Load().Web }
 
-// openWeb starts the web server. A port conflict is only logged, so that faxing continues.
+// openWeb starts the web server as soon as its port can be opened.
 func (n *Node) openWeb(cfg Config) error {
+	n.openStatus()
 	if cfg.Web == nil {
-		return nil
-	}
-	ln, err := cfg.ClientNetwork.Listen(cfg.Web.Listen)
-	if err != nil {
-		n.log.Warn("web server not started: cannot open the [WEB] port; another program may be using it", "err", err)
 		return nil
 	}
 	c := web.Config{Desk: browserDesk{n.desk}, Node: n.cluster.Name(), Site: cfg.Cluster.Site, NewID: func() string { return ids.New(time.Now()) },
 		Scratch: filepath.Join(cfg.Cluster.Dir, "scratch"), Log: n.log}
-	c.Advertise, c.Proxies = cfg.Web.Advertise, func() []netip.Prefix { return n.reloaded.Load().Web.Proxies }
+	c.Proxies = func() []netip.Prefix { return n.webSettings().Proxies }
+	c.PublicHosts = func() []string {
+		w := n.webSettings()
+		return []string{w.Advertise, strings.TrimPrefix(w.URL, "https://")}
+	}
+	c.Warnings = n.overviewWarnings
 	c.Printer, c.Country = n.printerURL(cfg.IPP), cfg.Place.Country
 	c.SendDelay, c.ConvertsOffice = cfg.Web.SendDelay, n.drawer.ConvertsOffice
 	c.Health, c.Visitors = health{n}, cfg.Seating.Visitors != nil
-	browsers := openPoller(n, methodBrowsers, browsersPollInterval, func() string { return webAddrFor(*cfg.Web, ln.Addr()) })
+	browsers := openPoller(n, methodBrowsers, browsersPollInterval, n.failoverAddr)
 	c.Others = func() []web.Place { return webPlaces(n.cluster.Members(), n.cluster.Name(), browsers.of) }
-	if addr, ok := ln.Addr().(*net.TCPAddr); !ok || !addr.IP.IsLoopback() {
-		c.TLS = n.webTLSConfig(cfg.Web, cfg.Cluster.Dir)
-	}
-	s := web.New(c)
-	n.web = ln
-	n.serving.Go(func() {
-		if err := s.Serve(ln); err != nil && !errors.Is(err, net.ErrClosed) {
-			n.log.Error("the web server has failed; the web client and HTTP API are unavailable at this node", "err", err)
+	tlsConfig := n.openWebTLS(cfg.Web.Certificate, filepath.Join(cfg.Cluster.Dir, "cluster"))
+	n.whenListening(cfg.ClientNetwork, "WEB", cfg.Web.Listen, func(ln net.Listener) func() error {
+		if n.webAddr.Store(&boundAddr{cfg.Web.Listen, ln.Addr()}); n.servesHTTPS() {
+			c.TLS = tlsConfig
 		}
+		s := web.New(c)
+		n.serving.Go(func() {
+			if err := s.Serve(ln); err != nil && !errors.Is(err, net.ErrClosed) {
+				n.conditions.Raise(fax.AlarmGateway, "WEB", fmt.Sprintf("the web server has failed: %v; restart the node", err))
+			}
+		})
+		n.log.Info("serving browsers", "address", n.WebAddress())
+		return s.Close
 	})
-	n.closers = append(n.closers, s.Close)
-	n.log.Info("serving browsers", "address", n.WebAddress())
 	return nil
+}
+
+// boundAddr is the address of an open listener.
+type boundAddr struct {
+	configured string
+	net.Addr
+}
+
+// servesHTTPS reports whether the web server is listening and uses TLS.
+func (n *Node) servesHTTPS() bool {
+	bound := n.webAddr.Load()
+	return bound != nil && !web.Loopback(bound.String())
 }
 
 // health provides the readiness check and the metrics.
@@ -104,14 +107,14 @@ func (h health) Ready() error {
 
 // WebAddress returns the URL of the web client, or "" if there is no web server.
 func (n *Node) WebAddress() string {
-	if n.web == nil {
+	switch addr := n.webAddr.Load(); {
+	case addr == nil:
 		return ""
+	case n.servesHTTPS():
+		return fmt.Sprintf("https://%s/", addr)
+	default:
+		return fmt.Sprintf("http://%s/", addr)
 	}
-	scheme := "https"
-	if addr, ok := n.web.Addr().(*net.TCPAddr); ok && addr.IP.IsLoopback() {
-		scheme = "http"
-	}
-	return fmt.Sprintf("%s://%s/", scheme, n.web.Addr())
 }
 
 // The web client fails over to another node when its node dies, so nodes poll each other
@@ -138,6 +141,19 @@ func webPlaces(members []members.Status, localNode string, webAddrOf func(node s
 	}
 	slices.SortFunc(all, func(a, b web.Place) int { return cmp.Compare(a.Node, b.Node) })
 	return all
+}
+
+// failoverAddr returns the response to methodBrowsers.
+func (n *Node) failoverAddr() string {
+	w, bound := *n.webSettings(), n.webAddr.Load()
+	if bound == nil {
+		return ""
+	}
+	w.Listen = bound.configured
+	if client := n.cluster.ClientAdvertised(); len(w.Proxies) == 0 && !web.Loopback(client) {
+		w.Listen = withHostOf(w.Listen, client)
+	}
+	return webAddrFor(w, bound)
 }
 
 // webAddrFor returns the host:port at which browsers reach this node, or "" if it cannot be

@@ -25,14 +25,22 @@ type certificateFiles struct {
 
 	mu                sync.Mutex
 	certFile, keyFile string
+	started           bool // use has been called
 }
 
 // use switches to the certificate in the given files, or to none if certFile is empty. After
-// an error the previous certificate stays in use.
+// an error the previous certificate stays in use. Only a change of the names can fail: otherwise
+// check reports and retries unusable files, so that they hinder neither a start nor a reload.
 func (f *certificateFiles) use(certFile, keyFile string) error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	return f.useLocked(certFile, keyFile)
+	if !f.started {
+		f.certFile, f.keyFile, f.started = certFile, keyFile, true
+	}
+	if err := f.useLocked(certFile, keyFile); certFile != f.certFile || keyFile != f.keyFile {
+		return err
+	}
+	return nil
 }
 
 func (f *certificateFiles) useLocked(certFile, keyFile string) error {
@@ -57,7 +65,9 @@ func (f *certificateFiles) check() error {
 	if f.certFile == "" {
 		return nil
 	}
-	if err := f.useLocked(f.certFile, f.keyFile); err != nil {
+	if err := f.useLocked(f.certFile, f.keyFile); err != nil && f.current.Load() == nil {
+		return fmt.Errorf("%w; until it is repaired, browsers get a self-signed one", err)
+	} else if err != nil {
 		return fmt.Errorf("%w; the previous one stays in use and is valid until %s", err, f.current.Load().Leaf.NotAfter.Format(time.RFC3339))
 	}
 	return expiryWarning(f.certFile, f.current.Load().Leaf, time.Now())

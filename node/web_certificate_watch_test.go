@@ -23,10 +23,10 @@ func TestCertificateFiles(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		issue("first", 22*24*time.Hour)
-		if err := n.webFiles.use(path, path); err != nil {
-			t.Fatal(err)
+		if err := n.webFiles.use(path, path); err != nil || n.webFiles.check() == nil {
+			t.Fatalf("a missing file at the start must only fail the check: %v", err)
 		}
+		issue("first", 22*24*time.Hour)
 		n.watchWebCertificate(n.webFiles.check, n.webFiles.expiry)
 		expect := func(name, alarm string) {
 			t.Helper()

@@ -10,10 +10,27 @@ import (
 // webURLs returns a function that gives the web client's URL for a client at the address peer;
 // see fax.Session.Web.
 func (n *Node) webURLs(cfg Config) func(peer netip.Addr) string {
-	return func(peer netip.Addr) string {
-		self, _ := n.cluster.Ledger().Node(n.cluster.Name()) // unknown until a new node has caught up
-		return webURLFor(cfg, self.ClientAddr, peer)
+	return func(peer netip.Addr) string { return n.webURL(cfg.Mail, peer) }
+}
+
+// webURL is webURLFor with the settings in force. The zero peer stands for any other machine.
+func (n *Node) webURL(mail Mail, peer netip.Addr) string {
+	w := *n.webSettings()
+	if bound := n.webAddr.Load(); bound != nil && !web.Loopback(bound.String()) {
+		w.Listen = bound.configured // a changed ADDRESS or PORT needs a restart
+	} else if bound != nil {
+		w.Listen = bound.String()
 	}
+	return webURLFor(Config{Web: &w, Mail: mail}, n.cluster.ClientAdvertised(), peer)
+}
+
+// withHostOf returns the listen address, with the host of other in place of a wildcard.
+func withHostOf(listen, other string) string {
+	host, port, _ := net.SplitHostPort(listen) // OriginOf rejects an invalid address
+	if host == "" || net.ParseIP(host).IsUnspecified() {
+		host, _, _ = net.SplitHostPort(other)
+	}
+	return net.JoinHostPort(host, port)
 }
 
 // webURLFor returns the URL, without a trailing slash, at which a browser on the machine
@@ -24,12 +41,10 @@ func webURLFor(cfg Config, clientAddr string, peer netip.Addr) string {
 	if cfg.Mail.WebURL != "" || cfg.Web == nil {
 		return cfg.Mail.WebURL
 	}
-	host, port, _ := net.SplitHostPort(cfg.Web.Listen) // OriginOf rejects an invalid address
-	if ip := net.ParseIP(host); host == "" || ip != nil && ip.IsUnspecified() {
-		host, _, _ = net.SplitHostPort(clientAddr)
-	}
-	addr := net.JoinHostPort(host, port)
+	addr := withHostOf(cfg.Web.Listen, clientAddr)
 	switch {
+	case cfg.Web.URL != "":
+		return cfg.Web.URL
 	case cfg.Web.Advertise != "":
 		addr = cfg.Web.Advertise
 	case cfg.Web.ACME != "":

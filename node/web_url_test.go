@@ -22,6 +22,7 @@ func TestWebURLFor(t *testing.T) {
 		{&Web{Listen: ":7480"}, "", "", "10.0.0.9", ""},
 		{&Web{Listen: "127.0.0.1:7480", Advertise: "fax.example:443"}, "", "north:7488", "10.0.0.9", "https://fax.example"},
 		{&Web{Listen: ":7480", ACME: "fax.example"}, "", "north:7488", "10.0.0.9", "https://fax.example"},
+		{&Web{Listen: ":7480", Advertise: "north.example:443", URL: "https://fax.example"}, "", "north:7488", "10.0.0.9", "https://fax.example"},
 	} {
 		cfg := Config{Web: tc.web, Mail: Mail{Mail: settings.Mail{WebURL: tc.mail}}}
 		if got := webURLFor(cfg, tc.clientAddr, netip.MustParseAddr(tc.peer)); got != tc.want {

@@ -10,6 +10,7 @@ import (
 	"net/http"
 	"net/netip"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 )
@@ -56,14 +57,15 @@ func contentSecurityPolicy(others []Place) string {
 }
 
 // isClusterOrigin reports whether origin belongs to another node of the cluster, alive or
-// not.
+// not, or is the public URL, which may lead to any node.
 func (s *Server) isClusterOrigin(origin string) bool {
 	for _, p := range s.others() {
 		if origin == p.Origin {
 			return true
 		}
 	}
-	return false
+	host, secure := strings.CutPrefix(origin, "https://")
+	return secure && slices.Contains(s.publicHosts(), host)
 }
 
 func (s *Server) registerFailover(mux *http.ServeMux) {

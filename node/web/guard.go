@@ -5,6 +5,7 @@ import (
 	"net/http"
 	"net/netip"
 	"net/url"
+	"slices"
 	"strings"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
@@ -50,11 +51,25 @@ func remoteOf(q *http.Request) netip.AddrPort {
 	return netip.AddrPortFrom(addr.Addr().Unmap(), addr.Port())
 }
 
-// toPublicName reports whether q is addressed to the advertised host name, which browsers
+// publicHosts returns the configured hosts that other machines use, as in a Host header.
+func (s *Server) publicHosts() (hosts []string) {
+	configured := []string{s.cfg.Advertise}
+	if s.cfg.PublicHosts != nil {
+		configured = s.cfg.PublicHosts()
+	}
+	for _, host := range configured {
+		if host != "" && !Loopback(host) {
+			hosts = append(hosts, strings.TrimSuffix(host, ":443"))
+		}
+	}
+	return hosts
+}
+
+// toPublicName reports whether q is addressed to a public host name, which browsers
 // reach only over HTTPS.
 func (s *Server) toPublicName(q *http.Request) bool {
 	host := func(hostPort string) string { return (&url.URL{Host: hostPort}).Hostname() }
-	return s.cfg.Advertise != "" && !Loopback(s.cfg.Advertise) && strings.EqualFold(host(q.Host), host(s.cfg.Advertise))
+	return slices.ContainsFunc(s.publicHosts(), func(public string) bool { return strings.EqualFold(host(q.Host), host(public)) })
 }
 
 // overHTTPS reports whether the browser uses HTTPS, to this server or to a proxy. The proxy

@@ -48,6 +48,9 @@ type Config struct {
 	TLS *tls.Config
 	// Advertise is the host:port at which browsers reach the server, if it is configured.
 	Advertise string
+	// PublicHosts, if set, replaces Advertise. It returns each host, with an optional port, at which
+	// browsers reach the server over HTTPS.
+	PublicHosts func() []string
 	// Printer returns the address of the fax printer that has the given secret, for a browser that
 	// reached this server at webHost. It is nil if the node has no fax printer.
 	Printer func(webHost, secret string) string
@@ -92,6 +95,9 @@ func New(cfg Config) *Server {
 		HTTP2:       &http.HTTP2Config{WriteByteTimeout: httpguard.WriteStall},
 		BaseContext: func(net.Listener) context.Context { return ctx }, ErrorLog: slog.NewLogLogger(cfg.Log.Handler(), slog.LevelDebug),
 	}
+	if cfg.TLS != nil {
+		s.http.Handler = httpguard.RequireHTTPS(s.http.Handler, cfg.Proxies)
+	}
 	return s
 }
 
@@ -101,7 +107,7 @@ func (s *Server) Serve(ln net.Listener) error {
 	s.serves.Add(1)
 	defer s.serves.Done()
 	if s.cfg.TLS != nil {
-		ln = httpguard.TLSListener(ln, s.cfg.TLS)
+		ln = httpguard.TLSListener(ln, s.cfg.TLS, headerTimeout)
 	}
 	if err := s.http.Serve(ln); !errors.Is(err, http.ErrServerClosed) {
 		return fmt.Errorf("cannot serve the web client on %s: %w", ln.Addr(), err)

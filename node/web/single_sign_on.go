@@ -2,8 +2,11 @@ package web
 
 import (
 	"context"
+	"net"
 	"net/http"
 	"net/url"
+	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
@@ -57,9 +60,11 @@ func (s *Server) startSignOn(w http.ResponseWriter, q *http.Request) {
 // need not be trusted, because the provider accepts only registered URIs.
 func (s *Server) callbackURL(q *http.Request) string {
 	callback := url.URL{Scheme: "http", Host: q.Host, Path: callbackPath}
-	switch {
-	case httpguard.Forwarded(q) && Loopback(q.Host) && s.cfg.Advertise != "" && !Loopback(s.cfg.Advertise): // a proxy has replaced Host
-		callback.Scheme, callback.Host = "https", strings.TrimSuffix(s.cfg.Advertise, ":443")
+	local, _ := q.Context().Value(http.LocalAddrContextKey).(*net.TCPAddr)
+	toListener := Loopback(q.Host) || local != nil && callback.Port() == strconv.Itoa(local.Port)
+	switch public := s.publicHosts(); {
+	case httpguard.Forwarded(q) && toListener && len(public) > 0 && !slices.Contains(public, q.Host): // a proxy has replaced Host
+		callback.Scheme, callback.Host = "https", public[0]
 	case s.overHTTPS(q):
 		callback.Scheme = "https"
 	}

@@ -10,6 +10,7 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"net/netip"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -186,28 +187,39 @@ func TestUnreadResponse(t *testing.T) {
 	})
 }
 
-func TestRedirect(t *testing.T) {
-	s := httptest.NewUnstartedServer(http.NotFoundHandler())
-	s.Listener, s.Config.ErrorLog = redirectListener{s.Listener}, log.New(io.Discard, "", 0)
-	s.StartTLS()
-	defer s.Close()
-	if resp, err := s.Client().Get(s.URL); err != nil || resp.Body.Close() != nil || resp.StatusCode != http.StatusNotFound {
-		t.Errorf("HTTPS: %v, %v", resp, err)
-	}
-	for request, want := range map[string]string{
-		"GET /fax/a%2Fb?x=1 HTTP/1.1\r\nHost: fax1.example:7480\r\n\r\n": "https://fax1.example:7480/fax/a%2Fb?x=1",
-		"GET //other.example/ HTTP/1.1\r\nHost: fax1.example\r\n\r\n":    "https://fax1.example//other.example/",
-		"HEAD / HTTP/1.0\r\n\r\n":                                        s.URL + "/",
+func TestRequireHTTPS(t *testing.T) {
+	lender := httptest.NewTLSServer(nil) // of a certificate, and of a client that trusts it
+	defer lender.Close()
+	const proxied = "GET / HTTP/1.1\r\nHost: fax.example\r\nX-Forwarded-Proto: "
+	for _, tc := range []struct {
+		trusted, request string
+		status           int
+		location         string
+	}{
+		{"192.0.2.0/24", "GET /fax/a%2Fb?x=1 HTTP/1.1\r\nHost: fax1.example:7480", 307, "https://fax1.example:7480/fax/a%2Fb?x=1"},
+		{"192.0.2.0/24", "GET //other.example/ HTTP/1.1\r\nHost: fax1.example", 307, "https://fax1.example//other.example/"},
+		{"192.0.2.0/24", "HEAD / HTTP/1.0", 307, "https://LISTENER/"},
+		{"192.0.2.0/24", proxied + "https", 400, ""},
+		{"127.0.0.0/8", proxied + "https", 404, ""},
+		{"127.0.0.0/8", proxied + "http", 307, "https://fax.example/"},
 	} {
-		c, err := net.Dial("tcp", s.Listener.Addr().String())
+		s := httptest.NewUnstartedServer(RequireHTTPS(http.NotFoundHandler(), func() []netip.Prefix { return []netip.Prefix{netip.MustParsePrefix(tc.trusted)} }))
+		s.Listener, s.Config.ErrorLog = TLSListener(s.Listener, lender.TLS, time.Minute), log.New(io.Discard, "", 0)
+		s.Start()
+		defer s.Close()
+		addr := s.Listener.Addr().String()
+		c, err := net.Dial("tcp", addr)
 		if err != nil {
 			t.Fatal(err)
 		}
 		defer c.Close()
-		io.WriteString(c, request)
+		if resp, err := lender.Client().Get("https://" + addr); err != nil || resp.Body.Close() != nil || resp.StatusCode != http.StatusNotFound {
+			t.Errorf("HTTPS beside a silent connection: %v, %v", resp, err)
+		}
+		io.WriteString(c, tc.request+"\r\n\r\n")
 		resp, err := http.ReadResponse(bufio.NewReader(c), nil)
-		if err != nil || resp.StatusCode != http.StatusTemporaryRedirect || resp.Header.Get("Location") != want {
-			t.Errorf("%q: %v, %v; want a redirect to %s", request, resp, err, want)
+		if err != nil || resp.StatusCode != tc.status || resp.Header.Get("Location") != strings.Replace(tc.location, "LISTENER", addr, 1) {
+			t.Errorf("%+v: %v, %v", tc, resp, err)
 		}
 	}
 }

@@ -15,7 +15,7 @@ func Client(r *http.Request, trusted []netip.Prefix) netip.AddrPort {
 	client := peer.Addr().Unmap()
 	hops := strings.Split(strings.Join(r.Header.Values("X-Forwarded-For"), ","), ",")
 	for _, hop := range slices.Backward(hops) {
-		if !slices.ContainsFunc(trusted, func(p netip.Prefix) bool { return p.Contains(client.WithZone("")) }) {
+		if !contains(trusted, client) {
 			break
 		}
 		addr, ok := parseHop(strings.TrimSpace(hop))
@@ -25,6 +25,10 @@ func Client(r *http.Request, trusted []netip.Prefix) netip.AddrPort {
 		client = addr.Unmap().WithZone("")
 	}
 	return netip.AddrPortFrom(client, peer.Port())
+}
+
+func contains(networks []netip.Prefix, addr netip.Addr) bool {
+	return slices.ContainsFunc(networks, func(p netip.Prefix) bool { return p.Contains(addr.WithZone("")) })
 }
 
 // parseHop parses an entry of X-Forwarded-For, to which some proxies add a port.

@@ -1,0 +1,122 @@
+package node
+
+import (
+	"context"
+	"encoding/json"
+	"net/netip"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/cluster/pause"
+	"github.com/faxmesh/faxmesh/node/internal/alarm"
+)
+
+// MethodStatus is the control RPC that returns a Status as JSON.
+const MethodStatus = "node-status"
+
+// Status complements the cluster's report with the state of the parts above the cluster.
+type Status struct {
+	Services
+	Faults   []string `json:"faults"`   // of this node
+	Warnings []string `json:"warnings"` // all faults that the cluster's report lacks
+}
+
+// Services describes the services of one node.
+type Services struct {
+	Web string `json:"web"` // URL of the web client; "" if this node does not serve it
+}
+
+// settingsCheckInterval is the time between comparisons of the settings with the machine.
+const settingsCheckInterval = 10 * time.Second
+
+// reportedKinds are the faults of which the cluster's report warns itself.
+var reportedKinds = []fax.AlarmKind{fax.AlarmNode, fax.AlarmLine, fax.AlarmQuorum, fax.AlarmDisk, fax.AlarmClock}
+
+func (n *Node) openStatus() {
+	n.cluster.HandleOwn(MethodStatus, func(ctx context.Context, _ []byte) ([]byte, error) {
+		alarms, err := n.cluster.Ledger().ActiveAlarms()
+		if err != nil {
+			return nil, err
+		}
+		s := Status{Warnings: n.faultWarnings(ctx, nil)}
+		for _, a := range alarms {
+			if a.Node == "" && !slices.Contains(reportedKinds, a.Kind) { // only the leader checks for these
+				s.Warnings = append(s.Warnings, a.Text)
+			}
+		}
+		for _, f := range n.faults() {
+			s.Faults = append(s.Faults, f.Text)
+		}
+		slices.Sort(s.Faults)
+		if n.webAddr.Load() != nil {
+			s.Web = n.webURL(Mail{}, netip.IPv6Loopback())
+		}
+		return json.Marshal(s)
+	})
+}
+
+// faultWarnings returns the current faults of the live nodes, without waiting for the alarm delay.
+// It omits reportedKinds and the faults of the given alarms.
+func (n *Node) faultWarnings(ctx context.Context, except []fax.Alarm) (warnings []string) {
+	survey := alarm.Survey{Faults: map[fax.AlarmSource]string{}}
+	var mu sync.Mutex
+	var calls sync.WaitGroup
+	for _, name := range append(slices.Clone(n.cluster.Presence().Others()), n.Name()) {
+		calls.Go(func() {
+			faults, _ := (&alarmMonitor{Node: n}).faultsOf(ctx, name) // the report lists silent nodes
+			mu.Lock()
+			defer mu.Unlock()
+			addFaults(&survey, name, faults...)
+		})
+	}
+	calls.Wait()
+	for _, a := range except {
+		delete(survey.Faults, a.AlarmSource)
+	}
+	for source, text := range survey.Faults {
+		if !slices.Contains(reportedKinds, source.Kind) {
+			warnings = append(warnings, "node "+source.Node+": "+text)
+		}
+	}
+	slices.Sort(warnings)
+	return warnings
+}
+
+// overviewWarnings returns the warnings of faxmeshd status, for a page that lists the alarms too.
+func (n *Node) overviewWarnings(ctx context.Context) []string {
+	var faults, differences []string
+	var calls sync.WaitGroup
+	alarms, _ := n.cluster.Ledger().ActiveAlarms() // after an error, a fault is listed twice
+	calls.Go(func() { faults = n.faultWarnings(ctx, alarms) })
+	calls.Go(func() { differences = n.policyWarnings(ctx) })
+	r, err := n.cluster.Report(ctx)
+	if calls.Wait(); err != nil {
+		r.Warnings = append(r.Warnings, "cannot check the cluster: "+err.Error())
+	}
+	for _, a := range alarms {
+		fault, _, _ := strings.Cut(a.Text, ": ") // the details of a line's fault vary
+		r.Warnings = slices.DeleteFunc(r.Warnings, func(w string) bool { return strings.HasPrefix(w, fault) })
+	}
+	return slices.Concat(r.Warnings, differences, faults)
+}
+
+// CheckSettings calls check periodically until ctx is done, and keeps an alarm raised for each
+// finding, which check returns by setting.
+func (n *Node) CheckSettings(ctx context.Context, check func(context.Context) map[string]string) {
+	var last map[string]string
+	for ; ctx.Err() == nil; _ = pause.For(ctx, settingsCheckInterval) {
+		found := check(ctx)
+		for setting := range last {
+			if found[setting] == "" {
+				n.conditions.Clear(fax.AlarmSettings, setting)
+			}
+		}
+		for setting, text := range found {
+			n.conditions.Raise(fax.AlarmSettings, setting, text)
+		}
+		last = found
+	}
+}

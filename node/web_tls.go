@@ -1,0 +1,73 @@
+package node
+
+import (
+	"cmp"
+	"crypto/tls"
+	"path/filepath"
+	"sync/atomic"
+	"time"
+
+	"github.com/faxmesh/faxmesh/node/acme"
+)
+
+// webTLS selects the web server's certificate by the settings in force.
+type webTLS struct {
+	node  *Node
+	dir   string
+	local *tls.Config // with the certificate files, or else a self-signed certificate
+	acme  atomic.Pointer[acmeOrder]
+}
+
+// acmeOrder is the manager for one name at one CA.
+type acmeOrder struct {
+	name, authority string
+	*acme.Manager
+}
+
+// openWebTLS starts watching the web certificate and returns the TLS configuration.
+// fixed is Web.Certificate, and dir stores the certificates that the node obtains.
+func (n *Node) openWebTLS(fixed *tls.Certificate, dir string) *tls.Config {
+	fallback := n.webCertificate(filepath.Join(dir, "web.pem"))
+	t := &webTLS{node: n, dir: dir, local: &tls.Config{MinVersion: tls.VersionTLS12, NextProtos: []string{"h2", "http/1.1"}}}
+	t.local.GetCertificate = func(hello *tls.ClientHelloInfo) (*tls.Certificate, error) {
+		if own := cmp.Or(n.webFiles.current.Load(), fixed); own != nil {
+			return own, nil
+		}
+		return fallback(hello)
+	}
+	t.local.GetConfigForClient = func(*tls.ClientHelloInfo) (*tls.Config, error) {
+		if order := t.order(); order != nil {
+			return order.TLS(), nil
+		}
+		return nil, nil
+	}
+	n.watchWebCertificate(t.check, t.expiry)
+	return t.local
+}
+
+// order returns the manager for [WEB] ACME, or nil if that is not set or HTTPS is not served.
+func (t *webTLS) order() *acmeOrder {
+	w := t.node.webSettings()
+	if w.ACME == "" || !t.node.servesHTTPS() {
+		return nil
+	}
+	if old := t.acme.Load(); old == nil || old.name != w.ACME || old.authority != w.Authority {
+		m := acme.New(acme.Config{Name: w.ACME, Authority: w.Authority, Dir: filepath.Join(t.dir, "acme"), Other: t.local.GetCertificate, Log: t.node.log})
+		t.acme.CompareAndSwap(old, &acmeOrder{w.ACME, w.Authority, m})
+	}
+	return t.acme.Load()
+}
+
+func (t *webTLS) check() error {
+	if order := t.order(); order != nil {
+		return order.Check()
+	}
+	return t.node.webFiles.check()
+}
+
+func (t *webTLS) expiry() time.Time {
+	if order := t.order(); order != nil {
+		return order.Expiry()
+	}
+	return t.node.webFiles.expiry()
+}

@@ -6,10 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"log/slog"
-	"maps"
 	"path/filepath"
-	"slices"
 	"strings"
 	"text/tabwriter"
 
@@ -50,7 +47,7 @@ func (a *app) readSettings(dir string, flags settings.Layer) (*settings.Values, 
 		return nil, err
 	}
 	if missing && !values.Setup().On() {
-		return nil, fmt.Errorf("%s is not a node's data directory: %s is missing; create one with faxmeshd init or faxmeshd join", dir, filepath.Join(settings.ServerFolder, settings.ServerFile))
+		return nil, fmt.Errorf("%s is not a node's data directory: %s is missing; create one with faxmeshd init or faxmeshd join, or set [SETUP] in a container (docs/setup/containers.md)", dir, filepath.Join(settings.ServerFolder, settings.ServerFile))
 	}
 	if err := kinds.Judge(values.Server().Lines); err != nil {
 		return nil, fmt.Errorf("%s: %w", serverPath(dir), err)
@@ -64,42 +61,7 @@ func (a *app) readSettings(dir string, flags settings.Layer) (*settings.Values, 
 func (a *app) configCommand() *cobra.Command {
 	var dir string
 	var asJSON bool
-	check := &cobra.Command{
-		Use:   "check",
-		Short: "Check the settings files for errors",
-		Args:  cobra.NoArgs,
-		RunE: func(cmd *cobra.Command, _ []string) error {
-			if err := requireData(dir); err != nil {
-				return err
-			}
-			values, err := a.readSettings(dir, nil)
-			if err != nil {
-				return err
-			}
-			cfg, err := nodeConfig(dir, values, slog.New(slog.DiscardHandler))
-			if err != nil {
-				return err
-			}
-			_, err = planFirstStart(dir, values, cfg.Cluster.Logger)
-			_, _, unreadable := cfg.Reading.Reader(cmd.Context(), "")
-			err = errors.Join(err, unreadable)
-			for _, part := range slices.Sorted(maps.Keys(cfg.Off)) {
-				err = errors.Join(err, cfg.Off[part])
-			}
-			if err != nil {
-				return err
-			}
-			for _, w := range cfg.Cluster.AddressWarnings() {
-				fmt.Fprintf(a.Err, "%s: warning: %s\n", program, w)
-			}
-			shipped := filepath.Join(shippedFolder(dir), settings.ShippedFile)
-			if err := a.checkClientSettings(shipped); err != nil {
-				return err
-			}
-			a.printLine("%s and %s are valid; faxmeshd reload applies changes to a running node and lists those that need a restart", filepath.Join(settingsFolder(dir), settings.ServerFile), shipped)
-			return nil
-		},
-	}
+	check := a.checkCommand()
 	show := &cobra.Command{
 		Use:   "show",
 		Short: "Show each setting's effective value and origin",
@@ -119,9 +81,7 @@ settings that a start would use.`,
 		},
 	}
 	show.Flags().BoolVar(&asJSON, "json", false, "print JSON")
-	for _, cmd := range []*cobra.Command{check, show} {
-		dataFlag(cmd, &dir)
-	}
+	dataFlag(show, &dir)
 	return group("config", "Check and show a node's settings",
 		"  faxmeshd config check --data /var/lib/faxmesh\n  faxmeshd config show --data /var/lib/faxmesh", check, show)
 }

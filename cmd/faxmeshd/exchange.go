@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/faxmesh/faxmesh/cmd/terminal"
+	"github.com/faxmesh/faxmesh/internal/hostcheck"
 	"github.com/faxmesh/faxmesh/modem/exchange"
 )
 
@@ -79,7 +80,7 @@ func (a *app) exchange(ctx context.Context, s exchangeFlags) error {
 	}
 	ln, err := net.Listen("tcp", s.listen)
 	if err != nil {
-		return portError(err, "--listen")
+		return hostcheck.PortError(err, "--listen", "--listen")
 	}
 	defer ln.Close()
 	at, err := netip.ParseAddrPort(ln.Addr().String())

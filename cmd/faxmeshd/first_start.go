@@ -99,7 +99,7 @@ func setUp(ctx context.Context, dir string, values *settings.Values, log *slog.L
 		return err
 	}
 	if !exists(serverPath(dir)) {
-		empty, err := schema.Template(nil)
+		empty, err := shortFile(nil)
 		if err == nil {
 			err = (&setup{dir: dir}).write(empty)
 		}

@@ -39,16 +39,23 @@ func (a *app) initCommand() *cobra.Command {
 cluster's certificate authority, the first administrator account and the node's
 settings, and prints a join token for adding more nodes.
 
-The administrator's password is prompted for, or read with --password-file or
---password-stdin. Without these and without a terminal, a random password is
-generated and printed once.`,
-		Example: `  faxmeshd init --data /var/lib/faxmesh --name north --line 0301@/dev/ttyACM0
+At a terminal, init asks for the site, country, web address and password. It then
+prints the command that starts the node, and the address to open in a browser.
+
+With --password-file or --password-stdin, or without a terminal, nothing is asked.
+If no password is given, a random one is printed once. If such a command has --name,
+add --url or --web-listen to serve browsers on other machines.`,
+		Example: `  faxmeshd init
+  faxmeshd init --site Berlin --country DE --area 30 --url fax.example.com --password-file admin.pw
   faxmeshd init --data north --name north --listen 127.0.0.1:7487 \
       --client-listen 127.0.0.1:7488 --admin admin --password-file admin.pw`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error { return a.initCluster(cmd.Context(), f) },
 	}
 	f.setup.flags(cmd)
+	cmd.Flags().StringVar(&f.url, "url", "", "public address of the web client, such as https://fax.example.com")
+	cmd.Flags().StringVar(&f.country, "country", "", "two-letter code of the country of the telephone lines")
+	cmd.Flags().StringVar(&f.area, "area", "", "area code of this site's lines")
 	cmd.Flags().StringVar(&f.admin, "admin", defaultAdmin, "name of the first administrator")
 	cmd.Flags().BoolVar(&f.passwordStdin, "password-stdin", false, "read the administrator's password from the first line of standard input")
 	cmd.Flags().StringVar(&f.passwordFile, "password-file", "", "read the administrator's password from the first line of this file")
@@ -59,6 +66,21 @@ generated and printed once.`,
 }
 
 func (a *app) initCluster(ctx context.Context, f initFlags) error {
+	if err := requireData(f.dir); err != nil {
+		return err
+	}
+	if err := f.checkUnused(); err != nil {
+		return err
+	}
+	asking := a.Asking() && !f.passwordStdin && f.passwordFile == ""
+	if err := f.complete(a, asking); err != nil {
+		return err
+	}
+	if asking {
+		if err := a.askOrganisation(&f.setup); err != nil {
+			return err
+		}
+	}
 	file, values, err := f.file()
 	if err != nil {
 		return err
@@ -69,10 +91,7 @@ func (a *app) initCluster(ctx context.Context, f initFlags) error {
 	if err := fax.CheckName("account", f.admin); err != nil {
 		return &terminal.Error{Status: terminal.Usage, Err: err}
 	}
-	if err := f.checkUnused(); err != nil {
-		return err
-	}
-	if err := checkPorts(values); err != nil {
+	if err := f.checkHost(values); err != nil {
 		return err
 	}
 	password, created, err := f.password(a.Terminal)
@@ -104,7 +123,11 @@ func (a *app) initCluster(ctx context.Context, f initFlags) error {
 	if err != nil {
 		return fmt.Errorf("the cluster was created, but creating a join token failed: %w; create one with faxmeshd token --data %s", err, f.dir)
 	}
-	return a.printInitResult(f, options, invitation, password, created)
+	if err := a.printInitResult(f, options, invitation, password, created); err != nil {
+		return err
+	}
+	a.printNextSteps(ctx, &f.setup, values.Server().Web, options.ClientAddr)
+	return nil
 }
 
 // password reads the administrator's password. If there is no flag or terminal to read it from,
@@ -116,11 +139,23 @@ func (f *initFlags) password(t terminal.Terminal) (password string, created bool
 	case f.passwordFile != "":
 		password, err = terminal.PasswordFile(f.passwordFile)
 	case t.Asking():
-		password, err = t.AskTwice("Password for the administrator "+f.admin+": ", "use --password-stdin or --password-file")
+		password, err = f.askPassword(t)
 	default:
 		return strings.ToLower(rand.Text()), true, nil
 	}
 	return password, false, err
+}
+
+// askPassword asks again after a weak password, so that the other answers are not lost.
+func (f *initFlags) askPassword(t terminal.Terminal) (string, error) {
+	for attempt := 1; ; attempt++ {
+		password, err := t.AskTwice("Password for the administrator "+f.admin+": ", "use --password-stdin or --password-file")
+		weak := passwords.CheckOf(f.admin, password)
+		if err != nil || weak == nil || attempt == maxAnswers {
+			return password, err
+		}
+		fmt.Fprintf(t.Err, "  %v\n", weak)
+	}
 }
 
 func (a *app) printInitResult(f initFlags, node cluster.Options, invitation invitation, password string, created bool) error {
@@ -144,8 +179,13 @@ func (a *app) printInitResult(f initFlags, node cluster.Options, invitation invi
 	} else {
 		a.Result("token", token)
 	}
-	a.printLine("\nstart the node:\n  %s", startCommand(f.dir))
-	a.printLine("\nadd a node, on its own machine (the token is valid for %d nodes and %d hours):\n  faxmeshd join --data DIR --name NAME --token %s %s", f.token.uses, f.token.hours, token, node.PeerAdvertise)
-	a.printLine("\nlog in:\n  faxmesh login %s@%s", f.admin, node.ClientAddr)
+	join := "faxmeshd join --data DIR"
+	if f.scripted {
+		join += " --name NAME"
+	} else if isService(f.dir) {
+		join = "sudo faxmeshd join"
+	}
+	a.printLine("\nto add a node later, on its own machine (the token is valid for %d nodes and %d hours):\n  %s --token %s %s", f.token.uses, f.token.hours, join, token, node.PeerAdvertise)
+	a.printLine("\nto log in from the command line:\n  faxmesh login %s@%s", f.admin, node.ClientAddr)
 	return nil
 }

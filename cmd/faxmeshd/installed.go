@@ -24,9 +24,14 @@ func defaultDataDir() string {
 	return serviceDir
 }
 
+// isService reports whether dir is the data directory of an installed systemd service.
+func isService(dir string) bool {
+	return filepath.Clean(dir) == serviceDir && (exists("/run/systemd/system") || exists("/usr/lib/systemd/system/faxmeshd.service"))
+}
+
 // startCommand returns the command that starts the node in dir.
 func startCommand(dir string) string {
-	if _, err := os.Stat("/run/systemd/system"); err == nil && filepath.Clean(dir) == serviceDir {
+	if isService(dir) {
 		return "sudo systemctl enable --now faxmeshd"
 	}
 	if runtime.GOOS == "windows" {

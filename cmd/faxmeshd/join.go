@@ -42,24 +42,19 @@ func (a *app) joinCommand() *cobra.Command {
 		Use:   "join HOST[:PORT]",
 		Short: "Add this machine to an existing cluster",
 		Long: `Add this machine to an existing cluster. HOST is any running node, and PORT its
-cluster port (default 7487). Get a join token from "faxmeshd init" or, as an
-administrator, from "faxmesh admin token".
+cluster port (default 7487). The web client shows the whole command under
+Administration; "faxmesh admin token" creates a token too.
 
-That node first connects back to this machine's cluster port. If it cannot, the
-join fails with the reason and can be repeated with the same token. The new node
-copies the login rules and client settings in that node's files.
+At a terminal, join asks for the node's name and site. The other settings come from
+the cluster. With --name nothing is asked; then add --web-listen :7480 to serve
+browsers on other machines.
 
-A data directory that already belonged to a node, of any cluster, is refused.
-With --fresh its contents are first moved to DATA/former; nothing is deleted.
-If the former node submitted, sent or received faxes that the cluster does not
-know of, for example because it was removed during a network partition, the new
-node imports them automatically when it starts. No fax is sent twice.
+HOST first connects back to this machine's cluster port. If it cannot, the join
+fails with the reason and can be repeated with the same token.
 
-To import such faxes from a machine that no longer boots, copy its data
-directory to DATA/former/NAME on any node and restart that node.`,
-		Example: `  faxmeshd join --data /var/lib/faxmesh --name south --token fxm1-... north.example:7487
-  faxmeshd join --data south --name south --token-file token 127.0.0.1:7487
-  faxmeshd join --data /var/lib/faxmesh --name south --fresh --token fxm1-... north.example:7487`,
+To reuse the data directory of a former node, add --fresh (docs/operate/cluster.md).`,
+		Example: `  faxmeshd join --token fxm1-... north.example
+  faxmeshd join --data south --name south --token-file token 127.0.0.1:7487`,
 		Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return a.join(cmd.Context(), j, withClusterPort(args[0]))
@@ -68,15 +63,14 @@ directory to DATA/former/NAME on any node and restart that node.`,
 	j.setup.flags(cmd)
 	cmd.Flags().StringVar(&j.token, "token", "", "join token")
 	cmd.Flags().StringVar(&j.tokenFile, "token-file", "", "read the join token from this file (- for standard input)")
-	cmd.Flags().BoolVar(&j.fresh, "fresh", false, "reuse a former node's data directory; its contents are moved to DATA/former")
+	cmd.Flags().BoolVar(&j.fresh, "fresh", false, "reuse a former node's data directory; its contents move to its subfolder \"former\"")
 	cmd.Flags().BoolVar(&j.noProbe, "no-probe", false, "join even if the cluster cannot connect back to this machine yet")
 	cmd.MarkFlagsMutuallyExclusive("token", "token-file")
 	return cmd
 }
 
 func (a *app) join(ctx context.Context, j joinFlags, addr string) error {
-	file, values, err := j.file()
-	if err != nil {
+	if err := requireData(j.dir); err != nil {
 		return err
 	}
 	token, err := j.readToken(a.In)
@@ -88,7 +82,14 @@ func (a *app) join(ctx context.Context, j joinFlags, addr string) error {
 			return err
 		}
 	}
-	if err := checkPorts(values); err != nil {
+	if err := j.complete(a, a.Asking() && j.name == ""); err != nil {
+		return err
+	}
+	file, values, err := j.file()
+	if err != nil {
+		return err
+	}
+	if err := j.checkHost(values); err != nil {
 		return err
 	}
 	unlock, err := lockData(j.dir)
@@ -121,7 +122,7 @@ func (a *app) join(ctx context.Context, j joinFlags, addr string) error {
 	if len(inherited) > 0 {
 		a.printLine("copied from the settings files of %s: %s", addr, strings.Join(inherited, ", "))
 	}
-	a.printLine("\nstart it:\n  %s", startCommand(j.dir))
+	a.printNextSteps(ctx, &j.setup, server.Web, options.ClientAddr)
 	return nil
 }
 

@@ -55,12 +55,7 @@ func nodeConfig(dir string, values *settings.Values, log *slog.Logger) (cfg node
 	// A node without mail must still recognize the gateway's addresses, to prevent loops.
 	cfg.Mail.Domain, cfg.Mail.Mailbox = values.Mail().Domain, values.Mail().Mailbox
 	load("HEADER", func() (err error) { cfg.Header, err = headerConfig(server.Header, cfg.Covers); return err })
-	load("WEB", func() error {
-		if cfg.Web = webConfig(dir, values); cfg.Web == nil {
-			return nil
-		}
-		return checkKeyPair("WEB", cfg.Web.CertificateFile, cfg.Web.KeyFile)
-	})
+	cfg.Web = webConfig(dir, values)
 	load("MAIL", func() (err error) { cfg.Mail, err = mailConfig(dir, values.Mail()); return err })
 	load("DIRECTORY", func() (err error) { cfg.Directory, cfg.SignOn, err = directoryConfig(dir, values); return err })
 	load("OIDC", func() (err error) { cfg.OIDC, err = oidcConfig(dir, values.OIDC()); return err })
@@ -78,10 +73,10 @@ func nodeConfig(dir string, values *settings.Values, log *slog.Logger) (cfg node
 }
 
 // unreadableFiles returns, by section, an error for the files that cannot be opened. It omits
-// sections that are turned off, and the backups' passphrase, which is read for each backup.
+// sections that are turned off, and the backups' passphrase and web certificate, which are read repeatedly.
 func unreadableFiles(dir string, values *settings.Values) map[string]error {
 	server := values.Server()
-	unused := map[string]bool{"BACKUP": true, "WEB": server.Web.Listen == "", "OIDC": values.OIDC().Issuer == "",
+	unused := map[string]bool{"BACKUP": true, "WEB": true, "OIDC": values.OIDC().Issuer == "",
 		"DIRECTORY": server.Directory.Address == "" && values.DirectorySearch().SignOn == ""}
 	faults := map[string]error{}
 	for _, named := range values.Files() {

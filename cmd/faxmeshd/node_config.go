@@ -110,7 +110,7 @@ func webConfig(dir string, values *settings.Values) *node.Web {
 	if w.Listen == "" {
 		return nil
 	}
-	web := &node.Web{Listen: w.Listen, Advertise: w.Advertise, ACME: w.ACME, Authority: w.Authority, Proxies: values.TrustedProxies()}
+	web := &node.Web{Listen: w.Listen, Advertise: w.Advertise, URL: w.URL, ACME: w.ACME, Authority: w.Authority, Proxies: values.TrustedProxies()}
 	web.SendDelay = time.Duration(values.Int("WEB", "SENDDELAY")) * time.Second
 	web.CertificateFile, web.KeyFile = settingsRelative(dir, w.Certificate), settingsRelative(dir, w.Key)
 	return web

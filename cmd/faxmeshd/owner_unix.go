@@ -109,6 +109,16 @@ func becomeOwner(dir string, log *slog.Logger) error {
 	if err := o.take(dir, nodeEntries); err != nil {
 		return err
 	}
+	log.Info("started as root; running as the owner of the data directory", "user", userName(o.uid))
+	return switchToOwner(dir)
+}
+
+// switchToOwner is like becomeOwner, but changes no file.
+func switchToOwner(dir string) error {
+	o, ok := serviceOwner(dir)
+	if !ok {
+		return nil
+	}
 	groups := []int{o.gid}
 	if u, err := user.LookupId(strconv.Itoa(o.uid)); err == nil {
 		ids, _ := u.GroupIds() // a missing group shows when a modem is opened
@@ -121,7 +131,6 @@ func becomeOwner(dir string, log *slog.Logger) error {
 	if err := errors.Join(syscall.Setgroups(groups), syscall.Setgid(o.gid), syscall.Setuid(o.uid)); err != nil {
 		return fmt.Errorf("cannot switch to the owner of %s: %w; run the command with sudo -u %s", dir, err, userName(o.uid))
 	}
-	log.Info("started as root; running as the owner of the data directory", "user", userName(o.uid))
 	return nil
 }
 
@@ -137,6 +146,9 @@ func checkOwnership(dir string) (found error) {
 		return nil
 	}
 	if o := ownerOf(info); o.uid != self && unix.Access(dir, unix.R_OK|unix.W_OK|unix.X_OK) != nil {
+		if o.uid == 0 { // as a container's bind mount does
+			return fmt.Errorf("the directory %s belongs to root: give it to this user with chown -R %d:%d (for a container, on the host), or use sudo", dir, self, os.Getegid())
+		}
 		return fmt.Errorf("the directory %s belongs to %s: run the command with sudo -u %[2]s", dir, userName(o.uid))
 	}
 	for _, entry := range nodeEntries {

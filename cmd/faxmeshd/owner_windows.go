@@ -8,4 +8,6 @@ func prepareHandOver(string) func() error { return func() error { return nil } }
 
 func becomeOwner(string, *slog.Logger) error { return nil }
 
+func switchToOwner(string) error { return nil }
+
 func checkOwnership(string) error { return nil }

@@ -1,41 +1,21 @@
 package main
 
 import (
-	"errors"
 	"fmt"
 	"net"
 
 	"github.com/faxmesh/faxmesh/clientlib/fault"
 	"github.com/faxmesh/faxmesh/clientlib/settings"
+	"github.com/faxmesh/faxmesh/internal/hostcheck"
 )
-
-// portError explains a failure to listen and names the setting to change.
-func portError(err error, setting string) error {
-	var op *net.OpError
-	if !errors.As(err, &op) || op.Addr == nil {
-		return err
-	}
-	switch {
-	case fault.PortTaken(err):
-		return fmt.Errorf("%s port %s is in use by another program: stop it, or change %s", op.Net, op.Addr, setting)
-	case fault.ForeignAddress(err):
-		return fmt.Errorf("%s is not an address of this machine: change %s", op.Addr, setting)
-	case fault.PortForbidden(err):
-		return fmt.Errorf("no permission to listen on %s port %s: change %s", op.Net, op.Addr, setting)
-	}
-	return err
-}
 
 // checkPorts fails early, naming the setting to change, if the node cannot listen on its
 // ports.
 func checkPorts(v *settings.Values) error {
 	server := v.Server()
 	explain := func(err error, prefix string) error {
-		key := prefix + "PORT"
-		if fault.ForeignAddress(err) {
-			key = prefix + "ADDRESS"
-		}
-		return portError(err, fmt.Sprintf("[NETWORK] %s (%s)", key, v.Origin("NETWORK", key)))
+		name := func(key string) string { return fmt.Sprintf("[NETWORK] %s (%s)", key, v.Origin("NETWORK", key)) }
+		return hostcheck.PortError(err, name(prefix+"ADDRESS"), name(prefix+"PORT"))
 	}
 	if err := checkTCP(server.Client.Bind); err != nil {
 		return explain(err, "SERVERTCP")
@@ -45,6 +25,20 @@ func checkPorts(v *settings.Values) error {
 		err = checkUDP(server.Cluster.Bind)
 	}
 	return explain(err, "SERVERUDP")
+}
+
+// closedPorts returns a warning for each optional port that a start could not open. It ignores
+// missing permissions, since the service may have more than this process.
+func closedPorts(v *settings.Values) (warnings []string) {
+	for _, l := range []struct{ section, addr string }{{"WEB", v.Server().Web.Listen}, {"MAIL", v.Mail().Listen}, {"IPP", v.IPP().Listen}} {
+		if l.addr == "" {
+			continue
+		}
+		if err := checkTCP(l.addr); err != nil && !fault.PortForbidden(err) {
+			warnings = append(warnings, hostcheck.ListenError(err, l.section).Error())
+		}
+	}
+	return warnings
 }
 
 func checkTCP(addr string) error {

@@ -146,6 +146,7 @@ func (a *app) run(ctx context.Context, r runFlags) (err error) {
 	if !known {
 		log.Warn("no other node is reachable; serving clients from this node's local state, which may be out of date", "after", catchUpTimeout)
 	}
+	go n.CheckSettings(ctx, live.findings) // not awaited: it may hang on a network share
 	return a.serve(ctx, n, r, log)
 }
 

@@ -68,7 +68,7 @@ func TestScripts(t *testing.T) {
 			}
 			return nil
 		},
-		Cmds: map[string]func(*testscript.TestScript, bool, []string){"status": cmdStatus, "waitport": cmdWaitPort, "waitfile": cmdWaitFile, "firsttoken": cmdFirstToken},
+		Cmds: map[string]func(*testscript.TestScript, bool, []string){"status": cmdStatus, "waitport": cmdWaitPort, "waitfile": cmdWaitFile, "waitoutput": cmdWaitOutput, "firsttoken": cmdFirstToken},
 	})
 }
 
@@ -130,6 +130,15 @@ func cmdWaitFile(ts *testscript.TestScript, neg bool, args []string) {
 		}
 		if time.Now().After(end) {
 			ts.Fatalf("%s does not say %q: %q, %v", args[0], args[1], text, err)
+		}
+	}
+}
+
+// cmdWaitOutput implements "waitoutput TEXT PROGRAM ARG...", which repeats a command until it prints TEXT.
+func cmdWaitOutput(ts *testscript.TestScript, _ bool, args []string) {
+	for end := time.Now().Add(listenTimeout); ts.Exec(args[1], args[2:]...) != nil || !strings.Contains(ts.ReadFile("stdout"), args[0]); time.Sleep(500 * time.Millisecond) {
+		if time.Now().After(end) {
+			ts.Fatalf("%s does not print %q", args[1], args[0])
 		}
 	}
 }

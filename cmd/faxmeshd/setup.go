@@ -1,12 +1,14 @@
 package main
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
 	"net"
 	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -26,19 +28,44 @@ type setup struct {
 	advertise       string
 	clientListen    string
 	clientAdvertise string
+	webListen       string
 	lines           []string
+
+	// Flags of init whose values are stored in the cluster:
+	url, country, area string
+
+	// scripted is set for a command line that names the node and leaves nothing to ask. Scripts rely
+	// on a web server on loopback, and edit a file that lists every key.
+	scripted bool
 }
 
 func (s *setup) flags(cmd *cobra.Command) {
 	dataFlag(cmd, &s.dir)
 	f := cmd.Flags()
-	f.StringVar(&s.name, "name", "", "name of this node, unique in the cluster")
+	f.StringVar(&s.name, "name", "", "name of this node, unique in the cluster (default: the host name)")
 	f.StringVar(&s.site, "site", "", "name of this node's location; voting nodes are chosen from different sites")
 	f.StringVar(&s.listen, "listen", ":7487", "listen address for other nodes (UDP and TCP)")
 	f.StringVar(&s.advertise, "advertise", "", "HOST:PORT at which other nodes reach this node (default: discovered at each start)")
 	f.StringVar(&s.clientListen, "client-listen", ":7488", "listen address for clients (TCP)")
 	f.StringVar(&s.clientAdvertise, "client-advertise", "", "HOST:PORT at which clients reach this node (default: discovered at each start)")
+	f.StringVar(&s.webListen, "web-listen", "", "listen address for browsers, such as :7480 or :443")
 	f.StringArrayVar(&s.lines, "line", nil, "add a line, as NUMBER@DEVICE; DEVICE is a serial port or exchange:HOST:PORT (repeatable)")
+}
+
+// complete fills in the node's name and site, by asking if asking is set.
+func (s *setup) complete(a *app, asking bool) error {
+	s.scripted = !asking && s.name != "" && s.url+s.country+s.webListen == ""
+	if asking {
+		return a.askIdentity(s)
+	}
+	s.name = cmp.Or(s.name, hostName())
+	return nil
+}
+
+// shared returns the settings that init stores in the cluster.
+func (s *setup) shared() settings.Layer {
+	all := settings.Layer{}.Flag("WEB", "URL", s.url, "url").Flag("TELEPHONE", "COUNTRY", strings.ToUpper(s.country), "country").Flag("TELEPHONE", "AREA", s.area, "area")
+	return slices.DeleteFunc(all, func(s settings.Setting) bool { return s.Value == "" })
 }
 
 // file validates the flags and builds the settings file from them.
@@ -80,21 +107,59 @@ func (s *setup) file() (*settings.File, *settings.Values, error) {
 			layer = layer.Flag(section, "TYPE", kind, "line")
 		}
 	}
-	values, _, err := schema.Resolve(layer)
+	values, err := s.resolve(layer)
 	if err != nil {
-		return nil, nil, &terminal.Error{Status: terminal.Usage, Err: err}
+		return nil, nil, err
 	}
-	f, err := schema.Template(layer)
+	if s.scripted {
+		f, err := schema.Template(layer)
+		return f, values, err
+	}
+	host, port, err := net.SplitHostPort(cmp.Or(s.webListen, defaultWebListen(values)))
+	if err != nil {
+		return nil, nil, terminal.Usagef("--web-listen %q is not HOST:PORT", s.webListen)
+	}
+	layer = layer.Flag("WEB", "ADDRESS", cmp.Or(host, "0.0.0.0"), "web-listen").Flag("WEB", "PORT", port, "web-listen")
+	if values, err = s.resolve(layer); err != nil {
+		return nil, nil, err
+	}
+	f, err := shortFile(layer)
 	return f, values, err
+}
+
+// resolve validates the settings of the new node's file together with the shared ones.
+func (s *setup) resolve(file settings.Layer) (*settings.Values, error) {
+	values, _, err := schema.Resolve(s.shared(), file)
+	if err == nil {
+		err = place(values.Server().Telephone).Check()
+	}
+	if err != nil {
+		return nil, &terminal.Error{Status: terminal.Usage, Err: err}
+	}
+	return values, nil
+}
+
+// shortFile returns a settings file that holds only the given values.
+func shortFile(values settings.Layer) (*settings.File, error) {
+	f, err := settings.Parse(settings.ServerFile, []byte(`; Settings of this machine: addresses, devices and folders. The others are stored in the cluster;
+; change them in the browser, under Administration. A key in this file overrides the cluster's value.
+; "faxmeshd config show" lists all keys, and docs/reference/settings.md describes them.
+`))
+	for _, s := range values {
+		if err == nil && s.Value != "" {
+			err = f.Set(s.Section, s.Key, s.Value)
+		}
+	}
+	return f, err
 }
 
 // checkUnused returns an error if the directory already belongs to a node.
 func (s *setup) checkUnused() error {
 	switch _, err := os.Stat(serverPath(s.dir)); {
 	case err == nil:
-		return fmt.Errorf("%s already contains a node: start it with faxmeshd run --data %s, or choose another directory", s.dir, s.dir)
+		return fmt.Errorf("%s already contains a node: start it with %s, or choose another directory", s.dir, startCommand(s.dir))
 	case !errors.Is(err, fs.ErrNotExist):
-		return fmt.Errorf("cannot read the data directory: %w", err)
+		return cmp.Or(checkOwnership(s.dir), fmt.Errorf("cannot read the data directory: %w", err))
 	}
 	return nil
 }

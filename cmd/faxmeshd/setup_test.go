@@ -2,6 +2,7 @@ package main
 
 import (
 	"bytes"
+	"errors"
 	"os"
 	"path/filepath"
 	"strings"
@@ -45,6 +46,41 @@ func TestSetupBecomesTheSettings(t *testing.T) {
 	}
 	if err := a.checkClientSettings(filepath.Join(dir, settings.ShippedFile)); err != nil {
 		t.Error(err)
+	}
+}
+
+func TestSetupQuestions(t *testing.T) {
+	var prompts bytes.Buffer
+	answers := "a/b\nnorth\n\nGermany\nde\n030\nhttps://intranet.example/fax\nFax.Example\n"
+	a := &app{terminal.Terminal{In: strings.NewReader(answers), Err: &prompts}}
+	s := setup{dir: "d", listen: ":7487", clientListen: ":7488"}
+	if err := errors.Join(s.complete(a, true), a.askOrganisation(&s)); err != nil {
+		t.Fatalf("%v\n%s", err, &prompts)
+	}
+	f, values, err := s.file()
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got := values.Server(); got.Site != "north" || got.Telephone.Country != "DE" || got.Web.URL != "https://fax.example" || got.Web.Listen != "0.0.0.0:443" {
+		t.Errorf("got %+v after:\n%s", got, &prompts)
+	}
+	if text := string(f.Bytes()); strings.Count(text, "\n") >= 30 || strings.Contains(text, "COUNTRY") || strings.Contains(text, "URL") {
+		t.Errorf("the file is long, or overrides the cluster:\n%s", text)
+	}
+}
+
+// A script's node is not opened to the network, and its file has the lines that scripts edit.
+func TestScriptedSetup(t *testing.T) {
+	s := setup{dir: "d", name: "north", listen: ":7487", clientListen: ":7488"}
+	if err := s.complete(nil, false); err != nil {
+		t.Fatal(err)
+	}
+	f, values, err := s.file()
+	if err != nil {
+		t.Fatal(err)
+	}
+	if listen := values.Server().Web.Listen; listen != "127.0.0.1:7480" || !bytes.Contains(f.Bytes(), []byte("\n;COUNTRY=\n")) {
+		t.Errorf("the web server listens on %s, and the file is:\n%s", listen, f.Bytes())
 	}
 }
 

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"slices"
@@ -21,6 +22,12 @@ const reportTimeout = 15 * time.Second
 // startupPoll is the time between attempts to reach a node that is still starting.
 const startupPoll = 250 * time.Millisecond
 
+// nodeReport is the output of the status command. Services is nil for a node of an older release.
+type nodeReport struct {
+	report.Report
+	*node.Services
+}
+
 func (a *app) statusCommand() *cobra.Command {
 	var dir string
 	var asJSON bool
@@ -29,7 +36,8 @@ func (a *app) statusCommand() *cobra.Command {
 		Short: "Show the state of the cluster, its nodes and lines",
 		Long: `Show the cluster as this running node sees it: each node's role, state and
 version, how far its ledger lags and whether it matches this node's, the lines,
-the job queue and disk space. It works without quorum. It needs read access to
+the job queue, disk space, the web address and the last backup. Every current fault
+is printed as a warning. It works without quorum, and needs read access to
 the data directory instead of a login.
 
 Roles:
@@ -40,7 +48,7 @@ Roles:
   faxmeshd status --data north --json | jq '.members[] | select(.state != "up")'`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			var r report.Report
+			var r nodeReport
 			fetch := func() error { return a.callNode(cmd.Context(), dir, report.Method, reportTimeout, nil, &r) }
 			err := fetch()
 			for fax.KindOf(err) == fax.Unavailable && isStarting(dir) && pause.For(cmd.Context(), startupPoll) == nil {
@@ -52,6 +60,10 @@ Roles:
 			var differences []string
 			if a.callNode(cmd.Context(), dir, node.MethodPolicyWarnings, reportTimeout, nil, &differences) == nil { // an older node lacks the method
 				r.Warnings = append(r.Warnings, differences...)
+			}
+			var s node.Status
+			if a.callNode(cmd.Context(), dir, node.MethodStatus, reportTimeout, nil, &s) == nil {
+				r.Warnings, r.Services = append(r.Warnings, s.Warnings...), &s.Services
 			}
 			if asJSON {
 				e := json.NewEncoder(a.Out)
@@ -66,7 +78,7 @@ Roles:
 	return cmd
 }
 
-func (a *app) showReport(r report.Report) error {
+func (a *app) showReport(r nodeReport) error {
 	leader := r.Leader
 	if leader == "" {
 		leader = "none"
@@ -104,6 +116,9 @@ func (a *app) showReport(r report.Report) error {
 	}
 	if r.DiskSize > 0 {
 		a.printLine("disk: %.1f GiB free of %.1f GiB", gib(r.DiskFree), gib(r.DiskSize))
+	}
+	if r.Services != nil {
+		a.printLine("web client: %s", cmp.Or(r.Web, "off"))
 	}
 	a.printLine("certificate: valid until %s", r.Certificate.Time().Local().Format("2006-01-02"))
 	a.printLine("fingerprint: %s", r.Keys.Authority)

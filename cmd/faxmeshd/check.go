@@ -1,0 +1,134 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"maps"
+	"net"
+	"path/filepath"
+	"slices"
+
+	"github.com/spf13/cobra"
+
+	"github.com/faxmesh/faxmesh/clientlib/settings"
+	"github.com/faxmesh/faxmesh/internal/hostcheck"
+	"github.com/faxmesh/faxmesh/node"
+)
+
+// checkMachine compares the settings of the node in dir with this machine. unusable lists the
+// folders and programs that the node cannot use, and idle the settings without effect.
+func checkMachine(ctx context.Context, dir string, values *settings.Values) (unusable, idle []hostcheck.Finding) {
+	server := values.Server()
+	if b := backupConfig(dir, values); b != nil && server.Backup.Folder != "" {
+		unusable = hostcheck.Folder("[BACKUP] FOLDER", b.Folder)
+	}
+	for _, section := range values.Numbered("FOLDER") {
+		for _, key := range []string{"IN", "OUT"} {
+			if path := values.Text(section, key); path != "" {
+				unusable = append(unusable, hostcheck.Folder("["+section+"] "+key, path)...)
+			}
+		}
+	}
+	for _, key := range []string{"GHOSTSCRIPT", "LIBREOFFICE", "RSVGCONVERT", "HEIFCONVERT"} {
+		unusable = append(unusable, hostcheck.Program("[DOCUMENTS] "+key, values.Text("DOCUMENTS", key))...)
+	}
+	if len(server.Printing) > 0 {
+		unusable = append(unusable, hostcheck.Program("[PRINTING] COMMAND", server.Printing[0])...)
+	}
+	w := server.Web
+	w.Certificate, w.Key = settingsRelative(dir, w.Certificate), settingsRelative(dir, w.Key)
+	if printer := values.IPP(); printer.Listen != "" && printer.TLS {
+		w.Certificate = "" // it may be meant for the fax printer only
+	}
+	ctx, cancel := context.WithTimeout(ctx, lookupTimeout)
+	defer cancel()
+	return unusable, hostcheck.Web(ctx, w, len(values.TrustedProxies()) > 0, net.DefaultResolver.LookupNetIP)
+}
+
+// findings runs the checks of config check in the running node, and returns their texts by setting.
+func (s *liveSettings) findings(ctx context.Context) map[string]string {
+	values, err := s.app.quiet().readSettings(s.dir, nil)
+	if err != nil {
+		return map[string]string{settings.ServerFile: fmt.Sprintf("the node cannot reload or restart with its settings: %v", err)}
+	}
+	found := map[string]string{}
+	for _, f := range slices.Concat(checkMachine(ctx, s.dir, values)) {
+		found[f.Setting] = f.Text
+	}
+	return found
+}
+
+func (a *app) checkCommand() *cobra.Command {
+	var dir string
+	cmd := &cobra.Command{
+		Use:   "check",
+		Short: "Check the settings against this machine",
+		Long: `Check the settings, and the files, folders, programs and ports that they name.
+With sudo, the checks run as the owner of the data directory, as the node does.
+Settings without effect, and the faults of a running node, are printed as warnings.`,
+		Args: cobra.NoArgs,
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			if err := requireData(dir); err != nil {
+				return err
+			}
+			if err := switchToOwner(dir); err != nil {
+				return err
+			}
+			return a.check(cmd.Context(), dir)
+		},
+	}
+	dataFlag(cmd, &dir)
+	return cmd
+}
+
+func (a *app) check(ctx context.Context, dir string) error {
+	values, err := a.readSettings(dir, nil)
+	if err != nil {
+		return err
+	}
+	cfg, err := nodeConfig(dir, values, slog.New(slog.DiscardHandler))
+	if err != nil {
+		return err
+	}
+	shipped := filepath.Join(shippedFolder(dir), settings.ShippedFile)
+	_, setupErr := planFirstStart(dir, values, cfg.Cluster.Logger)
+	_, _, readerErr := cfg.Reading.Reader(ctx, "")
+	errs := []error{setupErr, readerErr, a.checkClientSettings(shipped)}
+	if cfg.Web != nil {
+		errs = append(errs, checkKeyPair("WEB", cfg.Web.CertificateFile, cfg.Web.KeyFile))
+	}
+	for _, part := range slices.Sorted(maps.Keys(cfg.Off)) {
+		errs = append(errs, cfg.Off[part])
+	}
+	warnings := append(cfg.Cluster.AddressWarnings(), a.nodeFaults(ctx, dir, values)...)
+	unusable, idle := checkMachine(ctx, dir, values)
+	for _, f := range unusable {
+		errs = append(errs, errors.New(f.Text))
+		warnings = slices.DeleteFunc(warnings, func(w string) bool { return w == f.Text })
+	}
+	for _, f := range idle {
+		warnings = append(warnings, f.Text)
+	}
+	slices.Sort(warnings)
+	for _, w := range slices.Compact(warnings) {
+		fmt.Fprintf(a.Err, "%s: warning: %s\n", program, w)
+	}
+	if err := errors.Join(errs...); err != nil {
+		return err
+	}
+	a.printLine("%s and %s are valid; faxmeshd reload applies changes to a running node and lists those that need a restart", filepath.Join(settingsFolder(dir), settings.ServerFile), shipped)
+	return nil
+}
+
+// nodeFaults returns the faults that the node in dir observes inside its sandbox, or, if it is
+// stopped, the ports that it could not open.
+func (a *app) nodeFaults(ctx context.Context, dir string, values *settings.Values) []string {
+	if runningAddr(dir) == "" {
+		return closedPorts(values)
+	}
+	var s node.Status
+	_ = a.callNode(ctx, dir, node.MethodStatus, reportTimeout, nil, &s) // the node may be older, or killed
+	return s.Faults
+}

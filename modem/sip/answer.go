@@ -148,6 +148,7 @@ func (r *ring) answer(ctx context.Context, mode Mode) (*call, error) {
 		r.reject(int(Unavailable))
 		return nil, &status.Error{Code: status.TrunkUnavailable, Cause: err}
 	}
+	c.startTap(ctx, local).received(r.Request)
 	c.media.Remarkf("SIP < INVITE %s from %s at %v", printable(r.Recipient.String()), printable(r.From().Address.String()), peer)
 	c.mu.Lock()
 	c.negotiator = c.newNegotiator(local.Addr())

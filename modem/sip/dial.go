@@ -84,6 +84,7 @@ func (d *dialer) invite(ctx context.Context, to hop, patience time.Duration) (*s
 	if err != nil {
 		return nil, err
 	}
+	d.startTap(ctx, local)
 	d.mu.Lock()
 	d.dialog.via(to)
 	d.dialog.Target = d.target

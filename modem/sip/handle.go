@@ -55,6 +55,7 @@ func (in incoming) respond(code int, headers ...sipgo.Header) {
 // bypasses sipgo's transaction layer, which can reorder messages, drops a provisional response
 // that was overtaken, and treats an ACK differently if the peer reuses the INVITE's branch.
 func (t *Trunk) observe(m sipgo.Message) {
+	tapFor(m, false).received(m)
 	if res, ok := m.(*sipgo.Response); ok && res.IsProvisional() {
 		if c := t.callByTag(tag(res, From)); c != nil {
 			c.progress(res)

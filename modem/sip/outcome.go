@@ -95,3 +95,13 @@ func refine(code status.Code, s media.Status) status.Code {
 	}
 	return code
 }
+
+// RefusalOutcome returns the result of a call whose INVITE got the given error response. rang
+// reports whether a provisional response other than 100 came before.
+func RefusalOutcome(response []byte, rang bool) status.Code {
+	m, _ := newParser().ParseSIP(response)
+	if res, ok := m.(*sipgo.Response); ok {
+		return outcome(res, rang)
+	}
+	return status.NetworkFailure
+}

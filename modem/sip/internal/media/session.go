@@ -58,6 +58,7 @@ type Session struct {
 	leftAt     time.Duration
 	t38Problem string
 	log        callLog
+	tap        tap
 }
 
 func newSession(p *Pool, conn Conn, port uint16, calling bool) *Session {
@@ -220,6 +221,7 @@ func (s *Session) send(packet []byte, to netip.AddrPort) {
 	if !to.IsValid() || to.Addr().IsUnspecified() || to.Port() == 0 { // on hold
 		return
 	}
+	s.tapSent(packet, to)
 	if _, err := s.conn.WriteToUDPAddrPort(packet, to); err != nil {
 		s.sendFailed(err)
 	}
@@ -244,6 +246,8 @@ func (s *Session) read() {
 func (s *Session) receive(b []byte, from netip.AddrPort) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	s.tap.incoming = b
+	defer s.tap.received(from)
 	if s.closed || !s.started() {
 		return
 	}
@@ -322,6 +326,9 @@ func (s *Session) receiveAudio(b []byte, from netip.AddrPort) {
 	if !ok {
 		s.log.dropped.invalid++
 		return
+	}
+	if s.streams.Encrypted() {
+		s.tap.incoming = s.rtp.plain
 	}
 	s.accept(&s.audioSource, from)
 	if !s.rtp.play(p, time.Since(s.opened), s.audio) {

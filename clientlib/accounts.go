@@ -138,3 +138,8 @@ func (c *Client) APITokens(ctx context.Context, account string) ([]fax.APIToken,
 func (c *Client) DropAPIToken(ctx context.Context, account, name string) error {
 	return do(ctx, c, wire.AskDropAPIToken, &wire.DropAPIToken{Account: account, Name: name})
 }
+
+// SetFullName sets the full name of an account's person, or removes it if fullName is "".
+func (c *Client) SetFullName(ctx context.Context, account, fullName string) error {
+	return do(ctx, c, wire.AskSetFullName, &wire.SetFullName{Name: account, FullName: fullName})
+}

@@ -26,6 +26,11 @@ type Admin interface {
 	PutMailAccount(context.Context, fax.MailAccount) error
 }
 
+// namer is an Admin that can set full names.
+type namer interface {
+	SetFullName(ctx context.Context, account, fullName string) error
+}
+
 // Load reads the state that MakePlan needs. checkPassword becomes State.CheckPassword.
 func Load(ctx context.Context, a Admin, checkPassword func(account, password string) error) (s State, err error) {
 	s.Importer, s.CheckPassword = a.Session().Account, checkPassword
@@ -46,13 +51,20 @@ func Load(ctx context.Context, a Admin, checkPassword func(account, password str
 }
 
 // Apply makes the changes in order, and calls progress with the number that are complete.
-// It stops at the first failure.
+// It stops at the first failure. A cluster that cannot store full names yet gets the other changes.
 func (p Plan) Apply(ctx context.Context, a Admin, progress func(done int)) error {
 	if len(p.Problems) > 0 {
 		return fax.Errorf(fax.Invalid, "nothing was imported; correct the file and import it again")
 	}
+	var unnamed error
 	for i, c := range p.Changes {
-		if err := c.apply(ctx, a); err != nil {
+		err := c.apply(ctx, a)
+		if n, ok := a.(namer); ok && err == nil && unnamed == nil && c.FullName != "" {
+			if err = n.SetFullName(ctx, c.Account, c.FullName); fax.KindOf(err) == fax.Unsupported {
+				unnamed, err = fmt.Errorf("everything but the full names was imported: %w", err), nil
+			}
+		}
+		if err != nil {
 			if errors.Is(err, context.Canceled) {
 				err = errors.New("interrupted") // callers shorten a cancellation to this word, which would drop the rest
 			}
@@ -60,7 +72,7 @@ func (p Plan) Apply(ctx context.Context, a Admin, progress func(done int)) error
 		}
 		progress(i + 1)
 	}
-	return nil
+	return unnamed
 }
 
 func (c Change) apply(ctx context.Context, a Admin) (err error) {

@@ -37,6 +37,7 @@ type Change struct {
 	Groups      []string `json:"groups,omitempty"` // to join
 	Departments []string `json:"departments,omitempty"`
 	Mail        string   `json:"mail,omitempty"`
+	FullName    string   `json:"full_name,omitempty"`
 	// Generated is the initial password of a new account for which the file has none.
 	Generated string `json:"-"`
 
@@ -105,7 +106,7 @@ func MakePlan(f *File, s State, seed string) Plan {
 		switch {
 		case err != nil:
 			plan.Problems = append(plan.Problems, fmt.Sprintf("%s: %v", r.place, err))
-		case c.New || c.Rights != "" || c.Mail != "" || len(c.Groups)+len(c.Departments) > 0:
+		case c.New || c.Rights != "" || c.Mail != "" || c.FullName != "" || len(c.Groups)+len(c.Departments) > 0:
 			plan.Changes = append(plan.Changes, c)
 		default:
 			plan.Unchanged++
@@ -135,6 +136,12 @@ func (p planner) change(r row) (c Change, err error) {
 	}
 	if c.New, c.hadGroups = !exists, old.Groups; exists {
 		c.Account, c.rights = old.Name, old.Own
+	}
+	if name := r.personName(); name != old.FullName && old.External == nil {
+		if err := fax.CheckFullName(name); err != nil {
+			return c, err
+		}
+		c.FullName = name
 	}
 	if cell := r.cells[rights]; cell != "" {
 		if c.rights, err = fax.ParseRights(strings.ToLower(strings.Join(split(cell, commas+separators+" "), ","))); err != nil {

@@ -7,6 +7,7 @@ package accountfile
 
 import (
 	"bytes"
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -39,6 +40,11 @@ const (
 	departments field = "departments"
 	mail        field = "mail"
 	enabled     field = "enabled"
+
+	fullName   field = "full name"
+	anyName    field = "name" // the full name, or the part that another column lacks
+	givenName  field = "given name"
+	familyName field = "family name"
 )
 
 // headings lists the column names of each field, as normalized by fieldOf.
@@ -51,6 +57,15 @@ var headings = map[field]string{
 	departments: "department departments abteilung abteilungen departement departements departamento departamentos 部署",
 	mail:        "mail email mailaddress emailaddress emailadresse courriel correo メール メールアドレス",
 	enabled:     "enabled",
+	fullName:    "fullname displayname anzeigename vollstandigername nomcomplet nombrecompleto 氏名 表示名",
+	anyName:     "name nom nombre 名前",
+	givenName:   "firstname givenname vorname prenom 名",
+	familyName:  "lastname surname familyname sn nachname familienname nomdefamille apellido apellidos 姓",
+}
+
+// isName reports whether f is a person's name or a part of it.
+func (f field) isName() bool {
+	return f == fullName || f == anyName || f == givenName || f == familyName
 }
 
 // fieldOf returns the field that a column name stands for, or "".
@@ -81,6 +96,20 @@ type File struct {
 type row struct {
 	place string // such as "row 3"
 	cells map[field]string
+}
+
+// personName returns the full name in r, or "".
+func (r row) personName() string {
+	name, given, family := r.cells[anyName], r.cells[givenName], r.cells[familyName]
+	switch {
+	case r.cells[fullName] != "":
+		name = r.cells[fullName]
+	case given != "" && family != "", name == "":
+		name = intake.FullName(given, family)
+	case given+family != "" && !strings.Contains(" "+strings.ReplaceAll(name, ",", " ")+" ", " "+given+family+" "): // as with Vorname and Name
+		name = intake.FullName(cmp.Or(given, name), cmp.Or(family, name))
+	}
+	return strings.Join(strings.Fields(name), " ")
 }
 
 var errEmpty = fax.Errorf(fax.Invalid, "the file has no accounts; it is empty")
@@ -147,7 +176,7 @@ func placeOf(r table.Row) string {
 func headerRow(rows []table.Row) int {
 	find := func(allowLabels bool) int {
 		return slices.IndexFunc(rows, func(r table.Row) bool {
-			known := slices.DeleteFunc(slices.Clone(r.Cells), func(s string) bool { return fieldOf(s) == "" })
+			known := slices.DeleteFunc(slices.Clone(r.Cells), func(s string) bool { return fieldOf(s) == "" || fieldOf(s).isName() })
 			return slices.ContainsFunc(known, func(s string) bool {
 				return fieldOf(s) == account && (allowLabels || len(known) > 1 || !strings.HasSuffix(s, ":"))
 			})
@@ -169,7 +198,11 @@ func (f *File) addSheet(rows []table.Row) bool {
 	header := rows[at]
 	fields := make([]field, len(header.Cells))
 	for i, heading := range header.Cells {
-		switch this := fieldOf(heading); {
+		this := fieldOf(heading)
+		if this.isName() && slices.Contains(fields, this) {
+			this = "" // exports have several, and the first will do
+		}
+		switch {
 		case this == "" && heading != "" && !slices.Contains(f.Unused, heading):
 			f.Unused = append(f.Unused, heading)
 		case this != "" && slices.Contains(fields, this):
@@ -221,7 +254,7 @@ func totalsLabel(r table.Row, cells map[field]string) string {
 		return ""
 	}
 	for f, text := range cells {
-		if f != "" && text != label && strings.Trim(text, "0123456789., ") != "" {
+		if f != "" && !f.isName() && text != label && strings.Trim(text, "0123456789., ") != "" {
 			return ""
 		}
 	}

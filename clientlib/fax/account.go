@@ -92,6 +92,8 @@ type Account struct {
 	Rights  Rights `msgpack:"r" json:"rights"` // effective rights, including those from groups
 	Visitor bool   `msgpack:"v,omitempty" json:"visitor,omitempty"`
 	Created Millis `msgpack:"c" json:"created"`
+	// FullName is the name of the account's person as an administrator entered it. See PersonName.
+	FullName string `msgpack:"fn,omitempty" json:"full_name,omitempty"`
 	// Epoch is incremented when the password changes or the account is locked out. Session
 	// tokens from an earlier epoch are invalid.
 	Epoch uint64 `msgpack:"e" json:"-"`

@@ -166,6 +166,7 @@ var decoders = [...]func([]byte) (Command, error){
 	216: decodeAs[Offboard],
 	217: decodeAs[NoteSignOn],
 	218: decodeAs[EndAccess],
+	276: decodeAs[SetFullName],
 
 	219: decodeAs[BounceMail],
 	220: decodeAs[MergeMail],

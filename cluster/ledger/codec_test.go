@@ -39,7 +39,7 @@ var numbers = []Command{
 	StageOrder{}, TitleFax{},
 	RecordReading{}, ClaimReading{}, OfferReading{}, LabelFax{}, SetSignature{},
 	RecoverWith{},
-	BlockAccount{}, Offboard{}, NoteSignOn{}, EndAccess{},
+	BlockAccount{}, Offboard{}, NoteSignOn{}, EndAccess{}, SetFullName{},
 	BounceMail{}, MergeMail{},
 	EraseTraces{},
 	LinkAnswer{}, PutCoverPage{}, DropCoverPage{}, ReadExisting{},

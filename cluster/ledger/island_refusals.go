@@ -49,7 +49,7 @@ func needsQuorum(c Command) string {
 		return "placing or lifting a retention hold needs a quorum"
 	case SetRetention, Purge:
 		return "changing retention needs a quorum"
-	case AddAccount, DropAccount, SetRights, SetGroups, PutMailAccount, PutExternalAccount, LinkAccount, UnlinkAccount, BlockAccount, Offboard, Visit:
+	case AddAccount, DropAccount, SetRights, SetFullName, SetGroups, PutMailAccount, PutExternalAccount, LinkAccount, UnlinkAccount, BlockAccount, Offboard, Visit:
 		return "changing accounts or rights needs a quorum"
 	case SetPassword, CachePassword, SetTOTP, DropTOTP, SetPrinterSecret, PutAPIToken, DropAPIToken:
 		return "changing a password, second factor, token or printer address needs a quorum"

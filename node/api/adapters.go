@@ -89,6 +89,7 @@ func withBody[Q any](fn func(*call, Q) error) func(*call) error {
 var requiredFields = map[reflect.Type][]string{
 	reflect.TypeFor[Given]():      {"rights"},
 	reflect.TypeFor[Membership](): {"groups"},
+	reflect.TypeFor[PersonName](): {"full_name"},
 	reflect.TypeFor[Value]():      {"value"},
 }
 

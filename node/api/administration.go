@@ -26,6 +26,12 @@ type Person struct {
 	Blocked    bool       `json:"blocked"`     // an administrator has blocked the account
 	// External is present if an identity provider, such as an LDAP directory, manages the account.
 	External *fax.External `json:"external,omitempty"`
+	FullName string        `json:"full_name,omitempty"` // of the account's person
+}
+
+// PersonName is the request body that sets the full name of an account's person.
+type PersonName struct {
+	FullName string `json:"full_name"` // one line of at most 256 bytes; empty removes the name
 }
 
 // Given is a request body that sets rights, such as "send,assign" or "none".
@@ -95,7 +101,7 @@ type Secret struct {
 }
 
 func personOf(a fax.Account) Person {
-	return Person{a.Name, a.Rights.String(), a.Own.String(), append([]string{}, a.Groups...), a.Visitor, a.Created, a.MustChange, a.Blocked, a.External}
+	return Person{a.Name, a.Rights.String(), a.Own.String(), append([]string{}, a.Groups...), a.Visitor, a.Created, a.MustChange, a.Blocked, a.External, a.PersonName()}
 }
 
 // adminOperations manages accounts, groups, departments, sessions and the activity record.
@@ -121,6 +127,9 @@ var adminOperations = []operation{
 			return err
 		}
 		return c.visit.SetRights(c.Context(), c.PathValue("name"), rights)
+	})},
+	{Method: http.MethodPut, Path: "/accounts/{name}/full-name", ID: "setFullName", Says: "Set the full name of an account's person.", Body: PersonName{}, handle: withBody(func(c *call, q PersonName) error {
+		return c.visit.SetFullName(c.Context(), c.PathValue("name"), q.FullName)
 	})},
 	{Method: http.MethodPut, Path: "/accounts/{name}/groups", ID: "setGroups", Says: "Replace the groups of an account.", Body: Membership{}, handle: withBody(func(c *call, q Membership) error {
 		return c.visit.SetGroups(c.Context(), c.PathValue("name"), q.Groups)

@@ -56,6 +56,7 @@ var examples = []any{
 	SplitRequest{ID: "01jnb4y7a3g6j9t2n5v8z1e4kf", Pages: []int{3, 4}},
 	RotationChange{Pages: []int{2}, Degrees: new(180)},
 	Given{Rights: "send,assign"},
+	PersonName{FullName: "Front desk"},
 	Membership{Groups: []string{"clerks"}},
 	Ward{Supervisors: []string{"ada"}, Members: []string{"joel"}, Numbers: []string{"+45 33 12 34 50"}},
 	Recipients{Accounts: []string{"reception"}},

@@ -20,6 +20,7 @@ func TestAmbiguousRequests(t *testing.T) {
 		{"GET", "/faxes/sent?until=1772442847", "", "", "milliseconds"},
 		{"GET", "/report?from=1772442847000000000", "", "", "milliseconds"},
 		{"PUT", "/accounts/jo/rights", `{}`, "", `"rights" is required`},
+		{"PUT", "/accounts/jo/full-name", `{}`, "", `"full_name" is required`},
 		{"PUT", "/accounts/jo/groups", `{}`, "", `"groups" is required`},
 		{"PUT", "/profile/notify.sent", `{}`, "", `"value" is required`},
 		{"PUT", "/retention", `{"days":1}`, "If-Match", "If-Match is not supported"},

@@ -56,6 +56,9 @@ var accountCommands = []entry{
 	action(wire.AskSetPassword, func(ctx context.Context, v fullVisit, q *wire.SetPassword) error {
 		return v.SetPassword(ctx, q.Name, q.Old, q.New)
 	}),
+	action(wire.AskSetFullName, func(ctx context.Context, v fullVisit, q *wire.SetFullName) error {
+		return v.SetFullName(ctx, q.Name, q.FullName)
+	}),
 	action(wire.AskSetRights, func(ctx context.Context, v fullVisit, q *wire.SetRights) error {
 		return v.SetRights(ctx, q.Name, q.Rights)
 	}),

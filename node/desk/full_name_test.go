@@ -1,6 +1,7 @@
 package desk
 
 import (
+	"errors"
 	"testing"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
@@ -19,4 +20,24 @@ func TestFullNameIsForAdministrators(t *testing.T) {
 	}
 	_, err := clerk.FullName(ctx, "admin")
 	wantKind(t, "a clerk", err, fax.NotAllowed)
+}
+
+func TestSetFullName(t *testing.T) {
+	d, _, _ := withBooks(t)
+	ctx, admin := t.Context(), d.VisitOf(login(t, d, "admin"))
+	for _, c := range [][2]string{{" Ro\u0308ntgen Desk ", "Röntgen Desk"}, {"", ""}, {"Ward Clerk", "Ward Clerk"}} {
+		if err := admin.SetFullName(ctx, "CLERK", c[0]); err != nil {
+			t.Fatal(err)
+		}
+		if name, err := admin.FullName(ctx, "clerk"); name != c[1] || err != nil {
+			t.Errorf("after setting %q: %q, %v", c[0], name, err)
+		}
+	}
+	wantKind(t, "two lines", admin.SetFullName(ctx, "clerk", "Ward\nClerk"), fax.Invalid)
+	if err := errors.Join(admin.DropAccount(ctx, "clerk"), admin.AddAccount(ctx, "clerk", "another long secret", fax.Individual)); err != nil {
+		t.Fatal(err)
+	}
+	if name, err := admin.FullName(ctx, "clerk"); name != "" || err != nil {
+		t.Errorf("a new account inherited the name %q, %v", name, err)
+	}
 }

@@ -350,6 +350,7 @@ func (o *fixture) administration() map[string]request {
 	return map[string]request{
 		wire.CmdAddAccount:                  func(s fax.Session) error { return d.VisitOf(s).AddAccount(ctx, "other", "short", 0) },
 		wire.CmdDropAccount:                 func(s fax.Session) error { return d.VisitOf(s).DropAccount(ctx, "none") },
+		wire.AskSetFullName.Name:            func(s fax.Session) error { return d.VisitOf(s).SetFullName(ctx, "none", "") },
 		wire.CmdSetRights:                   func(s fax.Session) error { return d.VisitOf(s).SetRights(ctx, "none", 0) },
 		wire.CmdAccounts:                    func(s fax.Session) error { return errorOf(d.VisitOf(s).Accounts(ctx)) },
 		wire.CmdUnlock:                      func(s fax.Session) error { return d.VisitOf(s).Unlock(ctx, "none") },

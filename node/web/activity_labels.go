@@ -152,6 +152,7 @@ var actionLabels = map[string]string{
 	"set-book":            msg("Address book edited#history"),
 	"set-department":      msg("Department changed#history"),
 	"set-dial-rule":       msg("Dial rule saved#history"),
+	"set-full-name":       msg("Full name changed#history"),
 	"set-group":           msg("Group changed#history"),
 	"set-groups":          msg("Groups changed#history"),
 	"set-mail":            msg("Mail addresses changed#history"),

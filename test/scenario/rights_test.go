@@ -181,6 +181,7 @@ var requests = map[string]request{
 	wire.AskPreviewLink.Name:                {always(&wire.AccountLink{Link: fax.AccountLink{Account: "target"}}), fax.NotFound},
 	wire.AskLinkAccount.Name:                {always(&wire.AccountLink{Link: fax.AccountLink{Account: "target"}}), fax.NotFound},
 	wire.AskUnlinkAccount.Name:              {always(&wire.ByName{Name: "target"}), fax.Conflict},
+	wire.AskSetFullName.Name:                {always(&wire.SetFullName{Name: "nobody"}), fax.NotFound},
 	wire.AskBlockAccount.Name:               {always(&wire.ByName{Name: "nobody"}), fax.NotFound},
 	wire.AskUnblockAccount.Name:             {always(&wire.ByName{Name: "target"}), answered},
 	wire.AskReferences.Name:                 {always(&wire.ByName{Name: "target"}), answered},

@@ -25,7 +25,7 @@ var exempt = map[string]string{
 	"only an order to thousands of numbers uses it; see TestLargeOrder": `StageOrder`,
 	"it needs a quorum, and changes only a text of one fax":             `TitleFax LabelFax`,
 
-	"it needs a quorum, and changes only how later cover pages look": `PutCoverPage DropCoverPage`,
+	"it needs a quorum, and changes only how later cover pages look": `PutCoverPage DropCoverPage SetFullName`,
 
 	"it needs an LDAP directory":          `PutExternalAccount CachePassword SetDirectoryNode UnlinkAccount`,
 	"it needs an OpenID Connect provider": `NoteSignOn EndAccess`,

@@ -9,7 +9,7 @@ import (
 )
 
 // Cover returns a copy of c with empty sender fields filled in from the account's profile.
-// The name defaults to the account name.
+// The name defaults to the person's full name, or else to the account name.
 func (s *All) Cover(a fax.Account, c *fax.Cover) *fax.Cover {
 	if c == nil {
 		return nil
@@ -36,7 +36,7 @@ func (s *All) Cover(a fax.Account, c *fax.Cover) *fax.Cover {
 		}
 	}
 	if filled.FromName == "" {
-		filled.FromName = a.Name
+		filled.FromName = cmp.Or(oneLine(a.PersonName()), a.Name)
 	}
 	return &filled
 }

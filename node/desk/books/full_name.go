@@ -7,15 +7,15 @@ import (
 )
 
 // FullName returns to an administrator the name of the person who has an account, or "". It comes
-// from the identity provider, or else from cover.name in the person's own profile.
+// from the account, or else from cover.name in the person's own profile.
 func (l Library) FullName(_ context.Context, account string) (string, error) {
 	if _, err := l.Who(fax.MayAdminister); err != nil {
 		return "", err
 	}
 	a, _, err := l.Ledger.Account(account)
 	switch {
-	case err == nil && a.External != nil && a.External.FullName != "":
-		return a.External.FullName, nil
+	case err == nil && a.PersonName() != "":
+		return a.PersonName(), nil
 	case err != nil || l.all.records == nil:
 		return "", err
 	}

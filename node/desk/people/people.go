@@ -5,6 +5,7 @@ package people
 import (
 	"context"
 	"errors"
+	"strings"
 	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
@@ -131,6 +132,19 @@ func (p People) SetRights(ctx context.Context, name string, rights fax.Rights) e
 	}
 	return p.AdministerIf(ctx, check, func(by string, at fax.Millis) ledger.Command {
 		return ledger.SetRights{Name: naming.Composed(name), Rights: rights, By: by, Node: p.Node, At: at}
+	})
+}
+
+// SetFullName sets the full name of an account's person, or removes it if fullName is "".
+func (p People) SetFullName(ctx context.Context, name, fullName string) error {
+	fullName = naming.Composed(strings.TrimSpace(fullName))
+	return p.AdministerIf(ctx, func(fax.Account) error {
+		if !p.Ledger.SupportsCommand(ledger.SetFullName{}) {
+			return fax.Errorf(fax.Unsupported, "full names need a newer release on some nodes; upgrade all nodes first")
+		}
+		return fax.CheckFullName(fullName)
+	}, func(by string, at fax.Millis) ledger.Command {
+		return ledger.SetFullName{Name: naming.Composed(name), FullName: fullName, By: by, Node: p.Node, At: at}
 	})
 }
 

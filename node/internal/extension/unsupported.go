@@ -142,6 +142,7 @@ func (Unsupported) DropBook(ctx, string) error                            { retu
 func (Unsupported) BookGroups(ctx, string) ([]fax.BookGroup, error)       { return nil, errMissing }
 func (Unsupported) EditBookGroup(ctx, string, fax.BookGroupChange) error  { return errMissing }
 func (Unsupported) Unlock(ctx, string) error                              { return errMissing }
+func (Unsupported) SetFullName(ctx, string, string) error                 { return errMissing }
 func (Unsupported) BlockAccount(ctx, string, bool) error                  { return errMissing }
 func (Unsupported) References(ctx, string) ([]fax.ReferenceList, error)   { return nil, errMissing }
 func (Unsupported) SetPasswordRules(ctx, fax.PasswordRules) error         { return errMissing }

@@ -84,6 +84,7 @@ type Visit interface {
 	// Accounts
 	Account() (fax.Account, error)
 	FullName(ctx context.Context, account string) (string, error)
+	SetFullName(ctx context.Context, account, fullName string) error
 	AddAccountWithTemporaryPassword(ctx context.Context, name, password string, rights fax.Rights) error
 	Unlock(ctx context.Context, name string) error
 	BlockAccount(ctx context.Context, name string, blocked bool) error

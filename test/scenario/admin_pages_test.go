@@ -51,6 +51,7 @@ var adminPages = []struct{ page, group, commands string }{
 	{"/admin/stations", "", "station"},
 	{"/admin/webhooks", "webhook", "list add deliveries test rotate remove"},
 	{"", "", "export apply"},   // for scripts and version control
+	{"", "account", "export"},  // likewise
 	{"", "activity", "verify"}, // a check by the audited server would prove nothing
 }
 

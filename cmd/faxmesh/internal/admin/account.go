@@ -29,7 +29,7 @@ own rights plus those of its groups.`,
 		Example: `  faxmesh admin account add records --rights send,see-received,assign
   faxmesh admin account rights records individual
   faxmesh admin account remove records`,
-	}, a.accountAdd(), a.accountImport(), a.accountRemove(), a.accountList(), a.accountSet(), a.accountRights(), a.accountPassword(), a.accountUnlock(), a.accountResetTOTP(), a.accountLink(), a.accountUnlink(),
+	}, a.accountAdd(), a.accountImport(), a.accountExport(), a.accountRemove(), a.accountList(), a.accountSet(), a.accountRights(), a.accountPassword(), a.accountUnlock(), a.accountResetTOTP(), a.accountLink(), a.accountUnlink(),
 		a.accountBlock(), a.accountUnblock(), a.accountOffboard())
 }
 
@@ -42,7 +42,7 @@ type addedAccount struct {
 
 func (a *app) accountAdd() *cobra.Command {
 	var source cli.PasswordSource
-	var rights string
+	var rights, fullName string
 	var groups []string
 	var asJSON bool
 	cmd := &cobra.Command{
@@ -55,7 +55,7 @@ func (a *app) accountAdd() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			if err := fax.CheckName("account", args[0]); err != nil {
+			if err := cmp.Or(fax.CheckName("account", args[0]), fax.CheckFullName(fullName)); err != nil {
 				return err
 			}
 			password, err := source.ReadNew(a.Terminal, "Password for "+args[0]+": ")
@@ -77,6 +77,11 @@ func (a *app) accountAdd() *cobra.Command {
 						return fmt.Errorf("the account was created, but setting its groups failed: %w", err)
 					}
 				}
+				if fullName != "" {
+					if err := c.SetFullName(cmd.Context(), args[0], fullName); err != nil {
+						return fmt.Errorf("the account was created, but setting its full name failed: %w", err)
+					}
+				}
 				if asJSON {
 					return a.JSON(addedAccount{args[0], granted.String(), cli.OrEmpty(nonEmpty(groups))})
 				}
@@ -90,6 +95,7 @@ func (a *app) accountAdd() *cobra.Command {
 	}
 	cmd.Flags().BoolVar(&asJSON, "json", false, "print JSON")
 	cmd.Flags().StringVar(&rights, "rights", "individual", "the account's own rights, comma-separated")
+	cmd.Flags().StringVar(&fullName, "full-name", "", "the name of the account's person")
 	cmd.Flags().StringSliceVar(&groups, "group", nil, "access groups to add the account to")
 	source.Flags(cmd)
 	return cmd
@@ -149,7 +155,7 @@ func (a *app) accountList() *cobra.Command {
 					if acc.Blocked {
 						kind += ",blocked"
 					}
-					rows = append(rows, []string{acc.Name, kind, acc.Rights.String(), strings.Join(acc.Groups, ","), cli.FormatTime(acc.Created), cmp.Or(acc.External, &fax.External{}).FullName})
+					rows = append(rows, []string{acc.Name, kind, acc.Rights.String(), strings.Join(acc.Groups, ","), cli.FormatTime(acc.Created), acc.PersonName()})
 				}
 				return a.TableWithOptional("No accounts.", "ACCOUNT KIND RIGHTS GROUPS CREATED", "NAME", rows)
 			})

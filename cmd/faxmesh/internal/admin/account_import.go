@@ -33,9 +33,9 @@ func (a *app) accountImport() *cobra.Command {
 		Short: "Add and update accounts from a CSV or Excel file",
 		Long: `Add and update accounts from a CSV or Excel (.xlsx) file, after a preview.
 
-The header row names the columns: Account, and optionally Password, Rights, Groups,
-Departments and Mail. If any row has a problem, nothing is imported. Nothing is
-removed, and existing accounts keep their passwords, so an import can be repeated.
+The header row names the columns: Account, and optionally Name, Password, Rights,
+Groups, Departments and Mail. If any row has a problem, nothing is imported. Nothing
+is removed, and existing accounts keep their passwords, so an import can be repeated.
 
 New accounts must change their password at the first login. If the file has no
 password for an account, one is generated and saved with --passwords. After an
@@ -136,9 +136,9 @@ func (a *app) showAccountPlan(file *accountfile.File, plan accountfile.Plan, asJ
 		if c.New {
 			action, added = "add", added+1
 		}
-		rows = append(rows, []string{action, c.Account, c.Rights, strings.Join(c.Groups, ","), strings.Join(c.Departments, ","), c.Mail})
+		rows = append(rows, []string{action, c.Account, c.Rights, strings.Join(c.Groups, ","), strings.Join(c.Departments, ","), c.Mail, c.FullName})
 	}
-	if err := a.Table("Nothing to change.", "ACTION ACCOUNT RIGHTS JOINS-GROUPS JOINS-DEPARTMENTS MAIL", rows); err != nil {
+	if err := a.TableWithOptional("Nothing to change.", "ACTION ACCOUNT RIGHTS JOINS-GROUPS JOINS-DEPARTMENTS MAIL", "NAME", rows); err != nil {
 		return err
 	}
 	fmt.Fprintf(a.Out, "%d new, %d changed, %d unchanged\n", added, len(plan.Changes)-added, plan.Unchanged)
@@ -160,4 +160,20 @@ func (a *app) savePasswords(path string, plan *accountfile.Plan) error {
 		fmt.Fprintf(a.Err, "%s: accounts that get the password already saved in %s: %d\n", home.Program, path, reused)
 	}
 	return settings.WriteDurably(path, merged, 0o600)
+}
+
+func (a *app) accountExport() *cobra.Command {
+	return &cobra.Command{
+		Use: "export", Short: "Print the local accounts as a CSV file for import, without passwords", Args: cobra.NoArgs,
+		Example: "  faxmesh admin account export > staff.csv",
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			return a.WithClient(cmd.Context(), func(c *clientlib.Client) error {
+				state, err := accountfile.Load(cmd.Context(), c, nil)
+				if err != nil {
+					return err
+				}
+				return state.WriteCSV(a.Out)
+			})
+		},
+	}
 }

@@ -109,25 +109,32 @@ func (a *app) groupRemove() *cobra.Command {
 
 func (a *app) accountSet() *cobra.Command {
 	var groups []string
-	var rights string
+	var rights, fullName string
 	cmd := &cobra.Command{
 		Use:   "set ACCOUNT",
-		Short: "Set an account's groups or its directly granted rights",
-		Long: `Set an account's groups or its own rights. --group replaces the current groups;
---group "" removes the account from all of them.`,
+		Short: "Set an account's full name, groups or directly granted rights",
+		Long: `Set an account's full name, groups or own rights. --group replaces the current
+groups; --group "" removes the account from all of them.`,
 		Example: `  faxmesh admin account set reception --group frontdesk,department-member
   faxmesh admin account set reception --rights none --group frontdesk`,
 		Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			own, regroup := cmd.Flags().Changed("rights"), cmd.Flags().Changed("group")
-			if !own && !regroup {
-				return terminal.Usagef("nothing to change; give --group or --rights")
+			rename := cmd.Flags().Changed("full-name")
+			if !own && !regroup && !rename {
+				return terminal.Usagef("nothing to change; give --full-name, --group or --rights")
 			}
 			granted, err := fax.ParseRights(rights)
 			if err != nil {
 				return &terminal.Error{Status: terminal.Usage, Err: err}
 			}
 			return a.WithClient(cmd.Context(), func(c *clientlib.Client) error {
+				if rename {
+					if err := c.SetFullName(cmd.Context(), args[0], fullName); err != nil {
+						return err
+					}
+					fmt.Fprintf(a.Out, "account %s has the full name %q\n", args[0], fullName)
+				}
 				if regroup { // groups first: --rights may take administer from the last administrator
 					if err := c.SetGroups(cmd.Context(), args[0], nonEmpty(groups)); err != nil {
 						return err
@@ -144,6 +151,7 @@ func (a *app) accountSet() *cobra.Command {
 			})
 		},
 	}
+	cmd.Flags().StringVar(&fullName, "full-name", "", "the name of the account's person; empty removes it")
 	cmd.Flags().StringSliceVar(&groups, "group", nil, "access groups to put the account in, replacing its current groups")
 	cmd.Flags().StringVar(&rights, "rights", "", "the account's own rights, comma-separated")
 	return cmd

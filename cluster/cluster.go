@@ -91,6 +91,8 @@ type Options struct {
 
 	Admin    create.Administrator // first administrator; used by Init
 	Settings []fax.ClusterSetting // initial cluster settings; used by Init
+	// NodeSettings are the initial node settings; used by Init. See create.NewConfigured.
+	NodeSettings []fax.SettingEdit
 }
 
 // Node returns the subset of o that commands such as init, join and recover need to work on a
@@ -167,7 +169,7 @@ type services struct {
 // Init creates a new cluster in dir, with this node as its only member.
 func Init(dir string, opt Options) error {
 	opt.Dir = dir
-	return create.NewWithSettings(opt.Node(), opt.Admin, opt.Settings)
+	return create.NewConfigured(opt.Node(), opt.Admin, opt.Settings, opt.NodeSettings)
 }
 
 // MethodFileRules is the RPC that returns the login rules and client settings in a node's own

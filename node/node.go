@@ -24,6 +24,7 @@ import (
 	"github.com/faxmesh/faxmesh/cluster"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
 	"github.com/faxmesh/faxmesh/cluster/peer"
+	"github.com/faxmesh/faxmesh/internal/nodesettings"
 	"github.com/faxmesh/faxmesh/modem"
 	"github.com/faxmesh/faxmesh/node/clientconn"
 	"github.com/faxmesh/faxmesh/node/cover"
@@ -94,6 +95,9 @@ type Config struct {
 	// DrainLimit is how long calls may continue during Drain, and by default on a drained line.
 	DrainLimit time.Duration
 
+	// LocalSettings lists the settings from the node's file, environment and flags, for display.
+	LocalSettings settings.Layer
+
 	ClientNetwork peer.Network // network for clients, browsers and mail servers; peer.Machine if nil
 
 	// Off says, by section of the settings, why a gateway or trunk was left out. Each raises an alarm.
@@ -113,6 +117,7 @@ const DefaultClientListen = ":7488"
 type Node struct {
 	log          *slog.Logger
 	cluster      *cluster.Cluster
+	settings     *nodesettings.Store
 	lines        *lines.Lines
 	history      *callhistory.History
 	dispatch     *dispatch.Dispatch
@@ -182,6 +187,9 @@ func Open(ctx context.Context, cfg Config) (_ *Node, err error) {
 	}
 	n.closers = append(n.closers, n.cluster.Close)
 	n.log = n.log.With("node", n.cluster.Name())
+	if err := n.openSettings(cfg); err != nil {
+		return nil, fmt.Errorf("read the cluster's settings: %w", err)
+	}
 	parts := &parts{cluster: n.cluster, log: n.log, scratch: filepath.Join(cfg.Cluster.Dir, "scratch"), numbers: make(map[string]string)}
 	parts.telephone = telephone{place: cfg.Place, site: cfg.Cluster.Site, prefixes: make(map[string]string)}
 	parts.telephone.international, parts.surplus = make(map[string]string), surplusChannels(channels)
@@ -335,7 +343,7 @@ func (n *Node) openDesk(cfg Config, p *parts) (err error) {
 	}
 	n.desk, err = desk.Open(desk.Config{
 		Node: n.cluster.Name(), ClusterID: n.cluster.ID(), Keys: n.cluster.Keys(), Dir: cfg.Cluster.Dir, Ledger: n.cluster.Ledger(), Cluster: p,
-		Blobs: blobs{n.cluster.Blobs().Replica}, Texts: texts, Drawer: n.drawer, Notifier: n.notifier, Log: n.log,
+		Blobs: blobs{n.cluster.Blobs().Replica}, Texts: texts, Settings: n.settings, Drawer: n.drawer, Notifier: n.notifier, Log: n.log,
 		Certificate: n.cluster.Certificate, Seal: n.cluster.Blobs().AtRest, Admit: n.cluster.Blobs().Admit, Numbers: &p.telephone, NumbersOf: p.telephone.of, Roaming: n.cluster.Roaming(),
 		Waits: n.explainWaits(p), Abandon: n.dispatch.Abandon, LeaderAhead: n.cluster.LeaderAhead, LineNumbers: p.lineNumbers, Plan: p, Prepare: delivery.Prepare, Receipt: newReceipts(cfg, p).write, Dialogues: n.callLog, Calls: n.listCalls, Headed: p.openWithHeader, Shipped: clientSettingsReader(cmp.Or(cfg.ShippedDir, cfg.Cluster.Dir), n.log),
 		MakesFax: cfg.Mail.addresses().MakesFax, Folders: n.shareFolderNames(cfg.OutFolders), Reached: n.openExtraAddrs(), Probe: p.Probe, Directory: n.openSignOn(cfg.SignOn), Used: n.openPrefetch(cfg), Seating: cfg.Seating, OIDC: cfg.OIDC, UploadPeers: uploads.Peers{Names: n.otherLiveNodes, Call: n.cluster.Call},

@@ -18,8 +18,8 @@ func (v *Values) backup() Backup {
 }
 
 func (v *Values) checkBackup() []error {
-	if b := v.backup(); b.Folder != "" && b.Passphrase == "" {
-		return []error{v.fault("BACKUP", "FOLDER", "needs PASSPHRASEFILE, because backups are always encrypted")}
+	if v.Text("BACKUP", "FOLDER") != "" && !v.hasSecret("BACKUP", "PASSPHRASE") {
+		return []error{v.fault("BACKUP", "FOLDER", "needs PASSPHRASEFILE or PASSPHRASE, because backups are always encrypted")}
 	}
 	return nil
 }

@@ -21,6 +21,8 @@ const (
 type Fault struct {
 	Where string // such as "NCFXSERVER.DAT:12" or "NCFX_NETWORK_COPIES"
 	Text  string
+	// Section and Key name the setting with an invalid value, if there is one.
+	Section, Key string
 }
 
 func (f *Fault) Error() string { return f.Where + ": " + f.Text }

@@ -50,6 +50,25 @@ func (v *Values) kind(section string) LineKind {
 	return v.schema.lines[slices.IndexFunc(v.schema.lines, func(k LineKind) bool { return k.Type == name })]
 }
 
+// inferLineTypes gives a line without TYPE and DEVICE the type to which its keys belong.
+func (v *Values) inferLineTypes() {
+	for _, section := range v.Numbered("LINE") {
+		if len(v.schema.lines) == 0 || v.Origin(section, "TYPE") != DefaultOrigin || v.Text(section, "DEVICE") != "" {
+			continue
+		}
+		for _, kind := range v.schema.lines[1:] {
+			for _, k := range kind.Keys {
+				common := slices.ContainsFunc(v.schema.lines[0].Keys, func(other Key) bool { return other.Name == k.Name })
+				if s := v.setting(section, k.Name); !common && s.Origin != DefaultOrigin {
+					s.Key, s.Value = "TYPE", kind.Type
+					v.set[[2]string{section, s.Key}] = s
+					break
+				}
+			}
+		}
+	}
+}
+
 // inapplicableKeys returns warnings for keys that do not apply to their line's type.
 func (v *Values) inapplicableKeys() (found []*Fault) {
 	for _, section := range v.Numbered("LINE") {

@@ -33,6 +33,7 @@ func (v *Values) Files() (files []NamedFile) {
 	for _, s := range v.All() {
 		var names []string
 		switch k, _ := v.schema.key(s.Section, s.Key); {
+		case s.Stored:
 		case k.FileList:
 			names = splitList(s.Value)
 		case k.File && s.Value != "":

@@ -21,6 +21,7 @@ const (
 	Address              // an IP address or host name without a port; empty means all addresses
 	HostPort             // host:port, or empty
 	Word                 // one of Words, case-insensitive
+	PEM                  // certificates in PEM format, or empty
 )
 
 // Key describes one setting. A Section that ends in # stands for the numbered sections
@@ -35,6 +36,15 @@ type Key struct {
 	// File is set if the value names a file that the node reads, and FileList if it names several,
 	// separated by commas. Backups include these files. See Locate.
 	File, FileList bool
+	// Shared is set if the cluster can store the value. Commands, devices, paths and listen addresses
+	// are never shared. A stored value never names a file, even if File is set.
+	Shared bool
+	// Secret is set if the value is never shown. SentTo lists the keys of the section that decide who
+	// receives it; a stored secret must be entered again when one of them changes.
+	Secret bool
+	SentTo []string
+	// FileKey is the key of the section that names a file with the value, and takes precedence.
+	FileKey string
 }
 
 // Schema lists the keys that a settings file may contain.
@@ -59,6 +69,9 @@ func (s *Schema) key(section, name string) (Key, bool) {
 	}
 	return Key{}, false
 }
+
+// Key returns the description of a key in a section such as MAIL or LINE2.
+func (s *Schema) Key(section, name string) (k Key, known bool) { return s.key(section, name) }
 
 // Has reports whether the schema defines a key.
 func (s *Schema) Has(section, name string) bool {
@@ -107,6 +120,8 @@ func (k Key) Canonical(value string) (string, error) {
 		return value, checkAddress(value)
 	case HostPort:
 		return value, checkHostPort(value)
+	case PEM:
+		return canonicalPEM(value)
 	case Word:
 		for _, word := range k.Words {
 			if strings.EqualFold(word, value) {
@@ -130,6 +145,8 @@ func (k Key) Span() (low, high int) {
 	switch {
 	case k.Kind == Port:
 		return max(low, 1), 65535
+	case k.Kind == PEM:
+		return 0, maxPEM
 	case k.Kind == Text && high == 0:
 		return low, MaxLine
 	}

@@ -18,7 +18,11 @@ type Setting struct {
 	Value   string `json:"value"`
 	Origin  string `json:"origin"`           // "default", "FILE:LINE", an environment variable, a flag
 	Locked  bool   `json:"locked,omitempty"` // an administrator has locked the value
+	Stored  bool   `json:"stored,omitempty"` // the value comes from the cluster
 }
+
+// Name returns SECTION.KEY.
+func (s Setting) Name() string { return s.Section + "." + s.Key }
 
 // Layer is one source of settings. Later layers override earlier ones.
 type Layer []Setting
@@ -89,13 +93,14 @@ func (s *Schema) Resolve(layers ...Layer) (*Values, []*Fault, error) {
 			}
 			value, err := k.Canonical(given.Value)
 			if err != nil {
-				faults = append(faults, &Fault{Where: given.Origin, Text: fmt.Sprintf("[%s] %s %v", given.Section, given.Key, err)})
+				faults = append(faults, &Fault{Where: given.Origin, Text: fmt.Sprintf("[%s] %s %v", given.Section, given.Key, err), Section: given.Section, Key: k.Name})
 				continue
 			}
 			section := strings.ToUpper(given.Section)
-			v.set[[2]string{section, k.Name}] = Setting{Section: section, Key: k.Name, Value: value, Origin: given.Origin, Locked: given.Locked}
+			v.set[[2]string{section, k.Name}] = Setting{Section: section, Key: k.Name, Value: value, Origin: given.Origin, Locked: given.Locked, Stored: given.Stored}
 		}
 	}
+	v.inferLineTypes()
 	if len(faults) == 0 && s.Check != nil {
 		faults = s.Check(v)
 	}
@@ -148,7 +153,7 @@ func (v *Values) Numbered(prefix string) []string {
 }
 
 // All returns every effective setting in schema order, with the keys of each numbered
-// section together.
+// section together. It withholds the secrets that come from the cluster; see also Schema.Redact.
 func (v *Values) All() []Setting {
 	var all []Setting
 	var stems []string
@@ -167,11 +172,21 @@ func (v *Values) All() []Setting {
 			}
 		}
 	}
+	for i, s := range all {
+		if s.Stored {
+			all[i] = v.schema.Redact(all[i : i+1])[0]
+		}
+	}
 	return all
 }
 
+// Local returns the settings that were given on this machine.
+func (v *Values) Local() Layer {
+	return slices.DeleteFunc(v.All(), func(s Setting) bool { return s.Stored || s.Origin == DefaultOrigin })
+}
+
 func (v *Values) fault(section, key, format string, args ...any) error {
-	return &Fault{Where: v.Origin(section, key), Text: fmt.Sprintf("[%s] %s ", section, key) + fmt.Sprintf(format, args...)}
+	return &Fault{Where: v.Origin(section, key), Text: fmt.Sprintf("[%s] %s ", section, key) + fmt.Sprintf(format, args...), Section: section, Key: key}
 }
 
 // inlineComment matches text that other INI dialects treat as a comment after a value.
@@ -182,7 +197,7 @@ var inlineComment = regexp.MustCompile(`\s;|\s(#|//)\s|^;\s`)
 // apparent comment stays in the value, because names and modem commands may contain comment
 // characters.
 func (s Setting) commentWarning() *Fault {
-	if strings.HasPrefix(s.Origin, EnvPrefix) || strings.HasPrefix(s.Origin, "--") {
+	if s.Stored || strings.HasPrefix(s.Origin, EnvPrefix) || strings.HasPrefix(s.Origin, "--") {
 		return nil
 	}
 	if !inlineComment.MatchString(s.Value) {

@@ -37,6 +37,12 @@ func New(node datadir.Node, admin Administrator) error { return NewWithSettings(
 
 // NewWithSettings is like New, and also stores the given cluster settings.
 func NewWithSettings(node datadir.Node, admin Administrator, settings []fax.ClusterSetting) error {
+	return NewConfigured(node, admin, settings, nil)
+}
+
+// NewConfigured is like NewWithSettings, and also stores node settings. These must be valid and in
+// canonical form, and must not be secrets.
+func NewConfigured(node datadir.Node, admin Administrator, settings []fax.ClusterSetting, ofNodes []fax.SettingEdit) error {
 	if err := datadir.CheckUnowned(node.Dir); err != nil {
 		return err
 	}
@@ -57,7 +63,7 @@ func NewWithSettings(node datadir.Node, admin Administrator, settings []fax.Clus
 	if err := id.Save(filepath.Join(staging, datadir.Identity)); err != nil {
 		return err
 	}
-	if err := bootstrap(staging, id, node, admin, settings); err != nil {
+	if err := bootstrap(staging, id, node, admin, settings, ofNodes); err != nil {
 		return fmt.Errorf("create ledger: %w", err)
 	}
 	return durable.Rename(staging, node.Own())
@@ -65,7 +71,7 @@ func NewWithSettings(node datadir.Node, admin Administrator, settings []fax.Clus
 
 // bootstrap creates the ledger of a one-node cluster, with the first administrator and
 // member.
-func bootstrap(dir string, id *peer.Identity, node datadir.Node, admin Administrator, settings []fax.ClusterSetting) (err error) {
+func bootstrap(dir string, id *peer.Identity, node datadir.Node, admin Administrator, settings []fax.ClusterSetting, ofNodes []fax.SettingEdit) (err error) {
 	l, err := ledger.Open(filepath.Join(dir, datadir.Ledger), node.Logger)
 	if err != nil {
 		return err
@@ -95,6 +101,13 @@ func bootstrap(dir string, id *peer.Identity, node datadir.Node, admin Administr
 	for _, s := range settings {
 		s.By, s.At = admin.Name, now
 		commands = append(commands, ledger.PutSetting{Setting: s, Node: id.Name})
+	}
+	if len(ofNodes) > 0 {
+		change := ledger.ChangeSettings{By: admin.Name, Node: id.Name, At: now}
+		for _, e := range ofNodes {
+			change.Values = append(change.Values, ledger.SettingValue{StoredSetting: fax.StoredSetting{Name: e.Name, Site: e.Site, Node: e.Node, Value: e.Value}})
+		}
+		commands = append(commands, change)
 	}
 	for _, cmd := range commands {
 		if err := applySingle(ctx, n, cmd); err != nil {

@@ -125,6 +125,11 @@ func restoreInto(ctx context.Context, from io.Reader, dir string, node datadir.N
 		return err
 	}
 	r.Documents = to.stored
+	if version, err := l.SettingsVersion(); err != nil {
+		return err
+	} else if version == 0 { // a node of an older release may still join, and would not keep the key
+		r.Contents.Root.SettingsKey = nil
+	}
 	id, err := peer.Refound(r.Contents.Root, node.Name)
 	if err != nil {
 		return err

@@ -37,8 +37,9 @@ const (
 	IslandShown  = "island.db"
 	Kept         = "kept" // backlog of commands queued by Keep
 	Heard        = "heard.json"
-	Backups      = "backups.json" // where the scheduled backups are
-	Damaged      = "damaged"      // the last damaged copy of each file
+	Settings     = "settings.json" // copy of the settings that the cluster stores for this node
+	Backups      = "backups.json"  // where the scheduled backups are
+	Damaged      = "damaged"       // the last damaged copy of each file
 
 	stoppedFile = "stopped.json"
 )

@@ -59,6 +59,9 @@ func (k *Keys) Run(ctx context.Context) {
 	work.Wait()
 }
 
+// SettingsKey returns the key that encrypts the secrets among the cluster's settings.
+func (k *Keys) SettingsKey() []byte { return k.cfg.ID.SettingsKey() }
+
 // Entries returns the ledger indexes at which the keys in use were set: ring for the gossip
 // keys, trust for the session keys and CAs.
 func (k *Keys) Entries() (ring, trust uint64) {

@@ -176,6 +176,8 @@ var decoders = [...]func([]byte) (Command, error){
 	231: decodeAs[ExpireActivity],
 	232: decodeAs[ConfirmMerged],
 	233: decodeAs[ExpireTombstones],
+
+	265: decodeAs[ChangeSettings],
 }
 
 func (AddAccount) number() uint16   { return 1 }

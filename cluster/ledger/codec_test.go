@@ -19,7 +19,7 @@ var numbers = []Command{
 	TakeSeat{}, LeaveSeat{}, Visit{},
 	PutGroup{}, DropGroup{}, SetGroups{}, PutDepartment{}, DropDepartment{}, PutBook{}, DropBook{}, TurnTrust{}, EndTokens{},
 	SetPasswordRules{}, PutAPIToken{}, DropAPIToken{}, UseAPIToken{}, Answer{}, Message{}, MarkFax{}, WithdrawFax{}, CommentFax{},
-	GiveUp{}, RevokeToken{}, DeleteFax{}, Printed{}, PutComment{}, EraseFax{}, BlockNumber{}, UnblockNumber{}, Resend{}, ChangeJob{}, PutSetting{},
+	GiveUp{}, RevokeToken{}, DeleteFax{}, Printed{}, PutComment{}, EraseFax{}, BlockNumber{}, UnblockNumber{}, Resend{}, ChangeJob{}, PutSetting{}, ChangeSettings{},
 	PutPlanRule{}, DropPlanRule{}, MovePlanRule{}, Deliver{}, PutOffice{}, Expire{},
 	SubmitOrder{}, DirectOrder{}, TellSupervisors{},
 	Learn{}, PutProof{},

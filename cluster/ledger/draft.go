@@ -23,6 +23,7 @@ const (
 	inBlocked      bucket = "blocked"  // number, optionally ending in * -> fax.BlockedNumber
 	inSettings     bucket = "settings" // name -> fax.ClusterSetting
 	inPolicy       bucket = "policy"   // key, 0, folded site -> fax.PolicyRule
+	inNodeSettings bucket = "config"   // see keySettingsVersion
 	inStations     bucket = "stations" // number -> Station
 	inStationAges  bucket = "lessons"  // u64 time of last update, number -> nothing: stations by age
 	inPlan         bucket = "plan"     // folded name -> fax.PlanRule
@@ -109,7 +110,7 @@ var buckets = [...]bucket{inMeta, inAccounts, inNodes, inTokens, inRules, inRout
 	inEndings, inJobs, inQueue, inReceived, inDrawers, inEvents, inEventSeq, inActivity, inDocs, inImports, inAlone, inAsked, inDue, inRemoved, inProposers, inOnce,
 	inStaged, inUnread, inTexts, inSeats, inVisitors, inVisitorIndex, inFormer,
 	inGroups, inDepartments, inMembers, inAPITokens, inTokenNames, inHolders, inBooks, inExternal, inSignatures,
-	inSeen, inViewers, inCounts, inComments, inDeleted, inPrints, inBlocked, inSettings, inPolicy, inPlan,
+	inSeen, inViewers, inCounts, inComments, inDeleted, inPrints, inBlocked, inSettings, inNodeSettings, inPolicy, inPlan,
 	inProofs, inStations, inStationAges, inOffices, inTrunks, inDestinations, inDeliveries, inDelivered, inDeliveryIndex, inAlarms,
 	inMailAccounts, inMailSenders, inRetention, inHolds, inDrafts, inPrinters, inAnswers, inCovers, inConflicts, inSegments, inConfirmed}
 

@@ -65,7 +65,7 @@ func needsQuorum(c Command) string {
 		return "changing the dial plan or the blocked numbers needs a quorum"
 	case PutRoute, PutRoutingRule, MoveRoutingRule, DropRoutingRule:
 		return "changing the routing needs a quorum"
-	case PutSetting, PutPolicy, SetPasswordRules, PutCoverPage, DropCoverPage:
+	case PutSetting, ChangeSettings, PutPolicy, SetPasswordRules, PutCoverPage, DropCoverPage:
 		return "changing the cluster's settings needs a quorum"
 	case PutDestination, DropDestination, TestDestination, RotateSecret:
 		return "changing or testing a webhook needs a quorum"

@@ -248,6 +248,8 @@ type Root struct {
 	Cluster     string `json:"cluster"`
 	Certificate []byte `json:"certificate"` // DER
 	Key         []byte `json:"key"`         // PKCS #8
+	// SettingsKey decrypts the secrets among the settings in the backup.
+	SettingsKey []byte `json:"settings_key,omitempty"`
 }
 
 // Root returns the cluster's active CA.
@@ -257,7 +259,7 @@ func (id *Identity) Root() (Root, error) {
 	if err != nil {
 		return Root{}, fmt.Errorf("cannot encode the CA key: %w", err)
 	}
-	return Root{id.Cluster, used.cert.Raw, key}, nil
+	return Root{id.Cluster, used.cert.Raw, key, id.SettingsKey()}, nil
 }
 
 // Refound creates the first node of a restored cluster, keeping the cluster's CA. The node
@@ -277,7 +279,7 @@ func Refound(r Root, name string) (*Identity, error) {
 	if len(ca.URIs) != 1 || ca.URIs[0].Scheme != scheme || ca.URIs[0].Host != r.Cluster || r.Cluster == "" {
 		return nil, errors.New("CA certificate does not belong to the cluster in the backup")
 	}
-	id := &Identity{Cluster: r.Cluster, Name: name, GossipKey: random(keyLen), SessionKey: random(keyLen), ca: ca, caKey: caKey}
+	id := &Identity{Cluster: r.Cluster, Name: name, GossipKey: random(keyLen), SessionKey: random(keyLen), settingsKey: r.SettingsKey, ca: ca, caKey: caKey}
 	if id.own, err = id.newPair(time.Now()); err != nil {
 		return nil, err
 	}

@@ -37,6 +37,8 @@ type Identity struct {
 	GossipKey  []byte // 32 bytes, from which gossip encryption keys are derived
 	SessionKey []byte // 32 bytes, signs client sessions
 
+	settingsKey []byte // set only in a restored cluster; see SettingsKey
+
 	ca    *x509.Certificate // founding CA
 	caKey ed25519.PrivateKey
 	trust authorities
@@ -77,6 +79,16 @@ func (id *Identity) GossipKeyOf(salt []byte) ([]byte, error) {
 		return nil, fmt.Errorf("cannot derive the gossip encryption key: %w", err)
 	}
 	return key, nil
+}
+
+// SettingsKey returns the key that encrypts the secrets among the cluster's settings. It is not in
+// the ledger, and neither a key rotation nor a restore changes it.
+func (id *Identity) SettingsKey() []byte {
+	if len(id.settingsKey) > 0 {
+		return id.settingsKey
+	}
+	key, _ := hkdf.Key(sha256.New, id.GossipKey, nil, "faxmesh settings", keyLen) // fails only for other lengths
+	return key
 }
 
 func random(n int) []byte {

@@ -33,11 +33,13 @@ type secrets struct {
 	Name       string `json:"name"`
 	GossipKey  []byte `json:"gossip_key"`
 	SessionKey []byte `json:"session_key"`
+
+	SettingsKey []byte `json:"settings_key,omitempty"` // only in a restored cluster
 }
 
 // Save durably writes the identity to dir, which must exist.
 func (id *Identity) Save(dir string) error {
-	s, err := json.Marshal(secrets{id.Cluster, id.Name, id.GossipKey, id.SessionKey})
+	s, err := json.Marshal(secrets{id.Cluster, id.Name, id.GossipKey, id.SessionKey, id.settingsKey})
 	if err != nil {
 		return fmt.Errorf("cannot encode the cluster secrets: %w", err)
 	}
@@ -83,7 +85,7 @@ func load(dir string) (*Identity, error) {
 	if err := json.Unmarshal(data, &s); err != nil {
 		return nil, fmt.Errorf("%s: %w", secretsFile, err)
 	}
-	id := &Identity{Cluster: s.Cluster, Name: s.Name, GossipKey: s.GossipKey, SessionKey: s.SessionKey}
+	id := &Identity{Cluster: s.Cluster, Name: s.Name, GossipKey: s.GossipKey, SessionKey: s.SessionKey, settingsKey: s.SettingsKey}
 	if id.own, err = readPair(filepath.Join(dir, nodeFile)); err != nil {
 		return nil, err
 	}
@@ -226,6 +228,8 @@ type Membership struct {
 	CAKey       []byte `json:"ca_key"`      // PKCS #8
 	GossipKey   []byte `json:"gossip_key"`
 	SessionKey  []byte `json:"session_key"`
+
+	SettingsKey []byte `json:"settings_key,omitempty"` // only in a restored cluster
 }
 
 // Membership returns the credentials to send to a joining node, given the certificate that
@@ -235,12 +239,12 @@ func (id *Identity) Membership(certificate *x509.Certificate) (Membership, error
 	if err != nil {
 		return Membership{}, fmt.Errorf("cannot encode the CA key: %w", err)
 	}
-	return Membership{id.Cluster, certificate.Raw, id.ca.Raw, key, id.GossipKey, id.SessionKey}, nil
+	return Membership{id.Cluster, certificate.Raw, id.ca.Raw, key, id.GossipKey, id.SessionKey, id.settingsKey}, nil
 }
 
 // Accept builds the node's identity from the credentials sent by the cluster.
 func (a *Applicant) Accept(m Membership) (*Identity, error) {
-	id := &Identity{Cluster: m.Cluster, Name: a.Name, GossipKey: m.GossipKey, SessionKey: m.SessionKey, own: pair{key: a.key}}
+	id := &Identity{Cluster: m.Cluster, Name: a.Name, GossipKey: m.GossipKey, SessionKey: m.SessionKey, settingsKey: m.SettingsKey, own: pair{key: a.key}}
 	var err error
 	if id.own.leaf, err = x509.ParseCertificate(m.Certificate); err != nil {
 		return nil, fmt.Errorf("cannot parse the received node certificate: %w", err)

@@ -18,11 +18,12 @@ import (
 	"github.com/faxmesh/faxmesh/cluster/backup"
 	"github.com/faxmesh/faxmesh/cluster/control"
 	"github.com/faxmesh/faxmesh/cmd/terminal"
+	"github.com/faxmesh/faxmesh/internal/nodesettings"
 	"github.com/spf13/cobra"
 )
 
 // minPassphrase is the minimum length of a backup passphrase, in bytes.
-const minPassphrase = 10
+const minPassphrase = nodesettings.MinPassphrase
 
 type backupFlags struct {
 	dir            string

@@ -13,12 +13,11 @@ import (
 	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib/settings"
+	"github.com/faxmesh/faxmesh/internal/nodesettings"
 	"github.com/faxmesh/faxmesh/modem"
 	"github.com/faxmesh/faxmesh/modem/plug"
 	"github.com/faxmesh/faxmesh/node"
 	"github.com/faxmesh/faxmesh/node/linekind"
-	"github.com/faxmesh/faxmesh/node/linekind/atline"
-	"github.com/faxmesh/faxmesh/node/linekind/sipline"
 	"github.com/faxmesh/faxmesh/node/queue"
 )
 
@@ -142,9 +141,5 @@ func (e *lastInput) Heard() time.Time {
 	return time.Time{}
 }
 
-// kinds lists the supported line types. To add one, implement linekind.Kind in its own
-// package and list it here.
-var kinds = linekind.Table{atline.Serial, atline.Simulated, sipline.Kind}
-
-// schema describes the keys of NCFXSERVER.DAT.
-var schema = kinds.Schema()
+// The supported line types, and the keys of NCFXSERVER.DAT.
+var kinds, schema = nodesettings.Kinds, nodesettings.Schema

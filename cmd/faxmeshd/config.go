@@ -7,55 +7,70 @@ import (
 	"fmt"
 	"io/fs"
 	"path/filepath"
+	"slices"
 	"strings"
 	"text/tabwriter"
 
 	"github.com/spf13/cobra"
 
-	"github.com/faxmesh/faxmesh/clientlib/phone"
 	"github.com/faxmesh/faxmesh/clientlib/policy"
 	"github.com/faxmesh/faxmesh/clientlib/settings"
+	"github.com/faxmesh/faxmesh/internal/nodesettings"
 )
 
 func serverPath(dir string) string {
 	return filepath.Join(dir, settings.ServerFolder, settings.ServerFile)
 }
 
-// readSettings resolves the settings from the defaults, the file, its overrides and flags, in
-// rising priority. It prints warnings to Err. With [SETUP], the file need not exist yet.
+// readSettings returns the effective settings of the node in dir; see resolveSettings.
 func (a *app) readSettings(dir string, flags settings.Layer) (*settings.Values, error) {
-	f, err := settings.ReadFile(serverPath(dir))
-	if errors.Is(err, fs.ErrPermission) {
-		return nil, cmp.Or(checkOwnership(dir), err)
-	}
-	missing := errors.Is(err, fs.ErrNotExist)
-	if missing {
-		f, err = schema.Template(nil)
-	}
+	r, err := a.resolveSettings(dir, flags)
+	return r.Values, err
+}
+
+// resolveSettings puts the local settings on top of the node's last copy of the cluster's. It prints
+// warnings to Err.
+func (a *app) resolveSettings(dir string, flags settings.Layer) (nodesettings.Resolved, error) {
+	local, err := a.localSettings(dir, flags)
 	if err != nil {
+		return nodesettings.Resolved{}, err
+	}
+	stored, err := nodesettings.Load(dir)
+	if err != nil {
+		fmt.Fprintf(a.Err, "%s: warning: cannot read the copy of the cluster's settings: %v\n", program, err)
+	}
+	r, err := stored.Resolve(local)
+	for _, w := range r.Warnings {
+		fmt.Fprintf(a.Err, "%s: warning: %v\n", program, w)
+	}
+	return r, err
+}
+
+// localSettings returns the settings of the file, its overrides and flags, in rising priority. With
+// [SETUP], the file need not exist yet.
+func (a *app) localSettings(dir string, flags settings.Layer) (settings.Layer, error) {
+	f, err := settings.ReadFile(serverPath(dir))
+	missing := errors.Is(err, fs.ErrNotExist)
+	switch {
+	case errors.Is(err, fs.ErrPermission):
+		return nil, cmp.Or(checkOwnership(dir), err)
+	case missing:
+		f = &settings.File{}
+	case err != nil:
 		return nil, err
 	}
 	over, err := overrides()
 	if err != nil {
 		return nil, err
 	}
-	values, warnings, err := schema.Resolve(f.Layer(), over, flags)
-	for _, w := range warnings {
-		fmt.Fprintf(a.Err, "%s: warning: %v\n", program, w)
+	local := slices.Concat(f.Layer(), over, flags)
+	setsUp := func(s settings.Setting) bool {
+		return s.Value != "" && (s.Name() == "SETUP.FOUNDER" || s.Name() == "SETUP.PEERS")
 	}
-	if err != nil {
-		return nil, err
+	if missing && !slices.ContainsFunc(local, setsUp) {
+		return nil, fmt.Errorf("%s is not a node's data directory: %s is missing; create one with faxmeshd init or faxmeshd join", dir, filepath.Join(settings.ServerFolder, settings.ServerFile))
 	}
-	if missing && !values.Setup().On() {
-		return nil, fmt.Errorf("%s is not a node's data directory: %s is missing; create one with faxmeshd init or faxmeshd join, or set [SETUP] in a container (docs/setup/containers.md)", dir, filepath.Join(settings.ServerFolder, settings.ServerFile))
-	}
-	if err := kinds.Judge(values.Server().Lines); err != nil {
-		return nil, fmt.Errorf("%s: %w", serverPath(dir), err)
-	}
-	if err := place(values.Server().Telephone).Check(); err != nil {
-		return nil, fmt.Errorf("%s: section [TELEPHONE]: %w", serverPath(dir), err)
-	}
-	return values, nil
+	return local, nil
 }
 
 func (a *app) configCommand() *cobra.Command {
@@ -102,14 +117,7 @@ func (a *app) checkClientSettings(path string) error {
 }
 
 func (a *app) showSettings(all []settings.Setting, asJSON bool) error {
-	for i, s := range all {
-		if s.Key == "DIALPREFIX" {
-			all[i].Value = phone.Mask(phone.MarkPrefix(s.Value))
-		}
-		if s.Key == "PASSWORD" && s.Value != "" && strings.HasPrefix(s.Section, "LINE") {
-			all[i].Value = "(set)"
-		}
-	}
+	all = schema.Redact(all)
 	if asJSON {
 		e := json.NewEncoder(a.Out)
 		e.SetIndent("", "  ")
@@ -118,7 +126,7 @@ func (a *app) showSettings(all []settings.Setting, asJSON bool) error {
 	w := tabwriter.NewWriter(a.Out, 0, 8, 2, ' ', 0)
 	fmt.Fprintln(w, "SECTION\tKEY\tVALUE\tORIGIN")
 	for _, s := range all {
-		value := s.Value
+		value, _, _ := strings.Cut(s.Value, "\n") // of a certificate
 		if value == "" {
 			value = "-"
 		}

@@ -19,6 +19,7 @@ import (
 	"github.com/faxmesh/faxmesh/cluster/create"
 	"github.com/faxmesh/faxmesh/cluster/datadir"
 	"github.com/faxmesh/faxmesh/cmd/terminal"
+	"github.com/faxmesh/faxmesh/internal/nodesettings"
 	"github.com/spf13/cobra"
 )
 
@@ -220,7 +221,8 @@ func (r *restoreFlags) nodeSettings(a *app, found backup.Contents) (file *settin
 	if err != nil {
 		return nil, nil, err
 	}
-	values, warnings, err := schema.Resolve(file.Layer(), over)
+	resolved, err := nodesettings.Snapshot{}.Resolve(append(file.Layer(), over...))
+	values, warnings := resolved.Values, resolved.Warnings
 	for _, w := range warnings {
 		fmt.Fprintf(a.Err, "%s: warning: %v\n", program, w)
 	}
@@ -230,7 +232,8 @@ func (r *restoreFlags) nodeSettings(a *app, found backup.Contents) (file *settin
 	if r.settings == "" {
 		if note := dropInheritedAddrs(file, values); note != "" {
 			fmt.Fprintf(a.Err, "%s: warning: %s\n", program, note)
-			if values, _, err = schema.Resolve(file.Layer(), over); err != nil {
+			resolved, err = nodesettings.Snapshot{}.Resolve(append(file.Layer(), over...))
+			if values = resolved.Values; err != nil {
 				return nil, nil, err
 			}
 		}

@@ -77,8 +77,8 @@ func settingsForBackup(dir string, values *settings.Values) ([]byte, error) {
 		return f.Bytes(), err
 	}
 	var given settings.Layer
-	for _, s := range values.All() {
-		if s.Origin != settings.DefaultOrigin && s.Section != "SETUP" {
+	for _, s := range values.Local() {
+		if s.Section != "SETUP" {
 			given = append(given, s)
 		}
 	}

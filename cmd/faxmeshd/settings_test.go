@@ -59,7 +59,14 @@ func documentTables(s *settings.Schema) string {
 		if k.Default != "" {
 			standard = "`" + k.Default + "`"
 		}
-		fmt.Fprintf(&b, "| `%s` | %s | %s | %s |\n", k.Name, documentValues(k), standard, strings.ReplaceAll(k.Help, "|", `\|`))
+		mark := ""
+		if k.Shared {
+			mark = " ◆"
+		}
+		if len(k.SentTo) > 0 {
+			k.Help += " Enter it again when one of these changes: " + strings.Join(k.SentTo, ", ") + "."
+		}
+		fmt.Fprintf(&b, "| `%s`%s | %s | %s | %s |\n", k.Name, mark, documentValues(k), standard, strings.ReplaceAll(k.Help, "|", `\|`))
 	}
 	return b.String()
 }
@@ -67,6 +74,9 @@ func documentTables(s *settings.Schema) string {
 // documentValues describes the values that a key accepts.
 func documentValues(k settings.Key) string {
 	low, high := k.Span()
+	if k.Secret {
+		return fmt.Sprintf("secret, up to %d bytes", high)
+	}
 	switch k.Kind {
 	case settings.Flag:
 		return "0 or 1"

@@ -48,6 +48,12 @@ func (v *Visit) PreviewConfiguration(ctx context.Context, file []byte, prune boo
 	return changes, nil
 }
 
+// SettingsConsole returns the operations on settings for an operating-system user. They need no
+// session: call it only for a process that has proved access to the node's data directory.
+func (d *Desk) SettingsConsole(localUser string) rules.Console {
+	return d.rules.Console(d.office, "local user "+localUser)
+}
+
 // canonicalNames leaves an invalid name as typed; the operation that stores it reports the error.
 func canonicalNames(o *access.Office) configfile.Names {
 	dialled := func(typed string) string {

@@ -243,6 +243,12 @@ var requests = map[string]request{
 	wire.AskSetRetention.Name:     {always(&wire.SetRetention{Change: fax.RetentionChange{Department: "none", Days: 1}}), fax.NotFound},
 	wire.AskPreviewRetention.Name: {always(&wire.PreviewRetention{}), answered},
 
+	wire.AskNodeSettings.Name:    {always(&wire.SettingScope{}), answered},
+	wire.AskStoredSettings.Name:  {always(&wire.Done{}), answered},
+	wire.AskSettingsHistory.Name: {always(&wire.Done{}), answered},
+	wire.AskChangeSettings.Name:  {always(&wire.SettingEdits{Edits: []fax.SettingEdit{{Name: "NO.SUCH"}}}), fax.NotFound},
+	wire.AskUndoSettings.Name:    {always(&wire.UndoSettings{ID: 999}), fax.NotFound},
+
 	wire.AskPreviewConfiguration.Name: {always(&wire.PreviewConfiguration{File: []byte{3, 0}}), fax.Invalid}, // an empty file
 
 	wire.AskRetentionHolds.Name:    {always(&wire.Done{}), answered},

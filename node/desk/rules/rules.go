@@ -20,9 +20,10 @@ type Config struct {
 	Plan    Planner // nil: no dial plan on this node
 	// Prepare validates the address for a kind of destination and creates the destination's
 	// secret. If it is nil, destinations cannot be added.
-	Prepare func(kind, address string) (secret string, err error)
-	Drainer Drainer        // nil: lines cannot be drained
-	Tester  SettingsTester // nil: settings cannot be tested
+	Prepare  func(kind, address string) (secret string, err error)
+	Drainer  Drainer        // nil: lines cannot be drained
+	Settings SettingsStore  // nil: no node settings, and no history of changes
+	Tester   SettingsTester // nil: settings cannot be tested
 	// Folders returns the names of the delivery folders of each node that responds. If it is nil,
 	// folder names are not checked.
 	Folders func(ctx context.Context) map[string][]string

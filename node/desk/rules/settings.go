@@ -1,12 +1,12 @@
 package rules
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"strings"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
-	"github.com/faxmesh/faxmesh/cluster/ledger"
 	"github.com/faxmesh/faxmesh/node/agreed"
 	"github.com/faxmesh/faxmesh/node/desk/access"
 )
@@ -20,49 +20,53 @@ func (r Rules) ClusterSettings(_ context.Context) ([]fax.ClusterSetting, error) 
 	return agreed.List(stored), err
 }
 
-// SetClusterSetting parses value and stores it as a cluster-wide setting.
+// SetClusterSetting parses value and stores it for the whole cluster.
 func (r Rules) SetClusterSetting(ctx context.Context, name, value string) error {
-	return r.putSetting(ctx, func() (c ledger.PutSetting, err error) {
-		c.Setting.Name, c.Setting.Value, err = agreed.Check(name, value)
-		return c, err
-	})
+	_, err := r.ChangeSettings(ctx, []fax.SettingEdit{{Name: name, Value: value}})
+	return err
 }
 
-// ResetClusterSetting restores the default of a cluster-wide setting.
+// ResetClusterSetting removes the value that is stored for the whole cluster.
 func (r Rules) ResetClusterSetting(ctx context.Context, name string) error {
-	return r.putSetting(ctx, func() (c ledger.PutSetting, err error) {
-		c.Setting.Name, err = agreed.Name(name)
-		c.Default = true
-		return c, err
-	})
+	_, err := r.ChangeSettings(ctx, []fax.SettingEdit{{Name: name, Reset: true}})
+	return err
 }
 
-// putSetting stores the cluster setting that parse returns. It authorizes the caller first, so
-// that only administrators see validation errors.
-func (r Rules) putSetting(ctx context.Context, parse func() (ledger.PutSetting, error)) error {
-	var c ledger.PutSetting
-	check := func(a fax.Account) (err error) {
-		switch c, err = parse(); {
-		case err != nil:
-			return err
-		case a.Key != "" && strings.HasPrefix(c.Setting.Name, "totp-"):
-			return access.ErrScope(a, access.NoScope)
-		case a.Key != "" && agreed.GrantsRights(c.Setting.Name):
-			return fax.Errorf(fax.NotAllowed, "the API token %s may not change %s, which grants rights; log in with a password", a.Token, c.Setting.Name)
-		}
-		if c.Default {
-			return nil
-		}
-		c.Long = agreed.IsMapping(c.Setting.Name) && len(c.Setting.Value) > fax.MaxAgreed
-		if c.Long && len(c.Setting.Value) > fax.MaxMapping {
-			return fax.Errorf(fax.TooLarge, "%s holds at most %d bytes; set the directory group on each group or department instead", c.Setting.Name, fax.MaxMapping)
-		}
-		return r.checkTargetsExist(agreed.Targets(c.Setting))
+// checkAgreed validates the edit of a setting of package agreed, and returns its canonical form.
+func (r Rules) checkAgreed(a fax.Account, e fax.SettingEdit) (_ fax.SettingEdit, err error) {
+	if e.Reset {
+		e.Name, err = agreed.Name(e.Name)
+	} else {
+		e.Name, e.Value, err = agreed.Check(e.Name, e.Value)
 	}
-	return r.AdministerIf(ctx, check, func(by string, at fax.Millis) ledger.Command {
-		c.Setting.By, c.Setting.At, c.Node = by, at, r.Node
-		return c
-	})
+	switch err = cmp.Or(err, checkTokenMayChange(a, e.Name)); {
+	case err != nil:
+		return e, err
+	case e.Site != "" || e.Node != "":
+		return e, fax.Errorf(fax.Invalid, "%s has one value for the whole cluster; omit the site or node", e.Name)
+	case e.Reset:
+		return e, nil
+	case agreed.IsMapping(e.Name) && len(e.Value) > fax.MaxMapping:
+		return e, fax.Errorf(fax.TooLarge, "%s holds at most %d bytes; set the directory group on each group or department instead", e.Name, fax.MaxMapping)
+	case !agreed.IsMapping(e.Name) && len(e.Value) > fax.MaxAgreed:
+		return e, fax.Errorf(fax.Invalid, "%s holds at most %d bytes", e.Name, fax.MaxAgreed)
+	}
+	return e, r.checkTargetsExist(agreed.Targets(fax.ClusterSetting{Name: e.Name, Value: e.Value}))
+}
+
+// checkTokenMayChange keeps API tokens from the settings that decide who can act as whom. A backup's
+// passphrase is one of them, because a backup contains the cluster's keys.
+func checkTokenMayChange(a fax.Account, name string) error {
+	section, _, _ := strings.Cut(name, ".")
+	switch {
+	case a.Key == "":
+	case strings.HasPrefix(name, "totp-"):
+		return access.ErrScope(a, access.NoScope)
+	case agreed.GrantsRights(name), section == "DIRECTORY", section == "OIDC", name == "BACKUP.PASSPHRASE",
+		name == "MAIL.TRUSTED", name == "MAIL.IMAPSERVER", name == "MAIL.IMAPVERIFY":
+		return fax.Errorf(fax.NotAllowed, "the API token %s may not change %s, which grants rights; log in with a password", a.Token, name)
+	}
+	return nil
 }
 
 // checkTargetsExist rejects unknown names among the groups and departments that a setting refers

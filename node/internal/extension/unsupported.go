@@ -204,6 +204,18 @@ func (Unsupported) PasswordRules(ctx) (fax.PasswordRules, error) {
 }
 func (Unsupported) ReplaceDepartment(ctx, string, fax.DepartmentEdit) error { return errMissing }
 
+func (Unsupported) NodeSettings(ctx, fax.SettingScope) ([]fax.NodeSetting, error) {
+	return nil, errMissing
+}
+func (Unsupported) StoredSettings(ctx) ([]fax.StoredSetting, error)   { return nil, errMissing }
+func (Unsupported) SettingsHistory(ctx) ([]fax.SettingsChange, error) { return nil, errMissing }
+func (Unsupported) ChangeSettings(ctx, []fax.SettingEdit) (fax.SettingsChange, error) {
+	return fax.SettingsChange{}, errMissing
+}
+func (Unsupported) UndoSettings(ctx, uint64) (fax.SettingsChange, error) {
+	return fax.SettingsChange{}, errMissing
+}
+
 func (Unsupported) PreviewConfiguration(ctx, []byte, bool) ([]fax.ConfigurationChange, error) {
 	return nil, errMissing
 }

@@ -103,6 +103,11 @@ type Visit interface {
 	Station(ctx context.Context, number string, forget bool) ([]string, error)
 	RotateSecret(ctx context.Context, name string) (secret string, err error)
 	ReplaceDepartment(ctx context.Context, name string, e fax.DepartmentEdit) error
+	NodeSettings(ctx context.Context, scope fax.SettingScope) ([]fax.NodeSetting, error)
+	StoredSettings(ctx context.Context) ([]fax.StoredSetting, error)
+	ChangeSettings(ctx context.Context, edits []fax.SettingEdit) (fax.SettingsChange, error)
+	SettingsHistory(ctx context.Context) ([]fax.SettingsChange, error)
+	UndoSettings(ctx context.Context, id uint64) (fax.SettingsChange, error)
 	PreviewConfiguration(ctx context.Context, file []byte, prune bool) ([]fax.ConfigurationChange, error)
 }
 

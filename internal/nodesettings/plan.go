@@ -1,0 +1,250 @@
+package nodesettings
+
+import (
+	"context"
+	"errors"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/clientlib/settings"
+	"github.com/faxmesh/faxmesh/cluster/ledger"
+)
+
+// Owns reports whether a name has the form of a node setting, or is that of a section.
+func (*Store) Owns(name string) bool {
+	return strings.Contains(name, ".") || slices.ContainsFunc(Schema.Keys, func(k settings.Key) bool { return k.Shared && Schema.Has(name, k.Name) })
+}
+
+// plan is a change in the making.
+type plan struct {
+	before  Snapshot
+	members []fax.Node
+	current map[string]ledger.SettingValue // by Key; includes the settings of ledger.PutSetting
+	wanted  map[string]ledger.SettingValue // by Key
+}
+
+func (s *Store) newPlan(l *ledger.Ledger) (p *plan, err error) {
+	p = &plan{current: map[string]ledger.SettingValue{}, wanted: map[string]ledger.SettingValue{}}
+	if p.before, err = s.read(l); err != nil {
+		return nil, err
+	}
+	if p.members, err = l.Nodes(); err != nil {
+		return nil, err
+	}
+	for _, v := range p.before.Values {
+		p.current[v.Key()] = v
+	}
+	others, err := l.Settings()
+	for _, other := range others {
+		v := ledger.SettingValue{StoredSetting: fax.StoredSetting{Name: other.Name, Value: other.Value}}
+		p.current[v.Key()] = v
+	}
+	return p, err
+}
+
+// Plan validates edits against l and returns the change that makes them, which has no values if all
+// are in place. The caller must have validated the edits that the store does not own.
+func (s *Store) Plan(ctx context.Context, l *ledger.Ledger, edits []fax.SettingEdit) (none ledger.SettingsRevision, err error) {
+	var machines map[string]settings.Layer
+	if slices.ContainsFunc(edits, func(e fax.SettingEdit) bool { return s.Owns(e.Name) }) {
+		machines = s.cfg.Machines(ctx)
+	}
+	p, err := s.newPlan(l)
+	if err != nil {
+		return none, err
+	}
+	for _, e := range edits {
+		if !s.Owns(e.Name) {
+			p.want(e)
+		} else if err := p.edit(e); err != nil {
+			return none, fax.InField(strings.ToUpper(e.Name), err)
+		}
+	}
+	after := p.after()
+	for key, v := range p.wanted {
+		if section, k, _ := Lookup(v.Name); k.Secret && v.Value != "" {
+			v.SentTo = servers(layerOf(after.at(locate(p.members, v.Scope())).narrowest()), section, k)
+			p.wanted[key] = after.seal(v)
+		}
+	}
+	return p.finish(machines)
+}
+
+// PlanUndo returns the change that takes back the one with the given ID. With 0, it is the latest
+// that is still in effect, so that repeated calls go further back.
+func (s *Store) PlanUndo(l *ledger.Ledger, id uint64) (none ledger.SettingsRevision, err error) {
+	p, err := s.newPlan(l)
+	if err != nil {
+		return none, err
+	}
+	history, err := l.SettingsHistory()
+	if err != nil {
+		return none, err
+	}
+	undone := map[uint64]bool{}
+	for _, r := range history {
+		if r.ID() == id || id == 0 && r.Change.Undoes == 0 && !undone[r.ID()] {
+			return p.undo(r)
+		}
+		if !undone[r.ID()] {
+			undone[r.Change.Undoes] = true
+		}
+	}
+	return none, fax.Errorf(fax.NotFound, "there is no such change to undo; the last %d are kept", fax.MaxSettingChanges)
+}
+
+func (p *plan) undo(r ledger.SettingsRevision) (undo ledger.SettingsRevision, err error) {
+	for i, v := range r.Change.Values {
+		if !p.holds(v) {
+			return undo, fax.InField(v.Name, fax.Errorf(fax.Conflict, "%s has been changed again since change %d; undo the later change first", v.Name, r.ID()))
+		}
+		p.wanted[v.Key()] = r.Before[i]
+	}
+	undo, err = p.finish(nil) // no node's file may stand in the way of ending a lockout
+	undo.Change.Undoes = r.ID()
+	return undo, err
+}
+
+func (p *plan) want(e fax.SettingEdit) {
+	v := ledger.SettingValue{StoredSetting: fax.StoredSetting{Name: e.Name, Site: e.Site, Node: e.Node}, Unset: e.Reset}
+	if !e.Reset {
+		v.Value = e.Value
+	}
+	p.wanted[v.Key()] = v
+}
+
+// edit validates one edit on its own, and adds it to the plan.
+func (p *plan) edit(e fax.SettingEdit) (err error) {
+	e.Name, e.Site, e.Node = strings.ToUpper(e.Name), strings.TrimSpace(e.Site), strings.TrimSpace(e.Node)
+	if err := checkScope(fax.SettingScope{Site: e.Site, Node: e.Node}); err != nil {
+		return err
+	}
+	_, k, known := Lookup(e.Name)
+	if e.Reset {
+		for _, v := range p.before.Values {
+			if (v.Name == e.Name || settingOf(v).Section == e.Name) && sameName(v.Site, e.Site) && sameName(v.Node, e.Node) {
+				p.want(fax.SettingEdit{Name: v.Name, Site: v.Site, Node: v.Node, Reset: true})
+				known = true
+			}
+		}
+		if known || !strings.Contains(e.Name, ".") {
+			return nil
+		}
+	}
+	if !known {
+		return fax.Errorf(fax.NotFound, "there is no setting %.80q; see: faxmesh admin setting list --all", e.Name)
+	}
+	if e.Value, err = canonical(k, e.Value); err != nil {
+		return fax.Errorf(fax.Invalid, "%s %v", e.Name, err)
+	}
+	p.want(e)
+	return nil
+}
+
+func checkScope(scope fax.SettingScope) error {
+	switch {
+	case scope.Site != "" && scope.Node != "":
+		return fax.Errorf(fax.Invalid, "give a site or a node, not both")
+	case scope.Node != "":
+		return fax.CheckName("node", scope.Node)
+	}
+	k, _ := Schema.Key("NODE", "SITE")
+	k.Shared = true
+	if _, err := canonical(k, scope.Site); err != nil {
+		return fax.Errorf(fax.Invalid, "the site %v", err)
+	}
+	return nil
+}
+
+// locate adds the site to the scope of a member. A node that has yet to join has no site.
+func locate(members []fax.Node, scope fax.SettingScope) fax.SettingScope {
+	for _, m := range members {
+		if sameName(m.Name, scope.Node) {
+			return fax.SettingScope{Site: m.Site, Node: m.Name}
+		}
+	}
+	return scope
+}
+
+// stored returns the current value for the name and scope of v.
+func (p *plan) stored(v ledger.SettingValue) ledger.SettingValue {
+	if old, found := p.current[v.Key()]; found {
+		return old
+	}
+	return ledger.SettingValue{Unset: true}
+}
+
+// holds reports whether storing v would change nothing.
+func (p *plan) holds(v ledger.SettingValue) bool {
+	old := p.stored(v)
+	was, errOld := p.before.open(old)
+	is, errNew := p.before.open(v)
+	return errOld == nil && errNew == nil && was == is && old.Unset == v.Unset && slices.Equal(old.SentTo, v.SentTo)
+}
+
+// after returns the settings as they would be after the change.
+func (p *plan) after() Snapshot {
+	all, after := maps.Clone(p.current), Snapshot{cipher: p.before.cipher}
+	maps.Copy(all, p.wanted)
+	for _, key := range slices.Sorted(maps.Keys(all)) {
+		if v := all[key]; v.OfNodes() && !v.Unset {
+			after.Values = append(after.Values, v)
+		}
+	}
+	return after
+}
+
+// envelope is the part of ledger.MaxCommand that is reserved for the author and the proposer.
+const envelope = 1 << 10
+
+func (p *plan) finish(machines map[string]settings.Layer) (r ledger.SettingsRevision, err error) {
+	r.Change.Basis = p.before.Version
+	for _, key := range slices.Sorted(maps.Keys(p.wanted)) {
+		if v := p.wanted[key]; !p.holds(v) {
+			v.By, v.At = "", 0
+			r.Change.Values, r.Before = append(r.Change.Values, v), append(r.Before, p.stored(v))
+		}
+	}
+	if encoded, err := ledger.Encode(r.Change); err != nil || len(encoded) > ledger.MaxCommand-envelope {
+		return r, fax.Errorf(fax.TooLarge, "one change of settings holds at most %d KiB; make it in several parts", (ledger.MaxCommand-envelope)>>10)
+	}
+	return r, p.check(machines)
+}
+
+// check refuses a change that would add a fault in any scope, or with any machine's own settings.
+// Each scope must be valid alone, because a node that joins has nothing else.
+func (p *plan) check(machines map[string]settings.Layer) error {
+	after, scopes := p.after(), []fax.SettingScope{{}}
+	for _, v := range after.Values {
+		scopes = append(scopes, v.Scope())
+	}
+	for _, scope := range slices.Compact(scopes) {
+		if err := p.checkAt(after, scope, nil); err != nil {
+			return err
+		}
+	}
+	for _, node := range slices.Sorted(maps.Keys(machines)) {
+		if err := p.checkAt(after, fax.SettingScope{Node: node}, machines[node]); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (p *plan) checkAt(after Snapshot, scope fax.SettingScope, local settings.Layer) error {
+	faults := func(s Snapshot) []*settings.Fault {
+		r, err := s.at(locate(p.members, scope)).Resolve(local)
+		if f, ok := errors.AsType[*settings.Fault](err); ok {
+			return append(r.misfits, f)
+		}
+		return r.misfits
+	}
+	for _, f := range faults(after) {
+		if !slices.ContainsFunc(faults(p.before), func(old *settings.Fault) bool { return old.Text == f.Text }) {
+			return refusal(f, scope)
+		}
+	}
+	return nil
+}

@@ -1,0 +1,163 @@
+package rules
+
+import (
+	"context"
+	"slices"
+
+	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/cluster/ledger"
+	"github.com/faxmesh/faxmesh/node/desk/access"
+)
+
+// SettingsStore describes the node settings, and validates changes against the state of a ledger.
+type SettingsStore interface {
+	// Owns reports whether a name has the form of a node setting, or is that of a section.
+	Owns(name string) bool
+	List(context.Context, fax.SettingScope) ([]fax.NodeSetting, error)
+	Plan(context.Context, *ledger.Ledger, []fax.SettingEdit) (ledger.SettingsRevision, error)
+	PlanUndo(l *ledger.Ledger, id uint64) (ledger.SettingsRevision, error)
+}
+
+// settingsAttempts is how often a change is planned while other changes overtake it.
+const settingsAttempts = 10
+
+// NodeSettings lists the node settings of the cluster, a site or a node, with their sources.
+func (r Rules) NodeSettings(ctx context.Context, scope fax.SettingScope) ([]fax.NodeSetting, error) {
+	if _, err := r.Who(fax.MayAdminister); err != nil || r.cfg.Settings == nil {
+		return nil, err
+	}
+	return r.cfg.Settings.List(ctx, scope)
+}
+
+// StoredSettings lists the values of node settings that the cluster holds, without secrets.
+func (r Rules) StoredSettings(context.Context) (stored []fax.StoredSetting, err error) {
+	if _, err := r.Who(fax.MayAdminister); err != nil {
+		return nil, err
+	}
+	values, _, err := r.Ledger.NodeSettings()
+	for _, v := range values {
+		stored = append(stored, v.StoredSetting)
+	}
+	return stored, err
+}
+
+// SettingsHistory lists the recent changes of settings, newest first.
+func (r Rules) SettingsHistory(context.Context) ([]fax.SettingsChange, error) {
+	a, err := r.Who(fax.MayAdminister)
+	if err != nil {
+		return nil, err
+	}
+	return Console{r, a}.History()
+}
+
+// ChangeSettings makes all of the edits or none. fax.FieldOf names the setting that an error is about.
+func (r Rules) ChangeSettings(ctx context.Context, edits []fax.SettingEdit) (fax.SettingsChange, error) {
+	a, err := r.Administrator(ctx)
+	if err != nil {
+		return fax.SettingsChange{}, err
+	}
+	return Console{r, a}.Change(ctx, edits)
+}
+
+// UndoSettings takes back a change. The ID 0 means the latest one that has not been undone.
+func (r Rules) UndoSettings(ctx context.Context, id uint64) (fax.SettingsChange, error) {
+	a, err := r.Administrator(ctx)
+	if err != nil {
+		return fax.SettingsChange{}, err
+	}
+	return Console{r, a}.Undo(ctx, id)
+}
+
+// Console changes settings for an author whose right to administer is already established.
+type Console struct {
+	r      Rules
+	author fax.Account
+}
+
+// Console returns the operations on settings for an author without a session.
+func (c *Config) Console(o *access.Office, author string) Console {
+	return Console{c.For(access.Person{Office: o}), fax.Account{Name: author}}
+}
+
+// History implements Rules.SettingsHistory.
+func (c Console) History() (changes []fax.SettingsChange, err error) {
+	history, err := c.r.Ledger.SettingsHistory()
+	for _, revision := range history {
+		changes = append(changes, revision.Summary())
+	}
+	return changes, err
+}
+
+// Change implements Rules.ChangeSettings.
+func (c Console) Change(ctx context.Context, edits []fax.SettingEdit) (none fax.SettingsChange, err error) {
+	if len(edits) > fax.MaxSettingEdits {
+		return none, fax.Errorf(fax.TooLarge, "at most %d settings can be changed at once", fax.MaxSettingEdits)
+	}
+	store, edits := c.r.cfg.Settings, slices.Clone(edits)
+	for i, e := range edits {
+		if store != nil && store.Owns(e.Name) {
+			continue
+		}
+		if edits[i], err = c.r.checkAgreed(c.author, e); err != nil {
+			return none, fax.InField(e.Name, err)
+		}
+		if len(edits) == 1 && !c.supported() {
+			return none, c.putWithoutHistory(ctx, edits[0])
+		}
+	}
+	return c.commit(ctx, func() (ledger.SettingsRevision, error) { return store.Plan(ctx, c.r.Ledger, edits) })
+}
+
+// Undo implements Rules.UndoSettings.
+func (c Console) Undo(ctx context.Context, id uint64) (fax.SettingsChange, error) {
+	return c.commit(ctx, func() (ledger.SettingsRevision, error) {
+		revision, err := c.r.cfg.Settings.PlanUndo(c.r.Ledger, id)
+		id = revision.Change.Undoes // a second attempt must not take back the change that overtook it
+		for _, v := range revision.Change.Values {
+			if err == nil && !v.OfNodes() { // the old value may name a group that is gone
+				_, err = c.r.checkAgreed(c.author, fax.SettingEdit{Name: v.Name, Value: v.Value, Reset: v.Unset})
+			}
+		}
+		return revision, err
+	})
+}
+
+func (c Console) supported() bool {
+	return c.r.cfg.Settings != nil && c.r.Ledger.SupportsCommand(ledger.ChangeSettings{})
+}
+
+// putWithoutHistory changes a setting of package agreed in a cluster with an older node.
+func (c Console) putWithoutHistory(ctx context.Context, e fax.SettingEdit) error {
+	s := fax.ClusterSetting{Name: e.Name, Value: e.Value, By: c.author.By(), At: access.Now()}
+	_, err := c.r.Propose(ctx, ledger.PutSetting{Setting: s, Default: e.Reset, Node: c.r.Node, Long: len(e.Value) > fax.MaxAgreed})
+	return err
+}
+
+// commit proposes the change that plan returns. If another change was committed in between, it
+// plans again, so that two changes that are valid alone cannot add up to invalid settings.
+func (c Console) commit(ctx context.Context, plan func() (ledger.SettingsRevision, error)) (none fax.SettingsChange, err error) {
+	if !c.supported() {
+		return none, fax.Errorf(fax.Unavailable, "this change requires all nodes to be upgraded")
+	}
+	for attempt := 1; ; attempt++ {
+		if _, err := c.r.Freshen(ctx, "administration"); err != nil {
+			return none, err
+		}
+		revision, err := plan()
+		if err != nil || len(revision.Change.Values) == 0 {
+			return none, err
+		}
+		for _, v := range revision.Change.Values {
+			if err := checkTokenMayChange(c.author, v.Name); err != nil {
+				return none, fax.InField(v.Name, err)
+			}
+		}
+		revision.Change.By, revision.Change.Node, revision.Change.At = c.author.By(), c.r.Node, access.Now()
+		switch _, err := c.r.Propose(ctx, revision.Change); {
+		case err == nil:
+			return revision.Summary(), nil
+		case fax.KindOf(err) != fax.Conflict || attempt == settingsAttempts:
+			return none, err
+		}
+	}
+}

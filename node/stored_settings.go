@@ -1,0 +1,52 @@
+package node
+
+import (
+	"context"
+	"encoding/json"
+	"sync"
+
+	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/clientlib/settings"
+	"github.com/faxmesh/faxmesh/internal/nodesettings"
+)
+
+// methodLocalSettings is the RPC that returns a node's nodesettings.Store.Local as JSON.
+const methodLocalSettings = "local-settings"
+
+func (n *Node) openSettings(cfg Config) (err error) {
+	n.settings, err = nodesettings.New(nodesettings.Config{
+		Dir: cfg.Cluster.Dir, Scope: fax.SettingScope{Site: cfg.Cluster.Site, Node: n.cluster.Name()},
+		Ledger: n.cluster.Ledger(), Key: n.cluster.Keys().SettingsKey(), Machines: n.machineSettings, Log: n.log,
+	})
+	if err != nil {
+		return err
+	}
+	n.settings.SetLocal(cfg.LocalSettings)
+	n.cluster.Handle(methodLocalSettings, func(context.Context, string, []byte) ([]byte, error) { return json.Marshal(n.settings.Local()) })
+	_, err = n.settings.Snapshot()
+	return err
+}
+
+// StoredSettings returns the settings that the cluster holds, as this node sees them.
+func (n *Node) StoredSettings() (nodesettings.Snapshot, error) { return n.settings.Snapshot() }
+
+// machineSettings returns the local settings of the nodes that respond, by name.
+func (n *Node) machineSettings(ctx context.Context) map[string]settings.Layer {
+	ctx, cancel := context.WithTimeout(ctx, fileRulesTimeout)
+	defer cancel()
+	machines := map[string]settings.Layer{n.cluster.Name(): n.settings.Local()}
+	var mu sync.Mutex
+	var calls sync.WaitGroup
+	for _, name := range n.otherLiveNodes() {
+		calls.Go(func() {
+			var local settings.Layer
+			if answer, err := n.cluster.Call(ctx, name, methodLocalSettings, nil); err == nil && json.Unmarshal(answer, &local) == nil {
+				mu.Lock()
+				defer mu.Unlock()
+				machines[name] = local
+			}
+		})
+	}
+	calls.Wait()
+	return machines
+}

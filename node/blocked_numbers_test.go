@@ -8,6 +8,7 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/node/dialplan"
 	"github.com/faxmesh/faxmesh/node/numbering"
+	"github.com/faxmesh/faxmesh/test/ground/property"
 	"pgregory.net/rapid"
 )
 
@@ -29,7 +30,7 @@ func TestNeverDialled(t *testing.T) {
 		return strings.Join(rapid.SliceOfN(digits, 1, 3).Draw(t, "digits"), "")
 	})
 	dialledAny := false
-	rapid.Check(t, func(t *rapid.T) {
+	property.Check(t, func(t *rapid.T) {
 		at := rapid.SampledFrom(places).Draw(t, "place")
 		prefix := rapid.SampledFrom([]string{"", "0", "9", "1", "0W", "9,"}).Draw(t, "prefix")
 		at.blocked, at.prefixes = list, map[string]string{"line1": prefix}

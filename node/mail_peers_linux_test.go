@@ -102,13 +102,9 @@ service imap-login {
 
 // startMailPeers starts Postfix and Dovecot at ip. It returns their directory and their certificate.
 func startMailPeers(t *testing.T, ip, nodeIP string) (dir string, roots *x509.CertPool) {
-	for _, program := range []string{"postfix", "dovecot", "swaks"} {
-		if _, err := exec.LookPath(program); err == nil && os.Geteuid() == 0 {
-			continue
-		} else if os.Getenv("FAXMESH_REQUIRE_PEERS") == "1" {
-			t.Fatalf("this test needs root and %s", program)
-		}
-		t.Skipf("this test needs root and %s", program)
+	ground.Peer(t, "postfix", "dovecot", "swaks")
+	if os.Geteuid() != 0 {
+		t.Fatal("this test needs root")
 	}
 	dir = must(os.MkdirTemp("/tmp", "mailpeers"))(t) // other users cannot enter t.TempDir
 	t.Cleanup(func() {

@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/faxmesh/faxmesh/test/ground/property"
 	"pgregory.net/rapid"
 )
 
@@ -172,7 +173,7 @@ func TestSame(t *testing.T) {
 
 // Read is idempotent, and its result contains only dialable characters.
 func TestReadIsIdempotent(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	property.Check(t, func(t *rapid.T) {
 		typed := rapid.OneOf(
 			rapid.StringMatching(`(\+|00)?[1-9][0-9]{0,2}[ -]?(\(0\))?[1-9][0-9]{1,4}[ /-][0-9]{3,7}(,{1,3}[0-9]{1,4})?`),
 			rapid.StringMatching(`[-0-9 ()+/.,*#x]{1,24}`),

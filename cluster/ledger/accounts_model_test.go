@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/test/ground/property"
 	"pgregory.net/rapid"
 )
 
@@ -241,7 +242,7 @@ func someAccountsCommand(t *rapid.T) Command {
 // Rights, drawers and tokens match the model after each command, a rejected command changes
 // nothing, and the last administrator is never lost.
 func TestAccountsAgainstModel(t *testing.T) {
-	rapid.Check(t, func(rt *rapid.T) {
+	property.Check(t, func(rt *rapid.T) {
 		l, f := fresh(t), newAccountsModel()
 		defer l.Close()
 		had := false

@@ -9,6 +9,7 @@ import (
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/test/ground"
+	"github.com/faxmesh/faxmesh/test/ground/property"
 	"pgregory.net/rapid"
 )
 
@@ -122,7 +123,7 @@ func TestCountsAgainstScan(t *testing.T) {
 	ground.Bulk(t)
 	dir := t.TempDir()
 	var met [2]int // total unseen and seen faxes counted
-	rapid.Check(t, func(rt *rapid.T) {
+	property.Check(t, func(rt *rapid.T) {
 		l, m := fresh(t), newModel()
 		defer l.Close()
 		index := uint64(0)

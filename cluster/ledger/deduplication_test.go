@@ -11,6 +11,7 @@ import (
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/test/ground"
+	"github.com/faxmesh/faxmesh/test/ground/property"
 	"pgregory.net/rapid"
 )
 
@@ -49,7 +50,7 @@ func noteOf(object string) Command {
 // Concurrent commands may arrive repeatedly, in any order, and after their response. Each
 // is executed once and always returns its first result.
 func TestOnceHoweverDelivered(t *testing.T) {
-	rapid.Check(t, func(rt *rapid.T) {
+	property.Check(t, func(rt *rapid.T) {
 		l, err := Open(filepath.Join(t.TempDir(), "ledger.db"), slog.New(slog.DiscardHandler))
 		if err != nil {
 			rt.Fatal(err)

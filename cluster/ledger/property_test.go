@@ -8,6 +8,7 @@ import (
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/test/ground"
+	"github.com/faxmesh/faxmesh/test/ground/property"
 	"pgregory.net/rapid"
 )
 
@@ -148,7 +149,7 @@ func checkCurrentOwner(t *rapid.T, l *Ledger, m *model) {
 // replaying entries gives the same state.
 func TestAgainstModel(t *testing.T) {
 	ground.Bulk(t)
-	rapid.Check(t, func(rt *rapid.T) {
+	property.Check(t, func(rt *rapid.T) {
 		one, many, m := fresh(t), fresh(t), newModel()
 		defer one.Close()
 		defer many.Close()

@@ -12,6 +12,7 @@ import (
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/test/ground"
+	"github.com/faxmesh/faxmesh/test/ground/property"
 )
 
 // office is a ledger with helpers that apply commands one at a time.
@@ -169,7 +170,7 @@ func watching(t *rapid.T, l *Ledger, right fax.Rights) (names []string) {
 // match the first release, whose nodes may be in the same cluster.
 func TestRightsIndexAgainstScan(t *testing.T) {
 	ground.Bulk(t)
-	rapid.Check(t, func(rt *rapid.T) {
+	property.Check(t, func(rt *rapid.T) {
 		path := filepath.Join(t.TempDir(), "ledger.db")
 		l, err := Open(path, slog.New(slog.DiscardHandler))
 		if err != nil {

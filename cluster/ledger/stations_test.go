@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/test/ground/property"
 	"pgregory.net/rapid"
 )
 
@@ -25,7 +26,7 @@ func TestStationsMergeInAnyOrder(t *testing.T) {
 	lesson := rapid.Custom(func(t *rapid.T) Station {
 		return Station{"1", rapid.SliceOfN(name, 0, maxNames).Draw(t, "names"), rapid.SliceOfN(trait, 0, maxTraits).Draw(t, "traits")}
 	})
-	rapid.Check(t, func(t *rapid.T) {
+	property.Check(t, func(t *rapid.T) {
 		lessons := rapid.SliceOfN(lesson, 1, 8).Draw(t, "lessons")
 		all := Station{Number: "1"}
 		for _, l := range lessons {

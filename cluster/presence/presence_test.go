@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/test/ground/property"
 	"pgregory.net/rapid"
 )
 
@@ -129,7 +130,7 @@ func TestIncarnations(t *testing.T) {
 // The result does not depend on the order or repetition of statements, and equals the
 // source after a full state.
 func TestMergeIsALattice(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	property.Check(t, func(t *rapid.T) {
 		var messages [][]byte
 		north := New("north", 1)
 		for start := uint64(1); start <= 2; start++ {

@@ -6,6 +6,7 @@ import (
 	"reflect"
 	"testing"
 
+	"github.com/faxmesh/faxmesh/test/ground/property"
 	"pgregory.net/rapid"
 )
 
@@ -39,7 +40,7 @@ func anyRecord(fields int) *rapid.Generator[Record] {
 // The join is commutative, associative and idempotent.
 func TestJoin(t *testing.T) {
 	for _, fields := range []int{3, MaxFields + 8} {
-		rapid.Check(t, func(t *rapid.T) {
+		property.Check(t, func(t *rapid.T) {
 			of := anyRecord(fields)
 			a, b, c := of.Draw(t, "a"), of.Draw(t, "b"), of.Draw(t, "c")
 			ab, abc := join(a, b), join(join(a, b), c)
@@ -86,7 +87,7 @@ func rec(field, value string, stamp Stamp, node string) Record {
 
 // Encoding and decoding round-trip.
 func TestCodec(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	property.Check(t, func(t *rapid.T) {
 		p := Page{Wall: 5, Vector: Vector{}, Covered: Vector{{"north", 1}: 7}, More: rapid.Bool().Draw(t, "more"), Last: "k"}
 		for range rapid.IntRange(0, 3).Draw(t, "records") {
 			p.Records = append(p.Records, anyRecord(5).Draw(t, "record"))

@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/faxmesh/faxmesh/test/ground/property"
 	"go.etcd.io/bbolt"
 	"pgregory.net/rapid"
 )
@@ -98,7 +99,7 @@ func TestDeletedAndEdited(t *testing.T) {
 // they converge.
 func TestGoneOrWhole(t *testing.T) {
 	dir, run := t.TempDir(), 0
-	rapid.Check(t, func(t *rapid.T) {
+	property.Check(t, func(t *rapid.T) {
 		run++
 		base := filepath.Join(dir, fmt.Sprint(run))
 		os.Mkdir(base, 0o700)

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/test/ground/property"
 	"go.etcd.io/bbolt"
 	"pgregory.net/rapid"
 )
@@ -150,7 +151,7 @@ func assertEqual(t testingT, a, b *Store) {
 func TestConverge(t *testing.T) {
 	dir := t.TempDir()
 	run := 0
-	rapid.Check(t, func(t *rapid.T) {
+	property.Check(t, func(t *rapid.T) {
 		run++
 		base := filepath.Join(dir, fmt.Sprint(run))
 		os.Mkdir(base, 0o700)

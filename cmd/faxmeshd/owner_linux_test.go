@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/faxmesh/faxmesh/clientlib/settings"
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 const serviceUser = 64321
@@ -16,12 +17,10 @@ const serviceUser = 64321
 // serviceDirectory returns an empty data directory that belongs to serviceUser.
 func serviceDirectory(t *testing.T) string {
 	t.Helper()
+	ground.Peer(t)
 	dir := t.TempDir()
 	if err := os.Chown(dir, serviceUser, serviceUser); err != nil || os.Geteuid() != 0 {
-		if os.Getenv("FAXMESH_REQUIRE_PEERS") == "1" {
-			t.Fatalf("needs root to change a file's owner: %v", err)
-		}
-		t.Skip("needs root; FAXMESH_REQUIRE_PEERS=1 requires it")
+		t.Fatalf("needs root to change a file's owner: %v", err)
 	}
 	return dir
 }

@@ -6,7 +6,6 @@ import (
 	"encoding/hex"
 	"fmt"
 	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -21,18 +20,12 @@ import (
 	"github.com/faxmesh/faxmesh/modem/line"
 	"github.com/faxmesh/faxmesh/modem/t30"
 	"github.com/faxmesh/faxmesh/modem/tiff"
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 // recording returns a file of the conformance material, which holds calls of real machines.
 func recording(t *testing.T, name string) []byte {
-	dir := os.Getenv("FAXMESH_CONFORMANCE")
-	if dir == "" {
-		dir = filepath.Join("..", "..", "..", "shared", "conformance")
-	}
-	data, err := os.ReadFile(filepath.Join(dir, "sip", name))
-	if err != nil && (os.Getenv("FAXMESH_REQUIRE_PEERS") != "1" || dir == "none") {
-		t.Skipf("needs the conformance material; set FAXMESH_CONFORMANCE to its directory: %v", err)
-	}
+	data, err := os.ReadFile(ground.Conformance(t, "sip", name))
 	if err != nil {
 		t.Fatal(err)
 	}

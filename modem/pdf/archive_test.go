@@ -15,6 +15,7 @@ import (
 	"github.com/faxmesh/faxmesh/modem/pdf"
 	"github.com/faxmesh/faxmesh/modem/t4"
 	"github.com/faxmesh/faxmesh/modem/tiff"
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 // searchableFile writes b with some words as a one-page file, and returns its path.
@@ -78,6 +79,7 @@ func TestTinyPageIsNotPDFA(t *testing.T) {
 }
 
 func TestVeraPDF(t *testing.T) {
+	ground.Peer(t)
 	if _, err := exec.LookPath("verapdf"); err != nil {
 		t.Skip("needs verapdf, which is not in Debian: micromamba create -p DIR -c conda-forge verapdf")
 	}

@@ -18,12 +18,7 @@ import (
 // required.
 func peer(t *testing.T, program string, args ...string) string {
 	t.Helper()
-	if _, err := exec.LookPath(program); err != nil {
-		if os.Getenv("FAXMESH_REQUIRE_PEERS") == "1" {
-			t.Fatalf("%s is required: %v", program, err)
-		}
-		t.Skipf("needs %s: %v", program, err)
-	}
+	ground.Peer(t, program)
 	out, err := exec.Command(program, args...).CombinedOutput()
 	if err != nil {
 		t.Fatalf("%s %s: %v\n%s", program, strings.Join(args, " "), err, out)

@@ -30,6 +30,7 @@ const host = "10.9.0.1"
 // inNamespace reports whether the test runs in a network namespace of its own. If not, it repeats
 // the test in one, provided that the given programs are installed.
 func inNamespace(t *testing.T, programs ...string) bool {
+	ground.Peer(t)
 	const inside = "FAXMESH_TEST_NAMESPACE"
 	if os.Getenv(inside) != "" {
 		return true
@@ -40,10 +41,8 @@ func inNamespace(t *testing.T, programs ...string) bool {
 	if missing == nil && exec.Command("unshare", append(unshare, "true")...).Run() != nil {
 		missing = []string{"network namespaces"}
 	}
-	if missing != nil && os.Getenv("FAXMESH_REQUIRE_PEERS") == "1" {
+	if missing != nil {
 		t.Fatalf("not available: %v", missing)
-	} else if missing != nil {
-		t.Skipf("not available: %v", missing)
 	}
 	cmd := exec.Command("unshare", append(unshare, os.Args[0], "-test.run=^"+t.Name()+"$", "-test.v", "-test.timeout=8m")...)
 	cmd.Env = append(os.Environ(), inside+"=1")

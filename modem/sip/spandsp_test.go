@@ -4,7 +4,6 @@ import (
 	"encoding/binary"
 	"fmt"
 	"net/netip"
-	"os"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -25,11 +24,10 @@ type remoteFax struct {
 
 // TestLibspandsp runs whole calls in virtual time. The SDP names a private address, as from behind NAT.
 func TestLibspandsp(t *testing.T) {
+	ground.Peer(t)
 	program, err := lab.BuildSpanFax(t.TempDir())
-	if err != nil && os.Getenv("FAXMESH_REQUIRE_PEERS") == "1" {
+	if err != nil {
 		t.Fatal(err)
-	} else if err != nil {
-		t.Skip(err)
 	}
 	for name, remote := range map[string]remoteFax{
 		"G.711":         {"m=audio 4000 RTP/AVP 8", 8, 14400},

@@ -16,6 +16,7 @@ import (
 	"github.com/faxmesh/faxmesh/modem/line"
 	lt "github.com/faxmesh/faxmesh/modem/line/linetest"
 	"github.com/faxmesh/faxmesh/modem/t30"
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 // fieldCase is one way in which real stations and lines deviate from T.30. A case may have
@@ -201,15 +202,14 @@ func newTestIndex(t *testing.T, dir string) testIndex {
 }
 
 // scripts returns the names of the public scripts, which live outside this repository, or
-// nil if they are absent and not required.
+// nil if they are not required.
 func scripts(t *testing.T) (names []string) {
 	t.Helper()
-	dir := os.Getenv("FAXMESH_CONFORMANCE")
-	if dir == "" {
-		dir = filepath.Join("..", "..", "..", "shared", "conformance")
+	if !ground.Peers || os.Getenv("FAXMESH_CONFORMANCE") == "none" {
+		return nil
 	}
-	text, err := os.ReadFile(filepath.Join(dir, "t30", "tsb85-open.xml"))
-	if err != nil && os.Getenv("FAXMESH_REQUIRE_PEERS") == "1" && os.Getenv("FAXMESH_CONFORMANCE") != "none" {
+	text, err := os.ReadFile(ground.Conformance(t, "t30", "tsb85-open.xml"))
+	if err != nil {
 		t.Errorf("the open scripts are required: %v", err)
 	}
 	for _, m := range scriptNames.FindAllSubmatch(text, -1) {

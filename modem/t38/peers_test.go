@@ -2,7 +2,6 @@ package t38_test
 
 import (
 	"bytes"
-	"cmp"
 	"encoding/binary"
 	"fmt"
 	"maps"
@@ -25,17 +24,17 @@ import (
 	"github.com/faxmesh/faxmesh/test/interop/lab"
 )
 
-// need skips the test if err is not nil, or fails it if peers are required.
+// need skips the test unless peers are required, and then fails it if err is not nil.
 func need(t *testing.T, err error) {
 	t.Helper()
-	if err != nil && os.Getenv("FAXMESH_REQUIRE_PEERS") == "1" {
+	ground.Peer(t)
+	if err != nil {
 		t.Fatal(err)
-	} else if err != nil {
-		t.Skip(err)
 	}
 }
 
 func TestLibspandsp(t *testing.T) {
+	ground.Peer(t)
 	if missing := lab.Missing(); missing != nil {
 		need(t, fmt.Errorf("not installed: %v", missing))
 	}
@@ -165,10 +164,7 @@ func appendUDP(capture, payload []byte) []byte {
 // TestRecordedCall replays the sender of a real call, an analogue adapter, and assembles its
 // page, also with every eighth datagram lost.
 func TestRecordedCall(t *testing.T) {
-	if os.Getenv("FAXMESH_CONFORMANCE") == "none" {
-		t.Skip("needs the conformance material; set FAXMESH_CONFORMANCE to its directory")
-	}
-	dir := filepath.Join(cmp.Or(os.Getenv("FAXMESH_CONFORMANCE"), "../../../shared/conformance"), "t38")
+	dir := ground.Conformance(t, "t38")
 	text, err := os.ReadFile(filepath.Join(dir, "ht801-to-asterisk-ecm-v29-9600.udptl.txt"))
 	need(t, err)
 	want, err := os.ReadFile(filepath.Join(dir, "expected-page1-mh.g3"))

@@ -2,11 +2,13 @@ package t4
 
 import (
 	"testing"
+
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 // benchPage is chart 5 of the ITU-T: text, a figure and a graph.
 func benchPage(b *testing.B) *Bitmap {
-	page := readPBM(b, conformance(b, "charts", "itu5.pbm"))
+	page := readPBM(b, ground.Conformance(b, "charts", "itu5.pbm"))
 	b.SetBytes(int64(len(page.Pix)))
 	return page
 }

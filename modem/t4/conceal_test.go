@@ -5,6 +5,8 @@ import (
 	"math/bits"
 	"math/rand/v2"
 	"testing"
+
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 // wrong counts the pixels in which two rows differ.
@@ -45,7 +47,7 @@ func TestConceal(t *testing.T) {
 		r := rand.New(rand.NewPCG(8, 15))
 		repeated, concealed := 0, 0
 		for _, i := range []int{1, 4, 5, 7} {
-			page := readPBM(t, conformance(t, "charts", fmt.Sprintf("itu%d.pbm", i)))
+			page := readPBM(t, ground.Conformance(t, "charts", fmt.Sprintf("itu%d.pbm", i)))
 			row := make([]byte, page.Stride)
 			for y := 1; y < page.Height; y += 2 {
 				if cur, above, ok := damaged(r, page, y, oneD); ok {

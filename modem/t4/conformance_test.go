@@ -7,6 +7,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 // mmrSizes are the sizes in bytes of libtiff's T.6 encodings of the ITU-T charts.
@@ -14,7 +16,7 @@ var mmrSizes = []int{18103, 10803, 28706, 69275, 32222, 16651, 69282, 19099}
 
 func TestChartsMMR(t *testing.T) {
 	for i, want := range mmrSizes {
-		chart := readPBM(t, conformance(t, "charts", fmt.Sprintf("itu%d.pbm", i+1)))
+		chart := readPBM(t, ground.Conformance(t, "charts", fmt.Sprintf("itu%d.pbm", i+1)))
 		coded := AppendMMR(nil, chart)
 		if len(coded) != want {
 			t.Errorf("chart %d: %d octets, want %d", i+1, len(coded), want)
@@ -29,9 +31,9 @@ func TestChartsMMR(t *testing.T) {
 // TestChartsLibtiff compares our encoding with libtiff's byte for byte.
 func TestChartsLibtiff(t *testing.T) {
 	for _, i := range []int{1, 2, 3, 5, 7} {
-		chart := readPBM(t, conformance(t, "charts", fmt.Sprintf("itu%d.pbm", i)))
+		chart := readPBM(t, ground.Conformance(t, "charts", fmt.Sprintf("itu%d.pbm", i)))
 		load := func(kind string) []byte {
-			strip, width, rows := readStrip(t, conformance(t, "charts", fmt.Sprintf("itu%d_%s.tif", i, kind)))
+			strip, width, rows := readStrip(t, ground.Conformance(t, "charts", fmt.Sprintf("itu%d_%s.tif", i, kind)))
 			if width != chart.Width || rows != chart.Height {
 				t.Fatalf("itu%d_%s is %d x %d", i, kind, width, rows)
 			}
@@ -67,8 +69,8 @@ func TestChartsLibtiff(t *testing.T) {
 // TestChartsNetpbm decodes netpbm's output, including its RTC.
 func TestChartsNetpbm(t *testing.T) {
 	for _, i := range []int{1, 2, 3, 5, 7} {
-		chart := readPBM(t, conformance(t, "charts", fmt.Sprintf("itu%d.pbm", i)))
-		data, err := os.ReadFile(conformance(t, "charts", fmt.Sprintf("itu%d_netpbm.g3", i)))
+		chart := readPBM(t, ground.Conformance(t, "charts", fmt.Sprintf("itu%d.pbm", i)))
+		data, err := os.ReadFile(ground.Conformance(t, "charts", fmt.Sprintf("itu%d_netpbm.g3", i)))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -85,7 +87,7 @@ var shortPages = map[string]int{"105_0-w1824.raw": 680, "192_0-w1832.raw": 3012}
 // TestOddMMR decodes valid files that have broken other decoders, and round-trips the
 // result.
 func TestOddMMR(t *testing.T) {
-	files, err := filepath.Glob(filepath.Join(conformance(t, "damaged"), "*.raw"))
+	files, err := filepath.Glob(filepath.Join(ground.Conformance(t, "damaged"), "*.raw"))
 	if err != nil || len(files) == 0 {
 		t.Fatalf("no files: %v", err)
 	}

@@ -7,6 +7,8 @@ import (
 	"math/bits"
 	"slices"
 	"testing"
+
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 // conversions returns the changes of resolution and paper that a receiver may require.
@@ -237,7 +239,7 @@ func TestFitRefuses(t *testing.T) {
 // TestFitCharts checks that text neither thins out nor runs together.
 func TestFitCharts(t *testing.T) {
 	for i := range mmrSizes {
-		chart := readPBM(t, conformance(t, "charts", fmt.Sprintf("itu%d.pbm", i+1)))
+		chart := readPBM(t, ground.Conformance(t, "charts", fmt.Sprintf("itu%d.pbm", i+1)))
 		before := float64(ink(chart)) / float64(chart.Width*chart.Height)
 		for _, to := range []Resolution{Standard, Fine, Superfine, Inch300} {
 			for _, width := range []int{to.Width(A4), to.Width(A4) * 7 / 10} {

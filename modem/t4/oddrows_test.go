@@ -6,6 +6,8 @@ import (
 	"reflect"
 	"slices"
 	"testing"
+
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 // mrText encodes page in MR with K = 4 and inverts the tag bit of row hit, unless hit is
@@ -59,7 +61,7 @@ func TestTagBits(t *testing.T) {
 func TestTagGuess(t *testing.T) {
 	rows, taken := 0, 0
 	for i := range mmrSizes {
-		chart := readPBM(t, conformance(t, "charts", fmt.Sprintf("itu%d.pbm", i+1)))
+		chart := readPBM(t, ground.Conformance(t, "charts", fmt.Sprintf("itu%d.pbm", i+1)))
 		d := rowDecoder{page: chart, cur: changesFor(chart.Width)}
 		cur, above := changesFor(chart.Width), changesFor(chart.Width)
 		var w writer

@@ -5,27 +5,8 @@ import (
 	"encoding/binary"
 	"fmt"
 	"os"
-	"path/filepath"
 	"testing"
 )
-
-// conformance returns a path in the external conformance data. If the data is missing it
-// skips the test, or fails it if peers are required.
-func conformance(t testing.TB, elem ...string) string {
-	t.Helper()
-	dir := os.Getenv("FAXMESH_CONFORMANCE")
-	if dir == "" {
-		dir = filepath.Join("..", "..", "..", "shared", "conformance")
-	}
-	path := filepath.Join(append([]string{dir}, elem...)...)
-	if _, err := os.Stat(path); err != nil {
-		if os.Getenv("FAXMESH_REQUIRE_PEERS") == "1" && os.Getenv("FAXMESH_CONFORMANCE") != "none" {
-			t.Fatalf("conformance material is required: %v", err)
-		}
-		t.Skipf("needs the conformance material; set FAXMESH_CONFORMANCE to its directory: %v", err)
-	}
-	return path
-}
 
 // readPBM reads a raw PBM file, whose pixel layout matches Bitmap.
 func readPBM(t testing.TB, path string) *Bitmap {

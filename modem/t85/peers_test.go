@@ -6,29 +6,18 @@ import (
 	"math/rand/v2"
 	"os"
 	"os/exec"
-	"path/filepath"
 	"strings"
 	"testing"
 
 	"github.com/faxmesh/faxmesh/modem/t4"
+	"github.com/faxmesh/faxmesh/test/ground"
 )
-
-// needs skips the test, or fails it if peers are required.
-func needs(t testing.TB, what string, err error) {
-	t.Helper()
-	if os.Getenv("FAXMESH_REQUIRE_PEERS") == "1" {
-		t.Fatalf("%s is required: %v", what, err)
-	}
-	t.Skipf("needs %s: %v", what, err)
-}
 
 // jbigkit runs one of jbigkit's converters on input.
 func jbigkit(t testing.TB, command string, input []byte) []byte {
 	t.Helper()
 	args := strings.Fields(command)
-	if _, err := exec.LookPath(args[0]); err != nil {
-		needs(t, "jbigkit-bin", err)
-	}
+	ground.Peer(t, args[0])
 	var stderr bytes.Buffer
 	cmd := exec.Command(args[0], args[1:]...)
 	cmd.Stdin, cmd.Stderr = bytes.NewReader(input), &stderr
@@ -57,15 +46,9 @@ func parsePBM(t testing.TB, data []byte) *t4.Bitmap {
 // chart returns ITU-T test chart n.
 func chart(t testing.TB, n int) *t4.Bitmap {
 	t.Helper()
-	dir := os.Getenv("FAXMESH_CONFORMANCE")
-	if dir == "none" {
-		t.Skip("needs the conformance material")
-	} else if dir == "" {
-		dir = filepath.Join("..", "..", "..", "shared", "conformance")
-	}
-	data, err := os.ReadFile(filepath.Join(dir, "charts", fmt.Sprintf("itu%d.pbm", n)))
+	data, err := os.ReadFile(ground.Conformance(t, "charts", fmt.Sprintf("itu%d.pbm", n)))
 	if err != nil {
-		needs(t, "the conformance material (set FAXMESH_CONFORMANCE to its directory)", err)
+		t.Fatal(err)
 	}
 	return parsePBM(t, data)
 }

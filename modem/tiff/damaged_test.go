@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"github.com/faxmesh/faxmesh/modem/t4"
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 // eols returns the bit offset after each EOL of a strip.
@@ -67,9 +68,7 @@ func busyPage(r *rand.Rand, width, height int) *t4.Bitmap {
 func readBare(t *testing.T, from string) *t4.Bitmap {
 	t.Helper()
 	to := filepath.Join(filepath.Dir(from), "bare.tif")
-	if _, err := exec.LookPath("tiffcp"); err != nil {
-		missing(t, "libtiff's tools (package libtiff-tools)", err)
-	}
+	ground.Peer(t, "tiffcp")
 	// -i continues after errors, although tiffcp still reports failure.
 	output, _ := exec.Command("tiffcp", "-i", "-c", "none", from, to).CombinedOutput()
 	pages, _ := readAll(t, to)
@@ -170,9 +169,7 @@ func TestLibtiffDamaged(t *testing.T) {
 // decoder yields the same pixels.
 func TestPDF(t *testing.T) {
 	for _, tool := range []string{"tiff2pdf", "pdfimages"} {
-		if _, err := exec.LookPath(tool); err != nil {
-			missing(t, "tiff2pdf (libtiff-tools) and pdfimages (poppler-utils)", err)
-		}
+		ground.Peer(t, tool)
 	}
 	pages := []*t4.Bitmap{testPage(1, 1728, 300), testPage(2, 2432, 99), testPage(3, 1001, 50)}
 	for name, opt := range codings {

@@ -9,40 +9,13 @@ import (
 	"testing"
 
 	"github.com/faxmesh/faxmesh/modem/t4"
+	"github.com/faxmesh/faxmesh/test/ground"
 )
-
-// missing skips a test that lacks an external dependency, or fails it if peers are
-// required.
-func missing(t *testing.T, what string, err error) {
-	t.Helper()
-	if os.Getenv("FAXMESH_REQUIRE_PEERS") == "1" {
-		t.Fatalf("%s is required: %v", what, err)
-	}
-	t.Skipf("needs %s: %v", what, err)
-}
-
-func conformance(t *testing.T, dir string) string {
-	t.Helper()
-	if os.Getenv("FAXMESH_CONFORMANCE") == "none" {
-		t.Skip("needs the conformance material; set FAXMESH_CONFORMANCE to its directory")
-	}
-	root := os.Getenv("FAXMESH_CONFORMANCE")
-	if root == "" {
-		root = filepath.Join("..", "..", "..", "shared", "conformance")
-	}
-	path := filepath.Join(root, dir)
-	if _, err := os.Stat(path); err != nil {
-		missing(t, "the conformance material (set FAXMESH_CONFORMANCE)", err)
-	}
-	return path
-}
 
 // libtiff runs a libtiff tool and returns its output.
 func libtiff(t *testing.T, tool string, args ...string) string {
 	t.Helper()
-	if _, err := exec.LookPath(tool); err != nil {
-		missing(t, "libtiff's tools (package libtiff-tools)", err)
-	}
+	ground.Peer(t, tool)
 	out, err := exec.Command(tool, args...).CombinedOutput()
 	if err != nil {
 		t.Fatalf("%s %s: %v\n%s", tool, strings.Join(args, " "), err, out)
@@ -135,7 +108,7 @@ func TestLibtiffWrites(t *testing.T) {
 func TestOddFiles(t *testing.T) {
 	var files []string
 	for _, pattern := range []string{"damaged/*.tif", "tiff/*.tif", "tiff/*.tiff", "charts/itu1_*.tif"} {
-		path := filepath.Join(conformance(t, filepath.Dir(pattern)), filepath.Base(pattern))
+		path := filepath.Join(ground.Conformance(t, filepath.Dir(pattern)), filepath.Base(pattern))
 		found, err := filepath.Glob(path)
 		if err != nil || len(found) == 0 {
 			t.Fatalf("no files %s: %v", pattern, err)
@@ -171,7 +144,7 @@ func TestOddFiles(t *testing.T) {
 // TestScriptPages reads the multi-strip Group 3 pages that the call scripts send. One has
 // more changing elements per row than libtiff can handle.
 func TestScriptPages(t *testing.T) {
-	dir := conformance(t, "etsi")
+	dir := ground.Conformance(t, "etsi")
 	for name, want := range map[string][]int{
 		"diago1": {1002}, "duration1": {237}, "error": {400}, "impress": {1079}, "stairstep": {1728},
 		"impress_white": {1079, 1100}, "white": {1100}, "white_2p": {1100, 1100},

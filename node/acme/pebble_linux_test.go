@@ -54,14 +54,7 @@ func run(t *testing.T, program string, args ...string) {
 // machine and validates at port served.
 func authority(t *testing.T, served int) (directory string, client *http.Client) {
 	t.Helper()
-	for _, program := range []string{"pebble", "pebble-challtestsrv"} {
-		if _, err := exec.LookPath(program); err != nil {
-			if os.Getenv("FAXMESH_REQUIRE_PEERS") == "1" {
-				t.Fatal(err)
-			}
-			t.Skip("skipped: there is no pebble; FAXMESH_REQUIRE_PEERS=1 asks for it")
-		}
-	}
+	ground.Peer(t, "pebble", "pebble-challtestsrv")
 	dir := t.TempDir()
 	certificate := selfSigned(t)
 	key, err := x509.MarshalPKCS8PrivateKey(certificate.PrivateKey)

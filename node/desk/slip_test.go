@@ -8,6 +8,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/faxmesh/faxmesh/node/slip"
+	"github.com/faxmesh/faxmesh/test/ground/property"
 )
 
 func TestNeighboursOfNumbers(t *testing.T) {
@@ -36,7 +37,7 @@ func TestNeighboursOfNumbers(t *testing.T) {
 
 // Neighbours are distinct, and the relation is symmetric.
 func TestNeighboursAreMutual(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	property.Check(t, func(t *rapid.T) {
 		number := rapid.StringMatching(`\+?[0-9]{8,15}`).Draw(t, "number")
 		all := slip.Neighbours(number)
 		if sorted := slices.Sorted(slices.Values(all)); len(slices.Compact(sorted)) != len(all) {

@@ -6,6 +6,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/faxmesh/faxmesh/node/answer"
+	"github.com/faxmesh/faxmesh/test/ground/property"
 )
 
 func TestJudgeAnswer(t *testing.T) {
@@ -62,7 +63,7 @@ func TestJudgeAnswer(t *testing.T) {
 
 // A station that answered before is expected, and Same is symmetric.
 func TestSameStation(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	property.Check(t, func(t *rapid.T) {
 		id := rapid.StringMatching(`[A-C ]{0,4}[0-3+() -]{0,16}`)
 		a, b := id.Draw(t, "a"), id.Draw(t, "b")
 		if !answer.Same(a, a) || answer.Same(a, b) != answer.Same(b, a) {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/faxmesh/faxmesh/modem/t4"
 	"github.com/faxmesh/faxmesh/node/imaging/lettering"
+	"github.com/faxmesh/faxmesh/test/ground/property"
 )
 
 func printer(t testing.TB, l Line) *Printer {
@@ -38,7 +39,7 @@ func blacks(b *t4.Bitmap, from, to int) (n int) {
 // any page and resolution.
 func TestNothingIsCovered(t *testing.T) {
 	p := printer(t, line)
-	rapid.Check(t, func(t *rapid.T) {
+	property.Check(t, func(t *rapid.T) {
 		res := rapid.SampledFrom([]t4.Resolution{t4.Standard, t4.Fine}).Draw(t, "resolution")
 		sheet := int(sheet*float64(res.Y)/lettering.MillimetresPerInch + 0.5)
 		height := rapid.IntRange(1, 2*sheet).Draw(t, "height")

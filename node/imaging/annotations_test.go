@@ -24,11 +24,7 @@ import (
 
 func requirePeer(t *testing.T, program string) {
 	t.Helper()
-	if _, err := exec.LookPath(program); err != nil && os.Getenv("FAXMESH_REQUIRE_PEERS") == "1" {
-		t.Fatal(err)
-	} else if err != nil {
-		t.Skipf("needs %s: %v", program, err)
-	}
+	ground.Peer(t, program)
 }
 
 func pdfOptions(t *testing.T) Options {
@@ -347,8 +343,8 @@ func TestIndicAnnotation(t *testing.T) {
 	}
 	fonts = fonts.WithFallback(lettering.SystemDirs()...)
 	ka, found := fonts.Outline('क', false)
-	if !found && os.Getenv("FAXMESH_REQUIRE_PEERS") != "1" {
-		t.Skip("needs a Devanagari font, such as fonts-lohit-deva")
+	if ground.Peer(t); !found {
+		t.Fatal("needs a Devanagari font, such as fonts-lohit-deva")
 	}
 	ssa, _ := fonts.Outline('ष', false)
 	if conjunct, ok := fonts.Shape([]rune("क्ष")); !ok || conjunct.Advance < ka.Advance/2 || conjunct.Advance > .8*(ka.Advance+ssa.Advance) {

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"image"
 	"os"
-	"path/filepath"
 	"testing"
 
 	"github.com/faxmesh/faxmesh/modem/t4"
@@ -14,16 +13,9 @@ import (
 // chart reads one of the ITU-T test charts, which are not in the repository.
 func chart(t *testing.T, i int) *t4.Bitmap {
 	t.Helper()
-	dir := os.Getenv("FAXMESH_CONFORMANCE")
-	if dir == "" {
-		dir = filepath.Join("..", "..", "..", "shared", "conformance")
-	}
-	data, err := os.ReadFile(filepath.Join(dir, "charts", fmt.Sprintf("itu%d.pbm", i)))
+	data, err := os.ReadFile(ground.Conformance(t, "charts", fmt.Sprintf("itu%d.pbm", i)))
 	if err != nil {
-		if os.Getenv("FAXMESH_REQUIRE_PEERS") == "1" && os.Getenv("FAXMESH_CONFORMANCE") != "none" {
-			t.Fatalf("conformance material is required: %v", err)
-		}
-		t.Skipf("needs the conformance material; set FAXMESH_CONFORMANCE to its directory: %v", err)
+		t.Fatal(err)
 	}
 	var width, height int
 	if _, err := fmt.Sscanf(string(data), "P4\n%d %d\n", &width, &height); err != nil {

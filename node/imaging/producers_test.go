@@ -56,13 +56,10 @@ func TestProducers(t *testing.T) {
 	workers := pdf.NewWorkers(pdf.Config{Cache: pdftest.Cache(), Limit: 2})
 	defer workers.Close()
 	peer, missing := exec.LookPath("pdftoppm")
-	if !ground.Full {
-		missing = errors.New("left to FAXMESH_TEST_FULL=1")
+	if !ground.Peers {
+		missing = errors.New("left to FAXMESH_REQUIRE_PEERS=1")
 	} else if missing != nil {
-		if os.Getenv("FAXMESH_REQUIRE_PEERS") == "1" {
-			t.Fatalf("pdftoppm is required: %v", missing)
-		}
-		t.Logf("the pages are not compared with those of pdftoppm, of poppler-utils: %v", missing)
+		t.Fatal(missing)
 	}
 	for _, p := range producers {
 		name := filepath.Join("testdata", "producers", p.name+".pdf")

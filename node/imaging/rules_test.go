@@ -217,12 +217,7 @@ func recognize(t *testing.T, b *t4.Bitmap, fields []field) string {
 
 func TestRenderingRulesByTesseract(t *testing.T) {
 	ground.Bulk(t)
-	if _, err := exec.LookPath("tesseract"); err != nil {
-		if os.Getenv("FAXMESH_REQUIRE_PEERS") == "1" {
-			t.Fatal(err)
-		}
-		t.Skip(err)
-	}
+	ground.Peer(t, "tesseract")
 	for seed := range uint64(ground.Size(1, 6)) {
 		r := rand.New(rand.NewPCG(seed, 27))
 		page, _, fields := randomForm(t, r)

@@ -11,6 +11,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/faxmesh/faxmesh/clientlib/phone"
+	"github.com/faxmesh/faxmesh/test/ground/property"
 )
 
 type row struct {
@@ -186,7 +187,7 @@ func places(t *rapid.T) Place {
 
 // Canonical is idempotent at every Place.
 func TestCanonicalIsIdempotent(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	property.Check(t, func(t *rapid.T) {
 		n, err := phone.Read(rapid.StringMatching(`(\+|00|0|1|8|06)?[1-9][0-9]{1,13}`).Draw(t, "typed"))
 		if err != nil {
 			return
@@ -205,7 +206,7 @@ func TestCanonicalIsIdempotent(t *testing.T) {
 // Dial strings have no characters that a modem skips, and no prefix or notation reaches a
 // blocked number.
 func TestDialStringProperties(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	property.Check(t, func(t *rapid.T) {
 		n, err := phone.Read(rapid.StringMatching(`(\+|00|0|9|1)?(11|49|911|1|[2-9])[0-9]{0,9}`).Draw(t, "typed"))
 		if err != nil {
 			return

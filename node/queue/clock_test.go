@@ -5,13 +5,14 @@ import (
 	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/test/ground/property"
 	"pgregory.net/rapid"
 )
 
 // However the clock is adjusted, the next wake-up is in the future, so the dispatcher does
 // not spin, and a due job stays due.
 func TestClockSteps(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	property.Check(t, func(t *rapid.T) {
 		step := func(name string) fax.Millis {
 			return fax.Millis(rapid.Int64Range(-400*24*3600_000, 400*24*3600_000).Draw(t, name))
 		}

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/test/ground/property"
 	"pgregory.net/rapid"
 )
 
@@ -14,7 +15,7 @@ import (
 // fax waits while a free line may call it.
 func TestPlannedInvariants(t *testing.T) {
 	sites := Sites{"north": "A", "south": "B", "west": "B"}
-	rapid.Check(t, func(t *rapid.T) {
+	property.Check(t, func(t *rapid.T) {
 		rules := anyPlan(t)
 		var jobs []fax.Job
 		var idle []Line

@@ -8,6 +8,7 @@ import (
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/node/dialplan"
+	"github.com/faxmesh/faxmesh/test/ground/property"
 	"pgregory.net/rapid"
 )
 
@@ -160,7 +161,7 @@ func TestAbsent(t *testing.T) {
 // every job that could have a line gets one.
 func TestAssignInvariants(t *testing.T) {
 	rules := legacyPlan(fax.DialRule{Prefix: "2", Node: "south"}, fax.DialRule{Prefix: "3", Node: "gone"})
-	rapid.Check(t, func(t *rapid.T) {
+	property.Check(t, func(t *rapid.T) {
 		var jobs []fax.Job
 		for i := range rapid.IntRange(0, 12).Draw(t, "jobs") {
 			j := queued(string(rune('a'+i)), rapid.SampledFrom([]string{"1", "2", "21", "3", "4"}).Draw(t, "number"), fax.Millis(i%3))

@@ -10,6 +10,7 @@ import (
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/node/dialplan"
+	"github.com/faxmesh/faxmesh/test/ground/property"
 	"pgregory.net/rapid"
 )
 
@@ -79,7 +80,7 @@ var nodes = []string{"north", "south", "west"}
 // same assignments as a full scan.
 func TestWaiting(t *testing.T) {
 	sites := Sites{"north": "A", "south": "B", "west": "B"}
-	rapid.Check(t, func(t *rapid.T) {
+	property.Check(t, func(t *rapid.T) {
 		w, jobs, at := NewWaiting(), map[string]fax.Job{}, now
 		since := func(at fax.Millis) time.Duration { return time.Duration(at) * time.Millisecond }
 		rules := legacyPlan()

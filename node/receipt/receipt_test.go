@@ -17,6 +17,7 @@ import (
 	"github.com/faxmesh/faxmesh/modem/status"
 	"github.com/faxmesh/faxmesh/modem/t4"
 	"github.com/faxmesh/faxmesh/node/imaging/lettering"
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 var made = time.Date(2026, 3, 1, 15, 0, 0, 0, time.UTC)
@@ -87,12 +88,7 @@ func write(t testing.TB, f Facts) (pdf, text []byte) {
 // required.
 func peer(t *testing.T, program string, args ...string) string {
 	t.Helper()
-	if _, err := exec.LookPath(program); err != nil {
-		if os.Getenv("FAXMESH_REQUIRE_PEERS") == "1" {
-			t.Fatalf("%s is required: %v", program, err)
-		}
-		t.Skipf("needs %s: %v", program, err)
-	}
+	ground.Peer(t, program)
 	var wrong bytes.Buffer
 	cmd := exec.Command(program, args...)
 	cmd.Stderr = &wrong

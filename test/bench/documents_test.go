@@ -2,8 +2,6 @@ package main
 
 import (
 	"bytes"
-	"os"
-	"os/exec"
 	"testing"
 
 	"github.com/faxmesh/faxmesh/test/ground"
@@ -18,14 +16,7 @@ func TestDocuments(t *testing.T) {
 		}
 	}
 	ground.Long(t, "the tests of package node/imaging draw the same documents")
-	for _, peer := range []string{"pdftoppm", "gs"} {
-		if _, err := exec.LookPath(peer); err != nil {
-			if os.Getenv("FAXMESH_REQUIRE_PEERS") == "1" {
-				t.Fatal(err)
-			}
-			t.Skip("there is nothing to compare with: ", err)
-		}
-	}
+	ground.Peer(t, "pdftoppm", "gs")
 	bars, err := measureDocuments([]string{"-letters", "2", "-pages", "3", "-many", "10", "-rounds", "1", "-letter-rounds", "1"}, &out)
 	if err != nil {
 		t.Fatal(err, out.String())

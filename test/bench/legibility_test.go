@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"image"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -40,14 +39,7 @@ func TestLegibility(t *testing.T) {
 // require skips the test unless programs are installed.
 func require(t *testing.T, programs ...string) {
 	t.Helper()
-	for _, p := range programs {
-		if _, err := exec.LookPath(p); err != nil {
-			if os.Getenv("FAXMESH_REQUIRE_PEERS") == "1" {
-				t.Fatal(err)
-			}
-			t.Skip("there is nothing to measure with: ", err)
-		}
-	}
+	ground.Peer(t, programs...)
 }
 
 // TestCodes checks that the generated codes decode to their contents.

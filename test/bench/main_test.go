@@ -100,12 +100,10 @@ func TestNothingToMeasure(t *testing.T) {
 
 // TestCodec briefly runs the benchmark on generated charts, without checking its timings.
 func TestCodec(t *testing.T) {
+	ground.Peer(t)
 	ground.Long(t, "the tests of modem/t4")
 	if err := canBuild(t.TempDir()); err != nil {
-		if os.Getenv("FAXMESH_REQUIRE_PEERS") == "1" {
-			t.Fatalf("libtiff-dev, libjbig-dev and gcc are required: %v", err)
-		}
-		t.Skipf("needs gcc, libtiff-dev and libjbig-dev: %v", err)
+		t.Fatalf("libtiff-dev, libjbig-dev and gcc are required: %v", err)
 	}
 	dir := t.TempDir()
 	if err := os.Mkdir(filepath.Join(dir, "charts"), 0o700); err != nil {

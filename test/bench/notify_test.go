@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"fmt"
 	"os"
-	"os/exec"
 	"slices"
 	"strings"
 	"testing"
@@ -122,9 +121,7 @@ func TestProcessorUse(t *testing.T) {
 // is killed.
 func TestJetStream(t *testing.T) {
 	ground.Long(t, "TestNotifyComparisons")
-	if _, err := exec.LookPath(natsProgram); err != nil && os.Getenv("FAXMESH_REQUIRE_PEERS") != "1" {
-		t.Skip(err)
-	}
+	ground.Peer(t, natsProgram)
 	o, err := parseNotify([]string{"-sessions", "6", "-rate", "50", "-duration", "2s", "-parts", "follower"})
 	if err != nil {
 		t.Fatal(err)

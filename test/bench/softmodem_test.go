@@ -3,20 +3,18 @@ package main
 import (
 	"io"
 	"math"
-	"os"
 	"testing"
 	"time"
 
 	"github.com/faxmesh/faxmesh/modem/line"
+	"github.com/faxmesh/faxmesh/test/ground"
 	"github.com/faxmesh/faxmesh/test/interop/refmodem"
 )
 
 // TestSoftmodemNoise runs the part of the benchmark that does not depend on the machine's speed.
 func TestSoftmodemNoise(t *testing.T) {
+	ground.Peer(t)
 	peer, err := refmodem.Build(t.Context(), t.TempDir())
-	if err != nil && os.Getenv("FAXMESH_REQUIRE_PEERS") != "1" {
-		t.Skip(err)
-	}
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -5,7 +5,6 @@ package main
 import (
 	"context"
 	"fmt"
-	"os"
 	"os/exec"
 	"strings"
 	"sync"
@@ -21,19 +20,11 @@ import (
 
 const testSpeed = 4
 
-// skip skips the test with a reason, or fails it if peers are required.
-func skip(t *testing.T, why error) {
-	t.Helper()
-	if os.Getenv("FAXMESH_REQUIRE_PEERS") == "1" {
-		t.Fatal(why)
-	}
-	t.Skipf("skipped: it calls other people's programs: %v", why)
-}
-
 func needPeers(t *testing.T, programs ...string) {
 	t.Helper()
+	ground.Peer(t)
 	if missing := lab.Missing(programs...); missing != nil {
-		skip(t, fmt.Errorf("not installed: %s", strings.Join(missing, ", ")))
+		t.Fatal(fmt.Errorf("not installed: %s", strings.Join(missing, ", ")))
 	}
 }
 
@@ -52,14 +43,10 @@ func TestPeers(t *testing.T) {
 	})
 }
 
-// TestHylaFAX is opt-in because HylaFAX takes 15 seconds to start.
 func TestHylaFAX(t *testing.T) {
-	if os.Getenv("FAXMESH_REQUIRE_PEERS") != "1" {
-		t.Skip("skipped: HylaFAX is slow to begin; FAXMESH_REQUIRE_PEERS=1 asks for it")
-	}
 	needPeers(t, "gs")
 	if err := lab.MissingHylaFAX(); err != nil {
-		skip(t, err)
+		t.Fatal(err)
 	}
 	ecm := lab.Mode{ECM: true, Coding: "MMR", Rate: line.V17x14400}
 	jbig := lab.Mode{ECM: true, Coding: "JBIG", Rate: line.V17x14400}

@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 // ownNumber is the number of one of the node's two lines; the other line calls it.
@@ -39,13 +40,7 @@ func (l *lab) apiEnv(t *testing.T) (env []string) {
 // TestAPIExamples runs the examples in docs/reference/api.md. Each request must succeed.
 func TestAPIExamples(t *testing.T) {
 	t.Parallel()
-	for _, program := range []string{"curl", "jq"} {
-		if _, err := exec.LookPath(program); err != nil && os.Getenv("FAXMESH_REQUIRE_PEERS") == "1" {
-			t.Fatal(err)
-		} else if err != nil {
-			t.Skipf("skipped: there is no %s; FAXMESH_REQUIRE_PEERS=1 asks for it", program)
-		}
-	}
+	ground.Peer(t, "curl", "jq")
 	manual, err := os.ReadFile("../../docs/reference/api.md")
 	if err != nil {
 		t.Fatal(err)

@@ -31,15 +31,13 @@ type browser struct {
 // opens tabs.
 func startChromium(t *testing.T) func(url string, width, height int) *browser {
 	t.Helper()
+	ground.Peer(t)
 	path, err := exec.LookPath("chromium-headless-shell") // renders the same at half the cost
 	if err != nil {
 		path, err = exec.LookPath("chromium")
 	}
-	if err != nil && os.Getenv("FAXMESH_REQUIRE_PEERS") == "1" {
-		t.Fatal("there is no chromium")
-	}
 	if err != nil {
-		t.Skip("skipped: there is no chromium; FAXMESH_REQUIRE_PEERS=1 asks for it")
+		t.Fatal("there is no chromium")
 	}
 	options := append(chromedp.DefaultExecAllocatorOptions[:], chromedp.NoSandbox, chromedp.ExecPath(path))
 	started, stop := chromedp.NewExecAllocator(context.Background(), options...)

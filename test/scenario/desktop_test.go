@@ -13,6 +13,7 @@ import (
 	"github.com/godbus/dbus/v5"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 const (
@@ -144,13 +145,7 @@ func (d *desktopSession) logOn(t *testing.T) {
 
 func requireDesktopPrograms(t *testing.T) {
 	t.Helper()
-	for _, program := range []string{"dbus-daemon", "gio"} {
-		if _, err := exec.LookPath(program); err != nil && os.Getenv("FAXMESH_REQUIRE_PEERS") == "1" {
-			t.Fatal(err)
-		} else if err != nil {
-			t.Skipf("%s is not installed; FAXMESH_REQUIRE_PEERS=1 requires it", program)
-		}
-	}
+	ground.Peer(t, "dbus-daemon", "gio")
 }
 
 func TestWatchSurvivesBusRestart(t *testing.T) {

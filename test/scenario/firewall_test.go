@@ -26,10 +26,10 @@ type network struct {
 	name string // prefix of the namespace names
 }
 
-// newNetwork skips the test if namespaces are unavailable, or fails it if
-// FAXMESH_REQUIRE_PEERS=1.
+// newNetwork needs root and network namespaces; see ground.Peer.
 func newNetwork(t *testing.T) *network {
 	t.Helper()
+	ground.Peer(t)
 	s := &network{l: &lab{dir: t.TempDir(), ip: "10.78.0.1"}, name: fmt.Sprintf("fm%d", os.Getpid()%100_000)}
 	trial := s.name + "-try"
 	out, err := exec.Command("sh", "-c", fmt.Sprintf("ip netns add %s && ip netns exec %s nft add table inet filter; e=$?; ip netns del %s; exit $e", trial, trial, trial)).CombinedOutput()
@@ -37,10 +37,7 @@ func newNetwork(t *testing.T) *network {
 		return s
 	}
 	why := fmt.Sprintf("clients behind real routers and firewalls are not tested: that needs root, iproute2, nftables and network namespaces (%v: %s)", err, bytes.TrimSpace(out))
-	if os.Getenv("FAXMESH_REQUIRE_PEERS") == "1" {
-		t.Fatal(why)
-	}
-	t.Skip(why)
+	t.Fatal(why)
 	return nil
 }
 

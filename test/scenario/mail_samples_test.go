@@ -29,18 +29,14 @@ var refusedSamples = map[string]string{"09a-partial.eml": "split", "09b-partial.
 // TestMailSamples submits the sample mails that lie beside the conformance material, by SMTP and by
 // IMAP, and compares the numbers and pages of their faxes with expect.tsv.
 func TestMailSamples(t *testing.T) {
+	ground.Peer(t)
 	ground.Long(t, "the mail tests of package node")
 	t.Parallel()
-	if os.Getenv("FAXMESH_CONFORMANCE") == "none" {
-		t.Skip("needs the conformance material; set FAXMESH_CONFORMANCE to its directory")
-	}
-	dir := filepath.Join(cmp.Or(os.Getenv("FAXMESH_CONFORMANCE"), "../../../shared/conformance"), "../cases/mail/samples")
+	dir := ground.Conformance(t, "../cases/mail/samples")
 	table, err := os.ReadFile(filepath.Join(dir, "expect.tsv"))
 	_, noOCR := exec.LookPath("tesseract")
-	if err := errors.Join(err, noOCR); err != nil && os.Getenv("FAXMESH_REQUIRE_PEERS") == "1" {
+	if err := errors.Join(err, noOCR); err != nil {
 		t.Fatal(err)
-	} else if err != nil {
-		t.Skipf("needs tesseract and the sample mails; set FAXMESH_CONFORMANCE: %v", err)
 	}
 	for _, protocol := range []string{"smtp", "imap"} {
 		t.Run(protocol, func(t *testing.T) {

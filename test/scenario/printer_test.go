@@ -44,13 +44,7 @@ func (s spooler) run(t *testing.T, program string, args ...string) string {
 }
 
 func startSpooler(t *testing.T) spooler {
-	for _, program := range []string{"cupsd", "lpadmin", "lp", "ipptool", "cupsfilter", "driverless-fax"} {
-		if _, err := exec.LookPath(program); err != nil && os.Getenv("FAXMESH_REQUIRE_PEERS") == "1" {
-			t.Fatal(err)
-		} else if err != nil {
-			t.Skipf("skipped: there is no %s; FAXMESH_REQUIRE_PEERS=1 asks for it", program)
-		}
-	}
+	ground.Peer(t, "cupsd", "lpadmin", "lp", "ipptool", "cupsfilter", "driverless-fax")
 	s := spooler{must(os.MkdirTemp("", "cups"))(t)} // filters run as another user, who cannot enter t.TempDir
 	t.Cleanup(func() { os.RemoveAll(s.dir) })
 	s.run(t, "sh", "-ec", `cd "$HOME"; chmod 755 .; mkdir ssl

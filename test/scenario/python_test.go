@@ -4,24 +4,22 @@ package scenario
 
 import (
 	"context"
-	"os"
 	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 // TestPythonClient runs a client written from docs/develop/protocol.md alone against a node.
 func TestPythonClient(t *testing.T) {
+	ground.Peer(t)
 	t.Parallel()
 	python, err := exec.LookPath("python3")
-	if err != nil && os.Getenv("FAXMESH_REQUIRE_PEERS") == "1" {
-		t.Fatal(err)
-	}
 	if err != nil {
-		t.Skip("skipped: there is no python3; FAXMESH_REQUIRE_PEERS=1 asks for it")
+		t.Fatal(err)
 	}
 	l := newLab(t)
 	north := l.initCluster(t, "north")

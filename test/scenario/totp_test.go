@@ -90,7 +90,7 @@ func TestBrowserSecondFactor(t *testing.T) {
 	password("#key")
 	key := shownKey()
 	b.checkAccessibility("the setup")
-	if zbar, err := exec.LookPath("zbarimg"); err == nil {
+	if zbar, err := exec.LookPath("zbarimg"); err == nil && ground.Peers {
 		scan := exec.Command("bash", "-c", `base64 -d | "$0" --nodbus -q --raw png:-`, zbar)
 		scan.Stdin = strings.NewReader(b.script(`document.querySelector("main img").src.split(",")[1]`))
 		if got := string(must(scan.Output())(t)); got != "otpauth://totp/faxmesh:clerk?issuer=faxmesh&secret="+strings.ReplaceAll(key, " ", "")+"\n" {

@@ -13,18 +13,17 @@ import (
 	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 // TestWebhookExample checks that the receiver in docs/reference/api.md accepts a cluster's webhooks
 // and rejects those signed with another secret.
 func TestWebhookExample(t *testing.T) {
+	ground.Peer(t)
 	t.Parallel()
 	python, err := exec.LookPath("python3")
-	if err != nil && os.Getenv("FAXMESH_REQUIRE_PEERS") == "1" {
-		t.Fatal(err)
-	}
 	if err != nil {
-		t.Skip("skipped: there is no python3; FAXMESH_REQUIRE_PEERS=1 asks for it")
+		t.Fatal(err)
 	}
 	manual, err := os.ReadFile(filepath.Join(repository(t), "docs", "reference", "api.md"))
 	if err != nil {

@@ -185,27 +185,13 @@ func TestBadFiles(t *testing.T) {
 	}
 }
 
-// conformance returns the directory of the open scripts, outside the repository.
-func conformance() string {
-	if dir := os.Getenv("FAXMESH_CONFORMANCE"); dir != "" {
-		return dir
-	}
-	return filepath.Join("..", "..", "..", "shared", "conformance")
-}
-
 func TestOpenScripts(t *testing.T) {
 	ground.Long(t, "TestOwnScripts")
-	file := filepath.Join(conformance(), "t30", "tsb85-open.xml")
-	if _, err := os.Stat(file); err != nil {
-		if os.Getenv("FAXMESH_REQUIRE_PEERS") == "1" && os.Getenv("FAXMESH_CONFORMANCE") != "none" {
-			t.Fatalf("the open scripts are required: %v", err)
-		}
-		t.Skipf("needs the conformance material; set FAXMESH_CONFORMANCE to its directory: %v", err)
-	}
+	file := ground.Conformance(t, "t30", "tsb85-open.xml")
 	for _, lineName := range []string{"bare", "class1", "t38", "g711"} {
 		t.Run(lineName, func(t *testing.T) {
 			var out, errs bytes.Buffer
-			ok, err := run([]string{"-line", lineName, "-images", filepath.Join(conformance(), "etsi"), file}, inTest(t), &out, &errs)
+			ok, err := run([]string{"-line", lineName, "-images", ground.Conformance(t, "etsi"), file}, inTest(t), &out, &errs)
 			if !ok || err != nil {
 				t.Errorf("%v\n%s", err, out.String())
 			}

@@ -102,15 +102,11 @@ func Group(name string, members ...string) string {
 	return fmt.Sprintf("dn: cn=%s,o=court\nobjectClass: groupOfNames\ncn: %[1]s\nmember: %s\n\n", name, strings.Join(members, "\nmember: "))
 }
 
-// Start runs a server with the given LDIF records until the test ends. Without OpenLDAP, it skips
-// the test, or fails it if FAXMESH_REQUIRE_PEERS is 1.
+// Start runs a server with the given LDIF records until the test ends. It needs OpenLDAP; see
+// ground.Peer.
 func Start(t testing.TB, records ...string) *Server {
 	t.Helper()
-	if _, err := exec.LookPath(slapd); err != nil && os.Getenv("FAXMESH_REQUIRE_PEERS") == "1" {
-		t.Fatal(err)
-	} else if err != nil {
-		t.Skip("skipped: there is no slapd; FAXMESH_REQUIRE_PEERS=1 asks for it")
-	}
+	ground.Peer(t, slapd)
 	s := &Server{t: t, dir: t.TempDir()}
 	s.Host = ground.Address(t, s.dir)
 	s.Plain, s.Secure, s.Authority = "ldap://"+s.Host+":3890", "ldaps://"+s.Host+":6360", filepath.Join(s.dir, "cert.pem")

@@ -11,18 +11,17 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
-// Small mounts an empty file system of size bytes until the test ends. If mounting is not
-// permitted, it skips the test, or fails it when FAXMESH_REQUIRE_PEERS=1.
+// Small mounts an empty file system of size bytes until the test ends. It needs root; see ground.Peer.
 func Small(t *testing.T, size int) (dir string) {
 	t.Helper()
+	ground.Peer(t)
 	dir = t.TempDir()
 	if err := syscall.Mount("tmpfs", dir, "tmpfs", 0, fmt.Sprintf("size=%d", size)); err != nil {
-		if os.Getenv("FAXMESH_REQUIRE_PEERS") == "1" {
-			t.Fatalf("cannot mount a small file system: %v", err)
-		}
-		t.Skipf("skipping disk-full test: mounting a small file system requires root: %v", err)
+		t.Fatalf("cannot mount a small file system: %v", err)
 	}
 	t.Cleanup(func() {
 		err := syscall.Unmount(dir, 0)

@@ -10,6 +10,7 @@ import (
 	"golang.org/x/image/font/gofont/gomono"
 
 	"github.com/faxmesh/faxmesh/modem/t4"
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 func load(t testing.TB, files ...[]byte) *Fonts {
@@ -94,15 +95,12 @@ func TestClean(t *testing.T) {
 // TestAdditionalFont checks that an additional font is used only for characters that the
 // built-in fonts lack.
 func TestAdditionalFont(t *testing.T) {
-	skip := t.Skipf
-	if os.Getenv("FAXMESH_REQUIRE_PEERS") == "1" {
-		skip = t.Fatalf
-	}
+	ground.Peer(t)
 	name := "/usr/share/fonts/truetype/dejavu/DejaVuSans.ttf"
 	if _, err := os.Stat(name); err != nil {
 		names, _ := filepath.Glob("/usr/share/fonts/truetype/*/*.ttf")
 		if len(names) == 0 {
-			skip("there is no TrueType font on this machine; install fonts-dejavu-core")
+			t.Fatalf("there is no TrueType font on this machine; install fonts-dejavu-core")
 		}
 		name = names[0]
 	}
@@ -120,7 +118,7 @@ func TestAdditionalFont(t *testing.T) {
 		}
 	}
 	if letter == 0 {
-		skip("%s has no letters that the Go fonts lack", name)
+		t.Fatalf("%s has no letters that the Go fonts lack", name)
 	}
 	for _, bold := range []bool{false, true} {
 		pen, err := NewPen(further, t4.Fine)

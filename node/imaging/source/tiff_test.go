@@ -17,17 +17,16 @@ import (
 
 	"github.com/faxmesh/faxmesh/modem/t4"
 	faxtiff "github.com/faxmesh/faxmesh/modem/tiff"
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 // needs returns the path of an external program, or skips the test.
 func needs(t testing.TB, name string) string {
 	t.Helper()
+	ground.Peer(t)
 	path, err := exec.LookPath(name)
 	if err != nil {
-		if os.Getenv("FAXMESH_REQUIRE_PEERS") == "1" {
-			t.Fatalf("%s is required: %v", name, err)
-		}
-		t.Skipf("needs %s", name)
+		t.Fatalf("%s is required: %v", name, err)
 	}
 	return path
 }

@@ -20,11 +20,7 @@ import (
 
 func peer(t *testing.T, program string, args ...string) string {
 	t.Helper()
-	if _, err := exec.LookPath(program); err != nil && os.Getenv("FAXMESH_REQUIRE_PEERS") == "1" {
-		t.Fatal(err)
-	} else if err != nil {
-		t.Skipf("needs %s", program)
-	}
+	ground.Peer(t, program)
 	out, _ := exec.Command(program, args...).Output() // zbarimg fails if it finds nothing
 	return string(out)
 }

@@ -1,20 +1,18 @@
 package infolder
 
 import (
-	"os"
 	"testing"
+
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 // A node cannot take a lease on the files of other users, and relies on these events.
 func TestWritesAreTracked(t *testing.T) {
+	ground.Peer(t)
 	f := newFixture(t)
 	var w writers
 	if w.update(f.folder.Dir); w.events == nil {
-		const need = "needs a free inotify instance; raise fs.inotify.max_user_instances"
-		if os.Getenv("FAXMESH_REQUIRE_PEERS") == "1" {
-			t.Fatal(need)
-		}
-		t.Skip(need)
+		t.Fatal("needs a free inotify instance; raise fs.inotify.max_user_instances")
 	}
 	file := f.openForWriting("open", "A")
 	f.write("closed", "B")

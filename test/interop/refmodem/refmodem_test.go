@@ -3,7 +3,6 @@ package refmodem
 import (
 	"bytes"
 	"fmt"
-	"os"
 	"testing"
 
 	"github.com/faxmesh/faxmesh/modem"
@@ -13,6 +12,7 @@ import (
 	"github.com/faxmesh/faxmesh/modem/dsp/g711"
 	"github.com/faxmesh/faxmesh/modem/line"
 	"github.com/faxmesh/faxmesh/modem/status"
+	"github.com/faxmesh/faxmesh/test/ground"
 	"github.com/faxmesh/faxmesh/test/interop/lab"
 )
 
@@ -24,10 +24,8 @@ func must(t *testing.T, err error) {
 }
 
 func TestAgainstLibspandsp(t *testing.T) {
+	ground.Peer(t)
 	p, err := Build(t.Context(), t.TempDir())
-	if err != nil && os.Getenv("FAXMESH_REQUIRE_PEERS") != "1" {
-		t.Skip(err)
-	}
 	must(t, err)
 	machine, err := lab.BuildSpanFax(t.TempDir())
 	must(t, err)

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/faxmesh/faxmesh/test/ground/property"
 	"go.etcd.io/bbolt"
 	"pgregory.net/rapid"
 )
@@ -16,7 +17,7 @@ func TestMemtableAgainstMap(t *testing.T) {
 	check(t, d.OpenOverlay(d.path+".overlay", "north", 1))
 	defer d.CloseOverlay()
 	key := rapid.StringOfN(rapid.SampledFrom([]rune("abcd")), 1, 2, -1)
-	rapid.Check(t, func(rt *rapid.T) {
+	property.Check(t, func(rt *rapid.T) {
 		begin := func(db *bbolt.DB) *bbolt.Tx {
 			tx, err := db.Begin(true)
 			if err != nil {

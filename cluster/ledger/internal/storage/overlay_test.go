@@ -4,13 +4,14 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/faxmesh/faxmesh/test/ground/property"
 	"go.etcd.io/bbolt"
 	"pgregory.net/rapid"
 )
 
 // The two layers read as one, forwards and backwards.
 func TestLayers(t *testing.T) {
-	rapid.Check(t, func(rt *rapid.T) {
+	property.Check(t, func(rt *rapid.T) {
 		d := fresh(t)
 		check(t, d.OpenOverlay(d.path+".overlay", "north", 1))
 		keys := []string{"a", "b", "c", "d", "e", "f"}

@@ -8,7 +8,6 @@ import (
 	mathrand "math/rand/v2"
 	"net"
 	"net/netip"
-	"os"
 	"os/exec"
 	"regexp"
 	"slices"
@@ -31,11 +30,10 @@ import (
 // libspandsp. Every outcome must be true. A stall of the machine can break a call, so a
 // failed one is repeated, as the server would do.
 func TestGateway(t *testing.T) {
+	ground.Peer(t)
 	ground.Long(t, "TestRealSockets, and TestLibspandsp in modem/t38")
-	if missing := lab.Missing("rtpengine"); missing != nil && os.Getenv("FAXMESH_REQUIRE_PEERS") == "1" {
+	if missing := lab.Missing("rtpengine"); missing != nil {
 		t.Fatalf("not installed: %v", missing)
-	} else if missing != nil {
-		t.Skipf("not installed: %v", missing)
 	}
 	program, err := lab.BuildSpanFax(t.TempDir())
 	if err != nil {

@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"math"
 	"math/rand/v2"
-	"os"
 	"slices"
 	"strconv"
 	"strings"
@@ -96,11 +95,10 @@ func (*lostSamples) Receive([]int16) {}
 func (l *lostSamples) Lost(n int)    { *l += lostSamples(n) }
 
 func buildSpanFax(t *testing.T) string {
+	ground.Peer(t)
 	program, err := lab.BuildSpanFax(t.TempDir())
-	if err != nil && os.Getenv("FAXMESH_REQUIRE_PEERS") == "1" {
+	if err != nil {
 		t.Fatal(err)
-	} else if err != nil {
-		t.Skipf("needs gcc and libspandsp-dev: %v", err)
 	}
 	return program
 }

@@ -35,10 +35,7 @@ func TestLost(t *testing.T) {
 		{"a letter that PDFium has", "Adieresis", "", pdf.Lost{}},
 		{"a letter of Hebrew", "afii57664", "/usr/share/fonts/truetype/dejavu/DejaVuSans.ttf", pdf.Lost{}},
 	} {
-		if _, err := os.Stat(c.font); c.font != "" && err != nil {
-			if os.Getenv("FAXMESH_REQUIRE_PEERS") == "1" {
-				t.Fatal(err)
-			}
+		if c.font != "" && !ground.Peers {
 			continue
 		}
 		d := open(t, ws, lettersOf(c.glyph), "")
@@ -81,11 +78,9 @@ func TestBroken(t *testing.T) {
 
 // TestWingdings checks that a Wingdings n renders as a black square without that font.
 func TestWingdings(t *testing.T) {
+	ground.Peer(t)
 	if _, err := os.Stat("/usr/share/fonts/truetype/dejavu/DejaVuSans.ttf"); err != nil {
-		if os.Getenv("FAXMESH_REQUIRE_PEERS") == "1" {
-			t.Fatal(err)
-		}
-		t.Skip("there is no font with signs: ", err)
+		t.Fatal(err)
 	}
 	var w pdftest.Writer
 	descriptor := w.Add("<</Type/FontDescriptor/FontName/Wingdings/Flags 4/FontBBox[0 -211 1359 899]/ItalicAngle 0/Ascent 899/Descent -211/CapHeight 719/StemV 80>>")

@@ -109,6 +109,8 @@ func (o Options) Node() datadir.Node {
 
 // Cluster is this node's handle on the running cluster. It is safe for concurrent use.
 type Cluster struct {
+	location atomic.Pointer[fax.Location] // see SetLocation
+
 	opt Options
 	id  *peer.Identity
 	stores

@@ -140,13 +140,16 @@ func (c *Cluster) Advertise(clientAddr string) {
 	c.port.clientAddr = clientAddr
 }
 
+// SetLocation replaces Options.Location.
+func (c *Cluster) SetLocation(l fax.Location) { c.location.Store(&l) }
+
 // self returns this node's up-to-date member record, to be stored in the ledger.
 func (c *Cluster) self() fax.Node {
 	n, _ := c.roster.Find(c.id.Name)
 	n.Name, n.Fingerprint, n.PeerAddr = c.id.Name, c.id.Fingerprint(), c.PeerAdvertised()
 	n.Site, n.NoVote, n.Leaving = c.opt.Site, c.opt.NoVote, c.leaver.UnderWay()
 	n.Next, n.Knows = c.id.Next(), ledger.Newest
-	if n.Location = c.opt.Location; !c.Understood(ledger.PutNode{Node: n}) {
+	if n.Location = *cmp.Or(c.location.Load(), &c.opt.Location); !c.Understood(ledger.PutNode{Node: n}) {
 		n.Location = fax.Location{}
 	}
 	n.ClientAddr = cmp.Or(c.ClientAdvertised(), n.ClientAddr)

@@ -3,6 +3,7 @@ package node
 import (
 	"context"
 	"fmt"
+	"sync"
 	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
@@ -22,8 +23,17 @@ type Backups struct {
 	Inputs func() (passphrase string, files []backup.File, err error)
 }
 
-func (n *Node) openBackups(b *Backups) {
+// backupService is a running backup schedule.
+type backupService struct {
+	*autobackup.Scheduler
+	digest string // of its settings
+}
+
+func (n *Node) startBackups(ctx context.Context, cfg *Config, tasks *sync.WaitGroup) {
+	b := cfg.Backups
 	if b == nil {
+		n.backups.Store(nil)
+		n.conditions.Clear(fax.AlarmBackup, "")
 		return
 	}
 	series := n.cluster.BackupSeries(b.Folder)
@@ -32,7 +42,16 @@ func (n *Node) openBackups(b *Backups) {
 		Make: func(ctx context.Context, now time.Time) (string, error) { return n.backUp(ctx, b, series, now) },
 	})
 	n.conditions.Watch(fax.AlarmBackup, "", s.Problem)
-	n.background(s.Run)
+	n.backups.Store(&backupService{s, cfg.Digests["BACKUP"]})
+	tasks.Go(func() { s.Run(ctx) })
+}
+
+// lastBackup returns the time of this node's newest scheduled backup, or the zero time.
+func (n *Node) lastBackup() time.Time {
+	if s := n.backups.Load(); s != nil {
+		return s.Newest()
+	}
+	return time.Time{}
 }
 
 // backUp writes a new backup to series. It then deletes the oldest backups, unless the new one

@@ -57,9 +57,18 @@ func (n *Node) serveCalls(configured []Line) {
 		return json.Marshal(n.history.List(f))
 	})
 	for _, l := range configured {
-		n.conditions.Watch(fax.AlarmLine, calls.IncomingPrefix+l.Name, func() string { return n.callFault(l, calls.In) })
-		n.conditions.Watch(fax.AlarmLine, fax.OutgoingPrefix+l.Name, func() string { return n.callFault(l, calls.Out) })
+		n.watchCalls(l)
 	}
+}
+
+func (n *Node) watchCalls(l Line) {
+	n.conditions.Watch(fax.AlarmLine, calls.IncomingPrefix+l.Name, func() string { return n.callFault(l, calls.In) })
+	n.conditions.Watch(fax.AlarmLine, fax.OutgoingPrefix+l.Name, func() string { return n.callFault(l, calls.Out) })
+}
+
+func (n *Node) unwatchCalls(line string) {
+	n.conditions.Clear(fax.AlarmLine, calls.IncomingPrefix+line)
+	n.conditions.Clear(fax.AlarmLine, fax.OutgoingPrefix+line)
 }
 
 // callFault returns the text of the alarm for a line whose calls in one direction keep failing,

@@ -24,13 +24,10 @@ const (
 )
 
 func (n *Node) openDelivery(cfg Config, p *parts) error {
-	if cfg.Mail.dial == nil {
-		cfg.Mail.dial = cfg.ClientNetwork.Dial
-	}
 	box := &outbox{parts: p}
-	kinds := map[string]delivery.Kind{fax.KindMail: n.mailKind(cfg), fax.KindFolder: delivery.Folders(cfg.OutFolders)}
+	kinds := map[string]delivery.Kind{fax.KindMail: n.openMailOut(), fax.KindFolder: delivery.Folders(cfg.OutFolders)}
 	runner, err := delivery.Open(delivery.Config{
-		Node: n.cluster.Name(), Cluster: box, Faxes: box, Job: n.cluster.Ledger().Job, Text: p.awaitText(cfg.Reading.FolderWait), Kinds: kinds,
+		Node: n.cluster.Name(), Cluster: box, Faxes: box, Job: n.cluster.Ledger().Job, Text: p.awaitText, Kinds: kinds,
 		Dir: filepath.Join(cfg.Cluster.Dir, "printed"), Scratch: p.scratch, Program: cfg.Printing, Log: n.log,
 	})
 	if err != nil {

@@ -67,7 +67,7 @@ func (p *parts) canReach(number string) bool {
 	for _, n := range nodes {
 		place := numbering.Place(n.Location)
 		if n.Name == p.cluster.Name() {
-			place = p.place
+			place = p.config().Place
 		}
 		if _, err := place.Dial(number, numbering.Line{}); err == nil {
 			return true
@@ -125,7 +125,7 @@ func (n *Node) handleDials(p *parts) func(context.Context, string, []byte) ([]by
 }
 
 func (p *parts) dials(q dialsRequest) dialsResponse {
-	digits, err := p.telephone.dialString(q.Line, &q.Job)
+	digits, err := p.telephone().dialString(q.Line, &q.Job)
 	if err != nil {
 		return dialsResponse{Refused: err.Error()}
 	}
@@ -159,15 +159,15 @@ func (p *parts) TestNumberFrom(ctx context.Context, originNode, typed string) (f
 		t.Refused = err.Error()
 		return t, nil
 	}
-	var numbers access.Numbers = &p.telephone
+	var numbers access.Numbers = p.telephone()
 	if originNode != "" && originNode != p.cluster.Name() {
 		node, _ := p.cluster.Ledger().Node(originNode) // the zero Node counts as unknown
-		numbers = p.telephone.of(node)
+		numbers = p.telephone().of(node)
 	}
 	if _, err := numbers.Read(typed); err != nil {
 		t.Refused = err.Error()
 	}
-	place := p.place
+	place := p.config().Place
 	if there, known := numbers.(*telephone); known {
 		place = there.place
 	} else if !n.International() {

@@ -36,36 +36,50 @@ const (
 	mirrorBatch      = 100              // entries changed per batch
 )
 
-// openDirectory starts copying the external directory d into a shared address book.
-func (n *Node) openDirectory(d *Directory, place numbering.Place) {
-	if d == nil {
-		return
-	}
-	d = new(*d)
-	d.country = place.Country
-	ctx, cancel := context.WithCancel(context.Background())
-	var done sync.WaitGroup
-	done.Go(func() {
-		for wait := time.Duration(0); pause.For(ctx, wait) == nil; {
-			within, stop := context.WithTimeout(ctx, directoryTimeout)
-			err := n.mirror(within, d)
-			stop()
-			wait = d.Every
-			if err != nil && ctx.Err() == nil {
-				wait = min(wait, directoryRetry)
-				n.log.Warn("cannot update the address book from the directory; will retry", "book", d.Book, "after", wait, "err", err)
-			}
+// methodMirror is the RPC of the sharedTask that mirrors the directory.
+const methodMirror = "directory-mirror"
+
+// openDirectory copies the directory into a shared address book while that is configured.
+func (n *Node) openDirectory() {
+	mirroring := n.shareTask(methodMirror)
+	n.follow(func(ctx context.Context, cfg *Config, tasks *sync.WaitGroup) {
+		if mirroring.offer(cfg.Digests["DIRECTORY"]); cfg.Directory != nil {
+			d := *cfg.Directory
+			d.country = cfg.Place.Country
+			tasks.Go(func() { n.keepMirrored(ctx, &d, mirroring) })
 		}
-	})
-	n.closers = append(n.closers, closeFunc(func() { cancel(); done.Wait() }))
+	}, "DIRECTORY", "TELEPHONE")
+}
+
+func (n *Node) keepMirrored(ctx context.Context, d *Directory, mirroring *sharedTask) {
+	for wait := mirroring.firstDelay(); pause.For(ctx, wait) == nil; {
+		if wait = min(d.Every, directoryRetry); mirroring.doneElsewhere(ctx) {
+			continue
+		}
+		within, stop := context.WithTimeout(ctx, directoryTimeout)
+		err := n.mirror(within, d)
+		stop()
+		if mirroring.failing.Store(err != nil); err == nil {
+			wait = d.Every
+		} else if ctx.Err() == nil {
+			n.log.Warn("cannot update the address book from the directory; will retry", "book", d.Book, "after", wait, "err", err)
+		}
+	}
+}
+
+// mirroredBook returns the shared address book that mirrors d.
+func (n *Node) mirroredBook(d *Directory) (record.Book, error) {
+	shared, err := n.cluster.Ledger().Book(d.Book)
+	if fax.KindOf(err) == fax.NotFound {
+		err = fmt.Errorf("there is no shared address book %q: create it with faxmesh admin book set %q", d.Book, d.Book)
+	}
+	return record.SharedBook(shared.ID), err
 }
 
 // mirror reads the directory once and applies the differences to the address book.
 func (n *Node) mirror(ctx context.Context, d *Directory) error {
-	shared, err := n.cluster.Ledger().Book(d.Book)
-	if fax.KindOf(err) == fax.NotFound {
-		return fmt.Errorf("there is no shared address book %q: create it with faxmesh admin book set %q", d.Book, d.Book)
-	} else if err != nil {
+	book, err := n.mirroredBook(d)
+	if err != nil {
 		return err
 	}
 	file, err := d.Source.Read(ctx)
@@ -75,7 +89,7 @@ func (n *Node) mirror(ctx context.Context, d *Directory) error {
 	if err != nil {
 		return err
 	}
-	books, book := addressbook.New(n.cluster.Roaming(), n.cluster.Roaming().Edit), record.SharedBook(shared.ID)
+	books := addressbook.New(n.cluster.Roaming(), n.cluster.Roaming().Edit)
 	size, err := books.Size(book)
 	if err != nil {
 		return err

@@ -62,19 +62,28 @@ type gatewayReport struct {
 
 // shareGatewayAddresses makes this node's gateway addresses available to the other nodes.
 func (n *Node) shareGatewayAddresses(cfg Config) {
-	own := append(mailAddresses(&cfg.Mail), printerAddresses(cfg)...)
-	n.cluster.Handle(methodGateways, func(context.Context, string, []byte) ([]byte, error) { return json.Marshal(own) })
+	n.cluster.Handle(methodGateways, func(context.Context, string, []byte) ([]byte, error) {
+		return json.Marshal(append(mailAddresses(&n.config().Mail), printerAddresses(cfg)...))
+	})
+}
+
+func (n *Node) peerGateways(own []string) *peerGateways {
+	return &peerGateways{node: n, own: own, byNode: map[string]gatewayReport{}}
 }
 
 // watchPeerGateways keeps track of whether other nodes have the addresses of a local gateway.
 func (n *Node) watchPeerGateways(own []string) *peerGateways {
-	g := &peerGateways{node: n, own: own, byNode: map[string]gatewayReport{}}
-	n.background(func(ctx context.Context) {
-		for g.refresh(ctx); pause.For(ctx, gatewaysRetry) == nil; {
-			g.refresh(ctx)
-		}
-	})
+	g := n.peerGateways(own)
+	n.background(g.run)
 	return g
+}
+
+// run refreshes the reports until ctx is done. It waits first, because the other nodes may be
+// applying the same change of the settings.
+func (g *peerGateways) run(ctx context.Context) {
+	for pause.For(ctx, gatewaysRetry) == nil {
+		g.refresh(ctx)
+	}
 }
 
 // refresh asks the live nodes whose report is missing or old. A node that does not respond keeps

@@ -39,19 +39,17 @@ func (h pagesWithHeader) Page(i int) (modem.Page, error) {
 	return page, err
 }
 
-// headerFunc returns a function that adds the header and the answer code to the pages of a call.
-func (n *Node) headerFunc(cfg Config, numberByLine map[string]string) func(string, *fax.Job, time.Time, modem.Pages) modem.Pages {
-	h := cfg.Header
-	return func(line string, j *fax.Job, at time.Time, pages modem.Pages) modem.Pages {
-		if h == nil && j.AnswerCode == "" {
-			return pages
-		} else if h == nil {
-			return pagesWithHeader{pages, header.New(nil, header.Line{AnswerCode: j.AnswerCode, CodeOnly: true})}
-		}
-		return pagesWithHeader{pages, header.New(h.Fonts, header.Line{
-			At: at.In(h.Zone), Name: h.Name, Number: cmp.Or(j.CallerID, numberByLine[line]), To: j.Number, Language: h.Language, AnswerCode: j.AnswerCode,
-		})}
+// addHeader adds the header and the answer code to the pages of a call.
+func (p *parts) addHeader(line string, j *fax.Job, at time.Time, pages modem.Pages) modem.Pages {
+	h := p.config().Header
+	if h == nil && j.AnswerCode == "" {
+		return pages
+	} else if h == nil {
+		return pagesWithHeader{pages, header.New(nil, header.Line{AnswerCode: j.AnswerCode, CodeOnly: true})}
 	}
+	return pagesWithHeader{pages, header.New(h.Fonts, header.Line{
+		At: at.In(h.Zone), Name: h.Name, Number: cmp.Or(j.CallerID, p.table.Load().numbers[line]), To: j.Number, Language: h.Language, AnswerCode: j.AnswerCode,
+	})}
 }
 
 // headerWarnings logs and returns a warning if the header cannot show the sender's name.

@@ -16,6 +16,7 @@ import (
 	"github.com/faxmesh/faxmesh/node/agreed"
 	"github.com/faxmesh/faxmesh/node/ids"
 	"github.com/faxmesh/faxmesh/node/inside"
+	"github.com/faxmesh/faxmesh/node/numbering"
 	"github.com/faxmesh/faxmesh/node/queue"
 )
 
@@ -25,6 +26,7 @@ type internalNumbers struct {
 	mu      sync.Mutex
 	version uint64 // ledger.Ways when the directory was built
 	alone   bool
+	place   numbering.Place
 	cached  *inside.Directory
 }
 
@@ -34,11 +36,11 @@ func (n *internalNumbers) directory() (*inside.Directory, error) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	l := n.cluster.Ledger()
-	ways, alone := l.Ways(), n.Alone()
-	if n.cached != nil && n.version == ways && n.alone == alone {
+	ways, alone, place := l.Ways(), n.Alone(), n.config().Place
+	if n.cached != nil && n.version == ways && n.alone == alone && n.place == place {
 		return n.cached, nil
 	}
-	k := inside.Known{Place: n.place, Node: n.cluster.Name(), Alone: alone}
+	k := inside.Known{Place: place, Node: n.cluster.Name(), Alone: alone}
 	var err error
 	if k.Nodes, err = l.Nodes(); err != nil || !ledger.KnownTo(k.Nodes, ledger.Deliver{}) {
 		return nil, err
@@ -54,7 +56,7 @@ func (n *internalNumbers) directory() (*inside.Directory, error) {
 		return nil, err
 	}
 	k.Called = agreed.CallOwn.In(settings)
-	n.cached, n.version, n.alone = inside.New(k), ways, alone
+	n.cached, n.version, n.alone, n.place = inside.New(k), ways, alone, place
 	return n.cached, nil
 }
 
@@ -80,7 +82,7 @@ func (n *internalNumbers) Delivery(jobID string) (c ledger.Deliver, ok bool, err
 		return c, false, err
 	}
 	goes, ok, err := n.planned(j)
-	if err != nil || !ok || goes.To != fax.ToAccount && n.telephone.isBlocked(goes.To) {
+	if err != nil || !ok || goes.To != fax.ToAccount && n.telephone().isBlocked(goes.To) {
 		return c, false, err
 	}
 	now := time.Now()
@@ -140,15 +142,16 @@ func inZone(at time.Time, zone string) time.Time {
 }
 
 // officeOf builds the ledger record that describes this node's telephone lines.
-func (p *parts) officeOf(cfg Config, now time.Time) ledger.Office {
+func (p *parts) officeOf(table *lineTable, now time.Time) ledger.Office {
+	cfg := p.config()
 	s := ledger.Office{Node: p.cluster.Name(), Called: !cfg.Inside}
-	for _, l := range cfg.Lines {
+	for _, l := range table.lines {
 		if l.Trunk != nil {
 			l.Also = l.Trunk.Info().Numbers
 		}
 		for _, number := range append([]string{l.Number}, l.Also...) {
 			if n, err := phone.Read(number); err == nil && len(s.Lines) < ledger.MaxAnswerers {
-				s.Lines = append(s.Lines, ledger.Answerer{Line: l.Name, Number: number, To: p.place.Canonical(n), ID: cmp.Or(l.Station, cfg.Station),
+				s.Lines = append(s.Lines, ledger.Answerer{Line: l.Name, Number: number, To: cfg.Place.Canonical(n), ID: cmp.Or(l.Station, cfg.Station),
 					Silent: l.Duty.Answers != nil && !l.Duty.Answers(now)})
 			}
 		}
@@ -167,22 +170,19 @@ const announceRetry = 2 * time.Second
 
 // announce starts a goroutine that keeps the ledger's record of this node's telephone lines up
 // to date.
-func (n *Node) announce(cfg Config, p *parts) {
-	idle := time.Hour
-	if slices.ContainsFunc(cfg.Lines, func(l Line) bool { return l.Duty.Answers != nil }) {
-		idle = time.Minute // answering hours change the record
-	}
-	ctx, stop := context.WithCancel(context.Background())
-	var done sync.WaitGroup
+func (n *Node) announce(p *parts) {
+	const idle = time.Minute // answering hours change the record
+	reloaded := n.live.changes()
 	changed, unwatch := n.cluster.StateChanged()
-	done.Go(func() {
+	n.background(func(ctx context.Context) {
 		defer unwatch()
 		var own ledger.Office
 		var checked time.Time
+		table := p.table.Load()
 		for seen := uint64(0); ; {
 			again := idle
 			if now := time.Now(); now.Sub(checked) >= idle {
-				if next := p.officeOf(cfg, now); !reflect.DeepEqual(next, own) {
+				if next := p.officeOf(table, now); !reflect.DeepEqual(next, own) {
 					own, seen = next, 0
 				}
 				checked = now
@@ -200,6 +200,10 @@ func (n *Node) announce(cfg Config, p *parts) {
 			timer := time.NewTimer(again)
 			select {
 			case <-changed:
+			case <-reloaded:
+				checked = time.Time{}
+			case <-table.replaced:
+				table, checked = p.table.Load(), time.Time{}
 			case <-timer.C:
 			case <-ctx.Done():
 			}
@@ -208,7 +212,6 @@ func (n *Node) announce(cfg Config, p *parts) {
 			}
 		}
 	})
-	n.closers = append(n.closers, closeFunc(func() { stop(); done.Wait() }))
 }
 
 // putOffice stores the record of this node's lines in the ledger, if it has changed.

@@ -1,10 +1,15 @@
 package node
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/faxmesh/faxmesh/node/numbering"
+)
 
 // lineNumberSet caches the canonical numbers of the cluster's lines. Every submission needs
 // them, and parsing a number is slow.
 type lineNumberSet struct {
+	place      numbering.Place
 	configured []string // as the lines report them
 	canonical  []string
 }
@@ -17,12 +22,12 @@ func (p *parts) lineNumbers() []string {
 		configured = append(configured, l.Number)
 	}
 	configured = slices.Compact(configured) // the channels of a line share its number
-	set := p.cachedLineNumbers.Load()
-	if set == nil || !slices.Equal(set.configured, configured) {
-		set = &lineNumberSet{configured: configured}
+	set, place := p.cachedLineNumbers.Load(), p.config().Place
+	if set == nil || set.place != place || !slices.Equal(set.configured, configured) {
+		set = &lineNumberSet{place: place, configured: configured}
 		for _, number := range configured {
-			if n, err := p.place.Read(number); err == nil {
-				set.canonical = append(set.canonical, p.place.Canonical(n)+n.MarkedAfter())
+			if n, err := place.Read(number); err == nil {
+				set.canonical = append(set.canonical, place.Canonical(n)+n.MarkedAfter())
 			}
 		}
 		p.cachedLineNumbers.Store(set)

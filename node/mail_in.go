@@ -4,15 +4,17 @@ import (
 	"context"
 	"crypto/tls"
 	"fmt"
+	"net"
 	"net/netip"
 	"path/filepath"
 	"strings"
-	"sync/atomic"
+	"sync"
 	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
 	"github.com/faxmesh/faxmesh/cluster/pause"
+	"github.com/faxmesh/faxmesh/internal/hostcheck"
 	"github.com/faxmesh/faxmesh/node/desk"
 	"github.com/faxmesh/faxmesh/node/internal/mailin"
 )
@@ -30,88 +32,86 @@ func (m *Mail) CountMailbox(ctx context.Context) (int, error) {
 	return n, err
 }
 
-// openMailIn starts the SMTP listener and the polling of the mailbox, if they are configured. If
-// the listener cannot start, the node raises an alarm and runs without it.
-func (n *Node) openMailIn(cfg Config) {
-	m := &cfg.Mail
-	g := &mailin.Gateway{Addresses: m.addresses(), From: m.From, Desk: mailDesk{Node: n}, MaxSize: m.MaxSize, PerHour: m.PerHour, Log: n.log}
-	n.conditions.Watch(fax.AlarmMail, "refused", g.Untold)
+// methodMailbox is the RPC that returns the address of the mailbox that a node is able to read.
+const methodMailbox = "mailbox"
+
+// openMailIn runs the SMTP listener and the polling of the mailbox while they are configured.
+func (n *Node) openMailIn() {
 	n.background(n.mergeMail)
-	if m.IMAP.Addr != "" {
-		n.openMailbox(g, m)
-	}
-	if m.Listen == "" {
-		return
-	}
+	polling := n.shareTask(methodMailbox)
+	n.follow(func(ctx context.Context, cfg *Config, tasks *sync.WaitGroup) {
+		m := &cfg.Mail
+		g := &mailin.Gateway{Addresses: m.addresses(), From: m.From, Desk: mailDesk{Node: n}, MaxSize: m.MaxSize, PerHour: m.PerHour, Log: n.log}
+		n.conditions.Watch(fax.AlarmMail, "refused", g.Untold)
+		if m.IMAP.Addr != "" {
+			tasks.Go(func() { n.pollMailbox(ctx, g, m, polling) })
+		}
+		if m.Listen != "" {
+			n.startMailListener(ctx, cfg, g, tasks)
+		}
+	}, "MAIL")
+}
+
+// startMailListener accepts mail until ctx is done. A port that cannot be opened is retried, with an alarm.
+func (n *Node) startMailListener(ctx context.Context, cfg *Config, g *mailin.Gateway, tasks *sync.WaitGroup) {
+	m := &cfg.Mail
 	certificate := func(*tls.ClientHelloInfo) (*tls.Certificate, error) { // read each time, so that a renewal needs no restart
 		c, err := tls.LoadX509KeyPair(m.Certificate, m.Key)
 		return &c, err
 	}
 	if m.Certificate == "" {
 		certificate = n.mailCertificate(filepath.Join(cfg.Cluster.Dir, "cluster"))
-	} else if _, err := certificate(nil); err != nil {
-		n.conditions.Raise(fax.AlarmMail, "port", fmt.Sprintf("mail to fax is off: cannot load [MAIL] CERTIFICATE: %v", err))
-		return
 	}
-	ln, err := cfg.ClientNetwork.Listen(m.Listen)
-	if err != nil {
-		n.conditions.Raise(fax.AlarmMail, "port", fmt.Sprintf("mail to fax is off: cannot open [MAIL] PORT: %v", err))
-		return
+	listen := func() (ln net.Listener, err error) {
+		if m.Certificate != "" {
+			if _, err := certificate(nil); err != nil {
+				return nil, fmt.Errorf("cannot load [MAIL] CERTIFICATE: %w", err)
+			}
+		}
+		if ln, err = cfg.ClientNetwork.Listen(m.Listen); err != nil {
+			err = fmt.Errorf("cannot open [MAIL] PORT: %w", hostcheck.ListenError(err, "MAIL"))
+		}
+		return ln, err
 	}
-	n.log.Info("accepting mail", "addr", ln.Addr().String(), "domain", m.Domain)
-	peers := n.watchPeerGateways(mailAddresses(m))
-	n.background(func(ctx context.Context) {
+	peers := n.peerGateways(mailAddresses(m))
+	tasks.Go(func() { peers.run(ctx) })
+	ln, err := listen()
+	tasks.Go(func() {
+		for err != nil && ctx.Err() == nil {
+			n.conditions.Raise(fax.AlarmMail, "port", fmt.Sprintf("mail to fax is off: %v; the node keeps trying", err))
+			if pause.For(ctx, settingsRetry) == nil {
+				ln, err = listen()
+			}
+		}
+		if n.conditions.Clear(fax.AlarmMail, "port"); err != nil {
+			return
+		}
+		defer ln.Close() // before the next listener opens the port
+		n.log.Info("accepting mail", "addr", ln.Addr().String(), "domain", m.Domain)
 		g.Serve(ctx, ln, mailin.Listener{TLS: &tls.Config{GetCertificate: certificate}, Trusted: m.Trusted, Desk: mailDesk{n, peers}})
 	})
 }
 
-// methodMailbox is the RPC that returns the address of the mailbox that a node is able to read.
-const methodMailbox = "mailbox"
-
-func (n *Node) openMailbox(g *mailin.Gateway, m *Mail) {
+// pollMailbox faxes the mail in the mailbox until ctx is done, unless another node does.
+// Idempotency keys prevent duplicate faxes while the task moves.
+func (n *Node) pollMailbox(ctx context.Context, g *mailin.Gateway, m *Mail, polling *sharedTask) {
 	mailbox, address := m.mailbox(), strings.ToLower(m.Mailbox)
-	var failing atomic.Bool
-	n.cluster.Handle(methodMailbox, func(context.Context, string, []byte) ([]byte, error) {
-		if _, alone := n.cluster.Alone(); alone || failing.Load() {
-			return nil, nil
+	polling.offer(address)
+	defer polling.offer("")
+	defer n.conditions.Clear(fax.AlarmMail, "mailbox")
+	for pause.For(ctx, m.PollEvery) == nil {
+		var err error
+		if _, alone := n.cluster.Alone(); !alone && !polling.doneElsewhere(ctx) {
+			err = g.Poll(ctx, mailbox)
 		}
-		return []byte(address), nil
-	})
-	n.background(func(ctx context.Context) {
-		for pause.For(ctx, m.PollEvery) == nil {
-			var err error
-			if n.readsMailbox(ctx, address) {
-				err = g.Poll(ctx, mailbox)
-			}
-			// A mail that the cluster cannot accept now would not fare better at another node.
-			if failing.Store(err != nil && fax.KindOf(err) == fax.Internal); err == nil {
-				n.conditions.Clear(fax.AlarmMail, "mailbox")
-			} else if ctx.Err() == nil {
-				n.log.Warn("cannot process the mailbox; will retry", "mailbox", address, "err", err)
-				n.conditions.Raise(fax.AlarmMail, "mailbox", fmt.Sprintf("mailbox %s at %s: %v", address, m.IMAP.Addr, err))
-			}
-		}
-	})
-}
-
-// readsMailbox reports whether this node should poll the mailbox with the given address. Of the
-// nodes that can read it, the one whose name sorts first does. Two nodes may briefly both poll;
-// idempotency keys prevent duplicate faxes.
-func (n *Node) readsMailbox(ctx context.Context, address string) bool {
-	if _, alone := n.cluster.Alone(); alone {
-		return false
-	}
-	for _, m := range n.cluster.Members() {
-		if !m.Alive || m.Name >= n.Name() {
-			continue
-		}
-		ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
-		other, err := n.cluster.Call(ctx, m.Name, methodMailbox, nil)
-		if cancel(); err == nil && string(other) == address {
-			return false
+		// A mail that the cluster cannot accept now would not fare better at another node.
+		if polling.failing.Store(err != nil && fax.KindOf(err) == fax.Internal); err == nil {
+			n.conditions.Clear(fax.AlarmMail, "mailbox")
+		} else if ctx.Err() == nil {
+			n.log.Warn("cannot process the mailbox; will retry", "mailbox", address, "err", err)
+			n.conditions.Raise(fax.AlarmMail, "mailbox", fmt.Sprintf("mailbox %s at %s: %v", address, m.IMAP.Addr, err))
 		}
 	}
-	return true
 }
 
 // mailDesk adapts the desk to the mail gateway.

@@ -9,6 +9,8 @@ import (
 	"fmt"
 	"net"
 	"net/netip"
+	"path/filepath"
+	"sync/atomic"
 	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
@@ -56,11 +58,35 @@ func (m *Mail) SendTest(ctx context.Context, to string) (string, error) {
 	return m.relay().Send(ctx, ids.New(now), mailout.Message{To: to, Date: now, Subject: "Test mail from the fax server", Text: "The fax server can send mail.\n"})
 }
 
-// mailKind returns the delivery method for mail.
-func (n *Node) mailKind(cfg Config) delivery.Kind {
-	zone := cmp.Or(cfg.Receipts.Zone, time.Local)
-	return cfg.Mail.relay().Kind(func(a delivery.Attempt) (mailout.Message, error) {
-		if to := a.Target().Address; cfg.Mail.addresses().MakesFax(to) {
+// completeMail fills in the network and the token store of a node that was opened with cfg.
+func (n *Node) completeMail(m Mail, cfg *Config) Mail {
+	if m.dial == nil {
+		m.dial = cfg.ClientNetwork.Dial
+	}
+	if m.RefreshStore == nil {
+		m.RefreshStore = renewedToken{m.OAuthRefresh, filepath.Join(cfg.Cluster.Dir, "cluster", "mail-token"), n.cluster.Blobs().AtRest, n.log}
+	}
+	return m
+}
+
+func (n *Node) makesFax(address string) bool { return n.config().Mail.addresses().MakesFax(address) }
+
+// openMailOut returns the delivery method for mail. Each attempt uses the settings in force.
+func (n *Node) openMailOut() delivery.Kind {
+	var current atomic.Pointer[delivery.Kind]
+	n.live.subscribe(func(cfg *Config) { current.Store(new(n.mailKind(cfg.Mail.relay()))) }, "MAIL")
+	n.cluster.Handle(methodSendsMail, n.handleSendsMail)
+	kind := *current.Load()
+	kind.Serves = func(t fax.Target) bool { return current.Load().Serves(t) }
+	kind.Deliver = func(ctx context.Context, a delivery.Attempt) (string, error) { return current.Load().Deliver(ctx, a) }
+	return kind
+}
+
+func (n *Node) mailKind(relay *mailout.Relay) delivery.Kind {
+	return relay.Kind(func(a delivery.Attempt) (mailout.Message, error) {
+		cfg := n.config()
+		zone := cmp.Or(cfg.Receipts.Zone, time.Local)
+		if to := a.Target().Address; n.makesFax(to) {
 			return mailout.Message{}, delivery.Permanent(fmt.Errorf("cannot send mail to %s: it is a mail-to-fax address, which could cause a loop", to))
 		}
 		m, err := n.composeMail(a, n.webURL(cfg.Mail, netip.Addr{}), zone)

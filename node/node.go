@@ -14,6 +14,7 @@ import (
 	"log/slog"
 	"net"
 	"path/filepath"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -72,6 +73,7 @@ type Config struct {
 	Web          *Web            // nil disables the web server
 	Station      string          // station ID, at most 20 characters
 	Lines        []Line          // closed by Close, and by a failed Open
+	Trunks       []TrunkConfig   // further lines
 	Place        numbering.Place // dialling location of the lines
 	Header       *Header         // nil disables page headers
 	Receipts     Receipts
@@ -102,6 +104,12 @@ type Config struct {
 
 	// Off says, by section of the settings, why a gateway or trunk was left out. Each raises an alarm.
 	Off map[string]error
+	// Digests identifies the settings in force by section, such as MAIL or LINE1. Reload restarts
+	// the components whose digest has changed.
+	Digests map[string]string
+	// Follow, if set, must pass the effective settings to Reload. It is called before the lines
+	// start, whenever the cluster's settings have changed, and periodically while Off is not empty.
+	Follow func(*Node) error
 }
 
 // Documents configures the conversion of submitted documents.
@@ -129,6 +137,10 @@ type Node struct {
 	counts       metrics.Since
 	conditions   alarm.Conditions // faults of this node, which become alarms
 
+	live      liveConfig
+	trunks    *trunkSet
+	signOn    currentSignOn
+	backups   atomic.Pointer[backupService]
 	reloaded  atomic.Pointer[Reloadable]
 	webAddr   atomic.Pointer[boundAddr] // nil until the web server listens
 	printer   atomic.Pointer[boundAddr] // nil until the IPP server listens
@@ -190,19 +202,8 @@ func Open(ctx context.Context, cfg Config) (_ *Node, err error) {
 	if err := n.openSettings(cfg); err != nil {
 		return nil, fmt.Errorf("read the cluster's settings: %w", err)
 	}
-	parts := &parts{cluster: n.cluster, log: n.log, scratch: filepath.Join(cfg.Cluster.Dir, "scratch"), numbers: make(map[string]string)}
-	parts.telephone = telephone{place: cfg.Place, site: cfg.Cluster.Site, prefixes: make(map[string]string)}
-	parts.telephone.international, parts.surplus = make(map[string]string), surplusChannels(channels)
-	for _, l := range channels {
-		parts.numbers[l.Name] = l.Number
-		parts.telephone.prefixes[l.Name] = l.Prefix
-		if l.Trunk != nil {
-			parts.telephone.international[l.Name] = l.Trunk.Info().International
-		}
-	}
-	parts.blocked, parts.internal = parts.blockedNumbers, &internalNumbers{parts: parts}
-	parts.reachable, parts.marked = parts.canReach, n.cluster.Ledger().MarkedNumber
-	parts.header = cfg.Header
+	parts := &parts{live: &n.live, cluster: n.cluster, log: n.log, scratch: filepath.Join(cfg.Cluster.Dir, "scratch")}
+	parts.internal = &internalNumbers{parts: parts}
 	if cfg.Covers == nil {
 		if cfg.Covers, err = cover.Open("", nil); err != nil {
 			return nil, err
@@ -212,27 +213,30 @@ func Open(ctx context.Context, cfg Config) (_ *Node, err error) {
 	if err := parts.prepare(); err != nil {
 		return nil, err
 	}
+	cfg.Mail = n.completeMail(cfg.Mail, &cfg)
+	n.live.current.Store(new(cfg))
+	n.followSettings(cfg.Follow)
+	trunks := n.openTrunkSet(parts)
+	cfg.Lines, channels = slices.Concat(cfg.Lines, trunks), slices.Concat(channels, channelsOf(trunks))
+	parts.setLines(cfg.Lines, channels)
 	if err := n.openLines(cfg, channels, parts); err != nil {
 		return nil, err
 	}
 	modems = nil
-	n.openTrunks(cfg, parts)
+	n.serveCalls(cfg.Lines)
+	n.superviseTrunks(parts)
 	if err := n.openDispatch(cfg, parts); err != nil {
 		return nil, err
 	}
-	n.announce(cfg, parts)
+	n.announce(parts)
 	if err := n.openDelivery(cfg, parts); err != nil {
 		return nil, err
 	}
-	n.serveCalls(cfg.Lines)
 	n.openSupervisors(parts)
 	n.openRetention()
 	n.openAlarms()
-	for section, why := range cfg.Off {
-		n.log.Error("a part of the node is off", "section", section, "err", why)
-		n.conditions.Raise(fax.AlarmGateway, section, fmt.Sprintf("[%s] is off: %v; provide the file and restart the node", section, why))
-	}
-	n.openReading(ctx, cfg, parts)
+	n.watchOff()
+	n.openReading(parts)
 	n.openNotifier(cfg, parts)
 	if err := n.openDesk(cfg, parts); err != nil {
 		return nil, err
@@ -240,10 +244,11 @@ func Open(ctx context.Context, cfg Config) (_ *Node, err error) {
 	if err := n.openClientServer(cfg); err != nil {
 		return nil, err
 	}
-	n.openDirectory(cfg.Directory, cfg.Place)
-	n.openBackups(cfg.Backups)
+	n.openDirectory()
+	n.follow(n.startBackups, "BACKUP")
+	n.openSettingsTests(parts)
 	n.openSupport()
-	n.openMailIn(cfg)
+	n.openMailIn()
 	n.openGateways(cfg)
 	return n, n.openWeb(cfg)
 }
@@ -268,24 +273,27 @@ func (n *Node) openLines(cfg Config, channels []Line, p *parts) (err error) {
 	if err := n.openCallHistory(cfg, len(channels)); err != nil {
 		return err
 	}
-	list := make([]lines.Line, len(channels))
-	blocks := make(map[string][]string)
-	for i, l := range channels {
-		if l.Trunk != nil {
-			blocks[l.Name] = l.Trunk.Info().Blocks
-		}
-		list[i] = lines.Line{Name: l.Name, Number: l.Number, Kind: l.Kind, Duty: l.Duty, Modem: l.Modem, Station: l.Station, OnTrunk: l.Trunk != nil}
+	deliver := func(ctx context.Context, f fax.ReceivedFax, pages modem.Pages) error {
+		table := p.table.Load()
+		files := filing.Config{Numbers: table.numbers, Blocks: table.blocks, Place: p.config().Place, Scratch: p.scratch, Ledger: n.cluster.Ledger(), Rules: &p.ruleCache, Put: n.cluster.Blobs().Put, Propose: n.cluster.Propose, Logger: n.log}
+		return files.File(ctx, f, pages)
 	}
-	files := filing.Config{Numbers: p.numbers, Blocks: blocks, Place: cfg.Place, Scratch: p.scratch, Ledger: n.cluster.Ledger(), Rules: &p.ruleCache, Put: n.cluster.Blobs().Put, Propose: n.cluster.Propose, Logger: n.log}
 	n.lines, err = lines.Open(lines.Config{
-		Node: n.cluster.Name(), Station: cfg.Station, Dir: cfg.Cluster.Dir, Lines: list,
+		Node: n.cluster.Name(), Station: cfg.Station, Dir: cfg.Cluster.Dir, Lines: forLines(channels),
 		NewID: func() string { return ids.New(time.Now()) }, Publish: p.publish,
-		Alarm: p.alarm, Deliver: files.File, MayAnswer: n.mayAnswer, MayAnswerOn: p.checkTrunkLimit, Called: n.counts.Called, Ended: n.recordCall, Seal: n.cluster.Blobs().AtRest, Log: n.log,
+		Alarm: p.alarm, Deliver: deliver, MayAnswer: n.mayAnswer, MayAnswerOn: p.checkTrunkLimit, Called: n.counts.Called, Ended: n.recordCall, Seal: n.cluster.Blobs().AtRest, Log: n.log,
 	})
 	if err != nil {
 		return fmt.Errorf("open lines: %w", err)
 	}
 	n.closers = append(n.closers, closeFunc(n.lines.Close))
+	n.live.subscribe(func(c *Config) {
+		if location := fax.Location(c.Place); location != cfg.Cluster.Location {
+			cfg.Cluster.Location = location
+			n.cluster.SetLocation(location)
+			n.lines.Republish() // with their numbers in the new canonical form
+		}
+	})
 	n.cluster.HandleOwn(MethodTake, n.handleTake)
 	n.openDrain()
 	n.cluster.Leaver().Remains(func() string {
@@ -309,7 +317,7 @@ func (n *Node) mayAnswer() error {
 func (n *Node) openDispatch(cfg Config, p *parts) (err error) {
 	n.dispatch, err = dispatch.Open(dispatch.Config{
 		Node: n.cluster.Name(), Cluster: p, Journal: n.cluster.Journal(), Changed: n.cluster.StateChanged,
-		Dial: n.lines.Dial, Drained: n.lines.Drained, Alive: p.alive, Trunks: p.sharedTrunks, Number: p.telephone.dialString, Head: n.headerFunc(cfg, p.numbers), Document: p.document, Policy: cfg.Retry, Log: n.log,
+		Dial: n.lines.Dial, Drained: n.lines.Drained, Alive: p.alive, Trunks: p.sharedTrunks, Number: p.dialString, Head: p.addHeader, Document: p.document, Policy: cfg.Retry, Log: n.log,
 		Redials: p.redials, Again: p.resendIfUnsure, PageSends: p.pageSends, Together: p.mayBatch, KeepTranscript: n.lines.KeepTranscript, Inside: p.internal, Prove: p.recordProof, Proofs: p.proofs, Clock: p.clock,
 		Memory: stationStore{p}, Stations: filepath.Join(cfg.Cluster.Dir, "stations.json"),
 	})
@@ -334,7 +342,8 @@ func (n *Node) openNotifier(cfg Config, p *parts) {
 
 func (n *Node) openDesk(cfg Config, p *parts) (err error) {
 	n.drawer = drawing.Open(drawing.Config{Programs: cfg.Documents.Programs, Workers: cfg.Documents.Workers, Covers: cfg.Covers,
-		Cache: filepath.Join(cfg.Cluster.Dir, "cache", "pdf"), Scratch: p.scratch, Log: n.log, Warnings: n.headerWarnings(cfg.Header)})
+		Cache: filepath.Join(cfg.Cluster.Dir, "cache", "pdf"), Scratch: p.scratch, Log: n.log})
+	n.live.subscribe(func(c *Config) { n.drawer.Reload(c.Covers, n.headerWarnings(c.Header)) }, "HEADER")
 	n.closers = append(n.closers, n.drawer.Close)
 	cfg.Seating.Presence = p
 	texts, err := n.openTextIndex(cfg)
@@ -344,14 +353,15 @@ func (n *Node) openDesk(cfg Config, p *parts) (err error) {
 	n.desk, err = desk.Open(desk.Config{
 		Node: n.cluster.Name(), ClusterID: n.cluster.ID(), Keys: n.cluster.Keys(), Dir: cfg.Cluster.Dir, Ledger: n.cluster.Ledger(), Cluster: p,
 		Blobs: blobs{n.cluster.Blobs().Replica}, Texts: texts, Settings: n.settings, Drawer: n.drawer, Notifier: n.notifier, Log: n.log,
-		Certificate: n.cluster.Certificate, Seal: n.cluster.Blobs().AtRest, Admit: n.cluster.Blobs().Admit, Numbers: &p.telephone, NumbersOf: p.telephone.of, Roaming: n.cluster.Roaming(),
+		Certificate: n.cluster.Certificate, Seal: n.cluster.Blobs().AtRest, Admit: n.cluster.Blobs().Admit, Numbers: localNumbers{p}, NumbersOf: p.numbersOf, Roaming: n.cluster.Roaming(),
 		Waits: n.explainWaits(p), Abandon: n.dispatch.Abandon, LeaderAhead: n.cluster.LeaderAhead, LineNumbers: p.lineNumbers, Plan: p, Prepare: delivery.Prepare, Receipt: newReceipts(cfg, p).write, Dialogues: n.callLog, Calls: n.listCalls, Headed: p.openWithHeader, Shipped: clientSettingsReader(cmp.Or(cfg.ShippedDir, cfg.Cluster.Dir), n.log),
-		MakesFax: cfg.Mail.addresses().MakesFax, Folders: n.shareFolderNames(cfg.OutFolders), Reached: n.openExtraAddrs(), Probe: p.Probe, Directory: n.openSignOn(cfg.SignOn), Used: n.openPrefetch(cfg), Seating: cfg.Seating, OIDC: cfg.OIDC, UploadPeers: uploads.Peers{Names: n.otherLiveNodes, Call: n.cluster.Call},
+		MakesFax: n.makesFax, Folders: n.shareFolderNames(cfg.OutFolders), Reached: n.openExtraAddrs(), Probe: p.Probe, Directory: n.openSignOn(), Used: n.openPrefetch(cfg), Seating: cfg.Seating, UploadPeers: uploads.Peers{Names: n.otherLiveNodes, Call: n.cluster.Call},
 	})
 	if err != nil {
 		return fmt.Errorf("open desk: %w", err)
 	}
 	n.closers = append(n.closers, closeFunc(n.desk.Close))
+	n.live.subscribe(func(c *Config) { n.desk.SetOIDC(c.OIDC) }, "OIDC")
 	n.cluster.Handle(methodDials, n.handleDials(p))
 	n.cluster.Handle(methodActive, n.handleActive)
 	n.cluster.Handle(uploads.Method, n.desk.ServeUploads)
@@ -371,7 +381,7 @@ func (n *Node) certificate(hello *tls.ClientHelloInfo) (*tls.Certificate, error)
 func (n *Node) openClientServer(cfg Config) (err error) {
 	n.clientServer, err = clientconn.New(clientconn.Config{
 		Desk: clientDesk{n.desk}, TLS: &tls.Config{GetCertificate: n.certificate},
-		WebURL: n.webURLs(cfg), Logger: n.log, Limits: cfg.ClientLimits, ClientsFrom: n.cluster.Presence().ClientsFrom,
+		WebURL: n.webURLs(), Logger: n.log, Limits: cfg.ClientLimits, ClientsFrom: n.cluster.Presence().ClientsFrom,
 	})
 	if err != nil {
 		return fmt.Errorf("cannot start the server for client connections: %w", err)

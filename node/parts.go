@@ -25,18 +25,15 @@ import (
 
 // parts adapts the cluster to the interfaces that the server's components require.
 type parts struct {
-	telephone
+	live     *liveConfig
+	table    atomic.Pointer[lineTable]
 	fonts    *lettering.Fonts // for plain text; nil means only the built-in font
 	cluster  *cluster.Cluster
 	log      *slog.Logger
-	scratch  string            // directory for temporary files, cleared at startup
-	numbers  map[string]string // numbers of this node's lines, by line name
-	header   *Header           // nil disables page headers
-	internal *internalNumbers  // the cluster's own numbers
+	scratch  string           // directory for temporary files, cleared at startup
+	internal *internalNumbers // the cluster's own numbers
 
-	// surplus holds the channels that are published only if showsSurplus is set; see surplusChannels.
-	surplus      map[string]bool
-	showsSurplus atomic.Bool
+	showsSurplus atomic.Bool // see surplusChannels
 
 	ruleCache        filing.RuleCache
 	cachedDialConfig atomic.Pointer[dialConfig]
@@ -201,10 +198,10 @@ func (p *parts) Status() ([]fax.NodeStatus, error) {
 // publish gossips the state of a line. The line's number is made canonical, so that faxes to
 // it can be recognized.
 func (p *parts) publish(l fax.LineState) {
-	if p.surplus[l.Name] && !p.showsSurplus.Load() {
+	if p.table.Load().surplus[l.Name] && !p.showsSurplus.Load() {
 		return
 	}
-	l.Number = p.telephone.canonicalLine(l.Number)
+	l.Number = p.telephone().canonicalLine(l.Number)
 	p.log.Debug("line", "line", l.Name, "state", l.State, "job", l.Job)
 	if err := p.cluster.Show().SetLine(l); err != nil {
 		p.log.Warn("cannot publish the state of a telephone line to other nodes", "line", l.Name, "err", err)

@@ -3,6 +3,7 @@ package node
 import (
 	"context"
 	"fmt"
+	"sync"
 	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
@@ -48,17 +49,44 @@ func (r Reading) Reader(ctx context.Context, scratch string) (read PageReader, o
 	}, t != nil, err
 }
 
-func (n *Node) openReading(ctx context.Context, cfg Config, p *parts) {
+// readerRetry is the time between checks whether a missing program or language has been installed.
+const readerRetry = time.Minute
+
+// readFaxes works on the reading queue until ctx is done, or until a fault of the reader has changed.
+func (n *Node) readFaxes(ctx context.Context, r Reading, p *parts) {
 	c := n.cluster
 	w := &reading.Worker{Node: c.Name(), Ledger: c.Ledger(), Changed: c.StateChanged, Propose: c.Propose, Put: c.Blobs().Put,
 		Open: p.shownPages, Load: p.loadReading, Log: n.log, OnRead: n.linkAnswer,
 		Ready: func() bool { return !p.Alone() && c.Leader() != "" && !p.Resting() && !c.Leaver().Now() }}
-	var err error
-	if w.Read, w.OCR, err = cfg.Reading.Reader(ctx, p.scratch); err != nil {
-		n.log.Error("text recognition is limited or off", "err", err)
-		n.conditions.Raise(fax.AlarmGateway, "READING", fmt.Sprintf("%v; then restart the node", err))
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	var fault error
+	var checking sync.WaitGroup
+	if w.Read, w.OCR, fault = r.Reader(ctx, p.scratch); fault != nil && ctx.Err() == nil {
+		n.log.Error("text recognition is limited or off", "err", fault)
+		n.conditions.Raise(fax.AlarmGateway, "READING", fault.Error())
+		defer n.conditions.Clear(fax.AlarmGateway, "READING")
+		checking.Go(func() {
+			for pause.For(ctx, readerRetry) == nil {
+				if _, _, err := r.Reader(ctx, p.scratch); err == nil || err.Error() != fault.Error() {
+					cancel()
+				}
+			}
+		})
 	}
-	n.background(w.Run)
+	w.Run(ctx)
+	checking.Wait()
+}
+
+func (n *Node) openReading(p *parts) {
+	n.follow(func(ctx context.Context, cfg *Config, tasks *sync.WaitGroup) {
+		tasks.Go(func() {
+			for ctx.Err() == nil {
+				n.readFaxes(ctx, cfg.Reading, p)
+			}
+		})
+	}, "READING")
+	c := n.cluster
 	files := filing.Config{Ledger: c.Ledger(), Rules: &p.ruleCache, Propose: c.Propose, Logger: n.log}
 	n.background(func(ctx context.Context) {
 		reading.Watch(ctx, c.StateChanged, func() bool {
@@ -89,25 +117,24 @@ func (p *parts) loadReading(ctx context.Context, doc fax.Document) (*fax.Reading
 	return pages.LoadReading(ctx, blobs{p.cluster.Blobs().Replica}, doc.Hash)
 }
 
-// awaitText returns a function that returns the text of a received fax. It waits for a pending
-// reading until the fax is older than limit, but not without a quorum.
-func (p *parts) awaitText(limit time.Duration) func(context.Context, string) fax.FaxText {
+// awaitText returns the text of a received fax. It waits for a pending reading until the fax is
+// older than Reading.FolderWait, but not without a quorum.
+func (p *parts) awaitText(ctx context.Context, id string) fax.FaxText {
 	const poll = 200 * time.Millisecond
-	return func(ctx context.Context, id string) fax.FaxText {
-		for end := time.Now().Add(limit); ; {
-			doc, queued, err := p.cluster.Ledger().ReadingOf(id)
-			f, _ := p.cluster.Ledger().Received(id) // without the fax, nothing is queued
-			if queued && time.Since(f.At.Time()) < limit && time.Now().Before(end) && !p.Alone() && pause.For(ctx, poll) == nil {
-				continue
-			}
-			if err == nil && doc != nil {
-				if r, err := p.loadReading(ctx, *doc); err == nil {
-					return r.Text()
-				}
-			} else if !queued {
-				return fax.FaxText{State: fax.ReadingNone}
-			}
-			return fax.FaxText{State: fax.ReadingPending}
+	limit := p.config().Reading.FolderWait
+	for end := time.Now().Add(limit); ; {
+		doc, queued, err := p.cluster.Ledger().ReadingOf(id)
+		f, _ := p.cluster.Ledger().Received(id) // without the fax, nothing is queued
+		if queued && time.Since(f.At.Time()) < limit && time.Now().Before(end) && !p.Alone() && pause.For(ctx, poll) == nil {
+			continue
 		}
+		if err == nil && doc != nil {
+			if r, err := p.loadReading(ctx, *doc); err == nil {
+				return r.Text()
+			}
+		} else if !queued {
+			return fax.FaxText{State: fax.ReadingNone}
+		}
+		return fax.FaxText{State: fax.ReadingPending}
 	}
 }

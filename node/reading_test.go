@@ -193,7 +193,7 @@ func TestExistingFaxIsReadAfterLeaseExpires(t *testing.T) {
 			t.Errorf("the progress is %+v", p)
 		}
 		n := w.nodes["north"]
-		n.openReading(ctx, Config{Reading: Reading{On: true, Simulated: new(fakeReader).read}}, &parts{cluster: cluster, scratch: t.TempDir()})
+		reconfigure(t, n, "READING", func(c *Config) { c.Reading = Reading{On: true, Simulated: new(fakeReader).read} })
 		awaitText(t, admin, f.ID)
 		if early := time.Until((now + 15_000).Time()); early > 0 {
 			t.Errorf("the fax was read %v before the end of another node's lease", early)

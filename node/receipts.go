@@ -25,7 +25,6 @@ type Receipts struct {
 }
 
 type receipts struct {
-	Receipts
 	*parts
 	// pdfCertificate returns the certificate for standard PDF signatures.
 	pdfCertificate func() (*tls.Certificate, error)
@@ -36,7 +35,7 @@ const pdfCertificateLifetime = 30 * 365 * 24 * time.Hour
 
 func newReceipts(cfg Config, p *parts) receipts {
 	var mu sync.Mutex
-	return receipts{cfg.Receipts, p, func() (*tls.Certificate, error) {
+	return receipts{p, func() (*tls.Certificate, error) {
 		mu.Lock()
 		defer mu.Unlock()
 		return selfSignedFor(filepath.Join(cfg.Cluster.Dir, "cluster", "receipts.pem"), p.cluster.Name(), time.Now(), pdfCertificateLifetime)
@@ -45,7 +44,8 @@ func newReceipts(cfg Config, p *parts) receipts {
 
 // write renders and signs the receipt of a fax.
 func (r receipts) write(ctx context.Context, p drawers.Paper, format string) ([]byte, error) {
-	f := receipt.Facts{Job: p.Job, Calls: p.Calls, Name: p.Name, Doubt: p.Doubt, Language: r.Language, Zone: r.Zone,
+	style := r.config().Receipts
+	f := receipt.Facts{Job: p.Job, Calls: p.Calls, Name: p.Name, Doubt: p.Doubt, Language: style.Language, Zone: style.Zone,
 		Cluster: r.cluster.ID(), Node: r.cluster.Name(), Made: time.Now()}
 	if f.Zone == nil {
 		f.Zone = time.Local
@@ -125,11 +125,12 @@ func (p *parts) clock() fax.Clock {
 
 // sender returns the sender shown in the page header for a line, or "" if headers are off.
 func (p *parts) sender(line string) string {
+	header, number := p.config().Header, p.table.Load().numbers[line]
 	switch {
-	case p.header == nil:
+	case header == nil:
 		return ""
-	case p.header.Name == "" || p.numbers[line] == "":
-		return p.header.Name + p.numbers[line]
+	case header.Name == "" || number == "":
+		return header.Name + number
 	}
-	return p.header.Name + ", " + p.numbers[line]
+	return header.Name + ", " + number
 }

@@ -2,8 +2,11 @@ package node
 
 import (
 	"cmp"
+	"context"
+	"fmt"
 	"time"
 
+	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/node/desk"
 )
 
@@ -14,6 +17,9 @@ type Reloadable struct {
 	// means that they are empty.
 	Web     *Web
 	Seating *desk.Seating // login rules; nil leaves them unchanged
+	// Config supplies Place, Inside, Header, Receipts, Covers, Trunks, Mail, Reading, Backups,
+	// Directory, SignOn, OIDC, LocalSettings, Off and Digests. Nil leaves them unchanged.
+	Config *Config
 }
 
 // Reload applies r. After an error nothing has changed.
@@ -23,8 +29,91 @@ func (n *Node) Reload(r Reloadable) error {
 		return err
 	}
 	n.reloaded.Store(&r)
+	if r.Config != nil {
+		next := *r.Config
+		next.Mail = n.completeMail(next.Mail, n.config())
+		n.settings.SetLocal(next.LocalSettings)
+		n.live.update(&next)
+	}
 	if r.Seating != nil {
 		n.desk.SetSeating(*r.Seating)
 	}
 	return nil
+}
+
+// followSettings calls follow as Config.Follow describes. It reads only the local ledger, so the
+// settings hold without a quorum.
+func (n *Node) followSettings(follow func(*Node) error) {
+	if follow == nil {
+		return
+	}
+	var applied uint64
+	var failed bool
+	apply := func() {
+		applied, _ = n.cluster.Ledger().SettingsVersion() // follow reports an unreadable ledger
+		err := follow(n)
+		if err != nil && !failed {
+			n.log.Error("cannot apply the cluster's settings; the previous ones stay in force", "err", err)
+		}
+		failed = err != nil
+	}
+	changed, stop := n.cluster.StateChanged()
+	apply()
+	n.background(func(ctx context.Context) {
+		defer stop()
+		for retry := time.Tick(settingsRetry); ; {
+			due := false
+			select {
+			case <-changed:
+			case <-retry:
+				due = failed || len(n.config().Off) > 0
+			case <-ctx.Done():
+				return
+			}
+			if version, _ := n.cluster.Ledger().SettingsVersion(); version == applied && !due {
+				continue
+			}
+			// A joining node replays former settings before the ledger lists it as a member.
+			if _, err := n.cluster.Ledger().Node(n.Name()); err == nil {
+				apply()
+			}
+		}
+	})
+}
+
+// catchUpSettings applies the settings that were committed before the call. An island applies those
+// that it has.
+func (n *Node) catchUpSettings(ctx context.Context) (err error) {
+	ctx, cancel := context.WithTimeout(ctx, catchUpTimeout)
+	defer cancel()
+	if _, alone := n.cluster.Alone(); !alone {
+		err = n.cluster.Fresh(ctx)
+	}
+	if follow := n.config().Follow; follow != nil {
+		err = cmp.Or(follow(n), err)
+	}
+	return err
+}
+
+// watchOff keeps an alarm raised for each entry of Config.Off.
+func (n *Node) watchOff() {
+	var raised map[string]error
+	n.live.subscribe(func(cfg *Config) {
+		for section := range raised {
+			if cfg.Off[section] == nil {
+				n.conditions.Clear(fax.AlarmGateway, section)
+			}
+		}
+		for section, why := range cfg.Off {
+			state := "is off"
+			if cfg.Digests[section] != "" {
+				state = "keeps its earlier settings"
+			}
+			if raised[section] == nil {
+				n.log.Error("a part of the node "+state, "section", section, "err", why)
+			}
+			n.conditions.Raise(fax.AlarmGateway, section, fmt.Sprintf("[%s] %s: %v; the node keeps trying", section, state, why))
+		}
+		raised = cfg.Off
+	})
 }

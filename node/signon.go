@@ -3,8 +3,12 @@ package node
 import (
 	"context"
 	"encoding/json"
+	"sync"
+	"sync/atomic"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/cluster/ledger"
+	"github.com/faxmesh/faxmesh/cluster/pause"
 	"github.com/faxmesh/faxmesh/node/desk"
 	"github.com/faxmesh/faxmesh/node/desk/naming"
 	"github.com/faxmesh/faxmesh/node/internal/signon"
@@ -27,21 +31,51 @@ type SignOnTest struct {
 // SignOnDiagnosis is the result of a SignOnTest.
 type SignOnDiagnosis = signon.Diagnosis
 
+// methodSync is the RPC of the sharedTask that synchronizes accounts.
+const methodSync = "directory-sync"
+
 // openSignOn starts synchronizing accounts with the LDAP directory. It returns the interface
 // through which logins are checked against that directory.
-func (n *Node) openSignOn(settings SignOn) desk.Directory {
-	s := &signon.Service{Settings: settings, Cluster: n.cluster, Alive: n.otherLiveNodes, Log: n.log}
-	n.cluster.Handle(signon.MethodVerify, s.ServeVerify)
-	n.cluster.Handle(signon.MethodInSync, s.ServeInSync)
+func (n *Node) openSignOn() desk.Directory {
+	syncing := n.shareTask(methodSync)
+	n.live.subscribe(func(cfg *Config) {
+		n.signOn.Store(&signon.Service{Settings: cfg.SignOn, Cluster: n.cluster, Alive: n.otherLiveNodes, Log: n.log,
+			SyncedElsewhere: syncing.doneElsewhere, Failing: syncing.failing.Store})
+	}, "DIRECTORY")
+	n.follow(func(ctx context.Context, cfg *Config, tasks *sync.WaitGroup) {
+		s := n.signOn.Load()
+		syncing.offer(cfg.Digests["DIRECTORY"])
+		n.cluster.Handle(signon.MethodVerify, s.ServeVerify)
+		n.cluster.Handle(signon.MethodInSync, s.ServeInSync)
+		n.conditions.Watch(fax.AlarmDirectory, "", s.Problem)
+		n.conditions.Watch(fax.AlarmDirectory, "members", s.Skipped)
+		tasks.Go(func() {
+			if pause.For(ctx, syncing.firstDelay()) == nil {
+				s.Run(ctx)
+			}
+		})
+	}, "DIRECTORY")
 	n.cluster.HandleOwn(MethodTestSignOn, func(ctx context.Context, body []byte) ([]byte, error) {
 		var t SignOnTest
 		if err := json.Unmarshal(body, &t); err != nil {
 			return nil, fax.Errorf(fax.Invalid, "malformed sign-on test request")
 		}
-		return json.Marshal(s.Diagnose(ctx, naming.Composed(t.Login), t.Password))
+		return json.Marshal(n.signOn.Load().Diagnose(ctx, naming.Composed(t.Login), t.Password))
 	})
-	n.conditions.Watch(fax.AlarmDirectory, "", s.Problem)
-	n.conditions.Watch(fax.AlarmDirectory, "members", s.Skipped)
-	n.background(s.Run)
-	return s
+	return &n.signOn
+}
+
+// currentSignOn implements desk.Directory with the settings in force.
+type currentSignOn struct{ atomic.Pointer[signon.Service] }
+
+func (s *currentSignOn) Verify(ctx context.Context, login, password string) (ledger.PutExternalAccount, error) {
+	return s.Load().Verify(ctx, login, password)
+}
+
+func (s *currentSignOn) Identify(ctx context.Context, login string) (fax.External, error) {
+	return s.Load().Identify(ctx, login)
+}
+
+func (s *currentSignOn) Lookup(ctx context.Context, login string) (fax.External, error) {
+	return s.Load().Lookup(ctx, login)
 }

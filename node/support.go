@@ -42,12 +42,16 @@ func (n *Node) handleResetPassword(ctx context.Context, body []byte) ([]byte, er
 }
 
 func (n *Node) handleTestOIDC(ctx context.Context, _ []byte) ([]byte, error) {
+	return json.Marshal(n.diagnoseOIDC(ctx))
+}
+
+func (n *Node) diagnoseOIDC(ctx context.Context) SignOnDiagnosis {
 	steps, warnings, err := n.desk.DiagnoseOIDC(ctx)
 	d := SignOnDiagnosis{Steps: steps, Warnings: warnings}
 	if err != nil {
 		d.Failure = err.Error()
 	}
-	return json.Marshal(d)
+	return d
 }
 
 func (n *Node) handleSupport(ctx context.Context, _ []byte) ([]byte, error) {

@@ -11,9 +11,8 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/wire"
 	"github.com/faxmesh/faxmesh/cluster"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
-	"github.com/faxmesh/faxmesh/modem"
 	"github.com/faxmesh/faxmesh/node/internal/trunks"
-	"github.com/faxmesh/faxmesh/node/linekind"
+	"github.com/faxmesh/faxmesh/node/lines"
 	"github.com/faxmesh/faxmesh/node/queue"
 )
 
@@ -48,26 +47,29 @@ func surplusChannels(channels []Line) map[string]bool {
 	return surplus
 }
 
-func (n *Node) openTrunks(cfg Config, p *parts) {
-	byLine := make(map[string]linekind.Trunk)
-	for _, l := range cfg.Lines {
+// forLines converts channels for package lines.
+func forLines(channels []Line) []lines.Line {
+	list := make([]lines.Line, len(channels))
+	for i, l := range channels {
+		list[i] = lines.Line{Name: l.Name, Number: l.Number, Kind: l.Kind, Duty: l.Duty, Modem: l.Modem, Station: l.Station, OnTrunk: l.Trunk != nil}
+	}
+	return list
+}
+
+func (n *Node) superviseTrunks(p *parts) {
+	s := trunks.Start(trunks.Config{Node: n.Name(), Cluster: trunkCluster{n.cluster}, SetState: n.lines.SetTrunk, Log: n.log,
+		SetRefusal: n.history.SetRefusal, InService: func(line string) bool { return n.lines.InService(line) && n.mayAnswer() == nil && !p.Resting() }})
+	n.closers = append(n.closers, closeFunc(s.Close))
+	n.trunks.supervisor = s
+	for _, l := range p.table.Load().lines {
 		if l.Trunk != nil {
-			byLine[l.Name] = l.Trunk
-		}
-		if t, ok := l.Trunk.(linekind.OverflowReporter); ok {
-			t.OnOverflow(func(ring modem.Ring) { n.lines.Overflow(l.Name, ring) })
+			n.trunks.supervise(l)
 		}
 	}
-	s := trunks.Start(trunks.Config{Node: n.Name(), Cluster: trunkCluster{n.cluster}, Trunks: byLine, SetState: n.lines.SetTrunk, Log: n.log,
-		SetRefusal: n.history.SetRefusal, InService: func(line string) bool { return n.lines.InService(line) && n.mayAnswer() == nil && !p.Resting() }})
 	n.cluster.Handle(trunks.Method, s.Handle)
 	n.cluster.Handle(trunks.MethodAccepted, s.HandleAccepted)
-	ctx, cancel := context.WithCancel(context.Background())
-	var done sync.WaitGroup
-	if len(p.surplus) > 0 {
-		done.Go(func() { n.publishSurplus(ctx, p) })
-	}
-	n.closers = append(n.closers, closeFunc(func() { cancel(); done.Wait(); s.Close() }))
+	n.background(n.trunks.run)
+	n.background(func(ctx context.Context) { n.publishSurplus(ctx, p) })
 }
 
 // publishSurplus waits until all members are upgraded, then makes the hidden SIP channels (see
@@ -76,14 +78,14 @@ func (n *Node) publishSurplus(ctx context.Context, p *parts) {
 	changed, stop := n.cluster.Changed()
 	defer stop()
 	warn := sync.OnceFunc(func() {
-		n.log.Warn("some SIP channels only answer calls until all nodes are upgraded", "channels", len(p.surplus))
+		n.log.Warn("some SIP channels only answer calls until all nodes are upgraded", "channels", len(p.table.Load().surplus))
 	})
 	for {
 		members, err := n.cluster.Ledger().Nodes()
 		known, all := membersMergeChannels(members, n.Name())
 		if err == nil && all {
 			break
-		} else if known {
+		} else if known && len(p.table.Load().surplus) > 0 {
 			warn()
 		}
 		select {
@@ -93,7 +95,9 @@ func (n *Node) publishSurplus(ctx context.Context, p *parts) {
 		}
 	}
 	p.showsSurplus.Store(true)
-	n.lines.Republish()
+	if len(p.table.Load().surplus) > 0 {
+		n.lines.Republish()
+	}
 }
 
 // membersMergeChannels reports whether all members run a release that lists a SIP trunk's

@@ -58,12 +58,13 @@ func (n *Node) openStatus() {
 	})
 }
 
-// faultWarnings returns the current faults of the live nodes, without waiting for the alarm delay.
-// It omits reportedKinds and the faults of the given alarms.
+// faultWarnings returns the current faults of the live nodes, without waiting for the alarm delay,
+// and the gaps in their settings. It omits reportedKinds and the faults of the given alarms.
 func (n *Node) faultWarnings(ctx context.Context, except []fax.Alarm) (warnings []string) {
 	survey := alarm.Survey{Faults: map[fax.AlarmSource]string{}}
 	var mu sync.Mutex
 	var calls sync.WaitGroup
+	calls.Go(func() { warnings = n.settingsGaps(ctx) })
 	for _, name := range append(slices.Clone(n.cluster.Presence().Others()), n.Name()) {
 		calls.Go(func() {
 			faults, _ := (&alarmMonitor{Node: n}).faultsOf(ctx, name) // the report lists silent nodes

@@ -55,7 +55,7 @@ func (n *Node) openWeb(cfg Config) error {
 		return []string{w.Advertise, strings.TrimPrefix(w.URL, "https://")}
 	}
 	c.Warnings = n.overviewWarnings
-	c.Printer, c.Country = n.printerURL(cfg.IPP), cfg.Place.Country
+	c.Printer, c.CurrentCountry = n.printerURL(cfg.IPP), func() string { return n.config().Place.Country }
 	c.SendDelay, c.ConvertsOffice = cfg.Web.SendDelay, n.drawer.ConvertsOffice
 	c.Health, c.Visitors = health{n}, cfg.Seating.Visitors != nil
 	browsers := openPoller(n, methodBrowsers, browsersPollInterval, n.failoverAddr)

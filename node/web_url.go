@@ -9,8 +9,8 @@ import (
 
 // webURLs returns a function that gives the web client's URL for a client at the address peer;
 // see fax.Session.Web.
-func (n *Node) webURLs(cfg Config) func(peer netip.Addr) string {
-	return func(peer netip.Addr) string { return n.webURL(cfg.Mail, peer) }
+func (n *Node) webURLs() func(peer netip.Addr) string {
+	return func(peer netip.Addr) string { return n.webURL(n.config().Mail, peer) }
 }
 
 // webURL is webURLFor with the settings in force. The zero peer stands for any other machine.

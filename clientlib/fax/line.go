@@ -40,11 +40,12 @@ func (l *LineState) InCall() bool {
 const (
 	FaultDrained  = "drained by an administrator; return it to service with faxmeshd resume"
 	FaultStopping = "drained because its node is stopping"
+	FaultRetired  = "drained until its calls have ended, because its settings have changed"
 )
 
 // Drained reports whether the line is down on purpose rather than because of a fault.
 func (l *LineState) Drained() bool {
-	return l.State == "down" && (l.Fault == FaultDrained || l.Fault == FaultStopping)
+	return l.State == "down" && (l.Fault == FaultDrained || l.Fault == FaultStopping || l.Fault == FaultRetired)
 }
 
 // LineCondition is the health of a line and its modem.

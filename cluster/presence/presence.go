@@ -139,6 +139,12 @@ func (t *Table) PutLine(l fax.LineState) ([]byte, error) {
 	return t.put(key{kindLine, l.Name}, item{line: l})
 }
 
+// DropLine removes one of this node's lines and its condition. It returns the changes to
+// broadcast, each of which may be nil.
+func (t *Table) DropLine(name string) (line, condition []byte) {
+	return t.drop(key{kindLine, name}), t.drop(key{kindCondition, name})
+}
+
 // PutLoad sets this node's disk usage and returns the change to broadcast.
 func (t *Table) PutLoad(l Load) ([]byte, error) {
 	return t.put(key{kindLoad, ""}, item{load: l})

@@ -32,7 +32,7 @@ func openLines(ctx context.Context, kinds linekind.Table, configured []settings.
 	for i, l := range configured {
 		kind, channels := kinds.Of(l), 1
 		if kind.OpenTrunk != nil {
-			continue // see openTrunks
+			continue // see trunkConfig
 		}
 		if kind.Channels != nil {
 			channels = kind.Channels(l)
@@ -110,9 +110,6 @@ func (p *channel) Advise(fault error) string {
 func retryPolicy(lines []node.Line) queue.Policy {
 	slowest := math.Inf(1)
 	for _, l := range lines {
-		if l.Trunk != nil {
-			return queue.Policy{Minute: time.Minute}
-		}
 		slowest = min(slowest, l.Modem.(*channel).speedup())
 	}
 	if len(lines) == 0 {

@@ -24,8 +24,10 @@ func directoryConfig(dir string, values *settings.Values) (book *node.Directory,
 		source, err := directory.Parse(address)
 		if err == nil && d.Authority != "" {
 			err = source.Trust(settingsRelative(dir, d.Authority))
+		} else if err == nil {
+			source.Roots, err = readAuthority(dir, values, "DIRECTORY")
 		}
-		if err == nil && d.Password != "" {
+		if source.Password, _ = values.Secret("DIRECTORY", "PASSWORD"); err == nil && d.Password != "" {
 			source.Password, err = terminal.PasswordFile(settingsRelative(dir, d.Password))
 		}
 		if err != nil {

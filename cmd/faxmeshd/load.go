@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"crypto/sha256"
 	"crypto/tls"
 	"errors"
 	"fmt"
@@ -9,15 +10,16 @@ import (
 	"os"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib/settings"
+	"github.com/faxmesh/faxmesh/cmd/terminal"
 	"github.com/faxmesh/faxmesh/node"
 )
 
 // nodeConfig builds the configuration of the node in dir, and reads the files that its settings
 // name. Every command that starts or checks a node calls it. It opens no port and no line; see
-// openConfiguredLines. A gateway or trunk with an unreadable file is left out and listed in cfg.Off,
-// so that a lost password does not stop all faxing.
+// openModems.
 func nodeConfig(dir string, values *settings.Values, log *slog.Logger) (cfg node.Config, err error) {
 	server := values.Server()
 	cfg = node.Config{
@@ -25,51 +27,109 @@ func nodeConfig(dir string, values *settings.Values, log *slog.Logger) (cfg node
 		ClientListen: server.Client.Bind,
 		DrainLimit:   server.DrainLimit,
 		Station:      defaultStationID(server.Name),
-		Place:        place(server.Telephone),
 		Seating:      sessionPolicy(server.Sessions),
 		Documents:    documentConfig(server.Documents),
-		Reading:      readingConfig(values.Reading()),
-		Receipts:     receiptConfig(server.Header),
-		Inside:       !server.Telephone.CallOwn,
 		Printing:     server.Printing,
 		OutFolders:   outFolders(values),
 		InFolders:    values.InFolders(),
 		IPP:          values.IPP(),
 		ShippedDir:   shippedFolder(dir),
-		Backups:      backupConfig(dir, values),
-		Off:          unreadableFiles(dir, values),
 	}
-	if err := cfg.Off["COVER"]; err != nil { // the built-in page might lack a required notice
+	if err := unreadableFiles(dir, values)["COVER"]; err != nil { // the built-in page might lack a required notice
 		return cfg, err
 	}
 	if cfg.Covers, err = openCovers(dir, server.Cover); err != nil {
 		return cfg, fmt.Errorf("[COVER] %w", err)
 	}
-	cfg.Covers = cfg.Covers.InLanguage(server.Header.Language)
-	var errs []error
-	load := func(section string, read func() error) {
-		if cfg.Off[section] == nil {
-			errs = append(errs, read())
-		}
-	}
-	// A node without mail must still recognize the gateway's addresses, to prevent loops.
-	cfg.Mail.Domain, cfg.Mail.Mailbox = values.Mail().Domain, values.Mail().Mailbox
-	load("HEADER", func() (err error) { cfg.Header, err = headerConfig(server.Header, cfg.Covers); return err })
 	cfg.Web = webConfig(dir, values)
-	load("MAIL", func() (err error) { cfg.Mail, err = mailConfig(dir, values.Mail()); return err })
-	load("DIRECTORY", func() (err error) { cfg.Directory, cfg.SignOn, err = directoryConfig(dir, values); return err })
-	load("OIDC", func() (err error) { cfg.OIDC, err = oidcConfig(dir, values.OIDC()); return err })
+	err = loadServices(&cfg, dir, values)
+	return cfg, err
+}
+
+// loadServices updates the parts of cfg that can change while the node runs. A section that cannot
+// be loaded stays as it is and is listed in cfg.Off, so that a lost password does not stop all
+// faxing. The error covers only mistakes in sections that take nothing from the cluster.
+func loadServices(cfg *node.Config, dir string, values *settings.Values) (mistakes error) {
+	server, all, before := values.Server(), values.All(), *cfg
+	cfg.Place, cfg.Inside, cfg.Receipts = place(server.Telephone), !server.Telephone.CallOwn, receiptConfig(server.Header)
+	cfg.Reading, cfg.Backups, cfg.LocalSettings = readingConfig(values.Reading()), backupConfig(dir, values), values.Local()
+	cfg.Covers = cfg.Covers.InLanguage(server.Header.Language)
+	cfg.Off, cfg.Digests, cfg.Trunks = unreadableFiles(dir, values), digests(dir, values), nil
+	delete(cfg.Off, "COVER") // read only at the start
+	usable := func(section string, err error) bool {
+		if err != nil && cfg.Off[section] == nil {
+			cfg.Off[section] = err
+			if !slices.ContainsFunc(all, func(s settings.Setting) bool { return s.Section == section && s.Stored }) {
+				mistakes = errors.Join(mistakes, err)
+			}
+		}
+		if cfg.Off[section] != nil {
+			cfg.Digests[section] = before.Digests[section]
+		}
+		return cfg.Off[section] == nil
+	}
+	if header, err := headerConfig(server.Header, cfg.Covers); usable("HEADER", err) {
+		cfg.Header = header
+	}
+	if mail, err := mailConfig(dir, values); usable("MAIL", err) {
+		cfg.Mail = mail
+	} else if before.Digests["MAIL"] == "" { // a node without mail must still recognize the gateway's addresses, to prevent loops
+		cfg.Mail.Domain, cfg.Mail.Mailbox = values.Mail().Domain, values.Mail().Mailbox
+	}
+	if err := checkKeyPair("MAIL", cfg.Mail.Certificate, cfg.Mail.Key); err != nil && cfg.Mail.Listen != "" && cfg.Off["MAIL"] == nil {
+		cfg.Mail.Listen, cfg.Off["MAIL PORT"] = "", err
+	}
+	if book, signOn, err := directoryConfig(dir, values); usable("DIRECTORY", err) {
+		cfg.Directory, cfg.SignOn = book, signOn
+	}
+	if oidc, err := oidcConfig(dir, values); usable("OIDC", err) {
+		cfg.OIDC = oidc
+	}
 	for _, l := range server.Lines {
-		if check := kinds.Of(l).CheckFiles; check != nil {
-			load(sectionOf(l), func() error { return check(l, trunkOpening(dir, log)) })
+		if kinds.Of(l).OpenTrunk == nil {
+			delete(cfg.Digests, sectionOf(l))
+		} else if trunk, err := trunkConfig(dir, l, cfg.Cluster.Logger); usable(sectionOf(l), err) {
+			cfg.Trunks = append(cfg.Trunks, trunk)
+		} else if i := slices.IndexFunc(before.Trunks, func(t node.TrunkConfig) bool { return t.Name == l.Name }); i >= 0 {
+			cfg.Trunks = append(cfg.Trunks, before.Trunks[i])
 		}
 	}
-	if cfg.Mail.Listen != "" {
-		if err := checkKeyPair("MAIL", cfg.Mail.Certificate, cfg.Mail.Key); err != nil {
-			cfg.Mail.Listen, cfg.Off["MAIL PORT"] = "", err
+	return mistakes
+}
+
+// digests returns node.Config.Digests: a hash of each section's values and of the files that they
+// name. It omits the values that take effect without restarting a component.
+func digests(dir string, values *settings.Values) map[string]string {
+	contents := map[string][]byte{}
+	for _, s := range values.All() {
+		if slices.Contains(reloadableSections, s.Section) || strings.HasPrefix(s.Section, "LINE") && !slices.Contains(reloadableKeys["LINE"], s.Key) {
+			contents[s.Section] = fmt.Appendf(contents[s.Section], "%s=%q\n", s.Key, values.Text(s.Section, s.Key)) // s.Value withholds secrets
 		}
 	}
-	return cfg, errors.Join(errs...)
+	for _, f := range values.Files() {
+		if contents[f.Section] != nil && f.Key != "OAUTHREFRESHFILE" && f.Section != "BACKUP" {
+			data, _ := os.ReadFile(settingsRelative(dir, f.Name)) // unreadableFiles reports the error
+			contents[f.Section] = fmt.Appendf(contents[f.Section], "%q\n", data)
+		}
+	}
+	sums := map[string]string{}
+	for section, content := range contents {
+		sums[section] = fmt.Sprintf("%x", sha256.Sum256(content))
+	}
+	return sums
+}
+
+// readSecret returns a secret that is given as a value or in a file.
+func readSecret(dir string, values *settings.Values, section, key string) (string, error) {
+	value, file := values.Secret(section, key)
+	if file == "" {
+		return value, nil
+	}
+	value, err := terminal.PasswordFile(settingsRelative(dir, file))
+	if err != nil {
+		return "", fmt.Errorf("[%s] %sFILE: %w", section, key, err)
+	}
+	return value, nil
 }
 
 // unreadableFiles returns, by section, an error for the files that cannot be opened. It omits
@@ -99,16 +159,12 @@ func checkKeyPair(section, certificate, key string) error {
 	return nil
 }
 
-// openConfiguredLines opens the lines and trunks that are not off, and adds them to cfg.
-func openConfiguredLines(ctx context.Context, cfg *node.Config, configured []settings.Line) error {
-	configured = slices.DeleteFunc(slices.Clone(configured), func(l settings.Line) bool { return cfg.Off[sectionOf(l)] != nil })
-	trunks, err := openTrunks(cfg.Cluster.Dir, configured, cfg.Cluster.Logger)
-	if err != nil {
-		return err
+// openModems opens the lines that are not trunks, and adds them to cfg.
+func openModems(ctx context.Context, cfg *node.Config, configured []settings.Line) {
+	cfg.Lines = openLines(ctx, kinds, configured, cfg.Cluster.Logger)
+	if cfg.Retry = retryPolicy(cfg.Lines); len(cfg.Trunks) > 0 {
+		cfg.Retry.Minute = time.Minute
 	}
-	cfg.Lines = append(openLines(ctx, kinds, configured, cfg.Cluster.Logger), trunks...)
-	cfg.Retry = retryPolicy(cfg.Lines)
-	return nil
 }
 
 func sectionOf(l settings.Line) string { return strings.ToUpper(l.Name) }

@@ -20,25 +20,25 @@ import (
 )
 
 // mailConfig returns the mail configuration of the node in dir, with the files that it names read.
-func mailConfig(dir string, m settings.Mail) (cfg node.Mail, err error) {
+func mailConfig(dir string, values *settings.Values) (cfg node.Mail, err error) {
+	m := values.Mail()
 	if m.OAuthRefresh != "" {
 		file := tokenFile(settingsRelative(dir, m.OAuthRefresh))
 		if m.OAuthRefresh, err = file.read(); err != nil {
 			return cfg, fmt.Errorf("[MAIL] OAUTHREFRESHFILE: %w", err)
 		}
 		cfg.RefreshStore = file
+	} else {
+		m.OAuthRefresh, _ = values.Secret("MAIL", "OAUTHREFRESH")
 	}
-	for key, name := range map[string]*string{"PASSWORDFILE": &m.SMTP.Password, "IMAPPASSWORDFILE": &m.IMAP.Password, "OAUTHSECRETFILE": &m.OAuthSecret} {
-		if *name == "" {
-			continue
-		}
-		if *name, err = terminal.PasswordFile(settingsRelative(dir, *name)); err != nil {
-			return cfg, fmt.Errorf("[MAIL] %s: %w", key, err)
+	for key, secret := range map[string]*string{"PASSWORD": &m.SMTP.Password, "IMAPPASSWORD": &m.IMAP.Password, "OAUTHSECRET": &m.OAuthSecret} {
+		if *secret, err = readSecret(dir, values, "MAIL", key); err != nil {
+			return cfg, err
 		}
 	}
 	m.Certificate, m.Key = settingsRelative(dir, m.Certificate), settingsRelative(dir, m.Key)
 	cfg.Mail = m
-	cfg.Roots, err = readAuthority(dir, "MAIL", m.Authority)
+	cfg.Roots, err = readAuthority(dir, values, "MAIL")
 	return cfg, err
 }
 
@@ -71,15 +71,15 @@ func (f tokenFile) Save(token string) {
 	}
 }
 
-// readAuthority returns the certificates in the file that a section's AUTHORITY key names, or nil if
-// the name is empty.
-func readAuthority(dir, section, name string) (*x509.CertPool, error) {
-	if name == "" {
+// readAuthority returns the certificates of a section's AUTHORITY or AUTHORITYPEM, or nil if it has neither.
+func readAuthority(dir string, values *settings.Values, section string) (_ *x509.CertPool, err error) {
+	name, pem := values.Text(section, "AUTHORITY"), []byte(values.Text(section, "AUTHORITYPEM"))
+	if name != "" {
+		if pem, err = os.ReadFile(settingsRelative(dir, name)); err != nil {
+			return nil, fmt.Errorf("[%s] AUTHORITY: %w", section, err)
+		}
+	} else if len(pem) == 0 {
 		return nil, nil
-	}
-	pem, err := os.ReadFile(settingsRelative(dir, name))
-	if err != nil {
-		return nil, fmt.Errorf("[%s] AUTHORITY: %w", section, err)
 	}
 	roots := x509.NewCertPool()
 	if !roots.AppendCertsFromPEM(pem) {
@@ -104,7 +104,7 @@ in to the IMAP mailbox, if one is set. The node need not be running.`,
 			if err != nil {
 				return err
 			}
-			cfg, err := mailConfig(dir, values.Mail())
+			cfg, err := mailConfig(dir, values)
 			if err != nil {
 				return err
 			}

@@ -5,8 +5,6 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
-
-	"github.com/faxmesh/faxmesh/clientlib/settings"
 )
 
 func TestRefreshTokenOutlastsRestart(t *testing.T) {
@@ -16,7 +14,7 @@ func TestRefreshTokenOutlastsRestart(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, next := range []string{strings.Repeat("long", 500), "short", "last"} {
-		cfg, err := mailConfig(t.TempDir(), settings.Mail{OAuthRefresh: path})
+		cfg, err := mailConfig(t.TempDir(), valuesOf(t, "MAIL.OAUTHREFRESHFILE="+path))
 		if err != nil || cfg.OAuthRefresh != want {
 			t.Fatalf("got %.20q, %v; want %.20q", cfg.OAuthRefresh, err, want)
 		}

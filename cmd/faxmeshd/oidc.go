@@ -1,24 +1,19 @@
 package main
 
 import (
-	"fmt"
-
 	"github.com/faxmesh/faxmesh/clientlib/settings"
-	"github.com/faxmesh/faxmesh/cmd/terminal"
 	"github.com/faxmesh/faxmesh/node/desk"
 )
 
 // oidcConfig returns the configuration of single sign-on, or nil if it is off.
-func oidcConfig(dir string, o settings.OIDC) (_ *desk.OIDC, err error) {
+func oidcConfig(dir string, values *settings.Values) (_ *desk.OIDC, err error) {
+	o := values.OIDC()
 	if o.Issuer == "" {
 		return nil, nil
 	}
 	cfg := &desk.OIDC{OIDC: o}
-	if o.SecretFile != "" {
-		if cfg.Secret, err = terminal.PasswordFile(settingsRelative(dir, o.SecretFile)); err != nil {
-			return nil, fmt.Errorf("[OIDC] SECRETFILE: %w", err)
-		}
+	if cfg.Secret, err = readSecret(dir, values, "OIDC", "SECRET"); err == nil {
+		cfg.Roots, err = readAuthority(dir, values, "OIDC")
 	}
-	cfg.Roots, err = readAuthority(dir, "OIDC", o.Authority)
 	return cfg, err
 }

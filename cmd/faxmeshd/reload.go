@@ -3,21 +3,13 @@ package main
 import (
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
-	"log/slog"
 	"slices"
 	"strings"
-	"sync"
-	"time"
 
 	"github.com/spf13/cobra"
 
-	"github.com/faxmesh/faxmesh/clientlib/fax"
-	"github.com/faxmesh/faxmesh/clientlib/policy"
 	"github.com/faxmesh/faxmesh/clientlib/settings"
-	"github.com/faxmesh/faxmesh/node"
-	"github.com/faxmesh/faxmesh/node/lines"
 )
 
 // Control RPCs for the settings of a running node.
@@ -26,11 +18,13 @@ const (
 	methodSettings = "settings" // returns a settingsReport
 )
 
-// reloadableKeys lists the keys, by section, that liveSettings.reload applies. All others need
-// a restart.
+// reloadableSections lists the sections that loadServices applies as a whole, as it does trunks.
+var reloadableSections = []string{"TELEPHONE", "HEADER", "MAIL", "DIRECTORY", "OIDC", "READING", "BACKUP"}
+
+// reloadableKeys lists the keys of other sections that a reload applies. The rest need a restart.
 var reloadableKeys = map[string][]string{
 	"NODE":     {"DRAINLIMIT"},
-	"WEB":      {"CERTIFICATE", "KEY", "TRUSTEDPROXIES"},
+	"WEB":      {"CERTIFICATE", "KEY", "TRUSTEDPROXIES", "URL", "ADVERTISE", "ACME", "ACMEDIRECTORY"},
 	"NETWORK":  {"ALLOWAUTOACCOUNTCREATION", "ACCOUNTINUSE"},
 	"SESSION":  {"IDLELIMIT", "LIFELIMIT"},
 	"VISITORS": {"MOST", "MOSTPERADDRESS", "MOSTPERMINUTE", "GRACE"},
@@ -58,11 +52,46 @@ func changesBetween(inForce, wanted []settings.Setting) (changes []settingChange
 		case slices.ContainsFunc(inForce, sameValue) && slices.ContainsFunc(wanted, sameValue):
 			continue
 		}
+		if slices.Contains(reloadableSections, s.Section) || isTrunk(s.Section, inForce, wanted) {
+			c.Restart = false
+		}
 		if !slices.Contains(changes, c) {
 			changes = append(changes, c)
 		}
 	}
 	return changes
+}
+
+// isTrunk reports whether section is a line that is a modem in neither list.
+func isTrunk(section string, inForce, wanted []settings.Setting) bool {
+	modem := func(s settings.Setting) bool {
+		return s.Section == section && s.Key == "TYPE" && kinds.Of(settings.Line{Type: s.Value}).OpenTrunk == nil
+	}
+	return strings.HasPrefix(section, "LINE") && !slices.ContainsFunc(inForce, modem) && !slices.ContainsFunc(wanted, modem)
+}
+
+// afterReload returns the settings in force once wanted has been applied, except for the sections
+// in unusable and the changes that need a restart.
+func afterReload(inForce, wanted []settings.Setting, unusable map[string]error) (all []settings.Setting) {
+	changes := changesBetween(inForce, wanted)
+	held := func(s settings.Setting) bool {
+		return slices.ContainsFunc(changes, func(c settingChange) bool {
+			return c.Section == s.Section && (c.Key == "" || c.Key == s.Key) && (c.Restart || unusable[s.Section] != nil)
+		})
+	}
+	for _, s := range wanted {
+		if !held(s) {
+			all = append(all, s)
+		} else if i := slices.IndexFunc(inForce, sameKey(s)); i >= 0 {
+			all = append(all, inForce[i])
+		}
+	}
+	for _, s := range inForce {
+		if held(s) && !slices.ContainsFunc(wanted, sameKey(s)) {
+			all = append(all, s)
+		}
+	}
+	return all
 }
 
 func sameKey(s settings.Setting) func(settings.Setting) bool {
@@ -75,6 +104,8 @@ type reloadResult struct {
 	Restart []string `json:"needs_restart"`
 	// Overridden names the settings that have no effect, because the cluster's policy sets them.
 	Overridden []string `json:"overridden,omitempty"`
+	// Unusable gives the reason for each section that the node cannot apply yet.
+	Unusable []string `json:"unusable,omitempty"`
 }
 
 // settingsReport is the response to methodSettings.
@@ -84,149 +115,24 @@ type settingsReport struct {
 	Invalid string             `json:"invalid"` // why the settings file cannot be used, if so
 }
 
-// liveSettings holds the settings in force in a running node.
-type liveSettings struct {
-	app *app
-	dir string
-	log *slog.Logger
-
-	hours sync.Map // *settings.Line by name; read by the lines without waiting for a reload
-
-	mu      sync.Mutex
-	node    *node.Node // nil until it has started
-	inForce []settings.Setting
-}
-
-func (s *liveSettings) setHours(configured []settings.Line) {
-	for _, l := range configured {
-		s.hours.Store(l.Name, &l)
-	}
-}
-
-// followHours restricts each open line to its configured sending and answering hours. A later
-// reload of the settings updates those hours.
-func (s *liveSettings) followHours(opened []node.Line, configured []settings.Line) {
-	s.setHours(configured)
-	for i := range opened {
-		name, _, _ := strings.Cut(opened[i].Name, ".")
-		opened[i].Duty = s.duty(name)
-	}
-}
-
-func (s *liveSettings) duty(name string) lines.Duty {
-	current := func() *settings.Line { l, _ := s.hours.Load(name); return l.(*settings.Line) }
-	return lines.Duty{
-		Sends:   func(now time.Time) bool { return current().Sends(now) },
-		Answers: func(now time.Time) bool { return current().Answers(now) },
-	}
-}
-
-// attach registers the running node n and the settings that it started with, so that reloads
-// apply to it.
-func (s *liveSettings) attach(n *node.Node, started *settings.Values) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	s.node, s.inForce = n, started.All()
-	n.Cluster().HandleOwn(methodReload, func(context.Context, []byte) ([]byte, error) {
-		result, err := s.reload()
-		if err != nil {
-			return nil, fax.Errorf(fax.Invalid, "the node keeps its settings: %v", err)
-		}
-		return json.Marshal(result)
-	})
-	n.Cluster().HandleOwn(methodSettings, func(context.Context, []byte) ([]byte, error) { return json.Marshal(s.report()) })
-}
-
-// reload reads the settings and applies those in reloadableKeys. After an error nothing has
-// changed. It logs the outcome.
-func (s *liveSettings) reload() (result reloadResult, err error) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	values, err := s.app.readSettings(s.dir, nil)
-	if err == nil {
-		err = s.applyLocked(values)
-	}
-	if err != nil {
-		s.log.Error("settings not reloaded; the previous ones stay in force", "err", err)
-		return result, err
-	}
-	wanted, rules := values.All(), s.policyLocked()
-	result = reloadResult{Applied: []string{}, Restart: []string{}}
-	for _, c := range changesBetween(s.inForce, wanted) {
-		if c.Restart {
-			result.Restart = append(result.Restart, c.String())
-			continue
-		}
-		if rules.Lock(policy.KeyOf(c.Section, c.Key)) != "" {
-			result.Overridden = append(result.Overridden, c.String())
-		} else {
-			result.Applied = append(result.Applied, c.String())
-		}
-		changed := sameKey(settings.Setting{Section: c.Section, Key: c.Key})
-		if from, to := slices.IndexFunc(wanted, changed), slices.IndexFunc(s.inForce, changed); from >= 0 && to >= 0 {
-			s.inForce[to] = wanted[from]
-		}
-	}
-	s.log.Info("settings reloaded", "applied", strings.Join(result.Applied, ", "))
-	if len(result.Overridden) > 0 {
-		s.log.Warn("some changed settings have no effect, because the policy sets them", "settings", strings.Join(result.Overridden, ", "))
-	}
-	if len(result.Restart) > 0 {
-		s.log.Warn("some changed settings need a restart", "settings", strings.Join(result.Restart, ", "))
-	}
-	return result, nil
-}
-
-func (s *liveSettings) applyLocked(values *settings.Values) error {
-	server := values.Server()
-	if s.node == nil {
-		return errors.New("the node is still starting; reload again when it is ready")
-	}
-	if err := s.node.Reload(node.Reloadable{DrainLimit: server.DrainLimit, Web: webConfig(s.dir, values), Seating: new(sessionPolicy(server.Sessions))}); err != nil {
-		return err
-	}
-	s.setHours(server.Lines)
-	return nil
-}
-
-// policyLocked returns the cluster's policy for the node's site. The node must have started.
-func (s *liveSettings) policyLocked() policy.Rules {
-	stored, err := s.node.Cluster().Ledger().Policy()
-	if err != nil {
-		s.log.Warn("cannot read the policy, which may override the settings file", "err", err)
-	}
-	site := slices.IndexFunc(s.inForce, sameKey(settings.Setting{Section: "NODE", Key: "SITE"}))
-	return policy.AtSite(stored, s.inForce[site].Value)
-}
-
-func (s *liveSettings) report() settingsReport {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	r := settingsReport{InForce: s.policyLocked().OverrideLogin(s.inForce)}
-	if values, err := s.app.readSettings(s.dir, nil); err != nil {
-		r.Invalid = err.Error()
-	} else {
-		r.Pending = changesBetween(s.inForce, values.All())
-	}
-	return r
-}
-
 func (a *app) reloadCommand() *cobra.Command {
 	var dir string
 	var asJSON bool
 	cmd := &cobra.Command{
 		Use:   "reload",
 		Short: "Apply changed settings to the running node",
-		Long: `Make the running node read its settings file again, as SIGHUP does. No call or
-connection is interrupted. If the file has an error, nothing changes.
+		Long: `Make the running node read its settings file again, as SIGHUP does. No call is
+interrupted. If the file has an error, nothing changes. Settings that are stored
+in the cluster need no reload.
 
 These settings take effect without a restart:
+  [TELEPHONE], [HEADER], [MAIL], [DIRECTORY], [OIDC], [READING], [BACKUP]
   [NODE]      DRAINLIMIT
   [NETWORK]   ALLOWAUTOACCOUNTCREATION, ACCOUNTINUSE
   [SESSION]   IDLELIMIT, LIFELIMIT
   [VISITORS]  MOST, MOSTPERADDRESS, MOSTPERMINUTE, GRACE
-  [WEB]       CERTIFICATE, KEY, TRUSTEDPROXIES
-  [LINEn]     USE, SENDHOURS, ANSWERHOURS
+  [WEB]       CERTIFICATE, KEY, TRUSTEDPROXIES, URL, ADVERTISE, ACME, ACMEDIRECTORY
+  [LINEn]     USE, SENDHOURS, ANSWERHOURS; all keys of a SIP trunk, once it is idle
 
 The command lists any other changed settings as needing a restart.`,
 		Example: `  faxmeshd reload --data /var/lib/faxmesh`,
@@ -248,7 +154,10 @@ The command lists any other changed settings as needing a restart.`,
 			for _, name := range r.Overridden {
 				a.printLine("no effect, because the policy sets it: %s", name)
 			}
-			if len(r.Applied)+len(r.Restart)+len(r.Overridden) == 0 {
+			for _, reason := range r.Unusable {
+				a.printLine("not applied yet: %s", reason)
+			}
+			if len(r.Unusable)+len(r.Applied)+len(r.Restart)+len(r.Overridden) == 0 {
 				a.printLine("reloaded; no setting has changed")
 			}
 			return nil

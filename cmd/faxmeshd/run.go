@@ -108,10 +108,10 @@ func (a *app) run(ctx context.Context, r runFlags) (err error) {
 	} else if err != nil {
 		return err
 	}
-	if err := openConfiguredLines(ctx, &cfg, server.Lines); err != nil {
+	openModems(ctx, &cfg, server.Lines)
+	if err := live.prepare(&cfg, values); err != nil {
 		return err
 	}
-	live.followHours(cfg.Lines, server.Lines)
 	n, err := node.Open(ctx, cfg)
 	if err != nil && ctx.Err() != nil && errors.Is(err, ctx.Err()) {
 		log.Info("stopped during startup", "err", err)
@@ -130,7 +130,7 @@ func (a *app) run(ctx context.Context, r runFlags) (err error) {
 		log.Error("node failed and shutdown timed out; exiting", "err", n.Err())
 	}, os.Exit)
 	defer func() { err = errors.Join(err, n.Close()) }()
-	live.attach(n, values)
+	live.attach(n)
 	if err := finishFounding(ctx, r.dir, values.Setup(), n.Cluster()); err != nil && ctx.Err() == nil {
 		return fmt.Errorf("finish creating the cluster: %w", err)
 	}
@@ -146,6 +146,7 @@ func (a *app) run(ctx context.Context, r runFlags) (err error) {
 	if !known {
 		log.Warn("no other node is reachable; serving clients from this node's local state, which may be out of date", "after", catchUpTimeout)
 	}
+	_ = live.follow(n)                     // a new node has only now received the settings; the node logs and retries an error
 	go n.CheckSettings(ctx, live.findings) // not awaited: it may hang on a network share
 	return a.serve(ctx, n, r, log)
 }

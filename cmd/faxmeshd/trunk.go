@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib/settings"
+	"github.com/faxmesh/faxmesh/cluster/peer"
 	"github.com/faxmesh/faxmesh/cmd/terminal"
 	"github.com/faxmesh/faxmesh/modem"
 	"github.com/faxmesh/faxmesh/node"
@@ -26,26 +27,31 @@ func trunkOpening(dir string, log *slog.Logger) linekind.TrunkOpening {
 	return linekind.TrunkOpening{Settings: settingsFolder(dir), Log: log}
 }
 
-// openTrunks opens those of the configured lines that are trunks. It does not wait for their
-// servers.
-func openTrunks(dir string, configured []settings.Line, log *slog.Logger) (trunks []node.Line, err error) {
-	for _, l := range configured {
-		open := kinds.Of(l).OpenTrunk
-		if open == nil {
-			continue
-		}
-		o := trunkOpening(dir, log.With("line", l.Name))
-		o.State = filepath.Join(dir, trunkFolder)
-		t, err := open(l, o)
-		if err != nil {
-			for _, opened := range trunks {
-				err = errors.Join(err, opened.Trunk.Close())
-			}
-			return nil, err
-		}
-		trunks = append(trunks, node.Line{Name: l.Name, Number: l.Number, Kind: l.Type, Prefix: l.DialPrefix, Station: l.StationID, Trunk: t})
+// trunkConfig returns the configuration of a line that is a trunk, and checks the files that it names.
+func trunkConfig(dir string, l settings.Line, log *slog.Logger) (t node.TrunkConfig, err error) {
+	kind, o := kinds.Of(l), trunkOpening(dir, log.With("line", l.Name))
+	if o.State = filepath.Join(dir, trunkFolder); kind.CheckFiles != nil {
+		err = kind.CheckFiles(l, o)
 	}
-	return trunks, nil
+	t.Line = node.Line{Name: l.Name, Number: l.Number, Kind: l.Type, Prefix: l.DialPrefix, Station: l.StationID}
+	t.Open = func() (linekind.Trunk, error) { return kind.OpenTrunk(l, o) }
+	return t, err
+}
+
+// diagnoseTrunk checks a trunk from this process or, if the node in dir runs, asks the node.
+func (a *app) diagnoseTrunk(ctx context.Context, dir string, l settings.Line) (checks []linekind.Check, err error) {
+	unlock, err := lockLines(dir)
+	if err == nil {
+		defer unlock()
+		return kinds.Of(l).Diagnose(ctx, l, trunkOpening(dir, slog.New(slog.DiscardHandler))), ctx.Err()
+	}
+	if runningAddr(dir) == "" {
+		return nil, err
+	}
+	if _, err = a.settingsInForce(ctx, dir); err == nil { // warns of edits that await a reload
+		err = a.callNode(ctx, dir, node.MethodTestTrunk, peer.CallTime, l.Name, &checks)
+	}
+	return checks, err
 }
 
 // testTrunk prints the diagnosis of the named trunk, or of each trunk if name is "".
@@ -60,16 +66,11 @@ func (a *app) testTrunk(ctx context.Context, t lineTestFlags, name string) error
 	if len(configured) == 0 {
 		return terminal.Usagef("name two lines for a test call, or a SIP trunk that is configured in --data")
 	}
-	unlock, err := lockLines(t.dir)
-	if err != nil {
-		return err
-	}
-	defer unlock()
 	var failures []error
 	for _, l := range configured {
-		checks := kinds.Of(l).Diagnose(ctx, l, trunkOpening(t.dir, slog.New(slog.DiscardHandler)))
-		if ctx.Err() != nil {
-			return ctx.Err()
+		checks, err := a.diagnoseTrunk(ctx, t.dir, l)
+		if err != nil {
+			return err
 		}
 		failed := slices.IndexFunc(checks, func(c linekind.Check) bool { return !c.OK })
 		if err := a.printChecks(l.Name, checks, failed < 0, t.json); err != nil {

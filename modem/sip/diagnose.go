@@ -1,7 +1,9 @@
 package sip
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"net/netip"
 	"strings"
@@ -24,7 +26,49 @@ type Finding struct {
 // Diagnose checks a configuration against its server and stops at the first failure that makes
 // further checks pointless. It places no call. If cfg.Register is set and cfg.Standby is not, it
 // registers and then removes that registration.
-func Diagnose(ctx context.Context, cfg Config) (findings []Finding) {
+func Diagnose(ctx context.Context, cfg Config) []Finding {
+	t, err := open(cfg)
+	if err != nil {
+		return []Finding{{"settings", false, err.Error()}}
+	}
+	defer t.Close()
+	r := t.newRegistration()
+	findings := t.diagnose(ctx, r)
+	if r.granted > 0 {
+		r.remove(t.ctx)
+	}
+	return findings
+}
+
+// Diagnose is like the function Diagnose for a Trunk that is in use. Its calls continue, and its
+// registration is renewed rather than removed.
+func (t *Trunk) Diagnose(ctx context.Context) []Finding {
+	ctx, cancel := context.WithTimeoutCause(ctx, pingTimeout,
+		fmt.Errorf("the SIP server %s does not respond; check its address, the transport and the firewall", cmp.Or(t.cfg.Proxy, t.cfg.Server)))
+	defer cancel()
+	defer context.AfterFunc(t.closing, cancel)()
+	r := t.newRegistration()
+	findings := t.diagnose(ctx, r)
+	switch state := t.State(); {
+	case r.granted == 0:
+	case t.onStandby(): // the registration has moved to another node meanwhile
+		r.remove(t.ctx)
+	case state.Err != nil && !errors.Is(state.Err, ErrStarting): // end the monitor's backoff
+		t.mu.Lock()
+		defer t.mu.Unlock()
+		t.interrupt()
+	}
+	return findings
+}
+
+func (t *Trunk) onStandby() bool {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return t.standby
+}
+
+// diagnose runs the checks. If the trunk is to be registered, it renews r.
+func (t *Trunk) diagnose(ctx context.Context, r *registration) (findings []Finding) {
 	report := func(topic string, err error, format string, args ...any) bool {
 		f := Finding{topic, err == nil, fmt.Sprintf(format, args...)}
 		if err != nil {
@@ -33,11 +77,8 @@ func Diagnose(ctx context.Context, cfg Config) (findings []Finding) {
 		findings = append(findings, f)
 		return f.OK
 	}
-	t, err := open(cfg)
-	if !report("settings", err, "valid") {
-		return findings
-	}
-	defer t.Close()
+	cfg := &t.cfg
+	report("settings", nil, "valid")
 	session, err := t.ports.Open(true)
 	if report("media ports", err, "a port can be opened; only a call shows whether the firewall lets media pass") {
 		session.Close()
@@ -49,8 +90,7 @@ func Diagnose(ctx context.Context, cfg Config) (findings []Finding) {
 
 	var last *sipgo.Response // shows the address from which the server receives requests
 	var server hop
-	if cfg.Register && !cfg.Standby {
-		r := t.newRegistration()
+	if cfg.Register && !t.onStandby() {
 		last, err = r.renew(ctx)
 		if last == nil {
 			report("server", err, "")
@@ -58,9 +98,7 @@ func Diagnose(ctx context.Context, cfg Config) (findings []Finding) {
 		}
 		server = hop{r.dialog.Transport, r.dialog.Peer}
 		report("server", nil, "%v responds", server)
-		if report("registration", err, "%s is registered for %.0f seconds at a time", cfg.User, r.granted.Seconds()) {
-			defer r.remove(t.ctx)
-		}
+		report("registration", err, "%s is registered for %.0f seconds at a time", cfg.User, r.granted.Seconds())
 	} else if server, err = t.findServer(ctx); cfg.NoPing {
 		report("server", err, "not checked, because OPTIONS requests are turned off")
 	} else if !report("server", err, "%v responds; only a call shows whether it accepts this address or account", server) {

@@ -134,7 +134,7 @@ type Desk struct {
 	lastServers     atomic.Pointer[[]fax.Node] // see servers
 
 	islandCodes islandCodes
-	oidc        *relyingParty // nil without Config.OIDC
+	oidc        atomic.Pointer[relyingParty] // nil without single sign-on
 
 	uploads *uploads.Table
 	pages   *pages.Maker
@@ -153,7 +153,8 @@ func Open(cfg Config) (*Desk, error) {
 	if _, key := cfg.Keys.SessionKey(); len(key) < 16 {
 		return nil, fmt.Errorf("the session key has %d bytes; at least 16 are required", len(key))
 	}
-	d := &Desk{cfg: cfg, limits: newLogLimits(), oidc: newRelyingParty(cfg.OIDC), directoryLogins: newNameLocks(), guesses: guesses.New(cfg.Cluster, cfg.Log)}
+	d := &Desk{cfg: cfg, limits: newLogLimits(), directoryLogins: newNameLocks(), guesses: guesses.New(cfg.Cluster, cfg.Log)}
+	d.SetOIDC(cfg.OIDC)
 	d.office = access.New(access.Office{Node: cfg.Node, ClusterID: cfg.ClusterID, Certificate: cfg.Certificate, Ledger: cfg.Ledger, Cluster: cfg.Cluster,
 		Numbers: cfg.Numbers, Alone: d.alone, Waits: cfg.Waits, LineNumbers: cfg.LineNumbers, MakesFax: cfg.MakesFax, Log: cfg.Log,
 		Record: &segments.Reader{Ledger: cfg.Ledger, Documents: cfg.Blobs}})

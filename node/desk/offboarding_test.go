@@ -20,7 +20,7 @@ func TestProviderLeavers(t *testing.T) {
 		tokens := 0
 		signOn := func(who openid.Identity) {
 			t.Helper()
-			_, err := d.admitIdentity(ctx, who)
+			_, err := d.admitIdentity(ctx, d.cfg.OIDC, who)
 			wantSuccess(t, "a sign-on", err)
 			tokens++
 			w.must(ledger.PutAPIToken{Hash: fmt.Sprintf("%064x", tokens), Token: fax.APIToken{Account: who.Login, Name: fmt.Sprint("t", tokens), Scopes: fax.ScopeView}})
@@ -34,7 +34,7 @@ func TestProviderLeavers(t *testing.T) {
 		}
 		signOn(jo)
 		signOn(kim)
-		d.endRefusedAccess(ctx, jo)
+		d.endRefusedAccess(ctx, d.cfg.OIDC, jo)
 		expect("after a refusal", "jo", true, false)
 		expect("after another's refusal", "kim", false, true)
 
@@ -46,27 +46,27 @@ func TestProviderLeavers(t *testing.T) {
 		signOn(kim)
 
 		w.must(ledger.BlockAccount{Name: "kim", Blocked: true})
-		wantKind(t, "a blocked person's sign-on", errorOf(d.admitIdentity(ctx, kim)), fax.BadLogin)
+		wantKind(t, "a blocked person's sign-on", errorOf(d.admitIdentity(ctx, d.cfg.OIDC, kim)), fax.BadLogin)
 		expect("after a block", "kim", true, false)
 
 		w.must(ledger.PutExternalAccount{Person: fax.External{Source: fax.SourceDirectory, ID: "3", Login: "lee"}})
 		d.cfg.OIDC = &OIDC{OIDC: settings.OIDC{DirectoryAccounts: true}}
 		lee := openid.Identity{ID: "9", Login: "lee"}
 		signOn(lee)
-		d.endRefusedAccess(ctx, lee)
+		d.endRefusedAccess(ctx, d.cfg.OIDC, lee)
 		expect("a directory account after a refusal", "lee", false, false)
 
 		signOn(lee)
-		d.endRefusedAccess(ctx, openid.Identity{ID: lee.ID, Login: "l.ee@example.org"})
+		d.endRefusedAccess(ctx, d.cfg.OIDC, openid.Identity{ID: lee.ID, Login: "l.ee@example.org"})
 		expect("after a refusal under a name that needs the directory", "lee", false, false)
 		signOn(lee)
 		w.must(ledger.PutSetting{Setting: fax.ClusterSetting{Name: ledger.TOTPGroupsSetting, Value: "*"}})
-		d.endRefusedAccess(ctx, openid.Identity{ID: "10", Login: "lee"})
+		d.endRefusedAccess(ctx, d.cfg.OIDC, openid.Identity{ID: "10", Login: "lee"})
 		expect("after the refusal of a person with a second factor", "lee", false, false)
 
 		d.cfg.OIDC = &OIDC{}
 		w.must(ledger.NoteSignOn{ID: jo.ID, At: fax.At(time.Now().Add(time.Hour))})
-		d.endRefusedAccess(ctx, jo)
+		d.endRefusedAccess(ctx, d.cfg.OIDC, jo)
 		expect("after a sign-on at a node whose clock is ahead", "jo", true, false)
 	})
 }

@@ -47,6 +47,7 @@ const (
 type relyingParty struct {
 	*openid.Client
 	deviceStarts *budget.Budget
+	cfg          *OIDC
 }
 
 func newRelyingParty(o *OIDC) *relyingParty {
@@ -54,8 +55,11 @@ func newRelyingParty(o *OIDC) *relyingParty {
 		return nil
 	}
 	return &relyingParty{openid.New(openid.Config{Issuer: o.Issuer, ClientID: o.ClientID, Secret: o.Secret, Scopes: o.Scopes, Roots: o.Roots,
-		NameClaim: o.NameClaim, GroupsClaim: o.GroupsClaim, MailClaim: o.MailClaim, RequiredClaim: o.RequiredClaim, RequiredValue: o.RequiredValue}), budget.New(deviceBurst, deviceEvery)}
+		NameClaim: o.NameClaim, GroupsClaim: o.GroupsClaim, MailClaim: o.MailClaim, RequiredClaim: o.RequiredClaim, RequiredValue: o.RequiredValue}), budget.New(deviceBurst, deviceEvery), o}
 }
+
+// SetOIDC replaces Config.OIDC. Sessions stay valid.
+func (d *Desk) SetOIDC(o *OIDC) { d.oidc.Store(newRelyingParty(o)) }
 
 var (
 	errNoProvider   = fax.Errorf(fax.Unsupported, "single sign-on is not set up at this node; log in with a password")
@@ -65,10 +69,11 @@ var (
 // SignOnLabel reports whether this node offers single sign-on, and returns the configured text of
 // its button.
 func (d *Desk) SignOnLabel() (label string, offered bool) {
-	if d.oidc == nil {
+	rp := d.oidc.Load()
+	if rp == nil {
 		return "", false
 	}
-	return d.cfg.OIDC.Label, true
+	return rp.cfg.Label, true
 }
 
 // StartSignOn begins a browser's single sign-on. The browser must open authURL and keep ticket,
@@ -76,10 +81,11 @@ func (d *Desk) SignOnLabel() (label string, offered bool) {
 // to redirectURL with state in the query. If forceLogin is true, the provider must not reuse its
 // own session.
 func (d *Desk) StartSignOn(ctx context.Context, redirectURL string, forceLogin bool, remote netip.AddrPort) (authURL, state, ticket string, err error) {
-	if d.oidc == nil {
+	rp := d.oidc.Load()
+	if rp == nil {
 		return "", "", "", errNoProvider
 	}
-	authURL, flow, err := d.oidc.Start(ctx, redirectURL, forceLogin)
+	authURL, flow, err := rp.Start(ctx, redirectURL, forceLogin)
 	if err != nil {
 		return "", "", "", d.refuseSignOn(remote, err)
 	}
@@ -89,13 +95,14 @@ func (d *Desk) StartSignOn(ctx context.Context, redirectURL string, forceLogin b
 
 // StartDeviceSignOn begins the single sign-on of a client without a browser.
 func (d *Desk) StartDeviceSignOn(ctx context.Context, remote netip.AddrPort) (fax.DeviceSignOn, error) {
-	if d.oidc == nil {
+	rp := d.oidc.Load()
+	if rp == nil {
 		return fax.DeviceSignOn{}, errNoProvider
 	}
-	if _, ok := d.oidc.deviceStarts.Take(); !ok {
+	if _, ok := rp.deviceStarts.Take(); !ok {
 		return fax.DeviceSignOn{}, fax.Errorf(fax.Busy, "too many logins in progress; retry later")
 	}
-	s, deviceCode, err := d.oidc.StartDevice(ctx)
+	s, deviceCode, err := rp.StartDevice(ctx)
 	if err != nil {
 		return s, d.refuseSignOn(remote, err)
 	}
@@ -105,9 +112,13 @@ func (d *Desk) StartDeviceSignOn(ctx context.Context, remote netip.AddrPort) (fa
 }
 
 func (d *Desk) loginByProvider(ctx context.Context, l fax.Login) (fax.Session, error) {
-	who, err := d.redeemTicket(ctx, l)
+	rp := d.oidc.Load()
+	if rp == nil {
+		return fax.Session{}, errNoProvider
+	}
+	who, err := d.redeemTicket(ctx, rp, l)
 	if openid.IsDenied(err) {
-		d.endRefusedAccess(ctx, who)
+		d.endRefusedAccess(ctx, rp.cfg, who)
 	}
 	if err != nil {
 		return fax.Session{}, d.refuseSignOn(l.Remote, err)
@@ -121,7 +132,7 @@ func (d *Desk) loginByProvider(ctx context.Context, l fax.Login) (fax.Session, e
 		return fax.Session{}, err
 	}
 	g := d.newSession(l, ids.New(time.Now()))
-	if g.account, err = d.admitIdentity(ctx, who); err != nil {
+	if g.account, err = d.admitIdentity(ctx, rp.cfg, who); err != nil {
 		d.refusedWithin(d.limits.passwords, naming.Clip(fax.ShortLogin(who.Login), fax.MaxName), l.Remote.String(), byOIDC+": account: "+err.Error())
 		return fax.Session{}, err
 	}
@@ -133,23 +144,20 @@ func (d *Desk) loginByProvider(ctx context.Context, l fax.Login) (fax.Session, e
 
 // redeemTicket completes the single sign-on that l.Ticket belongs to, and returns the user whom
 // the identity provider authenticated.
-func (d *Desk) redeemTicket(ctx context.Context, l fax.Login) (openid.Identity, error) {
-	if d.oidc == nil {
-		return openid.Identity{}, errNoProvider
-	}
+func (d *Desk) redeemTicket(ctx context.Context, rp *relyingParty, l fax.Login) (openid.Identity, error) {
 	if l.Response == "" {
 		var deviceCode string
 		if err := d.Unseal(deviceTicket, l.Ticket, &deviceCode); err != nil {
 			return openid.Identity{}, err
 		}
-		return d.oidc.PollDevice(ctx, deviceCode)
+		return rp.PollDevice(ctx, deviceCode)
 	}
 	var flow openid.Flow
 	if err := d.Unseal(browserTicket, l.Ticket, &flow); err != nil {
 		return openid.Identity{}, err
 	}
 	response, _ := url.ParseQuery(l.Response) // Finish rejects an incomplete response
-	return d.oidc.Finish(ctx, flow, response)
+	return rp.Finish(ctx, flow, response)
 }
 
 // refuseSignOn records a failed step of a sign-on and returns the error for the user, who is not
@@ -170,8 +178,8 @@ func (d *Desk) refuseSignOn(remote netip.AddrPort, err error) error {
 
 // accountOfIdentity returns the account of an authenticated person, after creating or updating it
 // if necessary.
-func (d *Desk) accountOfIdentity(ctx context.Context, who openid.Identity) (fax.Account, error) {
-	if d.cfg.OIDC.DirectoryAccounts {
+func (d *Desk) accountOfIdentity(ctx context.Context, o *OIDC, who openid.Identity) (fax.Account, error) {
+	if o.DirectoryAccounts {
 		return d.directoryAccountOf(ctx, who)
 	}
 	mapper, err := agreed.ReadMapper(d.office.Ledger)

@@ -20,8 +20,9 @@ const (
 // the cluster's failed sign-ons of the last day, each with its step and cause. It needs no session:
 // call it only for a process that has proved access to the node's data directory.
 func (d *Desk) DiagnoseOIDC(ctx context.Context) (steps, warnings []string, err error) {
-	if d.oidc == nil {
-		return nil, nil, fax.Errorf(fax.Unsupported, "this node has no identity provider; set [OIDC] ISSUER and restart it")
+	rp := d.oidc.Load()
+	if rp == nil {
+		return nil, nil, fax.Errorf(fax.Unsupported, "this node has no identity provider; set [OIDC] ISSUER")
 	}
 	ctx, cancel := context.WithTimeout(ctx, diagnoseTimeout)
 	defer cancel()
@@ -35,6 +36,6 @@ func (d *Desk) DiagnoseOIDC(ctx context.Context) (steps, warnings []string, err 
 			failed = append(failed, fmt.Sprintf("%s: a sign-on at %s %s failed at the step %s", a.At.Time().Format(time.DateTime), a.Node, from, cause))
 		}
 	}
-	steps, warnings, err = d.oidc.Diagnose(ctx)
+	steps, warnings, err = rp.Diagnose(ctx)
 	return steps, append(warnings, failed...), err
 }

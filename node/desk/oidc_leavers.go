@@ -16,24 +16,24 @@ const maxExpiryDelay = 5 * time.Minute
 
 // admitIdentity returns the account of a person whom the provider has admitted, and records the
 // sign-on.
-func (d *Desk) admitIdentity(ctx context.Context, who openid.Identity) (fax.Account, error) {
-	if d.cfg.OIDC.DirectoryAccounts {
-		return d.admitToDirectoryAccount(ctx, who)
+func (d *Desk) admitIdentity(ctx context.Context, o *OIDC, who openid.Identity) (fax.Account, error) {
+	if o.DirectoryAccounts {
+		return d.admitToDirectoryAccount(ctx, o, who)
 	}
 	// For an existing account the sign-on is recorded first, or the account could expire again as
 	// soon as it is enabled.
 	if d.noteSignOn(ctx, who) {
-		return d.accountOfIdentity(ctx, who)
+		return d.accountOfIdentity(ctx, o, who)
 	}
-	a, err := d.accountOfIdentity(ctx, who)
+	a, err := d.accountOfIdentity(ctx, o, who)
 	d.noteSignOn(ctx, who)
 	return a, err
 }
 
 // admitToDirectoryAccount is admitIdentity for [OIDC] ACCOUNTS=directory. It records which account
 // the person opens, so that a later refusal finds it without the directory.
-func (d *Desk) admitToDirectoryAccount(ctx context.Context, who openid.Identity) (fax.Account, error) {
-	a, err := d.accountOfIdentity(ctx, who)
+func (d *Desk) admitToDirectoryAccount(ctx context.Context, o *OIDC, who openid.Identity) (fax.Account, error) {
+	a, err := d.accountOfIdentity(ctx, o, who)
 	if err != nil {
 		return a, err
 	}
@@ -62,8 +62,8 @@ func (d *Desk) proposeSignOn(ctx context.Context, who openid.Identity, directory
 }
 
 // refusedAccount returns the account of a refused person, or nil, and the time of its last sign-on.
-func (d *Desk) refusedAccount(ctx context.Context, who openid.Identity) (*fax.Account, fax.Millis, error) {
-	if !d.cfg.OIDC.DirectoryAccounts {
+func (d *Desk) refusedAccount(ctx context.Context, o *OIDC, who openid.Identity) (*fax.Account, fax.Millis, error) {
+	if !o.DirectoryAccounts {
 		return d.office.Ledger.OpenedBy(who.ID, fax.SourceOIDC)
 	}
 	if a, at, err := d.office.Ledger.OpenedBy(who.ID, fax.SourceDirectory); a != nil || err != nil {
@@ -75,10 +75,10 @@ func (d *Desk) refusedAccount(ctx context.Context, who openid.Identity) (*fax.Ac
 
 // endRefusedAccess ends the sessions and API tokens of a person who has proved an identity, but
 // lacks the claim that [OIDC] REQUIRE names.
-func (d *Desk) endRefusedAccess(ctx context.Context, who openid.Identity) {
+func (d *Desk) endRefusedAccess(ctx context.Context, o *OIDC, who openid.Identity) {
 	ctx = context.WithoutCancel(ctx)     // the person must not be able to abort this
 	_, _ = d.office.Freshen(ctx, byOIDC) // fails only if ctx is done
-	a, signedOn, err := d.refusedAccount(ctx, who)
+	a, signedOn, err := d.refusedAccount(ctx, o, who)
 	if a != nil && !a.External.Disabled {
 		err = d.endAccess(ctx, *a, max(now(), signedOn)) // the sign-on may be dated by a clock that is ahead
 	}

@@ -29,7 +29,7 @@ func TestProviderAccounts(t *testing.T) {
 			{"the name of a local account", "3", "Admin@example.org", "", ""},
 			{"no name", "4", "@example.org", "", ""},
 		} {
-			a, err := d.accountOfIdentity(t.Context(), openid.Identity{ID: c.id, Login: c.login, Groups: []string{c.group}})
+			a, err := d.accountOfIdentity(t.Context(), d.cfg.OIDC, openid.Identity{ID: c.id, Login: c.login, Groups: []string{c.group}})
 			if a.Name != c.want || (err != nil) != (c.want == "") || a.Rights.Has(fax.MayAdminister) != (c.group != "") || a.TOTPRequired {
 				t.Errorf("%s: %+v, %v", c.what, a, err)
 			}
@@ -49,7 +49,7 @@ func TestProviderOpensDirectoryAccounts(t *testing.T) {
 		}
 		expect := func(login, want string) {
 			t.Helper()
-			if a, err := d.accountOfIdentity(t.Context(), openid.Identity{ID: "9", Login: login}); a.Name != want || (err != nil) != (want == "") {
+			if a, err := d.accountOfIdentity(t.Context(), d.cfg.OIDC, openid.Identity{ID: "9", Login: login}); a.Name != want || (err != nil) != (want == "") {
 				t.Errorf("%s signs on as %q, %v; want %q", login, a.Name, err, want)
 			}
 		}

@@ -218,6 +218,11 @@ func (d *Dispatch) attempt(ctx context.Context, c *call) (end ledger.Finish, our
 		d.writeEnd(c, f)
 		return f, true
 	}
+	if current, err := d.cfg.Number(c.job.Last.Line, &c.job); err != nil || current != number {
+		f, _ := fail("The dialling settings of node "+c.node+" changed before it dialled.", err)
+		d.writeEnd(c, f)
+		return f, true
+	}
 	rep, cause := d.dial(ctx, c, number, doc)
 	f := c.check.ended(rep, c.ending(rep, cause, d.policy(), fax.At(time.Now())))
 	d.writeEnd(c, f)

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io"
 	"log/slog"
+	"sync/atomic"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/node/cover"
@@ -32,17 +33,24 @@ type Config struct {
 // Drawer renders documents and cover pages.
 type Drawer struct {
 	opener   *source.Opener
-	covers   *cover.Press
+	covers   atomic.Pointer[cover.Press]
 	workers  *pdf.Workers
-	warnings []string
+	warnings atomic.Pointer[[]string]
 }
 
 // Open returns a Drawer, which converts documents to fax pages. It starts worker processes on
 // demand.
 func Open(cfg Config) *Drawer {
 	workers := pdf.NewWorkers(pdf.Config{Cache: cfg.Cache, Limit: cfg.Workers, Fonts: cfg.Covers.FontFiles(), Log: cfg.Log})
-	return &Drawer{opener: &source.Opener{PDF: workers, Programs: cfg.Programs, Scratch: cfg.Scratch}, covers: cfg.Covers, workers: workers,
-		warnings: fitNotes(cfg.Warnings)}
+	d := &Drawer{opener: &source.Opener{PDF: workers, Programs: cfg.Programs, Scratch: cfg.Scratch}, workers: workers}
+	d.Reload(cfg.Covers, cfg.Warnings)
+	return d
+}
+
+// Reload replaces Config.Covers, whose fonts must stay the same, and Config.Warnings.
+func (d *Drawer) Reload(covers *cover.Press, warnings []string) {
+	d.covers.Store(covers)
+	d.warnings.Store(new(fitNotes(warnings)))
 }
 
 // Close stops the worker processes.
@@ -67,7 +75,7 @@ func (d *Drawer) Draw(ctx context.Context, originals []pages.Original, l fax.Lay
 	if err != nil {
 		return pages.Drawn{}, err
 	}
-	opt.Opener, opt.Fonts, opt.Progress = d.opener, d.covers.Fonts(), progress
+	opt.Opener, opt.Fonts, opt.Progress = d.opener, d.covers.Load().Fonts(), progress
 	var sources []imaging.Source
 	for _, o := range originals {
 		sources = append(sources, imaging.Source{Content: o.Content, Size: o.Size, Name: o.Name, Password: o.Password})
@@ -108,7 +116,7 @@ func documentFault(err error) error {
 // total page count. If o.CoverOnly is set, doc is ignored.
 func (d *Drawer) Cover(ctx context.Context, doc io.ReaderAt, size int64, o fax.Order, date fax.Millis, out io.Writer) (pages int, err error) {
 	facts := cover.Facts{ID: o.ID, Number: fax.RedactNumber(o.Number), At: date.Time()}
-	press, err := d.covers.With(o.CoverPage, o.Cover.Language)
+	press, err := d.covers.Load().With(o.CoverPage, o.Cover.Language)
 	if err != nil {
 		return 0, err
 	}

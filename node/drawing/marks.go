@@ -28,7 +28,7 @@ func (d *Drawer) Mark(ctx context.Context, in *tiff.File, m pages.Marking, out i
 	if err != nil {
 		return c, err
 	}
-	s := sheet{fonts: d.covers.Fonts()}
+	s := sheet{fonts: d.covers.Load().Fonts()}
 	if m.Signature != nil {
 		if s.signature, err = png.Decode(bytes.NewReader(m.Signature)); err != nil {
 			return c, fmt.Errorf("cannot read the signature: %w", err)

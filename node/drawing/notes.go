@@ -43,4 +43,4 @@ func fitNotes(notes []string) (fitted []string) {
 }
 
 // Warnings returns the node-wide warnings shown to every user who submits a fax here.
-func (d *Drawer) Warnings() []string { return d.warnings }
+func (d *Drawer) Warnings() []string { return *d.warnings.Load() }

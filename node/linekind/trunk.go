@@ -1,6 +1,7 @@
 package linekind
 
 import (
+	"context"
 	"errors"
 	"log/slog"
 	"time"
@@ -36,6 +37,11 @@ type Trunk interface {
 // OverflowReporter is a Trunk that reports the calls that find no idle channel.
 type OverflowReporter interface {
 	OnOverflow(fn func(modem.Ring))
+}
+
+// Diagnoser is a Trunk that can be checked against its server without disturbing its calls.
+type Diagnoser interface {
+	Diagnose(ctx context.Context) []Check
 }
 
 // ErrConnecting is returned by Trunk.Err while the first response of the server is pending.

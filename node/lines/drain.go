@@ -57,14 +57,14 @@ func (s *Lines) Drain(limit time.Duration, names ...string) error {
 func (s *Lines) Resume(names ...string) error { return s.setDrained(false, 0, names) }
 
 func (s *Lines) setDrained(drained bool, limit time.Duration, names []string) error {
+	s.changing.Lock()
+	defer s.changing.Unlock()
 	chosen, err := s.choose(names)
 	if err != nil {
 		return err
 	}
-	s.draining.Lock()
-	defer s.draining.Unlock()
 	var stored []string
-	for name, l := range s.lines {
+	for name, l := range s.lines() {
 		l.mu.Lock()
 		if chosen[name] == nil && l.drained || chosen[name] != nil && drained {
 			stored = append(stored, name+"\n")
@@ -90,31 +90,31 @@ func (s *Lines) setDrained(drained bool, limit time.Duration, names []string) er
 // choose returns the selected lines, keyed by name. See Drain for how names selects them.
 func (s *Lines) choose(names []string) (map[string]*line, error) {
 	if len(names) == 0 {
-		return s.lines, nil
+		return s.lines(), nil
 	}
 	chosen := make(map[string]*line)
 	for _, name := range names {
 		found := false
-		for channel, l := range s.lines {
+		for channel, l := range s.lines() {
 			if fax.OnLine(strings.ToLower(name), strings.ToLower(channel)) {
 				chosen[channel], found = l, true
 			}
 		}
 		if !found {
-			return nil, fax.Errorf(fax.NotFound, "node %s has no line %q; its lines are: %s", s.cfg.Node, name, strings.Join(slices.Sorted(maps.Keys(s.lines)), ", "))
+			return nil, fax.Errorf(fax.NotFound, "node %s has no line %q; its lines are: %s", s.cfg.Node, name, strings.Join(slices.Sorted(maps.Keys(s.lines())), ", "))
 		}
 	}
 	return chosen, nil
 }
 
-// restoreDrained marks the lines that were drained when the node last ran.
-func (s *Lines) restoreDrained() error {
+// restoreDrained marks those of the new lines that were drained when they last ran.
+func (s *Lines) restoreDrained(fresh map[string]*line) error {
 	text, err := os.ReadFile(filepath.Join(s.cfg.Dir, drainedFile))
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return fmt.Errorf("cannot read the list of drained lines: %w", err)
 	}
 	for name := range strings.Lines(string(text)) {
-		if l := s.lines[strings.TrimSpace(name)]; l != nil {
+		if l := fresh[strings.TrimSpace(name)]; l != nil {
 			l.drained = true
 			l.log.Warn("the line is " + fax.FaultDrained)
 		}
@@ -122,9 +122,9 @@ func (s *Lines) restoreDrained() error {
 	return nil
 }
 
-// Drained reports whether the named line starts no new calls, because of Drain or Quiesce.
+// Drained reports whether the named line starts no new calls, because of Drain, Retire or Quiesce.
 func (s *Lines) Drained(name string) bool {
-	l := s.lines[name]
+	l := s.lines()[name]
 	return l != nil && l.drainFault() != ""
 }
 
@@ -132,8 +132,11 @@ func (s *Lines) Drained(name string) bool {
 // waits until their calls have ended and the received faxes are delivered, or until ctx is done,
 // and returns the number of calls still in progress.
 func (s *Lines) Quiesce(ctx context.Context) (unfinished int) {
+	s.changing.Lock()
+	s.quiesced = true
+	s.changing.Unlock()
 	var calls []*activeCall
-	for _, l := range s.lines {
+	for _, l := range s.lines() {
 		l.mu.Lock()
 		if l.stopping = true; l.active != nil {
 			calls = append(calls, l.active)
@@ -172,6 +175,8 @@ func (l *line) drainFault() string {
 		return fax.FaultDrained
 	case l.stopping:
 		return fax.FaultStopping
+	case l.retired:
+		return fax.FaultRetired
 	}
 	return ""
 }
@@ -181,7 +186,7 @@ func (l *line) drainFault() string {
 func (l *line) beginCall(ctx context.Context) (_ context.Context, end func(), ok bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if l.drained || l.stopping {
+	if l.drained || l.stopping || l.retired {
 		return nil, nil, false
 	}
 	ctx, cancel := context.WithCancel(ctx)

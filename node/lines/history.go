@@ -48,7 +48,11 @@ func (l *line) reportUnanswered(ring modem.Ring, reason error) {
 
 // Overflow reports a call that the named trunk has refused because no channel was idle.
 func (s *Lines) Overflow(name string, ring modem.Ring) {
-	l, reason := s.trunks[name].channels[0], errAllBusy
+	channels := s.channels(name)
+	if channels == nil {
+		return
+	}
+	l, reason := channels[0], errAllBusy
 	if !s.InService(name) {
 		if reason = errNoSpace; l.drainFault() != "" {
 			reason = errNotServing

@@ -23,8 +23,10 @@ type line struct {
 	dial  chan dialRequest
 	take  chan struct{} // requests to answer without a ring
 	wake  chan struct{} // signalled when drained, stopping or trunk changes
+	stop  func()        // ends run, and waits for it
 
 	publishing sync.Mutex // keeps an older state from being published after a newer one
+	removed    bool       // set by Remove; guarded by publishing
 
 	mu    sync.Mutex
 	state string
@@ -35,6 +37,7 @@ type line struct {
 	active   *activeCall // nil between calls
 	drained  bool        // set by Drain
 	stopping bool        // set by Quiesce
+	retired  bool        // set by Retire
 	noSpace  bool        // pages cannot be stored
 	trunk    TrunkState
 
@@ -288,7 +291,9 @@ func (l *line) setFault(fault string) {
 func (l *line) publish() {
 	l.publishing.Lock()
 	defer l.publishing.Unlock()
-	l.owner.cfg.Publish(l.snapshot())
+	if !l.removed {
+		l.owner.cfg.Publish(l.snapshot())
+	}
 }
 
 func (l *line) snapshot() fax.LineState {
@@ -306,7 +311,7 @@ func (l *line) snapshot() fax.LineState {
 // Take makes the named line answer without a ring, for a user who has picked up a telephone
 // on the same line and hears a fax machine. It returns when the modem is about to answer.
 func (s *Lines) Take(ctx context.Context, name string) error {
-	l := s.lines[name]
+	l := s.lines()[name]
 	if l == nil {
 		return fax.Errorf(fax.NotFound, "this node has no line %q", name)
 	}

@@ -15,6 +15,7 @@ import (
 	"log/slog"
 	"path/filepath"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib/calls"
@@ -107,21 +108,20 @@ type Lines struct {
 	spool       *spool
 	transcripts *transcripts
 	stats       *callStats
-	lines       map[string]*line
-	trunks      map[string]*trunk // lines with channels, by the name without a channel number
+	set         atomic.Pointer[lineSet]
+	running     context.Context // ends with Close
 	cancel      context.CancelFunc
 	done        sync.WaitGroup
 	wake        chan struct{} // signalled when the spool has a fax to deliver
 	alarms      chan Alarm
-	draining    sync.Mutex // serializes changes to drainedFile
+
+	changing sync.Mutex // serializes changes to set and drainedFile
+	quiesced bool
 }
 
 // Open takes ownership of the modems in cfg and starts answering calls. Faxes left by a
 // crash are delivered first.
 func Open(cfg Config) (*Lines, error) {
-	if err := checkCount(cfg.Lines); err != nil {
-		return nil, err
-	}
 	if cfg.Seal == nil {
 		cfg.Seal = plaintext{}
 	}
@@ -133,15 +133,13 @@ func Open(cfg Config) (*Lines, error) {
 	if err != nil {
 		return nil, fmt.Errorf("cannot open the directory of call logs: %w", err)
 	}
-	past.extra = Kept(len(cfg.Lines)) - MaxTranscripts
-	spool.reserve.AtLeast(int64(len(cfg.Lines)) * reservePerChannel)
 	fares, err := openCallStats(past.dir)
 	if err != nil {
 		cfg.Log.Warn("cannot read the lines' call statistics; counting restarts from zero", "err", err)
 	}
 	ctx, cancel := context.WithCancel(context.Background())
 	s := &Lines{cfg: cfg, spool: spool, transcripts: past, stats: fares, cancel: cancel,
-		lines: make(map[string]*line), trunks: make(map[string]*trunk), wake: make(chan struct{}, 1), alarms: make(chan Alarm, maxAlarms)}
+		running: ctx, wake: make(chan struct{}, 1), alarms: make(chan Alarm, maxAlarms)}
 	if s.cfg.Alarm == nil {
 		s.cfg.Alarm = func(context.Context, Alarm) error { return nil }
 	}
@@ -151,21 +149,10 @@ func Open(cfg Config) (*Lines, error) {
 	if s.cfg.MayAnswerOn == nil {
 		s.cfg.MayAnswerOn = func(string) error { return nil }
 	}
-	for _, l := range cfg.Lines {
-		if s.lines[l.Name] != nil {
-			cancel()
-			return nil, fmt.Errorf("two lines have the name %q; give each its own name", l.Name)
-		}
-		s.lines[l.Name] = &line{Line: l, owner: s, dial: make(chan dialRequest), take: make(chan struct{}), wake: make(chan struct{}, 1),
-			log: cfg.Log.With("line", l.Name), state: Down, since: fax.At(time.Now())}
-		s.addChannel(s.lines[l.Name])
-	}
-	if err := s.restoreDrained(); err != nil {
+	s.set.Store(&lineSet{map[string]*line{}, map[string]*trunk{}})
+	if err := s.Add(cfg.Lines); err != nil {
 		cancel()
 		return nil, err
-	}
-	for _, l := range s.lines {
-		s.done.Go(func() { l.run(ctx) })
 	}
 	s.done.Go(func() { s.deliver(ctx) })
 	s.done.Go(func() { s.record(ctx) })
@@ -203,7 +190,7 @@ func (s *Lines) Undelivered() int { return s.spool.held() }
 // States returns the current state of each line.
 func (s *Lines) States() []fax.LineState {
 	var out []fax.LineState
-	for _, l := range s.lines {
+	for _, l := range s.lines() {
 		out = append(out, l.snapshot())
 	}
 	return out
@@ -213,7 +200,7 @@ func (s *Lines) States() []fax.LineState {
 // Patience, the status is status.Glare: a call came in first. Cancelling ctx or calling
 // Close ends the call with status.Aborted.
 func (s *Lines) Dial(ctx context.Context, name, job string, out modem.Outgoing) modem.Report {
-	l := s.lines[name]
+	l := s.lines()[name]
 	if l == nil {
 		return modem.Report{Status: status.ModemFailure, Err: fmt.Errorf("this node has no line %q", name)}
 	}

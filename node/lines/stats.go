@@ -146,7 +146,7 @@ func (s *Lines) expireStats(ctx context.Context) {
 	for {
 		select {
 		case now := <-ticks.C:
-			for _, l := range s.lines {
+			for _, l := range s.lines() {
 				name := l.statsKey()
 				reached, failed := s.stats.of(name, now)
 				if before, then := s.stats.of(name, now.Add(-time.Hour)); before != reached || then != failed {

@@ -124,3 +124,10 @@ func transcriptName(id string) (string, error) {
 	}
 	return id + ".txt", nil
 }
+
+// grow raises the number of stored call logs to size.
+func (t *transcripts) grow(size int) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.extra = max(t.extra, size-MaxTranscripts)
+}

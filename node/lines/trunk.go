@@ -27,9 +27,9 @@ type trunk struct {
 	downSince time.Time // zero unless an Alarm has reported the trunk as down
 }
 
-// addChannel adds l to its trunk, if it has one.
-func (s *Lines) addChannel(l *line) {
-	if !l.OnTrunk {
+// add adds l to the set, and to its trunk if it has one.
+func (s *lineSet) add(l *line) {
+	if s.lines[l.Name] = l; !l.OnTrunk {
 		return
 	}
 	name, _ := fax.SplitChannel(l.Name)
@@ -52,7 +52,7 @@ func (l *line) statsKey() string {
 // SetTrunk sets the state of all channels of the named line. A change between working and down
 // is recorded as one Alarm. Calls for one line must not be concurrent.
 func (s *Lines) SetTrunk(name string, state TrunkState) {
-	t := s.trunks[name]
+	t := s.set.Load().trunks[name]
 	for _, l := range t.channels {
 		l.mu.Lock()
 		changed := l.trunk != state
@@ -79,9 +79,9 @@ func (s *Lines) SetTrunk(name string, state TrunkState) {
 // InService reports whether the named multi-channel line (SIP trunk) accepts calls: it is not
 // drained, and received pages can be stored. Its channels may all be busy.
 func (s *Lines) InService(name string) bool {
-	for _, l := range s.trunks[name].channels {
+	for _, l := range s.channels(name) {
 		l.mu.Lock()
-		ok := !l.drained && !l.stopping && !l.noSpace
+		ok := !l.drained && !l.stopping && !l.retired && !l.noSpace
 		l.mu.Unlock()
 		if ok {
 			return true
@@ -118,7 +118,7 @@ func (l *line) refuseRing(why modem.Refusal) {
 
 // Republish passes the state of every line to Config.Publish again.
 func (s *Lines) Republish() {
-	for _, l := range s.lines {
+	for _, l := range s.lines() {
 		l.publish()
 	}
 }

@@ -38,6 +38,13 @@ func (p Place) Never(dialString, prefix string, blocklist []string) string {
 			return fmt.Sprintf("%s is on the list of numbers that are never dialled", blocked)
 		}
 	}
+	for _, blocked := range blocklist {
+		for _, c := range calls {
+			if key := c.missingSetting(blocked); key != "" {
+				return fmt.Sprintf("the number cannot be told apart from %s, which is never dialled, until an administrator sets [TELEPHONE] %s for this server", blocked, key)
+			}
+		}
+	}
 	return ""
 }
 
@@ -67,7 +74,7 @@ func (c dialForms) matches(blocked string) bool {
 		return strings.HasPrefix(c.dialled, begins) || strings.HasPrefix(c.canonical, begins) || strings.HasPrefix(c.local, begins) ||
 			international && c.abroad != "" && strings.HasPrefix(c.dialled, c.abroad+code)
 	}
-	if c.dialled == blocked || c.canonical == blocked || c.extends(blocked) {
+	if c.dialled == blocked || c.canonical == blocked || c.local == blocked && !c.place.extension(blocked) || c.extends(blocked) {
 		return true
 	}
 	// All forms of a number end in the same digits.

@@ -63,7 +63,9 @@ func (s *Server) requireSignIn(handle handler) http.Handler {
 		}
 		profile, _ := v.Profile(q.Context()) // without it, the browser chooses the locale
 		r := &request{Server: s, Request: q, Locale: localeOf(q, profile), w: w, visit: v}
-		r.Region = s.cfg.Country
+		if r.Region = s.cfg.Country; s.cfg.CurrentCountry != nil {
+			r.Region = s.cfg.CurrentCountry()
+		}
 		if q.Method == http.MethodPost && !uploadPaths[q.URL.Path] {
 			err = r.serveForm(handle)
 		} else {

@@ -34,6 +34,8 @@ type Config struct {
 	Site string
 	// Country is the ISO code, such as DE, of the country whose numbers need no country code.
 	Country string
+	// CurrentCountry, if set, replaces Country.
+	CurrentCountry func() string
 	// Visitors allows users without an account to sign in.
 	Visitors bool
 	// NewID returns a globally unique ID.

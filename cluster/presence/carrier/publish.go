@@ -39,6 +39,13 @@ func (c *Carrier) SetLine(l fax.LineState) error {
 	return errors.Join(err, c.setCondition(&l))
 }
 
+// DropLine publishes that this node no longer has the named line.
+func (c *Carrier) DropLine(name string) {
+	line, condition := c.cfg.Table.DropLine(name)
+	c.Tell("line "+name, line)
+	c.Tell("condition "+name, condition)
+}
+
 // setCondition publishes a line's health. It does nothing while any node runs the first
 // faxmesh release, which would reject the message.
 func (c *Carrier) setCondition(l *fax.LineState) error {

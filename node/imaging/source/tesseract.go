@@ -12,6 +12,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"golang.org/x/text/language"
 )
 
 // Tesseract runs the OCR program in the converter sandbox, at a low CPU priority.
@@ -38,6 +40,9 @@ func FindTesseract(ctx context.Context, configured string, languages []string) (
 	_, names, _ := strings.Cut(string(output), "\n") // the first line is a heading
 	installed, t := strings.Fields(names), &Tesseract{Path: path}
 	for _, language := range languages {
+		if !slices.Contains(installed, language) {
+			language = tesseractName(language)
+		}
 		if slices.Contains(installed, language) {
 			t.Languages = append(t.Languages, language)
 		} else {
@@ -49,6 +54,26 @@ func FindTesseract(ctx context.Context, configured string, languages []string) (
 		return nil, err
 	}
 	return t, err
+}
+
+// tesseractName converts a language tag such as de or pt-BR to tesseract's name for the language.
+// Other names are only converted to lower case.
+func tesseractName(name string) string {
+	name = strings.ToLower(name)
+	tag, err := language.Parse(name)
+	if err != nil || len(name) > 2 && name[2] != '-' && name[2] != '_' {
+		return name
+	}
+	base, _ := tag.Base()
+	switch script, _ := tag.Script(); {
+	case script.String() == "Hans":
+		return "chi_sim"
+	case script.String() == "Hant":
+		return "chi_tra"
+	case base.String() == "nb", base.String() == "nn":
+		return "nor"
+	}
+	return base.ISO3()
 }
 
 // Recognize returns the words of a PNM image in tesseract's TSV format.

@@ -8,8 +8,6 @@ import (
 	"slices"
 	"sync"
 	"time"
-
-	"github.com/faxmesh/faxmesh/cluster/pause"
 )
 
 const (
@@ -53,8 +51,9 @@ type Config struct {
 
 // Scheduler runs the backups of one node.
 type Scheduler struct {
-	cfg     Config
-	started time.Time
+	cfg      Config
+	started  time.Time
+	requests chan chan error // from Now
 
 	mu      sync.Mutex
 	newest  time.Time // of the newest backup; zero if there is none
@@ -63,14 +62,16 @@ type Scheduler struct {
 }
 
 // New returns a Scheduler that has not yet looked at the backup folder.
-func New(cfg Config) *Scheduler { return &Scheduler{cfg: cfg, started: time.Now()} }
+func New(cfg Config) *Scheduler {
+	return &Scheduler{cfg: cfg, started: time.Now(), requests: make(chan chan error)}
+}
 
 // Run makes backups until ctx is done. A first or missed backup is made a minute after the start.
 func (s *Scheduler) Run(ctx context.Context) {
 	// An alarm from before the start must not end meanwhile. The first attempt reports an error.
 	_, _ = s.readFolder(time.Now())
 	var due time.Time
-	for pause.For(ctx, checkEvery) == nil {
+	for s.serveRequests(ctx, checkEvery) {
 		now := time.Now()
 		if now.Before(due) && due.Sub(now) <= 25*time.Hour { // a longer wait means that the clock was set back
 			continue
@@ -86,6 +87,43 @@ func (s *Scheduler) Run(ctx context.Context) {
 		s.mu.Lock()
 		s.failure = err
 		s.mu.Unlock()
+	}
+}
+
+// Now makes Run write a backup outside the schedule, and waits for it. A backup that has begun
+// continues after ctx is done.
+func (s *Scheduler) Now(ctx context.Context) error {
+	result := make(chan error, 1)
+	select {
+	case s.requests <- result:
+	case <-ctx.Done():
+	}
+	select {
+	case err := <-result:
+		return err
+	case <-ctx.Done():
+		return ctx.Err()
+	}
+}
+
+// serveRequests serves Now for the duration d, and reports whether ctx is still active.
+func (s *Scheduler) serveRequests(ctx context.Context, d time.Duration) bool {
+	for end := time.After(d); ; {
+		select {
+		case result := <-s.requests:
+			now := time.Now()
+			warning, err := s.cfg.Make(ctx, now)
+			s.mu.Lock()
+			if s.failure = err; err == nil {
+				s.newest, s.warning = now, warning
+			}
+			s.mu.Unlock()
+			result <- err
+		case <-end:
+			return ctx.Err() == nil
+		case <-ctx.Done():
+			return false
+		}
 	}
 }
 
@@ -122,6 +160,13 @@ func (s *Scheduler) record(newest time.Time, warning string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.newest, s.warning = newest, warning
+}
+
+// Newest returns the time of the newest backup, or the zero time.
+func (s *Scheduler) Newest() time.Time {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.newest
 }
 
 // Problem returns the text of the backup alarm, or "" if backups are working. It does not access

@@ -55,6 +55,15 @@ func Open(dir string, size int) (*History, error) {
 	return h, nil
 }
 
+// Grow raises the size that was passed to Open.
+func (h *History) Grow(size int) {
+	for _, r := range []*ring{h.faxes, h.pageless} {
+		r.mu.Lock()
+		r.size = max(r.size, size)
+		r.mu.Unlock()
+	}
+}
+
 // Add records a call that has ended. c.ID must be usable as a file name.
 func (h *History) Add(c calls.Call, log string) error {
 	for _, text := range []*string{&c.Number, &c.Called, &c.Station} {

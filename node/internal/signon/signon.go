@@ -4,8 +4,9 @@
 // Nodes that have directory settings register in the ledger. The other nodes forward logins to
 // them, as does a node that cannot reach its own directory servers.
 //
-// Every such node synchronizes with each of its servers. Servers replicate with a delay, so the
-// ledger records where each fact about a person was read, and report.merge keeps the newer one.
+// Of the nodes with the same settings, one synchronizes with each of their servers. Servers
+// replicate with a delay, so the ledger records where each fact about a person was read, and
+// report.merge keeps the newer one.
 package signon
 
 import (
@@ -59,6 +60,10 @@ type Service struct {
 	Cluster Cluster
 	Alive   func() []string // names of the other nodes that are up
 	Log     *slog.Logger
+	// SyncedElsewhere reports whether a node with the same settings synchronizes in place of this
+	// one. Failing receives the outcome of each round. Both may be nil.
+	SyncedElsewhere func(context.Context) bool
+	Failing         func(bool)
 
 	mu       sync.Mutex
 	synced   time.Time // end of the last complete synchronization at this node

@@ -36,7 +36,9 @@ func (s *Service) Run(ctx context.Context) {
 		} else if s.Source != nil {
 			err = s.syncIfDue(ctx)
 		}
-		s.report(ctx, err)
+		if s.report(ctx, err); s.Failing != nil {
+			s.Failing(err != nil)
+		}
 	}
 }
 
@@ -67,6 +69,13 @@ func (s *Service) syncIfDue(ctx context.Context) error {
 	defer cancel()
 	if s.Cluster.Fresh(within) != nil {
 		return nil // a lost quorum has its own alarm
+	}
+	if s.SyncedElsewhere != nil && s.SyncedElsewhere(within) {
+		s.mu.Lock()
+		defer s.mu.Unlock()
+		s.warnings = nil
+		clear(s.histories)
+		return nil
 	}
 	nodes, err := s.Cluster.Ledger().DirectoryNodes()
 	if err != nil {

@@ -16,8 +16,8 @@ const refusalInterval = 5 * time.Second
 
 // HandleAccepted serves MethodAccepted.
 func (s *Supervisor) HandleAccepted(_ context.Context, _ string, name []byte) ([]byte, error) {
-	for _, t := range s.cfg.Trunks {
-		if at := t.Accepted(); t.Info().Name == string(name) && !at.IsZero() {
+	for _, m := range s.all() {
+		if at := m.trunk.Accepted(); m.info.Name == string(name) && !at.IsZero() {
 			return []byte(time.Since(at).String()), nil
 		}
 	}

@@ -10,6 +10,7 @@ import (
 	"context"
 	"errors"
 	"log/slog"
+	"maps"
 	"slices"
 	"sync"
 	"time"
@@ -44,7 +45,6 @@ type Cluster interface {
 type Config struct {
 	Node    string
 	Cluster Cluster
-	Trunks  map[string]linekind.Trunk // by line name
 	// InService reports whether the node can take calls on a line.
 	InService func(line string) bool
 	// SetState publishes the state of a line.
@@ -56,23 +56,69 @@ type Config struct {
 
 // Supervisor keeps the registrations and states of a node's trunks up to date.
 type Supervisor struct {
-	cfg  Config
-	stop context.CancelFunc
-	done sync.WaitGroup
+	cfg     Config
+	running context.Context // ends with Close
+	stop    context.CancelFunc
+	done    sync.WaitGroup
+	changed chan struct{} // signalled by Announce
+
+	mu      sync.Mutex
+	members map[string]*member // by line name
 }
 
 // Start starts a Supervisor. A node without trunks needs one too, to remove its former trunks
 // from the ledger.
 func Start(cfg Config) *Supervisor {
 	ctx, stop := context.WithCancel(context.Background())
-	s := &Supervisor{cfg: cfg, stop: stop}
-	s.done.Go(func() { s.announce(ctx) })
-	for line, t := range cfg.Trunks {
-		m := &member{Config: &s.cfg, line: line, trunk: t, info: t.Info()}
-		s.done.Go(func() { m.run(ctx) })
-		s.done.Go(func() { m.watchRefusals(ctx) })
-	}
+	s := &Supervisor{cfg: cfg, running: ctx, stop: stop, changed: make(chan struct{}, 1), members: map[string]*member{}}
+	s.done.Go(func() {
+		for {
+			select {
+			case <-s.changed:
+				s.announce(ctx)
+			case <-ctx.Done():
+				return
+			}
+		}
+	})
 	return s
+}
+
+// Add starts supervising the trunk of a line.
+func (s *Supervisor) Add(line string, t linekind.Trunk) {
+	ctx, cancel := context.WithCancel(s.running)
+	var done sync.WaitGroup
+	m := &member{Config: &s.cfg, line: line, trunk: t, info: t.Info(), stop: func() { cancel(); done.Wait() }}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.members[line] = m
+	done.Go(func() { m.run(ctx) })
+	done.Go(func() { m.watchRefusals(ctx) })
+	s.done.Go(done.Wait)
+}
+
+// Remove is like Close for one line.
+func (s *Supervisor) Remove(line string) {
+	s.all()[line].stop()
+	s.cfg.SetRefusal(line, "")
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	delete(s.members, line)
+}
+
+// Announce updates the ledger's list of this node's lines in the background. Call it after a series
+// of Add and Remove.
+func (s *Supervisor) Announce() {
+	select {
+	case s.changed <- struct{}{}:
+	default:
+	}
+}
+
+func (s *Supervisor) all() map[string]*member {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return maps.Clone(s.members)
 }
 
 // Close gives up the registrations, so that other nodes take over at once. It does not close the
@@ -85,17 +131,17 @@ func (s *Supervisor) Close() {
 // Handle serves the RPC named by the constant Method. It responds with this node's ability to take
 // calls on the SIP trunk name.
 func (s *Supervisor) Handle(_ context.Context, _ string, name []byte) ([]byte, error) {
-	for line, t := range s.cfg.Trunks {
-		if t.Info().Name == string(name) {
-			return []byte(s.cfg.service(line)), nil
+	for _, m := range s.all() {
+		if m.info.Name == string(name) {
+			return []byte(m.service()), nil
 		}
 	}
 	return []byte(resting), nil
 }
 
-func (c *Config) service(line string) service {
-	switch err := c.Trunks[line].Err(); {
-	case !c.InService(line):
+func (m *member) service() service {
+	switch err := m.trunk.Err(); {
+	case !m.InService(m.line):
 		return resting
 	case errors.Is(err, linekind.ErrConnecting):
 		return connecting
@@ -107,11 +153,11 @@ func (c *Config) service(line string) service {
 
 // announce stores this node's lines in the ledger, and returns when that is done.
 func (s *Supervisor) announce(ctx context.Context) {
-	c := ledger.SetTrunkLines{Node: s.cfg.Node}
-	for line, t := range s.cfg.Trunks {
-		c.Lines = append(c.Lines, ledger.TrunkLine{Trunk: t.Info().Name, Node: c.Node, Line: line, Channels: t.Info().Channels})
-	}
 	for warned := false; ; {
+		c := ledger.SetTrunkLines{Node: s.cfg.Node}
+		for line, m := range s.all() {
+			c.Lines = append(c.Lines, ledger.TrunkLine{Trunk: m.info.Name, Node: c.Node, Line: line, Channels: m.info.Channels})
+		}
 		if s.cfg.Cluster.Understood(c) {
 			if stored, err := s.cfg.Cluster.Trunks(); err == nil && (lists(stored, c) || s.cfg.propose(ctx, c) == nil) {
 				return
@@ -160,6 +206,7 @@ type member struct {
 	line  string
 	trunk linekind.Trunk
 	info  linekind.TrunkInfo
+	stop  func() // ends the goroutines of the member, and waits for them
 
 	active    bool      // the line registers and dials
 	confirmed time.Time // start of the last read barrier that showed this node as the holder
@@ -171,7 +218,7 @@ func (m *member) run(ctx context.Context) {
 	for {
 		m.round(ctx)
 		wait := interval
-		if m.service(m.line) == connecting {
+		if m.service() == connecting {
 			wait /= 10
 		}
 		if pause.For(ctx, wait) != nil {
@@ -228,7 +275,7 @@ func (m *member) round(ctx context.Context) {
 // holds reports whether this node holds the lease that lets it register trunk t with the SIP
 // server. It renews the lease or takes it over as needed.
 func (m *member) holds(ctx context.Context, t ledger.Trunk) bool {
-	own := m.service(m.line)
+	own := m.service()
 	switch {
 	case t.Name == "" && !m.Cluster.Understood(ledger.HoldTrunk{}):
 		return true

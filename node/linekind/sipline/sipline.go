@@ -72,12 +72,19 @@ func configure(l settings.Line, o linekind.TrunkOpening) (cfg sip.Config, own bl
 	return cfg, own, inSection(l, err)
 }
 
-func diagnose(ctx context.Context, l settings.Line, o linekind.TrunkOpening) (checks []linekind.Check) {
+func diagnose(ctx context.Context, l settings.Line, o linekind.TrunkOpening) []linekind.Check {
 	cfg, _, err := configure(l, o)
 	if err != nil {
 		return []linekind.Check{{Topic: "settings", Text: err.Error()}}
 	}
-	for _, f := range sip.Diagnose(ctx, cfg) {
+	return checksOf(sip.Diagnose(ctx, cfg))
+}
+
+// Diagnose implements linekind.Diagnoser.
+func (t *trunk) Diagnose(ctx context.Context) []linekind.Check { return checksOf(t.sip.Diagnose(ctx)) }
+
+func checksOf(findings []sip.Finding) (checks []linekind.Check) {
+	for _, f := range findings {
 		c := linekind.Check{Topic: f.Topic, OK: f.OK, Text: f.Text}
 		if !f.OK {
 			c.Settings = topicKeys[f.Topic]

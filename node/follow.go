@@ -1,0 +1,97 @@
+package node
+
+import (
+	"context"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
+)
+
+// settingsRetry is the time between attempts to open a port or file that the settings name.
+const settingsRetry = 10 * time.Second
+
+// liveConfig holds the configuration in force. A component either reads it for each operation, or
+// subscribes to the sections of the settings that it depends on.
+type liveConfig struct {
+	current atomic.Pointer[Config]
+
+	mu          sync.Mutex // serializes changes
+	subscribers []subscriber
+}
+
+type subscriber struct {
+	sections []string // empty means every reload
+	apply    func(*Config)
+}
+
+// config returns the configuration in force. Callers share it and must not modify it.
+func (n *Node) config() *Config { return n.live.current.Load() }
+
+func (p *parts) config() *Config { return p.live.current.Load() }
+
+// update copies the fields that can change at run time from next, and notifies the subscribers.
+func (l *liveConfig) update(next *Config) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	old := l.current.Load()
+	c := *old
+	c.Place, c.Inside, c.Header, c.Receipts, c.Covers = next.Place, next.Inside, next.Header, next.Receipts, next.Covers
+	c.Trunks, c.Mail, c.Reading, c.Backups = next.Trunks, next.Mail, next.Reading, next.Backups
+	c.Directory, c.SignOn, c.OIDC = next.Directory, next.SignOn, next.OIDC
+	c.Off, c.Digests = next.Off, next.Digests
+	l.current.Store(&c)
+	changed := func(section string) bool { return c.Digests[section] != old.Digests[section] }
+	for _, s := range l.subscribers {
+		if len(s.sections) == 0 || slices.ContainsFunc(s.sections, changed) {
+			s.apply(&c)
+		}
+	}
+}
+
+// subscribe calls apply now, and whenever one of the sections changes. apply must not block.
+func (l *liveConfig) subscribe(apply func(*Config), sections ...string) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.subscribers = append(l.subscribers, subscriber{sections, apply})
+	apply(l.current.Load())
+}
+
+// changes returns a channel that is signalled after each later change of one of the sections.
+func (l *liveConfig) changes(sections ...string) <-chan struct{} {
+	changed := make(chan struct{}, 1)
+	l.subscribe(func(*Config) {
+		select {
+		case changed <- struct{}{}:
+		default:
+		}
+	}, sections...)
+	<-changed
+	return changed
+}
+
+// follow runs a service with the configuration in force, and replaces it whenever one of the
+// sections changes. start sets the service up, and runs its goroutines in tasks until ctx is done.
+// Two instances never overlap, and one that is slow to stop delays no other service.
+func (n *Node) follow(start func(ctx context.Context, cfg *Config, tasks *sync.WaitGroup), sections ...string) {
+	changed := n.live.changes(sections...)
+	launch := func() (stop func()) {
+		ctx, cancel := context.WithCancel(context.Background())
+		var tasks sync.WaitGroup
+		start(ctx, n.config(), &tasks)
+		return func() { cancel(); tasks.Wait() }
+	}
+	stop := launch()
+	n.background(func(ctx context.Context) {
+		for {
+			select {
+			case <-changed:
+			case <-ctx.Done():
+			}
+			if stop(); ctx.Err() != nil {
+				return
+			}
+			stop = launch()
+		}
+	})
+}

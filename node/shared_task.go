@@ -1,0 +1,59 @@
+package node
+
+import (
+	"context"
+	"sync/atomic"
+	"time"
+)
+
+// sharedTask chooses one node for periodic work that several nodes are configured for, such as
+// polling a mailbox. Of the nodes that offer the same work, the one whose name sorts first does
+// it. Two nodes may briefly both do it, so the work must be idempotent.
+type sharedTask struct {
+	node    *Node
+	method  string       // RPC that returns the work that a node offers
+	work    atomic.Value // string
+	failing atomic.Bool  // withdraws the offer, so that the next node tries
+}
+
+func (n *Node) shareTask(method string) *sharedTask {
+	t := &sharedTask{node: n, method: method}
+	t.offer("")
+	n.cluster.Handle(method, func(context.Context, string, []byte) ([]byte, error) {
+		if _, alone := n.cluster.Alone(); alone || t.failing.Load() {
+			return nil, nil
+		}
+		return []byte(t.work.Load().(string)), nil
+	})
+	return t
+}
+
+// offer names the work that this node is configured for; "" means none.
+func (t *sharedTask) offer(work string) {
+	t.work.Store(work)
+	t.failing.Store(false)
+}
+
+// doneElsewhere reports whether another node is responsible for the work that this one offers.
+func (t *sharedTask) doneElsewhere(ctx context.Context) bool {
+	work := t.work.Load().(string)
+	for _, name := range t.node.otherLiveNodes() {
+		if work == "" || name > t.node.Name() {
+			continue
+		}
+		ctx, cancel := context.WithTimeout(ctx, pollTimeout)
+		offered, err := t.node.cluster.Call(ctx, name, t.method, nil)
+		if cancel(); err == nil && string(offered) == work {
+			return true
+		}
+	}
+	return false
+}
+
+// firstDelay returns the time that other nodes get to apply the same settings and make their offers.
+func (t *sharedTask) firstDelay() time.Duration {
+	if t.work.Load() == "" || len(t.node.otherLiveNodes()) == 0 {
+		return 0
+	}
+	return time.Second
+}

@@ -1,0 +1,189 @@
+package node
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/modem"
+	"github.com/faxmesh/faxmesh/node/internal/trunks"
+	"github.com/faxmesh/faxmesh/node/linekind"
+	"github.com/faxmesh/faxmesh/node/lines"
+)
+
+// TrunkConfig describes a SIP trunk that the node opens itself.
+type TrunkConfig struct {
+	Line // without Modem and Trunk
+	Open func() (linekind.Trunk, error)
+}
+
+// retirePoll is the time between checks whether the calls on an outdated trunk have ended.
+const retirePoll = 200 * time.Millisecond
+
+// trunkSet keeps the open trunks in step with Config.Trunks. A trunk whose settings have changed
+// takes no new call, and is closed or reopened when its last call has ended.
+type trunkSet struct {
+	node       *Node
+	parts      *parts
+	supervisor *trunks.Supervisor
+
+	mu     sync.Mutex            // guards writes to states, and reads outside run
+	states map[string]trunkState // by line name
+}
+
+// trunkState is the result of opening a trunk.
+type trunkState struct {
+	digest   string // of the settings that were used
+	trunk    linekind.Trunk
+	err      error
+	retryAt  time.Time // after an error
+	retiring bool
+}
+
+// trunkDigest returns the digest of a trunk's settings, and whether the trunk is configured.
+func (c *Config) trunkDigest(line string) (string, bool) {
+	return c.Digests[strings.ToUpper(line)], slices.ContainsFunc(c.Trunks, func(t TrunkConfig) bool { return t.Name == line })
+}
+
+// openTrunkSet opens the trunks in Config.Trunks, and returns those that are ready for package lines.
+func (n *Node) openTrunkSet(p *parts) (opened []Line) {
+	n.trunks = &trunkSet{node: n, parts: p, states: map[string]trunkState{}}
+	n.closers = append(n.closers, n.trunks.close)
+	n.trunks.openMissing(n.config(), func(l Line) error {
+		opened = append(opened, l)
+		return nil
+	})
+	return opened
+}
+
+func (s *trunkSet) close() (err error) {
+	for _, state := range s.states {
+		if state.trunk != nil {
+			err = errors.Join(err, state.trunk.Close())
+		}
+	}
+	return err
+}
+
+func (s *trunkSet) state(line string) trunkState {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.states[line]
+}
+
+// setState records the state of a line, and raises or ends its alarm.
+func (s *trunkSet) setState(line string, state trunkState) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if state.err == nil {
+		s.node.conditions.Clear(fax.AlarmGateway, line)
+	} else {
+		s.node.conditions.Raise(fax.AlarmGateway, line, fmt.Sprintf("cannot open the SIP trunk: %v; the node keeps trying", state.err))
+		if s.states[line].err == nil {
+			s.node.log.Error("cannot open a SIP trunk; will retry", "line", line, "err", state.err)
+		}
+	}
+	if s.states[line] = state; state.trunk == nil && state.err == nil {
+		delete(s.states, line)
+	}
+}
+
+func (s *trunkSet) run(ctx context.Context) {
+	changed := s.node.live.changes()
+	for ctx.Err() == nil && !s.node.stopping.Load() {
+		cfg, wait := s.node.config(), settingsRetry
+		if !s.closeOutdated(cfg) {
+			wait = retirePoll
+		}
+		s.openMissing(cfg, s.attach)
+		s.supervisor.Announce()
+		select {
+		case <-changed:
+		case <-time.After(wait):
+		case <-ctx.Done():
+		}
+	}
+}
+
+// closeOutdated closes the trunks that cfg changes or removes. It returns false if one is still in a call.
+func (s *trunkSet) closeOutdated(cfg *Config) (done bool) {
+	done = true
+	for line, state := range s.states {
+		switch digest, configured := cfg.trunkDigest(line); {
+		case configured && digest == state.digest && !state.retiring:
+		case state.trunk == nil:
+			s.setState(line, trunkState{})
+		case s.node.lines.Retire(line):
+			s.detach(line)
+			s.node.log.Info("closed a SIP trunk whose settings have changed", "line", line, "err", state.trunk.Close())
+			s.setState(line, trunkState{})
+		default:
+			state.retiring, done = true, false
+			s.setState(line, state)
+		}
+	}
+	return done
+}
+
+// openMissing opens the trunks of cfg that are not open, and passes each to use.
+func (s *trunkSet) openMissing(cfg *Config, use func(Line) error) {
+	for _, t := range cfg.Trunks {
+		if state := s.states[t.Name]; state.trunk != nil || time.Now().Before(state.retryAt) {
+			continue
+		}
+		state := trunkState{retryAt: time.Now().Add(settingsRetry)}
+		state.digest, _ = cfg.trunkDigest(t.Name)
+		if t.Trunk, state.err = t.Open(); state.err == nil {
+			if state.err = use(t.Line); state.err == nil {
+				state.trunk = t.Trunk
+			} else {
+				state.err = errors.Join(state.err, t.Trunk.Close())
+			}
+		}
+		s.setState(t.Name, state)
+	}
+}
+
+// attach puts an open trunk into service on a running node.
+func (s *trunkSet) attach(l Line) error {
+	before, channels := s.parts.table.Load(), channelsOf([]Line{l})
+	if _, taken := before.line(l.Name); taken {
+		return fmt.Errorf("%s is a modem until the node restarts", l.Name)
+	}
+	s.parts.setLines(append(slices.Clip(before.lines), l), slices.Concat(before.channels, channels))
+	if err := s.node.lines.Add(forLines(channels)); err != nil {
+		s.parts.setLines(before.lines, before.channels)
+		return err
+	}
+	s.node.history.Grow(lines.Kept(len(before.channels) + len(channels)))
+	s.node.watchCalls(l)
+	s.supervise(l)
+	return nil
+}
+
+func (s *trunkSet) supervise(l Line) {
+	if t, ok := l.Trunk.(linekind.OverflowReporter); ok {
+		t.OnOverflow(func(ring modem.Ring) { s.node.lines.Overflow(l.Name, ring) })
+	}
+	s.supervisor.Add(l.Name, l.Trunk)
+}
+
+// detach undoes attach for an idle trunk.
+func (s *trunkSet) detach(line string) {
+	s.supervisor.Remove(line)
+	s.node.unwatchCalls(line)
+	s.node.lines.Remove(line)
+	before := s.parts.table.Load()
+	onLine := func(l Line) bool { return fax.OnLine(line, l.Name) }
+	for _, channel := range before.channels {
+		if onLine(channel) {
+			s.node.cluster.Show().DropLine(channel.Name)
+		}
+	}
+	s.parts.setLines(slices.DeleteFunc(slices.Clone(before.lines), onLine), slices.DeleteFunc(slices.Clone(before.channels), onLine))
+}

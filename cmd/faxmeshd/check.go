@@ -9,6 +9,7 @@ import (
 	"net"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -49,15 +50,26 @@ func checkMachine(ctx context.Context, dir string, values *settings.Values) (unu
 
 // findings runs the checks of config check in the running node, and returns their texts by setting.
 func (s *liveSettings) findings(ctx context.Context) map[string]string {
-	values, err := s.app.quiet().readSettings(s.dir, nil)
+	r, err := s.app.quiet().resolveSettings(s.dir, nil)
 	if err != nil {
 		return map[string]string{settings.ServerFile: fmt.Sprintf("the node cannot reload or restart with its settings: %v", err)}
 	}
 	found := map[string]string{}
-	for _, f := range slices.Concat(checkMachine(ctx, s.dir, values)) {
+	for _, f := range slices.Concat(r.Warnings, r.Ignored) {
+		found[faultSubject(f)] = f.Error()
+	}
+	for _, f := range slices.Concat(checkMachine(ctx, s.dir, r.Values)) {
 		found[f.Setting] = f.Text
 	}
 	return found
+}
+
+// faultSubject returns the setting that f is about, or else its place in the file.
+func faultSubject(f *settings.Fault) string {
+	if f.Key == "" {
+		return filepath.Base(f.Where)
+	}
+	return "[" + f.Section + "] " + f.Key
 }
 
 func (a *app) checkCommand() *cobra.Command {
@@ -84,10 +96,11 @@ Settings without effect, and the faults of a running node, are printed as warnin
 }
 
 func (a *app) check(ctx context.Context, dir string) error {
-	values, err := a.readSettings(dir, nil)
+	r, err := a.resolveSettings(dir, nil)
 	if err != nil {
 		return err
 	}
+	values := r.Values
 	cfg, err := nodeConfig(dir, values, slog.New(slog.DiscardHandler))
 	if err != nil {
 		return err
@@ -102,15 +115,19 @@ func (a *app) check(ctx context.Context, dir string) error {
 	for _, part := range slices.Sorted(maps.Keys(cfg.Off)) {
 		errs = append(errs, cfg.Off[part])
 	}
+	for _, f := range r.Ignored {
+		errs = append(errs, f)
+	}
 	warnings := append(cfg.Cluster.AddressWarnings(), a.nodeFaults(ctx, dir, values)...)
 	unusable, idle := checkMachine(ctx, dir, values)
 	for _, f := range unusable {
 		errs = append(errs, errors.New(f.Text))
-		warnings = slices.DeleteFunc(warnings, func(w string) bool { return w == f.Text })
 	}
 	for _, f := range idle {
 		warnings = append(warnings, f.Text)
 	}
+	printed := fmt.Sprint(errs, r.Warnings) // a running node has found these too
+	warnings = slices.DeleteFunc(warnings, func(w string) bool { return strings.Contains(printed, w) })
 	slices.Sort(warnings)
 	for _, w := range slices.Compact(warnings) {
 		fmt.Fprintf(a.Err, "%s: warning: %s\n", program, w)

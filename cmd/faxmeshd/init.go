@@ -112,7 +112,7 @@ func (a *app) initCluster(ctx context.Context, f initFlags) error {
 	defer unlock()
 	options := clusterOptions(f.dir, values, slog.New(slog.DiscardHandler)).Discovered(ctx, "")
 	options.Admin = create.Administrator{Name: naming.Composed(f.admin), Hash: hash}
-	options.Settings = agreed.Initial()
+	options.Settings, options.NodeSettings = agreed.Initial(), f.clusterSettings(values)
 	if err := cluster.Init(f.dir, options); err != nil {
 		return err
 	}
@@ -128,6 +128,21 @@ func (a *app) initCluster(ctx context.Context, f initFlags) error {
 	}
 	a.printNextSteps(ctx, &f.setup, values.Server().Web, options.ClientAddr)
 	return nil
+}
+
+// clusterSettings returns the first settings of the new cluster. Other sites have other area codes.
+func (f *initFlags) clusterSettings(values *settings.Values) (edits []fax.SettingEdit) {
+	for _, s := range f.shared() {
+		e := fax.SettingEdit{Name: s.Name(), Value: s.Value}
+		switch s.Key {
+		case "AREA":
+			e.Site = f.site
+		case "URL":
+			e.Value = values.Server().Web.URL
+		}
+		edits = append(edits, e)
+	}
+	return edits
 }
 
 // password reads the administrator's password. If there is no flag or terminal to read it from,

@@ -8,6 +8,7 @@ import (
 	"net/netip"
 	"net/url"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib/fault"
@@ -60,7 +61,7 @@ func (a *app) printNextSteps(ctx context.Context, s *setup, w settings.Web, clie
 		host, _, _ = net.SplitHostPort(clientAddr)
 	}
 	own := net.JoinHostPort(host, port)
-	address, note := "https://"+own, "it warns of a self-signed certificate at first"
+	address, note := "https://"+strings.TrimSuffix(own, ":443"), "it warns of a self-signed certificate at first"
 	switch {
 	case w.URL != "" && resolvesBeyondLoopback(ctx, w.URL):
 		address = w.URL

@@ -123,7 +123,7 @@ func (a *app) joinTokenCommand() *cobra.Command {
 						at = terminal.Clean(n.Node.PeerAddr)
 					}
 				}
-				fmt.Fprintf(a.Err, "On the new machine, run:\n  faxmeshd join --data DIR --name NAME --token TOKEN %s\n", at)
+				fmt.Fprintf(a.Err, "On the new machine, run:\n  sudo faxmeshd join --token TOKEN %s\n", at)
 				return nil
 			})
 		},

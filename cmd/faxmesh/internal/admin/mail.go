@@ -114,6 +114,9 @@ ADDRESS again to start the default mails, or use the setting mail-groups.`,
 				if len(args) == 2 && len(m.Notify) == 0 && !given("notify") {
 					fmt.Fprintln(a.Err, "mails stay off for this account; turn them on with --notify received,failed")
 				}
+				if web := c.Session().Web; link && (web == "" || strings.HasPrefix(web, "http://127.")) {
+					fmt.Fprintln(a.Err, "the mails will have no link until the web client has an address for other machines; set [WEB] URL (docs/setup/https.md)")
+				}
 				return a.mailTable(m)
 			})
 		},

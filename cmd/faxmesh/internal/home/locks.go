@@ -96,12 +96,14 @@ func CheckServerLocks(locks policy.Rules, server string) error {
 // CheckEdit compares two versions of the settings file. It returns an error if the edit changes
 // a locked setting, or would have no effect because another setting is locked.
 func CheckEdit(locks policy.Rules, before, after *settings.File) error {
-	var changed settings.Layer
+	var kept, changed settings.Layer
 	for _, s := range after.Layer() {
 		if old, present := before.Get(s.Section, s.Key); !present || old.Value != s.Value {
 			changed = append(changed, s)
+		} else {
+			kept = append(kept, s)
 		}
 	}
-	_, _, err := locks.ResolveClient(after.Layer(), nil, changed) // like flags, changes must take effect
+	_, _, err := locks.ResolveClient(kept, nil, changed) // like flags, changes must take effect
 	return err
 }

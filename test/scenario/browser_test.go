@@ -29,7 +29,7 @@ type browser struct {
 
 // startChromium starts Chromium for the duration of the test and returns a function that
 // opens tabs.
-func startChromium(t *testing.T) func(url string, width, height int) *browser {
+func startChromium(t *testing.T, extra ...chromedp.ExecAllocatorOption) func(url string, width, height int) *browser {
 	t.Helper()
 	ground.Peer(t)
 	path, err := exec.LookPath("chromium-headless-shell") // renders the same at half the cost
@@ -40,7 +40,7 @@ func startChromium(t *testing.T) func(url string, width, height int) *browser {
 		t.Fatal("there is no chromium")
 	}
 	options := append(chromedp.DefaultExecAllocatorOptions[:], chromedp.NoSandbox, chromedp.ExecPath(path))
-	started, stop := chromedp.NewExecAllocator(context.Background(), options...)
+	started, stop := chromedp.NewExecAllocator(context.Background(), append(options, extra...)...)
 	t.Cleanup(stop)
 	return func(url string, width, height int) *browser {
 		ctx, closeTab := chromedp.NewContext(started)

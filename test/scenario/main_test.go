@@ -26,7 +26,13 @@ func TestMain(m *testing.M) {
 	os.Exit(withBinaries(m.Run))
 }
 
+// parentBinaries is the environment variable that passes binDir to a test that runs itself again.
+const parentBinaries = "FAXMESH_SCENARIO_BINARIES"
+
 func withBinaries(run func() int) int {
+	if binDir = os.Getenv(parentBinaries); binDir != "" {
+		return run()
+	}
 	dir, err := os.MkdirTemp("", "faxmesh-scenario-")
 	if err != nil {
 		fmt.Fprintln(os.Stderr, err)

@@ -5,12 +5,8 @@ package scenario
 import (
 	"context"
 	"fmt"
-	"io"
 	"math/rand/v2"
 	"net"
-	"net/http"
-	"net/http/cookiejar"
-	"net/url"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -39,45 +35,6 @@ func TestThreeNodeWalkThrough(t *testing.T) {
 	script = strings.Replace(withFreePorts(t, script), build, fmt.Sprintf("ln -s %q bin", binDir), 1)
 	dir := runWalkThrough(t, script, output)
 	checkLetter(t, filepath.Join(dir, "letter.tif"))
-}
-
-// TestInstallWalkThrough runs the two-machine trial with a loopback address for each
-// machine, then signs in to the web client as the manual describes.
-func TestInstallWalkThrough(t *testing.T) {
-	t.Parallel()
-	north, south := ground.Address(t, "north"), ground.Address(t, "south")
-	if north == south {
-		t.Skip("skipped: this system has only one loopback address")
-	}
-	script, output := walkThrough(t, "start/install.md", "Try it on two machines")
-	listen := func(ip string) string { return fmt.Sprintf(" --listen %s:7487 --client-listen %[1]s:7488", ip) }
-	script = strings.NewReplacer("north.example", north, "south.example", south,
-		"--name north", "--name north"+listen(north), "--name south", "--name south"+listen(south)).Replace(script)
-	runWalkThrough(t, fmt.Sprintf("export PATH=%q:$PATH FAXMESH_HOME=$PWD/home\n%s", binDir, script), output)
-
-	jar, err := cookiejar.New(nil)
-	if err != nil {
-		t.Fatal(err)
-	}
-	browser, site := &http.Client{Jar: jar, Timeout: walkTimeout}, "http://"+north+":7480"
-	body := func(r *http.Response, err error) string {
-		t.Helper()
-		if err != nil {
-			t.Fatal(err)
-		}
-		defer r.Body.Close()
-		page, err := io.ReadAll(r.Body)
-		if err != nil || r.StatusCode != http.StatusOK {
-			t.Fatalf("%s: %s, %v\n%s", r.Request.URL, r.Status, err, page)
-		}
-		return string(page)
-	}
-	body(browser.PostForm(site+"/sign-in", url.Values{"name": {"reception"}, "password": {"clerk password"}}))
-	for deadline := time.Now().Add(walkTimeout); !strings.Contains(body(browser.Get(site)), "0301"); time.Sleep(50 * time.Millisecond) {
-		if time.Now().After(deadline) {
-			t.Fatal("the fax from 0301 is not under Received")
-		}
-	}
 }
 
 // runWalkThrough runs script in one shell and returns its directory. The lines of want

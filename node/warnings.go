@@ -26,7 +26,8 @@ type Status struct {
 
 // Services describes the services of one node.
 type Services struct {
-	Web string `json:"web"` // URL of the web client; "" if this node does not serve it
+	Web        string     `json:"web"`         // URL of the web client; "" if this node does not serve it
+	LastBackup fax.Millis `json:"last_backup"` // its newest scheduled backup; 0 if none is known
 }
 
 // settingsCheckInterval is the time between comparisons of the settings with the machine.
@@ -53,6 +54,9 @@ func (n *Node) openStatus() {
 		slices.Sort(s.Faults)
 		if n.webAddr.Load() != nil {
 			s.Web = n.webURL(Mail{}, netip.IPv6Loopback())
+		}
+		if at := n.lastBackup(); !at.IsZero() {
+			s.LastBackup = fax.At(at)
 		}
 		return json.Marshal(s)
 	})

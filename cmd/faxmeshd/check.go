@@ -51,8 +51,8 @@ func checkMachine(ctx context.Context, dir string, values *settings.Values) (unu
 // findings runs the checks of config check in the running node, and returns their texts by setting.
 func (s *liveSettings) findings(ctx context.Context) map[string]string {
 	r, err := s.app.quiet().resolveSettings(s.dir, nil)
-	if err != nil {
-		return map[string]string{settings.ServerFile: fmt.Sprintf("the node cannot reload or restart with its settings: %v", err)}
+	if err != nil { // its text may quote a secret from the file
+		return map[string]string{settings.ServerFile: "the node could not restart with its settings file; faxmeshd config check shows why"}
 	}
 	found := map[string]string{}
 	for _, f := range slices.Concat(r.Warnings, r.Ignored) {
@@ -60,6 +60,13 @@ func (s *liveSettings) findings(ctx context.Context) map[string]string {
 	}
 	for _, f := range slices.Concat(checkMachine(ctx, s.dir, r.Values)) {
 		found[f.Setting] = f.Text
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for _, c := range changesBetween(s.inForce, r.Values.All()) {
+		if c.Restart && found[c.String()] == "" {
+			found[c.String()] = c.String() + " has changed in the settings file; restart the node to apply it"
+		}
 	}
 	return found
 }

@@ -119,6 +119,7 @@ func (a *app) showReport(r nodeReport) error {
 	}
 	if r.Services != nil {
 		a.printLine("web client: %s", cmp.Or(r.Web, "off"))
+		a.printLine("last scheduled backup of this node: %s", formatTime(r.LastBackup))
 	}
 	a.printLine("certificate: valid until %s", r.Certificate.Time().Local().Format("2006-01-02"))
 	a.printLine("fingerprint: %s", r.Keys.Authority)

@@ -50,3 +50,34 @@ func (n *Node) machineSettings(ctx context.Context) map[string]settings.Layer {
 	calls.Wait()
 	return machines
 }
+
+func (n *Node) handleSettingsConsole(ctx context.Context, body []byte) (_ []byte, err error) {
+	var q nodesettings.Request
+	var r nodesettings.Response
+	if err := json.Unmarshal(body, &q); err != nil {
+		return nil, fax.Errorf(fax.Invalid, "malformed request for settings: %v", err)
+	}
+	if q.Move != nil {
+		if q.Edits, r.Notes, err = n.settings.Place(ctx, q.Move); err != nil {
+			return nil, err
+		}
+	}
+	switch console := n.desk.SettingsConsole(q.LocalUser); {
+	case q.DryRun:
+		planned, refusal := n.settings.Plan(ctx, n.cluster.Ledger(), q.Edits)
+		r.Change.Diffs, err = planned.Summary().Diffs, refusal
+	case q.Undo != nil:
+		r.Change, err = console.Undo(ctx, *q.Undo)
+	case q.Edits != nil, q.Move != nil:
+		r.Change, err = console.Change(ctx, q.Edits)
+	default:
+		r.History, err = console.History()
+	}
+	if err == nil {
+		_, err = n.settings.Snapshot() // the next command at the console reads the copy
+	}
+	if err != nil {
+		return nil, err
+	}
+	return json.Marshal(r)
+}

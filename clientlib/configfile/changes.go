@@ -17,7 +17,9 @@ const maxKept = 100
 func Read(ctx context.Context, c Cluster) (f File, err error) {
 	f = File{}
 	for _, s := range sections {
-		if f[s.name], err = s.list(ctx, c); err != nil {
+		if f[s.name], err = s.list(ctx, c); s.name == NodeSettings && fax.KindOf(err) == fax.Unsupported {
+			delete(f, s.name) // an older node
+		} else if err != nil {
 			return nil, fmt.Errorf("read %s: %w", s.name, err)
 		}
 	}
@@ -39,12 +41,19 @@ func Rehearse(ctx context.Context, scratch Cluster, f File, n Names, prune bool)
 		if target, kept, err = merge(after, f, n, prune); err != nil {
 			return nil, err
 		}
-		if _, err := Apply(ctx, scratch, diff(after, target, n)); err != nil {
+		rest, err := rehearseNodeSettings(ctx, scratch, f, diff(after, target, n))
+		if err != nil {
+			return nil, err
+		}
+		if _, err := Apply(ctx, scratch, rest); err != nil {
 			return nil, err
 		}
 		if after, err = Read(ctx, scratch); err != nil {
 			return nil, err
 		}
+	}
+	if err := checkSecrets(f, after, n); err != nil {
+		return nil, err
 	}
 	changes = diff(before, after, n)
 	for _, c := range changes {
@@ -106,9 +115,7 @@ func merge(current, f File, n Names, prune bool) (target File, kept []fax.Config
 		for i, e := range current[s.name] {
 			if lines[keys[i]] == 0 && !prune {
 				merged = append(merged, e)
-				if setting, ok := e.value.(*fax.ClusterSetting); !ok || setting.Value != setting.Default {
-					keep(e, s.encode(e.value))
-				}
+				keep(e, s.encode(e.value))
 			} else if lines[keys[i]] != 0 {
 				next := 1 + slices.IndexFunc(wanted, func(w entry) bool { return stored[s.key(w, n)].value != nil })
 				merged, wanted = append(merged, wanted[:next]...), wanted[next:]
@@ -170,7 +177,8 @@ func diff(current, target File, n Names) []fax.ConfigurationChange {
 	return append(changes, removals...)
 }
 
-// Apply makes the changes, and returns how many it has completed.
+// Apply makes the changes, and returns how many it has completed. Changes with new secrets need
+// ApplyNodeSettings first.
 func Apply(ctx context.Context, c Cluster, changes []fax.ConfigurationChange) (done int, err error) {
 	var moving []*fax.Department
 	for _, change := range changes {
@@ -180,6 +188,11 @@ func Apply(ctx context.Context, c Cluster, changes []fax.ConfigurationChange) (d
 		}
 		moving = append(moving, donors...)
 	}
+	_, rest, err := ApplyNodeSettings(ctx, c, changes, nil)
+	if err != nil {
+		return 0, err
+	}
+	done, changes = len(changes)-len(rest), rest
 	// A policy rule may be valid only after a later one, as with the two ends of a port range.
 	for len(changes) > 0 {
 		var postponed []fax.ConfigurationChange
@@ -232,6 +245,23 @@ func decodeChange(c fax.ConfigurationChange) (before, after any, err error) {
 		values[i] = f[c.Section][0].value
 	}
 	return values[0], values[1], nil
+}
+
+// AddedAccounts returns the accounts that a change adds to a department, rule or route.
+func AddedAccounts(c fax.ConfigurationChange) []string {
+	accounts := func(entry any) []string {
+		switch e := entry.(type) {
+		case *fax.Department:
+			return slices.Concat(e.Members, e.Supervisors)
+		case *fax.RoutingRule:
+			return without(append(e.Accounts, e.ForwardAs), []string{""})
+		case *fax.Route:
+			return e.Accounts
+		}
+		return nil
+	}
+	before, after, _ := decodeChange(c) // Apply reports the error
+	return without(accounts(after), accounts(before))
 }
 
 // explain adds the entry and its line to err.

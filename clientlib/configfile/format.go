@@ -185,6 +185,8 @@ func decodeValue(key string, n *yaml.Node, to any) (err error) {
 		*to = n.Value
 	case **string:
 		*to = &n.Value
+	case **literal:
+		*to = new(literal(n.Value))
 	case *int:
 		if *to, err = strconv.Atoi(n.Value); err != nil {
 			err = fmt.Errorf("%.80q is not a whole number", n.Value)
@@ -221,6 +223,11 @@ func encodeValue(field reflect.Value) string {
 		return fmt.Sprint(v)
 	case *string:
 		return strconv.Quote(*cmp.Or(v, new("")))
+	case *literal:
+		if v == nil {
+			return "null"
+		}
+		return strconv.Quote(string(*v))
 	case []string:
 		items := make([]string, len(v))
 		for i := range v {

@@ -214,7 +214,11 @@ var sections = []*section{
 	}),
 	define(section{name: "settings", required: []string{"name", "value"}, omit: []string{"default", "meaning", "by", "at"}}, kind[fax.ClusterSetting]{
 		id: func(s fax.ClusterSetting, n Names) string { return n.Setting(s.Name) }, list: Cluster.ClusterSettings,
+		tidy: func(s *fax.ClusterSetting) bool { return s.Value != s.Default }, // a later release may have a better default
 		put: func(ctx context.Context, c Cluster, _ *fax.ClusterSetting, s fax.ClusterSetting, _ int) error {
+			if strings.Contains(s.Name, ".") {
+				return fax.Errorf(fax.Invalid, "a setting named SECTION.KEY belongs under %s", NodeSettings)
+			}
 			all, err := c.ClusterSettings(ctx)
 			if err != nil {
 				return err
@@ -228,6 +232,7 @@ var sections = []*section{
 			return c.ResetClusterSetting(ctx, s.Name)
 		},
 	}),
+	nodeSettingsSection,
 }
 
 func sectionNames() (names []string) {

@@ -81,8 +81,12 @@ func (s *Schema) Resolve(layers ...Layer) (*Values, []*Fault, error) {
 	}
 	var warnings []*Fault
 	var faults []error
+	reported := map[Setting]bool{} // a caller may repeat a setting in a later layer
 	for _, layer := range layers {
 		for _, given := range layer {
+			if reported[given] {
+				continue
+			}
 			k, known := s.key(given.Section, given.Key)
 			if !known {
 				warnings = append(warnings, &Fault{Where: given.Origin, Text: fmt.Sprintf("[%s] %s is not a setting of %s; it is ignored", given.Section, given.Key, s.File)})
@@ -93,6 +97,7 @@ func (s *Schema) Resolve(layers ...Layer) (*Values, []*Fault, error) {
 			}
 			value, err := k.Canonical(given.Value)
 			if err != nil {
+				reported[given] = true
 				faults = append(faults, &Fault{Where: given.Origin, Text: fmt.Sprintf("[%s] %s %v", given.Section, given.Key, err), Section: given.Section, Key: k.Name})
 				continue
 			}

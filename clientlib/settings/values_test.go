@@ -18,3 +18,11 @@ func TestTrailingSpaceAndLegacyComment(t *testing.T) {
 		t.Errorf("%+v, written as %q", e, f.Bytes())
 	}
 }
+
+func TestRepeatedSettingIsReportedOnce(t *testing.T) {
+	layer := Layer{}.Flag("SYSTEM", "LOWTCPDYNAMICPORT", "900", "low")
+	_, _, once := ClientSchema.Resolve(layer)
+	if _, _, twice := ClientSchema.Resolve(layer, layer); once == nil || twice.Error() != once.Error() {
+		t.Errorf("got %v, want %v", twice, once)
+	}
+}

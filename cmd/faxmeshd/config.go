@@ -97,8 +97,10 @@ settings that a start would use.`,
 	}
 	show.Flags().BoolVar(&asJSON, "json", false, "print JSON")
 	dataFlag(show, &dir)
-	return group("config", "Check and show a node's settings",
-		"  faxmeshd config check --data /var/lib/faxmesh\n  faxmeshd config show --data /var/lib/faxmesh", check, show)
+	config := group("config", "Check and show a node's settings, and change the cluster's",
+		"  faxmeshd config check --data /var/lib/faxmesh\n  faxmeshd config show --data /var/lib/faxmesh\n  faxmeshd config undo --data /var/lib/faxmesh", check, show)
+	config.AddCommand(a.clusterSettingCommands()...)
+	return config
 }
 
 func (a *app) checkClientSettings(path string) error {

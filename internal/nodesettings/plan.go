@@ -210,6 +210,9 @@ func (p *plan) finish(machines map[string]settings.Layer) (r ledger.SettingsRevi
 	if encoded, err := ledger.Encode(r.Change); err != nil || len(encoded) > ledger.MaxCommand-envelope {
 		return r, fax.Errorf(fax.TooLarge, "one change of settings holds at most %d KiB; make it in several parts", (ledger.MaxCommand-envelope)>>10)
 	}
+	if !slices.ContainsFunc(r.Change.Values, ledger.SettingValue.OfNodes) {
+		return r, nil
+	}
 	return r, p.check(machines)
 }
 

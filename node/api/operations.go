@@ -114,7 +114,7 @@ var (
 )
 
 // Operations lists all endpoints of the API.
-var Operations = slices.Concat(faxOperations, answerOperations, coverOperations, previewOperations, markOperations, drawerOperations, triageOperations, pageOperations, draftOperations, bookFileOperations, ruleOperations, routingOperations, readingOperations, retentionOperations, offboardingOperations, webhookOperations, deliveryOperations, alarmOperations, callOperations, conflictOperations, mailOperations, drainOperations, adminOperations, managementOperations, reportOperations)
+var Operations = slices.Concat(faxOperations, answerOperations, coverOperations, previewOperations, markOperations, drawerOperations, triageOperations, pageOperations, draftOperations, bookFileOperations, ruleOperations, nodeSettingOperations, routingOperations, readingOperations, retentionOperations, offboardingOperations, webhookOperations, deliveryOperations, alarmOperations, callOperations, conflictOperations, mailOperations, drainOperations, adminOperations, managementOperations, reportOperations)
 
 // faxOperations sends, fetches and monitors faxes.
 var faxOperations = []operation{

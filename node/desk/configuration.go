@@ -38,6 +38,13 @@ func (v *Visit) PreviewConfiguration(ctx context.Context, file []byte, prune boo
 	if err != nil {
 		return nil, err
 	}
+	for _, c := range changes { // an export from before an offboarding would take faxes from the successor
+		for _, name := range configfile.AddedAccounts(c) {
+			if a, _, err := office.Ledger.Account(name); err == nil && a.Disabled() {
+				return nil, fax.Errorf(fax.Invalid, "%s: the account %s is blocked or disabled, and cannot read faxes; replace it in the file, or enable it first", c.Title(), a.Name)
+			}
+		}
+	}
 	for i, c := range slices.Backward(changes) {
 		if c.Section == "retention" && c.Action != fax.ActionKeep {
 			due, err := dry.PreviewRetention(ctx, nil)

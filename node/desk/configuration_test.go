@@ -238,3 +238,22 @@ func TestKeptEntriesAreCounted(t *testing.T) {
 		t.Errorf("%v; %d entries, the last of which is %+v", err, len(kept), kept[len(kept)-1:])
 	}
 }
+
+func TestExportPinsNoDefaults(t *testing.T) {
+	if export := newConfigured(t).export(); !strings.Contains(export, "\nsettings: []\n") {
+		t.Errorf("a new cluster exports:\n%s", export)
+	}
+}
+
+func TestApplyGivesNothingBackToALeaver(t *testing.T) {
+	for _, file := range []string{"rules: [{name: a, accounts: reception}]", "departments: [{name: a, members: reception}]", "routes: [{number: 0301, accounts: reception}]"} {
+		w := newConfigured(t)
+		w.apply(file, false)
+		if _, err := w.visit.Offboard(t.Context(), "reception", fax.Offboarding{Successor: "admin"}); err != nil {
+			t.Fatal(err)
+		}
+		if _, err := w.visit.PreviewConfiguration(t.Context(), []byte(file), false); err == nil || !strings.Contains(err.Error(), "reception is blocked") {
+			t.Errorf("%s: %v", file, err)
+		}
+	}
+}

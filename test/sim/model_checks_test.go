@@ -73,6 +73,7 @@ func (w *world) finish() {
 	w.checkReadings()
 	w.checkSearch()
 	w.checkAnswers()
+	w.checkSettings()
 	a := audit{world: w, shown: map[*person]shown{}}
 	for i, p := range slices.Concat(w.people, []*person{admin}) {
 		if p.department || !w.works(p) {

@@ -17,7 +17,7 @@ import (
 
 // exempt lists, by reason, the ledger commands that the fixed stories need not commit.
 var exempt = map[string]string{
-	"only clusters with an older node use it": `AssignFax CommentFax DeleteFax Printed Answer MergeQueues`,
+	"only clusters with an older node use it": `AssignFax CommentFax DeleteFax Printed Answer MergeQueues PutSetting`,
 	"it is written while the node is stopped": `Recover RecoverWith RevokeTokens`,
 	"it concerns logins and rights, needs a quorum and touches no fax": `SetPassword SetRights PutGroup DropGroup SetGroups
 		SetPasswordRules PutPolicy Visit TakeSeat LeaveSeat EndSession EndTokens RevokeToken PutAPIToken DropAPIToken UseAPIToken

@@ -195,6 +195,9 @@ func play(t *testing.T, story []step) (r result) {
 		for _, s := range story {
 			w.step++
 			s.action.do(w, s)
+			if w.step%settingsEvery == 1 {
+				w.editSettings(s)
+			}
 			time.Sleep(s.pause)
 		}
 		if w.finish(); w.erases {

@@ -71,6 +71,7 @@ type world struct {
 	erases     bool      // the story ends with checkErased
 
 	gateways gateways
+	settings settingsOracle
 
 	// mu guards result and the parts of the oracle that calls and mails change.
 	mu sync.Mutex

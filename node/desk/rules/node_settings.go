@@ -93,17 +93,18 @@ func (c Console) Change(ctx context.Context, edits []fax.SettingEdit) (none fax.
 	if len(edits) > fax.MaxSettingEdits {
 		return none, fax.Errorf(fax.TooLarge, "at most %d settings can be changed at once", fax.MaxSettingEdits)
 	}
-	store, edits := c.r.cfg.Settings, slices.Clone(edits)
+	store, edits, ofNodes := c.r.cfg.Settings, slices.Clone(edits), false
 	for i, e := range edits {
 		if store != nil && store.Owns(e.Name) {
+			ofNodes = true
 			continue
 		}
 		if edits[i], err = c.r.checkAgreed(c.author, e); err != nil {
 			return none, fax.InField(e.Name, err)
 		}
-		if len(edits) == 1 && !c.supported() {
-			return none, c.putWithoutHistory(ctx, edits[0])
-		}
+	}
+	if !ofNodes && !c.supported() {
+		return none, c.putWithoutHistory(ctx, edits)
 	}
 	return c.commit(ctx, func() (ledger.SettingsRevision, error) { return store.Plan(ctx, c.r.Ledger, edits) })
 }
@@ -126,11 +127,15 @@ func (c Console) supported() bool {
 	return c.r.cfg.Settings != nil && c.r.Ledger.SupportsCommand(ledger.ChangeSettings{})
 }
 
-// putWithoutHistory changes a setting of package agreed in a cluster with an older node.
-func (c Console) putWithoutHistory(ctx context.Context, e fax.SettingEdit) error {
-	s := fax.ClusterSetting{Name: e.Name, Value: e.Value, By: c.author.By(), At: access.Now()}
-	_, err := c.r.Propose(ctx, ledger.PutSetting{Setting: s, Default: e.Reset, Node: c.r.Node, Long: len(e.Value) > fax.MaxAgreed})
-	return err
+// putWithoutHistory changes settings of package agreed one by one, for a cluster with an older node.
+func (c Console) putWithoutHistory(ctx context.Context, edits []fax.SettingEdit) error {
+	for _, e := range edits {
+		s := fax.ClusterSetting{Name: e.Name, Value: e.Value, By: c.author.By(), At: access.Now()}
+		if _, err := c.r.Propose(ctx, ledger.PutSetting{Setting: s, Default: e.Reset, Node: c.r.Node, Long: len(e.Value) > fax.MaxAgreed}); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // commit proposes the change that plan returns. If another change was committed in between, it

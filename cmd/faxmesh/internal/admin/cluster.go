@@ -3,7 +3,6 @@ package admin
 import (
 	"fmt"
 	"strconv"
-	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -168,50 +167,4 @@ in the cluster; use faxmeshd remove to remove one.`,
 		Example: "  faxmesh admin tokens revoke 3f9a01c7",
 	}, "revoked join token %s", (*clientlib.Client).RevokeToken))
 	return cmd
-}
-
-func (a *app) settingCommand() *cobra.Command {
-	var asJSON bool
-	list := &cobra.Command{
-		Use: "list", Short: "List cluster-wide settings and their values", Args: cobra.NoArgs,
-		RunE: func(cmd *cobra.Command, _ []string) error {
-			return a.WithClient(cmd.Context(), func(c *clientlib.Client) error {
-				all, err := c.ClusterSettings(cmd.Context())
-				if err != nil {
-					return err
-				}
-				if asJSON {
-					return a.JSON(cli.OrEmpty(all))
-				}
-				var rows [][]string
-				for _, s := range all {
-					rows = append(rows, []string{s.Name, s.Value, s.By, s.Meaning})
-				}
-				return a.Table("This node has no cluster-wide settings.", "NAME VALUE SET-BY MEANING", rows)
-			})
-		},
-	}
-	list.Flags().BoolVar(&asJSON, "json", false, "print JSON")
-	set := &cobra.Command{
-		Use: "set NAME VALUE", Short: "Change a setting for all nodes", Args: cobra.MinimumNArgs(2),
-		RunE: func(cmd *cobra.Command, args []string) error {
-			return a.WithClient(cmd.Context(), func(c *clientlib.Client) error {
-				value := strings.Join(args[1:], " ")
-				if err := c.SetClusterSetting(cmd.Context(), args[0], value); err != nil {
-					return err
-				}
-				fmt.Fprintf(a.Out, "setting %s is now %s on all nodes\n", terminal.Clean(args[0]), terminal.Clean(value))
-				return nil
-			})
-		},
-	}
-	return terminal.Group(&cobra.Command{
-		Use:   "setting",
-		Short: "Show and change cluster-wide settings",
-		Long: `Show and change cluster-wide settings. Changes apply immediately, without a restart.
-Per-node settings are in NCFXSERVER.DAT: see faxmeshd config.`,
-		Example: `  faxmesh admin setting list`,
-	}, list, set, a.ForEachArg(&cobra.Command{
-		Use: "reset NAME...", Short: "Reset settings to their defaults",
-	}, "reset %s to its default", (*clientlib.Client).ResetClusterSetting))
 }

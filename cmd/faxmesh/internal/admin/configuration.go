@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -13,6 +14,7 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib"
 	"github.com/faxmesh/faxmesh/clientlib/configfile"
 	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/cmd/internal/settingcmd"
 	"github.com/faxmesh/faxmesh/cmd/terminal"
 )
 
@@ -21,8 +23,10 @@ func (a *app) exportConfigurationCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "export", Short: "Print the cluster's configuration as YAML", Args: cobra.NoArgs,
 		Long: `Print groups, departments, rules, routes, the dial plan, blocked numbers, retention,
-the policy and cluster settings as a file for "faxmesh admin apply". It contains
-no secrets, and so no accounts, tokens or webhooks. Cover pages and their defaults
+the policy and cluster settings as a file for "faxmesh admin apply". It omits
+settings that have their default. It contains no secrets, and so no accounts, tokens
+or webhooks; a password among the settings appears as "secret: stored".
+Cover pages and their defaults
 are not included either, and apply leaves them unchanged.`,
 		Example: "  faxmesh admin export > faxmesh.yaml",
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -72,10 +76,14 @@ not have are never changed. See docs/setup/configuration.md.`,
 			}
 			return a.WithClient(cmd.Context(), func(c *clientlib.Client) error {
 				changes, err := c.PreviewConfiguration(cmd.Context(), text, f.prune)
+				var secrets []fax.SettingEdit
+				if err == nil && !f.dryRun {
+					secrets, err = a.readSecrets(text, filepath.Dir(args[0]))
+				}
 				if err != nil {
 					return fmt.Errorf("%s: %w\nnothing was changed", args[0], err)
 				}
-				return a.applyChanges(cmd.Context(), c, changes, f)
+				return a.applyChanges(cmd.Context(), c, changes, secrets, f)
 			})
 		},
 	}
@@ -86,7 +94,26 @@ not have are never changed. See docs/setup/configuration.md.`,
 	return cmd
 }
 
-func (a *app) applyChanges(ctx context.Context, c *clientlib.Client, all []fax.ConfigurationChange, f applyFlags) error {
+// readSecrets reads the secrets to which a configuration file in the folder dir refers.
+func (a *app) readSecrets(text []byte, dir string) ([]fax.SettingEdit, error) {
+	f, err := configfile.Parse(text)
+	if err != nil {
+		return nil, err
+	}
+	return f.Secrets(func(source, name string) (string, error) {
+		switch {
+		case source == "file" && filepath.IsAbs(name):
+			return settingcmd.ReadValue(name, a.In)
+		case source == "file":
+			return settingcmd.ReadValue(filepath.Join(dir, name), a.In)
+		case os.Getenv(name) == "":
+			return "", fmt.Errorf("the environment variable %s is not set", name)
+		}
+		return os.Getenv(name), nil
+	})
+}
+
+func (a *app) applyChanges(ctx context.Context, c *clientlib.Client, all []fax.ConfigurationChange, secrets []fax.SettingEdit, f applyFlags) error {
 	type shownChange struct {
 		fax.ConfigurationChange
 		Before map[string]any `json:"before,omitempty"`
@@ -94,7 +121,7 @@ func (a *app) applyChanges(ctx context.Context, c *clientlib.Client, all []fax.C
 	}
 	var changes []fax.ConfigurationChange
 	shown, deletes, kept := []shownChange{}, 0, 0
-	for _, change := range all {
+	show := func(change fax.ConfigurationChange) {
 		shown = append(shown, shownChange{change, configfile.Object(change.Before), configfile.Object(change.After)})
 		if change.Action == fax.ActionKeep {
 			kept += 1 + change.Omitted
@@ -105,13 +132,23 @@ func (a *app) applyChanges(ctx context.Context, c *clientlib.Client, all []fax.C
 			}
 		}
 	}
+	for _, change := range all {
+		show(change)
+	}
 	summary := "changes to make"
 	if !f.dryRun {
 		if deletes > 0 && !f.yes {
 			return fmt.Errorf("nothing was changed, because %d faxes would be deleted for good; to confirm, add --yes", deletes)
 		}
-		if done, err := configfile.Apply(ctx, c, changes); err != nil {
-			return fmt.Errorf("%w\nstopped after %d of %d changes; apply the file again to make the rest", err, done, len(changes))
+		replaced, rest, err := configfile.ApplyNodeSettings(ctx, c, changes, secrets)
+		if err != nil {
+			return fmt.Errorf("%w\nstopped before the first change", err)
+		}
+		for _, change := range replaced {
+			show(change)
+		}
+		if done, err := configfile.Apply(ctx, c, rest); err != nil {
+			return fmt.Errorf("%w\nstopped after %d of %d changes; apply the file again to make the rest", err, len(changes)-len(rest)+done, len(changes))
 		}
 		summary = "changes made"
 	}

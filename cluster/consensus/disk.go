@@ -32,13 +32,14 @@ type disk struct {
 	growth    *growth
 	transfers *transfers
 	ballot    ballot
-	writes    delay.Window  // durations of writes
+	writes    delay.Window // durations of writes
+	onWrite   func(took time.Duration)
 	term      atomic.Uint64 // the persisted term, as last read or written
 }
 
 func newDisk(store logStore, guard *guard) *disk {
 	g := newGrowth()
-	return &disk{store: store, guard: guard, growth: g, ballot: ballot{mu: make(gate, 1)}, transfers: newTransfers(g.written)}
+	return &disk{store: store, guard: guard, onWrite: func(time.Duration) {}, growth: g, ballot: ballot{mu: make(gate, 1)}, transfers: newTransfers(g.written)}
 }
 
 func notFound(err error) bool {
@@ -72,6 +73,7 @@ func (d *disk) write(op string, call func() error) error {
 	})
 	if err == nil {
 		d.writes.Add(start, time.Now())
+		d.onWrite(time.Since(start))
 	}
 	return err
 }

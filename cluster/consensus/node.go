@@ -129,6 +129,7 @@ func Open(cfg Config) (*Node, error) {
 	n.fence.onStall = n.onStall
 	guard := &guard{fence: n.fence, timeout: n.diskTimeout, closing: n.life.closing}
 	n.disk = newDisk(store, guard)
+	n.disk.onWrite = n.onWrite
 	n.disk.ballot.campaigning = func() bool { r := n.raft(); return r != nil && r.State() == raft.Candidate }
 	if n.snapshots, err = openSnapshotStore(cfg.Dir, cfg.Machine, n.disk, log); err != nil {
 		return nil, errors.Join(fmt.Errorf("cannot open the Raft snapshots in %s: %w", cfg.Dir, err), n.transport.shut(), n.disk.Close())

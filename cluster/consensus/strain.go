@@ -43,9 +43,10 @@ func (n *Node) Slack() time.Duration {
 }
 
 type strain struct {
-	pauses    delay.Window
-	allowance atomic.Int64 // time.Duration; see allowance
-	roundTrip atomic.Int64 // time.Duration; as last passed to Pace
+	pauses      delay.Window
+	allowance   atomic.Int64 // time.Duration; see allowance
+	roundTrip   atomic.Int64 // time.Duration; as last passed to Pace
+	latestWrite atomic.Int64 // time.Duration; 0 unless the latest log write was slow
 }
 
 // delayFactor is the ratio of a timeout to the delay that it tolerates. An election waits
@@ -88,18 +89,43 @@ func (n *Node) watchStrain() {
 		if now.Sub(due) < maxHeartbeat { // no timeout would bridge a longer pause
 			n.strain.pauses.Add(due, now)
 		}
-		own := n.Strain()
-		previous := time.Duration(n.strain.allowance.Load())
-		peers := n.transport.responses.quorumDelay(now, n.Members) - networkTrips*time.Duration(n.strain.roundTrip.Load())
-		next := allowance(previous, max(own.Write, own.Pause, peers))
-		n.strain.allowance.Store(int64(next))
-		if n.life.mu.TryLock() { // a restart of Raft may be waiting for the disk
-			if err := n.adaptLocked(); err != nil {
-				n.log.log.Warn("cannot adapt the Raft timeouts to a slow machine", "err", err)
-			}
-			n.life.mu.Unlock()
+		n.adaptToStrain()
+	}
+}
+
+// adaptToStrain sets the timeouts that the measured delays require. It does not block, and may be
+// called from Raft's main loop.
+func (n *Node) adaptToStrain() {
+	r := n.raft()
+	if r == nil {
+		return
+	}
+	own := n.Strain()
+	peers := n.transport.responses.quorumDelay(time.Now(), n.Members) - networkTrips*time.Duration(n.strain.roundTrip.Load())
+	worst := max(own.Write, own.Pause, peers)
+	// A leader or candidate cannot wait for a slow write to recur. On shared storage the voters'
+	// next write is as slow, and they respond to nothing meanwhile. The lease would expire, and
+	// elections on slow disks fail for many seconds.
+	if r.State() != raft.Follower {
+		worst = max(worst, time.Duration(n.strain.latestWrite.Load()))
+	}
+	n.strain.allowance.Store(int64(allowance(time.Duration(n.strain.allowance.Load()), worst)))
+	if n.life.mu.TryLock() { // a restart of Raft may be waiting for the disk
+		defer n.life.mu.Unlock()
+		if err := n.adaptLocked(); err != nil {
+			n.log.log.Warn("cannot adapt the Raft timeouts to a slow machine", "err", err)
 		}
 	}
+}
+
+// onWrite is called with the duration of each log write, before Raft continues.
+func (n *Node) onWrite(took time.Duration) {
+	if took < notable || took >= leaderDiskTimeout { // a stall predicts nothing
+		n.strain.latestWrite.Store(0)
+		return
+	}
+	n.strain.latestWrite.Store(int64(took))
+	n.adaptToStrain()
 }
 
 // measureIdleDisk makes test writes while a slow cluster is idle, to keep the measured disk latency

@@ -3,12 +3,13 @@
 // Command chaos injects faults into a cluster of real faxmeshd processes under client load,
 // heals it, and checks that no fax was lost or sent twice.
 //
-//	go run ./test/chaos [-nodes 3|5] [-duration 60s] [-seed S] [-faults LIST [-each]] [-json]
+//	go run ./test/chaos [-nodes 3|5] [-duration 60s] [-seed S] [-faults LIST] [-each] [-json]
 //
 // Each node runs in its own network namespace, on a simulated network that can drop, delay,
 // throttle or cut traffic in each direction. Its file system is small enough to fill, and
 // chaos intercepts fsync so that the disk can be slow, hang, fail or lose unflushed writes. The seed
-// determines the faults; -list prints them. Fax machines on a simulated telephone exchange
+// determines the faults, their order and their lengths, but not which node leads. -list prints all
+// faults, and -each injects all. Fax machines on a simulated telephone exchange
 // record every confirmed page.
 //
 // The summary (one line with -json) has these fields:

@@ -98,7 +98,7 @@ func flushFails(_ context.Context, s *injector) (string, error) {
 	time.Sleep(s.between(300*time.Millisecond, 3*time.Second))
 	n.kill()
 	n.disk.setFail(false)
-	lost, err := n.disk.loseUnflushed(s.rng)
+	lost, err := n.disk.loseUnflushed(s.fork())
 	return fmt.Sprintf("%s, %d files lost writes", n.name, lost), errors.Join(err, n.start())
 }
 
@@ -113,7 +113,7 @@ func (s *injector) power(nodes ...*node) (string, error) {
 	lost := 0
 	for _, n := range nodes {
 		n.kill()
-		files, err := n.disk.loseUnflushed(s.rng)
+		files, err := n.disk.loseUnflushed(s.fork())
 		lost += files
 		errs = append(errs, err)
 	}

@@ -243,6 +243,11 @@ const blackHoleWarnWithin = 2 * time.Minute
 // each node warns about every peer. The cluster must keep working with small packets.
 func muteTunnel(ctx context.Context, s *injector) (string, error) {
 	const most = 1340
+	for _, n := range s.nodes { // after bad-line's small MTU, no packet would be large enough to drop
+		if err := n.host.forgetPathMTUs(); err != nil {
+			return "", fmt.Errorf("%w: %w", errCannot, err)
+		}
+	}
 	s.links(s.nodes, s.nodes, func(c *condition) { c.mtu, c.mute = most, true })
 	defer s.wire.heal()
 	begun := time.Now()

@@ -85,6 +85,8 @@ func (s *injector) awaitService(ctx context.Context) (took time.Duration, err er
 // slowDisks delays every flush of nodes for a while.
 func (s *injector) slowDisks(nodes []*node) (string, error) {
 	each, lasted := s.between(slowFlushLeast, slowFlushMost), s.between(slowLeast, slowMost)
+	s.work.slowDisks.Store(true)
+	defer s.work.slowDisks.Store(false)
 	for _, n := range nodes {
 		n.disk.delay.Store(int64(each))
 		defer n.disk.delay.Store(0)

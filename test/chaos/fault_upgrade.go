@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math/rand/v2"
 	"os"
 	"slices"
 	"strings"
@@ -183,7 +184,7 @@ func (s *injector) awaitMaxCommand(ctx context.Context, n *node, knows int) erro
 
 // deploy restarts each node in turn with release r.
 func (s *injector) deploy(ctx context.Context, r release) (string, error) {
-	mixing := s.mixing()
+	mixing := plan(options{seed: s.rng.Uint64(), cycles: len(s.nodes) - 1}, s.mixing())
 	var what []string
 	for i, at := range s.rng.Perm(len(s.nodes)) {
 		n := s.nodes[at]
@@ -211,7 +212,8 @@ func (s *injector) deploy(ctx context.Context, r release) (string, error) {
 		if err := s.tryChanges(true); err != nil {
 			return n.name, err
 		}
-		f := draw(mixing, s.rng)
+		f := mixing[i]
+		s.rng = rand.New(rand.NewPCG(f.seed, 0))
 		did, err := f.play(ctx, s)
 		what = append(what, fmt.Sprintf("%s (%s)", f.name, did))
 		if err := errors.Join(err, s.everyNodeCommits(ctx)); err != nil {

@@ -80,8 +80,12 @@ func choose(all []fault, list string) ([]fault, error) {
 	return chosen, nil
 }
 
-// oneOfEach returns one random fault for each item of a list that choose accepts, in order.
+// oneOfEach returns one random fault for each item of a list that choose accepts, in order. For an
+// empty list it returns all faults.
 func oneOfEach(all []fault, list string, rng *rand.Rand) (plan []fault) {
+	if list == "" {
+		return all
+	}
 	for word := range strings.SplitSeq(list, ",") {
 		if matching, err := choose(all, word); err == nil {
 			plan = append(plan, draw(matching, rng))
@@ -119,30 +123,23 @@ const calmTime = 2 * time.Second
 // recoverTime is how long the cluster may take to recover.
 const recoverTime = 60 * time.Second
 
-// perform injects faults until ctx is done. It returns how often each ran and why others
-// could not run. It draws the faults at random or, with inOrder, takes each in turn.
-func (s *injector) perform(ctx context.Context, from []fault, cycles int, inOrder bool) (played map[string]int, notRun map[string]string, err error) {
+// perform injects the planned faults. It returns how often each ran and why others could not run.
+// With hurry, only a fault that has a limit on failover waits for the nodes' normal timeouts.
+func (s *injector) perform(ctx context.Context, steps []step, hurry bool) (played map[string]int, notRun map[string]string, err error) {
 	played, notRun = map[string]int{}, map[string]string{}
-	for n := 0; ctx.Err() == nil && len(from) > 0 && (cycles == 0 || n < cycles); n++ {
-		f := from[0]
-		if inOrder {
-			from = from[1:]
-		} else {
-			f = draw(from, s.rng)
-		}
+	for _, f := range steps {
 		// The limits on failover assume normal timeouts.
-		if _, limited := bounded[f.name]; (limited || !inOrder) && !pause(ctx, time.Until(s.relaxed)) {
+		if _, limited := bounded[f.name]; (limited || !hurry) && !pause(ctx, time.Until(s.relaxed)) {
 			break
 		}
-		s.playing = f.name
+		s.playing, s.rng = f.name, rand.New(rand.NewPCG(f.seed, 0))
 		e := event{Row: f.row, Fault: f.name, From: s.history.now()}
-		// A started fault is always healed, even after the deadline.
+		// A started fault is always healed, even after an interrupt.
 		what, err := f.play(context.WithoutCancel(ctx), s)
 		e.What, e.To = what, s.history.now()
 		switch {
 		case errors.Is(err, errCannot):
 			notRun[f.name] = err.Error()
-			from = slices.DeleteFunc(slices.Clone(from), func(g fault) bool { return g.name == f.name })
 			continue
 		case err != nil:
 			return played, notRun, fmt.Errorf("%s (%s): %w", f.name, what, err)
@@ -152,7 +149,7 @@ func (s *injector) perform(ctx context.Context, from []fault, cycles int, inOrde
 		if err := s.awaitAllReady(ctx); err != nil {
 			return played, notRun, fmt.Errorf("after %s (%s): %w", f.name, what, err)
 		}
-		if cycles == 0 && !pause(ctx, s.between(0, calmTime)) {
+		if !pause(ctx, f.calm) || ctx.Err() != nil {
 			break
 		}
 	}

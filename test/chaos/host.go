@@ -118,6 +118,17 @@ func (h *host) start(cmd *exec.Cmd) error {
 	if h.clock != nil {
 		cmd.Env = append(cmd.Environ(), h.clock.environment())
 	}
+	return h.within(cmd.Start)
+}
+
+// forgetPathMTUs drops the path MTUs that the host has learned from ICMP. Linux keeps them for ten
+// minutes, and sends no larger packet meanwhile.
+func (h *host) forgetPathMTUs() error {
+	return h.within(func() error { return os.WriteFile("/proc/sys/net/ipv4/route/flush", []byte("1"), 0) })
+}
+
+// within calls do in the host's network namespace.
+func (h *host) within(do func() error) error {
 	runtime.LockOSThread()
 	own, err := os.Open("/proc/thread-self/ns/net")
 	if err != nil {
@@ -127,12 +138,12 @@ func (h *host) start(cmd *exec.Cmd) error {
 	if err := unix.Setns(int(h.space.Fd()), unix.CLONE_NEWNET); err != nil {
 		return fmt.Errorf("enter namespace of host %s: %w", h.addr, err)
 	}
-	started := cmd.Start()
+	result := do()
 	if err := unix.Setns(int(own.Fd()), unix.CLONE_NEWNET); err != nil {
 		return fmt.Errorf("leave namespace of host %s: %w", h.addr, err) // the thread is unusable and stays locked
 	}
 	runtime.UnlockOSThread()
-	return started
+	return result
 }
 
 // route holds a packet's source, destination and protocol.

@@ -148,23 +148,14 @@ func (t *testRun) perform(ctx context.Context, errs io.Writer) error {
 		return err
 	}
 	go t.cluster.watchMajority(working)
-	s := &injector{cluster: t.cluster, outside: t.outside, work: t.work, curfew: &t.curfew, roam: &t.roam, next: t.next, hangs: t.hangs, rng: rand.New(rand.NewPCG(t.seed, 0x6661756c74))}
+	s := &injector{cluster: t.cluster, outside: t.outside, work: t.work, curfew: &t.curfew, roam: &t.roam, next: t.next, hangs: t.hangs, rng: rand.New(rand.NewPCG(t.seed, 0))}
 	s.recoveries = map[string][]int64{}
 	t.Recoveries = s.recoveries
-	if t.each {
-		t.faults = oneOfEach(t.faults, t.options.faults, s.rng)
-		t.cycles = len(t.faults)
-	}
 	if err := s.measureBaseline(ctx); err != nil {
 		return err
 	}
-	playing, end := context.WithTimeout(ctx, t.duration)
-	if t.cycles > 0 {
-		playing, end = context.WithCancel(ctx)
-	}
-	defer end()
 	begun := t.history.now()
-	played, notRun, err := s.perform(playing, t.faults, t.cycles, t.each)
+	played, notRun, err := s.perform(ctx, plan(t.options, t.faults), t.each)
 	t.Faults, t.NotRun = played, notRun
 	t.cluster.wire.heal()
 	until := t.history.now()

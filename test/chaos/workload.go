@@ -38,6 +38,8 @@ type workload struct {
 	seed     uint64
 	numbers  atomic.Int64
 	done     sync.WaitGroup
+
+	slowDisks atomic.Bool // flushes are being delayed
 }
 
 // user is a client that logs in again when its session ends.
@@ -192,7 +194,8 @@ func (w *workload) probe(ctx context.Context, n *node) {
 	defer p.logout()
 	rule := fax.DialRule{Prefix: fmt.Sprintf("07%02d", n.number), Node: n.name}
 	for i := 0; pause(ctx, probeEvery); i++ {
-		asking, cancel := context.WithTimeout(ctx, probeTime)
+		asked := w.history.now()
+		asking, cancel := probeContext(ctx, &w.slowDisks)
 		c, err := p.session(asking)
 		if err == nil {
 			numbered := rule
@@ -204,12 +207,29 @@ func (w *workload) probe(ctx context.Context, n *node) {
 		case err == nil:
 			at := c.Node()
 			w.history.add(func(h *history) {
-				h.writes, h.wrote = append(h.writes, h.now()), append(h.wrote, committedWrite{at, h.now()})
+				h.writes = append(h.writes, h.now())
+				if now := h.now(); now-asked <= probeTime {
+					h.wrote = append(h.wrote, committedWrite{at, now})
+				}
 			})
-		case !errors.Is(err, context.Canceled):
+		case ctx.Err() == nil:
 			p.logout()
 		}
 	}
+}
+
+// probeContext returns the context of one probe. It ends after probeTime, so that the next probe
+// can see a failover. On slow disks it lasts as long as the limit on outages: a commit waits for
+// at least five flushes in turn, and a probe that gave up sooner would report an outage that is none.
+func probeContext(parent context.Context, slowDisks *atomic.Bool) (context.Context, context.CancelFunc) {
+	ctx, cancel := context.WithTimeout(parent, anyMajority)
+	wasSlow := slowDisks.Load()
+	time.AfterFunc(probeTime, func() {
+		if !wasSlow && !slowDisks.Load() {
+			cancel()
+		}
+	})
+	return ctx, cancel
 }
 
 // pause sleeps for d. It returns false if ctx is done first.

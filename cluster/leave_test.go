@@ -260,3 +260,40 @@ func (c *Cluster) forgetDocument(hash string) error {
 	}
 	return err
 }
+
+// Not even a forced removal may cost the quorum.
+func TestForcedRemovalKeepsQuorum(t *testing.T) {
+	withCluster(t, func(t *testing.T, w *testCluster) {
+		refused := func(node, at, why string) {
+			t.Helper()
+			_, err := w.nodes[at].Remover().Remove(testContext(t), leave.RemoveOrder{Node: node, Force: true})
+			if fax.KindOf(err) != fax.Conflict || !strings.Contains(err.Error(), why) {
+				t.Fatalf("removing %s: %v", node, err)
+			}
+			w.propose(at, "with "+node)
+		}
+		w.addNodes("south")
+		w.waitConverged()
+		waitFor(t, "north is seen", func() bool { return len(w.nodes["south"].Presence().Alive()) == 2 })
+		refused("north", "south", "only voter")
+		w.addNodes("west")
+		w.waitVoters(3)
+		w.nodes["west"].Close()
+		delete(w.nodes, "west")
+		refused("south", "north", "down: west")
+	})
+}
+
+// The leader can be removed while the other voters are up.
+func TestForcedRemovalOfLeader(t *testing.T) {
+	withCluster(t, func(t *testing.T, w *testCluster) {
+		w.addNodes("south", "west")
+		w.waitVoters(3)
+		w.waitConverged()
+		if _, err := w.nodes["south"].Remover().Remove(testContext(t), leave.RemoveOrder{Node: "north", Force: true}); err != nil {
+			t.Fatal(err)
+		}
+		waitFor(t, "another node leads", func() bool { return w.nodes["south"].IsLeader() || w.nodes["west"].IsLeader() })
+		w.propose("south", "without north")
+	})
+}

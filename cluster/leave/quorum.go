@@ -31,6 +31,22 @@ func missingForQuorum(all []members.Status, node string) string {
 	return strings.Join(down, ", ")
 }
 
+// checkQuorumWithout returns an error if node is a voter without which the cluster has no quorum.
+func checkQuorumWithout(all []members.Status, node string) error {
+	i := slices.IndexFunc(all, func(m members.Status) bool { return m.Name == node && m.Voter })
+	down := missingForQuorum(all, node)
+	sole := !slices.ContainsFunc(all, func(m members.Status) bool { return m.Name != node && m.Voter })
+	switch {
+	case i < 0 || down == "" && !sole:
+		return nil
+	case !all[i].Alive:
+		return fax.Errorf(fax.Unavailable, "the cluster has no quorum without node %s; start the voters that are down or, if they are lost, use faxmeshd recover", node)
+	case sole:
+		return fax.Errorf(fax.Conflict, "node %s is up and is the only voter; run faxmeshd leave on it, or stop both nodes and run faxmeshd recover here", node)
+	}
+	return fax.Errorf(fax.Conflict, "node %s is up, and the cluster loses its quorum without it; first start or remove the voters that are down: %s", node, down)
+}
+
 // giveUpVote waits until this node is no longer a voter. After demoteTimeout the node may leave as
 // a voter, unless that would cost the others their quorum.
 func (l *Leaver) giveUpVote(ctx context.Context) error {

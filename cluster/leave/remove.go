@@ -15,6 +15,7 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/datadir"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
+	"github.com/faxmesh/faxmesh/cluster/members"
 	"github.com/faxmesh/faxmesh/cluster/pause"
 	"github.com/faxmesh/faxmesh/cluster/peer"
 )
@@ -112,12 +113,20 @@ func (k *Knocks) isAware(fingerprint string, notified time.Time) bool {
 	return !notified.IsZero() && !k.dialledSince(fingerprint, notified.Add(notifyInterval))
 }
 
-// isUp pings node and reports whether it answers. Gossip is not used, because it takes seconds
-// to notice a failure or a reused name.
-func (m *Remover) isUp(ctx context.Context, node string) bool {
+// pinged returns the members' status, in which node and the voters count as alive only if they answer a
+// ping. Gossip is not enough, because it takes seconds to notice a failure or a reused name.
+func (m *Remover) pinged(ctx context.Context, node string) []members.Status {
 	ctx, cancel := context.WithTimeout(ctx, pingTimeout)
 	defer cancel()
-	return m.cfg.Answers(ctx, node)
+	status := slices.Clone(m.cfg.Status())
+	var pings sync.WaitGroup
+	for i, s := range status {
+		if s.Alive && (s.Voter || s.Name == node) {
+			pings.Go(func() { status[i].Alive = m.cfg.Answers(ctx, s.Name) })
+		}
+	}
+	pings.Wait()
+	return status
 }
 
 // Remove permanently removes another node from the cluster, on behalf of a local admin
@@ -130,16 +139,13 @@ func (m *Remover) Remove(ctx context.Context, request RemoveOrder) (r Removal, e
 	if _, err := m.cfg.Ledger.Node(request.Node); err != nil {
 		return r, err
 	}
-	for _, member := range m.cfg.Status() {
-		if member.Name != request.Node {
-			continue
-		}
-		if r.Silent = !member.Alive || !m.isUp(ctx, member.Name); !r.Silent && !request.Force {
-			if down := missingForQuorum(m.cfg.Status(), request.Node); down != "" {
-				return r, fax.Errorf(fax.Conflict, "node %s is up, and the cluster loses its quorum without it; first start or remove the voters that are down: %s", request.Node, down)
-			}
-			return r, fax.Errorf(fax.Conflict, "node %s is up; run faxmeshd leave on it, or remove it anyway with --force", request.Node)
-		}
+	status := m.pinged(ctx, request.Node)
+	r.Silent = !slices.ContainsFunc(status, func(s members.Status) bool { return s.Name == request.Node && s.Alive })
+	if err := checkQuorumWithout(status, request.Node); err != nil {
+		return r, err
+	}
+	if !r.Silent && !request.Force {
+		return r, fax.Errorf(fax.Conflict, "node %s is up; run faxmeshd leave on it, or remove it anyway with --force", request.Node)
 	}
 	if r.Jobs, err = runningJobs(m.cfg.Ledger, request.Node); err != nil {
 		return r, err

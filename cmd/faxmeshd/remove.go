@@ -20,7 +20,8 @@ Its jobs move to other lines; a job that it was sending fails as "may have
 arrived" once that call must have ended. Dial rules that name it are deleted,
 and its documents are replicated again from other nodes. If it has the only copy
 of a document, that document is lost and --force is required. Documents that
-were already written off, for example by a recovery, do not count.
+were already written off, for example by a recovery, do not count. A node that
+the quorum needs cannot be removed, even with --force.
 
 A partitioned node keeps accepting, sending and receiving faxes that the cluster
 does not know of. They stay on its disk and are imported when the machine runs

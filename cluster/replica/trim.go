@@ -1,10 +1,14 @@
 package replica
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
+	"sync"
 	"time"
+
+	"github.com/faxmesh/faxmesh/cluster/pause"
 )
 
 // Parameters for removing copies beyond Copies, such as those fetched for a user to read.
@@ -12,14 +16,33 @@ const (
 	// TrimAfter is how long a surplus copy is kept, since users tend to view a fax more
 	// than once.
 	TrimAfter = 7 * 24 * time.Hour
-	maxTrim   = 256 // copies per round
+	// trimTime ends a round. A limit on the number of copies would fall behind in a busy cluster,
+	// where every node fetches the text of every fax.
+	trimTime = collectEvery / 2
+	trimmers = 4           // copies examined at once, since each takes a round trip to every keeper
+	trimRest = time.Second // between batches
 )
 
-// trim removes this node's surplus copies among the next batch of documents. A copy is surplus
+// trim removes surplus copies until it has reached the last document, or trimTime has passed.
+func (r *Replica) trim(ctx context.Context, now time.Time) (trimmed int, err error) {
+	for begun := time.Now(); ; {
+		from := r.rounds.trimCursor
+		n, err := r.trimBatch(ctx, now)
+		trimmed += n
+		if err != nil || r.rounds.trimCursor <= from || time.Since(begun) >= trimTime {
+			return trimmed, err
+		}
+		if err := pause.For(ctx, trimRest); err != nil {
+			return trimmed, err
+		}
+	}
+}
+
+// trimBatch removes this node's surplus copies among the next batch of documents. A copy is surplus
 // if it is old, and placement prefers enough other holders to this node. Those holders first
 // verify and pin their copies, so that two nodes never both delete. Nothing is removed while a
 // member is down.
-func (r *Replica) trim(ctx context.Context, now time.Time) (trimmed int, err error) {
+func (r *Replica) trimBatch(ctx context.Context, now time.Time) (trimmed int, err error) {
 	others := r.cfg.Others()
 	if len(others) < len(r.cfg.Members()) || len(others) < r.cfg.Copies {
 		return 0, nil
@@ -33,21 +56,31 @@ func (r *Replica) trim(ctx context.Context, now time.Time) (trimmed int, err err
 		if err != nil {
 			return trimmed, err
 		}
-		p := r.placement()
-		for _, hash := range part {
-			if trimmed == maxTrim || ctx.Err() != nil {
-				return trimmed, ctx.Err()
-			}
-			given, err := r.dropSurplus(ctx, p, hash, holders[hash])
-			if err != nil {
-				return trimmed, err
-			}
-			if given {
-				trimmed++
-			}
+		n, err := r.dropEach(ctx, part, holders)
+		if trimmed += n; err != nil {
+			return trimmed, err
 		}
 	}
 	return trimmed, nil
+}
+
+// dropEach calls dropSurplus for each of the documents, and returns the number of copies removed.
+func (r *Replica) dropEach(ctx context.Context, hashes []string, holders map[string][]string) (dropped int, err error) {
+	p := r.placement()
+	var mu sync.Mutex
+	var work sync.WaitGroup
+	for share := range slices.Chunk(hashes, len(hashes)/trimmers+1) {
+		work.Go(func() {
+			for _, hash := range share {
+				removed, failure := r.dropSurplus(ctx, p, hash, holders[hash])
+				mu.Lock()
+				dropped, err = dropped+int(b2i(removed)), cmp.Or(err, failure)
+				mu.Unlock()
+			}
+		})
+	}
+	work.Wait()
+	return dropped, cmp.Or(err, ctx.Err())
 }
 
 // dropSurplus removes this node's copy of a document once the holders that keep theirs have

@@ -2,6 +2,9 @@ package replica
 
 import (
 	"bytes"
+	"crypto/sha256"
+	"errors"
+	"fmt"
 	"os"
 	"path/filepath"
 	"testing"
@@ -104,4 +107,32 @@ func testTrim(t *testing.T, w *testCluster, now time.Time) {
 		t.Fatal(err)
 	}
 	r.Close()
+}
+
+// One round removes all surplus copies, also beyond the first batch.
+func TestTrimKeepsUp(t *testing.T) {
+	later := time.Now().Add(TrimAfter + time.Hour)
+	withCluster(t, func(t *testing.T, w *testCluster) {
+		w.start(t, 1, "north", "south")
+		north, south, surplus := w.nodes["north"], w.nodes["south"], 0
+		synctest.Wait()
+		for i := range maxScan + 500 {
+			content := fmt.Append(nil, "text ", i)
+			hash, holders := fmt.Sprintf("%x", sha256.Sum256(content)), []*node{north}
+			if i%6 == 0 && rank(hash, []string{"north", "south"})[0] == "south" {
+				holders, surplus = append(holders, south), surplus+1
+			}
+			for _, n := range holders {
+				if err := errors.Join(os.MkdirAll(filepath.Dir(n.file(hash)), 0o700), os.WriteFile(n.file(hash), content, 0o600)); err != nil {
+					t.Fatal(err)
+				}
+			}
+			w.mu.Lock()
+			w.needed[hash] = true
+			w.mu.Unlock()
+		}
+		if trimmed, err := north.trim(t.Context(), later); trimmed != surplus || err != nil {
+			t.Errorf("removed %d of %d surplus copies: %v", trimmed, surplus, err)
+		}
+	})
 }

@@ -59,7 +59,12 @@ func (c *Client) FindActivity(ctx context.Context, f fax.ActivityFilter, fn func
 // format that activity.Verify reads. If the connection is lost, it continues at another
 // node. After an error the output must be discarded.
 func (c *Client) ExportActivity(ctx context.Context, afterSeq uint64, w io.Writer) (fax.ActivityHead, error) {
-	answer, err := ask(ctx, c, wire.AskActivityHead, &wire.ActivityAfter{After: afterSeq})
+	return c.ExportActivityBetween(ctx, afterSeq, 0, w)
+}
+
+// ExportActivityBetween is like ExportActivity, but ends before the entry beforeSeq unless that is 0.
+func (c *Client) ExportActivityBetween(ctx context.Context, afterSeq, beforeSeq uint64, w io.Writer) (fax.ActivityHead, error) {
+	answer, err := ask(ctx, c, wire.AskActivityHead, &wire.ActivityAfter{After: afterSeq, Before: beforeSeq})
 	if err != nil {
 		return answer.ActivityHead, err
 	}

@@ -17,6 +17,7 @@ import (
 	"github.com/faxmesh/faxmesh/node/filing"
 	"github.com/faxmesh/faxmesh/node/ids"
 	"github.com/faxmesh/faxmesh/node/internal/alarm"
+	"github.com/faxmesh/faxmesh/node/internal/audit"
 )
 
 // methodFaults is the RPC that returns a node's faults as a JSON list of alarm.Condition.
@@ -34,6 +35,7 @@ const (
 // alarmMonitor starts and ends alarms, as package alarm describes.
 type alarmMonitor struct {
 	*Node
+	documents *documentAudit
 	lastPulse atomic.Pointer[time.Time]
 	starved   atomic.Bool // a pulse was late since the last survey
 
@@ -54,7 +56,7 @@ func (n *Node) openAlarms() {
 	n.cluster.Handle(methodFaults, func(context.Context, string, []byte) ([]byte, error) { return json.Marshal(n.faults()) })
 	watchDisk(&n.conditions, n.cluster.Name(), n.cluster.Health)
 	n.conditions.Watch(fax.AlarmLedger, "", n.cluster.StateFault)
-	m := &alarmMonitor{Node: n}
+	m := &alarmMonitor{Node: n, documents: n.openDocumentAudit()}
 	m.lastPulse.Store(new(time.Now()))
 	ctx, cancel := context.WithCancel(context.Background())
 	var done sync.WaitGroup
@@ -71,6 +73,8 @@ func (n *Node) openAlarms() {
 	}
 	repeat(pulseInterval, m.pulse)
 	repeat(surveyInterval, m.check)
+	repeat(surveyInterval, n.noteUnstored)
+	repeat(audit.Interval, m.documents.step)
 	n.closers = append(n.closers, closeFunc(func() { cancel(); done.Wait() }))
 }
 
@@ -181,7 +185,14 @@ func (m *alarmMonitor) surveyCluster(ctx context.Context, s *alarm.Survey, setti
 		})
 	}
 	asking.Wait()
-	s.Covers = func(source fax.AlarmSource) bool { return !silent[source.Node] } // includes removed nodes
+	audited := m.documents.result.Load()
+	addFaults(s, "", audited.Faults...)
+	s.Covers = func(source fax.AlarmSource) bool {
+		if source.Kind == fax.AlarmDocuments {
+			return audited.Conclusive
+		}
+		return !silent[source.Node] // includes removed nodes
+	}
 	trunks, err := m.cluster.Ledger().Trunks()
 	if err != nil {
 		return err

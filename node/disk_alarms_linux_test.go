@@ -69,3 +69,24 @@ func TestAlarmForInodes(t *testing.T) {
 		awaitAlarm(t, admin, source, false)
 	})
 }
+
+// A full disk is reported even if no node can store the alarm.
+func TestAlarmWithoutSpaceToStoreIt(t *testing.T) {
+	small := diskspacetest.Small(t, 512<<20)
+	as := testCluster{
+		place: func(string) string { return must(os.MkdirTemp(small, ""))(t) },
+		alter: func(_ string, c *Config) { c.Cluster.Room.MinFree = 1 },
+	}
+	inVirtualTime(t, as, func(t *testing.T, w *testCluster) {
+		admin := w.login("north", "admin")
+		release := diskspacetest.Fill(t, small)
+		source := fax.AlarmSource{Kind: fax.AlarmDisk, Node: "north", Subject: "full"}
+		first := awaitAlarm(t, admin, source, true)
+		time.Sleep(time.Minute)
+		if later := awaitAlarm(t, admin, source, true); later != first {
+			t.Errorf("the alarm %+v became %+v", first, later)
+		}
+		release()
+		waitFor(t, "the alarm is gone", func() bool { return indexActive(must(admin.Alarms(t.Context()))(t), source) < 0 })
+	})
+}

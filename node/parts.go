@@ -3,7 +3,6 @@ package node
 import (
 	"context"
 	"fmt"
-	"io"
 	"log/slog"
 	"slices"
 	"sync/atomic"
@@ -15,7 +14,6 @@ import (
 	"github.com/faxmesh/faxmesh/cluster/durable"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
 	"github.com/faxmesh/faxmesh/cluster/presence"
-	"github.com/faxmesh/faxmesh/cluster/replica"
 	"github.com/faxmesh/faxmesh/node/dispatch"
 	"github.com/faxmesh/faxmesh/node/faxfile"
 	"github.com/faxmesh/faxmesh/node/filing"
@@ -208,12 +206,6 @@ func (p *parts) publish(l fax.LineState) {
 	}
 }
 
-type blobs struct{ *replica.Replica }
-
-func (b blobs) Open(ctx context.Context, hash string) (io.ReadCloser, error) {
-	return b.Replica.Open(ctx, hash)
-}
-
 func (p *parts) document(ctx context.Context, doc fax.Document) (dispatch.Document, error) {
 	f, err := p.pages(ctx, doc)
 	if err != nil {
@@ -223,7 +215,7 @@ func (p *parts) document(ctx context.Context, doc fax.Document) (dispatch.Docume
 }
 
 func (p *parts) pages(ctx context.Context, doc fax.Document) (*faxfile.File, error) {
-	r, err := p.cluster.Blobs().Open(ctx, doc.Hash)
+	r, err := blobs{p.cluster.Blobs().Replica}.Open(ctx, doc.Hash)
 	if err != nil {
 		return nil, err
 	}

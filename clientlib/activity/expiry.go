@@ -4,3 +4,7 @@ package activity
 // period. Its object is the chain hash of the last expired entry: the checkpoint from which the
 // remaining record verifies.
 const Expiry = "expire-activity"
+
+// Gap is the action of a placeholder in the results of a search. It stands for archived entries that
+// no node has any more, and is not part of the record.
+const Gap = "lost-activity"

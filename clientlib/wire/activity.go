@@ -50,6 +50,8 @@ var AskActivityHead = safe[ActivityAfter, ActivityHead](CmdActivityHead, adminis
 // ActivityAfter holds the sequence number after which an export starts.
 type ActivityAfter struct {
 	After uint64 `msgpack:"a"`
+	// Before, if not 0, is the sequence number before which the export ends.
+	Before uint64 `msgpack:"b,omitempty" needs:"exports that end before an entry"`
 }
 
 // Check implements Message.

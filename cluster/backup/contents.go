@@ -86,6 +86,24 @@ func (verifier) Document(r io.Reader, hash string, _ int64) error {
 	return nil
 }
 
+// ReadDocuments passes each readable document of a decrypted backup to visit, which must verify
+// the content that it uses. dir is the backup's directory.
+func ReadDocuments(r io.Reader, dir string, visit func(doc fax.Document, content io.Reader) error) error {
+	whole := Resolve(r, dir)
+	defer whole.Close()
+	_, err := Read(whole, documentVisitor{verifier{&Pages{}}, visit})
+	return err
+}
+
+type documentVisitor struct {
+	verifier
+	visit func(fax.Document, io.Reader) error
+}
+
+func (v documentVisitor) Document(r io.Reader, hash string, size int64) error {
+	return v.visit(fax.Document{Hash: hash, Size: size}, r)
+}
+
 // Read passes the ledger, documents and profiles of a decrypted backup to dst. After an error
 // the caller must discard everything that dst received.
 func Read(r io.Reader, dst Taker) (c Contents, err error) {

@@ -2,6 +2,7 @@ package blob
 
 import (
 	"encoding/hex"
+	"os"
 	"path/filepath"
 )
 
@@ -23,10 +24,13 @@ func (s *Store) makeDir(hash string) (*leafDir, error) {
 	s.mu.Lock()
 	linked, upperLinked := dir.linked, s.uppers[place[0]]
 	s.mu.Unlock()
-	if linked {
-		return dir, nil
-	}
 	upper := filepath.Join(s.cfg.Dir, hash[:2])
+	if linked {
+		if _, err := os.Stat(filepath.Join(upper, hash[2:4])); err == nil {
+			return dir, nil
+		}
+		upperLinked = false // a clean-up job has removed the directory, and perhaps its parent
+	}
 	if err := s.cfg.disk.MkdirAll(filepath.Join(upper, hash[2:4])); err != nil {
 		return nil, err
 	}

@@ -177,6 +177,7 @@ var decoders = [...]func([]byte) (Command, error){
 	232: decodeAs[ConfirmMerged],
 	233: decodeAs[ExpireTombstones],
 
+	260: decodeAs[RegainDocuments],
 	265: decodeAs[ChangeSettings],
 }
 

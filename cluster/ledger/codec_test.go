@@ -44,6 +44,7 @@ var numbers = []Command{
 	EraseTraces{},
 	LinkAnswer{}, PutCoverPage{}, DropCoverPage{}, ReadExisting{},
 	ArchiveActivity{}, ExpireActivity{}, ConfirmMerged{}, ExpireTombstones{},
+	RegainDocuments{},
 }
 
 func TestCommandNumbersAreStable(t *testing.T) {
@@ -78,7 +79,7 @@ func TestUnknownNumberStopsTheNode(t *testing.T) {
 		t.Fatal(err)
 	}
 	before := dump(t, l, true)
-	for _, unknown := range [][]byte{{0, 0, 0x80}, {0, byte(len(decoders)), 0x80}, {0xff, 0xff, 0x80}} {
+	for _, unknown := range [][]byte{{0, 0, 0x80}, {byte(len(decoders) >> 8), byte(len(decoders) & 0xff), 0x80}, {0xff, 0xff, 0x80}} {
 		if _, err := l.ApplyBatch([]Entry{{1, good}, {2, unknown}}); !errors.Is(err, ErrUnknownCommand) {
 			t.Errorf("% x was applied with %v", unknown, err)
 		}

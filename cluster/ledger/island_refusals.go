@@ -75,7 +75,7 @@ func needsQuorum(c Command) string {
 		return "acknowledging an alarm needs a quorum"
 	case Message:
 		return "sending a message needs a quorum"
-	case PutNode, DropNode, PutToken, SpendToken, RevokeToken, TurnKeys, TurnTrust, GiveUp:
+	case PutNode, DropNode, PutToken, SpendToken, RevokeToken, TurnKeys, TurnTrust, GiveUp, RegainDocuments:
 		return "changing the cluster's nodes or keys needs a quorum"
 	}
 	return "this change needs a quorum"

@@ -53,3 +53,36 @@ func (l *Ledger) GivenUp(hash string) (given bool, err error) {
 	})
 	return given, err
 }
+
+// RegainDocuments undoes GiveUp for documents that a node stores again, so that a second loss is
+// reported too. Unreferenced documents are ignored.
+type RegainDocuments struct {
+	Documents []string `msgpack:"h"` // hashes
+}
+
+func (RegainDocuments) number() uint16 { return 260 }
+
+func (c RegainDocuments) apply(d *draft) (*fax.Job, error) {
+	for _, hash := range c.Documents {
+		if len(d.get(inDocs, hash)) > 0 {
+			d.mark(inDocs, hash)
+		}
+	}
+	return nil, nil
+}
+
+// ClassifyDocuments divides the referenced documents among hashes into those that are needed and those
+// that were given up.
+func (l *Ledger) ClassifyDocuments(hashes []string) (needed, lost []string, err error) {
+	err = l.view(func(st state) error {
+		for _, hash := range hashes {
+			if len(st.get(inDocs, []byte(hash))) > 0 {
+				lost = append(lost, hash)
+			} else if st.has(inDocs, hash) {
+				needed = append(needed, hash)
+			}
+		}
+		return nil
+	})
+	return needed, lost, err
+}

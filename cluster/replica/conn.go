@@ -121,11 +121,7 @@ func (r *Replica) operate(ctx context.Context, node string, request []byte, hand
 func (r *Replica) operateOver(ctx context.Context, raw net.Conn, node string, op []byte, do func(conn deadlineConn, code byte, rest []byte) error) (answered bool, err error) {
 	stop := context.AfterFunc(ctx, func() { raw.Close() })
 	conn := deadlineConn{raw}
-	var code byte
-	var rest []byte
-	if err = peer.WriteFrame(conn, op); err == nil {
-		code, rest, err = readResponse(conn)
-	}
+	code, rest, err := exchange(conn, op)
 	answered = err == nil || errors.Is(err, errRefused) || errors.Is(err, errWire)
 	if err == nil {
 		err = do(conn, code, rest)

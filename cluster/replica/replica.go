@@ -85,6 +85,7 @@ type Replica struct {
 	pool connPool
 
 	damaged chan string // hashes of quarantined documents
+	misses  chan string // see Misses
 
 	prefetching sync.Mutex      // held by Prefetch
 	cached      map[string]bool // hashes in the cache; nil until the first Prefetch
@@ -107,7 +108,7 @@ type fetch struct {
 
 // Open starts serving this node's documents and maintaining their copies, until Close.
 func Open(cfg Config) *Replica {
-	r := &Replica{cfg: cfg, wake: make(chan struct{}, 1), owed: make(chan struct{}, 1), damaged: make(chan string, maxDamaged), census: census{},
+	r := &Replica{cfg: cfg, wake: make(chan struct{}, 1), owed: make(chan struct{}, 1), damaged: make(chan string, maxDamaged), misses: make(chan string, maxAsk), census: census{},
 		pool: connPool{idle: map[string][]*idleConn{}}, serving: map[net.Conn]bool{}, fetches: map[string]*fetch{}, underReplicated: map[string]struct{}{}, rounds: newRounds()}
 	cfg.Store.OnDamage(r.noteDamage)
 	r.ctx, r.cancel = context.WithCancel(context.Background())
@@ -206,7 +207,7 @@ func (r *Replica) fetchOnce(ctx context.Context, hash string) error {
 			// Do not use ctx: other callers may be waiting too, and the result is stored.
 			fetching, cancel := context.WithTimeout(r.ctx, opTime)
 			defer cancel()
-			f.err = r.fetch(fetching, r.cfg.Store, hash, r.cfg.Others())
+			f.err = r.fetchFromAny(fetching, hash)
 			r.mu.Lock()
 			delete(r.fetches, hash)
 			r.mu.Unlock()

@@ -70,8 +70,11 @@ func (r *Replica) scrubLoop() {
 		if err := r.scrub(r.ctx, from); err != nil && r.ctx.Err() == nil {
 			r.cfg.Logger.Warn("document scrub failed", "err", err)
 		}
-		from = ""
-		if pause.For(r.ctx, max(scrubEvery-time.Since(begun), time.Minute)) != nil {
+		rest := max(scrubEvery-time.Since(begun), time.Minute)
+		if from != "" { // the first round has skipped the documents before its start
+			from, rest = "", time.Minute
+		}
+		if pause.For(r.ctx, rest) != nil {
 			return
 		}
 	}

@@ -70,6 +70,14 @@ func (p deadlineConn) Write(b []byte) (int, error) {
 	return p.Conn.Write(b)
 }
 
+// exchange sends a request and reads its first response.
+func exchange(conn deadlineConn, request []byte) (code byte, rest []byte, err error) {
+	if err := peer.WriteFrame(conn, request); err != nil {
+		return 0, nil, err
+	}
+	return readResponse(conn)
+}
+
 func readResponse(conn io.Reader) (code byte, rest []byte, err error) {
 	answer, err := peer.ReadFrame(conn, maxResponse)
 	switch {
@@ -85,33 +93,44 @@ func readResponse(conn io.Reader) (code byte, rest []byte, err error) {
 
 // send copies a document to node. If it returns nil, the copy is on that node's disk.
 func (r *Replica) send(ctx context.Context, node string, doc fax.Document, pace *rate.Limiter) error {
-	hash, err := hex.DecodeString(doc.Hash)
+	op, err := putRequest(doc)
 	if err != nil {
-		return blob.ErrBadHash
+		return err
 	}
-	op := append([]byte{opPut}, hash...)
-	op = binary.BigEndian.AppendUint64(op, uint64(doc.Size))
 	return r.operate(ctx, node, op, func(conn deadlineConn, code byte, _ []byte) error {
 		if code == codeDone {
 			return nil
-		}
-		if code != codeSend {
-			return errWire
 		}
 		content, err := r.cfg.Store.Open(doc.Hash)
 		if err != nil {
 			return err
 		}
 		defer content.Close()
-		if _, err := io.Copy(conn, &throttledReader{ctx, content, pace}); err != nil {
-			return err
-		}
-		code, _, err = readResponse(conn)
-		if err == nil && code != codeDone {
-			err = errWire
-		}
-		return err
+		return sendContent(conn, code, &throttledReader{ctx, content, pace})
 	})
+}
+
+func putRequest(doc fax.Document) ([]byte, error) {
+	op, err := hex.AppendDecode([]byte{opPut}, []byte(doc.Hash))
+	if err != nil {
+		return nil, blob.ErrBadHash
+	}
+	return binary.BigEndian.AppendUint64(op, uint64(doc.Size)), nil
+}
+
+// sendContent finishes an opPut whose first response had the given code.
+func sendContent(conn deadlineConn, code byte, content io.Reader) error {
+	if code != codeSend {
+		return errWire
+	}
+	if _, err := io.Copy(conn, content); err != nil {
+		return err
+	}
+	code, _, err := readResponse(conn)
+	if err == nil && code != codeDone {
+		err = errWire
+	}
+	return err
 }
 
 // sendShort is like send for a document in memory, and needs one round trip instead of two.

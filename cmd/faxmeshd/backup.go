@@ -205,7 +205,7 @@ func (a *app) printBackupResult(b backupFlags, result backup.Result) error {
 		for _, hash := range result.Missing {
 			fmt.Fprintf(a.Err, "missing document: %s\n", hash)
 		}
-		return fmt.Errorf("the backup was written, but lacks %d documents that no reachable node has; start the missing nodes and back up again", result.Lost)
+		return fmt.Errorf("the backup was written, but lacks %d documents that no reachable node has; faxmeshd missing lists the faxes and what to do", result.Lost)
 	}
 	return nil
 }

@@ -193,9 +193,9 @@ var adminOperations = []operation{
 		n, err := c.visit.Tell(c.Context(), q.To, q.All, q.Text)
 		return Told{n}, err
 	})},
-	{Method: http.MethodGet, Path: "/activity/export", ID: "exportActivity", Says: "Export the whole activity record as a file that can be verified offline.", Answer: binaryBody{"application/jsonl"}, handle: func(c *call) error {
-		return Export(c.Context(), c.visit, c.w, c.Log)
-	}},
+	{Method: http.MethodGet, Path: "/activity/export", ID: "exportActivity", Says: "Export the activity record as a file that can be verified offline.",
+		Query:  []parameter{{"after", "start after the entry with this \"seq\""}, {"before", "end before the entry with this \"seq\""}},
+		Answer: binaryBody{"application/jsonl"}, handle: (*call).exportActivity},
 	{Method: http.MethodGet, Path: "/activity", ID: "listActivity", Says: "Search the activity record, oldest first.",
 		Query:  []parameter{{"after", "cursor: \"next\" of the previous response, or \"seq\" of the last entry read"}, {"chain", "\"chain\" of that entry; the status is 410 if a restore has undone it"}, paging[1], {"who", "account that performed the action or was affected by it"}, {"what", "kind of entry, such as submit or login"}, {"object", "fax ID or a prefix of it"}, {"from", "start time, in milliseconds since 1970 UTC"}, {"until", "end time (exclusive), in milliseconds since 1970 UTC"}},
 		Answer: Page[fax.Activity]{}, handle: jsonResult((*call).activity)},
@@ -229,6 +229,30 @@ func Export(ctx context.Context, v Visit, w http.ResponseWriter, log *slog.Logge
 	if err != nil {
 		return err
 	}
+	return exportEntries(ctx, v, head, w, log)
+}
+
+func (c *call) exportActivity() error {
+	after, err := c.number("after", 0)
+	if err != nil {
+		return err
+	}
+	before, err := c.number("before", 0)
+	if err != nil {
+		return err
+	}
+	if after == 0 && before == 0 {
+		return Export(c.Context(), c.visit, c.w, c.Log)
+	}
+	head, err := c.visit.ActivityHeadBetween(c.Context(), uint64(after), uint64(before))
+	if err != nil {
+		return err
+	}
+	return exportEntries(c.Context(), c.visit, head, c.w, c.Log)
+}
+
+// exportEntries writes the export that head describes.
+func exportEntries(ctx context.Context, v Visit, head fax.ActivityHead, w http.ResponseWriter, log *slog.Logger) error {
 	w.Header().Set("Content-Type", "application/jsonl")
 	w.Header().Set("Content-Disposition", `attachment; filename="activity.jsonl"`)
 	out, err := activity.NewWriter(w, head)

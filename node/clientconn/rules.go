@@ -99,7 +99,11 @@ var ruleCommands = []entry{
 		return entries, func(a *wire.ActivityList) { a.More = more }, err
 	}),
 	unary(wire.AskActivityHead, func(ctx context.Context, v fullVisit, q *wire.ActivityAfter) (a wire.ActivityHead, err error) {
-		a.ActivityHead, err = v.ActivityHead(ctx, q.After)
+		if q.Before == 0 {
+			a.ActivityHead, err = v.ActivityHead(ctx, q.After)
+		} else {
+			a.ActivityHead, err = v.ActivityHeadBetween(ctx, q.After, q.Before)
+		}
 		return a, err
 	}),
 	paged(wire.AskReport, func(ctx context.Context, v fullVisit, q *wire.ReportQuery) ([]fax.ReportRow, func(*wire.Report), error) {

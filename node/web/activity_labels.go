@@ -161,6 +161,8 @@ var actionLabels = map[string]string{
 	"set-password-rules":  msg("Password rules changed#history"),
 	"set-plan-rule":       msg("Dial rule saved#history"),
 	"set-printer-address": msg("Printer address changed#history"),
+	"lost-activity":       msg("Entries lost#history"),
+	"document-restored":   msg("Document restored#history"),
 	"expire-activity":     msg("Older entries expired#history"),
 	"set-retention":       msg("Retention changed#history"),
 	"set-rights":          msg("Rights changed#history"),

@@ -37,7 +37,7 @@ var exempt = map[string]string{
 	"the model's deliveries succeed, and only rules create them": `Enqueue RepeatDelivery CancelDelivery`,
 	"the model sets no deadlines, and stops no whole order":      `Expire DirectOrder`,
 	"whether a story commits it depends on goroutine scheduling": `GiveUp TakeBack MoveDeliveries TellSupervisors SetAlarm TurnKeys TurnTrust
-		Learn PutProof`,
+		Learn PutProof RegainDocuments`,
 }
 
 // noteCommands records the types of the commands in the Raft log of a stopped node.

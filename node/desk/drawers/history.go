@@ -19,7 +19,7 @@ var (
 	firstActions    = []string{"receive", "submit", "split-from", activity.Expiry}
 	detailedActions = []string{"assign", "withdraw", "split", "split-from", "view", "mark", "download", "browser-print"}
 	plainActions    = []string{"receipt", "sign", "preview-signature", "comment", "rotate", "set-title", "set-labels", "done", "reopen", "trash", "restore", "delete", "print",
-		"resend", "change", "hold", "resume", "cancel", "sent", "failed"}
+		"resend", "change", "hold", "resume", "cancel", "sent", "failed", activity.Gap}
 )
 
 // History returns who saw and handled a fax, newest first. Anyone who may see the fax may read it.

@@ -128,7 +128,9 @@ func (d Drawers) openPages(ctx context.Context, f sight.Fax) (doc fax.Document, 
 	}
 	switch lost, _ := d.Ledger.GivenUp(f.Pages.Hash); { // after an error, the loss is not certain
 	case lost:
-		return doc, nil, fax.Errorf(fax.Gone, "the pages of fax %s were lost with a removed node; ask the sender to send it again", f.ID)
+		return doc, nil, fax.Errorf(fax.Gone, "the pages of fax %s were lost; ask the sender to send it again", f.ID)
+	case fax.KindOf(err) == fax.Gone:
+		return doc, nil, fax.Errorf(fax.Gone, "the pages of fax %s are lost: no node has an intact copy; ask an administrator to restore them from a backup", f.ID)
 	case fax.KindOf(err) == fax.NotFound: // the fax exists, but its pages are unreachable
 		return doc, nil, fax.Errorf(fax.Unavailable, "the pages of fax %s are stored on nodes that are currently unreachable; retry later", f.ID)
 	}

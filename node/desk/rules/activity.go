@@ -91,6 +91,12 @@ func (r Rules) findActivity(ctx context.Context, reader string, f fax.ActivityFi
 // ActivityHead returns the signed header for an export of the activity entries numbered above
 // afterSeq, or for 0 of all that have not expired. The export itself is recorded in a later entry.
 func (r Rules) ActivityHead(ctx context.Context, afterSeq uint64) (fax.ActivityHead, error) {
+	return r.ActivityHeadBetween(ctx, afterSeq, 0)
+}
+
+// ActivityHeadBetween is like ActivityHead, but the export ends before the entry beforeSeq unless
+// that is 0.
+func (r Rules) ActivityHeadBetween(ctx context.Context, afterSeq, beforeSeq uint64) (fax.ActivityHead, error) {
 	a, err := r.Who(fax.MayAdminister)
 	if err != nil {
 		return fax.ActivityHead{}, err
@@ -105,6 +111,14 @@ func (r Rules) ActivityHead(ctx context.Context, afterSeq uint64) (fax.ActivityH
 	}
 	if afterSeq = cmp.Or(afterSeq, parts.Checkpoint.Last); afterSeq >= last {
 		return fax.ActivityHead{}, fax.Errorf(fax.NotFound, "the activity record ends with entry %d; there is nothing after entry %d to export", last, afterSeq)
+	}
+	if beforeSeq != 0 && beforeSeq <= last {
+		if last = beforeSeq - 1; last <= afterSeq {
+			return fax.ActivityHead{}, fax.Errorf(fax.Invalid, "there are no entries to export after entry %d and before entry %d", afterSeq, beforeSeq)
+		}
+		if end, err = r.Record.ChainAt(ctx, last); err != nil {
+			return fax.ActivityHead{}, err
+		}
 	}
 	before, err := r.Record.ChainAt(ctx, afterSeq)
 	if err != nil {

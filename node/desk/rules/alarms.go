@@ -15,7 +15,11 @@ func (r Rules) Alarms(_ context.Context) ([]fax.Alarm, error) {
 	if err := r.checkAlarmsSupported(); err != nil {
 		return nil, err
 	}
-	return r.Ledger.Alarms()
+	alarms, err := r.Ledger.Alarms()
+	if err == nil && r.cfg.AddAlarms != nil {
+		alarms = r.cfg.AddAlarms(alarms)
+	}
+	return alarms, err
 }
 
 // AcknowledgeAlarm records that the caller has seen an alarm.

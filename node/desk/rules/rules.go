@@ -27,6 +27,8 @@ type Config struct {
 	// Folders returns the names of the delivery folders of each node that responds. If it is nil,
 	// folder names are not checked.
 	Folders func(ctx context.Context) map[string][]string
+	// AddAlarms, if not nil, adds to the ledger's alarms those that the node cannot store.
+	AddAlarms func(stored []fax.Alarm) []fax.Alarm
 	// NewToken creates a join token.
 	NewToken func(ctx context.Context, by string, uses int, life time.Duration) (string, error)
 }

@@ -202,6 +202,10 @@ func (Unsupported) Offboard(ctx, string, fax.Offboarding) ([]fax.ReferenceList, 
 func (Unsupported) PasswordRules(ctx) (fax.PasswordRules, error) {
 	return fax.PasswordRules{}, errMissing
 }
+func (Unsupported) ActivityHeadBetween(ctx, uint64, uint64) (fax.ActivityHead, error) {
+	return fax.ActivityHead{}, errMissing
+}
+
 func (Unsupported) ReplaceDepartment(ctx, string, fax.DepartmentEdit) error { return errMissing }
 
 func (Unsupported) NodeSettings(ctx, fax.SettingScope) ([]fax.NodeSetting, error) {

@@ -102,6 +102,7 @@ type Visit interface {
 	MovePlanRule(ctx context.Context, name string, place int) error
 	Station(ctx context.Context, number string, forget bool) ([]string, error)
 	RotateSecret(ctx context.Context, name string) (secret string, err error)
+	ActivityHeadBetween(ctx context.Context, after, before uint64) (fax.ActivityHead, error)
 	ReplaceDepartment(ctx context.Context, name string, e fax.DepartmentEdit) error
 	NodeSettings(ctx context.Context, scope fax.SettingScope) ([]fax.NodeSetting, error)
 	StoredSettings(ctx context.Context) ([]fax.StoredSetting, error)

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"iter"
@@ -20,13 +21,17 @@ import (
 // fetchTimeout limits the wait for a segment from another node. The transfer continues afterwards.
 const fetchTimeout = 10 * time.Second
 
-// Documents is the store of the segments.
+// errLost is wrapped by the error about a segment that no node has.
+var errLost = errors.New("no node has an intact copy")
+
+// Documents is the store of the segments. The error for a document that no node has is Gone.
 type Documents interface {
 	Open(ctx context.Context, hash string) (io.ReadCloser, error)
 }
 
 // A Reader reads the whole activity record. A request that needs a segment which cannot be read
-// fails with Unavailable. It is safe for concurrent use.
+// fails with Unavailable, but a search reports a lost segment as an activity.Gap and continues. It
+// is safe for concurrent use.
 type Reader struct {
 	Ledger    *ledger.Ledger
 	Documents Documents
@@ -48,7 +53,9 @@ func (r *Reader) load(ctx context.Context, s ledger.Segment) ([]fax.Activity, er
 	defer cancel()
 	from, until := s.Earliest.Time().UTC().Format(time.DateOnly), s.Latest.Time().UTC().Format(time.DateOnly)
 	data, err := r.read(ctx, s.Document.Hash)
-	if err != nil {
+	if err != nil && r.isLost(s, err) {
+		return nil, fmt.Errorf("%w (%w)", fax.Errorf(fax.Unavailable, "entries %d to %d of the activity record (%s to %s) are lost; restore them with faxmeshd missing, or stop before entry %d and continue after entry %d", s.First, s.Last, from, until, s.First, s.Last), errLost)
+	} else if err != nil {
 		return nil, fmt.Errorf("%w (%v)", fax.Errorf(fax.Unavailable, "entries %d to %d of the activity record (%s to %s) are archived, and no reachable node has an intact copy; retry when all nodes are connected, or continue after entry %d", s.First, s.Last, from, until, s.Last), err)
 	}
 	entries, err := decode(bytes.NewReader(data), s)
@@ -57,6 +64,23 @@ func (r *Reader) load(ctx context.Context, s ledger.Segment) ([]fax.Activity, er
 	}
 	r.recent.Store(&loaded{s.Document.Hash, entries})
 	return entries, nil
+}
+
+// isLost reports whether s, which could not be read because of err, is on no node at all.
+func (r *Reader) isLost(s ledger.Segment, err error) bool {
+	givenUp, _ := r.Ledger.GivenUp(s.Document.Hash) // after an error, the loss is not certain
+	return fax.KindOf(err) == fax.Gone || givenUp && fax.KindOf(err) == fax.NotFound
+}
+
+// gap returns the placeholder for the lost segment s. Its number is that of the segment's last entry
+// in the direction of the search, so that it serves as a cursor.
+func gap(s ledger.Segment, newestFirst bool) fax.Activity {
+	a := fax.Activity{Seq: s.Last, At: s.Latest, Chain: s.End, What: activity.Gap,
+		Detail: fmt.Sprintf("entries %d to %d are lost and were not searched", s.First, s.Last)}
+	if newestFirst {
+		a.Seq, a.Chain = s.First, ""
+	}
+	return a
 }
 
 // read returns a document. The store discards a copy that it cannot read to the end, so the second
@@ -205,7 +229,10 @@ func (s *search) segment(ctx context.Context, seq uint64) error {
 		return nil
 	}
 	entries, err := s.load(ctx, seg)
-	if err != nil {
+	if errors.Is(err, errLost) && !f.Vouched { // an export cannot have gaps
+		s.found, s.resume = append(s.found, gap(seg, f.Newest)), end
+		return nil
+	} else if err != nil {
 		return err
 	}
 	for s.examined += len(entries); s.resume != end && len(s.found) < f.Limit; seq += step {
@@ -265,7 +292,10 @@ func (r *Reader) about(ctx context.Context, id string, emit func(fax.Activity) b
 			return err
 		}
 		entries, err := r.load(ctx, s)
-		if err != nil {
+		if errors.Is(err, errLost) {
+			entries = []fax.Activity{gap(s, true)}
+			entries[0].Object = id
+		} else if err != nil {
 			return err
 		}
 		for _, a := range slices.Backward(entries) {

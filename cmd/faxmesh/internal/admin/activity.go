@@ -136,15 +136,15 @@ func parsePast(text string, now time.Time) (fax.Millis, error) {
 }
 
 func (a *app) exportActivity(cmd *cobra.Command, s activityOptions) error {
-	for _, flag := range []string{"before", "newest", "account", "kind", "fax", "from", "until", "limit", "json"} {
+	for _, flag := range []string{"newest", "account", "kind", "fax", "from", "until", "limit", "json"} {
 		if cmd.Flags().Changed(flag) {
-			return terminal.Usagef("--export cannot be combined with --%s: an export with gaps cannot be verified; only --after is allowed", flag)
+			return terminal.Usagef("--export cannot be combined with --%s: an export with gaps cannot be verified; only --after and --before are allowed", flag)
 		}
 	}
 	return a.WithClient(cmd.Context(), func(c *clientlib.Client) error {
 		var head fax.ActivityHead
 		write := func(w io.Writer) (err error) {
-			head, err = c.ExportActivity(cmd.Context(), s.filter.After, w)
+			head, err = c.ExportActivityBetween(cmd.Context(), s.filter.After, s.filter.Before, w)
 			return err
 		}
 		if s.export == "-" {

@@ -1,0 +1,100 @@
+package node
+
+import (
+	"context"
+	"errors"
+	"io"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"time"
+
+	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/cluster/blob"
+	"github.com/faxmesh/faxmesh/cluster/ledger"
+	"github.com/faxmesh/faxmesh/cluster/replica"
+	"github.com/faxmesh/faxmesh/node/internal/audit"
+)
+
+// methodMisses is the RPC that sends the leader the hashes, separated by spaces, of documents that
+// a node could not find. The leader checks them ahead of their turn.
+const methodMisses = "document-misses"
+
+// documentAudit runs the audit of documents while this node leads.
+type documentAudit struct {
+	*Node
+	reported chan string // the misses of other nodes
+	auditor  audit.Auditor
+	result   atomic.Pointer[audit.Result]
+}
+
+func (n *Node) openDocumentAudit() *documentAudit {
+	a := &documentAudit{Node: n, reported: make(chan string, audit.MaxTracked)}
+	a.result.Store(&audit.Result{})
+	n.cluster.Blobs().HandleAdmin(n.cluster.HandleOwn, n.cluster.Fresh)
+	n.cluster.Handle(methodMisses, func(_ context.Context, _ string, body []byte) ([]byte, error) {
+		for hash := range strings.FieldsSeq(string(body)) {
+			select {
+			case a.reported <- hash:
+			default: // the next pass finds it
+			}
+		}
+		return nil, nil
+	})
+	return a
+}
+
+func (a *documentAudit) step(ctx context.Context) error {
+	c := a.cluster
+	misses := append(takeBuffered(c.Blobs().Misses()), takeBuffered(a.reported)...)
+	if !c.IsLeader() {
+		a.auditor = audit.Auditor{}
+		a.result.Store(&audit.Result{})
+		if leader := c.Leader(); leader != "" && len(misses) > 0 {
+			ctx, cancel := context.WithTimeout(ctx, surveyTimeout)
+			defer cancel()
+			_, _ = c.Call(ctx, leader, methodMisses, []byte(strings.Join(misses, " "))) // or else the next pass finds them
+		}
+		return nil
+	}
+	peers := slices.Sorted(slices.Values(c.Presence().Alive()))
+	regained, err := a.auditor.Step(ctx, c.Blobs(), time.Now(), peers, misses)
+	a.result.Store(new(a.auditor.Result(time.Now())))
+	for part := range slices.Chunk(regained, ledger.MaxGivenUp) {
+		if regain := (ledger.RegainDocuments{Documents: part}); err == nil && c.Understood(regain) {
+			_, err = c.Propose(ctx, regain)
+		}
+	}
+	return err
+}
+
+// takeBuffered receives the values in the buffer of c, which must have no other receiver.
+func takeBuffered(c <-chan string) (values []string) {
+	for range len(c) {
+		values = append(values, <-c)
+	}
+	return values
+}
+
+// blobs is the document store with errors for people: a lost document is Gone.
+type blobs struct{ *replica.Replica }
+
+func (b blobs) Open(ctx context.Context, hash string) (io.ReadCloser, error) {
+	r, err := b.Replica.Open(ctx, hash)
+	if errors.Is(err, replica.ErrLost) {
+		return nil, fax.Errorf(fax.Gone, "no node has an intact copy of this document; ask an administrator to restore it from a backup")
+	} else if err != nil {
+		return nil, err
+	}
+	return documentReader{r}, nil
+}
+
+type documentReader struct{ *blob.Reader }
+
+func (r documentReader) Read(p []byte) (int, error) {
+	n, err := r.Reader.Read(p)
+	if errors.Is(err, blob.ErrDamaged) {
+		err = fax.Errorf(fax.Unavailable, "this node's copy of the document is damaged; open it again to look for another copy")
+	}
+	return n, err
+}

@@ -1,7 +1,6 @@
 package api
 
 import (
-	"bytes"
 	"encoding/json"
 	"maps"
 	"net/http"
@@ -71,7 +70,7 @@ func withBody[Q any](fn func(*call, Q) error) func(*call) error {
 		if err := c.read(&body); err != nil {
 			return err
 		}
-		if err := decode(bytes.NewReader(body), &q); err != nil {
+		if err := decode(body, &q); err != nil {
 			return err
 		}
 		if q == nil {

@@ -9,12 +9,14 @@ import (
 	"fmt"
 	"io"
 	"log/slog"
+	"mime"
 	"net/http"
 	"strings"
 	"unicode/utf8"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/node/internal/extension"
+	"golang.org/x/text/encoding/htmlindex"
 )
 
 // Base is the URL path prefix of the API.
@@ -269,16 +271,34 @@ func (c *call) respond(v any) error {
 
 // read decodes the JSON body into v. Unknown and repeated fields are an error, so that
 // nothing in a request is silently ignored.
-func (c *call) read(v any) error { return decode(c.Body, v) }
-
-func decode(body io.Reader, v any) error {
-	text, err := io.ReadAll(bodyReader{body})
+func (c *call) read(v any) error {
+	body, err := io.ReadAll(bodyReader{c.Body})
+	if err == nil {
+		body, err = toUTF8(body, c.Request.Header.Get("Content-Type"))
+	}
 	if err != nil {
 		return err
 	}
-	if !utf8.Valid(text) { // encoding/json would replace the bytes, and so garble names and units
-		return fax.Errorf(fax.Invalid, "the JSON body is not UTF-8; encode it as UTF-8, in PowerShell with -ContentType 'application/json; charset=utf-8'")
+	return decode(body, v)
+}
+
+// toUTF8 converts a body that is not UTF-8 from the charset of its content type. The default is
+// ISO 8859-1, which Windows PowerShell sends unlabelled. encoding/json would replace such bytes.
+func toUTF8(body []byte, contentType string) ([]byte, error) {
+	if utf8.Valid(body) {
+		return body, nil
 	}
+	_, params, _ := mime.ParseMediaType(contentType)
+	if charset, err := htmlindex.Get(cmp.Or(params["charset"], "iso-8859-1")); err == nil {
+		text, err := charset.NewDecoder().Bytes(body)
+		if err == nil && !bytes.ContainsAny(text, "\x00\uFFFD") { // NUL indicates UTF-16
+			return text, nil
+		}
+	}
+	return nil, fax.Errorf(fax.Invalid, "the JSON body is not UTF-8; encode it as UTF-8, or name its charset in Content-Type")
+}
+
+func decode(text []byte, v any) (err error) {
 	text = bytes.TrimPrefix(text, []byte("\uFEFF")) // Windows editors write a byte order mark (RFC 8259, 8.1)
 	d := json.NewDecoder(bytes.NewReader(text))
 	d.DisallowUnknownFields()

@@ -143,7 +143,7 @@ func TestRepeatedKeys(t *testing.T) {
 		}
 	}
 	var v any
-	if err := decode(strings.NewReader(`{"a":{"a":"a"},"b":[{"a":1},{"a":1},"b","b"],"c":"b"}`), &v); err != nil {
+	if err := decode([]byte(`{"a":{"a":"a"},"b":[{"a":1},{"a":1},"b","b"],"c":"b"}`), &v); err != nil {
 		t.Errorf("the same key in different objects: %v", err)
 	}
 }

@@ -1,6 +1,7 @@
 package api
 
 import (
+	"net/http/httptest"
 	"strings"
 	"testing"
 )
@@ -10,7 +11,6 @@ func TestAmbiguousRequests(t *testing.T) {
 	for _, c := range []struct {
 		method, path, body, header, want string
 	}{
-		{"POST", "/faxes", "{\"to\":[\"0301\"],\"uploads\":[\"u\"],\"title\":\"5 \xb5g\"}", "", "not UTF-8"},
 		{"PUT", "/retention", "\xff\xfe{\x00}\x00", "", "not UTF-8"},
 		{"GET", "/faxes/sent?search=M%FCller", "", "", "not UTF-8"},
 		{"PUT", "/retention?department=", `{"days":1}`, "", "is empty"},
@@ -41,5 +41,24 @@ func TestUnambiguousRequests(t *testing.T) {
 	}
 	if status, got := request(t, &fakeDesk{}, "GET", "/faxes/sent?from=1&until=1772442847000&search=&after=&order=", "", "If-None-Match", `"x"`); status != 200 {
 		t.Errorf("list: %d, %v", status, got)
+	}
+}
+
+func TestBodyCharsets(t *testing.T) {
+	for _, c := range []struct{ body, contentType, want string }{
+		{"M\xfcller, 5 \xb5g", "application/json", "Müller, 5 µg"},
+		{"M\xfcller, 5 \x80", "", "Müller, 5 €"},
+		{"M\xfcller", "application/json; charset=ISO-8859-1", "Müller"},
+		{"Müller", "application/json; charset=ISO-8859-1", "Müller"},
+		{"\xa3\xf3d\xbc", "application/json; charset=iso-8859-2", "Łódź"},
+		{"M\xfcller", "application/json; charset=utf-8", ""},
+		{"M\xfcller", "application/json; charset=unknown", ""},
+	} {
+		r := httptest.NewRequest("POST", "/", strings.NewReader(`"`+c.body+`"`))
+		r.Header.Set("Content-Type", c.contentType)
+		var got string
+		if err := (&call{Request: r}).read(&got); got != c.want || (err != nil) != (c.want == "") {
+			t.Errorf("%q as %q: %q, %v; want %q", c.body, c.contentType, got, err, c.want)
+		}
 	}
 }

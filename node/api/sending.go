@@ -1,7 +1,6 @@
 package api
 
 import (
-	"bytes"
 	"encoding/json"
 	"strings"
 
@@ -89,7 +88,7 @@ func (c *call) order() (o fax.Order, to []fax.Recipient, err error) {
 		return o, nil, err
 	}
 	var q Sending
-	if err := decode(bytes.NewReader(body), &q); err != nil {
+	if err := decode(body, &q); err != nil {
 		return o, nil, err
 	}
 	switch {

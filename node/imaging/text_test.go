@@ -5,6 +5,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"image/color"
 	"image/png"
 	"io"
 	"os"
@@ -234,9 +235,9 @@ func TestPNG(t *testing.T) {
 		if !bytes.Contains(data, phys) {
 			t.Errorf("%v: pixel size is not %d x %d: % x", c.res, c.pixelsPerMetre, c.andTall, data[33:62])
 		}
-		p := grey(img)
-		for y := 0; c.repeat > 0 && y < p.height; y++ {
-			for x, v := range p.row(y) {
+		for y := 0; c.repeat > 0 && y < c.wantHeight; y++ {
+			for x := range c.wantWidth {
+				v := color.GrayModel.Convert(img.At(x, y)).(color.Gray).Y
 				if (v == 0) != (page.Row(y / c.repeat)[x/8]<<(x%8)&0x80 != 0) || v != 0 && v != 255 {
 					t.Fatalf("%v: pixel %d, %d is %d", c.res, x, y, v)
 				}

@@ -1,8 +1,10 @@
 package node
 
 import (
+	"cmp"
 	"context"
 	"fmt"
+	"log/slog"
 	"sync"
 	"time"
 
@@ -25,6 +27,8 @@ type Reading struct {
 	FolderWait time.Duration
 	// Simulated, if set, replaces tesseract and the bar code reader.
 	Simulated PageReader
+
+	log *slog.Logger // nil: the default logger
 }
 
 // A PageReader recognizes the text and bar codes of a page.
@@ -45,7 +49,7 @@ func (r Reading) Reader(ctx context.Context, scratch string) (read PageReader, o
 		t.Scratch, recognize = scratch, t.Recognize
 	}
 	return func(ctx context.Context, p modem.Page) (fax.PageReading, error) {
-		return reading.Page(ctx, p, recognize)
+		return reading.Page(ctx, cmp.Or(r.log, slog.Default()), p, recognize)
 	}, t != nil, err
 }
 
@@ -62,6 +66,7 @@ func (n *Node) readFaxes(ctx context.Context, r Reading, p *parts) {
 	defer cancel()
 	var fault error
 	var checking sync.WaitGroup
+	r.log = n.log
 	if w.Read, w.OCR, fault = r.Reader(ctx, p.scratch); fault != nil && ctx.Err() == nil {
 		n.log.Error("text recognition is limited or off", "err", fault)
 		n.conditions.Raise(fax.AlarmGateway, "READING", fault.Error())

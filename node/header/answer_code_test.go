@@ -1,6 +1,7 @@
 package header
 
 import (
+	"log/slog"
 	"math"
 	"math/cmplx"
 	"math/rand/v2"
@@ -22,7 +23,7 @@ func TestAnswerCodeCoversNothing(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		codes, _ := barcode.Read(t.Context(), out, res)
+		codes, _ := barcode.Read(t.Context(), out, res, slog.Default())
 		if len(codes) != 1 || codes[0].Value != testCode || blacks(out, rowsOf(codeClearance, res), out.Height) != blacks(page, 0, page.Height) {
 			t.Errorf("%v: read %+v, or content is lost", res, codes)
 		}
@@ -54,7 +55,7 @@ func TestAnswerCodeSurvivesFaxingBack(t *testing.T) {
 				}
 			}
 		}
-		if codes, _ := barcode.Read(t.Context(), back, t4.Standard); len(codes) != 1 || codes[0].Value != testCode {
+		if codes, _ := barcode.Read(t.Context(), back, t4.Standard, slog.Default()); len(codes) != 1 || codes[0].Value != testCode {
 			t.Errorf("at %v degrees, scale %.2f and threshold %d: read %+v", degrees, scale, threshold, codes)
 		}
 	}

@@ -8,6 +8,8 @@ import (
 	"cmp"
 	"context"
 	"image"
+	"log/slog"
+	"runtime/debug"
 	"slices"
 	"unicode/utf8"
 
@@ -37,11 +39,12 @@ type Code struct {
 
 // Read returns the distinct codes on a page in any orientation, from top to bottom. Of a page
 // that is longer than about a metre, it reads the top. It fails only if ctx ends.
-func Read(ctx context.Context, page *t4.Bitmap, res t4.Resolution) ([]Code, error) {
+func Read(ctx context.Context, page *t4.Bitmap, res t4.Resolution, log *slog.Logger) ([]Code, error) {
 	if page.Width <= 0 || page.Height <= 0 || res.X <= 0 || res.Y <= 0 {
 		return nil, nil
 	}
 	s := newSheet(page, res)
+	s.log = log
 	found := slices.Concat(readLinear(ctx, s), readQR(ctx, s), readDataMatrix(ctx, s))
 	if err := ctx.Err(); err != nil {
 		return nil, err
@@ -80,14 +83,22 @@ func fromLatin1(value string) string {
 }
 
 // contained runs decode, and treats a panic as an unreadable symbol. gozxing indexes by values
-// that come from the page.
-func contained(decode func()) {
-	defer func() { _ = recover() }()
+// that come from the page. The first panic of each page is logged.
+func (s *sheet) contained(decode func()) {
+	defer func() {
+		if v := recover(); v != nil && !s.panicked {
+			s.panicked = true
+			s.log.Warn("the bar-code decoder panicked; a code on this page may be unread", "panic", v, "stack", string(debug.Stack()))
+		}
+	}()
 	decode()
 }
 
 // sheet is a page at about 200 dpi in both directions.
 type sheet struct {
+	log      *slog.Logger
+	panicked bool
+
 	width, height int
 	stepX, stepY  int // half pixels of the page per pixel of the sheet
 	ink           []bool

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"log/slog"
 	"math"
 	"math/cmplx"
 	"math/rand/v2"
@@ -83,7 +84,7 @@ func TestValueDoesNotDependOnEncoding(t *testing.T) {
 		page := t4.NewBitmap(800, 240)
 		module := map[bool]float64{true: 0.8, false: 0.4}[c.format == QR || c.format == DataMatrix]
 		scan(page, t4.Fine, symbol(t, c.format, c.data, strings.Fields(c.options)...), 50+15i, module, 0, rand.New(rand.NewPCG(1, 2)))
-		codes, err := Read(t.Context(), page, t4.Fine)
+		codes, err := Read(t.Context(), page, t4.Fine, slog.Default())
 		got := ""
 		for _, code := range codes {
 			got += code.Value
@@ -99,7 +100,7 @@ func TestSlantedLabel(t *testing.T) {
 	for degrees := 9.0; degrees < 180; degrees += 13 {
 		page := t4.NewBitmap(560, 540)
 		scan(page, t4.Fine, rows, 35+35i, 0.4, degrees, rand.New(rand.NewPCG(1, 2)))
-		if codes, err := Read(t.Context(), page, t4.Fine); err != nil || len(codes) != 1 || codes[0].Value != "P-1234567" {
+		if codes, err := Read(t.Context(), page, t4.Fine, slog.Default()); err != nil || len(codes) != 1 || codes[0].Value != "P-1234567" {
 			t.Errorf("at %v degrees: read %+v, %v", degrees, codes, err)
 		}
 	}
@@ -125,7 +126,7 @@ func TestScannedSymbols(t *testing.T) {
 			printed[value] = format
 		}
 		all += 3
-		codes, err := Read(t.Context(), page, res)
+		codes, err := Read(t.Context(), page, res, slog.Default())
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -157,7 +158,7 @@ func TestUprightAndStackedBars(t *testing.T) {
 	scan(page, t4.Fine, symbol(t, Code128, "lower"), 60+30i, 0.4, 0, random)
 	scan(page, t4.Fine, symbol(t, Code39, "SIDE"), 150+70i, 0.4, 90, random)
 	scan(page, t4.Fine, symbol(t, DataMatrix, "Müller"), 60+110i, 1, 0, random)
-	codes, _ := Read(t.Context(), page, t4.Fine)
+	codes, _ := Read(t.Context(), page, t4.Fine, slog.Default())
 	var values []string
 	for _, c := range codes {
 		values = append(values, c.Value)
@@ -175,7 +176,7 @@ func TestDisputedValueIsLeftOut(t *testing.T) {
 	for y := 0; y < page.Height; y += 2 {
 		copy(page.Row(y), other.Row(y))
 	}
-	if codes, _ := Read(t.Context(), page, t4.Fine); len(codes) > 0 {
+	if codes, _ := Read(t.Context(), page, t4.Fine, slog.Default()); len(codes) > 0 {
 		t.Errorf("read %+v", codes)
 	}
 }
@@ -190,13 +191,24 @@ func TestPatternsAreNoCodes(t *testing.T) {
 			}
 			copy(page.Row(y), page.Row(y-y%cell))
 		}
-		if codes, err := Read(t.Context(), page, t4.Fine); len(codes) > 0 || err != nil {
+		if codes, err := Read(t.Context(), page, t4.Fine, slog.Default()); len(codes) > 0 || err != nil {
 			t.Errorf("cells of %d pixels: %+v, %v", cell, codes, err)
 		}
 	}
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
-	if _, err := Read(ctx, t4.NewBitmap(1, 1), t4.Resolution{X: 1200, Y: 1200}); !errors.Is(err, context.Canceled) {
+	if _, err := Read(ctx, t4.NewBitmap(1, 1), t4.Resolution{X: 1200, Y: 1200}, slog.Default()); !errors.Is(err, context.Canceled) {
 		t.Errorf("cancelled: %v", err)
+	}
+}
+
+func TestPanicIsLoggedOnce(t *testing.T) {
+	var log strings.Builder
+	s := &sheet{log: slog.New(slog.NewTextHandler(&log, nil))}
+	for range 2 {
+		s.contained(func() { panic("out of range") })
+	}
+	if strings.Count(log.String(), `panic="out of range"`) != 1 {
+		t.Errorf("the log has %q", &log)
 	}
 }

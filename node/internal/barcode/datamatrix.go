@@ -123,7 +123,7 @@ func (f frame) read(s *sheet) (value string) {
 					bits.Set(m%size.X, m/size.X)
 				}
 			}
-			contained(func() {
+			s.contained(func() {
 				if r, err := decoder.NewDecoder().Decode(bits); err == nil {
 					value = dataMatrixValue(r)
 				}

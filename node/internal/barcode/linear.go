@@ -41,6 +41,7 @@ type reading struct {
 }
 
 type linearScanner struct {
+	sheet           *sheet
 	code128, code39 oned.RowDecoder
 	attempts        int
 	readings        []reading
@@ -49,6 +50,7 @@ type linearScanner struct {
 // readLinear finds Code 128 and Code 39 symbols at any angle.
 func readLinear(ctx context.Context, s *sheet) []Code {
 	l := linearScanner{
+		sheet:   s,
 		code128: oned.NewCode128Reader().(oned.RowDecoder),
 		code39:  oned.NewCode39Reader().(oned.RowDecoder),
 	}
@@ -110,7 +112,7 @@ func (l *linearScanner) decode(edges []int) (format, value string) {
 				_ = row.SetRange(margin+(edges[i]-edges[0])*scale, margin+(edges[i+1]-edges[0])*scale+spread) // within the margins
 			}
 			for range 2 {
-				contained(func() {
+				l.sheet.contained(func() {
 					if r, err := f.decoder.DecodeRow(0, row, keepSeparators); err == nil && (f.format != Code39 || (len(r.GetText())+2)*10 == len(edges)) {
 						value = strings.TrimRight(strings.TrimPrefix(r.GetText(), "]C1"), "\x1d")
 					}

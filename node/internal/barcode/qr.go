@@ -102,7 +102,7 @@ func readQR(ctx context.Context, s *sheet) (codes []Code) {
 		if tried++; tried > maxTriples || ctx.Err() != nil {
 			break
 		}
-		if value := decodeQR(m, t); value != "" {
+		if value := s.decodeQR(m, t); value != "" {
 			codes = append(codes, Code{QR, value, box})
 		}
 	}
@@ -132,8 +132,8 @@ func rightAngles(patterns []*detector.FinderPattern) (triples []*detector.Finder
 
 // decodeQR returns the value of the symbol with the finder patterns t, or "". Thick or thin ink
 // misleads gozxing about the number of modules, so the neighbouring sizes are sampled as well.
-func decodeQR(m *gozxing.BitMatrix, t *detector.FinderPatternInfo) (value string) {
-	contained(func() {
+func (s *sheet) decodeQR(m *gozxing.BitMatrix, t *detector.FinderPatternInfo) (value string) {
+	s.contained(func() {
 		if symbol, err := detector.NewDetector(m).ProcessFinderPatternInfo(t); err == nil {
 			value = qrValue(symbol.GetBits())
 		}
@@ -141,7 +141,7 @@ func decodeQR(m *gozxing.BitMatrix, t *detector.FinderPatternInfo) (value string
 	a, b, c := t.GetTopLeft(), t.GetTopRight(), t.GetBottomLeft()
 	version := int(math.Round((gozxing.ResultPoint_Distance(a, b)/a.GetEstimatedModuleSize() - 10) / 4))
 	for v := max(1, version-1); v <= min(40, version+1) && value == ""; v++ {
-		contained(func() {
+		s.contained(func() {
 			size := 17 + 4*v
 			near, far := 3.5, float64(size)-3.5
 			if bits, err := common.GridSampler_GetInstance().SampleGrid(m, size, size, near, near, far, near, far, far, near, far,

@@ -5,6 +5,7 @@ package reading
 import (
 	"context"
 	"errors"
+	"log/slog"
 	"strconv"
 	"strings"
 	"unicode"
@@ -19,8 +20,8 @@ type Recognizer func(ctx context.Context, image []byte, dpi int) ([]byte, error)
 
 // Page reads the bar codes of a page and, unless ocr is nil, its words. After an error, the result
 // holds the part that could be read.
-func Page(ctx context.Context, page modem.Page, ocr Recognizer) (p fax.PageReading, err error) {
-	codes, err := barcode.Read(ctx, page.Image, page.Resolution)
+func Page(ctx context.Context, log *slog.Logger, page modem.Page, ocr Recognizer) (p fax.PageReading, err error) {
+	codes, err := barcode.Read(ctx, page.Image, page.Resolution, log)
 	for _, c := range codes {
 		if len(p.Codes) < fax.MaxPageCodes && len(c.Value) <= fax.MaxCodeValue {
 			p.Codes = append(p.Codes, fax.Code{Kind: string(c.Format), Value: c.Value})

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"image"
+	"log/slog"
 	"strings"
 	"testing"
 	"time"
@@ -34,7 +35,7 @@ func TestPageIsTurnedOnlyWhenCertain(t *testing.T) {
 		"text in both ways": {[]string{tsv(9, 95) + tsv(11, 30), tsv(11, 95) + tsv(9, 30)}, false},
 	} {
 		calls := 0
-		p, err := Page(t.Context(), modem.Page{Image: t4.NewBitmap(11, 6), Resolution: t4.Fine}, func(context.Context, []byte, int) ([]byte, error) {
+		p, err := Page(t.Context(), slog.Default(), modem.Page{Image: t4.NewBitmap(11, 6), Resolution: t4.Fine}, func(context.Context, []byte, int) ([]byte, error) {
 			calls++
 			return []byte(c.outputs[calls-1]), nil
 		})
@@ -50,7 +51,7 @@ func TestPageIsTurnedOnlyWhenCertain(t *testing.T) {
 
 func TestPageReportsFailedOCR(t *testing.T) {
 	crash := errors.New("crash")
-	_, err := Page(t.Context(), modem.Page{Image: t4.NewBitmap(16, 4), Resolution: t4.Fine}, func(context.Context, []byte, int) ([]byte, error) { return nil, crash })
+	_, err := Page(t.Context(), slog.Default(), modem.Page{Image: t4.NewBitmap(16, 4), Resolution: t4.Fine}, func(context.Context, []byte, int) ([]byte, error) { return nil, crash })
 	if !errors.Is(err, crash) {
 		t.Errorf("the error is %v", err)
 	}
@@ -79,7 +80,7 @@ func TestPageThatLooksInvertedIsTurnedFirst(t *testing.T) {
 		"text in both ways": {[]string{tsv(11, 95) + tsv(9, 30), tsv(9, 95) + tsv(11, 30)}, false},
 	} {
 		calls := 0
-		p, err := Page(t.Context(), modem.Page{Image: b, Resolution: t4.Fine}, func(context.Context, []byte, int) ([]byte, error) {
+		p, err := Page(t.Context(), slog.Default(), modem.Page{Image: b, Resolution: t4.Fine}, func(context.Context, []byte, int) ([]byte, error) {
 			calls++
 			return []byte(c.outputs[calls-1]), nil
 		})

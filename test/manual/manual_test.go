@@ -1,10 +1,17 @@
 package manual
 
 import (
+	"flag"
+	"fmt"
+	"go/doc"
+	"go/parser"
+	"go/token"
 	"io/fs"
+	"maps"
 	"os"
 	"path"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 )
@@ -17,7 +24,7 @@ var (
 	heading   = regexp.MustCompile(`(?m)^#+ (.+)$`)
 	notInSlug = regexp.MustCompile(`[^\pL\pN _-]`)
 	mention   = regexp.MustCompile(`\bdocs/[\w/-]+\.md(#[\w-]+)?`)
-	code      = regexp.MustCompile("`([^`]+)`")
+	subject   = regexp.MustCompile(`^(Package |Command )?[^ ]+ `)
 )
 
 func read(t *testing.T, name string) string {
@@ -101,30 +108,37 @@ func TestReferencesInSource(t *testing.T) {
 	}
 }
 
-func TestPackageMap(t *testing.T) {
-	_, table, _ := strings.Cut(read(t, "docs/develop/architecture.md"), "\n## Packages\n")
-	table, _, _ = strings.Cut(table, "\n## ")
-	listed := map[string]bool{}
-	for row := range strings.Lines(table) {
-		if names := code.FindAllStringSubmatch(row, -1); strings.HasPrefix(row, "|") && len(names) > 1 {
-			for _, name := range names[1:] {
-				listed[path.Join(names[0][1], name[1])] = true
-			}
-		}
-	}
-	exists := map[string]bool{}
+var rewrite = flag.Bool("rewrite", false, "regenerate the package index in docs/develop/architecture.md")
+
+// The package index has the first sentence of each package comment.
+func TestPackageIndex(t *testing.T) {
+	const page, begin, end = "docs/develop/architecture.md", "<!-- generated: go test ./test/manual -rewrite -->\n", "<!-- end -->"
+	synopses := map[string]string{}
 	for _, name := range files(t) {
 		dir := path.Dir(name)
-		if path.Ext(name) != ".go" || exists[dir] || strings.HasSuffix(dir, "test") || strings.Contains(dir, "testdata") {
+		if path.Ext(name) != ".go" || synopses[dir] != "" || strings.HasSuffix(dir, "test") || strings.Contains(dir, "testdata") {
 			continue
 		}
-		if exists[dir] = true; !listed[dir] {
-			t.Errorf("the package map lacks %s", dir)
+		f, err := parser.ParseFile(token.NewFileSet(), name, read(t, name), parser.PackageClauseOnly|parser.ParseComments)
+		if err != nil {
+			t.Fatal(err)
 		}
+		synopses[dir] = subject.ReplaceAllString(new(doc.Package).Synopsis(f.Doc.Text()), "")
 	}
-	for dir := range listed {
-		if !exists[dir] {
-			t.Errorf("the package map lists %s, which does not exist", dir)
+	var index strings.Builder
+	for _, dir := range slices.Sorted(maps.Keys(synopses)) {
+		if synopses[dir] == "" {
+			t.Errorf("%s has no package comment", dir)
 		}
+		fmt.Fprintf(&index, "- `%s` %s\n", dir, synopses[dir])
+	}
+	head, rest, _ := strings.Cut(read(t, page), begin)
+	current, tail, _ := strings.Cut(rest, end)
+	if *rewrite {
+		if err := os.WriteFile("../../"+page, []byte(head+begin+index.String()+end+tail), 0o644); err != nil {
+			t.Fatal(err)
+		}
+	} else if current != index.String() {
+		t.Errorf("the package index in %s is out of date; run this test with -rewrite", page)
 	}
 }

@@ -3,12 +3,12 @@ module github.com/faxmesh/faxmesh
 go 1.26.0
 
 require (
-	github.com/OpenPrinting/goipp v1.1.1-0.20240417122938-c1d5d86a9582
+	github.com/OpenPrinting/goipp v1.1.1-0.20240417122938-c1d5d86a9582 // pinned: the commit that was tested with collections and streamed documents
 	github.com/anishathalye/porcupine v1.3.1
 	github.com/chromedp/cdproto v0.159.0
 	github.com/chromedp/chromedp v0.23.0
 	github.com/coreos/go-oidc/v3 v3.21.0
-	github.com/emersion/go-imap/v2 v2.0.0-beta.9
+	github.com/emersion/go-imap/v2 v2.0.0-beta.9 // pinned: a beta, whose API may change
 	github.com/emersion/go-sasl v0.0.0-20241020182733-b788ff22d5a6
 	github.com/emersion/go-smtp v0.26.0
 	github.com/emiago/sipgo v1.7.4
@@ -18,9 +18,9 @@ require (
 	github.com/hashicorp/go-hclog v1.6.3
 	github.com/hashicorp/memberlist v0.7.0
 	github.com/hashicorp/raft v1.8.0
-	github.com/hashicorp/raft-boltdb/v2 v2.3.0
+	github.com/hashicorp/raft-boltdb/v2 v2.3.0 // pinned: 2.3.1 imports go-metrics/compat, which this Raft and memberlist have dropped
 	github.com/icholy/digest v1.2.0
-	github.com/klippa-app/go-pdfium v1.20.0
+	github.com/klippa-app/go-pdfium v1.20.0 // pinned: the text-rendering patch matches this build; see CONTRIBUTING.md
 	github.com/makiuchi-d/gozxing v0.1.1
 	github.com/miekg/dns v1.1.73
 	github.com/nyaruka/phonenumbers v1.8.1
@@ -31,10 +31,10 @@ require (
 	github.com/spf13/cobra v1.10.2
 	github.com/spf13/pflag v1.0.10
 	github.com/tetratelabs/wazero v1.12.0
-	github.com/vmihailenco/msgpack/v5 v5.3.6
+	github.com/vmihailenco/msgpack/v5 v5.3.6 // pinned: 5.4 lost the allocation limit, so five bytes can exhaust the memory
 	github.com/xuri/excelize/v2 v2.11.1
 	go.bug.st/serial v1.8.0
-	go.etcd.io/bbolt v1.5.0
+	go.etcd.io/bbolt v1.5.0 // pinned: raft-boltdb alone would select 1.3.5; see also CONTRIBUTING.md
 	go.yaml.in/yaml/v3 v3.0.5
 	golang.org/x/crypto v0.58.0
 	golang.org/x/image v0.47.0

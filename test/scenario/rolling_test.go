@@ -22,7 +22,8 @@ import (
 
 // TestRollingRestart restarts each node of a busy cluster during a call. No call may be cut
 // and no fax lost. If FAXMESH_PREVIOUS names the faxmeshd program of an earlier release, the
-// cluster starts with that release and is first upgraded in the same way.
+// cluster starts with that release and is first upgraded in the same way. Meanwhile upgraded and
+// older nodes do the work of an office, and must reach the same state.
 func TestRollingRestart(t *testing.T) {
 	t.Parallel()
 	ground.Long(t, "TestQuiesce of node/lines")
@@ -31,6 +32,11 @@ func TestRollingRestart(t *testing.T) {
 	if previous != "" {
 		for i := range r.nodes {
 			r.restart(t, i) // an earlier release may cut its own calls
+			if i < len(r.nodes)-1 {
+				r.officeWork(t, r.nodes[i])
+				r.officeWork(t, r.nodes[i+1])
+				r.expectSameState(t)
+			}
 		}
 	}
 	waited := 0
@@ -45,6 +51,7 @@ func TestRollingRestart(t *testing.T) {
 		t.Error("no node was stopped during a call")
 	}
 	r.expectAllDelivered(t)
+	r.expectSameState(t)
 }
 
 // TestDrainMovesWork drains the sending node during a call. That call is completed, and the
@@ -137,8 +144,10 @@ func TestSecondSignalHangsUp(t *testing.T) {
 
 // rollingFixture is a cluster of three nodes that send faxes to each other.
 type rollingFixture struct {
-	nodes []*node
-	jobs  []string
+	nodes  []*node
+	jobs   []string
+	peers  *gatewayPeers
+	clerks int
 }
 
 // newRollingFixture creates and starts the cluster with the given program, or with the
@@ -148,7 +157,9 @@ func newRollingFixture(t *testing.T, program string) *rollingFixture {
 		program = filepath.Join(binDir, "faxmeshd")
 	}
 	l, r := newLab(t), &rollingFixture{}
-	l.env = []string{"NCFX_TELEPHONE_CALLOWNNUMBERS=1", "NCFX_WEB_PORT=0", "NCFX_LINE1_USE=SEND", "NCFX_LINE2_USE=RECEIVE"}
+	r.peers = startPeers(t, l, "")
+	l.env = append(l.env, "NCFX_TELEPHONE_CALLOWNNUMBERS=1", "NCFX_WEB_PORT=0", "NCFX_LINE1_USE=SEND", "NCFX_LINE2_USE=RECEIVE",
+		"NCFX_MAIL_PORT=0", "NCFX_READING_TESSERACT=off")
 	// Without a hunt group, the exchange would report a stopped node's number as unassigned.
 	l.exchange(t, lineSpeed, "--block", "040=0400,0401,0402")
 	for i, name := range []string{"north", "south", "west"} {

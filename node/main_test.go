@@ -17,5 +17,5 @@ func TestMain(m *testing.M) {
 	ground.Most(17)
 	ground.Roomy()
 	ground.InMemory()
-	os.Exit(m.Run())
+	os.Exit(ground.WithoutPeers(m.Run))
 }

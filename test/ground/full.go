@@ -6,23 +6,36 @@ import (
 )
 
 // Full enables the complete test suite, which takes minutes. .ci/run sets it.
-var Full = os.Getenv("FAXMESH_TEST_FULL") == "1"
+var Full = full()
+
+// full reads the variable again, because the test cache ignores reads before the first test.
+func full() bool { return os.Getenv("FAXMESH_TEST_FULL") == "1" }
 
 // Long skips a slow test unless Full is set. short names the faster test that covers the
 // same behaviour.
 func Long(t testing.TB, short string) {
 	t.Helper()
-	if !Full {
+	if !full() {
 		t.Skip("needs FAXMESH_TEST_FULL=1; shorter coverage: " + short)
 	}
 }
 
-// Size returns full if Full is set, and short otherwise.
-func Size[T any](short, full T) T {
-	if Full {
-		return full
+// Size returns long if Full is set, and short otherwise.
+func Size[T any](short, long T) T {
+	if full() {
+		return long
 	}
 	return short
+}
+
+// Release skips a test unless .ci/run full is running. It is for slow tests of the development
+// tools and of the build for other platforms.
+func Release(t testing.TB) {
+	t.Helper()
+	if os.Getenv("FAXMESH_TEST_RELEASE") != "1" {
+		t.Skip("needs FAXMESH_TEST_RELEASE=1")
+	}
+	DependOnSource(t)
 }
 
 // Bulk skips the test under the race detector. Use it for data-heavy tests whose

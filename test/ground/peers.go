@@ -4,18 +4,22 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"runtime"
+	"strings"
 	"testing"
 )
 
 // Peers enables the tests that need more than Go: other programs, system fonts, public sample
 // files or root. .ci/run sets it. These tests never run merely because a program is installed, so
 // a commit gets the same verdict on every machine.
-var Peers = os.Getenv("FAXMESH_REQUIRE_PEERS") == "1"
+var Peers = peers()
+
+func peers() bool { return os.Getenv("FAXMESH_REQUIRE_PEERS") == "1" }
 
 // Peer skips the test unless Peers is set, and then fails it if one of the programs is missing.
 func Peer(t testing.TB, programs ...string) {
 	t.Helper()
-	if !Peers {
+	if !peers() {
 		t.Skip("needs more than Go; FAXMESH_REQUIRE_PEERS=1 runs it")
 	}
 	for _, program := range programs {
@@ -42,6 +46,31 @@ func Conformance(t testing.TB, elem ...string) string {
 		t.Fatalf("%v; set FAXMESH_CONFORMANCE to the directory of the public sample files, or to none", err)
 	}
 	return path
+}
+
+// baseTools are the programs that a test may use without Peer.
+const baseTools = "awk bash cat chmod cp cut date env false grep head kill ls mkdir mktemp mv printf rm sed seq sh sleep sort tail tee touch tr true wc"
+
+// WithoutPeers calls run with only baseTools in PATH, unless Peers is set. A node otherwise uses the
+// converters and the OCR program that happen to be installed. Call it from TestMain.
+func WithoutPeers(run func() int) int {
+	if Peers || runtime.GOOS == "windows" {
+		return run()
+	}
+	dir, err := os.MkdirTemp("", "path")
+	if err != nil {
+		panic(err)
+	}
+	defer os.RemoveAll(dir)
+	for tool := range strings.FieldsSeq(baseTools) {
+		if path, err := exec.LookPath(tool); err == nil {
+			if err := os.Symlink(path, filepath.Join(dir, tool)); err != nil {
+				panic(err)
+			}
+		}
+	}
+	os.Setenv("PATH", dir)
+	return run()
 }
 
 // moduleRoot returns the nearest directory at or above the working directory that has a go.mod.

@@ -46,6 +46,7 @@ func TestFaultIsFound(t *testing.T) {
 // platform.
 func typeErrors(t *testing.T, platform, pattern string) (found []string) {
 	t.Helper()
+	ground.DependOnSource(t)
 	root, err := filepath.Abs(filepath.Join("..", ".."))
 	if err != nil {
 		t.Fatal(err)

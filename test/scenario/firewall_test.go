@@ -30,6 +30,7 @@ type network struct {
 func newNetwork(t *testing.T) *network {
 	t.Helper()
 	ground.Peer(t)
+	ground.DependOnSource(t)
 	s := &network{l: &lab{dir: t.TempDir(), ip: "10.78.0.1"}, name: fmt.Sprintf("fm%d", os.Getpid()%100_000)}
 	trial := s.name + "-try"
 	out, err := exec.Command("sh", "-c", fmt.Sprintf("ip netns add %s && ip netns exec %s nft add table inet filter; e=$?; ip netns del %s; exit $e", trial, trial, trial)).CombinedOutput()

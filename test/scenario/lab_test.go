@@ -43,6 +43,7 @@ type lab struct {
 
 func newLab(t *testing.T) *lab {
 	t.Helper()
+	ground.DependOnSource(t)
 	return &lab{dir: t.TempDir(), ip: ground.Address(t, "lab")}
 }
 

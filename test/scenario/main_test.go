@@ -3,18 +3,13 @@
 package scenario
 
 import (
-	"context"
 	"fmt"
 	"os"
 	"os/exec"
-	"path/filepath"
 	"testing"
-	"time"
 
 	"github.com/faxmesh/faxmesh/test/ground"
 )
-
-const buildTime = 30 * time.Minute
 
 // binDir is the directory of the two binaries, set by TestMain.
 var binDir string
@@ -39,23 +34,17 @@ func withBinaries(run func() int) int {
 		return 1
 	}
 	defer os.RemoveAll(dir)
-	ctx, cancel := context.WithTimeout(context.Background(), buildTime)
-	defer cancel()
 	tags := "-tags=quickhashes"
 	if ground.Full {
 		tags = "-tags="
 	}
-	for _, program := range []string{"faxmesh", "faxmeshd"} {
-		// go run caches the linked binary; go build would link it every time.
-		build := exec.CommandContext(ctx, "go", "run", tags, "-ldflags=-w", "-exec=cp -t "+dir, "./cmd/"+program)
-		build.Dir = filepath.Join("..", "..")
-		if out, err := build.CombinedOutput(); err != nil {
-			fmt.Fprintf(os.Stderr, "%s cannot be built: %v\n%s", program, err, out)
-			return 1
-		}
+	build := exec.Command("go", "build", tags, "-ldflags=-w", "-o", dir, "../../cmd/faxmesh", "../../cmd/faxmeshd")
+	if out, err := build.CombinedOutput(); err != nil {
+		fmt.Fprintf(os.Stderr, "cannot build the programs: %v\n%s", err, out)
+		return 1
 	}
 	binDir = dir
 	ground.Most(16)   // the tests mostly wait
 	ground.InMemory() // after the build: tmpfs may forbid executables
-	return run()
+	return ground.WithoutPeers(run)
 }

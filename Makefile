@@ -1,7 +1,7 @@
 # Shortcuts for common development tasks. Only `golden` and `dist` write to the tree.
 GO ?= go
 
-.PHONY: test race stress golden floors fuzz demo lint build dist
+.PHONY: test race stress golden floors fuzz demo lint vulncheck build dist
 
 test:            ## run the tests that need only Go
 	$(GO) test ./...
@@ -26,6 +26,9 @@ lint:            ## vet, staticcheck, gofmt
 	$(GO) vet ./...
 	$(GO) tool -modfile=tools.mod staticcheck ./...
 	test -z "$$(gofmt -l .)"
+
+vulncheck:       ## look up known vulnerabilities that the programs can reach; needs the network
+	$(GO) run golang.org/x/vuln/cmd/govulncheck@v1.9.0 ./cmd/...
 
 build:           ## build static binaries for all supported platforms
 	./.ci/build

@@ -15,7 +15,7 @@ func TestDocuments(t *testing.T) {
 			t.Errorf("%v are taken", args)
 		}
 	}
-	ground.Long(t, "the tests of package node/imaging draw the same documents")
+	ground.Release(t)
 	ground.Peer(t, "pdftoppm", "gs")
 	bars, err := measureDocuments([]string{"-letters", "2", "-pages", "3", "-many", "10", "-rounds", "1", "-letter-rounds", "1"}, &out)
 	if err != nil {

@@ -20,7 +20,7 @@ func TestLegibility(t *testing.T) {
 			t.Errorf("%v are taken", args)
 		}
 	}
-	ground.Long(t, "it starts a reader for each of many pages")
+	ground.Release(t)
 	require(t, "tesseract", "zbarimg", "convert", "pdftoppm", "gs")
 	bars, err := measureLegibility([]string{"-only", "codes"}, &out)
 	if err != nil {

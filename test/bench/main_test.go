@@ -101,7 +101,7 @@ func TestNothingToMeasure(t *testing.T) {
 // TestCodec briefly runs the benchmark on generated charts, without checking its timings.
 func TestCodec(t *testing.T) {
 	ground.Peer(t)
-	ground.Long(t, "the tests of modem/t4")
+	ground.Release(t)
 	if err := canBuild(t.TempDir()); err != nil {
 		t.Fatalf("libtiff-dev, libjbig-dev and gcc are required: %v", err)
 	}

@@ -28,7 +28,7 @@ func TestMain(m *testing.M) {
 // TestNotify checks, with few sessions, that every event is delivered once on each route,
 // even while nodes are killed. It does not check latency.
 func TestNotify(t *testing.T) {
-	ground.Long(t, "the tests of package node/notify tell the same events")
+	ground.Release(t)
 	var out bytes.Buffer
 	bars, err := measureNotify([]string{"-sessions", "60", "-rate", "20", "-duration", "4s", "-rest", "0s", "-password-every", "1", "-peer", "", "-growth=false"}, &out)
 	if err != nil {
@@ -120,7 +120,7 @@ func TestProcessorUse(t *testing.T) {
 // TestJetStream checks that the peer's subscribers receive the events, also after their server
 // is killed.
 func TestJetStream(t *testing.T) {
-	ground.Long(t, "TestNotifyComparisons")
+	ground.Release(t)
 	ground.Peer(t, natsProgram)
 	o, err := parseNotify([]string{"-sessions", "6", "-rate", "50", "-duration", "2s", "-parts", "follower"})
 	if err != nil {

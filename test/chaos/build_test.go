@@ -134,7 +134,7 @@ func TestOtherGo(t *testing.T) {
 // TestNextRelease checks that the next release compiles and that unpatchable sources are
 // reported.
 func TestNextRelease(t *testing.T) {
-	ground.Long(t, "the tests of newer commands in cluster/ledger")
+	ground.Release(t)
 	module, err := runGo("list", "-f", "{{.Dir}}", "-m")
 	if err != nil {
 		t.Fatal(err)

@@ -11,8 +11,6 @@ import (
 	"github.com/faxmesh/faxmesh/test/ground"
 )
 
-const short = "go vet, for the platform of this machine"
-
 func TestMain(m *testing.M) {
 	ground.Roomy()
 	os.Exit(m.Run())
@@ -21,7 +19,7 @@ func TestMain(m *testing.M) {
 // TestPlatforms type-checks both programs for every release platform except linux/amd64,
 // which CI builds.
 func TestPlatforms(t *testing.T) {
-	ground.Long(t, short)
+	ground.Release(t)
 	for _, platform := range []string{"linux/arm64", "windows/amd64", "darwin/arm64"} {
 		for _, fault := range typeErrors(t, platform, "./cmd/...") {
 			t.Errorf("%s: %s", platform, fault)
@@ -32,7 +30,7 @@ func TestPlatforms(t *testing.T) {
 // TestFaultIsFound checks that a call missing on one platform is reported there, and only
 // there.
 func TestFaultIsFound(t *testing.T) {
-	ground.Long(t, short)
+	ground.Release(t)
 	const unixOnly = "./test/platforms/testdata/unixonly"
 	if got := typeErrors(t, "windows/amd64", unixOnly); len(got) != 1 || !strings.Contains(got[0], "undefined: syscall.Umask") {
 		t.Errorf("on Windows: %q", got)
@@ -46,7 +44,6 @@ func TestFaultIsFound(t *testing.T) {
 // platform.
 func typeErrors(t *testing.T, platform, pattern string) (found []string) {
 	t.Helper()
-	ground.DependOnSource(t)
 	root, err := filepath.Abs(filepath.Join("..", ".."))
 	if err != nil {
 		t.Fatal(err)

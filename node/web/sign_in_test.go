@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"html"
+	"net"
 	"net/http"
 	"net/http/httptest"
 	"net/url"
@@ -28,8 +29,10 @@ func TestCallbackURL(t *testing.T) {
 		{"fax.example:443", "fax.example", true, "https://fax.example"},
 		{"fax.example:443", "127.0.0.1:7480", true, "https://fax.example"},
 		{"fax.example:8443", "localhost:7480", true, "https://fax.example:8443"},
+		{"fax.example:443", "north:7480", true, "https://fax.example"},
 	} {
 		q := httptest.NewRequest(http.MethodGet, "http://"+c.host+signOnPath, nil)
+		q = q.WithContext(context.WithValue(q.Context(), http.LocalAddrContextKey, &net.TCPAddr{Port: 7480}))
 		if c.proxied {
 			q.Header.Set("X-Forwarded-For", "192.0.2.1")
 		}

@@ -63,6 +63,7 @@ var actionLabels = map[string]string{
 	"cancel-delivery":     msg("Delivery cancelled#history"),
 	"cancelled":           msg("Stopped#history"),
 	"browser-print":       msg("Printed in the browser#history"),
+	"backup":              msg("Backup"),
 	"block-account":       msg("Account blocked#history"),
 	"change":              msg("Changed#history"),
 	"comment":             msg("Commented#history"),

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"net/http"
 	"net/url"
+	"slices"
 
 	"github.com/faxmesh/faxmesh/clientlib/attention"
 	"github.com/faxmesh/faxmesh/clientlib/fax"
@@ -11,19 +12,24 @@ import (
 	"github.com/faxmesh/faxmesh/node/web/internal/locale"
 )
 
-// statusPage is the data of the page "Servers and lines".
+// statusPage is the data of the page "Overview".
 type statusPage struct {
-	Servers []serverRow
-	Alarms  []alarmRow     // active, or not yet acknowledged
-	Matters []attentionRow // items under "Needs attention"
-	Waiting []row
-	More    int // number of pending faxes that are not listed
+	Tiles    []tile
+	Setup    checklist   // nil once the essential steps are done
+	Chart    *reportPage // nil if it takes too long to compute
+	Warnings []string    // faults that have no alarm
+	Servers  []serverRow
+	Alarms   []alarmRow     // active, or not yet acknowledged
+	Matters  []attentionRow // items under "Needs attention"
+	Waiting  []row
+	More     int // number of pending faxes that are not listed
 
 	Conflicts conflictList
 }
 
 type serverRow struct {
 	Name  string
+	Site  string
 	State badge
 	Disk  string
 	Lines []lineRow
@@ -74,6 +80,7 @@ func (r *request) admin() error {
 			p.Alarms = append(p.Alarms, alarmRow{a, r.ShortTime(a.Started.Time()), r.ShortTime(a.Ended.Time())})
 		}
 	}
+	slices.SortStableFunc(s.Nodes, func(a, b fax.NodeStatus) int { return cmp.Compare(a.Node.Site, b.Node.Site) })
 	for _, n := range s.Nodes {
 		p.Servers = append(p.Servers, serverRowOf(n, r.Locale))
 	}
@@ -83,7 +90,8 @@ func (r *request) admin() error {
 		p.Waiting = append(p.Waiting, x)
 	}
 	p.More = len(s.Pending) - len(p.Waiting)
-	return r.render(http.StatusOK, "admin", r.T("Servers and lines"), "/admin", p)
+	r.summarize(&p, s)
+	return r.render(http.StatusOK, "admin", r.T("Overview"), "/admin", p)
 }
 
 func (r *request) acknowledgeAlarm() error {
@@ -138,7 +146,7 @@ var attentionTitles = map[string]string{
 }
 
 func serverRowOf(n fax.NodeStatus, l *locale.Locale) serverRow {
-	s := serverRow{Name: n.Node.Name, State: badge{Colour: "good", Sign: "tick", Text: l.T("Online")}}
+	s := serverRow{Name: n.Node.Name, Site: n.Node.Site, State: badge{Colour: "good", Sign: "tick", Text: l.T("Online")}}
 	switch {
 	case n.Alone != 0:
 		s.State = badge{Colour: "warn", Sign: "cut", Text: l.T("Disconnected from the other servers since %s", l.ShortTime(n.Alone.Time()))}
@@ -198,13 +206,13 @@ func (r *request) callLog() error {
 		return err
 	}
 	if call != "" {
-		return r.render(http.StatusOK, "call-log", r.T("Call log"), "/admin", callLogPage{Name: r.T("Calls"), Node: node, Text: text})
+		return r.render(http.StatusOK, "call-log", r.T("Call log"), callsPath, callLogPage{Name: r.T("Calls"), Node: node, Text: text})
 	}
 	p, err := r.loadFax(id)
 	if err != nil {
 		return err
 	}
-	return r.render(http.StatusOK, "call-log", r.T("Call log for %s", p.Name), "/admin", callLogPage{p.ID, p.Name, node, text})
+	return r.render(http.StatusOK, "call-log", r.T("Call log for %s", p.Name), callsPath, callLogPage{p.ID, p.Name, node, text})
 }
 
 // callLogURL returns the URL of a fax's call log, or "" unless the user is an

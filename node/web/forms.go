@@ -1,6 +1,7 @@
 package web
 
 import (
+	"html/template"
 	"net/http"
 	"net/url"
 	"slices"
@@ -25,6 +26,7 @@ type form struct {
 	Name  string // name of the open form
 	Typed url.Values
 	Wrong string
+	Field string // the field that Wrong is about, if it is shown there
 	Done  string
 }
 
@@ -36,9 +38,25 @@ func (f form) Of(formName, field string) string {
 	return f.Typed.Get(field)
 }
 
+// Has reports whether the values of field include a name, in any case.
+func (f form) Has(field, name string) bool { return fax.Names(f.Typed[field], name) }
+
+// Invalid returns the attributes that mark and focus field, if it is at fault.
+func (f form) Invalid(field string) template.HTMLAttr {
+	if field != f.Field {
+		return ""
+	}
+	return `aria-invalid="true" aria-errormessage="field-error" autofocus`
+}
+
 // filled returns the named HTML form for editing a record, prefilled with its values.
 func filled(name string, values url.Values) form {
 	return form{Name: name, Typed: withLoaded(values)}
+}
+
+// rejected returns the posted form with err at one of its fields, or above it if field is "".
+func (r *request) rejected(field string, err error) form {
+	return form{Typed: r.PostForm, Field: field, Wrong: r.errorText(r.Request, r.Locale, err)}
 }
 
 // runAction runs the form action named in the URL. It then redirects to pageURL, or calls

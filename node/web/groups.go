@@ -53,7 +53,7 @@ func (r *request) renderGroups(code int, f form) error {
 		}
 		p.Groups = append(p.Groups, row)
 	}
-	return r.render(code, "groups", r.T("Groups"), "/admin/people", p)
+	return r.render(code, "groups", r.T("Groups"), groupsPath, p)
 }
 
 // groupValues returns the form values for editing g.
@@ -83,18 +83,6 @@ var groupActions = map[string]formAction{
 }
 
 func (r *request) groupAction() error { return r.runAction(groupActions, groupsPath, r.renderGroups) }
-
-type groupChoice struct {
-	Name string
-	In   bool
-}
-
-func groupChoices(groups []fax.Group, a fax.Account) (all []groupChoice) {
-	for _, g := range groups {
-		all = append(all, groupChoice{g.Name, fax.Names(a.Groups, g.Name)})
-	}
-	return all
-}
 
 func (r *request) setGroups(name string) error {
 	if err := r.mergeAccess(name); err != nil {

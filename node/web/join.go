@@ -4,7 +4,9 @@ import (
 	"cmp"
 	"maps"
 	"net/http"
+	"regexp"
 	"slices"
+	"strings"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 )
@@ -14,13 +16,12 @@ const (
 	joinHours = 24 // default validity of a join token
 )
 
-// joinPage is the data of the page "Add a server".
+// joinPage is the data of the page "Add a site".
 type joinPage struct {
-	Token  string // a new token, shown only once
-	At     string // address that the new server connects to
-	Hours  int
-	Tokens []joinRow
-	Form   form
+	Command string // with a new token, which is shown only once
+	Hours   int
+	Tokens  []joinRow
+	Form    form
 }
 
 type joinRow struct {
@@ -42,19 +43,37 @@ func (r *request) renderJoin(code int, f form, token string) error {
 	if err != nil {
 		return err
 	}
-	p := joinPage{Token: token, At: "HOST:7487", Hours: joinHours, Form: f}
-	if i := slices.IndexFunc(nodes, func(n fax.NodeStatus) bool { return n.Node.Name == r.cfg.Node }); i >= 0 {
-		p.At = nodes[i].Node.PeerAddr
+	p := joinPage{Hours: joinHours, Form: f}
+	if i := slices.IndexFunc(nodes, func(n fax.NodeStatus) bool { return n.Node.Name == r.cfg.Node }); i >= 0 && token != "" {
+		p.Command = joinCommand(token, r.field("site"), nodes[i].Node.PeerAddr)
 	}
 	for _, t := range tokens {
 		if left := t.Uses - len(t.Joins); left > 0 && t.Revoked == 0 && t.Expires.Time().After(r.Now) {
 			p.Tokens = append(p.Tokens, joinRow{t, left, r.ShortTime(t.Expires.Time())})
 		}
 	}
-	return r.render(code, "join", r.T("Add a server"), "/admin", p)
+	return r.render(code, "join", r.T("Add a site"), joinPath, p)
 }
 
-// joinActions handles the forms of the page "Add a server". joinAction adds token creation.
+// joinCommand returns the shell command that joins a machine to the cluster and starts its node.
+func joinCommand(token, site, peer string) string {
+	command := "sudo faxmeshd join"
+	if site != "" {
+		command += " --site " + shellWord(site)
+	}
+	return command + " --token " + token + " " + shellWord(peer) + " && sudo systemctl enable --now faxmeshd"
+}
+
+var plainWord = regexp.MustCompile(`^[\w.:-]+$`)
+
+func shellWord(s string) string {
+	if plainWord.MatchString(s) {
+		return s
+	}
+	return "'" + strings.ReplaceAll(s, "'", `'\''`) + "'"
+}
+
+// joinActions handles the forms of the page "Add a site". joinAction adds token creation.
 var joinActions = map[string]formAction{
 	"revoke": {func(r *request) error {
 		return r.visit.RevokeToken(r.Context(), r.field("token"))
@@ -69,6 +88,11 @@ func (r *request) joinAction() error {
 		hours, hoursErr := r.number("hours")
 		if err := cmp.Or(usesErr, hoursErr); err != nil {
 			return err
+		}
+		if site := r.field("site"); site != "" {
+			if err := fax.CheckName("site", site); err != nil {
+				return err
+			}
 		}
 		token, err = r.visit.NewToken(r.Context(), cmp.Or(uses, 1), cmp.Or(hours, joinHours))
 		return err

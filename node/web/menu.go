@@ -142,11 +142,15 @@ func (r *request) folder(at cabinet, counts []fax.Count, toDo int) folder {
 }
 
 // home redirects to the user's Received list or, if that is empty and a department's is not, to the
-// department's.
+// department's. The administrator of a new cluster gets the checklist.
 func (r *request) home() error {
 	counts, err := r.visit.Counts(r.Context())
 	if err != nil {
 		return err
+	}
+	if r.needsSetup(counts) {
+		http.Redirect(r.w, r.Request, setupPath, http.StatusSeeOther)
+		return nil
 	}
 	var at cabinet
 	if i := slices.IndexFunc(counts, func(c fax.Count) bool { return c.Drawer == fax.Received && !c.All && c.Total > c.Done }); i >= 0 {

@@ -16,11 +16,12 @@ import (
 type panel struct {
 	Path, Title string
 	about       string
-	group       string // URL of the menu entry; the panels of a group link to each other
-	personal    bool   // every user may open the panel
+	personal    bool // every user may open the panel
 	sections    func(*panelRequest) ([]section, error)
 	actions     map[string]panelAction // posted to Path/NAME
 }
+
+func (p panel) link() link { return link{p.Title, p.Path} }
 
 // panelAction is the handler of a panel's form. See formAction for the meaning of done.
 type panelAction struct {
@@ -28,9 +29,9 @@ type panelAction struct {
 	done string
 }
 
-// panels lists the panels in the order of their links.
+// panels lists all panels.
 var panels = []panel{
-	settingsPanel, policyPanel, passwordsPanel, retentionPanel, booksPanel, stationsPanel,
+	settingsPanel, changesPanel, policyPanel, passwordsPanel, retentionPanel, booksPanel, stationsPanel,
 	nodesPanel, alarmsPanel, callsPanel,
 	mailPanel, tokensPanel, messagesPanel,
 	ownTokensPanel,
@@ -57,6 +58,7 @@ type section struct {
 
 type tableRow struct {
 	Cells  []string
+	Note   string     // shown below the first cell
 	Link   string     // target of the first cell
 	Edit   url.Values // fills the section's form when the user chooses to edit the row
 	Button *button
@@ -112,7 +114,6 @@ func (f *panelForm) Has(name, value string) bool { return slices.Contains(f.Valu
 // panelPage is the data of the template "panel".
 type panelPage struct {
 	Path, About string
-	Links       []panel
 	Live        []section
 	Sections    []section // those that are not live
 	Form        form
@@ -192,12 +193,10 @@ func (r *panelRequest) renderPanel(p panel, code int, f form) error {
 			page.Sections = append(page.Sections, s)
 		}
 	}
-	for _, other := range panels {
-		if other.group == p.group {
-			page.Links = append(page.Links, other)
-		}
+	if p.personal {
+		return r.render(code, "panel", r.T(p.Title), "/me", page)
 	}
-	return r.render(code, "panel", r.T(p.Title), p.group, page)
+	return r.render(code, "panel", r.T(p.Title), p.Path, page)
 }
 
 // fillForm prefills the section's edit form: with the user's input if that was rejected, or else

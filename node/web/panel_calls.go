@@ -15,7 +15,7 @@ const (
 )
 
 var callsPanel = panel{
-	Path: callsPath, Title: msg("Calls"), group: "/admin",
+	Path: callsPath, Title: msg("Calls"),
 	about:    msg("The recent calls of all servers, including those that brought no page. Select a call to see its log."),
 	sections: (*panelRequest).callSections,
 }

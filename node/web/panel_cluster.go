@@ -9,7 +9,7 @@ import (
 )
 
 var nodesPanel = panel{
-	Path: "/admin/nodes", Title: msg("Maintenance"), group: "/admin",
+	Path: "/admin/nodes", Title: msg("Maintenance"),
 	about:    msg("Drained lines start and answer no calls until you resume them. Waiting faxes move to other lines."),
 	sections: (*panelRequest).nodeSections,
 	actions: map[string]panelAction{
@@ -57,7 +57,7 @@ func (r *panelRequest) nodeSections() ([]section, error) {
 }
 
 var alarmsPanel = panel{
-	Path: "/admin/alarms", Title: msg("Alarms"), group: "/admin",
+	Path: "/admin/alarms", Title: msg("Alarms"),
 	about: msg("An alarm ends by itself when its fault is gone. Acknowledge it to tell other administrators that you have seen it."),
 	sections: func(r *panelRequest) ([]section, error) {
 		s := section{Columns: []string{msg("Fault"), msg("Started"), msg("Ended"), msg("Count"), msg("Acknowledged by")}, Empty: msg("There are no alarms.")}

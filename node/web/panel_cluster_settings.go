@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"net/url"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -60,8 +61,35 @@ var (
 	durations   = regexp.MustCompile(`^\d+[smhd]( \d+[smhd])*$`)
 )
 
-// settingValue returns the value of a cluster setting with its units in words.
+// settingChoices holds the values of the settings that are a choice.
+var settingChoices = map[string]string{
+	"may-have-arrived": "ask again", "near-numbers": "warn twice off", "new-numbers": "free twice book shared",
+	"other-station": "hold warn off", "totp-without-quorum": "on off", "whole-documents": "on off",
+}
+
+// valueWords holds the plain words for the values in settingChoices.
+var valueWords = map[string]string{
+	"ask": msg("ask the sender"), "hold": msg("ask the sender"), "again": msg("send again#value"), "warn": msg("show a warning"),
+	"twice": msg("type twice"), "free": msg("allowed#value"), "book": msg("only from an address book"),
+	"shared": msg("only from a shared address book"), "on": msg("on#value"), "off": msg("off#value"),
+}
+
+// zeroWords holds the plain words for a duration of zero, by the phrase in a setting's description.
+var zeroWords = map[string]string{"0s keeps them forever": msg("forever#value"), "0s means never": msg("never"), "0s means no limit": msg("no limit#value")}
+
+// settingValue returns the value of a cluster setting in plain words.
 func (r *request) settingValue(s fax.ClusterSetting) string {
+	for phrase, words := range zeroWords {
+		if s.Value == "0s" && strings.Contains(s.Meaning, phrase) {
+			return r.T(words)
+		}
+	}
+	if words := valueWords[s.Value]; words != "" && settingChoices[s.Name] != "" {
+		return r.T(words)
+	}
+	if s.Value == "none" || s.Value == "" {
+		return r.T("none#value")
+	}
 	if !durations.MatchString(s.Default) || !durations.MatchString(s.Value) {
 		return s.Value
 	}
@@ -77,38 +105,71 @@ func (r *request) settingValue(s fax.ClusterSetting) string {
 	return strings.Join(all, ", ")
 }
 
-func (r *panelRequest) settingSections() ([]section, error) {
+// settingGroup is a heading of the page "Cluster settings", with the beginnings of the names below it.
+type settingGroup struct{ title, prefixes string }
+
+// settingGroups lists the headings in order. A setting belongs to the first that matches, or else to the last.
+var settingGroups = []settingGroup{
+	{msg("Common settings"), "new-numbers near-numbers other-station whole-documents mail-groups totp-groups tell-supervisors activity-retention"},
+	{msg("Alarms"), "alarm-"},
+	{msg("Sign-in#menu"), "sign-on- totp-"},
+	{msg("Redialling"), "redial- rejected- may-have-arrived"},
+	{msg("More settings"), ""},
+}
+
+func settingGroupOf(name string) int {
+	for i, g := range settingGroups {
+		if slices.ContainsFunc(strings.Fields(g.prefixes), func(prefix string) bool { return strings.HasPrefix(name, prefix) }) {
+			return i
+		}
+	}
+	return len(settingGroups) - 1
+}
+
+func (r *panelRequest) settingSections() (all []section, err error) {
+	for _, g := range settingGroups {
+		all = append(all, section{Title: g.title, Columns: []string{msg("Setting"), msg("Value"), msg("Set by")}})
+	}
 	settings, err := r.visit.ClusterSettings(r.Context())
-	form := &panelForm{Action: "set", Button: msg("Save"), OnlyEdits: true, Inputs: []input{
-		{Name: "name", Label: msg("Setting"), Key: true},
-		{Name: "value", Label: msg("Value"), Required: true},
-	}}
-	s := section{Columns: []string{msg("Setting"), msg("Value"), msg("Meaning"), msg("Set by")}, Form: form}
 	for _, x := range settings {
+		s := &all[settingGroupOf(x.Name)]
 		row := tableRow{
-			Cells: []string{r.T(cmp.Or(settingLabels[x.Name], x.Name)), r.settingValue(x), strings.ReplaceAll(r.Sentence(x.Meaning), "`", "") + " (" + x.Name + ")", r.fullName(x.By)},
+			Cells: []string{r.T(cmp.Or(settingLabels[x.Name], x.Name)), r.settingValue(x), cmp.Or(r.fullName(x.By), r.T("Default#setting"))},
+			Note:  strings.ReplaceAll(r.Sentence(x.Meaning), "`", ""),
 			Edit:  url.Values{"name": {x.Name}, "value": {x.Value}},
 		}
-		duration := oneDuration.FindStringSubmatch(x.Value)
-		hasUnit := duration != nil && oneDuration.MatchString(x.Default)
-		if hasUnit {
+		if duration := oneDuration.FindStringSubmatch(x.Value); duration != nil && oneDuration.MatchString(x.Default) {
 			row.Edit["value"], row.Edit["unit"] = duration[1:2], duration[2:]
 		}
-		switch edited := row.Key() == r.URL.Query().Get("edit") || x.Name == r.PostFormValue("name"); {
-		case edited && hasUnit:
-			unit := input{Name: "unit", Label: msg("Unit"), Type: "select"}
-			for _, u := range timeUnits {
-				unit.Options = append(unit.Options, option{u.symbol, r.T(u.name)})
-			}
-			form.Inputs = append(form.Inputs, unit)
-			form.Inputs[1].Type = "number"
-		case edited && durations.MatchString(x.Default):
-			form.Inputs[1].Hint = msg("Write s for seconds, m for minutes and h for hours, as in 30s 5m 1h.")
+		if row.Key() == r.URL.Query().Get("edit") || x.Name == r.PostFormValue("name") {
+			s.Form = r.settingForm(x, row)
 		}
 		if x.By != "" {
 			row.Button = &button{Label: msg("Reset"), Action: "reset", Values: url.Values{"name": {x.Name}}}
 		}
 		s.Rows = append(s.Rows, row)
 	}
-	return []section{s}, err
+	return all, err
+}
+
+// settingForm returns the form that edits x, which row shows.
+func (r *request) settingForm(x fax.ClusterSetting, row tableRow) *panelForm {
+	inputs := []input{{Name: "name", Label: msg("Setting"), Key: true}, {Name: "value", Label: msg("Value"), Hint: row.Note, Required: true}}
+	switch value := &inputs[1]; {
+	case row.Edit.Has("unit"):
+		value.Type = "number"
+		unit := input{Name: "unit", Label: msg("Unit"), Type: "select"}
+		for _, u := range timeUnits {
+			unit.Options = append(unit.Options, option{u.symbol, r.T(u.name)})
+		}
+		inputs = append(inputs, unit)
+	case durations.MatchString(x.Default):
+		value.Hint = msg("Write s for seconds, m for minutes and h for hours, as in 30s 5m 1h.")
+	case settingChoices[x.Name] != "":
+		value.Type = "select"
+		for word := range strings.FieldsSeq(settingChoices[x.Name]) {
+			value.Options = append(value.Options, option{word, r.T(valueWords[word]) + " (" + word + ")"})
+		}
+	}
+	return &panelForm{Action: "set", Button: msg("Save"), OnlyEdits: true, Inputs: inputs}
 }

@@ -48,9 +48,9 @@ func TestSettingsHaveLabelsAndUnits(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	i := slices.IndexFunc(agreed.List(nil), func(s fax.ClusterSetting) bool { return s.Name == "alarm-delay" })
-	row, inputs := sections[0].Rows[i], sections[0].Form.Inputs
-	if row.Cells[0] != "Delay of alarms" || row.Cells[1] != "90 seconds" || row.Cells[3] != "Anna Berg (aberg)" || row.Edit.Encode() != "name=alarm-delay&unit=s&value=90" || len(inputs) != 3 {
+	alarms := sections[slices.IndexFunc(sections, func(s section) bool { return s.Title == "Alarms" })]
+	row, inputs := alarms.Rows[0], alarms.Form.Inputs
+	if row.Cells[0] != "Delay of alarms" || row.Cells[1] != "90 seconds" || row.Cells[2] != "Anna Berg (aberg)" || row.Edit.Encode() != "name=alarm-delay&unit=s&value=90" || len(inputs) != 3 {
 		t.Errorf("the row is %+v, with the inputs %+v", row, inputs)
 	}
 	if err := settingsPanel.actions["set"].run(r); err != nil || d.saved != "2m" {

@@ -12,7 +12,7 @@ import (
 const peoplePath = "/admin/people"
 
 var mailPanel = panel{
-	Path: "/admin/mail", Title: msg("Mail addresses"), group: peoplePath,
+	Path: "/admin/mail", Title: msg("Mail addresses"),
 	about:    msg("An account with a mail address can receive and send faxes by mail."),
 	sections: (*panelRequest).mailSections,
 	actions: map[string]panelAction{
@@ -85,7 +85,7 @@ func (r *panelRequest) saveMailAccount() error {
 }
 
 var tokensPanel = panel{
-	Path: "/admin/tokens", Title: msg("API tokens"), group: peoplePath,
+	Path: "/admin/tokens", Title: msg("API tokens"),
 	about:    msg("A program uses a token to act for an account, within the token's scopes."),
 	sections: (*panelRequest).allTokenSections,
 	actions: map[string]panelAction{
@@ -97,7 +97,7 @@ var tokensPanel = panel{
 }
 
 var ownTokensPanel = panel{
-	Path: "/me/tokens", Title: tokensPanel.Title, group: "/me", personal: true, about: tokensPanel.about, actions: tokensPanel.actions,
+	Path: "/me/tokens", Title: tokensPanel.Title, personal: true, about: tokensPanel.about, actions: tokensPanel.actions,
 	sections: func(r *panelRequest) ([]section, error) {
 		return r.tokenSections([]fax.Account{{Name: r.session().Account}})
 	},
@@ -171,7 +171,7 @@ func (r *panelRequest) createToken() error {
 }
 
 var messagesPanel = panel{
-	Path: "/admin/messages", Title: msg("Message or sign out"), group: peoplePath,
+	Path: "/admin/messages", Title: msg("Message or sign out"),
 	about: msg("People who are not signed in get a message at their next sign-in."),
 	sections: func(r *panelRequest) ([]section, error) {
 		accounts := r.accountOptions()

@@ -10,7 +10,7 @@ import (
 )
 
 var retentionPanel = panel{
-	Path: "/admin/retention", Title: msg("Retention"), group: settingsPath,
+	Path: "/admin/retention", Title: msg("Retention"),
 	about:    msg("Faxes are deleted permanently when their period ends. The rule of a department replaces the rule of the cluster."),
 	sections: (*panelRequest).retentionSections,
 	actions: map[string]panelAction{

@@ -14,7 +14,7 @@ import (
 const settingsPath = "/admin/settings"
 
 var settingsPanel = panel{
-	Path: settingsPath, Title: msg("Cluster settings"), group: settingsPath,
+	Path: settingsPath, Title: msg("Cluster settings"),
 	about:    msg("These settings apply to all servers. Changes need no restart."),
 	sections: (*panelRequest).settingSections,
 	actions: map[string]panelAction{
@@ -28,7 +28,7 @@ var settingsPanel = panel{
 }
 
 var policyPanel = panel{
-	Path: "/admin/policy", Title: msg("Locked settings"), group: settingsPath,
+	Path: "/admin/policy", Title: msg("Locked settings"),
 	about:    msg("Users can change a default, but not a locked value. The rule of a site takes precedence over the rule of the cluster."),
 	sections: (*panelRequest).policySections,
 	actions: map[string]panelAction{
@@ -88,7 +88,7 @@ func (r *panelRequest) policySections() ([]section, error) {
 }
 
 var passwordsPanel = panel{
-	Path: "/admin/passwords", Title: msg("Password rules"), group: settingsPath,
+	Path: "/admin/passwords", Title: msg("Password rules"),
 	about: msg("An expired password must be changed at the next sign-in."),
 	sections: func(r *panelRequest) ([]section, error) {
 		rules, err := r.visit.PasswordRules(r.Context())
@@ -118,7 +118,7 @@ var passwordsPanel = panel{
 }
 
 var booksPanel = panel{
-	Path: "/admin/books", Title: msg("Shared address books"), group: settingsPath,
+	Path: "/admin/books", Title: msg("Shared address books"),
 	about:    msg("Separate account names with commas."),
 	sections: (*panelRequest).bookSections,
 	actions: map[string]panelAction{
@@ -182,7 +182,7 @@ func errListed(name string) error {
 }
 
 var stationsPanel = panel{
-	Path: "/admin/stations", Title: msg("Known fax machines"), group: settingsPath,
+	Path: "/admin/stations", Title: msg("Known fax machines"),
 	about:    msg("A fax is held if an unknown machine answers at its number. After you forget the machines of a number, the next one to answer is accepted."),
 	sections: (*panelRequest).stationSections,
 	actions: map[string]panelAction{

@@ -26,7 +26,6 @@ type peoplePage struct {
 	People   []personRow
 	More     string // URL of the next page
 	Sessions []sessionRow
-	New      newPerson
 }
 
 type personRow struct {
@@ -43,14 +42,6 @@ type sessionRow struct {
 	Node, Since, Activity string
 	Here                  bool // the session of the current request
 	Back                  string
-}
-
-// newPerson is the form for a new account. After an error it holds the user's input.
-type newPerson struct {
-	Name   string
-	Rights []rightChoice
-	Must   bool
-	Wrong  string
 }
 
 type rightChoice struct {
@@ -108,10 +99,6 @@ func describeRights(has fax.Rights, l *locale.Locale) string {
 }
 
 func (r *request) people() error {
-	return r.renderPeople(http.StatusOK, newPerson{Rights: rightsIn(fax.Individual), Must: true})
-}
-
-func (r *request) renderPeople(code int, form newPerson) error {
 	accounts, err := r.visit.Accounts(r.Context())
 	if err != nil {
 		return err
@@ -120,12 +107,9 @@ func (r *request) renderPeople(code int, form newPerson) error {
 	if err != nil {
 		return err
 	}
-	p := peoplePage{Search: strings.TrimSpace(r.URL.Query().Get("search")), Sessions: r.sessionRows(online, "/admin/people"), New: form}
+	p := peoplePage{Search: strings.TrimSpace(r.URL.Query().Get("search")), Sessions: r.sessionRows(online, "/admin/people")}
 	accounts = slices.DeleteFunc(accounts, func(a fax.Account) bool {
-		if a.External != nil {
-			a.Name += "\n" + a.External.FullName
-		}
-		return !strings.Contains(fax.Fold(a.Name), fax.Fold(p.Search))
+		return !strings.Contains(fax.Fold(a.Name+"\n"+a.PersonName()), fax.Fold(p.Search))
 	})
 	from, _ := strconv.Atoi(r.URL.Query().Get("from")) // an invalid offset counts as 0
 	accounts = accounts[min(max(0, from), len(accounts)):]
@@ -140,7 +124,7 @@ func (r *request) renderPeople(code int, form newPerson) error {
 	for _, a := range accounts {
 		p.People = append(p.People, personRow{r.fullName(a.Name), personAddress(a.Name), describeRights(a.Rights, r.Locale), accountBadge(a, online, r.Locale), last.of(a.Name, r.Locale)})
 	}
-	return r.render(code, "people", r.T("People"), "/admin/people", p)
+	return r.render(http.StatusOK, "people", r.T("People"), "/admin/people", p)
 }
 
 // fullName returns an account's name for administrators: with the full name of its person, if that is known.
@@ -267,28 +251,6 @@ func (r *request) expiredUntil() fax.Millis {
 		return 0
 	}
 	return oldest[0].At
-}
-
-func (r *request) addPerson() error {
-	if err := r.ParseForm(); err != nil {
-		return formError(err)
-	}
-	name, password, rights := strings.TrimSpace(r.PostFormValue("name")), r.PostFormValue("password"), r.rights()
-	form := newPerson{Name: name, Rights: rightsIn(rights), Must: r.PostForm.Has("must")}
-	if err := r.visit.AddAccount(r.Context(), name, password, rights); err != nil {
-		if kind := fax.KindOf(err); kind != fax.Invalid && kind != fax.Exists {
-			return err
-		}
-		form.Wrong = r.Sentence(err.Error())
-		return r.renderPeople(httpStatus(err), form)
-	}
-	if form.Must {
-		if err := r.visit.ResetPassword(r.Context(), name, password, true, false); err != nil {
-			return err
-		}
-	}
-	http.Redirect(r.w, r.Request, personAddress(name), http.StatusSeeOther)
-	return nil
 }
 
 func (r *request) rights() (all fax.Rights) {

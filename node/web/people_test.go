@@ -51,6 +51,10 @@ func (s *accountDesk) AddAccount(_ context.Context, name, password string, right
 	}
 	return s.do("add %s %s %s", name, password, rights)
 }
+func (s *accountDesk) AddAccountWithTemporaryPassword(ctx context.Context, name, password string, rights fax.Rights) error {
+	return s.AddAccount(ctx, name, password+" (temporary)", rights)
+}
+func (s *accountDesk) Departments(context.Context) ([]fax.Department, error) { return nil, nil }
 func (s *accountDesk) DropAccount(_ context.Context, name string) error {
 	return s.do("drop %s", name)
 }
@@ -109,7 +113,7 @@ func TestPeople(t *testing.T) {
 		{"/admin/person?name=JOEL", []string{`name="right" value="1" checked`, year, `value="s2"`, "/admin/person/block", "/admin/person/offboard"}, []string{`name="right" value="2" checked`}},
 		{"/admin/person?name=joel&done=lock", []string{"Account locked."}, nil},
 		{"/admin/person?name=clerk", []string{"your own account"}, []string{"/admin/person/block", "/admin/person/delete"}},
-		{"/admin/person?name=guest", []string{"/admin/person/delete"}, []string{"/admin/person/block", "/admin/person/password", "/admin/person/rights"}},
+		{"/admin/person?name=guest", []string{"/admin/person/delete"}, []string{"/admin/person/block", "/admin/person/password", `id="person"`}},
 	} {
 		w := b.get(c.path)
 		page := html.UnescapeString(w.Body.String())
@@ -139,7 +143,7 @@ var personForms = []struct {
 	done string
 }{
 	{"/admin/people", url.Values{"name": {" mina "}, "password": {"long enough"}, "right": {"1", "2"}}, "/admin/person?name=mina", "add mina long enough send,see-received"},
-	{"/admin/people", url.Values{"name": {"mina"}, "password": {"long enough"}, "must": {"on"}}, "/admin/person?name=mina", "add mina long enough none; password mina long enough true false"},
+	{"/admin/people", url.Values{"name": {"mina"}, "password": {"long enough"}, "must": {"on"}}, "/admin/person?name=mina", "add mina long enough (temporary) none"},
 	{"/admin/person/rights", url.Values{"name": {"joel"}, "right": {"1", "x", "4294967295"}}, "/admin/person?name=joel&done=rights", "rights joel " + fax.Known.String()},
 	{"/admin/person/password", url.Values{"name": {"joel"}, "password": {"long enough"}}, "/admin/person?name=joel&done=password", "password joel long enough false false"},
 	{"/admin/person/lock", url.Values{"name": {"joel"}}, "/admin/person?name=joel&done=lock", "password joel long true true"},

@@ -16,22 +16,22 @@ type personPage struct {
 	State    badge
 	Last     string // sign-in
 	Made     string
-	Groups   []groupChoice
-	Own      []rightChoice // rights excluding those from groups
-	Loaded   string        // see mergeEdit
+	Edit     personForm
 	Sessions []sessionRow
 	Visitor  bool
 	External *fax.External // nil for a local account
 	TOTP     bool
 	Blocked  bool
 	Self     bool // the administrator's own account
-	Wrong    string
-	Done     string
 }
 
 func (r *request) person() error {
 	q := r.URL.Query()
-	return r.renderPerson(http.StatusOK, q.Get("name"), personActions[q.Get("done")].done, "")
+	f := form{Done: personActions[q.Get("done")].done}
+	if q.Has("saved") {
+		f.Done = msg("Saved.")
+	}
+	return r.renderPerson(http.StatusOK, q.Get("name"), f)
 }
 
 func (r *request) findAccount(name string) (fax.Account, error) {
@@ -46,7 +46,7 @@ func (r *request) findAccount(name string) (fax.Account, error) {
 	return accounts[i], nil
 }
 
-func (r *request) renderPerson(code int, name, done, wrong string) error {
+func (r *request) renderPerson(code int, name string, f form) error {
 	a, err := r.findAccount(name)
 	if err != nil {
 		return err
@@ -59,14 +59,14 @@ func (r *request) renderPerson(code int, name, done, wrong string) error {
 	if err != nil {
 		return err
 	}
-	groups, err := r.visit.Groups(r.Context())
+	edit, err := r.personForm(a, f)
 	if err != nil {
 		return err
 	}
 	theirs := slices.DeleteFunc(slices.Clone(online), func(o fax.Online) bool { return fax.Fold(o.Account) != fax.Fold(a.Name) })
 	return r.render(code, "person", a.Name, "/admin/people", personPage{
-		Name: a.Name, FullName: r.fullName(a.Name), State: accountBadge(a, online, r.Locale), Last: last.of(a.Name, r.Locale), Made: r.Date(a.Created.Time()), Groups: groupChoices(groups, a), Own: rightsIn(a.Own), Loaded: accessValues(a).Encode(),
-		Sessions: r.sessionRows(theirs, personAddress(a.Name)), Visitor: a.Visitor, External: a.External, TOTP: a.TOTP, Blocked: a.Blocked, Self: r.self(a.Name), Done: done, Wrong: wrong,
+		Name: a.Name, FullName: r.fullName(a.Name), State: accountBadge(a, online, r.Locale), Last: last.of(a.Name, r.Locale), Made: r.Date(a.Created.Time()), Edit: edit,
+		Sessions: r.sessionRows(theirs, personAddress(a.Name)), Visitor: a.Visitor, External: a.External, TOTP: a.TOTP, Blocked: a.Blocked, Self: r.self(a.Name),
 	})
 }
 
@@ -105,7 +105,7 @@ func (r *request) personAction() error {
 	err := action.run(r, name)
 	switch kind := fax.KindOf(err); {
 	case err != nil && (kind == fax.Invalid || kind == fax.Conflict):
-		return r.renderPerson(httpStatus(err), name, "", r.Sentence(err.Error()))
+		return r.renderPerson(httpStatus(err), name, form{Wrong: r.Sentence(err.Error())})
 	case err != nil:
 		return err
 	}

@@ -116,11 +116,6 @@ func (s pageData) SeesAll() bool { return s.Me.Rights.Has(fax.MaySeeAll) }
 // Hurries reports whether the user may send urgent faxes.
 func (s pageData) Hurries() bool { return s.Me.Rights.Has(fax.MaySendUrgent) }
 
-// AdminEntries returns the entries of the Administration menu.
-func (pageData) AdminEntries() []menuEntry {
-	return []menuEntry{{Name: msg("Servers and lines"), Address: "/admin", Sign: "server"}, {Name: msg("Dial plan"), Address: dialPlanPath, Sign: "call"}, {Name: msg("Routing"), Address: routesPath, Sign: "route"}, {Name: msg("People"), Address: "/admin/people", Sign: "people"}, {Name: msg("Cover pages"), Address: coversPath, Sign: "file"}, {Name: msg("Deliveries"), Address: deliveriesPath, Sign: "clock"}, {Name: msg("Webhooks"), Address: webhooksPath, Sign: "forward"}, {Name: msg("Settings"), Address: settingsPath, Sign: "pen"}, {Name: msg("Reports"), Address: reportsPath, Sign: "file"}, {Name: msg("Activity"), Address: activityPath, Sign: "list"}}
-}
-
 // renderPublic renders a page that needs no session and has no menu.
 func (s *Server) renderPublic(w http.ResponseWriter, l *locale.Locale, code int, screen string, body any) {
 	s.write(w, code, screen, pageData{Locale: l, Title: l.T(titles[screen]), Node: s.cfg.Node, Site: s.cfg.Site, Mark: assetVersion(), Body: body, Visitors: s.cfg.Visitors})

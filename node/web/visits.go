@@ -31,6 +31,7 @@ type visit struct {
 
 	responses responseCache
 	undoable  undoList
+	overview  overviewCache
 
 	mu           sync.Mutex
 	seen         time.Time // time of the last request

@@ -48,6 +48,8 @@ var adminPages = []struct{ page, group, commands string }{
 	{"/admin/routes", "reading", "start status"},
 	{"/admin/routes", "rule", "list add move default test remove"},
 	{"/admin/settings", "setting", "list set reset"},
+	{"/admin/changes", "setting", "history undo"},
+	{"/admin/setup/mail", "", "test"},
 	{"/admin/stations", "", "station"},
 	{"/admin/webhooks", "webhook", "list add deliveries test rotate remove"},
 	{"", "", "export apply"},   // for scripts and version control

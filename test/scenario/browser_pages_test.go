@@ -95,7 +95,8 @@ func TestBrowserPages(t *testing.T) {
 	}
 
 	admin.open("/admin/people")
-	admin.do("make an account", chromedp.Click(chromedp.CSS("main summary")), chromedp.SendKeys(chromedp.ID("name"), "joel"), chromedp.SendKeys(chromedp.ID("password"), "battery staple"), chromedp.Click(chromedp.CSS("[name=must]")))
+	admin.press("main header .main", "#person")
+	admin.do("make an account", chromedp.SendKeys(chromedp.ID("name"), "joel"), chromedp.SendKeys(chromedp.ID("password"), "battery staple"), chromedp.Click(chromedp.CSS("[name=must]")))
 	admin.press(".entry .main", "[action$='/person/block']")
 	joel := tab("http://"+l.ip+":7480", 390, 800)
 	joel.signIn("joel", "battery staple")

@@ -167,3 +167,24 @@ func TestBrowserRetries(t *testing.T) {
 		w.awaitScript(tab, kept, "null")
 	}
 }
+
+// TestBrowserUploadLimit checks that a proxy's size limit is not presented as an outage.
+func TestBrowserUploadLimit(t *testing.T) {
+	t.Parallel()
+	ground.Long(t, "the tests of node/web")
+	o := newLockedOffice(t)
+	forward := httputil.NewSingleHostReverseProxy(must(url.Parse("http://" + o.ip + ":7480"))(t))
+	proxy := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.ContentLength > 10000 {
+			http.Error(w, "<h1>413</h1>", http.StatusRequestEntityTooLarge)
+			return
+		}
+		forward.ServeHTTP(w, r)
+	}))
+	t.Cleanup(proxy.Close)
+	b := startChromium(t)(proxy.URL, 1280, 800)
+	b.signIn("clerk", clerkPassword)
+	b.open("/new")
+	b.do("choose a file", chromedp.SetUploadFiles(chromedp.ID("file"), []string{o.file(t, "long.txt", []byte(strings.Repeat("line\n", 3000)))}))
+	b.awaitText("long.txt: The upload is too large for the proxy")
+}

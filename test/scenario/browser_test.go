@@ -118,7 +118,10 @@ func (b *browser) awaitText(words string) {
 func (b *browser) signIn(account, password string) {
 	b.t.Helper()
 	b.open("/")
-	b.do("sign in", chromedp.SendKeys(chromedp.ID("who"), account), chromedp.SendKeys(chromedp.ID("pass"), password+"\r"), chromedp.WaitVisible(chromedp.ID("rows")))
+	b.do("sign in", chromedp.SendKeys(chromedp.ID("who"), account), chromedp.SendKeys(chromedp.ID("pass"), password+"\r"), chromedp.WaitVisible(chromedp.CSS("#rows, .checklist")))
+	if b.script("location.pathname") == "/admin/setup" { // a new cluster
+		b.open("/received")
+	}
 }
 
 // checkAccessibility fails the test if axe-core finds violations. FAXMESH_AXE is the path

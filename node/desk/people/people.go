@@ -59,7 +59,7 @@ func (p People) addAccount(ctx context.Context, name, password string, rights fa
 	hash := passwords.None()
 	if a.Key == "" {
 		if hash, err = p.cfg.Hashes.New(ctx, p.Ledger, naming.Composed(name), password, false); err != nil {
-			return err
+			return fax.InField("password", err)
 		}
 	}
 	added := fax.Account{Name: naming.Composed(name), Rights: rights, Created: access.Now(), Distinct: p.Ledger.Supports(ledger.Revision4)}

@@ -1,0 +1,197 @@
+package web
+
+import (
+	"cmp"
+	"net/http"
+	"net/url"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/faxmesh/faxmesh/clientlib/fax"
+)
+
+// topicPage is the data of a topic's page.
+type topicPage struct {
+	topic
+	Section      string // for trunks, such as LINE1
+	Scope        string // "", site:NAME or node:NAME
+	Scopes       []option
+	Common, More []settingField
+	Trunks       []trunkLink
+	Removable    bool   // Section is a trunk with values in this scope
+	Action       string // URL of the page, with its scope and trunk
+	Form         form
+	Undo         string // ID of the change that has just been saved; "0" if nothing had changed
+	Result       *fax.SettingsTestResult
+	Next         *link
+
+	scope fax.SettingScope
+	nodes []fax.NodeStatus
+}
+
+// trunkLink is a stored trunk, with the scope in which its server is set.
+type trunkLink struct{ Section, Scope, Server string }
+
+func (p *topicPage) fields() []settingField { return slices.Concat(p.Common, p.More) }
+
+// stored returns the current values of the fields that the browser submits, without secrets.
+func (p *topicPage) stored() url.Values {
+	values := url.Values{}
+	for _, f := range p.fields() {
+		if !f.Fixed && !f.Secret {
+			values.Set(f.Name, f.Value)
+		}
+	}
+	return values
+}
+
+// Suspect reports whether a step of the test that has not passed names key.
+func (p *topicPage) Suspect(key string) bool {
+	return p.Result != nil && slices.ContainsFunc(p.Result.Steps, func(s fax.TestStep) bool { return s.Result != fax.StepOK && slices.Contains(s.Keys, key) })
+}
+
+// MoreOpen reports whether one of the less common fields needs attention.
+func (p *topicPage) MoreOpen() bool {
+	return slices.ContainsFunc(p.More, func(f settingField) bool { return f.Name == p.Form.Field || f.Secret && p.Form.Typed.Get(f.Name) != "" })
+}
+
+func scopeParam(site, node string) string {
+	switch {
+	case node != "":
+		return "node:" + node
+	case site != "":
+		return "site:" + site
+	}
+	return ""
+}
+
+// loadTopic returns the page that the request's URL names, with the current values.
+func (r *request) loadTopic() (p *topicPage, err error) {
+	i := slices.IndexFunc(topics, func(t topic) bool { return t.Path == r.URL.Path })
+	if i < 0 {
+		return nil, fax.Errorf(fax.NotFound, "There are no such settings.")
+	}
+	query := r.URL.Query()
+	p = &topicPage{topic: topics[i], Section: topics[i].section, Scope: query.Get("scope"), Next: r.nextStep(r.URL.Path)}
+	if p.nodes, err = r.visit.Cluster(r.Context()); err != nil {
+		return nil, err
+	}
+	if p.section == newTrunk {
+		if err := r.chooseTrunk(p); err != nil {
+			return nil, err
+		}
+		query.Set("line", p.Section)
+	}
+	if p.Path == locationTopic.Path && !query.Has("scope") {
+		p.Scope = r.locationScope(p.nodes)
+	}
+	if err := r.chooseScope(p); err != nil {
+		return nil, err
+	}
+	query.Set("scope", p.Scope)
+	query.Del("saved")
+	p.Action = p.Path + "?" + query.Encode()
+	return p, r.loadFields(p)
+}
+
+// locationScope returns the scope in which the page Location opens: this server's site, because other
+// sites must not inherit its area code. While the server has no country, it is the cluster.
+func (r *request) locationScope(nodes []fax.NodeStatus) string {
+	for _, n := range nodes {
+		if n.Node.Name == r.cfg.Node && n.Node.Location.Country != "" {
+			return scopeParam(n.Node.Site, "")
+		}
+	}
+	return ""
+}
+
+// chooseTrunk lists the stored trunks. It selects the one in the URL, or else the first; "new" selects
+// a section that no trunk or modem has.
+func (r *request) chooseTrunk(p *topicPage) error {
+	stored, err := r.visit.StoredSettings(r.Context())
+	used := map[string]bool{}
+	for _, s := range stored {
+		section, key, _ := strings.Cut(s.Name, ".")
+		if used[section] = true; strings.HasPrefix(section, "LINE") && key == "SERVER" {
+			p.Trunks = append(p.Trunks, trunkLink{section, scopeParam(s.Site, s.Node), s.Value + " · " + r.scopeName(s.Site, s.Node)})
+		}
+	}
+	for _, n := range p.nodes {
+		for _, l := range n.Lines {
+			used[strings.ToUpper(l.Name)] = true
+		}
+	}
+	if p.Section = r.URL.Query().Get("line"); p.Section == "" && len(p.Trunks) > 0 {
+		p.Section, p.Scope = p.Trunks[0].Section, cmp.Or(p.Scope, p.Trunks[0].Scope)
+	}
+	for n := 1; !strings.HasPrefix(p.Section, "LINE"); n++ {
+		if section := "LINE" + strconv.Itoa(n); !used[section] {
+			p.Section = section
+		}
+	}
+	p.Removable = slices.ContainsFunc(p.Trunks, func(t trunkLink) bool { return t.Section == p.Section && t.Scope == p.Scope })
+	return err
+}
+
+// chooseScope lists the cluster, its sites and its servers, and selects the one that p.Scope names.
+func (r *request) chooseScope(p *topicPage) error {
+	scopes := []fax.SettingScope{{}}
+	for _, site := range sitesOf(p.nodes) {
+		scopes = append(scopes, fax.SettingScope{Site: site})
+	}
+	for _, n := range p.nodes {
+		scopes = append(scopes, fax.SettingScope{Node: n.Node.Name})
+	}
+	switch kind, name, _ := strings.Cut(p.Scope, ":"); {
+	case kind == "site" && name != "":
+		p.scope.Site = name
+	case kind == "node" && name != "":
+		p.scope.Node = name
+	case p.Scope != "":
+		return fax.Errorf(fax.NotFound, "There are no such settings.")
+	}
+	if !slices.Contains(scopes, p.scope) { // a site may have values but no server
+		scopes = append(scopes, p.scope)
+	}
+	for _, s := range slices.Compact(scopes) {
+		p.Scopes = append(p.Scopes, option{scopeParam(s.Site, s.Node), r.scopeName(s.Site, s.Node)})
+	}
+	return nil
+}
+
+func (r *request) loadFields(p *topicPage) error {
+	all, err := r.visit.NodeSettings(r.Context(), p.scope)
+	described := p.Section
+	if !slices.ContainsFunc(all, func(s fax.NodeSetting) bool { return strings.HasPrefix(s.Name, described+".") }) {
+		described = p.section
+	}
+	for _, s := range all {
+		if key, ok := strings.CutPrefix(s.Name, described+"."); ok && key != "TYPE" { // a stored line is always a trunk
+			s.Name = p.Section + "." + key
+			p.More = append(p.More, r.settingField(s, p.scope))
+		}
+	}
+	for _, c := range p.common {
+		if i := slices.IndexFunc(p.More, func(f settingField) bool { return f.Key == c.key }); i >= 0 {
+			f := p.More[i]
+			f.Label, f.Hint = r.T(c.label), r.T(c.hint)
+			p.Common, p.More = append(p.Common, f), slices.Delete(p.More, i, i+1)
+		}
+	}
+	p.Form.Typed = withLoaded(p.stored())
+	return err
+}
+
+func (r *panelRequest) showTopic() error {
+	p, err := r.loadTopic()
+	if err != nil {
+		return err
+	}
+	p.Undo = r.URL.Query().Get("saved")
+	return r.renderTopic(http.StatusOK, p)
+}
+
+func (r *request) renderTopic(code int, p *topicPage) error {
+	return r.render(code, "topic", r.T(p.Title), p.Path, p)
+}

@@ -1,0 +1,149 @@
+package web
+
+import (
+	"cmp"
+	"net/http"
+	"slices"
+
+	"github.com/faxmesh/faxmesh/clientlib/fax"
+)
+
+const (
+	setupPath   = "/admin/setup"
+	testFaxPath = setupPath + "/fax"
+
+	// guidedParam marks the URL of a page that was opened from the checklist, and so links to the next step.
+	guidedParam = "guided"
+)
+
+// setupStep is an item of the checklist. Done is derived from the cluster's state and never stored,
+// so a step also counts if it was taken in a file or on the command line.
+type setupStep struct {
+	link
+	ID, About      string
+	Optional, Done bool
+}
+
+type checklist []setupStep
+
+var setupSteps = checklist{
+	{ID: "location", link: locationTopic.link(), About: msg("The country and area code, so that numbers are dialled correctly.")},
+	{ID: "line", link: link{msg("Line"), trunkTopic.Path}, About: msg("A SIP trunk from your carrier or PBX, or a modem.")},
+	{ID: "fax", link: link{msg("Test fax"), testFaxPath}, About: msg("One page to a fax machine that you can check.")},
+	{ID: "people", link: link{msg("People"), newPersonPath}, About: msg("Accounts for those who send and receive faxes.")},
+	{ID: "mail", link: mailTopic.link(), About: msg("Received faxes, receipts and alarms by mail."), Optional: true},
+	{ID: "backup", link: backupTopic.link(), About: msg("An encrypted copy of everything, every night.")},
+	{ID: "site", link: link{msg("A second site"), joinPath}, About: msg("Another server keeps a copy of every fax."), Optional: true},
+}
+
+// Done returns the number of steps that are done.
+func (c checklist) Done() int {
+	return len(slices.DeleteFunc(slices.Clone(c), func(s setupStep) bool { return !s.Done }))
+}
+
+// Next returns the index of the first open step, or -1.
+func (c checklist) Next() int { return slices.IndexFunc(c, func(s setupStep) bool { return !s.Done }) }
+
+func (c checklist) lacksEssentials() bool {
+	return slices.ContainsFunc(c, func(s setupStep) bool { return !s.Done && !s.Optional })
+}
+
+func (r *request) checklist() (checklist, error) {
+	settings, err := r.visit.NodeSettings(r.Context(), fax.SettingScope{})
+	if err != nil {
+		return nil, err
+	}
+	nodes, nodesErr := r.visit.Cluster(r.Context())
+	accounts, accountsErr := r.visit.AccountsAfter(r.Context(), "", 2)
+	counts, countsErr := r.visit.Counts(r.Context())
+	isSet := func(name string) bool {
+		return slices.ContainsFunc(settings, func(s fax.NodeSetting) bool {
+			return s.Name == name && (s.Value != "" || s.Secret && s.IsSet || len(s.Overrides) > 0)
+		})
+	}
+	lines, down := countLines(nodes)
+	backup := r.visit.overview.backup.get(r, (*request).lastBackup)
+	done := map[string]bool{
+		"location": isSet("TELEPHONE.COUNTRY"),
+		"line":     lines > down,
+		"fax":      slices.ContainsFunc(counts, func(c fax.Count) bool { return c.Drawer == fax.Sent && c.Total+c.Trash > 0 }),
+		"people":   len(accounts) > 1,
+		"mail":     isSet("MAIL.SERVER"),
+		"backup":   isSet(passphraseKey) || backup != nil && backup.At != 0,
+		"site":     len(nodes) > 1,
+	}
+	steps := slices.Clone(setupSteps)
+	for i, s := range steps {
+		steps[i].Done = done[s.ID]
+	}
+	return steps, cmp.Or(nodesErr, accountsErr, countsErr)
+}
+
+// needsSetup reports whether the user administers a cluster that is not in use yet: it has no fax,
+// and lacks a line or people. counts are those of the user's lists.
+func (r *request) needsSetup(counts []fax.Count) bool {
+	if !r.session().Rights.Has(fax.MayAdminister|fax.MaySeeAll) || slices.ContainsFunc(counts, func(c fax.Count) bool { return c.Total+c.Trash > 0 }) {
+		return false
+	}
+	nodes, nodesErr := r.visit.Cluster(r.Context())
+	accounts, err := r.visit.AccountsAfter(r.Context(), "", 2)
+	lines, _ := countLines(nodes)
+	return cmp.Or(nodesErr, err) == nil && (lines == 0 || len(accounts) < 2)
+}
+
+func (r *panelRequest) setup() error {
+	steps, err := r.checklist()
+	if err != nil {
+		return err
+	}
+	return r.render(http.StatusOK, "setup", r.T("Setup"), setupPath, steps)
+}
+
+// nextStep returns the step after the one at address, or nil unless the user follows the checklist.
+func (r *request) nextStep(address string) *link {
+	i := slices.IndexFunc(setupSteps, func(s setupStep) bool { return s.Address == address })
+	if i < 0 || i+1 == len(setupSteps) || !r.URL.Query().Has(guidedParam) {
+		return nil
+	}
+	return &link{setupSteps[i+1].Name, setupSteps[i+1].Address + "?" + guidedParam}
+}
+
+// testFaxPage is the data of the page "Test fax".
+type testFaxPage struct {
+	Form  form
+	Fax   *fax.Job // once it is submitted
+	State badge
+	Next  *link
+}
+
+func (r *panelRequest) testFax() error {
+	p := testFaxPage{Next: r.nextStep(testFaxPath)}
+	if id := r.URL.Query().Get("fax"); id != "" {
+		job, err := r.visit.Job(r.Context(), id)
+		if err != nil {
+			return err
+		}
+		p.Fax, p.State = &job, jobBadge(job, r.Locale)
+		if job.ReceivedAs != "" { // no line was tested
+			p.State.Colour, p.State.Sign = "warn", "ask"
+		}
+	}
+	return r.render(http.StatusOK, "test-fax", r.T("Test fax"), testFaxPath, p)
+}
+
+// sendTestFax submits a cover page. It gets one attempt, so that a failure shows at once.
+func (r *panelRequest) sendTestFax() error {
+	_, east := r.Now.Zone()
+	job, err := r.visit.SubmitTold(r.Context(), fax.Order{
+		ID: cmp.Or(r.formID, r.cfg.NewID()), Number: r.field("number"), Confirm: splitList(r.field("confirm")), Title: r.T("Test fax"),
+		Effort: &fax.Effort{Tries: 1}, CoverOnly: true,
+		Cover: &fax.Cover{Subject: "TEST", Zone: east / 60}, // untranslated: the built-in fonts lack some scripts
+	}, nil)
+	if err != nil {
+		return r.render(httpStatus(err), "test-fax", r.T("Test fax"), testFaxPath, testFaxPage{Form: r.rejected("number", err), Next: r.nextStep(testFaxPath)})
+	}
+	query := r.URL.Query()
+	query.Set("fax", job.ID)
+	http.Redirect(r.w, r.Request, testFaxPath+"?"+query.Encode(), http.StatusSeeOther)
+	return nil
+}

@@ -139,10 +139,16 @@ func (cl *call) progress(ctx context.Context, offset int64) error {
 // Receipt returns the signed receipt of a sent or failed fax in the form fax.ReceiptPDF or
 // fax.ReceiptText. Package signed can verify it offline.
 func (c *Client) Receipt(ctx context.Context, id, form string) ([]byte, error) {
+	return c.downloadWhole(ctx, wire.AskReceipt.Name, &wire.Receipt{Fax: id, Form: form, PAdES: true})
+}
+
+// downloadWhole returns the file with which a node responds to a request. A retry starts over,
+// because each node signs its own receipt.
+func (c *Client) downloadWhole(ctx context.Context, command string, request wire.Message) ([]byte, error) {
 	var file bytes.Buffer
 	err := c.do(ctx, retryable, func(cn *conn) error {
-		file.Reset() // each node signs its own receipt, so a retry starts over
-		cl, err := cn.begin(ctx, wire.AskReceipt.Name, &wire.Receipt{Fax: id, Form: form, PAdES: true})
+		file.Reset()
+		cl, err := cn.begin(ctx, command, request)
 		if err != nil {
 			return err
 		}

@@ -39,6 +39,7 @@ import (
 	"github.com/faxmesh/faxmesh/node/imaging/source"
 	"github.com/faxmesh/faxmesh/node/internal/alarm"
 	"github.com/faxmesh/faxmesh/node/internal/callhistory"
+	"github.com/faxmesh/faxmesh/node/internal/recording"
 	"github.com/faxmesh/faxmesh/node/linekind"
 	"github.com/faxmesh/faxmesh/node/lines"
 	"github.com/faxmesh/faxmesh/node/metrics"
@@ -279,10 +280,11 @@ func (n *Node) openLines(cfg Config, channels []Line, p *parts) (err error) {
 		files := filing.Config{Numbers: table.numbers, Blocks: table.blocks, Place: p.config().Place, Scratch: p.scratch, Ledger: n.cluster.Ledger(), Rules: &p.ruleCache, Put: n.cluster.Blobs().Put, Propose: n.cluster.Propose, Logger: n.log}
 		return files.File(ctx, f, pages)
 	}
+	recorder := n.openRecorder(cfg)
 	n.lines, err = lines.Open(lines.Config{
 		Node: n.cluster.Name(), Station: cfg.Station, Dir: cfg.Cluster.Dir, Lines: forLines(channels),
 		NewID: func() string { return ids.New(time.Now()) }, Publish: p.publish,
-		Alarm: p.alarm, Deliver: deliver, MayAnswer: n.mayAnswer, MayAnswerOn: p.checkTrunkLimit, Called: n.counts.Called, Ended: n.recordCall, Seal: n.cluster.Blobs().AtRest, Log: n.log,
+		Alarm: p.alarm, Deliver: deliver, MayAnswer: n.mayAnswer, MayAnswerOn: p.checkTrunkLimit, Called: n.counts.Called, Ended: n.recordCall, Record: recorder.Begin, Seal: n.cluster.Blobs().AtRest, Log: n.log,
 	})
 	if err != nil {
 		return fmt.Errorf("open lines: %w", err)
@@ -295,6 +297,7 @@ func (n *Node) openLines(cfg Config, channels []Line, p *parts) (err error) {
 			n.lines.Republish() // with their numbers in the new canonical form
 		}
 	})
+	n.cluster.Handle(recording.Method, recorder.Serve)
 	n.cluster.HandleOwn(MethodTake, n.handleTake)
 	n.openDrain()
 	n.cluster.Leaver().Remains(func() string {
@@ -355,7 +358,7 @@ func (n *Node) openDesk(cfg Config, p *parts) (err error) {
 		Node: n.cluster.Name(), ClusterID: n.cluster.ID(), Keys: n.cluster.Keys(), Dir: cfg.Cluster.Dir, Ledger: n.cluster.Ledger(), Cluster: p,
 		Blobs: blobs{n.cluster.Blobs().Replica}, Texts: texts, AddAlarms: n.unstored.addTo, Settings: n.settings, Drawer: n.drawer, Notifier: n.notifier, Log: n.log,
 		Certificate: n.cluster.Certificate, Seal: n.cluster.Blobs().AtRest, Admit: n.cluster.Blobs().Admit, Numbers: localNumbers{p}, NumbersOf: p.numbersOf, Roaming: n.cluster.Roaming(),
-		Waits: n.explainWaits(p), Abandon: n.dispatch.Abandon, LeaderAhead: n.cluster.LeaderAhead, LineNumbers: p.lineNumbers, Plan: p, Prepare: delivery.Prepare, Receipt: newReceipts(cfg, p).write, Dialogues: n.callLog, Calls: n.listCalls, Headed: p.openWithHeader, Shipped: clientSettingsReader(cmp.Or(cfg.ShippedDir, cfg.Cluster.Dir), n.log),
+		Waits: n.explainWaits(p), Abandon: n.dispatch.Abandon, LeaderAhead: n.cluster.LeaderAhead, LineNumbers: p.lineNumbers, Plan: p, Prepare: delivery.Prepare, Receipt: newReceipts(cfg, p).write, Dialogues: n.callLog, Calls: n.listCalls, Recorders: n.recorders(), Headed: p.openWithHeader, Shipped: clientSettingsReader(cmp.Or(cfg.ShippedDir, cfg.Cluster.Dir), n.log),
 		MakesFax: n.makesFax, Folders: n.shareFolderNames(cfg.OutFolders), Reached: n.openExtraAddrs(), Probe: p.Probe, Directory: n.openSignOn(), Used: n.openPrefetch(cfg), Seating: cfg.Seating, UploadPeers: uploads.Peers{Names: n.otherLiveNodes, Call: n.cluster.Call},
 	})
 	if err != nil {

@@ -28,9 +28,13 @@ func (a *CallList) Check() error {
 	f.text("the cursor", a.List.Next, MaxID)
 	f.texts("the missing nodes", a.List.Missing, MaxList, fax.MaxName)
 	for _, c := range a.List.Calls {
-		for _, text := range []string{c.ID, c.Node, c.Line, c.Direction, c.Number, c.Called, c.Station, c.Fax, c.Outcome} {
-			f.text("a field of the call", text, calls.MaxField)
-		}
+		f.call(c)
 	}
 	return f.err
+}
+
+func (f *validator) call(c calls.Call) {
+	for _, text := range []string{c.ID, c.Node, c.Line, c.Direction, c.Number, c.Called, c.Station, c.Fax, c.Outcome} {
+		f.text("a field of the call", text, calls.MaxField)
+	}
 }

@@ -11,4 +11,22 @@ var callCommands = []entry{
 		a.List, err = v.Calls(ctx, q.Filter)
 		return a, err
 	}),
+	unary(wire.AskRecordCalls, func(ctx context.Context, v fullVisit, q *wire.RecordCalls) (a wire.RecordingList, err error) {
+		a.List, err = v.RecordCalls(ctx, q.Plan)
+		return a, err
+	}),
+	unary(wire.AskRecordings, func(ctx context.Context, v fullVisit, _ *wire.Done) (a wire.RecordingList, err error) {
+		a.List, err = v.Recordings(ctx)
+		return a, err
+	}),
+	{wire.AskRecording.Name, command{run: recording, transfer: true}},
+}
+
+func recording(ctx context.Context, c *conn, s *stream, body []byte) error {
+	var q wire.ByID
+	if err := wire.CheckThenDecode(body, &q); err != nil {
+		return err
+	}
+	doc, file, err := c.visit.Recording(ctx, q.ID)
+	return s.document(ctx, doc, file, err)
 }

@@ -325,6 +325,13 @@ func (o *fixture) operations() []operation {
 			wire.CmdPutBook:  func(s fax.Session) error { return d.VisitOf(s).PutBook(ctx, "office", nil, nil) },
 			wire.CmdDropBook: func(s fax.Session) error { return d.VisitOf(s).DropBook(ctx, "none") },
 		}},
+		{"`admin recording start`, `stop`, `list`", map[string]request{
+			wire.AskRecordCalls.Name: func(s fax.Session) error { return errorOf(d.VisitOf(s).RecordCalls(ctx, nil)) },
+			wire.AskRecordings.Name:  func(s fax.Session) error { return errorOf(d.VisitOf(s).Recordings(ctx)) },
+		}},
+		{"`admin recording download`", map[string]request{
+			wire.AskRecording.Name: func(s fax.Session) error { _, _, err := d.VisitOf(s).Recording(ctx, "none"); return err },
+		}},
 		{"`admin account block`, `offboard`", map[string]request{
 			wire.AskBlockAccount.Name: func(s fax.Session) error { return d.VisitOf(s).BlockAccount(ctx, "none", true) },
 			wire.AskReferences.Name:   func(s fax.Session) error { return errorOf(d.VisitOf(s).References(ctx, "none")) },

@@ -154,13 +154,16 @@ func (o *fixture) table(become func(persona)) string {
 			}
 		})
 	}
-	key := people.HashOf("pair") // for operations that need two scopes at once
-	o.must(ledger.PutAPIToken{Hash: key, Token: fax.APIToken{Account: "asker", Name: "pair", Scopes: fax.ScopeView | fax.ScopeAssign}, Node: "north"})
-	each(func(r *row, a request) {
-		if len(r.scripts) == 0 && o.may(a, o.session("asker", key)) {
-			r.scripts = []string{"`view` and `assign`"}
-		}
-	})
+	for _, second := range []fax.Scopes{fax.ScopeAssign, fax.ScopeAdmin} { // for operations that need two scopes at once
+		name := "view-" + second.String()
+		key := people.HashOf(name)
+		o.must(ledger.PutAPIToken{Hash: key, Token: fax.APIToken{Account: "asker", Name: name, Scopes: fax.ScopeView | second}, Node: "north"})
+		each(func(r *row, a request) {
+			if len(r.scripts) == 0 && o.may(a, o.session("asker", key)) {
+				r.scripts = []string{"`view` and `" + second.String() + "`"}
+			}
+		})
+	}
 	var b strings.Builder
 	b.WriteString("| `faxmesh` | who may | scope of a token |\n|---|---|---|\n")
 	for _, op := range all {

@@ -18,18 +18,18 @@ const ringGap = 10 * time.Second
 // Kept returns the number of call logs that a node with the given number of channels stores.
 func Kept(channels int) int { return max(MaxTranscripts, channels*transcriptsPerChannel) }
 
-// report completes c with the result of the call and passes it to Config.Ended.
-func (l *line) report(c calls.Call, rep modem.Report) {
-	if l.owner.cfg.Ended == nil {
-		return
-	}
+// report completes c with the result of the call, passes it to Config.Ended and returns it.
+func (l *line) report(c calls.Call, rep modem.Report) calls.Call {
 	c.Node, c.Line, c.Station, c.Pages = l.owner.cfg.Node, l.statsKey(), rep.Remote, rep.Pages
 	c.Seconds, c.Status, c.Outcome = int(rep.Duration.Round(time.Second).Seconds()), int(rep.Status), rep.Status.String()
 	result := "result: " + c.Outcome
 	if rep.Err != nil {
 		result += " (" + rep.Err.Error() + ")"
 	}
-	l.owner.cfg.Ended(c, rep.Transcript+result+"\n")
+	if l.owner.cfg.Ended != nil {
+		l.owner.cfg.Ended(c, rep.Transcript+result+"\n")
+	}
+	return c
 }
 
 // decline leaves a ringing call unanswered, and reports it with the reason.

@@ -165,9 +165,15 @@ func (l *line) call(ctx context.Context, d dialRequest) error {
 	calling, cancel := context.WithCancel(calling)
 	defer cancel()
 	defer context.AfterFunc(ctx, cancel)()
-	began := fax.At(time.Now())
+	call := calls.Call{Direction: calls.Out, At: fax.At(time.Now()), Number: phone.Mask(d.out.Number), Fax: d.job}
+	calling, endRecording := l.record(calling, &call)
+	if endRecording != nil { // no other fax may join, since the recording is deleted with this one
+		d.out.Pages = struct{ modem.Pages }{d.out.Pages}
+	}
 	rep := Send(calling, l.Modem, d.out)
-	l.report(calls.Call{Direction: calls.Out, At: began, Number: phone.Mask(d.out.Number), Fax: d.job}, rep)
+	if call = l.report(call, rep); endRecording != nil {
+		endRecording(call, []string{d.job})
+	}
 	if rep.Duration == 0 { // keep the log of an earlier answered call, which is more useful
 		l.owner.transcripts.add(d.job, rep.Transcript, l.log)
 	} else {
@@ -229,6 +235,8 @@ func (l *line) receive(ctx context.Context, ring modem.Ring) error {
 	receiving, cancel := context.WithTimeout(ctx, LongestReceive)
 	defer cancel()
 	l.enter(Receiving, f.ID)
+	call := calls.Call{ID: f.ID, Direction: calls.In, At: f.At, Number: f.Caller, Called: f.Called}
+	receiving, endRecording := l.record(receiving, &call)
 	rep := l.Modem.Receive(receiving, modem.Incoming{
 		Station: l.owner.cfg.Station,
 		Store: func(ctx context.Context, p modem.ReceivedPage) error {
@@ -249,14 +257,15 @@ func (l *line) receive(ctx context.Context, ring modem.Ring) error {
 		},
 		Stage: func(s modem.Stage) { log.Debug("stage", "stage", s.Name, "detail", s.Detail) },
 	})
-	call := calls.Call{ID: f.ID, Direction: calls.In, At: f.At, Number: f.Caller, Called: f.Called}
 	for _, one := range in.all {
 		if one.pages > 0 { // other calls must not displace the logs of faxes
 			call.Fax = f.ID
 			l.owner.transcripts.write(one.fax.ID, rep.Transcript, log)
 		}
 	}
-	l.report(call, rep)
+	if call = l.report(call, rep); endRecording != nil {
+		endRecording(call, in.ids())
+	}
 	l.countCall("in", f.Caller, rep)
 	pages, err := in.end(rep)
 	if err != nil {

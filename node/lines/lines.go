@@ -71,8 +71,8 @@ type Line struct {
 // The zero time means never.
 type Heard interface{ Heard() time.Time }
 
-// Config configures Open. All fields are required except Alarm, MayAnswer, MayAnswerOn, Called, Ended
-// and Seal.
+// Config configures Open. All fields are required except Alarm, MayAnswer, MayAnswerOn, Called, Ended,
+// Record and Seal.
 type Config struct {
 	Node    string
 	Station string // local station ID (TSI, CSI)
@@ -96,10 +96,13 @@ type Config struct {
 	// Called is called after each call with its direction, "out" or "in", and its outcome.
 	// May be nil.
 	Called func(direction, outcome string)
-	// Ended is called after each call, answered or not, with its log. Only an answered incoming
-	// call has an ID. May be nil.
+	// Ended is called after each call, answered or not, with its log. The call may lack
+	// an ID. May be nil.
 	Ended func(c calls.Call, log string)
-	Log   *slog.Logger
+	// Record is called before each call on a trunk, and returns nil functions unless the call is to
+	// be recorded. end gets the finished call and the IDs of its faxes. May be nil.
+	Record func(calls.Call) (tap func(modem.Packet), end func(calls.Call, []string))
+	Log    *slog.Logger
 }
 
 // Lines is the set of a node's running lines.

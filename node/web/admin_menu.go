@@ -28,7 +28,7 @@ func (pageData) AdminMenu() []adminGroup {
 	entry := func(sign string, pages ...link) adminEntry { return adminEntry{pages[0].Name, sign, pages} }
 	return []adminGroup{
 		{"", []adminEntry{
-			entry("gauge", link{msg("Overview"), "/admin"}, alarmsPanel.link(), callsPanel.link()),
+			entry("gauge", link{msg("Overview"), "/admin"}, alarmsPanel.link(), callsPanel.link(), recordingsPanel.link()),
 			entry("done", link{msg("Setup"), setupPath}),
 			entry("chart", link{msg("Reports"), reportsPath}),
 			entry("list", link{msg("Activity"), activityPath}),

@@ -32,7 +32,7 @@ type panelAction struct {
 // panels lists all panels.
 var panels = []panel{
 	settingsPanel, changesPanel, policyPanel, passwordsPanel, retentionPanel, booksPanel, stationsPanel,
-	nodesPanel, alarmsPanel, callsPanel,
+	nodesPanel, alarmsPanel, callsPanel, recordingsPanel,
 	mailPanel, tokensPanel, messagesPanel,
 	ownTokensPanel,
 }
@@ -121,7 +121,7 @@ type panelPage struct {
 
 // panelHandlers returns the handlers of all panels by URL pattern.
 func panelHandlers() map[string]handler {
-	all := map[string]handler{}
+	all := map[string]handler{"GET " + recordingPath + "{id}": (*request).downloadRecording}
 	for _, p := range panels {
 		all["GET "+p.Path] = p.admit(func(r *panelRequest) error {
 			return r.renderPanel(p, http.StatusOK, form{Done: p.actions[r.URL.Query().Get("done")].done})

@@ -42,6 +42,7 @@ var adminPages = []struct{ page, group, commands string }{
 	{"/admin/person?name=clerk", "account", "set rights passwd unlock reset-totp link unlink remove block unblock"},
 	{"/admin/person/offboard?name=clerk", "account", "offboard"},
 	{"/admin/policy", "policy", "list lock set unset"},
+	{"/admin/recordings", "recording", "start stop list download"},
 	{"/admin/reports", "", "report"},
 	{"/admin/retention", "retention", "list set remove hold holds release"},
 	{"/admin/routes", "department", "list add set remove"},

@@ -147,6 +147,8 @@ var requests = map[string]request{
 	wire.CmdDropPlanRule:      {always(&wire.PlanRuleByName{Name: "none"}), fax.NotFound},
 	wire.CmdTestNumber:        {always(&wire.TestNumber{Number: "0302"}), answered},
 	wire.CmdDialogue:          {always(&wire.ByID{ID: "none"}), fax.NotFound},
+	wire.AskRecordCalls.Name:  {always(&wire.RecordCalls{}), answered},
+	wire.AskRecording.Name:    {always(&wire.ByID{ID: "nosuch"}), fax.NotFound},
 	wire.AskCalls.Name:        {always(&wire.FindCalls{}), answered},
 	wire.CmdStation:           {always(&wire.Station{Number: "0888"}), answered},
 	wire.CmdBlockedNumbers:    {always(&wire.Done{}), answered},

@@ -14,6 +14,7 @@ import (
 	"github.com/faxmesh/faxmesh/node/desk/books"
 	"github.com/faxmesh/faxmesh/node/desk/pages"
 	"github.com/faxmesh/faxmesh/node/desk/sight"
+	"github.com/faxmesh/faxmesh/node/internal/recording"
 )
 
 // Config holds the dependencies of Drawers.
@@ -28,6 +29,7 @@ type Config struct {
 	Receipt   ReceiptMaker
 	Dialogues Dialogues
 	Calls     CallSource
+	Recorders recording.Cluster
 }
 
 // HeaderWriter adds a header to the pages of a document and returns the new document and

@@ -2,6 +2,7 @@ package extension
 
 import (
 	"context"
+	"io"
 	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib/calls"
@@ -151,6 +152,13 @@ func (Unsupported) NewAPIToken(ctx, fax.APIToken) (string, error)         { retu
 func (Unsupported) DropAPIToken(ctx, string, string) error                { return errMissing }
 func (Unsupported) TestSettings(ctx, fax.SettingsTest) (fax.SettingsTestResult, error) {
 	return fax.SettingsTestResult{}, errMissing
+}
+func (Unsupported) RecordCalls(ctx, *calls.Plan) (calls.Recordings, error) {
+	return calls.Recordings{}, errMissing
+}
+func (Unsupported) Recordings(ctx) (calls.Recordings, error) { return calls.Recordings{}, errMissing }
+func (Unsupported) Recording(ctx, string) (fax.Document, io.ReadCloser, error) {
+	return fax.Document{}, nil, errMissing
 }
 func (Unsupported) Calls(ctx, calls.Filter) (calls.List, error) { return calls.List{}, errMissing }
 func (Unsupported) MovePlanRule(ctx, string, int) error         { return errMissing }

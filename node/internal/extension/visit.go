@@ -5,6 +5,7 @@ package extension
 
 import (
 	"context"
+	"io"
 	"net/netip"
 
 	"github.com/faxmesh/faxmesh/clientlib/calls"
@@ -98,6 +99,9 @@ type Visit interface {
 
 	// Lines and configuration
 	Calls(ctx context.Context, f calls.Filter) (calls.List, error)
+	RecordCalls(ctx context.Context, p *calls.Plan) (calls.Recordings, error)
+	Recordings(ctx context.Context) (calls.Recordings, error)
+	Recording(ctx context.Context, callID string) (fax.Document, io.ReadCloser, error)
 	TestSettings(ctx context.Context, t fax.SettingsTest) (fax.SettingsTestResult, error)
 	MovePlanRule(ctx context.Context, name string, place int) error
 	Station(ctx context.Context, number string, forget bool) ([]string, error)

@@ -190,7 +190,7 @@ func (a *App) Write(p FaxPages, o Output) error {
 		}
 		return nil
 	}
-	err = a.writeFile(o.Path, func(w io.Writer) error {
+	err = a.WriteFile(o.Path, func(w io.Writer) error {
 		switch {
 		case o.Format == AsPDF:
 			return p.writePDF(w, first, last)
@@ -206,8 +206,8 @@ func (a *App) Write(p FaxPages, o Output) error {
 	return err
 }
 
-// writeFile writes a file atomically, or writes to standard output.
-func (a *App) writeFile(path string, write func(io.Writer) error) error {
+// WriteFile writes a file atomically, or writes to standard output.
+func (a *App) WriteFile(path string, write func(io.Writer) error) error {
 	if path == Stdout {
 		return write(a.Out)
 	}
@@ -261,7 +261,7 @@ func (a *App) writePNGs(p FaxPages, o Output, first, last int) error {
 			return err
 		}
 		name := o.forPage(n).Path
-		err = a.writeFile(name, func(w io.Writer) error {
+		err = a.WriteFile(name, func(w io.Writer) error {
 			if o.thumbnail {
 				return imaging.Thumbnail(w, b, res, thumbnailSize, thumbnailSize)
 			}

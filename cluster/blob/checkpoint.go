@@ -100,6 +100,9 @@ func (s *Store) rewrite(f *journalFile) error {
 		return err
 	}
 	records := parseRecords(data)
+	if slices.ContainsFunc(records, func(r record) bool { return r[recordSealed] > 1 }) {
+		return fmt.Errorf("%s was written by a newer release", f.path)
+	}
 	s.journal.mu.Lock()
 	f.hashes = nil
 	for _, r := range records {

@@ -11,7 +11,8 @@ import (
 //
 //	CRC-32C of the rest u32 · length of the file u32 · 1 if encrypted, else 0 · hash, 32 bytes · file
 //
-// The file is the document exactly as it is stored under its name.
+// The file is the document exactly as it is stored under its name. Later versions of the record must use
+// higher values in place of 0 and 1.
 type record []byte
 
 // Offsets in a record.
@@ -21,6 +22,9 @@ const (
 	recordHash   = 9
 	recordFile   = 41
 )
+
+// maxRecord is well above the record of the longest short document. It bounds the search after damage.
+const maxRecord = 1 << 20
 
 var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 
@@ -47,12 +51,14 @@ func (s *Store) newRecord(buf []byte, hash string, content []byte) (record, erro
 	return r, nil
 }
 
-// parseRecords returns the records of a journal file, up to the first that is incomplete or damaged.
+// parseRecords returns the intact records of a journal file. Each stands alone, so damage costs
+// only the records that it touches.
 func parseRecords(data []byte) (records []record) {
 	for len(data) >= recordFile {
 		size := recordFile + int64(binary.BigEndian.Uint32(data[recordLength:]))
-		if size > int64(len(data)) || binary.BigEndian.Uint32(data) != crc32.Checksum(data[recordLength:size], castagnoli) {
-			break
+		if size > min(int64(len(data)), maxRecord) || binary.BigEndian.Uint32(data) != crc32.Checksum(data[recordLength:size], castagnoli) {
+			data = data[1:]
+			continue
 		}
 		records, data = append(records, data[:size]), data[size:]
 	}

@@ -4,7 +4,8 @@
 // The file is a header followed by records, each a length, a CRC-32C of length and payload,
 // and an opaque payload. A record is on disk when Append returns. A crash can damage only
 // the tail: Open truncates the file to the last intact record, logs that, and saves the
-// removed bytes in a separate file.
+// removed bytes in a separate file. If the file was cut short, or intact records follow a bad one,
+// durable records are lost, and Open also keeps the whole file; see durable.KeepDamaged.
 //
 // Space after the last record is preallocated with zeros, so that calls in progress can
 // still be recorded when the disk is full. Copy-on-write file systems such as btrfs and ZFS
@@ -113,6 +114,13 @@ func (j *Journal) recover(logger *slog.Logger) error {
 	if len(torn) == 0 {
 		return nil
 	}
+	// A torn append lies within the preallocated zeros.
+	damaged := good+len(torn) == len(data) || hasRecord(data[good:], len(torn))
+	if damaged {
+		if err := durable.KeepDamaged(j.path, data); err != nil {
+			return err
+		}
+	}
 	if err := durable.WriteFile(j.path+".torn", torn, 0o600); err != nil {
 		return fmt.Errorf("cannot save a copy of the journal's partly written last record: %w", err)
 	}
@@ -122,6 +130,10 @@ func (j *Journal) recover(logger *slog.Logger) error {
 	j.allocated = j.size
 	if err := j.file.Sync(); err != nil {
 		return fmt.Errorf("sync: %w", err)
+	}
+	if damaged {
+		logger.Error("the journal is damaged or cut short, which no torn write explains; the records from there on are lost", "journal", j.path, "at", good, "records", len(records))
+		return nil
 	}
 	logger.Warn("removed a partly written record (torn write) from the end of the journal; this is normal after a power failure",
 		"journal", j.path, "kept", filepath.Base(j.path)+".torn", "octets", len(torn), "records", len(records))
@@ -136,21 +148,39 @@ func parse(content []byte) (records [][]byte, intactLen int, err error) {
 	}
 	intactLen = len(header)
 	for {
-		rest := content[intactLen:]
-		if len(rest) < prefixSize {
-			return records, intactLen, nil
-		}
-		n := binary.BigEndian.Uint32(rest)
-		if n == 0 || n > MaxRecord || int(n) > len(rest)-prefixSize {
-			return records, intactLen, nil
-		}
-		payload := rest[prefixSize : prefixSize+int(n)]
-		if binary.BigEndian.Uint32(rest[4:]) != checksum(rest[:4], payload) {
+		payload := recordAt(content[intactLen:])
+		if payload == nil {
 			return records, intactLen, nil
 		}
 		records = append(records, payload)
-		intactLen += prefixSize + int(n)
+		intactLen += prefixSize + len(payload)
 	}
+}
+
+// recordAt returns the payload of the record at the start of data, or nil if it is not intact.
+func recordAt(data []byte) []byte {
+	if len(data) < prefixSize {
+		return nil
+	}
+	n := binary.BigEndian.Uint32(data)
+	if n == 0 || n > MaxRecord || int(n) > len(data)-prefixSize {
+		return nil
+	}
+	payload := data[prefixSize : prefixSize+int(n)]
+	if binary.BigEndian.Uint32(data[4:]) != checksum(data[:4], payload) {
+		return nil
+	}
+	return payload
+}
+
+// hasRecord reports whether an intact record starts within the first n bytes of data.
+func hasRecord(data []byte, n int) bool {
+	for at := range n {
+		if recordAt(data[at:]) != nil {
+			return true
+		}
+	}
+	return false
 }
 
 func checksum(length, payload []byte) uint32 {
@@ -246,19 +276,30 @@ func (j *Journal) recordsLocked() ([][]byte, error) {
 // crash or an error, such as a full disk, leaves either the old or the new journal. keep
 // must not call methods of j.
 func (j *Journal) Compact(keep func(record []byte) bool) error {
+	return j.Rewrite(func(record []byte) []byte {
+		if keep(record) {
+			return record
+		}
+		return nil
+	})
+}
+
+// Rewrite is like Compact, but replaces each record with the result of edit, or drops it if that is nil.
+func (j *Journal) Rewrite(edit func(record []byte) []byte) error {
 	j.mu.Lock()
 	defer j.mu.Unlock()
 	records, err := j.recordsLocked()
 	if err != nil {
 		return err
 	}
-	data := []byte(header)
-	for _, r := range records {
-		if keep(r) {
+	data, changed := []byte(header), false
+	for _, old := range records {
+		r := edit(old)
+		if changed = changed || !bytes.Equal(r, old); r != nil {
 			data = frame(data, r)
 		}
 	}
-	if int64(len(data)) == j.size {
+	if !changed {
 		return nil
 	}
 	tmp := j.path + ".new"

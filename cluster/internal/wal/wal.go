@@ -11,6 +11,7 @@ import (
 	"bytes"
 	"encoding/binary"
 	"errors"
+	"fmt"
 	"hash/crc32"
 	"io/fs"
 	"os"
@@ -40,7 +41,8 @@ type Log struct {
 }
 
 // Open returns the log at path and its records after the mark for base, which must not be empty.
-// The first Append creates a missing file.
+// The first Append creates a missing file. If the file is damaged before its last entry, Open returns
+// the records before the damage and keeps a copy; see durable.KeepDamaged.
 func Open(path string, base []byte) (l *Log, records [][]byte, err error) {
 	l = &Log{path: path, base: base}
 	data, err := os.ReadFile(path)
@@ -49,24 +51,32 @@ func Open(path string, base []byte) (l *Log, records [][]byte, err error) {
 	} else if err != nil {
 		return nil, nil, err
 	}
-	for l.size = int64(len(data)); len(data) >= headSize; {
-		length := binary.BigEndian.Uint32(data)
-		n := int64(length &^ markBit)
-		if n == 0 || n > int64(len(data)-headSize) {
+	if bytes.HasPrefix(data, []byte(laterFormat)) {
+		return nil, nil, fmt.Errorf("%s: %w", path, ErrVersion)
+	}
+	for l.size = int64(len(data)); ; {
+		entry := entryAt(data[l.end:])
+		if entry == nil || checksum(l.sum, entry) != storedSum(entry) {
 			break
 		}
-		entry := data[:headSize+n]
-		sum := checksum(l.sum, entry)
-		if sum != binary.BigEndian.Uint32(data[4:]) {
-			break
-		}
-		switch {
-		case length&markBit != 0 && bytes.Equal(entry[headSize:], base):
+		switch isMark := binary.BigEndian.Uint32(entry)&markBit != 0; {
+		case !isMark && l.end == 0:
+			return nil, nil, fmt.Errorf("%s: %w", path, ErrVersion)
+		case isMark && bytes.Equal(entry[headSize:], base):
 			l.base = nil
-		case length&markBit == 0 && l.base == nil:
+		case !isMark && l.base == nil:
 			records = append(records, entry[headSize:])
 		}
-		data, l.end, l.sum = data[len(entry):], l.end+int64(len(entry)), sum
+		l.end, l.sum = l.end+int64(len(entry)), storedSum(entry)
+	}
+	if damaged(data, l.end, l.sum) {
+		if err := durable.KeepDamaged(path, data); err != nil {
+			return nil, nil, err
+		}
+		if err := os.Truncate(path, l.end); err != nil {
+			return nil, nil, err
+		}
+		l.size = l.end
 	}
 	if err := l.openFile(); err != nil {
 		return nil, nil, err

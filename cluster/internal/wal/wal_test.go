@@ -7,7 +7,10 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
+
+	"github.com/faxmesh/faxmesh/cluster/durable"
 )
 
 func open(t *testing.T, path, base string, want ...string) *Log {
@@ -83,6 +86,47 @@ func TestDamagedRecord(t *testing.T) {
 			t.Fatal(err)
 		}
 		appendAndClose(t, open(t, path, "1", "a"), "x")
+		if kept, err := os.ReadFile(path + durable.DamagedSuffix); !bytes.Equal(kept, data) {
+			t.Errorf("damage at byte %d: the file is not kept: %v", at, err)
+		}
 		appendAndClose(t, open(t, path, "1", "a", "x"))
+	}
+}
+
+func TestDamageIsNoTornEnd(t *testing.T) {
+	const sector = 512
+	record := strings.Repeat("text", sector)
+	last := headSize + 1 + 3*(headSize+len(record))
+	for name, c := range map[string]struct {
+		edit    func(file []byte)
+		records int
+		damaged bool
+		err     error
+	}{
+		"end of the last append unwritten":   {edit: func(f []byte) { clear(f[last+sector:]) }, records: 3},
+		"start of the last append unwritten": {edit: func(f []byte) { clear(f[last : last+sector]) }, records: 3},
+		"nothing written":                    {edit: func(f []byte) { clear(f) }},
+		"zeros across two records":           {edit: func(f []byte) { clear(f[3*sector : 5*sector]) }, damaged: true},
+		"zeros at the start":                 {edit: func(f []byte) { clear(f[:sector]) }, damaged: true},
+		"another file":                       {edit: func(f []byte) { copy(f, strings.Repeat("?", len(f))) }, damaged: true},
+		"later version":                      {edit: func(f []byte) { copy(f, laterFormat+"2") }, err: ErrVersion},
+	} {
+		path := filepath.Join(t.TempDir(), "wal")
+		appendAndClose(t, open(t, path, "1"), record, record, record, record)
+		file, _ := os.ReadFile(path)
+		c.edit(file)
+		if err := os.WriteFile(path, file, 0o600); err != nil {
+			t.Fatal(err)
+		}
+		l, records, err := Open(path, []byte("1"))
+		kept, _ := os.ReadFile(path + durable.DamagedSuffix)
+		if !errors.Is(err, c.err) || len(records) != c.records || bytes.Equal(kept, file) != c.damaged {
+			t.Errorf("%s: %d records, %d bytes kept, %v", name, len(records), len(kept), err)
+		}
+		if err == nil {
+			l.Close()
+		} else if left, _ := os.ReadFile(path); !bytes.Equal(left, file) {
+			t.Errorf("%s: the file was changed", name)
+		}
 	}
 }

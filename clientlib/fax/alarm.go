@@ -21,12 +21,13 @@ const (
 	AlarmDirectory   AlarmKind = "directory"   // accounts cannot be synchronized with the LDAP directory
 	AlarmRule        AlarmKind = "rule"        // routing rules of a disabled or removed account still mail or forward faxes
 	AlarmSettings    AlarmKind = "settings"    // a setting has no effect, or names something that the node cannot use
+	AlarmHistory     AlarmKind = "history"     // changes may have been lost, as after a restore or a rollback
 	AlarmLedger      AlarmKind = "ledger"      // a node's data differs from the other nodes' data
 	AlarmDocuments   AlarmKind = "documents"   // pages or archived activity entries have no intact copy on any node
 )
 
 // AlarmKinds lists the kinds that this release raises.
-var AlarmKinds = []AlarmKind{AlarmNode, AlarmLine, AlarmQuorum, AlarmDisk, AlarmClock, AlarmCertificate, AlarmQueue, AlarmWebhook, AlarmDelivery, AlarmMail, AlarmGateway, AlarmBackup, AlarmDirectory, AlarmRule, AlarmSettings, AlarmLedger, AlarmDocuments}
+var AlarmKinds = []AlarmKind{AlarmNode, AlarmLine, AlarmQuorum, AlarmDisk, AlarmClock, AlarmCertificate, AlarmQueue, AlarmWebhook, AlarmDelivery, AlarmMail, AlarmGateway, AlarmBackup, AlarmDirectory, AlarmRule, AlarmSettings, AlarmHistory, AlarmLedger, AlarmDocuments}
 
 // AlarmSource identifies a fault. Each source has at most one active alarm.
 type AlarmSource struct {

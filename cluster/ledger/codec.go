@@ -177,6 +177,9 @@ var decoders = [...]func([]byte) (Command, error){
 	232: decodeAs[ConfirmMerged],
 	233: decodeAs[ExpireTombstones],
 
+	250: decodeAs[HoldInDoubt],
+	251: decodeAs[NoteRollback],
+
 	260: decodeAs[RegainDocuments],
 	265: decodeAs[ChangeSettings],
 }

@@ -44,6 +44,7 @@ var numbers = []Command{
 	EraseTraces{},
 	LinkAnswer{}, PutCoverPage{}, DropCoverPage{}, ReadExisting{},
 	ArchiveActivity{}, ExpireActivity{}, ConfirmMerged{}, ExpireTombstones{},
+	HoldInDoubt{}, NoteRollback{},
 	RegainDocuments{},
 }
 

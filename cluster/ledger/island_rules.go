@@ -7,7 +7,7 @@ import "github.com/faxmesh/faxmesh/clientlib/fax"
 // before rewording one.
 func Importable(c Command) bool {
 	switch c.(type) {
-	case Submit, Assign, Progress, Finish, Direct, Receive, AssignFax, PassFax, MoveFaxes, Note, EndSession, LeaveSeat, UseAPIToken, MarkFax, WithdrawFax, CommentFax, PutComment, Printed, PutProof, Learn, Deliver, Expire, SetAlarm, Enqueue, SettleDelivery, NoteSignOn, EndAccess, PutDraft, DropDraft:
+	case Submit, Assign, Progress, Finish, Direct, Receive, AssignFax, PassFax, MoveFaxes, Note, EndSession, LeaveSeat, UseAPIToken, MarkFax, WithdrawFax, CommentFax, PutComment, Printed, PutProof, Learn, Deliver, Expire, SetAlarm, Enqueue, SettleDelivery, NoteSignOn, EndAccess, PutDraft, DropDraft, HoldInDoubt:
 		return true
 	}
 	return importableSinceRevision4(c)
@@ -59,6 +59,12 @@ func checkIsland(d *draft, c Command) error {
 	case SetAlarm:
 		if c.Source.Node != d.island {
 			return fax.Errorf(fax.Unavailable, "node %s is cut off from the cluster and reports only its own faults", d.island)
+		}
+	case HoldInDoubt:
+		for _, job := range c.Jobs {
+			if err := checkIslandControl(d, c, job, false); err != nil {
+				return err
+			}
 		}
 	case Deliver:
 		return checkIslandJob(d, c, c.Job, false)

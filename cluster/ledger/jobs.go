@@ -33,6 +33,8 @@ type jobRecord struct {
 	HoldNext departure `msgpack:"hnd,omitempty"` // what became of the owner during the call or partition; see holdJobsOf
 	Formers  []owner   `msgpack:"fmo,omitempty"` // earlier owners; see Offboard
 
+	Doubt string `msgpack:"dbt,omitempty"` // why the job must not be dialled unasked; see HoldInDoubt
+
 	Chain   []chainLink `msgpack:"ch,omitempty"` // empty unless it is a resend or has one
 	Request *Request    `msgpack:"rq,omitempty"`
 
@@ -351,6 +353,7 @@ func (d *draft) job(id string) (*jobRecord, error) {
 
 // storeJob writes a job and updates all indexes. old is its previous version, or nil.
 func (d *draft) storeJob(old, j *jobRecord) {
+	j.holdIfInDoubt(old)
 	j.holdIfOwnerRemoved()
 	if old == nil || old.State != j.State {
 		j.Tray, j.Done = fax.TrayOpen, false

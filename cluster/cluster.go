@@ -8,6 +8,7 @@
 package cluster
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"errors"
@@ -29,6 +30,7 @@ import (
 	"github.com/faxmesh/faxmesh/cluster/feed"
 	"github.com/faxmesh/faxmesh/cluster/handover"
 	"github.com/faxmesh/faxmesh/cluster/internal/address"
+	"github.com/faxmesh/faxmesh/cluster/internal/history"
 	"github.com/faxmesh/faxmesh/cluster/island"
 	"github.com/faxmesh/faxmesh/cluster/join"
 	"github.com/faxmesh/faxmesh/cluster/journal"
@@ -82,6 +84,9 @@ type Options struct {
 	ConnectTimeout time.Duration // minimum time allowed for connecting to a peer; default peer.HandshakeTime
 
 	IslandAfter time.Duration // time without a leader before island mode; default island.DefaultAfter
+
+	HoldQueue    bool   // hold the waiting faxes, because the cluster was reverted to snapshots
+	BackupFolder string // of the scheduled backups, which can reveal a rollback; default: that of the last one
 
 	CallEnds handover.CallEnds // reads call outcomes left by a retired node on this machine; see package handover
 
@@ -166,6 +171,7 @@ type services struct {
 	knocks     leave.Knocks
 	former     *handover.Machine // data of retired nodes on this machine
 	repair     repair.Watch
+	history    *history.Guard
 }
 
 // Init creates a new cluster in dir, with this node as its only member.
@@ -197,8 +203,8 @@ func Join(ctx context.Context, dir, token, addr string, opt Options) error {
 	return join.Join(ctx, node, token, addr)
 }
 
-// Open starts the node stored in opt.Dir. It does not wait for other nodes, unless the
-// local ledger is damaged and must be replaced with a peer's copy.
+// Open starts the node stored in opt.Dir. It waits at most a moment for other nodes, unless the
+// local ledger is damaged or rolled back, and must be replaced with a peer's copy.
 func Open(ctx context.Context, opt Options) (*Cluster, error) {
 	id, err := datadir.Identify(opt.Dir, opt.Name)
 	if err != nil {
@@ -211,12 +217,16 @@ func Open(ctx context.Context, opt Options) (*Cluster, error) {
 		opt.Logger = slog.New(slog.DiscardHandler)
 	}
 	opt.Logger = opt.Logger.With("node", id.Name)
+	opt.Name = id.Name
 	for {
+		if err := cmp.Or(history.Replace(opt.Node()), history.NoteMissing(opt.Node().Own())); err != nil {
+			return nil, err
+		}
 		if err := repair.Heal(ctx, opt.Node(), id); err != nil {
 			return nil, err
 		}
 		c, err := open(ctx, opt, id)
-		if !errors.Is(err, durable.ErrDamaged) {
+		if !errors.Is(err, durable.ErrDamaged) && !errors.Is(err, ErrReopen) {
 			return c, err
 		}
 	}

@@ -17,6 +17,7 @@ import (
 	"github.com/faxmesh/faxmesh/cluster/gossip"
 	"github.com/faxmesh/faxmesh/cluster/handover"
 	"github.com/faxmesh/faxmesh/cluster/internal/address"
+	"github.com/faxmesh/faxmesh/cluster/internal/history"
 	"github.com/faxmesh/faxmesh/cluster/island"
 	"github.com/faxmesh/faxmesh/cluster/join"
 	"github.com/faxmesh/faxmesh/cluster/journal"
@@ -37,6 +38,7 @@ import (
 // open starts the node from its files without attempting any repair.
 func open(ctx context.Context, opt Options, id *peer.Identity) (_ *Cluster, err error) {
 	c := &Cluster{opt: opt, id: id, peerState: peerState{seen: report.Contacts{Opened: time.Now()}}}
+	c.history = history.New()
 	dir := opt.Node().Own()
 	c.life.ctx, c.life.cancel = context.WithCancel(context.Background())
 	defer func() {
@@ -52,10 +54,14 @@ func open(ctx context.Context, opt Options, id *peer.Identity) (_ *Cluster, err 
 			return nil, err
 		}
 	}
+	c.history.Config = c.historyConfig()
+	if err := c.history.Start(ctx); err != nil {
+		return nil, err
+	}
 	c.former.TakeUp()
 	c.registerHandlers()
 	for _, part := range []func(context.Context){
-		c.former.Run, c.watch, c.positions.Watch, c.positions.Recall, c.keys.Run, c.leaver.Run, c.remover.Run, c.attendance.Run, c.clocks.Run,
+		c.former.Run, c.history.Run, c.watch, c.positions.Watch, c.positions.Recall, c.keys.Run, c.leaver.Run, c.remover.Run, c.attendance.Run, c.clocks.Run,
 		c.documents.Run, c.island.Run, c.repair.Seek, c.repair.Regain, c.links.Run, c.finder.Run, c.watchInodes, c.ledger.PreloadSearch,
 		voting.Config{Name: id.Name, Raft: c.raft, Status: c.Members, Others: c.table.Others, Ask: c.positions.Ask, Logger: opt.Logger}.Run,
 	} {
@@ -99,7 +105,7 @@ func (c *Cluster) openStores(dir string) (err error) {
 	}
 	c.life.onClose(c.journal.Close)
 	c.island, err = island.Open(island.Config{
-		Name: c.id.Name, Dir: dir, Ledger: c.ledger, After: c.opt.IslandAfter, Slack: c.measured.slack, Leader: c.Leader, Answers: c.ping, Agree: c.commit,
+		Name: c.id.Name, Dir: dir, Ledger: c.ledger, After: c.opt.IslandAfter, Slack: c.measured.slack, Leader: c.Leader, Answers: c.ping, Agree: c.commit, Fresh: c.Fresh,
 		Failed: c.hasFailed, Resting: func() bool { return c.Resting(c.id.Name) }, Changed: c.changes.notify, Logger: c.opt.Logger,
 	})
 	if err != nil {
@@ -109,7 +115,8 @@ func (c *Cluster) openStores(dir string) (err error) {
 	c.positions, err = position.Open(position.Config{
 		ID: c.id, Version: c.opt.Version, Ledger: c.ledger, Members: c.roster, Heard: filepath.Join(dir, datadir.Heard),
 		Raft: func() *consensus.Node { return c.raft }, Leader: c.Leader, Status: c.Members, Call: c.Call, Fresh: c.Fresh, Note: c.island.Note, Logger: c.opt.Logger,
-		Keys: c.keys.Entries, Health: c.Health,
+		Keys: c.keys.Entries, Health: c.Health, Observe: c.history.Heard, RolledBack: c.history.RolledBack,
+		Doubts: func() bool { return c.history.Doubt().Scope >= history.Reverted },
 		Astray: func(reason string) { c.stop(nil, datadir.Stopped{Reason: reason, Unsound: true}) },
 	})
 	return err
@@ -126,7 +133,7 @@ func (c *Cluster) openTransports(dir string) (err error) {
 		machine = c.opt.wrapMachine(machine)
 	}
 	c.raft, err = consensus.Open(consensus.Config{
-		Name: c.id.Name, Dir: filepath.Join(dir, datadir.Log), Machine: machine, Stream: raftStream{c.port.mux}, Timeouts: c.opt.Timeouts, Logger: c.opt.Logger,
+		Name: c.id.Name, Dir: filepath.Join(dir, datadir.Log), Machine: machine, Stream: raftStream{c.port.mux, c.dialReplica(peer.Raft)}, Timeouts: c.opt.Timeouts, Logger: c.opt.Logger,
 		MayVote: c.positions.MayVote,
 	})
 	if err != nil {
@@ -139,7 +146,7 @@ func (c *Cluster) openTransports(dir string) (err error) {
 		return err
 	}
 	c.feed = feed.Open(feed.Config{
-		Name: c.id.Name, Agreement: c.raft, Ledger: c.ledger, Listener: c.port.mux.Listener(peer.Feed), Others: c.table.Others, Dial: dial(peer.Feed), Logger: c.opt.Logger,
+		Name: c.id.Name, Agreement: c.raft, Ledger: c.ledger, Listener: c.port.mux.Listener(peer.Feed), Others: c.table.Others, Dial: c.dialReplica(peer.Feed), Logger: c.opt.Logger,
 	})
 	c.life.onClose(c.feed.Close)
 	c.documents, err = documents.Open(documents.Config{
@@ -224,6 +231,7 @@ func (c *Cluster) registerHandlers() {
 	for method, f := range map[string]peer.Handler{
 		propose.Method: c.proposer.Answer, propose.MethodFresh: c.proposer.AnswerFresh, attend.Method: c.attendance.Answer, clock.Method: clock.Answer,
 		position.Method: c.positions.Answer, leave.MethodGone: c.leaver.HearGone, repair.MethodTakeOut: c.repair.TakeOut, address.MethodCheck: c.finder.Answer,
+		history.MethodYield: c.history.Yield,
 	} {
 		c.server.Handle(method, f)
 	}
@@ -231,7 +239,7 @@ func (c *Cluster) registerHandlers() {
 	c.publisher.Handle(c.Handle)
 	for method, f := range map[string]func(context.Context, []byte) ([]byte, error){
 		report.Method: c.handleReport, leave.Method: c.leaver.Answer, leave.MethodRemove: c.remover.Answer, keys.MethodRenew: c.keys.Renew, keys.MethodRotate: c.keys.Rotate,
-		members.MethodLocate: c.finder.Search,
+		members.MethodLocate: c.finder.Search, MethodReview: c.handleReview,
 	} {
 		c.HandleOwn(method, f)
 	}

@@ -123,7 +123,10 @@ func (c *Cluster) gossipAddr() (netip.AddrPort, error) {
 }
 
 // raftStream adapts the multiplexer to Raft's stream layer.
-type raftStream struct{ mux *peer.Mux }
+type raftStream struct {
+	mux  *peer.Mux
+	dial func(ctx context.Context, node string) (net.Conn, error)
+}
 
 func (s raftStream) Accept() (net.Conn, error) { return s.mux.Listener(peer.Raft).Accept() }
 func (s raftStream) Close() error              { return s.mux.Listener(peer.Raft).Close() }
@@ -131,7 +134,7 @@ func (s raftStream) Close() error              { return s.mux.Listener(peer.Raft
 func (s raftStream) Dial(node string, timeout time.Duration) (net.Conn, error) {
 	ctx, cancel := context.WithTimeout(context.Background(), timeout)
 	defer cancel()
-	return s.mux.Dial(ctx, node, peer.Raft)
+	return s.dial(ctx, node)
 }
 
 // gossipStream adapts one protocol of the multiplexer for gossip.

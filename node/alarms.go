@@ -56,6 +56,7 @@ func (n *Node) openAlarms() {
 	n.cluster.Handle(methodFaults, func(context.Context, string, []byte) ([]byte, error) { return json.Marshal(n.faults()) })
 	watchDisk(&n.conditions, n.cluster.Name(), n.cluster.Health)
 	n.conditions.Watch(fax.AlarmLedger, "", n.cluster.StateFault)
+	n.conditions.Watch(fax.AlarmHistory, "", n.cluster.HistoryFault)
 	m := &alarmMonitor{Node: n, documents: n.openDocumentAudit()}
 	m.lastPulse.Store(new(time.Now()))
 	ctx, cancel := context.WithCancel(context.Background())
@@ -120,6 +121,10 @@ func (m *alarmMonitor) check(ctx context.Context) error {
 		m.surveySelf(&s)
 	} else if err := m.surveyCluster(ctx, &s, settings); err != nil {
 		return err
+	}
+	covers := s.Covers
+	s.Covers = func(source fax.AlarmSource) bool { // a lost period is no fault that a survey could find
+		return covers(source) && (source != fax.AlarmSource{Kind: fax.AlarmHistory} || m.cluster.HistoryReviewed())
 	}
 	s.At, s.Starved = time.Now(), m.pulseOverdue()
 	s.Starved = m.starved.Swap(false) || s.Starved

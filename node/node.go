@@ -196,6 +196,9 @@ func Open(ctx context.Context, cfg Config) (_ *Node, err error) {
 		return dispatch.Ends(records, node, cfg.Retry, now)
 	}
 	cfg.Cluster.Location = fax.Location(cfg.Place)
+	if cfg.Backups != nil {
+		cfg.Cluster.BackupFolder = cfg.Backups.Folder
+	}
 	if n.cluster, err = cluster.Open(ctx, cfg.Cluster); err != nil {
 		return nil, fmt.Errorf("open cluster: %w", err)
 	}
@@ -320,7 +323,7 @@ func (n *Node) mayAnswer() error {
 
 func (n *Node) openDispatch(cfg Config, p *parts) (err error) {
 	n.dispatch, err = dispatch.Open(dispatch.Config{
-		Node: n.cluster.Name(), Cluster: p, Journal: n.cluster.Journal(), Changed: n.cluster.StateChanged,
+		Node: n.cluster.Name(), Cluster: p, Journal: n.cluster.Journal(), Changed: n.cluster.StateChanged, MayDial: n.cluster.MayDial,
 		Dial: n.lines.Dial, Drained: n.lines.Drained, Alive: p.alive, Trunks: p.sharedTrunks, Number: p.dialString, Head: p.addHeader, Document: p.document, Policy: cfg.Retry, Log: n.log,
 		Redials: p.redials, Again: p.resendIfUnsure, PageSends: p.pageSends, Together: p.mayBatch, KeepTranscript: n.lines.KeepTranscript, Inside: p.internal, Prove: p.recordProof, Proofs: p.proofs, Clock: p.clock,
 		Memory: stationStore{p}, Stations: filepath.Join(cfg.Cluster.Dir, "stations.json"),

@@ -54,6 +54,8 @@ type Backlog struct {
 	pending [][]byte // commands not yet imported
 	offered uint64   // number of the latest offer, or 0
 	written bool     // the file has records
+	// inherited is the result of Next at Open, until Reconcile has checked it or a new era starts.
+	inherited uint64
 }
 
 // Open opens or creates a node's queue of uncommitted commands. Commands are numbered within a
@@ -79,7 +81,7 @@ func (b *Backlog) load(imported func(string) (uint64, error)) error {
 		b.newEra()
 		return nil
 	}
-	b.written = true
+	b.written, b.inherited = true, b.first+uint64(len(b.pending))
 	next, err := imported(b.era)
 	if err != nil {
 		return err
@@ -143,9 +145,44 @@ func (b *Backlog) Forget() error {
 }
 
 func (b *Backlog) newEra() {
+	b.era, b.first, b.pending, b.offered, b.written, b.inherited = randomEra(), 1, nil, 0, false, 0
+}
+
+func randomEra() string {
 	var random [eraLen / 2]byte
 	rand.Read(random[:]) // never fails
-	b.era, b.first, b.pending, b.offered, b.written = hex.EncodeToString(random[:]), 1, nil, 0, false
+	return hex.EncodeToString(random[:])
+}
+
+// Inherited reports whether the era began before Open, and Reconcile has yet to be called.
+func (b *Backlog) Inherited() bool {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	return b.inherited != 0
+}
+
+// Reconcile must precede the first import of an inherited era. next is the cluster's up-to-date
+// number for it. If the cluster has imported more than the file had at Open, the file was rolled
+// back or cut short, and the ledger would skip the commands appended since. They move to a new era.
+func (b *Backlog) Reconcile(next uint64) (moved bool, err error) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	if b.inherited == 0 || next <= b.inherited {
+		b.inherited = 0
+		return false, nil
+	}
+	era := randomEra()
+	if err := b.journal.Rewrite(func(r []byte) []byte {
+		number := binary.BigEndian.Uint64(r[eraLen:])
+		if number < b.inherited {
+			return nil
+		}
+		return append(binary.BigEndian.AppendUint64([]byte(era), number-b.inherited+1), r[eraLen+8:]...)
+	}); err != nil {
+		return false, err
+	}
+	b.era, b.first, b.inherited = era, 1, 0
+	return true, b.readLocked()
 }
 
 // Append stores a command encoded by ledger.Encode, or returns ErrFull. Only a command that

@@ -92,6 +92,8 @@ type Source struct {
 	// ledger may be out of date for lack of a quorum; it is called just before the snapshot.
 	Unagreed func() int
 	Alone    func() bool
+	// Begin, if not nil, is called before each backup of a Series.
+	Begin func() error
 	// Note adds an entry to the activity record.
 	Note   func(what, object, detail string)
 	Logger *slog.Logger

@@ -54,6 +54,17 @@ func (s *Source) StoredSeries(own, folder string) *Series {
 	return &Series{s, filepath.Join(folder, name), own, state, err}
 }
 
+// Made returns the times of the backups in StoredSeries or, if folder is "", where the node last
+// wrote one. It returns none for an unreadable directory.
+func (s *Source) Made(own, folder string) []time.Time {
+	x := s.StoredSeries(own, folder)
+	if folder == "" {
+		x.dir = x.state.Written
+	}
+	times, _ := x.Times()
+	return times
+}
+
 // Saved describes a backup that Series.Add has written.
 type Saved struct {
 	Path string
@@ -69,6 +80,11 @@ type Saved struct {
 func (x *Series) Add(ctx context.Context, now time.Time, passphrase string, files []File) (Saved, error) {
 	if err := x.prepare(); err != nil {
 		return Saved{}, err
+	}
+	if x.source.Begin != nil {
+		if err := x.source.Begin(); err != nil {
+			return Saved{}, err
+		}
 	}
 	root, err := x.source.ID.Root()
 	if err != nil {

@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"github.com/hashicorp/raft"
+
+	"github.com/faxmesh/faxmesh/cluster/durable"
 )
 
 // Leadership returns a channel that receives true when this node has become leader and
@@ -81,8 +83,21 @@ func (n *Node) establishLeadership() bool {
 		n.log.log.Debug("this node was elected leader but has not applied the earlier entries yet", "term", term, "err", err)
 		return false
 	}
+	if err := checkLogCovers(n.machine.state.Applied(), r.LastIndex()); err != nil && r.State() == raft.Leader {
+		n.fence.fail(err)
+		return false
+	}
 	n.readyTerm.Store(term)
 	return true
+}
+
+// checkLogCovers returns an error if the state is ahead of the log. Such a node must not lead:
+// its entries would reuse applied indexes, and be acknowledged without effect.
+func checkLogCovers(applied, last uint64) error {
+	if applied > last {
+		return fmt.Errorf("%w: the ledger is at index %d, but the leader's Raft log ends at %d", durable.ErrDamaged, applied, last)
+	}
+	return nil
 }
 
 // announce sends isLeader on the channel returned by Leadership, replacing an unread value.

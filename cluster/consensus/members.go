@@ -3,6 +3,7 @@ package consensus
 import (
 	"context"
 	"fmt"
+	"slices"
 
 	"github.com/hashicorp/raft"
 )
@@ -105,4 +106,14 @@ func (n *Node) votes() (votes bool, others int) {
 func (n *Node) otherVoters() int {
 	_, others := n.votes()
 	return others
+}
+
+// SoleVoter returns the name of the only voter in the local configuration, or "" if there are
+// several or none.
+func (n *Node) SoleVoter() string {
+	members, _ := n.Members() // none after an error
+	if voters := slices.DeleteFunc(members, func(m Member) bool { return !m.Voter }); len(voters) == 1 {
+		return voters[0].Name
+	}
+	return ""
 }

@@ -27,6 +27,7 @@ import (
 	"time"
 
 	"github.com/faxmesh/faxmesh/cluster/diskspace"
+	"github.com/faxmesh/faxmesh/cluster/durable"
 	"github.com/hashicorp/raft"
 )
 
@@ -151,9 +152,17 @@ func Open(cfg Config) (*Node, error) {
 	}
 	if lost {
 		n.opened = nothingForgotten
+	} else if last, _ := n.disk.LastIndex(); n.opened.Term == 0 && last == 0 && n.opened.Index > 0 { // a checkpoint without its log
+		return nil, errors.Join(fmt.Errorf("%w: %s was deleted or emptied", durable.ErrDamaged, logFile), n.transport.shut(), n.disk.Close())
 	}
 	n.filter = newVoteFilter(n.transport, n.disk, cfg.MayVote, lost, n.asVoter, n.life.closing)
-	if err := n.startLocked(); err != nil { // n is not shared yet
+	applied := cfg.Machine.Applied()
+	if err = n.startLocked(); err == nil && !lost && n.SoleVoter() == cfg.Name { // n is not shared yet
+		if err = checkLogCovers(applied, n.opened.Index); err != nil {
+			n.shutdown()
+		}
+	}
+	if err != nil {
 		close(n.life.closing)
 		return nil, errors.Join(err, n.transport.shut(), n.disk.Close())
 	}

@@ -19,7 +19,11 @@ func Recover(cfg Config) error { return RecoverAbove(cfg, 0) }
 // RecoverAbove is like Recover, but other nodes may return as followers if their terms are at
 // most term and they have applied no more than this node. It moves the local term beyond
 // theirs, so that Raft cannot mistake their uncommitted entries for new ones of this node.
-func RecoverAbove(cfg Config, term uint64) (err error) {
+func RecoverAbove(cfg Config, term uint64) error { return Rebuild(cfg, Standpoint{Term: term}) }
+
+// Rebuild is like RecoverAbove for a node that has lost its log. The new log starts after
+// above.Index, so that the followers need not take back an index that they know as committed.
+func Rebuild(cfg Config, above Standpoint) (err error) {
 	cfg.Timeouts = cfg.Timeouts.orDefaults()
 	log := newLogger(cfg.Logger)
 	if err := os.MkdirAll(cfg.Dir, 0o700); err != nil {
@@ -34,8 +38,8 @@ func RecoverAbove(cfg Config, term uint64) (err error) {
 	if err != nil && !notFound(err) {
 		return fmt.Errorf("cannot read the Raft term: %w", err)
 	}
-	if term > 0 && own <= term {
-		if err := store.SetUint64(keyTerm, term+1); err != nil {
+	if own <= above.Term {
+		if err := store.SetUint64(keyTerm, above.Term+1); err != nil {
 			return fmt.Errorf("cannot store the Raft term: %w", err)
 		}
 	}
@@ -51,7 +55,7 @@ func RecoverAbove(cfg Config, term uint64) (err error) {
 	}}
 	_, nowhere := raft.NewInmemTransport(raft.ServerAddress(cfg.Name))
 	defer nowhere.Close()
-	if err := checkpointIfAhead(m, store, snapshots, alone, nowhere); err != nil {
+	if err := checkpointIfAhead(m, above.Index, store, snapshots, alone, nowhere); err != nil {
 		return fmt.Errorf("checkpoint state: %w", err)
 	}
 	if err := raft.RecoverCluster(raftConfig(cfg.Name, cfg.Timeouts.Over(0), log, false), m, store, store, snapshots, nowhere, alone); err != nil {
@@ -60,12 +64,16 @@ func RecoverAbove(cfg Config, term uint64) (err error) {
 	if err := guard.fence.err(); err != nil {
 		return err
 	}
+	if err := os.Remove(filepath.Join(cfg.Dir, fedFile)); err != nil && !errors.Is(err, os.ErrNotExist) { // the log has caught up
+		return err
+	}
 	return clearLost(cfg.Dir)
 }
 
 // checkpointIfAhead takes a checkpoint and drops the log if the state machine is ahead of the
-// log and snapshots, as after Feed. Every dropped entry is either applied or uncommitted.
-func checkpointIfAhead(m *machine, store logStore, snapshots raft.SnapshotStore, soleVoter raft.Configuration, t raft.Transport) error {
+// log and snapshots, as after Feed. Every dropped entry is either applied or uncommitted. The
+// checkpoint's index is higher than after, unless that is 0.
+func checkpointIfAhead(m *machine, after uint64, store logStore, snapshots raft.SnapshotStore, soleVoter raft.Configuration, t raft.Transport) error {
 	last, err := store.LastIndex()
 	if err != nil {
 		return err
@@ -91,7 +99,7 @@ func checkpointIfAhead(m *machine, store logStore, snapshots raft.SnapshotStore,
 	if err != nil {
 		return err
 	}
-	sink, err := snapshots.Create(raft.SnapshotVersionMax, applied, term, soleVoter, 1, t)
+	sink, err := snapshots.Create(raft.SnapshotVersionMax, max(applied, after+1), term, soleVoter, 1, t)
 	if err != nil {
 		return err
 	}

@@ -110,8 +110,8 @@ func (n *Node) reload(heartbeat, election time.Duration) error {
 }
 
 // leadAloneLocked makes a sole voter elect itself without waiting for a heartbeat timeout.
-// This is safe even if its files are outdated, because only this node could have added
-// another voter.
+// No vote shows whether its files were rolled back, so Config.Stream must not reach a peer, and
+// the caller must apply no command, before their states have been compared.
 func (n *Node) leadAloneLocked() error {
 	if votes, others := n.votes(); !votes || others > 0 {
 		return nil

@@ -15,6 +15,7 @@ import (
 	"github.com/faxmesh/faxmesh/cluster/blob"
 	"github.com/faxmesh/faxmesh/cluster/consensus"
 	"github.com/faxmesh/faxmesh/cluster/datadir"
+	"github.com/faxmesh/faxmesh/cluster/internal/history"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
 	"github.com/faxmesh/faxmesh/cluster/peer"
 	"github.com/faxmesh/faxmesh/cluster/position"
@@ -25,7 +26,10 @@ import (
 // is stored on disk and compared, so its text must not change.
 const halfRecovered = "a recovery of this node has begun and not ended; run faxmeshd recover again"
 
-const probeTimeout = 3 * time.Second
+const (
+	probeTimeout = 3 * time.Second
+	holdTimeout  = 10 * time.Minute // for commands that include holding the whole queue
+)
 
 // Recovery reports the findings or the result of Recover.
 type Recovery struct {
@@ -35,6 +39,7 @@ type Recovery struct {
 	Others    []Survivor   `json:"others"`    // the other members
 	Jobs      ledger.Tally `json:"jobs"`      // jobs in the local ledger
 	Documents int          `json:"documents"` // referenced documents that no reachable node has
+	Held      int          `json:"held"`      // jobs that the recovery holds, because the lost nodes may have sent them
 
 	missing []string // hashes of those documents
 }
@@ -82,10 +87,12 @@ func Recover(ctx context.Context, node datadir.Node, apply bool) (r Recovery, er
 	if err := r.findMissing(ctx, l, id, node); err != nil {
 		return r, err
 	}
+	r.Held = r.Jobs.Queued + r.Jobs.Running
 	if !apply {
 		return r, nil
 	}
-	return r, r.force(ctx, l, id, node)
+	err = r.force(ctx, l, id, node)
+	return r, err
 }
 
 // identify loads the node's identity, even if an interrupted recovery has marked the node as
@@ -196,7 +203,7 @@ func (s *Survivor) probe(ctx context.Context, dial dialFunc) {
 
 // force makes this node the only voter, removes the members that are not kept, and records the
 // missing documents as lost. If it is interrupted, the node refuses to start.
-func (r Recovery) force(ctx context.Context, l *ledger.Ledger, id *peer.Identity, node datadir.Node) (err error) {
+func (r *Recovery) force(ctx context.Context, l *ledger.Ledger, id *peer.Identity, node datadir.Node) (err error) {
 	with, term := ledger.RecoverWith{Recover: ledger.Recover{Survivor: id.Name, At: fax.At(time.Now()), Hold: true}}, uint64(0)
 	for _, o := range r.Others {
 		if o.Kept {
@@ -219,10 +226,24 @@ func (r Recovery) force(ctx context.Context, l *ledger.Ledger, id *peer.Identity
 			err = datadir.ClearStop(node.Dir)
 		}
 	}()
-	ctx, cancel := context.WithTimeout(ctx, bootstrapTimeout)
+	ctx, cancel := context.WithTimeout(ctx, holdTimeout)
 	defer cancel()
 	if err := errors.Join(applySingle(ctx, n, with), applySingle(ctx, n, ledger.SkipEventNumbers{At: with.At})); err != nil {
 		return fmt.Errorf("commit recovery: %w", err)
+	}
+	queue := queueOf(n, l, id)
+	r.Held = 0
+	jobs, err := queue.Pending(func(j fax.Job) bool {
+		if j.State != fax.Held {
+			r.Held++
+		}
+		return true
+	})
+	if err == nil {
+		err = queue.Declare(ctx, history.Doubt{Cause: "the cluster was recovered from node " + id.Name, Since: min(r.Last, with.At), Until: with.At, Scope: history.All}, jobs)
+	}
+	if err != nil {
+		return fmt.Errorf("cannot hold the waiting faxes: %w", err)
 	}
 	for part := range slices.Chunk(r.missing, ledger.MaxGivenUp) {
 		if err := applySingle(ctx, n, ledger.GiveUp{Documents: part, By: id.Name, At: fax.At(time.Now())}); err != nil {
@@ -230,4 +251,9 @@ func (r Recovery) force(ctx context.Context, l *ledger.Ledger, id *peer.Identity
 		}
 	}
 	return nil
+}
+
+// queueOf returns the queue of a cluster whose only voter is n.
+func queueOf(n *consensus.Node, l *ledger.Ledger, id *peer.Identity) history.Queue {
+	return history.Queue{Node: id.Name, Ledger: l, Commit: func(ctx context.Context, c ledger.Command) error { return applySingle(ctx, n, c) }}
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/faxmesh/faxmesh/cluster/consensus"
 	"github.com/faxmesh/faxmesh/cluster/datadir"
 	"github.com/faxmesh/faxmesh/cluster/durable"
+	"github.com/faxmesh/faxmesh/cluster/internal/history"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
 	"github.com/faxmesh/faxmesh/cluster/peer"
 	"github.com/faxmesh/faxmesh/cluster/roaming"
@@ -177,6 +178,8 @@ func rebuild(ctx context.Context, l *ledger.Ledger, id *peer.Identity, dir strin
 	defer func() { err = errors.Join(err, n.Close()) }()
 	now := fax.At(time.Now())
 	c := ledger.Rebuild{Made: r.Contents.Manifest.Made, Resume: o.Resume, WarnHeld: true, At: now, Node: memberRecord(node, id, now)}
+	queue := queueOf(n, l, id)
+	jobs, err := queue.Pending(func(j fax.Job) bool { return !o.Resume && j.State != fax.Held })
 	for left := true; left && err == nil; {
 		step, cancel := context.WithTimeout(ctx, restoreTimeout)
 		err = applySingle(step, n, c)
@@ -188,10 +191,11 @@ func rebuild(ctx context.Context, l *ledger.Ledger, id *peer.Identity, dir strin
 	if err != nil {
 		return err
 	}
-	ctx, cancel := context.WithTimeout(ctx, restoreTimeout)
+	ctx, cancel := context.WithTimeout(ctx, holdTimeout)
 	defer cancel()
 	if o.RevokeTokens {
 		err = applySingle(ctx, n, ledger.RevokeTokens{Node: id.Name, At: now})
 	}
-	return errors.Join(err, applySingle(ctx, n, ledger.SkipEventNumbers{At: now}))
+	doubt := history.Doubt{Cause: "the cluster was restored from a backup", Since: c.Made, Until: now, Scope: history.All}
+	return errors.Join(err, applySingle(ctx, n, ledger.SkipEventNumbers{At: now}), queue.Declare(ctx, doubt, jobs))
 }

@@ -10,7 +10,9 @@ import (
 	"strings"
 	"time"
 
+	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/durable"
+	"github.com/faxmesh/faxmesh/cluster/peer"
 )
 
 // leftovers lists the entries outside Own that a new node would mistake for its own data.
@@ -51,6 +53,23 @@ func Retire(dir string, extraPaths ...string) (string, error) {
 		}
 	}
 	return to, nil
+}
+
+// Supersede prepares a subdirectory of dir/Former for a ledger that the node is about to give up,
+// and returns its name.
+func Supersede(dir string, id *peer.Identity) (string, error) {
+	to, err := formerPath(dir, time.Now())
+	if err != nil {
+		return "", err
+	}
+	keys := filepath.Join(to, Own, Identity)
+	if err := durable.MkdirAll(keys, 0o700); err != nil {
+		return "", err
+	}
+	if err := Stop(to, Stopped{At: fax.At(time.Now()), Reason: "this ledger was superseded by that of another node", Unsound: true, Superseded: true}); err != nil {
+		return "", err
+	}
+	return filepath.Base(to), id.Save(keys)
 }
 
 // unfinished returns the destination directory of an interrupted Retire, or "". The files in

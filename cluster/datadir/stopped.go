@@ -17,8 +17,10 @@ import (
 type Stopped struct {
 	At     fax.Millis `json:"at"`
 	Reason string     `json:"reason"` // the cause and the remedy
-	// Unsound means that the node's ledger may be wrong, so its data is never handed over.
+	// Unsound means that the node's ledger has diverged, so its waiting faxes are handed over held.
 	Unsound bool `json:"unsound,omitempty"`
+	// Superseded means that the directory has only a ledger, which a member has given up.
+	Superseded bool `json:"superseded,omitempty"`
 }
 
 func (s Stopped) Error() string {

@@ -40,6 +40,10 @@ type Job struct {
 	Now  fax.Millis
 	// OwnerLeft is set if the cluster has removed or blocked the account that submitted the job.
 	OwnerLeft bool
+	// Diverged is set if the former node followed another history than the cluster.
+	Diverged bool
+	// Review is set if the cluster supports ledger.HoldInDoubt.
+	Review bool
 
 	formerID string // the job's ID at the former node, if Beside has changed it
 }
@@ -117,7 +121,11 @@ func (f Job) importJob() []ledger.Command {
 	switch waits := f.Job.State == fax.Queued || f.Job.State.Running(); {
 	case !waits:
 		return commands
+	case f.Diverged:
+		commands = f.inDoubt(commands)
+		text = fmt.Sprintf("handed over by server %s, whose records differed from the cluster's: held because the fax may have been sent. If it was not, send it with: faxmesh resume %s", f.Node, f.Job.ID)
 	case len(f.Lost) > 0 && !f.acceptedAsIsland():
+		commands = f.inDoubt(commands)
 		text = fmt.Sprintf("handed over by server %s, which was dropped from the cluster together with %s: held because the fax may have been sent there. If it was not, send it with: faxmesh resume %s",
 			f.Node, listNodes(f.Lost), f.Job.ID)
 	case f.OwnerLeft:
@@ -129,6 +137,14 @@ func (f Job) importJob() []ledger.Command {
 		return commands
 	}
 	return append(commands, ledger.Direct{Job: f.Job.ID, State: fax.Held, By: f.Node, Node: f.Node, At: f.Now}, f.comment("former-", text))
+}
+
+// inDoubt appends the command that puts the job up for review, if the cluster supports it.
+func (f Job) inDoubt(commands []ledger.Command) []ledger.Command {
+	if !f.Review {
+		return commands
+	}
+	return append(commands, ledger.HoldInDoubt{Jobs: []string{f.Job.ID}, Since: f.Job.Updated, Node: f.Node, At: f.Now})
 }
 
 // comment returns a command that comments on the job in the former node's name. A job has at most
@@ -207,6 +223,8 @@ func (f Job) outcome() []ledger.Command {
 		return append(commands, f.cancel())
 	case was.Last == nil || was.State.Running() || j.Unmade():
 		return commands
+	case was.State == fax.Held && was.Confirmed > 0: // recording the attempt resumes the job
+		return append(append(commands, f.attempt(&fax.Job{State: fax.Held})...), ledger.Direct{Job: j.ID, State: fax.Held, By: f.Node, Node: f.Node, At: f.Now})
 	case was.State.Ended() || was.Confirmed > 0:
 		return append(commands, f.attempt(&fax.Job{State: j.State, Asked: j.Asked})...)
 	}

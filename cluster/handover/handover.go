@@ -139,11 +139,9 @@ func (m *Machine) formerDirs() (dirs []string, err error) {
 		if _, of, err := datadir.Owner(dir); errors.Is(err, fs.ErrNotExist) || err == nil && of != m.cfg.ID.Cluster {
 			continue // not a node's directory, or from another cluster
 		} // keep an unreadable directory so that it is reported
-		_, done := Read(dir)
-		if s, _, err := datadir.ReadStopped(dir); done || err == nil && s.Unsound {
-			continue
+		if _, done := Read(dir); !done {
+			dirs = append(dirs, dir)
 		}
-		dirs = append(dirs, dir)
 	}
 	return dirs, err
 }
@@ -174,7 +172,11 @@ func (m *Machine) handOver(ctx context.Context, dir string) (err error) {
 	if err != nil {
 		return err
 	}
-	if err := m.mayHandOver(ctx, id); err != nil {
+	stopped, _, err := datadir.ReadStopped(dir)
+	if err != nil {
+		return err
+	}
+	if err := m.mayHandOver(ctx, id, stopped.Superseded); err != nil {
 		return err
 	}
 	f, err := openFormer(dir, m.cfg.CallEnds, m.cfg.Ledger.Imported, m.cfg.Logger)
@@ -184,7 +186,7 @@ func (m *Machine) handOver(ctx context.Context, dir string) (err error) {
 	defer func() { err = errors.Join(err, f.Close()) }()
 	h := m.started[dir]
 	if h == nil {
-		h = &handover{Machine: m, sum: Handed{Node: id.Name, By: m.cfg.ID.Name}, uploaded: map[string]bool{}}
+		h = &handover{Machine: m, diverged: stopped.Unsound, sum: Handed{Node: id.Name, By: m.cfg.ID.Name}, uploaded: map[string]bool{}}
 		m.started[dir] = h
 	}
 	h.f, h.sum.Refused, h.sum.TooOld = f, nil, nil // recomputed by each attempt
@@ -201,7 +203,7 @@ func (m *Machine) handOver(ctx context.Context, dir string) (err error) {
 }
 
 // mayHandOver returns an error if a retired node's data must not be imported yet.
-func (m *Machine) mayHandOver(ctx context.Context, id *peer.Identity) error {
+func (m *Machine) mayHandOver(ctx context.Context, id *peer.Identity, superseded bool) error {
 	if m.cfg.CutOff() {
 		return fax.Errorf(fax.Unavailable, "node %s has no quorum; the handover of the faxes resumes automatically when the node reconnects", m.cfg.ID.Name)
 	}
@@ -215,7 +217,7 @@ func (m *Machine) mayHandOver(ctx context.Context, id *peer.Identity) error {
 	self := false
 	for _, n := range nodes {
 		self = self || n.Name == m.cfg.ID.Name
-		if id.Holds(n.Fingerprint) {
+		if id.Holds(n.Fingerprint) && !superseded {
 			return fax.Errorf(fax.Conflict, "node %s is still a member; if it is no longer running anywhere, remove it: faxmeshd remove %s", n.Name, n.Name)
 		}
 	}

@@ -23,6 +23,7 @@ type handover struct {
 	*Machine
 	f        *formerNode
 	sum      Handed
+	diverged bool            // see datadir.Stopped.Unsound
 	reported bool            // the summary has been recorded and sent
 	uploaded map[string]bool // documents already uploaded, at most maxCachedHashes
 }
@@ -102,7 +103,8 @@ func (h *handover) importJobs(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		job := former.Job{Node: h.f.id.Name, Job: j, Told: h.f.jobs[j.ID], Lost: lost, Now: fax.At(time.Now()), OwnerLeft: h.ownerLeft(j)}
+		job := former.Job{Node: h.f.id.Name, Job: j, Told: h.f.jobs[j.ID], Lost: lost, Now: fax.At(time.Now()), OwnerLeft: h.ownerLeft(j),
+			Diverged: h.diverged, Review: h.cfg.Ledger.SupportsCommand(ledger.HoldInDoubt{})}
 		chunk = append(chunk, pendingJob{Job: job.Beside(namesake)})
 		if len(chunk) == chunkSize {
 			if err := flush(); err != nil {

@@ -81,9 +81,10 @@ type Config struct {
 	Leader  func() string                               // the known leader, or ""
 	Answers func(ctx context.Context, node string) bool // pings a node; true for this node
 	Agree   func(ctx context.Context, c ledger.Command) (ledger.Result, error)
-	Failed  func() bool // reports whether this node has failed and is shutting down
-	Resting func() bool // reports whether this node is suspended (disk full or stalled)
-	Changed func()      // called when the node enters or leaves island mode
+	Fresh   func(ctx context.Context) error // read barrier; optional
+	Failed  func() bool                     // reports whether this node has failed and is shutting down
+	Resting func() bool                     // reports whether this node is suspended (disk full or stalled)
+	Changed func()                          // called when the node enters or leaves island mode
 	Logger  *slog.Logger
 }
 

@@ -17,6 +17,9 @@ var errCallCollides = errors.New("a fax that this node is sending gets a new ID 
 // merge commits the changes made without a quorum, lets any node dial this node's jobs and
 // resumes normal operation.
 func (n *Island) merge(ctx context.Context) error {
+	if err := n.reconcile(ctx, n.backlog); err != nil {
+		return err
+	}
 	var rebased time.Time
 	var took time.Duration
 	for {
@@ -118,7 +121,30 @@ func (n *Island) exit() error {
 	return nil
 }
 
+// reconcile calls d.Reconcile if necessary.
+func (n *Island) reconcile(ctx context.Context, d *backlog.Backlog) error {
+	if !d.Inherited() || n.cfg.Fresh == nil {
+		return nil
+	}
+	if err := n.cfg.Fresh(ctx); err != nil {
+		return err
+	}
+	next, err := n.cfg.Ledger.Imported(n.cfg.Name, d.Era())
+	if err != nil {
+		return err
+	}
+	n.gate.Lock()
+	defer n.gate.Unlock()
+	if moved, err := d.Reconcile(next); err != nil || !moved || d != n.backlog {
+		return err
+	}
+	return n.rebaseLocked()
+}
+
 func (n *Island) importNext(ctx context.Context, d *backlog.Backlog) error {
+	if err := n.reconcile(ctx, d); err != nil {
+		return err
+	}
 	batch, ok := d.Batch(fax.At(time.Now()))
 	if !ok {
 		return nil

@@ -48,6 +48,25 @@ func (x *Exchange) logWith(p Position) Agreement {
 	return p.Yours
 }
 
+// compareRecord checks whether this node's activity record has the last entry of a peer's.
+func (x *Exchange) compareRecord(p Position) Agreement {
+	switch own, err := x.cfg.Ledger.ActivityMark(p.Record.Seq); {
+	case err != nil || own.At == 0 || p.Record.At == 0:
+		return Unknown
+	case own == p.Record:
+		return Same
+	}
+	return Differs
+}
+
+// Forked reports whether this node and a peer have each recorded activity that the other lacks.
+func (x *Exchange) Forked(p Position) bool {
+	return x.logWith(p) != Same && (p.YourRecord == Differs || x.compareRecord(p) == Differs)
+}
+
+// LogDiffers reports whether this node and a peer are known to have applied different entries.
+func (x *Exchange) LogDiffers(p Position) bool { return x.logWith(p) == Differs }
+
 // Watch stops this node if its ledger diverges from the others, so that a disk, memory or
 // software fault does not spread. It also keeps StateFault up to date.
 func (x *Exchange) Watch(ctx context.Context) {
@@ -61,7 +80,7 @@ func (x *Exchange) Watch(ctx context.Context) {
 			continue
 		}
 		if found++; found == divergedChecks {
-			x.cfg.Astray(fmt.Sprintf("the ledger of node %s has diverged from the other nodes (entry %d): its disk or memory may be failing. Run faxmeshd remove %s on another node, check the machine, and join again with --fresh",
+			x.cfg.Astray(fmt.Sprintf("the ledger of node %s has diverged from the other nodes (entry %d): they were rolled back, or its disk or memory is failing. Run faxmeshd remove %s on another node, check the machine, and join again with --fresh, which hands over its faxes",
 				x.cfg.ID.Name, s.index, x.cfg.ID.Name))
 			return
 		}
@@ -104,6 +123,9 @@ func (x *Exchange) survey(ctx context.Context) (s survey) {
 func (x *Exchange) astray(s survey) bool {
 	var verdicts []Agreement
 	for _, p := range s.positions {
+		if p.SoleVoter != "" || x.Forked(p) {
+			return false // the leader decides between the two histories
+		}
 		verdicts = append(verdicts, x.logWith(p))
 	}
 	return diverged(s.isVoter, s.isLeader, s.asked, verdicts)

@@ -37,6 +37,11 @@ type Config struct {
 	Note   func(what, object, detail string)
 	Astray func(reason string) // stops this node because its ledger has diverged
 	Logger *slog.Logger
+
+	// These three may be nil.
+	Observe    func(node string, p Position) // receives each position of a peer; must not block
+	RolledBack func(context.Context)         // called when a rollback of this node is detected
+	Doubts     func() bool                   // see Position.Doubts
 }
 
 // Exchange exchanges log positions with the other nodes. It is safe for concurrent use.
@@ -44,6 +49,8 @@ type Exchange struct {
 	cfg     Config
 	history *history
 	state   stateCheck
+	started fax.Millis
+	applied uint64 // at the start
 }
 
 // Open loads the stored log positions of the other nodes. It sends no requests.
@@ -52,7 +59,8 @@ func Open(cfg Config) (*Exchange, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &Exchange{cfg: cfg, history: m}, nil
+	applied, _ := cfg.Ledger.Applied()
+	return &Exchange{cfg: cfg, history: m, started: fax.At(time.Now()), applied: applied}, nil
 }
 
 // Own returns this node's log position.
@@ -60,8 +68,10 @@ func (x *Exchange) Own() Position {
 	index, chain := x.cfg.Ledger.Applied()
 	logged, term := x.cfg.Raft().Logged()
 	ring, trust := x.cfg.Keys()
+	record, _ := x.cfg.Ledger.ActivityMark(0) // zero after an error, which is not compared
 	return Position{Index: index, Chain: hex.EncodeToString(chain[:]), State: x.stateAt(index), Logged: max(logged, index), Term: term, Leader: x.cfg.Leader(), Run: x.history.run, Ring: ring, Trust: trust,
-		Clock: fax.At(time.Now()), Version: x.cfg.Version, Health: x.cfg.Health()}
+		Clock: fax.At(time.Now()), Version: x.cfg.Version, Health: x.cfg.Health(),
+		Record: record, SoleVoter: x.cfg.Raft().SoleVoter(), Started: x.started, RolledBack: x.history.justRolledBack(), Doubts: x.cfg.Doubts != nil && x.cfg.Doubts()}
 }
 
 // Answer serves the RPC that asks for this node's Raft log position. body may hold the
@@ -73,7 +83,7 @@ func (x *Exchange) Answer(_ context.Context, from string, body []byte) ([]byte, 
 		if err := json.Unmarshal(body, &theirs); err != nil {
 			return nil, fax.Errorf(fax.Invalid, "malformed Raft log position from node %s", from)
 		}
-		own.Yours, own.YourState = x.compare(theirs), x.compareState(theirs)
+		own.Yours, own.YourState, own.YourRecord = x.compare(theirs), x.compareState(theirs), x.compareRecord(theirs)
 		own.Before = x.record(from, theirs)
 	}
 	return json.Marshal(own)
@@ -126,6 +136,9 @@ func (x *Exchange) Of(ctx context.Context, node string) (p Position, err error) 
 // record stores node's log position p. It returns how far node's log had reached before node
 // last restarted.
 func (x *Exchange) record(node string, p Position) consensus.Standpoint {
+	if x.cfg.Observe != nil && node != x.cfg.ID.Name {
+		x.cfg.Observe(node, p)
+	}
 	n, _ := x.cfg.Members.Find(node)
 	return x.history.record(n.Fingerprint, p.Run, consensus.Standpoint{Term: p.Term, Index: p.Logged})
 }

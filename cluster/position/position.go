@@ -7,6 +7,7 @@ import (
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/consensus"
+	"github.com/faxmesh/faxmesh/cluster/ledger"
 )
 
 // Method is the RPC that returns a node's Position. The request is empty or holds the
@@ -35,6 +36,14 @@ type Position struct {
 	YourState Agreement `json:"your_state,omitempty"`
 	// Before is the furthest position the node has seen from earlier runs of the caller.
 	Before consensus.Standpoint `json:"before"`
+	// Record is the last entry of the node's activity record, and YourRecord its verdict on the
+	// caller's. Like the four fields after them, they are zero from a release before 0.5.
+	Record     ledger.ActivityMark `json:"record,omitzero"`
+	YourRecord Agreement           `json:"your_record,omitempty"`
+	SoleVoter  string              `json:"sole_voter,omitempty"`  // see consensus.Node.SoleVoter
+	Started    fax.Millis          `json:"started,omitempty"`     // when the node started
+	RolledBack bool                `json:"rolled_back,omitempty"` // the node has just found that it was rolled back
+	Doubts     bool                `json:"doubts,omitempty"`      // the node may be about to hold the queue
 	// Health is the state of the node's machine.
 	Health Health `json:"health,omitzero"`
 

@@ -9,6 +9,7 @@ import (
 	"maps"
 	"math/rand/v2"
 	"os"
+	"slices"
 	"sync"
 	"time"
 
@@ -22,7 +23,8 @@ import (
 // reported by every other node, and a starting node asks its peers for its own. Two nodes
 // do not vote for each other until that request has been answered. A node that learns that
 // its log was once further ahead stays out of elections until it has caught up with all
-// committed entries. Promises made in the last seconds before the rollback, and reported to
+// committed entries. Once all members have responded, it may vote for those with the newest
+// ledger, so that a rolled-back majority follows the intact minority. Promises made in the last seconds before the rollback, and reported to
 // no peer, cannot be detected.
 
 const (
@@ -59,6 +61,8 @@ type history struct {
 	responded map[string]bool // nodes that have reported this node's earlier position
 	lost      consensus.Standpoint
 	detected  time.Time // when a rollback was detected; zero if none
+	caughtUp  time.Time // after a rollback
+	newest    []string  // after a rollback, the peers with the newest ledger, if all have responded
 }
 
 func openHistory(path string) (*history, error) {
@@ -118,7 +122,14 @@ func (m *history) save(member func(fingerprint string) bool) error {
 func (m *history) mayVote(with string) bool {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	return m.responded[with] && m.detected.IsZero()
+	return m.responded[with] && (m.detected.IsZero() || slices.Contains(m.newest, with))
+}
+
+// justRolledBack reports whether this node is catching up after a rollback, or was a moment ago.
+func (m *history) justRolledBack() bool {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return !m.detected.IsZero() || time.Since(m.caughtUp) < time.Minute
 }
 
 // checkRollback reports whether this node's data directory was rolled back. That is the case if
@@ -152,7 +163,7 @@ func (m *history) rollback() (since time.Time, stood consensus.Standpoint) {
 func (m *history) clearRollback() {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	m.detected = time.Time{}
+	m.detected, m.caughtUp, m.newest = time.Time{}, time.Now(), nil
 }
 
 // Recall detects a rolled-back data directory by asking each peer how far this node's log
@@ -160,11 +171,31 @@ func (m *history) clearRollback() {
 func (x *Exchange) Recall(ctx context.Context) {
 	for wait := recallDelay; pause.For(ctx, wait) == nil; wait = min(2*wait, recallMaxBackoff) {
 		x.queryPeers(ctx)
-		if since, _ := x.history.rollback(); !since.IsZero() && x.cfg.Fresh(ctx) == nil {
+		since, _ := x.history.rollback()
+		if since.IsZero() {
+			continue
+		}
+		if x.findNewest(ctx); x.cfg.Fresh(ctx) == nil {
 			x.history.clearRollback()
 			x.cfg.Logger.Info("this node has caught up after the rollback of its data directory and votes again", "after", time.Since(since).Round(time.Second))
 		}
 	}
+}
+
+// findNewest selects the peers for which this rolled-back node may vote: those that no member
+// exceeds in its term or its ledger. Such a peer stands in a term in which this node cannot have
+// voted. If this node is not exceeded itself, it may exchange votes with all.
+func (x *Exchange) findNewest(ctx context.Context) {
+	others := x.cfg.Members.Others()
+	positions := x.Ask(ctx, others, recallTimeout)
+	all := append(slices.Collect(maps.Values(positions)), x.Own())
+	exceeded := func(p Position) bool {
+		return len(positions) < len(others) || slices.ContainsFunc(all, func(o Position) bool { return o.Term > p.Term || o.Index > p.Index })
+	}
+	newest := slices.DeleteFunc(slices.Clone(others), func(name string) bool { return exceeded(positions[name]) && exceeded(all[len(all)-1]) })
+	x.history.mu.Lock()
+	defer x.history.mu.Unlock()
+	x.history.newest = newest
 }
 
 // queryPeers asks the peers that have not yet responded how far this node's log had reached,
@@ -179,6 +210,7 @@ func (x *Exchange) queryPeers(ctx context.Context) {
 	}
 	x.history.mu.Unlock()
 	opened := x.cfg.Raft().Opened()
+	opened.Index = max(opened.Index, x.applied) // as in Position.Logged
 	for name, p := range x.Ask(ctx, silent, recallTimeout) {
 		if !x.history.checkRollback(name, opened, p.Before) {
 			continue
@@ -187,6 +219,9 @@ func (x *Exchange) queryPeers(ctx context.Context) {
 			"Do not restore a node from a copy of its directory; join with a new directory instead",
 			"by", name, "term", opened.Term, "entry", opened.Index, "stood_at_term", p.Before.Term, "stood_at_entry", p.Before.Index)
 		x.cfg.Note("old-directory", x.cfg.ID.Name, fmt.Sprintf("the log had reached entry %d of term %d, but the node started at entry %d of term %d", p.Before.Index, p.Before.Term, opened.Index, opened.Term))
+		if x.cfg.RolledBack != nil {
+			x.cfg.RolledBack(ctx)
+		}
 	}
 }
 

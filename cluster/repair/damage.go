@@ -69,7 +69,7 @@ func Note(node datadir.Node, l *ledger.Ledger, cause error) error {
 	} else {
 		d.Log = true
 	}
-	node.Logger.Error("a data file is damaged; it will be repaired from the other nodes at the next start", "ledger", d.Ledger, "log", d.Log, "err", cause)
+	node.Logger.Error("a data file is damaged; it will be replaced at the next start", "ledger", d.Ledger, "log", d.Log, "err", cause)
 	return d.write(node.Own())
 }
 

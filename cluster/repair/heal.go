@@ -54,29 +54,8 @@ func Heal(ctx context.Context, node datadir.Node, id *peer.Identity) error {
 			return fmt.Errorf("the ledger of node %s is damaged: %w", id.Name, err)
 		}
 	}
-	if d.Log {
-		if err := recoverSingleNode(node, id); err != nil {
-			return err
-		}
-	}
-	node.Logger.Warn("damaged files repaired", "ledger", d.Ledger, "log", d.Log, "aside", filepath.Join(dir, datadir.Damaged), "was", d.Why)
+	node.Logger.Warn("damaged files set aside", "ledger", d.Ledger, "log", d.Log, "aside", filepath.Join(dir, datadir.Damaged), "was", d.Why)
 	return damage{Healed: append(d.Healed, fax.At(time.Now()))}.write(dir)
-}
-
-// recoverSingleNode makes the only member of a cluster a voter again after it has lost its
-// log. No acknowledged change is lost, since changes are acknowledged only once they are in
-// the ledger.
-func recoverSingleNode(node datadir.Node, id *peer.Identity) (err error) {
-	l, err := ledger.Open(filepath.Join(node.Own(), datadir.Ledger), node.Logger)
-	if err != nil {
-		return err
-	}
-	defer func() { err = errors.Join(err, l.Close()) }()
-	nodes, err := l.Nodes()
-	if err != nil || len(nodes) != 1 || nodes[0].Name != id.Name {
-		return err
-	}
-	return consensus.Recover(consensus.Config{Name: id.Name, Dir: filepath.Join(node.Own(), datadir.Log), Machine: consensus.OverLedger(l), Stream: consensus.Nobody(), Logger: node.Logger})
 }
 
 // replaceLedger replaces the corrupt ledger with another node's. In a one-node cluster it

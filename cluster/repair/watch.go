@@ -95,7 +95,7 @@ func (w *Watch) Warnings() (warnings []string) {
 		return append(warnings, err.Error())
 	}
 	if n := len(d.recent(time.Now())); n > 0 {
-		warnings = append(warnings, fmt.Sprintf("files of node %s were damaged and repaired %d times in a day: check its disk and memory; the damaged files are in %s",
+		warnings = append(warnings, fmt.Sprintf("files of node %s were damaged %d times in a day: check its disk and memory; the damaged files are in %s",
 			w.Node.Name, n, filepath.Join(w.Node.Own(), datadir.Damaged)))
 	}
 	return warnings

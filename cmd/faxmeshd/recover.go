@@ -27,12 +27,12 @@ this is a dry run.
 
 Committed changes that had not reached this node are lost, as are documents
 stored only on the lost nodes. Every entry in this node's log is treated as
-committed. Faxes that the lost nodes were sending are retried once those calls
-must have ended.
+committed. Waiting faxes are held, because the lost nodes may have sent them;
+see "faxmeshd review".
 
 Nodes that respond remain members and follow this node once it runs. All others
-are removed and their certificates revoked. They must not keep running on their
-own, so this node shuts them down when it reaches them. Add them again with
+are removed and their certificates revoked. Keep them switched off: they would
+send their queue again until this node reaches and stops them. Add them again with
 "faxmeshd join --fresh", which imports the faxes that only they know of.`,
 		Example: `  faxmeshd recover --data /var/lib/faxmesh
   faxmeshd recover --data /var/lib/faxmesh --yes`,
@@ -87,6 +87,7 @@ func (a *app) recover(ctx context.Context, dir string, yes bool) error {
 		}
 	}
 	a.printLine("documents missing %s: %d", where, r.Documents)
+	a.printLine("faxes that recovery holds for faxmeshd review, because the lost nodes may have sent them: %d", r.Held)
 	switch {
 	case !yes:
 		a.printLine("\ndry run: nothing was changed. Recovery discards changes committed after entry %d and\npermanently removes these nodes: %s. To proceed: faxmeshd recover --data %s --yes", r.Index, cmp.Or(strings.Join(removed, ", "), "none"), dir)

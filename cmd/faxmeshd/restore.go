@@ -346,7 +346,7 @@ func (a *app) printRestoreResult(r restoreFlags, done create.Restored, server se
 	}
 	a.printLine("jobs: %d held, %d waiting", done.Jobs.Held, done.Jobs.Queued)
 	if done.Jobs.Held > 0 {
-		a.printLine("held jobs may have been sent since the backup; review them with faxmesh status, then run faxmesh resume ID or faxmesh cancel ID")
+		a.printLine("held jobs may have been sent since the backup; once the node runs, release or cancel them with faxmeshd review")
 	}
 	for _, rule := range done.Rules {
 		a.printLine("deleted a dial rule; after its node has joined again, run: faxmesh admin dialrule add %q %s", rule.Prefix, rule.Node)

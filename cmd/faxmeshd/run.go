@@ -36,6 +36,7 @@ type runFlags struct {
 	ready string
 	log   string
 	level string
+	hold  bool
 }
 
 func (a *app) runCommand() *cobra.Command {
@@ -61,12 +62,22 @@ its terminal is closed.`,
 	dataFlag(cmd, &r.dir)
 	f := cmd.Flags()
 	f.StringVar(&r.ready, "ready", "", "create this file when the node is ready, and remove it on exit")
+	f.BoolVar(&r.hold, "hold-queue", false, "hold the waiting faxes for faxmeshd review; use it after reverting to a snapshot")
 	f.StringVar(&r.log, "log", "text", "log format: text or json")
 	f.StringVar(&r.level, "log-level", "info", "minimum log level: debug, info, warn or error")
 	return cmd
 }
 
-func (a *app) run(ctx context.Context, r runFlags) (err error) {
+// run runs the node, and starts it again if it has taken another node's ledger.
+func (a *app) run(ctx context.Context, r runFlags) error {
+	for ; ; r.hold = false {
+		if err := a.runOnce(ctx, r); !errors.Is(err, cluster.ErrReopen) {
+			return err
+		}
+	}
+}
+
+func (a *app) runOnce(ctx context.Context, r runFlags) (err error) {
 	if err := requireData(r.dir); err != nil {
 		return err
 	}
@@ -112,6 +123,7 @@ func (a *app) run(ctx context.Context, r runFlags) (err error) {
 	if err := live.prepare(&cfg, values); err != nil {
 		return err
 	}
+	cfg.Cluster.HoldQueue = r.hold
 	n, err := node.Open(ctx, cfg)
 	if err != nil && ctx.Err() != nil && errors.Is(err, ctx.Err()) {
 		log.Info("stopped during startup", "err", err)

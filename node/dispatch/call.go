@@ -112,6 +112,8 @@ func (d *Dispatch) superviseLocked(ctx context.Context, j *fax.Job, now fax.Mill
 		c = nil
 	}
 	switch {
+	case c == nil && !d.cfg.MayDial():
+		return retryFirst
 	case c == nil && j.State == fax.Assigned:
 		d.beginLocked(ctx, j)
 	case c == nil:

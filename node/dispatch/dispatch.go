@@ -134,6 +134,8 @@ type Config struct {
 	// Drained reports whether a line starts no new calls. Its call in progress then takes no
 	// further faxes. Nil means false.
 	Drained func(line string) bool
+	// MayDial reports whether calls may be assigned and started. It is polled while it is false. Nil means true.
+	MayDial func() bool
 	// Alive reports whether gossip considers a node to be up. Nil means true.
 	Alive func(node string) bool
 	// Trunks returns the SIP trunks whose channel limit several lines share. It may be nil.
@@ -178,6 +180,9 @@ func Open(cfg Config) (*Dispatch, error) {
 	}
 	if cfg.Drained == nil {
 		cfg.Drained = func(string) bool { return false }
+	}
+	if cfg.MayDial == nil {
+		cfg.MayDial = func() bool { return true }
 	}
 	if cfg.Alive == nil {
 		cfg.Alive = func(string) bool { return true }

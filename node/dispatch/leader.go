@@ -38,6 +38,9 @@ func (d *Dispatch) leaderRound(ctx context.Context, now fax.Millis) time.Duratio
 		d.led = leaderState{}
 		return idle
 	}
+	if !d.cfg.MayDial() {
+		return retryFirst
+	}
 	if d.led.since.IsZero() {
 		d.led = d.newLeaderState()
 		d.led.since = time.Now()

@@ -321,6 +321,9 @@ func loseMajority(ctx context.Context, s *injector) (string, error) {
 			return left.name, err
 		}
 	}
+	if _, err := left.command("review", "--data", left.data(), "--release", "--all"); err != nil { // the survivor had every result
+		return left.name, err
+	}
 	return fmt.Sprintf("%s recovered alone, %d documents lost; %s rejoined", left.name, lost, names(others)), s.settled(ctx, left, s.nodes)
 }
 

@@ -52,6 +52,7 @@ func (w *world) hire() {
 		u.addDepartment(name, 3*i)
 	}
 	u.putRule(w.employed[departmentNames[0]])
+	w.must("add a webhook", u.addWebhook(w.within(), "billing"))
 	w.settle()
 	w.told = nil
 }
@@ -265,8 +266,13 @@ func (w *world) runRetention(s step) {
 		w.stop(h)
 	}
 	time.Sleep(25 * time.Hour)
-	w.restart(w.hosts[1])
-	w.restart(w.hosts[2]) // these two have the quorum; the others learn of the deletions later
+	quorum := w.hosts
+	if len(quorum) > 2 {
+		quorum = quorum[1:3] // the others learn of the deletions later
+	}
+	for _, h := range quorum {
+		w.restart(h)
+	}
 	time.Sleep(time.Hour + time.Minute)
 	w.heal()
 	u := w.office(s)

@@ -70,6 +70,10 @@ type audit struct {
 // finish heals the cluster and checks the rules.
 func (w *world) finish() {
 	w.drain()
+	w.checkNoDoubt()
+	for i, g := range w.tokens {
+		w.checkToken(g, pick(w.hosts, i))
+	}
 	w.checkReadings()
 	w.checkSearch()
 	w.checkAnswers()
@@ -105,6 +109,7 @@ func (w *world) finish() {
 	}
 	a.checkArrivals()
 	a.checkDeliveries()
+	a.checkWebhook()
 	a.checkStaffMail()
 	a.checkDraftsAndBooks()
 	a.checkAlarms()

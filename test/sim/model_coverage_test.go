@@ -17,11 +17,11 @@ import (
 
 // exempt lists, by reason, the ledger commands that the fixed stories need not commit.
 var exempt = map[string]string{
-	"only clusters with an older node use it": `AssignFax CommentFax DeleteFax Printed Answer MergeQueues PutSetting`,
+	"only clusters with an older node use it": `AssignFax CommentFax DeleteFax Printed Answer MergeQueues NoteDelivery PutSetting`,
 	"it is written while the node is stopped": `Recover RecoverWith RevokeTokens`,
-	"it concerns logins and rights, needs a quorum and touches no fax": `SetPassword SetRights PutGroup DropGroup SetGroups
-		SetPasswordRules PutPolicy Visit TakeSeat LeaveSeat EndSession EndTokens RevokeToken PutAPIToken DropAPIToken UseAPIToken
-		SetTOTP DropTOTP TryCode UseCode SetPrinterSecret PutBook DropBook Message AcknowledgeAlarm`,
+	"it concerns logins, needs a quorum and touches no fax": `SetPassword
+		SetPasswordRules PutPolicy Visit TakeSeat LeaveSeat EndSession EndTokens RevokeToken
+		SetTOTP DropTOTP TryCode UseCode SetPrinterSecret PutBook DropBook Message`,
 	"only an order to thousands of numbers uses it; see TestLargeOrder": `StageOrder`,
 	"it needs a quorum, and changes only a text of one fax":             `TitleFax LabelFax`,
 
@@ -32,10 +32,9 @@ var exempt = map[string]string{
 	"it needs a SIP trunk":                `SetTrunkLines HoldTrunk`,
 	"the model has no dial plan, blocked numbers or junk": `PutDialRule DropDialRule PutPlanRule DropPlanRule MovePlanRule
 		BlockNumber UnblockNumber MoveRoutingRule RestoreFax`,
-	"the model has no webhooks or bounces": `PutDestination DropDestination TestDestination NoteDelivery RotateSecret
-		MergeMail BounceMail`,
+	"the model has no bounces":                                   `MergeMail BounceMail`,
 	"the model's deliveries succeed, and only rules create them": `Enqueue RepeatDelivery CancelDelivery`,
-	"the model sets no deadlines, and stops no whole order":      `Expire DirectOrder`,
+	"the model stops no whole order":                             `DirectOrder`,
 	"whether a story commits it depends on goroutine scheduling": `GiveUp TakeBack MoveDeliveries TellSupervisors SetAlarm TurnKeys TurnTrust
 		Learn PutProof RegainDocuments`,
 }

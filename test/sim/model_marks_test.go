@@ -29,7 +29,7 @@ func TestModelMarks(t *testing.T) {
 			add((*world).cutSite, 0)
 		}
 	}
-	r := play(t, story)
+	r := play(t, layouts[0], story)
 	if len(r.faults) > 0 || !r.commands["SetSignature"] {
 		t.Errorf("faults: %v; a signature was stored: %t\n%s", r.faults, r.commands["SetSignature"], r)
 	}

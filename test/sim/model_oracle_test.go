@@ -173,10 +173,11 @@ type request struct {
 	held, cancelled bool // the owner has asked for that
 
 	// These fields are guarded by world.mu.
-	stopped bool         // the owner was told that the number will not be called
-	calls   []*host      // in order
-	allowed map[mark]int // how often each page may arrive
-	arrived map[mark]int
+	stopped  bool         // the owner was told that the number will not be called
+	deadline time.Time    // zero if there is none
+	calls    []*host      // in order
+	allowed  map[mark]int // how often each page may arrive
+	arrived  map[mark]int
 }
 
 // An arrival is a received fax, or an excerpt of one.
@@ -244,13 +245,16 @@ type oracle struct {
 
 	answered map[mark]fax.Job // by returned page; guarded by world.mu
 
+	urgent map[*person]*grant
+	tokens []*grant
+
 	lastReceiver *person // of a fax from a colleague
 }
 
 func newOracle() oracle {
 	return oracle{staff: staff{map[string]*person{}, map[*person]bool{}, map[membership]bool{}, map[*person]*write{}}, nextMark: 0x8000,
 		wasMember: map[membership]bool{}, removed: map[*person]*write{}, requests: map[string]*request{}, mails: map[string][]string{},
-		forwards: map[*person]*request{}, answered: map[mark]fax.Job{}}
+		forwards: map[*person]*request{}, answered: map[mark]fax.Job{}, urgent: map[*person]*grant{}}
 }
 
 func (o *oracle) newWrite(by *person, h *host, what string) *write {
@@ -325,7 +329,7 @@ func (w *world) noteLost(hosts []*host) {
 		c.undone = c.undone || c.shared == 0 && slices.Contains(hosts, c.host)
 	}
 	for _, d := range w.documents {
-		d.lost = !d.replicated
+		d.lost = d.lost || !d.replicated
 	}
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -368,7 +372,11 @@ func (w *world) noteCall(h *host, number string) machine {
 	w.mu.Lock()
 	r.calls = append(r.calls, h)
 	stopped, first := r.stopped, len(r.calls) == 1
+	late := !r.deadline.IsZero() && time.Since(r.deadline) > 2*time.Second // dialling takes one
 	w.mu.Unlock()
+	if late {
+		w.fault(takesEffect, "%s calls %s after its deadline", h.name, r.number)
+	}
 	if stopped {
 		w.fault(takesEffect, "%s calls %s, although that fax was refused, stopped or redirected", h.name, r.number)
 	}

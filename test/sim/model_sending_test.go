@@ -212,6 +212,9 @@ func (w *world) resend(s step) {
 		return
 	}
 	w.allow(old, remaining(j, old))
+	w.mu.Lock()
+	old.deadline = time.Time{}
+	w.mu.Unlock()
 	old.jobs++
 	old.job.change(u.act("resends the fax for "+old.number, resend("")), "add", false)
 }

@@ -52,6 +52,11 @@ func (w *world) dial(ctx context.Context, h *host, addr string) (net.Conn, error
 	return w.net.Host(h.addr).Dial(ctx, addr)
 }
 
+func (w *world) connect(h *host) (*clientlib.Client, error) {
+	return clientlib.Dial(w.within(), []string{h.port(7488)}, clientlib.Options{OnFirstUse: func(string) error { return nil },
+		Dial: func(ctx context.Context, addr string) (net.Conn, error) { return w.dial(ctx, h, addr) }})
+}
+
 // login returns the person's session at a node.
 func (w *world) login(p *person, h *host) (*session, error) {
 	if s := h.sessions[p]; s != nil && s.Err() == nil && s.Node() != "" {
@@ -60,8 +65,7 @@ func (w *world) login(p *person, h *host) (*session, error) {
 		s.close()
 		delete(h.sessions, p)
 	}
-	c, err := clientlib.Dial(w.within(), []string{h.port(7488)}, clientlib.Options{OnFirstUse: func(string) error { return nil },
-		Dial: func(ctx context.Context, addr string) (net.Conn, error) { return w.dial(ctx, h, addr) }})
+	c, err := w.connect(h)
 	if err != nil {
 		return nil, err
 	}

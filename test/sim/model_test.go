@@ -4,7 +4,10 @@ import (
 	"flag"
 	"fmt"
 	"maps"
+	"net/http/httptest"
+	"os"
 	"slices"
+	"strconv"
 	"strings"
 	"sync"
 	"testing"
@@ -17,7 +20,8 @@ import (
 )
 
 var (
-	seedsFlag  = flag.String("model.seeds", "", "run the stories with the seeds `FIRST..LAST` instead of the fixed set")
+	seedsFlag  = flag.String("model.seeds", "", "run the stories with the seeds `FIRST..LAST` in every layout instead of the fixed set")
+	layoutFlag = flag.String("model.layout", "", "run only the stories of this layout, such as 2+1")
 	stepsFlag  = flag.Int("model.steps", 200, "length of each story")
 	shrinkFlag = flag.Duration("model.shrink", 3*time.Minute, "time for shortening a story that fails")
 	knownFlag  = flag.Bool("model.known", true, "tolerate the known faults")
@@ -67,6 +71,8 @@ var actions = []*action{
 	{3, (*world).editBook}, {1, (*world).editRule}, {1, (*world).editMembers},
 	{3, (*world).replaceAccount}, {1, (*world).replaceDepartment}, {3, (*world).leave},
 	{4, (*world).cutSite}, {2, (*world).mend}, {1, (*world).crashNode}, {2, (*world).restartNode},
+	{2, (*world).changeRights}, {2, (*world).sendUrgently}, {2, (*world).editToken}, {2, (*world).useToken}, {1, (*world).editWebhook},
+	{-2, (*world).revert}, {-3, (*world).damageFiles}, {-7, (*world).loseDocument},
 	{-2, (*world).readCutOff}, {-3, (*world).loseSite}, {-5, (*world).backUpAndRestore}, {-11, (*world).runRetention}, {-3, (*world).planErasure},
 }
 
@@ -75,10 +81,11 @@ var actions = []*action{
 func newStory(seed, length int) []step {
 	return rapid.Custom(func(t *rapid.T) []step {
 		var pool, once []*action
+		turns := map[int]int{} // equally rare actions take turns
 		for _, a := range actions {
 			if a.weight > 0 {
 				pool = append(pool, slices.Repeat([]*action{a}, a.weight)...)
-			} else if seed%-a.weight == 1 {
+			} else if turns[a.weight]++; (seed-turns[a.weight])%a.weight == 0 {
 				once = append(once, a)
 			}
 		}
@@ -101,12 +108,17 @@ func newStory(seed, length int) []step {
 	}).Example(seed)
 }
 
-// TestModel lets a dozen people work at random on four real nodes at three sites, while sites
-// are cut off and lost, nodes crash and backups are restored. The people use the client protocol
+// TestModel lets a dozen people work at random on one to four real nodes, while sites are cut off
+// and lost, nodes crash and are reverted, files are damaged and backups are restored.
+// The people use the client protocol
 // and the web client. Time, the network, the telephone calls and the LDAP directory are simulated.
 func TestModel(t *testing.T) {
 	ground.Bulk(t)
-	first, last := 1, ground.Size(1, 12)
+	first, last := 1, ground.Size(2, 15)
+	fixed := *seedsFlag == ""
+	if seed, err := strconv.Atoi(os.Getenv("FAXMESH_SEED")); err == nil && seed > 1 {
+		first, last, fixed = seed, seed+last-1, false
+	}
 	if *seedsFlag != "" {
 		if _, err := fmt.Sscanf(*seedsFlag, "%d..%d", &first, &last); err != nil {
 			t.Fatalf("-model.seeds must be FIRST..LAST: %v", err)
@@ -123,7 +135,7 @@ func TestModel(t *testing.T) {
 		for r, n := range broken {
 			t.Logf("%d of %d stories break the rule %q", n, ran, r)
 		}
-		if t.Failed() || !ground.Full || *seedsFlag != "" || ran != last {
+		if t.Failed() || !ground.Full || !fixed || ran != last {
 			return
 		}
 		checkCoverage(t, commands)
@@ -138,11 +150,15 @@ func TestModel(t *testing.T) {
 			}
 		}
 	})
-	for seed := first; seed <= last; seed++ {
-		t.Run(fmt.Sprint(seed), func(t *testing.T) {
+	for i := range (last - first + 1) * len(layouts) {
+		seed, l := first+i/len(layouts), pick(layouts, i)
+		if *seedsFlag == "" && !slices.Equal(l, pick(layouts, seed+seed/len(layouts))) || *layoutFlag != "" && *layoutFlag != l.String() {
+			continue
+		}
+		t.Run(fmt.Sprint(l, "/", seed), func(t *testing.T) {
 			t.Parallel()
 			story := newStory(seed, *stepsFlag)
-			r := play(t, story)
+			r := play(t, l, story)
 			mu.Lock()
 			ran++
 			maps.Copy(commands, r.commands)
@@ -162,7 +178,7 @@ func TestModel(t *testing.T) {
 				}
 			}
 			if failed != "" {
-				t.Logf("the shortest story found:\n%s", shrink(t, story, r, failed))
+				t.Logf("the shortest story found:\n%s", shrink(t, l, story, r, failed))
 			}
 		})
 	}
@@ -181,9 +197,13 @@ type result struct {
 func (r result) String() string { return "\t" + strings.Join(r.told, "\n\t") }
 
 // play runs a story on a new cluster, heals the cluster and checks the rules.
-func play(t *testing.T, story []step) (r result) {
+func play(t *testing.T, l layout, story []step) (r result) {
+	k := &webhook{}
+	server := httptest.NewServer(k)
+	defer server.Close()
+	k.url = server.URL
 	synctest.Test(t, func(t *testing.T) {
-		w := newWorld(t)
+		w := newWorld(t, l, k)
 		defer func() {
 			w.close()
 			r = w.result
@@ -212,12 +232,12 @@ func play(t *testing.T, story []step) (r result) {
 // shrink removes ever smaller runs of steps for as long as the story still breaks the rule.
 // A replay takes seconds, so rapid's own shrinker, which tries one small change at a time, would
 // not get far. Goroutine scheduling is not reproducible, so the result need not be minimal.
-func shrink(t *testing.T, story []step, r result, broken rule) result {
+func shrink(t *testing.T, l layout, story []step, r result, broken rule) result {
 	end := time.Now().Add(*shrinkFlag)
 	for size := len(story) / 2; size > 0; size = min(size/2, len(story)/2) {
 		for from := len(story) - size; from > -size && time.Now().Before(end); from -= size {
 			shorter := slices.Concat(story[:max(from, 0)], story[from+size:])
-			if next := play(t, shorter); len(next.faults[broken]) > 0 {
+			if next := play(t, l, shorter); len(next.faults[broken]) > 0 {
 				story, r = shorter, next
 			}
 		}

@@ -99,7 +99,7 @@ func (w *world) readCutOff(s step) {
 		}
 	}
 	time.Sleep(10 * time.Second)
-	w.cutSite(step{where: slices.Index(layout, h.site), how: 1})
+	w.cutSite(step{where: slices.Index(w.layout, h.site), how: 1})
 	for u, faxes := range wanted {
 		for _, f := range faxes {
 			if a := w.arrivalOf(&f); a != nil && f.Tray == fax.TrayOpen && !a.lost {

@@ -12,6 +12,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"sync"
 	"testing"
 	"testing/synctest"
@@ -23,6 +24,7 @@ import (
 	"github.com/faxmesh/faxmesh/cluster/consensus"
 	"github.com/faxmesh/faxmesh/cluster/control"
 	"github.com/faxmesh/faxmesh/cluster/create"
+	"github.com/faxmesh/faxmesh/cluster/datadir"
 	"github.com/faxmesh/faxmesh/cluster/leave"
 	"github.com/faxmesh/faxmesh/cluster/simnet"
 	"github.com/faxmesh/faxmesh/node"
@@ -32,8 +34,18 @@ import (
 	"github.com/faxmesh/faxmesh/node/queue"
 )
 
-// layout has the site of each node. The quorum survives the loss of any one site.
-var layout = []string{"north", "south", "west", "north"}
+// A layout has the site of each node. Each site appears once before any is repeated.
+type layout []string
+
+var layouts = []layout{{"north", "south", "west", "north"}, {"north", "south"}, {"north"}, {"north", "south", "north"}, {"north", "south", "west"}}
+
+func (l layout) sites() []string { return slices.Compact(slices.Sorted(slices.Values(l))) }
+
+// String returns the number of nodes at each site, as in 2+1.
+func (l layout) String() string {
+	others := len(l.sites()) - 1
+	return fmt.Sprint(len(l)-others) + strings.Repeat("+1", others)
+}
 
 // Raft's timeouts are longer than the defaults because idle time costs processor time.
 var slowRaft = consensus.Timeouts{Heartbeat: 2 * time.Second, Election: 2 * time.Second, Lease: 2 * time.Second, Commit: time.Second}
@@ -46,7 +58,8 @@ type host struct {
 	lines           []*line
 	relay           io.Closer // the site's mail server
 	sessions        map[*person]*session
-	current         int // the last tick at which the node had all committed changes
+	holdQueue       bool // at the next start
+	current         int  // the last tick at which the node had all committed changes
 }
 
 func (h *host) port(n uint16) string { return netip.AddrPortFrom(h.addr, n).String() }
@@ -62,6 +75,8 @@ type world struct {
 	begun time.Time
 	step  int
 
+	layout     layout
+	webhook    *webhook
 	net        *simnet.Network
 	hosts      []*host // by position in layout
 	machines   int     // hosts ever created
@@ -79,8 +94,8 @@ type world struct {
 	oracle
 }
 
-func newWorld(t *testing.T) *world {
-	return &world{t: t, begun: time.Now(), net: simnet.NewNetwork(), cut: map[string]bool{}, folder: t.TempDir(),
+func newWorld(t *testing.T, l layout, k *webhook) *world {
+	return &world{t: t, layout: l, webhook: k, begun: time.Now(), net: simnet.NewNetwork(), cut: map[string]bool{}, folder: t.TempDir(),
 		result: result{faults: map[rule][]string{}, commands: map[string]bool{}, entered: map[string]bool{}}, oracle: newOracle()}
 }
 
@@ -143,7 +158,7 @@ func (w *world) options(h *host) cluster.Options {
 
 // start creates the cluster and its people.
 func (w *world) start() {
-	h := w.newHost(layout[0])
+	h := w.newHost(w.layout[0])
 	opt := w.options(h)
 	hash, err := passwords.Hash(admin.password())
 	w.must("hash a password", err)
@@ -157,14 +172,13 @@ func (w *world) start() {
 func (w *world) grow(first *host) {
 	w.hosts = []*host{first}
 	w.open(first)
-	for _, site := range layout[1:] {
-		w.hosts = append(w.hosts, w.join(site, first))
+	for _, site := range w.layout[1:] {
+		w.hosts = append(w.hosts, w.join(w.newHost(site), first))
 	}
 	w.awaitVoters()
 }
 
-func (w *world) join(site string, by *host) *host {
-	h := w.newHost(site)
+func (w *world) join(h, by *host) *host {
 	w.await("join "+h.name, 2*time.Minute, func() error {
 		token, err := by.node.Cluster().NewToken(w.t.Context(), admin.name, 1, time.Hour)
 		if err != nil {
@@ -176,7 +190,7 @@ func (w *world) join(site string, by *host) *host {
 	return h
 }
 
-// awaitVoters waits until each site has a voter.
+// awaitVoters waits until the voters are spread over the sites. Fewer than three nodes have one voter.
 func (w *world) awaitVoters() {
 	w.await("get a voter at each site", 10*time.Minute, func() error {
 		var sites []string
@@ -185,7 +199,7 @@ func (w *world) awaitVoters() {
 				sites = append(sites, m.Site)
 			}
 		}
-		if slices.Sort(sites); !slices.Equal(sites, []string{"north", "south", "west"}) {
+		if slices.Sort(sites); len(w.layout) > 2 && !slices.Equal(sites, slices.Sorted(slices.Values(w.layout[:3]))) {
 			return fmt.Errorf("the voters are at %v", sites)
 		}
 		return nil
@@ -200,6 +214,7 @@ func (w *world) open(h *host) {
 		Mail: node.Mail{Mail: settings.Mail{SMTP: settings.MailServer{Addr: h.port(25), Security: "none"}, From: "fax@example.org"}}}
 	w.addGateways(h, &cfg)
 	cfg.Reading = simulatedReading
+	cfg.Cluster.HoldQueue, h.holdQueue = h.holdQueue, false
 	h.lines, h.sessions = nil, map[*person]*session{}
 	for i := range 2 {
 		l := &line{w: w, host: h, rings: make(chan *arrival), dead: make(chan struct{})}
@@ -323,6 +338,7 @@ func (w *world) heal() {
 		}
 	}
 	w.await("heal the cluster", 5*time.Minute, func() error {
+		w.supervise()
 		for _, h := range slices.Concat(w.hosts, w.hosts) { // the second round fetches what the first merged
 			if !w.probe(h) {
 				return fmt.Errorf("%s has no quorum", h.name)
@@ -344,8 +360,8 @@ func (w *world) settle() {
 }
 
 func (w *world) cutSite(s step) {
-	site := layout[s.where%3]
-	if w.cut[site] || len(w.cut) > 0 && s.how%4 != 0 { // usually one side keeps the quorum
+	site := pick(w.layout.sites(), s.where)
+	if len(w.hosts) == 1 || w.cut[site] || len(w.cut) > 0 && s.how%4 != 0 { // usually one side keeps the quorum
 		return
 	}
 	w.disturb()
@@ -369,10 +385,11 @@ func (w *world) mend(s step) {
 }
 
 func (w *world) crashNode(s step) {
-	if up := w.up(); len(up) > 2 {
-		h := pick(up, s.where)
-		w.tell("%s crashes", h.name)
-		w.crash(h)
+	up := w.up()
+	h := pick(up, s.where)
+	w.tell("%s crashes", h.name)
+	if w.crash(h); len(up) <= (len(w.hosts)+1)/2 { // people need somewhere to work
+		w.restart(h)
 	}
 }
 
@@ -387,10 +404,52 @@ func (w *world) restart(h *host) {
 	w.open(h)
 }
 
-// loseSite destroys the nodes of a site, after some new faxes if the cluster is whole. The
-// administrator removes the nodes and installs new ones.
+// loseSite takes away the nodes of a site. The administrator removes them, or recovers the cluster
+// if they had the quorum, and then joins new machines, or the old ones with --fresh.
 func (w *world) loseSite(s step) {
-	site := layout[s.where%3]
+	sites := w.layout.sites()
+	if len(sites) == 1 {
+		return
+	}
+	site, lose, hasQuorum := pick(sites, s.where), w.removeSite, false
+	if len(sites) == 2 {
+		w.heal()
+		if hasQuorum = len(w.at(site)) == 2 || len(w.hosts) == 2 && w.at(site)[0].node.Cluster().IsLeader(); hasQuorum {
+			lose = w.recoverFrom
+		}
+	}
+	lost := lose(site, s)
+	survivor := w.hosts[0]
+	for i, at := range w.layout {
+		if at != site {
+			continue
+		}
+		h := w.newHost(site)
+		if s.which%2 == 1 {
+			w.tell("the machine of %s joins again as %s", lost[0].name, h.name)
+			h.dir, lost = lost[0].dir, lost[1:]
+			_, err := datadir.Retire(h.dir)
+			w.must("move the old data aside", err)
+		}
+		w.hosts = slices.Insert(w.hosts, i, w.join(h, survivor))
+	}
+	w.wholeSince = time.Time{}
+	w.awaitVoters()
+	w.review(hasQuorum)
+}
+
+// destroy takes the nodes of a site out of the world, and returns them.
+func (w *world) destroy(site string) []*host {
+	lost := w.at(site)
+	w.tell("%s is lost for good", site)
+	w.crash(slices.DeleteFunc(slices.Clone(lost), func(h *host) bool { return h.node == nil })...)
+	w.noteLost(lost)
+	w.hosts = slices.DeleteFunc(w.hosts, func(h *host) bool { return h.site == site })
+	return lost
+}
+
+// removeSite loses a site that the quorum does not need, usually after some new faxes.
+func (w *world) removeSite(site string, s step) (lost []*host) {
 	if s.how%3 != 0 {
 		w.settle()
 		for i := range 4 {
@@ -399,11 +458,7 @@ func (w *world) loseSite(s step) {
 		}
 		time.Sleep(30 * time.Second)
 	}
-	lost := slices.DeleteFunc(slices.Clone(w.hosts), func(h *host) bool { return h.site != site })
-	w.tell("%s is lost for good", site)
-	w.crash(slices.DeleteFunc(slices.Clone(lost), func(h *host) bool { return h.node == nil })...)
-	w.noteLost(lost)
-	w.hosts = slices.DeleteFunc(w.hosts, func(h *host) bool { return h.site == site })
+	lost = w.destroy(site)
 	w.heal()
 	for _, h := range lost {
 		w.await("remove "+h.name, 5*time.Minute, func() error {
@@ -411,14 +466,7 @@ func (w *world) loseSite(s step) {
 			return err
 		})
 	}
-	for i, at := range layout {
-		if at == site {
-			w.hosts = slices.Insert(w.hosts, i, w.join(site, w.hosts[0]))
-		}
-	}
-	w.wholeSince = time.Time{}
-	w.awaitVoters()
-	w.settle()
+	return lost
 }
 
 // backUpAndRestore makes a backup, lets people work on, loses all nodes and restores the backup.
@@ -433,18 +481,15 @@ func (w *world) backUpAndRestore(s step) {
 	source.Close()
 	w.must("make a backup", err)
 	w.tell("%s makes a backup", h.name)
-	for i, do := range []func(step){w.send, w.receive, w.forward, w.direct, w.deleteReceived, w.replaceAccount} {
-		do(step{who: s.who + i, where: s.where + i, which: s.which, how: s.how + i})
-		time.Sleep(2 * time.Second)
-	}
+	w.work(s, w.send, w.receive, w.forward, w.direct, w.deleteReceived, w.replaceAccount)
 	w.tell("all nodes are lost, and the backup is restored")
 	w.crash(w.hosts...)
 	w.noteRestored(point)
-	h = w.newHost(layout[0])
+	h = w.newHost(w.layout[0])
 	_, err = create.Restore(w.t.Context(), &file, w.options(h).Node(), false)
 	w.must("restore the backup", err)
 	w.grow(h)
-	w.settle()
+	w.review(true)
 }
 
 // pick returns an element of a list that is not empty.

@@ -1,0 +1,70 @@
+package sim
+
+import (
+	"cmp"
+	"context"
+	"io"
+	"net/http"
+	"slices"
+	"strings"
+	"sync"
+
+	"github.com/faxmesh/faxmesh/clientlib/fax"
+)
+
+// A webhook is the receiver of a story's events. It listens on the real loopback interface.
+type webhook struct {
+	url string
+
+	mu      sync.Mutex
+	refuses bool // the next request
+	bodies  []string
+}
+
+func (k *webhook) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	body, err := io.ReadAll(r.Body)
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	if err != nil || k.refuses {
+		k.refuses = false
+		w.WriteHeader(http.StatusServiceUnavailable)
+		return
+	}
+	k.bodies = append(k.bodies, string(body))
+}
+
+func (k *webhook) has(text string) bool {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	return slices.ContainsFunc(k.bodies, func(body string) bool { return strings.Contains(body, text) })
+}
+
+func (s *session) addWebhook(ctx context.Context, name string) error {
+	_, err := s.AddDestination(ctx, fax.Destination{Name: name, Kind: fax.KindWebhook, Address: s.w.webhook.url, Events: []fax.EventKind{fax.EventSent}})
+	return err
+}
+
+// editWebhook makes the receiver fail once, while the administrator replaces its secret or tries another.
+func (w *world) editWebhook(s step) {
+	w.webhook.mu.Lock()
+	w.webhook.refuses = true
+	w.webhook.mu.Unlock()
+	if u := w.office(s); u != nil {
+		u.administer("maintain the webhooks", func(ctx context.Context) error {
+			_, errRotate := u.RotateSecret(ctx, "billing")
+			errAdd := u.addWebhook(ctx, "trial")
+			_, errTest := u.TestDestination(ctx, "trial")
+			return cmp.Or(errRotate, errAdd, errTest, u.DropDestination(ctx, "trial"))
+		})
+	}
+}
+
+// checkWebhook checks that the receiver knows of every sent fax, and of none that never got a page through.
+func (a audit) checkWebhook() {
+	for _, j := range a.shown[admin].Jobs {
+		r := a.requestTo(j.Number)
+		if told := a.webhook.has(j.Number); j.Tally == nil && r != nil && (j.State == fax.Done && !told || told && len(r.arrived) == 0) {
+			a.fault(takesEffect, "the fax to %s is %v; reported to the webhook as sent: %v", j.Number, j.State, told)
+		}
+	}
+}

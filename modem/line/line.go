@@ -111,8 +111,11 @@ type Heard struct {
 	// Missed reports that, before this Frame and since the last Say, the transport lost so
 	// much that an image may have passed unnoticed.
 	Missed bool
+	// Lossy reports that the transport is known to have lost packets of this call.
+	Lossy bool
 	// Restarted is the line time at which the call last gave up one transport for another, as
-	// from T.38 to audio, or 0. The stations may not have reached each other before.
+	// from T.38 to audio, or first carried a fax signal, or 0. The stations may not have reached
+	// each other before.
 	Restarted time.Duration
 }
 

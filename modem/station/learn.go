@@ -21,6 +21,22 @@ func (k Known) Learn(end status.Code, seen t30.Seen, now time.Time) Known {
 		k.Can = hex.EncodeToString(seen.Can.Append(nil))
 	}
 	k.clear(seen)
+	if seen.Lossy {
+		k.blameNetwork(end, seen, now)
+	} else {
+		k.blameStation(end, seen, now)
+	}
+	if seen.Parted {
+		k.One = k.One.recur(now)
+	}
+	if seen.Confirmed != line.V21 {
+		k.Rate = seen.Confirmed
+	}
+	return k
+}
+
+// blameStation records the problems of a call without known packet loss.
+func (k *Known) blameStation(end status.Code, seen t30.Seen, now time.Time) {
 	k.recordFallback(seen, now)
 	causes := suspects(end, seen)
 	failed := failedInJBIG(end, seen)
@@ -31,13 +47,18 @@ func (k Known) Learn(end status.Code, seen t30.Seen, now time.Time) Known {
 		causes = nil
 	}
 	k.blame(causes, seen, now)
-	if seen.Parted {
-		k.One = k.One.recur(now)
+}
+
+// blameNetwork records the problems of a call that lost packets. ECM and a compact coding are the
+// remedies for loss, so only the rate changes.
+func (k *Known) blameNetwork(end status.Code, seen t30.Seen, now time.Time) {
+	fellBack := seen.Began > t30.LossyRate && seen.Confirmed != line.V21 && seen.Confirmed <= t30.LossyRate
+	if fellBack || seen.Began >= t30.LossyRate && transmissionFailed(end) {
+		k.Slow, k.Start = k.Slow.recur(now), t30.LossyRate
 	}
-	if seen.Confirmed != line.V21 {
-		k.Rate = seen.Confirmed
+	if seen.RefusedJBIG && seen.Rejected > 0 { // ECM had delivered the page intact
+		k.JBIG = k.JBIG.recur(now)
 	}
-	return k
 }
 
 // clear forgets the recorded problems with features that this call used successfully, as
@@ -81,7 +102,12 @@ func (k *Known) recordFallback(seen t30.Seen, now time.Time) {
 // failedInJBIG reports whether a call failed at any point after JBIG was selected, for a reason
 // that may lie with the station. MMR costs little more, so no further evidence is needed.
 func failedInJBIG(end status.Code, seen t30.Seen) bool {
-	return seen.Session.JBIG() && !seen.Parted && slices.Contains([]status.Code{
+	return seen.Session.JBIG() && !seen.Parted && transmissionFailed(end)
+}
+
+// transmissionFailed reports whether the station or the line may have caused a call to end so.
+func transmissionFailed(end status.Code) bool {
+	return slices.Contains([]status.Code{
 		status.Disconnected, status.NoResponse, status.NoTrainResponse, status.BadResponse, status.LineDropped,
 		status.TrainingFailed, status.ECMFailed, status.PageRejected, status.RemoteBusy,
 	}, end)

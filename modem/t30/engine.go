@@ -166,6 +166,7 @@ type teardown struct {
 func (e *Engine) Step(result Event) Order {
 	e.now, e.aborted = result.Now, result.Abort
 	e.restarted = max(e.restarted, result.Heard.Restarted)
+	e.report.Seen.Lossy = e.report.Seen.Lossy || result.Heard.Lossy
 	if e.keeps.held != nil {
 		return e.afterKeep(result.Err)
 	}
@@ -268,7 +269,7 @@ func (e *Engine) rate() line.Rate {
 func (e *Engine) ecm() bool { return e.session[dis.ECM] != 0 }
 
 // endOfT1 returns when a timer T1 that was set to until expires. It starts again if the call
-// moves to another transport.
+// moves to another transport, or reaches a fax machine only after the answer.
 func (e *Engine) endOfT1(until time.Duration) time.Duration {
 	if e.restarted == 0 {
 		return until

@@ -85,6 +85,10 @@ var lower = map[line.Rate]line.Rate{
 	line.V27ter4800: line.V27ter2400,
 }
 
+// LossyRate is the rate for a path that loses packets. Receivers recover from a gap better in V.29
+// than in V.17, and a still lower rate only exposes each frame to more losses.
+const LossyRate = line.V29x9600
+
 // Slower returns the fallback rate for r, or false if there is none.
 func Slower(r line.Rate) (line.Rate, bool) {
 	s, ok := lower[r]

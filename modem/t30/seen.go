@@ -1,6 +1,8 @@
 package t30
 
 import (
+	"slices"
+
 	"github.com/faxmesh/faxmesh/modem/dis"
 	"github.com/faxmesh/faxmesh/modem/line"
 )
@@ -22,6 +24,8 @@ type Seen struct {
 	Parted    bool      // the call ended between two documents
 	// RefusedJBIG means that a JBIG page was rejected, or answered with DIS.
 	RefusedJBIG bool
+	// Lossy means that the network lost packets of the call.
+	Lossy bool
 }
 
 func (v *Seen) recordDCS(s dis.Session, r line.Rate) {
@@ -34,8 +38,8 @@ func (v *Seen) recordDCS(s dis.Session, r line.Rate) {
 func (v *Seen) recordTraining(trained bool) {
 	if trained {
 		v.Trained = max(v.Trained, v.Waiting)
-	} else {
-		v.Failed = append(v.Failed, v.Waiting) // no duplicates: fallback only lowers the rate
+	} else if !slices.Contains(v.Failed, v.Waiting) {
+		v.Failed = append(v.Failed, v.Waiting)
 	}
 	v.Waiting = line.V21
 }

@@ -54,7 +54,10 @@ func (s *sender) sendBlock(want frameMap) Order {
 		}
 	}
 	first := want.first()
-	if (p.pprs >= doubleFrom || p.ctcs > 0) && first == p.first && p.left < line.MaxBlock {
+	if s.report.Seen.Lossy && p.pprs+p.ctcs > 0 && p.left <= maxDoubled {
+		// Each further round of commands takes seconds, and a lost one may end the call.
+		burst = slices.Repeat(burst, 2)
+	} else if (p.pprs >= doubleFrom || p.ctcs > 0) && first == p.first && p.left < line.MaxBlock {
 		burst = slices.Insert(burst, 0, burst[0])
 	}
 	p.first = first

@@ -49,6 +49,7 @@ type sender struct {
 	newDocument bool       // another document follows
 	repeats     int        // rejections of the current page
 	retries     int        // rejections of it handled by cfg.Rejected
+	retrained   int        // training checks repeated because of packet loss
 	skipped     bool       // a rejected page was skipped
 	done        bool       // the last page has been confirmed
 	part        partialPage
@@ -172,6 +173,10 @@ func (s *sender) handleDIS(fif []byte) Order {
 	if s.trying = s.supported(s.trying); s.trying == line.V21 {
 		return s.fail(status.NotSupported, nil)
 	}
+	if s.report.Seen.Lossy && s.trying > LossyRate && s.supported(LossyRate) == LossyRate {
+		s.trans.decide(s.now, "the network loses packets, so start at %v", LossyRate)
+		s.trying = LossyRate
+	}
 	return s.look(s.page, func(f dis.Format, _ bool) Order {
 		s.format = dis.Fit(s.remote, f)
 		return s.chooseCoding()
@@ -266,8 +271,13 @@ func (s *sender) train() Order {
 	return s.request(x)
 }
 
-// fallBack retrains at the next lower rate after a failed training check (FTT).
+// fallBack retrains at the next lower rate after a failed training check (FTT). One lost packet
+// fails the check at any rate, so a lossy path gets further tries at LossyRate.
 func (s *sender) fallBack() Order {
+	if s.report.Seen.Lossy && s.trying == LossyRate && s.retrained < maxTries {
+		s.retrained++
+		return s.train()
+	}
 	r, ok := s.slower(s.trying)
 	if !ok {
 		return s.fail(status.TrainingFailed, nil)

@@ -56,6 +56,7 @@ const (
 	maxRNR         = 64 // RRs within T5, in case the clock stops
 	maxRepeats     = 2  // retransmissions of a rejected page
 	doubleFrom     = 2  // PPR count from which the first frame of a burst may be doubled
+	maxDoubled     = 32 // frames of a retransmission that is sent twice on a lossy path
 	maxPPR         = 4  // PPRs before CTC or EOR (T.30 Annex A.4.3)
 	maxCTC         = 8  // CTCs for one partial page
 	maxNoProgress  = 64 // commands received without progress

@@ -202,8 +202,12 @@ func (l *Line) lose(n int) {
 	}
 }
 
-// starved is the time after which a pump that passes on no audio is taken to have lost it.
-const starved = 500 * time.Millisecond
+// InImage reports whether the audio received so far ends within a training check or an image.
+func (l *Line) InImage() bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.rx.inImage()
+}
 
 // Transmit fills out with the next samples for the remote station, which may be silence, and
 // advances the line time by their duration.
@@ -215,7 +219,7 @@ func (l *Line) Transmit(out []int16) {
 		l.play(out)
 	}
 	l.now += dsp.Duration(len(out))
-	if l.now-l.rx.fed > starved {
+	if l.now-l.rx.fed > l.rx.patience() {
 		l.lose(len(out))
 	}
 	l.settle()

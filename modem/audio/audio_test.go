@@ -240,7 +240,7 @@ func TestInterruptedImage(t *testing.T) {
 		"hang-up": {func(r *remote, _ func()) { r.HangUp() }, line.ErrHungUp},
 		"cancel":  {func(_ *remote, cancel func()) { cancel() }, context.Canceled},
 		"no more audio": {func(r *remote, _ func()) { // the pump only transmits
-			for range 50 {
+			for range 11 * 50 {
 				r.Transmit(make([]int16, audio.Block))
 			}
 		}, nil},

@@ -30,6 +30,7 @@ type image struct {
 	modem dsp.Receiver
 	armed bool
 	rate  line.Rate
+	want  line.SignalKind
 	limit int
 	data  []byte
 	lost  []line.Loss
@@ -47,7 +48,7 @@ func (m *image) stop() { m.armed, m.data, m.lost, m.kept = false, nil, nil, 0 }
 
 // expect arms the modem as want specifies, and reports whether the backlog held a whole image.
 func (m *image) expect(want line.Listen) (complete bool) {
-	m.limit = maxBytes[want.Want]
+	m.want, m.limit = want.Want, maxBytes[want.Want]
 	if m.armed && m.rate == want.Rate {
 		return false
 	}

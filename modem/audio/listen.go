@@ -191,6 +191,24 @@ func (l *listener) measure(s segment, now time.Duration) {
 	}
 }
 
+// inImage reports whether the last audio was part of a signal for the image receiver.
+func (l *listener) inImage() bool {
+	return l.image.receiving() || l.image.armed && l.burst.on && !l.control.open
+}
+
+// patience returns the time after which a pump that passes on no audio is taken to have lost it.
+// The network may merely have stalled. But a peer may also stop sending at the very end of a signal,
+// so the wait is long only where no response is due.
+func (l *listener) patience() time.Duration {
+	switch {
+	case l.inImage() && l.image.want != line.Training:
+		return 10 * time.Second
+	case l.inImage(), l.control.busy():
+		return 1500 * time.Millisecond
+	}
+	return 500 * time.Millisecond
+}
+
 // expect sets up the image receiver for a receive request.
 func (l *listener) expect(want line.Listen) {
 	if l.image.expect(want) {

@@ -15,8 +15,8 @@ const (
 	cngPause   = 3 * time.Second
 	cedDelay   = 200 * time.Millisecond
 	cedLength  = 2800 * time.Millisecond
-	gap        = 75 * time.Millisecond // silence before every signal
-	preamble   = time.Second           // flags before V.21 frames
+	gap        = 75 * time.Millisecond  // silence before every signal
+	preamble   = 920 * time.Millisecond // flags before V.21 frames: 1 s +- 15 %
 	blockFlags = 200 * time.Millisecond
 	tcfLength  = 1500 * time.Millisecond
 )

@@ -10,8 +10,8 @@ import (
 
 // Limits on received signals.
 const (
-	// stallTime ends a signal of which no packet arrives.
-	stallTime = 5 * time.Second
+	// A signal ends if no packet of it arrives for this long.
+	stallTime, imageStallTime = 5 * time.Second, 10 * time.Second
 	// A signal is also ended once it has lasted four times as long as its data, plus slack.
 	v21Slack, imageSlack = 10 * time.Second, time.Minute
 
@@ -193,11 +193,13 @@ func (a *assembler) expire(now time.Duration) {
 	if s == nil {
 		return
 	}
-	slack := imageSlack
+	stall, slack := stallTime, imageSlack
 	if s.rate == line.V21 {
 		slack = v21Slack
+	} else if s.size > 0 {
+		stall = imageStallTime
 	}
-	if now-s.last > stallTime || bytesIn(now-s.start-slack, s.rate) > 4*s.size {
+	if now-s.last > stall || bytesIn(now-s.start-slack, s.rate) > 4*s.size {
 		a.fill()
 		s.lost = append(s.lost, line.Loss{Offset: s.size}) // the rest, of unknown size
 		a.endCarrier()

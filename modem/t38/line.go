@@ -9,8 +9,12 @@ import (
 	"github.com/faxmesh/faxmesh/modem/line"
 )
 
-// reorderTime is how long received packets wait for an earlier one that is missing.
-const reorderTime = 6 * Tick
+// How long received packets wait for an earlier one that is missing. In an image no response is due.
+const (
+	reorderTime      = 6 * Tick
+	imageReorderTime = time.Second
+	maxWaiting       = window * 3 / 4 // packets; the Decoder needs room for more
+)
 
 // imagePackets is the fewest lost packets that may have been an image. A short command takes
 // fewer.
@@ -45,8 +49,8 @@ type Line struct {
 	decoder  Decoder
 	rx       assembler
 	versions versions
-	blocked  time.Duration // how long the decoder has waited for a missing packet
-	lostThen int           // decoder.Lost at the end of the last Say
+	missed   [window]time.Duration // by sequence number: when a later packet first arrived
+	lostThen int                   // decoder.Lost at the end of the last Say
 	received int
 	fax      bool
 }
@@ -109,11 +113,16 @@ func (l *Line) Receive(datagram []byte) bool {
 	defer l.mu.Unlock()
 	l.versions.received(datagram, l.rx.inFrame())
 	l.applyVersion()
+	end := l.decoder.end
 	if l.hungUp || !l.decoder.Push(datagram) {
 		return false
 	}
 	l.received++
+	for i := range min(l.decoder.end-end, window) {
+		l.missed[(end+i)%window] = l.now
+	}
 	l.drain()
+	l.skipOverdue()
 	l.poll()
 	return true
 }
@@ -121,7 +130,6 @@ func (l *Line) Receive(datagram []byte) bool {
 // drain passes the packets that are in sequence to the assembler.
 func (l *Line) drain() {
 	for p, ok := l.decoder.Next(); ok; p, ok = l.decoder.Next() {
-		l.blocked = 0
 		l.rx.add(p, l.now)
 		if p.Kind == CED || p.Kind == Carrier || l.rx.carrier {
 			l.fax = true
@@ -129,6 +137,20 @@ func (l *Line) drain() {
 				l.tx.tone = NoSignal
 			}
 		}
+	}
+}
+
+// skipOverdue gives up the missing packets that have been awaited long enough.
+func (l *Line) skipOverdue() {
+	for d := &l.decoder; d.Blocked(); l.drain() {
+		patience := reorderTime
+		if s := l.rx.current; s != nil && s.rate != line.V21 {
+			patience = imageReorderTime
+		}
+		if l.now-l.missed[d.next%window] < patience && d.end-d.next < maxWaiting {
+			return
+		}
+		d.Skip()
 	}
 }
 
@@ -141,12 +163,7 @@ func (l *Line) Tick(send func(datagram []byte)) {
 		return
 	}
 	l.now += Tick
-	if l.decoder.Blocked() {
-		if l.blocked += Tick; l.blocked >= reorderTime {
-			l.decoder.Skip()
-			l.drain()
-		}
-	}
+	l.skipOverdue()
 	l.rx.expire(l.now)
 	l.tx.tick(l.now, peerState{reached: l.received > 0, carrier: l.rx.carrier}, send)
 	l.poll()

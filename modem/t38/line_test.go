@@ -126,9 +126,9 @@ func TestPacing(t *testing.T) {
 		signal *line.Signal
 		want   string
 	}{
-		{"caller", Config{Calling: true}, nil, "20 no-signal, 20 CNG, 1020 no-signal, 2020 no-signal, 3020 CNG"},
+		{"caller", Config{Calling: true}, nil, "20 no-signal, 20 CNG, 1020 no-signal, 2020 no-signal, 3020 no-signal"},
 		{"called", Config{}, &line.Signal{Frames: [][]byte{{0xFF, 0x13}}},
-			"20 no-signal, 20 CED, 1020 CED, 2020 CED, 3000 no-signal, 3080 carrier, 4120 field 0/1, 4140 field 0/1, 4220 field 4/0"},
+			"20 no-signal, 20 CED, 1020 CED, 2020 CED, 3000 no-signal, 3080 carrier, 4000 field 0/1, 4020 field 0/1, 4100 field 4/0"},
 		{"page", Config{NoTone: true}, &line.Signal{Kind: line.Page, Rate: line.V17x14400, Short: true, Data: make([]byte, 100)},
 			"20 no-signal, 80 carrier, 460 field 6/72, 460 field 6/28, 460 field 6/72, 460 field 6/72, 460 field 6/36, 600 field 7/0"},
 		{"local TCF", Config{NoTone: true, Params: Params{LocalTCF: true}}, &line.Signal{Kind: line.Training, Rate: line.V29x9600},
@@ -196,7 +196,7 @@ func TestCancelledSayEndsTheCarrier(t *testing.T) {
 		t.Errorf("Say returned %v", err)
 	}
 	l.Tick(send)
-	if want := []string{"1140 field 1/0", "1140 no-signal"}; !slices.Equal(log[3:], want) {
+	if want := []string{"1020 field 1/0", "1020 no-signal"}; !slices.Equal(log[3:], want) {
 		t.Errorf("sent %q, want %q at the end", log, want)
 	}
 }

@@ -10,7 +10,7 @@ import (
 
 // Durations of the parts of a signal (T.30 5.3.1, 5.3.6.1.3 and A.3.1).
 const (
-	preamble   = time.Second
+	preamble   = 880 * time.Millisecond // 1 s +- 15 %; a gateway adds flags while it buffers the frame
 	tcf        = 1500 * time.Millisecond
 	blockFlags = 200 * time.Millisecond
 	// echoProtection is the tone and pause that a gateway may send before a training.

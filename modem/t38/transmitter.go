@@ -11,7 +11,6 @@ const (
 	// maxYield bounds the wait for the peer's carrier to end, in case that packet was lost.
 	maxYield = 500 * time.Millisecond
 	cedTime  = 3 * time.Second
-	cngEvery = 3 * time.Second
 
 	// Some gateways and all firewalls let nothing in until something has gone out.
 	probeEvery     = time.Second
@@ -24,8 +23,8 @@ type transmitter struct {
 	datagrams int
 	lastSent  time.Duration
 
-	tone     Kind          // CNG or CED while the opening tone lasts, else NoSignal
-	nextTone time.Duration // when the tone is next indicated
+	tone      Kind // CNG or CED while the opening tone lasts, else NoSignal
+	indicated bool // that tone has been sent
 
 	steps   []step        // the unsent part of the current signal
 	queued  time.Duration // when that signal was handed over
@@ -98,11 +97,10 @@ func (t *transmitter) tick(now time.Duration, peer peerState, send func([]byte))
 		if len(t.steps) == 0 {
 			t.steps, t.closing = nil, append(t.closing, Packet{Kind: NoSignal})
 		}
-	case t.tone != NoSignal && now >= t.nextTone:
+	case t.tone != NoSignal && !t.indicated, t.tone == CED && !peer.reached && idle >= probeEvery:
+		// CNG is never repeated: gateways queue each with its pause, and so delay DCS by seconds.
 		emit(Packet{Kind: t.tone}, copies)
-		if t.nextTone = now + cngEvery; t.tone == CED && !peer.reached {
-			t.nextTone = now + probeEvery
-		}
+		t.indicated = true
 	case t.tone == CED: // no-signal would end the tone
 	case idle >= keepAliveEvery, idle >= probeEvery && (!peer.reached || t.tone == CNG):
 		emit(Packet{Kind: NoSignal}, 1)

@@ -95,10 +95,7 @@ func (t *telephone) dialString(line string, j *fax.Job) (string, error) {
 		return "", fax.Errorf(fax.NotAllowed, "%v", err)
 	}
 	prefix, after := phone.MarkPrefix(t.prefixes[line]), n.MarkedAfter()
-	international, trunk := t.international[line]
-	if trunk && after != "" {
-		return "", fax.Errorf(fax.Invalid, "a SIP trunk cannot dial digits after the call is answered; remove them, or route the number to a modem")
-	}
+	international := t.international[line]
 	number, err := t.place.Dial(t.place.Canonical(n), numbering.Line{Prefix: prefix})
 	if err != nil {
 		return "", err

@@ -140,9 +140,15 @@ func (c *call) retarget(m sipgo.Message) {
 
 // run starts the media and the background work of an answered call.
 func (c *call) run() {
+	if c.trunk.cfg.allowsT38(c.mode) {
+		moment, done := c.media.PlanSwitch()
+		c.trunk.spawn(func() {
+			defer done()
+			c.switchToT38(moment)
+		})
+	}
 	c.media.Start()
 	c.trunk.spawn(c.keepSession)
-	c.trunk.spawn(c.switchToT38)
 }
 
 // hangUp ends the call for the given reason, with BYE if it was answered.

@@ -69,7 +69,8 @@ func (ch *Channel) begin() CallOptions {
 }
 
 // Dial calls number and returns when the call is answered. The number is sent as given, without
-// visual separators. An incoming call that rings on the Channel is passed to another.
+// visual separators. Its part from the first comma on is dialled after the answer, with a pause of two
+// seconds for each comma. An incoming call that rings on the Channel is passed to another.
 func (ch *Channel) Dial(ctx context.Context, number string) (line.Line, error) {
 	if r := ch.ring; r != nil {
 		ch.ring = nil

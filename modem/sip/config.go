@@ -102,6 +102,8 @@ type Config struct {
 	// MinPort and MaxPort are the port range for media, of which each call takes one even
 	// port. If both are 0, the operating system chooses the ports.
 	MinPort, MaxPort uint16
+	// DSCP is the code point with which media packets are marked, 0 to 63.
+	DSCP int
 	// Allow lists networks that may send calls and media, besides the server's addresses.
 	Allow []netip.Prefix
 
@@ -142,6 +144,9 @@ type Config struct {
 
 	// RingTimeout limits the wait for an answer; 0 means 60 seconds.
 	RingTimeout time.Duration
+	// DialTimeout limits the wait for a fax machine after the answer and any post-dial digits;
+	// 0 means 60 seconds.
+	DialTimeout time.Duration
 	// SessionExpiry is the session interval to request (RFC 4028); 0 means 30 minutes.
 	SessionExpiry time.Duration
 
@@ -188,8 +193,10 @@ func (c *Config) Validate() error {
 		return fmt.Errorf("T.38 version %d is not supported: use 0 to 3", c.T38Version)
 	case c.Mode == T38First && c.SRTP == SRTPRequire:
 		return errors.New("T.38 is not encrypted, so it cannot be used where SRTP is required")
-	case c.Expiry < 0 || c.RingTimeout < 0:
-		return errors.New("the registration expiry and the ring timeout must not be negative")
+	case c.DSCP < 0 || c.DSCP > 63:
+		return fmt.Errorf("the DSCP %d is not valid: use 0 to 63", c.DSCP)
+	case c.Expiry < 0 || c.RingTimeout < 0 || c.DialTimeout < 0:
+		return errors.New("the registration expiry and the timeouts must not be negative")
 	case c.SessionExpiry != 0 && c.SessionExpiry < minSessionExpiry:
 		return fmt.Errorf("the session interval must be at least %.0f seconds", minSessionExpiry.Seconds())
 	}
@@ -201,6 +208,7 @@ func (c Config) withDefaults() Config {
 	c.AuthUser = cmp.Or(c.AuthUser, c.User)
 	c.Expiry = cmp.Or(c.Expiry, 5*time.Minute)
 	c.RingTimeout = cmp.Or(c.RingTimeout, time.Minute)
+	c.DialTimeout = cmp.Or(c.DialTimeout, time.Minute)
 	c.SessionExpiry = cmp.Or(c.SessionExpiry, 30*time.Minute)
 	c.Log = cmp.Or(c.Log, slog.New(slog.DiscardHandler))
 	if c.CallerIDHeader = cmp.Or(c.CallerIDHeader, From); c.FromUser != "" && c.CallerIDHeader == From {

@@ -30,9 +30,11 @@ type dialer struct {
 
 // newOutgoing prepares a call to number. Errors are *status.Error.
 func (t *Trunk) newOutgoing(number string, opt CallOptions) (*dialer, error) {
-	called, ok := dialString(number)
-	if !ok {
-		return nil, &status.Error{Code: status.UnknownNo, Cause: fmt.Errorf("%q cannot be dialled on a SIP trunk: use only digits, *, # and a leading +", number)}
+	before, _, _ := strings.Cut(number, ",")
+	called, ok := dialString(before)
+	keys := separators.Replace(number[len(before):])
+	if !ok || strings.Trim(keys, digits+"*#,") != "" {
+		return nil, &status.Error{Code: status.UnknownNo, Cause: fmt.Errorf("%q cannot be dialled on a SIP trunk: use only digits, *, #, a leading + and commas for pauses", number)}
 	}
 	callerID, ok := dialString(opt.CallerID)
 	if !ok {
@@ -44,6 +46,7 @@ func (t *Trunk) newOutgoing(number string, opt CallOptions) (*dialer, error) {
 	if err != nil {
 		return nil, &status.Error{Code: status.TrunkUnavailable, Cause: err}
 	}
+	c.media.Dial(keys, t.cfg.DialTimeout)
 	return &dialer{call: c, target: target, callerID: callerID, identity: identity, registered: t.State().Registered}, nil
 }
 

@@ -28,7 +28,7 @@ func receive(ctx context.Context, ch *Channel) <-chan lab.Outcome {
 		var o lab.Outcome
 		m := modem.New(ch, modem.Options{})
 		if _, o.Err = m.WaitRing(ctx); o.Err == nil {
-			o.Report = ch.Explain(m.Receive(ctx, modem.Incoming{Store: func(_ context.Context, p modem.ReceivedPage) error {
+			o.Report = ch.Explain(m.Receive(ctx, modem.Incoming{Station: "faxmesh", Store: func(_ context.Context, p modem.ReceivedPage) error {
 				o.Received = append(o.Received, modem.Page{Image: p.Image, Resolution: p.Resolution})
 				return nil
 			}}))
@@ -50,13 +50,13 @@ func TestFax(t *testing.T) {
 		t38            bool
 		log            string // in the caller's transcript
 	}{
-		"the called side switches":  {Config{}, Config{T38Version: 3, FEC: true}, true, "T.38 (version 3, FEC)"},
-		"T.38 in the first INVITE":  {Config{Mode: T38First}, Config{}, true, "T.38 (version 0, redundancy)"},
-		"the caller refuses T.38":   {Config{Mode: G711, PreferPCMU: true}, Config{}, false, "SIP > 488"},
-		"the caller asks in vain":   {Config{}, Config{Mode: G711}, false, "SIP < 488"},
-		"T.38 at first is refused":  {Config{Mode: T38First}, Config{Mode: G711}, false, "G.711 (PCMA, RTP)"},
-		"SRTP excludes T.38":        {Config{SRTP: SRTPRequire}, Config{}, false, "G.711 (PCMA, SRTP)"},
-		"SRTP gives way, and warns": {Config{SRTP: SRTPOffer}, Config{}, true, "T.38 is not encrypted"},
+		"the caller switches at CED": {Config{T38Version: 3, FEC: true}, Config{}, true, "T.38 (version 3, FEC)"},
+		"T.38 in the first INVITE":   {Config{Mode: T38First}, Config{}, true, "T.38 (version 0, redundancy)"},
+		"the caller refuses T.38":    {Config{Mode: G711, PreferPCMU: true}, Config{}, false, "SIP > 488"},
+		"the caller asks in vain":    {Config{}, Config{Mode: G711}, false, "SIP < 488"},
+		"T.38 at first is refused":   {Config{Mode: T38First}, Config{Mode: G711}, false, "G.711 (PCMA, RTP)"},
+		"SRTP excludes T.38":         {Config{SRTP: SRTPRequire}, Config{}, false, "G.711 (PCMA, SRTP)"},
+		"SRTP gives way, and warns":  {Config{SRTP: SRTPOffer}, Config{}, true, "T.38 is not encrypted"},
 	} {
 		simulate(t, name, func(t *testing.T, n *network) {
 			a, b := n.pair(t, test.caller, test.called)

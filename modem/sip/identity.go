@@ -19,10 +19,13 @@ const maxNumber = 64
 // maxAddresses limits the numbers taken from one header.
 const maxAddresses = 16
 
+// separators removes the visual separators from a telephone number.
+var separators = strings.NewReplacer(" ", "", "-", "", ".", "", "(", "", ")", "", "/", "")
+
 // dialString returns number without visual separators, and whether the rest consists of
 // digits, * and #, after an optional +.
 func dialString(number string) (string, bool) {
-	number = strings.NewReplacer(" ", "", "-", "", ".", "", "(", "", ")", "", "/", "").Replace(number)
+	number = separators.Replace(number)
 	keys := strings.TrimPrefix(number, "+")
 	return number, keys != "" && len(number) <= maxNumber && strings.Trim(keys, digits+"*#") == ""
 }

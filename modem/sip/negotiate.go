@@ -16,9 +16,6 @@ import (
 const (
 	// calledSwitchDelay makes the called side ask for T.38 during CED.
 	calledSwitchDelay = time.Second
-	// callerSwitchDelay is the time that the caller leaves to the peer's gateway, which
-	// detects the same V.21 signal, before it asks for T.38 itself.
-	callerSwitchDelay = 500 * time.Millisecond
 	// maxOffers limits how often an INVITE is sent again in a changed form, or after 491.
 	maxOffers = 6
 )
@@ -30,7 +27,7 @@ var errNoAgreement = errors.New("no media was agreed")
 // allowedModes returns the modes that may be agreed now. c.mu must be held.
 func (c *call) allowedModes() sdp.Modes {
 	s := c.media.Status()
-	return sdp.Modes{G711: !s.T38 || !s.Running(), T38: c.trunk.cfg.allowsT38(c.mode) && (s.T38 || !s.Committed())}
+	return sdp.Modes{G711: !s.T38 || !s.Running(), T38: c.trunk.cfg.allowsT38(c.mode) && !s.Dialling && (s.T38 || !s.Committed())}
 }
 
 // setStreams applies the result of an offer and answer, with the copy of c.negotiator that made
@@ -52,7 +49,7 @@ func (c *call) setStreams(streams media.Streams, negotiator *sdp.Negotiator) err
 
 // answerOffer returns the answer to the peer's offer and applies it. c.mu must be held.
 func (c *call) answerOffer(offer []byte) ([]byte, error) {
-	if _, t38 := sdp.Capabilities(offer); t38 && c.answered {
+	if _, t38 := sdp.Capabilities(offer); t38 && c.answered && !c.media.Status().Dialling {
 		c.peerOffers = true
 	}
 	trial := *c.negotiator
@@ -84,13 +81,13 @@ func (c *call) endOffer() {
 	c.offering = nil
 }
 
-// switchToT38 offers T.38 by re-INVITE, unless the peer has offered it first or has left it. The called side
-// does so shortly after the call is established, the calling side after it detects V.21 fax
-// signalling. If the peer refuses, the call continues as audio.
-func (c *call) switchToT38() {
+// switchToT38 offers T.38 by re-INVITE, unless the peer has offered it first or has left it. The
+// called side does so shortly after the call is established, the calling side at the moment that
+// the media chooses. If the peer refuses, the call continues as audio.
+func (c *call) switchToT38(moment <-chan struct{}) {
 	trigger, delay := (<-chan struct{})(c.confirmed), calledSwitchDelay
 	if c.calling {
-		trigger, delay = c.media.V21(), callerSwitchDelay
+		trigger, delay = moment, 0
 	}
 	select {
 	case <-trigger:

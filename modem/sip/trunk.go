@@ -101,7 +101,7 @@ func open(cfg Config) (*Trunk, error) {
 		}
 	}
 	var err error
-	t.ports, err = media.NewPool(media.Config{Addr: cfg.Listen.Addr(), MinPort: cfg.MinPort, MaxPort: cfg.MaxPort, Listen: cfg.simulatedUDP})
+	t.ports, err = media.NewPool(media.Config{Addr: cfg.Listen.Addr(), MinPort: cfg.MinPort, MaxPort: cfg.MaxPort, DSCP: cfg.DSCP, Listen: cfg.simulatedUDP})
 	if err != nil {
 		return nil, err
 	}

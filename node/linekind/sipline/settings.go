@@ -76,6 +76,7 @@ var keys = []settings.Key{
 	machineOnly(text("SIPADDRESS", "local IP address for SIP and media; empty: all addresses.")),
 	machineOnly(number("SIPPORT", 0, 0, 65535, "local port; 0: 5060, or 5061 with TLS. Each trunk of a machine needs its own.")),
 	{Section: "LINE#", Name: "MEDIAPORTS", Kind: settings.Text, High: 11, Default: "20100-22199", Help: "SIP: UDP ports for RTP and T.38. Each call takes one even port."},
+	number("DSCP", 46, 0, 63, "DSCP mark of media packets: 46 is expedited forwarding, and 0 is none."),
 	text("ADVERTISE", "public IP address to announce from behind NAT; empty: the local address."),
 	{Section: "LINE#", Name: "ALLOW", Kind: settings.Text, Shared: true, Help: "SIP: further addresses or networks that may send calls and media, such as 192.0.2.0/24, separated by commas."},
 	text("CALLERID", "number shown to called stations; empty: NUMBER."),
@@ -96,6 +97,7 @@ var keys = []settings.Key{
 	shared("NOJBIG"),
 	shared("MAXRATE"),
 	number("RINGTIME", 60, 10, 300, "seconds to wait for an answer."),
+	shared("DIALTIME"),
 	number("SESSIONTIME", 1800, 90, 86400, "session timer in seconds, after which the carrier ends a call whose node has died."),
 }
 
@@ -143,7 +145,7 @@ func parse(l settings.Line) (cfg sip.Config, own blocks, err error) {
 		SRTP:       map[string]sip.Encryption{"offer": sip.SRTPOffer, "require": sip.SRTPRequire}[v["SRTP"]],
 		PreferPCMU: v["CODEC"] == "PCMU", T38Version: v.number("T38VERSION"), FEC: v.flag("T38FEC"),
 		MaxBitRate: v.number("MAXRATE"), Redundancy: v.number("T38REDUNDANCY"), MaxDatagram: v.number("T38DATAGRAM"),
-		RingTimeout: v.seconds("RINGTIME"), SessionExpiry: v.seconds("SESSIONTIME"),
+		RingTimeout: v.seconds("RINGTIME"), DialTimeout: v.seconds("DIALTIME"), SessionExpiry: v.seconds("SESSIONTIME"), DSCP: v.number("DSCP"),
 	}
 	if err := parseAddresses(v, &cfg); err != nil {
 		return cfg, nil, err

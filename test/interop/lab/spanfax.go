@@ -36,6 +36,7 @@ type SpanCall struct {
 	Dir     string   // for the document
 	Send    Document // nil: answer and receive
 	Audio   bool     // exchange A-law samples instead of UDPTL datagrams
+	Switch  bool     // begin in audio and take commands; see spanfax.c
 	Version int      // of T.38
 	ECM     bool
 	BitRate int // 4800 or 9600 limits the modems that the machine offers; 0: all
@@ -56,6 +57,9 @@ func StartSpanFax(c SpanCall) (*SpanFax, error) {
 	mode, role, ecm := "t38", "receive", "0"
 	if c.Audio {
 		mode = "g711"
+	}
+	if c.Switch {
+		mode = "switch"
 	}
 	if c.ECM {
 		ecm = "1"
@@ -104,6 +108,9 @@ func (f *SpanFax) Tick(received [][]byte) (sent [][]byte, up bool) {
 		sent = append(sent, p)
 	}
 }
+
+// Log returns the program's messages. Call it after Finish.
+func (f *SpanFax) Log() string { return f.result.String() }
 
 // Finish hangs up and returns the pages that were sent or received, and an error if
 // libspandsp counts the fax as failed.

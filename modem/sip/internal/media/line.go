@@ -30,6 +30,9 @@ func (s *Session) Now() time.Duration {
 func (s *Session) Say(ctx context.Context, signal line.Signal) error {
 	s.noteFrames(signal.Frames...)
 	err := s.acrossSwitch(func(l line.Line) error {
+		if contains(signal.Frames, t30.DIS) {
+			s.awaitSwitch(ctx)
+		}
 		if signal.Kind == line.Frames {
 			signal.Frames = slices.Clone(signal.Frames)
 			for i, frame := range signal.Frames {
@@ -44,10 +47,23 @@ func (s *Session) Say(ctx context.Context, signal line.Signal) error {
 	return err
 }
 
-// Hear implements line.Line. A switch between audio and T.38 restarts the timeout.
+// Hear implements line.Line. A switch between audio and T.38 restarts the timeout. After Dial,
+// the timeout starts with the first fax signal.
 func (s *Session) Hear(ctx context.Context, listen line.Listen) (heard line.Heard, err error) {
+	if s.Start(); !s.awaitFax(ctx) {
+		return heard, nil
+	}
+	began := s.Now()
 	err = s.acrossSwitch(func(l line.Line) (err error) {
 		heard, err = l.Hear(ctx, listen)
+		for err == nil && heard.Good && contains([][]byte{heard.Data}, t30.DIS) && !s.mayAnswerDIS(ctx) {
+			heard, err = l.Hear(ctx, listen)
+		}
+		if rest := s.untilRepeatedDCS(began); err == nil && heard.Kind == line.Nothing && rest > 0 {
+			longer := listen
+			longer.Timeout = rest
+			heard, err = l.Hear(ctx, longer)
+		}
 		return err
 	})
 	if heard.Kind == line.Frame && heard.Good {
@@ -56,7 +72,8 @@ func (s *Session) Hear(ctx context.Context, listen line.Listen) (heard line.Hear
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	heard.Restarted = s.leftAt
+	status := s.status()
+	heard.Restarted, heard.Lossy = max(s.leftAt, s.faxAt), status.lossy() || heard.Kind == line.Nothing && status.Stalled()
 	return heard, err
 }
 

@@ -82,7 +82,8 @@ func TestPlayoutOutage(t *testing.T) {
 		var p playout
 		var out lostSamples
 		p.add(chunk{samples: make([]int16, audio.Block)}, &out)
-		p.add(chunk{seq: seq, timestamp: 100 * audio.Block, samples: make([]int16, audio.Block)}, &out)
+		p.add(chunk{seq: seq, timestamp: 100 * audio.Block, arrival: time.Duration(seq) * t38.Tick, samples: make([]int16, audio.Block)}, &out)
+		p.flush(&out)
 		if int(out) != want {
 			t.Errorf("sequence number %d: %d samples lost, want %d", seq, out, want)
 		}
@@ -91,6 +92,7 @@ func TestPlayoutOutage(t *testing.T) {
 
 type lostSamples int
 
+func (*lostSamples) InImage() bool   { return false }
 func (*lostSamples) Receive([]int16) {}
 func (l *lostSamples) Lost(n int)    { *l += lostSamples(n) }
 
@@ -219,7 +221,7 @@ func receiveWithLoss(t *testing.T, c lab.SpanCall, burst span) lab.Outcome {
 				break
 			}
 			samples := make([]int16, audio.Block)
-			played.tick(sound)
+			played.tick(sound.Now(), sound)
 			sound.Transmit(samples)
 			out = append(out, g711.ALaw.Encode(nil, samples))
 		} else if image.Wait() {
@@ -232,7 +234,7 @@ func receiveWithLoss(t *testing.T, c lab.SpanCall, burst span) lab.Outcome {
 			switch {
 			case tick >= burst.from && tick < burst.to:
 			case c.Audio:
-				played.add(chunk{timestamp: uint32(tick * audio.Block), seq: uint16(tick), samples: g711.ALaw.Decode(nil, b)}, sound)
+				played.add(chunk{timestamp: uint32(tick * audio.Block), seq: uint16(tick), arrival: sound.Now(), samples: g711.ALaw.Decode(nil, b)}, sound)
 			default:
 				image.Receive(b)
 			}

@@ -14,6 +14,9 @@ import (
 	"sync"
 	"time"
 
+	"golang.org/x/net/ipv4"
+	"golang.org/x/net/ipv6"
+
 	"github.com/faxmesh/faxmesh/modem/t38"
 )
 
@@ -38,6 +41,8 @@ type Config struct {
 	// MinPort and MaxPort are the inclusive port range. Each call takes one even port. If
 	// both are 0, the operating system chooses the ports.
 	MinPort, MaxPort uint16
+	// DSCP is the code point with which real sockets mark their packets (RFC 2474).
+	DSCP int
 	// Listen opens a socket. If nil, real sockets are used. Simulations replace it.
 	Listen func(netip.AddrPort) (Conn, error)
 }
@@ -61,13 +66,20 @@ func NewPool(cfg Config) (*Pool, error) {
 		return nil, fmt.Errorf("media port range %d-%d is invalid: it must start above 0 and include an even port", cfg.MinPort, cfg.MaxPort)
 	}
 	if cfg.Listen == nil {
-		cfg.Listen = listenUDP
+		cfg.Listen = cfg.listenUDP
 	}
 	return &Pool{cfg: cfg, first: first, count: (int(cfg.MaxPort)-first)/2 + 1, sessions: map[*Session]struct{}{}}, nil
 }
 
-func listenUDP(addr netip.AddrPort) (Conn, error) {
-	return net.ListenUDP("udp", net.UDPAddrFromAddrPort(addr))
+func (c Config) listenUDP(addr netip.AddrPort) (Conn, error) {
+	conn, err := net.ListenUDP("udp", net.UDPAddrFromAddrPort(addr))
+	if err != nil {
+		return nil, err
+	}
+	// A socket may lack one of the IP versions, and Windows marks packets only by policy.
+	_ = ipv4.NewConn(conn).SetTOS(c.DSCP << 2)
+	_ = ipv6.NewConn(conn).SetTrafficClass(c.DSCP << 2)
+	return conn, nil
 }
 
 // Open reserves a media port for a call and returns its Session, which must be closed. calling

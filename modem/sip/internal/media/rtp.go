@@ -115,7 +115,9 @@ func (r *rtpStream) set(a *Audio) (err error) {
 			return err
 		}
 		sources = map[uint32]bool{}
-		r.retired, r.rekeyed = r.decrypt, 0
+		if r.retired == nil || r.rekeyed > 0 { // otherwise the peer has never used the last key
+			r.retired, r.rekeyed = r.decrypt, 0
+		}
 	}
 	r.static, r.out.payloadType = a.Payload, cmp.Or(a.Dynamic, a.Payload)
 	r.keys, r.encrypt, r.decrypt, r.sources = a.SRTP, encrypt, decrypt, sources
@@ -140,19 +142,28 @@ func newCipher(suite string, key Key) (*srtp.Context, error) {
 
 // encode returns the next packet, which is valid until the next call of any method.
 func (r *rtpStream) encode(samples []int16) ([]byte, error) {
+	law, _ := r.codec(r.out.payloadType)
+	return r.seal(law.Encode(r.header(r.out.payloadType, r.sent == 0, r.out.timestamp), samples), len(samples))
+}
+
+// header begins the next packet.
+func (r *rtpStream) header(payloadType uint8, marked bool, timestamp uint32) []byte {
 	const marker = 0x80
-	b := append(r.plain[:0], rtpVersion, r.out.payloadType)
-	if r.sent == 0 {
+	b := append(r.plain[:0], rtpVersion, payloadType)
+	if marked {
 		b[1] |= marker
 	}
 	b = binary.BigEndian.AppendUint16(b, r.out.seq)
-	b = binary.BigEndian.AppendUint32(b, r.out.timestamp)
-	b = binary.BigEndian.AppendUint32(b, r.out.ssrc)
-	law, _ := r.codec(r.out.payloadType)
-	r.plain = law.Encode(b, samples)
+	b = binary.BigEndian.AppendUint32(b, timestamp)
+	return binary.BigEndian.AppendUint32(b, r.out.ssrc)
+}
+
+// seal completes a packet that takes the time of the given number of samples.
+func (r *rtpStream) seal(packet []byte, samples int) ([]byte, error) {
+	r.plain = packet
 	r.sent++
 	r.out.seq++
-	r.out.timestamp += uint32(len(samples))
+	r.out.timestamp += uint32(samples)
 	if r.encrypt == nil {
 		return r.plain, nil
 	}
@@ -176,6 +187,9 @@ func (r *rtpStream) open(b []byte) (rtpPacket, bool) {
 		return rtpPacket{}, false
 	}
 	plain, err := r.decrypt.DecryptRTP(r.plain[:0], b, nil)
+	if r.retired != nil && r.rekeyed == 0 && err != nil {
+		plain, err = r.findRollover(b, ssrc)
+	}
 	if r.retired != nil && err != nil {
 		plain, err = r.retired.DecryptRTP(r.plain[:0], b, nil)
 	} else if r.retired != nil {
@@ -190,8 +204,23 @@ func (r *rtpStream) open(b []byte) (rtpPacket, bool) {
 	return parseRTP(plain)
 }
 
-// play passes the audio of p to out and reports whether p holds G.711. The arrival time is used
-// only to measure jitter, so its epoch does not matter.
+// findRollover decrypts the first packet under a new key. RFC 3711 3.3.1 keeps the rollover counter
+// across keys, but many peers reset it. Either way the sequence number may have wrapped since.
+func (r *rtpStream) findRollover(b []byte, ssrc uint32) (plain []byte, err error) {
+	kept, known := r.retired.ROC(ssrc)
+	if !known {
+		return nil, srtp.ErrFailedToVerifyAuthTag
+	}
+	for _, counter := range [...]uint32{kept, kept + 1, 1, 0} {
+		r.decrypt.SetROC(ssrc, counter)
+		if plain, err = r.decrypt.DecryptRTP(r.plain[:0], b, nil); err == nil {
+			break
+		}
+	}
+	return plain, err
+}
+
+// play passes the audio of p to out and reports whether p holds G.711.
 func (r *rtpStream) play(p rtpPacket, arrival time.Duration, out sink) bool {
 	r.received++
 	law, ok := r.codec(p.payloadType)
@@ -206,7 +235,7 @@ func (r *rtpStream) play(p rtpPacket, arrival time.Duration, out sink) bool {
 	}
 	r.transit = transit
 	r.samples = law.Decode(r.samples[:0], p.payload)
-	r.playout.add(chunk{ssrc: p.ssrc, timestamp: p.timestamp, seq: p.seq, samples: r.samples}, out)
+	r.playout.add(chunk{ssrc: p.ssrc, timestamp: p.timestamp, seq: p.seq, arrival: arrival, samples: r.samples}, out)
 	return true
 }
 

@@ -31,9 +31,9 @@ type Session struct {
 	port    uint16
 	calling bool
 	opened  time.Time
-	v21     chan struct{}
 
 	mu      sync.Mutex
+	ticked  sync.Cond // the line time has advanced, or the Session is closed
 	streams Streams
 	closed  bool
 	now     time.Duration // line time
@@ -49,7 +49,13 @@ type Session struct {
 	imageSeq    uint16 // number of the peer's last UDPTL packet
 	block       [audio.Block]int16
 
-	heardV21 bool // in audio
+	// Of an outgoing call:
+	keypad  keypad
+	echoEnd time.Duration // of the last key
+	faxDue  time.Duration // the end of the wait for a fax machine; 0: T.30 decides
+	faxAt   time.Duration // when it was first heard; 0: not yet
+
+	handover handover
 	fax      bool // CED or T.30 was received on an earlier line
 	progress Progress
 	// leftT38 is set once the call has returned from T.38 to audio, and leftAt and t38Problem
@@ -62,16 +68,14 @@ type Session struct {
 }
 
 func newSession(p *Pool, conn Conn, port uint16, calling bool) *Session {
-	s := &Session{pool: p, conn: conn, port: port, calling: calling, opened: time.Now(), v21: make(chan struct{}), rtp: newRTPStream()}
+	s := &Session{pool: p, conn: conn, port: port, calling: calling, opened: time.Now(), rtp: newRTPStream()}
+	s.ticked.L = &s.mu
 	go s.read()
 	return s
 }
 
 // Port returns the local port, for both m=audio and m=image.
 func (s *Session) Port() uint16 { return s.port }
-
-// V21 returns a channel that is closed when V.21 is first detected in audio.
-func (s *Session) V21() <-chan struct{} { return s.v21 }
 
 // Set applies the streams negotiated in an SDP offer and answer. Streams that continue are not
 // disturbed. Between the first completed training and DCN, a switch between audio and T.38 fails
@@ -142,13 +146,21 @@ func (s *Session) selectLine() {
 		s.image.HangUp()
 	case hasAudio && !hasImage && s.image != nil, !s.started():
 		s.retireLine()
+		s.rtp.playout.started = false // the audio that was dropped during T.38 is no loss
 		s.audio = audio.New(audio.Config{Calling: s.calling, NoTone: s.progress.framed})
 	}
 }
 
+// useT38 switches to T.38. A tone that has served its purpose in audio is not repeated, because
+// gateways play it in full and delay the next signal.
 func (s *Session) useT38() {
 	s.retireLine()
-	s.image = t38.New(t38.Config{Params: s.streams.Image.Params, Calling: s.calling, NoTone: s.progress.framed})
+	s.handover.at = s.now
+	announced := s.progress.framed || s.fax
+	if !s.calling {
+		announced = s.now >= enoughCED
+	}
+	s.image = t38.New(t38.Config{Params: s.streams.Image.Params, Calling: s.calling, NoTone: announced})
 }
 
 // retireLine ends the current line, which interrupts Say and Hear.
@@ -164,6 +176,7 @@ func (s *Session) retireLine() {
 
 func (s *Session) hangUpLine() {
 	if s.audio != nil {
+		s.rtp.playout.flush(s.audio)
 		s.audio.HangUp()
 	}
 	if s.image != nil {
@@ -179,6 +192,7 @@ func (s *Session) Close() {
 		s.closed = true
 		s.hangUpLine()
 		s.conn.Close()
+		s.ticked.Broadcast()
 	}
 	s.mu.Unlock()
 	s.pool.remove(s)
@@ -192,8 +206,10 @@ func (s *Session) tick() {
 		return
 	}
 	s.now += t38.Tick
+	s.ticked.Broadcast()
 	if s.image != nil {
 		s.imageSource.expire(s.now)
+		s.noteFax(s.image.Stats().Fax)
 		s.image.Tick(func(datagram []byte) {
 			if s.streams.Image != nil {
 				s.send(datagram, s.imageSource.peer)
@@ -202,19 +218,28 @@ func (s *Session) tick() {
 		return
 	}
 	s.audioSource.expire(s.now)
-	s.rtp.playout.tick(s.audio)
+	s.rtp.playout.tick(time.Since(s.opened), s.audio)
 	s.audio.Transmit(s.block[:])
 	if a := s.streams.Audio; a != nil && !a.Mute {
-		if packet, err := s.rtp.encode(s.block[:]); err != nil {
+		if packet, err := s.nextAudioPacket(a); err != nil {
 			s.sendFailed(err)
 		} else {
 			s.send(packet, s.audioSource.peer)
 		}
 	}
-	if !s.heardV21 && s.audio.Detected().V21 {
-		s.heardV21 = true
-		close(s.v21)
+	if detected := s.audio.Detected(); !s.dialling() {
+		s.noteFax(detected.CED || detected.V21)
+		if detected.CED {
+			s.handover.offerNow()
+		}
 	}
+}
+
+func (s *Session) nextAudioPacket(a *Audio) ([]byte, error) {
+	if s.dialling() {
+		return s.nextKeyPacket(a.Events)
+	}
+	return s.rtp.encode(s.block[:])
 }
 
 func (s *Session) send(packet []byte, to netip.AddrPort) {
@@ -247,7 +272,9 @@ func (s *Session) receive(b []byte, from netip.AddrPort) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.tap.incoming = b
-	defer s.tap.received(from)
+	if !s.confidential() {
+		defer s.tap.received(from)
+	}
 	if s.closed || !s.started() {
 		return
 	}
@@ -259,6 +286,7 @@ func (s *Session) receive(b []byte, from netip.AddrPort) {
 		s.log.dropped.from = from
 	case s.rtp.owns(b) && s.image != nil: // audio that is still in transit after the switch
 		s.log.dropped.audio++
+		s.handover.lastAudio = s.now
 	case s.image != nil:
 		if forImage {
 			s.receiveImage(b, from)
@@ -316,6 +344,10 @@ func (s *Session) receiveImage(b []byte, from netip.AddrPort) {
 	if s.image.Receive(b) {
 		s.imageSeq = binary.BigEndian.Uint16(b)
 		s.accept(&s.imageSource, from)
+		if !s.progress.Committed() && !s.handover.cng {
+			kind, _ := t38.Peek(b, s.streams.Image.Version)
+			s.handover.cng = kind == t38.CNG
+		}
 	} else {
 		s.log.dropped.invalid++
 	}
@@ -331,6 +363,7 @@ func (s *Session) receiveAudio(b []byte, from netip.AddrPort) {
 		s.tap.incoming = s.rtp.plain
 	}
 	s.accept(&s.audioSource, from)
+	s.handover.lastAudio = s.now
 	if !s.rtp.play(p, time.Since(s.opened), s.audio) {
 		s.log.dropped.otherPayload++
 		s.log.dropped.payloadType = p.payloadType

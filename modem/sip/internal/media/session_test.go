@@ -142,16 +142,24 @@ func TestSwitchAtAnyTimeBeforeDCS(t *testing.T) {
 	}
 }
 
-func TestV21IsAnnounced(t *testing.T) {
-	simulate(t, func(c call) {
-		c.agree(g711To)
-		c.fax(func() {
-			if <-c.caller.V21(); c.caller.Status().Committed() {
-				c.t.Error("V.21 was announced too late for a switch")
-			}
-			c.agree(t38To)
+// The fax waits for a planned switch, but not for ever.
+func TestPlannedSwitch(t *testing.T) {
+	for delay, inTime := range map[time.Duration]bool{0: true, 5 * time.Second: true, 11 * time.Second: true, 20 * time.Second: false} {
+		simulate(t, func(c call) {
+			moment, _ := c.caller.PlanSwitch()
+			c.agree(g711To)
+			c.fax(func() {
+				if <-moment; c.caller.Now() > time.Second {
+					c.t.Errorf("the moment came at %v, not early in CED", c.caller.Now())
+				}
+				if time.Sleep(delay); c.caller.Status().Committed() == inTime {
+					c.t.Errorf("after %v: %+v", delay, c.caller.Status())
+				} else if inTime {
+					c.agree(t38To)
+				}
+			})
 		})
-	})
+	}
 }
 
 func TestSwitchWithoutSignalling(t *testing.T) {
@@ -371,7 +379,7 @@ func FuzzPacket(f *testing.F) {
 	f.Add([]byte("\xb1\x08\x00\x01\x00\x00\x00\x00ssrccsrc\xbe\xde\x00\x01extnaudio\x00\x02"))
 	f.Add(new(t38.Encoder).Encode(t38.Packet{Kind: t38.CED}))
 	f.Fuzz(func(t *testing.T, b []byte) {
-		s := &Session{rtp: newRTPStream(), v21: make(chan struct{})}
+		s := &Session{rtp: newRTPStream()}
 		set(t, s, bothTo(calledAddr))
 		s.receive(b, calledAddr)
 		s.receive(b, calledAddr)

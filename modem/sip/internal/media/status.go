@@ -117,7 +117,7 @@ func (s *Session) Status() Status {
 }
 
 func (s *Session) status() Status {
-	st := Status{T38: s.image != nil, LeftT38: s.leftT38, Progress: s.progress, Idle: s.now - s.active, Audio: s.rtp.counts(), Image: s.log.earlier}
+	st := Status{T38: s.image != nil, Dialling: s.dialling(), LeftT38: s.leftT38, Progress: s.progress, Idle: s.now - s.active, Audio: s.rtp.counts(), Image: s.log.earlier}
 	heard := false
 	switch {
 	case s.image != nil:

@@ -36,6 +36,8 @@ type Audio struct {
 	Payload uint8
 	// Dynamic, unless it is 0, is the number that the peer has assigned to Payload with a=rtpmap.
 	Dynamic uint8
+	// Events, unless it is 0, is the peer's payload type for telephone events (RFC 4733).
+	Events uint8
 	// Mute suppresses sending, for a peer that declared sendonly or inactive.
 	Mute bool
 	// SRTP holds the keys. Its zero value means plain RTP.
@@ -78,6 +80,8 @@ type Image struct {
 type Status struct {
 	// T38 reports whether the call currently uses T.38.
 	T38 bool
+	// Dialling reports whether post-dial digits remain to be sent, which needs audio.
+	Dialling bool
 	// Fax reports whether CED or a T.30 signal was received in either mode.
 	Fax bool
 	// LeftT38 reports whether the call returned from T.38 to audio before the fax was over.
@@ -98,6 +102,14 @@ type Status struct {
 // Stalled reports whether audio, which should be continuous, has arrived and then stopped for
 // seconds. In T.38 a silent peer sends nothing, so it is never stalled.
 func (s Status) Stalled() bool { return !s.FaxInT38 && s.Audio.Received > 0 && s.Idle > 5*time.Second }
+
+// lossy reports whether the network has lost packets in the mode that carries the fax.
+func (s Status) lossy() bool {
+	if s.FaxInT38 {
+		return s.Image.Lost > 0
+	}
+	return s.Audio.Lost > 0
+}
 
 // Counts are the packet statistics of one stream.
 type Counts struct {

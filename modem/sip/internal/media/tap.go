@@ -11,7 +11,7 @@ type tap struct {
 }
 
 // Tap passes each packet that is sent or that arrives to out, decrypted. addr stands for this side.
-// out must not block, call s or retain the data.
+// Post-dial digits are left out. out must not block, call s or retain the data.
 func (s *Session) Tap(addr netip.Addr, out func(from, to netip.AddrPort, data []byte)) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -26,7 +26,7 @@ func (t *tap) received(from netip.AddrPort) {
 
 // tapSent copies a packet that was just encoded and sent.
 func (s *Session) tapSent(packet []byte, to netip.AddrPort) {
-	if s.tap.out == nil {
+	if s.tap.out == nil || s.confidential() {
 		return
 	}
 	if len(s.rtp.sealed) > 0 && &packet[0] == &s.rtp.sealed[0] {

@@ -14,7 +14,7 @@ import (
 const (
 	plainRTP  = "RTP/AVP"
 	secureRTP = "RTP/SAVP"
-	// events is the encoding of DTMF. A fax call has none, but some carriers require it.
+	// events is the encoding of DTMF (RFC 4733).
 	events = "telephone-event/8000"
 )
 
@@ -60,6 +60,16 @@ func (s section) g711() *media.Audio {
 	return nil
 }
 
+// eventType returns the payload type that s lists for telephone events, or 0.
+func (s section) eventType() uint8 {
+	for _, format := range s.formats {
+		if number, err := strconv.ParseUint(format, 10, 7); err == nil && s.maps(format, events) {
+			return uint8(number)
+		}
+	}
+	return 0
+}
+
 // offerAudio returns an offer of G.711. If it is to be encrypted and optional is true, it has keys
 // in the plain profile, which lets the peer choose (RFC 8643).
 func (n *Negotiator) offerAudio(optional bool) section {
@@ -86,6 +96,7 @@ func (n *Negotiator) readAudio(s section) (stream *media.Audio, tag string) {
 	if stream = s.g711(); stream == nil || s.port == 0 || !secure && !strings.EqualFold(s.proto, plainRTP) {
 		return nil, ""
 	}
+	stream.Events = s.eventType()
 	stream.Remote, stream.Mute = s.remote(), oppositeDirection(s) == "recvonly" || oppositeDirection(s) == "inactive"
 	if secure || n.policy.OfferSRTP { // keys with RTP/AVP make SRTP optional (RFC 8643)
 		for _, value := range s.values("crypto") {
@@ -104,11 +115,8 @@ func (n *Negotiator) readAudio(s section) (stream *media.Audio, tag string) {
 // answerAudio returns the answer to an audio offer for which readAudio returned stream and tag.
 func (n *Negotiator) answerAudio(offer section, stream *media.Audio, tag string) section {
 	s := n.audioSection(offer.proto, *stream)
-	for _, format := range offer.formats {
-		if offer.maps(format, events) {
-			s.addFormat(format, events)
-			break
-		}
+	if stream.Events != 0 {
+		s.addFormat(fmt.Sprint(stream.Events), events)
 	}
 	if voiceBandData := s.formats[0] + " vbd=yes"; offer.has("gpmd", voiceBandData) { // V.152
 		s.attrs = append(s.attrs, "gpmd:"+voiceBandData)

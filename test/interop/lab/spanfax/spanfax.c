@@ -10,6 +10,12 @@
  * standard error and status 0 only if the fax succeeded. BPS is 4800, 9600 or 14400, and
  * selects the modems that the machine offers.
  *
+ *   spanfax switch send|receive FILE VERSION ECM BPS
+ *
+ * is like g711, logs the V.21 frames on standard error, and takes packets of one byte as
+ * commands: L reports 20 ms of lost audio, G puts the running machine behind a T.38
+ * gateway, and T replaces it with a T.38 terminal. It writes the packet D at each DCS.
+ *
  *   spanfax pair FROM TO CALLS
  *
  * runs T.38 calls with ECM between two terminals in memory, and prints the seconds of line
@@ -27,6 +33,8 @@ enum { TICK = 160, MAX_PACKET = 2048, RUNNING = -1 };
 
 struct station {
 	t38_terminal_state_t *terminal;
+	t38_gateway_state_t *gateway;
+	int ticks;
 	struct station *peer; /* in memory; NULL: standard output */
 	uint16_t seq;
 	int result;
@@ -76,7 +84,8 @@ static void receive_udptl(struct station *s, const uint8_t *datagram)
 	int n = 3, size = datagram[2];
 	if (size >= 0x80)
 		size = (size & 0x3F) << 8 | datagram[n++];
-	t38_core_rx_ifp_packet(t38_terminal_get_t38_core_state(s->terminal), datagram + n, size, datagram[0] << 8 | datagram[1]);
+	t38_core_state_t *core = s->gateway ? t38_gateway_get_t38_core_state(s->gateway) : t38_terminal_get_t38_core_state(s->terminal);
+	t38_core_rx_ifp_packet(core, datagram + n, size, datagram[0] << 8 | datagram[1]);
 }
 
 static void finished(t30_state_t *t30, void *user, int result)
@@ -148,12 +157,41 @@ static void send_audio(fax_state_t *fax)
 	put(alaw, TICK);
 }
 
+static void log_frame(t30_state_t *t30, void *user, int received, const uint8_t *frame, int size)
+{
+	(void)t30;
+	if (size < 3 || frame[2] == T4_FCD || frame[2] == T4_RCP)
+		return;
+	fprintf(stderr, "%.2f %c %s, ", ((struct station *)user)->ticks * 0.02, received ? '<' : '>', t30_frametype(frame[2]));
+	if ((frame[2] & 0xFE) == T30_DCS)
+		put((const uint8_t *)"D", 1);
+}
+
+static void open_gateway(struct station *s, int version)
+{
+	s->gateway = t38_gateway_init(NULL, send_ifp, s);
+	t38_set_t38_version(t38_gateway_get_t38_core_state(s->gateway), version);
+	t38_gateway_set_transmit_on_idle(s->gateway, 1);
+	t38_gateway_set_ecm_capability(s->gateway, 1);
+	t38_gateway_set_supported_modems(s->gateway, modems);
+}
+
+/* relay runs the analogue line between a gateway and its machine for one tick. */
+static void relay(t38_gateway_state_t *gateway, fax_state_t *fax)
+{
+	int16_t in[TICK] = {0}, out[TICK] = {0};
+	t38_gateway_tx(gateway, in, TICK);
+	fax_rx(fax, in, TICK);
+	fax_tx(fax, out, TICK);
+	t38_gateway_rx(gateway, out, TICK);
+}
+
 int main(int argc, char **argv)
 {
 	if (argc == 5 && strcmp(argv[1], "pair") == 0)
 		return pair(argv[2], argv[3], atoi(argv[4]));
 	if (argc != 7) {
-		fputs("usage: spanfax t38|g711 send|receive FILE VERSION ECM BPS\n       spanfax pair FROM TO CALLS\n", stderr);
+		fputs("usage: spanfax t38|g711|switch send|receive FILE VERSION ECM BPS\n       spanfax pair FROM TO CALLS\n", stderr);
 		return 2;
 	}
 	struct station s = {0};
@@ -167,14 +205,29 @@ int main(int argc, char **argv)
 		fax_set_transmit_on_idle(fax, 1);
 		configure(&s, fax_get_t30_state(fax), sending, argv[3], ecm);
 	}
+	int switches = strcmp(argv[1], "switch") == 0;
+	if (switches)
+		t30_set_real_time_frame_handler(fax_get_t30_state(fax), log_frame, &s);
 	uint8_t packet[MAX_PACKET];
 	for (int size; s.result == RUNNING && (size = get(packet)) >= 0;) {
-		if (size > 0 && fax) {
+		int command = switches && fax && size == 1 ? packet[0] : 0;
+		if (command == 'L') {
+			fax_rx_fillin(fax, TICK);
+		} else if (command == 'G') {
+			open_gateway(&s, atoi(argv[4]));
+		} else if (command == 'T') {
+			fax = NULL;
+			open_terminal(&s, sending, argv[3], atoi(argv[4]), ecm);
+			t30_set_real_time_frame_handler(t38_terminal_get_t30_state(s.terminal), log_frame, &s);
+		} else if (size > 0 && fax && !s.gateway) {
 			receive_audio(fax, packet, size);
 		} else if (size > 0) {
 			receive_udptl(&s, packet);
 		} else {
-			if (fax)
+			s.ticks++;
+			if (s.gateway)
+				relay(s.gateway, fax);
+			else if (fax)
 				send_audio(fax);
 			else
 				t38_terminal_send_timeout(s.terminal, TICK);

@@ -5,6 +5,7 @@
 //	go run ./test/bench codec [-json] [-rounds 5] [-slice 20ms]
 //	go run ./test/bench line [-json]
 //	go run ./test/bench t38 [-json] [-calls 10] [-rounds 5]
+//	go run ./test/bench calls [-json] [-calls 1000] [-logs]
 //	go run ./test/bench softmodem [-json] [-length 2m] [-rounds 7]
 //	go run ./test/bench gossip [-json] [-nodes 100] [-changes 100] [-loss 0.02] [-entries 1000000]
 //	go run ./test/bench notify [-json] [-sessions 10000] [-rate 200] [-duration 10s] [-peer nats-server]
@@ -42,6 +43,7 @@ type bench func(args []string, out io.Writer) (bars []bar, err error)
 func benches() map[string]bench {
 	return map[string]bench{
 		"book":       measureBook,
+		"calls":      measureCalls,
 		"cluster":    measureCluster,
 		"codec":      codecAndPhotograph,
 		"documents":  measureDocuments,
@@ -68,6 +70,7 @@ var quickArgs = map[string]string{
 	"documents": "-letters 6 -letter-rounds 1 -pages 20 -many 100 -rounds 1",
 
 	"book":       "-entries 20000 -requests 10",
+	"calls":      "-calls 100",
 	"gossip":     "-nodes 20 -changes 20 -entries 50000",
 	"legibility": "-only watermark",
 	"line":       "-pages 1 -speed 2 -charts=false",

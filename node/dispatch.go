@@ -55,7 +55,7 @@ func (p *parts) mayBatch(number string) bool {
 	if err != nil {
 		p.log.Warn("cannot read cluster settings; each fax is sent in a separate call", "err", err)
 	}
-	return err == nil && !agreed.Apart.In(stored).Has(number)
+	return err == nil && agreed.MayShareCall(stored, number)
 }
 
 // stationStore gives dispatch the station IDs that have answered at each number.

@@ -12,6 +12,17 @@ var Apart = setting("separate-calls",
 	"Numbers for which each fax gets its own call, such as `+4533123456, +4930*`. A trailing * matches any digits; `*` alone disables shared calls.",
 	noNumbers, readNumbers, writeNumbers)
 
+// sharedCalls lists the numbers for which faxes may share a call. The default is that of upgraded
+// clusters; see Initial.
+var sharedCalls = setting("shared-calls",
+	"Numbers for which waiting faxes may share a call, such as `+4533123456, +4930*`. Many fax servers file a whole call as one document. New clusters start with `none`.",
+	"*", readNumbers, writeNumbers)
+
+// MayShareCall reports whether the settings let faxes to number share a call.
+func MayShareCall(stored Stored, number string) bool {
+	return sharedCalls.In(stored).Has(number) && !Apart.In(stored).Has(number)
+}
+
 const noNumbers = "none"
 
 // Numbers is a list of canonical telephone numbers. An entry that ends in * is a prefix.

@@ -26,3 +26,20 @@ func TestNumbers(t *testing.T) {
 		}
 	}
 }
+
+func TestMayShareCall(t *testing.T) {
+	for name, c := range map[string]struct {
+		stored Stored
+		want   bool
+	}{
+		"new cluster":      {Initial(), false},
+		"upgraded":         {nil, true},
+		"upgraded, listed": {Stored{{Name: "separate-calls", Value: "+4930*"}}, false},
+		"allowed":          {Stored{{Name: "shared-calls", Value: "+4930*"}}, true},
+		"another allowed":  {Stored{{Name: "shared-calls", Value: "+4940*"}}, false},
+	} {
+		if got := MayShareCall(c.stored, "+49305550102"); got != c.want {
+			t.Errorf("%s: got %v", name, got)
+		}
+	}
+}

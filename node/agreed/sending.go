@@ -55,7 +55,9 @@ var WholeDocuments = onOff("whole-documents",
 
 // Initial returns the settings that a new cluster starts with. They are stored instead of being
 // defaults, so that an upgrade changes nothing.
-func Initial() Stored { return Stored{{Name: WholeDocuments.name, Value: writeOnOff(true)}} }
+func Initial() Stored {
+	return Stored{{Name: sharedCalls.name, Value: noNumbers}, {Name: WholeDocuments.name, Value: writeOnOff(true)}}
+}
 
 // ToSupervisors is the delay before supervisors are notified of a fax that needs attention.
 var ToSupervisors = span("tell-supervisors-after",

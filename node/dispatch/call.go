@@ -257,7 +257,7 @@ func (d *Dispatch) dial(ctx context.Context, c *call, number string, doc Documen
 		return pages
 	}
 	j := c.progress()
-	rep, cause = d.sendFax(&callFax{call: c, ctx: ctx, number: number, open: open, todo: j.RemainingPages(), result: make(chan faxResult, 1)})
+	rep, cause = d.sendFax(&callFax{call: c, ctx: ctx, number: number, doc: doc, open: open, todo: j.RemainingPages(), result: make(chan faxResult, 1)})
 	stopReporting()
 	reporter.Wait()
 	return rep, cause

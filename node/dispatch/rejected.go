@@ -17,7 +17,10 @@ import (
 // a limited number of times, counted over all calls of the fax, and then skipped. A fax
 // with a skipped page fails once its other pages are confirmed, and is not retried.
 
-var errTooManyRejected = errors.New("the receiver has rejected too many pages")
+var (
+	errTooManyRejected = errors.New("the receiver has rejected too many pages")
+	errEndRejected     = errors.New("the receiver has rejected the last page of a fax, so the next fax gets its own call")
+)
 
 // recordsRejections reports whether all nodes run a release that can record rejected pages
 // in the ledger. If not, resends are limited per call only, and no page is skipped.
@@ -83,9 +86,15 @@ func failRejected(f *ledger.Finish, j *fax.Job, p queue.Policy, got queue.Reach)
 // rejected records that the receiver rejected a page, and reports whether to skip it.
 func (p *sharedCall) rejected(page int) (skip bool, err error) {
 	g, own := p.of(page)
-	if skip, err = p.d.reject(g.call, own); skip {
-		p.passed(g, page, err)
+	if skip, err = p.d.reject(g.call, own); !skip {
+		return false, err
 	}
+	if next, _ := p.of(page + 1); next != g && err == nil { // its first page would pass for the repetition
+		p.mu.Lock()
+		p.cut, err = true, errEndRejected
+		p.mu.Unlock()
+	}
+	p.passed(g, page, err)
 	return skip, err
 }
 

@@ -34,6 +34,7 @@ type sharedCall struct {
 	station string // ID of the station that answered
 	picked  bool   // a station has answered, so station is valid even if it is empty
 	alone   bool   // the station accepts only one document per call
+	cut     bool   // the call was ended to keep two faxes apart
 	until   time.Time
 	limit   *time.Timer
 }
@@ -43,6 +44,7 @@ type callFax struct {
 	*call
 	ctx      context.Context
 	number   string
+	doc      modem.Pages        // without page headers
 	open     func() modem.Pages // called when its turn comes, because the page headers show the time
 	pages    modem.Pages
 	todo     []int       // indexes of the pages to send
@@ -264,6 +266,9 @@ func (p *sharedCall) Grow() bool {
 		if !g.fresh() || g.check.answered(p.station) != nil {
 			continue
 		}
+		if !boundarySurvives(p.faxes[len(p.faxes)-1], g) {
+			return false
+		}
 		p.waiting = append(p.waiting[:i:i], p.waiting[i+1:]...)
 		g.at, g.pages = p.lenLocked(), g.open()
 		p.faxes = append(p.faxes, g)
@@ -272,6 +277,17 @@ func (p *sharedCall) Grow() bool {
 		return true
 	}
 	return false
+}
+
+// boundarySurvives reports whether a receiver can tell where next begins after last. T.30 has one
+// command, EOM, for both a new document and a new page format, so the format must stay the same.
+func boundarySurvives(last, next *callFax) bool {
+	if len(last.todo) == 0 || len(next.todo) == 0 {
+		return false
+	}
+	a, errA := last.doc.Page(last.todo[len(last.todo)-1])
+	b, errB := next.doc.Page(next.todo[0])
+	return errA == nil && errB == nil && a.Resolution == b.Resolution && a.Image.Width == b.Image.Width
 }
 
 // answered returns an error if the machine with this stationID must not get the call's first
@@ -349,7 +365,7 @@ func (p *sharedCall) end(rep modem.Report, cause error) {
 	delete(p.d.shared, p.name)
 	p.d.mu.Unlock()
 	p.mu.Lock()
-	faxes, waiting := p.faxes, p.waiting
+	faxes, waiting, cut := p.faxes, p.waiting, p.cut
 	p.waiting = nil
 	p.mu.Unlock()
 	for _, g := range faxes[1:] {
@@ -381,7 +397,7 @@ func (p *sharedCall) end(rep modem.Report, cause error) {
 		p.d.learn(faxes[0].check, rep, ledger.Finish{At: fax.At(time.Now())})
 	}
 	for _, g := range append(unsent, waiting...) {
-		if parted || !appliesToNumber(rep.Status) {
+		if parted || cut || !appliesToNumber(rep.Status) {
 			p.sendResult(g, faxResult{again: true, rep: modem.Report{Known: rep.Known}})
 			continue
 		}

@@ -15,12 +15,14 @@ import (
 	"github.com/faxmesh/faxmesh/modem"
 	"github.com/faxmesh/faxmesh/modem/station"
 	"github.com/faxmesh/faxmesh/modem/status"
+	"github.com/faxmesh/faxmesh/modem/t4"
 )
 
 // remote is a fax machine that receives a page every ten seconds.
 type remote struct {
-	kept []string                           // call logs stored for the faxes that joined a call
-	ends func(call, page int) *modem.Report // returns the report that ends the call at a page, or nil to accept it
+	kept    []string                           // call logs stored for the faxes that joined a call
+	ends    func(call, page int) *modem.Report // returns the report that ends the call at a page, or nil to accept it
+	rejects int                                // the page, counted from 1, that is always rejected in the first call
 
 	mu    sync.Mutex
 	calls [][]int // page counts by call and document
@@ -96,6 +98,15 @@ func (r *remote) answer(ctx context.Context, _, _ string, out modem.Outgoing) mo
 		if i+1 == out.Pages.Len() {
 			out.Pages.(modem.Growing).Grow()
 		}
+		if n == 0 && i+1 == r.rejects {
+			for skip := false; !skip; {
+				if skip, rep.Err = out.Rejected(i); rep.Err != nil {
+					rep.Status = status.NotRecorded
+					return rep
+				}
+			}
+			continue
+		}
 		if err := out.Confirmed(i); err != nil {
 			rep.Status = status.NotRecorded
 			return rep
@@ -158,6 +169,48 @@ func TestOneCallForSeveralFaxes(t *testing.T) {
 			}
 		}
 	})
+}
+
+// endsIn is a document whose last page has another format.
+type endsIn struct {
+	sheets
+	last modem.Page
+}
+
+func (d endsIn) Page(i int) (modem.Page, error) {
+	if i > 0 && i == d.Len()-1 {
+		return d.last, nil
+	}
+	return d.sheets.Page(i)
+}
+
+// A fax gets its own call where the receiver would take it for a part of the previous one.
+func TestBoundaryBetweenFaxes(t *testing.T) {
+	for name, test := range map[string]struct {
+		last    modem.Page
+		rejects int
+		want    string
+	}{
+		"same format":        {modem.Page{Image: t4.NewBitmap(8, 9)}, 0, "[[2 1]] [sent 2/2 sent 1/1]"},
+		"other resolution":   {modem.Page{Image: t4.NewBitmap(8, 9), Resolution: t4.Fine}, 0, "[[2] [1]] [sent 2/2 sent 1/1]"},
+		"other width":        {modem.Page{Image: t4.NewBitmap(16, 9)}, 0, "[[2] [1]] [sent 2/2 sent 1/1]"},
+		"last page rejected": {modem.Page{Image: t4.NewBitmap(8, 9)}, 2, "[[1] [1]] [failed 1/2 sent 1/1]"},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			c, r := newCluster(t), &remote{rejects: test.rejects}
+			fetch := func(_ context.Context, doc fax.Document) (Document, error) {
+				return endsIn{sheets(doc.Pages), test.last}, nil
+			}
+			defer c.openWith("south", true, t.TempDir(), r.answer, fetch, func(*Config) {}).close()
+			c.submit("f0", "1", 2)
+			time.Sleep(time.Second)
+			c.submit("f1", "1", 1)
+			time.Sleep(time.Minute)
+			if got := fmt.Sprint(r.pageCounts(), c.states("f0", "f1")); got != test.want || c.job("f1").Tries != 1 {
+				t.Errorf("%s: got %s in %d tries, want %s", name, got, c.job("f1").Tries, test.want)
+			}
+		})
+	}
 }
 
 // If a station hangs up after the first fax, that fax is sent. The others get separate

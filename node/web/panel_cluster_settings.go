@@ -38,6 +38,7 @@ var settingLabels = map[string]string{
 	"redial-unanswered-most": msg("Attempts without an answer"),
 	"rejected-page-most":     msg("Attempts for a rejected page"),
 	"separate-calls":         msg("Numbers with one call per fax"),
+	"shared-calls":           msg("Numbers with shared calls"),
 	"sign-on-departments":    msg("Departments from the directory"),
 	"sign-on-groups":         msg("Groups from the directory"),
 	"sign-on-max-age":        msg("Access without a new single sign-on"),

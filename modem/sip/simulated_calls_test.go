@@ -167,6 +167,18 @@ func TestStalledPage(t *testing.T) {
 	}
 }
 
+// A gateway that a stall has put behind by about a preamble still passes on the next command.
+func TestGatewayBehind(t *testing.T) {
+	rig := newCallRig(t)
+	rig.doc = lab.Scribbles(400)
+	for stall := 54; stall <= 66; stall += 3 {
+		c := callCase{Sending: true, Far: conduct{Kind: viaGateway, Asks: -1}, Out: path{StallAt: 13 * second, Stall: stall}}
+		if r := rig.withTrunk(t, c, new(station.Known)); r.Failure != "" {
+			t.Errorf("%+v: %s\n%s", c, r.Failure, r.Log)
+		}
+	}
+}
+
 // try repeats a call until it succeeds. Each try loses other packets.
 func (c callCase) try(tries int, call func(callCase) callResult) (r callResult) {
 	for range tries {

@@ -53,6 +53,8 @@ type Line struct {
 	lostThen int                   // decoder.Lost at the end of the last Say
 	received int
 	fax      bool
+
+	sentImage bool // in the last Say
 }
 
 // request is a call of Say or Hear.
@@ -206,7 +208,14 @@ func (l *Line) Say(ctx context.Context, s line.Signal) error {
 	defer l.mu.Unlock()
 	l.versions.sending()
 	l.applyVersion()
-	l.tx.begin(schedule(s, l.tx.Params), l.now)
+	steps := schedule(s, l.tx.Params)
+	if l.sentImage {
+		for i := 1; i < len(steps); i++ {
+			steps[i].at += lateGateway
+		}
+	}
+	l.sentImage = s.Kind == line.Page || s.Kind == line.Block
+	l.tx.begin(steps, l.now)
 	defer l.tx.abort()
 	return l.await(ctx, &request{say: true})
 }

@@ -13,6 +13,9 @@ const (
 	preamble   = 880 * time.Millisecond // 1 s +- 15 %; a gateway adds flags while it buffers the frame
 	tcf        = 1500 * time.Millisecond
 	blockFlags = 200 * time.Millisecond
+	// lateGateway lengthens the preamble after an image to the most that T.30 allows. A stall puts a
+	// gateway behind, and libspandsp's drops a command that arrives before it has begun the preamble.
+	lateGateway = 240 * time.Millisecond
 	// echoProtection is the tone and pause that a gateway may send before a training.
 	echoProtection = 220 * time.Millisecond
 	// pageTail is the fill after a page. Without it, some gateways drop the carrier before

@@ -256,8 +256,20 @@ func (r callRig) finish(e *spanEnd, name string, result *callResult) {
 	result.Log += name + ": " + log + "\n"
 	if err != nil {
 		result.Failure += name + ":" + log[strings.LastIndex(log, ",")+1:] + ". "
-	} else if !pages.Equal(r.doc) {
-		result.Failure += name + ": the page differs. "
+	} else {
+		result.Failure += r.compare(name, pages)
+	}
+}
+
+// compare describes how the pages at the named end differ from the document, or returns "".
+func (r callRig) compare(name string, got lab.Document) string {
+	switch want := r.doc[0].Image; {
+	case got.Equal(r.doc):
+		return ""
+	case len(got) != 1:
+		return fmt.Sprintf("%s: %d pages. ", name, len(got))
+	default:
+		return fmt.Sprintf("%s: %s. ", name, cmp.Or(lab.Same(got[0].Image, want, 0, 0, want.Height), "rows were added"))
 	}
 }
 
@@ -299,8 +311,8 @@ func (r callRig) withTrunk(t *testing.T, c callCase, known *station.Known) (resu
 		o := <-near.done
 		if result.Log, *known = o.Transcript, o.Known; o.Status != status.OK {
 			result.Failure = fmt.Sprintf("near end: %v. ", o.Status)
-		} else if !c.Sending && !o.Received.Equal(r.doc) {
-			result.Failure = "near end: the page differs. "
+		} else if !c.Sending {
+			result.Failure = r.compare("near end", o.Received)
 		}
 	})
 	r.finish(far, "far end", &result)

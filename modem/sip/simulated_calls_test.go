@@ -167,12 +167,12 @@ func TestStalledPage(t *testing.T) {
 	}
 }
 
-// A gateway that a stall has put behind by about a preamble still passes on the next command.
+// A gateway that a stall has put behind by about a preamble still passes on the page and its command.
 func TestGatewayBehind(t *testing.T) {
 	rig := newCallRig(t)
 	rig.doc = lab.Scribbles(400)
 	for stall := 54; stall <= 66; stall += 3 {
-		c := callCase{Sending: true, Far: conduct{Kind: viaGateway, Asks: -1}, Out: path{StallAt: 13 * second, Stall: stall}}
+		c := callCase{Sending: true, Far: conduct{Kind: viaGateway, Asks: -1}, Out: path{StallAt: 12*second + stall, Stall: stall}}
 		if r := rig.withTrunk(t, c, new(station.Known)); r.Failure != "" {
 			t.Errorf("%+v: %s\n%s", c, r.Failure, r.Log)
 		}

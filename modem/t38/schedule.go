@@ -1,6 +1,7 @@
 package t38
 
 import (
+	"encoding/binary"
 	"math/bits"
 	"slices"
 	"time"
@@ -32,6 +33,7 @@ const (
 	// minChunk is the least data in a packet of an image, in bytes. Under a smaller datagram
 	// limit recovery entries are dropped instead, which bounds the packet rate.
 	minChunk         = 24
+	maxRowPackets    = 3 // sent in one tick; redundancy recovers the loss of all of them
 	datagramOverhead = 6 // sequence number and FEC header
 	entryOverhead    = 6 // length, IFP header and field header
 )
@@ -108,17 +110,42 @@ func (b *scheduler) add(t FieldType, data []byte, lineBits int) {
 	b.steps = append(b.steps, step{at, Packet{Kind: Data, Rate: b.rate, Fields: []Field{{t, data}}}})
 }
 
+// image schedules data without ECM. A gateway whose buffer runs empty inserts zeros, and libspandsp's
+// does so before the last byte received, even within a row. So the packets of a tick end with an
+// EOL, where zeros are harmless.
 func (b *scheduler) image(parts ...[]byte) {
 	for _, data := range parts {
 		b.steps = slices.Grow(b.steps, len(data)/b.chunk+2)
-		for chunk := range slices.Chunk(data, b.chunk) {
-			b.add(ImageData, chunk, 8*len(chunk))
+		for part := 0; len(data) > 0; { // counts the packets of a row
+			n, inEOL := cutInEOL(data, b.chunk)
+			b.add(ImageData, data[:n], 8*n)
+			if last := len(b.steps) - 1; part > 0 && part < maxRowPackets {
+				b.steps[last].at = b.steps[last-1].at
+			}
+			if data, part = data[n:], part+1; inEOL {
+				part = 0
+			}
 		}
 	}
 	for i := 1; i < len(b.steps); i++ {
 		b.steps[i].at = max(b.steps[i].at-imageLead, b.start)
 	}
 	b.add(ImageDataEnd, nil, 0)
+}
+
+// cutInEOL returns the length of the longest prefix of T.4 data, up to limit, whose last byte
+// begins within the zeros of an EOL or ends the data. If there is none, it returns limit and false.
+func cutInEOL(data []byte, limit int) (n int, ok bool) {
+	const eolZeros = 11
+	if len(data) <= limit {
+		return len(data), true
+	}
+	for n = limit; n >= 3; n-- {
+		if bits.LeadingZeros16(binary.LittleEndian.Uint16(data[n-3:]))+bits.TrailingZeros8(data[n-1]) >= eolZeros {
+			return n, true
+		}
+	}
+	return limit, false
 }
 
 // frames schedules HDLC frames. The timing allows for the FCS, flags and stuffed bits that a

@@ -44,6 +44,7 @@ func (c *throttled[T]) get(r *request, compute func(*request) T) T {
 type overviewCache struct {
 	chart    throttled[*reportPage]
 	backup   throttled[*fax.Activity]
+	setup    throttled[checklist]
 	warnings throttled[[]string]
 }
 
@@ -68,9 +69,12 @@ func (r *request) summarize(p *statusPage, s api.Situation) {
 	active := slices.DeleteFunc(slices.Clone(s.Alarms), func(a fax.Alarm) bool { return !a.Active() })
 	backup := cache.backup.get(r, (*request).lastBackup)
 	p.Tiles = []tile{r.sitesTile(s.Nodes), r.linesTile(s.Nodes), r.queueTile(), r.backupTile(backup, active), r.alarmsTile(len(active), len(p.Warnings))}
-	if steps, err := r.checklist(); err == nil && steps.lacksEssentials() { // the page Setup reports an error
-		p.Setup = steps
-	}
+	p.Setup = cache.setup.get(r, func(r *request) checklist {
+		if steps, err := r.checklist(); err == nil && steps.lacksEssentials() { // the page Setup reports an error
+			return steps
+		}
+		return nil
+	})
 }
 
 // recentTraffic returns the chart of the last days, or nil if the report fails.

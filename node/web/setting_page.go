@@ -113,7 +113,7 @@ func (r *request) chooseTrunk(p *topicPage) error {
 	used := map[string]bool{}
 	for _, s := range stored {
 		section, key, _ := strings.Cut(s.Name, ".")
-		if used[section] = true; strings.HasPrefix(section, "LINE") && key == "SERVER" {
+		if used[section] = true; strings.HasPrefix(section, "LINE") && key == "SERVER" && s.Value != "" {
 			p.Trunks = append(p.Trunks, trunkLink{section, scopeParam(s.Site, s.Node), s.Value + " · " + r.scopeName(s.Site, s.Node)})
 		}
 	}

@@ -55,7 +55,7 @@ func (r *request) checklist() (checklist, error) {
 	}
 	nodes, nodesErr := r.visit.Cluster(r.Context())
 	accounts, accountsErr := r.visit.AccountsAfter(r.Context(), "", 2)
-	counts, countsErr := r.visit.Counts(r.Context())
+	sent, sentErr := r.visit.FindJobs(r.Context(), fax.JobFilter{Drawer: fax.Sent, All: r.session().Rights.Has(fax.MaySeeAll), Limit: 100}, "")
 	isSet := func(name string) bool {
 		return slices.ContainsFunc(settings, func(s fax.NodeSetting) bool {
 			return s.Name == name && (s.Value != "" || s.Secret && s.IsSet || len(s.Overrides) > 0)
@@ -66,7 +66,7 @@ func (r *request) checklist() (checklist, error) {
 	done := map[string]bool{
 		"location": isSet("TELEPHONE.COUNTRY"),
 		"line":     lines > down,
-		"fax":      slices.ContainsFunc(counts, func(c fax.Count) bool { return c.Drawer == fax.Sent && c.Total+c.Trash > 0 }),
+		"fax":      slices.ContainsFunc(sent, func(j fax.Job) bool { return j.ReceivedAs == "" }), // an internal fax tests no line
 		"people":   len(accounts) > 1,
 		"mail":     isSet("MAIL.SERVER"),
 		"backup":   isSet(passphraseKey) || backup != nil && backup.At != 0,
@@ -76,7 +76,7 @@ func (r *request) checklist() (checklist, error) {
 	for i, s := range steps {
 		steps[i].Done = done[s.ID]
 	}
-	return steps, cmp.Or(nodesErr, accountsErr, countsErr)
+	return steps, cmp.Or(nodesErr, accountsErr, sentErr)
 }
 
 // needsSetup reports whether the user administers a cluster that is not in use yet: it has no fax,

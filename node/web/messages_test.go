@@ -26,7 +26,7 @@ func TestMessages(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	missing, literals := webMessages(t), stringLiterals(t, "../../clientlib", "../../cluster", "../../modem", "..")
+	missing, literals := webMessages(t), stringLiterals(t, "../../clientlib", "../../cluster", "../../internal", "../../modem", "..")
 	joined := strings.Join(slices.Collect(maps.Keys(literals)), "\n")
 	seen, kept := map[string]bool{}, map[string][]string{}
 	for _, b := range c.Blocks {

@@ -66,6 +66,8 @@ func (r *request) changeTopic(p *topicPage) (none fax.SettingsChange, err error)
 		switch {
 		case f.Name == r.field("reset"):
 			e.Value, e.Reset = "", true
+		case f.Name == r.field("clear"): // an inherited secret
+			e.Value = ""
 		case f.Repeated() && e.Value != r.PostFormValue("repeat"):
 			return none, fax.InField(f.Name, fax.Errorf(fax.Invalid, "The two passphrases differ."))
 		case !r.PostForm.Has(f.Name) || e.Value == fieldText(stored, f.Name):

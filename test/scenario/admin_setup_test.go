@@ -67,6 +67,7 @@ func TestSettingForms(t *testing.T) {
 	admin.expect(mail, "", "!fax@example.org")
 	admin.edit(mail, server, "Saved", "Set for the whole cluster · admin", "Leave empty to keep", "!sesame")
 	admin.edit(mail, "MAIL.PASSWORD=&MAIL.SERVER="+o.ip+":2501", faultAt("MAIL.PASSWORD"))
+	admin.edit(mail+"?scope=site:annex", "clear=MAIL.PASSWORD&MAIL.USER=&MAIL.SERVER="+o.ip+":2501", "Saved", "!Leave empty to keep")
 	admin.expect("/admin/changes", "", "MAIL.PASSWORD: not set → •", "!sesame", "!MAXSIZE")
 
 	// A form keeps what a colleague has changed since it was opened, and a change can be taken back.

@@ -165,7 +165,7 @@ func serverRowOf(n fax.NodeStatus, l *locale.Locale) serverRow {
 }
 
 func lineRowOf(line fax.LineState, l *locale.Locale) lineRow {
-	t := lineRow{Name: cmp.Or(line.Number, line.Name), State: badge{Colour: "good", Sign: "tick", Text: l.T("Free")}}
+	t := lineRow{Name: cmp.Or(l.Phone(line.Number), line.Name), State: badge{Colour: "good", Sign: "tick", Text: l.T("Free")}}
 	if line.Job != "" {
 		t.Fax = "/fax/" + line.Job
 	}

@@ -86,7 +86,7 @@ var directoryTopic = topic{
 	Path: setupPath + "/directory", Title: msg("Directory"), section: "DIRECTORY",
 	About: msg("People sign in with their password from Active Directory or another LDAP directory."),
 	common: []commonKey{
-		{"SIGNON", msg("People who may sign in"), msg("An LDAP URL, such as ldaps://dc1.example.com/dc=example,dc=com.")},
+		{"SIGNON", msg("People who may sign in"), msg("An LDAP URL, such as ldaps://dc1.example/dc=example.")},
 		{"ACCOUNT", msg("Account for reading the directory"), msg("Leave empty if the server needs no login.")},
 		{"PASSWORD", msg("Password"), ""},
 		{"ADDRESS", msg("Entries for a shared address book"), msg("An LDAP URL. Leave empty for no address book.")},

@@ -21,7 +21,9 @@ func example(t *testing.T) string {
 // TestExampleHasEveryField fails for a new field of an exported type. Either add the field to
 // full.yaml, which TestRoundTrip takes through a cluster, or to the section's omit list.
 func TestExampleHasEveryField(t *testing.T) {
-	f, err := Parse([]byte(example(t)))
+	// Secrets do not survive an export; the script node_settings of cmd/faxmesh applies this section.
+	const ofNodes = "node_settings: [{name: MAIL.USER, site: Berlin, value: ''}, {name: MAIL.PASSWORD, node: north, secret: stored}]\n"
+	f, err := Parse([]byte(example(t) + ofNodes))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -58,13 +58,13 @@ type SettingEdit struct {
 
 // StoredSetting is a value that the cluster holds for all nodes, a site or one node.
 type StoredSetting struct {
-	Name   string `msgpack:"n" json:"name"`
-	Site   string `msgpack:"s,omitempty" json:"site,omitempty"`
-	Node   string `msgpack:"d,omitempty" json:"node,omitempty"`
-	Value  string `msgpack:"v,omitempty" json:"value"`
+	Name   string `msgpack:"n" json:"name"`                       // such as MAIL.SERVER
+	Site   string `msgpack:"s,omitempty" json:"site,omitempty"`   // the site to which the value is limited
+	Node   string `msgpack:"d,omitempty" json:"node,omitempty"`   // the node to which the value is limited
+	Value  string `msgpack:"v,omitempty" json:"value"`            // empty for a secret
 	Secret bool   `msgpack:"x,omitempty" json:"secret,omitempty"` // the value is withheld
-	By     string `msgpack:"b,omitempty" json:"by,omitempty"`
-	At     Millis `msgpack:"t,omitempty" json:"at,omitempty"`
+	By     string `msgpack:"b,omitempty" json:"by,omitempty"`     // who stored the value
+	At     Millis `msgpack:"t,omitempty" json:"at,omitempty"`     // when the value was stored
 }
 
 // Scope returns the nodes to which the value applies.

@@ -18,6 +18,10 @@ var nodeSettingOperations = []operation{
 		Answer: Page[fax.NodeSetting]{}, handle: fullList(func(c *call) ([]fax.NodeSetting, error) {
 			return c.visit.NodeSettings(c.Context(), fax.SettingScope{Site: c.query("site"), Node: c.query("node")})
 		})},
+	{Method: http.MethodGet, Path: "/node-settings/stored", ID: "listStoredSettings", Says: "List the values that are stored for the cluster, each site and each node. Secrets are withheld.",
+		Answer: Page[fax.StoredSetting]{}, handle: fullList(func(c *call) ([]fax.StoredSetting, error) {
+			return c.visit.StoredSettings(c.Context())
+		})},
 	{Method: http.MethodPatch, Path: "/settings", ID: "changeSettings", Says: "Change settings for the cluster, sites or nodes: all of them or none.",
 		Body: SettingEdits{}, Answer: fax.SettingsChange{}, handle: jsonResult(func(c *call) (fax.SettingsChange, error) {
 			var q SettingEdits

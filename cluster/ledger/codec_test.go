@@ -19,7 +19,7 @@ var numbers = []Command{
 	TakeSeat{}, LeaveSeat{}, Visit{},
 	PutGroup{}, DropGroup{}, SetGroups{}, PutDepartment{}, DropDepartment{}, PutBook{}, DropBook{}, TurnTrust{}, EndTokens{},
 	SetPasswordRules{}, PutAPIToken{}, DropAPIToken{}, UseAPIToken{}, Answer{}, Message{}, MarkFax{}, WithdrawFax{}, CommentFax{},
-	GiveUp{}, RevokeToken{}, DeleteFax{}, Printed{}, PutComment{}, EraseFax{}, BlockNumber{}, UnblockNumber{}, Resend{}, ChangeJob{}, PutSetting{}, ChangeSettings{},
+	GiveUp{}, RevokeToken{}, DeleteFax{}, Printed{}, PutComment{}, EraseFax{}, BlockNumber{}, UnblockNumber{}, Resend{}, ChangeJob{}, PutSetting{},
 	PutPlanRule{}, DropPlanRule{}, MovePlanRule{}, Deliver{}, PutOffice{}, Expire{},
 	SubmitOrder{}, DirectOrder{}, TellSupervisors{},
 	Learn{}, PutProof{},
@@ -39,13 +39,15 @@ var numbers = []Command{
 	StageOrder{}, TitleFax{},
 	RecordReading{}, ClaimReading{}, OfferReading{}, LabelFax{}, SetSignature{},
 	RecoverWith{},
-	BlockAccount{}, Offboard{}, NoteSignOn{}, EndAccess{}, SetFullName{},
+	BlockAccount{}, Offboard{}, NoteSignOn{}, EndAccess{},
 	BounceMail{}, MergeMail{},
 	EraseTraces{},
 	LinkAnswer{}, PutCoverPage{}, DropCoverPage{}, ReadExisting{},
 	ArchiveActivity{}, ExpireActivity{}, ConfirmMerged{}, ExpireTombstones{},
 	HoldInDoubt{}, NoteRollback{},
 	RegainDocuments{},
+	ChangeSettings{},
+	SetFullName{},
 }
 
 func TestCommandNumbersAreStable(t *testing.T) {

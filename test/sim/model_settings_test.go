@@ -16,6 +16,14 @@ type settingsOracle struct {
 	safe     uint64                                 // a version that all nodes have had
 }
 
+// at returns the values of a version, which may be that of a change of another setting.
+func (o settingsOracle) at(version uint64) map[fax.SettingScope]string {
+	for version > 0 && o.versions[version] == nil {
+		version--
+	}
+	return o.versions[version]
+}
+
 // editSettings changes the secret for the cluster, a site or a node, and sometimes takes that back.
 func (w *world) editSettings(s step) {
 	w.checkSettings()
@@ -31,7 +39,8 @@ func (w *world) editSettings(s step) {
 	if w.settings.versions == nil {
 		w.settings.versions = map[uint64]map[fax.SettingScope]string{0: {}}
 	}
-	before := w.settings.versions[change.ID-1]
+	maps.DeleteFunc(w.settings.versions, func(v uint64, _ map[fax.SettingScope]string) bool { return v > change.ID }) // lost with a site
+	before := w.settings.at(change.ID - 1)
 	after := maps.Clone(before)
 	after[scope], w.settings.versions[change.ID] = value, after
 	if s.which%3 == 0 {
@@ -52,7 +61,7 @@ func (w *world) checkSettings() {
 		w.must("resolve the settings of "+h.name, err)
 		var want string
 		for _, scope := range []fax.SettingScope{{}, {Site: h.site}, {Node: h.name}} {
-			if value, set := w.settings.versions[stored.Version][scope]; set {
+			if value, set := w.settings.at(stored.Version)[scope]; set {
 				want = value
 			}
 		}

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"maps"
-	"net/netip"
 	"slices"
 	"strings"
 	"sync"
@@ -93,7 +92,7 @@ func TestStoredSettingsSurviveTheFirstNodeAndTheQuorum(t *testing.T) {
 		}
 
 		t.Log("west starts again without a quorum")
-		w.net.Cut([]netip.Addr{netip.MustParseAddr("127.0.1.3")}, []netip.Addr{netip.MustParseAddr("127.0.1.4")})
+		w.nodes["south"].Close()
 		w.nodes["west"].Close()
 		w.open("west")
 		if got := w.nodes["west"].config().Place; got.Area != "30" {

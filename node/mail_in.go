@@ -78,7 +78,7 @@ func (n *Node) startMailListener(ctx context.Context, cfg *Config, g *mailin.Gat
 	ln, err := listen()
 	tasks.Go(func() {
 		for err != nil && ctx.Err() == nil {
-			n.conditions.Raise(fax.AlarmMail, "port", fmt.Sprintf("mail to fax is off: %v; the node keeps trying", err))
+			n.conditions.Raise(fax.AlarmMail, "port", fmt.Sprintf("mail to fax is off: %v; the node keeps retrying", err))
 			if pause.For(ctx, settingsRetry) == nil {
 				ln, err = listen()
 			}

@@ -112,7 +112,7 @@ func (n *Node) watchOff() {
 			if raised[section] == nil {
 				n.log.Error("a part of the node "+state, "section", section, "err", why)
 			}
-			n.conditions.Raise(fax.AlarmGateway, section, fmt.Sprintf("[%s] %s: %v; the node keeps trying", section, state, why))
+			n.conditions.Raise(fax.AlarmGateway, section, fmt.Sprintf("[%s] %s: %v; the node keeps retrying", section, state, why))
 		}
 		raised = cfg.Off
 	})

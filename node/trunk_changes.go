@@ -83,7 +83,7 @@ func (s *trunkSet) setState(line string, state trunkState) {
 	if state.err == nil {
 		s.node.conditions.Clear(fax.AlarmGateway, line)
 	} else {
-		s.node.conditions.Raise(fax.AlarmGateway, line, fmt.Sprintf("cannot open the SIP trunk: %v; the node keeps trying", state.err))
+		s.node.conditions.Raise(fax.AlarmGateway, line, fmt.Sprintf("cannot open the SIP trunk: %v; the node keeps retrying", state.err))
 		if s.states[line].err == nil {
 			s.node.log.Error("cannot open a SIP trunk; will retry", "line", line, "err", state.err)
 		}

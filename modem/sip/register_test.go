@@ -97,6 +97,39 @@ func TestRegister(t *testing.T) {
 	})
 }
 
+func TestDiagnoseInUse(t *testing.T) {
+	diagnose := func(t *testing.T, trunk *Trunk) <-chan string {
+		done := make(chan string, 1)
+		go func() { done <- fmt.Sprint(trunk.Diagnose(t.Context())) }()
+		return done
+	}
+	simulate(t, "the registration stays", func(t *testing.T, n *network) {
+		c, trunk := n.carrier(t, carrierAddr), n.open(t, account)
+		c.reply(c.expect("REGISTER"), "200 OK")
+		done := diagnose(t, trunk)
+		c.reply(c.expect("REGISTER", "Expires: 300", "Contact: <sip:acct@192.0.2.1:5060>"), "200 OK")
+		if got := <-done; !strings.Contains(got, "registration true") {
+			t.Error(got)
+		}
+		c.reply(c.after(2*time.Minute, 3*time.Minute, "REGISTER", "Expires: 300"), "200 OK")
+	})
+	simulate(t, "success ends the backoff", func(t *testing.T, n *network) {
+		c, trunk := n.carrier(t, carrierAddr), n.open(t, account)
+		c.reply(c.expect("REGISTER"), "403 Forbidden")
+		diagnose(t, trunk)
+		for _, expires := range []string{"300", "0", "300"} {
+			c.reply(c.after(0, time.Second, "REGISTER", "Expires: "+expires), "200 OK")
+		}
+		wantState(t, trunk, true, true, "")
+	})
+	simulate(t, "silence", func(t *testing.T, n *network) {
+		n.carrier(t, carrierAddr)
+		if got := <-diagnose(t, n.open(t, account)); !strings.Contains(got, "server false the SIP server 192.0.2.2 does not respond") {
+			t.Error(got)
+		}
+	})
+}
+
 func TestDiagnose(t *testing.T) {
 	behindNAT := func(m text) text {
 		return text(strings.Replace(string(m), ";rport", ";rport=1;received=198.51.100.7", 1))

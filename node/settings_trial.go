@@ -169,12 +169,12 @@ func (t *trial) location(ctx context.Context) {
 	if err == nil && n.Refused+n.Now.Refused != "" {
 		err = errors.New(n.Refused + n.Now.Refused)
 	}
-	switch t.check(err, fmt.Sprintf("%s means %s", n.Typed, n.Number)); {
+	switch t.check(err, fmt.Sprintf("the number %s means %s", n.Typed, n.Number)); {
 	case err != nil:
 	case n.Inside != "":
 		t.add(fax.StepOK, "a fax to it is delivered without a call, to "+n.Inside)
 	case n.Now.Dials != "":
-		t.add(fax.StepOK, fmt.Sprintf("%s/%s would dial %s", n.Now.Node, n.Now.Line, n.Now.Dials))
+		t.add(fax.StepOK, fmt.Sprintf("line %s/%s would dial %s", n.Now.Node, n.Now.Line, n.Now.Dials))
 	}
 }
 

@@ -42,7 +42,7 @@ func (t *trial) trunks(ctx context.Context) {
 			if c.OK {
 				result = fax.StepOK
 			}
-			t.add(result, fmt.Sprintf("%s, %s: %s", chosen[i].Name, c.Topic, c.Text), c.Settings...)
+			t.add(result, fmt.Sprintf("%s: %s: %s", chosen[i].Name, c.Topic, c.Text), c.Settings...)
 		}
 	}
 }

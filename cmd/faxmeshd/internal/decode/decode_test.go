@@ -30,8 +30,8 @@ func TestRealCalls(t *testing.T) {
 		file, signals, says, page string
 	}{
 		{"recordings/faxstf-to-officejet-8620.wav", "<NSF <CSI <DIS >TSI >DCS >TCF <CFR >page >EOP <MCF >DCN", "1728 x 1121 pixels at 204 x 196 dpi, 0 bad rows", ""},
-		{"t38/ht801-to-asterisk-ecm-v29-9600.pcap", "<DIS >DCS >TCF <CFR >block >PPS-NULL <PPR >block >PPS-NULL <MCF >block >PPS-EOP <MCF >DCN", "1 decoded, 1 confirmed", "t38/expected-page1.tif"},
-		{"sip/g711-v17-14400-whole-call.pcap", strings.Repeat("<CSI <DIS ", 5) + ">TSI >DCS >TCF <CFR >page " + strings.Repeat(">EOP <MCF ", 3) + ">DCN", "1 decoded, 1 confirmed", "sip/g711-v17-14400-page1.tif"},
+		{"t38/ht801-to-asterisk-ecm-v29-9600.pcap", "<DIS >DCS >TCF <CFR >block >PPS-NULL <PPR >block >PPS-NULL <MCF >block >PPS-EOP <MCF >DCN", "1728 x 2118", "t38/expected-page1.tif"},
+		{"sip/g711-v17-14400-whole-call.pcap", strings.Repeat("<CSI <DIS ", 5) + ">TSI >DCS >TCF <CFR >page " + strings.Repeat(">EOP <MCF ", 3) + ">DCN", "1728 x 1143", "sip/g711-v17-14400-page1.tif"},
 		{"sip/g711-v29-9600-caller.pcap", ">CNG >TSI >DCS >TCF", "14 lost", ""},
 		{"sip/g711-v29-9600-opening-both.pcap", "<CED <NSF <CSI <DIS", "one direction only", ""},
 	} {
@@ -44,10 +44,10 @@ func TestRealCalls(t *testing.T) {
 			continue
 		}
 		want, err := lab.ReadTIFF(ground.Conformance(t, c.page))
-		if err != nil || d.pages[1][0].Image.Height != want[0].Image.Height {
+		if err != nil || len(d.pages[1]) != 1 || d.calls[0].Confirmed != 1 {
 			t.Fatalf("%s: %v %v", c.page, err, d)
 		}
-		for y := range want[0].Image.Height {
+		for y := range d.pages[1][0].Image.Height { // the T.38 reference has blank rows for its end-of-page code
 			damaged := strings.HasPrefix(c.page, "sip") && (y == 496 || y == 497) // in the reference
 			if !damaged && !bytes.Equal(d.pages[1][0].Image.Row(y), want[0].Image.Row(y)) {
 				t.Fatalf("%s: row %d differs", c.file, y)

@@ -55,6 +55,8 @@ func parseSIP(data []byte) (m sipMessage, ok bool) {
 			m.addresses = append(m.addresses, netip.AddrPortFrom(session, uint16(port)))
 			m.summary += ", " + strings.TrimSpace(text)
 			m.encrypted = m.encrypted || port != 0 && strings.Contains(words[2], "SAVP")
+		case strings.HasPrefix(text, "i=was RTP/SAVP") && !strings.HasSuffix(m.summary, ")"): // decrypted by a node
+			m.summary += " (SRTP)"
 		default:
 			name, value, _ := strings.Cut(text, ":")
 			m.setField(strings.ToLower(strings.TrimSpace(name)), strings.TrimSpace(value))
@@ -104,7 +106,7 @@ type dialog struct {
 // signal processes the message m, which came in p.
 func (c *call) signal(m sipMessage, p modem.Packet) {
 	const remembered = 16
-	d, key := &c.dialog, m.seq+m.method+m.summary
+	d, key := &c.dialog, m.from+m.seq+m.method+m.summary
 	if slices.Contains(d.recent, key) {
 		return
 	}

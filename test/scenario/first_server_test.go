@@ -53,7 +53,7 @@ func TestThreeHosts(t *testing.T) {
 		b.submit("Create join command", "Run this command")
 		h := bootHost(t, name, ip, deb)
 		command := b.script(`document.getElementById("join-command").innerText`)
-		return h, h.follow(t, "start/add-a-site.md", "sudo faxmeshd join --token TOKEN HOST:7487", command, "south", name, "Munich", site)
+		return h, h.follow(t, "start/add-a-site.md", "sudo faxmeshd join --token TOKEN HOST:7487 && sudo systemctl enable --now faxmeshd", command, "south", name, "Munich", site)
 	}
 	south, southURL := addSite("south", "Munich", "10.9.0.12")
 	west, _ := addSite("west", "Cologne", "10.9.0.13")
@@ -62,7 +62,7 @@ func TestThreeHosts(t *testing.T) {
 	b.awaitText("7 of 7 steps done")
 
 	north.powerOff(t)
-	south.awaitStatus(t, "another node has the trunk", regexp.MustCompile(`(?m)^(south|west) +line1 .* idle`).MatchString)
+	south.awaitStatus(t, "another node has the trunk", regexp.MustCompile(`(?m)^(south|west) +line1 .* 2 free`).MatchString)
 	b = tab(southURL, 1280, 900)
 	b.signIn("admin", adminPassword)
 	b.open("/admin/setup/fax")
@@ -75,7 +75,7 @@ func TestThreeHosts(t *testing.T) {
 	south.powerOff(t)
 	west.powerOff(t)
 	east := bootHost(t, "east", "10.9.0.14", deb)
-	file := regexp.MustCompile(`name: (\S+)\n +secret: stored`).ReplaceAllString(exported, "name: $1\n    secret: file:$1")
+	file := regexp.MustCompile(`name: "(\S+)"\n +secret: "stored"`).ReplaceAllString(exported, "name: $1\n    secret: file:$1")
 	east.run(t, fmt.Sprintf("%scat >faxmesh.yaml <<'END'\n%sEND\necho %q >LINE1.PASSWORD; echo %q >BACKUP.PASSPHRASE\n", password, file, trunkSecret, backupSecret)+
 		"printf 'Account,Mail\\ndesk,desk@example.com\\n' >people.csv; apt install ./faxmesh_*.deb")
 	east.run(t, codeBlocks(t, "start/install.md", "sh")[1])
@@ -95,14 +95,13 @@ func (h *debianHost) follow(t *testing.T, page string, oldNew ...string) string 
 	t.Helper()
 	fill := strings.NewReplacer(oldNew...).Replace
 	commands := strings.Join(codeBlocks(t, page, "sh"), "")
-	if strings.Count(commands, "\n") > 3 {
+	if strings.Count(commands, "\n")+strings.Count(commands, "&&") > 3 {
 		t.Fatalf("%s needs more than three commands:\n%s", page, commands)
 	}
 	screen := h.typeAtTerminal(t, fill(commands), fill(codeBlocks(t, page, "text")[0]))
-	t.Logf("%s:\n%s", h.name, screen)
 	next := regexp.MustCompile(`(?s)start the node:\s+sudo systemctl enable --now faxmeshd.*\n +(https://\S+)`).FindStringSubmatch(screen)
 	if next == nil {
-		t.Fatal("the next command or the web address was not printed")
+		t.Fatalf("the next command or the web address is missing:\n%s", screen)
 	}
 	if file := h.run(t, "cat /var/lib/faxmesh/DATA/NCFXSERVER.DAT"); strings.Count(file, "\n") >= 30 {
 		t.Errorf("the settings file is long:\n%s", file)

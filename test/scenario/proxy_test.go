@@ -61,7 +61,7 @@ func TestReverseProxies(t *testing.T) {
 			b.awaitText(lanIP) // the browser's address, not the proxy's
 			b.open("/new")
 			b.do("upload a scan", chromedp.SetUploadFiles(chromedp.ID("file"), []string{l.file(t, "scan.png", scan.Bytes())}), chromedp.WaitVisible(chromedp.CSS("#preview img")))
-			b.open("/outbox")
+			b.open("/pending")
 			l.mustRun(t, "faxmesh", "send", number, "letter.txt")
 			b.awaitText(number) // by an event, which a buffering proxy would hold back
 		})

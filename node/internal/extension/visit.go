@@ -12,8 +12,8 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 )
 
-// Visit lists further methods of desk.Visit, which documents them. A new method also needs a line
-// in Unsupported.
+// Visit lists further methods of desk.Visit, which documents them. After a change, run
+// go generate.
 type Visit interface {
 	accountLinks
 	alarms

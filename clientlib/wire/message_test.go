@@ -212,7 +212,7 @@ func explicitExamples() []Message {
 			Joins: []fax.Join{{Node: "south", From: "192.0.2.1:4000", At: 1700000000500}}, Revoked: 1700000000700, RevokedBy: "admin/script"}}},
 		&RevokeToken{ID: "0a1b2c3d"},
 		&ActivityQuery{fax.ActivityFilter{After: 5, Before: 500, Newest: true, Account: "reception", What: "submit", Object: "00abc", From: 1700000000000, Until: 1700000001000, Limit: 100}},
-		&ActivityAfter{After: 5},
+		&ActivityAfter{After: 5, Before: 9},
 		&ActivityHead{fax.ActivityHead{Format: 1, Cluster: "cluster1", Node: "north", Made: 1700000000000, First: 6, Last: 7, Before: sum, End: sum,
 			Certificate: []byte("leaf"), Authority: []byte("root"), Signature: []byte("signature")}},
 		&ActivityList{Entries: []fax.Activity{{Seq: 6, At: 1700000000000, Who: "reception", Node: "north", What: "submit", Object: "00abc", Detail: "to 300", Chain: sum}}, More: 6},

@@ -19,11 +19,14 @@ import (
 )
 
 // checkMachine compares the settings of the node in dir with this machine. unusable lists the
-// folders and programs that the node cannot use, and idle the settings without effect.
+// files, folders and programs that the node cannot use, and idle the settings without effect.
 func checkMachine(ctx context.Context, dir string, values *settings.Values) (unusable, idle []hostcheck.Finding) {
 	server := values.Server()
 	if b := backupConfig(dir, values); b != nil && server.Backup.Folder != "" {
 		unusable = hostcheck.Folder("[BACKUP] FOLDER", b.Folder)
+		if name := server.Backup.Passphrase; name != "" {
+			unusable = append(unusable, hostcheck.File("[BACKUP] PASSPHRASEFILE", settingsRelative(dir, name))...)
+		}
 	}
 	for _, section := range values.Numbered("FOLDER") {
 		for _, key := range []string{"IN", "OUT"} {

@@ -72,3 +72,24 @@ func TestFilesOfRootAreNamed(t *testing.T) {
 		t.Errorf("%v: %s", err, out)
 	}
 }
+
+func TestCheckRunsAsTheOwner(t *testing.T) {
+	dir := serviceDirectory(t)
+	folder := filepath.Dir(serverPath(dir))
+	for _, err := range []error{
+		os.Mkdir(folder, 0o755), os.Mkdir(filepath.Join(dir, "safe"), 0o755), os.WriteFile(filepath.Join(folder, "web.pem"), nil, 0o600),
+		os.WriteFile(serverPath(dir), []byte("[WEB]\nCERTIFICATE=web.pem\nKEY=web.pem\n[BACKUP]\nFOLDER=safe\nPASSPHRASEFILE=phrase\n[READING]\nON=0\n"), 0o644),
+	} {
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	check := exec.Command(program, "config", "check", "--data", ".")
+	check.Dir = dir
+	out, err := check.CombinedOutput()
+	for _, want := range []string{"web.pem: permission denied", "FOLDER safe is not writable", "PASSPHRASEFILE"} {
+		if err == nil || !strings.Contains(string(out), want) {
+			t.Errorf("want %q, got %v: %s", want, err, out)
+		}
+	}
+}

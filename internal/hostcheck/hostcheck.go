@@ -95,6 +95,16 @@ func Folder(setting, path string) []Finding {
 	return nil
 }
 
+// File checks that a setting names a readable file.
+func File(setting, path string) []Finding {
+	f, err := os.Open(path)
+	if err != nil {
+		return finding(setting, "cannot be read: %v", err)
+	}
+	f.Close() // read-only
+	return nil
+}
+
 // Program checks that a program that a setting names can be run.
 func Program(setting, name string) []Finding {
 	if _, err := exec.LookPath(name); err != nil && name != "" && name != "off" {

@@ -63,7 +63,7 @@ func (w *world) editWebhook(s step) {
 func (a audit) checkWebhook() {
 	for _, j := range a.shown[admin].Jobs {
 		r := a.requestTo(j.Number)
-		if told := a.webhook.has(j.Number); j.Tally == nil && r != nil && (j.State == fax.Done && !told || told && len(r.arrived) == 0) {
+		if told := a.webhook.has(`"` + j.Number + `"`); j.Tally == nil && r != nil && (j.State == fax.Done && !told || told && len(r.arrived) == 0) {
 			a.fault(takesEffect, "the fax to %s is %v; reported to the webhook as sent: %v", j.Number, j.State, told)
 		}
 	}

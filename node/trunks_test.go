@@ -281,7 +281,7 @@ func TestTrunkDialFormat(t *testing.T) {
 		blocked: func() ([]string, error) { return []string{"+49900*"}, nil }}
 	for _, c := range []struct{ line, to, want string }{
 		{"local", "+49401234567", "0401234567"}, {"plus", "+49401234567", "+49401234567"}, {"zeros", "+49401234567", "0049401234567"},
-		{"plus", "+499001234567", ""}, {"plus", "+49401234567,12", ""},
+		{"plus", "+499001234567", ""}, {"plus", "+49401234567,12", "+49401234567,12"},
 	} {
 		if got, err := tel.dialString(c.line, &fax.Job{To: c.to}); (err != nil) != (c.want == "") || err == nil && got != c.want {
 			t.Errorf("%s dials %s as %q, %v; want %q", c.line, c.to, got, err, c.want)

@@ -4,6 +4,8 @@ import (
 	"context"
 	"math/rand/v2"
 	"net/netip"
+	"regexp"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -143,5 +145,25 @@ func TestLateT38IsRefused(t *testing.T) {
 		c.send("INVITE", 1, imageSDP)
 		c.expect("488")
 		wantCall(t, ch, false)
+	})
+}
+
+// Loss before DIS selects V.29, loss in the training check does not lower the rate further,
+// and a lost ECM frame is repeated twice.
+func TestLossyPath(t *testing.T) {
+	simulate(t, "", func(t *testing.T, n *network) {
+		lost := map[netip.Addr][]int{trunkAddr.Addr(): {50}, carrierAddr.Addr(): {355, 360, 365, 370, 375, 380, 385, 390, 395, 400, 405, 410, 415, 420, 790}}
+		packets := map[netip.AddrPort]int{}
+		n.drop = func(to netip.AddrPort, _ []byte) bool {
+			packets[to]++
+			return slices.Contains(lost[to.Addr()], packets[to])
+		}
+		a, b := n.pair(t, Config{Mode: G711}, Config{Mode: G711})
+		received := receive(t.Context(), b.Channel())
+		sent, got := send(t.Context(), a.Channel(), "1"), <-received
+		story := regexp.MustCompile(`(?s)start at V.29 9600.*< FTT.*< PPR.*block of 2 frames, V.29 9600.*frames 1\n`)
+		if !got.Received.Equal(page) || !story.MatchString(sent.Transcript) {
+			t.Errorf("%v\n%s", sent.Status, sent.Transcript)
+		}
 	})
 }

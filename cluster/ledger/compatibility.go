@@ -127,6 +127,8 @@ func neededFor(c Command) int {
 		need(revision3TOTP, c.Setting.Name == TOTPGroupsSetting) // an older node would accept a password alone
 	case PutNode:
 		need(Revision3, !c.Node.Location.IsZero())
+	case AddAccount:
+		need(Revision5, c.Account.FullName != "")
 	case DropAccount:
 		need(Revision4, c.Hold)
 	case DropNode:

@@ -138,6 +138,7 @@ func testBaresip(t *testing.T, trunk *Trunk, dir string) {
 		return err == nil
 	})
 	eventually(t, "DIS in SRTP and a refusal of T.38", func() bool {
+		ch.call.media.Hear(t.Context(), line.Listen{Timeout: time.Second}) // without CED, the offer follows DIS
 		log := fmt.Sprint(ch.Remarks())
 		return ch.call.media.Status().Fax && strings.Contains(log, "SRTP") && strings.Contains(log, "SIP < 488")
 	})

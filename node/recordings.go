@@ -7,6 +7,7 @@ import (
 
 	"github.com/faxmesh/faxmesh/clientlib/calls"
 	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/cluster/datadir"
 	"github.com/faxmesh/faxmesh/node/internal/match"
 	"github.com/faxmesh/faxmesh/node/internal/recording"
 	"github.com/faxmesh/faxmesh/node/numbering"
@@ -16,7 +17,7 @@ import (
 func (n *Node) openRecorder(cfg Config) *recording.Recorder {
 	r := recording.Open(recording.Config{
 		Node: n.Name(), Dir: filepath.Join(cfg.Cluster.Dir, "calls", "recordings"), Log: n.log,
-		Seal: n.cluster.Blobs().AtRest, Admit: n.cluster.Blobs().Admit,
+		KeyDir: filepath.Join(cfg.Cluster.Dir, datadir.Own, "recording-key"), Admit: n.cluster.Blobs().Admit,
 		Deleted: n.faxDeleted, HasTrunk: n.hasTrunk, Involves: n.callInvolves,
 	})
 	n.closers = append(n.closers, closeFunc(r.Wait))

@@ -40,7 +40,7 @@ func (m tappedModem) Receive(ctx context.Context, in modem.Incoming) modem.Repor
 func TestRecordings(t *testing.T) {
 	dirs := map[string]string{}
 	asTrunks := func(name string, c *Config) {
-		dirs[name] = c.Cluster.Dir
+		dirs[name], c.Cluster.Plain = c.Cluster.Dir, true // recordings are encrypted even so
 		for i, l := range c.Lines {
 			c.Lines[i] = Line{Name: l.Name, Number: l.Number, Kind: "sip", Trunk: &fakeTrunk{info: linekind.TrunkInfo{Name: l.Name, Channels: 1}, idle: []modem.Modem{tappedModem{l.Modem}}}}
 		}

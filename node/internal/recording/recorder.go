@@ -39,7 +39,7 @@ const (
 // Config configures a Recorder. All fields are required.
 type Config struct {
 	Node, Dir string
-	Seal      blob.AtRest
+	KeyDir    string                 // outside Dir
 	Admit     func(size int64) error // fails if the disk has no room
 	Deleted   func(faxID string) bool
 	HasTrunk  func(line string) bool                 // for Plan.Line
@@ -52,6 +52,9 @@ type Recorder struct {
 	cfg     Config
 	writing sync.WaitGroup
 	saving  sync.Mutex // orders the writes of planFile
+
+	keying sync.Mutex
+	key    *blob.Key // nil until first used
 
 	mu     sync.Mutex // never held during a write, since calls wait for it
 	plan   calls.ActivePlan
@@ -83,6 +86,9 @@ func Open(cfg Config) *Recorder {
 		} else {
 			r.remove(e.Name())
 		}
+	}
+	if r.key == nil { // damaged, or no longer needed
+		r.warn(disk.RemoveAll(cfg.KeyDir))
 	}
 	return r
 }
@@ -165,12 +171,29 @@ func Selects(pattern, node, line string) bool {
 
 func segmentFile(id string, n int) string { return filepath.Join(id, strconv.Itoa(n)) }
 
+// seal loads or creates the key. Recordings have their own, since a node that stores documents
+// unencrypted has no other.
+func (r *Recorder) seal() (_ blob.AtRest, err error) {
+	r.keying.Lock()
+	defer r.keying.Unlock()
+	if r.key == nil {
+		if err = durable.MkdirAll(r.cfg.KeyDir, 0o700); err == nil {
+			r.key, err = blob.LoadKey(filepath.Join(r.cfg.KeyDir, "key"), r.cfg.KeyDir, true)
+		}
+	}
+	return blob.AtRest{Key: r.key, Seal: true}, err
+}
+
 func (r *Recorder) read(name string) ([]byte, error) {
 	data, err := os.ReadFile(filepath.Join(r.cfg.Dir, name))
 	if err != nil {
 		return nil, fmt.Errorf("cannot read the recording: %w", err)
 	}
-	return r.cfg.Seal.Opened(data)
+	seal, err := r.seal()
+	if err != nil {
+		return nil, err
+	}
+	return seal.Opened(data)
 }
 
 func (r *Recorder) readJSON(name string, v any) error {
@@ -183,7 +206,11 @@ func (r *Recorder) readJSON(name string, v any) error {
 
 func (r *Recorder) write(name string, data []byte) error {
 	path := filepath.Join(r.cfg.Dir, name)
-	sealed, err := r.cfg.Seal.Sealed(data)
+	seal, err := r.seal()
+	if err != nil {
+		return err
+	}
+	sealed, err := seal.Sealed(data)
 	if err = errors.Join(err, durable.MkdirAll(filepath.Dir(path), 0o700)); err != nil {
 		return err
 	}

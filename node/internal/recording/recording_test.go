@@ -20,7 +20,7 @@ import (
 )
 
 func config(t *testing.T) Config {
-	return Config{Node: "north", Dir: t.TempDir(), Admit: func(int64) error { return nil }, Deleted: func(string) bool { return false }, Log: slog.New(slog.DiscardHandler)}
+	return Config{Node: "north", Dir: t.TempDir(), KeyDir: t.TempDir(), Admit: func(int64) error { return nil }, Deleted: func(string) bool { return false }, Log: slog.New(slog.DiscardHandler)}
 }
 
 // record makes a call with the given number of 60 kB packets, and reports whether it was recorded.
@@ -109,4 +109,21 @@ func TestWiresharkReadsIt(t *testing.T) {
 	if got, err := cmd.Output(); err != nil || string(got) != "1.500000000,192.0.2.1,,1,1,BYE\n1.500000000,,2001:db8::1,,1,BYE\n" {
 		t.Errorf("%q, %v", got, err)
 	}
+}
+
+func TestDamagedKeyIsReplaced(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		cfg := config(t)
+		for _, id := range []string{"a", "b"} {
+			r := Open(cfg)
+			r.setPlan(calls.Plan{Calls: 1, Hours: 1})
+			record(r, calls.Call{ID: id}, 1)
+			if got := Open(cfg).all(); len(got) != 1 || got[0].Call.ID != id {
+				t.Fatalf("after call %s: %+v", id, got)
+			}
+			if err := os.Truncate(filepath.Join(cfg.KeyDir, "key"), 5); err != nil {
+				t.Fatal(err)
+			}
+		}
+	})
 }

@@ -93,7 +93,8 @@ var redactions = []struct {
 	with    string
 }{
 	// A digest allows the password to be guessed offline. Some carriers add tokens of their own.
-	{regexp.MustCompile(`(?im)^([\w-]*(?:authorization|authentication-info|token|secret|password|api-?key)[\w-]*)[ \t]*:[^\r\n]*(?:\r?\n[ \t][^\r\n]*)*`), "$1: removed"},
+	// The header is renamed, since Wireshark stops reading at an Authorization that it cannot parse.
+	{regexp.MustCompile(`(?im)^([\w-]*(?:authorization|authentication-info|token|secret|password|api-?key)[\w-]*)[ \t]*:[^\r\n]*(?:\r?\n[ \t][^\r\n]*)*`), "Removed: $1"},
 	{regexp.MustCompile(`(?i)(sips?:[^\s:@<>;]+):[^\s@<>;]*@`), "$1@"},
 	{regexp.MustCompile(`(?i)inline:\S*`), "inline:removed"},
 	{regexp.MustCompile(`(?im)^(k=|a=key-mgmt:|a=ice-pwd:)[^\r\n]*`), "${1}removed"},

@@ -79,7 +79,7 @@ func TestTap(t *testing.T) {
 		c.expect("ACK")
 		wantStatus(t, result(), status.Busy)
 		time.Sleep(time.Second)
-		if got.count("INVITE sip") != 3 || got.count("ACK sip") != 2 || got.count("486 Busy") != 1 || got.count("Proxy-Authorization: removed") == 0 || got.count("response=") > 0 {
+		if got.count("INVITE sip") != 3 || got.count("ACK sip") != 2 || got.count("486 Busy") != 1 || got.count("Removed: Proxy-Authorization") == 0 || got.count("response=") > 0 {
 			t.Error(got.messages)
 		}
 	})

@@ -152,6 +152,7 @@ func TestFormats(t *testing.T) {
 	for _, c := range []struct{ file, want string }{
 		{"", "not a pcap"}, {"%PDF-1.7 and much more than a header", "not a pcap"}, {string(capture(nil, false)), "no fax call"},
 		{string(quiet), "no fax call"}, {string(quiet[:999]), "truncated"}, {string(quiet[:30]) + "\x31" + string(quiet[31:]), "encoding 0x31"},
+		{string(capture([]modem.Packet{message("SIP/2.0 486 Busy Here", "1 INVITE", ""), invite}, false)), "The number is busy"},
 		{string(busy), "0301 to 0302"}, {zipped.String(), "The number is busy"},
 		{string(capture([]modem.Packet{invite, message("SIP/2.0 200 OK", "1 INVITE", "m=audio 2 RTP/SAVP 8")}, false)), "encrypted"},
 	} {
@@ -160,6 +161,23 @@ func TestFormats(t *testing.T) {
 		}
 	}
 	wantFax(t, "with SIP", capture(append([]modem.Packet{invite}, t38Call(t, modem.Options{}, t38.Params{})...), false), 1)
+}
+
+func TestPartOfADialog(t *testing.T) {
+	change := invite
+	change.Data = bytes.Replace(invite.Data, []byte("0302>"), []byte("0302>;tag=b"), 1)
+	for name, packets := range map[string][]modem.Packet{
+		"a refused change":      {change, message("SIP/2.0 488 No", "1 INVITE", "")},
+		"an answered challenge": {invite, message("SIP/2.0 407 Who", "1 INVITE", ""), message("INVITE sip:0302@b SIP/2.0", "2 INVITE", "")},
+	} {
+		if d := run(capture(packets, false)); len(d.calls) != 1 || d.calls[0].Outcome != "unseen" {
+			t.Errorf("%s: %v", name, d)
+		}
+	}
+	media := t38Call(t, modem.Options{}, t38.Params{})
+	middle := len(media) / 2
+	change.At = media[middle].At
+	wantFax(t, "begun after the answer", capture(slices.Insert(media, middle, change), false), 1)
 }
 
 func TestOutcomes(t *testing.T) {

@@ -71,7 +71,9 @@ func (n *network) addSIP(p modem.Packet, m sipMessage) {
 		if m.method != "INVITE" {
 			return
 		}
-		c = n.begin(p.At, fmt.Sprintf("%s to %s", m.from, m.to))
+		if c = n.inProgress(m); c == nil {
+			c = n.begin(p.At, fmt.Sprintf("%s to %s", m.from, m.to))
+		}
 		n.dialogs[m.callID] = c
 	}
 	for _, addr := range m.addresses {
@@ -81,6 +83,19 @@ func (n *network) addSIP(p modem.Packet, m sipMessage) {
 		}
 	}
 	n.delay(p, c, func() { c.signal(m, p) })
+}
+
+// inProgress returns the call whose media m changes, if the capture began after its setup.
+func (n *network) inProgress(m sipMessage) (latest *call) {
+	if !m.inDialog {
+		return nil
+	}
+	for r, s := range n.streams {
+		if c := s.call; c.addresses == 0 && slices.Contains(m.addresses, r.from) && (latest == nil || c.active.After(latest.active)) {
+			latest = c
+		}
+	}
+	return latest
 }
 
 func (n *network) addMedia(p modem.Packet) {

@@ -24,6 +24,7 @@ type sipMessage struct {
 	addresses        []netip.AddrPort
 	laws             map[uint8]g711.Law // by payload type
 	encrypted        bool
+	inDialog         bool // a request of a call that is already set up
 }
 
 var (
@@ -78,7 +79,7 @@ func (m *sipMessage) setField(name, value string) {
 	case "from", "f":
 		m.from = user()
 	case "to", "t":
-		m.to = user()
+		m.to, m.inDialog = user(), m.code == 0 && strings.Contains(value, ";tag=")
 	case "cseq":
 		if words := strings.Fields(value); len(words) == 2 {
 			m.seq, m.method = words[0], words[1]
@@ -100,6 +101,7 @@ type dialog struct {
 	hungUp         bool
 	t38, encrypted bool // as last agreed
 	refusal        status.Code
+	refusedSeq     string // a quick refusal can be recorded before its INVITE
 	laws           map[uint8]g711.Law
 }
 
@@ -118,6 +120,9 @@ func (c *call) signal(m sipMessage, p modem.Packet) {
 	switch {
 	case m.method == "BYE":
 		d.hungUp = true
+	case m.method == "INVITE" && m.code == 0 && m.seq != d.refusedSeq:
+		// A new attempt, or a change after an answer that the file may lack.
+		d.answered, d.refusal = d.answered || m.inDialog, status.OK
 	case m.method != "INVITE" || m.code <= 100:
 	case m.code < 200:
 		d.rang = true
@@ -125,6 +130,6 @@ func (c *call) signal(m sipMessage, p modem.Packet) {
 		d.answered, d.refusal, d.encrypted = true, status.OK, m.encrypted
 		d.t38 = d.t38 || strings.Contains(m.summary, "m=image") && !strings.Contains(m.summary, "m=image 0")
 	case !d.answered:
-		d.refusal = sip.RefusalOutcome(p.Data, d.rang)
+		d.refusal, d.refusedSeq = sip.RefusalOutcome(p.Data, d.rang), m.seq
 	}
 }

@@ -3,6 +3,7 @@ package web
 import (
 	"context"
 	"io"
+	"net/http"
 	"strings"
 	"testing"
 
@@ -31,5 +32,41 @@ func TestRecordingsPage(t *testing.T) {
 	}
 	if r := b.get("/admin/recording/c1"); r.Body.String() != "c1" || r.Header().Get("Content-Disposition") != "attachment; filename=c1.pcap" || !strings.Contains(r.Header().Get("Cache-Control"), "no-store") {
 		t.Errorf("download: %v %q", r.Header(), r.Body)
+	}
+}
+
+// recordingDesk remembers the plan.
+type recordingDesk struct {
+	*fakeDesk
+	state calls.Recordings
+}
+
+func (d *recordingDesk) Recordings(context.Context) (calls.Recordings, error) { return d.state, nil }
+
+func (d *recordingDesk) RecordCalls(_ context.Context, p *calls.Plan) (calls.Recordings, error) {
+	if d.state.Active = nil; p != nil {
+		d.state.Active = []calls.ActivePlan{{Plan: *p}}
+	}
+	return d.state, nil
+}
+
+func TestRecordingForms(t *testing.T) {
+	d := &recordingDesk{fakeDesk: &fakeDesk{rights: fax.Administrator}}
+	s := New(Config{Desk: fakeLogin{d}, Node: "north", Scratch: t.TempDir(), NewID: func() string { return "id1" }})
+	defer s.Close()
+	b := &browser{t: t, handler: s.Handler()}
+	b.signIn()
+	if w := b.post("/admin/recordings/start", fields("number=0301&calls=many")); d.state.Active != nil || !strings.Contains(w.Body.String(), `value="0301"`) {
+		t.Errorf("a bad count: %+v\n%s", d.state, w.Body)
+	}
+	b.post("/admin/recordings/start", fields("number=0301&line=line1&calls=2"))
+	if got := d.state.Active; len(got) != 1 || got[0].Plan != (calls.Plan{Line: "line1", Number: "0301", Calls: 2}) {
+		t.Errorf("start: %+v", got)
+	}
+	if page := b.get("/admin/recordings").Body.String(); !strings.Contains(page, "/admin/recordings/stop") {
+		t.Errorf("no way to stop:\n%s", page)
+	}
+	if w := b.post("/admin/recordings/stop", nil); w.Code != http.StatusSeeOther || d.state.Active != nil {
+		t.Errorf("stop: %d, %+v", w.Code, d.state)
 	}
 }

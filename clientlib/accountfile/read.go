@@ -222,7 +222,7 @@ func (f *File) addSheet(rows []table.Row) bool {
 		cells := map[field]string{}
 		for i, text := range r.Cells {
 			if fields[i] != password {
-				text = norm.NFC.String(text)
+				text = norm.NFC.String(table.Unescape(text))
 			}
 			cells[fields[i]] = text
 		}

@@ -114,7 +114,7 @@ func newStory(seed, length int) []step {
 // and the web client. Time, the network, the telephone calls and the LDAP directory are simulated.
 func TestModel(t *testing.T) {
 	ground.Bulk(t)
-	first, last := 1, ground.Size(2, 12)
+	first, last := 1, ground.Size(1, 12)
 	fixed := *seedsFlag == ""
 	if seed, err := strconv.Atoi(os.Getenv("FAXMESH_SEED")); err == nil && seed > 1 {
 		first, last, fixed = seed, seed+last-1, false

@@ -28,6 +28,7 @@ func (w *world) drain() {
 			return fmt.Errorf("the fax to %s is still %v: %s %s", jobs[i].Number, jobs[i].State, jobs[i].Reason, jobs[i].Waits)
 		}
 		pending, errPending := u.FindDeliveries(w.within(), fax.DeliveryFilter{State: fax.DeliveryPending})
+		pending = slices.DeleteFunc(pending, func(d fax.Delivery) bool { return w.pageless[d.Event.Fax] }) // they wait for a backup
 		if len(pending) > 0 {
 			return fmt.Errorf("a delivery is still pending: %v", pending[0].Target)
 		}

@@ -200,6 +200,10 @@ func (w *world) loseDocument(s step) {
 		}))
 	}
 	w.tell("the pages of %s are deleted from every disk", f.name)
+	w.pageless = map[string]bool{}
+	for _, other := range f.view.received {
+		w.pageless[other.ID] = other.Fax.Hash == f.fax.Fax.Hash
+	}
 	for _, d := range w.documents {
 		d.lost = d.lost || slices.Equal(d.pages, f.arrival.pages)
 	}

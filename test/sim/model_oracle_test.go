@@ -248,6 +248,8 @@ type oracle struct {
 	urgent map[*person]*grant
 	tokens []*grant
 
+	pageless map[string]bool // the IDs of the faxes whose document loseDocument has deleted
+
 	lastReceiver *person // of a fax from a colleague
 }
 

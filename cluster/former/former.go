@@ -44,6 +44,8 @@ type Job struct {
 	Diverged bool
 	// Review is set if the cluster supports ledger.HoldInDoubt.
 	Review bool
+	// InDoubtThere and InDoubtHere are the results of ledger.InDoubt at the former node and in the cluster.
+	InDoubtThere, InDoubtHere bool
 
 	formerID string // the job's ID at the former node, if Beside has changed it
 }
@@ -64,6 +66,12 @@ func (f Job) Next(clusterJob *fax.Job, importStarted bool) Step {
 	if clusterJob.State == fax.Done {
 		return Step{}
 	}
+	if text := f.dispute(clusterJob); text != "" {
+		if importStarted {
+			return Step{}
+		}
+		return Step{Commands: f.leaveToSender(clusterJob, text)}
+	}
 	last := f.Job.Last
 	ended := last != nil && !f.Job.State.Running()
 	switch {
@@ -80,6 +88,8 @@ func (f Job) Next(clusterJob *fax.Job, importStarted bool) Step {
 		return Step{Commands: []ledger.Command{f.cancel()}}
 	case ended && f.Job.State == fax.Undone && clusterJob.State == fax.Held, ended && f.Job.Confirmed > clusterJob.Confirmed && clusterJob.State == fax.Queued:
 		return Step{Commands: f.attempt(clusterJob)}
+	case ended && f.Job.Confirmed > clusterJob.Confirmed && f.InDoubtHere:
+		return Step{Commands: f.inDoubt(f.attempt(clusterJob))}
 	}
 	return Step{}
 }

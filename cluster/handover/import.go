@@ -145,6 +145,12 @@ func (h *handover) reconcile(ctx context.Context, jobs []pendingJob) (recheck, c
 				continue
 			}
 		}
+		if have != nil && !have.State.Ended() {
+			j.InDoubtThere, _ = h.f.ledger.InDoubt(have.ID) // it lacks a renamed job
+			if j.InDoubtHere, err = h.cfg.Ledger.InDoubt(have.ID); err != nil {
+				return nil, nil, err
+			}
+		}
 		step := j.Next(have, j.imports > 0)
 		switch {
 		case step.Wait:

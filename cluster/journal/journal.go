@@ -105,9 +105,13 @@ func (j *Journal) recover(logger *slog.Logger) error {
 	if _, err := io.ReadFull(j.file, data); err != nil {
 		return err
 	}
+	if len(data) < len(header) || bytes.HasPrefix(data, make([]byte, len(header))) { // no release writes that
+		logger.Error("the journal has lost its header; its records are lost", "journal", j.path)
+		return j.startAnew(data)
+	}
 	records, good, err := parse(data)
 	if err != nil {
-		return err
+		return fmt.Errorf("%w; unless a newer release has run here, move the file away and start the node again", err)
 	}
 	j.size, j.allocated = int64(good), info.Size()
 	torn := bytes.TrimRight(data[good:], "\x00")
@@ -138,6 +142,19 @@ func (j *Journal) recover(logger *slog.Logger) error {
 	logger.Warn("removed a partly written record (torn write) from the end of the journal; this is normal after a power failure",
 		"journal", j.path, "kept", filepath.Base(j.path)+".torn", "octets", len(torn), "records", len(records))
 	return nil
+}
+
+// startAnew keeps a copy of the damaged content, and empties the journal.
+func (j *Journal) startAnew(content []byte) error {
+	if err := durable.KeepDamaged(j.path, content); err != nil {
+		return err
+	}
+	if err := j.file.Truncate(0); err != nil {
+		return err
+	}
+	n, err := j.file.WriteAt([]byte(header), 0)
+	j.size, j.allocated = int64(n), int64(n)
+	return errors.Join(err, j.file.Sync())
 }
 
 // parse splits a journal file's content into records, or fails if it is not a journal. Bytes

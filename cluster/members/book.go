@@ -53,7 +53,7 @@ func Open(path, self string, l *ledger.Ledger, log *slog.Logger) (*Book, error) 
 		return nil, fmt.Errorf("cannot read the list of cluster members: %w", err)
 	}
 	if err := json.Unmarshal(data, &b.received); err != nil {
-		return nil, fmt.Errorf("cannot read the list of cluster members in %s: %w", path, err)
+		return nil, fmt.Errorf("cannot read the list of cluster members in %s: %w; delete the file, and the node uses the list in its ledger", path, err)
 	}
 	return b, nil
 }

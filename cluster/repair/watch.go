@@ -88,7 +88,7 @@ func (w *Watch) Regain(ctx context.Context) {
 func (w *Watch) Warnings() (warnings []string) {
 	if w.Raft.LostLog() {
 		warnings = append(warnings, fmt.Sprintf("the Raft log of node %s was damaged and moved aside: the node stays out of elections until a leader has readmitted it. "+
-			"If the quorum does not return, run recovery on the node with the most recent Raft log entry: faxmeshd recover --help", w.Node.Name))
+			"Start the other nodes, and upgrade those of an older release. If the quorum does not return, run recovery on the node with the most recent Raft log entry: faxmeshd recover --help", w.Node.Name))
 	}
 	d, err := readDamage(w.Node.Own())
 	if err != nil {

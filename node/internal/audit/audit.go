@@ -50,6 +50,7 @@ type Auditor struct {
 
 // Step checks the suspected and the known missing documents, and continues the current pass. A
 // change of the live peers starts the next pass early, since files may vanish while a node is down.
+// So does the first loss that a reader finds.
 // Step returns the given-up documents that it has found stored again.
 func (a *Auditor) Step(ctx context.Context, store Store, now time.Time, peers, suspects []string) (regained []string, err error) {
 	if a.cursor == "" && (!now.Before(a.due) || !slices.Equal(peers, a.peers) || !a.complete && len(a.missing) == 0) {
@@ -68,6 +69,9 @@ func (a *Auditor) Step(ctx context.Context, store Store, now time.Time, peers, s
 	found, err := store.Check(ctx, slices.Compact(suspects))
 	if err != nil {
 		return nil, err
+	}
+	if !passing && len(a.missing) == 0 && len(found.Missing) > 0 { // files rarely vanish alone
+		a.due, a.complete = now, false
 	}
 	a.track(found, now)
 	if a.cursor = batch.Next; passing && a.cursor == "" {

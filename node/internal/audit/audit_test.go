@@ -76,9 +76,10 @@ func TestPasses(t *testing.T) {
 	w.after(1, "(intact)")
 	w.lost["2998"], w.lost["2999"] = true, true
 	w.after(batches, "(intact)") // resting
-	w.after(1, "copy of 1 of", "2999", "0001")
-	w.online = []string{"south"}
+	w.after(1, "copy of 1 or more", "2999", "0001")
 	w.after(batches, "copy of 2 of")
+	w.lost["2997"], w.online = true, []string{"south"}
+	w.after(batches, "copy of 3 of")
 	clear(w.lost)
 	w.after(1, "(intact)")
 	w.lost["0000"] = true

@@ -173,6 +173,9 @@ func (a *app) retire(dir string) error {
 		a.printLine("the directory belonged to node %s of cluster %s", node, of)
 	}
 	a.printLine("moved the old data to %s", former)
+	if _, err := os.Stat(serverPath(former)); err == nil {
+		a.printLine("the old node's lines, site and backup folder are not taken over; copy what you need from %s", serverPath(former))
+	}
 	if known == nil {
 		a.printLine("if the old node was in this cluster, its unsynchronized faxes are imported when the new node starts")
 	}

@@ -57,3 +57,12 @@ func TestJobInDoubtGetsItsConfirmedPages(t *testing.T) {
 		t.Errorf("in doubt: %v, %+v; want it in doubt with 2 confirmed pages", inDoubt, cluster.job("j"))
 	}
 }
+
+func TestJobInDoubtIsDueOnceReleased(t *testing.T) {
+	west, cluster := newTestLedger(t, "west"), newTestLedger(t, "cluster")
+	west.apply(submit("j"), assign(1, "south"))
+	reconcile(t, cluster, Job{Node: "west", Job: ledger.OwnedJob{Job: *west.job("j")}, Now: now, Review: true, Diverged: true})
+	if j := cluster.job("j"); j.State != fax.Held || j.NotBefore > now {
+		t.Errorf("the fax is %s until %v, want it held and due", j.State, j.NotBefore.Time())
+	}
+}

@@ -224,7 +224,8 @@ func (f Job) outcome() []ledger.Command {
 		j.State = fax.Queued
 	}
 	was := f.Job
-	if was.State.Running() && was.Last.Node != f.Node { // the result of that call is unknown
+	// The result of a call at another node is unknown. A job in doubt waits for a person instead.
+	if was.State.Running() && was.Last.Node != f.Node && !f.Diverged && len(f.Lost) == 0 {
 		j.NotBefore = max(j.NotBefore, was.Last.Begun+fax.Millis(longestCall.Milliseconds()))
 	}
 	commands := []ledger.Command{ledger.Submit{Job: j, Again: true, Born: was.Born}}

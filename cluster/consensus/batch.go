@@ -16,6 +16,10 @@ const (
 	// busyDelay replaces batchDelay while Raft is working on batchFull or more commands. Such a
 	// batch is sent earlier if Raft becomes idle.
 	busyDelay = 40 * time.Millisecond
+	// slowDelay replaces both delays on a slow disk, and is counted in log writes. Raft's main loop
+	// writes the log, and between writes picks its next task at random. If commands are always
+	// waiting, each commit and read barrier falls behind several more writes.
+	slowDelay = 4
 	// batchWindow is how long batching stays on after two commands have overlapped.
 	batchWindow = 100 * time.Millisecond
 )
@@ -26,6 +30,8 @@ type batcher struct {
 	// send enqueues a command in Raft, with a timeout.
 	send    func(data []byte, most time.Duration) raft.ApplyFuture
 	timeout time.Duration // enqueue timeout for a command or batch
+	// slowWrite, if not nil, returns the duration of a log write while the disk is slow, or else 0.
+	slowWrite func() time.Duration
 
 	mu          sync.Mutex
 	inFlight    int       // commands without a response yet
@@ -69,6 +75,11 @@ func (g *batcher) join(command []byte, now time.Time) (mine *batch, at int) {
 		delay, enough := batchDelay, batchFull
 		if g.inFlight > batchFull {
 			delay, enough = busyDelay, 1
+		}
+		if g.slowWrite != nil && g.inFlight > 1 {
+			if write := g.slowWrite(); write > 0 {
+				delay, enough = slowDelay*write, 1
+			}
 		}
 		g.next = &batch{sent: make(chan struct{}), timer: time.AfterFunc(delay, g.flush), enough: enough}
 	}

@@ -202,7 +202,7 @@ func (n *Node) startLocked() error {
 	if err != nil {
 		return fmt.Errorf("start Raft: %w", err)
 	}
-	n.current.Store(&instance{Raft: r, batcher: batcher{send: r.Apply, timeout: n.cfg.Timeouts.Apply}, log: cache, stopped: make(chan struct{})})
+	n.current.Store(&instance{Raft: r, batcher: batcher{send: r.Apply, timeout: n.cfg.Timeouts.Apply, slowWrite: n.strain.slowWrite}, log: cache, stopped: make(chan struct{})})
 	err = n.fence.err() // a read failed while Raft was starting
 	if err == nil {
 		err = n.leadAloneLocked()

@@ -20,7 +20,7 @@ func TestSlowDisksUnderLoad(t *testing.T) {
 			for name, percent := range map[string]time.Duration{"north": 97, "south": 100, "west": 103} { // not in lockstep
 				disks[name].inject(func(d *faultyDisk) { d.slow = write * percent / 100 })
 			}
-			ctx, cancel := context.WithTimeout(t.Context(), 20*write)
+			ctx, cancel := context.WithTimeout(t.Context(), 30*write)
 			defer cancel()
 			var mu sync.Mutex
 			var gap time.Duration
@@ -37,8 +37,14 @@ func TestSlowDisksUnderLoad(t *testing.T) {
 				gap, last = max(gap, time.Since(last)), time.Now()
 			}
 			var clients sync.WaitGroup
+			leader := leaderOf(t, sites)
+			clients.Go(func() { // calls report their pages however long a commit takes
+				for ; ctx.Err() == nil; time.Sleep(write / 3) {
+					clients.Go(func() { _, _ = leader.Apply(ctx, note(t, "page")) })
+				}
+			})
 			for _, s := range sites {
-				for i := range uint64(12) {
+				for i := range uint64(3) {
 					clients.Go(func() {
 						for rng := rand.New(rand.NewPCG(i, 0)); ctx.Err() == nil; change(s) {
 							time.Sleep(time.Duration(rng.Int64N(int64(2 * write))))
@@ -50,7 +56,7 @@ func TestSlowDisksUnderLoad(t *testing.T) {
 			ended := time.Now()
 			clients.Wait()
 			gap = max(gap, ended.Sub(last))
-			if elections := leaderOf(t, sites).raft().CurrentTerm() - term; elections > 0 || gap > 10*write {
+			if elections := leaderOf(t, sites).raft().CurrentTerm() - term; elections > 0 || gap > 8*write {
 				t.Errorf("at %v a write: %d elections, and no commit for %v", write, elections, gap)
 			}
 		})

@@ -49,6 +49,8 @@ type strain struct {
 	latestWrite atomic.Int64 // time.Duration; 0 unless the latest log write was slow
 }
 
+func (s *strain) slowWrite() time.Duration { return time.Duration(s.latestWrite.Load()) }
+
 // delayFactor is the ratio of a timeout to the delay that it tolerates. An election waits
 // for two nodes in turn, and either may have to finish earlier work first.
 const delayFactor = 4
@@ -107,7 +109,7 @@ func (n *Node) adaptToStrain() {
 	// next write is as slow, and they respond to nothing meanwhile. The lease would expire, and
 	// elections on slow disks fail for many seconds.
 	if r.State() != raft.Follower {
-		worst = max(worst, time.Duration(n.strain.latestWrite.Load()))
+		worst = max(worst, n.strain.slowWrite())
 	}
 	n.strain.allowance.Store(int64(allowance(time.Duration(n.strain.allowance.Load()), worst)))
 	if n.life.mu.TryLock() { // a restart of Raft may be waiting for the disk

@@ -28,6 +28,7 @@ var ErrDrained = errors.New("the line is drained")
 
 const (
 	drainedFile = "drained" // in Config.Dir: the names of the drained lines, one per text line
+	allLines    = "*"       // in drainedFile: lines that are added later are drained too
 	// deliverGrace is how long Quiesce waits for the delivery of received faxes.
 	deliverGrace = 10 * time.Second
 	deliverPoll  = 20 * time.Millisecond
@@ -47,8 +48,8 @@ func (c *activeCall) cancelLimit() {
 }
 
 // Drain takes the named lines out of service until Resume is called, also across restarts.
-// A name selects a line with all its channels; no names select all lines. Calls in progress
-// continue, and are hung up after limit. Drain does not wait for them.
+// A name selects a line with all its channels; no names select all lines, and those added before the
+// next Resume. Calls in progress continue, and are hung up after limit. Drain does not wait for them.
 func (s *Lines) Drain(limit time.Duration, names ...string) error {
 	return s.setDrained(true, limit, names)
 }
@@ -64,6 +65,10 @@ func (s *Lines) setDrained(drained bool, limit time.Duration, names []string) er
 		return err
 	}
 	var stored []string
+	all := drained && (len(names) == 0 || s.allDrained)
+	if all {
+		stored = append(stored, allLines+"\n")
+	}
 	for name, l := range s.lines() {
 		l.mu.Lock()
 		if chosen[name] == nil && l.drained || chosen[name] != nil && drained {
@@ -75,6 +80,7 @@ func (s *Lines) setDrained(drained bool, limit time.Duration, names []string) er
 	if err := durable.WriteFile(filepath.Join(s.cfg.Dir, drainedFile), []byte(strings.Join(stored, "")), 0o600); err != nil {
 		return fmt.Errorf("cannot store the list of drained lines; no line was changed: %w", err)
 	}
+	s.allDrained = all
 	for _, l := range chosen {
 		l.mu.Lock()
 		l.drained = drained
@@ -107,14 +113,20 @@ func (s *Lines) choose(names []string) (map[string]*line, error) {
 	return chosen, nil
 }
 
-// restoreDrained marks those of the new lines that were drained when they last ran.
+// restoreDrained marks those of the new lines that were drained when they last ran, or all
+// of them if the whole node is drained.
 func (s *Lines) restoreDrained(fresh map[string]*line) error {
 	text, err := os.ReadFile(filepath.Join(s.cfg.Dir, drainedFile))
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return fmt.Errorf("cannot read the list of drained lines: %w", err)
 	}
+	stored := make(map[string]bool)
 	for name := range strings.Lines(string(text)) {
-		if l := fresh[strings.TrimSpace(name)]; l != nil {
+		stored[strings.TrimSpace(name)] = true
+	}
+	s.allDrained = stored[allLines]
+	for name, l := range fresh {
+		if s.allDrained || stored[name] {
 			l.drained = true
 			l.log.Warn("the line is " + fax.FaultDrained)
 		}

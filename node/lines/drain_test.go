@@ -154,3 +154,23 @@ func TestQuiesce(t *testing.T) {
 		}
 	})
 }
+
+func TestDrainCoversAddedLines(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		l, _ := openSlow(t, t.TempDir(), newDelivered())
+		add := func(name string, want bool) {
+			t.Helper()
+			if err := l.Add([]Line{{Name: name, Modem: newFake()}}); err != nil || l.Drained(name) != want {
+				t.Errorf("adding %s: %v; drained: %v, want %v", name, err, l.Drained(name), want)
+			}
+		}
+		if err := errors.Join(l.Drain(0), l.Drain(0, "w1")); err != nil {
+			t.Fatal(err)
+		}
+		add("w2", true)
+		if err := l.Resume("w1"); err != nil {
+			t.Fatal(err)
+		}
+		add("w3", false)
+	})
+}

@@ -118,8 +118,9 @@ type Lines struct {
 	wake        chan struct{} // signalled when the spool has a fax to deliver
 	alarms      chan Alarm
 
-	changing sync.Mutex // serializes changes to set and drainedFile
-	quiesced bool
+	changing   sync.Mutex // serializes changes to set and drainedFile
+	allDrained bool       // drainedFile lists allLines; guarded by changing
+	quiesced   bool
 }
 
 // Open takes ownership of the modems in cfg and starts answering calls. Faxes left by a

@@ -15,6 +15,32 @@ import (
 	"github.com/faxmesh/faxmesh/cluster/ledger"
 )
 
+func TestBackupLeavesSpaceForFaxes(t *testing.T) {
+	dir := t.TempDir()
+	opt := Options{Dir: dir, Name: "north", PeerListen: "127.0.0.1:0", ClientAddr: "127.0.0.1:1", Admin: create.Administrator{Name: "admin", Hash: "$argon2id$x"}}
+	if err := Init(dir, opt); err != nil {
+		t.Fatal(err)
+	}
+	c, err := Open(t.Context(), opt)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer c.Close()
+	doc, _, err := c.Blobs().Put(t.Context(), strings.NewReader("page"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	doc.Pages = 1
+	if _, err := c.Propose(t.Context(), ledger.Receive{Fax: fax.ReceivedFax{ID: "a", Node: "north", Fax: doc}}); err != nil {
+		t.Fatal(err)
+	}
+	source := c.backups()
+	source.Fits = func(size int64) bool { return size < int64(len("page")) }
+	if _, err := source.Series(dir).Add(t.Context(), time.Now(), "the first passphrase", nil); err == nil || !strings.Contains(err.Error(), "too little space") {
+		t.Errorf("a backup whose document does not fit: %v", err)
+	}
+}
+
 // Scheduled backups share their documents, repair damaged ones, and delete those that no kept
 // backup needs.
 func TestBackupSeries(t *testing.T) {

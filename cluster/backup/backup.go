@@ -94,6 +94,8 @@ type Source struct {
 	Alone    func() bool
 	// Begin, if not nil, is called before each backup of a Series.
 	Begin func() error
+	// Fits, if not nil, reports whether a Series may write size more bytes to the data disk.
+	Fits func(size int64) bool
 	// Note adds an entry to the activity record.
 	Note   func(what, object, detail string)
 	Logger *slog.Logger

@@ -81,6 +81,9 @@ func (x *Series) Add(ctx context.Context, now time.Time, passphrase string, file
 	if err := x.prepare(); err != nil {
 		return Saved{}, err
 	}
+	if err := x.admit(0); err != nil {
+		return Saved{}, err
+	}
 	if x.source.Begin != nil {
 		if err := x.source.Begin(); err != nil {
 			return Saved{}, err
@@ -108,6 +111,14 @@ func (x *Series) Add(ctx context.Context, now time.Time, passphrase string, file
 		x.source.Note("backup", x.source.ID.Name, fmt.Sprintf("scheduled and verified: %s, %d documents, %d copied, %d missing", filepath.Base(saved.Path), saved.Documents, saved.Copied, saved.Lost))
 	}
 	return saved, err
+}
+
+// admit returns an error if size more bytes would take the space that new faxes need.
+func (x *Series) admit(size int) error {
+	if x.source.Fits == nil || x.source.Fits(int64(size)) {
+		return nil
+	}
+	return errors.New("the data disk has too little space for both backups and new faxes; free some space, or set [BACKUP] FOLDER to another disk")
 }
 
 var errPoolDamaged = errors.New("documents in the backup folder are damaged")
@@ -188,6 +199,9 @@ func (w *seriesWriter) write(ctx context.Context, out *tar.Writer, index io.Writ
 					saved.Lost++
 				}
 				continue
+			}
+			if err := w.admit(len(content)); err != nil {
+				return saved, err
 			}
 			if err := w.pool.put(hash, content); err != nil {
 				return saved, err

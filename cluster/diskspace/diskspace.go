@@ -241,3 +241,11 @@ func (s *Space) Admit(size int64) error {
 	}
 	return fullError(s.cfg.Node)
 }
+
+// CanSpare reports whether size bytes that do not count towards the quota can be written before
+// free space becomes Scarce.
+func (s *Space) CanSpare(size int64) bool {
+	u := s.usage()
+	u.Free -= size
+	return Limits{MinFree: s.cfg.Limits.MinFree}.Level(u) < Scarce
+}

@@ -18,3 +18,16 @@ func TestSpare(t *testing.T) {
 		}
 	}
 }
+
+func TestCanSpare(t *testing.T) {
+	s := Space{cfg: Config{
+		Limits: Limits{Quota: 1, MinFree: 10},
+		Used:   func() int64 { return 1 },
+		free:   func(string) (uint64, uint64, error) { return 100, 10_000, nil },
+	}}
+	for size, want := range map[int64]bool{80: true, 81: false} {
+		if got := s.CanSpare(size); got != want {
+			t.Errorf("CanSpare(%d) = %v", size, got)
+		}
+	}
+}

@@ -126,6 +126,9 @@ func (d *Documents) isIsland() bool {
 // Admit returns a fax.Full error if this node has no disk space for size more bytes.
 func (d *Documents) Admit(size int64) error { return d.space.Admit(size) }
 
+// CanSpare reports whether size bytes of other files leave enough disk space for new documents.
+func (d *Documents) CanSpare(size int64) bool { return d.space.CanSpare(size) }
+
 // publishInterval is the time between checks for changed disk usage.
 const publishInterval = time.Second
 

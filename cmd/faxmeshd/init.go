@@ -3,6 +3,7 @@ package main
 import (
 	"context"
 	"crypto/rand"
+	"errors"
 	"fmt"
 	"log/slog"
 	"strings"
@@ -161,10 +162,14 @@ func (f *initFlags) password(t terminal.Terminal) (password string, created bool
 	return password, false, err
 }
 
-// askPassword asks again after a weak password, so that the other answers are not lost.
+// askPassword asks again after a weak or mistyped password, so that the other answers are not lost.
 func (f *initFlags) askPassword(t terminal.Terminal) (string, error) {
 	for attempt := 1; ; attempt++ {
 		password, err := t.AskTwice("Password for the administrator "+f.admin+": ", "use --password-stdin or --password-file")
+		if errors.Is(err, terminal.ErrMismatch) && attempt < maxAnswers {
+			fmt.Fprintln(t.Err, "  the passwords do not match")
+			continue
+		}
 		weak := passwords.CheckOf(f.admin, password)
 		if err != nil || weak == nil || attempt == maxAnswers {
 			return password, err

@@ -55,7 +55,13 @@ func (a *app) askIdentity(s *setup) error {
 // askOrganisation asks for the facts that a new cluster stores.
 func (a *app) askOrganisation(s *setup) error {
 	valid := func() error { _, _, err := s.file(); return err }
-	if err := a.ask(question{"Country of the telephone lines, such as DE or US", &s.country, "", valid}); err != nil {
+	validCountry := func() error {
+		if len(s.country) > 2 {
+			return errors.New("enter the country's two-letter code")
+		}
+		return valid()
+	}
+	if err := a.ask(question{"Country of the telephone lines, such as DE or US", &s.country, "", validCountry}); err != nil {
 		return err
 	}
 	if s.country != "" {

@@ -153,6 +153,9 @@ func restoreEcho(fd int, original *term.State) error {
 	return term.Restore(fd, original)
 }
 
+// ErrMismatch is returned by AskTwice if the two answers differ.
+var ErrMismatch = errors.New("the passwords do not match; nothing was changed")
+
 // AskTwice prompts for a new password and its confirmation.
 func (t Terminal) AskTwice(prompt, hint string) (string, error) {
 	first, err := t.Ask(prompt, hint)
@@ -164,7 +167,7 @@ func (t Terminal) AskTwice(prompt, hint string) (string, error) {
 		return "", err
 	}
 	if first != second {
-		return "", errors.New("the passwords do not match; nothing was changed")
+		return "", ErrMismatch
 	}
 	return first, nil
 }

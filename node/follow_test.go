@@ -17,6 +17,7 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/intake"
 	"github.com/faxmesh/faxmesh/clientlib/settings"
 	"github.com/faxmesh/faxmesh/modem"
+	"github.com/faxmesh/faxmesh/node/imaging/lettering"
 	"github.com/faxmesh/faxmesh/node/linekind"
 	"github.com/faxmesh/faxmesh/node/numbering"
 )
@@ -102,6 +103,26 @@ func TestStoredSettingsSurviveTheFirstNodeAndTheQuorum(t *testing.T) {
 		admin = w.login("west", "admin")
 		wantSteps(t, admin, fax.SettingsTest{Topic: fax.TestLocation, Subject: "5550102"}, true, "means +49305550102")
 		wantSteps(t, admin, fax.SettingsTest{Topic: fax.TestMail}, true, "accepted")
+	})
+}
+
+func TestHeaderFollows(t *testing.T) {
+	fonts := must(lettering.Load())(t)
+	inVirtualTime(t, testCluster{alter: func(_ string, c *Config) { c.Inside = true }}, func(t *testing.T, w *testCluster) {
+		admin, north := w.login("north", "admin"), w.nodes["north"]
+		seen := &eventLog{t: t, c: admin, seen: map[fax.Event]int{}}
+		waitFor(t, "the nodes have published their numbers", func() bool { return len(must(north.cluster.Ledger().Offices())(t)) == len(names) })
+		headerInk := func(name string) int {
+			reconfigure(t, north, "HEADER", func(c *Config) { c.Header = &Header{Name: name, Zone: time.UTC, Fonts: fonts} })
+			sent := send(t, admin, "0102", 1)
+			seen.until(sent.ID, fax.EventSent)
+			page := fetch(t, admin, must(admin.Job(testContext(t), sent.ID))(t).ReceivedAs)[0]
+			return ink(page.Pix[:page.Stride*40])
+		}
+		// The margin exceeds the difference that other digits in the time can make.
+		if short, long := headerInk("A"), headerInk("Memorial Hospital Emergency Ward"); long <= short+short/10 {
+			t.Errorf("the header has %d ink with a short name, and %d with a long one", short, long)
+		}
 	})
 }
 

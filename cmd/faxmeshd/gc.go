@@ -7,7 +7,7 @@ import (
 	"runtime/metrics"
 )
 
-// minGarbage is how many bytes a node allocates between garbage collections, at least. By
+// minGarbage is how many bytes a node allocates between garbage collections, if it can. By
 // default that amount equals the live heap, so a small but busy node would collect dozens of
 // times a second.
 const minGarbage = 32 << 20
@@ -16,7 +16,9 @@ const minGarbage = 32 << 20
 // Only those make a collection expensive, so only they get Go's default of as much garbage again.
 // The search index has no pointers, and would otherwise take twice its size.
 func gcPercent(live, scannable uint64) int {
-	const minHeap = 4 << 20 // the runtime scales this minimum by GOGC, too
+	// The value also applies to the next live heap until paceGC has run again. A few logins
+	// multiply a small heap, so the value must not exceed 200.
+	const minHeap = minGarbage / 2
 	garbage := max(minGarbage, min(scannable, live), live/8)
 	return int(100 * garbage / max(live, minHeap))
 }

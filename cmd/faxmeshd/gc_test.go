@@ -7,7 +7,7 @@ func TestGCPercent(t *testing.T) {
 		liveMiB, scannableMiB uint64
 		want                  int
 	}{
-		{0, 0, 800}, {4, 4, 800}, {16, 8, 200}, {32, 8, 100},
+		{0, 0, 200}, {4, 4, 200}, {16, 8, 200}, {32, 8, 100},
 		{4000, 4000, 100}, {4000, 4100, 100}, // allocation has continued since the collection
 		{64, 8, 50}, {200, 150, 75}, {256, 16, 12}, {4000, 16, 12},
 	} {

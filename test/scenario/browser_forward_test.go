@@ -70,7 +70,7 @@ func TestBrowserForwardsPages(t *testing.T) {
 	click(".chosen-pages [value='3']")
 	click(".chosen-pages [commandfor=forward]")
 	b.keys(ownNumber)
-	click("#forward .main")
+	b.confirmForward()
 	w.await("[2 3]", func() string {
 		var pages []int
 		for _, f := range w.list(fax.TrayOpen) {
@@ -220,4 +220,12 @@ func TestBrowserTickedPages(t *testing.T) {
 	for _, pages := range []string{"Page 5", "Page 2", "Page 4", "Pages 2 and 5", "Pages 4 and 5"} {
 		b.awaitText(pages + " copied to fax ")
 	}
+}
+
+// confirmForward presses the main button of the Forward dialog. The button moves when the receiver
+// has been looked up, so a click at its coordinates can miss it.
+func (b *browser) confirmForward() {
+	b.t.Helper()
+	b.do("find the dialog", chromedp.WaitVisible(chromedp.CSS("#forward .main")))
+	b.script(`document.querySelector("#forward .main").click(), ""`)
 }

@@ -35,6 +35,7 @@ func TestHostile(t *testing.T) {
 	t.Parallel()
 	ground.Long(t, "the tests of node/clientconn and cluster/peer")
 	l := newLab(t)
+	l.env = []string{"FAXMESH_REAL_HASHES=1"}
 	north := l.initCluster(t, "north")
 	south := l.join(t, north, "south", 1)
 	goHome, othersGoHome := north.startBystander(t), south.startBystander(t)

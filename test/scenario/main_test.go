@@ -15,8 +15,7 @@ import (
 var binDir string
 
 // TestMain builds the binaries as the README describes, but without debug information,
-// which takes a third of the link time. Except in a full run, they use fast password
-// hashing.
+// which takes a third of the link time. They use fast password hashing.
 func TestMain(m *testing.M) {
 	os.Exit(withBinaries(m.Run))
 }
@@ -34,17 +33,13 @@ func withBinaries(run func() int) int {
 		return 1
 	}
 	defer os.RemoveAll(dir)
-	tags := "-tags=quickhashes"
-	if ground.Full {
-		tags = "-tags="
-	}
-	build := exec.Command("go", "build", tags, "-ldflags=-w", "-o", dir, "../../cmd/faxmesh", "../../cmd/faxmeshd")
+	build := exec.Command("go", "build", "-tags=quickhashes", "-ldflags=-w", "-o", dir, "../../cmd/faxmesh", "../../cmd/faxmeshd")
 	if out, err := build.CombinedOutput(); err != nil {
 		fmt.Fprintf(os.Stderr, "cannot build the programs: %v\n%s", err, out)
 		return 1
 	}
 	binDir = dir
-	ground.Most(16)   // the tests mostly wait
-	ground.InMemory() // after the build: tmpfs may forbid executables
+	ground.Most(ground.Size(16, 8)) // the short tests mostly wait; browsers do not
+	ground.InMemory()               // after the build: tmpfs may forbid executables
 	return ground.WithoutPeers(run)
 }

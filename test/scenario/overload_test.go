@@ -31,6 +31,7 @@ func TestOverload(t *testing.T) {
 	ground.Long(t, "the tests of package node/clientconn")
 	t.Parallel()
 	l := newLab(t)
+	l.env = []string{"FAXMESH_REAL_HASHES=1"}
 	north := l.initCluster(t, "north")
 	goHome := north.startBystander(t)
 	admin := north.login(t, "admin", adminPassword)

@@ -68,7 +68,9 @@ func (n *Node) handleSettingsConsole(ctx context.Context, body []byte) (_ []byte
 		r.Change.Diffs, err = planned.Summary().Diffs, refusal
 	case q.Undo != nil:
 		r.Change, err = console.Undo(ctx, *q.Undo)
-	case q.Edits != nil, q.Move != nil:
+	case q.Move != nil:
+		r.Change, err = console.Move(ctx, q.Edits)
+	case q.Edits != nil:
 		r.Change, err = console.Change(ctx, q.Edits)
 	default:
 		r.History, err = console.History()

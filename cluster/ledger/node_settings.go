@@ -41,6 +41,7 @@ type ChangeSettings struct {
 	// fax.Conflict at any other. The change gets the next number as its ID.
 	Basis  uint64     `msgpack:"s"`
 	Undoes uint64     `msgpack:"u,omitempty"`
+	Moved  bool       `msgpack:"m,omitempty"` // the values were taken out of the file of Node
 	By     string     `msgpack:"b"`
 	Node   string     `msgpack:"d"`
 	At     fax.Millis `msgpack:"t"`

@@ -96,6 +96,10 @@ func (s *Store) PlanUndo(l *ledger.Ledger, id uint64) (none ledger.SettingsRevis
 }
 
 func (p *plan) undo(r ledger.SettingsRevision) (undo ledger.SettingsRevision, err error) {
+	if r.Change.Moved { // other nodes may since have dropped the same values, without a change of their own
+		return undo, fax.Errorf(fax.Conflict, "change %d moved settings out of the file of node %s, so undoing it would lose them; "+
+			"to go back, restore NCFXSERVER.DAT.before-move there and run faxmeshd reload; to remove a setting, reset it", r.ID(), r.Change.Node)
+	}
 	for i, v := range r.Change.Values {
 		if !p.holds(v) {
 			return undo, fax.InField(v.Name, fax.Errorf(fax.Conflict, "%s has been changed again since change %d; undo the later change first", v.Name, r.ID()))

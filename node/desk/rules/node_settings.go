@@ -109,6 +109,18 @@ func (c Console) Change(ctx context.Context, edits []fax.SettingEdit) (none fax.
 	return c.commit(ctx, func() (ledger.SettingsRevision, error) { return store.Plan(ctx, c.r.Ledger, edits) })
 }
 
+// Move stores node settings that are about to leave this node's file. The change cannot be undone.
+func (c Console) Move(ctx context.Context, edits []fax.SettingEdit) (none fax.SettingsChange, err error) {
+	if len(edits) > fax.MaxSettingEdits {
+		return none, fax.Errorf(fax.TooLarge, "at most %d settings can be changed at once", fax.MaxSettingEdits)
+	}
+	return c.commit(ctx, func() (ledger.SettingsRevision, error) {
+		revision, err := c.r.cfg.Settings.Plan(ctx, c.r.Ledger, edits)
+		revision.Change.Moved = true
+		return revision, err
+	})
+}
+
 // Undo implements Rules.UndoSettings.
 func (c Console) Undo(ctx context.Context, id uint64) (fax.SettingsChange, error) {
 	return c.commit(ctx, func() (ledger.SettingsRevision, error) {

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"net"
 	"path/filepath"
 	"strings"
 	"time"
@@ -13,6 +14,7 @@ import (
 	"github.com/faxmesh/faxmesh/cluster/pause"
 	"github.com/faxmesh/faxmesh/cluster/peer"
 	"github.com/faxmesh/faxmesh/node/desk/naming"
+	"github.com/faxmesh/faxmesh/node/internal/mailconn"
 )
 
 // methodTestSettings is the RPC that runs a fax.SettingsTest at the called node and returns a
@@ -195,12 +197,23 @@ func (t *trial) mail(ctx context.Context) {
 		t.add(fax.StepFailed, t.Subject+" is a mail-to-fax address; specify a person's address")
 	default:
 		reply, err := m.SendTest(sending, t.Subject)
-		t.check(explainSilence(sending, m.SMTP.Addr, err), fmt.Sprintf("%s accepted the mail to %s: %q", m.SMTP.Addr, t.Subject, reply), "SERVER", "SECURITY", "FROM", "USER", "PASSWORD")
+		t.check(explainSilence(sending, m.SMTP.Addr, err), fmt.Sprintf("%s accepted the mail to %s: %q", m.SMTP.Addr, t.Subject, reply), suspectMailKeys(err)...)
 	}
 	if m.IMAP.Addr != "" {
 		waiting, err := m.CountMailbox(ctx)
 		t.check(explainSilence(ctx, m.IMAP.Addr, err), fmt.Sprintf("logged in to %s as %s; mails in the inbox: %d", m.IMAP.Addr, m.IMAP.User, waiting), "IMAPSERVER", "IMAPSECURITY", "IMAPUSER", "IMAPPASSWORD")
 	}
+}
+
+// suspectMailKeys returns the settings that can have caused a failure to send mail.
+func suspectMailKeys(err error) []string {
+	if op, ok := errors.AsType[*net.OpError](err); ok && op.Op == "dial" {
+		return []string{"SERVER"}
+	}
+	if errors.Is(err, mailconn.ErrTLS) {
+		return []string{"SERVER", "SECURITY"}
+	}
+	return []string{"SERVER", "SECURITY", "FROM", "USER", "PASSWORD"}
 }
 
 // explainSilence replaces an error that the end of ctx has caused.

@@ -5,6 +5,7 @@ import (
 	"context"
 	"crypto/tls"
 	"crypto/x509"
+	"errors"
 	"fmt"
 	"net"
 	"net/http"
@@ -14,6 +15,9 @@ import (
 	"golang.org/x/oauth2"
 	"golang.org/x/oauth2/clientcredentials"
 )
+
+// ErrTLS marks a failure to encrypt a connection that was established.
+var ErrTLS = errors.New("cannot start TLS")
 
 // Security says how a connection is encrypted. Credentials and mail never fall back to plain text.
 type Security string
@@ -65,7 +69,7 @@ func (s *Server) Connect(ctx context.Context) (conn net.Conn, err error) {
 	secure := tls.Client(conn, s.TLSConfig())
 	if err := secure.HandshakeContext(dialCtx); err != nil {
 		conn.Close()
-		return nil, fmt.Errorf("cannot start TLS: %w", err)
+		return nil, fmt.Errorf("%w: %w", ErrTLS, err)
 	}
 	return secure, nil
 }

@@ -63,7 +63,7 @@ func (r *Relay) open(ctx context.Context) (c *smtp.Client, err error) {
 	}
 	if r.Server.Security == mailconn.StartTLS {
 		if conn, err = startTLS(conn, r.domain(), r.Server.TLSConfig()); err != nil {
-			return nil, fmt.Errorf("cannot start TLS (see [MAIL] SECURITY and AUTHORITY): %w", err)
+			return nil, fmt.Errorf("%w (see [MAIL] SECURITY and AUTHORITY): %w", mailconn.ErrTLS, err)
 		}
 	}
 	c = smtp.NewClient(conn)

@@ -116,6 +116,8 @@ func (r *request) storedDetail(action, detail string) string {
 		return r.T("All pages#history")
 	case action == "download" || action == "browser-print":
 		return r.T("Pages %s", strings.TrimPrefix(detail, "pages "))
+	case action == "setting" && (detail == "(secret)" || strings.HasSuffix(detail, ": (secret)")):
+		return strings.TrimSuffix(detail, "(secret)") + "••••••"
 	case action == "policy":
 		return r.storedPolicyRule(detail)
 	case action == "add-account" || action == "set-rights" || action == "add-group" || action == "set-group":

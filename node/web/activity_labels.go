@@ -160,7 +160,7 @@ var actionLabels = map[string]string{
 	"set-group":           msg("Group changed#history"),
 	"set-groups":          msg("Groups changed#history"),
 	"set-mail":            msg("Mail addresses changed#history"),
-	"set-numbers":         msg("Line numbers changed#history"),
+	"set-numbers":         msg("Line numbers or header changed#history"),
 	"set-password":        msg("Password set#history"),
 	"set-password-rules":  msg("Password rules changed#history"),
 	"set-plan-rule":       msg("Dial rule saved#history"),

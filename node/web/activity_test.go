@@ -49,6 +49,8 @@ func TestStoredIdentifiers(t *testing.T) {
 		{"add-account", "send, in wards,night", "Faxe senden; Gruppen: wards,night"},
 		{"add-account", "send, visitor from 192.0.2.1:9", "Faxe senden; Gast von 192.0.2.1:9"},
 		{"set-mail", "a@example.com; senders a@example.com; notify [received sent]; link true", "a@example.com; Absender a@example.com; Benachrichtigungen: Empfangen, Gesendet; Link statt Anhang"},
+		{"setting", "(secret)", "••••••"},
+		{"setting", "site Ulm: (secret)", "site Ulm: ••••••"},
 		{"set-mail", "removed", "entfernt"},
 	} {
 		if got := german.storedDetail(c.action, c.stored); got != c.want {

@@ -80,6 +80,8 @@ type Server struct {
 	cancel    context.CancelCauseFunc
 	once      sync.Once
 	serves    sync.WaitGroup
+
+	failedTests sync.Map // the sections of the settings whose last test in this web client failed
 }
 
 // New returns a Server. Call Serve to start it.

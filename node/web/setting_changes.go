@@ -34,6 +34,11 @@ func (r *panelRequest) saveTopic() error {
 		return nil
 	}
 	result := r.testTopic(p)
+	if result.OK() {
+		r.failedTests.Delete(p.Section)
+	} else {
+		r.failedTests.Store(p.Section, true)
+	}
 	if p, err = r.loadTopic(); err != nil {
 		return err
 	}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"net/http"
 	"slices"
+	"strings"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 )
@@ -22,6 +23,7 @@ type setupStep struct {
 	link
 	ID, About      string
 	Optional, Done bool
+	Failed         bool // its last test failed, so it is not done
 }
 
 type checklist []setupStep
@@ -56,6 +58,7 @@ func (r *request) checklist() (checklist, error) {
 	nodes, nodesErr := r.visit.Cluster(r.Context())
 	accounts, accountsErr := r.visit.AccountsAfter(r.Context(), "", 2)
 	sent, sentErr := r.visit.FindJobs(r.Context(), fax.JobFilter{Drawer: fax.Sent, All: r.session().Rights.Has(fax.MaySeeAll), Limit: 100}, "")
+	stored, storedErr := r.visit.StoredSettings(r.Context()) // includes the trunks of single sites
 	isSet := func(name string) bool {
 		return slices.ContainsFunc(settings, func(s fax.NodeSetting) bool {
 			return s.Name == name && (s.Value != "" || s.Secret && s.IsSet || len(s.Overrides) > 0)
@@ -72,11 +75,25 @@ func (r *request) checklist() (checklist, error) {
 		"backup":   isSet(passphraseKey) || backup != nil && backup.At != 0,
 		"site":     len(nodes) > 1,
 	}
+	// A location is not listed: its test also fails for a blocked or mistyped number.
+	failed := map[string]bool{
+		"line": slices.ContainsFunc(stored, func(s fax.StoredSetting) bool {
+			section, isServer := strings.CutSuffix(s.Name, ".SERVER")
+			return isServer && strings.HasPrefix(section, "LINE") && r.testFailed(section)
+		}),
+		"mail":   done["mail"] && r.testFailed("MAIL"),
+		"backup": isSet(passphraseKey) && r.testFailed("BACKUP"),
+	}
 	steps := slices.Clone(setupSteps)
 	for i, s := range steps {
-		steps[i].Done = done[s.ID]
+		steps[i].Done, steps[i].Failed = done[s.ID] && !failed[s.ID], failed[s.ID]
 	}
-	return steps, cmp.Or(nodesErr, accountsErr, sentErr)
+	return steps, cmp.Or(nodesErr, accountsErr, sentErr, storedErr)
+}
+
+func (s *Server) testFailed(section string) bool {
+	_, failed := s.failedTests.Load(section)
+	return failed
 }
 
 // needsSetup reports whether the user administers a cluster that is not in use yet: it has no fax,

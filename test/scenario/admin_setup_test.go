@@ -88,14 +88,22 @@ func TestSettingForms(t *testing.T) {
 	admin.edit(backup, "BACKUP.PASSPHRASE=a long passphrase&repeat=a long passphrose", faultAt("BACKUP.PASSPHRASE"))
 	admin.edit(backup, "BACKUP.PASSPHRASE=a long passphrase&repeat=a long passphrase&do=test", "The test passed")
 	admin.edit(location, "do=test&subject=5550100", "The test passed", `\+49 ?30 ?5550100`)
-	admin.edit(mail, "do=test&subject=a@example.org", "The test failed", "refused")
-	admin.expect("/admin/setup", "", "4 of 7 steps")
+	admin.edit(mail, "do=test&subject=a@example.org", "The test failed", "refused", "Check this setting", `!(?s)Check this setting.*Check this setting`)
+	admin.expect("/admin/setup", "", "3 of 7 steps", `step-mail">`, "The test failed")
+	admin.edit(backup+"?scope=site:annex", "do=test", "The test failed")
+	admin.expect("/admin/setup", "", `step-backup">`)
+	admin.edit(backup, "do=test", "The test passed")
+	admin.expect("/admin/setup", "", `step-backup" class="done"`)
 
 	// The site has no server, so these trunks open no port.
 	const annex = line + "?scope=site:annex&line="
 	admin.edit(annex+"new", "LINE1.NUMBER=0305550100&LINE1.SERVER="+o.ip, "Saved", "LINE1 · ")
 	admin.expect(annex+"new", "", `name="LINE2.SERVER"`)
+	const lineFailed = `step-line">\n.*\n.*The test failed`
+	admin.edit(annex+"LINE1", "do=test", "The test failed")
+	admin.expect("/admin/setup", "", lineFailed)
 	change = hiddenField(admin.expect(annex+"LINE1", "do=remove", "Undo", "!LINE1 · "), "change")
+	admin.expect("/admin/setup", "", "!"+lineFailed)
 	admin.expect("/admin/changes/undo", "change="+change, "was undone")
 	admin.expect(line, "", `<input value="0305550100"`)
 

@@ -35,7 +35,7 @@ func TestCommandsKeepTheKey(t *testing.T) {
 	}
 	faxmesh(terminal.OK, "login", "reception@"+cluster.Server("north").Addr, "--password-file", pw)
 	cluster.Desk.ChangeKey()
-	p := home.Profile{dir}
+	p := home.Profile{Dir: dir}
 	l, err := p.SavedLogin()
 	if err != nil {
 		t.Fatal(err)

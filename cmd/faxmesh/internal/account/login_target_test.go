@@ -40,9 +40,9 @@ func TestResolveLogin(t *testing.T) {
 		{"anna@host:9:9", plain, "", "", home.LastLogin{}},
 		{"anna@host:74888", plain, "", "", home.LastLogin{}},
 		{"anna@fe80::1%eth0", plain, "anna", "[fe80::1%eth0]:7488", home.LastLogin{}},
-		{"", plain, "anna", "host:9", home.LastLogin{"anna", "host:9"}},
-		{"bert@", plain, "bert", "host:9", home.LastLogin{"anna", "host:9"}},
-		{"", configured, me, "fax.example:7500", home.LastLogin{"anna", "host:9"}},
+		{"", plain, "anna", "host:9", home.LastLogin{Account: "anna", Server: "host:9"}},
+		{"bert@", plain, "bert", "host:9", home.LastLogin{Account: "anna", Server: "host:9"}},
+		{"", configured, me, "fax.example:7500", home.LastLogin{Account: "anna", Server: "host:9"}},
 	} {
 		var l loginOptions
 		err := l.resolve(c.where, c.settings, c.last)

@@ -38,7 +38,7 @@ func TestFingerprintsIn(t *testing.T) {
 
 // An old receipt is still attributed to a known cluster after two CA rotations.
 func TestReceiptAfterCARotation(t *testing.T) {
-	p := home.Profile{t.TempDir()}
+	p := home.Profile{Dir: t.TempDir()}
 	if err := p.Pin("a", "north:1"); err != nil {
 		t.Fatal(err)
 	}

@@ -117,7 +117,7 @@ func TestDamagedSingleNode(t *testing.T) {
 			corrupt(t, filepath.Join(dir, c.file), c.account)
 			opt := Options{Dir: w.dirs["north"], PeerListen: w.free, ClientAddr: "127.0.0.1:7488", Network: w.network(), Logger: w.logger()}
 			north, err := Open(t.Context(), opt)
-			if err == nil && c.file == datadir.Ledger {
+			if err == nil && c.file == datadir.Ledger { // the start has not read the record
 				select {
 				case <-north.Failed():
 				case <-time.After(time.Minute):
@@ -125,6 +125,8 @@ func TestDamagedSingleNode(t *testing.T) {
 				}
 				_ = north.Close() // Close may fail on a damaged file
 				north, err = Open(t.Context(), opt)
+			}
+			if c.file == datadir.Ledger {
 				if fax.KindOf(err) != fax.Unavailable || !strings.Contains(err.Error(), "restore") {
 					t.Fatalf("nobody has the ledger, and it is told: %v", err)
 				}

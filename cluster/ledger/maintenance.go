@@ -10,7 +10,12 @@ import (
 
 // Damage is an error that describes a corrupt record in the ledger's file. It wraps
 // durable.ErrDamaged.
-type Damage = storage.Damage
+type Damage storage.Damage
+
+func (d *Damage) Error() string { return (*storage.Damage)(d).Error() }
+
+// Unwrap returns durable.ErrDamaged.
+func (d *Damage) Unwrap() error { return (*storage.Damage)(d).Unwrap() }
 
 // Damage returns the first corruption found in the ledger's file, or nil.
 func (l *Ledger) Damage() error { return l.db.Damage() }

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"hash/crc32"
+	"reflect"
 	"sync"
 	"time"
 
@@ -38,6 +39,16 @@ func (d *Damage) Error() string {
 
 // Unwrap returns durable.ErrDamaged.
 func (d *Damage) Unwrap() error { return durable.ErrDamaged }
+
+// As lets errors.As find d as a ledger.Damage, a released type with the same fields.
+func (d *Damage) As(target any) bool {
+	from, to := reflect.ValueOf(d), reflect.ValueOf(target).Elem()
+	if !from.CanConvert(to.Type()) {
+		return false
+	}
+	to.Set(from.Convert(to.Type()))
+	return true
+}
 
 func checksum(in string, key, value []byte) uint32 {
 	sum := crc32.Checksum([]byte(in), castagnoli)

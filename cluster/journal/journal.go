@@ -105,7 +105,7 @@ func (j *Journal) recover(logger *slog.Logger) error {
 	if _, err := io.ReadFull(j.file, data); err != nil {
 		return err
 	}
-	if len(data) < len(header) || bytes.HasPrefix(data, make([]byte, len(header))) { // no release writes that
+	if bytes.HasPrefix([]byte(header[:len(header)-1]), data) || bytes.HasPrefix(data, make([]byte, len(header))) { // no release writes that
 		logger.Error("the journal has lost its header; its records are lost", "journal", j.path)
 		return j.startAnew(data)
 	}

@@ -31,16 +31,19 @@ func TestDivergedNodeStops(t *testing.T) {
 		}
 		faulty := w.nodes[name]
 		delete(w.nodes, name)
-		// Simulate a bit flip in one entry on this node only.
+		// Simulate a bit flip in one entry on this node only. Neither version records any activity;
+		// otherwise the histories would have forked, and the node would adopt the leader's.
 		index, _ := faulty.ledger.Applied()
-		data, err := ledger.Encode(ledger.Note{Activity: fax.Activity{At: 1, Who: "nobody", What: "look"}})
+		data, err := ledger.Encode(ledger.DropAccount{Name: "nobodx"})
 		if err != nil {
 			t.Fatal(err)
 		}
 		if _, err := faulty.ledger.ApplyBatch([]ledger.Entry{{Index: index + 1, Data: data}}); err != nil {
 			t.Fatal(err)
 		}
-		w.propose("north", "clerk") // the other nodes get a different entry at that index
+		if _, err := w.nodes["north"].Propose(testContext(t), ledger.DropAccount{Name: "nobody"}); fax.KindOf(err) != fax.NotFound {
+			t.Fatalf("the other nodes' entry at that index: %v", err)
+		}
 		waitFor(t, "the node detects the divergence", func() bool {
 			_, lost := faulty.positions.LooksAstray(testContext(t))
 			return lost

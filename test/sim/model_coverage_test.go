@@ -23,6 +23,7 @@ var exempt = map[string]string{
 		SetPasswordRules PutPolicy Visit TakeSeat LeaveSeat EndSession EndTokens RevokeToken
 		SetTOTP DropTOTP TryCode UseCode SetPrinterSecret PutBook DropBook Message`,
 	"only an order to thousands of numbers uses it; see TestLargeOrder": `StageOrder`,
+	"random stories seldom commit it; see TestModelDeadline":            `Expire`,
 	"it needs a quorum, and changes only a text of one fax":             `TitleFax LabelFax`,
 
 	"it needs a quorum, and changes only how later cover pages look": `PutCoverPage DropCoverPage SetFullName`,
@@ -86,8 +87,10 @@ func ledgerCommands() (names []string) {
 	return names
 }
 
-// checkCoverage fails the test for each ledger command that is neither committed nor exempt.
-func checkCoverage(t *testing.T, committed map[string]bool) {
+// checkCoverage fails the test for each ledger command that no story commits and that is not exempt.
+// stories has the number of stories that commit each command. Stories are not exactly repeatable, so
+// a command that only one or two commit needs a scripted story of its own; -v lists those commands.
+func checkCoverage(t *testing.T, stories map[string]int) {
 	excused := map[string]bool{}
 	for _, names := range exempt {
 		for name := range strings.FieldsSeq(names) {
@@ -95,8 +98,12 @@ func checkCoverage(t *testing.T, committed map[string]bool) {
 		}
 	}
 	for _, name := range ledgerCommands() {
-		if !committed[name] && !excused[name] {
+		switch n := stories[name]; {
+		case excused[name]:
+		case n == 0:
 			t.Errorf("no story commits the ledger command %s; add an action that does, or list it in exempt with the reason", name)
+		case n <= 2:
+			t.Logf("only %d of the stories commit the ledger command %s", n, name)
 		}
 		delete(excused, name)
 	}

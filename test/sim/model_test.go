@@ -127,7 +127,7 @@ func TestModel(t *testing.T) {
 	var (
 		mu       sync.Mutex
 		ran      int
-		commands = map[string]bool{}
+		commands = map[string]int{}
 		entered  = map[string]bool{}
 		broken   = map[rule]int{}
 	)
@@ -161,7 +161,9 @@ func TestModel(t *testing.T) {
 			r := play(t, l, story)
 			mu.Lock()
 			ran++
-			maps.Copy(commands, r.commands)
+			for name := range r.commands {
+				commands[name]++
+			}
 			maps.Copy(entered, r.entered)
 			for rule := range r.faults {
 				broken[rule]++

@@ -65,6 +65,9 @@ type Order struct {
 	ExpectAnswer bool `msgpack:"xa,omitempty" needs:"answer codes"`
 	// CoverPage is set inside a node: the stored cover page that applies to Cover, if any.
 	CoverPage *CoverPage `msgpack:"-" json:"-"`
+	// NoteFirst is set inside a node if the first document is the sender's note. A note that fits on
+	// the cover page is drawn there, below Cover.Comments.
+	NoteFirst bool `msgpack:"-" json:"-"`
 	// Whole refuses the fax with Incomplete if content would be missing from it, instead of accepting it
 	// with a note. It also refuses a document whose conversion fails, instead of storing it for a retry.
 	Whole bool `msgpack:"wh,omitempty" needs:"demands for a whole document"`

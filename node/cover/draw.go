@@ -68,6 +68,11 @@ func (t *Template) layOut(fonts *lettering.Fonts, c *fax.Cover, f Facts, res t4.
 		if err := s.set(it, &column, fill(it.parts, c, f)); err != nil {
 			return nil, fmt.Errorf("cover template line %d: %w", it.line, err)
 		}
+		if f.note != nil && hasComments(it) {
+			if err := s.note(f.note); err != nil {
+				return nil, err
+			}
+		}
 	}
 	return s.pages, nil
 }
@@ -169,7 +174,7 @@ func (s *sheet) rule(thick float64) error {
 func (s *sheet) text(content string, left float64) error {
 	maxWidth := paperWidth - s.margin - left
 	for paragraph := range strings.SplitSeq(content, "\n") {
-		clean, err := s.fonts.Clean(paragraph)
+		clean, err := s.fonts.Clean(s.fonts.ReplacePictographs(paragraph))
 		if err != nil {
 			return err
 		}

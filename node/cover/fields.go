@@ -14,6 +14,10 @@ type Facts struct {
 	Number string // the recipient's fax number
 	At     time.Time
 	Pages  int // of the document, excluding the cover
+	// NoteFirst makes Press.Bind move the first page of the document onto the cover, if it fits.
+	NoteFirst bool
+
+	note *note
 }
 
 // fieldTable lists the template fields in display order.

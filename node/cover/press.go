@@ -100,11 +100,16 @@ func (p *Press) Bind(ctx context.Context, doc io.ReaderAt, size int64, c *fax.Co
 	if err != nil {
 		return 0, err
 	}
+	if f.NoteFirst {
+		if f.note = p.fitNote(page, c, f, res); f.note != nil {
+			f.Pages--
+		}
+	}
 	w, covers, err := p.begin(c, f, res, page.Width, out)
 	if err != nil {
 		return 0, err
 	}
-	for i := range file.Len() {
+	for i := file.Len() - f.Pages; i < file.Len(); i++ {
 		if err := ctx.Err(); err != nil {
 			return 0, err
 		}
@@ -112,7 +117,7 @@ func (p *Press) Bind(ctx context.Context, doc io.ReaderAt, size int64, c *fax.Co
 			return 0, err
 		}
 	}
-	return covers + file.Len(), w.Close()
+	return covers + f.Pages, w.Close()
 }
 
 // Alone writes a TIFF-F file that consists of the cover page to out, at A4 width, and returns the

@@ -106,6 +106,9 @@ func documentFault(err error) error {
 			return fax.Errorf(kind, "%v", err)
 		}
 	}
+	if errors.Is(err, pdf.ErrWorker) { // no fault of the document
+		return fax.Errorf(fax.Unavailable, "convert document: %v", err)
+	}
 	if err != nil {
 		return fmt.Errorf("convert document: %w", err)
 	}
@@ -115,7 +118,7 @@ func documentFault(err error) error {
 // Cover writes to out the cover page for the outgoing fax o, followed by doc, and returns the
 // total page count. If o.CoverOnly is set, doc is ignored.
 func (d *Drawer) Cover(ctx context.Context, doc io.ReaderAt, size int64, o fax.Order, date fax.Millis, out io.Writer) (pages int, err error) {
-	facts := cover.Facts{ID: o.ID, Number: fax.RedactNumber(o.Number), At: date.Time()}
+	facts := cover.Facts{ID: o.ID, Number: fax.RedactNumber(o.Number), At: date.Time(), NoteFirst: o.NoteFirst}
 	press, err := d.covers.Load().With(o.CoverPage, o.Cover.Language)
 	if err != nil {
 		return 0, err

@@ -3,6 +3,8 @@ package imaging
 import (
 	"fmt"
 	"image"
+	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/faxmesh/faxmesh/node/imaging/mail"
@@ -14,12 +16,18 @@ import (
 const cssPixels = 96
 
 // An inline image gets a page of its own if it has, and is displayed with, at least this
-// many pixels on its shorter side and in total, and is no strip.
+// many pixels on its shorter side and in total, and is no strip. It must also be higher than any
+// banner, or have more detail than the text area can show.
 const (
 	minPageSide   = 250
 	minPagePixels = 400 * 400
 	maxPageAspect = 4
+	maxBanner     = 400 // height in CSS pixels
+	minDetail     = 1e6 // pixels
 )
+
+// minSqueeze is the smallest scale to which figures are reduced to keep them on the current page.
+const minSqueeze = 0.6
 
 // figure is an inline image of an e-mail. It is drawn below the text line that has its
 // label, such as [image 1].
@@ -61,10 +69,10 @@ func (d *document) figureOf(f mail.File, kind source.Kind, o *Options) *figure {
 	} else if f.Height > 0 {
 		scale = float64(f.Height) / h
 	}
-	if fillsPage(w, h) && fillsPage(w*scale, h*scale) {
+	if fillsPage(w, h) && fillsPage(w*scale, h*scale) && (h*scale > maxBanner || w*h >= minDetail) {
 		return nil
 	}
-	fig.width, fig.height, fig.reduced = w*scale, h*scale, w*h >= 1e6 && scale < 0.25
+	fig.width, fig.height, fig.reduced = w*scale, h*scale, w*h >= minDetail && scale < 0.25
 	return fig
 }
 
@@ -72,27 +80,24 @@ func fillsPage(w, h float64) bool {
 	return min(w, h) >= minPageSide && w*h >= minPagePixels && w <= maxPageAspect*h
 }
 
-// figuresAfter draws the inline images whose labels, such as [image 1], appear in line.
-func (t *typesetter) figuresAfter(line string) error {
-	if len(t.figures) == 0 || !strings.Contains(line, "[image ") {
-		return nil
+// takeFigures returns the figures whose labels, such as [image 1], appear in line. alone is set if
+// the line has nothing else.
+func (t *typesetter) takeFigures(line string) (row []*figure, alone bool) {
+	if len(t.figures) == 0 {
+		return nil, false
 	}
-	var row []*figure
-	for rest := line; ; {
-		_, after, found := strings.Cut(rest, "[image ")
-		if !found {
-			return t.drawFigures(row)
+	rest := imageLabel.ReplaceAllStringFunc(line, func(label string) string {
+		i := slices.IndexFunc(t.figures, func(fig *figure) bool { return fig.file.Label == strings.Replace(label, " ", "\u00a0", 1) })
+		if i < 0 {
+			return label
 		}
-		number, _, _ := strings.Cut(after[:min(len(after), 6)], "]")
-		for i, fig := range t.figures {
-			if strings.TrimPrefix(fig.file.Label, "[image\u00a0") == number+"]" {
-				row, t.figures = append(row, fig), append(t.figures[:i:i], t.figures[i+1:]...)
-				break
-			}
-		}
-		rest = after
-	}
+		row, t.figures = append(row, t.figures[i]), slices.Concat(t.figures[:i], t.figures[i+1:])
+		return ""
+	})
+	return row, len(row) > 0 && strings.Trim(rest, " |") == ""
 }
+
+var imageLabel = regexp.MustCompile(`\[image \d+\]`)
 
 // endFigures draws the inline images that the text never referred to.
 func (t *typesetter) endFigures() error {
@@ -140,6 +145,12 @@ func (t *typesetter) drawBand(band []placed) error {
 		return nil
 	}
 	lines := int(float64(rows)/t.lineRows()) + 1
+	if scale := (float64(t.lines-t.next)*t.lineRows() - 1) / float64(rows); scale < 1 && scale >= minSqueeze {
+		for i, p := range band {
+			band[i].w, band[i].h = max(1, int(float64(p.w)*scale)), max(1, int(float64(p.h)*scale))
+		}
+		rows, lines = max(1, int(float64(rows)*scale)), t.lines-t.next
+	}
 	if t.next+lines > t.lines {
 		if err := t.flush(); err != nil {
 			return err

@@ -2,6 +2,7 @@ package imaging
 
 import (
 	"bytes"
+	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -9,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/faxmesh/faxmesh/node/imaging/compound"
+	"github.com/faxmesh/faxmesh/node/imaging/lettering"
 	"github.com/faxmesh/faxmesh/node/imaging/mail"
 	"github.com/faxmesh/faxmesh/node/imaging/source"
 )
@@ -23,7 +25,8 @@ func (d *document) fromMail(pages *pageWriter, o *Options) error {
 	if d.size > maxMail {
 		return fmt.Errorf("%w: the e-mail has %d bytes, the limit is %d; save the attachments and send those", ErrTooLarge, d.size, maxMail)
 	}
-	raw, err := io.ReadAll(d.reader())
+	raw := make([]byte, d.size)
+	_, err := io.ReadFull(d.reader(), raw)
 	if err != nil {
 		return err
 	}
@@ -101,7 +104,13 @@ func (d *document) fromMessage(m *mail.Message, pages *pageWriter, o *Options) e
 		d.note(harmless, "the e-mail has neither text nor attachments: only its header is on the fax")
 	}
 	if all := text.String() + "\n" + m.Text; strings.TrimSpace(all) != "" || len(files) == 0 || len(figures) > 0 {
-		if err := d.setText(all, figures, pages, o); err != nil {
+		fonts := o.Fonts
+		if fonts == nil {
+			if fonts, err = lettering.Load(); err != nil {
+				return err
+			}
+		}
+		if err := d.setText(fonts.ReplacePictographs(all), figures, pages, o); err != nil {
 			return err
 		}
 	}
@@ -138,6 +147,8 @@ func (d *document) classify(all []mail.File, o *Options) (files, omitted []mail.
 		switch {
 		case f.Message, f.Mail != nil:
 			files = append(files, f)
+		case isInlineSVG(f, kind):
+			d.note(harmless, fmt.Sprintf("the SVG image %.80q is not on the fax", f.Name))
 		case f.Data, errors.Is(err, ErrUnsupported), isOmitted(f, kind, o):
 			omitted = append(omitted, f)
 		case err != nil:
@@ -152,6 +163,21 @@ func (d *document) classify(all []mail.File, o *Options) (files, omitted []mail.
 	}
 	return files, omitted, figures, nil
 }
+
+// InText reports whether a file of an e-mail is part of its text, rather than a document with pages
+// of its own.
+func InText(ctx context.Context, f mail.File) bool {
+	if !f.Inline {
+		return false
+	}
+	d := &document{ctx: ctx}
+	a := d.attached(f)
+	kind, err := source.SniffDocument(ctx, a, a.size)
+	return err == nil && (isInlineSVG(f, kind) || d.figureOf(f, kind, &Options{}) != nil)
+}
+
+// isInlineSVG reports whether f is an image in the text that most mail programs do not show either.
+func isInlineSVG(f mail.File, kind source.Kind) bool { return f.Inline && kind == source.SVG }
 
 // isOmitted reports whether an attachment is left off the fax because its converter is not
 // installed or it is a resource of the HTML body.

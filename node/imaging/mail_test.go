@@ -94,7 +94,7 @@ func TestMailRefused(t *testing.T) {
 	}
 }
 
-// TestMailFigure: a small image is drawn below the line that refers to it, at its
+// TestMailFigure: a small image is drawn in place, at its
 // displayed size, and the text continues below it.
 func TestMailFigure(t *testing.T) {
 	black := base64.StdEncoding.EncodeToString(encodePNG(t, image.NewGray(image.Rect(0, 0, 400, 200))))
@@ -105,7 +105,7 @@ func TestMailFigure(t *testing.T) {
 		got = append(got, inked(page, line))
 	}
 	// One inch by half an inch covers 11 columns and, with the gap below, 4 lines.
-	if got[0] != [2]int{0, 4} || got[1][1] != 8 && got[1][1] != 10 || got[2] != [2]int{0, 10} || got[4] != [2]int{0, 10} || got[5] != [2]int{0, 4} && got[6] != [2]int{0, 4} {
+	if got[0] != [2]int{0, 4} || got[1] != [2]int{0, 10} || got[3] != [2]int{0, 10} || got[4] != [2]int{0, 4} && got[5] != [2]int{0, 4} {
 		t.Errorf("first and last inked column of each line: %v", got)
 	}
 }

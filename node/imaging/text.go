@@ -205,6 +205,10 @@ type boxes struct {
 
 // line typesets one line of the text. A form feed starts a new page.
 func (t *typesetter) line(s string) error {
+	figures, alone := t.takeFigures(s)
+	if alone {
+		return t.drawFigures(figures)
+	}
 	for i, part := range strings.Split(s, "\f") {
 		if i > 0 {
 			t.start()
@@ -221,7 +225,7 @@ func (t *typesetter) line(s string) error {
 			}
 		}
 	}
-	return t.figuresAfter(s)
+	return t.drawFigures(figures)
 }
 
 // set draws l, a line already wrapped to the page width.

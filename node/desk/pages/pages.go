@@ -112,7 +112,9 @@ func (m *Maker) Store(ctx context.Context, docs []*uploads.Document, o fax.Order
 		err := m.Make(ctx, docs, o, j, progress)
 		var failed *Unmade
 		unmade := errors.As(err, &failed) && ctx.Err() == nil
-		if unmade && o.Whole {
+		if unmade && o.Whole && fax.KindOf(failed.Err) == fax.Unavailable {
+			return failed.Err
+		} else if unmade && o.Whole {
 			return fax.Errorf(fax.Unsupported, "cannot convert the file to fax pages: %v", failed)
 		} else if unmade && j.Order == nil { // an order to several numbers is accepted whole or not at all
 			m.Log.Warn("document conversion failed", "job", j.ID, "err", failed.Err)

@@ -20,6 +20,7 @@ type body struct {
 	parts        []body
 	alternatives bool // parts are versions of one text, the richest last
 	repeats      bool // the body may be a richer copy of the text before it, as in TNEF
+	wasFile      bool // the body came as an attachment
 }
 
 // cidMark is how Outlook marks an inline image in the plain version of a text.
@@ -46,6 +47,7 @@ func (r *reader) render(b body) string {
 		if strings.TrimSpace(text) == "" {
 			continue
 		}
+		r.FileInText = r.FileInText || part.wasFile
 		if n := len(texts); n > 0 && part.repeats && (r.redactions > redactions || covers(text, texts[n-1])) {
 			texts = texts[:n-1]
 		}
@@ -91,17 +93,38 @@ func covers(richText, plainText string) bool {
 	return true
 }
 
-// MaxLogo is the largest area, in pixels, at which the text shows an image that may be a logo.
+// MaxLogo was the largest area, in pixels, of an image that was taken for a logo.
+//
+// Deprecated: Images are drawn whatever their size.
 const MaxLogo = 64_000
 
+// placeholder matches the text that stands for a missing image.
+var placeholder = regexp.MustCompile(`\[image\s+not\s+included[^\]]*\]`)
+
+// isIllustration reports whether an image that the message lacks is more than decoration: it is
+// displayed higher than any banner, or is a file on the author's computer without a stated size.
+func isIllustration(img htmltext.Image) bool {
+	const maxBanner = 400 // CSS pixels
+	scheme, _, _ := strings.Cut(strings.ToLower(img.Source), ":")
+	local := !slices.Contains([]string{"", "http", "https", "cid"}, scheme) && !strings.HasPrefix(scheme, "//")
+	return img.Height > maxBanner || local && img.Width+img.Height == 0
+}
+
 func (r *reader) renderHTML(page string) string {
-	out, err := htmltext.Render(page, htmltext.Options{Columns: Columns, Image: r.image, Small: MaxLogo})
+	illustrated := false
+	out, err := htmltext.Render(page, htmltext.Options{Columns: Columns, Link: r.link, Image: func(img htmltext.Image) string {
+		label := r.image(img)
+		illustrated = illustrated || label == "" && isIllustration(img)
+		return label
+	}})
 	if err != nil {
 		r.fail(ErrLimit)
 	}
 	if out.Missing > 0 {
 		warning := r.warn(fmt.Sprintf("some images or objects are not stored in the e-mail or cannot be drawn, so the fax shows placeholders (%d in total); to send them, print the e-mail to a PDF file", out.Missing))
-		if out.Missing > out.MissingSmall {
+		// The text of a mail with a document is only a note to it.
+		isNote := slices.ContainsFunc(r.Files, func(f File) bool { return !f.Inline || documentStart.Match(f.Content[:min(len(f.Content), sample)]) })
+		if out.Objects > 0 || !isNote && (illustrated || !strings.ContainsFunc(placeholder.ReplaceAllString(out.Text, ""), unicode.IsLetter)) {
 			r.lose(&r.TextLoss, warning)
 		}
 	}
@@ -152,13 +175,15 @@ func (r *reader) image(img htmltext.Image) string {
 	f := &r.Files[r.sources[source]]
 	if f.Label == "" {
 		r.labels++
-		f.Inline, f.Label = true, fmt.Sprintf("[image\u00a0%d]", r.labels)
+		f.Inline, f.Label = true, imageLabel(r.labels)
 		f.Width, f.Height = img.Width, img.Height
 	} else if img.Width > f.Width && f.Width > 0 { // the largest use counts
 		f.Width, f.Height = img.Width, img.Height
 	}
 	return f.Label
 }
+
+func imageLabel(number int) string { return fmt.Sprintf("[image\u00a0%d]", number) }
 
 func (r *reader) has(source string) bool {
 	_, ok := r.sources[source]

@@ -40,6 +40,10 @@ func unbase64(b []byte) []byte {
 				code = append(code, c)
 			}
 		}
+		if whole := len(code) &^ 3; whole > 0 { // keeps code short
+			out, _ = base64.RawStdEncoding.AppendDecode(out, code[:whole])
+			code = append(code[:0], code[whole:]...)
+		}
 	}
 	flush()
 	return out

@@ -44,14 +44,17 @@ type Message struct {
 	// Recall is set if the message is Outlook's request to withdraw an earlier one, and Reaction if
 	// it is an emoji reaction to one. Mail programs send both to the earlier message's recipients.
 	Recall, Reaction bool
+	// Scanning is set if a virus scanner has put a placeholder in place of the attachments. It puts
+	// them back later if the message stays in its mailbox. Loss says so, too.
+	Scanning bool
 	// Truncated is set if a multipart body lacks its closing delimiter. Warnings says so, too.
 	Truncated bool
 	// Err is why the message cannot be shown completely. The other fields are then partial.
 	Err error
 	// Warnings describe content that Text and Files lack, in sentences for the sender.
 	Warnings []string
-	// TextLoss is the first warning about visible content that Text lacks, other than logos and
-	// colours. Loss is the first about anything else that the sender meant to send.
+	// TextLoss is the first warning about visible content that Text lacks, other than decoration
+	// and colours. Loss is the first about anything else that the sender meant to send.
 	TextLoss, Loss string
 	// Losses lists all warnings of these two kinds.
 	Losses []string
@@ -67,7 +70,7 @@ type File struct {
 	Inline  bool     // an image in the text, such as a logo
 	Message bool     // an attached e-mail
 	Mail    *Message // the attached e-mail if already parsed, else nil
-	Data    bool     // machine-readable, such as a calendar entry or vCard
+	Data    bool     // machine-readable, such as a calendar entry
 
 	// Label marks the position of an inline image in Message.Text, such as "[image 1]"
 	// with a no-break space. It is empty if the text does not refer to the file.
@@ -123,6 +126,7 @@ func Read(raw []byte) *Message {
 // finish renders b and returns the message. Call it after reading all attachments.
 func (r *reader) finish(b body) *Message {
 	r.Text = strings.Trim(r.render(b), "\n")
+	r.textLinks(r.Text)
 	return &r.Message
 }
 
@@ -170,8 +174,11 @@ const gmailReaction = "text/vnd.google.email-reaction+json"
 var (
 	invisibleTypes = []string{"application/pkcs7-signature", "application/x-pkcs7-signature", "application/pgp-signature", "application/pgp-keys", "application/applefile", gmailReaction}
 	styleTypes     = []string{"text/css", "text/javascript", "application/javascript"}
-	dataTypes      = []string{"text/calendar", "application/ics", "text/vcard", "text/x-vcard", "text/directory", "message/external-body", "application/mac-binhex40"}
+	dataTypes      = []string{"text/calendar", "application/ics", "message/external-body", "application/mac-binhex40"}
 )
+
+// officeResource matches the files that Word and Outlook store beside HTML for their own use.
+var officeResource = regexp.MustCompile(`(?i)(?:^|/)(?:(?:filelist|colorschememapping|item\d+|props\d+)\.xml|themedata\.thmx|(?:ole|edit)data\.mso|image\d+\.[ew]mz)$`)
 
 // part adds the attachments of a MIME part to the message and returns the part's text.
 // related is set within multipart/related, whose parts form one document.
@@ -180,7 +187,7 @@ func (r *reader) part(p part, related bool, depth int) body {
 	switch {
 	case !r.enter(depth), slices.Contains(invisibleTypes, p.kind):
 		return body{}
-	case slices.Contains(styleTypes, p.kind) && p.disposition != "attachment":
+	case p.disposition != "attachment" && (slices.Contains(styleTypes, p.kind) || related && officeResource.MatchString(p.fileName(p.head["content-location"]))):
 		return body{}
 	case p.kind == "application/pkcs7-mime", p.kind == "application/x-pkcs7-mime":
 		if signed := signedContent(p.content()); signed != nil {
@@ -221,7 +228,14 @@ func (r *reader) multipart(kind string, parts [][]byte, depth int) body {
 	return b
 }
 
-var pgpMessage = regexp.MustCompile(`^\s*-----BEGIN PGP MESSAGE-----`)
+var (
+	pgpMessage = regexp.MustCompile(`^\s*-----BEGIN PGP MESSAGE-----`)
+	vCard      = regexp.MustCompile(`(?i)^[\s\x{feff}]*BEGIN:VCARD\s`)
+	// splitText matches the files that Exchange makes of the text after an attachment.
+	splitText = regexp.MustCompile(`(?i)^ATT\d+\.(?:txt|html?)$`)
+	// scanPlaceholder matches the attachment of Microsoft Defender's dynamic delivery.
+	scanPlaceholder = regexp.MustCompile(`(?i)^(?:Safe Attachments|ATP) Scan In Progress`)
+)
 
 // leaf reads a MIME part that is not multipart. It trusts the content over the declared
 // type.
@@ -230,11 +244,17 @@ func (r *reader) leaf(p part, related bool, depth int) body {
 	head := content[:min(len(content), sample)]
 	text := !isDocument(content) || codepage.UTF16(content) != nil && strings.HasPrefix(p.kind, "text/")
 	encoding := strings.ToLower(p.head["content-transfer-encoding"])
+	if attached && text && splitText.MatchString(p.fileName("")) {
+		p.disposition = "inline"
+		return body{parts: []body{r.leaf(p, related, depth)}, wasFile: true}
+	}
 	switch {
 	case isTNEF(content):
 		return r.tnef(content, depth)
+	case text && vCard.Match(head):
+		r.attach(File{Name: p.fileName("vCard"), Content: content})
 	case text && (p.kind == "message/rfc822" || p.kind == "message/global"):
-		r.attach(File{Name: p.fileName("message"), Content: content, Message: true})
+		r.attach(File{Name: p.fileName(cmp.Or(ReadHeader(content).Text("subject"), "message")), Content: content, Message: true})
 	case text && (slices.Contains(dataTypes, p.kind) || slices.Contains(styleTypes, p.kind)):
 		r.attach(File{Name: p.fileName(p.kind), Content: content, Data: true})
 	case text && pgpMessage.Match(head):
@@ -258,7 +278,9 @@ func (r *reader) leaf(p part, related bool, depth int) body {
 		return body{parts: b.parts[1:]}
 	default:
 		inline := !attached && strings.HasPrefix(p.kind, "image/") && (related || p.head["content-id"] != "")
-		r.attach(File{Name: p.fileName("file"), Content: content, Inline: inline}, contentURL(p.head["content-id"]), p.head["content-location"], p.fileName(""))
+		f := File{Name: p.fileName("file"), Content: content, Inline: inline}
+		f.readPlacement(p.params)
+		r.attach(f, contentURL(p.head["content-id"]), p.head["content-location"], p.fileName(""))
 	}
 	return body{}
 }
@@ -283,11 +305,18 @@ func (r *reader) plain(content []byte, charset string, depth int) body {
 
 // attach adds f as an attachment. The HTML body may refer to f by any of urls.
 func (r *reader) attach(f File, urls ...string) {
-	if len(f.Content) > 0 && len(bytes.TrimSpace(f.Content)) == 0 {
+	switch {
+	case len(f.Content) > 0 && len(bytes.TrimSpace(f.Content)) == 0:
 		r.skipBlank(f.Name)
 		return
-	}
-	if len(r.Files) == maxFiles {
+	case vCard.Match(f.Content[:min(len(f.Content), sample)]):
+		r.warn(fmt.Sprintf("the contact card %.80q is not on the fax", f.Name))
+		return
+	case scanPlaceholder.MatchString(f.Name):
+		r.Scanning = true
+		r.lose(&r.Loss, r.warn("a virus scanner has replaced the attachments with a placeholder; wait until they are back, and send the e-mail again"))
+		return
+	case len(r.Files) == maxFiles:
 		r.fail(ErrLimit)
 		return
 	}

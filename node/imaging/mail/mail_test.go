@@ -3,6 +3,7 @@ package mail
 import (
 	"encoding/binary"
 	"fmt"
+	"reflect"
 	"strings"
 	"testing"
 	"time"
@@ -69,7 +70,7 @@ func TestRead(t *testing.T) {
 		{"from a mailbox", "From - Tue Dec 22 10:00:00 2026\nSubject: a\n\ntext", "Subject=a\ntext"},
 		{"attached", mixed + "--x=y\n\nSee there.\n--x=y\nContent-Type: application/pdf; name=\"a.pdf\"\nContent-Transfer-Encoding: base64\nContent-Disposition: attachment; filename*=utf-8''%C3%A4.pdf\n\nJVBERg==\n--x=y--\nafter", "Subject=s\nSee there.\n[ä.pdf \"%PDF\"]"},
 		{"cut off", mixed + "--x=y\n\nSee there.\n--x=y\nContent-Type: image/png\n\nPNG", "Subject=s\nSee there.\n[file \"PNG\"]"},
-		{"a mail in a mail, a card, a signature", mixed + "--x=y\nContent-Type: message/rfc822\n\nSubject: in\n\nx\n--x=y\nContent-Type: text/vcard; name=me.vcf\n\nBEGIN\n--x=y\nContent-Type: application/pgp-signature\n\nS\n--x=y--", "Subject=s\n\n[message \"Subject: in\\n\\nx\" message]\n[me.vcf \"BEGIN\" data]"},
+		{"a mail in a mail, a card, a signature", mixed + "--x=y\nContent-Type: message/rfc822\n\nSubject: in\n\nx\n--x=y\nContent-Type: text/vcard; name=me.vcf\n\nBEGIN:VCARD\nEND:VCARD\n--x=y\nContent-Type: application/pgp-signature\n\nS\n--x=y--", "Subject=s\n\n[in \"Subject: in\\n\\nx\" message]"},
 		{"two forms, of which one is enough", "Content-Type: multipart/alternative; boundary=b\n\n--b\n\nDear Ann\n--b\nContent-Type: text/html\n\n<p>Dear <b>Ann</b>\n--b--", "Dear Ann"},
 		{"a text that says nothing", "Content-Type: multipart/alternative; boundary=b\n\n--b\n\nsee HTML\n--b\nContent-Type: text/html\n\n<p>Dear Ann, the contract ends in May.\n--b--", "Dear Ann, the contract ends in May."},
 		{"a picture in the text", "Content-Type: multipart/related; boundary=b\n\n--b\nContent-Type: text/html\n\n<img src='cid:a'>Hello\n--b\nContent-Type: image/png\nContent-ID: <a>\n\nPNG\n--b--", "[image\u00a01] Hello\n[file \"PNG\" inline]"},
@@ -98,6 +99,15 @@ func TestRead(t *testing.T) {
 		if got := seen(Read([]byte(c.raw))); got != c.want {
 			t.Errorf("%s:\n%s\nwant:\n%s", c.name, got, c.want)
 		}
+	}
+}
+
+func TestEncode(t *testing.T) {
+	want := &Message{Text: "<b>\n\n\n" + imageLabel(2), Files: []File{
+		{Name: "bild ä.png", Content: []byte("PNG"), Inline: true, Label: imageLabel(2), Width: 30, Height: 20},
+		{Name: "a.pdf", Content: []byte("%PDF-")}}}
+	if got := Read(want.Encode()); !reflect.DeepEqual(got, want) {
+		t.Errorf("got %+v, want %+v", got, want)
 	}
 }
 

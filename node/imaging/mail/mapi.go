@@ -159,6 +159,7 @@ func (r *reader) item(it *item, depth int) body {
 	case strings.Contains(class, ".smime"):
 		r.Sealed = true
 	}
+	var rest []body // the text after the first attachment
 	for _, a := range it.attachments {
 		id := a.text(propContentID, charset)
 		f := File{
@@ -170,13 +171,16 @@ func (r *reader) item(it *item, depth int) body {
 		case a.embedded != nil:
 			f.Mail = r.child().message(a.embedded, depth+1)
 			r.attach(f)
+		case f.Inline && officeResource.MatchString(f.Name):
 		case generatedName.MatchString(f.Name) && htmlStart.Match(f.Content):
-			r.attachText(File{Name: f.Name, Mail: r.child().finish(body{html: decodeHTML(f.Content, "")})})
+			rest = append(rest, body{html: decodeHTML(f.Content, ""), wasFile: true})
+		case splitText.MatchString(f.Name) && !isDocument(f.Content):
+			rest = append(rest, body{text: decodeText(f.Content, ""), wasFile: true})
 		default:
 			r.attach(f, contentURL(id), f.Name)
 		}
 	}
-	return r.itemText(it, charset)
+	return body{parts: append([]body{r.itemText(it, charset)}, rest...)}
 }
 
 func (r *reader) itemText(it *item, charset string) body {

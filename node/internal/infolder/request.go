@@ -63,6 +63,7 @@ func pair(names []string) map[string]string {
 func isTemporary(name string) bool {
 	name = strings.ToLower(name)
 	return name[0] == '.' || name[0] == '~' || name == "thumbs.db" || name == "desktop.ini" ||
+		slices.Contains([]string{"@eadir", "#recycle", "#snapshot", "@recycle", "@recently-snapshot", "$recycle.bin"}, name) || // of Synology, QNAP and Windows
 		slices.Contains([]string{".tmp", ".temp", ".part", ".partial", ".filepart", ".crdownload", ".download", ".lock", ".lck", ".swp", ".$$$"}, path.Ext(name))
 }
 

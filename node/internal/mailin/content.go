@@ -1,22 +1,17 @@
 package mailin
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"fmt"
-	"image"
-	_ "image/gif" // formats of logos
-	_ "image/jpeg"
-	_ "image/png"
 	"regexp"
+	"slices"
 	"strings"
 	"unicode"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
-	"github.com/faxmesh/faxmesh/node/imaging/compound"
+	"github.com/faxmesh/faxmesh/node/imaging"
 	"github.com/faxmesh/faxmesh/node/imaging/mail"
-	"github.com/faxmesh/faxmesh/node/imaging/source"
 )
 
 // document is a file to be faxed.
@@ -28,137 +23,98 @@ type document struct {
 // content is the part of a mail that is faxed.
 type content struct {
 	text       string
+	images     []mail.File // those in the text
 	documents  []document
 	notes      []string // for the sender
-	loss       string   // the first warning about other missing content, if any
+	refusal    error    // why the mail cannot be faxed as it is, apart from textLoss
 	textLoss   string   // the warning about content that text lacks, if any
 	fileInText bool     // see mail.Message.FileInText
 	noCover    bool     // the text had the code <NOCOVER>
-}
 
-// maxNesting limits the depth of attached mails.
-const maxNesting = 5
+	encoded map[string][]byte // each text with the images, as a document that recipients share
+}
 
 // embeddedCode matches the commands that programs written for other fax servers put into the text.
 var embeddedCode = regexp.MustCompile(`(?i)<(?:NOCOVER|(?:BILLINFO[12]|COVER|PRIORITY|UNIQUEID|(?:TO|FROM)(?:NAME|COMPANY|FAXNUM|PHONE|CONTACTNUM|CITYSTATE))\s*:[^<>\n]*)>`)
 
-// readContent extracts the text and the documents of a mail. It fails if a part cannot be faxed. If
-// the error is fax.Incomplete, the content is valid.
+var errScanning = refuse("a virus scanner has replaced the attachments with a placeholder")
+
+// readContent splits a mail into its text and its documents, which the converter then treats like
+// any others. It fails if there is nothing that a draft could keep.
 func readContent(ctx context.Context, raw []byte) (*content, error) {
-	c := new(content)
 	m := mail.Read(raw)
 	switch {
 	case m.Recall:
 		return nil, refuse("a fax cannot be recalled by mail; if it has not been sent yet, cancel it in the web client or with faxmesh cancel")
 	case m.Reaction:
 		return nil, refuse("the mail is an emoji reaction, which is not faxed")
+	case m.Scanning:
+		return nil, errScanning
 	}
-	c.textLoss, c.fileInText = m.TextLoss, m.FileInText
-	text, err := c.add(ctx, m, 0)
-	c.text = strings.TrimSpace(embeddedCode.ReplaceAllStringFunc(text, func(code string) string {
+	c := &content{textLoss: m.TextLoss, fileInText: m.FileInText, encoded: map[string][]byte{}}
+	c.check(m)
+	c.text = strings.TrimSpace(embeddedCode.ReplaceAllStringFunc(printable(m.Text), func(code string) string {
 		c.noCover = c.noCover || strings.EqualFold(code, "<NOCOVER>")
 		return ""
 	}))
-	if err == nil && c.loss != "" {
-		err = errIncomplete(c.loss)
+	for _, f := range m.Files {
+		c.add(ctx, f)
 	}
-	return c, err
+	switch {
+	case ctx.Err() != nil:
+		return nil, ctx.Err()
+	case len(c.documents) > fax.MaxDocuments:
+		return nil, refuse("the mail has more than %d attachments; join them, or send several mails", fax.MaxDocuments)
+	case c.text == "" && len(c.images)+len(c.documents) == 0:
+		return nil, cmp.Or(c.refusal, refuse("the mail has neither text nor attachments"))
+	}
+	return c, nil
 }
 
 func errIncomplete(warning string) error {
 	return fax.Errorf(fax.Incomplete, "the mail cannot be faxed completely: %s", warning)
 }
 
-// add appends the attachments of m to c.documents and returns the text of m.
-func (c *content) add(ctx context.Context, m *mail.Message, depth int) (text string, err error) {
+// check records the warnings and the first fault of m and of the parsed mails that it holds. The
+// converter cannot find them again.
+func (c *content) check(m *mail.Message) {
+	var fault error
 	switch {
 	case m.Err != nil:
-		return "", refuse("%v", m.Err)
+		fault = refuse("%v", m.Err)
 	case m.Sealed:
-		return "", refuse("the mail is encrypted; send it without encryption")
+		fault = refuse("the mail is encrypted; send it without encryption")
 	case m.Truncated:
-		return "", refuse("the end of the mail is missing; send it again")
-	case depth > maxNesting:
-		return "", refuse("attached mails are nested more than %d deep; attach the documents themselves", maxNesting)
+		fault = refuse("the end of the mail is missing; send it again")
+	case m.Loss != "":
+		fault = errIncomplete(m.Loss)
 	}
-	if c.loss = cmp.Or(c.loss, m.Loss); depth > 0 { // the mail's own text may not be faxed at all
-		c.loss = cmp.Or(c.loss, m.TextLoss)
-	}
-	c.notes, text = append(c.notes, m.Warnings...), m.Text
+	c.refusal, c.notes = cmp.Or(c.refusal, fault), append(c.notes, m.Warnings...)
 	for _, f := range m.Files {
-		if !isLogo(f) {
-			if err := c.attach(ctx, f, depth); err != nil {
-				return "", err
-			}
+		if f.Mail == nil {
 			continue
 		}
-		c.notes = append(c.notes, fmt.Sprintf("the small image %.60q was taken for a logo and is not on the fax; to fax it, send it as an attachment", f.Name))
-		if f.Label != "" {
-			text = strings.ReplaceAll(text, f.Label, "")
+		if c.check(f.Mail); f.Mail.TextLoss != "" {
+			c.refusal = cmp.Or(c.refusal, errIncomplete(f.Mail.TextLoss))
 		}
 	}
-	return strings.TrimSpace(printable(text)), nil
 }
 
-// attach appends an attachment to c.documents. It unpacks attached mails, because the converter
-// would omit their unsupported parts with only a warning.
-func (c *content) attach(ctx context.Context, f mail.File, depth int) error {
-	if len(c.documents) >= fax.MaxDocuments {
-		return refuse("the mail has more than %d attachments; join them, or send several mails", fax.MaxDocuments)
+// add appends f to the images or the documents.
+func (c *content) add(ctx context.Context, f mail.File) {
+	switch {
+	case f.Mail != nil:
+		f.Content = f.Mail.Encode()
+	case f.Data, len(f.Content) == 0:
+		c.refusal = cmp.Or(c.refusal, errIncomplete(fmt.Sprintf("the attachment %.80q is empty or has no pages; remove it, or print it to a PDF file", f.Name)))
+		return
+	case f.Message && !mail.Is(f.Content): // the converter recognizes a mail by fields like these
+		f.Content = slices.Concat([]byte("MIME-Version: 1.0\nX-Mailer: faxmesh\n"), f.Content)
+	case imaging.InText(ctx, f):
+		c.images, c.fileInText = append(c.images, f), c.fileInText || f.Label == ""
+		return
 	}
-	inner := f.Mail
-	if inner == nil {
-		kind, err := source.SniffDocument(ctx, bytes.NewReader(f.Content), int64(len(f.Content)))
-		switch {
-		case ctx.Err() != nil:
-			return ctx.Err()
-		case f.Data:
-			return refuse("the attachment %.80q cannot be faxed; remove it, or print it to a PDF file", f.Name)
-		case err != nil && !f.Message:
-			return refuse("the attachment %.80q cannot be faxed: %s", f.Name, strings.TrimPrefix(err.Error(), source.ErrUnsupported.Error()+": "))
-		case kind != source.Mail && !f.Message:
-			c.documents = append(c.documents, document{f.Name, f.Content})
-			return nil
-		case mail.IsMailbox(f.Content):
-			return refuse("the attachment %.80q holds several mails; attach each by itself", f.Name)
-		case !bytes.HasPrefix(f.Content, []byte(compound.Magic)):
-			inner = mail.Read(f.Content)
-		default:
-			if inner, err = mail.ReadOutlook(f.Content); err != nil {
-				return refuse("the attachment %.80q cannot be faxed: %v", f.Name, err)
-			}
-		}
-	}
-	at := len(c.documents)
-	c.documents = append(c.documents, document{name: f.Name})
-	text, err := c.add(ctx, inner, depth+1)
-	page := fmt.Sprintf("Attachment %q\n\n", f.Name)
-	for _, l := range inner.Head {
-		page += l.Name + ": " + l.Value + "\n"
-	}
-	c.documents[at].content = []byte(page + "\n" + text + "\n")
-	return err
-}
-
-// An image in the text is a logo if it is displayed with at most mail.MaxLogo pixels and has at
-// most maxLogoStored. Photographs and larger screenshots get a page.
-const maxLogoStored = 1_000_000
-
-func isLogo(f mail.File) bool {
-	if !f.Inline {
-		return false
-	}
-	size, _, err := image.DecodeConfig(bytes.NewReader(f.Content))
-	if err != nil || size.Width == 0 || size.Height == 0 {
-		return false
-	}
-	w, h, scale := float64(size.Width), float64(size.Height), 1.0
-	if f.Width > 0 {
-		scale = float64(f.Width) / w
-	} else if f.Height > 0 {
-		scale = float64(f.Height) / h
-	}
-	return w*h*scale*scale <= mail.MaxLogo && w*h <= maxLogoStored
+	c.documents = append(c.documents, document{f.Name, f.Content})
 }
 
 // printable replaces control characters other than line feeds with spaces.
@@ -184,26 +140,37 @@ func (c *content) dropsText(account fax.MailAccount) bool {
 	return account.NoCover && len(c.documents) > 0 && !c.fileInText
 }
 
+// fault returns the reason why the account cannot fax the mail as it is, or nil.
+func (c *content) fault(account fax.MailAccount) error {
+	if c.refusal == nil && c.textLoss != "" && !c.dropsText(account) {
+		return errIncomplete(c.textLoss)
+	}
+	return c.refusal
+}
+
 // arrange returns the cover page, if any, and the documents for the fax to r. The mail's text goes
-// on the cover page. If it does not fit there or the mail has no attachments, it becomes the first
-// document instead.
+// on the cover page. If it is long or has images, or the mail has no attachments, it becomes the
+// first document instead.
 func (c *content) arrange(r recipient, subject string, account fax.MailAccount) (*fax.Cover, []document) {
 	var cover *fax.Cover
 	text := c.text
 	switch {
 	case c.dropsText(account):
-		text = ""
+		return nil, c.documents
 	case !account.NoCover && !r.noCover && !c.noCover:
 		cover = &fax.Cover{ToName: oneLine(r.name, fax.MaxCoverText), ToCompany: oneLine(r.company, fax.MaxCoverText), Subject: oneLine(subject, fax.MaxCoverText)}
 		if len(subject) > fax.MaxCoverText {
 			text = subject + "\n\n" + text
 		}
-		if len(text) <= fax.MaxCoverComments && len(c.documents) > 0 {
+		if len(text) <= fax.MaxCoverComments && len(c.documents) > 0 && len(c.images) == 0 {
 			cover.Comments, text = text, ""
 		}
 	}
-	if text == "" {
+	if text == "" && len(c.images) == 0 {
 		return cover, c.documents
 	}
-	return cover, append([]document{{"text of the mail", []byte(text + "\n")}}, c.documents...)
+	if c.encoded[text] == nil {
+		c.encoded[text] = (&mail.Message{Text: text, Files: c.images}).Encode()
+	}
+	return cover, append([]document{{"text of the mail", c.encoded[text]}}, c.documents...)
 }

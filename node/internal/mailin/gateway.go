@@ -6,6 +6,7 @@
 //   - Each pair of mail and number has one idempotency key, so a repeated mail makes no second fax.
 //   - The faxes of a mail are submitted only if none would lack content, and atomically if there is a quorum.
 //   - Such a sender's mail is faxed or refused with a reason, unless it is certainly an automatic reply.
+//   - A refused mail leaves a draft, unless it has no content to keep.
 //   - Replies go only to the account's own address, never to an address named in a mail.
 package mailin
 
@@ -100,42 +101,50 @@ func (g *Gateway) errTooLarge() error {
 }
 
 // accept submits a mail to the given fax addresses and returns the number of recipients.
-func (g *Gateway) accept(ctx context.Context, from Sender, addresses []string, raw []byte) (int, error) {
+// unaddressed, if not nil, is the reason why the addresses are unknown.
+func (g *Gateway) accept(ctx context.Context, from Sender, addresses []string, unaddressed error, raw []byte) (int, error) {
 	h := mail.ReadHeader(raw)
 	if err := checkOrigin(h); err != nil {
 		return 0, err
 	}
+	c, err := readContent(ctx, raw)
+	if err != nil {
+		return 0, err
+	}
 	to, subject, err := g.recipients(from.Complete, addresses, h)
-	if err != nil {
+	if err = cmp.Or(unaddressed, err); err != nil {
+		to, subject = nil, h.Text("subject")
+	}
+	var faxes []outgoing
+	if err == nil {
+		faxes, err = plan(ctx, from, to, subject, c, h, time.Now())
+	}
+	if err == nil {
+		to, err = g.submit(ctx, from, faxes, c.fault(from.Settings))
+	}
+	if err == nil {
+		return len(faxes), nil
+	} else if isTemporary(err) {
 		return 0, err
 	}
-	c, loss := readContent(ctx, raw)
-	if loss != nil && !fax.NeedsConsent(loss) {
-		return 0, loss
-	}
-	if c.text == "" && len(c.documents) == 0 {
-		return 0, cmp.Or(loss, refuse("the mail has neither text nor attachments"))
-	}
-	if loss == nil && c.textLoss != "" && !c.dropsText(from.Settings) {
-		loss = errIncomplete(c.textLoss)
-	}
-	faxes, err := plan(ctx, from, to, subject, c, h, time.Now())
-	if err != nil {
-		return 0, err
-	}
+	d, documents := c.draftOf(to, subject, from.Settings, err)
+	d.ID = idempotency.Digest(withDate(identity(h, c, time.Now()), h), addresses) // a repeated mail replaces its draft
+	return 0, g.leaveDraft(ctx, from, d, documents, err)
+}
+
+// submit submits those of faxes that no earlier copy of the mail has made, and returns their
+// recipients. If there are any, a fault other than nil refuses them.
+func (g *Gateway) submit(ctx context.Context, from Sender, faxes []outgoing, fault error) (to []recipient, err error) {
 	var pending []outgoing
 	for _, f := range faxes {
 		if done, err := f.submitted(ctx, from); err != nil {
-			return 0, err
+			return nil, err
 		} else if !done {
-			pending = append(pending, f)
+			pending, to = append(pending, f), append(to, f.recipient)
 		}
 	}
-	if err := g.checkRate(from.Settings.Account, len(pending), time.Now()); err != nil {
-		return 0, err
-	}
-	if loss != nil && len(pending) > 0 {
-		return 0, g.offerConsent(ctx, from, pending, loss)
+	if err := cmp.Or(g.checkRate(from.Settings.Account, len(pending), time.Now()), fault); err != nil && len(pending) > 0 {
+		return to, err
 	}
 	err = from.SubmitAll(ctx, func(add func(fax.Order) error) error {
 		for _, f := range pending {
@@ -146,16 +155,14 @@ func (g *Gateway) accept(ctx context.Context, from Sender, addresses []string, r
 		return nil
 	})
 	if fax.KindOf(err) == fax.Apart {
-		return 0, fax.Errorf(fax.Apart, "this fax server has no quorum and cannot check whether another one has accepted the mail; retry later or at another server")
-	} else if fax.NeedsConsent(err) {
-		return 0, g.offerConsent(ctx, from, pending, err)
+		return to, fax.Errorf(fax.Apart, "this fax server has no quorum and cannot check whether another one has accepted the mail; retry later or at another server")
 	} else if err != nil {
-		return 0, err
+		return to, err
 	}
 	for range pending {
 		g.count(from.Settings.Account, time.Now())
 	}
-	return len(faxes), nil
+	return to, nil
 }
 
 // reportRefusal mails the reason for a refusal to the sender's account. If that has no address, or

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	netmail "net/mail"
 	"strings"
 	"time"
 
@@ -28,12 +29,18 @@ const pollTimeout = 15 * time.Minute
 // retryDelay spaces the attempts for a mail that exceeds a limit or takes too long.
 const retryDelay = 5 * time.Minute
 
+// scanTimeout is how long a mail may wait for a virus scanner without an alarm.
+const scanTimeout = time.Hour
+
 // Mailbox is an IMAP mailbox whose inbox holds mails to be faxed. It is not safe for concurrent polls.
 type Mailbox struct {
 	Server   mailconn.Server
 	Verifier Verifier
 
 	left map[mailID]leftover // the mails that the last poll left in the inbox
+
+	junk        error // the result of checkJunk at junkChecked
+	junkChecked time.Time
 }
 
 type mailID struct {
@@ -121,7 +128,7 @@ func (g *Gateway) Poll(ctx context.Context, m *Mailbox) error {
 			left[id], delayed = state, cmp.Or(delayed, state.err)
 		}
 	}
-	m.left = left
+	m.left, delayed = left, cmp.Or(delayed, g.checkJunk(c, m))
 	_ = c.Logout().Wait() // all work is done
 	return delayed
 }
@@ -184,7 +191,7 @@ func move(c *imapclient.Client, uid imap.UID, folder string) error {
 }
 
 // process submits the mail raw as a fax or rejects it, and returns the IMAP folder to move it to.
-// complete is false if raw was cut off at the size limit. After an error, the caller should retry.
+// complete is false if raw was cut off at the size limit. Without a folder, the caller should retry.
 func (g *Gateway) process(ctx context.Context, v Verifier, raw []byte, complete bool) (folder string, err error) {
 	h := mail.ReadHeader(raw)
 	log := g.Log.With("from", oneLine(h.Get("from"), fax.MaxTitle), "mail", oneLine(h.Get("message-id"), fax.MaxTitle))
@@ -192,7 +199,6 @@ func (g *Gateway) process(ctx context.Context, v Verifier, raw []byte, complete 
 		return refusedFolder, g.takeReply(ctx, h, raw)
 	}
 	var from Sender
-	var to []string
 	n := 0
 	address, err := v.sender(h)
 	verified := err == nil
@@ -203,15 +209,18 @@ func (g *Gateway) process(ctx context.Context, v Verifier, raw []byte, complete 
 		err = g.errTooLarge()
 	}
 	if err == nil {
-		to, err = g.inHeader(h)
-	}
-	if err == nil {
-		n, err = g.accept(ctx, from, to, raw)
+		to, unaddressed := g.inHeader(h)
+		n, err = g.accept(ctx, from, to, unaddressed, raw)
 	}
 	switch {
 	case err == nil:
 		log.Info("accepted a mail", "account", from.Settings.Account, "faxes", n)
 		return acceptedFolder, nil
+	case errors.Is(err, errScanning):
+		if sent, err := netmail.ParseDate(h.Get("date")); err == nil && time.Since(sent) < scanTimeout {
+			return "", nil
+		}
+		return "", fax.Errorf(fax.Busy, "%v", errScanning)
 	case isTemporary(err):
 		return "", err
 	}

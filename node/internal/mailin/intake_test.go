@@ -232,7 +232,7 @@ func TestStuckMailsBlockNoOther(t *testing.T) {
 	defer server.Close()
 	g, d := newTestGateway()
 	m := &Mailbox{Server: mailconn.Server{Addr: ln.Addr().String(), Security: mailconn.None, User: "fax", Password: "secret"}, Verifier: ByMicrosoft}
-	for _, want := range []string{"refusal; fax 1 from Ida Holm", ""} {
+	for _, want := range []string{"draft; refusal; fax 1 from Ida Holm", ""} {
 		err := g.Poll(t.Context(), m)
 		if got := d.drain(); got != want || !strings.Contains(fmt.Sprint(err), "INBOX.NotFaxed") {
 			t.Errorf("got %q, %v; want %q", got, err, want)

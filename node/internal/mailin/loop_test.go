@@ -36,7 +36,7 @@ func TestRepliesToTheMailboxEnd(t *testing.T) {
 			if err != nil || folder != refusedFolder {
 				t.Fatalf("%s: folder %q, %v", name, folder, err)
 			}
-			if d.drain() != "refusal" {
+			if !strings.HasSuffix(d.drain(), "refusal") {
 				break
 			}
 		}

@@ -192,11 +192,17 @@ func TestContent(t *testing.T) {
 		{"codes", multipart("mixed", "\n<NOCOVER><BILLINFO1:4>", pdf), false, "a.pdf"},
 		{"no cover keeps the text", multipart("mixed", "\n<NOCOVER>Hello", pdf), false, "text of the mail a.pdf"},
 		{"other brackets", multipart("mixed", "\n<URGENT>", pdf), false, "cover:<URGENT> a.pdf"},
-		{"logo", multipart("mixed", multipart("related", html, picture(t, 600, 300)), pdf), false, "cover:Hello a.pdf"},
-		{"photograph shown small", multipart("related", html, picture(t, 2000, 1000)), true, "i.png"},
-		{"attached mail", multipart("mixed", attached+multipart("mixed", "\nInner", pdf)), true, "m a.pdf"},
-		{"unsupported part", multipart("mixed", pdf, program), false, `"tool.exe" cannot be faxed`},
-		{"unsupported part of an attached mail", multipart("mixed", attached+multipart("mixed", program)), false, `"tool.exe" cannot be faxed`},
+		{"logo", multipart("mixed", multipart("related", html, picture(t, 600, 300)), pdf), false, "cover: text of the mail a.pdf"},
+		{"photograph", multipart("mixed", "\nHello", picture(t, 2000, 1500)), true, "i.png"},
+		{"linked logo", multipart("mixed", "Content-Type: text/html\n\nHi<img src=https://example.com/l>", pdf), false, "cover:Hi [image not included] a.pdf"},
+		{"vCard", multipart("mixed", "\nHello", pdf, file("me.vcf", "text/vcard", "BEGIN:VCARD\n")), false, "cover:Hello a.pdf"},
+		{"text that Exchange has split off", multipart("mixed", "\nHello", pdf, asAttachment+file("ATT00001.txt", "text/plain", "Ida")), false, "cover:Hello\n\nIda a.pdf"},
+		{"cloud attachment", "Content-Type: text/html\n\n<a href=https://a-my.sharepoint.com/:b:/g/E1>a.pdf</a>", false, "only a link"},
+		{"cloud attachment in plain text", "\na.pdf <https://drive.google.com/file/d/1/view>", false, "only a link"},
+		{"ordinary link", "Content-Type: text/html\n\n<a href=https://drive.google.com/file/d/1/view>Our hours</a>", true, "text of the mail"},
+		{"scan in progress", multipart("mixed", "\nHello", file("Safe Attachments Scan In Progress", "message/rfc822", "Subject: a\n\nb")), false, "placeholder"},
+		{"attached mail", multipart("mixed", attached+multipart("mixed", "\nInner", pdf)), true, "m"},
+		{"unsupported part, which the converter refuses", multipart("mixed", pdf, program), true, "a.pdf tool.exe"},
 		{"blank attachment", multipart("mixed", pdf, asAttachment+file("results.txt", "text/plain", " \n")), false, `"results.txt" is blank`},
 		{"attached page that lacks an image", multipart("mixed", pdf, asAttachment+file("r.html", "text/html", `<p>Result<img src="scan.png">`)), true, "cannot be faxed completely"},
 		{"truncated", strings.TrimSuffix(multipart("mixed", pdf), "--\n"), false, "end of the mail is missing"},
@@ -210,6 +216,9 @@ func TestContent(t *testing.T) {
 		{"too many", multipart("mixed", slices.Repeat([]string{pdf}, fax.MaxDocuments+1)...), false, "more than 16"},
 	} {
 		content, err := readContent(t.Context(), []byte("Subject: s\n"+c.mail))
+		if err == nil {
+			err = content.refusal
+		}
 		if err != nil {
 			if isTemporary(err) || !strings.Contains(err.Error(), c.want) {
 				t.Errorf("%s: %v", c.name, err)
@@ -275,6 +284,8 @@ func FuzzMail(f *testing.F) {
 		c, err := readContent(t.Context(), []byte(raw))
 		if err != nil && isTemporary(err) {
 			t.Fatal(err)
+		} else if err != nil {
+			return
 		}
 		for _, r := range to {
 			if cover, _ := c.arrange(r, subject, fax.MailAccount{}); cover != nil {

@@ -1,6 +1,7 @@
 package mailin
 
 import (
+	"bytes"
 	"io"
 	"sync/atomic"
 
@@ -15,6 +16,17 @@ const (
 )
 
 var errNoMemory = fax.Errorf(fax.Busy, "too many large mails are arriving; retry later")
+
+// readMail is like io.ReadAll for a mail of at most limit bytes, but does not hold a large one twice.
+func readMail(r io.Reader, limit int64) ([]byte, error) {
+	start, err := io.ReadAll(io.LimitReader(r, limit/4))
+	if err != nil || int64(len(start)) < limit/4 {
+		return start, err
+	}
+	b := bytes.NewBuffer(append(make([]byte, 0, limit+2*bytes.MinRead), start...))
+	_, err = b.ReadFrom(r)
+	return b.Bytes(), err
+}
 
 // chargedReader charges the bytes of one mail to a shared budget.
 type chargedReader struct {

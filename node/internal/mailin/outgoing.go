@@ -8,7 +8,6 @@ import (
 	"slices"
 	"strings"
 	"time"
-	"unicode"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/node/imaging/mail"
@@ -18,6 +17,7 @@ import (
 // outgoing is the fax to one number.
 type outgoing struct {
 	fax.Order
+	recipient  recipient
 	documents  []document
 	undatedKey string // the idempotency key that earlier releases use
 }
@@ -54,12 +54,16 @@ func plan(ctx context.Context, from Sender, to []recipient, subject string, c *c
 			continue
 		}
 		seen[key] = true
-		f := outgoing{Order: fax.Order{Key: key, Number: r.number, Subaddress: r.subaddress, Title: oneLine(subject, fax.MaxTitle),
+		f := outgoing{recipient: r, Order: fax.Order{Key: key, Number: r.number, Subaddress: r.subaddress, Title: oneLine(subject, fax.MaxTitle),
 			Whole: true, Defaults: &fax.Defaults{Except: []string{"send.cover"}}}}
 		f.undatedKey = fax.MailKey(idempotency.Digest(undated, number, r.subaddress), h.Get("message-id"))
 		if f.Cover, f.documents = c.arrange(r, subject, from.Settings); f.Cover != nil {
 			_, east := now.Zone()
 			f.Cover.Zone, f.Cover.FromName = east/60, from.coverName(h)
+			f.NoteFirst = len(c.documents) > 0 && len(f.documents) > len(c.documents)
+		}
+		if len(c.images) > 0 && c.dropsText(from.Settings) {
+			f.Notes = []string{"the account faxes only attachments, so the images in the mail's text are not on the fax"}
 		}
 		for _, note := range c.notes {
 			f.Notes = append(f.Notes, oneLine(note, fax.MaxJobNote))
@@ -76,8 +80,7 @@ func plan(ctx context.Context, from Sender, to []recipient, subject string, c *c
 // account has no name of its own. Otherwise it returns "".
 func (s Sender) coverName(h mail.Header) string {
 	from := headerAddresses(h, "from")
-	if s.Named || len(from) != 1 || !slices.Contains(s.Settings.SenderAddresses(), strings.ToLower(from[0].Address)) ||
-		strings.ContainsFunc(from[0].Name, unicode.IsSymbol) { // a character without a font would refuse the fax
+	if s.Named || len(from) != 1 || !slices.Contains(s.Settings.SenderAddresses(), strings.ToLower(from[0].Address)) {
 		return ""
 	}
 	return oneLine(from[0].Name, fax.MaxCoverText)
@@ -106,8 +109,16 @@ func resolve(ctx context.Context, from Sender, to []recipient) (all []recipient,
 // well as the Message-ID, which some devices reuse. For a mail with neither Message-ID nor Date it
 // covers the day of arrival, so that a daily report with unchanged content is still sent.
 func identity(h mail.Header, c *content, now time.Time) string {
-	parts := []string{cmp.Or(h.Get("message-id"), h.Get("date"), now.UTC().Format(time.DateOnly)), h.Text("subject"), c.text}
-	for _, d := range c.documents {
+	text, documents := c.text, c.documents
+	for _, f := range c.images {
+		if len(c.documents) == 0 {
+			documents = append(documents, document{content: f.Content})
+		} else { // earlier releases left the logos out, and their hash must match
+			text = strings.TrimSpace(strings.ReplaceAll(text, f.Label, ""))
+		}
+	}
+	parts := []string{cmp.Or(h.Get("message-id"), h.Get("date"), now.UTC().Format(time.DateOnly)), h.Text("subject"), text}
+	for _, d := range documents {
 		sum := sha256.Sum256(d.content)
 		parts = append(parts, hex.EncodeToString(sum[:]))
 	}

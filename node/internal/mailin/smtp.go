@@ -215,7 +215,7 @@ func (s *session) Data(r io.Reader) error {
 	envelopeFrom, from, to := s.envelopeFrom, s.from, s.to
 	charged := &chargedReader{r: r, available: &s.memory}
 	defer charged.release()
-	raw, readErr := io.ReadAll(charged)
+	raw, readErr := readMail(charged, s.MaxSize)
 	if readErr != nil && !errors.Is(readErr, smtp.ErrDataTooLarge) {
 		return s.reply(fax.Errorf(fax.Unavailable, "the mail was not received completely: %v", readErr))
 	}
@@ -233,7 +233,7 @@ func (s *session) Data(r io.Reader) error {
 		}
 		n, err := 0, s.errTooLarge()
 		if readErr == nil {
-			n, err = s.accept(ctx, from, to, raw)
+			n, err = s.accept(ctx, from, to, nil, raw)
 		}
 		if err == nil {
 			log.Info("accepted a mail", "faxes", n)

@@ -82,6 +82,9 @@ func (b *builder) display(n *html.Node) (declarations, bool) {
 }
 
 func (b *builder) element(n *html.Node, d declarations, s style) {
+	if n.Data == "a" && b.Link != nil {
+		b.Link(linkOf(n))
+	}
 	switch tag := n.Data; {
 	case tag == "br":
 		b.endLine(true)
@@ -91,6 +94,7 @@ func (b *builder) element(n *html.Node, d declarations, s style) {
 	case tag == "img":
 		b.image(n, d, s)
 	case embedded[tag]:
+		b.Objects++
 		b.missing("object", textOf(n), s)
 	case tag == "input", tag == "select":
 		b.text(controlText(n), s)
@@ -239,6 +243,14 @@ func (b *builder) endLine(forced bool) {
 	b.line, b.pre = b.line[:0], false
 }
 
+func linkOf(a *html.Node) Link {
+	l := Link{Target: value(a, "href"), Text: textOf(a)}
+	for n := range a.Descendants() {
+		l.HasImage = l.HasImage || n.Type == html.ElementNode && n.Data == "img"
+	}
+	return l
+}
+
 // spacer is the largest side, in pixels, of an image that only adds space or tracks readers.
 const spacer = 2
 
@@ -253,9 +265,6 @@ func (b *builder) image(n *html.Node, d declarations, s style) {
 		b.label(label, s)
 	case img.Width > 0 && img.Width <= spacer, img.Height > 0 && img.Height <= spacer:
 	default:
-		if area := float64(cmp.Or(img.Width, img.Height)) * float64(cmp.Or(img.Height, img.Width)); area > 0 && area <= float64(b.Small) {
-			b.MissingSmall++
-		}
 		b.missing("image", cmp.Or(value(n, "alt"), value(n, "title")), s)
 	}
 }

@@ -30,14 +30,19 @@ type Image struct {
 	Width, Height int // displayed size in CSS pixels; 0 if the page does not set it
 }
 
+// Link is an a element.
+type Link struct {
+	Target, Text string
+	HasImage     bool
+}
+
 // Options control Render.
 type Options struct {
 	Columns int // line width
 	// Image returns the label that stands for an image in the text, or "" if the image is
 	// unavailable. Lines do not break at no-break spaces in a label.
 	Image func(Image) string
-	// Small is the largest area, in pixels, of an image that Result.MissingSmall counts.
-	Small int
+	Link  func(Link) // if not nil, is called for each link that is displayed
 }
 
 // Result is a rendered page.
@@ -45,9 +50,7 @@ type Result struct {
 	Text    string
 	Missing int  // images, formulas and embedded objects that are only named in Text
 	Hidden  bool // the page hides text, which Text omits
-	// MissingSmall counts those of the Missing images whose stated size is within Options.Small.
-	// An image with only one stated side counts as a square.
-	MissingSmall int
+	Objects int  // those of Missing that are not images
 	// Redacted is set if some of the hidden text has the colour of its background.
 	Redacted bool
 	// Coloured is set if a table singles out cells by their background, which Text does not show.

@@ -63,7 +63,7 @@ func TestOmissions(t *testing.T) {
 		"<table><tr bgcolor=gray><td>a<td>b<tr><td>c<td><tr bgcolor=silver><td>d<td>": {Text: "a | b\nc |\nd |"},
 		"<table><tr><td>a<td>b<tr><td>c<td><tr><td>d<td bgcolor=red>":                 {Text: "a | b\nc |\nd |", Coloured: true},
 		"<p hidden>a": {Hidden: true},
-		"<svg></svg>": {Text: "[object not included]", Missing: 1},
+		"<svg></svg>": {Text: "[object not included]", Missing: 1, Objects: 1},
 	} {
 		if got, err := Render(page, Options{Columns: 40}); err != nil || got != want {
 			t.Errorf("%s: %+v, %v", page, got, err)

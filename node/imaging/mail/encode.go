@@ -1,0 +1,63 @@
+package mail
+
+import (
+	"bytes"
+	"encoding/base64"
+	"fmt"
+	"mime"
+	"slices"
+	"strconv"
+	"strings"
+	"unicode"
+)
+
+// Parameters in which Encode stores the position and the displayed size of an inline image.
+const (
+	labelParam  = "x-label"
+	widthParam  = "x-width"
+	heightParam = "x-height"
+)
+
+// Encode returns the visible content of m as a MIME message, from which Read gets the same text and
+// files. Head becomes part of the text. Warnings are not stored.
+func (m *Message) Encode() []byte {
+	const boundary = "=_part" // cannot occur in base64
+	b := bytes.NewBufferString("MIME-Version: 1.0\nContent-Type: multipart/mixed; boundary=\"" + boundary + "\"\n\n")
+	part := func(header string, content []byte) {
+		fmt.Fprintf(b, "--%s\nContent-Transfer-Encoding: base64\n%s\n\n", boundary, header)
+		for line := range slices.Chunk(content, 57) {
+			b.Write(append(base64.StdEncoding.AppendEncode(b.AvailableBuffer(), line), '\n'))
+		}
+	}
+	var text []byte
+	for _, l := range m.Head {
+		text = fmt.Appendf(text, "%s: %s\n", l.Name, l.Value)
+	}
+	part("Content-Type: text/plain; charset=utf-8", fmt.Appendf(text, "\n%s", m.Text))
+	for i, f := range m.Files {
+		kind, params, more := "application/octet-stream", map[string]string{"name": f.Name}, "Content-Disposition: attachment"
+		switch {
+		case f.Mail != nil:
+			kind, f.Content = "message/rfc822", f.Mail.Encode()
+		case f.Message:
+			kind = "message/rfc822"
+		case f.Data:
+			kind = "text/calendar"
+		case f.Inline:
+			kind, more = "image/x-inline", fmt.Sprintf("Content-ID: <%d>", i)
+			params[labelParam], params[widthParam], params[heightParam] = strings.TrimFunc(f.Label, func(r rune) bool { return !unicode.IsDigit(r) }), strconv.Itoa(f.Width), strconv.Itoa(f.Height)
+		}
+		part("Content-Type: "+mime.FormatMediaType(kind, params)+"\n"+more, f.Content)
+	}
+	b.WriteString("--" + boundary + "--\n")
+	return b.Bytes()
+}
+
+// readPlacement restores the fields of an inline image that Encode has stored in params.
+func (f *File) readPlacement(params map[string]string) {
+	if n, err := strconv.Atoi(params[labelParam]); err == nil {
+		f.Label = imageLabel(n)
+	}
+	f.Width, _ = strconv.Atoi(params[widthParam]) // 0 if absent
+	f.Height, _ = strconv.Atoi(params[heightParam])
+}

@@ -1,0 +1,55 @@
+package mail
+
+import (
+	"cmp"
+	"fmt"
+	"regexp"
+	"strings"
+
+	"github.com/faxmesh/faxmesh/node/imaging/internal/htmltext"
+)
+
+var (
+	// sharedFile matches the address of a file in cloud storage, also inside a link that a mail
+	// filter has rewritten. Sites, forms and calendars of the same providers do not match.
+	sharedFile = regexp.MustCompile(`(?i)\b(?:sharepoint\.(?:com|us|de|cn)/(?::[a-z]:/|\S*(?:\.(?:pdf|docx?|xlsx?|pptx?)\b|/(?:doc|download|guestaccess)\.aspx))|` +
+		`1drv\.ms/|onedrive\.live\.com/\S|drive\.google\.com/(?:file/|open\?|uc\?|drive/folders/)|docs\.google\.com/(?:document|spreadsheets|presentation|file)/|` +
+		`icloud\.com/(?:attachment|iclouddrive)|dropbox\.com/(?:s|scl|t)/|box\.com/s/|we\.tl/)`)
+	// mailDrop matches the address of an attachment that Apple Mail has moved to iCloud.
+	mailDrop = regexp.MustCompile(`(?i)\bicloud\.com/attachment`)
+	// endsInFileName matches a text whose last word is the name of a document.
+	endsInFileName = regexp.MustCompile(`(?i)\S\.(?:pdf|docx?|xlsx?|pptx?|od[tsp]|rtf|txt|csv|tiff?|jpe?g|png|heic|zip)[\s\pZ\p{Cf}]*$`)
+	// textLink matches an address in plain text. Mail programs put it into angle brackets after the
+	// text of a link.
+	textLink = regexp.MustCompile(`(<?)(https?://[^\s<>]+)`)
+)
+
+// link reports a loss if l stands for an attached file: it leads to cloud storage, and shows a file
+// name, a title with an icon, or only the address. A link that is part of a sentence or a linked
+// logo is ordinary.
+func (r *reader) link(l htmltext.Link) {
+	target := unescape(l.Target)
+	if !sharedFile.MatchString(target) {
+		return
+	}
+	if mailDrop.MatchString(target) || endsInFileName.MatchString(l.Text) || l.HasImage && l.Text != "" || sharedFile.MatchString(unescape(l.Text)) {
+		r.lose(&r.Loss, r.warn(fmt.Sprintf("%.60q is only a link to a file in cloud storage, and the file is not on the fax; attach a copy of it", cmp.Or(l.Text, l.Target))))
+	}
+}
+
+// textLinks calls link for the addresses in the plain text of a message.
+func (r *reader) textLinks(text string) {
+	for end := 0; r.Loss == ""; {
+		text = text[end:]
+		at := textLink.FindStringSubmatchIndex(text)
+		if at == nil {
+			return
+		}
+		l := htmltext.Link{Target: text[at[4]:at[5]], Text: text[at[4]:at[5]]}
+		if end = at[1]; at[3] > at[2] {
+			before := strings.TrimSpace(text[:at[0]])
+			l.Text = cmp.Or(before[strings.LastIndexByte(before, '\n')+1:], l.Text)
+		}
+		r.link(l)
+	}
+}

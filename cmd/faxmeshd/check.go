@@ -48,7 +48,8 @@ func checkMachine(ctx context.Context, dir string, values *settings.Values) (unu
 	}
 	ctx, cancel := context.WithTimeout(ctx, lookupTimeout)
 	defer cancel()
-	return unusable, hostcheck.Web(ctx, w, len(values.TrustedProxies()) > 0, net.DefaultResolver.LookupNetIP)
+	idle = hostcheck.Web(ctx, w, len(values.TrustedProxies()) > 0, net.DefaultResolver.LookupNetIP)
+	return unusable, append(idle, hostcheck.Fonts(server.Documents.LibreOffice)...)
 }
 
 // findings runs the checks of config check in the running node, and returns their texts by setting.

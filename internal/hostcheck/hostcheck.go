@@ -113,13 +113,15 @@ func Program(setting, name string) []Finding {
 	return nil
 }
 
+var officePrograms = []string{"soffice", "libreoffice"}
+
 // optional lists the programs that most installations want, with their Debian packages.
 var optional = []struct {
 	names        []string
 	purpose, pkg string
 }{
 	{[]string{"tesseract"}, "search the text of faxes", "tesseract-ocr"},
-	{[]string{"soffice", "libreoffice"}, "fax office documents", "libreoffice-nogui"},
+	{officePrograms, "fax office documents", "libreoffice-nogui fonts-crosextra-carlito fonts-crosextra-caladea fonts-liberation"},
 	{[]string{"gs"}, "fax PostScript", "ghostscript"},
 }
 

@@ -1,6 +1,7 @@
 package pdf
 
 import (
+	"encoding/hex"
 	"errors"
 	"os"
 	"path/filepath"
@@ -32,25 +33,30 @@ func Confined(argv []string) (confined, env []string) {
 	return append([]string{executable(), ConfineCommand}, argv...), []string{WorkerVariable + "=1"}
 }
 
-// seedVariable is the environment variable that holds a Seed.
-const seedVariable = "FAXMESH_CONVERTER_SEED"
+// seedPrefix begins the name of an environment variable that holds a Seed.
+const seedPrefix = "FAXMESH_CONVERTER_SEED_"
 
 // Seed returns an environment entry that makes ApartCommand and ConfineCommand create a small file,
 // such as a converter's settings, in the working directory. The caller cannot write to a private
 // tmpfs itself.
-func Seed(name, content string) string { return seedVariable + "=" + name + "\n" + content }
+func Seed(name, content string) string {
+	return seedPrefix + hex.EncodeToString([]byte(name)) + "=" + name + "\n" + content
+}
 
-// WriteSeed creates in dir the file that the environment's Seed describes, if there is one.
+// WriteSeed creates in dir the file of each Seed in the environment.
 func WriteSeed(dir string) error {
-	name, content, found := strings.Cut(os.Getenv(seedVariable), "\n")
-	if !found {
-		return nil
+	for _, entry := range os.Environ() {
+		variable, seed, _ := strings.Cut(entry, "=")
+		if !strings.HasPrefix(variable, seedPrefix) {
+			continue
+		}
+		name, content, _ := strings.Cut(seed, "\n")
+		name = filepath.Join(dir, name)
+		if err := errors.Join(os.MkdirAll(filepath.Dir(name), 0o700), os.WriteFile(name, []byte(content), 0o600)); err != nil {
+			return err
+		}
 	}
-	name = filepath.Join(dir, name)
-	if err := os.MkdirAll(filepath.Dir(name), 0o700); err != nil {
-		return err
-	}
-	return os.WriteFile(name, []byte(content), 0o600)
+	return nil
 }
 
 // OpenResult opens a converter's output file in dir, or the first of a numbered series

@@ -3,6 +3,7 @@ package source
 import (
 	"cmp"
 	"context"
+	_ "embed"
 	"io"
 	"slices"
 	"sync"
@@ -37,6 +38,11 @@ func (o office) profile(country string) []string {
 	return []string{pdf.Seed("profile/user/registrymodifications.xcu",
 		`<?xml version="1.0"?><oor:items xmlns:oor="http://openoffice.org/2001/registry">`+items+`</oor:items>`)}
 }
+
+// fontSubstitutes is the fontconfig file of all converters.
+//
+//go:embed fonts.conf
+var fontSubstitutes string
 
 // systemFonts returns the fonts that LibreOffice can use.
 var systemFonts = sync.OnceValues(func() (*lettering.Fonts, error) {

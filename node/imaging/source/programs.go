@@ -155,9 +155,9 @@ func (o *Opener) convertTo(ctx context.Context, kind Kind, document *io.SectionR
 			document = io.NewSectionReader(prepared, 0, prepared.Size())
 		}
 	}
-	w := task{document: document, output: resultNames[by.output], result: dst}
+	w := task{document: document, output: resultNames[by.output], result: dst, env: []string{pdf.Seed(".config/fontconfig/fonts.conf", fontSubstitutes)}}
 	if by.program == libreOffice {
-		w.env = known.profile(country)
+		w.env = append(w.env, known.profile(country)...)
 	}
 	if err := o.runIn(ctx, kind, w, by, path); err != nil {
 		return "", known.explain(path, err)

@@ -64,11 +64,10 @@ type drawerPage struct {
 	MayDelete     bool
 	Conflicts     conflictList // for the To do list only
 
-	Open    bool // the user chose Fax; it is not just the first in the list
-	Fax     *faxView
-	Gone    string          // id of a chosen fax that does not exist or is hidden from the user
-	Can     map[string]bool // see request.offered
-	Holders []holderRow
+	Open  bool // the user chose Fax; it is not just the first in the list
+	Large bool // the list and the menu are hidden
+	Fax   *viewerPage
+	Gone  string // id of a chosen fax that does not exist or is hidden from the user
 }
 
 // drawer shows a list, such as Sent or Trash, and its chosen fax, by default the first.
@@ -78,18 +77,20 @@ func (r *request) drawer() error {
 	if i < 0 {
 		return fax.Errorf(fax.NotFound, "Page not found. Check the address.")
 	}
-	kind := listKinds[i]
-	c, err := parseListFilter(r.URL.Query(), r.Zone)
+	filter, err := parseListFilter(r.URL.Query(), r.Zone)
 	if err != nil {
 		return err
 	}
-	p := drawerPage{Name: r.T(kind.name), Address: at.address(kind.path), Kind: kind.path, Choice: c, Own: at.own(), Everybody: at.all}
-	q := c.faxQuery(at, kind)
-	q.Locale = fax.Locale{Language: r.Language.Code, Zone: r.Zone}
+	return r.showList(listPlace{at, listKinds[i], filter}, false)
+}
+
+func (r *request) showList(place listPlace, large bool) error {
+	at, kind, c, q := place.at, place.kind, place.filter, place.query(r.Locale)
+	p := drawerPage{Name: place.name(r.Locale), Address: at.address(kind.path), Kind: kind.path, Choice: c, Own: at.own(), Everybody: at.all, Large: large}
 	if c.everywhere {
-		p.Name, p.Kind = r.T("Search results"), "search"
+		p.Kind = "search"
 	}
-	p.Here, p.Leaves, p.List = p.Address+c.query(c.page), leavingActions(q), listOf(q)
+	p.Here, p.Leaves, p.List = place.address(), leavingActions(q), listOf(q)
 	if p.Kind == toDoPath {
 		conflicts, err := r.ownConflicts()
 		if err != nil {
@@ -121,21 +122,21 @@ func (r *request) drawer() error {
 	if p.Open = chosen != ""; !p.Open && len(list) > 0 {
 		chosen = list[0].ID
 	}
-	query := c.query("") // the script shows all pages as one list
-	if !fromScript(r.Request) {
-		query = c.query(c.page)
+	if fromScript(r.Request) { // the script shows all pages as one list
+		place.filter.page = ""
 	}
 	for i := range list {
-		list[i].Address, list[i].Chosen = p.Address+"/"+list[i].ID+query, list[i].ID == chosen
+		list[i].Address, list[i].Chosen = place.faxAddress(list[i].ID), list[i].ID == chosen
 	}
 	p.Days = byDay(list, r.Locale)
 	code := http.StatusOK
 	if chosen != "" {
-		switch p.Fax, err = r.viewFax(chosen, p.Open && r.FormValue("glance") == ""); {
+		switch p.Fax, err = r.newViewer(chosen, p.Open && r.FormValue("glance") == "", place); {
 		case err == nil: // another fax may be first by the time a form is posted
-			p.Fax.Address, p.Can = p.Address+"/"+p.Fax.ID+query, r.offered(p.List, p.Fax.ID)
-			p.Holders = r.holderRows(p.Fax.received)
-			if err := r.recordOpening(p.Fax); err != nil {
+			if p.Fax.Address = place.faxAddress(p.Fax.ID); large {
+				p.Fax.Address = p.Fax.Large()
+			}
+			if err := r.recordOpening(p.Fax.faxView); err != nil {
 				return err
 			}
 		case fax.KindOf(err) != fax.NotFound:
@@ -144,11 +145,14 @@ func (r *request) drawer() error {
 			p.Fax, p.Gone, code = nil, chosen, http.StatusNotFound
 		}
 	}
-	p.MayDelete = at.own() || c.everywhere || r.session().Rights.Has(fax.MayDelete) || p.Can[string(fax.ActionTrash)]
+	p.MayDelete = at.own() || c.everywhere || r.session().Rights.Has(fax.MayDelete) || p.Fax != nil && p.Fax.Can[string(fax.ActionTrash)]
 	title := p.Name
 	if !at.own() && !c.everywhere {
 		p.Cabinet = at.name(r.Locale)
 		title += ", " + p.Cabinet
+	}
+	if large && p.Fax != nil {
+		title = p.Fax.Name + ", " + r.T("%d page|%d pages", p.Fax.Total)
 	}
 	return r.render(code, "drawer", title, p.Address, p)
 }

@@ -26,10 +26,10 @@ type faxView struct {
 	Reschedule     *timeForm          // nil if the send time cannot be changed
 	Number         string             // of the recipient, or of the sender of a received fax
 	Address        string             // URL to return to after a form; "" for the referring page
-	Part           *partNote          // in the large view of a part of another fax
+	Part           *partNote          // if the fax is a part of another
 	Order          *orderView         // if the view summarizes an order
 	OrderID        string             // of the order to which the fax belongs
-	FoundAt        string             // query and fragment that open the large view at a search hit
+	FoundAt        string             // query and fragment that open the viewer at a search hit
 	partOf         string
 	received       fax.ReceivedFax // zero for an outgoing fax
 	hadCall        bool
@@ -160,8 +160,7 @@ func receivedView(f fax.ReceivedFax, l *locale.Locale) *faxView {
 	if p.hadCall = f.SentAs == ""; !p.hadCall {
 		line = l.T("none (internal fax)")
 	}
-	p.Facts = facts(l.T("Called number"), l.Phone(f.Called), l.T("Sub-address"), f.Subaddress, l.T("Station ID"), f.Remote, l.T("Line"), line, l.T("Call"), f.Details,
-		l.T("Who has it"), holdersText(f, l))
+	p.Facts = facts(l.T("Called number"), l.Phone(f.Called), l.T("Sub-address"), f.Subaddress, l.T("Station ID"), f.Remote, l.T("Line"), line, l.T("Call"), f.Details)
 	return p
 }
 

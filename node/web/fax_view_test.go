@@ -11,7 +11,7 @@ import (
 func TestDamageIsMarked(t *testing.T) {
 	f := fax.ReceivedFax{ID: "a", Fax: fax.Document{Pages: 2}, BadRows: 3, Damaged: []fax.Damage{{Page: 2, From: 500, To: 502}, {Page: 3}}}
 	var page strings.Builder
-	if err := pageTemplates(english(time.Now()))["fax"].ExecuteTemplate(&page, "sheets", receivedView(f, english(time.Now())).Pages); err != nil {
+	if err := pageTemplates(english(time.Now()))["drawer"].ExecuteTemplate(&page, "sheets", receivedView(f, english(time.Now())).Pages); err != nil {
 		t.Fatal(err)
 	}
 	first, second, _ := strings.Cut(page.String(), "</figure>")
@@ -35,7 +35,7 @@ func TestNoQuorumBanner(t *testing.T) {
 func TestWarningIsPrintedOnEveryPage(t *testing.T) {
 	f := fax.ReceivedFax{ID: "a", Fax: fax.Document{Pages: 3}, Status: 71, Flaws: []fax.Flaw{{Page: 2, Kind: fax.FlawRejected}}}
 	var page strings.Builder
-	if err := pageTemplates(english(time.Now()))["fax"].ExecuteTemplate(&page, "sheets", receivedView(f, english(time.Now())).printable().Pages); err != nil {
+	if err := pageTemplates(english(time.Now()))["drawer"].ExecuteTemplate(&page, "sheets", receivedView(f, english(time.Now())).printable().Pages); err != nil {
 		t.Fatal(err)
 	}
 	if html := page.String(); strings.Count(html, `"print-warning">This fax may be incomplete.`) != 3 || !strings.Contains(html, "Page 2 of 3 (rejected)") {

@@ -8,14 +8,14 @@ import (
 	"github.com/faxmesh/faxmesh/node/web/internal/locale"
 )
 
-// holderRow is an account or department that has the fax in the pane.
+// holderRow is an account or department that has the fax in the viewer.
 type holderRow struct {
 	Label, Text string // Label is from fax.Holder.Label; Text adds the state
 	MayWithdraw bool
 }
 
 // holderRows lists who has a received fax: the newest assignee first, departments last.
-func (r *request) holderRows(f fax.ReceivedFax) (rows []holderRow) {
+func (r *request) holderRows(f fax.ReceivedFax, at cabinet) (rows []holderRow) {
 	holders := f.AllHolders()
 	slices.Reverse(holders[:len(f.Assigned)])
 	for _, h := range holders {
@@ -23,7 +23,7 @@ func (r *request) holderRows(f fax.ReceivedFax) (rows []holderRow) {
 		// The user's own copy and that of the open list have Give back and Delete instead. A
 		// withdrawal from the only holder would hide the fax from most users.
 		own := !h.Department && !h.Absent && fax.Fold(h.Name) == fax.Fold(r.session().Account)
-		listed := h.Department && fax.Fold(h.Name) == fax.Fold(r.PathValue("department"))
+		listed := h.Department && fax.Fold(h.Name) == fax.Fold(at.department)
 		hides := len(holders) == 1 && r.session().Rights&(fax.MaySeeReceived|fax.MaySeeAll) == 0
 		if !own && !listed && !hides {
 			accounts, departments := splitAssignees([]string{row.Label})
@@ -46,15 +46,6 @@ func holderText(h fax.Holder, l *locale.Locale) string {
 		return l.T("%s (in the trash)", h.Label())
 	}
 	return h.Label()
-}
-
-// holdersText lists all holders of f with their states.
-func holdersText(f fax.ReceivedFax, l *locale.Locale) string {
-	var texts []string
-	for _, h := range f.AllHolders() {
-		texts = append(texts, holderText(h, l))
-	}
-	return strings.Join(texts, ", ")
 }
 
 // holderBadge shows in a row of the list q who else has f.

@@ -57,7 +57,7 @@ func TestStatusInLanguageAndZone(t *testing.T) {
 func TestTemplatesInEveryLanguage(t *testing.T) {
 	for i, want := range []string{"Page 2 of 2", "Seite 2 von 2", "Page 2 sur 2", "Página 2 de 2", "2 / 2ページ"} {
 		var page strings.Builder
-		err := pageTemplates(catalog().Locale(i, time.Now()))["fax"].ExecuteTemplate(&page, "sheets", sheets("/fax/a", 2))
+		err := pageTemplates(catalog().Locale(i, time.Now()))["drawer"].ExecuteTemplate(&page, "sheets", sheets("/fax/a", 2))
 		if err != nil || !strings.Contains(page.String(), want) {
 			t.Errorf("want %q, got %v:\n%s", want, err, &page)
 		}

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/node/web/internal/locale"
 )
 
 // listFilter selects the faxes listed in a drawer. It is parsed from the URL query.
@@ -63,6 +64,32 @@ func (c listFilter) faxQuery(at cabinet, kind listKind) fax.Query {
 	}
 	return fax.Query{Words: c.Words, Drawer: kind.drawer, Trays: []fax.Tray{kind.tray}, Unseen: c.Unread, ToDo: kind.path == toDoPath, Unassigned: c.Unassigned,
 		Own: at.own() && kind.tray != fax.TrayTrash, Department: at.department, All: at.all, After: c.after, Since: c.since}
+}
+
+// listPlace identifies a list of faxes: whose, which and how filtered.
+type listPlace struct {
+	at     cabinet
+	kind   listKind
+	filter listFilter
+}
+
+func (p listPlace) name(l *locale.Locale) string {
+	if p.filter.everywhere {
+		return l.T("Search results")
+	}
+	return l.T(p.kind.name)
+}
+
+func (p listPlace) address() string { return p.at.address(p.kind.path) + p.filter.query(p.filter.page) }
+
+func (p listPlace) faxAddress(id string) string {
+	return p.at.address(p.kind.path) + "/" + id + p.filter.query(p.filter.page)
+}
+
+func (p listPlace) query(l *locale.Locale) fax.Query {
+	q := p.filter.faxQuery(p.at, p.kind)
+	q.Locale = fax.Locale{Language: l.Language.Code, Zone: l.Zone}
+	return q
 }
 
 // listOf returns the list in which actions apply to the results of q.

@@ -10,16 +10,22 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 )
 
-// viewerPage is the data of the large view.
+// viewerPage is the data of the viewer, which shows one fax: beside its list, alone, or for marking.
 type viewerPage struct {
 	*faxView
-	From     string   // URL of the list from which the fax was opened
+	place    listPlace
+	From     string // URL of the list from which the fax was opened
+	ListName string
 	List     fax.List // in which the actions apply
-	Next     string   // URL of the large view of the next fax in that list, if any
 	Can      map[string]bool
-	Marking  *markForm // nil if the user cannot send the pages
+	MayFill  bool
+	Holders  []holderRow
 	Answers  []answerLink
 	Original string // URL of the fax of which this one is a marked copy, if the user can see it
+
+	// Only for "Fill in and sign":
+	Marking *markForm
+	Next    string // URL of the next fax in the list, or of the list after its last fax
 }
 
 // markForm is the form that sends a marked copy of a fax.
@@ -29,30 +35,9 @@ type markForm struct {
 	Number, Name, Label string // of the sender of a received fax; "" if there is no way to reply
 }
 
-// viewer shows one fax full screen.
+// viewer serves /fax/ID, the page of a list with only the fax visible. The parameter "in" holds the
+// URL of the list, by default To do.
 func (r *request) viewer() error {
-	f, err := r.viewFax(r.PathValue("id"), true)
-	if err != nil {
-		return err
-	}
-	f.Part = r.describePart(f)
-	p := viewerPage{faxView: f}
-	if f.original != "" && r.faxName(f.original) != "" {
-		p.Original = "/fax/" + f.original
-	}
-	p.Answers, _ = r.answerLinks(f.ID) // after an error, the fax is shown without them
-	if err := r.placeInList(&p); err != nil {
-		return err
-	}
-	if f.Total > 0 && f.Order == nil && r.session().Rights.Has(fax.MaySend) {
-		p.Marking = r.markForm(f)
-	}
-	return r.render(http.StatusOK, "fax", p.Name+", "+r.T("%d page|%d pages", p.Total), "", p)
-}
-
-// placeInList sets the list of p, the actions in it and the next fax. The URL parameter "in" holds the
-// URL of the list. Without it, the list is To do.
-func (r *request) placeInList(p *viewerPage) error {
 	from, err := url.Parse(localURL(cmp.Or(r.FormValue("in"), "/"+toDoPath)))
 	if err != nil {
 		return formError(err)
@@ -65,21 +50,56 @@ func (r *request) placeInList(p *viewerPage) error {
 	if err != nil {
 		return err
 	}
-	q := filter.faxQuery(at, kind)
-	q.Locale, q.After, q.Limit = fax.Locale{Language: r.Language.Code, Zone: r.Zone}, &fax.Place{At: p.at, ID: p.ID}, 1
-	p.From, p.List = at.address(kind.path)+filter.query(""), listOf(q)
-	p.Can = r.offered(p.List, p.ID)
-	if next, _ := r.rows(q); len(next) > 0 { // after an error, the fax is shown without the link
-		p.Next = "/fax/" + next[0].ID + "?" + url.Values{"in": {p.From}}.Encode()
+	place := listPlace{at, kind, filter}
+	if r.FormValue("fill") != "" {
+		return r.fillIn(place)
 	}
-	return nil
+	return r.showList(place, true)
 }
 
-// LargeView returns the URL of the large view of the list's chosen fax.
-func (p drawerPage) LargeView() string {
-	address, _ := url.Parse("/fax/" + url.PathEscape(p.Fax.ID) + p.Fax.FoundAt) // both parts are escaped
+// newViewer loads a fax of a list. See viewFax for selected.
+func (r *request) newViewer(id string, selected bool, place listPlace) (*viewerPage, error) {
+	f, err := r.viewFax(id, selected)
+	if err != nil {
+		return nil, err
+	}
+	p := &viewerPage{faxView: f, place: place, From: place.address(), ListName: place.name(r.Locale), List: listOf(place.query(r.Locale)), Holders: r.holderRows(f.received, place.at)}
+	p.Part, p.Can = r.describePart(f), r.offered(p.List, f.ID)
+	p.MayFill = f.Total > 0 && f.Order == nil && r.session().Rights.Has(fax.MaySend)
+	if f.original != "" && r.faxName(f.original) != "" {
+		p.Original = "/fax/" + f.original
+	}
+	p.Answers, _ = r.answerLinks(f.ID) // after an error, the fax is shown without them
+	return p, nil
+}
+
+// fillIn shows a fax with the marking tools.
+func (r *request) fillIn(place listPlace) error {
+	p, err := r.newViewer(r.PathValue("id"), true, place)
+	if err != nil {
+		return err
+	}
+	if !p.MayFill {
+		http.Redirect(r.w, r.Request, p.Large(), http.StatusSeeOther)
+		return nil
+	}
+	p.Marking, p.Next = r.markForm(p.faxView), p.From
+	q := place.query(r.Locale)
+	q.After, q.Limit = &fax.Place{At: p.at, ID: p.ID}, 1
+	if next, _ := r.visit.SearchFaxes(r.Context(), q); len(next) > 0 { // after an error, the list will do
+		p.Next = place.faxAddress(next[0].Place().ID)
+	}
+	return r.render(http.StatusOK, "fill", r.T("Fill in and sign")+", "+p.Name, "", p)
+}
+
+// InList returns the URL of a fax beside the same list.
+func (p *viewerPage) InList(id string) string { return p.place.faxAddress(id) }
+
+// Large returns the URL of the fax without its list.
+func (p *viewerPage) Large() string {
+	address, _ := url.Parse("/fax/" + url.PathEscape(p.ID) + p.FoundAt) // both parts are escaped
 	query := address.Query()
-	query.Set("in", p.Here)
+	query.Set("in", p.From)
 	address.RawQuery = query.Encode()
 	return address.String()
 }

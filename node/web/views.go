@@ -52,7 +52,7 @@ func (v *visit) endView(faxID string) {
 // recordOpening records a view if a script has loaded f into the pane of a list. While the list
 // stays open, the browser reuses the images of an earlier view without requesting them.
 func (r *request) recordOpening(f *faxView) error {
-	if r.FormValue("opened") == "" || !f.Received || len(f.Pages) == 0 { // the pane of a sent fax has only thumbnails
+	if r.FormValue("opened") == "" || len(f.Pages) == 0 {
 		return nil
 	}
 	r.visit.endView(f.ID)

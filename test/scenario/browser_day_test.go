@@ -82,7 +82,7 @@ func TestBrowserDay(t *testing.T) {
 	b.auditPage()
 	b.write("#search", strings.Repeat("\b", len("court")))
 	b.awaitText("For Dr Müller")
-	b.press("[aria-label='Open large']", ".thumbs")
+	b.press("[aria-label='Open large']", ".large")
 	b.auditPage()
 	b.press("[commandfor=forward]", "#forward-to")
 	b.auditPage()
@@ -90,7 +90,7 @@ func TestBrowserDay(t *testing.T) {
 	b.press("#forward .main", "#confirm-0")
 	b.auditPage()
 	b.write("#confirm-0", "0555 0199")
-	b.press("main .main", ".thumbs")
+	b.press("main .main", ".large")
 
 	b.open("/book/new-entry")
 	b.write("#name", "County Court")

@@ -35,7 +35,7 @@ func TestBrowserForwardsPages(t *testing.T) {
 	click("#assign [command=close]")
 	click("[data-select=none]")
 
-	click(".pane-head .tools > [commandfor=forward]")
+	click(".actions > [commandfor=forward]")
 	click(".some-pages summary")
 	b.write("#forward-to", "nurse\r")
 	b.awaitText("Tick the pages to forward") // instead of forwarding them all
@@ -50,7 +50,7 @@ func TestBrowserForwardsPages(t *testing.T) {
 	// Links within the page keep the ticks, and a thumbnail adds no step to Back.
 	steps := b.script("String(history.length)")
 	click(".thumbs [href='#page-3']")
-	w.awaitScript(b, `document.querySelector("#page").textContent`, "3 of 3")
+	w.awaitScript(b, `document.querySelector(".thumbs [aria-current]").hash`, "#page-3")
 	b.expect("history.length", steps)
 	b.script(`new Promise(resolve => { onhashchange = () => resolve(""); location.hash = "main"; })`)
 	click(".chosen-pages [commandfor=forward]")
@@ -99,12 +99,13 @@ func TestBrowserForwardsPages(t *testing.T) {
 	b.press("[action='/triage'] button", "main:not(:has([action='/triage']))")
 	b.open("/fax/" + whole.ID)
 	for _, want := range []string{"case 7", "undefined"} {
+		click(".drop summary")
 		click("[commandfor=protect]")
 		if want != "undefined" {
 			b.keys(want)
 		}
 		b.script(`document.body.dataset.old = "1"`)
-		b.press("#protect .tools :first-child", "body:not([data-old]) [commandfor=protect]")
+		b.press("#protect .tools :first-child", "body:not([data-old]) .drop summary")
 		w.awaitScript(b, `document.querySelector("#protect dd:last-child")?.textContent`, want)
 	}
 }
@@ -204,7 +205,7 @@ func TestBrowserTickedPages(t *testing.T) {
 	b.open(path)
 
 	tick(3)
-	b.press("[formaction='/print']", "body:not(:has(.viewer)) .sheet")
+	b.press(".chosen-pages [formaction='/print']", "body:not(:has(.viewer)) .sheet")
 	b.expect(`[...document.querySelectorAll(".sheet")].map(s => s.id)`, "page-3")
 	back()
 
@@ -214,7 +215,7 @@ func TestBrowserTickedPages(t *testing.T) {
 	back()
 
 	b.recordMessages()
-	click(".viewer > header [commandfor=forward]")
+	click(".actions > [commandfor=forward]")
 	forward("All 5 pages")
 	b.open(path + "/history")
 	for _, pages := range []string{"Page 5", "Page 2", "Page 4", "Pages 2 and 5", "Pages 4 and 5"} {

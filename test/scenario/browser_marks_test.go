@@ -115,7 +115,7 @@ func TestBrowserSignsForm(t *testing.T) {
 	b.press("[data-sign=save]", "#my-signature img")
 
 	b.open("/received")
-	b.press("[aria-label='Open large']", "#mark-tools") // action 1
+	b.press("#fill", "#mark-tools") // action 1
 	w.watchPreviews(b)
 	b.illustrate("viewer")
 	for kind, at := range map[string][2]float64{"tick": {.084, .141}, "date": {.145, .177}, "signature": {.44, .177}} {
@@ -124,8 +124,7 @@ func TestBrowserSignsForm(t *testing.T) {
 		b.dragOver(mouse, ".mark-layer", at) // actions 3, 5 and 7
 	}
 	marks := w.awaitMarks(b, 3)
-	b.expect(`document.querySelector("[data-download]").checkVisibility()`, "false") // it would lack the marks
-	b.expect(`document.querySelector("#title").checkVisibility()`, "false")          // saving it would discard them
+	b.expect(`document.querySelector("[data-download], #title")`, "null") // a download would lack the marks, and saving a title would discard them
 	b.checkAccessibility("a fax with marks")
 	b.illustrate("marks")
 	click("#marked .main") // action 8
@@ -150,7 +149,7 @@ func TestBrowserSignsForm(t *testing.T) {
 
 	// On a phone, an area is blacked out and a text is added by keyboard. Both survive as a draft.
 	b.do("use a phone", chromedp.EmulateViewport(390, 844, chromedp.EmulateTouch))
-	b.open("/fax/" + form.ID)
+	b.open("/fax/" + form.ID + "?fill=1")
 	w.watchPreviews(b)
 	b.illustrate("viewer-phone")
 	click("[data-mark=redact]")
@@ -245,10 +244,10 @@ func TestBrowserWorksInViewer(t *testing.T) {
 	b.signIn("clerk", adminPassword)
 	shows := func(i int) {
 		t.Helper()
-		w.awaitScript(b, `document.readyState + " " + location.pathname`, "complete /fax/"+faxes[i].ID)
+		w.awaitScript(b, `document.readyState + " " + location.pathname + " " + `+shownFax, "complete /fax/"+faxes[i].ID+" "+faxes[i].ID)
 	}
 	b.open("/received")
-	b.press("[aria-label='Open large']", "#work")
+	b.press("[aria-label='Open large']", ".large")
 	shows(0)
 	b.keys("e")
 	shows(1)
@@ -258,9 +257,42 @@ func TestBrowserWorksInViewer(t *testing.T) {
 	w.await("...", w.states)
 	b.keys("j")
 	shows(1)
-	b.do("delete", chromedp.Click(chromedp.CSS("#work [value=trash]")))
+	b.press(".drop summary", "#pane [value=trash]")
+	b.do("delete", chromedp.Click(chromedp.CSS("#pane [value=trash]")))
 	shows(2)
 	w.await(".#.", w.states)
 	b.keys("e")
-	w.awaitScript(b, "location.pathname", "/received")
+	shows(0) // the last open fax
+	b.keys("e")
+	w.awaitScript(b, `location.pathname + " " + document.querySelector("#rows").checkVisibility()`, "/received true")
+}
+
+// TestBrowserPageFillsPhone checks that the pages of a fax cover 70 % of a phone's screen, for reading and for marking.
+func TestBrowserPageFillsPhone(t *testing.T) {
+	t.Parallel()
+	ground.Long(t, "the tests of node/web")
+	tab, w := startChromium(t), newWard(t)
+	const letter = consentForm + "\fPage two\n"
+	must(w.admin.Submit(t.Context(), fax.Order{Number: ownNumber}, strings.NewReader(letter), int64(len(letter)), nil))(t)
+	w.await(".", w.states)
+	id := w.list(fax.TrayOpen)[0].ID
+	b := tab(w.url, 1280, 800)
+	b.signIn("clerk", adminPassword)
+	const share = `(() => {
+		let rows = 0;
+		for (let y = 0; y < innerHeight; y++) rows += !!document.elementFromPoint(innerWidth / 2, y)?.closest(".face");
+		const share = rows / innerHeight * document.querySelector(".face").offsetWidth / innerWidth;
+		return share >= .7 || share;
+	})()`
+	for name, path := range map[string]string{"beside": "/received/" + id, "alone": "/fax/" + id, "fill": "/fax/" + id + "?fill=1"} {
+		for _, size := range [][2]int64{{1280, 800}, {390, 844}, {360, 640}} {
+			b.do("resize", chromedp.EmulateViewport(size[0], size[1]))
+			b.open(path)
+			if size[0] < 400 {
+				w.awaitScript(b, share, "true")
+			}
+			b.checkAccessibility(path)
+			b.illustrate(fmt.Sprint(name, "-", size[0]))
+		}
+	}
 }

@@ -39,7 +39,7 @@ func TestBrowserNamesReceivers(t *testing.T) {
 	click("[data-download]")
 	w.awaitScript(b, "window.requested", "2")
 
-	click(".viewer > header [commandfor=forward]")
+	click(".actions > [commandfor=forward]")
 	b.write("#forward-to", "nurse")
 	w.awaitScript(b, `document.querySelectorAll("#forward-choices input").length`, "2")
 	b.expect(button, "Give to nurse")

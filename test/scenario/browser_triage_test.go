@@ -245,7 +245,7 @@ func TestBrowserMorning(t *testing.T) {
 	w.awaitScript(b, `document.querySelectorAll(".toast p").length > 1 && document.querySelector(".toast p").className`, "failure")
 	w.awaitScript(b, shownFax+" === "+chosenFax, "true")
 	b.keys("\r")
-	b.do("see the fax large", chromedp.WaitReady(chromedp.CSS("fax-viewer")))
+	b.do("see the fax large", chromedp.WaitReady(chromedp.CSS(".large")))
 }
 
 // TestBrowserTabs opens more tabs than HTTP/1.1 has connections. Each must load and stay current.

@@ -1,5 +1,4 @@
 // The entry point of all pages. Without scripts, everything still works through links and forms.
-import "./viewer.js";
 import "./dialogs.js";
 import "./keys.js";
 import "./kept-input.js";
@@ -46,7 +45,7 @@ document.addEventListener("paste", e => {
 
 document.addEventListener("click", e => {
   const b = e.target.closest("button, a, summary");
-  all("details.drop[open]").forEach(d => { if (!d.contains(e.target) || b?.name === "do") d.open = false; });
+  all("details.drop[open]").forEach(d => { if (!d.contains(e.target) || b?.closest(".viewer .list-of") && !b.hasAttribute("commandfor")) d.open = false; });
   if (!b || e.defaultPrevented) return;
   const plain = !e.ctrlKey && !e.metaKey && !e.shiftKey && e.button === 0;
   const instead = run => { e.preventDefault(); run(); };

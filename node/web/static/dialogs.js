@@ -48,7 +48,7 @@ document.addEventListener("submit", async e => {
 });
 
 // The dialog forwards the pages that are ticked in it, whether or not their list is folded. It starts
-// with those ticked in the large view.
+// with those ticked in the viewer.
 const ticked = where => all(`${where} [name=page]:checked`).map(box => box.value);
 const awaitsTicks = () => one("#forward .some-pages[open]:not(:has(:checked))");
 

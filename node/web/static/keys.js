@@ -1,8 +1,9 @@
 // Keyboard shortcuts. Letters can be switched off (WCAG 2.1.4), and never apply while the user types.
-import { chosen, idOf, loading, neighbour, open, selected, selectionLost } from "./list.js";
-import { go, one, sayFailure, undo } from "./page.js";
+import { chosen, largeAddress, listHidden, loading, neighbour, open, selected, selectionLost } from "./list.js";
+import { all, go, one, sayFailure, undo } from "./page.js";
 import { printPages } from "./print.js";
 import { act, select, selectAll, targets } from "./triage.js";
+import { view } from "./viewer.js";
 
 const letters = one("#letters");
 if (letters) {
@@ -79,10 +80,15 @@ const ifSelected = (selector, otherwise) => () => {
   else if (!selectionLost || targets().length) otherwise();
 };
 
+// unmarked returns a shortcut that is off while the pages have marks, because it would use them without their redactions.
+const unmarked = run => () => { if (!document.body.matches(".marking")) run(); };
+const viewing = command => inPane(() => view(command));
+
 const shortcuts = {
+  "+": viewing("in"), "-": viewing("out"), 0: viewing("fit"), r: unmarked(viewing("turn")), i: viewing("invert"),
   j: () => step(1), k: () => step(-1), J: () => step(1, true), K: () => step(-1, true), x: () => chosen() && select(chosen()),
   e: action("e"), t: action("t"), u: action("u"), "#": deleteFaxes, z: undo,
-  f: ifSelected("[command=show-modal][commandfor=assign]", inPane(() => one("#forward")?.showModal())), p: ifSelected("[formaction]", inPane(printPages)),
+  f: ifSelected("[command=show-modal][commandfor=assign]", inPane(() => one("#forward")?.showModal())), p: ifSelected("[formaction]", unmarked(inPane(printPages))),
   c: inPane(() => one(".comments input")?.focus()), "/": () => one("#search")?.focus(), n: () => go("/new"), "?": () => one("#keys")?.showModal(),
 };
 
@@ -93,17 +99,25 @@ function escape(target) {
     one("summary", drop).focus();
   } else if (isField(target)) target.blur();
   else if (selected().length) selectAll(false);
-  else if (one("fax-viewer")) history.back();
+  else all(".viewer :is(.back, .to-list)").find(link => link.offsetParent)?.click();
 }
 
 // listKey returns the function of a key that is not a letter, when the focus is in the list or nowhere.
 function listKey({ key, shiftKey, target }) {
-  if (!one(".rows") || target !== document.body && !target.closest(".row")) return null;
+  if (!one(".rows") || listHidden() || target !== document.body && !target.closest(".row")) return null;
   const row = target.closest(".row") ?? chosen();
   return {
     ArrowDown: () => step(1, shiftKey), ArrowUp: () => step(-1, shiftKey), Delete: deleteFaxes,
-    Enter: row && one("#selection") && (() => row === chosen() ? go(`/fax/${idOf(row)}?${new URLSearchParams({ in: one("#selection [name=to]").value })}`) : open(row)),
+    Enter: row && one("#selection") && (() => row === chosen() ? go(largeAddress(row)) : open(row)),
   }[key];
+}
+
+// pageKey returns the function of a key that moves between the pages of a fax. Beside a list, keys that
+// also scroll apply only when the focus is in the viewer.
+function pageKey({ key, target }) {
+  const scrolls = !one(".rows") || listHidden() || target.closest(".viewer");
+  const command = { ArrowRight: "next", ArrowLeft: "back", ...scrolls && { PageDown: "next", PageUp: "back", Home: "first", End: "last" } }[key];
+  return command && one("fax-viewer") && viewing(command);
 }
 
 // shortcutOf returns the function of a letter or sign. Caps Lock changes nothing, and Shift only J and K.
@@ -117,8 +131,8 @@ addEventListener("keydown", e => {
   if (e.ctrlKey || e.metaKey || e.altKey || e.defaultPrevented || one("dialog[open]")) return;
   if (e.key === "Escape") return escape(e.target);
   if (isField(e.target)) return;
-  const run = listKey(e) || (letters?.checked ?? true) && shortcutOf(e);
+  const run = listKey(e) || pageKey(e) || (letters?.checked ?? true) && shortcutOf(e);
   if (!run) return;
   e.preventDefault();
-  if (!e.repeat || /^([jk]|Arrow.*)$/i.test(e.key)) run(); // a key that is held down moves, but does not act again
+  if (!e.repeat || /^([jk+-]|Arrow.*|Page.*)$/i.test(e.key)) run(); // a key that is held down moves, but does not act again
 });

@@ -10,6 +10,15 @@ export const idOf = row => row.id.slice("row-".length);
 export const chosen = () => one(".row > a[aria-current]")?.parentElement;
 export const selected = () => rows().filter(row => one("input:checked", row));
 
+// listHidden reports whether a fax has the whole window. The list still decides which fax is next.
+export const listHidden = () => !!one(phone.matches ? ".split.open" : ".split.large");
+
+export function largeAddress(row) {
+  const here = list.dataset.here, search = new URL(here, location).searchParams.get("search");
+  return `/fax/${idOf(row)}?${new URLSearchParams({ in: here, ...search && { search } })}`;
+}
+const addressOf = row => one(".split.large") ? largeAddress(row) : row.firstElementChild.href;
+
 // selectionLost is true from the update that removes the last selected row until the user chooses again.
 export let selectionLost = false;
 
@@ -18,7 +27,7 @@ let current;
 function mark(row) {
   unmark(document);
   row?.firstElementChild.setAttribute("aria-current", "true");
-  if (row) current = { id: idOf(row), href: row.firstElementChild.href, place: row.dataset.place };
+  if (row) current = { id: idOf(row), href: addressOf(row), place: row.dataset.place };
 }
 const unmark = where => all(".row > a[aria-current]", where).forEach(a => a.removeAttribute("aria-current"));
 const scroller = () => phone.matches ? document.scrollingElement : list;
@@ -53,18 +62,20 @@ export function open(row) {
   mark(row);
   a.focus({ preventScroll: true });
   a.scrollIntoView({ block: "nearest" });
-  setAddress(a.href);
+  setAddress(current.href);
+  if (listHidden() && rows().slice(-spareRows).includes(row)) addOlder();
   stopReading();
   const show = nodes => {
     if (mine !== loading) return;
     loading = null;
     panes.replaceChildren(...nodes);
     panes.inert = false;
+    if (phone.matches) scrollTo(0, 0);
     one(".found rect", panes)?.scrollIntoView({ block: "center" });
     one(".split").classList.add("open");
     if (nodes.length && row.classList.contains("new")) markRead(idOf(row), panes);
   };
-  const mine = loading = load(withQuery(a.href, { glance: 1, opened: 1, rows: 1 })).then(page => show([...one(".panes", page).childNodes])).catch(e => { say(e.message); show([]); });
+  const mine = loading = load(withQuery(current.href, { glance: 1, opened: 1, rows: 1 })).then(page => show([...one(".panes", page).childNodes])).catch(e => { say(e.message); show([]); });
 }
 
 // close empties the pane.
@@ -74,7 +85,7 @@ export function close() {
   mark(null);
   one(".panes").replaceChildren();
   one(".panes").inert = false;
-  one(".split").classList.remove("open");
+  one(".split").classList.remove("open", "large");
   setAddress(list.dataset.here);
 }
 
@@ -169,8 +180,8 @@ export function update(page) {
   updateRows(one("#rows", page));
   const pane = one("#pane"), next = one("#pane", page);
   if (loading || !next || pane && pane.dataset.fax !== next.dataset.fax) return;
-  if (pane && pane.className === next.className) {
-    for (const part of [".pane-head .tools", ".holders", ".scroll", ".comments ul"]) swap(one(part, pane), one(part, next));
+  if (pane && pane.className === next.className && all(".sheet", pane).length === all(".sheet", next).length) {
+    for (const part of [".pane-title", ".actions", ".notes", ".details", ".comments ul"]) swap(one(part, pane), one(part, next));
     return;
   }
   one(".panes").replaceChildren(next);
@@ -277,10 +288,10 @@ export function retryFailed() {
   for (const img of all("img[src]")) if (img.complete && !img.naturalWidth) img.setAttribute("src", img.getAttribute("src"));
 }
 
-// remember saves how much of the list is loaded and which row is at the top. A phone hides the list
-// while a fax is open, so the place from before is kept.
+// remember saves how much of the list is loaded and which row is at the top. While the list is
+// hidden, the place from before is kept.
 function remember() {
-  if (phone.matches && one(".split.open")) {
+  if (listHidden()) {
     sessionStorage.setItem("list", JSON.stringify({ ...JSON.parse(sessionStorage.getItem("list")), fromFax: true }));
     return;
   }
@@ -298,13 +309,13 @@ async function extend(oldest, size) {
   }
 }
 
-// A list that the user returns to, from the large view or after a form, is where it was. A link to
+// A list that the user returns to, from a fax or after a form, is where it was. A link to
 // an older fax loads the rows down to it, within the limit of one request.
 async function resume() {
   const saved = JSON.parse(sessionStorage.getItem("list")), opened = one(".split.open");
   if (saved?.here === list.dataset.here && (opened || saved.fromFax || performance.getEntriesByType("navigation")[0]?.type !== "navigate")) {
     if (saved.oldest < rows().at(-1)?.dataset.place) await extend(saved.oldest, saved.size + spareRows);
-    const row = saved.anchor && !(phone.matches && opened) && rows().find(row => row.dataset.place <= saved.anchor.place);
+    const row = saved.anchor && !listHidden() && rows().find(row => row.dataset.place <= saved.anchor.place);
     if (row) scroller().scrollTop += row.getBoundingClientRect().top - saved.anchor.top;
   }
   if (opened && !chosen() && one("#pane:not(.gone)") && one(".end", list)) await extend(undefined, maxPageSize);

@@ -52,7 +52,7 @@ function show(page) {
     all("details", now).forEach((d, i) => all("details", next)[i]?.toggleAttribute("open", d.open));
     if (now.innerHTML !== next.innerHTML) now.replaceChildren(...next.childNodes);
   }
-  for (const part of ["[data-live]", ".side .comments ul"]) swap(one(part), one(part, page));
+  swap(one("[data-live]"), one("[data-live]", page));
   const cut = one("#cut", page);
   if (!cut) one("#cut")?.remove(); else if (!one("#cut")) one(".content")?.prepend(cut);
   if (!one("#search")?.value) swap(one("#rows:not([data-here])"), one("#rows", page));

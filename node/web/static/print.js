@@ -1,5 +1,5 @@
 // Printing of the fax pages that a page shows.
-import { all, go, one, post, say } from "./page.js";
+import { all, one, post, say } from "./page.js";
 import { t } from "./text.js";
 
 // recorded is set while the next print is already in the history. The server records the first
@@ -19,11 +19,9 @@ function recordPrint() {
 addEventListener("beforeprint", () => { if (!recorded) recordPrint(); }); // the browser's own print command
 addEventListener("afterprint", () => { recorded = false; });
 
-// printPages prints once every image has loaded. The pane of a sent fax shows only thumbnails, so
-// that fax is opened large first.
+// printPages prints once every image has loaded.
 export async function printPages() {
   if (one(".chosen-pages :checked")) return one(".chosen-pages [formaction='/print']").click();
-  if (one("#pane .strip")) return go(`/fax/${one("#pane").dataset.fax}#print`);
   const loaded = await Promise.all(all(".sheet img").map(img => img.complete ? img.naturalWidth > 0 : new Promise(resolve => {
     Object.assign(img, { loading: "eager", onload: () => resolve(true), onerror: () => resolve(false) });
   })));
@@ -33,7 +31,4 @@ export async function printPages() {
   print();
 }
 
-if (location.hash === "#print" || one("[data-print-at-once]")) {
-  history.replaceState(null, "", location.pathname + location.search);
-  printPages();
-}
+if (one("[data-print-at-once]")) printPages();

@@ -1,6 +1,6 @@
 // Actions on the chosen fax or the selected ones. The list responds at once, so that the next key
 // already applies to the next fax; the requests follow in order.
-import { chosen, close, idOf, neighbour, open, remove, returning, rows, selected, selectionLost, stopReading } from "./list.js";
+import { chosen, close, idOf, listHidden, neighbour, open, remove, returning, rows, selected, selectionLost, stopReading } from "./list.js";
 import { refresh } from "./live.js";
 import { all, expectUnsend, isUndo, newFormKey, one, phone, post, say, sayFailure, setUndo } from "./page.js";
 import { t } from "./text.js";
@@ -87,7 +87,7 @@ export function selectAll(on) {
 }
 
 export function select(row, on = !box(row)?.checked) {
-  if (!box(row)) return;
+  if (!box(row) || listHidden()) return;
   box(row).checked = on;
   anchor = row;
   showCount();
@@ -162,12 +162,3 @@ document.addEventListener("submit", async e => {
     sayFailure(form.isConnected ? error.message : t("The comment “%s” was not saved. %s", text, error.message));
   }
 });
-
-// The outcome of an action in the large view is shown, with its Undo, on the page that follows.
-const earlier = JSON.parse(sessionStorage.getItem("outcome"));
-sessionStorage.removeItem("outcome");
-if (earlier && earlier.me === document.body.dataset.me) {
-  const showFax = () => one("#work") ? location.replace(earlier.address) : location.reload();
-  const revert = () => post("/triage", { do: earlier.undo, fax: earlier.faxes[0], list: earlier.list }).then(showFax, e => sayFailure(e.message));
-  say(earlier.text, earlier.undo ? revert : null);
-}

@@ -1,5 +1,5 @@
-// Pages of a fax on the whole screen. Without this file they are a list of pictures.
-import { all, one, phone, post, sayFailure, writes } from "./page.js";
+// The pages of the viewer: paging, zoom and rotation. Without this file they are a list of images.
+import { all, one, post, sayFailure, writes } from "./page.js";
 import { t } from "./text.js";
 
 const pageOf = sheet => sheet.id.slice("page-".length);
@@ -14,7 +14,6 @@ function turn(sheets, fields = []) {
   }
   if (address) post(address, [["degrees", degrees], ...fields]).catch(e => sayFailure(t("The rotation was not saved. %s", e.message)));
 }
-document.addEventListener("click", e => { if (e.target.closest("[data-turn-all]")) turn(all("figure.sheet")); });
 
 // The buttons in the header act on the ticked pages, if there are any.
 function turnChosen(current) {
@@ -39,44 +38,44 @@ document.addEventListener("submit", async e => {
   if (one(":checked", form)) form.requestSubmit(e.submitter); // no ticks would mean all pages
 });
 
-customElements.define("fax-viewer", class extends HTMLElement {
-  connectedCallback() {
-    this.sheets = all(".sheet", this);
-    this.thumbs = all(".thumbs a", this);
-    this.desk = one(".desk", this);
-    this.size = 1;
-    all("[data-viewer]").forEach(b => b.addEventListener("click", () => this.does(b.dataset.viewer)));
-    this.thumbs.forEach((a, n) => a.addEventListener("click", e => { e.preventDefault(); this.go(n); })); // a link would add a step to Back
-    document.addEventListener("scroll", () => this.seen(), { passive: true, capture: true });
-    addEventListener("keydown", e => {
-      if (e.ctrlKey || e.metaKey || e.altKey || e.target.matches("input:not([type=checkbox]), textarea") || one("dialog[open]")) return;
-      const what = { ArrowRight: "next", ArrowLeft: "back", PageDown: "next", PageUp: "back", Home: "first", End: "last", "+": "in", "-": "out", 0: "fit", r: "turn", i: "invert" }[e.key.length === 1 ? e.key.toLowerCase() : e.key];
-      if (what) { e.preventDefault(); this.does(what); }
-    });
-    this.seen();
-  }
-  at() { // the page that covers the upper third of the window
-    return Math.max(0, this.sheets.findIndex(s => s.getBoundingClientRect().bottom > innerHeight / 3));
-  }
-  go(n) { this.sheets[Math.max(0, Math.min(this.sheets.length - 1, n))]?.scrollIntoView(); }
-  seen() {
-    const n = this.at();
-    this.thumbs.forEach((a, k) => k === n ? a.setAttribute("aria-current", "true") : a.removeAttribute("aria-current"));
-    if (n !== this.page && !phone.matches) this.thumbs[this.page = n]?.scrollIntoView({ block: "nearest" }); // on a phone it would scroll the page
-    one("#page").textContent = t("%d of %d", n + 1, this.sheets.length);
-  }
-  does(what) {
-    const n = this.at();
-    if (what === "next") this.go(n + 1);
-    if (what === "back") this.go(n - 1);
-    if (what === "first") this.go(0);
-    if (what === "last") this.go(this.sheets.length - 1);
-    if (what === "in") this.size = Math.min(4, this.size * 1.25);
-    if (what === "out") this.size = Math.max(.25, this.size / 1.25);
-    if (what === "fit") this.size = 1;
-    if (what === "turn") turnChosen(this.sheets[n]);
-    if (what === "invert") one("[data-viewer=invert]").setAttribute("aria-pressed", one(".viewer").classList.toggle("inverted"));
-    this.desk.style.setProperty("--zoom", this.size);
-    one("#size").textContent = Math.round(this.size * 100) + " %";
-  }
+const pages = () => all("fax-viewer .sheet");
+
+// current returns the index of the page that covers the upper third of the window.
+function current() {
+  const at = pages().findIndex(sheet => sheet.getBoundingClientRect().bottom > innerHeight / 3);
+  return at < 0 ? pages().length - 1 : at;
+}
+const showPage = n => pages().at(Math.max(0, Math.min(pages().length - 1, n))).scrollIntoView();
+
+function zoom(factor) {
+  const { style } = one("fax-viewer");
+  style.setProperty("--zoom", factor ? Math.max(.25, Math.min(4, (style.getPropertyValue("--zoom") || 1) * factor)) : 1);
+}
+
+const commands = {
+  next: () => showPage(current() + 1), back: () => showPage(current() - 1), first: () => showPage(0), last: () => showPage(Infinity),
+  in: () => zoom(1.25), out: () => zoom(.8), fit: () => zoom(0), invert: () => document.body.classList.toggle("inverted"),
+  turn: () => turnChosen(pages()[current()]), "turn-all": () => turn(pages()),
+};
+
+// view runs one of the commands, if the viewer has pages.
+export function view(command) { if (pages().length) commands[command](); }
+
+document.addEventListener("click", e => {
+  const command = e.target.closest("[data-viewer]")?.dataset.viewer, thumb = e.target.closest(".thumbs a");
+  if (command) view(command);
+  if (!thumb) return;
+  e.preventDefault(); // a link would add a step to Back
+  one(thumb.hash).scrollIntoView();
 });
+
+// The thumbnail of the current page is marked and, if the thumbnails are a column, kept in view.
+function markThumb() {
+  const thumb = all(".thumbs a")[current()];
+  if (!thumb || thumb.ariaCurrent) return;
+  one(".thumbs [aria-current]")?.removeAttribute("aria-current");
+  thumb.ariaCurrent = "true";
+  if (one(".thumbs").scrollHeight > one(".thumbs").clientHeight) thumb.scrollIntoView({ block: "nearest" });
+}
+document.addEventListener("scroll", markThumb, { passive: true, capture: true });
+customElements.define("fax-viewer", class extends HTMLElement { connectedCallback() { if (one(".thumbs", this)) markThumb(); } });

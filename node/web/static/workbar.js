@@ -1,42 +1,8 @@
-// The actions of the large view: triage, the next fax, and sending a copy with marks.
-import { all, go, one, post, request, sayFailure } from "./page.js";
+// The page "Fill in and sign": the preview of the marks, and sending the marked copy.
+import { all, go, one, request, sayFailure } from "./page.js";
 import { t } from "./text.js";
 
-const work = one("#work"), form = one("#marked");
-const marking = () => document.body.matches(".marking");
-
-// replace shows another page without adding a step to Back, which should lead to the list.
-const replace = address => location.replace(address);
-
-work?.addEventListener("submit", async e => {
-  e.preventDefault();
-  if (work.ariaBusy) return;
-  work.ariaBusy = "true";
-  try {
-    const result = await post("/triage", new FormData(work, e.submitter));
-    sessionStorage.setItem("outcome", JSON.stringify({ ...result, list: work.elements.list.value, address: location.href, me: document.body.dataset.me })); // see triage.js
-    if (["done", "trash"].includes(e.submitter.value)) replace(work.to.value); else location.reload();
-  } catch (error) {
-    work.ariaBusy = null;
-    sayFailure(error.message);
-  }
-});
-one("#next-fax")?.addEventListener("click", e => {
-  if (e.ctrlKey || e.metaKey || e.shiftKey) return;
-  e.preventDefault();
-  replace(e.currentTarget.href);
-});
-
-if (work) addEventListener("keydown", e => {
-  if (e.ctrlKey || e.metaKey || e.altKey || e.target.matches("input:not([type=checkbox]), textarea") || one("dialog[open]")) return;
-  const key = e.key.toLowerCase(), button = all("[data-key]", work).find(b => b.dataset.key === key);
-  if (marking()) { // Forward, Print and Turn would use the pages without their redactions
-    if (["f", "p", "r"].includes(key)) e.stopImmediatePropagation();
-  } else if (button && one("#letters").checked) {
-    e.preventDefault();
-    if (!e.repeat) button.click();
-  }
-}, true);
+const form = one("#marked");
 
 // The pages of the view are replaced by a preview while it has marks.
 const figures = all("fax-viewer .sheet"), images = figures.map(figure => one("img", figure));

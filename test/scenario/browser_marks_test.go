@@ -267,7 +267,7 @@ func TestBrowserWorksInViewer(t *testing.T) {
 	w.awaitScript(b, `location.pathname + " " + document.querySelector("#rows").checkVisibility()`, "/received true")
 }
 
-// TestBrowserPageFillsPhone checks that the pages of a fax cover 70 % of a phone's screen, for reading and for marking.
+// TestBrowserPageFillsPhone checks that the pages of a fax cover 70 % of a phone's screen, for reading and before a marking tool is chosen.
 func TestBrowserPageFillsPhone(t *testing.T) {
 	t.Parallel()
 	ground.Long(t, "the tests of node/web")

@@ -112,10 +112,14 @@ func TestAddressedTableBesideADocumentIsRefused(t *testing.T) {
 
 func TestSubfolderIsReported(t *testing.T) {
 	f := newFixture(t, "to=0301.txt", "A")
-	if err := os.MkdirAll(filepath.Join(f.folder.Dir, "ward", "4"), 0o700); err != nil {
-		t.Fatal(err)
+	for _, dir := range []string{"ward/4", "ward/@eaDir", "@eaDir", "#recycle"} {
+		if err := os.MkdirAll(filepath.Join(f.folder.Dir, dir), 0o700); err != nil {
+			t.Fatal(err)
+		}
 	}
-	f.write("ward/notes.txt", "B")
+	for _, name := range []string{"ward/notes.txt", "ward/@eaDir/to=0303.txt@SynoResource", "@eaDir/to=0301.txt@SynoEAStream", "#recycle/to=0304.txt"} {
+		f.write(name, "B")
+	}
 	if f.run(0, time.Minute, time.Minute); f.folder.Overlooked() != "" {
 		t.Errorf("the alarm is %q", f.folder.Overlooked())
 	}

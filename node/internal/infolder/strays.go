@@ -77,6 +77,12 @@ func (p poll) collectRefused(name string) error {
 // maxStrayDirs limits the subdirectories that one survey reads.
 const maxStrayDirs = 200
 
+// isSystemDir reports whether a directory holds the metadata, snapshots or deleted files of Synology,
+// QNAP, Windows or macOS. Its files are named after documents, but must not be faxed.
+func isSystemDir(name string) bool {
+	return slices.Contains([]string{"@eadir", "#recycle", "#snapshot", "@recycle", "@recently-snapshot", "$recycle.bin", "__macosx"}, strings.ToLower(name))
+}
+
 // findStray returns a file in a subdirectory that somebody means to fax, or "".
 func (p poll) findStray() (stray string) {
 	dirs := 0
@@ -85,7 +91,7 @@ func (p poll) findStray() (stray string) {
 		case err != nil || file == ".":
 		case e.IsDir():
 			_, _, archived := bornAt(e.Name()) // a directory from sent or failed
-			if dirs++; archived || dirs > maxStrayDirs || isTemporary(e.Name()) || slices.Contains([]string{pendingDir, sentDir, failedDir, ignoredDir}, file) {
+			if dirs++; archived || dirs > maxStrayDirs || isTemporary(e.Name()) || isSystemDir(e.Name()) || slices.Contains([]string{pendingDir, sentDir, failedDir, ignoredDir}, file) {
 				return fs.SkipDir
 			}
 		case path.Dir(file) != "." && !isTemporary(e.Name()) && (addressPart(e.Name()) != "" || isSidecar(e.Name())):

@@ -108,10 +108,13 @@ func transmit(c *smtp.Client, m Message) (reply string, err error) {
 }
 
 // Replies that concern the sender, whoever the recipient is. The codes are Google's daily limit, and
-// Microsoft's blocked sender and daily limit.
+// Microsoft's blocked sender and daily limit. STOREDRV.Submission is a fault of the sending mailbox at
+// Microsoft, which keeps a copy of each mail there and may be full.
 var (
 	senderCodes = []smtp.EnhancedCode{{5, 4, 5}, {5, 1, 8}, {5, 1, 90}}
-	senderText  = regexp.MustCompile(`(?i)SubmissionQuotaExceeded|SendAsDenied|OutboundSpam|(sending|daily|hourly|relay|rate) (\w+ )?(limit|quota)`)
+	senderText  = regexp.MustCompile(`(?i)STOREDRV\.(Client)?Submi|SubmissionQuotaExceeded|sender('s)? (mailbox|account)|SendAsDenied|OutboundSpam|(sending|daily|hourly|relay|rate) (\w+ )?(limit|quota)`)
+	// mailText matches the submission faults that concern one mail, which must not hold up the others.
+	mailText = regexp.MustCompile(`(?i)InvalidRecipient|TooManyRecipient|Too(Big|Large)|SizeExceeded|CorruptData|Conversion`)
 )
 
 // classify marks a 5xx reply as permanent, with two exceptions. A reply about the sender, such as a
@@ -120,7 +123,7 @@ var (
 func classify(err error) error {
 	switch reply, ok := errors.AsType[*smtp.SMTPError](err); {
 	case !ok:
-	case slices.Contains(senderCodes, reply.EnhancedCode) || senderText.MatchString(reply.Message):
+	case slices.Contains(senderCodes, reply.EnhancedCode) || senderText.MatchString(reply.Message) && !mailText.MatchString(reply.Message):
 		return delivery.Unavailable(err)
 	case reply.Code >= 500 && reply.Code != 530 && reply.EnhancedCode[1] != 7:
 		return delivery.Permanent(err)

@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 
+	"golang.org/x/text/unicode/norm"
+
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 )
 
@@ -67,7 +69,8 @@ func Rehearse(ctx context.Context, scratch Cluster, f File, n Names, prune bool)
 	return append(changes, kept...), nil
 }
 
-func (s *section) key(e entry, n Names) string { return fax.Fold(s.id(e.value, n)) }
+// key identifies an entry. The cluster stores names with composed accents, however a file spells them.
+func (s *section) key(e entry, n Names) string { return fax.Fold(norm.NFC.String(s.id(e.value, n))) }
 
 func (s *section) index(entries []entry, n Names) (keys []string, byKey map[string]entry) {
 	byKey = map[string]entry{}

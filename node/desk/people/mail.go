@@ -2,6 +2,7 @@ package people
 
 import (
 	"context"
+	"strings"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
@@ -24,6 +25,11 @@ func (p People) PutMailAccount(ctx context.Context, m fax.MailAccount) error {
 		const needed = fax.ScopeView | fax.ScopeSend
 		if a.Key != "" && m.Address != "" && !a.Scopes.Has(needed) {
 			return fax.Errorf(fax.NotAllowed, "the API token %s may not change mail addresses; it needs the scopes admin, view and send", a.Token)
+		}
+		for _, address := range m.SenderAddresses() {
+			if strings.Contains(address, "*") {
+				return fax.Errorf(fax.Invalid, "%.80q has a wildcard, which would match no sender; list each address", address)
+			}
 		}
 		if err := p.CheckMailReceivers(m.Address); err != nil {
 			return err

@@ -34,6 +34,24 @@ type PlanPlace struct {
 	Place int `json:"place"` // from 1
 }
 
+// PasswordRulesChange is a request to change the rules for passwords. An omitted field keeps its value.
+type PasswordRulesChange struct {
+	MinLength *int `json:"min_length,omitempty"` // in characters; 0 means the default
+	MaxAge    *int `json:"max_days,omitempty"`   // days until a password expires; 0 means never
+	Previous  *int `json:"previous,omitempty"`   // number of previous passwords that cannot be reused
+}
+
+func (c *call) changePasswordRules(q PasswordRulesChange) error {
+	r, err := c.visit.PasswordRules(c.Context())
+	if err != nil {
+		return err
+	}
+	patch(&r.MinLength, q.MinLength)
+	patch(&r.MaxAge, q.MaxAge)
+	patch(&r.Previous, q.Previous)
+	return c.visit.SetPasswordRules(c.Context(), r)
+}
+
 // managementOperations manages credentials, shared books and their groups, and stations.
 var managementOperations = []operation{
 	{Method: http.MethodPost, Path: "/accounts/{name}/unlock", ID: "unlockAccount", Says: "Clear an account's failed logins.", handle: noContent(func(c *call) error { return c.visit.Unlock(c.Context(), c.PathValue("name")) })},
@@ -48,7 +66,8 @@ var managementOperations = []operation{
 		return c.visit.DropAPIToken(c.Context(), c.PathValue("name"), c.PathValue("token"))
 	})},
 	{Method: http.MethodGet, Path: "/password-rules", ID: "getPasswordRules", Says: "Get the rules for passwords.", Answer: fax.PasswordRules{}, handle: jsonResult(func(c *call) (fax.PasswordRules, error) { return c.visit.PasswordRules(c.Context()) })},
-	{Method: http.MethodPut, Path: "/password-rules", ID: "setPasswordRules", Says: "Replace the rules for passwords.", Body: fax.PasswordRules{}, handle: withBody(func(c *call, r fax.PasswordRules) error { return c.visit.SetPasswordRules(c.Context(), r) })},
+	{Method: http.MethodPut, Path: "/password-rules", ID: "setPasswordRules", Says: "Replace the rules for passwords. Omitted rules are cleared; PATCH keeps them.", Body: fax.PasswordRules{}, handle: withBody(func(c *call, r fax.PasswordRules) error { return c.visit.SetPasswordRules(c.Context(), r) })},
+	{Method: http.MethodPatch, Path: "/password-rules", ID: "changePasswordRules", Says: "Change rules for passwords. Omitted rules keep their values.", Body: PasswordRulesChange{}, handle: withBody((*call).changePasswordRules)},
 	{Method: http.MethodPut, Path: "/books/{name}", ID: "putBook", Says: "Create a shared address book, or replace its readers and editors.", Body: BookAccess{}, handle: withBody(func(c *call, q BookAccess) error {
 		return c.visit.PutBook(c.Context(), c.PathValue("name"), q.Readers, q.Editors)
 	})},

@@ -11,10 +11,12 @@ import (
 )
 
 // PasswordRules returns the password policy. Any user may read it.
-func (p People) PasswordRules(_ context.Context) (fax.PasswordRules, error) {
+func (p People) PasswordRules(ctx context.Context) (fax.PasswordRules, error) {
 	if _, err := p.WhoFor(fax.ScopeAdmin, 0); err != nil {
 		return fax.PasswordRules{}, err
 	}
+	// A change starts from the result, so it should be current. Without a quorum the change is refused.
+	_, _ = p.Freshen(ctx, "administration")
 	return p.Ledger.PasswordRules()
 }
 

@@ -42,7 +42,7 @@ func (t *telephone) Read(typed string) (string, error) {
 	case err == nil:
 		return to + after, t.mayDial(dialled, after, "")
 	case t.reachable != nil && !t.reachable(to):
-		return "", fax.Errorf(fax.Invalid, "%s cannot be dialled: %v", to, err)
+		return "", numbering.SetupError{Err: fax.Errorf(fax.Invalid, "%s cannot be dialled: %v", to, err)}
 	}
 	return to + after, nil // another node may be able to dial it
 }
@@ -175,8 +175,8 @@ type internationalOnly struct{ *telephone }
 
 func (t internationalOnly) Read(typed string) (string, error) {
 	if n, err := phone.Read(typed); err == nil && !n.International() {
-		return "", fax.Errorf(fax.Invalid, "%s has no country code, and this server does not know the location of the server where you first logged in; "+
-			"type the number with + and the country code, or log in again at a server of your site", typed)
+		return "", numbering.SetupError{Err: fax.Errorf(fax.Invalid, "%s has no country code, and this server does not know the location of the server where you first logged in; "+
+			"type the number with + and the country code, or log in again at a server of your site", typed)}
 	}
 	return t.telephone.Read(typed)
 }

@@ -184,7 +184,7 @@ type BookChange struct {
 }
 
 // FaxTo returns the number to use for a fax to e: the preferred fax number, otherwise the
-// first fax number, otherwise the entry's only number.
+// first fax number, otherwise the home fax. It never returns a number of another kind.
 func (e *Entry) FaxTo() (string, error) {
 	for _, rank := range []func(Reachable) bool{
 		func(r Reachable) bool { return r.Kind == FaxNumber && r.Preferred },
@@ -201,7 +201,7 @@ func (e *Entry) FaxTo() (string, error) {
 	case 0:
 		return "", Errorf(NotFound, "%q has no number", e.Called())
 	case 1:
-		return e.Numbers[0].Number, nil
+		return "", Errorf(Invalid, "contact %q has no fax number, only the telephone number %s: send to that number, or mark it as a fax number", e.Called(), e.Numbers[0].Number)
 	}
 	var all []string
 	for _, r := range e.Numbers {

@@ -107,7 +107,7 @@ func addEntry(f *intake.File, r record) {
 			f.Keep(&e, r.line, keptPrefix, key, value)
 		}
 	}
-	f.Items = append(f.Items, intake.Item{Line: r.line, Entry: e})
+	f.Items = append(f.Items, intake.Item{Line: r.line, Entry: e, FaxRoom: intake.FaxRoom{Fax: 1}})
 }
 
 // scanner splits a file into tokens: brackets, colons, bare words and quoted strings. #

@@ -1,19 +1,73 @@
 package intake
 
 import (
+	"errors"
 	"fmt"
 	"strings"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/clientlib/phone"
+	"github.com/faxmesh/faxmesh/clientlib/phone/extract"
 )
+
+// ReadNumber returns the fax number in a table cell, or in a line of a list of recipients.
+func ReadNumber(text string) (string, error) {
+	number, err := inCell(text)
+	if err != nil {
+		return "", err
+	}
+	return fax.ReadNumber(number)
+}
+
+// inCell returns the part of a cell that is the number. It fails if the cell has several readings.
+func inCell(text string) (string, error) {
+	found, err := extract.Number(nil, extract.Cell(text))
+	if errors.Is(err, extract.ErrNone) {
+		return text, nil // fax.ReadNumber explains the refusal
+	}
+	return found.Number, err
+}
+
+// BookNumber is like fax.ReadNumber, but also refuses a number that an address book cannot store.
+func BookNumber(text string) (string, error) {
+	number, err := fax.ReadNumber(text)
+	if err != nil {
+		return "", err
+	}
+	if n, err := phone.Read(number); err == nil && n.After != "" {
+		return "", fmt.Errorf("%.40q has an extension, which address books do not store; type both when you send", phone.Mask(text))
+	}
+	return number, fax.CheckNumber(number)
+}
+
+// AsCell returns a number from a table as the server must read it. A cell that holds only digits may
+// have lost a leading zero. It is therefore written as an amount, which the server refuses if it has
+// both readings; see phone.Layout.
+func AsCell(number string) string {
+	if phone.LayoutOf(number + ".0").Spreadsheet {
+		return number + ".0"
+	}
+	return number
+}
+
+// Cell is like Number for a cell of a table. It reads a fax number as ReadNumber does, because people
+// write more than the number into cells.
+func (f *File) Cell(e *fax.Entry, line int, text string, r fax.Reachable) (added bool) {
+	if !IsFax(r) {
+		return f.Number(e, line, text, r)
+	}
+	number, err := inCell(WithoutDecimals(text))
+	if err != nil {
+		f.BadNumber(e, line, r, fmt.Errorf("%.40q may hold more than a number; write one number without spaces", phone.Redact(text)))
+		return false
+	}
+	return f.Number(e, line, number, r)
+}
 
 // Number parses input as a telephone number and adds it to e, copying kind and label from r.
 // If the number is invalid, it records a warning with the given line number and returns false.
 func (f *File) Number(e *fax.Entry, line int, input string, r fax.Reachable) (added bool) {
-	number, err := fax.ReadNumber(WithoutDecimals(input))
-	if err == nil {
-		err = fax.CheckNumber(number) // address books do not store extensions
-	}
+	number, err := BookNumber(WithoutDecimals(input))
 	if err != nil {
 		f.BadNumber(e, line, r, err)
 		return false

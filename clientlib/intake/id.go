@@ -16,7 +16,11 @@ func identity(e fax.Entry) fax.Entry {
 	if e.UID != "" {
 		return fax.Entry{UID: e.UID}
 	}
-	if number, err := e.FaxTo(); err == nil {
+	number, err := e.FaxTo()
+	if len(e.Numbers) == 1 { // of any kind, so that every release derives the same ID
+		number, err = e.Numbers[0].Number, nil
+	}
+	if err == nil {
 		return fax.Entry{Name: nameOf(&e), Numbers: []fax.Reachable{{Number: fax.Digits(number)}}}
 	}
 	return e

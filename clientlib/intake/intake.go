@@ -4,7 +4,8 @@
 // the same UID, or else the one with the same name and company that has a number or a mail
 // address in common with it; SameName covers the remaining cases. Fields that the file
 // lacks are preserved. Imported numbers replace those of the same kind, and mail addresses
-// and categories are added.
+// and categories are added. A fax number that the file has a place for, but no longer gives,
+// is removed.
 package intake
 
 import (
@@ -51,6 +52,9 @@ type Item struct {
 	Entry fax.Entry // has no ID yet
 	// Countries holds the cells of a table's country columns; see CountryNames.
 	Countries []string
+	// FaxRoom is how many fax numbers of each kind the row or card could hold. If it has fewer, they
+	// are all that the contact has.
+	FaxRoom FaxRoom
 }
 
 // Group is an imported distribution list. Members holds the UIDs of its entries.
@@ -205,6 +209,7 @@ func (m *planner) item(imported *Item, index int) {
 	}
 	was := m.have[index]
 	now = merged(was, imported.Entry)
+	withdrawn := imported.withdraw(&now)
 	m.recordUID(imported.Entry.UID, was.ID)
 	c := fax.EntryChange{Was: &was, Now: &now}
 	switch err := c.Check(); {
@@ -214,6 +219,9 @@ func (m *planner) item(imported *Item, index int) {
 		m.plan.Same++
 	default:
 		m.plan.Entries, m.plan.Changed = append(m.plan.Entries, c), m.plan.Changed+1
+		for _, number := range withdrawn {
+			m.fault(imported.Line, "%q loses the fax number %s, which the file no longer gives", was.Called(), number)
+		}
 	}
 }
 

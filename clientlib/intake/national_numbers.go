@@ -48,13 +48,14 @@ func (in *Item) CountryNames() []string {
 	return names
 }
 
-// NationalNumber is a fax number without a country code, of an entry whose country is known.
+// NationalNumber is an imported fax number for the server to check.
 type NationalNumber struct {
 	Number  string
-	Country string // ISO 3166 code
+	Country string // ISO 3166 code, if the file gives one and Number has no country code
 	Problem string // why Number cannot be dialled in Country
 
 	item, index int
+	sent        string // the original Number
 }
 
 // UseCountries converts the fax numbers of entries in another country to international form. convert
@@ -62,10 +63,21 @@ type NationalNumber struct {
 // Problem. A number with a Problem is left out. If convert returns fax.Unsupported, all numbers stay as
 // they are, with a warning.
 func (f *File) UseCountries(convert func([]NationalNumber) error) error {
-	all := f.nationalNumbers()
+	return f.check(slices.DeleteFunc(f.faxNumbers(), func(n NationalNumber) bool { return n.Country == "" }), convert)
+}
+
+// CheckNumbers is like UseCountries, but passes every fax number to the server, as a list of
+// recipients does. An import calls it before it makes a Plan.
+func (f *File) CheckNumbers(server func([]NationalNumber) error) error {
+	return f.check(f.faxNumbers(), server)
+}
+
+func (f *File) check(all []NationalNumber, convert func([]NationalNumber) error) error {
 	for batch := range slices.Chunk(all, fax.MaxRecipients) {
 		if err := convert(batch); fax.KindOf(err) == fax.Unsupported {
-			f.Fault(f.Items[batch[0].item].Line, "this server is too old to use the country of a row; write the number with + and the country code")
+			if i := slices.IndexFunc(all, func(n NationalNumber) bool { return n.Country != "" }); i >= 0 {
+				f.Fault(f.Items[all[i].item].Line, "this server is too old to use the country of a row; write the number with + and the country code")
+			}
 			return nil
 		} else if err != nil {
 			return err
@@ -75,7 +87,9 @@ func (f *File) UseCountries(convert func([]NationalNumber) error) error {
 		in := &f.Items[n.item]
 		r := &in.Entry.Numbers[n.index]
 		if n.Problem == "" {
-			r.Number = n.Number
+			if n.Number != n.sent {
+				r.Number = n.Number
+			}
 			continue
 		}
 		f.BadNumber(&in.Entry, in.Line, *r, errors.New(n.Problem))
@@ -89,24 +103,26 @@ func (f *File) UseCountries(convert func([]NationalNumber) error) error {
 	return nil
 }
 
-// nationalNumbers returns the fax numbers that depend on the country of their entry. It warns once
+// faxNumbers returns the fax numbers of f, with the countries on which they depend. It warns once
 // about each text that names no country, such as a federal state.
-func (f *File) nationalNumbers() (all []NationalNumber) {
+func (f *File) faxNumbers() (all []NationalNumber) {
 	warned := map[string]bool{}
 	for i := range f.Items {
 		in := &f.Items[i]
 		names := in.CountryNames()
 		for k, r := range in.Entry.Numbers {
-			if len(names) == 0 || !IsFax(r) {
+			if !IsFax(r) {
 				continue
 			}
 			country, err := CountryOf(r.Number, names)
 			if text := strings.Join(names, ", "); err != nil && !warned[text] {
 				warned[text] = true
 				f.Fault(in.Line, "%.40q names no single country, so the fax numbers beside it are dialled in your own country", text)
-			} else if country != "" {
-				all = append(all, NationalNumber{Number: r.Number, Country: country, item: i, index: k})
 			}
+			if len(f.Columns) > 0 {
+				r.Number = AsCell(r.Number)
+			}
+			all = append(all, NationalNumber{Number: r.Number, Country: country, item: i, index: k, sent: r.Number})
 		}
 	}
 	return all

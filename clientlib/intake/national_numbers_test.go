@@ -36,3 +36,40 @@ func TestUseCountries(t *testing.T) {
 		}
 	}
 }
+
+// Only a table cell can have lost its zero. A cell that the server accepts is stored as written.
+func TestCheckNumbers(t *testing.T) {
+	server := func(all []NationalNumber) error {
+		for i, n := range all {
+			if n.Number == "69700001.0" {
+				all[i].Problem = "ambiguous"
+			}
+		}
+		return nil
+	}
+	for _, c := range []struct {
+		number, want string
+		columns      int
+	}{{"69700001", "", 1}, {"69700001", "69700001", 0}, {"2125550102", "2125550102", 1}} {
+		f := file(fax.Entry{Numbers: faxNumbers(c.number)})
+		f.Columns = make([]Column, c.columns)
+		err := f.CheckNumbers(server)
+		if got, _ := f.Items[0].Entry.FaxTo(); err != nil || got != c.want || (f.Omitted == 1) != (c.want == "") {
+			t.Errorf("%+v: %q, %v, %v", c, got, f.Faults, err)
+		}
+	}
+}
+
+// Only the fax cells of a table may be refused for their digit groups. A directory or a vCard holds
+// nothing but the number, and must not lose it.
+func TestCell(t *testing.T) {
+	const grouped = "089 123456 99"
+	var f File
+	var e fax.Entry
+	if f.Cell(&e, 1, grouped, fax.Reachable{Kind: fax.FaxNumber}) || f.Omitted != 1 {
+		t.Errorf("the fax cell gave %v, %v", e.Numbers, f.Faults)
+	}
+	if !f.Cell(&e, 2, grouped, fax.Reachable{Kind: fax.WorkNumber}) || !f.Number(&e, 3, grouped, fax.Reachable{Kind: fax.FaxNumber}) {
+		t.Errorf("refused: %v", f.Faults)
+	}
+}

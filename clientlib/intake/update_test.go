@@ -107,3 +107,21 @@ func TestNoBreakSpace(t *testing.T) {
 		t.Errorf("the name is %q", got)
 	}
 }
+
+func TestWithdrawnNumbers(t *testing.T) {
+	for _, c := range []struct {
+		old, given string
+		room       int
+		want       string
+	}{
+		{"1", "", 0, "1"}, {"1", "", 1, ""}, {"1 2", "", 1, ""}, {"1 2", "9", 1, "9 2"}, {"1 2", "1", 2, "1"}, {"1* 2", "2", 2, "2"},
+	} {
+		in := file(fax.Entry{UID: "u", Name: "Holm", Numbers: faxNumbers(c.given)})
+		in.Items[0].FaxRoom.Fax = c.room
+		have := []fax.Entry{{ID: "e1", UID: "u", Name: "Holm", Numbers: faxNumbers(c.old)}}
+		have = book(have, Make(have, nil, in, ids()))
+		if again := Make(have, nil, in, ids()); !slices.Equal(have[0].Numbers, faxNumbers(c.want)) || again.Same != 1 {
+			t.Errorf("%+v: got %+v, and then %+v", c, have[0].Numbers, again)
+		}
+	}
+}

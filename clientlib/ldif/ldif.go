@@ -157,7 +157,7 @@ func addRecord(f *intake.File, record []attribute) (dn string, isEntry bool) {
 	case container: // a container, such as an organizational unit
 		return "", false
 	}
-	f.Items = append(f.Items, intake.Item{Line: line, Entry: entry(f, record[1:])})
+	f.Items = append(f.Items, intake.Item{Line: line, Entry: entry(f, record[1:]), FaxRoom: intake.CardRoom()})
 	return dn, true
 }
 

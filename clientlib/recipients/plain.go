@@ -6,6 +6,7 @@ import (
 	"strings"
 	"unicode"
 
+	"github.com/faxmesh/faxmesh/clientlib/intake"
 	"github.com/faxmesh/faxmesh/clientlib/phone"
 	"github.com/faxmesh/faxmesh/clientlib/table"
 )
@@ -70,7 +71,7 @@ func fromText(text string) *List {
 		if at := strings.LastIndexByte(line, '@'); at >= 0 || !strings.ContainsFunc(line, unicode.IsLetter) {
 			var err error
 			r.Name = strings.TrimSpace(line[:max(at, 0)])
-			if r.Number, err = readNumber(line[at+1:]); err != nil {
+			if r.Number, err = intake.ReadNumber(line[at+1:]); err != nil {
 				r.Problem = err.Error()
 			}
 		}

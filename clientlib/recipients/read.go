@@ -10,8 +10,6 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/bookfile"
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/clientlib/intake"
-	"github.com/faxmesh/faxmesh/clientlib/phone"
-	"github.com/faxmesh/faxmesh/clientlib/phone/extract"
 	"github.com/faxmesh/faxmesh/clientlib/table"
 )
 
@@ -73,7 +71,7 @@ func fromTable(t table.List, file *intake.File) *List {
 			r.LeftOut = "the row is hidden or filtered out"
 		} else {
 			r.setNumber(in.Fax, in.Countries)
-			r.numeric = phone.LayoutOf(r.Number + ".0").Spreadsheet
+			r.cell = true
 		}
 		l.Rows = append(l.Rows, r)
 	}
@@ -87,7 +85,7 @@ func (r *Row) setNumber(text string, countries []string) {
 		r.Problem = fmt.Sprintf("%.60q has no fax number", cmp.Or(r.Name, r.Company, "-"))
 		return
 	}
-	number, err := readNumber(intake.WithoutDecimals(text))
+	number, err := intake.ReadNumber(intake.WithoutDecimals(text))
 	if err == nil {
 		r.Number = number
 		r.Country, err = intake.CountryOf(number, countries)
@@ -95,18 +93,6 @@ func (r *Row) setNumber(text string, countries []string) {
 	if err != nil {
 		r.Problem = err.Error()
 	}
-}
-
-// readNumber returns the number in a cell of a table, or in a line of a plain list.
-func readNumber(text string) (string, error) {
-	found, err := extract.Number(nil, extract.Cell(text))
-	if errors.Is(err, extract.ErrNone) {
-		found.Number, err = text, nil // ReadNumber explains the refusal
-	}
-	if err != nil {
-		return "", err
-	}
-	return fax.ReadNumber(found.Number)
 }
 
 // fromContacts reads the fax number of each contact in an address book file. It never uses a voice
@@ -123,7 +109,6 @@ func fromContacts(data []byte, format string) (*List, error) {
 	l := &List{Warnings: file.Faults, incomplete: file.Omitted > 0}
 	for _, in := range file.Items {
 		e := in.Entry
-		e.Numbers = slices.DeleteFunc(e.Numbers, func(n fax.Reachable) bool { return !intake.IsFax(n) })
 		number, _ := e.FaxTo() // "" without a fax number
 		r := Row{Line: in.Line, Name: e.Name, Company: e.Company}
 		r.setNumber(number, in.CountryNames())

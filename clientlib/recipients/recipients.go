@@ -48,15 +48,13 @@ type Row struct {
 	LeftOut string `json:"left_out,omitempty"` // why the row is skipped
 	Problem string `json:"problem,omitempty"`  // why the list cannot be sent
 
-	numeric bool // Number is a table cell that a spreadsheet may have treated as an amount
+	cell bool // Number comes from a table
 }
 
-// Input returns the number as the server must read it. A table cell that holds only digits may have
-// lost a leading zero. It is therefore written as an amount, which the server refuses if it has both
-// readings; see phone.Layout.
+// Input returns the number as the server must read it; see intake.AsCell.
 func (r *Row) Input() string {
-	if r.numeric {
-		return r.Number + ".0"
+	if r.cell {
+		return intake.AsCell(r.Number)
 	}
 	return r.Number
 }

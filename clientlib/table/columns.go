@@ -222,3 +222,19 @@ func (c column) describe() string {
 	}
 	return cmp.Or(fieldNames[c.field], c.field)
 }
+
+// faxRoom counts the columns for current fax numbers.
+func faxRoom(columns []column) (room intake.FaxRoom) {
+	for _, c := range columns {
+		switch {
+		case c.field == "values": // Google's export gives the kind of each number in another column
+			return intake.CardRoom()
+		case !c.isFax() || c.isFormer():
+		case c.kind == fax.FaxHome:
+			room.Home++
+		default:
+			room.Fax++
+		}
+	}
+	return room
+}

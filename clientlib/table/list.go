@@ -161,7 +161,7 @@ func listRow(columns []column, order, used []int, hidden map[int]bool, row recor
 			break
 		}
 	}
-	if e.Numbers = slices.DeleteFunc(e.Numbers, func(n fax.Reachable) bool { return !intake.IsFax(n) }); len(used) == 0 {
+	if len(used) == 0 {
 		r.Fax, _ = e.FaxTo() // "" without a fax number
 	}
 	r.Countries = countriesOf(columns, texts)

@@ -111,6 +111,7 @@ func addEntries(f *intake.File, sheet string, overrides map[string]string, rows 
 		rows = withoutShifted(f, columns, rows)
 	}
 	from, order, used := len(f.Items), readingOrder(columns), make([]bool, len(columns))
+	room := faxRoom(columns)
 	for _, row := range rows {
 		for i, c := range row.cells {
 			if c.column >= len(columns) {
@@ -121,7 +122,7 @@ func addEntries(f *intake.File, sheet string, overrides map[string]string, rows 
 			used[c.column] = true
 		}
 		texts := row.texts(len(columns))
-		f.Items = append(f.Items, intake.Item{Line: row.line, Entry: entry(f, row.line, columns, order, texts), Countries: countriesOf(columns, texts)})
+		f.Items = append(f.Items, intake.Item{Line: row.line, Entry: entry(f, row.line, columns, order, texts), Countries: countriesOf(columns, texts), FaxRoom: room})
 	}
 	for i, c := range columns {
 		if used[i] {
@@ -325,7 +326,7 @@ func kindOf(word string) (fax.NumberKind, string) {
 }
 
 func addNumber(f *intake.File, e *fax.Entry, line int, name, typed string, kind fax.NumberKind, label string) {
-	if !f.Number(e, line, typed, fax.Reachable{Kind: kind, Label: label}) {
+	if !f.Cell(e, line, typed, fax.Reachable{Kind: kind, Label: label}) {
 		keep(f, e, line, name, phone.Mask(typed)) // books are shared and exported
 	}
 }

@@ -120,7 +120,7 @@ func (c *card) close(f *intake.File) {
 	if e.Name == "" {
 		e.Name = intake.FullName(e.Given, e.Family)
 	}
-	f.Items = append(f.Items, intake.Item{Line: c.line, Entry: e})
+	f.Items = append(f.Items, intake.Item{Line: c.line, Entry: e, FaxRoom: intake.CardRoom()})
 }
 
 // passOf returns the order (0 to 2) in which a vCard property is processed. Names come first,

@@ -108,10 +108,7 @@ func (c *card) tel(e *fax.Entry, p *property, f *intake.File) {
 		return
 	}
 	if err == nil {
-		number, err = fax.ReadNumber(number)
-	}
-	if err == nil {
-		err = fax.CheckNumber(number) // address books do not store extensions
+		number, err = intake.BookNumber(number)
 	}
 	words, apples := c.ownLabel(p)
 	kind, redundant := p.kind(words, apples)

@@ -5,9 +5,9 @@ import "github.com/faxmesh/faxmesh/clientlib/fax"
 // CmdResolve is the name of AskResolve.
 const CmdResolve = "resolve"
 
-// AskInCountry converts the fax numbers of address book entries in other countries. A number of the
-// caller's own country is returned as it is.
-var AskInCountry = safe[Resolve, Resolved]("in-country", bookReaders, "converts national fax numbers of other countries to international form, for an import")
+// AskInCountry checks the fax numbers of imported entries as AskResolve does, and converts those of other
+// countries. A number of the caller's own country is returned as it is.
+var AskInCountry = safe[Resolve, Resolved]("in-country", bookReaders, "checks the fax numbers of an import, and converts national numbers of other countries to international form")
 
 // AskResolve returns the numbers that faxes to some recipients would go to.
 var AskResolve = safe[Resolve, Resolved](CmdResolve, senders, "returns the canonical form of recipients' fax numbers, for review before a fax is submitted")

@@ -106,6 +106,9 @@ func Clean(s string) string {
 		if unicode.IsPrint(r) {
 			return r
 		}
+		if unicode.Is(unicode.Zs, r) { // such as a no-break space
+			return ' '
+		}
 		return '?'
 	}, s)
 }

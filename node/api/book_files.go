@@ -114,7 +114,7 @@ func (c *call) importBook() (result BookImport, err error) {
 	if err != nil {
 		return result, err
 	}
-	if err := bookio.UseCountries(c.Context(), c.visit, &file); err != nil {
+	if err := bookio.CheckNumbers(c.Context(), c.visit, &file); err != nil {
 		return result, err
 	}
 	plan := intake.MakeWith(entries, groups, &file, c.NewID, cmp.Or(intake.SameName(c.query("same_name")), intake.SameNameAuto))

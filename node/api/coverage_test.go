@@ -25,7 +25,7 @@ var withoutOperation = map[string]string{
 	"Triage":  "TriageIn",
 	"Account": "the session's own rights, which listAccounts includes",
 	"Jobs":    "FindJobs", "Received": "FindReceived", "PutDepartment": "ReplaceDepartment", "WhoHas": "Find",
-	"NumberInCountry":    "bookio.UseCountries, in importBook",
+	"NumberInCountry":    "bookio.CheckNumbers, in importBook",
 	"UploadedRecipients": "a request holds all its recipients",
 	"ResolveNumber":      "InternationalNumber, in the preview; the API takes no files of recipients",
 	"DialRules":          "DialPlan", "PutDialRule": "PutPlanRule", "DropDialRule": "DropPlanRule",

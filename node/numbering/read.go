@@ -15,6 +15,14 @@ import (
 // extension.
 var dashExtension = []string{"", "AT", "DE", "LI", "LU"}
 
+// SetupError is a refusal that is caused by the settings of the cluster, not by the number.
+type SetupError struct{ Err error }
+
+func (e SetupError) Error() string { return e.Err.Error() }
+
+// Unwrap returns e.Err.
+func (e SetupError) Unwrap() error { return e.Err }
+
 // Read parses a number entered at location p. It rejects input that might reach the wrong
 // telephone.
 func (p Place) Read(input string) (phone.Number, error) {

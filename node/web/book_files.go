@@ -101,7 +101,7 @@ func (r *request) planImport(books []addressBook) (*importPreview, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := bookio.UseCountries(r.Context(), r.visit.fullVisit, &file); err != nil {
+	if err := bookio.CheckNumbers(r.Context(), r.visit.fullVisit, &file); err != nil {
 		return nil, err
 	}
 	entries, groups, err := bookio.ReadAll(r.Context(), r.visit, into.Name)

@@ -15,14 +15,26 @@ func (s Sending) ResolveNumber(_ context.Context, typed, country string) (canoni
 	if _, err := s.Who(fax.MaySend); err != nil {
 		return "", "", err
 	}
-	if typed, err = numbering.InCountry(s.Numbers, typed, country); err != nil {
-		return "", err.Error(), nil
+	_, canonical, err = s.checkNumber(typed, country)
+	return orRefusal(canonical, err)
+}
+
+// checkNumber is the check of the numbers in lists and imports. It applies the recipient's country,
+// and then reads the number as a submission does.
+func (s Sending) checkNumber(typed, country string) (number, canonical string, err error) {
+	if number, err = numbering.InCountry(s.Numbers, typed, country); err != nil {
+		return "", "", fax.Errorf(fax.Invalid, "%v", err)
 	}
-	canonical, err = s.Numbers.Read(typed)
+	canonical, err = s.Numbers.Read(number)
+	return number, canonical, err
+}
+
+// orRefusal returns number, or the text of err if the error is about the number.
+func orRefusal(number string, err error) (_, refusal string, _ error) {
 	if kind := fax.KindOf(err); kind == fax.Invalid || kind == fax.NotAllowed {
 		return "", err.Error(), nil
 	}
-	return canonical, "", err
+	return number, "", err
 }
 
 // implausible reports whether a canonical number is too long for an extension or a short code, but is

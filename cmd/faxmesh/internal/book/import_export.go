@@ -37,8 +37,9 @@ directory; or a HylaFAX phone book (.faxdb). "-" is standard input.
 
 An imported entry updates the entry with the same UID, or else the one with the
 same name and company that shares a number or email address with it. Its numbers
-replace the old ones; values missing from the file are kept. If only the name
-matches, --same-name decides: replace the numbers, add a second entry, or (auto)
+replace the old ones; a fax number that the file no longer gives is removed, and
+other values missing from the file are kept. If only the name matches,
+--same-name decides: replace the numbers, add a second entry, or (auto)
 replace them if they are in the same area and no other detail differs. Importing a
 file again changes nothing. Values that fit no field are stored with the entry.
 
@@ -96,9 +97,9 @@ type importResult struct {
 	Changes []entryUpdate   `json:"changes"`
 }
 
-// useCountries has the server apply the countries that a file states to its fax numbers.
-func useCountries(ctx context.Context, c *clientlib.Client, file *intake.File) error {
-	return file.UseCountries(func(all []intake.NationalNumber) error {
+// checkNumbers has the server check the fax numbers of a file, and apply the countries that it states.
+func checkNumbers(ctx context.Context, c *clientlib.Client, file *intake.File) error {
+	return file.CheckNumbers(func(all []intake.NationalNumber) error {
 		listed := make([]wire.ListedNumber, len(all))
 		for i, n := range all {
 			listed[i] = wire.ListedNumber{Number: n.Number, Country: n.Country}
@@ -117,7 +118,7 @@ func (a *app) importFile(ctx context.Context, c *clientlib.Client, book string, 
 	if err != nil {
 		return err
 	}
-	if err := useCountries(ctx, c, file); err != nil {
+	if err := checkNumbers(ctx, c, file); err != nil {
 		return err
 	}
 	plan := intake.MakeWith(have, groups, file, clientlib.NewID, intake.SameName(opts.sameName))

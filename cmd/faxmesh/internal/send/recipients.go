@@ -10,7 +10,6 @@ import (
 
 	"github.com/faxmesh/faxmesh/clientlib"
 	"github.com/faxmesh/faxmesh/clientlib/fax"
-	"github.com/faxmesh/faxmesh/clientlib/intake"
 	"github.com/faxmesh/faxmesh/clientlib/phone"
 	"github.com/faxmesh/faxmesh/cmd/faxmesh/internal/book"
 	"github.com/faxmesh/faxmesh/cmd/faxmesh/internal/cli"
@@ -128,21 +127,12 @@ func oneNumber(found []fax.Found) bool {
 	return true
 }
 
-// notFaxWarning returns a warning if none of e's numbers is marked as a fax number, and ""
-// otherwise.
-func notFaxWarning(e *fax.Entry) string {
-	if slices.ContainsFunc(e.Numbers, intake.IsFax) {
-		return ""
-	}
-	return " (its only number, which is not marked as a fax number)"
-}
-
 // expandRecipient returns and prints the recipients in an address book entry or group.
 func (a *app) expandRecipient(ctx context.Context, c *clientlib.Client, f fax.Found) (all []target, err error) {
 	if f.Entry != nil {
 		to, err := f.Entry.FaxTo()
 		if err == nil {
-			fmt.Fprintf(a.Err, "%s: %s%s\n", terminal.Clean(f.Entry.Called()), terminal.Clean(to), notFaxWarning(f.Entry))
+			fmt.Fprintf(a.Err, "%s: %s\n", terminal.Clean(f.Entry.Called()), terminal.Clean(to))
 		}
 		return []target{{to, f.Entry.Called(), f.Entry.Company}}, err
 	}
@@ -156,15 +146,13 @@ func (a *app) expandRecipient(ctx context.Context, c *clientlib.Client, f fax.Fo
 	}
 	for i := range entries {
 		to, err := entries[i].FaxTo()
-		warning := notFaxWarning(&entries[i])
 		if m := slices.IndexFunc(g.Members, func(m fax.Member) bool { return m.Entry == entries[i].ID }); m >= 0 && g.Members[m].Number != "" {
 			to, err = g.Members[m].FaxTo(&entries[i])
-			warning = ""
 		}
 		if err != nil {
 			return nil, fmt.Errorf("group %s: %w; nothing was sent", terminal.Clean(g.Name), err)
 		}
-		fmt.Fprintf(a.Err, "%s, %s: %s%s\n", terminal.Clean(g.Name), terminal.Clean(entries[i].Called()), terminal.Clean(to), warning)
+		fmt.Fprintf(a.Err, "%s, %s: %s\n", terminal.Clean(g.Name), terminal.Clean(entries[i].Called()), terminal.Clean(to))
 		all = append(all, target{to, entries[i].Called(), entries[i].Company})
 	}
 	if len(all) == 0 {

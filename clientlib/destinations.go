@@ -15,7 +15,7 @@ func (c *Client) Destinations(ctx context.Context) ([]fax.Destination, error) {
 // AddDestination adds a receiver of events, such as a webhook. It returns the secret with
 // which the events are signed, which cannot be retrieved later.
 func (c *Client) AddDestination(ctx context.Context, t fax.Destination) (secret string, err error) {
-	answer, err := ask(ctx, c, wire.AskAddDestination, &wire.AddDestination{Name: t.Name, Kind: t.Kind, Address: t.Address, Events: t.Events, Callbacks: t.Callbacks})
+	answer, err := ask(ctx, c, wire.AskAddDestination, &wire.AddDestination{Name: t.Name, Kind: t.Kind, Address: t.Address, Events: t.Events, Callbacks: t.Callbacks, Header: t.Header})
 	return answer.Token, err
 }
 
@@ -24,6 +24,12 @@ func (c *Client) AddDestination(ctx context.Context, t fax.Destination) (secret 
 func (c *Client) RotateSecret(ctx context.Context, name string) (secret string, err error) {
 	answer, err := ask(ctx, c, wire.AskRotateSecret, &wire.DestinationByName{Name: name})
 	return answer.Token, err
+}
+
+// SetDestinationHeader replaces the header that authorizes the requests to a webhook. header has
+// the form "Name: value" and cannot be retrieved later; "" removes it.
+func (c *Client) SetDestinationHeader(ctx context.Context, name, header string) error {
+	return do(ctx, c, wire.AskDestinationHeader, &wire.DestinationHeader{Name: name, Header: header})
 }
 
 // DropDestination removes a receiver of events, such as a webhook, and discards its

@@ -14,11 +14,12 @@ import (
 // receiver is a webhook endpoint that runs in real time.
 type receiver struct {
 	*httptest.Server
-	mu    sync.Mutex
-	away  bool
-	asked int
-	took  []string // event types
-	ids   map[string]bool
+	mu       sync.Mutex
+	away     bool
+	password string // user:password, if required
+	asked    int
+	took     []string // event types
+	ids      map[string]bool
 }
 
 func newReceiver(t *testing.T) *receiver {
@@ -33,6 +34,10 @@ func (r *receiver) ServeHTTP(w http.ResponseWriter, q *http.Request) {
 	defer r.mu.Unlock()
 	if r.asked++; r.away {
 		w.WriteHeader(http.StatusServiceUnavailable)
+		return
+	}
+	if user, password, _ := q.BasicAuth(); r.password != "" && user+":"+password != r.password {
+		w.WriteHeader(http.StatusUnauthorized)
 		return
 	}
 	var event struct{ Type string }
@@ -59,13 +64,14 @@ func (r *receiver) has() (asked int, took []string) {
 }
 
 // Events that occur while the endpoint is down are delivered when it returns, by another
-// node if the first has stopped.
+// node if the first has stopped. That node can decrypt the authorization header.
 func TestWebhookOutlivesNodes(t *testing.T) {
 	outside := newReceiver(t)
+	outside.password = "fax:open sesame"
 	outside.is(true)
 	inVirtualTime(t, testCluster{}, func(t *testing.T, w *testCluster) {
 		admin := w.login("north", "admin")
-		secret, err := admin.AddDestination(testContext(t), fax.Destination{Name: "billing", Kind: fax.KindWebhook, Address: outside.URL,
+		secret, err := admin.AddDestination(testContext(t), fax.Destination{Name: "billing", Kind: fax.KindWebhook, Address: outside.URL, Header: "Authorization: Basic fax:open sesame",
 			Events: []fax.EventKind{fax.EventQueued, fax.EventDialing, fax.EventSent}})
 		if err != nil || secret == "" {
 			t.Fatal(secret, err)

@@ -19,6 +19,10 @@ type Destination struct {
 	// Callbacks allows faxes to name a callback URL at or below Address. The destination then
 	// receives only the events of those faxes, each at its own URL.
 	Callbacks bool `msgpack:"cb,omitempty" json:"callbacks,omitempty"`
+	// HeaderName names the HTTP header that authorizes the requests, if there is one; read-only.
+	HeaderName string `msgpack:"hn,omitempty" json:"header_name,omitempty"`
+	// Header is that header as "Name: value". It is set only to add a destination, and is never encoded.
+	Header string `msgpack:"-" json:"-"`
 }
 
 // KindWebhook is the Kind of a destination that receives each event as an HTTP request.
@@ -28,6 +32,7 @@ const KindWebhook = "webhook"
 const (
 	MaxDestinations = 50
 	MaxAddress      = 1000 // bytes
+	MaxHeader       = 4096 // bytes
 )
 
 // ToldOutside lists the event kinds that a destination can subscribe to.

@@ -4,12 +4,13 @@ import "github.com/faxmesh/faxmesh/clientlib/fax"
 
 // Commands that manage destinations, such as webhooks, which receive fax events.
 var (
-	AskDestinations    = list[Done]("destinations", func(a *DestinationList) *[]fax.Destination { return &a.Destinations }, administrators, "lists the external receivers of events, such as webhooks")
-	AskAddDestination  = once[AddDestination, Token]("add-destination", administrators, "returns the secret with which events are signed")
-	AskDropDestination = once[DestinationByName, Done]("drop-destination", administrators)
-	AskRotateSecret    = once[DestinationByName, Token]("rotate-secret", administrators, "returns the destination's new secret; events also carry a signature with the old one for 24 hours")
-	AskTestDestination = once[DestinationByName, ByID]("test-destination", administrators, "sends a test event and returns the fax ID that the event carries")
-	AskDeliveries      = list[DestinationByName]("deliveries", func(a *DeliveryList) *[]fax.Delivery { return &a.Deliveries }, administrators, "lists the events recently sent to the destination, then the pending events")
+	AskDestinations      = list[Done]("destinations", func(a *DestinationList) *[]fax.Destination { return &a.Destinations }, administrators, "lists the external receivers of events, such as webhooks")
+	AskAddDestination    = once[AddDestination, Token]("add-destination", administrators, "returns the secret with which events are signed")
+	AskDropDestination   = once[DestinationByName, Done]("drop-destination", administrators)
+	AskRotateSecret      = once[DestinationByName, Token]("rotate-secret", administrators, "returns the destination's new secret; events also carry a signature with the old one for 24 hours")
+	AskDestinationHeader = safe[DestinationHeader, Done]("destination-header", administrators, "replaces or removes the header that authorizes the destination's requests")
+	AskTestDestination   = once[DestinationByName, ByID]("test-destination", administrators, "sends a test event and returns the fax ID that the event carries")
+	AskDeliveries        = list[DestinationByName]("deliveries", func(a *DeliveryList) *[]fax.Delivery { return &a.Deliveries }, administrators, "lists the events recently sent to the destination, then the pending events")
 )
 
 // AddDestination adds a destination.
@@ -19,13 +20,29 @@ type AddDestination struct {
 	Address string          `msgpack:"a"`
 	Events  []fax.EventKind `msgpack:"e"`
 
-	Callbacks bool `msgpack:"cb,omitempty" needs:"callback URLs"` // see fax.Destination
+	Callbacks bool   `msgpack:"cb,omitempty" needs:"callback URLs"` // see fax.Destination
+	Header    string `msgpack:"h,omitempty" needs:"webhook headers"`
 }
 
 // Check implements Message.
 func (a *AddDestination) Check() error {
 	var f validator
 	f.destination(&fax.Destination{Name: a.Name, Kind: a.Kind, Address: a.Address, Events: a.Events})
+	f.size("the header", len(a.Header), fax.MaxHeader)
+	return f.err
+}
+
+// DestinationHeader sets the authorization header of a destination.
+type DestinationHeader struct {
+	Name   string `msgpack:"n"`
+	Header string `msgpack:"h"` // "Name: value", or "" to remove it
+}
+
+// Check implements Message.
+func (h *DestinationHeader) Check() error {
+	var f validator
+	f.text("the destination's name", h.Name, fax.MaxName)
+	f.size("the header", len(h.Header), fax.MaxHeader)
 	return f.err
 }
 
@@ -75,6 +92,7 @@ func (f *validator) destination(t *fax.Destination) {
 	f.text("the destination's name", t.Name, fax.MaxName)
 	f.text("the destination's kind", t.Kind, fax.MaxName)
 	f.text("the address", t.Address, fax.MaxAddress)
+	f.text("the header's name", t.HeaderName, fax.MaxName)
 	f.text("the account", t.By, fax.MaxName)
 	f.count("the events", len(t.Events), MaxList)
 	for _, e := range t.Events {

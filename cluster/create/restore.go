@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"path/filepath"
+	"slices"
 	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib/disk"
@@ -126,9 +127,13 @@ func restoreInto(ctx context.Context, from io.Reader, dir string, node datadir.N
 		return err
 	}
 	r.Documents = to.stored
-	if version, err := l.SettingsVersion(); err != nil {
+	version, errSettings := l.SettingsVersion()
+	webhooks, errWebhooks := l.Destinations()
+	if err := errors.Join(errSettings, errWebhooks); err != nil {
 		return err
-	} else if version == 0 { // a node of an older release may still join, and would not keep the key
+	}
+	if version == 0 && !slices.ContainsFunc(webhooks, func(t fax.Destination) bool { return t.HeaderName != "" }) {
+		// Nothing is encrypted yet. A node of an older release may still join, and would not keep the key.
 		r.Contents.Root.SettingsKey = nil
 	}
 	id, err := peer.Refound(r.Contents.Root, node.Name)

@@ -167,6 +167,7 @@ var decoders = [...]func([]byte) (Command, error){
 	217: decodeAs[NoteSignOn],
 	218: decodeAs[EndAccess],
 	276: decodeAs[SetFullName],
+	293: decodeAs[SetDestinationHeader],
 
 	219: decodeAs[BounceMail],
 	220: decodeAs[MergeMail],

@@ -48,6 +48,7 @@ var numbers = []Command{
 	RegainDocuments{},
 	ChangeSettings{},
 	SetFullName{},
+	SetDestinationHeader{},
 }
 
 func TestCommandNumbersAreStable(t *testing.T) {

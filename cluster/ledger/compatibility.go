@@ -123,6 +123,7 @@ func neededFor(c Command) int {
 		need(revision3Alarms, slices.ContainsFunc(c.Destination.Events, fax.EventKind.AboutAlarm))
 		need(revision3Integration, c.Destination.Callbacks)
 		need(Revision4, c.HostOnly || slices.Contains(c.Destination.Events, fax.EventAnswered))
+		need(Revision5, c.Destination.HeaderName != "" || len(c.SealedHeader) > 0)
 	case PutSetting:
 		need(revision3TOTP, c.Setting.Name == TOTPGroupsSetting) // an older node would accept a password alone
 	case PutNode:

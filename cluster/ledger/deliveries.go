@@ -16,11 +16,12 @@ type Delivery struct {
 	Event fax.Delivery // zero for a print queued before MergeQueues
 	Print Print        // for a printer
 
-	Destination fax.Destination // for an event that a destination subscribes to
-	Secret      string
-	OldSecret   string // also signs the event, until OldUntil
-	OldUntil    fax.Millis
-	number      uint64
+	Destination  fax.Destination // for an event that a destination subscribes to
+	Secret       string
+	OldSecret    string // also signs the event, until OldUntil
+	OldUntil     fax.Millis
+	SealedHeader []byte // see PutDestination
+	number       uint64
 }
 
 // Outcome is the result of a delivery attempt.

@@ -19,6 +19,8 @@ type (
 		// HostOnly keeps the path and query of the address, which may be credentials, out of the
 		// activity record.
 		HostOnly bool `msgpack:"ho,omitempty"`
+		// SealedHeader is the encrypted value of the header Destination.HeaderName.
+		SealedHeader []byte `msgpack:"sh,omitempty"`
 	}
 	// DropDestination removes a destination and its pending deliveries.
 	DropDestination struct {
@@ -50,6 +52,7 @@ type destinationRecord struct {
 	OldSecret       string     `msgpack:"os,omitempty"` // see RotateSecret
 	OldUntil        fax.Millis `msgpack:"ou,omitempty"`
 	HostOnly        bool       `msgpack:"ho,omitempty"` // see PutDestination
+	SealedHeader    []byte     `msgpack:"sh,omitempty"` // see PutDestination
 }
 
 // recordedAddress returns the address as it appears in the activity record.
@@ -66,7 +69,7 @@ func (r destinationRecord) target() fax.Target { return fax.Target{Kind: r.Kind,
 // address returns the delivery with the destination's details added.
 func (r destinationRecord) address(d Delivery) Delivery {
 	d.Kind, d.Destination, d.Secret = r.Kind, r.Destination, r.Secret
-	d.OldSecret, d.OldUntil = r.OldSecret, r.OldUntil
+	d.OldSecret, d.OldUntil, d.SealedHeader = r.OldSecret, r.OldUntil, r.SealedHeader
 	return d
 }
 
@@ -93,7 +96,7 @@ func (c PutDestination) apply(d *draft) (*fax.Job, error) {
 		return nil, fax.Errorf(fax.Busy, "the limit of %d destinations is reached; remove some", fax.MaxDestinations)
 	}
 	t.Waiting, t.Suspended = 0, false
-	r := destinationRecord{Destination: t, Secret: c.Secret, HostOnly: c.HostOnly}
+	r := destinationRecord{Destination: t, Secret: c.Secret, HostOnly: c.HostOnly, SealedHeader: c.SealedHeader}
 	d.store(inDestinations, fax.Fold(t.Name), r)
 	d.record(fax.Activity{At: t.At, Who: who(t.By, c.Node), Node: c.Node, What: "add-" + t.Kind, Object: t.Name, Detail: clip(r.recordedAddress()+": "+eventList(t.Events), maxDetail)})
 	return nil, nil

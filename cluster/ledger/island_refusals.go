@@ -67,7 +67,7 @@ func needsQuorum(c Command) string {
 		return "changing the routing needs a quorum"
 	case PutSetting, ChangeSettings, PutPolicy, SetPasswordRules, PutCoverPage, DropCoverPage:
 		return "changing the cluster's settings needs a quorum"
-	case PutDestination, DropDestination, TestDestination, RotateSecret:
+	case PutDestination, DropDestination, TestDestination, RotateSecret, SetDestinationHeader:
 		return "changing or testing a webhook needs a quorum"
 	case MoveDeliveries, RepeatDelivery, CancelDelivery:
 		return "moving, repeating or cancelling a delivery needs a quorum"

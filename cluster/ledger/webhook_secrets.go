@@ -1,6 +1,7 @@
 package ledger
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
@@ -35,6 +36,38 @@ func (c RotateSecret) apply(d *draft) (*fax.Job, error) {
 	d.record(fax.Activity{At: c.At, Who: who(c.By, c.Node), Node: c.Node, What: "rotate-" + r.Kind, Object: r.Name})
 	return nil, nil
 }
+
+// SetDestinationHeader replaces the authorization header of a destination, or removes it if
+// HeaderName is empty. Pending deliveries get the new header.
+type SetDestinationHeader struct {
+	Name         string     `msgpack:"n"`
+	Address      string     `msgpack:"a"` // for which the header was entered
+	HeaderName   string     `msgpack:"h"`
+	SealedHeader []byte     `msgpack:"s"` // see PutDestination
+	By           string     `msgpack:"b"`
+	Node         string     `msgpack:"d"`
+	At           fax.Millis `msgpack:"t"`
+}
+
+func (SetDestinationHeader) number() uint16 { return 293 }
+
+func (c SetDestinationHeader) apply(d *draft) (*fax.Job, error) {
+	r, err := d.destination(c.Name)
+	if err != nil {
+		return nil, err
+	}
+	if r.Address != c.Address { // removed and added again meanwhile
+		return nil, errNotFound("destination", c.Name)
+	}
+	r.HeaderName, r.SealedHeader = c.HeaderName, c.SealedHeader
+	d.store(inDestinations, fax.Fold(r.Name), *r)
+	d.record(fax.Activity{At: c.At, Who: who(c.By, c.Node), Node: c.Node, What: "set-webhook-header", Object: r.Name, Detail: cmp.Or(c.HeaderName, "removed")})
+	return nil, nil
+}
+
+// SealedFor returns the text that is authenticated with the encrypted header of t. The header
+// therefore opens for no other address.
+func SealedFor(t fax.Destination) string { return t.Kind + "\x00" + t.Address + "\x00" + t.HeaderName }
 
 // notifyCallback queues a job's event for delivery to the job's callback URL. It does nothing
 // unless a configured destination allows that URL and subscribes to the event.

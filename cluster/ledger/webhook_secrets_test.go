@@ -34,3 +34,31 @@ func TestCallbacksAndRotation(t *testing.T) {
 		t.Errorf("after the rotation: %+v, %v", found, err)
 	}
 }
+
+func TestDestinationHeader(t *testing.T) {
+	l := fresh(t)
+	must(t, l, account("admin", fax.MayAdminister))
+	hook := webhook("crm", fax.EventSent)
+	hook.Destination.HeaderName, hook.SealedHeader = "X-Key", []byte("first")
+	set := SetDestinationHeader{Name: "crm", Address: hook.Destination.Address, HeaderName: "Authorization", SealedHeader: []byte("second"), By: "admin", Node: "north", At: 7}
+	if older := []fax.Node{{Knows: Revision4}}; KnownTo(older, hook) || KnownTo(older, set) {
+		t.Error("an older node, which would drop the header, is said to support it")
+	}
+	pending := func(want string) {
+		t.Helper()
+		if found, err := l.Deliveries("north", 10); err != nil || len(found) != 1 || found[0].Destination.HeaderName+" "+string(found[0].SealedHeader) != want {
+			t.Errorf("pending: %+v, %v; want the header %q", found, err, want)
+		}
+	}
+	must(t, l, hook)
+	must(t, l, TestDestination{Name: "crm", ID: "t1", By: "admin", Node: "north", At: 6})
+	pending("X-Key first")
+	elsewhere := set
+	elsewhere.Address = "https://other.example.org"
+	refused(t, l, fax.NotFound, elsewhere)
+	must(t, l, set)
+	pending("Authorization second")
+	set.HeaderName, set.SealedHeader = "", nil
+	must(t, l, set)
+	pending(" ")
+}

@@ -25,13 +25,31 @@ func newCipher(key []byte) (cipher.AEAD, error) {
 }
 
 // binding is authenticated with a secret, which therefore opens for no other setting or server.
-func binding(v ledger.SettingValue) []byte {
-	return []byte(v.Key() + "\x00" + strings.Join(v.SentTo, " "))
+func binding(v ledger.SettingValue) string { return v.Key() + "\x00" + strings.Join(v.SentTo, " ") }
+
+func seal(c cipher.AEAD, secret, binding string) []byte {
+	return c.Seal([]byte{sealFormat}, nil, []byte(secret), []byte(binding))
+}
+
+func unseal(c cipher.AEAD, sealed []byte, binding string) (string, error) {
+	if len(sealed) == 0 || sealed[0] != sealFormat {
+		return "", errors.New("unknown format")
+	}
+	plain, err := c.Open(nil, nil, sealed[1:], []byte(binding))
+	return string(plain), err
+}
+
+// Seal encrypts a secret that the ledger stores outside the settings. Unseal needs the same binding.
+func (s *Store) Seal(secret, binding string) []byte { return seal(s.cipher, secret, binding) }
+
+// Unseal decrypts the result of Seal at any node of the cluster.
+func (s *Store) Unseal(sealed []byte, binding string) (string, error) {
+	return unseal(s.cipher, sealed, binding)
 }
 
 // seal replaces the value of v by its encrypted form.
 func (s Snapshot) seal(v ledger.SettingValue) ledger.SettingValue {
-	v.Value, v.Secret, v.Sealed = "", true, s.cipher.Seal([]byte{sealFormat}, nil, []byte(v.Value), binding(v))
+	v.Value, v.Secret, v.Sealed = "", true, seal(s.cipher, v.Value, binding(v))
 	return v
 }
 
@@ -40,11 +58,7 @@ func (s Snapshot) open(v ledger.SettingValue) (string, error) {
 	if !v.Secret {
 		return v.Value, nil
 	}
-	if len(v.Sealed) == 0 || v.Sealed[0] != sealFormat {
-		return "", errors.New("unknown format")
-	}
-	plain, err := s.cipher.Open(nil, nil, v.Sealed[1:], binding(v))
-	return string(plain), err
+	return unseal(s.cipher, v.Sealed, binding(v))
 }
 
 // servers identifies who would receive the secret k, as one KEY=HASH for each of k.SentTo that has

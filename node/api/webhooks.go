@@ -23,6 +23,13 @@ type Hook struct {
 	Events  []fax.EventKind `json:"events"`  // null means received, sent and failed
 	// Callbacks allows faxes to name a callback URL at or below the address, and limits the webhook to those faxes.
 	Callbacks bool `json:"callbacks,omitempty"`
+	// Header authorizes each request, as in "Authorization: Bearer TOKEN". It cannot be read back.
+	Header string `json:"header,omitempty"`
+}
+
+// HookHeader is a request to replace the authorization header of a webhook.
+type HookHeader struct {
+	Header string `json:"header"` // such as "X-API-Key: KEY"; "" removes the header
 }
 
 // Tried is the response to a webhook test.
@@ -43,12 +50,15 @@ var webhookOperations = []operation{
 		if q.Events == nil {
 			q.Events = []fax.EventKind{fax.EventReceived, fax.EventSent, fax.EventFailed}
 		}
-		secret, err := c.visit.AddDestination(c.Context(), fax.Destination{Name: c.PathValue("name"), Kind: fax.KindWebhook, Address: q.Address, Events: q.Events, Callbacks: q.Callbacks})
+		secret, err := c.visit.AddDestination(c.Context(), fax.Destination{Name: c.PathValue("name"), Kind: fax.KindWebhook, Address: q.Address, Events: q.Events, Callbacks: q.Callbacks, Header: q.Header})
 		return Secret{secret}, err
 	})},
 	{Method: http.MethodPost, Path: "/webhooks/{name}/rotate", ID: "rotateWebhookSecret", Says: "Replace a webhook's secret and return the new one. For 24 hours, requests are signed with both.", Answer: Secret{}, handle: jsonResult(func(c *call) (Secret, error) {
 		secret, err := c.visit.RotateSecret(c.Context(), c.PathValue("name"))
 		return Secret{secret}, err
+	})},
+	{Method: http.MethodPut, Path: "/webhooks/{name}/header", ID: "setWebhookHeader", Says: "Replace or remove the header that authorizes a webhook's requests. Pending deliveries are kept.", Body: HookHeader{}, handle: withBody(func(c *call, q HookHeader) error {
+		return c.visit.SetDestinationHeader(c.Context(), c.PathValue("name"), q.Header)
 	})},
 	{Method: http.MethodDelete, Path: "/webhooks/{name}", ID: "deleteWebhook", Says: "Delete a webhook and its pending deliveries.", handle: noContent(func(c *call) error {
 		return c.visit.DropDestination(c.Context(), c.PathValue("name"))

@@ -22,12 +22,15 @@ type Destinations interface {
 var destinationCommands = []entry{
 	listAll(wire.AskDestinations, fullVisit.Destinations),
 	unary(wire.AskAddDestination, func(ctx context.Context, v fullVisit, q *wire.AddDestination) (a wire.Token, err error) {
-		a.Token, err = v.AddDestination(ctx, fax.Destination{Name: q.Name, Kind: q.Kind, Address: q.Address, Events: q.Events, Callbacks: q.Callbacks})
+		a.Token, err = v.AddDestination(ctx, fax.Destination{Name: q.Name, Kind: q.Kind, Address: q.Address, Events: q.Events, Callbacks: q.Callbacks, Header: q.Header})
 		return a, err
 	}),
 	unary(wire.AskRotateSecret, func(ctx context.Context, v fullVisit, q *wire.DestinationByName) (a wire.Token, err error) {
 		a.Token, err = v.RotateSecret(ctx, q.Name)
 		return a, err
+	}),
+	action(wire.AskDestinationHeader, func(ctx context.Context, v fullVisit, q *wire.DestinationHeader) error {
+		return v.SetDestinationHeader(ctx, q.Name, q.Header)
 	}),
 	action(wire.AskDropDestination, func(ctx context.Context, v fullVisit, q *wire.DestinationByName) error {
 		return v.DropDestination(ctx, q.Name)

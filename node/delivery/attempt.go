@@ -86,6 +86,7 @@ func (r *Runner) newAttempt(ctx context.Context, d ledger.Delivery) Attempt {
 		Delivery: d,
 		Received: func() (fax.ReceivedFax, error) { return r.cfg.Faxes.Received(d.Fax()) },
 		Job:      r.jobOf(d),
+		Unseal:   r.cfg.Unseal,
 		Text:     r.textOf(ctx, d),
 		WritePDF: func(w io.Writer) error {
 			return r.cfg.Cluster.WritePDF(ctx, ledger.Print{Fax: d.Fax(), Department: d.Target().Department}, w)

@@ -44,6 +44,8 @@ type Attempt struct {
 	Received func() (fax.ReceivedFax, error)
 	// Job returns the outgoing fax that the delivery concerns.
 	Job func() (fax.Job, error)
+	// Unseal is Config.Unseal.
+	Unseal func(sealed []byte, binding string) (string, error)
 	// WritePDF writes the received fax as a PDF, which says so if the fax is incomplete.
 	WritePDF func(w io.Writer) error
 	// WriteTIFF writes the bare pages of the received fax as TIFF-F.

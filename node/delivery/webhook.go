@@ -58,7 +58,7 @@ func webhookAddress(address string) (*url.URL, error) {
 	case err != nil || u.Host == "" || u.Hostname() == "":
 		return nil, fax.Errorf(fax.Invalid, "%.80q is not a valid URL; expected one like https://example.org/faxes", address)
 	case u.User != nil:
-		return nil, fax.Errorf(fax.Invalid, "remove the user name and password from the URL; receivers authenticate requests by their signature")
+		return nil, fax.Errorf(fax.Invalid, "remove the user name and password from the URL, and give them as the header Authorization: Basic USER:PASSWORD")
 	case u.Fragment != "":
 		return nil, fax.Errorf(fax.Invalid, "remove the fragment #%.40s from the URL; it is never sent to the server", u.Fragment)
 	case u.Scheme == "https":
@@ -99,6 +99,9 @@ func post(ctx context.Context, a Attempt) (response string, err error) {
 	if err != nil {
 		return "", err
 	}
+	if err := authorize(request, a); err != nil {
+		return "", unavailable{err}
+	}
 	answer, err := httpClient(u.Scheme == "http").Do(request)
 	if err != nil {
 		return "", unavailable{transportError(ctx, err)}
@@ -118,6 +121,21 @@ func post(ctx context.Context, a Attempt) (response string, err error) {
 		return "", unavailable{refusal}
 	}
 	return "", refusal
+}
+
+// authorize adds the webhook's authorization header to request, if it has one.
+func authorize(request *http.Request, a Attempt) error {
+	name := a.Destination.HeaderName
+	if name == "" {
+		return nil
+	}
+	if a.Unseal != nil {
+		if value, err := a.Unseal(a.SealedHeader, ledger.SealedFor(a.Destination)); err == nil {
+			request.Header.Set(name, value)
+			return nil
+		}
+	}
+	return fmt.Errorf("the header %s cannot be decrypted; enter it again", name)
 }
 
 // transportError describes err without the URL, which may contain a secret.

@@ -148,3 +148,13 @@ func TestWebhookMarksDamagedFax(t *testing.T) {
 		}
 	}
 }
+
+// A webhook whose header cannot be decrypted must get no request without it.
+func TestPostNeedsItsHeader(t *testing.T) {
+	server := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) { t.Error("a request was sent") }))
+	defer server.Close()
+	d := ledger.Delivery{Destination: fax.Destination{Address: server.URL, HeaderName: "X-Key"}, SealedHeader: []byte{1}}
+	if _, err := Post(t.Context(), d); err == nil || !strings.Contains(err.Error(), "enter it again") {
+		t.Errorf("got %v", err)
+	}
+}

@@ -145,6 +145,9 @@ var webhookActions = map[string]formAction{
 		_, err := r.visit.TestDestination(r.Context(), r.field("name"))
 		return err
 	}, msg("Test event queued. Select the webhook to see the result under its deliveries.")},
+	"header": {func(r *request) error {
+		return r.visit.SetDestinationHeader(r.Context(), r.field("name"), r.field("header"))
+	}, msg("Authorization header changed.")},
 	"remove": {func(r *request) error {
 		return r.visit.DropDestination(r.Context(), r.field("name"))
 	}, msg("Webhook removed.")},
@@ -154,7 +157,7 @@ func (r *request) webhookAction() error {
 	secret := ""
 	actions := maps.Clone(webhookActions)
 	actions["add"] = formAction{run: func(r *request) (err error) {
-		secret, err = r.visit.AddDestination(r.Context(), fax.Destination{Name: r.field("name"), Kind: fax.KindWebhook, Address: r.field("address"), Events: parseKinds(r.PostForm["event"]), Callbacks: r.field("callbacks") != ""})
+		secret, err = r.visit.AddDestination(r.Context(), fax.Destination{Name: r.field("name"), Kind: fax.KindWebhook, Address: r.field("address"), Events: parseKinds(r.PostForm["event"]), Callbacks: r.field("callbacks") != "", Header: r.field("header")})
 		return err
 	}}
 	actions["rotate"] = formAction{run: func(r *request) (err error) {

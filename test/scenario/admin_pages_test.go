@@ -52,7 +52,7 @@ var adminPages = []struct{ page, group, commands string }{
 	{"/admin/changes", "setting", "history undo"},
 	{"/admin/setup/mail", "", "test"},
 	{"/admin/stations", "", "station"},
-	{"/admin/webhooks", "webhook", "list add deliveries test rotate remove"},
+	{"/admin/webhooks", "webhook", "list add deliveries test rotate header remove"},
 	{"", "", "export apply"},   // for scripts and version control
 	{"", "account", "export"},  // likewise
 	{"", "activity", "verify"}, // a check by the audited server would prove nothing
@@ -158,6 +158,7 @@ func TestAdminForms(t *testing.T) {
 		{"join/token", "uses=3&hours=2", "faxmeshd join", "admin tokens", `3/3`},
 		{"webhooks/add", "name=archive&address=http://" + o.ip + ":9/&event=received", "Signing secret", "admin webhook list", `archive`},
 		{"webhooks/add", "name=crm&address=http://" + o.ip + ":9/crm&event=sent&callbacks=on", "Callback URLs only</p>", "admin webhook list --json", `"callbacks": true`},
+		{"webhooks/header", "name=archive&header=X-Key:+k", "Authorization header changed", "admin webhook list", `header X-Key`},
 		{"webhooks/rotate", "name=archive", "Signing secret", "admin activity --newest --limit 3", `rotate|secret`},
 		{"nodes/drain", "node=north&lines=line9", "line9", "", ""},
 		{"nodes/drain", "node=north&minutes=2", "Draining", "admin activity --newest --limit 3", `drain`},

@@ -12,6 +12,10 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 )
 
+// webhookHeader is required by the receiver, so every node must be able to decrypt it, also at a
+// cut-off site and after a restore.
+const webhookHeader = "X-Key: billing"
+
 // A webhook is the receiver of a story's events. It listens on the real loopback interface.
 type webhook struct {
 	url string
@@ -30,6 +34,10 @@ func (k *webhook) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		w.WriteHeader(http.StatusServiceUnavailable)
 		return
 	}
+	if "X-Key: "+r.Header.Get("X-Key") != webhookHeader {
+		w.WriteHeader(http.StatusUnauthorized)
+		return
+	}
 	k.bodies = append(k.bodies, string(body))
 }
 
@@ -40,7 +48,7 @@ func (k *webhook) has(text string) bool {
 }
 
 func (s *session) addWebhook(ctx context.Context, name string) error {
-	_, err := s.AddDestination(ctx, fax.Destination{Name: name, Kind: fax.KindWebhook, Address: s.w.webhook.url, Events: []fax.EventKind{fax.EventSent}})
+	_, err := s.AddDestination(ctx, fax.Destination{Name: name, Kind: fax.KindWebhook, Address: s.w.webhook.url, Events: []fax.EventKind{fax.EventSent}, Header: webhookHeader})
 	return err
 }
 
@@ -52,9 +60,10 @@ func (w *world) editWebhook(s step) {
 	if u := w.office(s); u != nil {
 		u.administer("maintain the webhooks", func(ctx context.Context) error {
 			_, errRotate := u.RotateSecret(ctx, "billing")
+			errHeader := u.SetDestinationHeader(ctx, "billing", webhookHeader)
 			errAdd := u.addWebhook(ctx, "trial")
 			_, errTest := u.TestDestination(ctx, "trial")
-			return cmp.Or(errRotate, errAdd, errTest, u.DropDestination(ctx, "trial"))
+			return cmp.Or(errRotate, errHeader, errAdd, errTest, u.DropDestination(ctx, "trial"))
 		})
 	}
 }

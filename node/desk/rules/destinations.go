@@ -24,7 +24,9 @@ func (r Rules) Destinations(_ context.Context) ([]fax.Destination, error) {
 
 // AddDestination adds a destination and returns its secret, which is never shown again.
 func (r Rules) AddDestination(ctx context.Context, t fax.Destination) (secret string, err error) {
-	t.Name = naming.Composed(t.Name)
+	header := t.Header
+	t.Name, t.Header = naming.Composed(t.Name), ""
+	var sealed []byte
 	err = r.AdministerIf(ctx, func(fax.Account) error {
 		if err := fax.CheckEvents(t.Events); err != nil {
 			return err
@@ -45,10 +47,13 @@ func (r Rules) AddDestination(ctx context.Context, t fax.Destination) (secret st
 		if secret, err = r.cfg.Prepare(t.Kind, t.Address); err != nil {
 			return err
 		}
+		if sealed, err = r.sealHeader(&t, header); err != nil {
+			return err
+		}
 		return naming.CheckNew(t.Kind, t.Name)
 	}, func(by string, at fax.Millis) ledger.Command {
 		t.By, t.At = by, at
-		return ledger.PutDestination{Destination: t, Secret: secret, Node: r.Node, HostOnly: r.Ledger.Supports(ledger.Revision4)}
+		return ledger.PutDestination{Destination: t, Secret: secret, SealedHeader: sealed, Node: r.Node, HostOnly: r.Ledger.Supports(ledger.Revision4)}
 	})
 	if err != nil {
 		return "", err
@@ -66,15 +71,10 @@ func (r Rules) RotateSecret(ctx context.Context, name string) (secret string, er
 		if err := r.checkCallbacksSupported(); err != nil {
 			return err
 		}
-		all, err := r.Ledger.Destinations()
-		if err != nil {
-			return err
+		t, err := r.destination(name)
+		if err == nil {
+			secret, err = r.cfg.Prepare(t.Kind, t.Address)
 		}
-		i := slices.IndexFunc(all, func(t fax.Destination) bool { return fax.Fold(t.Name) == fax.Fold(name) })
-		if i < 0 || r.cfg.Prepare == nil {
-			return fax.Errorf(fax.NotFound, "there is no destination %.80q", name)
-		}
-		secret, err = r.cfg.Prepare(all[i].Kind, all[i].Address)
 		return err
 	}, func(by string, at fax.Millis) ledger.Command {
 		return ledger.RotateSecret{Name: name, Secret: secret, Until: fax.At(at.Time().Add(secretOverlap)), By: by, Node: r.Node, At: at}
@@ -83,6 +83,18 @@ func (r Rules) RotateSecret(ctx context.Context, name string) (secret string, er
 		return "", err
 	}
 	return secret, nil
+}
+
+func (r Rules) destination(name string) (fax.Destination, error) {
+	all, err := r.Ledger.Destinations()
+	if err != nil {
+		return fax.Destination{}, err
+	}
+	i := slices.IndexFunc(all, func(t fax.Destination) bool { return fax.Fold(t.Name) == fax.Fold(name) })
+	if i < 0 || r.cfg.Prepare == nil {
+		return fax.Destination{}, fax.Errorf(fax.NotFound, "there is no destination %.80q", name)
+	}
+	return all[i], nil
 }
 
 func (r Rules) checkCallbacksSupported() error {

@@ -16,6 +16,8 @@ type SettingsStore interface {
 	List(context.Context, fax.SettingScope) ([]fax.NodeSetting, error)
 	Plan(context.Context, *ledger.Ledger, []fax.SettingEdit) (ledger.SettingsRevision, error)
 	PlanUndo(l *ledger.Ledger, id uint64) (ledger.SettingsRevision, error)
+	// Seal encrypts another secret with the key of the settings.
+	Seal(secret, binding string) []byte
 }
 
 // settingsAttempts is how often a change is planned while other changes overtake it.

@@ -108,9 +108,10 @@ func (Unsupported) Recording(ctx, string) (fax.Document, io.ReadCloser, error) {
 func (Unsupported) TestSettings(ctx, fax.SettingsTest) (fax.SettingsTestResult, error) {
 	return *new(fax.SettingsTestResult), errMissing
 }
-func (Unsupported) MovePlanRule(ctx, string, int) error         { return errMissing }
-func (Unsupported) Station(ctx, string, bool) ([]string, error) { return *new([]string), errMissing }
-func (Unsupported) RotateSecret(ctx, string) (string, error)    { return *new(string), errMissing }
+func (Unsupported) MovePlanRule(ctx, string, int) error            { return errMissing }
+func (Unsupported) Station(ctx, string, bool) ([]string, error)    { return *new([]string), errMissing }
+func (Unsupported) SetDestinationHeader(ctx, string, string) error { return errMissing }
+func (Unsupported) RotateSecret(ctx, string) (string, error)       { return *new(string), errMissing }
 func (Unsupported) ActivityHeadBetween(ctx, uint64, uint64) (fax.ActivityHead, error) {
 	return *new(fax.ActivityHead), errMissing
 }

@@ -105,6 +105,7 @@ type Visit interface {
 	TestSettings(ctx context.Context, t fax.SettingsTest) (fax.SettingsTestResult, error)
 	MovePlanRule(ctx context.Context, name string, place int) error
 	Station(ctx context.Context, number string, forget bool) ([]string, error)
+	SetDestinationHeader(ctx context.Context, name, header string) error
 	RotateSecret(ctx context.Context, name string) (secret string, err error)
 	ActivityHeadBetween(ctx context.Context, after, before uint64) (fax.ActivityHead, error)
 	ReplaceDepartment(ctx context.Context, name string, e fax.DepartmentEdit) error

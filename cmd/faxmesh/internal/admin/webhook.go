@@ -24,13 +24,14 @@ func (a *app) webhookCommand() *cobra.Command {
 for each event. Failed deliveries are retried for three days (docs/reference/api.md).`,
 		Example: `  faxmesh admin webhook add archive https://archive.example.org/faxes --events received
   faxmesh admin webhook test archive`,
-	}, a.webhookAdd(), a.webhookList(), a.webhookDeliveries(), a.webhookTest(), a.webhookRotate(),
+	}, a.webhookAdd(), a.webhookList(), a.webhookDeliveries(), a.webhookTest(), a.webhookRotate(), a.webhookHeader(),
 		a.RemoveCommand("NAME", "Remove webhooks and their pending deliveries", "", "removed webhook %s", (*clientlib.Client).DropDestination))
 }
 
 func (a *app) webhookAdd() *cobra.Command {
 	var events []string
 	var asJSON, callbacks bool
+	var headerFile string
 	cmd := &cobra.Command{
 		Use: "add NAME ADDRESS", Short: "Add a webhook and print its secret once", Args: cobra.ExactArgs(2),
 		Long: `Add a webhook. ADDRESS is an https:// URL, or http:// if the receiver is on the same
@@ -47,6 +48,10 @@ verify that requests come from this cluster.`,
 			}
 			if err := fax.CheckEvents(t.Events); err != nil {
 				return &terminal.Error{Status: terminal.Usage, Err: err}
+			}
+			var err error
+			if t.Header, err = a.readHeader(headerFile); err != nil {
+				return err
 			}
 			return a.WithClient(cmd.Context(), func(c *clientlib.Client) error {
 				secret, err := c.AddDestination(cmd.Context(), t)
@@ -74,6 +79,7 @@ verify that requests come from this cluster.`,
 		},
 	}
 	cmd.Flags().StringSliceVar(&events, "events", []string{string(fax.EventReceived), string(fax.EventSent), string(fax.EventFailed)}, "events to deliver, comma-separated: "+eventList(fax.ToldOutside)+", or all")
+	cmd.Flags().StringVar(&headerFile, "header-file", "", headerFileUsage)
 	cmd.Flags().BoolVar(&callbacks, "callbacks", false, "let senders give a fax its own callback URL at or below ADDRESS; only the events of such faxes are delivered")
 	cmd.Flags().BoolVar(&asJSON, "json", false, "print the webhook and its secret as JSON")
 	return cmd
@@ -121,6 +127,9 @@ func (a *app) webhookList() *cobra.Command {
 				var rows [][]string
 				for _, t := range all {
 					events := eventList(t.Events)
+					if t.HeaderName != "" {
+						events += " (with the header " + t.HeaderName + ")"
+					}
 					if t.Suspended {
 						events += " (suspended: its account is no enabled administrator)"
 					}

@@ -7,6 +7,8 @@ import (
 	"encoding/base64"
 	"errors"
 	"fmt"
+	"runtime"
+	"runtime/metrics"
 	"strings"
 	"time"
 	"unicode/utf8"
@@ -91,7 +93,19 @@ func (p phc) String() string {
 }
 
 func (p phc) derive(password string, n int) []byte {
+	defer reclaim(uint64(p.memory) << 10)
 	return argon2.IDKey(norm.NFC.Bytes([]byte(password)), p.salt, p.time, p.memory, p.threads, uint32(n))
+}
+
+// reclaim frees the size bytes that a hash has used, if a garbage collection has less than
+// that to scan. Otherwise a concurrent collection counts finished hashes as live and allows
+// a multiple of them as garbage, so that a flood of logins triples a small node's memory.
+func reclaim(size uint64) {
+	scannable := []metrics.Sample{{Name: "/gc/scan/heap:bytes"}}
+	metrics.Read(scannable)
+	if scannable[0].Value.Uint64() < size {
+		runtime.GC()
+	}
 }
 
 // parsePHC parses a hash. It accepts any parameters that are cheap enough for a login.

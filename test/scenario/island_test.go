@@ -69,7 +69,11 @@ func TestIsland(t *testing.T) {
 	north.proc.output.await(t, mark, "quorum restored", islandTimeout)
 	for _, n := range nodes {
 		checkMerged(t, n, map[string]int{first.ID: firstLost, second.ID: lostCalls(second.ID, north.proc)})
-		expectError(t, "the session that was logged out, at "+n.name, resume(ctx, n.clientAddr, token), fax.BadLogin)
+		// The logout is committed after the merge.
+		waitUntil(t, "the session that was logged out is refused at "+n.name, islandTimeout, func() bool {
+			err := resume(ctx, n.clientAddr, token)
+			return err != nil && fax.KindOf(err) == fax.BadLogin
+		})
 	}
 	if isIsland(must(clerk.Cluster(ctx))(t), "north") {
 		t.Error("north still counts as cut off")

@@ -59,10 +59,8 @@ func (n *Node) openAlarms() {
 	n.conditions.Watch(fax.AlarmHistory, "", n.cluster.HistoryFault)
 	m := &alarmMonitor{Node: n, documents: n.openDocumentAudit()}
 	m.lastPulse.Store(new(time.Now()))
-	ctx, cancel := context.WithCancel(context.Background())
-	var done sync.WaitGroup
 	repeat := func(interval time.Duration, step func(context.Context) error) {
-		done.Go(func() {
+		n.background(func(ctx context.Context) {
 			for failing := false; pause.For(ctx, interval) == nil; {
 				err := step(ctx)
 				if err != nil && !failing && ctx.Err() == nil {
@@ -76,7 +74,6 @@ func (n *Node) openAlarms() {
 	repeat(surveyInterval, m.check)
 	repeat(surveyInterval, n.noteUnstored)
 	repeat(audit.Interval, m.documents.step)
-	n.closers = append(n.closers, closeFunc(func() { cancel(); done.Wait() }))
 }
 
 // faults returns the current faults of this node. It does not access the disk, which may be the

@@ -33,9 +33,7 @@ func newPoller[T any](every time.Duration) *poller[T] {
 func openPoller[T any](n *Node, method string, interval time.Duration, localValue func() T) *poller[T] {
 	n.cluster.Handle(method, func(context.Context, string, []byte) ([]byte, error) { return json.Marshal(localValue()) })
 	a := newPoller[T](interval)
-	ctx, cancel := context.WithCancel(context.Background())
-	var done sync.WaitGroup
-	done.Go(func() {
+	n.background(func(ctx context.Context) {
 		for wait := time.Duration(0); pause.For(ctx, wait) == nil; wait = pollTick {
 			for _, node := range n.cluster.Presence().Alive() {
 				a.poll(ctx, node, func(ctx context.Context) ([]byte, error) {
@@ -47,7 +45,6 @@ func openPoller[T any](n *Node, method string, interval time.Duration, localValu
 			}
 		}
 	})
-	n.closers = append(n.closers, closeFunc(func() { cancel(); done.Wait() }))
 	return a
 }
 

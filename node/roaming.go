@@ -16,18 +16,8 @@ const (
 // starts maintainRoaming.
 func (n *Node) openRoaming() {
 	n.cluster.Roaming().Tell(n.desk.RoamingChanged)
-	ctx, cancel := context.WithCancel(context.Background())
-	done := make(chan struct{})
-	go func() {
-		defer close(done)
-		n.maintainRoaming(ctx)
-	}()
-	n.closers = append(n.closers, func() error {
-		cancel()
-		<-done
-		n.cluster.Roaming().Tell(nil)
-		return nil
-	})
+	n.closers = append(n.closers, closeFunc(func() { n.cluster.Roaming().Tell(nil) }))
+	n.background(n.maintainRoaming)
 }
 
 // maintainRoaming keeps the indexes of large address books current and, on the leader,

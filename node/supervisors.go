@@ -2,7 +2,6 @@ package node
 
 import (
 	"context"
-	"sync"
 	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
@@ -17,9 +16,7 @@ const (
 )
 
 func (n *Node) openSupervisors(p *parts) {
-	ctx, cancel := context.WithCancel(context.Background())
-	var done sync.WaitGroup
-	done.Go(func() {
+	n.background(func(ctx context.Context) {
 		look := time.NewTicker(neglectedEvery)
 		defer look.Stop()
 		for {
@@ -33,7 +30,6 @@ func (n *Node) openSupervisors(p *parts) {
 			}
 		}
 	})
-	n.closers = append(n.closers, closeFunc(func() { cancel(); done.Wait() }))
 }
 
 // notifySupervisors notifies supervisors, once per fax, of faxes that nobody has handled in

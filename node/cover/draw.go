@@ -178,7 +178,7 @@ func (s *sheet) text(content string, left float64) error {
 		if err != nil {
 			return err
 		}
-		lines, err := s.wrap(clean, maxWidth)
+		lines, err := s.pen.Wrap(clean, s.style, maxWidth)
 		if err != nil {
 			return err
 		}
@@ -193,38 +193,4 @@ func (s *sheet) text(content string, left float64) error {
 		}
 	}
 	return nil
-}
-
-// wrap breaks a paragraph into lines at spaces, before ideographs, or within a word that is
-// longer than a line. An empty paragraph yields one empty line.
-func (s *sheet) wrap(content string, maxWidth float64) (lines []string, err error) {
-	runes := []rune(content)
-	for start := 0; ; {
-		end, cut, width := start, -1, 0.0
-		for ; end < len(runes); end++ {
-			w, err := s.pen.Width(string(runes[end]), s.style)
-			if err != nil {
-				return nil, err
-			}
-			if width += w; width > maxWidth && end > start && runes[end] != ' ' {
-				break
-			}
-			if runes[end] == ' ' || end+1 < len(runes) && ideographic(runes[end+1]) {
-				cut = end + 1
-			}
-		}
-		if end == len(runes) {
-			return append(lines, strings.TrimRight(string(runes[start:]), " ")), nil
-		}
-		if cut <= start {
-			cut = end
-		}
-		lines = append(lines, strings.TrimRight(string(runes[start:cut]), " "))
-		start = cut
-	}
-}
-
-// ideographic reports whether a line may break before r without a space.
-func ideographic(r rune) bool {
-	return r >= 0x2E80 && r <= 0x9FFF && r != '、' && r != '。' || r >= 0xF900 && r <= 0xFAFF || r >= 0x20000 && r <= 0x3FFFF
 }

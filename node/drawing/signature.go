@@ -8,6 +8,7 @@ import (
 	"image/png"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/modem/t4"
 	"github.com/faxmesh/faxmesh/modem/tiff"
 	"github.com/faxmesh/faxmesh/node/desk/pages"
 )
@@ -29,15 +30,8 @@ func (d *Drawer) Signature(ctx context.Context, src pages.Original) ([]byte, err
 	if err != nil {
 		return nil, err
 	}
-	black := func(x, y int) bool { return page.Row(y)[x/8]&(0x80>>(x%8)) != 0 }
-	var ink image.Rectangle
-	for y := range page.Height {
-		for x := range page.Width {
-			if black(x, y) {
-				ink = ink.Union(image.Rect(x, y, x+1, y+1))
-			}
-		}
-	}
+	ink := trimEdges(page, res)
+	black := func(x, y int) bool { return isBlack(page, image.Pt(x, y)) }
 	const minSide = 4 // pixels; less is a speck or a rule
 	if ink.Dx() < minSide || ink.Dy() < minSide {
 		return nil, fax.Errorf(fax.Invalid, "the image shows no signature; use dark ink on a white background")
@@ -53,4 +47,71 @@ func (d *Drawer) Signature(ctx context.Context, src pages.Original) ([]byte, err
 	}
 	err = png.Encode(&out, img)
 	return out.Bytes(), err
+}
+
+func isBlack(page *t4.Bitmap, p image.Point) bool {
+	return p.In(image.Rect(0, 0, page.Width, page.Height)) && page.Row(p.Y)[p.X/8]&(0x80>>(p.X%8)) != 0
+}
+
+// inkBounds returns the smallest rectangle that holds all black pixels.
+func inkBounds(page *t4.Bitmap) (ink image.Rectangle) {
+	for y := range page.Height {
+		for x := range page.Width {
+			if isBlack(page, image.Pt(x, y)) {
+				ink = ink.Union(image.Rect(x, y, x+1, y+1))
+			}
+		}
+	}
+	return ink
+}
+
+// trimEdges erases the edge of a table or scanner, and returns the bounds of the remaining ink.
+// An edge runs straight along a whole side of the ink for at least 5 cm, and stays out of the middle.
+func trimEdges(page *t4.Bitmap, res t4.Resolution) image.Rectangle {
+	ink := inkBounds(page)
+	middle := image.Rectangle{ink.Min.Add(ink.Size().Div(3)), ink.Max.Sub(ink.Size().Div(3))}
+	right, down := image.Pt(1, 0), image.Pt(0, 1)
+	for _, side := range []struct {
+		start, along, inwards image.Point
+		length, dpi           int
+	}{
+		{ink.Min, right, down, ink.Dx(), res.X}, {image.Pt(ink.Min.X, ink.Max.Y-1), right, down.Mul(-1), ink.Dx(), res.X},
+		{ink.Min, down, right, ink.Dy(), res.Y}, {image.Pt(ink.Max.X-1, ink.Min.Y), down, right.Mul(-1), ink.Dy(), res.Y},
+	} {
+		const slack = 12 // pixels by which an edge may be askew
+		var edge []image.Point
+		for i := range side.length {
+			for depth := range slack {
+				if p := side.start.Add(side.along.Mul(i)).Add(side.inwards.Mul(depth)); isBlack(page, p) {
+					edge = append(edge, p)
+					break
+				}
+			}
+		}
+		if len(edge) < max(2*side.dpi, side.length*3/4) {
+			continue
+		}
+		before := bytes.Clone(page.Pix)
+		if eraseConnected(page, edge, middle) || inkBounds(page).Empty() {
+			copy(page.Pix, before)
+		}
+	}
+	return inkBounds(page)
+}
+
+// eraseConnected erases the ink that is connected to the given points. It stops and returns true if
+// that ink reaches into the rectangle.
+func eraseConnected(page *t4.Bitmap, points []image.Point, keep image.Rectangle) bool {
+	for ; len(points) > 0; points = points[1:] {
+		if p := points[0]; isBlack(page, p) {
+			if p.In(keep) {
+				return true
+			}
+			page.Row(p.Y)[p.X/8] &^= 0x80 >> (p.X % 8)
+			for i := range 9 {
+				points = append(points, p.Add(image.Pt(i%3-1, i/3-1)))
+			}
+		}
+	}
+	return false
 }

@@ -17,6 +17,21 @@ type Draft struct {
 	Fields    []DraftField    `msgpack:"f,omitempty"`  // the other input of the form, if the draft was edited
 	Note      string          `msgpack:"n,omitempty"`  // why a print job was not sent directly
 	Updated   Millis          `msgpack:"u"`            // when the draft was last saved
+
+	// The node sets the remaining fields.
+	Original  string    `msgpack:"og,omitempty"` // ID of the fax of which this is a marked copy
+	Handover  *Handover `msgpack:"h,omitempty"`  // nil unless the draft was handed to or by a colleague
+	Signature string    `msgpack:"sg,omitempty"` // hash of the image of a colleague's signature among the marks
+}
+
+// Field returns the value of a form field, or "". If the field is repeated, the last value counts.
+func (d *Draft) Field(name string) (value string) {
+	for _, f := range d.Fields {
+		if f.Name == name && f.Value != "" {
+			value = f.Value
+		}
+	}
+	return value
 }
 
 // DraftDocument is a file in a draft.

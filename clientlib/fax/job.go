@@ -135,7 +135,8 @@ type Job struct {
 	Rejected []RejectedPage `msgpack:"rj,omitempty" json:"rejected_pages,omitempty"`
 	// Original is the ID of the fax of which this one is a marked copy.
 	Original string `msgpack:"og,omitempty" json:"original,omitempty"`
-	// Signed is set if the owner's stored signature was placed on the pages for this job.
+	// Signed is set if a stored signature was placed on the pages for this job: the owner's, or that of
+	// the colleague who signed the draft.
 	Signed bool `msgpack:"sg,omitempty" json:"signed,omitempty"`
 	// ResendOf is the ID of the job that this one resends.
 	ResendOf string `msgpack:"ro,omitempty" json:"resend_of,omitempty"`

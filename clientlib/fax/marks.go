@@ -11,9 +11,9 @@ import (
 
 // Limits on marks.
 const (
-	MaxMarks      = 200 // per fax
-	MaxMarkText   = 200 // bytes
-	MinMarkHeight = 2   // in mm; does not apply to MarkRedact
+	MaxMarks      = 200  // per fax
+	MaxMarkText   = 2000 // bytes
+	MinMarkHeight = 2    // in mm; does not apply to MarkRedact
 	MaxMarkHeight = 50
 	MaxSignature  = 48 << 10 // bytes of a stored signature
 
@@ -31,6 +31,8 @@ const (
 	MarkStamp     MarkKind = "stamp"     // bold text in a frame
 	MarkSignature MarkKind = "signature" // the sender's stored signature
 	MarkRedact    MarkKind = "redact"    // a black rectangle, which covers other marks too
+	// MarkSignHere is the place for a signature in a draft. Nothing is drawn, and a fax with it is refused.
+	MarkSignHere MarkKind = "sign-here"
 )
 
 // Mark is something that the node draws on a page of a new fax. Positions and sizes are in
@@ -45,9 +47,14 @@ type Mark struct {
 	// Width is required for a redaction, in mm. The width of another mark follows from its height.
 	Width float64 `msgpack:"w,omitempty" json:"width,omitempty"`
 	// Height is required for a redaction, in mm. Otherwise it is 2 to 50, by default 5, or 10 for a
-	// stamp and 15 for a signature.
+	// stamp and 15 for a signature. For a text it is the height of one line.
 	Height float64 `msgpack:"h,omitempty" json:"height,omitempty"`
-	Text   string  `msgpack:"t,omitempty" json:"text,omitempty"` // of a text, date or stamp: one line of up to 200 bytes
+	Text   string  `msgpack:"t,omitempty" json:"text,omitempty"` // of a text, date or stamp: up to 2,000 bytes without line breaks; a text wraps at the right margin
+	// By is set by the node in a draft that a colleague has signed: the account of that colleague.
+	By string `msgpack:"b,omitempty" json:"by,omitempty"`
+
+	Lines int  `msgpack:"l,omitempty" json:"lines,omitempty"` // in a preview, the number of lines of a text that wraps
+	Blank bool `msgpack:"e,omitempty" json:"blank,omitempty"` // in a preview, set for a redaction that covers no ink
 }
 
 // CheckMarks returns an error if there are too many marks, or one of them is invalid on any page.
@@ -67,7 +74,7 @@ func (m Mark) check() error {
 	within := func(v float64) bool { return v >= 0 && v <= maxMarkExtent } // false for NaN
 	needsText := m.Kind == MarkText || m.Kind == MarkStamp
 	switch {
-	case !slices.Contains([]MarkKind{MarkText, MarkTick, MarkDate, MarkStamp, MarkSignature, MarkRedact}, m.Kind):
+	case !slices.Contains([]MarkKind{MarkText, MarkTick, MarkDate, MarkStamp, MarkSignature, MarkRedact, MarkSignHere}, m.Kind):
 		return Errorf(Invalid, "unknown kind of mark %.20q; use text, tick, date, stamp, signature or redact", string(m.Kind))
 	case m.Page < 1 || !within(m.X) || !within(m.Y) || !within(m.Width) || !within(m.Height):
 		return Errorf(Invalid, "a mark needs a page, counted from 1, and a position on that page in millimetres")
@@ -75,9 +82,13 @@ func (m Mark) check() error {
 		return Errorf(Invalid, "an area to black out needs a width and a height")
 	case m.Kind != MarkRedact && m.Height != 0 && (m.Height < MinMarkHeight || m.Height > MaxMarkHeight):
 		return Errorf(Invalid, "a mark must be %d to %d mm high", MinMarkHeight, MaxMarkHeight)
+	case m.By != "" && m.Kind != MarkSignature:
+		return Errorf(Invalid, "only a signature can name an account")
 	case m.Text != "" && !needsText && m.Kind != MarkDate:
 		return Errorf(Invalid, "only a text, a date or a stamp can have a text")
-	case needsText && strings.TrimSpace(m.Text) == "", len(m.Text) > MaxMarkText, !utf8.ValidString(m.Text), strings.ContainsFunc(m.Text, unicode.IsControl):
+	case len(m.Text) > MaxMarkText:
+		return Errorf(Invalid, "the text of a mark is too long; it can have at most %d bytes", MaxMarkText)
+	case needsText && strings.TrimSpace(m.Text) == "", !utf8.ValidString(m.Text), strings.ContainsFunc(m.Text, unicode.IsControl):
 		return Errorf(Invalid, "the text of a mark must be one line of 1 to %d bytes", MaxMarkText)
 	}
 	return nil
@@ -86,7 +97,7 @@ func (m Mark) check() error {
 // Marked reports whether the node builds the pages of o from marks or from a stored fax.
 func (o *Order) Marked() bool { return len(o.Marks) > 0 || o.Original != "" }
 
-// Signed reports whether o uses the sender's signature.
+// Signed reports whether o has a signature.
 func (o *Order) Signed() bool {
 	return slices.ContainsFunc(o.Marks, func(m Mark) bool { return m.Kind == MarkSignature })
 }
@@ -107,6 +118,8 @@ type Canvas struct {
 	Basis string       `json:"basis"` // identifies the pages without their marks; see Order.Basis
 	Pages []CanvasPage `json:"pages"` // in the order in which they are sent, without the cover page
 	Marks []Mark       `json:"marks"` // as drawn, with their positions and sizes
+	// Appended is the number of pages that follow those of an original. They take no marks.
+	Appended int `json:"appended,omitempty"`
 }
 
 // CanvasPage is the size of a page.

@@ -25,7 +25,7 @@ type MergeConflict struct {
 	ID  string `msgpack:"i" json:"id"`  // identifies the report
 	Fax string `msgpack:"f" json:"fax"` // ID of the fax or draft
 	// Action is send, receive, forward, assign, take, withdraw, done, reopen, trash, restore, read,
-	// unread, comment, hold, resume, cancel, change, rotate, save-draft or discard-draft.
+	// unread, comment, hold, resume, cancel, change, rotate, save-draft, hand-draft or discard-draft.
 	Action   string         `msgpack:"x" json:"action"`
 	Reason   ConflictReason `msgpack:"r" json:"reason"`                        // deleted, changed, recipient-removed, account-removed, taken, kept-both, also-sent or refused
 	Account  string         `msgpack:"a,omitempty" json:"account,omitempty"`   // who acted; "" for an action of the node
@@ -38,10 +38,11 @@ type MergeConflict struct {
 // Values of MergeConflict.Action that concern a draft.
 const (
 	SaveDraftAction    = "save-draft"
+	HandDraftAction    = "hand-draft"
 	DiscardDraftAction = "discard-draft"
 )
 
 // AboutDraft reports whether c.Fax is the ID of a draft.
 func (c MergeConflict) AboutDraft() bool {
-	return c.Action == SaveDraftAction || c.Action == DiscardDraftAction
+	return c.Action == SaveDraftAction || c.Action == HandDraftAction || c.Action == DiscardDraftAction
 }

@@ -84,8 +84,8 @@ type Order struct {
 	CoverOnly bool `msgpack:"co,omitempty" needs:"cover pages without a document"`
 	// Marks are drawn on the pages. The job then stores only the marked pages, and not its documents.
 	Marks []Mark `msgpack:"mk,omitempty" needs:"marks"`
-	// Original is the ID of a stored fax whose pages are sent in place of Upload and More, with
-	// their saved rotation. Of Layout, only Pages applies.
+	// Original is the ID of a stored fax whose pages are sent with their saved rotation, before any
+	// documents. Layout.Pages applies to it alone, and the rest of Layout to the documents.
 	Original string `msgpack:"og,omitempty" needs:"marks"`
 	// Basis, if set, is the Canvas.Basis of the preview on which the marks were placed. The fax is
 	// refused if its pages have changed since, because a redaction might miss its target.

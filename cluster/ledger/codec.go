@@ -183,6 +183,9 @@ var decoders = [...]func([]byte) (Command, error){
 
 	260: decodeAs[RegainDocuments],
 	265: decodeAs[ChangeSettings],
+
+	290: decodeAs[HandDraft],
+	291: decodeAs[RecallDraft],
 }
 
 func (AddAccount) number() uint16   { return 1 }

@@ -48,6 +48,7 @@ var numbers = []Command{
 	RegainDocuments{},
 	ChangeSettings{},
 	SetFullName{},
+	HandDraft{}, RecallDraft{},
 	SetDestinationHeader{},
 }
 

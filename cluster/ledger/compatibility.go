@@ -130,6 +130,8 @@ func neededFor(c Command) int {
 		need(Revision3, !c.Node.Location.IsZero())
 	case AddAccount:
 		need(Revision5, c.Account.FullName != "")
+	case PutDraft:
+		need(Revision5, c.Draft.Original+c.Draft.Signature != "" || c.Draft.Handover != nil)
 	case DropAccount:
 		need(Revision4, c.Hold)
 	case DropNode:
@@ -167,6 +169,7 @@ func neededFor(c Command) int {
 		need(revision2Limits, j.Effort.Deadline() != 0)
 		need(revision2Orders, j.Order != nil)
 		need(Revision3, c.Request != nil)
+		need(Revision5, c.Request != nil && (c.Request.Listed || c.Request.Signer != ""))
 		need(Revision3, j.Layout.Or0().Image == fax.ImagePlain) // an older node would reject the job that the others accept
 		need(revision3Subaddress, j.Subaddress != "")
 		need(revision3Integration, len(j.Labels) > 0 || j.SenderID != "" || j.Callback != "")

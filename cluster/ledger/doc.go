@@ -7,7 +7,8 @@
 //   - Core: ledger, apply, commands, codec, draft (the buckets), state, changes, deduplication.
 //   - Releases: compatibility, format, frozen_errors, state_digest.
 //   - People: accounts, account_*, groups, departments, sessions, seats, visitors, external_*, offboarding*.
-//   - Sending: jobs, job_*, orders, resend, failover, dial_plan, stations, trunks, fax_drafts.
+//   - Sending: jobs, job_*, orders, resend, failover, dial_plan, stations, trunks, fax_drafts,
+//     draft_handover, replies.
 //   - Receiving: received*, routing_rules, assignment, trays, cabinet, readings, answers, search.
 //   - Notification: events, alarms, escalation, deliver*, destinations, mail*.
 //   - Audit and deletion: activity*, segments, retention*, deletion, traces, tombstone_expiry.

@@ -88,7 +88,7 @@ const (
 
 	inSignatures bucket = "signatures" // owner prefix -> fax.Document
 
-	inAnswers bucket = "answers" // see codesOf
+	inAnswers bucket = "answers" // see codesOf and draftsOf
 	inCovers  bucket = "covers"  // folded name -> coverRecord
 
 	inConflicts bucket = "conflicts" // owner prefix of the author, id -> conflictRecord

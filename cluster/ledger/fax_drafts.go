@@ -49,6 +49,8 @@ type draftRecord struct {
 	Draft fax.Draft `msgpack:"f"`
 }
 
+func (r *draftRecord) key() string { return r.Owner.prefix() + r.Draft.ID }
+
 func (r *draftRecord) documents() (all []fax.Document) {
 	for _, doc := range r.Draft.Documents {
 		all = append(all, doc.Document)
@@ -66,18 +68,20 @@ func (c PutDraft) apply(d *draft) (*fax.Job, error) {
 	for _, doc := range r.documents() {
 		err = cmp.Or(err, checkDocument(doc))
 	}
-	key := r.Owner.prefix() + id
+	old, original := load[draftRecord](d, inDrafts, r.key()), c.Draft.Original
 	switch {
 	case err != nil:
 		return nil, err
 	case d.has(inJobs, id) || d.has(inJobs, fax.JobID(id, 0)):
 		return nil, fax.Errorf(fax.Conflict, "the draft has already been sent")
-	case !d.has(inDrafts, key) && len(d.keys(inDrafts, r.Owner.prefix())) >= fax.MaxDrafts:
+	case old != nil && old.Draft.Handover.Is(fax.HandoverGiven), old == nil && c.Draft.Handover != nil:
+		return nil, errDraftGone()
+	case original != "" && !d.has(inReceived, original):
+		return nil, errNotFound("received fax", original)
+	case old == nil && len(d.keys(inDrafts, r.Owner.prefix())) >= fax.MaxDrafts:
 		return nil, fax.Errorf(fax.Busy, "the account has the maximum of %d drafts; send or discard some", fax.MaxDrafts)
 	}
-	d.refDocuments(r.documents(), 1)
-	d.dropFaxDraft(key)
-	d.store(inDrafts, key, r)
+	d.storeFaxDraft(r)
 	if c.Message != "" {
 		d.notify(r.Owner, fax.Event{Kind: fax.EventMessage, Node: c.Node, At: c.Draft.Updated, By: printerName, Text: clip(c.Message, fax.MaxReason)})
 	}
@@ -85,21 +89,34 @@ func (c PutDraft) apply(d *draft) (*fax.Job, error) {
 }
 
 func (c DropDraft) apply(d *draft) (*fax.Job, error) {
-	d.dropFaxDraft(owner{Name: c.Account, Born: c.Born}.prefix() + c.ID)
+	d.discardFaxDraft(owner{Name: c.Account, Born: c.Born}.prefix() + c.ID)
 	return nil, nil
+}
+
+// storeFaxDraft creates or replaces a draft.
+func (d *draft) storeFaxDraft(r draftRecord) {
+	d.refDocuments(r.documents(), 1)
+	d.dropFaxDraft(r.key())
+	d.store(inDrafts, r.key(), r)
+	if r.Draft.Original != "" {
+		d.mark(inAnswers, draftsPrefix(r.Draft.Original)+r.key())
+	}
 }
 
 func (d *draft) dropFaxDraft(key string) {
 	if r := load[draftRecord](d, inDrafts, key); r != nil {
 		d.refDocuments(r.documents(), -1)
 		d.delete(inDrafts, key)
+		if r.Draft.Original != "" {
+			d.delete(inAnswers, draftsPrefix(r.Draft.Original)+key)
+		}
 	}
 }
 
 // dropDraftsAndPrinter deletes the drafts, the printer secret and the signature of an account.
 func (d *draft) dropDraftsAndPrinter(o owner) {
 	for _, key := range d.keys(inDrafts, o.prefix()) {
-		d.dropFaxDraft(key)
+		d.discardFaxDraft(key)
 	}
 	d.dropPrinterSecret(o.Name)
 	d.dropSignature(o)

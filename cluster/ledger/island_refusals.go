@@ -53,6 +53,8 @@ func needsQuorum(c Command) string {
 		return "changing accounts or rights needs a quorum"
 	case SetPassword, CachePassword, SetTOTP, DropTOTP, SetPrinterSecret, PutAPIToken, DropAPIToken:
 		return "changing a password, second factor, token or printer address needs a quorum"
+	case RecallDraft:
+		return "taking back a draft needs a quorum"
 	case SetSignature:
 		return "changing a signature needs a quorum"
 	case EndTokens:

@@ -7,7 +7,7 @@ import "github.com/faxmesh/faxmesh/clientlib/fax"
 // before rewording one.
 func Importable(c Command) bool {
 	switch c.(type) {
-	case Submit, Assign, Progress, Finish, Direct, Receive, AssignFax, PassFax, MoveFaxes, Note, EndSession, LeaveSeat, UseAPIToken, MarkFax, WithdrawFax, CommentFax, PutComment, Printed, PutProof, Learn, Deliver, Expire, SetAlarm, Enqueue, SettleDelivery, NoteSignOn, EndAccess, PutDraft, DropDraft, HoldInDoubt:
+	case Submit, Assign, Progress, Finish, Direct, Receive, AssignFax, PassFax, MoveFaxes, Note, EndSession, LeaveSeat, UseAPIToken, MarkFax, WithdrawFax, CommentFax, PutComment, Printed, PutProof, Learn, Deliver, Expire, SetAlarm, Enqueue, SettleDelivery, NoteSignOn, EndAccess, PutDraft, HandDraft, DropDraft, HoldInDoubt:
 		return true
 	}
 	return importableSinceRevision4(c)

@@ -104,6 +104,11 @@ type Request struct {
 	// Hashes are those of the uploads, if the job has marked pages in their place. They need Revision4.
 	Hashes []string `msgpack:"h,omitempty"`
 
+	// Listed adds the job to the replies of its original. Signer is the colleague whose signature it
+	// has, if any. Both need Revision5.
+	Listed bool   `msgpack:"l,omitempty"`
+	Signer string `msgpack:"s,omitempty"`
+
 	// Fallback is set for a job that an island accepts without dialling it.
 	Fallback *Fallback `msgpack:"f,omitempty"`
 }

@@ -123,7 +123,8 @@ func (c Submit) apply(d *draft) (*fax.Job, error) {
 	d.refDocuments(documentsOf(j.Job), 1)
 	d.record(fax.Activity{At: j.Submitted, Who: who(c.By, j.Owner), Node: j.Home, What: "submit", Object: j.ID,
 		Detail: fmt.Sprintf("to %s, %d pages", j.Number, j.Fax.Pages)})
-	d.recordMarks(&j.Job, c.By)
+	d.recordMarks(&j, c.By)
+	d.listCopy(&j)
 	if j.Unmade() {
 		c.recordUnrendered(d, &j)
 		return &j.Job, nil

@@ -72,6 +72,8 @@ func actionOf(c Command) action {
 		return action{"rotate", c.Fax, c.By, c.At}
 	case PutDraft:
 		return action{fax.SaveDraftAction, c.Draft.ID, c.Account, c.Draft.Updated}
+	case HandDraft:
+		return action{fax.HandDraftAction, c.Draft.ID, c.Account, c.Draft.Updated}
 	case DropDraft:
 		return action{fax.DiscardDraftAction, c.ID, c.Account, 0}
 	}

@@ -37,7 +37,7 @@ func (d *draft) wasSent(id string) bool {
 	return false
 }
 
-// retargetSave makes c save a copy if the draft was edited or sent elsewhere.
+// retargetSave makes c save a copy if the draft was edited, sent or taken back elsewhere.
 func (d *draft) retargetSave(c PutDraft) PutDraft {
 	o, id := owner{c.Account, c.Born}, c.Draft.ID
 	meant, other := d.meantDraft(o, id), load[draftRecord](d, inDrafts, o.prefix()+id)
@@ -45,7 +45,8 @@ func (d *draft) retargetSave(c PutDraft) PutDraft {
 	case !d.merging():
 	case meant != "" && !d.wasSent(meant):
 		c.Draft.ID = meant
-	case d.wasSent(id) || other != nil && versionOf(other.Draft) != versionOf(c.Draft):
+	case d.wasSent(id) || other != nil && versionOf(other.Draft) != versionOf(c.Draft) || other == nil && c.Draft.Handover != nil:
+		c.Draft.Handover, c.Draft.Signature = nil, "" // neither applies to a second draft
 		c.Draft.ID = derivedID("draft", id, versionOf(c.Draft))
 		d.keptBoth(c.Draft.ID, id)
 	}
@@ -66,8 +67,8 @@ func (d *draft) retargetDiscard(c DropDraft) DropDraft {
 	switch other := load[draftRecord](d, inDrafts, o.prefix()+id); {
 	case other != nil && d.wasSent(id):
 		other.Draft.ID = derivedID("draft", id, versionOf(other.Draft))
-		d.delete(inDrafts, o.prefix()+id)
-		d.store(inDrafts, o.prefix()+other.Draft.ID, *other)
+		d.storeFaxDraft(*other)
+		d.dropFaxDraft(o.prefix() + id)
 		d.keptBoth(other.Draft.ID, id).At = other.Draft.Updated
 	case other != nil && meant == "":
 		d.conflict(fax.ConflictChanged, id).At = other.Draft.Updated

@@ -64,7 +64,7 @@ func (l *Ledger) Signature(a fax.Account) (image fax.Document, err error) {
 }
 
 // recordMarks adds the original of the new job j, and its use of a signature, to the activity record.
-func (d *draft) recordMarks(j *fax.Job, by string) {
+func (d *draft) recordMarks(j *jobRecord, by string) {
 	entry := fax.Activity{At: j.Submitted, Who: who(by, j.Owner), Node: j.Home}
 	if j.Original != "" {
 		entry.What, entry.Object, entry.Detail = "mark", j.Original, j.ID
@@ -72,6 +72,9 @@ func (d *draft) recordMarks(j *fax.Job, by string) {
 	}
 	if j.Signed {
 		entry.What, entry.Object, entry.Detail = "sign", j.ID, ""
+		if j.Request != nil && j.Request.Signer != "" {
+			entry.Who = j.Request.Signer
+		}
 		d.record(entry)
 	}
 }

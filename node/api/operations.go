@@ -54,7 +54,7 @@ type Sending struct {
 	CoverOnly bool `json:"cover_only,omitempty"`
 	// Marks are drawn on the pages, up to 200. The fax then stores only the marked pages.
 	Marks []fax.Mark `json:"marks,omitempty"`
-	// Original is the ID of a fax whose pages are sent in place of uploads. Of the layout, only "pages" applies.
+	// Original is the ID of a fax whose pages are sent before any uploads. The layout's "pages" applies to it alone.
 	Original string `json:"original,omitempty"`
 	// Basis is the value from /preview/canvas. If it is given, the fax is refused if its pages have changed since.
 	Basis string `json:"basis,omitempty"`

@@ -42,7 +42,12 @@ func (d *Drawer) Mark(ctx context.Context, in *tiff.File, m pages.Marking, out i
 		}
 		width, height := s.size()
 		c.Pages = append(c.Pages, fax.CanvasPage{Page: i + 1, Width: width, Height: height})
-		for k, mark := range m.Marks {
+		for k, mark := range c.Marks { // before any of them adds ink
+			if mark.Page == i+1 {
+				c.Marks[k].Blank = mark.Kind == fax.MarkRedact && s.blank(mark)
+			}
+		}
+		for k, mark := range c.Marks {
 			if mark.Page != i+1 {
 				continue
 			}
@@ -115,6 +120,18 @@ func (s sheet) fill(x, y, width, height float64) {
 	s.paint(s.pixels(x, y, width, height), func(int, int) bool { return true })
 }
 
+// blank reports whether the area of m has no more ink than the specks of a noisy line.
+func (s sheet) blank(m fax.Mark) bool {
+	const maxSpecks = 8 // pixels
+	r, ink := s.pixels(m.X, m.Y, m.Width, m.Height).Intersect(image.Rect(0, 0, s.page.Width, s.page.Height)), 0
+	for y := r.Min.Y; y < r.Max.Y && ink <= maxSpecks; y++ {
+		for x := r.Min.X; x < r.Max.X; x++ {
+			ink += int(s.page.Row(y)[x/8] >> (7 - x%8) & 1)
+		}
+	}
+	return ink <= maxSpecks
+}
+
 // draw draws m and returns it with its final position and size. A redaction is clipped to the
 // page. Another mark that would cross an edge is moved inwards, so that none of it is lost.
 func (s sheet) draw(m fax.Mark) (_ fax.Mark, err error) {
@@ -127,7 +144,10 @@ func (s sheet) draw(m fax.Mark) (_ fax.Mark, err error) {
 		return m, nil
 	}
 	var ink func(x, y float64) error
-	switch m.Kind {
+	switch m.Lines = 0; m.Kind {
+	case fax.MarkSignHere:
+		m.Height = cmp.Or(m.Height, 15)
+		m.Width, ink = min(3*m.Height, width), func(x, y float64) error { return nil }
 	case fax.MarkTick:
 		m.Height = cmp.Or(m.Height, 5)
 		m.Width, ink = m.Height, func(x, y float64) error { s.tick(x, y, m.Height); return nil }
@@ -144,12 +164,16 @@ func (s sheet) draw(m fax.Mark) (_ fax.Mark, err error) {
 			return m, err
 		}
 	}
-	if m.Width > width || m.Height > height {
+	total := m.Height * float64(max(m.Lines, 1))
+	if m.Width > width || total > height {
 		return m, fax.Errorf(fax.Invalid, "a mark is too large for page %d; make it smaller or shorten its text", m.Page)
 	}
-	m.X, m.Y = min(m.X, width-m.Width), min(m.Y, height-m.Height)
+	m.X, m.Y = min(m.X, width-m.Width), min(m.Y, height-total)
 	return m, ink(m.X, m.Y)
 }
+
+// A text wraps at the right margin. One that starts too near it is moved left. Both are in mm.
+const textMargin, minTextWidth = 8, 40
 
 // lettered sets the size of a text, date or stamp, and returns the function that draws it.
 func (s sheet) lettered(m *fax.Mark) (func(x, y float64) error, error) {
@@ -168,7 +192,15 @@ func (s sheet) lettered(m *fax.Mark) (func(x, y float64) error, error) {
 		return nil, err
 	}
 	style := lettering.Style{Size: m.Height * em * lettering.PointsPerInch / mmPerInch, Bold: stamp}
-	m.Width, err = pen.Width(text, style)
+	lines := []string{text}
+	if m.Width, err = pen.Width(text, style); err != nil {
+		return nil, err
+	}
+	pageWidth, _ := s.size()
+	if room := max(pageWidth-textMargin-m.X, minTextWidth); m.Kind == fax.MarkText && m.Width > room {
+		lines, err = pen.Wrap(text, style, room)
+		m.X, m.Width, m.Lines = min(m.X, pageWidth-textMargin-room), room, len(lines)
+	}
 	m.Width += 2 * padding * m.Height
 	return func(x, y float64) error {
 		if line := m.Height / 20; stamp {
@@ -177,7 +209,12 @@ func (s sheet) lettered(m *fax.Mark) (func(x, y float64) error, error) {
 			s.fill(x, y, line, m.Height)
 			s.fill(x+m.Width-line, y, line, m.Height)
 		}
-		return pen.Draw(s.page, x+padding*m.Height, y+baseline*m.Height, text, style)
+		for i, line := range lines {
+			if err := pen.Draw(s.page, x+padding*m.Height, y+(float64(i)+baseline)*m.Height, line, style); err != nil {
+				return err
+			}
+		}
+		return nil
 	}, err
 }
 

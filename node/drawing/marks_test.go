@@ -6,6 +6,8 @@ import (
 	"image"
 	"image/color"
 	"image/png"
+	"slices"
+	"strings"
 	"testing"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
@@ -72,7 +74,8 @@ func TestMarksStayInTheirBoxes(t *testing.T) {
 func TestMarksThatWouldBeLost(t *testing.T) {
 	for _, m := range []fax.Mark{
 		{Kind: fax.MarkRedact, X: 20, Y: 300, Width: 10, Height: 10},
-		{Kind: fax.MarkText, Height: 50, Text: "wider than the page"},
+		{Kind: fax.MarkStamp, Height: 50, Text: "wider than the page"},
+		{Kind: fax.MarkText, Height: 50, Text: strings.Repeat("longer than the page ", 9)},
 		{Kind: fax.MarkText, Text: "\U0001F9FF"},
 	} {
 		if _, err := blankSheet(t, t4.Fine).draw(m); err == nil {
@@ -81,5 +84,42 @@ func TestMarksThatWouldBeLost(t *testing.T) {
 	}
 	if _, err := selectPages(3, "1,3", []fax.Mark{{Page: 2}}); fax.KindOf(err) != fax.Invalid {
 		t.Errorf("a mark on a page that is not sent: %v", err)
+	}
+}
+
+func TestTextWrapsInsideTheMargin(t *testing.T) {
+	for _, x := range []float64{20, 120, 205} {
+		s := blankSheet(t, t4.Fine)
+		drawn, err := s.draw(fax.Mark{Kind: fax.MarkText, X: x, Y: 275, Text: strings.Repeat("Refill for six weeks. ", 12)})
+		if err != nil {
+			t.Fatal(err)
+		}
+		width, _ := s.size()
+		want := s.pixels(drawn.X, drawn.Y, drawn.Width, drawn.Height*float64(drawn.Lines))
+		if box, _ := s.inked(); !box.In(want) || box.Dy() < want.Dy()*3/4 || drawn.Lines < 3 || drawn.X != min(x, width-textMargin-minTextWidth) {
+			t.Errorf("from %v mm, the text is %+v and covers %v", x, drawn, box)
+		}
+	}
+}
+
+func TestTrimEdges(t *testing.T) {
+	type box = [4]float64 // x, y, width and height in mm
+	signature := []box{{60, 100, 50, 1}, {80, 90, 1, 20}}
+	for name, test := range map[string]struct{ edges, kept []box }{
+		"table":       {[]box{{0, 0, 12, 250}}, signature},
+		"scanner lid": {[]box{{2, 2, 200, 1}, {201, 2, 1, 270}}, signature},
+		"underline":   {nil, []box{{20, 60, 150, 1}, {90, 20, 1, 40}, {120, 30, 2, 2}}},
+		"only a rule": {nil, []box{{20, 60, 150, 1}}},
+	} {
+		s, want := blankSheet(t, t4.Fine), image.Rectangle{}
+		for _, b := range slices.Concat(test.edges, test.kept) {
+			s.fill(b[0], b[1], b[2], b[3])
+		}
+		for _, b := range test.kept {
+			want = want.Union(s.pixels(b[0], b[1], b[2], b[3]))
+		}
+		if got := trimEdges(s.page, s.res); got != want {
+			t.Errorf("%s: the signature is in %v, want %v", name, got, want)
+		}
 	}
 }

@@ -17,7 +17,7 @@ const maxHistory = 1000
 // comments that only administrators may read.
 var (
 	firstActions    = []string{"receive", "submit", "split-from", activity.Expiry}
-	detailedActions = []string{"assign", "withdraw", "split", "split-from", "view", "mark", "download", "browser-print"}
+	detailedActions = []string{"assign", "withdraw", "split", "split-from", "view", "mark", "hand-draft", "recall-draft", "download", "browser-print"}
 	plainActions    = []string{"receipt", "recording-download", "sign", "preview-signature", "comment", "rotate", "set-title", "set-labels", "done", "reopen", "trash", "restore", "delete", "print",
 		"resend", "change", "hold", "resume", "cancel", "sent", "failed", activity.Gap}
 )

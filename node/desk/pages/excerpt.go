@@ -1,6 +1,7 @@
 package pages
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -35,19 +36,19 @@ func Excerpt(dir string, src io.Reader, numbers []int, rotation fax.Rotation) (*
 	if err != nil {
 		return nil, fmt.Errorf("cannot create a temporary file for the fax pages: %w", err)
 	}
-	if err := copyPages(part, whole, numbers, rotation); err != nil {
+	out := tiff.NewWriter(part, tiff.Options{})
+	if err := cmp.Or(copyPages(out, whole, whole.Size(), numbers, rotation), out.Close()); err != nil {
 		part.Close()
 		return nil, err
 	}
 	return part, nil
 }
 
-func copyPages(w io.Writer, from *scratch.File, numbers []int, rotation fax.Rotation) error {
-	in, err := tiff.Open(from, from.Size())
+func copyPages(out *tiff.Writer, from io.ReaderAt, size int64, numbers []int, rotation fax.Rotation) error {
+	in, err := tiff.Open(from, size)
 	if err != nil {
 		return err
 	}
-	out := tiff.NewWriter(w, tiff.Options{})
 	for n := 1; n <= in.Len(); n++ {
 		if len(numbers) > 0 && !slices.Contains(numbers, n) {
 			continue
@@ -60,7 +61,7 @@ func copyPages(w io.Writer, from *scratch.File, numbers []int, rotation fax.Rota
 			return fmt.Errorf("cannot copy page %d: %w", n, err)
 		}
 	}
-	return out.Close()
+	return nil
 }
 
 // StoreExcerpt stores the given pages of the fax f, with their saved rotation, as a document that

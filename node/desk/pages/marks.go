@@ -1,12 +1,14 @@
 package pages
 
 import (
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"encoding/hex"
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/modem/tiff"
@@ -33,7 +35,7 @@ type Marking struct {
 type Marked struct {
 	*uploads.Document
 	Canvas fax.Canvas
-	Notes  []string // of the conversion
+	Notes  []string // of the conversion and the marks
 }
 
 // withMarker calls f as one of the concurrent conversions.
@@ -69,24 +71,58 @@ func (m *Maker) Signature(ctx context.Context, src *uploads.Document) (image []b
 }
 
 // MarkDocuments converts the documents of o and draws marks on their pages. It stores nothing.
-func (m *Maker) MarkDocuments(ctx context.Context, docs []*uploads.Document, o fax.Order, marking Marking) (_ Marked, err error) {
-	base, done := m.readCached(ctx, m.cache.key(docs, o))
-	if base == nil {
-		if base, err = scratch.Create(m.Dir, "converted-*"); err != nil {
-			return Marked{}, fmt.Errorf("cannot create a file for the converted document: %w", err)
-		}
-		done, err = m.draw(ctx, base, docs, o, nil)
+func (m *Maker) MarkDocuments(ctx context.Context, docs []*uploads.Document, o fax.Order, marking Marking) (Marked, error) {
+	base, done, err := m.convertUnstored(ctx, docs, o)
+	if err != nil {
+		return Marked{}, err
 	}
 	defer base.Remove()
+	marked, err := m.mark(ctx, base, marking)
+	marked.Notes = slices.Concat(done.Notes, marked.Notes)
+	return marked, err
+}
+
+// convertUnstored converts the documents of o to a temporary file, which the caller must remove.
+func (m *Maker) convertUnstored(ctx context.Context, docs []*uploads.Document, o fax.Order) (_ *scratch.File, _ Drawn, err error) {
+	file, done := m.readCached(ctx, m.cache.key(docs, o))
+	if file == nil {
+		if file, err = scratch.Create(m.Dir, "converted-*"); err != nil {
+			return nil, done, fmt.Errorf("cannot create a file for the converted document: %w", err)
+		}
+		done, err = m.draw(ctx, file, docs, o, nil)
+	}
 	if err == nil {
 		err = checkConsent(o, done, len(docs))
 	}
 	if err != nil {
-		return Marked{}, final(err)
+		file.Remove()
+		return nil, done, final(err)
 	}
-	marked, err := m.mark(ctx, base, marking)
-	marked.Notes = done.Notes
-	return marked, err
+	return file, done, nil
+}
+
+// Append returns marked, which it closes, followed by all pages of the documents of o. It stores nothing.
+func (m *Maker) Append(ctx context.Context, marked Marked, docs []*uploads.Document, o fax.Order) (Marked, error) {
+	defer marked.Close()
+	layout := o.Layout.Or0()
+	layout.Pages, o.Layout = "", &layout
+	more, done, err := m.convertUnstored(ctx, docs, o)
+	if err != nil {
+		return Marked{}, err
+	}
+	defer more.Remove()
+	out, err := scratch.Hidden(m.Dir, "marked-*")
+	if err != nil {
+		return Marked{}, fmt.Errorf("cannot create a file for the converted document: %w", err)
+	}
+	sum := sha256.New()
+	w := tiff.NewWriter(io.MultiWriter(out, sum), tiff.Options{})
+	if err := cmp.Or(copyPages(w, marked, marked.Size, nil, nil), copyPages(w, more, more.Size(), nil, nil), w.Close()); err != nil {
+		out.Close()
+		return Marked{}, err
+	}
+	marked.Canvas.Appended = done.Pages
+	return Marked{&uploads.Document{Content: out, Size: out.Size(), Hash: hex.EncodeToString(sum.Sum(nil))}, marked.Canvas, slices.Concat(marked.Notes, done.Notes)}, nil
 }
 
 // MarkFax draws marks on a copy of the pages of f, as its viewers see them. It stores nothing.
@@ -118,6 +154,11 @@ func (m *Maker) mark(ctx context.Context, base *scratch.File, marking Marking) (
 	if err != nil {
 		out.Close()
 		return Marked{}, err
+	}
+	for _, mark := range marked.Canvas.Marks {
+		if note := fmt.Sprintf("a black box on page %d covers nothing; check its position", mark.Page); mark.Blank && !slices.Contains(marked.Notes, note) {
+			marked.Notes = append(marked.Notes, note)
+		}
 	}
 	marked.Canvas.Basis = hex.EncodeToString(before.Sum(nil))
 	marked.Document = &uploads.Document{Content: out, Size: out.Size(), Hash: hex.EncodeToString(after.Sum(nil))}

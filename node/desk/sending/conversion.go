@@ -87,7 +87,7 @@ func (s Sending) LongCall(ctx context.Context, o fax.Order, previewed fax.Docume
 	o.Marks, o.Whole, o.Review = nil, false, false
 	return longcall.Check(previewed, effective.Layout.Or0(), func(l fax.Layout) (fax.Document, error) {
 		o.Layout = &l
-		p, err := s.preview(ctx, o, false) // refuses a locked option, and any for a stored fax
+		p, err := s.preview(ctx, o, o.Original != "") // refuses a locked option, and any for a stored fax alone
 		return p.Pages, err
 	}), ctx.Err()
 }

@@ -31,7 +31,7 @@ func checkPages(o fax.Order) error {
 		return fax.Errorf(fax.Invalid, "%d documents are too many for one fax; at most %d can be joined", n, fax.MaxDocuments)
 	}
 	l := o.Layout.Or0()
-	if len(o.More) > 0 && l.Pages != "" {
+	if len(o.More) > 0 && l.Pages != "" && o.Original == "" {
 		return fax.Errorf(fax.Invalid, "a page range works only with a single document; send the documents separately, or send all pages")
 	}
 	return l.Check()

@@ -12,16 +12,15 @@ import (
 	"github.com/faxmesh/faxmesh/cluster/ledger"
 	"github.com/faxmesh/faxmesh/node/desk/access"
 	"github.com/faxmesh/faxmesh/node/desk/naming"
+	"github.com/faxmesh/faxmesh/node/desk/sight"
 	"github.com/faxmesh/faxmesh/node/desk/uploads"
 )
 
-// Drafts returns the caller's drafts, the most recently changed first.
+// Drafts returns the caller's drafts, the most recently changed first. It omits those that are with a
+// colleague.
 func (s Sending) Drafts(context.Context) ([]fax.Draft, error) {
-	a, err := s.WhoFor(fax.ScopeSend, 0)
-	if err != nil {
-		return nil, err
-	}
-	return s.Ledger.Drafts(a)
+	all, err := s.allDrafts()
+	return slices.DeleteFunc(all, func(d fax.Draft) bool { return d.Handover.Is(fax.HandoverGiven) }), err
 }
 
 // Draft returns one of the caller's drafts, or NotFound.
@@ -34,12 +33,23 @@ func (s Sending) Draft(ctx context.Context, id string) (fax.Draft, error) {
 		if i := slices.IndexFunc(all, func(d fax.Draft) bool { return d.ID == id }); i >= 0 {
 			return all[i], nil
 		}
-		return fax.Draft{}, fax.Errorf(fax.NotFound, "the draft has been sent or discarded")
+		return fax.Draft{}, errNoDraft()
 	})
+}
+
+func errNoDraft() error {
+	return fax.Errorf(fax.NotFound, "the draft has been sent, discarded, handed over or taken back")
+}
+
+func errDraftTooLarge() error {
+	return fax.Errorf(fax.TooLarge, "the draft has more than %d KiB of text; shorten the message", ledger.MaxCommand>>10)
 }
 
 // SaveDraft creates or replaces one of the caller's drafts. Each document must be a finished upload or
 // belong to one of the caller's drafts. SaveDraft returns when the draft is as durable as a fax.
+//
+// A change to the pages removes a colleague's signature. If d.Handover is not nil, the draft must
+// still exist, so that a late save does not bring back one that its giver has taken back.
 func (s Sending) SaveDraft(ctx context.Context, d fax.Draft) error { return s.saveDraft(ctx, d, "") }
 
 // saveDraft is like SaveDraft, and also sends message, if set, to the caller's clients.
@@ -69,12 +79,28 @@ func (s Sending) putDraft(ctx context.Context, a fax.Account, d fax.Draft, messa
 	for i := range d.Documents {
 		d.Documents[i].Name = naming.Clip(strings.ToValidUTF8(d.Documents[i].Name, "?"), fax.MaxTitle)
 	}
-	d.Updated = access.Now()
+	drafts, err := s.Ledger.Drafts(a)
+	if err != nil {
+		return err
+	}
+	var old fax.Draft
+	if i := slices.IndexFunc(drafts, func(other fax.Draft) bool { return other.ID == d.ID }); i >= 0 {
+		old = drafts[i]
+	} else if d.Handover != nil {
+		return errNoDraft()
+	}
+	d = checkedSignature(d, old)
+	d.Updated, d.Handover, d.Original = access.Now(), old.Handover, ""
+	if id := d.Field("original"); id != "" && s.Ledger.Supports(ledger.Revision5) {
+		if f, _, _ := sight.Of(s.Office, a).Lookup(id); f != nil { // sending reports a missing fax
+			d.Original = f.ID
+		}
+	}
 	c := ledger.PutDraft{Account: a.Name, Born: a.Born, Draft: d, Message: message, Node: s.Node}
 	if _, err := ledger.Encode(c); err != nil {
-		return fax.Errorf(fax.TooLarge, "the draft has more than %d KiB of text; shorten the message", ledger.MaxCommand>>10)
+		return errDraftTooLarge()
 	}
-	_, err := s.Propose(ctx, c)
+	_, err = s.Propose(ctx, c)
 	return err
 }
 

@@ -178,7 +178,7 @@ func (s Sending) checkRetry(r *request, prior ledger.Submission) error {
 	if prior.Request == nil && !s.resembles(r, prior.Jobs) || prior.Request != nil && prior.Request.Digest != r.identity().Digest {
 		return different
 	}
-	if r.source != "" || r.CoverOnly || r.Original != "" {
+	if r.source != "" || uploadIDs(r.Order) == nil {
 		return nil
 	}
 	sources, uploads := prior.Jobs[0].Sources(), uploadIDs(r.Order)

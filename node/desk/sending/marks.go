@@ -22,9 +22,7 @@ func checkMarks(o fax.Order) error {
 	switch {
 	case o.CoverOnly && o.Marked():
 		return fax.Errorf(fax.Invalid, "marks cannot be placed on a cover page")
-	case o.Original != "" && (o.Upload != "" || len(o.More) > 0):
-		return fax.Errorf(fax.Invalid, "a marked copy of a fax cannot have further documents")
-	case o.Original != "" && o.Layout.Or0() != fax.Layout{Pages: o.Layout.Or0().Pages}:
+	case o.Original != "" && o.Upload == "" && o.Layout.Or0() != fax.Layout{Pages: o.Layout.Or0().Pages}:
 		return fax.Errorf(fax.Invalid, "a marked copy of a fax keeps its resolution and layout; only its pages can be chosen")
 	}
 	return fax.CheckMarks(o.Marks)
@@ -39,21 +37,39 @@ func (s Sending) checkMarksSupported() error {
 	return nil
 }
 
-// drawMarks returns the pages of o, made of docs or of its original, with its marks. It also
-// returns the full ID of the original, if there is one.
-func (s Sending) drawMarks(ctx context.Context, a fax.Account, o fax.Order, docs []*uploads.Document) (_ pages.Marked, original string, err error) {
+// drawMarks returns the pages of o, made of its original and docs, with its marks. It also returns
+// the full ID of the original, if there is one. A colleague's signature that does not belong to these
+// pages becomes an empty place.
+func (s Sending) drawMarks(ctx context.Context, a fax.Account, o fax.Order, docs []*uploads.Document) (marked pages.Marked, original string, err error) {
 	if err := s.checkMarksSupported(); err != nil {
+		return marked, "", err
+	}
+	var signature []byte
+	if signerOf(o.Marks) != "" {
+		if signature, err = s.colleagueSignature(ctx, o, docs); signature != nil {
+			marked, original, err = s.drawSigned(ctx, a, o, docs, signature)
+			if err != nil || marked.Canvas.Basis == o.Basis {
+				return marked, original, err
+			}
+			marked.Close() // a page has been turned, or was converted differently
+		}
+		o.Marks, signature = unsigned(o.Marks), nil
+	}
+	if err == nil && o.Signed() {
+		signature, err = s.Signature(ctx)
+	}
+	if err != nil {
 		return pages.Marked{}, "", err
 	}
-	marking := pages.Marking{Marks: slices.Clone(o.Marks)}
+	return s.drawSigned(ctx, a, o, docs, signature)
+}
+
+// drawSigned is drawMarks with the image for the signatures among the marks.
+func (s Sending) drawSigned(ctx context.Context, a fax.Account, o fax.Order, docs []*uploads.Document, signature []byte) (_ pages.Marked, original string, err error) {
+	marking := pages.Marking{Marks: slices.Clone(o.Marks), Signature: signature}
 	for i, m := range marking.Marks {
 		if m.Kind == fax.MarkDate && m.Text == "" {
 			marking.Marks[i].Text = submission.InZone(time.Now(), o.Defaults).Format(time.DateOnly)
-		}
-	}
-	if o.Signed() {
-		if marking.Signature, err = s.Signature(ctx); err != nil {
-			return pages.Marked{}, "", err
 		}
 	}
 	if o.Original == "" {
@@ -75,7 +91,10 @@ func (s Sending) drawMarks(ctx context.Context, a fax.Account, o fax.Order, docs
 	}
 	marking.Pages = o.Layout.Or0().Pages
 	marked, err := s.cfg.Pages.MarkFax(ctx, f, s.cfg.Headed, marking)
-	marked.Notes = forwarded.Inherited(old.Notes)
+	if err == nil && len(docs) > 0 {
+		marked, err = s.cfg.Pages.Append(ctx, marked, docs, o)
+	}
+	marked.Notes = slices.Concat(forwarded.Inherited(old.Notes), marked.Notes)
 	return marked, old.ID, err
 }
 
@@ -98,6 +117,12 @@ func (s Sending) storePages(ctx context.Context, r *request, j *fax.Job, store f
 	defer marked.Close()
 	if r.Basis != "" && r.Basis != marked.Canvas.Basis {
 		return fax.Errorf(fax.Invalid, "the pages have changed since the marks were placed; check every mark in the preview")
+	}
+	if slices.ContainsFunc(marked.Canvas.Marks, func(m fax.Mark) bool { return m.Kind == fax.MarkSignHere }) {
+		return fax.Errorf(fax.Invalid, "a place for a signature is empty; sign the fax, hand it to a colleague, or remove the place")
+	}
+	if s.Ledger.Supports(ledger.Revision5) && r.record != nil {
+		r.record.Listed, r.record.Signer = original != "", signerOf(r.Marks)
 	}
 	j.Original, j.Signed, j.Layout = original, r.Signed(), nil
 	err = store([]*uploads.Document{marked.Document}, ofMarked(r.Order))
@@ -148,13 +173,15 @@ func (r *recentKeys) first(key string) bool {
 	return true
 }
 
-// flattened adapts the draft of an undone fax whose documents had marks. That fax has only the
-// marked pages, which replace the documents, the marks and the options that shaped the pages.
+// flattened adapts the draft of an undone fax whose documents had marks or followed an original. That
+// fax has only the finished pages, which replace the documents and the fields that shaped the pages.
 func flattened(d fax.Draft) fax.Draft {
-	if len(d.Documents) == 0 || !slices.ContainsFunc(d.Fields, func(f fax.DraftField) bool { return f.Name == "marks" }) {
+	if len(d.Documents) == 0 || d.Field("marks")+d.Field("original") == "" {
 		return d
 	}
 	d.Documents = []fax.DraftDocument{{Upload: ids.New(time.Now()), Name: d.Documents[0].Name}}
-	d.Fields = slices.DeleteFunc(slices.Clone(d.Fields), func(f fax.DraftField) bool { return f.Name == "marks" || f.Name == "basis" || f.Name == "only" })
+	d.Fields = slices.DeleteFunc(slices.Clone(d.Fields), func(f fax.DraftField) bool {
+		return slices.Contains([]string{"original", "marks", "basis", "only"}, f.Name)
+	})
 	return d
 }

@@ -29,7 +29,7 @@ type request struct {
 }
 
 func uploadIDs(o fax.Order) []string {
-	if o.CoverOnly || o.Original != "" {
+	if o.CoverOnly || o.Original != "" && o.Upload == "" && len(o.More) == 0 {
 		return nil
 	}
 	return append([]string{o.Upload}, o.More...)

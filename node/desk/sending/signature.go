@@ -51,8 +51,8 @@ func (s Sending) storeSignature(ctx context.Context, a fax.Account, uploadID str
 	return doc, err
 }
 
-// Signature returns the caller's signature as a PNG image, or NotFound. No method returns or uses
-// the signature of another account.
+// Signature returns the caller's signature as a PNG image, or NotFound. No method returns the
+// signature of another account.
 func (s Sending) Signature(ctx context.Context) ([]byte, error) {
 	a, err := s.WhoFor(fax.ScopeSend, 0)
 	if err != nil {
@@ -60,11 +60,19 @@ func (s Sending) Signature(ctx context.Context) ([]byte, error) {
 	}
 	doc, err := access.Found(ctx, s.Office, func() (fax.Document, error) { return s.Ledger.Signature(a) })
 	if fax.KindOf(err) == fax.NotFound {
-		return nil, fax.Errorf(fax.NotFound, "you have no signature yet; draw or upload one first")
+		return nil, errNoSignature()
 	} else if err != nil {
 		return nil, err
 	}
-	r, err := s.cfg.Pages.Blobs.Open(ctx, doc.Hash)
+	return s.readSignature(ctx, doc.Hash)
+}
+
+func errNoSignature() error {
+	return fax.Errorf(fax.NotFound, "you have no signature yet; draw or upload one first")
+}
+
+func (s Sending) readSignature(ctx context.Context, hash string) ([]byte, error) {
+	r, err := s.cfg.Pages.Blobs.Open(ctx, hash)
 	if fax.KindOf(err) == fax.NotFound {
 		return nil, fax.Errorf(fax.Unavailable, "your signature is stored on nodes that are currently unreachable; retry later")
 	} else if err != nil {

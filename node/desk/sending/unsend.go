@@ -96,7 +96,7 @@ func (s Sending) restoreDraft(ctx context.Context, a fax.Account, d fax.Draft, s
 	if err := s.checkDraftsSupported(); err != nil {
 		return err
 	}
-	d.Documents = slices.Clone(d.Documents)
+	d.Documents, d.Handover = slices.Clone(d.Documents), nil
 	for i := range d.Documents {
 		d.Documents[i].Document = stored[i]
 	}

@@ -71,6 +71,8 @@ func (v Sight) seesEvent(e fax.Event) (bool, error) {
 		return true, nil // the account's own faxes
 	case fax.EventWithdrawn, fax.EventDeleted, fax.EventMessage, fax.EventConflict:
 		return true, nil // meant for users who cannot, or can no longer, see a fax
+	case fax.EventHanded:
+		return true, nil // about a draft
 	case fax.EventJoined, fax.EventLeaving, fax.EventLeft, fax.EventUndelivered, fax.EventAlarm, fax.EventAlarmEnded:
 		return v.account.Rights.Has(fax.MayAdminister), nil
 	case fax.EventPrintFailed:

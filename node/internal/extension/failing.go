@@ -23,10 +23,13 @@ func (Unsupported) ReleaseUpload(ctx, string) error { return errMissing }
 func (Unsupported) SubmitReply(ctx, string, fax.Order) (fax.Job, error) {
 	return *new(fax.Job), errMissing
 }
-func (Unsupported) SendAnyway(ctx, string) (fax.Job, error) { return *new(fax.Job), errMissing }
-func (Unsupported) Unsend(ctx, string, *fax.Draft) error    { return errMissing }
-func (Unsupported) Draft(ctx, string) (fax.Draft, error)    { return *new(fax.Draft), errMissing }
-func (Unsupported) SaveDraft(ctx, fax.Draft) error          { return errMissing }
+func (Unsupported) SendAnyway(ctx, string) (fax.Job, error)     { return *new(fax.Job), errMissing }
+func (Unsupported) Unsend(ctx, string, *fax.Draft) error        { return errMissing }
+func (Unsupported) Draft(ctx, string) (fax.Draft, error)        { return *new(fax.Draft), errMissing }
+func (Unsupported) SaveDraft(ctx, fax.Draft) error              { return errMissing }
+func (Unsupported) HandDraft(ctx, string, string, string) error { return errMissing }
+func (Unsupported) RecallDraft(ctx, string) error               { return errMissing }
+func (Unsupported) Colleagues(ctx) ([]fax.Colleague, error)     { return *new([]fax.Colleague), errMissing }
 func (Unsupported) PreviewCoverPage(ctx, string, string) ([]byte, error) {
 	return *new([]byte), errMissing
 }

@@ -72,6 +72,8 @@ func (Unsupported) LongCall(ctx, fax.Order, fax.Document) (*fax.LongCall, error)
 func (Unsupported) History(ctx, string) ([]fax.Activity, error)               { return nil, nil }
 func (Unsupported) RoutingRules(ctx) ([]fax.RoutingRule, error)               { return nil, nil }
 func (Unsupported) Drafts(ctx) ([]fax.Draft, error)                           { return nil, nil }
+func (Unsupported) HandedDrafts(ctx) ([]fax.Draft, error)                     { return nil, nil }
+func (Unsupported) Replies(ctx, string) ([]fax.Reply, error)                  { return nil, nil }
 func (Unsupported) DiscardDraft(ctx, string) error                            { return nil }
 func (Unsupported) LookUpFax(ctx, string) (*fax.ReceivedFax, *fax.Job, error) { return nil, nil, nil }
 func (Unsupported) OfferedIn(ctx, fax.List, string) []fax.Action              { return nil }

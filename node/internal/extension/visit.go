@@ -39,6 +39,11 @@ type Visit interface {
 	Draft(ctx context.Context, id string) (fax.Draft, error)
 	SaveDraft(ctx context.Context, d fax.Draft) error
 	DiscardDraft(ctx context.Context, id string) error
+	HandDraft(ctx context.Context, id, colleague, note string) error
+	RecallDraft(ctx context.Context, id string) error
+	HandedDrafts(ctx context.Context) ([]fax.Draft, error)
+	Colleagues(ctx context.Context) ([]fax.Colleague, error)
+	Replies(ctx context.Context, id string) ([]fax.Reply, error)
 	Answers(ctx context.Context, id string) ([]fax.Answer, error)
 	CoverPages(ctx context.Context) ([]fax.CoverPage, error)
 	PreviewCoverPage(ctx context.Context, name, language string) ([]byte, error)

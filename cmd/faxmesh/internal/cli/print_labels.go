@@ -135,6 +135,8 @@ func Describe(e fax.Event) string {
 		what = fmt.Sprintf("fax %s is assigned to you", id)
 	case fax.EventAnswered:
 		what = fmt.Sprintf("fax %s from %s answers your fax %s", id, Dash(e.Number), terminal.Clean(e.AnswerTo))
+	case fax.EventHanded:
+		what = fmt.Sprintf("%s has handed you a draft; open it in the web client", terminal.Clean(e.By))
 	case fax.EventWithdrawn:
 		what = fmt.Sprintf("fax %s is no longer assigned to you", id)
 	case fax.EventComment:

@@ -237,5 +237,8 @@ func eventLink(webURL string, e fax.Event) string {
 	if webURL == "" || e.Fax == "" || e.Kind == fax.EventDeleted || e.Kind == fax.EventWithdrawn {
 		return webURL
 	}
+	if e.Kind == fax.EventHanded {
+		return webURL + "/todo"
+	}
 	return webURL + "/fax/" + url.PathEscape(e.Fax)
 }

@@ -1,0 +1,52 @@
+package fax
+
+// EventHanded notifies an account that the colleague By has handed it the draft whose ID is Fax.
+const EventHanded EventKind = "handed"
+
+// MaxHandoverNote is the limit on Handover.Note, in bytes.
+const MaxHandoverNote = 2000
+
+// HandoverState is an account's part in a Handover.
+type HandoverState string
+
+// The states of a handover. The values are stored.
+const (
+	// HandoverGiven marks the version that the giver retains. It cannot be changed or sent until the
+	// giver takes it back.
+	HandoverGiven HandoverState = "given"
+	// HandoverReceived marks the copy on which the colleague works.
+	HandoverReceived HandoverState = "received"
+	// HandoverReturned marks the giver's version after the colleague has discarded the copy or left.
+	HandoverReturned HandoverState = "returned"
+)
+
+// Handover links the two versions of a draft that one account has handed to another.
+type Handover struct {
+	State     HandoverState `msgpack:"s"`
+	Colleague string        `msgpack:"c"` // the other account
+	Born      uint64        `msgpack:"o"` // creation index of Colleague
+	Note      string        `msgpack:"n,omitempty"`
+	At        Millis        `msgpack:"t"`
+
+	FullName string `msgpack:"-"` // of Colleague, or else the account name
+	Absent   bool   `msgpack:"-"` // Colleague is disabled
+}
+
+// Is reports whether h, which may be nil, has the given state.
+func (h *Handover) Is(state HandoverState) bool { return h != nil && h.State == state }
+
+// Colleague is an account to which a draft can be handed.
+type Colleague struct{ Account, FullName string }
+
+// Reply is a marked copy of a fax: a draft, or a fax that was submitted.
+type Reply struct {
+	By    string // full name of the person who has the draft or submitted the fax
+	At    Millis // when the draft was saved, or the fax submitted
+	State State  // "" for a draft; for a failed fax that was resent, the state of the resend
+	Back  bool   // the fax is addressed to the sender of the original
+	From  string // full name of the person who handed the draft to By, if any
+	// ID is that of the draft or job. It is empty unless the caller may open it.
+	ID string
+	// Answers lists the answers to the job that the caller may see.
+	Answers []Answer
+}

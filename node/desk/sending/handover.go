@@ -1,0 +1,168 @@
+package sending
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"unicode/utf8"
+
+	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/cluster/ledger"
+	"github.com/faxmesh/faxmesh/node/desk/access"
+	"github.com/faxmesh/faxmesh/node/desk/sight"
+)
+
+// HandDraft hands one of the caller's drafts to a colleague, who can then change, sign and send it.
+// It grants no access to a fax: if the draft is a copy of one that the colleague may not see, the
+// error is NotAllowed. The caller's signatures stay on the draft until its pages change.
+func (s Sending) HandDraft(ctx context.Context, id, colleague, note string) error {
+	a, err := s.Who(fax.MaySend)
+	if err != nil {
+		return err
+	}
+	if !s.Ledger.Supports(ledger.Revision5) {
+		return fax.Errorf(fax.Unsupported, "handing a draft to a colleague requires all nodes to be upgraded")
+	}
+	if len(note) > fax.MaxHandoverNote || !utf8.ValidString(note) {
+		return fax.Errorf(fax.Invalid, "the note must be text of at most %d bytes", fax.MaxHandoverNote)
+	}
+	d, err := s.Draft(ctx, id)
+	if err != nil {
+		return err
+	}
+	to, _, err := s.Ledger.Account(colleague)
+	switch {
+	case err != nil:
+		return err
+	case to.Born == a.Born && to.Name == a.Name:
+		return fax.Errorf(fax.Invalid, "you already have this draft; choose a colleague")
+	case !canSend(to):
+		return fax.Errorf(fax.Invalid, "the account %s is disabled or may not send faxes; choose another colleague", to.Name)
+	}
+	if original := d.Field("original"); original != "" {
+		if _, err := sight.Of(s.Office, a).Find(original); err != nil {
+			return err
+		}
+		if sees, err := sight.Of(s.Office, to).Sees(original); err != nil || !sees {
+			return cmp.Or(err, fax.Errorf(fax.NotAllowed, "the account %s may not see the original fax; forward it to them first", to.Name))
+		}
+	}
+	if d, err = s.passSignatures(d, a, to); err != nil {
+		return err
+	}
+	d.Updated = access.Now()
+	c := ledger.HandDraft{Account: a.Name, Born: a.Born, To: to.Name, ToBorn: to.Born, Draft: d, Note: note, Node: s.Node}
+	if _, err := ledger.Encode(c); err != nil {
+		return errDraftTooLarge()
+	}
+	_, err = s.Propose(ctx, c)
+	return err
+}
+
+func canSend(a fax.Account) bool { return !a.Disabled() && a.Rights.Has(fax.MaySend) }
+
+// RecallDraft takes back a draft that the caller has handed over, as it was then.
+func (s Sending) RecallDraft(ctx context.Context, id string) error {
+	a, err := s.Who(fax.MaySend)
+	if err != nil {
+		return err
+	}
+	if !s.Ledger.Supports(ledger.Revision5) {
+		return errNoDraft()
+	}
+	_, err = s.Propose(ctx, ledger.RecallDraft{Account: a.Name, Born: a.Born, ID: id, Node: s.Node, At: access.Now()})
+	return err
+}
+
+// HandedDrafts returns the drafts that the caller has been handed or has handed over, oldest
+// handover first.
+func (s Sending) HandedDrafts(context.Context) ([]fax.Draft, error) {
+	all, err := s.allDrafts()
+	all = slices.DeleteFunc(all, func(d fax.Draft) bool { return d.Handover == nil })
+	slices.SortStableFunc(all, func(a, b fax.Draft) int { return cmp.Compare(a.Handover.At, b.Handover.At) })
+	return all, err
+}
+
+// allDrafts returns the caller's drafts, including those that are with a colleague.
+func (s Sending) allDrafts() ([]fax.Draft, error) {
+	a, err := s.WhoFor(fax.ScopeSend, 0)
+	if err != nil {
+		return nil, err
+	}
+	all, err := s.Ledger.Drafts(a)
+	for _, d := range all {
+		if h := d.Handover; h != nil {
+			colleague, _, err := s.Ledger.Account(h.Colleague)
+			if h.FullName, h.Absent = h.Colleague, true; err == nil && colleague.Born == h.Born {
+				h.FullName, h.Absent = cmp.Or(colleague.PersonName(), h.Colleague), !canSend(colleague)
+			}
+		}
+	}
+	return all, err
+}
+
+// maxColleagues limits the suggestions for HandDraft.
+const maxColleagues = 500
+
+// Colleagues suggests accounts for HandDraft: the members of the caller's departments.
+func (s Sending) Colleagues(context.Context) (colleagues []fax.Colleague, err error) {
+	a, err := s.Who(fax.MaySend)
+	if err != nil {
+		return nil, err
+	}
+	in, err := s.Ledger.Memberships(a.Name)
+	var names []string
+	for _, m := range in {
+		if department, err := s.Ledger.Department(m.Department); err == nil {
+			names = append(names, department.Members...)
+		}
+	}
+	slices.Sort(names)
+	names = slices.Compact(names)
+	for _, name := range names[:min(len(names), maxColleagues)] {
+		if other, _, err := s.Ledger.Account(name); err == nil && other.Name != a.Name && canSend(other) {
+			colleagues = append(colleagues, fax.Colleague{Account: other.Name, FullName: other.PersonName()})
+		}
+	}
+	return colleagues, err
+}
+
+// Replies returns the marked copies of the received fax id, drafts included, newest first. As in
+// its history, everybody who sees the fax learns who made them, but not their content or number.
+func (s Sending) Replies(_ context.Context, id string) (replies []fax.Reply, err error) {
+	a, err := s.WhoFor(fax.ScopeView, 0)
+	if err != nil {
+		return nil, err
+	}
+	v := sight.Of(s.Office, a)
+	if sees, err := v.Sees(id); err != nil || !sees {
+		return nil, cmp.Or(err, sight.NotThere("fax", id))
+	}
+	stored, err := s.Ledger.Replies(id)
+	for _, one := range stored {
+		r := fax.Reply{By: s.personName(one.By), At: one.At, Back: one.Back, State: fax.Done}
+		if d := one.Draft; d != nil {
+			if r.State = ""; one.By == a.Name {
+				r.ID = d.ID
+			}
+			if d.Handover.Is(fax.HandoverReceived) {
+				r.From = s.personName(d.Handover.Colleague)
+			}
+		} else if j := one.Job; j != nil {
+			if r.State = j.State; j.State.Drawer() == fax.Failed && j.Resent != nil {
+				r.State = j.Resent.State
+			}
+			if answers, err := v.Answers(j.ID); err == nil { // the caller sees the job
+				r.ID, r.Answers = j.ID, answers
+			}
+		}
+		replies = append(replies, r)
+	}
+	return replies, err
+}
+
+// personName returns the full name of an account's person, or else the account name.
+func (s Sending) personName(account string) string {
+	a, _, _ := s.Ledger.Account(account) // a removed account has no full name
+	return cmp.Or(a.PersonName(), account)
+}

@@ -170,7 +170,8 @@ func TestMailIsFaxedWhole(t *testing.T) {
 		const noFont = "\U00013000" // an Egyptian hieroglyph
 		expect(letter("m1", "x@example.com", "s", "Take "+noFont+" tablets"), `"annex" cannot be faxed completely`, 0)
 		expect(letter("m1", "x@example.com", noFont, "text"), "cover page", 0) // only the second fax has a cover
-		expect(withImage(""), "", 2)                                           // a linked image in the note to a document
+		expect(withImage("width=800 height=600"), "cannot be faxed completely", 0)
+		expect(withImage(""), "", 2) // a linked image in the note to a document
 		if err := admin.PutMailAccount(testContext(t), fax.MailAccount{Account: "eva", Address: evaMail, NoCover: true}); err != nil {
 			t.Fatal(err)
 		}

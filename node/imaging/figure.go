@@ -17,7 +17,7 @@ const cssPixels = 96
 
 // An inline image gets a page of its own if it has, and is displayed with, at least this
 // many pixels on its shorter side and in total, and is no strip. It must also be higher than any
-// banner, or have more detail than the text area can show.
+// banner, or have the shape of a screen or photograph and more detail than the text area can show.
 const (
 	minPageSide   = 250
 	minPagePixels = 400 * 400
@@ -69,7 +69,10 @@ func (d *document) figureOf(f mail.File, kind source.Kind, o *Options) *figure {
 	} else if f.Height > 0 {
 		scale = float64(f.Height) / h
 	}
-	if fillsPage(w, h) && fillsPage(w*scale, h*scale) && (h*scale > maxBanner || w*h >= minDetail) {
+	if f.MaxWidth > 0 {
+		scale = min(scale, float64(f.MaxWidth)/w)
+	}
+	if fillsPage(w, h) && fillsPage(w*scale, h*scale) && (h*scale > maxBanner || w < 2*h && w*h >= minDetail) {
 		return nil
 	}
 	fig.width, fig.height, fig.reduced = w*scale, h*scale, w*h >= minDetail && scale < 0.25

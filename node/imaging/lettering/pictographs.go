@@ -20,6 +20,8 @@ func (f *Fonts) ReplacePictographs(text string) string {
 		case r >= 0x1F3FB && r <= 0x1F3FF, r == 0x20E3, r == 0xFFFC: // skin tones, the frame of a key, the place of an attachment
 		case r >= 0x1F1E6 && r <= 0x1F1FF: // a flag is a country code in these letters
 			b.WriteRune('A' + r - 0x1F1E6)
+		case r == 0xF04A: // Outlook's smiley, from Wingdings. Other private-use characters may be letters, such as µ
+			b.WriteRune('☺')
 		case !isPictograph(r) && !isStyledLetter(r) || f.has(&buf, r):
 			b.WriteRune(r)
 		case isStyledLetter(r):
@@ -41,9 +43,9 @@ func (f *Fonts) has(buf *sfnt.Buffer, r rune) bool {
 	return err == nil
 }
 
-// isPictograph includes the code points that are reserved for future emoji.
+// isPictograph includes the emoji of other categories, and the code points reserved for future ones.
 func isPictograph(r rune) bool {
-	return unicode.Is(unicode.So, r) && r != unicode.ReplacementChar || r >= 0x1F000 && r <= 0x1FAFF
+	return unicode.Is(unicode.So, r) && r != unicode.ReplacementChar || r >= 0x1F000 && r <= 0x1FAFF || strings.ContainsRune("‼⁉ℹ↔⤴⤵◻◼◽◾〰〽", r)
 }
 
 // isStyledLetter reports whether r is one of the mathematical letters that serve as bold or italic

@@ -101,20 +101,26 @@ const MaxLogo = 64_000
 // placeholder matches the text that stands for a missing image.
 var placeholder = regexp.MustCompile(`\[image\s+not\s+included[^\]]*\]`)
 
+// hasDocument reports whether the message has an attachment to which its text is only a note.
+func (r *reader) hasDocument() bool {
+	return slices.ContainsFunc(r.Files, func(f File) bool { return !f.Inline || documentStart.Match(f.Content[:min(len(f.Content), sample)]) })
+}
+
 // isIllustration reports whether an image that the message lacks is more than decoration: it is
-// displayed higher than any banner, or is a file on the author's computer without a stated size.
-func isIllustration(img htmltext.Image) bool {
+// displayed higher than any banner or, outside a note, is a file on the author's computer without a
+// stated size.
+func isIllustration(img htmltext.Image, inNote bool) bool {
 	const maxBanner = 400 // CSS pixels
 	scheme, _, _ := strings.Cut(strings.ToLower(img.Source), ":")
 	local := !slices.Contains([]string{"", "http", "https", "cid"}, scheme) && !strings.HasPrefix(scheme, "//")
-	return img.Height > maxBanner || local && img.Width+img.Height == 0
+	return img.Height > maxBanner || !inNote && local && img.Width+img.Height == 0
 }
 
 func (r *reader) renderHTML(page string) string {
-	illustrated := false
+	illustrated, isNote := false, r.hasDocument()
 	out, err := htmltext.Render(page, htmltext.Options{Columns: Columns, Link: r.link, Image: func(img htmltext.Image) string {
 		label := r.image(img)
-		illustrated = illustrated || label == "" && isIllustration(img)
+		illustrated = illustrated || label == "" && isIllustration(img, isNote)
 		return label
 	}})
 	if err != nil {
@@ -122,9 +128,7 @@ func (r *reader) renderHTML(page string) string {
 	}
 	if out.Missing > 0 {
 		warning := r.warn(fmt.Sprintf("some images or objects are not stored in the e-mail or cannot be drawn, so the fax shows placeholders (%d in total); to send them, print the e-mail to a PDF file", out.Missing))
-		// The text of a mail with a document is only a note to it.
-		isNote := slices.ContainsFunc(r.Files, func(f File) bool { return !f.Inline || documentStart.Match(f.Content[:min(len(f.Content), sample)]) })
-		if out.Objects > 0 || !isNote && (illustrated || !strings.ContainsFunc(placeholder.ReplaceAllString(out.Text, ""), unicode.IsLetter)) {
+		if out.Objects > 0 || illustrated || !isNote && !strings.ContainsFunc(placeholder.ReplaceAllString(out.Text, ""), unicode.IsLetter) {
 			r.lose(&r.TextLoss, warning)
 		}
 	}
@@ -176,9 +180,9 @@ func (r *reader) image(img htmltext.Image) string {
 	if f.Label == "" {
 		r.labels++
 		f.Inline, f.Label = true, imageLabel(r.labels)
-		f.Width, f.Height = img.Width, img.Height
+		f.Width, f.Height, f.MaxWidth = img.Width, img.Height, img.MaxWidth
 	} else if img.Width > f.Width && f.Width > 0 { // the largest use counts
-		f.Width, f.Height = img.Width, img.Height
+		f.Width, f.Height, f.MaxWidth = img.Width, img.Height, img.MaxWidth
 	}
 	return f.Label
 }

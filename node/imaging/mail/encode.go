@@ -16,15 +16,23 @@ const (
 	labelParam  = "x-label"
 	widthParam  = "x-width"
 	heightParam = "x-height"
+	limitParam  = "x-max-width"
 )
+
+// encodeBoundary separates the parts that Encode writes. It cannot occur in base64.
+const encodeBoundary = "=_faxmesh_text"
 
 // Encode returns the visible content of m as a MIME message, from which Read gets the same text and
 // files. Head becomes part of the text. Warnings are not stored.
 func (m *Message) Encode() []byte {
-	const boundary = "=_part" // cannot occur in base64
-	b := bytes.NewBufferString("MIME-Version: 1.0\nContent-Type: multipart/mixed; boundary=\"" + boundary + "\"\n\n")
+	b := bytes.NewBufferString("MIME-Version: 1.0\nContent-Type: multipart/mixed; boundary=\"" + encodeBoundary + "\"\n\n")
+	size := len(m.Text)
+	for _, f := range m.Files {
+		size += len(f.Content) + 512
+	}
+	b.Grow(size/57*77 + 4096) // growing by steps would hold large images twice
 	part := func(header string, content []byte) {
-		fmt.Fprintf(b, "--%s\nContent-Transfer-Encoding: base64\n%s\n\n", boundary, header)
+		fmt.Fprintf(b, "--%s\nContent-Transfer-Encoding: base64\n%s\n\n", encodeBoundary, header)
 		for line := range slices.Chunk(content, 57) {
 			b.Write(append(base64.StdEncoding.AppendEncode(b.AvailableBuffer(), line), '\n'))
 		}
@@ -45,11 +53,12 @@ func (m *Message) Encode() []byte {
 			kind = "text/calendar"
 		case f.Inline:
 			kind, more = "image/x-inline", fmt.Sprintf("Content-ID: <%d>", i)
-			params[labelParam], params[widthParam], params[heightParam] = strings.TrimFunc(f.Label, func(r rune) bool { return !unicode.IsDigit(r) }), strconv.Itoa(f.Width), strconv.Itoa(f.Height)
+			params[labelParam] = strings.TrimFunc(f.Label, func(r rune) bool { return !unicode.IsDigit(r) })
+			params[widthParam], params[heightParam], params[limitParam] = strconv.Itoa(f.Width), strconv.Itoa(f.Height), strconv.Itoa(f.MaxWidth)
 		}
 		part("Content-Type: "+mime.FormatMediaType(kind, params)+"\n"+more, f.Content)
 	}
-	b.WriteString("--" + boundary + "--\n")
+	b.WriteString("--" + encodeBoundary + "--\n")
 	return b.Bytes()
 }
 
@@ -60,4 +69,5 @@ func (f *File) readPlacement(params map[string]string) {
 	}
 	f.Width, _ = strconv.Atoi(params[widthParam]) // 0 if absent
 	f.Height, _ = strconv.Atoi(params[heightParam])
+	f.MaxWidth, _ = strconv.Atoi(params[limitParam])
 }

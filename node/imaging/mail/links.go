@@ -25,15 +25,18 @@ var (
 )
 
 // link reports a loss if l stands for an attached file: it leads to cloud storage, and shows a file
-// name, a title with an icon, or only the address. A link that is part of a sentence or a linked
-// logo is ordinary.
+// name or a title with an icon. A link that shows its address does so in a mail without a document.
+// A link that is part of a sentence or a linked logo is ordinary.
 func (r *reader) link(l htmltext.Link) {
 	target := unescape(l.Target)
-	if !sharedFile.MatchString(target) {
+	if r.Loss != "" || !sharedFile.MatchString(target) {
 		return
 	}
-	if mailDrop.MatchString(target) || endsInFileName.MatchString(l.Text) || l.HasImage && l.Text != "" || sharedFile.MatchString(unescape(l.Text)) {
+	showsAddress := sharedFile.MatchString(unescape(l.Text))
+	if mailDrop.MatchString(target) || endsInFileName.MatchString(l.Text) || l.HasImage && l.Text != "" || showsAddress && !r.hasDocument() {
 		r.lose(&r.Loss, r.warn(fmt.Sprintf("%.60q is only a link to a file in cloud storage, and the file is not on the fax; attach a copy of it", cmp.Or(l.Text, l.Target))))
+	} else if showsAddress {
+		r.warn("the text has the address of a file in cloud storage; that file is not on the fax")
 	}
 }
 
@@ -46,9 +49,10 @@ func (r *reader) textLinks(text string) {
 			return
 		}
 		l := htmltext.Link{Target: text[at[4]:at[5]], Text: text[at[4]:at[5]]}
-		if end = at[1]; at[3] > at[2] {
-			before := strings.TrimSpace(text[:at[0]])
-			l.Text = cmp.Or(before[strings.LastIndexByte(before, '\n')+1:], l.Text)
+		before := strings.TrimSpace(text[:at[0]])
+		before = before[strings.LastIndexByte(before, '\n')+1:]
+		if end = at[1]; at[3] > at[2] || endsInFileName.MatchString(before) {
+			l.Text = cmp.Or(before, l.Text)
 		}
 		r.link(l)
 	}

@@ -78,6 +78,7 @@ type File struct {
 	// Width and Height are the size at which the HTML displays the image, in CSS pixels.
 	// Either is 0 if the HTML does not set it.
 	Width, Height int
+	MaxWidth      int // the HTML's limit on the displayed width, or 0
 }
 
 // shown lists the header fields that are displayed, with their labels.
@@ -91,6 +92,7 @@ type reader struct {
 	parts   *int           // read so far, including those of embedded messages
 	sources map[string]int // index in Files by the URL with which HTML refers to the file
 	labels  int
+	encoded bool // Encode wrote the message, so its links have been judged
 }
 
 func newReader(zone *time.Location) *reader {
@@ -120,13 +122,16 @@ func Read(raw []byte) *Message {
 	}
 	// Exchange puts the class of the recalled message into this field, in every language.
 	r.Recall = strings.HasPrefix(strings.ToLower(p.head["x-callingtelephonenumber"]), "ipm.")
+	r.encoded = p.params["boundary"] == encodeBoundary
 	return r.finish(r.part(p, false, 0))
 }
 
 // finish renders b and returns the message. Call it after reading all attachments.
 func (r *reader) finish(b body) *Message {
 	r.Text = strings.Trim(r.render(b), "\n")
-	r.textLinks(r.Text)
+	if !r.encoded {
+		r.textLinks(r.Text)
+	}
 	return &r.Message
 }
 
@@ -276,6 +281,8 @@ func (r *reader) leaf(p part, related bool, depth int) body {
 		b := r.plain(content, p.params["charset"], depth)
 		r.attachText(File{Name: p.fileName("text"), Content: []byte(b.parts[0].text)})
 		return body{parts: b.parts[1:]}
+	case related && !attached && len(content) == 0 && strings.HasPrefix(p.kind, "image/"): // left by replies; like a linked image
+		r.warn(fmt.Sprintf("the image %.80q is empty", p.fileName("image")))
 	default:
 		inline := !attached && strings.HasPrefix(p.kind, "image/") && (related || p.head["content-id"] != "")
 		f := File{Name: p.fileName("file"), Content: content, Inline: inline}

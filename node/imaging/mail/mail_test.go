@@ -104,7 +104,7 @@ func TestRead(t *testing.T) {
 
 func TestEncode(t *testing.T) {
 	want := &Message{Text: "<b>\n\n\n" + imageLabel(2), Files: []File{
-		{Name: "bild ä.png", Content: []byte("PNG"), Inline: true, Label: imageLabel(2), Width: 30, Height: 20},
+		{Name: "bild ä.png", Content: []byte("PNG"), Inline: true, Label: imageLabel(2), Width: 30, Height: 20, MaxWidth: 40},
 		{Name: "a.pdf", Content: []byte("%PDF-")}}}
 	if got := Read(want.Encode()); !reflect.DeepEqual(got, want) {
 		t.Errorf("got %+v, want %+v", got, want)

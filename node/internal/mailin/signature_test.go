@@ -9,6 +9,7 @@ import (
 	"image/png"
 	"io"
 	"math/rand/v2"
+	"os"
 	"strings"
 	"testing"
 
@@ -18,7 +19,6 @@ import (
 	"github.com/faxmesh/faxmesh/node/drawing"
 	"github.com/faxmesh/faxmesh/node/imaging/pdf/worker"
 	"github.com/faxmesh/faxmesh/test/ground"
-	"os"
 )
 
 // signatures have the markup of mail programs. %[1]s is a greeting, %[2]d and %[3]d the size of a banner.
@@ -26,8 +26,8 @@ var signatures = map[string]string{
 	"Outlook": `<p class=MsoNormal>%[1]s<o:p></o:p></p><table><tr><td><img width=%[2]d height=%[3]d src="cid:banner"><td><p class=MsoNormal>Eva Berg<br>North Clinic</table>` +
 		`<p class=MsoNormal><a href="https://example.sharepoint.com/sites/clinic">Intranet</a><p style="font-size:7pt">This message is for its addressee alone.`,
 	"Gmail": `<div dir=ltr>%[1]s<br>-- <div class=gmail_signature>Eva Berg<br><img src="https://example.com/logo" alt="North Clinic">` +
-		`<a href="https://drive.google.com/file/d/1/view">Opening hours</a><br><img src="cid:banner" width=%[2]d height=%[3]d></div></div>`,
-	"Apple Mail": `<body>%[1]s<div id=AppleMailSignature>Eva Berg<br><img apple-inline=yes src="cid:banner" style="width:%[2]dpx;height:%[3]dpx"></div></body>`,
+		`<a href="https://drive.google.com/file/d/1/view">Opening hours</a><br>Map: https://1drv.ms/b/s1<br><img src="cid:banner" width=%[2]d height=%[3]d></div></div>`,
+	"Apple Mail": `<body>%[1]s<div id=AppleMailSignature>Eva Berg<br><img apple-inline=yes src="cid:banner" style="width:100%%;max-width:%[2]dpx" data-height=%[3]d></div></body>`,
 }
 
 const onePagePDF = "%PDF-1.4\n1 0 obj<</Type/Catalog/Pages 2 0 R>>endobj\n2 0 obj<</Type/Pages/Kids[3 0 R]/Count 1>>endobj\n" +
@@ -81,12 +81,13 @@ func TestMailSignatures(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 2))
 	for i := range 10 {
 		for _, program := range []string{"Outlook", "Gmail", "Apple Mail"} {
-			width, height, density := 24+random.IntN(620), 24+random.IntN(280), 1+random.IntN(2)
+			width, height, density := 24+random.IntN(620), 24+random.IntN(280), 1+random.IntN(3)
+			height = min(height, width/2)
 			var banner bytes.Buffer
 			if err := png.Encode(&banner, image.NewGray(image.Rect(0, 0, width*density, height*density))); err != nil {
 				t.Fatal(err)
 			}
-			greeting := strings.Repeat("Referral attached.<br>", 1+random.IntN(20)) + []string{"", "🙂", "👍🏽", "✅ 🇩🇰"}[random.IntN(4)]
+			greeting := strings.Repeat("Referral attached.<br>", 1+random.IntN(20)) + []string{"", "🙂", "👍🏽", "✅ 🇩🇰", "\uf04a 〰"}[random.IntN(5)]
 			raw := fmt.Sprintf("Subject: %s 📠 %d\r\nContent-Type: multipart/mixed; boundary=b\r\n\r\n", program, i) +
 				part("Content-Type: text/html", fmt.Sprintf(signatures[program], greeting, width, height)) +
 				part("Content-Type: image/png\r\nContent-ID: <banner>", banner.String()) + part("Content-Type: application/pdf; name=a.pdf", onePagePDF)

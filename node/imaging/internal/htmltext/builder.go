@@ -94,7 +94,9 @@ func (b *builder) element(n *html.Node, d declarations, s style) {
 	case tag == "img":
 		b.image(n, d, s)
 	case embedded[tag]:
-		b.Objects++
+		if height := pixels(d["height"]); tag != "svg" || height == 0 || height > maxIcon {
+			b.Objects++
+		}
 		b.missing("object", textOf(n), s)
 	case tag == "input", tag == "select":
 		b.text(controlText(n), s)
@@ -254,8 +256,11 @@ func linkOf(a *html.Node) Link {
 // spacer is the largest side, in pixels, of an image that only adds space or tracks readers.
 const spacer = 2
 
+// maxIcon is the greatest height, in pixels, of a drawing that is an icon.
+const maxIcon = 64
+
 func (b *builder) image(n *html.Node, d declarations, s style) {
-	img := Image{value(n, "src"), pixels(d["width"]), pixels(d["height"])}
+	img := Image{value(n, "src"), pixels(d["width"]), pixels(d["height"]), pixels(d["max-width"])}
 	label := ""
 	if b.Image != nil && !s.invisible {
 		label = b.Image(img)

@@ -28,6 +28,7 @@ var ErrTooComplex = errors.New("the HTML is too complex")
 type Image struct {
 	Source        string
 	Width, Height int // displayed size in CSS pixels; 0 if the page does not set it
+	MaxWidth      int // likewise
 }
 
 // Link is an a element.
@@ -50,7 +51,7 @@ type Result struct {
 	Text    string
 	Missing int  // images, formulas and embedded objects that are only named in Text
 	Hidden  bool // the page hides text, which Text omits
-	Objects int  // those of Missing that are not images
+	Objects int  // those of Missing that are neither images nor icons
 	// Redacted is set if some of the hidden text has the colour of its background.
 	Redacted bool
 	// Coloured is set if a table singles out cells by their background, which Text does not show.

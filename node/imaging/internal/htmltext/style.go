@@ -24,7 +24,7 @@ type style struct {
 type declarations map[string]string
 
 // properties are those that Render reads.
-var properties = []string{"display", "visibility", "text-decoration", "vertical-align", "white-space", "font-family", "list-style-type", "width", "height",
+var properties = []string{"display", "visibility", "text-decoration", "vertical-align", "white-space", "font-family", "list-style-type", "width", "height", "max-width",
 	"color", "background-color", "background-image", "position", "top", "margin-left", "margin-right", "padding-left", "padding-right"}
 
 var aliases = map[string]string{"text-decoration-line": "text-decoration", "list-style": "list-style-type", "background": "background-color"}
@@ -167,7 +167,7 @@ func shift(n *html.Node, d declarations) byte {
 var symbolFonts = map[string]map[rune]rune{
 	"symbol": pairs("abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ£³¹»´¸®¬\u00ad¯«¥·Ö",
 		"αβχδεφγηιϕκλμνοπθρστυϖωξψζΑΒΧΔΕΦΓΗΙϑΚΛΜΝΟΠΘΡΣΤΥςΩΞΨΖ≤≥≠≈×÷→←↑↓↔∞•√"),
-	"wingdings": pairs("JKLlnoq§¨ßàáâèûüýþØ", "☺😐☹●■☐☐▪☐←→↑↓→✗✓☒☑►"),
+	"wingdings": pairs("()*7JKLlnoq§¨ßàáâèûüýþØ", "☎✆✉📠☺😐☹●■☐☐▪☐←→↑↓→✗✓☒☑►"),
 }
 
 // pairs builds the table that translates a symbol font to Unicode. The nth character of codes maps

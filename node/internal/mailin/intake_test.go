@@ -208,16 +208,20 @@ func (s prefixedSession) Create(name string, o *imap.CreateOptions) error {
 	return s.SessionIMAP4rev2.Create(name, o)
 }
 
-func TestStuckMailsBlockNoOther(t *testing.T) {
+const internal = "X-MS-Exchange-Organization-AuthAs: Internal"
+
+// serveMailbox returns a mailbox with the given mails in each folder.
+func serveMailbox(t *testing.T, folders map[string][]string) *Mailbox {
 	store, user := imapmemserver.New(), imapmemserver.NewUser("fax", "secret")
 	store.AddUser(user)
-	if err := user.Create("INBOX", nil); err != nil {
-		t.Fatal(err)
-	}
-	const internal = "X-MS-Exchange-Organization-AuthAs: Internal"
-	for _, raw := range []string{fromIda(internal + "\nCc: fax@example.com"), fromIda("Subject: unverified"), "From: stranger@example.net\r\n\r\nHello", fromIda(internal)} {
-		if _, err := user.Append("INBOX", strings.NewReader(raw), &imap.AppendOptions{}); err != nil {
+	for folder, mails := range folders {
+		if err := user.Create(folder, nil); err != nil {
 			t.Fatal(err)
+		}
+		for _, raw := range mails {
+			if _, err := user.Append(folder, strings.NewReader(raw), &imap.AppendOptions{}); err != nil {
+				t.Fatal(err)
+			}
 		}
 	}
 	server := imapserver.New(&imapserver.Options{InsecureAuth: true, Caps: imap.CapSet{imap.CapIMAP4rev1: {}, imap.CapMove: {}, imap.CapNamespace: {}},
@@ -229,9 +233,39 @@ func TestStuckMailsBlockNoOther(t *testing.T) {
 		t.Fatal(err)
 	}
 	go func() { _ = server.Serve(ln) }() // ends with Close
-	defer server.Close()
+	t.Cleanup(func() { server.Close() })
+	return &Mailbox{Server: mailconn.Server{Addr: ln.Addr().String(), Security: mailconn.None, User: "fax", Password: "secret"}, Verifier: ByMicrosoft}
+}
+
+func TestMailsThatWait(t *testing.T) {
+	scanning := func(age time.Duration) []string {
+		return []string{fromIda(internal + "\nDate: " + time.Now().Add(-age).Format(time.RFC1123Z) +
+			"\nContent-Type: message/rfc822; name=\"Safe Attachments Scan In Progress\"")}
+	}
+	for name, c := range map[string]struct {
+		inbox, junk []string
+		alarm       string
+	}{
+		"scan":          {inbox: scanning(0), alarm: "<nil>"},
+		"endless scan":  {inbox: scanning(2 * scanTimeout), alarm: "virus scanner"},
+		"staff in junk": {junk: []string{fromIda(internal)}, alarm: "folder Junk Email"},
+		"forgery":       {junk: []string{fromIda("Subject: unverified")}, alarm: "<nil>"},
+	} {
+		g, d := newTestGateway()
+		m := serveMailbox(t, map[string][]string{"INBOX": c.inbox, "Junk Email": c.junk})
+		err := g.Poll(t.Context(), m)
+		if got := d.drain(); got != "" || !strings.Contains(fmt.Sprint(err), c.alarm) {
+			t.Errorf("%s: got %q, %v", name, got, err)
+		}
+		if n, err := m.Count(t.Context()); n != len(c.inbox) || err != nil {
+			t.Errorf("%s: %d mails are left, %v", name, n, err)
+		}
+	}
+}
+
+func TestStuckMailsBlockNoOther(t *testing.T) {
 	g, d := newTestGateway()
-	m := &Mailbox{Server: mailconn.Server{Addr: ln.Addr().String(), Security: mailconn.None, User: "fax", Password: "secret"}, Verifier: ByMicrosoft}
+	m := serveMailbox(t, map[string][]string{"INBOX": {fromIda(internal + "\nCc: fax@example.com"), fromIda("Subject: unverified"), "From: stranger@example.net\r\n\r\nHello", fromIda(internal)}})
 	for _, want := range []string{"draft; refusal; fax 1 from Ida Holm", ""} {
 		err := g.Poll(t.Context(), m)
 		if got := d.drain(); got != want || !strings.Contains(fmt.Sprint(err), "INBOX.NotFaxed") {

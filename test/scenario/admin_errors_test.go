@@ -90,7 +90,7 @@ func TestAdminErrorsAreTranslated(t *testing.T) {
 		}},
 		{"webhooks/test", "", []string{"name=x"}},
 		{"webhooks/rotate", "", []string{"name=x"}},
-		{"webhooks/header", "", []string{"name=x"}},
+		{"webhooks/header", "", []string{"name=x", "name=used&header=k", "name=used&header=Host:+k"}},
 		{"webhooks/remove", "", []string{"name=x"}},
 		{"deliveries/redirect", "", []string{"kind=printer&address=-o", "kind=printer&address=", "kind=folder&address=a:b", "kind=mail&address=x", "redirect=x&kind=mail&address=a@example.com"}},
 		{"mail/set", "admin", []string{"account=clerc&address=c@example.com", "account=clerk&address=c", "account=clerk&address=a@example.com", "account=clerk&address=c@example.com&senders=c"}},

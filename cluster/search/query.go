@@ -22,6 +22,7 @@ type Query struct {
 	typed      string
 	terms      []term
 	unassigned bool
+	closer     *Query // for a query of near matches: the query whose matches it omits
 }
 
 // term is one word, number or date of a search. A fax matches if it has the term as text,
@@ -31,6 +32,7 @@ type term struct {
 	days    []period
 	numbers map[uint64]bool // remote numbers, hashed by numberKey
 	pages   []*textSet      // for each word of the term, the texts that contain it
+	words   []searchWord    // parallel to pages
 }
 
 // needle is a substring to search for in an entry.
@@ -51,13 +53,13 @@ type Asker struct {
 	Texts *TextIndex // nil if the pages are not searched
 }
 
-// Parse compiles a user's fax search into a Query. Case and accents are ignored.
+// Parse compiles a user's fax search into a Query. Case, accents and bare punctuation are ignored.
 func Parse(s fax.Search, a Asker) (Query, error) {
 	if len(s.Words) > maxQueryLen {
 		return Query{}, fax.Errorf(fax.Invalid, "the search is longer than %d bytes; use fewer words", maxQueryLen)
 	}
 	q := Query{typed: s.Words, unassigned: s.Unassigned}
-	for words := strings.Fields(normalize(s.Words)); len(words) > 0; {
+	for words := searchWordsOf(s.Words); len(words) > 0; {
 		if len(q.terms) == maxTerms {
 			return Query{}, fax.Errorf(fax.Invalid, "the search has more than %d words; use fewer words", maxTerms)
 		}
@@ -86,7 +88,59 @@ func (q Query) Words() *Query {
 	if len(q.terms) == 0 {
 		return nil
 	}
-	return &Query{typed: q.typed, terms: q.terms}
+	return &Query{typed: q.typed, terms: q.terms, closer: q.closer.wordsOrNil()}
+}
+
+func (q *Query) wordsOrNil() *Query {
+	if q == nil {
+		return nil
+	}
+	return q.Words()
+}
+
+// Near returns the queries for the faxes that match q only if a word on their pages was misread,
+// or mistyped in the search. The first one has the closer matches. No fax matches two of them, or q.
+func (q Query) Near() (queries []Query, err error) {
+	var sets [][]nearSets // by term and word
+	var last nearSets
+	var lastTerms []string
+	for _, t := range q.terms {
+		found := make([]nearSets, len(t.pages))
+		for i, exact := range t.pages {
+			if terms := t.words[i].nearTerms(); !slices.Equal(terms, lastTerms) { // the words of a date have the same
+				if last, err = exact.index.lookUpNear(terms); err != nil {
+					return nil, err
+				}
+				lastTerms = terms
+			}
+			found[i] = last
+		}
+		sets = append(sets, found)
+	}
+	for level := range len(nearSets{}) {
+		closer, wider := q, false
+		q.terms = slices.Clone(q.terms)
+		for n := range q.terms {
+			t := &q.terms[n]
+			t.pages = slices.Clone(t.pages)
+			for i, set := range t.pages {
+				all, more := set.union(sets[n][i][level])
+				t.pages[i], wider = all, wider || more
+			}
+		}
+		if wider {
+			queries = append(queries, Query{q.typed, q.terms, q.unassigned, &closer})
+		}
+	}
+	return queries, nil
+}
+
+// Snippet returns the passage of text that shows best why it matches q, or nil.
+func (q Query) Snippet(text Text) *fax.Snippet {
+	if q.closer == nil {
+		return SnippetOf(text, q.typed)
+	}
+	return NewMarker(q.typed, text).Snippet(text)
 }
 
 // normalize prepares text for comparison: it folds look-alike characters and removes commas
@@ -99,9 +153,12 @@ func normalize(text string) string {
 	return strings.Join(strings.FieldsFunc(text, func(r rune) bool { return r == ' ' || strings.ContainsRune(signs, r) }), " ")
 }
 
-// term parses one search term from the start of tokens, and returns the number of tokens
-// consumed.
-func (a Asker) term(tokens []string) (t term, used int, err error) {
+// term parses one search term from the start of words, and returns the number of words consumed.
+func (a Asker) term(words []searchWord) (t term, used int, err error) {
+	tokens := make([]string, len(words))
+	for i, w := range words {
+		tokens[i] = w.typed
+	}
 	if t.days, used = parseDate(tokens, a.Now, a.Language); used == 0 {
 		used = max(1, a.numberIn(tokens))
 	}
@@ -114,8 +171,20 @@ func (a Asker) term(tokens []string) (t term, used int, err error) {
 			}
 		}
 	}
-	if t.pages, err = a.Texts.lookUpAll(typed); err != nil || a.Named == nil {
-		return t, used, err
+	for _, text := range words[0].texts {
+		t.add(text)
+	}
+	for _, w := range words[:min(used, maxTerms)] {
+		if a.Texts != nil && len(w.terms) > 0 {
+			set, err := a.Texts.lookUp(w.terms...)
+			if err != nil {
+				return t, used, err
+			}
+			t.pages, t.words = append(t.pages, set), append(t.words, w)
+		}
+	}
+	if a.Named == nil {
+		return t, used, nil
 	}
 	numbers, err := a.Named(typed)
 	t.numbers = a.keysOf(numbers)
@@ -145,7 +214,7 @@ func (q *Query) matches(c *entry, text string) bool {
 			return false
 		}
 	}
-	return true
+	return q.closer == nil || !q.closer.matches(c, text)
 }
 
 // mayBeOn is a quick precondition of isOn.

@@ -15,15 +15,23 @@ import (
 // parsing the position of every word.
 
 // Text holds the searchable words of a fax. A space ends each word, and a newline each page.
+// Since release 0.5, lineEnd replaces the space between two lines. Older releases take it for one.
 type Text string
+
+const lineEnd = '\r'
 
 // TextOf returns the words that WordsOf finds on the pages of r.
 func TextOf(r *fax.Reading) Text {
 	var text strings.Builder
 	for i := range r.Pages {
-		for _, word := range WordsOf(&r.Pages[i]) {
+		p := &r.Pages[i]
+		for n, word := range WordsOf(p) {
 			text.WriteString(strings.ReplaceAll(word, "\n", " "))
-			text.WriteByte(' ')
+			if n+1 < len(p.Words) && p.Words[n+1].Line != p.Words[n].Line {
+				text.WriteByte(lineEnd)
+			} else {
+				text.WriteByte(' ')
+			}
 		}
 		text.WriteByte('\n')
 	}

@@ -220,6 +220,17 @@ func (c *cursor) seek(term string) {
 	}
 }
 
+// advance is like seek for a term after the current one. It reads no block twice.
+func (c *cursor) advance(term []byte) {
+	if c.block < len(c.firsts) && c.firsts[c.block] <= string(term) {
+		c.seek(string(term))
+		return
+	}
+	for c.term != nil && bytes.Compare(c.term, term) < 0 {
+		c.next()
+	}
+}
+
 func (c *cursor) next() {
 	if c.term = nil; len(c.rest) == 0 && c.block < len(c.firsts) && c.err == nil {
 		c.rest, c.err = c.decrypt(c.file, c.offsets[c.block], c.offsets[c.block+1])

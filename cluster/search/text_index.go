@@ -1,7 +1,6 @@
 package search
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"maps"
@@ -14,15 +13,15 @@ import (
 	"sync/atomic"
 
 	"github.com/faxmesh/faxmesh/clientlib/disk"
-	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/durable"
 )
 
 // maxMerged limits the bytes of a merged text file, and so the cost of removing a text from it.
 const maxMerged = 8 << 20
 
-// textSuffix ends the names of text files, which are numbered in the order of their creation.
-const textSuffix = ".idx"
+// textSuffix ends the names of text files, which are numbered in the order of their creation. It
+// changes whenever the terms do: a release deletes the files of others, and indexes their texts again.
+const textSuffix = ".v2.idx"
 
 // TextKey identifies the text of a fax. It is 0 for a fax without text.
 type TextKey uint64
@@ -63,7 +62,7 @@ type TextIndex struct {
 	// ordinals numbers the texts, so that the result of a lookup is a bit set. Merging files keeps
 	// the numbers, and none is used twice.
 	ordinals map[TextKey]uint32
-	issued   uint32
+	homes    []*textFile // by ordinal: a file that has the text
 }
 
 // OpenTextIndex opens or creates the index in dir. Its files are read at the first use, so that a
@@ -97,9 +96,10 @@ func (x *TextIndex) load() {
 func (x *TextIndex) insertLocked(at int, f *textFile) {
 	for _, key := range f.keys {
 		if _, ok := x.ordinals[key]; !ok { // after a crash, a text may be in a merged file and in its source
-			x.ordinals[key] = x.issued
-			x.issued++
+			x.ordinals[key] = uint32(len(x.homes))
+			x.homes = append(x.homes, nil)
 		}
+		x.homes[x.ordinals[key]] = f
 		f.ordinals = append(f.ordinals, x.ordinals[key])
 	}
 	x.files = slices.Insert(x.files, at, f)
@@ -130,6 +130,15 @@ func (x *TextIndex) Has(key TextKey) bool {
 
 // Add indexes texts, each given as its words in reading order.
 func (x *TextIndex) Add(texts map[TextKey][]string) error {
+	joined := make(map[TextKey]Text, len(texts))
+	for key, words := range texts {
+		joined[key] = Text(strings.Join(words, " "))
+	}
+	return x.AddTexts(joined)
+}
+
+// AddTexts indexes texts.
+func (x *TextIndex) AddTexts(texts map[TextKey]Text) error {
 	x.load()
 	keys := slices.Sorted(maps.Keys(texts))
 	if len(keys) == 0 {
@@ -137,7 +146,8 @@ func (x *TextIndex) Add(texts map[TextKey][]string) error {
 	}
 	postings := map[string]*[]uint32{}
 	for i, key := range keys {
-		eachTerm(texts[key], func(term []byte, _ []int) {
+		postings[previewPrefix(key)+texts[key].Preview()] = &[]uint32{uint32(i)}
+		eachTerm(texts[key].Words(), func(term []byte, _ []int) {
 			if list := postings[string(term)]; list == nil {
 				postings[string(term)] = &[]uint32{uint32(i)}
 			} else if (*list)[len(*list)-1] != uint32(i) {
@@ -178,9 +188,16 @@ func (x *TextIndex) Remove(keys map[TextKey]bool) error {
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	for key := range keys {
-		delete(x.ordinals, key)
+		x.forgetLocked(key)
 	}
 	return nil
+}
+
+func (x *TextIndex) forgetLocked(key TextKey) {
+	if n, ok := x.ordinals[key]; ok {
+		x.homes[n] = nil
+		delete(x.ordinals, key)
+	}
 }
 
 // DropDamaged deletes the files that have proved to be damaged, and reports whether there were any.
@@ -239,69 +256,7 @@ func (x *TextIndex) replace(from, to int, b *fileBuilder, lost []TextKey) (err e
 		x.files = slices.Delete(x.files, i, i+1)
 	}
 	for _, key := range lost {
-		delete(x.ordinals, key)
+		x.forgetLocked(key)
 	}
 	return nil
-}
-
-type bitSet []uint64
-
-func (s bitSet) add(n uint32)      { s[n/64] |= 1 << (n % 64) }
-func (s bitSet) has(n uint32) bool { return int(n/64) < len(s) && s[n/64]&(1<<(n%64)) != 0 }
-
-// textSet is the set of texts that contain a search word.
-type textSet struct {
-	index    *TextIndex
-	ordinals bitSet
-	filter   bitSet // of the low bits of the keys; saves most lookups of an ordinal
-}
-
-const filterBits = 1 << 20
-
-func (s *textSet) mayHave(key TextKey) bool { return s.filter.has(uint32(key % filterBits)) }
-
-func (s *textSet) has(key TextKey) bool {
-	s.index.mu.RLock()
-	defer s.index.mu.RUnlock()
-	n, ok := s.index.ordinals[key]
-	return ok && s.ordinals.has(n)
-}
-
-// lookUp returns the texts that match a result of termOf.
-func (x *TextIndex) lookUp(term string) (*textSet, error) {
-	x.load()
-	x.mu.RLock()
-	defer x.mu.RUnlock()
-	s := &textSet{x, make(bitSet, x.issued/64+1), make(bitSet, filterBits/64)}
-	var positions []uint32
-	for _, f := range x.files {
-		c, err := f.openCursor()
-		if err == nil {
-			for c.seek(term); c.term != nil && termMatches(c.term, term); c.next() {
-				positions = appendPostings(positions[:0], c.postings)
-				for _, p := range positions {
-					s.ordinals.add(f.ordinals[p])
-					s.filter.add(uint32(f.keys[p] % filterBits))
-				}
-			}
-			err = cmp.Or(c.err, c.file.Close())
-		}
-		if err != nil {
-			return nil, fax.Errorf(fax.Unavailable, "this node cannot read its search index; retry in a minute")
-		}
-	}
-	return s, nil
-}
-
-// lookUpAll returns the result of lookUp for each search word. x may be nil.
-func (x *TextIndex) lookUpAll(search string) (sets []*textSet, err error) {
-	if x == nil {
-		return nil, nil
-	}
-	terms := termsOf(search)
-	sets = make([]*textSet, min(len(terms), maxTerms))
-	for i := 0; i < len(sets) && err == nil; i++ {
-		sets[i], err = x.lookUp(terms[i])
-	}
-	return sets, err
 }

@@ -1,6 +1,7 @@
 package search
 
 import (
+	"slices"
 	"strings"
 	"unicode"
 	"unicode/utf8"
@@ -13,12 +14,34 @@ import (
 // 120361, 0361 and 61. A search word matches the terms of which it is a prefix. Chinese and
 // Japanese have no spaces, so there a term starts at every character and continues in the next word.
 // A term also continues after a final hyphen, which may be a line break: "solu- tion" has solution and tion.
+// It continues in the next group of a number too: "A 943 476" has a943476, 943476 and 476. Müller has
+// the further term mueller, and a date has one that is the same in every notation.
 
 // Lengths of terms, in bytes.
 const (
 	maxTerm   = 24 // the rest of a longer word is ignored
 	minPrefix = 3  // a shorter search word matches only whole terms
+
+	maxNumberPrefix = 3 // capitals before a number that may belong to it
 )
+
+// firstTerm is not greater than any term.
+const firstTerm = "#"
+
+// continuesNumber reports whether word may be the next group of a number that ends with previous.
+func continuesNumber(previous, word string) bool {
+	if previous == "" || word == "" {
+		return false
+	}
+	last := previous[len(previous)-1]
+	if isSeparator(word) {
+		return isDigit(last)
+	}
+	return isDigit(word[0]) && (isDigit(last) || last == ')' || isSeparator(previous) ||
+		len(previous) <= maxNumberPrefix && strings.Trim(previous, "ABCDEFGHIJKLMNOPQRSTUVWXYZ") == "")
+}
+
+func isSeparator(word string) bool { return word == "-" || word == "/" }
 
 func isWordChar(r rune) bool { return unicode.IsLetter(r) || unicode.IsDigit(r) || unicode.IsMark(r) }
 
@@ -63,13 +86,32 @@ func termMatches(term []byte, wanted string) bool {
 // eachTerm calls fn for each term in words. from[i] is the index of the word that supplied
 // term[i]. fn must not retain its arguments.
 func eachTerm(words []string, fn func(term []byte, from []int)) {
+	eachSpelledTerm(words, fn)
+	for n, word := range words {
+		if !isPlain(word) && strings.ContainsAny(word, transcribedLetters) {
+			eachSpelledTerm([]string{transcriptions.Replace(strings.ToLower(word))}, func(term []byte, _ []int) { fn(term, slices.Repeat([]int{n}, len(term))) })
+		}
+	}
+	eachDate(words, func(d date, first, last int) {
+		term := []byte(d.term())
+		from := slices.Repeat([]int{last}, len(term))
+		for i := range min(last-first, len(from)) {
+			from[i] = first + i
+		}
+		fn(term, from)
+	})
+}
+
+// eachSpelledTerm is eachTerm for the terms that consist of the words' own letters.
+func eachSpelledTerm(words []string, fn func(term []byte, from []int)) {
 	var run []byte // the letters and digits of a word, or of adjacent words without spacing
 	var from, starts []int
 	flush := func() {
 		for i, start := range starts {
 			end := min(len(run), start+maxTerm)
 			fn(run[start:end], from[start:end])
-			if i+1 < len(starts) && starts[i+1]-start < minPrefix { // such as Li in Li-Wang
+			// Short words and near matches need whole terms, such as Li in Li-Wang.
+			if i+1 < len(starts) && starts[i+1] < end && (starts[i+1]-start < minPrefix || 'a' <= run[start] && run[start] <= 'z') {
 				fn(run[start:starts[i+1]], from[start:starts[i+1]])
 			}
 		}
@@ -77,7 +119,10 @@ func eachTerm(words []string, fn func(term []byte, from []int)) {
 	}
 	previous := ' '
 	for n, word := range words {
-		continued := n > 0 && Hyphenated(words[n-1])
+		continued := n > 0 && (Hyphenated(words[n-1]) || continuesNumber(words[n-1], word))
+		if continued {
+			previous = ' '
+		}
 		if !continued && isPlain(word) { // most words are, and need no Unicode tables
 			flush()
 			for _, c := range []byte(word) {
@@ -105,30 +150,6 @@ func eachTerm(words []string, fn func(term []byte, from []int)) {
 	flush()
 }
 
-// termsOf returns the terms to look up for a search.
-func termsOf(search string) (terms []string) {
-	for word := range strings.FieldsSeq(normalize(search)) {
-		if term := termOf(word); term != "" {
-			terms = append(terms, term)
-		}
-	}
-	return terms
-}
-
 // Hits returns, for each word of a page, the set of search words that match it. Bit i stands for
 // search word i, and bit 63 also for all later ones.
-func Hits(search string, words []string) []uint64 { return hitsOf(termsOf(search), words) }
-
-func hitsOf(wanted, words []string) []uint64 {
-	hits := make([]uint64, len(words))
-	eachTerm(words, func(term []byte, from []int) {
-		for i, w := range wanted {
-			if termMatches(term, w) {
-				for _, n := range from[:len(w)] {
-					hits[n] |= 1 << min(i, 63)
-				}
-			}
-		}
-	})
-	return hits
-}
+func Hits(search string, words []string) []uint64 { return NewMarker(search, "").Hits(words) }

@@ -229,7 +229,7 @@ func TestTextIndexIsReadAtFirstUse(t *testing.T) {
 	if err != nil || opened != 0 {
 		t.Fatalf("opening read %d files: %v", opened, err)
 	}
-	if sets, err := x.lookUpAll("ward"); err != nil || len(sets) != 1 || !sets[0].has(7) {
+	if set, err := x.lookUp("ward"); err != nil || !set.has(7) {
 		t.Errorf("the first search does not find the text: %v", err)
 	}
 }

@@ -22,7 +22,7 @@ const (
 	removeEvery      = time.Minute            // a removal rewrites files, so deletions are collected
 	fetchTimeout     = 10 * time.Second
 	fetchers         = 4
-	batchWords       = 1 << 19 // bounds the memory for one file
+	batchBytes       = 4 << 20 // bounds the memory for one file
 	batchesPerUpdate = 8       // bounds the time for which a backlog delays new faxes and removals
 )
 
@@ -86,7 +86,7 @@ func (u *updater) update(ctx context.Context) error {
 		u.missing, u.failed, u.retried = u.failed, nil, time.Now()
 	}
 	for i := 0; i < batchesPerUpdate && len(u.missing) > 0 && ctx.Err() == nil; i++ {
-		if err := u.Index.Add(u.loadBatch(ctx)); err != nil {
+		if err := u.Index.AddTexts(u.loadBatch(ctx)); err != nil {
 			return err
 		}
 	}
@@ -136,14 +136,14 @@ func (u *updater) note(hash string, used bool) {
 	}
 }
 
-// loadBatch takes readings from u.missing and returns their words. It skips those that are no
+// loadBatch takes readings from u.missing and returns their texts. It skips those that are no
 // longer needed or are lost for good.
-func (u *updater) loadBatch(ctx context.Context) map[search.TextKey][]string {
-	texts, size := map[search.TextKey][]string{}, 0
-	for deadline := time.Now().Add(fetchTimeout); size < batchWords && len(u.missing) > 0 && time.Now().Before(deadline) && ctx.Err() == nil; {
+func (u *updater) loadBatch(ctx context.Context) map[search.TextKey]search.Text {
+	texts, size := map[search.TextKey]search.Text{}, 0
+	for deadline := time.Now().Add(fetchTimeout); size < batchBytes && len(u.missing) > 0 && time.Now().Before(deadline) && ctx.Err() == nil; {
 		rest := max(0, len(u.missing)-fetchers)
 		hashes := u.missing[rest:]
-		words, retry := make([][]string, len(hashes)), make([]bool, len(hashes))
+		words, retry := make([]*search.Text, len(hashes)), make([]bool, len(hashes))
 		var loading sync.WaitGroup
 		for i, hash := range hashes {
 			loading.Go(func() { words[i], retry[i] = u.load(ctx, hash) })
@@ -153,7 +153,7 @@ func (u *updater) loadBatch(ctx context.Context) map[search.TextKey][]string {
 			if retry[i] {
 				u.failed = append(u.failed, hash)
 			} else if words[i] != nil {
-				texts[search.TextKeyOf(hash)], size = words[i], size+len(words[i])+1
+				texts[search.TextKeyOf(hash)], size = *words[i], size+len(*words[i])+1
 			}
 		}
 		u.missing = u.missing[:rest]
@@ -162,7 +162,7 @@ func (u *updater) loadBatch(ctx context.Context) map[search.TextKey][]string {
 }
 
 // load returns the words of a reading, or nil if it is not needed or cannot be loaded.
-func (u *updater) load(ctx context.Context, hash string) (words []string, retry bool) {
+func (u *updater) load(ctx context.Context, hash string) (_ *search.Text, retry bool) {
 	used, err := u.Ledger.NamesDocument(hash)
 	if err == nil && (!used || u.Index.Has(search.TextKeyOf(hash))) {
 		return nil, false
@@ -171,7 +171,7 @@ func (u *updater) load(ctx context.Context, hash string) (words []string, retry 
 	defer cancel()
 	text, err := u.Load(ctx, hash)
 	if err == nil {
-		return append([]string{}, text.Words()...), false // not nil for blank pages
+		return &text, false
 	}
 	u.Log.Debug("cannot load the text of a fax for the search index", "document", hash, "err", err)
 	lost, _ := u.Ledger.GivenUp(hash) // after an error, the loss is not certain

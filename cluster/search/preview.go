@@ -1,0 +1,93 @@
+package search
+
+import (
+	"encoding/binary"
+	"regexp"
+	"slices"
+	"strings"
+	"unicode"
+)
+
+// Limits of a preview.
+const (
+	previewWords = 12
+	previewPages = 2 // the first may be a cover page
+)
+
+// previewCues match the lines that say whom or what a fax is about, the most telling first.
+var previewCues = []*regexp.Regexp{
+	regexp.MustCompile(`(?i)^\W*(patient(in|e)?( name)?|paciente|client|mandant(in)?|insured|versicherter?|患者(氏?名)?) ?[:：]`),
+	regexp.MustCompile(`(?i)^\W*(re|subject|regarding|betreff|betr\.?|objet|asunto|件名|case|aktenzeichen|name|nom|nombre) ?[:：]`),
+}
+
+// headerLine matches the time of day or the page count in the header line of a fax machine.
+var headerLine = regexp.MustCompile(`(?i)\d:\d\d|\b(p\.?|page|seite|s\.) ?\d+ ?(/|of|von) ?\d`)
+
+// Preview returns a line that tells the text from others of the same sender: one that names a
+// person or a subject, or else the first lines of prose. It returns "" if there is none.
+func (t Text) Preview() string {
+	var lines []string
+	pages := strings.SplitN(string(t), "\n", previewPages+1)
+	for _, page := range pages[:min(len(pages), previewPages)] {
+		lines = append(lines, strings.Split(page, string(lineEnd))...)
+	}
+	from := -1
+	for _, cue := range previewCues {
+		if from < 0 {
+			from = slices.IndexFunc(lines, cue.MatchString)
+		}
+	}
+	if from < 0 {
+		lines, from = slices.DeleteFunc(lines, func(line string) bool { return !isProse(line) || len(line) < 160 && headerLine.MatchString(line) }), 0
+	}
+	var words []string
+	for _, line := range lines[from:] {
+		if words = append(words, strings.Fields(line)...); len(words) >= previewWords/3 {
+			break
+		}
+	}
+	return strings.Join(words[:min(len(words), previewWords)], " ")
+}
+
+// isProse reports whether a line has a few letters and little else, unlike a misread logo.
+func isProse(line string) bool {
+	letters, others := 0, 0
+	for _, r := range line {
+		if unicode.IsLetter(r) {
+			letters++
+		} else {
+			others++
+		}
+	}
+	return letters >= 5 && letters > others
+}
+
+// previewPrefix starts the entry that holds the preview of a text. It sorts before firstTerm, so no
+// search reaches it, and it is merged and removed like the text's terms.
+func previewPrefix(key TextKey) string {
+	return string(binary.BigEndian.AppendUint64([]byte{0}, uint64(key)))
+}
+
+// Preview returns the result of Text.Preview for an indexed text, or else "". x may be nil.
+func (x *TextIndex) Preview(key TextKey) string {
+	if x == nil {
+		return ""
+	}
+	x.load()
+	x.mu.RLock()
+	defer x.mu.RUnlock()
+	n, ok := x.ordinals[key]
+	if !ok {
+		return ""
+	}
+	c, err := x.homes[n].openCursor()
+	if err != nil {
+		return "" // a damaged file is indexed again
+	}
+	defer c.file.Close()
+	c.seek(previewPrefix(key))
+	if preview, ok := strings.CutPrefix(string(c.term), previewPrefix(key)); ok {
+		return preview
+	}
+	return ""
+}

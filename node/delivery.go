@@ -25,7 +25,7 @@ const (
 
 func (n *Node) openDelivery(cfg Config, p *parts) error {
 	box := &outbox{parts: p}
-	kinds := map[string]delivery.Kind{fax.KindMail: n.openMailOut(), fax.KindFolder: delivery.Folders(cfg.OutFolders)}
+	kinds := map[string]delivery.Kind{fax.KindMail: p.afterReading(n.openMailOut()), fax.KindFolder: delivery.Folders(cfg.OutFolders)}
 	runner, err := delivery.Open(delivery.Config{
 		Node: n.cluster.Name(), Cluster: box, Faxes: box, Job: n.cluster.Ledger().Job, Text: p.awaitText, Kinds: kinds,
 		Dir: filepath.Join(cfg.Cluster.Dir, "printed"), Scratch: p.scratch, Program: cfg.Printing, Unseal: n.settings.Unseal, Log: n.log,

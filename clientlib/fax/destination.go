@@ -37,7 +37,7 @@ const (
 
 // ToldOutside lists the event kinds that a destination can subscribe to.
 var ToldOutside = []EventKind{EventQueued, EventDialing, EventPage, EventSent, EventRetry, EventHeld, EventFailed, EventCancelled,
-	EventReceived, EventAssigned, EventAnswered, EventWithdrawn, EventComment, EventDeleted, EventAlarm, EventAlarmEnded}
+	EventReceived, EventAssigned, EventAnswered, EventText, EventWithdrawn, EventComment, EventDeleted, EventAlarm, EventAlarmEnded}
 
 // AboutAlarm reports whether k is the start or the end of an alarm.
 func (k EventKind) AboutAlarm() bool { return k == EventAlarm || k == EventAlarmEnded }

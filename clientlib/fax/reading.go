@@ -34,6 +34,18 @@ type PageReading struct {
 	Codes    []Code     `msgpack:"c,omitempty" json:"codes,omitempty"`    // the bar codes
 	Inverted bool       `msgpack:"i,omitempty" json:"inverted,omitempty"` // the page is stored upside down
 	Failed   bool       `msgpack:"f,omitempty" json:"failed,omitempty"`   // the page could not be read completely
+	// Sideways is 90 or 270 if the page must be turned clockwise by that angle to make its words upright.
+	Sideways int `msgpack:"s,omitempty" json:"sideways,omitempty"`
+	// Doubtful is set if the page reads best when turned, but too poorly to be shown that way unasked.
+	Doubtful bool `msgpack:"d,omitempty" json:"doubtful,omitempty"`
+}
+
+// Turn returns the clockwise angle in degrees that makes the page's words upright.
+func (p *PageReading) Turn() int {
+	if p.Inverted {
+		return 180
+	}
+	return p.Sideways
 }
 
 // PageWord is a recognized word, with any punctuation attached to it.
@@ -115,8 +127,11 @@ func DecodeReading(stored io.Reader) (*Reading, error) {
 // FaxText is the text of a fax without positions, as clients and folder sidecars show it.
 type FaxText struct {
 	State ReadingState `msgpack:"s" json:"state"`                     // read, codes-only, pending or unread
-	Pages []PageText   `msgpack:"p,omitempty" json:"pages,omitempty"` // empty until the fax is read
+	Pages []PageText   `msgpack:"p,omitempty" json:"pages,omitempty"` // as far as they are read
 }
+
+// EventText goes to destinations when the text of a received fax is ready, or has changed.
+const EventText EventKind = "text"
 
 // ReadingState is the stage of a fax's reading.
 type ReadingState string
@@ -124,7 +139,7 @@ type ReadingState string
 // The stages of a reading.
 const (
 	ReadingNone    ReadingState = "unread"     // the fax is not queued for reading
-	ReadingPending ReadingState = "pending"    // the fax is queued or being read
+	ReadingPending ReadingState = "pending"    // the fax is queued or being read, perhaps for the second time
 	ReadingCodes   ReadingState = "codes-only" // a node without OCR has read the bar codes
 	ReadingDone    ReadingState = "read"
 )
@@ -135,6 +150,15 @@ type PageText struct {
 	Text   string `msgpack:"t" json:"text"`                       // recognized by OCR, so it may contain errors
 	Codes  []Code `msgpack:"c,omitempty" json:"codes,omitempty"`  // the bar codes
 	Failed bool   `msgpack:"f,omitempty" json:"failed,omitempty"` // the page could not be read completely
+}
+
+// TextIn returns the text of a fax whose reading is in the given state. r may be nil.
+func (r *Reading) TextIn(state ReadingState) (t FaxText) {
+	if r != nil {
+		t = r.Text()
+	}
+	t.State = state
+	return t
 }
 
 // State returns ReadingDone or ReadingCodes.

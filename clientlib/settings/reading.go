@@ -8,16 +8,16 @@ import (
 // Reading holds the settings for recognizing text and bar codes.
 type Reading struct {
 	On         bool
-	Tesseract  string // empty means autodetect, and "off" disables it
-	Languages  []string
+	Tesseract  string   // empty means autodetect, and "off" disables it
+	Languages  []string // empty means English and the language of the site's country
 	FolderWait time.Duration
+	MailWait   time.Duration
 }
 
 // Reading returns the section [READING].
 func (v *Values) Reading() Reading {
-	r := Reading{On: v.Flag("READING", "ON"), Tesseract: v.Text("READING", "TESSERACT"), FolderWait: time.Duration(v.Int("READING", "FOLDERWAIT")) * time.Second}
-	if r.Languages = strings.Fields(strings.NewReplacer(",", " ", "+", " ").Replace(v.Text("READING", "LANGUAGES"))); len(r.Languages) == 0 {
-		r.Languages = []string{"eng"}
-	}
+	seconds := func(name string) time.Duration { return time.Duration(v.Int("READING", name)) * time.Second }
+	r := Reading{On: v.Flag("READING", "ON"), Tesseract: v.Text("READING", "TESSERACT"), FolderWait: seconds("FOLDERWAIT"), MailWait: seconds("MAILWAIT")}
+	r.Languages = strings.Fields(strings.NewReplacer(",", " ", "+", " ").Replace(v.Text("READING", "LANGUAGES")))
 	return r
 }

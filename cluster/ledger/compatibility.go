@@ -124,6 +124,11 @@ func neededFor(c Command) int {
 		need(revision3Integration, c.Destination.Callbacks)
 		need(Revision4, c.HostOnly || slices.Contains(c.Destination.Events, fax.EventAnswered))
 		need(Revision5, c.Destination.HeaderName != "" || len(c.SealedHeader) > 0)
+		need(Revision5, slices.Contains(c.Destination.Events, fax.EventText))
+	case RotatePages:
+		need(Revision5, c.Reread)
+	case RecordReading:
+		need(Revision5, len(c.Sideways) > 0 || c.Turns != 0 || c.RetryAt != 0)
 	case PutSetting:
 		need(revision3TOTP, c.Setting.Name == TOTPGroupsSetting) // an older node would accept a password alone
 	case PutNode:

@@ -17,6 +17,7 @@ type RotatePages struct {
 	By      string     `msgpack:"b"`
 	Node    string     `msgpack:"d"`
 	At      fax.Millis `msgpack:"t"`
+	Reread  bool       `msgpack:"r,omitempty"` // queue the fax for reading in its new orientation
 }
 
 func (RotatePages) number() uint16 { return 142 }
@@ -44,6 +45,9 @@ func (c RotatePages) apply(d *draft) (*fax.Job, error) {
 	}
 	f.Rotation = rotation
 	d.store(inReceived, f.ID, *f)
+	if c.Reread {
+		d.rereadTurned(f, c.At)
+	}
 	pages := "all pages"
 	if len(c.Pages) > 0 {
 		pages = fmt.Sprint("pages ", c.Pages)

@@ -62,13 +62,15 @@ func (l *Ledger) Readers() (ocr, codes []string, err error) {
 }
 
 // ReadingOf returns the stored reading of a received fax or job, which is nil if there is none, and
-// whether the fax is in the reading queue. A queued fax may have a reading of its bar codes.
+// whether the fax waits in the reading queue. A queued fax may have a reading of its bar codes, or one
+// from before a page was turned. A retry of failed pages does not count.
 func (l *Ledger) ReadingOf(id string) (reading *fax.Document, queued bool, err error) {
+	waits := func(u *Unread) bool { return u != nil && !u.Retrying() }
 	err = inspect(l.view, func(d *draft) {
 		if f := load[receivedRecord](d, inReceived, id); f != nil {
-			reading, queued = f.Reading, d.unread(id, true) != nil
+			reading, queued = f.Reading, waits(d.unread(id, true))
 		} else if j := load[jobRecord](d, inJobs, id); j != nil {
-			reading, queued = j.Reading, d.unread(id, false) != nil
+			reading, queued = j.Reading, waits(d.unread(id, false))
 		}
 	})
 	return reading, queued, err

@@ -29,9 +29,11 @@ type Unread struct {
 	Since    fax.Millis `msgpack:"t"`
 	Pages    []int      `msgpack:"p,omitempty"` // for a split-off fax, its pages in the original
 	HasCodes bool       `msgpack:"c,omitempty"` // only the text is missing
+	Turns    int        `msgpack:"n,omitempty"` // how often a user has turned pages since the fax was queued
+	Tries    int        `msgpack:"y,omitempty"` // readings that have left failed pages
 
 	Node  string     `msgpack:"d,omitempty"` // holder of the lease
-	Until fax.Millis `msgpack:"u,omitempty"` // end of the lease
+	Until fax.Millis `msgpack:"u,omitempty"` // end of the lease or, without a holder, of the backoff
 }
 
 func refOf(id string, received bool) string {
@@ -45,6 +47,33 @@ func (u *Unread) key() string { return string(u.Lane) + refOf(u.Fax, u.Received)
 
 // Leased reports whether a node other than node holds the lease at the given time.
 func (u *Unread) Leased(node string, at fax.Millis) bool { return u.Node != node && at < u.Until }
+
+// Retrying reports whether the fax has its text, and stays queued only because of failed pages.
+func (u *Unread) Retrying() bool { return u.Tries > 0 }
+
+// rereadTurned queues a received fax whose pages a user has turned.
+func (d *draft) rereadTurned(f *receivedRecord, at fax.Millis) {
+	u := d.unread(f.ID, true)
+	if u == nil {
+		if f.Reading == nil || len(d.readingProgress().OCRNodes) == 0 {
+			return
+		}
+		u = &Unread{Fax: f.ID, Received: true, Lane: LaneNew, Since: at, HasCodes: true}
+	}
+	if u.Turns, u.Tries = u.Turns+1, 0; u.Node == "" {
+		u.Until = 0
+	}
+	d.store(inUnread, u.key(), *u)
+}
+
+// announceText sends fax.EventText, unless the fax itself has not been announced.
+func (d *draft) announceText(f *receivedRecord, node string, at fax.Millis) {
+	if f.Reading != nil && !f.CodesOnly && f.RouteBy == 0 && !f.Junk {
+		e := f.event(fax.EventText, node, at)
+		e.Text = ""
+		d.notifyDestinations(e)
+	}
+}
 
 // queueReading adds a fax with the given pages to the reading queue, if reading is in use.
 func (d *draft) queueReading(u Unread, pages fax.Document) {
@@ -108,7 +137,7 @@ func errNotQueued(id string) error {
 	return fax.Errorf(fax.NotFound, "fax %.80q is not queued for reading", id)
 }
 
-// RecordReading attaches a stored fax.Reading to a queued fax, and turns its inverted pages unless
+// RecordReading attaches a stored fax.Reading to a queued fax, and turns its inverted and sideways pages unless
 // a user has chosen their rotation. It fails with NotFound if the fax is not queued, as after its
 // deletion.
 type RecordReading struct {
@@ -119,6 +148,12 @@ type RecordReading struct {
 	Inverted []int        `msgpack:"i,omitempty"` // pages, counted from 1
 	Node     string       `msgpack:"d"`
 	At       fax.Millis   `msgpack:"t"`
+
+	Sideways fax.Rotation `msgpack:"s,omitempty"`
+	// Turns is Unread.Turns at the start of the reading. If that has grown, the fax stays queued.
+	Turns int `msgpack:"n,omitempty"`
+	// RetryAt, if set, keeps the fax queued, for its failed pages to be read from that time on.
+	RetryAt fax.Millis `msgpack:"y,omitempty"`
 }
 
 func (RecordReading) number() uint16 { return 206 }
@@ -140,6 +175,9 @@ func (c RecordReading) apply(d *draft) (*fax.Job, error) {
 		former, f.Reading, f.CodesOnly = f.Reading, &c.Document, !c.OCR
 		c.turnInverted(d, f)
 		d.store(inReceived, f.ID, *f)
+		if former == nil || former.Hash != c.Document.Hash {
+			d.announceText(f, c.Node, c.At)
+		}
 	} else {
 		j, err := d.job(c.Fax)
 		if err != nil {
@@ -152,24 +190,37 @@ func (c RecordReading) apply(d *draft) (*fax.Job, error) {
 	d.refText(&c.Document, 1)
 	d.dropReading(c.Fax, c.Received, former)
 	d.reindex(refOf(c.Fax, c.Received))
-	if !c.OCR && len(d.readingProgress().OCRNodes) > 0 {
-		u.Lane, u.HasCodes, u.Node, u.Until = max(u.Lane, LaneNew), true, "", 0
-		d.store(inUnread, u.key(), *u)
+	u.Lane, u.HasCodes, u.Node, u.Until = max(u.Lane, LaneNew), true, "", 0
+	switch {
+	case !c.OCR && len(d.readingProgress().OCRNodes) > 0, u.Turns != c.Turns:
+	case c.RetryAt != 0:
+		u.Tries, u.Until = u.Tries+1, c.RetryAt
+	default:
+		return nil, nil
 	}
+	d.store(inUnread, u.key(), *u)
 	return nil, nil
 }
 
 func (c RecordReading) turnInverted(d *draft, f *receivedRecord) {
 	rotation := make(fax.Rotation, f.Fax.Pages)
 	copy(rotation, f.Rotation)
-	for _, page := range c.Inverted {
-		if page >= 1 && page <= len(rotation) && rotation[page-1] == 0 && !f.rotationChosen(page) {
-			rotation[page-1] = 180
+	turn := func(page, degrees int) {
+		if page >= 1 && page <= len(rotation) && rotation[page-1] == 0 && !f.rotationChosen(page) && fax.IsRotation(degrees) {
+			rotation[page-1] = degrees
 		}
+	}
+	for _, page := range c.Inverted {
+		turn(page, 180)
+	}
+	detail := "to 180 degrees: pages that arrived upside down"
+	for i, degrees := range c.Sideways {
+		turn(i+1, degrees)
+		detail = "upright: pages that arrived sideways or upside down"
 	}
 	if rotation = rotation.Trimmed(); !slices.Equal(rotation, f.Rotation) {
 		f.Rotation = rotation
-		d.record(fax.Activity{At: c.At, Who: c.Node, Node: c.Node, What: "rotate", Object: f.ID, Detail: "to 180 degrees: pages that arrived upside down"})
+		d.record(fax.Activity{At: c.At, Who: c.Node, Node: c.Node, What: "rotate", Object: f.ID, Detail: detail})
 	}
 }
 
@@ -260,5 +311,6 @@ func (c RestoreFax) routeAwaited(d *draft, f *receivedRecord) error {
 		detail += ", as junk"
 	}
 	d.distribute(f, &before, fax.Activity{At: c.At, Who: c.Node, Node: c.Node, What: "route", Detail: detail})
+	d.announceText(f, c.Node, c.At)
 	return nil
 }

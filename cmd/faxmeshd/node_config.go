@@ -75,7 +75,7 @@ func documentConfig(d settings.Documents) node.Documents {
 }
 
 func readingConfig(r settings.Reading) node.Reading {
-	return node.Reading{On: r.On, Tesseract: r.Tesseract, Languages: r.Languages, FolderWait: r.FolderWait}
+	return node.Reading{On: r.On, Tesseract: r.Tesseract, Languages: r.Languages, FolderWait: r.FolderWait, MailWait: r.MailWait}
 }
 
 // openCovers loads the cover page template and fonts of the node in dir.

@@ -10,6 +10,7 @@ import (
 type PageText struct {
 	Words    []Word // in reading order
 	Inverted bool   // the words run upside down on the page as stored
+	Sideways int    // 90 or 270 if the page must be turned clockwise by that angle to make the words upright
 }
 
 // Word is a word and its box on the page as stored, in fractions of the page's width and height,
@@ -40,11 +41,18 @@ func (t PageText) draw(degrees int, used *[256]bool) string {
 		if len(codes) == 0 || w.W <= 0 || w.H <= 0 {
 			continue
 		}
-		x, y, across, up := w.X, 1-w.Y-w.H, w.W/glyphWidth/float64(len(codes)/2), w.H
-		if t.Inverted {
-			x, y, across, up = w.X+w.W, 1-w.Y, -across, -up
+		left, bottom, length := w.X, 1-w.Y-w.H, glyphWidth*float64(len(codes)/2)
+		switch {
+		case t.Inverted:
+			fmt.Fprintf(&b, "%.6f 0 0 %.4f %.4f %.4f", -w.W/length, -w.H, left+w.W, 1-w.Y)
+		case t.Sideways == 90: // the words run upwards
+			fmt.Fprintf(&b, "0 %.6f %.4f 0 %.4f %.4f", w.H/length, -w.W, left+w.W, bottom)
+		case t.Sideways == 270:
+			fmt.Fprintf(&b, "0 %.6f %.4f 0 %.4f %.4f", -w.H/length, w.W, left, 1-w.Y)
+		default:
+			fmt.Fprintf(&b, "%.6f 0 0 %.4f %.4f %.4f", w.W/length, w.H, left, bottom)
 		}
-		fmt.Fprintf(&b, "%.6f 0 0 %.4f %.4f %.4f Tm<%x0020>Tj\n", across, up, x, y, codes)
+		fmt.Fprintf(&b, " Tm<%x0020>Tj\n", codes)
 	}
 	if b.Len() == 0 {
 		return ""

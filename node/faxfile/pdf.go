@@ -12,21 +12,26 @@ import (
 func NewPDF(w io.Writer, info pdf.Info, r *fax.Reading) *pdf.Writer {
 	var text []pdf.PageText
 	for i := 0; r != nil && r.OCR && i < len(r.Pages); i++ {
-		text = append(text, pdf.PageText{Words: pdfWords(r.Pages[i].Words), Inverted: r.Pages[i].Inverted})
+		p := &r.Pages[i]
+		text = append(text, pdf.PageText{Words: pdfWords(p.Words, p.Turn()), Inverted: p.Inverted, Sideways: p.Sideways})
 	}
 	return pdf.NewSearchableWriter(w, info, text)
 }
 
 // pdfWords gives the words of each line the same top and bottom, by which viewers recognize a line.
-func pdfWords(words []fax.PageWord) (all []pdf.Word) {
+// Top and bottom refer to the page after it is turned by the given degrees.
+func pdfWords(words []fax.PageWord, turn int) (all []pdf.Word) {
 	const scale = fax.BoxScale
 	for len(words) > 0 {
 		n, top, bottom := 0, scale, 0
 		for ; n < len(words) && words[n].Line == words[0].Line; n++ {
-			top, bottom = min(top, words[n].Box.Y), max(bottom, words[n].Box.Y+words[n].Box.H)
+			b := words[n].Box.Rotated(turn)
+			top, bottom = min(top, b.Y), max(bottom, b.Y+b.H)
 		}
 		for _, w := range words[:n] {
-			all = append(all, pdf.Word{Text: w.Text, X: float64(w.Box.X) / scale, Y: float64(top) / scale, W: float64(w.Box.W) / scale, H: float64(bottom-top) / scale})
+			b := w.Box.Rotated(turn)
+			b = fax.Box{X: b.X, Y: top, W: b.W, H: bottom - top}.Rotated(360 - turn)
+			all = append(all, pdf.Word{Text: w.Text, X: float64(b.X) / scale, Y: float64(b.Y) / scale, W: float64(b.W) / scale, H: float64(b.H) / scale})
 		}
 		words = words[n:]
 	}

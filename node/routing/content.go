@@ -19,6 +19,9 @@ type content struct {
 	text   string // see phrase
 	joined string // text without its hyphens at line ends, which may or may not separate words
 	answer bool   // see Call.Sender
+
+	moreCodes, moreText bool // parts of the fax have yet to be read
+	open                bool // contentMismatch has returned a result that those parts may change
 }
 
 func contentOf(call Call) (c content) {
@@ -77,12 +80,15 @@ func (r *compiledRule) contentMismatch(c *content) string {
 		}
 		return strings.Contains(c.text, words) || strings.Contains(c.joined, words)
 	}
+	c.open = c.open || r.ToSender && c.moreCodes // the code of a second sender would void the answer
 	switch {
 	case r.ToSender && !c.answer:
 		return "answer code"
 	case len(r.Codes) > 0 && !slices.ContainsFunc(r.Codes, hasCode):
+		c.open = c.open || c.moreCodes
 		return "bar code"
 	case len(r.Texts) > 0 && !slices.ContainsFunc(r.Texts, hasText):
+		c.open = c.open || c.moreText
 		return "text"
 	}
 	return ""
@@ -123,6 +129,18 @@ func AwaitedCall(f fax.ReceivedFax) Call {
 		c.Place, c.Line, c.Blocks, c.Caller, c.Site = a.Line, a.Number, a.Blocks, a.Caller, numbering.Place(a.Site)
 	}
 	return c
+}
+
+// Settled reports whether the routing of f is certain, although c.Reading may lack its text, or the
+// bar codes of its later pages.
+func (r Rules) Settled(f fax.ReceivedFax, c Call) bool {
+	if c.Reading == nil {
+		return false
+	}
+	pages := contentOf(c)
+	pages.moreCodes, pages.moreText = len(c.Reading.Pages) < min(f.Fax.Pages, fax.MaxReadPages), !c.Reading.OCR
+	r.decide(c.of(&f), &pages)
+	return !pages.open
 }
 
 // ReadingOf returns a reading with the text and bar code of a dry run.

@@ -44,3 +44,32 @@ func TestOnlyRulesThatMayApplyWait(t *testing.T) {
 		}
 	}
 }
+
+// A search lists these as near matches.
+func TestRulesIgnoreNearMatches(t *testing.T) {
+	rules := Rules{List: NewList([]fax.RoutingRule{{Name: "text", Texts: []string{"Müller"}}, {Name: "code", Codes: []string{"LAB-1207"}}})}
+	if d := rules.Decide(Call{Reading: ReadingOf(fax.RoutingCall{Text: "Miiller Miller", Code: "LAB-12O7"})}); len(d.Rules) > 0 {
+		t.Errorf("the rules %v apply", d.Rules)
+	}
+}
+
+func TestSettled(t *testing.T) {
+	code, text := fax.RoutingRule{Name: "code", Codes: []string{"LAB*"}}, fax.RoutingRule{Name: "text", Texts: []string{"urgent"}}
+	for name, c := range map[string]struct {
+		rules []fax.RoutingRule
+		read  fax.RoutingCall // the first page, without complete OCR
+		pages int
+		want  bool
+	}{
+		"the code is there":       {[]fax.RoutingRule{code, text}, fax.RoutingCall{Code: "LAB-7"}, 9, true},
+		"the code may follow":     {[]fax.RoutingRule{code}, fax.RoutingCall{Code: "x"}, 9, false},
+		"no page has the code":    {[]fax.RoutingRule{code}, fax.RoutingCall{}, 1, true},
+		"an earlier rule on text": {[]fax.RoutingRule{text, code}, fax.RoutingCall{Code: "LAB-7"}, 1, false},
+		"the text is there":       {[]fax.RoutingRule{text, code}, fax.RoutingCall{Text: "urgent"}, 9, true},
+	} {
+		f := fax.ReceivedFax{Fax: fax.Document{Pages: c.pages}}
+		if got := (Rules{List: NewList(c.rules)}).Settled(f, Call{Reading: ReadingOf(c.read)}); got != c.want {
+			t.Errorf("%s: settled is %v", name, got)
+		}
+	}
+}

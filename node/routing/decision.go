@@ -17,11 +17,16 @@ import (
 // the fax. If no rule assigns the fax, Rules.For chooses the recipients. Absent recipients are
 // replaced; see replaceAbsent.
 func (r Rules) Decide(c Call) fax.RoutingDecision {
+	pages := contentOf(c)
+	return r.decide(c, &pages)
+}
+
+func (r Rules) decide(c Call, pages *content) fax.RoutingDecision {
 	var d fax.RoutingDecision
 	x := r.List.at(c.site())
 	numbers := x.read(c)
 	call := factsOf(c, numbers)
-	rest, pages := x.candidates(&call), contentOf(c)
+	rest := x.candidates(&call)
 	for len(rest) > 0 {
 		rule := &x.rules[rest[0]]
 		rest = rest[1:]
@@ -31,7 +36,7 @@ func (r Rules) Decide(c Call) fax.RoutingDecision {
 		if rule.NeedsReading() && c.Reading == nil {
 			d.Wait = max(d.Wait, cmp.Or(rule.Wait, fax.DefaultRuleWait))
 		}
-		if rule.contentMismatch(&pages) != "" {
+		if rule.contentMismatch(pages) != "" {
 			continue
 		}
 		if rule.Junk {
@@ -48,7 +53,7 @@ func (r Rules) Decide(c Call) fax.RoutingDecision {
 	}
 	r.replaceAbsent(&d, func(yield func(*fax.RoutingRule) bool) {
 		for _, i := range rest {
-			if rule := &x.rules[i]; !d.ByRoutes && rule.mismatch(&call, c.At) == "" && rule.contentMismatch(&pages) == "" && !yield(rule.forSender(c.Sender)) {
+			if rule := &x.rules[i]; !d.ByRoutes && rule.mismatch(&call, c.At) == "" && rule.contentMismatch(pages) == "" && !yield(rule.forSender(c.Sender)) {
 				return
 			}
 		}
@@ -109,15 +114,18 @@ func loopRisk(c Call, call *facts, number string) string {
 	return ""
 }
 
+// of returns c with the facts that f records.
+func (c Call) of(f *fax.ReceivedFax) Call {
+	c.Caller, c.Called, c.Station, c.Subaddress = cmp.Or(c.Caller, f.Caller), f.Called, f.Remote, f.Subaddress
+	return c
+}
+
 // Route calls Decide for the received fax f, records the decision in f, and returns it. It first
 // copies f's called number, station ID and sub-address to c, and f's caller ID if c has none. A
 // called number that stands for one in c.Blocks is recorded in full. If a rule waits for the fax's
 // reading, Route also sets f.RouteBy.
 func (r Rules) Route(f *fax.ReceivedFax, c Call) fax.RoutingDecision {
-	if c.Caller == "" {
-		c.Caller = f.Caller
-	}
-	c.Called, c.Station, c.Subaddress = f.Called, f.Remote, f.Subaddress
+	c = c.of(f)
 	d := r.Decide(c)
 	await(f, c, d.Wait)
 	if len(c.Blocks) > 0 {

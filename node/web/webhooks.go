@@ -107,6 +107,7 @@ var eventNames = map[fax.EventKind]string{
 	fax.EventReceived:    msg("received#event"),
 	fax.EventAssigned:    msg("assigned#event"),
 	fax.EventAnswered:    msg("answered#event"),
+	fax.EventText:        msg("text#event"),
 	fax.EventWithdrawn:   msg("withdrawn#event"),
 	fax.EventComment:     msg("comment#event"),
 	fax.EventDeleted:     msg("deleted#event"),

@@ -17,6 +17,10 @@ type Strength struct {
 	Network bool // TCP connections
 }
 
+// TessdataVariable names the directory of tesseract's languages. A program that has this variable in
+// its environment may read the language files there.
+const TessdataVariable = "TESSDATA_PREFIX"
+
 // siblingDirs are the directories of a self-contained installation, such as those around
 // /opt/libreoffice/program/soffice or env/bin/gs.
 var siblingDirs = []string{"bin", "etc", "lib", "lib64", "libexec", "presets", "program", "share"}

@@ -4,6 +4,8 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"path/filepath"
+	"slices"
 	"unsafe"
 
 	"golang.org/x/sys/unix"
@@ -75,7 +77,7 @@ func Enter(program, workDir string) error {
 	if err := allow(int(fd), "/tmp", socketAccess); err != nil && !errors.Is(err, os.ErrNotExist) {
 		return err
 	}
-	for _, path := range append(installDirs(program), systemPaths...) {
+	for _, path := range slices.Concat(installDirs(program), systemPaths, languageFiles()) {
 		if err := allow(int(fd), path, readAccess); err != nil && !errors.Is(err, os.ErrNotExist) && !errors.Is(err, os.ErrPermission) {
 			return err // the ignored paths are inaccessible to the program anyway
 		}
@@ -87,6 +89,17 @@ func Enter(program, workDir string) error {
 		return fmt.Errorf("enter sandbox: %w", errno)
 	}
 	return nil
+}
+
+func languageFiles() (paths []string) {
+	dir := os.Getenv(TessdataVariable)
+	entries, _ := os.ReadDir(dir) // tesseract reports a directory that it cannot read
+	for _, e := range entries {
+		if filepath.Ext(e.Name()) == ".traineddata" {
+			paths = append(paths, filepath.Join(dir, e.Name()))
+		}
+	}
+	return paths
 }
 
 // allow adds a Landlock rule that grants access to the file or directory tree at path.

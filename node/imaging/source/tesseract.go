@@ -14,6 +14,8 @@ import (
 	"strings"
 
 	"golang.org/x/text/language"
+
+	"github.com/faxmesh/faxmesh/node/imaging/fence"
 )
 
 // Tesseract runs the OCR program in the converter sandbox, at a low CPU priority.
@@ -32,7 +34,7 @@ func FindTesseract(ctx context.Context, configured string, languages []string) (
 		return nil, err
 	}
 	list := exec.CommandContext(ctx, path, "--list-langs")
-	list.Env = []string{"PATH=" + os.Getenv("PATH")} // as in the sandbox
+	list.Env = append(tesseractEnv(), "PATH="+os.Getenv("PATH")) // as in the sandbox
 	output, err := list.Output()
 	if err != nil {
 		return nil, fmt.Errorf("cannot list the languages of %s: %w", path, err)
@@ -54,6 +56,20 @@ func FindTesseract(ctx context.Context, configured string, languages []string) (
 		return nil, err
 	}
 	return t, err
+}
+
+// sparseText is the page segmentation mode that finds text anywhere. The default one takes parts of
+// forms, and text near bar codes, for images.
+const sparseText = "11"
+
+func tesseractEnv() []string {
+	env := []string{"OMP_THREAD_LIMIT=1"} // with threads, concurrent processes stall each other
+	if dir := os.Getenv(fence.TessdataVariable); dir != "" {
+		if dir, err := filepath.Abs(dir); err == nil {
+			env = append(env, fence.TessdataVariable+"="+dir)
+		}
+	}
+	return env
 }
 
 // tesseractName converts a language tag such as de or pt-BR to tesseract's name for the language.
@@ -84,12 +100,11 @@ func (t *Tesseract) Recognize(ctx context.Context, image []byte, dpi int) ([]byt
 	}
 	defer os.RemoveAll(dir)
 	var tsv bytes.Buffer
-	w := task{document: io.NewSectionReader(bytes.NewReader(image), 0, int64(len(image))), output: "words.tsv", result: &tsv, idle: true,
-		env: []string{"OMP_THREAD_LIMIT=1"}} // with threads, concurrent processes stall each other
+	w := task{document: io.NewSectionReader(bytes.NewReader(image), 0, int64(len(image))), output: "words.tsv", result: &tsv, idle: true, env: tesseractEnv()}
 	if w.dir, err = filepath.Abs(dir); err != nil {
 		return nil, err
 	}
-	argv := []string{t.Path, documentName, "words", "-l", strings.Join(t.Languages, "+"), "--dpi", strconv.Itoa(dpi), "-c", "tessedit_create_tsv=1"}
+	argv := []string{t.Path, documentName, "words", "-l", strings.Join(t.Languages, "+"), "--dpi", strconv.Itoa(dpi), "--psm", sparseText, "-c", "tessedit_create_tsv=1"}
 	// The sandbox limits CPU time. On a busy machine, an idle process needs much longer by the clock.
 	ctx, cancel := context.WithTimeout(ctx, 15*ProgramTime)
 	defer cancel()

@@ -13,10 +13,10 @@ import (
 // Tesseract does not correct the aspect ratio of fax pixels, and it misreads the jagged outlines of
 // small print. It therefore gets the page as a grey scan would show it: enlarged and slightly blurred.
 const (
-	scanDPI    = 300
+	scanDPI    = 240
 	minScanDPI = 200    // for a very long page
 	maxHeight  = 16_000 // pixels; a longer page gets a lower resolution
-	blur       = 0.0023 // inches; the standard deviation, in addition to that of linear interpolation
+	blur       = 0.003  // inches; the standard deviation, in addition to that of linear interpolation
 )
 
 // margin is the number of white pixels around the ink. The rest is cut off, because tesseract spends
@@ -25,19 +25,35 @@ const margin = 50
 
 // greyImage is the inked part of a page, with square pixels.
 type greyImage struct {
-	pnm    []byte          // the header, then a byte for each pixel
-	page   image.Point     // the size of the whole page
-	part   image.Rectangle // the place of the pixels on it
-	dpi    int
-	turned bool
+	pnm   []byte          // the header, then a byte for each pixel
+	page  image.Point     // the size of the whole page
+	part  image.Rectangle // the place of the pixels on it
+	dpi   int
+	blank bool
+	turn  int // clockwise from the page as stored, in degrees
 }
 
 func (g *greyImage) pixels() []byte { return g.pnm[len(g.pnm)-g.part.Dx()*g.part.Dy():] }
 
-// turn rotates the page by 180 degrees.
-func (g *greyImage) turn() {
-	slices.Reverse(g.pixels())
-	g.part, g.turned = image.Rectangle{g.page.Sub(g.part.Max), g.page.Sub(g.part.Min)}, !g.turned
+// turned returns g after a clockwise turn by 0, 90, 180 or 270 degrees.
+func (g *greyImage) turned(degrees int) *greyImage {
+	if degrees == 0 {
+		return g
+	}
+	t := &greyImage{page: image.Pt(g.page.Y, g.page.X), part: image.Rect(g.page.Y-g.part.Max.Y, g.part.Min.X, g.page.Y-g.part.Min.Y, g.part.Max.X), dpi: g.dpi, turn: g.turn + 90}
+	t.pnm = pnmHeader(t.part)
+	pixels, width := g.pixels(), g.part.Dx()
+	for x := range width {
+		for at := len(pixels) - width + x; at >= 0; at -= width {
+			t.pnm = append(t.pnm, pixels[at])
+		}
+	}
+	return t.turned(degrees - 90)
+}
+
+// pnmHeader returns the header of an image, with room for its pixels.
+func pnmHeader(r image.Rectangle) []byte {
+	return slices.Grow(fmt.Appendf(nil, "P5\n%d %d\n255\n", r.Dx(), r.Dy()), r.Dx()*r.Dy())
 }
 
 func greyImageOf(page modem.Page) *greyImage {
@@ -69,8 +85,8 @@ func greyImageOf(page modem.Page) *greyImage {
 		}
 		inked = inked.Union(image.Rectangle{image.Pt(left, rows.first), image.Pt(right, rows.first+len(rows.shares))})
 	}
-	g := &greyImage{page: image.Pt(width, height), part: inked.Inset(-margin).Intersect(image.Rect(0, 0, width, height)), dpi: dpi}
-	g.pnm = slices.Grow(fmt.Appendf(nil, "P5\n%d %d\n255\n", g.part.Dx(), g.part.Dy()), g.part.Dx()*g.part.Dy())
+	g := &greyImage{page: image.Pt(width, height), part: inked.Inset(-margin).Intersect(image.Rect(0, 0, width, height)), dpi: dpi, blank: inked.Empty()}
+	g.pnm = pnmHeader(g.part)
 	for y := g.part.Min.Y; y < g.part.Max.Y; y++ {
 		g.pnm = append(g.pnm, pixels[y*width:][g.part.Min.X:g.part.Max.X]...)
 	}

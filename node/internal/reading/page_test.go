@@ -16,42 +16,72 @@ import (
 	"github.com/faxmesh/faxmesh/modem/t4"
 )
 
-// tsv returns n copies of a word with the given confidence, in the top left quarter of a 16 by 9 image.
+// tsv returns n copies of a word with the given confidence, one inch from the top.
 func tsv(n, confidence int) string {
-	return "4\t1\t1\t1\t1\t0\t0\t0\t8\t4\t-1\t\n" + strings.Repeat(fmt.Sprintf("5\t1\t1\t1\t1\t1\t0\t0\t8\t4\t%d.5\tReport\n", confidence), n)
+	return "4\t1\t1\t1\t1\t0\t0\t0\t8\t4\t-1\t\n" + strings.Repeat(fmt.Sprintf("5\t1\t1\t1\t1\t1\t240\t240\t8\t4\t%d.5\tReport\n", confidence), n)
 }
 
-func TestPageIsTurnedOnlyWhenCertain(t *testing.T) {
+func TestBestOrientationIsKept(t *testing.T) {
+	good, poor, scraps := tsv(20, 95), tsv(20, 30), strings.ReplaceAll(tsv(20, 95), "Report", "a")
+	header := strings.ReplaceAll(good, "\t240\t240", "\t240\t10")
 	for name, c := range map[string]struct {
-		outputs  []string // upright, then turned
-		inverted bool
+		descenders bool // the ink suggests an inverted page
+		options    Options
+		outputs    []string // in the order of the calls
+		turn       int
+		doubtful   bool
 	}{
-		"reads well":        {[]string{tsv(20, 95)}, false},
-		"blank":             {[]string{""}, false},
-		"inverted":          {[]string{tsv(20, 30), tsv(20, 95)}, true},
-		"upright header":    {[]string{tsv(3, 95) + tsv(20, 30), tsv(20, 95)}, true},
-		"too little text":   {[]string{tsv(5, 30), tsv(5, 95)}, false},
-		"poor both ways":    {[]string{tsv(50, 30), tsv(10, 95) + tsv(40, 30)}, false},
-		"text in both ways": {[]string{tsv(9, 95) + tsv(11, 30), tsv(11, 95) + tsv(9, 30)}, false},
+		"reads well":         {outputs: []string{good}},
+		"inverted":           {outputs: []string{poor, good}, turn: 180},
+		"upright header":     {outputs: []string{header + poor, good}, turn: 180},
+		"sideways":           {outputs: []string{scraps, good}, turn: 90},
+		"the other side":     {outputs: []string{scraps, poor, good}, turn: 270},
+		"too little text":    {outputs: []string{tsv(5, 30), tsv(5, 95)}, turn: 180, doubtful: true},
+		"poor, but better":   {outputs: []string{poor, tsv(10, 95) + tsv(40, 30), "", ""}, turn: 180, doubtful: true},
+		"no text":            {outputs: []string{poor, tsv(1, 95) + poor, "", ""}},
+		"text in both ways":  {outputs: []string{tsv(7, 95) + tsv(13, 30), tsv(9, 95) + tsv(11, 30)}},
+		"looks inverted":     {descenders: true, outputs: []string{good}, turn: 180},
+		"upright after all":  {descenders: true, outputs: []string{poor, good}},
+		"turned by a person": {descenders: true, options: Options{Turned: true, Shown: 270}, outputs: []string{good}, turn: 270},
 	} {
-		calls := 0
-		p, err := Page(t.Context(), slog.Default(), modem.Page{Image: t4.NewBitmap(11, 6), Resolution: t4.Fine}, func(context.Context, []byte, int) ([]byte, error) {
-			calls++
-			return []byte(c.outputs[calls-1]), nil
-		})
-		want := fax.Box{W: fax.BoxScale / 2, H: 4 * fax.BoxScale / 9}
-		if c.inverted {
-			want.X, want.Y = want.W, fax.BoxScale-want.H
+		b, calls := t4.NewBitmap(408, 392), 0
+		fill(b, image.Rect(0, 0, 408, 1))
+		fill(b, image.Rect(0, 370, 408, 380))
+		if c.descenders {
+			fill(b, image.Rect(0, 380, 30, 385))
 		}
-		if err != nil || calls != len(c.outputs) || p.Inverted != c.inverted || len(p.Words) > 0 && p.Words[0].Box != want {
-			t.Errorf("%s: after %d calls: %+v, %v", name, calls, p, err)
+		p, err := Page(t.Context(), slog.Default(), modem.Page{Image: b, Resolution: t4.Fine}, func(context.Context, []byte, int) ([]byte, error) {
+			calls++
+			return []byte(append(c.outputs, "", "", "")[calls-1]), nil
+		}, c.options)
+		if err != nil || calls != len(c.outputs) || p.Turn() != c.turn || p.Doubtful != c.doubtful {
+			t.Errorf("%s: after %d calls, the turn is %d, doubtful %v: %v", name, calls, p.Turn(), p.Doubtful, err)
+		}
+	}
+}
+
+func TestLabelAndValueShareALine(t *testing.T) {
+	var rows string
+	for _, w := range []string{"200\t99\t50\t20\t90\tGreta", "10\t100\t50\t20\t90\tName:", "10\t130\t50\t20\t90\tWard"} {
+		rows += "4\t1\n5\t1\t1\t1\t1\t1\t" + w + "\n"
+	}
+	p := fax.PageReading{Words: parseTSV(rows, &greyImage{page: image.Pt(1000, 1000)}).words}
+	if p.Text() != "Name: Greta\nWard\n" {
+		t.Errorf("the text is %q", p.Text())
+	}
+}
+
+func TestLanguagesOf(t *testing.T) {
+	for country, want := range map[string]string{"": "en", "US": "en", "AT": "de-AT en", "CA": "fr en", "TW": "zh-TW en"} {
+		if got := strings.Join(LanguagesOf(country), " "); got != want {
+			t.Errorf("%q has the languages %q, want %q", country, got, want)
 		}
 	}
 }
 
 func TestPageReportsFailedOCR(t *testing.T) {
 	crash := errors.New("crash")
-	_, err := Page(t.Context(), slog.Default(), modem.Page{Image: t4.NewBitmap(16, 4), Resolution: t4.Fine}, func(context.Context, []byte, int) ([]byte, error) { return nil, crash })
+	_, err := Page(t.Context(), slog.Default(), modem.Page{Image: t4.NewBitmap(16, 4), Resolution: t4.Fine}, func(context.Context, []byte, int) ([]byte, error) { return nil, crash }, Options{})
 	if !errors.Is(err, crash) {
 		t.Errorf("the error is %v", err)
 	}
@@ -65,49 +95,24 @@ func fill(b *t4.Bitmap, r image.Rectangle) {
 	}
 }
 
-func TestPageThatLooksInvertedIsTurnedFirst(t *testing.T) {
-	b := t4.NewBitmap(128, 40)
-	fill(b, image.Rect(0, 10, 128, 20))
-	fill(b, image.Rect(0, 20, 30, 25))
-	for name, c := range map[string]struct {
-		outputs  []string // turned, then upright
-		inverted bool
-	}{
-		"reads well":        {[]string{tsv(20, 95)}, true},
-		"reads fairly":      {[]string{tsv(12, 95) + tsv(8, 30), tsv(20, 30)}, true},
-		"upright after all": {[]string{tsv(20, 30), tsv(20, 95)}, false},
-		"too little text":   {[]string{tsv(5, 95), tsv(5, 30)}, false},
-		"text in both ways": {[]string{tsv(11, 95) + tsv(9, 30), tsv(9, 95) + tsv(11, 30)}, false},
-	} {
-		calls := 0
-		p, err := Page(t.Context(), slog.Default(), modem.Page{Image: b, Resolution: t4.Fine}, func(context.Context, []byte, int) ([]byte, error) {
-			calls++
-			return []byte(c.outputs[calls-1]), nil
-		})
-		if err != nil || calls != len(c.outputs) || p.Inverted != c.inverted || (p.Words[0].Box.X > 0) != c.inverted {
-			t.Errorf("%s: after %d calls: %+v, %v", name, calls, p, err)
-		}
-	}
-}
-
 func TestGreyImage(t *testing.T) {
 	for _, res := range []t4.Resolution{t4.Standard, t4.Fine, {X: 408, Y: 391}} {
 		b := t4.NewBitmap(5*res.X, 5*res.Y)
 		fill(b, image.Rect(res.X, res.Y, 2*res.X, 2*res.Y))
 		g := greyImageOf(modem.Page{Image: b, Resolution: res})
-		if header := fmt.Sprintf("P5\n%d %d\n255\n", g.part.Dx(), g.part.Dy()); string(g.pnm) != header+string(g.pixels()) || g.dpi != 300 || g.part.Dx() > 420 {
+		if header := fmt.Sprintf("P5\n%d %d\n255\n", g.part.Dx(), g.part.Dy()); string(g.pnm) != header+string(g.pixels()) || g.dpi != 240 || g.part.Dx() > 360 {
 			t.Fatalf("%v: %.20q at %d dpi", res, g.pnm, g.dpi)
 		}
-		for _, corner := range []image.Point{{300, 300}, {900, 900}} {
+		for i, corner := range []image.Point{{240, 240}, {720, 240}, {720, 720}, {240, 720}} {
+			g := g.turned(90 * i)
 			in := corner.Sub(g.part.Min)
-			if edge := g.pixels()[(in.Y+150)*g.part.Dx()+in.X-6:][:13]; edge[0] != 255 || edge[6] < 30 || edge[6] > 128 || edge[12] > 10 {
-				t.Errorf("%v, turned %v: the edge is %v", res, g.turned, edge)
+			if edge := g.pixels()[(in.Y+120)*g.part.Dx()+in.X-6:][:13]; edge[0] != 255 || edge[6] < 30 || edge[6] > 128 || edge[12] > 10 {
+				t.Errorf("%v, turned %v: the edge is %v", res, g.turn, edge)
 			}
-			words := parseTSV(fmt.Sprintf("5\t1\t1\t1\t1\t1\t%d\t%d\t300\t300\t90\tsquare\n", in.X, in.Y), g).words
+			words := parseTSV(fmt.Sprintf("5\t1\t1\t1\t1\t1\t%d\t%d\t240\t240\t90\tsquare\n", in.X, in.Y), g).words
 			if words[0].Box != (fax.Box{X: 2000, Y: 2000, W: 2000, H: 2000}) {
-				t.Errorf("%v, turned %v: the square is at %+v", res, g.turned, words[0].Box)
+				t.Errorf("%v, turned %v: the square is at %+v", res, g.turn, words[0].Box)
 			}
-			g.turn()
 		}
 	}
 	if g := greyImageOf(modem.Page{Image: t4.NewBitmap(8, 100*t4.Fine.Y), Resolution: t4.Fine}); g.dpi != minScanDPI || g.page.Y != 100*minScanDPI {

@@ -30,6 +30,9 @@ const (
 	recentReadings = 64
 )
 
+// retryDelays holds the time before each further reading of the pages that have failed.
+var retryDelays = []time.Duration{time.Minute, 15 * time.Minute}
+
 // Pages is an open fax.
 type Pages interface {
 	modem.Pages
@@ -40,10 +43,12 @@ type Pages interface {
 type Worker struct {
 	Node string
 	// Read reads one page. If it is nil, this node reads nothing.
-	Read func(context.Context, modem.Page) (fax.PageReading, error)
+	Read func(context.Context, modem.Page, Options) (fax.PageReading, error)
 	OCR  bool // Read recognizes text as well as bar codes
-	// OnRead, if set, receives each reading before it is recorded. It is called again after a failure.
+	// OnRead, if set, receives each reading of all pages before it is recorded. It is called again after a failure.
 	OnRead func(context.Context, fax.Item, *fax.Reading) error
+	// Settled reports whether a partial reading is enough to route a fax.
+	Settled func(fax.ReceivedFax, *fax.Reading) bool
 
 	Ledger  *ledger.Ledger
 	Ready   func() bool // reports whether this node has a quorum and accepts work
@@ -53,10 +58,12 @@ type Worker struct {
 	Load    func(context.Context, fax.Document) (*fax.Reading, error)
 	Put     func(context.Context, io.Reader) (fax.Document, int, error)
 	Log     *slog.Logger
+
+	busy sync.Map // IDs of the faxes that a runner has; a lease excludes only other nodes
 }
 
-// Run reads faxes until ctx ends. Faxes whose routing waits have a goroutine of their own, so that
-// a long fax does not hold them up.
+// Run reads faxes until ctx ends. The bar codes and the text for which a rule waits each have a
+// goroutine of their own, so that a long fax does not hold them up.
 func (w *Worker) Run(ctx context.Context) {
 	var running sync.WaitGroup
 	defer running.Wait()
@@ -64,8 +71,12 @@ func (w *Worker) Run(ctx context.Context) {
 	if w.Read == nil {
 		return
 	}
-	for _, lanes := range [][]ledger.Lane{{ledger.LaneRouting}, {ledger.LaneNew, ledger.LaneExisting}} {
-		r := &runner{Worker: w, lanes: lanes, failed: map[string]time.Time{}, recent: map[fax.Document]fax.Document{}}
+	for _, r := range []*runner{
+		{lanes: []ledger.Lane{ledger.LaneRouting}},
+		{lanes: []ledger.Lane{ledger.LaneNew}, onlyAwaited: true},
+		{lanes: []ledger.Lane{ledger.LaneNew, ledger.LaneExisting}},
+	} {
+		r.Worker, r.failed, r.recent = w, map[string]time.Time{}, map[fax.Document]fax.Document{}
 		running.Go(func() { Watch(ctx, w.Changed, func() bool { return r.step(ctx) }) })
 	}
 }
@@ -102,9 +113,10 @@ func (w *Worker) offer(ctx context.Context) {
 // runner reads the faxes of some lanes, one at a time.
 type runner struct {
 	*Worker
-	lanes  []ledger.Lane
-	failed map[string]time.Time          // fax ID -> time of the next attempt
-	recent map[fax.Document]fax.Document // pages -> their reading, for the jobs of one order
+	lanes       []ledger.Lane
+	onlyAwaited bool                          // take only faxes whose routing waits
+	failed      map[string]time.Time          // fax ID -> time of the next attempt
+	recent      map[fax.Document]fax.Document // pages -> their reading, for the jobs of one order
 }
 
 // step reads one fax, and reports whether there was one.
@@ -114,7 +126,11 @@ func (r *runner) step(ctx context.Context) bool {
 	}
 	u, err := r.next(ctx)
 	if u != nil {
+		if _, taken := r.busy.LoadOrStore(u.Fax, nil); taken {
+			return true
+		}
 		err = r.process(ctx, *u)
+		r.busy.Delete(u.Fax)
 	}
 	switch kind := fax.KindOf(err); {
 	case err == nil, ctx.Err() != nil:
@@ -143,7 +159,16 @@ func (r *runner) next(ctx context.Context) (*ledger.Unread, error) {
 			delete(r.failed, id)
 		}
 	}
+	var awaited []fax.ReceivedFax
+	if r.onlyAwaited {
+		if awaited, err = r.Ledger.AwaitingRouting(); len(awaited) == 0 {
+			return nil, err
+		}
+	}
 	mine := func(u *ledger.Unread) bool {
+		if _, taken := r.busy.Load(u.Fax); taken || r.onlyAwaited && !slices.ContainsFunc(awaited, func(f fax.ReceivedFax) bool { return f.ID == u.Fax }) {
+			return false
+		}
 		return r.failed[u.Fax].IsZero() && !u.Leased(r.Node, fax.At(now)) && (r.OCR || codesDue(u, len(ocrNodes) > 0, now))
 	}
 	for _, lane := range r.lanes {
@@ -194,24 +219,41 @@ func (r *runner) process(ctx context.Context, u ledger.Unread) error {
 	if c.Document, _, err = r.Put(ctx, bytes.NewReader(search.EncodeReading(reading))); err != nil {
 		return fmt.Errorf("cannot store the text: %w", err)
 	}
-	if r.OnRead != nil {
+	if r.OnRead != nil && len(reading.Pages) >= min(pages.Pages, fax.MaxReadPages) {
 		if err := r.OnRead(ctx, item, reading); err != nil {
 			return err
 		}
 	}
-	for i, p := range reading.Pages {
-		if p.Inverted {
-			c.Inverted = append(c.Inverted, i+1)
-		}
+	if c = withFindings(c, u, reading, time.Now()); !r.Ledger.SupportsCommand(c) {
+		c.Sideways, c.RetryAt = nil, 0
 	}
-	c.At = fax.At(time.Now())
-	if _, err = r.Propose(ctx, c); err == nil && !u.Received {
+	if _, err = r.Propose(ctx, c); err == nil && !u.Received && !hasFailed(reading) {
 		if len(r.recent) == recentReadings {
 			clear(r.recent)
 		}
 		r.recent[pages] = c.Document
 	}
 	return err
+}
+
+func hasFailed(r *fax.Reading) bool {
+	return slices.ContainsFunc(r.Pages, func(p fax.PageReading) bool { return p.Failed })
+}
+
+// withFindings returns c with the pages to turn, and with the time of a retry if pages have failed.
+func withFindings(c ledger.RecordReading, u ledger.Unread, r *fax.Reading, now time.Time) ledger.RecordReading {
+	c.At, c.Turns, c.Sideways = fax.At(now), u.Turns, make(fax.Rotation, len(r.Pages))
+	for i, p := range r.Pages {
+		if !p.Doubtful {
+			if c.Sideways[i] = p.Sideways; p.Inverted {
+				c.Inverted = append(c.Inverted, i+1)
+			}
+		}
+	}
+	if c.Sideways = c.Sideways.Trimmed(); hasFailed(r) && u.Tries < len(retryDelays) {
+		c.RetryAt = fax.At(now.Add(retryDelays[u.Tries]))
+	}
+	return c
 }
 
 // claim takes the lease on u and renews it until release is called. The returned context ends if
@@ -256,7 +298,7 @@ func (r *runner) known(ctx context.Context, u ledger.Unread, item fax.Item, page
 			doc = *whole.Reading
 		}
 	}
-	if !ok {
+	if !ok || u.Turns+u.Tries > 0 {
 		return nil
 	}
 	source, err := r.Load(ctx, doc)
@@ -271,37 +313,4 @@ func (r *runner) known(ctx context.Context, u ledger.Unread, item fax.Item, page
 		part.Pages = append(part.Pages, *source.Page(n))
 	}
 	return part
-}
-
-// read reads the pages of a fax. A page that cannot be read is marked as failed.
-func (r *runner) read(ctx context.Context, u ledger.Unread, item fax.Item) (*fax.Reading, error) {
-	pages, err := r.Open(ctx, item)
-	if err != nil {
-		return nil, err
-	}
-	defer pages.Close()
-	reading := &fax.Reading{OCR: r.OCR, Pages: make([]fax.PageReading, min(pages.Len(), fax.MaxReadPages))}
-	for i := range reading.Pages {
-		reading.Pages[i], err = r.readPage(ctx, pages, i)
-		if ctx.Err() != nil {
-			return nil, ctx.Err()
-		}
-		if reading.Pages[i].Failed = err != nil; err != nil {
-			r.Log.Warn("cannot read a page; its text will not be found", "fax", u.Fax, "page", i+1, "err", err)
-		}
-	}
-	return reading, nil
-}
-
-func (r *runner) readPage(ctx context.Context, pages Pages, i int) (_ fax.PageReading, err error) {
-	defer func() { // the fax stays queued, so a crash would repeat on every node
-		if v := recover(); v != nil {
-			err = fmt.Errorf("panic: %v", v)
-		}
-	}()
-	page, err := pages.Page(i)
-	if err != nil {
-		return fax.PageReading{}, err
-	}
-	return r.Read(ctx, page)
 }

@@ -235,6 +235,7 @@ var newerEvents = []struct {
 	is   func(fax.EventKind) bool
 	lost string // these events and the newer ones
 }{
-	{func(k fax.EventKind) bool { return k == fax.EventAnswered }, "answers"},
-	{fax.EventKind.AboutAlarm, "alarms and answers"},
+	{func(k fax.EventKind) bool { return k == fax.EventText }, "text events"},
+	{func(k fax.EventKind) bool { return k == fax.EventAnswered }, "answers and text events"},
+	{fax.EventKind.AboutAlarm, "alarms, answers and text events"},
 }

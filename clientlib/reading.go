@@ -17,10 +17,7 @@ func (c *Client) Reading(ctx context.Context, id string) (*fax.Reading, error) {
 // Text returns the text and bar codes of a fax.
 func (c *Client) Text(ctx context.Context, id string) (fax.FaxText, error) {
 	state, r, err := c.reading(ctx, id)
-	if r == nil {
-		return fax.FaxText{State: state}, err
-	}
-	return r.Text(), nil
+	return r.TextIn(state), err
 }
 
 func (c *Client) reading(ctx context.Context, id string) (state fax.ReadingState, r *fax.Reading, err error) {
@@ -52,4 +49,11 @@ func (c *Client) ReadingProgress(ctx context.Context) (fax.ReadingProgress, erro
 func (c *Client) TextIndexIncomplete(ctx context.Context) (bool, error) {
 	answer, err := ask(ctx, c, wire.AskTextIndex, &wire.Done{})
 	return answer.Incomplete, err
+}
+
+// AwaitingReading returns the number of the caller's faxes whose text has yet to be read, so that a
+// search may miss them. It is 0 at a node of an older release.
+func (c *Client) AwaitingReading(ctx context.Context) (int, error) {
+	answer, err := ask(ctx, c, wire.AskTextIndex, &wire.Done{})
+	return answer.Unread, err
 }

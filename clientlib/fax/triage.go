@@ -99,6 +99,12 @@ type Query struct {
 	Unassigned bool   `msgpack:"ua,omitempty"` // as in Search
 	Locale     Locale `msgpack:"-"`            // as in Search; a client transmits only the zone
 
+	// Near lists the near matches of Words instead of the exact ones: up to MaxNear faxes on whose
+	// pages a word differs slightly, the closest first. There is no further page of them.
+	Near bool `msgpack:"nr,omitempty" needs:"near matches"`
+	// Preview gives each fax without a Snippet one that holds a telling line of its text in Before.
+	Preview bool `msgpack:"-"`
+
 	// At most one of these selects a cabinet. The default is all that the caller may see.
 	Own        bool   `msgpack:"o,omitempty"`
 	Department string `msgpack:"dp,omitempty"`
@@ -109,10 +115,14 @@ type Query struct {
 	Limit int    `msgpack:"l,omitempty"`  // 0 selects the node's default
 }
 
-// Item is a fax in the result of a Query. Exactly one field is set.
+// MaxNear is the number of near matches that a Query lists.
+const MaxNear = 20
+
+// Item is a fax in the result of a Query. Either Received or Job is set.
 type Item struct {
 	Received *ReceivedFax `msgpack:"r,omitempty" json:"received,omitempty"` // set for an incoming fax
 	Job      *Job         `msgpack:"j,omitempty" json:"outgoing,omitempty"` // set for an outgoing fax
+	Near     bool         `msgpack:"n,omitempty" json:"near,omitempty"`     // a word on the pages is only similar to the search word
 }
 
 // Place returns the item's pagination cursor.

@@ -13,6 +13,7 @@ var (
 // TextIndex is the state of the node's search index for the text of faxes.
 type TextIndex struct {
 	Incomplete bool `msgpack:"i,omitempty"` // searches may miss words on the pages of some faxes
+	Unread     int  `msgpack:"u,omitempty"` // faxes that the caller may see and whose text has yet to be read
 }
 
 // Check implements Message.

@@ -74,12 +74,12 @@ func (c *call) received() error {
 	}
 	s := fax.Search{Words: c.query("search"), Unassigned: c.flag("unassigned")}
 	f.Own = f.Department == "" && !c.flag("all") && !s.Unassigned
-	incomplete := c.searchIncomplete()
+	incomplete, unread := c.searchGaps()
 	list, err := c.visit.FindReceived(c.Context(), f, s)
 	if err != nil {
 		return err
 	}
-	p := Page[fax.ReceivedFax]{Items: append([]fax.ReceivedFax{}, list...), Incomplete: incomplete}
+	p := Page[fax.ReceivedFax]{Items: append([]fax.ReceivedFax{}, list...), Incomplete: incomplete, AwaitingReading: unread}
 	if len(list) > 0 {
 		p.Next = nextCursor(list[len(list)-1].Place(), len(list), f.Limit)
 	}
@@ -94,12 +94,12 @@ func (c *call) listJobs(awaiting bool) error {
 		return err
 	}
 	chosen := fax.JobFilter{Drawer: fax.Drawer(c.query("drawer")), Order: c.query("order"), Department: f.Department, All: c.flag("all"), After: f.After, Since: f.Since, Limit: f.Limit, Awaiting: awaiting}
-	incomplete := c.searchIncomplete()
+	incomplete, unread := c.searchGaps()
 	list, err := c.visit.FindJobs(c.Context(), chosen, c.query("search"))
 	if err != nil {
 		return err
 	}
-	p := Page[fax.Job]{Items: append([]fax.Job{}, list...), Incomplete: incomplete}
+	p := Page[fax.Job]{Items: append([]fax.Job{}, list...), Incomplete: incomplete, AwaitingReading: unread}
 	if len(list) > 0 && chosen.Order == "" {
 		p.Next = nextCursor(list[len(list)-1].Place(), len(list), f.Limit)
 	}

@@ -32,6 +32,10 @@ type Page[T any] struct {
 	Next string `json:"next"`
 	// Incomplete is set in the result of a search while the node has yet to index the text of some faxes.
 	Incomplete bool `json:"incomplete,omitempty"`
+	// AwaitingReading is, in the result of a search, the number of the account's faxes whose text has yet to be read.
+	AwaitingReading int `json:"awaiting_reading,omitempty"`
+	// Near lists, on the last page of /search, up to 20 faxes on whose pages a word is only similar to the search word. They may concern somebody else.
+	Near []T `json:"near,omitempty"`
 }
 
 // Sending is a request to send a fax.

@@ -9,10 +9,7 @@ import (
 var readingOperations = []operation{
 	{Method: http.MethodGet, Path: "/faxes/{id}/text", ID: "getText", Says: "Get the recognized text and the bar codes of a received or sent fax, by page.", Answer: fax.FaxText{}, handle: jsonResult(func(c *call) (fax.FaxText, error) {
 		state, r, err := c.visit.OpenReading(c.Context(), c.PathValue("id"))
-		if r == nil {
-			return fax.FaxText{State: state}, err
-		}
-		return r.Text(), nil
+		return r.TextIn(state), err
 	})},
 	{Method: http.MethodGet, Path: "/faxes/{id}/words", ID: "getWords", Says: "Get the recognized words of a fax with their positions. There are no pages until the fax is read.", Answer: fax.Reading{}, handle: jsonResult(func(c *call) (fax.Reading, error) {
 		_, r, err := c.visit.OpenReading(c.Context(), c.PathValue("id"))

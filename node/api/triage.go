@@ -38,21 +38,30 @@ func (c *call) searchFaxes() (p Page[fax.Item], err error) {
 	if err != nil {
 		return p, err
 	}
-	p.Incomplete = c.searchIncomplete()
-	items, err := c.visit.SearchFaxes(c.Context(), fax.Query{Words: c.query("search"), Drawer: fax.Drawer(c.query("drawer")), Trays: fax.TraysNamed(c.query("tray")), Unseen: c.flag("unread"), ToDo: c.flag("todo"),
-		Department: f.Department, All: c.flag("all"), After: f.After, Since: f.Since, Limit: f.Limit})
+	p.Incomplete, p.AwaitingReading = c.searchGaps()
+	q := fax.Query{Words: c.query("search"), Drawer: fax.Drawer(c.query("drawer")), Trays: fax.TraysNamed(c.query("tray")), Unseen: c.flag("unread"), ToDo: c.flag("todo"),
+		Department: f.Department, All: c.flag("all"), After: f.After, Since: f.Since, Limit: f.Limit}
+	items, err := c.visit.SearchFaxes(c.Context(), q)
 	if p.Items = append([]fax.Item{}, items...); len(items) > 0 {
 		p.Next = nextCursor(items[len(items)-1].Place(), len(items), f.Limit)
+	}
+	if err == nil && q.Words != "" && !q.ToDo && p.Next == "" {
+		until, _ := c.number("until", 0) // listFilter has checked it
+		if q.Near, q.After, q.Limit = true, nil, 0; until > 0 {
+			q.After = &fax.Place{At: fax.Millis(until)}
+		}
+		p.Near, err = c.visit.SearchFaxes(c.Context(), q)
 	}
 	return p, err
 }
 
-// searchIncomplete reports whether the request has a search that may miss faxes. Call it before the
-// search, during which the index may become complete.
-func (c *call) searchIncomplete() bool {
+// searchGaps returns why the request's search, if any, may miss faxes. Call it before the search,
+// during which the gaps may close.
+func (c *call) searchGaps() (incomplete bool, unread int) {
 	if c.query("search") == "" {
-		return false
+		return false, 0
 	}
-	incomplete, _ := c.visit.TextIndexIncomplete(c.Context()) // the search reports a missing right
-	return incomplete
+	incomplete, _ = c.visit.TextIndexIncomplete(c.Context()) // the search reports a missing right
+	unread, _ = c.visit.AwaitingReading(c.Context())
+	return incomplete, unread
 }

@@ -19,7 +19,9 @@ var readingCommands = []entry{
 		return parts, nil
 	}),
 	unary(wire.AskTextIndex, func(ctx context.Context, v fullVisit, _ *wire.Done) (a wire.TextIndex, err error) {
-		a.Incomplete, err = v.TextIndexIncomplete(ctx)
+		if a.Incomplete, err = v.TextIndexIncomplete(ctx); err == nil {
+			a.Unread, err = v.AwaitingReading(ctx)
+		}
 		return a, err
 	}),
 	action(wire.AskReadExisting, func(ctx context.Context, v fullVisit, _ *wire.Done) error { return v.ReadExisting(ctx) }),

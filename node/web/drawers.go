@@ -33,13 +33,19 @@ type row struct {
 	Selectable        bool
 	Degrees           int    // rotation of the first page
 	order             string // ID of the large order to which the fax belongs
+	nearRank          int    // position among the near matches, from 1; 0 for other rows
 }
 
 // NameIsNumber reports whether the row shows a fax number because no name is known.
 func (x row) NameIsNumber() bool { return !strings.ContainsFunc(x.Name, unicode.IsLetter) }
 
 // Place returns a sort key for the row's position in a fax list.
-func (x row) Place() string { return fmt.Sprintf("%015d-%s", x.At, x.ID) }
+func (x row) Place() string {
+	if x.nearRank > 0 { // after the oldest fax
+		return fmt.Sprintf("%015d-%s", fax.MaxNear-x.nearRank, x.ID)
+	}
+	return fmt.Sprintf("%015d-%s", x.At, x.ID)
+}
 
 // day is a group of list rows under one date heading.
 type day struct {
@@ -56,6 +62,7 @@ type drawerPage struct {
 	Older         string // URL of the next page, if any
 	Choice        listFilter
 	Incomplete    bool     // the search may miss faxes whose text is not indexed yet
+	Unread        int      // faxes that the search may miss because they have not been read yet
 	Here          string   // URL of this list, including the filter
 	Own           bool     // the list belongs to the user's own cabinet
 	Everybody     bool     // the list shows the faxes of all users
@@ -102,13 +109,14 @@ func (r *request) showList(place listPlace, large bool) error {
 	if n, err := strconv.Atoi(r.FormValue("rows")); err == nil {
 		size = min(max(n, 1), maxPageSize)
 	}
-	q.Limit = size + 1
+	q.Limit, q.Preview = size+1, true
 	rows := r.rows
 	if q.Drawer == fax.Pending && q.Words == "" {
 		rows = r.pendingRows
 	}
 	if q.Words != "" {
 		p.Incomplete, _ = r.visit.TextIndexIncomplete(r.Context()) // the search reports a missing right
+		p.Unread, _ = r.visit.AwaitingReading(r.Context())
 	}
 	list, err := rows(q)
 	if err != nil {
@@ -117,6 +125,12 @@ func (r *request) showList(place listPlace, large bool) error {
 	if len(list) > size {
 		list = list[:size]
 		p.Older = p.Address + c.query(formatCursor(list[size-1].At, list[size-1].ID))
+	} else {
+		near, err := r.nearRows(q, c)
+		if err != nil {
+			return err
+		}
+		list = append(list, near...)
 	}
 	chosen := r.PathValue("id")
 	if p.Open = chosen != ""; !p.Open && len(list) > 0 {
@@ -195,6 +209,9 @@ func (r *request) rows(q fax.Query) (rows []row, err error) {
 			}
 		}
 		x.Selectable, x.Snippet = drawer != fax.Pending, item.Snippet()
+		if s := x.Snippet; s != nil && s.Match == "" && (item.Received == nil || item.Received.Title != "") {
+			x.Snippet = nil // a title or a recipient says more than the preview
+		}
 		rows = append(rows, x)
 	}
 	return r.withNames(rows), err
@@ -244,6 +261,9 @@ func byDay(rows []row, l *locale.Locale) (all []day) {
 			name = l.T("Yesterday, %s", l.Date(at))
 		default:
 			name = locale.Capitalize(l.Date(at))
+		}
+		if x.nearRank > 0 {
+			name, x.Time = l.T("Near matches"), l.Date(at)
 		}
 		if len(all) == 0 || all[len(all)-1].Name != name {
 			all = append(all, day{Name: name})

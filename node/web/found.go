@@ -21,6 +21,19 @@ func (r *request) reading(id string) *fax.Reading {
 	return reading
 }
 
+// nearRows returns the rows of the near matches of q, which follow the last page of a search.
+func (r *request) nearRows(q fax.Query, c listFilter) ([]row, error) {
+	if q.Words == "" || q.ToDo {
+		return nil, nil
+	}
+	q.Near, q.After, q.Limit = true, c.until, 0
+	rows, err := r.rows(q)
+	for i := range rows {
+		rows[i].nearRank = i + 1
+	}
+	return rows, err
+}
+
 // markFound marks the words of the request's search on the pages of p.
 func (r *request) markFound(p *faxView) {
 	words := r.URL.Query().Get("search")
@@ -31,12 +44,14 @@ func (r *request) markFound(p *faxView) {
 	if reading == nil {
 		return
 	}
-	if s := search.SnippetOf(search.TextOf(reading), words); s != nil {
+	text := search.TextOf(reading)
+	marker := search.NewMarker(words, text)
+	if s := marker.Snippet(text); s != nil {
 		p.FoundAt = fmt.Sprintf("?search=%s#page-%d", url.QueryEscape(words), s.Page)
 	}
 	for i := range p.Pages {
 		s, page := &p.Pages[i], reading.Page(i+1)
-		hits := search.Hits(words, search.WordsOf(page))
+		hits := marker.Hits(search.WordsOf(page))
 		for n, w := range page.Words {
 			if b := w.Box; hits[n] != 0 && len(s.Found) < maxFound {
 				const margin = 25

@@ -14,18 +14,29 @@ import (
 type textDesk struct {
 	*fakeDesk
 	labels   []string
+	title    string
 	indexing bool
+	unread   int
 }
 
 func (d *textDesk) Reading(context.Context, string) (*fax.Reading, error) {
 	return &fax.Reading{OCR: true, Pages: []fax.PageReading{{Words: []fax.PageWord{{Text: "Anna"}, {Text: "Müller,", Box: fax.Box{X: 1025, Y: 2025, W: 950, H: 150}}}}}}, nil
 }
 
-func (d *textDesk) SearchFaxes(ctx context.Context, _ fax.Query) ([]fax.Item, error) {
+func (d *textDesk) SearchFaxes(ctx context.Context, q fax.Query) ([]fax.Item, error) {
+	if q.Near != (q.Words == "miller") {
+		return nil, nil
+	}
 	f, err := d.ReceivedFax(ctx, "in1")
-	f.Labels, f.Snippet = d.labels, &fax.Snippet{Page: 1, Before: "<Anna> ", Match: "Müller,"}
-	return []fax.Item{{Received: &f}}, err
+	if f.Labels, f.Title = d.labels, d.title; q.Words != "" {
+		f.Snippet = &fax.Snippet{Page: 1, Before: "<Anna> ", Match: "Müller,"}
+	} else if q.Preview {
+		f.Snippet = &fax.Snippet{Before: "Patient: <Anna>"}
+	}
+	return []fax.Item{{Received: &f, Near: q.Near}}, err
 }
+
+func (d *textDesk) AwaitingReading(context.Context) (int, error) { return d.unread, nil }
 
 func (d *textDesk) TextIndexIncomplete(context.Context) (bool, error) { return d.indexing, nil }
 
@@ -42,6 +53,7 @@ func TestSearchHitIsMarked(t *testing.T) {
 	for path, wanted := range map[string][]string{
 		"/received?search=muller": {"&lt;Anna&gt; <mark>Müller,</mark>", mark, "search=muller#page-1"},
 		"/fax/in1?search=muller":  {mark},
+		"/received?search=miller": {"<h2>Near matches</h2>", "<mark>Müller,</mark>", mark},
 		"/fax/in1/fax.pdf":        {"<pdfaid:conformance>U"},
 	} {
 		for _, want := range wanted {
@@ -62,6 +74,24 @@ func TestSearchWarnsWhileIndexing(t *testing.T) {
 			if got := strings.Contains(b.get(path).Body.String(), "may miss some"); got != want {
 				t.Errorf("%s, indexing %v: the warning is shown: %v", path, indexing, got)
 			}
+		}
+	}
+}
+
+func TestSearchCountsUnreadFaxes(t *testing.T) {
+	b := signedInAt(t, fakeLogin{&textDesk{fakeDesk: &fakeDesk{}, unread: 3}})
+	for path, want := range map[string]bool{"/received?search=muller": true, "/received": false} {
+		if got := strings.Contains(b.get(path).Body.String(), "The text of 3 faxes has not been read yet"); got != want {
+			t.Errorf("%s: the count is shown: %v", path, got)
+		}
+	}
+}
+
+func TestRowWithoutTitleShowsPreview(t *testing.T) {
+	for title, want := range map[string]bool{"": true, "Referral": false} {
+		b := signedInAt(t, fakeLogin{&textDesk{fakeDesk: &fakeDesk{}, title: title}})
+		if got := strings.Contains(b.get("/received").Body.String(), `preview">Patient: &lt;Anna&gt;</span>`); got != want {
+			t.Errorf("with the title %q, the preview is shown: %v", title, got)
 		}
 	}
 }

@@ -19,7 +19,8 @@ type listFilter struct {
 	everywhere bool // search all lists, not only the one in the URL
 	since      fax.Millis
 	after      *fax.Place
-	page       string // cursor; see formatCursor
+	until      *fax.Place // the end of the date range
+	page       string     // cursor; see formatCursor
 }
 
 func parseListFilter(q url.Values, zone *time.Location) (c listFilter, err error) {
@@ -36,8 +37,11 @@ func parseListFilter(q url.Values, zone *time.Location) (c listFilter, err error
 	if err != nil {
 		return c, err
 	}
-	if c.after, err = parseCursor(c.page); c.after == nil && end != 0 {
-		c.after = &fax.Place{At: end}
+	if end != 0 {
+		c.until = &fax.Place{At: end}
+	}
+	if c.after, err = parseCursor(c.page); c.after == nil {
+		c.after = c.until
 	}
 	return c, err
 }

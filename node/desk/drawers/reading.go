@@ -6,6 +6,7 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
 	"github.com/faxmesh/faxmesh/node/desk/pages"
+	"github.com/faxmesh/faxmesh/node/desk/sight"
 )
 
 // Reading returns the words and bar codes of a fax, or nil if it has not been read. It is meant to
@@ -46,6 +47,9 @@ func (d Drawers) readingOf(ctx context.Context, id string) (fax.ReadingState, *f
 	if err != nil {
 		return "", nil, err
 	}
+	if queued {
+		return fax.ReadingPending, r, nil
+	}
 	return r.State(), r, nil
 }
 
@@ -80,4 +84,27 @@ func (d Drawers) TextIndexIncomplete(context.Context) (bool, error) {
 		return false, err
 	}
 	return d.cfg.Books.Texts.Incomplete(), nil
+}
+
+// AwaitingReading returns the number of faxes that the caller may see and whose text has yet to be
+// read. Of a long queue, it examines only the first ledger.MaxList faxes of each lane.
+func (d Drawers) AwaitingReading(context.Context) (n int, err error) {
+	a, err := d.WhoFor(fax.ScopeView, 0)
+	if err != nil {
+		return 0, err
+	}
+	for _, lane := range []ledger.Lane{ledger.LaneRouting, ledger.LaneNew, ledger.LaneExisting} {
+		queued, err := d.Ledger.Unread(lane, ledger.MaxList, func(u *ledger.Unread) bool { return !u.Retrying() })
+		if err != nil {
+			return 0, err
+		}
+		for _, u := range queued {
+			if sees, err := sight.Of(d.Office, a).Sees(u.Fax); err != nil {
+				return 0, err
+			} else if sees {
+				n++
+			}
+		}
+	}
+	return n, nil
 }

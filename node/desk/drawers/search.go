@@ -13,6 +13,7 @@ import (
 	"github.com/faxmesh/faxmesh/node/cabinet"
 	"github.com/faxmesh/faxmesh/node/desk/access"
 	"github.com/faxmesh/faxmesh/node/desk/naming"
+	"github.com/faxmesh/faxmesh/node/desk/pages"
 	"github.com/faxmesh/faxmesh/node/desk/sight"
 )
 
@@ -29,14 +30,13 @@ const (
 // time zone, dates are read in the zone of the account's profile, or else in the node's.
 func (d Drawers) SearchFaxes(ctx context.Context, q fax.Query) ([]fax.Item, error) {
 	if q.ToDo {
-		q = fax.Query{ToDo: true, After: q.After, Limit: q.Limit}
+		q = fax.Query{ToDo: true, After: q.After, Limit: q.Limit, Preview: q.Preview}
 	}
 	if err := checkQuery(q); err != nil {
 		return nil, err
 	}
-	received, outgoing := q.Drawer == "" || q.Drawer == fax.Received, q.Drawer != fax.Received && !q.Unassigned
 	a, err := d.WhoFor(fax.ScopeInbox, 0)
-	if err == nil && outgoing {
+	if err == nil && listsOutgoing(q) {
 		_, err = d.WhoFor(fax.ScopeStatus, 0)
 	}
 	if err != nil {
@@ -45,6 +45,16 @@ func (d Drawers) SearchFaxes(ctx context.Context, q fax.Query) ([]fax.Item, erro
 	if q.Limit <= 0 || q.Limit > ledger.MaxList {
 		q.Limit = ledger.MaxList
 	}
+	items, err := d.search(ctx, a, q)
+	if q.Preview && (a.Key == "" || a.Scopes.Has(fax.ScopeView)) {
+		pages.AddPreviews(d.cfg.Books.Texts, items)
+	}
+	return items, err
+}
+
+func listsOutgoing(q fax.Query) bool { return q.Drawer != fax.Received && !q.Unassigned }
+
+func (d Drawers) search(ctx context.Context, a fax.Account, q fax.Query) ([]fax.Item, error) {
 	if q.ToDo {
 		items, err := d.toDo(ctx, a, access.Now())
 		items = slices.DeleteFunc(items, func(i fax.Item) bool { return q.After != nil && search.Compare(*i.Place(), *q.After) >= 0 })
@@ -67,15 +77,37 @@ func (d Drawers) SearchFaxes(ctx context.Context, q fax.Query) ([]fax.Item, erro
 		}
 		words = &compiled
 	}
+	switch {
+	case !q.Near:
+		return d.find(ctx, a, cabinets, q, words)
+	case words == nil:
+		return nil, nil
+	}
+	near, err := words.Near()
+	var items []fax.Item
+	q.Limit = min(q.Limit, fax.MaxNear)
+	for i := 0; i < len(near) && q.Limit > 0 && err == nil; i++ {
+		var more []fax.Item
+		more, err = d.find(ctx, a, cabinets, q, &near[i])
+		for _, item := range more {
+			item.Near = true
+			items, q.Limit = append(items, item), q.Limit-1
+		}
+	}
+	return items, err
+}
+
+// find lists the faxes in the cabinets that q selects and that match words, which may be nil.
+func (d Drawers) find(ctx context.Context, a fax.Account, cabinets []cabinet.Cabinet, q fax.Query, words *search.Query) (_ []fax.Item, err error) {
 	var faxes []fax.ReceivedFax
 	var jobs []fax.Job
-	if received {
+	if q.Drawer == "" || q.Drawer == fax.Received {
 		p := ledger.Page{After: q.After.Or0(), Since: q.Since, Viewer: a.Name, Limit: q.Limit, Trays: q.Trays, Unseen: q.Unseen}
 		if faxes, err = d.Ledger.ReceivedInCabinets(ctx, inLedger(cabinets), p, words); err != nil {
 			return nil, err
 		}
 	}
-	if f, visible := jobFilter(a, cabinets, q); outgoing && visible {
+	if f, visible := jobFilter(a, cabinets, q); listsOutgoing(q) && visible {
 		if words == nil {
 			jobs, err = d.Ledger.Jobs(f)
 		} else {

@@ -35,6 +35,24 @@ func LoadText(ctx context.Context, b Blobs, hash string) (search.Text, error) {
 	return search.DecodeText(r)
 }
 
+func readingAndSnippet(item fax.Item) (*fax.Document, **fax.Snippet) {
+	if f := item.Received; f != nil {
+		return f.Reading, &f.Snippet
+	}
+	return item.Job.Reading, &item.Job.Snippet
+}
+
+// AddPreviews implements fax.Query.Preview. index may be nil.
+func AddPreviews(index *search.TextIndex, items []fax.Item) {
+	for _, item := range items {
+		if reading, snippet := readingAndSnippet(item); reading != nil && *snippet == nil {
+			if line := index.Preview(search.TextKeyOf(reading.Hash)); line != "" {
+				*snippet = &fax.Snippet{Before: line}
+			}
+		}
+	}
+}
+
 // AddSnippets sets the Snippet of the faxes that q has found, if their text has a search word.
 func (p *Maker) AddSnippets(ctx context.Context, q search.Query, items []fax.Item) {
 	targets := map[string][]**fax.Snippet{} // by hash; the faxes of an order share their reading
@@ -44,11 +62,7 @@ func (p *Maker) AddSnippets(ctx context.Context, q search.Query, items []fax.Ite
 		}
 	}
 	for _, item := range items {
-		if f := item.Received; f != nil {
-			want(f.Reading, &f.Snippet)
-		} else {
-			want(item.Job.Reading, &item.Job.Snippet)
-		}
+		want(readingAndSnippet(item))
 	}
 	ctx, cancel := context.WithTimeout(ctx, snippetTimeout)
 	defer cancel()
@@ -66,7 +80,7 @@ func (p *Maker) AddSnippets(ctx context.Context, q search.Query, items []fax.Ite
 				p.Log.Debug("cannot load the text of a fax for its snippet", "document", hash, "err", err)
 				return
 			}
-			found := search.SnippetOf(text, q.String())
+			found := q.Snippet(text)
 			for _, s := range snippets {
 				*s = found
 			}

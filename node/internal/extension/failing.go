@@ -56,6 +56,7 @@ func (Unsupported) ReadingProgress(ctx) (fax.ReadingProgress, error) {
 	return *new(fax.ReadingProgress), errMissing
 }
 func (Unsupported) TextIndexIncomplete(ctx) (bool, error)     { return *new(bool), errMissing }
+func (Unsupported) AwaitingReading(ctx) (int, error)          { return *new(int), errMissing }
 func (Unsupported) SetTitle(ctx, string, string) error        { return errMissing }
 func (Unsupported) SetLabels(ctx, string, []string) error     { return errMissing }
 func (Unsupported) Downloaded(ctx, string, []int) error       { return errMissing }

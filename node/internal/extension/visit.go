@@ -70,6 +70,7 @@ type Visit interface {
 	ReadExisting(ctx context.Context) error
 	ReadingProgress(ctx context.Context) (fax.ReadingProgress, error)
 	TextIndexIncomplete(ctx context.Context) (bool, error)
+	AwaitingReading(ctx context.Context) (int, error)
 	SetTitle(ctx context.Context, id, title string) error
 	SetLabels(ctx context.Context, id string, labels []string) error
 	Downloaded(ctx context.Context, id string, pages []int) error

@@ -49,7 +49,10 @@ OCR can misread words and numbers; check them against the page. FAX may be
 func (a *app) printText(t fax.FaxText) error {
 	switch t.State {
 	case fax.ReadingPending:
-		return fax.Errorf(fax.Conflict, "the fax has not been read yet; retry, or use --wait")
+		if len(t.Pages) == 0 {
+			return fax.Errorf(fax.Conflict, "the fax has not been read yet; retry, or use --wait")
+		}
+		fmt.Fprintln(a.Err, "the fax is still being read; for its complete text, use --wait")
 	case fax.ReadingNone:
 		return fax.Errorf(fax.Conflict, "the fax has not been read: it is not sent yet, or reading was off when it arrived; see: faxmesh admin reading status")
 	case fax.ReadingCodes:

@@ -20,7 +20,7 @@ import (
 func (a *app) searchCommand() *cobra.Command {
 	q := fax.Query{Locale: fax.Locale{Zone: time.Local}}
 	var drawer, tray string
-	var asJSON bool
+	var asJSON, exact bool
 	var part cli.Paging
 	cmd := &cobra.Command{
 		Use:   "search [WORD...]",
@@ -28,7 +28,8 @@ func (a *app) searchCommand() *cobra.Command {
 		Long: `List the faxes that match all words, newest first, from every drawer that you may
 see. A word matches part of a name, number, title or comment, or a date in this
 computer's time zone. It also matches labels, and the start of a word on the pages;
-the column TEXT then shows the passage. The trash is searched only with --tray trash.`,
+the column TEXT then shows the passage. Near matches, such as a misread letter, follow
+and are labelled. The trash is searched only with --tray trash.`,
 		Example: `  faxmesh search müller 14 december
   faxmesh search --unread --drawer received
   faxmesh search --todo`,
@@ -46,6 +47,9 @@ the column TEXT then shows the passage. The trash is searched only with --tray t
 					if incomplete, _ := c.TextIndexIncomplete(cmd.Context()); incomplete {
 						fmt.Fprintln(cmd.ErrOrStderr(), "The node has not indexed the text of all faxes yet, so this search may miss some. Search again later.")
 					}
+					if n, _ := c.AwaitingReading(cmd.Context()); n > 0 {
+						fmt.Fprintf(cmd.ErrOrStderr(), "Faxes whose text has not been read yet, and which this search may miss: %d\n", n)
+					}
 				}
 				items, err := c.SearchFaxes(cmd.Context(), q)
 				if err != nil {
@@ -59,17 +63,27 @@ the column TEXT then shows the passage. The trash is searched only with --tray t
 				if len(items) > 0 {
 					defer part.HintMore(a.App, cmd, len(items), q.Limit, items[len(items)-1].Place())
 				}
+				if q.Words != "" && !q.ToDo && !exact && (q.Limit == 0 || len(items) < q.Limit) {
+					q.Near, q.After, q.Limit = true, nil, max(q.Limit-len(items), 0)
+					near, err := c.SearchFaxes(cmd.Context(), q)
+					if err != nil && fax.KindOf(err) != fax.Unsupported { // by an older node
+						return err
+					}
+					items = append(items, near...)
+				}
 				if asJSON {
 					return a.JSON(cli.OrEmpty(items))
 				}
 				var rows [][]string
-				head, inText := "FAX TIME DRAWER TRAY NUMBER PAGES TITLE", slices.ContainsFunc(items, func(i fax.Item) bool { return i.Snippet() != nil })
+				head, inText := "FAX TIME DRAWER TRAY NUMBER PAGES TITLE", slices.ContainsFunc(items, func(i fax.Item) bool { return i.Snippet() != nil || i.Near })
 				if inText {
 					head += " TEXT"
 				}
 				for _, item := range items {
 					row := itemRow(item)
-					if s := item.Snippet(); s != nil {
+					if s := item.Snippet(); item.Near {
+						row = append(row, "near match: "+s.String())
+					} else if s != nil {
 						row = append(row, fmt.Sprintf("page %d: %s", s.Page, s))
 					} else if inText {
 						row = append(row, "")
@@ -86,6 +100,7 @@ the column TEXT then shows the passage. The trash is searched only with --tray t
 	cmd.Flags().StringVar(&tray, "tray", "", "only faxes in this tray (triage state): open, done or trash")
 	cmd.Flags().StringVar(&q.Department, "department", "", "only faxes of this department")
 	cmd.Flags().BoolVar(&q.Unseen, "unread", false, "only faxes that you have not read")
+	cmd.Flags().BoolVar(&exact, "exact", false, "omit near matches")
 	cmd.Flags().BoolVar(&q.ToDo, "todo", false, "list your failed, late, unread and unassigned faxes, and your merge conflicts")
 	cmd.Flags().BoolVar(&asJSON, "json", false, "print JSON")
 	return cmd

@@ -1,0 +1,99 @@
+package node
+
+import (
+	"context"
+	"errors"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/modem"
+)
+
+func TestRuleDecidesBeforeTheLastPageIsRead(t *testing.T) {
+	reader := &fakeReader{delay: 20 * time.Second}
+	inVirtualTime(t, testCluster{alter: reader.on(names...)}, func(t *testing.T, w *testCluster) {
+		admin, ctx := w.login("north", "admin"), testContext(t)
+		awaitReaders(t, admin, len(names))
+		if err := errors.Join(admin.AddAccount(ctx, "clerk", password, fax.Individual), admin.AddAccount(ctx, "stranger", password, fax.Individual),
+			admin.PutRoutingRule(ctx, fax.RoutingRule{Name: "lab", Codes: []string{"LAB-*"}, Wait: 30, Accounts: []string{"clerk"}})); err != nil {
+			t.Fatal(err)
+		}
+		clerk := w.login("north", "clerk")
+		until(t, admin, send(t, admin, "0201", 2).ID, fax.EventSent)
+		f := awaitOneFax(t, clerk)
+		if own, other := must(clerk.AwaitingReading(ctx))(t), must(w.login("north", "stranger").AwaitingReading(ctx))(t); own != 1 || other != 0 {
+			t.Errorf("%d of the clerk's faxes await reading, and %d of a stranger's", own, other)
+		}
+		if text := awaitText(t, clerk, f.ID); len(text.Pages) != 2 || text.Pages[1].Text == "" {
+			t.Errorf("the text is %+v", text)
+		}
+		waitFor(t, "a near match is found", func() bool {
+			near := must(clerk.SearchFaxes(ctx, fax.Query{Words: "raport", Near: true}))(t)
+			return len(near) == 1 && near[0].Near && near[0].Snippet().Match == "report,"
+		})
+		if exact := must(clerk.SearchFaxes(ctx, fax.Query{Words: "raport"}))(t); len(exact) > 0 {
+			t.Errorf("the exact matches are %+v", exact)
+		}
+	})
+}
+
+func TestFailedAndTurnedPagesAreReadAgain(t *testing.T) {
+	var word atomic.Pointer[string] // nil makes the reader fail
+	alter := func(_ string, c *Config) {
+		c.Reading = Reading{On: true, Simulated: func(context.Context, modem.Page) (fax.PageReading, error) {
+			if w := word.Load(); w != nil {
+				return fax.PageReading{Words: []fax.PageWord{{Text: *w}}}, nil
+			}
+			return fax.PageReading{}, errors.New("out of memory")
+		}}
+	}
+	inVirtualTime(t, testCluster{alter: alter}, func(t *testing.T, w *testCluster) {
+		admin := w.login("north", "admin")
+		awaitReaders(t, admin, len(names))
+		until(t, admin, send(t, admin, "0201", 2).ID, fax.EventSent)
+		f := awaitOneFax(t, admin)
+		if text := awaitText(t, admin, f.ID); !text.Pages[0].Failed {
+			t.Fatalf("the text is %+v", text)
+		}
+		word.Store(new("retried"))
+		waitFor(t, "the pages are retried", func() bool { return !awaitText(t, admin, f.ID).Pages[1].Failed })
+		word.Store(new("turned"))
+		if err := admin.RotatePages(testContext(t), f.ID, []int{2}, 90); err != nil {
+			t.Fatal(err)
+		}
+		if text := awaitText(t, admin, f.ID); text.Pages[0].Text != "retried\n" || text.Pages[1].Text != "turned\n" {
+			t.Errorf("after turning page 2, the text is %+v", text)
+		}
+	})
+}
+
+func TestMailWaitsForTextAndWebhookAnnouncesIt(t *testing.T) {
+	for delay, searchable := range map[time.Duration]bool{10 * time.Second: true, time.Hour: false} {
+		t.Run(delay.String(), func(t *testing.T) {
+			hook, mail, reader := newReceiver(t), withMail(nil), &fakeReader{delay: delay}
+			alter := func(name string, c *Config) {
+				mail.alter(name, c)
+				reader.on(names...)(name, c)
+				c.Reading.MailWait = 30 * time.Second
+			}
+			inVirtualTime(t, testCluster{alter: alter}, func(t *testing.T, w *testCluster) {
+				mails, admin, ctx := w.startMailServer(&mailServer{}), w.login("north", "admin"), testContext(t)
+				awaitReaders(t, admin, len(names))
+				must(admin.AddDestination(ctx, fax.Destination{Name: "records", Kind: fax.KindWebhook, Address: hook.URL, Events: []fax.EventKind{fax.EventText}}))(t)
+				if err := admin.PutRoutingRule(ctx, fax.RoutingRule{Name: "all", Mail: []string{evaMail}}); err != nil {
+					t.Fatal(err)
+				}
+				until(t, admin, send(t, admin, "0201", 1).ID, fax.EventSent)
+				mails.await(t, "Fax from 0101")
+				if read := awaitOneFax(t, admin).Reading != nil; read != searchable {
+					t.Errorf("with %v for a page, the mail follows the text: %v", delay, read)
+				}
+				if searchable {
+					hook.await(t, "text")
+				}
+			})
+		})
+	}
+}

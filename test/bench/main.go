@@ -77,7 +77,7 @@ var quickArgs = map[string]string{
 
 	"notify": "-sessions 1000 -duration 3s -rest 0s -parts undisturbed,follower",
 
-	"ocr":       "-pages 1 -lines 10",
+	"ocr":       "-pages 1 -lines 10 -patients 20",
 	"scale":     "-faxes 40000 -kills 3",
 	"search":    "-pages 40000",
 	"softmodem": "-length 20s -rounds 2",

@@ -25,10 +25,10 @@ const minPrintedPercent = 96
 
 // ocrRun holds the settings and results of the OCR benchmark.
 type ocrRun struct {
-	dir          string
-	pages, lines int
-	out          io.Writer
-	bars         []bar
+	dir, forms             string
+	pages, lines, patients int
+	out                    io.Writer
+	bars                   []bar
 }
 
 // measureOCR generates fax pages with known words and bar codes, and reads them with faxmesh,
@@ -40,8 +40,10 @@ func measureOCR(args []string, out io.Writer) ([]bar, error) {
 	flags.IntVar(&r.pages, "pages", 4, "pages in each row")
 	flags.IntVar(&r.lines, "lines", 30, "lines of text on each page")
 	only := flags.String("only", "", "measure only rows whose names contain this text")
-	if err := flags.Parse(args); err != nil || flags.NArg() > 0 || r.pages < 1 || r.lines < 1 || r.lines > 40 {
-		return nil, errors.Join(errors.New("usage: bench ocr [-json] [-pages 4] [-lines 1..40] [-only PART-OF-NAME]"), err)
+	flags.StringVar(&r.forms, "forms", "", "directory of scanned forms: NAME.png, and its words in NAME.txt")
+	flags.IntVar(&r.patients, "patients", 200, "names and dates of birth to search for")
+	if err := flags.Parse(args); err != nil || flags.NArg() > 0 || r.pages < 1 || r.lines < 1 || r.lines > 40 || r.patients < 1 {
+		return nil, errors.Join(errors.New("usage: bench ocr [-json] [-pages 4] [-lines 1..40] [-forms DIR] [-patients 200] [-only PART-OF-NAME]"), err)
 	}
 	for program, of := range map[string]string{"tesseract": "tesseract-ocr", "ocrmypdf": "ocrmypdf", "zbarimg": "zbar-tools", "zint": "zint"} {
 		if _, err := exec.LookPath(program); err != nil {
@@ -53,8 +55,10 @@ func measureOCR(args []string, out io.Writer) ([]bar, error) {
 		return nil, err
 	}
 	defer os.RemoveAll(r.dir)
-	if err = r.measureWords(*only); err == nil {
-		err = r.measureCodes(*only)
+	for _, measure := range []func(string) error{r.measureWords, r.measureForms, r.measurePatients, r.measureCodes} {
+		if err == nil {
+			err = measure(*only)
+		}
 	}
 	if err == nil && len(r.bars) == 0 {
 		err = fmt.Errorf("no row has %q in its name", *only)

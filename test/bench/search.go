@@ -89,6 +89,10 @@ func timeSearches(ctx context.Context, c *nodes, account string, user int, searc
 		before.add(c.all[0].proc.cmd.Process.Pid)
 		begun := time.Now()
 		items, err := s.SearchFaxes(ctx, fax.Query{Words: q.words, Limit: searchResults})
+		var near []fax.Item
+		if err == nil && len(items) < searchResults { // as the web client does
+			near, err = s.SearchFaxes(ctx, fax.Query{Words: q.words, Near: true})
+		}
 		if err != nil {
 			return latency, worked, err
 		}
@@ -97,6 +101,11 @@ func timeSearches(ctx context.Context, c *nodes, account string, user int, searc
 		work = append(work, after.worked-before.worked)
 		if !slices.EqualFunc(items, q.want[user], func(i fax.Item, id string) bool { return i.Place().ID == id && i.Snippet() != nil }) {
 			return latency, worked, fmt.Errorf("%s finds %d faxes with %q, want %v with snippets", account, len(items), q.words, q.want[user])
+		}
+		for _, id := range q.wantNear[user] {
+			if len(near) < fax.MaxNear && !slices.ContainsFunc(near, func(i fax.Item) bool { return i.Near && i.Place().ID == id }) {
+				return latency, worked, fmt.Errorf("%s does not find %s as a near match of %q", account, id, q.words)
+			}
 		}
 	}
 	return timesOf(all), timesOf(work), nil

@@ -37,6 +37,9 @@ type textSearch struct {
 	words string
 	ranks []int32 // of the words in the vocabulary
 	want  [2][]string
+	// A search with a mistyped word has no exact matches, and lists faxes with the right word as near ones.
+	mistyped bool
+	wantNear [2][]string
 }
 
 // corpus generates faxes with text.
@@ -66,7 +69,14 @@ func newCorpus(faxes, searches int) *corpus {
 		q := &textSearch{}
 		for range 1 + i%3 {
 			rank := c.random.IntN(vocabulary >> c.random.IntN(18))
-			q.words, q.ranks = q.words+c.words[rank]+" ", append(q.ranks, int32(rank))
+			word := c.words[rank]
+			if i%4 == 3 && len(word) >= 5 && !q.mistyped {
+				word, q.mistyped = word[:3]+"y"+word[4:], true // no word has that letter
+			}
+			q.words, q.ranks = q.words+word+" ", append(q.ranks, int32(rank))
+		}
+		if q.mistyped && i%8 == 7 { // a patient who is not there; the date is similar to many of the numbers
+			q.words, q.ranks = q.words+fmt.Sprintf("%d.%d.%d", 1+i%28, 1+i%12, 1930+i%70), nil
 		}
 		c.searches = append(c.searches, q)
 	}
@@ -86,10 +96,14 @@ func (c *corpus) text(i int) (words []string, listed bool) {
 		}
 	}
 	for _, q := range c.searches {
-		found := !slices.ContainsFunc(q.ranks, func(rank int32) bool { return c.lastIn[rank] != i+1 })
+		found := q.ranks != nil && !slices.ContainsFunc(q.ranks, func(rank int32) bool { return c.lastIn[rank] != i+1 })
 		for user, sees := range []bool{true, i%clerkEvery == 0} {
-			if found && sees && len(q.want[user]) < searchResults {
-				q.want[user], listed = append(q.want[user], recordID(i)), true
+			want := &q.want[user]
+			if q.mistyped {
+				want = &q.wantNear[user]
+			}
+			if found && sees && len(*want) < searchResults {
+				*want, listed = append(*want, recordID(i)), true
 			}
 		}
 	}

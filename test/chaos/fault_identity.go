@@ -136,11 +136,11 @@ func (s *injector) awaitTwinWarning(n, copied *node) error {
 func wiped(ctx context.Context, s *injector) (string, error) {
 	s.curfew.begin()
 	defer s.curfew.end()
-	n := s.any()
-	others := without(s.nodes, n)
-	if ok, err := s.killWhenReplicated(ctx, n); err != nil || !ok {
+	n, ok, err := s.killWhenReplicated(ctx, just(s.any()), always)
+	if err != nil || !ok {
 		return n.name + " was never idle", err
 	}
+	others := without(s.nodes, n)
 	if err := n.wipe(); err != nil {
 		return n.name, err
 	}
@@ -162,26 +162,6 @@ func wiped(ctx context.Context, s *injector) (string, error) {
 		return n.name, err
 	}
 	return n.name, s.settled(ctx, others[0], s.nodes)
-}
-
-// killWhenReplicated is like killWhenIdle, but also waits until no document exists only on
-// n. Another disk may have been lost just before.
-func (s *injector) killWhenReplicated(ctx context.Context, n *node) (ok bool, err error) {
-	for deadline := time.Now().Add(copiesTime); ; {
-		if ok, err = s.killWhenIdle(ctx, func() bool { return true }, n); err != nil || !ok {
-			return ok, err
-		}
-		only, err := s.onlyCopies(n)
-		if err != nil || len(only) == 0 {
-			return err == nil, err
-		}
-		if err := errors.Join(n.start(), s.awaitAllReady(ctx)); err != nil {
-			return false, err
-		}
-		if time.Now().After(deadline) || !pause(ctx, 5*time.Second) {
-			return false, fmt.Errorf("%d documents exist only on %s after %v: %v", len(only), n.name, copiesTime, only)
-		}
-	}
 }
 
 // Timing of the old-image faults.

@@ -23,7 +23,7 @@ func memberFaults() []fault {
 		{13, "join", 1, joinNode},
 		{13, "leave", 2, func(ctx context.Context, s *injector) (string, error) { return s.leave(ctx, s.any()) }},
 		{13, "leave-leader", 1, func(ctx context.Context, s *injector) (string, error) { return s.leave(ctx, s.leads()) }},
-		{13, "remove", 2, func(ctx context.Context, s *injector) (string, error) { return s.remove(ctx, s.any, always) }},
+		{13, "remove", 2, func(ctx context.Context, s *injector) (string, error) { return s.remove(ctx, just(s.any()), always) }},
 		{13, "remove-leader", 1, func(ctx context.Context, s *injector) (string, error) { return s.remove(ctx, s.leads, s.stillLeader) }},
 		{13, "lose-majority", 1, loseMajority},
 		{13, "grow-and-shrink", 1, growAndShrink},
@@ -160,7 +160,7 @@ func (s *injector) retire(n *node) {
 func (s *injector) remove(ctx context.Context, pick func() *node, still func(*node) bool) (string, error) {
 	s.curfew.begin()
 	defer s.curfew.end()
-	n, ok, err := s.killOneWhenIdle(ctx, pick, still)
+	n, ok, err := s.killWhenReplicated(ctx, pick, still)
 	if err != nil || !ok {
 		return n.name + " was never idle", err
 	}
@@ -201,12 +201,35 @@ func removeNow(ctx context.Context, n, at *node) (err error) {
 // killTries is the number of attempts to catch nodes idle.
 const killTries = 4
 
+// just picks n at every attempt, so that the victim depends on the seed alone.
+func just(n *node) func() *node { return func() *node { return n } }
+
 // always and stillLeader report whether a node still meets the condition it was picked for.
 func always(*node) bool { return true }
 
 func (s *injector) stillLeader(n *node) bool {
 	r, err := s.report(n)
 	return err == nil && r.Leader == n.name
+}
+
+// killWhenReplicated is like killOneWhenIdle, but also waits until no document exists only on
+// that node. Another disk may have been lost just before.
+func (s *injector) killWhenReplicated(ctx context.Context, pick func() *node, still func(*node) bool) (n *node, ok bool, err error) {
+	for deadline := time.Now().Add(copiesTime); ; {
+		if n, ok, err = s.killOneWhenIdle(ctx, pick, still); err != nil || !ok {
+			return n, ok, err
+		}
+		only, err := s.onlyCopies(n)
+		if err != nil || len(only) == 0 {
+			return n, err == nil, err
+		}
+		if err := errors.Join(n.start(), s.awaitAllReady(ctx)); err != nil {
+			return n, false, err
+		}
+		if time.Now().After(deadline) || !pause(ctx, 5*time.Second) {
+			return n, false, fmt.Errorf("%d documents exist only on %s after %v: %v", len(only), n.name, copiesTime, only)
+		}
+	}
 }
 
 // killOneWhenIdle is killWhenIdle for one node. It picks again if the node no longer

@@ -274,7 +274,7 @@ func (f Job) notDialled() ledger.Finish {
 }
 
 func (f Job) cancel() ledger.Command {
-	by, _ := strings.CutPrefix(f.Job.Reason, "cancelled by ")
+	by, _, _ := strings.Cut(strings.TrimPrefix(f.Job.Reason, "cancelled by "), "; ") // a warning may follow
 	return ledger.Direct{Job: f.Job.ID, State: fax.Cancelled, By: by, Node: f.Node, At: f.Job.Updated}
 }
 

@@ -35,6 +35,10 @@ func (NoteRollback) number() uint16 { return 251 }
 // doubtPrefix starts the reason of a job that HoldInDoubt has held.
 const doubtPrefix = "held because it may have been sent or cancelled since "
 
+// cancelledInDoubt ends the reason of such a job once it is cancelled, usually because it has arrived.
+// Its sender finds it among the failed faxes.
+const cancelledInDoubt = "; it may have arrived earlier, so ask the recipient before you send it again"
+
 func (c HoldInDoubt) apply(d *draft) (*fax.Job, error) {
 	reason := fmt.Sprintf("%s%s, and the record of that may be lost; resume it if it was not", doubtPrefix, c.Since.Time().UTC().Format("2006-01-02 15:04 MST"))
 	for _, id := range c.Jobs {
@@ -73,6 +77,8 @@ func (c HoldInDoubt) hold(d *draft, old *jobRecord, reason string) {
 func (j *jobRecord) holdIfInDoubt(old *jobRecord) {
 	switch {
 	case j.Doubt == "":
+	case old != nil && old.State == fax.Held && j.State == fax.Cancelled:
+		j.Doubt, j.Reason = "", clip(j.Reason+cancelledInDoubt, fax.MaxReason)
 	case old == nil || j.State.Ended():
 		j.Doubt = ""
 	case j.State == fax.Queued && old.State == fax.Held:

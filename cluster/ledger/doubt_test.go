@@ -26,6 +26,7 @@ func TestHoldInDoubt(t *testing.T) {
 	}{
 		"waiting":               {[]Command{hold, hold}, fax.Held, true},
 		"resumed and retried":   {[]Command{hold, direct(fax.Queued), assign("north"), finish("north", fax.Queued, 0)}, fax.Queued, false},
+		"cancelled":             {[]Command{hold, direct(fax.Cancelled)}, fax.Cancelled, false},
 		"held by its sender":    {[]Command{direct(fax.Held), hold, hold}, fax.Held, false},
 		"not dialled yet":       {[]Command{assign("north"), hold}, fax.Held, true},
 		"member's call":         {[]Command{assign("north"), dial("north"), hold}, fax.Dialing, false},
@@ -42,6 +43,9 @@ func TestHoldInDoubt(t *testing.T) {
 		}
 		j, _ := l.Job("j")
 		warned := strings.Count(j.Reason, doubtPrefix) == 1
+		if strings.HasSuffix(j.Reason, cancelledInDoubt) != (c.want == fax.Cancelled) {
+			t.Errorf("%s: the reason is %q", name, j.Reason)
+		}
 		if is, err := l.InDoubt("j"); err != nil || j.State != c.want || is != c.inDoubt || warned != (c.want == fax.Held) {
 			t.Errorf("%s: the job is %s (%q); in doubt: %v, %v", name, j.State, j.Reason, is, err)
 		}

@@ -1,6 +1,7 @@
 package web
 
 import (
+	"strings"
 	"testing"
 	"time"
 
@@ -86,6 +87,18 @@ func TestChangeNumberOnlyBeforeFirstPage(t *testing.T) {
 		j := fax.Job{State: fax.Held, Fax: fax.Document{Hash: "a", Pages: 3}, Confirmed: confirmed}
 		if got := jobView(j, english(time.Now())).May.Change; got != want {
 			t.Errorf("with %d pages confirmed, the change is offered: %v", confirmed, got)
+		}
+	}
+}
+
+// The warnings that keep a sender from repeating a fax after a rollback are translated.
+func TestDoubtIsTranslated(t *testing.T) {
+	for reason, want := range map[string]string{
+		"held because it may have been sent or cancelled since 2026-12-15 09:00 UTC, and the record of that may be lost; resume it if it was not": "seit 2026-12-15 09:00 UTC gesendet",
+		"cancelled by north; it may have arrived earlier, so ask the recipient before you send it again":                                          "es kann schon früher angekommen sein",
+	} {
+		if got := jobBadge(fax.Job{State: fax.Cancelled, Reason: reason}, catalog().Locale(1, time.Now())).More; !strings.Contains(got, want) {
+			t.Errorf("got %q, want %q", got, want)
 		}
 	}
 }

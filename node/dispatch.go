@@ -1,11 +1,13 @@
 package node
 
 import (
+	"errors"
 	"strings"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
 	"github.com/faxmesh/faxmesh/node/agreed"
+	"github.com/faxmesh/faxmesh/node/numbering"
 	"github.com/faxmesh/faxmesh/node/queue"
 )
 
@@ -49,13 +51,27 @@ func (p *parts) resendIfUnsure() bool {
 	return err == nil && agreed.IfArrived.In(stored) == agreed.Again
 }
 
-// mayBatch reports whether faxes to a number may share one call.
+// mayBatch reports whether faxes to a number may share one call. A listed number without a country
+// code can mean another one at each location, so all locations must allow it.
 func (p *parts) mayBatch(number string) bool {
-	stored, err := p.cluster.Ledger().Settings()
-	if err != nil {
+	stored, settingsErr := p.cluster.Ledger().Settings()
+	nodes, nodesErr := p.cluster.Ledger().Nodes()
+	if err := errors.Join(settingsErr, nodesErr); err != nil {
 		p.log.Warn("cannot read cluster settings; each fax is sent in a separate call", "err", err)
+		return false
 	}
-	return err == nil && agreed.MayShareCall(stored, number)
+	places := map[numbering.Place]bool{p.config().Place: true}
+	for _, n := range nodes {
+		if n.Location != (fax.Location{}) {
+			places[numbering.Place(n.Location)] = true
+		}
+	}
+	for place := range places {
+		if !agreed.MayShareCall(stored, number, place.Blocked) {
+			return false
+		}
+	}
+	return true
 }
 
 // stationStore gives dispatch the station IDs that have answered at each number.

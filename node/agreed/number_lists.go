@@ -2,6 +2,7 @@ package agreed
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
@@ -18,9 +19,19 @@ var sharedCalls = setting("shared-calls",
 	"Numbers for which waiting faxes may share a call, such as `+4533123456, +4930*`. Many fax servers file a whole call as one document. New clusters start with `none`.",
 	"*", readNumbers, writeNumbers)
 
-// MayShareCall reports whether the settings let faxes to number share a call.
-func MayShareCall(stored Stored, number string) bool {
-	return sharedCalls.In(stored).Has(number) && !Apart.In(stored).Has(number)
+// MayShareCall reports whether the settings let faxes to number share a call. canonical returns the
+// canonical form of an entry that was written without its country code.
+func MayShareCall(stored Stored, number string, canonical func(entry string) (string, error)) bool {
+	listed := func(list Numbers) bool {
+		return list.Has(number) || slices.ContainsFunc(list, func(entry string) bool {
+			if strings.HasPrefix(entry, "+") {
+				return false
+			}
+			full, err := canonical(entry)
+			return err == nil && Numbers{full}.Has(number)
+		})
+	}
+	return listed(sharedCalls.In(stored)) && !listed(Apart.In(stored))
 }
 
 const noNumbers = "none"

@@ -1,6 +1,9 @@
 package agreed
 
-import "testing"
+import (
+	"strings"
+	"testing"
+)
 
 func TestNumbers(t *testing.T) {
 	for _, c := range []struct {
@@ -32,13 +35,17 @@ func TestMayShareCall(t *testing.T) {
 		stored Stored
 		want   bool
 	}{
-		"new cluster":      {Initial(), false},
-		"upgraded":         {nil, true},
-		"upgraded, listed": {Stored{{Name: "separate-calls", Value: "+4930*"}}, false},
-		"allowed":          {Stored{{Name: "shared-calls", Value: "+4930*"}}, true},
-		"another allowed":  {Stored{{Name: "shared-calls", Value: "+4940*"}}, false},
+		"new cluster":       {Initial(), false},
+		"upgraded":          {nil, true},
+		"upgraded, listed":  {Stored{{Name: "separate-calls", Value: "+4930*"}}, false},
+		"allowed":           {Stored{{Name: "shared-calls", Value: "+4930*"}}, true},
+		"another allowed":   {Stored{{Name: "shared-calls", Value: "+4940*"}}, false},
+		"allowed, national": {Stored{{Name: "shared-calls", Value: "0305550102"}}, true},
+		"another national":  {Stored{{Name: "shared-calls", Value: "040*"}}, false},
+		"listed, national":  {Stored{{Name: "separate-calls", Value: "030*"}}, false},
 	} {
-		if got := MayShareCall(c.stored, "+49305550102"); got != c.want {
+		inGermany := func(entry string) (string, error) { return "+49" + strings.TrimPrefix(entry, "0"), nil }
+		if got := MayShareCall(c.stored, "+49305550102", inGermany); got != c.want {
 			t.Errorf("%s: got %v", name, got)
 		}
 	}

@@ -12,6 +12,31 @@ import (
 	"github.com/faxmesh/faxmesh/test/ground"
 )
 
+func (l *lab) deleteDocuments(t *testing.T) {
+	t.Helper()
+	for range 2 { // repair may copy a file between two deletions
+		files, _ := filepath.Glob(l.path("*/cluster/documents/??/??/*")) // the pattern is valid
+		for _, file := range files {
+			if err := os.Remove(file); err != nil {
+				t.Fatal(err)
+			}
+		}
+	}
+}
+
+// A reader of a fax whose pages are lost gets the reason, and not an empty sheet.
+func TestBrowserExplainsLostPages(t *testing.T) {
+	t.Parallel()
+	ground.Long(t, "TestLostPages of package node")
+	tab, w := startChromium(t), newWard(t, "NCFX_STORAGE_CACHE=0")
+	w.arrive(1)
+	w.lab.deleteDocuments(t)
+	b := tab(w.url, 1440, 900)
+	b.signIn("clerk", adminPassword)
+	b.awaitText("are lost: no node has an intact copy")
+	b.checkAccessibility("a fax without pages")
+}
+
 // TestMissing deletes all documents of a running cluster, and puts them back from a backup.
 func TestMissing(t *testing.T) {
 	ground.Long(t, "TestLostPages of package node")
@@ -22,14 +47,7 @@ func TestMissing(t *testing.T) {
 	phrase := l.file(t, "phrase", []byte("correct horse battery staple\n"))
 	l.mustRun(t, "faxmeshd", "backup", "--data", "south", "--passphrase-file", phrase, "whole.backup")
 	l.mustRun(t, "faxmeshd", "backup", "--data", "south", "--passphrase-file", phrase, "--no-documents", "state.backup")
-	for range 2 { // repair may copy a file between two deletions
-		files, _ := filepath.Glob(l.path("*/cluster/documents/??/??/*")) // the pattern is valid
-		for _, file := range files {
-			if err := os.Remove(file); err != nil {
-				t.Fatal(err)
-			}
-		}
-	}
+	l.deleteDocuments(t)
 	restore := func(file string) []string {
 		return []string{"missing", "--data", "west", "--passphrase-file", phrase, "--restore", file}
 	}

@@ -1,5 +1,5 @@
 // The pages of the viewer: paging, zoom and rotation. Without this file they are a list of images.
-import { all, one, post, sayFailure, writes } from "./page.js";
+import { all, one, post, request, sayFailure, writes } from "./page.js";
 import { t } from "./text.js";
 
 const pageOf = sheet => sheet.id.slice("page-".length);
@@ -78,4 +78,20 @@ function markThumb() {
   if (one(".thumbs").scrollHeight > one(".thumbs").clientHeight) thumb.scrollIntoView({ block: "nearest" });
 }
 document.addEventListener("scroll", markThumb, { passive: true, capture: true });
-customElements.define("fax-viewer", class extends HTMLElement { connectedCallback() { if (one(".thumbs", this)) markThumb(); } });
+
+// explain shows the server's reason above a page that did not load, which would look like a blank sheet.
+async function explain(img) {
+  const response = await request(img.src).catch(() => null); // live.js reports a server that is down
+  if (!response || response.ok) return;
+  const textContent = await response.text(), sheet = img.closest(".sheet");
+  if (!one(".error", sheet)) sheet.prepend(Object.assign(document.createElement("p"), { className: "error", textContent }));
+}
+document.addEventListener("error", e => { if (e.target.matches?.(".sheet img")) explain(e.target); }, true);
+document.addEventListener("load", e => e.target.closest?.(".sheet")?.querySelector(".error")?.remove(), true);
+
+customElements.define("fax-viewer", class extends HTMLElement {
+  connectedCallback() {
+    if (one(".thumbs", this)) markThumb();
+    all(".sheet img", this).filter(img => img.complete && img.currentSrc && !img.naturalWidth).forEach(explain);
+  }
+});

@@ -30,10 +30,17 @@ func searchableFile(t *testing.T, b *t4.Bitmap, about pdf.Info, degrees, turn in
 	if err != nil {
 		t.Fatal(err)
 	}
-	w := pdf.NewSearchableWriter(&out, about, []pdf.PageText{{Inverted: turn == 180, Sideways: turn % 180 / 90 * turn, Words: []pdf.Word{
+	text := pdf.PageText{Inverted: turn == 180, Words: []pdf.Word{
 		{Text: "Müller", X: 0.1, Y: 0.2, W: 0.1, H: 0.02}, {Text: "(Łódź)", X: 0.1, Y: 0.4, W: 0.1, H: 0.02}, {Text: "契約", X: 0.1, Y: 0.6, W: 0.1, H: 0.02},
 		{Text: "\x00\ufeff😀", X: 0.1, Y: 0.8, W: 0.1, H: 0.02}, {Text: "boxless"}, {W: 1, H: 1},
-	}}})
+	}}
+	if turn%180 != 0 { // the boxes are upright, around the same centres
+		text.Sideways = turn
+		for i, w := range text.Words {
+			text.Words[i] = pdf.Word{Text: w.Text, X: w.X + (w.W-w.H)/2, Y: w.Y + (w.H-w.W)/2, W: w.H, H: w.W}
+		}
+	}
+	w := pdf.NewSearchableWriter(&out, about, []pdf.PageText{text})
 	name := filepath.Join(t.TempDir(), "fax.pdf")
 	if err := errors.Join(w.WriteRotated(f, 0, degrees), w.Close(), os.WriteFile(name, out.Bytes(), 0o600)); err != nil {
 		t.Fatal(err)

@@ -3,10 +3,9 @@ package sim
 import (
 	"cmp"
 	"context"
-	"io"
+	"encoding/json"
 	"net/http"
 	"slices"
-	"strings"
 	"sync"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
@@ -21,12 +20,13 @@ type webhook struct {
 	url string
 
 	mu      sync.Mutex
-	refuses bool // the next request
-	bodies  []string
+	refuses bool     // the next request
+	numbers []string // of the faxes reported as sent
 }
 
 func (k *webhook) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	body, err := io.ReadAll(r.Body)
+	var event struct{ Data struct{ Number string } }
+	err := json.NewDecoder(r.Body).Decode(&event)
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	if err != nil || k.refuses {
@@ -38,13 +38,13 @@ func (k *webhook) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		w.WriteHeader(http.StatusUnauthorized)
 		return
 	}
-	k.bodies = append(k.bodies, string(body))
+	k.numbers = append(k.numbers, event.Data.Number)
 }
 
-func (k *webhook) has(text string) bool {
+func (k *webhook) has(number string) bool {
 	k.mu.Lock()
 	defer k.mu.Unlock()
-	return slices.ContainsFunc(k.bodies, func(body string) bool { return strings.Contains(body, text) })
+	return slices.Contains(k.numbers, number)
 }
 
 func (s *session) addWebhook(ctx context.Context, name string) error {
@@ -72,7 +72,7 @@ func (w *world) editWebhook(s step) {
 func (a audit) checkWebhook() {
 	for _, j := range a.shown[admin].Jobs {
 		r := a.requestTo(j.Number)
-		if told := a.webhook.has(`"` + j.Number + `"`); j.Tally == nil && r != nil && (j.State == fax.Done && !told || told && len(r.arrived) == 0) {
+		if told := a.webhook.has(j.Number); j.Tally == nil && r != nil && (j.State == fax.Done && !told || told && len(r.arrived) == 0) {
 			a.fault(takesEffect, "the fax to %s is %v; reported to the webhook as sent: %v", j.Number, j.State, told)
 		}
 	}

@@ -36,6 +36,7 @@ type composePage struct {
 	Entered   string      // text of the To field
 	Chosen    []recipient // recipients from the address book
 	Defaults  formDefaults
+	Handover  handoverForm
 	Covers    []fax.CoverPage
 	Office    bool // the node converts office documents
 }
@@ -91,10 +92,16 @@ func (r *request) newComposePage() (composePage, error) {
 func (r *request) send() error {
 	d, err := r.readDraft()
 	if err == nil {
+		err = r.checkHolder(d)
+	}
+	if err == nil {
 		err = r.submit(d)
 	}
 	// The uploads remain on the server, and the redisplayed form refers to them by ID.
 	again := composePage{Order: r.cfg.NewID(), Draft: d, Day: d.Day}
+	if d.Handed { // a corrected form must not send the draft under a second ID
+		again.Order = d.ID
+	}
 	again.showRecipients(d.stored("").To)
 	if profile, failed := r.visit.Profile(r.Context()); failed == nil { // otherwise err is the one to report
 		again.Defaults = formDefaultsOf(profile)
@@ -121,7 +128,7 @@ func (r *request) send() error {
 		r.w.WriteHeader(http.StatusNoContent)
 		return nil
 	}
-	http.Redirect(r.w, r.Request, "/pending", http.StatusSeeOther)
+	http.Redirect(r.w, r.Request, cmp.Or(d.Next, "/pending"), http.StatusSeeOther)
 	return nil
 }
 

@@ -15,6 +15,8 @@ import (
 // draft holds the fields of the form for a new fax.
 type draft struct {
 	ID       string           // of the stored draft; empty if the server stores none
+	Handed   bool             // the draft came from a colleague, who may take it back
+	Next     string           // URL of the page that follows sending
 	Fields   []fax.DraftField // the values of fax.DraftFieldNames
 	To       []string         // numbers and names, as typed
 	Names    []string         // address book names of the recipients, where known
@@ -70,6 +72,10 @@ func (d *draft) set(name, value string) {
 	switch name {
 	case "draft":
 		d.ID = value
+	case "handed":
+		d.Handed = true
+	case "next":
+		d.Next = localURL(value)
 	case "to":
 		for _, one := range strings.FieldsFunc(value, func(r rune) bool { return r == ';' || r == '\n' }) {
 			if one = strings.TrimSpace(one); one != "" {

@@ -28,6 +28,7 @@ type row struct {
 	Snippet           *fax.Snippet
 	New, Chosen       bool
 	State             badge
+	Reply             replyNote
 	Sent, Pages       int    // progress while sending
 	Drawer            string // set in a list that mixes drawers
 	Selectable        bool
@@ -70,6 +71,7 @@ type drawerPage struct {
 	List          fax.List // in which the actions apply
 	MayDelete     bool
 	Conflicts     conflictList // for the To do list only
+	Drafts        []draftRow   // likewise
 
 	Open  bool // the user chose Fax; it is not just the first in the list
 	Large bool // the list and the menu are hidden
@@ -104,6 +106,11 @@ func (r *request) showList(place listPlace, large bool) error {
 			return err
 		}
 		p.Conflicts = r.listConflicts(conflicts, maxConflictsShown, p.Address)
+		drafts, err := r.waitingDrafts()
+		if err != nil {
+			return err
+		}
+		p.Drafts = r.draftRows(drafts)
 	}
 	size := pageSize
 	if n, err := strconv.Atoi(r.FormValue("rows")); err == nil {
@@ -212,6 +219,7 @@ func (r *request) rows(q fax.Query) (rows []row, err error) {
 		if s := x.Snippet; s != nil && s.Match == "" && (item.Received == nil || item.Received.Title != "") {
 			x.Snippet = nil // a title or a recipient says more than the preview
 		}
+		x.Reply = r.rowReply(item)
 		rows = append(rows, x)
 	}
 	return r.withNames(rows), err

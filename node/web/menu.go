@@ -93,6 +93,11 @@ func (r *request) menu() (m menu, err error) {
 	if err != nil {
 		return m, err
 	}
+	handed, err := r.waitingDrafts()
+	if err != nil {
+		return m, err
+	}
+	waiting := len(toDo) + len(conflicts) + len(handed)
 	var cabinets []cabinet
 	byCabinet := map[cabinet][]fax.Count{}
 	for _, c := range counts {
@@ -101,9 +106,9 @@ func (r *request) menu() (m menu, err error) {
 			cabinets = append(cabinets, at)
 		}
 	}
-	m.Beyond = len(toDo) + len(conflicts)
+	m.Beyond = waiting
 	for _, at := range cabinets {
-		f := r.folder(at, byCabinet[at], len(toDo)+len(conflicts))
+		f := r.folder(at, byCabinet[at], waiting)
 		if m.Folders = append(m.Folders, f); at.department != "" {
 			m.Beyond += f.New
 		}

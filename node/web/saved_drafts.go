@@ -15,6 +15,9 @@ import (
 // stored converts the form data d to the fax.Draft that is saved under id.
 func (d draft) stored(id string) fax.Draft {
 	saved := fax.Draft{ID: id, Fields: d.Fields}
+	if d.Handed {
+		saved.Handover = &fax.Handover{}
+	}
 	for i, number := range d.To {
 		saved.To = append(saved.To, fax.Recipient{Number: number, Name: d.Names[i]})
 	}
@@ -22,6 +25,22 @@ func (d draft) stored(id string) fax.Draft {
 		saved.Documents = append(saved.Documents, fax.DraftDocument{Upload: f.ID, Name: f.Name})
 	}
 	return saved
+}
+
+// load is the inverse of stored. Fields that saved lacks keep their values.
+func (d *draft) load(saved fax.Draft) {
+	for _, f := range saved.Fields {
+		d.set(f.Name, f.Value)
+	}
+	for _, to := range saved.To {
+		d.To, d.Names = append(d.To, to.Number), append(d.Names, to.Name)
+	}
+	for _, doc := range saved.Documents {
+		d.Uploads, d.Titles = append(d.Uploads, doc.Upload), append(d.Titles, doc.Name)
+	}
+	if d.ID, d.Handed = saved.ID, saved.Handover.Is(fax.HandoverReceived); d.Handed {
+		d.Next = afterHanded(saved.Handover)
+	}
 }
 
 // saveDraft saves the New fax form as a draft, and responds with the draft's URL in the Location
@@ -46,6 +65,7 @@ func (r *request) saveDraft() error {
 func (r *request) openDraft(p *composePage) error {
 	id := r.FormValue("draft")
 	if p.Draft.ID = p.Order; id == "" {
+		p.Handover = r.handoverForm(fax.Draft{})
 		return nil
 	}
 	saved, err := r.visit.Draft(r.Context(), id)
@@ -59,14 +79,11 @@ func (r *request) openDraft(p *composePage) error {
 	if slices.ContainsFunc(saved.Fields, func(f fax.DraftField) bool { return f.Name != "only" }) {
 		p.Draft = draft{}
 	}
-	for _, f := range saved.Fields {
-		p.Draft.set(f.Name, f.Value)
-	}
-	for _, doc := range saved.Documents {
-		p.Draft.Uploads, p.Draft.Titles = append(p.Draft.Uploads, doc.Upload), append(p.Draft.Titles, doc.Name)
-	}
+	p.Draft.set("next", r.FormValue("next"))
+	p.Draft.load(saved)
+	p.Handover = r.handoverForm(saved)
 	p.showRecipients(saved.To)
-	p.Draft.ID, p.Order, p.Wrong, p.Day = id, id, r.Sentence(saved.Note), cmp.Or(p.Draft.Day, p.Day)
+	p.Order, p.Wrong, p.Day = id, r.Sentence(saved.Note), cmp.Or(p.Draft.Day, p.Day)
 	return nil
 }
 
@@ -85,9 +102,11 @@ func (r *request) countDrafts() (int, error) {
 	return len(all), err
 }
 
-// draftRow is a row of the page "Drafts".
+// draftRow is a draft on the page "Drafts" or in To do.
 type draftRow struct {
-	ID, Title, To, Note, Changed string
+	ID, Address, Title, To, Note, Changed string
+	State                                 badge // of a handover
+	Given                                 bool  // the draft is with a colleague
 }
 
 func (r *request) drafts() error {
@@ -95,26 +114,37 @@ func (r *request) drafts() error {
 	if err != nil {
 		return err
 	}
-	var rows []draftRow
+	handed, err := r.visit.HandedDrafts(r.Context())
+	if err != nil {
+		return err
+	}
+	given := slices.DeleteFunc(handed, func(d fax.Draft) bool { return !d.Handover.Is(fax.HandoverGiven) })
+	return r.render(http.StatusOK, "drafts", r.T("Drafts"), "/drafts", r.draftRows(append(all, given...)))
+}
+
+func (r *request) draftRows(all []fax.Draft) (rows []draftRow) {
 	for _, d := range all {
-		title := r.T("Untitled")
-		if i := slices.IndexFunc(d.Fields, func(f fax.DraftField) bool { return f.Name == "subject" }); i >= 0 {
-			title = d.Fields[i].Value
-		} else if len(d.Documents) > 0 {
-			title = cmp.Or(d.Documents[0].Name, title)
+		title := r.faxName(d.Field("original"))
+		if title == "" && len(d.Documents) > 0 {
+			title = d.Documents[0].Name
 		}
 		var to []string
 		for _, one := range d.To {
 			to = append(to, phone.Redact(cmp.Or(one.Name, one.Number)))
 		}
-		rows = append(rows, draftRow{d.ID, title, strings.Join(to, "; "), r.Sentence(d.Note), r.ShortTime(d.Updated.Time())})
+		row := draftRow{d.ID, draftAddress(d), cmp.Or(d.Field("subject"), title, r.T("Untitled")), strings.Join(to, "; "), r.Sentence(d.Note),
+			r.ShortTime(d.Updated.Time()), r.handoverBadge(d.Handover), d.Handover.Is(fax.HandoverGiven)}
+		if row.Given {
+			row.Address = "/drafts"
+		}
+		rows = append(rows, row)
 	}
-	return r.render(http.StatusOK, "drafts", r.T("Drafts"), "/drafts", rows)
+	return rows
 }
 
 func (r *request) discardDraft() error {
-	if err := r.visit.DiscardDraft(r.Context(), r.field("draft")); err != nil {
-		return err
+	if err := r.visit.DiscardDraft(r.Context(), r.field("draft")); err != nil || fromScript(r.Request) {
+		return r.afterAction(err)
 	}
 	http.Redirect(r.w, r.Request, "/drafts", http.StatusSeeOther)
 	return nil

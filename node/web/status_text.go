@@ -309,6 +309,8 @@ func notificationText(e fax.Event, l *locale.Locale) string {
 		return l.T("A fax was forwarded to you.")
 	case fax.EventAnswered:
 		return l.T("One of your faxes has been answered.")
+	case fax.EventHanded:
+		return l.T("A colleague has handed you a draft. See To do.")
 	case fax.EventSent:
 		return l.T("Your fax to %s has arrived.", to)
 	case fax.EventFailed:

@@ -2,7 +2,6 @@ package web
 
 import (
 	"cmp"
-	"net/http"
 	"net/url"
 	"slices"
 	"strings"
@@ -21,18 +20,10 @@ type viewerPage struct {
 	MayFill  bool
 	Holders  []holderRow
 	Answers  []answerLink
+	Replies  []replyNote
 	Original string // URL of the fax of which this one is a marked copy, if the user can see it
 
-	// Only for "Fill in and sign":
-	Marking *markForm
-	Next    string // URL of the next fax in the list, or of the list after its last fax
-}
-
-// markForm is the form that sends a marked copy of a fax.
-type markForm struct {
-	Order               string // ID of the new fax
-	Cover               bool
-	Number, Name, Label string // of the sender of a received fax; "" if there is no way to reply
+	Marking *markForm // only for "Fill in and sign"
 }
 
 // viewer serves /fax/ID, the page of a list with only the fax visible. The parameter "in" holds the
@@ -70,26 +61,10 @@ func (r *request) newViewer(id string, selected bool, place listPlace) (*viewerP
 		p.Original = "/fax/" + f.original
 	}
 	p.Answers, _ = r.answerLinks(f.ID) // after an error, the fax is shown without them
+	if f.Received {
+		p.Replies = r.replyNotes(f.ID)
+	}
 	return p, nil
-}
-
-// fillIn shows a fax with the marking tools.
-func (r *request) fillIn(place listPlace) error {
-	p, err := r.newViewer(r.PathValue("id"), true, place)
-	if err != nil {
-		return err
-	}
-	if !p.MayFill {
-		http.Redirect(r.w, r.Request, p.Large(), http.StatusSeeOther)
-		return nil
-	}
-	p.Marking, p.Next = r.markForm(p.faxView), p.From
-	q := place.query(r.Locale)
-	q.After, q.Limit = &fax.Place{At: p.at, ID: p.ID}, 1
-	if next, _ := r.visit.SearchFaxes(r.Context(), q); len(next) > 0 { // after an error, the list will do
-		p.Next = place.faxAddress(next[0].Place().ID)
-	}
-	return r.render(http.StatusOK, "fill", r.T("Fill in and sign")+", "+p.Name, "", p)
 }
 
 // InList returns the URL of a fax beside the same list.
@@ -116,16 +91,4 @@ func listAt(address *url.URL) (at cabinet, kind listKind, ok bool) {
 		}
 	}
 	return at, kind, false
-}
-
-func (r *request) markForm(f *faxView) *markForm {
-	profile, _ := r.visit.Profile(r.Context()) // the desk still applies a locked cover page
-	form := &markForm{Order: r.cfg.NewID(), Cover: newDraft(profile).Cover}
-	if reply, err := url.Parse(f.Sender.Reply); err == nil {
-		form.Number, form.Name = reply.Query().Get("number"), reply.Query().Get("name")
-	}
-	if form.Label = form.Name; !strings.HasPrefix(form.Number, replyPrefix) {
-		form.Label = appendNumber(form.Name, r.InlinePhone(form.Number))
-	}
-	return form
 }

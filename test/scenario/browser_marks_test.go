@@ -118,7 +118,7 @@ func TestBrowserSignsForm(t *testing.T) {
 	b.press("#fill", "#mark-tools") // action 1
 	w.watchPreviews(b)
 	b.illustrate("viewer")
-	for kind, at := range map[string][2]float64{"tick": {.084, .141}, "date": {.145, .177}, "signature": {.44, .177}} {
+	for kind, at := range map[string][2]float64{"tick": {.084, .141}, "date": {.145, .186}, "signature": {.44, .177}} {
 		click("[data-mark=" + kind + "]") // actions 2, 4 and 6
 		w.awaitScript(b, "document.body.dataset.tool", kind)
 		b.dragOver(mouse, ".mark-layer", at) // actions 3, 5 and 7
@@ -127,9 +127,9 @@ func TestBrowserSignsForm(t *testing.T) {
 	b.expect(`document.querySelector("[data-download], #title")`, "null") // a download would lack the marks, and saving a title would discard them
 	b.checkAccessibility("a fax with marks")
 	b.illustrate("marks")
-	click("#marked .main") // action 8
+	click("#fax-back") // action 8
 
-	w.awaitScript(b, "location.pathname", "/pending")
+	w.awaitScript(b, "location.pathname", "/received") // there is no next fax
 	reply := w.outgoing(1)[0]
 	w.await(string(fax.Done), func() string { return string(must(w.clerk.Job(t.Context(), reply.ID))(t).State) })
 	if reply.Original != form.ID || !reply.Signed || reply.Source.Hash != reply.Fax.Hash {
@@ -159,7 +159,8 @@ func TestBrowserSignsForm(t *testing.T) {
 	b.keys("\rSeen by Dr Berg\r" + kb.ArrowDown)
 	marks = w.awaitMarks(b, 2)
 	b.illustrate("marks-phone")
-	b.press("[data-compose]", "#preview .mark")
+	b.press("#marked summary", ".list-of [data-draft=compose]")
+	b.press(".list-of [data-draft=compose]", "#preview .mark")
 	b.expect(`document.querySelectorAll(".mark").length + " " + document.querySelector("#to").value`, "2 "+form.Caller)
 	const options = `["only", "sharp", "password", "plain"].filter(name => document.querySelector("#form [name=" + name + "]").checkVisibility()).join(" ")`
 	b.script(`document.querySelector("#form details").open = true; ""`)

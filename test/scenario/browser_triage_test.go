@@ -22,6 +22,7 @@ type ward struct {
 	t            *testing.T
 	lab          *lab
 	url          string
+	north        *node
 	admin, clerk *clientlib.Client
 }
 
@@ -30,7 +31,7 @@ func newWard(t *testing.T, env ...string) *ward {
 	l.env = append(env, "NCFX_WEB_ADDRESS="+l.ip, "NCFX_WEB_PORT=7480")
 	l.exchange(t, lineSpeed)
 	north := l.initCluster(t, "north", ownNumber, "0202")
-	w := &ward{t: t, lab: l, url: "http://" + l.ip + ":7480", admin: north.login(t, "admin", adminPassword)}
+	w := &ward{t: t, lab: l, north: north, url: "http://" + l.ip + ":7480", admin: north.login(t, "admin", adminPassword)}
 	for _, name := range []string{"clerk", "nurse"} {
 		if err := w.admin.AddAccount(t.Context(), name, adminPassword, fax.Individual); err != nil {
 			t.Fatal(err)

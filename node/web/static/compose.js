@@ -1,5 +1,6 @@
 // New fax: receivers from the address books, files dropped and handed in at once, and
 // the pages as the receiver will get them.
+import { autosave } from "./autosave.js";
 import { watchLongCall } from "./long-call.js";
 import { all, one, request, setAddress } from "./page.js";
 import { moveButtons, reorder } from "./reorder.js";
@@ -158,26 +159,9 @@ if (form) {
     look();
   });
 
-  // The form is saved as a draft a moment after each change, one request at a time. The address of the
-  // page then names the draft, so that it opens again after a reload or a sign-in.
-  const draft = one("#draft");
-  const content = () => { const d = new FormData(form); ["password", "file", "confirm", "consent", "order"].forEach(name => d.delete(name)); return d; };
-  const snapshot = d => JSON.stringify([...d]);
-  let saved, saving = false, saveSoon;
-  const save = async leaving => {
-    const body = content(), state = snapshot(body);
-    if (!draft || form.inert || state === saved) return;
-    if (saving && !leaving) return changed();
-    saving = true;
-    const answer = await request("/draft", { method: "POST", body, keepalive: leaving }).catch(() => null);
-    saving = false;
-    if (answer?.ok) { saved = state; setAddress(answer.headers.get("Location")); }
-    else if (!answer || answer.status >= 500) changed(10000);
-    one("#saved").textContent = answer?.ok ? t("Draft saved") : t("Draft not saved.") + " " + (await answer?.text() ?? "");
-  };
-  const changed = (delay = 600) => { clearTimeout(saveSoon); saveSoon = setTimeout(save, delay, false); };
+  // The address of the page names the draft, so that it opens again after a reload or a sign-in.
+  const { changed, unchanged } = autosave(form, setAddress);
   form.addEventListener("input", e => { if (e.target.closest("#cover-text") && !uploaded()) look(); else changed(); });
-  addEventListener("pagehide", () => save(true));
 
   // The preview is made of the form as it stands, a moment after the last change.
   let soon, drawn = 0;
@@ -238,5 +222,5 @@ if (form) {
   one("#cover").addEventListener("change", cover);
   for (const pill of all(".pill")) { pill.remove(); add({ ...pill.dataset }); } // chosen in the address book
   later(); cover(); look();
-  if (!all(".pill").some(pill => pill.who.reviewed)) saved = snapshot(content()); // the recipients from a file are not in the draft yet
+  if (!all(".pill").some(pill => pill.who.reviewed)) unchanged(); // the recipients from a file are not in the draft yet
 }

@@ -1,4 +1,4 @@
-// The editor for marks, in the large view and in the preview of a new fax. The server draws the marks;
+// The editor for marks, on the page "Fill in and sign" and in the preview of a new fax. The server draws the marks;
 // this file only puts a handle over each one. Positions and sizes are in millimetres, as in fax.Mark.
 //
 // The editor keeps the form's fields "marks" and "basis" current, and fires "change" on the form when it
@@ -8,23 +8,33 @@ import { ensureSignature } from "./signature.js";
 import { t } from "./text.js";
 
 const tools = one("#mark-tools"), form = one("[name=marks]")?.form, bar = one("#mark-bar"), input = one("#mark-text");
-const initialSizes = { text: [30, 5], tick: [5, 5], date: [22, 5], stamp: [40, 10], signature: [40, 15], redact: [50, 7] };
+const initialSizes = { text: [30, 5], tick: [5, 5], date: [22, 5], stamp: [40, 10], signature: [40, 15], "sign-here": [45, 15], redact: [50, 7] };
 const clamp = (value, low, high) => Math.round(Math.max(low, Math.min(high, value)) * 10) / 10;
 const hasText = mark => "text" in mark;
 
-let marks = [], tool, selected, canvas, failure = "", active = false;
+let marks = [], tool, selected, canvas, failure = "", notice = "", active = false;
 const handles = new Map(); // from a mark to its button
 
 const complete = () => marks.filter(mark => !hasText(mark) || mark.text.trim());
 const pageOf = mark => canvas?.pages.find(p => p.page === mark.page);
 const layerOf = mark => one(`.mark-layer[data-page="${mark.page}"]`);
 const shifted = () => !!canvas && !!form.marks.value && canvas.basis !== form.basis.value;
+const tallness = mark => mark.height * (mark.lines ?? 1);
+const places = () => marks.filter(mark => mark.kind === "sign-here");
 const toolButton = kind => one(`[data-mark=${kind}]`, tools);
+
+// Undo works on snapshots. The letters that are typed into one mark are one step.
+const snapshot = () => JSON.stringify(complete()), undos = [], redos = [];
+let current, typedInto;
 
 function hint() {
   if (failure) return failure;
+  if (!active) return "";
   if (!canvas) return t("Preparing the preview…");
   if (shifted()) return t("The pages have changed. Check that every mark is still in the right place.");
+  if (notice) return notice;
+  if (marks.some(mark => mark.by)) return t("Signed by a colleague. A change to the marks or pages removes the signature.");
+  if (selected?.blank) return t("This black box covers nothing.");
   if (tool === "redact") return t("Drag over the area to black out.");
   if (tool) return t("Click or tap the place on the page.");
   return selected ? t("Drag the mark or use the arrow keys to move it.") : t("The original stays as it is.");
@@ -35,11 +45,12 @@ function show() {
   all("[data-mark]", tools).forEach(button => { button.ariaPressed = button.dataset.mark === tool; });
   document.body.dataset.tool = tool ?? "";
   document.body.classList.toggle("marking", active);
-  bar.hidden = !active;
+  document.body.classList.toggle("unsigned", places().length > 0);
+  bar.hidden = !active && !undos.length;
   one("#mark-hint").textContent = hint();
-  one("#mark-hint").className = failure || shifted() ? "error" : "";
+  one("#mark-hint").className = failure || notice || shifted() ? "error" : "";
   input.hidden = !selected || !hasText(selected);
-  const offered = { confirm: shifted(), clear: !selected };
+  const offered = { confirm: shifted(), clear: !selected && active && (!form.matches("#marked") || !!failure), undo: undos.length > 0 };
   all("[data-edit]", bar).forEach(button => { button.hidden = !(offered[button.dataset.edit] ?? selected); });
   for (const [mark, handle] of handles) {
     if (marks.includes(mark) && layerOf(mark)?.contains(handle)) continue;
@@ -48,7 +59,8 @@ function show() {
   }
   for (const mark of marks.filter(layerOf).filter(pageOf)) {
     const { width, height } = pageOf(mark), handle = handles.get(mark) ?? addHandle(mark), percent = (mm, of) => 100 * mm / of + "%";
-    Object.assign(handle.style, { left: percent(mark.x, width), top: percent(mark.y, height), width: percent(mark.width, width), height: percent(mark.height, height) });
+    Object.assign(handle.style, { left: percent(mark.x, width), top: percent(mark.y, height), width: percent(mark.width, width), height: percent(tallness(mark), height) });
+    handle.dataset.label = mark.kind === "sign-here" ? toolButton(mark.kind).textContent : "";
     handle.ariaLabel = [toolButton(mark.kind).textContent, mark.text].filter(Boolean).join(": ");
     handle.ariaPressed = mark === selected;
   }
@@ -72,16 +84,29 @@ function select(mark) {
 
 const serialize = () => { form.marks.value = complete().length ? JSON.stringify(complete()) : ""; };
 
-function commit() {
+function commit(typed) {
+  if (snapshot() !== current) {
+    if (!typed || typed !== typedInto) undos.push(current);
+    [current, typedInto, redos.length, notice] = [snapshot(), typed, 0, ""];
+  }
   serialize();
   form.markable = active;
   form.dispatchEvent(new Event("change"));
   show();
 }
 
+// restore replaces the marks by the latest snapshot of one history, and adds the present one to the other.
+function restore(from, to) {
+  if (!from.length) return;
+  to.push(current);
+  marks = JSON.parse(current = from.pop());
+  tool = selected = typedInto = null;
+  active = true;
+}
+
 function move(mark, x, y) {
-  const page = pageOf(mark);
-  Object.assign(mark, { x: clamp(x, 0, page.width - mark.width), y: clamp(y, 0, page.height - mark.height) });
+  const page = pageOf(mark), width = mark.kind === "text" ? Math.min(mark.width, 48) : mark.width; // a long text wraps
+  Object.assign(mark, { x: clamp(x, 0, page.width - width), y: clamp(y, 0, page.height - tallness(mark)) });
 }
 
 // resize sets the size of a redaction. Other marks keep their proportions.
@@ -98,7 +123,7 @@ function add(page, x, y) {
   const today = new Date().toLocaleDateString(navigator.language, { year: "numeric", month: "2-digit", day: "2-digit", numberingSystem: "latn" });
   const text = { text: "", date: today, stamp: one("#stamps option").value }[kind];
   if (text !== undefined) mark.text = text;
-  move(mark, kind === "tick" ? x - width / 2 : x, y - height * (kind === "signature" ? .7 : .5));
+  move(mark, kind === "tick" ? x - width / 2 : x, y - height * ({ text: .9, date: .9, signature: .7, "sign-here": .7 }[kind] ?? .5)); // writing stands on the line that was clicked
   marks.push(mark);
   if (kind !== "tick" && kind !== "redact") tool = null;
   select(mark);
@@ -136,7 +161,7 @@ function press(e) {
   if (existing) {
     const { x, y, width, height } = existing, corner = e.target.matches("span");
     select(existing);
-    return drag(layer, e, existing, (dx, dy) => corner ? resize(existing, width + dx, height + dy) : move(existing, x + dx, y + dy));
+    return drag(layer, e, existing, (dx, dy) => corner ? resize(existing, width + dx, height + dy / (existing.lines ?? 1)) : move(existing, x + dx, y + dy));
   }
   const [x, y] = pointOf(layer, e), mark = add(Number(layer.dataset.page), x, y);
   drag(layer, e, mark, (dx, dy) => {
@@ -150,7 +175,11 @@ function click(e) {
   const layer = e.currentTarget;
   if (layer.dragged || e.target !== layer || !canvas) return;
   if (!tool) return select(null);
-  focusOn(add(Number(layer.dataset.page), ...pointOf(layer, e)));
+  const page = Number(layer.dataset.page), [x, y] = pointOf(layer, e);
+  const hit = marks.find(m => m.page === page && x >= m.x && x <= m.x + m.width && y >= m.y && y <= m.y + tallness(m));
+  if (hit) tool = null; // see the style of ticks on touch screens
+  if (hit) return select(hit);
+  focusOn(add(page, x, y));
   commit();
 }
 
@@ -180,14 +209,25 @@ const edits = {
   smaller: scale(1 / 1.2), larger: scale(1.2),
   remove() { marks = marks.filter(mark => mark !== selected); toolButton(selected.kind).focus(); selected = null; },
   confirm() { form.basis.value = canvas.basis; },
-  clear() { marks = []; tool = canvas = null; failure = ""; active = false; all(".mark-layer").forEach(layer => layer.remove()); },
+  undo: () => restore(undos, redos), redo: () => restore(redos, undos),
+  async sign() {
+    if (!await ensureSignature()) return;
+    handles.get(places()[0])?.scrollIntoView({ block: "center" });
+    places().forEach(mark => { mark.kind = "signature"; });
+    tool = selected = null;
+    show();
+    one("#fax-back, #go").focus();
+  },
+  clear() { marks = []; tool = canvas = null; failure = ""; active = "marking" in form.dataset; all(".mark-layer").forEach(layer => layer.remove()); },
 };
 
 function key(e) {
   const mark = e.target.mark, step = e.ctrlKey || e.metaKey || e.altKey ? 10 : 1;
   const arrow = { ArrowLeft: [-step, 0], ArrowRight: [step, 0], ArrowUp: [0, -step], ArrowDown: [0, step] }[e.key];
   if (e.isComposing || one("dialog[open]")) return;
-  if (e.key === "Escape" && active) { tool = null; select(null); }
+  const history = (e.ctrlKey || e.metaKey) && (e.target === input || !e.target.matches("input, textarea")) && { z: e.shiftKey ? "redo" : "undo", y: "redo" }[e.key.toLowerCase()];
+  if (history && !bar.hidden) { edits[history](); commit(); }
+  else if (e.key === "Escape" && active && !one("details.drop[open]")) { tool = null; select(null); }
   else if (e.key === "Enter" && e.target === input) handles.get(selected)?.focus();
   else if (e.key === "Enter" && mark && hasText(mark)) input.focus();
   else if (mark && (e.key === "Delete" || e.key === "Backspace")) { select(mark); edits.remove(); commit(); }
@@ -200,6 +240,20 @@ function key(e) {
   e.stopImmediatePropagation();
 }
 
+// adopt takes over the marks as the server drew them: it measures and wraps texts, moves marks off the edges,
+// and empties the place of a colleague's signature if the pages have changed.
+function adopt(drawn) {
+  const signed = marks.some(mark => mark.by), lost = signed && !drawn.some(mark => mark.by);
+  complete().forEach((mark, i) => {
+    for (const name of !signed ? ["x", "y", "width", "height"] : mark.by ? ["width"] : []) mark[name] = clamp(drawn[i][name], 0, Infinity);
+    Object.assign(mark, { kind: drawn[i].kind, by: drawn[i].by, lines: drawn[i].lines, blank: drawn[i].blank });
+  });
+  current = snapshot();
+  if (!lost) return;
+  notice = t("The colleague’s signature no longer applies, and was removed.");
+  commit();
+}
+
 // previewed takes a preview: its figures and canvas or its error, and the value of "marks" that it shows.
 function previewed({ detail: { figures = [], canvas: next, error = "", sent } }) {
   tools.hidden = !figures.length && !active;
@@ -207,11 +261,9 @@ function previewed({ detail: { figures = [], canvas: next, error = "", sent } })
   if (!next || !active) return show();
   canvas = next;
   if (!form.marks.value || !form.basis.value) form.basis.value = canvas.basis;
-  if (sent === form.marks.value && !one(".mark-layer:active")) { // the server measures texts and moves marks off the edges
-    complete().forEach((mark, i) => { for (const name of ["x", "y", "width", "height"]) mark[name] = clamp(canvas.marks[i][name], 0, Infinity); });
-  }
+  if (sent === form.marks.value && !one(".mark-layer:active")) adopt(canvas.marks);
   figures.forEach((figure, i) => {
-    const page = canvas.pages[i - (figures.length - canvas.pages.length)]; // a cover page comes first
+    const page = canvas.pages[i - (figures.length - canvas.pages.length - (canvas.appended ?? 0))]; // a cover page comes first
     let layer = one(".mark-layer", figure);
     if (!page) return layer?.remove();
     layer ??= one(".face", figure).appendChild(Object.assign(document.createElement("div"), { className: "mark-layer", onpointerdown: press, onclick: click }));
@@ -226,21 +278,23 @@ function previewed({ detail: { figures = [], canvas: next, error = "", sent } })
 function load(text) {
   marks = JSON.parse(text || "[]");
   serialize();
-  active = marks.length > 0;
+  current = snapshot();
+  active = marks.length > 0 || "marking" in form.dataset;
   if (active) commit(); else show(); // the page's first preview may have preceded this file
 }
 
 if (tools) {
   tools.addEventListener("click", choose);
-  bar.addEventListener("click", e => {
+  document.addEventListener("click", async e => {
     const edit = edits[e.target.closest("[data-edit]")?.dataset.edit];
-    if (edit) { edit(); commit(); }
+    if (edit) { await edit(); commit(); }
   });
-  input.addEventListener("input", () => { selected.text = input.value; commit(); });
+  input.addEventListener("input", () => { selected.text = input.value; commit(selected); });
   addEventListener("keydown", key, true);
   form.addEventListener("previewed", previewed);
   form.addEventListener("leave", ({ detail }) => Object.assign(detail, { marks: form.marks.value, basis: form.basis.value, original: form.original.value })); // see roam.js
   form.addEventListener("come", ({ detail }) => {
+    if (!detail.marks && form.matches("#marked")) return; // the page has those of its draft
     form.basis.value = detail.basis ?? "";
     form.original.value = detail.original ?? "";
     load(detail.marks ?? "");

@@ -23,7 +23,7 @@ const changed = e => e.form?.id === "form" || (choice(e) ? e.checked !== e.defau
 // What a page of its own kind has beside fields it adds itself, as compose.js does.
 function pack() {
   const own = { files: [] }, now = fields();
-  one("#form")?.dispatchEvent(new CustomEvent("leave", { detail: own }));
+  one("#form, #marked")?.dispatchEvent(new CustomEvent("leave", { detail: own }));
   const { files, ...more } = own, active = document.activeElement;
   return { files, typed: {
     ...more, me: document.body.dataset.me, last: document.body.dataset.last, dialog: one("dialog[open]")?.id, retryKeys: [...retryKeys],
@@ -44,7 +44,7 @@ function unpack(kept) {
     const fold = e.closest("details");
     if (fold && value) fold.open = true;
   }
-  one("#form")?.dispatchEvent(new CustomEvent("come", { detail: kept }));
+  one("#form, #marked")?.dispatchEvent(new CustomEvent("come", { detail: kept }));
   if (kept.dialog) document.getElementById(kept.dialog)?.showModal?.();
   const focus = now.get(kept.focus);
   focus?.focus();

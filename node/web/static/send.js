@@ -46,7 +46,7 @@ if (form) {
         data.delete("tell");
         answer = await request("/new", { method: "POST", body: data }).catch(() => null);
       }
-      if (answer?.ok) { location.assign("/pending"); return; }
+      if (answer?.ok) { location.assign(form.next?.value ?? "/pending"); return; }
       const unsure = answer?.status === 503; // no quorum, or a proxy's error: the fax may have been accepted
       if (!answer || unsure && Date.now() < end) { await new Promise(then => setTimeout(then, 1000)); continue; }
       sending = form.inert = go.disabled = false;

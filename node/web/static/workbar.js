@@ -1,41 +1,119 @@
-// The page "Fill in and sign": the preview of the marks, and sending the marked copy.
-import { all, go, one, request, sayFailure } from "./page.js";
+// The page "Fill in and sign": the preview of the marks, their draft, and sending the marked copy.
+import { autosave } from "./autosave.js";
+import { all, go, one, post, request, sayFailure, setAddress } from "./page.js";
 import { t } from "./text.js";
 
-const form = one("#marked");
+const form = one("#marked"), boxes = all(".chosen-pages [name=page]");
 
 // The pages of the view are replaced by a preview while it has marks.
-const figures = all("fax-viewer .sheet"), images = figures.map(figure => one("img", figure));
-let requests = 0, soon, unmarked, leaving = false;
+const originals = all("fax-viewer .sheet"), imageOf = figure => one("img", figure);
+let requests = 0, soon, unmarked, shown;
 
+function previewFields() {
+  const body = new FormData();
+  for (const [name, value] of new FormData(form)) if (!["cover", "receiver"].includes(name)) body.append(name, value);
+  body.set("markable", "1");
+  return body;
+}
+const stateOf = body => JSON.stringify([...body].filter(([name]) => name !== "basis"));
+
+// enclosures returns n figures after those of the original, for the pages of added documents.
+function enclosures(n) {
+  for (let i = all(".enclosed").length; i < n; i++) {
+    const figure = Object.assign(document.createElement("figure"), { className: "sheet enclosed" }), caption = t("Added page %s", String(i + 1));
+    figure.innerHTML = `<div class="face"><img width="1728" height="2292" loading="lazy"></div><figcaption></figcaption>`;
+    imageOf(figure).alt = one("figcaption", figure).textContent = caption;
+    one("fax-viewer .desk").append(figure);
+  }
+  return all(".enclosed");
+}
+
+// showPages shows a preview, and returns the figures of the pages that are sent.
+function showPages(pages, canvas) {
+  if (!originals.some(figure => imageOf(figure).src.includes("/preview/"))) unmarked = originals.map(figure => imageOf(figure).src);
+  const figures = [...canvas.pages.map(({ page }) => originals[page - 1]), ...enclosures(canvas.appended ?? 0)];
+  figures.forEach((figure, i) => { imageOf(figure).src = pages[i].picture; });
+  originals.forEach((figure, i) => {
+    const sent = figures.includes(figure);
+    if (boxes[i] && form.only.value) boxes[i].checked = sent; // a draft may have ranges
+    if (!figure.classList.toggle("left-out", !sent)) return;
+    imageOf(figure).src = unmarked[i];
+    one(".mark-layer", figure)?.remove();
+  });
+  return figures;
+}
+
+function showOriginals() {
+  unmarked?.forEach((src, i) => {
+    Object.assign(imageOf(originals[i]), { src }).style.aspectRatio = "";
+    originals[i].classList.remove("left-out");
+  });
+}
+
+// preview resolves to whether the page now shows what the form would send.
 async function preview() {
-  const mine = ++requests, sent = form.marks.value, body = new FormData();
-  if (!form.markable) return unmarked?.forEach((src, i) => { images[i].src = src; images[i].style.aspectRatio = ""; });
-  for (const [name, value] of Object.entries({ original: form.original.value, marks: sent, markable: "1" })) body.set(name, value);
-  const detail = { figures, sent };
+  const mine = ++requests, body = previewFields(), detail = { figures: originals, sent: form.marks.value };
+  if (!form.markable) return showOriginals();
   try {
     const response = await request("/preview", { method: "POST", body });
     if (!response.ok) throw new Error(await response.text());
     const { pages, canvas } = await response.json();
-    if (mine !== requests) return;
-    if (!images[0].src.includes("/preview/")) unmarked = images.map(image => image.src);
-    pages.forEach((page, i) => { images[i].src = page.picture; });
-    detail.canvas = canvas;
+    if (mine !== requests) return false;
+    Object.assign(detail, { canvas, figures: showPages(pages, canvas) });
+    shown = stateOf(body);
   } catch (e) { detail.error = e.message; }
   if (mine === requests) form.dispatchEvent(new CustomEvent("previewed", { detail }));
+  return !detail.error;
 }
 
-if (form) {
-  form.addEventListener("change", () => { clearTimeout(soon); soon = setTimeout(preview, 150); });
-  form.addEventListener("formdata", ({ formData }) => {
-    formData.set("only", all(".chosen-pages :checked").map(box => box.value).join());
-    formData.set("zone", -new Date().getTimezoneOffset());
+const draft = autosave(form, () => {
+  const address = new URL(location);
+  address.searchParams.set("draft", form.draft.value);
+  setAddress(address);
+});
+draft.unchanged();
+if (form.markable) preview(); // marks.js has loaded those of a draft
+
+form.addEventListener("change", () => {
+  clearTimeout(soon);
+  soon = setTimeout(preview, 150);
+  draft.changed();
+});
+one(".chosen-pages")?.addEventListener("change", () => {
+  form.only.value = boxes.filter(box => box.checked).map(box => box.value).join();
+  if (form.markable) form.dispatchEvent(new Event("change"));
+});
+
+// A mistake that the preview finds is corrected here, where the mark is.
+form.addEventListener("submit", async e => {
+  e.preventDefault();
+  clearTimeout(soon);
+  form.inert = true;
+  if (shown === stateOf(previewFields()) || await preview()) form.submit(); else form.inert = false;
+});
+
+const actions = {
+  async compose() {
+    await draft.save();
+    go("/new?" + new URLSearchParams({ draft: form.draft.value, next: form.next.value }));
+  },
+  async discard() {
+    form.inert = true;
+    await draft.idle();
+    await post("/drafts/discard", { draft: form.draft.value });
+    go(form.handed ? form.next.value : one(".back").href);
+  },
+  async readdress(button) {
+    await draft.save();
+    all("[name=receiver]", form).forEach(input => input.remove());
+    form.append(Object.assign(document.createElement("input"), { type: "hidden", name: "receiver", value: button.value }));
+    try { await draft.save(); } finally { location.reload(); } // the button must name the recipient that the form has
+  },
+};
+document.addEventListener("click", e => {
+  const button = e.target.closest("[data-draft]");
+  actions[button?.dataset.draft]?.(button).catch(error => {
+    form.inert = false;
+    sayFailure(error.message);
   });
-  form.addEventListener("submit", () => { leaving = true; });
-  one("[data-compose]", form).onclick = async () => {
-    const response = await request("/draft", { method: "POST", body: new FormData(form) }).catch(() => null);
-    if ((leaving = !!response?.ok)) go(response.headers.get("Location"));
-    else sayFailure(await response?.text() ?? t("The server is not responding. Please try again in a moment; your input is kept."));
-  };
-  addEventListener("beforeunload", e => { if (form.marks.value && !leaving) e.preventDefault(); });
-}
+});

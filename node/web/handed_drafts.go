@@ -1,0 +1,115 @@
+package web
+
+import (
+	"cmp"
+	"net/http"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/faxmesh/faxmesh/clientlib/fax"
+)
+
+// handoverForm is the data of the templates "handover-note" and "handover-dialog".
+type handoverForm struct {
+	State     badge  // where the draft came from, and the note
+	Colleague string // the account that the dialog suggests
+}
+
+// handoverForm suggests handing d back to its giver, or else to the colleague who got the last draft.
+func (r *request) handoverForm(d fax.Draft) handoverForm {
+	if d.Handover != nil {
+		return handoverForm{r.handoverBadge(d.Handover), d.Handover.Colleague}
+	}
+	all, _ := r.visit.HandedDrafts(r.Context()) // the suggestion is optional
+	for _, other := range slices.Backward(all) {
+		if other.Handover.Is(fax.HandoverGiven) {
+			return handoverForm{Colleague: other.Handover.Colleague}
+		}
+	}
+	return handoverForm{}
+}
+
+func (r *request) handoverBadge(h *fax.Handover) badge {
+	switch {
+	case h == nil:
+		return badge{}
+	case h.State == fax.HandoverReceived:
+		return badge{Colour: "work", Sign: "pen", Head: r.T("From %s.", h.FullName), More: h.Note}
+	case h.State == fax.HandoverReturned:
+		return badge{Colour: "warn", Sign: "alarm", Head: r.T("%s did not send this draft.", h.FullName)}
+	case h.Absent:
+		return badge{Colour: "warn", Sign: "alarm", Head: r.T("%s can no longer send this draft. Take it back.", h.FullName)}
+	}
+	return badge{Sign: "clock", Head: r.T("With %s.", h.FullName), More: h.Note}
+}
+
+// waitingDrafts returns the drafts that belong in the user's To do, oldest first.
+func (r *request) waitingDrafts() ([]fax.Draft, error) {
+	all, err := r.visit.HandedDrafts(r.Context())
+	return slices.DeleteFunc(all, func(d fax.Draft) bool { return d.Handover.Is(fax.HandoverGiven) && !d.Handover.Absent }), err
+}
+
+// afterHanded returns the URL to which a page goes when the user has dealt with a handed draft.
+func afterHanded(h *fax.Handover) string {
+	return "/drafts/next?after=" + strconv.FormatInt(int64(h.At), 10)
+}
+
+// nextHanded redirects to the next draft that the user was handed, or to To do.
+func (r *request) nextHanded() error {
+	all, err := r.visit.HandedDrafts(r.Context())
+	if err != nil {
+		return err
+	}
+	after, _ := strconv.ParseInt(r.FormValue("after"), 10, 64) // by default, the first
+	next := "/" + toDoPath
+	if i := slices.IndexFunc(all, func(d fax.Draft) bool { return d.Handover.Is(fax.HandoverReceived) && int64(d.Handover.At) >= after }); i >= 0 {
+		next = draftAddress(all[i])
+	}
+	http.Redirect(r.w, r.Request, next, http.StatusSeeOther)
+	return nil
+}
+
+// handDraft hands a saved draft to a colleague. One who may not see its original is first forwarded that
+// fax, as the dialog announces.
+func (r *request) handDraft() error {
+	ctx, id, colleague := r.Context(), r.field("draft"), r.field("colleague")
+	note := strings.ReplaceAll(r.field("note"), "\r\n", "\n")
+	err := r.visit.HandDraft(ctx, id, colleague, note)
+	if fax.KindOf(err) == fax.NotAllowed {
+		if d, _ := r.visit.Draft(ctx, id); d.Original != "" && r.visit.AssignTo(ctx, d.Original, []string{colleague}, nil) == nil {
+			err = r.visit.HandDraft(ctx, id, colleague, note)
+		}
+	}
+	return r.afterAction(err)
+}
+
+func (r *request) recallDraft() error {
+	return r.afterAction(r.visit.RecallDraft(r.Context(), r.field("draft")))
+}
+
+// colleagues serves the suggestions for handDraft.
+func (r *request) colleagues() error {
+	all, err := r.visit.Colleagues(r.Context())
+	if err != nil {
+		return err
+	}
+	names := map[string]string{}
+	for _, c := range all {
+		names[c.Account] = cmp.Or(c.FullName, c.Account)
+	}
+	return r.json(names)
+}
+
+// checkHolder refuses a form whose draft has been handed over or taken back since the page was loaded.
+func (r *request) checkHolder(d draft) error {
+	if d.ID == "" || d.Again { // the first try may have sent the draft
+		return nil
+	}
+	all, err := r.visit.HandedDrafts(r.Context())
+	i := slices.IndexFunc(all, func(other fax.Draft) bool { return other.ID == d.ID })
+	if err == nil && (i < 0 && d.Handed || i >= 0 && all[i].Handover.Is(fax.HandoverGiven)) {
+		_, err = r.visit.Draft(r.Context(), d.ID) // reports why the user does not have it
+	}
+	return err
+}

@@ -1,0 +1,151 @@
+//go:build linux
+
+package scenario
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/chromedp/chromedp"
+
+	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/test/ground"
+)
+
+// TestBrowserHandsOver has a clerk at one node prepare three forms for a doctor, who signs them on a
+// phone at another node. The doctor sends two, and hands the third back for an enclosure.
+func TestBrowserHandsOver(t *testing.T) {
+	t.Parallel()
+	ground.Long(t, "the tests of node/desk and node/web")
+	tab, w := startChromium(t), newWard(t)
+	l, other := w.lab, ground.Address(t, "the other server")
+	l.env = []string{"NCFX_WEB_ADDRESS=" + other, "NCFX_WEB_PORT=7480"}
+	south := l.join(t, w.north, "south", 1)
+	if err := w.admin.AddAccount(t.Context(), "berg", adminPassword, fax.MaySend); err != nil {
+		t.Fatal(err)
+	}
+	if err := w.admin.SetFullName(t.Context(), "berg", "Dr Berg"); err != nil {
+		t.Fatal(err)
+	}
+	for range 3 {
+		must(w.admin.Submit(t.Context(), fax.Order{Number: ownNumber}, strings.NewReader(consentForm), int64(len(consentForm)), nil))(t)
+	}
+	w.await("...", w.states)
+	forms := w.list(fax.TrayOpen)
+	clerk, doctor := tab(w.url, 1280, 800), tab("http://"+other+":7480", 1280, 800)
+	clerk.signIn("clerk", adminPassword)
+	doctor.signIn("berg", adminPassword)
+	doctor.do("use a phone", chromedp.EmulateViewport(390, 844, chromedp.EmulateTouch))
+	doctor.open("/todo")
+
+	click := func(b *browser, selector string) {
+		t.Helper()
+		b.do("click "+selector, chromedp.Click(chromedp.CSS(selector)))
+	}
+	place := func(kind string, x, y float64) {
+		t.Helper()
+		click(clerk, "[data-mark="+kind+"]")
+		w.awaitScript(clerk, "document.body.dataset.tool", kind)
+		clerk.dragOver(mouse, ".mark-layer", [2]float64{x, y})
+	}
+	shows := func(b *browser, form fax.ReceivedFax, marks int) {
+		t.Helper()
+		w.awaitScript(b, `location.pathname + " " + document.querySelectorAll(".mark").length`, fmt.Sprint("/fax/", form.ID, " ", marks))
+	}
+	look := func(b *browser, name string) { t.Helper(); b.checkAccessibility(name); b.illustrate(name) }
+	const rowNotes = `[...document.querySelectorAll(".row")].map(row => row.querySelector(".reply")?.textContent).join("|")`
+
+	clerk.open("/received")
+	for i, form := range forms {
+		w.awaitScript(clerk, `document.readyState + " " + `+shownFax, "complete "+form.ID) // each form leads to the next
+		clerk.press("#fill", "#mark-tools")
+		w.watchPreviews(clerk)
+		place("sign-here", .44, .177)
+		place("text", .1, .3)
+		clerk.keys("Refill\r")
+		w.awaitMarks(clerk, 2)
+		if i == 0 {
+			place("stamp", .6, .05)
+			w.awaitMarks(clerk, 3)
+			clerk.do("undo", chromedp.KeyEvent("z", chromedp.KeyModifiers(chromedp.ModifierCtrl)))
+			w.awaitMarks(clerk, 2)
+			w.awaitScript(clerk, `fetch(location.href).then(r => r.text()).then(page => { window.stored = /Refill/.test(page) && !/stamp&#34;/.test(page); }) && window.stored`, "true")
+			clerk.open("/fax/" + form.ID + "?fill=1&in=/received")
+			shows(clerk, form, 2)
+			look(clerk, "prepared")
+		}
+		clerk.press("[commandfor=hand-over][command=show-modal]", "#colleague")
+		if i == 0 { // later, the dialog suggests the same colleague
+			clerk.write("#colleague", "berg")
+			look(clerk, "hand-over")
+		}
+		clerk.write("#hand-note", fmt.Sprint("Please sign, ", i+1, " of 3"))
+		click(clerk, "#hand-over .main")
+	}
+	w.awaitScript(clerk, rowNotes, strings.Repeat("|Dr Berg has the reply that clerk prepared", 3)[1:])
+
+	doctor.awaitText("Please sign, 3 of 3") // without a reload
+	look(doctor, "to-do-phone")
+	const signature = "Dr Berg\n"
+	berg := south.login(t, "berg", adminPassword)
+	if err := berg.SetSignature(t.Context(), strings.NewReader(signature), int64(len(signature))); err != nil {
+		t.Fatal(err)
+	}
+	click(doctor, ".handed a")
+	for i, form := range forms[:2] {
+		shows(doctor, form, 2)
+		if i == 0 {
+			look(doctor, "unsigned-phone")
+		}
+		doctor.press("[data-edit=sign]", "#fax-back") // action 1
+		if i == 0 {
+			look(doctor, "signed-phone")
+		}
+		click(doctor, "#fax-back") // action 2
+	}
+	shows(doctor, forms[2], 2)
+	doctor.press("[data-edit=sign]", "#fax-back")
+	doctor.press("[commandfor=hand-over][command=show-modal]", "#colleague")
+	doctor.write("#hand-note", "Please add the report")
+	click(doctor, "#hand-over .main")
+	w.awaitScript(doctor, `location.pathname + " " + document.querySelectorAll(".handed a").length`, "/todo 0")
+
+	// An enclosure leaves the doctor's signature on the form, but a change to a mark does not.
+	report := filepath.Join(t.TempDir(), "report.txt")
+	if err := os.WriteFile(report, []byte("Liver tests are fine.\n"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	clerk.open("/todo")
+	clerk.awaitText("Please add the report")
+	click(clerk, ".handed a")
+	shows(clerk, forms[2], 2)
+	clerk.press("#marked summary", ".list-of [data-draft=compose]")
+	clerk.press(".list-of [data-draft=compose]", "#preview .mark")
+	clerk.do("add the report", chromedp.SetUploadFiles(chromedp.ID("file"), []string{report}))
+	clerk.awaitText("2 pages")
+	clerk.awaitText("Draft saved")
+	look(clerk, "enclosure")
+	clerk.open("/fax/" + forms[2].ID + "?fill=1")
+	clerk.awaitText("Added page 1")
+	clerk.awaitText("Signed by a colleague")
+	clerk.script(`document.querySelector(".mark[aria-label^=Text]").focus(); ""`)
+	clerk.keys("\r twice")
+	w.awaitScript(clerk, `document.body.matches(".unsigned") && !document.querySelector("#fax-back").checkVisibility()`, "true")
+
+	w.await("2", func() string {
+		signed := 0
+		for _, j := range must(berg.Jobs(t.Context(), fax.JobFilter{}))(t) {
+			if j.Signed && j.State == fax.Done {
+				signed++
+			}
+		}
+		return fmt.Sprint(signed)
+	})
+	clerk.open("/received/" + forms[0].ID)
+	w.awaitScript(clerk, rowNotes+`.endsWith("Faxed back by Dr Berg: arrived|Faxed back by Dr Berg: arrived|clerk has the reply that Dr Berg prepared")`, "true")
+	w.awaitScript(clerk, `document.querySelector(".notes .reply strong").textContent`, "Faxed back by Dr Berg: arrived")
+	look(clerk, "faxed-back")
+}

@@ -63,7 +63,8 @@ var serverKeys = []Key{
 	{Section: "VISITORS", Name: "MOSTPERMINUTE", Kind: Number, Default: "30", Low: 1, High: 10_000, Help: "Maximum number of new visitors per minute in the cluster."},
 	{Section: "VISITORS", Name: "GRACE", Kind: Number, Default: "300", Low: 5, High: 24 * 3600, Help: "Seconds for which a disconnected visitor's account is kept. The command-line client disconnects after each command."},
 	{Section: "DOCUMENTS", Name: "GHOSTSCRIPT", Kind: Text, High: 255, Help: "Program that converts PostScript to PDF; empty: gs, if installed; off: reject PostScript."},
-	{Section: "DOCUMENTS", Name: "LIBREOFFICE", Kind: Text, High: 255, Help: "Program that converts office documents and web pages to PDF; empty: soffice or libreoffice, if installed; off: reject them."},
+	{Section: "DOCUMENTS", Name: "LIBREOFFICE", Kind: Text, High: 255, Help: "Program that converts office documents to PDF; empty: soffice or libreoffice, if installed; off: reject them."},
+	{Section: "DOCUMENTS", Name: "CHROMIUM", Kind: Text, High: 255, Help: "Program that converts web pages to PDF; empty: chromium-headless-shell or chrome-headless-shell, if installed; off: use LIBREOFFICE, if available."},
 	{Section: "DOCUMENTS", Name: "RSVGCONVERT", Kind: Text, High: 255, Help: "Program that converts SVG to PDF; empty: rsvg-convert, if installed; off: use LIBREOFFICE, if available."},
 	{Section: "DOCUMENTS", Name: "HEIFCONVERT", Kind: Text, High: 255, Help: "Program that decodes HEIC and AVIF images; empty: heif-dec or heif-convert, if installed; off: reject them."},
 	{Section: "DOCUMENTS", Name: "WORKERS", Kind: Number, Default: "0", High: 8, Help: "Maximum number of PDF rendering processes; 0: one per core."},
@@ -191,7 +192,7 @@ type Telephone struct {
 // Documents holds the settings of document conversion.
 type Documents struct {
 	// Converter programs. Empty means autodetect, and "off" disables one.
-	Ghostscript, LibreOffice, RSVGConvert, HEIFConvert string
+	Ghostscript, LibreOffice, RSVGConvert, HEIFConvert, Chromium string
 
 	Workers int // PDF rendering processes; 0 means one per core
 }
@@ -243,7 +244,7 @@ func (v *Values) Server() Server {
 		Documents: Documents{
 			Ghostscript: v.Text("DOCUMENTS", "GHOSTSCRIPT"), LibreOffice: v.Text("DOCUMENTS", "LIBREOFFICE"),
 			RSVGConvert: v.Text("DOCUMENTS", "RSVGCONVERT"), HEIFConvert: v.Text("DOCUMENTS", "HEIFCONVERT"),
-			Workers: v.Int("DOCUMENTS", "WORKERS"),
+			Chromium: v.Text("DOCUMENTS", "CHROMIUM"), Workers: v.Int("DOCUMENTS", "WORKERS"),
 		},
 		Cover: Cover{Template: v.Text("COVER", "TEMPLATE")},
 		Header: Header{

@@ -35,7 +35,7 @@ func checkMachine(ctx context.Context, dir string, values *settings.Values) (unu
 			}
 		}
 	}
-	for _, key := range []string{"GHOSTSCRIPT", "LIBREOFFICE", "RSVGCONVERT", "HEIFCONVERT"} {
+	for _, key := range []string{"GHOSTSCRIPT", "LIBREOFFICE", "CHROMIUM", "RSVGCONVERT", "HEIFCONVERT"} {
 		unusable = append(unusable, hostcheck.Program("[DOCUMENTS] "+key, values.Text("DOCUMENTS", key))...)
 	}
 	if len(server.Printing) > 0 {

@@ -69,7 +69,7 @@ func receiptConfig(h settings.Header) node.Receipts {
 
 func documentConfig(d settings.Documents) node.Documents {
 	return node.Documents{
-		Programs: source.Programs{Ghostscript: d.Ghostscript, LibreOffice: d.LibreOffice, RSVGConvert: d.RSVGConvert, HEIFConvert: d.HEIFConvert},
+		Programs: source.Programs{Ghostscript: d.Ghostscript, LibreOffice: d.LibreOffice, Chromium: d.Chromium, RSVGConvert: d.RSVGConvert, HEIFConvert: d.HEIFConvert},
 		Workers:  d.Workers,
 	}
 }

@@ -286,6 +286,7 @@ func TestContentBesideThePages(t *testing.T) {
 	for _, c := range []struct{ name, catalog, page, text, loss string }{
 		{"attachment", file(""), "", "a", "results.xml"},
 		{"invoice data", file("/AFRelationship/Alternative"), "", "a", ""},
+		{"invoice data in two files", file("/AFRelationship/Alternative>>(b)<</F(second.xml)"), "", "a", ""},
 		{"static XFA", "/AcroForm<</XFA[]>>", field, "a", ""},
 		{"XFA without data", "/AcroForm<</XFA 4 0 R>>", field, "a", ""},
 		{"XFA with data that no field has", "/AcroForm<</XFA 5 0 R>>", field, "a", "XFA"},
@@ -314,7 +315,7 @@ func TestLayers(t *testing.T) {
 		{"visible", "", "", true, ""},
 		{"hidden", "", "/OFF[4 0 R]", false, ""},
 		{"another one is hidden", "", "/OFF[5 0 R]", true, ""},
-		{"screen only", "/Print<</PrintState/OFF>>", automatic, false, `1 layer ("Cover")`},
+		{"screen only", "/Print<</PrintState/OFF>>", automatic, false, ""},
 		{"paper only", "/View<</ViewState/OFF>>/Print<</PrintState/ON>>", automatic, true, ""},
 		{"hidden, with a state that viewers ignore", "/Print<</PrintState/ON>>", "/BaseState/OFF", true, `1 layer ("Cover")`},
 	} {
@@ -331,6 +332,39 @@ func TestLayers(t *testing.T) {
 				t.Errorf("%s, %q: drawn: %t", c.name, oc, drawn)
 			}
 			checkNotes(t, c.name, info.Withdrawn, c.withdrawn)
+		}
+	}
+}
+
+func TestDarkTextOnDarkFill(t *testing.T) {
+	ground.Bulk(t)
+	opt := pdfOptions(t)
+	for grey, want := range map[int]string{0: "solid black", 1: ""} {
+		var w pdftest.Writer
+		content := fmt.Sprintf("1 0 0 rg 40 700 500 80 re f %d g BT /F1 20 Tf 60 730 Td (Allergies and current medication) Tj ET", grey)
+		info, _ := faxOf(t, w.Document(w.Page(pdftest.Page{Width: 595, Height: 842, Content: content})), opt)
+		checkNotes(t, content, info.Losses, want)
+	}
+}
+
+// TestScreenLayer checks that a layer for the screen needs consent only if it covers something.
+func TestScreenLayer(t *testing.T) {
+	ground.Bulk(t)
+	opt := pdfOptions(t)
+	for x, want := range map[int]string{0: `1 layer on page 1 ("Cover")`, 120: ""} {
+		for _, inContent := range []bool{true, false} {
+			w := pdftest.Writer{Catalog: "/OCProperties<</OCGs[4 0 R]/D<</AS[<</Event/View/OCGs[4 0 R]>><</Event/Print/OCGs[4 0 R]>>]>>>>"}
+			w.Add("<</Type/OCG/Name(Cover)/Usage<</Print<</PrintState/OFF>>>>>>")
+			w.Stream("/Subtype/Form/BBox[0 0 60 60]/OC 4 0 R", "1 g 0 0 60 60 re f")
+			page := pdftest.Page{Width: 200, Height: 100, Content: "20 20 5 20 re f"}
+			if inContent {
+				page.Extra, page.Content = "/Resources<</XObject<</X 5 0 R>>>>", page.Content+fmt.Sprintf(" 1 0 0 1 %d 0 cm /X Do", x)
+			} else {
+				page.Extra = fmt.Sprintf("/Annots[<</Subtype/Stamp/Rect[%d 0 %d 60]/AP<</N 5 0 R>>/OC 4 0 R>>]", x, x+60)
+			}
+			info, _ := faxOf(t, w.Document(w.Page(page)), opt)
+			checkNotes(t, fmt.Sprint(x, inContent), info.Withdrawn, want)
+			checkNotes(t, fmt.Sprint(x, inContent), info.Notes, "only the screen shows")
 		}
 	}
 }

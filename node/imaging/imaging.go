@@ -117,7 +117,7 @@ func Join(ctx context.Context, sources []Source, out io.Writer, opt Options) (in
 			info.Kind = kind
 		}
 		doc.notes = append(doc.notes, pages.lossNotes()...)
-		doc.note(harmless, pages.changeNotes()...)
+		doc.notes = append(doc.notes, pages.changeNotes()...)
 		for k := 0; len(sources) > 1 && k < len(doc.notes); k++ { // by number: results are cached regardless of names
 			doc.notes[k].text = fmt.Sprintf("file %d: %s", i+1, doc.notes[k].text)
 		}
@@ -136,6 +136,9 @@ func (o *Options) resolution() t4.Resolution {
 	}
 	return o.Resolution
 }
+
+// smallestType is the smallest type size in points that is legible at each resolution.
+var smallestType = map[t4.Resolution]float64{t4.Standard: 8, t4.Fine: 6, t4.Superfine: 5}
 
 func (o *Options) opener() *source.Opener {
 	if o.Opener == nil {
@@ -204,7 +207,7 @@ func (d *document) convert(pages *pageWriter, o *Options) (string, error) {
 	case source.Mail:
 		return string(kind), d.fromMail(pages, o)
 	}
-	doc, err := o.opener().Open(d.ctx, d, d.size, source.Options{Password: d.password, Country: o.Country})
+	doc, err := o.opener().Open(d.ctx, d, d.size, source.Options{Password: d.password, Country: o.Country, SmallestType: smallestType[o.resolution()]})
 	if err != nil {
 		return string(kind), err
 	}

@@ -30,9 +30,8 @@ var wordings = map[inventory.Kind]wording{
 	inventory.Linked:      {lostContent, "linked file", "%s will be missing from the fax; save the document as PDF"},
 	inventory.NoFont:      {lostContent, "character", "no font on the server has %s, drawn as boxes instead; save the document as PDF"},
 	inventory.Unchecked:   {lostContent, "part", "%s of the document cannot be checked for missing or deleted content; save the document as PDF"},
-	inventory.CutCell:     {lostContent, "cell", "the content of %s is cut off; widen the columns or wrap the text"},
-	inventory.CutText:     {lostContent, "line", "the edge of the page or of a table cell cuts off %s, and any text beyond it is missing; print the document to a PDF file, scaled to fit"},
-	inventory.Formula:     {lostContent, "formula", "%s cannot be calculated on the server; open the workbook and save it as PDF"},
+	inventory.CutText:     {lostContent, "passage", "the fax lacks or cuts off %s; check the preview, or print the document to a PDF file"},
+	inventory.Formula:     {lostContent, "cell", "the value of %s cannot be shown on the server; open the workbook and save it as PDF"},
 	inventory.Damaged:     {lostContent, "part", "the document is damaged, and %s may be missing or wrong; get a new copy, or check the preview"},
 	inventory.Uncounted:   {lostContent, "page", "the document is damaged, and the fax lacks at least %s; get a new copy"},
 	inventory.BrowserOnly: {lostContent, "element", "%s may be missing from the fax; open the document in a browser and print it as PDF"},
@@ -41,13 +40,15 @@ var wordings = map[inventory.Kind]wording{
 	inventory.Deletion:   {withdrawn, "tracked deletion", "the document has %s, and the deleted text may be legible on the fax; accept or reject the changes and save the document"},
 	inventory.BlackedOut: {withdrawn, "blacked-out cell", "the text of %s is legible on the fax; delete the text, or save the workbook as PDF"},
 	inventory.Layer:      {withdrawn, "layer", "the fax differs from the screen in %s, and may lack content or show text that the screen hides; check the preview, or flatten the layers"},
-	inventory.HiddenText: {withdrawn, "web page", "the fax may show text that a browser hides in %s; open the page in a browser and print it as PDF"},
-	inventory.Revealed:   {withdrawn, "hidden sheet", "the fax may show %s because a print area is set there; clear the print area, or save the workbook as PDF"},
+	inventory.HiddenText: {withdrawn, "passage", "the fax shows %s that a browser hides; open the page in a browser and print it as PDF"},
 
 	inventory.SourceData:  {harmless, "embedded data file", "the fax has the pages only, without %s"},
 	inventory.Sheet:       {harmless, "sheet", "the workbook has %s, and all that are not empty are on the fax"},
 	inventory.HiddenSheet: {harmless, "hidden sheet or slide", "the fax leaves out %s"},
 	inventory.PrintLayer:  {harmless, "layer", "like a printout, the fax includes %s that the screen does not show"},
+	inventory.ScreenLayer: {harmless, "layer", "like a printout, the fax leaves out %s that only the screen shows"},
+	inventory.Emoji:       {harmless, "emoji", "the fax has boxes in place of %s"},
+	inventory.Decoration:  {harmless, "decorative file", "the fax is drawn without %s"},
 }
 
 // maxNamed is the number of items that a warning names.

@@ -3,12 +3,15 @@ package imaging
 import (
 	"archive/zip"
 	"bytes"
+	"fmt"
 	"io"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
 
+	"github.com/faxmesh/faxmesh/modem/t4"
+	"github.com/faxmesh/faxmesh/node/imaging/source"
 	"github.com/faxmesh/faxmesh/test/ground"
 )
 
@@ -71,9 +74,46 @@ func TestNarrowColumns(t *testing.T) {
 		text("Date") + `<c s="1"><v>22344</v></c>`,
 		text("A heading that runs on into the empty cells that lie beside it"),
 	}
-	info, _ := faxOf(t, workbook(t, "<row>"+strings.Join(rows, "</row><row>")+"</row>"), pdfOptions(t))
-	for _, want := range []string{"3 cells", "Metoprolol", "little pills", "###"} {
-		checkNotes(t, "narrow columns", info.Losses, want)
+	info, pages := faxOf(t, workbook(t, "<row>"+strings.Join(rows, "</row><row>")+"</row>"), pdfOptions(t))
+	checkNotes(t, "narrow columns", info.Notes, "")
+	checkPage(t, pages, "47.5", "men", "1961", "beside it")
+}
+
+// checkPage checks that there is one page, and that it has the given lower-case texts.
+func checkPage(t *testing.T, pages []*t4.Bitmap, texts ...string) {
+	t.Helper()
+	requirePeer(t, "tesseract")
+	read := readPage(t, pages[0])
+	for _, text := range texts {
+		if len(pages) != 1 || !strings.Contains(read, text) {
+			t.Errorf("the first of %d pages reads %q, want one page with %q", len(pages), read, text)
+		}
+	}
+}
+
+// TestWideSheet checks that a sheet is split only if it would be illegible on one page.
+func TestWideSheet(t *testing.T) {
+	ground.Bulk(t)
+	requirePeer(t, "soffice")
+	opt := pdfOptions(t)
+	sheet := workbook(t, "<row>"+strings.Repeat("<c><v>12</v></c>", 14)+"</row>")
+	for res, want := range map[t4.Resolution]int{t4.Fine: 1, t4.Standard: 2} {
+		opt.Resolution = res
+		if info, _ := faxOf(t, sheet, opt); info.Pages != want || info.Notes != nil {
+			t.Errorf("at %v: %d pages with the notes %q, want %d", res, info.Pages, info.Notes, want)
+		}
+	}
+}
+
+// TestExactRowHeight checks that a sentence fits where it fits in Word, and is reported otherwise.
+func TestExactRowHeight(t *testing.T) {
+	ground.Bulk(t)
+	requirePeer(t, "soffice")
+	opt := pdfOptions(t)
+	for twips, want := range map[int]string{4000: "", 3400: `on page 1 ("Sundays")`} {
+		doc := fmt.Sprintf(`{\rtf1{\fonttbl{\f0 Calibri;}}\trowd\trrh-280\cellx%d\intbl\f0\fs22 Take two tablets every day except on Sundays\cell\row\pard End\par}`, twips+200)
+		info, _ := faxOf(t, []byte(doc), opt)
+		checkNotes(t, fmt.Sprint(twips), info.Losses, want)
 	}
 }
 
@@ -90,14 +130,33 @@ func TestUncalculatedFormula(t *testing.T) {
 	ground.Bulk(t)
 	requirePeer(t, "soffice")
 	// The stored 0 fits column B, and the true result does not.
-	info, _ := faxOf(t, workbook(t, `<row r="1"><c r="B1"><f>REPT("W",20)</f><v>0</v></c><c r="C1"><v>1</v></c></row>`), pdfOptions(t))
-	checkNotes(t, "formula", info.Losses, "WW")
+	_, pages := faxOf(t, workbook(t, `<row r="1"><c r="B1"><f>1111*1111</f><v>0</v></c></row>`), pdfOptions(t))
+	checkPage(t, pages, "1234321")
 }
 
-func TestWideTableInHTML(t *testing.T) {
+func TestWebPageWithoutBrowser(t *testing.T) {
 	ground.Bulk(t)
 	requirePeer(t, "soffice")
-	page := `<!DOCTYPE html><html><body><table width="1400"><tr><td>` + strings.Repeat("dose ", 30) + `</td></tr></table></body></html>`
-	info, _ := faxOf(t, []byte(page), pdfOptions(t))
-	checkNotes(t, "wide table", info.Losses, "cuts off 1 line")
+	opt := pdfOptions(t)
+	opt.Opener.Programs.Chromium = source.Off
+	info, _ := faxOf(t, []byte(`<!DOCTYPE html><style>.a{display:none}</style><p style="background:var(--b);color:#fff">Total</p><p class=a>internal</p>
+		<table width="1400"><tr><td>`+strings.Repeat("dose ", 30)+`</td></tr></table>`), opt)
+	checkNotes(t, "white text", info.Losses, `"Total"`)
+	checkNotes(t, "wide table", info.Losses, `"dose`)
+	checkNotes(t, "hidden text", info.Withdrawn, `"internal"`)
+}
+
+// TestWebPage checks that a page is drawn whole, and can neither run scripts nor load other files.
+func TestWebPage(t *testing.T) {
+	ground.Bulk(t)
+	requirePeer(t, "chromium-headless-shell")
+	opt := pdfOptions(t)
+	opt.Turn = Upright
+	info, pages := faxOf(t, []byte(`<!DOCTYPE html><meta http-equiv="refresh" content="0;url=about:blank">
+		<style>body{font:40px sans-serif} b::before{content:"minus "} .a{display:none}</style>
+		<p style="background:url(document.html)"><b>twelve</b><span class=a>preview</span>
+		<div style="height:50px;overflow:auto">first<br>second<br>scrolled</div><div style="width:1900px;text-align:right">farthest</div>
+		<script>document.body.remove()</script><img src="data:," alt="" onerror="document.body.remove()">`), opt)
+	checkNotes(t, "web page", info.Notes, "")
+	checkPage(t, pages, "minus twelve", "scrolled", "farthest")
 }

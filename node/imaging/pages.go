@@ -22,6 +22,7 @@ type sheet struct {
 	width, height int
 	res           t4.Resolution
 	blank         bool
+	darkText      bool // changes.Obscured concerns typed text
 	changes       threshold.Changes
 }
 
@@ -146,6 +147,11 @@ func (o *Options) draw(ctx context.Context, doc source.Document, i int) (sheets 
 	if narrow && width == 0 && l.turn%2 == 0 && w*oversample <= min(source.MaxSide, source.MaxPixels/h) {
 		sheets, err = newStack(l, res, o.Kind).draw(ctx, page, w, h, oversample)
 	}
+	for i := range sheets {
+		if sheets[i].changes.Obscured && err == nil {
+			sheets[i].darkText, err = source.HasDarkText(ctx, page)
+		}
+	}
 	return sheets, lost, err
 }
 
@@ -188,7 +194,7 @@ func (p *pageWriter) writeSheets(sheets []sheet) error {
 			continue
 		}
 		if s.changes != (threshold.Changes{}) {
-			p.changed = append(p.changed, changedPage{p.n, s.changes})
+			p.changed = append(p.changed, changedPage{p.n, s.changes, s.darkText})
 		}
 		if err := p.w.WriteGroup4(s.strip, s.width, s.height, s.res); err != nil {
 			return err

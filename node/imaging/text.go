@@ -98,11 +98,22 @@ func (d *document) fromText(pages *pageWriter, o *Options) error {
 	if raw.PrinterCodes {
 		d.note(harmless, "the text has printer codes, which were removed: the typefaces and page layout that they select are not on the fax")
 	}
+	if table, wide, ok := asTable(raw.Text, o.mayTurn()); ok {
+		return d.typeset(table, wide, nil, pages, o)
+	}
 	return d.setText(raw.Text, nil, pages, o)
 }
 
+// mayTurn reports whether wide text may be set in landscape.
+func (o *Options) mayTurn() bool { return o.Turn == "" || o.Turn == Right }
+
 // setText typesets text and its inline images (figures) and writes them to pages.
 func (d *document) setText(text string, figures []*figure, pages *pageWriter, o *Options) error {
+	return d.typeset(text, false, figures, pages, o)
+}
+
+// typeset is like setText. wide selects landscape pages even if the text is no listing.
+func (d *document) typeset(text string, wide bool, figures []*figure, pages *pageWriter, o *Options) error {
 	text = strings.Map(normalizeRune, strings.ReplaceAll(norm.NFC.String(text), "\r\n", "\n"))
 	text = strings.TrimRightFunc(text, unicode.IsSpace)
 	if text == "" && len(figures) == 0 {
@@ -114,7 +125,7 @@ func (d *document) setText(text string, figures []*figure, pages *pageWriter, o 
 		length = p.length
 	}
 	form := portrait(length, res)
-	if isList(text) && (o.Turn == "" || o.Turn == Right) {
+	if wide || isList(text) && o.mayTurn() {
 		form = landscape(length, res)
 	}
 	face, err := newTypeface(form.column, form.dpi, o.Fonts)

@@ -16,7 +16,7 @@ import (
 // Limits on an image.
 const (
 	MaxSide         = 65_535
-	MaxPixels       = 100_000_000
+	MaxPixels       = 110_000_000
 	MaxCoefficients = 256 << 20 // bytes, for a progressive image
 	MaxScans        = 200       // per image; encoders write about ten
 	MaxSegments     = 10_000

@@ -113,25 +113,49 @@ func (d *Document) Size(ctx context.Context, i int) (width, height float64, err 
 	return width, height, err
 }
 
+// Words returns the words of all pages, each with its appearance when the page is rendered.
+func (d *Document) Words(ctx context.Context) (all []inventory.Word, err error) {
+	for i, size := 0, 0; i < d.pages; i++ {
+		words, err := d.PageWords(ctx, i)
+		if err != nil {
+			return nil, err
+		}
+		for _, w := range words {
+			size += len(w.Text) + 1
+		}
+		if size > MaxText {
+			return nil, fmt.Errorf("%w: it has more than %d MiB of text", ErrTooLarge, MaxText>>20)
+		}
+		all = append(all, words...)
+	}
+	return all, nil
+}
+
+// PageWords is like Words, for page i.
+func (d *Document) PageWords(ctx context.Context, i int) (words []inventory.Word, err error) {
+	err = d.do(ctx, PageTime, i, func(p *process) error {
+		b, err := p.roundTrip(d, List, Listed, nil, Numbers(i))
+		for line := range bytes.Lines(b) {
+			words = append(words, inventory.Word{Text: string(bytes.TrimSpace(line[1:])), Page: i + 1, Ink: inventory.Ink(line[0])})
+		}
+		return err
+	})
+	return words, err
+}
+
 // Runs returns the text that the pages draw.
+//
+// Deprecated: Use Words.
 func (d *Document) Runs(ctx context.Context) (runs []inventory.Run, err error) {
-	for i, size := 0, 0; i < d.pages && err == nil; i++ {
-		err = d.do(ctx, PageTime, i, func(p *process) error {
-			b, err := p.roundTrip(d, List, Listed, nil, Numbers(i))
-			if size += len(b); size > maxRunText {
-				return fmt.Errorf("%w: it has more than %d MiB of text", ErrTooLarge, maxRunText>>20)
-			}
-			for line := range bytes.Lines(b) {
-				runs = append(runs, inventory.Run{Text: string(line[1:]), Page: i, Clip: inventory.Clip(line[0])})
-			}
-			return err
-		})
+	words, err := d.Words(ctx)
+	for _, w := range words {
+		runs = append(runs, w.Run())
 	}
 	return runs, err
 }
 
-// maxRunText is the number of bytes that Runs returns at most.
-const maxRunText = 16 << 20
+// MaxText is the number of bytes that Words returns at most.
+const MaxText = 16 << 20
 
 // Gray renders page i at width x height pixels and passes groups of rows to emit, from top to
 // bottom. 0 is black and 255 white. The rows are valid only until emit returns.

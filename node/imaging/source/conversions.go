@@ -2,6 +2,7 @@ package source
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 )
 
@@ -18,6 +19,7 @@ type converter struct {
 	*program
 	output Kind // PDF or PNG
 	args   []string
+	input  string    // name of the input file, if it is not documentName
 	needs  component // the LibreOffice component; zero if it depends on the document
 	// followsLinks is set if the program fetches the local files and URLs that a document
 	// references. It then runs only in a full sandbox.
@@ -35,6 +37,7 @@ type program struct {
 var (
 	ghostscript = &program{"Ghostscript", []string{"gs", "gswin64c"}, "GHOSTSCRIPT", func(p Programs) string { return p.Ghostscript }}
 	libreOffice = &program{"LibreOffice", []string{"soffice", "libreoffice"}, "LIBREOFFICE", func(p Programs) string { return p.LibreOffice }}
+	chromium    = &program{"Chromium", []string{"chromium-headless-shell", "chrome-headless-shell"}, "CHROMIUM", func(p Programs) string { return p.Chromium }}
 	librsvg     = &program{"rsvg-convert", []string{"rsvg-convert"}, "RSVGCONVERT", func(p Programs) string { return p.RSVGConvert }}
 	libheif     = &program{"heif-convert", []string{"heif-dec", "heif-convert"}, "HEIFCONVERT", func(p Programs) string { return p.HEIFConvert }}
 )
@@ -59,6 +62,10 @@ var conversions = map[Kind]conversion{
 		{program: libreOffice, output: PDF, args: office2PDF()},
 	}},
 	HTML: {"a web page", "open it in a browser and print it as PDF", []converter{
+		// Chromium's own sandbox and GPU process cannot start inside the converter's sandbox.
+		{program: chromium, output: PDF, input: "document.html", followsLinks: true, args: []string{"--headless", "--no-sandbox", "--no-zygote", "--in-process-gpu",
+			"--disable-gpu", "--disable-dev-shm-usage", "--host-resolver-rules=MAP * ~NOTFOUND", "--user-data-dir=profile", "--window-size=718,1047", "--hide-scrollbars",
+			"--no-pdf-header-footer", "--disable-pdf-tagging", "--print-to-pdf=document.pdf", workDirURL + "/document.html"}},
 		{program: libreOffice, output: PDF, args: office2PDF("--infilter=HTML (StarWriter)"), needs: writer, followsLinks: true},
 	}},
 	SVG: {"an SVG drawing", "open it in a browser and print it as PDF", []converter{
@@ -69,11 +76,12 @@ var conversions = map[Kind]conversion{
 	AVIF: {"an AVIF image", "save it as JPEG", []converter{{program: libheif, output: PNG, args: []string{documentName, "document.png"}}}},
 }
 
+var officeFlags = []string{"--headless", "--norestore", "--nodefault", "--nolockcheck", "-env:UserInstallation=" + workDirURL + "/profile"}
+
 // office2PDF returns the arguments that make LibreOffice convert to PDF, including
 // extraOptions.
 func office2PDF(extraOptions ...string) []string {
-	args := append([]string{"--headless", "--norestore", "--nodefault", "--nolockcheck", "-env:UserInstallation=" + workDirURL + "/profile"}, extraOptions...)
-	return append(args, "--convert-to", "pdf", "--outdir", ".", documentName)
+	return slices.Concat(officeFlags, extraOptions, []string{"--convert-to", "pdf", "--outdir", ".", documentName})
 }
 
 // argv returns the command line for the executable path and the working directory dir.

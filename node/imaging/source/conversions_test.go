@@ -123,7 +123,7 @@ func TestFollowsLinks(t *testing.T) {
 	if err := os.WriteFile(office, []byte(script), 0o700); err != nil {
 		t.Fatal(err)
 	}
-	o := openerWith(t, Programs{LibreOffice: office, RSVGConvert: Off})
+	o := openerWith(t, Programs{LibreOffice: office, Chromium: Off, RSVGConvert: Off})
 	for _, doc := range []string{"<html><img src=" + paper + ">", "<svg/>"} {
 		d, err := o.Open(t.Context(), strings.NewReader(doc), int64(len(doc)), Options{})
 		if can := fence.Here(); !can.Files {
@@ -141,9 +141,9 @@ func TestFollowsLinks(t *testing.T) {
 
 // TestMissing checks that the error names the missing converter and an alternative.
 func TestMissing(t *testing.T) {
-	o := openerWith(t, Programs{LibreOffice: Off, RSVGConvert: Off, HEIFConvert: Off})
+	o := openerWith(t, Programs{LibreOffice: Off, Chromium: Off, RSVGConvert: Off, HEIFConvert: Off})
 	for doc, want := range map[string]string{
-		"<!doctype html><p>Hello": "a web page, and there is no LibreOffice on this server to convert it (LIBREOFFICE in NCFXSERVER.DAT); open it in a browser",
+		"<!doctype html><p>Hello": "a web page, and there is no Chromium or LibreOffice on this server to convert it (CHROMIUM, LIBREOFFICE in NCFXSERVER.DAT); open it in a browser",
 		"<svg/>":                  "an SVG drawing, and there is no rsvg-convert or LibreOffice on this server",
 		"\x00\x00\x00\x18ftypmif1\x00\x00\x00\x00mif1heic": "a HEIC image, and there is no heif-convert on this server to convert it (HEIFCONVERT in NCFXSERVER.DAT); save it as JPEG",
 		"\x00\x00\x00\x18ftypmif1\x00\x00\x00\x00avifmiaf": "an AVIF image",
@@ -158,22 +158,16 @@ func TestMissing(t *testing.T) {
 	}
 }
 
-// TestMarkup checks that a page without a declared encoding gets a byte order mark, and
-// that external images are counted.
-func TestMarkup(t *testing.T) {
-	for doc, want := range map[string]string{
-		"<p>Gr\xfc\xdfe aus K\xf6ln": "\ufeff<p>Grüße aus Köln", "<p>Grüße": "<p>Grüße", "<meta charset=latin1>\xfc": "<meta charset=latin1>\xfc",
+func TestMarkupEncoding(t *testing.T) {
+	for doc, want := range map[string]markup{
+		"<p>Gr\xfc\xdfe aus K\xf6ln":      {[]byte("\ufeff<p>Grüße aus Köln"), "<p>Grüße aus Köln"},
+		"\ufeff<p>Grüße":                  {[]byte("\ufeff<p>Grüße"), "<p>Grüße"},
+		"<meta charset=latin1>\xfc":       {[]byte("<meta charset=latin1>\xfc"), "<meta charset=latin1>ü"},
+		"\xff\xfe<\x00p\x00>\x00\xfc\x00": {[]byte("\xff\xfe<\x00p\x00>\x00\xfc\x00"), "<p>ü"},
 	} {
-		r, outside, err := readMarkup(io.NewSectionReader(strings.NewReader(doc), 0, int64(len(doc))))
-		if err != nil || outside != 0 {
-			t.Fatal(outside, err)
-		}
-		if got, err := io.ReadAll(r); string(got) != want || err != nil {
+		got, err := readMarkup(io.NewSectionReader(strings.NewReader(doc), 0, int64(len(doc))))
+		if err != nil || !bytes.Equal(got.raw, want.raw) || got.text != want.text {
 			t.Errorf("%q: %q, %v", doc, got, err)
 		}
-	}
-	const doc = `<img class=a src="data:image/png;base64,AA"><IMG src=logo.png><image xlink:href='http://example.org/a'/><image href="#b"/><a href="c">`
-	if _, outside, err := readMarkup(io.NewSectionReader(strings.NewReader(doc), 0, int64(len(doc)))); outside != 2 || err != nil {
-		t.Errorf("%d pictures, %v", outside, err)
 	}
 }

@@ -2,10 +2,13 @@ package source
 
 import (
 	"bytes"
+	"crypto/rand"
+	_ "embed"
 	"fmt"
 	"html"
 	"io"
 	"regexp"
+	"strings"
 	"unicode/utf8"
 
 	"golang.org/x/text/encoding/htmlindex"
@@ -22,68 +25,116 @@ const maxMarkup = 64 << 20
 var (
 	// charsetDecl matches a character encoding declaration and captures the name.
 	charsetDecl = regexp.MustCompile(`(?i)<(?:meta\b|\?xml\b)[^>]*\b(?:charset|encoding)\s*=\s*["']?([\w-]*)`)
-	// undrawn matches tags, comments, and the elements whose text is not drawn.
-	undrawn = regexp.MustCompile(`(?is)<!--.*?-->|<(?:script|style|title)\b.*?</(?:script|style|title)>|<[^>]*>`)
-	// browserOnly matches an element that converters omit or draw without its value, and captures its name.
-	browserOnly = regexp.MustCompile(`(?i)<(?:svg:)?(input|select|iframe|frame|canvas|foreignObject)[\s/>][^<>]*`)
+	// comment matches a comment.
+	comment = regexp.MustCompile(`(?s)<!--.*?-->`)
+	// undrawn matches tags, and the elements whose text is not drawn.
+	undrawn = regexp.MustCompile(`(?is)<(?:script|style|title)\b.*?</(?:script|style|title)>|<[^>]*>`)
+	// active matches an element whose content is in another file or comes from a script, and
+	// captures its name.
+	active = regexp.MustCompile(`(?is)<(iframe|frame|canvas|object|embed)[\s/>]|<(script)\b(?:[^<]|<[^/]|</[^s])*?(?:\.(?:innerHTML|innerText|textContent)\s*\+?=|document\.write|\.insertAdjacent|\.append(?:Child)?\(|\.(?:html|text)\([^)])`)
+	// browserOnly matches an element or style that only a browser draws with its meaning, and
+	// captures its name.
+	browserOnly = regexp.MustCompile(`(?i)<(?:svg:)?(input|select|foreignObject)[\s/>][^<>]*|[{;\s](content)\s*:\s*(?:["'][^"'\s]|attr|counter)|:\s*(line-through)`)
 	// noData matches the attribute of an input element that shows no data.
 	noData = regexp.MustCompile(`(?i)\stype\s*=\s*["']?(?:hidden|submit|button|reset)`)
 	// imageRef matches an image element and captures its URL.
-	imageRef = regexp.MustCompile(`(?i)<(?:img|(?:svg:)?image)\b[^>]*?[\s:](?:src|href)\s*=\s*["']?\s*([^"'\s>]+)`)
+	imageRef = regexp.MustCompile(`(?i)<(?:img|(?:svg:)?image)\b[^>]*?[\s:](?:src|href)\s*=\s*["']?\s*([^"'\s>]+)[^>]*`)
+	// decoration matches an image element that its author named, marked or sized as decoration.
+	decoration = regexp.MustCompile(`(?i)logo|icon|banner|spacer|\srole\s*=\s*["']?(?:presentation|none)|[\s"';](?:width|height)\s*[=:]\s*["']?[1-4]?\d(?:px|["'\s]|$)`)
+	// styleLink matches a reference to a style sheet and captures its URL.
+	styleLink = regexp.MustCompile(`(?i)<link\b[^>]*?\shref\s*=\s*["']?([^"'\s>?]+\.css)`)
+	// doctype matches a document type declaration, which selects a browser's layout rules.
+	doctype = regexp.MustCompile(`(?i)<!doctype\b[^<>]*>`)
+	// httpEquiv matches the attribute with which a page redirects to another.
+	httpEquiv = regexp.MustCompile(`(?i)(http)-(equiv)`)
 )
 
-// readMarkup prepares an HTML or SVG document for a converter. It also returns the number
-// of external images, which will be missing.
-func readMarkup(document *io.SectionReader) (*io.SectionReader, int, error) {
+// markup is an HTML or SVG document.
+type markup struct {
+	raw  []byte
+	text string // decoded
+}
+
+func readMarkup(document *io.SectionReader) (markup, error) {
 	if document.Size() > maxMarkup {
-		return nil, 0, fmt.Errorf("%w: the HTML or SVG file has %d bytes, the limit is %d; open it in a browser and print it as PDF", ErrTooLarge, document.Size(), maxMarkup)
+		return markup{}, fmt.Errorf("%w: the HTML or SVG file has %d bytes, the limit is %d; open it in a browser and print it as PDF", ErrTooLarge, document.Size(), maxMarkup)
 	}
-	text, err := io.ReadAll(document)
+	raw, err := io.ReadAll(document)
 	if err != nil {
-		return nil, 0, err
+		return markup{}, err
 	}
-	outside := 0
-	for _, found := range imageRef.FindAllSubmatch(text, -1) {
-		if in := bytes.ToLower(found[1]); !bytes.HasPrefix(in, []byte("data:")) && !bytes.HasPrefix(in, []byte("#")) {
+	encoding := codepage.UTF16(raw)
+	if encoding == nil && utf8.Valid(raw) {
+		return markup{raw, strings.TrimPrefix(string(raw), "\ufeff")}, nil
+	}
+	if declared := charsetDecl.FindSubmatch(raw[:min(len(raw), Sniffed)]); encoding == nil && declared != nil {
+		encoding, _ = htmlindex.Get(string(declared[1])) // nil if it is unknown
+	}
+	if encoding == nil { // it was in an HTTP header that was not saved
+		text := codepage.Read(raw).Text
+		return markup{[]byte("\ufeff" + text), text}, nil
+	}
+	text, _ := encoding.NewDecoder().Bytes(raw) // invalid input becomes U+FFFD
+	return markup{raw, strings.TrimPrefix(string(text), "\ufeff")}, nil
+}
+
+//go:embed print.js
+var printScript string
+
+// input returns the document as the program by gets it. For a browser, a security policy precedes
+// the page. It allows only printScript and the resources that are part of the page.
+func (m markup) input(by *program) *io.SectionReader {
+	b := m.raw
+	if by == chromium {
+		const prologue = "\ufeff" + `%s<meta http-equiv="Content-Security-Policy" content="default-src data:; style-src data: 'unsafe-inline'; script-src 'nonce-%s'; ` +
+			`frame-src 'none'; object-src 'none'"><script nonce="%[2]s">%s</script><style>@page { size: A4; margin: 10mm } ` +
+			`*, ::before, ::after { animation-duration: 0s !important; animation-delay: 0s !important; transition: none !important; box-shadow: none !important }</style>%s`
+		// A character reference reads the same in text, but is not resolved in an attribute's name.
+		page := httpEquiv.ReplaceAllString(m.text, "$1&#45;$2")
+		b = fmt.Appendf(nil, prologue, doctype.FindString(page[:min(len(page), Sniffed)]), rand.Text(), printScript, page)
+	}
+	return io.NewSectionReader(bytes.NewReader(b), 0, int64(len(b)))
+}
+
+// list returns the content that the program by does not draw as the author's browser did, and the
+// number of external images other than decoration.
+func (m markup) list(by *program) (items []inventory.Item, outside int) {
+	var list inventory.List
+	text := comment.ReplaceAllString(m.text, "")
+	for _, found := range imageRef.FindAllStringSubmatch(text, -1) {
+		switch url := strings.ToLower(found[1]); {
+		case strings.HasPrefix(url, "data:"), strings.HasPrefix(url, "#"):
+		case decoration.MatchString(found[0]):
+			list.Add(inventory.Decoration, found[1])
+		default:
 			outside++
 		}
 	}
-	if !utf8.Valid(text) && !charsetDecl.Match(text[:min(len(text), Sniffed)]) && !bytes.HasPrefix(text, []byte("\xff\xfe")) && !bytes.HasPrefix(text, []byte("\xfe\xff")) {
-		text = []byte("\ufeff" + codepage.Read(text).Text) // the encoding was in an HTTP header that was not saved
+	for _, found := range styleLink.FindAllStringSubmatch(text, -1) {
+		list.Add(inventory.Decoration, found[1])
 	}
-	return io.NewSectionReader(bytes.NewReader(text), 0, int64(len(text))), outside, nil
+	missing := active.FindAllStringSubmatch(text, -1)
+	if by != chromium {
+		missing = append(missing, browserOnly.FindAllStringSubmatch(text, -1)...)
+	}
+	for _, found := range missing {
+		if !noData.MatchString(found[0]) {
+			list.Add(inventory.BrowserOnly, strings.Join(found[1:], ""))
+		}
+	}
+	drawn := html.UnescapeString(undrawn.ReplaceAllString(text, ""))
+	return append(list.Items, inventory.Letters(drawn, inventory.Converter{HasFont: hasFont})...), outside
 }
 
-// listMarkup lists the content of an HTML or SVG document that a converter draws differently from
-// a browser.
-func listMarkup(kind Kind, document *io.SectionReader) ([]inventory.Item, error) {
-	text, err := io.ReadAll(io.NewSectionReader(document, 0, document.Size()))
-	if err != nil {
-		return nil, err
+// uncovered lists the words of a converted web page that a browser hides.
+func (m markup) uncovered(words []inventory.Word) []inventory.Item {
+	const unbroken = 10_000 // columns
+	page, err := htmltext.Render(m.text, htmltext.Options{Columns: unbroken, Image: func(htmltext.Image) string { return "image" }})
+	switch {
+	case err != nil:
+		return []inventory.Item{{Kind: inventory.Unchecked}}
+	case page.Hidden:
+		return inventory.Uncovered(words, page.Text)
 	}
-	if !utf8.Valid(text) {
-		decoded := []byte(codepage.Read(text).Text)
-		if declared := charsetDecl.FindSubmatch(text[:min(len(text), Sniffed)]); declared != nil {
-			if encoding, err := htmlindex.Get(string(declared[1])); err == nil {
-				decoded, _ = encoding.NewDecoder().Bytes(text) // invalid input becomes U+FFFD
-			}
-		}
-		text = decoded
-	}
-	var list inventory.List
-	for _, found := range browserOnly.FindAllSubmatch(text, -1) {
-		if !noData.Match(found[0]) {
-			list.Add(inventory.BrowserOnly, string(found[1]))
-		}
-	}
-	if kind == HTML {
-		page, err := htmltext.Render(string(text), htmltext.Options{Columns: 80, Image: func(htmltext.Image) string { return "image" }})
-		if err != nil {
-			list.Add(inventory.Unchecked, "")
-		} else if page.Hidden {
-			list.Add(inventory.HiddenText, "")
-		}
-	}
-	drawn := html.UnescapeString(string(undrawn.ReplaceAll(text, nil)))
-	return append(list.Items, inventory.Text(drawn, inventory.Converter{HasFont: hasFont})...), nil
+	return nil
 }

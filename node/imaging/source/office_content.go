@@ -16,10 +16,10 @@ import (
 	"github.com/faxmesh/faxmesh/node/scratch"
 )
 
-// profile returns the environment that configures LibreOffice for the document, with the date and
+// profile returns the environment entry that configures LibreOffice for the document, with the date and
 // number formats of a country in its most common language. LANG cannot select those: if the system
 // lacks the locale, LibreOffice hangs on file names that are not ASCII.
-func (o office) profile(country string) []string {
+func (o office) profile(country string) string {
 	items := ""
 	set := func(path, name, value string) {
 		items += `<item oor:path="/org.openoffice.` + path + `"><prop oor:name="` + name + `" oor:op="fuse"><value>` + value + `</value></prop></item>`
@@ -32,11 +32,10 @@ func (o office) profile(country string) []string {
 	if o.uncalculated {
 		set("Office.Calc/Formula/Load", "OOXMLRecalcMode", "0") // always
 	}
-	if items == "" {
-		return nil
+	if o.component == calc {
+		set("Setup/Office", "ooSetupInstCompleted", "true") // or else defaults overwrite macroSeeds
 	}
-	return []string{pdf.Seed("profile/user/registrymodifications.xcu",
-		`<?xml version="1.0"?><oor:items xmlns:oor="http://openoffice.org/2001/registry">`+items+`</oor:items>`)}
+	return pdf.Seed("profile/user/registrymodifications.xcu", `<?xml version="1.0"?><oor:items xmlns:oor="http://openoffice.org/2001/registry">`+items+`</oor:items>`)
 }
 
 // fontSubstitutes is the fontconfig file of all converters.
@@ -65,17 +64,14 @@ func hasFont(r rune) bool {
 
 // listOffice lists the content of an office document that the sender must be told about. A format
 // that package inventory cannot read, such as .doc or RTF, is first converted to flat OpenDocument.
-// The texts of a spreadsheet are added to cells.
-func (o *Opener) listOffice(ctx context.Context, document *io.SectionReader, cells inventory.Cells) ([]inventory.Item, error) {
-	by, path, err := o.Programs.choose(Office)
-	if err != nil {
-		return nil, programError{err}
-	}
-	can := inventory.Converter{Equations: !office{component: formulas}.missing(path), Cells: cells, HasFont: hasFont}
+// The text that its author saw is added to text.
+func (j *job) listOffice(ctx context.Context, document *io.SectionReader, text *inventory.Text) ([]inventory.Item, error) {
+	by, path := j.by, j.path
+	can := inventory.Converter{Equations: !office{component: formulas}.missing(path), Text: text, HasFont: hasFont}
 	if items, ok := inventory.Package(document, document.Size(), can); ok {
 		return items, nil
 	}
-	flat, err := scratch.Hidden(o.Scratch, "faxmesh-*")
+	flat, err := scratch.Hidden(j.Scratch, "faxmesh-*")
 	if err != nil {
 		return nil, err
 	}
@@ -83,7 +79,7 @@ func (o *Opener) listOffice(ctx context.Context, document *io.SectionReader, cel
 	format := cmp.Or(inspectOffice(document, document.Size()).component.flatFormat, writer.flatFormat)
 	by.args = slices.Clone(by.args)
 	by.args[slices.Index(by.args, "pdf")] = format
-	if err := o.runIn(ctx, Office, task{document: document, output: documentName + "." + format, result: flat}, by, path); err != nil {
+	if err := j.runIn(ctx, Office, task{document: document, output: documentName + "." + format, result: flat}, by, path); err != nil {
 		return []inventory.Item{{Kind: inventory.Unchecked}}, ctx.Err()
 	}
 	return inventory.FlatODF(io.NewSectionReader(flat, 0, flat.Size()), can), nil

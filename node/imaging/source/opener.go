@@ -28,6 +28,9 @@ type Options struct {
 	// Country is the ISO 3166 code that selects the default date and number formats of an office
 	// document. Without it they are those of the United States.
 	Country string
+	// SmallestType is the size in points to which the type of a spreadsheet may be reduced so that
+	// it is one page wide.
+	SmallestType float64
 }
 
 // Open opens a document of size bytes, of any kind except Text (see ReadText) and Mail. src

@@ -32,6 +32,16 @@ func Items(doc Document) []inventory.Item {
 	return slices.Concat(d.items, d.doc.Items())
 }
 
+// HasDarkText reports whether a page has typed text that is darker than its dark background.
+func HasDarkText(ctx context.Context, page Page) (bool, error) {
+	p, is := page.(*pdfPage)
+	if !is {
+		return false, nil
+	}
+	words, err := p.doc.PageWords(ctx, p.i)
+	return slices.ContainsFunc(words, func(w inventory.Word) bool { return w.Ink == inventory.Dark }), pdfError(err)
+}
+
 // Outside returns the number of external images that the document references. It implements
 // Linked.
 func (d *pdfDocument) Outside() int { return d.outside }

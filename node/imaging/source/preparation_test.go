@@ -1,7 +1,6 @@
 package source
 
 import (
-	"io"
 	"slices"
 	"strings"
 	"testing"
@@ -55,19 +54,27 @@ func TestPaperFor(t *testing.T) {
 }
 
 func TestListMarkup(t *testing.T) {
+	item := func(kind inventory.Kind, name string) []inventory.Item {
+		return []inventory.Item{{Kind: kind, Name: name}}
+	}
 	for _, c := range []struct {
-		kind Kind
-		text string
-		want []inventory.Item
+		by      *program
+		text    string
+		want    []inventory.Item
+		outside int
 	}{
-		{HTML, `<p>Größe μ<input type="hidden" value="a"><input type=submit><!-- &#x1E4D0; -->`, nil},
-		{HTML, `<input type=checkbox checked>`, []inventory.Item{{Kind: inventory.BrowserOnly, Name: "input"}}},
-		{HTML, `<style>.a{display:none}</style><p class=a>a</p>`, []inventory.Item{{Kind: inventory.HiddenText}}},
-		{SVG, `<svg><foreignObject x="1">a</foreignObject></svg>`, []inventory.Item{{Kind: inventory.BrowserOnly, Name: "foreignObject"}}},
+		{libreOffice, `<p>Größe μ<input type="hidden" value="a"><input type=submit><!-- &#x1E4D0; <img src=a.png> -->`, nil, 0},
+		{libreOffice, `<input type=checkbox checked>`, item(inventory.BrowserOnly, "input"), 0},
+		{libreOffice, `<style>b::before{content:"-"} i{justify-content:"";content:""}</style>`, item(inventory.BrowserOnly, "content"), 0},
+		{librsvg, `<svg><foreignObject x="1">a</foreignObject></svg>`, item(inventory.BrowserOnly, "foreignObject"), 0},
+		{chromium, `<input type=checkbox checked><script>window.print()</script><p>a.innerHTML = 1`, nil, 0},
+		{chromium, `<script>if (a < b) total.textContent = 5</script>`, item(inventory.BrowserOnly, "script"), 0},
+		{chromium, `<iframe src=a.html>`, item(inventory.BrowserOnly, "iframe"), 0},
+		{chromium, `<img src="data:image/png;base64,AA"><image href="#b"/><IMG src=a.png alt="Our logo">`, item(inventory.Decoration, "a.png"), 0},
+		{chromium, `<img src=a.png width=24><img src=x-ray.png width=240><image xlink:href='b'/>`, item(inventory.Decoration, "a.png"), 2},
 	} {
-		got, err := listMarkup(c.kind, io.NewSectionReader(strings.NewReader(c.text), 0, int64(len(c.text))))
-		if err != nil || !slices.Equal(got, c.want) {
-			t.Errorf("%s: got %v, %v, want %v", c.text, got, err, c.want)
+		if got, outside := (markup{text: c.text}).list(c.by); !slices.Equal(got, c.want) || outside != c.outside {
+			t.Errorf("%s: got %v and %d images, want %v and %d", c.text, got, outside, c.want, c.outside)
 		}
 	}
 }

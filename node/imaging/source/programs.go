@@ -15,9 +15,7 @@ import (
 	"unicode"
 
 	"github.com/faxmesh/faxmesh/node/imaging/fence"
-	"github.com/faxmesh/faxmesh/node/imaging/internal/inventory"
 	"github.com/faxmesh/faxmesh/node/imaging/pdf"
-	"github.com/faxmesh/faxmesh/node/scratch"
 )
 
 // Limits on an external converter.
@@ -33,7 +31,8 @@ const Off = "off"
 // looked up in PATH.
 type Programs struct {
 	Ghostscript string        // for PostScript; "gs" in PATH
-	LibreOffice string        // for office documents and web pages; "soffice" or "libreoffice" in PATH
+	LibreOffice string        // for office documents, and web pages without Chromium; "soffice" or "libreoffice" in PATH
+	Chromium    string        // for web pages; "chromium-headless-shell" or "chrome-headless-shell" in PATH
 	RSVGConvert string        // for SVG drawings; "rsvg-convert" in PATH
 	HEIFConvert string        // for HEIC and AVIF images; "heif-dec" or "heif-convert" in PATH
 	Time        time.Duration // timeout per document; ProgramTime if 0
@@ -58,111 +57,6 @@ func find(configured string, candidates ...string) (string, error) {
 		}
 	}
 	return "", nil
-}
-
-// convert converts a document with an external program and opens the result.
-func (o *Opener) convert(ctx context.Context, kind Kind, src io.ReaderAt, size int64, opt Options) (_ Document, err error) {
-	if o.PDF == nil {
-		return nil, fmt.Errorf("%w: conversion of a %s is not available", ErrUnsupported, kind)
-	}
-	result, err := scratch.Hidden(o.Scratch, "faxmesh-*")
-	if err != nil {
-		return nil, fmt.Errorf("source: %w", err)
-	}
-	defer func() {
-		if err != nil {
-			result.Close()
-		}
-	}()
-	document, outside := io.NewSectionReader(src, 0, size), 0
-	if kind == HTML || kind == SVG {
-		if document, outside, err = readMarkup(document); err != nil {
-			return nil, err
-		}
-	}
-	made, err := o.convertTo(ctx, kind, document, opt.Country, result)
-	if err != nil {
-		return nil, err
-	}
-	if result.Size() > MaxDocument {
-		return nil, fmt.Errorf("%w: the %s converts to a %s of %d bytes, the limit is %d", ErrTooLarge, kind, made, result.Size(), MaxDocument)
-	}
-	if made == PNG {
-		pic, err := openPNG(reader{context.WithoutCancel(ctx), result}, result.Size())
-		if err != nil {
-			return nil, err
-		}
-		pic.orientation = 1 // the converter has rotated it but may have kept the EXIF tag
-		return &imageDocument{kind: kind, pages: []Page{pic}, done: result.Close}, nil
-	}
-	var items []inventory.Item
-	cells := inventory.Cells{}
-	var app component
-	switch kind {
-	case Office:
-		app = inspectOffice(document, document.Size()).component
-		items, err = o.listOffice(ctx, document, cells)
-	case HTML, SVG:
-		items, err = listMarkup(kind, document)
-	}
-	if err != nil {
-		return nil, err
-	}
-	doc, err := o.PDF.Open(ctx, result, result.Size(), "")
-	if err != nil {
-		return nil, pdfError(err)
-	}
-	if sheets := len(cells) > 0 || app == calc; sheets || kind == HTML || kind == Office && app != impress {
-		runs, err := doc.Runs(ctx)
-		if err != nil {
-			doc.Close()
-			return nil, pdfError(err)
-		}
-		if sheets {
-			items = append(items, cells.Cut(runs)...)
-		} else {
-			items = append(items, inventory.Clipped(runs)...)
-		}
-	}
-	return &pdfDocument{kind: kind, doc: doc, outside: outside, items: items, done: func() { result.Close() }}, nil
-}
-
-// convertTo converts document with an external program, writes the output to dst and returns
-// the output's format. The program works on a private tmpfs if possible; otherwise a crash
-// leaves its directory behind (see Leftovers).
-func (o *Opener) convertTo(ctx context.Context, kind Kind, document *io.SectionReader, country string, dst io.Writer) (Kind, error) {
-	by, path, err := o.Programs.choose(kind)
-	if err != nil {
-		return "", programError{err}
-	}
-	known := office{component: by.needs}
-	if kind == Office {
-		known = inspectOffice(document, document.Size())
-	}
-	if known.locked {
-		return "", fmt.Errorf("%w: the office document is protected with a password; save it without one, or as PDF", ErrPassword)
-	}
-	switch {
-	case kind == PostScript:
-		by.args = append(paperFor(document), by.args...)
-	case kind == Office && known.component == writer:
-		prepared, err := scratch.Hidden(o.Scratch, "faxmesh-*")
-		if err != nil {
-			return "", fmt.Errorf("source: %w", err)
-		}
-		defer prepared.Close()
-		if prepareWord(prepared, document) {
-			document = io.NewSectionReader(prepared, 0, prepared.Size())
-		}
-	}
-	w := task{document: document, output: resultNames[by.output], result: dst, env: []string{pdf.Seed(".config/fontconfig/fonts.conf", fontSubstitutes)}}
-	if by.program == libreOffice {
-		w.env = append(w.env, known.profile(country)...)
-	}
-	if err := o.runIn(ctx, kind, w, by, path); err != nil {
-		return "", known.explain(path, err)
-	}
-	return by.output, nil
 }
 
 // runIn runs a converter in a new working directory.
@@ -219,6 +113,7 @@ func (c *counter) Write(b []byte) (int, error) {
 type task struct {
 	dir      string
 	document *io.SectionReader
+	input    string // name of the input file; documentName if empty
 	output   string // name of the output file
 	result   io.Writer
 	env      []string // added to the environment
@@ -285,9 +180,10 @@ func (p Programs) run(ctx context.Context, kind Kind, w task, conv converter, pa
 // attempt runs the converter once and returns its diagnostic output.
 func (w task) attempt(ctx context.Context, argv []string, level isolation) (string, error) {
 	output := &outputBuffer{}
+	input := cmp.Or(w.input, documentName)
 	var env []string
 	if level == inMemory {
-		argv, env = pdf.Apart(w.dir, documentName, w.output, argv)
+		argv, env = pdf.Apart(w.dir, input, w.output, argv)
 	} else {
 		argv, env = pdf.Confined(argv)
 	}
@@ -299,7 +195,7 @@ func (w task) attempt(ctx context.Context, argv []string, level isolation) (stri
 	document := io.NewSectionReader(w.document, 0, w.document.Size())
 	if level == inMemory {
 		cmd.Stdin, cmd.Stdout = document, w.result
-	} else if err := copyTo(filepath.Join(w.dir, documentName), document); err != nil {
+	} else if err := copyTo(filepath.Join(w.dir, input), document); err != nil {
 		return "", err
 	}
 	sandbox(cmd, level)

@@ -17,7 +17,7 @@ import (
 const (
 	MaxDocument = 256 << 20 // bytes
 	MaxPages    = 1000
-	MaxPixels   = 100_000_000 // per image
+	MaxPixels   = 110_000_000 // per image; phones take 108 million
 	MaxSide     = 65_535      // width and height in pixels
 )
 

@@ -137,8 +137,9 @@ type FaxPages struct {
 	Size int64
 	Tiff *tiff.File
 	Info pdf.Info
-	// Notes are conversion warnings for the sender.
-	Notes    []string
+	// Notes are conversion warnings for the sender. Losses and Withdrawn are those that need consent.
+	Notes, Losses, Withdrawn []string
+
 	LongCall *fax.LongCall
 	Rotation fax.Rotation
 	Reading  *fax.Reading // applies to PDF output

@@ -93,6 +93,9 @@ type previewResult struct {
 	Coding  string         `json:"coding"`  // used for the estimate
 	Seconds map[string]int `json:"seconds"` // call time by bit rate
 	Notes   []string       `json:"notes,omitempty"`
+	// Losses and Withdrawn are the notes that need consent: --allow-incomplete and --allow-unredacted.
+	Losses    []string `json:"losses,omitempty"`
+	Withdrawn []string `json:"withdrawn,omitempty"`
 	// LongCall is set if the call is unusually long.
 	LongCall *fax.LongCall `json:"long_call,omitempty"`
 }
@@ -228,7 +231,7 @@ func (a *app) convert(ctx context.Context, p previewOptions, c *fax.Cover) (_ cl
 	if err != nil {
 		return cli.FaxPages{}, nil, err
 	}
-	pages.Notes = made.Notes
+	pages.Notes, pages.Losses, pages.Withdrawn = made.Notes, made.Losses, made.Withdrawn
 	pages.LongCall = longcall.Check(fax.Document{Pages: pages.Tiff.Len(), Size: pages.Size}, p.layout, func(l fax.Layout) (fax.Document, error) {
 		other, err := scratch.Hidden("", "faxmesh-*")
 		if err != nil {
@@ -261,6 +264,7 @@ func (a *app) printEstimate(paper cli.FaxPages, coding string, asJSON bool) erro
 	if err != nil {
 		return err
 	}
+	result.Losses, result.Withdrawn = paper.Losses, paper.Withdrawn
 	if result.Notes, result.LongCall = paper.Notes, paper.LongCall; asJSON {
 		return a.JSON(result)
 	}

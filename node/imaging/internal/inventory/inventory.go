@@ -29,9 +29,8 @@ const (
 	Linked           // content that is stored in another file
 	NoFont           // a character that no font has
 	Unchecked        // a part that cannot be read
-	CutCell          // a spreadsheet cell that is too small for its content
-	CutText          // text that runs over the edge of its page or table cell
-	Formula          // a formula that the converter replaced with an error
+	CutText          // words that the pages lack or show in part
+	Formula          // a cell whose value the converter replaced with an error
 	Damaged          // a page whose content is corrupt or refers to a missing object
 	Uncounted        // a page that the document's own page count omits
 	BrowserOnly      // an element of a web page or drawing that only a browser draws
@@ -40,13 +39,15 @@ const (
 	Deletion   // a tracked deletion
 	BlackedOut // a cell whose fill hides its text in the author's program only
 	Layer      // a layer that is on the screen but not on the fax, or hidden but on the fax
-	Revealed   // a hidden sheet that the converter draws because it has a print area
-	HiddenText // a web page with text that a browser hides, but the converter may draw
+	HiddenText // words that a browser hides, but the converter draws
 
 	SourceData  // an embedded file that repeats the pages for machines
 	Sheet       // one of several sheets that are all drawn
 	HiddenSheet // a sheet or slide that its author hid
 	PrintLayer  // a layer that its author meant for paper only
+	ScreenLayer // a layer that its author meant for the screen only
+	Decoration  // a logo, icon or style sheet in another file
+	Emoji       // an emoji that no font has
 )
 
 // Item is a part of a document that the sender must be told about.
@@ -70,7 +71,9 @@ type List struct {
 
 // Add appends an item, with its name cut to one short line. Each kind has its own limit, so that
 // many items of one kind cannot displace another kind.
-func (l *List) Add(kind Kind, name string) {
+func (l *List) Add(kind Kind, name string) { l.addOn(0, kind, name) }
+
+func (l *List) addOn(page int, kind Kind, name string) {
 	if l.counts == nil {
 		l.counts = map[Kind]int{}
 	}
@@ -82,7 +85,7 @@ func (l *List) Add(kind Kind, name string) {
 	if len(short) > maxName {
 		short = append(short[:maxName-1], '…')
 	}
-	l.Items = append(l.Items, Item{Kind: kind, Name: string(short)})
+	l.Items = append(l.Items, Item{Kind: kind, Page: page, Name: string(short)})
 }
 
 // Encode serializes the kinds and names of the items of a List: a line for each.

@@ -9,7 +9,7 @@ import (
 	"testing"
 )
 
-var converter = Converter{Cells: Cells{}, HasFont: func(r rune) bool { return r != '漢' }}
+var converter = Converter{Text: &Text{}, HasFont: func(r rune) bool { return r != '漢' }}
 
 func zipped(t *testing.T, files map[string]string) *bytes.Reader {
 	var b bytes.Buffer
@@ -54,9 +54,6 @@ func TestOOXML(t *testing.T) {
 		{name: "deep nesting", main: strings.Repeat("<p>", 2000) + strings.Repeat("</p>", 2000), want: []Item{{Kind: Unchecked, Name: "xl/main.xml"}}},
 		{name: "sheets", main: `<sheets><sheet name="A"/><sheet name="B" state="veryHidden"/><sheet name="C"/></sheets>`,
 			want: []Item{{Kind: HiddenSheet, Name: "B"}, {Kind: Sheet, Name: "A"}, {Kind: Sheet, Name: "C"}}},
-		{name: "hidden sheet with a print area", main: `<sheets><sheet name="A"/><sheet name="B" state="hidden"/><sheet name="C" state="hidden"/></sheets>
-			<definedName name="_xlnm.Print_Area" localSheetId="0"/><definedName name="_xlnm.Print_Area" localSheetId="2"/>`,
-			want: []Item{{Kind: HiddenSheet, Name: "B"}, {Kind: Revealed, Name: "C"}}},
 		{name: "text in text", main: `<r><t><r><t>a</t></r></t></r>`, want: []Item{{Kind: Damaged, Name: "a"}}},
 		{name: "black cells", main: `<c r="A1" s="1"><v>1</v></c><c r="A2" s="2"><v>1</v></c><c r="A3" s="1"/>`, want: []Item{{Kind: BlackedOut, Name: "A1"}}},
 	} {
@@ -84,7 +81,6 @@ func TestODF(t *testing.T) {
 		`<frame><applet/></frame>`:                                       {{Kind: Unknown, Name: "applet"}},
 		`<object><math><annotation>a</annotation></math></object>`:       {{Kind: Equation}},
 		`<style name="h"><table-properties display="false"/></style><spreadsheet><table name="A" style-name="h"/><table name="B"><p>1</p></table><table name="C"/></spreadsheet>`: {{Kind: HiddenSheet, Name: "A"}},
-		`<style name="h"><table-properties display="false"/></style><spreadsheet><table name="A" style-name="h" print-ranges="A.A1"/></spreadsheet>`:                              {{Kind: Revealed, Name: "A"}},
 	} {
 		doc := zipped(t, map[string]string{"content.xml": content})
 		packaged, _ := Package(doc, doc.Size(), converter)
@@ -106,46 +102,61 @@ func TestLimitsKeepEveryKind(t *testing.T) {
 	}
 }
 
-func TestCutCells(t *testing.T) {
+func TestWordBody(t *testing.T) {
 	c := converter
-	c.Cells = Cells{}
+	c.Text = &Text{}
 	doc := zipped(t, map[string]string{
-		"_rels/.rels": `<Relationship Type="x/officeDocument" Target="main.xml"/>`,
-		"main.xml": `<d><si><r><t>give 47</t></r><r><t>.5 mg</t></r><rPh><t>hint</t></rPh></si><si><t>Total</t></si><si><t>Total, hidden</t></si>
-			<c><is><t>#</t></is></c><c t="str"><v>not before noon</v></c></d>`,
+		"_rels/.rels":     `<Relationship Type="x/officeDocument" Target="main.xml"/>`,
+		"word/styles.xml": `<style styleId="note"><rPr><vanish/></rPr></style>`,
+		"main.xml": `<body><p><r><t>give 4</t></r><r><t>7</t><tab/><t>mg</t></r><r><rPr><vanish/></rPr><t>hidden</t></r></p>
+			<p><pPr><pStyle val="note"/></pPr><r><t>hidden</t></r></p>
+			<p><r><t>page</t><fldChar fldCharType="begin"/><t>9</t><fldChar fldCharType="end"/></r><Choice><t>box</t></Choice><Fallback><t>box</t></Fallback></p></body>`,
 	})
 	Package(doc, doc.Size(), c)
-	FlatODF(strings.NewReader(`<spreadsheet><table-cell><p>once <span>a week</span></p></table-cell></spreadsheet>`), c)
-	for _, test := range []struct {
-		name string
-		runs []Run
-		cut  string
-	}{
-		{"whole", []Run{{Text: "give 47.5 mg"}, {Text: "Total"}, {Text: "#"}, {Text: "12"}}, ""},
-		{"wrapped", []Run{{Text: "give 47"}, {Text: ".5 mg"}}, ""},
-		{"end missing", []Run{{Text: "give 47"}, {Text: "Total"}}, "give 47"},
-		{"beginning missing", []Run{{Text: "before noon"}}, "before noon"},
-		{"OpenDocument", []Run{{Text: "once a"}}, "once a"},
-		{"clipped", []Run{{"Total", 0, ClipRight}}, "Total"},
-		{"continued on the next page", []Run{{"give 47", 0, ClipRight}, {"give 47.5 mg", 1, ClipLeft}}, ""},
-		{"continued twice", []Run{{"give 47.5 mg", 0, ClipRight}, {"give 47.5 mg", 1, ClipLeft | ClipRight}, {"give 47.5 mg", 2, ClipLeft}}, ""},
-		{"continued after a gap", []Run{{"give", 0, 0}, {"give 47.5 mg", 1, ClipLeft}}, "give 47.5 mg"},
-		{"number", []Run{{Text: "###"}}, "###"},
-	} {
-		var want []Item
-		if test.cut != "" {
-			want = []Item{{Kind: CutCell, Name: test.cut}}
+	if want := []string{"give 47 mg", "page", "box"}; !slices.Equal(c.Text.Passages, want) {
+		t.Errorf("got %q, want %q", c.Text.Passages, want)
+	}
+}
+
+// wordsOf parses pages that are separated by "/". A word may begin with a mark for its Ink.
+func wordsOf(pages string) (words []Word) {
+	for i, page := range strings.Split(pages, "/") {
+		for _, w := range strings.Fields(page) {
+			words = append(words, Word{strings.TrimLeft(w, "-_*."), i + 1, Ink(strings.IndexByte("-_*.", w[0]) + 1)})
 		}
-		if got := c.Cells.Cut(test.runs); !slices.Equal(got, want) {
-			t.Errorf("%s: got %v, want %v", test.name, got, want)
+	}
+	return words
+}
+
+func TestCheck(t *testing.T) {
+	const dose = "Every day except Fridays"
+	cut := func(page int, name string) []Item { return []Item{{CutText, page, name}} }
+	for _, c := range []struct {
+		name  string
+		text  Text
+		pages string
+		want  []Item
+	}{
+		{"whole", Text{Passages: []string{dose, "Größe fit"}}, "GRÖSSE ﬁt Every day ex- cept Fridays", nil},
+		{"across pages", Text{Passages: []string{dose}}, "Every day except 1 / Heading Fridays", nil},
+		{"left out", Text{Passages: []string{dose, "Closed on Fridays"}}, "Closed on Fridays / Every day except", cut(2, "Fridays")},
+		{"one of two left out", Text{Passages: []string{dose, dose}}, dose, cut(0, dose)},
+		{"number left out", Text{Passages: []string{"1,240.00"}}, "Total", cut(0, "1,240.00")},
+		{"clipped", Text{Passages: []string{dose}}, "Every day -except -Fridays", cut(1, "except Fridays")},
+		{"background lost", Text{}, "Total _12", cut(1, "12")},
+		{"hidden by the author", Text{OwnColours: true}, "Total _12 *13 .a", nil},
+		{"shrunk", Text{}, ".Total .12", cut(1, "Total 12")},
+		{"errors", Text{Calculated: true, Errors: map[string]bool{"#REF!": true}}, "# of #REF! ### Err:502", []Item{{Formula, 1, "###"}, {Formula, 1, "Err:502"}}},
+	} {
+		if got := c.text.Check(wordsOf(c.pages)); !slices.Equal(got, c.want) {
+			t.Errorf("%s: got %v, want %v", c.name, got, c.want)
 		}
 	}
 }
 
-func TestFormulaErrors(t *testing.T) {
-	stored := Cells{"#REF!": true}
-	got := stored.Cut([]Run{{Text: "#REF!"}, {Text: "#NAME?"}, {Text: "Err:502"}})
-	if want := []Item{{Kind: Formula, Name: "#NAME?"}, {Kind: Formula, Name: "Err:502"}}; !slices.Equal(got, want) {
+func TestUncovered(t *testing.T) {
+	got := Uncovered(wordsOf("_Preview Dear Ida / internal price"), "Dear Ida,")
+	if want := []Item{{HiddenText, 2, "internal price"}}; !slices.Equal(got, want) {
 		t.Errorf("got %v, want %v", got, want)
 	}
 }

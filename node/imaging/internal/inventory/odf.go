@@ -40,12 +40,8 @@ func (o *office) odfVisitor() visitor {
 			o.Add(Unknown, e.Name.Local)
 		case e.is("table-properties") && e.attr("display") == "false", e.is("drawing-page-properties") && e.attr("visibility") == "hidden":
 			hiddenStyles[e.parent.attr("name")] = true
-		case e.is("table", "spreadsheet") && hiddenStyles[e.attr("style-name")] && e.attr("print-ranges") != "":
-			o.Add(Revealed, e.attr("name"))
 		case (e.is("table", "spreadsheet") || e.is("page", "presentation")) && hiddenStyles[e.attr("style-name")]:
 			o.Add(HiddenSheet, e.attr("name"))
-		case e.is("p", "table-cell") && e.within("spreadsheet") != nil:
-			o.Cells.Add(e.text.String())
 		case e.is("table", "spreadsheet") && e.text.Len() > 0:
 			o.sheets = append(o.sheets, e.attr("name"))
 		}
@@ -59,7 +55,7 @@ func (o *office) odfVisitor() visitor {
 			return
 		}
 		e.within("table").collect(text)
-		paragraph.collect(text)
+		o.storedError(text)
 		o.letters(text)
 	}}
 }

@@ -20,7 +20,7 @@ const (
 type Converter struct {
 	Equations bool
 	HasFont   func(rune) bool
-	Cells     Cells // receives the texts of a spreadsheet's cells
+	Text      *Text // receives the text that the author saw
 }
 
 // office lists the content of an office document.
@@ -65,8 +65,8 @@ func FlatODF(r io.Reader, c Converter) []Item {
 	return o.finish()
 }
 
-// Text lists the characters of text that no font has.
-func Text(text string, c Converter) []Item {
+// Letters lists the characters of text that no font has.
+func Letters(text string, c Converter) []Item {
 	o := newOffice(nil, c)
 	o.letters(text)
 	return o.Items
@@ -86,14 +86,32 @@ func (o *office) finish() []Item {
 	return o.Items
 }
 
+// The blocks of emoji. Ticks, crosses and arrows are not among them.
+const firstEmoji, lastEmoji = 0x1F300, 0x1FAFF
+
 // letters reports the characters of text that no font has.
 func (o *office) letters(text string) {
 	for _, r := range text {
 		if r > unicode.MaxLatin1 && !o.seen[r] && unicode.In(r, unicode.L, unicode.N, unicode.P, unicode.S) {
-			if o.seen[r] = true; !o.HasFont(r) {
+			o.seen[r] = true
+			switch {
+			case o.HasFont(r):
+			case firstEmoji <= r && r <= lastEmoji:
+				o.Add(Emoji, string(r))
+			default:
 				o.Add(NoFont, string(r))
 			}
 		}
+	}
+}
+
+// storedError records text if it is a spreadsheet error.
+func (o *office) storedError(text string) {
+	if cellError.MatchString(text) {
+		if o.Text.Errors == nil {
+			o.Text.Errors = map[string]bool{}
+		}
+		o.Text.Errors[text] = true
 	}
 }
 

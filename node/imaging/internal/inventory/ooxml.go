@@ -1,7 +1,6 @@
 package inventory
 
 import (
-	"cmp"
 	"net/url"
 	"path"
 	"slices"
@@ -100,9 +99,12 @@ func (o *office) comment(e *element) {
 
 func (o *office) ooxmlVisitor() visitor {
 	blackedOut := o.blackedOutFormats()
-	var sheets []*element
-	printAreas := map[string]bool{} // by sheet index
+	body := wordBody{Text: o.Text, hiddenStyles: map[string]bool{}}
+	if styles := "word/styles.xml"; o.has(styles) {
+		o.part(styles, visitor{end: body.end})
+	}
 	end := func(e *element) {
+		body.end(e)
 		switch {
 		case e.is("r", "del"), e.is("r", "moveFrom"), e.is("del", "r"): // the last is in an equation
 			o.Add(Deletion, "")
@@ -114,35 +116,23 @@ func (o *office) ooxmlVisitor() visitor {
 			o.Add(Attachment, e.attr("ProgID")+e.attr("progId"))
 		case e.is("sld") && e.attr("show") == "0":
 			o.Add(HiddenSheet, e.attr("name"))
+		case e.is("sheet", "sheets") && strings.HasSuffix(strings.ToLower(e.attr("state")), "hidden"):
+			o.Add(HiddenSheet, e.attr("name"))
 		case e.is("sheet", "sheets"):
-			sheets = append(sheets, e)
-		case e.is("definedName") && strings.EqualFold(e.attr("name"), "_xlnm.Print_Area"):
-			printAreas[e.attr("localSheetId")] = true
-		case e.parent == nil: // the end of a part
-			for i, sheet := range sheets {
-				switch name := sheet.attr("name"); {
-				case !strings.HasSuffix(strings.ToLower(sheet.attr("state")), "hidden"):
-					o.sheets = append(o.sheets, name)
-				case printAreas[strconv.Itoa(i)]:
-					o.Add(Revealed, name)
-				default:
-					o.Add(HiddenSheet, name)
-				}
-			}
-			sheets = nil
+			o.sheets = append(o.sheets, e.attr("name"))
 		case (e.is("v", "c") || e.is("is", "c")) && blackedOut[e.parent.attr("s")]:
 			o.Add(BlackedOut, e.parent.attr("r"))
-		case e.is("si"), e.is("is", "c"), e.is("v", "c") && (e.parent.attr("t") == "str" || e.parent.attr("t") == "e"): // shared, inline, computed or an error
-			o.Cells.Add(e.text.String())
 		}
 	}
 	return visitor{end, func(e *element, text string) {
 		if e.is("t") && e.within("oMath") == nil {
 			o.letters(text)
 		}
-		if e.is("v", "c") || e.is("t") && !e.parent.is("rPh") { // rPh is a phonetic hint
-			cmp.Or(e.within("si"), e.within("is"), e).collect(text)
+		if e.is("t") {
+			e.collect(text)
+			body.text(e, text)
 		}
+		o.storedError(text)
 	}}
 }
 

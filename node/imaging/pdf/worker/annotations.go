@@ -51,6 +51,14 @@ func (e *engine) prepareAnnotations() error {
 	if err == nil && !onlyLinks {
 		err = e.planAnnotations(page, count)
 	}
+	if err == nil && e.src.screenLayers != nil {
+		var uncovered bool
+		if uncovered, err = e.uncovers(page.Omitted); uncovered {
+			for _, name := range e.src.screenLayers {
+				page.Add(inventory.Layer, name)
+			}
+		}
+	}
 	if s := e.src.structure; s != nil && s.page(e.page).Damaged() {
 		page.Add(inventory.Damaged, "")
 	}

@@ -47,7 +47,7 @@ func (e *engine) listCatalog(pages int) (items []inventory.Item, err error) {
 		return nil, err
 	}
 	var list inventory.List
-	s.layers().Report(&list)
+	e.src.screenLayers = s.layers().Report(&list)
 	for _, page := range s.pages[min(pages, len(s.pages)):] { // PDFium trusts the page tree's Count
 		if page.Get("Type").Text() != "Pages" { // not an empty branch
 			list.Add(inventory.Uncounted, "")
@@ -66,6 +66,14 @@ func (e *engine) listCatalog(pages int) (items []inventory.Item, err error) {
 		for names := node.Get("Names").Items(); len(names) >= 2; names = names[2:] {
 			name := cmp.Or(annot.FileName(names[1]), names[0].Text())
 			list.Add(attachmentKind(name, names[1]), name)
+		}
+	}
+	// An electronic invoice may have its data in several XML files, and mark only one of them.
+	isXML := func(item inventory.Item) bool { return strings.HasSuffix(strings.ToLower(item.Name), ".xml") }
+	invoice := slices.ContainsFunc(list.Items, func(item inventory.Item) bool { return item.Kind == inventory.SourceData && isXML(item) })
+	for i, item := range list.Items {
+		if invoice && item.Kind == inventory.Attachment && isXML(item) {
+			list.Items[i].Kind = inventory.SourceData
 		}
 	}
 	return list.Items, nil

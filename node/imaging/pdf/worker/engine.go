@@ -245,17 +245,11 @@ func (e *engine) drawOnce(i, width, height, from, rows int, done func(p strip, l
 	if err := e.prepareAnnotations(); err != nil {
 		return err
 	}
-	made, err := e.lib.FPDFBitmap_CreateEx(&requests.FPDFBitmap_CreateEx{
-		Width: width, Height: rows, Format: enums.FPDF_BITMAP_FORMAT_GRAY, Pointer: uint64(0),
-	})
+	bitmap, err := e.whiteBitmap(width, rows)
 	if err != nil {
-		return classify(err)
+		return err
 	}
-	bitmap := made.Bitmap
 	defer e.lib.FPDFBitmap_Destroy(&requests.FPDFBitmap_Destroy{Bitmap: bitmap}) // freed with the document at the latest
-	if _, err := e.lib.FPDFBitmap_FillRect(&requests.FPDFBitmap_FillRect{Bitmap: bitmap, Width: width, Height: rows, Color: 0xFFFFFFFF}); err != nil {
-		return errMemory // the bitmap was not allocated
-	}
 	if rows == height {
 		for _, obj := range e.drawImages(bitmap, width, height) {
 			defer e.show(obj, true)
@@ -277,6 +271,19 @@ func (e *engine) drawOnce(i, width, height, from, rows int, done func(p strip, l
 	}
 	p.blacken(redacted)
 	return done(p, missing)
+}
+
+func (e *engine) whiteBitmap(width, height int) (references.FPDF_BITMAP, error) {
+	made, err := e.lib.FPDFBitmap_CreateEx(&requests.FPDFBitmap_CreateEx{
+		Width: width, Height: height, Format: enums.FPDF_BITMAP_FORMAT_GRAY, Pointer: uint64(0),
+	})
+	if err != nil {
+		return "", classify(err)
+	}
+	if _, err := e.lib.FPDFBitmap_FillRect(&requests.FPDFBitmap_FillRect{Bitmap: made.Bitmap, Width: width, Height: height, Color: 0xFFFFFFFF}); err != nil {
+		return "", errMemory // the bitmap was not allocated
+	}
+	return made.Bitmap, nil
 }
 
 func (e *engine) closeDocument() {

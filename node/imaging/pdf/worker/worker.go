@@ -171,7 +171,7 @@ func (s *server) handle(f frame) error {
 		counts := pdf.Numbers(l.count+len(a.Missing), int(first), l.images, len(a.MissingInFields), int(firstInFields))
 		return s.fatal(s.send(pdf.Drawn, counts, inventory.Encode(a.Items)))
 	case f.t == pdf.List && pdf.ParseNumbers(f.b, &page):
-		lines, err := s.engine.runs(page)
+		lines, err := s.engine.words(page)
 		if err != nil {
 			return err
 		}
@@ -247,7 +247,8 @@ type remote struct {
 	order    []int64 // cached chunks, oldest first
 	features         // found in the chunks fetched so far
 
-	structure *structure // nil until it is needed
+	structure    *structure // nil until it is needed
+	screenLayers []string   // names of the layers that are shown but not printed
 }
 
 func (r *remote) Seek(offset int64, whence int) (int64, error) {

@@ -31,7 +31,8 @@ type Page struct {
 	words []lettering.Outline
 
 	inventory.List
-	Covers []Rect // areas that must be black on the fax
+	Covers  []Rect // areas that must be black on the fax
+	Omitted []Rect // areas of annotations whose layer is not printed
 	// Missing and MissingInFields hold the characters that are drawn as boxes.
 	Missing, MissingInFields []rune
 }
@@ -83,6 +84,9 @@ func (p *Page) Plan(v object.Value, stream string) Plan {
 		p.Add(inventory.Layer, a.label())
 	case p.Layers.hides(v.Get("OC")):
 		a.plan.Flags |= flagHidden
+		if subtype != "Link" {
+			p.Omitted = append(p.Omitted, a.plan.Rect)
+		}
 	case known:
 		handle(a)
 	default:

@@ -10,18 +10,23 @@ import (
 // Layers is a document's optional content properties dictionary (ISO 32000-1, 8.11.4), or null.
 type Layers struct{ object.Value }
 
-// Report lists the layers that PDFium prints differently from how a viewer shows them.
-func (l Layers) Report(list *inventory.List) {
+// Report lists the layers that PDFium prints differently from how a viewer shows them. It returns
+// the names of those for the screen only, which are harmless unless they cover something.
+func (l Layers) Report(list *inventory.List) (screenOnly []string) {
 	for _, layer := range l.Get("OCGs").Items() {
 		onScreen, onFax := l.inViewer(layer, "View", l.configured(layer)), l.printed(layer)
 		switch {
 		case onFax == onScreen:
 		case onFax && l.inViewer(layer, "Print", onScreen):
 			list.Add(inventory.PrintLayer, layer.Get("Name").Text())
+		case onScreen && usage(layer, "View", l.configured(layer)): // PDFium can render both views
+			screenOnly = append(screenOnly, layer.Get("Name").Text())
+			list.Add(inventory.ScreenLayer, layer.Get("Name").Text())
 		default:
 			list.Add(inventory.Layer, layer.Get("Name").Text())
 		}
 	}
+	return screenOnly
 }
 
 func contains(array, layer object.Value) bool { return slices.ContainsFunc(array.Items(), layer.Is) }

@@ -1,0 +1,60 @@
+package inventory
+
+import "slices"
+
+// wordBody collects the passages in the body of a Word document. It leaves out the text that Word
+// hides or may replace. Headers and notes are left out because a document can hold unused ones.
+type wordBody struct {
+	*Text
+	passage []byte
+	fields  int  // open fields
+	hidden  bool // the current run is hidden or in a symbol font
+	styled  bool // the current paragraph has a style that hides text
+
+	hiddenStyles map[string]bool
+}
+
+// unseen lists the elements whose text is not compared. Choice and Fallback hold the same content.
+var unseen = []string{"Fallback", "del", "moveFrom", "oMath", "fldSimple", "ruby"}
+
+func (b *wordBody) text(t *element, text string) {
+	if b.hidden || b.styled || b.fields > 0 || t.within("body") == nil || slices.ContainsFunc(unseen, func(name string) bool { return t.within(name) != nil }) {
+		b.flush()
+		return
+	}
+	b.passage = append(b.passage, text...)
+}
+
+func (b *wordBody) end(e *element) {
+	on := !slices.Contains([]string{"0", "false", "off"}, e.attr("val"))
+	switch {
+	case e.is("vanish", "rPr", "style") && on:
+		b.hiddenStyles[e.parent.parent.attr("styleId")] = true
+	case e.is("pStyle"):
+		b.styled = b.hiddenStyles[e.attr("val")]
+	case e.is("p"):
+		b.styled = false
+		b.flush()
+	case e.is("txbxContent"), e.is("drawing"), e.is("footnoteReference"), e.is("endnoteReference"):
+		b.flush()
+	case e.is("tab", "r"), e.is("br", "r"):
+		b.passage = append(b.passage, ' ')
+	case e.is("fldChar") && e.attr("fldCharType") == "begin":
+		b.fields++
+	case e.is("fldChar") && e.attr("fldCharType") == "end":
+		b.fields = max(0, b.fields-1)
+	case e.is("vanish", "rPr", "r") && on, e.is("rStyle", "rPr", "r") && b.hiddenStyles[e.attr("val")],
+		e.is("rFonts", "rPr", "r") && slices.Contains(symbolFonts, e.attr("ascii")):
+		b.hidden = true
+	case e.is("r"):
+		b.hidden = false
+	}
+}
+
+var symbolFonts = []string{"Symbol", "Webdings", "Wingdings", "Wingdings 2", "Wingdings 3"}
+
+func (b *wordBody) flush() {
+	if len(b.passage) > 0 {
+		b.Passages, b.passage = append(b.Passages, string(b.passage)), b.passage[:0]
+	}
+}

@@ -1,0 +1,184 @@
+package worker
+
+import (
+	"cmp"
+	"image"
+	"math"
+	"slices"
+	"unicode"
+	"unicode/utf8"
+
+	"github.com/klippa-app/go-pdfium/enums"
+	"github.com/klippa-app/go-pdfium/references"
+	"github.com/klippa-app/go-pdfium/requests"
+
+	"github.com/faxmesh/faxmesh/node/imaging/internal/inventory"
+	"github.com/faxmesh/faxmesh/node/imaging/pdf"
+)
+
+// Limits of legibility.
+const (
+	minContrast = 10   // grey levels within a letter's box
+	minVisible  = 0.65 // part of a letter's width and height
+	minCapital  = 2.8  // height of a capital or digit in points, as in 4-point type
+)
+
+// words returns the words of page i and their appearance, as the payload of a pdf.Listed frame.
+func (e *engine) words(i int) (lines []byte, err error) {
+	defer recovered(&err)
+	if err := e.load(i); err != nil {
+		return nil, err
+	}
+	p, err := e.sketch(enums.FPDF_RENDER_FLAG_PRINTING)
+	if err != nil {
+		return nil, err
+	}
+	loaded, err := e.lib.FPDFText_LoadPage(&requests.FPDFText_LoadPage{Page: e.current()})
+	if err != nil {
+		return nil, classify(err)
+	}
+	text := loaded.TextPage
+	defer e.lib.FPDFText_ClosePage(&requests.FPDFText_ClosePage{TextPage: text}) // freed with the document at the latest
+	count, err := e.lib.FPDFText_CountChars(&requests.FPDFText_CountChars{TextPage: text})
+	if err != nil {
+		return nil, classify(err)
+	}
+	var word []byte
+	ink, first, last := inventory.Legible, -1, -1 // the indexes of the word's outer letters
+	for k := 0; k <= min(count.Count, maxChars); k++ {
+		r := ' '
+		if char, err := e.lib.FPDFText_GetUnicode(&requests.FPDFText_GetUnicode{TextPage: text, Index: k}); err == nil && k < min(count.Count, maxChars) {
+			r = rune(char.Unicode)
+		}
+		if unicode.IsLetter(r) || unicode.IsDigit(r) {
+			if last = k; first < 0 {
+				first = k
+			}
+			if ink == inventory.Legible || ink == inventory.Dark {
+				ink = cmp.Or(e.inkOf(text, k, r, p), ink)
+			}
+		}
+		if r > ' ' && !unicode.IsSpace(r) {
+			word = utf8.AppendRune(word, r)
+			continue
+		}
+		if first >= 0 && (e.clipped(text, first) || e.clipped(text, last)) { // other text may be in its place
+			ink = inventory.Cut
+		}
+		if len(word) > 0 && len(lines)+len(word)+2 <= pdf.MaxFrame {
+			lines = append(append(append(lines, byte(ink)), word...), '\n')
+		}
+		word, ink, first = word[:0], inventory.Legible, -1
+	}
+	return lines, nil
+}
+
+// sketchScale is the number of pixels per point in a sketch.
+const sketchScale = 1.5
+
+// sketch renders the current page just finely enough to find its letters.
+func (e *engine) sketch(flags enums.FPDF_RENDER_FLAG) (strip, error) {
+	size, err := e.lib.GetPageSize(&requests.GetPageSize{Page: e.current()})
+	if err != nil {
+		return strip{}, classify(err)
+	}
+	scale := min(sketchScale, math.Sqrt(maxStripPixels/(size.Width*size.Height)))
+	p := strip{width: max(1, int(size.Width*scale)), height: max(1, int(size.Height*scale))}
+	p.rows = p.height
+	bitmap, err := e.whiteBitmap(p.width, p.rows)
+	if err != nil {
+		return p, err
+	}
+	defer e.lib.FPDFBitmap_Destroy(&requests.FPDFBitmap_Destroy{Bitmap: bitmap}) // freed with the document at the latest
+	if _, err := e.lib.FPDF_RenderPageBitmap(&requests.FPDF_RenderPageBitmap{
+		Bitmap: bitmap, Page: e.current(), SizeX: p.width, SizeY: p.height, Flags: flags | enums.FPDF_RENDER_FLAG_GRAYSCALE,
+	}); err != nil {
+		return p, classify(err)
+	}
+	if !p.fetch(e, bitmap) {
+		return p, errMemory
+	}
+	p.pix = slices.Clone(p.pix)
+	return p, nil
+}
+
+// inkOf returns the appearance of r, character k of the page that p shows.
+func (e *engine) inkOf(text references.FPDF_TEXTPAGE, k int, r rune, p strip) inventory.Ink {
+	box, err := e.lib.FPDFText_GetCharBox(&requests.FPDFText_GetCharBox{TextPage: text, Index: k})
+	if err != nil || box.Right <= box.Left || box.Top <= box.Bottom {
+		return inventory.Legible // a part of a ligature, or a glyph that findLost reports
+	}
+	whole := image.Rect(e.toStrip(p, float32(box.Left), float32(box.Top), float32(box.Right), float32(box.Bottom)))
+	whole = whole.Inset(-1) // a stem may fill its box
+	on := whole.Intersect(image.Rect(0, 0, p.width, p.rows))
+	if float64(on.Dx()*on.Dy()) < minVisible*float64(whole.Dx()*whole.Dy()) {
+		return inventory.Cut
+	}
+	darkest, lightest := uint8(255), uint8(0)
+	for y := on.Min.Y; y < on.Max.Y; y++ {
+		row := p.pix[y*p.stride:][on.Min.X:on.Max.X]
+		darkest, lightest = min(darkest, slices.Min(row)), max(lightest, slices.Max(row))
+	}
+	inked, dark := lightest-darkest >= minContrast, lightest < 0x80
+	switch {
+	case inked && (unicode.IsUpper(r) || unicode.IsDigit(r)) && max(box.Top-box.Bottom, box.Right-box.Left) < minCapital:
+		return inventory.Tiny
+	case inked && !dark:
+		return inventory.Legible
+	}
+	fill, err := e.lib.FPDFText_GetFillColor(&requests.FPDFText_GetFillColor{TextPage: text, Index: k})
+	if err != nil {
+		return inventory.Cut
+	}
+	switch grey := int(30*fill.R+59*fill.G+11*fill.B) / 100; {
+	case inked && grey < int(lightest)-minContrast:
+		return inventory.Dark
+	case inked:
+		return inventory.Legible
+	case max(grey-int(lightest), int(darkest)-grey) > 3*minContrast && fill.A > 0x40:
+		return inventory.Cut
+	case darkest > 255-3*minContrast:
+		return inventory.White
+	}
+	return inventory.Blackout
+}
+
+// clipped reports whether a clipping path hides enough of character k to change its reading.
+func (e *engine) clipped(text references.FPDF_TEXTPAGE, k int) bool {
+	obj, err := e.lib.FPDFText_GetTextObject(&requests.FPDFText_GetTextObject{TextPage: text, Index: k})
+	if err != nil {
+		return false
+	}
+	clip, err := e.lib.FPDFPageObj_GetClipPath(&requests.FPDFPageObj_GetClipPath{PageObject: obj.TextObject})
+	if err != nil {
+		return false
+	}
+	paths, err := e.lib.FPDFClipPath_CountPaths(&requests.FPDFClipPath_CountPaths{ClipPath: clip.ClipPath})
+	if err != nil || paths.Count < 1 {
+		return false
+	}
+	box, err := e.lib.FPDFText_GetCharBox(&requests.FPDFText_GetCharBox{TextPage: text, Index: k})
+	own, err2 := e.lib.FPDFPageObj_GetBounds(&requests.FPDFPageObj_GetBounds{PageObject: obj.TextObject})
+	if err != nil || err2 != nil || float32(box.Left) < own.Left-1 || float32(box.Right) > own.Right+1 || float32(box.Bottom) < own.Bottom-1 || float32(box.Top) > own.Top+1 {
+		return false // the object is in a form with other coordinates
+	}
+	for i := range paths.Count {
+		left, bottom, right, top := math.Inf(1), math.Inf(1), math.Inf(-1), math.Inf(-1)
+		for n := 0; ; n++ {
+			segment, err := e.lib.FPDFClipPath_GetPathSegment(&requests.FPDFClipPath_GetPathSegment{ClipPath: clip.ClipPath, PathIndex: i, SegmentIndex: n})
+			if err != nil {
+				break // past the last segment
+			}
+			at, err := e.lib.FPDFPathSegment_GetPoint(&requests.FPDFPathSegment_GetPoint{PathSegment: segment.PathSegment})
+			if err != nil {
+				break
+			}
+			x, y := float64(at.X), float64(at.Y)
+			left, bottom, right, top = min(left, x), min(bottom, y), max(right, x), max(top, y)
+		}
+		if min(right, box.Right)-max(left, box.Left) < minVisible*(box.Right-box.Left) || min(top, box.Top)-max(bottom, box.Bottom) < minVisible*(box.Top-box.Bottom) {
+			return true
+		}
+	}
+	return false
+}

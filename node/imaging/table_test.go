@@ -1,0 +1,26 @@
+package imaging
+
+import (
+	"strings"
+	"testing"
+)
+
+func TestAsTable(t *testing.T) {
+	for text, want := range map[string]string{
+		"Name,Dose,Note\nBerg,\"1,5\",<none>\n":          "Name | Dose | Note\nBerg | 1,5  | <none>",
+		"Name;Dose;Unit\r\nHolm;12,5;mg\r\n":             "Name | Dose | Unit\nHolm | 12,5 | mg",
+		"Berg, Ida, Berlin\nHolm, Jan, Bonn\n":           "",
+		"1,240,000\n9,875,500\n":                         "",
+		"Dear Ida,\nthanks,and,so\non\nand on\nagain,\n": "",
+	} {
+		if got, wide, ok := asTable(text, true); strings.TrimSpace(got) != want || wide || ok != (want != "") {
+			t.Errorf("%q: got %q, %t, %t, want %q", text, got, wide, ok, want)
+		}
+	}
+	long := "a,b,c\n" + strings.Repeat("word ", 20) + ",2,3\n"
+	for _, mayTurn := range []bool{true, false} {
+		if got, wide, _ := asTable(long, mayTurn); wide != mayTurn || strings.Count(got, "word") != 20 {
+			t.Errorf("turning allowed: %t: got %t, %q", mayTurn, wide, got)
+		}
+	}
+}

@@ -95,7 +95,7 @@ func (t *touched) note(in bucket, key, value []byte) {
 		t.logins = append(t.logins, loginAccount+string(name))
 	case in == inRules || in == inPlan || in == inBlocked || in == inNodes:
 		t.rules, t.routing = true, t.routing || in == inNodes
-	case in == inExternal || in == inOffices || in == inDepartments || in == inRoutes || in == inRouting || in == inMeta && string(key) == keyRuleOrder || in == inSettings:
+	case in == inExternal || in == inOffices || in == inDepartments || in == inRoutes || in == inRouting || in == inMeta && string(key) == keyRuleOrder || in == inSettings || in == inNodeSettings:
 		t.routing = true
 	case in == inSeen || in == inMembers: // the key starts with the account's prefix
 		name, _, _ := bytes.Cut(key, []byte{0})

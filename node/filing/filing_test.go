@@ -9,6 +9,7 @@ import (
 	"io"
 	"log/slog"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
@@ -17,6 +18,8 @@ import (
 	"github.com/faxmesh/faxmesh/modem"
 	"github.com/faxmesh/faxmesh/modem/t4"
 	"github.com/faxmesh/faxmesh/modem/tiff"
+	"github.com/faxmesh/faxmesh/node/numbering"
+	"github.com/faxmesh/faxmesh/node/routing"
 )
 
 // faxed is a list of received pages.
@@ -75,4 +78,35 @@ func TestFile(t *testing.T) {
 	if err := files.File(t.Context(), fax.ReceivedFax{ID: "c", Node: "north", Line: "1", At: 1}, pages); err != nil {
 		t.Errorf("the next try: %v", err)
 	}
+}
+
+// A rule without an area code must not depend on the site that holds a shared trunk.
+func TestSharedTrunkIsReadInItsOwnArea(t *testing.T) {
+	l, agree := ledgertest.Open(t)
+	commit := func(c ledger.Command) {
+		t.Helper()
+		if r, err := agree(t.Context(), c); err != nil || r.Err != nil {
+			t.Fatal(err, r.Err)
+		}
+	}
+	commit(ledger.PutNode{Node: fax.Node{Name: "north", Fingerprint: strings.Repeat("a", 64), Knows: ledger.Newest}})
+	commit(ledger.AddAccount{Account: fax.Account{Name: "anna", Rights: fax.Individual}, Hash: "$argon2id$x"})
+	commit(ledger.PutRoutingRule{Rule: fax.RoutingRule{Name: "anna", Called: []string{"4960000"}, Accounts: []string{"anna"}}})
+	var cache RuleCache
+	expect := func(area, line string, want bool) {
+		t.Helper()
+		rules, err := cache.Get(l)
+		d := rules.Decide(routing.Call{Line: line, Called: line, Site: numbering.Place{Country: "GB", Area: area}})
+		if err != nil || slices.Contains(d.Accounts, "anna") != want {
+			t.Errorf("a call to %s in area %q goes to %q (%v)", line, area, d.Accounts, err)
+		}
+	}
+	expect("1904", "01134960000", false) // a machine's own line is read at its site
+	commit(ledger.ChangeSettings{Values: []ledger.SettingValue{{StoredSetting: fax.StoredSetting{Name: "LINE1.NUMBER", Value: "(0113) 496 0000"}}}})
+	for _, area := range []string{"113", "1904", ""} {
+		expect(area, "01134960000", true)
+		expect(area, "+441134960000", true)
+	}
+	expect("114", "01144960000", true)
+	expect("113", "01144960000", false)
 }

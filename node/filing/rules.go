@@ -1,13 +1,14 @@
 package filing
 
 import (
+	"strings"
 	"sync"
 
 	"github.com/faxmesh/faxmesh/cluster/ledger"
 	"github.com/faxmesh/faxmesh/node/routing"
 )
 
-// Rules reads the routing rules, routes and departments from l.
+// Rules reads the routing rules, routes, departments and shared trunks from l.
 func Rules(l *ledger.Ledger) (r routing.Rules, err error) {
 	list, err := l.RoutingRules()
 	if err != nil {
@@ -22,6 +23,15 @@ func Rules(l *ledger.Ledger) (r routing.Rules, err error) {
 		return r, err
 	}
 	r.Absent = routing.Absence{Accounts: absent.Accounts, Departments: absent.Departments}
+	settings, _, err := l.NodeSettings()
+	if err != nil {
+		return r, err
+	}
+	for _, s := range settings {
+		if s.Site+s.Node == "" && s.Value != "" && strings.HasPrefix(s.Name, "LINE") && strings.HasSuffix(s.Name, ".NUMBER") {
+			r.SharedTrunks = append(r.SharedTrunks, s.Value)
+		}
+	}
 	r.Departments, err = l.Departments()
 	return r.Indexed(), err
 }

@@ -23,7 +23,7 @@ func (r Rules) Decide(c Call) fax.RoutingDecision {
 
 func (r Rules) decide(c Call, pages *content) fax.RoutingDecision {
 	var d fax.RoutingDecision
-	x := r.List.at(c.site())
+	x := r.List.at(r.siteOf(c))
 	numbers := x.read(c)
 	call := factsOf(c, numbers)
 	rest := x.candidates(&call)
@@ -129,7 +129,7 @@ func (r Rules) Route(f *fax.ReceivedFax, c Call) fax.RoutingDecision {
 	d := r.Decide(c)
 	await(f, c, d.Wait)
 	if len(c.Blocks) > 0 {
-		f.Called = cmp.Or(r.List.at(c.site()).read(c).full, f.Called)
+		f.Called = cmp.Or(r.List.at(r.siteOf(c)).read(c).full, f.Called)
 	}
 	f.Rules, f.Junk = d.Rules[:min(len(d.Rules), fax.MaxMatchedRules)], d.Junk
 	f.Assigned, f.Departments, f.Targets, f.Forwards = d.Accounts, d.Departments, d.Targets, d.Forwards
@@ -143,7 +143,7 @@ func (r Rules) Route(f *fax.ReceivedFax, c Call) fax.RoutingDecision {
 // fax.MaxRoutingSteps rules, preferring those that match. The result's Call field is not set.
 func (r Rules) Explain(c Call) fax.RoutingTest {
 	t := fax.RoutingTest{Decision: r.Decide(c)}
-	x := r.List.at(c.site())
+	x := r.List.at(r.siteOf(c))
 	call, pages := factsOf(c, x.read(c)), contentOf(c)
 	var matching, others []fax.RoutingStep
 	ended := "" // the rule that ended the search

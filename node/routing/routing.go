@@ -37,7 +37,7 @@ type Call struct {
 	Filed time.Time
 }
 
-// site returns the location (country and area code) for interpreting c's telephone numbers.
+// site returns the location (country and area code) of the line that received c.
 func (c Call) site() numbering.Place {
 	if c.Site.Country == "" {
 		return numbering.PlaceOf(fax.Digits(c.Line))
@@ -70,8 +70,29 @@ type Rules struct {
 	Departments []fax.Department
 	List        *List // nil if there are no routing rules
 	Absent      Absence
+	// SharedTrunks are the numbers of the trunks that are stored for the whole cluster.
+	SharedTrunks []string
 
 	translated *List // see Indexed
+}
+
+// siteOf returns the location for interpreting c's telephone numbers. A shared trunk moves between
+// sites, which must not change the recipients, so its calls are read in the area of its number.
+func (r Rules) siteOf(c Call) numbering.Place {
+	site := c.site()
+	if len(r.SharedTrunks) == 0 {
+		return site
+	}
+	line := match.Announced(site, c.Line)
+	if slices.ContainsFunc(r.SharedTrunks, func(number string) bool { return line.Score(number) >= match.SameNumber }) {
+		for _, form := range line.Forms() {
+			if home := numbering.PlaceOf(form); home.Area != "" {
+				home.Extensions = site.Extensions
+				return home
+			}
+		}
+	}
+	return site
 }
 
 // For returns the accounts and departments that receive the fax from call c. It uses only
@@ -85,7 +106,8 @@ type Rules struct {
 // The accounts are sorted, distinct and at most fax.MaxAssign. A fax without recipients stays in
 // the Received list of users who may assign it.
 func (r Rules) For(c Call) (accounts, departments []string) {
-	return r.recipients(c.read(c.site(), match.Announced(c.site(), c.Line)), c.Place)
+	site := r.siteOf(c)
+	return r.recipients(c.read(site, match.Announced(site, c.Line)), c.Place)
 }
 
 // recipients implements Rules.For, given the call's parsed numbers and the receiving line's name

@@ -137,6 +137,8 @@ func TestEffectiveSettings(t *testing.T) {
 		{"a site without mail", mail + "Munich: MAIL.SERVER=", "", "MAIL.SERVER=", ""},
 		{"a local secret is not redirected", mail + "MAIL.SECURITY=none", "MAIL.PASSWORDFILE=pw", "MAIL.SERVER= MAIL.SECURITY=starttls MAIL.PASSWORD=", "MAIL.SECURITY MAIL.SERVER"},
 		{"a trunk with a local port", trunk, "LINE1.SIPPORT=5070", "LINE1.TYPE=sip LINE1.PASSWORD=hunter3 LINE1.SIPPORT=5070", ""},
+		{"a local number on a site's trunk", "TELEPHONE.COUNTRY=DE Munich: TELEPHONE.AREA=89 " + trunk + "LINE1.NUMBER=5550100", "", "LINE1.NUMBER=5550100", ""},
+		{"an extension on a shared trunk", trunk + "LINE1.NUMBER=201 TELEPHONE.COUNTRY=DE Munich: TELEPHONE.AREA=89", "", "LINE1.NUMBER=201", ""},
 		{"two trunks", trunk + "LINE2.SERVER=pbx", "", "LINE1.SIPPORT=0 LINE2.SIPPORT=5064", ""},
 		{"beside a local trunk without TYPE", trunk, "LINE2.SERVER=pbx", "LINE1.SIPPORT=5062 LINE2.SIPPORT=0 LINE2.TYPE=sip", ""},
 		{"a trunk is turned off", trunk + "Munich: LINE1.SERVER=", "", "LINE1.USER=", ""},
@@ -161,12 +163,14 @@ func TestRefusalsNameTheirField(t *testing.T) {
 	f.must(f.change(mail + trunk + "TELEPHONE.COUNTRY=DE Munich: TELEPHONE.AREA=89"))
 	f.machines["south"] = file("LINE3.DEVICE=/dev/modem")
 	for change, field := range map[string]string{
-		"MAIL.SERVER=other:25":        "MAIL.PASSWORD",
-		"south: MAIL.SERVER=other:25": "MAIL.PASSWORD",
-		"Paris: MAIL.SECURITY=none":   "MAIL.PASSWORD",
-		"LINE1.PROXY=other":           "LINE1.PASSWORD",
-		"TELEPHONE.COUNTRY":           "TELEPHONE.AREA",
-		"LINE2.USER=u":                "LINE2.SERVER",
+		"MAIL.SERVER=other:25":                                 "MAIL.PASSWORD",
+		"south: MAIL.SERVER=other:25":                          "MAIL.PASSWORD",
+		"Paris: MAIL.SECURITY=none":                            "MAIL.PASSWORD",
+		"LINE1.PROXY=other":                                    "LINE1.PASSWORD",
+		"TELEPHONE.COUNTRY":                                    "TELEPHONE.AREA",
+		"LINE1.NUMBER=5550100":                                 "LINE1.NUMBER",
+		"LINE1.NUMBER=0305550100 Munich: TELEPHONE.COUNTRY=AT": "LINE1.NUMBER",
+		"LINE2.USER=u":                                         "LINE2.SERVER",
 		// The others name the edited setting.
 		"mail.from=nobody": "", "MAIL.NOSUCH=1": "", "MAIL.MAXSIZE=0": "", "MAIL.AUTHORITYPEM=ca.pem": "", "MAIL.USER=a\x00b": "",
 		"TELEPHONE.COUNTRY=XX": "", "HEADER.TIMEZONE=Mars": "", "DIRECTORY.SIGNON=dc1": "", "BACKUP.PASSPHRASE=hunter4": "", "WEB.URL=ftp://x": "",

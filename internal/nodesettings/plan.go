@@ -242,11 +242,14 @@ func (p *plan) check(machines map[string]settings.Layer) error {
 
 func (p *plan) checkAt(after Snapshot, scope fax.SettingScope, local settings.Layer) error {
 	faults := func(s Snapshot) []*settings.Fault {
-		r, err := s.at(locate(p.members, scope)).Resolve(local)
+		s = s.at(locate(p.members, scope))
+		r, err := s.Resolve(local)
 		if f, ok := errors.AsType[*settings.Fault](err); ok {
 			return append(r.misfits, f)
+		} else if err != nil {
+			return r.misfits
 		}
-		return r.misfits
+		return append(r.misfits, s.ambiguousNumbers(r.Values)...)
 	}
 	for _, f := range faults(after) {
 		if !slices.ContainsFunc(faults(p.before), func(old *settings.Fault) bool { return old.Text == f.Text }) {

@@ -21,6 +21,8 @@ type telephone struct {
 	// reachable reports whether the cluster can deliver to a canonical number that cannot
 	// be dialled from place. If nil, that is assumed.
 	reachable func(canonical string) bool
+	// sharesTrunk reports whether several sites dial on one trunk. If nil, they do not.
+	sharesTrunk func() bool
 	// marked returns the number of a job with its secret digits (ledger.MarkedNumber).
 	marked func(job string) (string, error)
 }
@@ -39,12 +41,20 @@ func (t *telephone) Read(typed string) (string, error) {
 	}
 	dialled, err := t.place.Dial(to, numbering.Line{})
 	switch {
+	case t.lacksArea(to) && t.sharesTrunk != nil && t.sharesTrunk(): // the carrier would assume the trunk's area
+		return "", fax.Errorf(fax.Invalid, "the number %s needs its area code, until an administrator sets that of this site under Location", to)
 	case err == nil:
 		return to + after, t.mayDial(dialled, after, "")
 	case t.reachable != nil && !t.reachable(to):
 		return "", numbering.SetupError{Err: fax.Errorf(fax.Invalid, "%s cannot be dialled: %v", to, err)}
 	}
 	return to + after, nil // another node may be able to dial it
+}
+
+// lacksArea reports whether a canonical number is a local one that the location cannot complete.
+func (t *telephone) lacksArea(canonical string) bool {
+	const maxExtension = 5
+	return t.place.Country != "" && t.place.Area == "" && len(canonical) > max(maxExtension, t.place.Extensions) && !strings.ContainsAny(canonical, "+*#")
 }
 
 // SiteOf returns this node's site if a number can be dialled only from that site, such as an

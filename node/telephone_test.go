@@ -97,3 +97,21 @@ func TestUndiallableNumber(t *testing.T) {
 		}
 	}
 }
+
+func TestLocalNumberOnASharedTrunk(t *testing.T) {
+	for _, c := range []struct {
+		area, number  string
+		shared, valid bool
+	}{
+		{"", "4961234", true, false},
+		{"", "4961234", false, true},
+		{"113", "4961234", true, true},
+		{"", "0113 4961234", true, true},
+		{"", "2010", true, true},
+	} {
+		tel := telephone{place: numbering.Place{Country: "GB", Area: c.area}, sharesTrunk: func() bool { return c.shared }}
+		if to, err := tel.Read(c.number); (err == nil) != c.valid {
+			t.Errorf("%+v: got %q, %v", c, to, err)
+		}
+	}
+}

@@ -46,7 +46,9 @@ func (m *Mail) server(s settings.MailServer) mailconn.Server {
 	return server
 }
 
-func (m *Mail) relay() *mailout.Relay { return &mailout.Relay{Server: m.server(m.SMTP), From: m.From} }
+func (m *Mail) relay() *mailout.Relay {
+	return &mailout.Relay{Server: m.server(m.SMTP), From: m.From, FromName: m.FromName}
+}
 
 func (m *Mail) addresses() mailin.Addresses {
 	return mailin.Addresses{Domain: m.Domain, Mailbox: m.Mailbox}

@@ -2,6 +2,7 @@ package settings
 
 import (
 	"net"
+	"net/mail"
 	"net/netip"
 	"net/url"
 	"strings"
@@ -17,9 +18,9 @@ var oauthServers = []string{"OAUTHURL", "SERVER", "SECURITY", "IMAPSERVER", "IMA
 
 // mailKeys are the keys of [MAIL].
 var mailKeys = []Key{
-	{Section: "MAIL", Name: "SERVER", Kind: HostPort, Shared: true, Help: "HOST:PORT of the SMTP server for outgoing mail (docs/setup/mail.md); empty: this node sends no mail."},
+	{Section: "MAIL", Name: "SERVER", Kind: HostPort, PortOptional: true, Shared: true, Help: "SMTP server for outgoing mail, as HOST or HOST:PORT (docs/setup/mail.md). The default port is 465 for tls, 587 with a USER, and otherwise 25; empty: this node sends no mail."},
 	{Section: "MAIL", Name: "SECURITY", Kind: Word, Default: "starttls", Words: mailSecurity, Shared: true, Help: "Encryption of the connection to SERVER: starttls (ports 25 and 587), tls (port 465) or none."},
-	{Section: "MAIL", Name: "FROM", Kind: Text, High: fax.MaxMailAddress, Shared: true, Help: "Sender address of outgoing mail. It may be MAILBOX, which then receives the bounces, but no other fax address."},
+	{Section: "MAIL", Name: "FROM", Kind: Text, High: fax.MaxMailAddress, Shared: true, Help: "Sender of outgoing mail, as ADDRESS or NAME <ADDRESS>. It may be MAILBOX, which then receives the bounces, but no other fax address."},
 	{Section: "MAIL", Name: "USER", Kind: Text, High: 255, Shared: true, Help: "User name at SERVER; empty: no login."},
 	{Section: "MAIL", Name: "PASSWORD", Kind: Text, High: 1000, Secret: true, FileKey: "PASSWORDFILE", SentTo: []string{"SERVER", "SECURITY", "AUTHORITYPEM"}, Shared: true, Help: "Password of USER; empty: OAuth2."},
 	{Section: "MAIL", Name: "PASSWORDFILE", Kind: Text, File: true, High: 1000, Help: "File with the password of USER, in place of PASSWORD. Bare file names in this section are relative to this settings file."},
@@ -31,7 +32,7 @@ var mailKeys = []Key{
 	{Section: "MAIL", Name: "TRUSTED", Kind: Text, High: 1000, Shared: true, Help: "IP addresses or networks of mail servers and copiers that need no login, separated by commas. They must not pass on mail with a forged sender."},
 	{Section: "MAIL", Name: "CERTIFICATE", Kind: Text, File: true, High: 1000, Help: "PEM file with the certificate for STARTTLS on PORT; empty: a self-signed certificate."},
 	{Section: "MAIL", Name: "KEY", Kind: Text, File: true, High: 1000, Help: "PEM file with the private key of CERTIFICATE."},
-	{Section: "MAIL", Name: "IMAPSERVER", Kind: HostPort, Shared: true, Help: "HOST:PORT of the IMAP server that holds MAILBOX; empty: no mailbox is read."},
+	{Section: "MAIL", Name: "IMAPSERVER", Kind: HostPort, PortOptional: true, Shared: true, Help: "IMAP server that holds MAILBOX, as HOST or HOST:PORT. The default port is 993 for tls, and otherwise 143; empty: no mailbox is read."},
 	{Section: "MAIL", Name: "IMAPSECURITY", Kind: Word, Default: "tls", Words: mailSecurity, Shared: true, Help: "Encryption of the connection to IMAPSERVER: tls (port 993), starttls (port 143) or none."},
 	{Section: "MAIL", Name: "IMAPUSER", Kind: Text, High: 255, Shared: true, Help: "User name at IMAPSERVER; empty: MAILBOX."},
 	{Section: "MAIL", Name: "IMAPPASSWORD", Kind: Text, High: 1000, Secret: true, FileKey: "IMAPPASSWORDFILE", SentTo: []string{"IMAPSERVER", "IMAPSECURITY", "AUTHORITYPEM"}, Shared: true, Help: "Password of IMAPUSER; empty: OAuth2."},
@@ -55,6 +56,7 @@ var mailKeys = []Key{
 type Mail struct {
 	SMTP, IMAP       MailServer
 	From, WebURL     string
+	FromName         string // display name of From; may be empty
 	Domain, Mailbox  string
 	Listen           string // host:port; empty turns the listener off
 	Trusted          []netip.Prefix
@@ -74,6 +76,18 @@ type MailServer struct {
 	Addr, Security, User, Password string // Addr is empty if there is no server
 }
 
+// addDefaultPort completes an address that has no port.
+func (s *MailServer) addDefaultPort(implicitTLS, plain string) {
+	if s.Addr == "" || checkAddress(s.Addr) != nil {
+		return
+	}
+	port := plain
+	if s.Security == "tls" {
+		port = implicitTLS
+	}
+	s.Addr = net.JoinHostPort(s.Addr, port)
+}
+
 // Mail returns the [MAIL] settings. v must come from a server schema.
 func (v *Values) Mail() Mail {
 	text := func(key string) string { return v.Text("MAIL", key) }
@@ -85,6 +99,15 @@ func (v *Values) Mail() Mail {
 		PollEvery: time.Duration(v.Int("MAIL", "IMAPSECONDS")) * time.Second, MaxSize: int64(v.Int("MAIL", "MAXSIZE")) << 20, PerHour: v.Int("MAIL", "PERHOUR"),
 		Authority: text("AUTHORITY"), OAuthURL: text("OAUTHURL"), OAuthClient: text("OAUTHCLIENT"), OAuthSecret: text("OAUTHSECRETFILE"),
 		OAuthRefresh: text("OAUTHREFRESHFILE"), OAuthScopes: strings.Fields(text("OAUTHSCOPE"))}
+	if m.SMTP.User != "" {
+		m.SMTP.addDefaultPort("465", "587") // submission, RFC 8314
+	} else {
+		m.SMTP.addDefaultPort("465", "25")
+	}
+	m.IMAP.addDefaultPort("993", "143")
+	if from, err := mail.ParseAddress(m.From); err == nil && strings.HasSuffix(m.From, ">") {
+		m.From, m.FromName = from.Address, from.Name
+	}
 	m.Trusted, _ = parseNetworks(text("TRUSTED")) // validated by checkMail
 	if v.Int("MAIL", "PORT") != 0 {
 		m.Listen = net.JoinHostPort(text("ADDRESS"), text("PORT"))

@@ -36,6 +36,8 @@ type Key struct {
 	// File is set if the value names a file that the node reads, and FileList if it names several,
 	// separated by commas. Backups include these files. See Locate.
 	File, FileList bool
+	// PortOptional is set if a HostPort may be a host alone.
+	PortOptional bool
 	// Shared is set if the cluster can store the value. Commands, devices, paths and listen addresses
 	// are never shared. A stored value never names a file, even if File is set.
 	Shared bool
@@ -119,6 +121,9 @@ func (k Key) Canonical(value string) (string, error) {
 	case Address:
 		return value, checkAddress(value)
 	case HostPort:
+		if k.PortOptional && checkAddress(value) == nil {
+			return value, nil
+		}
 		return value, checkHostPort(value)
 	case PEM:
 		return canonicalPEM(value)

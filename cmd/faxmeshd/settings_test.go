@@ -85,6 +85,9 @@ func documentValues(k settings.Key) string {
 	case settings.Address:
 		return "address or host name"
 	case settings.HostPort:
+		if k.PortOptional {
+			return "`HOST[:PORT]`"
+		}
 		return "`HOST:PORT`"
 	case settings.Word:
 		return "`" + strings.Join(k.Words, "`, `") + "`"

@@ -107,3 +107,17 @@ func TestOAuth(t *testing.T) {
 		}
 	}
 }
+
+func TestSenderName(t *testing.T) {
+	for name, want := range map[string]string{"": "Fax", "Müller, Court": "Müller, Court", "a\r\nBcc: b@example.com": "a\r\nBcc: b@example.com"} {
+		m := Message{From: "fax@example.com", FromName: name, To: "ida@example.com"}
+		parsed, err := mail.ReadMessage(bytes.NewReader(m.Bytes()))
+		if err != nil {
+			t.Fatal(err)
+		}
+		from, err := mail.ParseAddress(parsed.Header.Get("From"))
+		if err != nil || *from != (mail.Address{Name: want, Address: m.From}) || parsed.Header.Get("Bcc") != "" {
+			t.Errorf("the name %q gives %v (%v)", name, parsed.Header, err)
+		}
+	}
+}

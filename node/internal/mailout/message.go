@@ -8,6 +8,7 @@ import (
 	"mime"
 	"mime/multipart"
 	"mime/quotedprintable"
+	"net/mail"
 	"net/textproto"
 	"slices"
 	"strings"
@@ -18,6 +19,7 @@ import (
 // Message is a mail. From, To and the IDs must be validated; the other fields may hold any text.
 type Message struct {
 	From, To  string
+	FromName  string // "" stands for "Fax"
 	ID        string // Message-ID, with angle brackets
 	InReplyTo string // may be ""
 	Date      time.Time
@@ -37,7 +39,11 @@ func (m *Message) Bytes() []byte {
 			fmt.Fprintf(&b, "%s: %s\r\n", name, value)
 		}
 	}
-	field("From", "Fax <"+m.From+">")
+	if m.FromName == "" {
+		field("From", "Fax <"+m.From+">")
+	} else {
+		field("From", (&mail.Address{Name: m.FromName, Address: m.From}).String())
+	}
 	field("To", m.To)
 	field("Subject", encodeSubject(m.Subject))
 	field("Date", m.Date.Format(time.RFC1123Z))

@@ -19,8 +19,9 @@ const sendTimeout = 10 * time.Minute
 
 // Relay is the SMTP server that takes outgoing mail.
 type Relay struct {
-	Server mailconn.Server
-	From   string // the sender of all mails
+	Server   mailconn.Server
+	From     string // the sender of all mails
+	FromName string // its display name; may be empty
 }
 
 func (r *Relay) domain() string { return r.From[strings.LastIndex(r.From, "@")+1:] }
@@ -41,7 +42,7 @@ func (r *Relay) Send(ctx context.Context, id string, m Message) (reply string, e
 func (r *Relay) send(ctx context.Context, id string, m Message) (reply string, err error) {
 	ctx, cancel := context.WithTimeout(ctx, sendTimeout)
 	defer cancel()
-	m.From, m.ID = r.From, "<"+id+"@"+r.domain()+">"
+	m.From, m.FromName, m.ID = r.From, r.FromName, "<"+id+"@"+r.domain()+">"
 	c, err := r.open(ctx)
 	if err != nil {
 		return "", delivery.Unavailable(fmt.Errorf("mail server %s: %w", r.Server.Addr, err))

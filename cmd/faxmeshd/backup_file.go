@@ -4,9 +4,11 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"io/fs"
 	"net/url"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/faxmesh/faxmesh/cluster/durable"
@@ -43,4 +45,19 @@ func removeUnlocked(path string) {
 	if f, err := os.OpenFile(path, os.O_RDWR, 0); err == nil && errors.Join(lockFile(f), f.Close()) == nil {
 		_ = os.Remove(path)
 	}
+}
+
+// checkNotFolder returns an error if path, given as a backup, is a folder. The error names the newest
+// scheduled backup in that folder or in its nodes' subfolders.
+func checkNotFolder(path string) error {
+	if info, err := os.Stat(path); err != nil || !info.IsDir() {
+		return nil
+	}
+	own, _ := fs.Glob(os.DirFS(path), "*.backup") // the patterns are valid
+	ofNodes, _ := fs.Glob(os.DirFS(path), "*/*.backup")
+	if len(own)+len(ofNodes) == 0 {
+		return fmt.Errorf("%s is a folder; name a backup file", path)
+	}
+	newest := slices.MaxFunc(append(own, ofNodes...), func(a, b string) int { return strings.Compare(filepath.Base(a), filepath.Base(b)) })
+	return fmt.Errorf("%s is a folder; name a backup file, such as %s", path, filepath.Join(path, newest))
 }

@@ -92,6 +92,9 @@ func (a *app) restore(ctx context.Context, r restoreFlags) error {
 			return err
 		}
 	}
+	if err := checkNotFolder(r.file); err != nil {
+		return err
+	}
 	f, err := os.Open(r.file)
 	if err != nil {
 		return err

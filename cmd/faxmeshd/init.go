@@ -124,7 +124,7 @@ func (a *app) initCluster(ctx context.Context, f initFlags) error {
 	if err != nil {
 		return fmt.Errorf("the cluster was created, but creating a join token failed: %w; create one with faxmeshd token --data %s", err, f.dir)
 	}
-	if err := a.printInitResult(f, options, invitation, password, created); err != nil {
+	if err := a.printInitResult(f, options, values.Server().Web, invitation, password, created); err != nil {
 		return err
 	}
 	a.printNextSteps(ctx, &f.setup, values.Server().Web, options.ClientAddr)
@@ -178,7 +178,7 @@ func (f *initFlags) askPassword(t terminal.Terminal) (string, error) {
 	}
 }
 
-func (a *app) printInitResult(f initFlags, node cluster.Options, invitation invitation, password string, created bool) error {
+func (a *app) printInitResult(f initFlags, node cluster.Options, web settings.Web, invitation invitation, password string, created bool) error {
 	token := invitation.token
 	a.printLine("created a new cluster with node %s in %s", node.Name, f.dir)
 	a.printLine("cluster fingerprint (clients see it at their first login):\n  %s", invitation.fingerprint)
@@ -204,6 +204,9 @@ func (a *app) printInitResult(f initFlags, node cluster.Options, invitation invi
 		join += " --name NAME"
 	} else if isService(f.dir) {
 		join = "sudo faxmeshd join"
+	}
+	if strings.HasSuffix(web.Listen, ":443") { // the public URL then works at either node
+		join += " --web-listen :443"
 	}
 	a.printLine("\nto add a node later, on its own machine (the token is valid for %d nodes and %d hours):\n  %s --token %s %s", f.token.uses, f.token.hours, join, token, node.PeerAdvertise)
 	a.printLine("\nto log in from the command line:\n  faxmesh login %s@%s", f.admin, node.ClientAddr)

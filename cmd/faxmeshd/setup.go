@@ -17,6 +17,7 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/clientlib/settings"
 	"github.com/faxmesh/faxmesh/cmd/terminal"
+	"github.com/faxmesh/faxmesh/node/desk/naming"
 )
 
 // setup holds the flags that init and join share. They become the new node's settings file.
@@ -78,7 +79,7 @@ func (s *setup) file() (*settings.File, *settings.Values, error) {
 	}
 	layer := settings.Layer{}.Flag("NODE", "NAME", s.name, "name")
 	if s.site != "" {
-		if err := fax.CheckName("site", s.site); err != nil {
+		if err := naming.CheckSite(s.site); err != nil {
 			return nil, nil, &terminal.Error{Status: terminal.Usage, Err: err}
 		}
 		layer = layer.Flag("NODE", "SITE", s.site, "site")

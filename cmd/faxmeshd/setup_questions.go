@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/node/desk/naming"
 )
 
 // maxAnswers limits the attempts at one question, since a closed terminal answers endlessly.
@@ -49,7 +50,7 @@ func (a *app) askIdentity(s *setup) error {
 	if err := a.ask(question{"Name of this server", &s.name, hostName(), func() error { return fax.CheckName("node", s.name) }}); err != nil {
 		return err
 	}
-	return a.ask(question{"Site, such as the town or building", &s.site, s.name, func() error { return fax.CheckName("site", s.site) }})
+	return a.ask(question{"Site, such as the town or building", &s.site, s.name, func() error { return naming.CheckSite(s.site) }})
 }
 
 // askOrganisation asks for the facts that a new cluster stores.

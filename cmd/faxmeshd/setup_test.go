@@ -51,7 +51,7 @@ func TestSetupBecomesTheSettings(t *testing.T) {
 
 func TestSetupQuestions(t *testing.T) {
 	var prompts bytes.Buffer
-	answers := "a/b\nnorth\n\nGermany\nde\n030\nhttps://intranet.example/fax\nFax.Example\n"
+	answers := "a/b\nnorth\nSt Mary's\n\nGermany\nuk\nde\n030\nhttps://intranet.example/fax\nFax.Example\n"
 	a := &app{terminal.Terminal{In: strings.NewReader(answers), Err: &prompts}}
 	s := setup{dir: "d", listen: ":7487", clientListen: ":7488"}
 	if err := errors.Join(s.complete(a, true), a.askOrganisation(&s)); err != nil {
@@ -63,6 +63,9 @@ func TestSetupQuestions(t *testing.T) {
 	}
 	if got := values.Server(); got.Site != "north" || got.Telephone.Country != "DE" || got.Web.URL != "https://fax.example" || got.Web.Listen != "0.0.0.0:443" {
 		t.Errorf("got %+v after:\n%s", got, &prompts)
+	}
+	if got := prompts.String(); !strings.Contains(got, `write "St Marys"`) || !strings.Contains(got, "is GB") {
+		t.Errorf("a refusal lacks its suggestion:\n%s", got)
 	}
 	if text := string(f.Bytes()); strings.Count(text, "\n") >= 30 || strings.Contains(text, "COUNTRY") || strings.Contains(text, "URL") {
 		t.Errorf("the file is long, or overrides the cluster:\n%s", text)

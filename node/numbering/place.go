@@ -8,6 +8,7 @@
 package numbering
 
 import (
+	"errors"
 	"fmt"
 	"strings"
 
@@ -29,6 +30,8 @@ type Place struct {
 // Check validates p.
 func (p Place) Check() error {
 	switch {
+	case p.Country == "UK":
+		return errors.New("the country code of the United Kingdom is GB")
 	case p.Country != "" && !phonenumbers.GetSupportedRegions()[p.Country]:
 		return fmt.Errorf("unknown country %q: use a two-letter ISO 3166 code, such as DE or US", p.Country)
 	case strings.Trim(p.Area+p.Trunk, "0123456789") != "":

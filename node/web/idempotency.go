@@ -115,6 +115,7 @@ func (r *request) record(p *response, handle handler) {
 	defer r.visit.responses.finish(p)
 	ctx, cancel := context.WithTimeout(r.ctx, formTimeout)
 	defer cancel()
+	ctx = context.WithValue(ctx, http.LocalAddrContextKey, r.Context().Value(http.LocalAddrContextKey))
 	detached := *r
 	detached.Request, detached.w = r.WithContext(ctx), p
 	if err := handle(&detached); err != nil {

@@ -2,6 +2,7 @@ package web
 
 import (
 	"cmp"
+	"fmt"
 	"maps"
 	"net/http"
 	"regexp"
@@ -9,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/node/desk/naming"
 )
 
 const (
@@ -45,7 +47,7 @@ func (r *request) renderJoin(code int, f form, token string) error {
 	}
 	p := joinPage{Hours: joinHours, Form: f}
 	if i := slices.IndexFunc(nodes, func(n fax.NodeStatus) bool { return n.Node.Name == r.cfg.Node }); i >= 0 && token != "" {
-		p.Command = joinCommand(token, r.field("site"), nodes[i].Node.PeerAddr)
+		p.Command = joinCommand(token, r.field("site"), nodes[i].Node.PeerAddr, fmt.Sprint(r.Context().Value(http.LocalAddrContextKey)))
 	}
 	for _, t := range tokens {
 		if left := t.Uses - len(t.Joins); left > 0 && t.Revoked == 0 && t.Expires.Time().After(r.Now) {
@@ -56,8 +58,13 @@ func (r *request) renderJoin(code int, f form, token string) error {
 }
 
 // joinCommand returns the shell command that joins a machine to the cluster and starts its node.
-func joinCommand(token, site, peer string) string {
+// If this node's web address, local, has port 443, so does the new node's: the public URL then works
+// at either.
+func joinCommand(token, site, peer, local string) string {
 	command := "sudo faxmeshd join"
+	if strings.HasSuffix(local, ":443") {
+		command += " --web-listen :443"
+	}
 	if site != "" {
 		command += " --site " + shellWord(site)
 	}
@@ -90,7 +97,7 @@ func (r *request) joinAction() error {
 			return err
 		}
 		if site := r.field("site"); site != "" {
-			if err := fax.CheckName("site", site); err != nil {
+			if err := naming.CheckSite(site); err != nil {
 				return err
 			}
 		}

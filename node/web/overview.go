@@ -125,13 +125,24 @@ func (r *request) sitesTile(nodes []fax.NodeStatus) tile {
 	return t
 }
 
-// countLines returns the number of lines of nodes, and how many of them are out of service.
+// countLines returns the number of lines of nodes, and how many of them are out of service. A trunk
+// counts once, however many nodes have it on standby.
 func countLines(nodes []fax.NodeStatus) (all, down int) {
+	held := map[string]bool{} // by number; false if all of its lines are on standby
 	for _, n := range nodes {
 		for _, l := range n.Lines {
+			standby := l.Fault == fax.FaultStandby
+			if held[l.Number] = held[l.Number] || !standby; standby {
+				continue
+			}
 			if all++; l.State == "down" || !n.Alive {
 				down++
 			}
+		}
+	}
+	for _, isHeld := range held {
+		if !isHeld { // a takeover is in progress
+			all, down = all+1, down+1
 		}
 	}
 	return all, down

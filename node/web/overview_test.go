@@ -42,6 +42,7 @@ func TestTiles(t *testing.T) {
 	r := &request{Locale: catalog().Locale(locale.Match("en"), now)}
 	up := fax.NodeStatus{Node: fax.Node{Site: "north"}, Alive: true, Lines: []fax.LineState{{State: "free"}}}
 	lost := fax.NodeStatus{Lines: up.Lines}
+	standby := fax.NodeStatus{Alive: true, Lines: []fax.LineState{{State: "answer-only", Fault: fax.FaultStandby}}}
 	backup := func(days int) *fax.Activity { return &fax.Activity{At: fax.At(now.AddDate(0, 0, -days))} }
 	for i, c := range []struct {
 		got  tile
@@ -51,6 +52,8 @@ func TestTiles(t *testing.T) {
 		{r.sitesTile([]fax.NodeStatus{up, lost}), "2 bad 1 server is not"},
 		{r.linesTile(nil), "0 warn"},
 		{r.linesTile([]fax.NodeStatus{up, lost}), "2 bad 1 out of service"},
+		{r.linesTile([]fax.NodeStatus{standby, up, standby}), "1 good"},
+		{r.linesTile([]fax.NodeStatus{standby, standby}), "1 bad"},
 		{r.backupTile(nil, nil), "–  Not available"},
 		{r.backupTile(&fax.Activity{}, nil), "– warn No backup"},
 		{r.backupTile(backup(1), nil), "12:00 good"},

@@ -20,7 +20,9 @@ func (r *panelRequest) saveTopic() error {
 	change, err := r.changeTopic(p)
 	if err != nil {
 		f := r.rejected(fax.FieldOf(err), err)
-		if !slices.ContainsFunc(p.fields(), func(s settingField) bool { return s.Name == f.Field }) {
+		if i := slices.IndexFunc(p.fields(), func(s settingField) bool { return s.Name == f.Field }); i >= 0 {
+			f.Wrong = strings.Replace(f.Wrong, f.Field, p.fields()[i].Label, 1)
+		} else {
 			f.Field = ""
 		}
 		if !r.isEdit() { // Undo and Remove post no fields
@@ -46,7 +48,22 @@ func (r *panelRequest) saveTopic() error {
 		p.Undo = fmt.Sprint(change.ID)
 	}
 	p.Form.Typed.Set("subject", r.field("subject"))
+	if p.Form.Field = p.missingField(); p.Form.Field != "" {
+		p.Form.Wrong, p.Result = r.T("The test needs this value."), nil
+	}
 	return r.renderTopic(http.StatusOK, p)
+}
+
+// missingField returns the name of the empty field that has caused the test to fail, or "".
+func (p *topicPage) missingField() string {
+	switch main := p.Common[0]; {
+	case p.Result.OK():
+	case p.Suspect(main.Key) && main.Value == "" && !main.IsSet && main.Elsewhere == nil:
+		return main.Name
+	case p.Test == fax.TestMail && p.Form.Typed.Get("subject") == "" && !p.Suspect("SERVER") && !p.Suspect("IMAPSERVER"):
+		return "subject"
+	}
+	return ""
 }
 
 // changeTopic stores the fields that the user has changed, all or none. Other fields keep following

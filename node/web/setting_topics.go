@@ -73,7 +73,7 @@ var mailTopic = topic{
 	Path: setupPath + "/mail", Title: msg("Mail server"), section: "MAIL",
 	About: msg("Received faxes, receipts and alarms by mail."),
 	common: []commonKey{
-		{"SERVER", msg("SMTP server and port"), msg("Such as mail.example.com:587.")},
+		{"SERVER", msg("SMTP server"), msg("Such as mail.example.com, or mail.example.com:587.")},
 		{"SECURITY", msg("Encryption"), msg("Use starttls for the ports 25 and 587, and tls for port 465.")},
 		{"FROM", msg("Sender address"), ""},
 		{"USER", msg("User name"), msg("Leave empty if the server needs no login.")},

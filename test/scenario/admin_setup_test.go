@@ -61,6 +61,11 @@ func TestSettingForms(t *testing.T) {
 		admin.edit("/admin/setup/"+topic, "do=save", "Nothing has changed")
 	}
 
+	admin.edit(line, "do=test", faultAt("LINE1.SERVER"), "The test needs this value", "!has no SIP trunk")
+	admin.expect(line, "do=remove") // forgets the failed test
+	admin.edit(backup, "do=test", faultAt("BACKUP.PASSPHRASE"), `(?s)The test needs this value.*id="repeat"`)
+	admin.edit(mail, "MAIL.FROM=nobody", faultAt("MAIL.FROM"), "Sender address must be")
+
 	// An invalid value changes nothing. A secret is never shown, and does not follow to another server.
 	server := "MAIL.SERVER=" + o.ip + ":2500&MAIL.FROM=fax@example.org&MAIL.USER=fax&MAIL.PASSWORD=sesame"
 	admin.edit(mail, server+"&MAIL.MAXSIZE=many", faultAt("MAIL.MAXSIZE"), `id="more" open`, `value="many"`, "Enter it again", "!sesame")
@@ -88,6 +93,7 @@ func TestSettingForms(t *testing.T) {
 	admin.edit(backup, "BACKUP.PASSPHRASE=a long passphrase&repeat=a long passphrose", faultAt("BACKUP.PASSPHRASE"))
 	admin.edit(backup, "BACKUP.PASSPHRASE=a long passphrase&repeat=a long passphrase&do=test", "The test passed")
 	admin.edit(location, "do=test&subject=5550100", "The test passed", `\+49 ?30 ?5550100`)
+	admin.edit(mail, "do=test", faultAt("subject"))
 	admin.edit(mail, "do=test&subject=a@example.org", "The test failed", "refused", "Check this setting", `!(?s)Check this setting.*Check this setting`)
 	admin.expect("/admin/setup", "", "3 of 7 steps", `step-mail">`, "The test failed")
 	admin.edit(backup+"?scope=site:annex", "do=test", "The test failed")
@@ -111,6 +117,7 @@ func TestSettingForms(t *testing.T) {
 	admin.expect("/admin/setup/fax?guided", "number=0405550199", `id="test-result"`, "Next: People")
 	admin.expect("/", "", "!checklist")
 	admin.expect("/admin", "", `Queue</span><strong>1<`, "Continue the setup")
+	admin.expect("/admin/join/token", "site=St Mary's", `write "St Marys"`, "!--token")
 	admin.expect("/admin/join/token", "site=East $wing", `sudo faxmeshd join --site 'East \$wing' --token \S+ `+o.node.clusterAddr)
 }
 

@@ -63,6 +63,9 @@ func TestThreeHosts(t *testing.T) {
 
 	north.powerOff(t)
 	south.awaitStatus(t, "another node has the trunk", regexp.MustCompile(`(?m)^(south|west) +line1 .* 2 free`).MatchString)
+	if southURL != "https://10.9.0.12" {
+		t.Errorf("%s lacks the port of the public URL", southURL)
+	}
 	b = tab(southURL, 1280, 900)
 	b.signIn("admin", adminPassword)
 	b.open("/admin/setup/fax")
@@ -137,9 +140,9 @@ func (b *browser) followChecklist() {
 	b.submit("Next: Test fax", "Send a test fax")
 	b.sendTestFax()
 	b.submit("Next: People", "Add a person")
-	b.submit("Add", "Next: Mail", "name", "desk", "full-name", "Front Desk", "password", clerkPassword, "mail", "desk@example.com", "number", clinicNumber)
+	b.submit("Add", "Next: Mail", "name", "desk", "full-name", "Front Desk", "password", clerkPassword, "mail", "desk@example.com", "number", "5550100") // a local number, which must survive the takeover
 	b.submit("Next: Mail", "SMTP server")
-	b.submit(test, passed, "MAIL.SERVER", lanIP+":25", "MAIL.SECURITY", "none", "MAIL.FROM", "fax@example.com", "subject", "it@example.com")
+	b.submit(test, passed, "MAIL.SERVER", lanIP, "MAIL.SECURITY", "none", "MAIL.FROM", "Clinic Fax <fax@example.com>", "subject", "it@example.com")
 	b.submit("Next: Backup", "Passphrase")
 	b.submit(test, passed, "BACKUP.PASSPHRASE", backupSecret, "repeat", backupSecret)
 }

@@ -98,7 +98,7 @@ func (a *app) routeCommand() *cobra.Command {
 				for _, r := range routes {
 					rows = append(rows, []string{strconv.Quote(r.Number), cmp.Or(r.Caller, "all"), strings.Join(r.Accounts, ",")})
 				}
-				if err := a.Table("No routes: received faxes must be assigned manually.", "NUMBER CALLER ACCOUNTS", rows); err != nil {
+				if err := a.Table("No routes. See also: faxmesh admin rule list", "NUMBER CALLER ACCOUNTS", rows); err != nil {
 					return err
 				}
 				return a.warnUnassigned(cmd.Context(), c)

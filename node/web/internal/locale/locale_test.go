@@ -42,8 +42,9 @@ var serverTexts = []string{"it is empty", "sie ist leer", "Nobody answered", "Ni
 func TestSentence(t *testing.T) {
 	l := german(t, serverTexts...)
 	for english, want := range map[string]string{
-		"":             "",
-		"It is empty.": "Sie ist leer.",
+		"":                "",
+		"It is empty.":    "Sie ist leer.",
+		"ida@example.com": "ida@example.com.",
 		`cannot read file "it is empty": it is empty`: `Datei "it is empty" ist nicht lesbar: sie ist leer.`,
 		"100%d.pdf has more than 7 pages":             "Mehr als 7 Seiten hat 100%d.pdf.",
 		"Nobody answered. Who knows. It is empty.":    "Niemand hat abgenommen. Who knows. Sie ist leer.",

@@ -36,8 +36,8 @@ func (l *Locale) Sentence(english string) string {
 	return l.Stop(text)
 }
 
-// leadingName matches a text that starts with a name such as "alarm-delay:" or "send.priority".
-var leadingName = regexp.MustCompile(`^\w+((-\w+)+:|[\w-]*\.\w\w)`)
+// leadingName matches a text that starts with a name such as "alarm-delay:", "send.priority" or a mail address.
+var leadingName = regexp.MustCompile(`^\w+((-\w+)+:|[\w-]*\.\w\w|\S*@)`)
 
 // Stop ends text with a full stop, unless text is empty or has one.
 func (l *Locale) Stop(text string) string {

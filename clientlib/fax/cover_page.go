@@ -10,6 +10,7 @@ import (
 const (
 	MaxCoverPages       = 100
 	MaxCoverTemplate    = 8 << 10  // bytes
+	MaxCoverFooter      = 2000     // bytes
 	MaxCoverLogo        = 16 << 10 // bytes after conversion, which always yields fewer
 	MaxCoverDepartments = 64       // departments that have one cover page as their default
 )
@@ -22,6 +23,8 @@ type CoverPage struct {
 	Name     string `msgpack:"n" json:"name"`                         // unique, ignoring case
 	Template string `msgpack:"t,omitempty" json:"template,omitempty"` // at most 8 KiB; "" for the built-in layout
 	Language string `msgpack:"l,omitempty" json:"language,omitempty"` // of the built-in layout: en, de, fr, es or ja; "" for the node's
+	// Footer is plain text of at most 2,000 bytes, such as a confidentiality notice. It is printed at the foot of any layout.
+	Footer string `msgpack:"f,omitempty" json:"footer,omitempty"`
 	// Logo is a PNG, JPEG or GIF image. It is stored as a black-and-white PNG of at most 480 by 200 pixels.
 	Logo []byte `msgpack:"g,omitempty" json:"logo,omitempty"`
 	// Departments lists up to 64 departments whose members get this cover page unless they choose another.
@@ -35,6 +38,8 @@ func (p *CoverPage) Check() error {
 	switch {
 	case len(p.Template) > MaxCoverTemplate:
 		return Errorf(TooLarge, "the template has %d bytes; a stored cover page can have %d", len(p.Template), MaxCoverTemplate)
+	case len(p.Footer) > MaxCoverFooter:
+		return Errorf(TooLarge, "the footer has %d bytes; a stored cover page can have %d", len(p.Footer), MaxCoverFooter)
 	case len(p.Logo) > MaxCoverLogo:
 		return Errorf(TooLarge, "the converted logo has %d bytes; a stored cover page can have %d", len(p.Logo), MaxCoverLogo)
 	case len(p.Departments) > MaxCoverDepartments:

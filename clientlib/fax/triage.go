@@ -94,7 +94,7 @@ type Query struct {
 	Drawer Drawer `msgpack:"d,omitempty"`  // "" for all drawers
 	Trays  []Tray `msgpack:"t,omitempty"`  // empty for all but TrayTrash
 	Unseen bool   `msgpack:"u,omitempty"`  // only faxes that the caller has not read; excludes Words
-	ToDo   bool   `msgpack:"td,omitempty"` // the caller's overdue faxes; only After and Limit apply
+	ToDo   bool   `msgpack:"td,omitempty"` // the faxes that wait for the caller; only After and Limit apply
 
 	Unassigned bool   `msgpack:"ua,omitempty"` // as in Search
 	Locale     Locale `msgpack:"-"`            // as in Search; a client transmits only the zone

@@ -137,6 +137,8 @@ func neededFor(c Command) int {
 		need(Revision5, c.Account.FullName != "")
 	case PutDraft:
 		need(Revision5, c.Draft.Original+c.Draft.Signature != "" || c.Draft.Handover != nil)
+	case PutCoverPage:
+		need(Revision5, c.Page.Footer != "")
 	case DropAccount:
 		need(Revision4, c.Hold)
 	case DropNode:

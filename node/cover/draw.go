@@ -74,7 +74,10 @@ func (t *Template) layOut(fonts *lettering.Fonts, c *fax.Cover, f Facts, res t4.
 			}
 		}
 	}
-	return s.pages, nil
+	if t.footer != "" {
+		err = s.footer(t.footer)
+	}
+	return s.pages, err
 }
 
 // sheet holds the state of typesetting a cover.
@@ -172,25 +175,50 @@ func (s *sheet) rule(thick float64) error {
 
 // text draws the paragraphs of content from x = left (in mm) to the right margin.
 func (s *sheet) text(content string, left float64) error {
-	maxWidth := paperWidth - s.margin - left
+	lines, err := s.lines(content, left)
+	if err != nil {
+		return err
+	}
+	for _, line := range lines {
+		if err := s.reserve(s.leading()); err != nil {
+			return err
+		}
+		if err := s.pen.Draw(s.page(), s.indent+left, s.y+s.style.Height(), line, s.style); err != nil {
+			return err
+		}
+		s.y += s.leading()
+	}
+	return nil
+}
+
+// footer draws content in small type above the bottom margin of the last page.
+func (s *sheet) footer(content string) error {
+	s.style = lettering.Style{Size: 9}
+	lines, err := s.lines(content, s.margin)
+	if err != nil {
+		return err
+	}
+	height := float64(len(lines)+1) * s.leading() // the spare line absorbs rounding errors
+	s.y += s.leading()
+	if err := s.reserve(height); err != nil {
+		return err
+	}
+	s.y = max(s.y, paperLength-s.margin-height)
+	return s.text(content, s.margin)
+}
+
+// lines breaks the paragraphs of content into lines that fit between x = left and the right margin.
+func (s *sheet) lines(content string, left float64) (all []string, err error) {
 	for paragraph := range strings.SplitSeq(content, "\n") {
 		clean, err := s.fonts.Clean(s.fonts.ReplacePictographs(paragraph))
 		if err != nil {
-			return err
+			return nil, err
 		}
-		lines, err := s.pen.Wrap(clean, s.style, maxWidth)
+		lines, err := s.pen.Wrap(clean, s.style, paperWidth-s.margin-left)
 		if err != nil {
-			return err
+			return nil, err
 		}
-		for _, line := range lines {
-			if err := s.reserve(s.leading()); err != nil {
-				return err
-			}
-			if err := s.pen.Draw(s.page(), s.indent+left, s.y+s.style.Height(), line, s.style); err != nil {
-				return err
-			}
-			s.y += s.leading()
-		}
+		all = append(all, lines...)
 	}
-	return nil
+	return all, nil
 }

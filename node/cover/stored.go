@@ -58,6 +58,7 @@ func (p *Press) With(page *fax.CoverPage, language string) (_ *Press, err error)
 	if err != nil {
 		return nil, fax.Errorf(fax.Invalid, "%v", err)
 	}
+	q.template.footer = page.Footer
 	if t := q.template; len(page.Logo) > 0 {
 		if !slices.ContainsFunc(t.items, func(it item) bool { return it.kind == logo }) {
 			t.items = slices.Insert(t.items, 0, item{kind: logo, size: 1})

@@ -9,6 +9,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
@@ -95,5 +96,34 @@ func TestLanguageOfTheBuiltInPage(t *testing.T) {
 		if len(translations[language]) != len(translations["en"]) {
 			t.Errorf("the translation %s is incomplete", language)
 		}
+	}
+}
+
+// A footer is plain text that ends near the bottom margin, and moves to a further page rather than
+// cover the comments.
+func TestFooter(t *testing.T) {
+	press, err := Open("", nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	draw := func(footer string, comments int) []*t4.Bitmap {
+		p, err := press.With(&fax.CoverPage{Template: "text {comments}", Footer: footer}, "")
+		if err != nil {
+			t.Fatal(err)
+		}
+		pages, err := p.template.Draw(p.fonts, &fax.Cover{Comments: strings.Repeat("line\n", comments)}, Facts{}, t4.Fine, t4.Fine.Width(t4.A4))
+		if err != nil {
+			t.Fatal(err)
+		}
+		return pages
+	}
+	footer := strings.Repeat("Confidential {not a field} ", 20)
+	page := draw(footer, 0)[0]
+	if ink := inkOf(page); ink.Min.Y < page.Height*8/10 || ink.Max.Y > page.Height*94/100 || ink.Dy() < 100 {
+		t.Errorf("the footer covers %v of %d rows", ink, page.Height)
+	}
+	without, with := draw("", 51), draw(footer, 51)
+	if len(without) != 1 || len(with) != 2 || !bytes.Equal(with[0].Pix, without[0].Pix) || !bytes.Equal(with[1].Pix, page.Pix) {
+		t.Errorf("a full page of %d has become %d pages, or has changed", len(without), len(with))
 	}
 }

@@ -35,6 +35,7 @@ type Template struct {
 	margin float64 // mm, on all sides
 	items  []item
 	logo   image.Image // converted; nil for none
+	footer string
 }
 
 // item is one directive of a template.

@@ -74,7 +74,7 @@ func indexOfCover(pages []fax.CoverPage, name string) int {
 
 // coverValues returns the form values for editing p.
 func coverValues(p fax.CoverPage) url.Values {
-	values := url.Values{"template": {p.Template}, "language": {p.Language}, "department": p.Departments}
+	values := url.Values{"template": {p.Template}, "footer": {p.Footer}, "language": {p.Language}, "department": p.Departments}
 	if p.Default {
 		values.Set("default", "on")
 	}
@@ -83,7 +83,7 @@ func coverValues(p fax.CoverPage) url.Values {
 
 func (r *request) typedCover(logo []byte) fax.CoverPage {
 	return fax.CoverPage{Name: r.field("name"), Template: strings.ReplaceAll(r.field("template"), "\r\n", "\n"), Language: r.field("language"),
-		Logo: logo, Departments: r.PostForm["department"], Default: r.PostForm.Has("default")}
+		Footer: r.field("footer"), Logo: logo, Departments: r.PostForm["department"], Default: r.PostForm.Has("default")}
 }
 
 func (r *request) saveCover() error {

@@ -49,7 +49,7 @@ func TestCoverPageForm(t *testing.T) {
 		{"new=1&name=HOUSE", "", http.StatusConflict, "already a cover page", house},
 		{"name=house&template={nothing}", "", http.StatusUnprocessableEntity, "{nothing}</textarea>", house},
 		{"name=house&department=ward", "", http.StatusSeeOther, "", house},
-		{"name=house&no-logo=on&default=on", "", http.StatusSeeOther, "", fax.CoverPage{Name: "house", Default: true}},
+		{"name=house&no-logo=on&default=on&footer=Confidential", "", http.StatusSeeOther, "", fax.CoverPage{Name: "house", Default: true, Footer: "Confidential"}},
 	} {
 		var body bytes.Buffer
 		form := multipart.NewWriter(&body) // a buffer does not fail

@@ -3,6 +3,7 @@ package sending
 import (
 	"bytes"
 	"context"
+	"strings"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
@@ -72,7 +73,10 @@ func (s Sending) PutCoverPage(ctx context.Context, p fax.CoverPage) error {
 		if !s.Ledger.SupportsCommand(ledger.PutCoverPage{}) {
 			return fax.Errorf(fax.Unsupported, "stored cover pages require all nodes to be upgraded")
 		}
-		p.Name = naming.Composed(p.Name)
+		p.Name, p.Footer = naming.Composed(p.Name), strings.TrimSpace(strings.ReplaceAll(p.Footer, "\r\n", "\n"))
+		if !s.Ledger.SupportsCommand(ledger.PutCoverPage{Page: p}) {
+			return fax.Errorf(fax.Unsupported, "the footer of a cover page requires all nodes to be upgraded")
+		}
 		if p.Logo, err = cover.ConvertLogo(p.Logo); err != nil {
 			return err
 		}

@@ -124,7 +124,7 @@ func (a *app) setCoverCommand() *cobra.Command {
 				for flag, set := range map[string]func(){
 					"template": func() { p.Template = string(text) }, "logo": func() { p.Logo = given.Logo },
 					"language": func() { p.Language = given.Language }, "default": func() { p.Default = given.Default },
-					"department": func() { p.Departments = given.Departments },
+					"department": func() { p.Departments = given.Departments }, "footer": func() { p.Footer = given.Footer },
 				} {
 					if cmd.Flags().Changed(flag) {
 						set()
@@ -140,6 +140,7 @@ func (a *app) setCoverCommand() *cobra.Command {
 	}
 	cmd.Flags().StringVar(&template, "template", "", `template file of at most 8 KiB; "" for the built-in layout`)
 	cmd.Flags().StringVar(&logo, "logo", "", `PNG, JPEG or GIF file of at most 512 KiB; "" for none`)
+	cmd.Flags().StringVar(&given.Footer, "footer", "", `text at the foot of the page, such as a confidentiality notice; "" for none`)
 	cmd.Flags().StringVar(&given.Language, "language", "", "language of the built-in layout: en, de, fr, es or ja")
 	cmd.Flags().StringSliceVar(&given.Departments, "department", nil, `departments that have it as their default (repeatable); "" for none`)
 	cmd.Flags().BoolVar(&given.Default, "default", false, "make it the default of all other senders")

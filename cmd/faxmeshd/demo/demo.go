@@ -1,5 +1,5 @@
 // Package demo sends faxes through an in-process cluster of three nodes with simulated
-// telephone lines, a SIP trunk and two users, printing and checking each step.
+// telephone lines, a SIP trunk and three users, printing and checking each step.
 package demo
 
 import (
@@ -80,7 +80,9 @@ func Run(ctx context.Context, opt Options) (err error) {
 	s.printInstructions(opt.Out, opt.JSON)
 	if !opt.JSON { // a script that reads JSON sends its own faxes
 		timeline.quiet.Store(true) // keep the instructions on the screen
-		s.keepSending(ctx, s.clerks[0])
+		if err := s.runOffices(ctx); err != nil && ctx.Err() == nil {
+			return fmt.Errorf("cannot send the demo's papers: %w", err)
+		}
 		timeline.quiet.Store(false)
 	}
 	<-ctx.Done()

@@ -209,10 +209,13 @@ func (s *env) checkLedgers() {
 	}
 }
 
-// prepare creates two accounts, the dial plan and a route as the administrator.
+// prepare creates the accounts, the dial plan and a route as the administrator.
 func (s *env) prepare(ctx context.Context, adminClerk *clerk) error {
-	for _, name := range []string{"reception", "records"} {
+	for name, person := range map[string]string{"reception": "Priya Nair", "records": "Tom Becker", "doctor": "Dr Helen Okafor"} {
 		err := adminClerk.client.AddAccount(ctx, name, passwordOf(name), fax.Individual)
+		if err == nil {
+			err = adminClerk.client.SetFullName(ctx, name, person)
+		}
 		if err != nil && fax.KindOf(err) != fax.Exists {
 			return err
 		}
@@ -230,7 +233,7 @@ func (s *env) prepare(ctx context.Context, adminClerk *clerk) error {
 	if err := adminClerk.client.PutRoute(ctx, fax.Route{Number: faxNumber, Accounts: []string{"records"}}); err != nil {
 		return err
 	}
-	s.timeline.print("north", "rules", "admin creates the accounts reception and records; numbers starting with 04 are dialled from south, and those with 05 over its SIP trunk; faxes to 0401 go to records", nil)
+	s.timeline.print("north", "rules", "admin creates the accounts reception, records and doctor; numbers starting with 04 are dialled from south, and those with 05 over its SIP trunk; faxes to 0401 go to records", nil)
 	return nil
 }
 
@@ -312,9 +315,11 @@ func (s *env) printInstructions(out io.Writer, asJSON bool) {
 	program := clientProgram()
 	fmt.Fprintf(out, `
 The three nodes keep running. Sign in with a browser: %s
-  name reception, password %q
   name records, password %q
-For the next hour, reception sends a fax to records every 30 seconds.
+  name doctor, password %q
+  name reception, password %q
+Six invented papers are now arriving for records. Fill in the pharmacy's form and
+fax it back. If tesseract is installed, search for Müller or 24.3.1961.
 
 Or send a fax from another terminal:
 
@@ -325,7 +330,7 @@ Or send a fax from another terminal:
 
 The administrator is admin (%q).
 Press Ctrl-C here to stop the demo.
-`, s.site("south").node.WebAddress(), passwordOf("reception"), passwordOf("records"),
+`, s.site("south").node.WebAddress(), passwordOf("records"), passwordOf("doctor"), passwordOf("reception"),
 		home, passwordOf("reception"), program, s.clientAddr("south"), program, faxNumber, program, passwordOf(admin))
 }
 

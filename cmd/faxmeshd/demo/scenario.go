@@ -7,35 +7,11 @@ import (
 	"fmt"
 	"net"
 	"strings"
-	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib"
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/modem/tiff"
 )
-
-// Faxes sent periodically after the scenario.
-const (
-	resendInterval = 30 * time.Second
-	maxResends     = 120 // so that a forgotten demo does not fill the disk
-)
-
-// keepSending resends the sample letter periodically, so that the web client has activity
-// to show.
-func (s *env) keepSending(ctx context.Context, c *clerk) {
-	tick := time.NewTicker(resendInterval)
-	defer tick.Stop()
-	for range maxResends {
-		select {
-		case <-tick.C:
-		case <-ctx.Done():
-			return
-		}
-		if _, err := s.submit(ctx, c); err != nil && ctx.Err() == nil { // the user may have changed the account
-			s.opt.Log.Warn("the demo could not send its next fax", "err", err)
-		}
-	}
-}
 
 // faxNumber is the number that reception faxes. The dial rule sends the call out from
 // south, and it rings a line at west.

@@ -183,16 +183,20 @@ func TestToDo(t *testing.T) {
 				t.Errorf("%s has to do %q, want %q", account, got, ids)
 			}
 		}
-		want("reader", "")
-		time.Sleep(time.Hour)
 		want("reader", "stray")
-		want("clerk", "")
-		time.Sleep(time.Hour)
 		want("clerk", "mine ours")
+		w.apply("clerk", fax.ActionRead, "mine")
 		w.apply("other", fax.ActionRead, "ours")
-		w.apply("reader", fax.ActionDone, "stray")
+		want("clerk", "mine ours")
+		w.apply("other", fax.ActionTake, "ours")
 		want("clerk", "mine")
+		want("other", "ours")
+		w.apply("reader", fax.ActionDone, "stray")
+		w.apply("clerk", fax.ActionDone, "mine")
+		want("clerk", "")
 		want("reader", "")
+		time.Sleep(31 * 24 * time.Hour)
+		want("other", "")
 	})
 }
 

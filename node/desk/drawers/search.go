@@ -19,10 +19,8 @@ import (
 
 // Limits of the To do list.
 const (
-	unreadAfter     = 2 * time.Hour
-	unassignedAfter = 30 * time.Minute
-	toDoPeriod      = 30 * 24 * time.Hour // older received and failed faxes are not listed
-	maxToDo         = 100
+	toDoPeriod = 30 * 24 * time.Hour // older received and failed faxes are not listed
+	maxToDo    = 100
 )
 
 // SearchFaxes lists the received and outgoing faxes that match q and that the caller may see,
@@ -208,18 +206,16 @@ func jobFilter(a fax.Account, cabinets []cabinet.Cabinet, q fax.Query) (f ledger
 	return f, visible
 }
 
-// toDo lists the faxes that need the account's attention: its own failed or late outgoing faxes,
-// and received faxes that have been unread or unassigned for too long. It omits faxes marked as
-// done.
+// toDo lists the faxes that wait for the account until they are done: its own received, failed and
+// late faxes, those of its departments that no colleague has taken, and the unassigned ones that it
+// may see.
 func (d Drawers) toDo(ctx context.Context, a fax.Account, now fax.Millis) ([]fax.Item, error) {
-	ago := func(t time.Duration) fax.Millis { return max(now-fax.Millis(t.Milliseconds()), 1) }
 	in, err := d.Ledger.Memberships(a.Name)
 	if err != nil {
 		return nil, err
 	}
-	mine := slices.DeleteFunc(cabinet.Of(a.Rights, in), func(c cabinet.Cabinet) bool { return c.All })
-	p := ledger.Page{After: fax.Place{At: ago(unreadAfter)}, Since: ago(toDoPeriod), Viewer: a.Name, Limit: maxToDo, Trays: []fax.Tray{fax.TrayOpen}, Unread: true}
-	faxes, err := d.Ledger.ReceivedInCabinets(ctx, inLedger(mine), p, nil)
+	p := ledger.Page{Since: max(now-fax.Millis(toDoPeriod.Milliseconds()), 1), Viewer: a.Name, Limit: maxToDo, Trays: []fax.Tray{fax.TrayOpen}}
+	faxes, err := d.untaken(ctx, a, in, p)
 	if err != nil {
 		return nil, err
 	}
@@ -228,7 +224,6 @@ func (d Drawers) toDo(ctx context.Context, a fax.Account, now fax.Millis) ([]fax
 		if err != nil {
 			return nil, err
 		}
-		p.After, p.Unread = fax.Place{At: ago(unassignedAfter)}, false
 		unassigned, err := d.Ledger.ReceivedInCabinets(ctx, []ledger.Cabinet{{All: true}}, p, &q)
 		if err != nil {
 			return nil, err
@@ -250,6 +245,29 @@ func (d Drawers) toDo(ctx context.Context, a fax.Account, now fax.Millis) ([]fax
 	})
 	d.Waits(jobs)
 	return newestFirst(faxes, jobs, maxToDo), cmp.Or(failedErr, oldestErr, newestErr)
+}
+
+// untaken returns the received faxes of the account and its departments that p selects, except those
+// that only colleagues handle. It reads at most ledger.MaxList faxes.
+func (d Drawers) untaken(ctx context.Context, a fax.Account, in []fax.Membership, p ledger.Page) (faxes []fax.ReceivedFax, err error) {
+	mine := inLedger(slices.DeleteFunc(cabinet.Of(a.Rights, in), func(c cabinet.Cabinet) bool { return c.All }))
+	isOpenHere := func(h fax.Holder) bool { return h.Tray == fax.TrayOpen && fax.Fold(h.Name) == fax.Fold(a.Name) }
+	for read := 0; read < ledger.MaxList && len(faxes) < p.Limit; read += p.Limit {
+		page, err := d.Ledger.ReceivedInCabinets(ctx, mine, p, nil)
+		if err != nil {
+			return nil, err
+		}
+		for _, f := range page {
+			if handlers := f.Handlers(); len(handlers) == 0 || slices.ContainsFunc(handlers, isOpenHere) {
+				faxes = append(faxes, f)
+			}
+			p.After = fax.Place{At: f.At, ID: f.ID}
+		}
+		if len(page) < p.Limit {
+			break
+		}
+	}
+	return faxes, nil
 }
 
 // newestJobs returns the newest jobs that match f, including those behind large orders.

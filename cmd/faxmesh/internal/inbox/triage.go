@@ -101,7 +101,7 @@ and are labelled. The trash is searched only with --tray trash.`,
 	cmd.Flags().StringVar(&q.Department, "department", "", "only faxes of this department")
 	cmd.Flags().BoolVar(&q.Unseen, "unread", false, "only faxes that you have not read")
 	cmd.Flags().BoolVar(&exact, "exact", false, "omit near matches")
-	cmd.Flags().BoolVar(&q.ToDo, "todo", false, "list your failed, late, unread and unassigned faxes, and your merge conflicts")
+	cmd.Flags().BoolVar(&q.ToDo, "todo", false, "list the faxes that wait for you, and your merge conflicts")
 	cmd.Flags().BoolVar(&asJSON, "json", false, "print JSON")
 	return cmd
 }

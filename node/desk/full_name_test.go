@@ -20,6 +20,14 @@ func TestFullNameIsForAdministrators(t *testing.T) {
 	}
 	_, err := clerk.FullName(ctx, "admin")
 	wantKind(t, "a clerk", err, fax.NotAllowed)
+	if err := admin.SetFullName(ctx, "other", "Ben Okafor"); err != nil {
+		t.Fatal(err)
+	}
+	for account, want := range map[string]string{"other": "Ben Okafor", "clerk": "", "gone": ""} {
+		if name := clerk.PersonName(ctx, account); name != want {
+			t.Errorf("colleagues know %s as %q, want %q", account, name, want)
+		}
+	}
 }
 
 func TestSetFullName(t *testing.T) {

@@ -20,6 +20,7 @@ const (
 
 type row struct {
 	ID, Name, Address string
+	Title             string // of a received fax
 	Number            string // of the sender or recipient
 	At                fax.Millis
 	Time              string
@@ -175,7 +176,7 @@ func (r *request) showList(place listPlace, large bool) error {
 	if large && p.Fax != nil {
 		title = p.Fax.Name + ", " + r.T("%d page|%d pages", p.Fax.Total)
 	}
-	return r.render(code, "drawer", title, p.Address, p)
+	return r.render(code, "drawer", title, activeEntry(at, kind), p)
 }
 
 // leavingActions returns the actions, separated by spaces, that remove a fax from the list that q
@@ -226,12 +227,9 @@ func (r *request) rows(q fax.Query) (rows []row, err error) {
 }
 
 func (r *request) receivedRow(f fax.ReceivedFax, q fax.Query) row {
-	x := row{ID: f.ID, Number: f.Caller, Name: senderOf(f, r.Locale), At: f.At, Time: r.Clock(f.At.Time()), More: r.T("%d page|%d pages", f.Fax.Pages), New: f.Unseen, Degrees: f.Rotation.Of(1), Labels: f.Labels, Said: r.lastComment(f.ID)}
+	x := row{ID: f.ID, Title: f.Title, Number: f.Caller, Name: senderOf(f, r.Locale), At: f.At, Time: r.Clock(f.At.Time()), More: r.T("%d page|%d pages", f.Fax.Pages), New: f.Unseen, Degrees: f.Rotation.Of(1), Labels: f.Labels, Said: r.lastComment(f.ID)}
 	if f.PartOf != "" { // it has the sender and time of its original
 		x.More = r.T("Excerpt, %d page|Excerpt, %d pages", f.Fax.Pages)
-	}
-	if f.Title != "" {
-		x.More = f.Title + ", " + x.More
 	}
 	if caller := r.Phone(f.Caller); caller != "" && caller != x.Name {
 		x.More += ", " + caller
@@ -256,7 +254,7 @@ func (r *request) lastComment(id string) string {
 		return ""
 	}
 	last := all[len(all)-1]
-	return last.By + ": " + last.Text
+	return r.personName(last.By) + ": " + last.Text
 }
 
 func byDay(rows []row, l *locale.Locale) (all []day) {

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net/http"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
@@ -142,7 +143,7 @@ func (r *request) events() error {
 	h := r.w.Header()
 	h.Set("Content-Type", "text/event-stream")
 	h.Set("X-Accel-Buffering", "no") // disable proxy buffering
-	out := &stream{locale: r.Locale, w: r.w, control: http.NewResponseController(r.w), last: last, muted: r.muted}
+	out := &stream{locale: r.Locale, w: r.w, control: http.NewResponseController(r.w), last: last, muted: r.muted, name: r.personName}
 	out.printf("retry: 2000\n: %s\n\n", r.cfg.Node)
 	missed, err := r.visit.Events(r.Context(), last, 0)
 	if err != nil {
@@ -189,6 +190,7 @@ type stream struct {
 	locale  *locale.Locale
 	last    uint64
 	muted   func(fax.EventKind) bool // reports whether the user turned this notification off
+	name    func(account string) string
 	err     error
 }
 
@@ -215,6 +217,9 @@ func (s *stream) event(e fax.Event) {
 		}
 		s.last = e.Seq
 		s.printf("id: %d\n", e.Seq)
+	}
+	if author, text, ok := strings.Cut(e.Text, ": "); ok && e.Kind == fax.EventComment {
+		e.Text = s.name(author) + ": " + text
 	}
 	t := pageEvent{Kind: e.Kind, Fax: e.Fax, Text: notificationText(e, s.locale)}
 	if s.muted(e.Kind) {

@@ -33,6 +33,8 @@ type faxView struct {
 	partOf         string
 	received       fax.ReceivedFax // zero for an outgoing fax
 	hadCall        bool
+	callFacts      []fact     // the line and modem settings, for administrators
+	owner          string     // the account that sent an outgoing fax
 	at             fax.Millis // the time by which lists are sorted
 	original       string     // see fax.Job
 }
@@ -82,13 +84,14 @@ func (r *request) viewFax(id string, selected bool) (*faxView, error) {
 	if err != nil {
 		return nil, err
 	}
-	if p.hadCall {
-		p.Call = r.callLogURL(p.ID)
+	p.Facts = append(facts(r.T("Sent by"), r.personName(p.owner)), p.Facts...)
+	if p.hadCall && r.session().Rights.Has(fax.MayAdminister) {
+		p.Call, p.Facts = r.callLogURL(p.ID), append(p.Facts, p.callFacts...)
 	}
 	r.loadRetentionHold(p)
 	r.markFound(p)
 	for _, c := range comments {
-		p.Comments = append(p.Comments, commentRow{c.By, r.ShortTime(c.At.Time()), c.Text})
+		p.Comments = append(p.Comments, commentRow{r.personName(c.By), r.ShortTime(c.At.Time()), c.Text})
 	}
 	if selected && p.Order == nil {
 		err = r.visit.once("read", p.ID, func() error { return r.visit.Mark(r.Context(), []string{p.ID}, true) })
@@ -136,9 +139,6 @@ func receivedView(f fax.ReceivedFax, l *locale.Locale) *faxView {
 	if caller := l.Phone(f.Caller); caller != "" && caller != p.Name {
 		p.Line += ", " + l.InlinePhone(f.Caller)
 	}
-	if f.Title != "" {
-		p.Line = f.Title + ", " + p.Line
-	}
 	if p.Warning = l.Phrase(f.Warning()); p.Warning != "" {
 		p.State = badge{Colour: "warn", Sign: "alarm", Head: p.Warning, More: l.T("If you need the missing or damaged part, ask the sender to resend the fax.")}
 	}
@@ -156,16 +156,17 @@ func receivedView(f fax.ReceivedFax, l *locale.Locale) *faxView {
 	if len(f.Damaged) == fax.MaxDamaged {
 		p.State.More = l.Join(p.State.More, l.T("Only the first damaged areas are marked."))
 	}
-	line := f.Node + ", " + f.Line
+	line := ""
 	if p.hadCall = f.SentAs == ""; !p.hadCall {
 		line = l.T("none (internal fax)")
 	}
-	p.Facts = facts(l.T("Called number"), l.Phone(f.Called), l.T("Sub-address"), f.Subaddress, l.T("Station ID"), f.Remote, l.T("Line"), line, l.T("Call"), f.Details)
+	p.Facts = facts(l.T("Called number"), l.Phone(f.Called), l.T("Sub-address"), f.Subaddress, l.T("Station ID"), f.Remote, l.T("Line"), line)
+	p.callFacts = facts(l.T("Line"), f.Node+", "+f.Line, l.T("Call"), f.Details)
 	return p
 }
 
 func jobView(j fax.Job, l *locale.Locale) *faxView {
-	p := &faxView{ID: j.ID, Name: l.Phone(j.Number), Number: j.Number, State: jobBadge(j, l), Pages: sheets("/fax/"+j.ID, j.Fax.Pages), Total: j.Fax.Pages, at: j.Submitted, original: j.Original}
+	p := &faxView{ID: j.ID, Name: l.Phone(j.Number), Number: j.Number, State: jobBadge(j, l), Pages: sheets("/fax/"+j.ID, j.Fax.Pages), Total: j.Fax.Pages, at: j.Submitted, original: j.Original, owner: j.Owner}
 	p.Line = locale.Capitalize(strings.TrimLeft(j.Title+", "+l.T("%d page|%d pages", j.Fax.Pages), ", "))
 	p.May = allowedActions{Stop: !j.State.Ended(), Hold: j.State == fax.Queued, Change: (j.State == fax.Queued || j.State == fax.Held) && j.Confirmed == 0, Again: j.State.Ended() && j.Fax.Hash != "", Prove: j.State == fax.Done || j.State == fax.Undone && j.Fax.Hash != ""}
 	if j.CutOff != "" {
@@ -176,10 +177,10 @@ func jobView(j fax.Job, l *locale.Locale) *faxView {
 	if j.Order != nil {
 		p.OrderID = j.Order.Order
 	}
-	call, remote, line := "", "", ""
+	call, remote := "", ""
 	if a := j.Last; a != nil && j.ReceivedAs == "" {
 		p.hadCall = true
-		call, remote, line = l.ShortTime(a.Begun.Time()), a.Remote, a.Node+", "+a.Line
+		call, remote, p.callFacts = l.ShortTime(a.Begun.Time()), a.Remote, facts(l.T("Line"), a.Node+", "+a.Line)
 		if a.Ended > 0 {
 			call = l.T("%s to %s#time", call, l.Clock(a.Ended.Time()))
 		}
@@ -188,7 +189,7 @@ func jobView(j fax.Job, l *locale.Locale) *faxView {
 	if j.Tries > 0 {
 		tries = fmt.Sprint(j.Tries)
 	}
-	p.Facts = facts(l.T("Number"), l.Phone(j.Number), l.T("International number"), l.Phone(j.InternationalNumber()), l.T("Station ID"), remote, l.T("Last call"), call, l.T("Line"), line, l.T("Attempts"), tries, l.T("Sent by"), j.Owner, l.T("Submitted"), l.ShortTime(j.Submitted.Time()))
+	p.Facts = facts(l.T("Number"), l.Phone(j.Number), l.T("International number"), l.Phone(j.InternationalNumber()), l.T("Station ID"), remote, l.T("Last call"), call, l.T("Attempts"), tries, l.T("Submitted"), l.ShortTime(j.Submitted.Time()))
 	if before := j.Effort.Deadline(); before != 0 {
 		p.Facts = append(p.Facts, fact{l.T("Must arrive before"), l.ShortTime(before.Time())})
 	}

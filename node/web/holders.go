@@ -5,7 +5,6 @@ import (
 	"strings"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
-	"github.com/faxmesh/faxmesh/node/web/internal/locale"
 )
 
 // holderRow is an account or department that has the fax in the viewer.
@@ -19,7 +18,7 @@ func (r *request) holderRows(f fax.ReceivedFax, at cabinet) (rows []holderRow) {
 	holders := f.AllHolders()
 	slices.Reverse(holders[:len(f.Assigned)])
 	for _, h := range holders {
-		row := holderRow{Label: h.Label(), Text: holderText(h, r.Locale)}
+		row := holderRow{Label: h.Label(), Text: r.holderText(h)}
 		// The user's own copy and that of the open list have Give back and Delete instead. A
 		// withdrawal from the only holder would hide the fax from most users.
 		own := !h.Department && !h.Absent && fax.Fold(h.Name) == fax.Fold(r.session().Account)
@@ -34,18 +33,22 @@ func (r *request) holderRows(f fax.ReceivedFax, at cabinet) (rows []holderRow) {
 	return rows
 }
 
-func holderText(h fax.Holder, l *locale.Locale) string {
+func (r *request) holderText(h fax.Holder) string {
+	name := h.Label()
+	if !h.Department && !h.Absent {
+		name = r.personName(h.Name)
+	}
 	switch {
 	case h.Absent && h.Department:
-		return l.T("%s (no members)", h.Label())
+		return r.T("%s (no members)", name)
 	case h.Absent:
-		return l.T("%s (account closed)", h.Label())
+		return r.T("%s (account closed)", name)
 	case h.Tray == fax.TrayDone:
-		return l.T("%s (done)", h.Label())
+		return r.T("%s (done)", name)
 	case h.Tray == fax.TrayTrash:
-		return l.T("%s (in the trash)", h.Label())
+		return r.T("%s (in the trash)", name)
 	}
-	return h.Label()
+	return name
 }
 
 // holderBadge shows in a row of the list q who else has f.
@@ -62,13 +65,13 @@ func (r *request) holderBadge(f fax.ReceivedFax, q fax.Query) badge {
 	people, sign := f.Handlers(), "me"
 	switch n := len(people); {
 	case n > 1:
-		parts = append(parts, r.T("Assigned to %s and %d other|Assigned to %s and %d others", people[n-1].Name, n-1))
+		parts = append(parts, r.T("Assigned to %s and %d other|Assigned to %s and %d others", r.personName(people[n-1].Name), n-1))
 	case n == 0, fax.Fold(people[0].Name) == fax.Fold(r.session().Account) && (q.Own || len(f.Departments) == 0):
 		sign = "people"
 	case people[0].Tray == fax.TrayDone:
-		parts = append(parts, r.T("Done by %s", people[0].Name))
+		parts = append(parts, r.T("Done by %s", r.personName(people[0].Name)))
 	default:
-		parts = append(parts, r.T("Assigned to %s", people[0].Name))
+		parts = append(parts, r.T("Assigned to %s", r.personName(people[0].Name)))
 	}
 	if len(departments) > 0 {
 		parts = append(parts, r.T("Also in %s", strings.Join(departments, ", ")))

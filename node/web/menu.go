@@ -1,6 +1,7 @@
 package web
 
 import (
+	"cmp"
 	"net/http"
 	"net/url"
 	"slices"
@@ -16,7 +17,7 @@ type listKind struct {
 	tray             fax.Tray
 }
 
-// toDoPath names the list of overdue faxes, which only the user's own cabinet has.
+// toDoPath names the list of the faxes that wait for the user, which only the user's own cabinet has.
 const toDoPath = "todo"
 
 // listKinds holds the lists in menu order.
@@ -58,22 +59,43 @@ func (c cabinet) address(path string) string {
 
 type menuEntry struct {
 	Name, Address, Sign string
+	Path                string // see listKind
 	New, Total          int
 	Tab                 bool // also shown at the foot of a narrow screen
 }
 
-// folder is the menu section for one cabinet, with links to its lists.
+// folder holds the links to the lists of one cabinet.
 type folder struct {
-	Name    string // "" for the user's own cabinet
+	Name    string
 	Entries []menuEntry
-	New     int
 }
 
 type menu struct {
-	Folders []folder
+	Folders []folder  // the user's own comes first
 	Drafts  menuEntry // only Total is set
-	// Beyond counts the entries of To do and the new faxes of departments, which have no tab on a narrow screen.
-	Beyond int
+}
+
+// Cabinets returns a link to the list with the given path for each cabinet that has such a list. The
+// links are named after the cabinets.
+func (m menu) Cabinets(path string) (all []menuEntry) {
+	for _, f := range m.Folders {
+		for _, e := range f.Entries {
+			if e.Path == path {
+				e.Name = f.Name
+				all = append(all, e)
+			}
+		}
+	}
+	return all
+}
+
+// activeEntry returns the URL of the menu entry to which a list belongs. Only Received has an entry
+// for each cabinet.
+func activeEntry(at cabinet, kind listKind) string {
+	if kind.drawer != fax.Received {
+		at = cabinet{}
+	}
+	return at.address(kind.path)
 }
 
 // menu returns the fax lists that the user may see, with their counts.
@@ -106,40 +128,36 @@ func (r *request) menu() (m menu, err error) {
 			cabinets = append(cabinets, at)
 		}
 	}
-	m.Beyond = waiting
 	for _, at := range cabinets {
-		f := r.folder(at, byCabinet[at], waiting)
-		if m.Folders = append(m.Folders, f); at.department != "" {
-			m.Beyond += f.New
-		}
+		m.Folders = append(m.Folders, r.folder(at, byCabinet[at], waiting))
 	}
 	return m, nil
 }
 
-// folder returns the menu section with the fax lists of at (the user, a department or everyone).
+// folder returns the fax lists of at (the user, a department or everyone).
 // counts holds the number of faxes in each list that the user may see.
 func (r *request) folder(at cabinet, counts []fax.Count, toDo int) folder {
-	f := folder{Name: at.name(r.Locale)}
+	f := folder{Name: cmp.Or(at.name(r.Locale), r.T("My faxes"))}
 	for _, kind := range listKinds {
-		e := menuEntry{Name: r.T(kind.name), Address: at.address(kind.path), Sign: kind.icon}
+		e := menuEntry{Name: r.T(kind.name), Address: at.address(kind.path), Sign: kind.icon, Path: kind.path}
+		visible := at.own() || kind.tray == fax.TrayDone
 		for _, c := range counts {
 			switch {
 			case kind.tray == fax.TrayDone:
 				e.Total += c.Done
 			case kind.tray == fax.TrayTrash: // the user's Trash includes that of every cabinet, and has no count
 			case kind.drawer == c.Drawer:
-				e.New, e.Total, e.Tab = c.Unseen, c.Total-c.Done, true
+				e.New, e.Total, visible = c.Unseen, c.Total-c.Done, true
 			}
 		}
 		switch {
 		case kind.path == toDoPath && at.own():
-			e.Total = toDo
+			e.New = toDo
 		case kind.drawer == fax.Sent: // a fax that has arrived needs no attention
 			e.New = 0
-		case kind.drawer == fax.Received:
-			f.New = e.New
 		}
-		if e.Tab || e.Total > 0 || at.own() {
+		e.Tab = kind.tray == fax.TrayOpen && kind.drawer != fax.Failed // failed faxes are also in To do
+		if visible {
 			f.Entries = append(f.Entries, e)
 		}
 	}

@@ -19,9 +19,15 @@ func (busyWard) SearchFaxes(context.Context, fax.Query) ([]fax.Item, error) {
 	return []fax.Item{{Received: &in}}, nil
 }
 
-func TestMenuTabCountsListsWithoutATab(t *testing.T) {
-	page := signedInAt(t, fakeLogin{busyWard{&fakeDesk{}}}).get("/received").Body.String()
-	if !strings.Contains(page, `Menu<span class="count">4<`) {
-		t.Errorf("the tab Menu lacks the count:\n%s", page[max(strings.Index(page, `class="tabs"`), 0):])
+func TestMenuNamesEachListOnce(t *testing.T) {
+	b := signedInAt(t, fakeLogin{busyWard{&fakeDesk{}}})
+	for path, current := range map[string]string{"/d/ward/received": "/d/ward/received", "/d/ward/done": "/done"} {
+		menu, list, _ := strings.Cut(b.get(path).Body.String(), "</nav>")
+		if strings.Count(menu, ">Received<") != 1 || strings.Count(menu, ">Done<") != 1 || !strings.Contains(menu, `>ward<span class="count">3<`) || !strings.Contains(menu, `href="`+current+`" aria-current`) {
+			t.Errorf("%s has the menu\n%s", path, menu)
+		}
+		if !strings.Contains(list, `href="`+path+`" aria-current="true">ward`) || !strings.Contains(list, ">My faxes<") || !strings.Contains(list, `To do<span class="count">1<`) {
+			t.Errorf("%s lacks the choice of a cabinet, or the tab To do:\n%s", path, list)
+		}
 	}
 }

@@ -165,6 +165,7 @@ func (s *Server) Handler() http.Handler {
 		"POST /fax/{id}/{action}":           (*request).faxAction,
 		"POST /fax/{id}/forward":            (*request).forward,
 		"GET /fax/{id}/recipients":          (*request).suggestForward,
+		"GET /fax/{id}/text":                (*request).faxText,
 		"GET /fax/{id}/history":             (*request).history,
 		"POST /fax/{id}/unsend":             (*request).unsend,
 		"POST /fax/{id}/split":              (*request).split,

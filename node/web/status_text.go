@@ -296,6 +296,11 @@ func notificationText(e fax.Event, l *locale.Locale) string {
 		return l.Join(notificationText(e, l), l.T("It is incomplete or damaged."), l.Phrase(reason))
 	}
 	to := l.InlinePhone(e.Number)
+	if e.Of == 1 { // the event of an order holds an English count instead of a number
+		to = ""
+	} else if e.Of > 1 {
+		to = l.T("%d recipient|%d recipients", e.Of)
+	}
 	if text, ok := withoutNumber[e.Kind]; ok && to == "" {
 		return l.T(text)
 	}

@@ -9,7 +9,8 @@ import (
 )
 
 // Assignees returns up to limit names that contain text and to which the caller may assign a
-// received fax. The names of departments come first and start with @.
+// received fax. The names of departments come first and start with @. An account also
+// matches by its full name.
 func (d Drawers) Assignees(ctx context.Context, id, text string, limit int) (names []string, err error) {
 	if _, err := d.ReceivedFax(ctx, id); err != nil {
 		return nil, err
@@ -22,18 +23,18 @@ func (d Drawers) Assignees(ctx context.Context, id, text string, limit int) (nam
 	if err != nil {
 		return nil, err
 	}
-	offer := func(name string, accounts, departments []string) {
-		if len(names) < limit && strings.Contains(fax.Fold(name), fax.Fold(text)) {
+	offer := func(name, fullName string, accounts, departments []string) {
+		if len(names) < limit && strings.Contains(fax.Fold(name+"\n"+fullName), fax.Fold(text)) {
 			if _, err := d.passCommand(ctx, id, accounts, departments); err == nil {
 				names = append(names, name)
 			}
 		}
 	}
 	for _, department := range departments {
-		offer("@"+department.Name, nil, []string{department.Name})
+		offer("@"+department.Name, "", nil, []string{department.Name})
 	}
 	for _, a := range slices.DeleteFunc(accounts, func(a fax.Account) bool { return a.Visitor }) {
-		offer(a.Name, []string{a.Name}, nil)
+		offer(a.Name, a.PersonName(), []string{a.Name}, nil)
 	}
 	return names, nil
 }

@@ -91,6 +91,7 @@ type Visit interface {
 	// Accounts
 	Account() (fax.Account, error)
 	FullName(ctx context.Context, account string) (string, error)
+	PersonName(ctx context.Context, account string) string
 	SetFullName(ctx context.Context, account, fullName string) error
 	AddAccountWithTemporaryPassword(ctx context.Context, name, password string, rights fax.Rights) error
 	Unlock(ctx context.Context, name string) error

@@ -46,10 +46,9 @@ if (one("[data-live]")) setInterval(() => { if (!document.hidden) refresh(); }, 
 
 function show(page) {
   document.title = page.title;
-  for (const part of [".menu", ".tabs"]) {
+  for (const part of [".menu", ".tabs", ".cabinets"]) {
     const now = one(part), next = one(part, page);
     if (!now || !next) continue;
-    all("details", now).forEach((d, i) => all("details", next)[i]?.toggleAttribute("open", d.open));
     if (now.innerHTML !== next.innerHTML) now.replaceChildren(...next.childNodes);
   }
   swap(one("[data-live]"), one("[data-live]", page));

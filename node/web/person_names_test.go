@@ -1,0 +1,72 @@
+package web
+
+import (
+	"context"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/faxmesh/faxmesh/clientlib/fax"
+)
+
+// namedWard has a fax with a title and a reading, which the account aberg has handled.
+type namedWard struct{ *fakeDesk }
+
+func (namedWard) PersonName(_ context.Context, account string) string {
+	return map[string]string{"aberg": "Anna Berg"}[account]
+}
+
+func (namedWard) ReceivedFax(context.Context, string) (fax.ReceivedFax, error) {
+	return fax.ReceivedFax{ID: "in1", Title: "Blood count", Remote: "Laboratory", Fax: fax.Document{Pages: 1}, Assigned: []string{"aberg"}, Node: "north", Line: "line7", Details: "V.17 14400, ECM"}, nil
+}
+
+func (d namedWard) SearchFaxes(ctx context.Context, _ fax.Query) ([]fax.Item, error) {
+	f, err := d.ReceivedFax(ctx, "")
+	return []fax.Item{{Received: &f}}, err
+}
+
+func (namedWard) Comments(context.Context, string) ([]fax.Comment, error) {
+	return []fax.Comment{{By: "aberg", Text: "Filed"}}, nil
+}
+
+func (namedWard) History(context.Context, string) ([]fax.Activity, error) {
+	return []fax.Activity{{Who: "aberg", What: "assign", Detail: "to ben, aberg; department ward"}}, nil
+}
+
+func (namedWard) OpenReading(context.Context, string) (fax.ReadingState, *fax.Reading, error) {
+	page := fax.PageReading{Words: []fax.PageWord{{Text: hostile}}, Codes: []fax.Code{{Value: "A&4711"}}}
+	return fax.ReadingDone, &fax.Reading{OCR: true, Pages: []fax.PageReading{page}}, nil
+}
+
+func TestClerksPages(t *testing.T) {
+	clerk := signedInAt(t, fakeLogin{namedWard{&fakeDesk{}}})
+	for path, wanted := range map[string][]string{
+		"/received":        {">Blood count</span>", "Laboratory, 1 page", "Assigned to Anna Berg", "Anna Berg: Filed", "<strong>Anna Berg<", "<p>Anna Berg<"},
+		"/fax/in1/history": {"<strong>Anna Berg<", "ben, Anna Berg", "ward"},
+		"/fax/in1/text":    {"&lt;script&gt;", ">A&amp;4711<"},
+	} {
+		page := clerk.get(path).Body.String()
+		for _, want := range wanted {
+			if !strings.Contains(page, want) {
+				t.Errorf("%s lacks %q", path, want)
+			}
+		}
+		for _, unwanted := range []string{"aberg", "V.17", "line7", hostile} {
+			if strings.Contains(page, unwanted) {
+				t.Errorf("%s shows %q", path, unwanted)
+			}
+		}
+	}
+	admin := signedInAt(t, fakeLogin{namedWard{&fakeDesk{rights: fax.MayAdminister}}})
+	if page := admin.get("/received").Body.String(); !strings.Contains(page, "V.17") || !strings.Contains(page, "line7") {
+		t.Error("an administrator does not see the details of the call")
+	}
+}
+
+func TestOrderNotification(t *testing.T) {
+	for n, want := range map[int]string{1: "Your fax has arrived.", 3: "Your fax to 3 recipients has arrived."} {
+		if got := notificationText(fax.Event{Kind: fax.EventSent, Of: n, Number: fax.Numbers(n)}, english(time.Now())); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}

@@ -21,8 +21,9 @@ var pictures = flag.String("pictures", "", "directory for the pictures of the ma
 // TestBrowserDemo finds a patient among the demo's papers, copies a bar code and answers the sender.
 // With -pictures it takes the manual's screenshots on the way.
 func TestBrowserDemo(t *testing.T) {
-	t.Parallel()
-	ground.Long(t, "the tests of node/web")
+	if *pictures == "" {
+		ground.Release(t) // the demo uses fixed ports and real time
+	}
 	tab, dir := startChromium(t), t.TempDir()
 	demo := start(t, dir, "faxmeshd", "demo", "--speed", "5", "--data", dir)
 	demo.output.await(t, 0, "Press Ctrl-C", 5*time.Minute)
@@ -39,7 +40,7 @@ func TestBrowserDemo(t *testing.T) {
 	await("/todo", ".row", "7") // the papers, and the referral of the timeline
 	await("/received?search=Greta+24.03.1961", ".row", "2")
 	if *pictures != "" {
-		await("/received", ".row .snippet", "7")
+		await("/received", ".row .preview", "7")
 	}
 	b.open("/received")
 	b.press(".row a", "#pane .sheet img")

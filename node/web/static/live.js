@@ -1,6 +1,6 @@
 // Keeps the page up to date: it listens to the server's events and reloads the parts that change.
 import { reload, reloadTop, retryFailed, state, update } from "./list.js";
-import { all, offerUnsend, one, say, swap, writes } from "./page.js";
+import { offerUnsend, one, say, swap, writes } from "./page.js";
 import { roams } from "./roam.js";
 import { t } from "./text.js";
 

@@ -84,4 +84,3 @@ func (b *browser) screenshot(name string) {
 		b.t.Fatal(err)
 	}
 }
-

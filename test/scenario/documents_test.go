@@ -46,7 +46,7 @@ func checkBadDocuments(t *testing.T, n *node) {
 			"fields.tif":    {[]byte("II*\x00\x08\x00\x00\x00\xff\xff"), fax.TooLarge, []string{"65535 fields"}},
 			"itself.tif":    {tiffDirectories(8, 8), fax.Invalid, []string{"links back to an earlier one"}},
 			"cycle.tif":     {tiffDirectories(8, 26, 44, 26), fax.Invalid, []string{"links back to an earlier one"}},
-			"bomb.png":      {pngHeader(60_000, 60_000), fax.TooLarge, []string{"60000 x 60000 pixels, the limit is 100000000 pixels"}},
+			"bomb.png":      {pngHeader(60_000, 60_000), fax.TooLarge, []string{"60000 x 60000 pixels, the limit is 110000000 pixels"}},
 			"endless.png":   {pngHeader(1<<27, 1<<27), fax.TooLarge, []string{"pixels, the limit is"}},
 			"overflow.png":  {pngHeader(1<<31-1, 1<<31-1), fax.TooLarge, []string{"pixels, the limit is"}},
 			"ribbon.png":    {append(pngHeader(1, 60_000), "\x00\x00\x00\x00IDAT"...), fax.Unsupported, []string{"too narrow"}},

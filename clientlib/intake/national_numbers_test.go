@@ -73,3 +73,22 @@ func TestCell(t *testing.T) {
 		t.Errorf("refused: %v", f.Faults)
 	}
 }
+
+func TestCellLabelledAsTelephone(t *testing.T) {
+	for cell, isFax := range map[string]bool{
+		"Tel. 030 5550102":          false,
+		"Tél : 01 99 00 12 34":      false,
+		"030 5550102 (Telefon)":     false,
+		"(212) 555-0142 (phone)":    false,
+		"Telefax 030 5550102":       true,
+		"Tel./Fax 030 5550102":      true,
+		"tel:+49305550102":          true,
+		"030 5550102 (phone first)": true,
+	} {
+		var f File
+		imported := f.Cell(new(fax.Entry), 1, cell, fax.Reachable{Kind: fax.FaxNumber})
+		if _, err := ReadNumber(cell); imported != isFax || (err == nil) != isFax {
+			t.Errorf("%q: an import reports %v, and a list %v", cell, f.Faults, err)
+		}
+	}
+}

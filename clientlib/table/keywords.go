@@ -5,7 +5,7 @@ package table
 var (
 	telWords = words(`phone telefon teléfon telefoon telefón telefõ téléph teleph teleno tel tlf tfn puhelin telefun тел τηλ 電話 电话 電話番号 puh
 		tālru talru guthán fón sími sími tél telefown fhóin ghutháin 전화 טלפון هاتف 宅电`)
-	mobileWords = words(`mobil móvil movil mobiel mobiil telemóv telemov cell cel portable gsm matkap kännyk komórk komork мобил мобіл стільн κινητ 携帯 手机 手機 mobails fónpóca farsími mobitel ċellul póca phóca переносн móvel 移动 移動 行動 휴대 נייד ceptel prenosni`)
+	mobileWords = words(`mobil móvil movil mobiel mobiil telemóv telemov cell cel portable handy natel gsm matkap kännyk komórk komork мобил мобіл стільн κινητ 携帯 手机 手機 mobails fónpóca farsími mobitel ċellul póca phóca переносн móvel 移动 移動 行動 휴대 נייד ceptel prenosni`)
 	homeWords   = words(`home privat privé prive particular person domicil casa hemma hem hjem heima koti domáci domác domů domov domowy dom thuis otthon lakás acasă домаш оселя σπίτι οικία 自宅 住宅 家庭 residên ev kodu mājas namų baile ab residen kuć kodu kodune taddar otthoni 住家 집 家用 宅电`)
 	pagerWords  = words(`pager personsök bipper busca cercaper пейджер ポケベル 寻呼 personsøk personsøg beeper pieper személyhív пейдж βομβητ hakulait peiler peidžer gaviklio pozivnik 呼叫 çağrıcihaz ポケットベル glaoire csipogó semafoon çağrı`)
 	mailWords   = words(`mail courriel correoele correioele postaele poștăele poștaele epost epošt epast elpašt sähköp meiliaad элпочт электронн електронн епошт епощ имейл ηλεκτρονικ メール 邮件 郵件 邮箱 messagerie elektronikus ríomhph tölvup 이메일 courrierélec ηλαλληλογραφ елпошт`)

@@ -182,7 +182,7 @@ func TestWrap(t *testing.T) {
 func TestLetters(t *testing.T) {
 	for subject, want := range map[string]string{"契約": "no font has the character '契'", "שלום": "script of the character 'ש'", "नमस्ते": "is not supported", "a\x00": "U+0000"} {
 		_, err := standardTemplate(t).Draw(fonts(t), &fax.Cover{Subject: subject}, facts, t4.Fine, 1728)
-		if !errors.Is(err, lettering.ErrLetter) || !strings.Contains(err.Error(), want) {
+		if !errors.Is(err, lettering.ErrLetter) || !strings.Contains(err.Error(), want) || strings.Contains(err.Error(), "template") {
 			t.Errorf("%q gives %v, want %q", subject, err, want)
 		}
 	}

@@ -66,7 +66,10 @@ func (t *Template) layOut(fonts *lettering.Fonts, c *fax.Cover, f Facts, res t4.
 	column := 30.0
 	for _, it := range t.items {
 		if err := s.set(it, &column, fill(it.parts, c, f)); err != nil {
-			return nil, fmt.Errorf("cover template line %d: %w", it.line, err)
+			if it.lacksFont(fonts) { // any other fault is in the sender's text
+				err = fmt.Errorf("cover template line %d: %w", it.line, err)
+			}
+			return nil, err
 		}
 		if f.note != nil && hasComments(it) {
 			if err := s.note(f.note); err != nil {
@@ -78,6 +81,16 @@ func (t *Template) layOut(fonts *lettering.Fonts, c *fax.Cover, f Facts, res t4.
 		err = s.footer(t.footer)
 	}
 	return s.pages, err
+}
+
+// lacksFont reports whether the template's own text in it has a character that cannot be drawn.
+func (it item) lacksFont(fonts *lettering.Fonts) bool {
+	own := it.label
+	for _, p := range it.parts {
+		own += p.words
+	}
+	_, err := fonts.Clean(own)
+	return err != nil
 }
 
 // sheet holds the state of typesetting a cover.

@@ -133,7 +133,7 @@ func (r *reader) renderHTML(page string) string {
 		}
 	}
 	if out.Unapplied {
-		r.lose(&r.TextLoss, r.warn("the e-mail's style sheet may apply strikethrough, superscript or subscript, which the fax does not show; check the preview, or print the e-mail to a PDF file"))
+		r.lose(&r.TextLoss, r.warn("the e-mail's style sheet may add text or apply strikethrough, superscript or subscript, which the fax does not show; check the preview, or print the e-mail to a PDF file"))
 	}
 	if out.Coloured {
 		r.warn("a table in the e-mail has coloured cells, and the fax does not show the colours; if they matter, print the e-mail to a PDF file")

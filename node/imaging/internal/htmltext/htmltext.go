@@ -56,7 +56,7 @@ type Result struct {
 	Redacted bool
 	// Coloured is set if a table singles out cells by their background, which Text does not show.
 	Coloured bool
-	// Unapplied is set if a style rule that strikes out, raises or lowers text has a
+	// Unapplied is set if a style rule that strikes out, raises, lowers or adds text has a
 	// selector that is not supported.
 	Unapplied bool
 }
@@ -72,7 +72,7 @@ func Render(page string, o Options) (Result, error) {
 		return Result{}, fmt.Errorf("%w: %w", ErrTooComplex, err)
 	}
 	b := &builder{Options: o, sheet: readSheet(root), cellsLeft: limit}
-	b.Unapplied, b.unsureOfColours = b.sheet.hasUnappliedMarks(), b.sheet.hasUnappliedColours()
+	b.Unapplied, b.unsureOfColours = b.sheet.hasUnappliedMarks(root), b.sheet.hasUnappliedColours()
 	body := b.flowOf(root, style{colours: colours{ink: black, fill: white}})
 	if b.cellsLeft < 0 || b.size > maxText {
 		return Result{}, ErrTooComplex

@@ -57,8 +57,12 @@ func TestRender(t *testing.T) {
 // TestOmissions checks that content missing from the text is flagged.
 func TestOmissions(t *testing.T) {
 	for page, want := range map[string]Result{
-		"<style>.a{text-decoration:line-through} td p{width:0}</style>": {},
-		"<style>td .a{text-decoration:line-through}</style>":            {Unapplied: true},
+		"<style>.a{text-decoration:line-through} td p{width:0}</style>":      {},
+		"<style>td .a{text-decoration:line-through}</style>":                 {},
+		"<style>p .a{text-decoration:line-through}</style><p><b class=A>":    {Unapplied: true},
+		"<style>p:not(.a,.b){vertical-align:super}</style><p>":               {Unapplied: true},
+		"<style>p::before{content:'minus '}</style><p>":                      {Unapplied: true},
+		"<style>p:after{content:'\\f0e0'} p:before{content:'• '}</style><p>": {},
 		"<font color=white>a": {Hidden: true, Redacted: true},
 		"<table><tr bgcolor=gray><td>a<td>b<tr><td>c<td><tr bgcolor=silver><td>d<td>": {Text: "a | b\nc |\nd |"},
 		"<table><tr><td>a<td>b<tr><td>c<td><tr><td>d<td bgcolor=red>":                 {Text: "a | b\nc |\nd |", Coloured: true},

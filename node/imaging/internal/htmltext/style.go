@@ -25,7 +25,7 @@ type declarations map[string]string
 
 // properties are those that Render reads.
 var properties = []string{"display", "visibility", "text-decoration", "vertical-align", "white-space", "font-family", "list-style-type", "width", "height", "max-width",
-	"color", "background-color", "background-image", "position", "top", "margin-left", "margin-right", "padding-left", "padding-right"}
+	"color", "background-color", "background-image", "position", "top", "margin-left", "margin-right", "padding-left", "padding-right", "content"}
 
 var aliases = map[string]string{"text-decoration-line": "text-decoration", "list-style": "list-style-type", "background": "background-color"}
 
@@ -88,12 +88,34 @@ func (s sheet) parse(css string) {
 
 var simpleSelector = regexp.MustCompile(`^(?:[\w-]*(?:\.[\w-]+)?|#[\w-]+)$`)
 
-// hasUnappliedMarks reports whether a CSS rule with an unsupported selector strikes out,
-// raises or lowers text.
-func (s sheet) hasUnappliedMarks() bool {
+var (
+	// generatedText matches a value of the property content that has a letter, a digit or a sign, unlike
+	// a bullet, a separator or the escaped code of an icon.
+	generatedText = regexp.MustCompile(`^["'](?:[^"'\\]*[\pL\pN\p{Sc}+−±<≤≥%]|-["'])`)
+	// selectorName matches a tag, class or ID in a selector, and selectorFilter the parts that name none.
+	selectorName   = regexp.MustCompile(`[.#]?[-_\pL\pN]+`)
+	selectorFilter = regexp.MustCompile(`\[.*\]|\(.*|.*\)|:[\w-]+|.*\\.*`)
+)
+
+// hasUnappliedMarks reports whether a CSS rule with an unsupported selector strikes out, raises,
+// lowers or adds text. It ignores the rules for elements that the page lacks, of which templates have many.
+func (s sheet) hasUnappliedMarks(root *html.Node) bool {
+	names := map[string]bool{}
+	for n := range root.Descendants() {
+		if n.Type == html.ElementNode {
+			names[n.Data], names["#"+strings.ToLower(value(n, "id"))] = true, true
+			for class := range strings.FieldsSeq(strings.ToLower(value(n, "class"))) {
+				names["."+class] = true
+			}
+		}
+	}
 	for selector, d := range s {
-		marks := strings.Contains(d["text-decoration"], "line-through") || d["vertical-align"] == "super" || d["vertical-align"] == "sub"
-		if marks && !simpleSelector.MatchString(selector) {
+		marks := strings.Contains(d["text-decoration"], "line-through") || d["vertical-align"] == "super" || d["vertical-align"] == "sub" || generatedText.MatchString(d["content"])
+		if !marks || simpleSelector.MatchString(selector) {
+			continue
+		}
+		needed := selectorName.FindAllString(selectorFilter.ReplaceAllString(selector, " "), -1)
+		if !slices.ContainsFunc(needed, func(name string) bool { return !names[name] }) {
 			return true
 		}
 	}

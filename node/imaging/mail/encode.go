@@ -22,6 +22,9 @@ const (
 // encodeBoundary separates the parts that Encode writes. It cannot occur in base64.
 const encodeBoundary = "=_faxmesh_text"
 
+// minBinary is the size above which Encode stores a file unencoded, so that Read needs no copy of it.
+const minBinary = 1 << 20
+
 // Encode returns the visible content of m as a MIME message, from which Read gets the same text and
 // files. Head becomes part of the text. Warnings are not stored.
 func (m *Message) Encode() []byte {
@@ -32,6 +35,12 @@ func (m *Message) Encode() []byte {
 	}
 	b.Grow(size/57*77 + 4096) // growing by steps would hold large images twice
 	part := func(header string, content []byte) {
+		if len(content) > minBinary && isDocument(content) && !bytes.Contains(content, []byte(encodeBoundary)) {
+			fmt.Fprintf(b, "--%s\nContent-Transfer-Encoding: binary\n%s\n\n", encodeBoundary, header)
+			b.Write(content)
+			b.WriteString("\r\n") // with LF alone, Read would drop a final CR of the content
+			return
+		}
 		fmt.Fprintf(b, "--%s\nContent-Transfer-Encoding: base64\n%s\n\n", encodeBoundary, header)
 		for line := range slices.Chunk(content, 57) {
 			b.Write(append(base64.StdEncoding.AppendEncode(b.AvailableBuffer(), line), '\n'))

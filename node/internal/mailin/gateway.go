@@ -16,6 +16,7 @@ import (
 	"fmt"
 	"log/slog"
 	"net/netip"
+	"runtime/debug"
 	"sync"
 	"time"
 
@@ -107,9 +108,13 @@ func (g *Gateway) accept(ctx context.Context, from Sender, addresses []string, u
 	if err := checkOrigin(h); err != nil {
 		return 0, err
 	}
+	size := len(raw)
 	c, err := readContent(ctx, raw)
 	if err != nil {
 		return 0, err
+	}
+	if size > largeMail {
+		debug.FreeOSMemory() // the converter makes copies faster than the collector's pacing adapts
 	}
 	to, subject, err := g.recipients(from.Complete, addresses, h)
 	if err = cmp.Or(unaddressed, err); err != nil {

@@ -15,6 +15,9 @@ const (
 	sharedSize = 8       // all mails together may have this many times Gateway.MaxSize beyond freeBytes
 )
 
+// largeMail is the size above which the buffers of a mail are freed before it is converted.
+const largeMail = 16 << 20
+
 var errNoMemory = fax.Errorf(fax.Busy, "too many large mails are arriving; retry later")
 
 // readMail is like io.ReadAll for a mail of at most limit bytes, but does not hold a large one twice.

@@ -233,7 +233,9 @@ func (s *session) Data(r io.Reader) error {
 		}
 		n, err := 0, s.errTooLarge()
 		if readErr == nil {
-			n, err = s.accept(ctx, from, to, nil, raw)
+			message := raw
+			raw = nil // this closure would keep the mail in memory while its documents are converted
+			n, err = s.accept(ctx, from, to, nil, message)
 		}
 		if err == nil {
 			log.Info("accepted a mail", "faxes", n)

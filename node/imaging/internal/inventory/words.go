@@ -42,7 +42,7 @@ type Ink byte
 // Appearances of a Word.
 const (
 	Legible  Ink = iota
-	Cut          // a letter is clipped, covered or off the page
+	Cut          // a letter is clipped, covered, printed over another or off the page
 	White        // white on white
 	Blackout     // in the colour of its background, which is not white
 	Tiny         // too small for any fax

@@ -44,6 +44,7 @@ func (e *engine) words(i int) (lines []byte, err error) {
 		return nil, classify(err)
 	}
 	var word []byte
+	grid := letterGrid{}
 	ink, first, last := inventory.Legible, -1, -1 // the indexes of the word's outer letters
 	for k := 0; k <= min(count.Count, maxChars); k++ {
 		r := ' '
@@ -55,7 +56,7 @@ func (e *engine) words(i int) (lines []byte, err error) {
 				first = k
 			}
 			if ink == inventory.Legible || ink == inventory.Dark {
-				ink = cmp.Or(e.inkOf(text, k, r, p), ink)
+				ink = cmp.Or(e.inkOf(text, k, r, p, grid), ink)
 			}
 		}
 		if r > ' ' && !unicode.IsSpace(r) {
@@ -102,8 +103,9 @@ func (e *engine) sketch(flags enums.FPDF_RENDER_FLAG) (strip, error) {
 	return p, nil
 }
 
-// inkOf returns the appearance of r, character k of the page that p shows.
-func (e *engine) inkOf(text references.FPDF_TEXTPAGE, k int, r rune, p strip) inventory.Ink {
+// inkOf returns the appearance of r, character k of the page that p shows. It adds a visible
+// character to grid.
+func (e *engine) inkOf(text references.FPDF_TEXTPAGE, k int, r rune, p strip, grid letterGrid) inventory.Ink {
 	box, err := e.lib.FPDFText_GetCharBox(&requests.FPDFText_GetCharBox{TextPage: text, Index: k})
 	if err != nil || box.Right <= box.Left || box.Top <= box.Bottom {
 		return inventory.Legible // a part of a ligature, or a glyph that findLost reports
@@ -123,6 +125,8 @@ func (e *engine) inkOf(text references.FPDF_TEXTPAGE, k int, r rune, p strip) in
 	switch {
 	case inked && (unicode.IsUpper(r) || unicode.IsDigit(r)) && max(box.Top-box.Bottom, box.Right-box.Left) < minCapital:
 		return inventory.Tiny
+	case inked && grid.add(letter{k, r, box.Left, box.Bottom, box.Right, box.Top}):
+		return inventory.Cut
 	case inked && !dark:
 		return inventory.Legible
 	}

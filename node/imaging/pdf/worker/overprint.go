@@ -19,7 +19,8 @@ type letterGrid map[image.Point]letter
 
 // add records l, and reports whether it is printed over another letter of a similar size. A copy of
 // the same letter is a shadow or bold type, and neighbours in the text may form a ligature.
-func (g letterGrid) add(l letter) (overprints bool) {
+// clipped reports whether the letter with an index is invisible.
+func (g letterGrid) add(l letter, clipped func(index int) bool) (overprints bool) {
 	const (
 		cell       = 3   // points
 		neighbours = 2   // characters
@@ -32,7 +33,7 @@ func (g letterGrid) add(l letter) (overprints bool) {
 	for n := range 9 {
 		if old, ok := g[at.Add(image.Pt(n%3-1, n/3-1))]; ok && old.r != l.r && l.index-old.index > neighbours {
 			shared := max(0, min(l.right, old.right)-max(l.left, old.left)) * max(0, min(l.top, old.top)-max(l.bottom, old.bottom))
-			overprints = overprints || shared >= minShared*max(l.area(), old.area())
+			overprints = overprints || shared >= minShared*max(l.area(), old.area()) && !clipped(old.index)
 		}
 	}
 	g[at] = l

@@ -8,6 +8,7 @@ func TestOverprint(t *testing.T) {
 		want   bool
 	}{
 		"over it":     {letter{9, '2', 101, 101, 107, 109}, true},
+		"clipped":     {letter{9, '2', 101, 101, 107, 109}, false},
 		"beside it":   {letter{9, '2', 105, 100, 111, 108}, false},
 		"next line":   {letter{9, '2', 100, 93, 106, 101}, false},
 		"a shadow":    {letter{9, 'a', 101, 99, 107, 107}, false},
@@ -15,8 +16,9 @@ func TestOverprint(t *testing.T) {
 		"a watermark": {letter{9, 'D', 73, 64, 133, 144}, false},
 	} {
 		g := letterGrid{}
-		g.add(letter{0, 'a', 100, 100, 106, 108})
-		if got := g.add(c.second); got != c.want {
+		clipped := func(int) bool { return name == "clipped" }
+		g.add(letter{0, 'a', 100, 100, 106, 108}, clipped)
+		if got := g.add(c.second, clipped); got != c.want {
 			t.Errorf("%s: got %v", name, got)
 		}
 	}

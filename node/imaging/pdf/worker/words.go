@@ -125,7 +125,7 @@ func (e *engine) inkOf(text references.FPDF_TEXTPAGE, k int, r rune, p strip, gr
 	switch {
 	case inked && (unicode.IsUpper(r) || unicode.IsDigit(r)) && max(box.Top-box.Bottom, box.Right-box.Left) < minCapital:
 		return inventory.Tiny
-	case inked && grid.add(letter{k, r, box.Left, box.Bottom, box.Right, box.Top}):
+	case inked && grid.add(letter{k, r, box.Left, box.Bottom, box.Right, box.Top}, func(i int) bool { return e.clipped(text, i) }):
 		return inventory.Cut
 	case inked && !dark:
 		return inventory.Legible

@@ -32,6 +32,7 @@ func TestNotations(t *testing.T) {
 		{"born 24.03,61", "24.3.1961", "", ""},
 		{"Mar 24, 7961", "", "24.3.1961", ""},
 		{"195@-11-23", "", "23.11.1950", ""},
+		{"Gro&mann-Weber", "Weber", "Großmann|Grossmann|Großmann-Weber", "Goldmann"},
 		{"Maria Wei®", "", "Weiß|Weiss", "Weigand"},
 		{"March 3 or 24 in 1961", "", "", "24 March 1961"},
 		{"No. A 943 476 5919", "9434765919|943-476-5919|A9434765919|5919|943 4765919", "9434766919", "9434765012"},
@@ -105,6 +106,10 @@ func TestPreview(t *testing.T) {
 		{"12/28 10:31 Lab P.1/2\rNorth Laboratory\rRe: results\rPatient:\rGreta Mueller, born 24.03.1961\rDear colleague \n", "Patient: Greta Mueller, born 24.03.1961"},
 		{"Cover \nBetreff: Ihre Anfrage vom Montag\rSehr geehrte \n", "Betreff: Ihre Anfrage vom Montag"},
 		{"Laboratory North 10:31\r~~ // x\rOrder form\rfor sterile gloves\rsize 7 \n", "Order form for sterile gloves"},
+		{"North Laboratory\rPatient number 12\rPatient Ida Berg\rBorn 24.03.1961\rSodium \n", "Patient Ida Berg Born 24.03.1961"},
+		{"Patient Referral Form\rName: Ida Maria Berg\rWard 7 \n", "Name: Ida Maria Berg"},
+		{"North Supplies\r2 Mill Lane, Fax (0113) 496 0528\rOrder of sterile gloves\rsize 7 \n", "Order of sterile gloves"},
+		{"Please call back, tel. 12 \n", "Please call back, tel. 12"},
 		{"a text of release four has no line ends and so is cut after twelve words \n", "a text of release four has no line ends and so is"},
 		{"\n", ""},
 	}

@@ -12,19 +12,26 @@ import (
 const (
 	previewWords = 12
 	previewPages = 2 // the first may be a cover page
+
+	letterheadLines = 6
 )
 
 // previewCues match the lines that say whom or what a fax is about, the most telling first.
 var previewCues = []*regexp.Regexp{
 	regexp.MustCompile(`(?i)^\W*(patient(in|e)?( name)?|paciente|client|mandant(in)?|insured|versicherter?|患者(氏?名)?) ?[:：]`),
 	regexp.MustCompile(`(?i)^\W*(re|subject|regarding|betreff|betr\.?|objet|asunto|件名|case|aktenzeichen|name|nom|nombre) ?[:：]`),
+	// The label of a form's field often has no colon. A heading may look the same, so this cue is last.
+	regexp.MustCompile(`^\W*(?i:patient(in|e)?( name)?|paciente|client|mandant(in)?|case|name) \p{Lu}\S+ \pL`),
 }
+
+// contactLine matches the line of a letterhead that has the sender's telephone or fax number.
+var contactLine = regexp.MustCompile(`(?i)(fax|\bt[eé]l|phone)\pL*\W+\d`)
 
 // headerLine matches the time of day or the page count in the header line of a fax machine.
 var headerLine = regexp.MustCompile(`(?i)\d:\d\d|\b(p\.?|page|seite|s\.) ?\d+ ?(/|of|von) ?\d`)
 
 // Preview returns a line that tells the text from others of the same sender: one that names a
-// person or a subject, or else the first lines of prose. It returns "" if there is none.
+// person or a subject, or else the first lines of prose below the letterhead. It returns "" if there is none.
 func (t Text) Preview() string {
 	var lines []string
 	pages := strings.SplitN(string(t), "\n", previewPages+1)
@@ -38,6 +45,9 @@ func (t Text) Preview() string {
 		}
 	}
 	if from < 0 {
+		if last := slices.IndexFunc(lines[:min(len(lines), letterheadLines)], contactLine.MatchString); slices.ContainsFunc(lines[last+1:], isProse) {
+			lines = lines[last+1:]
+		}
 		lines, from = slices.DeleteFunc(lines, func(line string) bool { return !isProse(line) || len(line) < 160 && headerLine.MatchString(line) }), 0
 	}
 	var words []string

@@ -114,6 +114,10 @@ func eachSpelledTerm(words []string, fn func(term []byte, from []int)) {
 			if i+1 < len(starts) && starts[i+1] < end && (starts[i+1]-start < minPrefix || 'a' <= run[start] && run[start] <= 'z') {
 				fn(run[start:starts[i+1]], from[start:starts[i+1]])
 			}
+			// A letter that is misread as punctuation splits such a term, as in Gro&mann-Weber.
+			if i+2 < len(starts) && starts[i+2] < end && starts[i+2]-start >= minPrefix && 'a' <= min(run[start], run[starts[i+1]]) && run[start] <= 'z' {
+				fn(run[start:starts[i+2]], from[start:starts[i+2]])
+			}
 		}
 		run, from, starts = run[:0], from[:0], starts[:0]
 	}

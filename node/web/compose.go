@@ -124,6 +124,9 @@ func (r *request) send() error {
 		return r.renderCompose(httpStatus(err), again)
 	}
 	r.discardSent(d.ID)
+	if d.Handed {
+		r.finishOriginal(d.Original)
+	}
 	if r.Header.Get("Sec-Fetch-Dest") == "empty" {
 		r.w.WriteHeader(http.StatusNoContent)
 		return nil

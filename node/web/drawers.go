@@ -101,14 +101,14 @@ func (r *request) showList(place listPlace, large bool) error {
 		p.Kind = "search"
 	}
 	p.Here, p.Leaves, p.List = place.address(), leavingActions(q), listOf(q)
+	var drafts []fax.Draft
 	if p.Kind == toDoPath {
 		conflicts, err := r.ownConflicts()
 		if err != nil {
 			return err
 		}
 		p.Conflicts = r.listConflicts(conflicts, maxConflictsShown, p.Address)
-		drafts, err := r.waitingDrafts()
-		if err != nil {
+		if drafts, err = r.waitingDrafts(); err != nil {
 			return err
 		}
 		p.Drafts = r.draftRows(drafts)
@@ -140,6 +140,7 @@ func (r *request) showList(place listPlace, large bool) error {
 		}
 		list = append(list, near...)
 	}
+	list = slices.DeleteFunc(list, func(x row) bool { return hasDraftOf(drafts, x.ID) })
 	chosen := r.PathValue("id")
 	if p.Open = chosen != ""; !p.Open && len(list) > 0 {
 		chosen = list[0].ID

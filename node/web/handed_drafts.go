@@ -2,6 +2,7 @@ package web
 
 import (
 	"cmp"
+	"context"
 	"net/http"
 	"slices"
 	"strconv"
@@ -50,6 +51,22 @@ func (r *request) waitingDrafts() ([]fax.Draft, error) {
 	return slices.DeleteFunc(all, func(d fax.Draft) bool { return d.Handover.Is(fax.HandoverGiven) && !d.Handover.Absent }), err
 }
 
+// hasDraftOf reports whether one of drafts is a copy of the fax id. To do then lists only the draft.
+func hasDraftOf(drafts []fax.Draft, id string) bool {
+	return slices.ContainsFunc(drafts, func(d fax.Draft) bool { return d.Field("original") == id })
+}
+
+// finishOriginal marks the original of a handed draft as done in the user's own list, so that it
+// does not take the draft's place in To do.
+func (r *request) finishOriginal(id string) {
+	if id == "" {
+		return
+	}
+	if _, err := r.visit.TriageIn(context.WithoutCancel(r.Context()), fax.ListOwn, fax.ActionDone, []string{id}); err != nil {
+		r.cfg.Log.Debug("cannot mark the original of a handed draft as done", "fax", id, "err", err)
+	}
+}
+
 // afterHanded returns the URL to which a page goes when the user has dealt with a handed draft.
 func afterHanded(h *fax.Handover) string {
 	return "/drafts/next?after=" + strconv.FormatInt(int64(h.At), 10)
@@ -70,16 +87,29 @@ func (r *request) nextHanded() error {
 	return nil
 }
 
-// handDraft hands a saved draft to a colleague. One who may not see its original is first forwarded that
-// fax, as the dialog announces.
+// handDraft hands a saved draft to a colleague, given by account or full name. One who may not see its
+// original is first forwarded that fax, as the dialog announces.
 func (r *request) handDraft() error {
 	ctx, id, colleague := r.Context(), r.field("draft"), r.field("colleague")
 	note := strings.ReplaceAll(r.field("note"), "\r\n", "\n")
-	err := r.visit.HandDraft(ctx, id, colleague, note)
-	if fax.KindOf(err) == fax.NotAllowed {
-		if d, _ := r.visit.Draft(ctx, id); d.Original != "" && r.visit.AssignTo(ctx, d.Original, []string{colleague}, nil) == nil {
+	d, err := r.visit.Draft(ctx, id)
+	if err != nil {
+		return err
+	}
+	original := d.Field("original")
+	if err = r.visit.HandDraft(ctx, id, colleague, note); fax.KindOf(err) == fax.NotFound {
+		if named := r.colleaguesNamed(original, colleague); len(named) > 1 {
+			return fax.Errorf(fax.Invalid, "Several colleagues have this name. Choose one from the list.")
+		} else if len(named) == 1 {
+			colleague = named[0]
 			err = r.visit.HandDraft(ctx, id, colleague, note)
 		}
+	}
+	if fax.KindOf(err) == fax.NotAllowed && original != "" && r.visit.AssignTo(ctx, original, []string{colleague}, nil) == nil {
+		err = r.visit.HandDraft(ctx, id, colleague, note)
+	}
+	if err == nil && d.Handover.Is(fax.HandoverReceived) {
+		r.finishOriginal(original)
 	}
 	return r.afterAction(err)
 }
@@ -90,15 +120,41 @@ func (r *request) recallDraft() error {
 
 // colleagues serves the suggestions for handDraft.
 func (r *request) colleagues() error {
-	all, err := r.visit.Colleagues(r.Context())
+	names, err := r.findColleagues(r.FormValue("original"), strings.TrimSpace(r.FormValue("words")))
 	if err != nil {
 		return err
 	}
+	return r.json(names)
+}
+
+// findColleagues returns full names by account: of the members of the user's departments, and of the
+// people whose name contains typed and to whom the user may forward the original, if there is one.
+func (r *request) findColleagues(original, typed string) (map[string]string, error) {
+	all, err := r.visit.Colleagues(r.Context())
 	names := map[string]string{}
 	for _, c := range all {
 		names[c.Account] = cmp.Or(c.FullName, c.Account)
 	}
-	return r.json(names)
+	if err != nil || original == "" || typed == "" {
+		return names, err
+	}
+	others, err := r.visit.Assignees(r.Context(), original, typed, maxSuggestions)
+	accounts, _ := splitAssignees(others)
+	for _, account := range accounts {
+		names[account] = r.personName(account)
+	}
+	return names, unlessRefused(err)
+}
+
+// colleaguesNamed returns the suggested accounts that have exactly this full name.
+func (r *request) colleaguesNamed(original, fullName string) (accounts []string) {
+	names, _ := r.findColleagues(original, fullName) // the caller reports the unknown account
+	for account, name := range names {
+		if fax.Fold(name) == fax.Fold(fullName) {
+			accounts = append(accounts, account)
+		}
+	}
+	return accounts
 }
 
 // checkHolder refuses a form whose draft has been handed over or taken back since the page was loaded.

@@ -119,6 +119,7 @@ func (r *request) menu() (m menu, err error) {
 	if err != nil {
 		return m, err
 	}
+	toDo = slices.DeleteFunc(toDo, func(i fax.Item) bool { return hasDraftOf(handed, i.Place().ID) })
 	waiting := len(toDo) + len(conflicts) + len(handed)
 	var cabinets []cabinet
 	byCabinet := map[cabinet][]fax.Count{}

@@ -79,7 +79,8 @@ func TestBrowserHandsOver(t *testing.T) {
 		}
 		clerk.press("[commandfor=hand-over][command=show-modal]", "#colleague")
 		if i == 0 { // later, the dialog suggests the same colleague
-			clerk.write("#colleague", "berg")
+			clerk.write("#colleague", "dr berg")
+			w.awaitScript(clerk, `document.querySelector("#colleagues").innerHTML`, `<option value="berg">Dr Berg</option>`)
 			look(clerk, "hand-over")
 		}
 		clerk.write("#hand-note", fmt.Sprint("Please sign, ", i+1, " of 3"))
@@ -88,6 +89,8 @@ func TestBrowserHandsOver(t *testing.T) {
 	w.awaitScript(clerk, rowNotes, strings.Repeat("|Dr Berg has the reply that clerk prepared", 3)[1:])
 
 	doctor.awaitText("Please sign, 3 of 3") // without a reload
+	const toDo = `location.pathname + " " + document.querySelectorAll(".handed a").length + " " + document.querySelectorAll(".row").length`
+	w.awaitScript(doctor, toDo, "/todo 3 0") // the originals are not listed again
 	look(doctor, "to-do-phone")
 	const signature = "Dr Berg\n"
 	berg := south.login(t, "berg", adminPassword)
@@ -111,7 +114,7 @@ func TestBrowserHandsOver(t *testing.T) {
 	doctor.press("[commandfor=hand-over][command=show-modal]", "#colleague")
 	doctor.write("#hand-note", "Please add the report")
 	click(doctor, "#hand-over .main")
-	w.awaitScript(doctor, `location.pathname + " " + document.querySelectorAll(".handed a").length`, "/todo 0")
+	w.awaitScript(doctor, toDo, "/todo 0 0")
 
 	// An enclosure leaves the doctor's signature on the form, but a change to a mark does not.
 	report := filepath.Join(t.TempDir(), "report.txt")

@@ -59,10 +59,13 @@ export function autosave(form, onSaved) {
  */
 function offerHandover(form, save) {
   const dialog = /** @type {HTMLFormElement} */ (document.querySelector("#hand-over form"));
-  dialog.addEventListener("focusin", async () => {
-    const names = await request("/colleagues").then(response => response.json()).catch(() => ({})); // any account name can be typed
-    dialog.querySelector("datalist")?.replaceChildren(...Object.entries(names).map(([account, name]) => new Option(name, account)));
-  }, { once: true });
+  async function suggest() {
+    const words = dialog.colleague.value, query = new URLSearchParams({ words, original: form.original.value });
+    const names = await request("/colleagues?" + query).then(response => response.json()).catch(() => ({})); // any account name can be typed
+    if (words === dialog.colleague.value) dialog.querySelector("datalist")?.replaceChildren(...Object.entries(names).map(([account, name]) => new Option(name, account)));
+  }
+  dialog.addEventListener("focusin", suggest, { once: true });
+  dialog.colleague.addEventListener("input", suggest);
   dialog.addEventListener("submit", async e => {
     e.preventDefault();
     if (dialog.ariaBusy) return;

@@ -20,7 +20,7 @@ import (
 func (a *app) searchCommand() *cobra.Command {
 	q := fax.Query{Locale: fax.Locale{Zone: time.Local}}
 	var drawer, tray string
-	var asJSON, exact bool
+	var asJSON bool
 	var part cli.Paging
 	cmd := &cobra.Command{
 		Use:   "search [WORD...]",
@@ -29,7 +29,7 @@ func (a *app) searchCommand() *cobra.Command {
 see. A word matches part of a name, number, title or comment, or a date in this
 computer's time zone. It also matches labels, and the start of a word on the pages;
 the column TEXT then shows the passage. Near matches, such as a misread letter, follow
-and are labelled. The trash is searched only with --tray trash.`,
+and are labelled; --json omits them. The trash is searched only with --tray trash.`,
 		Example: `  faxmesh search müller 14 december
   faxmesh search --unread --drawer received
   faxmesh search --todo`,
@@ -63,7 +63,8 @@ and are labelled. The trash is searched only with --tray trash.`,
 				if len(items) > 0 {
 					defer part.HintMore(a.App, cmd, len(items), q.Limit, items[len(items)-1].Place())
 				}
-				if q.Words != "" && !q.ToDo && !exact && (q.Limit == 0 || len(items) < q.Limit) {
+				// A script would take a near match for the person it asked for.
+				if q.Words != "" && !q.ToDo && !asJSON && (q.Limit == 0 || len(items) < q.Limit) {
 					q.Near, q.After, q.Limit = true, nil, max(q.Limit-len(items), 0)
 					near, err := c.SearchFaxes(cmd.Context(), q)
 					if err != nil && fax.KindOf(err) != fax.Unsupported { // by an older node
@@ -100,7 +101,6 @@ and are labelled. The trash is searched only with --tray trash.`,
 	cmd.Flags().StringVar(&tray, "tray", "", "only faxes in this tray (triage state): open, done or trash")
 	cmd.Flags().StringVar(&q.Department, "department", "", "only faxes of this department")
 	cmd.Flags().BoolVar(&q.Unseen, "unread", false, "only faxes that you have not read")
-	cmd.Flags().BoolVar(&exact, "exact", false, "omit near matches")
 	cmd.Flags().BoolVar(&q.ToDo, "todo", false, "list the faxes that wait for you, and your merge conflicts")
 	cmd.Flags().BoolVar(&asJSON, "json", false, "print JSON")
 	return cmd

@@ -303,7 +303,7 @@ func (w *world) split(s step) {
 	if h == nil || h.fax.Fax.Pages < 2 || h.user.person == admin {
 		return
 	}
-	part := &arrival{name: fmt.Sprint("fax ", len(w.arrivals)+1), id: clientlib.NewID(), to: h.to, offered: h.offered[1:2],
+	part := &arrival{name: fmt.Sprint("fax ", len(w.arrivals)+1), id: clientlib.NewID(), to: h.to, offered: h.offered[1:2], rotated: h.rotated,
 		document: document{pages: h.offered[1:2], stored: time.Now()}, cabinets: map[*person]*fact{}, comments: map[string]*fact{}}
 	part.call = h.user.act(fmt.Sprintf("copies a page of %s to %s", h.name, part.name), func(ctx context.Context) error {
 		return h.user.Split(ctx, h.fax.ID, part.id, []int{2})

@@ -15,7 +15,9 @@ import (
 
 // Timing of a duplicate submission.
 const (
-	aloneWait     = 20 * time.Second // for a partitioned node to become an island
+	// aloneWait is for a partitioned node to become an island. That takes 8 s, or up to 22 s
+	// while an earlier fault keeps the node's timeouts at their maximum.
+	aloneWait     = 30 * time.Second
 	lostReplyWait = 2 * time.Second  // how long the client waits for the lost response
 	maxChunks     = 3                // chunks that still reach the client after its upload
 	resubmitTime  = 30 * time.Second // to resubmit to the majority

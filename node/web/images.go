@@ -140,9 +140,6 @@ func (s *Server) noticePDF(ctx context.Context, w http.ResponseWriter, doc fax.D
 // export serves pages of a document for the HTTP API.
 func (s *Server) export(ctx context.Context, w http.ResponseWriter, doc fax.Document, open api.Opener, options api.ExportOptions) error {
 	return s.documents.use(ctx, doc, open, func(f *tiff.File) error {
-		if !options.PDF { // the API promises the pages as received
-			options.Rotation = nil
-		}
 		pages, err := inRanges(rotated(sheets("", f.Len()), options.Rotation), options.Pages)
 		if err != nil {
 			return err
@@ -199,7 +196,7 @@ func writePDF(out *pdf.Writer, f *tiff.File, pages []sheet) error {
 func writeTIFF(w io.Writer, f *tiff.File, pages []sheet) error {
 	out := tiff.NewWriter(w, tiff.Options{})
 	for _, s := range pages {
-		b, res, err := f.RotatedPage(s.Number-1, s.Degrees)
+		b, res, err := f.Page(s.Number - 1)
 		if err != nil {
 			return err
 		}

@@ -68,8 +68,8 @@ func TestRotationIsShownAndExported(t *testing.T) {
 	if file := b.get("/fax/in1/fax.pdf").Body.String(); !strings.Contains(file, "/Width 1100") {
 		t.Error("the page is not turned in the PDF")
 	}
-	if bytes.Equal(b.get("/fax/in1/fax.tif").Body.Bytes(), original) {
-		t.Error("the page is not turned in the TIFF file")
+	if !bytes.Equal(b.get("/fax/in1/fax.tif").Body.Bytes(), original) {
+		t.Error("the TIFF file has changed")
 	}
 }
 

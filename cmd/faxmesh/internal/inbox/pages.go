@@ -18,7 +18,7 @@ func (a *app) rotateCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "rotate FAX DEGREES",
 		Short: "Set the angle at which a received fax is shown",
-		Long: `Set the angle at which everybody sees a received fax, in the web client and in saved
+		Long: `Set the angle at which everybody sees a received fax, in the web client and in PDF
 files. DEGREES is 0, 90, 180 or 270, clockwise from the page as received, so 0
 undoes a rotation. The original is not altered. FAX may be "latest", the newest
 received fax.`,

@@ -20,7 +20,6 @@ import (
 
 func (a *app) viewCommand() *cobra.Command {
 	var flags cli.OutputFlags
-	var asReceived bool
 	cmd := &cobra.Command{
 		Use:   "view FAX",
 		Short: "Display a fax, or save it to a file",
@@ -35,8 +34,7 @@ to quit. If output is not a terminal, the fax is saved as FAX.tif.
 With -o, the extension selects the format: .tif is the fax as stored, or in the
 --coding given; .pdf has the same pixels, for printing and forwarding; .png is one
 page, with %d in the name replaced by the page number. "-" is standard output, in
-TIFF or the --format given. Pages are turned as everybody sees them; --as-received
-ignores a saved rotation.
+TIFF or the --format given. Only PDF and the terminal show a saved rotation.
 
 An incomplete or damaged fax gets a warning, which a PDF shows above every page.`,
 		Example: `  faxmesh view 01hq2v
@@ -48,7 +46,7 @@ An incomplete or damaged fax gets a warning, which a PDF shows above every page.
 		Args:              cobra.ExactArgs(1),
 		ValidArgsFunction: a.CompleteFaxes,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			v := viewOptions{fax: args[0], asReceived: asReceived}
+			v := viewOptions{fax: args[0]}
 			var err error
 			if v.out, err = flags.Read(filepath.Base(v.fax)); err != nil {
 				return err
@@ -62,7 +60,6 @@ An incomplete or damaged fax gets a warning, which a PDF shows above every page.
 		},
 	}
 	flags.Add(cmd, "output file: NAME.tif, NAME.pdf, NAME-%d.png (one file per page) or -")
-	cmd.Flags().BoolVar(&asReceived, "as-received", false, "ignore a saved rotation")
 	return cmd
 }
 
@@ -71,8 +68,6 @@ type viewOptions struct {
 	out     cli.Output
 	unnamed bool // the file is named after the fax
 	drawn   bool // draw in the terminal
-
-	asReceived bool
 }
 
 func (a *app) view(ctx context.Context, v viewOptions) error {
@@ -97,9 +92,6 @@ func (a *app) view(ctx context.Context, v viewOptions) error {
 		}
 		if p.Info, p.Rotation, err = pdfInfo(ctx, c, v.fax, p.Info); err != nil {
 			fmt.Fprintf(a.Err, "Warning: cannot check whether the fax is complete: %s\n", terminal.Clean(err.Error()))
-		}
-		if v.asReceived {
-			p.Rotation = nil
 		}
 		if p.Info.Notice != "" { // last, so that the pages do not scroll it away
 			defer fmt.Fprintln(a.Err, "Warning:", terminal.Clean(p.Info.Notice))

@@ -25,9 +25,15 @@ const commandTime = 45 * time.Second
 // command runs a faxmeshd command on the node's host and returns its standard output. The
 // error includes its standard error.
 func (n *node) command(args ...string) (output string, err error) {
+	return n.commandWith(nil, args...)
+}
+
+// commandWith is like command, but adds variables to the environment.
+func (n *node) commandWith(env []string, args ...string) (output string, err error) {
 	ctx, cancel := context.WithTimeout(context.Background(), commandTime)
 	defer cancel()
 	cmd := exec.CommandContext(ctx, n.program, args...)
+	cmd.Env = append(cmd.Environ(), env...)
 	var out, complaint bytes.Buffer
 	cmd.Stdout, cmd.Stderr = &out, &complaint
 	if err := n.host.start(cmd); err != nil {

@@ -63,7 +63,9 @@ func slowBackup(ctx context.Context, s *injector) (string, error) {
 	end := s.writing(ctx, s.nodes)
 	ended := make(chan error, 1)
 	go func() {
-		_, err := reader.command("backup", "--data", n.data(), "--no-documents", "--passphrase-file", phrase, file)
+		// A node that has moved listens on all addresses, which the command would take for loopback.
+		env := []string{"NCFX_NETWORK_SERVERUDPADDRESS=" + n.host.addr.String()}
+		_, err := reader.commandWith(env, "backup", "--data", n.data(), "--no-documents", "--passphrase-file", phrase, file)
 		ended <- err
 	}()
 	begun := s.history.now()

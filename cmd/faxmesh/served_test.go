@@ -254,7 +254,8 @@ func (s *fixture) callback(ts *testscript.TestScript, _ bool, args []string) {
 	// The client may not have received the login response, and with it the secret, yet.
 	s.until(ts, "the notification is taken", func() bool {
 		seqs, err := s.cluster.Server("south").Tell(s.t.Context(), desk, session, event)
-		return err == nil && len(seqs) == 1
+		_, _, listening := desk.Callback(session.ID) // watch --count may exit before it acknowledges
+		return err == nil && len(seqs) == 1 || !listening
 	})
 }
 

@@ -70,7 +70,7 @@ var serverKeys = []Key{
 	{Section: "DOCUMENTS", Name: "WORKERS", Kind: Number, Default: "0", High: 8, Help: "Maximum number of PDF rendering processes; 0: one per core."},
 	{Section: "READING", Name: "ON", Kind: Flag, Default: "1", Shared: true, Help: "1: this node takes part in reading the bar codes and text of received and sent faxes."},
 	{Section: "READING", Name: "TESSERACT", Kind: Text, High: 255, Help: "Program that recognizes text; empty: tesseract, if installed; off: read only bar codes."},
-	{Section: "READING", Name: "LANGUAGES", Kind: Text, High: 255, Shared: true, Help: "Comma-separated languages of the faxes, by tesseract's names, such as deu,eng; empty: English and, if installed, the language of [TELEPHONE] COUNTRY. Each one costs time."},
+	{Section: "READING", Name: "LANGUAGES", Kind: Text, Default: "eng", High: 255, Shared: true, Help: "Comma-separated languages of the faxes, by tesseract's names, such as deu,eng. While this is not set, the language of [TELEPHONE] COUNTRY is added if it is installed. Each one costs time."},
 	{Section: "READING", Name: "FOLDERWAIT", Kind: Number, Default: "30", High: 240, Shared: true, Help: "Seconds after its arrival for which a fax waits for its text before this node writes it to a folder."},
 	{Section: "READING", Name: "MAILWAIT", Kind: Number, Default: "30", High: 240, Shared: true, Help: "Seconds after its arrival for which a fax waits for its text before this node mails it as a PDF, which is then searchable."},
 	{Section: "COVER", Name: "TEMPLATE", Kind: Text, File: true, High: 255, Help: "Cover page template file (docs/use/documents.md); empty: the built-in template. A bare file name is relative to this settings file. Use the same TEMPLATE and FONTS on all nodes."},

@@ -75,6 +75,9 @@ func documentConfig(d settings.Documents) node.Documents {
 }
 
 func readingConfig(r settings.Reading) node.Reading {
+	if r.ByCountry {
+		r.Languages = nil // the node chooses
+	}
 	return node.Reading{On: r.On, Tesseract: r.Tesseract, Languages: r.Languages, FolderWait: r.FolderWait, MailWait: r.MailWait}
 }
 

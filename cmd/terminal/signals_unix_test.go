@@ -90,9 +90,14 @@ func withoutNohup(t *testing.T) {
 	t.Cleanup(func() { signal.Stop(heeded) })
 }
 
+// hangUp sends SIGHUP and waits for its delivery, so that it cannot reach a later test.
 func hangUp(t *testing.T) {
 	t.Helper()
+	delivered := make(chan os.Signal, 1)
+	signal.Notify(delivered, syscall.SIGHUP)
+	defer signal.Stop(delivered)
 	if err := syscall.Kill(syscall.Getpid(), syscall.SIGHUP); err != nil {
 		t.Fatal(err)
 	}
+	<-delivered
 }

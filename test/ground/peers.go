@@ -49,7 +49,7 @@ func Conformance(t testing.TB, elem ...string) string {
 }
 
 // baseTools are the programs that a test may use without Peer.
-const baseTools = "awk bash cat chmod cp cut date env false grep head kill ls mkdir mktemp mv printf rm sed seq sh sleep sort tail tee touch tr true wc"
+const baseTools = "awk bash cat chmod cp cut date env false grep head kill ln ls mkdir mktemp mv printf rm sed seq sh sleep sort tail tee touch tr true wc"
 
 // WithoutPeers calls run with only baseTools in PATH, unless Peers is set. A node otherwise uses the
 // converters and the OCR program that happen to be installed. Call it from TestMain.

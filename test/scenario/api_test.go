@@ -82,6 +82,7 @@ func TestAPIExamples(t *testing.T) {
 // a node. FAXMESH_NODE_MODULES is the directory with openapi-ts and esbuild.
 func TestGeneratedClient(t *testing.T) {
 	t.Parallel()
+	ground.Peer(t, "curl")
 	tools := os.Getenv("FAXMESH_NODE_MODULES")
 	if tools == "" {
 		t.Skip("skipped: FAXMESH_NODE_MODULES names no directory with @hey-api/openapi-ts, typescript and esbuild")

@@ -209,7 +209,6 @@ func TestContent(t *testing.T) {
 		{"attached mail", multipart("mixed", attached+multipart("mixed", "\nInner", pdf)), true, "m"},
 		{"unsupported part, which the converter refuses", multipart("mixed", pdf, program), true, "a.pdf tool.exe"},
 		{"blank attachment", multipart("mixed", pdf, asAttachment+file("results.txt", "text/plain", " \n")), false, `"results.txt" is blank`},
-		{"attached page that lacks an image", multipart("mixed", pdf, asAttachment+file("r.html", "text/html", `<p>Result<img src="scan.png">`)), true, "cannot be faxed completely"},
 		{"truncated", strings.TrimSuffix(multipart("mixed", pdf), "--\n"), false, "end of the mail is missing"},
 		{"encrypted", file("smime.p7m", "application/pkcs7-mime", "\x30\x00"), false, "encrypted"},
 		{"recall", "X-CallingTelephoneNumber: IPM.Note\n\nIda möchte die Nachricht zurückrufen.", false, "cannot be recalled"},

@@ -14,10 +14,10 @@ import (
 	"github.com/faxmesh/faxmesh/cmd/terminal/terminaltest"
 )
 
-// The table in docs/setup/people.md must list every command that contacts a node. Package desk
+// The table in docs/reference/rights.md must list every command that contacts a node. Package desk
 // tests that the rights in it are correct.
 func TestRightsOfCommands(t *testing.T) {
-	manual, err := os.ReadFile(filepath.Join("..", "..", "docs", "setup", "people.md"))
+	manual, err := os.ReadFile(filepath.Join("..", "..", "docs", "reference", "rights.md"))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -53,7 +53,7 @@ cannot be read without the passphrase.
 
 The backup does not include calls in progress, unsynchronized changes on nodes
 without quorum, or the settings and keys of other nodes. Adding a node does not
-require a backup. For regular backups, set [BACKUP] FOLDER in NCFXSERVER.DAT.`,
+require a backup. For regular backups, see docs/operate/backup.md.`,
 		Example: `  faxmeshd backup --data /var/lib/faxmesh /mnt/backup/faxmesh-2026-11-23
   faxmeshd backup --data north --passphrase-file phrase --no-documents state.backup`,
 		Args: cobra.ExactArgs(1),

@@ -59,9 +59,8 @@ passwords and deleted faxes are back. On a terminal, restore offers to revoke al
 tokens; --revoke-tokens does so without asking.
 
 Jobs that were queued at the time of the backup may have been sent since, so they
-are put on hold. Review them with "faxmesh status" and release the unsent ones
-with "faxmesh resume ID". --resume-jobs releases them all, at the risk of sending
-some twice.
+are put on hold. Release or cancel them with "faxmeshd review". --resume-jobs
+releases them all, at the risk of sending some twice.
 
 The node's settings come from the backup or from --settings. If ports or lines
 have changed, edit DATA/NCFXSERVER.DAT before the first start.`,

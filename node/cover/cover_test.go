@@ -244,7 +244,7 @@ func FuzzParse(f *testing.F) {
 
 // TestDocumented checks that the manual shows the built-in template and lists all fields.
 func TestDocumented(t *testing.T) {
-	doc, err := os.ReadFile(filepath.Join("..", "..", "docs", "use", "documents.md"))
+	doc, err := os.ReadFile(filepath.Join("..", "..", "docs", "setup", "cover-pages.md"))
 	if err != nil {
 		t.Fatal(err)
 	}

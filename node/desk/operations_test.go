@@ -17,7 +17,7 @@ import (
 // request performs a request in a session and leaves the state unchanged for the next.
 type request func(s fax.Session) error
 
-// operation is a row of the table in docs/setup/people.md: a user command and the protocol
+// operation is a row of the table in docs/reference/rights.md: a user command and the protocol
 // commands that implement it, which must all need the same rights.
 type operation struct {
 	typed    string

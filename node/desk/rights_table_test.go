@@ -118,7 +118,7 @@ func (o *fixture) becomeFromDirectory(who persona) {
 	o.must(c)
 }
 
-// table renders the observed authorization in the format of docs/setup/people.md. become turns the
+// table renders the observed authorization in the format of docs/reference/rights.md. become turns the
 // account asker into a persona.
 func (o *fixture) table(become func(persona)) string {
 	all := o.operations()
@@ -231,12 +231,12 @@ func checkRightsTable(t *testing.T, fromDirectory bool) {
 				t.Errorf("no row of the table says who may %s", command)
 			}
 		}
-		manual, err := os.ReadFile(filepath.Join("..", "..", "docs", "setup", "people.md"))
+		manual, err := os.ReadFile(filepath.Join("..", "..", "docs", "reference", "rights.md"))
 		if err != nil {
 			t.Fatal(err)
 		}
 		if table := o.table(become); !strings.Contains(string(manual), "\n"+table+"\n") {
-			t.Errorf("docs/setup/people.md has another table than the servers keep to:\n%s", table)
+			t.Errorf("docs/reference/rights.md has another table than the servers keep to:\n%s", table)
 		}
 	})
 }

@@ -27,7 +27,7 @@ const walkTimeout = 150 * time.Second
 // addresses, which must not collide with a node on this machine.
 func TestThreeNodeWalkThrough(t *testing.T) {
 	t.Parallel()
-	script, output := walkThrough(t, "operate/cluster.md", "Three nodes on one machine")
+	script, output := walkThrough(t, "develop/local-cluster.md", "Three nodes on one machine")
 	const build = "go build -o bin/ ./cmd/..."
 	if !strings.Contains(script, build) {
 		t.Fatalf("the section lacks %q, with which TestMain built the programs", build)

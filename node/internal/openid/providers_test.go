@@ -11,7 +11,7 @@ import (
 	"golang.org/x/oauth2"
 )
 
-// TestProviders signs on with the settings of docs/setup/sign-on.md and imitations of each provider's tokens.
+// TestProviders signs on with the settings of docs/reference/accounts.md and imitations of each provider's tokens.
 func TestProviders(t *testing.T) {
 	const unauthorized = ""
 	for name, c := range map[string]struct {

@@ -19,7 +19,7 @@ func (a *app) mailCommand() *cobra.Command {
 		Use:   "mail",
 		Short: "Manage the mail addresses of accounts",
 		Long: `Manage the mail addresses of accounts. An account with an address can get its faxes
-by mail and send faxes by mail. The mail servers are set in each node's [MAIL] section.`,
+by mail and send faxes by mail. For the mail server, see docs/setup/mail.md.`,
 		Example: `  faxmesh admin mail set ida ida@example.com
   faxmesh admin mail set copier ward4@example.com --sender copier@example.com --cover=false`,
 	}, a.mailList(), a.mailSet(), &cobra.Command{

@@ -79,7 +79,7 @@ a cover page, laid out by --template.`,
 	p.cover.add(cmd)
 	p.out.Add(cmd, "output file: NAME.tif, NAME.pdf, NAME-%d.png (one file per page) or -")
 	cmd.Flags().StringVar(&p.number, "to-number", "", "cover page: recipient's number")
-	cmd.Flags().StringVar(&p.template, "template", "", "cover page: template file (docs/use/documents.md)")
+	cmd.Flags().StringVar(&p.template, "template", "", "cover page: template file (docs/setup/cover-pages.md)")
 	cmd.Flags().StringArrayVar(&p.fonts, "font", nil, "extra font file for characters missing from the built-in fonts (repeatable)")
 	cmd.Flags().BoolVar(&p.show, "show", false, "draw the pages in the terminal")
 	cmd.Flags().BoolVar(&p.json, "json", false, "print JSON")

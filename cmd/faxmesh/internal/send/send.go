@@ -56,7 +56,7 @@ func (a *app) sendCommand() *cobra.Command {
 		Use:   "send NUMBER|NAME FILE...",
 		Short: "Send documents as faxes",
 		Long: `Send documents as faxes: PDF, TIFF, PNG, JPEG and other images, plain text, saved
-emails and office documents (docs/use/documents.md). "-" is standard input.
+emails and office documents (docs/reference/documents.md). "-" is standard input.
 
 The command returns once the cluster has stored the fax, which is then sent in the
 background. With --wait it runs until the fax is sent (exit status 0) or fails (4).

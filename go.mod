@@ -35,6 +35,7 @@ require (
 	github.com/tetratelabs/wazero v1.12.0
 	github.com/vmihailenco/msgpack/v5 v5.3.6 // pinned: 5.4 lost the allocation limit, so five bytes can exhaust the memory
 	github.com/xuri/excelize/v2 v2.11.1
+	github.com/yuin/goldmark v1.8.8
 	go.bug.st/serial v1.8.0
 	go.etcd.io/bbolt v1.5.0 // pinned: raft-boltdb alone would select 1.3.5; see also CONTRIBUTING.md
 	go.yaml.in/yaml/v3 v3.0.5

@@ -106,6 +106,8 @@ func (n *Node) composeMail(a delivery.Attempt, webURL string, zone *time.Locatio
 	e.Fax = cmp.Or(e.AnswerTo, e.Fax) // the mail about an answer shows only the account's own fax
 	if webURL != "" && e.Fax != "" {
 		link = webURL + "/fax/" + e.Fax
+	} else if webURL != "" && e.Kind == fax.EventAlarm {
+		link = webURL + "/" + e.Alarm.Kind.Remedy()
 	}
 	if e.Kind != fax.EventReceived && e.Kind != fax.EventAssigned {
 		j, messageID, err := n.cluster.Ledger().JobForMail(e.Fax)

@@ -29,6 +29,10 @@ const (
 // AlarmKinds lists the kinds that this release raises.
 var AlarmKinds = []AlarmKind{AlarmNode, AlarmLine, AlarmQuorum, AlarmDisk, AlarmClock, AlarmCertificate, AlarmQueue, AlarmWebhook, AlarmDelivery, AlarmMail, AlarmGateway, AlarmBackup, AlarmDirectory, AlarmRule, AlarmSettings, AlarmHistory, AlarmLedger, AlarmDocuments}
 
+// Remedy returns the section of the manual that explains how to end an alarm of this kind, as a
+// URL relative to the address of the web client.
+func (k AlarmKind) Remedy() string { return "docs/operate/alarms.md#" + string(k) }
+
 // AlarmSource identifies a fault. Each source has at most one active alarm.
 type AlarmSource struct {
 	Kind    AlarmKind `msgpack:"k" json:"kind"`                        // the component that has the fault

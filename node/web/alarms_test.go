@@ -40,6 +40,11 @@ func TestAlarmsArePresented(t *testing.T) {
 	if !strings.Contains(page, "the disk is slow (2 times)") || strings.Count(page, ">Acknowledge<") != 2 || strings.Contains(page, "/fax/a1") {
 		t.Errorf("before the acknowledgements:\n%s", page)
 	}
+	for _, list := range []string{page, b.get("/admin/alarms").Body.String()} {
+		if strings.Count(list, `href="/docs/operate/alarms.md#disk"`) != 2 {
+			t.Errorf("the alarms do not link to their remedy:\n%s", list)
+		}
+	}
 	for _, id := range []string{"a1", "a2"} {
 		if w := b.post("/admin/alarms/acknowledge", fields("id="+id)); w.Code != http.StatusSeeOther {
 			t.Errorf("acknowledging %s: %d", id, w.Code)

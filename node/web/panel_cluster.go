@@ -64,7 +64,7 @@ var alarmsPanel = panel{
 		all := &panelForm{Action: "seen", Button: msg("Acknowledge all"), Inputs: []input{{Name: "id", Type: "hidden"}}, Values: url.Values{}}
 		alarms, err := r.visit.Alarms(r.Context())
 		for _, a := range alarms {
-			row := tableRow{Cells: []string{r.Phrase(a.Text), r.when(a.Started), r.when(a.Ended), strconv.Itoa(a.Count), r.fullName(a.AcknowledgedBy)}}
+			row := tableRow{Cells: []string{r.Phrase(a.Text), r.when(a.Started), r.when(a.Ended), strconv.Itoa(a.Count), r.fullName(a.AcknowledgedBy)}, Link: "/" + a.Kind.Remedy()}
 			if a.Active() {
 				row.Cells[2] = r.T("Active")
 			}

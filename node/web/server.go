@@ -14,6 +14,7 @@ import (
 
 	"github.com/faxmesh/faxmesh/node/api"
 	"github.com/faxmesh/faxmesh/node/internal/httpguard"
+	"github.com/faxmesh/faxmesh/node/web/internal/manual"
 )
 
 // Limits of the server.
@@ -144,6 +145,9 @@ func (s *Server) Handler() http.Handler {
 	mux := http.NewServeMux()
 	mux.Handle("GET /static/{file}", versioned(http.FileServerFS(staticFiles)))
 	mux.Handle("GET /static/texts.js", versioned(http.HandlerFunc(serveScriptTexts)))
+	for _, pattern := range []string{"{$}", "{page}", "{part}/{page}"} { // "{page...}" would conflict with the drawers
+		mux.HandleFunc("GET "+manual.Root+pattern, manual.Serve)
+	}
 	s.registerHealth(mux)
 	mux.Handle(api.Base+"/", api.Handler(api.Config{Who: s.authenticateAPI, PDF: s.pdf, NoticePDF: s.noticePDF, Export: s.export, Stopping: s.stopping, NewID: s.cfg.NewID, Log: s.cfg.Log}))
 	mux.HandleFunc("GET /sign-in", s.signInPage)

@@ -14,6 +14,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/faxmesh/faxmesh/clientlib/fax"
 )
 
 var repository = os.DirFS("../..")
@@ -79,7 +81,7 @@ func TestLinks(t *testing.T) {
 	if err != nil || len(pages) == 0 {
 		t.Fatalf("no pages: %v", err)
 	}
-	for _, page := range append(pages, "README.md", "CONTRIBUTING.md", "SECURITY.md") {
+	for _, page := range append(pages, "docs/README.md", "README.md", "CONTRIBUTING.md", "SECURITY.md") {
 		for _, m := range link.FindAllStringSubmatch(codeBlock.ReplaceAllString(read(t, page), ""), -1) {
 			switch file, anchor, _ := strings.Cut(m[1], "#"); {
 			case strings.Contains(file, "://"):
@@ -90,11 +92,18 @@ func TestLinks(t *testing.T) {
 			}
 		}
 	}
-	readme := read(t, "README.md")
+	index := read(t, "docs/README.md")
 	for _, page := range pages {
-		if !strings.Contains(readme, "("+page+")") {
-			t.Errorf("README.md does not link to %s", page)
+		if !strings.Contains(index, "("+strings.TrimPrefix(page, "docs/")+")") {
+			t.Errorf("docs/README.md does not link to %s", page)
 		}
+	}
+}
+
+func TestAlarmsHaveRemedies(t *testing.T) {
+	for _, kind := range fax.AlarmKinds {
+		file, anchor, _ := strings.Cut(kind.Remedy(), "#")
+		checkTarget(t, "the alarm "+string(kind), file, anchor)
 	}
 }
 

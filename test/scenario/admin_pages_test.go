@@ -21,7 +21,7 @@ import (
 var adminPages = []struct{ page, group, commands string }{
 	{"/admin", "", "attention"},
 	{"/admin/activity", "", "activity"},
-	{"/admin/alarms", "alarm", "list acknowledge"},
+	{"/admin/alarms", "alarm", "list explain acknowledge"},
 	{"/admin/books", "book", "books set remove"},
 	{"/admin/call?fax=none", "", "call-log"},
 	{"/admin/calls", "", "calls"},

@@ -54,7 +54,7 @@ func Notice(e fax.Event, j fax.Job, link string, zone *time.Location) Message {
 	when := row("Time", e.At.Time().In(zone).Format(timeLayout))
 	switch e.Kind {
 	case fax.EventAlarm:
-		return Message{Subject: "Fax alarm: " + e.Text, Text: paragraphs(e.Text, when+row("Alarm", e.Alarm.ID))}
+		return Message{Subject: "Fax alarm: " + e.Text, Text: paragraphs(e.Text, when+row("Alarm", e.Alarm.ID)+row("Remedy", cmp.Or(link, e.Alarm.Kind.Remedy())))}
 	case fax.EventAlarmEnded:
 		return Message{Subject: "Fax alarm ended: " + e.Text, Text: paragraphs("This fault has ended: "+e.Text, when+row("Alarm", e.Alarm.ID))}
 	case fax.EventMailRefused:

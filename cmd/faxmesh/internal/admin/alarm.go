@@ -3,6 +3,7 @@ package admin
 import (
 	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -10,6 +11,7 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cmd/faxmesh/internal/cli"
 	"github.com/faxmesh/faxmesh/cmd/terminal"
+	"github.com/faxmesh/faxmesh/docs"
 )
 
 func (a *app) alarmCommand() *cobra.Command {
@@ -21,8 +23,9 @@ or line that is down, and ends by itself when the fault is gone. Administrators 
 notified in "faxmesh watch" and in the browser, and webhooks can subscribe to the
 events alarm and alarm-ended.`,
 		Example: `  faxmesh admin alarm list
+  faxmesh admin alarm explain disk
   faxmesh admin alarm acknowledge --all`,
-	}, a.alarmList(), a.alarmAcknowledge())
+	}, a.alarmList(), a.alarmExplain(), a.alarmAcknowledge())
 }
 
 func (a *app) alarmList() *cobra.Command {
@@ -47,15 +50,34 @@ func (a *app) alarmList() *cobra.Command {
 					if !x.Active() {
 						ended = cli.FormatTime(x.Ended)
 					}
-					rows = append(rows, []string{x.ID, string(x.Kind), cli.FormatTime(x.Started), ended, strconv.Itoa(x.Count), cli.Dash(x.AcknowledgedBy), x.Text})
+					rows = append(rows, []string{x.ID, string(x.Kind), cli.FormatTime(x.Started), ended, strconv.Itoa(x.Count), cli.Dash(x.AcknowledgedBy), x.Text, x.Kind.Remedy()})
 				}
-				return a.Table("No alarms.", "ALARM KIND STARTED ENDED COUNT ACKNOWLEDGED FAULT", rows)
+				return a.Table("No alarms.", "ALARM KIND STARTED ENDED COUNT ACKNOWLEDGED FAULT REMEDY", rows)
 			})
 		},
 	}
 	cmd.Flags().BoolVar(&all, "all", false, "also list alarms that have ended and are acknowledged")
 	cmd.Flags().BoolVar(&asJSON, "json", false, "print JSON")
 	return cmd
+}
+
+func (a *app) alarmExplain() *cobra.Command {
+	return &cobra.Command{
+		Use: "explain KIND", Short: "Print the manual's remedy for a kind of alarm; needs no server", Args: cobra.ExactArgs(1),
+		RunE: func(_ *cobra.Command, args []string) error {
+			page, err := docs.Files.ReadFile("operate/alarms.md")
+			if err != nil {
+				return err
+			}
+			for _, section := range strings.Split(string(page), "\n## ")[1:] {
+				if kind, remedy, _ := strings.Cut(section, "\n"); strings.TrimSpace(kind) == args[0] {
+					a.PrintLine("%s", strings.TrimSpace(remedy))
+					return nil
+				}
+			}
+			return terminal.Usagef("unknown kind of alarm %q; see the column KIND of: faxmesh admin alarm list", args[0])
+		},
+	}
 }
 
 func (a *app) alarmAcknowledge() *cobra.Command {

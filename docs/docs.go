@@ -1,0 +1,9 @@
+// Package docs embeds the manual, for the web client and the command line.
+package docs
+
+import "embed"
+
+// Files holds the manual's Markdown pages and the files that they link to.
+//
+//go:embed README.md */*.md */*.png */*.json
+var Files embed.FS

@@ -1,0 +1,95 @@
+// Package manual serves the manual as HTML, so that it matches the node's release and needs no
+// Internet access.
+package manual
+
+import (
+	"bytes"
+	"cmp"
+	_ "embed"
+	"html/template"
+	"net/http"
+	"path"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/yuin/goldmark"
+	"github.com/yuin/goldmark/ast"
+	"github.com/yuin/goldmark/extension"
+	"github.com/yuin/goldmark/parser"
+	"github.com/yuin/goldmark/text"
+
+	"github.com/faxmesh/faxmesh/docs"
+)
+
+// Root is the URL path of the index. A page's URL path is its path in the source tree.
+const Root = "/docs/"
+
+//go:embed page.html
+var pageHTML string
+
+var (
+	layout = template.Must(template.New("").Parse(pageHTML))
+	cache  sync.Map // file name to response body; requests need no login, so each page is rendered once
+)
+
+// Serve responds with the page or file that the path below Root names.
+func Serve(w http.ResponseWriter, r *http.Request) {
+	name := cmp.Or(strings.TrimPrefix(r.URL.Path, Root), "README.md")
+	isPage := path.Ext(name) == ".md"
+	body, cached := cache.Load(name)
+	if !cached {
+		data, err := docs.Files.ReadFile(name)
+		if err != nil {
+			http.NotFound(w, r)
+			return
+		}
+		if isPage {
+			if data, err = render(name, data); err != nil {
+				http.Error(w, err.Error(), http.StatusInternalServerError)
+				return
+			}
+		}
+		body, _ = cache.LoadOrStore(name, data)
+	}
+	if isPage {
+		w.Header().Set("Content-Type", "text/html; charset=utf-8")
+	}
+	http.ServeContent(w, r, name, time.Time{}, bytes.NewReader(body.([]byte)))
+}
+
+// render converts a Markdown page, whose first line is its title, to an HTML document.
+func render(name string, source []byte) ([]byte, error) {
+	markdown := goldmark.New(goldmark.WithExtensions(extension.Table), goldmark.WithParserOptions(parser.WithAutoHeadingID()))
+	tree := markdown.Parser().Parse(text.NewReader(source))
+	unlinkSourceFiles(tree, path.Dir(name))
+	var body, page bytes.Buffer
+	if err := markdown.Renderer().Render(&body, source, tree); err != nil {
+		return nil, err
+	}
+	title, _, _ := strings.Cut(strings.TrimPrefix(string(source), "# "), "\n")
+	err := layout.Execute(&page, map[string]any{"Title": title, "Body": template.HTML(body.String())}) // goldmark omits raw HTML
+	return page.Bytes(), err
+}
+
+// unlinkSourceFiles replaces each link to a file outside the manual, which a node does not have,
+// with its text and the file's path. dir is the directory of the page.
+func unlinkSourceFiles(parent ast.Node, dir string) {
+	for n := parent.FirstChild(); n != nil; n = n.NextSibling() {
+		link, ok := n.(*ast.Link)
+		if !ok {
+			unlinkSourceFiles(n, dir)
+			continue
+		}
+		file, _, _ := strings.Cut(path.Join(dir, string(link.Destination)), "#")
+		file, outside := strings.CutPrefix(file, "../")
+		if !outside {
+			continue
+		}
+		for link.HasChildren() {
+			parent.InsertBefore(parent, link, link.FirstChild())
+		}
+		n = ast.NewString([]byte(" (" + file + " in the source)"))
+		parent.ReplaceChild(parent, link, n)
+	}
+}

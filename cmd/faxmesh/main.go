@@ -47,7 +47,9 @@ Environment:
   FAXMESH_TOKEN      API token to use instead of a login (see faxmesh token)
   NCFX_SECTION_KEY   overrides the setting KEY in [SECTION]
 
-Output is never coloured. Progress is shown only on a terminal.`,
+Output is never coloured. Progress is shown only on a terminal.
+
+Pages such as docs/use/command-line.md are in the web client, under Help.`,
 		Example: `  faxmesh login reception@fax.example
   faxmesh send "+45 33 12 34 56" referral.tif --wait
   faxmesh inbox
@@ -62,6 +64,7 @@ Output is never coloured. Progress is shown only on a terminal.`,
 	root.PersistentFlags().StringVar(&a.ProfileFlag, "home", "", "directory for login and settings (default: FAXMESH_HOME, or the user configuration directory)")
 	root.PersistentFlags().StringVar(&a.ProfileFlag, "profile", "", "same as --home")
 	_ = root.PersistentFlags().MarkHidden("profile") // hidden, because "profile" means the roaming profile elsewhere
+	terminal.CommonFlags(root, commonFlags)
 	addAliases(root)
 	return root
 }

@@ -45,6 +45,11 @@ Environment:
 	terminal.HelpSection(root, "Manage keys and certificates", a.renewCommand(), a.rotateCommand())
 	terminal.HelpSection(root, "Experiment without a modem", a.demoCommand(), a.exchangeCommand())
 	a.AddJSON(root, "run", "exchange") // servers have no result
+	terminal.CommonFlags(root, map[string]string{
+		"init":     "name site country area url password-file data",
+		"join":     "token name site web-listen data",
+		"exchange": "listen speed",
+	})
 	return root
 }
 

@@ -2,6 +2,7 @@ package terminal
 
 import (
 	"bytes"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -24,6 +25,26 @@ func TestHelpSection(t *testing.T) {
 		Terminal{Out: &out, Err: &out}.Execute(t.Context(), withArgs(root, strings.Fields(args)...))
 		if !strings.Contains(out.String(), want) {
 			t.Errorf("%s: %q is not in\n%s", args, want, &out)
+		}
+	}
+}
+
+func TestCommonFlags(t *testing.T) {
+	for args, want := range map[string]string{
+		"send --help":       `^Send a fax\.\n\nUsage:.*\nFlags:\n +--wait +\n +--cover\n\nMore flags:\n +--allow +\n +-h, --help[^\n]*\n\n.*\n\nDetails\.\n$`,
+		"help send":         `--cover\n\nMore flags:`,
+		"send later --help": `\nFlags:\n +-h, --help[^\n]*\n$`,
+	} {
+		send := Group(&cobra.Command{Use: "send", Long: "Send a fax.\n\nDetails."}, Group(&cobra.Command{Use: "later"}))
+		for _, name := range []string{"allow", "cover", "wait"} {
+			send.Flags().Bool(name, false, "")
+		}
+		root := Group(&cobra.Command{Use: "fax"}, send)
+		CommonFlags(root, map[string]string{"send": "wait cover"})
+		var out bytes.Buffer
+		Terminal{Out: &out, Err: &out}.Execute(t.Context(), withArgs(root, strings.Fields(args)...))
+		if !regexp.MustCompile("(?s)" + want).Match(out.Bytes()) {
+			t.Errorf("%s: no match for %s in\n%s", args, want, &out)
 		}
 	}
 }

@@ -153,6 +153,7 @@ key is sent only once, and a different fax with that key is refused.`,
 		return a.CompleteNames(cmd, nil, prefix)
 	})
 	cmd.Flags().BoolVar(&s.json, "json", false, "print the faxes as JSON lines")
+	refuseHostFlag(cmd)
 	return cmd
 }
 

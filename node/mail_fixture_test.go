@@ -90,7 +90,7 @@ func (w *testCluster) mailJobs(node string) []fax.Job {
 
 // mailServer is a simulated SMTP server.
 type mailServer struct {
-	hook func(step, to string) error // may be nil; called at "mail", "rcpt" and "stored"
+	hook func(step, to string) error // may be nil; called at "mail" or "empty sender", "rcpt" and "stored"
 
 	mu    sync.Mutex
 	mails []string
@@ -140,9 +140,15 @@ func (m *mailSession) step(name string) error {
 	return m.s.hook(name, m.to)
 }
 
-func (m *mailSession) Mail(string, *smtp.MailOptions) error { return m.step("mail") }
-func (m *mailSession) Reset()                               {}
-func (m *mailSession) Logout() error                        { return nil }
+func (m *mailSession) Mail(from string, _ *smtp.MailOptions) error {
+	if from == "" {
+		return m.step("empty sender")
+	}
+	return m.step("mail")
+}
+
+func (m *mailSession) Reset()        {}
+func (m *mailSession) Logout() error { return nil }
 
 func (m *mailSession) Rcpt(to string, _ *smtp.RcptOptions) error {
 	m.to = to

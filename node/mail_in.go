@@ -146,7 +146,7 @@ func (d mailDesk) sender(v *desk.GatewayVisit, err error) (mailin.Sender, error)
 }
 
 func (d mailDesk) Knows(address string) bool {
-	_, err := d.cluster.Ledger().MailSender(address)
+	_, err := d.cluster.Ledger().MailSenderOrDomain(address)
 	return err == nil
 }
 

@@ -110,10 +110,7 @@ func (n *Node) composeMail(a delivery.Attempt, webURL string, zone *time.Locatio
 		link = webURL + "/" + e.Alarm.Kind.Remedy()
 	}
 	if e.Kind != fax.EventReceived && e.Kind != fax.EventAssigned {
-		j, messageID, err := n.cluster.Ledger().JobForMail(e.Fax)
-		m = mailout.Notice(e, j, link, zone)
-		m.InReplyTo = messageID
-		return m, err
+		return n.composeNotice(e, link, zone)
 	}
 	f, err := a.Received()
 	if err == nil && e.Account != "" {
@@ -131,6 +128,25 @@ func (n *Node) composeMail(a delivery.Attempt, webURL string, zone *time.Locatio
 	err = a.WritePDF(&pdf)
 	m.PDF = pdf.Bytes()
 	return m, err
+}
+
+// composeNotice returns the mail about an event other than a received fax.
+func (n *Node) composeNotice(e fax.Event, link string, zone *time.Location) (m mailout.Message, err error) {
+	j, messageID, err := n.cluster.Ledger().JobForMail(e.Fax)
+	if err != nil {
+		return m, err
+	}
+	if e.Kind == fax.EventDSNDelivered || e.Kind == fax.EventDSNFailed {
+		request, err := n.cluster.Ledger().DSN(e.Fax)
+		if request == nil {
+			return m, cmp.Or(err, delivery.Permanent(errors.New("the fax has been deleted, or the account may no longer see it")))
+		}
+		m = mailout.DSN(request, e, j, link, zone)
+	} else {
+		m = mailout.Notice(e, j, link, zone)
+	}
+	m.InReplyTo = messageID
+	return m, nil
 }
 
 // checkEnabled returns a permanent error if the named account, for which a mail was queued, has

@@ -181,7 +181,9 @@ func TestMailPeers(t *testing.T) {
 	swaks(cfg.Listen, "0301@fax.example.com", "direct", "--tls", "--auth", "PLAIN", "--auth-user", evaMail, "--auth-password", password)
 	swaks(cfg.SMTP.Addr, "fax@example.com", "polled", "--header", "To: fax+0301@example.com")
 	swaks(cfg.SMTP.Addr, "nobody@fax.example.com", "refused")
-	for _, want := range []string{"was sent: relayed", "was sent: direct", "was sent: polled", "Not faxed:", "Content-Type: application/pdf"} {
+	mailWithDSN(t, must(net.Dial("tcp", cfg.SMTP.Addr))(t), evaMail, "PO+1", letter("m1", "x@example.com", "notified", "text"), "FAX=0301@fax.example.com")
+	for _, want := range []string{"Original-Envelope-Id: PO+1", "rfc822;FAX=0301@fax.example.com\nAction: delivered",
+		"was sent: relayed", "was sent: direct", "was sent: polled", "Not faxed:", "Content-Type: application/pdf"} {
 		waitFor(t, "eva has a mail with "+want, func() bool {
 			for _, path := range must(filepath.Glob(dir + "/mail/eva/new/*"))(t) {
 				if strings.Contains(string(must(os.ReadFile(path))(t)), want) {

@@ -34,6 +34,7 @@ type MailAccount struct {
 	Address string `msgpack:"m" json:"address"`
 	// Senders are the addresses whose verified mail is faxed with the account's rights. If the
 	// list is empty, Address is the only one. An address can send for only one account.
+	// *@example.com stands for the addresses in that domain that send for no other account.
 	Senders []string `msgpack:"s,omitempty" json:"senders,omitempty"`
 	// Notify lists what is mailed: received, sent, failed, alarms.
 	Notify []string `msgpack:"n,omitempty" json:"notify,omitempty"`
@@ -76,6 +77,18 @@ func (m *MailAccount) SenderAddresses() (addresses []string) {
 		return []string{strings.ToLower(m.Address)}
 	}
 	return addresses
+}
+
+// HasSender reports whether address or its domain is among the account's senders.
+func (m *MailAccount) HasSender(address string) bool {
+	senders := m.SenderAddresses()
+	return slices.Contains(senders, strings.ToLower(address)) || slices.Contains(senders, DomainSender(address))
+}
+
+// DomainSender returns the entry of MailAccount.Senders that stands for the domain of address.
+func DomainSender(address string) string {
+	_, domain, _ := strings.Cut(address, "@")
+	return "*@" + strings.ToLower(domain)
 }
 
 // CheckMailAddress validates a bare ASCII mail address, without a display name or quoting. The

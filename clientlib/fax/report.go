@@ -3,6 +3,7 @@ package fax
 import (
 	"cmp"
 	"slices"
+	"strings"
 )
 
 // Groupings of a report's rows.
@@ -13,14 +14,15 @@ const (
 	ByLine       = "line"
 	ByDay        = "day"
 	ByNumber     = "number" // the called number
+	ByLabel      = "label"  // "label:NAME" groups by the values of the labels NAME=VALUE
 )
 
 // ReportKinds lists all groupings.
-var ReportKinds = []string{ByAccount, ByDepartment, BySite, ByLine, ByDay, ByNumber}
+var ReportKinds = []string{ByAccount, ByDepartment, BySite, ByLine, ByDay, ByNumber, ByLabel}
 
 // ReportFilter selects the faxes that a report counts and how they are grouped.
 type ReportFilter struct {
-	By    string `msgpack:"b"`           // grouping: account, department, site, line, day or number
+	By    string `msgpack:"b"`           // grouping: account, department, site, line, day, number, label or label:NAME
 	From  Millis `msgpack:"f,omitempty"` // earliest submission or reception time, inclusive
 	Until Millis `msgpack:"u,omitempty"` // latest time, exclusive; 0 means no limit
 	// Zones defines the day boundaries. If empty, the node's time zone applies.
@@ -29,11 +31,19 @@ type ReportFilter struct {
 	Next *ReportPlace `msgpack:"n,omitempty"`
 }
 
+// LabelName returns NAME if the grouping is label:NAME, and otherwise "".
+func (f *ReportFilter) LabelName() string {
+	if name, ok := strings.CutPrefix(f.By, ByLabel+":"); ok && CheckLabels([]string{name}) == nil {
+		return name
+	}
+	return ""
+}
+
 // Check validates the grouping and the period.
 func (f *ReportFilter) Check() error {
 	switch {
-	case !slices.Contains(ReportKinds, f.By):
-		return Errorf(Invalid, "a report is grouped by account, department, site, line, day or number, not by %.40q", f.By)
+	case !slices.Contains(ReportKinds, f.By) && f.LabelName() == "":
+		return Errorf(Invalid, "a report is grouped by account, department, site, line, day, number or label, not by %.40q", f.By)
 	case f.From < 0 || f.Until < 0:
 		return Errorf(Invalid, "the report period must not begin or end before 1970")
 	case f.Until != 0 && f.Until <= f.From:
@@ -77,14 +87,14 @@ func (t *Traffic) Add(more Traffic) {
 	t.ReceiveTime += more.ReceiveTime
 }
 
-// ReportRow holds the counters for one account, department, site, line, day or number.
+// ReportRow holds the counters for one account, department, site, line, day, number or label.
 type ReportRow struct {
 	Of      string `msgpack:"o,omitempty" json:"of"` // the row's key; "" if there is none, as for unassigned faxes or those without a call
 	Traffic `msgpack:",inline"`
 }
 
-// Report summarizes the traffic in a period. A fax assigned to several accounts or
-// departments counts in each of their rows, but only once in Total.
+// Report summarizes the traffic in a period. A fax with several accounts, departments or
+// labels counts in each of their rows, but only once in Total.
 type Report struct {
 	Rows  []ReportRow  `msgpack:"i" json:"rows"`        // one for each value of the grouping
 	Total Traffic      `msgpack:"t" json:"total"`       // the counters of all faxes in the period

@@ -5,8 +5,8 @@ import (
 	"strings"
 )
 
-// Cells returns the report as spreadsheet rows, starting with a header row. grouping must be one of
-// ReportKinds and becomes the heading of the first column.
+// Cells returns the report as spreadsheet rows, starting with a header row. grouping is the filter's
+// By, and becomes the heading of the first column.
 func (r Report) Cells(grouping string) [][]string {
 	cells := [][]string{{strings.ToUpper(grouping[:1]) + grouping[1:], "Sent", "Pages sent", "Failed", "Pages failed", "Cancelled", "Seconds sending", "Waiting", "Received", "Pages received", "Seconds receiving"}}
 	for _, row := range r.Rows {

@@ -57,6 +57,8 @@ type Order struct {
 	// Subaddress and Notes are set by front ends inside a node, for a fax to one number. See Job.
 	Subaddress string   `msgpack:"-"`
 	Notes      []string `msgpack:"-"`
+	// DSN is set by the mail gateway, for a fax to one number.
+	DSN *DSN `msgpack:"-" json:"-"`
 	// Labels, SenderID and Callback are copied to the new Job. A resend inherits them instead.
 	Labels   []string `msgpack:"lb,omitempty" needs:"labels"`
 	SenderID string   `msgpack:"sid,omitempty" needs:"sender IDs"`

@@ -176,7 +176,7 @@ func neededFor(c Command) int {
 		need(revision2Limits, j.Effort.Deadline() != 0)
 		need(revision2Orders, j.Order != nil)
 		need(Revision3, c.Request != nil)
-		need(Revision5, c.Request != nil && (c.Request.Listed || c.Request.Signer != ""))
+		need(Revision5, c.Request != nil && (c.Request.Listed || c.Request.Signer != "" || c.Request.DSN != nil))
 		need(Revision3, j.Layout.Or0().Image == fax.ImagePlain) // an older node would reject the job that the others accept
 		need(revision3Subaddress, j.Subaddress != "")
 		need(revision3Integration, len(j.Labels) > 0 || j.SenderID != "" || j.Callback != "")

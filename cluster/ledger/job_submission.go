@@ -109,6 +109,9 @@ type Request struct {
 	Listed bool   `msgpack:"l,omitempty"`
 	Signer string `msgpack:"s,omitempty"`
 
+	// DSN is set if the job came by a mail that asked for a notification. It needs Revision5.
+	DSN *fax.DSN `msgpack:"dsn,omitempty"`
+
 	// Fallback is set for a job that an island accepts without dialling it.
 	Fallback *Fallback `msgpack:"f,omitempty"`
 }

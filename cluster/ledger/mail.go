@@ -90,7 +90,8 @@ var mailTopics = map[fax.EventKind]string{
 }
 
 // mailEvent queues a mail about an event of the named account, if the account has subscribed to the
-// topic, or the event is the outcome of a fax that was submitted by mail.
+// topic, or the event is the outcome of a fax that was submitted by mail. A delivery status
+// notification replaces that mail if it has the same address, or reports a success.
 func (d *draft) mailEvent(account string, e fax.Event) {
 	topic, mailable := mailTopics[e.Kind]
 	if !mailable {
@@ -103,8 +104,17 @@ func (d *draft) mailEvent(account string, e fax.Event) {
 	if r := load[accountRecord](d, inAccounts, fax.Fold(account)); r != nil && r.Account.Disabled() {
 		return
 	}
-	_, byMail := load[jobRecord](d, inJobs, e.Fax).mailedAs()
-	if e.Account = account; slices.Contains(m.Notify, topic) || d.mailedByGroup(account, topic) || byMail && topic != fax.MailReceived {
+	e.Account = account
+	j := load[jobRecord](d, inJobs, e.Fax)
+	_, byMail := j.mailedAs()
+	switch notified := d.enqueueDSN(j, e); {
+	case notified == "":
+	case strings.EqualFold(notified, m.Address):
+		return
+	case e.Kind == fax.EventSent:
+		byMail = false
+	}
+	if slices.Contains(m.Notify, topic) || d.mailedByGroup(account, topic) || byMail && topic != fax.MailReceived {
 		d.enqueue(fax.Target{Kind: fax.KindMail, Address: m.Address, Link: m.Link}, e)
 	}
 }
@@ -149,4 +159,19 @@ func (l *Ledger) MailSender(address string) (account string, err error) {
 		return err
 	})
 	return account, err
+}
+
+// MailSenderOrDomain is like MailSender, but falls back to the account that has the domain of address.
+// A leaver does not regain access that way.
+func (l *Ledger) MailSenderOrDomain(address string) (account string, err error) {
+	if account, err = l.MailSender(address); err == nil || fax.KindOf(err) != fax.NotFound {
+		return account, err
+	}
+	if account, err = l.MailSender(fax.DomainSender(address)); err != nil {
+		return "", err
+	}
+	if left, err := l.LeaversAddress(address); left || err != nil {
+		return "", cmp.Or(err, errNotFound("sender address", address))
+	}
+	return account, nil
 }

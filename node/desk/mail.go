@@ -33,7 +33,7 @@ func (d *Desk) MailSender(ctx context.Context, address string) (*GatewayVisit, e
 	if _, err := d.office.Freshen(ctx, "mail"); err != nil {
 		return nil, err
 	}
-	name, err := d.office.Ledger.MailSender(address)
+	name, err := d.office.Ledger.MailSenderOrDomain(address)
 	if fax.KindOf(err) == fax.NotFound {
 		return nil, fax.Errorf(fax.NotAllowed, "%.80q may not send faxes; ask the administrator to add the address to your account (faxmesh admin mail set)", address)
 	} else if err != nil {

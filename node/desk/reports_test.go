@@ -37,6 +37,9 @@ func (w *testCluster) month() {
 	} {
 		at := noon(c.day)
 		j := fax.Job{ID: fmt.Sprint("job", i), Owner: c.owner, Number: c.number, State: fax.Queued, Submitted: at, Home: "north", Source: pages, Fax: pages}
+		if c.owner == "Clerk" {
+			j.Labels = []string{"cost=" + c.number, "court", "court"}
+		}
 		w.must(ledger.Submit{Job: j})
 		for n, node := range c.calls {
 			ends, confirmed := c.ends, c.confirmed
@@ -77,6 +80,8 @@ func TestReport(t *testing.T) {
 		fax.BySite:       {"Berlin: sent 2/6 120s failed 1/3", "Bonn: sent 0/1 120s failed 1/2 received 3/9 420s"},
 		fax.ByLine:       {": failed 1/3", "north/line1: sent 2/6 120s", "south/line1: sent 0/1 120s failed 1/2", "south/line2: received 3/9 420s"},
 		fax.ByDay:        {"2026-11-01: sent 2/6 180s", "2026-11-02: sent 0/1 60s failed 2/5 received 3/9 420s", "2026-11-30:"},
+		fax.ByLabel:      {": sent 0/1 60s failed 2/5 received 3/9 420s", "cost=0401: sent 1/3 60s", "cost=0402: sent 1/3 120s", "court: sent 2/6 180s"},
+		"label:cost":     {": sent 0/1 60s failed 2/5 received 3/9 420s", "0401: sent 1/3 60s", "0402: sent 1/3 120s"},
 		fax.ByNumber:     {"0301: received 3/9 420s", "0401: sent 1/4 120s failed 1/2", "0402: sent 1/3 120s", "0403: failed 1/3"},
 	} {
 		parts := 0

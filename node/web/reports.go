@@ -22,7 +22,7 @@ const (
 
 var reportGroups = map[string]string{
 	fax.ByAccount: msg("Account"), fax.ByDepartment: msg("Department"), fax.BySite: msg("Site"),
-	fax.ByLine: msg("Line"), fax.ByDay: msg("Day"), fax.ByNumber: msg("Number"),
+	fax.ByLine: msg("Line"), fax.ByDay: msg("Day"), fax.ByNumber: msg("Number"), fax.ByLabel: msg("Labels"),
 }
 
 // reportPage is the data of the page "Reports".

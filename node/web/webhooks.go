@@ -118,6 +118,9 @@ var eventNames = map[fax.EventKind]string{
 	fax.EventUndelivered: msg("undelivered#event"),
 	fax.EventNeglected:   msg("neglected#event"),
 	fax.EventMailRefused: msg("mail-refused#event"),
+
+	fax.EventDSNDelivered: msg("sent#event"),
+	fax.EventDSNFailed:    msg("failed#event"),
 }
 
 func (r *request) eventLabel(kind fax.EventKind) string {

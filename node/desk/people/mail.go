@@ -26,15 +26,17 @@ func (p People) PutMailAccount(ctx context.Context, m fax.MailAccount) error {
 		if a.Key != "" && m.Address != "" && !a.Scopes.Has(needed) {
 			return fax.Errorf(fax.NotAllowed, "the API token %s may not change mail addresses; it needs the scopes admin, view and send", a.Token)
 		}
-		for _, address := range m.SenderAddresses() {
-			if strings.Contains(address, "*") {
-				return fax.Errorf(fax.Invalid, "%.80q has a wildcard, which would match no sender; list each address", address)
+		domains := false
+		for i, address := range append([]string{m.Address}, m.Senders...) {
+			rest, isDomain := strings.CutPrefix(address, "*@")
+			if domains = domains || isDomain; strings.Contains(rest, "*") || isDomain && i == 0 {
+				return fax.Errorf(fax.Invalid, "%.80q has a wildcard, which would match no sender; list each address, or a domain as the sender *@example.com", address)
 			}
 		}
 		if err := p.CheckMailReceivers(m.Address); err != nil {
 			return err
 		}
-		if !p.Ledger.SupportsCommand(ledger.PutMailAccount{}) {
+		if !p.Ledger.SupportsCommand(ledger.PutMailAccount{}) || domains && !p.Ledger.Supports(ledger.Revision5) {
 			return fax.Errorf(fax.Unsupported, "mail addresses need a newer release on some nodes; upgrade all nodes first")
 		}
 		return nil

@@ -69,6 +69,9 @@ func (r Reports) Report(ctx context.Context, f fax.ReportFilter) (fax.Report, er
 
 func (r Reports) newTally(f fax.ReportFilter) (*tally, error) {
 	s := &tally{by: f.By, sites: map[string]string{}, rows: map[string]*fax.Traffic{}, begun: map[string]fax.Millis{}}
+	if name := f.LabelName(); name != "" {
+		s.by, s.labelPrefix = fax.ByLabel, name+"="
+	}
 	s.day = func(at fax.Millis) string { return fax.DayIn(f.Zones, at) }
 	if len(f.Zones) == 0 {
 		s.day = func(at fax.Millis) string { return at.Time().Local().Format(time.DateOnly) }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/node/ids"
@@ -18,18 +19,21 @@ type tally struct {
 	total fax.Traffic
 	// begun holds, for each line, the start of the call that was counted last.
 	begun map[string]fax.Millis
+	// labelPrefix selects the labels that make rows.
+	labelPrefix string
 }
 
 // dimensions holds the attributes by which a fax or call can be grouped.
 type dimensions struct {
 	accounts, departments []string
+	labels                []string
 	node, line, number    string // line is "" if there was no call
 	at                    fax.Millis
 }
 
 // job counts an outgoing fax. Each of its calls is counted for the line that made it.
 func (s *tally) job(j *fax.Job, calls []fax.Proof) {
-	about := dimensions{accounts: []string{j.Owner}, departments: j.Departments, node: j.Home, number: j.Called(), at: j.Submitted}
+	about := dimensions{accounts: []string{j.Owner}, departments: j.Departments, labels: j.Labels, node: j.Home, number: j.Called(), at: j.Submitted}
 	if j.Last != nil {
 		about.node = j.Last.Node
 		if j.ReceivedAs == "" {
@@ -69,7 +73,7 @@ func (s *tally) received(f *fax.ReceivedFax) {
 	if f.PartOf != "" { // its pages were counted with the original
 		return
 	}
-	about := dimensions{accounts: f.Assigned, departments: f.Departments, node: f.Node, line: f.Line, number: f.Called, at: f.At}
+	about := dimensions{accounts: f.Assigned, departments: f.Departments, labels: f.Labels, node: f.Node, line: f.Line, number: f.Called, at: f.At}
 	if f.SentAs != "" {
 		about.line = ""
 	}
@@ -101,6 +105,13 @@ func (s *tally) rowsOf(about dimensions) []string {
 	switch s.by {
 	case fax.ByDepartment:
 		several = about.departments
+	case fax.ByLabel:
+		several = nil
+		for _, label := range about.labels {
+			if value, ok := strings.CutPrefix(label, s.labelPrefix); ok && !slices.Contains(several, value) {
+				several = append(several, value)
+			}
+		}
 	case fax.BySite:
 		return []string{s.sites[about.node]}
 	case fax.ByLine:

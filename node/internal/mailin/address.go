@@ -21,6 +21,8 @@ type recipient struct {
 	subaddress    string
 	name, company string // for the cover page
 	noCover       bool
+	address       string // the mail address
+	inGroup       bool   // the address stands for several numbers
 }
 
 var (
@@ -213,8 +215,9 @@ func (a Addresses) advice() string {
 }
 
 // recipients converts the e-mail addresses to fax recipients. It also returns the mail's subject,
-// minus the leading fax number if a recipient's number came from there.
-func (a Addresses) recipients(plan extract.Plan, addresses []string, h mail.Header) (all []recipient, subject string, err error) {
+// minus the leading fax number if a recipient's number came from there. coded, if not empty, is
+// the number for the mailbox and for fax@Domain.
+func (a Addresses) recipients(plan extract.Plan, addresses []string, h mail.Header, coded string) (all []recipient, subject string, err error) {
 	subject = h.Text("subject")
 	displayNames := map[string]string{}
 	for _, to := range slices.Backward(listed(h)) {
@@ -225,14 +228,15 @@ func (a Addresses) recipients(plan extract.Plan, addresses []string, h mail.Head
 	for _, address := range addresses {
 		var r recipient
 		name := displayNames[strings.ToLower(address)]
-		if local, _ := a.local(address); local != "" {
+		if local, _ := a.local(address); local != "" && (coded == "" || !strings.EqualFold(local, "fax")) {
 			r, err = addressed(plan, local, name)
 		} else {
-			r, subject, err = inSubject(plan, name, h.Text("subject"))
+			r, subject, err = inSubject(plan, name, h.Text("subject"), coded)
 		}
 		if err != nil {
 			return nil, subject, err
 		}
+		r.address = address
 		all = append(all, r)
 	}
 	return all, subject, nil
@@ -257,15 +261,17 @@ func addressed(plan extract.Plan, local, name string) (recipient, error) {
 	return r, nil
 }
 
-// inSubject returns the recipient of a mail to the mailbox, whose number is the display name or
-// starts the subject, and the subject without the number.
-func inSubject(plan extract.Plan, name, subject string) (r recipient, rest string, err error) {
+// inSubject returns the recipient of a mail to the mailbox, whose number is the display name,
+// starts the subject or else is coded, and the subject without the number.
+func inSubject(plan extract.Plan, name, subject, coded string) (r recipient, rest string, err error) {
 	isNumber := numberSyntax.MatchString(name)
 	if isNumber {
 		name = withPauses(name)
 	}
 	found, err := extract.Number(plan, extract.DisplayName(name), extract.Subject(subject))
 	switch {
+	case errors.Is(err, extract.ErrNone) && coded != "":
+		return recipient{number: coded}, subject, nil
 	case errors.Is(err, extract.ErrNone):
 		return r, subject, refuse(`the subject does not start with a fax number; write it like "+4533123456: Results"`)
 	case err != nil:

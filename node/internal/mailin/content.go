@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 	"unicode"
@@ -29,13 +28,11 @@ type content struct {
 	refusal    error    // why the mail cannot be faxed as it is, apart from textLoss
 	textLoss   string   // the warning about content that text lacks, if any
 	fileInText bool     // see mail.Message.FileInText
-	noCover    bool     // the text had the code <NOCOVER>
+	codes      codes
+	codedText  string // text before its codes were removed
 
 	encoded map[string][]byte // each text with the images, as a document that recipients share
 }
-
-// embeddedCode matches the commands that programs written for other fax servers put into the text.
-var embeddedCode = regexp.MustCompile(`(?i)<(?:NOCOVER|(?:BILLINFO[12]|COVER|PRIORITY|UNIQUEID|(?:TO|FROM)(?:NAME|COMPANY|FAXNUM|PHONE|CONTACTNUM|CITYSTATE))\s*:[^<>\n]*)>`)
 
 var errScanning = refuse("a virus scanner has replaced the attachments with a placeholder")
 
@@ -53,13 +50,10 @@ func readContent(ctx context.Context, raw []byte) (*content, error) {
 	}
 	c := &content{textLoss: m.TextLoss, fileInText: m.FileInText, encoded: map[string][]byte{}}
 	c.check(m)
-	c.text = strings.TrimSpace(embeddedCode.ReplaceAllStringFunc(printable(m.Text), func(code string) string {
-		c.noCover = c.noCover || strings.EqualFold(code, "<NOCOVER>")
-		return ""
-	}))
 	for _, f := range m.Files {
 		c.add(ctx, f)
 	}
+	c.setText(printable(m.Text), raw)
 	switch {
 	case ctx.Err() != nil:
 		return nil, ctx.Err()
@@ -69,6 +63,26 @@ func readContent(ctx context.Context, raw []byte) (*content, error) {
 		return nil, cmp.Or(c.refusal, refuse("the mail has neither text nor attachments"))
 	}
 	return c, nil
+}
+
+// setText stores the text of the mail raw and its codes, and records the refusal of any code.
+func (c *content) setText(text string, raw []byte) {
+	var err error
+	c.codes, c.text, err = cutCodes(text)
+	c.codedText, c.refusal = text, cmp.Or(c.refusal, err, c.codes.checkStray(raw))
+	for _, d := range c.documents {
+		if strings.HasSuffix(strings.ToLower(d.name), ".txt") {
+			c.refusal = cmp.Or(c.refusal, c.codes.checkStray(d.content))
+		}
+	}
+}
+
+// codedNumber returns the value of <TOFAXNUM>, unless the text may quote another author.
+func (c *content) codedNumber(h mail.Header) string {
+	if c.fileInText || h.Get("in-reply-to")+h.Get("references")+h.Get("resent-from") != "" {
+		return ""
+	}
+	return c.codes["TOFAXNUM"]
 }
 
 func errIncomplete(warning string) error {
@@ -157,8 +171,9 @@ func (c *content) arrange(r recipient, subject string, account fax.MailAccount) 
 	switch {
 	case c.dropsText(account):
 		return nil, c.documents
-	case !account.NoCover && !r.noCover && !c.noCover:
-		cover = &fax.Cover{ToName: oneLine(r.name, fax.MaxCoverText), ToCompany: oneLine(r.company, fax.MaxCoverText), Subject: oneLine(subject, fax.MaxCoverText)}
+	case !account.NoCover && !r.noCover && !c.codes.has("NOCOVER"):
+		cover = c.codes.cover(r)
+		cover.Subject = oneLine(subject, fax.MaxCoverText)
 		if len(subject) > fax.MaxCoverText {
 			text = subject + "\n\n" + text
 		}

@@ -47,11 +47,14 @@ func (c *content) draftOf(to []recipient, subject string, account fax.MailAccoun
 		if number := cmp.Or(r.number, r.entry); r.subaddress != "" || !shareForm(own, cover) {
 			omitted = append(omitted, fax.RedactNumber(number))
 		} else {
-			d.To = append(d.To, fax.Recipient{Number: number, Name: oneLine(r.name, fax.MaxCoverText)})
+			d.To = append(d.To, fax.Recipient{Number: number, Name: oneLine(cmp.Or(c.codes["TONAME"], r.name), fax.MaxCoverText)})
 		}
 	}
 	if d.Note = oneLine(refusal.Error(), fax.MaxReason); len(omitted) > 0 {
 		d.Note = oneLine(fmt.Sprintf("%s; a draft cannot hold the subaddress or cover page for %s", oneLine(d.Note, maxWarning), strings.Join(omitted, ", ")), fax.MaxReason)
+	}
+	if len(c.codes) > 0 {
+		d.Note = oneLine(d.Note+"; a draft does not keep the labels, time and other options of the mail's codes", fax.MaxReason)
 	}
 	set := func(name, value string) { d.Fields = append(d.Fields, fax.DraftField{Name: name, Value: value}) }
 	set("subject", oneLine(subject, fax.MaxCoverText))

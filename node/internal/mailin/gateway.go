@@ -4,10 +4,11 @@
 //   - A mail is faxed only for a sender who has logged in, or whom a trusted server has verified.
 //   - A mail is acknowledged, or moved out of the inbox, only after its faxes are in the ledger.
 //   - Each pair of mail and number has one idempotency key, so a repeated mail makes no second fax.
-//   - The faxes of a mail are submitted only if none would lack content, and atomically if there is a quorum.
+//   - The faxes of a mail are submitted only if none would lack content, and atomically as far as the desk can.
 //   - Such a sender's mail is faxed or refused with a reason, unless it is certainly an automatic reply.
 //   - A refused mail leaves a draft, unless it has no content to keep.
-//   - Replies go only to the account's own address, never to an address named in a mail.
+//   - Replies go only to the account's own addresses, never to another that a mail names.
+//   - A RightFax code in a mail's text is obeyed, or the mail is refused.
 package mailin
 
 import (
@@ -52,6 +53,8 @@ type Sender struct {
 	Named    bool            // the account's profile has a name for cover pages
 	// Dated is set once all nodes include the Date in a mail's idempotency keys.
 	Dated bool
+
+	dsn fax.DSN // the notifications requested for the current mail
 }
 
 // Desk is the gateway's access to accounts.
@@ -116,7 +119,8 @@ func (g *Gateway) accept(ctx context.Context, from Sender, addresses []string, u
 	if size > largeMail {
 		debug.FreeOSMemory() // the converter makes copies faster than the collector's pacing adapts
 	}
-	to, subject, err := g.recipients(from.Complete, addresses, h)
+	from.Settings.NoCover = from.Settings.NoCover && !c.codes.wantsCover()
+	to, subject, err := g.recipients(from.Complete, addresses, h, c.codedNumber(h))
 	if err = cmp.Or(unaddressed, err); err != nil {
 		to, subject = nil, h.Text("subject")
 	}

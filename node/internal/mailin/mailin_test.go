@@ -91,7 +91,7 @@ func TestMailboxRecipients(t *testing.T) {
 		var subject string
 		found, err := addresses.inHeader(h)
 		if err == nil {
-			to, subject, err = addresses.recipients(danish, found, h)
+			to, subject, err = addresses.recipients(danish, found, h, "")
 		}
 		var numbers []string
 		for _, r := range to {
@@ -279,17 +279,21 @@ func TestRate(t *testing.T) {
 // FuzzMail checks that any mail yields a valid cover page or a permanent refusal.
 func FuzzMail(f *testing.F) {
 	f.Add("From: a@b.c\nAuthentication-Results: mx; dmarc=pass header.from=b.c\nTo: N <IMCEAFAX-a+401@fax.example.com>\n" + multipart("mixed", "\nHi\x07", picture(f, 2, 2)))
+	f.Add("To: 1@fax.example.com\n\n<TONAME:a\nb><COVER:c.pcl><ATDATE:2027-01-02><ATTIME:6pm><DELAY:><NOTE:n>")
 	f.Add("To: fax@example.com\nSubject: 33123456: =?utf-8?q?a=0Ab?=\n\ntext")
 	f.Fuzz(func(t *testing.T, raw string) {
 		h := mail.ReadHeader([]byte(raw))
 		_, _ = Verifier("mx").sender(h)
 		found, _ := addresses.inHeader(h)
-		to, subject, _ := addresses.recipients(danish, found, h)
+		to, subject, _ := addresses.recipients(danish, found, h, "")
 		c, err := readContent(t.Context(), []byte(raw))
 		if err != nil && isTemporary(err) {
 			t.Fatal(err)
 		} else if err != nil {
 			return
+		}
+		if err := c.codes.apply(&fax.Order{Cover: &fax.Cover{}, Defaults: &fax.Defaults{}}, time.Unix(1e9, 0)); err != nil && isTemporary(err) {
+			t.Fatal(err)
 		}
 		for _, r := range to {
 			if cover, _ := c.arrange(r, subject, fax.MailAccount{}); cover != nil {

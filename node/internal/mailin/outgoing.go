@@ -5,7 +5,7 @@ import (
 	"context"
 	"crypto/sha256"
 	"encoding/hex"
-	"slices"
+	"regexp"
 	"strings"
 	"time"
 
@@ -39,32 +39,40 @@ func plan(ctx context.Context, from Sender, to []recipient, subject string, c *c
 	if to, err = resolve(ctx, from, to); err != nil {
 		return nil, err
 	}
-	undated, seen := identity(h, c, now), map[string]bool{}
+	undated, seen := identity(h, c, now), map[string]int{}
 	id := undated
 	if from.Dated {
 		id = withDate(undated, h)
 	}
 	for _, r := range to {
 		number, err := from.Canonical(ctx, r.number)
+		if err == nil {
+			err = c.codes.checkNumber(ctx, from, number)
+		}
 		if err != nil {
 			return nil, err
 		}
 		key := fax.MailKey(idempotency.Digest(id, number, r.subaddress), h.Get("message-id"))
-		if seen[key] {
+		if i, ok := seen[key]; ok {
+			faxes[i].requestDSN(from, r)
 			continue
 		}
-		seen[key] = true
+		seen[key] = len(faxes)
 		f := outgoing{recipient: r, Order: fax.Order{Key: key, Number: r.number, Subaddress: r.subaddress, Title: oneLine(subject, fax.MaxTitle),
 			Whole: true, Defaults: &fax.Defaults{Except: []string{"send.cover"}}}}
 		f.undatedKey = fax.MailKey(idempotency.Digest(undated, number, r.subaddress), h.Get("message-id"))
 		if f.Cover, f.documents = c.arrange(r, subject, from.Settings); f.Cover != nil {
 			_, east := now.Zone()
-			f.Cover.Zone, f.Cover.FromName = east/60, from.coverName(h)
+			f.Cover.Zone, f.Cover.FromName = east/60, cmp.Or(f.Cover.FromName, from.coverName(h))
 			f.NoteFirst = len(c.documents) > 0 && len(f.documents) > len(c.documents)
 		}
 		if len(c.images) > 0 && c.dropsText(from.Settings) {
 			f.Notes = []string{"the account faxes only attachments, so the images in the mail's text are not on the fax"}
 		}
+		if err := c.codes.apply(&f.Order, now); err != nil {
+			return nil, err
+		}
+		f.requestDSN(from, r)
 		for _, note := range c.notes {
 			f.Notes = append(f.Notes, oneLine(note, fax.MaxJobNote))
 		}
@@ -80,7 +88,7 @@ func plan(ctx context.Context, from Sender, to []recipient, subject string, c *c
 // account has no name of its own. Otherwise it returns "".
 func (s Sender) coverName(h mail.Header) string {
 	from := headerAddresses(h, "from")
-	if s.Named || len(from) != 1 || !slices.Contains(s.Settings.SenderAddresses(), strings.ToLower(from[0].Address)) {
+	if s.Named || len(from) != 1 || !s.Settings.HasSender(from[0].Address) {
 		return ""
 	}
 	return oneLine(from[0].Name, fax.MaxCoverText)
@@ -98,18 +106,21 @@ func resolve(ctx context.Context, from Sender, to []recipient) (all []recipient,
 			return nil, err
 		}
 		for _, f := range found {
-			r.number, r.name, r.company = f.Number, f.Name, f.Company
+			r.number, r.name, r.company, r.inGroup = f.Number, f.Name, f.Company, len(found) > 1
 			all = append(all, r)
 		}
 	}
 	return all, nil
 }
 
+// unhashedCode matches the codes that identity omits. It must be the same in every release.
+var unhashedCode = regexp.MustCompile(`(?i)<(?:NOCOVER|(?:BILLINFO[12]|COVER|PRIORITY|UNIQUEID|(?:TO|FROM)(?:NAME|COMPANY|FAXNUM|PHONE|CONTACTNUM|CITYSTATE))\s*:[^<>\n]*)>`)
+
 // identity returns a hash for detecting a mail that is delivered twice. It covers the content as
 // well as the Message-ID, which some devices reuse. For a mail with neither Message-ID nor Date it
 // covers the day of arrival, so that a daily report with unchanged content is still sent.
 func identity(h mail.Header, c *content, now time.Time) string {
-	text, documents := c.text, c.documents
+	text, documents := strings.TrimSpace(unhashedCode.ReplaceAllString(c.codedText, "")), c.documents
 	for _, f := range c.images {
 		if len(c.documents) == 0 {
 			documents = append(documents, document{content: f.Content})

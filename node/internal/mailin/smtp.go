@@ -52,6 +52,7 @@ func (g *Gateway) Serve(ctx context.Context, ln net.Listener, cfg Listener) {
 	s.Domain, s.TLSConfig, s.ErrorLog = g.Domain, cfg.TLS, slog.NewLogLogger(g.Log.Handler(), slog.LevelDebug)
 	s.MaxRecipients, s.MaxMessageBytes, s.MaxLineLength = MaxRecipients, g.MaxSize, maxLine
 	s.ReadTimeout, s.WriteTimeout, s.EnableSMTPUTF8 = commandTimeout, commandTimeout, true
+	s.EnableDSN = g.From != "" // otherwise the client's mail server reports that it has relayed the mail
 	context.AfterFunc(ctx, func() {
 		s.Close()
 		ln.Close() // Close misses a listener that Serve has not registered yet
@@ -136,6 +137,8 @@ type session struct {
 	envelopeFrom string // "" for a bounce
 	from         Sender
 	to           []string
+	dsn          fax.DSN
+	usesDSN      bool // MAIL had ENVID or RET
 }
 
 func (s *session) AuthMechanisms() []string { return []string{sasl.Plain, sasl.Login} }
@@ -181,7 +184,11 @@ func (l *loginServer) Next(response []byte) (challenge []byte, done bool, err er
 	return []byte("Password:"), false, nil
 }
 
-func (s *session) Mail(from string, _ *smtp.MailOptions) error {
+func (s *session) Mail(from string, o *smtp.MailOptions) error {
+	if len(o.EnvelopeID) > maxEnvelopeID {
+		return errLongParameter
+	}
+	s.dsn, s.usesDSN = fax.DSN{To: from, EnvelopeID: o.EnvelopeID}, o.EnvelopeID != "" || o.Return != ""
 	from = withoutBounceTag(from)
 	s.envelopeFrom, s.from = from, Sender{}
 	return s.do(func(ctx context.Context) (err error) {
@@ -199,12 +206,15 @@ func (s *session) Mail(from string, _ *smtp.MailOptions) error {
 }
 
 // Rcpt checks only the domain. A wrong number is reported after DATA, so that the whole mail is refused.
-func (s *session) Rcpt(to string, _ *smtp.RcptOptions) error {
+func (s *session) Rcpt(to string, o *smtp.RcptOptions) error {
 	if s.from.Account == nil && s.From != "" && strings.EqualFold(to, s.From) { // a bounce
 		return nil
 	}
 	if !s.MakesFax(to) {
 		return &smtp.SMTPError{Code: 550, EnhancedCode: smtp.EnhancedCode{5, 1, 2}, Message: "This server only sends faxes; use the address NUMBER@" + s.Domain}
+	}
+	if err := s.noteDSN(to, o); err != nil {
+		return err
 	}
 	s.to = append(s.to, to)
 	return nil
@@ -213,6 +223,7 @@ func (s *session) Rcpt(to string, _ *smtp.RcptOptions) error {
 func (s *session) Data(r io.Reader) error {
 	// With BDAT, Data runs in its own goroutine, and may outlast Reset.
 	envelopeFrom, from, to := s.envelopeFrom, s.from, s.to
+	from.dsn = s.dsn
 	charged := &chargedReader{r: r, available: &s.memory}
 	defer charged.release()
 	raw, readErr := readMail(charged, s.MaxSize)

@@ -5,6 +5,7 @@ import (
 	"bytes"
 	"encoding/base64"
 	"fmt"
+	"io"
 	"mime"
 	"mime/multipart"
 	"mime/quotedprintable"
@@ -28,17 +29,15 @@ type Message struct {
 	FileName  string // ASCII
 	PDF       []byte // nil for no attachment
 	Refusal   bool   // the mail answers a refused mail
+
+	report *report // set for a delivery status notification
 }
 
 // Bytes encodes m. The header asks mail servers not to reply automatically (RFC 3834), and has the
 // mark by which the fax gateway recognizes its own mails.
 func (m *Message) Bytes() []byte {
 	var b bytes.Buffer // writes never fail
-	field := func(name, value string) {
-		if value != "" {
-			fmt.Fprintf(&b, "%s: %s\r\n", name, value)
-		}
-	}
+	field := func(name, value string) { writeField(&b, name, value) }
 	if m.FromName == "" {
 		field("From", "Fax <"+m.From+">")
 	} else {
@@ -50,7 +49,7 @@ func (m *Message) Bytes() []byte {
 	field("Message-ID", m.ID)
 	field("In-Reply-To", m.InReplyTo)
 	field("References", m.InReplyTo)
-	if m.Refusal { // the gateway drops such a mail if it comes back, instead of refusing it in turn
+	if m.Refusal || m.report != nil { // the gateway drops such a mail if it comes back, instead of refusing it in turn
 		field("Auto-Submitted", "auto-replied")
 	} else {
 		field("Auto-Submitted", "auto-generated")
@@ -59,26 +58,44 @@ func (m *Message) Bytes() []byte {
 	field("X-Faxmesh-Loop", m.From)
 	field("MIME-Version", "1.0")
 	const plain, printable = "text/plain; charset=utf-8", "quoted-printable"
-	if m.PDF == nil {
+	if m.PDF == nil && m.report == nil {
 		field("Content-Type", plain)
 		field("Content-Transfer-Encoding", printable)
 		b.WriteString("\r\n")
 		writeText(&b, m.Text)
 		return b.Bytes()
 	}
-	parts := multipart.NewWriter(&b)
-	field("Content-Type", "multipart/mixed;\r\n boundary="+parts.Boundary())
+	parts, kind := multipart.NewWriter(&b), "multipart/mixed"
+	if m.report != nil {
+		kind = "multipart/report; report-type=delivery-status"
+	}
+	field("Content-Type", kind+";\r\n boundary="+parts.Boundary())
 	b.WriteString("\r\n")
 	_, _ = parts.CreatePart(textproto.MIMEHeader{"Content-Type": {plain}, "Content-Transfer-Encoding": {printable}})
 	writeText(&b, m.Text)
-	_, _ = parts.CreatePart(textproto.MIMEHeader{"Content-Transfer-Encoding": {"base64"},
-		"Content-Type":        {mime.FormatMediaType("application/pdf", map[string]string{"name": m.FileName})},
-		"Content-Disposition": {mime.FormatMediaType("attachment", map[string]string{"filename": m.FileName})}})
-	for line := range slices.Chunk(m.PDF, 57) { // 76 characters
-		b.WriteString(base64.StdEncoding.EncodeToString(line) + "\r\n")
+	if m.report != nil {
+		m.writeReport(parts)
+	} else {
+		m.writePDF(parts)
 	}
 	_ = parts.Close()
 	return b.Bytes()
+}
+
+func (m *Message) writePDF(parts *multipart.Writer) {
+	w, _ := parts.CreatePart(textproto.MIMEHeader{"Content-Transfer-Encoding": {"base64"},
+		"Content-Type":        {mime.FormatMediaType("application/pdf", map[string]string{"name": m.FileName})},
+		"Content-Disposition": {mime.FormatMediaType("attachment", map[string]string{"filename": m.FileName})}})
+	for line := range slices.Chunk(m.PDF, 57) { // 76 characters
+		fmt.Fprint(w, base64.StdEncoding.EncodeToString(line), "\r\n")
+	}
+}
+
+// writeField writes a header field, unless its value is empty.
+func writeField(w io.Writer, name, value string) {
+	if value != "" {
+		fmt.Fprintf(w, "%s: %s\r\n", name, value)
+	}
 }
 
 func writeText(b *bytes.Buffer, text string) {

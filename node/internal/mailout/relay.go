@@ -1,6 +1,7 @@
 package mailout
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -30,20 +31,28 @@ func (r *Relay) domain() string { return r.From[strings.LastIndex(r.From, "@")+1
 // are marked so that the delivery queue can decide whether to retry. If m is too large for the
 // server, it is sent without its attachment.
 func (r *Relay) Send(ctx context.Context, id string, m Message) (reply string, err error) {
-	if reply, err = r.send(ctx, id, m); m.PDF == nil || !isTooLarge(err) {
+	if m.report != nil {
+		// A notification has an empty envelope sender (RFC 3461, 6.1), but some servers accept only the
+		// address of the login. 535 is a refusal of the login itself.
+		reply, err = r.send(ctx, id, "", m)
+		if refusal, ok := errors.AsType[*smtp.SMTPError](err); !ok || refusal.Temporary() || refusal.Code == 535 {
+			return reply, err
+		}
+	}
+	if reply, err = r.send(ctx, id, r.From, m); m.PDF == nil || !isTooLarge(err) {
 		return reply, err
 	}
-	if reply, err = r.send(ctx, id, m.withoutPages()); err != nil {
+	if reply, err = r.send(ctx, id, r.From, m.withoutPages()); err != nil {
 		return "", err
 	}
 	return "sent without the pages, which are too large for the mail server: " + reply, nil
 }
 
-func (r *Relay) send(ctx context.Context, id string, m Message) (reply string, err error) {
+func (r *Relay) send(ctx context.Context, id, sender string, m Message) (reply string, err error) {
 	ctx, cancel := context.WithTimeout(ctx, sendTimeout)
 	defer cancel()
 	m.From, m.FromName, m.ID = r.From, r.FromName, "<"+id+"@"+r.domain()+">"
-	c, err := r.open(ctx)
+	c, err := r.open(ctx, sender)
 	if err != nil {
 		return "", delivery.Unavailable(fmt.Errorf("mail server %s: %w", r.Server.Addr, err))
 	}
@@ -57,7 +66,7 @@ func (r *Relay) send(ctx context.Context, id string, m Message) (reply string, e
 
 // open connects to the mail server, logs in and sends MAIL FROM. The connection is closed when ctx
 // is done.
-func (r *Relay) open(ctx context.Context) (c *smtp.Client, err error) {
+func (r *Relay) open(ctx context.Context, sender string) (c *smtp.Client, err error) {
 	conn, err := r.Server.Connect(ctx)
 	if err != nil {
 		return nil, err
@@ -80,8 +89,8 @@ func (r *Relay) open(ctx context.Context) (c *smtp.Client, err error) {
 			return nil, fmt.Errorf("cannot log in as %s: %w", r.Server.User, err)
 		}
 	}
-	if err := c.Mail(r.From, nil); err != nil {
-		return nil, fmt.Errorf("the sender %s was refused: %w", r.From, err)
+	if err := c.Mail(sender, nil); err != nil {
+		return nil, fmt.Errorf("the sender %s was refused: %w", cmp.Or(sender, "<>"), err)
 	}
 	return c, nil
 }

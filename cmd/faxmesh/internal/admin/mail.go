@@ -72,7 +72,8 @@ func (a *app) mailSet() *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "set ACCOUNT [ADDRESS]", Short: "Set the mail address and options of an account", Args: cobra.RangeArgs(1, 2),
 		Long: `Set the mail address and options of an account. Options that you omit keep their
-values. The outcome of a fax that was sent by mail is always mailed to ADDRESS.
+values. The outcome of a fax that was sent by mail is mailed to ADDRESS, unless
+the fax arrived and its sender gets a delivery notification.
 
 An address from the directory or an import mails nothing at first. Give that
 ADDRESS again to start the default mails, or use the setting mail-groups.`,
@@ -121,7 +122,7 @@ ADDRESS again to start the default mails, or use the setting mail-groups.`,
 			})
 		},
 	}
-	cmd.Flags().StringSliceVar(&senders, "sender", nil, "addresses that may send faxes for the account, instead of ADDRESS")
+	cmd.Flags().StringSliceVar(&senders, "sender", nil, "addresses that may send faxes for the account, instead of ADDRESS; *@DOMAIN allows a whole domain")
 	cmd.Flags().StringSliceVar(&notify, "notify", []string{fax.MailReceived, fax.MailFailed}, "what to mail: "+strings.Join(fax.MailTopics(), ", ")+", or none")
 	cmd.Flags().BoolVar(&link, "link", false, "mail only a link to received faxes, not their pages")
 	cmd.Flags().BoolVar(&cover, "cover", true, "put a mail's subject and text on a cover page; false faxes only the attachments")

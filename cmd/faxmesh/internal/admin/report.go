@@ -24,8 +24,8 @@ func (a *app) reportCommand() *cobra.Command {
 		Use:   "report",
 		Short: "Report totals of sent, failed and received faxes",
 		Long: `Report the numbers of faxes and pages sent, failed and received, and the call time,
-by account, department, site, line, day or called number. The default period is
-last month.
+by account, department, site, line, day, called number or label. --by label:NAME
+groups by the values of the labels NAME=VALUE. The default period is last month.
 
 A fax counts on the day it was submitted or received; see docs/operate/monitoring.md.
 Requires the see-all or administer right.
@@ -103,7 +103,8 @@ func (a *app) printReport(f fax.ReportFilter, r fax.Report) error {
 			formatDuration(row.SendTime), strconv.Itoa(row.Received), strconv.Itoa(row.ReceivedPages), formatDuration(row.ReceiveTime)})
 	}
 	a.PrintLine("%s until %s", cli.FormatTime(f.From), cli.FormatTime(f.Until))
-	if err := a.Table("", strings.ToUpper(f.By)+" SENT PAGES FAILED PAGES TIME RECEIVED PAGES TIME", rows); err != nil {
+	heading, _, _ := strings.Cut(f.By, ":")
+	if err := a.Table("", strings.ToUpper(heading)+" SENT PAGES FAILED PAGES TIME RECEIVED PAGES TIME", rows); err != nil {
 		return err
 	}
 	if r.Total.Waiting > 0 {

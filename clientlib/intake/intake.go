@@ -30,6 +30,9 @@ type File struct {
 
 	Columns []Column // set for tables
 	Omitted int      // number of faults that dropped a row or a fax number
+
+	// Complete declares that the file lists the whole book, so that other entries lose their fax numbers.
+	Complete bool
 }
 
 // WithFax returns how many entries have a fax number, and how many have no telephone number of
@@ -79,6 +82,7 @@ const (
 	OptionCharset  = "charset"   // the value is empty
 	OptionColumn   = "column"    // the value is the name of a column to read as fax numbers
 	OptionSameName = "same-name" // the value is a SameName
+	OptionComplete = "complete"  // the value is empty
 )
 
 // Suggesting returns f with an import option that resolves it. Text names no option, because front
@@ -165,6 +169,7 @@ func MakeWith(entries []fax.Entry, groups []fax.BookGroup, f *File, newID func()
 	for i := range f.Items {
 		m.item(&f.Items[i], known[i])
 	}
+	m.absent(f, known)
 	for i := range f.Groups {
 		m.group(&f.Groups[i], groups)
 	}

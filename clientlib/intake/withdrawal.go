@@ -1,7 +1,9 @@
 package intake
 
 import (
+	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 )
@@ -26,4 +28,37 @@ func (in *Item) withdraw(e *fax.Entry) (withdrawn []string) {
 		return gone
 	})
 	return withdrawn
+}
+
+// absent handles the entries with a fax number that f lacks. known holds the indexes of those that it
+// has. Only the user knows whether their rows were deleted, so they keep their numbers unless f is
+// Complete. They are named if f looks like a new edition of the book.
+func (m *planner) absent(f *File, known []int) {
+	const maxNamed = 20
+	listed := map[int]bool{}
+	for _, i := range known {
+		listed[i] = true
+	}
+	delete(listed, unmatched)
+	newEdition := 2*len(listed) >= len(m.have) && 2*len(listed) > len(f.Items)
+	if len(f.Items) == 0 || !f.Complete && !newEdition {
+		return
+	}
+	end := f.Items[len(f.Items)-1].Line
+	var names []string
+	for i, e := range m.have {
+		switch {
+		case listed[i] || !slices.ContainsFunc(e.Numbers, IsFax):
+		case f.Complete:
+			m.item(&Item{Line: end, FaxRoom: CardRoom()}, i)
+		case len(names) < maxNamed:
+			names = append(names, fmt.Sprintf("%.60q", e.Called()))
+		case len(names) == maxNamed:
+			names = append(names, "...")
+		}
+	}
+	if names != nil {
+		fault := Faultf(end, "the file ends without %s, whose fax numbers stay in the book", strings.Join(names, ", "))
+		m.plan.Faults = append(m.plan.Faults, fault.Suggesting("; to remove them, import with ", OptionComplete, ""))
+	}
 }

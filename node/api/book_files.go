@@ -42,6 +42,7 @@ var bookFileOperations = []operation{
 		handle: (*call).exportBook},
 	{Method: http.MethodPost, Path: "/entries/import", ID: "importBook", Says: "Add and update the entries of an address book from a vCard, CSV, Excel or LDIF file of up to 2 MiB. Repeating the request is harmless.",
 		Query: []parameter{bookParam, {"dry_run", "set to 1 to report the changes without making them"},
+			{"complete", "set to 1 if the file lists the whole book, to remove the fax numbers of all other entries"},
 			{"columns", `a JSON object that maps column names of a CSV or Excel file to fields, such as {"Nr 2":"fax","Internal":"ignore"}`},
 			{"format", "the file's format; by default it is detected from the content"},
 			{"charset", "the character encoding of a text file; by default it is detected"},
@@ -90,6 +91,8 @@ func importParameter(option, value string) string {
 	case intake.OptionColumn:
 		columns, _ := json.Marshal(map[string]string{fmt.Sprintf("%.60s", value): "fax"}) // cannot fail: only strings
 		return "the parameter columns=" + string(columns)
+	case intake.OptionComplete:
+		return "the parameter complete=1"
 	case intake.OptionSameName:
 		return "the parameter same_name=" + value
 	}
@@ -117,6 +120,7 @@ func (c *call) importBook() (result BookImport, err error) {
 	if err := bookio.CheckNumbers(c.Context(), c.visit, &file); err != nil {
 		return result, err
 	}
+	file.Complete = c.flag("complete")
 	plan := intake.MakeWith(entries, groups, &file, c.NewID, cmp.Or(intake.SameName(c.query("same_name")), intake.SameNameAuto))
 	result = BookImport{Added: plan.Added, Unchanged: plan.Same, Groups: len(plan.Groups), Omitted: file.Omitted,
 		Changes: []ImportChange{}, Faults: intake.WithOptions(plan.Faults, importParameter), Columns: append([]intake.Column{}, file.Columns...)}

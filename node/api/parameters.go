@@ -45,7 +45,7 @@ func oneOf(values ...string) valueType { return valueType{enum: values} }
 // operation ID and a name if the type differs between operations.
 var parameterTypes = map[string]valueType{
 	"limit": integer, "from": instant, "until": instant, "at": instant, "size": integer, "offset": integer, "days": integer,
-	"all": boolean, "unassigned": boolean, "unread": boolean, "todo": boolean, "dry_run": boolean, "failed": boolean,
+	"all": boolean, "unassigned": boolean, "unread": boolean, "todo": boolean, "dry_run": boolean, "complete": boolean, "failed": boolean,
 	"department": selector, "order": selector, "fax": selector,
 	"called": {phone: true}, "caller": {phone: true},
 	"putRoute caller":      {phone: true, nonEmpty: true},

@@ -70,6 +70,7 @@ entries. In a terminal, you are asked to confirm before anything is written.`,
 	cmd.Flags().StringVar(&charset, "charset", "", "character encoding of a text file, e.g. windows-1250 (default: detect)")
 	cmd.Flags().StringArrayVar(&columns, "column", nil, "map an unrecognized column to a field, e.g. \"Nr 2=fax\" (repeatable)")
 	cmd.Flags().StringVar(&opts.sameName, "same-name", string(intake.SameNameAuto), "what to do if only the name matches an existing entry: replace its numbers, add a second entry, or decide automatically (replace, add or auto)")
+	cmd.Flags().BoolVar(&opts.complete, "complete", false, "the file lists the whole book: remove the fax numbers of all other entries")
 	cmd.Flags().BoolVar(&opts.dry, "dry-run", false, "show the changes without making them")
 	cmd.Flags().BoolVarP(&opts.yes, "yes", "y", false, "do not ask for confirmation")
 	cmd.Flags().BoolVar(&opts.json, "json", false, "print JSON")
@@ -79,6 +80,7 @@ entries. In a terminal, you are asked to confirm before anything is written.`,
 // importOptions are the flags of book import that apply after the file is read.
 type importOptions struct {
 	dry, yes, json bool
+	complete       bool
 	sameName       string
 }
 
@@ -121,6 +123,7 @@ func (a *app) importFile(ctx context.Context, c *clientlib.Client, book string, 
 	if err := checkNumbers(ctx, c, file); err != nil {
 		return err
 	}
+	file.Complete = opts.complete
 	plan := intake.MakeWith(have, groups, file, clientlib.NewID, intake.SameName(opts.sameName))
 	plan.Faults = intake.WithOptions(plan.Faults, importFlag)
 	books, err := c.Books(ctx)

@@ -16,8 +16,8 @@ import (
 )
 
 // workbook returns an Excel file with the given rows. Its column A is 30 digits wide and B 4.
-// Style 1 is the standard date format.
-func workbook(t *testing.T, rows string) []byte {
+// Style 1 is the standard date format. The elements in more follow the rows.
+func workbook(t *testing.T, rows string, more ...string) []byte {
 	const (
 		schemas = "http://schemas.openxmlformats.org/"
 		main    = `xmlns="` + schemas + `spreadsheetml/2006/main"`
@@ -32,7 +32,7 @@ func workbook(t *testing.T, rows string) []byte {
 		{"xl/_rels/workbook.xml.rels", rels + `<Relationship Id="a" Type="` + kinds + `/worksheet" Target="sheet.xml"/><Relationship Id="b" Type="` + kinds + `/styles" Target="styles.xml"/></Relationships>`},
 		{"xl/workbook.xml", `<workbook ` + main + ` xmlns:r="` + kinds + `"><sheets><sheet name="A" sheetId="1" r:id="a"/></sheets><calcPr fullCalcOnLoad="1"/></workbook>`},
 		{"xl/styles.xml", `<styleSheet ` + main + `><fonts><font><sz val="14"/><name val="DejaVu Sans"/></font></fonts><cellXfs><xf/><xf numFmtId="14" applyNumberFormat="1"/></cellXfs></styleSheet>`},
-		{"xl/sheet.xml", `<worksheet ` + main + `><cols><col min="1" max="1" width="30" customWidth="1"/><col min="2" max="2" width="4" customWidth="1"/></cols><sheetData>` + rows + `</sheetData></worksheet>`},
+		{"xl/sheet.xml", `<worksheet ` + main + `><cols><col min="1" max="1" width="30" customWidth="1"/><col min="2" max="2" width="4" customWidth="1"/></cols><sheetData>` + rows + `</sheetData>` + strings.Join(more, "") + `</worksheet>`},
 	} {
 		w, err := z.Create(f[0])
 		if err != nil {
@@ -68,13 +68,15 @@ func TestNarrowColumns(t *testing.T) {
 	ground.Bulk(t)
 	requirePeer(t, "soffice")
 	text := func(s string) string { return `<c s="1" t="inlineStr"><is><t>` + s + `</t></is></c>` }
+	const link = `<hyperlinks><hyperlink ref="A1" location="A!B1"/></hyperlinks>`
+	const footer = `<pageMargins left="1" right="1" top="1" bottom="0.38" header="0.3" footer="0.3"/><headerFooter><oddFooter>Group practice</oddFooter></headerFooter>`
 	rows := []string{
 		text("Metoprolol succinate retard tablets, in the morning before breakfast, 47.5 mg") + text("a"),
 		text("little pills, fill till it is lit, till it is filled: WOMEN WHO MOW MAY NOT, NOR MEN") + text("b"), // shortened to less than the cell's width
 		text("Date") + `<c s="1"><v>22344</v></c>`,
 		text("A heading that runs on into the empty cells that lie beside it"),
 	}
-	info, pages := faxOf(t, workbook(t, "<row>"+strings.Join(rows, "</row><row>")+"</row>"), pdfOptions(t))
+	info, pages := faxOf(t, workbook(t, "<row>"+strings.Join(rows, "</row><row>")+"</row>", link, footer), pdfOptions(t))
 	checkNotes(t, "narrow columns", info.Notes, "")
 	checkPage(t, pages, "47.5", "men", "1961", "beside it")
 }
@@ -159,4 +161,20 @@ func TestWebPage(t *testing.T) {
 		<script>document.body.remove()</script><img src="data:," alt="" onerror="document.body.remove()">`), opt)
 	checkNotes(t, "web page", info.Notes, "")
 	checkPage(t, pages, "minus twelve", "scrolled", "farthest")
+}
+
+// TestResponsivePage checks that a page loses nothing because paper is narrower than a screen.
+func TestResponsivePage(t *testing.T) {
+	ground.Bulk(t)
+	requirePeer(t, "chromium-headless-shell")
+	info, pages := faxOf(t, []byte(`<!DOCTYPE html><link rel=stylesheet href=absent>
+		<style>body{font:30px sans-serif} div{overflow:hidden} @media (max-width:48em){p{display:none}}</style>
+		<p>desktop</p><div><table width=1000><td align=right>column</table></div>
+		<div style="width:30%;white-space:nowrap;text-overflow:ellipsis">every day except fridays</div>
+		<div style="height:36px">folded<br><br>secret</div>`), pdfOptions(t))
+	checkNotes(t, "responsive page", info.Losses, "")
+	checkPage(t, pages, "desktop", "column", "fridays")
+	if read := readPage(t, pages[0]); strings.Contains(read, "secret") {
+		t.Errorf("the fax shows text that a screen hides: %q", read)
+	}
 }

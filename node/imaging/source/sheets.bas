@@ -69,6 +69,7 @@ Sub PrepareSheet(sheet, smallest As Double)
 		areas = Array(cursor.RangeAddress)
 	End If
 	style = book.StyleFamilies.getByName("PageStyles").getByName(sheet.PageStyle)
+	style.HeaderIsDynamicHeight = True : style.FooterIsDynamicHeight = True ' Excel does not clip them to the margins
 	characters = 0 : points = 0
 	For Each area In areas
 		range = sheet.getCellRangeByPosition(area.StartColumn, area.StartRow, area.EndColumn, area.EndRow)
@@ -241,6 +242,9 @@ End Function
 ' Wrap makes box high enough for the wrapped text of its cell.
 Sub Wrap(cell, box)
 	Dim names, lack As Long
+	If cell.Type = com.sun.star.table.CellContentType.TEXT And cell.TextFields.Count = 1 Then ' LibreOffice never wraps a hyperlink
+		If cell.TextFields.getByIndex(0).getPresentation(False) = cell.String Then cell.setString(cell.getString())
+	End If
 	names = Array("CharFontName", "CharHeight", "CharWeight")
 	probe.setPropertyValues(names, cell.getPropertyValues(names))
 	probe.Columns(0).Width = Larger(Narrowest, box.Size.Width - cell.ParaIndent - Padding / 2)

@@ -49,7 +49,7 @@ var signatures = []signature{
 }
 
 // markupStart matches the start of an SVG drawing or of an HTML page or fragment.
-var markupStart = regexp.MustCompile(`(?is)^(?:<\?xml[^>]*>\s*|<!--.*?-->\s*)*<(?:!doctype\s+)?(?:(svg)|html|head|meta|title|style|body|table|div|center)\b`)
+var markupStart = regexp.MustCompile(`(?is)^(?:<\?xml[^>]*>\s*|<!--.*?-->\s*|<!doctype\s*>\s*)*<(?:!doctype\s+)?(?:(?:(svg)|html|head|meta|title|style|body|table|div|center)\b|(?:p|h[1-6]|link|script)[\s>])`)
 
 // Sniff detects a document's format from head, the file's first bytes (at most the constant
 // Sniffed). Errors wrap ErrUnsupported and name the format if it is recognized.
@@ -85,19 +85,20 @@ func Sniff(head []byte) (Kind, error) {
 	}
 	// PDF and PostScript may be preceded by other bytes.
 	trimmed := bytes.TrimLeft(bytes.TrimPrefix(head, []byte("\ufeff")), " \t\r\n\f\x00\x04")
+	text := fromUTF16(head)
+	markup := markupStart.FindSubmatch(bytes.TrimLeft(text, "\ufeff \t\r\n\f\x00\x04"))
 	switch at := bytes.Index(head[:min(len(head), 1024)], []byte("%PDF-")); {
 	case bytes.HasPrefix(trimmed, []byte("%PDF-")), at >= 0 && !isText(head[:at]):
 		return PDF, nil
 	case bytes.HasPrefix(trimmed, []byte("%!")), bytes.HasPrefix(head, []byte("\xc5\xd0\xd3\xc6")):
 		return PostScript, nil
-	case markupStart.Match(trimmed):
-		if markupStart.FindSubmatch(trimmed)[1] != nil {
-			return SVG, nil
-		}
+	case markup != nil && markup[1] != nil:
+		return SVG, nil
+	case markup != nil:
 		return HTML, nil
 	case mail.Is(head):
 		return Mail, nil
-	case looksLikeText(head):
+	case isText(text), isPrinterText(head):
 		return Text, nil
 	}
 	if rest := bytes.ReplaceAll(head, []byte{0x1B}, nil); isText(rest) {

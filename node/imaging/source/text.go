@@ -82,13 +82,12 @@ func mostlyNonASCII(b []byte) bool {
 	return n*2 > len(b)
 }
 
-// looksLikeText reports whether head is the start of a text in any encoding.
-func looksLikeText(head []byte) bool {
+// fromUTF16 converts head, the start of a file, to UTF-8 if it is UTF-16.
+func fromUTF16(head []byte) []byte {
 	if wide := codepage.UTF16(head); wide != nil {
-		text, err := wide.NewDecoder().Bytes(head[:len(head)&^1])
-		return err == nil && isText(text)
+		head, _ = wide.NewDecoder().Bytes(head[:len(head)&^1]) // invalid input becomes U+FFFD
 	}
-	return isText(head) || isPrinterText(head)
+	return head
 }
 
 // isText reports whether b contains only the control characters that occur in plain text.

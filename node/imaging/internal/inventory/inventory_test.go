@@ -110,10 +110,11 @@ func TestWordBody(t *testing.T) {
 		"word/styles.xml": `<style styleId="note"><rPr><vanish/></rPr></style>`,
 		"main.xml": `<body><p><r><t>give 4</t></r><r><t>7</t><tab/><t>mg</t></r><r><rPr><vanish/></rPr><t>hidden</t></r></p>
 			<p><pPr><pStyle val="note"/></pPr><r><t>hidden</t></r></p>
-			<p><r><t>page</t><fldChar fldCharType="begin"/><t>9</t><fldChar fldCharType="end"/></r><Choice><t>box</t></Choice><Fallback><t>box</t></Fallback></p></body>`,
+			<p><r><t>page</t><fldChar fldCharType="begin"/><t>9</t><fldChar fldCharType="end"/></r><Choice><t>box</t></Choice><Fallback><t>box</t></Fallback></p>
+			<p><t>with</t><txbxContent><p><t>inner</t></p></txbxContent><t>end</t></p></body>`,
 	})
 	Package(doc, doc.Size(), c)
-	if want := []string{"give 47 mg", "page", "box"}; !slices.Equal(c.Text.Passages, want) {
+	if want := []string{"give 47 mg", "page", "box", "with", "inner", "end"}; !slices.Equal(c.Text.Passages, want) {
 		t.Errorf("got %q, want %q", c.Text.Passages, want)
 	}
 }

@@ -6,10 +6,11 @@ import "slices"
 // hides or may replace. Headers and notes are left out because a document can hold unused ones.
 type wordBody struct {
 	*Text
-	passage []byte
-	fields  int  // open fields
-	hidden  bool // the current run is hidden or in a symbol font
-	styled  bool // the current paragraph has a style that hides text
+	passage   []byte
+	paragraph *element // of passage
+	fields    int      // open fields
+	hidden    bool     // the current run is hidden or in a symbol font
+	styled    bool     // the current paragraph has a style that hides text
 
 	hiddenStyles map[string]bool
 }
@@ -21,6 +22,10 @@ func (b *wordBody) text(t *element, text string) {
 	if b.hidden || b.styled || b.fields > 0 || t.within("body") == nil || slices.ContainsFunc(unseen, func(name string) bool { return t.within(name) != nil }) {
 		b.flush()
 		return
+	}
+	if p := t.within("p"); p != b.paragraph { // a text box interrupts its paragraph
+		b.flush()
+		b.paragraph = p
 	}
 	b.passage = append(b.passage, text...)
 }
@@ -35,7 +40,7 @@ func (b *wordBody) end(e *element) {
 	case e.is("p"):
 		b.styled = false
 		b.flush()
-	case e.is("txbxContent"), e.is("drawing"), e.is("footnoteReference"), e.is("endnoteReference"):
+	case e.is("drawing"), e.is("footnoteReference"), e.is("endnoteReference"):
 		b.flush()
 	case e.is("tab", "r"), e.is("br", "r"):
 		b.passage = append(b.passage, ' ')

@@ -15,19 +15,30 @@ import (
 // cssPixels is the number of CSS pixels in an inch.
 const cssPixels = 96
 
-// An inline image gets a page of its own if it has, and is displayed with, at least this
+// An inline image is large if it has, and is displayed with, at least this
 // many pixels on its shorter side and in total, and is no strip. It must also be higher than any
 // banner, or have the shape of a screen or photograph and more detail than the text area can show.
 const (
 	minPageSide   = 250
 	minPagePixels = 400 * 400
 	maxPageAspect = 4
-	maxBanner     = 400 // height in CSS pixels
 	minDetail     = 1e6 // pixels
 )
 
-// minSqueeze is the smallest scale to which figures are reduced to keep them on the current page.
-const minSqueeze = 0.6
+// A large image stays in the text if it is a banner, or if its author has set a height that keeps
+// minScale of its own. An upright image or a photograph gets a page even in a signature, because people
+// paste into that.
+const (
+	minScale  = 0.75
+	minPhoto  = 4e6 // pixels
+	textWidth = 700 // CSS pixels
+)
+
+// The smallest scales to which figures are reduced to keep them on the current page.
+const (
+	minSqueeze       = 0.6
+	minBannerSqueeze = 0.1
+)
 
 // figure is an inline image of an e-mail. It is drawn below the text line that has its
 // label, such as [image 1].
@@ -72,8 +83,15 @@ func (d *document) figureOf(f mail.File, kind source.Kind, o *Options) *figure {
 	if f.MaxWidth > 0 {
 		scale = min(scale, float64(f.MaxWidth)/w)
 	}
-	if fillsPage(w, h) && fillsPage(w*scale, h*scale) && (h*scale > maxBanner || w < 2*h && w*h >= minDetail) {
-		return nil
+	if fillsPage(w, h) && fillsPage(w*scale, h*scale) && (h*scale > mail.MaxBanner || w < 2*h && w*h >= minDetail) {
+		switch {
+		case f.Label == "", h > w, w*h >= minPhoto:
+			return nil
+		case f.Banner:
+			scale = min(scale, mail.MaxBanner/h)
+		case f.Height <= mail.MaxBanner, min(scale, textWidth/w) < minScale:
+			return nil
+		}
 	}
 	fig.width, fig.height, fig.reduced = w*scale, h*scale, w*h >= minDetail && scale < 0.25
 	return fig
@@ -140,15 +158,17 @@ func (t *typesetter) drawFigures(figures []*figure) error {
 func (t *typesetter) lineRows() float64 { return t.leading / t.height * float64(t.high) }
 
 func (t *typesetter) drawBand(band []placed) error {
-	rows := 0
+	rows, least := 0, minBannerSqueeze
 	for _, p := range band {
-		rows = max(rows, p.h)
+		if rows = max(rows, p.h); !p.file.Banner {
+			least = minSqueeze
+		}
 	}
 	if rows == 0 {
 		return nil
 	}
 	lines := int(float64(rows)/t.lineRows()) + 1
-	if scale := (float64(t.lines-t.next)*t.lineRows() - 1) / float64(rows); scale < 1 && scale >= minSqueeze {
+	if scale := (float64(t.lines-t.next)*t.lineRows() - 1) / float64(rows); scale < 1 && scale >= least {
 		for i, p := range band {
 			band[i].w, band[i].h = max(1, int(float64(p.w)*scale)), max(1, int(float64(p.h)*scale))
 		}

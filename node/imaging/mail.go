@@ -26,16 +26,20 @@ func (d *document) fromMail(pages *pageWriter, o *Options) error {
 		return fmt.Errorf("%w: the e-mail has %d bytes, the limit is %d; save the attachments and send those", ErrTooLarge, d.size, maxMail)
 	}
 	raw := make([]byte, d.size)
-	_, err := io.ReadFull(d.reader(), raw)
-	if err != nil {
+	if _, err := io.ReadFull(d.reader(), raw); err != nil {
 		return err
 	}
+	return d.fromRawMail(raw, pages, o)
+}
+
+// fromRawMail converts the e-mail raw, which it overwrites.
+func (d *document) fromRawMail(raw []byte, pages *pageWriter, o *Options) (err error) {
 	if mail.IsMailbox(raw) {
 		return fmt.Errorf("%w: the file is a mailbox of several e-mails; save each as a separate file", ErrUnsupported)
 	}
 	var m *mail.Message
 	if !bytes.HasPrefix(raw, []byte(compound.Magic)) {
-		m = mail.Read(raw)
+		m = mail.ReadInPlace(raw)
 	} else if m, err = mail.ReadOutlook(raw); err != nil {
 		m = &mail.Message{Err: err}
 	}
@@ -59,7 +63,25 @@ func (d *document) fromMail(pages *pageWriter, o *Options) error {
 	return nil
 }
 
+// fromPage converts an attached web page with a browser. It reports false if none works here:
+// fixed-width text then keeps more of the page's meaning than LibreOffice does.
+func (d *document) fromPage(html string, pages *pageWriter, o Options) (done bool, err error) {
+	o.Opener = new(*o.opener())
+	o.Opener.Programs.LibreOffice = source.Off
+	page := d.attached(mail.File{Content: []byte("<html>" + html)}) // a fragment might pass for text
+	if _, err = page.convert(pages, &o); errors.Is(err, ErrUnsupported) || errors.Is(err, source.ErrProgram) {
+		return false, nil
+	}
+	d.notes = append(d.notes, page.notes...)
+	return true, err
+}
+
 func (d *document) fromMessage(m *mail.Message, pages *pageWriter, o *Options) error {
+	if m.Page != "" {
+		if done, err := d.fromPage(m.Page, pages, *o); done {
+			return err
+		}
+	}
 	switch {
 	case errors.Is(m.Err, mail.ErrLimit):
 		return fmt.Errorf("%w: the e-mail cannot be read: %w", ErrTooLarge, m.Err)
@@ -119,7 +141,7 @@ func (d *document) fromMessage(m *mail.Message, pages *pageWriter, o *Options) e
 		if f.Mail != nil {
 			err = a.fromMessage(f.Mail, pages, o)
 		} else if f.Message {
-			err = a.fromMail(pages, o)
+			err = a.fromRawMail(f.Content, pages, o)
 		} else {
 			_, err = a.convertFile(pages, o)
 		}

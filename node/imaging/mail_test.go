@@ -10,6 +10,8 @@ import (
 	"testing"
 
 	"github.com/faxmesh/faxmesh/modem/t4"
+	"github.com/faxmesh/faxmesh/node/imaging/mail"
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 // multipartMail returns an e-mail with the given parts, each a header and a body.
@@ -30,6 +32,10 @@ func TestMail(t *testing.T) {
 	fax := [2]string{"Content-Type: image/tiff; name=fax.tif", string(encodeTIFF(t, t4.Fine, in, in))}
 	logo := [2]string{"Content-Type: image/png\nContent-ID: <a>", string(encodePNG(t, image.NewGray(image.Rect(0, 0, 600, 80))))}
 	scan := [2]string{"Content-Type: image/png\nContent-ID: <b>", string(encodePNG(t, corner(600, 800)))}
+	wide := [2]string{scan[0], string(encodePNG(t, corner(1500, 1000)))}
+	square := [2]string{scan[0], string(encodePNG(t, corner(600, 600)))}
+	html := func(s string) [2]string { return [2]string{"Content-Type: text/html", s} }
+	const signature = `Hi<div id=Signature><img src="cid:b">`
 	packed := [2]string{"Content-Type: application/zip; name=a.zip", "PK\x03\x04 and more"}
 	drawing := [2]string{"Content-Type: image/svg+xml; name=a.svg", "<svg/>"}
 	inner := [2]string{"Content-Type: message/rfc822", string(multipartMail(text, fax))}
@@ -46,6 +52,12 @@ func TestMail(t *testing.T) {
 		{"a logo", [][2]string{text, logo}, "", 1, ""},
 		{"a picture in the text", [][2]string{text, scan}, "", 2, ""},
 		{"a large logo that is displayed small", [][2]string{{"Content-Type: text/html", `Hi<img src="cid:b" style="width:1in">`}, scan}, "", 1, ""},
+		{"a screenshot that needs a page", [][2]string{html(`Hi<img src="cid:b">`), wide}, "", 2, ""},
+		{"a large image that is legible in place", [][2]string{html(`Hi<img src="cid:b" height=600>`), square}, "", 1, ""},
+		{"a large banner", [][2]string{html(signature), wide}, "", 1, ""},
+		{"a banner at the foot of a page", [][2]string{html(strings.Repeat("line<br>", 54) + signature), wide}, "", 1, ""},
+		{"a scan that was pasted into a signature", [][2]string{html(signature), scan}, "", 2, ""},
+		{"an attached page that lacks an image", [][2]string{text, {"Content-Type: text/html\nContent-Disposition: attachment", `<p>Result<img src="scan.png">`}}, "", 2, "placeholders"},
 		{"an image on a server", [][2]string{{"Content-Type: text/html", `Hi<img src="https://example.org/a.png">`}}, "", 1, "placeholders (1 in total)"},
 		{"a fax that is declared as text", [][2]string{text, {"Content-Type: text/plain", fax[1]}}, "", 3, ""},
 		{"a blank piece", [][2]string{text, {"Content-Disposition: attachment; filename=ATT00007.txt", "\r\n"}}, "", 1, ""},
@@ -92,6 +104,27 @@ func TestMailRefused(t *testing.T) {
 			t.Errorf("%v, want %q", err, said)
 		}
 	}
+}
+
+// TestAttachedPage converts an attached web page, and the document that mail to fax makes of it.
+func TestAttachedPage(t *testing.T) {
+	saved := multipartMail([2]string{"Content-Type: text/html\nContent-Disposition: attachment",
+		`<b>twelve</b><style>b{font:40px sans-serif} b::before{content:"minus "}</style>`})
+	docs := [][]byte{saved, mail.Read(saved).Files[0].Content}
+	for _, doc := range docs {
+		info, _ := faxOf(t, doc, Options{})
+		checkNotes(t, "without a browser", info.Losses, "style sheet may add text")
+	}
+	t.Run("Chromium", func(t *testing.T) {
+		ground.Bulk(t)
+		requirePeer(t, "chromium-headless-shell")
+		opt := pdfOptions(t)
+		for i, doc := range docs {
+			info, pages := faxOf(t, doc, opt)
+			checkNotes(t, "with a browser", info.Notes, "")
+			checkPage(t, pages[1-i:], "minus twelve") // the saved mail starts with its header
+		}
+	})
 }
 
 // TestMailFigure: a small image is drawn in place, at its

@@ -32,7 +32,7 @@ func (r *reader) render(b body) string {
 		return r.renderHTML(b.html)
 	case b.text != "":
 		return cidMark.ReplaceAllStringFunc(b.text, func(mark string) string {
-			if label := r.image(htmltext.Image{Source: mark[1 : len(mark)-1]}); label != "" {
+			if label := r.image(htmltext.Image{Source: mark[1 : len(mark)-1]}, false); label != "" {
 				return label
 			}
 			return mark
@@ -106,20 +106,25 @@ func (r *reader) hasDocument() bool {
 	return slices.ContainsFunc(r.Files, func(f File) bool { return !f.Inline || documentStart.Match(f.Content[:min(len(f.Content), sample)]) })
 }
 
+// MaxBanner is the height, in CSS pixels, above which an image may be a document.
+const MaxBanner = 400
+
+// isBanner reports whether img is part of a signature, or a link in the note to a document.
+func isBanner(img htmltext.Image, inNote bool) bool { return img.InSignature || img.InLink && inNote }
+
 // isIllustration reports whether an image that the message lacks is more than decoration: it is
 // displayed higher than any banner or, outside a note, is a file on the author's computer without a
 // stated size.
 func isIllustration(img htmltext.Image, inNote bool) bool {
-	const maxBanner = 400 // CSS pixels
 	scheme, _, _ := strings.Cut(strings.ToLower(img.Source), ":")
 	local := !slices.Contains([]string{"", "http", "https", "cid"}, scheme) && !strings.HasPrefix(scheme, "//")
-	return img.Height > maxBanner || !inNote && local && img.Width+img.Height == 0
+	return !isBanner(img, inNote) && (img.Height > MaxBanner || !inNote && local && img.Width+img.Height == 0)
 }
 
 func (r *reader) renderHTML(page string) string {
 	illustrated, isNote := false, r.hasDocument()
 	out, err := htmltext.Render(page, htmltext.Options{Columns: Columns, Link: r.link, Image: func(img htmltext.Image) string {
-		label := r.image(img)
+		label := r.image(img, isBanner(img, isNote))
 		illustrated = illustrated || label == "" && isIllustration(img, isNote)
 		return label
 	}})
@@ -157,7 +162,7 @@ func contentURL(id string) string {
 
 // image returns the label, such as [image 1], of the attachment that an img element refers
 // to, or "" if the message lacks it. External images are never fetched.
-func (r *reader) image(img htmltext.Image) string {
+func (r *reader) image(img htmltext.Image, banner bool) string {
 	source := img.Source
 	scheme, rest, _ := strings.Cut(source, ":")
 	if strings.EqualFold(scheme, "cid") {
@@ -179,11 +184,12 @@ func (r *reader) image(img htmltext.Image) string {
 	f := &r.Files[r.sources[source]]
 	if f.Label == "" {
 		r.labels++
-		f.Inline, f.Label = true, imageLabel(r.labels)
+		f.Inline, f.Label, f.Banner = true, imageLabel(r.labels), banner
 		f.Width, f.Height, f.MaxWidth = img.Width, img.Height, img.MaxWidth
 	} else if img.Width > f.Width && f.Width > 0 { // the largest use counts
 		f.Width, f.Height, f.MaxWidth = img.Width, img.Height, img.MaxWidth
 	}
+	r.FileInText = r.FileInText || !f.Banner && f.Height > MaxBanner
 	return f.Label
 }
 

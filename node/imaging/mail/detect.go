@@ -3,6 +3,8 @@ package mail
 import (
 	"bytes"
 	"regexp"
+
+	"github.com/faxmesh/faxmesh/clientlib/codepage"
 )
 
 // headLine matches a header line or its folded continuation.
@@ -74,8 +76,12 @@ func Is(head []byte) bool {
 	return proofs >= 2 || !unusual && (proofs == 1 || fields >= 3 && len(names) == fields && names["from"])
 }
 
-// trimPreamble removes the bytes that mail programs write before a saved message.
+// trimPreamble removes the bytes that mail programs write before a saved message. It converts a
+// message that was saved as UTF-16.
 func trimPreamble(b []byte) []byte {
+	if wide := codepage.UTF16(b[:min(len(b), sample)]); wide != nil {
+		b, _ = wide.NewDecoder().Bytes(b) // invalid input becomes U+FFFD
+	}
 	b = bytes.TrimLeft(bytes.TrimPrefix(b, []byte("\ufeff")), "\r\n")
 	return b[len(envelope.Find(b)):]
 }

@@ -17,7 +17,11 @@ const (
 	widthParam  = "x-width"
 	heightParam = "x-height"
 	limitParam  = "x-max-width"
+	bannerParam = "x-banner"
 )
+
+// pageParam marks the encoding of a Message that has a Page.
+const pageParam = "x-faxmesh-page"
 
 // encodeBoundary separates the parts that Encode writes. It cannot occur in base64.
 const encodeBoundary = "=_faxmesh_text"
@@ -28,6 +32,9 @@ const minBinary = 1 << 20
 // Encode returns the visible content of m as a MIME message, from which Read gets the same text and
 // files. Head becomes part of the text. Warnings are not stored.
 func (m *Message) Encode() []byte {
+	if m.Page != "" {
+		return []byte("MIME-Version: 1.0\nContent-Type: text/html; charset=utf-8; " + pageParam + "=true\n\n" + m.Page)
+	}
 	b := bytes.NewBufferString("MIME-Version: 1.0\nContent-Type: multipart/mixed; boundary=\"" + encodeBoundary + "\"\n\n")
 	size := len(m.Text)
 	for _, f := range m.Files {
@@ -61,6 +68,7 @@ func (m *Message) Encode() []byte {
 		case f.Data:
 			kind = "text/calendar"
 		case f.Inline:
+			params[bannerParam] = strconv.FormatBool(f.Banner)
 			kind, more = "image/x-inline", fmt.Sprintf("Content-ID: <%d>", i)
 			params[labelParam] = strings.TrimFunc(f.Label, func(r rune) bool { return !unicode.IsDigit(r) })
 			params[widthParam], params[heightParam], params[limitParam] = strconv.Itoa(f.Width), strconv.Itoa(f.Height), strconv.Itoa(f.MaxWidth)
@@ -79,4 +87,5 @@ func (f *File) readPlacement(params map[string]string) {
 	f.Width, _ = strconv.Atoi(params[widthParam]) // 0 if absent
 	f.Height, _ = strconv.Atoi(params[heightParam])
 	f.MaxWidth, _ = strconv.Atoi(params[limitParam])
+	f.Banner = params[bannerParam] == "true"
 }

@@ -19,7 +19,11 @@ var (
 // from programs that encode in chunks. Plain text after an empty line, such as the footer
 // of a mailing list, is kept.
 func unbase64(b []byte) []byte {
-	out := make([]byte, 0, base64.RawStdEncoding.DecodedLen(len(b)))
+	return appendUnbase64(make([]byte, 0, base64.RawStdEncoding.DecodedLen(len(b))), b)
+}
+
+// appendUnbase64 is like unbase64, but appends to out, which may be b[:0].
+func appendUnbase64(out, b []byte) []byte {
 	var code []byte
 	flush := func() {
 		out, _ = base64.RawStdEncoding.AppendDecode(out, code) // only a lone last character fails

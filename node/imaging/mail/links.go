@@ -17,6 +17,8 @@ var (
 		`icloud\.com/(?:attachment|iclouddrive)|dropbox\.com/(?:s|scl|t)/|box\.com/s/|we\.tl/)`)
 	// mailDrop matches the address of an attachment that Apple Mail has moved to iCloud.
 	mailDrop = regexp.MustCompile(`(?i)\bicloud\.com/attachment`)
+	// fileIcon matches the source or description of the icon that Outlook and Gmail give a shared file.
+	fileIcon = regexp.MustCompile(`(?i)/file-?icon/|/doclist/images/|//drive-thirdparty\.|\b(?:pdf|docx?|xlsx?|pptx?|folder) icon`)
 	// endsInFileName matches a text whose last word is the name of a document.
 	endsInFileName = regexp.MustCompile(`(?i)\S\.(?:pdf|docx?|xlsx?|pptx?|od[tsp]|rtf|txt|csv|tiff?|jpe?g|png|heic|zip)[\s\pZ\p{Cf}]*$`)
 	// textLink matches an address in plain text. Mail programs put it into angle brackets after the
@@ -24,18 +26,24 @@ var (
 	textLink = regexp.MustCompile(`(<?)(https?://[^\s<>]+)`)
 )
 
-// link reports a loss if l stands for an attached file: it leads to cloud storage, and shows a file
-// name or a title with an icon. A link that shows its address does so in a mail without a document.
-// A link that is part of a sentence or a linked logo is ordinary.
+// link reports a link to cloud storage: as a loss if it stands for an attached file, and as a warning
+// if it only resembles one. A link that is part of a sentence or a linked logo is ordinary.
 func (r *reader) link(l htmltext.Link) {
 	target := unescape(l.Target)
 	if r.Loss != "" || !sharedFile.MatchString(target) {
 		return
 	}
-	showsAddress := sharedFile.MatchString(unescape(l.Text))
-	if mailDrop.MatchString(target) || endsInFileName.MatchString(l.Text) || l.HasImage && l.Text != "" || showsAddress && !r.hasDocument() {
+	named, titled := endsInFileName.MatchString(l.Text), l.Icon != "" && l.Text != ""
+	resembles := named || titled || sharedFile.MatchString(unescape(l.Text))
+	attached := mailDrop.MatchString(target) || titled && fileIcon.MatchString(l.Icon)
+	if l.InSignature {
+		attached = attached || named && !r.hasDocument()
+	} else {
+		attached = attached || named || resembles && !r.hasDocument()
+	}
+	if attached {
 		r.lose(&r.Loss, r.warn(fmt.Sprintf("%.60q is only a link to a file in cloud storage, and the file is not on the fax; attach a copy of it", cmp.Or(l.Text, l.Target))))
-	} else if showsAddress {
+	} else if resembles {
 		r.warn("the text has the address of a file in cloud storage; that file is not on the fax")
 	}
 }

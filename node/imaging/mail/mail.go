@@ -36,7 +36,10 @@ type Message struct {
 	Head  []Line
 	Text  string
 	Files []File
-	// FileInText is set if Text includes a named file, which the sender attached to be shown inline.
+	// Page is the HTML of an attached web page. The other fields render it without a browser.
+	Page string
+	// FileInText is set if Text includes a named file, which the sender attached to be shown inline,
+	// or an image that may be a document.
 	FileInText bool
 	// Sealed is set if the message is encrypted, so that only the recipient's mail program can
 	// show it.
@@ -68,7 +71,7 @@ type File struct {
 	Name    string
 	Content []byte
 	Inline  bool     // an image in the text, such as a logo
-	Message bool     // an attached e-mail
+	Message bool     // an attached e-mail, or a web page in that form
 	Mail    *Message // the attached e-mail if already parsed, else nil
 	Data    bool     // machine-readable, such as a calendar entry
 
@@ -79,6 +82,8 @@ type File struct {
 	// Either is 0 if the HTML does not set it.
 	Width, Height int
 	MaxWidth      int // the HTML's limit on the displayed width, or 0
+	// Banner is set if the image is part of a signature, or a link in the note to a document.
+	Banner bool
 }
 
 // shown lists the header fields that are displayed, with their labels.
@@ -93,6 +98,7 @@ type reader struct {
 	sources map[string]int // index in Files by the URL with which HTML refers to the file
 	labels  int
 	encoded bool // Encode wrote the message, so its links have been judged
+	inPlace bool // the raw message may be overwritten
 }
 
 func newReader(zone *time.Location) *reader {
@@ -107,8 +113,16 @@ func (r *reader) child() *reader {
 }
 
 // Read reads a message in MIME or TNEF format.
-func Read(raw []byte) *Message {
+func Read(raw []byte) *Message { return newReader(time.Local).read(raw) }
+
+// ReadInPlace is like Read, but saves memory by overwriting raw with the decoded attachments.
+func ReadInPlace(raw []byte) *Message {
 	r := newReader(time.Local)
+	r.inPlace = true
+	return r.read(raw)
+}
+
+func (r *reader) read(raw []byte) *Message {
 	if isTNEF(raw) {
 		item, err := parseTNEF(raw, 0)
 		if err != nil {
@@ -117,6 +131,9 @@ func Read(raw []byte) *Message {
 		return r.message(item, 0)
 	}
 	p := parsePart(trimPreamble(raw))
+	if p.params[pageParam] != "" {
+		return r.page(string(p.body))
+	}
 	for _, l := range shown {
 		r.header(l.Value, p.headerText(l.Name))
 	}
@@ -124,6 +141,12 @@ func Read(raw []byte) *Message {
 	r.Recall = strings.HasPrefix(strings.ToLower(p.head["x-callingtelephonenumber"]), "ipm.")
 	r.encoded = p.params["boundary"] == encodeBoundary
 	return r.finish(r.part(p, false, 0))
+}
+
+// page returns a web page as a message.
+func (r *reader) page(html string) *Message {
+	r.Page = html
+	return r.finish(body{html: html})
 }
 
 // finish renders b and returns the message. Call it after reading all attachments.
@@ -195,7 +218,7 @@ func (r *reader) part(p part, related bool, depth int) body {
 	case p.disposition != "attachment" && (slices.Contains(styleTypes, p.kind) || related && officeResource.MatchString(p.fileName(p.head["content-location"]))):
 		return body{}
 	case p.kind == "application/pkcs7-mime", p.kind == "application/x-pkcs7-mime":
-		if signed := signedContent(p.content()); signed != nil {
+		if signed := signedContent(p.content(r.inPlace)); signed != nil {
 			return r.part(parsePart(signed), related, depth+1)
 		}
 		fallthrough
@@ -215,7 +238,7 @@ func (r *reader) part(p part, related bool, depth int) body {
 		}
 		p.kind = ""
 	}
-	return r.leaf(p, related, depth)
+	return r.leaf(p, p.content(r.inPlace), related, depth)
 }
 
 func (r *reader) multipart(kind string, parts [][]byte, depth int) body {
@@ -244,14 +267,14 @@ var (
 
 // leaf reads a MIME part that is not multipart. It trusts the content over the declared
 // type.
-func (r *reader) leaf(p part, related bool, depth int) body {
-	content, attached := p.content(), p.disposition == "attachment"
+func (r *reader) leaf(p part, content []byte, related bool, depth int) body {
+	attached := p.disposition == "attachment"
 	head := content[:min(len(content), sample)]
 	text := !isDocument(content) || codepage.UTF16(content) != nil && strings.HasPrefix(p.kind, "text/")
 	encoding := strings.ToLower(p.head["content-transfer-encoding"])
 	if attached && text && splitText.MatchString(p.fileName("")) {
 		p.disposition = "inline"
-		return body{parts: []body{r.leaf(p, related, depth)}, wasFile: true}
+		return body{parts: []body{r.leaf(p, content, related, depth)}, wasFile: true}
 	}
 	switch {
 	case isTNEF(content):
@@ -272,14 +295,22 @@ func (r *reader) leaf(p part, related bool, depth int) body {
 			r.noteInline(p)
 			return b
 		}
-		r.attachText(File{Name: p.fileName("page"), Mail: r.child().finish(b)})
+		if page := r.child().page(b.html); page.Err == nil && isBlank(page.Text) {
+			r.skipBlank(p.fileName("page"))
+		} else { // unparsed, because its warnings do not apply if a browser draws it
+			r.attach(File{Name: p.fileName("page"), Content: page.Encode(), Message: true})
+		}
 	case text && (p.kind == "" || strings.HasPrefix(p.kind, "text/") || strings.HasPrefix(p.kind, "message/")):
 		if !attached {
 			r.noteInline(p)
 			return r.plain(content, p.params["charset"], depth)
 		}
 		b := r.plain(content, p.params["charset"], depth)
-		r.attachText(File{Name: p.fileName("text"), Content: []byte(b.parts[0].text)})
+		if text := b.parts[0].text; isBlank(text) {
+			r.skipBlank(p.fileName("text"))
+		} else {
+			r.attach(File{Name: p.fileName("text"), Content: []byte(text)})
+		}
 		return body{parts: b.parts[1:]}
 	case related && !attached && len(content) == 0 && strings.HasPrefix(p.kind, "image/"): // left by replies; like a linked image
 		r.warn(fmt.Sprintf("the image %.80q is empty", p.fileName("image")))
@@ -335,18 +366,7 @@ func (r *reader) attach(f File, urls ...string) {
 	r.Files = append(r.Files, f)
 }
 
-// attachText attaches f, a text or rendered web page, unless f is blank.
-func (r *reader) attachText(f File) {
-	text := string(f.Content)
-	if f.Mail != nil {
-		text = f.Mail.Text
-	}
-	if strings.Trim(strings.TrimSpace(text), "\ufeff\x1a \r\n") != "" || f.Mail != nil && f.Mail.Err != nil {
-		r.attach(f)
-	} else {
-		r.skipBlank(f.Name)
-	}
-}
+func isBlank(text string) bool { return strings.Trim(strings.TrimSpace(text), "\ufeff\x1a \r\n") == "" }
 
 // generatedName matches the names of the files that mail servers make of the text between
 // attachments, and the default names of unnamed parts.

@@ -1,6 +1,7 @@
 package mail
 
 import (
+	"bytes"
 	"encoding/binary"
 	"fmt"
 	"reflect"
@@ -67,6 +68,7 @@ func TestRead(t *testing.T) {
 		{"UTF-8 declared as Latin-1", "Subject: =?ISO-8859-1?Q?M=C3=BCller?=\nContent-Type: text/plain; charset=iso-8859-1\n\n5 µg", "Subject=Müller\n5 µg"},
 		{"Latin-1 that is valid UTF-8", "Content-Type: text/plain; charset=windows-1252\n\nFu\xdf\x85", "Fuß…"},
 		{"closing delimiter in the text", mixed + "--x=y\n\none\n--x=y--\nDose: 5\n--x=y--\nepilogue", "Subject=s\none\n\nDose: 5"},
+		{"saved as UTF-16", "\xff\xfeT\x00o\x00:\x00a\x00\n\x00\n\x00\xe4\x00", "To=a\nä"},
 		{"from a mailbox", "From - Tue Dec 22 10:00:00 2026\nSubject: a\n\ntext", "Subject=a\ntext"},
 		{"attached", mixed + "--x=y\n\nSee there.\n--x=y\nContent-Type: application/pdf; name=\"a.pdf\"\nContent-Transfer-Encoding: base64\nContent-Disposition: attachment; filename*=utf-8''%C3%A4.pdf\n\nJVBERg==\n--x=y--\nafter", "Subject=s\nSee there.\n[ä.pdf \"%PDF\"]"},
 		{"cut off", mixed + "--x=y\n\nSee there.\n--x=y\nContent-Type: image/png\n\nPNG", "Subject=s\nSee there.\n[file \"PNG\"]"},
@@ -99,17 +101,42 @@ func TestRead(t *testing.T) {
 		if got := seen(Read([]byte(c.raw))); got != c.want {
 			t.Errorf("%s:\n%s\nwant:\n%s", c.name, got, c.want)
 		}
+		if got := seen(ReadInPlace([]byte(c.raw))); got != c.want {
+			t.Errorf("%s, in place:\n%s\nwant:\n%s", c.name, got, c.want)
+		}
 	}
 }
 
 func TestEncode(t *testing.T) {
 	want := &Message{Text: "<b>\n\n\n" + imageLabel(2), Files: []File{
-		{Name: "bild ä.png", Content: []byte("PNG"), Inline: true, Label: imageLabel(2), Width: 30, Height: 20, MaxWidth: 40},
+		{Name: "bild ä.png", Content: []byte("PNG"), Inline: true, Label: imageLabel(2), Width: 30, Height: 20, MaxWidth: 40, Banner: true},
 		{Name: "a.pdf", Content: []byte("%PDF-")},
 		{Name: "large", Content: []byte(strings.Repeat("\x01\n\r", minBinary))},
 		{Name: "boundary", Content: []byte(strings.Repeat("\x01", minBinary) + "\n--" + encodeBoundary + "\n")}}}
 	if got := Read(want.Encode()); !reflect.DeepEqual(got, want) {
 		t.Errorf("got %.1000s, want %.1000s", fmt.Sprintf("%+v", got), fmt.Sprintf("%+v", want))
+	}
+}
+
+func TestCloudLinks(t *testing.T) {
+	const link, signature = `<a href="https://drive.google.com/file/d/1/view">`, `Hello<div class="gmail_signature">`
+	const icon, chip = `<img src="https://example.com/map.png">`, `<img src="https://ssl.gstatic.com/docs/doclist/images/icon_10_generic_list.png">`
+	for html, want := range map[string][2]bool{ // a loss: without a document, and with one
+		link + icon:                            {false, false},
+		link + icon + "Directions":             {true, false},
+		link + chip + "Referral":               {true, true},
+		link + "referral.pdf":                  {true, true},
+		signature + link + icon + "Directions": {false, false},
+		signature + link + "brochure.pdf":      {true, false},
+		signature + link + chip + "Referral":   {true, true},
+		"<div id=Signature>" + link + "a.pdf":  {true, true},
+	} {
+		for i, document := range []string{"", "--b\nContent-Type: application/pdf\n\n%PDF-\n"} {
+			m := Read([]byte("Content-Type: multipart/mixed; boundary=b\n\n--b\nContent-Type: text/html\n\n" + html + "\n" + document + "--b--"))
+			if (m.Loss != "") != want[i] {
+				t.Errorf("%s with %d documents: loss %q", html, i, m.Loss)
+			}
+		}
 	}
 }
 
@@ -157,12 +184,16 @@ func TestReadInTime(t *testing.T) {
 	}
 }
 
-// FuzzRead checks that reading any input terminates.
+// FuzzRead checks that reading any input terminates, with the same result in place.
 func FuzzRead(f *testing.F) {
 	f.Add([]byte("Content-Type: multipart/mixed; boundary=b\n\n--b\nContent-Type: text/html\n\n<p a='>x</p\n--b--"))
 	f.Add([]byte("Content-Type: text/html\n\n<script><!--</<pre>\n"))
 	f.Add([]byte(winmail))
 	f.Add([]byte("Content-Type: a/b name*0*=utf-8''%41; x=\"\n\nYQ=="))
 	f.Add([]byte("Subject: s\n\nbegin 600 a\n#0V%T\n`\nend\nbegin-base64 600 b\nYQ==\n====\n"))
-	f.Fuzz(func(_ *testing.T, raw []byte) { Read(raw) })
+	f.Fuzz(func(t *testing.T, raw []byte) {
+		if want, got := Read(raw), ReadInPlace(bytes.Clone(raw)); !reflect.DeepEqual(got, want) {
+			t.Errorf("in place: %+v, want %+v", got, want)
+		}
+	})
 }

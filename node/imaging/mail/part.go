@@ -84,7 +84,7 @@ func (p part) parts() (all [][]byte, closed bool) {
 	if all, closed = splitParts(body, p.params["boundary"]); all != nil {
 		return all, closed
 	}
-	body = p.content() // encoding a multipart body is forbidden, but it happens
+	body = p.content(false) // encoding a multipart body is forbidden, but it happens
 	if all, closed = splitParts(body, p.params["boundary"]); all != nil {
 		return all, closed
 	}
@@ -143,13 +143,16 @@ func trimLineEnd(b []byte) []byte {
 }
 
 // content returns the part's body with its transfer encoding (except uuencode) decoded. A
-// missing or clearly wrong encoding is detected from the data.
-func (p part) content() []byte {
+// missing or clearly wrong encoding is detected from the data. inPlace allows overwriting the body.
+func (p part) content(inPlace bool) []byte {
 	head := p.body[:min(len(p.body), sample)]
 	switch encoding, _ := parseField(p.head["content-transfer-encoding"]); {
 	case encoding == "quoted-printable":
 		return decodeQP(p.body)
 	case encoding == "base64" && !isDocument(head), base64Start.Match(head):
+		if inPlace {
+			return appendUnbase64(p.body[:0:len(p.body)], p.body)
+		}
 		return unbase64(p.body)
 	}
 	return p.body

@@ -23,8 +23,9 @@ import (
 
 // signatures have the markup of mail programs. %[1]s is a greeting, %[2]d and %[3]d the size of a banner.
 var signatures = map[string]string{
-	"Outlook": `<p class=MsoNormal>%[1]s<o:p></o:p></p><table><tr><td><img width=%[2]d height=%[3]d src="cid:banner"><td><p class=MsoNormal>Eva Berg<br>North Clinic</table>` +
-		`<p class=MsoNormal><a href="https://example.sharepoint.com/sites/clinic">Intranet</a><p style="font-size:7pt">This message is for its addressee alone.`,
+	"Outlook": `<p class=MsoNormal>%[1]s<o:p></o:p></p><table><tr><td><a href="https://example.com/"><img width=%[2]d height=%[3]d src="cid:banner"></a><td><p class=MsoNormal>Eva Berg<br>North Clinic</table>` +
+		`<p class=MsoNormal><a href="https://example.sharepoint.com/sites/clinic">Intranet</a>` +
+		`<a href="https://example.sharepoint.com/:b:/g/E1"><img src="https://example.com/map.png">Directions</a><p style="font-size:7pt">This message is for its addressee alone.`,
 	"Gmail": `<div dir=ltr>%[1]s<br>-- <div class=gmail_signature>Eva Berg<br><img src="https://example.com/logo" alt="North Clinic">` +
 		`<a href="https://drive.google.com/file/d/1/view">Opening hours</a><br>Map: https://1drv.ms/b/s1<br><img src="cid:banner" width=%[2]d height=%[3]d></div></div>`,
 	"Apple Mail": `<body>%[1]s<div id=AppleMailSignature>Eva Berg<br><img apple-inline=yes src="cid:banner" style="width:100%%;max-width:%[2]dpx" data-height=%[3]d></div></body>`,
@@ -81,8 +82,8 @@ func TestMailSignatures(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 2))
 	for i := range 10 {
 		for _, program := range []string{"Outlook", "Gmail", "Apple Mail"} {
-			width, height, density := 24+random.IntN(620), 24+random.IntN(280), 1+random.IntN(3)
-			height = min(height, width/2)
+			width, height, density := 24+random.IntN(620), 24+random.IntN(620), 1+random.IntN(3)
+			height = min(height, width)
 			var banner bytes.Buffer
 			if err := png.Encode(&banner, image.NewGray(image.Rect(0, 0, width*density, height*density))); err != nil {
 				t.Fatal(err)

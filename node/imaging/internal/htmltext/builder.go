@@ -3,6 +3,7 @@ package htmltext
 import (
 	"bytes"
 	"cmp"
+	"regexp"
 	"strings"
 	"unicode"
 
@@ -81,9 +82,17 @@ func (b *builder) display(n *html.Node) (declarations, bool) {
 	return d, true
 }
 
+// signatureName matches the IDs and classes with which Gmail, Outlook, Apple Mail and Thunderbird
+// mark a signature. Quoting adds a prefix.
+var signatureName = regexp.MustCompile(`(?i)signature(?:\s|$)`)
+
 func (b *builder) element(n *html.Node, d declarations, s style) {
-	if n.Data == "a" && b.Link != nil {
-		b.Link(linkOf(n))
+	// If no text precedes a signature, the author has typed the message into it.
+	s.signature = s.signature || b.texts > 0 && (signatureName.MatchString(value(n, "id")) || signatureName.MatchString(value(n, "class")))
+	if n.Data == "a" && has(n, "href") {
+		if s.link = true; b.Link != nil {
+			b.Link(linkOf(n, s))
+		}
 	}
 	switch tag := n.Data; {
 	case tag == "br":
@@ -245,10 +254,12 @@ func (b *builder) endLine(forced bool) {
 	b.line, b.pre = b.line[:0], false
 }
 
-func linkOf(a *html.Node) Link {
-	l := Link{Target: value(a, "href"), Text: textOf(a)}
+func linkOf(a *html.Node, s style) Link {
+	l := Link{Target: value(a, "href"), Text: textOf(a), InSignature: s.signature}
 	for n := range a.Descendants() {
-		l.HasImage = l.HasImage || n.Type == html.ElementNode && n.Data == "img"
+		if l.Icon == "" && n.Type == html.ElementNode && n.Data == "img" {
+			l.Icon = value(n, "src") + " " + value(n, "alt")
+		}
 	}
 	return l
 }
@@ -260,7 +271,7 @@ const spacer = 2
 const maxIcon = 64
 
 func (b *builder) image(n *html.Node, d declarations, s style) {
-	img := Image{value(n, "src"), pixels(d["width"]), pixels(d["height"]), pixels(d["max-width"])}
+	img := Image{value(n, "src"), pixels(d["width"]), pixels(d["height"]), pixels(d["max-width"]), s.link, s.signature}
 	label := ""
 	if b.Image != nil && !s.invisible {
 		label = b.Image(img)

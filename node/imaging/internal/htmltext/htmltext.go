@@ -29,12 +29,15 @@ type Image struct {
 	Source        string
 	Width, Height int // displayed size in CSS pixels; 0 if the page does not set it
 	MaxWidth      int // likewise
+	InLink        bool
+	InSignature   bool // a mail program has marked it as part of the sender's signature
 }
 
 // Link is an a element.
 type Link struct {
 	Target, Text string
-	HasImage     bool
+	Icon         string // the source and description of its image; "" if it has none
+	InSignature  bool   // see Image
 }
 
 // Options control Render.

@@ -17,6 +17,8 @@ type style struct {
 	pre       bool          // spaces and line breaks are significant
 	symbols   map[rune]rune // the character set of a symbol font; nil for other fonts
 	list      *list
+	link      bool
+	signature bool
 	colours
 }
 

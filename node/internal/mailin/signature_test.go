@@ -17,6 +17,7 @@ import (
 	"github.com/faxmesh/faxmesh/node/cover"
 	"github.com/faxmesh/faxmesh/node/desk/pages"
 	"github.com/faxmesh/faxmesh/node/drawing"
+	"github.com/faxmesh/faxmesh/node/imaging/pdf/pdftest"
 	"github.com/faxmesh/faxmesh/node/imaging/pdf/worker"
 	"github.com/faxmesh/faxmesh/test/ground"
 )
@@ -77,7 +78,7 @@ func TestMailSignatures(t *testing.T) {
 		t.Fatal(err)
 	}
 	g, d := newTestGateway()
-	drawer := drawing.Open(drawing.Config{Covers: press, Workers: 1, Scratch: t.TempDir(), Log: g.Log})
+	drawer := drawing.Open(drawing.Config{Covers: press, Workers: 1, Cache: pdftest.Cache(), Scratch: t.TempDir(), Log: g.Log})
 	defer drawer.Close()
 	random := rand.New(rand.NewPCG(1, 2))
 	for i := range 10 {

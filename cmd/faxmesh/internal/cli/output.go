@@ -141,7 +141,7 @@ type FaxPages struct {
 	Notes, Losses, Withdrawn []string
 
 	LongCall *fax.LongCall
-	Rotation fax.Rotation // applies to PDF output and the terminal
+	Rotation fax.Rotation
 	Reading  *fax.Reading // applies to PDF output
 }
 
@@ -153,10 +153,10 @@ func OpenPages(what string, file io.ReaderAt, size int64) (FaxPages, error) {
 	return FaxPages{what: what, file: file, Size: size, Tiff: f, Info: pdf.Info{Title: what}}, nil
 }
 
-// decode decodes page n, counted from 1, and rotates it clockwise by degrees. An unknown resolution
+// decode decodes page n, counted from 1, with its saved rotation. An unknown resolution
 // is reported as "fine".
-func (p FaxPages) decode(n, degrees int) (*t4.Bitmap, t4.Resolution, error) {
-	b, res, err := p.Tiff.RotatedPage(n-1, degrees)
+func (p FaxPages) decode(n int) (*t4.Bitmap, t4.Resolution, error) {
+	b, res, err := p.Tiff.RotatedPage(n-1, p.Rotation.Of(n))
 	if res.X < 1 || res.Y < 1 {
 		res = t4.Fine
 	}
@@ -195,7 +195,7 @@ func (a *App) Write(p FaxPages, o Output) error {
 		switch {
 		case o.Format == AsPDF:
 			return p.writePDF(w, first, last)
-		case o.Page == 0 && o.Coding == "":
+		case o.Page == 0 && o.Coding == "" && len(p.Rotation) == 0:
 			_, err := io.Copy(w, io.NewSectionReader(p.file, 0, p.Size)) // unchanged, as transmitted
 			return err
 		}
@@ -241,7 +241,7 @@ func (p FaxPages) writePDF(out io.Writer, first, last int) error {
 func (p FaxPages) writeTIFF(out io.Writer, first, last int, coding tiff.Coding) error {
 	w := tiff.NewWriter(out, tiff.Options{Coding: coding})
 	for n := first; n <= last; n++ {
-		b, res, err := p.decode(n, 0)
+		b, res, err := p.decode(n)
 		if err == nil {
 			err = w.WritePage(b, res)
 		}
@@ -257,7 +257,7 @@ func (a *App) writePNGs(p FaxPages, o Output, first, last int) error {
 		return terminal.Usagef("%s has %s; use -o NAME-%%d.png, or select one with --page", p.what, Pages(last))
 	}
 	for n := first; n <= last; n++ {
-		b, res, err := p.decode(n, 0)
+		b, res, err := p.decode(n)
 		if err != nil {
 			return err
 		}

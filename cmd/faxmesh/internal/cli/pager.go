@@ -127,7 +127,7 @@ func (g pager) run(ctx context.Context) error {
 // page shows fax page n one screen at a time. It returns the user's navigation choice, or a
 // forward step after the last screen.
 func (g pager) page(ctx context.Context, n int) (step, error) {
-	b, res, err := g.paper.decode(n, g.paper.Rotation.Of(n))
+	b, res, err := g.paper.decode(n)
 	if err != nil {
 		return quit, err
 	}

@@ -98,7 +98,7 @@ func TestWrite(t *testing.T) {
 	}
 }
 
-// The terminal shows a page turned. Image files have it as received, on which scripts rely.
+// A page has one orientation in the terminal and in image files.
 func TestSavedRotation(t *testing.T) {
 	render := func(o Output, rotation fax.Rotation) string {
 		t.Helper()
@@ -119,7 +119,7 @@ func TestSavedRotation(t *testing.T) {
 	for name, o := range map[string]Output{"terminal": {}, "PNG": {Format: asPNG}, "thumbnail": {Format: asPNG, thumbnail: true}, "TIFF": {Format: AsTIFF}} {
 		for o.Path, o.Page = Stdout, 1; o.Page <= 2; o.Page++ {
 			turned := render(o, fax.Rotation{0, 180}) != render(o, nil)
-			if want := o.Page == 2 && o.Format == ""; turned != want {
+			if want := o.Page == 2; turned != want {
 				t.Errorf("%s, page %d: turned = %v, want %v", name, o.Page, turned, want)
 			}
 		}

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"path/filepath"
+	"slices"
 
 	"github.com/spf13/cobra"
 
@@ -20,6 +21,7 @@ import (
 
 func (a *app) viewCommand() *cobra.Command {
 	var flags cli.OutputFlags
+	var turned bool
 	cmd := &cobra.Command{
 		Use:   "view FAX",
 		Short: "Display a fax, or save it to a file",
@@ -34,7 +36,9 @@ to quit. If output is not a terminal, the fax is saved as FAX.tif.
 With -o, the extension selects the format: .tif is the fax as stored, or in the
 --coding given; .pdf has the same pixels, for printing and forwarding; .png is one
 page, with %d in the name replaced by the page number. "-" is standard output, in
-TIFF or the --format given. Only PDF and the terminal show a saved rotation.
+TIFF or the --format given. PDF and the terminal show a saved rotation. TIFF and PNG
+files have the pages as received, unless you add --turned; do so to measure the
+positions for "faxmesh send --mark".
 
 An incomplete or damaged fax gets a warning, which a PDF shows above every page.`,
 		Example: `  faxmesh view 01hq2v
@@ -46,7 +50,7 @@ An incomplete or damaged fax gets a warning, which a PDF shows above every page.
 		Args:              cobra.ExactArgs(1),
 		ValidArgsFunction: a.CompleteFaxes,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			v := viewOptions{fax: args[0]}
+			v := viewOptions{fax: args[0], turned: turned}
 			var err error
 			if v.out, err = flags.Read(filepath.Base(v.fax)); err != nil {
 				return err
@@ -60,6 +64,7 @@ An incomplete or damaged fax gets a warning, which a PDF shows above every page.
 		},
 	}
 	flags.Add(cmd, "output file: NAME.tif, NAME.pdf, NAME-%d.png (one file per page) or -")
+	cmd.Flags().BoolVar(&turned, "turned", false, "apply the saved rotation to TIFF and PNG files too")
 	return cmd
 }
 
@@ -68,6 +73,7 @@ type viewOptions struct {
 	out     cli.Output
 	unnamed bool // the file is named after the fax
 	drawn   bool // draw in the terminal
+	turned  bool // rotate the pages of an image file
 }
 
 func (a *app) view(ctx context.Context, v viewOptions) error {
@@ -103,6 +109,11 @@ func (a *app) view(ctx context.Context, v viewOptions) error {
 			if p.Reading, err = c.Reading(ctx, v.fax); err != nil && fax.KindOf(err) != fax.Unsupported {
 				fmt.Fprintf(a.Err, "Warning: the PDF is not searchable: %s\n", terminal.Clean(err.Error()))
 			}
+		} else if !v.turned {
+			if slices.ContainsFunc(p.Rotation, func(degrees int) bool { return degrees != 0 }) {
+				fmt.Fprintln(a.Err, "Warning: this fax has turned pages, which are saved as received; add --turned to save them as they are shown and marked")
+			}
+			p.Rotation = nil
 		}
 		return a.Write(p, v.out)
 	})

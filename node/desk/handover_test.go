@@ -24,6 +24,10 @@ func draftOfOrder(o fax.Order) fax.Draft {
 	marks, _ := json.Marshal(o.Marks)
 	d := fax.Draft{ID: o.ID, Fields: []fax.DraftField{{Name: "original", Value: o.Original}, {Name: "basis", Value: o.Basis},
 		{Name: "only", Value: o.Layout.Or0().Pages}, {Name: "marks", Value: string(marks)}}}
+	d.To = []fax.Recipient{{Number: o.Number}}
+	if o.Cover != nil {
+		d.Fields = append(d.Fields, fax.DraftField{Name: "message", Value: o.Cover.Comments})
+	}
 	if o.Upload != "" {
 		d.Documents = []fax.DraftDocument{{Upload: o.Upload}}
 	}
@@ -54,9 +58,9 @@ func newSignedForm(t *testing.T) (f signedForm) {
 
 func TestHandedSignatureIsSent(t *testing.T) {
 	f, ctx := newSignedForm(t), t.Context()
-	f.order.Upload, f.order.Marks[0].Width = upload(t, f.d, f.clerk.Session(), "Report\n"), 14
+	f.order.Marks[0].Width = 14
 	unchanged := draftOfOrder(f.order)
-	unchanged.To = []fax.Recipient{{Number: f.order.Number}}
+	unchanged.To = []fax.Recipient{{Number: "030 123-4567"}}
 	if err := f.clerk.SaveDraft(ctx, unchanged); err != nil {
 		t.Fatal(err)
 	}
@@ -65,7 +69,7 @@ func TestHandedSignatureIsSent(t *testing.T) {
 		t.Errorf("while the clerk has the draft, the replies are %+v", replies)
 	}
 	j, err := f.clerk.SubmitTold(ctx, f.order, nil)
-	if err != nil || !j.Signed || j.Fax.Pages != 4 {
+	if err != nil || !j.Signed || j.Fax.Pages != 3 {
 		t.Fatalf("the fax is %+v, %v", j, err)
 	}
 	if history, _ := f.clerk.History(ctx, j.ID); history[0].What != "sign" || history[0].Who != "admin" {
@@ -87,6 +91,7 @@ func TestChangeRemovesHandedSignature(t *testing.T) {
 		"text":           func(_ *testing.T, f *signedForm) { f.order.Marks[0].Text = "25 mg" },
 		"moved":          func(_ *testing.T, f *signedForm) { f.order.Marks[1].X++ },
 		"pages left out": func(_ *testing.T, f *signedForm) { f.order.Layout = &fax.Layout{Pages: "3"} },
+		"enclosure":      func(t *testing.T, f *signedForm) { f.order.Upload = upload(t, f.d, f.clerk.Session(), "Report\n") },
 		"turned": func(t *testing.T, f *signedForm) {
 			if err := f.clerk.RotatePages(t.Context(), "letter", []int{3}, 180); err != nil {
 				t.Fatal(err)
@@ -118,6 +123,37 @@ func TestChangeRemovesHandedSignature(t *testing.T) {
 			wantKind(t, "sending", err, fax.Invalid)
 		})
 	}
+}
+
+func TestHandedSignatureCoversRecipientsAndCover(t *testing.T) {
+	for name, change := range map[string]func(*fax.Order){
+		"recipient": func(o *fax.Order) { o.Number = "0307654321" },
+		"cover":     func(o *fax.Order) { o.Cover = &fax.Cover{Comments: "Double the dose"} },
+	} {
+		t.Run(name, func(t *testing.T) {
+			f, ctx := newSignedForm(t), t.Context()
+			_, err := f.clerk.SubmitOrder(ctx, f.order, []fax.Recipient{{Number: f.order.Number}, {Number: "0307654321"}}, nil)
+			wantKind(t, "sending to a second recipient", err, fax.Invalid)
+			change(&f.order)
+			_, err = f.clerk.SubmitTold(ctx, f.order, nil)
+			wantKind(t, "sending without saving", err, fax.Invalid)
+			if err := f.clerk.SaveDraft(ctx, draftOfOrder(f.order)); err != nil {
+				t.Fatal(err)
+			}
+			if p, err := f.clerk.PreviewMarks(ctx, f.order); err != nil || p.Canvas.Marks[1].Kind != fax.MarkSignHere {
+				t.Errorf("the preview has %+v, %v", p.Canvas.Marks, err)
+			}
+		})
+	}
+}
+
+func TestSignedDraftNeedsNumbers(t *testing.T) {
+	f, ctx := newSignedForm(t), t.Context()
+	f.order.ID, f.order.Number, f.order.Marks[1].By = "second", "Pharmacies", ""
+	if err := f.doctor.SaveDraft(ctx, draftOfOrder(f.order)); err != nil {
+		t.Fatal(err)
+	}
+	wantKind(t, "handing over", f.doctor.HandDraft(ctx, "second", "clerk", ""), fax.Invalid)
 }
 
 func TestHandingGrantsNothing(t *testing.T) {
@@ -152,6 +188,9 @@ func TestDocumentsFollowMarkedCopy(t *testing.T) {
 		t.Fatal(err)
 	}
 	o.Basis, o.Upload, o.More = alone.Canvas.Basis, upload(t, d, s, "Report\fPage two\n"), []string{upload(t, d, s, "Results\n")}
+	_, err = clerk.SubmitTold(ctx, o, nil)
+	wantKind(t, "a black box on blank paper", err, fax.Unredacted)
+	o.AllowUnredacted = true
 	j, err := clerk.SubmitTold(ctx, o, nil)
 	if err != nil || j.Fax.Pages != 4 || j.Original != "letter" || len(j.Sources()) != 1 {
 		t.Fatalf("the fax is %+v, %v", j, err)

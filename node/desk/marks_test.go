@@ -26,7 +26,7 @@ func withMarks(t *testing.T) (*Desk, *testCluster) {
 func TestMarkedCopy(t *testing.T) {
 	d, w := withMarks(t)
 	ctx, whole, clerk := t.Context(), receiveLetter(t, w), d.VisitOf(login(t, d, "clerk"))
-	o := fax.Order{ID: "copy", Number: "0301234567", Original: "letter", Layout: &fax.Layout{Pages: "2-3"},
+	o := fax.Order{ID: "copy", Number: "0301234567", Original: "letter", Layout: &fax.Layout{Pages: "2-3"}, AllowUnredacted: true,
 		Marks: []fax.Mark{{Kind: fax.MarkRedact, Page: 3, X: 25.4, Y: 12.7, Width: 25.4, Height: 12.7}}}
 	before, err := clerk.PreviewMarks(ctx, o)
 	if err != nil {

@@ -172,7 +172,7 @@ func (d draft) Files() (all []file) {
 
 // Contents identifies the pages that the form would send. Consent to a warning holds only for these.
 func (d draft) Contents() string {
-	return fmt.Sprintf("%x", sha256.Sum256(fmt.Appendf(nil, "%q %q", d.Uploads, d.Only)))
+	return fmt.Sprintf("%x", sha256.Sum256(fmt.Appendf(nil, "%q %q%s", d.Uploads, d.Only, d.Marks)))
 }
 
 // order returns the sending options that apply to all recipients.

@@ -93,6 +93,9 @@ func (r *request) handDraft() error {
 	ctx, id, colleague := r.Context(), r.field("draft"), r.field("colleague")
 	note := strings.ReplaceAll(r.field("note"), "\r\n", "\n")
 	d, err := r.visit.Draft(ctx, id)
+	if err == nil {
+		err = r.pinRecipients(d)
+	}
 	if err != nil {
 		return err
 	}
@@ -112,6 +115,23 @@ func (r *request) handDraft() error {
 		r.finishOriginal(original)
 	}
 	return r.afterAction(err)
+}
+
+// pinRecipients replaces the names and groups in a draft by their numbers, because a colleague has
+// other address books. If that is not possible, the colleague gets them as they were typed.
+func (r *request) pinRecipients(saved fax.Draft) error {
+	var d draft
+	d.load(saved)
+	all, err := r.recipients(d)
+	var pinned []fax.Recipient
+	for _, to := range all {
+		pinned = append(pinned, fax.Recipient{Number: cmp.Or(to.Number, replyPrefix+to.replyTo), Name: to.Name})
+	}
+	if err != nil || len(pinned) > fax.MaxRecipients || slices.Equal(pinned, saved.To) {
+		return nil
+	}
+	saved.To = pinned
+	return r.visit.SaveDraft(r.Context(), saved)
 }
 
 func (r *request) recallDraft() error {

@@ -7,6 +7,7 @@ import (
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/clientlib/phone"
+	"github.com/faxmesh/faxmesh/node/internal/extension"
 )
 
 // senderLinks holds the URLs of the actions on the sender of a received fax. An empty URL is not offered.
@@ -64,8 +65,7 @@ func (r *request) senderLinks(f fax.ReceivedFax) (links senderLinks) {
 	return links
 }
 
-// replyPrefix, followed by the ID of an internal fax, stands for its sender in a form or a draft.
-const replyPrefix = "reply:"
+const replyPrefix = extension.ReplyPrefix
 
 // replyRecipient returns the sender of an internal fax as a recipient.
 func (r *request) replyRecipient(faxID string) ([]recipient, error) {

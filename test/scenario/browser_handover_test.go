@@ -116,7 +116,7 @@ func TestBrowserHandsOver(t *testing.T) {
 	click(doctor, "#hand-over .main")
 	w.awaitScript(doctor, toDo, "/todo 0 0")
 
-	// An enclosure leaves the doctor's signature on the form, but a change to a mark does not.
+	// Opening the form as a new fax leaves the doctor's signature on it, but another recipient does not.
 	report := filepath.Join(t.TempDir(), "report.txt")
 	if err := os.WriteFile(report, []byte("Liver tests are fine.\n"), 0o600); err != nil {
 		t.Fatal(err)
@@ -127,15 +127,15 @@ func TestBrowserHandsOver(t *testing.T) {
 	shows(clerk, forms[2], 2)
 	clerk.press("#marked summary", ".list-of [data-draft=compose]")
 	clerk.press(".list-of [data-draft=compose]", "#preview .mark")
+	clerk.awaitText("Signed by a colleague")
+	clerk.write("#to", "; 0202")
+	clerk.awaitText("signature no longer applies")
 	clerk.do("add the report", chromedp.SetUploadFiles(chromedp.ID("file"), []string{report}))
 	clerk.awaitText("2 pages")
-	clerk.awaitText("Draft saved")
+	w.awaitScript(clerk, `fetch(location.href).then(r => r.text()).then(page => { window.stored = page.includes("report.txt"); }) && window.stored`, "true")
 	look(clerk, "enclosure")
 	clerk.open("/fax/" + forms[2].ID + "?fill=1")
 	clerk.awaitText("Added page 1")
-	clerk.awaitText("Signed by a colleague")
-	clerk.script(`document.querySelector(".mark[aria-label^=Text]").focus(); ""`)
-	clerk.keys("\r twice")
 	w.awaitScript(clerk, `document.body.matches(".unsigned") && !document.querySelector("#fax-back").checkVisibility()`, "true")
 
 	w.await("2", func() string {

@@ -50,7 +50,7 @@ func (w *world) sendMarked(s step) {
 	if h == nil || h.user.person == admin {
 		return
 	}
-	u, o := h.user, fax.Order{ID: clientlib.NewID(), Marks: []fax.Mark{blackOut(20)}} // beside the bars
+	u, o := h.user, fax.Order{ID: clientlib.NewID(), Marks: []fax.Mark{blackOut(20)}, AllowUnredacted: true} // beside the bars
 	doc, what, files := &h.document, "faxes a marked copy of "+h.name, []clientlib.Document(nil)
 	if s.how%2 == 0 && !h.rotated && h.fax.Status == 0 && h.fax.Header == nil {
 		o.Original = h.fax.ID

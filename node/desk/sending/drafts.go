@@ -48,8 +48,9 @@ func errDraftTooLarge() error {
 // SaveDraft creates or replaces one of the caller's drafts. Each document must be a finished upload or
 // belong to one of the caller's drafts. SaveDraft returns when the draft is as durable as a fax.
 //
-// A change to the pages removes a colleague's signature. If d.Handover is not nil, the draft must
-// still exist, so that a late save does not bring back one that its giver has taken back.
+// A change to the pages, recipients or cover text removes a colleague's signature. If d.Handover is
+// not nil, the draft must still exist, so that a late save does not bring back one that its giver
+// has taken back.
 func (s Sending) SaveDraft(ctx context.Context, d fax.Draft) error { return s.saveDraft(ctx, d, "") }
 
 // saveDraft is like SaveDraft, and also sends message, if set, to the caller's clients.

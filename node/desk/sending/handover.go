@@ -14,7 +14,7 @@ import (
 
 // HandDraft hands one of the caller's drafts to a colleague, who can then change, sign and send it.
 // It grants no access to a fax: if the draft is a copy of one that the colleague may not see, the
-// error is NotAllowed. The caller's signatures stay on the draft until its pages change.
+// error is NotAllowed. The caller's signatures stay on the draft until the colleague changes it.
 func (s Sending) HandDraft(ctx context.Context, id, colleague, note string) error {
 	a, err := s.Who(fax.MaySend)
 	if err != nil {

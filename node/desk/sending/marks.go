@@ -110,6 +110,9 @@ func (s Sending) storePages(ctx context.Context, r *request, j *fax.Job, store f
 	if !r.Marked() {
 		return store(r.documents, r.Order)
 	}
+	if err := s.checkAsSigned(ctx, r); err != nil {
+		return err
+	}
 	marked, original, err := s.drawMarks(ctx, r.account, r.Order, r.documents)
 	if err != nil {
 		return err
@@ -120,6 +123,10 @@ func (s Sending) storePages(ctx context.Context, r *request, j *fax.Job, store f
 	}
 	if slices.ContainsFunc(marked.Canvas.Marks, func(m fax.Mark) bool { return m.Kind == fax.MarkSignHere }) {
 		return fax.Errorf(fax.Invalid, "a place for a signature is empty; sign the fax, hand it to a colleague, or remove the place")
+	}
+	// Such a box was probably measured on another page or orientation, and its target is still legible.
+	if i := slices.IndexFunc(marked.Canvas.Marks, func(m fax.Mark) bool { return m.Blank }); i >= 0 && !r.AllowUnredacted {
+		return fax.Errorf(fax.Unredacted, "a black box on page %d covers nothing; check its position", marked.Canvas.Marks[i].Page)
 	}
 	if s.Ledger.Supports(ledger.Revision5) && r.record != nil {
 		r.record.Listed, r.record.Signer = original != "", signerOf(r.Marks)

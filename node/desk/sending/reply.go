@@ -13,6 +13,7 @@ import (
 func (s Sending) SubmitReply(ctx context.Context, faxID string, o fax.Order) (fax.Job, error) {
 	o.Number, o.Lookup = "", &fax.Lookup{Names: []string{"reply to " + faxID}, Cover: o.Cover}
 	return s.submit(ctx, o, nil, func(r *request) (_ fax.Job, err error) {
+		r.replyTo = faxID
 		if r.toAccount, err = s.internalSender(ctx, r.account, faxID); err != nil {
 			return fax.Job{}, err
 		}

@@ -20,6 +20,7 @@ type request struct {
 	at        fax.Millis
 	to        []fax.Recipient // of an order to several numbers; otherwise nil
 	toAccount string          // the recipient of a reply that needs no number
+	replyTo   string          // the fax that such a reply answers
 	source    string          // the fax to resend; empty for a submission
 
 	documents []*uploads.Document // nil for each upload that could not be opened

@@ -160,7 +160,10 @@ if (form) {
   });
 
   // The address of the page names the draft, so that it opens again after a reload or a sign-in.
-  const { changed, unchanged } = autosave(form, setAddress);
+  const { changed, unchanged } = autosave(form, address => {
+    setAddress(address);
+    if (form.signed) preview(); // saving may have removed a colleague's signature
+  });
   form.addEventListener("input", e => { if (e.target.closest("#cover-text") && !uploaded()) look(); else changed(); });
 
   // The preview is made of the form as it stands, a moment after the last change.

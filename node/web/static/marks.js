@@ -33,7 +33,7 @@ function hint() {
   if (!canvas) return t("Preparing the preview…");
   if (shifted()) return t("The pages have changed. Check that every mark is still in the right place.");
   if (notice) return notice;
-  if (marks.some(mark => mark.by)) return t("Signed by a colleague. A change to the marks or pages removes the signature.");
+  if (marks.some(mark => mark.by)) return t("Signed by a colleague. Changing the pages, recipients or cover text removes the signature.");
   if (selected?.blank) return t("This black box covers nothing.");
   if (tool === "redact") return t("Drag over the area to black out.");
   if (tool) return t("Click or tap the place on the page.");
@@ -91,6 +91,7 @@ function commit(typed) {
   }
   serialize();
   form.markable = active;
+  form.signed = marks.some(mark => mark.by);
   form.dispatchEvent(new Event("change"));
   show();
 }

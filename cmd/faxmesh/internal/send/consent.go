@@ -19,7 +19,7 @@ type consentFlags struct{ whole, incomplete, unredacted bool }
 func (f *consentFlags) add(cmd *cobra.Command) {
 	cmd.Flags().BoolVar(&f.whole, "whole", false, "refuse a fax that would lack content, without asking")
 	cmd.Flags().BoolVar(&f.incomplete, "allow-incomplete", false, "send a fax even if it lacks content, such as an attachment that cannot be faxed")
-	cmd.Flags().BoolVar(&f.unredacted, "allow-unredacted", false, "send a document even if it has unapplied redaction marks or tracked deletions")
+	cmd.Flags().BoolVar(&f.unredacted, "allow-unredacted", false, "send a document despite unapplied redaction marks, tracked deletions or a black box that covers nothing")
 	cmd.MarkFlagsMutuallyExclusive("whole", "allow-incomplete")
 }
 

@@ -58,6 +58,7 @@ func pnmHeader(r image.Rectangle) []byte {
 
 func greyImageOf(page modem.Page) *greyImage {
 	b, res := withoutShading(page.Image), page.Resolution
+	eraseRules(b, res)
 	dpi := max(minScanDPI, min(scanDPI, maxHeight*res.Y/max(b.Height, 1)))
 	width, height := max(b.Width*dpi/res.X, 1), max(b.Height*dpi/res.Y, 1)
 	pixels, columns := bytes.Repeat([]byte{255}, width*height), spreads(b.Width, width, res.X)

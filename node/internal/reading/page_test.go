@@ -45,7 +45,7 @@ func TestBestOrientationIsKept(t *testing.T) {
 		"turned by a person": {descenders: true, options: Options{Turned: true, Shown: 270}, outputs: []string{good}, turn: 270},
 	} {
 		b, calls := t4.NewBitmap(408, 392), 0
-		fill(b, image.Rect(0, 0, 408, 1))
+		fill(b, image.Rect(0, 0, 40, 1))
 		fill(b, image.Rect(0, 370, 408, 380))
 		if c.descenders {
 			fill(b, image.Rect(0, 380, 30, 385))

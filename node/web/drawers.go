@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"strings"
 	"unicode"
+	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/node/web/internal/locale"
@@ -270,7 +271,7 @@ func byDay(rows []row, l *locale.Locale) (all []day) {
 			name = locale.Capitalize(l.Date(at))
 		}
 		if x.nearRank > 0 {
-			name, x.Time = l.T("Near matches"), l.Date(at)
+			name, x.Time = l.T("Near matches"), at.In(l.Zone).Format(time.DateOnly) // a long date leaves no room for the name
 		}
 		if len(all) == 0 || all[len(all)-1].Name != name {
 			all = append(all, day{Name: name})

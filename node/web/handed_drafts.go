@@ -15,17 +15,18 @@ import (
 type handoverForm struct {
 	State     badge  // where the draft came from, and the note
 	Colleague string // the account that the dialog suggests
+	FullName  string // of that account
 }
 
 // handoverForm suggests handing d back to its giver, or else to the colleague who got the last draft.
 func (r *request) handoverForm(d fax.Draft) handoverForm {
 	if d.Handover != nil {
-		return handoverForm{r.handoverBadge(d.Handover), d.Handover.Colleague}
+		return handoverForm{r.handoverBadge(d.Handover), d.Handover.Colleague, d.Handover.FullName}
 	}
 	all, _ := r.visit.HandedDrafts(r.Context()) // the suggestion is optional
 	for _, other := range slices.Backward(all) {
 		if other.Handover.Is(fax.HandoverGiven) {
-			return handoverForm{Colleague: other.Handover.Colleague}
+			return handoverForm{Colleague: other.Handover.Colleague, FullName: other.Handover.FullName}
 		}
 	}
 	return handoverForm{}

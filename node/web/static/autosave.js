@@ -75,6 +75,7 @@ function offerHandover(form, save) {
       await save();
       const fields = new FormData(dialog);
       fields.set("draft", form.draft.value);
+      if (dialog.colleague.value === dialog.colleague.defaultValue) fields.set("colleague", dialog.colleague.dataset.account); // full names are not unique
       await post("/drafts/hand", fields);
       form.inert = true;
       go(form.next?.value ?? "/drafts");

@@ -212,7 +212,7 @@ if (form) {
     }));
     all("#preview img").forEach((img, i) => { img.src = pages[i].picture; img.style.aspectRatio = ""; });
     previewed({ figures: ids ? all("#preview .sheet") : [], canvas: body.canvas, sent, longCall: body.longCall });
-    note.textContent = [t("%d page|%d pages", n), ...notes].join(". ");
+    note.textContent = [t("%d page|%d pages", n), ...notes.map(text => text[0].toUpperCase() + text.slice(1))].join(". ");
     const size = ids ? t("%d page|%d pages", n) : t("Cover page only");
     sum.textContent = many > 1 ? t("%s, about %[3]d minute for each of %[2]d recipients|%s, about %[3]d minutes for each of %[2]d recipients", size, many, minutes) : t("%s, about %d minute|%s, about %d minutes", size, minutes);
     check(ids, notes.slice(0, warnings), harmless);

@@ -18,13 +18,14 @@ import (
 
 var pictures = flag.String("pictures", "", "directory for the pictures of the manual, as ../../docs/pictures")
 
-// TestBrowserDemo finds a patient among the demo's papers, copies a bar code and answers the sender.
+// TestBrowserDemo finds a patient among the demo's papers, copies a bar code, fills in a form and answers the sender.
 // With -pictures it takes the manual's screenshots on the way.
 func TestBrowserDemo(t *testing.T) {
 	if *pictures == "" {
 		ground.Release(t) // the demo uses fixed ports and real time
 	}
-	tab, dir := startChromium(t), t.TempDir()
+	withMouse := chromedp.Flag("blink-settings", "primaryHoverType=2,availableHoverTypes=2,primaryPointerType=4,availablePointerTypes=4")
+	tab, dir := startChromium(t, withMouse), t.TempDir()
 	demo := start(t, dir, "faxmeshd", "demo", "--speed", "5", "--data", dir)
 	demo.output.await(t, 0, "Press Ctrl-C", 5*time.Minute)
 	address := regexp.MustCompile(`with a browser: (http://[\d.:]+)`).FindStringSubmatch(demo.output.String())[1]
@@ -55,6 +56,19 @@ func TestBrowserDemo(t *testing.T) {
 	b.awaitText("Repeat prescription request")
 	b.checkAccessibility("the text of a fax")
 
+	b.press("#fill", "#mark-tools")
+	w := &ward{t: t}
+	w.watchPreviews(b)
+	for kind, at := range map[string][2]float64{"tick": {.107, .351}, "date": {.35, .498}, "sign-here": {.35, .545}} {
+		b.press("[data-mark="+kind+"]", ".mark-layer")
+		b.script(`document.querySelector(".desk").scrollTop = 220; ""`)
+		b.dragOver(mouse, ".mark-layer", at)
+	}
+	w.awaitMarks(b, 3)
+	b.awaitText("Draft saved")
+	b.screenshot("sign")
+
+	b.open("/received")
 	letter := filepath.Join(dir, "reply.txt")
 	if err := os.WriteFile(letter, []byte("Dear colleagues,\n\nthe prescription for Greta Mueller follows today.\n"), 0o600); err != nil {
 		t.Fatal(err)

@@ -319,7 +319,8 @@ The three nodes keep running. Sign in with a browser: %s
   name doctor, password %q
   name reception, password %q
 Six invented papers are now arriving for records. Fill in the pharmacy's form and
-fax it back. If tesseract is installed, search for Müller or 24.3.1961.
+fax it back, or hand it to doctor to be signed. If tesseract is installed,
+search for Müller or 24.3.1961.
 
 Or send a fax from another terminal:
 

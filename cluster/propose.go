@@ -65,7 +65,7 @@ func (c *Cluster) unreplicated() string {
 func (c *Cluster) backups() *backup.Source {
 	return &backup.Source{
 		ID: c.id, Ledger: c.ledger, Roaming: c.roaming.Store, Open: c.documents.Open, Note: c.island.Note, Logger: c.opt.Logger,
-		Unagreed: c.island.Unheard, Begin: c.history.Ran,
+		Unagreed: c.island.Unheard, Begin: c.history.Ran, ReadArchived: c.documents.ReadArchived,
 		Alone: func() bool { _, alone := c.Alone(); return alone || c.Fresh(c.life.ctx) != nil },
 	}
 }

@@ -19,6 +19,7 @@ type Backups struct {
 	Keep   int // number of newest backups to keep
 	// Daily, Weekly and Monthly are the numbers of days, weeks and months of which one backup is kept too.
 	Daily, Weekly, Monthly int
+	Archived               bool // include the documents in the object store
 	// Inputs returns the passphrase and the node's settings files. It is called for each backup.
 	Inputs func() (passphrase string, files []backup.File, err error)
 }
@@ -37,6 +38,7 @@ func (n *Node) startBackups(ctx context.Context, cfg *Config, tasks *sync.WaitGr
 		return
 	}
 	series := n.cluster.BackupSeries(b.Folder)
+	series.Archived = b.Archived
 	s := autobackup.New(autobackup.Config{
 		Schedule: autobackup.Schedule{Hour: b.Hour, Hours: b.Hours}, Existing: series.Times, Warning: series.Warning, Log: n.log,
 		Make: func(ctx context.Context, now time.Time) (string, error) { return n.backUp(ctx, b, series, now) },

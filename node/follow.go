@@ -38,7 +38,7 @@ func (l *liveConfig) update(next *Config) {
 	c := *old
 	c.Place, c.Inside, c.Header, c.Receipts, c.Covers = next.Place, next.Inside, next.Header, next.Receipts, next.Covers
 	c.Trunks, c.Mail, c.Reading, c.Backups = next.Trunks, next.Mail, next.Reading, next.Backups
-	c.Directory, c.SignOn, c.OIDC = next.Directory, next.SignOn, next.OIDC
+	c.Directory, c.SignOn, c.OIDC, c.ObjectStore = next.Directory, next.SignOn, next.OIDC, next.ObjectStore
 	c.Off, c.Digests = next.Off, next.Digests
 	l.current.Store(&c)
 	changed := func(section string) bool { return c.Digests[section] != old.Digests[section] }

@@ -26,6 +26,7 @@ import (
 	"github.com/faxmesh/faxmesh/cluster/ledger"
 	"github.com/faxmesh/faxmesh/cluster/peer"
 	"github.com/faxmesh/faxmesh/internal/nodesettings"
+	"github.com/faxmesh/faxmesh/internal/offload"
 	"github.com/faxmesh/faxmesh/modem"
 	"github.com/faxmesh/faxmesh/node/clientconn"
 	"github.com/faxmesh/faxmesh/node/cover"
@@ -89,6 +90,7 @@ type Config struct {
 	Mail         Mail
 	ShippedDir   string            // folder of CLIENTSETTINGS.TXT; default: the data directory
 	Backups      *Backups          // nil disables scheduled backups
+	ObjectStore  offload.Settings  // for old documents
 	Printing     delivery.Program  // print command for departments; default: CUPS lp
 	OutFolders   []delivery.Folder // to which received faxes can be written
 	InFolders    []settings.InFolder
@@ -221,6 +223,7 @@ func Open(ctx context.Context, cfg Config) (_ *Node, err error) {
 	cfg.Mail = n.completeMail(cfg.Mail, &cfg)
 	n.live.current.Store(new(cfg))
 	n.followSettings(cfg.Follow)
+	n.openObjectStore()
 	trunks := n.openTrunkSet(parts)
 	cfg.Lines, channels = slices.Concat(cfg.Lines, trunks), slices.Concat(channels, channelsOf(trunks))
 	parts.setLines(cfg.Lines, channels)

@@ -18,7 +18,7 @@ type Reloadable struct {
 	Web     *Web
 	Seating *desk.Seating // login rules; nil leaves them unchanged
 	// Config supplies Place, Inside, Header, Receipts, Covers, Trunks, Mail, Reading, Backups,
-	// Directory, SignOn, OIDC, LocalSettings, Off and Digests. Nil leaves them unchanged.
+	// Directory, SignOn, OIDC, ObjectStore, LocalSettings, Off and Digests. Nil leaves them unchanged.
 	Config *Config
 }
 

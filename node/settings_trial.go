@@ -82,6 +82,7 @@ func (t *trial) run(ctx context.Context) {
 		fax.TestDirectory: {"DIRECTORY", t.directory},
 		fax.TestOIDC:      {"OIDC", t.oidc},
 		fax.TestBackup:    {"BACKUP", t.backup},
+		fax.TestStorage:   {"OBJECTSTORE", t.storage},
 	}[t.Topic]
 	if !known {
 		t.add(fax.StepFailed, fmt.Sprintf("node %s has no test %.40q", t.node.Name(), t.Topic))
@@ -265,6 +266,9 @@ func (t *trial) backup(ctx context.Context) {
 	}
 	if problem := s.Problem(); problem != "" {
 		t.add(fax.StepWarning, problem)
+	}
+	if store, _ := t.node.cluster.Ledger().ObjectStore(); store.Archived() > 0 && !t.cfg.Backups.Archived { // the backup has just read the ledger
+		t.add(fax.StepWarning, "the backup does not include the documents in the object store", "ARCHIVED")
 	}
 	if within, err := filepath.Rel(t.cfg.Cluster.Dir, folder); err == nil && filepath.IsLocal(within) {
 		t.add(fax.StepWarning, "the folder is in the node's data directory; copy it to another machine regularly, or set [BACKUP] FOLDER in the node's file")

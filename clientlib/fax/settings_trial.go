@@ -10,11 +10,12 @@ const (
 	TestDirectory = "directory" // Subject is a login name; by default, a synchronization is previewed
 	TestOIDC      = "oidc"
 	TestBackup    = "backup"
+	TestStorage   = "storage"
 )
 
 // TestTopics returns all topics of a SettingsTest.
 func TestTopics() []string {
-	return []string{TestLocation, TestTrunk, TestMail, TestDirectory, TestOIDC, TestBackup}
+	return []string{TestLocation, TestTrunk, TestMail, TestDirectory, TestOIDC, TestBackup, TestStorage}
 }
 
 // SettingsTest asks a node to try the settings that are in force there.

@@ -24,7 +24,7 @@ const lineSection = "LINE#"
 // ForLines returns the schema of the server's settings file, with the given kinds of telephone
 // line. The first kind is the default for the TYPE key. Kinds may share keys.
 func ForLines(kinds ...LineKind) *Schema {
-	s := &Schema{File: ServerFile, Keys: slices.Concat(serverKeys, setupKeys, mailKeys, oidcKeys, printerKeys, outFolderKeys, inFolderKeys, lineKeys), Check: checkServer, lines: kinds}
+	s := &Schema{File: ServerFile, Keys: slices.Concat(serverKeys, setupKeys, mailKeys, oidcKeys, objectStoreKeys, printerKeys, outFolderKeys, inFolderKeys, lineKeys), Check: checkServer, lines: kinds}
 	for i := range s.Keys {
 		if k := &s.Keys[i]; k.Section == lineSection && k.Name == "TYPE" {
 			k.Default = kinds[0].Type

@@ -101,6 +101,7 @@ var serverKeys = []Key{
 	{Section: "BACKUP", Name: "PASSPHRASEFILE", Kind: Text, File: true, High: 1000, Help: "File whose first line is the passphrase of scheduled backups. A bare file name is relative to this settings file. Keep a copy on another machine."},
 	{Section: "BACKUP", Name: "STARTHOUR", Kind: Number, Default: "2", High: 23, Shared: true, Help: "Hour of the day, in the machine's time zone, at which a backup starts."},
 	{Section: "BACKUP", Name: "HOURS", Kind: Number, Default: "24", Low: 1, High: 24, Shared: true, Help: "Hours between backups, counted each day from STARTHOUR."},
+	{Section: "BACKUP", Name: "ARCHIVED", Kind: Flag, Default: "0", Shared: true, Help: "Include the documents in the object store."},
 	{Section: "BACKUP", Name: "KEEP", Kind: Number, Default: "14", Low: 1, High: 1000, Shared: true, Help: "Number of newest scheduled backups to keep."},
 	{Section: "BACKUP", Name: "KEEPDAILY", Kind: Number, Default: "0", High: 1000, Shared: true, Help: "Also keep the last backup of each of this many days."},
 	{Section: "BACKUP", Name: "KEEPWEEKLY", Kind: Number, Default: "0", High: 1000, Shared: true, Help: "Also keep the last backup of each of this many weeks."},
@@ -276,6 +277,7 @@ func checkServer(v *Values) []error {
 	faults = append(faults, v.checkBackup()...)
 	faults = append(faults, v.checkMail()...)
 	faults = append(faults, v.checkOIDC()...)
+	faults = append(faults, v.checkObjectStore()...)
 	faults = append(faults, v.checkOutFolders()...)
 	faults = append(faults, v.checkInFolders()...)
 	if name := v.Text("NODE", "NAME"); name != "" {

@@ -48,6 +48,7 @@ const MaxNamed = 128 << 20
 type Order struct {
 	Documents bool   `json:"documents"` // segments of the activity record are included in any case
 	Files     []File `json:"files"`     // settings files, stored verbatim
+	Archived  bool   `json:"archived"`  // Documents includes those in the object store
 }
 
 // File is a node-local file, such as a settings file.
@@ -77,8 +78,23 @@ type Result struct {
 	Lost    int      `json:"lost"`
 	// Unreadable is the number of documents of a scheduled backup that Resolve could not read.
 	Unreadable int `json:"unreadable,omitempty"`
+	Archive
 	// Alone is set if the node had no quorum, so that the backup may be out of date.
 	Alone bool `json:"alone,omitempty"`
+}
+
+// Archive describes the documents that were in the object store when a backup was made.
+type Archive struct {
+	Archived         int  `json:"archived,omitempty"`
+	ArchivedIncluded bool `json:"archived_included,omitempty"`
+}
+
+// note returns the part of an activity entry that describes a.
+func (a Archive) note() string {
+	if a.Archived == 0 || a.ArchivedIncluded {
+		return ""
+	}
+	return fmt.Sprintf(", without the %d in the object store", a.Archived)
 }
 
 // Source creates backups of a node.
@@ -88,6 +104,8 @@ type Source struct {
 	Roaming *roaming.Store
 	// Open opens a document, fetching it from a peer if necessary.
 	Open func(ctx context.Context, hash string) (*blob.Reader, error)
+	// ReadArchived, if not nil, is tried before Open, which would fill the disk with archived documents.
+	ReadArchived func(ctx context.Context, hash string) (content []byte, ok bool)
 	// Unagreed returns the number of uncommitted local records. Alone reports whether the
 	// ledger may be out of date for lack of a quorum; it is called just before the snapshot.
 	Unagreed func() int
@@ -169,7 +187,7 @@ func (s *Source) serve(ctx context.Context, conn net.Conn, sem chan struct{}) er
 		err = out.send(frameDone, result)
 	}
 	if err == nil {
-		s.Note("backup", s.ID.Name, fmt.Sprintf("state at entry %d, activity up to %d, %d documents, %d missing", mark.Index, mark.Activity, out.progress.Documents, out.lost))
+		s.Note("backup", s.ID.Name, fmt.Sprintf("state at entry %d, activity up to %d, %d documents, %d missing", mark.Index, mark.Activity, out.progress.Documents, out.lost)+out.archive.note())
 	}
 	return err
 }
@@ -184,6 +202,7 @@ type stream struct {
 	progress Progress
 	missing  []string
 	lost     int
+	archive  Archive
 }
 
 func (s *stream) sendLocked(kind byte, content []byte) error {
@@ -239,5 +258,5 @@ func (s *stream) count(hash string, included bool) {
 func (s *stream) result() Result {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return Result{Progress: s.progress, Missing: s.missing, Lost: s.lost, Alone: s.alone}
+	return Result{Progress: s.progress, Missing: s.missing, Lost: s.lost, Alone: s.alone, Archive: s.archive}
 }

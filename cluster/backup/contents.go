@@ -41,6 +41,7 @@ type Manifest struct {
 	Made    fax.Millis `json:"made"`
 	ledger.SnapshotMark
 	Documents bool `json:"documents"`
+	Archive
 	// Unagreed is the number of uncommitted local records, which are not in the backup.
 	// Alone is true if the node was an island.
 	Unagreed int  `json:"unagreed"`

@@ -35,6 +35,8 @@ const hashesPerEntry = 8192
 // cluster state, but a document is stored only once, in a pool that the backups share. A Series
 // must not be used concurrently.
 type Series struct {
+	Archived bool // see Order
+
 	source   *Source
 	dir      string
 	own      string // directory of the file with state; "" if there is none
@@ -51,7 +53,7 @@ func (s *Source) Series(folder string) *Series { return s.StoredSeries("", folde
 func (s *Source) StoredSeries(own, folder string) *Series {
 	state, err := readSeriesState(own)
 	name := fmt.Sprintf("%s-%.8s%s", url.QueryEscape(s.ID.Name), s.ID.Cluster, state.Suffix)
-	return &Series{s, filepath.Join(folder, name), own, state, err}
+	return &Series{source: s, dir: filepath.Join(folder, name), own: own, state: state, stateErr: err}
 }
 
 // Made returns the times of the backups in StoredSeries or, if folder is "", where the node last
@@ -108,7 +110,7 @@ func (x *Series) Add(ctx context.Context, now time.Time, passphrase string, file
 		saved, err = w.save(ctx, stem)
 	}
 	if err == nil {
-		x.source.Note("backup", x.source.ID.Name, fmt.Sprintf("scheduled and verified: %s, %d documents, %d copied, %d missing", filepath.Base(saved.Path), saved.Documents, saved.Copied, saved.Lost))
+		x.source.Note("backup", x.source.ID.Name, fmt.Sprintf("scheduled and verified: %s, %d documents, %d copied, %d missing", filepath.Base(saved.Path), saved.Documents, saved.Copied, saved.Lost)+saved.note())
 	}
 	return saved, err
 }
@@ -175,10 +177,11 @@ func (w *seriesWriter) save(ctx context.Context, stem string) (saved Saved, err 
 func (w *seriesWriter) write(ctx context.Context, out *tar.Writer, index io.Writer) (saved Saved, err error) {
 	s := w.source
 	saved.Alone = s.Alone()
-	_, documents, err := s.writeState(out, Order{Documents: true, Files: w.files}, formatPooled, saved.Alone, w.meter)
+	m, documents, err := s.writeState(out, Order{Documents: true, Archived: w.Archived, Files: w.files}, formatPooled, saved.Alone, w.meter)
 	if err != nil {
 		return saved, err
 	}
+	saved.Archive = m.Archive
 	if err := errors.Join(s.writeRoaming(out), writeEntry(out, namePoolSecret, w.secret)); err != nil {
 		return saved, err
 	}
@@ -222,6 +225,9 @@ func (w *seriesWriter) write(ctx context.Context, out *tar.Writer, index io.Writ
 
 // readDocument returns a document's verified content. A damaged local copy is fetched again.
 func (s *Source) readDocument(ctx context.Context, hash string) (content []byte, err error) {
+	if content, ok := s.readArchived(ctx, hash); ok {
+		return content, nil
+	}
 	for range 2 {
 		var r *blob.Reader
 		if r, err = s.Open(ctx, hash); err == nil {

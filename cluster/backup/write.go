@@ -21,7 +21,8 @@ import (
 func (s *Source) write(ctx context.Context, out *stream, request Order) (mark ledger.SnapshotMark, err error) {
 	w := tar.NewWriter(out)
 	out.alone = s.Alone()
-	mark, documents, err := s.writeState(w, request, format, out.alone, out.meter)
+	m, documents, err := s.writeState(w, request, format, out.alone, out.meter)
+	mark, out.archive = m.SnapshotMark, m.Archive
 	if err != nil {
 		return mark, err
 	}
@@ -42,22 +43,25 @@ func (s *Source) write(ctx context.Context, out *stream, request Order) (mark le
 // writeState writes the manifest, CA, settings and a ledger snapshot to w, and returns the
 // hashes of the documents to back up. It releases the snapshot right afterwards, to free disk space.
 // Iterating over the hashes advances meter.
-func (s *Source) writeState(w *tar.Writer, request Order, version int, alone bool, meter *progress.Meter) (mark ledger.SnapshotMark, documents iter.Seq[string], err error) {
+func (s *Source) writeState(w *tar.Writer, request Order, version int, alone bool, meter *progress.Meter) (m Manifest, documents iter.Seq[string], err error) {
 	root, err := s.ID.Root()
 	if err != nil {
-		return mark, nil, err
+		return m, nil, err
 	}
 	meter.Step("taking a snapshot of the ledger", 0)
 	snapshot, err := s.Ledger.BackupSnapshot()
 	if err != nil {
-		return mark, nil, err
+		return m, nil, err
 	}
 	defer snapshot.Release()
-	if mark, err = snapshot.Mark(); err != nil {
-		return mark, nil, err
+	mark, errMark := snapshot.Mark()
+	archived, err := snapshot.StoredObjects()
+	if err := errors.Join(errMark, err); err != nil {
+		return m, nil, err
 	}
-	err = writeJSON(w, nameManifest, Manifest{Format: version, Cluster: s.ID.Cluster, Node: s.ID.Name, Made: fax.At(time.Now()),
-		SnapshotMark: mark, Documents: request.Documents, Unagreed: s.Unagreed(), Alone: alone})
+	m = Manifest{Format: version, Cluster: s.ID.Cluster, Node: s.ID.Name, Made: fax.At(time.Now()),
+		SnapshotMark: mark, Documents: request.Documents, Unagreed: s.Unagreed(), Alone: alone, Archive: Archive{archived, request.Documents && request.Archived}}
+	err = writeJSON(w, nameManifest, m)
 	if err == nil {
 		err = writeJSON(w, nameAuthority, root)
 	}
@@ -71,12 +75,16 @@ func (s *Source) writeState(w *tar.Writer, request Order, version int, alone boo
 		meter.Transfer("writing the ledger", snapshot.Size())
 		_, err = snapshot.WriteTo(io.MultiWriter(w, meter))
 	}
-	if err == nil && request.Documents {
-		documents, err = snapshot.DocumentHashes()
-	} else if err == nil {
+	switch {
+	case err != nil:
+	case !request.Documents:
 		documents, err = snapshot.SegmentHashes()
+	case request.Archived || archived == 0:
+		documents, err = snapshot.DocumentHashes()
+	default:
+		documents, err = snapshot.UnarchivedHashes()
 	}
-	return mark, metered(documents, meter), err
+	return m, metered(documents, meter), err
 }
 
 // metered returns a sequence that yields hashes and counts them as a step of meter.
@@ -142,9 +150,20 @@ func writeContent(w *tar.Writer, name string, content []byte) error {
 	return err
 }
 
+func (s *Source) readArchived(ctx context.Context, hash string) (content []byte, ok bool) {
+	if s.ReadArchived == nil {
+		return nil, false
+	}
+	return s.ReadArchived(ctx, hash)
+}
+
 // writeDocument writes a document, fetching it from a peer if necessary. It verifies the
 // document before sending any of it, so a damaged local copy is fetched again.
 func (s *Source) writeDocument(ctx context.Context, w *tar.Writer, out *stream, hash string) error {
+	if content, ok := s.readArchived(ctx, hash); ok {
+		out.count(hash, true)
+		return writeContent(w, folderDocuments+hash, content)
+	}
 	var r *blob.Reader
 	var err error
 	for range 2 {

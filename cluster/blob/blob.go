@@ -20,6 +20,7 @@ import (
 	"path/filepath"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	files "github.com/faxmesh/faxmesh/clientlib/disk"
 	"github.com/faxmesh/faxmesh/clientlib/fault"
@@ -75,10 +76,11 @@ type Store struct {
 	journal journal
 
 	mu      sync.Mutex
-	uppers  [1 << 8]bool        // directories aa whose own entry has been synced
-	leaves  [1 << 16]leafDir    // directories aa/bb
-	broken  error               // sticky disk error; blocks all writes
-	touched map[string]struct{} // hashes put or touched since the last call to Touched
+	uppers  [1 << 8]bool         // directories aa whose own entry has been synced
+	leaves  [1 << 16]leafDir     // directories aa/bb
+	broken  error                // sticky disk error; blocks all writes
+	touched map[string]time.Time // when each hash was last put or touched, since cleared
+	cleared time.Time            // the last call to Touched
 }
 
 // Open opens or creates the store in cfg.Dir. After a crash it removes temporary files and
@@ -99,7 +101,7 @@ func Open(cfg Config) (*Store, error) {
 	if err != nil {
 		return nil, fmt.Errorf("cannot open the document store: %w", err)
 	}
-	s := &Store{cfg: cfg, max: MaxSize, damaged: func(string) {}, touched: make(map[string]struct{})}
+	s := &Store{cfg: cfg, max: MaxSize, damaged: func(string) {}, touched: make(map[string]time.Time)}
 	if err := s.replayJournal(); err != nil {
 		return nil, fmt.Errorf("cannot read the journal of the document store: %w", err)
 	}

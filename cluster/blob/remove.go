@@ -6,6 +6,7 @@ import (
 	"io/fs"
 	"maps"
 	"slices"
+	"time"
 )
 
 // OnDamage registers fn to be called for each quarantined document. Call it before using
@@ -17,7 +18,7 @@ func (s *Store) OnDamage(fn func(hash string)) { s.damaged = fn }
 func (s *Store) Touch(hash string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.touched[hash] = struct{}{}
+	s.touched[hash] = time.Now()
 }
 
 // Touched returns the hashes of the documents passed to Put or Touch since its last call.
@@ -26,12 +27,23 @@ func (s *Store) Touched() []string {
 	defer s.mu.Unlock()
 	hashes := slices.Collect(maps.Keys(s.touched))
 	clear(s.touched)
+	s.cleared = time.Now()
 	return hashes
 }
 
 // Remove deletes a document. It keeps the document and returns false if Put or Touch has
 // marked it as in use since the last call to Touched.
 func (s *Store) Remove(hash string) (bool, error) {
+	return s.remove(hash, func() bool { return !s.touched[hash].IsZero() })
+}
+
+// RemoveIdle is like Remove, but keeps a document that may have been marked at or after since.
+func (s *Store) RemoveIdle(hash string, since time.Time) (bool, error) {
+	return s.remove(hash, func() bool { return !s.touched[hash].Before(since) || !s.cleared.Before(since) })
+}
+
+// remove calls inUse with s.mu held.
+func (s *Store) remove(hash string, inUse func() bool) (bool, error) {
 	if err := CheckHash(hash); err != nil {
 		return false, err
 	}
@@ -40,7 +52,7 @@ func (s *Store) Remove(hash string) (bool, error) {
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if _, touched := s.touched[hash]; touched {
+	if inUse() {
 		return false, nil
 	}
 	for _, sealed := range s.forms() {

@@ -155,7 +155,7 @@ func (r *Recovery) findMissing(ctx context.Context, l *ledger.Ledger, id *peer.I
 		if err != nil {
 			return err
 		}
-		if !slices.ContainsFunc(stores, func(s *blob.Store) bool { return s.Has(hash) }) {
+		if !slices.ContainsFunc(stores, func(s *blob.Store) bool { return s.Has(hash) }) && !l.Archived(hash) {
 			notHere = append(notHere, hash)
 		}
 	}

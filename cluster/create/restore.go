@@ -29,7 +29,7 @@ const restoreTimeout = time.Minute
 type Restored struct {
 	Contents    backup.Contents
 	Documents   int            // documents stored
-	Missing     int            // referenced documents not in the backup
+	Missing     int            // referenced documents that are neither in the backup nor archived
 	Jobs        ledger.Tally   // jobs after the restore
 	Rules       []fax.DialRule // rules removed because they name former nodes
 	Fingerprint string         // fingerprint of the cluster's CA
@@ -129,10 +129,11 @@ func restoreInto(ctx context.Context, from io.Reader, dir string, node datadir.N
 	r.Documents = to.stored
 	version, errSettings := l.SettingsVersion()
 	webhooks, errWebhooks := l.Destinations()
-	if err := errors.Join(errSettings, errWebhooks); err != nil {
+	objects, errObjects := l.ObjectStore()
+	if err := errors.Join(errSettings, errWebhooks, errObjects); err != nil {
 		return err
 	}
-	if version == 0 && !slices.ContainsFunc(webhooks, func(t fax.Destination) bool { return t.HeaderName != "" }) {
+	if version == 0 && objects.Folder == "" && !slices.ContainsFunc(webhooks, func(t fax.Destination) bool { return t.HeaderName != "" }) {
 		// Nothing is encrypted yet. A node of an older release may still join, and would not keep the key.
 		r.Contents.Root.SettingsKey = nil
 	}
@@ -149,7 +150,7 @@ func restoreInto(ctx context.Context, from io.Reader, dir string, node datadir.N
 		if err != nil {
 			return err
 		}
-		if !store.Has(hash) {
+		if !store.Has(hash) && !l.Archived(hash) {
 			r.Missing++
 		}
 	}

@@ -26,9 +26,10 @@ const (
 
 // Admin lists, restores and gives up missing documents through a running node.
 type Admin struct {
-	States map[string]State // by hash
-	Silent []string         // members that did not respond
-	node   *control.Control
+	States   map[string]State // by hash
+	Silent   []string         // members that did not respond
+	Archived int              // see Scan
+	node     *control.Control
 }
 
 // FindMissing checks all documents that the ledger references.
@@ -45,7 +46,7 @@ func FindMissing(ctx context.Context, node *control.Control) (*Admin, error) {
 		}
 		a.set(s.Missing, state)
 		a.set(s.GivenUp, Accepted)
-		a.Silent, cursor = append(a.Silent, s.Silent...), s.Next
+		a.Silent, a.Archived, cursor = append(a.Silent, s.Silent...), s.Archived, s.Next
 	}
 	slices.Sort(a.Silent)
 	a.Silent = slices.Compact(a.Silent)

@@ -106,7 +106,7 @@ func Open(cfg Config) (*Documents, error) {
 	}
 	d.Replica = replica.Open(replica.Config{
 		Name: cfg.Name, Store: store, Copies: cfg.Copies, Listener: cfg.Listener, Dial: cfg.Dial, Others: cfg.Others, Members: cfg.Members, Sites: cfg.Sites, Suspended: cfg.Suspended,
-		Cache: cache, CacheLimit: cacheLimit, Upgraded: upgraded,
+		Cache: cache, CacheLimit: cacheLimit, Upgraded: upgraded, Archived: cfg.Ledger.Archived,
 		Alone: d.isIsland, Records: records{d}, Admit: d.space.Admit, Alarm: cfg.Island.Note, Ages: filepath.Join(cfg.Dir, datadir.Orphans), Logger: cfg.Logger,
 	})
 	return d, nil

@@ -1,6 +1,7 @@
 package documents
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"slices"
@@ -32,6 +33,7 @@ type Scan struct {
 	Regained []string `json:"regained"` // given up, but stored again
 	Silent   []string `json:"silent"`   // members that did not respond, if a document was not found
 	Next     string   `json:"next"`     // cursor of the next scan; "" after the last document
+	Archived int      `json:"archived"` // documents of the whole cluster that are taken to be in the object store
 }
 
 // Scan checks the next referenced documents after a cursor, which is "" at first.
@@ -49,7 +51,9 @@ func (d *Documents) Scan(ctx context.Context, cursor string) (Scan, error) {
 	if len(hashes) == scanSize {
 		s.Next = hashes[scanSize-1]
 	}
-	return s, err
+	store, errStore := d.cfg.Ledger.ObjectStore()
+	s.Archived = store.Archived()
+	return s, cmp.Or(err, errStore)
 }
 
 // Check is like Scan for the given documents. It ignores those that no record references.

@@ -182,6 +182,8 @@ var decoders = [...]func([]byte) (Command, error){
 	251: decodeAs[NoteRollback],
 
 	260: decodeAs[RegainDocuments],
+	310: decodeAs[ClaimObjects],
+	311: decodeAs[MoveObjects],
 	265: decodeAs[ChangeSettings],
 
 	290: decodeAs[HandDraft],

@@ -50,6 +50,7 @@ var numbers = []Command{
 	SetFullName{},
 	HandDraft{}, RecallDraft{},
 	SetDestinationHeader{},
+	ClaimObjects{}, MoveObjects{},
 }
 
 func TestCommandNumbersAreStable(t *testing.T) {

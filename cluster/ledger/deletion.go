@@ -188,8 +188,10 @@ func (d *draft) refDocuments(documents []fax.Document, delta int) {
 		named[doc.Hash] = true
 		if d.count(refCountKey(doc.Hash), delta); delta > 0 {
 			d.mark(inDocs, doc.Hash)
+			d.followReferences(doc.Hash, ObjectWanted)
 		} else if d.number(inCounts, refCountKey(doc.Hash)) == 0 {
 			d.delete(inDocs, doc.Hash)
+			d.followReferences(doc.Hash, ObjectReleased)
 		}
 	}
 }

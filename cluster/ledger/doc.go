@@ -12,7 +12,7 @@
 //   - Receiving: received*, routing_rules, assignment, trays, cabinet, readings, answers, search.
 //   - Notification: events, alarms, escalation, deliver*, destinations, mail*.
 //   - Audit and deletion: activity*, segments, retention*, deletion, traces, tombstone_expiry.
-//   - Cluster: members, join_tokens, key_rotation, settings, policy, snapshot, rebuild, maintenance.
+//   - Cluster: members, join_tokens, key_rotation, settings, policy, snapshot, rebuild, maintenance, object*.
 //   - Work without quorum: overlay, island*, offline, merge_*.
 //
 // Invariants:

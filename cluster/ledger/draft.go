@@ -99,6 +99,8 @@ const (
 	inSegments  bucket = "segments"  // see segmentByLast
 	inConfirmed bucket = "confirmed" // see confirmedByNode
 
+	inObjects bucket = "objectstore" // see objectByHash
+
 	inStaged bucket = "staged" // Stage.key -> StageOrder
 
 	inProposers bucket = "proposers" // node -> proposer
@@ -108,7 +110,7 @@ const (
 // buckets lists all buckets; Open creates them.
 var buckets = [...]bucket{inMeta, inAccounts, inNodes, inTokens, inRules, inRoutes, inRouting, inForwards, inEnded,
 	inEndings, inJobs, inQueue, inReceived, inDrawers, inEvents, inEventSeq, inActivity, inDocs, inImports, inAlone, inAsked, inDue, inRemoved, inProposers, inOnce,
-	inStaged, inUnread, inTexts, inSeats, inVisitors, inVisitorIndex, inFormer,
+	inObjects, inStaged, inUnread, inTexts, inSeats, inVisitors, inVisitorIndex, inFormer,
 	inGroups, inDepartments, inMembers, inAPITokens, inTokenNames, inHolders, inBooks, inExternal, inSignatures,
 	inSeen, inViewers, inCounts, inComments, inDeleted, inPrints, inBlocked, inSettings, inNodeSettings, inPolicy, inPlan,
 	inProofs, inStations, inStationAges, inOffices, inTrunks, inDestinations, inDeliveries, inDelivered, inDeliveryIndex, inAlarms,

@@ -110,13 +110,19 @@ func (s *Snapshot) Mark() (m SnapshotMark, err error) {
 // DocumentHashes returns the hashes of the documents that the snapshot references, in order. It
 // must not be called after Release, but its result stays valid and takes 32 bytes per document.
 func (s *Snapshot) DocumentHashes() (iter.Seq[string], error) {
+	return s.documentHashes(func(*draft, string) bool { return true })
+}
+
+func (s *Snapshot) documentHashes(keep func(d *draft, hash string) bool) (iter.Seq[string], error) {
 	var packed []byte
 	err := s.view(func(st state) (err error) {
-		c := st.cursor(inDocs)
+		d, c := newDraft(st, 0), st.cursor(inDocs)
 		for k, _ := c.Seek(nil); k != nil && err == nil; k, _ = c.Next() {
-			packed, err = hex.AppendDecode(packed, k)
+			if keep(d, string(k)) {
+				packed, err = hex.AppendDecode(packed, k)
+			}
 		}
-		return err
+		return errors.Join(err, d.fault)
 	})
 	return func(yield func(string) bool) {
 		for hash := range slices.Chunk(packed, sha256.Size) {

@@ -19,6 +19,21 @@ var ErrLost = errors.New("no node has an intact copy")
 // reachable node. Hashes are dropped while the channel is full.
 func (r *Replica) Misses() <-chan string { return r.misses }
 
+// ReportMisses adds documents to Misses.
+func (r *Replica) ReportMisses(hashes ...string) {
+	for _, hash := range hashes {
+		select {
+		case r.misses <- hash:
+		default:
+		}
+	}
+}
+
+// accounted reports whether a document is known to exist without asking another node.
+func (r *Replica) accounted(hash string) bool {
+	return r.cfg.Store.Has(hash) || r.isCached(hash) || r.isArchived(hash)
+}
+
 // fetchFromAny downloads a document from any live node into the store.
 func (r *Replica) fetchFromAny(ctx context.Context, hash string) error {
 	others := r.cfg.Others()
@@ -26,23 +41,20 @@ func (r *Replica) fetchFromAny(ctx context.Context, hash string) error {
 	if fax.KindOf(err) != fax.NotFound {
 		return err
 	}
-	select {
-	case r.misses <- hash:
-	default:
-	}
+	r.ReportMisses(hash)
 	if len(except(r.cfg.Members(), others...)) > 0 {
 		return err
 	}
 	return fmt.Errorf("%w: %w", err, ErrLost)
 }
 
-// Unheld returns those of the documents that no responding member stores or caches. If there are
+// Unheld returns the unarchived documents that no responding member stores or caches. If there are
 // any, it also returns the members that are down or did not respond, which may have them.
 func (r *Replica) Unheld(ctx context.Context, hashes []string) (absent, silent []string) {
 	members := r.cfg.Members()
 	silent = except(members, r.cfg.Others()...)
 	for part := range slices.Chunk(hashes, maxAsk) {
-		part = slices.DeleteFunc(slices.Clone(part), func(hash string) bool { return r.cfg.Store.Has(hash) || r.isCached(hash) })
+		part = slices.DeleteFunc(slices.Clone(part), r.accounted)
 		for _, node := range except(members, silent...) {
 			if len(part) > 0 { // each node is asked only about the documents not found so far
 				holders, failed, _ := r.locate(ctx, opHas, []string{node}, part)

@@ -233,7 +233,7 @@ func (r *Replica) scan() ([]string, error) {
 		if err != nil {
 			return nil, fmt.Errorf("cannot list the documents that are still in use: %w", err)
 		}
-		if !r.cfg.Store.Has(hash) && !r.isCached(hash) {
+		if !r.cfg.Store.Has(hash) && !r.isCached(hash) || r.isArchived(hash) {
 			continue
 		}
 		if hashes = append(hashes, hash); len(hashes) >= maxScan {

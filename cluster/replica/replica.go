@@ -12,6 +12,7 @@ import (
 	"net"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
@@ -52,6 +53,8 @@ type Config struct {
 	// Alone reports whether this node has no quorum.
 	Alone   func() bool
 	Records Records
+	// Archived, if not nil, reports whether a document is in the object store, and needs no copies.
+	Archived func(hash string) bool
 	// Admit returns an error if this node cannot store a copy of the given size in bytes.
 	Admit func(size int64) error
 	// Alarm records an event for the administrator. It must not block.
@@ -82,7 +85,8 @@ type Replica struct {
 	wake   chan struct{}
 	owed   chan struct{} // signalled when Put leaves a document under-replicated
 
-	pool connPool
+	pool    connPool
+	archive atomic.Pointer[Archive]
 
 	damaged chan string // hashes of quarantined documents
 	misses  chan string // see Misses
@@ -231,8 +235,8 @@ func (r *Replica) nearestFirst(hash string, nodes []string) []string {
 	return append(near, except(ranked, near...)...)
 }
 
-// fetch downloads a document into a store, from the nearest of nodes that has it.
-func (r *Replica) fetch(ctx context.Context, into *blob.Store, hash string, nodes []string) error {
+// fetchFromNodes downloads a document into a store, from the nearest of nodes that has it.
+func (r *Replica) fetchFromNodes(ctx context.Context, into *blob.Store, hash string, nodes []string) error {
 	var failure error
 	for _, node := range r.nearestFirst(hash, nodes) {
 		err := r.receive(ctx, into, node, hash)

@@ -23,10 +23,10 @@ func (r *Replica) HandOver(ctx context.Context) (alone int, err error) {
 }
 
 // Lost returns the documents that the ledger references but no live node except excludedNode
-// stores or caches.
+// stores or caches, and that are not archived.
 func (r *Replica) Lost(ctx context.Context, excludedNode string) (lost []string, err error) {
 	others := except(r.cfg.Others(), excludedNode)
-	missing := func(hash string) bool { return !r.cfg.Store.Has(hash) && !r.isCached(hash) }
+	missing := func(hash string) bool { return !r.accounted(hash) }
 	err = r.survey(ctx, others, missing, func(hash string, holders []string) {
 		if len(holders) == 0 {
 			lost = append(lost, hash)

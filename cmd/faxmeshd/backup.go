@@ -30,6 +30,7 @@ type backupFlags struct {
 	file           string
 	passphraseFile string // path of the passphrase file
 	noDocuments    bool   // omit documents
+	archived       bool   // include the documents in the object store
 	asJSON         bool
 	progress       bool
 }
@@ -42,6 +43,7 @@ func (a *app) backupCommand() *cobra.Command {
 		Long: `Back up the cluster to an encrypted file. The node must be running, and keeps
 working during the backup. The file contains a consistent snapshot of the
 cluster's state and all its documents, fetched from other nodes if necessary.
+Those in an object store are included only with --archived.
 
 "faxmeshd restore" rebuilds the cluster from it on new machines. It includes
 accounts and password hashes, rights, rules, jobs, received faxes, the activity
@@ -66,6 +68,8 @@ require a backup. For regular backups, see docs/operate/backup.md.`,
 	passphraseFlag(cmd, &b.passphraseFile)
 	progressFlag(cmd, &b.progress)
 	cmd.Flags().BoolVar(&b.noDocuments, "no-documents", false, "omit the fax documents; the whole activity record is still included")
+	cmd.Flags().BoolVar(&b.archived, "archived", false, "include the documents in the object store")
+	cmd.MarkFlagsMutuallyExclusive("archived", "no-documents")
 	cmd.Flags().BoolVar(&b.asJSON, "json", false, "print JSON")
 	return cmd
 }
@@ -130,7 +134,7 @@ func (a *app) backUp(ctx context.Context, b backupFlags) error {
 // request builds the backup request, which includes this node's settings files and the files that
 // they name.
 func (b *backupFlags) request(values *settings.Values) (order backup.Order, err error) {
-	order.Documents = !b.noDocuments
+	order.Documents, order.Archived = !b.noDocuments, b.archived || values.Flag("BACKUP", "ARCHIVED")
 	server, serverErr := settingsForBackup(b.dir, values)
 	shipped, shippedErr := os.ReadFile(filepath.Join(shippedFolder(b.dir), settings.ShippedFile))
 	for _, f := range []backup.File{{Name: settings.ServerFile, Content: server, Err: serverErr}, {Name: settings.ShippedFile, Content: shipped, Err: shippedErr}} {
@@ -196,6 +200,7 @@ func (a *app) printBackupResult(b backupFlags, result backup.Result) error {
 		}
 	} else {
 		a.printLine("wrote backup %s: cluster state and %d documents, %d KiB", b.file, result.Documents, (result.Octets+1023)>>10)
+		a.printArchived(result)
 		a.printLine("verify it with: faxmeshd restore --check %s", b.file)
 	}
 	if result.Alone {

@@ -29,7 +29,7 @@ func backupConfig(dir string, values *settings.Values) *node.Backups {
 		b.Folder = filepath.Join(dir, b.Folder)
 	}
 	manual := backupFlags{dir: dir, passphraseFile: settingsRelative(dir, b.Passphrase)}
-	return &node.Backups{Folder: b.Folder, Hour: b.Hour, Hours: b.Hours, Keep: b.Keep, Daily: b.Daily, Weekly: b.Weekly, Monthly: b.Monthly, Inputs: func() (passphrase string, _ []backup.File, err error) {
+	return &node.Backups{Folder: b.Folder, Hour: b.Hour, Hours: b.Hours, Keep: b.Keep, Daily: b.Daily, Weekly: b.Weekly, Monthly: b.Monthly, Archived: values.Flag("BACKUP", "ARCHIVED"), Inputs: func() (passphrase string, _ []backup.File, err error) {
 		if passphrase = given; given == "" {
 			if passphrase, err = manual.newPassphrase(terminal.Terminal{}); err != nil {
 				return "", nil, fmt.Errorf("[BACKUP] PASSPHRASEFILE: %w", err)

@@ -85,6 +85,9 @@ func loadServices(cfg *node.Config, dir string, values *settings.Values) (mistak
 	if oidc, err := oidcConfig(dir, values); usable("OIDC", err) {
 		cfg.OIDC = oidc
 	}
+	if store, err := objectStoreConfig(dir, values); usable("OBJECTSTORE", err) {
+		cfg.ObjectStore = store
+	}
 	for _, l := range server.Lines {
 		if kinds.Of(l).OpenTrunk == nil {
 			delete(cfg.Digests, sectionOf(l))
@@ -136,7 +139,7 @@ func readSecret(dir string, values *settings.Values, section, key string) (strin
 // sections that are turned off, and the backups' passphrase and web certificate, which are read repeatedly.
 func unreadableFiles(dir string, values *settings.Values) map[string]error {
 	server := values.Server()
-	unused := map[string]bool{"BACKUP": true, "WEB": true, "OIDC": values.OIDC().Issuer == "",
+	unused := map[string]bool{"BACKUP": true, "WEB": true, "OIDC": values.OIDC().Issuer == "", "OBJECTSTORE": values.Text("OBJECTSTORE", "URL") == "",
 		"DIRECTORY": server.Directory.Address == "" && values.DirectorySearch().SignOn == ""}
 	faults := map[string]error{}
 	for _, named := range values.Files() {

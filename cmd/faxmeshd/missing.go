@@ -24,6 +24,7 @@ type missingFlags struct {
 	dir            string
 	from           restoreFlags // the backup and its passphrase
 	accept, asJSON bool
+	archived       bool
 }
 
 func (a *app) missingCommand() *cobra.Command {
@@ -48,6 +49,7 @@ The exit status is 1 while a document is missing and its loss is not accepted.`,
 	passphraseFlag(cmd, &m.from.passphraseFile)
 	cmd.Flags().StringVar(&m.from.file, "restore", "", "put the missing documents back from this backup `file`")
 	cmd.Flags().BoolVar(&m.accept, "accept-loss", false, "give up the documents that are still missing")
+	cmd.Flags().BoolVar(&m.archived, "archived", false, "first read and verify every document in the object store")
 	cmd.Flags().BoolVar(&m.asJSON, "json", false, "print JSON")
 	return cmd
 }
@@ -65,9 +67,17 @@ func (a *app) missing(ctx context.Context, m missingFlags) error {
 		return err
 	}
 	defer node.Close()
+	if m.archived {
+		if err := verifyStore(ctx, node); err != nil {
+			return err
+		}
+	}
 	found, err := documents.FindMissing(ctx, node)
 	if err != nil {
 		return err
+	}
+	if found.Archived > 0 && !m.archived {
+		a.warn([]string{fmt.Sprintf("the %d documents in the object store were not read; --archived verifies them", found.Archived)})
 	}
 	if m.from.file != "" && len(found.States) > 0 {
 		err = a.restoreMissing(ctx, found, m.from)

@@ -19,7 +19,7 @@ const (
 )
 
 // reloadableSections lists the sections that loadServices applies as a whole, as it does trunks.
-var reloadableSections = []string{"TELEPHONE", "HEADER", "MAIL", "DIRECTORY", "OIDC", "READING", "BACKUP"}
+var reloadableSections = []string{"TELEPHONE", "HEADER", "MAIL", "DIRECTORY", "OIDC", "READING", "BACKUP", "OBJECTSTORE"}
 
 // reloadableKeys lists the keys of other sections that a reload applies. The rest need a restart.
 var reloadableKeys = map[string][]string{

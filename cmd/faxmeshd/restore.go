@@ -318,6 +318,7 @@ func (a *app) printBackupCheck(r restoreFlags, found backup.Contents) error {
 	default:
 		a.printLine("%d documents, none missing", found.Result.Documents)
 	}
+	a.printArchived(found.Result)
 	a.printLine("its settings are valid, so the restored node would start")
 	if m.Alone {
 		a.printLine("node %s had no quorum, so the backup may lack changes made at other nodes", m.Node)
@@ -345,6 +346,10 @@ func (a *app) printRestoreResult(r restoreFlags, done create.Restored, server se
 	a.printLine("%d documents restored", done.Documents)
 	if done.Missing > 0 {
 		a.printLine("%d documents were not in the backup; their faxes have no pages", done.Missing)
+	}
+	if a.printArchived(done.Contents.Result); m.Archived > 0 {
+		a.printLine("once the node runs, faxmeshd missing --archived lists those that have been deleted since")
+		a.printLine("the object store stays read-only, so a trial is safe; after a real restore, run faxmeshd adopt-store")
 	}
 	a.printLine("jobs: %d held, %d waiting", done.Jobs.Held, done.Jobs.Queued)
 	if done.Jobs.Held > 0 {

@@ -126,7 +126,7 @@ func (s Snapshot) inherit() (layer settings.Layer, faults []*settings.Fault) {
 
 // anchors lists the keys that say what a section is about. A machine that sets one to another value
 // than the cluster takes nothing from the cluster's section, whose other keys would not fit.
-var anchors = map[string][]string{"TELEPHONE": {"COUNTRY"}, "MAIL": {"SERVER", "IMAPSERVER", "OAUTHURL"}, "DIRECTORY": {"ADDRESS", "SIGNON"}, "OIDC": {"ISSUER"}}
+var anchors = map[string][]string{"TELEPHONE": {"COUNTRY"}, "MAIL": {"SERVER", "IMAPSERVER", "OAUTHURL"}, "DIRECTORY": {"ADDRESS", "SIGNON"}, "OIDC": {"ISSUER"}, "OBJECTSTORE": {"URL"}}
 
 // fit returns the stored settings that a machine with the settings local takes. The faults name
 // those that it leaves out for a reason that its administrator may not expect.

@@ -50,7 +50,7 @@ func (pageData) AdminMenu() []adminGroup {
 		}},
 		{msg("System"), []adminEntry{
 			{msg("Servers"), "server", []link{nodesPanel.link(), {msg("Add a site"), joinPath}, webTopic.link()}},
-			entry("down", backupTopic.link(), retentionPanel.link()),
+			entry("down", backupTopic.link(), retentionPanel.link(), storageTopic.link()),
 			{msg("Settings"), "sliders", []link{settingsPanel.link(), policyPanel.link(), changesPanel.link()}},
 		}},
 	}

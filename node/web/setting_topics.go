@@ -24,7 +24,7 @@ const (
 	passphraseKey = "BACKUP.PASSPHRASE"
 )
 
-var topics = []topic{locationTopic, trunkTopic, headerTopic, readingTopic, mailTopic, directoryTopic, signOnTopic, backupTopic, webTopic}
+var topics = []topic{locationTopic, trunkTopic, headerTopic, readingTopic, mailTopic, directoryTopic, signOnTopic, backupTopic, storageTopic, webTopic}
 
 var locationTopic = topic{
 	Path: setupPath + "/location", Title: msg("Location"), section: "TELEPHONE",
@@ -115,6 +115,20 @@ var backupTopic = topic{
 		{"KEEP", msg("Number of backups to keep"), ""},
 	},
 	Test: fax.TestBackup,
+}
+
+var storageTopic = topic{
+	Path: setupPath + "/storage", Title: msg("Object storage"), section: "OBJECTSTORE",
+	About: msg("Old documents move from the servers' disks to an S3 bucket, encrypted. Sending and receiving work without it."),
+	common: []commonKey{
+		{"URL", msg("Address of the store"), msg("Such as https://s3.example.com.")},
+		{"BUCKET", msg("Bucket"), msg("An existing bucket without versioning.")},
+		{"ACCESSKEY", msg("Access key"), ""},
+		{"SECRET", msg("Secret key"), ""},
+		{"DAYS", msg("Days before a document moves"), ""},
+		{"RECALL", msg("Bring all documents back to the servers"), ""},
+	},
+	Test: fax.TestStorage,
 }
 
 var webTopic = topic{

@@ -25,6 +25,7 @@ var exempt = map[string]string{
 	"only an order to thousands of numbers uses it; see TestLargeOrder": `StageOrder`,
 	"random stories seldom commit it; see TestModelDeadline":            `Expire`,
 	"it needs two people who work in turn; see TestModelHandover":       `HandDraft RecallDraft`,
+	"it needs an object store; see TestModelObjectStore":                `ClaimObjects MoveObjects`,
 	"it needs a quorum, and changes only a text of one fax":             `TitleFax LabelFax`,
 
 	"it needs a quorum, and changes only how later cover pages look": `PutCoverPage DropCoverPage SetFullName`,

@@ -27,6 +27,7 @@ import (
 	"github.com/faxmesh/faxmesh/cluster/datadir"
 	"github.com/faxmesh/faxmesh/cluster/leave"
 	"github.com/faxmesh/faxmesh/cluster/simnet"
+	"github.com/faxmesh/faxmesh/internal/offload"
 	"github.com/faxmesh/faxmesh/node"
 	"github.com/faxmesh/faxmesh/node/delivery"
 	"github.com/faxmesh/faxmesh/node/desk/passwords"
@@ -86,6 +87,7 @@ type world struct {
 	erases     bool      // the story ends with checkErased
 
 	gateways gateways
+	store    offload.Settings
 	settings settingsOracle
 
 	// mu guards result and the parts of the oracle that calls and mails change.
@@ -95,7 +97,7 @@ type world struct {
 }
 
 func newWorld(t *testing.T, l layout, k *webhook) *world {
-	return &world{t: t, layout: l, webhook: k, begun: time.Now(), net: simnet.NewNetwork(), cut: map[string]bool{}, folder: t.TempDir(),
+	return &world{t: t, layout: l, webhook: k, begun: time.Now(), net: simnet.NewNetwork(), cut: map[string]bool{}, folder: t.TempDir(), store: initialStore(),
 		result: result{faults: map[rule][]string{}, commands: map[string]bool{}, entered: map[string]bool{}}, oracle: newOracle()}
 }
 
@@ -213,7 +215,7 @@ func (w *world) open(h *host) {
 		Inside: true, Retry: queue.Policy{Minute: 5 * time.Second}, Place: numbering.Place{Country: "DE", Area: "30"}, OutFolders: []delivery.Folder{{Name: "archive", Dir: w.folder, TIFF: true}},
 		Mail: node.Mail{Mail: settings.Mail{SMTP: settings.MailServer{Addr: h.port(25), Security: "none"}, From: "fax@example.org"}}}
 	w.addGateways(h, &cfg)
-	cfg.Reading = simulatedReading
+	cfg.Reading, cfg.ObjectStore = simulatedReading, w.store
 	cfg.Cluster.HoldQueue, h.holdQueue = h.holdQueue, false
 	h.lines, h.sessions = nil, map[*person]*session{}
 	for i := range 2 {

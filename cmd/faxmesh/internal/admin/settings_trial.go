@@ -18,7 +18,7 @@ func (a *app) testSettingsCommand() *cobra.Command {
 	var asJSON bool
 	cmd := &cobra.Command{
 		Use:   "test TOPIC [SUBJECT]",
-		Short: "Try the location, a trunk, mail, sign-on or backups",
+		Short: "Try the location, a trunk, mail, sign-on, backups or storage",
 		Long: `Make a node try the settings in force, and show each step. The exit status is 1
 if a step fails.
 
@@ -27,7 +27,8 @@ if a step fails.
   mail [ADDRESS]      send a mail, by default to you, and log in to the mailbox
   directory [NAME]    try a person's login, or preview a synchronization
   oidc                contact the OpenID Connect provider
-  backup              write a backup and verify it`,
+  backup              write a backup and verify it
+  storage             write, read and delete an object in the object store`,
 		Example: `  faxmesh admin test mail ida@example.com
   faxmesh admin test trunk line1 --node south`,
 		Args:      cobra.RangeArgs(1, 2),

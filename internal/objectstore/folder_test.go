@@ -1,0 +1,86 @@
+package objectstore_test
+
+import (
+	"bytes"
+	"context"
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+	"testing"
+	"testing/iotest"
+
+	"github.com/faxmesh/faxmesh/internal/objectstore"
+	"github.com/faxmesh/faxmesh/internal/objectstore/storetest"
+)
+
+func document(size int) (hash string, open objectstore.Source) {
+	text := strings.Repeat("patient ", size/8+1)[:size]
+	return fmt.Sprintf("%x", sha256.Sum256([]byte(text))), func() (io.ReadCloser, int64, error) {
+		return io.NopCloser(strings.NewReader(text)), int64(size), nil
+	}
+}
+
+func TestDamageIsFoundAndRepaired(t *testing.T) {
+	for _, size := range []int{0, 100, 64 << 10, 64<<10 + 1, 200_000} {
+		b, ctx := &storetest.Bucket{}, t.Context()
+		f := objectstore.NewFolder(b, []byte("key"))
+		hash, open := document(size)
+		if err := errors.Join(f.Mark(ctx), f.Store(ctx, hash, open)); err != nil || len(b.Documents()) != 1 {
+			t.Fatal(size, err)
+		}
+		for name, data := range b.Documents() {
+			if strings.Contains(name, hash[:16]) || bytes.Contains(data, []byte("patient")) {
+				t.Error("the store sees the hash or the content")
+			}
+			if err := f.Store(ctx, hash, open); err != nil || !bytes.Equal(b.Documents()[name], data) {
+				t.Errorf("an intact object was not kept: %v", err)
+			}
+			flipped := bytes.Clone(data)
+			flipped[len(data)/2] ^= 1
+			for i, damaged := range [][]byte{nil, flipped, data[:len(data)-1], slices.Concat(data, []byte{0})} {
+				b.Objects.Store(name, damaged)
+				if err := f.Verify(ctx, hash); !errors.Is(err, objectstore.ErrLost) {
+					t.Errorf("%d bytes, damage %d: %v", size, i, err)
+				}
+				if err := errors.Join(f.Store(ctx, hash, open), f.Verify(ctx, hash)); err != nil {
+					t.Errorf("%d bytes, repair %d: %v", size, i, err)
+				}
+			}
+		}
+	}
+}
+
+// faulty acknowledges writes without storing them, and breaks downloads off.
+type faulty struct{ objectstore.Bucket }
+
+func (faulty) Put(context.Context, string, io.Reader, int64, bool) error { return nil }
+
+func (b faulty) Get(ctx context.Context, name string) (io.ReadCloser, int64, error) {
+	r, size, err := b.Bucket.Get(ctx, name)
+	if size > 500 {
+		r = io.NopCloser(io.MultiReader(io.LimitReader(r, 500), iotest.ErrReader(io.ErrUnexpectedEOF)))
+	}
+	return r, size, err
+}
+
+func TestFaultsOfTheStoreAreNoLoss(t *testing.T) {
+	f, ctx := objectstore.NewFolder(&storetest.Bucket{}, nil), t.Context()
+	hash, open := document(1000)
+	if err := f.Verify(ctx, hash); !errors.Is(err, objectstore.ErrNoFolder) {
+		t.Errorf("in the wrong bucket: %v", err)
+	}
+	broken := f
+	broken.Bucket = faulty{f.Bucket}
+	if broken.Store(ctx, hash, open) == nil || objectstore.Try(ctx, broken.Bucket) == nil {
+		t.Error("a write that was only acknowledged counts")
+	}
+	if err := errors.Join(f.Mark(ctx), f.Store(ctx, hash, open), objectstore.Try(ctx, f.Bucket)); err != nil {
+		t.Fatal(err)
+	}
+	if err := broken.Verify(ctx, hash); !errors.Is(err, io.ErrUnexpectedEOF) {
+		t.Errorf("after a broken download: %v", err)
+	}
+}

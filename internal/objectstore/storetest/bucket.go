@@ -1,0 +1,72 @@
+// Package storetest simulates an S3 bucket in memory.
+package storetest
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"io"
+	"strings"
+	"sync"
+	"sync/atomic"
+
+	"github.com/faxmesh/faxmesh/internal/objectstore"
+)
+
+// Bucket is an objectstore.Bucket. The zero value is empty.
+type Bucket struct {
+	Objects        sync.Map // name -> []byte
+	Down, Versions atomic.Bool
+	Changes        atomic.Int64 // requests to write or delete
+}
+
+var errDown = errors.New("connection refused")
+
+// Put implements objectstore.Bucket.
+func (b *Bucket) Put(_ context.Context, name string, content io.Reader, size int64, replace bool) error {
+	data, err := io.ReadAll(content)
+	if b.Changes.Add(1); err != nil || int64(len(data)) != size || b.Down.Load() {
+		return errDown
+	}
+	if _, exists := b.Objects.LoadOrStore(name, data); exists && !replace {
+		return errors.New("precondition failed")
+	}
+	b.Objects.Store(name, data)
+	return nil
+}
+
+// Get implements objectstore.Bucket.
+func (b *Bucket) Get(_ context.Context, name string) (io.ReadCloser, int64, error) {
+	if b.Down.Load() {
+		return nil, 0, errDown
+	}
+	data, exists := b.Objects.Load(name)
+	if !exists {
+		return nil, 0, objectstore.ErrLost
+	}
+	r := bytes.NewReader(data.([]byte))
+	return io.NopCloser(r), r.Size(), nil
+}
+
+// Delete implements objectstore.Bucket.
+func (b *Bucket) Delete(_ context.Context, name string) error {
+	if b.Changes.Add(1); b.Down.Load() {
+		return errDown
+	}
+	b.Objects.Delete(name)
+	return nil
+}
+
+// Versioned implements objectstore.Bucket.
+func (b *Bucket) Versioned(context.Context) (bool, error) { return b.Versions.Load(), nil }
+
+// Documents returns the objects other than markers, by name.
+func (b *Bucket) Documents() map[string][]byte {
+	all := map[string][]byte{}
+	for name, data := range b.Objects.Range {
+		if !strings.HasSuffix(name.(string), "/README") {
+			all[name.(string)] = data.([]byte)
+		}
+	}
+	return all
+}

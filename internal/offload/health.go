@@ -1,0 +1,131 @@
+package offload
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/cluster/ledger"
+	"github.com/faxmesh/faxmesh/cluster/pause"
+	"github.com/faxmesh/faxmesh/internal/objectstore"
+)
+
+const probeEvery = 30 * time.Second // while the store works; also the timeout
+
+var errNoStore = errors.New("this node uses no object store")
+
+// health is the result of a probe.
+type health struct {
+	ledger.ObjectStore
+	err        error // why the folder cannot be read
+	versioned  bool
+	unsure     error // why versioned is not known
+	olderNodes bool
+}
+
+// writable reports whether objects may be written and deleted. In a versioned bucket both wait,
+// because a deletion would be confirmed without erasing anything.
+func (h *health) writable() bool { return h.err == nil && !h.Inherited && !h.versioned }
+
+// problem returns the text of an alarm, or "".
+func (h *health) problem() string {
+	switch {
+	case errors.Is(h.err, errNoStore):
+		if n := h.Archived() + h.Undeleted(); n > 0 {
+			return fmt.Sprintf("%d documents are in an object store that is no longer set up; enter its settings again", n)
+		}
+	case h.olderNodes:
+		return "the object store is used only once all nodes are upgraded"
+	case errors.Is(h.err, objectstore.ErrNoFolder) && !h.Empty():
+		return fmt.Sprintf("the bucket lacks the folder %s; correct the settings or copy the folder there, or run faxmeshd adopt-store if it is lost", h.Folder)
+	case h.err != nil && !errors.Is(h.err, objectstore.ErrNoFolder):
+		return fmt.Sprintf("the object store is not available: %v", h.err)
+	case h.Inherited:
+		return "the object store is read-only after a restore or recovery; if the original cluster no longer runs, run faxmeshd adopt-store"
+	case h.versioned:
+		return "the bucket keeps versions of deleted faxes, so archiving and deletion wait; suspend versioning and delete the old versions"
+	}
+	return ""
+}
+
+// Problem returns the text of this node's alarm, or "". It does not block.
+func (s *Service) Problem() string {
+	text := s.health.Load().problem()
+	for name, err := range s.failures.Range {
+		text = cmp.Or(text, fmt.Sprintf("the task %q of the object store keeps failing: %v", name, err))
+	}
+	return text
+}
+
+// watch probes the store, and on the leader claims a folder in a new one.
+func (s *Service) watch(ctx context.Context) {
+	var probed time.Time
+	for rest := time.Duration(0); pause.For(ctx, rest) == nil; {
+		if rest = tick; s.Bucket == nil {
+			rest = probeEvery
+		}
+		h := s.health.Load()
+		now, _ := s.ledger.ObjectStore() // probe reports the error
+		if h.err == nil && now.Folder == h.Folder && now.Inherited == h.Inherited && time.Since(probed) < probeEvery {
+			continue
+		}
+		h, probed = s.probe(ctx), time.Now()
+		if errors.Is(h.err, objectstore.ErrNoFolder) && h.Empty() && h.problem() == "" && s.cluster.IsLeader() {
+			h.err = cmp.Or(s.claim(ctx, objectstore.NewFolder(s.Bucket, s.cluster.Keys().SettingsKey())), h.err)
+		}
+		s.health.Store(h)
+	}
+}
+
+func (s *Service) probe(ctx context.Context) *health {
+	ctx, cancel := context.WithTimeout(ctx, probeEvery)
+	defer cancel()
+	h := &health{}
+	if h.ObjectStore, h.err = s.ledger.ObjectStore(); s.Bucket == nil {
+		h.err = errNoStore
+	} else if h.err == nil {
+		h.olderNodes = h.Folder == "" && !s.ledger.SupportsCommand(ledger.MoveObjects{})
+		h.err = s.folder(h.Folder).Check(ctx)
+		if h.versioned, h.unsure = s.Bucket.Versioned(ctx); h.unsure != nil {
+			h.versioned = s.health.Load().versioned
+		}
+	}
+	return h
+}
+
+func (s *Service) claim(ctx context.Context, f objectstore.Folder) error {
+	if err := f.Mark(ctx); err != nil {
+		return err
+	}
+	_, err := s.cluster.Propose(ctx, ledger.ClaimObjects{Folder: f.Name, By: s.cluster.Name(), At: fax.At(time.Now())})
+	return err
+}
+
+// Adopt makes the cluster the owner of its folder in the bucket, and creates the folder if it is lost.
+func (s *Service) Adopt(ctx context.Context) error {
+	f, err := s.readable()
+	if f.Bucket == nil || f.Name == "" {
+		return err
+	}
+	return s.claim(ctx, f)
+}
+
+// Test tries the bucket, which must be set, and passes each step of a fax.SettingsTest to report.
+func (s *Service) Test(ctx context.Context, report func(result, text string, keys ...string)) {
+	if err := objectstore.Try(ctx, s.Bucket); err != nil {
+		report(fax.StepFailed, (&health{err: err}).problem(), "URL", "BUCKET", "ACCESSKEY", "SECRET")
+		return
+	}
+	report(fax.StepOK, "wrote, read and deleted a test object")
+	h := s.probe(ctx)
+	if h.unsure != nil {
+		report(fax.StepWarning, fmt.Sprintf("cannot check that the bucket keeps no versions: %v", h.unsure))
+	}
+	if problem := h.problem(); problem != "" {
+		report(fax.StepFailed, problem)
+	}
+	report(fax.StepOK, fmt.Sprintf("documents in the store: %d, awaiting deletion: %d, lost: %d", h.Archived(), h.Undeleted(), h.Counts[ledger.ObjectLost]))
+}

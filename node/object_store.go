@@ -1,0 +1,58 @@
+package node
+
+import (
+	"context"
+	"encoding/json"
+	"sync"
+
+	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/internal/offload"
+)
+
+// Control RPCs for the object store, with bodies in JSON.
+const (
+	MethodAdoptStore  = "store-adopt"  // see offload.Service.Adopt
+	MethodVerifyStore = "store-verify" // a cursor; see offload.Service.Verify
+)
+
+func (n *Node) openObjectStore() {
+	n.follow(func(ctx context.Context, cfg *Config, tasks *sync.WaitGroup) {
+		s := offload.New(n.cluster, cfg.ObjectStore, n.log)
+		n.cluster.Blobs().SetArchive(s.Read)
+		n.conditions.Watch(fax.AlarmStorage, "", s.Problem)
+		tasks.Go(func() { s.Run(ctx) })
+	}, "OBJECTSTORE")
+	n.cluster.HandleOwn(MethodAdoptStore, func(ctx context.Context, _ []byte) ([]byte, error) {
+		return nil, storeError(n.objectStore().Adopt(ctx))
+	})
+	n.cluster.HandleOwn(MethodVerifyStore, func(ctx context.Context, body []byte) (_ []byte, err error) {
+		var cursor string
+		if err = json.Unmarshal(body, &cursor); err == nil {
+			cursor, err = n.objectStore().Verify(ctx, cursor)
+		}
+		if err != nil {
+			return nil, storeError(err)
+		}
+		return json.Marshal(cursor)
+	})
+}
+
+// objectStore returns a service for one request, which has the latest settings and knows of no outage.
+func (n *Node) objectStore() *offload.Service {
+	return offload.New(n.cluster, n.config().ObjectStore, n.log)
+}
+
+func storeError(err error) error {
+	if err == nil {
+		return nil
+	}
+	return fax.Errorf(fax.Unavailable, "%v", err)
+}
+
+func (t *trial) storage(ctx context.Context) {
+	if s := t.node.objectStore(); s.Bucket == nil {
+		t.lacks("object store", "URL")
+	} else {
+		s.Test(ctx, t.add)
+	}
+}

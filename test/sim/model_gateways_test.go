@@ -147,11 +147,31 @@ func (s *session) mail(ctx context.Context, to []string, raw string) error {
 	}
 	c := smtp.NewClient(conn)
 	defer c.Close()
-	err = c.SendMail(staffAddress(s.person), to, strings.NewReader(raw))
+	err = sendWithDSN(c, staffAddress(s.person), to, raw)
 	if reply, ok := errors.AsType[*smtp.SMTPError](err); ok && !reply.Temporary() {
 		return fax.Errorf(fax.Invalid, "%v", err)
 	}
 	return err
+}
+
+// sendWithDSN is like c.SendMail, but requests a notification of success for the first recipient.
+func sendWithDSN(c *smtp.Client, from string, to []string, raw string) error {
+	if err := c.Mail(from, nil); err != nil {
+		return err
+	}
+	options := &smtp.RcptOptions{Notify: []smtp.DSNNotify{smtp.DSNNotifySuccess}}
+	for _, address := range to {
+		if err := c.Rcpt(address, options); err != nil {
+			return err
+		}
+		options = nil
+	}
+	w, err := c.Data()
+	if err != nil {
+		return err
+	}
+	_, err = io.WriteString(w, raw)
+	return cmp.Or(err, w.Close())
 }
 
 // sendByPrinter prints to a fax number. A job that is not sent must become a draft.
@@ -278,9 +298,9 @@ func (a audit) checkStaffMail() {
 	}
 	for r, machines := range a.gateways.mailed {
 		sent := slices.ContainsFunc(a.shown[r.owner].Jobs, func(j fax.Job) bool { return j.State == fax.Done && a.requestTo(j.Number) == r })
-		told := slices.ContainsFunc(a.mailsTo(r.owner), func(mail string) bool { return strings.Contains(mail, r.number) })
+		told := slices.ContainsFunc(a.mailsTo(r.owner), func(mail string) bool { return strings.Contains(mail, "Final-Recipient: rfc822;"+r.number+"@") })
 		if sent && machines == a.machines && !told {
-			a.fault(takesEffect, "the fax to %s was sent, but %v got no mail about it", r.number, r.owner)
+			a.fault(takesEffect, "the fax to %s was sent, but %v got no delivery notification", r.number, r.owner)
 		}
 	}
 }

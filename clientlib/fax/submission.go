@@ -54,9 +54,10 @@ type Order struct {
 	// Times is the send time and the deadline as typed, such as +30m. If set, a retry
 	// is recognized by this text, because the resolved times differ on each try.
 	Times string `msgpack:"tm,omitempty"`
-	// Subaddress and Notes are set by front ends inside a node, for a fax to one number. See Job.
-	Subaddress string   `msgpack:"-"`
-	Notes      []string `msgpack:"-"`
+	// Subaddress applies to a new fax to one number. See Job.
+	Subaddress string `msgpack:"su,omitempty" needs:"subaddresses"`
+	// Notes are set by front ends inside a node, for a fax to one number. See Job.
+	Notes []string `msgpack:"-"`
 	// DSN is set by the mail gateway, for a fax to one number.
 	DSN *DSN `msgpack:"-" json:"-"`
 	// Labels, SenderID and Callback are copied to the new Job. A resend inherits them instead.

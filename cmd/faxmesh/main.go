@@ -12,6 +12,7 @@ import (
 	"github.com/faxmesh/faxmesh/cmd/faxmesh/internal/book"
 	"github.com/faxmesh/faxmesh/cmd/faxmesh/internal/cli"
 	"github.com/faxmesh/faxmesh/cmd/faxmesh/internal/home"
+	"github.com/faxmesh/faxmesh/cmd/faxmesh/internal/hylafax"
 	"github.com/faxmesh/faxmesh/cmd/faxmesh/internal/inbox"
 	"github.com/faxmesh/faxmesh/cmd/faxmesh/internal/send"
 	"github.com/faxmesh/faxmesh/cmd/terminal"
@@ -59,7 +60,7 @@ Pages such as docs/use/command-line.md are in the web client, under Help.`,
 	terminal.HelpSection(root, "Send faxes", send.Commands(a)...)
 	terminal.HelpSection(root, "Read and organize faxes", inbox.Commands(a)...)
 	terminal.HelpSection(root, "Address books and settings", append(book.Commands(a), account.SettingsCommands(a)...)...)
-	terminal.HelpSection(root, "Administer and troubleshoot", admin.Commands(a)...)
+	terminal.HelpSection(root, "Administer and troubleshoot", append(admin.Commands(a), hylafax.Commands(a)...)...)
 	a.CompleteByUse(root)
 	root.PersistentFlags().StringVar(&a.ProfileFlag, "home", "", "directory for login and settings (default: FAXMESH_HOME, or the user configuration directory)")
 	root.PersistentFlags().StringVar(&a.ProfileFlag, "profile", "", "same as --home")

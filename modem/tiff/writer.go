@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 
 	"github.com/faxmesh/faxmesh/modem/t4"
 )
@@ -36,7 +37,8 @@ type Writer struct {
 	pos   int64 // bytes written
 	pages int   // pages given to WritePage
 	held  heldPage
-	err   error // first error; stops all writing
+	texts directory // the fields from AddText
+	err   error     // first error; stops all writing
 	done  bool
 }
 
@@ -49,6 +51,17 @@ type heldPage struct {
 // NewWriter returns a Writer to w. Close completes the file; w stays open.
 func NewWriter(w io.Writer, opt Options) *Writer {
 	return &Writer{w: w, opt: opt}
+}
+
+// AddText adds an ASCII field to every page, unless text is empty. Call it before the first page,
+// and once for each tag.
+func (w *Writer) AddText(tag uint16, text string) {
+	count, padded := uint32(len(text)+1), []byte(text+"\x00\x00\x00")
+	if count > 4 {
+		w.texts.outside(tag, typeASCII, count, padded[:count+count&1]) // values begin at even offsets
+	} else if text != "" {
+		w.texts.add(tag, typeASCII, count, binary.LittleEndian.Uint32(padded))
+	}
 }
 
 // WritePage appends a page. It does not retain b.
@@ -182,7 +195,7 @@ func (w *Writer) directory() directory {
 	if w.opt.LSBFirst {
 		fill = fillLSBFirst
 	}
-	var d directory
+	d := directory{slices.Clone(w.texts.entries), slices.Clone(w.texts.values)}
 	d.long(tagNewSubfileType, subfilePage)
 	d.long(tagImageWidth, uint32(p.width))
 	d.long(tagImageLength, uint32(p.height))
@@ -202,6 +215,7 @@ func (w *Writer) directory() directory {
 	// A total of 0 means unknown (TIFF 6.0, PageNumber).
 	d.add(tagPageNumber, typeShort, 2, uint32(w.pages-1))
 	d.outside(tagSoftware, typeASCII, uint32(len(software)), []byte(software))
+	slices.SortFunc(d.entries, func(a, b entry) int { return int(a.tag) - int(b.tag) })
 	return d
 }
 

@@ -1,0 +1,304 @@
+//go:build linux
+
+package scenario
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"syscall"
+	"testing"
+	"time"
+
+	"github.com/faxmesh/faxmesh/clientlib"
+	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/modem/tiff"
+	"github.com/faxmesh/faxmesh/test/ground"
+	interop "github.com/faxmesh/faxmesh/test/interop/lab"
+)
+
+const (
+	bridgeBusy    = "0309" // prefix of the numbers that are always busy
+	bridgeTimeout = 10 * time.Minute
+)
+
+// bridge is Debian's HylaFAX in front of a node. The node calls its own lines, so every fax that
+// is sent comes back to recvq.
+type bridge struct {
+	*lab
+	t       *testing.T
+	node    *node
+	admin   *clientlib.Client
+	hyla    *interop.HylaFAX
+	service *process
+}
+
+func newBridge(t *testing.T, redial string, env ...string) *bridge {
+	ground.Peer(t, "sendfax", "/usr/sbin/faxq")
+	if err := interop.MissingHylaFAX(); err != nil {
+		t.Fatal(err)
+	}
+	t.Parallel()
+	b := &bridge{lab: newLab(t), t: t}
+	b.env = append(env, "NCFX_LINE1_USE=SEND", "NCFX_LINE2_USE=RECEIVE")
+	b.exchange(t, 20, "--busy", bridgeBusy+"1,"+bridgeBusy+"2")
+	b.node = b.initCluster(t, "north", "0301", "0302")
+	b.admin = b.node.login(t, "admin", adminPassword)
+	b.check(b.admin.AddAccount(t.Context(), "hylafax", adminPassword, fax.Individual), b.admin.PutRoute(t.Context(), fax.Route{Accounts: []string{"hylafax"}}))
+	for _, cause := range []string{"cut", "not-called", "refused", "unanswered"} {
+		b.check(b.admin.SetClusterSetting(t.Context(), "redial-"+cause, "1s"))
+	}
+	b.check(b.admin.SetClusterSetting(t.Context(), "redial-busy", redial))
+
+	dir := must(os.MkdirTemp(filepath.Dir(binDir), "faxmesh-hylafax-"))(t) // the lab's directory may forbid executables
+	t.Cleanup(func() { os.RemoveAll(dir) })
+	b.hyla = must(interop.StartHylaFAX(t.Context(), dir))(t)
+	t.Cleanup(func() { b.hyla.Close() })
+	config := string(must(os.ReadFile(b.spool("etc/config")))(t)) + "UUCPLockDir: /var/spool/hylafax/tmp\nMaxConcurrentCalls: 4\n"
+	b.check(os.WriteFile(b.spool("etc/config"), []byte(config), 0o644),
+		os.WriteFile(b.spool("etc/config.ttyOld"), []byte("FaxRcvdCmd: etc/hook # ours\nRecvFileMode: 0644\n"), 0o644),
+		os.WriteFile(b.spool("etc/hook"), []byte("#!/bin/sh\necho \"$(id -un) $1 $2 $7\" >>tmp/announced\n"), 0o755))
+	b.mustRun(t, "faxmesh", "login", "hylafax@"+b.node.clientAddr, "--password-file", "admin.pw", "--fingerprint", b.admin.Fingerprint())
+	for range 2 {
+		b.mustRun(t, "faxmesh", "hylafax", "setup", "--spool", b.spool(""), "--receive", "--strip-prefix", "9,", "--no-service")
+	}
+	if tokens := must(b.admin.APITokens(t.Context(), "hylafax"))(t); len(tokens) != 1 {
+		t.Errorf("a repeated setup leaves the tokens %v", tokens)
+	}
+	b.mustRun(t, "faxmesh", "logout")
+	b.check(os.Chtimes(b.spool("etc/config"), time.Time{}, time.Now().Add(time.Second))) // faxq compares whole seconds
+	b.startService()
+	b.await("Modem faxmesh .*Running and idle")
+	return b
+}
+
+func (b *bridge) check(errs ...error) {
+	b.t.Helper()
+	if err := errors.Join(errs...); err != nil {
+		b.t.Fatal(err)
+	}
+}
+
+func (b *bridge) spool(name string) string { return filepath.Join(b.hyla.Spool(), name) }
+
+func (b *bridge) startService() {
+	b.service = start(b.t, b.dir, "faxmesh", "hylafax", "run", "--spool", b.spool(""))
+}
+
+// client runs one of HylaFAX's client programs, once faxq listens.
+func (b *bridge) client(program string, args ...string) string {
+	b.t.Helper()
+	waitUntil(b.t, "faxq listens", readyTimeout, func() bool {
+		f, err := os.OpenFile(b.spool("FIFO"), os.O_WRONLY|syscall.O_NONBLOCK, 0)
+		return err == nil && f.Close() == nil
+	})
+	ctx, cancel := context.WithTimeout(b.t.Context(), commandTimeout)
+	defer cancel()
+	cmd := exec.CommandContext(ctx, program, append([]string{"-h", b.hyla.Address}, args...)...)
+	cmd.Env = append(os.Environ(), "FAXUSER=root")
+	output, err := cmd.CombinedOutput()
+	if err != nil && !bytes.HasSuffix(output, []byte(": done.\n")) { // faxalter's exit status is arbitrary
+		b.t.Fatalf("%s %q: %v\n%s", program, args, err, output)
+	}
+	return string(output)
+}
+
+// sendfax submits a job and returns its number.
+func (b *bridge) sendfax(args ...string) string {
+	b.t.Helper()
+	return strings.Fields(b.client("sendfax", append([]string{"-n", "-f", "clerk@example.com"}, args...)...))[3] // request id is N
+}
+
+// await waits until a line of faxstat begins with a match of pattern.
+func (b *bridge) await(pattern string) {
+	b.t.Helper()
+	line := regexp.MustCompile("(?m)^" + pattern)
+	for end := time.Now().Add(commandTimeout); ; time.Sleep(200 * time.Millisecond) { // poll interval
+		if status := b.client("faxstat", "-sdr"); line.MatchString(status) {
+			return
+		} else if time.Now().After(end) {
+			b.t.Fatalf("faxstat does not show %s:\n%s", pattern, status)
+		}
+	}
+}
+
+// fax returns the only fax of a HylaFAX job, or the zero value if there is none.
+func (b *bridge) fax(job string) (found fax.Job) {
+	b.t.Helper()
+	for _, j := range must(b.admin.Jobs(b.t.Context(), fax.JobFilter{All: true, Limit: 1000}))(b.t) {
+		if slices.Contains(j.Labels, "HylaFAX job "+job) {
+			if found.ID != "" {
+				b.t.Fatalf("job %s was submitted twice", job)
+			}
+			found = j
+		}
+	}
+	return found
+}
+
+func (b *bridge) awaitFax(job string, state fax.State) {
+	b.t.Helper()
+	waitUntil(b.t, fmt.Sprintf("the fax of job %s is %s", job, state), commandTimeout, func() bool { return b.fax(job).State == state })
+}
+
+func (b *bridge) files(pattern string) []string { return must(filepath.Glob(b.spool(pattern)))(b.t) }
+
+// documents writes each page to a TIFF file of its own.
+func (b *bridge) documents(pages interop.Document) (paths []string) {
+	for i, page := range pages {
+		var file bytes.Buffer
+		w := tiff.NewWriter(&file, tiff.Options{})
+		b.check(w.WritePage(page.Image, page.Resolution), w.Close())
+		paths = append(paths, b.file(b.t, fmt.Sprint(i, ".tif"), file.Bytes()))
+	}
+	return paths
+}
+
+func TestHylaFAXClients(t *testing.T) {
+	b := newBridge(t, "2h", "NCFX_DOCUMENTS_GHOSTSCRIPT=off")
+	page := b.documents(interop.Scribbles(100))[0]
+
+	// The node cannot read PostScript, so it gets HylaFAX's rendering.
+	job := b.sendfax("-h", "ttyOld@"+b.hyla.Address, "-i", "invoice 7", "-d", "9,0302#12", b.file(t, "letter.txt", []byte("Dear colleague\n")))
+	b.await(job + ` +\d+ D .* 1:1 `)
+	if f := b.fax(job); f.Title != "invoice 7" || f.Subaddress != "12" || !slices.Contains(f.Labels, "owner root") {
+		t.Errorf("submitted as %+v", f)
+	}
+	b.await(`-rw-r-- +1 .*0301 .*fax0+1.tif`)
+	if info := string(must(exec.Command("/usr/lib/hylafax/bin/faxinfo", b.spool("recvq/fax000000001.tif")).Output())(t)); !strings.Contains(info, "CallID3: 0302") {
+		t.Errorf("faxinfo lacks the called number:\n%s", info)
+	}
+	b.await(b.sendfax("-d", "112", page) + ` +\d+ F .* 0:1 .*112`)
+
+	// A job that waits for a redial can be changed, and removed while the service is down.
+	altered, removed := b.sendfax("-d", bridgeBusy+"1", page), b.sendfax("-d", bridgeBusy+"2", page)
+	b.await(altered + ` +\d+ S .* 1:12 .*(?i:busy)`)
+	b.await(removed + ` +\d+ S `)
+	b.check(os.WriteFile(b.spool("FIFO"), []byte("X:"+altered+"\x00"), 0)) // suspend, as desktop clients do
+	b.awaitFax(altered, fax.Held)
+	b.service.kill()
+	b.client("faxrm", removed)
+	b.client("faxalter", "-d", "0302", "-a", "now", altered)
+	b.startService()
+	b.awaitFax(removed, fax.Cancelled)
+	b.await(altered + ` +\d+ D .* 1:1 `)
+
+	// A removal that comes too late is corrected.
+	late := b.sendfax("-d", bridgeBusy+"2", page)
+	b.await(late + ` +\d+ S `)
+	b.service.stop(t)
+	must(b.admin.ChangeJob(t.Context(), b.fax(late).ID, fax.JobChange{Number: "0302", NotBefore: new(fax.At(time.Now()))}))(t)
+	b.awaitFax(late, fax.Done)
+	b.client("faxrm", late)
+	b.await(late + ` +\d+ F `)
+	b.startService()
+	b.await(late + ` +\d+ D .* 1:1 `)
+}
+
+func TestHylaFAXOriginals(t *testing.T) {
+	b := newBridge(t, "2h")
+	pdf := must(filepath.Abs("../../node/imaging/testdata/producers/ghostscript.pdf"))(t)
+	b.client("sendfax", "-f", "clerk@example.com", "-d", "Smith@0302", b.file(t, "letter.txt", []byte("Dear colleague\n")), pdf)
+	b.await(`1 +\d+ [DF] `)
+	if f := b.fax("1"); f.Confirmed != 4 || len(f.More) != 2 || f.More[1].Size != must(os.Stat(pdf))(t).Size() {
+		t.Errorf("a cover page, a text and a PDF became %+v\n%s", f, must(os.ReadFile(b.spool("doneq/q1")))(t))
+	}
+}
+
+func TestHylaFAXKills(t *testing.T) { testHylaFAXKills(t, 8) }
+
+func TestHylaFAXFiftyJobs(t *testing.T) {
+	ground.Release(t)
+	testHylaFAXKills(t, 50)
+}
+
+// testHylaFAXKills sends jobs of two documents. Of every five, one meets a busy number and one is
+// removed. During each of the others, a process is killed.
+func testHylaFAXKills(t *testing.T, count int) {
+	b := newBridge(t, "90s 2h") // in simulated time
+	pages := interop.Scribbles(slices.Repeat([]int{100}, 2*count)...)
+	paths := b.documents(pages)
+	signalSenders := func(s syscall.Signal) {
+		for _, pid := range b.hyla.Senders() {
+			if command, _ := os.ReadFile(fmt.Sprintf("/proc/%d/cmdline", pid)); bytes.Contains(command, []byte("hylafax\x00send")) {
+				_ = syscall.Kill(pid, s) // it may have exited
+			}
+		}
+	}
+	kills := []func(){
+		func() { b.service.kill(); b.startService() },
+		func() { b.check(b.hyla.CrashScheduler()) },
+		func() { signalSenders(syscall.SIGKILL) },
+		func() { b.node.proc.kill(); b.node.run(t); b.admin = b.node.login(t, "admin", adminPassword) },
+		func() { signalSenders(syscall.SIGTERM); b.check(b.hyla.CrashScheduler()) }, // a shutdown cancels nothing
+	}
+	var jobs []string
+	var want []fax.State
+	for i := range count {
+		args, state := []string{"-d", "0302"}, fax.Done
+		switch i % 5 {
+		case 1:
+			args, state = []string{"-T", "2", "-d", bridgeBusy + "1"}, fax.Undone
+		case 3:
+			args, state = []string{"-d", bridgeBusy + "2"}, fax.Cancelled
+		}
+		job := b.sendfax(append(args, paths[2*i:2*i+2]...)...)
+		jobs, want = append(jobs, job), append(want, state)
+		waitUntil(t, "job "+job+" has been dialled", commandTimeout, func() bool {
+			f := b.fax(job)
+			return f.State.Ended() || f.Confirmed > 0 || f.Tries > 0 && (state != fax.Done || i%2 == 0)
+		})
+		switch state {
+		case fax.Cancelled:
+			b.client("faxrm", job)
+		case fax.Done:
+			kills[0]()
+			kills = append(kills[1:], kills[0])
+		}
+	}
+	waitUntil(t, "the queue is empty", bridgeTimeout, func() bool { return len(b.files("sendq/q*"))+len(b.files("faxmesh/jobs/q*")) == 0 })
+
+	var arrived interop.Document
+	copies := func(page int) (n int) {
+		for _, p := range arrived {
+			if samePage(p.Image, pages[page].Image) {
+				n++
+			}
+		}
+		return n
+	}
+	for i, job := range jobs {
+		f := b.fax(job)
+		uncertain := f.State == fax.Undone && strings.Contains(f.Reason, "may have") // the node was killed during the last page
+		if f.State != want[i] && !uncertain {
+			t.Errorf("job %s is %s, want %s: %s", job, f.State, want[i], f.Reason)
+		}
+		t.Logf("job %s: %s, %d pages, %d attempts %s", job, f.State, f.Confirmed, f.Tries, f.Reason)
+		b.await(fmt.Sprintf(`%s +\d+ %s .* %d:2 +%d:`, job, map[bool]string{true: "D", false: "F"}[f.State == fax.Done], f.Confirmed, f.Calls.Dialled))
+		waitUntil(t, "the pages of job "+job+" are in recvq", commandTimeout, func() bool {
+			arrived = nil
+			for _, path := range b.files("recvq/fax*.tif") {
+				arrived = append(arrived, must(interop.ReadTIFF(path))(t)...)
+			}
+			return min(copies(2*i), 1)+min(copies(2*i+1), 1) >= f.Confirmed
+		})
+	}
+	for page := range pages {
+		if n := copies(page); n > 1 || n > 0 && want[page/2] != fax.Done {
+			t.Errorf("page %d of job %s arrived %d times", page%2+1, jobs[page/2], n)
+		}
+	}
+	for _, path := range b.files("recvq/fax*.tif") {
+		waitUntil(t, "FaxRcvdCmd has run for "+path, commandTimeout, func() bool {
+			announced, _ := os.ReadFile(b.spool("tmp/announced")) // missing at first
+			return strings.Contains(string(announced), "uucp recvq/"+filepath.Base(path)+" faxmesh 0302\n")
+		})
+	}
+}

@@ -36,6 +36,11 @@ func (c *Client) TestNumber(ctx context.Context, number string) (fax.NumberTest,
 	return t.Test, err
 }
 
+// OwnNumbers lists the cluster's own numbers, and when each last received a call.
+func (c *Client) OwnNumbers(ctx context.Context) ([]fax.OwnNumber, error) {
+	return collect(ctx, c, wire.AskOwnNumbers, &wire.Done{})
+}
+
 // DialRules lists the rules that assign number prefixes to nodes.
 func (c *Client) DialRules(ctx context.Context) ([]fax.DialRule, error) {
 	return collect(ctx, c, wire.AskDialRules, &wire.Done{})

@@ -134,6 +134,20 @@ func (n *internalNumbers) recipients(j fax.Job) (string, error) {
 	return cmp.Or(strings.Join(people, ", "), "users who can see all received faxes"), nil
 }
 
+// ownNumbers lists the cluster's own numbers, as they apply to a fax that is submitted at this node.
+func (p *parts) ownNumbers() ([]fax.OwnNumber, error) {
+	d, err := p.internal.directory()
+	if d == nil {
+		return nil, err
+	}
+	numbers, err := d.OwnNumbers(p.cluster.Ledger())
+	for i := 0; i < len(numbers) && err == nil; i++ {
+		to := numbers[i].Number
+		numbers[i].Inside, err = p.internal.recipients(fax.Job{To: to, Site: p.telephone().SiteOf(to), Home: p.cluster.Name()})
+	}
+	return numbers, err
+}
+
 func inZone(at time.Time, zone string) time.Time {
 	if where, err := time.LoadLocation(zone); err == nil && zone != "" {
 		return at.In(where)

@@ -13,6 +13,7 @@ import (
 // withoutOperation lists the session methods that the API deliberately does not call, with the
 // reason or the method that it calls instead.
 var withoutOperation = map[string]string{
+	"OwnNumbers": "a checklist for an administrator who moves numbers",
 	"RemoveTOTP": "no API token may remove a second factor",
 	"Login":      "a token needs no session", "StartDeviceSignOn": "likewise", "Logout": "likewise", "Renew": "likewise",
 	"Active": "connection state", "Stay": "connection state", "Close": "connection state", "Ack": "events are read by cursor",

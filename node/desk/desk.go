@@ -102,6 +102,7 @@ type Config struct {
 	Plan        rules.Planner                                         // the dial plan
 	Prepare     func(kind, address string) (secret string, err error) // see rules.Config
 	AddAlarms   func([]fax.Alarm) []fax.Alarm                         // see rules.Config
+	OwnNumbers  func() ([]fax.OwnNumber, error)                       // see rules.Config
 	Folders     func(context.Context) map[string][]string             // see rules.Config
 	Settings    rules.SettingsStore                                   // see rules.Config
 	Receipt     drawers.ReceiptMaker                                  // nil: no fax receipts
@@ -189,7 +190,7 @@ func Open(cfg Config) (*Desk, error) {
 	d.sending = sending.Config{Uploads: d.uploads, Pages: d.pages, Books: d.books, Abandon: cfg.Abandon, Headed: cfg.Headed, LeaderAhead: cfg.LeaderAhead}
 	d.drawers = drawers.Config{Dir: d.uploads.Dir(), Blobs: cfg.Blobs, Pages: d.pages, Books: d.books, Headed: cfg.Headed, Receipt: cfg.Receipt, Dialogues: cfg.Dialogues, Calls: cfg.Calls, Recorders: cfg.Recorders}
 	d.people = people.Config{Hashes: d.hashes, Guesses: d.guesses, Books: d.books}
-	d.rules = rules.Config{Reading: d.drawers.LoadReading, Plan: cfg.Plan, Prepare: cfg.Prepare, Folders: cfg.Folders, AddAlarms: cfg.AddAlarms, Settings: cfg.Settings, NewToken: cfg.Cluster.NewToken}
+	d.rules = rules.Config{Reading: d.drawers.LoadReading, Plan: cfg.Plan, OwnNumbers: cfg.OwnNumbers, Prepare: cfg.Prepare, Folders: cfg.Folders, AddAlarms: cfg.AddAlarms, Settings: cfg.Settings, NewToken: cfg.Cluster.NewToken}
 	d.rules.Drainer, _ = cfg.Cluster.(rules.Drainer)
 	d.rules.Tester, _ = cfg.Cluster.(rules.SettingsTester)
 	if cfg.Seating.Presence != nil {

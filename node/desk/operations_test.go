@@ -175,7 +175,7 @@ func (o *fixture) operations() []operation {
 			},
 			wire.CmdLogout: func(s fax.Session) error { return d.VisitOf(s).Logout(ctx) },
 		}},
-		{"`password`, `totp`, `token`, `notifications`", map[string]request{
+		{"`password`, `totp`, `token`, `notifications`, `hylafax`", map[string]request{
 			wire.AskRemoveTOTP.Name: func(s fax.Session) error { return d.VisitOf(s).RemoveTOTP(ctx, s.Account, "") },
 			wire.CmdSetPassword:     func(s fax.Session) error { return d.VisitOf(s).SetPassword(ctx, s.Account, password, password) },
 			wire.CmdNewAPIToken: func(s fax.Session) error {
@@ -377,6 +377,7 @@ func (o *fixture) administration() map[string]request {
 		wire.CmdPutPlanRule:                 func(s fax.Session) error { return d.VisitOf(s).PutPlanRule(ctx, fax.PlanRule{}) },
 		wire.CmdMovePlanRule:                func(s fax.Session) error { return d.VisitOf(s).MovePlanRule(ctx, "none", 1) },
 		wire.CmdDropPlanRule:                func(s fax.Session) error { return d.VisitOf(s).DropPlanRule(ctx, "none") },
+		wire.AskOwnNumbers.Name:             func(s fax.Session) error { return errorOf(d.VisitOf(s).OwnNumbers(ctx)) },
 		wire.CmdTestNumber:                  func(s fax.Session) error { return errorOf(d.VisitOf(s).TestNumber(ctx, "1")) },
 		wire.CmdDialogue:                    func(s fax.Session) error { _, _, err := d.VisitOf(s).Dialogue(ctx, "f1"); return err },
 		wire.CmdStation:                     func(s fax.Session) error { return errorOf(d.VisitOf(s).Station(ctx, "1", true)) },

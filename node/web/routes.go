@@ -18,6 +18,7 @@ type routesPage struct {
 	Routes      []routeRow // without the default
 	Default     string     // accounts of the route without number and caller
 	Departments []departmentRow
+	Unproven    string // see fax.UnprovenNumbers
 	Accounts    []option
 	Form        form
 }
@@ -52,6 +53,9 @@ func (r *request) renderRoutes(code int, f form) error {
 		return err
 	}
 	p := routesPage{Rules: rules, Accounts: r.accountOptions(), Form: f}
+	if numbers, err := r.visit.OwnNumbers(r.Context()); err == nil {
+		p.Unproven = fax.UnprovenNumbers(numbers)
+	}
 	q := r.URL.Query()
 	for _, x := range routes {
 		if x.Number+x.Caller == "" {

@@ -45,6 +45,7 @@ var adminPages = []struct{ page, group, commands string }{
 	{"/admin/recordings", "recording", "start stop list download"},
 	{"/admin/reports", "", "report"},
 	{"/admin/retention", "retention", "list set remove hold holds release"},
+	{"/admin/routes", "", "numbers"},
 	{"/admin/routes", "department", "list add set remove"},
 	{"/admin/routes", "reading", "start status"},
 	{"/admin/routes", "rule", "list add move default test remove"},

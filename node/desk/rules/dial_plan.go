@@ -32,6 +32,14 @@ func (r Rules) DialPlan(_ context.Context) ([]fax.PlanRule, error) {
 	return r.cfg.Plan.Planned()
 }
 
+// OwnNumbers lists the cluster's own numbers, and when each last received a call.
+func (r Rules) OwnNumbers(context.Context) ([]fax.OwnNumber, error) {
+	if _, err := r.Who(fax.MayAdminister); err != nil || r.cfg.OwnNumbers == nil {
+		return nil, err
+	}
+	return r.cfg.OwnNumbers()
+}
+
 // TestNumber explains how a fax to a number would be routed.
 func (r Rules) TestNumber(ctx context.Context, number string) (fax.NumberTest, error) {
 	if _, err := r.Who(fax.MayAdminister); err != nil {

@@ -29,6 +29,8 @@ type Config struct {
 	Folders func(ctx context.Context) map[string][]string
 	// AddAlarms, if not nil, adds to the ledger's alarms those that the node cannot store.
 	AddAlarms func(stored []fax.Alarm) []fax.Alarm
+	// OwnNumbers lists the cluster's own numbers. If it is nil, there are none.
+	OwnNumbers func() ([]fax.OwnNumber, error)
 	// NewToken creates a join token.
 	NewToken func(ctx context.Context, by string, uses int, life time.Duration) (string, error)
 }

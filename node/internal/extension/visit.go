@@ -161,6 +161,7 @@ type (
 		DropRetentionHold(ctx context.Context, id string) error
 	}
 	routing interface {
+		OwnNumbers(ctx context.Context) ([]fax.OwnNumber, error)
 		RoutingRules(ctx context.Context) ([]fax.RoutingRule, error)
 		PutRoutingRule(ctx context.Context, rule fax.RoutingRule) error
 		MoveRoutingRule(ctx context.Context, name string, place int) error

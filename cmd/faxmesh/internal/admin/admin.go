@@ -27,7 +27,7 @@ func (a *app) adminCommand() *cobra.Command {
 	})
 	terminal.HelpSection(admin, "Users", a.accountCommand(), a.groupCommand(), a.departmentCommand(), a.passwordRulesCommand(),
 		a.adminBookCommand(), send.AdminCoverCommand(a.App), a.mailCommand(), a.sessionsCommand(), a.logOutCommand(), a.messageCommand())
-	terminal.HelpSection(admin, "Numbers and routing", a.routingRuleCommand(), a.dialPlanCommand(), a.blockedCommand(), a.stationCommand())
+	terminal.HelpSection(admin, "Numbers and routing", a.ownNumbersCommand(), a.routingRuleCommand(), a.dialPlanCommand(), a.blockedCommand(), a.stationCommand())
 	admin.AddCommand(a.routeCommand(), a.dialRuleCommand())
 	terminal.HelpSection(admin, "Cluster", a.nodesCommand(), a.drainCommand(), a.resumeLinesCommand(), a.joinTokenCommand(), a.joinTokensCommand(), a.settingCommand(), a.testSettingsCommand(), a.retentionCommand(), a.readingCommand(), a.policyCommand(), a.webhookCommand(),
 		a.exportConfigurationCommand(), a.applyConfigurationCommand())

@@ -140,6 +140,7 @@ func (a *app) applyChanges(ctx context.Context, c *clientlib.Client, all []fax.C
 		if deletes > 0 && !f.yes {
 			return fmt.Errorf("nothing was changed, because %d faxes would be deleted for good; to confirm, add --yes", deletes)
 		}
+		defer a.watchNumbers(ctx, c)()
 		replaced, rest, err := configfile.ApplyNodeSettings(ctx, c, changes, secrets)
 		if err != nil {
 			return fmt.Errorf("%w\nstopped before the first change", err)

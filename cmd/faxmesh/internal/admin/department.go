@@ -118,6 +118,9 @@ func (a *app) departmentAdd() *cobra.Command {
 				return err
 			}
 			return a.WithClient(cmd.Context(), func(c *clientlib.Client) error {
+				if len(edit.Numbers) > 0 {
+					defer a.watchNumbers(cmd.Context(), c)()
+				}
 				if err := c.AddDepartment(cmd.Context(), args[0], edit); err != nil {
 					return err
 				}
@@ -148,6 +151,9 @@ func (a *app) departmentSet() *cobra.Command {
 				return err
 			}
 			return a.WithClient(cmd.Context(), func(c *clientlib.Client) error {
+				if len(edit.Numbers) > 0 {
+					defer a.watchNumbers(cmd.Context(), c)()
+				}
 				if err := c.EditDepartment(cmd.Context(), args[0], edit); err != nil {
 					return err
 				}

@@ -1,0 +1,64 @@
+package admin
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/spf13/cobra"
+
+	"github.com/faxmesh/faxmesh/clientlib"
+	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/cmd/faxmesh/internal/cli"
+)
+
+func (a *app) ownNumbersCommand() *cobra.Command {
+	var asJSON bool
+	cmd := &cobra.Command{
+		Use: "numbers", Short: "List the cluster's own numbers, and when each last received a call", Args: cobra.NoArgs,
+		Long: `List the numbers of lines, departments and rules, with the last fax that arrived by
+telephone, and where the cluster's own faxes to each number go. Only recent faxes
+that are still stored count. See docs/setup/switching.md.`,
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			return a.WithClient(cmd.Context(), func(c *clientlib.Client) error {
+				numbers, err := c.OwnNumbers(cmd.Context())
+				if err != nil {
+					return err
+				}
+				if asJSON {
+					return a.JSON(cli.OrEmpty(numbers))
+				}
+				var rows [][]string
+				for _, n := range numbers {
+					rows = append(rows, []string{n.Number, cmp.Or(cli.FormatTime(n.LastCall), "none"), cmp.Or(n.Inside, "(dialled)")})
+				}
+				defer a.warnUnproven(numbers)
+				return a.Table("No numbers.", "NUMBER LAST-CALL OWN-FAXES-GO-TO", rows)
+			})
+		},
+	}
+	cmd.Flags().BoolVar(&asJSON, "json", false, "print JSON")
+	return cmd
+}
+
+// watchNumbers returns a function that warns about the numbers that have become unproven since.
+// Errors only suppress the warning, because older nodes do not list their numbers.
+func (a *app) watchNumbers(ctx context.Context, c *clientlib.Client) (warn func()) {
+	known := map[string]bool{}
+	before, _ := c.OwnNumbers(ctx)
+	for _, n := range before {
+		known[n.Number] = n.Unproven()
+	}
+	return func() {
+		after, _ := c.OwnNumbers(ctx)
+		a.warnUnproven(slices.DeleteFunc(after, func(n fax.OwnNumber) bool { return known[n.Number] }))
+	}
+}
+
+func (a *app) warnUnproven(numbers []fax.OwnNumber) {
+	if unproven := fax.UnprovenNumbers(numbers); unproven != "" {
+		a.Warn(fmt.Errorf("warning: no call has arrived for %s, but your users' faxes go there without a call; "+
+			"while another fax server answers a number, add it to the setting call-own-numbers", unproven))
+	}
+}

@@ -17,11 +17,12 @@ type facts struct {
 	answers
 	events
 	polledEvents
-	gaveUp  int // documents abandoned by recoveries from quorum loss
-	unfiled int // incoming faxes that were destroyed in the spools of a lost site
-	asked   []outcome
-	entries map[string]string     // expected final names of address book entries, by ID
-	nodes   map[string]*nodeState // by node name
+	recovered bool // the cluster was recovered from quorum loss
+	gaveUp    int  // documents abandoned by recoveries from quorum loss
+	unfiled   int  // incoming faxes that were destroyed in the spools of a lost site
+	asked     []outcome
+	entries   map[string]string     // expected final names of address book entries, by ID
+	nodes     map[string]*nodeState // by node name
 }
 
 // nodeState is the final state of one node.

@@ -279,3 +279,20 @@ func TestGivenUp(t *testing.T) {
 		}
 	}
 }
+
+func TestEventNumbersAfterRecovery(t *testing.T) {
+	const base = 1_800_000_000_000_000
+	for _, c := range []struct {
+		recovered bool
+		next      uint64
+		ok        bool
+	}{{true, base + 1, true}, {true, base + 2, false}, {true, 1001, false}, {false, base + 1, false}} {
+		f := facts{recovered: c.recovered, nodes: map[string]*nodeState{"n1": {}}}
+		f.polled = map[string]map[uint64]fax.Event{"clerk": {1: {Seq: 1, Fax: "j1"}}}
+		f.nodes["n1"].events = map[string][]fax.Event{"clerk": {{Seq: c.next, Fax: "j2"}}}
+		var v verdict
+		if checkEvents(&v, f); (len(v.Violations) == 0) != c.ok {
+			t.Errorf("%+v: violations %q", c, v.Violations)
+		}
+	}
+}

@@ -5,6 +5,8 @@ package main
 import (
 	"context"
 	"fmt"
+	"maps"
+	"slices"
 	"sync"
 	"time"
 
@@ -123,16 +125,18 @@ func readEvents(l *ledger.Ledger) (map[string][]fax.Event, error) {
 // fullHistory prepends the polled events that the ledger no longer retains to the retained
 // ones.
 func fullHistory(heard map[uint64]fax.Event, kept []fax.Event) (all []fax.Event) {
-	if len(heard) == 0 {
-		return kept
-	}
-	first := uint64(1)
-	for ; len(kept) > 0 && first < kept[0].Seq; first++ {
-		if e, ok := heard[first]; ok {
-			all = append(all, e)
+	for _, seq := range slices.Sorted(maps.Keys(heard)) {
+		if len(kept) > 0 && seq < kept[0].Seq {
+			all = append(all, heard[seq])
 		}
 	}
 	return append(all, kept...)
+}
+
+// follows reports whether next may be the event number after last. A recovery from quorum loss
+// continues the numbers after a distant multiple of 1,000; see ledger.SkipEventNumbers.
+func (f facts) follows(last, next uint64) bool {
+	return next == last+1 || f.recovered && next > last+1_000_000 && next%1000 == 1
 }
 
 // checkPolled checks that polling returned events for every polled account that has any.
@@ -156,10 +160,10 @@ func checkEvents(v *verdict, f facts) {
 			told := map[fax.Event]bool{}
 			news := fullHistory(f.polled[account], kept)
 			for i, e := range news {
-				if i > 0 && e.Seq != news[i-1].Seq+1 {
+				if i > 0 && !f.follows(news[i-1].Seq, e.Seq) {
 					v.violate("at %s event %d of %s follows %d", name, e.Seq, account, news[i-1].Seq)
 				}
-				if i == 0 && len(f.polled[account]) > 0 && e.Seq != 1 {
+				if i == 0 && len(f.polled[account]) > 0 && !f.follows(0, e.Seq) {
 					v.violate("at %s event %d of %s is the first", name, e.Seq, account)
 				}
 				if was, ok := f.polled[account][e.Seq]; ok && was != e {

@@ -185,6 +185,7 @@ func (t *testRun) judge(ctx context.Context, errs io.Writer) error {
 		t.facts = facts{orders: orders, phone: h.phone, logs: h.logs, answers: h.answers, events: h.events, asked: t.work.rivals.asked,
 			polledEvents: polledEvents{polled: t.work.eventLog.events, pollErr: t.work.eventLog.pollErr, differ: t.work.eventLog.differ}}
 		for _, l := range h.gaveUp {
+			t.facts.recovered = true
 			t.facts.gaveUp += l.Documents
 		}
 	})

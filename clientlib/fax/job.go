@@ -129,6 +129,8 @@ type Job struct {
 	// ReceivedAs is the ID of the resulting received fax if the job was delivered within
 	// the cluster, without a call.
 	ReceivedAs string `msgpack:"ra,omitempty" json:"received_as,omitempty"`
+	// Imported is set if the fax was imported from another fax server, and is its name there.
+	Imported string `msgpack:"imp,omitempty" json:"imported,omitempty"`
 	// Rejected lists, in ascending order, the pages that the receiver has rejected and not
 	// confirmed since. If it is not empty, Confirmed is a count, not a page number; see
 	// PageConfirmed.

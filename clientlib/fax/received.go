@@ -37,6 +37,8 @@ type ReceivedFax struct {
 	// SentAs is the ID of the originating job if the fax was delivered within the cluster,
 	// without a call.
 	SentAs string `msgpack:"sa,omitempty" json:"sent_as,omitempty"`
+	// Imported is set if the fax was imported from another fax server, and is its name there.
+	Imported string `msgpack:"imp,omitempty" json:"imported,omitempty"`
 	// ReplyTo is the account that sent an internal fax, if no number leads back to it.
 	ReplyTo string `msgpack:"rto,omitempty" json:"reply_to,omitempty"`
 	// Title is given by a user.

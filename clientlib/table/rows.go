@@ -17,21 +17,30 @@ type Row struct {
 // encoding, and picks the separator that yields the most cells for which isHeader is true.
 // Warnings go to f.
 func CSVRows(f *intake.File, data []byte, isHeader func(string) bool) ([]Row, error) {
-	records, err := readCSV(f, f.Text(data), func(names []string) (score int) {
+	records, err := readCSV(f, f.Text(data), countOf(isHeader))
+	return appendRows(nil, "", records), err
+}
+
+// countOf returns a function that counts the column names in a row.
+func countOf(isHeader func(string) bool) func([]string) int {
+	return func(names []string) (score int) {
 		for _, name := range names {
 			if isHeader(name) {
 				score++
 			}
 		}
 		return score
-	})
-	return appendRows(nil, "", records), err
+	}
 }
 
 // WorkbookRows returns the rows of the visible sheets of an Excel workbook that expands to at
 // most limit bytes. Warnings go to f.
 func WorkbookRows(f *intake.File, data []byte, limit int64) (rows []Row, err error) {
-	err = eachSheet(f, data, inMemory(limit), func(_ *excelize.File, sheet string, records []record) {
+	return workbookRows(f, data, inMemory(limit))
+}
+
+func workbookRows(f *intake.File, data []byte, options excelize.Options) (rows []Row, err error) {
+	err = eachSheet(f, data, options, func(_ *excelize.File, sheet string, records []record) {
 		warnHidden(f, sheet, records)
 		rows = appendRows(rows, sheet, records)
 	})

@@ -72,6 +72,10 @@ func ReadAs(r io.Reader, charset string, overrides map[string]string) (f intake.
 // readCSV returns the rows of CSV text. score rates a possible header row; see separator.
 func readCSV(f *intake.File, text string, score func(names []string) int) ([]record, error) {
 	comma, text := separator(text, score)
+	return parseCSV(f, text, comma)
+}
+
+func parseCSV(f *intake.File, text string, comma rune) ([]record, error) {
 	if line := unclosedQuote(text, comma); line > 0 {
 		return nil, fax.Errorf(fax.Invalid, "line %d has an unclosed quotation mark (\"), which would merge the following lines into one entry; close or remove it", line)
 	}

@@ -187,6 +187,8 @@ func explicitExamples() []Message {
 			Overrides: []fax.SettingOverride{{Site: "Berlin", Node: "north", Value: "none", Source: fax.SourceMachine, Origin: "NCFX_MAIL_SECURITY"}}}}},
 		&PreviewConfiguration{File: []byte{3, 0}, Prune: true},
 		&ConfigurationChanges{Changes: []fax.ConfigurationChange{{Action: fax.ActionChange, Section: "retention", Name: "records", Before: "days: 9\n", After: "days: 8\n", Place: 1, Line: 2, Deletes: 3, Omitted: 4, Takes: "departments: []\n"}}},
+		&ImportFax{Fax: fax.Import{Key: "4711", Origin: "HylaFAX job 12", Drawer: fax.Sent, At: 1700000000000, To: "0301", Accounts: []string{"clerk"}}, Uploads: []string{"u1"}},
+		&Imported{ID: "f1", Outcome: fax.ImportNew},
 		&PreviewRetention{Change: &fax.RetentionChange{Department: "records", Remove: true}},
 		&RetentionPreview{Preview: fax.RetentionPreview{Received: 1, Bytes: 9, Held: 2, Faxes: []fax.ExpiredFax{{ID: "a", Received: true, At: 1700000000000, Bytes: 9}}}},
 		&RetentionHoldList{Holds: []fax.RetentionHold{{Fax: "a", Why: "case 2291", By: "admin", At: 1700000000000}}},

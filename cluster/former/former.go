@@ -98,7 +98,7 @@ func (f Job) Next(clusterJob *fax.Job, importStarted bool) Step {
 // fax. Otherwise it returns f. clusterJob may be nil.
 func (f Job) Beside(clusterJob *fax.Job) Job {
 	j := f.Job.Job
-	if clusterJob == nil || clusterJob.Submitted == j.Submitted {
+	if clusterJob == nil || clusterJob.Submitted == j.Submitted || j.Imported != "" {
 		return f
 	}
 	mayHaveDialled := j.Alone != "" || j.Tries > 0
@@ -216,6 +216,9 @@ func (f Job) replay() []ledger.Command {
 // outcome returns commands that submit the job and record its final state.
 func (f Job) outcome() []ledger.Command {
 	j := f.Job.Job
+	if j.Imported != "" { // it has no attempt, so a Submit would have it dialled
+		return []ledger.Command{ledger.ImportFax{Job: &j, Born: f.Job.Born, Node: f.Node, At: f.Now}}
+	}
 	j.Alone, j.Last = "", nil
 	if j.Tries > 0 {
 		j.Asked = nil

@@ -134,7 +134,7 @@ func (h *handover) reconcile(ctx context.Context, jobs []pendingJob) (recheck, c
 			return nil, nil, err
 		}
 		if have == nil {
-			deleted, err := h.deleted(j.Job.Job.ID, false, j.Job.Job.Submitted)
+			deleted, err := h.deleted(j.Job.Job.ID, false, j.Job.Job.Submitted, j.Job.Job.Imported)
 			if err != nil {
 				return nil, nil, err
 			}
@@ -179,9 +179,10 @@ func (h *handover) reconcile(ctx context.Context, jobs []pendingJob) (recheck, c
 }
 
 // deleted reports whether a fax that the cluster lacks must not be imported. A fax so old that its
-// tombstone may have expired is left to the administrators.
-func (h *handover) deleted(id string, isReceived bool, created fax.Millis) (bool, error) {
-	if deleted, err := h.cfg.Ledger.Deleted(id, isReceived); err != nil || deleted {
+// tombstone may have expired is left to the administrators. The tombstone of a fax with an origin in
+// another fax server never expires.
+func (h *handover) deleted(id string, isReceived bool, created fax.Millis, origin string) (bool, error) {
+	if deleted, err := h.cfg.Ledger.Deleted(id, isReceived); err != nil || deleted || origin != "" {
 		return deleted, err
 	}
 	horizon, err := h.cfg.Ledger.TombstoneHorizon()
@@ -287,7 +288,7 @@ func (h *handover) importReceived(ctx context.Context) error {
 			}
 			continue
 		}
-		if deleted, err := h.deleted(f.ID, true, f.At); err != nil || deleted {
+		if deleted, err := h.deleted(f.ID, true, f.At, f.Imported); err != nil || deleted {
 			if err != nil {
 				return err
 			}
@@ -299,7 +300,12 @@ func (h *handover) importReceived(ctx context.Context) error {
 		for i, account := range f.Assigned {
 			h.checkOwner(account, f.Born[i])
 		}
-		if groups = append(groups, []ledger.Command{former.Received(f, h.sameAccount)}); len(groups) == chunkSize {
+		received := former.Received(f, h.sameAccount)
+		group := []ledger.Command{received}
+		if f.Imported != "" {
+			group[0] = ledger.ImportFax{Received: &received.Fax, Node: h.f.id.Name, At: fax.At(time.Now())}
+		}
+		if groups = append(groups, group); len(groups) == chunkSize {
 			if err := flush(); err != nil {
 				return err
 			}

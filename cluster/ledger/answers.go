@@ -193,7 +193,7 @@ func (d *draft) activeOwner(j *jobRecord) *accountRecord {
 
 // announceAnswer notifies the senders whom the stored fax f answers and who may see it, each once.
 func (d *draft) announceAnswer(f *receivedRecord) {
-	if f.Junk || f.RouteBy != 0 {
+	if f.Junk || f.RouteBy != 0 || f.Imported != "" {
 		return
 	}
 	for _, j := range d.jobsAnswered(f) {

@@ -171,6 +171,8 @@ var decoders = [...]func([]byte) (Command, error){
 
 	219: decodeAs[BounceMail],
 	220: decodeAs[MergeMail],
+
+	319: decodeAs[ImportFax],
 	221: decodeAs[EraseTraces],
 
 	230: decodeAs[ArchiveActivity],

@@ -51,6 +51,7 @@ var numbers = []Command{
 	HandDraft{}, RecallDraft{},
 	SetDestinationHeader{},
 	ClaimObjects{}, MoveObjects{},
+	ImportFax{},
 }
 
 func TestCommandNumbersAreStable(t *testing.T) {

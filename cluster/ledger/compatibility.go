@@ -148,10 +148,14 @@ func neededFor(c Command) int {
 	case PutAPIToken:
 		need(Revision2, c.Token.Scopes.Has(fax.ScopeBooks))
 		need(Revision3, c.Token.Origin != "")
+	case RestoreFax:
+		need(Revision5, c.Fax.Imported != "")
 	case Deliver:
+		need(Revision5, c.Fax.Imported != "")
 		need(revision3Deliveries, len(c.Fax.Targets) > 0)
 		need(revision3Routing, routed(c.Fax))
 	case Receive:
+		need(Revision5, c.Fax.Imported != "")
 		need(Revision2, len(c.Fax.Damaged) > 0)
 		need(Revision3, len(c.Fax.Flaws) > 0)
 		need(revision3Deliveries, len(c.Fax.Targets) > 0)
@@ -172,6 +176,7 @@ func neededFor(c Command) int {
 		need(Revision3, c.Track)
 	case Submit:
 		j := &c.Job
+		need(Revision5, j.Imported != "")
 		need(revision2Canonical, j.To != "") // an older node would drop To and dial the number as typed
 		need(revision2Limits, j.Effort.Deadline() != 0)
 		need(revision2Orders, j.Order != nil)

@@ -61,6 +61,8 @@ type deletedRecord struct {
 	Key   *string       `msgpack:"k,omitempty"`  // Request.Key of a job; nil if it had no Request
 
 	KeyHash []byte `msgpack:"kh,omitempty"` // replaces Key; see EraseTraces
+
+	Imported bool `msgpack:"im,omitempty"` // the tombstone never expires, because an import can be repeated at any time
 }
 
 func (c DeleteFax) apply(d *draft) (*fax.Job, error) {
@@ -119,7 +121,7 @@ func (c DeleteFax) remove(d *draft) (loc location, notice deletionNotice, err er
 		d.dropAnswerCodes(loc.ref)
 		d.dropReplies(f.ID)
 		d.dropDeliveries(f.ID)
-		d.store(inDeleted, loc.ref, deletedRecord{At: c.At})
+		d.store(inDeleted, loc.ref, deletedRecord{At: c.At, Imported: f.Imported != ""})
 		d.refDocuments([]fax.Document{f.Fax}, -1)
 		d.dropReading(f.ID, true, f.Reading)
 		notice.Number, notice.Page, notice.Pages = sender(f.ReceivedFax), f.Fax.Pages, f.Fax.Pages
@@ -147,7 +149,7 @@ func (c DeleteFax) remove(d *draft) (loc location, notice deletionNotice, err er
 	d.dropAnswerCodes(loc.ref)
 	d.unlistCopy(j)
 	d.uncountOrder(j)
-	d.store(inDeleted, loc.ref, deletedRecord{Owner: j.owner(), State: j.State, At: c.At, Lost: j.Lost, Key: j.Request.key()})
+	d.store(inDeleted, loc.ref, deletedRecord{Owner: j.owner(), State: j.State, At: c.At, Lost: j.Lost, Key: j.Request.key(), Imported: j.Imported != ""})
 	d.refDocuments(documentsOf(j.Job), -1)
 	d.dropReading(j.ID, false, j.Reading)
 	notice.Number, notice.Page, notice.Pages = j.Number, j.Confirmed, j.Fax.Pages

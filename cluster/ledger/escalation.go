@@ -148,7 +148,7 @@ func (d *draft) neglected(n Neglected) (line string, recipients []escalation) {
 // none.
 func needOf(j *fax.Job) Need {
 	switch {
-	case j.State == fax.Undone && !j.Resent.Active():
+	case j.State == fax.Undone && !j.Resent.Active() && j.Imported == "":
 		return NeedFailed
 	case j.State == fax.Held && j.Stranger != nil:
 		return NeedAnswer
@@ -248,7 +248,7 @@ func (l *Ledger) Neglected(cutoff, horizon fax.Millis) (found []Neglected, err e
 			if f.At < horizon {
 				break
 			}
-			if n := (Neglected{f.ID, NeedReader}); open(n) {
+			if n := (Neglected{f.ID, NeedReader}); open(n) && f.Imported == "" {
 				found = append(found, n)
 			}
 		}

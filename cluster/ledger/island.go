@@ -110,7 +110,7 @@ func (d *draft) importOnce(node string, c Once) error {
 
 // importCommand applies one imported command atomically.
 func (d *draft) importCommand(node string, c Command) error {
-	if !Importable(Within(c)) {
+	if _, archived := c.(ImportFax); !archived && !Importable(Within(c)) {
 		return fax.Errorf(fax.NotAllowed, "command %d is not one that a node takes alone", c.number())
 	}
 	return d.attemptAs(node, c)

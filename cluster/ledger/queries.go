@@ -328,6 +328,9 @@ func (l *Ledger) WholeJobs() iter.Seq2[OwnedJob, error] {
 func (l *Ledger) WholeReceived() iter.Seq2[AssignedFax, error] {
 	return iterate(l, inReceived, func(r receivedRecord) (AssignedFax, string) {
 		r.indexOf("") // pads r.Born to the length of r.Assigned
+		if r.Imported != "" && len(r.Marks) == len(r.owners()) {
+			r.Tray = fax.TrayDone // open for nobody; see ImportFax
+		}
 		return AssignedFax{r.ReceivedFax, r.Born}, r.ID
 	})
 }

@@ -152,13 +152,14 @@ func (l *Ledger) ReadingProgress() (p fax.ReadingProgress, err error) {
 	err = inspect(l.view, func(d *draft) {
 		p = d.readingProgress()
 		p.Pending = d.size(inUnread, string(LaneRouting)) + d.size(inUnread, string(LaneNew))
+		queued := d.size(inUnread, string(LaneExisting))
 		if b := load[backfillRecord](d, inMeta, keyBackfill); b != nil {
-			queued := d.size(inUnread, string(LaneExisting))
 			if p.Existing = max(b.Total, b.Examined); b.Ended { // faxes arrive and expire during the pass
 				p.Existing = b.Examined
 			}
-			p.Running, p.Done = !b.Ended || queued > 0, max(b.Examined-queued, 0)
+			p.Running, p.Done = !b.Ended, max(b.Examined-queued, 0)
 		}
+		p.Running, p.Existing = p.Running || queued > 0, max(p.Existing, queued) // imported faxes belong to no pass
 	})
 	return p, err
 }

@@ -16,7 +16,7 @@ type Lane string
 const (
 	LaneRouting  Lane = "0" // faxes whose routing waits for their reading
 	LaneNew      Lane = "1"
-	LaneExisting Lane = "2" // see ReadExisting
+	LaneExisting Lane = "2" // see ReadExisting and ImportFax
 )
 
 var lanes = [...]Lane{LaneRouting, LaneNew, LaneExisting}
@@ -68,7 +68,7 @@ func (d *draft) rereadTurned(f *receivedRecord, at fax.Millis) {
 
 // announceText sends fax.EventText, unless the fax itself has not been announced.
 func (d *draft) announceText(f *receivedRecord, node string, at fax.Millis) {
-	if f.Reading != nil && !f.CodesOnly && f.RouteBy == 0 && !f.Junk {
+	if f.Reading != nil && !f.CodesOnly && f.RouteBy == 0 && !f.Junk && f.Imported == "" {
 		e := f.event(fax.EventText, node, at)
 		e.Text = ""
 		d.notifyDestinations(e)

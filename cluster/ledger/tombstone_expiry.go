@@ -121,7 +121,7 @@ func (c ConfirmMerged) apply(d *draft) (*fax.Job, error) {
 func (c ExpireTombstones) apply(d *draft) (*fax.Job, error) {
 	cutoff := d.tombstoneCutoff()
 	for _, ref := range c.Refs {
-		if was := load[deletedRecord](d, inDeleted, ref); was != nil && was.At < cutoff {
+		if was := load[deletedRecord](d, inDeleted, ref); was != nil && was.At < cutoff && !was.Imported {
 			d.delete(inDeleted, ref)
 			d.put(inMeta, keyHorizon, []byte(number64(max(d.number(inMeta, keyHorizon), uint64(max(was.At, 1))))))
 		}
@@ -149,7 +149,7 @@ func (l *Ledger) ExpiredTombstones() iter.Seq2[ExpireTombstones, error] {
 					if err := unmarshal(v, &was); err != nil {
 						return damaged(inDeleted, string(k), err)
 					}
-					if n++; was.At < cutoff {
+					if n++; was.At < cutoff && !was.Imported {
 						found.Refs = append(found.Refs, string(k))
 					}
 				}

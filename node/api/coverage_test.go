@@ -27,6 +27,7 @@ var withoutOperation = map[string]string{
 	"Account": "the session's own rights, which listAccounts includes",
 	"Jobs":    "FindJobs", "Received": "FindReceived", "PutDepartment": "ReplaceDepartment", "WhoHas": "Find",
 	"NumberInCountry":    "bookio.CheckNumbers, in importBook",
+	"ImportFax":          "a one-time move, made with the command line",
 	"UploadedRecipients": "a request holds all its recipients",
 	"ResolveNumber":      "InternationalNumber, in the preview; the API takes no files of recipients",
 	"DialRules":          "DialPlan", "PutDialRule": "PutPlanRule", "DropDialRule": "DropPlanRule",

@@ -357,6 +357,7 @@ func (o *fixture) administration() map[string]request {
 	return map[string]request{
 		wire.CmdAddAccount:                  func(s fax.Session) error { return d.VisitOf(s).AddAccount(ctx, "other", "short", 0) },
 		wire.CmdDropAccount:                 func(s fax.Session) error { return d.VisitOf(s).DropAccount(ctx, "none") },
+		wire.AskImportFax.Name:              func(s fax.Session) error { return previewImport(ctx, d.VisitOf(s)) },
 		wire.AskSetFullName.Name:            func(s fax.Session) error { return d.VisitOf(s).SetFullName(ctx, "none", "") },
 		wire.CmdSetRights:                   func(s fax.Session) error { return d.VisitOf(s).SetRights(ctx, "none", 0) },
 		wire.CmdAccounts:                    func(s fax.Session) error { return errorOf(d.VisitOf(s).Accounts(ctx)) },

@@ -105,6 +105,7 @@ var actionLabels = map[string]string{
 	"forward-failed":      msg("Forwarding failed#history"),
 	"hand-over":           msg("Data handed over#history"),
 	"hold":                msg("Put on hold#history"),
+	"import-fax":          msg("Imported"),
 	"import-refused":      msg("Merge refused#history"),
 	"leave":               msg("Session ended#history"),
 	"line-down":           msg("Line down#history"),

@@ -157,10 +157,10 @@ func receivedView(f fax.ReceivedFax, l *locale.Locale) *faxView {
 		p.State.More = l.Join(p.State.More, l.T("Only the first damaged areas are marked."))
 	}
 	line := ""
-	if p.hadCall = f.SentAs == ""; !p.hadCall {
+	if p.hadCall = f.SentAs+f.Imported == ""; f.SentAs != "" {
 		line = l.T("none (internal fax)")
 	}
-	p.Facts = facts(l.T("Called number"), l.Phone(f.Called), l.T("Sub-address"), f.Subaddress, l.T("Station ID"), f.Remote, l.T("Line"), line)
+	p.Facts = facts(l.T("Called number"), l.Phone(f.Called), l.T("Sub-address"), f.Subaddress, l.T("Station ID"), f.Remote, l.T("Line"), line, l.T("Imported"), f.Imported)
 	p.callFacts = facts(l.T("Line"), f.Node+", "+f.Line, l.T("Call"), f.Details)
 	return p
 }
@@ -169,6 +169,7 @@ func jobView(j fax.Job, l *locale.Locale) *faxView {
 	p := &faxView{ID: j.ID, Name: l.Phone(j.Number), Number: j.Number, State: jobBadge(j, l), Pages: sheets("/fax/"+j.ID, j.Fax.Pages), Total: j.Fax.Pages, at: j.Submitted, original: j.Original, owner: j.Owner}
 	p.Line = locale.Capitalize(strings.TrimLeft(j.Title+", "+l.T("%d page|%d pages", j.Fax.Pages), ", "))
 	p.May = allowedActions{Stop: !j.State.Ended(), Hold: j.State == fax.Queued, Change: (j.State == fax.Queued || j.State == fax.Held) && j.Confirmed == 0, Again: j.State.Ended() && j.Fax.Hash != "", Prove: j.State == fax.Done || j.State == fax.Undone && j.Fax.Hash != ""}
+	p.May.Prove = p.May.Prove && j.Imported == ""
 	if j.CutOff != "" {
 		p.May = allowedActions{}
 	} else if j.State == fax.Sending {
@@ -189,7 +190,7 @@ func jobView(j fax.Job, l *locale.Locale) *faxView {
 	if j.Tries > 0 {
 		tries = fmt.Sprint(j.Tries)
 	}
-	p.Facts = facts(l.T("Number"), l.Phone(j.Number), l.T("International number"), l.Phone(j.InternationalNumber()), l.T("Station ID"), remote, l.T("Last call"), call, l.T("Attempts"), tries, l.T("Submitted"), l.ShortTime(j.Submitted.Time()))
+	p.Facts = facts(l.T("Number"), l.Phone(j.Number), l.T("International number"), l.Phone(j.InternationalNumber()), l.T("Station ID"), remote, l.T("Last call"), call, l.T("Attempts"), tries, l.T("Submitted"), l.ShortTime(j.Submitted.Time()), l.T("Imported"), j.Imported)
 	if before := j.Effort.Deadline(); before != 0 {
 		p.Facts = append(p.Facts, fact{l.T("Must arrive before"), l.ShortTime(before.Time())})
 	}

@@ -69,7 +69,7 @@ func (r *request) checklist() (checklist, error) {
 	done := map[string]bool{
 		"location": isSet("TELEPHONE.COUNTRY"),
 		"line":     lines > down,
-		"fax":      slices.ContainsFunc(sent, func(j fax.Job) bool { return j.ReceivedAs == "" }), // an internal fax tests no line
+		"fax":      slices.ContainsFunc(sent, func(j fax.Job) bool { return j.ReceivedAs+j.Imported == "" }), // an internal or imported fax tests no line
 		"people":   len(accounts) > 1,
 		"mail":     isSet("MAIL.SERVER"),
 		"backup":   isSet(passphraseKey) || backup != nil && backup.At != 0,

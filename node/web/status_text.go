@@ -148,6 +148,8 @@ func sentBadge(j fax.Job, l *locale.Locale) badge {
 	}
 	if j.ReceivedAs != "" {
 		b.Head, b.More = l.T("Delivered %s.", l.Time(at.Time())), l.T("No call was needed: the number belongs to this fax system.")
+	} else if j.Imported != "" {
+		b.More = l.Join(l.T("Imported from another fax server."), l.Sentence(j.Reason))
 	}
 	return b
 }
@@ -157,6 +159,10 @@ func failedBadge(j fax.Job, l *locale.Locale) badge {
 	if j.Unmade() {
 		b.Text, b.Head, b.More = l.T("Conversion failed"), l.T("Not sent: the file could not be converted to fax pages."), l.Sentence(j.Reason)
 		b.Button, b.Label = "resume", l.T("Try again")
+		return b
+	}
+	if j.Imported != "" {
+		b.Text, b.Head, b.More = l.T("Failed#history"), l.Stop(l.T("Failed#history")), l.Join(l.T("Imported from another fax server."), l.Sentence(j.Reason))
 		return b
 	}
 	code := status.Code(0)

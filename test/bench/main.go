@@ -10,6 +10,7 @@
 //	go run ./test/bench gossip [-json] [-nodes 100] [-changes 100] [-loss 0.02] [-entries 1000000]
 //	go run ./test/bench notify [-json] [-sessions 10000] [-rate 200] [-duration 10s] [-peer nats-server]
 //	go run ./test/bench documents [-json] [-letters 6] [-pages 40] [-many 200] [-rounds 2]
+//	go run ./test/bench import [-json] [-faxes 100000]
 //	go run ./test/bench legibility [-json] [-only watermark] [-keep DIRECTORY]
 //	go run ./test/bench ocr [-json] [-pages 4] [-lines 30] [-only standard]
 //	go run ./test/bench queue [-json] [-faxes 100000] [-decisions 5000]
@@ -48,6 +49,7 @@ func benches() map[string]bench {
 		"codec":      codecAndPhotograph,
 		"documents":  measureDocuments,
 		"gossip":     measureGossip,
+		"import":     measureImport,
 		"legibility": measureLegibility,
 		"line":       callLine,
 		"notify":     measureNotify,
@@ -72,6 +74,7 @@ var quickArgs = map[string]string{
 	"book":       "-entries 20000 -requests 10",
 	"calls":      "-calls 100",
 	"gossip":     "-nodes 20 -changes 20 -entries 50000",
+	"import":     "-faxes 3000",
 	"legibility": "-only watermark",
 	"line":       "-pages 1 -speed 2 -charts=false",
 

@@ -56,6 +56,7 @@ var adminPages = []struct{ page, group, commands string }{
 	{"/admin/webhooks", "webhook", "list add deliveries test rotate header remove"},
 	{"", "", "export apply"},   // for scripts and version control
 	{"", "account", "export"},  // likewise
+	{"", "", "import"},         // reads the directories of another server
 	{"", "activity", "verify"}, // a check by the audited server would prove nothing
 }
 

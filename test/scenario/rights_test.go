@@ -243,6 +243,7 @@ var requests = map[string]request{
 	wire.AskRestoreJunk.Name:      {always(&wire.ByID{ID: "none"}), fax.NotFound},
 	wire.AskRetentionRules.Name:   {always(&wire.Done{}), answered},
 	wire.AskSetRetention.Name:     {always(&wire.SetRetention{Change: fax.RetentionChange{Department: "none", Days: 1}}), fax.NotFound},
+	wire.AskImportFax.Name:        {always(&wire.ImportFax{Fax: fax.Import{Key: "1", Origin: "1", Drawer: fax.Received, At: 1}}), answered},
 	wire.AskPreviewRetention.Name: {always(&wire.PreviewRetention{}), answered},
 
 	wire.AskNodeSettings.Name:    {always(&wire.SettingScope{}), answered},

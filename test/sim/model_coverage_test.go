@@ -30,6 +30,8 @@ var exempt = map[string]string{
 
 	"it needs a quorum, and changes only how later cover pages look": `PutCoverPage DropCoverPage SetFullName`,
 
+	"an archive is imported once; see TestModelImport": `ImportFax`,
+
 	"it needs an LDAP directory":          `PutExternalAccount CachePassword SetDirectoryNode UnlinkAccount`,
 	"it needs an OpenID Connect provider": `NoteSignOn EndAccess`,
 	"it needs a SIP trunk":                `SetTrunkLines HoldTrunk`,

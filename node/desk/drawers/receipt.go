@@ -46,6 +46,9 @@ func (d Drawers) Receipt(ctx context.Context, id, format string) (doc fax.Docume
 	if err != nil {
 		return doc, nil, err
 	}
+	if j.Imported != "" {
+		return doc, nil, fax.Errorf(fax.Unsupported, "fax %s was imported from another fax server and has no receipt", j.ID)
+	}
 	if j.Tally != nil {
 		return doc, nil, fax.Errorf(fax.Conflict, "order %s has a separate fax and receipt for each number; list them with: faxmesh status %s", j.ID, j.ID)
 	}

@@ -64,13 +64,14 @@ type Maker struct {
 	Config
 	checking   chan struct{} // semaphore for format checks
 	converting chan struct{} // semaphore for conversions
+	importing  chan struct{} // semaphore that leaves a conversion free for live faxes
 	cache      conversionCache
 	faxes      conversionCache // page counts of documents that need no conversion
 }
 
 // New returns a document-to-fax converter with an empty cache.
 func New(cfg Config) *Maker {
-	p := &Maker{Config: cfg, checking: make(chan struct{}, MaxLooking), converting: make(chan struct{}, MaxConverting)}
+	p := &Maker{Config: cfg, checking: make(chan struct{}, MaxLooking), converting: make(chan struct{}, MaxConverting), importing: make(chan struct{}, MaxConverting-1)}
 	_, _ = rand.Read(p.cache.secret[:]) // never fails
 	return p
 }

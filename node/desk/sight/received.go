@@ -64,7 +64,7 @@ func (v Sight) Find(id string) (Fax, error) {
 	f, err := v.ReceivedNotJob(id)
 	if err == nil {
 		called := f.Node
-		if f.SentAs != "" { // delivered without a call
+		if f.SentAs != "" || f.Imported != "" { // no node took a call
 			called = ""
 		}
 		return Fax{f.Fax, f.ID, true, f.Header, called, f.Warning(), f.Rotation}, nil

@@ -18,6 +18,9 @@ func (Unsupported) NumberInCountry(ctx, string, string) (string, string, error) 
 func (Unsupported) UploadedRecipients(ctx, string) ([]fax.Recipient, error) {
 	return *new([]fax.Recipient), errMissing
 }
+func (Unsupported) ImportFax(ctx, fax.Import, []string) (string, fax.ImportOutcome, error) {
+	return *new(string), *new(fax.ImportOutcome), errMissing
+}
 func (Unsupported) DiscardUpload(ctx, string) error { return errMissing }
 func (Unsupported) ReleaseUpload(ctx, string) error { return errMissing }
 func (Unsupported) SubmitReply(ctx, string, fax.Order) (fax.Job, error) {

@@ -30,6 +30,7 @@ type Visit interface {
 	ResolveNumber(ctx context.Context, typed, country string) (canonical, refusal string, err error)
 	NumberInCountry(ctx context.Context, typed, country string) (number, refusal string, err error)
 	UploadedRecipients(ctx context.Context, uploadID string) ([]fax.Recipient, error)
+	ImportFax(ctx context.Context, m fax.Import, uploadIDs []string) (id string, outcome fax.ImportOutcome, err error)
 	DiscardUpload(ctx context.Context, id string) error
 	ReleaseUpload(ctx context.Context, id string) error
 	SubmitReply(ctx context.Context, faxID string, o fax.Order) (fax.Job, error)

@@ -172,6 +172,9 @@ func (r *runner) next(ctx context.Context) (*ledger.Unread, error) {
 		return r.failed[u.Fax].IsZero() && !u.Leased(r.Node, fax.At(now)) && (r.OCR || codesDue(u, len(ocrNodes) > 0, now))
 	}
 	for _, lane := range r.lanes {
+		if lane == ledger.LaneExisting && !r.OCR && len(ocrNodes) > 0 {
+			continue // codesDue accepts none, and an import makes this lane long
+		}
 		if found, err := r.Ledger.Unread(lane, 1, mine); err != nil {
 			return nil, err
 		} else if len(found) > 0 {

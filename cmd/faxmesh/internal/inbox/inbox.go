@@ -187,6 +187,8 @@ func (a *app) showReceived(matches []fax.ReceivedFax, prefix string, asJSON bool
 	taken := f.Line + " on " + f.Node
 	if f.SentAs != "" {
 		taken = f.Node + " inside the cluster, without a telephone call; sent as fax " + f.SentAs
+	} else if f.Imported != "" {
+		taken = "another fax server"
 	}
 	a.PrintFields([][2]string{
 		{"Fax", f.ID},
@@ -204,6 +206,7 @@ func (a *app) showReceived(matches []fax.ReceivedFax, prefix string, asJSON bool
 		{"Rules", strings.Join(f.Rules, ", ")},
 		{"Ring", f.Ring},
 		{"Received by", taken},
+		{"Imported", f.Imported},
 		{"Call", f.Details},
 		{"Assigned to", strings.Join(holderNames(f, false), ", ")},
 		{"Departments", strings.Join(holderNames(f, true), ", ")},

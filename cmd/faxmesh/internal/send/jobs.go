@@ -162,6 +162,7 @@ func (a *app) showJob(j fax.Job, asJSON bool, who cli.ContactNames) error {
 		{"From", j.Owner},
 		{"State", string(j.State)},
 		{"Reason", j.Reason},
+		{"Imported", j.Imported},
 		{"Resent", resentText(j)},
 		{"Resend of", j.ResendOf},
 		{"Waits", j.Waits},

@@ -3,8 +3,10 @@ package search
 import (
 	"bytes"
 	"cmp"
+	"runtime"
 	"slices"
 	"strings"
+	"sync"
 )
 
 // A near match is a term whose weighted edit distance from a search word is small. The errors that
@@ -67,7 +69,8 @@ const anyByte = 0
 type state struct {
 	costs []byte
 	alive bool
-	next  map[byte]*state
+	next  [256]*state
+	exits []byte // cache of exitsOf
 }
 
 // newAutomaton returns the automaton for a term, in whose first fixed bytes only look-alikes may differ.
@@ -131,7 +134,7 @@ func (a *automaton) stateOf(costs []byte) *state {
 		a.follow(e, costs, costs)
 	}
 	if a.states[string(costs)] == nil {
-		a.states[string(costs)] = &state{costs, slices.Min(costs) < noMatch, map[byte]*state{}}
+		a.states[string(costs)] = &state{costs: costs, alive: slices.Min(costs) < noMatch}
 	}
 	return a.states[string(costs)]
 }
@@ -165,13 +168,30 @@ func (a *automaton) match(term, bound []byte) (cost byte, _ []byte) {
 		if a.step(path[i], anyByte).alive && term[i] < 0xff {
 			return noMatch, append(append(bound, term[:i]...), term[i]+1)
 		}
-		for _, c := range a.alphabet {
-			if c > term[i] && a.step(path[i], c).alive {
-				return noMatch, append(append(bound, term[:i]...), c)
+		for _, c := range a.exitsOf(path[i]) {
+			if c > term[i] {
+				return noMatch, a.appendLeast(append(append(bound, term[:i]...), c), a.step(path[i], c))
 			}
 		}
 	}
 	return noMatch, bound
+}
+
+// exitsOf returns the bytes of the alphabet that lead from s to a live state, in order.
+func (a *automaton) exitsOf(s *state) []byte {
+	if s.exits == nil {
+		s.exits = slices.DeleteFunc(slices.Clone(a.alphabet), func(c byte) bool { return !a.step(s, c).alive })
+	}
+	return s.exits
+}
+
+// appendLeast extends a prefix that leads to s towards the least match that starts with it.
+func (a *automaton) appendLeast(prefix []byte, s *state) []byte {
+	for s.costs[a.length] == noMatch && !a.step(s, anyByte).alive && len(a.exitsOf(s)) > 0 {
+		c := a.exitsOf(s)[0]
+		prefix, s = append(prefix, c), a.step(s, c)
+	}
+	return prefix
 }
 
 // nearSets holds the texts with a close match of a search word, and those with any near match.
@@ -189,6 +209,9 @@ func fixedBytes(indexSize int64) int {
 	return 2
 }
 
+// maxScans limits the processors that one lookup uses.
+const maxScans = 4
+
 // lookUpNear returns the texts that have a near match of one of the terms.
 func (x *TextIndex) lookUpNear(terms []string) (sets nearSets, err error) {
 	x.load()
@@ -198,13 +221,35 @@ func (x *TextIndex) lookUpNear(terms []string) (sets nearSets, err error) {
 	for _, f := range x.files {
 		size += f.size
 	}
-	sets = nearSets{x.newSetLocked(), x.newSetLocked()}
+	shares := make([][]*textFile, max(1, min(runtime.GOMAXPROCS(0), maxScans, len(x.files))))
+	for i, f := range x.files {
+		shares[i%len(shares)] = append(shares[i%len(shares)], f)
+	}
+	found, errs := make([]nearSets, len(shares)), make([]error, len(shares))
+	var scans sync.WaitGroup
+	for i, files := range shares {
+		found[i] = nearSets{x.newSetLocked(), x.newSetLocked()}
+		scans.Go(func() { errs[i] = found[i].scan(files, terms, fixedBytes(size)) })
+	}
+	scans.Wait()
+	sets = found[0]
+	for _, other := range found[1:] {
+		for level := range sets {
+			sets[level], _ = sets[level].union(other[level])
+		}
+	}
+	return sets, cmp.Or(errs...)
+}
+
+// scan adds the texts in files that have a near match of one of the terms.
+func (sets nearSets) scan(files []*textFile, terms []string, fixed int) (err error) {
 	for _, term := range terms {
-		a := newAutomaton(term, fixedBytes(size))
-		err = cmp.Or(err, x.eachFileLocked(func(c *cursor) {
+		a := newAutomaton(term, fixed)
+		first := max(firstTerm, string(a.appendLeast(nil, a.start)))
+		err = cmp.Or(err, eachFile(files, func(c *cursor) {
 			var cost byte
 			var bound []byte
-			for c.seek(firstTerm); c.term != nil; c.advance(bound) {
+			for c.seek(first); c.term != nil; c.advance(bound) {
 				if cost, bound = a.match(c.term, bound[:0]); cost <= closeCost {
 					sets[0].addPostings(c)
 				}
@@ -217,7 +262,7 @@ func (x *TextIndex) lookUpNear(terms []string) (sets nearSets, err error) {
 			}
 		}))
 	}
-	return sets, err
+	return err
 }
 
 // nearTerms returns the terms whose near matches count for w.

@@ -83,10 +83,18 @@ func TestNearLookupSkipsNoMatch(t *testing.T) {
 		}
 		return w
 	}
-	for key := range TextKey(5000) {
-		texts[key+1] = Text(word())
+	for _, size := range []int{4500, 500} {
+		batch := map[TextKey]Text{}
+		for range size {
+			key := TextKey(len(texts) + 1)
+			texts[key] = Text(word())
+			batch[key] = texts[key]
+		}
+		check(t, x.AddTexts(batch))
 	}
-	check(t, x.AddTexts(texts))
+	if len(x.files) != 2 {
+		t.Fatalf("the index has %d files, want 2 to scan in parallel", len(x.files))
+	}
 	for range 30 {
 		term := word()
 		sets, err := x.lookUpNear([]string{term})

@@ -8,6 +8,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"os"
+	"slices"
 	"sort"
 	"sync/atomic"
 )
@@ -60,6 +61,9 @@ func appendField(b, field []byte) []byte {
 
 // cutField splits off the first field of b, which must have been authenticated.
 func cutField(b []byte) (field, rest []byte) {
+	if len(b) > 0 && b[0] < 0x80 { // most fields are short
+		return b[1 : 1+b[0]], b[1+b[0]:]
+	}
 	size, n := binary.Uvarint(b)
 	return b[n : n+int(size)], b[n+int(size):]
 }
@@ -128,17 +132,18 @@ func (b *fileBuilder) finish(s Sealer) ([]byte, error) {
 	return binary.BigEndian.AppendUint32(file, uint32(len(key))), err
 }
 
-func readAt(file *os.File, from, to int64) ([]byte, error) {
+// readAt reads a range of file, into buffer if that is large enough.
+func readAt(file *os.File, from, to int64, buffer []byte) ([]byte, error) {
 	if from < 0 {
 		return nil, errDamaged
 	}
-	b := make([]byte, to-from)
+	b := slices.Grow(buffer[:0], int(to-from))[:to-from]
 	_, err := file.ReadAt(b, from)
 	return b, err
 }
 
-func (f *textFile) decrypt(file *os.File, from, to int64) ([]byte, error) {
-	b, err := readAt(file, from, to)
+func (f *textFile) decrypt(file *os.File, from, to int64, buffer []byte) ([]byte, error) {
+	b, err := readAt(file, from, to, buffer)
 	if err == nil {
 		b, err = f.cipher.Open(b[:0], nonceAt(from), b, nil)
 	}
@@ -161,12 +166,12 @@ func openTextFile(path string, s Sealer) (*textFile, error) {
 		return nil, err
 	}
 	f := &textFile{path: path, size: info.Size(), offsets: []int64{0}}
-	footer, err := readAt(file, f.size-footerSize, f.size)
+	footer, err := readAt(file, f.size-footerSize, f.size, nil)
 	if err != nil {
 		return nil, err
 	}
 	keyAt := f.size - footerSize - int64(binary.BigEndian.Uint32(footer[4:]))
-	key, err := readAt(file, keyAt, f.size-footerSize)
+	key, err := readAt(file, keyAt, f.size-footerSize, nil)
 	if err == nil {
 		key, err = s.Opened(key)
 	}
@@ -176,7 +181,7 @@ func openTextFile(path string, s Sealer) (*textFile, error) {
 	if err != nil {
 		return nil, err
 	}
-	directory, err := f.decrypt(file, keyAt-int64(binary.BigEndian.Uint32(footer)), keyAt)
+	directory, err := f.decrypt(file, keyAt-int64(binary.BigEndian.Uint32(footer)), keyAt, nil)
 	if err != nil {
 		return nil, err
 	}
@@ -198,8 +203,8 @@ type cursor struct {
 	*textFile
 	file           *os.File
 	block          int    // the next one to read
-	rest           []byte // of the current block
-	term, postings []byte // the current entry; term is nil at the end and after an error
+	buffer, rest   []byte // the current block, and its unread part
+	term, postings []byte // the current entry, valid until the cursor moves; term is nil at the end and after an error
 	err            error
 }
 
@@ -233,7 +238,8 @@ func (c *cursor) advance(term []byte) {
 
 func (c *cursor) next() {
 	if c.term = nil; len(c.rest) == 0 && c.block < len(c.firsts) && c.err == nil {
-		c.rest, c.err = c.decrypt(c.file, c.offsets[c.block], c.offsets[c.block+1])
+		c.buffer, c.err = c.decrypt(c.file, c.offsets[c.block], c.offsets[c.block+1], c.buffer)
+		c.rest = c.buffer
 		c.block++
 	}
 	if len(c.rest) > 0 {
@@ -280,6 +286,7 @@ func mergeFiles(files []*textFile, omit map[TextKey]bool) (b *fileBuilder, err e
 		if term == nil {
 			return b, nil
 		}
+		term = bytes.Clone(term)
 		for i, c := range cursors {
 			if !bytes.Equal(c.term, term) {
 				continue

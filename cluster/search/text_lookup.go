@@ -60,9 +60,9 @@ func (s *textSet) has(key TextKey) bool {
 	return ok && s.ordinals.has(n)
 }
 
-// eachFileLocked calls fn with a cursor for each file.
-func (x *TextIndex) eachFileLocked(fn func(*cursor)) error {
-	for _, f := range x.files {
+// eachFile calls fn with a cursor for each file. The caller holds the lock of their index.
+func eachFile(files []*textFile, fn func(*cursor)) error {
+	for _, f := range files {
 		c, err := f.openCursor()
 		if err == nil {
 			fn(c)
@@ -81,7 +81,7 @@ func (x *TextIndex) lookUp(terms ...string) (*textSet, error) {
 	x.mu.RLock()
 	defer x.mu.RUnlock()
 	s := x.newSetLocked()
-	return s, x.eachFileLocked(func(c *cursor) {
+	return s, eachFile(x.files, func(c *cursor) {
 		for _, term := range terms {
 			for c.seek(term); c.term != nil && termMatches(c.term, term); c.next() {
 				s.addPostings(c)

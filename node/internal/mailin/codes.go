@@ -16,7 +16,8 @@ import (
 )
 
 // Programs written for RightFax put commands into the text of a mail: flags such as <NOCOVER>, and
-// codes with a value such as <BILLINFO1:4410>. Angle brackets around any other name are text.
+// codes with a value such as <BILLINFO1:4410>. Angle brackets around any other name are text,
+// unless it is in capitals and the mail has codes: these lists may be incomplete.
 const (
 	obeyedFlags = `COVER|NOCOVER`
 	obeyedCodes = `ATDATE|ATTIME|BILLINFO[12]|COVER|DELAY|FCSFILE|NOTE|PRIORITY|QUALITY|TOCITYSTATE|UNIQUEID|` +
@@ -29,7 +30,9 @@ const (
 
 var (
 	anyCode     = regexp.MustCompile(`(?i)` + codeSyntax)
-	capitalCode = regexp.MustCompile(codeSyntax)
+	capitalCode = regexp.MustCompile(codeSyntax) // for files, whose markup has tags such as <delete>
+	brokenCode  = regexp.MustCompile(`<\s*(?:` + obeyedCodes + `|` + refusedCodes + `)\s*:`)
+	unknownCode = regexp.MustCompile(`<[A-Z][A-Z0-9_]{2,}(?::[^<>\n]*)?>`)
 	obeyedName  = regexp.MustCompile(`^(?:` + obeyedFlags + `|` + obeyedCodes + `)$`)
 	coverSuffix = regexp.MustCompile(`(?i)\.(?:pcl|docx?|html?)$`)
 
@@ -72,6 +75,7 @@ func cutCodes(text string) (c codes, rest string, refusal error) {
 		name, value := splitCode(code)
 		switch {
 		case name == "NOTE":
+			c[name] = cmp.Or(c[name], value)
 			return value + "\n"
 		case len(value) > fax.MaxCoverText || strings.Count(code, "\n") > 1: // a mail program may have wrapped it once
 			refusal = refuse("the code <%s> is too long or lacks its >; write it on one line of at most %d bytes", name, fax.MaxCoverText)
@@ -84,18 +88,23 @@ func cutCodes(text string) (c codes, rest string, refusal error) {
 		c[name] = cmp.Or(c[name], value)
 		return ""
 	})
+	if start := brokenCode.FindString(rest); start != "" && refusal == nil {
+		refusal = refuse("the code that starts with %.40q is malformed; write it like <NAME:value>", start)
+	}
+	if len(c) > 0 && refusal == nil {
+		unsupported = append(unsupported, unknownCode.FindAllString(rest, 1)...)
+	}
 	if unsupported != nil {
 		refusal = refuse("this fax server cannot obey %s; remove such codes, and attach any documents that they name", oneLine(strings.Join(unsupported, " "), 200))
 	}
 	return c, strings.TrimSpace(rest), refusal
 }
 
-// checkStray refuses a code in source, a raw mail or a text file, that the mail's text lacks. It is not
-// obeyed, because a forwarded document could choose its own recipient. Only capitals count, since
-// markup has tags such as <delete>.
-func (c codes) checkStray(source []byte) error {
-	for at := capitalCode.FindIndex(source); at != nil; at = capitalCode.FindIndex(source) {
-		if name, _ := splitCode(string(source[at[0]:at[1]])); name != "NOTE" && !c.has(name) {
+// checkStray refuses a match of code in source that the mail's text lacks or, if source is decoded,
+// gives another value. It is not obeyed, because a forwarded document could choose its own recipient.
+func (c codes) checkStray(code *regexp.Regexp, source []byte, decoded bool) error {
+	for at := code.FindIndex(source); at != nil; at = code.FindIndex(source) {
+		if name, value := splitCode(string(source[at[0]:at[1]])); name != "NOTE" && (!c.has(name) || decoded && value != c[name]) {
 			return refuse("the code <%s> is in the subject, an attachment or HTML markup; move it to the text of the mail", name)
 		}
 		source = source[at[1]:]

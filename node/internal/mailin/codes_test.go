@@ -43,6 +43,7 @@ func TestCodesAreObeyedOrRefused(t *testing.T) {
 	attached := "Content-Type: text/plain\nContent-Disposition: attachment; filename=a.txt\nContent-Transfer-Encoding: base64\n"
 	for _, c := range []struct {
 		to, header, part, text string
+		attachment             string
 		copier                 bool
 		want, refusal          string
 	}{
@@ -50,6 +51,7 @@ func TestCodesAreObeyedOrRefused(t *testing.T) {
 		{text: "Dose <MAX:5mg> <note> <who@example.com>", want: "Comments:Dose <MAX:5mg> <note> <who@example.com> "},
 		{text: "<NOTE:one><NOTE:two>three", want: "Comments:one\ntwo\nthree "},
 		{text: "<TONAME:Eva\nBerg><TOCOMPANY:Clinic><TOCITYSTATE:Bonn><FROMNAME:Kim>", want: "ToName:Eva Berg ToCompany:Clinic, Bonn FromName:Kim "},
+		{text: "<NOTE:urgent>", copier: true, want: "Comments:urgent "},
 		{text: "<COVER:Court.pcl>", copier: true, want: "Page:Court "},
 		{text: "<BILLINFO1:4>", copier: true, want: "[billinfo1=4] <nil>"},
 		{text: "<PRIORITY:HIGH><QUALITY:Normal>", want: "urgent standard"},
@@ -66,6 +68,10 @@ func TestCodesAreObeyedOrRefused(t *testing.T) {
 		{to: "fax", text: "<TOFAXNUM:33123456><TOFAXNUM:33123457>", refusal: "two values"},
 		{text: "<LIBDOC2:TERMS> <preview>", copier: true, refusal: "cannot obey <LIBDOC2:TERMS> <preview>"},
 		{text: "<TONAME:Eva\n\nCall if potassium > 6", refusal: "lacks its >"},
+		{text: "<NOCOVER><UNHEARDOF:1>", refusal: "cannot obey <UNHEARDOF:1>"},
+		{text: "<ATTIME:23:00", copier: true, refusal: "malformed"},
+		{header: "Subject: =?utf-8?q?=3Cdelay:5=3E?=\n", text: "Hello", refusal: "move it to the text"},
+		{text: "<TOFAXNUM:33123456>", attachment: "<TOFAXNUM:33123457>", refusal: "move it to the text"},
 		{text: "<COVER><NOCOVER>", refusal: "both"},
 		{text: "<PRIORITY:9>", refusal: "not understood"},
 		{text: "<QUALITY:9>", refusal: "not understood"},
@@ -75,7 +81,7 @@ func TestCodesAreObeyedOrRefused(t *testing.T) {
 	} {
 		g, desk := newTestGateway()
 		d := &orderDesk{testDesk: desk}
-		raw := c.header + multipart("mixed", c.part+"\n"+c.text, file("a.pdf", "application/pdf", "%PDF-1.4\n"))
+		raw := c.header + multipart("mixed", c.part+"\n"+c.text, file("a.pdf", "application/pdf", cmp.Or(c.attachment, "%PDF-1.4\n")))
 		_, err := g.accept(t.Context(), Sender{Account: d, Settings: fax.MailAccount{NoCover: c.copier}}, []string{cmp.Or(c.to, "33123456") + "@fax.example.com"}, nil, []byte(raw))
 		got := ""
 		for _, o := range d.orders {

@@ -1,6 +1,7 @@
 package mailin
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"fmt"
@@ -69,10 +70,11 @@ func readContent(ctx context.Context, raw []byte) (*content, error) {
 func (c *content) setText(text string, raw []byte) {
 	var err error
 	c.codes, c.text, err = cutCodes(text)
-	c.codedText, c.refusal = text, cmp.Or(c.refusal, err, c.codes.checkStray(raw))
+	subject := []byte(mail.ReadHeader(raw).Text("subject"))
+	c.codedText, c.refusal = text, cmp.Or(c.refusal, err, c.codes.checkStray(anyCode, subject, true), c.codes.checkStray(capitalCode, raw, false))
 	for _, d := range c.documents {
-		if strings.HasSuffix(strings.ToLower(d.name), ".txt") {
-			c.refusal = cmp.Or(c.refusal, c.codes.checkStray(d.content))
+		if strings.HasSuffix(strings.ToLower(d.name), ".txt") || bytes.IndexByte(d.content, 0) < 0 { // text under any name
+			c.refusal = cmp.Or(c.refusal, c.codes.checkStray(capitalCode, d.content, true))
 		}
 	}
 }

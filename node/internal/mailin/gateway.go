@@ -119,7 +119,7 @@ func (g *Gateway) accept(ctx context.Context, from Sender, addresses []string, u
 	if size > largeMail {
 		debug.FreeOSMemory() // the converter makes copies faster than the collector's pacing adapts
 	}
-	from.Settings.NoCover = from.Settings.NoCover && !c.codes.wantsCover()
+	from.Settings.NoCover = from.Settings.NoCover && !c.codes.wantsCover() && c.codes["NOTE"] == ""
 	to, subject, err := g.recipients(from.Complete, addresses, h, c.codedNumber(h))
 	if err = cmp.Or(unaddressed, err); err != nil {
 		to, subject = nil, h.Text("subject")

@@ -54,6 +54,9 @@ type Document struct {
 type Progress struct {
 	Sent      func(document int, octets int64) // bytes received by the node; documents count from 0
 	Converted func(done, of int)               // pages converted in one document
+	// Asking is called before a node without quorum is asked to send the fax; an error prevents that.
+	// A program that resubmits after its own crash stores node, and then passes it in Order.Asked.
+	Asking func(node string) error
 }
 
 // SubmitAll uploads several documents and queues them, in sequence, as one fax with the
@@ -183,7 +186,7 @@ func (s *submitter) attempt(ctx context.Context, cn *conn) (err error) {
 		}
 	}
 	s.submitted = true
-	s.order, err = submitToNode(s.order, cn.node, func(o fax.Order) (err error) {
+	s.order, err = submitToNode(s.order, cn.node, s.progress.Asking, func(o fax.Order) (err error) {
 		command, q := wire.AskSubmit.Name, wire.Message(&wire.Submit{Order: o, Progress: s.progress.Converted != nil})
 		if s.to != nil {
 			command = wire.AskSubmitOrder.Name
@@ -207,7 +210,7 @@ func (s *submitter) attempt(ctx context.Context, cn *conn) (err error) {
 // If the node reports that it has no quorum, submitToNode asks it to send the fax anyway. If the
 // response to that is lost, the node may be sending the fax. It is then added to next.Asked, so
 // that other nodes put the fax on hold instead of sending a duplicate.
-func submitToNode(order fax.Order, node string, send func(fax.Order) error) (next fax.Order, err error) {
+func submitToNode(order fax.Order, node string, asking func(string) error, send func(fax.Order) error) (next fax.Order, err error) {
 	order.Tell = true
 	if err = send(order); err == nil {
 		return order, nil
@@ -217,6 +220,11 @@ func submitToNode(order fax.Order, node string, send func(fax.Order) error) (nex
 		return next, err
 	}
 	if fax.KindOf(err) == fax.Apart {
+		if asking != nil && !order.Again {
+			if err := asking(node); err != nil {
+				return next, err
+			}
+		}
 		order.Tell = false
 		if err = send(order); err == nil {
 			return order, nil

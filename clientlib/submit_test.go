@@ -35,7 +35,12 @@ func TestSubmitToNode(t *testing.T) {
 		{"and stays when it is taken", fax.Order{Again: true, Asked: []string{"south"}}, []error{nil}, []bool{true}, true, []string{"south"}},
 	} {
 		var tells []bool
-		next, err := submitToNode(test.before, "north", func(o fax.Order) error {
+		announced := ""
+		asking := func(node string) error { announced = node; return nil }
+		next, err := submitToNode(test.before, "north", asking, func(o fax.Order) error {
+			if dialsAlone := !o.Tell && !o.Again; dialsAlone != (announced == "north") {
+				t.Errorf("%s: announced %q before %+v", test.name, announced, o)
+			}
 			tells = append(tells, o.Tell)
 			if !slices.Equal(o.Asked, test.before.Asked) || o.Again != test.before.Again {
 				t.Errorf("%s: asked with %+v", test.name, o)

@@ -4,6 +4,7 @@ package scenario
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -190,6 +191,12 @@ func TestHylaFAXClients(t *testing.T) {
 	b.awaitFax(removed, fax.Cancelled)
 	b.await(altered + ` +\d+ D .* 1:1 `)
 
+	// A change to a number that is refused ends the job, and says why.
+	job = b.sendfax("-d", bridgeBusy+"1", page)
+	b.await(job + ` +\d+ S .*(?i:busy)`)
+	b.client("faxalter", "-d", "90302", "-a", "now", job)
+	b.await(job + ` +\d+ F .* 90302 may or may not`)
+
 	// A removal that comes too late is corrected.
 	late := b.sendfax("-d", bridgeBusy+"2", page)
 	b.await(late + ` +\d+ S `)
@@ -210,6 +217,16 @@ func TestHylaFAXOriginals(t *testing.T) {
 	if f := b.fax("1"); f.Confirmed != 4 || len(f.More) != 2 || f.More[1].Size != must(os.Stat(pdf))(t).Size() {
 		t.Errorf("a cover page, a text and a PDF became %+v\n%s", f, must(os.ReadFile(b.spool("doneq/q1")))(t))
 	}
+
+	b.env = nil // south has no lines
+	south := b.join(t, b.node, "south", 1)
+	waitUntil(t, "the service has stored the address of a new node", commandTimeout, func() bool {
+		b.service.kill()
+		b.startService()
+		b.service.output.await(t, 0, "Running and idle", readyTimeout)
+		b.await(b.sendfax("-d", "112", pdf) + ` +\d+ F `)
+		return bytes.Contains(must(os.ReadFile(b.spool("faxmesh/nodes.json")))(t), []byte(south.clientAddr))
+	})
 }
 
 func TestHylaFAXKills(t *testing.T) { testHylaFAXKills(t, 8) }
@@ -281,7 +298,7 @@ func testHylaFAXKills(t *testing.T, count int) {
 			t.Errorf("job %s is %s, want %s: %s", job, f.State, want[i], f.Reason)
 		}
 		t.Logf("job %s: %s, %d pages, %d attempts %s", job, f.State, f.Confirmed, f.Tries, f.Reason)
-		b.await(fmt.Sprintf(`%s +\d+ %s .* %d:2 +%d:`, job, map[bool]string{true: "D", false: "F"}[f.State == fax.Done], f.Confirmed, f.Calls.Dialled))
+		b.await(fmt.Sprintf(`%s +\d+ %s .* %d:2 +%d:`, job, map[bool]string{true: "D", false: "F"}[f.State == fax.Done], f.Confirmed, cmp.Or(f.Calls, &fax.Calls{}).Dialled))
 		waitUntil(t, "the pages of job "+job+" are in recvq", commandTimeout, func() bool {
 			arrived = nil
 			for _, path := range b.files("recvq/fax*.tif") {

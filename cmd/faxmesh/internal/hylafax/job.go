@@ -27,6 +27,8 @@ const (
 	defaultDials = 12
 	highPriority = 63
 	bulkPriority = 190
+
+	pauses = ",wW " // in a dial string
 )
 
 // job is a HylaFAX job file. Each line has the form "key:value\n".
@@ -124,13 +126,26 @@ func (j *job) awaited() bool {
 
 // plan holds the parameters of a job that faxalter can change.
 type plan struct {
-	Number string
-	At     fax.Millis
-	Effort fax.Effort
+	Number    string
+	At        fax.Millis
+	Effort    fax.Effort
+	Ambiguous bool // Number starts with the digits of the outside-line prefix, but lacks its pause
+}
+
+func (p plan) check() error {
+	if p.Ambiguous {
+		return fax.Errorf(fax.Invalid, "%s may or may not start with the outside-line prefix; write the prefix with its pause, or start with + and the country code", fax.RedactNumber(p.Number))
+	}
+	return nil
 }
 
 func (j *job) plan(prefix string, rights fax.Rights) plan {
-	p := plan{Number: strings.TrimPrefix(j.text("number"), prefix), At: fax.Millis(j.number("tts") * 1000)}
+	p := plan{Number: j.text("number"), At: fax.Millis(j.number("tts") * 1000)}
+	if rest, ok := strings.CutPrefix(p.Number, prefix); ok {
+		p.Number = strings.TrimLeft(rest, pauses)
+	} else if digits := strings.TrimRight(prefix, pauses); digits != "" {
+		p.Ambiguous = strings.HasPrefix(p.Number, digits)
+	}
 	p.Effort.Before = fax.Millis(j.number("killtime") * 1000)
 	if dials := j.number("maxdials"); dials < defaultDials { // otherwise the cluster's limits apply
 		p.Effort.Tries = int(dials)
@@ -166,7 +181,7 @@ func (j *job) order(p plan) (fax.Order, error) {
 	if j.number("usexvres") != 0 {
 		o.Layout = &fax.Layout{Resolution: "best"}
 	}
-	return o, nil
+	return o, p.check()
 }
 
 // report copies the progress or result of f to j.

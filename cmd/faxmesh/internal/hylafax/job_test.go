@@ -29,6 +29,18 @@ fax:0::docq/cover7.ps;c0
 fax:0::docq/doc4.pdf;c0
 `
 
+func TestOutsideLinePrefix(t *testing.T) {
+	for _, c := range []struct{ prefix, number, want string }{
+		{"9,", "9,,0302", "0302"}, {"9,", "0302", "0302"}, {"9,", "9,902", "902"}, {"9,", "90302", ""},
+		{"9", "9,0302", "0302"}, {"9", "90302", "0302"}, {"", "90302", "90302"},
+	} {
+		j := parseJob([]byte("number:" + c.number))
+		if o, err := j.order(j.plan(c.prefix, fax.Individual)); refused(err) != (c.want == "") || err == nil && o.Number != c.want {
+			t.Errorf("%+v: got %q, %v", c, o.Number, err)
+		}
+	}
+}
+
 func TestOrder(t *testing.T) {
 	j := parseJob([]byte(sample + "jobtag:M\xfcller " + strings.Repeat("ü", fax.MaxTitle)))
 	o, err := j.order(j.plan("9,", fax.Individual))

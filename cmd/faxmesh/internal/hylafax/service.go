@@ -10,13 +10,16 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 	"syscall"
 	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib"
+	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cmd/faxmesh/internal/cli"
+	"github.com/faxmesh/faxmesh/cmd/faxmesh/internal/home"
 )
 
 const (
@@ -131,12 +134,19 @@ func (s *session) serve(ctx context.Context) (err error) {
 	} else if len(s.Servers) == 0 {
 		return errors.New("no server is configured; run faxmesh hylafax setup")
 	}
+	var nodes []string
+	if stateDir.Read(nodesFile, &nodes) != nil || len(nodes) == 0 {
+		nodes = s.Servers
+	}
 	repin := func(_, fingerprint string) {
 		next := s.config
 		next.Fingerprint = fingerprint
 		s.app.Warn(stateDir.Write(configFile, next))
 	}
-	if s.client, err = s.app.DialWithToken(ctx, stateDir, s.Token, s.Servers, clientlib.Options{Fingerprint: s.Fingerprint, OnAuthority: repin}); err != nil {
+	if s.client, err = s.app.DialWithToken(ctx, stateDir, s.Token, nodes, clientlib.Options{Fingerprint: s.Fingerprint, OnAuthority: repin}); err != nil {
+		if fax.KindOf(err) == fax.BadLogin {
+			return errors.New("the account is blocked or its token was revoked; log in and run faxmesh hylafax setup again")
+		}
 		return err
 	}
 	defer s.tasks.Wait()
@@ -151,6 +161,10 @@ func (s *session) serve(ctx context.Context) (err error) {
 				return fmt.Errorf("the session has ended: %w", s.client.Err())
 			}
 		case <-tick:
+			if now := (home.Login{Server: s.Servers[0]}).Renewed(s.client.Session()).Addresses(); !slices.Equal(now, nodes) {
+				nodes = now
+				s.app.Warn(stateDir.Write(nodesFile, nodes))
+			}
 			paths, _ := filepath.Glob(jobsDir.Path("q*")) // the pattern is valid
 			for _, path := range paths {
 				s.start(ctx, filepath.Base(path), s.step)

@@ -22,6 +22,7 @@ import (
 
 const (
 	configFile  = "bridge.json"
+	nodesFile   = "nodes.json" // the addresses that the service last learned from the cluster
 	modemConfig = "etc/config." + modemName
 
 	// schedulerLines are appended to faxq's configuration, in which the last value counts.
@@ -122,7 +123,7 @@ func saveConfig(ctx context.Context, c *clientlib.Client, cfg config) (err error
 	if cfg.Token, err = c.NewAPIToken(ctx, cfg.TokenName, scopes, 0); err != nil {
 		return err
 	}
-	if err := stateDir.Write(configFile, cfg); err != nil || old.TokenName == "" {
+	if err := cmp.Or(stateDir.Write(nodesFile, cfg.Servers), stateDir.Write(configFile, cfg)); err != nil || old.TokenName == "" {
 		return err
 	}
 	if err := c.DropAPIToken(ctx, "", old.TokenName); fax.KindOf(err) != fax.NotFound {

@@ -17,7 +17,7 @@ const defaultSpool = "/var/spool/hylafax"
 
 // The bridge's directories. Like all paths in this package, they are relative to the spool.
 var (
-	stateDir    = home.Profile{Dir: "faxmesh"}          // configFile
+	stateDir    = home.Profile{Dir: "faxmesh"}          // configFile and nodesFile
 	jobsDir     = home.Profile{Dir: "faxmesh/jobs"}     // a transfer for each unfinished job
 	receivedDir = home.Profile{Dir: "faxmesh/received"} // an arrival for each unfinished delivery
 )

@@ -54,6 +54,7 @@ type transfer struct {
 	Asked     []string // see fax.Order
 	Accepted  bool     // the fax has existed, and must never be submitted again
 	Suspended bool     // the bridge has put the fax on hold
+	Refusal   string   // of a changed number, for which the bridge cancels the fax
 
 	name string // of the job file
 }
@@ -114,7 +115,9 @@ func (s *session) step(ctx context.Context, name string) (err error) {
 		t.Accepted = true
 		return t.save()
 	case f.State.Ended():
-		if p.Number != t.Plan.Number {
+		if f.State == fax.Cancelled && t.Refusal != "" {
+			f.Reason = t.Refusal + "; " + f.Reason
+		} else if p.Number != t.Plan.Number {
 			f.Notes = append(f.Notes, "sent to "+f.Number+" before the number was changed")
 		}
 		if err := t.edit(func(j *job) { j.report(f) }); err != nil || !ended {
@@ -171,9 +174,13 @@ func (s *session) alter(ctx context.Context, t *transfer, f fax.Job, p plan, sus
 		if p.Number != t.Plan.Number {
 			change.Number = p.Number
 		}
-		if _, err = s.client.ChangeJob(ctx, f.ID, change); refused(err) && change.Number != "" {
+		if err = p.check(); err == nil {
+			_, err = s.client.ChangeJob(ctx, f.ID, change)
+		}
+		if refused(err) && change.Number != "" {
+			t.Refusal = err.Error()
 			_, cancelErr := s.client.Direct(ctx, f.ID, fax.Cancelled) // the old number is no longer meant
-			return errors.Join(err, cancelErr)
+			return errors.Join(err, cancelErr, t.save())
 		}
 		t.Plan = p
 	case suspended && f.State == fax.Held: // not the bridge's hold, so not its to release
@@ -204,8 +211,8 @@ func (s *session) submit(ctx context.Context, t *transfer, j job, again bool) er
 	o, err := j.order(t.Plan)
 	o.ID, o.Again, o.Asked = t.Fax, again, t.Asked
 	if err = cmp.Or(err, t.save()); err == nil {
-		if err = s.upload(ctx, o, j.originals()); fax.KindOf(err) == fax.Unsupported {
-			err = s.upload(ctx, o, j.paths("fax"))
+		if err = s.upload(ctx, t, o, j.originals()); fax.KindOf(err) == fax.Unsupported {
+			err = s.upload(ctx, t, o, j.paths("fax"))
 		}
 	}
 	if refused(err) || errors.Is(err, fs.ErrNotExist) {
@@ -220,7 +227,7 @@ func (s *session) submit(ctx context.Context, t *transfer, j job, again bool) er
 	return errors.Join(err, t.save())
 }
 
-func (s *session) upload(ctx context.Context, o fax.Order, paths []string) error {
+func (s *session) upload(ctx context.Context, t *transfer, o fax.Order, paths []string) error {
 	var documents []clientlib.Document
 	for _, path := range paths {
 		f, err := os.OpenInRoot(".", path)
@@ -230,7 +237,10 @@ func (s *session) upload(ctx context.Context, o fax.Order, paths []string) error
 		defer f.Close()
 		documents = append(documents, clientlib.Document{Content: f, Size: -1})
 	}
-	_, err := s.client.SubmitAll(ctx, o, documents, clientlib.Progress{})
+	_, err := s.client.SubmitAll(ctx, o, documents, clientlib.Progress{Asking: func(node string) error {
+		t.Asked = []string{node} // only a first submission is sent without quorum
+		return t.save()
+	}})
 	return err
 }
 

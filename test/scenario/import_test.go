@@ -97,6 +97,8 @@ func TestImportManifest(t *testing.T) {
 	o.mustRun(t, "faxmesh", "preview", "a.tif", "-o", "a.pdf")
 	o.check(o.admin.SetRetention(ctx, fax.RetentionChange{Days: 3650}))
 	o.imports("faxes.csv --owner old=clerk --dry-run", 1, "3 to import", "1 skipped: retention", `row 5: there is no account "leaver"`)
+	o.imports("faxes.csv --owner old=Clerk --owner odl=@Records --dry-run", 1, "matches no fax for: odl\n")
+	o.imports("faxes.csv --owner old=clrek --allow-unknown-owners", 1, `no account or @department "clrek"`)
 	o.find(fax.Query{}, 0)
 	o.imports("faxes.csv --owner old=clerk", 1, "2 imported", "row 6: cannot convert")
 

@@ -4,6 +4,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
+	"slices"
 	"strings"
 	"time"
 	_ "time/tzdata" // for --zone on Windows
@@ -71,13 +73,20 @@ or after an interruption: no fax is imported twice.`,
 }
 
 func (a *app) importFaxes(ctx context.Context, c *clientlib.Client, source *archive.Source, o archive.Options, asJSON bool) error {
+	if err := checkNewOwners(ctx, c, o.Owners); err != nil {
+		return err
+	}
 	for _, text := range source.Warnings {
 		a.Warn(errors.New(text))
 	}
 	const problems, unowned = "problems", "unowned"
 	counts := map[fax.ImportOutcome]int{fax.ImportNew: 0, fax.ImportPresent: 0, fax.ImportDeleted: 0, fax.ImportExpired: 0, problems: 0, unowned: 0}
 	done, begun, shown := 0, time.Now(), time.Now()
+	unused := maps.Clone(o.Owners)
 	err := archive.Run(ctx, c, source, o, func(e archive.Entry, outcome fax.ImportOutcome) {
+		for _, old := range e.Mapped {
+			delete(unused, old)
+		}
 		if e.Err != nil {
 			outcome = problems
 			fmt.Fprintln(a.Err, terminal.Clean(e.Place+": "+e.Err.Error()))
@@ -91,6 +100,9 @@ func (a *app) importFaxes(ctx context.Context, c *clientlib.Client, source *arch
 			shown = time.Now()
 		}
 	})
+	if delete(unused, "*"); err == nil && len(unused) > 0 {
+		a.Warn(fmt.Errorf("--owner matches no fax for: %s", strings.Join(slices.Sorted(maps.Keys(unused)), ", ")))
+	}
 	if err != nil {
 		err = fmt.Errorf("stopped after %d of %d faxes; repeat the command to continue: %w", done, source.Total, err)
 	} else if counts[problems] > 0 {
@@ -111,7 +123,32 @@ func (a *app) importFaxes(ctx context.Context, c *clientlib.Client, source *arch
 	}
 	show(unowned, "of these without an owner, visible only to those who see all faxes; see --owner")
 	show(fax.ImportPresent, "already imported")
-	show(fax.ImportDeleted, "skipped: deleted since an earlier import")
+	show(fax.ImportDeleted, "skipped: deleted since an earlier import; see --edition")
 	show(fax.ImportExpired, "skipped: retention would delete them at once")
 	return err
+}
+
+// checkNewOwners finds a misspelt name in --owner, which --allow-unknown-owners would let pass.
+func checkNewOwners(ctx context.Context, c *clientlib.Client, owners map[string][]string) error {
+	accounts, err := c.Accounts(ctx)
+	if err != nil {
+		return err
+	}
+	departments, err := c.Departments(ctx)
+	if err != nil {
+		return err
+	}
+	var known []string
+	for _, account := range accounts {
+		known = append(known, account.Name)
+	}
+	for _, department := range departments {
+		known = append(known, "@"+department.Name)
+	}
+	for _, names := range owners {
+		if i := slices.IndexFunc(names, func(name string) bool { return !fax.Names(known, name) }); i >= 0 {
+			return fmt.Errorf("--owner: there is no account or @department %q", names[i])
+		}
+	}
+	return nil
 }

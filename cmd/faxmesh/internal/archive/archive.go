@@ -5,6 +5,8 @@
 package archive
 
 import (
+	"cmp"
+	"fmt"
 	"os"
 	"strings"
 	"time"
@@ -31,6 +33,7 @@ type Entry struct {
 	Place      string   // the row or file, for messages
 	Line       string   // the modem that received the fax
 	Files      []string // in page order
+	Mapped     []string // the keys of Options.Owners that were applied
 	Err        error    // why the fax cannot be imported
 }
 
@@ -78,14 +81,19 @@ func (o *Options) mapOwners(e *Entry) {
 	}
 	for _, name := range e.Accounts {
 		if mapped, ok := o.Owners[ownerKey(name)]; ok {
-			owners = append(owners, mapped...)
+			owners, e.Mapped = append(owners, mapped...), append(e.Mapped, ownerKey(name))
 		} else {
 			owners = append(owners, name)
 		}
 	}
+	if owners == nil && e.Drawer == fax.Received {
+		e.Err = cmp.Or(e.Err, o.checkCalled(e.To))
+	}
 	for _, name := range []string{e.To, e.Line, "*"} {
 		if owners == nil && e.Drawer == fax.Received {
-			owners = o.Owners[ownerKey(name)]
+			if owners = o.Owners[ownerKey(name)]; owners != nil {
+				e.Mapped = append(e.Mapped, ownerKey(name))
+			}
 		}
 	}
 	e.Accounts, e.Departments = nil, nil
@@ -96,4 +104,20 @@ func (o *Options) mapOwners(e *Entry) {
 			e.Accounts = append(e.Accounts, name)
 		}
 	}
+}
+
+// checkCalled refuses a called number that seems to be mapped in another form, such as without its
+// area code. Its fax would otherwise go to the owner of all other faxes.
+func (o *Options) checkCalled(number string) error {
+	called := strings.TrimLeft(ownerKey(number), "+0")
+	if called == "" || o.Owners[ownerKey(number)] != nil {
+		return nil
+	}
+	for old := range o.Owners {
+		mapped := strings.TrimLeft(old, "+0")
+		if mapped != "" && fax.CheckNumber(old) == nil && (strings.HasSuffix(called, mapped) || strings.HasSuffix(mapped, called)) {
+			return fmt.Errorf("the called number %s resembles %s; add --owner %s=OWNER", number, old, ownerKey(number))
+		}
+	}
+	return nil
 }

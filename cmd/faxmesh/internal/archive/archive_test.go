@@ -115,7 +115,7 @@ func (c *fakeCluster) ImportFax(_ context.Context, m fax.Import, documents ...*i
 }
 
 func TestBadRowsAreListed(t *testing.T) {
-	dir, manifest := t.TempDir(), "File,Time,Direction,To\n"
+	dir, manifest := t.TempDir(), "File,Time,Direction,To,Account,Error\n"
 	for name, content := range map[string]string{"a.pdf": "%PDF-1.4", "empty.tif": "", "cut.tif": blankTIFF(t)[:20]} {
 		write(t, dir, name, content)
 	}
@@ -123,9 +123,10 @@ func TestBadRowsAreListed(t *testing.T) {
 		{`"a.pdf,2024-01-01,sent,1`, "not closed"}, {`"a.pdf",2024-01-01,sent,1`, "new"},
 		{"a.pdf,01/02/2024,sent,1", "ambiguous"}, {"a.pdf,2024-02-30,sent,1", "cannot read the time"},
 		{"a.pdf,2024-01-01,sent,4.93012E+11", "rounded"}, {"a.pdf,2024-01-01,sent", "needs the number"},
-		{"a.pdf,2024-01-01,polled", "direction"}, {"a.pdf,2024-01-01,sent,1,2", "more cells"}, {",2024-01-01,in", "no file"},
+		{"a.pdf,2024-01-01,polled", "direction"}, {"a.pdf,2024-01-01,sent,1,,,2", "more cells"}, {",2024-01-01,in", "no file"},
 		{"gone.tif,2024-01-01,in", "gone.tif"}, {"empty.tif,2024-01-01,in", "0 bytes"}, {"cut.tif,2024-01-01,in", "outside the file"},
-		{".,2024-01-01,in", "not a regular file"}, {"a.pdf,2024-01-01,sent,2", "new"},
+		{".,2024-01-01,in", "not a regular file"}, {"a.pdf,2024-01-01,outbound,2", "new"},
+		{"a.pdf,2024-01-02,in,,anna", "other owners"}, {"a.pdf,2024-01-02,out,1,,Busy", "has the error"}, {"a.pdf,2024-01-02,in,,bob", "other owners"},
 	}
 	for _, r := range rows {
 		manifest += r[0] + "\n"
@@ -178,6 +179,19 @@ func TestSpool(t *testing.T) {
 	}
 	if parseJob(&Entry{}, failedJob+"pdf:0::../other.pdf\n") == nil {
 		t.Error("a document outside the spool is accepted")
+	}
+}
+
+func TestCalledNumberInAnotherForm(t *testing.T) {
+	var o Options
+	o.Map("030 5550123", "lab")
+	o.Map("*", "reception")
+	for number, want := range map[string]string{"030/5550123": "[lab] <nil>", "0305550124": "[reception] <nil>", "": "[reception] <nil>",
+		"+49305550123": "resembles", "305550123": "resembles", "5550123": "resembles"} {
+		e := Entry{Import: fax.Import{Drawer: fax.Received, To: number}}
+		if o.mapOwners(&e); !strings.Contains(fmt.Sprint(e.Accounts, e.Err), want) {
+			t.Errorf("%q: got %v, %v; want %s", number, e.Accounts, e.Err, want)
+		}
 	}
 }
 

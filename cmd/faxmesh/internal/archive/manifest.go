@@ -28,11 +28,12 @@ var columns = [][]string{{"file", "files", "filename", "path"}, {"time", "dateti
 	{"title", "subject"}, {"labels", "label"}, {"note", "notes", "comment"}, {"htmlnote"}, {"state"}, {"error"}}
 
 var (
-	directions = map[string]fax.Drawer{"received": fax.Received, "in": fax.Received, "sent": fax.Sent, "out": fax.Sent, "failed": fax.Failed}
-	rounded    = regexp.MustCompile(`^\d([.,]\d+)?[eE]\+\d+$`)
-	decorated  = regexp.MustCompile(`^="(.*)"$|^(\d+)\.0$`) // as spreadsheets and pandas write digits
-	entity     = regexp.MustCompile(`&#?\w+;`)              // in names from AvantFAX; its semicolon separates nothing
-	nonWord    = regexp.MustCompile(`[^\pL\pN]`)
+	directions = map[string]fax.Drawer{"received": fax.Received, "in": fax.Received, "inbound": fax.Received, "incoming": fax.Received,
+		"sent": fax.Sent, "out": fax.Sent, "outbound": fax.Sent, "outgoing": fax.Sent, "failed": fax.Failed}
+	rounded   = regexp.MustCompile(`^\d([.,]\d+)?[eE]\+\d+$`)
+	decorated = regexp.MustCompile(`^="(.*)"$|^(\d+)\.0$`) // as spreadsheets and pandas write digits
+	entity    = regexp.MustCompile(`&#?\w+;`)              // in names from AvantFAX; its semicolon separates nothing
+	nonWord   = regexp.MustCompile(`[^\pL\pN]`)
 )
 
 // columnOf returns the canonical name of a column, or "".
@@ -54,7 +55,7 @@ func (r row) time() string {
 	return strings.TrimSpace(r["date"] + " " + r["time"])
 }
 
-// openManifest reads a manifest once, to count its rows and to infer the order of its dates.
+// openManifest reads a manifest ahead, to count and compare its rows and to infer the order of its dates.
 func openManifest(path string, o Options) (*Source, error) {
 	var notes intake.File
 	s, orders := &Source{}, map[string]bool{}
@@ -71,8 +72,12 @@ func openManifest(path string, o Options) (*Source, error) {
 	} else if orders[MonthFirst] && !orders[DayFirst] {
 		o.DateOrder = cmp.Or(o.DateOrder, MonthFirst)
 	}
+	refused, errAgain := contested(path, s.Total)
 	s.Each = func(use func(Entry) bool) error {
 		return eachRow(path, &intake.File{}, func(place string, r row, err error) bool {
+			if refused[r.claim().fax] {
+				err = cmp.Or(err, errOwnersDiffer)
+			}
 			e := r.entry(filepath.Dir(path), o)
 			e.Place, e.Err = place, cmp.Or(err, e.Err)
 			return use(e)
@@ -81,7 +86,7 @@ func openManifest(path string, o Options) (*Source, error) {
 	if err == nil && s.Total == 0 {
 		err = fmt.Errorf("%s lists no faxes; it needs a header row with the columns File, Time and Direction, and a row for each fax", path)
 	}
-	return s, err
+	return s, cmp.Or(err, errAgain)
 }
 
 // eachRow calls use for each row below a header, until that returns false.
@@ -191,6 +196,8 @@ func (r row) entry(dir string, o Options) (e Entry) {
 		return Entry{Err: errors.New("the row names no file")}
 	case drawer == "":
 		return Entry{Err: fmt.Errorf("the direction must be received, sent or failed, not %.40q", r["direction"])}
+	case drawer == fax.Sent && r["error"] != "" && !strings.EqualFold(r["direction"], "sent"):
+		return Entry{Err: fmt.Errorf("the outgoing fax has the error %.40q; write its direction as sent or failed", r["error"])}
 	case state != "" && state != "open" && state != "done":
 		return Entry{Err: fmt.Errorf("the state must be open or done, not %.40q", r["state"])}
 	case err != nil:

@@ -348,7 +348,7 @@ func (a *app) printRestoreResult(r restoreFlags, done create.Restored, server se
 		a.printLine("%d documents were not in the backup; their faxes have no pages", done.Missing)
 	}
 	if a.printArchived(done.Contents.Result); m.Archived > 0 {
-		a.printLine("once the node runs, faxmeshd missing --archived lists those that have been deleted since")
+		a.printLine("once the node runs, faxmeshd missing --archived lists those deleted since as lost; delete their faxes again")
 		a.printLine("the object store stays read-only, so a trial is safe; after a real restore, run faxmeshd adopt-store")
 	}
 	a.printLine("jobs: %d held, %d waiting", done.Jobs.Held, done.Jobs.Queued)

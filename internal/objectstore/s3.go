@@ -10,6 +10,7 @@ import (
 	"net"
 	"net/http"
 	"net/url"
+	"strings"
 	"time"
 
 	"github.com/minio/minio-go/v7"
@@ -37,7 +38,7 @@ func (s S3) Open() (Bucket, error) {
 		return nil, err
 	}
 	client, err := minio.NewCore(u.Host, &minio.Options{
-		Creds: credentials.NewStaticV4(s.AccessKey, s.Secret, ""), Secure: u.Scheme == "https", Region: s.Region, MaxRetries: attempts,
+		Creds: credentials.NewStaticV4(s.AccessKey, strings.TrimSpace(s.Secret), ""), Secure: u.Scheme == "https", Region: s.Region, MaxRetries: attempts,
 		Transport: &http.Transport{
 			Proxy: http.ProxyFromEnvironment, DialContext: (&net.Dialer{Timeout: connectTimeout}).DialContext,
 			TLSClientConfig: &tls.Config{RootCAs: s.Roots}, TLSHandshakeTimeout: connectTimeout,
@@ -96,4 +97,21 @@ func explain(verb string, err error) error {
 		err = request.Err
 	}
 	return fmt.Errorf("cannot %s an object: %w", verb, err)
+}
+
+// SettingsAtFault returns the keys of [OBJECTSTORE] that may have caused an error of an S3 bucket.
+func SettingsAtFault(err error) []string {
+	switch response, _ := errors.AsType[minio.ErrorResponse](err); response.Code {
+	case "": // no S3 store has answered
+		return []string{"URL"}
+	case "SignatureDoesNotMatch":
+		return []string{"SECRET"}
+	case "InvalidAccessKeyId":
+		return []string{"ACCESSKEY"}
+	case minio.AccessDenied:
+		return []string{"BUCKET", "ACCESSKEY"}
+	case minio.NoSuchBucket: // also any other web server's 404
+		return []string{"URL", "BUCKET"}
+	}
+	return []string{"URL", "BUCKET", "ACCESSKEY", "SECRET"}
 }

@@ -116,7 +116,7 @@ func (s *Service) Adopt(ctx context.Context) error {
 // Test tries the bucket, which must be set, and passes each step of a fax.SettingsTest to report.
 func (s *Service) Test(ctx context.Context, report func(result, text string, keys ...string)) {
 	if err := objectstore.Try(ctx, s.Bucket); err != nil {
-		report(fax.StepFailed, (&health{err: err}).problem(), "URL", "BUCKET", "ACCESSKEY", "SECRET")
+		report(fax.StepFailed, (&health{err: err}).problem(), objectstore.SettingsAtFault(err)...)
 		return
 	}
 	report(fax.StepOK, "wrote, read and deleted a test object")

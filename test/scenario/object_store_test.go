@@ -251,7 +251,8 @@ func TestObjectStoreWithStoreKilled(t *testing.T) {
 func (s *storeLab) play(t *testing.T) {
 	s.set(t, "URL", s.proxy, "BUCKET", storeBucket, "ACCESSKEY", storeKey, "SECRET", "mistyped")
 	s.expectTest(t, false, "signature")
-	s.set(t, "SECRET", storeSecret)
+	s.expectTest(t, false, "[SECRET]")
+	s.set(t, "SECRET", storeSecret+" ") // as pasted
 	s.expectTest(t, true, "documents in the store: 0")
 	var ids []string
 	pages := map[string][]*t4.Bitmap{}

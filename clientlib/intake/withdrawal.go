@@ -40,7 +40,7 @@ func (m *planner) absent(f *File, known []int) {
 		listed[i] = true
 	}
 	delete(listed, unmatched)
-	newEdition := 2*len(listed) >= len(m.have) && 2*len(listed) > len(f.Items)
+	newEdition := len(listed) > 1 && 2*len(listed) >= len(m.have) && 2*len(listed) > len(f.Items)
 	if len(f.Items) == 0 || !f.Complete && !newEdition {
 		return
 	}

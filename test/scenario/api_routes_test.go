@@ -262,6 +262,7 @@ func TestAPIRoutes(t *testing.T) {
 		north.expect(preview+"&same_name=add", nearby, `"added":1.*"faults":\[\]`)
 		north.expect(preview, abroad, `"added":1.*import with the parameter same_name=replace"`)
 		north.expect(preview+"&same_name=replace", abroad, `"added":0.*5550102.*"faults":\[\]`)
+		north.expect(preview+"&complete=1", nearby, `Laboratory.* loses the fax number`)
 		const legacy = "Name,Fax,Company\nPharmacy,+45 33 12 34 58,\nP\xf8,+45 33 12 34 60,\n"
 		north.expect(preview, legacy, `set the encoding with the parameter charset"`)
 		north.expect("POST /entries/import?book=Board&charset=windows-1250", legacy, `"added":1.*"faults":\[\]`)

@@ -117,6 +117,14 @@ func (b *bridge) sendfax(args ...string) string {
 	return strings.Fields(b.client("sendfax", append([]string{"-n", "-f", "clerk@example.com"}, args...)...))[3] // request id is N
 }
 
+// redirect changes a job's number with faxalter. It backdates the job file first: hfaxd compares
+// whole seconds, and would miss its own suspension of a job that has just changed.
+func (b *bridge) redirect(job, number string) {
+	b.t.Helper()
+	b.check(os.Chtimes(b.spool("sendq/q"+job), time.Time{}, time.Now().Add(-time.Minute)))
+	b.client("faxalter", "-d", number, "-a", "now", job)
+}
+
 // await waits until a line of faxstat begins with a match of pattern.
 func (b *bridge) await(pattern string) {
 	b.t.Helper()
@@ -186,7 +194,7 @@ func TestHylaFAXClients(t *testing.T) {
 	b.awaitFax(altered, fax.Held)
 	b.service.kill()
 	b.client("faxrm", removed)
-	b.client("faxalter", "-d", "0302", "-a", "now", altered)
+	b.redirect(altered, "0302")
 	b.startService()
 	b.awaitFax(removed, fax.Cancelled)
 	b.await(altered + ` +\d+ D .* 1:1 `)
@@ -194,7 +202,7 @@ func TestHylaFAXClients(t *testing.T) {
 	// A change to a number that is refused ends the job, and says why.
 	job = b.sendfax("-d", bridgeBusy+"1", page)
 	b.await(job + ` +\d+ S .*(?i:busy)`)
-	b.client("faxalter", "-d", "90302", "-a", "now", job)
+	b.redirect(job, "90302")
 	b.await(job + ` +\d+ F .* 90302 may or may not`)
 
 	// A removal that comes too late is corrected.

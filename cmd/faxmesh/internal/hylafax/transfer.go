@@ -53,7 +53,8 @@ type transfer struct {
 	Plan      plan     // as last passed to the cluster
 	Asked     []string // see fax.Order
 	Accepted  bool     // the fax has existed, and must never be submitted again
-	Suspended bool     // the bridge has put the fax on hold
+	Holding   bool     // the bridge may have put the fax on hold; stored before the request
+	Suspended bool     // the cluster has confirmed that hold
 	Refusal   string   // of a changed number, for which the bridge cancels the fax
 
 	name string // of the job file
@@ -92,7 +93,8 @@ func (s *session) step(ctx context.Context, name string) (err error) {
 		t.Identity, t.Fax, t.Plan = j.identity(), j.faxID(), p
 	}
 	ended, suspended := j.ended() || j.identity() != t.Identity, j.number("state") == stateSuspended
-	if !ended && !j.awaited() && p == t.Plan && suspended == t.Suspended {
+	altered := p != t.Plan || suspended != t.Holding || suspended != t.Suspended
+	if !ended && !j.awaited() && !altered {
 		return nil
 	}
 	defer func() {
@@ -127,7 +129,7 @@ func (s *session) step(ctx context.Context, name string) (err error) {
 	case ended:
 		_, err := s.client.Direct(request, f.ID, fax.Cancelled)
 		return err
-	case !f.State.Running() && (p != t.Plan || suspended != t.Suspended):
+	case !f.State.Running() && altered:
 		return s.alter(request, t, f, p, suspended)
 	}
 	return t.progress(f)
@@ -183,16 +185,20 @@ func (s *session) alter(ctx context.Context, t *transfer, f fax.Job, p plan, sus
 			return errors.Join(err, cancelErr, t.save())
 		}
 		t.Plan = p
-	case suspended && f.State == fax.Held: // not the bridge's hold, so not its to release
+	case suspended && f.State == fax.Held && !t.Holding: // not the bridge's hold, so not its to release
 		return nil
 	case suspended:
+		t.Holding = true
+		if err := t.save(); err != nil {
+			return err
+		}
 		_, err = s.client.Direct(ctx, f.ID, fax.Held)
 		t.Suspended = true
 	default:
 		if f.Stranger == nil { // resuming would accept the unexpected station
 			_, err = s.client.Direct(ctx, f.ID, fax.Queued)
 		}
-		t.Suspended = false
+		t.Holding, t.Suspended = false, false
 	}
 	if err != nil {
 		return err

@@ -102,19 +102,27 @@ func (b *bridge) client(program string, args ...string) string {
 	})
 	ctx, cancel := context.WithTimeout(b.t.Context(), commandTimeout)
 	defer cancel()
-	cmd := exec.CommandContext(ctx, program, append([]string{"-h", b.hyla.Address}, args...)...)
-	cmd.Env = append(os.Environ(), "FAXUSER=root")
-	output, err := cmd.CombinedOutput()
+	run := func() ([]byte, error) {
+		cmd := exec.CommandContext(ctx, program, append([]string{"-h", b.hyla.Address}, args...)...)
+		cmd.Env = append(os.Environ(), "FAXUSER=root")
+		return cmd.CombinedOutput()
+	}
+	output, err := run()
+	if interop.LostParameters(string(output)) {
+		output, err = run()
+	}
 	if err != nil && !bytes.HasSuffix(output, []byte(": done.\n")) { // faxalter's exit status is arbitrary
 		b.t.Fatalf("%s %q: %v\n%s", program, args, err, output)
 	}
 	return string(output)
 }
 
+var requestID = regexp.MustCompile(`request id is (\d+)`)
+
 // sendfax submits a job and returns its number.
 func (b *bridge) sendfax(args ...string) string {
 	b.t.Helper()
-	return strings.Fields(b.client("sendfax", append([]string{"-n", "-f", "clerk@example.com"}, args...)...))[3] // request id is N
+	return requestID.FindStringSubmatch(b.client("sendfax", append([]string{"-n", "-f", "clerk@example.com"}, args...)...))[1]
 }
 
 // redirect changes a job's number with faxalter. It backdates the job file first: hfaxd compares
@@ -220,10 +228,10 @@ func TestHylaFAXClients(t *testing.T) {
 func TestHylaFAXOriginals(t *testing.T) {
 	b := newBridge(t, "2h")
 	pdf := must(filepath.Abs("../../node/imaging/testdata/producers/ghostscript.pdf"))(t)
-	b.client("sendfax", "-f", "clerk@example.com", "-d", "Smith@0302", b.file(t, "letter.txt", []byte("Dear colleague\n")), pdf)
-	b.await(`1 +\d+ [DF] `)
-	if f := b.fax("1"); f.Confirmed != 4 || len(f.More) != 2 || f.More[1].Size != must(os.Stat(pdf))(t).Size() {
-		t.Errorf("a cover page, a text and a PDF became %+v\n%s", f, must(os.ReadFile(b.spool("doneq/q1")))(t))
+	job := requestID.FindStringSubmatch(b.client("sendfax", "-f", "clerk@example.com", "-d", "Smith@0302", b.file(t, "letter.txt", []byte("Dear colleague\n")), pdf))[1]
+	b.await(job + ` +\d+ [DF] `)
+	if f := b.fax(job); f.Confirmed != 4 || len(f.More) != 2 || f.More[1].Size != must(os.Stat(pdf))(t).Size() {
+		t.Errorf("a cover page, a text and a PDF became %+v\n%s", f, must(os.ReadFile(b.spool("doneq/q"+job)))(t))
 	}
 
 	b.env = nil // south has no lines

@@ -94,7 +94,19 @@ func (l *HylaLine) submit(ctx context.Context, number, file string) (string, err
 		}
 		l.sends = true
 	}
-	return run(ctx, "sendfax", "-n", "-N", "-t", "1", "-T", "1", "-m", "-s", "a4", "-h", l.device+"@"+l.fax.Address, "-d", number, file)
+	args := []string{"-n", "-N", "-t", "1", "-T", "1", "-m", "-s", "a4", "-h", l.device + "@" + l.fax.Address, "-d", number, file}
+	output, err := run(ctx, "sendfax", args...)
+	if err != nil && LostParameters(err.Error()) {
+		return run(ctx, "sendfax", args...)
+	}
+	return output, err
+}
+
+// LostParameters reports whether a client's output shows that hfaxd forgot the parameters of a new
+// job, and submitted nothing. hfaxd reloads the blank job if its file is dated later than time(2),
+// which can lag behind file times at the turn of a second.
+func LostParameters(output string) bool {
+	return strings.Contains(output, "null or missing DIALSTRING")
 }
 
 // readJob parses the file of a finished job. call is the ID of its last call.

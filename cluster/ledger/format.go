@@ -68,11 +68,16 @@ func prepare(st state) error {
 func checkBucketNames(st state) error {
 	c := st.Bolt().Cursor()
 	for name, _ := c.First(); name != nil; name, _ = c.Next() {
+		if st.Bolt().Bucket(name) == nil { // its flags or the order of the names are corrupt
+			return fmt.Errorf("%w: the ledger's entry %.40q is not a bucket", durable.ErrDamaged, name)
+		}
 		if string(name) == earlierWatchers || slices.Contains(buckets[:], bucket(name)) {
 			continue
 		}
 		for _, in := range buckets {
-			if len(in) == len(name) && st.Bolt().Bucket([]byte(in)) == nil {
+			shorter := min(len(in), len(name))
+			similar := len(in) == len(name) || string(in[:shorter]) == string(name[:shorter])
+			if similar && st.Bolt().Bucket([]byte(in)) == nil {
 				return fmt.Errorf("%w: the ledger has a bucket %q instead of %q", durable.ErrDamaged, name, in)
 			}
 		}

@@ -3,6 +3,7 @@ package ledger
 import (
 	"bytes"
 	"context"
+	"encoding/binary"
 	"errors"
 	"io"
 	"log/slog"
@@ -11,6 +12,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"go.etcd.io/bbolt"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/durable"
@@ -142,6 +145,7 @@ func TestCorruptSnapshotIsRejected(t *testing.T) {
 func TestEveryCorruptByteIsDetected(t *testing.T) {
 	ground.Bulk(t)
 	file, state := populatedFile(t)
+	file = withFixedLayout(t, file)
 	path := filepath.Join(t.TempDir(), "ledger.db")
 	found, step := 0, 389
 	if !ground.Full {
@@ -166,6 +170,28 @@ func TestEveryCorruptByteIsDetected(t *testing.T) {
 	if found < 20 {
 		t.Errorf("damage was found %d times", found)
 	}
+}
+
+// withFixedLayout rewrites a ledger file with one key per transaction. bbolt allocates the pages of
+// a larger transaction in map order, so an offset would hit other data in each run.
+func withFixedLayout(t *testing.T, file []byte) []byte {
+	t.Helper()
+	from, to := filepath.Join(t.TempDir(), "from"), filepath.Join(t.TempDir(), "to")
+	errWrite := os.WriteFile(from, file, 0o600)
+	src, errSrc := bbolt.Open(from, 0o600, nil)
+	dst, errDst := bbolt.Open(to, 0o600, &bbolt.Options{NoSync: true})
+	if err := errors.Join(errWrite, errSrc, errDst); err != nil {
+		t.Fatal(err)
+	}
+	var used int64
+	measure := func(tx *bbolt.Tx) error { used = tx.Size(); return nil }
+	// After the update, both meta pages describe the final state.
+	errCopy := errors.Join(bbolt.Compact(dst, src, 1), dst.Update(measure), dst.View(measure), src.Close(), dst.Close())
+	file, err := os.ReadFile(to)
+	if err := errors.Join(errCopy, err); err != nil {
+		t.Fatal(err)
+	}
+	return file[:used]
 }
 
 // openState opens and verifies a ledger and returns its state as text.
@@ -214,5 +240,26 @@ func TestCorruptBucketNameIsDetected(t *testing.T) {
 	}
 	if _, err := openState(path); !errors.Is(err, durable.ErrDamaged) {
 		t.Errorf("the ledger opens without its jobs: %v", err)
+	}
+}
+
+func TestCorruptBucketEntryIsDetected(t *testing.T) {
+	file, _ := populatedFile(t)
+	const elementSize = 16 // flags, offset of the key, key size and value size
+	for field, offset := range map[string]int{"flags": 0, "key size": 8} {
+		bad := bytes.Clone(file)
+		for at := 0; at < len(file); at += elementSize {
+			word := func(n int) int { return int(binary.NativeEndian.Uint32(file[at+4*n:])) }
+			if word(0) == 1 && word(2) == len(inJobs) && bytes.HasPrefix(file[min(at+word(1), len(file)):], []byte(inJobs)) {
+				bad[at+offset] ^= 1
+			}
+		}
+		path := filepath.Join(t.TempDir(), "ledger.db")
+		if err := os.WriteFile(path, bad, 0o600); err != nil {
+			t.Fatal(err)
+		}
+		if _, err := openState(path); !errors.Is(err, durable.ErrDamaged) {
+			t.Errorf("%s: %v", field, err)
+		}
 	}
 }

@@ -105,8 +105,9 @@ func (r *request) countDrafts() (int, error) {
 // draftRow is a draft on the page "Drafts" or in To do.
 type draftRow struct {
 	ID, Address, Title, To, Note, Changed string
-	State                                 badge // of a handover
-	Given                                 bool  // the draft is with a colleague
+	Original                              string // the ID of the fax that the draft is a copy of, if any
+	State                                 badge  // of a handover
+	Given                                 bool   // the draft is with a colleague
 }
 
 func (r *request) drafts() error {
@@ -133,7 +134,7 @@ func (r *request) draftRows(all []fax.Draft) (rows []draftRow) {
 			to = append(to, phone.Redact(cmp.Or(one.Name, one.Number)))
 		}
 		row := draftRow{d.ID, draftAddress(d), cmp.Or(d.Field("subject"), title, r.T("Untitled")), strings.Join(to, "; "), r.Sentence(d.Note),
-			r.ShortTime(d.Updated.Time()), r.handoverBadge(d.Handover), d.Handover.Is(fax.HandoverGiven)}
+			r.ShortTime(d.Updated.Time()), d.Field("original"), r.handoverBadge(d.Handover), d.Handover.Is(fax.HandoverGiven)}
 		if row.Given {
 			row.Address = "/drafts"
 		}

@@ -39,7 +39,12 @@ func TestBrowserHandsOver(t *testing.T) {
 	clerk.signIn("clerk", adminPassword)
 	doctor.signIn("berg", adminPassword)
 	doctor.do("use a phone", chromedp.EmulateViewport(390, 844, chromedp.EmulateTouch))
+	// A handover assigns the original first, so the doctor's page may list it before the draft arrives.
+	if err := w.admin.Assign(t.Context(), forms[0].ID, []string{"clerk", "berg"}); err != nil {
+		t.Fatal(err)
+	}
 	doctor.open("/todo")
+	w.awaitScript(doctor, chosenFax, forms[0].ID)
 
 	click := func(b *browser, selector string) {
 		t.Helper()

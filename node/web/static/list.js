@@ -223,6 +223,7 @@ function updateRows(next) {
 
 // keep adds the chosen row to a filtered list that it no longer matches, such as that of unread faxes.
 function keep(row, next) {
+  if (one(`[data-original="${CSS.escape(idOf(row))}"]`, next)) return; // a handed draft has taken its place
   const copy = row.cloneNode(true), heading = row.parentElement.previousElementSibling;
   const older = where => all(".row", where).find(other => other.dataset.place < row.dataset.place);
   let day = all("h2", next).find(h => h.textContent === heading.textContent)?.nextElementSibling;

@@ -73,11 +73,14 @@ type state struct {
 	exits []byte // cache of exitsOf
 }
 
-// newAutomaton returns the automaton for a term, in whose first fixed bytes only look-alikes may differ.
-func newAutomaton(term string, fixed int) *automaton {
-	a := &automaton{length: len(term), nodes: len(term) + 1, budget: budgetOf(term), states: map[string]*state{}}
+// newAutomaton returns the automaton for the matches of a term that cost at most budget and start
+// with its first fixed bytes.
+func newAutomaton(term string, fixed int, budget byte) *automaton {
+	a := &automaton{length: len(term), nodes: len(term) + 1, budget: budget, states: map[string]*state{}}
 	for i := range len(term) {
-		a.addPath(i, i+1, term[i:i+1], 0)
+		if a.addPath(i, i+1, term[i:i+1], 0); i < fixed {
+			continue
+		}
 		for _, group := range lookAlikes {
 			alike := strings.Split(group, ",")
 			for _, meant := range alike {
@@ -96,12 +99,10 @@ func newAutomaton(term string, fixed int) *automaton {
 		if strings.HasPrefix(term[i:], "ss") { // a language without ß may read it as punctuation
 			a.skipping = append(a.skipping, edge{from: i, to: i + 2, cost: closeCost})
 		}
-		if i >= fixed {
-			a.reading = append(a.reading, edge{i, i, anyByte, editCost}, edge{i, i + 1, anyByte, editCost})
-			a.skipping = append(a.skipping, edge{from: i, to: i + 1, cost: editCost})
-			if i+1 < len(term) {
-				a.addPath(i, i+2, term[i+1:i+2]+term[i:i+1], editCost)
-			}
+		a.reading = append(a.reading, edge{i, i, anyByte, editCost}, edge{i, i + 1, anyByte, editCost})
+		a.skipping = append(a.skipping, edge{from: i, to: i + 1, cost: editCost})
+		if i+1 < len(term) {
+			a.addPath(i, i+2, term[i+1:i+2]+term[i:i+1], editCost)
 		}
 	}
 	if a.reading = append(a.reading, edge{a.length, a.length, anyByte, editCost}); isNumber(term) {
@@ -194,11 +195,12 @@ func (a *automaton) appendLeast(prefix []byte, s *state) []byte {
 	return prefix
 }
 
-// nearSets holds the texts with a close match of a search word, and those with any near match.
+// nearSets holds the texts with a close match of a search word, and those with a more distant one.
+// A text may be in both.
 type nearSets [2]*textSet
 
-// fixedBytes returns how many bytes at the start of a word must be right or look alike. Each one
-// divides the part of the index that a lookup reads by about twenty.
+// fixedBytes returns how many bytes at the start of a word must be right, unless the match is close.
+// Each one divides the part of the index that a lookup reads by about twenty.
 func fixedBytes(indexSize int64) int {
 	switch {
 	case indexSize < 16<<20:
@@ -229,7 +231,7 @@ func (x *TextIndex) lookUpNear(terms []string) (sets nearSets, err error) {
 	var scans sync.WaitGroup
 	for i, files := range shares {
 		found[i] = nearSets{x.newSetLocked(), x.newSetLocked()}
-		scans.Go(func() { errs[i] = found[i].scan(files, terms, fixedBytes(size)) })
+		scans.Go(func() { errs[i] = found[i].scan(files, automataOf(terms, fixedBytes(size))) })
 	}
 	scans.Wait()
 	sets = found[0]
@@ -241,28 +243,35 @@ func (x *TextIndex) lookUpNear(terms []string) (sets nearSets, err error) {
 	return sets, cmp.Or(errs...)
 }
 
-// scan adds the texts in files that have a near match of one of the terms.
-func (sets nearSets) scan(files []*textFile, terms []string, fixed int) (err error) {
+// automataOf returns automata that together accept the near matches of the terms; see fixedBytes.
+func automataOf(terms []string, fixed int) (all []*automaton) {
 	for _, term := range terms {
-		a := newAutomaton(term, fixed)
-		first := max(firstTerm, string(a.appendLeast(nil, a.start)))
-		err = cmp.Or(err, eachFile(files, func(c *cursor) {
-			var cost byte
-			var bound []byte
-			for c.seek(first); c.term != nil; c.advance(bound) {
+		budget := budgetOf(term)
+		if all = append(all, newAutomaton(term, 0, min(budget, closeCost))); budget > closeCost {
+			all = append(all, newAutomaton(term, fixed, budget))
+		}
+	}
+	return all
+}
+
+// scan adds the texts in files that have a term which one of the automata accepts.
+func (sets nearSets) scan(files []*textFile, automata []*automaton) error {
+	return eachFile(files, func(c *cursor) {
+		var cost byte
+		var bound []byte
+		for _, a := range automata {
+			for c.seek(max(firstTerm, string(a.appendLeast(nil, a.start)))); c.term != nil; c.advance(bound) {
 				if cost, bound = a.match(c.term, bound[:0]); cost <= closeCost {
 					sets[0].addPostings(c)
-				}
-				if cost < noMatch {
+				} else if cost < noMatch {
 					sets[1].addPostings(c)
 				}
 				if len(bound) == 0 {
-					return
+					break
 				}
 			}
-		}))
-	}
-	return err
+		}
+	})
 }
 
 // nearTerms returns the terms whose near matches count for w.

@@ -99,13 +99,53 @@ func TestNearLookupSkipsNoMatch(t *testing.T) {
 		term := word()
 		sets, err := x.lookUpNear([]string{term})
 		check(t, err)
-		a := newAutomaton(term, 0)
+		a := newAutomaton(term, 0, budgetOf(term))
 		for key, text := range texts {
-			if cost, _ := a.match([]byte(text), nil); sets[0].has(key) != (cost <= closeCost) || sets[1].has(key) != (cost < noMatch) {
+			if cost, _ := a.match([]byte(text), nil); sets[0].has(key) != (cost <= closeCost) || sets[1].has(key) != (closeCost < cost && cost < noMatch) {
 				t.Fatalf("%s for %s costs %d, but the lookup disagrees", text, term, cost)
 			}
 		}
 	}
+}
+
+func TestNearMatchesInLargeIndex(t *testing.T) {
+	automata := automataOf([]string{"muller"}, fixedBytes(1<<30))
+	for term, want := range map[string]bool{"miiller": true, "rnu1ler": true, "mulxer": true, "mu1xer": true, "xuller": false, "miilxer": false} {
+		got := slices.ContainsFunc(automata, func(a *automaton) bool {
+			cost, _ := a.match([]byte(term), nil)
+			return cost < noMatch
+		})
+		if got != want {
+			t.Errorf("%s is a near match: %v, want %v", term, got, want)
+		}
+	}
+}
+
+// Terms are short, or alike in their first eight bytes, and some have long postings.
+func TestSeekAgreesWithSortedList(t *testing.T) {
+	r, x, texts := rand.New(rand.NewPCG(1, 3)), openTexts(t, t.TempDir()), map[TextKey][]string{}
+	word := func() (w string) {
+		for range 1 + r.IntN(12) {
+			w += string("ab"[r.IntN(2)])
+		}
+		return w
+	}
+	var terms []string
+	for key := range TextKey(2000) {
+		texts[key+1] = []string{word(), word(), "z"}
+		terms = append(terms, texts[key+1]...)
+	}
+	slices.Sort(terms)
+	check(t, x.Add(texts))
+	check(t, eachFile(x.files, func(c *cursor) {
+		for range 2000 {
+			term := word()
+			at, _ := slices.BinarySearch(terms, term)
+			if c.seek(term); string(c.term) != terms[at] {
+				t.Fatalf("seek(%s) stops at %s, want %s", term, c.term, terms[at])
+			}
+		}
+	}))
 }
 
 func TestPreview(t *testing.T) {

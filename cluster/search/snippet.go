@@ -50,7 +50,7 @@ func NewMarker(search string, text Text) *Marker {
 	for i, w := range m.words[:min(len(m.words), maxTerms)] {
 		if text != "" && found&(1<<i) == 0 {
 			for _, term := range w.nearTerms() {
-				m.near[i] = append(m.near[i], newAutomaton(term, 0))
+				m.near[i] = append(m.near[i], newAutomaton(term, 0, budgetOf(term)))
 			}
 		}
 	}

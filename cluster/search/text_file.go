@@ -7,6 +7,7 @@ import (
 	"crypto/rand"
 	"encoding/binary"
 	"errors"
+	"math"
 	"os"
 	"slices"
 	"sort"
@@ -25,7 +26,7 @@ import (
 // under the random file key, with their offsets as nonces.
 
 const (
-	blockSize  = 8 << 10 // a block ends with the entry that reaches this size
+	blockSize  = 2 << 10 // a block ends with the entry that reaches this size
 	footerSize = 8
 )
 
@@ -220,9 +221,8 @@ func (f *textFile) openCursor() (*cursor, error) {
 // seek moves to the first entry whose term is not less than the given one.
 func (c *cursor) seek(term string) {
 	c.block, c.rest = max(0, sort.SearchStrings(c.firsts, term)-1), nil
-	for c.next(); c.term != nil && string(c.term) < term; {
-		c.next()
-	}
+	c.next()
+	c.skipTo([]byte(term))
 }
 
 // advance is like seek for a term after the current one. It reads no block twice.
@@ -231,9 +231,34 @@ func (c *cursor) advance(term []byte) {
 		c.seek(string(term))
 		return
 	}
+	c.skipTo(term)
+}
+
+// skipTo reads on to the first entry whose term is not less than the given one.
+func (c *cursor) skipTo(term []byte) {
 	for c.term != nil && bytes.Compare(c.term, term) < 0 {
+		c.rest = c.rest[lengthBefore(c.rest, term):]
 		c.next()
 	}
+}
+
+// lengthBefore returns the length of the entries at the start of block whose terms are less than term.
+// A lookup spends most of its time here, so it compares only eight bytes, and stops early at an entry
+// that needs more or has a long field.
+func lengthBefore(block, term []byte) (n int) {
+	var head [8]byte
+	copy(head[:], term)
+	wanted := binary.BigEndian.Uint64(head[:])
+	for n+len(head) < len(block) && block[n] < 0x80 {
+		size := int(block[n])
+		got := binary.BigEndian.Uint64(block[n+1:]) &^ (math.MaxUint64 >> (8 * uint(size)))
+		postings := int(block[n+1+size])
+		if got >= wanted || postings >= 0x80 {
+			break
+		}
+		n += 1 + size + 1 + postings
+	}
+	return n
 }
 
 func (c *cursor) next() {

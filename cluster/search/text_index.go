@@ -17,7 +17,7 @@ import (
 )
 
 // maxMerged limits the bytes of a merged text file, and so the cost of removing a text from it.
-const maxMerged = 8 << 20
+const maxMerged = 16 << 20
 
 // textSuffix ends the names of text files, which are numbered in the order of their creation. It
 // changes whenever the terms do: a release deletes the files of others, and indexes their texts again.

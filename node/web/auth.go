@@ -31,6 +31,8 @@ type request struct {
 	w     http.ResponseWriter
 	visit *visit
 
+	lastEvent uint64 // visit.lastSeq before the handler has read any data
+
 	formID string // identifies a form and its repeats; empty without a form key
 
 	forwardedPages string // names the pages of a Forward form, for its confirmation page
@@ -62,7 +64,7 @@ func (s *Server) requireSignIn(handle handler) http.Handler {
 			v.Active()
 		}
 		profile, _ := v.Profile(q.Context()) // without it, the browser chooses the locale
-		r := &request{Server: s, Request: q, Locale: localeOf(q, profile), w: w, visit: v}
+		r := &request{Server: s, Request: q, Locale: localeOf(q, profile), w: w, visit: v, lastEvent: v.lastSeq()}
 		if r.Region = s.cfg.Country; s.cfg.CurrentCountry != nil {
 			r.Region = s.cfg.CurrentCountry()
 		}

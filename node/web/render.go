@@ -146,7 +146,7 @@ func (r *request) render(code int, screen, title, activeURL string, body any) er
 	if title == "" {
 		title = r.T(titles[screen])
 	}
-	r.write(r.w, code, screen, pageData{Locale: r.Locale, Title: title, Node: r.cfg.Node, Site: r.cfg.Site, Mark: assetVersion(), Me: r.session(), Person: r.personName(r.session().Account), Menu: m, Here: activeURL, Last: r.visit.lastSeq(), Undo: r.undoOffer(), Body: body, Script: true, CutOff: r.visit.CutOff()})
+	r.write(r.w, code, screen, pageData{Locale: r.Locale, Title: title, Node: r.cfg.Node, Site: r.cfg.Site, Mark: assetVersion(), Me: r.session(), Person: r.personName(r.session().Account), Menu: m, Here: activeURL, Last: r.lastEvent, Undo: r.undoOffer(), Body: body, Script: true, CutOff: r.visit.CutOff()})
 	return nil
 }
 

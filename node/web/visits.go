@@ -44,8 +44,8 @@ type visit struct {
 	endErr       error              // why the session ended
 }
 
-// lastSeq returns the sequence number of the account's newest known event. A page rendered
-// now needs only later events.
+// lastSeq returns the sequence number of the account's newest known event. A page whose data
+// is read afterwards needs only later events.
 func (v *visit) lastSeq() uint64 {
 	v.mu.Lock()
 	defer v.mu.Unlock()

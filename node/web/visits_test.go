@@ -1,7 +1,11 @@
 package web
 
 import (
+	"context"
+	"strings"
 	"testing"
+
+	"github.com/faxmesh/faxmesh/clientlib/fax"
 )
 
 func TestOnce(t *testing.T) {
@@ -13,5 +17,25 @@ func TestOnce(t *testing.T) {
 	}
 	if tried != 2 {
 		t.Errorf("done %d times, with one failure", tried)
+	}
+}
+
+// lateEventDesk pushes an event right after a list has been read.
+type lateEventDesk struct{ *fakeDesk }
+
+func (d lateEventDesk) SearchFaxes(ctx context.Context, q fax.Query) ([]fax.Item, error) {
+	items, err := d.fakeDesk.SearchFaxes(ctx, q)
+	if err != nil {
+		return nil, err
+	}
+	return items, d.push([]fax.Event{{Seq: 7, Kind: fax.EventReceived}})
+}
+
+func TestPageGetsEventThatArrivesWhileRendering(t *testing.T) {
+	b := signedInAt(t, fakeLogin{lateEventDesk{&fakeDesk{}}})
+	for i, want := range []string{`data-last="0"`, `data-last="7"`} {
+		if !strings.Contains(b.get("/received").Body.String(), want) {
+			t.Errorf("page %d lacks %s", i+1, want)
+		}
 	}
 }

@@ -25,6 +25,7 @@ export function autosave(form, onSaved) {
   async function send({ always = false, keepalive = false }) {
     const body = content(), state = JSON.stringify([...body]);
     if (!body.has("draft") || form.inert || state === stored && !always) return "";
+    stored = ""; // unknown until the response, so a return to the previous state is saved too
     const response = await request("/draft", { method: "POST", body, keepalive }).catch(() => null);
     const failure = response?.ok ? "" : t("Draft not saved.") + " " + (await response?.text().catch(() => "") ?? "");
     if (!failure) {

@@ -195,8 +195,8 @@ func TestBrowserTickedPages(t *testing.T) {
 	// A download waits until a rotation is saved, and does not leave the page.
 	b.script(`navigation.onnavigate = e => { window.requested = new URL(e.destination.url).searchParams.getAll("page"); e.preventDefault(); }; ""`)
 	b.hold("/rotate")
+	tick(1, 3) // first, because a turned thumbnail moves the boxes below it when it loads
 	b.keys("rr")
-	tick(1, 3)
 	click(".chosen-pages .tools button")
 	b.expect(`document.querySelectorAll(".chosen-pages :checked").length`, "2") // submitting would clear them
 	b.release()

@@ -60,6 +60,12 @@ func TestBrowserHandsOver(t *testing.T) {
 		t.Helper()
 		w.awaitScript(b, `location.pathname + " " + document.querySelectorAll(".mark").length`, fmt.Sprint("/fax/", form.ID, " ", marks))
 	}
+	awaitSaved := func(condition string) { // on the HTML of the reloaded page
+		t.Helper()
+		w.await("true", func() string {
+			return clerk.poll(`fetch(location.href).then(r => r.text()).then(page => String(` + condition + `))`)
+		})
+	}
 	look := func(b *browser, name string) { t.Helper(); b.checkAccessibility(name); b.illustrate(name) }
 	const rowNotes = `[...document.querySelectorAll(".row")].map(row => row.querySelector(".reply")?.textContent).join("|")`
 
@@ -75,9 +81,10 @@ func TestBrowserHandsOver(t *testing.T) {
 		if i == 0 {
 			place("stamp", .6, .05)
 			w.awaitMarks(clerk, 3)
+			awaitSaved(`/stamp&#34;/.test(page)`) // or the draft from before the stamp would pass for the undone one
 			clerk.do("undo", chromedp.KeyEvent("z", chromedp.KeyModifiers(chromedp.ModifierCtrl)))
 			w.awaitMarks(clerk, 2)
-			w.awaitScript(clerk, `fetch(location.href).then(r => r.text()).then(page => { window.stored = /Refill/.test(page) && !/stamp&#34;/.test(page); }) && window.stored`, "true")
+			awaitSaved(`/Refill/.test(page) && !/stamp&#34;/.test(page)`)
 			clerk.open("/fax/" + form.ID + "?fill=1&in=/received")
 			shows(clerk, form, 2)
 			look(clerk, "prepared")
@@ -137,12 +144,13 @@ func TestBrowserHandsOver(t *testing.T) {
 	clerk.awaitText("signature no longer applies")
 	clerk.do("add the report", chromedp.SetUploadFiles(chromedp.ID("file"), []string{report}))
 	clerk.awaitText("2 pages")
-	w.awaitScript(clerk, `fetch(location.href).then(r => r.text()).then(page => { window.stored = page.includes("report.txt"); }) && window.stored`, "true")
+	awaitSaved(`page.includes("report.txt")`)
 	look(clerk, "enclosure")
 	clerk.open("/fax/" + forms[2].ID + "?fill=1")
 	clerk.awaitText("Added page 1")
 	w.awaitScript(clerk, `document.body.matches(".unsigned") && !document.querySelector("#fax-back").checkVisibility()`, "true")
 
+	berg = w.north.login(t, "berg", adminPassword) // the clerk's node must have the results before the page loads
 	w.await("2", func() string {
 		signed := 0
 		for _, j := range must(berg.Jobs(t.Context(), fax.JobFilter{}))(t) {

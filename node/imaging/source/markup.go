@@ -9,6 +9,7 @@ import (
 	"io"
 	"regexp"
 	"strings"
+	"sync"
 	"unicode/utf8"
 
 	"golang.org/x/text/encoding/htmlindex"
@@ -40,7 +41,7 @@ var (
 	// imageRef matches an image element and captures its URL.
 	imageRef = regexp.MustCompile(`(?i)<(?:img|(?:svg:)?image)\b[^>]*?[\s:](?:src|href)\s*=\s*["']?\s*([^"'\s>]+)[^>]*`)
 	// decoration matches an image element that its author named, marked or sized as decoration.
-	decoration = regexp.MustCompile(`(?i)logo|icon|banner|spacer|\srole\s*=\s*["']?(?:presentation|none)|[\s"';](?:width|height)\s*[=:]\s*["']?[1-4]?\d(?:px|["'\s]|$)`)
+	decoration = regexp.MustCompile(`(?i)logo|icon|banner|spacer|\bhero\b|\srole\s*=\s*["']?(?:presentation|none)|[\s"';](?:width|height)\s*[=:]\s*["']?[1-4]?\d(?:px|["'\s]|$)`)
 	// styleLink matches a reference to a style sheet and captures its URL.
 	styleLink = regexp.MustCompile(`(?i)<link\b[^>]*?\shref\s*=\s*["']?([^"'\s>?]+\.css)`)
 	// doctype matches a document type declaration, which selects a browser's layout rules.
@@ -101,10 +102,11 @@ func (m markup) input(by *program) *io.SectionReader {
 func (m markup) list(by *program) (items []inventory.Item, outside int) {
 	var list inventory.List
 	text := comment.ReplaceAllString(m.text, "")
+	placed := sync.OnceValue(m.decorations)
 	for _, found := range imageRef.FindAllStringSubmatch(text, -1) {
 		switch url := strings.ToLower(found[1]); {
 		case strings.HasPrefix(url, "data:"), strings.HasPrefix(url, "#"):
-		case decoration.MatchString(found[0]):
+		case decoration.MatchString(found[0]), placed()[html.UnescapeString(found[1])]:
 			list.Add(inventory.Decoration, found[1])
 		default:
 			outside++
@@ -113,7 +115,7 @@ func (m markup) list(by *program) (items []inventory.Item, outside int) {
 	for _, found := range styleLink.FindAllStringSubmatch(text, -1) {
 		list.Add(inventory.Decoration, found[1])
 	}
-	missing := active.FindAllStringSubmatch(text, -1)
+	missing := active.FindAllStringSubmatch(withoutHandlers(text), -1)
 	if by != chromium {
 		missing = append(missing, browserOnly.FindAllStringSubmatch(text, -1)...)
 	}
@@ -126,9 +128,28 @@ func (m markup) list(by *program) (items []inventory.Item, outside int) {
 	return append(list.Items, inventory.Letters(drawn, inventory.Converter{HasFont: hasFont})...), outside
 }
 
+// decorations returns the images whose every use is decoration by its place on the page. The keys
+// are URLs up to the first space, as imageRef captures them.
+func (m markup) decorations() map[string]bool {
+	const minWords = 20 // fewer may be the caption of an image
+	all := map[string]bool{}
+	page, err := htmltext.Render(m.text, htmltext.Options{Columns: unbroken, Image: func(img htmltext.Image) string {
+		url, _, _ := strings.Cut(img.Source, " ")
+		before, seen := all[url]
+		all[url] = img.Decoration && (before || !seen)
+		return " "
+	}})
+	if err != nil || len(strings.Fields(page.Text)) < minWords {
+		return nil
+	}
+	return all
+}
+
+// unbroken is a line width, in columns, at which no word is broken.
+const unbroken = 10_000
+
 // uncovered lists the words of a converted web page that a browser hides.
 func (m markup) uncovered(words []inventory.Word) []inventory.Item {
-	const unbroken = 10_000 // columns
 	page, err := htmltext.Render(m.text, htmltext.Options{Columns: unbroken, Image: func(htmltext.Image) string { return "image" }})
 	switch {
 	case err != nil:

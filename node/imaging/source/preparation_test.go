@@ -54,6 +54,7 @@ func TestPaperFor(t *testing.T) {
 }
 
 func TestListMarkup(t *testing.T) {
+	letter := strings.Repeat("<p>Please adjust the dose.</p>", 20)
 	item := func(kind inventory.Kind, name string) []inventory.Item {
 		return []inventory.Item{{Kind: kind, Name: name}}
 	}
@@ -69,12 +70,35 @@ func TestListMarkup(t *testing.T) {
 		{librsvg, `<svg><foreignObject x="1">a</foreignObject></svg>`, item(inventory.BrowserOnly, "foreignObject"), 0},
 		{chromium, `<input type=checkbox checked><script>window.print()</script><p>a.innerHTML = 1`, nil, 0},
 		{chromium, `<script>if (a < b) total.textContent = 5</script>`, item(inventory.BrowserOnly, "script"), 0},
+		{chromium, `<a onclick="add()"><script>function add() { if (a) {} b.innerHTML = 1 }</script>`, nil, 0},
+		{chromium, `<a onclick="add()"><script>function add() { b.innerHTML = 1 } add()</script>`, item(inventory.BrowserOnly, "script"), 0},
+		{chromium, `<script>f.addEventListener('submit', e => { b.innerHTML = 1 })</script>`, nil, 0},
+		{chromium, `<script>a.addEventListener('click', e => { b.innerHTML = 1 }); a.click()</script>`, item(inventory.BrowserOnly, "script"), 0},
+		{chromium, `<script>a.addEventListener('click', e => { f("{") }); b.innerHTML = 1</script>}`, item(inventory.BrowserOnly, "script"), 0},
+		{chromium, `<img src=welcome-hero.jpg><img src=atheroma.jpg>`, item(inventory.Decoration, "welcome-hero.jpg"), 1},
 		{chromium, `<iframe src=a.html>`, item(inventory.BrowserOnly, "iframe"), 0},
 		{chromium, `<img src="data:image/png;base64,AA"><image href="#b"/><IMG src=a.png alt="Our logo">`, item(inventory.Decoration, "a.png"), 0},
 		{chromium, `<img src=a.png width=24><img src=x-ray.png width=240><image xlink:href='b'/>`, item(inventory.Decoration, "a.png"), 2},
+		{chromium, `<style>img{width:280px}</style><img src=a.png>` + letter, item(inventory.Decoration, "a.png"), 0},
+		{chromium, `Annual report<img src=a.png alt="" width=133 height=123>` + letter, item(inventory.Decoration, "a.png"), 0},
+		{chromium, letter + `<div class=site-logo><a href=x><img src=a.png>`, item(inventory.Decoration, "a.png"), 0},
+		{chromium, letter + `<a href="https://example.org/"><img src=a.png></a><a href=scan.png><img src=b.png>`, item(inventory.Decoration, "a.png"), 1},
+		{chromium, `<img src=a.png width=520 height=110><img src=b.png>Values:<img src=c.png alt="" width=280>` + letter, nil, 3},
+		{chromium, letter + `Signed: <img src=a.png alt="" width=120 height=60>`, nil, 1},
+		{chromium, `<img src=a.png width=200>` + letter + `<img src=a.png>`, nil, 2},
+		{chromium, `<img src=a.png width=200>Left hand`, nil, 1},
 	} {
 		if got, outside := (markup{text: c.text}).list(c.by); !slices.Equal(got, c.want) || outside != c.outside {
 			t.Errorf("%s: got %v and %d images, want %v and %d", c.text, got, outside, c.want, c.outside)
 		}
 	}
+}
+
+func FuzzWithoutHandlers(f *testing.F) {
+	f.Add(`<a onclick="f()"><script>function f() { a.addEventListener('click', e => {}) }</script>`)
+	f.Fuzz(func(t *testing.T, page string) {
+		if got := withoutHandlers(page); strings.Count(got, "</script") != strings.Count(page, "</script") {
+			t.Errorf("a script has lost its end: %q", got)
+		}
+	})
 }

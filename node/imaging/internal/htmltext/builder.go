@@ -271,7 +271,8 @@ const spacer = 2
 const maxIcon = 64
 
 func (b *builder) image(n *html.Node, d declarations, s style) {
-	img := Image{value(n, "src"), pixels(d["width"]), pixels(d["height"]), pixels(d["max-width"]), s.link, s.signature}
+	img := Image{value(n, "src"), pixels(d["width"]), pixels(d["height"]), pixels(d["max-width"]), s.link, s.signature, false}
+	img.Decoration = b.isDecoration(n, img)
 	label := ""
 	if b.Image != nil && !s.invisible {
 		label = b.Image(img)

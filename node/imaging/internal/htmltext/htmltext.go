@@ -31,6 +31,7 @@ type Image struct {
 	MaxWidth      int // likewise
 	InLink        bool
 	InSignature   bool // a mail program has marked it as part of the sender's signature
+	Decoration    bool // its place shows that it is a logo or serves navigation, if the page has text
 }
 
 // Link is an a element.

@@ -26,8 +26,8 @@ const (
 )
 
 // A large image stays in the text if it is a banner, or if its author has set a height that keeps
-// minScale of its own. An upright image or a photograph gets a page even in a signature, because people
-// paste into that.
+// minScale of its own. People paste into signatures, and not all signatures are marked, so an upright
+// banner or an unmarked image of up to minDetail pixels stays only if it has no small print.
 const (
 	minScale  = 0.75
 	minPhoto  = 4e6 // pixels
@@ -47,6 +47,7 @@ type figure struct {
 	doc           *document
 	width, height float64 // displayed size in CSS pixels
 	reduced       bool    // a large image is displayed so small that detail is lost
+	maybeContent  bool    // a large image that is drawn like a banner, but may have been pasted
 }
 
 // figureOf returns an e-mail's inline image as a figure to draw within the text, or nil if the
@@ -84,13 +85,19 @@ func (d *document) figureOf(f mail.File, kind source.Kind, o *Options) *figure {
 		scale = min(scale, float64(f.MaxWidth)/w)
 	}
 	if fillsPage(w, h) && fillsPage(w*scale, h*scale) && (h*scale > mail.MaxBanner || w < 2*h && w*h >= minDetail) {
-		switch {
-		case f.Label == "", h > w, w*h >= minPhoto:
+		switch asBanner := min(scale, mail.MaxBanner/h); {
+		case f.Label == "", w*h >= minPhoto && !f.Advert:
 			return nil
-		case f.Banner:
-			scale = min(scale, mail.MaxBanner/h)
-		case f.Height <= mail.MaxBanner, min(scale, textWidth/w) < minScale:
+		case f.Advert, f.Banner && h <= w:
+			scale = asBanner
+		case h <= w && f.Height > mail.MaxBanner && min(scale, textWidth/w) >= minScale:
+		case !f.Banner && w*h >= minDetail:
 			return nil
+		default:
+			if scale = min(asBanner, textWidth/w); hasSmallPrint(d.ctx, page, w*scale, h*scale) {
+				return nil
+			}
+			fig.maybeContent = true
 		}
 	}
 	fig.width, fig.height, fig.reduced = w*scale, h*scale, w*h >= minDetail && scale < 0.25
@@ -160,7 +167,7 @@ func (t *typesetter) lineRows() float64 { return t.leading / t.height * float64(
 func (t *typesetter) drawBand(band []placed) error {
 	rows, least := 0, minBannerSqueeze
 	for _, p := range band {
-		if rows = max(rows, p.h); !p.file.Banner {
+		if rows = max(rows, p.h); !p.file.Banner || p.maybeContent {
 			least = minSqueeze
 		}
 	}

@@ -187,15 +187,19 @@ func (d *document) classify(all []mail.File, o *Options) (files, omitted []mail.
 }
 
 // InText reports whether a file of an e-mail is part of its text, rather than a document with pages
-// of its own.
-func InText(ctx context.Context, f mail.File) bool {
+// of its own. keep is set if the file may be content, so that the text must not be omitted.
+func InText(ctx context.Context, f mail.File) (inText, keep bool) {
 	if !f.Inline {
-		return false
+		return false, false
 	}
 	d := &document{ctx: ctx}
 	a := d.attached(f)
 	kind, err := source.SniffDocument(ctx, a, a.size)
-	return err == nil && (isInlineSVG(f, kind) || d.figureOf(f, kind, &Options{}) != nil)
+	if err != nil || isInlineSVG(f, kind) {
+		return err == nil, f.Label == ""
+	}
+	fig := d.figureOf(f, kind, &Options{})
+	return fig != nil, f.Label == "" || fig != nil && fig.maybeContent
 }
 
 // isInlineSVG reports whether f is an image in the text that most mail programs do not show either.

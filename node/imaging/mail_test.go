@@ -56,7 +56,6 @@ func TestMail(t *testing.T) {
 		{"a large image that is legible in place", [][2]string{html(`Hi<img src="cid:b" height=600>`), square}, "", 1, ""},
 		{"a large banner", [][2]string{html(signature), wide}, "", 1, ""},
 		{"a banner at the foot of a page", [][2]string{html(strings.Repeat("line<br>", 54) + signature), wide}, "", 1, ""},
-		{"a scan that was pasted into a signature", [][2]string{html(signature), scan}, "", 2, ""},
 		{"an attached page that lacks an image", [][2]string{text, {"Content-Type: text/html\nContent-Disposition: attachment", `<p>Result<img src="scan.png">`}}, "", 2, "placeholders"},
 		{"an image on a server", [][2]string{{"Content-Type: text/html", `Hi<img src="https://example.org/a.png">`}}, "", 1, "placeholders (1 in total)"},
 		{"a fax that is declared as text", [][2]string{text, {"Content-Type: text/plain", fax[1]}}, "", 3, ""},

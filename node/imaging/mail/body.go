@@ -184,7 +184,7 @@ func (r *reader) image(img htmltext.Image, banner bool) string {
 	f := &r.Files[r.sources[source]]
 	if f.Label == "" {
 		r.labels++
-		f.Inline, f.Label, f.Banner = true, imageLabel(r.labels), banner
+		f.Inline, f.Label, f.Banner, f.Advert = true, imageLabel(r.labels), banner, img.InSignature && img.InLink
 		f.Width, f.Height, f.MaxWidth = img.Width, img.Height, img.MaxWidth
 	} else if img.Width > f.Width && f.Width > 0 { // the largest use counts
 		f.Width, f.Height, f.MaxWidth = img.Width, img.Height, img.MaxWidth

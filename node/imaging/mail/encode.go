@@ -18,6 +18,7 @@ const (
 	heightParam = "x-height"
 	limitParam  = "x-max-width"
 	bannerParam = "x-banner"
+	advertParam = "x-advert"
 )
 
 // pageParam marks the encoding of a Message that has a Page.
@@ -68,7 +69,7 @@ func (m *Message) Encode() []byte {
 		case f.Data:
 			kind = "text/calendar"
 		case f.Inline:
-			params[bannerParam] = strconv.FormatBool(f.Banner)
+			params[bannerParam], params[advertParam] = strconv.FormatBool(f.Banner), strconv.FormatBool(f.Advert)
 			kind, more = "image/x-inline", fmt.Sprintf("Content-ID: <%d>", i)
 			params[labelParam] = strings.TrimFunc(f.Label, func(r rune) bool { return !unicode.IsDigit(r) })
 			params[widthParam], params[heightParam], params[limitParam] = strconv.Itoa(f.Width), strconv.Itoa(f.Height), strconv.Itoa(f.MaxWidth)
@@ -87,5 +88,5 @@ func (f *File) readPlacement(params map[string]string) {
 	f.Width, _ = strconv.Atoi(params[widthParam]) // 0 if absent
 	f.Height, _ = strconv.Atoi(params[heightParam])
 	f.MaxWidth, _ = strconv.Atoi(params[limitParam])
-	f.Banner = params[bannerParam] == "true"
+	f.Banner, f.Advert = params[bannerParam] == "true", params[advertParam] == "true"
 }

@@ -84,6 +84,8 @@ type File struct {
 	MaxWidth      int // the HTML's limit on the displayed width, or 0
 	// Banner is set if the image is part of a signature, or a link in the note to a document.
 	Banner bool
+	// Advert is set if the image is a link in a signature, which a pasted image never is.
+	Advert bool
 }
 
 // shown lists the header fields that are displayed, with their labels.

@@ -109,7 +109,7 @@ func TestRead(t *testing.T) {
 
 func TestEncode(t *testing.T) {
 	want := &Message{Text: "<b>\n\n\n" + imageLabel(2), Files: []File{
-		{Name: "bild ä.png", Content: []byte("PNG"), Inline: true, Label: imageLabel(2), Width: 30, Height: 20, MaxWidth: 40, Banner: true},
+		{Name: "bild ä.png", Content: []byte("PNG"), Inline: true, Label: imageLabel(2), Width: 30, Height: 20, MaxWidth: 40, Banner: true, Advert: true},
 		{Name: "a.pdf", Content: []byte("%PDF-")},
 		{Name: "large", Content: []byte(strings.Repeat("\x01\n\r", minBinary))},
 		{Name: "boundary", Content: []byte(strings.Repeat("\x01", minBinary) + "\n--" + encodeBoundary + "\n")}}}

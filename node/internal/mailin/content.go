@@ -118,7 +118,7 @@ func (c *content) check(m *mail.Message) {
 
 // add appends f to the images or the documents.
 func (c *content) add(ctx context.Context, f mail.File) {
-	switch {
+	switch inText, keep := imaging.InText(ctx, f); {
 	case f.Mail != nil:
 		f.Content = f.Mail.Encode()
 	case f.Data, len(f.Content) == 0:
@@ -126,8 +126,8 @@ func (c *content) add(ctx context.Context, f mail.File) {
 		return
 	case f.Message && !mail.Is(f.Content): // the converter recognizes a mail by fields like these
 		f.Content = slices.Concat([]byte("MIME-Version: 1.0\nX-Mailer: faxmesh\n"), f.Content)
-	case imaging.InText(ctx, f):
-		c.images, c.fileInText = append(c.images, f), c.fileInText || f.Label == ""
+	case inText:
+		c.images, c.fileInText = append(c.images, f), c.fileInText || keep
 		return
 	}
 	c.documents = append(c.documents, document{f.Name, f.Content})

@@ -84,7 +84,6 @@ func TestMailSignatures(t *testing.T) {
 	for i := range 10 {
 		for _, program := range []string{"Outlook", "Gmail", "Apple Mail"} {
 			width, height, density := 24+random.IntN(620), 24+random.IntN(620), 1+random.IntN(3)
-			height = min(height, width)
 			var banner bytes.Buffer
 			if err := png.Encode(&banner, image.NewGray(image.Rect(0, 0, width*density, height*density))); err != nil {
 				t.Fatal(err)

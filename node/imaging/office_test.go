@@ -107,6 +107,16 @@ func TestWideSheet(t *testing.T) {
 	}
 }
 
+// TestMergedRows checks that a page, which holds seven of these rows, does not end within a cell.
+func TestMergedRows(t *testing.T) {
+	ground.Bulk(t)
+	requirePeer(t, "soffice")
+	const row = `<row ht="90" customHeight="1">`
+	rows := strings.Repeat(row+`<c><v>1</v></c></row>`, 5) + row + `<c t="inlineStr"><is><t>Night shift</t></is></c></row>` + strings.Repeat(row+`<c/><c><v>2</v></c></row>`, 4)
+	info, _ := faxOf(t, workbook(t, rows, `<mergeCells><mergeCell ref="A6:A10"/></mergeCells>`), pdfOptions(t))
+	checkNotes(t, "merged rows", info.Notes, "")
+}
+
 // TestExactRowHeight checks that a sentence fits where it fits in Word, and is reported otherwise.
 func TestExactRowHeight(t *testing.T) {
 	ground.Bulk(t)

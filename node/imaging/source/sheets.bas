@@ -3,6 +3,7 @@
 Option Explicit
 
 Const MaxCells = 2000  ' cells that are measured one by one, which is slow
+Const MaxBreaks = 50   ' page breaks of a sheet that are examined
 Const Narrowest = 200  ' a column or row that is smaller hides its content on purpose
 Const Padding = 100    ' between a cell's text and its borders, in total
 Const MaxWidening = 1500
@@ -11,6 +12,7 @@ Const Margin = 1000
 Dim book, probe, listing, screen, cellsLeft As Long
 Dim font, fontKey As String
 Dim characters As Double, points As Double, reach As Long ' of the current sheet
+Dim tall(), tallCount As Long ' the addresses of its texts that span several rows
 
 Function Named(key As String, value)
 	Dim p As New com.sun.star.beans.PropertyValue
@@ -70,7 +72,8 @@ Sub PrepareSheet(sheet, smallest As Double)
 	End If
 	style = book.StyleFamilies.getByName("PageStyles").getByName(sheet.PageStyle)
 	style.HeaderIsDynamicHeight = True : style.FooterIsDynamicHeight = True ' Excel does not clip them to the margins
-	characters = 0 : points = 0
+	characters = 0 : points = 0 : tallCount = 0
+	ReDim tall(MaxCells)
 	For Each area In areas
 		range = sheet.getCellRangeByPosition(area.StartColumn, area.StartRow, area.EndColumn, area.EndRow)
 		reach = 0
@@ -95,6 +98,29 @@ Sub PrepareSheet(sheet, smallest As Double)
 	Next
 	If characters = 0 Then characters = 1 : points = 10
 	If Not HasColumnBreak(sheet) Then FitPage(style, width, smallest / (points / characters))
+	If tallCount > 0 And style.ScaleToPages = 0 And style.ScaleToPagesY = 0 Then MoveBreaks(sheet)
+End Sub
+
+' MoveBreaks moves each automatic page break that would cut a merged cell to the top of that cell, if
+' the page stays half full.
+Sub MoveBreaks(sheet)
+	Dim entry, page, box, i As Long, k As Long, row As Long, middle As Long
+	Do While i < book.getRendererCount(sheet, Array()) - 1 And i < MaxBreaks ' RowPageBreaks may assume another scale
+		For Each entry In book.getRenderer(i, sheet, Array())
+			If entry.Name = "SourceRange" Then page = entry.Value
+		Next
+		If IsEmpty(page) Then Exit Sub
+		row = page.EndRow + 1
+		middle = (sheet.getCellByPosition(0, page.StartRow).Position.Y + sheet.getCellByPosition(0, page.EndRow).Position.Y) / 2
+		For k = 0 To tallCount - 1
+			box = tall(k)
+			If box.StartRow < row And row <= box.EndRow Then
+				If sheet.getCellByPosition(0, box.StartRow).Position.Y > middle And Not sheet.Rows(row).IsManualPageBreak Then row = box.StartRow
+			End If
+		Next
+		If row <= page.EndRow Then sheet.Rows(row).IsStartOfNewPage = True
+		i = i + 1
+	Loop
 End Sub
 
 ' WrapAll wraps the texts in range, and shrinks the numbers that do not fit.
@@ -165,6 +191,7 @@ Sub PrepareCell(sheet, cell, area, limit As Long)
 	box = sheet.createCursorByRange(cell)
 	box.collapseToMergedArea()
 	If box.RangeAddress.StartColumn <> at.Column Or box.RangeAddress.StartRow <> at.Row Or box.Size.Height < Narrowest Then Exit Sub
+	If box.RangeAddress.EndRow > at.Row Then tall(tallCount) = box.RangeAddress : tallCount = tallCount + 1
 	size = cell.CharHeight
 	characters = characters + Len(content) : points = points + Len(content) * size
 	isNumber = cell.Type = com.sun.star.table.CellContentType.VALUE

@@ -39,6 +39,7 @@ func TestOOXML(t *testing.T) {
 		{name: "insertion and deleted paragraph mark", main: `<p><rPr><del/></rPr><ins><r><t>a</t></r></ins></p>`},
 		{name: "deletion", main: `<w:del xmlns:w="w"><w:r><w:delText>a</w:delText></w:r></w:del>`, want: []Item{{Kind: Deletion}}},
 		{name: "move in a footnote", reference: `Type="x/footnotes" Target="/xl/other.xml"`, other: `<moveFrom><r/></moveFrom>`, want: []Item{{Kind: Deletion}}},
+		{name: "threaded comment", reference: `Type="x/comments" Target="other.xml"`, other: `<comment><t>[Threaded comment] See https://go.microsoft.com/fwlink/?linkid=870924 Comment: too high</t></comment>`, want: []Item{{Kind: Comment, Name: "too high"}}},
 		{name: "comment", reference: `Type="x/comments" Target="other.xml"`, other: `<comment><t>too </t><t>high</t></comment>`, want: []Item{{Kind: Comment, Name: "too high"}}},
 		{name: "equation", main: `<oMath/>`, want: []Item{{Kind: Equation}}},
 		{name: "object with a preview", main: `<OLEObject DrawAspect="Content"/>`, reference: `Type="x/oleObject" Target="a.bin"`},

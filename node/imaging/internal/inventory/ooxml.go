@@ -3,6 +3,7 @@ package inventory
 import (
 	"net/url"
 	"path"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -91,9 +92,12 @@ func (o *office) ooxml() {
 	}
 }
 
+// threadNotice matches the notice that Excel puts before a threaded comment, in any language.
+var threadNotice = regexp.MustCompile(`(?s)^\[.*?linkid=870924[^:]*:`)
+
 func (o *office) comment(e *element) {
 	if e.is("comment") || e.is("cm") {
-		o.Add(Comment, e.text.String())
+		o.Add(Comment, threadNotice.ReplaceAllString(e.text.String(), ""))
 	}
 }
 

@@ -54,7 +54,7 @@ type transfer struct {
 	Asked     []string // see fax.Order
 	Accepted  bool     // the fax has existed, and must never be submitted again
 	Holding   bool     // the bridge may have put the fax on hold; stored before the request
-	Suspended bool     // the cluster has confirmed that hold
+	Suspended bool     // the cluster has confirmed that hold, and no release has been requested
 	Refusal   string   // of a changed number, for which the bridge cancels the fax
 
 	name string // of the job file
@@ -187,18 +187,17 @@ func (s *session) alter(ctx context.Context, t *transfer, f fax.Job, p plan, sus
 		t.Plan = p
 	case suspended && f.State == fax.Held && !t.Holding: // not the bridge's hold, so not its to release
 		return nil
-	case suspended:
-		t.Holding = true
+	default:
+		t.Holding, t.Suspended = true, false // after a crash, the fax may or may not be on hold
 		if err := t.save(); err != nil {
 			return err
 		}
-		_, err = s.client.Direct(ctx, f.ID, fax.Held)
-		t.Suspended = true
-	default:
-		if f.Stranger == nil { // resuming would accept the unexpected station
+		if suspended {
+			_, err = s.client.Direct(ctx, f.ID, fax.Held)
+		} else if f.Stranger == nil { // resuming would accept the unexpected station
 			_, err = s.client.Direct(ctx, f.ID, fax.Queued)
 		}
-		t.Holding, t.Suspended = false, false
+		t.Holding, t.Suspended = suspended, suspended
 	}
 	if err != nil {
 		return err

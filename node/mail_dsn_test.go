@@ -8,6 +8,7 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/emersion/go-smtp"
 
@@ -70,7 +71,7 @@ func TestMailFromAProgram(t *testing.T) {
 		for i := range mailin.MaxRecipients {
 			many = append(many, fmt.Sprintf("FAX=0301/T33S=%d/co=%s@fax.example.com", i+1, strings.Repeat("x", 440)))
 		}
-		submit("north", "PO+2", "<BILLINFO1:4411><DELAY:600>", many...)
+		submit("north", "PO+2", "<BILLINFO1:4411><ATDATE:"+time.Now().AddDate(0, 0, 2).Format(time.DateOnly)+">", many...)
 		must(admin.Direct(testContext(t), w.mailJobs("north")[0].ID, fax.Cancelled))(t)
 		expect("FAILED: PO+2", "Original-Envelope-Id: PO+2", "Action: failed", "Diagnostic-Code: X-Fax; cancelled by admin")
 		if sent := server.with("was sent"); len(sent) != 1 || emptySenders.Load() != 2 {

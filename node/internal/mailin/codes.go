@@ -5,7 +5,6 @@ import (
 	"context"
 	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 	"unicode/utf8"
@@ -16,14 +15,13 @@ import (
 )
 
 // Programs written for RightFax put commands into the text of a mail: flags such as <NOCOVER>, and
-// codes with a value such as <BILLINFO1:4410>. Angle brackets around any other name are text,
-// unless it is in capitals and the mail has codes: these lists may be incomplete.
+// codes with a value such as <BILLINFO1:4410>. These lists may be incomplete; see unlistedCode.
 const (
 	obeyedFlags = `COVER|NOCOVER`
-	obeyedCodes = `ATDATE|ATTIME|BILLINFO[12]|COVER|DELAY|FCSFILE|NOTE|PRIORITY|QUALITY|TOCITYSTATE|UNIQUEID|` +
+	obeyedCodes = `ATDATE|ATTIME|BILLINFO[12]|COVER|FCSFILE|NOTE|PRIORITY|QUALITY|TOCITYSTATE|UNIQUEID|` +
 		`(?:TO|FROM)(?:NAME|COMPANY|FAXNUM|PHONE|CONTACTNUM)`
 	refusedFlags = `DELETE(?:ALL|FIRSTPAGE|LASTPAGE)?|IGNORE|NEWDEST|(?:NO)?SMARTRESUME|PREVIEW|SAVE`
-	refusedCodes = `ADDDOC\d?|CHANNEL|EMAILSUBJECT|FORMTYPE|FROMCITYSTATE|FROMGEN(?:FAXNUM|PHONE)|GRAPHIC|LIBDOC\d?|NEWLIB\d?|` +
+	refusedCodes = `ADDDOC\d?|CHANNEL|DELAY|EMAILSUBJECT|FORMTYPE|FROMCITYSTATE|FROMGEN(?:FAXNUM|PHONE)|GRAPHIC|LIBDOC\d?|NEWLIB\d?|` +
 		`RETRY(?:COUNT|INTERVAL)|SENDAT|SIGNATURE|TOALTFAXNUM|TOEMAIL|WHO`
 	codeSyntax = `<(?:` + obeyedFlags + `|` + refusedFlags + `|(?:` + obeyedCodes + `|` + refusedCodes + `)\s*:[^<>]*)\s*>`
 )
@@ -32,10 +30,11 @@ var (
 	anyCode     = regexp.MustCompile(`(?i)` + codeSyntax)
 	capitalCode = regexp.MustCompile(codeSyntax) // for files, whose markup has tags such as <delete>
 	brokenCode  = regexp.MustCompile(`<\s*(?:` + obeyedCodes + `|` + refusedCodes + `)\s*:`)
-	unknownCode = regexp.MustCompile(`<[A-Z][A-Z0-9_]{2,}(?::[^<>\n]*)?>`)
+	leadingTag  = regexp.MustCompile(`^\s*<([A-Z][A-Z0-9_]{2,})(:[^<>]*)?>`)
 	obeyedName  = regexp.MustCompile(`^(?:` + obeyedFlags + `|` + obeyedCodes + `)$`)
 	coverSuffix = regexp.MustCompile(`(?i)\.(?:pcl|docx?|html?)$`)
 
+	linkSchemes = []string{"HTTP", "HTTPS", "MAILTO", "TEL", "URL"}
 	priorities  = map[string]fax.Priority{"high": fax.Urgent, "h": fax.Urgent, "normal": fax.Normal, "n": fax.Normal, "low": fax.Low, "l": fax.Low}
 	resolutions = map[string]string{"fine": "fine", "normal": "standard", "standard": "standard"}
 )
@@ -69,9 +68,9 @@ func rejoinCodes(text string) string {
 
 // cutCodes returns the codes in text and the text without them, even if one must be refused.
 func cutCodes(text string) (c codes, rest string, refusal error) {
-	c = codes{}
+	c, text = codes{}, rejoinCodes(text)
 	var unsupported []string
-	rest = anyCode.ReplaceAllStringFunc(rejoinCodes(text), func(code string) string {
+	rest = anyCode.ReplaceAllStringFunc(text, func(code string) string {
 		name, value := splitCode(code)
 		switch {
 		case name == "NOTE":
@@ -91,13 +90,25 @@ func cutCodes(text string) (c codes, rest string, refusal error) {
 	if start := brokenCode.FindString(rest); start != "" && refusal == nil {
 		refusal = refuse("the code that starts with %.40q is malformed; write it like <NAME:value>", start)
 	}
-	if len(c) > 0 && refusal == nil {
-		unsupported = append(unsupported, unknownCode.FindAllString(rest, 1)...)
+	if code := unlistedCode(text, len(c) > 0); code != "" && refusal == nil {
+		unsupported = append(unsupported, code)
 	}
 	if unsupported != nil {
 		refusal = refuse("this fax server cannot obey %s; remove such codes, and attach any documents that they name", oneLine(strings.Join(unsupported, " "), 200))
 	}
 	return c, strings.TrimSpace(rest), refusal
+}
+
+// unlistedCode returns the first tag in capitals that stands where programs put codes: at the start of
+// a line or after a code. Elsewhere, as in "dose <MAX:5mg>", a tag is text. So is one without a value,
+// such as <URGENT>, unless the mail has codes.
+func unlistedCode(text string, hasCodes bool) string {
+	for line := range strings.Lines(anyCode.ReplaceAllString(text, "\n")) {
+		if m := leadingTag.FindStringSubmatch(line); m != nil && (hasCodes || m[2] != "") && !slices.Contains(linkSchemes, m[1]) {
+			return strings.TrimSpace(m[0])
+		}
+	}
+	return ""
 }
 
 // checkStray refuses a match of code in source that the mail's text lacks or, if source is decoded,
@@ -166,7 +177,7 @@ func (c codes) apply(o *fax.Order, now time.Time) error {
 			return c.errValue("QUALITY", "fine or normal")
 		}
 	}
-	if o.Times = c["ATDATE"] + c["ATTIME"] + c["DELAY"]; o.Times == "" {
+	if o.Times = c["ATDATE"] + c["ATTIME"]; o.Times == "" {
 		return nil
 	}
 	at, err := c.sendTime(now)
@@ -177,16 +188,12 @@ func (c codes) apply(o *fax.Order, now time.Time) error {
 	return err
 }
 
+// sendTime accepts only forms that have one meaning in every country: 5.3.2027 may be in May.
 func (c codes) sendTime(now time.Time) (time.Time, error) {
-	if c["DELAY"] != "" {
-		minutes, err := strconv.ParseUint(c["DELAY"], 10, 20)
-		if err != nil || c["ATDATE"]+c["ATTIME"] != "" {
-			return now, c.errValue("DELAY", "a number of minutes, without <ATDATE> and <ATTIME>")
-		}
-		return now.Add(time.Duration(minutes) * time.Minute), nil
-	}
-	at, err := submission.ParseTime(cmp.Or(c["ATDATE"], now.Format(time.DateOnly))+" "+cmp.Or(c["ATTIME"], "00:00"), now)
-	if err != nil {
+	date := cmp.Or(c["ATDATE"], now.Format(time.DateOnly))
+	_, errDate := time.Parse(time.DateOnly, date)
+	at, err := submission.ParseTime(date+" "+cmp.Or(c["ATTIME"], "00:00"), now)
+	if errDate != nil || err != nil {
 		return now, refuse("the send time %.40q is not understood; write it like <ATDATE:%s><ATTIME:18:00>", strings.TrimSpace(c["ATDATE"]+" "+c["ATTIME"]), now.Format(time.DateOnly))
 	}
 	return at, nil

@@ -49,6 +49,8 @@ func TestCodesAreObeyedOrRefused(t *testing.T) {
 	}{
 		{text: "<NOCOVER><billinfo1: 44 10 ><BILLINFO2:><UNIQUEID:7>", want: "[billinfo1=44 10 uniqueid=7] <nil>"},
 		{text: "Dose <MAX:5mg> <note> <who@example.com>", want: "Comments:Dose <MAX:5mg> <note> <who@example.com> "},
+		{text: "<BILLINFO1:4>Dose <MAX:5mg> daily", want: "Comments:Dose <MAX:5mg> daily "},
+		{text: "<URGENT>\n<HTTPS://EXAMPLE.COM>", want: "Comments:<URGENT>\n<HTTPS://EXAMPLE.COM> "},
 		{text: "<NOTE:one><NOTE:two>three", want: "Comments:one\ntwo\nthree "},
 		{text: "<TONAME:Eva\nBerg><TOCOMPANY:Clinic><TOCITYSTATE:Bonn><FROMNAME:Kim>", want: "ToName:Eva Berg ToCompany:Clinic, Bonn FromName:Kim "},
 		{text: "<NOTE:urgent>", copier: true, want: "Comments:urgent "},
@@ -58,7 +60,7 @@ func TestCodesAreObeyedOrRefused(t *testing.T) {
 		{text: "<TOFAXNUM:+45 33 12 34 56>", want: "33123456 "},
 		{to: "fax", text: "<TOFAXNUM:33123457>", want: "33123457 "},
 		{part: asHTML, text: html.EscapeString(long), want: "[billinfo1=4410 billinfo2=7]"},
-		{part: asHTML, text: html.EscapeString(strings.Replace(long, "<PRIORITY:low>", "<DELAY:>", 1)), want: "[billinfo1=4410 billinfo2=7]"},
+		{part: asHTML, text: html.EscapeString(strings.Replace(long, "<PRIORITY:low>", "<ATTIME:>", 1)), want: "[billinfo1=4410 billinfo2=7]"},
 		{part: asHTML, text: html.EscapeString(strings.Replace(long, "><PRIORITY:low>", "lina>", 1)), want: "[billinfo1=4410 billinfo2=7]"},
 
 		{text: "<TOFAXNUM:33123457>", refusal: "different numbers"},
@@ -69,6 +71,8 @@ func TestCodesAreObeyedOrRefused(t *testing.T) {
 		{text: "<LIBDOC2:TERMS> <preview>", copier: true, refusal: "cannot obey <LIBDOC2:TERMS> <preview>"},
 		{text: "<TONAME:Eva\n\nCall if potassium > 6", refusal: "lacks its >"},
 		{text: "<NOCOVER><UNHEARDOF:1>", refusal: "cannot obey <UNHEARDOF:1>"},
+		{text: "Hello <NOCOVER> <UNHEARDOF>", refusal: "cannot obey <UNHEARDOF>"},
+		{text: "Hello\n <UNHEARDOF:1>", refusal: "cannot obey <UNHEARDOF:1>"},
 		{text: "<ATTIME:23:00", copier: true, refusal: "malformed"},
 		{header: "Subject: =?utf-8?q?=3Cdelay:5=3E?=\n", text: "Hello", refusal: "move it to the text"},
 		{text: "<TOFAXNUM:33123456>", attachment: "<TOFAXNUM:33123457>", refusal: "move it to the text"},
@@ -96,16 +100,16 @@ func TestCodesAreObeyedOrRefused(t *testing.T) {
 func TestCodedSendTime(t *testing.T) {
 	now := time.Date(2027, 3, 4, 12, 0, 0, 0, time.FixedZone("", 3600))
 	for text, want := range map[string]string{
-		"<DELAY:90>":                        "1h30m0s",
+		"<DELAY:90>":                        "refused", // the unit is not known
 		"<ATTIME:6:00PM>":                   "6h0m0s",
 		"<ATTIME:11:00>":                    "-1h0m0s", // the desk refuses it
 		"<ATDATE:2027-03-05>":               "12h0m0s",
-		"<ATTIME:08:00><ATDATE:5.3.2027>":   "20h0m0s",
+		"<ATTIME:08:00><ATDATE:2027-03-05>": "20h0m0s",
 		"<ATDATE:2027-03-04><ATTIME:11:00>": "now",
 		"<ATDATE:03/04/27>":                 "refused",
-		"<DELAY:-1>":                        "refused",
-		"<DELAY:99999999999>":               "refused",
-		"<DELAY:5><ATTIME:18:00>":           "refused",
+		"<ATDATE:5.3.2027>":                 "refused",
+		"<ATDATE:+1>":                       "refused",
+		"<ATTIME:+2>":                       "refused",
 	} {
 		c, _, err := cutCodes(text)
 		o, got := fax.Order{Defaults: &fax.Defaults{}}, "now"

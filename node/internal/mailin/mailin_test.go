@@ -279,7 +279,7 @@ func TestRate(t *testing.T) {
 // FuzzMail checks that any mail yields a valid cover page or a permanent refusal.
 func FuzzMail(f *testing.F) {
 	f.Add("From: a@b.c\nAuthentication-Results: mx; dmarc=pass header.from=b.c\nTo: N <IMCEAFAX-a+401@fax.example.com>\n" + multipart("mixed", "\nHi\x07", picture(f, 2, 2)))
-	f.Add("To: 1@fax.example.com\n\n<TONAME:a\nb><COVER:c.pcl><ATDATE:2027-01-02><ATTIME:6pm><DELAY:><NOTE:n>")
+	f.Add("To: 1@fax.example.com\n\n<TONAME:a\nb><COVER:c.pcl><ATDATE:2027-01-02><ATTIME:6pm><QUALITY:><NOTE:n>")
 	f.Add("To: fax@example.com\nSubject: 33123456: =?utf-8?q?a=0Ab?=\n\ntext")
 	f.Fuzz(func(t *testing.T, raw string) {
 		h := mail.ReadHeader([]byte(raw))

@@ -136,7 +136,7 @@ func TestScrubReplacesDamage(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		if err := north.scrub(t.Context(), ""); err != nil {
+		if err := north.scrub(t.Context(), max(bad, last)); err != nil { // reaches the other by wrapping around
 			t.Fatal(err)
 		}
 		want := []string{"document-damaged " + bad, "document-damaged " + unnamed, "document-damaged " + last, "document-lost " + last}

@@ -70,11 +70,7 @@ func (r *Replica) scrubLoop() {
 		if err := r.scrub(r.ctx, from); err != nil && r.ctx.Err() == nil {
 			r.cfg.Logger.Warn("document scrub failed", "err", err)
 		}
-		rest := max(scrubEvery-time.Since(begun), time.Minute)
-		if from != "" { // the first round has skipped the documents before its start
-			from, rest = "", time.Minute
-		}
-		if pause.For(r.ctx, rest) != nil {
+		if pause.For(r.ctx, max(scrubEvery-time.Since(begun), time.Minute)) != nil {
 			return
 		}
 	}
@@ -85,14 +81,20 @@ func randomHash() string {
 	return string([]byte{digits[rand.N(16)], digits[rand.N(16)]})
 }
 
-// scrub verifies the stored documents from startHash on. The store quarantines and reports
-// corrupt ones.
+// scrub verifies each stored document once, beginning at startHash and wrapping around. The store
+// quarantines and reports corrupt ones.
 func (r *Replica) scrub(ctx context.Context, startHash string) error {
+	const pastLastHash = "g"
+	return errors.Join(r.scrubRange(ctx, startHash, pastLastHash), r.scrubRange(ctx, "", startHash))
+}
+
+// scrubRange verifies the documents whose hashes are in [from, to).
+func (r *Replica) scrubRange(ctx context.Context, from, to string) error {
 	for doc, err := range r.cfg.Store.List() {
-		if err != nil {
+		if err != nil || doc.Hash >= to { // the list is sorted
 			return err
 		}
-		if doc.Hash < startHash {
+		if doc.Hash < from {
 			continue
 		}
 		err = r.cfg.Store.Verify(doc.Hash, func(n int) error { return r.rounds.scrub.WaitN(ctx, n) })

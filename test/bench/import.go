@@ -50,6 +50,7 @@ func measureImport(args []string, out io.Writer) (bars []bar, err error) {
 			return bars, err
 		}
 		name := fmt.Sprintf("%d faxes: ", n)
+		fmt.Fprintf(out, "%s%.1f a second, %.1f MiB, slowest live submission %.2f s\n", name, r.rate, r.memory, slices.Max(r.live)) // removing the files may take minutes
 		bars = append(bars, atLeast(name+"imported per second", r.rate, 100), info(name+"importer's peak memory, MiB", r.memory),
 			atMost(fmt.Sprintf("%sslowest of %d live submissions, s", name, len(r.live)), slices.Max(r.live), 1))
 	}

@@ -28,6 +28,9 @@ import (
 const (
 	bridgeBusy    = "0309" // prefix of the numbers that are always busy
 	bridgeTimeout = 10 * time.Minute
+	// bridgeRedial is the delay after a busy call, in simulated time. The receiving line is busy too
+	// for a moment after each call.
+	bridgeRedial = "90s 90s 90s 10m"
 )
 
 // bridge is Debian's HylaFAX in front of a node. The node calls its own lines, so every fax that
@@ -41,7 +44,7 @@ type bridge struct {
 	service *process
 }
 
-func newBridge(t *testing.T, redial string, env ...string) *bridge {
+func newBridge(t *testing.T, env ...string) *bridge {
 	ground.Peer(t, "sendfax", "/usr/sbin/faxq")
 	if err := interop.MissingHylaFAX(); err != nil {
 		t.Fatal(err)
@@ -54,9 +57,10 @@ func newBridge(t *testing.T, redial string, env ...string) *bridge {
 	b.admin = b.node.login(t, "admin", adminPassword)
 	b.check(b.admin.AddAccount(t.Context(), "hylafax", adminPassword, fax.Individual), b.admin.PutRoute(t.Context(), fax.Route{Accounts: []string{"hylafax"}}))
 	for _, cause := range []string{"cut", "not-called", "refused", "unanswered"} {
-		b.check(b.admin.SetClusterSetting(t.Context(), "redial-"+cause, "1s"))
+		b.set("redial-"+cause, "20s")
 	}
-	b.check(b.admin.SetClusterSetting(t.Context(), "redial-busy", redial))
+	b.set("redial-busy", bridgeRedial)
+	b.set("may-have-arrived", "again") // a busy machine may lose any call
 
 	dir := must(os.MkdirTemp(filepath.Dir(binDir), "faxmesh-hylafax-"))(t) // the lab's directory may forbid executables
 	t.Cleanup(func() { os.RemoveAll(dir) })
@@ -87,6 +91,11 @@ func (b *bridge) check(errs ...error) {
 	}
 }
 
+func (b *bridge) set(name, value string) {
+	b.t.Helper()
+	b.check(b.admin.SetClusterSetting(b.t.Context(), name, value))
+}
+
 func (b *bridge) spool(name string) string { return filepath.Join(b.hyla.Spool(), name) }
 
 func (b *bridge) startService() {
@@ -96,10 +105,7 @@ func (b *bridge) startService() {
 // client runs one of HylaFAX's client programs, once faxq listens.
 func (b *bridge) client(program string, args ...string) string {
 	b.t.Helper()
-	waitUntil(b.t, "faxq listens", readyTimeout, func() bool {
-		f, err := os.OpenFile(b.spool("FIFO"), os.O_WRONLY|syscall.O_NONBLOCK, 0)
-		return err == nil && f.Close() == nil
-	})
+	waitUntil(b.t, "faxq listens", readyTimeout, b.hyla.SchedulerListens)
 	ctx, cancel := context.WithTimeout(b.t.Context(), commandTimeout)
 	defer cancel()
 	run := func() ([]byte, error) {
@@ -125,6 +131,17 @@ func (b *bridge) sendfax(args ...string) string {
 	return requestID.FindStringSubmatch(b.client("sendfax", append([]string{"-n", "-f", "clerk@example.com"}, args...)...))[1]
 }
 
+// park submits a job to a busy number, and returns once the job sleeps for the rest of the test.
+func (b *bridge) park(number, document string) string {
+	b.t.Helper()
+	b.set("redial-busy", "6h")
+	job := b.sendfax("-d", number, document)
+	b.await(job + ` +\d+ S .*(?i:busy)`)
+	b.await(fmt.Sprintf(`%s +\d+ S .* %d:12 `, job, b.fax(job).Calls.Dialled))
+	b.set("redial-busy", bridgeRedial)
+	return job
+}
+
 // redirect changes a job's number with faxalter. It backdates the job file first: hfaxd compares
 // whole seconds, and would miss its own suspension of a job that has just changed.
 func (b *bridge) redirect(job, number string) {
@@ -133,13 +150,13 @@ func (b *bridge) redirect(job, number string) {
 	b.client("faxalter", "-d", number, "-a", "now", job)
 }
 
-// await waits until a line of faxstat begins with a match of pattern.
-func (b *bridge) await(pattern string) {
+// await waits until a line of faxstat begins with a match of pattern, and returns the submatches.
+func (b *bridge) await(pattern string) []string {
 	b.t.Helper()
 	line := regexp.MustCompile("(?m)^" + pattern)
 	for end := time.Now().Add(commandTimeout); ; time.Sleep(200 * time.Millisecond) { // poll interval
 		if status := b.client("faxstat", "-sdr"); line.MatchString(status) {
-			return
+			return line.FindStringSubmatch(status)
 		} else if time.Now().After(end) {
 			b.t.Fatalf("faxstat does not show %s:\n%s", pattern, status)
 		}
@@ -179,7 +196,7 @@ func (b *bridge) documents(pages interop.Document) (paths []string) {
 }
 
 func TestHylaFAXClients(t *testing.T) {
-	b := newBridge(t, "2h", "NCFX_DOCUMENTS_GHOSTSCRIPT=off")
+	b := newBridge(t, "NCFX_DOCUMENTS_GHOSTSCRIPT=off")
 	page := b.documents(interop.Scribbles(100))[0]
 
 	// The node cannot read PostScript, so it gets HylaFAX's rendering.
@@ -188,16 +205,14 @@ func TestHylaFAXClients(t *testing.T) {
 	if f := b.fax(job); f.Title != "invoice 7" || f.Subaddress != "12" || !slices.Contains(f.Labels, "owner root") {
 		t.Errorf("submitted as %+v", f)
 	}
-	b.await(`-rw-r-- +1 .*0301 .*fax0+1.tif`)
-	if info := string(must(exec.Command("/usr/lib/hylafax/bin/faxinfo", b.spool("recvq/fax000000001.tif")).Output())(t)); !strings.Contains(info, "CallID3: 0302") {
+	received := b.await(`-rw-r-- +1 .*0301 .*(fax\d+.tif)`)[1]
+	if info := string(must(exec.Command("/usr/lib/hylafax/bin/faxinfo", b.spool("recvq/"+received)).Output())(t)); !strings.Contains(info, "CallID3: 0302") {
 		t.Errorf("faxinfo lacks the called number:\n%s", info)
 	}
 	b.await(b.sendfax("-d", "112", page) + ` +\d+ F .* 0:1 .*112`)
 
 	// A job that waits for a redial can be changed, and removed while the service is down.
-	altered, removed := b.sendfax("-d", bridgeBusy+"1", page), b.sendfax("-d", bridgeBusy+"2", page)
-	b.await(altered + ` +\d+ S .* 1:12 .*(?i:busy)`)
-	b.await(removed + ` +\d+ S `)
+	altered, removed := b.park(bridgeBusy+"1", page), b.park(bridgeBusy+"2", page)
 	b.check(os.WriteFile(b.spool("FIFO"), []byte("X:"+altered+"\x00"), 0)) // suspend, as desktop clients do
 	b.awaitFax(altered, fax.Held)
 	b.service.kill()
@@ -208,14 +223,12 @@ func TestHylaFAXClients(t *testing.T) {
 	b.await(altered + ` +\d+ D .* 1:1 `)
 
 	// A change to a number that is refused ends the job, and says why.
-	job = b.sendfax("-d", bridgeBusy+"1", page)
-	b.await(job + ` +\d+ S .*(?i:busy)`)
+	job = b.park(bridgeBusy+"1", page)
 	b.redirect(job, "90302")
 	b.await(job + ` +\d+ F .* 90302 may or may not`)
 
 	// A removal that comes too late is corrected.
-	late := b.sendfax("-d", bridgeBusy+"2", page)
-	b.await(late + ` +\d+ S `)
+	late := b.park(bridgeBusy+"2", page)
 	b.service.stop(t)
 	must(b.admin.ChangeJob(t.Context(), b.fax(late).ID, fax.JobChange{Number: "0302", NotBefore: new(fax.At(time.Now()))}))(t)
 	b.awaitFax(late, fax.Done)
@@ -226,7 +239,7 @@ func TestHylaFAXClients(t *testing.T) {
 }
 
 func TestHylaFAXOriginals(t *testing.T) {
-	b := newBridge(t, "2h")
+	b := newBridge(t)
 	pdf := must(filepath.Abs("../../node/imaging/testdata/producers/ghostscript.pdf"))(t)
 	job := requestID.FindStringSubmatch(b.client("sendfax", "-f", "clerk@example.com", "-d", "Smith@0302", b.file(t, "letter.txt", []byte("Dear colleague\n")), pdf))[1]
 	b.await(job + ` +\d+ [DF] `)
@@ -255,7 +268,8 @@ func TestHylaFAXFiftyJobs(t *testing.T) {
 // testHylaFAXKills sends jobs of two documents. Of every five, one meets a busy number and one is
 // removed. During each of the others, a process is killed.
 func testHylaFAXKills(t *testing.T, count int) {
-	b := newBridge(t, "90s 2h") // in simulated time
+	b := newBridge(t)
+	b.set("may-have-arrived", "ask")
 	pages := interop.Scribbles(slices.Repeat([]int{100}, 2*count)...)
 	paths := b.documents(pages)
 	signalSenders := func(s syscall.Signal) {
@@ -265,11 +279,17 @@ func testHylaFAXKills(t *testing.T, count int) {
 			}
 		}
 	}
+	var log string // of the node's killed processes
 	kills := []func(){
 		func() { b.service.kill(); b.startService() },
 		func() { b.check(b.hyla.CrashScheduler()) },
 		func() { signalSenders(syscall.SIGKILL) },
-		func() { b.node.proc.kill(); b.node.run(t); b.admin = b.node.login(t, "admin", adminPassword) },
+		func() {
+			b.node.proc.kill()
+			log += b.node.proc.output.String()
+			b.node.run(t)
+			b.admin = b.node.login(t, "admin", adminPassword)
+		},
 		func() { signalSenders(syscall.SIGTERM); b.check(b.hyla.CrashScheduler()) }, // a shutdown cancels nothing
 	}
 	var jobs []string
@@ -309,7 +329,7 @@ func testHylaFAXKills(t *testing.T, count int) {
 	}
 	for i, job := range jobs {
 		f := b.fax(job)
-		uncertain := f.State == fax.Undone && strings.Contains(f.Reason, "may have") // the node was killed during the last page
+		uncertain := want[i] == fax.Done && f.State == fax.Undone && strings.Contains(f.Reason, "may have") // the call was cut after the last page
 		if f.State != want[i] && !uncertain {
 			t.Errorf("job %s is %s, want %s: %s", job, f.State, want[i], f.Reason)
 		}
@@ -323,9 +343,14 @@ func testHylaFAXKills(t *testing.T, count int) {
 			return min(copies(2*i), 1)+min(copies(2*i+1), 1) >= f.Confirmed
 		})
 	}
-	for page := range pages {
-		if n := copies(page); n > 1 || n > 0 && want[page/2] != fax.Done {
-			t.Errorf("page %d of job %s arrived %d times", page%2+1, jobs[page/2], n)
+	log += b.node.proc.output.String()
+	for i := range pages {
+		job, page, n := jobs[i/2], i%2+1, copies(i)
+		confirmed, cut := pageHistory(log, b.fax(job).ID, page)
+		if confirmed > 1 || n > 1+cut || n > 0 && want[i/2] != fax.Done {
+			t.Errorf("page %d of job %s arrived %d times; it was confirmed %d times and cut off %d times", page, job, n, confirmed, cut)
+		} else if cut > 0 {
+			t.Logf("page %d of job %s arrived %d times, and was cut off %d times", page, job, n, cut)
 		}
 	}
 	for _, path := range b.files("recvq/fax*.tif") {
@@ -334,4 +359,22 @@ func testHylaFAXKills(t *testing.T, count int) {
 			return strings.Contains(string(announced), "uucp recvq/"+filepath.Base(path)+" faxmesh 0302\n")
 		})
 	}
+}
+
+// pageHistory counts, in the sender's log, the confirmations of a page and the retried calls that
+// ended while it was the first unconfirmed one. The receiver stores a page before it confirms it, so
+// each such call, and nothing else, may leave an extra copy.
+func pageHistory(log, id string, page int) (confirmed, cut int) {
+	for line := range strings.Lines(log) {
+		has := func(text string) bool { return strings.Contains(line, text) }
+		switch {
+		case !has(" job=" + id + " "):
+		case has(`"page confirmed"`) && has(fmt.Sprintf(" page=%d ", page)):
+			confirmed++
+		case confirmed > 0 || !has(fmt.Sprintf(" confirmed=%d ", page-1)):
+		case has(`"a call was interrupted`), has(`"call ended"`) && has(" state=queued ") && !has(" status=busy "):
+			cut++
+		}
+	}
+	return confirmed, cut
 }

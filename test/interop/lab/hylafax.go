@@ -13,6 +13,7 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+	"syscall"
 	"time"
 )
 
@@ -22,7 +23,7 @@ const (
 	hylaSpool    = "/var/spool/hylafax"
 	hylaBin      = "/usr/lib/hylafax/bin"
 	hylaOwner    = "uucp"
-	daemonTime   = 10 * time.Second // until the daemons are ready
+	daemonTime   = 2 * time.Minute // until the daemons are ready
 	pollInterval = 100 * time.Millisecond
 )
 
@@ -83,14 +84,20 @@ func StartHylaFAX(ctx context.Context, dir string) (_ *HylaFAX, err error) {
 	}
 	ctx, cancel := context.WithTimeout(ctx, daemonTime)
 	defer cancel()
-	err = until(ctx, "hfaxd serves", func() (bool, error) {
+	err = until(ctx, "hfaxd and faxq listen", func() (bool, error) {
 		c, err := net.DialTimeout("tcp", h.Address, time.Second)
 		if err == nil {
 			c.Close()
 		}
-		return err == nil, nil
+		return err == nil && h.SchedulerListens(), nil
 	})
 	return h, err
+}
+
+// SchedulerListens reports whether faxq has opened its FIFO. Until then, clients fail.
+func (h *HylaFAX) SchedulerListens() bool {
+	f, err := os.OpenFile(h.spool.path("FIFO"), os.O_WRONLY|syscall.O_NONBLOCK, 0)
+	return err == nil && f.Close() == nil
 }
 
 // freePort returns a currently unused TCP port for hfaxd. It is below the range of ephemeral

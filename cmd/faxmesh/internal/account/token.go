@@ -71,7 +71,12 @@ func (a *app) apiTokenCreate() *cobra.Command {
 					return err
 				}
 				if asJSON {
-					return a.JSON(createdToken{fax.APIToken{Name: name, Scopes: scopes, Expires: until}, secret})
+					token := fax.APIToken{Name: name, Account: c.Session().Account, Scopes: scopes, Created: fax.At(time.Now()), Expires: until}
+					stored, _ := c.APITokens(cmd.Context(), "") // a failure must not lose the secret
+					if i := slices.IndexFunc(stored, func(t fax.APIToken) bool { return t.Name == name }); i >= 0 {
+						token = stored[i]
+					}
+					return a.JSON(createdToken{token, secret})
 				}
 				if s := c.Session(); scopes.Has(fax.ScopeSend) && severalLocations(s.Nodes) {
 					fmt.Fprintf(a.Err, "with this token, numbers without a country code are treated as local to the site of node %s; to use another site, create the token while logged in there\n", terminal.Clean(s.Origin))

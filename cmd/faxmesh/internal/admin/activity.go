@@ -58,7 +58,7 @@ offline with: faxmesh admin activity verify FILE
 	f.BoolVar(&s.filter.Newest, "newest", false, "list the newest entries first")
 	f.StringVar(&s.filter.Account, "account", "", "list only entries by or about this account")
 	f.StringVar(&s.filter.What, "kind", "", "list only entries of this kind, e.g. submit, sent, view or login-refused")
-	f.StringVar(&s.filter.Object, "fax", "", "list only entries about this fax (ID or ID prefix)")
+	f.StringVar(&s.filter.Object, "fax", "", `list only entries about this fax (ID, ID prefix or "latest")`)
 	f.StringVar(&s.from, "from", "", "list only entries at or after this time")
 	f.StringVar(&s.until, "until", "", "list only entries before this time")
 	f.IntVar(&s.filter.Limit, "limit", 1000, "maximum number of entries, 0 for all")
@@ -80,7 +80,10 @@ func (a *app) searchActivity(cmd *cobra.Command, s activityOptions) (err error) 
 		return terminal.Usagef("--limit must not be negative")
 	}
 	var entries []fax.Activity
-	err = a.WithClient(cmd.Context(), func(c *clientlib.Client) error {
+	err = a.WithClient(cmd.Context(), func(c *clientlib.Client) (err error) {
+		if s.filter.Object, err = cli.LatestJob(cmd.Context(), c, s.filter.Object); err != nil {
+			return err
+		}
 		return c.FindActivity(cmd.Context(), s.filter, func(e fax.Activity) error {
 			entries = append(entries, e)
 			return nil

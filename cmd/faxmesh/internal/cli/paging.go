@@ -1,12 +1,14 @@
 package cli
 
 import (
+	"context"
 	"fmt"
 	"strconv"
 	"strings"
 
 	"github.com/spf13/cobra"
 
+	"github.com/faxmesh/faxmesh/clientlib"
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cmd/faxmesh/internal/home"
 	"github.com/faxmesh/faxmesh/cmd/terminal"
@@ -63,3 +65,22 @@ func (p *Paging) HintMore(a *App, cmd *cobra.Command, listed, limit int, last *f
 
 // Latest is the FAX argument that selects the newest fax.
 const Latest = "latest"
+
+// LatestJob resolves "latest" to the ID of the user's newest submitted fax. Other IDs are
+// returned unchanged.
+func LatestJob(ctx context.Context, c *clientlib.Client, id string) (string, error) {
+	if id != Latest {
+		return id, nil
+	}
+	jobs, err := c.Jobs(ctx, fax.JobFilter{Limit: 1})
+	if err == nil && len(jobs) == 0 {
+		err = fax.Errorf(fax.NotFound, "you have not sent any faxes yet")
+	}
+	if err != nil {
+		return "", err
+	}
+	if o := jobs[0].Order; o != nil {
+		return o.Order, nil
+	}
+	return jobs[0].ID, nil
+}

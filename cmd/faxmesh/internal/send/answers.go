@@ -21,7 +21,7 @@ have no answer yet.` + outgoingIDHelp,
 		Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return a.WithClient(cmd.Context(), func(c *clientlib.Client) error {
-				id, err := latestJob(cmd.Context(), c, args[0])
+				id, err := cli.LatestJob(cmd.Context(), c, args[0])
 				if err != nil {
 					return err
 				}

@@ -1,7 +1,6 @@
 package send
 
 import (
-	"context"
 	"fmt"
 	"strings"
 	"time"
@@ -18,25 +17,6 @@ import (
 
 // outgoingIDHelp explains the FAX argument of commands for outgoing faxes.
 const outgoingIDHelp = "\n\nFAX is an ID, a unique ID prefix, or \"latest\". The ID of an order (one document to\nseveral numbers) selects all of its faxes."
-
-// latestJob resolves "latest" to the ID of the user's newest submitted fax. Other IDs are
-// returned unchanged.
-func latestJob(ctx context.Context, c *clientlib.Client, id string) (string, error) {
-	if id != cli.Latest {
-		return id, nil
-	}
-	jobs, err := c.Jobs(ctx, fax.JobFilter{Limit: 1})
-	if err == nil && len(jobs) == 0 {
-		err = fax.Errorf(fax.NotFound, "you have not sent any faxes yet")
-	}
-	if err != nil {
-		return "", err
-	}
-	if o := jobs[0].Order; o != nil {
-		return o.Order, nil
-	}
-	return jobs[0].ID, nil
-}
 
 func (a *app) statusCommand() *cobra.Command {
 	var filter fax.JobFilter
@@ -65,7 +45,7 @@ func (a *app) statusCommand() *cobra.Command {
 			}
 			return a.WithClient(cmd.Context(), func(c *clientlib.Client) error {
 				if len(args) == 1 {
-					id, err := latestJob(cmd.Context(), c, args[0])
+					id, err := cli.LatestJob(cmd.Context(), c, args[0])
 					if err != nil {
 						return err
 					}
@@ -260,7 +240,7 @@ func (a *app) updateJobs(cmd *cobra.Command, verb string, ids []string, action f
 	}
 	return a.WithClient(cmd.Context(), func(c *clientlib.Client) error {
 		for _, id := range ids {
-			id, err := latestJob(cmd.Context(), c, id)
+			id, err := cli.LatestJob(cmd.Context(), c, id)
 			if err != nil {
 				return err
 			}

@@ -41,7 +41,7 @@ offline with: faxmesh receipt verify FILE`,
 				return err
 			}
 			return a.WithClient(cmd.Context(), func(c *clientlib.Client) error {
-				id, err := latestJob(cmd.Context(), c, args[0])
+				id, err := cli.LatestJob(cmd.Context(), c, args[0])
 				if err != nil {
 					return err
 				}

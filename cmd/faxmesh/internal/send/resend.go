@@ -120,7 +120,7 @@ func (a *app) resend(ctx context.Context, c *clientlib.Client, r resendOptions, 
 	}
 	var jobs []fax.Job
 	for _, id := range ids {
-		if id, err = latestJob(ctx, c, id); err != nil {
+		if id, err = cli.LatestJob(ctx, c, id); err != nil {
 			return err
 		}
 		j, err := a.resendOne(ctx, c, id, order)

@@ -37,7 +37,7 @@ func TestNumber(now fax.Millis, rules *dialplan.Plan, lines []fax.LineState, num
 	case v.none != "":
 		t.Call.Waits = v.none
 	default:
-		t.Call.Waits = c.waits(0)
+		t.Call.Waits = c.waits(0, v.plan.sites)
 	}
 	if t.Lines = (dialplan.Lines{Node: c.line.Node}); c.step.Rule != nil {
 		t.Lines = c.step.Places

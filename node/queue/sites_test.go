@@ -27,7 +27,8 @@ func TestSites(t *testing.T) {
 		{"at home", []fax.LineState{line("b1", "Berlin", free), line("us", "Boston", free)}, call("a", "Berlin"), "b1", ""},
 		{"another node of the site", []fax.LineState{line("b1", "Berlin", "sending"), line("b2", "Berlin", free), line("us", "Boston", free)}, call("a", "Berlin"), "b2", ""},
 		{"no line free there", []fax.LineState{line("b1", "Berlin", "sending"), line("us", "Boston", free)}, call("a", "Berlin"), "", "none is free there"},
-		{"no line there", []fax.LineState{line("us", "Boston", free)}, call("a", "Berlin"), "", "lines at the site Berlin"},
+		{"no line there", []fax.LineState{line("us", "Boston", free)}, call("a", "Berlin"), "", "Berlin has no line, or its servers are down"},
+		{"a broken line there", []fax.LineState{line("b1", "Berlin", down), line("us", "Boston", free)}, call("a", "Berlin"), "", "none is free there"},
 		{"a number for all", []fax.LineState{line("b1", "Berlin", free), line("us", "Boston", free)}, call("a", ""), "us", ""},
 	} {
 		var idle []Line

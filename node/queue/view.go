@@ -76,11 +76,11 @@ func (v *View) Waits(j *fax.Job) string {
 	waited := waitedFor(v.plan.now, j)
 	path := v.rules.Path(called(j), j.Site)
 	c := v.plan.choose(&path, j.Home, waited)
-	return c.waits(waited)
+	return c.waits(waited, v.plan.sites)
 }
 
 // waits explains to users why no line was chosen. It returns "" if a line was chosen.
-func (c *choice) waits(waited time.Duration) string {
+func (c *choice) waits(waited time.Duration, sites Sites) string {
 	switch {
 	case c.line != (Line{}):
 		return ""
@@ -91,6 +91,9 @@ func (c *choice) waits(waited time.Duration) string {
 	}
 	last := c.skipped[len(c.skipped)-1]
 	if last.Rule == nil {
+		if last.Site != "" && !sites.contains(last.Site) {
+			return fmt.Sprintf("The site %s has no line, or its servers are down. To send from another site, use the full number with its area code.", last.Site)
+		}
 		if last.Site != "" {
 			return fmt.Sprintf("Only lines at the site %s can call this number, and none is free there.", last.Site)
 		}
@@ -105,6 +108,16 @@ func (c *choice) waits(waited time.Duration) string {
 		return text + "."
 	}
 	return fmt.Sprintf("%s; other lines may call in %d seconds.", text, max(1, after-int(waited.Seconds())))
+}
+
+// contains reports whether a node at site has a line.
+func (s Sites) contains(site string) bool {
+	for _, other := range s {
+		if other == site {
+			return true
+		}
+	}
+	return false
 }
 
 func capitalize(text string) string {

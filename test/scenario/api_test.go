@@ -45,19 +45,17 @@ func TestAPIExamples(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	examples := "set -euo pipefail\ncurl() { command curl --fail-with-body \"$@\"; }\n"
+	examples := "set -euo pipefail\ncurl() { command curl --fail --show-error \"$@\"; }\n"
 	for _, block := range regexp.MustCompile("(?s)\n```sh\n(.*?)```\n").FindAllStringSubmatch(string(manual), -1) {
 		examples += block[1]
 	}
 	l := newLab(t)
 	env := l.apiEnv(t)
-	const ended = `until curl -s -H "$AUTH" "$API/faxes/invoice-4711" | jq -e '.state == "sent"'; do sleep 0.1; done` + "\n"
 	const came = `until curl -s -H "$AUTH" "$API/faxes/received?all=1" | jq -e '.items[0]'; do sleep 0.1; done` + "\n"
 	examples = strings.NewReplacer(
 		"# Fetch a received fax", came+"# Fetch a received fax",
 		"API=http://127.0.0.1:7480/api/v1\n", "",
-		"+45 33 12 34 56", ownNumber,
-		"# Get its state", ended+"# Get its state",
+		"0401", ownNumber,
 	).Replace(examples)
 	if err := os.WriteFile(l.path("letter.pdf"), []byte("Dear colleagues,\n"), 0o600); err != nil {
 		t.Fatal(err)

@@ -2,6 +2,7 @@ package web
 
 import (
 	"cmp"
+	"context"
 	"crypto/sha256"
 	"encoding/hex"
 	"encoding/json"
@@ -87,15 +88,36 @@ func (r *request) newComposePage() (composePage, error) {
 	return p, err
 }
 
+// submitGrace is how long a submission continues after the browser has disconnected.
+const submitGrace = 20 * time.Second
+
+// withGrace returns a context that outlasts a request's by grace, unless the server is stopping.
+func withGrace(parent context.Context, grace time.Duration) (context.Context, context.CancelFunc) {
+	ctx, cancel := context.WithCancelCause(context.WithoutCancel(parent))
+	stop := context.AfterFunc(parent, func() {
+		cause := context.Cause(parent)
+		if errors.Is(cause, errStopping) {
+			grace = 0
+		}
+		time.AfterFunc(grace, func() { cancel(cause) })
+	})
+	return ctx, func() { stop(); cancel(nil) }
+}
+
 // send handles the form for a new fax. Files are either part of the form or were uploaded
 // earlier by JavaScript.
 func (r *request) send() error {
 	d, err := r.readDraft()
+	// Cancellation does not stop a commit that is under way, so the fax would be sent and its draft kept.
+	ctx, cancel := withGrace(r.Context(), submitGrace)
+	defer cancel()
+	detached := *r // the caller needs the original context to report an error
+	detached.Request = r.WithContext(ctx)
 	if err == nil {
 		err = r.checkHolder(d)
 	}
 	if err == nil {
-		err = r.submit(d)
+		err = detached.submit(d)
 	}
 	// The uploads remain on the server, and the redisplayed form refers to them by ID.
 	again := composePage{Order: r.cfg.NewID(), Draft: d, Day: d.Day}

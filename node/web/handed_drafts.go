@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"net/http"
+	"net/url"
 	"slices"
 	"strconv"
 	"strings"
@@ -102,11 +103,13 @@ func (r *request) handDraft() error {
 	}
 	original := d.Field("original")
 	if err = r.visit.HandDraft(ctx, id, colleague, note); fax.KindOf(err) == fax.NotFound {
-		if named := r.colleaguesNamed(original, colleague); len(named) > 1 {
+		if named, similar := r.colleaguesNamed(original, colleague); len(named) > 1 {
 			return fax.Errorf(fax.Invalid, "Several colleagues have this name. Choose one from the list.")
 		} else if len(named) == 1 {
 			colleague = named[0]
 			err = r.visit.HandDraft(ctx, id, colleague, note)
+		} else if len(similar) > 0 {
+			return fax.Errorf(fax.NotFound, "No colleague has exactly this name. Did you mean %s?", strings.Join(similar, "; "))
 		}
 	}
 	if fax.KindOf(err) == fax.NotAllowed && original != "" && r.visit.AssignTo(ctx, original, []string{colleague}, nil) == nil {
@@ -135,8 +138,44 @@ func (r *request) pinRecipients(saved fax.Draft) error {
 	return r.visit.SaveDraft(r.Context(), saved)
 }
 
+// recallDraft takes a draft back. The colleague may have its original for another reason than the
+// handover, so the next page leaves the withdrawal of that fax to the user.
 func (r *request) recallDraft() error {
-	return r.afterAction(r.visit.RecallDraft(r.Context(), r.field("draft")))
+	id := r.field("draft")
+	all, err := r.visit.HandedDrafts(r.Context())
+	if err == nil {
+		err = r.visit.RecallDraft(r.Context(), id)
+	}
+	i := slices.IndexFunc(all, func(d fax.Draft) bool { return d.ID == id && d.Field("original") != "" })
+	if err != nil || i < 0 || fromScript(r.Request) {
+		return r.afterAction(err)
+	}
+	query := url.Values{"original": {all[i].Field("original")}, "colleague": {all[i].Handover.Colleague}}
+	http.Redirect(r.w, r.Request, "/drafts?"+query.Encode(), http.StatusSeeOther)
+	return nil
+}
+
+// heldOriginal is the original of a recalled draft that is still assigned to the colleague.
+type heldOriginal struct {
+	ID, Warning string
+	Holder      holderRow
+}
+
+// heldOriginal returns nil unless the received fax id is assigned to colleague.
+func (r *request) heldOriginal(id, colleague string) *heldOriginal {
+	if id == "" {
+		return nil
+	}
+	f, err := r.visit.ReceivedFax(r.Context(), id)
+	if err != nil { // an outgoing or deleted fax has no assignees
+		return nil
+	}
+	for _, row := range r.holderRows(f, cabinet{}) {
+		if fax.Fold(row.Label) == fax.Fold(colleague) {
+			return &heldOriginal{f.ID, r.T("%s still has the original fax.", r.personName(row.Label)), row}
+		}
+	}
+	return nil
 }
 
 // colleagues serves the suggestions for handDraft.
@@ -167,15 +206,21 @@ func (r *request) findColleagues(original, typed string) (map[string]string, err
 	return names, unlessRefused(err)
 }
 
-// colleaguesNamed returns the suggested accounts that have exactly this full name.
-func (r *request) colleaguesNamed(original, fullName string) (accounts []string) {
-	names, _ := r.findColleagues(original, fullName) // the caller reports the unknown account
+// colleaguesNamed returns the suggested accounts whose full name is typed, and the first few full
+// names that only contain it.
+func (r *request) colleaguesNamed(original, typed string) (accounts, similar []string) {
+	names, _ := r.findColleagues(original, typed) // the caller reports the unknown account
+	typed = fax.Fold(typed)
 	for account, name := range names {
-		if fax.Fold(name) == fax.Fold(fullName) {
+		switch folded := fax.Fold(name); {
+		case folded == typed:
 			accounts = append(accounts, account)
+		case strings.Contains(folded, typed) && fax.Fold(account) != typed:
+			similar = append(similar, name)
 		}
 	}
-	return accounts
+	slices.Sort(similar)
+	return accounts, similar[:min(len(similar), maxSuggestions)]
 }
 
 // checkHolder refuses a form whose draft has been handed over or taken back since the page was loaded.

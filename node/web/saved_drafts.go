@@ -110,6 +110,11 @@ type draftRow struct {
 	Given                                 bool   // the draft is with a colleague
 }
 
+type draftsPage struct {
+	Rows []draftRow
+	Held *heldOriginal // set after recallDraft
+}
+
 func (r *request) drafts() error {
 	all, err := r.visit.Drafts(r.Context())
 	if err != nil {
@@ -120,7 +125,8 @@ func (r *request) drafts() error {
 		return err
 	}
 	given := slices.DeleteFunc(handed, func(d fax.Draft) bool { return !d.Handover.Is(fax.HandoverGiven) })
-	return r.render(http.StatusOK, "drafts", r.T("Drafts"), "/drafts", r.draftRows(append(all, given...)))
+	p := draftsPage{r.draftRows(append(all, given...)), r.heldOriginal(r.FormValue("original"), r.FormValue("colleague"))}
+	return r.render(http.StatusOK, "drafts", r.T("Drafts"), "/drafts", p)
 }
 
 func (r *request) draftRows(all []fax.Draft) (rows []draftRow) {

@@ -20,6 +20,13 @@ async function submit(form, fields) {
   }
 }
 
+// A dialog opens with its prefilled number or name selected, so that typing replaces it.
+document.addEventListener("click", e => {
+  const id = e.target.closest("[command=show-modal]")?.getAttribute("commandfor");
+  const field = id ? one(`#${id} [data-select]`) : null;
+  field?.addEventListener("focus", () => field.select(), { once: true });
+});
+
 // What the user submits after closing a dialog is no retry: the first fax may have been stopped since.
 document.addEventListener("close", ({ target: dialog }) => {
   const form = one("form", dialog);

@@ -9,7 +9,7 @@ const patience = 60000; // ms in which the servers may come to agree again
 const form = one("#form");
 if (form) {
   const order = one("#order"), own = order.value, go = one("#go");
-  let sending = false, tries = 0;
+  let sending = false, leaving = false, tries = 0;
   let asked = []; // islands that may be sending this order: other servers wait for them before they dial
   const wrong = text => {
     one("#wrong")?.remove();
@@ -46,7 +46,7 @@ if (form) {
         data.delete("tell");
         answer = await request("/new", { method: "POST", body: data }).catch(() => null);
       }
-      if (answer?.ok) { location.assign(form.next?.value ?? "/pending"); return; }
+      if (answer?.ok) { leaving = true; location.assign(form.next?.value ?? "/pending"); return; }
       const unsure = answer?.status === 503; // no quorum, or a proxy's error: the fax may have been accepted
       if (!answer || unsure && Date.now() < end) { await new Promise(then => setTimeout(then, 1000)); continue; }
       sending = form.inert = go.disabled = false;
@@ -61,7 +61,7 @@ if (form) {
   };
   // Send waits until all chosen files are uploaded and checked. A failed file, a warning or any change to the form ends the wait.
   let waiting = false;
-  const wait = on => { waiting = on; one("#waiting").textContent = on ? t("The fax will be sent when all files are uploaded.") : ""; };
+  const wait = on => { waiting = on; one("#waiting").textContent = on ? t("The fax will be sent when all files are uploaded. Keep this page open until then.") : ""; };
   const submit = () => {
     const failed = one(".files .error");
     wait(!failed && (!!one(".files [aria-busy]") || !!one(".files").unchecked));
@@ -81,8 +81,15 @@ if (form) {
     wait(false);
     wrong(t("The fax has changed and was not sent. Press Send when it is ready."));
   });
-  form.addEventListener("leave", ({ detail }) => { if (sending) Object.assign(detail, { order: order.value, asked, answers: new FormData(form).getAll("confirm") }); });
+  // Until the server has accepted the fax, only this page can send it.
+  addEventListener("beforeunload", e => { if ((waiting || sending) && !leaving) e.preventDefault(); });
+  form.addEventListener("leave", ({ detail }) => {
+    leaving = true;
+    detail.waiting = waiting;
+    if (sending) Object.assign(detail, { order: order.value, asked, answers: new FormData(form).getAll("confirm") });
+  });
   form.addEventListener("come", ({ detail }) => {
+    if (detail.waiting && !detail.reloaded) submit(); // a new sign-in may be hours later
     if (!detail.order) return;
     order.value = detail.order;
     asked = detail.asked ?? [];

@@ -43,16 +43,17 @@ func Page(ctx context.Context, log *slog.Logger, page modem.Page, ocr Recognizer
 }
 
 // readWords reads a page in one orientation after another until it reads well, and returns the best
-// result. Unlike tesseract's orientation detection, this costs nothing for an upright page.
+// result. It starts with the likeliest, so most pages need one run of tesseract.
 // doubtful is set if the result is turned, but does not justify turning the page.
 func readWords(ctx context.Context, page modem.Page, ocr Recognizer, o Options) (best recognition, doubtful bool, err error) {
-	image, turns := greyImageOf(page), []int{o.Shown, (o.Shown + 180) % 360, (o.Shown + 90) % 360, (o.Shown + 270) % 360}
-	if !o.Turned && looksInverted(page) {
-		turns[0], turns[1] = turns[1], turns[0]
+	image, first := greyImageOf(page), o.Shown
+	if !o.Turned {
+		first = image.likelyTurn()
 	}
+	across := (first + 90) % 180
 	var shown *recognition
-	for i := 0; i < len(turns); i++ {
-		turned := image.turned(turns[i])
+	for i, turn := range [...]int{first, (first + 180) % 360, across, across + 180} {
+		turned := image.turned(turn)
 		tsv, ocrErr := ocr(ctx, turned.pnm, turned.dpi)
 		if err = ocrErr; err != nil {
 			break
@@ -64,11 +65,11 @@ func readWords(ctx context.Context, page modem.Page, ocr Recognizer, o Options) 
 		if i == 0 || r.sure > best.sure {
 			best = r
 		}
-		if r.good() && (shown != nil || r.certain()) || image.blank {
+		if image.blank || best.certain() || shown != nil && (r.good() || best.good()) {
 			break
 		}
-		if i == 0 && shown != nil && r.fragmented() {
-			turns = append(turns[:1], turns[2], turns[3], turns[1])
+		if i == 1 && best.sure >= turnLetters && !best.fragmented() { // poor print, but its lines run this way
+			break
 		}
 	}
 	switch {
@@ -77,5 +78,5 @@ func readWords(ctx context.Context, page modem.Page, ocr Recognizer, o Options) 
 	case best.sure < max(minSureLetters, 3*shown.sure/2):
 		return *shown, false, err
 	}
-	return best, best.turn != 0 && !(best.good() && best.sure >= max(turnLetters, turnFactor*shown.sure)), err
+	return best, best.turn != 0 && !(best.certain() && best.sure >= turnFactor*shown.sure), err
 }

@@ -18,39 +18,38 @@ import (
 
 // tsv returns n copies of a word with the given confidence, one inch from the top.
 func tsv(n, confidence int) string {
-	return "4\t1\t1\t1\t1\t0\t0\t0\t8\t4\t-1\t\n" + strings.Repeat(fmt.Sprintf("5\t1\t1\t1\t1\t1\t240\t240\t8\t4\t%d.5\tReport\n", confidence), n)
+	return "4\t1\t1\t1\t1\t0\t0\t0\t8\t4\t-1\t\n" + strings.Repeat(fmt.Sprintf("5\t1\t1\t1\t1\t1\t240\t240\t8\t20\t%d.5\tReport\n", confidence), n)
 }
 
 func TestBestOrientationIsKept(t *testing.T) {
 	good, poor, scraps := tsv(20, 95), tsv(20, 30), strings.ReplaceAll(tsv(20, 95), "Report", "a")
-	header := strings.ReplaceAll(good, "\t240\t240", "\t240\t10")
+	header := strings.ReplaceAll(good, "\t240\t240", "\t240\t-150") // the image starts below the top of the page
 	for name, c := range map[string]struct {
-		descenders bool // the ink suggests an inverted page
-		options    Options
-		outputs    []string // in the order of the calls
-		turn       int
-		doubtful   bool
+		ink      int // the turn that the ink suggests
+		options  Options
+		outputs  []string // in the order of the calls
+		turn     int
+		doubtful bool
 	}{
 		"reads well":         {outputs: []string{good}},
 		"inverted":           {outputs: []string{poor, good}, turn: 180},
 		"upright header":     {outputs: []string{header + poor, good}, turn: 180},
-		"sideways":           {outputs: []string{scraps, good}, turn: 90},
-		"the other side":     {outputs: []string{scraps, poor, good}, turn: 270},
+		"sideways":           {ink: 90, outputs: []string{good}, turn: 90},
+		"the other side":     {ink: 90, outputs: []string{poor, good}, turn: 270},
+		"sideways after all": {outputs: []string{scraps, scraps, poor, good}, turn: 270},
+		"not sideways":       {ink: 90, outputs: []string{scraps, scraps, good}},
+		"sideways and short": {ink: 270, outputs: []string{tsv(5, 95), poor, scraps}, turn: 270, doubtful: true},
+		"sideways and poor":  {ink: 90, outputs: []string{tsv(10, 95) + tsv(40, 30), poor}, turn: 90, doubtful: true},
 		"too little text":    {outputs: []string{tsv(5, 30), tsv(5, 95)}, turn: 180, doubtful: true},
-		"poor, but better":   {outputs: []string{poor, tsv(10, 95) + tsv(40, 30), "", ""}, turn: 180, doubtful: true},
+		"poor, but better":   {outputs: []string{poor, tsv(10, 95) + tsv(40, 30)}, turn: 180, doubtful: true},
 		"no text":            {outputs: []string{poor, tsv(1, 95) + poor, "", ""}},
 		"text in both ways":  {outputs: []string{tsv(7, 95) + tsv(13, 30), tsv(9, 95) + tsv(11, 30)}},
-		"looks inverted":     {descenders: true, outputs: []string{good}, turn: 180},
-		"upright after all":  {descenders: true, outputs: []string{poor, good}},
-		"turned by a person": {descenders: true, options: Options{Turned: true, Shown: 270}, outputs: []string{good}, turn: 270},
+		"looks inverted":     {ink: 180, outputs: []string{good}, turn: 180},
+		"upright after all":  {ink: 180, outputs: []string{poor, good}},
+		"turned by a person": {ink: 180, options: Options{Turned: true, Shown: 270}, outputs: []string{good}, turn: 270},
 	} {
-		b, calls := t4.NewBitmap(408, 392), 0
-		fill(b, image.Rect(0, 0, 40, 1))
-		fill(b, image.Rect(0, 370, 408, 380))
-		if c.descenders {
-			fill(b, image.Rect(0, 380, 30, 385))
-		}
-		p, err := Page(t.Context(), slog.Default(), modem.Page{Image: b, Resolution: t4.Fine}, func(context.Context, []byte, int) ([]byte, error) {
+		calls := 0
+		p, err := Page(t.Context(), slog.Default(), printed(t, referral, c.ink), func(context.Context, []byte, int) ([]byte, error) {
 			calls++
 			return []byte(append(c.outputs, "", "", "")[calls-1]), nil
 		}, c.options)
@@ -67,6 +66,17 @@ func TestLabelAndValueShareALine(t *testing.T) {
 	}
 	p := fax.PageReading{Words: parseTSV(rows, &greyImage{page: image.Pt(1000, 1000)}).words}
 	if p.Text() != "Name: Greta\nWard\n" {
+		t.Errorf("the text is %q", p.Text())
+	}
+}
+
+func TestDottedLinesAreNotWords(t *testing.T) {
+	var rows string
+	for _, w := range []string{"20\t30\tRh", "4\t30\teee", "4\t30\t-", "4\t90\t一"} {
+		rows += "5\t1\t1\t1\t1\t1\t10\t100\t50\t" + w + "\n"
+	}
+	p := fax.PageReading{Words: parseTSV(rows, &greyImage{page: image.Pt(1000, 1000), dpi: scanDPI}).words}
+	if p.Text() != "Rh - 一\n" {
 		t.Errorf("the text is %q", p.Text())
 	}
 }

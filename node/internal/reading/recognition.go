@@ -27,6 +27,12 @@ const (
 // line is upright however the paper was fed.
 const headerHeight = 0.3
 
+// Tesseract reads dotted and worn lines as words such as "eee". Letters below both limits are dropped.
+const (
+	debrisHeight     = 0.03 // inches
+	debrisConfidence = 60
+)
+
 // recognition is the result of OCR in one orientation.
 type recognition struct {
 	turn          int // as in greyImage
@@ -38,10 +44,8 @@ func (r recognition) good() bool {
 	return r.sure >= minSureLetters && 5*r.sure >= 2*r.letters && !r.fragmented()
 }
 
-// certain reports whether so few letters are left that no other orientation can come close.
-func (r recognition) certain() bool {
-	return r.good() && r.sure >= max(turnLetters, turnFactor*(r.letters-r.sure))
-}
+// certain reports whether enough text reads well to turn the page.
+func (r recognition) certain() bool { return r.good() && r.sure >= turnLetters }
 
 // fragmented reports whether most words are scraps, as on a page that lies sideways.
 func (r recognition) fragmented() bool { return r.letters < len(r.words) }
@@ -78,6 +82,17 @@ func parseTSV(tsv string, g *greyImage) recognition {
 		if text == "" || len(text) > fax.MaxWord || count == fax.MaxPageWords {
 			continue
 		}
+		letters := 0
+		for _, c := range text {
+			if unicode.IsLetter(c) {
+				letters++
+			}
+		}
+		height, _ := strconv.Atoi(column[9])
+		confidence, _ := strconv.ParseFloat(column[10], 64)
+		if letters > 0 && float64(height) < debrisHeight*float64(g.dpi) && confidence < debrisConfidence {
+			continue
+		}
 		scaled := func(i, offset, size int) int {
 			n, _ := strconv.Atoi(column[i])
 			return min(max(n+offset, 0), size) * fax.BoxScale / size
@@ -87,16 +102,10 @@ func parseTSV(tsv string, g *greyImage) recognition {
 		s.bounds = s.bounds.Union(image.Rect(box.X, box.Y, box.X+box.W, box.Y+box.H))
 		box = box.Rotated((360 - g.turn) % 360)
 		s.words, count = append(s.words, fax.PageWord{Text: text, Box: box}), count+1
-		letters := 0
-		for _, c := range text {
-			if unicode.IsLetter(c) {
-				letters++
-			}
-		}
 		inHeader := float64((box.Y+box.H)*storedHeight) < headerHeight*float64(g.dpi*fax.BoxScale)
 		if letters >= sureLength && !inHeader {
 			r.letters += letters
-			if confidence, _ := strconv.ParseFloat(column[10], 64); confidence >= sureConfidence {
+			if confidence >= sureConfidence {
 				r.sure += letters
 			}
 		}

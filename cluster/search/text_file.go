@@ -190,10 +190,13 @@ func openTextFile(path string, s Sealer) (*textFile, error) {
 	for ; len(keys) > 0; keys = keys[8:] {
 		f.keys = append(f.keys, TextKey(binary.BigEndian.Uint64(keys)))
 	}
-	for len(directory) > 0 {
+	blocks := int(keyAt/blockSize) + 1 // at most
+	f.firsts, f.offsets = make([]string, 0, blocks), slices.Grow(f.offsets, blocks)
+	for all := string(directory); len(directory) > 0; { // the terms share one allocation
 		first, rest := cutField(directory)
 		size, n := binary.Uvarint(rest)
-		f.firsts, f.offsets = append(f.firsts, string(first)), append(f.offsets, f.offsets[len(f.firsts)]+int64(size))
+		end := len(all) - len(rest)
+		f.firsts, f.offsets = append(f.firsts, all[end-len(first):end]), append(f.offsets, f.offsets[len(f.firsts)]+int64(size))
 		directory = rest[n:]
 	}
 	return f, nil

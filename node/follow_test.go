@@ -16,6 +16,7 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/clientlib/intake"
 	"github.com/faxmesh/faxmesh/clientlib/settings"
+	"github.com/faxmesh/faxmesh/cluster/ledger"
 	"github.com/faxmesh/faxmesh/modem"
 	"github.com/faxmesh/faxmesh/node/imaging/lettering"
 	"github.com/faxmesh/faxmesh/node/linekind"
@@ -114,6 +115,9 @@ func TestHeaderFollows(t *testing.T) {
 		waitFor(t, "the nodes have published their numbers", func() bool { return len(must(north.cluster.Ledger().Offices())(t)) == len(names) })
 		headerInk := func(name string) int {
 			reconfigure(t, north, "HEADER", func(c *Config) { c.Header = &Header{Name: name, Zone: time.UTC, Fonts: fonts} })
+			waitFor(t, "north has published its header", func() bool {
+				return slices.ContainsFunc(must(north.cluster.Ledger().Offices())(t), func(o ledger.Office) bool { return o.Header != nil && o.Header.Name == name })
+			})
 			sent := send(t, admin, "0102", 1)
 			seen.until(sent.ID, fax.EventSent)
 			page := fetch(t, admin, must(admin.Job(testContext(t), sent.ID))(t).ReceivedAs)[0]

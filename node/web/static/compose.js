@@ -226,4 +226,5 @@ if (form) {
   for (const pill of all(".pill")) { pill.remove(); add({ ...pill.dataset }); } // chosen in the address book
   later(); cover(); look();
   if (!all(".pill").some(pill => pill.who.reviewed)) unchanged(); // the recipients from a file are not in the draft yet
+  if (file.files.length) file.dispatchEvent(new Event("change")); // chosen before this script had loaded
 }

@@ -58,6 +58,9 @@ func (b *browser) auditPage() {
 func (b *browser) press(selector, next string) {
 	b.t.Helper()
 	b.do("press "+selector, chromedp.Click(chromedp.CSS(selector)), chromedp.WaitVisible(chromedp.CSS(next)))
+	waitUntil(b.t, "the page's scripts have run", readyTimeout, func() bool { // a new page is visible before that
+		return b.poll(`String(performance.getEntriesByType("navigation")[0].domContentLoadedEventEnd > 0)`) == "true"
+	})
 }
 
 // TestBrowserPages has an administrator add an address and send to it, set notification

@@ -44,7 +44,7 @@ func TestBrowserDemo(t *testing.T) {
 		await("/received", ".row .preview", "7")
 	}
 	b.open("/received")
-	b.press(".row a", "#pane .sheet img")
+	b.press(".row a", ".row:not(.new) > [aria-current]") // the pane has been reloaded, and the fax is marked as read
 	b.screenshot("received")
 
 	b.press("#pane .drop summary", "[data-text]")

@@ -113,7 +113,11 @@ func (m markup) list(by *program) (items []inventory.Item, outside int) {
 		}
 	}
 	for _, found := range styleLink.FindAllStringSubmatch(text, -1) {
-		list.Add(inventory.Decoration, found[1])
+		if strings.Contains(found[1], "//") { // usually a font or a framework
+			list.Add(inventory.Decoration, found[1])
+		} else { // a page's own style sheet can add text, hide it, or draw it as a bar code
+			list.Add(inventory.Linked, found[1])
+		}
 	}
 	missing := active.FindAllStringSubmatch(withoutHandlers(text), -1)
 	if by != chromium {

@@ -46,7 +46,7 @@ const (
 	HiddenSheet // a sheet or slide that its author hid
 	PrintLayer  // a layer that its author meant for paper only
 	ScreenLayer // a layer that its author meant for the screen only
-	Decoration  // a logo, icon or style sheet in another file
+	Decoration  // a logo or icon in another file, or a style sheet on the web
 	Emoji       // an emoji that no font has
 )
 

@@ -18,6 +18,11 @@ import (
 // workbook returns an Excel file with the given rows. Its column A is 30 digits wide and B 4.
 // Style 1 is the standard date format. The elements in more follow the rows.
 func workbook(t *testing.T, rows string, more ...string) []byte {
+	return workbookWithWidth(t, 30, rows, more...)
+}
+
+// workbookWithWidth is like workbook, with a first column of firstWidth characters.
+func workbookWithWidth(t *testing.T, firstWidth int, rows string, more ...string) []byte {
 	const (
 		schemas = "http://schemas.openxmlformats.org/"
 		main    = `xmlns="` + schemas + `spreadsheetml/2006/main"`
@@ -31,8 +36,10 @@ func workbook(t *testing.T, rows string, more ...string) []byte {
 		{"_rels/.rels", rels + `<Relationship Id="a" Type="` + kinds + `/officeDocument" Target="xl/workbook.xml"/></Relationships>`},
 		{"xl/_rels/workbook.xml.rels", rels + `<Relationship Id="a" Type="` + kinds + `/worksheet" Target="sheet.xml"/><Relationship Id="b" Type="` + kinds + `/styles" Target="styles.xml"/></Relationships>`},
 		{"xl/workbook.xml", `<workbook ` + main + ` xmlns:r="` + kinds + `"><sheets><sheet name="A" sheetId="1" r:id="a"/></sheets><calcPr fullCalcOnLoad="1"/></workbook>`},
-		{"xl/styles.xml", `<styleSheet ` + main + `><fonts><font><sz val="14"/><name val="DejaVu Sans"/></font></fonts><cellXfs><xf/><xf numFmtId="14" applyNumberFormat="1"/></cellXfs></styleSheet>`},
-		{"xl/sheet.xml", `<worksheet ` + main + `><cols><col min="1" max="1" width="30" customWidth="1"/><col min="2" max="2" width="4" customWidth="1"/></cols><sheetData>` + rows + `</sheetData>` + strings.Join(more, "") + `</worksheet>`},
+		{"xl/styles.xml", `<styleSheet ` + main + `><fonts><font><sz val="14"/><name val="DejaVu Sans"/></font><font><sz val="14"/><color rgb="FFFFFFFF"/></font>` +
+			`<font><sz val="14"/><name val="DejaVu Sans"/><color rgb="FF008000"/></font></fonts><fills><fill/><fill/><fill><patternFill patternType="solid"><fgColor rgb="FFFF0000"/></patternFill></fill></fills>` +
+			`<cellXfs><xf/><xf numFmtId="14" applyNumberFormat="1"/><xf fontId="1" applyFont="1" applyAlignment="1"><alignment wrapText="1"/></xf><xf fontId="2" fillId="2" applyFont="1" applyFill="1"/></cellXfs></styleSheet>`},
+		{"xl/sheet.xml", `<worksheet ` + main + `><cols><col min="1" max="1" width="` + fmt.Sprint(firstWidth) + `" customWidth="1"/><col min="2" max="2" width="4" customWidth="1"/></cols><sheetData>` + rows + `</sheetData>` + strings.Join(more, "") + `</worksheet>`},
 	} {
 		w, err := z.Create(f[0])
 		if err != nil {
@@ -115,6 +122,28 @@ func TestMergedRows(t *testing.T) {
 	rows := strings.Repeat(row+`<c><v>1</v></c></row>`, 5) + row + `<c t="inlineStr"><is><t>Night shift</t></is></c></row>` + strings.Repeat(row+`<c/><c><v>2</v></c></row>`, 4)
 	info, _ := faxOf(t, workbook(t, rows, `<mergeCells><mergeCell ref="A6:A10"/></mergeCells>`), pdfOptions(t))
 	checkNotes(t, "merged rows", info.Notes, "")
+}
+
+func TestInvisibleInstructionsTakeNoSpace(t *testing.T) {
+	ground.Bulk(t)
+	requirePeer(t, "soffice")
+	row := `<row ht="20" customHeight="1"><c s="2" t="inlineStr"><is><t>Enter the name of the task in the cell at the right</t></is></c><c><v>1</v></c></row>`
+	if info, _ := faxOf(t, workbookWithWidth(t, 2, strings.Repeat(row, 8)), pdfOptions(t)); info.Pages != 1 || info.Losses != nil {
+		t.Errorf("%d pages with the losses %q, want one page", info.Pages, info.Losses)
+	}
+}
+
+func TestGreenTextOnRedFill(t *testing.T) {
+	ground.Bulk(t)
+	requirePeer(t, "soffice")
+	opt := pdfOptions(t)
+	pixels := func(text string) []byte {
+		_, pages := faxOf(t, workbook(t, `<row><c s="3" t="inlineStr"><is><t>`+text+`</t></is></c></row>`), opt)
+		return pages[0].Pix
+	}
+	if bytes.Equal(pixels("positive"), pixels("negative")) {
+		t.Error("different words give the same page")
+	}
 }
 
 // TestExactRowHeight checks that a sentence fits where it fits in Word, and is reported otherwise.

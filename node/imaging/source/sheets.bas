@@ -5,6 +5,7 @@ Option Explicit
 Const MaxCells = 2000  ' cells that are measured one by one, which is slow
 Const MaxBreaks = 50   ' page breaks of a sheet that are examined
 Const Narrowest = 200  ' a column or row that is smaller hides its content on purpose
+Const MaxGutter = 800  ' a blank column at the left edge of a template
 Const Padding = 100    ' between a cell's text and its borders, in total
 Const MaxWidening = 1500
 Const Margin = 1000
@@ -184,13 +185,18 @@ End Function
 ' PrepareCell records the text of a cell and makes room for it. Text may run over empty cells as far
 ' as the end of area or the position limit.
 Sub PrepareCell(sheet, cell, area, limit As Long)
-	Dim content As String, size As Single, box, at, need As Long, room As Long, isNumber As Boolean, rounded As Boolean
+	Dim content As String, size As Single, box, at, protection, need As Long, room As Long, isNumber As Boolean, rounded As Boolean
 	content = cell.String
 	If Trim(content) = "" Or cell.CellProtection.IsPrintHidden Then Exit Sub
 	at = cell.CellAddress
 	box = sheet.createCursorByRange(cell)
 	box.collapseToMergedArea()
 	If box.RangeAddress.StartColumn <> at.Column Or box.RangeAddress.StartRow <> at.Row Or box.Size.Height < Narrowest Then Exit Sub
+	If IsInstruction(sheet, cell, box) Then
+		protection = cell.CellProtection : protection.IsPrintHidden = True : cell.CellProtection = protection
+		Exit Sub
+	End If
+	If Not cell.IsCellBackgroundTransparent Then KeepContrast(cell)
 	If box.RangeAddress.EndRow > at.Row Then tall(tallCount) = box.RangeAddress : tallCount = tallCount + 1
 	size = cell.CharHeight
 	characters = characters + Len(content) : points = points + Len(content) * size
@@ -214,6 +220,29 @@ Sub PrepareCell(sheet, cell, area, limit As Long)
 	End If
 	If box.Size.Height < size * 2540 / 72 Then Heighten(box, size * 1.2 * 2540 / 72 - box.Size.Height)
 	If Not rounded Then listing.writeString(Replace(content, Chr(0), "") & Chr(10))
+End Sub
+
+' IsInstruction reports whether a cell has white prose that is confined to the blank gutter, where
+' Microsoft's templates hide instructions for screen readers.
+Function IsInstruction(sheet, cell, box) As Boolean
+	If cell.CellAddress.Column > 0 Or box.Size.Width > MaxGutter Then Exit Function
+	If cell.CharColor <> RGB(255, 255, 255) Or Not cell.IsCellBackgroundTransparent Or InStr(cell.String, " ") = 0 Then Exit Function
+	IsInstruction = cell.IsTextWrapped Or sheet.getCellByPosition(1, cell.CellAddress.Row).String <> ""
+End Function
+
+Function Luma(colour As Long) As Long
+	Luma = 0.3 * Red(colour) + 0.59 * Green(colour) + 0.11 * Blue(colour)
+End Function
+
+' KeepContrast makes text black or white if only its hue sets it off from the fill, such as green on
+' red. Text in about the fill's own colour is hidden on purpose.
+Sub KeepContrast(cell)
+	Const MinLuma = 64, MinChannel = 128 ' differences, of 255
+	Dim ink As Long, fill As Long
+	ink = cell.CharColor : fill = cell.CellBackColor
+	If ink < 0 Or Abs(Luma(ink) - Luma(fill)) >= MinLuma Then Exit Sub ' -1 is automatic
+	If Larger(Abs(Red(ink) - Red(fill)), Larger(Abs(Green(ink) - Green(fill)), Abs(Blue(ink) - Blue(fill)))) < MinChannel Then Exit Sub
+	cell.CharColor = IIf(Luma(fill) < 128, RGB(255, 255, 255), 0)
 End Sub
 
 ' MakeRoom lets a single line that is wider than its cell run over empty cells, or else widens or

@@ -164,6 +164,11 @@ func (a Asker) term(words []searchWord) (t term, used int, err error) {
 	}
 	typed := strings.Join(tokens[:used], " ")
 	t.add(typed) // even for a date, which may be a date of birth in a comment
+	punctuated := []string{words[0].typed}
+	for _, w := range words[1:used] {
+		punctuated = append(append(punctuated, w.lead...), w.typed)
+	}
+	t.add(strings.Join(punctuated, " ")) // as in the title "Order 104 - 5"
 	if numeric(typed) {
 		for _, form := range a.forms(typed) {
 			if len(form) >= minDigits {

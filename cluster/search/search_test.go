@@ -189,7 +189,7 @@ func TestOnlyWhatIsNeededIsRead(t *testing.T) {
 
 // Searching for a fax's title always finds the fax.
 func FuzzParse(f *testing.F) {
-	for _, title := range []string{"Łódź", "+49 (0)30 555", "29 feb", "4.3. ward"} {
+	for _, title := range []string{"Łódź", "+49 (0)30 555", "29 feb", "4.3. ward", "Order 104 - 5", "04 ( ) 5"} {
 		f.Add(title)
 	}
 	f.Fuzz(func(t *testing.T, title string) {

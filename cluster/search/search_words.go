@@ -15,6 +15,7 @@ type searchWord struct {
 	texts []string // further spellings in names, titles and comments
 	// misread holds further terms that count only for near matches.
 	misread []string
+	lead    []string // the bare punctuation that was dropped before the word
 }
 
 // transcriptions spells letters as people do whose keyboard lacks them, and shortened undoes that
@@ -51,6 +52,11 @@ func searchWordsOf(search string) (words []searchWord) {
 		return !strings.ContainsFunc(w.typed, func(r rune) bool { return isWordChar(r) || r > unicode.MaxASCII && !unicode.IsPunct(r) })
 	}
 	if slices.ContainsFunc(words, func(w searchWord) bool { return !bare(w) }) {
+		for i, w := range words[:len(words)-1] {
+			if bare(w) {
+				words[i+1].lead = append(w.lead, w.typed)
+			}
+		}
 		words = slices.DeleteFunc(words, bare)
 	}
 	joinNumbers(words, spellDates(words))

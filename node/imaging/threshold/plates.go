@@ -10,6 +10,14 @@ import (
 // A threshold loses black text on a darkish fill, and white text on a lightish one. Such
 // text gets a plate: the fill within about 1 mm of it takes the opposite colour.
 
+func (p *page) drawPlates(b *t4.Bitmap, photoMask grid, e exposure) {
+	darkest := uint8(half)
+	if p.drawWhitePlates(b, photoMask) { // the plate of a table's black line can reach white text
+		darkest = nearlyBlack
+	}
+	p.drawBlackPlates(b, photoMask, darkest, e)
+}
+
 // plainlyVisible is the depth that text on a dark fill needs. Fainter text may have been
 // struck out, and stays hidden.
 const plainlyVisible = 88
@@ -41,8 +49,8 @@ func (p *page) hasObscuredText(photoMask grid) bool {
 }
 
 // drawWhitePlates keeps black text on a dark background legible by whitening the background
-// around it. Nearly black backgrounds are left alone.
-func (p *page) drawWhitePlates(b *t4.Bitmap, photoMask grid) {
+// around it. Nearly black backgrounds are left alone. It reports whether it may have drawn a plate.
+func (p *page) drawWhitePlates(b *t4.Bitmap, photoMask grid) bool {
 	var found []int
 	for i := range p.ground.between(nearlyBlack, half) {
 		if int(p.ground.v[i])-int(p.dark.v[i]) >= plainlyVisible && p.light.v[i] < half {
@@ -50,7 +58,7 @@ func (p *page) drawWhitePlates(b *t4.Bitmap, photoMask grid) {
 		}
 	}
 	if found == nil {
-		return
+		return false
 	}
 	// The fill must continue on both sides of the text, which rules out frames.
 	lightest, text := p.light.dilate(1, 1), newGrid(p.ground.w, p.ground.h, 0)
@@ -70,21 +78,21 @@ func (p *page) drawWhitePlates(b *t4.Bitmap, photoMask grid) {
 			}
 		}
 	}
+	return true
 }
 
 // lightText is how much lighter than its fill white text is at least.
 const lightText = 48
 
-// drawBlackPlates blackens the background around white text where that background is
-// lighter than mid-grey.
-func (p *page) drawBlackPlates(b *t4.Bitmap, photoMask grid, e exposure) {
+// drawBlackPlates blackens the background around white text, unless it is darker than darkest.
+func (p *page) drawBlackPlates(b *t4.Bitmap, photoMask grid, darkest uint8, e exposure) {
 	lightest := 255
 	if e.Inverted {
 		lightest -= nearlyBlack // a lighter fill was nearly black, and may be a redaction
 	}
 	var t *tracer
 	var nearby grid
-	for i := range p.ground.between(half, 256-lightText) {
+	for i := range p.ground.between(darkest, 256-lightText) {
 		ground, peak := int(p.ground.v[i]), int(p.light.v[i])
 		if peak-ground < lightText || ground > lightest || photoMask.v[p.cellOf(i)] != 0 {
 			continue
@@ -109,13 +117,18 @@ func (p *page) drawBlackPlates(b *t4.Bitmap, photoMask grid, e exposure) {
 
 // drawBlackPlate draws a black backdrop behind the white letter in box, by blackening the nearby
 // pixels that are darker than level. ground is the grey value of the letter's background. Pixels
-// near black text, which darkestNearby reveals, are left alone.
+// near black ink, which darkestNearby reveals, are left alone, except those that outline the letter.
 func (p *page) drawBlackPlate(b *t4.Bitmap, box image.Rectangle, ground, level int, darkestNearby grid) {
-	margin := image.Pt(5*blockWidth, 2*p.blockHeight)
-	plate := image.Rectangle{box.Min.Sub(margin), box.Max.Add(margin)}.Intersect(p.bounds())
+	around := func(dx, dy int) image.Rectangle {
+		return image.Rect(box.Min.X-dx, box.Min.Y-dy, box.Max.X+dx, box.Max.Y+dy).Intersect(p.bounds())
+	}
+	plate, outline := around(5*blockWidth, 2*p.blockHeight), around(3*blockWidth/2, p.blockHeight)
+	if ground < half { // as without a plate
+		level = inkLevel(ground)
+	}
 	for y := plate.Min.Y; y < plate.Max.Y; y++ {
 		for x := plate.Min.X; x < plate.Max.X; x++ {
-			if i := p.blockAt(x, y); int(p.Pix[y*p.Stride+x]) < level && int(darkestNearby.v[i]) > ground/2 &&
+			if i := p.blockAt(x, y); int(p.Pix[y*p.Stride+x]) < level && (int(darkestNearby.v[i]) > ground/2 || image.Pt(x, y).In(outline)) &&
 				(int(p.ground.v[i]) <= ground+sameTone || int(p.dark.v[i]) <= ground+sameTone) {
 				b.Pix[y*b.Stride+x/8] |= 0x80 >> (x % 8)
 			}

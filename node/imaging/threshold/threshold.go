@@ -105,8 +105,7 @@ func Render(g Gray, area image.Rectangle, res t4.Resolution, mode Kind) (*t4.Bit
 	p.drawInk(b, pictures, e)
 	e.NarrowBars = p.fitBars(b, pictures)
 	if p.hasFills {
-		p.drawWhitePlates(b, pictures)
-		p.drawBlackPlates(b, pictures, e)
+		p.drawPlates(b, pictures, e)
 		e.Obscured = p.hasObscuredText(pictures)
 	}
 	if mode == Auto {

@@ -49,6 +49,7 @@ var wordings = map[inventory.Kind]wording{
 	inventory.ScreenLayer: {harmless, "layer", "like a printout, the fax leaves out %s that only the screen shows"},
 	inventory.Emoji:       {harmless, "emoji", "the fax has boxes in place of %s"},
 	inventory.Decoration:  {harmless, "decorative file", "the fax is drawn without %s"},
+	inventory.StyleSheet:  {harmless, "style sheet", "the fax is drawn without %s and may differ from the web page; check the preview, or print the page to a PDF file"},
 }
 
 // maxNamed is the number of items that a warning names.

@@ -142,7 +142,7 @@ func (p *pageWriter) changeNotes() (notes []note) {
 		format string
 	}{
 		{func(c changedPage) bool { return c.Inverted }, harmless, "the dark image on %s was inverted to black on white; to send it unchanged, turn enhancement off (--image plain)"},
-		{func(c changedPage) bool { return c.Cropped }, harmless, "the background around the photographed sheet on %s was removed; to send it unchanged, turn enhancement off (--image plain)"},
+		{func(c changedPage) bool { return c.Cropped }, harmless, "the background around the document on %s was removed; to send it unchanged, turn enhancement off (--image plain)"},
 		{func(c changedPage) bool { return c.darkText }, lostContent, obscured},
 		{func(c changedPage) bool { return c.Obscured && !c.darkText }, harmless, obscured}, // usually a shadow or a line
 	} {

@@ -42,8 +42,6 @@ var (
 	imageRef = regexp.MustCompile(`(?i)<(?:img|(?:svg:)?image)\b[^>]*?[\s:](?:src|href)\s*=\s*["']?\s*([^"'\s>]+)[^>]*`)
 	// decoration matches an image element that its author named, marked or sized as decoration.
 	decoration = regexp.MustCompile(`(?i)logo|icon|banner|spacer|\bhero\b|\srole\s*=\s*["']?(?:presentation|none)|[\s"';](?:width|height)\s*[=:]\s*["']?[1-4]?\d(?:px|["'\s]|$)`)
-	// styleLink matches a reference to a style sheet and captures its URL.
-	styleLink = regexp.MustCompile(`(?i)<link\b[^>]*?\shref\s*=\s*["']?([^"'\s>?]+\.css)`)
 	// doctype matches a document type declaration, which selects a browser's layout rules.
 	doctype = regexp.MustCompile(`(?i)<!doctype\b[^<>]*>`)
 	// httpEquiv matches the attribute with which a page redirects to another.
@@ -112,13 +110,7 @@ func (m markup) list(by *program) (items []inventory.Item, outside int) {
 			outside++
 		}
 	}
-	for _, found := range styleLink.FindAllStringSubmatch(text, -1) {
-		if strings.Contains(found[1], "//") { // usually a font or a framework
-			list.Add(inventory.Decoration, found[1])
-		} else { // a page's own style sheet can add text, hide it, or draw it as a bar code
-			list.Add(inventory.Linked, found[1])
-		}
-	}
+	listStyleSheets(&list, text)
 	missing := active.FindAllStringSubmatch(withoutHandlers(text), -1)
 	if by != chromium {
 		missing = append(missing, browserOnly.FindAllStringSubmatch(text, -1)...)

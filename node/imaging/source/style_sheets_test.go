@@ -7,15 +7,21 @@ import (
 )
 
 func TestMissingStyleSheet(t *testing.T) {
-	for url, want := range map[string]inventory.Kind{
-		"ticket.css":                    inventory.Linked,
-		"../invoice_files/print.css":    inventory.Linked,
-		"https://example.com/fonts.css": inventory.Decoration,
-		"//example.com/fonts.css":       inventory.Decoration,
+	for body, want := range map[string]inventory.Kind{
+		`<p class="total hidden-xs">Paid`:                              inventory.StyleSheet,
+		`<p class="note hidden">Internal`:                              inventory.Linked,
+		`<P CLASS=strike>20 mg`:                                        inventory.Linked,
+		`<i class='box checked'></i>Allergy`:                           inventory.Linked,
+		`<p class="hidden"> </p>`:                                      inventory.StyleSheet,
+		`<p class="hidden" hidden>Internal`:                            inventory.StyleSheet,
+		`<p class="d-none d-md-block">Wide`:                            inventory.StyleSheet,
+		`<style>.hidden{display:none}</style><p class=hidden>Internal`: inventory.StyleSheet,
 	} {
-		items, _ := markup{text: `<link rel="stylesheet" href="` + url + `"><p>Paid`}.list(chromium)
-		if len(items) != 1 || items[0].Kind != want {
-			t.Errorf("%s: got %+v, want one item of kind %v", url, items, want)
+		for _, url := range []string{"../invoice_files/print.css", "https://example.com/framework.css"} {
+			items, _ := markup{text: `<link rel="stylesheet" href="` + url + `">` + body}.list(chromium)
+			if len(items) != 1 || items[0].Kind != want {
+				t.Errorf("%s with %s: got %+v, want one item of kind %v", body, url, items, want)
+			}
 		}
 	}
 }

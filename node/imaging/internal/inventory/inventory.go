@@ -46,8 +46,9 @@ const (
 	HiddenSheet // a sheet or slide that its author hid
 	PrintLayer  // a layer that its author meant for paper only
 	ScreenLayer // a layer that its author meant for the screen only
-	Decoration  // a logo or icon in another file, or a style sheet on the web
+	Decoration  // a logo or icon in another file
 	Emoji       // an emoji that no font has
+	StyleSheet  // a style sheet in another file, which seems to hold only the layout
 )
 
 // Item is a part of a document that the sender must be told about.

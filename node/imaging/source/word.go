@@ -9,6 +9,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/faxmesh/faxmesh/node/imaging/internal/inventory"
 )
 
 // maxWordXML is the number of bytes of a Word document's text parts that prepareWord reads.
@@ -33,7 +35,7 @@ var (
 // author saw them. Otherwise a file name would become that of the converter's input, and a reference to
 // a deleted bookmark an error message. If it returns false, the original must be used.
 func prepareWord(dst io.Writer, document *io.SectionReader) bool {
-	packed, err := zip.NewReader(document, document.Size())
+	packed, err := inventory.OpenPackage(document, document.Size())
 	if err != nil {
 		return false
 	}

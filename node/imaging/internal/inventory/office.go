@@ -37,10 +37,20 @@ func newOffice(files fs.FS, c Converter) *office {
 	return &office{Converter: c, files: files, budget: maxXML, seen: map[rune]bool{}}
 }
 
+// OpenPackage opens a document that is a ZIP archive. zip.NewReader would also accept the archive
+// within a .doc or .xls file, which holds only a theme, a shape or an embedded object.
+func OpenPackage(src io.ReaderAt, size int64) (*zip.Reader, error) {
+	var magic [2]byte
+	if _, err := src.ReadAt(magic[:], 0); err != nil || string(magic[:]) != "PK" {
+		return nil, zip.ErrFormat
+	}
+	return zip.NewReader(src, size)
+}
+
 // Package lists the content of an Office Open XML or OpenDocument file. ok is false for other
 // formats, which can be converted for FlatODF.
 func Package(src io.ReaderAt, size int64, c Converter) (items []Item, ok bool) {
-	files, err := zip.NewReader(src, size)
+	files, err := OpenPackage(src, size)
 	if err != nil {
 		return nil, false
 	}

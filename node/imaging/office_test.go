@@ -38,7 +38,8 @@ func workbookWithWidth(t *testing.T, firstWidth int, rows string, more ...string
 		{"xl/workbook.xml", `<workbook ` + main + ` xmlns:r="` + kinds + `"><sheets><sheet name="A" sheetId="1" r:id="a"/></sheets><calcPr fullCalcOnLoad="1"/></workbook>`},
 		{"xl/styles.xml", `<styleSheet ` + main + `><fonts><font><sz val="14"/><name val="DejaVu Sans"/></font><font><sz val="14"/><color rgb="FFFFFFFF"/></font>` +
 			`<font><sz val="14"/><name val="DejaVu Sans"/><color rgb="FF008000"/></font></fonts><fills><fill/><fill/><fill><patternFill patternType="solid"><fgColor rgb="FFFF0000"/></patternFill></fill></fills>` +
-			`<cellXfs><xf/><xf numFmtId="14" applyNumberFormat="1"/><xf fontId="1" applyFont="1" applyAlignment="1"><alignment wrapText="1"/></xf><xf fontId="2" fillId="2" applyFont="1" applyFill="1"/></cellXfs></styleSheet>`},
+			`<cellXfs><xf/><xf numFmtId="14" applyNumberFormat="1"/><xf fontId="1" applyFont="1" applyAlignment="1"><alignment wrapText="1"/></xf><xf fontId="2" fillId="2" applyFont="1" applyFill="1"/>` +
+			`<xf fillId="2" applyFill="1"/></cellXfs></styleSheet>`},
 		{"xl/sheet.xml", `<worksheet ` + main + `><cols><col min="1" max="1" width="` + fmt.Sprint(firstWidth) + `" customWidth="1"/><col min="2" max="2" width="4" customWidth="1"/></cols><sheetData>` + rows + `</sheetData>` + strings.Join(more, "") + `</worksheet>`},
 	} {
 		w, err := z.Create(f[0])
@@ -105,7 +106,8 @@ func TestWideSheet(t *testing.T) {
 	ground.Bulk(t)
 	requirePeer(t, "soffice")
 	opt := pdfOptions(t)
-	sheet := workbook(t, "<row>"+strings.Repeat("<c><v>12</v></c>", 14)+"</row>")
+	sheet := workbook(t, `<row><c t="inlineStr"><is><t>Night shift</t></is></c></row><row>`+strings.Repeat("<c><v>12</v></c>", 14)+"</row>",
+		`<mergeCells><mergeCell ref="A1:N1"/></mergeCells>`)
 	for res, want := range map[t4.Resolution]int{t4.Fine: 1, t4.Standard: 2} {
 		opt.Resolution = res
 		if info, _ := faxOf(t, sheet, opt); info.Pages != want || info.Notes != nil {
@@ -133,15 +135,17 @@ func TestInvisibleInstructionsTakeNoSpace(t *testing.T) {
 	}
 }
 
-func TestGreenTextOnRedFill(t *testing.T) {
+func TestDarkTextOnRedFill(t *testing.T) {
 	ground.Bulk(t)
 	requirePeer(t, "soffice")
 	opt := pdfOptions(t)
-	pixels := func(text string) []byte {
-		_, pages := faxOf(t, workbook(t, `<row><c s="3" t="inlineStr"><is><t>`+text+`</t></is></c></row>`), opt)
+	pixels := func(green, black string) []byte {
+		const row = `<row><c s="%d" t="inlineStr"><is><t>%s</t></is></c></row>`
+		info, pages := faxOf(t, workbook(t, fmt.Sprintf(row+row, 3, green, 4, black)), opt)
+		checkNotes(t, "red fill", info.Notes, "")
 		return pages[0].Pix
 	}
-	if bytes.Equal(pixels("positive"), pixels("negative")) {
+	if both := pixels("positive", "positive"); bytes.Equal(both, pixels("negative", "positive")) || bytes.Equal(both, pixels("positive", "negative")) {
 		t.Error("different words give the same page")
 	}
 }

@@ -97,12 +97,11 @@ func (j *job) fromOffice(ctx context.Context, opt Options) error {
 		return fmt.Errorf("%w: the office document is protected with a password; save it without one, or as PDF", ErrPassword)
 	}
 	j.env = append(j.env, known.profile(opt.Country))
-	text := &inventory.Text{}
-	var cells []string
+	text, cells := &inventory.Text{}, &inventory.Text{Calculated: true, OwnColours: true}
 	var err error
 	switch known.component {
 	case calc:
-		cells, err = j.runSheets(ctx, opt.SmallestType)
+		err = j.runSheets(ctx, opt.SmallestType, cells)
 		if errors.Is(err, ErrDamaged) { // this LibreOffice may be unable to run macros
 			j.items = append(j.items, inventory.Item{Kind: inventory.Unchecked})
 			err = j.run(ctx)
@@ -126,7 +125,7 @@ func (j *job) fromOffice(ctx context.Context, opt Options) error {
 	items, err := j.listOffice(ctx, original, text)
 	j.items = append(j.items, items...)
 	if known.component == calc {
-		text.Passages, text.Calculated, text.OwnColours = cells, true, true
+		text, cells.Errors = cells, text.Errors
 	}
 	if known.component != impress { // authors park text beside their slides
 		j.check = text.Check

@@ -11,6 +11,7 @@ Const MaxWidening = 1500
 Const Margin = 1000
 
 Dim book, probe, listing, screen, cellsLeft As Long
+Dim isSplit As Boolean, isSampled As Boolean ' a sheet is wider than a page; not all cells are listed
 Dim font, fontKey As String
 Dim characters As Double, points As Double, reach As Long ' of the current sheet
 Dim tall(), tallCount As Long ' the addresses of its texts that span several rows
@@ -26,6 +27,7 @@ Function Larger(a, b)
 End Function
 
 ' Convert writes document.pdf: the text of each printed cell on a line, a NUL, and then the PDF.
+' A form feed precedes the NUL if all cells are listed and a sheet is wider than a page.
 ' smallest is the smallest legible type size in points.
 Sub Convert(smallest As String)
 	On Error GoTo Failed
@@ -50,6 +52,7 @@ Sub Convert(smallest As String)
 			sheet.setPrintAreas(Array()) ' or else it is printed
 		End If
 	Next
+	If isSplit And Not isSampled And cellsLeft > 0 Then listing.writeString(Chr(12))
 	listing.writeString(Chr(0))
 	book.storeToURL("private:stream", Array(Named("FilterName", "calc_pdf_Export"), Named("OutputStream", stream)))
 	stream.closeOutput()
@@ -81,6 +84,7 @@ Sub PrepareSheet(sheet, smallest As Double)
 		last = area.EndRow
 		count = range.computeFunction(com.sun.star.sheet.GeneralFunction.COUNT)
 		If count > cellsLeft Then ' measure only the headings of a long list
+			isSampled = True
 			last = area.StartRow + Int((area.EndRow - area.StartRow) * cellsLeft / count / 8)
 			WrapAll(sheet.getCellRangeByPosition(area.StartColumn, last, area.EndColumn, area.EndRow))
 		End If
@@ -98,7 +102,7 @@ Sub PrepareSheet(sheet, smallest As Double)
 		width = Larger(width, Larger(range.Size.Width, reach))
 	Next
 	If characters = 0 Then characters = 1 : points = 10
-	If Not HasColumnBreak(sheet) Then FitPage(style, width, smallest / (points / characters))
+	If HasColumnBreak(sheet) Then isSplit = True Else FitPage(style, width, smallest / (points / characters))
 	If tallCount > 0 And style.ScaleToPages = 0 And style.ScaleToPagesY = 0 Then MoveBreaks(sheet)
 End Sub
 
@@ -167,7 +171,7 @@ Sub FitPage(style, width As Long, least As Double)
 		style.Size = size
 	End If
 	If style.Width - sides < width * least Then
-		style.PageScale = Int(least * 100)
+		style.PageScale = Int(least * 100) : isSplit = True
 	ElseIf Not fitted Then
 		style.ScaleToPagesX = 1
 	End If
@@ -234,14 +238,16 @@ Function Luma(colour As Long) As Long
 	Luma = 0.3 * Red(colour) + 0.59 * Green(colour) + 0.11 * Blue(colour)
 End Function
 
-' KeepContrast makes text black or white if only its hue sets it off from the fill, such as green on
-' red. Text in about the fill's own colour is hidden on purpose.
+' KeepContrast makes text black or white if only its hue sets it off from the fill, such as green or
+' black on red. Text in about the fill's own colour is hidden on purpose.
 Sub KeepContrast(cell)
 	Const MinLuma = 64, MinChannel = 128 ' differences, of 255
+	Const NearlyBlack = 96 ' as in package threshold
 	Dim ink As Long, fill As Long
-	ink = cell.CharColor : fill = cell.CellBackColor
-	If ink < 0 Or Abs(Luma(ink) - Luma(fill)) >= MinLuma Then Exit Sub ' -1 is automatic
+	ink = Larger(cell.CharColor, 0) : fill = cell.CellBackColor ' -1 is automatic
+	If Abs(Luma(ink) - Luma(fill)) >= MinLuma And Larger(Luma(ink), Luma(fill)) > NearlyBlack Then Exit Sub
 	If Larger(Abs(Red(ink) - Red(fill)), Larger(Abs(Green(ink) - Green(fill)), Abs(Blue(ink) - Blue(fill)))) < MinChannel Then Exit Sub
+	If cell.ConditionalFormat.Count > 0 Then Exit Sub ' it may have another fill
 	cell.CharColor = IIf(Luma(fill) < 128, RGB(255, 255, 255), 0)
 End Sub
 

@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/faxmesh/faxmesh/node/imaging/internal/inventory"
 	"github.com/faxmesh/faxmesh/node/imaging/pdf"
 )
 
@@ -28,17 +29,19 @@ var macroSeeds = []string{
 
 const libraryXML = "http://openoffice.org/2000/library"
 
-// runSheets converts a workbook with sheetsMacro, and returns the lines of its printed cells.
+// runSheets converts a workbook with sheetsMacro, and records its printed cells in text.
 // smallestType is in points.
-func (j job) runSheets(ctx context.Context, smallestType float64) ([]string, error) {
+func (j job) runSheets(ctx context.Context, smallestType float64, text *inventory.Text) error {
 	j.by.args = append(slices.Clone(officeFlags), fmt.Sprintf("macro:///Standard.Sheets.Convert(%g)", smallestType))
 	j.env = slices.Concat(j.env, macroSeeds)
 	out := &prefixSplitter{rest: j.result}
 	j.result = out
 	if err := j.run(ctx); err != nil {
-		return nil, err
+		return err
 	}
-	return strings.Split(out.prefix.String(), "\n"), nil
+	cells, split := strings.CutSuffix(out.prefix.String(), "\f")
+	text.Passages, text.Split = strings.Split(cells, "\n"), split
+	return nil
 }
 
 // prefixSplitter collects the bytes before the first NUL, and passes on those after it.

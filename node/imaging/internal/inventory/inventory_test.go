@@ -27,6 +27,18 @@ func zipped(t *testing.T, files map[string]string) *bytes.Reader {
 	return bytes.NewReader(b.Bytes())
 }
 
+// TestEmbeddedArchive checks that the theme within a .doc file does not pass for the document, whose
+// comments and tracked deletions would then go unreported.
+func TestEmbeddedArchive(t *testing.T) {
+	for prefix, want := range map[string]bool{"": true, "\xd0\xcf\x11\xe0\xa1\xb1\x1a\xe1": false} {
+		file := bytes.NewBufferString(prefix)
+		file.ReadFrom(zipped(t, map[string]string{"_rels/.rels": "<Relationships/>"}))
+		if _, ok := Package(bytes.NewReader(file.Bytes()), int64(file.Len()), converter); ok != want {
+			t.Errorf("after %q: got %v, want %v", prefix, ok, want)
+		}
+	}
+}
+
 func TestOOXML(t *testing.T) {
 	const styles = `<s><fonts><font/><font><color rgb="FFFFFFFF"/></font></fonts>
 		<fills><fill/><fill><patternFill patternType="solid"><fgColor rgb="FF000000"/></patternFill></fill></fills>
@@ -145,6 +157,8 @@ func TestCheck(t *testing.T) {
 		{"one of two left out", Text{Passages: []string{dose, dose}}, dose, cut(0, dose)},
 		{"number left out", Text{Passages: []string{"1,240.00"}}, "Total", cut(0, "1,240.00")},
 		{"clipped", Text{Passages: []string{dose}}, "Every day -except -Fridays", cut(1, "except Fridays")},
+		{"cell on two pages", Text{Passages: []string{dose}, Split: true}, "Every day -except -Fridays / -Every -day except Fridays", nil},
+		{"word on two pages", Text{Passages: []string{"Fridays", "Fridays"}, Split: true}, "Fridays -Fridays / -Fridays", append(cut(1, "Fridays"), cut(2, "Fridays")...)},
 		{"background lost", Text{}, "Total _12", cut(1, "12")},
 		{"hidden by the author", Text{OwnColours: true}, "Total _12 *13 .a", nil},
 		{"shrunk", Text{}, ".Total .12", cut(1, "Total 12")},

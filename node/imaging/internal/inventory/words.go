@@ -60,6 +60,9 @@ type Text struct {
 	OwnColours bool
 	// Calculated is set for a spreadsheet.
 	Calculated bool
+	// Split is set if a sheet is wider than a page and Passages has all its cells. A cell that crosses
+	// the edge is drawn on both pages, clipped to each.
+	Split bool
 }
 
 // cellError matches the text that a spreadsheet shows in place of a cell's value.
@@ -75,7 +78,10 @@ func (t *Text) Check(words []Word) []Item {
 		}
 	}
 	shrunk := 2*tiny > len(words) // a few tiny words are their author's choice
-	lost := func(w Word) bool { return w.Ink == Cut || w.Ink == Tiny && shrunk || w.Ink == White && !t.OwnColours }
+	complete := t.completeWords(words)
+	lost := func(w Word) bool {
+		return w.Ink == Cut && !complete[w.Text] || w.Ink == Tiny && shrunk || w.Ink == White && !t.OwnColours
+	}
 	for i := 0; i < len(words); i++ {
 		switch w := words[i]; {
 		case lost(w):
@@ -90,6 +96,26 @@ func (t *Text) Check(words []Word) []Item {
 	}
 	t.listAbsent(&list, words)
 	return list.Items
+}
+
+// completeWords returns the words of a Split sheet that are legible as often as its cells have them.
+func (t *Text) completeWords(words []Word) map[string]bool {
+	if !t.Split {
+		return nil
+	}
+	wanted, complete := map[string]int{}, map[string]bool{}
+	for _, passage := range t.Passages {
+		for word := range strings.FieldsSeq(passage) {
+			wanted[word]++
+		}
+	}
+	for _, w := range words {
+		if w.Ink == Legible && wanted[w.Text] > 0 {
+			wanted[w.Text]--
+			complete[w.Text] = wanted[w.Text] == 0
+		}
+	}
+	return complete
 }
 
 // listAbsent adds the words of the passages that the converter left out. Lines and pages break

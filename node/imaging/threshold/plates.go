@@ -98,7 +98,7 @@ func (p *page) drawBlackPlates(b *t4.Bitmap, photoMask grid, darkest uint8, e ex
 			continue
 		}
 		if t == nil {
-			t, nearby = &tracer{page: p, state: make([]uint8, p.Width*p.Height)}, p.dark.erode(1, 1)
+			t, nearby = newTracer(p, 0), p.dark.erode(1, 1)
 		}
 		level := (ground + peak) / 2
 		x0, y0 := i%p.dark.w*blockWidth, i/p.dark.w*p.blockHeight
@@ -134,56 +134,4 @@ func (p *page) drawBlackPlate(b *t4.Bitmap, box image.Rectangle, ground, level i
 			}
 		}
 	}
-}
-
-// States of a pixel in a tracer.
-const (
-	unseen = iota
-	traced
-	tooLarge
-)
-
-// tracer finds connected shapes of light pixels. It visits each pixel at most once.
-type tracer struct {
-	*page
-	state []uint8
-	queue []image.Point
-}
-
-// letter traces the connected pixels lighter than level from start and returns their
-// bounds. ok is true if they form a light letter: small, thin, and enclosed by a background
-// of grey value ground. Paper, white grid lines and the holes in black letters do not
-// qualify.
-func (t *tracer) letter(start image.Point, ground, level int) (box image.Rectangle, ok bool) {
-	const maxWidth, maxHeight, maxStroke = 50, 30, 4 // in blocks
-	t.queue = append(t.queue[:0], start)
-	t.state[start.Y*t.Width+start.X] = traced
-	outline, inked := 0, 0
-	for k := 0; k < len(t.queue); k++ {
-		at := t.queue[k]
-		box = box.Union(image.Rectangle{at, at.Add(image.Pt(1, 1))})
-		large := box.Dx() > maxWidth*blockWidth || box.Dy() > maxHeight*t.blockHeight
-		for _, step := range [...]image.Point{{X: -1}, {X: 1}, {Y: -1}, {Y: 1}} {
-			to := at.Add(step)
-			if !to.In(t.bounds()) || t.state[to.Y*t.Width+to.X] == tooLarge {
-				large = true
-			} else if v := int(t.Pix[to.Y*t.Stride+to.X]); v <= level {
-				outline++
-				if far := to.Add(step); far.In(t.bounds()) && min(v, int(t.Pix[far.Y*t.Stride+far.X])) < ground-lightText {
-					inked++
-				}
-			} else if t.state[to.Y*t.Width+to.X] == unseen {
-				t.state[to.Y*t.Width+to.X] = traced
-				t.queue = append(t.queue, to)
-			}
-		}
-		if large {
-			for _, at := range t.queue {
-				t.state[at.Y*t.Width+at.X] = tooLarge
-			}
-			return box, false
-		}
-	}
-	n := len(t.queue)
-	return box, n >= t.blockHeight && 2*n <= outline*maxStroke*blockWidth && inked*6 <= outline
 }

@@ -5,7 +5,7 @@
 // white (paper.go, surround.go). After that the page departs from the plain threshold in
 // four ways:
 //
-//   - Thin or faint strokes become black (ink.go), and bar codes keep their proportions (bars.go).
+//   - Thin or faint strokes become black (ink.go, letters.go), and bar codes keep their proportions (bars.go).
 //   - Shaded areas get a dot pattern that keeps clear of the text (shading.go).
 //   - Text that would merge with its background gets a plate behind it (plates.go).
 //   - Photographs are dithered (pictures.go, dither.go).
@@ -103,6 +103,9 @@ func Render(g Gray, area image.Rectangle, res t4.Resolution, mode Kind) (*t4.Bit
 		pictures = p.findPictures(e)
 	}
 	p.drawInk(b, pictures, e)
+	if !e.Inverted && !e.uneven {
+		p.drawPaleLetters(b, pictures)
+	}
 	e.NarrowBars = p.fitBars(b, pictures)
 	if p.hasFills {
 		p.drawPlates(b, pictures, e)

@@ -1,0 +1,119 @@
+package threshold
+
+import (
+	"image"
+	"slices"
+
+	"github.com/faxmesh/faxmesh/modem/t4"
+)
+
+// Legible reports whether text of the grey ink stays visible on a flat fill, on a light page.
+func Legible(ink, fill int) bool {
+	switch {
+	case fill >= half:
+		return ink-fill >= lightText || fill-ink >= faintStroke
+	case fill >= nearlyBlack && fill-ink >= plainlyVisible:
+		return true
+	}
+	return ink >= inkLevel(fill)
+}
+
+// drawPaleLetters blackens bold letters in a light colour. drawInk takes their strokes for highlighter
+// if black ink is near, but highlighter touches that ink.
+func (p *page) drawPaleLetters(b *t4.Bitmap, photoMask grid) {
+	const minDepth = 40
+	var t *tracer
+	for i := range p.light.between(nearlyBlack, 256-minDepth) {
+		ground, grey, cell := int(p.ground.v[i]), int(p.dark.v[i]), p.cellOf(i)
+		if ground-grey < minDepth || int(p.light.v[i])-grey > sameTone || ground < half || photoMask.v[cell] != 0 {
+			continue
+		}
+		start := image.Pt(i%p.dark.w*blockWidth, i/p.dark.w*p.blockHeight)
+		if !start.In(p.bounds()) || grey < inkLevel(ground) {
+			continue
+		}
+		if t == nil {
+			t = newTracer(p, 255)
+		}
+		if t.state[start.Y*p.Width+start.X] == unseen && t.paleLetter(start, ground, grey) {
+			for _, at := range t.queue {
+				b.Pix[at.Y*b.Stride+at.X/8] |= 0x80 >> (at.X % 8)
+			}
+		}
+	}
+}
+
+// paleLetter traces the shape of the given grey from start, and reports whether it is a letter. A
+// filled check box and the wide strokes of a watermark are not.
+func (t *tracer) paleLetter(start image.Point, ground, grey int) bool {
+	const maxDot, watermarkStroke = 4 * blockWidth, 3 * blockWidth
+	box, ok := t.letter(start, 255-ground, 255-(ground+grey)/2)
+	if !ok || slices.ContainsFunc(t.queue, func(at image.Point) bool { return int(t.Row(at.Y)[at.X]) < grey-2*sameTone }) {
+		return false
+	}
+	width, height := box.Dx(), box.Dy()*blockWidth/t.blockHeight
+	compact := max(width, height) < 2*min(width, height) && 4*len(t.queue) >= 3*box.Dx()*box.Dy()
+	return (!compact || width < maxDot) && (ground-grey >= wideStroke || 2*len(t.queue) < t.outline*watermarkStroke)
+}
+
+// States of a pixel in a tracer.
+const (
+	unseen = iota
+	traced
+	tooLarge
+)
+
+// tracer finds connected shapes of light pixels. It visits each pixel at most once.
+type tracer struct {
+	*page
+	flip  uint8 // 255 inverts the page, to find dark shapes
+	state []uint8
+
+	// The last shape.
+	queue   []image.Point
+	outline int // length in pixels
+}
+
+func newTracer(p *page, flip uint8) *tracer {
+	return &tracer{page: p, flip: flip, state: make([]uint8, p.Width*p.Height)}
+}
+
+func (t *tracer) grey(at image.Point) int { return int(t.Pix[at.Y*t.Stride+at.X] ^ t.flip) }
+
+// letter traces the connected pixels lighter than level from start and returns their
+// bounds. ok is true if they form a light letter: small, thin, and enclosed by a background
+// of grey value ground. Paper, white grid lines and the holes in black letters do not
+// qualify.
+func (t *tracer) letter(start image.Point, ground, level int) (box image.Rectangle, ok bool) {
+	const maxWidth, maxHeight, maxStroke = 50, 30, 4 // in blocks
+	t.queue, t.outline = append(t.queue[:0], start), 0
+	t.state[start.Y*t.Width+start.X] = traced
+	inked := 0
+	for k := 0; k < len(t.queue); k++ {
+		at := t.queue[k]
+		box = box.Union(image.Rectangle{at, at.Add(image.Pt(1, 1))})
+		large := box.Dx() > maxWidth*blockWidth || box.Dy() > maxHeight*t.blockHeight
+		for _, step := range [...]image.Point{{X: -1}, {X: 1}, {Y: -1}, {Y: 1}} {
+			to := at.Add(step)
+			if !to.In(t.bounds()) || t.state[to.Y*t.Width+to.X] == tooLarge {
+				large = true
+			} else if v := t.grey(to); v <= level {
+				t.outline++
+				if far := to.Add(step); far.In(t.bounds()) && min(v, t.grey(far)) < ground-lightText {
+					inked++
+				}
+			} else if t.state[to.Y*t.Width+to.X] == unseen {
+				t.state[to.Y*t.Width+to.X] = traced
+				t.queue = append(t.queue, to)
+			}
+		}
+		if large {
+			for _, at := range t.queue {
+				t.state[at.Y*t.Width+at.X] = tooLarge
+			}
+			return box, false
+		}
+	}
+	n := len(t.queue)
+	return box, n >= t.blockHeight && 2*n <= t.outline*maxStroke*blockWidth && inked*6 <= t.outline
+}

@@ -7,8 +7,9 @@ import (
 
 var (
 	// handlerStart matches the head of a listener for a click or a form's submission, or that of a
-	// function declaration, whose name it captures.
-	handlerStart = regexp.MustCompile(`\.addEventListener\(\s*["'](?:click|submit)["']\s*,\s*(?:async\s*)?(?:function\s*\(\w*\)|\(?\w*\)?\s*=>)\s*\{|[>;}]\s*function\s+(\w+)\s*\([\w\s,]*\)\s*\{`)
+	// named function, whose name it captures.
+	handlerStart = regexp.MustCompile(`\.(?:addEventListener|on)\(\s*["'](?:click|submit)["']\s*,\s*(?:async\s*)?(?:function\s*\(\w*\)|\(?\w*\)?\s*=>)\s*\{|` +
+		`[>;}\n]\s*(?:function|var|let|const)\s+(\w+)(?:\s*=\s*function)?\s*\([\w\s,]*\)\s*\{`)
 	// syntheticEvent matches a call with which a script runs such a listener itself.
 	syntheticEvent = regexp.MustCompile(`\.(?:(?:on)?click|(?:on)?submit|requestSubmit|dispatchEvent|trigger)\(`)
 )

@@ -76,6 +76,8 @@ func TestListMarkup(t *testing.T) {
 		{chromium, `<script>a.addEventListener('click', e => { b.innerHTML = 1 }); a.click()</script>`, item(inventory.BrowserOnly, "script"), 0},
 		{chromium, `<script>a.addEventListener('click', e => { f("{") }); b.innerHTML = 1</script>}`, item(inventory.BrowserOnly, "script"), 0},
 		{chromium, `<img src=welcome-hero.jpg><img src=atheroma.jpg>`, item(inventory.Decoration, "welcome-hero.jpg"), 1},
+		{chromium, `<a onclick="add()"><script>var add = function() { b.html("1") }; a.on("click", function(e) { b.text(2) })</script>`, nil, 0},
+		{chromium, letter + `<ul class=menu><li><a href=x><img src=a.png></a><li><img src=soup.png>`, item(inventory.Decoration, "a.png"), 1},
 		{chromium, `<iframe src=a.html>`, item(inventory.BrowserOnly, "iframe"), 0},
 		{chromium, `<img src="data:image/png;base64,AA"><image href="#b"/><IMG src=a.png alt="Our logo">`, item(inventory.Decoration, "a.png"), 0},
 		{chromium, `<img src=a.png width=24><img src=x-ray.png width=240><image xlink:href='b'/>`, item(inventory.Decoration, "a.png"), 2},

@@ -17,6 +17,8 @@ const (
 var (
 	// logoName matches the IDs and classes of an element that holds a logo.
 	logoName = regexp.MustCompile(`(?i)(?:^|[\s_-])logo(?:$|[\s_-])`)
+	// menuName matches those of a site's menu.
+	menuName = regexp.MustCompile(`(?i)(?:^|[\s_-])(?:menu|nav|navbar|social)(?:$|[\s_-])`)
 	// homePage matches the address of a site's start page.
 	homePage = regexp.MustCompile(`(?i)^(?:https?://[^/?#]+/?|/|/?index\.html?)$`)
 )
@@ -26,7 +28,7 @@ var (
 func (b *builder) isDecoration(n *html.Node, img Image) bool {
 	parent := n.Parent
 	if parent.Data == "a" {
-		if homePage.MatchString(value(parent, "href")) {
+		if homePage.MatchString(value(parent, "href")) || isMenuItem(parent.Parent) {
 			return true
 		}
 		parent = parent.Parent
@@ -39,4 +41,8 @@ func (b *builder) isDecoration(n *html.Node, img Image) bool {
 	small := width+img.Height > 0 && width <= maxLogoWidth && (img.Height <= maxLogoHeight || has(n, "usemap"))
 	emblem := described && alt == "" && width > 0 && width <= maxEmblem && b.size <= maxLetterhead
 	return small && (b.texts == 0 || emblem)
+}
+
+func isMenuItem(n *html.Node) bool {
+	return n.Data == "nav" || n.Data == "li" && menuName.MatchString(value(n.Parent, "id")+" "+value(n.Parent, "class"))
 }

@@ -336,14 +336,23 @@ func TestLayers(t *testing.T) {
 	}
 }
 
-func TestDarkTextOnDarkFill(t *testing.T) {
+func TestTextOnFill(t *testing.T) {
 	ground.Bulk(t)
 	opt := pdfOptions(t)
-	for grey, want := range map[int]string{0: "solid black", 1: ""} {
+	const red, black, white, named = "1 0 0", "0 0 0", "1 1 1", `on page 1 ("Allergies and medication")`
+	for _, c := range []struct {
+		ink, fill string
+		size      int
+		want      string
+	}{
+		{black, red, 20, "solid black"}, {white, red, 20, ""},
+		{red, black, 10, named}, {white, ".74 .84 .93", 10, named}, {white, ".74 .84 .93", 20, named},
+		{black, ".15 .15 .15", 10, ""}, // a redaction
+	} {
 		var w pdftest.Writer
-		content := fmt.Sprintf("1 0 0 rg 40 700 500 80 re f %d g BT /F1 20 Tf 60 730 Td (Allergies and current medication) Tj ET", grey)
+		content := fmt.Sprintf("%s rg 40 700 500 80 re f %s rg BT /F1 %d Tf 60 730 Td (Allergies and medication) Tj ET", c.fill, c.ink, c.size)
 		info, _ := faxOf(t, w.Document(w.Page(pdftest.Page{Width: 595, Height: 842, Content: content})), opt)
-		checkNotes(t, content, info.Losses, want)
+		checkNotes(t, content, info.Losses, c.want)
 	}
 }
 

@@ -31,6 +31,7 @@ var wordings = map[inventory.Kind]wording{
 	inventory.NoFont:      {lostContent, "character", "no font on the server has %s, drawn as boxes instead; save the document as PDF"},
 	inventory.Unchecked:   {lostContent, "part", "%s of the document cannot be checked for missing or deleted content; save the document as PDF"},
 	inventory.CutText:     {lostContent, "passage", "the fax lacks or cuts off %s; check the preview, or print the document to a PDF file"},
+	inventory.FadedText:   {lostContent, "passage", "in black and white, %s cannot be told from the background; give the text more contrast"},
 	inventory.Formula:     {lostContent, "cell", "the value of %s cannot be shown on the server; open the workbook and save it as PDF"},
 	inventory.Damaged:     {lostContent, "part", "the document is damaged, and %s may be missing or wrong; get a new copy, or check the preview"},
 	inventory.Uncounted:   {lostContent, "page", "the document is damaged, and the fax lacks at least %s; get a new copy"},

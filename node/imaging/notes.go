@@ -7,6 +7,7 @@ import (
 	"strings"
 	"unicode"
 
+	"github.com/faxmesh/faxmesh/node/imaging/internal/inventory"
 	"github.com/faxmesh/faxmesh/node/imaging/source"
 	"github.com/faxmesh/faxmesh/node/imaging/threshold"
 )
@@ -130,6 +131,7 @@ type changedPage struct {
 	page int // from 1, without a cover page
 	threshold.Changes
 	darkText bool
+	faint    []inventory.Item
 }
 
 // changeNotes returns warnings for the sender about pages that were inverted, cropped or
@@ -159,6 +161,10 @@ func (p *pageWriter) changeNotes() (notes []note) {
 			notes = append(notes, note{kind.severity, fmt.Sprintf(kind.format, fmt.Sprintf("%d pages (the first is page %d)", len(pages), pages[0]))})
 		}
 	}
+	var faint []inventory.Item
+	for _, c := range p.changed {
+		faint = append(faint, c.faint...)
+	}
 	p.changed = nil
-	return notes
+	return append(notes, itemNotes(faint)...)
 }

@@ -206,6 +206,20 @@ func TestWebPage(t *testing.T) {
 	checkPage(t, pages, "minus twelve", "scrolled", "farthest")
 }
 
+func TestTextThatFadesIntoItsFill(t *testing.T) {
+	ground.Bulk(t)
+	requirePeer(t, "chromium-headless-shell")
+	page := "<!DOCTYPE html>"
+	for _, c := range [][3]string{
+		{"overdue", "red", "black"}, {"heading", "white", "#4472c4"}, {"total", "white", "#bdd7ee"},
+		{"redacted", "black", "#222"}, {"footer", "#ccc", "white"}, {"allergy", "red", "yellow"},
+	} {
+		page += fmt.Sprintf(`<p style="padding:8px;color:%s;background:%s">%s`, c[1], c[2], c[0])
+	}
+	info, _ := faxOf(t, []byte(page), pdfOptions(t))
+	checkNotes(t, "colours", info.Losses, `2 passages on page 1 ("overdue", "total")`)
+}
+
 // TestResponsivePage checks that a page loses nothing because paper is narrower than a screen.
 func TestResponsivePage(t *testing.T) {
 	ground.Bulk(t)

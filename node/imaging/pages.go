@@ -8,6 +8,7 @@ import (
 
 	"github.com/faxmesh/faxmesh/modem/t4"
 	"github.com/faxmesh/faxmesh/modem/tiff"
+	"github.com/faxmesh/faxmesh/node/imaging/internal/inventory"
 	"github.com/faxmesh/faxmesh/node/imaging/source"
 	"github.com/faxmesh/faxmesh/node/imaging/threshold"
 )
@@ -22,7 +23,8 @@ type sheet struct {
 	width, height int
 	res           t4.Resolution
 	blank         bool
-	darkText      bool // changes.Obscured concerns typed text
+	darkText      bool             // changes.Obscured concerns typed text
+	faint         []inventory.Item // typed text that changes.Faded concerns
 	changes       threshold.Changes
 }
 
@@ -152,6 +154,9 @@ func (o *Options) draw(ctx context.Context, doc source.Document, i int) (sheets 
 			sheets[i].darkText, err = source.HasDarkText(ctx, page)
 		}
 	}
+	if k := slices.IndexFunc(sheets, func(s sheet) bool { return s.changes.Faded && !s.darkText }); k >= 0 && err == nil {
+		sheets[k].faint, err = source.FaintText(ctx, doc, i)
+	}
 	return sheets, lost, err
 }
 
@@ -194,7 +199,7 @@ func (p *pageWriter) writeSheets(sheets []sheet) error {
 			continue
 		}
 		if s.changes != (threshold.Changes{}) {
-			p.changed = append(p.changed, changedPage{p.n, s.changes, s.darkText})
+			p.changed = append(p.changed, changedPage{p.n, s.changes, s.darkText, s.faint})
 		}
 		if err := p.w.WriteGroup4(s.strip, s.width, s.height, s.res); err != nil {
 			return err

@@ -85,7 +85,7 @@ func (o *Opener) convert(ctx context.Context, kind Kind, src io.ReaderAt, size i
 		}
 		j.items = append(j.items, j.check(words)...)
 	}
-	return &pdfDocument{kind: kind, doc: doc, outside: j.outside, items: j.items, done: func() { result.Close() }}, nil
+	return &pdfDocument{kind: kind, doc: doc, outside: j.outside, items: j.items, checked: j.check != nil, done: func() { result.Close() }}, nil
 }
 
 func (j *job) run(ctx context.Context) error { return j.runIn(ctx, j.kind, j.task, j.by, j.path) }

@@ -20,6 +20,7 @@ type pdfDocument struct {
 
 	outside int
 	items   []inventory.Item // found before conversion
+	checked bool             // items covers the appearance of each word
 }
 
 // Items returns the parts of doc that its sender must be told about, because they are not drawn as
@@ -39,7 +40,18 @@ func HasDarkText(ctx context.Context, page Page) (bool, error) {
 		return false, nil
 	}
 	words, err := p.doc.PageWords(ctx, p.i)
-	return slices.ContainsFunc(words, func(w inventory.Word) bool { return w.Ink == inventory.Dark }), pdfError(err)
+	return slices.ContainsFunc(words, func(w inventory.Word) bool { return w.Ink == inventory.Dark || w.Ink == inventory.Faint }), pdfError(err)
+}
+
+// FaintText lists the typed text on page i that is lost in its background. It is slow, and returns
+// nothing for a document whose Items cover all its words.
+func FaintText(ctx context.Context, doc Document, i int) ([]inventory.Item, error) {
+	d, is := doc.(*pdfDocument)
+	if !is || d.checked {
+		return nil, nil
+	}
+	words, err := d.doc.PageWords(ctx, i)
+	return inventory.FaintText(words), pdfError(err)
 }
 
 // Outside returns the number of external images that the document references. It implements

@@ -239,14 +239,16 @@ Function Luma(colour As Long) As Long
 End Function
 
 ' KeepContrast makes text black or white if only its hue sets it off from the fill, such as green or
-' black on red. Text in about the fill's own colour is hidden on purpose.
+' black on red, or if it is white on a pale fill. Text in about the fill's own colour is hidden on purpose.
 Sub KeepContrast(cell)
-	Const MinLuma = 64, MinChannel = 128 ' differences, of 255
+	Const MinLuma = 64, MinChannel = 128, MinWhite = 32 ' differences, of 255
 	Const NearlyBlack = 96 ' as in package threshold
 	Dim ink As Long, fill As Long
 	ink = Larger(cell.CharColor, 0) : fill = cell.CellBackColor ' -1 is automatic
 	If Abs(Luma(ink) - Luma(fill)) >= MinLuma And Larger(Luma(ink), Luma(fill)) > NearlyBlack Then Exit Sub
-	If Larger(Abs(Red(ink) - Red(fill)), Larger(Abs(Green(ink) - Green(fill)), Abs(Blue(ink) - Blue(fill)))) < MinChannel Then Exit Sub
+	If Larger(Abs(Red(ink) - Red(fill)), Larger(Abs(Green(ink) - Green(fill)), Abs(Blue(ink) - Blue(fill)))) < MinChannel Then
+		If ink <> RGB(255, 255, 255) Or Luma(fill) > 255 - MinWhite Then Exit Sub
+	End If
 	If cell.ConditionalFormat.Count > 0 Then Exit Sub ' it may have another fill
 	cell.CharColor = IIf(Luma(fill) < 128, RGB(255, 255, 255), 0)
 End Sub

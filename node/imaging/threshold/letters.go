@@ -18,6 +18,23 @@ func Legible(ink, fill int) bool {
 	return ink >= inkLevel(fill)
 }
 
+// hasFadedDetail reports whether a fill has details that are not Legible, outside photographs.
+func (p *page) hasFadedDetail(photoMask grid) bool {
+	const word = 12 // blocks
+	n := 0
+	fill, lightest := p.dark.erode(1, 1).dilate(3, 3), p.light.dilate(1, 1) // fill is without its light strokes
+	for i := range fill.between(0, 256-faintStroke) {
+		dark, light := int(p.dark.v[i]), int(p.light.v[i])
+		if light-dark < faintStroke || photoMask.v[p.cellOf(i)] != 0 {
+			continue
+		}
+		if ground := int(fill.v[i]); lightest.v[i] < half || ground >= half && light-ground >= faintStroke && !Legible(int(lightest.v[i]), ground) {
+			n++
+		}
+	}
+	return n >= word
+}
+
 // drawPaleLetters blackens bold letters in a light colour. drawInk takes their strokes for highlighter
 // if black ink is near, but highlighter touches that ink.
 func (p *page) drawPaleLetters(b *t4.Bitmap, photoMask grid) {

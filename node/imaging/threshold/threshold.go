@@ -62,6 +62,8 @@ type Changes struct {
 	// NarrowBars reports a bar code that is only drawn well if the grey page has its edges
 	// to a fraction of a pixel. It needs no note.
 	NarrowBars bool
+	// Faded reports details on a fill that are not Legible. They matter only if they are text.
+	Faded bool
 }
 
 // half is the plain threshold: darker pixels are black.
@@ -109,7 +111,7 @@ func Render(g Gray, area image.Rectangle, res t4.Resolution, mode Kind) (*t4.Bit
 	e.NarrowBars = p.fitBars(b, pictures)
 	if p.hasFills {
 		p.drawPlates(b, pictures, e)
-		e.Obscured = p.hasObscuredText(pictures)
+		e.Obscured, e.Faded = p.hasObscuredText(pictures), !e.adjusted && p.hasFadedDetail(pictures)
 	}
 	if mode == Auto {
 		p.drawShading(b, pictures, e)

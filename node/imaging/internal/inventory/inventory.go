@@ -34,6 +34,7 @@ const (
 	Damaged          // a page whose content is corrupt or refers to a missing object
 	Uncounted        // a page that the document's own page count omits
 	BrowserOnly      // an element of a web page or drawing that only a browser draws
+	FadedText        // words that are lost in their background
 
 	Redaction  // a redaction mark that was never applied
 	Deletion   // a tracked deletion

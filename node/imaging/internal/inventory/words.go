@@ -47,6 +47,7 @@ const (
 	Blackout     // in the colour of its background, which is not white
 	Tiny         // too small for any fax
 	Dark         // visible, but darker than its dark background
+	Faint        // visible, but too like its background for black and white
 )
 
 // Text describes the text of a document as its author saw it.
@@ -79,22 +80,35 @@ func (t *Text) Check(words []Word) []Item {
 	}
 	shrunk := 2*tiny > len(words) // a few tiny words are their author's choice
 	complete := t.completeWords(words)
-	lost := func(w Word) bool {
+	list.addPhrases(CutText, words, func(w Word) bool {
 		return w.Ink == Cut && !complete[w.Text] || w.Ink == Tiny && shrunk || w.Ink == White && !t.OwnColours
-	}
-	for i := 0; i < len(words); i++ {
-		switch w := words[i]; {
-		case lost(w):
-			phrase := []string{w.Text}
-			for ; i+1 < len(words) && lost(words[i+1]) && words[i+1].Page == w.Page; i++ {
-				phrase = append(phrase, words[i+1].Text)
-			}
-			list.addOn(w.Page, CutText, strings.Join(phrase, " "))
-		case t.Calculated && cellError.MatchString(w.Text) && !t.Errors[w.Text]:
+	})
+	for _, w := range words {
+		if t.Calculated && cellError.MatchString(w.Text) && !t.Errors[w.Text] {
 			list.addOn(w.Page, Formula, w.Text)
 		}
 	}
 	t.listAbsent(&list, words)
+	return append(list.Items, FaintText(words)...)
+}
+
+// addPhrases adds an item for each run of selected words on a page.
+func (l *List) addPhrases(kind Kind, words []Word, selected func(Word) bool) {
+	for i := 0; i < len(words); i++ {
+		if w := words[i]; selected(w) {
+			phrase := []string{w.Text}
+			for ; i+1 < len(words) && words[i+1].Page == w.Page && selected(words[i+1]); i++ {
+				phrase = append(phrase, words[i+1].Text)
+			}
+			l.addOn(w.Page, kind, strings.Join(phrase, " "))
+		}
+	}
+}
+
+// FaintText lists the Faint phrases among words.
+func FaintText(words []Word) []Item {
+	var list List
+	list.addPhrases(FadedText, words, func(w Word) bool { return w.Ink == Faint })
 	return list.Items
 }
 
@@ -172,16 +186,11 @@ func (t *Text) listAbsent(list *List, words []Word) {
 // Uncovered lists the legible phrases among words that shown, the text that the author saw, lacks.
 func Uncovered(words []Word, shown string) []Item {
 	var list List
-	var phrase []string
 	seen := suffixarray.New([]byte(fold(shown)))
-	for i, w := range append(slices.Clip(words), Word{}) {
-		if text := fold(w.Text); (w.Ink == Legible || w.Ink == Dark) && text != "" && seen.Lookup([]byte(text), 1) == nil {
-			phrase = append(phrase, w.Text)
-		} else if phrase != nil {
-			list.addOn(words[i-1].Page, HiddenText, strings.Join(phrase, " "))
-			phrase = nil
-		}
-	}
+	list.addPhrases(HiddenText, words, func(w Word) bool {
+		text := fold(w.Text)
+		return (w.Ink == Legible || w.Ink == Dark) && text != "" && seen.Lookup([]byte(text), 1) == nil
+	})
 	return list.Items
 }
 

@@ -14,13 +14,16 @@ import (
 
 	"github.com/faxmesh/faxmesh/node/imaging/internal/inventory"
 	"github.com/faxmesh/faxmesh/node/imaging/pdf"
+	"github.com/faxmesh/faxmesh/node/imaging/threshold"
 )
 
 // Limits of legibility.
 const (
-	minContrast = 10   // grey levels within a letter's box
-	minVisible  = 0.65 // part of a letter's width and height
-	minCapital  = 2.8  // height of a capital or digit in points, as in 4-point type
+	minContrast   = 10   // grey levels within a letter's box
+	plainContrast = 32   // a person reads this without a difference in hue
+	ampleContrast = 64   // a fax keeps this on any light fill
+	minVisible    = 0.65 // part of a letter's width and height
+	minCapital    = 2.8  // height of a capital or digit in points, as in 4-point type
 )
 
 // words returns the words of page i and their appearance, as the payload of a pdf.Listed frame.
@@ -127,15 +130,18 @@ func (e *engine) inkOf(text references.FPDF_TEXTPAGE, k int, r rune, p strip, gr
 		return inventory.Tiny
 	case inked && grid.add(letter{k, r, box.Left, box.Bottom, box.Right, box.Top}, func(i int) bool { return e.clipped(text, i) }):
 		return inventory.Cut
-	case inked && !dark:
+	case lightest-darkest >= ampleContrast && !dark:
 		return inventory.Legible
 	}
 	fill, err := e.lib.FPDFText_GetFillColor(&requests.FPDFText_GetFillColor{TextPage: text, Index: k})
 	if err != nil {
 		return inventory.Cut
 	}
+	coloured := max(fill.R, fill.G, fill.B)-min(fill.R, fill.G, fill.B) >= 0x80
 	switch grey := int(30*fill.R+59*fill.G+11*fill.B) / 100; {
-	case inked && grey < int(lightest)-minContrast:
+	case inked && fades(grey, int(darkest), int(lightest), coloured):
+		return inventory.Faint
+	case inked && dark && grey < int(lightest)-minContrast:
 		return inventory.Dark
 	case inked:
 		return inventory.Legible
@@ -145,6 +151,17 @@ func (e *engine) inkOf(text references.FPDF_TEXTPAGE, k int, r rune, p strip, gr
 		return inventory.White
 	}
 	return inventory.Blackout
+}
+
+// fades reports whether a person can read a letter of the given grey, whose box has the greys from
+// darkest to lightest, but a fax loses it. Darker text on a nearly black fill may be a redaction.
+func fades(grey, darkest, lightest int, coloured bool) bool {
+	fill, contrast := lightest, lightest-grey
+	if grey-darkest > contrast {
+		fill, contrast = darkest, grey-darkest
+	}
+	redacted := grey < fill && !threshold.Legible(0, fill)
+	return !threshold.Legible(grey, fill) && (coloured || contrast >= plainContrast && !redacted)
 }
 
 // clipped reports whether a clipping path hides enough of character k to change its reading.

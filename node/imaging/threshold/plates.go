@@ -123,6 +123,11 @@ func (p *page) drawBlackPlate(b *t4.Bitmap, box image.Rectangle, ground, level i
 		return image.Rect(box.Min.X-dx, box.Min.Y-dy, box.Max.X+dx, box.Max.Y+dy).Intersect(p.bounds())
 	}
 	plate, outline := around(5*blockWidth, 2*p.blockHeight), around(3*blockWidth/2, p.blockHeight)
+	for y := box.Min.Y; y < box.Max.Y; y++ {
+		if int(slices.Min(p.Row(y)[box.Min.X:box.Max.X])) <= ground/2 { // a white frame around black text
+			outline = image.Rectangle{}
+		}
+	}
 	if ground < half { // as without a plate
 		level = inkLevel(ground)
 	}

@@ -26,3 +26,16 @@ func TestWhiteTextBesideBlackLines(t *testing.T) {
 		}
 	}
 }
+
+func TestBlackTextInWhiteFrame(t *testing.T) {
+	for fill := uint8(100); fill <= 200; fill += 20 {
+		g := paper(800, 600, 255)
+		g.fill(100, 100, 500, 240, fill)
+		g.fill(200, 130, 300, 200, 255)
+		g.fill(203, 133, 297, 197, fill)
+		g.fill(250, 155, 253, 175, 0)
+		if b := Page(g, t4.Fine, Auto); !isBlack(b, 251, 165) || isBlack(b, 247, 165) || isBlack(b, 255, 165) {
+			t.Errorf("on grey %d, the stroke is not black on white", fill)
+		}
+	}
+}

@@ -206,7 +206,8 @@ func (c *Cluster) initServices() {
 	c.repair = repair.Watch{Node: c.opt.Node(), Ledger: c.ledger, Raft: c.raft, Leader: c.Leader, Call: c.Call, Record: c.island.Note}
 	c.repair.Node.Name = c.id.Name
 	c.clocks = clock.New(clock.Config{
-		ID: c.id, Others: c.table.Others, Voters: c.otherVoters, Call: c.Call, Pace: c.raft.Pace, Ahead: c.roaming.courier.Clock, Logger: c.opt.Logger,
+		ID: c.id, Others: c.table.Others, Voters: c.otherVoters, Call: c.Call, Pace: c.raft.Pace, Logger: c.opt.Logger,
+		Ahead: func(off time.Duration) { c.roaming.courier.SetClockOffsets(off, c.clocks.MaxOffset()) },
 	})
 	c.attendance = attend.New(attend.Config{
 		Name: c.id.Name, Self: c.self, Ledger: c.ledger, Members: c.roster, Leader: c.Leader, Leads: c.IsLeader, Parts: c.feed.Parts, Learn: c.feed.Learn,

@@ -107,6 +107,16 @@ func (c *Clocks) Offset(node string) time.Duration {
 	return c.off
 }
 
+// MaxOffset returns how far the fastest peer's clock is ahead of the local clock, or 0 if none is.
+func (c *Clocks) MaxOffset() (off time.Duration) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for _, peerOffset := range c.others {
+		off = max(off, peerOffset)
+	}
+	return off
+}
+
 // setImplausible records whether the local time is outside the CA's validity period, and
 // reports whether that changed.
 func (c *Clocks) setImplausible(outside bool) (changed bool) {

@@ -72,15 +72,19 @@ func (c *Courier) wipeLoop() {
 	}
 }
 
-// Clock tells the Courier how far the other nodes' clocks are ahead of this node's. Once the
-// clocks agree again, future-dated writes get new timestamps.
-func (c *Courier) Clock(offset time.Duration) {
-	if err := c.checkClock(time.Now(), offset); err != nil {
+// Clock is like SetClockOffsets for other nodes that all have the same offset.
+func (c *Courier) Clock(offset time.Duration) { c.SetClockOffsets(offset, offset) }
+
+// SetClockOffsets records how far the median and the fastest of the nodes' clocks are ahead of this
+// node's. Once this node agrees with the median, writes that are future-dated by every clock get new
+// timestamps.
+func (c *Courier) SetClockOffsets(median, fastest time.Duration) {
+	if err := c.checkClock(time.Now(), median, fastest); err != nil {
 		c.cfg.Logger.Error("cannot correct profile and address book timestamps that were written while the clock was wrong", "err", err)
 	}
 }
 
-func (c *Courier) checkClock(now time.Time, off time.Duration) error {
+func (c *Courier) checkClock(now time.Time, off, fastest time.Duration) error {
 	before := time.Duration(c.clockOffset.Swap(int64(off)))
 	if off.Abs() > maxClockOffset {
 		if before.Abs() <= maxClockOffset {
@@ -88,7 +92,8 @@ func (c *Courier) checkClock(now time.Time, off time.Duration) error {
 		}
 		return nil
 	}
-	is, err := c.cfg.Store.Ahead(now)
+	// If most clocks are slow, so is the median. Backdated by it, a write would lose to the value it replaced.
+	is, err := c.cfg.Store.Ahead(now.Add(max(fastest, 0)))
 	if err != nil || !is {
 		return err
 	}

@@ -61,6 +61,10 @@ func TestClockCorrected(t *testing.T) {
 		if n.alarmed("clock-corrected") {
 			t.Error("it is corrected by a wrong clock")
 		}
+		n.SetClockOffsets(0, time.Hour)
+		if is, err := n.store.Ahead(time.Now()); !is || err != nil {
+			t.Errorf("the write was backdated, although one node's clock agrees with it: %v", err)
+		}
 		n.Clock(0)
 		w.awaitConverged(10 * maintainEvery)
 		if !w.have("east", "1", "name", "Anna") || !n.alarmed("clock-corrected") {

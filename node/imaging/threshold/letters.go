@@ -21,15 +21,21 @@ func Legible(ink, fill int) bool {
 // hasFadedDetail reports whether a fill has details that are not Legible, outside photographs.
 func (p *page) hasFadedDetail(photoMask grid) bool {
 	const word = 12 // blocks
+	// Around a light stroke on a flat fill, the darkest pixel has the grey of the darkest whole block.
+	fill, darkest, lightest := p.light.erode(2, 2), p.dark.erode(1, 1).dilate(3, 3), p.light.dilate(1, 1)
 	n := 0
-	fill, lightest := p.dark.erode(1, 1).dilate(3, 3), p.light.dilate(1, 1) // fill is without its light strokes
-	for i := range fill.between(0, 256-faintStroke) {
-		dark, light := int(p.dark.v[i]), int(p.light.v[i])
-		if light-dark < faintStroke || photoMask.v[p.cellOf(i)] != 0 {
+	for cell := range photoMask.between(0, 1) {
+		if p.darkest.v[cell] > 255-faintStroke {
 			continue
 		}
-		if ground := int(fill.v[i]); lightest.v[i] < half || ground >= half && light-ground >= faintStroke && !Legible(int(lightest.v[i]), ground) {
-			n++
+		first := p.firstBlock(cell)
+		for _, i := range [...]int{first, first + 1, first + fill.w, first + fill.w + 1} {
+			ground, dark, light := fill.v[i], p.dark.v[i], p.light.v[i]
+			onTint := dark == ground && ground >= half && darkest.v[i] == ground && !Legible(int(lightest.v[i]), int(ground))
+			onDark := lightest.v[i] < half && (dark == ground || light == lightest.v[i])
+			if (onTint || onDark) && light-dark >= faintStroke {
+				n++
+			}
 		}
 	}
 	return n >= word
@@ -41,8 +47,8 @@ func (p *page) drawPaleLetters(b *t4.Bitmap, photoMask grid) {
 	const minDepth = 40
 	var t *tracer
 	for i := range p.light.between(nearlyBlack, 256-minDepth) {
-		ground, grey, cell := int(p.ground.v[i]), int(p.dark.v[i]), p.cellOf(i)
-		if ground-grey < minDepth || int(p.light.v[i])-grey > sameTone || ground < half || photoMask.v[cell] != 0 {
+		ground, grey := int(p.ground.v[i]), int(p.dark.v[i])
+		if ground-grey < minDepth || int(p.light.v[i])-grey > sameTone || ground < half || photoMask.v[p.cellOf(i)] != 0 {
 			continue
 		}
 		start := image.Pt(i%p.dark.w*blockWidth, i/p.dark.w*p.blockHeight)

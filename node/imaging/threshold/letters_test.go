@@ -34,3 +34,19 @@ func TestLegible(t *testing.T) {
 		}
 	}
 }
+
+// TestFaded checks that ordinary shaded pages do not need the slow examination of their words.
+func TestFaded(t *testing.T) {
+	for _, c := range []struct {
+		ink, fill uint8
+		want      bool
+	}{{0, 217, false}, {255, 40, false}, {255, 160, false}, {255, 217, true}, {76, 0, true}} {
+		g := paper(1000, 800, 255)
+		g.write(100, 400, 900, 700, 0)
+		g.fill(100.5, 100.5, 600.5, 220.5, c.fill)
+		g.write(130, 130, 500, 200, c.ink)
+		if _, changes := Render(g, g.bounds(), t4.Fine, Auto); changes.Faded != c.want {
+			t.Errorf("%d on %d: got %t, want %t", c.ink, c.fill, changes.Faded, c.want)
+		}
+	}
+}

@@ -128,7 +128,7 @@ func TestSniff(t *testing.T) {
 	for doc, want := range map[string]Kind{
 		"%PDF-1.4": PDF, "\r\n %PDF-1.4": PDF, "\x00\x01junk%PDF-1.4": PDF, "%!PS-Adobe-3.0": PostScript, "\x04%!PS": PostScript,
 		"\xc5\xd0\xd3\xc6rest": PostScript, "GIF89a": GIF, "BM\x00\x00\x01": BMP, "BMW is a car": Text, "MZ is a text": Text, "P5 100 units\n": Text, "P4 12 3 ": Text, "P4\n12 3 ": PNM, "RIFF\x01\x02\x03\x04WEBPVP8 ": WebP,
-		"RaS2rest": PWG, "PK\x03\x04....[Content_Types].xml": Office, "PK\x03\x04mimetypeapplication/vnd.oasis.opendocument.text": Office,
+		"RaS2rest": PWG, "PK\x03\x04....content.xml": Office, "PK\x03\x04....[Content_Types].xml": Office, "PK\x03\x04mimetypeapplication/vnd.oasis.opendocument.text": Office,
 		"{\\rtf1": Office, "plain": Text, "caf\xe9": Text, "\xff\xfea\x00b\x00": Text, "\xfe\xff\x00a\x00b": Text, "a\x00b\x00c\x00d\x00": Text,
 		"\x00a\x00b\x00c\x00d": Text, "\xef\xbb\xbfmark": Text,
 		"PK\x03\x04other": "", "\x1f\x8b\x08": "", "\x1bE\x1b&l1X": "", "UNIRAST\x00": URF, "\x01\x02\x03": "", "": "", "\x7fELF": "", "....ftypheic....": HEIC, "....ftypavif....": AVIF, "\x00\x00\x00\x14ftypisom\x00\x00\x02\x00iso6avc1heic": "",

@@ -53,6 +53,13 @@ const maxManifest = 1 << 20
 // Excel to do so (ECMA-376, part 1, 18.2.2). LibreOffice ignores it.
 var fullCalcOnLoad = regexp.MustCompile(`\bfullCalcOnLoad=["'](?:1|true)`)
 
+var (
+	// rootEntry matches the entry of an OpenDocument manifest that describes the document itself.
+	rootEntry = regexp.MustCompile(`<[^<>]*:full-path=["']/["'][^<>]*>`)
+	// odfType matches an OpenDocument media type, without the suffix of a template.
+	odfType = regexp.MustCompile(`application/vnd\.oasis\.opendocument\.[a-z]+`)
+)
+
 func inspectOffice(src io.ReaderAt, size int64) (o office) {
 	if root, err := compound.Open(src, size); err == nil {
 		for _, e := range root.Entries {
@@ -81,7 +88,11 @@ func inspectOffice(src io.ReaderAt, size int64) (o office) {
 		}
 		b, _ := io.ReadAll(io.LimitReader(r, maxManifest)) // use the readable part of a damaged file
 		r.Close()
-		if p, known := componentFor[strings.TrimSpace(string(b))]; known {
+		mediaType := b
+		if f.Name != "mimetype" { // which is optional
+			mediaType = rootEntry.Find(b)
+		}
+		if p, known := componentFor[string(odfType.Find(mediaType))]; known {
 			o.component = p
 		}
 		if f.Name == "xl/workbook.xml" {

@@ -40,6 +40,9 @@ func TestInspectOffice(t *testing.T) {
 		"docx": {packed(t, "[Content_Types].xml", "", "word/document.xml", ""), office{component: writer}},
 		"xlsx": {packed(t, "xl/workbook.xml", ""), office{component: calc}},
 		"odp":  {packed(t, "mimetype", "application/vnd.oasis.opendocument.presentation"), office{component: impress}},
+		"ots":  {packed(t, "mimetype", "application/vnd.oasis.opendocument.spreadsheet-template"), office{component: calc}},
+		"ods without mimetype": {packed(t, "META-INF/manifest.xml", `<e m:media-type="application/vnd.oasis.opendocument.text" m:full-path="Object 1/"/>
+			<e m:media-type="application/vnd.oasis.opendocument.spreadsheet" m:full-path="/"/>`), office{component: calc}},
 		"odt with a password": {packed(t, "mimetype", "application/vnd.oasis.opendocument.text", "META-INF/manifest.xml", "<manifest:encryption-data/>"),
 			office{component: writer, locked: true}},
 		"ppt":                  {compoundtest.Write(compoundtest.File{Name: "PowerPoint Document"}), office{component: impress}},

@@ -128,7 +128,7 @@ func sniffBoxes(head []byte) (Kind, error) {
 // sniffZip distinguishes office documents from other ZIP archives by the names of their
 // first entries.
 func sniffZip(head []byte) (Kind, error) {
-	marks := []string{"[Content_Types].xml", "word/", "xl/", "ppt/", "_rels/", "docProps/", "mimetypeapplication/vnd."}
+	marks := []string{"[Content_Types].xml", "word/", "xl/", "ppt/", "_rels/", "docProps/", "mimetypeapplication/vnd.", "content.xml", "META-INF/manifest.xml"}
 	if slices.ContainsFunc(marks, func(m string) bool { return bytes.Contains(head, []byte(m)) }) {
 		return Office, nil
 	}

@@ -220,6 +220,14 @@ func TestTextThatFadesIntoItsFill(t *testing.T) {
 	checkNotes(t, "colours", info.Losses, `2 passages on page 1 ("overdue", "total")`)
 }
 
+func TestWebPageSavedByWord(t *testing.T) {
+	ground.Bulk(t)
+	requirePeer(t, "chromium-headless-shell")
+	_, pages := faxOf(t, []byte(`<html><style>div.WordSection1{page:WordSection1} div.WordSection2{page:WordSection2}</style>
+		<div class=WordSection1>History</div><br style="page-break-before:auto"><div class=WordSection2>Findings</div>`), pdfOptions(t))
+	checkPage(t, pages, "history", "findings")
+}
+
 // TestResponsivePage checks that a page loses nothing because paper is narrower than a screen.
 func TestResponsivePage(t *testing.T) {
 	ground.Bulk(t)

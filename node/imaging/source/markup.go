@@ -87,6 +87,7 @@ func (m markup) input(by *program) *io.SectionReader {
 	if by == chromium {
 		const prologue = "\ufeff" + `%s<meta http-equiv="Content-Security-Policy" content="default-src data:; style-src data: 'unsafe-inline'; script-src 'nonce-%s'; ` +
 			`frame-src 'none'; object-src 'none'"><script nonce="%[2]s">%s</script><style>@page { size: A4; margin: 10mm } ` +
+			`div[class^=WordSection], div[class^=Section] { page: auto !important } ` + // or each of Word's sections takes two pages
 			`*, ::before, ::after { animation-duration: 0s !important; animation-delay: 0s !important; transition: none !important; box-shadow: none !important }</style>%s`
 		// A character reference reads the same in text, but is not resolved in an attribute's name.
 		page := httpEquiv.ReplaceAllString(m.text, "$1&#45;$2")

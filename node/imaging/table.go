@@ -4,6 +4,7 @@ import (
 	"encoding/csv"
 	"html"
 	"slices"
+	"strconv"
 	"strings"
 	"unicode"
 
@@ -22,19 +23,12 @@ func asTable(text string, mayTurn bool) (table string, wide, ok bool) {
 	if rows == nil {
 		return "", false, false
 	}
-	var page strings.Builder
-	page.WriteString("<table>")
-	for i, row := range rows {
-		cell := "<td>"
-		if i == 0 {
-			cell = "<th>"
-		}
-		page.WriteString("<tr>")
-		for _, field := range row {
-			page.WriteString(cell + strings.ReplaceAll(html.EscapeString(field), "\n", "<br>"))
-		}
-	}
 	render := func(width int) (htmltext.Result, error) {
+		var page strings.Builder
+		parts := splitColumns(rows, width)
+		for _, part := range parts {
+			writeTable(&page, rows, part, len(parts) > 1)
+		}
 		return htmltext.Render(page.String(), htmltext.Options{Columns: width})
 	}
 	out, err := render(listColumns)
@@ -43,6 +37,59 @@ func asTable(text string, mayTurn bool) (table string, wide, ok bool) {
 		out, err = render(columns)
 	}
 	return out.Text, wide && mayTurn, err == nil
+}
+
+// writeTable writes the given columns of rows as HTML.
+func writeTable(page *strings.Builder, rows [][]string, indexes []int, numbered bool) {
+	page.WriteString("<table>")
+	cell := "<th>"
+	for y, row := range rows {
+		page.WriteString("<tr>")
+		if numbered {
+			page.WriteString(cell + "#" + strconv.Itoa(y+1))
+		}
+		for _, i := range indexes {
+			if i < len(row) {
+				page.WriteString(cell + strings.ReplaceAll(html.EscapeString(row[i]), "\n", "<br>"))
+			}
+		}
+		cell = "<td>"
+	}
+	page.WriteString("</table><br>")
+}
+
+// splitColumns returns the column indexes of each part of a table. There are several parts if its
+// longest words do not fit in width, and each repeats the first column after room for a row number.
+func splitColumns(rows [][]string, width int) (parts [][]int) {
+	const gap, number, ample = len(" | "), len("#9999 | "), 36
+	var all, words, fields []int // by column: its index, its longest word and its longest field
+	for _, row := range rows {
+		for i, field := range row {
+			if i == len(all) {
+				all, words, fields = append(all, i), append(words, 0), append(fields, 0)
+			}
+			fields[i] = max(fields[i], len(expand(field)))
+			for word := range strings.FieldsSeq(field) {
+				words[i] = max(words[i], len(expand(word)))
+			}
+		}
+	}
+	least := -gap
+	for _, n := range words {
+		least += gap + n
+	}
+	if least <= width || fields[0] > width/2 {
+		return [][]int{all}
+	}
+	room := 0
+	for _, i := range all[1:] {
+		need := gap + max(words[i], min(fields[i], ample))
+		if need > room {
+			parts, room = append(parts, []int{0}), width-number-fields[0]
+		}
+		parts[len(parts)-1], room = append(parts[len(parts)-1], i), room-need
+	}
+	return parts
 }
 
 // readCSV returns the records of text, or nil if it may be something else, such as prose or a column

@@ -24,3 +24,10 @@ func TestAsTable(t *testing.T) {
 		}
 	}
 }
+
+func TestWideTableIsSplit(t *testing.T) {
+	got, _, _ := asTable("Name"+strings.Repeat(",measurement", 12)+"\nBerg"+strings.Repeat(",7", 12), true)
+	if strings.Count(got, "#2 | Berg | 7") != 2 || strings.Count(got, "| 7") != 12 || strings.Count(got, "| measurement") != 12 {
+		t.Errorf("want two tables that begin with the name, got:\n%s", got)
+	}
+}

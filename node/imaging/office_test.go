@@ -116,6 +116,16 @@ func TestWideSheet(t *testing.T) {
 	}
 }
 
+// TestSheetOnLargePaper checks that legibility is judged after the reduction to the fax's width.
+func TestSheetOnLargePaper(t *testing.T) {
+	ground.Bulk(t)
+	requirePeer(t, "soffice")
+	const a3 = `<pageSetup paperSize="8" orientation="landscape"/>`
+	if info, _ := faxOf(t, workbook(t, "<row>"+strings.Repeat("<c><v>12</v></c>", 26)+"</row>", a3), pdfOptions(t)); info.Pages != 2 {
+		t.Errorf("got %d pages, want 2", info.Pages)
+	}
+}
+
 // TestMergedRows checks that a page, which holds seven of these rows, does not end within a cell.
 func TestMergedRows(t *testing.T) {
 	ground.Bulk(t)

@@ -9,6 +9,8 @@ Const MaxGutter = 800  ' a blank column at the left edge of a template
 Const Padding = 100    ' between a cell's text and its borders, in total
 Const MaxWidening = 1500
 Const Margin = 1000
+Const FaxWidth = 21600
+Const MaxPaper = 30000 ' the shorter side; larger paper is replaced by A4
 
 Dim book, probe, listing, screen, cellsLeft As Long
 Dim isSplit As Boolean, isSampled As Boolean ' a sheet is wider than a page; not all cells are listed
@@ -151,6 +153,8 @@ End Function
 ' FitPage scales a sheet of the given width to one page, but not below the factor least.
 Sub FitPage(style, width As Long, least As Double)
 	Dim sides As Long, size, fitted As Boolean
+	If style.Width > MaxPaper And style.Height > MaxPaper Then style.Width = 21000 : style.Height = 29700 : style.IsLandscape = False
+	least = least * Larger(1, -Larger(-style.Width, -style.Height) / FaxWidth) ' larger paper is reduced again
 	If least > 0.9 Then least = 0.9
 	fitted = style.ScaleToPagesX > 0 Or style.ScaleToPages > 0
 	If fitted And style.Width - style.LeftMargin - style.RightMargin >= width * least Then Exit Sub

@@ -287,6 +287,7 @@ func TestContentBesideThePages(t *testing.T) {
 		{"attachment", file(""), "", "a", "results.xml"},
 		{"invoice data", file("/AFRelationship/Alternative"), "", "a", ""},
 		{"invoice data in two files", file("/AFRelationship/Alternative>>(b)<</F(second.xml)"), "", "a", ""},
+		{"unmarked invoice data", file(">>(b)<</F(UBL-Invoice-2.1.xml)"), "", "a", ""},
 		{"static XFA", "/AcroForm<</XFA[]>>", field, "a", ""},
 		{"XFA without data", "/AcroForm<</XFA 4 0 R>>", field, "a", ""},
 		{"XFA with data that no field has", "/AcroForm<</XFA 5 0 R>>", field, "a", "XFA"},

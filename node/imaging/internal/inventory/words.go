@@ -46,7 +46,7 @@ const (
 	White        // white on white
 	Blackout     // in the colour of its background, which is not white
 	Tiny         // too small for any fax
-	Dark         // visible, but darker than its dark background
+	Dark         // visible, but darker than its nearly black background
 	Faint        // visible, but too like its background for black and white
 )
 

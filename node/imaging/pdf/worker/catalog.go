@@ -79,10 +79,13 @@ func (e *engine) listCatalog(pages int) (items []inventory.Item, err error) {
 	return list.Items, nil
 }
 
+// dataName matches the conventional names of files for machines.
+var dataName = regexp.MustCompile(`(?i)^(?:ubl\b|zugferd|factur-x|xrechnung).*\.xml$|\.joboptions$`)
+
 // attachmentKind distinguishes files for people from those that only repeat or describe the pages,
 // such as the data of an electronic invoice (ISO 32000-2, 14.13) or Distiller's settings.
 func attachmentKind(name string, spec object.Value) inventory.Kind {
-	if slices.Contains([]string{"Source", "Data", "Alternative"}, spec.Get("AFRelationship").Text()) || strings.HasSuffix(name, ".joboptions") {
+	if slices.Contains([]string{"Source", "Data", "Alternative"}, spec.Get("AFRelationship").Text()) || dataName.MatchString(name) {
 		return inventory.SourceData
 	}
 	return inventory.Attachment

@@ -141,7 +141,7 @@ func (e *engine) inkOf(text references.FPDF_TEXTPAGE, k int, r rune, p strip, gr
 	switch grey := int(30*fill.R+59*fill.G+11*fill.B) / 100; {
 	case inked && fades(grey, int(darkest), int(lightest), coloured):
 		return inventory.Faint
-	case inked && dark && grey < int(lightest)-minContrast:
+	case inked && dark && grey < int(lightest)-minContrast && !threshold.Legible(grey, int(lightest)):
 		return inventory.Dark
 	case inked:
 		return inventory.Legible

@@ -312,7 +312,10 @@ func (w *world) split(s step) {
 		return
 	}
 	w.arrivals, w.documents = append(w.arrivals, part), append(w.documents, &part.document)
-	for p := range h.cabinets {
+	for p, f := range h.cabinets {
+		if p != admin && len(f.all) == 0 { // never given the fax, though it may list a leaver of the same name
+			continue
+		}
 		part.in(p).change(part.call, "add", p != admin && (!part.call.informed || !slices.Contains(h.view.holdersOf(&h.fax), p)))
 	}
 }

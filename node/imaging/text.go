@@ -8,6 +8,7 @@ import (
 	"golang.org/x/text/unicode/norm"
 
 	"github.com/faxmesh/faxmesh/modem/t4"
+	"github.com/faxmesh/faxmesh/node/imaging/lettering"
 	"github.com/faxmesh/faxmesh/node/imaging/mail"
 	"github.com/faxmesh/faxmesh/node/imaging/source"
 	"github.com/faxmesh/faxmesh/node/imaging/threshold"
@@ -149,8 +150,12 @@ func (d *document) typeset(text string, wide bool, figures []*figure, pages *pag
 	}
 	if b := t.boxes; b.first != 0 {
 		note := fmt.Sprintf("no font has %d of the text's characters; the first missing character is %q (%U) on line %d", b.count, b.first, b.first, b.line)
+		remedy := "send it as PDF, or have an administrator install or configure a font that has them ([COVER] FONTS)"
+		if lettering.RightToLeft(string(b.first)) {
+			note, remedy = fmt.Sprintf("%s text, first on line %d, cannot be set from right to left", scriptOf(b.first), b.line), "send it as PDF"
+		}
 		if b.count*2 > b.of {
-			return fmt.Errorf("%w: %s; send it as PDF, or have an administrator install or configure a font that has them ([COVER] FONTS)", ErrUnsupported, note)
+			return fmt.Errorf("%w: %s; %s", ErrUnsupported, note, remedy)
 		}
 		d.note(lostContent, note+"; these characters are drawn as boxes")
 	}

@@ -181,9 +181,29 @@ func (p *page) drawDot(b, ink *t4.Bitmap, x, y, grey int, dense bool) {
 		reach = 2 * blockWidth
 	}
 	ry, space := reach*p.blockHeight/blockWidth, 2*blockWidth
-	if isUniform(ink, x, y, reach, ry, fill) && (isUniform(ink, x-space, y, space, ry, fill) || isUniform(ink, x+space, y, space, ry, fill)) {
+	if isUniform(ink, x, y, reach, ry, fill) && (isUniform(ink, x-space, y, space, ry, fill) || isUniform(ink, x+space, y, space, ry, fill) ||
+		fill == 0 && p.isBetweenLines(ink, x, y)) {
 		b.Pix[y*b.Stride+x/8] ^= 0x80 >> (x % 8)
 	}
+}
+
+// isBetweenLines reports whether x, y is in a blank part of a narrow ruled column, which is no space
+// between words. The rows of a table on a turned page are such columns.
+func (p *page) isBetweenLines(ink *t4.Bitmap, x, y int) bool {
+	const reach, minWidth = 5 * blockWidth, 4 * blockWidth // the spaces of a bar code are narrower
+	if !isUniform(ink, x, y, blockWidth, 3*p.blockHeight, 0) {
+		return false
+	}
+	distance := func(step int) int { // 0 if there is no line
+		for at := x + step; abs(at-x) <= reach && at >= 0 && at < ink.Width; at += step {
+			if isUniform(ink, at, y, 0, 5*p.blockHeight, 0xff) {
+				return abs(at - x)
+			}
+		}
+		return 0
+	}
+	left, right := distance(-1), distance(1)
+	return min(left, right) > 0 && left+right >= minWidth
 }
 
 // fillOf returns eight pixels of the colour on which the dots for grey are drawn.

@@ -74,3 +74,22 @@ func TestObscured(t *testing.T) {
 		}
 	}
 }
+
+// TestShadedRowsOfTurnedTable covers rows of 2.6 mm, as with 6-point type.
+func TestShadedRowsOfTurnedTable(t *testing.T) {
+	const pitch, rows = 21, 12
+	g := paper(800, 800, 255)
+	for row := range rows + 1 {
+		x := float64(100 + row*pitch)
+		if row%3 == 1 {
+			g.fill(x, 100, x+pitch, 400, 180)
+		}
+		g.fill(x, 100, x+2, 400, 0)
+	}
+	b := Page(g, t4.Fine, Auto)
+	for row := range rows {
+		if x := 100 + row*pitch; (black(b, x+3, 150, x+pitch-1, 350) > 0) != (row%3 == 1) {
+			t.Errorf("row %d has the wrong shading", row)
+		}
+	}
+}

@@ -95,7 +95,7 @@ func splitColumns(rows [][]string, width int) (parts [][]int) {
 // readCSV returns the records of text, or nil if it may be something else, such as prose or a column
 // of numbers with decimal commas. Title lines and totals may have fewer fields than the table.
 func readCSV(text string, separator rune) [][]string {
-	const minColumns = 3
+	const minColumns, minSpacedRows = 3, 5
 	r := csv.NewReader(strings.NewReader(text))
 	r.Comma, r.FieldsPerRecord = separator, -1
 	rows, err := r.ReadAll()
@@ -103,17 +103,19 @@ func readCSV(text string, separator rune) [][]string {
 		return nil
 	}
 	heading := slices.MaxFunc(rows, func(a, b []string) int { return len(a) - len(b) }) // the first of the longest
-	full, spaced := 0, 0
+	full, spaced, mixed := 0, 0, false                                                  // mixed: some commas have no space, as in "2,5 mg"
 	for _, row := range rows {
 		if len(row) == len(heading) {
 			full++
 		}
 		if len(row) > 1 && strings.HasPrefix(row[1], " ") {
 			spaced++
+			mixed = mixed || slices.ContainsFunc(row[2:], func(field string) bool { return field != "" && field[0] != ' ' })
 		}
 	}
 	named := separator == ';' || !slices.ContainsFunc(heading, func(name string) bool { return name != "" && !strings.ContainsFunc(name, unicode.IsLetter) })
-	if len(heading) < minColumns || !named || full < 2 || 3*full < 2*len(rows) || 2*spaced > len(rows) {
+	prose := 2*spaced > len(rows) && (mixed || full < len(rows) || full < minSpacedRows)
+	if len(heading) < minColumns || !named || full < 2 || 3*full < 2*len(rows) || prose {
 		return nil
 	}
 	return rows

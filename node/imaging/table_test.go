@@ -31,3 +31,11 @@ func TestWideTableIsSplit(t *testing.T) {
 		t.Errorf("want two tables that begin with the name, got:\n%s", got)
 	}
 }
+
+func TestCSVWithSpaces(t *testing.T) {
+	for line, want := range map[string]bool{"Berg, Ida, Berlin\n": true, "Berg, Ramipril 2,5 mg\n": false} {
+		if _, _, ok := asTable(strings.Repeat(line, 5), true); ok != want {
+			t.Errorf("five lines of %q: got %t, want %t", line, ok, want)
+		}
+	}
+}

@@ -82,6 +82,7 @@ Sub PrepareSheet(sheet, smallest As Double)
 	ReDim tall(MaxCells)
 	For Each area In areas
 		range = sheet.getCellRangeByPosition(area.StartColumn, area.StartRow, area.EndColumn, area.EndRow)
+		LightenFills(range)
 		reach = 0
 		last = area.EndRow
 		count = range.computeFunction(com.sun.star.sheet.GeneralFunction.COUNT)
@@ -176,6 +177,7 @@ Sub FitPage(style, width As Long, least As Double)
 	End If
 	If style.Width - sides < width * least Then
 		style.PageScale = Int(least * 100) : isSplit = True
+		style.PrintHeaders = True ' row numbers connect the parts
 	ElseIf Not fitted Then
 		style.ScaleToPagesX = 1
 	End If
@@ -242,8 +244,25 @@ Function Luma(colour As Long) As Long
 	Luma = 0.3 * Red(colour) + 0.59 * Green(colour) + 0.11 * Blue(colour)
 End Function
 
-' KeepContrast makes text black or white if only its hue sets it off from the fill, such as green or
-' black on red, or if it is white on a pale fill. Text in about the fill's own colour is hidden on purpose.
+' LightenFills tints the bright but deep fills behind black text, such as red, which a fax shows as black.
+Sub LightenFills(range)
+	Const MinChannel = 160, Wanted = 160, MaxFormats = 500
+	Dim formats, part, fill As Long, share As Double
+	formats = range.UniqueCellFormatRanges
+	If formats.Count > MaxFormats Then Exit Sub
+	For Each part In formats
+		fill = part.CellBackColor ' -1 is none
+		If fill > 0 And part.CharColor <= 0 Then
+			If Luma(fill) < 128 And Larger(Red(fill), Larger(Green(fill), Blue(fill))) >= MinChannel And part.Cells.hasElements() Then
+				share = (255 - Wanted) / (255 - Luma(fill))
+				part.CellBackColor = RGB(255 - share * (255 - Red(fill)), 255 - share * (255 - Green(fill)), 255 - share * (255 - Blue(fill)))
+			End If
+		End If
+	Next
+End Sub
+
+' KeepContrast makes text black or white if only its hue sets it off from the fill, such as green on
+' red, or if it is white on a pale fill. Text in about the fill's own colour is hidden on purpose.
 Sub KeepContrast(cell)
 	Const MinLuma = 64, MinChannel = 128, MinWhite = 32 ' differences, of 255
 	Const NearlyBlack = 96 ' as in package threshold

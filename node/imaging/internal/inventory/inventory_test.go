@@ -159,6 +159,7 @@ func TestCheck(t *testing.T) {
 		{"clipped", Text{Passages: []string{dose}}, "Every day -except -Fridays", cut(1, "except Fridays")},
 		{"cell on two pages", Text{Passages: []string{dose}, Split: true}, "Every day -except -Fridays / -Every -day except Fridays", nil},
 		{"word on two pages", Text{Passages: []string{"Fridays", "Fridays"}, Split: true}, "Fridays -Fridays / -Fridays", append(cut(1, "Fridays"), cut(2, "Fridays")...)},
+		{"overlapping row numbers", Text{Passages: []string{"12"}, Split: true}, "6 -7 A -12", cut(1, "12")},
 		{"background lost", Text{}, "Total _12", cut(1, "12")},
 		{"hidden by the author", Text{OwnColours: true}, "Total _12 *13 .a", nil},
 		{"shrunk", Text{}, ".Total .12", cut(1, "Total 12")},

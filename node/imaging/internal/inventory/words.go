@@ -112,6 +112,9 @@ func FaintText(words []Word) []Item {
 	return list.Items
 }
 
+// gridLabel matches the row numbers and column letters around a split sheet, which overlap at narrow rows.
+var gridLabel = regexp.MustCompile(`^(?:\d{1,3}|[A-Z]{1,2})$`)
+
 // completeWords returns the words of a Split sheet that are legible as often as its cells have them.
 func (t *Text) completeWords(words []Word) map[string]bool {
 	if !t.Split {
@@ -124,7 +127,9 @@ func (t *Text) completeWords(words []Word) map[string]bool {
 		}
 	}
 	for _, w := range words {
-		if w.Ink == Legible && wanted[w.Text] > 0 {
+		if n, inCells := wanted[w.Text]; !inCells {
+			complete[w.Text] = gridLabel.MatchString(w.Text)
+		} else if w.Ink == Legible && n > 0 {
 			wanted[w.Text]--
 			complete[w.Text] = wanted[w.Text] == 0
 		}

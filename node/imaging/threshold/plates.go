@@ -41,7 +41,7 @@ func (p *page) hasObscuredText(photoMask grid) bool {
 	n := 0
 	fill := p.background.erode(4, 4) // dense white text lightens the background close to it
 	for i := range p.light.between(0, nearlyBlack) {
-		if v := fill.v[i]; v < nearlyBlack && int(min(v, bare.v[i]))-int(p.dark.v[i]) >= visible && photoMask.v[p.cellOf(i)] == 0 {
+		if v := fill.v[i]; v < nearlyBlack && int(min(v, bare.v[i]))-int(p.dark.v[i]) >= visible && photoMask.v[p.cellOf(i)] == 0 && n < letters && !p.isRule(i) {
 			n++
 		}
 	}
@@ -62,7 +62,7 @@ func (p *page) drawWhitePlates(b *t4.Bitmap, photoMask grid) bool {
 	}
 	// The fill must continue on both sides of the text, which rules out frames.
 	lightest, text := p.light.dilate(1, 1), newGrid(p.ground.w, p.ground.h, 0)
-	text.set(slices.DeleteFunc(found, func(i int) bool { return lightest.v[i] >= half }), 255)
+	text.set(slices.DeleteFunc(found, func(i int) bool { return lightest.v[i] >= half || p.isRule(i) }), 255)
 	text = text.dilate(4, 3)
 	for i := range p.ground.between(nearlyBlack, half) {
 		if text.v[i] == 0 || photoMask.v[p.cellOf(i)] != 0 {
@@ -76,6 +76,33 @@ func (p *page) drawWhitePlates(b *t4.Bitmap, photoMask grid) bool {
 					b.Pix[y*b.Stride+x/8] &^= 0x80 >> (x % 8)
 				}
 			}
+		}
+	}
+	return true
+}
+
+// isRule reports whether all the dark pixels of block i belong to long, thin, straight lines, as in a
+// table. Their plates would be streaks.
+func (p *page) isRule(i int) bool {
+	const minLength, maxThickness = 20, 1 // blocks
+	level := int(p.ground.v[i]) - plainlyVisible/2
+	run := func(at, step image.Point, limit int) (n int) {
+		for _, to := range [...][2]image.Point{{at, step}, {at.Sub(step), step.Mul(-1)}} {
+			for at := to[0]; n < limit && at.In(p.bounds()) && int(p.Row(at.Y)[at.X]) < level; at = at.Add(to[1]) {
+				n++
+			}
+		}
+		return n
+	}
+	first := image.Pt(i%p.dark.w*blockWidth, i/p.dark.w*p.blockHeight)
+	for k := range blockWidth * p.blockHeight {
+		at := first.Add(image.Pt(k%blockWidth, k/blockWidth))
+		if !at.In(p.bounds()) || int(p.Row(at.Y)[at.X]) >= level {
+			continue
+		}
+		across, down := run(at, image.Pt(1, 0), minLength*blockWidth)/blockWidth, run(at, image.Pt(0, 1), minLength*p.blockHeight)/p.blockHeight
+		if short := min(across, down); max(across, down) < minLength || short > maxThickness && short < minLength {
+			return false
 		}
 	}
 	return true

@@ -39,3 +39,13 @@ func TestBlackTextInWhiteFrame(t *testing.T) {
 		}
 	}
 }
+
+func TestTableLinesGetNoPlate(t *testing.T) {
+	g := paper(800, 600, 255)
+	g.fill(100, 100, 500, 240, 100)
+	g.fill(100, 169, 500, 171, 0)
+	g.fill(299, 100, 301, 240, 0)
+	if share := black(Page(g, t4.Fine, Auto), 110, 110, 490, 230); share < 0.99 {
+		t.Errorf("a dark, ruled fill is %.2f black, want no white streaks", share)
+	}
+}

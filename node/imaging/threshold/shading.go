@@ -1,7 +1,6 @@
 package threshold
 
 import (
-	"image"
 	"math/bits"
 	"slices"
 
@@ -212,51 +211,6 @@ func fillOf(grey int) uint8 {
 		return 0xff
 	}
 	return 0
-}
-
-// drawMarks draws small grey shapes, such as a filled check box, in a dense dot pattern,
-// because they are too small for normal shading.
-func (p *page) drawMarks(b *t4.Bitmap, photoMask grid) {
-	const (
-		palest           = 223
-		minSide, maxSide = 3, 12 // in blocks
-	)
-	isGrey := func(i int) bool {
-		return p.light.v[i] <= palest && p.dark.v[i] >= half-2*sameTone && p.light.v[i] >= half
-	}
-	w, seen := p.light.w, make([]bool, len(p.light.v))
-	var shape []int
-	for i := range p.light.between(half, palest+1) {
-		if i+w+1 >= len(seen) || seen[i] || !isGrey(i) || !isGrey(i+1) || !isGrey(i+w) || !isGrey(i+w+1) || photoMask.v[p.cellOf(i)] != 0 {
-			continue
-		}
-		seen[i] = true
-		shape = p.light.spread(append(shape[:0], i), func(_, to int) bool {
-			enter := !seen[to] && p.light.v[to] <= palest+sameTone
-			seen[to] = seen[to] || enter
-			return enter
-		})
-		if len(shape) > maxSide*maxSide {
-			continue
-		}
-		var box image.Rectangle
-		for _, k := range shape {
-			box = box.Union(image.Rect(k%w, k/w, k%w+1, k/w+1))
-		}
-		centre := box.Inset((min(box.Dx(), box.Dy()) + 1) / 3)
-		hasText := slices.ContainsFunc(shape, func(k int) bool { return image.Pt(k%w, k/w).In(centre) && !isGrey(k) })
-		if hasText || min(box.Dx(), box.Dy()) < minSide || max(box.Dx(), box.Dy()) > maxSide {
-			continue
-		}
-		for _, k := range shape {
-			x0, y0 := k%w*blockWidth, k/w*p.blockHeight
-			for y := y0 + y0%2; y < min(y0+p.blockHeight, p.Height); y += 2 {
-				for x := x0; x < min(x0+blockWidth, p.Width); x += 2 {
-					b.Pix[y*b.Stride+x/8] |= 0x80 >> (x % 8)
-				}
-			}
-		}
-	}
 }
 
 // isUniform reports whether all pixels within rx columns and ry rows of x, y are white (if

@@ -93,3 +93,29 @@ func TestShadedRowsOfTurnedTable(t *testing.T) {
 		}
 	}
 }
+
+func TestBarInFineGrid(t *testing.T) {
+	g := paper(800, 600, 255)
+	g.fill(100, 100, 300, 120, 166)
+	for at := 60.0; at < 400; at += 20 {
+		g.fill(at, 60, at+2, 380, 0)
+		g.fill(60, at, 380, at+2, 0)
+	}
+	b := Page(g, t4.Fine, Auto)
+	for x := 82; x < 320; x += 20 {
+		if share, filled := black(b, x, 102, x+18, 120), x > 100 && x < 300; filled != (share > 0.2) {
+			t.Errorf("the cell at %d is %.2f black, filled: %t", x, share, filled)
+		}
+	}
+}
+
+func TestThinBarBesideInk(t *testing.T) {
+	g := paper(800, 600, 255)
+	g.fill(100, 100, 400, 112, 150)
+	g.fill(90, 96, 93, 116, 0)
+	g.fill(100, 200, 400, 216, 150) // highlighter
+	g.fill(200, 203, 202, 213, 0)
+	if b := Page(g, t4.Fine, Auto); black(b, 100, 100, 400, 112) < 1 || black(b, 196, 203, 200, 213) > 0 {
+		t.Error("the bar is not black from end to end, or the highlighter covers its text")
+	}
+}

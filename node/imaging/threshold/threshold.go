@@ -108,6 +108,9 @@ func Render(g Gray, area image.Rectangle, res t4.Resolution, mode Kind) (*t4.Bit
 	if !e.Inverted && !e.uneven {
 		p.drawPaleLetters(b, pictures)
 	}
+	if !e.adjusted {
+		p.drawThinBars(b, pictures)
+	}
 	e.NarrowBars = p.fitBars(b, pictures)
 	if p.hasFills {
 		p.drawPlates(b, pictures, e)

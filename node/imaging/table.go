@@ -20,6 +20,9 @@ func asTable(text string, mayTurn bool) (table string, wide, ok bool) {
 			rows = readCSV(text, separator)
 		}
 	}
+	if first, _, _ := strings.Cut(text, "\n"); rows == nil && len(expand(first)) > listColumns { // tabs align a narrower one
+		rows = readCSV(text, '\t')
+	}
 	if rows == nil {
 		return "", false, false
 	}

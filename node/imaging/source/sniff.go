@@ -49,7 +49,8 @@ var signatures = []signature{
 }
 
 // markupStart matches the start of an SVG drawing or of an HTML page or fragment.
-var markupStart = regexp.MustCompile(`(?is)^(?:<\?xml[^>]*>\s*|<!--.*?-->\s*|<!doctype\s*>\s*)*<(?:!doctype\s+)?(?:(?:(svg)|html|head|meta|title|style|body|table|div|center)\b|(?:p|h[1-6]|link|script)[\s>])`)
+var markupStart = regexp.MustCompile(`(?is)^(?:<\?xml[^>]*>\s*|<!--.*?-->\s*|<!doctype\s*>\s*)*<(?:!doctype\s+)?(?:(?:(svg)|html|head|meta|title|style|body|table|div|center)\b|(?:p|h[1-6]|link|script|section|header|nav|main|article|form|fieldset|[ou]l|[bh]r)[\s/>]|` +
+	`(?:img|a|font|span|button|input|label|iframe|base)\s+[\w-]+=)`)
 
 // Sniff detects a document's format from head, the file's first bytes (at most the constant
 // Sniffed). Errors wrap ErrUnsupported and name the format if it is recognized.

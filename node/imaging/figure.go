@@ -1,6 +1,7 @@
 package imaging
 
 import (
+	"errors"
 	"fmt"
 	"image"
 	"regexp"
@@ -102,6 +103,19 @@ func (d *document) figureOf(f mail.File, kind source.Kind, o *Options) *figure {
 	}
 	fig.width, fig.height, fig.reduced = w*scale, h*scale, w*h >= minDetail && scale < 0.25
 	return fig
+}
+
+// isDamagedLogo reports whether f is an image that cannot be decoded, and that the e-mail displays in
+// a signature or at the height of a logo.
+func (d *document) isDamagedLogo(f mail.File, o *Options) bool {
+	const maxHeight, maxSize = 100, 256 << 10 // CSS pixels, bytes
+	if f.Label == "" || len(f.Content) > maxSize || !f.Banner && (f.Height == 0 || f.Height > maxHeight) {
+		return false
+	}
+	if kind, _ := source.Sniff(f.Content[:min(len(f.Content), source.Sniffed)]); kind != source.PNG && kind != source.JPEG && kind != source.GIF {
+		return false
+	}
+	return errors.Is(placed{&figure{doc: d.attached(f)}, 0, 8, 8}.draw(threshold.NewGray(8, 8), 0, o), ErrDamaged)
 }
 
 func fillsPage(w, h float64) bool {

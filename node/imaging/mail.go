@@ -171,6 +171,8 @@ func (d *document) classify(all []mail.File, o *Options) (files, omitted []mail.
 			files = append(files, f)
 		case isInlineSVG(f, kind):
 			d.note(harmless, fmt.Sprintf("the SVG image %.80q is not on the fax", f.Name))
+		case d.isDamagedLogo(f, o):
+			d.note(harmless, fmt.Sprintf("the small image %.80q is damaged, and is not on the fax", f.Name))
 		case f.Data, errors.Is(err, ErrUnsupported), isOmitted(f, kind, o):
 			omitted = append(omitted, f)
 		case err != nil:
@@ -193,6 +195,9 @@ func InText(ctx context.Context, f mail.File) (inText, keep bool) {
 		return false, false
 	}
 	d := &document{ctx: ctx}
+	if d.isDamagedLogo(f, &Options{}) {
+		return true, false
+	}
 	a := d.attached(f)
 	kind, err := source.SniffDocument(ctx, a, a.size)
 	if err != nil || isInlineSVG(f, kind) {

@@ -50,6 +50,7 @@ func TestMail(t *testing.T) {
 		{"a fax", [][2]string{text, fax}, "", 3, ""},
 		{"pages of all", [][2]string{text, fax}, "2-", 2, ""},
 		{"a logo", [][2]string{text, logo}, "", 1, ""},
+		{"a damaged logo", [][2]string{html(`Hi<img src="cid:a" height=37>`), {logo[0], logo[1][:60]}}, "", 1, "is damaged"},
 		{"a picture in the text", [][2]string{text, scan}, "", 2, ""},
 		{"a large logo that is displayed small", [][2]string{{"Content-Type: text/html", `Hi<img src="cid:b" style="width:1in">`}, scan}, "", 1, ""},
 		{"a screenshot that needs a page", [][2]string{html(`Hi<img src="cid:b">`), wide}, "", 2, ""},

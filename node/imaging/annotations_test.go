@@ -346,7 +346,7 @@ func TestTextOnFill(t *testing.T) {
 		size      int
 		want      string
 	}{
-		{black, red, 20, "solid black"}, {white, red, 20, ""},
+		{black, red, 20, named}, {white, red, 20, ""},
 		{red, black, 10, named}, {white, ".74 .84 .93", 10, named}, {white, ".74 .84 .93", 20, named},
 		{black, ".15 .15 .15", 10, ""}, // a redaction
 	} {

@@ -211,9 +211,6 @@ func (d *document) convert(pages *pageWriter, o *Options) (string, error) {
 	if err != nil {
 		return string(kind), err
 	}
-	if linked, is := doc.(source.Linked); is && linked.Outside() > 0 {
-		d.note(lostContent, fmt.Sprintf("the %s links to %s in other files, which will be missing from the fax; open the document in a browser, print it as PDF, and send the PDF", kind, plural(linked.Outside(), "image")))
-	}
 	marked := pages.marked
 	err = pages.print(d.ctx, doc, o)
 	d.notes = append(d.notes, itemNotes(source.Items(doc))...)

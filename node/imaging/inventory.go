@@ -36,6 +36,9 @@ var wordings = map[inventory.Kind]wording{
 	inventory.Damaged:     {lostContent, "part", "the document is damaged, and %s may be missing or wrong; get a new copy, or check the preview"},
 	inventory.Uncounted:   {lostContent, "page", "the document is damaged, and the fax lacks at least %s; get a new copy"},
 	inventory.BrowserOnly: {lostContent, "element", "%s may be missing from the fax; open the document in a browser and print it as PDF"},
+	inventory.LinkedImage: {lostContent, "image", "the document links to %s, which will be missing from the fax; open it in a browser and print it as PDF"},
+	inventory.Unstyled:    {lostContent, "element", "without its style sheet, the fax may show %s that a browser hides or marks; open the page in a browser and print it as PDF"},
+	inventory.HeaderImage: {lostContent, "image", "the fax lacks %s of the page header or footer; save the workbook as PDF"},
 
 	inventory.Redaction:  {withdrawn, "redaction mark", "the document has %s that nobody applied; the fax shows black boxes there; apply or remove the marks and save the document"},
 	inventory.Deletion:   {withdrawn, "tracked deletion", "the document has %s, and the deleted text may be legible on the fax; accept or reject the changes and save the document"},
@@ -46,6 +49,7 @@ var wordings = map[inventory.Kind]wording{
 	inventory.SourceData:  {harmless, "embedded data file", "the fax has the pages only, without %s"},
 	inventory.Sheet:       {harmless, "sheet", "the workbook has %s, and all that are not empty are on the fax"},
 	inventory.HiddenSheet: {harmless, "hidden sheet or slide", "the fax leaves out %s"},
+	inventory.Unprinted:   {harmless, "sheet", "like a printout, the fax leaves out the cells outside the print area of %s"},
 	inventory.PrintLayer:  {harmless, "layer", "like a printout, the fax includes %s that the screen does not show"},
 	inventory.ScreenLayer: {harmless, "layer", "like a printout, the fax leaves out %s that only the screen shows"},
 	inventory.Emoji:       {harmless, "emoji", "the fax has boxes in place of %s"},

@@ -130,8 +130,7 @@ func scriptOf(r rune) string {
 type changedPage struct {
 	page int // from 1, without a cover page
 	threshold.Changes
-	darkText bool
-	faint    []inventory.Item
+	faded []inventory.Item
 }
 
 // changeNotes returns warnings for the sender about pages that were inverted, cropped or
@@ -140,13 +139,11 @@ func (p *pageWriter) changeNotes() (notes []note) {
 	const obscured = "dark text on a very dark background on %s is sent as solid black, like a redaction; if it must be legible, give it a lighter background"
 	for _, kind := range []struct {
 		applies func(changedPage) bool
-		severity
-		format string
+		format  string
 	}{
-		{func(c changedPage) bool { return c.Inverted }, harmless, "the dark image on %s was inverted to black on white; to send it unchanged, turn enhancement off (--image plain)"},
-		{func(c changedPage) bool { return c.Cropped }, harmless, "the background around the document on %s was removed; to send it unchanged, turn enhancement off (--image plain)"},
-		{func(c changedPage) bool { return c.darkText }, lostContent, obscured},
-		{func(c changedPage) bool { return c.Obscured && !c.darkText }, harmless, obscured}, // usually a shadow or a line
+		{func(c changedPage) bool { return c.Inverted }, "the dark image on %s was inverted to black on white; to send it unchanged, turn enhancement off (--image plain)"},
+		{func(c changedPage) bool { return c.Cropped }, "the background around the document on %s was removed; to send it unchanged, turn enhancement off (--image plain)"},
+		{func(c changedPage) bool { return c.Obscured && c.faded == nil }, obscured}, // usually a shadow or a line
 	} {
 		var pages []int
 		for _, c := range p.changed {
@@ -156,15 +153,15 @@ func (p *pageWriter) changeNotes() (notes []note) {
 		}
 		switch {
 		case len(pages) == 1:
-			notes = append(notes, note{kind.severity, fmt.Sprintf(kind.format, fmt.Sprintf("page %d", pages[0]))})
+			notes = append(notes, note{harmless, fmt.Sprintf(kind.format, fmt.Sprintf("page %d", pages[0]))})
 		case len(pages) > 1:
-			notes = append(notes, note{kind.severity, fmt.Sprintf(kind.format, fmt.Sprintf("%d pages (the first is page %d)", len(pages), pages[0]))})
+			notes = append(notes, note{harmless, fmt.Sprintf(kind.format, fmt.Sprintf("%d pages (the first is page %d)", len(pages), pages[0]))})
 		}
 	}
-	var faint []inventory.Item
+	var faded []inventory.Item
 	for _, c := range p.changed {
-		faint = append(faint, c.faint...)
+		faded = append(faded, c.faded...)
 	}
 	p.changed = nil
-	return append(notes, itemNotes(faint)...)
+	return append(notes, itemNotes(faded)...)
 }

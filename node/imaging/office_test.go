@@ -11,12 +11,12 @@ import (
 	"testing"
 
 	"github.com/faxmesh/faxmesh/modem/t4"
-	"github.com/faxmesh/faxmesh/node/imaging/source"
 	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 // workbook returns an Excel file with the given rows. Its column A is 30 digits wide and B 4.
-// Style 1 is the standard date format. The elements in more follow the rows.
+// Style 1 is the standard date format, 5 and 6 are equally bright tints, and 7 is a percentage. The
+// elements in more follow the rows; the drawing "chart" is a pie over the columns C to E.
 func workbook(t *testing.T, rows string, more ...string) []byte {
 	return workbookWithWidth(t, 30, rows, more...)
 }
@@ -27,6 +27,7 @@ func workbookWithWidth(t *testing.T, firstWidth int, rows string, more ...string
 		schemas = "http://schemas.openxmlformats.org/"
 		main    = `xmlns="` + schemas + `spreadsheetml/2006/main"`
 		kinds   = schemas + "officeDocument/2006/relationships"
+		drawing = schemas + "drawingml/2006/"
 		rels    = `<Relationships xmlns="` + schemas + `package/2006/relationships">`
 	)
 	var b bytes.Buffer
@@ -34,13 +35,20 @@ func workbookWithWidth(t *testing.T, firstWidth int, rows string, more ...string
 	for _, f := range [][2]string{
 		{"[Content_Types].xml", `<Types xmlns="` + schemas + `package/2006/content-types"><Override PartName="/xl/workbook.xml" ContentType="application/vnd.openxmlformats-officedocument.spreadsheetml.sheet.main+xml"/></Types>`},
 		{"_rels/.rels", rels + `<Relationship Id="a" Type="` + kinds + `/officeDocument" Target="xl/workbook.xml"/></Relationships>`},
-		{"xl/_rels/workbook.xml.rels", rels + `<Relationship Id="a" Type="` + kinds + `/worksheet" Target="sheet.xml"/><Relationship Id="b" Type="` + kinds + `/styles" Target="styles.xml"/></Relationships>`},
-		{"xl/workbook.xml", `<workbook ` + main + ` xmlns:r="` + kinds + `"><sheets><sheet name="A" sheetId="1" r:id="a"/></sheets><calcPr fullCalcOnLoad="1"/></workbook>`},
+		{"xl/_rels/workbook.xml.rels", rels + `<Relationship Id="a" Type="` + kinds + `/worksheet" Target="worksheets/sheet.xml"/><Relationship Id="b" Type="` + kinds + `/styles" Target="styles.xml"/></Relationships>`},
+		{"xl/workbook.xml", `<workbook ` + main + ` xmlns:r="` + kinds + `"><sheets><sheet name="A" sheetId="1" r:id="a"/></sheets><calcPr fullCalcOnLoad="` + fmt.Sprint(strings.Contains(rows, "</f><v>0<")) + `"/></workbook>`},
 		{"xl/styles.xml", `<styleSheet ` + main + `><fonts><font><sz val="14"/><name val="DejaVu Sans"/></font><font><sz val="14"/><color rgb="FFFFFFFF"/></font>` +
-			`<font><sz val="14"/><name val="DejaVu Sans"/><color rgb="FF008000"/></font></fonts><fills><fill/><fill/><fill><patternFill patternType="solid"><fgColor rgb="FFFF0000"/></patternFill></fill></fills>` +
+			`<font><sz val="14"/><name val="DejaVu Sans"/><color rgb="FF008000"/></font></fonts><fills><fill/><fill/><fill><patternFill patternType="solid"><fgColor rgb="FFFF0000"/></patternFill></fill>` +
+			`<fill><patternFill patternType="solid"><fgColor rgb="FFE2F0D9"/></patternFill></fill><fill><patternFill patternType="solid"><fgColor rgb="FFFBE5D6"/></patternFill></fill></fills>` +
 			`<cellXfs><xf/><xf numFmtId="14" applyNumberFormat="1"/><xf fontId="1" applyFont="1" applyAlignment="1"><alignment wrapText="1"/></xf><xf fontId="2" fillId="2" applyFont="1" applyFill="1"/>` +
-			`<xf fillId="2" applyFill="1"/></cellXfs></styleSheet>`},
-		{"xl/sheet.xml", `<worksheet ` + main + `><cols><col min="1" max="1" width="` + fmt.Sprint(firstWidth) + `" customWidth="1"/><col min="2" max="2" width="4" customWidth="1"/></cols><sheetData>` + rows + `</sheetData>` + strings.Join(more, "") + `</worksheet>`},
+			`<xf fillId="2" applyFill="1"/><xf fillId="3" applyFill="1"/><xf fillId="4" applyFill="1"/><xf numFmtId="10" applyNumberFormat="1"/></cellXfs></styleSheet>`},
+		{"xl/worksheets/_rels/sheet.xml.rels", rels + `<Relationship Id="chart" Type="` + kinds + `/drawing" Target="../drawing.xml"/></Relationships>`},
+		{"xl/_rels/drawing.xml.rels", rels + `<Relationship Id="a" Type="` + kinds + `/chart" Target="chart.xml"/></Relationships>`},
+		{"xl/drawing.xml", `<wsDr xmlns="` + drawing + `spreadsheetDrawing" xmlns:a="` + drawing + `main" xmlns:r="` + kinds + `"><twoCellAnchor><from><col>2</col><colOff>0</colOff><row>0</row><rowOff>0</rowOff></from><to><col>5</col><colOff>0</colOff><row>9</row><rowOff>0</rowOff></to>` +
+			`<graphicFrame><nvGraphicFramePr><cNvPr id="1" name="Pie"/></nvGraphicFramePr><a:graphic><a:graphicData uri="` + drawing + `chart"><chart xmlns="` + drawing + `chart" r:id="a"/></a:graphicData></a:graphic></graphicFrame><clientData/></twoCellAnchor></wsDr>`},
+		{"xl/chart.xml", `<chartSpace xmlns="` + drawing + `chart"><chart><plotArea><pieChart><ser><val><numRef><f>A!$B$1:$B$2</f></numRef></val></ser></pieChart></plotArea></chart>` +
+			`<spPr><solidFill xmlns="` + drawing + `main"><srgbClr val="FFFFFF"/></solidFill></spPr></chartSpace>`},
+		{"xl/worksheets/sheet.xml", `<worksheet ` + main + ` xmlns:r="` + kinds + `"><cols><col min="1" max="1" width="` + fmt.Sprint(firstWidth) + `" customWidth="1"/><col min="2" max="2" width="4" customWidth="1"/></cols><sheetData>` + rows + `</sheetData>` + strings.Join(more, "") + `</worksheet>`},
 	} {
 		w, err := z.Create(f[0])
 		if err != nil {
@@ -189,67 +197,55 @@ func TestUncalculatedFormula(t *testing.T) {
 	checkPage(t, pages, "1234321")
 }
 
-func TestWebPageWithoutBrowser(t *testing.T) {
+// TestSheetAsInExcel covers a protected sheet, a flattened row, a line break in a cell that does not
+// wrap, and a shared formula with a percentage among its operands.
+func TestSheetAsInExcel(t *testing.T) {
+	ground.Bulk(t)
+	requirePeer(t, "soffice")
+	rows := `<row r="1"><c s="7"><v>1</v></c><c><f t="shared" ref="B1:B2" si="0">A1+117899</f><v>117900</v></c></row>` +
+		`<row r="2"><c s="7"><v>2</v></c><c><f t="shared" si="0"/><v>117901</v></c></row>` +
+		`<row ht="0.75" customHeight="1"><c t="inlineStr"><is><t>Reverse charge</t></is></c></row>` +
+		`<row><c t="inlineStr"><is><t>Take two tablets with plenty of water every day except Fridays&#10;Thanks</t></is></c><c><v>1</v></c></row>`
+	info, pages := faxOf(t, workbook(t, rows, `<sheetProtection password="CC1A" sheet="1"/>`), pdfOptions(t))
+	checkNotes(t, "sheet", info.Notes, "")
+	checkPage(t, pages, "117901", "fridays")
+	if read := readPage(t, pages[0]); strings.Contains(read, "11790100") || strings.Contains(read, "charge") {
+		t.Errorf("the fax shows a percentage or the flattened row: %q", read)
+	}
+}
+
+// TestColourCode checks that a roster changes when one shift gets the other of two equally bright colours.
+func TestColourCode(t *testing.T) {
 	ground.Bulk(t)
 	requirePeer(t, "soffice")
 	opt := pdfOptions(t)
-	opt.Opener.Programs.Chromium = source.Off
-	info, _ := faxOf(t, []byte(`<!DOCTYPE html><style>.a{display:none}</style><p style="background:var(--b);color:#fff">Total</p><p class=a>internal</p>
-		<table width="1400"><tr><td>`+strings.Repeat("dose ", 30)+`</td></tr></table>`), opt)
-	checkNotes(t, "white text", info.Losses, `"Total"`)
-	checkNotes(t, "wide table", info.Losses, `"dose`)
-	checkNotes(t, "hidden text", info.Withdrawn, `"internal"`)
-}
-
-// TestWebPage checks that a page is drawn whole, and can neither run scripts nor load other files.
-func TestWebPage(t *testing.T) {
-	ground.Bulk(t)
-	requirePeer(t, "chromium-headless-shell")
-	opt := pdfOptions(t)
-	opt.Turn = Upright
-	info, pages := faxOf(t, []byte(`<!DOCTYPE html><meta http-equiv="refresh" content="0;url=about:blank">
-		<style>body{font:40px sans-serif} b::before{content:"minus "} .a{display:none}</style>
-		<p style="background:url(document.html)"><b>twelve</b><span class=a>preview</span>
-		<div style="height:50px;overflow:auto">first<br>second<br>scrolled</div><div style="width:1900px;text-align:right">farthest</div>
-		<script>document.body.remove()</script><img src="data:," alt="" onerror="document.body.remove()">`), opt)
-	checkNotes(t, "web page", info.Notes, "")
-	checkPage(t, pages, "minus twelve", "scrolled", "farthest")
-}
-
-func TestTextThatFadesIntoItsFill(t *testing.T) {
-	ground.Bulk(t)
-	requirePeer(t, "chromium-headless-shell")
-	page := "<!DOCTYPE html>"
-	for _, c := range [][3]string{
-		{"overdue", "red", "black"}, {"heading", "white", "#4472c4"}, {"total", "white", "#bdd7ee"},
-		{"redacted", "black", "#222"}, {"footer", "#ccc", "white"}, {"allergy", "red", "yellow"},
-	} {
-		page += fmt.Sprintf(`<p style="padding:8px;color:%s;background:%s">%s`, c[1], c[2], c[0])
+	roster := func(last int) []byte {
+		rows := ""
+		for _, style := range []int{5, 6, 5, 6, 0, last} {
+			rows += fmt.Sprintf(`<row><c t="inlineStr"><is><t>Ward</t></is></c><c s="%d"/><c><v>8</v></c></row>`, style)
+		}
+		info, pages := faxOf(t, workbook(t, rows), opt)
+		checkNotes(t, "roster", info.Notes, "")
+		return pages[0].Pix
 	}
-	info, _ := faxOf(t, []byte(page), pdfOptions(t))
-	checkNotes(t, "colours", info.Losses, `2 passages on page 1 ("overdue", "total")`)
+	if bytes.Equal(roster(5), roster(6)) {
+		t.Error("different colours give the same page")
+	}
 }
 
-func TestWebPageSavedByWord(t *testing.T) {
+// TestChartOverCells checks that a chart hides the numbers under it, and no others.
+func TestChartOverCells(t *testing.T) {
 	ground.Bulk(t)
-	requirePeer(t, "chromium-headless-shell")
-	_, pages := faxOf(t, []byte(`<html><style>div.WordSection1{page:WordSection1} div.WordSection2{page:WordSection2}</style>
-		<div class=WordSection1>History</div><br style="page-break-before:auto"><div class=WordSection2>Findings</div>`), pdfOptions(t))
-	checkPage(t, pages, "history", "findings")
-}
-
-// TestResponsivePage checks that a page loses nothing because paper is narrower than a screen.
-func TestResponsivePage(t *testing.T) {
-	ground.Bulk(t)
-	requirePeer(t, "chromium-headless-shell")
-	info, pages := faxOf(t, []byte(`<!DOCTYPE html><link rel=stylesheet href=absent>
-		<style>body{font:30px sans-serif} div{overflow:hidden} @media (max-width:48em){p{display:none}}</style>
-		<p>desktop</p><div><table width=1000><td align=right>column</table></div>
-		<div style="width:30%;white-space:nowrap;text-overflow:ellipsis">every day except fridays</div>
-		<div style="height:36px">folded<br><br>secret</div>`), pdfOptions(t))
-	checkNotes(t, "responsive page", info.Losses, "")
-	checkPage(t, pages, "desktop", "column", "fridays")
-	if read := readPage(t, pages[0]); strings.Contains(read, "secret") {
-		t.Errorf("the fax shows text that a screen hides: %q", read)
+	requirePeer(t, "soffice")
+	opt := pdfOptions(t)
+	pixels := func(cells string) []byte {
+		const row = `<row><c/><c><v>1</v></c></row>`
+		info, pages := faxOf(t, workbook(t, row+row+"<row>"+cells+"</row>", `<drawing r:id="chart"/>`), opt)
+		checkNotes(t, cells, info.Notes, "")
+		return pages[0].Pix
+	}
+	const beside, under = `<c r="B3"><v>42</v></c>`, `<c r="C3"><v>7</v></c>`
+	if page := pixels(beside); bytes.Equal(page, pixels("")) || !bytes.Equal(page, pixels(beside+under)) {
+		t.Error("the fax lacks the number beside the chart, or shows the one under it")
 	}
 }

@@ -23,8 +23,7 @@ type sheet struct {
 	width, height int
 	res           t4.Resolution
 	blank         bool
-	darkText      bool             // changes.Obscured concerns typed text
-	faint         []inventory.Item // typed text that changes.Faded concerns
+	faded         []inventory.Item // typed text that changes.Faded or changes.Obscured concerns
 	changes       threshold.Changes
 }
 
@@ -89,7 +88,9 @@ func (p *pageWriter) print(ctx context.Context, doc source.Document, o *Options)
 			return ctx.Err()
 		}
 		d := <-one
-		if d.err == nil {
+		// A converter's fonts may push an empty paragraph onto a page of its own.
+		overflow := k > 0 && i == doc.Len()-1 && (doc.Kind() == source.Office || doc.Kind() == source.HTML) && len(d.sheets) == 1 && d.sheets[0].blank
+		if d.err == nil && !overflow {
 			d.err = p.writeSheets(d.sheets)
 		}
 		if d.err != nil {
@@ -138,7 +139,12 @@ func (o *Options) draw(ctx context.Context, doc source.Document, i int) (sheets 
 	if w > source.MaxSide || h > source.MaxSide || w > source.MaxPixels/h {
 		return nil, lost, fmt.Errorf("%w: the page would have %d x %d pixels, too many to render", ErrTooLarge, w, h)
 	}
-	if sheets, err = newStack(l, res, o.Kind).draw(ctx, page, w, h, 1); err != nil {
+	render := func(oversample int) ([]sheet, error) {
+		s := newStack(l, res, o.Kind)
+		s.patterns = source.HasPatterns(doc)
+		return s.draw(ctx, page, w, h, oversample)
+	}
+	if sheets, err = render(1); err != nil {
 		return nil, lost, err
 	}
 	if page, is := page.(source.Incomplete); is {
@@ -147,15 +153,11 @@ func (o *Options) draw(ctx context.Context, doc source.Document, i int) (sheets 
 	// PDFium widens rectangles to whole pixels, which distorts narrow bars.
 	narrow := slices.ContainsFunc(sheets, func(s sheet) bool { return s.changes.NarrowBars })
 	if narrow && width == 0 && l.turn%2 == 0 && w*oversample <= min(source.MaxSide, source.MaxPixels/h) {
-		sheets, err = newStack(l, res, o.Kind).draw(ctx, page, w, h, oversample)
+		sheets, err = render(oversample)
 	}
-	for i := range sheets {
-		if sheets[i].changes.Obscured && err == nil {
-			sheets[i].darkText, err = source.HasDarkText(ctx, page)
-		}
-	}
-	if k := slices.IndexFunc(sheets, func(s sheet) bool { return s.changes.Faded && !s.darkText }); k >= 0 && err == nil {
-		sheets[k].faint, err = source.FaintText(ctx, doc, i)
+	if k := slices.IndexFunc(sheets, func(s sheet) bool { return s.changes.Faded || s.changes.Obscured }); k >= 0 && err == nil {
+		obscured := slices.ContainsFunc(sheets, func(s sheet) bool { return s.changes.Obscured })
+		sheets[k].faded, err = source.FadedText(ctx, doc, i, obscured)
 	}
 	return sheets, lost, err
 }
@@ -199,7 +201,7 @@ func (p *pageWriter) writeSheets(sheets []sheet) error {
 			continue
 		}
 		if s.changes != (threshold.Changes{}) {
-			p.changed = append(p.changed, changedPage{p.n, s.changes, s.darkText, s.faint})
+			p.changed = append(p.changed, changedPage{p.n, s.changes, s.faded})
 		}
 		if err := p.w.WriteGroup4(s.strip, s.width, s.height, s.res); err != nil {
 			return err

@@ -20,6 +20,8 @@ type stack struct {
 	gray threshold.Gray // the current sheet
 	top  int            // first row of the current sheet
 	done []sheet
+
+	patterns bool // see source.HasPatterns
 }
 
 // sheetPool holds pixel buffers for reuse.
@@ -150,7 +152,11 @@ func (s *stack) next() {
 
 // render converts g, the rows of the current fax page, to black and white.
 func (s *stack) render(g threshold.Gray) (*t4.Bitmap, threshold.Changes) {
-	return threshold.Render(g, image.Rect(s.x, s.y-s.top, s.x+s.w, s.y+s.h-s.top), s.res, s.mode)
+	area := image.Rect(s.x, s.y-s.top, s.x+s.w, s.y+s.h-s.top)
+	if s.patterns {
+		return threshold.RenderPatterns(g, area, s.res, s.mode, s.turn%2 == 1)
+	}
+	return threshold.Render(g, area, s.res, s.mode)
 }
 
 func (s *stack) add(b *t4.Bitmap, changes threshold.Changes) {

@@ -36,7 +36,7 @@ const (
 	Drawn Type = 'd' // worker: page complete; the five fields of Lost (4 each), the page's items
 
 	List   Type = 'L' // node: page (4)
-	Listed Type = 'l' // worker: a line for each word, which begins with its inventory.Ink (1)
+	Listed Type = 'l' // worker: a line for each word: its inventory.Ink, box and text, with spaces between
 
 	Need Type = 'N' // worker, during any request: offset (8), length (4)
 	Data Type = 'T' // node: the requested bytes of the document; empty on failure

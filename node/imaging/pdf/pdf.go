@@ -136,7 +136,11 @@ func (d *Document) PageWords(ctx context.Context, i int) (words []inventory.Word
 	err = d.do(ctx, PageTime, i, func(p *process) error {
 		b, err := p.roundTrip(d, List, Listed, nil, Numbers(i))
 		for line := range bytes.Lines(b) {
-			words = append(words, inventory.Word{Text: string(bytes.TrimSpace(line[1:])), Page: i + 1, Ink: inventory.Ink(line[0])})
+			w := inventory.Word{Page: i + 1}
+			if _, err := fmt.Sscan(string(line), &w.Ink, &w.Box.Min.X, &w.Box.Min.Y, &w.Box.Max.X, &w.Box.Max.Y, &w.Text); err != nil {
+				return p.protocolError("malformed word: %v", err)
+			}
+			words = append(words, w)
 		}
 		return err
 	})

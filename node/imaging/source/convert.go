@@ -5,8 +5,11 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
+	"strings"
 
 	"github.com/faxmesh/faxmesh/node/imaging/internal/inventory"
+	"github.com/faxmesh/faxmesh/node/imaging/internal/webpage"
 	"github.com/faxmesh/faxmesh/node/imaging/pdf"
 	"github.com/faxmesh/faxmesh/node/scratch"
 )
@@ -19,8 +22,8 @@ type job struct {
 	by   converter
 	path string // of the program
 
-	items   []inventory.Item
-	outside int
+	items    []inventory.Item
+	patterns bool // see HasPatterns
 	// check lists the faults of the converted pages. It is nil if they are not checked.
 	check func([]inventory.Word) []inventory.Item
 }
@@ -77,15 +80,19 @@ func (o *Opener) convert(ctx context.Context, kind Kind, src io.ReaderAt, size i
 	if err != nil {
 		return nil, pdfError(err)
 	}
+	converted := &pdfDocument{kind: kind, doc: doc, items: j.items, checked: j.check != nil, done: func() { result.Close() }}
 	if j.check != nil {
 		words, err := doc.Words(ctx)
 		if err != nil {
 			doc.Close()
 			return nil, pdfError(err)
 		}
-		j.items = append(j.items, j.check(words)...)
+		converted.items = append(j.items, j.check(words)...)
+		if j.patterns {
+			converted.clear = clearAreas(words)
+		}
 	}
-	return &pdfDocument{kind: kind, doc: doc, outside: j.outside, items: j.items, checked: j.check != nil, done: func() { result.Close() }}, nil
+	return converted, nil
 }
 
 func (j *job) run(ctx context.Context) error { return j.runIn(ctx, j.kind, j.task, j.by, j.path) }
@@ -98,25 +105,18 @@ func (j *job) fromOffice(ctx context.Context, opt Options) error {
 	}
 	j.env = append(j.env, known.profile(opt.Country))
 	text, cells := &inventory.Text{}, &inventory.Text{Calculated: true, OwnColours: true}
-	var err error
-	switch known.component {
-	case calc:
-		err = j.runSheets(ctx, opt.SmallestType, cells)
-		if errors.Is(err, ErrDamaged) { // this LibreOffice may be unable to run macros
-			j.items = append(j.items, inventory.Item{Kind: inventory.Unchecked})
-			err = j.run(ctx)
-		}
-	case writer:
-		prepared, failed := scratch.Hidden(j.Scratch, "faxmesh-*")
-		if failed != nil {
-			return fmt.Errorf("source: %w", failed)
-		}
-		defer prepared.Close()
-		if prepareWord(prepared, original) {
-			j.document = io.NewSectionReader(prepared, 0, prepared.Size())
-		}
-		fallthrough
-	default:
+	prepared, err := scratch.Hidden(j.Scratch, "faxmesh-*")
+	if err != nil {
+		return fmt.Errorf("source: %w", err)
+	}
+	defer prepared.Close()
+	if prepare(prepared, original) {
+		j.document = io.NewSectionReader(prepared, 0, prepared.Size())
+	}
+	if known.component != calc {
+		err = j.run(ctx)
+	} else if err = j.runSheets(ctx, opt.SmallestType, cells); errors.Is(err, ErrDamaged) { // this LibreOffice may be unable to run macros
+		j.items = append(j.items, inventory.Item{Kind: inventory.Unchecked})
 		err = j.run(ctx)
 	}
 	if err != nil {
@@ -126,6 +126,11 @@ func (j *job) fromOffice(ctx context.Context, opt Options) error {
 	j.items = append(j.items, items...)
 	if known.component == calc {
 		text, cells.Errors = cells, text.Errors
+		for _, item := range inventory.Letters(strings.Join(cells.Passages, ""), inventory.Converter{HasFont: hasFont}) { // number formats add some
+			if !slices.Contains(items, item) {
+				j.items = append(j.items, item)
+			}
+		}
 	}
 	if known.component != impress { // authors park text beside their slides
 		j.check = text.Check
@@ -139,8 +144,9 @@ func (j *job) fromMarkup(ctx context.Context, opt Options) error {
 		return err
 	}
 	j.document = page.input(j.by.program)
-	j.items, j.outside = page.list(j.by.program)
-	text := &inventory.Text{OwnColours: j.by.program == chromium}
+	j.items = webpage.List(page.text, j.by.program == chromium, inventory.Converter{HasFont: hasFont})
+	unstyled := slices.ContainsFunc(j.items, func(item inventory.Item) bool { return item.Kind == inventory.StyleSheet })
+	text := &inventory.Text{OwnColours: j.by.program == chromium || unstyled, Unstyled: unstyled}
 	switch {
 	case j.by.program == chromium:
 		j.check = text.Check

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"image"
 	"io"
 	"slices"
 
@@ -18,9 +19,9 @@ type pdfDocument struct {
 	doc  *pdf.Document
 	done func() // removes the converted file; may be nil
 
-	outside int
-	items   []inventory.Item // found before conversion
-	checked bool             // items covers the appearance of each word
+	items   []inventory.Item          // found before conversion
+	checked bool                      // items covers the appearance of each word
+	clear   map[int][]image.Rectangle // see clearAreas; nil without patterns
 }
 
 // Items returns the parts of doc that its sender must be told about, because they are not drawn as
@@ -33,30 +34,34 @@ func Items(doc Document) []inventory.Item {
 	return slices.Concat(d.items, d.doc.Items())
 }
 
-// HasDarkText reports whether a page has typed text that is darker than its dark background.
-func HasDarkText(ctx context.Context, page Page) (bool, error) {
-	p, is := page.(*pdfPage)
-	if !is {
-		return false, nil
-	}
-	words, err := p.doc.PageWords(ctx, p.i)
-	return slices.ContainsFunc(words, func(w inventory.Word) bool { return w.Ink == inventory.Dark || w.Ink == inventory.Faint }), pdfError(err)
-}
-
-// FaintText lists the typed text on page i that is lost in its background. It is slow, and returns
-// nothing for a document whose Items cover all its words.
-func FaintText(ctx context.Context, doc Document, i int) ([]inventory.Item, error) {
+// FadedText lists the typed text on page i that is lost in its background, unless Items does. It is
+// slow. Dark text on a nearly black fill may be a redaction, and counts only if obscured is set.
+func FadedText(ctx context.Context, doc Document, i int, obscured bool) ([]inventory.Item, error) {
 	d, is := doc.(*pdfDocument)
-	if !is || d.checked {
+	var inks []inventory.Ink
+	if is && !d.checked {
+		inks = append(inks, inventory.Faint)
+	}
+	if is && obscured {
+		inks = append(inks, inventory.Dark)
+	}
+	if inks == nil {
 		return nil, nil
 	}
 	words, err := d.doc.PageWords(ctx, i)
-	return inventory.FaintText(words), pdfError(err)
+	return inventory.Faded(words, inks...), pdfError(err)
 }
 
 // Outside returns the number of external images that the document references. It implements
 // Linked.
-func (d *pdfDocument) Outside() int { return d.outside }
+func (d *pdfDocument) Outside() (n int) {
+	for _, item := range d.items {
+		if item.Kind == inventory.LinkedImage {
+			n++
+		}
+	}
+	return n
+}
 
 func (o *Opener) openPDF(ctx context.Context, src io.ReaderAt, size int64, opt Options) (Document, error) {
 	if o.PDF == nil {
@@ -81,8 +86,7 @@ func (d *pdfDocument) Page(ctx context.Context, i int) (Page, error) {
 	if err != nil {
 		return nil, pdfError(err)
 	}
-	const point = inch / 72
-	return &pdfPage{d.doc, i, Size{width * point, height * point}}, nil
+	return &pdfPage{d.doc, i, Size{width * point, height * point}, d.clear[i]}, nil
 }
 
 func (d *pdfDocument) Close() error {
@@ -93,16 +97,22 @@ func (d *pdfDocument) Close() error {
 	return err
 }
 
+const point = inch / 72
+
 type pdfPage struct {
-	doc  *pdf.Document
-	i    int
-	size Size
+	doc   *pdf.Document
+	i     int
+	size  Size
+	clear []image.Rectangle
 }
 
 func (p *pdfPage) Size() Size                  { return p.size }
 func (p *pdfPage) Pixels() (width, height int) { return 0, 0 }
 
 func (p *pdfPage) Gray(ctx context.Context, width, height int, band func(y int, rows []uint8) error) error {
+	if p.clear != nil {
+		band = p.clearing(width, height, band)
+	}
 	return pdfError(p.doc.Gray(ctx, p.i, width, height, band))
 }
 

@@ -1,11 +1,12 @@
 package source
 
 import (
-	"slices"
+	"bytes"
+	"io"
 	"strings"
 	"testing"
 
-	"github.com/faxmesh/faxmesh/node/imaging/internal/inventory"
+	"github.com/faxmesh/faxmesh/node/imaging/compound/compoundtest"
 )
 
 func TestFreeze(t *testing.T) {
@@ -53,54 +54,52 @@ func TestPaperFor(t *testing.T) {
 	}
 }
 
-func TestListMarkup(t *testing.T) {
-	letter := strings.Repeat("<p>Please adjust the dose.</p>", 20)
-	item := func(kind inventory.Kind, name string) []inventory.Item {
-		return []inventory.Item{{Kind: kind, Name: name}}
-	}
-	for _, c := range []struct {
-		by      *program
-		text    string
-		want    []inventory.Item
-		outside int
-	}{
-		{libreOffice, `<p>Größe μ<input type="hidden" value="a"><input type=submit><!-- &#x1E4D0; <img src=a.png> -->`, nil, 0},
-		{libreOffice, `<input type=checkbox checked>`, item(inventory.BrowserOnly, "input"), 0},
-		{libreOffice, `<style>b::before{content:"-"} i{justify-content:"";content:""}</style>`, item(inventory.BrowserOnly, "content"), 0},
-		{librsvg, `<svg><foreignObject x="1">a</foreignObject></svg>`, item(inventory.BrowserOnly, "foreignObject"), 0},
-		{chromium, `<input type=checkbox checked><script>window.print()</script><p>a.innerHTML = 1`, nil, 0},
-		{chromium, `<script>if (a < b) total.textContent = 5</script>`, item(inventory.BrowserOnly, "script"), 0},
-		{chromium, `<a onclick="add()"><script>function add() { if (a) {} b.innerHTML = 1 }</script>`, nil, 0},
-		{chromium, `<a onclick="add()"><script>function add() { b.innerHTML = 1 } add()</script>`, item(inventory.BrowserOnly, "script"), 0},
-		{chromium, `<script>f.addEventListener('submit', e => { b.innerHTML = 1 })</script>`, nil, 0},
-		{chromium, `<script>a.addEventListener('click', e => { b.innerHTML = 1 }); a.click()</script>`, item(inventory.BrowserOnly, "script"), 0},
-		{chromium, `<script>a.addEventListener('click', e => { f("{") }); b.innerHTML = 1</script>}`, item(inventory.BrowserOnly, "script"), 0},
-		{chromium, `<img src=welcome-hero.jpg><img src=atheroma.jpg>`, item(inventory.Decoration, "welcome-hero.jpg"), 1},
-		{chromium, `<a onclick="add()"><script>var add = function() { b.html("1") }; a.on("click", function(e) { b.text(2) })</script>`, nil, 0},
-		{chromium, letter + `<ul class=menu><li><a href=x><img src=a.png></a><li><img src=soup.png>`, item(inventory.Decoration, "a.png"), 1},
-		{chromium, `<iframe src=a.html>`, item(inventory.BrowserOnly, "iframe"), 0},
-		{chromium, `<img src="data:image/png;base64,AA"><image href="#b"/><IMG src=a.png alt="Our logo">`, item(inventory.Decoration, "a.png"), 0},
-		{chromium, `<img src=a.png width=24><img src=x-ray.png width=240><image xlink:href='b'/>`, item(inventory.Decoration, "a.png"), 2},
-		{chromium, `<style>img{width:280px}</style><img src=a.png>` + letter, item(inventory.Decoration, "a.png"), 0},
-		{chromium, `Annual report<img src=a.png alt="" width=133 height=123>` + letter, item(inventory.Decoration, "a.png"), 0},
-		{chromium, letter + `<div class=site-logo><a href=x><img src=a.png>`, item(inventory.Decoration, "a.png"), 0},
-		{chromium, letter + `<a href="https://example.org/"><img src=a.png></a><a href=scan.png><img src=b.png>`, item(inventory.Decoration, "a.png"), 1},
-		{chromium, `<img src=a.png width=520 height=110><img src=b.png>Values:<img src=c.png alt="" width=280>` + letter, nil, 3},
-		{chromium, letter + `Signed: <img src=a.png alt="" width=120 height=60>`, nil, 1},
-		{chromium, `<img src=a.png width=200>` + letter + `<img src=a.png>`, nil, 2},
-		{chromium, `<img src=a.png width=200>Left hand`, nil, 1},
+func TestLightenMarkers(t *testing.T) {
+	for properties, lightened := range map[string]bool{
+		`<w:b/><w:highlight w:val="red"/>`:                                true,
+		`<w:color w:val="000000"/><w:shd w:val="clear" w:fill="00CC33"/>`: true,
+		`<w:color w:val="FF0000"/><w:highlight w:val="red"/>`:             false,
+		`<w:highlight w:val="black"/>`:                                    false,
+		`<w:shd w:val="clear" w:color="auto" w:fill="404040"/>`:           false,
+		`<w:shd w:val="clear" w:color="auto" w:fill="FFFF00"/>`:           false,
 	} {
-		if got, outside := (markup{text: c.text}).list(c.by); !slices.Equal(got, c.want) || outside != c.outside {
-			t.Errorf("%s: got %v and %d images, want %v and %d", c.text, got, outside, c.want, c.outside)
+		run := "<w:rPr>" + properties + "</w:rPr>"
+		if got := string(lightenMarkers([]byte(run))); (got != run) != lightened {
+			t.Errorf("%s became %s", run, got)
 		}
 	}
 }
 
-func FuzzWithoutHandlers(f *testing.F) {
-	f.Add(`<a onclick="f()"><script>function f() { a.addEventListener('click', e => {}) }</script>`)
-	f.Fuzz(func(t *testing.T, page string) {
-		if got := withoutHandlers(page); strings.Count(got, "</script") != strings.Count(page, "</script") {
-			t.Errorf("a script has lost its end: %q", got)
+func TestTickBoxBullet(t *testing.T) {
+	for font, want := range map[string]bool{"Symbol": true, "Wingdings": false} {
+		got, _ := prepareNumbering([]byte("<w:lvlText w:val=\"\uF0A0\"/>" + `<w:lvlJc w:val="left"/><w:rPr><w:rFonts w:ascii="` + font + `"/>`))
+		if strings.Contains(string(got), "☐") != want {
+			t.Errorf("in %s: got %s", font, got)
 		}
-	})
+	}
+}
+
+func TestPivotCache(t *testing.T) {
+	for attribute, detached := range map[string]bool{``: true, `refreshOnLoad="0"`: true, `refreshOnLoad="1"`: false} {
+		if _, got := preparePivotCache([]byte(`<pivotCacheDefinition ` + attribute + `><cacheSource type="worksheet">`)); got != detached {
+			t.Errorf("with %q: detached is %t", attribute, got)
+		}
+	}
+}
+
+func TestFileNameInDoc(t *testing.T) {
+	doc := func(kind byte) []byte {
+		table := append(make([]byte, 4*4), fieldBegin, kind, fieldSeparator, 0xFF, 0x15, 0x80)
+		fib := make([]byte, 512)
+		fib[fibHeaderFields+4] = byte(len(table))
+		return compoundtest.Write(compoundtest.File{Name: "WordDocument", Data: fib}, compoundtest.File{Name: "0Table", Data: table})
+	}
+	const pageField = 0x21
+	for kind, want := range map[byte][]byte{fileNameField: doc(quoteField), pageField: nil} {
+		var got bytes.Buffer
+		in := bytes.NewReader(doc(kind))
+		if ok := prepare(&got, io.NewSectionReader(in, 0, in.Size())); ok != (want != nil) || !bytes.Equal(got.Bytes(), want) {
+			t.Errorf("field type %#x: wrong copy of %d bytes, used: %t", kind, got.Len(), ok)
+		}
+	}
 }

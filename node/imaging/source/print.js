@@ -1,6 +1,6 @@
 // @ts-check
-// Runs in a web page before it is printed, as its only script. Paper is narrower than a screen and
-// cannot scroll, so this opens the boxes that would cut off text, and fits the page's width.
+// Runs in a web page before it is printed. Paper is narrower than a screen and cannot scroll, so this
+// opens the boxes that would cut off text, and fits the page's width.
 addEventListener("load", () => {
 	// A4 less its margins, in CSS pixels, and the factor by which Chromium itself reduces a wide page.
 	const portrait = 718, landscape = 1047, reduction = 1.45;
@@ -8,16 +8,55 @@ addEventListener("load", () => {
 	const force = (e, styles) => Object.entries(styles).forEach(([name, value]) => /** @type {HTMLElement} */ (e).style?.setProperty(name, value, "important"));
 
 	// Select the rules for a desktop: those for a tablet, which is as wide as paper, often hide columns.
+	// A page without rules for print gets those for the screen. Either apply from now on, to be measured.
+	const forPrint = [...document.querySelectorAll("style")].some(e => /print/i.test(e.media) || /@media[^{]*\bprint/i.test(e.textContent ?? ""));
 	const tablet = 1024;
 	/** @param {CSSRule | CSSStyleSheet} rule */
 	const lowerBreakpoints = rule => {
-		if (rule instanceof CSSMediaRule) {
-			rule.media.mediaText = rule.media.mediaText.replace(/(width[\s:<>=]+)([\d.]+)(px|r?em)/g,
+		if (rule instanceof CSSMediaRule || rule instanceof CSSStyleSheet) {
+			rule.media.mediaText = rule.media.mediaText.replace(/\bprint\b/g, "all").replace(/\bscreen\b/g, forPrint ? "speech" : "all").replace(/(width[\s:<>=]+)([\d.]+)(px|r?em)/g,
 				(query, feature, size, unit) => size * (unit === "px" ? 1 : 16) <= tablet ? `${feature}1px` : query);
 		}
 		if (rule instanceof CSSGroupingRule || rule instanceof CSSStyleSheet) [...rule.cssRules].forEach(lowerBreakpoints);
 	};
 	[...document.styleSheets].filter(sheet => !sheet.href).forEach(lowerBreakpoints);
+
+	// Do what the page's own scripts would: end the entrance animations and remove the loading screen.
+	// A fixed bar would cover text on every page.
+	const scripted = document.scripts.length > 1;
+	const longNotice = 200; // characters
+	const notice = /alert|confirm|tab-|status|error|success|message|msg|toast|tip|modal|popup|dropdown|hid(?:e|den)|invisible/i;
+	/** @type {[Element, Record<string, string>][]} */
+	const settled = [];
+	for (const e of document.querySelectorAll("body, body *")) {
+		const { position, opacity, transform, visibility, pointerEvents, zIndex, backgroundSize } = getComputedStyle(e);
+		const names = ["id", "class", "role"].map(name => e.getAttribute(name) ?? "").join(" ");
+		const isLowered = transform.startsWith("matrix(1, 0, 0, 1, 0,");
+		if (position === "fixed") {
+			const box = e.getBoundingClientRect();
+			const isBar = box.width > innerWidth / 2 && box.height < innerHeight / 3 && [box.top, innerHeight - box.bottom].some(gap => gap > -2 && gap < 30);
+			const isTexture = Number(zIndex) < 0 && !e.hasChildNodes() && backgroundSize.endsWith("px"); // thousands of tiles are slow to draw
+			if (isTexture) settled.push([e, { "background-image": "none" }]);
+			else if (scripted && box.height >= innerHeight && /(?:\b|pre)load|spinner|splash/i.test(names)) settled.push([e, { display: "none" }]);
+			else if (isBar && e.textContent?.trim()) settled.push([e, { position: "relative", inset: "auto", transform: "none" }]);
+		} else if (scripted && opacity === "0" && position !== "absolute" && visibility === "visible" && pointerEvents !== "none" && !notice.test(names) &&
+			(isLowered && (e.textContent?.trim().length ?? 0) > longNotice || e === document.body || /reveal|fade-?(?:in|up)|animate|hero/i.test(names) || e.hasAttribute("data-aos"))) {
+			settled.push([e, { opacity: "1", transform: "none", filter: "none" }]);
+		} else if (scripted && position === "static" && isLowered && e.closest("h1, h2")) {
+			settled.push([e, { transform: "none" }]);
+		}
+	}
+	for (const [e, styles] of settled) force(e, styles);
+
+	// The frame of a missing image has room for little text, and its icon is a blot.
+	const frames = [...document.images].filter(img => img.naturalWidth === 0).map(img => ({ img, alt: img.alt, width: img.offsetWidth, height: img.offsetHeight }));
+	for (const { img, alt } of frames) if (alt) img.alt = alt.repeat(2); // a rigid frame keeps its size
+	for (const { img, alt, width, height, rigid } of frames.map(f => ({ ...f, rigid: f.img.offsetWidth === f.width && f.img.offsetHeight === f.height }))) {
+		const columns = (width - 24) / 7, lines = Math.floor((height - 4) / 13);
+		const fits = !rigid || alt.length <= columns * (lines + 1) / 2 && lines > 0 && alt.split(" ").every(word => word.length <= columns);
+		if (alt) img.alt = fits ? alt : " ";
+		if (rigid) force(img, Math.min(width, height) < 50 && !(alt && fits) ? { visibility: "hidden" } : { font: "11px/13px sans-serif" });
+	}
 
 	// Find the boxes that clip more here than on a screen. Opening one that clips there, too, would reveal
 	// text, so the page then keeps the screen's width.
@@ -48,6 +87,7 @@ addEventListener("load", () => {
 		}
 	}
 	for (const e of document.querySelectorAll("input")) {
+		if (!e.value && e.placeholder.length > e.size) force(e, { "min-width": `${e.placeholder.length + 2}ch` });
 		if (e.clientWidth > 1 && e.scrollWidth > e.clientWidth) force(e, { "min-width": `${e.scrollWidth + 8}px` });
 	}
 	const width = document.documentElement.scrollWidth;

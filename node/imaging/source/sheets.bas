@@ -1,5 +1,5 @@
 ' Converts a workbook to PDF so that each cell shows its content and each sheet is one page wide.
-' Lengths are in 1/100 mm.
+' Lengths are in 1/100 mm. In this Basic, And and Or have the same precedence and evaluate both sides.
 Option Explicit
 
 Const MaxCells = 2000  ' cells that are measured one by one, which is slow
@@ -8,12 +8,21 @@ Const Narrowest = 200  ' a column or row that is smaller hides its content on pu
 Const MaxGutter = 800  ' a blank column at the left edge of a template
 Const Padding = 100    ' between a cell's text and its borders, in total
 Const MaxWidening = 1500
+Const Point = 35.28
+Const MinWrapped = 5000 ' the width of a long text that the author has not wrapped
+Const Swatch = 500 ' room for a pattern beside a cell's text
+Const MaxSlices = 60 ' or points of a line, in a chart
+Const MaxStacked = 25 ' letters, one above the other
+Const White = 16777215
+Const NearlyBlack = 96 ' as in package threshold
 Const Margin = 1000
 Const FaxWidth = 21600
 Const MaxPaper = 30000 ' the shorter side; larger paper is replaced by A4
 
 Dim book, probe, listing, screen, cellsLeft As Long
 Dim isSplit As Boolean, isSampled As Boolean ' a sheet is wider than a page; not all cells are listed
+Dim hasPatterns As Boolean, firstPattern As Long, patterns As Long
+Dim band As Long ' the height that the current cell needs for its pattern
 Dim font, fontKey As String
 Dim characters As Double, points As Double, reach As Long ' of the current sheet
 Dim tall(), tallCount As Long ' the addresses of its texts that span several rows
@@ -28,10 +37,28 @@ Function Larger(a, b)
 	Larger = IIf(a > b, a, b)
 End Function
 
+Function Smaller(a, b)
+	Smaller = IIf(a < b, a, b)
+End Function
+
+Function UsedArea(sheet)
+	Dim cursor
+	cursor = sheet.createCursor()
+	cursor.gotoEndOfUsedArea(True)
+	UsedArea = cursor
+End Function
+
+Function CountCells(range) As Long
+	CountCells = range.computeFunction(com.sun.star.sheet.GeneralFunction.COUNT)
+End Function
+
 ' Convert writes document.pdf: the text of each printed cell on a line, a NUL, and then the PDF.
-' A form feed precedes the NUL if all cells are listed and a sheet is wider than a page.
+' The line before the NUL has "all" if all cells are listed, "split" if a sheet is wider than a page,
+' and "patterns" if greys stand for patterns. A line that begins with a form feed names a sheet with
+' cells outside its print area.
 ' smallest is the smallest legible type size in points.
-Sub Convert(smallest As String)
+' The other arguments are threshold.FirstPattern and threshold.Patterns.
+Sub Convert(smallest As String, firstGrey As String, greys As String)
 	On Error GoTo Failed
 	Dim folder As String, files, stream, sheet, scratch
 	folder = ConvertToURL(Environ("HOME"))
@@ -46,7 +73,9 @@ Sub Convert(smallest As String)
 	stream = files.openFileWrite(folder & "/unfinished")
 	listing = createUnoService("com.sun.star.io.TextOutputStream")
 	listing.setOutputStream(stream)
-	cellsLeft = MaxCells
+	cellsLeft = MaxCells : firstPattern = Val(firstGrey) : patterns = Val(greys)
+	If HasColourScale() Then patterns = 0
+	AdaptColours()
 	For Each sheet In book.Sheets
 		If sheet.IsVisible Then
 			PrepareSheet(sheet, Val(smallest))
@@ -54,8 +83,7 @@ Sub Convert(smallest As String)
 			sheet.setPrintAreas(Array()) ' or else it is printed
 		End If
 	Next
-	If isSplit And Not isSampled And cellsLeft > 0 Then listing.writeString(Chr(12))
-	listing.writeString(Chr(0))
+	listing.writeString(IIf(isSampled Or cellsLeft = 0, "", "all ") & IIf(isSplit, "split ", "") & IIf(hasPatterns, "patterns", "") & Chr(0))
 	book.storeToURL("private:stream", Array(Named("FilterName", "calc_pdf_Export"), Named("OutputStream", stream)))
 	stream.closeOutput()
 	files.move(folder & "/unfinished", folder & "/document.pdf")
@@ -67,25 +95,23 @@ Failed:
 End Sub
 
 Sub PrepareSheet(sheet, smallest As Double)
-	Dim areas, area, range, cursor, cells, cell, shape, style, bounded As Boolean
-	Dim width As Long, limit As Long, last As Long, count As Long
+	Dim areas, area, range, cells, cell, shape, style, least As Double, bounded As Boolean
+	Dim width As Long, height As Long, printed As Long, limit As Long, last As Long, count As Long
 	areas = sheet.PrintAreas
 	bounded = UBound(areas) >= 0
-	If Not bounded Then
-		cursor = sheet.createCursor()
-		cursor.gotoEndOfUsedArea(True)
-		areas = Array(cursor.RangeAddress)
-	End If
+	If Not bounded Then areas = Array(UsedArea(sheet).RangeAddress) : NarrowBlankEdges(sheet)
 	style = book.StyleFamilies.getByName("PageStyles").getByName(sheet.PageStyle)
 	style.HeaderIsDynamicHeight = True : style.FooterIsDynamicHeight = True ' Excel does not clip them to the margins
 	characters = 0 : points = 0 : tallCount = 0
-	ReDim tall(MaxCells)
+	ReDim tall(MaxCells + sheet.DrawPage.Count)
+	For Each shape In sheet.DrawPage
+		If shape.ShapeType = "com.sun.star.drawing.OLE2Shape" And shape.Visible Then PrepareChart(sheet, shape)
+	Next
 	For Each area In areas
 		range = sheet.getCellRangeByPosition(area.StartColumn, area.StartRow, area.EndColumn, area.EndRow)
-		LightenFills(range)
 		reach = 0
 		last = area.EndRow
-		count = range.computeFunction(com.sun.star.sheet.GeneralFunction.COUNT)
+		count = CountCells(range) : printed = printed + count
 		If count > cellsLeft Then ' measure only the headings of a long list
 			isSampled = True
 			last = area.StartRow + Int((area.EndRow - area.StartRow) * cellsLeft / count / 8)
@@ -99,36 +125,22 @@ Sub PrepareSheet(sheet, smallest As Double)
 		Loop
 		If Not bounded Then
 			For Each shape In sheet.DrawPage
-				If shape.Visible Then reach = Larger(reach, shape.Position.X + shape.Size.Width)
+				If shape.Visible Then reach = Larger(reach, shape.Position.X + shape.Size.Width) : height = Larger(height, shape.Position.Y + shape.Size.Height)
 			Next
 		End If
-		width = Larger(width, Larger(range.Size.Width, reach))
+		width = Larger(width, Larger(range.Size.Width, reach)) : height = Larger(height, range.Size.Height)
 	Next
+	If printed < CountCells(UsedArea(sheet)) Then listing.writeString(Chr(12) & sheet.Name & Chr(10))
 	If characters = 0 Then characters = 1 : points = 10
-	If HasColumnBreak(sheet) Then isSplit = True Else FitPage(style, width, smallest / (points / characters))
+	least = LeastScale(style, smallest / (points / characters))
+	If HasManualBreak(sheet.ColumnPageBreaks) Then
+		isSplit = True
+		If Not bounded Then FitSections(sheet, style, width, least)
+	Else
+		FitWidth(style, width, least)
+		If UBound(areas) = 0 And Not HasManualBreak(sheet.RowPageBreaks) And Not SharesStyle(sheet) Then FitHeight(style, width, height, least)
+	End If
 	If tallCount > 0 And style.ScaleToPages = 0 And style.ScaleToPagesY = 0 Then MoveBreaks(sheet)
-End Sub
-
-' MoveBreaks moves each automatic page break that would cut a merged cell to the top of that cell, if
-' the page stays half full.
-Sub MoveBreaks(sheet)
-	Dim entry, page, box, i As Long, k As Long, row As Long, middle As Long
-	Do While i < book.getRendererCount(sheet, Array()) - 1 And i < MaxBreaks ' RowPageBreaks may assume another scale
-		For Each entry In book.getRenderer(i, sheet, Array())
-			If entry.Name = "SourceRange" Then page = entry.Value
-		Next
-		If IsEmpty(page) Then Exit Sub
-		row = page.EndRow + 1
-		middle = (sheet.getCellByPosition(0, page.StartRow).Position.Y + sheet.getCellByPosition(0, page.EndRow).Position.Y) / 2
-		For k = 0 To tallCount - 1
-			box = tall(k)
-			If box.StartRow < row And row <= box.EndRow Then
-				If sheet.getCellByPosition(0, box.StartRow).Position.Y > middle And Not sheet.Rows(row).IsManualPageBreak Then row = box.StartRow
-			End If
-		Next
-		If row <= page.EndRow Then sheet.Rows(row).IsStartOfNewPage = True
-		i = i + 1
-	Loop
 End Sub
 
 ' WrapAll wraps the texts in range, and shrinks the numbers that do not fit.
@@ -144,92 +156,98 @@ Sub WrapAll(range)
 	Next
 End Sub
 
-Function HasColumnBreak(sheet) As Boolean
-	Dim entry
-	For Each entry In sheet.ColumnPageBreaks
-		If entry.ManualBreak Then HasColumnBreak = True
-	Next
-End Function
-
-' FitPage scales a sheet of the given width to one page, but not below the factor least.
-Sub FitPage(style, width As Long, least As Double)
-	Dim sides As Long, size, fitted As Boolean
-	If style.Width > MaxPaper And style.Height > MaxPaper Then style.Width = 21000 : style.Height = 29700 : style.IsLandscape = False
-	least = least * Larger(1, -Larger(-style.Width, -style.Height) / FaxWidth) ' larger paper is reduced again
-	If least > 0.9 Then least = 0.9
-	fitted = style.ScaleToPagesX > 0 Or style.ScaleToPages > 0
-	If fitted And style.Width - style.LeftMargin - style.RightMargin >= width * least Then Exit Sub
-	If Not fitted And style.PageScale > 0 And style.PageScale < 100 Then ' the author's own reduction
-		If style.Width - style.LeftMargin - style.RightMargin >= width * style.PageScale / 99 Then Exit Sub
-	End If
-	If style.Width - style.LeftMargin - style.RightMargin < width * 0.9 Then
-		If style.LeftMargin > Margin Then style.LeftMargin = Margin
-		If style.RightMargin > Margin Then style.RightMargin = Margin
-	ElseIf style.PageScale > 100 And style.Width - style.LeftMargin - style.RightMargin >= width * style.PageScale / 99 Then
-		Exit Sub
-	End If
-	sides = style.LeftMargin + style.RightMargin
-	If style.Width < style.Height And style.Width - sides < width * least Then
-		size = style.Size
-		size.Width = style.Height : size.Height = style.Width
-		style.IsLandscape = True
-		style.Size = size
-	End If
-	If style.Width - sides < width * least Then
-		style.PageScale = Int(least * 100) : isSplit = True
-		style.PrintHeaders = True ' row numbers connect the parts
-	ElseIf Not fitted Then
-		style.ScaleToPagesX = 1
-	End If
-End Sub
-
-' TextWidth returns the width of text in the font of cell, which has the given size.
+' TextWidth returns the width of the longest line of content in the font of cell, which has the given size.
 Function TextWidth(cell, size As Single, content As String) As Long
 	Const Pixels = 200
-	Dim d As New com.sun.star.awt.FontDescriptor
+	Dim d As New com.sun.star.awt.FontDescriptor, part, widest As Long
 	d.Name = cell.CharFontName : d.Weight = cell.CharWeight : d.Height = Pixels
 	If fontKey <> d.Name & d.Weight Then fontKey = d.Name & d.Weight : font = screen.getFont(d)
-	TextWidth = font.getStringWidth(content) / Pixels * size * 2540 / 72 + Padding + cell.ParaIndent
+	For Each part In Split(content, Chr(10))
+		widest = Larger(widest, font.getStringWidth(part))
+	Next
+	TextWidth = widest / Pixels * size * Point + Padding + cell.ParaIndent
 End Function
 
 ' PrepareCell records the text of a cell and makes room for it. Text may run over empty cells as far
 ' as the end of area or the position limit.
 Sub PrepareCell(sheet, cell, area, limit As Long)
-	Dim content As String, size As Single, box, at, protection, need As Long, room As Long, isNumber As Boolean, rounded As Boolean
+	Dim content As String, size As Single, box, at, shownAs As Long, lines As Long, need As Long, room As Long, isNumber As Boolean, rounded As Boolean
+	shownAs = cell.NumberFormat
 	content = cell.String
 	If Trim(content) = "" Or cell.CellProtection.IsPrintHidden Then Exit Sub
+	If cell.NumberFormat <> shownAs Then cell.NumberFormat = shownAs ' see KeepStandardFormat
 	at = cell.CellAddress
 	box = sheet.createCursorByRange(cell)
 	box.collapseToMergedArea()
-	If box.RangeAddress.StartColumn <> at.Column Or box.RangeAddress.StartRow <> at.Row Or box.Size.Height < Narrowest Then Exit Sub
-	If IsInstruction(sheet, cell, box) Then
-		protection = cell.CellProtection : protection.IsPrintHidden = True : cell.CellProtection = protection
+	If box.RangeAddress.StartColumn <> at.Column Or box.RangeAddress.StartRow <> at.Row Then Exit Sub
+	size = cell.CharHeight
+	If box.Size.Height < Smaller(Narrowest, size * Point / 2) Or IsInstruction(sheet, cell, box) Then
+		Hide(cell)
 		Exit Sub
 	End If
-	If Not cell.IsCellBackgroundTransparent Then KeepContrast(cell)
 	If box.RangeAddress.EndRow > at.Row Then tall(tallCount) = box.RangeAddress : tallCount = tallCount + 1
-	size = cell.CharHeight
 	characters = characters + Len(content) : points = points + Len(content) * size
 	isNumber = cell.Type = com.sun.star.table.CellContentType.VALUE
 	If cell.Type = com.sun.star.table.CellContentType.FORMULA Then isNumber = cell.FormulaResultType2 <> com.sun.star.sheet.FormulaResult.STRING
 	' The standard format shows as many decimals as fit.
 	rounded = isNumber And cell.NumberFormat Mod 10000 = 0 And cell.Value <> Fix(cell.Value)
+	If isNumber And cell.Type = com.sun.star.table.CellContentType.FORMULA Then KeepStandardFormat(cell)
 	If rounded Then content = Left(content, Len(CStr(Fix(cell.Value))) + 3)
+	If Not isNumber And IsNumeric(Left(content, 1)) Then KeepApart(sheet, cell)
 	need = TextWidth(cell, size, content)
+	band = 0
+	If hasPatterns And box.Size.Width >= Narrowest Then MakeSwatch(cell, box, need, isNumber)
 	room = box.Size.Width
-	If cell.RotateAngle <> 0 Or cell.Orientation <> 0 Or cell.ShrinkToFit Then
+	If cell.Orientation = com.sun.star.table.CellOrientation.STACKED And Len(content) <= MaxStacked Then
+		lines = Len(content)
+	ElseIf cell.RotateAngle Mod 18000 = 9000 And Not cell.IsTextWrapped And Not cell.ShrinkToFit Then
+		If need > box.Size.Height Then Heighten(box, Smaller(need - box.Size.Height, MinWrapped))
+	ElseIf cell.RotateAngle <> 0 Or cell.Orientation <> 0 Or cell.ShrinkToFit Then
 		' There is no simple measure.
 	ElseIf isNumber Then
 		If room < Narrowest Then Exit Sub
 		If need > room Then Widen(box, need - room)
-	ElseIf cell.IsTextWrapped Or InStr(content, Chr(10)) > 0 Then
+	ElseIf cell.IsTextWrapped Then
 		If room < Narrowest Then Exit Sub
 		If need > room Or InStr(content, Chr(10)) > 0 Then Wrap(cell, box)
-	ElseIf need > room Then
-		If Not MakeRoom(sheet, cell, box, need, area, limit) Then Exit Sub
+	Else
+		If need > room Then
+			If Not MakeRoom(sheet, cell, box, need, area, limit) Then Exit Sub
+		End If
+		lines = UBound(Split(content, Chr(10))) + 1
 	End If
-	If box.Size.Height < size * 2540 / 72 Then Heighten(box, size * 1.2 * 2540 / 72 - box.Size.Height)
-	If Not rounded Then listing.writeString(Replace(content, Chr(0), "") & Chr(10))
+	lines = Larger(lines, 1)
+	If box.Size.Height < (1.35 * lines - 0.35) * size * Point + band Then Heighten(box, (1.35 * lines - 0.15) * size * Point + band - box.Size.Height)
+	If Not rounded Then listing.writeString(Replace(Replace(content, Chr(0), ""), Chr(12), "") & Chr(10))
+End Sub
+
+' MakeSwatch makes room for the pattern of a cell: beside its text of the width need, or else above it.
+Sub MakeSwatch(cell, box, need As Long, isNumber As Boolean)
+	If Not IsPattern(cell.CellBackColor) And cell.ConditionalFormat.Count = 0 Then Exit Sub
+	If need > box.Size.Width And Not isNumber Then
+		band = Swatch
+	Else
+		Widen(box, Larger(0, need + IIf(cell.HoriJustify = com.sun.star.table.CellHoriJustify.CENTER, 2, 1) * Swatch - box.Size.Width))
+	End If
+End Sub
+
+' KeepStandardFormat stops a calculated whole number from being drawn in the format of an operand,
+' which makes 1179 into 117900%. The values 0 and 1 may be truth values.
+Sub KeepStandardFormat(cell)
+	Const WholeNumber = 1 ' the offset of the format "0" from its locale's standard format
+	If cell.NumberFormat Mod 10000 <> 0 Or cell.Value = 0 Or cell.Value = 1 Then Exit Sub
+	If cell.Value = Fix(cell.Value) Then cell.NumberFormat = cell.NumberFormat + WholeNumber
+End Sub
+
+' KeepApart indents a text that begins with a digit if only the grid, which is not printed, separates
+' it from a number. Otherwise 3 and "2 mg" would read "32 mg".
+Sub KeepApart(sheet, cell)
+	Const Gap = 250
+	Dim before
+	If cell.CellAddress.Column = 0 Or cell.HoriJustify > com.sun.star.table.CellHoriJustify.LEFT Or cell.ParaIndent > 0 Then Exit Sub
+	before = sheet.getCellByPosition(cell.CellAddress.Column - 1, cell.CellAddress.Row)
+	If Not IsNumeric(Right(before.String, 1)) Or before.RightBorder.OuterLineWidth + cell.LeftBorder.OuterLineWidth > 0 Then Exit Sub
+	cell.HoriJustify = com.sun.star.table.CellHoriJustify.LEFT : cell.ParaIndent = Gap
 End Sub
 
 ' IsInstruction reports whether a cell has white prose that is confined to the blank gutter, where
@@ -239,42 +257,6 @@ Function IsInstruction(sheet, cell, box) As Boolean
 	If cell.CharColor <> RGB(255, 255, 255) Or Not cell.IsCellBackgroundTransparent Or InStr(cell.String, " ") = 0 Then Exit Function
 	IsInstruction = cell.IsTextWrapped Or sheet.getCellByPosition(1, cell.CellAddress.Row).String <> ""
 End Function
-
-Function Luma(colour As Long) As Long
-	Luma = 0.3 * Red(colour) + 0.59 * Green(colour) + 0.11 * Blue(colour)
-End Function
-
-' LightenFills tints the bright but deep fills behind black text, such as red, which a fax shows as black.
-Sub LightenFills(range)
-	Const MinChannel = 160, Wanted = 160, MaxFormats = 500
-	Dim formats, part, fill As Long, share As Double
-	formats = range.UniqueCellFormatRanges
-	If formats.Count > MaxFormats Then Exit Sub
-	For Each part In formats
-		fill = part.CellBackColor ' -1 is none
-		If fill > 0 And part.CharColor <= 0 Then
-			If Luma(fill) < 128 And Larger(Red(fill), Larger(Green(fill), Blue(fill))) >= MinChannel And part.Cells.hasElements() Then
-				share = (255 - Wanted) / (255 - Luma(fill))
-				part.CellBackColor = RGB(255 - share * (255 - Red(fill)), 255 - share * (255 - Green(fill)), 255 - share * (255 - Blue(fill)))
-			End If
-		End If
-	Next
-End Sub
-
-' KeepContrast makes text black or white if only its hue sets it off from the fill, such as green on
-' red, or if it is white on a pale fill. Text in about the fill's own colour is hidden on purpose.
-Sub KeepContrast(cell)
-	Const MinLuma = 64, MinChannel = 128, MinWhite = 32 ' differences, of 255
-	Const NearlyBlack = 96 ' as in package threshold
-	Dim ink As Long, fill As Long
-	ink = Larger(cell.CharColor, 0) : fill = cell.CellBackColor ' -1 is automatic
-	If Abs(Luma(ink) - Luma(fill)) >= MinLuma And Larger(Luma(ink), Luma(fill)) > NearlyBlack Then Exit Sub
-	If Larger(Abs(Red(ink) - Red(fill)), Larger(Abs(Green(ink) - Green(fill)), Abs(Blue(ink) - Blue(fill)))) < MinChannel Then
-		If ink <> RGB(255, 255, 255) Or Luma(fill) > 255 - MinWhite Then Exit Sub
-	End If
-	If cell.ConditionalFormat.Count > 0 Then Exit Sub ' it may have another fill
-	cell.CharColor = IIf(Luma(fill) < 128, RGB(255, 255, 255), 0)
-End Sub
 
 ' MakeRoom lets a single line that is wider than its cell run over empty cells, or else widens or
 ' wraps the cell. It returns False if the cell is hidden.
@@ -288,7 +270,7 @@ Function MakeRoom(sheet, cell, box, need As Long, area, limit As Long) As Boolea
 		If Not toLeft Then after = Spill(sheet, cell, 1, need, area, limit)
 	End If
 	If centred Then
-		lack = need + box.Size.Width + 2 * Larger(-before.Size.Width, -after.Size.Width)
+		lack = need + box.Size.Width - 2 * Smaller(before.Size.Width, after.Size.Width)
 	Else
 		lack = need - Larger(before.Size.Width, after.Size.Width)
 	End If
@@ -298,7 +280,7 @@ Function MakeRoom(sheet, cell, box, need As Long, area, limit As Long) As Boolea
 		If Not centred And Not cell.IsMerged Then box = IIf(toLeft, before, after)
 		If Not toLeft And Not cell.IsMerged And box.Columns.Count > 1 Then box.merge(True)
 		If Not cell.IsMerged Then box = cell
-		cell.IsTextWrapped = True
+		If need > 3 * box.Size.Width And box.Size.Width < MinWrapped Then Widen(box, Smaller(need / 3, MinWrapped) - box.Size.Width)
 		Wrap(cell, box)
 		Exit Function
 	End If
@@ -316,19 +298,21 @@ Function Spill(sheet, cell, direction As Integer, need As Long, area, limit As L
 	Do While box.Size.Width < need And column >= bounds.StartColumn And column < sheet.Columns.Count
 		other = sheet.getCellByPosition(column, at.Row)
 		If column > bounds.EndColumn And other.Position.X >= limit Then Exit Do
+		If sheet.Columns(Larger(column, column - direction)).IsManualPageBreak Then Exit Do
 		If other.Type <> com.sun.star.table.CellContentType.EMPTY Then Exit Do
 		other = sheet.createCursorByRange(other)
 		other.collapseToMergedArea()
 		If other.Columns.Count * other.Rows.Count > 1 Then Exit Do
-		box = sheet.getCellRangeByPosition(-Larger(-column, -at.Column), at.Row, Larger(column, at.Column), at.Row)
+		box = sheet.getCellRangeByPosition(Smaller(column, at.Column), at.Row, Larger(column, at.Column), at.Row)
 		column = column + direction
 	Loop
 	Spill = box
 End Function
 
-' Wrap makes box high enough for the wrapped text of its cell.
+' Wrap wraps the text of cell, and makes its box high enough.
 Sub Wrap(cell, box)
 	Dim names, lack As Long
+	If Not cell.IsTextWrapped Then cell.IsTextWrapped = True
 	If cell.Type = com.sun.star.table.CellContentType.TEXT And cell.TextFields.Count = 1 Then ' LibreOffice never wraps a hyperlink
 		If cell.TextFields.getByIndex(0).getPresentation(False) = cell.String Then cell.setString(cell.getString())
 	End If
@@ -337,8 +321,13 @@ Sub Wrap(cell, box)
 	probe.Columns(0).Width = Larger(Narrowest, box.Size.Width - cell.ParaIndent - Padding / 2)
 	probe.String = cell.String
 	probe.Rows(0).OptimalHeight = True
-	lack = probe.Size.Height - box.Size.Height
+	lack = probe.Size.Height + band - box.Size.Height
 	If lack > Padding Then Heighten(box, lack)
+End Sub
+
+Sub Hide(cells)
+	Dim protection As New com.sun.star.util.CellProtection
+	protection.IsPrintHidden = True : cells.CellProtection = protection
 End Sub
 
 Sub Widen(box, amount As Long)

@@ -7,18 +7,27 @@ import (
 	"fmt"
 	"html"
 	"io"
+	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/faxmesh/faxmesh/node/imaging/internal/inventory"
 	"github.com/faxmesh/faxmesh/node/imaging/pdf"
+	"github.com/faxmesh/faxmesh/node/imaging/threshold"
 )
 
 // sheetsMacro lays out a workbook for a fax. Only LibreOffice knows the displayed text of each cell,
 // in every file format.
-//
-//go:embed sheets.bas
-var sheetsMacro string
+var sheetsMacro = sheetsMain + sheetsColours + sheetsPages
+
+var (
+	//go:embed sheets.bas
+	sheetsMain string
+	//go:embed sheets_colours.bas
+	sheetsColours string
+	//go:embed sheets_pages.bas
+	sheetsPages string
+)
 
 // macroSeeds install sheetsMacro in LibreOffice's profile.
 var macroSeeds = []string{
@@ -29,18 +38,50 @@ var macroSeeds = []string{
 
 const libraryXML = "http://openoffice.org/2000/library"
 
+var (
+	// sheetProtection matches the element that locks a sheet against edits. It hides no values.
+	sheetProtection = regexp.MustCompile(`<sheetProtection [^<>]*/>`)
+	// refreshOnLoad matches the attribute with which Excel, too, calculates a pivot table again.
+	refreshOnLoad = regexp.MustCompile(`\brefreshOnLoad=["'](?:1|true)`)
+)
+
+// prepareSheet unlocks a worksheet for sheetsMacro.
+func prepareSheet(part []byte) (edited []byte, changed bool) {
+	at := sheetProtection.FindIndex(part)
+	if at == nil {
+		return part, false
+	}
+	return slices.Delete(part, at[0], at[1]), true
+}
+
+// preparePivotCache detaches pivot tables from their source, so that they keep the cells that their
+// author saw. LibreOffice would calculate them again.
+func preparePivotCache(part []byte) (edited []byte, changed bool) {
+	edited = bytes.Replace(part, []byte(`<cacheSource type="worksheet"`), []byte(`<cacheSource type="external"`), 1)
+	return edited, len(edited) != len(part) && !refreshOnLoad.Match(part)
+}
+
 // runSheets converts a workbook with sheetsMacro, and records its printed cells in text.
 // smallestType is in points.
-func (j job) runSheets(ctx context.Context, smallestType float64, text *inventory.Text) error {
-	j.by.args = append(slices.Clone(officeFlags), fmt.Sprintf("macro:///Standard.Sheets.Convert(%g)", smallestType))
-	j.env = slices.Concat(j.env, macroSeeds)
-	out := &prefixSplitter{rest: j.result}
-	j.result = out
-	if err := j.run(ctx); err != nil {
+func (j *job) runSheets(ctx context.Context, smallestType float64, text *inventory.Text) error {
+	out, macro := &prefixSplitter{rest: j.result}, *j
+	macro.by.args = append(slices.Clone(officeFlags), fmt.Sprintf("macro:///Standard.Sheets.Convert(%g,%d,%d)", smallestType, threshold.FirstPattern, threshold.Patterns))
+	macro.env, macro.result = slices.Concat(j.env, macroSeeds), out
+	if err := macro.run(ctx); err != nil {
 		return err
 	}
-	cells, split := strings.CutSuffix(out.prefix.String(), "\f")
-	text.Passages, text.Split = strings.Split(cells, "\n"), split
+	lines := strings.Split(out.prefix.String(), "\n")
+	var list inventory.List
+	for _, line := range lines[:len(lines)-1] {
+		if sheet, ok := strings.CutPrefix(line, "\f"); ok {
+			list.Add(inventory.Unprinted, sheet)
+		} else {
+			text.Passages = append(text.Passages, line)
+		}
+	}
+	j.items = append(j.items, list.Items...)
+	flags := lines[len(lines)-1]
+	text.AllCells, text.Split, j.patterns = strings.Contains(flags, "all"), strings.Contains(flags, "split"), strings.Contains(flags, "patterns")
 	return nil
 }
 

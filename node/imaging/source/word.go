@@ -1,20 +1,14 @@
 package source
 
 import (
-	"archive/zip"
 	"bytes"
 	"fmt"
 	"html"
-	"io"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
-
-	"github.com/faxmesh/faxmesh/node/imaging/internal/inventory"
 )
-
-// maxWordXML is the number of bytes of a Word document's text parts that prepareWord reads.
-const maxWordXML = 64 << 20
 
 var (
 	// wordText matches the names of the parts that can hold fields.
@@ -25,56 +19,23 @@ var (
 	// symbolRun matches text in a symbol font. It captures the run's properties from the font on,
 	// the font's name and the text, which is short because symbols do not break into lines.
 	symbolRun = regexp.MustCompile(`(<w:rFonts [^>]*?w:ascii="(Wingdings(?: [23])?|Webdings|Symbol)"[^>]*>(?:<w:[^>]*/>)*</w:rPr>)<w:t(?: [^>/]*)?>([^<]{1,40})</w:t>`)
+	// markedRun matches the properties of a run with a background, and captures its element and colour.
+	markedRun = regexp.MustCompile(`<w:rPr>(?:<w:[^>]*/>)*?(<w:(?:highlight w:val="(\w+)|shd w:val="clear"[^>]*? w:fill="([[:xdigit:]]{6}))"[^>]*/>)`)
+	// missingBullet matches the bullet of prepareNumbering, and captures the elements before its font.
+	missingBullet = regexp.MustCompile(`<w:lvlText w:val="\x{F0A0}"/>((?:</?w:(?:lvlJc|pPr|tab|ind|rPr)[^>]*>)*)<w:rFonts w:ascii="Symbol"[^>]*/>`)
 	// storedFields are the types of field whose stored result Word shows, but which LibreOffice
 	// evaluates again (ECMA-376, part 1, 17.16.5).
 	storedFields = strings.Fields(`FILENAME TEMPLATE REF PAGEREF MERGEFIELD IF DOCPROPERTY DOCVARIABLE AUTHOR USERNAME USERINITIALS
-		LASTSAVEDBY CREATEDATE SAVEDATE TITLE SUBJECT`)
+		LASTSAVEDBY CREATEDATE SAVEDATE TITLE SUBJECT SEQ`)
 )
 
-// prepareWord writes a copy of a Word document to dst in which symbols and fields look as their
-// author saw them. Otherwise a file name would become that of the converter's input, and a reference to
-// a deleted bookmark an error message. If it returns false, the original must be used.
-func prepareWord(dst io.Writer, document *io.SectionReader) bool {
-	packed, err := inventory.OpenPackage(document, document.Size())
-	if err != nil {
-		return false
-	}
-	changed := map[*zip.File][]byte{}
-	budget := int64(maxWordXML)
-	for _, f := range packed.File {
-		if !wordText.MatchString(f.Name) {
-			continue
-		}
-		r, err := f.Open()
-		if err != nil {
-			return false
-		}
-		part, err := io.ReadAll(io.LimitReader(r, budget))
-		r.Close()
-		if budget -= int64(len(part)); err != nil || budget == 0 {
-			return false
-		}
-		frozen := freeze(part)
-		if marked := markSymbols(part); frozen || !bytes.Equal(marked, part) {
-			changed[f] = marked
-		}
-	}
-	if len(changed) == 0 {
-		return false
-	}
-	z := zip.NewWriter(dst)
-	for _, f := range packed.File {
-		var w io.Writer
-		if changed[f] == nil {
-			err = z.Copy(f)
-		} else if w, err = z.Create(f.Name); err == nil {
-			_, err = w.Write(changed[f])
-		}
-		if err != nil {
-			return false
-		}
-	}
-	return z.Close() == nil
+// prepareWord edits a text part so that symbols and fields look as their author saw them. Otherwise a
+// file name would become that of the converter's input, and a reference to a deleted bookmark an error
+// message.
+func prepareWord(part []byte) (edited []byte, changed bool) {
+	frozen := freeze(part)
+	marked := lightenMarkers(markSymbols(part))
+	return marked, frozen || !bytes.Equal(marked, part)
 }
 
 // freeze gives each of the storedFields in part that has a result an unknown type, whose result
@@ -121,4 +82,28 @@ func markSymbols(part []byte) []byte {
 		}
 		return marked
 	})
+}
+
+// lightenMarkers tints the bright but deep backgrounds of words, such as red, which a fax shows as
+// black. It skips text with a colour of its own, which may be hidden on purpose.
+func lightenMarkers(part []byte) []byte {
+	const minChannel, maxLuma = 160, 150
+	named := map[string]string{"red": "FF0000", "magenta": "FF00FF"}
+	return markedRun.ReplaceAllFunc(part, func(run []byte) []byte {
+		m := markedRun.FindSubmatch(run)
+		rgb, _ := strconv.ParseUint(named[string(m[2])]+string(m[3]), 16, 24) // black for other names
+		r, g, b := rgb>>16, rgb>>8&0xFF, rgb&0xFF
+		_, ink, coloured := bytes.Cut(run, []byte(`<w:color w:val="`))
+		if max(r, g, b) < minChannel || (30*r+59*g+11*b)/100 > maxLuma || coloured && !bytes.HasPrefix(ink, []byte("000000")) && !bytes.HasPrefix(ink, []byte("auto")) {
+			return run
+		}
+		return bytes.Replace(run, m[1], []byte(`<w:shd w:val="clear" w:fill="B4B4B4"/>`), 1)
+	})
+}
+
+// prepareNumbering replaces a bullet that serves as a tick box. The Symbol font of Windows lacks the
+// character, while LibreOffice's has a euro sign there.
+func prepareNumbering(part []byte) (edited []byte, changed bool) {
+	edited = missingBullet.ReplaceAll(part, []byte(`<w:lvlText w:val="☐"/>${1}<w:rFonts w:ascii="OpenSymbol" w:hAnsi="OpenSymbol"/>`))
+	return edited, !bytes.Equal(edited, part)
 }

@@ -36,6 +36,7 @@ type builder struct {
 	line  []byte // the paragraph in progress, with inline marks
 	pre   bool   // line has preformatted text
 	texts int    // non-blank text nodes so far
+	white int    // letters in white on white so far
 	size  int    // bytes of text so far
 
 	unsureOfColours bool       // the style sheet sets colours that are not applied
@@ -75,7 +76,7 @@ func (b *builder) display(n *html.Node) (declarations, bool) {
 		return nil, false
 	}
 	d := b.sheet.of(n)
-	if d["display"] == "none" || d["display"] == "" && has(n, "hidden") {
+	if d["display"] == "none" || d["display"] == "" && has(n, "hidden") || isCollapsed(n, d) {
 		b.Hidden = b.Hidden || textOf(n) != ""
 		return nil, false
 	}
@@ -174,17 +175,26 @@ func (b *builder) script(mark byte, n *html.Node, s style) {
 	b.line = append(b.line, scriptEnd)
 }
 
+// maxPreview is the most letters of the line that a newsletter hides for the list of messages.
+const maxPreview = 150
+
 // redacted stands for text that has the colour of its highlighter or cell.
 const redacted = "[blacked\u00a0out]"
 
 func (b *builder) text(text string, s style) {
 	blank := strings.TrimSpace(text) == ""
-	if s.invisible {
+	if s.invisible || s.sizeless && !blank {
 		b.Hidden = b.Hidden || !blank
 		return
 	}
 	if !blank && s.merge() && (s.marker || !b.unsureOfColours) {
 		b.Hidden, b.Redacted = true, true
+		for _, r := range text {
+			if s.fill == white && unicode.IsLetter(r) {
+				b.white++
+			}
+		}
+		b.WhiteBody = b.white > maxPreview
 		if s.fill == white || bytes.HasSuffix(bytes.TrimRight(b.line, " "), []byte(redacted)) {
 			text = " "
 		} else {
@@ -267,12 +277,17 @@ func linkOf(a *html.Node, s style) Link {
 // spacer is the largest side, in pixels, of an image that only adds space or tracks readers.
 const spacer = 2
 
+// spacerName matches the address of such an image, which may be stretched.
+var spacerName = regexp.MustCompile(`(?i)(?:^|/)(?:1x1|spacer|blank|transparent|clear|pixel)\.(?:gif|png)$`)
+
 // maxIcon is the greatest height, in pixels, of a drawing that is an icon.
 const maxIcon = 64
 
 func (b *builder) image(n *html.Node, d declarations, s style) {
-	img := Image{value(n, "src"), pixels(d["width"]), pixels(d["height"]), pixels(d["max-width"]), s.link, s.signature, false}
-	img.Decoration = b.isDecoration(n, img)
+	img := Image{value(n, "src"), pixels(d["width"]), pixels(d["height"]), pixels(d["max-width"]), d["width"] == "100%", s.link, s.signature}
+	if d["width"] == "auto" && img.MaxWidth == 0 { // the attribute is then the width for Outlook
+		img.MaxWidth = pixels(value(n, "width"))
+	}
 	label := ""
 	if b.Image != nil && !s.invisible {
 		label = b.Image(img)
@@ -280,7 +295,7 @@ func (b *builder) image(n *html.Node, d declarations, s style) {
 	switch {
 	case label != "":
 		b.label(label, s)
-	case img.Width > 0 && img.Width <= spacer, img.Height > 0 && img.Height <= spacer:
+	case img.Width > 0 && img.Width <= spacer, img.Height > 0 && img.Height <= spacer, spacerName.MatchString(img.Source):
 	default:
 		b.missing("image", cmp.Or(value(n, "alt"), value(n, "title")), s)
 	}

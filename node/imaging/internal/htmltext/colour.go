@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"golang.org/x/image/colornames"
+	"golang.org/x/net/html"
 )
 
 // colour is an RGB colour. The zero value means unknown, as for a background image.
@@ -101,4 +102,39 @@ func hasColouredCells(fills [][]colour) bool {
 		}
 	}
 	return false
+}
+
+// signal returns the name of c if it is one of the colours that mark a status, or else "".
+func (c colour) signal() string {
+	const minChroma = 40
+	chroma := max(c.r, c.g, c.b) - min(c.r, c.g, c.b)
+	switch {
+	case chroma < minChroma, 2*(c.b-min(c.r, c.g)) > chroma: // grey, or from cyan to purple
+		return ""
+	case 4*(c.g-c.r) > chroma:
+		return "green"
+	case 4*(c.g-c.b) < chroma:
+		return "red"
+	case 10*(c.g-c.b) < 7*chroma:
+		return "orange"
+	}
+	return "yellow"
+}
+
+// hasMixedFills reports whether the cells of the table row tr differ in their backgrounds.
+func (b *builder) hasMixedFills(tr *html.Node, s style) bool {
+	fills := map[colour]bool{}
+	for td := range tr.ChildNodes() {
+		if td.Type == html.ElementNode {
+			fills[s.colours.inherit(td.Data, b.sheet.of(td)).fill] = true
+		}
+	}
+	return len(fills) > 1
+}
+
+// isThin reports whether a cell with the declarations d is a line.
+func isThin(d declarations) bool {
+	const maxLine = 8 // pixels
+	width, height := pixels(d["width"]), pixels(d["height"])
+	return width > 0 && width <= maxLine || height > 0 && height <= maxLine
 }

@@ -4,6 +4,7 @@
 package htmltext
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -27,11 +28,11 @@ var ErrTooComplex = errors.New("the HTML is too complex")
 // Image is an img element.
 type Image struct {
 	Source        string
-	Width, Height int // displayed size in CSS pixels; 0 if the page does not set it
-	MaxWidth      int // likewise
+	Width, Height int  // displayed size in CSS pixels; 0 if the page does not set it
+	MaxWidth      int  // likewise
+	FullWidth     bool // it is as wide as the text
 	InLink        bool
 	InSignature   bool // a mail program has marked it as part of the sender's signature
-	Decoration    bool // its place shows that it is a logo or serves navigation, if the page has text
 }
 
 // Link is an a element.
@@ -58,26 +59,50 @@ type Result struct {
 	Objects int  // those of Missing that are neither images nor icons
 	// Redacted is set if some of the hidden text has the colour of its background.
 	Redacted bool
-	// Coloured is set if a table singles out cells by their background, which Text does not show.
+	// WhiteBody is set if much of it is white on white, as after pasting from a dark screen.
+	WhiteBody bool
+	// Coloured is set if a table singles out cells by their background. Text names only some colours.
 	Coloured bool
 	// Unapplied is set if a style rule that strikes out, raises, lowers or adds text has a
 	// selector that is not supported.
 	Unapplied bool
 }
 
-// Render converts the HTML document page to plain text.
-func Render(page string, o Options) (Result, error) {
-	limit := min(maxNodes, nodesPerByte*(len(page)+1000))
-	if tooManyNodes(page, limit) {
-		return Result{}, ErrTooComplex
+// Tree is a parsed page.
+type Tree struct {
+	Root  *html.Node
+	sheet sheet
+}
+
+func nodeLimit(page string) int { return min(maxNodes, nodesPerByte*(len(page)+1000)) }
+
+// Parse parses the HTML document page within the limits of this package.
+func Parse(page string) (*Tree, error) {
+	if tooManyNodes(page, nodeLimit(page)) {
+		return nil, ErrTooComplex
 	}
 	root, err := html.ParseWithOptions(strings.NewReader(page), html.ParseOptionEnableScripting(false))
 	if err != nil { // the parser limits nesting to 512 elements
-		return Result{}, fmt.Errorf("%w: %w", ErrTooComplex, err)
+		return nil, fmt.Errorf("%w: %w", ErrTooComplex, err)
 	}
-	b := &builder{Options: o, sheet: readSheet(root), cellsLeft: limit}
-	b.Unapplied, b.unsureOfColours = b.sheet.hasUnappliedMarks(root), b.sheet.hasUnappliedColours()
-	body := b.flowOf(root, style{colours: colours{ink: black, fill: white}})
+	return &Tree{root, readSheet(root)}, nil
+}
+
+// Size returns the size that the page sets for element n in CSS pixels, with 0 for a free side.
+func (t *Tree) Size(n *html.Node) (width, height int) {
+	d := t.sheet.of(n)
+	return cmp.Or(pixels(d["width"]), pixels(d["max-width"])), pixels(d["height"])
+}
+
+// Render converts the HTML document page to plain text.
+func Render(page string, o Options) (Result, error) {
+	t, err := Parse(page)
+	if err != nil {
+		return Result{}, err
+	}
+	b := &builder{Options: o, sheet: t.sheet, cellsLeft: nodeLimit(page)}
+	b.Unapplied, b.unsureOfColours = b.sheet.hasUnappliedMarks(t.Root), b.sheet.hasUnappliedColours()
+	body := b.flowOf(t.Root, style{colours: colours{ink: black, fill: white}})
 	if b.cellsLeft < 0 || b.size > maxText {
 		return Result{}, ErrTooComplex
 	}

@@ -64,8 +64,13 @@ func TestOmissions(t *testing.T) {
 		"<style>p::before{content:'minus '}</style><p>":                      {Unapplied: true},
 		"<style>p:after{content:'\\f0e0'} p:before{content:'• '}</style><p>": {},
 		"<font color=white>a": {Hidden: true, Redacted: true},
+
+		"<font color=white>" + strings.Repeat("cancelled ", 20):   {Hidden: true, Redacted: true, WhiteBody: true},
+		`<div style="font-size:0px"><a href=a>a</a>`:              {Hidden: true},
+		`<div style="font-size:0"><a style="font-size:9pt">a</a>`: {Text: "a"},
+
 		"<table><tr bgcolor=gray><td>a<td>b<tr><td>c<td><tr bgcolor=silver><td>d<td>": {Text: "a | b\nc |\nd |"},
-		"<table><tr><td>a<td>b<tr><td>c<td><tr><td>d<td bgcolor=red>":                 {Text: "a | b\nc |\nd |", Coloured: true},
+		"<table><tr><td>a<td>b<tr><td>c<td><tr><td>d<td bgcolor=red>":                 {Text: "a | b\nc |\nd | [red]", Coloured: true},
 		"<p hidden>a": {Hidden: true},
 		"<svg></svg>": {Text: "[object not included]", Missing: 1, Objects: 1},
 	} {

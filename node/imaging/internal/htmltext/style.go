@@ -14,6 +14,7 @@ import (
 type style struct {
 	struck    bool
 	invisible bool          // visibility: hidden, which a descendant can undo
+	sizeless  bool          // font-size of 0 or 1px. Only links inherit it, because layouts put it around text that has its own
 	pre       bool          // spaces and line breaks are significant
 	symbols   map[rune]rune // the character set of a symbol font; nil for other fonts
 	list      *list
@@ -27,9 +28,10 @@ type declarations map[string]string
 
 // properties are those that Render reads.
 var properties = []string{"display", "visibility", "text-decoration", "vertical-align", "white-space", "font-family", "list-style-type", "width", "height", "max-width",
-	"color", "background-color", "background-image", "position", "top", "margin-left", "margin-right", "padding-left", "padding-right", "content"}
+	"color", "background-color", "background-image", "position", "top", "margin-left", "margin-right", "padding-left", "padding-right", "content",
+	"font-size", "max-height", "overflow"}
 
-var aliases = map[string]string{"text-decoration-line": "text-decoration", "list-style": "list-style-type", "background": "background-color"}
+var aliases = map[string]string{"text-decoration-line": "text-decoration", "list-style": "list-style-type", "background": "background-color", "font": "font-size"}
 
 func (d declarations) parse(css string) {
 	for declaration := range strings.SplitSeq(strings.ToLower(css), ";") {
@@ -148,6 +150,7 @@ func (s sheet) of(n *html.Node) declarations {
 func (s style) inherit(tag string, d declarations) style {
 	s.colours = s.colours.inherit(tag, d)
 	s.struck = s.struck || tag == "s" || tag == "strike" || tag == "del" || strings.Contains(d["text-decoration"], "line-through")
+	s.sizeless = zeroLength.MatchString(d["font-size"]) || d["font-size"] == "1px" || s.sizeless && tag == "a" && d["font-size"] == ""
 	s.pre = s.pre || tag == "pre" || tag == "textarea" || tag == "xmp" || strings.HasPrefix(d["white-space"], "pre")
 	if v := d["visibility"]; v != "" {
 		s.invisible = v == "hidden" || v == "collapse"
@@ -156,6 +159,14 @@ func (s style) inherit(tag string, d declarations) style {
 		s.symbols = symbolFonts[strings.Trim(family, `"' `)]
 	}
 	return s
+}
+
+// zeroLength matches a CSS length of nothing.
+var zeroLength = regexp.MustCompile(`^0[a-z]*$`)
+
+// isCollapsed reports whether the declarations d leave no room for the content of n.
+func isCollapsed(n *html.Node, d declarations) bool {
+	return zeroLength.MatchString(d["max-height"]) && d["overflow"] == "hidden" && (n.Data == "div" || n.Data == "p")
 }
 
 // shift returns superscript if inline element n is raised, subscript if it is lowered, and

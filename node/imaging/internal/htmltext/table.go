@@ -91,7 +91,7 @@ func (b *builder) rows(group *html.Node, s style) (rows [][]cell) {
 // holds, by column, the cells that extend down from earlier rows. Such cells show "(as
 // above)", since a blank would suggest no value.
 func (b *builder) row(tr *html.Node, s style, rowSpans map[int]spanned) (row []cell) {
-	column, own := 0, false
+	column, own, mixed := 0, false, b.hasMixedFills(tr, s)
 	var fills []colour
 	skipSpanned := func() {
 		for c := rowSpans[column]; c.rows > 0; c = rowSpans[column] {
@@ -112,9 +112,12 @@ func (b *builder) row(tr *html.Node, s style, rowSpans map[int]spanned) (row []c
 			continue
 		}
 		skipSpanned()
-		texts, inner := b.texts, s.inherit(td.Data, d)
+		texts, tables, inner := b.texts, b.tables, s.inherit(td.Data, d)
 		fills = append(fills, inner.fill)
 		c := cell{column, span(td, "colspan"), b.flowOf(td, inner)}
+		if name := inner.fill.signal(); name != "" && mixed && inner.fill != s.fill && b.tables == tables && !isThin(d) {
+			c.content.add(newParagraph("["+name+"]", false))
+		}
 		if len(c.content.boxes) > 0 {
 			row, own = append(row, c), true
 		}

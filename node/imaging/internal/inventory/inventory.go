@@ -35,6 +35,9 @@ const (
 	Uncounted        // a page that the document's own page count omits
 	BrowserOnly      // an element of a web page or drawing that only a browser draws
 	FadedText        // words that are lost in their background
+	LinkedImage      // an image of a web page or drawing that is in another file
+	Unstyled         // an element whose meaning depends on a style sheet in another file
+	HeaderImage      // an image in a worksheet's page header or footer
 
 	Redaction  // a redaction mark that was never applied
 	Deletion   // a tracked deletion
@@ -45,6 +48,7 @@ const (
 	SourceData  // an embedded file that repeats the pages for machines
 	Sheet       // one of several sheets that are all drawn
 	HiddenSheet // a sheet or slide that its author hid
+	Unprinted   // a sheet with cells outside its print area
 	PrintLayer  // a layer that its author meant for paper only
 	ScreenLayer // a layer that its author meant for the screen only
 	Decoration  // a logo or icon in another file

@@ -3,6 +3,7 @@ package inventory
 import (
 	"archive/zip"
 	"bytes"
+	"image"
 	"io"
 	"slices"
 	"strings"
@@ -59,6 +60,10 @@ func TestOOXML(t *testing.T) {
 		{name: "linked image", reference: `Type="x/image" Target="a.png" TargetMode="External"`, want: []Item{{Kind: Linked, Name: "a.png"}}},
 		{name: "linked image with a hyperlink", reference: `Type="x/hyperlink" Target="a.png" TargetMode="External"/><Relationship Type="x/image" Target="a.png" TargetMode="External"`,
 			want: []Item{{Kind: Linked, Name: "a.png"}}},
+		{name: "linked image with a copy", main: `<blip embed="a" link="b"/>`, reference: `Id="b" Type="x/image" Target="cid:a" TargetMode="External"`},
+		{name: "image in a header", main: `<headerFooter><oddHeader>&amp;L&amp;G</oddHeader><oddFooter>P&amp;&amp;G</oddFooter></headerFooter>`, want: []Item{{Kind: HeaderImage}}},
+		{name: "content of a hidden sheet", main: `<sheets><sheet name="B" state="hidden" id="b"/></sheets>`, reference: `Id="b" Type="x/worksheet" Target="other.xml"`, other: `<oMath/>`,
+			want: []Item{{Kind: HiddenSheet, Name: "B"}}},
 		{name: "absent image", reference: `Type="x/image" Target="a.png"`, want: []Item{{Kind: Linked, Name: "xl/a.png"}}},
 		{name: "video", reference: `Type="x/video" Target="m/a.mp4"`, want: []Item{{Kind: Media, Name: "a.mp4"}}},
 		{name: "unknown part", reference: `Type="x/hologram" Target="a.bin"`, want: []Item{{Kind: Unknown, Name: "hologram: a.bin"}}},
@@ -135,8 +140,8 @@ func TestWordBody(t *testing.T) {
 // wordsOf parses pages that are separated by "/". A word may begin with a mark for its Ink.
 func wordsOf(pages string) (words []Word) {
 	for i, page := range strings.Split(pages, "/") {
-		for _, w := range strings.Fields(page) {
-			words = append(words, Word{strings.TrimLeft(w, "-_*."), i + 1, Ink(strings.IndexByte("-_*.", w[0]) + 1)})
+		for k, w := range strings.Fields(page) {
+			words = append(words, Word{strings.TrimLeft(w, "-_*."), i + 1, Ink(strings.IndexByte("-_*.", w[0]) + 1), image.Rect(0, 0, 40, 10).Add(image.Pt(50*k, 50*i))})
 		}
 	}
 	return words
@@ -157,16 +162,30 @@ func TestCheck(t *testing.T) {
 		{"one of two left out", Text{Passages: []string{dose, dose}}, dose, cut(0, dose)},
 		{"number left out", Text{Passages: []string{"1,240.00"}}, "Total", cut(0, "1,240.00")},
 		{"clipped", Text{Passages: []string{dose}}, "Every day -except -Fridays", cut(1, "except Fridays")},
-		{"cell on two pages", Text{Passages: []string{dose}, Split: true}, "Every day -except -Fridays / -Every -day except Fridays", nil},
-		{"word on two pages", Text{Passages: []string{"Fridays", "Fridays"}, Split: true}, "Fridays -Fridays / -Fridays", append(cut(1, "Fridays"), cut(2, "Fridays")...)},
-		{"overlapping row numbers", Text{Passages: []string{"12"}, Split: true}, "6 -7 A -12", cut(1, "12")},
+		{"cell on two pages", Text{Passages: []string{dose}, AllCells: true, Split: true}, "Every day -except -Fridays / -Every -day except Fridays", nil},
+		{"word on two pages", Text{Passages: []string{"Fridays", "Fridays"}, AllCells: true, Split: true}, "Fridays -Fridays / -Fridays", append(cut(1, "Fridays"), cut(2, "Fridays")...)},
+		{"chart on two pages", Text{AllCells: true}, "May -June / -May June", nil},
+		{"cell like a row number", Text{Passages: []string{"12"}, AllCells: true, Split: true}, "12 -12 / 12", cut(1, "12")},
+		{"not all cells known", Text{}, "-June / June", cut(1, "June")},
+		{"overlapping row numbers", Text{Passages: []string{"12"}, AllCells: true, Split: true}, "6 -7 A -12", cut(1, "12")},
 		{"background lost", Text{}, "Total _12", cut(1, "12")},
 		{"hidden by the author", Text{OwnColours: true}, "Total _12 *13 .a", nil},
+		{"no style sheet", Text{OwnColours: true, Unstyled: true}, "Total _12 *13", []Item{{FadedText, 1, "12 13"}}},
+		{"mostly white", Text{OwnColours: true}, "Total _12 _13", cut(1, "12 13")},
 		{"shrunk", Text{}, ".Total .12", cut(1, "Total 12")},
 		{"errors", Text{Calculated: true, Errors: map[string]bool{"#REF!": true}}, "# of #REF! ### Err:502", []Item{{Formula, 1, "###"}, {Formula, 1, "Err:502"}}},
 	} {
 		if got := c.text.Check(wordsOf(c.pages)); !slices.Equal(got, c.want) {
 			t.Errorf("%s: got %v, want %v", c.name, got, c.want)
+		}
+	}
+}
+
+func TestWordDividedByPageBreak(t *testing.T) {
+	for word, want := range map[string]int{"Fridays": 0, "1250": 2} {
+		text := Text{Passages: []string{word}, AllCells: true, Split: true}
+		if got := text.Check([]Word{{word, 1, Cut, image.Rect(800, 90, 840, 99)}, {word, 2, Cut, image.Rect(10, 90, 50, 99)}}); len(got) != want {
+			t.Errorf("%s: got %v, want %d items", word, got, want)
 		}
 	}
 }

@@ -26,7 +26,7 @@ func (o *office) odfVisitor() visitor {
 		switch {
 		case e.is("deletion", "changed-region"):
 			o.Add(Deletion, "")
-		case e.is("annotation") && e.within("math") == nil:
+		case e.is("annotation") && e.within("math") == nil && !hiddenStyles[e.within("table").attr("style-name")]:
 			o.Add(Comment, e.text.String())
 		case e.is("math"), e.is("file-entry") && strings.HasSuffix(e.attr("media-type"), "opendocument.formula"):
 			o.equation()
@@ -40,6 +40,7 @@ func (o *office) odfVisitor() visitor {
 			o.Add(Unknown, e.Name.Local)
 		case e.is("table-properties") && e.attr("display") == "false", e.is("drawing-page-properties") && e.attr("visibility") == "hidden":
 			hiddenStyles[e.parent.attr("name")] = true
+		case e.is("table") && (strings.Contains(e.attr("name"), "'#") || e.within("object") != nil): // of a linked or embedded workbook
 		case (e.is("table", "spreadsheet") || e.is("page", "presentation")) && hiddenStyles[e.attr("style-name")]:
 			o.Add(HiddenSheet, e.attr("name"))
 		case e.is("table", "spreadsheet") && e.text.Len() > 0:

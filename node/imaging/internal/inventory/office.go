@@ -31,6 +31,10 @@ type office struct {
 	budget int64         // bytes of XML left
 	seen   map[rune]bool // characters that have been looked up
 	sheets []string      // the visible ones
+
+	// unused has the IDs of the current part's references to hidden sheets, and to linked images of which
+	// it has a copy.
+	unused map[string]bool
 }
 
 func newOffice(files fs.FS, c Converter) *office {
@@ -106,7 +110,7 @@ func (o *office) letters(text string) {
 			o.seen[r] = true
 			switch {
 			case o.HasFont(r):
-			case firstEmoji <= r && r <= lastEmoji:
+			case firstEmoji <= r && r <= lastEmoji, strings.ContainsRune("⌚⌛⏰⏱⏲⏳⛪⛳⛺⚽✨⭐", r):
 				o.Add(Emoji, string(r))
 			default:
 				o.Add(NoFont, string(r))

@@ -26,7 +26,7 @@ var (
 		mailMergeSource recipientData oleObject package control ctrlProp activeXControlBinary
 		chartStyle chartColorStyle diagramLayout diagramQuickStyle diagramColors calcChain printerSettings table tableSingleCells
 		pivotTable pivotCacheDefinition externalLink connections queryTable xmlMaps sheetMetadata volatileDependencies
-		revisionHeaders usernames namedSheetView powerPivotData wsSortMap
+		revisionHeaders usernames namedSheetView powerPivotData wsSortMap slicer slicerCache timeline timelineCache
 		documentmetadata workbookmetadata presentationmetadata
 		notesSlide notesMaster handoutMaster presProps viewProps tableStyles tags revisionInfo changesInfo`)
 	// lostParts are never drawn.
@@ -57,7 +57,7 @@ func (o *office) relationships(part string) (all []relationship) {
 				r.target = unescaped
 			}
 		}
-		if e.is("Relationship") {
+		if e.is("Relationship") && !o.unused[e.attr("Id")] {
 			all = append(all, r)
 		}
 	}})
@@ -80,6 +80,7 @@ func (o *office) ooxml() {
 		case r.kind == "comments":
 			o.part(r.target, visitor{o.comment, func(e *element, text string) { e.within("comment").collect(text); e.within("cm").collect(text) }})
 		case slices.Contains(textParts, r.kind):
+			o.unused = map[string]bool{}
 			o.part(r.target, v)
 			queue = append(queue, o.relationships(r.target)...)
 		case slices.Contains(pictureParts, r.kind):
@@ -114,6 +115,10 @@ func (o *office) ooxmlVisitor() visitor {
 			o.Add(Deletion, "")
 		case e.is("t") && e.parent.within("t") != nil: // Word repairs this, and LibreOffice drops the text
 			o.Add(Damaged, e.text.String())
+		case e.is("blip") && e.attr("embed") != "" && e.attr("link") != "":
+			o.unused[e.attr("link")] = true
+		case e.is("imagedata") && e.attr("id") != "" && e.attr("href") != "":
+			o.unused[e.attr("href")] = true
 		case e.is("oMath"):
 			o.equation()
 		case e.attr("DrawAspect") == "Icon", e.attr("dvAspect") == "DVASPECT_ICON", e.attr("showAsIcon") == "1", e.attr("ProgID") == "Package":
@@ -122,6 +127,9 @@ func (o *office) ooxmlVisitor() visitor {
 			o.Add(HiddenSheet, e.attr("name"))
 		case e.is("sheet", "sheets") && strings.HasSuffix(strings.ToLower(e.attr("state")), "hidden"):
 			o.Add(HiddenSheet, e.attr("name"))
+			if id := e.attr("id"); id != "" {
+				o.unused[id] = true
+			}
 		case e.is("sheet", "sheets"):
 			o.sheets = append(o.sheets, e.attr("name"))
 		case (e.is("v", "c") || e.is("is", "c")) && blackedOut[e.parent.attr("s")]:
@@ -135,6 +143,9 @@ func (o *office) ooxmlVisitor() visitor {
 		if e.is("t") {
 			e.collect(text)
 			body.text(e, text)
+		}
+		if e.parent.is("headerFooter") && strings.Contains(strings.ReplaceAll(text, "&&", ""), "&G") {
+			o.Add(HeaderImage, "")
 		}
 		o.storedError(text)
 	}}

@@ -1,6 +1,7 @@
 package inventory
 
 import (
+	"image"
 	"index/suffixarray"
 	"regexp"
 	"slices"
@@ -15,6 +16,7 @@ type Word struct {
 	Text string
 	Page int // from 1
 	Ink  Ink
+	Box  image.Rectangle // in points from the bottom left corner
 }
 
 // Run is a Word in the form that release 0.4 exported.
@@ -59,10 +61,13 @@ type Text struct {
 	// OwnColours is set if the converter draws backgrounds faithfully, so that White words were
 	// invisible to the author too.
 	OwnColours bool
+	// Unstyled is set if a web page lacks a style sheet, which may have coloured any invisible word.
+	Unstyled bool
 	// Calculated is set for a spreadsheet.
 	Calculated bool
-	// Split is set if a sheet is wider than a page and Passages has all its cells. A cell that crosses
-	// the edge is drawn on both pages, clipped to each.
+	// AllCells is set if Passages has all the cells of a spreadsheet.
+	AllCells bool
+	// Split is set if a sheet is wider than a page, and is printed with its row numbers.
 	Split bool
 }
 
@@ -72,16 +77,16 @@ var cellError = regexp.MustCompile(`^(?:#(?:NAME\?|VALUE!|REF!|##+)|Err:\d{3})$`
 // Check lists the phrases that a reader of the pages, which have the given words, would miss.
 func (t *Text) Check(words []Word) []Item {
 	var list List
-	tiny := 0
+	count := map[Ink]int{}
 	for _, w := range words {
-		if w.Ink == Tiny {
-			tiny++
-		}
+		count[w.Ink]++
 	}
-	shrunk := 2*tiny > len(words) // a few tiny words are their author's choice
-	complete := t.completeWords(words)
+	// A few tiny or white words are their author's choice.
+	shrunk := 2*count[Tiny] > len(words)
+	bleached := !t.OwnColours || !t.Calculated && !t.Unstyled && 2*count[White] > len(words)
+	copies := t.clippedCopies(words)
 	list.addPhrases(CutText, words, func(w Word) bool {
-		return w.Ink == Cut && !complete[w.Text] || w.Ink == Tiny && shrunk || w.Ink == White && !t.OwnColours
+		return w.Ink == Cut && !copies[w] || w.Ink == Tiny && shrunk || w.Ink == White && bleached
 	})
 	for _, w := range words {
 		if t.Calculated && cellError.MatchString(w.Text) && !t.Errors[w.Text] {
@@ -89,7 +94,10 @@ func (t *Text) Check(words []Word) []Item {
 		}
 	}
 	t.listAbsent(&list, words)
-	return append(list.Items, FaintText(words)...)
+	if t.Unstyled {
+		return append(list.Items, Faded(words, Faint, White, Dark, Blackout)...)
+	}
+	return append(list.Items, Faded(words, Faint)...)
 }
 
 // addPhrases adds an item for each run of selected words on a page.
@@ -105,36 +113,11 @@ func (l *List) addPhrases(kind Kind, words []Word, selected func(Word) bool) {
 	}
 }
 
-// FaintText lists the Faint phrases among words.
-func FaintText(words []Word) []Item {
+// Faded lists the phrases among words that have one of the given inks.
+func Faded(words []Word, inks ...Ink) []Item {
 	var list List
-	list.addPhrases(FadedText, words, func(w Word) bool { return w.Ink == Faint })
+	list.addPhrases(FadedText, words, func(w Word) bool { return slices.Contains(inks, w.Ink) })
 	return list.Items
-}
-
-// gridLabel matches the row numbers and column letters around a split sheet, which overlap at narrow rows.
-var gridLabel = regexp.MustCompile(`^(?:\d{1,3}|[A-Z]{1,2})$`)
-
-// completeWords returns the words of a Split sheet that are legible as often as its cells have them.
-func (t *Text) completeWords(words []Word) map[string]bool {
-	if !t.Split {
-		return nil
-	}
-	wanted, complete := map[string]int{}, map[string]bool{}
-	for _, passage := range t.Passages {
-		for word := range strings.FieldsSeq(passage) {
-			wanted[word]++
-		}
-	}
-	for _, w := range words {
-		if n, inCells := wanted[w.Text]; !inCells {
-			complete[w.Text] = gridLabel.MatchString(w.Text)
-		} else if w.Ink == Legible && n > 0 {
-			wanted[w.Text]--
-			complete[w.Text] = wanted[w.Text] == 0
-		}
-	}
-	return complete
 }
 
 // listAbsent adds the words of the passages that the converter left out. Lines and pages break

@@ -2,6 +2,7 @@ package worker
 
 import (
 	"cmp"
+	"fmt"
 	"image"
 	"math"
 	"slices"
@@ -47,6 +48,7 @@ func (e *engine) words(i int) (lines []byte, err error) {
 		return nil, classify(err)
 	}
 	var word []byte
+	legible := 0 // letters of the word
 	grid := letterGrid{}
 	ink, first, last := inventory.Legible, -1, -1 // the indexes of the word's outer letters
 	for k := 0; k <= min(count.Count, maxChars); k++ {
@@ -59,7 +61,13 @@ func (e *engine) words(i int) (lines []byte, err error) {
 				first = k
 			}
 			if ink == inventory.Legible || ink == inventory.Dark {
-				ink = cmp.Or(e.inkOf(text, k, r, p, grid), ink)
+				letter := e.inkOf(text, k, r, p, grid)
+				if ink = cmp.Or(letter, ink); letter == inventory.Legible {
+					legible++
+				}
+				if ink == inventory.Dark && legible >= 3 { // a redaction would cover the whole word
+					ink = inventory.Faint
+				}
 			}
 		}
 		if r > ' ' && !unicode.IsSpace(r) {
@@ -69,12 +77,24 @@ func (e *engine) words(i int) (lines []byte, err error) {
 		if first >= 0 && (e.clipped(text, first) || e.clipped(text, last)) { // other text may be in its place
 			ink = inventory.Cut
 		}
-		if len(word) > 0 && len(lines)+len(word)+2 <= pdf.MaxFrame {
-			lines = append(append(append(lines, byte(ink)), word...), '\n')
+		if len(word) > 0 {
+			b := e.lineBox(text, k-utf8.RuneCount(word)).Union(e.lineBox(text, k-1))
+			if more := fmt.Appendf(lines, "%d %d %d %d %d %s\n", ink, b.Min.X, b.Min.Y, b.Max.X, b.Max.Y, word); len(more) <= pdf.MaxFrame {
+				lines = more
+			}
 		}
-		word, ink, first = word[:0], inventory.Legible, -1
+		word, ink, first, legible = word[:0], inventory.Legible, -1, 0
 	}
 	return lines, nil
+}
+
+// lineBox returns the box of character k at the full height of its line, in points.
+func (e *engine) lineBox(text references.FPDF_TEXTPAGE, k int) image.Rectangle {
+	box, err := e.lib.FPDFText_GetLooseCharBox(&requests.FPDFText_GetLooseCharBox{TextPage: text, Index: k})
+	if err != nil {
+		return image.Rectangle{}
+	}
+	return image.Rect(int(box.Rect.Left), int(box.Rect.Bottom), int(box.Rect.Right)+1, int(box.Rect.Top)+1)
 }
 
 // sketchScale is the number of pixels per point in a sketch.
@@ -119,10 +139,11 @@ func (e *engine) inkOf(text references.FPDF_TEXTPAGE, k int, r rune, p strip, gr
 	if float64(on.Dx()*on.Dy()) < minVisible*float64(whole.Dx()*whole.Dy()) {
 		return inventory.Cut
 	}
-	darkest, lightest := uint8(255), uint8(0)
-	for y := on.Min.Y; y < on.Max.Y; y++ {
-		row := p.pix[y*p.stride:][on.Min.X:on.Max.X]
-		darkest, lightest = min(darkest, slices.Min(row)), max(lightest, slices.Max(row))
+	darkest, lightest := p.extremes(on)
+	if core := image.Rect(on.Min.X-1, on.Min.Y+1, on.Max.X+1, on.Max.Y-2).Intersect(image.Rect(0, 0, p.width, p.rows)); core.Dy() >= 4 {
+		if d, l := p.extremes(core); !threshold.Legible(0, int(l)) { // the letter is at the edge of a nearly black fill
+			darkest, lightest = d, l
+		}
 	}
 	inked, dark := lightest-darkest >= minContrast, lightest < 0x80
 	switch {
@@ -138,7 +159,11 @@ func (e *engine) inkOf(text references.FPDF_TEXTPAGE, k int, r rune, p strip, gr
 		return inventory.Cut
 	}
 	coloured := max(fill.R, fill.G, fill.B)-min(fill.R, fill.G, fill.B) >= 0x80
-	switch grey := int(30*fill.R+59*fill.G+11*fill.B) / 100; {
+	grey := int(30*fill.R+59*fill.G+11*fill.B) / 100
+	if inked && p.isFilled(on.Inset(1), grey) { // the contrast is that of a line beside a hidden letter
+		inked, darkest = false, uint8(grey)
+	}
+	switch {
 	case inked && fades(grey, int(darkest), int(lightest), coloured):
 		return inventory.Faint
 	case inked && dark && grey < int(lightest)-minContrast && !threshold.Legible(grey, int(lightest)):
@@ -151,6 +176,22 @@ func (e *engine) inkOf(text references.FPDF_TEXTPAGE, k int, r rune, p strip, gr
 		return inventory.White
 	}
 	return inventory.Blackout
+}
+
+// extremes returns the darkest and the lightest grey in box.
+func (p strip) extremes(box image.Rectangle) (darkest, lightest uint8) {
+	darkest = 255
+	for y := box.Min.Y; y < box.Max.Y && !box.Empty(); y++ {
+		row := p.pix[y*p.stride:][box.Min.X:box.Max.X]
+		darkest, lightest = min(darkest, slices.Min(row)), max(lightest, slices.Max(row))
+	}
+	return darkest, lightest
+}
+
+// isFilled reports whether box is larger than the stem of a letter, and has only the given grey.
+func (p strip) isFilled(box image.Rectangle, grey int) bool {
+	darkest, lightest := p.extremes(box)
+	return max(int(lightest)-grey, grey-int(darkest)) < minContrast && 3*min(box.Dx(), box.Dy()) > max(box.Dx(), box.Dy())
 }
 
 // fades reports whether a person can read a letter of the given grey, whose box has the greys from
@@ -182,6 +223,9 @@ func (e *engine) clipped(text references.FPDF_TEXTPAGE, k int) bool {
 	own, err2 := e.lib.FPDFPageObj_GetBounds(&requests.FPDFPageObj_GetBounds{PageObject: obj.TextObject})
 	if err != nil || err2 != nil || float32(box.Left) < own.Left-1 || float32(box.Right) > own.Right+1 || float32(box.Bottom) < own.Bottom-1 || float32(box.Top) > own.Top+1 {
 		return false // the object is in a form with other coordinates
+	}
+	if at, err := e.lib.FPDFText_GetCharOrigin(&requests.FPDFText_GetCharOrigin{TextPage: text, Index: k}); err == nil && at.Y < (box.Bottom+box.Top)/2 {
+		box.Bottom = max(box.Bottom, at.Y) // a word is legible without its descenders
 	}
 	for i := range paths.Count {
 		left, bottom, right, top := math.Inf(1), math.Inf(1), math.Inf(-1), math.Inf(-1)

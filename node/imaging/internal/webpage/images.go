@@ -1,0 +1,106 @@
+package webpage
+
+import (
+	"cmp"
+	"path"
+	"regexp"
+	"strings"
+
+	"github.com/faxmesh/faxmesh/node/imaging/internal/inventory"
+)
+
+// Sizes of decoration in pixels, and amounts of text in letters.
+const (
+	maxIcon                     = 49
+	maxLogoWidth, maxLogoHeight = 300, 150
+	maxEmblem                   = 150 // width of a logo that follows text
+	minHeading                  = 20  // height
+	minFigure                   = 300 // height
+	maxLetterhead               = 350 // text before such a logo
+	maxTitle                    = 60  // text before a site's banner
+	maxCaption                  = 100 // a page with less text may have its content in an image
+)
+
+var (
+	// decorationName matches the names and descriptions of decoration.
+	decorationName = regexp.MustCompile(`(?i)logo|(?:^|[^l])icon|banner|spacer|facebook|twitter|instagram|linkedin|youtube|whatsapp|get_?adobe|` +
+		`(?:^|[^a-z])(?:hero|header|footer|masthead|bg|background|divider|separator|bullet|arrow|button|btn|avatar|emoji|spinner|(?:pre)?loader|loading)(?:$|[^a-z])`)
+	// contentName matches those of an image that carries data wherever it is.
+	contentName = regexp.MustCompile(`(?i)signature|unterschrift|barcode|(?:^|[^a-z])(?:qr|stamp|scan)(?:code|$|[^a-z])`)
+	// markName matches the file name of a mark that is the value of a table cell.
+	markName = regexp.MustCompile(`(?i)(?:^|[^a-z])(?:tick|check(?:ed|mark)?|cross|yes|no)\.`)
+	// frameName matches the names of an element around decoration.
+	frameName = regexp.MustCompile(`(?i)[\s_-](?:logos?|brand|icons?|banner|hero|jumbotron)(?:$|[\s_-])|^button`)
+	// slideShow matches those of the changing pictures at the top of a site.
+	slideShow = regexp.MustCompile(`(?i)carousel|slide(?:r|show)`)
+	// menuName matches those of a list of links.
+	menuName = regexp.MustCompile(`(?i)(?:^|[\s_-])(?:menu|nav|navbar|social)(?:$|[\s_-])`)
+	// host matches the host of an address.
+	host = regexp.MustCompile(`^(?:\w+:)?//[^/]*`)
+	// homePage matches the address of a site's start page.
+	homePage = regexp.MustCompile(`(?i)^(?:https?://[^/?#]+/?|/|/?index\.html?)$`)
+	// mediaFile matches the address of an image or document. A link to one shows its thumbnail.
+	mediaFile = regexp.MustCompile(`(?i)\.(?:jpe?g|png|gif|webp|avif|tiff?|pdf)(?:$|[?#])`)
+	// widget matches the address of a frame that holds a button, a counter or an advertisement.
+	widget = regexp.MustCompile(`(?i)facebook\.com/(?:v[\d.]+/)?plugins|platform\.twitter|googletagmanager|doubleclick|googlesyndication|recaptcha`)
+)
+
+// listImage adds the image e if it is in another file.
+func (p *page) listImage(list *inventory.List, e *element) {
+	url := cmp.Or(e.attr("src"), e.attr("href"), e.attr("xlink:href"), e.attr("srcset"))
+	const maxPlaceholder = 300 // bytes
+	if lazy := e.attr("data-src"); lazy != "" && len(url) <= maxPlaceholder {
+		url = lazy
+	}
+	switch {
+	case url == "", url[0] == '#', strings.EqualFold(url[:min(len(url), 5)], "data:"):
+	case p.isDecoration(e, url):
+		list.Add(inventory.Decoration, path.Base(url))
+	default:
+		list.Add(inventory.LinkedImage, path.Base(url))
+	}
+}
+
+func (p *page) isIcon(e *element) bool {
+	width, height := p.Size(e.Node)
+	_, described := e.lookup("alt")
+	heading := e.tag == "img" && !described && e.link == nil && e.before > 0 && height >= minHeading && width >= maxEmblem // words in an image
+	return !heading && (width > 0 && width <= maxIcon || height > 0 && height <= maxIcon)
+}
+
+// isDecoration reports whether the name or place of the image e shows that it is a logo or ornament,
+// or serves navigation. A moderate size shows nothing: a pasted result is small, too.
+func (p *page) isDecoration(e *element, url string) bool {
+	description := e.attr("alt") + " " + e.attr("title") + " " + e.names()
+	width, height := p.Size(e.Node)
+	switch role := e.attr("role"); {
+	case contentName.MatchString(path.Base(url) + " " + description):
+		return false
+	case e.parent.tag == "figure" && !e.furniture && height >= minFigure, e.parent.tag == "td" && e.parent.letters == 0 && markName.MatchString(path.Base(url)+" "+e.attr("alt")+"."):
+		return false
+	case e.furniture, p.isIcon(e), role == "presentation", role == "none", e.attr("aria-hidden") == "true", decorationName.MatchString(host.ReplaceAllString(url, "") + " " + description):
+		return true
+	case e.link != nil && mediaFile.MatchString(e.link.attr("href")):
+		return false
+	case e.link != nil && p.site && height < minFigure && !strings.Contains(e.link.attr("href"), "?"):
+		return true
+	case p.body < maxCaption:
+		return false
+	case e.link != nil && homePage.MatchString(e.link.attr("href")):
+		return true
+	}
+	for outer, levels := e.parent, 3; outer != nil && levels > 0 && 2*outer.letters < p.letters; outer, levels = outer.parent, levels-1 {
+		if frameName.MatchString(outer.names()) || p.site && e.before <= maxCaption && slideShow.MatchString(outer.names()) ||
+			e.link != nil && menuName.MatchString(outer.names()) {
+			return true
+		}
+	}
+	small := width+height > 0 && width <= maxLogoWidth && (height <= maxLogoHeight || e.attr("usemap") != "")
+	alt, described := e.lookup("alt") // HTML defines an empty one as the mark of decoration
+	emblem := described && alt == "" && width > 0 && width <= maxEmblem && e.before <= maxLetterhead
+	strip := height > 0 && width >= 3*height
+	if p.site {
+		return e.before == 0 && height < minFigure || e.before <= maxTitle && strip || small && described && (e.before <= maxLetterhead || strip)
+	}
+	return e.before == 0 && (small || strip && described && alt == "") || small && emblem
+}

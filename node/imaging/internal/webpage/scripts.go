@@ -1,0 +1,121 @@
+package webpage
+
+import (
+	"regexp"
+	"strings"
+
+	"golang.org/x/net/html"
+)
+
+var (
+	// write matches a statement that adds content to the page. It captures the variable that it fills or appends.
+	write = regexp.MustCompile(`(?:(\w*)\.(?:innerHTML|innerText|textContent|value)\s*\+?=[^=]|document\.write|\.insertAdjacent|\.append(?:Child)?\((\w*)|\.(?:html|text)\([^)])[^;\n]*`)
+	// trivialWrite matches one that adds nothing or the year of a copyright notice, or loads a widget.
+	trivialWrite = regexp.MustCompile(`(?i)[=(]\s*(?:\(?new Date(?:\(\))?\)?|\w+)\.getFullYear\(\)[\s)]*$|=\s*(?:(?:current)?year|""|'')\s*$|document\.lastModified|(?:<|%3C)(?:scr|link|style)`)
+	// loader matches the creation of an element that shows nothing, and captures its variable.
+	loader = regexp.MustCompile(`(\w+)\s*=\s*\w+\.createElement\(["'](?:script|style|link|option)`)
+	// functionStart matches the head of a listener for a visitor's action, or that of a named function,
+	// whose name it captures.
+	functionStart = regexp.MustCompile(`\.(?:(?:addEventListener|on)\(\s*["']` + actions + `["']\s*,|` + actions + `\(|on` + actions + `\s*=)` + functionHead +
+		`|[;}\n]\s*(?:(?:async\s+)?function\s+(\w+)\s*\([^()]*\)\s*\{|(?:var|let|const)\s+(\w+)\s*=` + functionHead + `)`)
+	// namedListener matches the registration of a named function for such an action.
+	namedListener = regexp.MustCompile(`\.(?:addEventListener|on)\(\s*["']` + actions + `["']\s*,\s*\w+\s*\)|\.on` + actions + `\s*=\s*\w+;`)
+	// syntheticEvent matches a call with which a script runs such a listener itself.
+	syntheticEvent = regexp.MustCompile(`\.(?:(?:on)?` + actions + `\(\)|(?:requestSubmit|dispatchEvent|trigger)\()`)
+	loneCall       = regexp.MustCompile(`^\s*(?:<!--)?\s*\w+\([^()]*\)[\s;/>-]*$`)
+	textElement    = regexp.MustCompile(`^(?:p|td|li|dd|span|font|b|strong|address)$`)
+	chartName      = regexp.MustCompile(`(?i)chart|plot|\bgraph(?:\b|\d)`)
+	identifier     = regexp.MustCompile(`\w+`)
+)
+
+const (
+	actions      = `(?:click|submit|reset|change|input|blur|copy|key[a-z]+|mouse[a-z]+)`
+	functionHead = `\s*(?:async\s*)?(?:function\s*\([^()]*\)|(?:\([^()]*\)|\w+)\s*=>)\s*\{`
+)
+
+// needsScripts reports whether a script adds content to the page as it opens.
+func (p *page) needsScripts() bool {
+	var code strings.Builder
+	linked, unfilled := false, p.letters < maxCaption/4
+	for _, e := range p.elements {
+		code.WriteString(e.attr("onload") + ";")
+		switch {
+		case e.tag == "script" && e.attr("src") != "":
+			linked = true
+		case e.tag == "script" && e.FirstChild != nil:
+			script := e.FirstChild.Data
+			if e.furniture || e.hidden { // it writes in its own place
+				script = strings.ReplaceAll(script, "document.write", "")
+			}
+			// A lone call within running text writes its part of that text, such as an address.
+			unfilled = unfilled || !e.furniture && !e.hidden && textElement.MatchString(e.parent.tag) && loneCall.MatchString(script)
+			code.WriteString(script + "\n")
+		case (e.tag == "tbody" || e.tag == "table" || e.tag == "div" && chartName.MatchString(e.attr("id"))) && e.attr("id") != "" && !e.hidden:
+			unfilled = unfilled || e.letters == 0 && e.FirstChild == e.LastChild && (e.FirstChild == nil || e.FirstChild.Type == html.TextNode)
+		}
+	}
+	if linked && unfilled {
+		return true
+	}
+	run := startupCode(code.String())
+	loads := map[string]bool{}
+	for _, found := range loader.FindAllStringSubmatch(run, -1) {
+		loads[found[1]] = true
+	}
+	for _, found := range write.FindAllStringSubmatch(run, -1) {
+		if !loads[found[1]] && !loads[found[2]] && !trivialWrite.MatchString(found[0]) {
+			return true
+		}
+	}
+	return false
+}
+
+// startupCode returns script without the functions that run only after a visitor's action. It does
+// not parse JavaScript, and returns all of it if in doubt.
+func startupCode(script string) string {
+	const maxDepth = 20
+	functions := map[string][]string{} // bodies by name; listeners have none
+	var outer func(code string, depth int) string
+	outer = func(code string, depth int) string {
+		var kept strings.Builder
+		for at := functionStart.FindStringSubmatchIndex(code); at != nil && depth < maxDepth; at = functionStart.FindStringSubmatchIndex(code) {
+			n := blockLength(code[at[1]:])
+			if n < 0 {
+				break
+			}
+			name := string(functionStart.ExpandString(nil, "$1$2", code, at))
+			body := outer(code[at[1]:][:n], depth+1)
+			functions[name] = append(functions[name], body)
+			kept.WriteString(code[:at[0]] + ";")
+			code = code[at[1]+n:]
+		}
+		return kept.String() + code
+	}
+	reached := []string{outer(namedListener.ReplaceAllString(script, ";"), 0)}
+	for i := 0; i < len(reached); i++ {
+		for _, name := range identifier.FindAllString(reached[i], -1) {
+			reached = append(reached, functions[name]...)
+			delete(functions, name)
+		}
+	}
+	if run := strings.Join(reached, "\n"); !syntheticEvent.MatchString(run) {
+		return run
+	}
+	return script
+}
+
+// blockLength returns the offset of the brace that closes an open block, or -1 if there is none.
+func blockLength(script string) int {
+	depth := 1
+	for i, c := range script {
+		switch c {
+		case '{':
+			depth++
+		case '}':
+			if depth--; depth == 0 {
+				return i
+			}
+		}
+	}
+	return -1
+}

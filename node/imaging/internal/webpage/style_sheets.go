@@ -1,0 +1,54 @@
+package webpage
+
+import (
+	"cmp"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/faxmesh/faxmesh/node/imaging/internal/inventory"
+)
+
+var (
+	// wideScreen matches a class that shows an element on a wide screen (Bootstrap, Tailwind).
+	wideScreen = regexp.MustCompile(`\bd-(?:sm|md|lg|xl|print)-|\b(?:sm|md|lg|xl|print):`)
+
+	// By convention, these classes hide or strike out their text, or draw a mark that carries data.
+	hidingClasses  = strings.Fields(`hidden hide is-hidden d-none invisible redacted strike strikethrough line-through`)
+	markingClasses = strings.Fields(`barcode checked ticked paid unpaid void cancelled`)
+)
+
+// listStyleSheets adds the style sheets that a page links to, which are never loaded. Most of them
+// change only its layout. It also adds the elements with a conventional class that changes their
+// meaning, and that the page does not define.
+func (p *page) listStyleSheets(list *inventory.List) {
+	linked := false
+	for _, e := range p.elements {
+		if url, _, _ := strings.Cut(e.attr("href"), "?"); e.tag == "link" && strings.HasSuffix(strings.ToLower(url), ".css") {
+			list.Add(inventory.StyleSheet, url)
+			linked = true
+		}
+	}
+	if !linked {
+		return
+	}
+	undefined := func(classes []string) []string {
+		return slices.DeleteFunc(slices.Clone(classes), func(class string) bool { return strings.Contains(p.styles.String(), "."+class) })
+	}
+	hiding, marking := undefined(hidingClasses), undefined(markingClasses)
+	for _, e := range p.elements {
+		if e.hidden || e.furniture {
+			continue
+		}
+		classes := strings.Fields(e.attr("class"))
+		among := func(known []string) int {
+			return slices.IndexFunc(classes, func(class string) bool { return slices.Contains(known, class) })
+		}
+		if i := among(marking); i >= 0 {
+			list.Add(inventory.Unstyled, classes[i])
+		} else if i := among(hiding); i >= 0 && e.letters > 0 && !wideScreen.MatchString(e.attr("class")) {
+			const excerpt = 1000 // bytes
+			list.Add(inventory.Unstyled, cmp.Or(strings.TrimSpace(p.text.String()[e.from:min(e.to, e.from+excerpt)]), classes[i]))
+		}
+	}
+}

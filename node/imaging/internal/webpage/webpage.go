@@ -1,0 +1,104 @@
+// Package webpage lists the parts of an HTML or SVG document that a converter without scripts and
+// linked files cannot draw, and tells content from decoration.
+package webpage
+
+import (
+	"cmp"
+	"regexp"
+	"strings"
+
+	"golang.org/x/net/html"
+
+	"github.com/faxmesh/faxmesh/node/imaging/internal/htmltext"
+	"github.com/faxmesh/faxmesh/node/imaging/internal/inventory"
+)
+
+var (
+	// browserStyle matches a style that only a browser draws with its meaning, and captures its name.
+	browserStyle = regexp.MustCompile(`(?i)(?:^|[{;\s])(content)\s*:\s*(?:["'][^"'\s]|attr|counter)|:\s*(line-through)`)
+	// noData matches the types of input element that show no data.
+	noData = regexp.MustCompile(`(?i)^(?:hidden|submit|button|reset)$`)
+)
+
+// List returns the parts of document that its sender must be told about. browser is set if the
+// converter is a web browser.
+func List(document string, browser bool, c inventory.Converter) []inventory.Item {
+	tree, err := htmltext.Parse(document)
+	if err != nil {
+		return []inventory.Item{{Kind: inventory.Unchecked}}
+	}
+	p := newPage(tree)
+	var list inventory.List
+	for _, e := range p.elements {
+		if e.hidden {
+			continue
+		}
+		switch e.tag {
+		case "img", "image":
+			p.listImage(&list, e)
+		case "iframe", "frame", "canvas", "object", "embed":
+			if e.tag != "frame" && (e.furniture || p.isIcon(e) || widget.MatchString(e.attr("src"))) {
+				list.Add(inventory.Decoration, cmp.Or(e.attr("src"), e.tag))
+			} else {
+				list.Add(inventory.BrowserOnly, strings.TrimSpace(e.tag+" "+e.attr("src")))
+			}
+		case "input", "select", "foreignobject":
+			if !browser && !noData.MatchString(e.attr("type")) {
+				list.Add(inventory.BrowserOnly, e.Data)
+			}
+		}
+	}
+	if !browser {
+		for _, found := range browserStyle.FindAllStringSubmatch(p.styles.String(), -1) {
+			list.Add(inventory.BrowserOnly, found[1]+found[2])
+		}
+	}
+	p.listStyleSheets(&list)
+	if p.needsScripts() {
+		list.Add(inventory.BrowserOnly, "script")
+	}
+	return append(list.Items, inventory.Letters(p.text.String(), c)...)
+}
+
+// page is a document with the place of each element.
+type page struct {
+	*htmltext.Tree
+	elements []*element      // in document order
+	text     strings.Builder // outside hidden elements
+	styles   strings.Builder // of style elements and attributes
+	letters  int             // of text, without spaces
+	body     int             // those outside the furniture
+	site     bool            // the page has the navigation of a web site, unlike a letter or report
+}
+
+// element is an element of a page.
+type element struct {
+	*html.Node
+	tag       string // in lower case, without a namespace
+	parent    *element
+	link      *element // the enclosing link, or nil
+	from, to  int      // its part of page.text
+	before    int      // letters of the body that precede it
+	letters   int
+	hidden    bool // by the markup of the element or an ancestor
+	furniture bool // part of the menus, header or footer that a site repeats on its pages
+}
+
+func (e *element) attr(name string) string {
+	v, _ := e.lookup(name)
+	return v
+}
+
+func (e *element) lookup(name string) (string, bool) {
+	for _, a := range e.Attr {
+		if a.Key == name {
+			return strings.TrimSpace(a.Val), true
+		}
+	}
+	return "", false
+}
+
+// names returns the words with which its author describes the role of e.
+func (e *element) names() string {
+	return e.tag + " " + e.attr("id") + " " + e.attr("class") + " " + e.attr("role")
+}

@@ -1,0 +1,123 @@
+package webpage
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/faxmesh/faxmesh/node/imaging/internal/inventory"
+)
+
+var letter = strings.Repeat("<p>Please adjust the dose.</p>", 20)
+
+const nav = `<nav><a href=a.html>Home</a></nav>`
+
+// questions returns the names of the items of page that need consent.
+func questions(page string, browser bool) string {
+	var names []string
+	for _, item := range List(page, browser, inventory.Converter{HasFont: func(r rune) bool { return r < 0x1000 }}) {
+		if item.Kind != inventory.Decoration && item.Kind != inventory.StyleSheet {
+			names = append(names, item.Name)
+		}
+	}
+	return strings.Join(names, " ")
+}
+
+func check(t *testing.T, prefix string, browser bool, cases [][2]string) {
+	t.Helper()
+	for _, c := range cases {
+		if got := questions(prefix+c[0], browser); got != c[1] {
+			t.Errorf("%s: got %q, want %q", strings.ReplaceAll(c[0], letter, "…"), got, c[1])
+		}
+	}
+}
+
+func TestWithoutBrowser(t *testing.T) {
+	check(t, "", false, [][2]string{
+		{`<p>Größe μ<input type="hidden" value="a"><input type=submit><!-- &#x1E4D0; <img src=a.png> -->`, ""},
+		{`<p>&#x65E5;`, "日"},
+		{`<input type=checkbox checked>`, "input"},
+		{`<style>b::before{content:"-"} i{justify-content:"";content:""}</style>`, "content"},
+		{`<svg><foreignObject x="1">a</foreignObject></svg>`, "foreignObject"},
+		{`<svg><image xlink:href="a.png"/><image href="#b"/></svg><svg:image xlink:href="c.png"/>`, "a.png c.png"},
+	})
+}
+
+func TestImagesOfDocument(t *testing.T) {
+	check(t, "", true, [][2]string{
+		{`<img src=welcome-hero.jpg><img src=atheroma.jpg>`, "atheroma.jpg"},
+		{`<img src="data:image/png;base64,AA"><IMG src=a.png alt="Our logo">`, ""},
+		{`<img src="data:," data-src=wound.jpg><noscript><img src=/count?id=1></noscript>`, "wound.jpg"},
+		{`<img src=a.png width=24><img src=x-ray.png width=240><img src=signature.png height=40>`, "x-ray.png signature.png"},
+		{`<p hidden><img src=a.png></p><iframe style="display: none"></iframe><embed width=0>`, ""},
+		{`<iframe src=a.html>`, "iframe a.html"},
+		{`<frameset><frame src=a.html></frameset>`, "frame a.html"},
+		{`<style>img{width:280px}</style><img src=a.png>` + letter, ""},
+		{`Annual report<img src=a.png alt="" width=133 height=123>` + letter, ""},
+		{letter + `<ul class=menu><li><a href=x><img src=a.png></a><li><img src=soup.png>`, "soup.png"},
+		{letter + `<div class=site-logo><a href=x><img src=a.png>`, ""},
+		{letter + `<a href="https://example.org/"><img src=a.png></a><a href=large.png><img src=b.png>`, "b.png"},
+		{`<img src=a.png width=520 height=110><img src=b.png>Values:<img src=c.png alt="" width=280>` + letter, "a.png b.png c.png"},
+		{letter + `<footer>Signed: <img src=a.png alt="" width=120 height=60>`, "a.png"},
+		{`<img src=a.png width=200>` + letter + `<img src=a.png>`, "a.png"},
+		{`<img src=a.png width=200>Left hand`, "a.png"},
+	})
+}
+
+func TestImagesOfSite(t *testing.T) {
+	check(t, nav, true, [][2]string{
+		{`<header><img src=a.png></header>` + letter + `<div id=footer><img src=b.png><iframe src=map></iframe>`, ""},
+		{`<img src=beach.jpg width=940 height=198>` + letter + `<img src=wound.jpg>`, "wound.jpg"},
+		{letter + `<a href="viewer?id=3"><img src=ecg.png></a><img src=//bannerhealth.example/silicone.jpg>`, "ecg.png silicone.jpg"},
+		{`Staff<img src=portrait.jpg width=140 height=140>` + letter + `<img src=fees.gif width=269 height=30><table><td><img src=tick.png width=16>`, "portrait.jpg fees.gif tick.png"},
+		{`<img src=prices.png>`, "prices.png"},
+		{letter + `<a href=next.html><img src=a.png></a><a href=large.jpg><img src=b.png>`, "b.png"},
+		{letter + `<div class=card-footer><img src=a.png></div><footer><img src=qr.png>`, "a.png qr.png"},
+		{`<div class=left-menu>` + letter + `<img src=a.png>`, "a.png"},
+	})
+}
+
+func TestScripts(t *testing.T) {
+	check(t, letter, true, [][2]string{
+		{`<input type=checkbox checked><script>window.print()</script><p>a.innerHTML = 1`, ""},
+		{`<script>if (a < b) total.textContent = 5</script>`, "script"},
+		{`<a onclick="add()"><script>function add() { if (a) {} show() } function show() { b.innerHTML = 1 }</script>`, ""},
+		{`<body onload="add()"><script>function add() { show() } const show = () => { b.innerHTML = 1 }</script>`, "script"},
+		{`<a onclick="add()"><script>function add() { b.innerHTML = 1 } add()</script>`, "script"},
+		{`<script>(function add() { b.innerHTML = 1 })()</script>`, "script"},
+		{`<script>f.addEventListener('submit', e => { b.innerHTML = 1 })</script>`, ""},
+		{`<script>a.addEventListener('click', e => { b.innerHTML = 1 }); a.click()</script>`, "script"},
+		{`<script>a.addEventListener('click', e => { f("{") }); b.innerHTML = 1</script>}`, "script"},
+		{`<script>var add = function() { b.html("1") }; a.on("input", add); a.click(function(e) { b.text(2) })</script>`, ""},
+		{`<script>document.write(new Date().getFullYear())</script>`, ""},
+		{`<script>age.textContent = new Date().getFullYear() - born</script>`, "script"},
+		{`<script>s = document.createElement("script"); document.head.appendChild(s)</script>`, ""},
+		{`<script src=a.js></script><table><tbody id=items> </tbody></table>`, "script"},
+		{`<script src=a.js></script><p>Mail: <script>address("desk");</script>`, "script"},
+		{`<script src=a.js></script><div id=chart-1></div>`, "script"},
+		{`<script src=a.js></script><table id=frame><tr><td></table>`, ""},
+	})
+}
+
+func TestMissingStyleSheet(t *testing.T) {
+	check(t, `<link rel="stylesheet" href="../invoice_files/print.css?v=2">`+letter, true, [][2]string{
+		{`<p class="total hidden-xs">Paid`, ""},
+		{`<p class="note hidden">Internal`, "Internal"},
+		{`<P CLASS=strike>20 mg`, "20 mg"},
+		{`<i class='box checked'></i>Allergy`, "checked"},
+		{`<p class="hidden"> </p>`, ""},
+		{`<p class="hidden" hidden>Internal`, ""},
+		{`<p class="d-none d-md-block">Wide`, ""},
+		{`<nav><ul class=hidden><li>Contact</ul></nav>`, ""},
+		{`<style>.hidden{display:none}</style><p class=hidden>Internal`, ""},
+	})
+}
+
+func FuzzStartupCode(f *testing.F) {
+	f.Add(`function f() { a.addEventListener('click', e => {}) } f()`)
+	f.Fuzz(func(t *testing.T, script string) {
+		const last = "total.innerHTML = 1"
+		if got := startupCode(";" + script + ";" + last); !strings.Contains(got, last) {
+			t.Errorf("a statement outside all functions is missing from %q", got)
+		}
+	})
+}

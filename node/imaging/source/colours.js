@@ -1,0 +1,75 @@
+// @ts-check
+// Runs in a web page before it is printed. A fax has neither colours nor linked background images, so
+// this recolours the text that a screen shows but a fax would lose. Text that its author hid stays hidden.
+addEventListener("load", () => {
+	const visible = 32, ample = 64, vivid = 128; // differences, of 255
+	const white = [255, 255, 255], black = [0, 0, 0];
+
+	const pixel = /** @type {OffscreenCanvasRenderingContext2D} */ (new OffscreenCanvas(1, 1).getContext("2d", { willReadFrequently: true }));
+	/** @type {Map<string, number[]>} */
+	const parsed = new Map();
+	/** Returns a CSS colour painted over another. @param {string} colour @param {number[]} under */
+	const over = (colour, under) => {
+		let rgba = parsed.get(colour);
+		if (!rgba) {
+			pixel.reset();
+			pixel.fillStyle = colour;
+			pixel.fillRect(0, 0, 1, 1);
+			parsed.set(colour, rgba = [...pixel.getImageData(0, 0, 1, 1).data]);
+		}
+		const top = rgba;
+		return under.map((v, i) => v + (top[i] - v) * top[3] / 255);
+	};
+	/** @param {number[]} rgb */
+	const luma = ([r, g, b]) => 0.3 * r + 0.59 * g + 0.11 * b;
+	/** @param {number[]} a @param {number[]} b */
+	const distance = (a, b) => Math.max(...a.map((v, i) => Math.abs(v - b[i])));
+	/** @param {CSSStyleDeclaration} style */
+	const lacksImage = style => /url\("(?!data:)/.test(style.backgroundImage);
+
+	// White text in these elements is meant to be read, on a background that is in another file.
+	const lacksStyles = document.querySelector('link[rel~="stylesheet" i]') !== null;
+	const lacksFiles = lacksStyles || document.querySelector('img:not([src^="data:"]), video') !== null;
+	const prominent = "h1, h2, h3, h4, [class*=hero], [class*=banner], [class*=caption]" + (lacksStyles ? ", header, nav, footer, a, button" : "");
+
+	/** Applied last, because descendants inherit them. @type {[HTMLElement | SVGElement, Record<string, string>][]} */
+	const changes = [];
+	/**
+	 * @param {Element} e
+	 * @param {number[]} under the background of its parent
+	 * @param {boolean} unknown a missing file may set that background
+	 * @param {boolean} changed the parent's colour changes
+	 */
+	const visit = (e, under, unknown, changed) => {
+		if (!(e instanceof HTMLElement || e instanceof SVGElement)) return;
+		const style = getComputedStyle(e);
+		if (changed) changes.push([e, { color: style.color }]);
+		const paintsText = style.backgroundClip.includes("text");
+		const gradient = style.backgroundImage.match(/rgba?\([^)]*\)/)?.[0] ?? "transparent";
+		/** @param {number[]} below */
+		const painted = below => paintsText ? below : over(gradient, over(style.backgroundColor, below));
+		const fill = painted(under), ink = over(style.color, fill), opaque = distance(painted(white), painted(black)) < 1;
+		const hasText = e.matches("img, input, select, textarea") || [...e.childNodes].some(n => n instanceof Text && n.data.trim());
+		const redacts = opaque && distance(fill, black) < ample && (style.display === "inline" || hasText && distance(ink, black) < ample);
+		if (style.display === "none" || e instanceof SVGElement || style.backgroundImage.includes('url("data:') || redacts) return;
+		unknown = !opaque && (unknown || lacksFiles && e.matches(prominent)) ||
+			(lacksImage(style) || lacksImage(getComputedStyle(e, "::before"))) && !(opaque && e === document.body);
+
+		const before = changes.length, contrast = luma(ink) - luma(fill);
+		if (paintsText) {
+			changes.push([e, { color: luma(fill) < 128 ? "white" : "black", background: "none", "-webkit-text-fill-color": "currentcolor" }]);
+		} else if (hasText && luma(fill) < 128) {
+			if (luma(ink) < 160 && (distance(ink, fill) >= vivid || contrast >= ample || unknown && lacksStyles)) changes.push([e, { color: "white" }]);
+		} else if (hasText && contrast > -visible && contrast < ample) {
+			const isLight = luma(over(style.color, black)) >= 200;
+			// The text gets its own background, because it may lie on a dark overlay.
+			if (distance(ink, fill) >= visible || unknown && isLight) changes.push([e, { color: "black", "background-color": `rgb(${fill})`, "text-shadow": "none" }]);
+		}
+		const recoloured = changes.length > before && !paintsText;
+		for (const child of e.children) visit(child, fill, unknown, recoloured);
+	};
+	if (!getComputedStyle(document.documentElement).colorScheme.startsWith("dark")) visit(document.documentElement, white, false, false);
+	for (const [e, styles] of changes) {
+		for (const [name, value] of Object.entries(styles)) e.style.setProperty(name, value, "important");
+	}
+});

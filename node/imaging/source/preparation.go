@@ -1,0 +1,84 @@
+package source
+
+import (
+	"archive/zip"
+	"io"
+	"regexp"
+	"strings"
+
+	"github.com/faxmesh/faxmesh/node/imaging/internal/inventory"
+)
+
+// maxPrepared is the number of bytes of a document's parts that prepare reads.
+const maxPrepared = 64 << 20
+
+// editorOf returns the function that prepares the part of a package with the given name, or nil.
+func editorOf(name string) func(part []byte) (edited []byte, changed bool) {
+	switch {
+	case wordText.MatchString(name):
+		return prepareWord
+	case name == "styles.xml":
+		return prepareODFStyles
+	case name == "word/numbering.xml":
+		return prepareNumbering
+	case strings.HasPrefix(name, "xl/pivotCache/pivotCacheDefinition"):
+		return preparePivotCache
+	case strings.HasPrefix(name, "xl/worksheets/"):
+		return prepareSheet
+	}
+	return nil
+}
+
+// prepareODFStyles keeps the stored file name in the header and footer of an OpenDocument.
+func prepareODFStyles(part []byte) (edited []byte, changed bool) {
+	edited = fileNameElement.ReplaceAll(part, []byte("$1"))
+	return edited, len(edited) != len(part)
+}
+
+// fileNameElement matches that field and captures its text. A spreadsheet stores only question marks.
+var fileNameElement = regexp.MustCompile(`<text:file-name(?: [^<>/]*)?>([^<?]+)</text:file-name>`)
+
+// prepare writes to dst a copy of an office document that LibreOffice draws better. If it returns
+// false, the original must be used.
+func prepare(dst io.Writer, document *io.SectionReader) bool {
+	packed, err := inventory.OpenPackage(document, document.Size())
+	if err != nil {
+		return prepareDoc(dst, document)
+	}
+	changed := map[*zip.File][]byte{}
+	budget := int64(maxPrepared)
+	for _, f := range packed.File {
+		edit := editorOf(f.Name)
+		if edit == nil {
+			continue
+		}
+		r, err := f.Open()
+		if err != nil {
+			return false
+		}
+		part, err := io.ReadAll(io.LimitReader(r, budget))
+		r.Close()
+		if budget -= int64(len(part)); err != nil || budget == 0 {
+			return false
+		}
+		if edited, ok := edit(part); ok {
+			changed[f] = edited
+		}
+	}
+	if len(changed) == 0 {
+		return false
+	}
+	z := zip.NewWriter(dst)
+	for _, f := range packed.File {
+		var w io.Writer
+		if changed[f] == nil {
+			err = z.Copy(f)
+		} else if w, err = z.Create(f.Name); err == nil {
+			_, err = w.Write(changed[f])
+		}
+		if err != nil {
+			return false
+		}
+	}
+	return z.Close() == nil
+}

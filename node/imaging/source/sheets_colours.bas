@@ -1,0 +1,274 @@
+' Adapts the colours of a workbook to black and white. A colour of -1 is automatic, or no fill.
+
+Const MaxFormats = 1500, MaxFills = 60
+Const Dark = 50, Light = 160 ' the greys between them are no good background
+
+Dim fills(MaxFills) As Long, fillCount As Long
+' By index in fills: it is part of a colour code; it has dark text; it may have light text that Repaint misses.
+Dim isCode(MaxFills) As Boolean, underDark(MaxFills) As Boolean, isFixed(MaxFills) As Boolean
+
+Function Luma(colour As Long) As Long
+	Luma = 0.3 * Red(colour) + 0.59 * Green(colour) + 0.11 * Blue(colour)
+End Function
+
+Function Difference(a As Long, b As Long) As Long
+	Difference = Larger(Abs(Red(a) - Red(b)), Larger(Abs(Green(a) - Green(b)), Abs(Blue(a) - Blue(b))))
+End Function
+
+Function Chroma(colour As Long) As Long
+	Chroma = Difference(colour, RGB(Green(colour), Blue(colour), Red(colour)))
+End Function
+
+Function HasHue(colour As Long) As Boolean
+	HasHue = colour > 0 And Chroma(colour) >= 16
+End Function
+
+' WithLuma mixes colour with white or black.
+Function WithLuma(colour As Long, wanted As Long) As Long
+	Dim target As Long, share As Double
+	target = IIf(wanted > Luma(colour), 255, 0)
+	share = (target - wanted) / (target - Luma(colour))
+	WithLuma = RGB(target - share * (target - Red(colour)), target - share * (target - Green(colour)), target - share * (target - Blue(colour)))
+End Function
+
+' Pattern returns the grey that the fax shows as pattern n.
+Function Pattern(n As Long) As Long
+	Pattern = RGB(firstPattern + n, firstPattern + n, firstPattern + n)
+End Function
+
+Function IsPattern(colour As Long) As Boolean
+	IsPattern = colour >= Pattern(0) And colour < Pattern(patterns) And colour Mod RGB(1, 1, 1) = 0
+End Function
+
+' HasColourScale reports whether the workbook has a colour scale, whose greys would pass for patterns.
+Function HasColourScale() As Boolean
+	Dim sheet, rules, i As Long
+	For Each sheet In book.Sheets
+		For Each rules In sheet.ConditionalFormats.ConditionalFormats
+			For i = 0 To rules.Count - 1
+				If Not IsNull(rules.getByIndex(i)) Then
+					If rules.getByIndex(i).PropertySetInfo.hasPropertyByName("ColorScaleEntries") Then HasColourScale = True : Exit Function
+				End If
+			Next
+		Next
+	Next
+End Function
+
+' FillIndex returns the index of colour in fills, where it is added if it is new and there is room, or else -1.
+Function FillIndex(colour As Long) As Long
+	Dim k As Long
+	For k = 0 To fillCount - 1
+		If fills(k) = colour Then FillIndex = k : Exit Function
+	Next
+	FillIndex = -1
+	If colour >= 0 And fillCount < MaxFills Then FillIndex = fillCount : fills(fillCount) = colour : fillCount = fillCount + 1
+End Function
+
+' AdaptColours gives the visible text of the sheets contrast. If fills form a colour code, as in a
+' roster, each gets its own pattern, which is the same on all sheets.
+Sub AdaptColours()
+	Dim parts As New Collection, sheet, part, k As Long, twin As Long, used As Long, shown(MaxFills) As Long
+	For Each sheet In book.Sheets
+		If sheet.IsVisible And Not sheet.isProtected() Then SurveyFills(sheet, parts)
+	Next
+	For Each part In ConditionalStyles(parts)
+		parts.Add(part)
+		k = FillIndex(part.CellBackColor)
+		If k >= 0 Then isCode(k) = HasHue(fills(k))
+	Next
+	For k = 0 To fillCount - 1
+		For twin = 0 To k - 1 ' a legend may have a slightly different shade than its cells
+			If IsPattern(shown(twin)) And 8 * Difference(fills(twin), fills(k)) <= Chroma(fills(k)) Then Exit For
+		Next
+		If isFixed(k) Then
+			shown(k) = fills(k)
+		ElseIf twin < k Then
+			shown(k) = shown(twin)
+		ElseIf isCode(k) And used < patterns Then
+			shown(k) = Pattern(used) : used = used + 1 : hasPatterns = True
+		Else
+			shown(k) = PlainFill(fills(k), underDark(k))
+		End If
+	Next
+	For Each part In parts
+		k = FillIndex(part.CellBackColor)
+		If k >= 0 Then Repaint(part, fills(k), shown(k))
+		If part.CellBackColor < 0 Then Repaint(part, White, White)
+	Next
+	ShowTableHeadings()
+End Sub
+
+' SurveyFills adds to parts the cells of sheet in groups of one format, and records the use of their fills.
+' The fills are a code if at least two of them recur, and not mainly as bands across the sheet.
+Sub SurveyFills(sheet, parts)
+	Dim formats, part, k As Long, markers As Long, places(MaxFills), shares(MaxFills) As Double
+	formats = UsedArea(sheet).UniqueCellFormatRanges
+	If parts.Count + formats.Count > MaxFormats Then Exit Sub
+	For Each part In formats
+		parts.Add(part)
+		k = FillIndex(part.CellBackColor)
+		If k >= 0 Then
+			If IsEmpty(places(k)) Then places(k) = book.createInstance("com.sun.star.sheet.SheetCellRanges")
+			If HasHue(fills(k)) And places(k).Count + part.Count <= MaxFormats Then places(k).addRangeAddresses(part.RangeAddresses, True)
+			If part.Cells.hasElements() Then
+				If Luma(Larger(part.CharColor, 0)) < 128 Then underDark(k) = True
+				isFixed(k) = isFixed(k) Or HasConditionalInk(part, fills(k)) Or (Luma(fills(k)) < Light And HasRichText(part))
+			End If
+		End If
+	Next
+	For k = 0 To fillCount - 1
+		If Not IsEmpty(places(k)) Then
+			shares(k) = SpotShare(places(k), UsedArea(sheet).Size)
+			If shares(k) >= 0.5 And places(k).Count > 1 Then markers = markers + 1
+		End If
+	Next
+	For k = 0 To fillCount - 1
+		If markers > 1 And shares(k) > 0 Then isCode(k) = True
+	Next
+End Sub
+
+' HasConditionalInk reports whether a condition makes the text of cells light, or hides it in their fill.
+Function HasConditionalInk(cells, fill As Long) As Boolean
+	Dim entry, styles, style
+	styles = book.StyleFamilies.getByName("CellStyles")
+	For Each entry In cells.ConditionalFormat
+		If styles.hasByName(entry.StyleName) Then
+			style = styles.getByName(entry.StyleName)
+			If style.CharColor >= 0 And (style.IsCellBackgroundTransparent And (Luma(style.CharColor) >= 128 Or style.CharColor = fill)) Then HasConditionalInk = True
+		End If
+	Next
+End Function
+
+Function HasRichText(cells) As Boolean
+	HasRichText = cells.queryContentCells(com.sun.star.sheet.CellFlags.FORMATTED).Count > 0
+End Function
+
+' SpotShare returns the share of the area of ranges that is not in bands across a sheet of the given size.
+Function SpotShare(ranges, size) As Double
+	Dim range, area As Double, spots As Double, total As Double
+	For Each range In ranges
+		area = CDbl(range.Size.Width) * range.Size.Height : total = total + area
+		If range.Size.Width < size.Width / 3 And range.Size.Height < size.Height / 3 Then spots = spots + area
+	Next
+	SpotShare = spots / Larger(total, 1)
+End Function
+
+' ConditionalStyles returns the styles with a fill that the conditional formats of an Excel file apply,
+' except those with which parts get alternating rows.
+Function ConditionalStyles(parts)
+	Dim found As New Collection, styles, key, entry, part, banding As String
+	ConditionalStyles = found
+	For Each part In book.Sheets
+		If part.isProtected() Then Exit Function ' it locks all styles
+	Next
+	For Each part In parts
+		For Each entry In part.ConditionalFormat
+			If InStr(entry.Formula1, "ROW()") + InStr(entry.Formula1, "COLUMN()") > 0 Then banding = banding & entry.StyleName & ";"
+		Next
+	Next
+	styles = book.StyleFamilies.getByName("CellStyles")
+	For Each key In styles.ElementNames
+		If InStr(key, "ConditionalStyle") + InStr(key, "Excel_CondFormat") > 0 And InStr(banding, key & ";") = 0 Then
+			If Not styles.getByName(key).IsCellBackgroundTransparent Then found.Add(styles.getByName(key))
+		End If
+	Next
+End Function
+
+' PlainFill moves a fill away from the middle greys, on which small text breaks up, and from the greys of
+' the patterns. A nearly black fill stays, because it may be a redaction.
+Function PlainFill(fill As Long, hasDarkText As Boolean) As Long
+	PlainFill = fill
+	If Luma(fill) >= firstPattern - 2 And Luma(fill) <= firstPattern + patterns + 1 Then
+		PlainFill = WithLuma(fill, firstPattern - 3)
+	ElseIf Luma(fill) < Light And (Luma(fill) >= 128 Or (hasDarkText And (Luma(fill) >= NearlyBlack Or Difference(fill, 0) >= Light))) Then
+		PlainFill = WithLuma(fill, Light)
+	ElseIf Luma(fill) >= NearlyBlack And Luma(fill) < 128 And Not hasDarkText Then
+		PlainFill = WithLuma(fill, Dark)
+	End If
+End Function
+
+' Repaint replaces the fill of part, which is a style or has cells of one format, with shown. Text in
+' about the fill's own colour is hidden on purpose, and stays so.
+Sub Repaint(part, fill As Long, shown As Long)
+	Const Visible = 32, Ample = 100 ' differences, of 255
+	Dim ink As Long, isStyle As Boolean
+	ink = Larger(part.CharColor, 0)
+	isStyle = part.supportsService("com.sun.star.style.CellStyle")
+	If Luma(shown) < NearlyBlack And Luma(ink) <= Luma(fill) And Difference(ink, fill) < Ample Then Exit Sub
+	If Difference(ink, fill) < Visible Then
+		If shown = fill Then Exit Sub
+		If Not isStyle Then
+			If HasRichText(part) Then Exit Sub ' its words have their own colours
+		End If
+		part.CharColor = shown
+	ElseIf Luma(shown) < 128 Then
+		If Luma(ink) < 200 Then part.CharColor = White
+	ElseIf Luma(shown) - Luma(ink) < Ample Or (isStyle And shown <> fill) Then
+		part.CharColor = 0
+	End If
+	If shown <> fill Then part.CellBackColor = shown
+End Sub
+
+' ShowTableHeadings blackens the headings of a table if all are white without a fill. Theirs comes from
+' the table's style, which LibreOffice does not draw.
+Sub ShowTableHeadings()
+	Dim table, heading, part, isWhite As Boolean
+	For Each table In book.DatabaseRanges
+		heading = table.ReferredCells
+		If table.ContainsHeader And Not IsNull(heading) Then
+			heading = heading.getCellRangeByPosition(0, 0, heading.Columns.Count - 1, 0)
+			isWhite = True
+			For Each part In heading.CellFormatRanges
+				isWhite = isWhite And part.CharColor = White And part.IsCellBackgroundTransparent
+			Next
+			If isWhite Then heading.CharColor = 0
+		End If
+	Next
+End Sub
+
+' AdaptChart gives each series of a chart, or each slice of a pie, its own pattern or kind of line.
+Sub AdaptChart(chart)
+	On Error GoTo Unchanged ' not every kind of chart has these properties
+	Dim axes, kind, series, index, i As Long, areas As Long, lines As Long, total As Long
+	If chart.PageBackground.FillStyle > com.sun.star.drawing.FillStyle.SOLID Or Luma(chart.PageBackground.FillColor) < 128 Then Exit Sub
+	If patterns = 0 Then Exit Sub
+	If chart.Diagram.Dim3D Then chart.Diagram.Dim3D = False ' its lighting would change the greys
+	For Each axes In chart.FirstDiagram.CoordinateSystems
+		For Each kind In axes.ChartTypes
+			total = UBound(kind.DataSeries) + 1
+			For Each series In kind.DataSeries
+				Select Case Mid(kind.ChartType, Len("com.sun.star.chart2.") + 1)
+				Case "PieChartType"
+					For i = 0 To Smaller(UBound(series.DataSequences(0).Values.Data), MaxSlices)
+						If series.getDataPointByIndex(i).FillStyle <> com.sun.star.drawing.FillStyle.NONE Then PaintArea(series.getDataPointByIndex(i), i)
+					Next
+				Case "ColumnChartType", "AreaChartType"
+					If total > 1 And series.FillStyle <> com.sun.star.drawing.FillStyle.NONE Then
+						For Each index In series.AttributedDataPoints
+							If series.getDataPointByIndex(index).Color = series.Color Then PaintArea(series.getDataPointByIndex(index), areas)
+						Next
+						PaintArea(series, areas) : areas = areas + 1
+					End If
+				Case "LineChartType", "ScatterChartType"
+					If total > 1 Then MarkLine(series, lines) : lines = lines + 1
+				End Select
+			Next
+		Next
+	Next
+Unchanged:
+End Sub
+
+Sub PaintArea(area, n As Long)
+	area.FillStyle = com.sun.star.drawing.FillStyle.SOLID : area.Color = Pattern(n Mod patterns) : area.Transparency = 0 : area.CharColor = 0
+	area.BorderStyle = com.sun.star.drawing.LineStyle.SOLID : area.BorderColor = 0 : area.BorderWidth = 20
+	hasPatterns = True
+End Sub
+
+Sub MarkLine(series, n As Long)
+	Dim mark, size As New com.sun.star.awt.Size
+	If UBound(series.DataSequences(0).Values.Data) > MaxSlices Then Exit Sub
+	size.Width = 280 : size.Height = 280
+	mark = series.Symbol
+	mark.Style = com.sun.star.chart2.SymbolStyle.STANDARD : mark.StandardSymbol = n : mark.Size = size
+	series.Symbol = mark : series.Color = 0 : series.LineWidth = 35
+End Sub

@@ -1,0 +1,171 @@
+' Scales a sheet and divides it into pages.
+
+' MoveBreaks moves each automatic page break that would cut a merged cell or a chart to its top, if
+' the page stays half full.
+Sub MoveBreaks(sheet)
+	Dim entry, page, box, i As Long, k As Long, row As Long, middle As Long
+	Do While i < book.getRendererCount(sheet, Array()) - 1 And i < MaxBreaks ' RowPageBreaks may assume another scale
+		For Each entry In book.getRenderer(i, sheet, Array())
+			If entry.Name = "SourceRange" Then page = entry.Value
+		Next
+		If IsEmpty(page) Then Exit Sub
+		row = page.EndRow + 1
+		middle = (sheet.getCellByPosition(0, page.StartRow).Position.Y + sheet.getCellByPosition(0, page.EndRow).Position.Y) / 2
+		For k = 0 To tallCount - 1
+			box = tall(k)
+			If box.StartRow < row And row <= box.EndRow Then
+				If sheet.getCellByPosition(0, box.StartRow).Position.Y > middle And Not sheet.Rows(row).IsManualPageBreak Then row = box.StartRow
+			End If
+		Next
+		If row <= page.EndRow Then sheet.Rows(row).IsStartOfNewPage = True
+		i = i + 1
+	Loop
+End Sub
+
+Function HasManualBreak(breaks) As Boolean
+	Dim entry
+	For Each entry In breaks
+		If entry.ManualBreak Then HasManualBreak = True
+	Next
+End Function
+
+' LeastScale returns the smallest factor for the page style that reduces type on the fax by no more than
+' least. It replaces very large paper.
+Function LeastScale(style, least As Double) As Double
+	If style.Width > MaxPaper And style.Height > MaxPaper Then style.Width = 21000 : style.Height = 29700 : style.IsLandscape = False
+	LeastScale = Smaller(0.9, least * Larger(1, Smaller(style.Width, style.Height) / FaxWidth)) ' larger paper is reduced again
+End Function
+
+' SharesStyle reports whether another sheet with content has the page style of sheet.
+Function SharesStyle(sheet) As Boolean
+	Dim other
+	For Each other In book.Sheets
+		If other.PageStyle = sheet.PageStyle And other.Name <> sheet.Name Then
+			If CountCells(UsedArea(other)) > 0 Then SharesStyle = True : Exit Function
+		End If
+	Next
+End Function
+
+' FitWidth scales a sheet of the given width to one page, but not below the factor least.
+Sub FitWidth(style, width As Long, least As Double)
+	Dim sides As Long, size, fitted As Boolean
+	fitted = style.ScaleToPagesX > 0 Or style.ScaleToPages > 0
+	If fitted And style.Width - style.LeftMargin - style.RightMargin >= width * least Then Exit Sub
+	If Not fitted And style.PageScale > 0 And style.PageScale < 100 Then ' the author's own reduction
+		If style.Width - style.LeftMargin - style.RightMargin >= width * style.PageScale / 99 Then Exit Sub
+	End If
+	If style.Width - style.LeftMargin - style.RightMargin < width * 0.9 Then
+		If style.LeftMargin > Margin Then style.LeftMargin = Margin
+		If style.RightMargin > Margin Then style.RightMargin = Margin
+	ElseIf style.PageScale > 100 And style.Width - style.LeftMargin - style.RightMargin >= width * style.PageScale / 99 Then
+		Exit Sub
+	End If
+	sides = style.LeftMargin + style.RightMargin
+	If style.Width < style.Height And style.Width - sides < width * least Then
+		size = style.Size
+		size.Width = style.Height : size.Height = style.Width
+		style.IsLandscape = True
+		style.Size = size
+	End If
+	If style.Width - sides < width * least * 0.95 Then ' one column is not worth a page
+		style.PageScale = Int(least * 100) : isSplit = True
+		style.PrintHeaders = True ' row numbers connect the parts
+	ElseIf Not fitted Then
+		style.ScaleToPagesX = 1
+	End If
+End Sub
+
+' FitSections scales a sheet so that the columns between its author's page breaks still fit on a page.
+Sub FitSections(sheet, style, width As Long, least As Double)
+	Dim entry, start As Long, x As Long, widest As Long, factor As Double
+	For Each entry In sheet.ColumnPageBreaks
+		If entry.ManualBreak Then
+			x = Smaller(width, sheet.getCellByPosition(entry.Position, 0).Position.X)
+			widest = Larger(widest, x - start) : start = x
+		End If
+	Next
+	factor = 0.99 * (style.Width - style.LeftMargin - style.RightMargin) / Larger(1, Larger(widest, width - start))
+	If factor >= least And 100 * factor < style.PageScale Then style.PageScale = Int(100 * factor)
+End Sub
+
+' FitHeight keeps a sheet on one page if little of it would be on a second. It lifts the author's limit
+' on pages if the sheet would be scaled below the factor least.
+Sub FitHeight(style, width As Long, height As Long, least As Double)
+	Const MaxOverflow = 1.2
+	Dim across As Double, down As Double, pages As Long
+	across = (style.Width - style.LeftMargin - style.RightMargin) / Larger(width, 1)
+	down = (style.Height - style.TopMargin - style.BottomMargin - IIf(style.HeaderIsOn, style.HeaderHeight, 0) - IIf(style.FooterIsOn, style.FooterHeight, 0)) / Larger(height, 1)
+	pages = Larger(style.ScaleToPages, style.ScaleToPagesY)
+	If across < least Then Exit Sub
+	If pages > 0 And pages * down < 0.9 * least Then
+		style.ScaleToPagesX = 1 : style.ScaleToPagesY = 0
+	ElseIf pages = 0 And down >= 1.1 * least And down < Smaller(across, 1) And down * MaxOverflow >= Smaller(across, 1) Then
+		style.ScaleToPagesX = 1 : style.ScaleToPagesY = 1
+	End If
+End Sub
+
+' NarrowBlankEdges narrows the columns to the left and right of a wide sheet's content, which a fill or
+' border has made part of it.
+Sub NarrowBlankEdges(sheet)
+	Const AnyContent = 23, MaxColumns = 100 ' CellFlags: values, dates, strings and formulas
+	Dim used, content, first As Long, last As Long
+	used = UsedArea(sheet)
+	last = used.RangeAddress.EndColumn
+	If used.Size.Width < MaxPaper Or last > MaxColumns Or sheet.DrawPage.Count > 0 Or CountCells(used) = 0 Then Exit Sub
+	Do While sheet.Columns(first).queryContentCells(AnyContent).Count = 0
+		first = first + 1
+	Loop
+	Do While sheet.Columns(last).queryContentCells(AnyContent).Count = 0
+		last = last - 1
+	Loop
+	content = sheet.createCursorByRange(sheet.getCellRangeByPosition(first, 0, last, used.RangeAddress.EndRow))
+	content.collapseToMergedArea()
+	NarrowColumns(used, 0, first - 2)
+	NarrowColumns(used, content.RangeAddress.EndColumn + 3, used.RangeAddress.EndColumn)
+End Sub
+
+' NarrowColumns narrows a part of area if its columns are all alike, unlike those of a bar chart of fills.
+Sub NarrowColumns(area, first As Long, last As Long)
+	Dim block, part
+	If last < first Then Exit Sub
+	block = area.getCellRangeByPosition(first, 0, last, area.RangeAddress.EndRow)
+	For Each part In block.CellFormatRanges
+		If part.Columns.Count <= last - first Then Exit Sub
+	Next
+	For Each part In block.Columns
+		If part.IsVisible Then part.Width = Smaller(part.Width, Narrowest)
+	Next
+End Sub
+
+' PrepareChart adapts the colours of shape if it is a chart, keeps it on one page, and hides the cells
+' that it covers.
+Sub PrepareChart(sheet, shape)
+	Const Slack = 50
+	Dim chart, covered, x0 As Long, y0 As Long, x1 As Long, y1 As Long
+	If UCase(shape.CLSID) <> "12DCAE26-281F-416F-A234-C3086127382E" Then Exit Sub
+	chart = shape.Model
+	If IsNull(chart) Then Exit Sub
+	chart.lockControllers() : AdaptChart(chart) : chart.unlockControllers()
+	x0 = IndexAt(sheet, shape.Position.X - Slack, False) : x1 = IndexAt(sheet, shape.Position.X + shape.Size.Width + Slack, False) - 2
+	y0 = IndexAt(sheet, shape.Position.Y - Slack, True) : y1 = IndexAt(sheet, shape.Position.Y + shape.Size.Height + Slack, True) - 2
+	If x1 < x0 Or y1 < y0 Then Exit Sub
+	tall(tallCount) = sheet.getCellRangeByPosition(x0, Larger(y0 - 1, 0), x1, y1 + 1).RangeAddress : tallCount = tallCount + 1
+	If chart.PageBackground.FillStyle = com.sun.star.drawing.FillStyle.SOLID And chart.PageBackground.FillTransparence = 0 And shape.LayerID = 0 Then
+		covered = sheet.getCellRangeByPosition(x0, y0, x1, y1)
+		' The flags select all but strings, which may run on. Beyond the used columns, the query returns the last of them.
+		covered = covered.queryContentCells(19).queryIntersection(covered.RangeAddress)
+		If covered.Count > 0 Then Hide(covered)
+	End If
+End Sub
+
+' IndexAt returns the first row or column that begins at or after a position.
+Function IndexAt(sheet, position As Long, isRow As Boolean) As Long
+	Dim low As Long, high As Long, middle As Long, at As Long
+	high = IIf(isRow, 65535, 1023)
+	Do While low < high
+		middle = (low + high) \ 2
+		If isRow Then at = sheet.getCellByPosition(0, middle).Position.Y Else at = sheet.getCellByPosition(middle, 0).Position.X
+		If at < position Then low = middle + 1 Else high = middle
+	Loop
+	IndexAt = low
+End Function

@@ -1,0 +1,101 @@
+package imaging
+
+import (
+	"bytes"
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/faxmesh/faxmesh/node/imaging/source"
+	"github.com/faxmesh/faxmesh/test/ground"
+)
+
+func TestWebPageWithoutBrowser(t *testing.T) {
+	ground.Bulk(t)
+	requirePeer(t, "soffice")
+	opt := pdfOptions(t)
+	opt.Opener.Programs.Chromium = source.Off
+	info, _ := faxOf(t, []byte(`<!DOCTYPE html><style>.a{display:none}</style><p style="background:var(--b);color:#fff">Total</p><p class=a>internal</p>
+		<table width="1400"><tr><td>`+strings.Repeat("dose ", 30)+`</td></tr></table>`), opt)
+	checkNotes(t, "white text", info.Losses, `"Total"`)
+	checkNotes(t, "wide table", info.Losses, `"dose`)
+	checkNotes(t, "hidden text", info.Withdrawn, `"internal"`)
+}
+
+// TestWebPage checks that a page is drawn whole, and can neither run scripts nor load other files.
+func TestWebPage(t *testing.T) {
+	ground.Bulk(t)
+	requirePeer(t, "chromium-headless-shell")
+	opt := pdfOptions(t)
+	opt.Turn = Upright
+	info, pages := faxOf(t, []byte(`<!DOCTYPE html><meta http-equiv="refresh" content="0;url=about:blank">
+		<style>body{font:40px sans-serif} b::before{content:"minus "} .a{display:none}</style>
+		<p style="background:url(document.html)"><b>twelve</b><span class=a>preview</span>
+		<div style="height:50px;overflow:auto">first<br>second<br>scrolled</div><div style="width:1900px;text-align:right">farthest</div>
+		<script>document.body.remove()</script><img src="data:," alt="" onerror="document.body.remove()">`), opt)
+	checkNotes(t, "web page", info.Notes, "")
+	checkPage(t, pages, "minus twelve", "scrolled", "farthest")
+}
+
+// TestWebPageColours checks that the fax has the text that a screen shows, and no other.
+func TestWebPageColours(t *testing.T) {
+	ground.Bulk(t)
+	requirePeer(t, "chromium-headless-shell")
+	opt := pdfOptions(t)
+	const page = `<!DOCTYPE html><body style="font:30px sans-serif;color:#333"><p style="color:white;background:#bdd7ee">total
+		<p style="color:white;background:url(beach.jpg)">welcome<p class=fade-in style="opacity:0">prices<script></script>
+		<p style="color:red;background:black">%s<p style="color:black;background:#222">%s<p style="color:white">%[2]s
+		<p class="fade-in error" style="opacity:0">%[2]s<p style="opacity:0;transform:rotate(9deg)">%[2]s`
+	info, pages := faxOf(t, fmt.Appendf(nil, page, "overdue", "positive"), opt)
+	checkNotes(t, "colours", info.Notes, "")
+	checkPage(t, pages, "total", "welcome", "prices")
+	if _, other := faxOf(t, fmt.Appendf(nil, page, "overdue", "negative"), opt); !bytes.Equal(pages[0].Pix, other[0].Pix) {
+		t.Error("hidden text changes the page")
+	}
+	if _, other := faxOf(t, fmt.Appendf(nil, page, "settled", "positive"), opt); bytes.Equal(pages[0].Pix, other[0].Pix) {
+		t.Error("red text on black is lost")
+	}
+}
+
+func TestIconFont(t *testing.T) {
+	ground.Bulk(t)
+	requirePeer(t, "chromium-headless-shell")
+	opt := pdfOptions(t)
+	_, icons := faxOf(t, []byte(`<p>Consent <i class="fas fa-check"></i><p>Fasting <i class="bi bi-x"></i><p>Allergy <i class="icon-checkbox-unchecked"></i>`), opt)
+	if _, typed := faxOf(t, []byte(`<p>Consent <span>✓</span><p>Fasting <span>✗</span><p>Allergy`), opt); !icons[0].Equal(typed[0]) {
+		t.Error("the icons differ from the typed marks")
+	}
+}
+
+func TestFixedBarCoversNothing(t *testing.T) {
+	ground.Bulk(t)
+	requirePeer(t, "chromium-headless-shell")
+	info, _ := faxOf(t, []byte(`<header style="position:fixed;top:0;width:100%;height:90px;background:white">Clinic</header>`+strings.Repeat("<p>Dose", 40)), pdfOptions(t))
+	if info.Pages != 2 || info.Notes != nil {
+		t.Errorf("got %d pages with the notes %q, want 2 without", info.Pages, info.Notes)
+	}
+}
+
+func TestWebPageSavedByWord(t *testing.T) {
+	ground.Bulk(t)
+	requirePeer(t, "chromium-headless-shell")
+	_, pages := faxOf(t, []byte(`<html><style>div.WordSection1{page:WordSection1} div.WordSection2{page:WordSection2}</style>
+		<div class=WordSection1>History</div><br style="page-break-before:auto"><div class=WordSection2>Findings</div>`), pdfOptions(t))
+	checkPage(t, pages, "history", "findings")
+}
+
+// TestResponsivePage checks that a page loses nothing because paper is narrower than a screen.
+func TestResponsivePage(t *testing.T) {
+	ground.Bulk(t)
+	requirePeer(t, "chromium-headless-shell")
+	info, pages := faxOf(t, []byte(`<!DOCTYPE html><link rel=stylesheet href=absent>
+		<style>body{font:30px sans-serif} div{overflow:hidden} @media (max-width:48em){p{display:none}}</style>
+		<p>desktop</p><div><table width=1000><td align=right>column</table></div>
+		<div style="width:30%;white-space:nowrap;text-overflow:ellipsis">every day except fridays</div>
+		<div style="height:36px">folded<br><br>secret</div>`), pdfOptions(t))
+	checkNotes(t, "responsive page", info.Losses, "")
+	checkPage(t, pages, "desktop", "column", "fridays")
+	if read := readPage(t, pages[0]); strings.Contains(read, "secret") {
+		t.Errorf("the fax shows text that a screen hides: %q", read)
+	}
+}

@@ -3,6 +3,7 @@ package mail
 import (
 	"fmt"
 	"net/url"
+	"path"
 	"regexp"
 	"slices"
 	"strings"
@@ -101,6 +102,8 @@ const MaxLogo = 64_000
 // placeholder matches the text that stands for a missing image.
 var placeholder = regexp.MustCompile(`\[image\s+not\s+included[^\]]*\]`)
 
+var word = regexp.MustCompile(`\pL+`)
+
 // hasDocument reports whether the message has an attachment to which its text is only a note.
 func (r *reader) hasDocument() bool {
 	return slices.ContainsFunc(r.Files, func(f File) bool { return !f.Inline || documentStart.Match(f.Content[:min(len(f.Content), sample)]) })
@@ -109,8 +112,21 @@ func (r *reader) hasDocument() bool {
 // MaxBanner is the height, in CSS pixels, above which an image may be a document.
 const MaxBanner = 400
 
+// maxOrnaments is the most large images of a message that may all be decoration.
+const maxOrnaments = 3
+
+// isPhoto reports whether img is outside a signature, and is large or a JPEG file of unknown size.
+func isPhoto(img htmltext.Image) bool {
+	width := max(img.Width, img.MaxWidth)
+	unsized := width+img.Height == 0 && (img.FullWidth || strings.Contains(strings.ToLower(img.Source), ".jp"))
+	return !img.InSignature && (unsized || width >= MaxBanner && (img.Height == 0 || img.Height >= MaxBanner/2))
+}
+
 // isBanner reports whether img is part of a signature, or a link in the note to a document.
 func isBanner(img htmltext.Image, inNote bool) bool { return img.InSignature || img.InLink && inNote }
+
+// bannerName matches the file name of the picture at the head of a newsletter.
+var bannerName = regexp.MustCompile(`(?i)(?:^|[^a-z])(?:banner|header|hero|masthead)[^a-z]`)
 
 // isIllustration reports whether an image that the message lacks is more than decoration: it is
 // displayed higher than any banner or, outside a note, is a file on the author's computer without a
@@ -118,14 +134,21 @@ func isBanner(img htmltext.Image, inNote bool) bool { return img.InSignature || 
 func isIllustration(img htmltext.Image, inNote bool) bool {
 	scheme, _, _ := strings.Cut(strings.ToLower(img.Source), ":")
 	local := !slices.Contains([]string{"", "http", "https", "cid"}, scheme) && !strings.HasPrefix(scheme, "//")
-	return !isBanner(img, inNote) && (img.Height > MaxBanner || !inNote && local && img.Width+img.Height == 0)
+	return !isBanner(img, inNote) && !(img.InLink && bannerName.MatchString(path.Base(img.Source))) && (img.Height > MaxBanner || !inNote && local && img.Width+img.Height == 0)
 }
 
 func (r *reader) renderHTML(page string) string {
 	illustrated, isNote := false, r.hasDocument()
+	photos, pictures := map[string]bool{}, 0
 	out, err := htmltext.Render(page, htmltext.Options{Columns: Columns, Link: r.link, Image: func(img htmltext.Image) string {
 		label := r.image(img, isBanner(img, isNote))
-		illustrated = illustrated || label == "" && isIllustration(img, isNote)
+		if label == "" && !img.InSignature {
+			pictures++
+		}
+		if label == "" && !isNote && isPhoto(img) {
+			photos[img.Source] = true
+		}
+		illustrated = illustrated || label == "" && isIllustration(img, isNote) || len(photos) > maxOrnaments
 		return label
 	}})
 	if err != nil {
@@ -133,7 +156,8 @@ func (r *reader) renderHTML(page string) string {
 	}
 	if out.Missing > 0 {
 		warning := r.warn(fmt.Sprintf("some images or objects are not stored in the e-mail or cannot be drawn, so the fax shows placeholders (%d in total); to send them, print the e-mail to a PDF file", out.Missing))
-		if out.Objects > 0 || illustrated || !isNote && !strings.ContainsFunc(placeholder.ReplaceAllString(out.Text, ""), unicode.IsLetter) {
+		words := len(word.FindAllStringIndex(placeholder.ReplaceAllString(out.Text, ""), 2*pictures+1))
+		if out.Objects > 0 || illustrated || !isNote && (words == 0 || pictures > 2*maxOrnaments && words <= 2*pictures) {
 			r.lose(&r.TextLoss, warning)
 		}
 	}
@@ -141,12 +165,14 @@ func (r *reader) renderHTML(page string) string {
 		r.lose(&r.TextLoss, r.warn("the e-mail's style sheet may add text or apply strikethrough, superscript or subscript, which the fax does not show; check the preview, or print the e-mail to a PDF file"))
 	}
 	if out.Coloured {
-		r.warn("a table in the e-mail has coloured cells, and the fax does not show the colours; if they matter, print the e-mail to a PDF file")
+		r.warn("a table in the e-mail has coloured cells, and the fax names only red, orange, yellow and green; if others matter, print the e-mail to a PDF file")
 	}
 	if out.Redacted {
 		r.redactions++
 	}
-	if out.Hidden {
+	if out.WhiteBody {
+		r.lose(&r.TextLoss, r.warn("the e-mail has white text on a white background, which is not on the fax; if it was written in dark mode, send it as plain text"))
+	} else if out.Hidden {
 		r.warn("the e-mail has hidden text, which is not on the fax")
 	}
 	return out.Text

@@ -1,0 +1,31 @@
+package mail
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+)
+
+// TestRemoteImages checks when the images that a message lacks are more than its decoration.
+func TestRemoteImages(t *testing.T) {
+	letter := strings.Repeat("Your order is on its way. ", 10)
+	for _, c := range []struct {
+		text, image string
+		count       int
+		lost        bool
+	}{
+		{letter, `<img src="https://a.example/%d.png" width=600>`, 3, false},
+		{letter, `<img src="https://a.example/%d.png" width="100%%">`, 4, true},
+		{letter, `<img src="https://a.example/%d.png" width=32>`, 9, false},
+		{"Click here", `<img src="https://a.example/%d.png">`, 9, true},
+		{letter, `<a href=a><img src="https://a.example/masthead%d.png" height=600></a>`, 1, false},
+	} {
+		raw := "Content-Type: text/html\r\n\r\n" + c.text
+		for i := range c.count {
+			raw += fmt.Sprintf(c.image, i)
+		}
+		if m := ReadInPlace([]byte(raw)); (m.Losses != nil) != c.lost {
+			t.Errorf("%d of %s: got the losses %q", c.count, c.image, m.Losses)
+		}
+	}
+}

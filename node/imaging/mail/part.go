@@ -182,6 +182,9 @@ func decodeHTML(b []byte, charset string) string {
 // decodeCharset converts b from charset to UTF-8. It guesses the encoding if charset is
 // missing or wrong.
 func decodeCharset(b []byte, charset string) string {
+	if strings.HasSuffix(strings.ToLower(charset), "utf-7") && utf8.Valid(b) {
+		return decodeUTF7(string(b))
+	}
 	if code, err := htmlindex.Get(charset); err == nil && !isUTF8(charset) && !isMislabelled(b, code) {
 		if text, err := code.NewDecoder().Bytes(b); err == nil && !bytes.ContainsRune(text, utf8.RuneError) {
 			return string(text)

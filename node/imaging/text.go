@@ -8,7 +8,6 @@ import (
 	"golang.org/x/text/unicode/norm"
 
 	"github.com/faxmesh/faxmesh/modem/t4"
-	"github.com/faxmesh/faxmesh/node/imaging/lettering"
 	"github.com/faxmesh/faxmesh/node/imaging/mail"
 	"github.com/faxmesh/faxmesh/node/imaging/source"
 	"github.com/faxmesh/faxmesh/node/imaging/threshold"
@@ -150,12 +149,8 @@ func (d *document) typeset(text string, wide bool, figures []*figure, pages *pag
 	}
 	if b := t.boxes; b.first != 0 {
 		note := fmt.Sprintf("no font has %d of the text's characters; the first missing character is %q (%U) on line %d", b.count, b.first, b.first, b.line)
-		remedy := "send it as PDF, or have an administrator install or configure a font that has them ([COVER] FONTS)"
-		if lettering.RightToLeft(string(b.first)) {
-			note, remedy = fmt.Sprintf("%s text, first on line %d, cannot be set from right to left", scriptOf(b.first), b.line), "send it as PDF"
-		}
 		if b.count*2 > b.of {
-			return fmt.Errorf("%w: %s; %s", ErrUnsupported, note, remedy)
+			return fmt.Errorf("%w: %s; send it as PDF, or have an administrator install or configure a font that has them ([COVER] FONTS)", ErrUnsupported, note)
 		}
 		d.note(lostContent, note+"; these characters are drawn as boxes")
 	}
@@ -207,6 +202,8 @@ type typesetter struct {
 	buffered *[]sheet   // if not nil, collects the pages for selection instead of writing them
 	boxes    boxes
 
+	rightToLeft bool // the direction of the current paragraph
+
 	figures []*figure // not drawn yet
 	options *Options
 	changes threshold.Changes // to the figures of the current page
@@ -225,6 +222,7 @@ func (t *typesetter) line(s string) error {
 	if alone {
 		return t.drawFigures(figures)
 	}
+	t.rightToLeft = isRightToLeft(s)
 	for i, part := range strings.Split(s, "\f") {
 		if i > 0 {
 			t.start()
@@ -253,7 +251,7 @@ func (t *typesetter) set(l []rune) error {
 	}
 	t.start()
 	baseline := (textMargin + t.leading*(float64(t.next)+0.75)) / t.height * float64(t.page.Height)
-	for i, r := range l {
+	for i, r := range t.setShaped(l, int(baseline+0.5)) {
 		if r == ' ' || r == wideFiller {
 			continue
 		}

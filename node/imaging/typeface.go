@@ -75,13 +75,18 @@ func (f *typeface) draw(page *t4.Bitmap, x, y int, r rune) (known bool, err erro
 		}
 		f.glyphs[r] = g
 	}
-	for _, p := range g.pixels {
+	plot(page, x, y, g.pixels)
+	return !g.boxed, nil
+}
+
+// plot blackens the pixels, whose origin is at (x, y), as far as they are on the page.
+func plot(page *t4.Bitmap, x, y int, pixels []point) {
+	for _, p := range pixels {
 		u, v := x+int(p.x), y+int(p.y)
 		if u >= 0 && u < page.Width && v >= 0 && v < page.Height {
 			page.Pix[v*page.Stride+u>>3] |= 0x80 >> (u & 7)
 		}
 	}
-	return !g.boxed, nil
 }
 
 // glyph rasterizes r with the first font that has it.
@@ -125,8 +130,7 @@ func (f *typeface) box(columns int) (pixels []point) {
 	return pixels
 }
 
-// render rasterizes a glyph, shrinking it if it is too wide for its columns. A pixel is
-// black at one third coverage.
+// render rasterizes a glyph, shrinking it if it is too wide for its columns.
 func (f *typeface) render(font *sfnt.Font, index sfnt.GlyphIndex, columns int) ([]point, error) {
 	em := fixed.I(int(font.UnitsPerEm()))
 	segments, err := font.LoadGlyph(&f.buf, index, em, nil)
@@ -138,10 +142,15 @@ func (f *typeface) render(font *sfnt.Font, index sfnt.GlyphIndex, columns int) (
 		return nil, err
 	}
 	scale := min(1, float32(f.column)*float32(columns)/max(wide*f.sx, 1)*1.001)
-	sx, sy := f.sx*scale/float32(em), f.sy*scale/float32(em)
+	return f.rasterize(segments, math.Ceil(f.column)*float64(columns), f.sx*scale/float32(em), f.sy*scale/float32(em)), nil
+}
+
+// rasterize scales an outline by sx and sy, which makes it advance pixels wide. A pixel is black at
+// one third coverage.
+func (f *typeface) rasterize(segments sfnt.Segments, advance float64, sx, sy float32) []point {
 	// Leave a spare column on each side and 1.5 em above and below the baseline.
 	left, above := int(math.Ceil(f.column)), int(f.sy*1.5)
-	width, height := (2+columns)*left, 2*above
+	width, height := 2*left+int(advance), 2*above
 	ink := lettering.Ink(segments, width, height, func(p fixed.Point26_6) (x, y float32) {
 		return float32(left) + float32(p.X)*sx, float32(above) + float32(p.Y)*sy
 	})
@@ -153,5 +162,5 @@ func (f *typeface) render(font *sfnt.Font, index sfnt.GlyphIndex, columns int) (
 			}
 		}
 	}
-	return pixels, nil
+	return pixels
 }

@@ -1,17 +1,16 @@
 package lettering
 
 import (
+	"cmp"
 	"slices"
 
+	uax9 "github.com/go-text/typesetting/bidi"
 	"golang.org/x/text/unicode/bidi"
 	"golang.org/x/text/unicode/norm"
 )
 
 // mirrored maps brackets to their right-to-left forms.
 var mirrored = map[rune]rune{'(': ')', ')': '(', '[': ']', ']': '[', '{': '}', '}': '{', '<': '>', '>': '<', '«': '»', '»': '«'}
-
-// neutral is the level of a character that takes its direction from its neighbours.
-const neutral = -1
 
 // Visual reorders a line from logical to visual order: right-to-left runs are reversed,
 // except for numbers within them. It implements UAX 9 for a left-to-right line without
@@ -31,98 +30,67 @@ func RightToLeft(text string) bool {
 // VisualAs is like Visual for a line of a paragraph with the given direction.
 func VisualAs(line string, rightToLeft bool) string {
 	runes := []rune(norm.NFC.String(line))
-	levels := make([]int, len(runes)) // odd levels are right-to-left
-	leftwards := rightToLeft          // direction of the last word
-	for i, r := range runes {
-		p, _ := bidi.LookupRune(r)
-		switch p.Class() {
-		case bidi.L:
-			leftwards = false
-		case bidi.R, bidi.AL:
-			levels[i], leftwards = 1, true
-		case bidi.EN, bidi.AN:
-			if leftwards {
-				levels[i] = 2
-			}
-		case bidi.NSM:
-			if i > 0 {
-				levels[i] = levels[i-1]
-			}
-		default:
-			levels[i] = neutral
-		}
-	}
-	resolveBrackets(runes, levels)
-	for i := 0; i < len(levels); i++ {
-		if levels[i] != neutral {
+	var out []rune
+	for _, run := range visualRuns(runes, rightToLeft) {
+		if run.IsLeftToRight() {
+			out = append(out, runes[run.Start:run.End]...)
 			continue
 		}
-		end := i
-		for end < len(levels) && levels[end] == neutral {
-			end++
-		}
-		between := 0
-		if i > 0 && end < len(levels) && levels[i-1] > 0 && levels[end] > 0 {
-			if between = 1; levels[i-1] == 2 && levels[end] == 2 && end == i+1 && runes[i] != ' ' {
-				between = 2 // within a number
-			}
-		}
-		if rightToLeft && (i == 0 || end == len(levels) || levels[i-1]+levels[end] > 0) {
-			between = max(between, 1)
-		}
-		for ; i < end; i++ {
-			levels[i] = between
+		for _, r := range slices.Backward(runes[run.Start:run.End]) {
+			out = append(out, cmp.Or(mirrored[r], r))
 		}
 	}
-	for i, r := range runes {
-		if other := mirrored[r]; levels[i] == 1 && other != 0 {
-			runes[i] = other
-		}
-		if rightToLeft && levels[i] == 0 {
-			levels[i] = 2
-		}
-	}
-	for level := 2; level > 0; level-- {
-		for i := 0; i < len(runes); i++ {
-			end := i
-			for end < len(runes) && levels[end] >= level {
-				end++
-			}
-			slices.Reverse(runes[i:end])
-			slices.Reverse(levels[i:end])
-			i = end
-		}
-	}
-	return string(runes)
+	return string(out)
 }
 
-// resolveBrackets updates the bidi levels so that paired brackets share a direction (UAX 9,
-// N0): left-to-right if they enclose any left-to-right text, else the preceding text's
-// direction.
-func resolveBrackets(runes []rune, levels []int) {
-	var begun []int
-	for i, r := range runes {
-		other := mirrored[r]
-		switch {
-		case other > r:
-			begun = append(begun, i)
-		case other != 0 && len(begun) > 0 && runes[begun[len(begun)-1]] == other:
-			begin := begun[len(begun)-1]
-			begun = begun[:len(begun)-1]
-			within := levels[begin+1 : i]
-			if !slices.ContainsFunc(within, func(l int) bool { return l != neutral }) {
-				continue
-			}
-			level := 0
-			if !slices.Contains(within, 0) {
-				for j := begin - 1; j >= 0; j-- {
-					if levels[j] != neutral {
-						level = min(levels[j], 1)
-						break
-					}
-				}
-			}
-			levels[begin], levels[i] = level, level
+// visualRuns divides a line into runs of one direction, and orders them from left to right.
+func visualRuns(line []rune, rightToLeft bool) (runs []uax9.Run) {
+	direction := uax9.LeftToRight
+	if rightToLeft {
+		direction = uax9.RightToLeft
+	}
+	plain := slices.Clone(line)
+	for i, r := range plain {
+		if class := classOf(r); class == bidi.B || class >= bidi.Control { // Segment would stop at the end of a paragraph
+			plain[i] = ' '
 		}
 	}
+	all := new(uax9.Paragraph).Segment(plain, direction)
+	for i := range all.NumRuns() {
+		run := all.Run(i)
+		if run.Level > 1 && !rightToLeft { // Segment joins a number after right-to-left text with the text that follows
+			end := run.Start + numberLength(plain[run.Start:run.End])
+			if end < run.End {
+				runs = append(runs, uax9.Run{Start: run.Start, End: end, Level: run.Level})
+				run.Start, run.Level = end, 0
+			}
+		}
+		runs = append(runs, run)
+	}
+	for start, end := 0, 0; start < len(runs); start = end + 1 {
+		for end = start; end < len(runs) && runs[end].Level > 0; {
+			end++
+		}
+		slices.Reverse(runs[start:end])
+	}
+	return runs
+}
+
+// numberLength returns the length of the number at the start of text, with signs such as %.
+func numberLength(text []rune) (n int) {
+	for i, r := range text {
+		switch classOf(r) {
+		case bidi.EN, bidi.AN, bidi.ET:
+			n = i + 1
+		case bidi.CS, bidi.ES:
+		default:
+			return n
+		}
+	}
+	return n
+}
+
+func classOf(r rune) bidi.Class {
+	p, _ := bidi.LookupRune(r)
+	return p.Class()
 }

@@ -20,21 +20,21 @@ type Outline struct {
 // Outline returns the outline of r without contextual shaping. ok is false if no font has
 // r.
 func (f *Fonts) Outline(r rune, bold bool) (o Outline, ok bool) {
+	segments, advance, ok := f.glyphOutline(r, bold)
+	return newOutline(segments, advance), ok
+}
+
+func (f *Fonts) glyphOutline(r rune, bold bool) (segments sfnt.Segments, advance fixed.Int26_6, ok bool) {
 	var buf sfnt.Buffer
 	font, index, err := f.face(&buf, r, bold)
 	if err != nil {
-		return o, false
+		return nil, 0, false
 	}
-	size := fixed.I(Em)
-	advance, err := font.GlyphAdvance(&buf, index, size, 0)
-	if err != nil {
-		return o, false
+	if advance, err = font.GlyphAdvance(&buf, index, fixed.I(Em), 0); err != nil {
+		return nil, 0, false
 	}
-	segments, err := font.LoadGlyph(&buf, index, size, nil)
-	if err != nil {
-		return o, false
-	}
-	return newOutline(segments, advance), true
+	segments, err = font.LoadGlyph(&buf, index, fixed.I(Em), nil)
+	return segments, advance, err == nil
 }
 
 func newOutline(segments sfnt.Segments, advance fixed.Int26_6) (o Outline) {

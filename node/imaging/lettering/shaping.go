@@ -49,10 +49,19 @@ func loadShaper(path string) *harfbuzz.Font {
 // Shape returns the outline of a word (see ShapedWord), with its letters reordered and combined by
 // the rules of a fallback font. ok is false if no such font can draw the word.
 func (f *Fonts) Shape(word []rune) (o Outline, ok bool) {
+	var l Line
+	if !f.appendWord(&l, word) {
+		return o, false
+	}
+	return newOutline(l.Segments, l.Advance), true
+}
+
+// appendWord adds a word in one script to the right end of l. It reports false if no font can shape it.
+func (f *Fonts) appendWord(l *Line, word []rune) bool {
 	var buf sfnt.Buffer
 	face := f.fallback.find(&buf, word[0])
 	if face == nil {
-		return o, false
+		return false
 	}
 	fonts, s := f.fallback.fonts(), &f.fallback.shapers
 	path := fonts[slices.IndexFunc(fonts, func(one systemFont) bool { return one.Font == face })].path
@@ -62,28 +71,19 @@ func (f *Fonts) Shape(word []rune) (o Outline, ok bool) {
 		s.byPath[path] = loadShaper(path)
 	}
 	if s.byPath[path] == nil {
-		return o, false
+		return false
 	}
 	glyphs := harfbuzz.NewBuffer()
 	glyphs.AddRunes(word, 0, len(word))
 	glyphs.GuessSegmentProperties()
 	glyphs.Shape(s.byPath[path], nil)
-	var all sfnt.Segments
-	var pen fixed.Int26_6
 	for i, glyph := range glyphs.Info {
 		segments, err := face.LoadGlyph(&buf, sfnt.GlyphIndex(glyph.Glyph), fixed.I(Em), nil)
 		if glyph.Glyph == 0 || err != nil {
-			return o, false
+			return false
 		}
 		at := glyphs.Pos[i]
-		origin := fixed.Point26_6{X: pen + fixed.Int26_6(at.XOffset), Y: -fixed.Int26_6(at.YOffset)}
-		for _, segment := range segments {
-			for k := range segment.Args {
-				segment.Args[k] = segment.Args[k].Add(origin)
-			}
-			all = append(all, segment)
-		}
-		pen += fixed.Int26_6(at.XAdvance)
+		l.add(segments, fixed.Point26_6{X: fixed.Int26_6(at.XOffset), Y: -fixed.Int26_6(at.YOffset)}, fixed.Int26_6(at.XAdvance))
 	}
-	return newOutline(all, pen), true
+	return true
 }

@@ -6,7 +6,7 @@
 // four ways:
 //
 //   - Thin or faint strokes become black (ink.go, letters.go), and bar codes keep their proportions (bars.go).
-//   - Shaded areas get a dot pattern that keeps clear of the text (shading.go).
+//   - Shaded areas get a dot pattern that keeps clear of the text (shading.go), and their white rules become black (rules.go).
 //   - Text that would merge with its background gets a plate behind it (plates.go).
 //   - Photographs are dithered (pictures.go, dither.go).
 //
@@ -120,6 +120,9 @@ func Render(g Gray, area image.Rectangle, res t4.Resolution, mode Kind) (*t4.Bit
 		p.drawShading(b, pictures, e)
 		p.drawMarks(b, pictures)
 		p.dither(b, pictures, e)
+	}
+	if p.hasFills && !e.adjusted {
+		p.drawWhiteRules(b, pictures)
 	}
 	return b, e.Changes
 }

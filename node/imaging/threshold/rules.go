@@ -1,0 +1,81 @@
+package threshold
+
+import (
+	"image"
+
+	"github.com/faxmesh/faxmesh/modem/t4"
+)
+
+// drawWhiteRules draws the white lines between the tinted cells of a table in black. The dots of the
+// shading are too far apart to show them.
+func (p *page) drawWhiteRules(b *t4.Bitmap, photoMask grid) {
+	const minLength = 10 // in cells; longer than the strokes of white letters
+	tinted := p.light.erode(2, 2)
+	for _, along := range [...]image.Point{{1, 0}, {0, 1}} {
+		across, reach, least := image.Pt(along.Y, along.X), p.blockHeight, minLength*cellWidth
+		if along.Y == 1 {
+			reach, least = blockWidth, minLength*2*p.blockHeight
+		}
+		isRule := func(at image.Point) bool { return p.isWhiteRule(at, across, reach+reach/2) }
+		for i := range tinted.between(half, palestTint+1) {
+			if p.light.v[i] < tinted.v[i]+minRuleContrast || p.dark.v[i] < half || photoMask.v[p.cellOf(i)] != 0 {
+				continue
+			}
+			for k := range reach {
+				start := image.Pt(i%p.dark.w*blockWidth, i/p.dark.w*p.blockHeight).Add(across.Mul(k))
+				if isRule(start) && b.Pix[start.Y*b.Stride+start.X/8]&(0x80>>(start.X%8)) == 0 {
+					drawRule(b, start, along, least, isRule)
+				}
+			}
+		}
+	}
+}
+
+// Limits of the tints beside a white rule.
+const palestTint, minRuleContrast = 247, 5
+
+// isWhiteRule reports whether at is the first pixel, in the direction across, of a white line that is at
+// most width pixels wide and has flat tints on both sides.
+func (p *page) isWhiteRule(at, across image.Point, width int) bool {
+	const flat = 4 // pixels
+	if !at.In(p.bounds().Inset(width + flat + 2)) {
+		return false
+	}
+	i, step := at.Y*p.Stride+at.X, across.Y*p.Stride+across.X
+	v := p.Pix[i]
+	if v <= p.Pix[i-step] || v < p.Pix[i+step] {
+		return false
+	}
+	isTint := func(from, step int) bool {
+		tint := p.Pix[from]
+		for k := 1; k < flat; k++ {
+			if p.Pix[from+k*step] != tint {
+				return false
+			}
+		}
+		return tint >= half && tint <= palestTint && v >= tint+max(minRuleContrast, (255-tint)/2)
+	}
+	n := 1
+	for n <= width && p.Pix[i+n*step] == v {
+		n++
+	}
+	return n <= width && isTint(i-2*step, -step) && isTint(i+(n+1)*step, step)
+}
+
+// drawRule blackens the line through start on which isRule holds, if it is at least minLength pixels
+// long. Other rules may cross it.
+func drawRule(b *t4.Bitmap, start, along image.Point, minLength int, isRule func(image.Point) bool) {
+	extent := func(step image.Point) (n int) {
+		for k := 1; k <= n+cellWidth; k++ {
+			if isRule(start.Add(step.Mul(k))) {
+				n = k
+			}
+		}
+		return n
+	}
+	before, after := extent(along.Mul(-1)), extent(along)
+	for k := -before; k <= after && before+after >= minLength; k++ {
+		at := start.Add(along.Mul(k))
+		b.Pix[at.Y*b.Stride+at.X/8] |= 0x80 >> (at.X % 8)
+	}
+}

@@ -3,6 +3,7 @@ package imaging
 import (
 	"encoding/csv"
 	"html"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -98,7 +99,7 @@ func splitColumns(rows [][]string, width int) (parts [][]int) {
 // readCSV returns the records of text, or nil if it may be something else, such as prose or a column
 // of numbers with decimal commas. Title lines and totals may have fewer fields than the table.
 func readCSV(text string, separator rune) [][]string {
-	const minColumns, minSpacedRows = 3, 5
+	const minColumns, manyColumns, minSpacedRows = 3, 6, 5
 	r := csv.NewReader(strings.NewReader(text))
 	r.Comma, r.FieldsPerRecord = separator, -1
 	rows, err := r.ReadAll()
@@ -116,10 +117,22 @@ func readCSV(text string, separator rune) [][]string {
 			mixed = mixed || slices.ContainsFunc(row[2:], func(field string) bool { return field != "" && field[0] != ' ' })
 		}
 	}
-	named := separator == ';' || !slices.ContainsFunc(heading, func(name string) bool { return name != "" && !strings.ContainsFunc(name, unicode.IsLetter) })
+	named := separator == ';' || !slices.ContainsFunc(heading, mayContinueNumber) || len(heading) >= manyColumns && full == len(rows) && !slices.ContainsFunc(heading, spacedNumbers.MatchString)
 	prose := 2*spaced > len(rows) && (mixed || full < len(rows) || full < minSpacedRows)
 	if len(heading) < minColumns || !named || full < 2 || 3*full < 2*len(rows) || prose {
 		return nil
 	}
 	return rows
+}
+
+var (
+	// period matches a year, a date or a span of them.
+	period = regexp.MustCompile(`^(?:(?:19|20)\d\d[\d./-]*|\d\d?[./-]\d\d?[./-]\d+)$`)
+	// spacedNumbers matches the text between two decimal commas.
+	spacedNumbers = regexp.MustCompile(`^\d+\D*[\s;|]-?\d+$`)
+)
+
+// mayContinueNumber reports whether a field may be a part of a number with commas, rather than a heading.
+func mayContinueNumber(field string) bool {
+	return field != "" && !strings.ContainsFunc(field, unicode.IsLetter) && !period.MatchString(field)
 }

@@ -10,6 +10,9 @@ func TestAsTable(t *testing.T) {
 		"Name,Dose,Note\nBerg,\"1,5\",<none>\n":          "Name | Dose | Note\nBerg | 1,5  | <none>",
 		"Name;Dose;Unit\r\nHolm;12,5;mg\r\n":             "Name | Dose | Unit\nHolm | 12,5 | mg",
 		"Berg, Ida, Berlin\nHolm, Jan, Bonn\n":           "",
+		"Ward,2024,2025\nEast,3,4\n":                     "Ward | 2024 | 2025\nEast | 3    | 4",
+		"1,a,b,c,2,3\n4,d,e,f,5,6\n":                     "1 | a | b | c | 2 | 3\n4 | d | e | f | 5 | 6",
+		"1,5 2,5 3,5 4,5 5,5\n1,5 2,5 3,5 4,5 5,5\n":     "",
 		"1,240,000\n9,875,500\n":                         "",
 		"Dear Ida,\nthanks,and,so\non\nand on\nagain,\n": "",
 	} {

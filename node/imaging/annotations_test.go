@@ -293,6 +293,7 @@ func TestContentBesideThePages(t *testing.T) {
 		{"XFA with data that no field has", "/AcroForm<</XFA 5 0 R>>", field, "a", "XFA"},
 		{"XFA with data in its field", "/AcroForm<</XFA 5 0 R>>", strings.Replace(field, "/Rect", "/V(Muster)/Rect", 1), "a", ""},
 		{"dynamic XFA with fields", "/NeedsRendering true/AcroForm<</XFA[]>>", field, "a", "XFA"},
+		{"check box with an unnamed state", "", "/Annots[<</Subtype/Widget/FT/Btn/T(Urgent)/Rect[0 0 9 9]/AS/ /AP<</N<</ 4 0 R/Off 4 0 R>>>>>>]", "a", "Urgent"},
 		{"blank", "", "", "", "blank"},
 	} {
 		w, page := pdftest.Writer{Catalog: c.catalog}, pdftest.Text(c.text)

@@ -18,7 +18,7 @@ func (l letter) area() float64 { return (l.right - l.left) * (l.top - l.bottom) 
 type letterGrid map[image.Point]letter
 
 // add records l, and reports whether it is printed over another letter of a similar size. A copy of
-// the same letter is a shadow or bold type, and neighbours in the text may form a ligature.
+// the same letter is a shadow or bold type, and neighbours in the text, except digits, may form a ligature.
 // clipped reports whether the letter with an index is invisible.
 func (g letterGrid) add(l letter, clipped func(index int) bool) (overprints bool) {
 	const (
@@ -31,7 +31,7 @@ func (g letterGrid) add(l letter, clipped func(index int) bool) (overprints bool
 	}
 	at := image.Pt(int((l.left+l.right)/2/cell), int((l.bottom+l.top)/2/cell))
 	for n := range 9 {
-		if old, ok := g[at.Add(image.Pt(n%3-1, n/3-1))]; ok && old.r != l.r && l.index-old.index > neighbours {
+		if old, ok := g[at.Add(image.Pt(n%3-1, n/3-1))]; ok && old.r != l.r && (l.index-old.index > neighbours || old.left != l.left && (unicode.IsDigit(old.r) || unicode.IsDigit(l.r))) {
 			shared := max(0, min(l.right, old.right)-max(l.left, old.left)) * max(0, min(l.top, old.top)-max(l.bottom, old.bottom))
 			overprints = overprints || shared >= minShared*max(l.area(), old.area()) && !clipped(old.index)
 		}

@@ -167,6 +167,9 @@ func (a *annotation) checkBox() {
 			a.undrawable()
 		}
 		on = on && states.Get(value).Exists()
+	case !on && a.Get("AS").Exists() && a.Get("AS").Text() == "" && slices.Equal(states.Keys(), []string{"Off"}):
+		// The name of the on state is empty. PDFium drops that key, while other readers show its tick.
+		a.page.Add(inventory.Conflict, a.Inherited("T").Text())
 	case !on && value != "Off" && states.Get(value).Exists() && !a.siblingShows(value):
 		if on = a.stale(); !on {
 			a.page.Add(inventory.Conflict, a.Inherited("T").Text())

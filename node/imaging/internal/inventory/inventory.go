@@ -38,6 +38,7 @@ const (
 	LinkedImage      // an image of a web page or drawing that is in another file
 	Unstyled         // an element whose meaning depends on a style sheet in another file
 	HeaderImage      // an image in a worksheet's page header or footer
+	ColourKey        // a colour that the document explains, and that looks like another on a fax
 
 	Redaction  // a redaction mark that was never applied
 	Deletion   // a tracked deletion

@@ -36,7 +36,7 @@ func (e *engine) eachAnnotation(fn func(i int, ref references.FPDF_ANNOTATION) e
 }
 
 // prepareAnnotations makes the annotations of the current page printable, and records in
-// e.annotated those that must be reported, and any damage to the page.
+// e.annotated those that must be reported, any damage to the page, and its colour codes.
 func (e *engine) prepareAnnotations() error {
 	if e.annotated[e.page] != nil {
 		return nil
@@ -61,6 +61,9 @@ func (e *engine) prepareAnnotations() error {
 	}
 	if s := e.src.structure; s != nil && s.page(e.page).Damaged() {
 		page.Add(inventory.Damaged, "")
+	}
+	if s := e.src.structure; s == nil || s.page(e.page).Coloured() {
+		e.listColours(&page.List)
 	}
 	if err == nil {
 		e.annotated[e.page] = page

@@ -20,6 +20,7 @@ const (
 // and skips a missing XObject, and reports neither.
 type content struct {
 	corrupt  bool
+	coloured bool
 	xobjects []string // the operands of Do
 }
 
@@ -54,7 +55,7 @@ func (in *inspector) inspect(d dict, data *io.LimitedReader) content {
 	}
 	n, err := in.plain.ReadFrom(io.LimitReader(in.inflater, maxStream))
 	in.total += n
-	c := content{err != nil && !(flushed && err == io.ErrUnexpectedEOF), xobjects(in.plain.Bytes())}
+	c := content{err != nil && !(flushed && err == io.ErrUnexpectedEOF), setsColour(in.plain.Bytes()), xobjects(in.plain.Bytes())}
 	if sum := in.packed.Bytes(); err == nil && n < maxStream && len(sum) >= checksum {
 		c.corrupt = binary.BigEndian.Uint32(sum) != adler32.Checksum(in.plain.Bytes())
 	}
@@ -79,6 +80,34 @@ func xobjects(b []byte) (names []string) {
 			names = append(names, unescape(string(operand[start+1:])))
 		}
 	}
+}
+
+// setsColour reports whether a content stream may select a colour other than a grey (ISO 32000-1, 8.6.8).
+func setsColour(b []byte) bool {
+	const maxOperands = 60 // bytes
+	for _, operator := range []string{"rg", "RG", "sc", "SC", "k", "K"} {
+		for before := range bytes.SplitSeq(b, []byte(operator)) {
+			n := len(before)
+			if n < 2 || before[n-1] > ' ' || before[n-2] < '.' || before[n-2] > '9' {
+				continue
+			}
+			before = before[max(0, n-maxOperands):]
+			v := bytes.Fields(before[len(bytes.TrimRight(before, whitespace+".0123456789")):])
+			if len(v) >= 3 && !(bytes.Equal(v[0], v[1]) && bytes.Equal(v[1], v[2])) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// Coloured reports whether the content streams of page v may use colours. It is much faster than asking
+// PDFium about each object.
+func (v Value) Coloured() bool {
+	return slices.ContainsFunc(v.Get("Contents").Items(), func(part Value) bool {
+		s, _ := part.v.(stream)
+		return s.coloured
+	})
 }
 
 // Damaged reports whether a content stream of page v is missing or corrupt, or draws an XObject

@@ -1,0 +1,29 @@
+package imaging
+
+import (
+	"testing"
+
+	"github.com/faxmesh/faxmesh/node/imaging/pdf/pdftest"
+	"github.com/faxmesh/faxmesh/test/ground"
+)
+
+func TestColourWithMeaning(t *testing.T) {
+	ground.Bulk(t)
+	opt := pdfOptions(t)
+	const value = "BT 50 700 Td (7.9) Tj ET"
+	const bars = ".8 0 0 rg 38 790 7 7 re f 100 600 20 90 re f 0 .5 0 rg 38 778 7 7 re f 130 600 20 60 re f"
+	const lines = ".8 0 0 RG 20 793 m 45 793 l S 100 600 m 200 690 l S 0 .5 0 RG 20 781 m 45 781 l S 100 690 m 200 600 l S"
+	for _, c := range []struct{ name, text, drawing, loss string }{
+		{"named colour", "Values in red are high", "1 0 0 rg " + value, `page 1 ("Values in red are high")`},
+		{"named colour in CMYK", "Values in red are high", "0 1 1 0 k " + value, "in red"},
+		{"unused colour", "Values in red are high", "0 0 1 rg " + value, ""},
+		{"decoration", "Values", "1 0 0 rg " + value, ""},
+		{"bar chart", "Admitted", bars, `"Admitted", "Discharged"`},
+		{"line chart", "Admitted", lines, `"Admitted", "Discharged"`},
+	} {
+		page := pdftest.Text(c.text, "Discharged")
+		page.Content += c.drawing
+		info, _ := faxOf(t, pdftest.Document(page), opt)
+		checkNotes(t, c.name, info.Losses, c.loss)
+	}
+}

@@ -1,0 +1,76 @@
+package legend
+
+import (
+	"slices"
+	"strings"
+	"testing"
+)
+
+var red, green, pale, black = Colour{200, 0, 0}, Colour{0, 128, 0}, Colour{255, 240, 160}, Colour{}
+
+func TestReferences(t *testing.T) {
+	for text, want := range map[string]string{
+		"Values in red are out of range.":        "red",
+		"My answers are below (in BLUE).":        "blue",
+		"Green = done, amber=late":               "green orange",
+		"Änderungen sind rot markiert":           "red",
+		"Les champs en rouge sont obligatoires":  "red",
+		"A fall in red blood cells":              "",
+		"Print in blue or black ink":             "",
+		"Dr Green lives in Orange County":        "",
+		"The Red Cross handed it in\nGreen, Ann": "",
+	} {
+		var got []string
+		for _, r := range References(text) {
+			got = append(got, r.Colour)
+		}
+		if strings.Join(got, " ") != want {
+			t.Errorf("%q refers to %q, want %q", text, got, want)
+		}
+	}
+}
+
+func TestLost(t *testing.T) {
+	fills := []Mark{{Colour: red}, {Colour: green}, {Colour: black, IsText: true}}
+	for _, c := range []struct {
+		text  string
+		marks []Mark
+		want  int
+	}{
+		{"Changes are in red.", []Mark{{Colour: red, IsText: true}}, 1},
+		{"Changes are in red.", []Mark{{Colour: green, IsText: true}}, 0},
+		{"Changes are in red.", fills, 0},
+		{"red = late, green = done", fills, 2},
+	} {
+		if got := Lost(References(c.text), c.marks); len(got) != c.want {
+			t.Errorf("%q with %v loses %v, want %d colours", c.text, c.marks, got, c.want)
+		}
+	}
+}
+
+func TestAmbiguous(t *testing.T) {
+	key := func(colours ...Colour) (marks []Mark) {
+		for i, c := range colours {
+			y := float64(15 * i)
+			marks = append(marks, Mark{Box{0, y, 8, y + 8}, c, false}, Mark{Box{12, y, 60, y + 8}, black, true})
+		}
+		return marks
+	}
+	bars := []Mark{{Box{100, 0, 120, 80}, red, false}, {Box{130, 0, 150, 50}, green, false}, {Box{160, 0, 180, 50}, pale, false}}
+	for _, c := range []struct {
+		name  string
+		marks []Mark
+		want  int
+	}{
+		{"two dark series", slices.Concat(bars, key(red, pale, green)), 2},
+		{"a dark and a light series", slices.Concat(bars, key(red, pale)), 0},
+		{"no chart", key(red, green), 0},
+		{"no key", bars, 0},
+		{"bullets", slices.Concat(bars, key(slices.Repeat([]Colour{red, green}, 5)...)), 0},
+		{"a letter in a swatch", slices.Concat(bars, key(red, green), []Mark{{Box{2, 2, 6, 6}, black, true}}), 0},
+	} {
+		if got := Ambiguous(c.marks); len(got) != c.want {
+			t.Errorf("%s: got the labels %v, want %d", c.name, got, c.want)
+		}
+	}
+}

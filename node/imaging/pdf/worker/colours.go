@@ -1,0 +1,98 @@
+package worker
+
+import (
+	"github.com/klippa-app/go-pdfium/enums"
+	"github.com/klippa-app/go-pdfium/references"
+	"github.com/klippa-app/go-pdfium/requests"
+	"github.com/klippa-app/go-pdfium/structs"
+
+	"github.com/faxmesh/faxmesh/node/imaging/internal/inventory"
+	"github.com/faxmesh/faxmesh/node/imaging/internal/legend"
+)
+
+// maxMarks is the number of a page's objects that are searched for colours.
+const maxMarks = 10_000
+
+// listColours adds the colours of the current page whose meaning a fax loses.
+func (e *engine) listColours(list *inventory.List) {
+	loaded, err := e.lib.FPDFText_LoadPage(&requests.FPDFText_LoadPage{Page: e.current()})
+	if err != nil {
+		return // the page has no text
+	}
+	text := loaded.TextPage
+	defer e.lib.FPDFText_ClosePage(&requests.FPDFText_ClosePage{TextPage: text}) // freed with the document at the latest
+	marks := e.marks()
+	for _, label := range legend.Ambiguous(marks) {
+		list.Add(inventory.ColourKey, e.textIn(text, label))
+	}
+	count, err := e.lib.FPDFText_CountChars(&requests.FPDFText_CountChars{TextPage: text})
+	if err != nil || count.Count < 1 {
+		return
+	}
+	all, err := e.lib.FPDFText_GetText(&requests.FPDFText_GetText{TextPage: text, Count: min(count.Count, maxChars)})
+	if err != nil {
+		return
+	}
+	for _, r := range legend.Lost(legend.References(all.Text), marks) {
+		list.Add(inventory.ColourKey, r.Phrase)
+	}
+}
+
+func (e *engine) textIn(text references.FPDF_TEXTPAGE, b legend.Box) string {
+	found, err := e.lib.FPDFText_GetBoundedText(&requests.FPDFText_GetBoundedText{TextPage: text, Left: b.Left, Top: b.Top, Right: b.Right, Bottom: b.Bottom})
+	if err != nil {
+		return ""
+	}
+	return found.Text
+}
+
+// marks returns the texts and paths of the current page, except those in form XObjects.
+func (e *engine) marks() (marks []legend.Mark) {
+	count, err := e.lib.FPDFPage_CountObjects(&requests.FPDFPage_CountObjects{Page: e.current()})
+	if err != nil {
+		return nil
+	}
+	for i := range min(count.Count, maxMarks) {
+		if one, err := e.lib.FPDFPage_GetObject(&requests.FPDFPage_GetObject{Page: e.current(), Index: i}); err == nil {
+			if m, ok := e.markOf(one.PageObject); ok {
+				marks = append(marks, m)
+			}
+		}
+	}
+	return marks
+}
+
+func (e *engine) markOf(obj references.FPDF_PAGEOBJECT) (m legend.Mark, ok bool) {
+	kind, err := e.lib.FPDFPageObj_GetType(&requests.FPDFPageObj_GetType{PageObject: obj})
+	if err != nil || kind.Type != enums.FPDF_PAGEOBJ_TEXT && kind.Type != enums.FPDF_PAGEOBJ_PATH {
+		return m, false
+	}
+	box, err := e.lib.FPDFPageObj_GetBounds(&requests.FPDFPageObj_GetBounds{PageObject: obj})
+	if err != nil {
+		return m, false
+	}
+	m.IsText = kind.Type == enums.FPDF_PAGEOBJ_TEXT
+	m.Box = legend.Box{Left: float64(box.Left), Bottom: float64(box.Bottom), Right: float64(box.Right), Top: float64(box.Top)}
+	c := e.paintOf(obj, m.IsText)
+	m.Colour = legend.Colour{R: int(c.R), G: int(c.G), B: int(c.B)}
+	return m, c.A > 0
+}
+
+// paintOf returns the colour of a text, a filled path or a solid line. Any other object is transparent.
+func (e *engine) paintOf(obj references.FPDF_PAGEOBJECT, isText bool) (transparent structs.FPDF_COLOR) {
+	filled := isText
+	if !isText {
+		mode, err := e.lib.FPDFPath_GetDrawMode(&requests.FPDFPath_GetDrawMode{PageObject: obj})
+		filled = err == nil && mode.FillMode != enums.FPDF_FILLMODE_NONE
+	}
+	if filled {
+		if fill, err := e.lib.FPDFPageObj_GetFillColor(&requests.FPDFPageObj_GetFillColor{PageObject: obj}); err == nil {
+			return fill.FillColor
+		}
+	} else if dashes, err := e.lib.FPDFPageObj_GetDashCount(&requests.FPDFPageObj_GetDashCount{PageObject: obj}); err == nil && dashes.DashCount == 0 {
+		if stroke, err := e.lib.FPDFPageObj_GetStrokeColor(&requests.FPDFPageObj_GetStrokeColor{PageObject: obj}); err == nil {
+			return stroke.StrokeColor
+		}
+	}
+	return transparent
+}

@@ -35,6 +35,10 @@ const (
 	textWidth = 700 // CSS pixels
 )
 
+// An attached image within these limits is drawn after the text. A page of its own would enlarge it
+// beyond recognition.
+const maxIconHeight, maxIconSize = 100, 32 << 10 // pixels, bytes
+
 // The smallest scales to which figures are reduced to keep them on the current page.
 const (
 	minSqueeze       = 0.6
@@ -55,7 +59,7 @@ type figure struct {
 // image needs its own pages. An image displayed small in the HTML, such as a logo, is a figure
 // regardless of its pixel count.
 func (d *document) figureOf(f mail.File, kind source.Kind, o *Options) *figure {
-	if !f.Inline || !kind.Drawn() || kind == source.PDF || kind == source.PostScript || kind == source.Office {
+	if !f.Inline && len(f.Content) > maxIconSize || !kind.Drawn() || kind == source.PDF || kind == source.PostScript || kind == source.Office {
 		return nil
 	}
 	fig := &figure{file: f, doc: d.attached(f)}
@@ -73,7 +77,7 @@ func (d *document) figureOf(f mail.File, kind source.Kind, o *Options) *figure {
 	if columns == 0 {
 		w, h = page.Size().Width*cssPixels/25.4, page.Size().Height*cssPixels/25.4
 	}
-	if !(w > 0 && h > 0) {
+	if !(w > 0 && h > 0) || !f.Inline && h > maxIconHeight {
 		return nil
 	}
 	scale := 1.0

@@ -142,3 +142,13 @@ func TestMailFigure(t *testing.T) {
 		t.Errorf("first and last inked column of each line: %v", got)
 	}
 }
+
+func TestAttachedIconGetsNoPage(t *testing.T) {
+	for height, want := range map[int]int{16: 1, 400: 2} {
+		icon := encodePNG(t, image.NewGray(image.Rect(0, 0, height, height)))
+		doc := multipartMail([2]string{"Content-Type: text/plain", "Hello"}, [2]string{"Content-Type: image/png", string(icon)})
+		if pages := convertWith(t, Options{}, doc); len(pages) != want {
+			t.Errorf("an image of %d pixels gives %d pages, want %d", height, len(pages), want)
+		}
+	}
+}

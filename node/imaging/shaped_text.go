@@ -21,13 +21,15 @@ func (t *typesetter) setShaped(l []rune, baseline int) []rune {
 	for l[len(l)-1] == ' ' {
 		l = l[:len(l)-1]
 	}
-	for start, end := 0, 0; start < len(l); start = end + 1 {
+	indent := slices.IndexFunc(l, func(r rune) bool { return r != ' ' })
+	for start, end := indent, 0; start < len(l); start = end + 1 {
 		end = start + fieldLength(l[start:])
 		field := slices.DeleteFunc(slices.Clone(l[start:end]), func(r rune) bool { return r == wideFiller })
 		if !slices.ContainsFunc(field, lettering.IsComplex) {
 			continue
 		}
-		line, ok := t.face.more.ShapeLine(field, t.rightToLeft || end-start < len(l) && isRightToLeft(string(field)))
+		alone := start == indent && end == len(l)
+		line, ok := t.face.more.ShapeLine(field, t.rightToLeft || !alone && isRightToLeft(string(field)))
 		if !ok {
 			continue
 		}
@@ -38,8 +40,8 @@ func (t *typesetter) setShaped(l []rune, baseline int) []rune {
 		em := float32(fixed.I(lettering.Em))
 		scale, x := min(t.face.sx/em, float32(room)/float32(max(line.Advance, 1))), t.margin+t.column*float64(start)
 		width := float64(scale) * float64(line.Advance)
-		if t.rightToLeft && end-start == len(l) {
-			x += room - width
+		if t.rightToLeft && alone {
+			x = t.margin + room - width
 		}
 		plot(t.page, int(x+0.5), baseline, t.face.rasterize(line.Segments, width, scale, t.face.sy/em))
 		t.boxes.of += len(field)

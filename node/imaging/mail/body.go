@@ -128,17 +128,23 @@ func isBanner(img htmltext.Image, inNote bool) bool { return img.InSignature || 
 // bannerName matches the file name of the picture at the head of a newsletter.
 var bannerName = regexp.MustCompile(`(?i)(?:^|[^a-z])(?:banner|header|hero|masthead)[^a-z]`)
 
+// dataImage matches the address of a map, chart or bar code that a server draws for one message.
+var dataImage = regexp.MustCompile(`(?i)^[^?]*(?:static[-_]?map|\bcharts?\b|bar[-_]?code|\bqr(?:[-_]?code)?\b)[^?]*\?`)
+
 // isIllustration reports whether an image that the message lacks is more than decoration: it is
-// displayed higher than any banner or, outside a note, is a file on the author's computer without a
+// displayed higher than any banner or, outside a note, is a dataImage or a file on the author's computer without a
 // stated size.
 func isIllustration(img htmltext.Image, inNote bool) bool {
 	scheme, _, _ := strings.Cut(strings.ToLower(img.Source), ":")
 	local := !slices.Contains([]string{"", "http", "https", "cid"}, scheme) && !strings.HasPrefix(scheme, "//")
+	if !inNote && !img.InSignature && dataImage.MatchString(img.Source) {
+		return true
+	}
 	return !isBanner(img, inNote) && !(img.InLink && bannerName.MatchString(path.Base(img.Source))) && (img.Height > MaxBanner || !inNote && local && img.Width+img.Height == 0)
 }
 
 func (r *reader) renderHTML(page string) string {
-	illustrated, isNote := false, r.hasDocument()
+	illustration, isNote := "", r.hasDocument()
 	photos, pictures := map[string]bool{}, 0
 	out, err := htmltext.Render(page, htmltext.Options{Columns: Columns, Link: r.link, Image: func(img htmltext.Image) string {
 		label := r.image(img, isBanner(img, isNote))
@@ -148,16 +154,19 @@ func (r *reader) renderHTML(page string) string {
 		if label == "" && !isNote && isPhoto(img) {
 			photos[img.Source] = true
 		}
-		illustrated = illustrated || label == "" && isIllustration(img, isNote) || len(photos) > maxOrnaments
+		if illustration == "" && (label == "" && isIllustration(img, isNote) || len(photos) > maxOrnaments) {
+			address, _, _ := strings.Cut(img.Source, "?")
+			illustration = fmt.Sprintf(", among them %.80q", address)
+		}
 		return label
 	}})
 	if err != nil {
 		r.fail(ErrLimit)
 	}
 	if out.Missing > 0 {
-		warning := r.warn(fmt.Sprintf("some images or objects are not stored in the e-mail or cannot be drawn, so the fax shows placeholders (%d in total); to send them, print the e-mail to a PDF file", out.Missing))
+		warning := r.warn(fmt.Sprintf("some images or objects are not stored in the e-mail or cannot be drawn, so the fax shows placeholders (%d in total%s); to send them, print the e-mail to a PDF file", out.Missing, illustration))
 		words := len(word.FindAllStringIndex(placeholder.ReplaceAllString(out.Text, ""), 2*pictures+1))
-		if out.Objects > 0 || illustrated || !isNote && (words == 0 || pictures > 2*maxOrnaments && words <= 2*pictures) {
+		if out.Objects > 0 || illustration != "" || !isNote && (words == 0 || pictures > 2*maxOrnaments && words <= 2*pictures) {
 			r.lose(&r.TextLoss, warning)
 		}
 	}

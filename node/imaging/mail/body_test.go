@@ -17,6 +17,7 @@ func TestRemoteImages(t *testing.T) {
 		{letter, `<img src="https://a.example/%d.png" width=600>`, 3, false},
 		{letter, `<img src="https://a.example/%d.png" width="100%%">`, 4, true},
 		{letter, `<img src="https://a.example/%d.png" width=32>`, 9, false},
+		{letter, `<img src="https://a.example/staticmap?trip=%d" width=300>`, 1, true},
 		{"Click here", `<img src="https://a.example/%d.png">`, 9, true},
 		{letter, `<a href=a><img src="https://a.example/masthead%d.png" height=600></a>`, 1, false},
 	} {

@@ -39,6 +39,9 @@ type builder struct {
 	white int    // letters in white on white so far
 	size  int    // bytes of text so far
 
+	named  map[string]bool // the colours to which the text refers
+	opened string          // the colour of the last colourEnd in line
+
 	unsureOfColours bool       // the style sheet sets colours that are not applied
 	fills           [][]colour // backgrounds of the cells of the table in progress, by row
 	tables          int        // tables so far
@@ -227,6 +230,10 @@ func (b *builder) text(text string, s style) {
 		part, ended := strings.CutSuffix(part, "\n")
 		b.pre = b.pre || s.pre
 		struck := s.struck && strings.TrimSpace(part) != ""
+		coloured := strings.TrimSpace(part) != "" && !s.pre && b.emphasis(s) != ""
+		if coloured {
+			b.openColour(b.emphasis(s), part[0] == ' ')
+		}
 		if struck {
 			b.line = append(b.line, struckStart)
 		}
@@ -237,6 +244,9 @@ func (b *builder) text(text string, s style) {
 		}
 		if struck {
 			b.line = append(b.line, struckEnd)
+		}
+		if coloured {
+			b.line = append(b.line, colourEnd)
 		}
 		if ended {
 			b.endLine(true)
@@ -275,7 +285,7 @@ func linkOf(a *html.Node, s style) Link {
 }
 
 // spacer is the largest side, in pixels, of an image that only adds space or tracks readers.
-const spacer = 2
+const spacer = 5
 
 // spacerName matches the address of such an image, which may be stretched.
 var spacerName = regexp.MustCompile(`(?i)(?:^|/)(?:1x1|spacer|blank|transparent|clear|pixel)\.(?:gif|png)$`)
@@ -295,7 +305,8 @@ func (b *builder) image(n *html.Node, d declarations, s style) {
 	switch {
 	case label != "":
 		b.label(label, s)
-	case img.Width > 0 && img.Width <= spacer, img.Height > 0 && img.Height <= spacer, spacerName.MatchString(img.Source):
+	case img.Width > 0 && img.Width <= spacer, img.Height > 0 && img.Height <= spacer, spacerName.MatchString(img.Source) && value(n, "alt") == "":
+	case has(n, "alt") && value(n, "alt")+value(n, "title") == "" && img.Width > 0 && max(img.Width, img.Height) <= maxIcon: // marked as decoration
 	default:
 		b.missing("image", cmp.Or(value(n, "alt"), value(n, "title")), s)
 	}

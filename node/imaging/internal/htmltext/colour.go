@@ -7,6 +7,8 @@ import (
 
 	"golang.org/x/image/colornames"
 	"golang.org/x/net/html"
+
+	"github.com/faxmesh/faxmesh/node/imaging/internal/legend"
 )
 
 // colour is an RGB colour. The zero value means unknown, as for a background image.
@@ -104,21 +106,27 @@ func hasColouredCells(fills [][]colour) bool {
 	return false
 }
 
+func (c colour) name() string { return legend.Colour{R: c.r, G: c.g, B: c.b}.Name() }
+
 // signal returns the name of c if it is one of the colours that mark a status, or else "".
 func (c colour) signal() string {
-	const minChroma = 40
-	chroma := max(c.r, c.g, c.b) - min(c.r, c.g, c.b)
-	switch {
-	case chroma < minChroma, 2*(c.b-min(c.r, c.g)) > chroma: // grey, or from cyan to purple
-		return ""
-	case 4*(c.g-c.r) > chroma:
-		return "green"
-	case 4*(c.g-c.b) < chroma:
-		return "red"
-	case 10*(c.g-c.b) < 7*chroma:
-		return "orange"
+	if name := c.name(); name != "blue" && name != "purple" {
+		return name
 	}
-	return "yellow"
+	return ""
+}
+
+// emphasis returns the colour that gives text in style s a meaning, or "": that of a highlighter, or one to
+// which the page refers, as in "my answers are in red".
+func (b *builder) emphasis(s style) string {
+	switch fill := s.fill.name(); {
+	case s.link:
+	case b.named[s.ink.name()]:
+		return s.ink.name()
+	case s.marker && (fill == "yellow" || b.named[fill]):
+		return fill
+	}
+	return ""
 }
 
 // hasMixedFills reports whether the cells of the table row tr differ in their backgrounds.

@@ -12,6 +12,8 @@ import (
 
 	"golang.org/x/net/html"
 	"golang.org/x/net/html/atom"
+
+	"github.com/faxmesh/faxmesh/node/imaging/internal/legend"
 )
 
 // Limits on a page.
@@ -100,7 +102,10 @@ func Render(page string, o Options) (Result, error) {
 	if err != nil {
 		return Result{}, err
 	}
-	b := &builder{Options: o, sheet: t.sheet, cellsLeft: nodeLimit(page)}
+	b := &builder{Options: o, sheet: t.sheet, cellsLeft: nodeLimit(page), named: map[string]bool{}}
+	for _, r := range legend.References(linesOf(t.Root)) {
+		b.named[r.Colour] = true
+	}
 	b.Unapplied, b.unsureOfColours = b.sheet.hasUnappliedMarks(t.Root), b.sheet.hasUnappliedColours()
 	body := b.flowOf(t.Root, style{colours: colours{ink: black, fill: white}})
 	if b.cellsLeft < 0 || b.size > maxText {
@@ -166,12 +171,19 @@ func has(n *html.Node, key string) bool {
 }
 
 // textOf returns the text of an element, without scripts and style sheets.
-func textOf(n *html.Node) string {
+func textOf(n *html.Node) string { return strings.Join(strings.Fields(linesOf(n)), " ") }
+
+// linesOf is like textOf, but starts a line at each paragraph. It stops after maxText bytes.
+func linesOf(n *html.Node) string {
 	var b strings.Builder
 	for d := range n.Descendants() {
-		if d.Type == html.TextNode && !unseen[d.Parent.Data] {
-			b.WriteString(d.Data)
+		switch {
+		case b.Len() > maxText:
+		case d.Type == html.TextNode && !unseen[d.Parent.Data]:
+			b.WriteString(strings.ReplaceAll(d.Data[:min(len(d.Data), maxText)], "\n", " "))
+		case d.Type == html.ElementNode && (blocks[d.Data] || spaced[d.Data] || d.Data == "br" || d.Data == "td" || d.Data == "li"):
+			b.WriteByte('\n')
 		}
 	}
-	return strings.Join(strings.Fields(b.String()), " ")
+	return b.String()
 }

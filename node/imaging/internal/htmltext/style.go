@@ -156,7 +156,7 @@ func (s style) inherit(tag string, d declarations) style {
 		s.invisible = v == "hidden" || v == "collapse"
 	}
 	if family, _, _ := strings.Cut(d["font-family"], ","); family != "" {
-		s.symbols = symbolFonts[strings.Trim(family, `"' `)]
+		s.symbols = SymbolFonts[strings.Trim(family, `"' `)]
 	}
 	return s
 }
@@ -174,13 +174,16 @@ func isCollapsed(n *html.Node, d declarations) bool {
 // relative to align images.
 func shift(n *html.Node, d declarations) byte {
 	const minShift, maxLength = 3, 16 // pixels, bytes
-	align := d["vertical-align"]
+	align, text := d["vertical-align"], n.FirstChild
+	if text != nil && text.FirstChild != nil { // such as bold text
+		text = text.FirstChild
+	}
 	switch {
 	case n.Data == "sup", align == "super":
 		return superscript
 	case n.Data == "sub", align == "sub":
 		return subscript
-	case n.FirstChild == nil || n.FirstChild.Type != html.TextNode || len(n.FirstChild.Data) > maxLength:
+	case text == nil || text.Type != html.TextNode || len(text.Data) > maxLength:
 		return 0
 	}
 	distance, lowered := strings.CutPrefix(align, "-")
@@ -189,7 +192,7 @@ func shift(n *html.Node, d declarations) byte {
 		distance, lowered = top, !raised
 	}
 	switch {
-	case pixels(distance) < minShift:
+	case pixels(distance) < minShift && (pixels(distance) < minShift-1 || d["font-size"] == ""):
 		return 0
 	case lowered:
 		return subscript
@@ -197,12 +200,13 @@ func shift(n *html.Node, d declarations) byte {
 	return superscript
 }
 
-// symbolFonts maps the characters of fonts that show signs in place of Latin letters:
+// SymbolFonts maps the characters of fonts that show signs in place of Latin letters:
 // "mg" with the m in Symbol reads as micrograms.
-var symbolFonts = map[string]map[rune]rune{
-	"symbol": pairs("abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ£³¹»´¸®¬\u00ad¯«¥·Ö",
-		"αβχδεφγηιϕκλμνοπθρστυϖωξψζΑΒΧΔΕΦΓΗΙϑΚΛΜΝΟΠΘΡΣΤΥςΩΞΨΖ≤≥≠≈×÷→←↑↓↔∞•√"),
-	"wingdings": pairs("()*7JKLlnoq§¨ßàáâèûüýþØ", "☎✆✉📠☺😐☹●■☐☐▪☐←→↑↓→✗✓☒☑►"),
+var SymbolFonts = map[string]map[rune]rune{
+	"symbol": pairs("abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ£³¹»´¸®¬\u00ad¯«¥·ÖÞÛ¾¨",
+		"αβχδεφγηιϕκλμνοπθρστυϖωξψζΑΒΧΔΕΦΓΗΙϑΚΛΜΝΟΠΘΡΣΤΥςΩΞΨΖ≤≥≠≈×÷→←↑↓↔∞•√⇒⇔—♦"),
+	"wingdings":   pairs("()*7JKLlnoq§¨ßàáâèûüýþØxvumpr¡¤\u009f", "☎✆✉📠☺😐☹●■☐☐▪☐←→↑↓→✗✓☒☑►☒❖◆○☐☐○◉•"),
+	"wingdings 2": pairs("OPQRST£*", "✗✓☒☑☒☒☐☐"),
 }
 
 // pairs builds the table that translates a symbol font to Unicode. The nth character of codes maps

@@ -63,6 +63,10 @@ func (p *page) collect(parent *element) {
 			p.elements = append(p.elements, e)
 			p.collect(e)
 			e.to, e.letters = p.text.Len(), p.letters-e.before
+			if e.link != nil || e.tag == "button" {
+				e.linked = e.letters
+			}
+			parent.linked += e.linked
 		case n.Type != html.TextNode, parent.tag == "script", parent.tag == "title":
 		case parent.tag == "style":
 			p.styles.WriteString(n.Data)

@@ -2,6 +2,7 @@ package webpage
 
 import (
 	"regexp"
+	"slices"
 	"strings"
 
 	"golang.org/x/net/html"
@@ -9,7 +10,13 @@ import (
 
 var (
 	// write matches a statement that adds content to the page. It captures the variable that it fills or appends.
-	write = regexp.MustCompile(`(?:(\w*)\.(?:innerHTML|innerText|textContent|value)\s*\+?=[^=]|document\.write|\.insertAdjacent|\.append(?:Child)?\((\w*)|\.(?:html|text)\([^)])[^;\n]*`)
+	write = regexp.MustCompile(`(?:(\w*)\.(?:innerHTML|innerText|textContent)\s*\+?=[^=]|(?:\w\w|\W)\.value\s*\+?=[^=]|document\.write|\.insertAdjacent|\.append(?:Child)?\((\w*)|\.(?:html|text)\([^)])[^;\n]*`)
+	// selector matches the ID or class by which a script finds an element, and captures it.
+	selector = regexp.MustCompile(`(?:By(?:Id|ClassName)\(\s*["']|\(\s*["'][#.])([\w-]+)`)
+	// dummy matches the text of an element that waits for its value.
+	dummy = regexp.MustCompile(`(?i)^[^\pL1-9]*(?:loading\b.*)?\s*$`)
+	// noticeName matches the names of an element that stays empty until a visitor acts.
+	noticeName = regexp.MustCompile(`(?i)error|message|msg|alert|modal|dialog|popup|overlay|feedback|search|cookie|pixel|\bads?\b`)
 	// trivialWrite matches one that adds nothing or the year of a copyright notice, or loads a widget.
 	trivialWrite = regexp.MustCompile(`(?i)[=(]\s*(?:\(?new Date(?:\(\))?\)?|\w+)\.getFullYear\(\)[\s)]*$|=\s*(?:(?:current)?year|""|'')\s*$|document\.lastModified|(?:<|%3C)(?:scr|link|style)`)
 	// loader matches the creation of an element that shows nothing, and captures its variable.
@@ -19,11 +26,12 @@ var (
 	functionStart = regexp.MustCompile(`\.(?:(?:addEventListener|on)\(\s*["']` + actions + `["']\s*,|` + actions + `\(|on` + actions + `\s*=)` + functionHead +
 		`|[;}\n]\s*(?:(?:async\s+)?function\s+(\w+)\s*\([^()]*\)\s*\{|(?:var|let|const)\s+(\w+)\s*=` + functionHead + `)`)
 	// namedListener matches the registration of a named function for such an action.
-	namedListener = regexp.MustCompile(`\.(?:addEventListener|on)\(\s*["']` + actions + `["']\s*,\s*\w+\s*\)|\.on` + actions + `\s*=\s*\w+;`)
+	namedListener = regexp.MustCompile(`\.(?:addEventListener|on)\(\s*["']` + actions + `["']\s*,\s*\w+\s*[,)]|\.on` + actions + `\s*=\s*\w+;`)
 	// syntheticEvent matches a call with which a script runs such a listener itself.
 	syntheticEvent = regexp.MustCompile(`\.(?:(?:on)?` + actions + `\(\)|(?:requestSubmit|dispatchEvent|trigger)\()`)
 	loneCall       = regexp.MustCompile(`^\s*(?:<!--)?\s*\w+\([^()]*\)[\s;/>-]*$`)
 	textElement    = regexp.MustCompile(`^(?:p|td|li|dd|span|font|b|strong|address)$`)
+	holdsText      = regexp.MustCompile(`^(?:div|section|p|span|b|strong|dd|li|[ou]l|table|tbody|td|h\d)$`)
 	chartName      = regexp.MustCompile(`(?i)chart|plot|\bgraph(?:\b|\d)`)
 	identifier     = regexp.MustCompile(`\w+`)
 )
@@ -44,11 +52,11 @@ func (p *page) needsScripts() bool {
 			linked = true
 		case e.tag == "script" && e.FirstChild != nil:
 			script := e.FirstChild.Data
-			if e.furniture || e.hidden { // it writes in its own place
+			if e.furniture || e.hidden || strings.Contains(script, "document.referrer") { // it writes in its own place, or counts visitors
 				script = strings.ReplaceAll(script, "document.write", "")
 			}
 			// A lone call within running text writes its part of that text, such as an address.
-			unfilled = unfilled || !e.furniture && !e.hidden && textElement.MatchString(e.parent.tag) && loneCall.MatchString(script)
+			unfilled = unfilled || !e.furniture && !e.hidden && textElement.MatchString(e.parent.tag) && (e.parent.letters == 0 || e.parent.linked < e.parent.letters) && loneCall.MatchString(script)
 			code.WriteString(script + "\n")
 		case (e.tag == "tbody" || e.tag == "table" || e.tag == "div" && chartName.MatchString(e.attr("id"))) && e.attr("id") != "" && !e.hidden:
 			unfilled = unfilled || e.letters == 0 && e.FirstChild == e.LastChild && (e.FirstChild == nil || e.FirstChild.Type == html.TextNode)
@@ -58,16 +66,31 @@ func (p *page) needsScripts() bool {
 		return true
 	}
 	run := startupCode(code.String())
+	// The scripts of a site write to its menus, forms and dialogs all the time.
+	complete := p.site && p.body > maxLetterhead && !p.hasGapFor(run)
 	loads := map[string]bool{}
 	for _, found := range loader.FindAllStringSubmatch(run, -1) {
 		loads[found[1]] = true
 	}
 	for _, found := range write.FindAllStringSubmatch(run, -1) {
-		if !loads[found[1]] && !loads[found[2]] && !trivialWrite.MatchString(found[0]) {
+		if !loads[found[1]] && !loads[found[2]] && !trivialWrite.MatchString(found[0]) && (!complete || strings.HasPrefix(found[0], "document.write")) {
 			return true
 		}
 	}
 	return false
+}
+
+// hasGapFor reports whether script names an element of the page's body that has no content yet.
+func (p *page) hasGapFor(script string) bool {
+	named := map[string]bool{}
+	for _, found := range selector.FindAllStringSubmatch(script, -1) {
+		named[found[1]] = true
+	}
+	return slices.ContainsFunc(p.elements, func(e *element) bool {
+		return !e.hidden && !e.furniture && e.link == nil && e.letters < maxTitle && holdsText.MatchString(e.tag) &&
+			slices.ContainsFunc(strings.Fields(e.names()), func(name string) bool { return named[name] }) &&
+			dummy.MatchString(p.text.String()[e.from:e.to]) && !noticeName.MatchString(e.names()+" "+e.parent.names())
+	})
 }
 
 // startupCode returns script without the functions that run only after a visitor's action. It does

@@ -46,7 +46,7 @@ func (p *page) listStyleSheets(list *inventory.List) {
 		}
 		if i := among(marking); i >= 0 {
 			list.Add(inventory.Unstyled, classes[i])
-		} else if i := among(hiding); i >= 0 && e.letters > 0 && !wideScreen.MatchString(e.attr("class")) {
+		} else if i := among(hiding); i >= 0 && e.letters > e.linked && !wideScreen.MatchString(e.attr("class")) { // a menu hides nothing
 			const excerpt = 1000 // bytes
 			list.Add(inventory.Unstyled, cmp.Or(strings.TrimSpace(p.text.String()[e.from:min(e.to, e.from+excerpt)]), classes[i]))
 		}

@@ -42,6 +42,8 @@ func List(document string, browser bool, c inventory.Converter) []inventory.Item
 			} else {
 				list.Add(inventory.BrowserOnly, strings.TrimSpace(e.tag+" "+e.attr("src")))
 			}
+		case "video":
+			list.Add(inventory.Decoration, e.tag)
 		case "input", "select", "foreignobject":
 			if !browser && !noData.MatchString(e.attr("type")) {
 				list.Add(inventory.BrowserOnly, e.Data)
@@ -80,6 +82,7 @@ type element struct {
 	from, to  int      // its part of page.text
 	before    int      // letters of the body that precede it
 	letters   int
+	linked    int  // those of its letters that are in links or buttons
 	hidden    bool // by the markup of the element or an ancestor
 	furniture bool // part of the menus, header or footer that a site repeats on its pages
 }

@@ -93,6 +93,10 @@ func TestScripts(t *testing.T) {
 		{`<script>s = document.createElement("script"); document.head.appendChild(s)</script>`, ""},
 		{`<script src=a.js></script><table><tbody id=items> </tbody></table>`, "script"},
 		{`<script src=a.js></script><p>Mail: <script>address("desk");</script>`, "script"},
+		{`<script src=a.js></script><p><a href=1>1</a><script>track(1);</script>`, ""},
+		{nav + `<b id=sum>0.00</b><script>$("#sum").text(5)</script>`, "script"},
+		{nav + `<p class=login>Log in<script>$(".login").html(form)</script>`, ""},
+		{`<script>document.write("<img src=hit?" + document.referrer + ">")</script>`, ""},
 		{`<script src=a.js></script><div id=chart-1></div>`, "script"},
 		{`<script src=a.js></script><table id=frame><tr><td></table>`, ""},
 	})
@@ -104,6 +108,7 @@ func TestMissingStyleSheet(t *testing.T) {
 		{`<p class="note hidden">Internal`, "Internal"},
 		{`<P CLASS=strike>20 mg`, "20 mg"},
 		{`<i class='box checked'></i>Allergy`, "checked"},
+		{`<ul class=hidden><li><a href=en>English</a></ul>`, ""},
 		{`<p class="hidden"> </p>`, ""},
 		{`<p class="hidden" hidden>Internal`, ""},
 		{`<p class="d-none d-md-block">Wide`, ""},

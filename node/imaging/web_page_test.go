@@ -99,3 +99,48 @@ func TestResponsivePage(t *testing.T) {
 		t.Errorf("the fax shows text that a screen hides: %q", read)
 	}
 }
+
+// TestWebPagePanels checks that the fax has all that a visitor can open, and nothing else.
+func TestWebPagePanels(t *testing.T) {
+	ground.Bulk(t)
+	requirePeer(t, "chromium-headless-shell")
+	const rest = `<main><div id=a>overview</div><div id=b hidden>positions</div></main><div id=c hidden>internal</div>
+		<details><summary>terms</summary>fortnight</details><p style="margin-left:-90px">invoiced<p style="margin-left:-999px">internal`
+	for _, tabs := range []string{`<button class=tab>One</button><button class=tab>Two</button>`, `<a role=tab href=#a>One</a> <a role=tab href=#b>Two</a>`} {
+		info, pages := faxOf(t, []byte(`<body style="font:30px sans-serif">`+tabs+rest), pdfOptions(t))
+		checkNotes(t, tabs, info.Notes, "")
+		checkPage(t, pages, "overview", "positions", "fortnight", "invoiced")
+		if strings.Contains(readPage(t, pages[0]), "internal") {
+			t.Errorf("%s: the fax shows hidden text", tabs)
+		}
+	}
+}
+
+func TestWebPageEquivalents(t *testing.T) {
+	ground.Bulk(t)
+	requirePeer(t, "chromium-headless-shell")
+	opt := pdfOptions(t)
+	for name, c := range map[string][2]string{
+		"symbol fonts":     {`<font face=Wingdings>þ</font> 5 <font face=Symbol>m</font>g`, `<font face=sans-serif>☑</font> 5 <font face=sans-serif>μ</font>g`},
+		"pale highlighter": {`<p style="background:#ffc">dose`, `<p style="background:#eee">dose`},
+		"tinted page":      {`<body bgcolor=#dddddd>dose`, `dose`},
+		"camouflage":       {`<body bgcolor=#dddddd>dose <font color=#dddddd>one`, `<body bgcolor=#dddddd>dose <font color=#dddddd>two`},
+	} {
+		_, got := faxOf(t, []byte("<html>"+c[0]), opt)
+		if _, want := faxOf(t, []byte("<html>"+c[1]), opt); !bytes.Equal(got[0].Pix, want[0].Pix) {
+			t.Errorf("%s: %s differs from %s", name, c[0], c[1])
+		}
+	}
+}
+
+func TestCrowdedWebPage(t *testing.T) {
+	ground.Bulk(t)
+	requirePeer(t, "chromium-headless-shell")
+	const start = `<!DOCTYPE html><body style="font:30px sans-serif">`
+	info, pages := faxOf(t, []byte(start+`<table style="table-layout:fixed;width:600px"><col width=40><td>2018<td>Hearing</table>
+		<table cellspacing=0 cellpadding=0><td>47<td>95</table><p style="margin-left:95%">outermost`), pdfOptions(t))
+	checkNotes(t, "cells", info.Notes, "")
+	checkPage(t, pages, "2018 hearing", "47 95", "outermost")
+	info, _ = faxOf(t, []byte(start+`2018<span style="margin-left:-17px">Hearing`), pdfOptions(t))
+	checkNotes(t, "overprinted digit", info.Losses, "2018")
+}

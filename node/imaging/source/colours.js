@@ -30,10 +30,13 @@ addEventListener("load", () => {
 	// White text in these elements is meant to be read, on a background that is in another file.
 	const lacksStyles = document.querySelector('link[rel~="stylesheet" i]') !== null;
 	const lacksFiles = lacksStyles || document.querySelector('img:not([src^="data:"]), video') !== null;
-	const prominent = "h1, h2, h3, h4, [class*=hero], [class*=banner], [class*=caption]" + (lacksStyles ? ", header, nav, footer, a, button" : "");
+	const prominent = "h1, h2, h3, h4, [class*=hero], [class*=banner], [class*=caption]" + (lacksStyles ? ", header, nav, footer, a, button, [class*=navbar i], [class*=menu i]" : "");
 
 	/** Applied last, because descendants inherit them. @type {[HTMLElement | SVGElement, Record<string, string>][]} */
 	const changes = [];
+	/** Changes of backgrounds, which would reveal camouflaged text. @type {typeof changes} */
+	const tints = [];
+	let camouflaged = false;
 	/**
 	 * @param {Element} e
 	 * @param {number[]} under the background of its parent
@@ -66,10 +69,13 @@ addEventListener("load", () => {
 			if (distance(ink, fill) >= visible || unknown && isLight) changes.push([e, { color: "black", "background-color": `rgb(${fill})`, "text-shadow": "none" }]);
 		}
 		const recoloured = changes.length > before && !paintsText;
+		camouflaged ||= hasText && !recoloured && distance(ink, fill) < visible;
+		if (opaque && luma(fill) > 244 && distance(fill, white) >= visible) tints.push([e, { "background-color": "#eee" }]); // a pale highlighter
+		if (luma(fill) > 200 && e.matches("html, body")) tints.push([e, { background: "white" }]); // its dots would only lengthen the call
 		for (const child of e.children) visit(child, fill, unknown, recoloured);
 	};
 	if (!getComputedStyle(document.documentElement).colorScheme.startsWith("dark")) visit(document.documentElement, white, false, false);
-	for (const [e, styles] of changes) {
+	for (const [e, styles] of camouflaged ? changes : [...changes, ...tints]) {
 		for (const [name, value] of Object.entries(styles)) e.style.setProperty(name, value, "important");
 	}
 });

@@ -4,12 +4,14 @@ import (
 	"bytes"
 	"crypto/rand"
 	_ "embed"
+	"encoding/json"
 	"fmt"
 	"io"
 	"regexp"
 	"strings"
 	"unicode/utf8"
 
+	"golang.org/x/text/encoding/charmap"
 	"golang.org/x/text/encoding/htmlindex"
 
 	"github.com/faxmesh/faxmesh/clientlib/codepage"
@@ -61,6 +63,10 @@ func readMarkup(document *io.SectionReader) (markup, error) {
 
 // The scripts and styles that prepare a page for a fax.
 var (
+	//go:embed panels.js
+	panelsScript string
+	//go:embed symbols.js
+	symbolsScript string
 	//go:embed print.js
 	printScript string
 	//go:embed colours.js
@@ -75,12 +81,21 @@ func (m markup) input(by *program) *io.SectionReader {
 	b := m.raw
 	if by == chromium {
 		const prologue = "\ufeff" + `%s<meta http-equiv="Content-Security-Policy" content="default-src data:; style-src data: 'unsafe-inline'; script-src 'nonce-%s'; ` +
-			`frame-src 'none'; object-src 'none'"><script nonce="%[2]s">%s</script><style>%s</style>%s`
+			`frame-src 'none'; object-src 'none'"><script nonce="%[2]s" data-symbols='%s'>%s</script><style>%s</style>%s`
 		// A character reference reads the same in text, but is not resolved in an attribute's name.
-		page := httpEquiv.ReplaceAllString(m.text, "$1&#45;$2")
-		b = fmt.Appendf(nil, prologue, doctype.FindString(page[:min(len(page), Sniffed)]), rand.Text(), printScript+coloursScript, printStyles, page)
+		page := httpEquiv.ReplaceAllString(strings.Map(repairControl, m.text), "$1&#45;$2")
+		symbols, _ := json.Marshal(htmltext.SymbolFonts) // cannot fail
+		b = fmt.Appendf(nil, prologue, doctype.FindString(page[:min(len(page), Sniffed)]), rand.Text(), symbols, panelsScript+symbolsScript+printScript+coloursScript, printStyles, page)
 	}
 	return io.NewSectionReader(bytes.NewReader(b), 0, int64(len(b)))
+}
+
+// repairControl restores a dash or quotation mark of Windows-1252 that was converted as if it were Latin-1.
+func repairControl(r rune) rune {
+	if r >= 0x80 && r < 0xA0 {
+		return charmap.Windows1252.DecodeByte(byte(r))
+	}
+	return r
 }
 
 // unbroken is a line width, in columns, at which no word is broken.

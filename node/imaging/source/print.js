@@ -90,7 +90,39 @@ addEventListener("load", () => {
 		if (!e.value && e.placeholder.length > e.size) force(e, { "min-width": `${e.placeholder.length + 2}ch` });
 		if (e.clientWidth > 1 && e.scrollWidth > e.clientWidth) force(e, { "min-width": `${e.scrollWidth + 8}px` });
 	}
+
+	// Other fonts, or the lack of a style sheet, make cells and floats run into their neighbours.
+	const range = new Range(), minGap = 5;
+	/** @param {Node} node */
+	const extent = node => (range.selectNodeContents(node), range.getBoundingClientRect());
+	const cells = [...document.querySelectorAll("td, th")].filter(e => e.textContent?.trim() && e.nextElementSibling);
+	const overflowing = cells.filter(e => e.scrollWidth > e.clientWidth + 2 && getComputedStyle(e).overflowX === "visible");
+	for (const e of overflowing) force(e.closest("table") ?? e, { "table-layout": "auto" });
+	const touching = cells.filter(e => {
+		const next = /** @type {Element} */ (e.nextElementSibling);
+		return !e.querySelector("div, p, table") && getComputedStyle(e).borderRightStyle === "none" && Math.abs(extent(next).left - extent(e).right) < minGap &&
+			/\w$/.test(e.textContent?.trim() ?? "") && /^\s*\w/.test(next.textContent ?? "");
+	});
+	for (const e of touching) force(e, { "padding-right": `${2 * minGap}px` });
+	if (document.querySelector('link[rel~="stylesheet" i]')) {
+		const rows = [...document.querySelectorAll("div[class]:has(> div[style*=float])")].filter(e => e.clientHeight === 0 && getComputedStyle(e).display === "block");
+		for (const e of rows) force(e, { display: "flow-root" });
+	}
+
+	// A wide window has room for a negative margin. Text that is wholly outside is hidden on purpose.
+	const texts = document.createTreeWalker(document.documentElement, NodeFilter.SHOW_TEXT);
+	const maxOverhang = 200;
+	let overhang = 0;
+	while (getComputedStyle(document.body).direction === "ltr" && texts.nextNode()) {
+		const { left, right } = extent(texts.currentNode);
+		if (left > -maxOverhang && right > 8 && texts.currentNode.textContent?.trim()) overhang = Math.max(overhang, -left);
+	}
+	if (overhang > 2) force(document.documentElement, { "margin-left": `${overhang}px` });
 	const width = document.documentElement.scrollWidth;
+	// Chromium widens the layout of a page that it reduces, which is no help if the excess moves along.
+	const own = document.documentElement.offsetWidth, trial = document.documentElement.appendChild(document.createElement("style"));
+	trial.textContent = `html { width: ${width - overhang}px !important }`;
+	trial.textContent = document.documentElement.scrollWidth > width + 2 ? `html { width: ${own}px !important }` : "";
 	if (width > portrait * reduction) {
 		const page = document.createElement("style");
 		page.textContent = "@page { size: A4 landscape }";

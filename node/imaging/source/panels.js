@@ -1,0 +1,47 @@
+// @ts-check
+// Runs in a web page before it is printed. The receiver of a fax cannot click, so this opens the tabs and
+// folded sections that a visitor could open. Menus, dialogs and whatever has no such control stay hidden.
+addEventListener("load", () => {
+	const furniture = "header, footer, dialog, [role=dialog], [class*=navbar], [class*=dropdown], [class*=modal], [aria-haspopup]";
+	/** @param {Element} e */
+	const isUsable = e => e.checkVisibility() && !e.closest(furniture) && !e.matches(":disabled, .disabled, [aria-disabled=true]");
+	/** @param {Element} e */
+	const letters = e => e.textContent?.replace(/\s/g, "").length ?? 0;
+	/** @param {Element} e */
+	const isMenu = e => e.closest("nav") !== null || 2 * [...e.querySelectorAll("a, button, select")].reduce((n, link) => n + letters(link), 0) >= letters(e);
+	/** Returns the element that a control names. @param {Element} control */
+	const target = control => {
+		const named = ["aria-controls", "data-bs-target", "data-target", "data-tab", "href"].map(name => control.getAttribute(name)?.replace(/^#/, ""));
+		named.push(control.getAttribute("onclick")?.match(/["']#?([\w-]+)["']/)?.[1]);
+		return named.map(id => id ? document.getElementById(id) : null).find(e => e && !e.contains(control));
+	};
+	/** Returns the panels after tabs that name none: as many siblings, of which one is shown. @param {Element[]} tabs */
+	const unnamedPanels = tabs => {
+		const found = new Set([...document.querySelectorAll("div[id], section[id]")].map(e => e.parentElement));
+		return [...found].map(parent => [...parent?.children ?? []].filter(e => e.id && tabs[0].compareDocumentPosition(e) === Node.DOCUMENT_POSITION_FOLLOWING))
+			.find(panels => panels.length === tabs.length && panels.filter(e => e.checkVisibility()).length === 1) ?? [];
+	};
+	/** @param {Element | null | undefined} panel */
+	const open = panel => {
+		if (!(panel instanceof HTMLElement) || panel.closest(furniture) || isMenu(panel)) return false;
+		if (getComputedStyle(panel).display === "none") panel.style.setProperty("display", "block", "important");
+		panel.style.cssText += ";opacity:1!important;height:auto!important;max-height:none!important";
+		return true;
+	};
+
+	const tabName = /(?:^|\s)(?:tab(?:[-_]*(?:links?|btn|button|item))?|pill)(?:\s|$)/i;
+	const tabs = [...document.querySelectorAll("a, button, [role=tab], [onclick], [data-tab]")]
+		.filter(e => ["role", "class", "data-toggle", "data-bs-toggle"].some(name => tabName.test(e.getAttribute(name) ?? "")) && isUsable(e));
+	const panels = tabs.length < 2 || tabs.some(target) ? tabs.map(target) : unnamedPanels(tabs);
+	panels.forEach((panel, i) => {
+		// Without its tab's title, a panel would read as part of the one before.
+		if (panels.indexOf(panel) === i && open(panel)) panel?.prepend(Object.assign(document.createElement("h3"), { textContent: /** @type {HTMLElement} */ (tabs[i]).innerText }));
+	});
+	for (const e of document.querySelectorAll("[data-toggle=collapse], [data-bs-toggle=collapse], :is(h2, h3, h4, h5, [class*=accordion]) [aria-expanded=false]")) {
+		if (isUsable(e)) open(target(e));
+	}
+	for (const e of document.querySelectorAll("details")) {
+		e.removeAttribute("name"); // only one section of a name can be open
+		e.open ||= isUsable(e) && !isMenu(e);
+	}
+});

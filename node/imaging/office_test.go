@@ -249,3 +249,40 @@ func TestChartOverCells(t *testing.T) {
 		t.Error("the fax lacks the number beside the chart, or shows the one under it")
 	}
 }
+
+func TestStoredError(t *testing.T) {
+	ground.Bulk(t)
+	requirePeer(t, "soffice")
+	info, _ := faxOf(t, workbook(t, `<row><c t="e"><f aca="false">staff[[#this row],[name]]</f><v>#N/A</v></c></row>`), pdfOptions(t))
+	checkNotes(t, "stored error", info.Notes, "")
+}
+
+// TestSlightlyLongSheet checks that a sheet is reduced to one page, with all of its last merged cell.
+func TestSlightlyLongSheet(t *testing.T) {
+	ground.Bulk(t)
+	requirePeer(t, "soffice")
+	rows := strings.Repeat(`<row ht="20" customHeight="1"><c><v>1</v></c></row>`, 37) + `<row><c t="inlineStr"><is><t>Signed</t></is></c></row>`
+	info, pages := faxOf(t, workbook(t, rows, `<mergeCells><mergeCell ref="A38:B40"/></mergeCells>`), pdfOptions(t))
+	checkNotes(t, "long sheet", info.Notes, "")
+	checkPage(t, pages, "signed")
+}
+
+// TestWrappedList checks that lines separate the rows of a list only if one of its cells is wrapped.
+func TestWrappedList(t *testing.T) {
+	ground.Bulk(t)
+	requirePeer(t, "soffice")
+	for words, want := range map[int]bool{1: false, 15: true} {
+		row := `<row><c t="inlineStr"><is><t>` + strings.Repeat("tablet ", words) + `</t></is></c><c><v>1</v></c></row>`
+		_, pages := faxOf(t, workbook(t, row+row+row), pdfOptions(t))
+		if ruled := bytes.Contains(pages[0].Pix, bytes.Repeat([]byte{0xff}, 40)); ruled != want {
+			t.Errorf("with %d words in a cell, ruled is %v", words, ruled)
+		}
+	}
+}
+
+func TestBlankLastPage(t *testing.T) {
+	ground.Bulk(t)
+	requirePeer(t, "soffice")
+	_, pages := faxOf(t, []byte(`{\rtf1\fs40 Referral\par\pard\pagebb\~\par}`), pdfOptions(t))
+	checkPage(t, pages, "referral")
+}

@@ -25,6 +25,7 @@ Dim hasPatterns As Boolean, firstPattern As Long, patterns As Long
 Dim band As Long ' the height that the current cell needs for its pattern
 Dim font, fontKey As String
 Dim characters As Double, points As Double, reach As Long ' of the current sheet
+Dim needsGrid As Boolean ' it has a list with wrapped cells and without borders
 Dim tall(), tallCount As Long ' the addresses of its texts that span several rows
 
 Function Named(key As String, value)
@@ -99,10 +100,10 @@ Sub PrepareSheet(sheet, smallest As Double)
 	Dim width As Long, height As Long, printed As Long, limit As Long, last As Long, count As Long
 	areas = sheet.PrintAreas
 	bounded = UBound(areas) >= 0
-	If Not bounded Then areas = Array(UsedArea(sheet).RangeAddress) : NarrowBlankEdges(sheet)
+	If Not bounded Then CompleteLastRow(sheet) : areas = Array(UsedArea(sheet).RangeAddress) : NarrowBlankEdges(sheet)
 	style = book.StyleFamilies.getByName("PageStyles").getByName(sheet.PageStyle)
 	style.HeaderIsDynamicHeight = True : style.FooterIsDynamicHeight = True ' Excel does not clip them to the margins
-	characters = 0 : points = 0 : tallCount = 0
+	characters = 0 : points = 0 : tallCount = 0 : needsGrid = False
 	ReDim tall(MaxCells + sheet.DrawPage.Count)
 	For Each shape In sheet.DrawPage
 		If shape.ShapeType = "com.sun.star.drawing.OLE2Shape" And shape.Visible Then PrepareChart(sheet, shape)
@@ -131,6 +132,7 @@ Sub PrepareSheet(sheet, smallest As Double)
 		width = Larger(width, Larger(range.Size.Width, reach)) : height = Larger(height, range.Size.Height)
 	Next
 	If printed < CountCells(UsedArea(sheet)) Then listing.writeString(Chr(12) & sheet.Name & Chr(10))
+	If needsGrid Then style.PrintGrid = True
 	If characters = 0 Then characters = 1 : points = 10
 	least = LeastScale(style, smallest / (points / characters))
 	If HasManualBreak(sheet.ColumnPageBreaks) Then
@@ -223,7 +225,13 @@ End Sub
 
 ' MakeSwatch makes room for the pattern of a cell: beside its text of the width need, or else above it.
 Sub MakeSwatch(cell, box, need As Long, isNumber As Boolean)
-	If Not IsPattern(cell.CellBackColor) And cell.ConditionalFormat.Count = 0 Then Exit Sub
+	Dim entry, styles, patterned As Boolean
+	patterned = IsPattern(cell.CellBackColor)
+	styles = book.StyleFamilies.getByName("CellStyles")
+	For Each entry In cell.ConditionalFormat
+		If styles.hasByName(entry.StyleName) Then patterned = patterned Or IsPattern(styles.getByName(entry.StyleName).CellBackColor)
+	Next
+	If Not patterned Then Exit Sub
 	If need > box.Size.Width And Not isNumber Then
 		band = Swatch
 	Else
@@ -323,7 +331,21 @@ Sub Wrap(cell, box)
 	probe.Rows(0).OptimalHeight = True
 	lack = probe.Size.Height + band - box.Size.Height
 	If lack > Padding Then Heighten(box, lack)
+	If Not needsGrid And Not cell.IsMerged And probe.Size.Height > 2 * cell.CharHeight * Point Then needsGrid = IsInBareList(cell)
 End Sub
+
+' IsInBareList reports whether cell is in a block of filled cells, and has no border to show which lines
+' belong to its row.
+Function IsInBareList(cell) As Boolean
+	Dim x As Long, y As Long, block, other
+	x = cell.CellAddress.Column : y = cell.CellAddress.Row
+	block = cell.Spreadsheet.getCellRangeByPosition(Larger(x - 1, 0), Larger(y - 1, 0), Larger(x, 1), y + 1)
+	If CountCells(block) < 6 Then Exit Function
+	For Each other In block.CellFormatRanges
+		If other.TopBorder.OuterLineWidth + other.BottomBorder.OuterLineWidth > 0 Then Exit Function
+	Next
+	IsInBareList = True
+End Function
 
 Sub Hide(cells)
 	Dim protection As New com.sun.star.util.CellProtection

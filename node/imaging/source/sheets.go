@@ -18,13 +18,15 @@ import (
 
 // sheetsMacro lays out a workbook for a fax. Only LibreOffice knows the displayed text of each cell,
 // in every file format.
-var sheetsMacro = sheetsMain + sheetsColours + sheetsPages
+var sheetsMacro = sheetsMain + sheetsColours + sheetsCharts + sheetsPages
 
 var (
 	//go:embed sheets.bas
 	sheetsMain string
 	//go:embed sheets_colours.bas
 	sheetsColours string
+	//go:embed sheets_charts.bas
+	sheetsCharts string
 	//go:embed sheets_pages.bas
 	sheetsPages string
 )
@@ -41,17 +43,17 @@ const libraryXML = "http://openoffice.org/2000/library"
 var (
 	// sheetProtection matches the element that locks a sheet against edits. It hides no values.
 	sheetProtection = regexp.MustCompile(`<sheetProtection [^<>]*/>`)
+	// failedFormula matches a formula that no other cell shares, and captures the stored error around it.
+	failedFormula = regexp.MustCompile(`( t="e">)<f(?: a?ca="\w+")*>[^<]*</f>(<v>#)`)
 	// refreshOnLoad matches the attribute with which Excel, too, calculates a pivot table again.
 	refreshOnLoad = regexp.MustCompile(`\brefreshOnLoad=["'](?:1|true)`)
 )
 
-// prepareSheet unlocks a worksheet for sheetsMacro.
+// prepareSheet unlocks a worksheet for sheetsMacro, and keeps its stored errors. LibreOffice may show
+// another error for the same formula, which would count as a lost value.
 func prepareSheet(part []byte) (edited []byte, changed bool) {
-	at := sheetProtection.FindIndex(part)
-	if at == nil {
-		return part, false
-	}
-	return slices.Delete(part, at[0], at[1]), true
+	edited = failedFormula.ReplaceAll(sheetProtection.ReplaceAll(part, nil), []byte("$1$2"))
+	return edited, len(edited) != len(part)
 }
 
 // preparePivotCache detaches pivot tables from their source, so that they keep the cells that their

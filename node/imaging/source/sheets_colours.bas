@@ -2,6 +2,7 @@
 
 Const MaxFormats = 1500, MaxFills = 60
 Const Dark = 50, Light = 160 ' the greys between them are no good background
+Const Palest = 242 ' a lighter fill may be lost
 
 Dim fills(MaxFills) As Long, fillCount As Long
 ' By index in fills: it is part of a colour code; it has dark text; it may have light text that Repaint misses.
@@ -180,6 +181,8 @@ Function PlainFill(fill As Long, hasDarkText As Boolean) As Long
 	PlainFill = fill
 	If Luma(fill) >= firstPattern - 2 And Luma(fill) <= firstPattern + patterns + 1 Then
 		PlainFill = WithLuma(fill, firstPattern - 3)
+	ElseIf Luma(fill) > Palest And Chroma(fill) >= 32 Then
+		PlainFill = WithLuma(fill, Palest)
 	ElseIf Luma(fill) < Light And (Luma(fill) >= 128 Or (hasDarkText And (Luma(fill) >= NearlyBlack Or Difference(fill, 0) >= Light))) Then
 		PlainFill = WithLuma(fill, Light)
 	ElseIf Luma(fill) >= NearlyBlack And Luma(fill) < 128 And Not hasDarkText Then
@@ -224,51 +227,4 @@ Sub ShowTableHeadings()
 			If isWhite Then heading.CharColor = 0
 		End If
 	Next
-End Sub
-
-' AdaptChart gives each series of a chart, or each slice of a pie, its own pattern or kind of line.
-Sub AdaptChart(chart)
-	On Error GoTo Unchanged ' not every kind of chart has these properties
-	Dim axes, kind, series, index, i As Long, areas As Long, lines As Long, total As Long
-	If chart.PageBackground.FillStyle > com.sun.star.drawing.FillStyle.SOLID Or Luma(chart.PageBackground.FillColor) < 128 Then Exit Sub
-	If patterns = 0 Then Exit Sub
-	If chart.Diagram.Dim3D Then chart.Diagram.Dim3D = False ' its lighting would change the greys
-	For Each axes In chart.FirstDiagram.CoordinateSystems
-		For Each kind In axes.ChartTypes
-			total = UBound(kind.DataSeries) + 1
-			For Each series In kind.DataSeries
-				Select Case Mid(kind.ChartType, Len("com.sun.star.chart2.") + 1)
-				Case "PieChartType"
-					For i = 0 To Smaller(UBound(series.DataSequences(0).Values.Data), MaxSlices)
-						If series.getDataPointByIndex(i).FillStyle <> com.sun.star.drawing.FillStyle.NONE Then PaintArea(series.getDataPointByIndex(i), i)
-					Next
-				Case "ColumnChartType", "AreaChartType"
-					If total > 1 And series.FillStyle <> com.sun.star.drawing.FillStyle.NONE Then
-						For Each index In series.AttributedDataPoints
-							If series.getDataPointByIndex(index).Color = series.Color Then PaintArea(series.getDataPointByIndex(index), areas)
-						Next
-						PaintArea(series, areas) : areas = areas + 1
-					End If
-				Case "LineChartType", "ScatterChartType"
-					If total > 1 Then MarkLine(series, lines) : lines = lines + 1
-				End Select
-			Next
-		Next
-	Next
-Unchanged:
-End Sub
-
-Sub PaintArea(area, n As Long)
-	area.FillStyle = com.sun.star.drawing.FillStyle.SOLID : area.Color = Pattern(n Mod patterns) : area.Transparency = 0 : area.CharColor = 0
-	area.BorderStyle = com.sun.star.drawing.LineStyle.SOLID : area.BorderColor = 0 : area.BorderWidth = 20
-	hasPatterns = True
-End Sub
-
-Sub MarkLine(series, n As Long)
-	Dim mark, size As New com.sun.star.awt.Size
-	If UBound(series.DataSequences(0).Values.Data) > MaxSlices Then Exit Sub
-	size.Width = 280 : size.Height = 280
-	mark = series.Symbol
-	mark.Style = com.sun.star.chart2.SymbolStyle.STANDARD : mark.StandardSymbol = n : mark.Size = size
-	series.Symbol = mark : series.Color = 0 : series.LineWidth = 35
 End Sub

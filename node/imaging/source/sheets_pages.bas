@@ -137,35 +137,12 @@ Sub NarrowColumns(area, first As Long, last As Long)
 	Next
 End Sub
 
-' PrepareChart adapts the colours of shape if it is a chart, keeps it on one page, and hides the cells
-' that it covers.
-Sub PrepareChart(sheet, shape)
-	Const Slack = 50
-	Dim chart, covered, x0 As Long, y0 As Long, x1 As Long, y1 As Long
-	If UCase(shape.CLSID) <> "12DCAE26-281F-416F-A234-C3086127382E" Then Exit Sub
-	chart = shape.Model
-	If IsNull(chart) Then Exit Sub
-	chart.lockControllers() : AdaptChart(chart) : chart.unlockControllers()
-	x0 = IndexAt(sheet, shape.Position.X - Slack, False) : x1 = IndexAt(sheet, shape.Position.X + shape.Size.Width + Slack, False) - 2
-	y0 = IndexAt(sheet, shape.Position.Y - Slack, True) : y1 = IndexAt(sheet, shape.Position.Y + shape.Size.Height + Slack, True) - 2
-	If x1 < x0 Or y1 < y0 Then Exit Sub
-	tall(tallCount) = sheet.getCellRangeByPosition(x0, Larger(y0 - 1, 0), x1, y1 + 1).RangeAddress : tallCount = tallCount + 1
-	If chart.PageBackground.FillStyle = com.sun.star.drawing.FillStyle.SOLID And chart.PageBackground.FillTransparence = 0 And shape.LayerID = 0 Then
-		covered = sheet.getCellRangeByPosition(x0, y0, x1, y1)
-		' The flags select all but strings, which may run on. Beyond the used columns, the query returns the last of them.
-		covered = covered.queryContentCells(19).queryIntersection(covered.RangeAddress)
-		If covered.Count > 0 Then Hide(covered)
-	End If
+' CompleteLastRow extends the printed part of a sheet to the bottom of its last merged cell. LibreOffice
+' would omit a page that has only the lower part of that cell.
+Sub CompleteLastRow(sheet)
+	Dim used, last As Long
+	used = UsedArea(sheet)
+	last = used.RangeAddress.EndRow
+	used.collapseToMergedArea()
+	If used.RangeAddress.EndRow > last Then sheet.getCellByPosition(0, used.RangeAddress.EndRow).String = " "
 End Sub
-
-' IndexAt returns the first row or column that begins at or after a position.
-Function IndexAt(sheet, position As Long, isRow As Boolean) As Long
-	Dim low As Long, high As Long, middle As Long, at As Long
-	high = IIf(isRow, 65535, 1023)
-	Do While low < high
-		middle = (low + high) \ 2
-		If isRow Then at = sheet.getCellByPosition(0, middle).Position.Y Else at = sheet.getCellByPosition(middle, 0).Position.X
-		If at < position Then low = middle + 1 Else high = middle
-	Loop
-	IndexAt = low
-End Function

@@ -110,7 +110,7 @@ func (j *job) fromOffice(ctx context.Context, opt Options) error {
 		return fmt.Errorf("source: %w", err)
 	}
 	defer prepared.Close()
-	if prepare(prepared, original) {
+	if prepare(ctx, prepared, original) {
 		j.document = io.NewSectionReader(prepared, 0, prepared.Size())
 	}
 	if known.component != calc {

@@ -2,6 +2,7 @@ package source
 
 import (
 	"archive/zip"
+	"context"
 	"io"
 	"regexp"
 	"strings"
@@ -13,7 +14,7 @@ import (
 const maxPrepared = 64 << 20
 
 // editorOf returns the function that prepares the part of a package with the given name, or nil.
-func editorOf(name string) func(part []byte) (edited []byte, changed bool) {
+func editorOf(ctx context.Context, name string) func(part []byte) (edited []byte, changed bool) {
 	switch {
 	case wordText.MatchString(name):
 		return prepareWord
@@ -25,6 +26,8 @@ func editorOf(name string) func(part []byte) (edited []byte, changed bool) {
 		return preparePivotCache
 	case strings.HasPrefix(name, "xl/worksheets/"):
 		return prepareSheet
+	case strings.HasSuffix(name, ".tif"), strings.HasSuffix(name, ".tiff"):
+		return func(part []byte) ([]byte, bool) { return prepareTIFF(ctx, part) }
 	}
 	return nil
 }
@@ -40,7 +43,7 @@ var fileNameElement = regexp.MustCompile(`<text:file-name(?: [^<>/]*)?>([^<?]+)<
 
 // prepare writes to dst a copy of an office document that LibreOffice draws better. If it returns
 // false, the original must be used.
-func prepare(dst io.Writer, document *io.SectionReader) bool {
+func prepare(ctx context.Context, dst io.Writer, document *io.SectionReader) bool {
 	packed, err := inventory.OpenPackage(document, document.Size())
 	if err != nil {
 		return prepareDoc(dst, document)
@@ -48,7 +51,7 @@ func prepare(dst io.Writer, document *io.SectionReader) bool {
 	changed := map[*zip.File][]byte{}
 	budget := int64(maxPrepared)
 	for _, f := range packed.File {
-		edit := editorOf(f.Name)
+		edit := editorOf(ctx, f.Name)
 		if edit == nil {
 			continue
 		}
@@ -58,11 +61,12 @@ func prepare(dst io.Writer, document *io.SectionReader) bool {
 		}
 		part, err := io.ReadAll(io.LimitReader(r, budget))
 		r.Close()
-		if budget -= int64(len(part)); err != nil || budget == 0 {
+		if budget -= int64(len(part)); err != nil || budget <= 0 {
 			return false
 		}
 		if edited, ok := edit(part); ok {
 			changed[f] = edited
+			budget -= int64(max(0, len(edited)-len(part)))
 		}
 	}
 	if len(changed) == 0 {

@@ -54,17 +54,19 @@ func TestPaperFor(t *testing.T) {
 	}
 }
 
-func TestLightenMarkers(t *testing.T) {
-	for properties, lightened := range map[string]bool{
+func TestTintMarkers(t *testing.T) {
+	for properties, tinted := range map[string]bool{
 		`<w:b/><w:highlight w:val="red"/>`:                                true,
 		`<w:color w:val="000000"/><w:shd w:val="clear" w:fill="00CC33"/>`: true,
 		`<w:color w:val="FF0000"/><w:highlight w:val="red"/>`:             false,
+		`<w:shd w:val="clear" w:fill="FFFFCC"/>`:                          true,
+		`<w:shd w:val="clear" w:fill="FFFFFF"/>`:                          false,
 		`<w:highlight w:val="black"/>`:                                    false,
 		`<w:shd w:val="clear" w:color="auto" w:fill="404040"/>`:           false,
 		`<w:shd w:val="clear" w:color="auto" w:fill="FFFF00"/>`:           false,
 	} {
 		run := "<w:rPr>" + properties + "</w:rPr>"
-		if got := string(lightenMarkers([]byte(run))); (got != run) != lightened {
+		if got := string(tintMarkers([]byte(run))); (got != run) != tinted {
 			t.Errorf("%s became %s", run, got)
 		}
 	}
@@ -98,7 +100,7 @@ func TestFileNameInDoc(t *testing.T) {
 	for kind, want := range map[byte][]byte{fileNameField: doc(quoteField), pageField: nil} {
 		var got bytes.Buffer
 		in := bytes.NewReader(doc(kind))
-		if ok := prepare(&got, io.NewSectionReader(in, 0, in.Size())); ok != (want != nil) || !bytes.Equal(got.Bytes(), want) {
+		if ok := prepare(t.Context(), &got, io.NewSectionReader(in, 0, in.Size())); ok != (want != nil) || !bytes.Equal(got.Bytes(), want) {
 			t.Errorf("field type %#x: wrong copy of %d bytes, used: %t", kind, got.Len(), ok)
 		}
 	}

@@ -175,7 +175,10 @@ func (p *tiffImage) pixel(px []byte, step int) uint8 {
 	case tiffPalette:
 		v = p.palette[px[0]]
 	case tiffCMYK:
-		return fromInk(px[0], px[step], px[2*step], px[3*step])
+		colours, v = 4, fromInk(px[0], px[step], px[2*step], px[3*step])
+		if p.alpha == 1 { // premultiplied inks already leave the paper white
+			return v
+		}
 	case tiffYCbCr, tiffLab:
 		return px[0]
 	default:

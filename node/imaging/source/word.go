@@ -34,7 +34,7 @@ var (
 // message.
 func prepareWord(part []byte) (edited []byte, changed bool) {
 	frozen := freeze(part)
-	marked := lightenMarkers(markSymbols(part))
+	marked := tintMarkers(markSymbols(part))
 	return marked, frozen || !bytes.Equal(marked, part)
 }
 
@@ -84,20 +84,25 @@ func markSymbols(part []byte) []byte {
 	})
 }
 
-// lightenMarkers tints the bright but deep backgrounds of words, such as red, which a fax shows as
-// black. It skips text with a colour of its own, which may be hidden on purpose.
-func lightenMarkers(part []byte) []byte {
-	const minChannel, maxLuma = 160, 150
+// tintMarkers replaces the bright but deep backgrounds of words, such as red, which a fax shows as
+// black, and the very pale ones, which it would lose. It skips text with a colour of its own, which may be hidden on purpose.
+func tintMarkers(part []byte) []byte {
+	const minChannel, maxLuma, palest, minChroma = 160, 150, 244, 32
 	named := map[string]string{"red": "FF0000", "magenta": "FF00FF"}
 	return markedRun.ReplaceAllFunc(part, func(run []byte) []byte {
 		m := markedRun.FindSubmatch(run)
 		rgb, _ := strconv.ParseUint(named[string(m[2])]+string(m[3]), 16, 24) // black for other names
 		r, g, b := rgb>>16, rgb>>8&0xFF, rgb&0xFF
 		_, ink, coloured := bytes.Cut(run, []byte(`<w:color w:val="`))
-		if max(r, g, b) < minChannel || (30*r+59*g+11*b)/100 > maxLuma || coloured && !bytes.HasPrefix(ink, []byte("000000")) && !bytes.HasPrefix(ink, []byte("auto")) {
+		luma, tint := (30*r+59*g+11*b)/100, "B4B4B4"
+		pale := luma > palest && max(r, g, b)-min(r, g, b) >= minChroma
+		if pale {
+			tint = "E6E6E6"
+		}
+		if max(r, g, b) < minChannel || luma > maxLuma && !pale || coloured && !bytes.HasPrefix(ink, []byte("000000")) && !bytes.HasPrefix(ink, []byte("auto")) {
 			return run
 		}
-		return bytes.Replace(run, m[1], []byte(`<w:shd w:val="clear" w:fill="B4B4B4"/>`), 1)
+		return bytes.Replace(run, m[1], []byte(`<w:shd w:val="clear" w:fill="`+tint+`"/>`), 1)
 	})
 }
 

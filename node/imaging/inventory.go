@@ -53,6 +53,7 @@ var wordings = map[inventory.Kind]wording{
 	inventory.Unprinted:   {harmless, "sheet", "like a printout, the fax leaves out the cells outside the print area of %s"},
 	inventory.PrintLayer:  {harmless, "layer", "like a printout, the fax includes %s that the screen does not show"},
 	inventory.ScreenLayer: {harmless, "layer", "like a printout, the fax leaves out %s that only the screen shows"},
+	inventory.Unfolded:    {harmless, "folded section", "the fax also shows the content of %s"},
 	inventory.Emoji:       {harmless, "emoji", "the fax has boxes in place of %s"},
 	inventory.Decoration:  {harmless, "decorative file", "the fax is drawn without %s"},
 	inventory.StyleSheet:  {harmless, "style sheet", "the fax is drawn without %s and may differ from the web page; check the preview, or print the page to a PDF file"},

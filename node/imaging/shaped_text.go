@@ -1,6 +1,7 @@
 package imaging
 
 import (
+	"regexp"
 	"slices"
 	"strings"
 	"unicode"
@@ -23,7 +24,7 @@ func (t *typesetter) setShaped(l []rune, baseline int) []rune {
 	}
 	indent := slices.IndexFunc(l, func(r rune) bool { return r != ' ' })
 	for start, end := indent, 0; start < len(l); start = end + 1 {
-		end = start + fieldLength(l[start:])
+		end = start + fieldLength(l[start:], t.tabular)
 		field := slices.DeleteFunc(slices.Clone(l[start:end]), func(r rune) bool { return r == wideFiller })
 		if !slices.ContainsFunc(field, lettering.IsComplex) {
 			continue
@@ -52,12 +53,12 @@ func (t *typesetter) setShaped(l []rune, baseline int) []rune {
 	return l
 }
 
-// fieldLength returns the length of the text at the start of l, up to the next column. Only a rule ends
-// right-to-left text: columns that spaces separate keep their order from right to left.
-func fieldLength(l []rune) (n int) {
+// fieldLength returns the length of the text at the start of l, up to the next column. Unless the line is
+// tabular, only a rule ends right-to-left text: its parts would change places.
+func fieldLength(l []rune, tabular bool) (n int) {
 	leftwards := false
 	for i, r := range l {
-		if r == '|' || r == ' ' && (i == 0 || i > n && !leftwards) {
+		if r == '|' || r == ' ' && (i == 0 || i > n && (tabular || !leftwards)) {
 			break
 		}
 		if r != ' ' {
@@ -69,9 +70,6 @@ func fieldLength(l []rune) (n int) {
 
 // isRightToLeft reports whether text begins with a right-to-left word, or consists mostly of such words.
 func isRightToLeft(text string) bool {
-	if !strings.ContainsFunc(text, lettering.IsComplex) {
-		return false
-	}
 	balance := 0
 	for word := range strings.FieldsSeq(text) {
 		if lettering.RightToLeft(word) {
@@ -81,4 +79,33 @@ func isRightToLeft(text string) bool {
 		}
 	}
 	return balance > 0 || lettering.RightToLeft(text)
+}
+
+// sharesGap reports whether two lines have several spaces between their words at the same column.
+func sharesGap(a, b string) bool {
+	one, other := expand(strings.TrimRight(a, " \t")), expand(strings.TrimRight(b, " \t"))
+	isText := func(r rune) bool { return r != ' ' }
+	for i := max(slices.IndexFunc(one, isText), slices.IndexFunc(other, isText), 1); i < min(len(one), len(other)); i++ {
+		if !slices.ContainsFunc(one[i-1:i+1], isText) && !slices.ContainsFunc(other[i-1:i+1], isText) {
+			return true
+		}
+	}
+	return false
+}
+
+// boundNumber matches groups of digits that a left-to-right mark or no-break spaces keep in order.
+var boundNumber = regexp.MustCompile(`[\x{200e}\x{202a}\x{202d}\x{2066}][\d(][\d ()-]*\d|\d+(?:[\x{a0}\x{202f}]\d+)+`)
+
+// normalize applies normalizeRune to text. If it has a complex script, each boundNumber keeps its order
+// through no-break spaces.
+func normalize(text string) string {
+	var out strings.Builder
+	if strings.ContainsFunc(text, lettering.IsComplex) {
+		for at := boundNumber.FindStringIndex(text); at != nil; at = boundNumber.FindStringIndex(text) {
+			out.WriteString(strings.Map(normalizeRune, text[:at[0]]))
+			out.WriteString(strings.ReplaceAll(strings.Map(normalizeRune, text[at[0]:at[1]]), " ", "\u00a0"))
+			text = text[at[1]:]
+		}
+	}
+	return out.String() + strings.Map(normalizeRune, text)
 }

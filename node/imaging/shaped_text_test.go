@@ -33,7 +33,10 @@ func TestRightToLeftText(t *testing.T) {
 		{"digits", "אב 1.2", "אב 7.2", "אב 1.7"},
 		{"telephone", "هاتف +20 2 345 678", "هاتف +70 2 345 678", "هاتف +20 2 345 677"},
 		{"ruled columns", "אב | 1 | 2", "אב | 7 | 2", "אב | 1 | 7"},
-		{"spaced columns", "אב\t1\t2", "אב\t1\t7", "אב\t7\t2"},
+		{"spaced columns", "A\tB\tC\nאב\t1\t2", "A\tB\tC\nאב\t7\t2", "A\tB\tC\nאב\t1\t7"},
+		{"stray spaces", "אב  1  2", "אב  1  7", "אב  7  2"},
+		{"marked groups", "אב \u206611 22\u2069", "אב \u206617 22\u2069", "אב \u206611 27\u2069"},
+		{"after a telephone", "אב +20 234 567, 1", "אב +20 234 567, 7", "אב +70 234 567, 1"},
 	} {
 		if left, right := change(c.text, c.left), change(c.text, c.right); left < 0 || left >= right {
 			t.Errorf("%s: the left digit is at %d, and the right one at %d", c.name, left, right)

@@ -128,8 +128,8 @@ func readCSV(text string, separator rune) [][]string {
 var (
 	// period matches a year, a date or a span of them.
 	period = regexp.MustCompile(`^(?:(?:19|20)\d\d[\d./-]*|\d\d?[./-]\d\d?[./-]\d+)$`)
-	// spacedNumbers matches the text between two decimal commas.
-	spacedNumbers = regexp.MustCompile(`^\d+\D*[\s;|]-?\d+$`)
+	// spacedNumbers matches the text between the commas of two numbers.
+	spacedNumbers = regexp.MustCompile(`^\d{1,3}(?:\.\d+)?(?:[^\d/.:-].*)?[^\d/.:]\d{1,3}$`)
 )
 
 // mayContinueNumber reports whether a field may be a part of a number with commas, rather than a heading.

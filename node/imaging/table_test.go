@@ -7,14 +7,15 @@ import (
 
 func TestAsTable(t *testing.T) {
 	for text, want := range map[string]string{
-		"Name,Dose,Note\nBerg,\"1,5\",<none>\n":          "Name | Dose | Note\nBerg | 1,5  | <none>",
-		"Name;Dose;Unit\r\nHolm;12,5;mg\r\n":             "Name | Dose | Unit\nHolm | 12,5 | mg",
-		"Berg, Ida, Berlin\nHolm, Jan, Bonn\n":           "",
-		"Ward,2024,2025\nEast,3,4\n":                     "Ward | 2024 | 2025\nEast | 3    | 4",
-		"1,a,b,c,2,3\n4,d,e,f,5,6\n":                     "1 | a | b | c | 2 | 3\n4 | d | e | f | 5 | 6",
-		"1,5 2,5 3,5 4,5 5,5\n1,5 2,5 3,5 4,5 5,5\n":     "",
-		"1,240,000\n9,875,500\n":                         "",
-		"Dear Ida,\nthanks,and,so\non\nand on\nagain,\n": "",
+		"Name,Dose,Note\nBerg,\"1,5\",<none>\n":                                                "Name | Dose | Note\nBerg | 1,5  | <none>",
+		"Name;Dose;Unit\r\nHolm;12,5;mg\r\n":                                                   "Name | Dose | Unit\nHolm | 12,5 | mg",
+		"Berg, Ida, Berlin\nHolm, Jan, Bonn\n":                                                 "",
+		"Ward,2024,2025\nEast,3,4\n":                                                           "Ward | 2024 | 2025\nEast | 3    | 4",
+		"1,a,b,c,2,3\n4,d,e,f,5,6\n":                                                           "1 | a | b | c | 2 | 3\n4 | d | e | f | 5 | 6",
+		"1,5 2,5 3,5 4,5 5,5\n1,5 2,5 3,5 4,5 5,5\n":                                           "",
+		"Sales $1,250,000  $2,300,000  $3,100,000\nCosts $1,050,000  $2,100,000  $2,900,000\n": "",
+		"1,240,000\n9,875,500\n":                                                               "",
+		"Dear Ida,\nthanks,and,so\non\nand on\nagain,\n":                                       "",
 	} {
 		if got, wide, ok := asTable(text, true); strings.TrimSpace(got) != want || wide || ok != (want != "") {
 			t.Errorf("%q: got %q, %t, %t, want %q", text, got, wide, ok, want)

@@ -8,6 +8,7 @@ import (
 	"golang.org/x/text/unicode/norm"
 
 	"github.com/faxmesh/faxmesh/modem/t4"
+	"github.com/faxmesh/faxmesh/node/imaging/lettering"
 	"github.com/faxmesh/faxmesh/node/imaging/mail"
 	"github.com/faxmesh/faxmesh/node/imaging/source"
 	"github.com/faxmesh/faxmesh/node/imaging/threshold"
@@ -114,7 +115,7 @@ func (d *document) setText(text string, figures []*figure, pages *pageWriter, o 
 
 // typeset is like setText. wide selects landscape pages even if the text is no listing.
 func (d *document) typeset(text string, wide bool, figures []*figure, pages *pageWriter, o *Options) error {
-	text = strings.Map(normalizeRune, strings.ReplaceAll(norm.NFC.String(text), "\r\n", "\n"))
+	text = normalize(strings.ReplaceAll(norm.NFC.String(text), "\r\n", "\n"))
 	text = strings.TrimRightFunc(text, unicode.IsSpace)
 	if text == "" && len(figures) == 0 {
 		return fmt.Errorf("%w: it is blank", ErrUnsupported)
@@ -136,7 +137,11 @@ func (d *document) typeset(text string, wide bool, figures []*figure, pages *pag
 	if len(o.Pages) > 0 {
 		t.buffered = &[]sheet{}
 	}
-	for i, line := range strings.Split(text, "\n") {
+	lines := strings.Split(text, "\n")
+	for i, line := range lines {
+		if strings.ContainsFunc(line, lettering.IsComplex) {
+			t.rightToLeft, t.tabular = isRightToLeft(line), i > 0 && sharesGap(line, lines[i-1]) || i+1 < len(lines) && sharesGap(line, lines[i+1])
+		}
 		if err := t.line(line); err != nil {
 			return fmt.Errorf("line %d: %w", i+1, err)
 		}
@@ -202,7 +207,7 @@ type typesetter struct {
 	buffered *[]sheet   // if not nil, collects the pages for selection instead of writing them
 	boxes    boxes
 
-	rightToLeft bool // the direction of the current paragraph
+	rightToLeft, tabular bool // of the current line, for setShaped
 
 	figures []*figure // not drawn yet
 	options *Options
@@ -222,7 +227,6 @@ func (t *typesetter) line(s string) error {
 	if alone {
 		return t.drawFigures(figures)
 	}
-	t.rightToLeft = isRightToLeft(s)
 	for i, part := range strings.Split(s, "\f") {
 		if i > 0 {
 			t.start()

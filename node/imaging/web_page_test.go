@@ -105,10 +105,12 @@ func TestWebPagePanels(t *testing.T) {
 	ground.Bulk(t)
 	requirePeer(t, "chromium-headless-shell")
 	const rest = `<main><div id=a>overview</div><div id=b hidden>positions</div></main><div id=c hidden>internal</div>
+		<style>@media print{#d{display:none}}</style><a data-toggle=collapse href=#d>more</a><div id=d>internal</div>
 		<details><summary>terms</summary>fortnight</details><p style="margin-left:-90px">invoiced<p style="margin-left:-999px">internal`
 	for _, tabs := range []string{`<button class=tab>One</button><button class=tab>Two</button>`, `<a role=tab href=#a>One</a> <a role=tab href=#b>Two</a>`} {
 		info, pages := faxOf(t, []byte(`<body style="font:30px sans-serif">`+tabs+rest), pdfOptions(t))
-		checkNotes(t, tabs, info.Notes, "")
+		checkNotes(t, tabs, info.Losses, "")
+		checkNotes(t, tabs, info.Notes, `folded section ("terms")`)
 		checkPage(t, pages, "overview", "positions", "fortnight", "invoiced")
 		if strings.Contains(readPage(t, pages[0]), "internal") {
 			t.Errorf("%s: the fax shows hidden text", tabs)

@@ -9,8 +9,9 @@ import (
 	"golang.org/x/text/unicode/norm"
 )
 
-// mirrored maps brackets to their right-to-left forms.
-var mirrored = map[rune]rune{'(': ')', ')': '(', '[': ']', ']': '[', '{': '}', '}': '{', '<': '>', '>': '<', '«': '»', '»': '«'}
+// mirrored maps brackets and comparison signs to their right-to-left forms.
+var mirrored = map[rune]rune{'(': ')', ')': '(', '[': ']', ']': '[', '{': '}', '}': '{', '<': '>', '>': '<', '«': '»', '»': '«',
+	'‹': '›', '›': '‹', '≤': '≥', '≥': '≤', '≦': '≧', '≧': '≦', '⩽': '⩾', '⩾': '⩽', '≪': '≫', '≫': '≪'}
 
 // Visual reorders a line from logical to visual order: right-to-left runs are reversed,
 // except for numbers within them. It implements UAX 9 for a left-to-right line without

@@ -4,7 +4,9 @@ import (
 	"cmp"
 	"regexp"
 	"slices"
+	"strings"
 	"unicode"
+	"unicode/utf8"
 
 	"github.com/go-text/typesetting/language"
 	"golang.org/x/image/font/sfnt"
@@ -35,14 +37,15 @@ func IsComplex(r rune) bool {
 	return r >= first && (!standsAlone(r) || unicode.In(r, unicode.Thai, unicode.Lao))
 }
 
-// telephone matches an international telephone number, whose groups read from left to right in any text.
-var telephone = regexp.MustCompile(`\+\d[\d ()-]{6,}\d`)
+// groupedNumber matches a number whose groups read from left to right in any text: an international
+// telephone number, or one with no-break spaces.
+var groupedNumber = regexp.MustCompile(`\+\d[\d \x{a0}()-]{6,}\d|\(?\d[\d()-]*(?:\x{a0}[\d()-]*\d)+`)
 
 // ShapeLine lays out a line in any script, for a paragraph with the given direction. ok is false if the
 // fonts cannot draw all of it.
 func (f *Fonts) ShapeLine(text []rune, rightToLeft bool) (l Line, ok bool) {
-	text = []rune(telephone.ReplaceAllString(string(text), "\u200e$0")) // the left-to-right mark
-	for _, run := range visualRuns(text, rightToLeft) {
+	joined := groupedNumber.ReplaceAllStringFunc(string(text), func(n string) string { return strings.Repeat("0", utf8.RuneCountInString(n)) })
+	for _, run := range visualRuns([]rune(joined), rightToLeft) {
 		pieces := splitWords(text[run.Start:run.End])
 		if !run.IsLeftToRight() {
 			slices.Reverse(pieces)
@@ -52,7 +55,7 @@ func (f *Fonts) ShapeLine(text []rune, rightToLeft bool) (l Line, ok bool) {
 			case IsComplex(r):
 				ok = f.appendWord(&l, piece)
 			case run.IsLeftToRight():
-				ok = unicode.Is(unicode.Cf, r) || f.appendRune(&l, r)
+				ok = f.appendRune(&l, r)
 			default:
 				ok = f.appendRune(&l, cmp.Or(mirrored[r], r))
 			}

@@ -137,7 +137,8 @@ var dataImage = regexp.MustCompile(`(?i)^[^?]*(?:static[-_]?map|\bcharts?\b|bar[
 func isIllustration(img htmltext.Image, inNote bool) bool {
 	scheme, _, _ := strings.Cut(strings.ToLower(img.Source), ":")
 	local := !slices.Contains([]string{"", "http", "https", "cid"}, scheme) && !strings.HasPrefix(scheme, "//")
-	if !inNote && !img.InSignature && dataImage.MatchString(img.Source) {
+	const maxIcon = 64 // pixels
+	if size := max(img.Width, img.Height); !inNote && !img.InSignature && (size == 0 || size > maxIcon) && dataImage.MatchString(img.Source) {
 		return true
 	}
 	return !isBanner(img, inNote) && !(img.InLink && bannerName.MatchString(path.Base(img.Source))) && (img.Height > MaxBanner || !inNote && local && img.Width+img.Height == 0)

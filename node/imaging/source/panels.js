@@ -21,27 +21,42 @@ addEventListener("load", () => {
 		return [...found].map(parent => [...parent?.children ?? []].filter(e => e.id && tabs[0].compareDocumentPosition(e) === Node.DOCUMENT_POSITION_FOLLOWING))
 			.find(panels => panels.length === tabs.length && panels.filter(e => e.checkVisibility()).length === 1) ?? [];
 	};
-	/** @param {Element | null | undefined} panel */
-	const open = panel => {
-		if (!(panel instanceof HTMLElement) || panel.closest(furniture) || isMenu(panel)) return false;
-		if (getComputedStyle(panel).display === "none") panel.style.setProperty("display", "block", "important");
-		panel.style.cssText += ";opacity:1!important;height:auto!important;max-height:none!important";
-		return true;
+	/** Returns the selectors that hide elements in print. @param {CSSRule | CSSStyleSheet} rule @param {boolean} inPrint @returns {string[]} */
+	const unprinted = (rule, inPrint) => {
+		if (rule instanceof CSSStyleRule) return inPrint && rule.style.display === "none" ? [rule.selectorText] : [];
+		if (!(rule instanceof CSSMediaRule || rule instanceof CSSStyleSheet)) return [];
+		return [...rule.cssRules].flatMap(inner => unprinted(inner, inPrint || /print/.test(rule.media.mediaText)));
+	};
+	const excluded = [furniture, ...[...document.styleSheets].filter(sheet => !sheet.href).flatMap(sheet => unprinted(sheet, false))].join();
+	/** Applied last, because each makes the next measurement slow. @type {(() => void)[]} */
+	const changes = [];
+	/** @param {Element | null | undefined} panel @param {string} title */
+	const open = (panel, title) => {
+		if (!(panel instanceof HTMLElement) || panel.closest(`:is(${excluded})`) || isMenu(panel)) return;
+		const { display, position } = getComputedStyle(panel);
+		changes.push(() => {
+			panel.style.cssText += `;display:${display === "none" ? "block" : display}!important;opacity:1!important;height:auto!important;max-height:none!important`;
+			if (position === "absolute" && panel.parentElement) {
+				panel.style.position = "static";
+				panel.parentElement.style.height = "auto";
+			}
+			if (title) panel.prepend(Object.assign(document.createElement("h3"), { textContent: title }));
+		});
 	};
 
-	const tabName = /(?:^|\s)(?:tab(?:[-_]*(?:links?|btn|button|item))?|pill)(?:\s|$)/i;
+	const tabName = /(?:^|\s)(?:tab(?:[-_]*(?:links?|btn|button|item))?)(?:\s|$)/i;
 	const tabs = [...document.querySelectorAll("a, button, [role=tab], [onclick], [data-tab]")]
 		.filter(e => ["role", "class", "data-toggle", "data-bs-toggle"].some(name => tabName.test(e.getAttribute(name) ?? "")) && isUsable(e));
-	const panels = tabs.length < 2 || tabs.some(target) ? tabs.map(target) : unnamedPanels(tabs);
+	const panels = tabs.length < 2 || tabs.some(e => target(e) || !e.matches("button, [onclick]")) ? tabs.map(target) : unnamedPanels(tabs);
 	panels.forEach((panel, i) => {
 		// Without its tab's title, a panel would read as part of the one before.
-		if (panels.indexOf(panel) === i && open(panel)) panel?.prepend(Object.assign(document.createElement("h3"), { textContent: /** @type {HTMLElement} */ (tabs[i]).innerText }));
+		if (panels.indexOf(panel) === i) open(panel, /** @type {HTMLElement} */ (tabs[i]).innerText);
 	});
 	for (const e of document.querySelectorAll("[data-toggle=collapse], [data-bs-toggle=collapse], :is(h2, h3, h4, h5, [class*=accordion]) [aria-expanded=false]")) {
-		if (isUsable(e)) open(target(e));
+		if (isUsable(e)) open(target(e), "");
 	}
 	for (const e of document.querySelectorAll("details")) {
-		e.removeAttribute("name"); // only one section of a name can be open
-		e.open ||= isUsable(e) && !isMenu(e);
+		if (isUsable(e) && !isMenu(e)) changes.push(() => Object.assign(e, { name: "", open: true })); // only one section of a name can be open
 	}
+	changes.forEach(change => change());
 });

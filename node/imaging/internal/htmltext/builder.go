@@ -39,8 +39,9 @@ type builder struct {
 	white int    // letters in white on white so far
 	size  int    // bytes of text so far
 
-	named  map[string]bool // the colours to which the text refers
-	opened string          // the colour of the last colourEnd in line
+	rightToLeft bool            // the page has Hebrew or Arabic text
+	named       map[string]bool // the colours to which the text refers
+	opened      string          // the colour of the last colourEnd in line
 
 	unsureOfColours bool       // the style sheet sets colours that are not applied
 	fills           [][]colour // backgrounds of the cells of the table in progress, by row
@@ -93,6 +94,9 @@ var signatureName = regexp.MustCompile(`(?i)signature(?:\s|$)`)
 func (b *builder) element(n *html.Node, d declarations, s style) {
 	// If no text precedes a signature, the author has typed the message into it.
 	s.signature = s.signature || b.texts > 0 && (signatureName.MatchString(value(n, "id")) || signatureName.MatchString(value(n, "class")))
+	if has(n, "dir") {
+		s.leftToRight = strings.EqualFold(value(n, "dir"), "ltr") && !blocks[n.Data]
+	}
 	if n.Data == "a" && has(n, "href") {
 		if s.link = true; b.Link != nil {
 			b.Link(linkOf(n, s))
@@ -173,7 +177,7 @@ func (b *builder) indent(first, rest string, n *html.Node, s style) {
 }
 
 func (b *builder) script(mark byte, n *html.Node, s style) {
-	b.line = append(b.line, mark)
+	b.line, s.shifted = append(b.line, mark), true
 	b.children(n, s)
 	b.line = append(b.line, scriptEnd)
 }
@@ -183,6 +187,9 @@ const maxPreview = 150
 
 // redacted stands for text that has the colour of its highlighter or cell.
 const redacted = "[blacked\u00a0out]"
+
+// digitGroups matches a number with spaces. Right-to-left text reverses its groups unless no-break spaces join them.
+var digitGroups = regexp.MustCompile(`\d+(?: \d+)+`)
 
 func (b *builder) text(text string, s style) {
 	blank := strings.TrimSpace(text) == ""
@@ -210,6 +217,9 @@ func (b *builder) text(text string, s style) {
 	}
 	if b.size > maxText {
 		return
+	}
+	if b.rightToLeft && (s.leftToRight || strings.ContainsAny(text, "\u200e\u202a\u202d\u2066")) {
+		text = digitGroups.ReplaceAllStringFunc(text, func(n string) string { return strings.ReplaceAll(n, " ", "\u00a0") })
 	}
 	text = strings.Map(func(r rune) rune {
 		switch {
@@ -306,7 +316,7 @@ func (b *builder) image(n *html.Node, d declarations, s style) {
 	case label != "":
 		b.label(label, s)
 	case img.Width > 0 && img.Width <= spacer, img.Height > 0 && img.Height <= spacer, spacerName.MatchString(img.Source) && value(n, "alt") == "":
-	case has(n, "alt") && value(n, "alt")+value(n, "title") == "" && img.Width > 0 && max(img.Width, img.Height) <= maxIcon: // marked as decoration
+	case has(n, "alt") && value(n, "alt")+value(n, "title") == "" && img.Width > 0 && max(img.Width, img.Height) <= maxIcon && (s.link || len(b.line) > 0): // alone, it may be a tick
 	default:
 		b.missing("image", cmp.Or(value(n, "alt"), value(n, "title")), s)
 	}

@@ -120,7 +120,7 @@ func (c colour) signal() string {
 // which the page refers, as in "my answers are in red".
 func (b *builder) emphasis(s style) string {
 	switch fill := s.fill.name(); {
-	case s.link:
+	case s.link, s.shifted:
 	case b.named[s.ink.name()]:
 		return s.ink.name()
 	case s.marker && (fill == "yellow" || b.named[fill]):

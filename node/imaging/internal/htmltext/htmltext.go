@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"unicode"
 
 	"golang.org/x/net/html"
 	"golang.org/x/net/html/atom"
@@ -103,7 +104,9 @@ func Render(page string, o Options) (Result, error) {
 		return Result{}, err
 	}
 	b := &builder{Options: o, sheet: t.sheet, cellsLeft: nodeLimit(page), named: map[string]bool{}}
-	for _, r := range legend.References(linesOf(t.Root)) {
+	text := linesOf(t.Root)
+	b.rightToLeft = strings.ContainsFunc(text, func(r rune) bool { return unicode.In(r, unicode.Hebrew, unicode.Arabic) })
+	for _, r := range legend.References(text) {
 		b.named[r.Colour] = true
 	}
 	b.Unapplied, b.unsureOfColours = b.sheet.hasUnappliedMarks(t.Root), b.sheet.hasUnappliedColours()

@@ -12,14 +12,16 @@ import (
 
 // style is the inherited state that affects the meaning of text.
 type style struct {
-	struck    bool
-	invisible bool          // visibility: hidden, which a descendant can undo
-	sizeless  bool          // font-size of 0 or 1px. Only links inherit it, because layouts put it around text that has its own
-	pre       bool          // spaces and line breaks are significant
-	symbols   map[rune]rune // the character set of a symbol font; nil for other fonts
-	list      *list
-	link      bool
-	signature bool
+	struck      bool
+	invisible   bool          // visibility: hidden, which a descendant can undo
+	sizeless    bool          // font-size of 0 or 1px. Only links inherit it, because layouts put it around text that has its own
+	pre         bool          // spaces and line breaks are significant
+	symbols     map[rune]rune // the character set of a symbol font; nil for other fonts
+	list        *list
+	link        bool
+	signature   bool
+	shifted     bool // raised or lowered
+	leftToRight bool // by the attribute dir of a run
 	colours
 }
 
@@ -173,7 +175,7 @@ func isCollapsed(n *html.Node, d declarations) bool {
 // otherwise 0. A CSS offset counts only for short text, because Word also uses position:
 // relative to align images.
 func shift(n *html.Node, d declarations) byte {
-	const minShift, maxLength = 3, 16 // pixels, bytes
+	const minShift, maxSmall, maxLength = 3, 9, 16 // pixels, pixels, bytes
 	align, text := d["vertical-align"], n.FirstChild
 	if text != nil && text.FirstChild != nil { // such as bold text
 		text = text.FirstChild
@@ -191,8 +193,8 @@ func shift(n *html.Node, d declarations) byte {
 		top, raised := strings.CutPrefix(d["top"], "-")
 		distance, lowered = top, !raised
 	}
-	switch {
-	case pixels(distance) < minShift && (pixels(distance) < minShift-1 || d["font-size"] == ""):
+	switch size := pixels(d["font-size"]); {
+	case pixels(distance) < minShift && (pixels(distance) < minShift-1 || lowered || size == 0 || size > maxSmall):
 		return 0
 	case lowered:
 		return subscript

@@ -53,6 +53,7 @@ const (
 	PrintLayer  // a layer that its author meant for paper only
 	ScreenLayer // a layer that its author meant for the screen only
 	Decoration  // a logo or icon in another file
+	Unfolded    // a closed section of a web page, which is drawn open
 	Emoji       // an emoji that no font has
 	StyleSheet  // a style sheet in another file, which seems to hold only the layout
 )

@@ -26,6 +26,7 @@ type Mark struct {
 const (
 	minSwatch, maxSwatchWidth, maxSwatchHeight = 3, 60, 22
 	maxLine, minLineLength                     = 4.5, 12
+	minStripe                                  = 480 // the width of an ornament across the page
 	maxLabelGap                                = 16
 	maxRowPitch, maxColumnPitch                = 45, 200
 )
@@ -49,7 +50,7 @@ func Ambiguous(marks []Mark) (labels []Box) {
 	var entries []entry
 	labelled, unlabelled, examined := map[Colour]int{}, map[Colour]bool{}, 0
 	for _, m := range slices.Backward(marks) { // a key is usually drawn last
-		if m.IsText || m.luma() > palest {
+		if m.IsText || m.luma() > palest || m.width() > minStripe && m.height() < maxSwatchHeight {
 			continue
 		}
 		if m.isSwatch() && examined < maxSwatches {

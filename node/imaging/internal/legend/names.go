@@ -54,8 +54,12 @@ var names = func() map[string]string {
 
 var (
 	// before and after match the words around a colour that refer to a part of the document.
-	before = regexp.MustCompile(`(?:^|[ (*])(?:in|en|em|marked|shown|colou?red)(?: bold| het| colou?r| couleur)? $`)
-	after  = regexp.MustCompile(`^(?: ?=| (?:text|font|type|print|letter(?:s|ing)|numbers|figures|values|items|entries|names|dates|indicates|denotes|means|` +
+	before = regexp.MustCompile(`\b(?:marked|shown|highlighted|indicated|noted|listed|displayed|printed|appears?|are|is|below|inline|those|anything|` +
+		`text|values?|items|fields|names|dates|numbers|figures|changes|comments|answers|responses|replies|notes|edits|corrections|` +
+		`werte|felder|antworten|kommentare|\pL*nderungen|unten|valeurs|champs|réponses|commentaires|modifications|indiqu\pL+|marqu\pL+|` +
+		`valores|campos|cambios|respuestas|marcad\pL+|destacad\pL+|valori|campi|evidenziat\pL)[ ,(]+(?:in|en|em)(?: bold| colou?r| couleur)? $|` +
+		`\b(?:marked|colou?red|in het) $|(?:^|[(*] ?)(?:in|en) $`)
+	after = regexp.MustCompile(`^(?: ?=| (?:text|font|type|print|letter(?:s|ing)|numbers|figures|values|items|entries|names|dates|indicates|denotes|means|` +
 		`schrift|zahlen|werte|bedeutet|markiert\w*|gedruckt\w*|geschrieben\w*|hervorgehoben\w*|gekennzeichnet\w*|tekst)\b)`)
 	// phraseEnd matches the words after "in red", unless the colour describes a thing, as in "in red blood cells".
 	phraseEnd = regexp.MustCompile(`^(?:$| ?[^\pL -]| -| (?:are|is|were|was|have|has|must|will|should|need|indicate|denote|represent|require|below|above|inline|and|for|to|on|in|the|` +
@@ -70,7 +74,7 @@ type Reference struct {
 
 // References returns the first reference to each colour in text.
 func References(text string) (found []Reference) {
-	const context = 3 // words to either side
+	const context = 4 // words to either side
 	seen := map[string]bool{"": true}
 	for line := range strings.Lines(text) {
 		words := strings.Fields(line)

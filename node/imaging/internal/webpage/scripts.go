@@ -12,9 +12,9 @@ var (
 	// write matches a statement that adds content to the page. It captures the variable that it fills or appends.
 	write = regexp.MustCompile(`(?:(\w*)\.(?:innerHTML|innerText|textContent)\s*\+?=[^=]|(?:\w\w|\W)\.value\s*\+?=[^=]|document\.write|\.insertAdjacent|\.append(?:Child)?\((\w*)|\.(?:html|text)\([^)])[^;\n]*`)
 	// selector matches the ID or class by which a script finds an element, and captures it.
-	selector = regexp.MustCompile(`(?:By(?:Id|ClassName)\(\s*["']|\(\s*["'][#.])([\w-]+)`)
+	selector = regexp.MustCompile(`(?:By(?:Id|ClassName)\(\s*["']|\(\s*["'][#.])([\w-]+)|\b(tbody)\b`)
 	// dummy matches the text of an element that waits for its value.
-	dummy = regexp.MustCompile(`(?i)^[^\pL1-9]*(?:loading\b.*)?\s*$`)
+	dummy = regexp.MustCompile(`(?i)^(?:[^\pL1-9]*|[^1-9]*(?:0|n/a|loading|\.\.\.|…|--)[^1-9]*)$`)
 	// noticeName matches the names of an element that stays empty until a visitor acts.
 	noticeName = regexp.MustCompile(`(?i)error|message|msg|alert|modal|dialog|popup|overlay|feedback|search|cookie|pixel|\bads?\b`)
 	// trivialWrite matches one that adds nothing or the year of a copyright notice, or loads a widget.
@@ -31,7 +31,7 @@ var (
 	syntheticEvent = regexp.MustCompile(`\.(?:(?:on)?` + actions + `\(\)|(?:requestSubmit|dispatchEvent|trigger)\()`)
 	loneCall       = regexp.MustCompile(`^\s*(?:<!--)?\s*\w+\([^()]*\)[\s;/>-]*$`)
 	textElement    = regexp.MustCompile(`^(?:p|td|li|dd|span|font|b|strong|address)$`)
-	holdsText      = regexp.MustCompile(`^(?:div|section|p|span|b|strong|dd|li|[ou]l|table|tbody|td|h\d)$`)
+	holdsText      = regexp.MustCompile(`^(?:div|section|p|span|b|strong|dd|li|[ou]l|td|h\d)$`)
 	chartName      = regexp.MustCompile(`(?i)chart|plot|\bgraph(?:\b|\d)`)
 	identifier     = regexp.MustCompile(`\w+`)
 )
@@ -80,16 +80,21 @@ func (p *page) needsScripts() bool {
 	return false
 }
 
-// hasGapFor reports whether script names an element of the page's body that has no content yet.
+// hasGapFor reports whether script names an element of the page's body that may lack content.
 func (p *page) hasGapFor(script string) bool {
 	named := map[string]bool{}
 	for _, found := range selector.FindAllStringSubmatch(script, -1) {
-		named[found[1]] = true
+		named[found[1]+found[2]] = true
 	}
 	return slices.ContainsFunc(p.elements, func(e *element) bool {
-		return !e.hidden && !e.furniture && e.link == nil && e.letters < maxTitle && holdsText.MatchString(e.tag) &&
-			slices.ContainsFunc(strings.Fields(e.names()), func(name string) bool { return named[name] }) &&
-			dummy.MatchString(p.text.String()[e.from:e.to]) && !noticeName.MatchString(e.names()+" "+e.parent.names())
+		if e.hidden || e.furniture || e.link != nil || !slices.ContainsFunc(strings.Fields(e.names()), func(name string) bool { return named[name] }) ||
+			noticeName.MatchString(e.names()+" "+e.parent.names()) {
+			return false
+		}
+		if e.tag == "input" {
+			return e.attr("value") == "" && e.attr("name") == "" // a visitor fills in those that are submitted
+		}
+		return e.tag == "table" || e.tag == "tbody" || e.letters < maxTitle && holdsText.MatchString(e.tag) && dummy.MatchString(p.excerpt(e))
 	})
 }
 

@@ -46,9 +46,13 @@ func (p *page) listStyleSheets(list *inventory.List) {
 		}
 		if i := among(marking); i >= 0 {
 			list.Add(inventory.Unstyled, classes[i])
-		} else if i := among(hiding); i >= 0 && e.letters > e.linked && !wideScreen.MatchString(e.attr("class")) { // a menu hides nothing
-			const excerpt = 1000 // bytes
-			list.Add(inventory.Unstyled, cmp.Or(strings.TrimSpace(p.text.String()[e.from:min(e.to, e.from+excerpt)]), classes[i]))
+		} else if i := among(hiding); i >= 0 && e.letters > 0 && !p.isMenu(e) && !wideScreen.MatchString(e.attr("class")) {
+			list.Add(inventory.Unstyled, cmp.Or(p.excerpt(e), classes[i]))
 		}
 	}
+}
+
+// isMenu reports whether e has only links of a site, and no figures.
+func (p *page) isMenu(e *element) bool {
+	return p.site && e.linked == e.letters && !strings.ContainsAny(p.excerpt(e), "0123456789")
 }

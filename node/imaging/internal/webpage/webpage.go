@@ -42,6 +42,10 @@ func List(document string, browser bool, c inventory.Converter) []inventory.Item
 			} else {
 				list.Add(inventory.BrowserOnly, strings.TrimSpace(e.tag+" "+e.attr("src")))
 			}
+		case "summary":
+			if _, open := e.parent.lookup("open"); !open && !e.furniture && 2*e.parent.linked < e.parent.letters {
+				list.Add(inventory.Unfolded, p.excerpt(e))
+			}
 		case "video":
 			list.Add(inventory.Decoration, e.tag)
 		case "input", "select", "foreignobject":
@@ -104,4 +108,10 @@ func (e *element) lookup(name string) (string, bool) {
 // names returns the words with which its author describes the role of e.
 func (e *element) names() string {
 	return e.tag + " " + e.attr("id") + " " + e.attr("class") + " " + e.attr("role")
+}
+
+// excerpt returns the beginning of the text of e.
+func (p *page) excerpt(e *element) string {
+	const length = 1000 // bytes
+	return strings.TrimSpace(p.text.String()[e.from:min(e.to, e.from+length)])
 }

@@ -46,36 +46,58 @@ func (e *engine) textIn(text references.FPDF_TEXTPAGE, b legend.Box) string {
 	return found.Text
 }
 
-// marks returns the texts and paths of the current page, except those in form XObjects.
+// marks returns the texts and paths of the current page.
 func (e *engine) marks() (marks []legend.Mark) {
 	count, err := e.lib.FPDFPage_CountObjects(&requests.FPDFPage_CountObjects{Page: e.current()})
-	if err != nil {
-		return nil
-	}
-	for i := range min(count.Count, maxMarks) {
+	for i, budget := 0, maxMarks; err == nil && i < count.Count && budget > 0; i++ {
 		if one, err := e.lib.FPDFPage_GetObject(&requests.FPDFPage_GetObject{Page: e.current(), Index: i}); err == nil {
-			if m, ok := e.markOf(one.PageObject); ok {
-				marks = append(marks, m)
-			}
+			marks = append(marks, e.marksOf(one.PageObject, &budget)...)
 		}
 	}
 	return marks
 }
 
-func (e *engine) markOf(obj references.FPDF_PAGEOBJECT) (m legend.Mark, ok bool) {
+// formMarks returns the marks in an upright form XObject, in the coordinates around it.
+func (e *engine) formMarks(form references.FPDF_PAGEOBJECT, budget *int) (marks []legend.Mark) {
+	placed, err := e.lib.FPDFPageObj_GetMatrix(&requests.FPDFPageObj_GetMatrix{PageObject: form})
+	if err != nil || placed.Matrix.B != 0 || placed.Matrix.C != 0 {
+		return nil
+	}
+	count, err := e.lib.FPDFFormObj_CountObjects(&requests.FPDFFormObj_CountObjects{PageObject: form})
+	for i := 0; err == nil && i < count.Count && *budget > 0; i++ {
+		if one, err := e.lib.FPDFFormObj_GetObject(&requests.FPDFFormObj_GetObject{PageObject: form, Index: uint64(i)}); err == nil {
+			marks = append(marks, e.marksOf(one.PageObject, budget)...)
+		}
+	}
+	across := func(x float64) float64 { return x*float64(placed.Matrix.A) + float64(placed.Matrix.E) }
+	up := func(y float64) float64 { return y*float64(placed.Matrix.D) + float64(placed.Matrix.F) }
+	for i, m := range marks {
+		marks[i].Box = legend.Box{Left: across(m.Left), Right: across(m.Right), Bottom: min(up(m.Bottom), up(m.Top)), Top: max(up(m.Bottom), up(m.Top))}
+	}
+	return marks
+}
+
+// marksOf returns the visible marks of obj, and subtracts the objects that it visits from budget.
+func (e *engine) marksOf(obj references.FPDF_PAGEOBJECT, budget *int) []legend.Mark {
+	*budget--
 	kind, err := e.lib.FPDFPageObj_GetType(&requests.FPDFPageObj_GetType{PageObject: obj})
-	if err != nil || kind.Type != enums.FPDF_PAGEOBJ_TEXT && kind.Type != enums.FPDF_PAGEOBJ_PATH {
-		return m, false
+	switch {
+	case err == nil && kind.Type == enums.FPDF_PAGEOBJ_FORM:
+		return e.formMarks(obj, budget)
+	case err != nil, kind.Type != enums.FPDF_PAGEOBJ_TEXT && kind.Type != enums.FPDF_PAGEOBJ_PATH:
+		return nil
 	}
+	isText := kind.Type == enums.FPDF_PAGEOBJ_TEXT
+	c := e.paintOf(obj, isText)
 	box, err := e.lib.FPDFPageObj_GetBounds(&requests.FPDFPageObj_GetBounds{PageObject: obj})
-	if err != nil {
-		return m, false
+	if err != nil || c.A == 0 {
+		return nil
 	}
-	m.IsText = kind.Type == enums.FPDF_PAGEOBJ_TEXT
-	m.Box = legend.Box{Left: float64(box.Left), Bottom: float64(box.Bottom), Right: float64(box.Right), Top: float64(box.Top)}
-	c := e.paintOf(obj, m.IsText)
-	m.Colour = legend.Colour{R: int(c.R), G: int(c.G), B: int(c.B)}
-	return m, c.A > 0
+	return []legend.Mark{{
+		Box:    legend.Box{Left: float64(box.Left), Bottom: float64(box.Bottom), Right: float64(box.Right), Top: float64(box.Top)},
+		Colour: legend.Colour{R: int(c.R), G: int(c.G), B: int(c.B)},
+		IsText: isText,
+	}}
 }
 
 // paintOf returns the colour of a text, a filled path or a solid line. Any other object is transparent.

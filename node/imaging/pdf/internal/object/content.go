@@ -106,7 +106,10 @@ func setsColour(b []byte) bool {
 func (v Value) Coloured() bool {
 	return slices.ContainsFunc(v.Get("Contents").Items(), func(part Value) bool {
 		s, _ := part.v.(stream)
-		return s.coloured
+		return s.coloured || slices.ContainsFunc(s.xobjects, func(key string) bool {
+			form, _ := v.Inherited("Resources").Get("XObject", key).v.(stream)
+			return form.coloured || len(form.xobjects) > 0
+		})
 	})
 }
 

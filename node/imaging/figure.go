@@ -140,7 +140,7 @@ func (t *typesetter) takeFigures(line string) (row []*figure, alone bool) {
 		row, t.figures = append(row, t.figures[i]), slices.Concat(t.figures[:i], t.figures[i+1:])
 		return ""
 	})
-	return row, len(row) > 0 && strings.Trim(rest, " |") == ""
+	return row, len(row) > 0 && strings.Trim(rest, " |>") == ""
 }
 
 var imageLabel = regexp.MustCompile(`\[image \d+\]`)

@@ -16,7 +16,8 @@ import (
 
 // workbook returns an Excel file with the given rows. Its column A is 30 digits wide and B 4.
 // Style 1 is the standard date format, 5 and 6 are equally bright tints, and 7 is a percentage. The
-// elements in more follow the rows; the drawing "chart" is a pie over the columns C to E.
+// elements in more follow the rows; the drawing "chart" is a pie over the columns C to E. Rows with the
+// word "Budget" are repeated on a second sheet.
 func workbook(t *testing.T, rows string, more ...string) []byte {
 	return workbookWithWidth(t, 30, rows, more...)
 }
@@ -30,13 +31,17 @@ func workbookWithWidth(t *testing.T, firstWidth int, rows string, more ...string
 		drawing = schemas + "drawingml/2006/"
 		rels    = `<Relationships xmlns="` + schemas + `package/2006/relationships">`
 	)
+	second := ""
+	if strings.Contains(rows, "Budget") {
+		second = `<sheet name="Final figures" sheetId="2" r:id="a"/>`
+	}
 	var b bytes.Buffer
 	z := zip.NewWriter(&b)
 	for _, f := range [][2]string{
 		{"[Content_Types].xml", `<Types xmlns="` + schemas + `package/2006/content-types"><Override PartName="/xl/workbook.xml" ContentType="application/vnd.openxmlformats-officedocument.spreadsheetml.sheet.main+xml"/></Types>`},
 		{"_rels/.rels", rels + `<Relationship Id="a" Type="` + kinds + `/officeDocument" Target="xl/workbook.xml"/></Relationships>`},
 		{"xl/_rels/workbook.xml.rels", rels + `<Relationship Id="a" Type="` + kinds + `/worksheet" Target="worksheets/sheet.xml"/><Relationship Id="b" Type="` + kinds + `/styles" Target="styles.xml"/></Relationships>`},
-		{"xl/workbook.xml", `<workbook ` + main + ` xmlns:r="` + kinds + `"><sheets><sheet name="A" sheetId="1" r:id="a"/></sheets><calcPr fullCalcOnLoad="` + fmt.Sprint(strings.Contains(rows, "</f><v>0<")) + `"/></workbook>`},
+		{"xl/workbook.xml", `<workbook ` + main + ` xmlns:r="` + kinds + `"><sheets><sheet name="A" sheetId="1" r:id="a"/>` + second + `</sheets><calcPr fullCalcOnLoad="` + fmt.Sprint(strings.Contains(rows, "</f><v>0<")) + `"/></workbook>`},
 		{"xl/styles.xml", `<styleSheet ` + main + `><fonts><font><sz val="14"/><name val="DejaVu Sans"/></font><font><sz val="14"/><color rgb="FFFFFFFF"/></font>` +
 			`<font><sz val="14"/><name val="DejaVu Sans"/><color rgb="FF008000"/></font></fonts><fills><fill/><fill/><fill><patternFill patternType="solid"><fgColor rgb="FFFF0000"/></patternFill></fill>` +
 			`<fill><patternFill patternType="solid"><fgColor rgb="FFE2F0D9"/></patternFill></fill><fill><patternFill patternType="solid"><fgColor rgb="FFFBE5D6"/></patternFill></fill></fills>` +
@@ -285,4 +290,17 @@ func TestBlankLastPage(t *testing.T) {
 	requirePeer(t, "soffice")
 	_, pages := faxOf(t, []byte(`{\rtf1\fs40 Referral\par\pard\pagebb\~\par}`), pdfOptions(t))
 	checkPage(t, pages, "referral")
+}
+
+func TestSheetNames(t *testing.T) {
+	ground.Bulk(t)
+	requirePeer(t, "soffice")
+	for _, header := range []string{"", "Practice", "&amp;A", "&amp;F &amp;P"} {
+		info, pages := faxOf(t, workbook(t, `<row><c t="inlineStr"><is><t>Budget</t></is></c></row>`, "<headerFooter><oddHeader>"+header+"</oddHeader></headerFooter>"), pdfOptions(t))
+		checkNotes(t, header, info.Losses, "")
+		checkPage(t, pages[1:], "budget")
+		if read := readPage(t, pages[1]); strings.Count(read, "final") != 1 || header == "Practice" && !strings.Contains(read, "practice") {
+			t.Errorf("with the header %q, the second sheet reads %q", header, read)
+		}
+	}
 }

@@ -38,6 +38,7 @@ addEventListener("load", () => {
 			const isTexture = Number(zIndex) < 0 && !e.hasChildNodes() && backgroundSize.endsWith("px"); // thousands of tiles are slow to draw
 			if (isTexture) settled.push([e, { "background-image": "none" }]);
 			else if (scripted && box.height >= innerHeight && /(?:\b|pre)load|spinner|splash/i.test(names)) settled.push([e, { display: "none" }]);
+			else if (!e.textContent?.trim() && e.querySelector('a img:not([src^="data:"])')) settled.push([e, { display: "none" }]); // a floating button
 			else if (isBar && e.textContent?.trim()) settled.push([e, { position: "relative", inset: "auto", transform: "none" }]);
 		} else if (scripted && opacity === "0" && position !== "absolute" && visibility === "visible" && pointerEvents !== "none" && !notice.test(names) &&
 			(isLowered && (e.textContent?.trim().length ?? 0) > longNotice || e === document.body || /reveal|fade-?(?:in|up)|animate|hero/i.test(names) || e.hasAttribute("data-aos"))) {
@@ -45,6 +46,14 @@ addEventListener("load", () => {
 		} else if (scripted && position === "static" && isLowered && e.closest("h1, h2")) {
 			settled.push([e, { transform: "none" }]);
 		}
+	}
+	// Without the style sheet that folds them, a site's menus fill pages.
+	const lacksStyles = document.querySelector('link[rel~="stylesheet" i]') !== null, longMenu = 25; // links
+	/** @param {Element[]} elements */
+	const letters = elements => elements.reduce((n, e) => n + (e.textContent?.replace(/\s/g, "").length ?? 0), 0);
+	for (const e of lacksStyles ? document.querySelectorAll(":is(nav, [role=navigation]):not(main *, article *, :has(main, article, h1, table))") : []) {
+		const links = [...e.querySelectorAll("a, button")];
+		if (links.length > longMenu && letters(links) > 0.9 * letters([e])) settled.push([e, { "content-visibility": "hidden", clear: "both" }]);
 	}
 	for (const [e, styles] of settled) force(e, styles);
 
@@ -97,14 +106,17 @@ addEventListener("load", () => {
 	const extent = node => (range.selectNodeContents(node), range.getBoundingClientRect());
 	const cells = [...document.querySelectorAll("td, th")].filter(e => e.textContent?.trim() && e.nextElementSibling);
 	const overflowing = cells.filter(e => e.scrollWidth > e.clientWidth + 2 && getComputedStyle(e).overflowX === "visible");
-	for (const e of overflowing) force(e.closest("table") ?? e, { "table-layout": "auto" });
+	for (const table of new Set(overflowing.map(e => e.closest("table") ?? e))) {
+		force(table, { "table-layout": "auto" });
+		table.querySelectorAll(':scope > colgroup > [width="100%"]').forEach(rest => rest.removeAttribute("width")); // it would squeeze the others
+	}
 	const touching = cells.filter(e => {
 		const next = /** @type {Element} */ (e.nextElementSibling);
 		return !e.querySelector("div, p, table") && getComputedStyle(e).borderRightStyle === "none" && Math.abs(extent(next).left - extent(e).right) < minGap &&
 			/\w$/.test(e.textContent?.trim() ?? "") && /^\s*\w/.test(next.textContent ?? "");
 	});
 	for (const e of touching) force(e, { "padding-right": `${2 * minGap}px` });
-	if (document.querySelector('link[rel~="stylesheet" i]')) {
+	if (lacksStyles) {
 		const rows = [...document.querySelectorAll("div[class]:has(> div[style*=float])")].filter(e => e.clientHeight === 0 && getComputedStyle(e).display === "block");
 		for (const e of rows) force(e, { display: "flow-root" });
 	}

@@ -19,7 +19,7 @@ Const Margin = 1000
 Const FaxWidth = 21600
 Const MaxPaper = 30000 ' the shorter side; larger paper is replaced by A4
 
-Dim book, probe, listing, screen, cellsLeft As Long
+Dim book, probe, listing, screen, cellsLeft As Long, filledSheets As Long
 Dim isSplit As Boolean, isSampled As Boolean ' a sheet is wider than a page; not all cells are listed
 Dim hasPatterns As Boolean, firstPattern As Long, patterns As Long
 Dim band As Long ' the height that the current cell needs for its pattern
@@ -78,6 +78,9 @@ Sub Convert(smallest As String, firstGrey As String, greys As String)
 	If HasColourScale() Then patterns = 0
 	AdaptColours()
 	For Each sheet In book.Sheets
+		If sheet.IsVisible And CountCells(UsedArea(sheet)) > 0 Then filledSheets = filledSheets + 1
+	Next
+	For Each sheet In book.Sheets
 		If sheet.IsVisible Then
 			PrepareSheet(sheet, Val(smallest))
 		ElseIf UBound(sheet.PrintAreas) >= 0 Then
@@ -103,6 +106,7 @@ Sub PrepareSheet(sheet, smallest As Double)
 	If Not bounded Then CompleteLastRow(sheet) : areas = Array(UsedArea(sheet).RangeAddress) : NarrowBlankEdges(sheet)
 	style = book.StyleFamilies.getByName("PageStyles").getByName(sheet.PageStyle)
 	style.HeaderIsDynamicHeight = True : style.FooterIsDynamicHeight = True ' Excel does not clip them to the margins
+	If filledSheets > 1 And CountCells(UsedArea(sheet)) > 0 Then ShowName(sheet, style)
 	characters = 0 : points = 0 : tallCount = 0 : needsGrid = False
 	ReDim tall(MaxCells + sheet.DrawPage.Count)
 	For Each shape In sheet.DrawPage

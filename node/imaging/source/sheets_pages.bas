@@ -146,3 +146,30 @@ Sub CompleteLastRow(sheet)
 	used.collapseToMergedArea()
 	If used.RangeAddress.EndRow > last Then sheet.getCellByPosition(0, used.RangeAddress.EndRow).String = " "
 End Sub
+
+' ShowName adds the name of a sheet to its page header, unless the name is a default or the header has it.
+' Otherwise only the tabs would tell the sheets of two months apart.
+Sub ShowName(sheet, style)
+	Const Defaults = " sheet tabelle feuil feuille hoja foglio plan planilha blad ark arkusz list лист 工作表 "
+	Const HeaderHeight = 600
+	Dim content, part, field, cursor, names As Long
+	If IsNumeric(Right(sheet.Name, 1)) And InStr(Defaults, " " & Trim(Left(sheet.Name, Len(sheet.Name) - 1)) & " ") > 0 Then Exit Sub
+	content = style.RightPageHeaderContent
+	For Each part In Array(content.LeftText, content.CenterText, content.RightText)
+		If Not style.HeaderIsOn Then part.String = ""
+		names = UBound(Split(part.String, "???")) ' the text of the fields for sheet and file names
+		For Each field In part.TextFields
+			If field.PropertySetInfo.hasPropertyByName("FileFormat") Then names = names - 1
+		Next
+		If names > 0 Then Exit Sub
+	Next
+	If Not style.HeaderIsOn Then
+		style.HeaderIsOn = True : style.HeaderIsShared = True : style.HeaderBodyDistance = Padding : style.HeaderHeight = HeaderHeight
+		style.TopMargin = Larger(style.TopMargin - HeaderHeight, Smaller(style.TopMargin, Margin))
+	End If
+	part = content.LeftText
+	If part.String <> "" Then part.insertString(part.End, Chr(10), False)
+	cursor = part.createTextCursor() : cursor.gotoEnd(False)
+	part.insertTextContent(cursor, book.createInstance("com.sun.star.text.TextField.SheetName"), False)
+	style.RightPageHeaderContent = content
+End Sub

@@ -317,6 +317,9 @@ func (b *builder) image(n *html.Node, d declarations, s style) {
 		b.label(label, s)
 	case img.Width > 0 && img.Width <= spacer, img.Height > 0 && img.Height <= spacer, spacerName.MatchString(img.Source) && value(n, "alt") == "":
 	case has(n, "alt") && value(n, "alt")+value(n, "title") == "" && img.Width > 0 && max(img.Width, img.Height) <= maxIcon && (s.link || len(b.line) > 0): // alone, it may be a tick
+	case value(n, "alt") != "" && img.Width > 0 && max(img.Width, img.Height) <= maxIcon: // its description says it all
+		b.Missing++
+		b.label("["+value(n, "alt")+"]", s)
 	default:
 		b.missing("image", cmp.Or(value(n, "alt"), value(n, "title")), s)
 	}

@@ -23,7 +23,7 @@ const (
 
 var (
 	// decorationName matches the names and descriptions of decoration.
-	decorationName = regexp.MustCompile(`(?i)logo|(?:^|[^l])icon|banner|spacer|facebook|twitter|instagram|linkedin|youtube|whatsapp|get_?adobe|` +
+	decorationName = regexp.MustCompile(`(?i)logo|(?:^|[^l])icon|banner|spacer|facebook|twitter|instagram|linkedin|youtube|whatsapp|get_?adobe|(?-i:[a-z]Button)|` +
 		`(?:^|[^a-z])(?:hero|header|footer|masthead|bg|background|divider|separator|bullet|arrow|button|btn|avatar|emoji|spinner|(?:pre)?loader|loading)(?:$|[^a-z])`)
 	// contentName matches those of an image that carries data wherever it is.
 	contentName = regexp.MustCompile(`(?i)signature|unterschrift|barcode|(?:^|[^a-z])(?:qr|stamp|scan)(?:code|$|[^a-z])`)

@@ -16,7 +16,7 @@ var (
 	// dummy matches the text of an element that waits for its value.
 	dummy = regexp.MustCompile(`(?i)^(?:[^\pL1-9]*|[^1-9]*(?:0|n/a|loading|\.\.\.|…|--)[^1-9]*)$`)
 	// noticeName matches the names of an element that stays empty until a visitor acts.
-	noticeName = regexp.MustCompile(`(?i)error|message|msg|alert|modal|dialog|popup|overlay|feedback|search|cookie|pixel|\bads?\b`)
+	noticeName = regexp.MustCompile(`(?i)error|message|msg|alert|modal|dialog|popup|popper|overlay|feedback|search|cookie|pixel|\bads?\b`)
 	// trivialWrite matches one that adds nothing or the year of a copyright notice, or loads a widget.
 	trivialWrite = regexp.MustCompile(`(?i)[=(]\s*(?:\(?new Date(?:\(\))?\)?|\w+)\.getFullYear\(\)[\s)]*$|=\s*(?:(?:current)?year|""|'')\s*$|document\.lastModified|(?:<|%3C)(?:scr|link|style)`)
 	// loader matches the creation of an element that shows nothing, and captures its variable.
@@ -29,6 +29,7 @@ var (
 	namedListener = regexp.MustCompile(`\.(?:addEventListener|on)\(\s*["']` + actions + `["']\s*,\s*\w+\s*[,)]|\.on` + actions + `\s*=\s*\w+;`)
 	// syntheticEvent matches a call with which a script runs such a listener itself.
 	syntheticEvent = regexp.MustCompile(`\.(?:(?:on)?` + actions + `\(\)|(?:requestSubmit|dispatchEvent|trigger)\()`)
+	commentLine    = regexp.MustCompile(`(?m)^\s*//.*`)
 	loneCall       = regexp.MustCompile(`^\s*(?:<!--)?\s*\w+\([^()]*\)[\s;/>-]*$`)
 	textElement    = regexp.MustCompile(`^(?:p|td|li|dd|span|font|b|strong|address)$`)
 	holdsText      = regexp.MustCompile(`^(?:div|section|p|span|b|strong|dd|li|[ou]l|td|h\d)$`)
@@ -51,7 +52,7 @@ func (p *page) needsScripts() bool {
 		case e.tag == "script" && e.attr("src") != "":
 			linked = true
 		case e.tag == "script" && e.FirstChild != nil:
-			script := e.FirstChild.Data
+			script := commentLine.ReplaceAllString(e.FirstChild.Data, "")
 			if e.furniture || e.hidden || strings.Contains(script, "document.referrer") { // it writes in its own place, or counts visitors
 				script = strings.ReplaceAll(script, "document.write", "")
 			}

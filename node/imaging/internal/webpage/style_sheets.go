@@ -52,7 +52,7 @@ func (p *page) listStyleSheets(list *inventory.List) {
 	}
 }
 
-// isMenu reports whether e has only links of a site, and no figures.
+// isMenu reports whether e has only the links of a site or the title of a dialog, and no figures.
 func (p *page) isMenu(e *element) bool {
-	return p.site && e.linked == e.letters && !strings.ContainsAny(p.excerpt(e), "0123456789")
+	return p.site && (e.linked == e.letters || e.letters < maxTitle && noticeName.MatchString(e.names())) && !strings.ContainsAny(p.excerpt(e), "0123456789")
 }

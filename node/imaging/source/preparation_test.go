@@ -105,3 +105,18 @@ func TestFileNameInDoc(t *testing.T) {
 		}
 	}
 }
+
+func TestModernizePictures(t *testing.T) {
+	picture := func(style, crop string) string {
+		return `<w:pict><v:shape id="a" style="width:2in;height:10pt` + style + `"><v:imagedata r:id="rId7"` + crop + `/><o:signatureline/></v:shape></w:pict>`
+	}
+	const floating = `<wp:anchor />`
+	if got := modernizePictures([]byte(floating + picture("", ""))); !bytes.Contains(got, []byte(`cx="1828800" cy="127000"`)) || !bytes.Contains(got, []byte(`r:embed="rId7"`)) {
+		t.Errorf("a signature line became %s", got)
+	}
+	for _, part := range []string{picture("", ""), floating + picture(";visibility:hidden", ""), floating + picture("", ` croptop="9f"`)} {
+		if got := string(modernizePictures([]byte(part))); got != part {
+			t.Errorf("%s became %s", part, got)
+		}
+	}
+}

@@ -34,7 +34,7 @@ var (
 // message.
 func prepareWord(part []byte) (edited []byte, changed bool) {
 	frozen := freeze(part)
-	marked := tintMarkers(markSymbols(part))
+	marked := modernizePictures(tintMarkers(markSymbols(part)))
 	return marked, frozen || !bytes.Equal(marked, part)
 }
 
@@ -94,10 +94,10 @@ func tintMarkers(part []byte) []byte {
 		rgb, _ := strconv.ParseUint(named[string(m[2])]+string(m[3]), 16, 24) // black for other names
 		r, g, b := rgb>>16, rgb>>8&0xFF, rgb&0xFF
 		_, ink, coloured := bytes.Cut(run, []byte(`<w:color w:val="`))
-		luma, tint := (30*r+59*g+11*b)/100, "B4B4B4"
+		luma, tint := (30*r+59*g+11*b)/100, "FF9696"
 		pale := luma > palest && max(r, g, b)-min(r, g, b) >= minChroma
 		if pale {
-			tint = "E6E6E6"
+			tint = "FFFF66"
 		}
 		if max(r, g, b) < minChannel || luma > maxLuma && !pale || coloured && !bytes.HasPrefix(ink, []byte("000000")) && !bytes.HasPrefix(ink, []byte("auto")) {
 			return run

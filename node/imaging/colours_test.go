@@ -1,6 +1,7 @@
 package imaging
 
 import (
+	"bytes"
 	"testing"
 
 	"github.com/faxmesh/faxmesh/node/imaging/pdf/pdftest"
@@ -25,5 +26,26 @@ func TestColourWithMeaning(t *testing.T) {
 		page.Content += c.drawing
 		info, _ := faxOf(t, pdftest.Document(page), opt)
 		checkNotes(t, c.name, info.Losses, c.loss)
+	}
+}
+
+func TestHighlighterIsUnderlined(t *testing.T) {
+	ground.Bulk(t)
+	opt := pdfOptions(t)
+	for _, c := range []struct {
+		name, under, extra string
+		want               bool
+	}{
+		{"fill", "1 1 0 rg 50 787 42 12 re f", "", true},
+		{"annotation", "", "/Annots[<</Subtype/Highlight/C[1 1 0]/Rect[50 787 92 799]/QuadPoints[50 799 92 799 50 787 92 787]>>]", true},
+		{"wide cell", "1 1 0 rg 50 787 142 12 re f", "", false},
+		{"covered", "1 1 0 rg 50 787 42 12 re f 1 g 0 700 200 100 re f", "", false},
+	} {
+		page := pdftest.Text("Admitted")
+		page.Content, page.Extra = c.under+" 0 g "+page.Content, c.extra
+		_, pages := faxOf(t, pdftest.Document(page), opt)
+		if got := bytes.Contains(pages[0].Pix, bytes.Repeat([]byte{0xff}, 10)); got != c.want {
+			t.Errorf("%s: underlined is %v", c.name, got)
+		}
 	}
 }

@@ -1,4 +1,4 @@
-// Package legend finds the colours to which a document gives a meaning, in words or with a key. All other
+// Package legend finds the colours to which a document gives a meaning, in words, with a key or as highlighter. All other
 // colours are taken for decoration, which a fax may lose.
 package legend
 
@@ -12,10 +12,12 @@ import (
 // Colour is an RGB colour with channels from 0 to 255.
 type Colour struct{ R, G, B int }
 
+func (c Colour) chroma() int { return max(c.R, c.G, c.B) - min(c.R, c.G, c.B) }
+
 // Name returns the common English name of c, or "" if it is nearly grey.
 func (c Colour) Name() string {
 	const minChroma = 40
-	chroma := max(c.R, c.G, c.B) - min(c.R, c.G, c.B)
+	chroma := c.chroma()
 	switch {
 	case chroma < minChroma:
 		return ""

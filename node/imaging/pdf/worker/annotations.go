@@ -63,7 +63,7 @@ func (e *engine) prepareAnnotations() error {
 		page.Add(inventory.Damaged, "")
 	}
 	if s := e.src.structure; s == nil || s.page(e.page).Coloured() {
-		e.listColours(&page.List)
+		e.listColours(page)
 	}
 	if err == nil {
 		e.annotated[e.page] = page

@@ -1,6 +1,8 @@
 package worker
 
 import (
+	"image"
+
 	"github.com/klippa-app/go-pdfium/enums"
 	"github.com/klippa-app/go-pdfium/references"
 	"github.com/klippa-app/go-pdfium/requests"
@@ -8,13 +10,14 @@ import (
 
 	"github.com/faxmesh/faxmesh/node/imaging/internal/inventory"
 	"github.com/faxmesh/faxmesh/node/imaging/internal/legend"
+	"github.com/faxmesh/faxmesh/node/imaging/pdf/internal/annot"
 )
 
 // maxMarks is the number of a page's objects that are searched for colours.
 const maxMarks = 10_000
 
-// listColours adds the colours of the current page whose meaning a fax loses.
-func (e *engine) listColours(list *inventory.List) {
+// listColours records the highlighter of the current page, and the colours whose meaning a fax loses.
+func (e *engine) listColours(page *annot.Page) {
 	loaded, err := e.lib.FPDFText_LoadPage(&requests.FPDFText_LoadPage{Page: e.current()})
 	if err != nil {
 		return // the page has no text
@@ -22,8 +25,11 @@ func (e *engine) listColours(list *inventory.List) {
 	text := loaded.TextPage
 	defer e.lib.FPDFText_ClosePage(&requests.FPDFText_ClosePage{TextPage: text}) // freed with the document at the latest
 	marks := e.marks()
+	for _, b := range legend.Highlights(marks) {
+		page.Highlights = append(page.Highlights, annot.Rect(b))
+	}
 	for _, label := range legend.Ambiguous(marks) {
-		list.Add(inventory.ColourKey, e.textIn(text, label))
+		page.Add(inventory.ColourKey, e.textIn(text, label))
 	}
 	count, err := e.lib.FPDFText_CountChars(&requests.FPDFText_CountChars{TextPage: text})
 	if err != nil || count.Count < 1 {
@@ -34,7 +40,30 @@ func (e *engine) listColours(list *inventory.List) {
 		return
 	}
 	for _, r := range legend.Lost(legend.References(all.Text), marks) {
-		list.Add(inventory.ColourKey, r.Phrase)
+		page.Add(inventory.ColourKey, r.Phrase)
+	}
+}
+
+// underlines returns the lower edges of the highlighter in the rendered rows p.
+func (e *engine) underlines(p strip) (lines []image.Rectangle) {
+	const thickness = 0.8 // points
+	for _, r := range e.annotated[e.page].Highlights {
+		line := image.Rect(e.toStrip(p, float32(r.Left), float32(r.Bottom+thickness), float32(r.Right), float32(r.Bottom)))
+		lines = append(lines, line.Intersect(image.Rect(0, 0, p.width, p.rows)))
+	}
+	return lines
+}
+
+// underline blackens lines, except where something white covers their highlighter.
+func (p strip) underline(lines []image.Rectangle) {
+	for _, r := range lines {
+		for y := r.Min.Y; y < r.Max.Y; y++ {
+			for i := y*p.stride + r.Min.X; i < y*p.stride+r.Max.X; i++ {
+				if p.pix[i] != 255 {
+					p.pix[i] = 0
+				}
+			}
+		}
 	}
 }
 

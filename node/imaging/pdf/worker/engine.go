@@ -265,10 +265,11 @@ func (e *engine) drawOnce(i, width, height, from, rows int, done func(p strip, l
 	missing := e.findLost(p, bitmap)
 	missing.images = e.findBroken(p, bitmap)
 	missing.annotations = e.annotated[i]
-	redacted := e.redacted(p)
+	redacted, underlines := e.redacted(p), e.underlines(p)
 	if !p.fetch(e, bitmap) {
 		return errMemory
 	}
+	p.underline(underlines)
 	p.blacken(redacted)
 	return done(p, missing)
 }

@@ -31,8 +31,9 @@ type Page struct {
 	words []lettering.Outline
 
 	inventory.List
-	Covers  []Rect // areas that must be black on the fax
-	Omitted []Rect // areas of annotations whose layer is not printed
+	Covers     []Rect // areas that must be black on the fax
+	Highlights []Rect // lines of text under highlighter
+	Omitted    []Rect // areas of annotations whose layer is not printed
 	// Missing and MissingInFields hold the characters that are drawn as boxes.
 	Missing, MissingInFields []rune
 }
@@ -60,7 +61,7 @@ var subtypes = map[string]func(*annotation){
 	"Link": func(*annotation) {}, "Popup": func(*annotation) {}, // controls without content of their own
 
 	"Text":   (*annotation).comment,
-	"Square": markup(generated), "Circle": markup(generated), "Ink": markup(generated), "Highlight": markup(generated),
+	"Square": markup(generated), "Circle": markup(generated), "Ink": markup(generated), "Highlight": (*annotation).highlight,
 	"Underline": markup(generated), "Squiggly": markup(generated), "StrikeOut": markup(generated),
 	"Line": (*annotation).line, "Polygon": markup((*annotation).polygon), "PolyLine": markup((*annotation).polygon),
 	"Stamp": markup((*annotation).stamp), "Caret": markup((*annotation).caret),

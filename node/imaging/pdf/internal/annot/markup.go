@@ -45,6 +45,15 @@ func (a *annotation) line() {
 	a.use(c)
 }
 
+func (a *annotation) highlight() {
+	markup(generated)(a)
+	for quad := range slices.Chunk(a.Get("QuadPoints").Numbers(), 8) {
+		if r := bounds(quad); r.width() > r.height()/2 { // not across turned text
+			a.page.Highlights = append(a.page.Highlights, r)
+		}
+	}
+}
+
 // polygon draws a polygon or polyline.
 func (a *annotation) polygon() {
 	xy := a.Get("Vertices").Numbers()

@@ -134,12 +134,19 @@ func (p *page) drawBlackPlates(b *t4.Bitmap, photoMask grid, darkest uint8, e ex
 				if int(p.Pix[y*p.Stride+x]) < peak || t.state[y*p.Width+x] != unseen {
 					continue
 				}
-				if box, ok := t.letter(image.Pt(x, y), ground, level); ok {
+				if box, ok := t.letter(image.Pt(x, y), ground, level); ok && !isGap(box, len(t.queue)) {
 					p.drawBlackPlate(b, box, ground, level, nearby)
 				}
 			}
 		}
 	}
+}
+
+// isGap reports whether a white shape of n pixels is a seam or a cell between fills: a solid rectangle
+// that is thinner or thicker than the stem of a letter.
+func isGap(box image.Rectangle, n int) bool {
+	short, long := min(box.Dx(), box.Dy()), max(box.Dx(), box.Dy())
+	return 10*n >= 9*short*long && long > 6*blockWidth && (short == 1 || short > 4*blockWidth)
 }
 
 // drawBlackPlate draws a black backdrop behind the white letter in box, by blackening the nearby

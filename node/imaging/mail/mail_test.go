@@ -66,6 +66,7 @@ func TestRead(t *testing.T) {
 		{"a code that is not said", "Subject: M\xfcller\n\nGr\xfc\xdfe aus M\xfcnchen\n", "Subject=Müller\nGrüße aus München"},
 		{"ASCII that is none", "Content-Type: text/plain; charset=us-ascii\n\n\xcf\xf0\xe8\xe2\xe5\xf2 \xe8\xe7 \xea\xeb\xe8\xed\xe8\xea\xe8", "Привет из клиники"},
 		{"UTF-8 declared as Latin-1", "Subject: =?ISO-8859-1?Q?M=C3=BCller?=\nContent-Type: text/plain; charset=iso-8859-1\n\n5 µg", "Subject=Müller\n5 µg"},
+		{"UTF-8 with a stray byte", "Content-Type: text/plain; charset=utf-8\n\nTél. Général \xbe", "Tél. Général ¾"},
 		{"UTF-7", "Subject: =?unicode-1-1-utf-7?Q?+ZeVnLIqe-?=\nContent-Type: text/plain; charset=UTF-7\n\nA+ImIDkQ. 1 +- 1 is +AKM-2", "Subject=日本語\nA≢Α. 1 + 1 is £2"},
 		{"Latin-1 that is valid UTF-8", "Content-Type: text/plain; charset=windows-1252\n\nFu\xdf\x85", "Fuß…"},
 		{"closing delimiter in the text", mixed + "--x=y\n\none\n--x=y--\nDose: 5\n--x=y--\nepilogue", "Subject=s\none\n\nDose: 5"},

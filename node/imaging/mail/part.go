@@ -190,10 +190,7 @@ func decodeCharset(b []byte, charset string) string {
 			return string(text)
 		}
 	}
-	if utf8.Valid(b) {
-		return string(b)
-	}
-	return codepage.Read(b).Text
+	return codepage.ReadMixed(b)
 }
 
 // isMislabelled reports whether b is UTF-8, although it is declared as the single-byte encoding code.

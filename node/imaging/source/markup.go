@@ -13,6 +13,7 @@ import (
 
 	"golang.org/x/text/encoding/charmap"
 	"golang.org/x/text/encoding/htmlindex"
+	"golang.org/x/text/encoding/unicode"
 
 	"github.com/faxmesh/faxmesh/clientlib/codepage"
 	"github.com/faxmesh/faxmesh/node/imaging/internal/htmltext"
@@ -53,8 +54,8 @@ func readMarkup(document *io.SectionReader) (markup, error) {
 	if declared := charsetDecl.FindSubmatch(raw[:min(len(raw), Sniffed)]); encoding == nil && declared != nil {
 		encoding, _ = htmlindex.Get(string(declared[1])) // nil if it is unknown
 	}
-	if encoding == nil { // it was in an HTTP header that was not saved
-		text := codepage.Read(raw).Text
+	if encoding == nil || encoding == unicode.UTF8 { // the true one was in an HTTP header that was not saved
+		text := strings.TrimPrefix(codepage.ReadMixed(raw), "\ufeff")
 		return markup{[]byte("\ufeff" + text), text}, nil
 	}
 	text, _ := encoding.NewDecoder().Bytes(raw) // invalid input becomes U+FFFD

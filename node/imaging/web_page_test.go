@@ -124,7 +124,7 @@ func TestWebPageEquivalents(t *testing.T) {
 	opt := pdfOptions(t)
 	for name, c := range map[string][2]string{
 		"symbol fonts":     {`<font face=Wingdings>þ</font> 5 <font face=Symbol>m</font>g`, `<font face=sans-serif>☑</font> 5 <font face=sans-serif>μ</font>g`},
-		"pale highlighter": {`<p style="background:#ffc">dose`, `<p style="background:#eee">dose`},
+		"pale highlighter": {`<p style="background:#ffc">dose`, `<p style="background:#ff6">dose`},
 		"tinted page":      {`<body bgcolor=#dddddd>dose`, `dose`},
 		"camouflage":       {`<body bgcolor=#dddddd>dose <font color=#dddddd>one`, `<body bgcolor=#dddddd>dose <font color=#dddddd>two`},
 	} {

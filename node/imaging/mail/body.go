@@ -1,6 +1,7 @@
 package mail
 
 import (
+	"cmp"
 	"fmt"
 	"net/url"
 	"path"
@@ -131,6 +132,9 @@ var bannerName = regexp.MustCompile(`(?i)(?:^|[^a-z])(?:banner|header|hero|masth
 // dataImage matches the address of a map, chart or bar code that a server draws for one message.
 var dataImage = regexp.MustCompile(`(?i)^[^?]*(?:static[-_]?map|\bcharts?\b|bar[-_]?code|\bqr(?:[-_]?code)?\b)[^?]*\?`)
 
+// dataTitle matches the description of such an image.
+var dataTitle = regexp.MustCompile(`(?i)^(?:\w+ )?(?:map|chart|bar ?code|qr[ -]?code)$`)
+
 // isIllustration reports whether an image that the message lacks is more than decoration: it is
 // displayed higher than any banner or, outside a note, is a dataImage or a file on the author's computer without a
 // stated size.
@@ -138,7 +142,7 @@ func isIllustration(img htmltext.Image, inNote bool) bool {
 	scheme, _, _ := strings.Cut(strings.ToLower(img.Source), ":")
 	local := !slices.Contains([]string{"", "http", "https", "cid"}, scheme) && !strings.HasPrefix(scheme, "//")
 	const maxIcon = 64 // pixels
-	if size := max(img.Width, img.Height); !inNote && !img.InSignature && (size == 0 || size > maxIcon) && dataImage.MatchString(img.Source) {
+	if size := max(img.Width, img.Height); !inNote && !img.InSignature && (size == 0 || size > maxIcon) && (dataImage.MatchString(img.Source) || dataTitle.MatchString(img.Description)) {
 		return true
 	}
 	return !isBanner(img, inNote) && !(img.InLink && bannerName.MatchString(path.Base(img.Source))) && (img.Height > MaxBanner || !inNote && local && img.Width+img.Height == 0)
@@ -157,7 +161,7 @@ func (r *reader) renderHTML(page string) string {
 		}
 		if illustration == "" && (label == "" && isIllustration(img, isNote) || len(photos) > maxOrnaments) {
 			address, _, _ := strings.Cut(img.Source, "?")
-			illustration = fmt.Sprintf(", among them %.80q", address)
+			illustration = fmt.Sprintf(", among them %.80q", cmp.Or(img.Description, address))
 		}
 		return label
 	}})

@@ -30,6 +30,10 @@ addEventListener("load", () => {
 	// White text in these elements is meant to be read, on a background that is in another file.
 	const lacksStyles = document.querySelector('link[rel~="stylesheet" i]') !== null;
 	const lacksFiles = lacksStyles || document.querySelector('img:not([src^="data:"]), video') !== null;
+	// Dark text on a dark page lacks the light box that the style sheet puts behind it.
+	const body = getComputedStyle(document.body);
+	const lacksBox = lacksStyles && luma(over(body.backgroundColor, white)) < ample && luma(over(body.color, white)) < vivid;
+	if (lacksBox) document.body.style.setProperty("background", "white", "important");
 	const prominent = "h1, h2, h3, h4, [class*=hero], [class*=banner], [class*=caption]" + (lacksStyles ? ", header, nav, footer, a, button, [class*=navbar i], [class*=menu i]" : "");
 
 	/** Applied last, because descendants inherit them. @type {[HTMLElement | SVGElement, Record<string, string>][]} */
@@ -55,7 +59,7 @@ addEventListener("load", () => {
 		const hasText = e.matches("img, input, select, textarea") || [...e.childNodes].some(n => n instanceof Text && n.data.trim());
 		const redacts = opaque && distance(fill, black) < ample && (style.display === "inline" || hasText && distance(ink, black) < ample);
 		if (style.display === "none" || e instanceof SVGElement || style.backgroundImage.includes('url("data:') || redacts) return;
-		unknown = !opaque && (unknown || lacksFiles && e.matches(prominent)) ||
+		unknown = !opaque && (unknown || lacksFiles && e.matches(prominent) || lacksBox && e.parentElement === document.body) ||
 			(lacksImage(style) || lacksImage(getComputedStyle(e, "::before"))) && !(opaque && e === document.body);
 
 		const before = changes.length, contrast = luma(ink) - luma(fill);
@@ -70,7 +74,7 @@ addEventListener("load", () => {
 		}
 		const recoloured = changes.length > before && !paintsText;
 		camouflaged ||= hasText && !recoloured && distance(ink, fill) < visible;
-		if (opaque && luma(fill) > 244 && distance(fill, white) >= visible) tints.push([e, { "background-color": "#eee" }]); // a pale highlighter
+		if (opaque && luma(fill) > 244 && distance(fill, white) >= visible) tints.push([e, { "background-color": "#ff6" }]); // a pale highlighter
 		if (luma(fill) > 200 && e.matches("html, body")) tints.push([e, { background: "white" }]); // its dots would only lengthen the call
 		for (const child of e.children) visit(child, fill, unknown, recoloured);
 	};

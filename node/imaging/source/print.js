@@ -63,6 +63,8 @@ addEventListener("load", () => {
 	for (const { img, alt, width, height, rigid } of frames.map(f => ({ ...f, rigid: f.img.offsetWidth === f.width && f.img.offsetHeight === f.height }))) {
 		const columns = (width - 24) / 7, lines = Math.floor((height - 4) / 13);
 		const fits = !rigid || alt.length <= columns * (lines + 1) / 2 && lines > 0 && alt.split(" ").every(word => word.length <= columns);
+		const cell = img.closest("td"), isValue = alt.trim() && Math.max(width, height) < 50 && cell?.textContent?.trim() === "" && cell.parentElement?.textContent?.trim();
+		if (isValue && width > 8 && height > 8) img.replaceWith(`[${alt}]`);
 		if (alt) img.alt = fits ? alt : " ";
 		if (rigid) force(img, Math.min(width, height) < 50 && !(alt && fits) ? { visibility: "hidden" } : { font: "11px/13px sans-serif" });
 	}

@@ -2,6 +2,7 @@
 
 Const MaxFormats = 1500, MaxFills = 60
 Const Dark = 50, Light = 160 ' the greys between them are no good background
+Const PaleGrey = 225 ' a lighter grey is banding, never part of a code
 Const Palest = 242 ' a lighter fill may be lost
 
 Dim fills(MaxFills) As Long, fillCount As Long
@@ -110,7 +111,7 @@ Sub SurveyFills(sheet, parts)
 		k = FillIndex(part.CellBackColor)
 		If k >= 0 Then
 			If IsEmpty(places(k)) Then places(k) = book.createInstance("com.sun.star.sheet.SheetCellRanges")
-			If HasHue(fills(k)) And places(k).Count + part.Count <= MaxFormats Then places(k).addRangeAddresses(part.RangeAddresses, True)
+			If (HasHue(fills(k)) Or (Luma(fills(k)) >= Light And Luma(fills(k)) <= PaleGrey)) And places(k).Count + part.Count <= MaxFormats Then places(k).addRangeAddresses(part.RangeAddresses, True)
 			If part.Cells.hasElements() Then
 				If Luma(Larger(part.CharColor, 0)) < 128 Then underDark(k) = True
 				isFixed(k) = isFixed(k) Or HasConditionalInk(part, fills(k)) Or (Luma(fills(k)) < Light And HasRichText(part))
@@ -120,11 +121,11 @@ Sub SurveyFills(sheet, parts)
 	For k = 0 To fillCount - 1
 		If Not IsEmpty(places(k)) Then
 			shares(k) = SpotShare(places(k), UsedArea(sheet).Size)
-			If shares(k) >= 0.5 And places(k).Count > 1 Then markers = markers + 1
+			If shares(k) >= 0.5 And places(k).Count > 1 And HasHue(fills(k)) Then markers = markers + 1
 		End If
 	Next
 	For k = 0 To fillCount - 1
-		If markers > 1 And shares(k) > 0 Then isCode(k) = True
+		If markers > 1 And shares(k) > IIf(HasHue(fills(k)), 0, 0.9) Then isCode(k) = True
 	Next
 End Sub
 

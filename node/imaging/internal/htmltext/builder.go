@@ -304,7 +304,7 @@ var spacerName = regexp.MustCompile(`(?i)(?:^|/)(?:1x1|spacer|blank|transparent|
 const maxIcon = 64
 
 func (b *builder) image(n *html.Node, d declarations, s style) {
-	img := Image{value(n, "src"), pixels(d["width"]), pixels(d["height"]), pixels(d["max-width"]), d["width"] == "100%", s.link, s.signature}
+	img := Image{value(n, "src"), value(n, "alt"), pixels(d["width"]), pixels(d["height"]), pixels(d["max-width"]), d["width"] == "100%", s.link, s.signature}
 	if d["width"] == "auto" && img.MaxWidth == 0 { // the attribute is then the width for Outlook
 		img.MaxWidth = pixels(value(n, "width"))
 	}

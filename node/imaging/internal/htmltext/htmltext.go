@@ -30,12 +30,12 @@ var ErrTooComplex = errors.New("the HTML is too complex")
 
 // Image is an img element.
 type Image struct {
-	Source        string
-	Width, Height int  // displayed size in CSS pixels; 0 if the page does not set it
-	MaxWidth      int  // likewise
-	FullWidth     bool // it is as wide as the text
-	InLink        bool
-	InSignature   bool // a mail program has marked it as part of the sender's signature
+	Source, Description string
+	Width, Height       int  // displayed size in CSS pixels; 0 if the page does not set it
+	MaxWidth            int  // likewise
+	FullWidth           bool // it is as wide as the text
+	InLink              bool
+	InSignature         bool // a mail program has marked it as part of the sender's signature
 }
 
 // Link is an a element.

@@ -119,6 +119,8 @@ func (o *office) ooxmlVisitor() visitor {
 			o.unused[e.attr("link")] = true
 		case e.is("imagedata") && e.attr("id") != "" && e.attr("href") != "":
 			o.unused[e.attr("href")] = true
+		case e.is("fileVersion") && e.attr("appName") == "Calc": // its author saw white text too
+			clear(blackedOut)
 		case e.is("oMath"):
 			o.equation()
 		case e.attr("DrawAspect") == "Icon", e.attr("dvAspect") == "DVASPECT_ICON", e.attr("showAsIcon") == "1", e.attr("ProgID") == "Package":

@@ -11,9 +11,10 @@ import (
 
 // Sizes of decoration in pixels, and amounts of text in letters.
 const (
-	maxIcon                     = 49
+	maxIcon, maxSquareIcon      = 49, 64
 	maxLogoWidth, maxLogoHeight = 300, 150
 	maxEmblem                   = 150 // width of a logo that follows text
+	minMasthead                 = 700 // width
 	minHeading                  = 20  // height
 	minFigure                   = 300 // height
 	maxLetterhead               = 350 // text before such a logo
@@ -23,7 +24,7 @@ const (
 
 var (
 	// decorationName matches the names and descriptions of decoration.
-	decorationName = regexp.MustCompile(`(?i)logo|(?:^|[^l])icon|banner|spacer|facebook|twitter|instagram|linkedin|youtube|whatsapp|get_?adobe|(?-i:[a-z]Button)|` +
+	decorationName = regexp.MustCompile(`(?i)logo|(?:^|[^l])icon|banner|spacer|facebook|twitter|instagram|linkedin|youtube|whatsapp|get_?adobe|no-?print|layout(?:_images)?/|(?-i:[a-z]Button)|` +
 		`(?:^|[^a-z])(?:hero|header|footer|masthead|bg|background|divider|separator|bullet|arrow|button|btn|avatar|emoji|spinner|(?:pre)?loader|loading)(?:$|[^a-z])`)
 	// contentName matches those of an image that carries data wherever it is.
 	contentName = regexp.MustCompile(`(?i)signature|unterschrift|barcode|(?:^|[^a-z])(?:qr|stamp|scan)(?:code|$|[^a-z])`)
@@ -65,7 +66,7 @@ func (p *page) isIcon(e *element) bool {
 	width, height := p.Size(e.Node)
 	_, described := e.lookup("alt")
 	heading := e.tag == "img" && !described && e.link == nil && e.before > 0 && height >= minHeading && width >= maxEmblem // words in an image
-	return !heading && (width > 0 && width <= maxIcon || height > 0 && height <= maxIcon)
+	return !heading && (width > 0 && width <= maxIcon || height > 0 && height <= maxIcon || width > 0 && width == height && width <= maxSquareIcon)
 }
 
 // isDecoration reports whether the name or place of the image e shows that it is a logo or ornament,
@@ -102,5 +103,5 @@ func (p *page) isDecoration(e *element, url string) bool {
 	if p.site {
 		return e.before == 0 && height < minFigure || e.before <= maxTitle && strip || small && described && (e.before <= maxLetterhead || strip)
 	}
-	return e.before == 0 && (small || strip && described && alt == "") || small && emblem
+	return e.before == 0 && (small || strip && (described && alt == "" || width >= minMasthead)) || small && emblem
 }

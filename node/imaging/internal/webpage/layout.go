@@ -21,7 +21,7 @@ var (
 	// belong to the content.
 	furnitureName = regexp.MustCompile(`(?i)(?:^|\s)(?:(?:site|page|main|top|left|side|mobile|sub)[_-]?)?` +
 		`(?:nav(?:bar|igation)?|menu(?:bar)?|header|masthead|topbar|footer|contentinfo|copyright|breadcrumbs?|social|sponsors|preloader)` +
-		`(?:$|\s|[_-]*(?:area|bar|container|links|section|wrap))`)
+		`(?:$|\s|[_-]*(?:area|bar|container|image|links|section|wrap))`)
 	// otherHost matches a link that leads to no other page of the site.
 	otherHost = regexp.MustCompile(`^(?:\w+:|//|#|$)`)
 )

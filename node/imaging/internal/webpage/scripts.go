@@ -30,6 +30,7 @@ var (
 	// syntheticEvent matches a call with which a script runs such a listener itself.
 	syntheticEvent = regexp.MustCompile(`\.(?:(?:on)?` + actions + `\(\)|(?:requestSubmit|dispatchEvent|trigger)\()`)
 	commentLine    = regexp.MustCompile(`(?m)^\s*//.*`)
+	aboutVisitor   = regexp.MustCompile(`document\.referrer|navigator\.cookieEnabled`)
 	loneCall       = regexp.MustCompile(`^\s*(?:<!--)?\s*\w+\([^()]*\)[\s;/>-]*$`)
 	textElement    = regexp.MustCompile(`^(?:p|td|li|dd|span|font|b|strong|address)$`)
 	holdsText      = regexp.MustCompile(`^(?:div|section|p|span|b|strong|dd|li|[ou]l|td|h\d)$`)
@@ -53,7 +54,7 @@ func (p *page) needsScripts() bool {
 			linked = true
 		case e.tag == "script" && e.FirstChild != nil:
 			script := commentLine.ReplaceAllString(e.FirstChild.Data, "")
-			if e.furniture || e.hidden || strings.Contains(script, "document.referrer") { // it writes in its own place, or counts visitors
+			if e.furniture || e.hidden || aboutVisitor.MatchString(script) { // it writes in its own place, or nothing of the document
 				script = strings.ReplaceAll(script, "document.write", "")
 			}
 			// A lone call within running text writes its part of that text, such as an address.

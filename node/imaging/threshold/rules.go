@@ -9,23 +9,36 @@ import (
 // drawWhiteRules draws the white lines between the tinted cells of a table in black. The dots of the
 // shading are too far apart to show them.
 func (p *page) drawWhiteRules(b *t4.Bitmap, photoMask grid) {
-	const minLength = 10 // in cells; longer than the strokes of white letters
-	tinted := p.light.erode(2, 2)
-	for _, along := range [...]image.Point{{1, 0}, {0, 1}} {
-		across, reach, least := image.Pt(along.Y, along.X), p.blockHeight, minLength*cellWidth
-		if along.Y == 1 {
-			reach, least = blockWidth, minLength*2*p.blockHeight
+	const (
+		minLength = 20 // blocks; longer than the strokes of white letters
+		spacing   = 6  // blocks between the places at which a rule is looked for
+	)
+	// probe draws the rule in the given direction through block i, whose neighbours across it are step away.
+	probe := func(i, step int, along image.Point) {
+		if tint := max(p.light.v[i-2*step], p.light.v[i+2*step]); tint > palestTint || p.light.v[i] < tint+minRuleContrast || photoMask.v[p.cellOf(i)] != 0 {
+			return
 		}
-		isRule := func(at image.Point) bool { return p.isWhiteRule(at, across, reach+reach/2) }
-		for i := range tinted.between(half, palestTint+1) {
-			if p.light.v[i] < tinted.v[i]+minRuleContrast || p.dark.v[i] < half || photoMask.v[p.cellOf(i)] != 0 {
-				continue
+		across, depth, length := image.Pt(along.Y, along.X), p.blockHeight, blockWidth
+		if along.Y == 1 {
+			depth, length = length, depth
+		}
+		isRule := func(at image.Point) bool { return p.isWhiteRule(at, across, depth+depth/2) }
+		for k := range depth {
+			start := image.Pt(i%p.dark.w*blockWidth, i/p.dark.w*p.blockHeight).Add(across.Mul(k))
+			if isRule(start) && b.Pix[start.Y*b.Stride+start.X/8]&(0x80>>(start.X%8)) == 0 {
+				drawRule(b, start, along, minLength*length, isRule)
 			}
-			for k := range reach {
-				start := image.Pt(i%p.dark.w*blockWidth, i/p.dark.w*p.blockHeight).Add(across.Mul(k))
-				if isRule(start) && b.Pix[start.Y*b.Stride+start.X/8]&(0x80>>(start.X%8)) == 0 {
-					drawRule(b, start, along, least, isRule)
-				}
+		}
+	}
+	for y, w := 2, p.light.w; y < p.light.h-2; y++ {
+		for x := 0; x < w; x += spacing {
+			if p.light.v[(y-2)*w+x] <= palestTint {
+				probe(y*w+x, w, image.Pt(1, 0))
+			}
+		}
+		for x := 2; x < w-2 && y%spacing == 0; x++ {
+			if p.light.v[y*w+x-2] <= palestTint {
+				probe(y*w+x, 1, image.Pt(0, 1))
 			}
 		}
 	}

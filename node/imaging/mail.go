@@ -9,7 +9,9 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/faxmesh/faxmesh/clientlib/codepage"
 	"github.com/faxmesh/faxmesh/node/imaging/compound"
+	"github.com/faxmesh/faxmesh/node/imaging/internal/calendar"
 	"github.com/faxmesh/faxmesh/node/imaging/lettering"
 	"github.com/faxmesh/faxmesh/node/imaging/mail"
 	"github.com/faxmesh/faxmesh/node/imaging/source"
@@ -96,7 +98,17 @@ func (d *document) fromMessage(m *mail.Message, pages *pageWriter, o *Options) e
 	if err != nil {
 		return err
 	}
-	var text strings.Builder
+	var text, events strings.Builder
+	omitted = slices.DeleteFunc(omitted, func(f mail.File) bool {
+		if !f.Data {
+			return false
+		}
+		event := calendar.Text(codepage.ReadMixed(f.Content), m.Text)
+		if !strings.HasSuffix(events.String(), event) { // an invitation often has two copies
+			events.WriteString(event)
+		}
+		return event != ""
+	})
 	line := func(name, value string) {
 		if value != "" {
 			fmt.Fprintf(&text, "%-9s %s\n", name+":", value)
@@ -125,7 +137,7 @@ func (d *document) fromMessage(m *mail.Message, pages *pageWriter, o *Options) e
 	if strings.TrimSpace(m.Text) == "" && len(m.Files) == 0 {
 		d.note(harmless, "the e-mail has neither text nor attachments: only its header is on the fax")
 	}
-	if all := text.String() + "\n" + m.Text; strings.TrimSpace(all) != "" || len(files) == 0 || len(figures) > 0 {
+	if all := text.String() + "\n" + m.Text + "\n" + events.String(); strings.TrimSpace(all) != "" || len(files) == 0 || len(figures) > 0 {
 		fonts := o.Fonts
 		if fonts == nil {
 			if fonts, err = lettering.Load(); err != nil {

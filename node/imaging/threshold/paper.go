@@ -201,6 +201,17 @@ func (p *page) illumination(sheet []int, e exposure) grid {
 			lighter.v[i] = 0
 		}
 	}
+	if e.uneven { // nor does a white margin beside a photographed sheet
+		inner := p.hull(sheet)
+		for _, side := range inner.sides() {
+			inner.set(side, 0)
+		}
+		for i := range inner.erode(2, 2).between(0, 1) {
+			if lighter.v[i] > palestTint {
+				lighter.v[i] = 0
+			}
+		}
+	}
 	for i, v := range lighter.dilate(4, 4).v {
 		white.v[i] = max(white.v[i], v)
 	}

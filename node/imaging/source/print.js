@@ -65,6 +65,7 @@ addEventListener("load", () => {
 		const fits = !rigid || alt.length <= columns * (lines + 1) / 2 && lines > 0 && alt.split(" ").every(word => word.length <= columns);
 		const cell = img.closest("td"), isValue = alt.trim() && Math.max(width, height) < 50 && cell?.textContent?.trim() === "" && cell.parentElement?.textContent?.trim();
 		if (isValue && width > 8 && height > 8) img.replaceWith(`[${alt}]`);
+		if (!rigid && alt && img.closest("a, td, li")?.textContent?.trim() === alt) force(img, { display: "none" }); // it would repeat the text beside it
 		if (alt) img.alt = fits ? alt : " ";
 		if (rigid) force(img, Math.min(width, height) < 50 && !(alt && fits) ? { visibility: "hidden" } : { font: "11px/13px sans-serif" });
 	}
@@ -121,6 +122,10 @@ addEventListener("load", () => {
 	if (lacksStyles) {
 		const rows = [...document.querySelectorAll("div[class]:has(> div[style*=float])")].filter(e => e.clientHeight === 0 && getComputedStyle(e).display === "block");
 		for (const e of rows) force(e, { display: "flow-root" });
+		for (const side of ["margin-top", "margin-bottom"]) {
+			const pulled = [...document.querySelectorAll("[style*=margin]")].filter(e => /^-\d\d(?:\.\d+)?px/.test(getComputedStyle(e).getPropertyValue(side)) && e.textContent?.trim());
+			for (const e of pulled) force(e, { [side]: "0" });
+		}
 	}
 
 	// A wide window has room for a negative margin. Text that is wholly outside is hidden on purpose.

@@ -30,6 +30,8 @@ var (
 	contentName = regexp.MustCompile(`(?i)signature|unterschrift|barcode|(?:^|[^a-z])(?:qr|stamp|scan)(?:code|$|[^a-z])`)
 	// markName matches the file name of a mark that is the value of a table cell.
 	markName = regexp.MustCompile(`(?i)(?:^|[^a-z])(?:tick|check(?:ed|mark)?|cross|yes|no)\.`)
+	// buttonName matches the file name of a common icon in a link.
+	buttonName = regexp.MustCompile(`(?i)^(?:plus|minus|up|down|top|back|next|prev|close|help|info|home|print(?:er)?|e?mail|pdf|rss|ical|video|search)\.(?:gif|png|svg)$`)
 	// frameName matches the names of an element around decoration.
 	frameName = regexp.MustCompile(`(?i)[\s_-](?:logos?|brand|icons?|banner|hero|jumbotron)(?:$|[\s_-])|^button`)
 	// slideShow matches those of the changing pictures at the top of a site.
@@ -69,6 +71,13 @@ func (p *page) isIcon(e *element) bool {
 	return !heading && (width > 0 && width <= maxIcon || height > 0 && height <= maxIcon || width > 0 && width == height && width <= maxSquareIcon)
 }
 
+// isButton reports whether e is a link's icon of unknown size. Its description is drawn in its place.
+func (p *page) isButton(e *element, url string) bool {
+	const minUses = 3
+	width, height := p.Size(e.Node)
+	return width+height == 0 && (p.linkImages[url] >= minUses || e.link != nil && buttonName.MatchString(path.Base(url)))
+}
+
 // isDecoration reports whether the name or place of the image e shows that it is a logo or ornament,
 // or serves navigation. A moderate size shows nothing: a pasted result is small, too.
 func (p *page) isDecoration(e *element, url string) bool {
@@ -80,6 +89,8 @@ func (p *page) isDecoration(e *element, url string) bool {
 	case e.parent.tag == "figure" && !e.furniture && height >= minFigure, e.parent.tag == "td" && e.parent.letters == 0 && markName.MatchString(path.Base(url)+" "+e.attr("alt")+"."):
 		return false
 	case e.furniture, p.isIcon(e), role == "presentation", role == "none", e.attr("aria-hidden") == "true", decorationName.MatchString(host.ReplaceAllString(url, "") + " " + description):
+		return true
+	case p.isButton(e, url):
 		return true
 	case e.link != nil && mediaFile.MatchString(e.link.attr("href")):
 		return false

@@ -27,12 +27,15 @@ var (
 )
 
 func newPage(tree *htmltext.Tree) *page {
-	p := &page{Tree: tree}
+	p := &page{Tree: tree, linkImages: map[string]int{}}
 	p.collect(&element{Node: tree.Root})
 	targets := map[string]bool{}
 	for _, e := range p.elements {
 		if href := e.attr("href"); (e.tag == "a" || e.tag == "area") && !otherHost.MatchString(href) && !mediaFile.MatchString(href) {
 			targets[href] = true
+		}
+		if e.tag == "img" && (e.link != nil || e.parent.letters > 0 && e.parent.linked == e.parent.letters) {
+			p.linkImages[e.attr("src")]++
 		}
 		p.site = p.site || e.tag == "nav" || len(targets) >= minSiteLinks
 	}

@@ -16,7 +16,7 @@ var (
 	// dummy matches the text of an element that waits for its value.
 	dummy = regexp.MustCompile(`(?i)^(?:[^\pL1-9]*|[^1-9]*(?:0|n/a|loading|\.\.\.|…|--)[^1-9]*)$`)
 	// noticeName matches the names of an element that stays empty until a visitor acts.
-	noticeName = regexp.MustCompile(`(?i)error|message|msg|alert|modal|dialog|popup|popper|overlay|feedback|search|cookie|pixel|\bads?\b`)
+	noticeName = regexp.MustCompile(`(?i)error|message|msg|alert|modal|dialog|popup|popper|overlay|feedback|search|cookie|pixel|translate|\bads?\b`)
 	// trivialWrite matches one that adds nothing or the year of a copyright notice, or loads a widget.
 	trivialWrite = regexp.MustCompile(`(?i)[=(]\s*(?:\(?new Date(?:\(\))?\)?|\w+)\.getFullYear\(\)[\s)]*$|=\s*(?:(?:current)?year|""|'')\s*$|document\.lastModified|(?:<|%3C)(?:scr|link|style)`)
 	// loader matches the creation of an element that shows nothing, and captures its variable.
@@ -68,8 +68,9 @@ func (p *page) needsScripts() bool {
 		return true
 	}
 	run := startupCode(code.String())
-	// The scripts of a site write to its menus, forms and dialogs all the time.
-	complete := p.site && p.body > maxLetterhead && !p.hasGapFor(run)
+	// Sites and publishing programs bring scripts that write to menus, forms and tooltips.
+	generated := slices.ContainsFunc(p.elements, func(e *element) bool { return e.attr("name") == "generator" || e.attr("name") == "__VIEWSTATE" })
+	complete := (p.site || generated) && p.body > maxLetterhead && !p.hasGapFor(run)
 	loads := map[string]bool{}
 	for _, found := range loader.FindAllStringSubmatch(run, -1) {
 		loads[found[1]] = true

@@ -1,7 +1,6 @@
 package webpage
 
 import (
-	"cmp"
 	"regexp"
 	"slices"
 	"strings"
@@ -12,6 +11,10 @@ import (
 var (
 	// wideScreen matches a class that shows an element on a wide screen (Bootstrap, Tailwind).
 	wideScreen = regexp.MustCompile(`\bd-(?:sm|md|lg|xl|print)-|\b(?:sm|md|lg|xl|print):`)
+	// templateName matches the ID of a hidden element that a script copies.
+	templateName = regexp.MustCompile(`(?i)[-_](?:templ(?:ate)?|tmpl)$`)
+	// emptyData matches a text of punctuation alone.
+	emptyData = regexp.MustCompile(`^\pP+$`)
 
 	// By convention, these classes hide or strike out their text, or draw a mark that carries data.
 	hidingClasses  = strings.Fields(`hidden hide is-hidden d-none invisible redacted strike strikethrough line-through`)
@@ -46,8 +49,9 @@ func (p *page) listStyleSheets(list *inventory.List) {
 		}
 		if i := among(marking); i >= 0 {
 			list.Add(inventory.Unstyled, classes[i])
-		} else if i := among(hiding); i >= 0 && e.letters > 0 && !p.isMenu(e) && !wideScreen.MatchString(e.attr("class")) {
-			list.Add(inventory.Unstyled, cmp.Or(p.excerpt(e), classes[i]))
+		} else if isTemplate := templateName.MatchString(e.attr("id")) && 4*e.letters < p.letters; (among(hiding) >= 0 || isTemplate) &&
+			e.letters > 0 && !emptyData.MatchString(p.excerpt(e)) && !p.isMenu(e) && !wideScreen.MatchString(e.attr("class")) {
+			list.Add(inventory.Unstyled, p.excerpt(e))
 		}
 	}
 }

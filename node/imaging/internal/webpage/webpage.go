@@ -75,6 +75,8 @@ type page struct {
 	letters  int             // of text, without spaces
 	body     int             // those outside the furniture
 	site     bool            // the page has the navigation of a web site, unlike a letter or report
+
+	linkImages map[string]int // how often each image is in or beside a link
 }
 
 // element is an element of a page.

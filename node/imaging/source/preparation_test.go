@@ -111,10 +111,13 @@ func TestModernizePictures(t *testing.T) {
 		return `<w:pict><v:shape id="a" style="width:2in;height:10pt` + style + `"><v:imagedata r:id="rId7"` + crop + `/><o:signatureline/></v:shape></w:pict>`
 	}
 	const floating = `<wp:anchor />`
-	if got := modernizePictures([]byte(floating + picture("", ""))); !bytes.Contains(got, []byte(`cx="1828800" cy="127000"`)) || !bytes.Contains(got, []byte(`r:embed="rId7"`)) {
+	if got := modernizePictures([]byte(floating + picture("", ` croptop="16384f"`))); !bytes.Contains(got, []byte(`cx="1828800" cy="127000"`)) || !bytes.Contains(got, []byte(`r:embed="rId7"/><srcRect t="25000"`)) {
 		t.Errorf("a signature line became %s", got)
 	}
-	for _, part := range []string{picture("", ""), floating + picture(";visibility:hidden", ""), floating + picture("", ` croptop="9f"`)} {
+	if got, _ := prepareWord([]byte(`<w:rPr><w:vanish/></w:rPr>` + picture("", ""))); bytes.Contains(got, []byte("rId7")) {
+		t.Errorf("a hidden picture became %s", got)
+	}
+	for _, part := range []string{picture("", ""), floating + picture(";visibility:hidden", "")} {
 		if got := string(modernizePictures([]byte(part))); got != part {
 			t.Errorf("%s became %s", part, got)
 		}

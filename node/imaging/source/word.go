@@ -34,7 +34,7 @@ var (
 // message.
 func prepareWord(part []byte) (edited []byte, changed bool) {
 	frozen := freeze(part)
-	marked := modernizePictures(tintMarkers(markSymbols(part)))
+	marked := dropHiddenPictures(modernizePictures(tintMarkers(markSymbols(part))))
 	return marked, frozen || !bytes.Equal(marked, part)
 }
 

@@ -7,32 +7,52 @@ import (
 	"strconv"
 )
 
-// legacyPicture matches an uncropped VML picture within the text, such as a signature line. It captures
+// legacyPicture matches a VML picture within the text, such as a signature line. It captures
 // the definition of its type, its width and height with their units, and its relationship.
 var legacyPicture = regexp.MustCompile(`<w:pict(?: [^<>]*)?>(<v:shapetype [^<>]*>(?:</?[vo]:(?:stroke|f|formulas|path|lock)\b[^<>]*>)*</v:shapetype>)?` +
 	`<v:shape [^<>]*?style="width:([\d.]+)(pt|in);height:([\d.]+)(pt|in)(?:;visibility:visible|;mso-[\w-]+:[\w.-]+)*"[^<>]*>` +
-	`<v:imagedata r:id="(\w+)"(?: o:title="[^"]*")?/>(?:<o:[^<>]*/>)*</v:shape></w:pict>`)
+	`<v:imagedata r:id="(\w+)"(?: o:title="[^"]*"| r:href="\w+"| crop\w+="-?[\d.]+f?")*/>(?:<o:[^<>]*/>)*</v:shape></w:pict>`)
 
-// inlinePicture is such a picture in DrawingML.
+// legacyCrop matches the part that is cut off one side of it: a fraction, or with f a multiple of 1/65536.
+var legacyCrop = regexp.MustCompile(` crop([lrtb])\w+="(-?[\d.]+)(f?)"`)
+
+// inlinePicture is a picture in DrawingML.
 const inlinePicture = `<w:drawing><wp:inline xmlns:wp="%[4]swordprocessingDrawing"><wp:extent cx="%[1]d" cy="%[2]d"/><wp:docPr id="0" name=""/><graphic xmlns="%[4]smain" xmlns:p="%[4]spicture">` +
-	`<graphicData uri="%[4]spicture"><p:pic><p:blipFill><blip r:embed="%[3]s"/><stretch/></p:blipFill><p:spPr><xfrm><ext cx="%[1]d" cy="%[2]d"/></xfrm>` +
+	`<graphicData uri="%[4]spicture"><p:pic><p:blipFill><blip r:embed="%[3]s"/><srcRect%[5]s/><stretch/></p:blipFill><p:spPr><xfrm><ext cx="%[1]d" cy="%[2]d"/></xfrm>` +
 	`<prstGeom prst="rect"/></p:spPr></p:pic></graphicData></graphic></wp:inline></w:drawing>`
 
-// modernizePictures rewrites each legacyPicture in a part with floating objects. LibreOffice would draw
+// modernizePictures rewrites each legacyPicture in a part with floating or hidden objects. LibreOffice would draw
 // it over a signature or a black box that floats in front of it.
 func modernizePictures(part []byte) []byte {
-	if !bytes.Contains(part, []byte("<wp:anchor ")) {
+	if !bytes.Contains(part, []byte("<wp:anchor ")) && !bytes.Contains(part, []byte("position:absolute")) && !bytes.Contains(part, []byte("<w:vanish/>")) {
 		return part
 	}
-	emu := func(number, unit []byte) int {
+	convert := func(number, unit []byte) int { // to EMU, or to 1/1000 %
 		v, _ := strconv.ParseFloat(string(number), 64) // 0 if it is malformed
-		return int(v * map[string]float64{"pt": 12700, "in": 914400}[string(unit)])
+		return int(v * map[string]float64{"pt": 12700, "in": 914400, "": 1e5, "f": 1e5 / 65536}[string(unit)])
 	}
 	return legacyPicture.ReplaceAllFunc(part, func(picture []byte) (modern []byte) {
 		m := legacyPicture.FindSubmatch(picture)
 		if m[1] != nil { // later shapes refer to it
 			modern = fmt.Appendf(nil, "<w:pict>%s</w:pict>", m[1])
 		}
-		return fmt.Appendf(modern, inlinePicture, emu(m[2], m[3]), emu(m[4], m[5]), m[6], "http://schemas.openxmlformats.org/drawingml/2006/")
+		var crop []byte
+		for _, side := range legacyCrop.FindAllSubmatch(picture, -1) {
+			crop = fmt.Appendf(crop, ` %s="%d"`, side[1], convert(side[2], side[3]))
+		}
+		return fmt.Appendf(modern, inlinePicture, convert(m[2], m[3]), convert(m[4], m[5]), m[6], "http://schemas.openxmlformats.org/drawingml/2006/", crop)
+	})
+}
+
+// hiddenPicture matches a picture in a hidden run, and captures the run's properties from that mark on.
+var hiddenPicture = regexp.MustCompile(`(?s)(<w:vanish/>(?:<w:[^<>]*/>)*</w:rPr>)<w:drawing><wp:inline\b.*?</w:drawing>`)
+
+// dropHiddenPictures removes the pictures that are formatted as hidden text, which LibreOffice would draw.
+func dropHiddenPictures(part []byte) []byte {
+	return hiddenPicture.ReplaceAllFunc(part, func(run []byte) []byte {
+		if bytes.Count(run, []byte("<w:drawing>")) > 1 { // the match ends within a text box
+			return run
+		}
+		return hiddenPicture.ReplaceAll(run, []byte("$1"))
 	})
 }

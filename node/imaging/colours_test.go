@@ -38,6 +38,7 @@ func TestHighlighterIsUnderlined(t *testing.T) {
 	}{
 		{"fill", "1 1 0 rg 50 787 42 12 re f", "", true},
 		{"annotation", "", "/Annots[<</Subtype/Highlight/C[1 1 0]/Rect[50 787 92 799]/QuadPoints[50 799 92 799 50 787 92 787]>>]", true},
+		{"through the next line", "1 1 0 rg 50 781 42 20 re f 0 g BT /F1 10 Tf 50 779 Td (20 mg daily) Tj ET", "", false},
 		{"wide cell", "1 1 0 rg 50 787 142 12 re f", "", false},
 		{"covered", "1 1 0 rg 50 787 42 12 re f 1 g 0 700 200 100 re f", "", false},
 	} {

@@ -32,7 +32,8 @@ addEventListener("load", () => {
 	const lacksFiles = lacksStyles || document.querySelector('img:not([src^="data:"]), video') !== null;
 	// Dark text on a dark page lacks the light box that the style sheet puts behind it.
 	const body = getComputedStyle(document.body);
-	const lacksBox = lacksStyles && luma(over(body.backgroundColor, white)) < ample && luma(over(body.color, white)) < vivid;
+	const lacksBox = lacksStyles && luma(over(body.backgroundColor, white)) < ample && luma(over(body.color, white)) < vivid &&
+		![...document.querySelectorAll("body *")].map(e => getComputedStyle(e).color).some(colour => colour === body.backgroundColor && colour !== body.color);
 	if (lacksBox) document.body.style.setProperty("background", "white", "important");
 	const prominent = "h1, h2, h3, h4, [class*=hero], [class*=banner], [class*=caption]" + (lacksStyles ? ", header, nav, footer, a, button, [class*=navbar i], [class*=menu i]" : "");
 

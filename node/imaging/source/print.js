@@ -60,11 +60,12 @@ addEventListener("load", () => {
 	// The frame of a missing image has room for little text, and its icon is a blot.
 	const frames = [...document.images].filter(img => img.naturalWidth === 0).map(img => ({ img, alt: img.alt, width: img.offsetWidth, height: img.offsetHeight }));
 	for (const { img, alt } of frames) if (alt) img.alt = alt.repeat(2); // a rigid frame keeps its size
-	for (const { img, alt, width, height, rigid } of frames.map(f => ({ ...f, rigid: f.img.offsetWidth === f.width && f.img.offsetHeight === f.height }))) {
+	for (const { img, alt, width, height, shown, rigid } of frames.map(f => ({
+		...f, shown: f.img.checkVisibility({ opacityProperty: true, visibilityProperty: true }), rigid: f.img.offsetWidth === f.width && f.img.offsetHeight === f.height }))) {
 		const columns = (width - 24) / 7, lines = Math.floor((height - 4) / 13);
 		const fits = !rigid || alt.length <= columns * (lines + 1) / 2 && lines > 0 && alt.split(" ").every(word => word.length <= columns);
 		const cell = img.closest("td"), isValue = alt.trim() && Math.max(width, height) < 50 && cell?.textContent?.trim() === "" && cell.parentElement?.textContent?.trim();
-		if (isValue && width > 8 && height > 8) img.replaceWith(`[${alt}]`);
+		if (isValue && width > 8 && height > 8 && shown) img.replaceWith(`[${alt}]`);
 		if (!rigid && alt && img.closest("a, td, li")?.textContent?.trim() === alt) force(img, { display: "none" }); // it would repeat the text beside it
 		if (alt) img.alt = fits ? alt : " ";
 		if (rigid) force(img, Math.min(width, height) < 50 && !(alt && fits) ? { visibility: "hidden" } : { font: "11px/13px sans-serif" });

@@ -82,6 +82,7 @@ Sub WhitenChart(chart)
 	For Each axes In chart.FirstDiagram.CoordinateSystems
 		For i = 0 To 3
 			axes.getAxisByDimension(i Mod 2, i \ 2).CharColor = 0
+			axes.getAxisByDimension(i Mod 2, i \ 2).GridProperties.setPropertyValues(Array("LineColor", "LineTransparence"), Array(RGB(Light, Light, Light), 0))
 			BlackenTitle(axes.getAxisByDimension(i Mod 2, i \ 2))
 		Next
 		For Each kind In axes.ChartTypes

@@ -152,7 +152,7 @@ End Sub
 Sub ShowName(sheet, style)
 	Const Defaults = " sheet tabelle feuil feuille hoja foglio plan planilha blad ark arkusz list лист 工作表 "
 	Const HeaderHeight = 600
-	Dim content, part, field, cursor, names As Long
+	Dim content, part, other, field, cursor, names As Long
 	If IsNumeric(Right(sheet.Name, 1)) And InStr(Defaults, " " & Trim(Left(sheet.Name, Len(sheet.Name) - 1)) & " ") > 0 Then Exit Sub
 	content = style.RightPageHeaderContent
 	For Each part In Array(content.LeftText, content.CenterText, content.RightText)
@@ -168,6 +168,9 @@ Sub ShowName(sheet, style)
 		style.TopMargin = Larger(style.TopMargin - HeaderHeight, Smaller(style.TopMargin, Margin))
 	End If
 	part = content.LeftText
+	For Each other In Array(content.RightText, content.CenterText) ' on a line below all others
+		If UBound(Split(other.String, Chr(10))) >= UBound(Split(part.String, Chr(10))) And other.String <> "" Then part = other
+	Next
 	If part.String <> "" Then part.insertString(part.End, Chr(10), False)
 	cursor = part.createTextCursor() : cursor.gotoEnd(False)
 	part.insertTextContent(cursor, book.createInstance("com.sun.star.text.TextField.SheetName"), False)

@@ -4,6 +4,7 @@ package calendar
 import (
 	"fmt"
 	"regexp"
+	"slices"
 	"strings"
 	"time"
 )
@@ -15,7 +16,7 @@ const maxSize = 256 << 10
 var shown = [][2]string{
 	{"SUMMARY", "Event"}, {"METHOD", "Message"}, {"STATUS", "Status"}, {"DTSTART", "Start"}, {"DTEND", "End"}, {"DURATION", "Duration"},
 	{"RRULE", "Repeats"}, {"RDATE", "Also on"}, {"EXDATE", "Except"}, {"RECURRENCE-ID", "Replaces"}, {"LOCATION", "Place"}, {"URL", "Link"},
-	{"ORGANIZER", "From"}, {"ATTENDEE", "With"}, {"COMMENT", "Comment"}, {"DESCRIPTION", "Details"},
+	{"ORGANIZER", "From"}, {"ATTENDEE", "With"}, {"CONTACT", "Contact"}, {"COMMENT", "Comment"}, {"DESCRIPTION", "Details"},
 }
 
 var (
@@ -47,12 +48,12 @@ func Text(file, message string) string {
 			method = []string{value}
 		case name == "BEGIN" && value == "VEVENT":
 			event, depth = map[string][]string{"METHOD": method}, 1
-		case depth == 0, value == "", name == "DESCRIPTION" && strings.Contains(message, strings.Join(strings.Fields(value), "")):
+		case depth == 0, value == "":
 		case name == "BEGIN":
 			depth++
 		case name == "END":
-			if depth--; depth == 0 {
-				writeEvent(&text, event)
+			if depth--; depth == 0 && !writeEvent(&text, event, message) {
+				return ""
 			}
 		case depth == 1:
 			event[name] = append(event[name], format(name, params, value))
@@ -64,13 +65,22 @@ func Text(file, message string) string {
 	return text.String()
 }
 
-func writeEvent(text *strings.Builder, event map[string][]string) {
+// writeEvent reports false if event is described only in HTML. message has no spaces.
+func writeEvent(text *strings.Builder, event map[string][]string, message string) bool {
+	if event["X-ALT-DESC"] != nil && event["DESCRIPTION"] == nil {
+		return false
+	}
+	event["DESCRIPTION"] = slices.DeleteFunc(event["DESCRIPTION"], func(d string) bool { return strings.Contains(message, strings.Join(strings.Fields(d), "")) })
+	if end := event["DTEND"]; end != nil && len(end[0]) == len(time.DateOnly) && slices.Compare(end, event["DTSTART"]) <= 0 {
+		delete(event, "DTEND") // a single day
+	}
 	text.WriteString("\n")
 	for _, p := range shown {
 		for _, value := range event[p[0]] {
 			fmt.Fprintf(text, "%-9s %s\n", p[1]+":", value)
 		}
 	}
+	return true
 }
 
 // format returns the value of a property as people write it.

@@ -13,6 +13,8 @@ func TestText(t *testing.T) {
 	for file, want := range map[string]string{
 		event("DTSTART:20260301T083000Z\r\nSUMMARY:Ward\\, rou\r\n nd"): "Event:    Ward, round\nStart:    2026-03-01 08:30 UTC",
 		event(`DTSTART;TZID="UTC+01:00":20260301T083000`):               "Start:    2026-03-01 08:30 (UTC+01:00)",
+		event("DTSTART:20260301\nDTEND:20260301"):                       "Start:    2026-03-01",
+		event("SUMMARY:Round\nX-ALT-DESC:<p>Fast"):                      "",
 		event("DTEND;VALUE=DATE:20260301"):                              "End:      2026-02-28",
 		event("ATTENDEE;PARTSTAT=DECLINED:mailto:a@example.org"):        "With:     a@example.org (DECLINED)",
 		"METHOD:CANCEL\n" + event("DESCRIPTION:Come\\nfasting"):         "Message:  CANCEL",

@@ -15,6 +15,8 @@ func TestReferences(t *testing.T) {
 		"Green = done, amber=late":               "green orange",
 		"Änderungen sind rot markiert":           "red",
 		"Les champs en rouge sont obligatoires":  "red",
+		"Medications in red must be stopped":     "red",
+		"Results in green are normal":            "green",
 		"Sign in blue and return":                "",
 		"Ten chairs in blue, 120 EUR":            "",
 		"The rise is in red blood cells":         "",

@@ -89,7 +89,9 @@ func References(text string) (found []Reference) {
 			}
 			from, to := max(i-context, 0), min(i+1+context, len(words))
 			head, tail := strings.ToLower(strings.Join(words[from:i], " "))+" ", strings.ToLower(strings.Join(append([]string{rest}, words[i+1:to]...), " "))
-			if after.MatchString(tail) || before.MatchString(head) && phraseEnd.MatchString(tail) {
+			// Little else is described as being "in red".
+			marked := before.MatchString(head) || strings.HasSuffix(head, " in ") && (name == "red" || strings.HasPrefix(tail, " are "))
+			if after.MatchString(tail) || marked && phraseEnd.MatchString(tail) {
 				seen[name], found = true, append(found, Reference{name, strings.Join(words[from:to], " ")})
 			}
 		}

@@ -14,7 +14,7 @@ var (
 	// selector matches the ID or class by which a script finds an element, and captures it.
 	selector = regexp.MustCompile(`(?:By(?:Id|ClassName)\(\s*["']|\(\s*["'][#.])([\w-]+)|\b(tbody)\b`)
 	// dummy matches the text of an element that waits for its value.
-	dummy = regexp.MustCompile(`(?i)^(?:[^\pL1-9]*|[^1-9]*(?:0|n/a|loading|\.\.\.|…|--)[^1-9]*)$`)
+	dummy = regexp.MustCompile(`(?i)^(?:[^\pL1-9]*|.*:|[^1-9]*(?:0|n/a|loading|\.\.\.|…|--)[^1-9]*)$`)
 	// noticeName matches the names of an element that stays empty until a visitor acts.
 	noticeName = regexp.MustCompile(`(?i)error|message|msg|alert|modal|dialog|popup|popper|overlay|feedback|search|cookie|pixel|translate|\bads?\b`)
 	// trivialWrite matches one that adds nothing or the year of a copyright notice, or loads a widget.

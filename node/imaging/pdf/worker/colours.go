@@ -54,16 +54,28 @@ func (e *engine) underlines(p strip) (lines []image.Rectangle) {
 	return lines
 }
 
-// underline blackens lines, except where something white covers their highlighter.
-func (p strip) underline(lines []image.Rectangle) {
-	for _, r := range lines {
-		for y := r.Min.Y; y < r.Max.Y; y++ {
-			for i := y*p.stride + r.Min.X; i < y*p.stride+r.Max.X; i++ {
-				if p.pix[i] != 255 {
-					p.pix[i] = 0
-				}
-			}
+// underline blackens the parts of line that lie on a tint and clear of ink, so that it strikes out nothing.
+// A short part could pass for a minus sign, and is left out.
+func (p strip) underline(line image.Rectangle) {
+	const minLength, clearance = 40, 5 // pixels
+	length := max(line.Dx(), line.Dy())
+	part := func(from, to int) image.Rectangle {
+		if length == line.Dx() {
+			return image.Rect(line.Min.X+from, line.Min.Y, line.Min.X+to, line.Max.Y)
 		}
+		return image.Rect(line.Min.X, line.Min.Y+from, line.Max.X, line.Min.Y+to)
+	}
+	start := 0
+	for i := 1; i < length-1; i++ { // the ends may lie beside the tint
+		if darkest, _ := p.extremes(part(i, i+1)); darkest < 0x80 || darkest == 0xFF {
+			if i-clearance-start >= minLength {
+				p.blacken([]image.Rectangle{part(start, i-clearance)})
+			}
+			start = i + clearance
+		}
+	}
+	if start == 0 || length-start >= minLength {
+		p.blacken([]image.Rectangle{part(start, length)})
 	}
 }
 

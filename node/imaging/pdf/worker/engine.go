@@ -269,7 +269,9 @@ func (e *engine) drawOnce(i, width, height, from, rows int, done func(p strip, l
 	if !p.fetch(e, bitmap) {
 		return errMemory
 	}
-	p.underline(underlines)
+	for _, line := range underlines {
+		p.underline(line)
+	}
 	p.blacken(redacted)
 	return done(p, missing)
 }

@@ -11,13 +11,13 @@ func Highlights(marks []Mark) (boxes []Box) {
 	)
 	examined := 0
 	for _, m := range marks {
-		if m.IsText || m.chroma() < minChroma || m.luma() < minLuma || m.height() < minHeight || m.height() > maxHeight || examined == maxFills {
+		if m.Kind != Shape || m.chroma() < minChroma || m.luma() < minLuma || m.height() < minHeight || m.height() > maxHeight || examined == maxFills {
 			continue
 		}
 		examined++
 		middle, left, right := (m.Bottom+m.Top)/2, m.Right, m.Left
 		for _, t := range marks {
-			if t.IsText && t.luma() < minLuma && t.overlaps(Box{m.Left, middle - 1, m.Right, middle + 1}) {
+			if t.Kind == Text && t.luma() < minLuma && t.overlaps(Box{m.Left, middle - 1, m.Right, middle + 1}) {
 				left, right = min(left, max(t.Left, m.Left)), max(right, min(t.Right, m.Right))
 			}
 		}

@@ -15,12 +15,22 @@ func (b Box) overlaps(c Box) bool {
 	return max(b.Left, c.Left) < min(b.Right, c.Right) && max(b.Bottom, c.Bottom) < min(b.Top, c.Top)
 }
 
-// Mark is a run of text, a filled shape or a solid line on a page.
+// Mark is an object on a page.
 type Mark struct {
 	Box
 	Colour
-	IsText bool
+	Kind Kind
 }
+
+// Kind is the type of a Mark.
+type Kind int
+
+// Kinds of Mark.
+const (
+	Shape Kind = iota // a fill or a solid line
+	Text
+	Image // its Colour is unknown
+)
 
 // Sizes in points.
 const (
@@ -50,7 +60,7 @@ func Ambiguous(marks []Mark) (labels []Box) {
 	var entries []entry
 	labelled, unlabelled, examined := map[Colour]int{}, map[Colour]bool{}, 0
 	for _, m := range slices.Backward(marks) { // a key is usually drawn last
-		if m.IsText || m.luma() > palest || m.width() > minStripe && m.height() < maxSwatchHeight {
+		if m.Kind != Shape || m.luma() > palest || m.width() > minStripe && m.height() < maxSwatchHeight {
 			continue
 		}
 		if m.isSwatch() && examined < maxSwatches {
@@ -84,9 +94,9 @@ func labelOf(swatch Mark, marks []Mark) int {
 	label, middle := -1, (swatch.Bottom+swatch.Top)/2
 	for i, m := range marks {
 		switch {
-		case m.overlaps(swatch.Box) && (m.IsText || swatch.isLine() && m.width() < swatch.width()/2):
+		case m.overlaps(swatch.Box) && (m.Kind == Text || swatch.isLine() && m.width() < swatch.width()/2):
 			return -1
-		case m.IsText && m.overlaps(Box{swatch.Right, middle - 1, swatch.Right + maxLabelGap, middle + 1}) && (label < 0 || m.Left < marks[label].Left):
+		case m.Kind == Text && m.overlaps(Box{swatch.Right, middle - 1, swatch.Right + maxLabelGap, middle + 1}) && (label < 0 || m.Left < marks[label].Left):
 			label = i
 		}
 	}
@@ -99,7 +109,7 @@ func phraseAt(marks []Mark) Box {
 	const space = 6 // points
 	b := marks[0].Box
 	for _, m := range marks[1:] {
-		if !m.IsText || m.Left < b.Left || m.Left > b.Right+space || m.Top < b.Bottom-1 || m.Bottom > b.Top {
+		if m.Kind != Text || m.Left < b.Left || m.Left > b.Right+space || m.Top < b.Bottom-1 || m.Bottom > b.Top {
 			break
 		}
 		b.Right = m.Right

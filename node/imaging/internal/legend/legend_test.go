@@ -36,15 +36,17 @@ func TestReferences(t *testing.T) {
 }
 
 func TestLost(t *testing.T) {
-	fills := []Mark{{Colour: red}, {Colour: green}, {Colour: black, IsText: true}}
+	fills := []Mark{{Colour: red}, {Colour: green}, {Colour: black, Kind: Text}}
 	for _, c := range []struct {
 		text  string
 		marks []Mark
 		want  int
 	}{
-		{"Changes are in red.", []Mark{{Colour: red, IsText: true}}, 1},
-		{"Changes are in red.", []Mark{{Colour: green, IsText: true}}, 0},
+		{"Changes are in red.", []Mark{{Colour: red, Kind: Text}}, 1},
+		{"Changes are in red.", []Mark{{Colour: green, Kind: Text}}, 0},
 		{"Changes are in red.", fills, 0},
+		{"The area is outlined in blue.", []Mark{{Box: Box{0, 0, 400, 300}, Kind: Image}}, 1},
+		{"The area is outlined in blue.", []Mark{{Box: Box{0, 0, 90, 40}, Kind: Image}}, 0},
 		{"red = late, green = done", fills, 2},
 	} {
 		if got := Lost(References(c.text), c.marks); len(got) != c.want {
@@ -57,11 +59,11 @@ func TestAmbiguous(t *testing.T) {
 	key := func(colours ...Colour) (marks []Mark) {
 		for i, c := range colours {
 			y := float64(15 * i)
-			marks = append(marks, Mark{Box{0, y, 8, y + 8}, c, false}, Mark{Box{12, y, 60, y + 8}, black, true})
+			marks = append(marks, Mark{Box{0, y, 8, y + 8}, c, Shape}, Mark{Box{12, y, 60, y + 8}, black, Text})
 		}
 		return marks
 	}
-	bars := []Mark{{Box{100, 0, 120, 80}, red, false}, {Box{130, 0, 150, 50}, green, false}, {Box{160, 0, 180, 50}, pale, false}}
+	bars := []Mark{{Box{100, 0, 120, 80}, red, Shape}, {Box{130, 0, 150, 50}, green, Shape}, {Box{160, 0, 180, 50}, pale, Shape}}
 	for _, c := range []struct {
 		name  string
 		marks []Mark
@@ -72,7 +74,7 @@ func TestAmbiguous(t *testing.T) {
 		{"no chart", key(red, green), 0},
 		{"no key", bars, 0},
 		{"bullets", slices.Concat(bars, key(slices.Repeat([]Colour{red, green}, 5)...)), 0},
-		{"a letter in a swatch", slices.Concat(bars, key(red, green), []Mark{{Box{2, 2, 6, 6}, black, true}}), 0},
+		{"a letter in a swatch", slices.Concat(bars, key(red, green), []Mark{{Box{2, 2, 6, 6}, black, Text}}), 0},
 	} {
 		if got := Ambiguous(c.marks); len(got) != c.want {
 			t.Errorf("%s: got the labels %v, want %d", c.name, got, c.want)

@@ -63,6 +63,8 @@ var (
 		`\b(?:marked|colou?red|in het) $|(?:^|[(*] ?)(?:in|en) $`)
 	after = regexp.MustCompile(`^(?: ?=| (?:text|font|type|print|letter(?:s|ing)|numbers|figures|values|items|entries|names|dates|indicates|denotes|means|` +
 		`schrift|zahlen|werte|bedeutet|markiert\w*|gedruckt\w*|geschrieben\w*|hervorgehoben\w*|gekennzeichnet\w*|tekst)\b)`)
+	// drawn matches the words before a colour that refer to a map or drawing.
+	drawn = regexp.MustCompile(`\b(?:(?:out)?lined|edged|circled|hatched|shaded|drawn|plotted|entour\pL+|hachur\pL+)(?: in| en)? $`)
 	// phraseEnd matches the words after "in red", unless the colour describes a thing, as in "in red blood cells".
 	phraseEnd = regexp.MustCompile(`^(?:$| ?[^\pL -]| -| (?:are|is|were|was|have|has|must|will|should|need|indicate|denote|represent|require|below|above|inline|and|for|to|on|in|the|` +
 		`sind|ist|und|unten|sont|est|et|les|ci|dans|son|es|se|y|los|las|sono|e|são|zijn)\b)`)
@@ -72,6 +74,7 @@ var (
 type Reference struct {
 	Colour string // its Name
 	Phrase string
+	Drawn  bool // it points to a part of a drawing
 }
 
 // References returns the first reference to each colour in text.
@@ -90,9 +93,9 @@ func References(text string) (found []Reference) {
 			from, to := max(i-context, 0), min(i+1+context, len(words))
 			head, tail := strings.ToLower(strings.Join(words[from:i], " "))+" ", strings.ToLower(strings.Join(append([]string{rest}, words[i+1:to]...), " "))
 			// Little else is described as being "in red".
-			marked := before.MatchString(head) || strings.HasSuffix(head, " in ") && (name == "red" || strings.HasPrefix(tail, " are "))
+			marked := drawn.MatchString(head) || before.MatchString(head) || strings.HasSuffix(head, " in ") && (name == "red" || strings.HasPrefix(tail, " are "))
 			if after.MatchString(tail) || marked && phraseEnd.MatchString(tail) {
-				seen[name], found = true, append(found, Reference{name, strings.Join(words[from:to], " ")})
+				seen[name], found = true, append(found, Reference{name, strings.Join(words[from:to], " "), drawn.MatchString(head)})
 			}
 		}
 	}
@@ -101,9 +104,16 @@ func References(text string) (found []Reference) {
 
 // Lost returns the references that the reader of a fax with the given marks cannot follow. Coloured text
 // becomes black. A fill remains as shading, which is enough unless several colours have a meaning.
+// A large image may have any colour.
 func Lost(references []Reference, marks []Mark) []Reference {
 	several := len(references) > 1
 	return slices.DeleteFunc(references, func(r Reference) bool {
-		return !slices.ContainsFunc(marks, func(m Mark) bool { return (m.IsText || several) && m.Name() == r.Colour })
+		return !slices.ContainsFunc(marks, func(m Mark) bool {
+			const minFigure = 150 // points
+			if m.Kind == Image {
+				return (r.Drawn || several) && min(m.width(), m.height()) >= minFigure
+			}
+			return (m.Kind == Text || r.Drawn || several) && m.Name() == r.Colour
+		})
 	})
 }

@@ -87,7 +87,7 @@ func (e *engine) textIn(text references.FPDF_TEXTPAGE, b legend.Box) string {
 	return found.Text
 }
 
-// marks returns the texts and paths of the current page.
+// marks returns the texts, paths and images of the current page.
 func (e *engine) marks() (marks []legend.Mark) {
 	count, err := e.lib.FPDFPage_CountObjects(&requests.FPDFPage_CountObjects{Page: e.current()})
 	for i, budget := 0, maxMarks; err == nil && i < count.Count && budget > 0; i++ {
@@ -122,23 +122,28 @@ func (e *engine) formMarks(form references.FPDF_PAGEOBJECT, budget *int) (marks 
 func (e *engine) marksOf(obj references.FPDF_PAGEOBJECT, budget *int) []legend.Mark {
 	*budget--
 	kind, err := e.lib.FPDFPageObj_GetType(&requests.FPDFPageObj_GetType{PageObject: obj})
-	switch {
-	case err == nil && kind.Type == enums.FPDF_PAGEOBJ_FORM:
+	box, err2 := e.lib.FPDFPageObj_GetBounds(&requests.FPDFPageObj_GetBounds{PageObject: obj})
+	if err != nil || err2 != nil {
+		return nil
+	}
+	m := legend.Mark{Box: legend.Box{Left: float64(box.Left), Bottom: float64(box.Bottom), Right: float64(box.Right), Top: float64(box.Top)}}
+	switch kind.Type {
+	case enums.FPDF_PAGEOBJ_FORM:
 		return e.formMarks(obj, budget)
-	case err != nil, kind.Type != enums.FPDF_PAGEOBJ_TEXT && kind.Type != enums.FPDF_PAGEOBJ_PATH:
+	case enums.FPDF_PAGEOBJ_IMAGE:
+		m.Kind = legend.Image
+		return []legend.Mark{m}
+	case enums.FPDF_PAGEOBJ_TEXT:
+		m.Kind = legend.Text
+	case enums.FPDF_PAGEOBJ_SHADING:
 		return nil
 	}
-	isText := kind.Type == enums.FPDF_PAGEOBJ_TEXT
-	c := e.paintOf(obj, isText)
-	box, err := e.lib.FPDFPageObj_GetBounds(&requests.FPDFPageObj_GetBounds{PageObject: obj})
-	if err != nil || c.A == 0 {
+	c := e.paintOf(obj, m.Kind == legend.Text)
+	if c.A == 0 {
 		return nil
 	}
-	return []legend.Mark{{
-		Box:    legend.Box{Left: float64(box.Left), Bottom: float64(box.Bottom), Right: float64(box.Right), Top: float64(box.Top)},
-		Colour: legend.Colour{R: int(c.R), G: int(c.G), B: int(c.B)},
-		IsText: isText,
-	}}
+	m.Colour = legend.Colour{R: int(c.R), G: int(c.G), B: int(c.B)}
+	return []legend.Mark{m}
 }
 
 // paintOf returns the colour of a text, a filled path or a solid line. Any other object is transparent.

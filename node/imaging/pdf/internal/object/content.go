@@ -101,14 +101,15 @@ func setsColour(b []byte) bool {
 	return false
 }
 
-// Coloured reports whether the content streams of page v may use colours. It is much faster than asking
+// Coloured reports whether page v may use colours. It is much faster than asking
 // PDFium about each object.
 func (v Value) Coloured() bool {
 	return slices.ContainsFunc(v.Get("Contents").Items(), func(part Value) bool {
 		s, _ := part.v.(stream)
 		return s.coloured || slices.ContainsFunc(s.xobjects, func(key string) bool {
-			form, _ := v.Inherited("Resources").Get("XObject", key).v.(stream)
-			return form.coloured || len(form.xobjects) > 0
+			object := v.Inherited("Resources").Get("XObject", key)
+			form, _ := object.v.(stream)
+			return form.coloured || len(form.xobjects) > 0 || object.Get("BitsPerComponent").Number() > 1 && object.Get("ColorSpace").Text() != "DeviceGray"
 		})
 	})
 }

@@ -47,6 +47,7 @@ addEventListener("load", () => {
 	const tabName = /(?:^|\s)(?:tab(?:[-_]*(?:links?|btn|button|item))?)(?:\s|$)/i;
 	const tabs = [...document.querySelectorAll("a, button, [role=tab], [onclick], [data-tab]")]
 		.filter(e => (["role", "data-toggle", "data-bs-toggle"].some(name => /^(?:tab|pill)$/.test(e.getAttribute(name) ?? "")) || tabName.test(e.getAttribute("class") ?? "")) && isUsable(e));
+	/** @type {(Element | null | undefined)[]} */
 	const panels = tabs.length < 2 || tabs.some(e => target(e) || !e.matches("button, [onclick]")) ? tabs.map(target) : unnamedPanels(tabs);
 	panels.forEach((panel, i) => {
 		// Without its tab's title, a panel would read as part of the one before.

@@ -40,7 +40,7 @@ var widths = [...]float64{t4.A4: 215, t4.B4: 255, t4.A3: 303}
 // Fit is the way a page is scaled to the paper.
 type Fit string
 
-// Fit modes. The empty Fit means Reduce.
+// Fit modes. The empty Fit means Reduce, or Fill for a small page whose type would be hard to read.
 const (
 	Reduce Fit = "fit"  // shrink if too large, never enlarge
 	Fill   Fit = "fill" // scale to the paper inside the margin
@@ -88,6 +88,14 @@ type layout struct {
 	x, y          int // upper left corner of the page; may be off the sheet
 	w, h          int // page size after rotation
 	cut           int // rows per sheet if the page is split, else 0
+}
+
+// unturned returns the size of the page before rotation.
+func (l layout) unturned() (w, h int) {
+	if l.turn%2 == 1 {
+		return l.h, l.w
+	}
+	return l.w, l.h
 }
 
 // linesPerMM is the standard vertical resolution (T.4 clause 2), which files record as 98

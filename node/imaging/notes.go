@@ -130,20 +130,23 @@ func scriptOf(r rune) string {
 type changedPage struct {
 	page int // from 1, without a cover page
 	threshold.Changes
-	faded []inventory.Item
+	faded     []inventory.Item
+	finePrint bool
 }
 
-// changeNotes returns warnings for the sender about pages that were inverted, cropped or
-// blackened since the last call.
+// changeNotes returns warnings for the sender about pages that were inverted, cropped,
+// blackened or made illegible since the last call.
 func (p *pageWriter) changeNotes() (notes []note) {
 	const obscured = "dark text on a very dark background on %s is sent as solid black, like a redaction; if it must be legible, give it a lighter background"
 	for _, kind := range []struct {
+		severity
 		applies func(changedPage) bool
 		format  string
 	}{
-		{func(c changedPage) bool { return c.Inverted }, "the dark image on %s was inverted to black on white; to send it unchanged, turn enhancement off (--image plain)"},
-		{func(c changedPage) bool { return c.Cropped }, "the background around the document on %s was removed; to send it unchanged, turn enhancement off (--image plain)"},
-		{func(c changedPage) bool { return c.Obscured && c.faded == nil }, obscured}, // usually a shadow or a line
+		{lostContent, func(c changedPage) bool { return c.finePrint }, "some print on %s is too small to read on a fax; check the preview, or enlarge that image or text"},
+		{harmless, func(c changedPage) bool { return c.Inverted }, "the dark image on %s was inverted to black on white; to send it unchanged, turn enhancement off (--image plain)"},
+		{harmless, func(c changedPage) bool { return c.Cropped }, "the background around the document on %s was removed; to send it unchanged, turn enhancement off (--image plain)"},
+		{harmless, func(c changedPage) bool { return c.Obscured && c.faded == nil }, obscured}, // usually a shadow or a line
 	} {
 		var pages []int
 		for _, c := range p.changed {
@@ -153,9 +156,9 @@ func (p *pageWriter) changeNotes() (notes []note) {
 		}
 		switch {
 		case len(pages) == 1:
-			notes = append(notes, note{harmless, fmt.Sprintf(kind.format, fmt.Sprintf("page %d", pages[0]))})
+			notes = append(notes, note{kind.severity, fmt.Sprintf(kind.format, fmt.Sprintf("page %d", pages[0]))})
 		case len(pages) > 1:
-			notes = append(notes, note{harmless, fmt.Sprintf(kind.format, fmt.Sprintf("%d pages (the first is page %d)", len(pages), pages[0]))})
+			notes = append(notes, note{kind.severity, fmt.Sprintf(kind.format, fmt.Sprintf("%d pages (the first is page %d)", len(pages), pages[0]))})
 		}
 	}
 	var faded []inventory.Item

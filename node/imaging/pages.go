@@ -23,6 +23,7 @@ type sheet struct {
 	width, height int
 	res           t4.Resolution
 	blank         bool
+	finePrint     bool             // type is too small for a fax
 	faded         []inventory.Item // typed text that changes.Faded or changes.Obscured concerns
 	changes       threshold.Changes
 }
@@ -128,19 +129,20 @@ func (o *Options) draw(ctx context.Context, doc source.Document, i int) (sheets 
 			return []sheet{encodeSheet(centre(b, own), own)}, lost, nil
 		}
 	}
+	if o, err = o.enlarging(ctx, page, size); err != nil {
+		return nil, lost, err
+	}
 	l, err := layOut(size, width, height, res, o)
 	if err != nil {
 		return nil, lost, err
 	}
-	w, h := l.w, l.h
-	if l.turn%2 == 1 {
-		w, h = h, w
-	}
+	w, h := l.unturned()
 	if w > source.MaxSide || h > source.MaxSide || w > source.MaxPixels/h {
 		return nil, lost, fmt.Errorf("%w: the page would have %d x %d pixels, too many to render", ErrTooLarge, w, h)
 	}
+	var s *stack
 	render := func(oversample int) ([]sheet, error) {
-		s := newStack(l, res, o.Kind)
+		s = newStack(l, res, o.Kind)
 		s.patterns = source.HasPatterns(doc)
 		return s.draw(ctx, page, w, h, oversample)
 	}
@@ -158,6 +160,9 @@ func (o *Options) draw(ctx context.Context, doc source.Document, i int) (sheets 
 	if k := slices.IndexFunc(sheets, func(s sheet) bool { return s.changes.Faded || s.changes.Obscured }); k >= 0 && err == nil {
 		obscured := slices.ContainsFunc(sheets, func(s sheet) bool { return s.changes.Obscured })
 		sheets[k].faded, err = source.FadedText(ctx, doc, i, obscured)
+	}
+	if err == nil && s.finePrint.BlurredLength(blurredType) >= minSuspected {
+		sheets[0].finePrint, err = o.hasFinePrint(ctx, page, size, illegibleType)
 	}
 	return sheets, lost, err
 }
@@ -200,8 +205,8 @@ func (p *pageWriter) writeSheets(sheets []sheet) error {
 			*p.buffered = append(*p.buffered, s)
 			continue
 		}
-		if s.changes != (threshold.Changes{}) {
-			p.changed = append(p.changed, changedPage{p.n, s.changes, s.faded})
+		if s.changes != (threshold.Changes{}) || s.finePrint {
+			p.changed = append(p.changed, changedPage{p.n, s.changes, s.faded, s.finePrint})
 		}
 		if err := p.w.WriteGroup4(s.strip, s.width, s.height, s.res); err != nil {
 			return err

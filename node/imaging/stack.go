@@ -8,6 +8,7 @@ import (
 	"sync"
 
 	"github.com/faxmesh/faxmesh/modem/t4"
+	"github.com/faxmesh/faxmesh/node/imaging/internal/fineprint"
 	"github.com/faxmesh/faxmesh/node/imaging/source"
 	"github.com/faxmesh/faxmesh/node/imaging/threshold"
 )
@@ -21,7 +22,8 @@ type stack struct {
 	top  int            // first row of the current sheet
 	done []sheet
 
-	patterns bool // see source.HasPatterns
+	finePrint *fineprint.Meter // a sample of the document page
+	patterns  bool             // see source.HasPatterns
 }
 
 // sheetPool holds pixel buffers for reuse.
@@ -45,6 +47,7 @@ func newStack(l layout, res t4.Resolution, as threshold.Kind) *stack {
 // draw renders a document page at w x h pixels and returns the resulting fax pages. It renders
 // oversample times as wide and averages adjacent pixels.
 func (s *stack) draw(ctx context.Context, page source.Page, w, h, oversample int) ([]sheet, error) {
+	s.finePrint = s.meter(s.res, 1, sampledColumns)
 	err := page.Gray(ctx, w*oversample, h, func(y int, rows []uint8) error {
 		for ; len(rows) >= w*oversample; y, rows = y+1, rows[w*oversample:] {
 			for x := 0; oversample > 1 && x < w; x++ {
@@ -54,6 +57,7 @@ func (s *stack) draw(ctx context.Context, page source.Page, w, h, oversample int
 				}
 				rows[x] = uint8(sum / oversample)
 			}
+			s.finePrint.Add(rows[:w])
 			s.put(y, h, rows[:w])
 		}
 		return ctx.Err()

@@ -1,0 +1,127 @@
+// Package fineprint measures very small type in the pixels of a page, without reading it.
+//
+// It divides the page into narrow columns and counts the strokes that each row of a column crosses.
+// A line of type is a band of rows with many strokes between rows with none. Its strokes are
+// taller than they are apart, unlike the dots of a leader or a halftone, and the background shows
+// between them, unlike the ripples of a scanned rule.
+package fineprint
+
+import "bytes"
+
+const (
+	columnWidth = 4  // mm
+	minContrast = 24 // grey levels between a stroke and its background
+	minStrokes  = 4  // in a column
+	maxGap      = 1  // strokes in a row between two lines: a table's rule
+)
+
+// Meter collects the rows of a page.
+type Meter struct {
+	width, step int     // of the columns, in pixels
+	rowHeight   float64 // mm
+	columns     []band  // the open band of each column
+	lines       []line
+}
+
+// segment summarizes one row of a column.
+type segment struct{ strokes, darkest, lightest uint8 }
+
+// band is a run of segments with strokes.
+type band []segment
+
+// line is a band that may be type.
+type line struct{ rows, strokes int }
+
+// NewMeter returns a Meter for rows of width pixels, with the given pixels per mm. It examines every
+// nth column.
+func NewMeter(width int, across, down float64, nth int) *Meter {
+	m := &Meter{width: max(1, int(columnWidth*across)), rowHeight: 1 / down}
+	m.step = nth * m.width
+	m.columns = make([]band, (width+m.step-m.width)/m.step)
+	return m
+}
+
+// Add appends a row of grey pixels.
+func (m *Meter) Add(row []uint8) {
+	for i, open := range m.columns {
+		if s := summarize(row[i*m.step:][:m.width]); s.strokes > maxGap {
+			m.columns[i] = append(open, s)
+		} else if len(open) > 0 {
+			if l, ok := open.line(); ok {
+				m.lines = append(m.lines, l)
+			}
+			m.columns[i] = open[:0]
+		}
+	}
+}
+
+// summarize counts the dark or light strokes in pixels.
+func summarize(pixels []uint8) segment {
+	if bytes.Equal(pixels[1:], pixels[:len(pixels)-1]) {
+		return segment{}
+	}
+	edges, level, direction := 0, int(pixels[0]), 0
+	darkest, lightest := level, level
+	for _, p := range pixels {
+		if uint(int(p)-level+minContrast/2) <= minContrast { // a ripple
+			continue
+		}
+		next := min(max(level, int(p)-minContrast/2), int(p)+minContrast/2)
+		if (next-level)*direction <= 0 {
+			edges++
+		}
+		level, direction = next, next-level
+		darkest, lightest = min(darkest, int(p)), max(lightest, int(p))
+	}
+	return segment{uint8(edges / 2), uint8(darkest), uint8(lightest)}
+}
+
+// line measures b without its sparse outer rows, which hold ascenders and descenders.
+func (b band) line() (l line, ok bool) {
+	fewest := int(b[0].strokes)
+	for _, s := range b {
+		l.strokes, fewest = max(l.strokes, int(s.strokes)), min(fewest, int(s.strokes))
+	}
+	core := b
+	for 2*int(core[0].strokes) < l.strokes {
+		core = core[1:]
+	}
+	for 2*int(core[len(core)-1].strokes) < l.strokes {
+		core = core[:len(core)-1]
+	}
+	from, to := uint8(0), uint8(255) // the greys that all rows share
+	for _, s := range core {
+		from, to = max(from, s.darkest), min(to, s.lightest)
+	}
+	l.rows = len(core)
+	regular := l.strokes-fewest <= 1 // hatching, or the ticks of a scale
+	return l, !regular && l.strokes >= minStrokes && l.rows > 1 && len(b) <= 2*l.rows && from < to
+}
+
+// Length returns the total length of the lines whose letters, without ascenders, are distinct and at most
+// height high. Both are in mm.
+func (m *Meter) Length(height float64) int {
+	const minRows, maxTexture = 4, 4
+	distinct := m.length(height, minRows, 1)
+	if distinct*maxTexture < m.length(height, 0, 0) { // some rows of a halftone look like type by chance
+		return 0
+	}
+	return distinct
+}
+
+// BlurredLength is like Length for pixels that are too coarse for the letters. It includes some textures.
+func (m *Meter) BlurredLength(height float64) int {
+	const minHeight, minAspect = 0.3, 0.7
+	return m.length(height, int(minHeight/m.rowHeight)+1, minAspect)
+}
+
+// length adds up the lines from minRows to height high, whose strokes are at least aspect times as high
+// as they are apart.
+func (m *Meter) length(height float64, minRows int, aspect float64) (total int) {
+	for _, l := range m.lines {
+		if h := float64(l.rows) * m.rowHeight; l.rows >= minRows && h <= height && h*float64(l.strokes) >= aspect*columnWidth {
+			total += columnWidth
+		}
+	}
+	return total
+}

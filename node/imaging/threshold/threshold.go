@@ -7,7 +7,7 @@
 //
 //   - Thin or faint strokes become black (ink.go, letters.go), and bar codes keep their proportions (bars.go).
 //   - Shaded areas get a dot pattern that keeps clear of the text (shading.go), and their white rules become black (rules.go).
-//   - Text that would merge with its background gets a plate behind it (plates.go).
+//   - Text that would merge with its background gets a plate behind it (plates.go), or becomes white (dim.go).
 //   - Photographs are dithered (pictures.go, dither.go).
 //
 // None of the four lightens an area that is nearly black on a light page, so redactions
@@ -93,7 +93,7 @@ func Render(g Gray, area image.Rectangle, res t4.Resolution, mode Kind) (*t4.Bit
 	}
 	p := measure(g, blockHeight(res))
 	e := p.expose(area, mode)
-	if e.adjusted {
+	if e.adjusted || mode != Picture && p.brightenDimText() {
 		p = measure(g, p.blockHeight)
 	}
 	if mode == Picture {

@@ -96,21 +96,34 @@ type flow struct {
 	boxes       []box
 	gap         bool // an empty line precedes the next box
 	least, most int
+
+	typed   int         // empty lines that the author typed before the next box
+	dropped map[int]int // those that boxes lacks, by the index that they precede
 }
 
 func (f *flow) add(b box) {
 	if f.gap && len(f.boxes) > 0 {
-		f.boxes = append(f.boxes, nil)
+		f.boxes, f.typed = append(f.boxes, nil), f.typed-1
 	}
-	f.boxes, f.gap = append(f.boxes, b), false
+	if f.typed > 0 {
+		if f.dropped == nil {
+			f.dropped = map[int]int{}
+		}
+		f.dropped[len(f.boxes)] = f.typed
+	}
+	f.boxes, f.gap, f.typed = append(f.boxes, b), false, 0
 	least, most := b.widths()
 	f.least, f.most = max(f.least, least), max(f.most, most)
 }
 
 func (f *flow) widths() (least, most int) { return f.least, f.most }
 
-func (f *flow) lines(columns int) (out []string) {
-	for _, b := range f.boxes {
+func (f *flow) lines(columns int) []string { return f.spacedLines(columns, nil) }
+
+// spacedLines is like lines, with the given number of empty lines before the box at each index.
+func (f *flow) spacedLines(columns int, empty map[int]int) (out []string) {
+	for i, b := range f.boxes {
+		out = append(out, make([]string, empty[i])...)
 		if b == nil {
 			out = append(out, "")
 		} else {

@@ -40,7 +40,7 @@ type builder struct {
 	size  int    // bytes of text so far
 
 	rightToLeft bool            // the page has Hebrew or Arabic text
-	named       map[string]bool // the colours to which the text refers
+	named       map[string]bool // see namedStyles
 	opened      string          // the colour of the last colourEnd in line
 
 	unsureOfColours bool       // the style sheet sets colours that are not applied
@@ -127,12 +127,12 @@ func (b *builder) element(n *html.Node, d declarations, s style) {
 		} else {
 			b.block(n, s)
 		}
-	case tag == "li":
+	case tag == "li" && d["display"] != "block":
 		marker := s.list.marker(n, d)
 		b.indent(marker, strings.Repeat(" ", len(marker)), n, s)
-	case tag == "blockquote":
+	case tag == "blockquote" && (d["border"] != "none" || d["border-left"] != "" || has(n, "type")):
 		b.indent("> ", "> ", n, s)
-	case tag == "dd":
+	case tag == "dd", tag == "blockquote", tag == "li": // Gmail's indent, and Outlook's sublist
 		b.indent("    ", "    ", n, s)
 	case tag == "q":
 		b.text(`"`, s)
@@ -148,17 +148,18 @@ func (b *builder) element(n *html.Node, d declarations, s style) {
 	case shift(n, d) != 0:
 		b.script(shift(n, d), n, s)
 	default:
-		b.space(d, "left")
+		b.space(d, s, "left")
 		b.children(n, s)
-		b.space(d, "right")
+		b.space(d, s, "right")
 	}
 }
 
-// space adds a space for an inline element's margin and padding on one side, so that
+// space adds a space for an inline element's margin, padding or own box on one side, so that
 // adjacent words do not run together.
-func (b *builder) space(d declarations, side string) {
+func (b *builder) space(d declarations, s style, side string) {
 	const wordSpace = 4 // pixels
-	if pixels(d["margin-"+side])+pixels(d["padding-"+side]) >= wordSpace {
+	boxed := s.flexItem || d["float"] == "right" || d["display"] == "table-cell" || d["width"] != "" && (d["display"] == "inline-block" || d["float"] == "left")
+	if boxed || pixels(d["margin-"+side])+pixels(d["padding-"+side]) >= wordSpace {
 		b.text(" ", style{})
 	}
 }
@@ -210,6 +211,9 @@ func (b *builder) text(text string, s style) {
 		} else {
 			text, s.symbols, s.pre = " "+redacted+" ", nil, false
 		}
+	}
+	if sign := strings.TrimSpace(text); s.underlined && !s.link && underlinedSigns[sign] != "" {
+		text = strings.Replace(text, sign, underlinedSigns[sign], 1)
 	}
 	if !blank {
 		b.texts++
@@ -280,6 +284,7 @@ func (b *builder) endLine(forced bool) {
 		b.flow.add(p)
 	case forced, strings.Contains(text, "\u00a0"):
 		b.flow.gap = true
+		b.flow.typed++
 	}
 	b.line, b.pre = b.line[:0], false
 }

@@ -116,19 +116,6 @@ func (c colour) signal() string {
 	return ""
 }
 
-// emphasis returns the colour that gives text in style s a meaning, or "": that of a highlighter, or one to
-// which the page refers, as in "my answers are in red".
-func (b *builder) emphasis(s style) string {
-	switch fill := s.fill.name(); {
-	case s.link, s.shifted:
-	case b.named[s.ink.name()]:
-		return s.ink.name()
-	case s.marker && (fill == "yellow" || b.named[fill]):
-		return fill
-	}
-	return ""
-}
-
 // hasMixedFills reports whether the cells of the table row tr differ in their backgrounds.
 func (b *builder) hasMixedFills(tr *html.Node, s style) bool {
 	fills := map[colour]bool{}

@@ -13,8 +13,6 @@ import (
 
 	"golang.org/x/net/html"
 	"golang.org/x/net/html/atom"
-
-	"github.com/faxmesh/faxmesh/node/imaging/internal/legend"
 )
 
 // Limits on a page.
@@ -103,12 +101,10 @@ func Render(page string, o Options) (Result, error) {
 	if err != nil {
 		return Result{}, err
 	}
-	b := &builder{Options: o, sheet: t.sheet, cellsLeft: nodeLimit(page), named: map[string]bool{}}
+	b := &builder{Options: o, sheet: t.sheet, cellsLeft: nodeLimit(page)}
 	text := linesOf(t.Root)
 	b.rightToLeft = strings.ContainsFunc(text, func(r rune) bool { return unicode.In(r, unicode.Hebrew, unicode.Arabic) })
-	for _, r := range legend.References(text) {
-		b.named[r.Colour] = true
-	}
+	b.named = namedStyles(text)
 	b.Unapplied, b.unsureOfColours = b.sheet.hasUnappliedMarks(t.Root), b.sheet.hasUnappliedColours()
 	body := b.flowOf(t.Root, style{colours: colours{ink: black, fill: white}})
 	if b.cellsLeft < 0 || b.size > maxText {

@@ -15,6 +15,14 @@ func TestRender(t *testing.T) {
 		"<pre>" + strings.Repeat("1 ", 30) + "2":                        strings.Repeat("1 ", 30) + "2",
 		"if a < b and <!-- not > this --> c":                            "if a < b and c",
 
+		"Answers in bold: yes / <b>no</b>":                               "Answers in bold: yes / [bold: no]",
+		"INR <u>&gt;</u> 3, <u>&gt; 4</u>":                               "INR ≥ 3, > 4",
+		"<blockquote style='border:none'>2 tablets":                      "    2 tablets",
+		"<div style='display:flex'><b>Room 1</b><b>25.00</b>":            "Room 1 25.00",
+		`<ol><li style='list-style-type:"a) "'>x`:                        "a) x",
+		"<ol><li>x<li style='display:block'><ul><li>y</ul><li>z":         "1. x\n    - y\n2. z",
+		"<table><tr><td>a<br>b<br>c<br>d<td><br><br>3<td>1<br><br><br>4": "a |   | 1\nb |   |\nc | 3 |\nd |   | 4",
+
 		"10<sup>-3</sup> 2<sup>n+1</sup> 10<sup>2</sup>5":                    "10^-3 2^(n+1) 10^(2)5",
 		"CO<sub>2</sub>, H<sub>2</sub>O":                                     "CO_2, H_(2)O",
 		"m<span style='vertical-align: super'>2</span>":                      "m^2",

@@ -2,6 +2,7 @@ package htmltext
 
 import (
 	"cmp"
+	"regexp"
 	"strconv"
 	"strings"
 
@@ -18,6 +19,9 @@ var listKinds = map[string]string{
 	"decimal": "1", "decimal-leading-zero": "1", "lower-alpha": "a", "lower-latin": "a", "upper-alpha": "A", "upper-latin": "A",
 	"lower-roman": "i", "upper-roman": "I", "disc": "-", "circle": "-", "square": "-", "none": "none",
 }
+
+// literalMarker matches a marker that Outlook spells out, such as "a) ".
+var literalMarker = regexp.MustCompile(`list-style-type:\s*["']([\w().]{1,10}) ?["']`)
 
 // kindOf returns the list numbering style that an element's CSS or type attribute selects,
 // or "".
@@ -63,6 +67,9 @@ func (l *list) marker(item *html.Node, d declarations) string {
 	}
 	n := l.next
 	l.next += l.step
+	if own := literalMarker.FindStringSubmatch(value(item, "style")); own != nil {
+		return own[1] + " "
+	}
 	number := strconv.Itoa(n)
 	kind := cmp.Or(kindOf(item, d), l.kind)
 	switch {

@@ -12,16 +12,18 @@ import (
 
 // style is the inherited state that affects the meaning of text.
 type style struct {
-	struck      bool
-	invisible   bool          // visibility: hidden, which a descendant can undo
-	sizeless    bool          // font-size of 0 or 1px. Only links inherit it, because layouts put it around text that has its own
-	pre         bool          // spaces and line breaks are significant
-	symbols     map[rune]rune // the character set of a symbol font; nil for other fonts
-	list        *list
-	link        bool
-	signature   bool
-	shifted     bool // raised or lowered
-	leftToRight bool // by the attribute dir of a run
+	struck           bool
+	bold, underlined bool
+	flex, flexItem   bool          // the element or its parent has display: flex or grid
+	invisible        bool          // visibility: hidden, which a descendant can undo
+	sizeless         bool          // font-size of 0 or 1px. Only links inherit it, because layouts put it around text that has its own
+	pre              bool          // spaces and line breaks are significant
+	symbols          map[rune]rune // the character set of a symbol font; nil for other fonts
+	list             *list
+	link             bool
+	signature        bool
+	shifted          bool // raised or lowered
+	leftToRight      bool // by the attribute dir of a run
 	colours
 }
 
@@ -31,7 +33,7 @@ type declarations map[string]string
 // properties are those that Render reads.
 var properties = []string{"display", "visibility", "text-decoration", "vertical-align", "white-space", "font-family", "list-style-type", "width", "height", "max-width",
 	"color", "background-color", "background-image", "position", "top", "margin-left", "margin-right", "padding-left", "padding-right", "content",
-	"font-size", "max-height", "overflow"}
+	"font-size", "max-height", "overflow", "font-weight", "float", "border", "border-left"}
 
 var aliases = map[string]string{"text-decoration-line": "text-decoration", "list-style": "list-style-type", "background": "background-color", "font": "font-size"}
 
@@ -152,6 +154,9 @@ func (s sheet) of(n *html.Node) declarations {
 func (s style) inherit(tag string, d declarations) style {
 	s.colours = s.colours.inherit(tag, d)
 	s.struck = s.struck || tag == "s" || tag == "strike" || tag == "del" || strings.Contains(d["text-decoration"], "line-through")
+	s.bold = boldWeight.MatchString(d["font-weight"]) || d["font-weight"] == "" && (s.bold || tag == "b" || tag == "strong")
+	s.underlined = s.underlined || tag == "u" || strings.Contains(d["text-decoration"], "underline")
+	s.flexItem, s.flex = s.flex, d["display"] == "flex" || d["display"] == "grid"
 	s.sizeless = zeroLength.MatchString(d["font-size"]) || d["font-size"] == "1px" || s.sizeless && tag == "a" && d["font-size"] == ""
 	s.pre = s.pre || tag == "pre" || tag == "textarea" || tag == "xmp" || strings.HasPrefix(d["white-space"], "pre")
 	if v := d["visibility"]; v != "" {
@@ -205,11 +210,17 @@ func shift(n *html.Node, d declarations) byte {
 // SymbolFonts maps the characters of fonts that show signs in place of Latin letters:
 // "mg" with the m in Symbol reads as micrograms.
 var SymbolFonts = map[string]map[rune]rune{
-	"symbol": pairs("abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ£³¹»´¸®¬\u00ad¯«¥·ÖÞÛ¾¨",
-		"αβχδεφγηιϕκλμνοπθρστυϖωξψζΑΒΧΔΕΦΓΗΙϑΚΛΜΝΟΠΘΡΣΤΥςΩΞΨΖ≤≥≠≈×÷→←↑↓↔∞•√⇒⇔—♦"),
-	"wingdings":   pairs("()*7JKLlnoq§¨ßàáâèûüýþØxvumpr¡¤\u009f", "☎✆✉📠☺😐☹●■☐☐▪☐←→↑↓→✗✓☒☑►☒❖◆○☐☐○◉•"),
+	"symbol": pairs("abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ£³¹»´¸®¬\u00ad¯«¥·ÖÞÛ¾¨-@¢²ºå¼×ÒÓÔâãä"+sameInSymbol,
+		"αβχδεφγηιϕκλμνοπθρστυϖωξψζΑΒΧΔΕΦΓΗΙϑΚΛΜΝΟΠΘΡΣΤΥςΩΞΨΖ≤≥≠≈×÷→←↑↓↔∞•√⇒⇔—♦−≅′″≡∑…·®©™®©™"+sameInSymbol),
+	"wingdings":   pairs("()*7JKLlnoq§¨ßàáâèûüýþØxvumpr¡¤\u009fstw«\"?Fðïñòçéê", "☎✆✉📠☺😐☹●■☐☐▪☐←→↑↓→✗✓☒☑►☒❖◆○☐☐○◉•◆◆◆★✂✍☞⇨⇦⇧⇩←↑↓"),
 	"wingdings 2": pairs("OPQRST£*", "✗✓☒☑☒☒☐☐"),
+	"wingdings 3": pairs("pqtursfghi", "▲▼◀▶△▽←→↑↓"),
+	"webdings":    pairs("arcgn3456=<", "✓✗☐■●◀▶▲▼•▪"),
+	"marlett":     pairs("abr", "✓✓✗"),
 }
+
+// sameInSymbol has the characters that the Symbol font shows as themselves.
+const sameInSymbol = " 0123456789!#%&()*+,./:;<=>?[]_°±"
 
 // pairs builds the table that translates a symbol font to Unicode. The nth character of codes maps
 // to the nth of symbols, and so does its Windows private-use alias (U+F000 plus the code).

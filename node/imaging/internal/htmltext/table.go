@@ -248,7 +248,7 @@ func rowLines(row []cell, widths []int) (out []string) {
 		lines []string
 	}
 	var slots []slot
-	height := 0
+	height, several := 0, len(row) > 1
 	for column := 0; column < len(widths); {
 		if len(row) == 0 || row[0].column != column {
 			slots = append(slots, slot{width: widths[column]})
@@ -256,7 +256,11 @@ func rowLines(row []cell, widths []int) (out []string) {
 			continue
 		}
 		s := slot{width: total(widths[column : column+row[0].span])}
-		s.lines = row[0].content.lines(s.width)
+		var empty map[int]int
+		if several { // they align a dose with its drug in the next cell
+			empty = row[0].content.dropped
+		}
+		s.lines = row[0].content.spacedLines(s.width, empty)
 		slots, height = append(slots, s), max(height, len(s.lines))
 		column, row = column+row[0].span, row[1:]
 	}

@@ -2,6 +2,7 @@ package imaging
 
 import (
 	"encoding/csv"
+	"errors"
 	"html"
 	"regexp"
 	"slices"
@@ -21,8 +22,11 @@ func asTable(text string, mayTurn bool) (table string, wide, ok bool) {
 			rows = readCSV(text, separator)
 		}
 	}
-	if first, _, _ := strings.Cut(text, "\n"); rows == nil && len(expand(first)) > listColumns { // tabs align a narrower one
+	if rows == nil {
 		rows = readCSV(text, '\t')
+		if first, _, _ := strings.Cut(text, "\n"); len(expand(first)) <= listColumns && !isExported(rows) {
+			rows = nil
+		}
 	}
 	if rows == nil {
 		return "", false, false
@@ -41,6 +45,22 @@ func asTable(text string, mayTurn bool) (table string, wide, ok bool) {
 		out, err = render(columns)
 	}
 	return out.Text, wide && mayTurn, err == nil
+}
+
+// isExported reports whether the tabs of a text separate fields, and do not align them: all rows have the
+// fields of the first, which names each, and a field is wider or narrower than its heading by a tab stop.
+func isExported(rows [][]string) bool {
+	const tabStop = 8
+	shifted := false
+	for _, row := range rows {
+		if len(row) != len(rows[0]) {
+			return false
+		}
+		for i, field := range row[:len(row)-1] {
+			shifted = shifted || len(expand(field))/tabStop != len(expand(rows[0][i]))/tabStop
+		}
+	}
+	return shifted && !slices.Contains(rows[0], "")
 }
 
 // writeTable writes the given columns of rows as HTML.
@@ -100,9 +120,17 @@ func splitColumns(rows [][]string, width int) (parts [][]int) {
 // of numbers with decimal commas. Title lines and totals may have fewer fields than the table.
 func readCSV(text string, separator rune) [][]string {
 	const minColumns, manyColumns, minSpacedRows = 3, 6, 5
-	r := csv.NewReader(strings.NewReader(text))
-	r.Comma, r.FieldsPerRecord = separator, -1
-	rows, err := r.ReadAll()
+	read := func(lazy bool) ([][]string, error) {
+		r := csv.NewReader(strings.NewReader(strings.TrimPrefix(text, "sep="+string(separator))))
+		r.Comma, r.FieldsPerRecord, r.LazyQuotes = separator, -1, lazy
+		return r.ReadAll()
+	}
+	rows, err := read(false)
+	if errors.Is(err, csv.ErrBareQuote) && !strings.Contains(text, string(separator)+` "`) { // as in 4" or ="001"
+		if rows, err = read(true); slices.ContainsFunc(rows, func(row []string) bool { return len(row) != len(rows[0]) }) {
+			return nil
+		}
+	}
 	if err != nil || len(rows) < 2 || strings.Contains(text, "\f") {
 		return nil
 	}

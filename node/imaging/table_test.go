@@ -14,6 +14,9 @@ func TestAsTable(t *testing.T) {
 		"1,a,b,c,2,3\n4,d,e,f,5,6\n":                                                           "1 | a | b | c | 2 | 3\n4 | d | e | f | 5 | 6",
 		"1,5 2,5 3,5 4,5 5,5\n1,5 2,5 3,5 4,5 5,5\n":                                           "",
 		"Sales $1,250,000  $2,300,000  $3,100,000\nCosts $1,050,000  $2,100,000  $2,900,000\n": "",
+		"Drug\tAM\tPM\nMetoprolol\t1\t0\n":                                                     "Drug       | AM | PM\nMetoprolol | 1  | 0",
+		"Drug\t\tAM\tPM\nMetoprolol\t1\t0\n":                                                   "",
+		"sep=,\nItem,n,m\n4\" roll,1,2\n":                                                      "Item    | n | m\n4\" roll | 1 | 2",
 		"1,240,000\n9,875,500\n":                                                               "",
 		"Dear Ida,\nthanks,and,so\non\nand on\nagain,\n":                                       "",
 	} {

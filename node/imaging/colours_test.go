@@ -2,9 +2,15 @@ package imaging
 
 import (
 	"bytes"
+	"fmt"
+	"image"
+	"math/bits"
+	"strings"
 	"testing"
 
+	"github.com/faxmesh/faxmesh/modem/t4"
 	"github.com/faxmesh/faxmesh/node/imaging/pdf/pdftest"
+	"github.com/faxmesh/faxmesh/node/imaging/threshold"
 	"github.com/faxmesh/faxmesh/test/ground"
 )
 
@@ -47,6 +53,59 @@ func TestHighlighterIsUnderlined(t *testing.T) {
 		_, pages := faxOf(t, pdftest.Document(page), opt)
 		if got := bytes.Contains(pages[0].Pix, bytes.Repeat([]byte{0xff}, 10)); got != c.want {
 			t.Errorf("%s: underlined is %v", c.name, got)
+		}
+	}
+}
+
+func TestStamps(t *testing.T) {
+	ground.Bulk(t)
+	opt := pdfOptions(t)
+	lines := func(leading int) string {
+		return fmt.Sprintf(" 0 g BT /F1 10 Tf %d TL 50 700 Td %s ET", leading, strings.Repeat("("+strings.Repeat("Give 1250 mg daily. ", 5)+")'", 500/leading))
+	}
+	const diagonal, level = " BT /F1 130 Tf .7 .7 -.7 .7 200 300 Tm (VOID) Tj ET", "1 .5 .5 rg BT /F1 30 Tf 90 %d Td (CANCELLED) Tj ET"
+	for _, c := range []struct {
+		name, stamp string
+		leading     int
+		shown       bool
+		loss        string
+	}{
+		{"watermark", ".8 g" + diagonal, 16, true, ""},
+		{"white watermark", "1 g" + diagonal, 16, false, ""},
+		{"covered watermark", ".8 g" + diagonal + " 1 g 0 0 600 800 re f", 16, false, ""},
+		{"watermark under dense text", ".8 g" + diagonal, 10, false, "watermark on page 1"},
+		{"stamp above the text", fmt.Sprintf(level, 720), 12, true, ""},
+		{"stamp across the text", fmt.Sprintf(level, 600), 12, false, "watermark on page 1"},
+	} {
+		page := func(content string) []byte {
+			return pdftest.Document(pdftest.Page{Width: 595, Height: 842, Content: content})
+		}
+		_, bare := faxOf(t, page(lines(c.leading)), opt)
+		info, stamped := faxOf(t, page(c.stamp+lines(c.leading)), opt)
+		checkNotes(t, c.name, info.Losses, c.loss)
+		added := 0
+		for i, pixels := range stamped[0].Pix {
+			added += bits.OnesCount8(pixels &^ bare[0].Pix[i])
+		}
+		if added > 5000 != c.shown {
+			t.Errorf("%s: it adds %d black pixels", c.name, added)
+		}
+	}
+}
+
+func TestDimTextOnDarkPanel(t *testing.T) {
+	ground.Bulk(t)
+	requirePeer(t, "tesseract")
+	for grey, want := range map[uint8]bool{115: true, 80: false} {
+		c := newCanvas(1000, 255)
+		c.fill(image.Rect(200, 100, 900, 300), 32)
+		c.write(t, 250, 200, grey, "potassium high")
+		b := threshold.Page(threshold.Gray{Width: Width, Height: 1000, Stride: c.Stride, Pix: c.Pix}, t4.Fine, threshold.Auto)
+		for i := range b.Pix {
+			b.Pix[i] ^= 0xFF
+		}
+		if read := readPage(t, b); strings.Contains(read, "potassium high") != want {
+			t.Errorf("text of grey %d reads %q", grey, read)
 		}
 	}
 }

@@ -104,6 +104,9 @@ func plural(n int, noun string) string {
 	if n == 1 {
 		return "1 " + noun
 	}
+	if !strings.Contains(noun, ",") { // unlike in "sound, video or 3D object"
+		noun = strings.Replace(noun, " or ", "s or ", 1)
+	}
 	if strings.HasSuffix(noun, "x") {
 		noun += "e"
 	}

@@ -39,6 +39,7 @@ const (
 	Unstyled         // an element whose meaning depends on a style sheet in another file
 	HeaderImage      // an image in a worksheet's page header or footer
 	ColourKey        // a colour that the document explains, and that looks like another on a fax
+	Stamp            // a stamp or watermark that cannot be told from the text under it
 
 	Redaction  // a redaction mark that was never applied
 	Deletion   // a tracked deletion

@@ -63,6 +63,8 @@ var (
 		`\b(?:marked|colou?red|in het) $|(?:^|[(*] ?)(?:in|en) $`)
 	after = regexp.MustCompile(`^(?: ?=| (?:text|font|type|print|letter(?:s|ing)|numbers|figures|values|items|entries|names|dates|indicates|denotes|means|` +
 		`schrift|zahlen|werte|bedeutet|markiert\w*|gedruckt\w*|geschrieben\w*|hervorgehoben\w*|gekennzeichnet\w*|tekst)\b)`)
+	// verb matches a word that can follow "in BLUE", unlike a name or "ink".
+	verb = regexp.MustCompile(`^(?:and|are|[a-z]+s)$`)
 	// drawn matches the words before a colour that refer to a map or drawing.
 	drawn = regexp.MustCompile(`\b(?:(?:out)?lined|edged|circled|hatched|shaded|drawn|plotted|entour\pL+|hachur\pL+)(?: in| en)? $`)
 	// phraseEnd matches the words after "in red", unless the colour describes a thing, as in "in red blood cells".
@@ -94,7 +96,8 @@ func References(text string) (found []Reference) {
 			head, tail := strings.ToLower(strings.Join(words[from:i], " "))+" ", strings.ToLower(strings.Join(append([]string{rest}, words[i+1:to]...), " "))
 			// Little else is described as being "in red".
 			marked := drawn.MatchString(head) || before.MatchString(head) || strings.HasSuffix(head, " in ") && (name == "red" || strings.HasPrefix(tail, " are "))
-			if after.MatchString(tail) || marked && phraseEnd.MatchString(tail) {
+			stressed := i > 0 && words[i-1] == "in" && words[i] == strings.ToUpper(words[i]) && (to == i+1 || verb.MatchString(words[i+1]))
+			if stressed || after.MatchString(tail) || marked && phraseEnd.MatchString(tail) {
 				seen[name], found = true, append(found, Reference{name, strings.Join(words[from:to], " "), drawn.MatchString(head)})
 			}
 		}

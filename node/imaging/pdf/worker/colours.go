@@ -28,6 +28,9 @@ func (e *engine) listColours(page *annot.Page) {
 	for _, b := range legend.Highlights(marks) {
 		page.Highlights = append(page.Highlights, annot.Rect(b))
 	}
+	for range legend.Stamps(marks) {
+		page.Add(inventory.Stamp, "")
+	}
 	for _, label := range legend.Ambiguous(marks) {
 		page.Add(inventory.ColourKey, e.textIn(text, label))
 	}

@@ -20,6 +20,7 @@ import (
 	"github.com/tetratelabs/wazero/api"
 	"github.com/tetratelabs/wazero/experimental"
 
+	"github.com/faxmesh/faxmesh/node/imaging/internal/inventory"
 	"github.com/faxmesh/faxmesh/node/imaging/lettering"
 	"github.com/faxmesh/faxmesh/node/imaging/pdf/internal/annot"
 )
@@ -245,6 +246,37 @@ func (e *engine) drawOnce(i, width, height, from, rows int, done func(p strip, l
 	if err := e.prepareAnnotations(); err != nil {
 		return err
 	}
+	p := strip{width: width, height: height, from: from, rows: rows}
+	watermarks := e.watermarks()
+	if watermarks == nil {
+		return e.render(p, done)
+	}
+	var marked []byte
+	var missing lost
+	before := e.lost
+	if err := e.render(p, func(p strip, l lost) error { marked, missing = slices.Clone(p.pix), l; return nil }); err != nil {
+		return err
+	}
+	for _, obj := range watermarks {
+		e.show(obj, false)
+		defer e.show(obj, true)
+	}
+	e.lost = before
+	return e.render(p, func(p strip, l lost) error {
+		isStamp := func(item inventory.Item) bool { return item.Kind == inventory.Stamp }
+		if !p.stipple(marked) && !slices.ContainsFunc(l.annotations.Items, isStamp) {
+			l.annotations.Add(inventory.Stamp, "")
+		}
+		if l.count > missing.count { // a watermark has passed for their ink
+			missing = l
+		}
+		return done(p, missing)
+	})
+}
+
+// render draws the rows p of the current page.
+func (e *engine) render(p strip, done func(p strip, l lost) error) error {
+	width, height, from, rows := p.width, p.height, p.from, p.rows
 	bitmap, err := e.whiteBitmap(width, rows)
 	if err != nil {
 		return err
@@ -261,10 +293,9 @@ func (e *engine) drawOnce(i, width, height, from, rows int, done func(p strip, l
 	}); err != nil {
 		return classify(err)
 	}
-	p := strip{width: width, height: height, from: from, rows: rows}
 	missing := e.findLost(p, bitmap)
 	missing.images = e.findBroken(p, bitmap)
-	missing.annotations = e.annotated[i]
+	missing.annotations = e.annotated[e.page]
 	redacted, underlines := e.redacted(p), e.underlines(p)
 	if !p.fetch(e, bitmap) {
 		return errMemory

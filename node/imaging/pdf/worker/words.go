@@ -56,7 +56,7 @@ func (e *engine) words(i int) (lines []byte, err error) {
 		if char, err := e.lib.FPDFText_GetUnicode(&requests.FPDFText_GetUnicode{TextPage: text, Index: k}); err == nil && k < min(count.Count, maxChars) {
 			r = rune(char.Unicode)
 		}
-		if unicode.IsLetter(r) || unicode.IsDigit(r) {
+		if unicode.In(r, unicode.Letter, unicode.Digit, unicode.Sc) {
 			if last = k; first < 0 {
 				first = k
 			}

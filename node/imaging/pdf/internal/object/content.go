@@ -21,6 +21,7 @@ const (
 type content struct {
 	corrupt  bool
 	coloured bool
+	slanted  bool
 	xobjects []string // the operands of Do
 }
 
@@ -55,7 +56,7 @@ func (in *inspector) inspect(d dict, data *io.LimitedReader) content {
 	}
 	n, err := in.plain.ReadFrom(io.LimitReader(in.inflater, maxStream))
 	in.total += n
-	c := content{err != nil && !(flushed && err == io.ErrUnexpectedEOF), setsColour(in.plain.Bytes()), xobjects(in.plain.Bytes())}
+	c := content{err != nil && !(flushed && err == io.ErrUnexpectedEOF), setsColour(in.plain.Bytes()), slants(in.plain.Bytes()), xobjects(in.plain.Bytes())}
 	if sum := in.packed.Bytes(); err == nil && n < maxStream && len(sum) >= checksum {
 		c.corrupt = binary.BigEndian.Uint32(sum) != adler32.Checksum(in.plain.Bytes())
 	}
@@ -99,6 +100,44 @@ func setsColour(b []byte) bool {
 		}
 	}
 	return false
+}
+
+// slants reports whether a content stream may have a matrix (Tm or cm) that rotates by other than a right angle.
+func slants(b []byte) bool {
+	for before := range bytes.SplitSeq(b, []byte("m")) {
+		at := len(before) - 1
+		if at < 0 || before[at] != 'T' && before[at] != 'c' {
+			continue
+		}
+		nonzero := 0 // of the first four of its six operands
+		for operand := 0; operand < 6; operand++ {
+			for at > 0 && before[at-1] <= ' ' {
+				at--
+			}
+			zero := true
+			for ; at > 0 && '-' <= before[at-1] && before[at-1] <= '9'; at-- {
+				zero = zero && before[at-1] <= '0'
+			}
+			if operand >= 2 && !zero {
+				nonzero++
+			}
+		}
+		if nonzero == 4 {
+			return true
+		}
+	}
+	return false
+}
+
+// Slanted reports whether page v may draw something diagonally.
+func (v Value) Slanted() bool {
+	return slices.ContainsFunc(v.Get("Contents").Items(), func(part Value) bool {
+		s, _ := part.v.(stream)
+		return s.slanted || slices.ContainsFunc(s.xobjects, func(key string) bool {
+			form, _ := v.Inherited("Resources").Get("XObject", key).v.(stream)
+			return form.slanted
+		})
+	})
 }
 
 // Coloured reports whether page v may use colours. It is much faster than asking

@@ -99,7 +99,16 @@ addEventListener("load", () => {
 			force(e, grows ? { overflow: "visible", height: "auto", "max-height": "none" } : { overflow: "visible" });
 		}
 	}
+	for (const e of document.querySelectorAll("select")) {
+		if (!e.multiple && e.size < 2) {
+			if (e.clientWidth > 1 && 7 * (e.selectedOptions[0]?.label.length ?? 0) + 20 > e.clientWidth) force(e, { width: "auto", "max-width": "none", "field-sizing": "content" });
+			continue;
+		}
+		for (const option of e.selectedOptions) option.label = `✓ ${option.label}`; // its highlight is too pale
+		e.size = Math.max(e.size, e.length, 2);
+	}
 	for (const e of document.querySelectorAll("input")) {
+		if (/checkbox|radio/.test(e.type) && e.matches(":disabled") && getComputedStyle(e).appearance === "auto") force(e, { filter: "brightness(0.58) contrast(20)" }); // it is white on pale grey
 		if (!e.value && e.placeholder.length > e.size) force(e, { "min-width": `${e.placeholder.length + 2}ch` });
 		if (e.clientWidth > 1 && e.scrollWidth > e.clientWidth) force(e, { "min-width": `${e.scrollWidth + 8}px` });
 	}

@@ -5,6 +5,7 @@ package webpage
 import (
 	"cmp"
 	"regexp"
+	"slices"
 	"strings"
 
 	"golang.org/x/net/html"
@@ -37,7 +38,8 @@ func List(document string, browser bool, c inventory.Converter) []inventory.Item
 		case "img", "image":
 			p.listImage(&list, e)
 		case "iframe", "frame", "canvas", "object", "embed":
-			if e.tag != "frame" && (e.furniture || p.isIcon(e) || widget.MatchString(e.attr("src"))) {
+			blank := e.tag == "iframe" && !slices.ContainsFunc(e.Attr, func(a html.Attribute) bool { return strings.Contains(a.Key, "src") }) && p.body > maxLetterhead
+			if e.tag != "frame" && (blank || e.furniture || p.isIcon(e) || widget.MatchString(e.attr("src"))) {
 				list.Add(inventory.Decoration, cmp.Or(e.attr("src"), e.tag))
 			} else {
 				list.Add(inventory.BrowserOnly, strings.TrimSpace(e.tag+" "+e.attr("src")))

@@ -115,7 +115,7 @@ func (j *job) fromOffice(ctx context.Context, opt Options) error {
 	}
 	if known.component != calc {
 		err = j.run(ctx)
-	} else if err = j.runSheets(ctx, opt.SmallestType, cells); errors.Is(err, ErrDamaged) { // this LibreOffice may be unable to run macros
+	} else if err = j.runSheets(ctx, opt.SmallestType, sheetStates(original), cells); errors.Is(err, ErrDamaged) { // this LibreOffice may be unable to run macros
 		j.items = append(j.items, inventory.Item{Kind: inventory.Unchecked})
 		err = j.run(ctx)
 	}

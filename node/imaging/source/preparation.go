@@ -20,11 +20,13 @@ func editorOf(ctx context.Context, name string) func(part []byte) (edited []byte
 		return prepareWord
 	case name == "styles.xml":
 		return prepareODFStyles
+	case name == "xl/styles.xml":
+		return prepareFormats
 	case name == "word/numbering.xml":
 		return prepareNumbering
 	case strings.HasPrefix(name, "xl/pivotCache/pivotCacheDefinition"):
 		return preparePivotCache
-	case strings.HasPrefix(name, "xl/worksheets/"):
+	case strings.HasPrefix(name, "xl/worksheets/"), name == "xl/workbook.xml":
 		return prepareSheet
 	case strings.HasSuffix(name, ".tif"), strings.HasSuffix(name, ".tiff"):
 		return func(part []byte) ([]byte, bool) { return prepareTIFF(ctx, part) }
@@ -44,6 +46,10 @@ var fileNameElement = regexp.MustCompile(`<text:file-name(?: [^<>/]*)?>([^<?]+)<
 // prepare writes to dst a copy of an office document that LibreOffice draws better. If it returns
 // false, the original must be used.
 func prepare(ctx context.Context, dst io.Writer, document *io.SectionReader) bool {
+	var magic [len(`{\rtf`)]byte
+	if _, err := document.ReadAt(magic[:], 0); err == nil && string(magic[:]) == `{\rtf` {
+		return prepareRTF(dst, document)
+	}
 	packed, err := inventory.OpenPackage(document, document.Size())
 	if err != nil {
 		return prepareDoc(dst, document)

@@ -123,3 +123,23 @@ func TestModernizePictures(t *testing.T) {
 		}
 	}
 }
+
+func TestPrepareWord(t *testing.T) {
+	control := func(properties, content string) string {
+		return "<w:sdt><w:sdtPr>" + properties + "</w:sdtPr><w:sdtContent>" + content + "</w:sdtContent></w:sdt>"
+	}
+	const bound, section = `<w:dataBinding w:xpath="a"/>`, `<w:pgSz w:w="12240"/><w:pgMar w:left="1440"/>`
+	const empty = "<w:sdt><w:sdtContent/></w:sdt>"
+	for _, c := range [][2]string{
+		{control("<w:text/>", "1<w:br/>5"), "1<w:br/>5"},
+		{control(bound, "1<w:br/>5"), "1<w:br/>5"},
+		{control("", "a"+control(bound, "b")+empty+control("", "c")), "a" + control(bound, "b") + empty + "c"},
+		{`<w:tab w:val="right" w:pos="12000"/><w:tab w:val="right" w:pos="9900"/>` + section, `<w:tab w:val="right" w:pos="9360"/><w:tab w:val="right" w:pos="9900"/>` + section},
+		{`a<w:drawing><wp:docPr id="1" hidden="1"/><w:drawing>b</w:drawing></w:drawing><w:drawing>c</w:drawing>`, `a<w:drawing>c</w:drawing>`},
+		{`<w:sym w:font="Webdings" w:char="F061"/>`, `<w:sym w:font="OpenSymbol" w:char="2713"/>`},
+	} {
+		if got, changed := prepareWord([]byte(c[0])); string(got) != c[1] || !changed {
+			t.Errorf("%s: got %s, %t", c[0], got, changed)
+		}
+	}
+}

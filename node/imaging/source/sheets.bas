@@ -13,6 +13,7 @@ Const MinWrapped = 5000 ' the width of a long text that the author has not wrapp
 Const Swatch = 500 ' room for a pattern beside a cell's text
 Const MaxSlices = 60 ' or points of a line, in a chart
 Const MaxStacked = 25 ' letters, one above the other
+Const AnyContent = 23 ' CellFlags: values, dates, strings and formulas
 Const White = 16777215
 Const NearlyBlack = 96 ' as in package threshold
 Const Margin = 1000
@@ -24,7 +25,7 @@ Dim isSplit As Boolean, isSampled As Boolean ' a sheet is wider than a page; not
 Dim hasPatterns As Boolean, firstPattern As Long, patterns As Long
 Dim band As Long ' the height that the current cell needs for its pattern
 Dim font, fontKey As String
-Dim characters As Double, points As Double, reach As Long ' of the current sheet
+Dim characters As Double, points As Double, reach As Long, hidesZeros As Boolean ' of the current sheet
 Dim needsGrid As Boolean ' it has a list with wrapped cells and without borders
 Dim tall(), tallCount As Long ' the addresses of its texts that span several rows
 
@@ -58,8 +59,8 @@ End Function
 ' and "patterns" if greys stand for patterns. A line that begins with a form feed names a sheet with
 ' cells outside its print area.
 ' smallest is the smallest legible type size in points.
-' The other arguments are threshold.FirstPattern and threshold.Patterns.
-Sub Convert(smallest As String, firstGrey As String, greys As String)
+' The other arguments are threshold.FirstPattern, threshold.Patterns and a result of sheetStates.
+Sub Convert(smallest As String, firstGrey As String, greys As String, states As String)
 	On Error GoTo Failed
 	Dim folder As String, files, stream, sheet, scratch
 	folder = ConvertToURL(Environ("HOME"))
@@ -75,6 +76,9 @@ Sub Convert(smallest As String, firstGrey As String, greys As String)
 	listing = createUnoService("com.sun.star.io.TextOutputStream")
 	listing.setOutputStream(stream)
 	cellsLeft = MaxCells : firstPattern = Val(firstGrey) : patterns = Val(greys)
+	For Each sheet In book.Sheets ' LibreOffice uncovers the active sheet, which is the first by default
+		If Mid(states, sheet.RangeAddress.Sheet + 1, 1) = "h" Then sheet.IsVisible = False
+	Next
 	If HasColourScale() Then patterns = 0
 	AdaptColours()
 	For Each sheet In book.Sheets
@@ -82,6 +86,7 @@ Sub Convert(smallest As String, firstGrey As String, greys As String)
 	Next
 	For Each sheet In book.Sheets
 		If sheet.IsVisible Then
+			hidesZeros = Mid(states, sheet.RangeAddress.Sheet + 1, 1) = "z"
 			PrepareSheet(sheet, Val(smallest))
 		ElseIf UBound(sheet.PrintAreas) >= 0 Then
 			sheet.setPrintAreas(Array()) ' or else it is printed
@@ -101,15 +106,17 @@ End Sub
 Sub PrepareSheet(sheet, smallest As Double)
 	Dim areas, area, range, cells, cell, shape, style, least As Double, bounded As Boolean
 	Dim width As Long, height As Long, printed As Long, limit As Long, last As Long, count As Long
+	RestoreValues(sheet)
 	areas = sheet.PrintAreas
 	bounded = UBound(areas) >= 0
-	If Not bounded Then CompleteLastRow(sheet) : areas = Array(UsedArea(sheet).RangeAddress) : NarrowBlankEdges(sheet)
+	If Not bounded Then HideSpareRows(sheet) : CompleteLastRow(sheet) : areas = Array(UsedArea(sheet).RangeAddress) : NarrowBlankEdges(sheet)
 	style = book.StyleFamilies.getByName("PageStyles").getByName(sheet.PageStyle)
 	style.HeaderIsDynamicHeight = True : style.FooterIsDynamicHeight = True ' Excel does not clip them to the margins
 	If filledSheets > 1 And CountCells(UsedArea(sheet)) > 0 Then ShowName(sheet, style)
 	characters = 0 : points = 0 : tallCount = 0 : needsGrid = False
 	ReDim tall(MaxCells + sheet.DrawPage.Count)
 	For Each shape In sheet.DrawPage
+		OmitHidden(shape)
 		If shape.ShapeType = "com.sun.star.drawing.OLE2Shape" And shape.Visible Then PrepareChart(sheet, shape)
 	Next
 	For Each area In areas
@@ -167,6 +174,7 @@ Function TextWidth(cell, size As Single, content As String) As Long
 	Const Pixels = 200
 	Dim d As New com.sun.star.awt.FontDescriptor, part, widest As Long
 	d.Name = cell.CharFontName : d.Weight = cell.CharWeight : d.Height = Pixels
+	d.CharSet = cell.CharFontCharSet
 	If fontKey <> d.Name & d.Weight Then fontKey = d.Name & d.Weight : font = screen.getFont(d)
 	For Each part In Split(content, Chr(10))
 		widest = Larger(widest, font.getStringWidth(part))
@@ -180,8 +188,10 @@ Sub PrepareCell(sheet, cell, area, limit As Long)
 	Dim content As String, size As Single, box, at, shownAs As Long, lines As Long, need As Long, room As Long, isNumber As Boolean, rounded As Boolean
 	shownAs = cell.NumberFormat
 	content = cell.String
-	If Trim(content) = "" Or cell.CellProtection.IsPrintHidden Then Exit Sub
 	If cell.NumberFormat <> shownAs Then cell.NumberFormat = shownAs ' see KeepStandardFormat
+	If hidesZeros Then HideZero(cell)
+	If (hidesZeros And cell.Value = 0) Or content = "0" Or content = "1" Then content = cell.String ' TRUE is 1 until it is calculated
+	If Trim(content) = "" Or cell.CellProtection.IsPrintHidden Then Exit Sub
 	at = cell.CellAddress
 	box = sheet.createCursorByRange(cell)
 	box.collapseToMergedArea()
@@ -224,7 +234,7 @@ Sub PrepareCell(sheet, cell, area, limit As Long)
 	End If
 	lines = Larger(lines, 1)
 	If box.Size.Height < (1.35 * lines - 0.35) * size * Point + band Then Heighten(box, (1.35 * lines - 0.15) * size * Point + band - box.Size.Height)
-	If Not rounded Then listing.writeString(Replace(Replace(content, Chr(0), ""), Chr(12), "") & Chr(10))
+	If Not rounded Then listing.writeString(Replace(Replace(Letters(cell, content), Chr(0), ""), Chr(12), "") & Chr(10))
 End Sub
 
 ' MakeSwatch makes room for the pattern of a cell: beside its text of the width need, or else above it.

@@ -7,10 +7,11 @@ import (
 	"fmt"
 	"html"
 	"io"
-	"regexp"
 	"slices"
 	"strings"
+	"unicode/utf16"
 
+	"github.com/faxmesh/faxmesh/node/imaging/internal/htmltext"
 	"github.com/faxmesh/faxmesh/node/imaging/internal/inventory"
 	"github.com/faxmesh/faxmesh/node/imaging/pdf"
 	"github.com/faxmesh/faxmesh/node/imaging/threshold"
@@ -18,7 +19,7 @@ import (
 
 // sheetsMacro lays out a workbook for a fax. Only LibreOffice knows the displayed text of each cell,
 // in every file format.
-var sheetsMacro = sheetsMain + sheetsColours + sheetsCharts + sheetsPages
+var sheetsMacro = sheetsMain + sheetsColours + sheetsCharts + sheetsPages + sheetsValues + signsConstant() + sheetsSymbols
 
 var (
 	//go:embed sheets.bas
@@ -29,7 +30,25 @@ var (
 	sheetsCharts string
 	//go:embed sheets_pages.bas
 	sheetsPages string
+	//go:embed sheets_values.bas
+	sheetsValues string
+	//go:embed sheets_symbols.bas
+	sheetsSymbols string
 )
+
+// signsConstant declares htmltext.SymbolFonts in the form that sheetsSymbols describes.
+func signsConstant() string {
+	var signs []rune
+	for font, table := range htmltext.SymbolFonts {
+		signs = append(signs, []rune("|"+font+"|")...)
+		for letter, sign := range table {
+			if letter != '"' && utf16.RuneLen(sign) == 1 {
+				signs = append(signs, letter, sign)
+			}
+		}
+	}
+	return `Const Signs = "` + string(signs) + "|\"\n"
+}
 
 // macroSeeds install sheetsMacro in LibreOffice's profile.
 var macroSeeds = []string{
@@ -40,34 +59,11 @@ var macroSeeds = []string{
 
 const libraryXML = "http://openoffice.org/2000/library"
 
-var (
-	// sheetProtection matches the element that locks a sheet against edits. It hides no values.
-	sheetProtection = regexp.MustCompile(`<sheetProtection [^<>]*/>`)
-	// failedFormula matches a formula that no other cell shares, and captures the stored error around it.
-	failedFormula = regexp.MustCompile(`( t="e">)<f(?: a?ca="\w+")*>[^<]*</f>(<v>#)`)
-	// refreshOnLoad matches the attribute with which Excel, too, calculates a pivot table again.
-	refreshOnLoad = regexp.MustCompile(`\brefreshOnLoad=["'](?:1|true)`)
-)
-
-// prepareSheet unlocks a worksheet for sheetsMacro, and keeps its stored errors. LibreOffice may show
-// another error for the same formula, which would count as a lost value.
-func prepareSheet(part []byte) (edited []byte, changed bool) {
-	edited = failedFormula.ReplaceAll(sheetProtection.ReplaceAll(part, nil), []byte("$1$2"))
-	return edited, len(edited) != len(part)
-}
-
-// preparePivotCache detaches pivot tables from their source, so that they keep the cells that their
-// author saw. LibreOffice would calculate them again.
-func preparePivotCache(part []byte) (edited []byte, changed bool) {
-	edited = bytes.Replace(part, []byte(`<cacheSource type="worksheet"`), []byte(`<cacheSource type="external"`), 1)
-	return edited, len(edited) != len(part) && !refreshOnLoad.Match(part)
-}
-
 // runSheets converts a workbook with sheetsMacro, and records its printed cells in text.
-// smallestType is in points.
-func (j *job) runSheets(ctx context.Context, smallestType float64, text *inventory.Text) error {
+// smallestType is in points, and states is a result of sheetStates.
+func (j *job) runSheets(ctx context.Context, smallestType float64, states string, text *inventory.Text) error {
 	out, macro := &prefixSplitter{rest: j.result}, *j
-	macro.by.args = append(slices.Clone(officeFlags), fmt.Sprintf("macro:///Standard.Sheets.Convert(%g,%d,%d)", smallestType, threshold.FirstPattern, threshold.Patterns))
+	macro.by.args = append(slices.Clone(officeFlags), fmt.Sprintf("macro:///Standard.Sheets.Convert(%g,%d,%d,%s)", smallestType, threshold.FirstPattern, threshold.Patterns, states))
 	macro.env, macro.result = slices.Concat(j.env, macroSeeds), out
 	if err := macro.run(ctx); err != nil {
 		return err

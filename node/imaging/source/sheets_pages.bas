@@ -107,7 +107,7 @@ End Sub
 ' NarrowBlankEdges narrows the columns to the left and right of a wide sheet's content, which a fill or
 ' border has made part of it.
 Sub NarrowBlankEdges(sheet)
-	Const AnyContent = 23, MaxColumns = 100 ' CellFlags: values, dates, strings and formulas
+	Const MaxColumns = 100
 	Dim used, content, first As Long, last As Long
 	used = UsedArea(sheet)
 	last = used.RangeAddress.EndColumn
@@ -135,6 +135,23 @@ Sub NarrowColumns(area, first As Long, last As Long)
 	For Each part In block.Columns
 		If part.IsVisible Then part.Width = Smaller(part.Width, Narrowest)
 	Next
+End Sub
+
+' HideSpareRows hides most of the empty rows that a fill or border adds below a list, often up to row 1000.
+Sub HideSpareRows(sheet)
+	Const Kept = 50, MinSpare = 150
+	Dim used, address, shape, last As Long
+	used = UsedArea(sheet)
+	If used.RangeAddress.EndRow < MinSpare Then Exit Sub
+	For Each address In used.queryContentCells(AnyContent).RangeAddresses
+		last = Larger(last, address.EndRow)
+	Next
+	If used.RangeAddress.EndRow - last < MinSpare Then Exit Sub
+	used = sheet.getCellRangeByPosition(0, last + Kept, 0, used.RangeAddress.EndRow)
+	For Each shape In sheet.DrawPage
+		If shape.Position.Y + shape.Size.Height > used.Position.Y Then Exit Sub
+	Next
+	used.Rows.IsVisible = False
 End Sub
 
 ' CompleteLastRow extends the printed part of a sheet to the bottom of its last merged cell. LibreOffice

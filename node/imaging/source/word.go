@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/faxmesh/faxmesh/node/imaging/internal/htmltext"
 )
 
 var (
@@ -19,6 +21,12 @@ var (
 	// symbolRun matches text in a symbol font. It captures the run's properties from the font on,
 	// the font's name and the text, which is short because symbols do not break into lines.
 	symbolRun = regexp.MustCompile(`(<w:rFonts [^>]*?w:ascii="(Wingdings(?: [23])?|Webdings|Symbol)"[^>]*>(?:<w:[^>]*/>)*</w:rPr>)<w:t(?: [^>/]*)?>([^<]{1,40})</w:t>`)
+	// missingSymbol matches a symbol that LibreOffice's own font may lack, and captures its font and code.
+	missingSymbol = regexp.MustCompile(`<w:sym w:font="(Wingdings 3|Webdings|Wingdings)" w:char="(\w{4})"/>`)
+	// rightTab matches a right tab stop, and captures its position.
+	rightTab = regexp.MustCompile(`<w:tab w:val="right"[^<>]*? w:pos="(\d+)`)
+	// pageWidth and pageMargin capture the width and the left margin of a section.
+	pageWidth, pageMargin = regexp.MustCompile(`<w:pgSz[^<>]*? w:w="(\d+)`), regexp.MustCompile(`<w:pgMar[^<>]*? w:left="(\d+)`)
 	// markedRun matches the properties of a run with a background, and captures its element and colour.
 	markedRun = regexp.MustCompile(`<w:rPr>(?:<w:[^>]*/>)*?(<w:(?:highlight w:val="(\w+)|shd w:val="clear"[^>]*? w:fill="([[:xdigit:]]{6}))"[^>]*/>)`)
 	// missingBullet matches the bullet of prepareNumbering, and captures the elements before its font.
@@ -34,8 +42,11 @@ var (
 // message.
 func prepareWord(part []byte) (edited []byte, changed bool) {
 	frozen := freeze(part)
-	marked := dropHiddenPictures(modernizePictures(tintMarkers(markSymbols(part))))
-	return marked, frozen || !bytes.Equal(marked, part)
+	edited = part
+	for _, edit := range []func([]byte) []byte{unwrapControls, limitTabs, markSymbols, replaceMissingSymbols, tintMarkers, modernizePictures, dropHiddenDrawings} {
+		edited = edit(edited)
+	}
+	return edited, frozen || !bytes.Equal(edited, part)
 }
 
 // freeze gives each of the storedFields in part that has a result an unknown type, whose result
@@ -81,6 +92,39 @@ func markSymbols(part []byte) []byte {
 			marked = fmt.Appendf(marked, `<w:sym w:font="%s" w:char="%X"/>`, m[2], r|private)
 		}
 		return marked
+	})
+}
+
+// replaceMissingSymbols replaces the symbols that LibreOffice draws wrongly, among them a tick and a crossed box.
+func replaceMissingSymbols(part []byte) []byte {
+	return missingSymbol.ReplaceAllFunc(part, func(symbol []byte) []byte {
+		m := missingSymbol.FindSubmatch(symbol)
+		font := strings.ToLower(string(m[1]))
+		code, _ := strconv.ParseUint(string(m[2]), 16, 16) // 0 if it is malformed
+		sign, known := htmltext.SymbolFonts[font][rune(code)]
+		if !known || font == "wingdings" && byte(code) != 'x' {
+			return symbol
+		}
+		return fmt.Appendf(nil, `<w:sym w:font="OpenSymbol" w:char="%X"/>`, sign)
+	})
+}
+
+// limitTabs moves the right tab stops that lie beyond the paper to the margin. Google Docs sets them for
+// the page numbers of a table of contents.
+func limitTabs(part []byte) []byte {
+	largest := func(pattern *regexp.Regexp, b []byte) (n int) {
+		for _, m := range pattern.FindAllSubmatch(b, -1) {
+			v, _ := strconv.Atoi(string(m[1])) // only digits
+			n = max(n, v)
+		}
+		return n
+	}
+	width, margin := largest(pageWidth, part), largest(pageMargin, part)
+	return rightTab.ReplaceAllFunc(part, func(tab []byte) []byte {
+		if width <= 2*margin || largest(rightTab, tab) <= width-margin {
+			return tab
+		}
+		return fmt.Appendf(nil, "%s%d", bytes.TrimRight(tab, "0123456789"), width-2*margin)
 	})
 }
 

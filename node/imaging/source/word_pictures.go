@@ -44,15 +44,27 @@ func modernizePictures(part []byte) []byte {
 	})
 }
 
-// hiddenPicture matches a picture in a hidden run, and captures the run's properties from that mark on.
-var hiddenPicture = regexp.MustCompile(`(?s)(<w:vanish/>(?:<w:[^<>]*/>)*</w:rPr>)<w:drawing><wp:inline\b.*?</w:drawing>`)
+var (
+	// hiddenDrawing matches a drawing in a hidden run, up to its start, or one that is hidden itself.
+	hiddenDrawing = regexp.MustCompile(`<w:vanish/>(?:<w:[^<>]*/>)*</w:rPr>(?:<mc:[^<>]*>)*<w:drawing>|<wp:docPr [^<>]*\bhidden="(?:1|true)"`)
+	drawingTag    = regexp.MustCompile(`</?w:drawing>`)
+)
 
-// dropHiddenPictures removes the pictures that are formatted as hidden text, which LibreOffice would draw.
-func dropHiddenPictures(part []byte) []byte {
-	return hiddenPicture.ReplaceAllFunc(part, func(run []byte) []byte {
-		if bytes.Count(run, []byte("<w:drawing>")) > 1 { // the match ends within a text box
-			return run
+// dropHiddenDrawings removes the hidden pictures and text boxes, which LibreOffice would draw.
+func dropHiddenDrawings(part []byte) (kept []byte) {
+	for at := hiddenDrawing.FindIndex(part); at != nil; at = hiddenDrawing.FindIndex(part) {
+		start, end := bytes.LastIndex(part[:at[1]], []byte("<w:drawing>")), at[1]
+		for depth := 1; depth > 0; depth++ {
+			tag := drawingTag.FindIndex(part[end:])
+			if start < 0 || tag == nil {
+				return append(kept, part...)
+			}
+			if part[end+tag[0]+1] == '/' {
+				depth -= 2
+			}
+			end += tag[1]
 		}
-		return hiddenPicture.ReplaceAll(run, []byte("$1"))
-	})
+		kept, part = append(kept, part[:start]...), part[end:]
+	}
+	return append(kept, part...)
 }

@@ -14,7 +14,7 @@ import (
 var (
 	// textParts are drawn, and are searched for content that is not.
 	textParts = strings.Fields(`officeDocument header footer footnotes endnotes sharedStrings worksheet chartsheet drawing
-		slide chart chartUserShapes diagramData`)
+		slide chart chartUserShapes diagramData ctrlProp`)
 	// pictureParts are drawn if they are in the package. An embedded object is drawn as its preview.
 	pictureParts = strings.Fields(`image hdphoto vmlDrawing diagramDrawing slideLayout slideMaster`)
 	// silentParts hold formats, settings, metadata, and data that the author sees only through other parts.
@@ -23,11 +23,11 @@ var (
 		customProperty classificationlabels origin signature hyperlink glossaryDocument attachedTemplate attachedToolbars
 		keyMapCustomizations extensibility vbaProject wordVbaData webextension webextensiontaskpanes intelligence documenttasks
 		people person commentAuthors authors commentsExtended commentsIds commentsExtensible threadedComment
-		mailMergeSource recipientData oleObject package control ctrlProp activeXControlBinary
+		mailMergeSource recipientData oleObject package control activeXControlBinary
 		chartStyle chartColorStyle diagramLayout diagramQuickStyle diagramColors calcChain printerSettings table tableSingleCells
 		pivotTable pivotCacheDefinition externalLink connections queryTable xmlMaps sheetMetadata volatileDependencies
 		revisionHeaders usernames namedSheetView powerPivotData wsSortMap slicer slicerCache timeline timelineCache
-		documentmetadata workbookmetadata presentationmetadata
+		FeaturePropertyBag documentmetadata workbookmetadata presentationmetadata
 		notesSlide notesMaster handoutMaster presProps viewProps tableStyles tags revisionInfo changesInfo`)
 	// lostParts are never drawn.
 	lostParts = map[string]Kind{"video": Media, "audio": Media, "media": Media, "model3d": Media, "aFChunk": Attachment, "subDocument": Linked}
@@ -102,6 +102,9 @@ func (o *office) comment(e *element) {
 	}
 }
 
+// equationField matches a field with a fraction or root, which LibreOffice leaves out.
+var equationField = regexp.MustCompile(`(?i)^\s*EQ\s.*\\[fr] ?\(`)
+
 func (o *office) ooxmlVisitor() visitor {
 	blackedOut := o.blackedOutFormats()
 	body := wordBody{Text: o.Text, hiddenStyles: map[string]bool{}}
@@ -121,6 +124,8 @@ func (o *office) ooxmlVisitor() visitor {
 			o.unused[e.attr("href")] = true
 		case e.is("fileVersion") && e.attr("appName") == "Calc": // its author saw white text too
 			clear(blackedOut)
+		case e.is("formControlPr") && e.attr("objectType") == "Drop" && e.attr("sel") != "" && e.attr("sel") != "0":
+			o.Add(Formula, "drop-down list")
 		case e.is("oMath"):
 			o.equation()
 		case e.attr("DrawAspect") == "Icon", e.attr("dvAspect") == "DVASPECT_ICON", e.attr("showAsIcon") == "1", e.attr("ProgID") == "Package":
@@ -145,6 +150,9 @@ func (o *office) ooxmlVisitor() visitor {
 		if e.is("t") {
 			e.collect(text)
 			body.text(e, text)
+		}
+		if e.is("instrText") && equationField.MatchString(text) {
+			o.Add(CutText, text)
 		}
 		if e.parent.is("headerFooter") && strings.Contains(strings.ReplaceAll(text, "&&", ""), "&G") {
 			o.Add(HeaderImage, "")

@@ -1,0 +1,84 @@
+package imaging
+
+import (
+	"archive/zip"
+	"bytes"
+	"io"
+	"io/fs"
+	"strings"
+	"testing"
+
+	"github.com/faxmesh/faxmesh/test/ground"
+)
+
+// editPackage replaces pairs of texts in each part of a ZIP file.
+func editPackage(t *testing.T, file []byte, pairs ...string) []byte {
+	in, err := zip.NewReader(bytes.NewReader(file), int64(len(file)))
+	if err != nil {
+		t.Fatal(err)
+	}
+	var b bytes.Buffer
+	out := zip.NewWriter(&b)
+	for _, f := range in.File {
+		part, err := fs.ReadFile(in, f.Name)
+		w, err2 := out.Create(f.Name)
+		if err != nil || err2 != nil {
+			t.Fatal(err, err2)
+		}
+		io.WriteString(w, strings.NewReplacer(pairs...).Replace(string(part)))
+	}
+	if err := out.Close(); err != nil {
+		t.Fatal(err)
+	}
+	return b.Bytes()
+}
+
+// checkSameFax checks that two documents give the same single page, and no question.
+func checkSameFax(t *testing.T, doc, plain []byte) {
+	t.Helper()
+	ground.Bulk(t)
+	requirePeer(t, "soffice")
+	opt := pdfOptions(t)
+	info, got := faxOf(t, doc, opt)
+	plainInfo, want := faxOf(t, plain, opt)
+	checkNotes(t, "document", append(info.Losses, plainInfo.Losses...), "")
+	if len(got) != 1 || !bytes.Equal(got[0].Pix, want[0].Pix) {
+		t.Errorf("the first of %d pages reads %q, want one with %q", len(got), readPage(t, got[0]), readPage(t, want[0]))
+	}
+}
+
+func TestCellValues(t *testing.T) {
+	const red, clock, symbol, date = `s="8"`, `s="9"`, `s="10"`, `s="11"`
+	styles := []string{
+		"<fonts>", `<numFmts><numFmt numFmtId="170" formatCode="0.0;[Red]0.0"/><numFmt numFmtId="171" formatCode="[$-en-US]m/d/yyyy"/>` +
+			`<numFmt numFmtId="172" formatCode="0.0;[Red]\-0.0"/></numFmts><fonts>`,
+		"</fonts>", `<font><sz val="14"/><name val="Webdings"/></font><font><sz val="14"/><name val="DejaVu Sans"/></font></fonts>`,
+		"</cellXfs>", `<xf numFmtId="170"/><xf numFmtId="20"/><xf fontId="3" applyFont="1"/><xf numFmtId="171"/><xf numFmtId="172"/><xf fontId="4" applyFont="1"/></cellXfs>`,
+	}
+	var rows [2]string
+	for _, cells := range [][2]string{
+		{red + `><v>-12.5</v>`, `s="12"><v>-12.5</v>`},
+		{clock + `><v>0.3333333333284827</v>`, clock + `><v>0.3334</v>`},
+		{date + `><v>22344</v>`, `s="1"><v>22344</v>`},
+		{symbol + ` t="inlineStr"><is><t>a</t></is>`, `s="13" t="inlineStr"><is><t>✓</t></is>`},
+		{`s="1"><v>0</v>`, `>`},
+		{`t="b"><v>0</v>`, `t="b"><v>0</v>`},
+		{`><f>IFERROR(_xlfn.XLOOKUP(TODAY(),B1,B1),"")</f><v>7</v>`, `><v>7</v>`},
+	} {
+		for i, cell := range cells {
+			rows[i] += `<row ht="30" customHeight="1"><c ` + cell + `</c></row>`
+		}
+	}
+	noZeros := append(styles, "<cols>", `<sheetViews><sheetView showZeros="0" workbookViewId="0"/></sheetViews><cols>`)
+	checkSameFax(t, editPackage(t, workbook(t, rows[0]), noZeros...), editPackage(t, workbook(t, rows[1]), styles...))
+}
+
+func TestHiddenFirstSheet(t *testing.T) {
+	plain := workbook(t, `<row><c><v>12</v></c></row>`)
+	checkSameFax(t, editPackage(t, plain, "<sheets>", `<workbookProtection lockStructure="1"/><sheets><sheet name="B" state="hidden" sheetId="2" r:id="a"/>`), plain)
+}
+
+func TestRTFSymbolsAndFields(t *testing.T) {
+	const head = `{\rtf1\ansi{\fonttbl{\f0 Arial;}{\f1\fcharset2 Symbol;}}\f0 `
+	checkSameFax(t, []byte(head+`5 {\f1 m}g\par{\field{\*\fldinst { IF 1 = 1 "no" }}{\fldrslt no}}\par}`), []byte(head+`5 \u956?g\par no\par}`))
+}

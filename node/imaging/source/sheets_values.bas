@@ -1,0 +1,94 @@
+' Makes cells and objects show the values that their author saw.
+
+' RestoreValues corrects the cells of a sheet that LibreOffice or a fax would show differently.
+Sub RestoreValues(sheet)
+	Dim part, formatter
+	formatter = createUnoService("com.sun.star.util.NumberFormatter")
+	formatter.attachNumberFormatsSupplier(book)
+	For Each part In UsedArea(sheet).UniqueCellFormatRanges
+		If IsSymbolFont(part.CharFontName) Then
+			ShowSigns(part)
+		ElseIf part.NumberFormat Mod 10000 <> 0 Then
+			If (book.NumberFormats.getByKey(part.NumberFormat).Type And com.sun.star.util.NumberFormat.TIME) <> 0 Then
+				RoundTimes(part, formatter)
+			Else
+				ShowMinus(part, formatter)
+			End If
+		End If
+	Next
+End Sub
+
+' SetFormat gives cells a number format, unless LibreOffice rejects its code.
+Sub SetFormat(cells, code As String, locale)
+	On Error Resume Next
+	cells.NumberFormat = book.NumberFormats.addNewConverted(code, locale, locale) ' unlike addNew, it accepts a known code
+End Sub
+
+' ShowMinus adds a minus sign to a number format that marks negative numbers only by their colour.
+Sub ShowMinus(cells, formatter)
+	Const Sample = 1234
+	Dim key As Long, own, shown As String, at As Long
+	key = cells.NumberFormat
+	If Not HasHue(formatter.queryColorForNumber(key, -Sample, 0)) Then Exit Sub
+	shown = Trim(formatter.convertNumberToString(key, Sample))
+	If InStr(shown, "1") = 0 Or shown <> Trim(formatter.convertNumberToString(key, -Sample)) Then Exit Sub
+	own = book.NumberFormats.getByKey(key)
+	at = InStr(own.FormatString, ";[")
+	If at = 0 Or InStr(own.FormatString, "[<") + InStr(own.FormatString, "[>") + InStr(own.FormatString, "[=") > 0 Then Exit Sub
+	at = InStr(at, own.FormatString, "]")
+	SetFormat(cells, Left(own.FormatString, at) & "\-" & Mid(own.FormatString, at + 1), own.Locale)
+End Sub
+
+' HideZero blanks a cell with the number 0, which as a date is 30 December 1899. Excel still shows FALSE,
+' and a zero for which the format has a section.
+Sub HideZero(cell)
+	Dim own, sections
+	If cell.Type = com.sun.star.table.CellContentType.TEXT Or cell.Value <> 0 Or Not (cell.String Like "*[0-9]*") Then Exit Sub
+	own = book.NumberFormats.getByKey(cell.NumberFormat)
+	sections = Split(Replace(own.FormatString, ";@", ""), ";")
+	If UBound(sections) > 1 Or InStr(sections(0), "@") > 0 Then Exit Sub
+	SetFormat(cell, sections(0) & IIf(UBound(sections) = 0, ";-", ";") & sections(UBound(sections)) & ";;@", own.Locale)
+End Sub
+
+' RoundTimes rounds the times that just miss a whole minute. LibreOffice truncates, so that the
+' difference of 16:00 and 8:00 may be 7:59.
+Sub RoundTimes(cells, formatter)
+	Const Minutes = 1440, MaxError = 0.0002 ' per day; in minutes
+	Dim block, values, x As Long, y As Long, value, whole As Double, key As Long
+	key = cells.NumberFormat
+	For Each block In cells
+		values = Array()
+		If CountCells(block) > 0 And block.Rows.Count < 10 * MaxCells / block.Columns.Count Then values = block.DataArray
+		For y = 0 To UBound(values)
+			For x = 0 To UBound(values(y))
+				value = values(y)(x)
+				If VarType(value) = V_DOUBLE Then
+					If value < 0 And value > -1 And book.NullDate.Year = 1904 Then ShowAsDuration(block.getCellByPosition(x, y))
+					whole = Fix(value * Minutes + 0.5) / Minutes
+					If whole > value And (whole - value) * Minutes < MaxError Then
+						If formatter.convertNumberToString(key, whole) <> block.getCellByPosition(x, y).String Then block.getCellByPosition(x, y).Value = whole
+					End If
+				End If
+			Next
+		Next
+	Next
+End Sub
+
+' ShowAsDuration gives a time its sign. As a time of day, a balance of -1:30 would be 22:30.
+Sub ShowAsDuration(cell)
+	Dim own, at As Long
+	own = book.NumberFormats.getByKey(cell.NumberFormat)
+	at = InStr(own.FormatString, ":")
+	If at = 2 Or at = 3 Then SetFormat(cell, "[" & Left(own.FormatString, at - 1) & "]" & Mid(own.FormatString, at), own.Locale)
+End Sub
+
+' OmitHidden leaves out an invisible control, and a text box that has collapsed with its hidden rows or
+' columns. LibreOffice would print their text.
+Sub OmitHidden(shape)
+	If shape.ShapeType = "com.sun.star.drawing.ControlShape" Then
+		If Not shape.Control.PropertySetInfo.hasPropertyByName("EnableVisible") Then Exit Sub
+		If Not shape.Control.EnableVisible Then shape.Control.Printable = False
+	ElseIf shape.ShapeType = "com.sun.star.drawing.CustomShape" And Smaller(shape.Size.Width, shape.Size.Height) < Padding Then
+		If shape.String <> "" Then shape.Visible = False : shape.Printable = False
+	End If
+End Sub

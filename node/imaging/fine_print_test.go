@@ -31,6 +31,7 @@ func TestFinePrint(t *testing.T) {
 		{"reduced poster", 2384, 3370, prescription(10, 12), tooSmall},
 		{"terms and conditions", 595, 842, prescription(4, 20), ""},
 		{"printer's mark", 595, 842, prescription(2.5, 1), ""},
+		{"microprint", 595, 842, "BT /F1 2 Tf 20 99 Td (" + strings.Repeat("AUTHORIZED SIGNATURE ", 20) + ") Tj ET", ""},
 		{"leaders", 595, 842, "[1 1] 0 d " + rules, ""},
 		{"scales", 595, 842, "1.4 w [.5 .5] 0 d " + rules, ""},
 	} {

@@ -137,6 +137,11 @@ func readCSV(text string, separator rune) [][]string {
 	heading := slices.MaxFunc(rows, func(a, b []string) int { return len(a) - len(b) }) // the first of the longest
 	full, spaced, mixed := 0, 0, false                                                  // mixed: some commas have no space, as in "2,5 mg"
 	for _, row := range rows {
+		if slices.ContainsFunc(row, func(field string) bool { // two ditto marks would enclose the text between them
+			return strings.Contains(field, "\n") && (field[0] == byte(separator) || field[0] == '\n' && field[len(field)-1] == byte(separator))
+		}) {
+			return nil
+		}
 		if len(row) == len(heading) {
 			full++
 		}

@@ -52,6 +52,23 @@ func freezeRTF(file []byte) (changed bool) {
 	return changed
 }
 
+// rtfFontTable returns the entries of a file's font table.
+func rtfFontTable(file []byte) []byte {
+	_, table, _ := bytes.Cut(file, []byte(`\fonttbl`))
+	depth := 0
+	for i, c := range table {
+		switch {
+		case c == '{':
+			depth++
+		case c == '}' && depth == 0:
+			return table[:i]
+		case c == '}':
+			depth--
+		}
+	}
+	return nil
+}
+
 // rtfGroup is the state within a pair of braces.
 type rtfGroup struct {
 	font     string // its number
@@ -62,9 +79,9 @@ type rtfGroup struct {
 // translateRTFSymbols replaces the characters of symbol fonts with Unicode, or returns nil if there are
 // none. LibreOffice would leave out the µ of µg, and draw ticked and empty boxes alike.
 func translateRTFSymbols(file []byte) (edited []byte) {
-	const maxFontTable, maxDepth = 1 << 20, 1000
+	const maxDepth = 1000
 	fonts := map[string]map[rune]rune{}
-	for _, m := range rtfSymbolFont.FindAllSubmatch(file[:min(len(file), maxFontTable)], -1) {
+	for _, m := range rtfSymbolFont.FindAllSubmatch(rtfFontTable(file), -1) {
 		fonts[string(m[1])] = htmltext.SymbolFonts[strings.ToLower(string(m[2]))]
 	}
 	groups := []rtfGroup{{fallback: 1}}

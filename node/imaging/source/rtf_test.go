@@ -13,6 +13,7 @@ func TestTranslateRTFSymbols(t *testing.T) {
 		`{\f1\'fe}x`:              `{\f1` + ticked + `}x`,
 		`\f1\u-3842\'fe\plain x`:  `\f1` + ticked + `\plain x`,
 		`\f1\u8805 x\f0 x`:        ``,
+		`\f0 Symbol;Name`:         ``,
 		`\f1{\*\bkmkstart x}`:     ``,
 		`\f1{\pict\bin2 }x7}\'fe`: `\f1{\pict\bin2 }x7}` + ticked,
 	} {

@@ -77,7 +77,8 @@ Sub Convert(smallest As String, firstGrey As String, greys As String, states As 
 	listing.setOutputStream(stream)
 	cellsLeft = MaxCells : firstPattern = Val(firstGrey) : patterns = Val(greys)
 	For Each sheet In book.Sheets ' LibreOffice uncovers the active sheet, which is the first by default
-		If Mid(states, sheet.RangeAddress.Sheet + 1, 1) = "h" Then sheet.IsVisible = False
+		If sheet.IsScenario Then states = Left(states, sheet.RangeAddress.Sheet) & "v" & Mid(states, sheet.RangeAddress.Sheet + 1)
+		If Mid(states, sheet.RangeAddress.Sheet + 1, 1) = "h" And sheet.IsVisible Then sheet.IsVisible = False
 	Next
 	If HasColourScale() Then patterns = 0
 	AdaptColours()

@@ -10,7 +10,7 @@ Sub RestoreValues(sheet)
 			ShowSigns(part)
 		ElseIf part.NumberFormat Mod 10000 <> 0 Then
 			If (book.NumberFormats.getByKey(part.NumberFormat).Type And com.sun.star.util.NumberFormat.TIME) <> 0 Then
-				RoundTimes(part, formatter)
+				ShowDurations(part)
 			Else
 				ShowMinus(part, formatter)
 			End If
@@ -50,36 +50,21 @@ Sub HideZero(cell)
 	SetFormat(cell, sections(0) & IIf(UBound(sections) = 0, ";-", ";") & sections(UBound(sections)) & ";;@", own.Locale)
 End Sub
 
-' RoundTimes rounds the times that just miss a whole minute. LibreOffice truncates, so that the
-' difference of 16:00 and 8:00 may be 7:59.
-Sub RoundTimes(cells, formatter)
+' ShowDurations gives times of less than a day the format of a duration, if that corrects them. LibreOffice
+' truncates a time of day, so that the difference of 16:00 and 8:00 may be 7:59, and shows -1:30 as 22:30.
+Sub ShowDurations(part)
 	Const Minutes = 1440, MaxError = 0.0002 ' per day; in minutes
-	Dim block, values, x As Long, y As Long, value, whole As Double, key As Long
-	key = cells.NumberFormat
-	For Each block In cells
-		values = Array()
-		If CountCells(block) > 0 And block.Rows.Count < 10 * MaxCells / block.Columns.Count Then values = block.DataArray
-		For y = 0 To UBound(values)
-			For x = 0 To UBound(values(y))
-				value = values(y)(x)
-				If VarType(value) = V_DOUBLE Then
-					If value < 0 And value > -1 And book.NullDate.Year = 1904 Then ShowAsDuration(block.getCellByPosition(x, y))
-					whole = Fix(value * Minutes + 0.5) / Minutes
-					If whole > value And (whole - value) * Minutes < MaxError Then
-						If formatter.convertNumberToString(key, whole) <> block.getCellByPosition(x, y).String Then block.getCellByPosition(x, y).Value = whole
-					End If
-				End If
-			Next
-		Next
-	Next
-End Sub
-
-' ShowAsDuration gives a time its sign. As a time of day, a balance of -1:30 would be 22:30.
-Sub ShowAsDuration(cell)
-	Dim own, at As Long
-	own = book.NumberFormats.getByKey(cell.NumberFormat)
+	Dim own, cell, at As Long, count As Long, value As Double, wrong As Boolean
+	own = book.NumberFormats.getByKey(part.NumberFormat)
 	at = InStr(own.FormatString, ":")
-	If at = 2 Or at = 3 Then SetFormat(cell, "[" & Left(own.FormatString, at - 1) & "]" & Mid(own.FormatString, at), own.Locale)
+	If at < 2 Or at > 3 Or InStr(own.FormatString, "/") > 0 Or InStr(own.FormatString, ":MM") <> at Then Exit Sub
+	For Each cell In part.Cells
+		count = count + 1
+		If count > MaxCells Then Exit Sub
+		value = cell.Value * Minutes
+		wrong = IIf(value < 0, book.NullDate.Year = 1904, Int(value + MaxError) > value)
+		If wrong And Abs(value) + MaxError < Minutes Then SetFormat(cell, "[" & Left(own.FormatString, at - 1) & "]" & Mid(own.FormatString, at), own.Locale)
+	Next
 End Sub
 
 ' OmitHidden leaves out an invisible control, and a text box that has collapsed with its hidden rows or

@@ -112,16 +112,20 @@ func replaceMissingSymbols(part []byte) []byte {
 // limitTabs moves the right tab stops that lie beyond the paper to the margin. Google Docs sets them for
 // the page numbers of a table of contents.
 func limitTabs(part []byte) []byte {
-	largest := func(pattern *regexp.Regexp, b []byte) (n int) {
+	numbers := func(pattern *regexp.Regexp, b []byte) (all []int) {
 		for _, m := range pattern.FindAllSubmatch(b, -1) {
 			v, _ := strconv.Atoi(string(m[1])) // only digits
-			n = max(n, v)
+			all = append(all, v)
 		}
-		return n
+		return all
 	}
-	width, margin := largest(pageWidth, part), largest(pageMargin, part)
+	widths, margins := numbers(pageWidth, part), numbers(pageMargin, part)
+	if widths == nil || margins == nil {
+		return part
+	}
+	width, margin := slices.Max(widths), slices.Min(margins)
 	return rightTab.ReplaceAllFunc(part, func(tab []byte) []byte {
-		if width <= 2*margin || largest(rightTab, tab) <= width-margin {
+		if width <= 2*margin || numbers(rightTab, tab)[0] <= width-margin {
 			return tab
 		}
 		return fmt.Appendf(nil, "%s%d", bytes.TrimRight(tab, "0123456789"), width-2*margin)

@@ -30,7 +30,7 @@ type segment struct{ strokes, darkest, lightest uint8 }
 type band []segment
 
 // line is a band that may be type.
-type line struct{ rows, strokes int }
+type line struct{ column, rows, strokes int }
 
 // NewMeter returns a Meter for rows of width pixels, with the given pixels per mm. It examines every
 // nth column.
@@ -48,6 +48,7 @@ func (m *Meter) Add(row []uint8) {
 			m.columns[i] = append(open, s)
 		} else if len(open) > 0 {
 			if l, ok := open.line(); ok {
+				l.column = i
 				m.lines = append(m.lines, l)
 			}
 			m.columns[i] = open[:0]
@@ -116,12 +117,18 @@ func (m *Meter) BlurredLength(height float64) int {
 }
 
 // length adds up the lines from minRows to height high, whose strokes are at least aspect times as high
-// as they are apart.
+// as they are apart. It returns 0 unless some lie above each other: the microprint of a cheque is only a rule.
 func (m *Meter) length(height float64, minRows int, aspect float64) (total int) {
+	const minStack = 3
+	stacks, highest := make([]int, len(m.columns)), 0
 	for _, l := range m.lines {
 		if h := float64(l.rows) * m.rowHeight; l.rows >= minRows && h <= height && h*float64(l.strokes) >= aspect*columnWidth {
-			total += columnWidth
+			stacks[l.column]++
+			total, highest = total+columnWidth, max(highest, stacks[l.column])
 		}
+	}
+	if highest < minStack {
+		return 0
 	}
 	return total
 }

@@ -134,6 +134,8 @@ func (b *builder) element(n *html.Node, d declarations, s style) {
 		b.indent("> ", "> ", n, s)
 	case tag == "dd", tag == "blockquote", tag == "li": // Gmail's indent, and Outlook's sublist
 		b.indent("    ", "    ", n, s)
+	case tag == "u" && !s.link && underlinedSign(n) != "":
+		b.text(underlinedSign(n), s)
 	case tag == "q":
 		b.text(`"`, s)
 		b.children(n, s)
@@ -211,9 +213,6 @@ func (b *builder) text(text string, s style) {
 		} else {
 			text, s.symbols, s.pre = " "+redacted+" ", nil, false
 		}
-	}
-	if sign := strings.TrimSpace(text); s.underlined && !s.link && underlinedSigns[sign] != "" {
-		text = strings.Replace(text, sign, underlinedSigns[sign], 1)
 	}
 	if !blank {
 		b.texts++

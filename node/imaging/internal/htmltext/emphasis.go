@@ -4,6 +4,8 @@ import (
 	"regexp"
 	"strings"
 
+	"golang.org/x/net/html"
+
 	"github.com/faxmesh/faxmesh/node/imaging/internal/legend"
 )
 
@@ -46,7 +48,19 @@ func (b *builder) emphasis(s style) string {
 	return ""
 }
 
-// underlinedSigns maps the signs that people underline to those that they mean.
-var underlinedSigns = map[string]string{">": "≥", "<": "≤", "+": "±"}
+// underlinedSign returns the sign for which people type the u element n, or "" if n is part of an underlined phrase.
+func underlinedSign(n *html.Node) string {
+	for _, beside := range []*html.Node{n.PrevSibling, n.NextSibling} {
+		if beside == nil || beside.Type != html.TextNode {
+			return ""
+		}
+	}
+	if n.FirstChild == nil || n.FirstChild != n.LastChild || !startsWithNumber.MatchString(n.NextSibling.Data) {
+		return ""
+	}
+	return map[string]string{">": "≥", "<": "≤", "+": "±"}[n.FirstChild.Data]
+}
+
+var startsWithNumber = regexp.MustCompile(`^[\s\x{a0}]*\d`)
 
 var boldWeight = regexp.MustCompile(`^(?:bold|[6-9]00)`)

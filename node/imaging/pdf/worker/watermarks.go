@@ -66,7 +66,7 @@ func (e *engine) watermarksIn(obj references.FPDF_PAGEOBJECT, axis complex128, o
 // ink, so that no number gains a point, and reports whether enough remains to be read.
 func (p strip) stipple(marked []byte) (legible bool) {
 	const minTint = 8            // grey levels
-	const above, pitch = 3, 4    // pixels of a fax
+	const above, pitch = 2, 4    // pixels of a fax
 	zoom := max(1, p.width/1600) // a page with a bar code is drawn wider
 	beside := 3 * pitch * zoom
 	var dots []int
@@ -92,5 +92,5 @@ func (p strip) stipple(marked []byte) (legible bool) {
 			p.pix[i+x] = ink
 		}
 	}
-	return 3*len(dots) >= area
+	return 4*len(dots) >= area
 }

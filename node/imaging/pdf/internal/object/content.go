@@ -38,7 +38,7 @@ func (in *inspector) inspect(d dict, data *io.LimitedReader) content {
 	filters := Value{v: d["Filter"]}.Items()
 	other := d["Subtype"] != nil && d["Subtype"] != name("Form") || d["Length1"] != nil || d["DecodeParms"] != nil
 	if other || len(filters) != 1 || filters[0].Text() != "FlateDecode" || data.N > maxStream || in.total > maxInspected {
-		return content{}
+		return content{coloured: !other, slanted: !other}
 	}
 	const header, checksum = 2, 4 // bytes around the deflate data (RFC 1950)
 	in.packed.Reset()

@@ -82,3 +82,10 @@ func TestRTFSymbolsAndFields(t *testing.T) {
 	const head = `{\rtf1\ansi{\fonttbl{\f0 Arial;}{\f1\fcharset2 Symbol;}}\f0 `
 	checkSameFax(t, []byte(head+`5 {\f1 m}g\par{\field{\*\fldinst { IF 1 = 1 "no" }}{\fldrslt no}}\par}`), []byte(head+`5 \u956?g\par no\par}`))
 }
+
+func TestWordPadLists(t *testing.T) {
+	const head = `{\rtf1{\*\listtable{\list{\listlevel\levelnfc0\levelstartat1{\leveltext\'02\'00.;}{\levelnumbers\'01;}}\listid1}}` +
+		`{\*\listoverridetable{\listoverride\listid1\listoverridecount0\ls1}}{\*\generator Riched20}\pard`
+	const clause = `updates\par\pard{\listtext 1.\tab}\ls1 Rights\par}`
+	checkSameFax(t, []byte(head+`{\pntext\f0 -\tab}{\*\pn\pnlvlblt{\pntxtb -}}`+clause), []byte(head+`{\f0 -\tab}`+clause))
+}

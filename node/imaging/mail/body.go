@@ -120,7 +120,8 @@ const maxOrnaments = 3
 func isPhoto(img htmltext.Image) bool {
 	width := max(img.Width, img.MaxWidth)
 	unsized := width+img.Height == 0 && (img.FullWidth || strings.Contains(strings.ToLower(img.Source), ".jp"))
-	return !img.InSignature && (unsized || width >= MaxBanner && (img.Height == 0 || img.Height >= MaxBanner/2))
+	tile := img.InLink && img.FullWidth && width == 0 && img.Description == "" // of a row of advertisements
+	return !tile && !img.InSignature && (unsized || width >= MaxBanner && (img.Height == 0 || img.Height >= MaxBanner/2))
 }
 
 // isBanner reports whether img is part of a signature, or a link in the note to a document.

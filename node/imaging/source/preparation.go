@@ -2,6 +2,7 @@ package source
 
 import (
 	"archive/zip"
+	"bytes"
 	"context"
 	"io"
 	"regexp"
@@ -20,6 +21,8 @@ func editorOf(ctx context.Context, name string) func(part []byte) (edited []byte
 		return prepareWord
 	case name == "styles.xml":
 		return prepareODFStyles
+	case name == "content.xml":
+		return fixDateOrder
 	case name == "xl/styles.xml":
 		return prepareFormats
 	case name == "word/numbering.xml":
@@ -36,11 +39,17 @@ func editorOf(ctx context.Context, name string) func(part []byte) (edited []byte
 
 // prepareODFStyles keeps the stored file name in the header and footer of an OpenDocument.
 func prepareODFStyles(part []byte) (edited []byte, changed bool) {
-	edited = fileNameElement.ReplaceAll(part, []byte("$1"))
+	edited, _ = fixDateOrder(fileNameElement.ReplaceAll(part, []byte("$1")))
 	return edited, len(edited) != len(part)
 }
 
-// fileNameElement matches that field and captures its text. A spreadsheet stores only question marks.
+// fixDateOrder keeps day and month in the order in which the author of an OpenDocument saw them.
+func fixDateOrder(part []byte) (edited []byte, changed bool) {
+	edited = bytes.ReplaceAll(part, []byte(` number:automatic-order="true"`), nil)
+	return edited, len(edited) != len(part)
+}
+
+// fileNameElement matches a file name field and captures its text. A spreadsheet stores only question marks.
 var fileNameElement = regexp.MustCompile(`<text:file-name(?: [^<>/]*)?>([^<?]+)</text:file-name>`)
 
 // prepare writes to dst a copy of an office document that LibreOffice draws better. If it returns

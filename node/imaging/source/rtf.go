@@ -20,6 +20,9 @@ var (
 	rtfControl = regexp.MustCompile(`^\\(?:([a-zA-Z]+)(-?\d*) ?|'([[:xdigit:]]{2})|[\x00-\x7F]?)`)
 	// rtfField matches the beginning of a field's instruction, and captures its type.
 	rtfField = regexp.MustCompile(`\\fldinst(?:[\s{}]|\\[a-z]+-?\d*)*[\s{]([A-Za-z]+)`)
+	// oldListItem matches the label of an old-style list's item. It captures the label's text, and the indents that
+	// follow the first label. WordPad mixes such lists with new-style ones, whose numbers LibreOffice would continue in them.
+	oldListItem = regexp.MustCompile(`\{\\pntext ?([^{}]*)\}(?:\{\\\*\\pn(?:[^{}]|\{[^{}]*\})*\}(\s*(?:\\[a-z]+-?\d*)*\\li\d+ ?)?)?`)
 	// rtfData lists the destinations without running text, apart from those that begin with \*.
 	rtfData = strings.Fields(`fonttbl colortbl stylesheet info pict listtext pntext pntxtb pntxta fldinst`)
 )
@@ -34,6 +37,9 @@ func prepareRTF(dst io.Writer, document *io.SectionReader) bool {
 		return false
 	}
 	frozen := freezeRTF(file)
+	if bytes.Contains(file, []byte(`\generator Riched`)) && bytes.Contains(file, []byte(`\listtable`)) {
+		file, frozen = oldListItem.ReplaceAll(file, []byte("$2{$1}")), true
+	}
 	edited := translateRTFSymbols(file)
 	if edited == nil && frozen {
 		edited = file

@@ -46,9 +46,10 @@ func (p *page) hasFadedDetail(photoMask grid) bool {
 func (p *page) drawPaleLetters(b *t4.Bitmap, photoMask grid) {
 	const minDepth = 40
 	var t *tracer
-	for i := range p.light.between(nearlyBlack, 256-minDepth) {
+	for i := range p.light.between(nearlyBlack, 256-faintStroke) {
 		ground, grey := int(p.ground.v[i]), int(p.dark.v[i])
-		if ground-grey < minDepth || int(p.light.v[i])-grey > sameTone || ground < half || photoMask.v[p.cellOf(i)] != 0 {
+		typed := ground == 255 && int(p.light.v[i]) == grey // unlike a letter that shows through a scan
+		if ground-grey < minDepth && !typed || int(p.light.v[i])-grey > sameTone || ground < half || photoMask.v[p.cellOf(i)] != 0 {
 			continue
 		}
 		start := image.Pt(i%p.dark.w*blockWidth, i/p.dark.w*p.blockHeight)

@@ -234,6 +234,8 @@ func (b *builder) text(text string, s style) {
 			return r
 		case unicode.IsSpace(r):
 			return ' '
+		case s.button && unicode.Is(unicode.Co, r): // its icon
+			return -1
 		case unicode.In(r, unicode.Cc, unicode.Cf, unicode.Variation_Selector):
 			return -1
 		}

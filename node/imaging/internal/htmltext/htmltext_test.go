@@ -15,6 +15,7 @@ func TestRender(t *testing.T) {
 		"<pre>" + strings.Repeat("1 ", 30) + "2":                        strings.Repeat("1 ", 30) + "2",
 		"if a < b and <!-- not > this --> c":                            "if a < b and c",
 
+		"a<button>\ue712</button>":                                       "a",
 		"Answers in bold: yes / <b>no</b>":                               "Answers in bold: yes / [bold: no]",
 		"INR <u>&gt;</u> 3, <u><b>&gt;</b> 4</u>":                        "INR ≥ 3, > 4",
 		"<blockquote style='border:none'>2 tablets":                      "    2 tablets",

@@ -21,6 +21,7 @@ type style struct {
 	symbols          map[rune]rune // the character set of a symbol font; nil for other fonts
 	list             *list
 	link             bool
+	button           bool
 	signature        bool
 	shifted          bool // raised or lowered
 	leftToRight      bool // by the attribute dir of a run
@@ -155,6 +156,7 @@ func (s style) inherit(tag string, d declarations) style {
 	s.colours = s.colours.inherit(tag, d)
 	s.struck = s.struck || tag == "s" || tag == "strike" || tag == "del" || strings.Contains(d["text-decoration"], "line-through")
 	s.bold = boldWeight.MatchString(d["font-weight"]) || d["font-weight"] == "" && (s.bold || tag == "b" || tag == "strong")
+	s.button = s.button || tag == "button"
 	s.underlined = s.underlined || tag == "u" || strings.Contains(d["text-decoration"], "underline")
 	s.flexItem, s.flex = s.flex, d["display"] == "flex" && (d["gap"] != "" || strings.HasPrefix(d["justify-content"], "space")) || d["display"] == "grid"
 	s.sizeless = zeroLength.MatchString(d["font-size"]) || d["font-size"] == "1px" || s.sizeless && tag == "a" && d["font-size"] == ""

@@ -31,8 +31,12 @@ func asTable(text string, mayTurn bool) (table string, wide, ok bool) {
 	if rows == nil {
 		return "", false, false
 	}
+	titles, rows := cutTitles(rows)
 	render := func(width int) (htmltext.Result, error) {
 		var page strings.Builder
+		for _, title := range titles {
+			page.WriteString(html.EscapeString(strings.Join(title, " | ")) + "<br>")
+		}
 		parts := splitColumns(rows, width)
 		for _, part := range parts {
 			writeTable(&page, rows, part, len(parts) > 1)
@@ -45,6 +49,17 @@ func asTable(text string, mayTurn bool) (table string, wide, ok bool) {
 		out, err = render(columns)
 	}
 	return out.Text, wide && mayTurn, err == nil
+}
+
+// cutTitles separates the short lines that a bank or report puts above a wide table.
+func cutTitles(rows [][]string) (titles, table [][]string) {
+	const maxTitles = 12
+	widest := len(slices.MaxFunc(rows, func(a, b []string) int { return len(a) - len(b) }))
+	n := slices.IndexFunc(rows, func(row []string) bool { return 2*len(row) > widest })
+	if n > maxTitles || widest < 5 {
+		n = 0
+	}
+	return rows[:n], rows[n:]
 }
 
 // isExported reports whether the tabs of a text separate fields, and do not align them: all rows have the
@@ -92,7 +107,7 @@ func splitColumns(rows [][]string, width int) (parts [][]int) {
 			if i == len(all) {
 				all, words, fields = append(all, i), append(words, 0), append(fields, 0)
 			}
-			fields[i] = max(fields[i], len(expand(field)))
+			fields[i] = max(fields[i], len(expand(strings.TrimSpace(field))))
 			for word := range strings.FieldsSeq(field) {
 				words[i] = max(words[i], len(expand(word)))
 			}
@@ -134,6 +149,8 @@ func readCSV(text string, separator rune) [][]string {
 	if err != nil || len(rows) < 2 || strings.Contains(text, "\f") {
 		return nil
 	}
+	all := rows
+	_, rows = cutTitles(rows)
 	heading := slices.MaxFunc(rows, func(a, b []string) int { return len(a) - len(b) }) // the first of the longest
 	full, spaced, mixed := 0, 0, false                                                  // mixed: some commas have no space, as in "2,5 mg"
 	for _, row := range rows {
@@ -150,12 +167,12 @@ func readCSV(text string, separator rune) [][]string {
 			mixed = mixed || slices.ContainsFunc(row[2:], func(field string) bool { return field != "" && field[0] != ' ' })
 		}
 	}
-	named := separator == ';' || !slices.ContainsFunc(heading, mayContinueNumber) || len(heading) >= manyColumns && full == len(rows) && !slices.ContainsFunc(heading, spacedNumbers.MatchString)
+	named := separator == ';' || strings.Contains(text, `","`) || !slices.ContainsFunc(heading, mayContinueNumber) || len(heading) >= manyColumns && full == len(rows) && !slices.ContainsFunc(heading, spacedNumbers.MatchString)
 	prose := 2*spaced > len(rows) && (mixed || full < len(rows) || full < minSpacedRows)
 	if len(heading) < minColumns || !named || full < 2 || 3*full < 2*len(rows) || prose {
 		return nil
 	}
-	return rows
+	return all
 }
 
 var (

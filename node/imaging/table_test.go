@@ -18,6 +18,7 @@ func TestAsTable(t *testing.T) {
 		"Drug\t\tAM\tPM\nMetoprolol\t1\t0\n":                                                   "",
 		"sep=,\nItem,n,m\n4\" roll,1,2\n":                                                      "Item    | n | m\n4\" roll | 1 | 2",
 		"Drug,Time,Dose\nA,8,1\nB,\",5\nC,\",100\n":                                            "",
+		"Statement\nMarch\na,b,c,d,e\n1,,3,4,5\n":                                              "Statement\nMarch\n\na | b | c | d | e\n1 |   | 3 | 4 | 5",
 		"1,240,000\n9,875,500\n":                                                               "",
 		"Dear Ida,\nthanks,and,so\non\nand on\nagain,\n":                                       "",
 	} {

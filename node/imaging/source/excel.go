@@ -6,6 +6,7 @@ import (
 	"io"
 	"path"
 	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/faxmesh/faxmesh/node/imaging/internal/inventory"
@@ -16,6 +17,8 @@ var (
 	sheetProtection = regexp.MustCompile(`<(?:sheet|workbook)Protection [^<>]*/>`)
 	// failedFormula matches a formula that no other cell shares, and captures the stored error around it.
 	failedFormula = regexp.MustCompile(`( t="e">)<f(?: a?ca="\w+")*>[^<]*</f>(<v>#)`)
+	// storedFormula matches a formula and its value, after the type of a cell whose value may be empty.
+	storedFormula = regexp.MustCompile(`(?:t="str">)?<f(?: [^<>]*)?(?:/>|>[^<]*</f>)<v(?:/>|(?: [^<>/]*)?>[^<]*<)`)
 	// newFormula matches a formula with a function that LibreOffice may lack, and captures the beginning of its stored
 	// value. Programs that cannot calculate store nothing or 0.
 	newFormula = regexp.MustCompile(`<f(?: a?ca="\w+"| t="array"| ref="[\w:]+")*>[^<]*_xlfn\.(?:X|_xlws|LET|LAMBDA|UNIQUE|SORTBY|SEQUENCE|TEXT[SBA]|[HV]STACK|TAKE|DROP|CHOOSE|ANCHOR|SINGLE)[^<]*</f>(<v>(?:[^0<]|0[^<]))`)
@@ -24,6 +27,24 @@ var (
 	// refreshOnLoad matches the attribute with which Excel, too, calculates a pivot table again.
 	refreshOnLoad = regexp.MustCompile(`\brefreshOnLoad=["'](?:1|true)`)
 )
+
+// dropFormulas leaves only the stored values of a worksheet, unless some are missing or all are placeholders.
+// LibreOffice would calculate some again: with today's date, another random number or an operand's format.
+func dropFormulas(part []byte) []byte {
+	calculated := false
+	values := storedFormula.ReplaceAllFunc(part, func(cell []byte) []byte {
+		value := cell[bytes.LastIndex(cell, []byte("<v")):]
+		if isEmpty := bytes.HasSuffix(value, []byte("/>")) || bytes.HasSuffix(value, []byte("><")); isEmpty && cell[0] == '<' {
+			return cell
+		}
+		calculated = calculated || string(value) != "<v>0<" && len(value) > len("<v><")
+		return slices.Concat(cell[:bytes.Index(cell, []byte("<f"))], value)
+	})
+	if !calculated || bytes.Contains(values, []byte("<f>")) || bytes.Contains(values, []byte("<f ")) || fullCalcOnLoad.Match(values) {
+		return part
+	}
+	return values
+}
 
 // prepareSheet unlocks a worksheet for sheetsMacro, and keeps its stored errors. LibreOffice may show
 // another error for the same formula, which would count as a lost value.

@@ -15,7 +15,7 @@ import (
 const maxPrepared = 64 << 20
 
 // editorOf returns the function that prepares the part of a package with the given name, or nil.
-func editorOf(ctx context.Context, name string) func(part []byte) (edited []byte, changed bool) {
+func editorOf(ctx context.Context, name string, uncalculated bool) func(part []byte) (edited []byte, changed bool) {
 	switch {
 	case wordText.MatchString(name):
 		return prepareWord
@@ -29,6 +29,11 @@ func editorOf(ctx context.Context, name string) func(part []byte) (edited []byte
 		return prepareNumbering
 	case strings.HasPrefix(name, "xl/pivotCache/pivotCacheDefinition"):
 		return preparePivotCache
+	case strings.HasPrefix(name, "xl/worksheets/") && !uncalculated:
+		return func(part []byte) ([]byte, bool) {
+			edited, _ := prepareSheet(dropFormulas(part))
+			return edited, !bytes.Equal(edited, part)
+		}
 	case strings.HasPrefix(name, "xl/worksheets/"), name == "xl/workbook.xml":
 		return prepareSheet
 	case strings.HasSuffix(name, ".tif"), strings.HasSuffix(name, ".tiff"):
@@ -64,9 +69,9 @@ func prepare(ctx context.Context, dst io.Writer, document *io.SectionReader) boo
 		return prepareDoc(dst, document)
 	}
 	changed := map[*zip.File][]byte{}
-	budget := int64(maxPrepared)
+	budget, uncalculated := int64(maxPrepared), inspectOffice(document, document.Size()).uncalculated
 	for _, f := range packed.File {
-		edit := editorOf(ctx, f.Name)
+		edit := editorOf(ctx, f.Name, uncalculated)
 		if edit == nil {
 			continue
 		}

@@ -2,6 +2,7 @@ package source
 
 import (
 	"bytes"
+	"cmp"
 	"io"
 	"strings"
 	"testing"
@@ -132,6 +133,8 @@ func TestPrepareWord(t *testing.T) {
 	const empty = "<w:sdt><w:sdtContent/></w:sdt>"
 	for _, c := range [][2]string{
 		{control("<w:text/>", "1<w:br/>5"), "1<w:br/>5"},
+		{`<w:shd w:val="clear" w:fill="FF0000"/></w:tcPr>a</w:tc><w:shd w:val="clear" w:fill="FF0000"/></w:tcPr><w:color w:val="FF0000"/></w:tc>`,
+			`<w:shd w:val="clear" w:fill="FF9696"/></w:tcPr>a</w:tc><w:shd w:val="clear" w:fill="FF0000"/></w:tcPr><w:color w:val="FF0000"/></w:tc>`},
 		{control(bound, "1<w:br/>5"), "1<w:br/>5"},
 		{control("", "a"+control(bound, "b")+empty+control("", "c")), "a" + control(bound, "b") + empty + "c"},
 		{`<w:tab w:val="right" w:pos="12000"/><w:tab w:val="right" w:pos="9900"/>` + section, `<w:tab w:val="right" w:pos="9360"/><w:tab w:val="right" w:pos="9900"/>` + section},
@@ -140,6 +143,20 @@ func TestPrepareWord(t *testing.T) {
 	} {
 		if got, changed := prepareWord([]byte(c[0])); string(got) != c[1] || !changed {
 			t.Errorf("%s: got %s, %t", c[0], got, changed)
+		}
+	}
+}
+
+func TestDropFormulas(t *testing.T) {
+	const sum = `<c><f t="shared" si="1">A1</f><v>7</v></c>`
+	for sheet, want := range map[string]string{
+		sum + `<c><f t="shared" si="1"/><v>0</v></c><c t="str"><f>""</f><v/></c>`: `<c><v>7</v></c><c><v>0</v></c><c t="str"><v/></c>`,
+		sum + `<c><f t="shared" si="1"/></c>`:                                     "",
+		sum + `<c><f>A1</f><v></v></c>`:                                           "",
+		`<c><f>A1</f><v>0</v></c>`:                                                "",
+	} {
+		if got := string(dropFormulas([]byte(sheet))); got != cmp.Or(want, sheet) {
+			t.Errorf("%s: got %s", sheet, got)
 		}
 	}
 }

@@ -36,16 +36,21 @@ func prepareRTF(dst io.Writer, document *io.SectionReader) bool {
 	if n, _ := document.ReadAt(file, 0); n < len(file) {
 		return false
 	}
-	frozen := freezeRTF(file)
-	if bytes.Contains(file, []byte(`\generator Riched`)) && bytes.Contains(file, []byte(`\listtable`)) {
-		file, frozen = oldListItem.ReplaceAll(file, []byte("$2{$1}")), true
+	frozen, edited := freezeRTF(file), file
+	switch {
+	case bytes.Contains(file, []byte(`\generator Riched`)) && bytes.Contains(file, []byte(`\listtable`)):
+		edited = oldListItem.ReplaceAll(file, []byte("$2{$1}"))
+	case bytes.Contains(file, []byte(`\cocoartf`)): // LibreOffice ignores the line separator of macOS
+		edited = bytes.ReplaceAll(file, []byte(`\u8232 `), []byte(`\line `))
 	}
-	edited := translateRTFSymbols(file)
-	if edited == nil && frozen {
-		edited = file
+	if translated := translateRTFSymbols(edited); translated != nil {
+		edited = translated
+	}
+	if !frozen && bytes.Equal(edited, file) {
+		return false
 	}
 	_, err := dst.Write(edited)
-	return edited != nil && err == nil
+	return err == nil
 }
 
 // freezeRTF is like freeze for an RTF file.

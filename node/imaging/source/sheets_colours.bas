@@ -101,7 +101,7 @@ Sub AdaptColours()
 End Sub
 
 ' SurveyFills adds to parts the cells of sheet in groups of one format, and records the use of their fills.
-' The fills are a code if at least two of them recur, and not mainly as bands across the sheet.
+' The fills are a code if at least two of them recur, and not mainly as bands across the sheet unless a key explains them.
 Sub SurveyFills(sheet, parts)
 	Dim formats, part, k As Long, markers As Long, places(MaxFills), shares(MaxFills) As Double
 	formats = UsedArea(sheet).UniqueCellFormatRanges
@@ -121,6 +121,7 @@ Sub SurveyFills(sheet, parts)
 	For k = 0 To fillCount - 1
 		If Not IsEmpty(places(k)) Then
 			shares(k) = SpotShare(places(k), UsedArea(sheet).Size)
+			If HasHue(fills(k)) And HasSwatch(sheet, places(k)) Then shares(k) = 1
 			If shares(k) >= 0.5 And places(k).Count > 1 And HasHue(fills(k)) Then markers = markers + 1
 		End If
 	Next
@@ -128,6 +129,17 @@ Sub SurveyFills(sheet, parts)
 		If markers > 1 And shares(k) > IIf(HasHue(fills(k)), 0, 0.9) Then isCode(k) = True
 	Next
 End Sub
+
+' HasSwatch reports whether one of ranges is an empty cell before a label, as in a key.
+Function HasSwatch(sheet, ranges) As Boolean
+	Dim at
+	For Each at In ranges.RangeAddresses
+		If at.StartRow = at.EndRow And at.StartColumn = at.EndColumn And at.EndColumn + 1 < sheet.Columns.Count Then
+			If sheet.getCellByPosition(at.EndColumn, at.EndRow).Type = com.sun.star.table.CellContentType.EMPTY And _
+				sheet.getCellByPosition(at.EndColumn + 1, at.EndRow).Type = com.sun.star.table.CellContentType.TEXT Then HasSwatch = True : Exit Function
+		End If
+	Next
+End Function
 
 ' HasConditionalInk reports whether a condition makes the text of cells light, or hides it in their fill.
 Function HasConditionalInk(cells, fill As Long) As Boolean

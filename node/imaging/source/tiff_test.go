@@ -347,7 +347,7 @@ func TestTransparentCMYK(t *testing.T) {
 		{tagWidth, tiffShort, []uint32{2}}, {tagLength, tiffShort, []uint32{1}}, {tagBits, tiffShort, []uint32{8, 8, 8, 8, 8}},
 		{tagSamples, tiffShort, []uint32{5}}, {tagPhotometric, tiffShort, []uint32{tiffCMYK}}, {tagExtra, tiffShort, []uint32{2}},
 	}, []byte{0, 0, 0, 255, 255, 0, 0, 0, 255, 0})
-	embedded, _ := editorOf(t.Context(), "word/media/image1.tiff")(file)
+	embedded, _ := editorOf(t.Context(), "word/media/image1.tiff", false)(file)
 	for kind, doc := range map[Kind][]byte{TIFF: file, PNG: embedded} {
 		if _, g := page(t, doc, kind); g.at(0, 0) != 0 || g.at(1, 0) != 255 {
 			t.Errorf("the %s has the pixels %v, want black and white", kind, g.pix)

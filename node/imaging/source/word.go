@@ -27,8 +27,6 @@ var (
 	rightTab = regexp.MustCompile(`<w:tab w:val="right"[^<>]*? w:pos="(\d+)`)
 	// pageWidth and pageMargin capture the width and the left margin of a section.
 	pageWidth, pageMargin = regexp.MustCompile(`<w:pgSz[^<>]*? w:w="(\d+)`), regexp.MustCompile(`<w:pgMar[^<>]*? w:left="(\d+)`)
-	// markedRun matches the properties of a run with a background, and captures its element and colour.
-	markedRun = regexp.MustCompile(`<w:rPr>(?:<w:[^>]*/>)*?(<w:(?:highlight w:val="(\w+)|shd w:val="clear"[^>]*? w:fill="([[:xdigit:]]{6}))"[^>]*/>)`)
 	// missingBullet matches the bullet of prepareNumbering, and captures the elements before its font.
 	missingBullet = regexp.MustCompile(`<w:lvlText w:val="\x{F0A0}"/>((?:</?w:(?:lvlJc|pPr|tab|ind|rPr)[^>]*>)*)<w:rFonts w:ascii="Symbol"[^>]*/>`)
 	// storedFields are the types of field whose stored result Word shows, but which LibreOffice
@@ -42,8 +40,9 @@ var (
 // message.
 func prepareWord(part []byte) (edited []byte, changed bool) {
 	frozen := freeze(part)
-	edited = part
-	for _, edit := range []func([]byte) []byte{unwrapControls, limitTabs, markSymbols, replaceMissingSymbols, tintMarkers, modernizePictures, dropHiddenDrawings} {
+	// A Chinese character that first occurs in vertical text would have no width anywhere in the PDF.
+	edited = bytes.ReplaceAll(part, []byte(`<w:textDirection w:val="tbRlV"/>`), nil)
+	for _, edit := range []func([]byte) []byte{unwrapControls, limitTabs, markSymbols, replaceMissingSymbols, tintMarkers, tintCells, modernizePictures, dropHiddenDrawings} {
 		edited = edit(edited)
 	}
 	return edited, frozen || !bytes.Equal(edited, part)
@@ -129,28 +128,6 @@ func limitTabs(part []byte) []byte {
 			return tab
 		}
 		return fmt.Appendf(nil, "%s%d", bytes.TrimRight(tab, "0123456789"), width-2*margin)
-	})
-}
-
-// tintMarkers replaces the bright but deep backgrounds of words, such as red, which a fax shows as
-// black, and the very pale ones, which it would lose. It skips text with a colour of its own, which may be hidden on purpose.
-func tintMarkers(part []byte) []byte {
-	const minChannel, maxLuma, palest, minChroma = 160, 150, 244, 32
-	named := map[string]string{"red": "FF0000", "magenta": "FF00FF"}
-	return markedRun.ReplaceAllFunc(part, func(run []byte) []byte {
-		m := markedRun.FindSubmatch(run)
-		rgb, _ := strconv.ParseUint(named[string(m[2])]+string(m[3]), 16, 24) // black for other names
-		r, g, b := rgb>>16, rgb>>8&0xFF, rgb&0xFF
-		_, ink, coloured := bytes.Cut(run, []byte(`<w:color w:val="`))
-		luma, tint := (30*r+59*g+11*b)/100, "FF9696"
-		pale := luma > palest && max(r, g, b)-min(r, g, b) >= minChroma
-		if pale {
-			tint = "FFFF66"
-		}
-		if max(r, g, b) < minChannel || luma > maxLuma && !pale || coloured && !bytes.HasPrefix(ink, []byte("000000")) && !bytes.HasPrefix(ink, []byte("auto")) {
-			return run
-		}
-		return bytes.Replace(run, m[1], []byte(`<w:shd w:val="clear" w:fill="`+tint+`"/>`), 1)
 	})
 }
 

@@ -50,7 +50,7 @@ func (p *page) listStyleSheets(list *inventory.List) {
 		if i := among(marking); i >= 0 {
 			list.Add(inventory.Unstyled, classes[i])
 		} else if isTemplate := templateName.MatchString(e.attr("id")) && 4*e.letters < p.letters; (among(hiding) >= 0 || isTemplate) &&
-			e.letters > 0 && !emptyData.MatchString(p.excerpt(e)) && !p.isMenu(e) && !wideScreen.MatchString(e.attr("class")) {
+			e.letters > 0 && (e.attr("for") == "" || !p.site) && !emptyData.MatchString(p.excerpt(e)) && !p.isMenu(e) && !wideScreen.MatchString(e.attr("class")) {
 			list.Add(inventory.Unstyled, p.excerpt(e))
 		}
 	}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/klippa-app/go-pdfium/references"
 	"github.com/klippa-app/go-pdfium/requests"
+	"github.com/klippa-app/go-pdfium/structs"
 )
 
 // A watermark is large, pale, diagonal text. As shading, a word such as VOID would break up wherever it
@@ -53,6 +54,9 @@ func (e *engine) watermarksIn(obj references.FPDF_PAGEOBJECT, axis complex128, o
 		}
 		return found
 	}
+	if e.isWordArt(obj, c) {
+		return append(found, obj)
+	}
 	count, err := e.lib.FPDFFormObj_CountObjects(&requests.FPDFFormObj_CountObjects{PageObject: obj})
 	for i := 0; err == nil && i < count.Count && *budget > 0; i++ {
 		if one, err := e.lib.FPDFFormObj_GetObject(&requests.FPDFFormObj_GetObject{PageObject: obj, Index: uint64(i)}); err == nil {
@@ -60,6 +64,21 @@ func (e *engine) watermarksIn(obj references.FPDF_PAGEOBJECT, axis complex128, o
 		}
 	}
 	return found
+}
+
+// isWordArt reports whether obj, which has the given fill, is a watermark of Word as LibreOffice draws it: a form with
+// the outlines of its letters in translucent silver.
+func (e *engine) isWordArt(obj references.FPDF_PAGEOBJECT, fill structs.FPDF_COLOR) bool {
+	const silver, minSegments = 192, 40
+	if fill.R != silver || fill.G != silver || fill.B != silver || fill.A == 255 {
+		return false
+	}
+	first, err := e.lib.FPDFFormObj_GetObject(&requests.FPDFFormObj_GetObject{PageObject: obj})
+	if err != nil {
+		return false
+	}
+	segments, err := e.lib.FPDFPath_CountSegments(&requests.FPDFPath_CountSegments{PageObject: first.PageObject})
+	return err == nil && segments.Count >= minSegments
 }
 
 // stipple dots the areas that differ in marked, the same rows with their watermarks. It keeps clear of

@@ -134,8 +134,7 @@ func (v Value) Slanted() bool {
 	return slices.ContainsFunc(v.Get("Contents").Items(), func(part Value) bool {
 		s, _ := part.v.(stream)
 		return s.slanted || slices.ContainsFunc(s.xobjects, func(key string) bool {
-			form, _ := v.Inherited("Resources").Get("XObject", key).v.(stream)
-			return form.slanted
+			return v.Inherited("Resources").Get("XObject", key, "Subtype").Text() == "Form"
 		})
 	})
 }

@@ -87,7 +87,7 @@ func TestStamps(t *testing.T) {
 		for i, pixels := range stamped[0].Pix {
 			added += bits.OnesCount8(pixels &^ bare[0].Pix[i])
 		}
-		if added > 5000 != c.shown {
+		if added > 3000 != c.shown {
 			t.Errorf("%s: it adds %d black pixels", c.name, added)
 		}
 	}

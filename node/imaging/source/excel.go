@@ -50,8 +50,9 @@ func dropFormulas(part []byte) []byte {
 // another error for the same formula, which would count as a lost value.
 func prepareSheet(part []byte) (edited []byte, changed bool) {
 	edited = failedFormula.ReplaceAll(sheetProtection.ReplaceAll(part, nil), []byte("$1$2"))
-	edited = newFormula.ReplaceAll(edited, []byte("$1"))                                                         // IFERROR would hide the failure
-	edited = bytes.ReplaceAll(edited, []byte(` ht="0" customHeight="1"`), []byte(` ht="0.75" customHeight="1"`)) // LibreOffice takes 0 for the default
+	// IFERROR would hide the failure of a new function, and LibreOffice takes a height of 0 for the default.
+	edited = newFormula.ReplaceAll(edited, []byte("$1"))
+	edited = bytes.ReplaceAll(edited, []byte(` ht="0" customHeight="1"`), []byte(` ht="0.75" customHeight="1"`))
 	edited = pageHeader.ReplaceAllFunc(edited, func(header []byte) []byte { return []byte(withoutFileName.Replace(string(header))) })
 	return edited, !bytes.Equal(edited, part)
 }

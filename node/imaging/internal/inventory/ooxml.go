@@ -102,8 +102,8 @@ func (o *office) comment(e *element) {
 	}
 }
 
-// equationField matches a field with a fraction or root, which LibreOffice leaves out.
-var equationField = regexp.MustCompile(`(?i)^\s*EQ\s.*\\[fr] ?\(`)
+// omittedField matches a field with a fraction, a root or a clause number, which LibreOffice leaves out.
+var omittedField = regexp.MustCompile(`(?i)^\s*(?:LISTNUM|EQ\s.*\\[fr] ?\()`)
 
 func (o *office) ooxmlVisitor() visitor {
 	blackedOut := o.blackedOutFormats()
@@ -126,6 +126,10 @@ func (o *office) ooxmlVisitor() visitor {
 			clear(blackedOut)
 		case e.is("formControlPr") && e.attr("objectType") == "Drop" && e.attr("sel") != "" && e.attr("sel") != "0":
 			o.Add(Formula, "drop-down list")
+		case (e.is("tl2br", "tcBorders") || e.is("tr2bl", "tcBorders")) && e.attr("val") != "nil" && e.attr("val") != "none":
+			if e.parent.collect("/"); e.parent.text.Len() == 2 { // one diagonal only divides a heading
+				o.Add(CutText, "the cross in a table cell")
+			}
 		case e.is("oMath"):
 			o.equation()
 		case e.attr("DrawAspect") == "Icon", e.attr("dvAspect") == "DVASPECT_ICON", e.attr("showAsIcon") == "1", e.attr("ProgID") == "Package":
@@ -151,7 +155,7 @@ func (o *office) ooxmlVisitor() visitor {
 			e.collect(text)
 			body.text(e, text)
 		}
-		if e.is("instrText") && equationField.MatchString(text) {
+		if e.is("instrText") && omittedField.MatchString(text) {
 			o.Add(CutText, text)
 		}
 		if e.parent.is("headerFooter") && strings.Contains(strings.ReplaceAll(text, "&&", ""), "&G") {

@@ -20,7 +20,6 @@ import (
 	"github.com/tetratelabs/wazero/api"
 	"github.com/tetratelabs/wazero/experimental"
 
-	"github.com/faxmesh/faxmesh/node/imaging/internal/inventory"
 	"github.com/faxmesh/faxmesh/node/imaging/lettering"
 	"github.com/faxmesh/faxmesh/node/imaging/pdf/internal/annot"
 )
@@ -247,31 +246,10 @@ func (e *engine) drawOnce(i, width, height, from, rows int, done func(p strip, l
 		return err
 	}
 	p := strip{width: width, height: height, from: from, rows: rows}
-	watermarks := e.watermarks()
-	if watermarks == nil {
-		return e.render(p, done)
+	if watermarks := e.watermarks(); watermarks != nil {
+		return e.renderMarked(p, watermarks, done)
 	}
-	var marked []byte
-	var missing lost
-	before := e.lost
-	if err := e.render(p, func(p strip, l lost) error { marked, missing = slices.Clone(p.pix), l; return nil }); err != nil {
-		return err
-	}
-	for _, obj := range watermarks {
-		e.show(obj, false)
-		defer e.show(obj, true)
-	}
-	e.lost = before
-	return e.render(p, func(p strip, l lost) error {
-		isStamp := func(item inventory.Item) bool { return item.Kind == inventory.Stamp }
-		if !p.stipple(marked) && !slices.ContainsFunc(l.annotations.Items, isStamp) {
-			l.annotations.Add(inventory.Stamp, "")
-		}
-		if l.count > missing.count { // a watermark has passed for their ink
-			missing = l
-		}
-		return done(p, missing)
-	})
+	return e.render(p, done)
 }
 
 // render draws the rows p of the current page.

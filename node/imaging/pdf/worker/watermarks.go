@@ -4,10 +4,13 @@ import (
 	"image"
 	"math"
 	"math/cmplx"
+	"slices"
 
 	"github.com/klippa-app/go-pdfium/references"
 	"github.com/klippa-app/go-pdfium/requests"
 	"github.com/klippa-app/go-pdfium/structs"
+
+	"github.com/faxmesh/faxmesh/node/imaging/internal/inventory"
 )
 
 // A watermark is large, pale, diagonal text. As shading, a word such as VOID would break up wherever it
@@ -81,13 +84,38 @@ func (e *engine) isWordArt(obj references.FPDF_PAGEOBJECT, fill structs.FPDF_COL
 	return err == nil && segments.Count >= minSegments
 }
 
+// renderMarked is like render for a page with watermarks. It finds their pixels by rendering it with and without them.
+func (e *engine) renderMarked(p strip, watermarks []references.FPDF_PAGEOBJECT, done func(p strip, l lost) error) error {
+	var marked []byte
+	var missing lost
+	before := e.lost
+	if err := e.render(p, func(p strip, l lost) error { marked, missing = slices.Clone(p.pix), l; return nil }); err != nil {
+		return err
+	}
+	for _, obj := range watermarks {
+		e.show(obj, false)
+		defer e.show(obj, true)
+	}
+	e.lost = before // or else a damaged image would count twice
+	return e.render(p, func(p strip, l lost) error {
+		isStamp := func(item inventory.Item) bool { return item.Kind == inventory.Stamp }
+		if !p.stipple(marked) && !slices.ContainsFunc(l.annotations.Items, isStamp) {
+			l.annotations.Add(inventory.Stamp, "")
+		}
+		if l.count > missing.count { // a watermark has passed for their ink
+			missing = l
+		}
+		return done(p, missing)
+	})
+}
+
 // stipple dots the areas that differ in marked, the same rows with their watermarks. It keeps clear of
 // ink, so that no number gains a point, and reports whether enough remains to be read.
 func (p strip) stipple(marked []byte) (legible bool) {
 	const minTint = 8            // grey levels
-	const above, pitch = 2, 4    // pixels of a fax
+	const above, pitch = 2, 6    // pixels of a fax
 	zoom := max(1, p.width/1600) // a page with a bar code is drawn wider
-	beside := 3 * pitch * zoom
+	beside := 2 * pitch * zoom
 	var dots []int
 	area := 0
 	for y := above; y < p.rows-above; y += pitch / 2 {

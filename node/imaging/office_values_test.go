@@ -61,6 +61,7 @@ func TestCellValues(t *testing.T) {
 		{clock + `><v>0.3333333333284827</v>`, clock + `><v>0.3334</v>`},
 		{date + `><v>22344</v>`, `s="1"><v>22344</v>`},
 		{symbol + ` t="inlineStr"><is><t>a</t></is>`, `s="13" t="inlineStr"><is><t>✓</t></is>`},
+		{`t="str"><f>B1</f><v>12&#10;34</v>`, `t="inlineStr"><is><t>12&#10;34</t></is>`},
 		{`s="1"><v>0</v>`, `>`},
 		{`t="b"><v>0</v>`, `t="b"><v>0</v>`},
 		{`><f>IFERROR(_xlfn.XLOOKUP(TODAY(),B1,B1),"")</f><v>7</v>`, `><v>7</v>`},

@@ -17,16 +17,14 @@ import (
 // page, which it gets only if mayTurn is set.
 func asTable(text string, mayTurn bool) (table string, wide, ok bool) {
 	var rows [][]string
-	for _, separator := range ";," {
-		if rows == nil {
-			rows = readCSV(text, separator)
+	var separator rune
+	for _, separator = range ";,\t" {
+		if rows = readCSV(text, separator); rows != nil {
+			break
 		}
 	}
-	if rows == nil {
-		rows = readCSV(text, '\t')
-		if first, _, _ := strings.Cut(text, "\n"); len(expand(first)) <= listColumns && !isExported(rows) {
-			rows = nil
-		}
+	if first, _, _ := strings.Cut(text, "\n"); separator == '\t' && len(expand(first)) <= listColumns && !isExported(rows) {
+		rows = nil
 	}
 	if rows == nil {
 		return "", false, false
@@ -35,7 +33,7 @@ func asTable(text string, mayTurn bool) (table string, wide, ok bool) {
 	render := func(width int) (htmltext.Result, error) {
 		var page strings.Builder
 		for _, title := range titles {
-			page.WriteString(html.EscapeString(strings.Join(title, " | ")) + "<br>")
+			page.WriteString(html.EscapeString(strings.Join(title, string(separator))) + "<br>")
 		}
 		parts := splitColumns(rows, width)
 		for _, part := range parts {
@@ -53,10 +51,10 @@ func asTable(text string, mayTurn bool) (table string, wide, ok bool) {
 
 // cutTitles separates the short lines that a bank or report puts above a wide table.
 func cutTitles(rows [][]string) (titles, table [][]string) {
-	const maxTitles = 12
+	const maxTitles, minColumns = 12, 5
 	widest := len(slices.MaxFunc(rows, func(a, b []string) int { return len(a) - len(b) }))
 	n := slices.IndexFunc(rows, func(row []string) bool { return 2*len(row) > widest })
-	if n > maxTitles || widest < 5 {
+	if n > maxTitles || widest < minColumns || slices.ContainsFunc(rows[n], spacedNumbers.MatchString) {
 		n = 0
 	}
 	return rows[:n], rows[n:]

@@ -18,9 +18,10 @@ func TestAsTable(t *testing.T) {
 		"Drug\t\tAM\tPM\nMetoprolol\t1\t0\n":                                                   "",
 		"sep=,\nItem,n,m\n4\" roll,1,2\n":                                                      "Item    | n | m\n4\" roll | 1 | 2",
 		"Drug,Time,Dose\nA,8,1\nB,\",5\nC,\",100\n":                                            "",
-		"Statement\nMarch\na,b,c,d,e\n1,,3,4,5\n":                                              "Statement\nMarch\n\na | b | c | d | e\n1 |   | 3 | 4 | 5",
-		"1,240,000\n9,875,500\n":                                                               "",
-		"Dear Ida,\nthanks,and,so\non\nand on\nagain,\n":                                       "",
+		"Pay $1,250\nMarch\na,b,c,d,e\n1,,3,4,5\n":                                             "Pay $1,250\nMarch\n\na | b | c | d | e\n1 |   | 3 | 4 | 5",
+		"Report\nMarch\nSales 1,500 b 1,200 c 1,100 d 1,000 EUR\nCosts 1,500 b 1,200 c 1,100 d 1,000 EUR\n": "",
+		"1,240,000\n9,875,500\n":                         "",
+		"Dear Ida,\nthanks,and,so\non\nand on\nagain,\n": "",
 	} {
 		if got, wide, ok := asTable(text, true); strings.TrimSpace(got) != want || wide || ok != (want != "") {
 			t.Errorf("%q: got %q, %t, %t, want %q", text, got, wide, ok, want)

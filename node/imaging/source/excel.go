@@ -22,6 +22,8 @@ var (
 	// newFormula matches a formula with a function that LibreOffice may lack, and captures the beginning of its stored
 	// value. Programs that cannot calculate store nothing or 0.
 	newFormula = regexp.MustCompile(`<f(?: a?ca="\w+"| t="array"| ref="[\w:]+")*>[^<]*_xlfn\.(?:X|_xlws|LET|LAMBDA|UNIQUE|SORTBY|SEQUENCE|TEXT[SBA]|[HV]STACK|TAKE|DROP|CHOOSE|ANCHOR|SINGLE)[^<]*</f>(<v>(?:[^0<]|0[^<]))`)
+	// bareResult matches the text result of a removed formula, whose line breaks LibreOffice would ignore.
+	bareResult = regexp.MustCompile(`t="str"([^<>]*)><v(?: [^<>/]*)?>([^<]+)</v>`)
 	// pageHeader matches the page headers and footers of a sheet.
 	pageHeader = regexp.MustCompile(`(?s)<headerFooter[ >].*</headerFooter>`)
 	// refreshOnLoad matches the attribute with which Excel, too, calculates a pivot table again.
@@ -53,6 +55,7 @@ func prepareSheet(part []byte) (edited []byte, changed bool) {
 	// IFERROR would hide the failure of a new function, and LibreOffice takes a height of 0 for the default.
 	edited = newFormula.ReplaceAll(edited, []byte("$1"))
 	edited = bytes.ReplaceAll(edited, []byte(` ht="0" customHeight="1"`), []byte(` ht="0.75" customHeight="1"`))
+	edited = bareResult.ReplaceAll(edited, []byte(`t="inlineStr"$1><is><t xml:space="preserve">$2</t></is>`))
 	edited = pageHeader.ReplaceAllFunc(edited, func(header []byte) []byte { return []byte(withoutFileName.Replace(string(header))) })
 	return edited, !bytes.Equal(edited, part)
 }

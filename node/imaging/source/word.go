@@ -23,6 +23,9 @@ var (
 	symbolRun = regexp.MustCompile(`(<w:rFonts [^>]*?w:ascii="(Wingdings(?: [23])?|Webdings|Symbol)"[^>]*>(?:<w:[^>]*/>)*</w:rPr>)<w:t(?: [^>/]*)?>([^<]{1,40})</w:t>`)
 	// missingSymbol matches a symbol that LibreOffice's own font may lack, and captures its font and code.
 	missingSymbol = regexp.MustCompile(`<w:sym w:font="(Wingdings 3|Webdings|Wingdings)" w:char="(\w{4})"/>`)
+	// verticalCell matches a table cell from its direction on, and captures the rest.
+	verticalCell = regexp.MustCompile(`(?s)<w:textDirection w:val="tbRlV"/>(.*?</w:tc>)`)
+	chineseText  = regexp.MustCompile(`>[^<]*\p{Han}`)
 	// rightTab matches a right tab stop, and captures its position.
 	rightTab = regexp.MustCompile(`<w:tab w:val="right"[^<>]*? w:pos="(\d+)`)
 	// pageWidth and pageMargin capture the width and the left margin of a section.
@@ -40,9 +43,8 @@ var (
 // message.
 func prepareWord(part []byte) (edited []byte, changed bool) {
 	frozen := freeze(part)
-	// A Chinese character that first occurs in vertical text would have no width anywhere in the PDF.
-	edited = bytes.ReplaceAll(part, []byte(`<w:textDirection w:val="tbRlV"/>`), nil)
-	for _, edit := range []func([]byte) []byte{unwrapControls, limitTabs, markSymbols, replaceMissingSymbols, tintMarkers, tintCells, modernizePictures, dropHiddenDrawings} {
+	edited = part
+	for _, edit := range []func([]byte) []byte{unwrapControls, limitTabs, levelChinese, markSymbols, replaceMissingSymbols, tintMarkers, tintCells, modernizePictures, dropHiddenDrawings} {
 		edited = edit(edited)
 	}
 	return edited, frozen || !bytes.Equal(edited, part)
@@ -105,6 +107,17 @@ func replaceMissingSymbols(part []byte) []byte {
 			return symbol
 		}
 		return fmt.Appendf(nil, `<w:sym w:font="OpenSymbol" w:char="%X"/>`, sign)
+	})
+}
+
+// levelChinese sets vertical cells with Chinese text in rows. A character that first occurs in vertical text would
+// have no width anywhere in the PDF.
+func levelChinese(part []byte) []byte {
+	return verticalCell.ReplaceAllFunc(part, func(cell []byte) []byte {
+		if chineseText.Match(cell) {
+			return verticalCell.ReplaceAll(cell, []byte("$1"))
+		}
+		return cell
 	})
 }
 

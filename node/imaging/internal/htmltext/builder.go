@@ -6,6 +6,7 @@ import (
 	"regexp"
 	"strings"
 	"unicode"
+	"unicode/utf8"
 
 	"golang.org/x/net/html"
 )
@@ -150,17 +151,20 @@ func (b *builder) element(n *html.Node, d declarations, s style) {
 	case shift(n, d) != 0:
 		b.script(shift(n, d), n, s)
 	default:
-		b.space(d, s, "left")
+		if last, _ := utf8.DecodeLastRune(b.line); s.flexItem && !unicode.Is(unicode.Sc, last) && strings.IndexAny(firstText(n), ".,") != 0 { // not within a price
+			b.text(" ", style{})
+		}
+		b.space(d, "left")
 		b.children(n, s)
-		b.space(d, s, "right")
+		b.space(d, "right")
 	}
 }
 
 // space adds a space for an inline element's margin, padding or own box on one side, so that
 // adjacent words do not run together.
-func (b *builder) space(d declarations, s style, side string) {
+func (b *builder) space(d declarations, side string) {
 	const wordSpace = 4 // pixels
-	boxed := s.flexItem || d["float"] == "right" || d["display"] == "table-cell" || d["width"] != "" && (d["display"] == "inline-block" || d["float"] == "left")
+	boxed := d["float"] == "right" || d["display"] == "table-cell" || d["width"] != "" && (d["display"] == "inline-block" || d["float"] == "left")
 	if boxed || pixels(d["margin-"+side])+pixels(d["padding-"+side]) >= wordSpace {
 		b.text(" ", style{})
 	}

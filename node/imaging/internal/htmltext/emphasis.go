@@ -50,17 +50,14 @@ func (b *builder) emphasis(s style) string {
 
 // underlinedSign returns the sign for which people type the u element n, or "" if n is part of an underlined phrase.
 func underlinedSign(n *html.Node) string {
-	for _, beside := range []*html.Node{n.PrevSibling, n.NextSibling} {
-		if beside == nil || beside.Type != html.TextNode {
-			return ""
-		}
-	}
-	if n.FirstChild == nil || n.FirstChild != n.LastChild || !startsWithNumber.MatchString(n.NextSibling.Data) {
+	sign := map[string]string{">": "≥", "<": "≤", "+": "±"}[strings.TrimSpace(firstText(n))]
+	if sign == "" || !startsWithNumber.MatchString(firstText(n.NextSibling)) || n.NextSibling.Data == "u" ||
+		n.PrevSibling != nil && n.PrevSibling.Data == "u" || len(textOf(n)) > 1 {
 		return ""
 	}
-	return map[string]string{">": "≥", "<": "≤", "+": "±"}[n.FirstChild.Data]
+	return sign
 }
 
-var startsWithNumber = regexp.MustCompile(`^[\s\x{a0}]*\d`)
+var startsWithNumber = regexp.MustCompile(`^[\s\x{a0}\p{Sc}]*\d`)
 
 var boldWeight = regexp.MustCompile(`^(?:bold|[6-9]00)`)

@@ -186,3 +186,13 @@ func linesOf(n *html.Node) string {
 	}
 	return b.String()
 }
+
+// firstText returns the text node with which n begins, or "".
+func firstText(n *html.Node) string {
+	for ; n != nil; n = n.FirstChild {
+		if n.Type == html.TextNode {
+			return n.Data
+		}
+	}
+	return ""
+}

@@ -19,7 +19,7 @@ func TestRender(t *testing.T) {
 		"Answers in bold: yes / <b>no</b>":                               "Answers in bold: yes / [bold: no]",
 		"INR <u>&gt;</u> 3, <u><b>&gt;</b> 4</u>":                        "INR ≥ 3, > 4",
 		"<blockquote style='border:none'>2 tablets":                      "    2 tablets",
-		"<div style='display:flex;gap:1em'><b>Room 1</b><b>25.00</b>":    "Room 1 25.00",
+		"<div style='display:flex'><b>Room 1</b><b>25</b><b>.00</b>":     "Room 1 25.00",
 		`<ol><li style='list-style-type:"a) "'>x`:                        "a) x",
 		"<ol><li>x<li style='display:block'><ul><li>y</ul><li>z":         "1. x\n    - y\n2. z",
 		"<table><tr><td>a<br>b<br>c<br>d<td><br><br>3<td>1<br><br><br>4": "a |   | 1\nb |   |\nc | 3 |\nd |   | 4",

@@ -14,7 +14,7 @@ import (
 type style struct {
 	struck           bool
 	bold, underlined bool
-	flex, flexItem   bool          // the element or its parent spreads out its children
+	flex, flexItem   bool          // the element or its parent has display: flex or grid
 	invisible        bool          // visibility: hidden, which a descendant can undo
 	sizeless         bool          // font-size of 0 or 1px. Only links inherit it, because layouts put it around text that has its own
 	pre              bool          // spaces and line breaks are significant
@@ -34,7 +34,7 @@ type declarations map[string]string
 // properties are those that Render reads.
 var properties = []string{"display", "visibility", "text-decoration", "vertical-align", "white-space", "font-family", "list-style-type", "width", "height", "max-width",
 	"color", "background-color", "background-image", "position", "top", "margin-left", "margin-right", "padding-left", "padding-right", "content",
-	"font-size", "max-height", "overflow", "font-weight", "float", "gap", "justify-content", "border", "border-left"}
+	"font-size", "max-height", "overflow", "font-weight", "float", "border", "border-left"}
 
 var aliases = map[string]string{"text-decoration-line": "text-decoration", "list-style": "list-style-type", "background": "background-color", "font": "font-size"}
 
@@ -158,7 +158,7 @@ func (s style) inherit(tag string, d declarations) style {
 	s.bold = boldWeight.MatchString(d["font-weight"]) || d["font-weight"] == "" && (s.bold || tag == "b" || tag == "strong")
 	s.button = s.button || tag == "button"
 	s.underlined = s.underlined || tag == "u" || strings.Contains(d["text-decoration"], "underline")
-	s.flexItem, s.flex = s.flex, d["display"] == "flex" && (d["gap"] != "" || strings.HasPrefix(d["justify-content"], "space")) || d["display"] == "grid"
+	s.flexItem, s.flex = s.flex, d["display"] == "flex" || d["display"] == "grid"
 	s.sizeless = zeroLength.MatchString(d["font-size"]) || d["font-size"] == "1px" || s.sizeless && tag == "a" && d["font-size"] == ""
 	s.pre = s.pre || tag == "pre" || tag == "textarea" || tag == "xmp" || strings.HasPrefix(d["white-space"], "pre")
 	if v := d["visibility"]; v != "" {

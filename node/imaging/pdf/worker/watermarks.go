@@ -130,7 +130,10 @@ func (p strip) stipple(marked []byte) (legible bool) {
 			}
 		}
 	}
-	for _, i := range dots {
+	for k, i := range dots {
+		if step := pitch * zoom; dots[max(k-1, 0)] != i-step && dots[min(k+1, len(dots)-1)] != i+step {
+			continue // alone, it could pass for a point
+		}
 		ink := uint8(0)
 		if p.pix[i] < 0x80 {
 			ink = 0xFF

@@ -90,3 +90,15 @@ func TestWordPadLists(t *testing.T) {
 	const clause = `updates\par\pard{\listtext 1.\tab}\ls1 Rights\par}`
 	checkSameFax(t, []byte(head+`{\pntext\f0 -\tab}{\*\pn\pnlvlblt{\pntxtb -}}`+clause), []byte(head+`{\f0 -\tab}`+clause))
 }
+
+func TestSpareRows(t *testing.T) {
+	ground.Bulk(t)
+	requirePeer(t, "soffice")
+	const entry, spare = `<row><c><v>12</v></c></row>`, `<row><c s="5" t="str"><f>" "</f><v> </v></c></row>`
+	for last, short := range map[string]bool{spare: true, entry: false} {
+		info, _ := faxOf(t, workbook(t, entry+strings.Repeat(spare, 300)+last), pdfOptions(t))
+		if info.Pages <= 2 != short || info.Losses != nil {
+			t.Errorf("ending with %s: %d pages, and the losses %q", last, info.Pages, info.Losses)
+		}
+	}
+}

@@ -22,7 +22,7 @@ func editorOf(ctx context.Context, name string, uncalculated bool) func(part []b
 	case name == "styles.xml":
 		return prepareODFStyles
 	case name == "content.xml":
-		return fixDateOrder
+		return keepODFValues
 	case name == "xl/styles.xml":
 		return prepareFormats
 	case name == "word/numbering.xml":
@@ -44,15 +44,19 @@ func editorOf(ctx context.Context, name string, uncalculated bool) func(part []b
 
 // prepareODFStyles keeps the stored file name in the header and footer of an OpenDocument.
 func prepareODFStyles(part []byte) (edited []byte, changed bool) {
-	edited, _ = fixDateOrder(fileNameElement.ReplaceAll(part, []byte("$1")))
+	edited, _ = keepODFValues(fileNameElement.ReplaceAll(part, []byte("$1")))
 	return edited, len(edited) != len(part)
 }
 
-// fixDateOrder keeps day and month in the order in which the author of an OpenDocument saw them.
-func fixDateOrder(part []byte) (edited []byte, changed bool) {
+// keepODFValues keeps the dates and random numbers of an OpenDocument as its author saw them.
+func keepODFValues(part []byte) (edited []byte, changed bool) {
 	edited = bytes.ReplaceAll(part, []byte(` number:automatic-order="true"`), nil)
+	edited = volatileFormula.ReplaceAll(edited, []byte("$1"))
 	return edited, len(edited) != len(part)
 }
+
+// volatileFormula matches a formula whose result changes by itself, and captures the beginning of its stored value.
+var volatileFormula = regexp.MustCompile(` table:formula="[^"]*\b(?:TODAY|NOW|RAND\w*)\([^"]*"( office:value-type="\w+" office:(?:\w+-)?value=")`)
 
 // fileNameElement matches a file name field and captures its text. A spreadsheet stores only question marks.
 var fileNameElement = regexp.MustCompile(`<text:file-name(?: [^<>/]*)?>([^<?]+)</text:file-name>`)

@@ -160,3 +160,11 @@ func TestDropFormulas(t *testing.T) {
 		}
 	}
 }
+
+func TestKeepODFValues(t *testing.T) {
+	const today, stored = ` table:formula="of:=TODAY()"`, ` office:value-type="date" office:date-value="2024-12-31"`
+	got, _ := keepODFValues([]byte(`<s number:automatic-order="true"/><c` + today + stored + `/><c` + today + `/>`))
+	if want := `<s/><c` + stored + `/><c` + today + `/>`; string(got) != want {
+		t.Errorf("got %s, want %s", got, want)
+	}
+}

@@ -137,14 +137,18 @@ Sub NarrowColumns(area, first As Long, last As Long)
 	Next
 End Sub
 
-' HideSpareRows hides most of the empty rows that a fill or border adds below a list, often up to row 1000.
+' HideSpareRows hides most of the empty rows that a fill, border or formula adds below a list, often up to row 1000.
 Sub HideSpareRows(sheet)
 	Const Kept = 50, MinSpare = 150
-	Dim used, address, shape, last As Long
+	Dim used, address, shape, last As Long, k As Long
 	used = UsedArea(sheet)
 	If used.RangeAddress.EndRow < MinSpare Then Exit Sub
 	For Each address In used.queryContentCells(AnyContent).RangeAddresses
 		last = Larger(last, address.EndRow)
+	Next
+	For k = 1 To MaxCells
+		If last = 0 Or Not IsBlank(used.getCellRangeByPosition(0, last, used.RangeAddress.EndColumn, last)) Then Exit For
+		last = last - 1
 	Next
 	If used.RangeAddress.EndRow - last < MinSpare Then Exit Sub
 	used = sheet.getCellRangeByPosition(0, last + Kept, 0, used.RangeAddress.EndRow)
@@ -153,6 +157,12 @@ Sub HideSpareRows(sheet)
 	Next
 	used.Rows.IsVisible = False
 End Sub
+
+Function IsBlank(row) As Boolean
+	Dim values
+	values = row.DataArray
+	IsBlank = Trim(Join(values(0), "")) = "" And row.queryFormulaCells(com.sun.star.sheet.FormulaResult.ERROR).Count = 0
+End Function
 
 ' CompleteLastRow extends the printed part of a sheet to the bottom of its last merged cell. LibreOffice
 ' would omit a page that has only the lower part of that cell.

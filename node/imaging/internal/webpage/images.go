@@ -111,6 +111,10 @@ func (p *page) isDecoration(e *element, url string) bool {
 	alt, described := e.lookup("alt") // HTML defines an empty one as the mark of decoration
 	emblem := described && alt == "" && width > 0 && width <= maxEmblem && e.before <= maxLetterhead
 	strip := height > 0 && width >= 3*height
+	fluid := e.attr("height") == "auto" && e.parent.tag == "td" // as in the templates of newsletters
+	if fluid && described && alt == "" && e.before <= maxCaption {
+		return true
+	}
 	if p.site {
 		return e.before == 0 && height < minFigure || e.before <= maxTitle && strip || small && described && (e.before <= maxLetterhead || strip)
 	}

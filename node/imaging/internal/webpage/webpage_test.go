@@ -60,6 +60,7 @@ func TestImagesOfDocument(t *testing.T) {
 		{`<img src=a.png width=520 height=110><img src=b.png>Values:<img src=c.png alt="" width=280>` + letter, "a.png b.png c.png"},
 		{letter + `<footer>Signed: <img src=a.png alt="" width=120 height=60>`, "a.png"},
 		{`<img src=a.png width=200>` + letter + `<img src=a.png>`, "a.png"},
+		{`<table><td><img src=a.png alt="" height=auto>` + letter + letter + `<td><img src=b.png alt="" height=auto>`, "b.png"},
 		{`<img src=a.png width=200>Left hand`, "a.png"},
 	})
 }

@@ -22,6 +22,9 @@ func (b *browser) hold(part string) {
 
 func (b *browser) release() { b.t.Helper(); b.script(`release(); ""`) }
 
+// clickSend presses Send without the mouse, which may miss the button while the preview changes the layout.
+func (b *browser) clickSend() { b.t.Helper(); b.script(`document.querySelector("#go").click(); ""`) }
+
 // expect checks the value of a JavaScript expression.
 func (b *browser) expect(expression, want string) {
 	b.t.Helper()
@@ -86,7 +89,7 @@ func TestBrowserForms(t *testing.T) {
 	b.hold("/preview")
 	choose(b, l.file(t, "note.txt", []byte(lossyText)))
 	b.do("see the upload", chromedp.WaitReady(chromedp.CSS("[name=upload]")))
-	b.do("send", chromedp.Click(chromedp.ID("go")))
+	b.clickSend()
 	b.awaitText("The fax will be sent when")
 	b.release()
 	b.awaitText("Nothing was sent yet")
@@ -113,7 +116,7 @@ func TestBrowserForms(t *testing.T) {
 	b.hold("/upload")
 	choose(b, l.file(t, "terms.txt", []byte("Terms\n")), l.file(t, "prices.txt", []byte("Prices\n")))
 	b.awaitText("prices.txt, waiting")
-	b.do("send", chromedp.Click(chromedp.ID("go")))
+	b.clickSend()
 	b.awaitText("The fax will be sent when all files are uploaded.")
 	jobs(0)
 	b.release()

@@ -64,13 +64,18 @@ func cutTitles(rows [][]string) (titles, table [][]string) {
 // fields of the first, which names each, and a field is wider or narrower than its heading by a tab stop.
 func isExported(rows [][]string) bool {
 	const tabStop = 8
+	var stops []int // of each heading
 	shifted := false
-	for _, row := range rows {
+	for y, row := range rows {
 		if len(row) != len(rows[0]) {
 			return false
 		}
 		for i, field := range row[:len(row)-1] {
-			shifted = shifted || len(expand(field))/tabStop != len(expand(rows[0][i]))/tabStop
+			n := len(expand(field)) / tabStop
+			if y == 0 {
+				stops = append(stops, n)
+			}
+			shifted = shifted || n != stops[i]
 		}
 	}
 	return shifted && !slices.Contains(rows[0], "")

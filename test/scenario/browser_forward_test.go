@@ -57,7 +57,14 @@ func TestBrowserForwardsPages(t *testing.T) {
 	w.awaitScript(b, ticked, "2")
 	b.keys("nurse\r")
 	w.awaitMessage(b, "Page 2 of 3 forwarded.")
-	w.await("e.", w.states) // the excerpt does not wait for the clerk who forwarded it
+	// The excerpt does not wait for the clerk who forwarded it. It has the original's time, so either may be listed first.
+	w.await("map[1:true 3:false]", func() string {
+		done := map[int]bool{} // by number of pages
+		for _, f := range w.list(fax.TrayOpen, fax.TrayDone) {
+			done[f.Fax.Pages] = f.Tray == fax.TrayDone
+		}
+		return fmt.Sprint(done)
+	})
 	for _, f := range slices.Concat(w.list(fax.TrayOpen), w.list(fax.TrayDone)) {
 		if isPart := f.PartOf == whole.ID && f.Fax.Pages == 1; fax.Names(f.Assigned, "nurse") != isPart {
 			t.Errorf("fax %s of %d pages is assigned to %v", f.ID, f.Fax.Pages, f.Assigned)

@@ -1,6 +1,7 @@
 package worker
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -109,6 +110,9 @@ func (e *engine) open(r *remote, password string) (pages int, err error) {
 	e.annotated, e.glyphs = map[int]*annot.Page{}, map[glyphKey]*lettering.Outline{}
 	e.fonts.begin(r)
 	request := &requests.OpenDocument{FileReader: r, FileReaderSize: r.size}
+	if r.repaired != nil {
+		request.FileReader, request.FileReaderSize = bytes.NewReader(r.repaired), int64(len(r.repaired))
+	}
 	if password != "" {
 		request.Password = &password
 	}

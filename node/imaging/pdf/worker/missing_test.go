@@ -3,6 +3,7 @@ package worker_test
 import (
 	"fmt"
 	"os"
+	"reflect"
 	"strings"
 	"testing"
 
@@ -126,6 +127,30 @@ func TestLostInFields(t *testing.T) {
 		}
 		if inks[0] == 0 || inks[0] != inks[1] {
 			t.Errorf("%s: ink of the first and second drawing: %v", c.name, inks)
+		}
+	}
+}
+
+func TestGlyphMapOfAbsentFont(t *testing.T) {
+	ground.Bulk(t)
+	ws := workers(1)
+	var pages []any
+	const single, identity = "1 beginbfchar <20AC> <20AC> endbfchar", "1 beginbfrange <0000> <FFFF> <0000> endbfrange"
+	for _, c := range []struct{ key, toUnicode string }{{"Unused", single}, {"CIDToGIDMap", single}, {"CIDToGIDMap", identity}} {
+		var w pdftest.Writer
+		glyphs := w.Stream("", strings.Repeat("\x00\xBC", 0x2100))
+		euro := w.Stream("", c.toUnicode)
+		font := w.Add(fmt.Sprintf("<</Type/Font/Subtype/Type0/BaseFont/ArialMT/Encoding/Identity-H/ToUnicode %d 0 R/DescendantFonts"+
+			"[<</Type/Font/Subtype/CIDFontType2/BaseFont/ArialMT/FontDescriptor<</Flags 32>>/%s %d 0 R>>]>>", euro, c.key, glyphs))
+		content := w.Stream("", "BT /F 60 Tf 20 30 Td <20AC> Tj ET")
+		doc := w.Document(w.Add(fmt.Sprintf("<</Type/Page/Parent 2 0 R/MediaBox[0 0 100 100]/Contents %d 0 R/Resources<</Font<</F %d 0 R>>>>>>", content, font)))
+		d := open(t, ws, doc, "")
+		p, err := draw(t.Context(), d, 0, 100, 100)
+		if err != nil || p.ink(0, 0, 1, 1) < .01 || d.Lost(0) != (pdf.Lost{}) {
+			t.Fatalf("%s: the euro sign is missing: %v", c, err)
+		}
+		if pages = append(pages, p); !reflect.DeepEqual(p, pages[0]) {
+			t.Errorf("%s: another glyph of the substitute font is drawn", c)
 		}
 	}
 }

@@ -154,6 +154,9 @@ func (s *server) handle(f frame) error {
 		if err != nil {
 			return err
 		}
+		if err := s.engine.repairGlyphMaps(); err != nil {
+			return err
+		}
 		return s.fatal(s.send(pdf.Opened, pdf.Numbers(pages), inventory.Encode(items)))
 	case f.t == pdf.Measure && pdf.ParseNumbers(f.b, &page):
 		w, h, err := s.engine.measure(page)
@@ -248,6 +251,7 @@ type remote struct {
 	features         // found in the chunks fetched so far
 
 	structure    *structure // nil until it is needed
+	repaired     []byte     // a copy that is opened instead, or nil
 	screenLayers []string   // names of the layers that are shown but not printed
 }
 

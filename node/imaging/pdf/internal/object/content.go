@@ -6,6 +6,7 @@ import (
 	"encoding/binary"
 	"hash/adler32"
 	"io"
+	"regexp"
 	"slices"
 	"strings"
 )
@@ -22,6 +23,7 @@ type content struct {
 	corrupt  bool
 	coloured bool
 	slanted  bool
+	identity bool     // see IsIdentityMap
 	xobjects []string // the operands of Do
 }
 
@@ -56,7 +58,7 @@ func (in *inspector) inspect(d dict, data *io.LimitedReader) content {
 	}
 	n, err := in.plain.ReadFrom(io.LimitReader(in.inflater, maxStream))
 	in.total += n
-	c := content{err != nil && !(flushed && err == io.ErrUnexpectedEOF), setsColour(in.plain.Bytes()), slants(in.plain.Bytes()), xobjects(in.plain.Bytes())}
+	c := content{err != nil && !(flushed && err == io.ErrUnexpectedEOF), setsColour(in.plain.Bytes()), slants(in.plain.Bytes()), isIdentityMap(in.plain.Bytes()), xobjects(in.plain.Bytes())}
 	if sum := in.packed.Bytes(); err == nil && n < maxStream && len(sum) >= checksum {
 		c.corrupt = binary.BigEndian.Uint32(sum) != adler32.Checksum(in.plain.Bytes())
 	}
@@ -128,6 +130,16 @@ func slants(b []byte) bool {
 	}
 	return false
 }
+
+var identityRange = regexp.MustCompile(`beginbfrange\s*<0000>\s*<[Ff]{4}>\s*<0000>\s*endbfrange`)
+
+func isIdentityMap(b []byte) bool {
+	const maxSize = 2 << 10
+	return len(b) <= maxSize && identityRange.Match(b)
+}
+
+// IsIdentityMap reports whether v is a ToUnicode stream with a single range that maps all codes to themselves.
+func (v Value) IsIdentityMap() bool { s, _ := v.v.(stream); return s.identity }
 
 // Slanted reports whether page v may draw something diagonally.
 func (v Value) Slanted() bool {

@@ -3,6 +3,7 @@
 package object
 
 import (
+	"iter"
 	"maps"
 	"reflect"
 	"slices"
@@ -71,6 +72,20 @@ func (v Value) Get(path ...string) Value {
 		v = v.resolve(v.dict()[name(key)])
 	}
 	return v
+}
+
+// Reference returns the object number of the entry key, or 0 if the entry is not indirect.
+func (v Value) Reference(key string) int { n, _ := v.dict()[name(key)].(reference); return int(n) }
+
+// Objects returns the indirect objects of the file that holds v, in any order.
+func (v Value) Objects() iter.Seq[Value] {
+	return func(yield func(Value) bool) {
+		for _, x := range v.file {
+			if !yield(v.resolve(x)) {
+				return
+			}
+		}
+	}
 }
 
 // Inherited returns the entry key of v or of its nearest ancestor that has one.

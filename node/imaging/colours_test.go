@@ -73,9 +73,9 @@ func TestStamps(t *testing.T) {
 		{"watermark", ".8 g" + diagonal, 16, true, ""},
 		{"white watermark", "1 g" + diagonal, 16, false, ""},
 		{"covered watermark", ".8 g" + diagonal + " 1 g 0 0 600 800 re f", 16, false, ""},
-		{"watermark under dense text", ".8 g" + diagonal, 8, false, "watermark on page 1"},
+		{"watermark under dense text", ".8 g" + diagonal, 8, false, `watermark on page 1 ("VOID")`},
 		{"stamp above the text", fmt.Sprintf(level, 720), 12, true, ""},
-		{"stamp across the text", fmt.Sprintf(level, 600), 12, false, "watermark on page 1"},
+		{"stamp across the text", fmt.Sprintf(level, 600), 12, false, `watermark on page 1 ("CANCELLED")`},
 	} {
 		page := func(content string) []byte {
 			return pdftest.Document(pdftest.Page{Width: 595, Height: 842, Content: content})

@@ -17,6 +17,7 @@ func (b Box) overlaps(c Box) bool {
 
 // Mark is an object on a page.
 type Mark struct {
+	Object string // the caller's handle
 	Box
 	Colour
 	Kind Kind

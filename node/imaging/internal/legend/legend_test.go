@@ -62,11 +62,11 @@ func TestAmbiguous(t *testing.T) {
 	key := func(colours ...Colour) (marks []Mark) {
 		for i, c := range colours {
 			y := float64(15 * i)
-			marks = append(marks, Mark{Box{0, y, 8, y + 8}, c, Shape}, Mark{Box{12, y, 60, y + 8}, black, Text})
+			marks = append(marks, Mark{Box: Box{0, y, 8, y + 8}, Colour: c, Kind: Shape}, Mark{Box: Box{12, y, 60, y + 8}, Colour: black, Kind: Text})
 		}
 		return marks
 	}
-	bars := []Mark{{Box{100, 0, 120, 80}, red, Shape}, {Box{130, 0, 150, 50}, green, Shape}, {Box{160, 0, 180, 50}, pale, Shape}}
+	bars := []Mark{{Box: Box{100, 0, 120, 80}, Colour: red, Kind: Shape}, {Box: Box{130, 0, 150, 50}, Colour: green, Kind: Shape}, {Box: Box{160, 0, 180, 50}, Colour: pale, Kind: Shape}}
 	for _, c := range []struct {
 		name  string
 		marks []Mark
@@ -77,7 +77,7 @@ func TestAmbiguous(t *testing.T) {
 		{"no chart", key(red, green), 0},
 		{"no key", bars, 0},
 		{"bullets", slices.Concat(bars, key(slices.Repeat([]Colour{red, green}, 5)...)), 0},
-		{"a letter in a swatch", slices.Concat(bars, key(red, green), []Mark{{Box{2, 2, 6, 6}, black, Text}}), 0},
+		{"a letter in a swatch", slices.Concat(bars, key(red, green), []Mark{{Box: Box{2, 2, 6, 6}, Colour: black, Kind: Text}}), 0},
 	} {
 		if got := Ambiguous(c.marks); len(got) != c.want {
 			t.Errorf("%s: got the labels %v, want %d", c.name, got, c.want)

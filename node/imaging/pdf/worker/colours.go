@@ -28,8 +28,8 @@ func (e *engine) listColours(page *annot.Page) {
 	for _, b := range legend.Highlights(marks) {
 		page.Highlights = append(page.Highlights, annot.Rect(b))
 	}
-	for range legend.Stamps(marks) {
-		page.Add(inventory.Stamp, "")
+	for _, stamp := range legend.Stamps(marks) {
+		page.Add(inventory.Stamp, e.textOf(references.FPDF_PAGEOBJECT(stamp.Object)))
 	}
 	for _, label := range legend.Ambiguous(marks) {
 		page.Add(inventory.ColourKey, e.textIn(text, label))
@@ -90,6 +90,20 @@ func (e *engine) textIn(text references.FPDF_TEXTPAGE, b legend.Box) string {
 	return found.Text
 }
 
+// textOf returns the text of an object of the current page, or "" if it has none.
+func (e *engine) textOf(obj references.FPDF_PAGEOBJECT) string {
+	loaded, err := e.lib.FPDFText_LoadPage(&requests.FPDFText_LoadPage{Page: e.current()})
+	if err != nil {
+		return ""
+	}
+	defer e.lib.FPDFText_ClosePage(&requests.FPDFText_ClosePage{TextPage: loaded.TextPage}) // freed with the document at the latest
+	found, err := e.lib.FPDFTextObj_GetText(&requests.FPDFTextObj_GetText{PageObject: obj, TextPage: loaded.TextPage})
+	if err != nil {
+		return ""
+	}
+	return found.Text
+}
+
 // marks returns the texts, paths and images of the current page.
 func (e *engine) marks() (marks []legend.Mark) {
 	count, err := e.lib.FPDFPage_CountObjects(&requests.FPDFPage_CountObjects{Page: e.current()})
@@ -129,7 +143,7 @@ func (e *engine) marksOf(obj references.FPDF_PAGEOBJECT, budget *int) []legend.M
 	if err != nil || err2 != nil {
 		return nil
 	}
-	m := legend.Mark{Box: legend.Box{Left: float64(box.Left), Bottom: float64(box.Bottom), Right: float64(box.Right), Top: float64(box.Top)}}
+	m := legend.Mark{Object: string(obj), Box: legend.Box{Left: float64(box.Left), Bottom: float64(box.Bottom), Right: float64(box.Right), Top: float64(box.Top)}}
 	switch kind.Type {
 	case enums.FPDF_PAGEOBJ_FORM:
 		return e.formMarks(obj, budget)

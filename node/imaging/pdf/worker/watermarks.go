@@ -88,7 +88,7 @@ func (e *engine) isWordArt(obj references.FPDF_PAGEOBJECT, fill structs.FPDF_COL
 func (e *engine) renderMarked(p strip, watermarks []references.FPDF_PAGEOBJECT, done func(p strip, l lost) error) error {
 	var marked []byte
 	var missing lost
-	before := e.lost
+	before, label := e.lost, e.textOf(watermarks[0])
 	if err := e.render(p, func(p strip, l lost) error { marked, missing = slices.Clone(p.pix), l; return nil }); err != nil {
 		return err
 	}
@@ -100,7 +100,7 @@ func (e *engine) renderMarked(p strip, watermarks []references.FPDF_PAGEOBJECT, 
 	return e.render(p, func(p strip, l lost) error {
 		isStamp := func(item inventory.Item) bool { return item.Kind == inventory.Stamp }
 		if !p.stipple(marked) && !slices.ContainsFunc(l.annotations.Items, isStamp) {
-			l.annotations.Add(inventory.Stamp, "")
+			l.annotations.Add(inventory.Stamp, label)
 		}
 		if l.count > missing.count { // a watermark has passed for their ink
 			missing = l

@@ -79,7 +79,7 @@ func (j *job) listOffice(ctx context.Context, document *io.SectionReader, text *
 	format := cmp.Or(inspectOffice(document, document.Size()).component.flatFormat, writer.flatFormat)
 	by.args = slices.Clone(by.args)
 	by.args[slices.Index(by.args, "pdf")] = format
-	if err := j.runIn(ctx, Office, task{document: document, output: documentName + "." + format, result: flat}, by, path); err != nil {
+	if err := j.runIn(ctx, Office, task{document: j.document, output: documentName + "." + format, result: flat}, by, path); err != nil {
 		return []inventory.Item{{Kind: inventory.Unchecked}}, ctx.Err()
 	}
 	return inventory.FlatODF(io.NewSectionReader(flat, 0, flat.Size()), can), nil

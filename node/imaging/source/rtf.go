@@ -23,6 +23,8 @@ var (
 	// oldListItem matches the label of an old-style list's item. It captures the label's text, and the indents that
 	// follow the first label. WordPad mixes such lists with new-style ones, whose numbers LibreOffice would continue in them.
 	oldListItem = regexp.MustCompile(`\{\\pntext ?([^{}]*)\}(?:\{\\\*\\pn(?:[^{}]|\{[^{}]*\})*\}(\s*(?:\\[a-z]+-?\d*)*\\li\d+ ?)?)?`)
+	// rtfShape matches the beginning of a drawing or text box, and rtfHidden the property that hides it.
+	rtfShape, rtfHidden = regexp.MustCompile(`\{\\shp\b`), regexp.MustCompile(`\\sn fHidden\}\s*\{\\sv 1\}`)
 	// rtfData lists the destinations without running text, apart from those that begin with \*.
 	rtfData = strings.Fields(`fonttbl colortbl stylesheet info pict listtext pntext pntxtb pntxta fldinst`)
 )
@@ -36,12 +38,12 @@ func prepareRTF(dst io.Writer, document *io.SectionReader) bool {
 	if n, _ := document.ReadAt(file, 0); n < len(file) {
 		return false
 	}
-	frozen, edited := freezeRTF(file), file
+	frozen, edited := freezeRTF(file), dropHiddenShapes(file)
 	switch {
 	case bytes.Contains(file, []byte(`\generator Riched`)) && bytes.Contains(file, []byte(`\listtable`)):
-		edited = oldListItem.ReplaceAll(file, []byte("$2{$1}"))
+		edited = oldListItem.ReplaceAll(edited, []byte("$2{$1}"))
 	case bytes.Contains(file, []byte(`\cocoartf`)): // LibreOffice ignores the line separator of macOS
-		edited = bytes.ReplaceAll(file, []byte(`\u8232 `), []byte(`\line `))
+		edited = bytes.ReplaceAll(edited, []byte(`\u8232 `), []byte(`\line `))
 	}
 	if translated := translateRTFSymbols(edited); translated != nil {
 		edited = translated
@@ -66,18 +68,40 @@ func freezeRTF(file []byte) (changed bool) {
 // rtfFontTable returns the entries of a file's font table.
 func rtfFontTable(file []byte) []byte {
 	_, table, _ := bytes.Cut(file, []byte(`\fonttbl`))
-	depth := 0
-	for i, c := range table {
-		switch {
+	return restOfGroup(table)
+}
+
+// restOfGroup returns b up to the brace that closes an open group, or nil if there is none.
+func restOfGroup(b []byte) []byte {
+	for i, depth := 0, 0; i < len(b); i++ {
+		switch c := b[i]; {
+		case c == '\\':
+			i++
 		case c == '{':
 			depth++
 		case c == '}' && depth == 0:
-			return table[:i]
+			return b[:i]
 		case c == '}':
 			depth--
 		}
 	}
 	return nil
+}
+
+// dropHiddenShapes is like dropHiddenDrawings for an RTF file. It keeps shapes with binary data, whose braces mean nothing.
+func dropHiddenShapes(file []byte) (kept []byte) {
+	for at := rtfShape.FindIndex(file); at != nil; at = rtfShape.FindIndex(file) {
+		start := at[0] + 1
+		shape := restOfGroup(file[start:])
+		if shape == nil {
+			break
+		}
+		kept, file = append(kept, file[:start]...), file[start+len(shape):]
+		if properties, _, _ := bytes.Cut(shape, []byte(`\shptxt`)); !rtfHidden.Match(properties) || bytes.Contains(shape, []byte(`\bin`)) {
+			kept = append(kept, shape...)
+		}
+	}
+	return append(kept, file...)
 }
 
 // rtfGroup is the state within a pair of braces.

@@ -11,17 +11,19 @@ var frameContent = strings.Fields(`text-box image object object-ole table title 
 
 // odf lists the content of an OpenDocument package.
 func (o *office) odf() {
-	o.part("content.xml", o.odfVisitor())
-	for _, name := range []string{"styles.xml", "META-INF/manifest.xml"} { // styles hold headers and footers
+	v := o.odfVisitor()
+	for _, name := range []string{"styles.xml", "content.xml", "META-INF/manifest.xml"} { // styles hold headers and footers
 		if o.has(name) {
-			o.part(name, o.odfVisitor())
+			o.part(name, v)
 		}
 	}
 }
 
 func (o *office) odfVisitor() visitor {
 	hiddenStyles := map[string]bool{}
+	body := odfBody{passageWriter: passageWriter{Text: o.Text}, unseenStyles: map[string]bool{}, parents: map[string]string{}}
 	end := func(e *element) {
+		body.end(e)
 		link := e.attr("href")
 		switch {
 		case e.is("deletion", "changed-region"):
@@ -48,6 +50,7 @@ func (o *office) odfVisitor() visitor {
 		}
 	}
 	return visitor{end, func(e *element, text string) {
+		body.text(e, text)
 		paragraph := cmp.Or(e.within("p"), e.within("h"))
 		if comment := e.within("annotation"); comment != nil && paragraph.within("annotation") == comment {
 			comment.collect(text)

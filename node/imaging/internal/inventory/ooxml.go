@@ -107,7 +107,7 @@ var omittedField = regexp.MustCompile(`(?i)^\s*(?:LISTNUM|EQ\s.*\\[fr] ?\()`)
 
 func (o *office) ooxmlVisitor() visitor {
 	blackedOut := o.blackedOutFormats()
-	body := wordBody{Text: o.Text, hiddenStyles: map[string]bool{}}
+	body := wordBody{passageWriter: passageWriter{Text: o.Text}, hiddenStyles: map[string]bool{}}
 	if styles := "word/styles.xml"; o.has(styles) {
 		o.part(styles, visitor{end: body.end})
 	}

@@ -5,12 +5,10 @@ import "slices"
 // wordBody collects the passages in the body of a Word document. It leaves out the text that Word
 // hides or may replace. Headers and notes are left out because a document can hold unused ones.
 type wordBody struct {
-	*Text
-	passage   []byte
-	paragraph *element // of passage
-	fields    int      // open fields
-	hidden    bool     // the current run is hidden or in a symbol font
-	styled    bool     // the current paragraph has a style that hides text
+	passageWriter
+	fields int  // open fields
+	hidden bool // the current run is hidden or in a symbol font
+	styled bool // the current paragraph has a style that hides text
 
 	hiddenDrawing *element // the enclosing one, or nil
 	hiddenStyles  map[string]bool
@@ -24,11 +22,7 @@ func (b *wordBody) text(t *element, text string) {
 		b.flush()
 		return
 	}
-	if p := t.within("p"); p != b.paragraph { // a text box interrupts its paragraph
-		b.flush()
-		b.paragraph = p
-	}
-	b.passage = append(b.passage, text...)
+	b.write(t.within("p"), text)
 }
 
 func (b *wordBody) end(e *element) {
@@ -62,9 +56,3 @@ func (b *wordBody) end(e *element) {
 }
 
 var symbolFonts = []string{"Symbol", "Webdings", "Wingdings", "Wingdings 2", "Wingdings 3"}
-
-func (b *wordBody) flush() {
-	if len(b.passage) > 0 {
-		b.Passages, b.passage = append(b.Passages, string(b.passage)), b.passage[:0]
-	}
-}

@@ -71,6 +71,27 @@ type Text struct {
 	Split bool
 }
 
+// passageWriter joins the runs of a document's paragraphs into Passages.
+type passageWriter struct {
+	*Text
+	passage   []byte
+	paragraph *element // of passage
+}
+
+func (w *passageWriter) write(paragraph *element, text string) {
+	if paragraph != w.paragraph { // a text box interrupts its paragraph
+		w.flush()
+		w.paragraph = paragraph
+	}
+	w.passage = append(w.passage, text...)
+}
+
+func (w *passageWriter) flush() {
+	if len(w.passage) > 0 {
+		w.Passages, w.passage = append(w.Passages, string(w.passage)), w.passage[:0]
+	}
+}
+
 // cellError matches the text that a spreadsheet shows in place of a cell's value.
 var cellError = regexp.MustCompile(`^(?:#(?:NAME\?|VALUE!|REF!|##+)|Err:\d{3})$`)
 

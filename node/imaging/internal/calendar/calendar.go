@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/faxmesh/faxmesh/node/imaging/internal/htmltext"
 )
 
 // maxSize is the size in bytes of the largest file: an invitation, not a whole calendar.
@@ -65,10 +67,15 @@ func Text(file, message string) string {
 	return text.String()
 }
 
-// writeEvent reports false if event is described only in HTML. message has no spaces.
+// writeEvent reports false if event is described only in HTML that text cannot show. message has no spaces.
 func writeEvent(text *strings.Builder, event map[string][]string, message string) bool {
 	if event["X-ALT-DESC"] != nil && event["DESCRIPTION"] == nil {
-		return false
+		const columns = 70
+		page, err := htmltext.Render(strings.Join(event["X-ALT-DESC"], ""), htmltext.Options{Columns: columns, Image: func(htmltext.Image) string { return "" }})
+		if err != nil || page != (htmltext.Result{Text: page.Text}) {
+			return false
+		}
+		event["DESCRIPTION"] = []string{strings.ReplaceAll(page.Text, "\n", "\n"+strings.Repeat(" ", len("Details:  ")))}
 	}
 	event["DESCRIPTION"] = slices.DeleteFunc(event["DESCRIPTION"], func(d string) bool { return strings.Contains(message, strings.Join(strings.Fields(d), "")) })
 	if end := event["DTEND"]; end != nil && len(end[0]) == len(time.DateOnly) && slices.Compare(end, event["DTSTART"]) <= 0 {

@@ -135,8 +135,8 @@ func (b *builder) element(n *html.Node, d declarations, s style) {
 		b.indent("> ", "> ", n, s)
 	case tag == "dd", tag == "blockquote", tag == "li": // Gmail's indent, and Outlook's sublist
 		b.indent("    ", "    ", n, s)
-	case tag == "u" && !s.link && underlinedSign(n) != "":
-		b.text(underlinedSign(n), s)
+	case s.underlined && !s.link && b.underlinedSign(n) != "":
+		b.text(b.underlinedSign(n), s)
 	case tag == "q":
 		b.text(`"`, s)
 		b.children(n, s)

@@ -48,11 +48,13 @@ func (b *builder) emphasis(s style) string {
 	return ""
 }
 
-// underlinedSign returns the sign for which people type the u element n, or "" if n is part of an underlined phrase.
-func underlinedSign(n *html.Node) string {
+// underlinedSign returns the sign for which people type the underlined element n, or "" if n is part of an underlined phrase.
+func (b *builder) underlinedSign(n *html.Node) string {
+	underlines := func(n *html.Node) bool {
+		return n != nil && (n.Data == "u" || n.Data == "span" && strings.Contains(b.sheet.of(n)["text-decoration"], "underline"))
+	}
 	sign := map[string]string{">": "≥", "<": "≤", "+": "±"}[strings.TrimSpace(firstText(n))]
-	if sign == "" || !startsWithNumber.MatchString(firstText(n.NextSibling)) || n.NextSibling.Data == "u" ||
-		n.PrevSibling != nil && n.PrevSibling.Data == "u" || len(textOf(n)) > 1 {
+	if sign == "" || !underlines(n) || !startsWithNumber.MatchString(firstText(n.NextSibling)) || underlines(n.NextSibling) || underlines(n.PrevSibling) || len(textOf(n)) > 1 {
 		return ""
 	}
 	return sign

@@ -21,12 +21,13 @@ addEventListener("load", () => {
 	};
 	[...document.styleSheets].filter(sheet => !sheet.href).forEach(lowerBreakpoints);
 
-	// Do what the page's own scripts would: end the entrance animations and remove the loading screen.
-	// A fixed bar would cover text on every page.
 	for (const e of document.querySelectorAll("[data-cfemail]")) { // an address that Cloudflare has scrambled
 		const [key, ...bytes] = (e.getAttribute("data-cfemail")?.match(/../g) ?? []).map(hex => parseInt(hex, 16));
 		e.textContent = new TextDecoder().decode(Uint8Array.from(bytes, byte => byte ^ key));
 	}
+
+	// Do what the page's own scripts would: end the entrance animations and remove the loading screen.
+	// A fixed bar would cover text on every page.
 	const scripted = document.scripts.length > 1;
 	const longNotice = 200; // characters
 	const notice = /alert|confirm|tab-|status|error|success|message|msg|toast|tip|modal|popup|dropdown|hid(?:e|den)|invisible/i;

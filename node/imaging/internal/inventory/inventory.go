@@ -40,6 +40,8 @@ const (
 	HeaderImage      // an image in a worksheet's page header or footer
 	ColourKey        // a colour that the document explains, and that looks like another on a fax
 	Stamp            // a stamp or watermark that cannot be told from the text under it
+	Scripted         // a text of a web page that a script may write or change
+	CutList          // a list that continues below the print area of its sheet
 
 	Redaction  // a redaction mark that was never applied
 	Deletion   // a tracked deletion

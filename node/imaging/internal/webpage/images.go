@@ -14,6 +14,7 @@ const (
 	maxIcon, maxSquareIcon      = 49, 64
 	maxLogoWidth, maxLogoHeight = 300, 150
 	maxEmblem                   = 150 // width of a logo that follows text
+	maxThumbnail                = 100
 	minMasthead                 = 700 // width
 	minHeading                  = 20  // height
 	minFigure                   = 300 // height
@@ -28,6 +29,10 @@ var (
 		`(?:^|[^a-z])(?:hero|header|footer|masthead|bg|background|divider|separator|bullet|arrow|button|btn|avatar|emoji|spinner|(?:pre)?loader|loading)(?:$|[^a-z])`)
 	// contentName matches those of an image that carries data wherever it is.
 	contentName = regexp.MustCompile(`(?i)signature|unterschrift|barcode|(?:^|[^a-z])(?:qr|stamp|scan)(?:code|$|[^a-z])`)
+	// portraitName matches those of a person's photograph, which may stand where a site has its logo.
+	portraitName = regexp.MustCompile(`(?i)portr[aä]i?t|profil|headshot|passfoto`)
+	// stockPhoto matches the address of an image from a library of illustrations or placeholders.
+	stockPhoto = regexp.MustCompile(`^(?:https?:)?//(?:\w+\.)?(?:unsplash\.com|pexels\.com|pixabay\.com|picsum\.photos|placeholder\.com|placehold\.\w+)/`)
 	// markName matches the file name of a mark that is the value of a table cell.
 	markName = regexp.MustCompile(`(?i)(?:^|[^a-z])(?:tick|check(?:ed|mark)?|cross|yes|no)\.`)
 	// buttonName matches the file name of a common icon in a link.
@@ -90,13 +95,15 @@ func (p *page) isDecoration(e *element, url string) bool {
 		return false
 	case e.furniture, p.isIcon(e), role == "presentation", role == "none", e.attr("aria-hidden") == "true", decorationName.MatchString(host.ReplaceAllString(url, "") + " " + description):
 		return true
-	case p.isButton(e, url):
+	case p.isButton(e, url), stockPhoto.MatchString(url):
 		return true
 	case e.link != nil && mediaFile.MatchString(e.link.attr("href")):
 		return false
 	case e.link != nil && p.site && height < minFigure && !strings.Contains(e.link.attr("href"), "?"):
 		return true
-	case p.body < maxCaption:
+	case e.link != nil && width > 0 && max(width, height) <= maxThumbnail && p.linkTexts[e.attr("alt")]: // as beside an article of an order
+		return true
+	case p.body < maxCaption, portraitName.MatchString(path.Base(url) + " " + description):
 		return false
 	case e.link != nil && homePage.MatchString(e.link.attr("href")):
 		return true

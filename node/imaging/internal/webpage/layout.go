@@ -27,7 +27,7 @@ var (
 )
 
 func newPage(tree *htmltext.Tree) *page {
-	p := &page{Tree: tree, linkImages: map[string]int{}}
+	p := &page{Tree: tree, linkImages: map[string]int{}, linkTexts: map[string]bool{}}
 	p.collect(&element{Node: tree.Root})
 	targets := map[string]bool{}
 	for _, e := range p.elements {
@@ -36,6 +36,9 @@ func newPage(tree *htmltext.Tree) *page {
 		}
 		if e.tag == "img" && (e.link != nil || e.parent.letters > 0 && e.parent.linked == e.parent.letters) {
 			p.linkImages[e.attr("src")]++
+		}
+		if e == e.link && e.letters > 0 {
+			p.linkTexts[p.excerpt(e)] = true
 		}
 		p.site = p.site || e.tag == "nav" || len(targets) >= minSiteLinks
 	}

@@ -1,11 +1,14 @@
 package webpage
 
 import (
+	"cmp"
 	"regexp"
 	"slices"
 	"strings"
 
 	"golang.org/x/net/html"
+
+	"github.com/faxmesh/faxmesh/node/imaging/internal/inventory"
 )
 
 var (
@@ -13,6 +16,8 @@ var (
 	write = regexp.MustCompile(`(?:(\w*)\.(?:innerHTML|innerText|textContent)\s*\+?=[^=]|(?:\w\w|\W)\.value\s*\+?=[^=]|document\.write|\.insertAdjacent|\.append(?:Child)?\((\w*)|\.(?:html|text)\([^)])[^;\n]*`)
 	// selector matches the ID or class by which a script finds an element, and captures it.
 	selector = regexp.MustCompile(`(?:By(?:Id|ClassName)\(\s*["']|\(\s*["'][#.])([\w-]+)|\b(tbody)\b`)
+	// amount matches a sum of money or a measurement.
+	amount = regexp.MustCompile(`\d\pZ*\p{Sc}|\p{Sc}\pZ*\d|\d[.,]\d`)
 	// dummy matches the text of an element that waits for its value.
 	dummy = regexp.MustCompile(`(?i)^(?:[^\pL1-9]*|.*:|[^1-9]*(?:0|n/a|loading|\.\.\.|…|--)[^1-9]*)$`)
 	// noticeName matches the names of an element that stays empty until a visitor acts.
@@ -43,8 +48,8 @@ const (
 	functionHead = `\s*(?:async\s*)?(?:function\s*\([^()]*\)|(?:\([^()]*\)|\w+)\s*=>)\s*\{`
 )
 
-// needsScripts reports whether a script adds content to the page as it opens.
-func (p *page) needsScripts() bool {
+// listScripted adds the content that a script writes as the page opens.
+func (p *page) listScripted(list *inventory.List) {
 	var code strings.Builder
 	linked, unfilled := false, p.letters < maxCaption/4
 	for _, e := range p.elements {
@@ -64,13 +69,25 @@ func (p *page) needsScripts() bool {
 			unfilled = unfilled || e.letters == 0 && e.FirstChild == e.LastChild && (e.FirstChild == nil || e.FirstChild.Type == html.TextNode)
 		}
 	}
-	if linked && unfilled {
-		return true
-	}
 	run := startupCode(code.String())
+	gaps := p.gapsFor(run)
 	// Sites and publishing programs bring scripts that write to menus, forms and tooltips.
 	generated := slices.ContainsFunc(p.elements, func(e *element) bool { return e.attr("name") == "generator" || e.attr("name") == "__VIEWSTATE" })
-	complete := (p.site || generated) && p.body > maxLetterhead && !p.hasGapFor(run)
+	complete := (p.site || generated) && p.body > maxLetterhead && len(gaps) == 0
+	if !(linked && unfilled) && !writesContent(run, complete) {
+		return
+	}
+	for _, e := range gaps {
+		list.Add(inventory.Scripted, cmp.Or(p.excerpt(e), p.excerpt(e.parent)))
+	}
+	if len(gaps) == 0 {
+		list.Add(inventory.Scripted, "")
+	}
+}
+
+// writesContent reports whether the script run adds content to its page. If the page's elements are
+// complete, only document.write counts.
+func writesContent(run string, complete bool) bool {
 	loads := map[string]bool{}
 	for _, found := range loader.FindAllStringSubmatch(run, -1) {
 		loads[found[1]] = true
@@ -83,22 +100,31 @@ func (p *page) needsScripts() bool {
 	return false
 }
 
-// hasGapFor reports whether script names an element of the page's body that may lack content.
-func (p *page) hasGapFor(script string) bool {
+// gapsFor returns the gaps that script names.
+func (p *page) gapsFor(script string) (gaps []*element) {
 	named := map[string]bool{}
 	for _, found := range selector.FindAllStringSubmatch(script, -1) {
 		named[found[1]+found[2]] = true
 	}
-	return slices.ContainsFunc(p.elements, func(e *element) bool {
-		if e.hidden || e.furniture || e.link != nil || !slices.ContainsFunc(strings.Fields(e.names()), func(name string) bool { return named[name] }) ||
-			noticeName.MatchString(e.names()+" "+e.parent.names()) {
-			return false
+	for _, e := range p.elements {
+		if slices.ContainsFunc(strings.Fields(e.names()), func(name string) bool { return named[name] }) && p.isGap(e) {
+			gaps = append(gaps, e)
 		}
-		if e.tag == "input" {
-			return e.attr("value") == "" && e.attr("name") == "" // a visitor fills in those that are submitted
-		}
-		return e.tag == "table" || e.tag == "tbody" || e.letters < maxTitle && holdsText.MatchString(e.tag) && dummy.MatchString(p.excerpt(e))
-	})
+	}
+	return gaps
+}
+
+// isGap reports whether e is a part of the page's body that may lack its content or have a stale result.
+func (p *page) isGap(e *element) bool {
+	switch {
+	case e.hidden, e.furniture, e.link != nil, noticeName.MatchString(e.names() + " " + e.parent.names()):
+		return false
+	case e.tag == "input":
+		return e.attr("value") == "" && e.attr("name") == "" // a visitor fills in those that are submitted
+	case e.letters < maxTitle && holdsText.MatchString(e.tag):
+		return dummy.MatchString(p.excerpt(e)) || e.attr("id") != "" && amount.MatchString(p.excerpt(e))
+	}
+	return e.tag == "table" || e.tag == "tbody"
 }
 
 // startupCode returns script without the functions that run only after a visitor's action. It does

@@ -62,9 +62,7 @@ func List(document string, browser bool, c inventory.Converter) []inventory.Item
 		}
 	}
 	p.listStyleSheets(&list)
-	if p.needsScripts() {
-		list.Add(inventory.BrowserOnly, "script")
-	}
+	p.listScripted(&list)
 	return append(list.Items, inventory.Letters(p.text.String(), c)...)
 }
 
@@ -79,6 +77,7 @@ type page struct {
 	site     bool            // the page has the navigation of a web site, unlike a letter or report
 
 	linkImages map[string]int // how often each image is in or beside a link
+	linkTexts  map[string]bool
 }
 
 // element is an element of a page.

@@ -15,6 +15,9 @@ const nav = `<nav><a href=a.html>Home</a></nav>`
 func questions(page string, browser bool) string {
 	var names []string
 	for _, item := range List(page, browser, inventory.Converter{HasFont: func(r rune) bool { return r < 0x1000 }}) {
+		if item.Kind == inventory.Scripted {
+			item.Name = strings.TrimSpace("script " + item.Name)
+		}
 		if item.Kind != inventory.Decoration && item.Kind != inventory.StyleSheet {
 			names = append(names, item.Name)
 		}
@@ -71,6 +74,8 @@ func TestImagesOfSite(t *testing.T) {
 		{`<img src=beach.jpg width=940 height=198>` + letter + `<img src=wound.jpg>`, "wound.jpg"},
 		{letter + `<a href="viewer?id=3"><img src=ecg.png></a><img src=//bannerhealth.example/silicone.jpg>`, "ecg.png silicone.jpg"},
 		{`Staff<img src=portrait.jpg width=140 height=140>` + letter + `<img src=fees.gif width=269 height=30><table><td><img src=tick.png width=16>`, "portrait.jpg fees.gif tick.png"},
+		{`<img src=profile.jpg>` + letter + `<img src=https://images.unsplash.com/photo-1>`, "profile.jpg"},
+		{letter + `<a href=?1><img src=a.jpg alt=Gloves width=90></a><a href=?1>Gloves</a><a href=?2><img src=b.jpg alt=Rash width=90></a>`, "b.jpg"},
 		{`<img src=prices.png>`, "prices.png"},
 		{letter + `<a href=next.html><img src=a.png></a><a href=large.jpg><img src=b.png>`, "b.png"},
 		{letter + `<div class=card-footer><img src=a.png></div><footer><img src=qr.png>`, "a.png qr.png"},
@@ -96,8 +101,9 @@ func TestScripts(t *testing.T) {
 		{`<script src=a.js></script><table><tbody id=items> </tbody></table>`, "script"},
 		{`<script src=a.js></script><p>Mail: <script>address("desk");</script>`, "script"},
 		{`<script src=a.js></script><p><a href=1>1</a><script>track(1);</script>`, ""},
-		{nav + `<table id=rows><th>Dose</table><script>$("#rows").append(row)</script>`, "script"},
-		{nav + `<b id=sum>EUR 0.00</b><script>$("#sum").text(5)</script>`, "script"},
+		{nav + `<table id=rows><th>Dose</table><script>$("#rows").append(row)</script>`, "script Dose"},
+		{nav + `<b id=sum>EUR 0.00</b><script>$("#sum").text(5)</script>`, "script EUR 0.00"},
+		{nav + `<b id=sum>£25</b><script>$("#sum").text(5)</script>`, "script £25"},
 		{nav + `<p class=login>Log in<script>$(".login").html(form)</script>`, ""},
 		{`<script>document.write("<img src=hit?" + document.referrer + ">")</script>`, ""},
 		{`<script src=a.js></script><div id=chart-1></div>`, "script"},

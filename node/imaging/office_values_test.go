@@ -102,3 +102,47 @@ func TestSpareRows(t *testing.T) {
 		}
 	}
 }
+
+// rtfTextBox returns a document with a text box that has room for two short lines.
+func rtfTextBox(properties, text string) []byte {
+	return []byte(`{\rtf1 Dose{\v unseen}{\shp{\*\shpinst\shpleft3000\shptop0\shpright6000\shpbottom700\shpwr3{\sp{\sn shapeType}{\sv 202}}` + properties + `{\shptxt ` + text + `\par}}}\par}`)
+}
+
+func TestHiddenRTFShape(t *testing.T) {
+	checkSameFax(t, rtfTextBox(`{\sp{\sn fHidden}{\sv 1}}`, `secret \}`), []byte(`{\rtf1 Dose\par}`))
+}
+
+func TestOverfullRTFTextBox(t *testing.T) {
+	ground.Bulk(t)
+	requirePeer(t, "soffice")
+	for text, loss := range map[string]string{`Every day`: "", `Every\par day\par\par\par except Fridays`: "except Fridays"} {
+		info, _ := faxOf(t, rtfTextBox("", text), pdfOptions(t))
+		checkNotes(t, text, info.Losses, loss)
+	}
+}
+
+func TestPrintAreaWithinList(t *testing.T) {
+	ground.Bulk(t)
+	requirePeer(t, "soffice")
+	const area = `</sheets><definedNames><definedName name="_xlnm.Print_Area" localSheetId="0">A!$A$1:$B$2</definedName></definedNames>`
+	row := func(drug string) string {
+		return `<row><c t="inlineStr"><is><t>` + drug + `</t></is></c><c><v>5</v></c></row>`
+	}
+	for below, loss := range map[string]string{row("Warfarin"): "Warfarin", "<row/>" + row("Scratch"): ""} {
+		info, _ := faxOf(t, editPackage(t, workbook(t, row("Aspirin")+row("Insulin")+below), "</sheets>", area), pdfOptions(t))
+		checkNotes(t, below, info.Losses, loss)
+	}
+}
+
+func TestTrafficLights(t *testing.T) {
+	icons := func(set string) []byte {
+		return workbook(t, `<row><c><v>1</v></c></row><row><c><v>3</v></c></row>`, `<conditionalFormatting sqref="A1:A2"><cfRule type="iconSet" priority="1"><iconSet`+set+
+			`><cfvo type="num" val="1"/><cfvo type="num" val="2"/><cfvo type="num" val="3"/></iconSet></cfRule></conditionalFormatting>`)
+	}
+	checkSameFax(t, icons(""), icons(` iconSet="3Signs"`))
+}
+
+func TestMentionOfYellowCells(t *testing.T) {
+	form := workbook(t, `<row><c t="inlineStr"><is><t>Fill in the yellow fields</t></is></c></row><row><c s="5"/></row><row><c s="6"/></row>`)
+	checkSameFax(t, editPackage(t, form, "E2F0D9", "FFFF99", "FBE5D6", "EEEEEE"), editPackage(t, form, "E2F0D9", "FFFF99", "FBE5D6", "FFFFFF"))
+}

@@ -24,6 +24,8 @@ var (
 	newFormula = regexp.MustCompile(`<f(?: a?ca="\w+"| t="array"| ref="[\w:]+")*>[^<]*_xlfn\.(?:X|_xlws|LET|LAMBDA|UNIQUE|SORTBY|SEQUENCE|TEXT[SBA]|[HV]STACK|TAKE|DROP|CHOOSE|ANCHOR|SINGLE)[^<]*</f>(<v>(?:[^0<]|0[^<]))`)
 	// bareResult matches the text result of a removed formula, whose line breaks LibreOffice would ignore.
 	bareResult = regexp.MustCompile(`t="str"([^<>]*)><v(?: [^<>/]*)?>([^<]+)</v>`)
+	// colouredIcons matches a set of three icons that look alike on a fax, as the default does, and captures its other attributes.
+	colouredIcons = regexp.MustCompile(`<iconSet(?: iconSet="3(?:TrafficLights|Flags|Symbols)\d?")?((?: (?:showValue|percent|reverse)="\w+")*)>`)
 	// pageHeader matches the page headers and footers of a sheet.
 	pageHeader = regexp.MustCompile(`(?s)<headerFooter[ >].*</headerFooter>`)
 	// refreshOnLoad matches the attribute with which Excel, too, calculates a pivot table again.
@@ -56,6 +58,7 @@ func prepareSheet(part []byte) (edited []byte, changed bool) {
 	edited = newFormula.ReplaceAll(edited, []byte("$1"))
 	edited = bytes.ReplaceAll(edited, []byte(` ht="0" customHeight="1"`), []byte(` ht="0.75" customHeight="1"`))
 	edited = bareResult.ReplaceAll(edited, []byte(`t="inlineStr"$1><is><t xml:space="preserve">$2</t></is>`))
+	edited = colouredIcons.ReplaceAll(edited, []byte(`<iconSet iconSet="3Signs"$1>`))
 	edited = pageHeader.ReplaceAllFunc(edited, func(header []byte) []byte { return []byte(withoutFileName.Replace(string(header))) })
 	return edited, !bytes.Equal(edited, part)
 }

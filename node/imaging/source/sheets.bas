@@ -57,7 +57,7 @@ End Function
 ' Convert writes document.pdf: the text of each printed cell on a line, a NUL, and then the PDF.
 ' The line before the NUL has "all" if all cells are listed, "split" if a sheet is wider than a page,
 ' and "patterns" if greys stand for patterns. A line that begins with a form feed names a sheet with
-' cells outside its print area.
+' cells outside its print area, and one with two has an entry of ListNextEntry.
 ' smallest is the smallest legible type size in points.
 ' The other arguments are threshold.FirstPattern, threshold.Patterns and a result of sheetStates.
 Sub Convert(smallest As String, firstGrey As String, greys As String, states As String)
@@ -144,6 +144,7 @@ Sub PrepareSheet(sheet, smallest As Double)
 		width = Larger(width, Larger(range.Size.Width, reach)) : height = Larger(height, range.Size.Height)
 	Next
 	If printed < CountCells(UsedArea(sheet)) Then listing.writeString(Chr(12) & sheet.Name & Chr(10))
+	If bounded And UBound(areas) = 0 Then ListNextEntry(sheet, areas(0))
 	If needsGrid Then style.PrintGrid = True
 	If characters = 0 Then characters = 1 : points = 10
 	least = LeastScale(style, smallest / (points / characters))
@@ -235,7 +236,12 @@ Sub PrepareCell(sheet, cell, area, limit As Long)
 	End If
 	lines = Larger(lines, 1)
 	If box.Size.Height < (1.35 * lines - 0.35) * size * Point + band Then Heighten(box, (1.35 * lines - 0.15) * size * Point + band - box.Size.Height)
-	If Not rounded Then listing.writeString(Replace(Replace(Letters(cell, content), Chr(0), ""), Chr(12), "") & Chr(10))
+	If Not rounded Then ListText(Letters(cell, content))
+End Sub
+
+' ListText writes a cell's text to the listing.
+Sub ListText(content As String)
+	listing.writeString(Replace(Replace(content, Chr(0), ""), Chr(12), "") & Chr(10))
 End Sub
 
 ' MakeSwatch makes room for the pattern of a cell: beside its text of the width need, or else above it.

@@ -71,7 +71,9 @@ func (j *job) runSheets(ctx context.Context, smallestType float64, states string
 	lines := strings.Split(out.prefix.String(), "\n")
 	var list inventory.List
 	for _, line := range lines[:len(lines)-1] {
-		if sheet, ok := strings.CutPrefix(line, "\f"); ok {
+		if entry, ok := strings.CutPrefix(line, "\f\f"); ok {
+			list.Add(inventory.CutList, entry)
+		} else if sheet, ok := strings.CutPrefix(line, "\f"); ok {
 			list.Add(inventory.Unprinted, sheet)
 		} else {
 			text.Passages = append(text.Passages, line)

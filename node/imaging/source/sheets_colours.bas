@@ -69,7 +69,7 @@ End Function
 ' AdaptColours gives the visible text of the sheets contrast. If fills form a colour code, as in a
 ' roster, each gets its own pattern, which is the same on all sheets.
 Sub AdaptColours()
-	Dim parts As New Collection, sheet, part, k As Long, twin As Long, used As Long, shown(MaxFills) As Long
+	Dim parts As New Collection, sheet, part, k As Long, twin As Long, used As Long, shown(MaxFills) As Long, onlyYellow As Boolean
 	For Each sheet In book.Sheets
 		If sheet.IsVisible And Not sheet.isProtected() Then SurveyFills(sheet, parts)
 	Next
@@ -78,6 +78,9 @@ Sub AdaptColours()
 		k = FillIndex(part.CellBackColor)
 		If k >= 0 Then isCode(k) = HasHue(fills(k))
 	Next
+	' Pale grey cells would pass for the yellow ones to which the text refers.
+	If fillCount > 1 Then onlyYellow = Mentions("in yellow|yellow[ -](cell|field|row|box|area|highlight|shad)|gelb\w* (feld|zelle|markiert|hinterlegt)|en jaune")
+	If onlyYellow Then onlyYellow = Not Mentions("gr[ae]y|grau|gris")
 	For k = 0 To fillCount - 1
 		For twin = 0 To k - 1 ' a legend may have a slightly different shade than its cells
 			If IsPattern(shown(twin)) And 8 * Difference(fills(twin), fills(k)) <= Chroma(fills(k)) Then Exit For
@@ -88,6 +91,8 @@ Sub AdaptColours()
 			shown(k) = shown(twin)
 		ElseIf isCode(k) And used < patterns Then
 			shown(k) = Pattern(used) : used = used + 1 : hasPatterns = True
+		ElseIf onlyYellow And Not HasHue(fills(k)) And Luma(fills(k)) > PaleGrey Then
+			shown(k) = White
 		Else
 			shown(k) = PlainFill(fills(k), underDark(k))
 		End If
@@ -99,6 +104,16 @@ Sub AdaptColours()
 	Next
 	ShowTableHeadings()
 End Sub
+
+' Mentions reports whether a cell of a visible sheet matches a regular expression.
+Function Mentions(expression As String) As Boolean
+	Dim sheet, query
+	For Each sheet In book.Sheets
+		query = sheet.createSearchDescriptor()
+		query.SearchRegularExpression = True : query.SearchString = expression
+		If sheet.IsVisible And Not IsNull(sheet.findFirst(query)) Then Mentions = True
+	Next
+End Function
 
 ' SurveyFills adds to parts the cells of sheet in groups of one format, and records the use of their fills.
 ' The fills are a code if at least two of them recur, and not mainly as bands across the sheet unless a key explains them.

@@ -203,3 +203,22 @@ Sub ShowName(sheet, style)
 	part.insertTextContent(cursor, book.createInstance("com.sun.star.text.TextField.SheetName"), False)
 	style.RightPageHeaderContent = content
 End Sub
+
+' ListNextEntry records the first entry below a print area that ends within a list.
+' Such entries were usually added after the area was set.
+Sub ListNextEntry(sheet, area)
+	Dim used, last, cell, row As Long, column As Long, alike As Long, content As String
+	used = UsedArea(sheet).RangeAddress
+	For row = area.EndRow + 1 To Smaller(area.EndRow + 2, used.EndRow) ' the first may be a heading
+		alike = 0 : content = ""
+		For column = area.StartColumn To Smaller(area.EndColumn, used.EndColumn)
+			last = sheet.getCellByPosition(column, area.EndRow) : cell = sheet.getCellByPosition(column, row)
+			If Trim(cell.String) <> "" And sheet.Columns(column).IsVisible And sheet.Rows(row).IsVisible Then
+				If Trim(last.String) <> "" And last.Type = cell.Type And last.CharColor = cell.CharColor Then alike = alike + 1
+				content = content & cell.String & " "
+			End If
+		Next
+		If alike > 1 Then listing.writeString(Chr(12) & Chr(12)) : ListText(Replace(content, Chr(10), " "))
+		If alike > 1 Or content = "" Then Exit Sub
+	Next
+End Sub

@@ -146,3 +146,10 @@ func TestMentionOfYellowCells(t *testing.T) {
 	form := workbook(t, `<row><c t="inlineStr"><is><t>Fill in the yellow fields</t></is></c></row><row><c s="5"/></row><row><c s="6"/></row>`)
 	checkSameFax(t, editPackage(t, form, "E2F0D9", "FFFF99", "FBE5D6", "EEEEEE"), editPackage(t, form, "E2F0D9", "FFFF99", "FBE5D6", "FFFFFF"))
 }
+
+func TestCombiningAccents(t *testing.T) {
+	ground.Bulk(t)
+	requirePeer(t, "soffice")
+	info, _ := faxOf(t, []byte(`{\rtf1\uc0 Herr Mu\u776 ller, Nguye\u770\u771 n, O\u803\u768 yo\u803\u769 , M\u252 ller\par}`), pdfOptions(t))
+	checkNotes(t, "letter", info.Losses, "")
+}

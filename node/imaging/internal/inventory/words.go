@@ -169,6 +169,8 @@ func (t *Text) listAbsent(list *List, words []Word) {
 		}
 		return 0
 	}
+	// With separate accents, the text of a PDF may omit any accented letter although it is drawn.
+	decomposed := slices.ContainsFunc(t.Passages, hasCombining)
 	reported := map[string]bool{}
 	for _, passage := range t.Passages {
 		if reported[passage] || !lacks(fold(passage)) {
@@ -178,7 +180,7 @@ func (t *Text) listAbsent(list *List, words []Word) {
 		all := slices.DeleteFunc(strings.Fields(passage), func(w string) bool { return fold(w) == "" })
 		span := func(from, to int) string { return strings.Join(all[max(from, 0):min(to, len(all))], " ") }
 		absent := func(i int) bool {
-			return lacks(fold(all[i])) && lacks(fold(span(i-1, i+1))) && lacks(fold(span(i, i+2)))
+			return !(decomposed && hasCombining(norm.NFD.String(all[i]))) && lacks(fold(all[i])) && lacks(fold(span(i-1, i+1))) && lacks(fold(span(i, i+2)))
 		}
 		for i := 0; i < len(all); i++ {
 			from := i
@@ -190,6 +192,10 @@ func (t *Text) listAbsent(list *List, words []Word) {
 			}
 		}
 	}
+}
+
+func hasCombining(text string) bool {
+	return strings.ContainsFunc(text, func(r rune) bool { return 0x300 <= r && r <= 0x36F })
 }
 
 // Uncovered lists the legible phrases among words that shown, the text that the author saw, lacks.

@@ -11,22 +11,24 @@ import (
 // The sides of a mark, in blocks.
 const minMark, maxMark = 3, 12
 
+// palestMark is the lightest grey of a mark.
+const palestMark = 223
+
 // drawMarks draws small grey shapes, such as a filled check box, in a dense dot pattern,
 // because they are too small for normal shading.
 func (p *page) drawMarks(b *t4.Bitmap, photoMask grid) {
-	const palest = 223
 	isGrey := func(i int) bool {
-		return p.light.v[i] <= palest && p.dark.v[i] >= half-2*sameTone && p.light.v[i] >= half
+		return p.light.v[i] <= palestMark && p.dark.v[i] >= half-2*sameTone && p.light.v[i] >= half
 	}
 	w, seen := p.light.w, make([]bool, len(p.light.v))
 	var shape []int
-	for i := range p.light.between(half, palest+1) {
+	for i := range p.light.between(half, palestMark+1) {
 		if i+w+1 >= len(seen) || seen[i] || !isGrey(i) || !isGrey(i+1) || !isGrey(i+w) || !isGrey(i+w+1) || photoMask.v[p.cellOf(i)] != 0 {
 			continue
 		}
 		seen[i] = true
 		shape = p.light.spread(append(shape[:0], i), func(_, to int) bool {
-			enter := !seen[to] && p.light.v[to] <= palest+sameTone
+			enter := !seen[to] && p.light.v[to] <= palestMark+sameTone
 			seen[to] = seen[to] || enter
 			return enter
 		})
@@ -44,7 +46,7 @@ func (p *page) drawMarks(b *t4.Bitmap, photoMask grid) {
 		}
 		for _, k := range shape {
 			x0, y0 := k%w*blockWidth, k/w*p.blockHeight
-			stipple(b, image.Rect(x0, y0, x0+blockWidth, y0+p.blockHeight))
+			stipple(b, image.Rect(x0, y0, x0+blockWidth, y0+p.blockHeight), 2)
 		}
 	}
 }
@@ -60,7 +62,11 @@ func (p *page) drawSmallCells(b *t4.Bitmap, blocks []int) {
 		}
 		box := p.flatRectangle(image.Pt(i%p.dark.w*blockWidth, i/p.dark.w*p.blockHeight), image.Pt(maxSide*blockWidth, maxSide*p.blockHeight))
 		if box.Dx() >= minSide*blockWidth && box.Dy() >= minSide*p.blockHeight {
-			stipple(b, box)
+			pitch := 2
+			if v > palestMark { // or else a pale band would look darker than a bar
+				pitch = 6
+			}
+			stipple(b, box, pitch)
 		}
 	}
 }
@@ -96,10 +102,11 @@ func (p *page) flatRectangle(at, limit image.Point) image.Rectangle {
 	return box
 }
 
-// stipple blackens every fourth pixel of box.
-func stipple(b *t4.Bitmap, box image.Rectangle) {
-	for y := box.Min.Y + box.Min.Y%2; y < min(box.Max.Y, b.Height); y += 2 {
-		for x := box.Min.X + box.Min.X%2; x < min(box.Max.X, b.Width); x += 2 {
+// stipple blackens a grid of pixels in box.
+func stipple(b *t4.Bitmap, box image.Rectangle, pitch int) {
+	first := box.Min.Add(image.Pt(pitch-1, pitch-1)).Div(pitch).Mul(pitch)
+	for y := first.Y; y < min(box.Max.Y, b.Height); y += pitch {
+		for x := first.X; x < min(box.Max.X, b.Width); x += pitch {
 			b.Pix[y*b.Stride+x/8] |= 0x80 >> (x % 8)
 		}
 	}

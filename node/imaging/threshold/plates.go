@@ -146,7 +146,7 @@ func (p *page) drawBlackPlates(b *t4.Bitmap, photoMask grid, darkest uint8, e ex
 // that is thinner or thicker than the stem of a letter.
 func isGap(box image.Rectangle, n int) bool {
 	short, long := min(box.Dx(), box.Dy()), max(box.Dx(), box.Dy())
-	return 10*n >= 9*short*long && long > 6*blockWidth && (short == 1 || short > 4*blockWidth && long < 3*short)
+	return 10*n >= 9*short*long && long > 6*blockWidth && (short == 1 || short > 4*blockWidth && long < 5*short)
 }
 
 // drawBlackPlate draws a black backdrop behind the white letter in box, by blackening the nearby

@@ -64,6 +64,8 @@ type Changes struct {
 	NarrowBars bool
 	// Faded reports details on a fill that are not Legible. They matter only if they are text.
 	Faded bool
+	// WhiteText reports a line of white letters that is lost in a pale tint.
+	WhiteText bool
 }
 
 // half is the plain threshold: darker pixels are black.
@@ -115,10 +117,14 @@ func Render(g Gray, area image.Rectangle, res t4.Resolution, mode Kind) (*t4.Bit
 	if p.hasFills {
 		p.drawPlates(b, pictures, e)
 		e.Obscured, e.Faded = p.hasObscuredText(pictures), !e.adjusted && p.hasFadedDetail(pictures)
+		e.WhiteText = !e.Inverted && p.hasWhiteText()
 	}
 	if mode == Auto {
 		p.drawShading(b, pictures, e)
 		p.drawMarks(b, pictures)
+		if !e.adjusted {
+			p.drawDiscs(b, pictures)
+		}
 		p.dither(b, pictures, e)
 	}
 	if p.hasFills && !e.adjusted {

@@ -298,7 +298,7 @@ func TestContentBesideThePages(t *testing.T) {
 	} {
 		w, page := pdftest.Writer{Catalog: c.catalog}, pdftest.Text(c.text)
 		page.Extra = c.page
-		w.Stream("", "<template>Surname</template><xfa:data\n><name/>\n    <box>Off</box></xfa:data\n>")
+		w.Stream("", "<config xmlns=''><data><to>memory</to></data></config><template>Surname</template><xfa:data\n><name/>\n    <box>Off</box></xfa:data\n>")
 		w.Stream("", "<xfa:data\n><name\n>Muster</name\n></xfa:data\n>")
 		info, _ := faxOf(t, w.Document(w.Page(page)), opt)
 		checkNotes(t, c.name, info.Losses, c.loss)

@@ -109,6 +109,8 @@ func (s *structure) hasValues() bool {
 
 var (
 	xfaData = regexp.MustCompile(`(?s)<(?:xfa:)?data\s*>.*</(?:xfa:)?data\s*>`)
+	// xfaConfig matches the settings, which have data elements of their own.
+	xfaConfig = regexp.MustCompile(`(?s)<config\s+xmlns=.*?</config\s*>`)
 	// xfaValue matches an element's text if it is longer than the states of buttons: 0, 1 and Off.
 	xfaValue = regexp.MustCompile(`>\s*[^<\s][^<]{2,}[^<\s]\s*<`)
 )
@@ -119,7 +121,7 @@ func (e *engine) hasXFAData() bool {
 	packets, err := e.lib.FPDF_GetXFAPacketCount(&requests.FPDF_GetXFAPacketCount{Document: e.doc})
 	for i := 0; err == nil && i < packets.Count; i++ {
 		packet, err := e.lib.FPDF_GetXFAPacketContent(&requests.FPDF_GetXFAPacketContent{Document: e.doc, Index: i})
-		if err == nil && xfaValue.Match(xfaData.Find(packet.Content)) {
+		if err == nil && xfaValue.Match(xfaData.Find(xfaConfig.ReplaceAll(packet.Content, nil))) {
 			return true
 		}
 	}

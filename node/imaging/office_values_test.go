@@ -153,3 +153,16 @@ func TestCombiningAccents(t *testing.T) {
 	info, _ := faxOf(t, []byte(`{\rtf1\uc0 Herr Mu\u776 ller, Nguye\u770\u771 n, O\u803\u768 yo\u803\u769 , M\u252 ller\par}`), pdfOptions(t))
 	checkNotes(t, "letter", info.Losses, "")
 }
+
+func TestCodedFont(t *testing.T) {
+	ground.Bulk(t)
+	requirePeer(t, "soffice")
+	info, _ := faxOf(t, []byte(`{\rtf1{\fonttbl{\f0 Arial;}{\f1 Kruti Dev 010;}{\f2 Code 128;}}\f0 To {\f1 Hkkjr}{\f2  }\par}`), pdfOptions(t))
+	checkNotes(t, "letter", info.Losses, `1 font ("Kruti Dev 010")`)
+}
+
+func TestPrintAreaOfWholeRows(t *testing.T) {
+	const area = `</sheets><definedNames><definedName name="_xlnm.Print_Area" localSheetId="0">A!$1:$2</definedName></definedNames>`
+	plain := workbook(t, `<row><c><v>12</v></c></row>`)
+	checkSameFax(t, editPackage(t, plain, "</sheets>", area), plain)
+}

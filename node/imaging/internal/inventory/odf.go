@@ -20,7 +20,7 @@ func (o *office) odf() {
 }
 
 func (o *office) odfVisitor() visitor {
-	hiddenStyles := map[string]bool{}
+	hiddenStyles, fonts := map[string]bool{}, map[string]string{} // by the name of a style
 	body := odfBody{passageWriter: passageWriter{Text: o.Text}, unseenStyles: map[string]bool{}, parents: map[string]string{}}
 	end := func(e *element) {
 		body.end(e)
@@ -32,6 +32,8 @@ func (o *office) odfVisitor() visitor {
 			o.Add(Comment, e.text.String())
 		case e.is("math"), e.is("file-entry") && strings.HasSuffix(e.attr("media-type"), "opendocument.formula"):
 			o.equation()
+		case e.is("text-properties", "style"):
+			fonts[e.parent.attr("name")] = e.attr("font-name")
 		case e.is("plugin"):
 			o.Add(Media, link)
 		case e.is("image") && (strings.Contains(link, ":") || strings.HasPrefix(link, "../") || strings.HasPrefix(link, "/")):
@@ -61,5 +63,6 @@ func (o *office) odfVisitor() visitor {
 		e.within("table").collect(text)
 		o.storedError(text)
 		o.letters(text)
+		o.font(cmp.Or(fonts[e.attr("style-name")], fonts[paragraph.attr("style-name")]), text)
 	}}
 }

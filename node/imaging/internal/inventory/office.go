@@ -6,6 +6,8 @@ import (
 	"errors"
 	"io"
 	"io/fs"
+	"regexp"
+	"slices"
 	"strings"
 	"unicode"
 )
@@ -28,9 +30,10 @@ type office struct {
 	List
 	Converter
 	files  fs.FS
-	budget int64         // bytes of XML left
-	seen   map[rune]bool // characters that have been looked up
-	sheets []string      // the visible ones
+	budget int64           // bytes of XML left
+	seen   map[rune]bool   // characters that have been looked up
+	fonts  map[string]bool // likewise
+	sheets []string        // the visible ones
 
 	// unused has the IDs of the current part's references to hidden sheets, and to linked images of which
 	// it has a copy.
@@ -38,7 +41,7 @@ type office struct {
 }
 
 func newOffice(files fs.FS, c Converter) *office {
-	return &office{Converter: c, files: files, budget: maxXML, seen: map[rune]bool{}}
+	return &office{Converter: c, files: files, budget: maxXML, seen: map[rune]bool{}, fonts: map[string]bool{}}
 }
 
 // OpenPackage opens a document that is a ZIP archive. zip.NewReader would also accept the archive
@@ -116,6 +119,21 @@ func (o *office) letters(text string) {
 				o.Add(NoFont, string(r))
 			}
 		}
+	}
+}
+
+// codedFont matches the names of common fonts from before Unicode, for South Asian scripts and Vietnamese, and of bar code fonts.
+var codedFont = regexp.MustCompile(`[a-z]E?MJ\d*$|^(?:Kruti ?Dev|DevLys|Preeti|Kantipur|Bamini|Shivaji|AnmolLipi|ML-TT|DV-TT|\.Vn|VNI-)|(?i:barcode|3 ?of ?9|code ?(?:39|128)|^IDAutomation|^EAN-?13)`)
+
+// font reports the font of a text if it is a codedFont, unless the document brings its own fonts.
+func (o *office) font(name, text string) {
+	isCode := func(r rune) bool { return r < unicode.MaxASCII && unicode.In(r, unicode.Letter, unicode.Digit) }
+	if name == "" || o.fonts[name] || !strings.ContainsFunc(text, isCode) {
+		return
+	}
+	o.fonts[name] = true
+	if codedFont.MatchString(name) && (o.files == nil || !slices.ContainsFunc([]string{"word/fonts", "Fonts"}, o.has)) {
+		o.Add(CodedFont, name)
 	}
 }
 

@@ -154,6 +154,7 @@ func (o *office) ooxmlVisitor() visitor {
 		if e.is("t") {
 			e.collect(text)
 			body.text(e, text)
+			o.font(body.font, text)
 		}
 		if e.is("instrText") && omittedField.MatchString(text) {
 			o.Add(CutText, text)

@@ -6,9 +6,10 @@ import "slices"
 // hides or may replace. Headers and notes are left out because a document can hold unused ones.
 type wordBody struct {
 	passageWriter
-	fields int  // open fields
-	hidden bool // the current run is hidden or in a symbol font
-	styled bool // the current paragraph has a style that hides text
+	fields int    // open fields
+	font   string // of the current run, if it has its own
+	hidden bool   // the current run is hidden or in a symbol font
+	styled bool   // the current paragraph has a style that hides text
 
 	hiddenDrawing *element // the enclosing one, or nil
 	hiddenStyles  map[string]bool
@@ -50,8 +51,10 @@ func (b *wordBody) end(e *element) {
 	case e.is("vanish", "rPr", "r") && on, e.is("rStyle", "rPr", "r") && b.hiddenStyles[e.attr("val")],
 		e.is("rFonts", "rPr", "r") && slices.Contains(symbolFonts, e.attr("ascii")):
 		b.hidden = true
+	case e.is("rFonts", "rPr", "r"):
+		b.font = e.attr("ascii")
 	case e.is("r"):
-		b.hidden = false
+		b.hidden, b.font = false, ""
 	}
 }
 

@@ -125,8 +125,12 @@ func TestWebPageEquivalents(t *testing.T) {
 	for name, c := range map[string][2]string{
 		"symbol fonts":     {`<font face=Wingdings>þ</font> 5 <font face=Symbol>m</font>g`, `<font face=sans-serif>☑</font> 5 <font face=sans-serif>μ</font>g`},
 		"pale highlighter": {`<p style="background:#ffc">dose`, `<p style="background:#ff6">dose`},
-		"tinted page":      {`<body bgcolor=#dddddd>dose`, `dose`},
-		"camouflage":       {`<body bgcolor=#dddddd>dose <font color=#dddddd>one`, `<body bgcolor=#dddddd>dose <font color=#dddddd>two`},
+		"long line":        {`<pre>` + strings.Repeat("dose ", 80), `<pre style="white-space:pre-wrap">` + strings.Repeat("dose ", 80)},
+		"theme colour":     {`<link rel=stylesheet href=a.css><style>p{background:var(--dark);color:#fff}</style><p>dose`, `<p>dose`},
+		"tabs by position": {`<div class=tab-titles><b class=active>A</b><b>B</b></div><div class=tab-box><div>one</div><div hidden>two</div></div>`,
+			`<b>A</b><b>B</b><h3>A</h3>one<h3>B</h3>two`},
+		"tinted page": {`<body bgcolor=#dddddd>dose`, `dose`},
+		"camouflage":  {`<body bgcolor=#dddddd>dose <font color=#dddddd>one`, `<body bgcolor=#dddddd>dose <font color=#dddddd>two`},
 	} {
 		_, got := faxOf(t, []byte("<html>"+c[0]), opt)
 		if _, want := faxOf(t, []byte("<html>"+c[1]), opt); !bytes.Equal(got[0].Pix, want[0].Pix) {

@@ -133,7 +133,7 @@ func TestSniff(t *testing.T) {
 		"\x00a\x00b\x00c\x00d": Text, "\xef\xbb\xbfmark": Text,
 		"PK\x03\x04other": "", "\x1f\x8b\x08": "", "\x1bE\x1b&l1X": "", "UNIRAST\x00": URF, "\x01\x02\x03": "", "": "", "\x7fELF": "", "....ftypheic....": HEIC, "....ftypavif....": AVIF, "\x00\x00\x00\x14ftypisom\x00\x00\x02\x00iso6avc1heic": "",
 		"RIFF\x01\x02\x03\x04WAVEfmt ": "", "a text about %PDF-1.4": Text, "a text about <html>": Text,
-		"\xff\xfe<\x00d\x00i\x00v\x00>\x00": HTML, "<h1>Results</h1>": HTML, "<DOCUMENT>\n<TYPE>EX-99\n<TEXT>\n<html>": HTML, "<!Doctype>\n<html>": HTML, "<p.berg@example.org> wrote": Text,
+		"\xff\xfe<\x00d\x00i\x00v\x00>\x00": HTML, "<h1>Results</h1>": HTML, "<tr><td>": HTML, "<DOCUMENT>\n<TYPE>EX-99\n<TEXT>\n<html>": HTML, "<!Doctype>\n<html>": HTML, "<p.berg@example.org> wrote": Text,
 		"\ufeff<!DOCTYPE html>\n<html>": HTML, "\n<HTML lang=de>": HTML, "<table border=1><tr>": HTML, "<?xml version=\"1.0\"?>\n<!-- made -->\n<svg xmlns=\"\">": SVG, "<?xml version=\"1.0\"?><a/>": Text,
 	} {
 		got, err := Sniff([]byte(doc))

@@ -53,6 +53,17 @@ addEventListener("load", () => {
 		// Without its tab's title, a panel would read as part of the one before.
 		if (panels.indexOf(panel) === i) open(panel, /** @type {HTMLElement} */ (tabs[i]).innerText);
 	});
+	// Other scripts pair a row of titles by position with the panels that follow it.
+	/** @param {Element} e */
+	const isTabPart = e => /(?:^|[\s_-])tabs?(?:$|[\s_-])/i.test(e.getAttribute("class") ?? "");
+	for (const active of document.querySelectorAll("[class*=tab] > :is(.active, .current, .is-active)")) {
+		const row = /** @type {Element} */ (active.parentElement), box = row.nextElementSibling ?? row.parentElement?.nextElementSibling;
+		const titles = [...row.children], parts = [...box?.children ?? []];
+		if (!box || !isTabPart(row) || !isTabPart(box) || parts.length !== titles.length || parts.some(e => panels.includes(e)) || box.querySelector("[type=password]")) continue;
+		if (parts.every((e, i) => e.checkVisibility() === (titles[i] === active))) {
+			parts.forEach((panel, i) => isUsable(titles[i]) && open(panel, /** @type {HTMLElement} */ (titles[i]).innerText));
+		}
+	}
 	for (const e of document.querySelectorAll("[data-toggle=collapse], [data-bs-toggle=collapse], :is(h2, h3, h4, h5, [class*=accordion]) [aria-expanded=false]")) {
 		if (isUsable(e)) open(target(e), "");
 	}

@@ -76,6 +76,14 @@ addEventListener("load", () => {
 		if (rigid) force(img, Math.min(width, height) < 50 && !(alt && fits) ? { visibility: "hidden" } : { font: "11px/13px sans-serif" });
 	}
 
+	const longLine = /.{180}/; // wider than a printer's listing
+	for (const e of document.querySelectorAll("pre")) if (longLine.test(e.innerText)) force(e, { "white-space": "pre-wrap" });
+
+	// A column that may scroll shrinks to nothing beside wide neighbours.
+	const columns = [...document.querySelectorAll("div")].filter(e => e.clientWidth <= 1 && e.clientHeight > 1 && getComputedStyle(e).overflowX === "auto" &&
+		getComputedStyle(e).flexGrow !== "0" && !e.computedStyleMap().get("width")?.toString().startsWith("0") && getComputedStyle(e).maxWidth === "none" && e.parentElement?.clientWidth);
+	for (const e of columns) force(e.parentElement ?? e, { "flex-wrap": "wrap" });
+
 	// Find the boxes that clip more here than on a screen. Opening one that clips there, too, would reveal
 	// text, so the page then keeps the screen's width.
 	/** @param {Element} e */

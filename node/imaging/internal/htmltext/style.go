@@ -139,7 +139,7 @@ func (s sheet) of(n *html.Node) declarations {
 	d := declarations{}
 	for _, a := range n.Attr {
 		if property := presentational[a.Key]; property != "" {
-			d[property] = strings.ToLower(strings.TrimSpace(a.Val))
+			d[property] = strings.ToLower(strings.Trim(a.Val, " \t\r\n\\'\"")) // some programs escape the quotation marks
 		}
 	}
 	maps.Copy(d, s[n.Data])

@@ -47,6 +47,8 @@ var (
 	host = regexp.MustCompile(`^(?:\w+:)?//[^/]*`)
 	// homePage matches the address of a site's start page.
 	homePage = regexp.MustCompile(`(?i)^(?:https?://[^/?#]+/?|/|/?index\.html?)$`)
+	// shareLink matches the address that posts a page on a social network.
+	shareLink = regexp.MustCompile(`(?:facebook|twitter|/x|linkedin)\.com/(?:shar|intent)`)
 	// mediaFile matches the address of an image or document. A link to one shows its thumbnail.
 	mediaFile = regexp.MustCompile(`(?i)\.(?:jpe?g|png|gif|webp|avif|tiff?|pdf)(?:$|[?#])`)
 	// widget matches the address of a frame that holds a button, a counter or an advertisement.
@@ -95,7 +97,7 @@ func (p *page) isDecoration(e *element, url string) bool {
 		return false
 	case e.furniture, p.isIcon(e), role == "presentation", role == "none", e.attr("aria-hidden") == "true", decorationName.MatchString(host.ReplaceAllString(url, "") + " " + description):
 		return true
-	case p.isButton(e, url), stockPhoto.MatchString(url):
+	case p.isButton(e, url), e.link != nil && shareLink.MatchString(e.link.attr("href")), stockPhoto.MatchString(url):
 		return true
 	case e.link != nil && mediaFile.MatchString(e.link.attr("href")):
 		return false

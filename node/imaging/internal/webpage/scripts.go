@@ -34,7 +34,7 @@ var (
 	namedListener = regexp.MustCompile(`\.(?:addEventListener|on)\(\s*["']` + actions + `["']\s*,\s*\w+\s*[,)]|\.on` + actions + `\s*=\s*\w+;`)
 	// syntheticEvent matches a call with which a script runs such a listener itself.
 	syntheticEvent = regexp.MustCompile(`\.(?:(?:on)?` + actions + `\(\)|(?:requestSubmit|dispatchEvent|trigger)\()`)
-	commentLine    = regexp.MustCompile(`(?m)^\s*//.*`)
+	comment        = regexp.MustCompile(`(?m)^\s*//.*|/\* [^*]*\*/`)
 	aboutVisitor   = regexp.MustCompile(`document\.referrer|navigator\.cookieEnabled`)
 	loneCall       = regexp.MustCompile(`^\s*(?:<!--)?\s*\w+\([^()]*\)[\s;/>-]*$`)
 	textElement    = regexp.MustCompile(`^(?:p|td|li|dd|span|font|b|strong|address)$`)
@@ -58,7 +58,7 @@ func (p *page) listScripted(list *inventory.List) {
 		case e.tag == "script" && e.attr("src") != "":
 			linked = true
 		case e.tag == "script" && e.FirstChild != nil:
-			script := commentLine.ReplaceAllString(e.FirstChild.Data, "")
+			script := comment.ReplaceAllString(e.FirstChild.Data, "")
 			if e.furniture || e.hidden || aboutVisitor.MatchString(script) { // it writes in its own place, or nothing of the document
 				script = strings.ReplaceAll(script, "document.write", "")
 			}

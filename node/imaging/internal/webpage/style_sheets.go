@@ -17,7 +17,7 @@ var (
 	emptyData = regexp.MustCompile(`^\pP+$`)
 
 	// By convention, these classes hide or strike out their text, or draw a mark that carries data.
-	hidingClasses  = strings.Fields(`hidden hide is-hidden d-none invisible redacted strike strikethrough line-through`)
+	hidingClasses  = strings.Fields(`hidden hide is-hidden d-none invisible redacted strike strikethrough line-through form-success success-screen`)
 	markingClasses = strings.Fields(`barcode checked ticked paid unpaid void cancelled`)
 )
 

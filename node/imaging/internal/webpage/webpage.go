@@ -17,6 +17,8 @@ import (
 var (
 	// browserStyle matches a style that only a browser draws with its meaning, and captures its name.
 	browserStyle = regexp.MustCompile(`(?i)(?:^|[{;\s])(content)\s*:\s*(?:["'][^"'\s]|attr|counter)|:\s*(line-through)`)
+	// embedScript matches the address of a script that puts a map, form or listing in its place.
+	embedScript = regexp.MustCompile(`api-maps\.yandex\.\w+/services/constructor|jotform\.com/jsform|gist\.github\.com/`)
 	// noData matches the types of input element that show no data.
 	noData = regexp.MustCompile(`(?i)^(?:hidden|submit|button|reset)$`)
 )
@@ -47,6 +49,10 @@ func List(document string, browser bool, c inventory.Converter) []inventory.Item
 		case "summary":
 			if _, open := e.parent.lookup("open"); !open && !e.furniture && 2*e.parent.linked < e.parent.letters {
 				list.Add(inventory.Unfolded, p.excerpt(e))
+			}
+		case "script":
+			if !e.furniture && embedScript.MatchString(e.attr("src")) {
+				list.Add(inventory.BrowserOnly, "script "+e.attr("src"))
 			}
 		case "video":
 			list.Add(inventory.Decoration, e.tag)

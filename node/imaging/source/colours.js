@@ -39,10 +39,11 @@ addEventListener("load", () => {
 
 	// A background that is named by a variable is in the style sheet, too.
 	/** @param {CSSStyleDeclaration} style */
-	const namesBackground = style => lacksStyles && /background(?:-color)?:[^;]*var\(/.test(style.cssText);
+	const namesBackground = style => /background(?:-color)?:[^;]*var\(/.test(style.cssText);
 	const themed = [...document.styleSheets].flatMap(sheet => sheet.href ? [] : [...sheet.cssRules])
 		.flatMap(rule => rule instanceof CSSStyleRule && namesBackground(rule.style) ? rule.selectorText : []);
-	const backed = `:is(${[prominent, ...themed].join()})`;
+	/** @param {HTMLElement} e */
+	const lacksDarkFill = e => lacksStyles && luma(over(getComputedStyle(e).color, black)) >= 200 && (namesBackground(e.style) || e.matches(`:is(${themed})`));
 
 	/** Applied last, because descendants inherit them. @type {[HTMLElement | SVGElement, Record<string, string>][]} */
 	const changes = [];
@@ -67,7 +68,7 @@ addEventListener("load", () => {
 		const hasText = e.matches("img, input, select, textarea") || [...e.childNodes].some(n => n instanceof Text && n.data.trim());
 		const redacts = opaque && distance(fill, black) < ample && (style.display === "inline" || hasText && distance(ink, black) < ample);
 		if (style.display === "none" || e instanceof SVGElement || style.backgroundImage.includes('url("data:') || redacts) return;
-		unknown = !opaque && (unknown || lacksFiles && e.matches(backed) || namesBackground(e.style) || lacksBox && e.parentElement === document.body) ||
+		unknown = !opaque && (unknown || lacksFiles && e.matches(prominent) || lacksDarkFill(e) || lacksBox && e.parentElement === document.body) ||
 			(lacksImage(style) || lacksImage(getComputedStyle(e, "::before"))) && !(opaque && e === document.body);
 
 		const before = changes.length, contrast = luma(ink) - luma(fill);

@@ -25,7 +25,7 @@ var (
 	// bareResult matches the text result of a removed formula, whose line breaks LibreOffice would ignore.
 	bareResult = regexp.MustCompile(`t="str"([^<>]*)><v(?: [^<>/]*)?>([^<]+)</v>`)
 	// colouredIcons matches a set of three icons that look alike on a fax, as the default does, and captures its other attributes.
-	colouredIcons = regexp.MustCompile(`<iconSet(?: iconSet="3(?:TrafficLights|Flags|Symbols)\d?")?((?: (?:showValue|percent|reverse)="\w+")*)>`)
+	colouredIcons = regexp.MustCompile(`<iconSet(?: iconSet="3(?:TrafficLights|Flags)\d?")?((?: (?:showValue|percent|reverse)="\w+")*)>`)
 	// pageHeader matches the page headers and footers of a sheet.
 	pageHeader = regexp.MustCompile(`(?s)<headerFooter[ >].*</headerFooter>`)
 	// refreshOnLoad matches the attribute with which Excel, too, calculates a pivot table again.

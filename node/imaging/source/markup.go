@@ -29,6 +29,8 @@ var (
 	charsetDecl = regexp.MustCompile(`(?i)<(?:meta\b|\?xml\b)[^>]*\b(?:charset|encoding)\s*=\s*["']?([\w-]*)`)
 	// doctype matches a document type declaration, which selects a browser's layout rules.
 	doctype = regexp.MustCompile(`(?i)<!doctype\b[^<>]*>`)
+	// tablePart matches the start of a fragment whose cells a browser would run together, because they are in no table.
+	tablePart = regexp.MustCompile(`(?i)^\s*(?:<!--(?:-?[^-])*-->\s*)*<t(?:[rd]|head|body)[\s>]`)
 	// httpEquiv matches the attribute with which a page redirects to another.
 	httpEquiv = regexp.MustCompile(`(?i)(http)-(equiv)`)
 )
@@ -80,6 +82,10 @@ var (
 // the page. It allows only those scripts and the resources that are part of the page.
 func (m markup) input(by *program) *io.SectionReader {
 	b := m.raw
+	if tablePart.MatchString(m.text) {
+		m.text = "<table cellpadding=4>" + m.text
+		b = []byte("\ufeff" + m.text)
+	}
 	if by == chromium {
 		const prologue = "\ufeff" + `%s<meta http-equiv="Content-Security-Policy" content="default-src data:; style-src data: 'unsafe-inline'; script-src 'nonce-%s'; ` +
 			`frame-src 'none'; object-src 'none'"><script nonce="%[2]s" data-symbols='%s'>%s</script><style>%s</style>%s`

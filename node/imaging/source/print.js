@@ -76,8 +76,11 @@ addEventListener("load", () => {
 		if (rigid) force(img, Math.min(width, height) < 50 && !(alt && fits) ? { visibility: "hidden" } : { font: "11px/13px sans-serif" });
 	}
 
-	const longLine = /.{180}/; // wider than a printer's listing
-	for (const e of document.querySelectorAll("pre")) if (longLine.test(e.innerText)) force(e, { "white-space": "pre-wrap" });
+	// A paragraph on one line would shrink the page. Aligned columns must not wrap.
+	for (const e of document.querySelectorAll("pre")) {
+		const wide = e.innerText.split("\n").map(line => line.trimEnd()).filter(line => line.length > 85);
+		if (wide.some(line => line.length > 180) && !wide.some(line => /\S {3,}\S|[\t|]/.test(line))) force(e, { "white-space": "pre-wrap" });
+	}
 
 	// A column that may scroll shrinks to nothing beside wide neighbours.
 	const columns = [...document.querySelectorAll("div")].filter(e => e.clientWidth <= 1 && e.clientHeight > 1 && getComputedStyle(e).overflowX === "auto" &&

@@ -13,7 +13,6 @@ Const MinWrapped = 5000 ' the width of a long text that the author has not wrapp
 Const Swatch = 500 ' room for a pattern beside a cell's text
 Const MaxSlices = 60 ' or points of a line, in a chart
 Const MaxStacked = 25 ' letters, one above the other
-Const LastOldColumn = 255 ' of an .xls file
 Const AnyContent = 23 ' CellFlags: values, dates, strings and formulas
 Const White = 16777215
 Const NearlyBlack = 96 ' as in package threshold
@@ -122,7 +121,7 @@ Sub PrepareSheet(sheet, smallest As Double)
 		If shape.ShapeType = "com.sun.star.drawing.OLE2Shape" And shape.Visible Then PrepareChart(sheet, shape)
 	Next
 	For Each area In areas
-		If area.EndColumn >= LastOldColumn Then area.EndColumn = Larger(area.StartColumn, Smaller(area.EndColumn, UsedArea(sheet).RangeAddress.EndColumn)) ' whole rows
+		If area.EndColumn = sheet.Columns.Count - 1 Then area.EndColumn = Larger(area.StartColumn, Smaller(area.EndColumn, UsedArea(sheet).RangeAddress.EndColumn)) ' whole rows
 		range = sheet.getCellRangeByPosition(area.StartColumn, area.StartRow, area.EndColumn, area.EndRow)
 		reach = 0
 		last = area.EndRow

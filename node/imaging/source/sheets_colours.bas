@@ -80,7 +80,7 @@ Sub AdaptColours()
 	Next
 	' Pale grey cells would pass for the yellow ones to which the text refers.
 	If fillCount > 1 Then onlyYellow = Mentions("in yellow|yellow[ -](cell|field|row|box|area|highlight|shad)|gelb\w* (feld|zelle|markiert|hinterlegt)|en jaune")
-	If onlyYellow Then onlyYellow = Not Mentions("gr[ae]y|grau|gris")
+	If onlyYellow Then onlyYellow = Not Mentions("gr[ae]y|grau|gris|shad(ed|ing)|schattiert")
 	For k = 0 To fillCount - 1
 		For twin = 0 To k - 1 ' a legend may have a slightly different shade than its cells
 			If IsPattern(shown(twin)) And 8 * Difference(fills(twin), fills(k)) <= Chroma(fills(k)) Then Exit For

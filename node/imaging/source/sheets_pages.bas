@@ -209,12 +209,14 @@ End Sub
 Sub ListNextEntry(sheet, area)
 	Dim used, last, cell, row As Long, column As Long, alike As Long, content As String
 	used = UsedArea(sheet).RangeAddress
+	If area.EndRow = area.StartRow Then Exit Sub
 	For row = area.EndRow + 1 To Smaller(area.EndRow + 2, used.EndRow) ' the first may be a heading
 		alike = 0 : content = ""
 		For column = area.StartColumn To Smaller(area.EndColumn, used.EndColumn)
 			last = sheet.getCellByPosition(column, area.EndRow) : cell = sheet.getCellByPosition(column, row)
 			If Trim(cell.String) <> "" And sheet.Columns(column).IsVisible And sheet.Rows(row).IsVisible Then
-				If Trim(last.String) <> "" And last.Type = cell.Type And last.CharColor = cell.CharColor Then alike = alike + 1
+				If Trim(last.String) <> "" And last.Type = cell.Type And last.CharColor = cell.CharColor And _
+					sheet.getCellByPosition(column, area.EndRow - 1).Type = cell.Type Then alike = alike + 1
 				content = content & cell.String & " "
 			End If
 		Next

@@ -6,11 +6,12 @@ import (
 	"github.com/faxmesh/faxmesh/modem/t4"
 )
 
-// drawDiscs stipples small grey discs, as in a rating scale. Depending on the ink around them, they would
+// drawDiscs hatches small, outlined, mid-grey discs, as in a rating scale. Depending on the ink around them, they would
 // otherwise pass for its black or its white discs.
 func (p *page) drawDiscs(b *t4.Bitmap, photoMask grid) {
+	const palest = 195 // a lighter disc may stand for an empty one
 	w := p.light.w
-	for i := range p.light.between(half, palestMark+1) {
+	for i := range p.light.between(half, palest+1) {
 		grey := int(p.light.v[i])
 		isFlat := func(k int) bool {
 			return k >= 0 && k < len(p.light.v) && abs(int(p.dark.v[k])-grey) <= sameTone && abs(int(p.light.v[k])-grey) <= sameTone
@@ -25,7 +26,7 @@ func (p *page) drawDiscs(b *t4.Bitmap, photoMask grid) {
 		for y := box.Min.Y; y < box.Max.Y; y++ {
 			for x := box.Min.X; x < box.Max.X; x++ {
 				if at := &b.Pix[y*b.Stride+x/8]; inEllipse(box, x, y) {
-					if *at &^= 0x80 >> (x % 8); x%2+y%2 == 0 || !inEllipse(box.Inset(1), x, y) {
+					if *at &^= 0x80 >> (x % 8); (x+y)%5 < 2 || !inEllipse(box.Inset(1), x, y) {
 						*at |= 0x80 >> (x % 8)
 					}
 				}
@@ -69,10 +70,27 @@ func (p *page) discAround(at image.Point, tolerance int) (none image.Rectangle) 
 			}
 		}
 	}
-	if 2*greyCorners > corners {
+	if 2*greyCorners > corners || !p.isOutlinedFill(box, grey) {
 		return none
 	}
 	return box
+}
+
+// isOutlinedFill reports whether the disc in box has a darker outline, and beyond it another grey than its own.
+// An empty ring on a shaded row has not.
+func (p *page) isOutlinedFill(box image.Rectangle, grey int) bool {
+	around, darker, same := box.Inset(-2*blockWidth).Intersect(p.bounds()), 0, 0
+	for y := around.Min.Y; y < around.Max.Y; y++ {
+		for x := around.Min.X; x < around.Max.X; x++ {
+			switch v := int(p.Row(y)[x]); {
+			case v < grey-sameTone && inEllipse(box.Inset(-2), x, y):
+				darker++
+			case abs(v-grey) <= sameTone/2 && !inEllipse(box, x, y):
+				same++
+			}
+		}
+	}
+	return darker >= box.Dx()+box.Dy() && 8*same < around.Dx()*around.Dy()
 }
 
 // inEllipse reports whether the pixel x, y is within the ellipse that touches the sides of box.

@@ -7,9 +7,9 @@ import (
 	"github.com/faxmesh/faxmesh/modem/t4"
 )
 
-// TestGreyDiscs puts a disc at each position within a block, on paper and on a tint.
+// TestGreyDiscs puts a disc at each position within a block, on paper and on a tint. On its own grey it is an empty ring.
 func TestGreyDiscs(t *testing.T) {
-	for _, ground := range []uint8{255, 215} {
+	for ground, filled := range map[uint8]bool{255: true, 215: true, 175: false} {
 		for offset := range 16 {
 			g := paper(800, 600, 255)
 			g.fill(100, 100, 500, 300, ground)
@@ -23,8 +23,8 @@ func TestGreyDiscs(t *testing.T) {
 					}
 				}
 			}
-			if share := black(Page(g, t4.Fine, Auto), cx-6, cy-6, cx+6, cy+6); share < 0.2 || share > 0.3 {
-				t.Errorf("on grey %d, the disc at %d, %d is %.2f black, want a quarter", ground, cx, cy, share)
+			if share := black(Page(g, t4.Fine, Auto), cx-6, cy-6, cx+6, cy+6); share > 0.5 || share > 0.3 != filled {
+				t.Errorf("on grey %d, the disc at %d, %d is %.2f black", ground, cx, cy, share)
 			}
 		}
 	}

@@ -36,7 +36,7 @@ func (p *page) hasWhiteText() bool {
 				continue
 			}
 			box, ok := t.letter(at, ground, (ground+peak)/2)
-			if !ok || box.Dy() < minHeight*p.blockHeight || box.Dy() > maxHeight*p.blockHeight || 5*len(t.queue) > 4*box.Dx()*box.Dy() {
+			if !ok || box.Dy() < minHeight*p.blockHeight || box.Dy() > maxHeight*p.blockHeight || 10*len(t.queue) > 7*box.Dx()*box.Dy() {
 				continue
 			}
 			for y := box.Max.Y - 1; y <= box.Max.Y+1; y++ { // the shapes of an ornament are all alike

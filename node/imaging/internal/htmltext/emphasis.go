@@ -2,6 +2,7 @@ package htmltext
 
 import (
 	"regexp"
+	"slices"
 	"strings"
 
 	"golang.org/x/net/html"
@@ -50,14 +51,25 @@ func (b *builder) emphasis(s style) string {
 
 // underlinedSign returns the sign for which people type the underlined element n, or "" if n is part of an underlined phrase.
 func (b *builder) underlinedSign(n *html.Node) string {
-	underlines := func(n *html.Node) bool {
-		return n != nil && (n.Data == "u" || n.Data == "span" && strings.Contains(b.sheet.of(n)["text-decoration"], "underline"))
-	}
 	sign := map[string]string{">": "≥", "<": "≤", "+": "±"}[strings.TrimSpace(firstText(n))]
-	if sign == "" || !underlines(n) || !startsWithNumber.MatchString(firstText(n.NextSibling)) || underlines(n.NextSibling) || underlines(n.PrevSibling) || len(textOf(n)) > 1 {
+	if sign == "" || !b.underlines(n) || !startsWithNumber.MatchString(firstText(n.NextSibling)) || len(textOf(n)) > 1 {
+		return ""
+	}
+	others := slices.Collect(n.Ancestors())
+	for next := n.NextSibling; next != nil; next = next.FirstChild {
+		others = append(others, next)
+	}
+	for previous := n.PrevSibling; previous != nil; previous = previous.LastChild {
+		others = append(others, previous)
+	}
+	if slices.ContainsFunc(others, b.underlines) {
 		return ""
 	}
 	return sign
+}
+
+func (b *builder) underlines(n *html.Node) bool {
+	return n.Type == html.ElementNode && (n.Data == "u" || strings.Contains(b.sheet.of(n)["text-decoration"], "underline"))
 }
 
 var startsWithNumber = regexp.MustCompile(`^[\s\x{a0}\p{Sc}]*\d`)

@@ -18,6 +18,7 @@ func TestRender(t *testing.T) {
 		"a<button>\ue712</button>":                                       "a",
 		"Answers in bold: yes / <b>no</b>":                               "Answers in bold: yes / [bold: no]",
 		`INR <span style="text-decoration:underline">&lt;</span> 3`:      "INR ≤ 3",
+		`<u>INR <u>&gt;</u> 3</u>, <u>&gt;</u><b><u> 4</u></b>`:          "INR > 3, > 4",
 		"INR <u>&gt;</u> 3, <u><b>&gt;</b> 4</u>":                        "INR ≥ 3, > 4",
 		"<blockquote style='border:none'>2 tablets":                      "    2 tablets",
 		"<div style='display:flex'><b>Room 1</b><b>25</b><b>.00</b>":     "Room 1 25.00",

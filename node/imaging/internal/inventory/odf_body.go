@@ -11,6 +11,8 @@ type odfBody struct {
 	passageWriter
 	unseenStyles map[string]bool   // they hide text, or have a symbol font
 	parents      map[string]string // of styles
+	shape        *element          // the last one with text
+	beforeShape  int               // the number of Passages before it
 	conditional  *element          // the last paragraph that a field may hide
 }
 
@@ -23,6 +25,10 @@ func (b *odfBody) text(e *element, text string) {
 		paragraph = paragraph.parent
 	}
 	if (paragraph.is("p") || paragraph.is("h")) && b.isShown(e) {
+		if shape := e.within("custom-shape"); shape != nil && shape != b.shape {
+			b.flush()
+			b.shape, b.beforeShape = shape, len(b.Passages)
+		}
 		b.write(paragraph, text)
 	} else {
 		b.flush()
@@ -55,6 +61,8 @@ func (b *odfBody) end(e *element) {
 		}
 	case e.is("hidden-paragraph"):
 		b.conditional, b.passage = cmp.Or(e.within("p"), e.within("h")), nil
+	case e.is("enhanced-geometry", "custom-shape") && e.parent == b.shape && e.attr("text-path") == "true": // WordArt is drawn as outlines
+		b.Passages = b.Passages[:b.beforeShape]
 	case e.is("s"), e.is("tab"), e.is("line-break"):
 		b.text(e.parent, " ")
 	case e.is("p"), e.is("h"):

@@ -123,11 +123,14 @@ func (o *office) letters(text string) {
 }
 
 // codedFont matches the names of common fonts from before Unicode, for South Asian scripts and Vietnamese, and of bar code fonts.
-var codedFont = regexp.MustCompile(`[a-z]E?MJ\d*$|^(?:Kruti ?Dev|DevLys|Preeti|Kantipur|Bamini|Shivaji|AnmolLipi|ML-TT|DV-TT|\.Vn|VNI-)|(?i:barcode|3 ?of ?9|code ?(?:39|128)|^IDAutomation|^EAN-?13)`)
+var codedFont = regexp.MustCompile(`[a-z]E?MJ\d*$|^(?:Kruti ?Dev|DevLys|Preeti|Kantipur|Bamini|Shivaji|AnmolLipi|ML-TT|DV-TT|\.Vn|VNI-)|(?i:barcode|3 ?of ?9|code ?(?:39|128)|^IDAutomationS?H?C|^EAN-?13)`)
 
 // font reports the font of a text if it is a codedFont, unless the document brings its own fonts.
 func (o *office) font(name, text string) {
 	isCode := func(r rune) bool { return r < unicode.MaxASCII && unicode.In(r, unicode.Letter, unicode.Digit) }
+	if strings.HasPrefix(name, ".Vn") || strings.HasPrefix(name, "VNI-") { // these keep ASCII
+		isCode = func(r rune) bool { return 0xA0 < r && r <= unicode.MaxLatin1 }
+	}
 	if name == "" || o.fonts[name] || !strings.ContainsFunc(text, isCode) {
 		return
 	}

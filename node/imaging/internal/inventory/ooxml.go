@@ -154,7 +154,9 @@ func (o *office) ooxmlVisitor() visitor {
 		if e.is("t") {
 			e.collect(text)
 			body.text(e, text)
-			o.font(body.font, text)
+			if !body.hidden {
+				o.font(body.font, text)
+			}
 		}
 		if e.is("instrText") && omittedField.MatchString(text) {
 			o.Add(CutText, text)

@@ -220,5 +220,7 @@ func fold(text string) string {
 			return unicode.ToUpper(r)
 		}
 		return -1
-	}, strings.ReplaceAll(norm.NFKD.String(text), "ß", "ss"))
+	}, sharpS.Replace(norm.NFKD.String(text)))
 }
+
+var sharpS = strings.NewReplacer("ß", "ss", "ẞ", "ss")

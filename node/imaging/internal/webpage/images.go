@@ -103,9 +103,9 @@ func (p *page) isDecoration(e *element, url string) bool {
 		return false
 	case e.link != nil && p.site && height < minFigure && !strings.Contains(e.link.attr("href"), "?"):
 		return true
-	case e.link != nil && width > 0 && max(width, height) <= maxThumbnail && p.linkTexts[e.attr("alt")]: // as beside an article of an order
+	case e.link != nil && width > 0 && max(width, height) <= maxThumbnail && p.linkTexts[e.attr("alt")] && p.hasPrices: // as beside an article of an order
 		return true
-	case p.body < maxCaption, portraitName.MatchString(path.Base(url) + " " + description):
+	case p.body < maxCaption, e.link == nil && (height == 0 || width < 2*height) && portraitName.MatchString(path.Base(url)+" "+description):
 		return false
 	case e.link != nil && homePage.MatchString(e.link.attr("href")):
 		return true

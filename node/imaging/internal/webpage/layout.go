@@ -50,7 +50,7 @@ func newPage(tree *htmltext.Tree) *page {
 			e.furniture, skipped = true, skipped+e.letters
 		}
 	}
-	p.body = p.letters - skipped
+	p.body, p.hasPrices = p.letters-skipped, amount.MatchString(p.text.String())
 	return p
 }
 

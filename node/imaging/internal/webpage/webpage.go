@@ -83,6 +83,7 @@ type page struct {
 	site     bool            // the page has the navigation of a web site, unlike a letter or report
 
 	linkImages map[string]int // how often each image is in or beside a link
+	hasPrices  bool
 	linkTexts  map[string]bool
 }
 

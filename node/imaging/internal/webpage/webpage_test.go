@@ -75,7 +75,7 @@ func TestImagesOfSite(t *testing.T) {
 		{letter + `<a href="viewer?id=3"><img src=ecg.png></a><img src=//bannerhealth.example/silicone.jpg>`, "ecg.png silicone.jpg"},
 		{`Staff<img src=portrait.jpg width=140 height=140>` + letter + `<img src=fees.gif width=269 height=30><table><td><img src=tick.png width=16>`, "portrait.jpg fees.gif tick.png"},
 		{`<img src=profile.jpg>` + letter + `<img src=https://images.unsplash.com/photo-1>`, "profile.jpg"},
-		{letter + `<a href=?1><img src=a.jpg alt=Gloves width=90></a><a href=?1>Gloves</a><a href=?2><img src=b.jpg alt=Rash width=90></a>`, "b.jpg"},
+		{letter + `<a href=?1><img src=a.jpg alt=Gloves width=90></a><a href=?1>Gloves</a> $5<a href=?2><img src=b.jpg alt=Rash width=90></a>`, "b.jpg"},
 		{`<img src=prices.png>`, "prices.png"},
 		{letter + `<a href=next.html><img src=a.png></a><a href=large.jpg><img src=b.png>`, "b.png"},
 		{letter + `<div class=card-footer><img src=a.png></div><footer><img src=qr.png>`, "a.png qr.png"},

@@ -115,7 +115,7 @@ func TestHiddenRTFShape(t *testing.T) {
 func TestOverfullRTFTextBox(t *testing.T) {
 	ground.Bulk(t)
 	requirePeer(t, "soffice")
-	for text, loss := range map[string]string{`Every day`: "", `Every\par day\par\par\par except Fridays`: "except Fridays"} {
+	for text, loss := range map[string]string{`Every day`: "", `Every\par day\par\par\par except Fridays`: "except Fridays", `Every\par day\par\par\par fr\u252?h`: "früh"} {
 		info, _ := faxOf(t, rtfTextBox("", text), pdfOptions(t))
 		checkNotes(t, text, info.Losses, loss)
 	}
@@ -165,4 +165,11 @@ func TestPrintAreaOfWholeRows(t *testing.T) {
 	const area = `</sheets><definedNames><definedName name="_xlnm.Print_Area" localSheetId="0">A!$1:$2</definedName></definedNames>`
 	plain := workbook(t, `<row><c><v>12</v></c></row>`)
 	checkSameFax(t, editPackage(t, plain, "</sheets>", area), plain)
+}
+
+func TestLettersOfFallbackFont(t *testing.T) {
+	ground.Bulk(t)
+	requirePeer(t, "soffice")
+	info, _ := faxOf(t, []byte(`{\rtf1\ansi{\fonttbl{\f0 Cambria;}}\f0\uc0 Give 50\u956 g of a \u946 -blocker at {\caps Hauptstra\'dfe 5}\par}`), pdfOptions(t))
+	checkNotes(t, "letter", info.Losses, "")
 }

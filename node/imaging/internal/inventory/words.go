@@ -2,13 +2,9 @@ package inventory
 
 import (
 	"image"
-	"index/suffixarray"
 	"regexp"
 	"slices"
 	"strings"
-	"unicode"
-
-	"golang.org/x/text/unicode/norm"
 )
 
 // Word is a word of a converted document.
@@ -140,87 +136,3 @@ func Faded(words []Word, inks ...Ink) []Item {
 	list.addPhrases(FadedText, words, func(w Word) bool { return slices.Contains(inks, w.Ink) })
 	return list.Items
 }
-
-// listAbsent adds the words of the passages that the converter left out. Lines and pages break
-// anywhere, so texts are compared without spaces. A word is absent if it occurs less often on the
-// pages than in the passages: by itself, with each neighbour, and as a part of its passage.
-func (t *Text) listAbsent(list *List, words []Word) {
-	var source, pages []byte
-	var ends []int // of each word in pages
-	for _, w := range words {
-		pages = append(pages, fold(w.Text)...)
-		ends = append(ends, len(pages))
-	}
-	for _, passage := range t.Passages {
-		source = append(append(source, fold(passage)...), 0)
-	}
-	wanted, drawn := suffixarray.New(source), suffixarray.New(pages)
-	known := map[string]bool{"": false}
-	lacks := func(text string) bool {
-		if _, ok := known[text]; !ok {
-			known[text] = len(drawn.Lookup([]byte(text), -1)) < len(wanted.Lookup([]byte(text), -1))
-		}
-		return known[text]
-	}
-	pageOf := func(text string) int { // 0 unless text occurs once
-		if at := drawn.Lookup([]byte(text), 2); len(at) == 1 {
-			i, _ := slices.BinarySearch(ends, at[0]+len(text))
-			return words[i].Page
-		}
-		return 0
-	}
-	// With separate accents, the text of a PDF may omit any accented letter although it is drawn.
-	decomposed := slices.ContainsFunc(t.Passages, hasCombining)
-	reported := map[string]bool{}
-	for _, passage := range t.Passages {
-		if reported[passage] || !lacks(fold(passage)) {
-			continue
-		}
-		reported[passage] = true
-		all := slices.DeleteFunc(strings.Fields(passage), func(w string) bool { return fold(w) == "" })
-		span := func(from, to int) string { return strings.Join(all[max(from, 0):min(to, len(all))], " ") }
-		absent := func(i int) bool {
-			return !(decomposed && hasCombining(norm.NFD.String(all[i]))) && lacks(fold(all[i])) && lacks(fold(span(i-1, i+1))) && lacks(fold(span(i, i+2)))
-		}
-		for i := 0; i < len(all); i++ {
-			from := i
-			for i < len(all) && absent(i) {
-				i++
-			}
-			if i > from {
-				list.addOn(pageOf(fold(span(from-3, from))), CutText, span(from, i))
-			}
-		}
-	}
-}
-
-func hasCombining(text string) bool {
-	return strings.ContainsFunc(text, func(r rune) bool { return 0x300 <= r && r <= 0x36F })
-}
-
-// Uncovered lists the legible phrases among words that shown, the text that the author saw, lacks.
-func Uncovered(words []Word, shown string) []Item {
-	var list List
-	seen := suffixarray.New([]byte(fold(shown)))
-	list.addPhrases(HiddenText, words, func(w Word) bool {
-		text := fold(w.Text)
-		return (w.Ink == Legible || w.Ink == Dark) && text != "" && seen.Lookup([]byte(text), 1) == nil
-	})
-	return list.Items
-}
-
-// linearScripts are the scripts whose letters a PDF stores in the order in which they are typed.
-var linearScripts = []*unicode.RangeTable{unicode.Latin, unicode.Greek, unicode.Cyrillic, unicode.Han, unicode.Hiragana, unicode.Katakana, unicode.Hangul}
-
-// fold reduces text to the letters and digits that survive typesetting: without case, accents and
-// ligatures.
-func fold(text string) string {
-	return strings.Map(func(r rune) rune {
-		if '0' <= r && r <= '9' || unicode.In(r, linearScripts...) {
-			return unicode.ToUpper(r)
-		}
-		return -1
-	}, sharpS.Replace(norm.NFKD.String(text)))
-}
-
-var sharpS = strings.NewReplacer("ß", "ss", "ẞ", "ss")

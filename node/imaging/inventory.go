@@ -38,7 +38,7 @@ var wordings = map[inventory.Kind]wording{
 	inventory.BrowserOnly: {lostContent, "element", "%s may be missing from the fax; open the document in a browser and print it as PDF"},
 	inventory.Scripted:    {lostContent, "value or passage", "scripts do not run for a fax, so %s may be missing or wrong; open the page in a browser and print it as PDF"},
 	inventory.CutList:     {lostContent, "list", "the fax lacks the last rows of %s, which are below the print area; extend or clear the print area"},
-	inventory.CodedFont:   {lostContent, "font", "the document needs %s, without which its script or bar code becomes Latin letters; check the preview, or save the document as PDF"},
+	inventory.CodedFont:   {lostContent, "font", "the document does not include %s, so the fax may have wrong characters; check the preview, or save it as PDF with embedded fonts"},
 	inventory.LinkedImage: {lostContent, "image", "the document links to %s, which will be missing from the fax; open it in a browser and print it as PDF"},
 	inventory.Unstyled:    {lostContent, "element", "without its style sheet, the fax may show %s that a browser hides or marks; open the page in a browser and print it as PDF"},
 	inventory.HeaderImage: {lostContent, "image", "the fax lacks %s of the page header or footer; save the workbook as PDF"},

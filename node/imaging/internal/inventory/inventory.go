@@ -42,7 +42,7 @@ const (
 	Stamp            // a stamp or watermark that cannot be told from the text under it
 	Scripted         // a text of a web page that a script may write or change
 	CutList          // a list that continues below the print area of its sheet
-	CodedFont        // a font that draws another script or a bar code in place of Latin letters
+	CodedFont        // a font with its own character codes, which a substitute draws as other letters
 
 	Redaction  // a redaction mark that was never applied
 	Deletion   // a tracked deletion

@@ -62,6 +62,9 @@ func (e *engine) prepareAnnotations() error {
 	if s := e.src.structure; s != nil && s.page(e.page).Damaged() {
 		page.Add(inventory.Damaged, "")
 	}
+	if s := e.src.structure; s != nil && len(s.codedFonts) > 0 {
+		e.listCodedFonts(&page.List, s.codedFonts)
+	}
 	if s := e.src.structure; s == nil || s.page(e.page).Coloured() {
 		e.listColours(page)
 	}

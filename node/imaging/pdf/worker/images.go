@@ -41,7 +41,7 @@ var (
 // fontPatterns suggest characters beyond PDFium's built-in fonts: custom encodings,
 // composite fonts, forms, and object streams, which could hide any of these (9.6.5, 9.7,
 // 7.5.7).
-var fontPatterns = [][]byte{[]byte("/Differe"), []byte("/Type0"), []byte("/AcroFor"), []byte("/ObjStm"), []byte("/Wingdin")}
+var fontPatterns = [][]byte{[]byte("/Differe"), []byte("/Type0"), []byte("/AcroFor"), []byte("/ObjStm"), []byte("/Wingdin"), []byte("/MacRoma")}
 
 // layerPatterns suggest optional content (8.11.4.2), which an object stream could hide.
 var layerPatterns = [][]byte{[]byte("/OCPrope"), []byte("/ObjStm")}

@@ -1,6 +1,7 @@
 package worker
 
 import (
+	"image"
 	"slices"
 	"strings"
 	"unicode"
@@ -88,7 +89,7 @@ func (e *engine) findLost(p strip, bitmap references.FPDF_BITMAP) (l lost) {
 	if len(chars) == 0 || !p.fetch(e, bitmap) {
 		return l
 	}
-	chars = slices.DeleteFunc(chars, func(c charBox) bool { return !p.isWhite(c.x0, c.y0, c.x1, c.y1) })
+	chars = slices.DeleteFunc(chars, func(c charBox) bool { return !p.lacks(c) })
 	l.fonts = map[string]bool{}
 	chars = slices.DeleteFunc(chars, func(c charBox) bool {
 		font, visible := e.fontOf(text.TextPage, c.i)
@@ -105,6 +106,20 @@ func (e *engine) findLost(p strip, bitmap references.FPDF_BITMAP) (l lost) {
 	}
 	l.count, l.first, l.chars = len(chars), chars[0].r, chars
 	return l
+}
+
+// lacks reports whether the place of c is blank. Only the middle counts for a sign, such as a tick box, which
+// often stands on a line or a tint.
+func (p strip) lacks(c charBox) bool {
+	const firstSign, firstRule, lastRule = 0x2100, 0x2300, 0x259F // parts of frames may miss the middle
+	if c.r >= firstSign && (c.r < firstRule || c.r > lastRule) && unicode.IsSymbol(c.r) {
+		margin := (c.y1 - c.y0) * 3 / 10
+		darkest, lightest := p.extremes(image.Rect(c.x0+1, c.y0+margin, c.x1-1, c.y1-margin))
+		if darkest == lightest && darkest >= 0x80 {
+			return true
+		}
+	}
+	return p.isWhite(c.x0, c.y0, c.x1, c.y1)
 }
 
 // fetch loads p's pixels from bitmap and reports whether it succeeded.

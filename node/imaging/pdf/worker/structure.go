@@ -16,6 +16,8 @@ import (
 type structure struct {
 	catalog object.Value
 	pages   []object.Value
+
+	codedFonts map[string]bool // see findCodedFonts
 }
 
 // maxChecked is the size in bytes up to which every document is checked for damage. PDFium holds
@@ -43,6 +45,7 @@ func (e *engine) structure() (*structure, error) {
 		return nil, fmt.Errorf("%w: %w", errDamaged, err)
 	}
 	s.pages = s.catalog.Get("Pages").Leaves()
+	s.codedFonts = s.findCodedFonts()
 	e.src.structure = &s
 	return &s, nil
 }

@@ -154,7 +154,7 @@ func (s *server) handle(f frame) error {
 		if err != nil {
 			return err
 		}
-		if err := s.engine.repairGlyphMaps(); err != nil {
+		if err := s.engine.repairFonts(); err != nil {
 			return err
 		}
 		return s.fatal(s.send(pdf.Opened, pdf.Numbers(pages), inventory.Encode(items)))

@@ -77,11 +77,11 @@ func (v Value) Get(path ...string) Value {
 // Reference returns the object number of the entry key, or 0 if the entry is not indirect.
 func (v Value) Reference(key string) int { n, _ := v.dict()[name(key)].(reference); return int(n) }
 
-// Objects returns the indirect objects of the file that holds v, in any order.
-func (v Value) Objects() iter.Seq[Value] {
-	return func(yield func(Value) bool) {
-		for _, x := range v.file {
-			if !yield(v.resolve(x)) {
+// Objects returns the indirect objects of the file that holds v with their numbers, in any order.
+func (v Value) Objects() iter.Seq2[int, Value] {
+	return func(yield func(int, Value) bool) {
+		for number, x := range v.file {
+			if !yield(int(number), v.resolve(x)) {
 				return
 			}
 		}

@@ -22,6 +22,8 @@ func (f *Fonts) ReplacePictographs(text string) string {
 			b.WriteRune('A' + r - 0x1F1E6)
 		case r == 0xF04A: // Outlook's smiley, from Wingdings. Other private-use characters may be letters, such as µ
 			b.WriteRune('☺')
+		case r == 0xF0B7: // Word's bullet, from Symbol
+			b.WriteRune('•')
 		case !isPictograph(r) && !isStyledLetter(r) || f.has(&buf, r):
 			b.WriteRune(r)
 		case isStyledLetter(r):

@@ -219,7 +219,8 @@ Sub PrepareCell(sheet, cell, area, limit As Long)
 	room = box.Size.Width
 	If cell.Orientation = com.sun.star.table.CellOrientation.STACKED And Len(content) <= MaxStacked Then
 		lines = Len(content)
-	ElseIf cell.RotateAngle Mod 18000 = 9000 And Not cell.IsTextWrapped And Not cell.ShrinkToFit Then
+	ElseIf cell.RotateAngle <> 0 And Not cell.IsTextWrapped And Not cell.ShrinkToFit Then
+		need = need * Abs(Sin(cell.RotateAngle * Pi / 18000)) + 1.35 * size * Point * Abs(Cos(cell.RotateAngle * Pi / 18000))
 		If need > box.Size.Height Then Heighten(box, Smaller(need - box.Size.Height, MinWrapped))
 	ElseIf cell.RotateAngle <> 0 Or cell.Orientation <> 0 Or cell.ShrinkToFit Then
 		' There is no simple measure.

@@ -117,7 +117,7 @@ func Render(g Gray, area image.Rectangle, res t4.Resolution, mode Kind) (*t4.Bit
 	if p.hasFills {
 		p.drawPlates(b, pictures, e)
 		e.Obscured, e.Faded = p.hasObscuredText(pictures), !e.adjusted && p.hasFadedDetail(pictures)
-		e.WhiteText = !e.Inverted && p.hasWhiteText()
+		e.WhiteText = !e.Inverted && p.hasWhiteText(b)
 	}
 	if mode == Auto {
 		p.drawShading(b, pictures, e)

@@ -3,10 +3,12 @@ package threshold
 import (
 	"image"
 	"slices"
+
+	"github.com/faxmesh/faxmesh/modem/t4"
 )
 
-// hasWhiteText reports whether the page has a level line of white letters on a tint that is too pale for a plate.
-func (p *page) hasWhiteText() bool {
+// hasWhiteText reports whether the page has a level line of white letters on a tint that is too pale for a plate in b.
+func (p *page) hasWhiteText(b *t4.Bitmap) bool {
 	const (
 		white                = 248
 		minLetters           = 8
@@ -37,6 +39,9 @@ func (p *page) hasWhiteText() bool {
 			}
 			box, ok := t.letter(at, ground, (ground+peak)/2)
 			if !ok || box.Dy() < minHeight*p.blockHeight || box.Dy() > maxHeight*p.blockHeight || 10*len(t.queue) > 7*box.Dx()*box.Dy() {
+				continue
+			}
+			if x := box.Min.X - 2; x < 0 || b.Row(at.Y)[x/8]&(0x80>>(x%8)) != 0 { // it has a plate
 				continue
 			}
 			for y := box.Max.Y - 1; y <= box.Max.Y+1; y++ { // the shapes of an ornament are all alike

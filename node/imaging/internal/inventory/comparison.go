@@ -1,6 +1,7 @@
 package inventory
 
 import (
+	"bytes"
 	"index/suffixarray"
 	"slices"
 	"strings"
@@ -49,6 +50,28 @@ func (c *comparison) pageOf(text string) int {
 	return 0
 }
 
+// spansPages reports whether a folded word begins at the end of a page and continues on the next, after the
+// footer and header.
+func (c *comparison) spansPages(word string) bool {
+	const (
+		minPart, maxLength = 3, 3000 // bytes; a Chinese paragraph has no spaces
+		maxBetween         = 40      // words
+		maxPlaces          = 20
+	)
+	for k := minPart; k <= len(word)-minPart && len(word) <= maxLength; k++ {
+		for _, at := range c.drawn.Lookup([]byte(word[k:]), maxPlaces) {
+			before, startsWord := slices.BinarySearch(c.ends, at)
+			last, _ := slices.BinarySearch(c.ends, at+len(word)-k)
+			for i := before; startsWord && i >= max(0, before-maxBetween); i-- {
+				if c.words[i].Page < c.words[last].Page && bytes.HasSuffix(c.drawn.Bytes()[:c.ends[i]], []byte(word[:k])) {
+					return true
+				}
+			}
+		}
+	}
+	return false
+}
+
 // listAbsent adds the words of the passages that the converter left out. Lines and pages break
 // anywhere, so texts are compared without spaces. A word is absent if it occurs less often on the
 // pages than in the passages: by itself, with each neighbour, and as a part of its passage.
@@ -72,7 +95,7 @@ func (t *Text) listAbsent(list *List, words []Word) {
 		all := slices.DeleteFunc(strings.Fields(passage), func(w string) bool { return fold(w) == "" })
 		span := func(from, to int) string { return strings.Join(all[max(from, 0):min(to, len(all))], " ") }
 		absent := func(i int) bool {
-			return lacks(fold(all[i])) && lacks(fold(span(i-1, i+1))) && lacks(fold(span(i, i+2))) && !scattered(all[i])
+			return lacks(fold(all[i])) && lacks(fold(span(i-1, i+1))) && lacks(fold(span(i, i+2))) && !scattered(all[i]) && !letters.spansPages(fold(all[i]))
 		}
 		for i := 0; i < len(all); i++ {
 			from := i

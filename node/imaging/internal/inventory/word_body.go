@@ -11,15 +11,15 @@ type wordBody struct {
 	hidden bool   // the current run is hidden or in a symbol font
 	styled bool   // the current paragraph has a style that hides text
 
-	hiddenDrawing *element // the enclosing one, or nil
-	hiddenStyles  map[string]bool
+	hiddenPart   *element // the enclosing drawing or cell that Word does not show, or nil
+	hiddenStyles map[string]bool
 }
 
 // unseen lists the elements whose text is not compared. Choice and Fallback hold the same content.
 var unseen = []string{"Fallback", "del", "moveFrom", "oMath", "fldSimple", "ruby"}
 
 func (b *wordBody) text(t *element, text string) {
-	if b.hidden || b.hiddenDrawing != nil || b.styled || b.fields > 0 || t.within("body") == nil || slices.ContainsFunc(unseen, func(name string) bool { return t.within(name) != nil }) {
+	if b.hidden || b.hiddenPart != nil || b.styled || b.fields > 0 || t.within("body") == nil || slices.ContainsFunc(unseen, func(name string) bool { return t.within(name) != nil }) {
 		b.flush()
 		return
 	}
@@ -31,10 +31,12 @@ func (b *wordBody) end(e *element) {
 	switch {
 	case e.is("vanish", "rPr", "style") && on:
 		b.hiddenStyles[e.parent.parent.attr("styleId")] = true
-	case e.is("docPr") && b.hiddenDrawing == nil && (b.hidden || e.attr("hidden") == "1" || e.attr("hidden") == "true"):
-		b.hiddenDrawing = e.parent
-	case e == b.hiddenDrawing:
-		b.hiddenDrawing = nil
+	case e.is("docPr") && b.hiddenPart == nil && (b.hidden || e.attr("hidden") == "1" || e.attr("hidden") == "true"):
+		b.hiddenPart = e.parent
+	case e.is("vMerge", "tcPr", "tc") && b.hiddenPart == nil && e.attr("val") != "restart":
+		b.hiddenPart = e.parent.parent
+	case e == b.hiddenPart:
+		b.hiddenPart = nil
 	case e.is("pStyle"):
 		b.styled = b.hiddenStyles[e.attr("val")]
 	case e.is("p"):

@@ -63,6 +63,8 @@ var (
 		`\b(?:marked|colou?red|in het) $|(?:^|[(*] ?)(?:in|en) $`)
 	after = regexp.MustCompile(`^(?: ?=| (?:text|font|type|print|letter(?:s|ing)|numbers|figures|values|items|entries|names|dates|indicates|denotes|means|` +
 		`schrift|zahlen|werte|bedeutet|markiert\w*|gedruckt\w*|geschrieben\w*|hervorgehoben\w*|gekennzeichnet\w*|tekst)\b)`)
+	// penColour matches the words before the colour that the reader is to write in.
+	penColour = regexp.MustCompile(`\b(?:sign|complete|please write|please print)(?: (?:the|this) form| clearly)? in $`)
 	// verb matches a word that can follow "in BLUE", unlike a name or "ink".
 	verb = regexp.MustCompile(`^(?:and|are|[a-z]+s)$`)
 	// drawn matches the words before a colour that refer to a map or drawing.
@@ -97,6 +99,9 @@ func References(text string) (found []Reference) {
 			// Little else is described as being "in red".
 			marked := drawn.MatchString(head) || before.MatchString(head) || strings.HasSuffix(head, " in ") && (name == "red" || strings.HasPrefix(tail, " are "))
 			stressed := i > 0 && words[i-1] == "in" && words[i] == strings.ToUpper(words[i]) && (to == i+1 || verb.MatchString(words[i+1]))
+			if penColour.MatchString(head) {
+				continue
+			}
 			if stressed || after.MatchString(tail) || marked && phraseEnd.MatchString(tail) {
 				seen[name], found = true, append(found, Reference{name, strings.Join(words[from:to], " "), drawn.MatchString(head)})
 			}

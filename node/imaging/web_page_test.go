@@ -142,8 +142,8 @@ func TestWebPageEquivalents(t *testing.T) {
 func TestTableFragment(t *testing.T) {
 	ground.Bulk(t)
 	requirePeer(t, "chromium-headless-shell")
-	const rows = `<tr><td>Warfarin<td>1<td>5<tr><td>Digoxin<td>2<td>0.25`
-	checkSameFax(t, []byte("<!-- old -->"+rows), []byte("<table cellpadding=4>"+rows))
+	const rows = `<tr><td>Warfarin<td>1<td>5<tr><td>Digoxin<td>2<td>0.25</tr>`
+	checkSameFax(t, []byte("<!-- old -->"+rows+"final"), []byte("<table cellpadding=4>"+rows+"</table>final"))
 }
 
 func TestCrowdedWebPage(t *testing.T) {

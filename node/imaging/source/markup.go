@@ -83,7 +83,7 @@ var (
 func (m markup) input(by *program) *io.SectionReader {
 	b := m.raw
 	if tablePart.MatchString(m.text) {
-		m.text = "<table cellpadding=4>" + m.text
+		m.text = inTables(m.text)
 		b = []byte("\ufeff" + m.text)
 	}
 	if by == chromium {
@@ -95,6 +95,35 @@ func (m markup) input(by *program) *io.SectionReader {
 		b = fmt.Appendf(nil, prologue, doctype.FindString(page[:min(len(page), Sniffed)]), rand.Text(), symbols, panelsScript+symbolsScript+printScript+coloursScript, printStyles, page)
 	}
 	return io.NewSectionReader(bytes.NewReader(b), 0, int64(len(b)))
+}
+
+// tableTag matches a tag of a table or row, and captures its name with any slash.
+var tableTag = regexp.MustCompile(`(?i)<(/?t(?:able|r|head|body|foot))\b[^<>]*>`)
+
+// inTables puts each run of the outer rows of a fragment in a table. A browser would move the text between runs above a single one.
+func inTables(fragment string) string {
+	const start = "<table cellpadding=4>"
+	var b strings.Builder
+	b.WriteString(start)
+	tags, depth, copied := tableTag.FindAllStringSubmatchIndex(fragment, -1), 0, 0
+	for i, at := range tags {
+		switch name := strings.ToLower(fragment[at[2]:at[3]]); {
+		case name == "table":
+			depth++
+		case name == "/table":
+			depth--
+		case name[0] == '/' && depth == 0:
+			end := len(fragment)
+			if i+1 < len(tags) {
+				end = tags[i+1][0]
+			}
+			if between := fragment[at[1]:end]; !tablePart.MatchString(between + "<tr>") {
+				b.WriteString(fragment[copied:at[1]] + "</table>" + between + start)
+				copied = end
+			}
+		}
+	}
+	return b.String() + fragment[copied:]
 }
 
 // repairControl restores a dash or quotation mark of Windows-1252 that was converted as if it were Latin-1.

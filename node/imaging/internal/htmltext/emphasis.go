@@ -55,11 +55,14 @@ func (b *builder) underlinedSign(n *html.Node) string {
 	if sign == "" || !b.underlines(n) || !startsWithNumber.MatchString(firstText(n.NextSibling)) || len(textOf(n)) > 1 {
 		return ""
 	}
+	isRun := func(n *html.Node) bool {
+		return n != nil && (n.Data == "span" || slices.Contains(formatting, n.DataAtom))
+	}
 	others := slices.Collect(n.Ancestors())
-	for next := n.NextSibling; next != nil; next = next.FirstChild {
+	for next := n.NextSibling; isRun(next); next = next.FirstChild {
 		others = append(others, next)
 	}
-	for previous := n.PrevSibling; previous != nil; previous = previous.LastChild {
+	for previous := n.PrevSibling; isRun(previous); previous = previous.LastChild {
 		others = append(others, previous)
 	}
 	if slices.ContainsFunc(others, b.underlines) {

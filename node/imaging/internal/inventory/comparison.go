@@ -61,9 +61,9 @@ func (c *comparison) spansPages(word string) bool {
 	for k := minPart; k <= len(word)-minPart && len(word) <= maxLength; k++ {
 		for _, at := range c.drawn.Lookup([]byte(word[k:]), maxPlaces) {
 			before, startsWord := slices.BinarySearch(c.ends, at)
-			last, _ := slices.BinarySearch(c.ends, at+len(word)-k)
-			for i := before; startsWord && i >= max(0, before-maxBetween); i-- {
-				if c.words[i].Page < c.words[last].Page && bytes.HasSuffix(c.drawn.Bytes()[:c.ends[i]], []byte(word[:k])) {
+			last, endsWord := slices.BinarySearch(c.ends, at+len(word)-k)
+			for i := before; startsWord && endsWord && i >= max(0, before-maxBetween); i-- {
+				if c.words[i].Page < c.words[last].Page && bytes.HasSuffix(c.drawn.Bytes()[:c.ends[i]], []byte(word[:k])) && !c.lacks(word[:k]) && !c.lacks(word[k:]) {
 					return true
 				}
 			}
@@ -83,8 +83,11 @@ func (t *Text) listAbsent(list *List, words []Word) {
 	ascii := sync.OnceValue(func() *comparison { return t.compare(words, foldASCII) })
 	decomposed := slices.ContainsFunc(t.Passages, hasCombining)
 	scattered := func(word string) bool {
+		if strings.ContainsFunc(word, func(r rune) bool { return r > unicode.MaxASCII && lacks(fold(string(r))) }) {
+			return false
+		}
 		rest := foldASCII(word)
-		return decomposed && hasCombining(norm.NFD.String(word)) || rest != "" && rest != fold(word) && !ascii().lacks(rest)
+		return decomposed && hasCombining(norm.NFD.String(word)) || len(rest) > 1 && rest != fold(word) && !ascii().lacks(rest)
 	}
 	reported := map[string]bool{}
 	for _, passage := range t.Passages {

@@ -22,3 +22,11 @@ func TestWordAcrossPages(t *testing.T) {
 		}
 	}
 }
+
+func TestScatteredLetters(t *testing.T) {
+	for page, absent := range map[string]int{"Tel 25 Доза 25 мл мг": 0, "Tel 25 Доза мл": 1} {
+		if got := (&Text{Passages: []string{"Доза 25мг", "мл"}}).Check([]Word{{Text: page, Page: 1}}); len(got) != absent {
+			t.Errorf("%q: got %v, want %d items", page, got, absent)
+		}
+	}
+}

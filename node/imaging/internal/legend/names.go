@@ -99,7 +99,7 @@ func References(text string) (found []Reference) {
 			// Little else is described as being "in red".
 			marked := drawn.MatchString(head) || before.MatchString(head) || strings.HasSuffix(head, " in ") && (name == "red" || strings.HasPrefix(tail, " are "))
 			stressed := i > 0 && words[i-1] == "in" && words[i] == strings.ToUpper(words[i]) && (to == i+1 || verb.MatchString(words[i+1]))
-			if penColour.MatchString(head) {
+			if name == "blue" && penColour.MatchString(head) {
 				continue
 			}
 			if stressed || after.MatchString(tail) || marked && phraseEnd.MatchString(tail) {

@@ -16,8 +16,8 @@ var (
 	write = regexp.MustCompile(`(?:(\w*)\.(?:innerHTML|innerText|textContent)\s*\+?=[^=]|(?:\w\w|\W)\.value\s*\+?=[^=]|document\.write|\.insertAdjacent|\.append(?:Child)?\((\w*)|\.(?:html|text)\([^)])[^;\n]*`)
 	// selector matches the ID or class by which a script finds an element, and captures it.
 	selector = regexp.MustCompile(`(?:By(?:Id|ClassName)\(\s*["']|\(\s*["'][#.])([\w-]+)|\b(tbody)\b`)
-	// amount matches a sum of money.
-	amount = regexp.MustCompile(`\d\pZ*\p{Sc}|\p{Sc}\pZ*\d`)
+	// amount matches a sum of money, or a text that is one decimal number with its unit.
+	amount = regexp.MustCompile(`\d\pZ*\p{Sc}|\p{Sc}\pZ*\d|^\D{0,9}\d+[.,]\d+\D{0,9}$`)
 	// dummy matches the text of an element that waits for its value.
 	dummy = regexp.MustCompile(`(?i)^(?:[^\pL1-9]*|.*:|[^1-9]*(?:0|n/a|loading|\.\.\.|…|--)[^1-9]*)$`)
 	// noticeName matches the names of an element that stays empty until a visitor acts.

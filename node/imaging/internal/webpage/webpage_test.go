@@ -105,6 +105,7 @@ func TestScripts(t *testing.T) {
 		{nav + `<b id=sum>EUR 0.00</b><script>$("#sum").text(5)</script>`, "script EUR 0.00"},
 		{nav + `<b id=sum>£25</b><script>$("#sum").text(5)</script>`, "script £25"},
 		{`<script>f() /* document.write */</script>`, ""},
+		{nav + `<b id=dose>2.5 mg</b><b id=day>1.3.2026</b><script>$("#dose").text($("#day"))</script>`, "script 2.5 mg"},
 		{nav + `<p class=login>Log in<script>$(".login").html(form)</script>`, ""},
 		{`<script>document.write("<img src=hit?" + document.referrer + ">")</script>`, ""},
 		{`<script src=a.js></script><div id=chart-1></div>`, "script"},

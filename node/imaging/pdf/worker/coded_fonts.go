@@ -13,7 +13,7 @@ var (
 	// dingbatFont matches the names of the symbol fonts that have no substitute. Their ticks would become letters.
 	dingbatFont = regexp.MustCompile(`^(?:Wingdings ?[23]|Webdings)`)
 	// substitutedFont matches those whose substitutes have the same glyph numbers for ASCII.
-	substitutedFont = regexp.MustCompile(`^(?:Arial|Times ?New ?Roman|Courier ?New)(?:PS)?(?:MT)?(?:$|-)`)
+	substitutedFont = regexp.MustCompile(`^(?:Arial|Helvetica|Times ?New ?Roman|Courier ?New)(?:PS)?(?:MT)?(?:$|-)`)
 )
 
 // Numbers in the standard glyph order of TrueType.

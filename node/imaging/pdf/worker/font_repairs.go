@@ -59,11 +59,14 @@ func (s *structure) fontRepairs() map[int]string {
 		switch kind := font.Get("Subtype").Text(); {
 		case absent && kind == "TrueType" && symbolName.MatchString(font.Get("BaseFont").Text()) && !font.Get("Encoding", "Differences").Exists():
 			// Only the Type 1 font is built in. A Latin substitute makes µg into mg.
-			metrics := ""
+			entries := ""
 			if widths := font.Get("Widths").Numbers(); len(widths) > 0 {
-				metrics = fmt.Sprintf("/FirstChar %.0f/Widths%.0f", font.Get("FirstChar").Number(), widths[:min(len(widths), 256)])
+				entries = fmt.Sprintf("/FirstChar %.0f/Widths%.0f", font.Get("FirstChar").Number(), widths[:min(len(widths), 256)])
 			}
-			repairs[number] = "<</Type/Font/Subtype/Type1/BaseFont/Symbol" + metrics + ">>"
+			if font.Get("Encoding").Text() == "WinAnsiEncoding" { // its producer may mean these codes literally
+				entries += "/Encoding<</Differences[149/bullet 181/mu]>>"
+			}
+			repairs[number] = "<</Type/Font/Subtype/Type1/BaseFont/Symbol" + entries + ">>"
 		case kind != "Type0" || !glyphs.Get("CIDToGIDMap").IsStream():
 		case absent && font.Get("ToUnicode").IsStream():
 			// The map numbers the glyphs of the absent file (ISO 32000-1, 9.7.4.2), so that in a

@@ -62,6 +62,12 @@ addEventListener("load", () => {
 	}
 	for (const [e, styles] of settled) force(e, styles);
 
+	// A missing masthead may be all that names the sender. The window's title usually repeats it.
+	const masthead = document.images[0];
+	if (masthead?.naturalWidth === 0 && !masthead.alt && masthead.width >= 600 && masthead.width >= 3 * masthead.height && masthead.y < 100 && !document.querySelector("h1")) {
+		masthead.alt = document.title;
+	}
+
 	// The frame of a missing image has room for little text, and its icon is a blot.
 	const frames = [...document.images].filter(img => img.naturalWidth === 0).map(img => ({ img, alt: img.alt, width: img.offsetWidth, height: img.offsetHeight }));
 	for (const { img, alt } of frames) if (alt) img.alt = alt.repeat(2); // a rigid frame keeps its size

@@ -21,7 +21,7 @@ var (
 	// belong to the content.
 	furnitureName = regexp.MustCompile(`(?i)(?:^|\s)(?:(?:site|page|main|top|left|side|mobile|sub)[_-]?)?` +
 		`(?:nav(?:bar|igation)?|menu(?:bar)?|header|masthead|topbar|footer|contentinfo|copyright|breadcrumbs?|social|sponsors|preloader)` +
-		`(?:$|\s|[_-]*(?:area|bar|container|image|links|section|wrap))`)
+		`(?:$|\s|[_-]*(?:area|bar|container|image|links|placeholder|section|wrap))`)
 	// otherHost matches a link that leads to no other page of the site.
 	otherHost = regexp.MustCompile(`^(?:\w+:|//|#|$)`)
 )
@@ -40,7 +40,7 @@ func newPage(tree *htmltext.Tree) *page {
 		if e == e.link && e.letters > 0 {
 			p.linkTexts[p.excerpt(e)] = true
 		}
-		p.site = p.site || e.tag == "nav" || len(targets) >= minSiteLinks
+		p.site = p.site || e.tag == "nav" || strings.HasPrefix(e.attr("id"), "navbar") || len(targets) >= minSiteLinks
 	}
 	skipped := 0
 	for _, e := range p.elements {

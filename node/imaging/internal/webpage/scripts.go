@@ -1,7 +1,6 @@
 package webpage
 
 import (
-	"cmp"
 	"regexp"
 	"slices"
 	"strings"
@@ -78,7 +77,10 @@ func (p *page) listScripted(list *inventory.List) {
 		return
 	}
 	for _, e := range gaps {
-		list.Add(inventory.Scripted, cmp.Or(p.excerpt(e), p.excerpt(e.parent)))
+		if e.letters == 0 && e.parent.letters < maxTitle { // its label
+			e = e.parent
+		}
+		list.Add(inventory.Scripted, p.excerpt(e))
 	}
 	if len(gaps) == 0 {
 		list.Add(inventory.Scripted, "")

@@ -106,6 +106,7 @@ func TestScripts(t *testing.T) {
 		{nav + `<b id=sum>£25</b><script>$("#sum").text(5)</script>`, "script £25"},
 		{`<script>f() /* document.write */</script>`, ""},
 		{nav + `<b id=dose>2.5 mg</b><b id=day>1.3.2026</b><script>$("#dose").text($("#day"))</script>`, "script 2.5 mg"},
+		{`<div id=navbar-container></div><script>$("#navbar-container").html(menu)</script>`, ""},
 		{nav + `<p class=login>Log in<script>$(".login").html(form)</script>`, ""},
 		{`<script>document.write("<img src=hit?" + document.referrer + ">")</script>`, ""},
 		{`<script src=a.js></script><div id=chart-1></div>`, "script"},

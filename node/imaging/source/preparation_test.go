@@ -168,3 +168,17 @@ func TestKeepODFValues(t *testing.T) {
 		t.Errorf("got %s, want %s", got, want)
 	}
 }
+
+func TestInlineLongTables(t *testing.T) {
+	for _, c := range []struct {
+		y, width string
+		rows     int
+		floats   bool
+	}{{"1", "9000", 30, false}, {"1", "9000", 3, true}, {"1", "4000", 30, true}, {"6000", "9000", 30, true}} {
+		rest := `</w:tblPr><w:tblGrid><w:gridCol w:w="` + c.width + `"/></w:tblGrid>` + strings.Repeat("<w:tr></w:tr>", c.rows) + "</w:tbl>"
+		got, _ := prepareWord([]byte(`<w:tbl><w:tblPr><w:tblpPr w:tblpY="` + c.y + `"/>` + rest))
+		if strings.Contains(string(got), "tblpPr") != c.floats || !strings.HasSuffix(string(got), rest) {
+			t.Errorf("%+v: got %s", c, got)
+		}
+	}
+}

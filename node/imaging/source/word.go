@@ -44,7 +44,7 @@ var (
 func prepareWord(part []byte) (edited []byte, changed bool) {
 	frozen := freeze(part)
 	edited = part
-	for _, edit := range []func([]byte) []byte{unwrapControls, limitTabs, levelChinese, markSymbols, replaceMissingSymbols, tintMarkers, tintCells, modernizePictures, dropHiddenDrawings} {
+	for _, edit := range []func([]byte) []byte{unwrapControls, limitTabs, inlineLongTables, levelChinese, markSymbols, replaceMissingSymbols, tintMarkers, tintCells, modernizePictures, dropHiddenDrawings} {
 		edited = edit(edited)
 	}
 	return edited, frozen || !bytes.Equal(edited, part)
@@ -124,20 +124,13 @@ func levelChinese(part []byte) []byte {
 // limitTabs moves the right tab stops that lie beyond the paper to the margin. Google Docs sets them for
 // the page numbers of a table of contents.
 func limitTabs(part []byte) []byte {
-	numbers := func(pattern *regexp.Regexp, b []byte) (all []int) {
-		for _, m := range pattern.FindAllSubmatch(b, -1) {
-			v, _ := strconv.Atoi(string(m[1])) // only digits
-			all = append(all, v)
-		}
-		return all
-	}
-	widths, margins := numbers(pageWidth, part), numbers(pageMargin, part)
+	widths, margins := capturedNumbers(pageWidth, part), capturedNumbers(pageMargin, part)
 	if widths == nil || margins == nil {
 		return part
 	}
 	width, margin := slices.Max(widths), slices.Min(margins)
 	return rightTab.ReplaceAllFunc(part, func(tab []byte) []byte {
-		if width <= 2*margin || numbers(rightTab, tab)[0] <= width-margin {
+		if width <= 2*margin || capturedNumbers(rightTab, tab)[0] <= width-margin {
 			return tab
 		}
 		return fmt.Appendf(nil, "%s%d", bytes.TrimRight(tab, "0123456789"), width-2*margin)

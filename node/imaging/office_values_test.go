@@ -3,6 +3,7 @@ package imaging
 import (
 	"archive/zip"
 	"bytes"
+	"fmt"
 	"io"
 	"io/fs"
 	"strings"
@@ -172,4 +173,26 @@ func TestLettersOfFallbackFont(t *testing.T) {
 	requirePeer(t, "soffice")
 	info, _ := faxOf(t, []byte(`{\rtf1\ansi{\fonttbl{\f0 Cambria;}}\f0\uc0 Give 50\u956 g of a \u946 -blocker at {\caps Hauptstra\'dfe 5}\par}`), pdfOptions(t))
 	checkNotes(t, "letter", info.Losses, "")
+}
+
+func TestSplitAvoidsMergedCells(t *testing.T) {
+	ground.Bulk(t)
+	requirePeer(t, "soffice")
+	for _, width := range []int{30, 40} { // the automatic break cannot lie between the cells in both
+		cells, merged := `<c><v>1</v></c><c/>`, ""
+		for column := 'C'; column < 'Z'; column += 3 {
+			cells += fmt.Sprintf(`<c t="inlineStr"><is><t>0171-5321289-0171-53212%d</t></is></c><c/><c/>`, column)
+			merged += fmt.Sprintf(`<mergeCell ref="%c1:%c1"/>`, column, column+2)
+		}
+		info, _ := faxOf(t, workbookWithWidth(t, width, "<row>"+cells+"</row>", "<mergeCells>"+merged+"</mergeCells>"), pdfOptions(t))
+		if info.Pages != 2 || info.Losses != nil {
+			t.Errorf("width %d: %d pages, and the losses %q", width, info.Pages, info.Losses)
+		}
+	}
+}
+
+func TestVividRowsGetPatterns(t *testing.T) {
+	rows := workbook(t, `<row><c s="5"><v>12</v></c></row><row><c s="6"><v>34</v></c></row>`)
+	// Patterns depend only on the order of the colours.
+	checkSameFax(t, editPackage(t, rows, "E2F0D9", "FFFF00", "FBE5D6", "92D050"), editPackage(t, rows, "E2F0D9", "92D050", "FBE5D6", "FFFF00"))
 }

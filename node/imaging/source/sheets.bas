@@ -28,6 +28,7 @@ Dim font, fontKey As String
 Dim characters As Double, points As Double, reach As Long, hidesZeros As Boolean ' of the current sheet
 Dim needsGrid As Boolean ' it has a list with wrapped cells and without borders
 Dim tall(), tallCount As Long ' the addresses of its texts that span several rows
+Dim crossings() As Long ' by column: the number of its texts that a page break before it would cut
 
 Function Named(key As String, value)
 	Dim p As New com.sun.star.beans.PropertyValue
@@ -115,6 +116,7 @@ Sub PrepareSheet(sheet, smallest As Double)
 	style.HeaderIsDynamicHeight = True : style.FooterIsDynamicHeight = True ' Excel does not clip them to the margins
 	If filledSheets > 1 And CountCells(UsedArea(sheet)) > 0 Then ShowName(sheet, style)
 	characters = 0 : points = 0 : tallCount = 0 : needsGrid = False
+	ReDim crossings(sheet.Columns.Count - 1) As Long
 	ReDim tall(MaxCells + sheet.DrawPage.Count)
 	For Each shape In sheet.DrawPage
 		OmitHidden(shape)
@@ -153,7 +155,7 @@ Sub PrepareSheet(sheet, smallest As Double)
 		isSplit = True
 		If Not bounded Then FitSections(sheet, style, width, least)
 	Else
-		FitWidth(style, width, least)
+		FitWidth(sheet, style, width, least)
 		If UBound(areas) = 0 And Not HasManualBreak(sheet.RowPageBreaks) And Not SharesStyle(sheet) Then FitHeight(style, width, height, least)
 	End If
 	If tallCount > 0 And style.ScaleToPages = 0 And style.ScaleToPagesY = 0 Then MoveBreaks(sheet)
@@ -238,6 +240,7 @@ Sub PrepareCell(sheet, cell, area, limit As Long)
 	End If
 	lines = Larger(lines, 1)
 	If box.Size.Height < (1.35 * lines - 0.35) * size * Point + band Then Heighten(box, (1.35 * lines - 0.15) * size * Point + band - box.Size.Height)
+	CountCrossings(box)
 	If Not rounded Then ListText(Letters(cell, content))
 End Sub
 
@@ -316,6 +319,7 @@ Function MakeRoom(sheet, cell, box, need As Long, area, limit As Long) As Boolea
 		Exit Function
 	End If
 	If lack > 0 Then Widen(box, lack)
+	CountCrossings(before) : CountCrossings(after)
 	If Not toLeft And limit > 0 Then reach = Larger(reach, cell.Position.X + IIf(centred, (need + box.Size.Width) / 2, need))
 End Function
 

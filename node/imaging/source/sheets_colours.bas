@@ -117,8 +117,10 @@ End Function
 
 ' SurveyFills adds to parts the cells of sheet in groups of one format, and records the use of their fills.
 ' The fills are a code if at least two of them recur, and not mainly as bands across the sheet unless a key explains them.
+' Vivid fills on plain numbers are marks in any shape, unlike those of headings and totals.
 Sub SurveyFills(sheet, parts)
-	Dim formats, part, k As Long, markers As Long, places(MaxFills), shares(MaxFills) As Double
+	Dim formats, part, k As Long, markers As Long, places(MaxFills), shares(MaxFills) As Double, marksData(MaxFills) As Boolean
+	Const Vivid = 96
 	formats = UsedArea(sheet).UniqueCellFormatRanges
 	If parts.Count + formats.Count > MaxFormats Then Exit Sub
 	For Each part In formats
@@ -129,6 +131,9 @@ Sub SurveyFills(sheet, parts)
 			If (HasHue(fills(k)) Or (Luma(fills(k)) >= Light And Luma(fills(k)) <= PaleGrey)) And places(k).Count + part.Count <= MaxFormats Then places(k).addRangeAddresses(part.RangeAddresses, True)
 			If part.Cells.hasElements() Then
 				If Luma(Larger(part.CharColor, 0)) < 128 Then underDark(k) = True
+				If Chroma(fills(k)) >= Vivid And part.CharWeight < com.sun.star.awt.FontWeight.BOLD And underDark(k) Then
+					If part.queryContentCells(com.sun.star.sheet.CellFlags.VALUE).Count > 0 Then marksData(k) = True
+				End If
 				isFixed(k) = isFixed(k) Or HasConditionalInk(part, fills(k)) Or (Luma(fills(k)) < Light And HasRichText(part))
 			End If
 		End If
@@ -136,8 +141,8 @@ Sub SurveyFills(sheet, parts)
 	For k = 0 To fillCount - 1
 		If Not IsEmpty(places(k)) Then
 			shares(k) = SpotShare(places(k), UsedArea(sheet).Size)
-			If HasHue(fills(k)) And HasSwatch(sheet, places(k)) Then shares(k) = 1
-			If shares(k) >= 0.5 And places(k).Count > 1 And HasHue(fills(k)) Then markers = markers + 1
+			If marksData(k) Or (HasHue(fills(k)) And HasSwatch(sheet, places(k))) Then shares(k) = 1
+			If marksData(k) Or (shares(k) >= 0.5 And places(k).Count > 1 And HasHue(fills(k))) Then markers = markers + 1
 		End If
 	Next
 	For k = 0 To fillCount - 1

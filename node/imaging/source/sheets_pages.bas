@@ -3,11 +3,9 @@
 ' MoveBreaks moves each automatic page break that would cut a merged cell or a chart to its top, if
 ' the page stays half full.
 Sub MoveBreaks(sheet)
-	Dim entry, page, box, i As Long, k As Long, row As Long, middle As Long
+	Dim page, box, i As Long, k As Long, row As Long, middle As Long
 	Do While i < book.getRendererCount(sheet, Array()) - 1 And i < MaxBreaks ' RowPageBreaks may assume another scale
-		For Each entry In book.getRenderer(i, sheet, Array())
-			If entry.Name = "SourceRange" Then page = entry.Value
-		Next
+		page = PageRange(sheet, i)
 		If IsEmpty(page) Then Exit Sub
 		row = page.EndRow + 1
 		middle = (sheet.getCellByPosition(0, page.StartRow).Position.Y + sheet.getCellByPosition(0, page.EndRow).Position.Y) / 2
@@ -18,6 +16,43 @@ Sub MoveBreaks(sheet)
 			End If
 		Next
 		If row <= page.EndRow Then sheet.Rows(row).IsStartOfNewPage = True
+		i = i + 1
+	Loop
+End Sub
+
+' PageRange returns the address of the cells on page i of a sheet.
+Function PageRange(sheet, i As Long)
+	Dim entry
+	For Each entry In book.getRenderer(i, sheet, Array())
+		If entry.Name = "SourceRange" Then PageRange = entry.Value
+	Next
+End Function
+
+' CountCrossings records a text that runs over the columns of box.
+Sub CountCrossings(box)
+	Const MaxColumns = 200
+	Dim at, column As Long
+	at = box.RangeAddress
+	For column = at.StartColumn + 1 To Smaller(at.EndColumn, at.StartColumn + MaxColumns)
+		crossings(column) = crossings(column) + 1
+	Next
+End Sub
+
+' MoveColumnBreaks moves each break of a split sheet to the column in the last third of its page
+' where it cuts the fewest texts.
+Sub MoveColumnBreaks(sheet)
+	Dim page, i As Long, column As Long, best As Long, limit As Long
+	Do While i < book.getRendererCount(sheet, Array()) - 1 And i < MaxBreaks
+		page = PageRange(sheet, i)
+		If IsEmpty(page) Then Exit Sub
+		If page.StartColumn >= best And page.EndColumn < UsedArea(sheet).RangeAddress.EndColumn Then
+			best = page.EndColumn + 1
+			limit = (sheet.getCellByPosition(page.StartColumn, 0).Position.X + 2 * sheet.getCellByPosition(best, 0).Position.X) / 3
+			For column = page.EndColumn To page.StartColumn + 1 Step -1
+				If crossings(column) < crossings(best) And sheet.getCellByPosition(column, 0).Position.X >= limit Then best = column
+			Next
+			If best <= page.EndColumn Then sheet.Columns(best).IsStartOfNewPage = True
+		End If
 		i = i + 1
 	Loop
 End Sub
@@ -47,7 +82,7 @@ Function SharesStyle(sheet) As Boolean
 End Function
 
 ' FitWidth scales a sheet of the given width to one page, but not below the factor least.
-Sub FitWidth(style, width As Long, least As Double)
+Sub FitWidth(sheet, style, width As Long, least As Double)
 	Dim sides As Long, size, fitted As Boolean
 	fitted = style.ScaleToPagesX > 0 Or style.ScaleToPages > 0
 	If fitted And style.Width - style.LeftMargin - style.RightMargin >= width * least Then Exit Sub
@@ -69,7 +104,8 @@ Sub FitWidth(style, width As Long, least As Double)
 	End If
 	If style.Width - sides < width * least * 0.95 Then ' one column is not worth a page
 		style.PageScale = Int(least * 100) : isSplit = True
-		style.PrintHeaders = True ' row numbers connect the parts
+		style.PrintHeaders = True : style.PrintGrid = True ' row numbers connect the parts
+		MoveColumnBreaks(sheet)
 	ElseIf Not fitted Then
 		style.ScaleToPagesX = 1
 	End If

@@ -2,6 +2,7 @@ package imaging
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 
 	"github.com/faxmesh/faxmesh/node/imaging/pdf/pdftest"
@@ -9,8 +10,9 @@ import (
 )
 
 // pdfInFont returns a page with a PDF string in a font that is not embedded.
-func pdfInFont(font, text string) []byte {
-	var w pdftest.Writer
+func pdfInFont(font, text string) []byte { return writeInFont(new(pdftest.Writer), font, text) }
+
+func writeInFont(w *pdftest.Writer, font, text string) []byte {
 	return w.Document(w.Add(fmt.Sprintf("<</Type/Page/Parent 2 0 R/MediaBox[0 0 595 842]/Contents %d 0 R/Resources<</Font<</F %d 0 R>>>>>>",
 		w.Stream("", "BT /F 20 Tf 50 700 Td "+text+" Tj ET"), w.Add("<</Type/Font"+font+">>"))))
 }
@@ -29,5 +31,16 @@ func TestCodedPDFFonts(t *testing.T) {
 	} {
 		info, _ := faxOf(t, pdfInFont(c.font, c.text), pdfOptions(t))
 		checkNotes(t, c.text, info.Losses, c.loss)
+	}
+}
+
+func TestIncompleteUnicodeMap(t *testing.T) {
+	ground.Bulk(t)
+	for text, loss := range map[string]string{"<0035>": "", "<0036>": "ArialMT"} {
+		var w pdftest.Writer
+		font := fmt.Sprintf("/Subtype/Type0/Encoding/Identity-H/ToUnicode %d 0 R/DescendantFonts[<</Subtype/CIDFontType2/BaseFont/ArialMT/CIDToGIDMap %d 0 R>>]",
+			w.Stream("", "1 beginbfchar <0035> <0035> endbfchar"), w.Stream("", strings.Repeat("\x00\x18", 64)))
+		info, _ := faxOf(t, writeInFont(&w, font, text), pdfOptions(t))
+		checkNotes(t, text, info.Losses, loss)
 	}
 }

@@ -17,7 +17,7 @@ type structure struct {
 	catalog object.Value
 	pages   []object.Value
 
-	codedFonts map[string]bool // see findCodedFonts
+	codedFonts map[string]uint // see findCodedFonts
 }
 
 // maxChecked is the size in bytes up to which every document is checked for damage. PDFium holds

@@ -109,3 +109,51 @@ func TestDimTextOnDarkPanel(t *testing.T) {
 		}
 	}
 }
+
+func TestRedTextIsUnderlined(t *testing.T) {
+	ground.Bulk(t)
+	opt := pdfOptions(t)
+	for _, c := range []struct {
+		name, drawing string
+		want          bool
+	}{
+		{"value", "BT 150 790 Td (7.9) Tj ET", true},
+		{"title", "BT /F1 30 Tf 150 790 Td (A) Tj ET", false},
+		{"most of the page", "BT 150 790 Td (Potassium in the serum is high) Tj ET", false},
+		{"covered", "BT 150 790 Td (7.9) Tj ET 1 g 140 780 50 30 re f", false},
+	} {
+		var faxes [2][]*t4.Bitmap
+		for i, colour := range []string{"1 0 0 rg ", ".298 g "} {
+			page := pdftest.Text("Potassium")
+			page.Content += colour + c.drawing
+			_, faxes[i] = faxOf(t, pdftest.Document(page), opt)
+		}
+		if got := !bytes.Equal(faxes[0][0].Pix, faxes[1][0].Pix); got != c.want {
+			t.Errorf("%s: marked is %v", c.name, got)
+		}
+	}
+}
+
+func TestKeyInImage(t *testing.T) {
+	ground.Bulk(t)
+	opt := pdfOptions(t)
+	const key, bars = "..r.kk.k.kk.....", "..rrrr...gggg..."
+	paint := strings.NewReplacer(".", "ffffff", "k", "000000", "r", "cc0000", "g", "008000", "y", "ffee66")
+	for _, c := range []struct{ name, secondKey, chart, loss string }{
+		{"two dark colours", "..g.kk.k.kk.....", bars, "1 chart on page 1"},
+		{"dark and light", "..y.kk.k.kk.....", "..rrrr...yyyy...", ""},
+		{"no label", "..g.............", bars, ""},
+		{"bullets", "..g.kk.k.kk.....", "", ""},
+	} {
+		var pixels strings.Builder
+		for _, row := range []string{"", key, "", c.secondKey, "", c.chart, c.chart, c.chart, c.chart, ""} {
+			for i := range 160 * 10 { // each letter is a square of 10 points
+				pixels.WriteString(paint.Replace(string((row + "................")[i%160/10])))
+			}
+		}
+		page := pdftest.Text("Admissions")
+		page.Content += "1 0 0 rg 160 0 0 100 50 600 cm BI /W 160/H 100/BPC 8/CS/RGB/F/AHx ID " + pixels.String() + "> EI"
+		info, _ := faxOf(t, pdftest.Document(page), opt)
+		checkNotes(t, c.name, info.Losses, c.loss)
+	}
+}

@@ -43,6 +43,7 @@ var wordings = map[inventory.Kind]wording{
 	inventory.Unstyled:    {lostContent, "element", "without its style sheet, the fax may show %s that a browser hides or marks; open the page in a browser and print it as PDF"},
 	inventory.HeaderImage: {lostContent, "image", "the fax lacks %s of the page header or footer; save the workbook as PDF"},
 	inventory.ColourKey:   {lostContent, "colour", "the document gives a meaning to %s that a fax cannot show; check the preview, or mark those parts in another way"},
+	inventory.ChartKey:    {lostContent, "chart", "the colours in the key of %s look alike on a fax; check the preview, or label the parts of the chart"},
 	inventory.Stamp:       {lostContent, "stamp or watermark", "in black and white, %s cannot be told from the text that it crosses; check the preview, or move it to a blank area"},
 
 	inventory.Redaction:  {withdrawn, "redaction mark", "the document has %s that nobody applied; the fax shows black boxes there; apply or remove the marks and save the document"},

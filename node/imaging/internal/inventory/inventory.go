@@ -39,6 +39,7 @@ const (
 	Unstyled         // an element whose meaning depends on a style sheet in another file
 	HeaderImage      // an image in a worksheet's page header or footer
 	ColourKey        // a colour that the document explains, and that looks like another on a fax
+	ChartKey         // an image of a chart whose key has such colours
 	Stamp            // a stamp or watermark that cannot be told from the text under it
 	Scripted         // a text of a web page that a script may write or change
 	CutList          // a list that continues below the print area of its sheet

@@ -1,8 +1,6 @@
 package worker
 
 import (
-	"image"
-
 	"github.com/klippa-app/go-pdfium/enums"
 	"github.com/klippa-app/go-pdfium/references"
 	"github.com/klippa-app/go-pdfium/requests"
@@ -16,7 +14,7 @@ import (
 // maxMarks is the number of a page's objects that are searched for colours.
 const maxMarks = 10_000
 
-// listColours records the highlighter of the current page, and the colours whose meaning a fax loses.
+// listColours records the highlighter, red text and figures of the current page, and the colours whose meaning a fax loses.
 func (e *engine) listColours(page *annot.Page) {
 	loaded, err := e.lib.FPDFText_LoadPage(&requests.FPDFText_LoadPage{Page: e.current()})
 	if err != nil {
@@ -27,6 +25,12 @@ func (e *engine) listColours(page *annot.Page) {
 	marks := e.marks()
 	for _, b := range legend.Highlights(marks) {
 		page.Highlights = append(page.Highlights, annot.Rect(b))
+	}
+	for _, b := range legend.RedText(marks) {
+		page.RedText = append(page.RedText, annot.Rect(b))
+	}
+	for _, b := range legend.Figures(marks) {
+		page.Figures = append(page.Figures, annot.Rect(b))
 	}
 	for _, stamp := range legend.Stamps(marks) {
 		page.Add(inventory.Stamp, e.textOf(references.FPDF_PAGEOBJECT(stamp.Object)))
@@ -44,41 +48,6 @@ func (e *engine) listColours(page *annot.Page) {
 	}
 	for _, r := range legend.Lost(legend.References(all.Text), marks) {
 		page.Add(inventory.ColourKey, r.Phrase)
-	}
-}
-
-// underlines returns the lower edges of the highlighter in the rendered rows p.
-func (e *engine) underlines(p strip) (lines []image.Rectangle) {
-	const thickness = 0.8 // points
-	for _, r := range e.annotated[e.page].Highlights {
-		line := image.Rect(e.toStrip(p, float32(r.Left), float32(r.Bottom+thickness), float32(r.Right), float32(r.Bottom)))
-		lines = append(lines, line.Intersect(image.Rect(0, 0, p.width, p.rows)))
-	}
-	return lines
-}
-
-// underline blackens the parts of line that lie on a tint and clear of ink, so that it strikes out nothing.
-// A short part could pass for a minus sign, and is left out.
-func (p strip) underline(line image.Rectangle) {
-	const minLength, clearance = 40, 5 // pixels
-	length := max(line.Dx(), line.Dy())
-	part := func(from, to int) image.Rectangle {
-		if length == line.Dx() {
-			return image.Rect(line.Min.X+from, line.Min.Y, line.Min.X+to, line.Max.Y)
-		}
-		return image.Rect(line.Min.X, line.Min.Y+from, line.Max.X, line.Min.Y+to)
-	}
-	start := 0
-	for i := 1; i < length-1; i++ { // the ends may lie beside the tint
-		if darkest, _ := p.extremes(part(i, i+1)); darkest < 0x80 || darkest == 0xFF {
-			if i-clearance-start >= minLength {
-				p.blacken([]image.Rectangle{part(start, i-clearance)})
-			}
-			start = i + clearance
-		}
-	}
-	if start == 0 || length-start >= minLength {
-		p.blacken([]image.Rectangle{part(start, length)})
 	}
 }
 

@@ -251,9 +251,14 @@ func (e *engine) drawOnce(i, width, height, from, rows int, done func(p strip, l
 	}
 	p := strip{width: width, height: height, from: from, rows: rows}
 	if watermarks := e.watermarks(); watermarks != nil {
-		return e.renderMarked(p, watermarks, done)
+		err = e.renderMarked(p, watermarks, done)
+	} else {
+		err = e.render(p, done)
 	}
-	return e.render(p, done)
+	if err != nil {
+		return err
+	}
+	return e.listFigureKeys()
 }
 
 // render draws the rows p of the current page.
@@ -277,13 +282,23 @@ func (e *engine) render(p strip, done func(p strip, l lost) error) error {
 	}
 	missing := e.findLost(p, bitmap)
 	missing.images = e.findBroken(p, bitmap)
-	missing.annotations = e.annotated[e.page]
-	redacted, underlines := e.redacted(p), e.underlines(p)
+	page := e.annotated[e.page]
+	missing.annotations = page
+	redacted, underlines, red, figures := e.redacted(p), e.underlines(p), e.redPhrases(p), e.areasOf(p, page.Figures...)
 	if !p.fetch(e, bitmap) {
 		return errMemory
 	}
+	for i, area := range slices.Backward(figures) {
+		if p.isDrawing(area) {
+			page.Drawings = append(page.Drawings, page.Figures[i])
+			page.Figures = slices.Delete(page.Figures, i, i+1)
+		}
+	}
 	for _, line := range underlines {
 		p.underline(line)
+	}
+	for _, phrase := range red {
+		p.markRed(phrase)
 	}
 	p.blacken(redacted)
 	return done(p, missing)

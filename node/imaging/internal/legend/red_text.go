@@ -1,0 +1,36 @@
+package legend
+
+// RedText returns the places of red words that stand out among black ones, such as the abnormal values
+// of a report. Large type, and pages with much red text, use the colour as a style.
+func RedText(marks []Mark) (phrases []Box) {
+	const (
+		minRed, maxOther = 170, 70 // channels
+		maxHeight, space = 15, 6   // points
+		maxPhrases       = 200
+	)
+	var redLength, blackLength float64
+	follows := false // the previous text is red
+	for _, m := range marks {
+		if m.Kind != Text || m.height() > maxHeight || m.height() == 0 {
+			continue
+		}
+		if m.R < minRed || max(m.G, m.B) > maxOther {
+			if follows = false; m.Name() == "" && m.luma() < 128 {
+				blackLength += m.width()
+			}
+			continue
+		}
+		redLength += m.width()
+		if last := len(phrases) - 1; follows && phrases[last].overlaps(Box{m.Left - space, m.Bottom, m.Right, m.Top}) {
+			b := phrases[last]
+			phrases[last] = Box{min(b.Left, m.Left), min(b.Bottom, m.Bottom), max(b.Right, m.Right), max(b.Top, m.Top)}
+		} else {
+			phrases = append(phrases, m.Box)
+		}
+		follows = true
+	}
+	if len(phrases) > maxPhrases || redLength > blackLength {
+		return nil
+	}
+	return phrases
+}

@@ -1,0 +1,77 @@
+package worker
+
+import (
+	"image"
+
+	"github.com/faxmesh/faxmesh/node/imaging/pdf/internal/annot"
+)
+
+// underlines returns the lower edges of the highlighter in the rendered rows p.
+func (e *engine) underlines(p strip) (lines []image.Rectangle) {
+	const thickness = 0.8 // points
+	for _, r := range e.annotated[e.page].Highlights {
+		r.Top = r.Bottom + thickness
+		lines = append(lines, e.areasOf(p, r)...)
+	}
+	return lines
+}
+
+// underline blackens the parts of line that lie on a tint and clear of ink, so that it strikes out nothing.
+// A short part could pass for a minus sign, and is left out.
+func (p strip) underline(line image.Rectangle) {
+	const minLength, clearance = 40, 5 // pixels
+	length := max(line.Dx(), line.Dy())
+	part := func(from, to int) image.Rectangle {
+		if length == line.Dx() {
+			return image.Rect(line.Min.X+from, line.Min.Y, line.Min.X+to, line.Max.Y)
+		}
+		return image.Rect(line.Min.X, line.Min.Y+from, line.Max.X, line.Min.Y+to)
+	}
+	start := 0
+	for i := 1; i < length-1; i++ { // the ends may lie beside the tint
+		if darkest, _ := p.extremes(part(i, i+1)); darkest < 0x80 || darkest == 0xFF {
+			if i-clearance-start >= minLength {
+				p.blacken([]image.Rectangle{part(start, i-clearance)})
+			}
+			start = i + clearance
+		}
+	}
+	if start == 0 || length-start >= minLength {
+		p.blacken([]image.Rectangle{part(start, length)})
+	}
+}
+
+// redPhrase is the place of a red text in a strip, with the dashes below it. A solid line would
+// make < into ≤, and could pass for the author's.
+type redPhrase struct {
+	text   image.Rectangle
+	dashes []image.Rectangle
+}
+
+// redPhrases returns the red texts in the rendered rows p.
+func (e *engine) redPhrases(p strip) (phrases []redPhrase) {
+	const gap, thickness, dash, pitch, overhang = 1, 0.75, 1.4, 2.6, 1.5 // points
+	const maxDashes = 500
+	for _, r := range e.annotated[e.page].RedText {
+		var dashes []annot.Rect
+		for x := r.Left - overhang; x+dash < r.Right+overhang && len(dashes) < maxDashes; x += pitch {
+			dashes = append(dashes, annot.Rect{Left: x, Right: x + dash, Top: r.Bottom - gap, Bottom: r.Bottom - gap - thickness})
+		}
+		phrases = append(phrases, redPhrase{e.areasOf(p, r)[0], e.areasOf(p, dashes...)})
+	}
+	return phrases
+}
+
+// markRed draws the dashes of a visible phrase, unless most of them would touch ink.
+func (p strip) markRed(phrase redPhrase) {
+	const minDashes = 2 // one could pass for a decimal point
+	var free []image.Rectangle
+	for _, dash := range phrase.dashes {
+		if darkest, _ := p.extremes(dash); darkest >= 0x80 {
+			free = append(free, dash)
+		}
+	}
+	if darkest, _ := p.extremes(phrase.text); darkest < 0xC0 && len(free) >= minDashes && 2*len(free) > len(phrase.dashes) {
+		p.blacken(free)
+	}
+}

@@ -39,7 +39,7 @@ func (r *reader) render(b body) string {
 			}
 			return mark
 		})
-	case b.alternatives:
+	case b.alternatives && !arePlain(b.parts):
 		return r.choose(b.parts)
 	}
 	var texts []string
@@ -50,12 +50,18 @@ func (r *reader) render(b body) string {
 			continue
 		}
 		r.FileInText = r.FileInText || part.wasFile
-		if n := len(texts); n > 0 && part.repeats && (r.redactions > redactions || covers(text, texts[n-1])) {
+		if n := len(texts); n > 0 && (part.repeats || b.alternatives) && (r.redactions > redactions || covers(text, texts[n-1])) {
 			texts = texts[:n-1]
 		}
 		texts = append(texts, text)
 	}
 	return strings.Join(texts, "\n\n")
+}
+
+// arePlain reports whether all parts are plain text. Programs that append text to a message often leave it
+// marked as an alternative.
+func arePlain(parts []body) bool {
+	return !slices.ContainsFunc(parts, func(b body) bool { return b.html != "" || b.repeats || !arePlain(b.parts) })
 }
 
 // choose renders one of an e-mail's alternative bodies, normally the richest (such as HTML). A
@@ -124,6 +130,13 @@ func isPhoto(img htmltext.Image) bool {
 	return !tile && !img.InSignature && (unsized || width >= MaxBanner && (img.Height == 0 || img.Height >= MaxBanner/2))
 }
 
+// isSnapshot reports whether img is large, and has a camera's proportions of 4:3 or 3:2.
+func isSnapshot(img htmltext.Image) bool {
+	long, short := max(img.Width, img.Height), min(img.Width, img.Height)
+	near := func(length int) bool { return max(long-length, length-long) <= 1 }
+	return short >= MaxBanner/2 && (near(short*4/3) || near(short*3/2)) && !bannerName.MatchString(path.Base(img.Source))
+}
+
 // isBanner reports whether img is part of a signature, or a link in the note to a document.
 func isBanner(img htmltext.Image, inNote bool) bool { return img.InSignature || img.InLink && inNote }
 
@@ -134,16 +147,19 @@ var bannerName = regexp.MustCompile(`(?i)(?:^|[^a-z])(?:banner|header|hero|masth
 var dataImage = regexp.MustCompile(`(?i)^[^?]*(?:static[-_]?map|\bcharts?\b|bar[-_]?code|\bqr(?:[-_]?code)?\b)[^?]*\?`)
 
 // dataTitle matches the description of such an image.
-var dataTitle = regexp.MustCompile(`(?i)^(?:\w+ )?(?:map|chart|bar ?code|qr[ -]?code)$`)
+var dataTitle = regexp.MustCompile(`(?i)^(?:\w+ )?(?:map|chart|bar ?code|qr[ -]?code)$|\b(?:photo|picture|scan|image) of your\b`)
 
 // isIllustration reports whether an image that the message lacks is more than decoration: it is
-// displayed higher than any banner or, outside a note, is a dataImage or a file on the author's computer without a
+// displayed higher than any banner or, outside a note, is a dataImage, an unlinked snapshot or a file on the author's computer without a
 // stated size.
 func isIllustration(img htmltext.Image, inNote bool) bool {
 	scheme, _, _ := strings.Cut(strings.ToLower(img.Source), ":")
 	local := !slices.Contains([]string{"", "http", "https", "cid"}, scheme) && !strings.HasPrefix(scheme, "//")
 	const maxIcon = 64 // pixels
 	if size := max(img.Width, img.Height); !inNote && !img.InSignature && (size == 0 || size > maxIcon) && (dataImage.MatchString(img.Source) || dataTitle.MatchString(img.Description)) {
+		return true
+	}
+	if !inNote && !img.InSignature && !img.InLink && isSnapshot(img) {
 		return true
 	}
 	return !isBanner(img, inNote) && !(img.InLink && bannerName.MatchString(path.Base(img.Source))) && (img.Height > MaxBanner || !inNote && local && img.Width+img.Height == 0)

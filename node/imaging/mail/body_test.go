@@ -17,6 +17,9 @@ func TestRemoteImages(t *testing.T) {
 		{letter, `<img src="https://a.example/%d.png" width=600>`, 3, false},
 		{letter, `<img src="https://a.example/%d.png" width="100%%">`, 4, true},
 		{letter, `<img src="https://a.example/%d.png" width=32>`, 9, false},
+		{letter, `<img src="https://a.example/%d" width=340 height=255>`, 1, true},
+		{letter, `<img src="https://a.example/%d" width=700 height=255>`, 1, false},
+		{letter, `<img src="https://a.example/%d" alt="A photo of your delivery">`, 1, true},
 		{letter, `<img src="https://a.example/staticmap?trip=%d" width=300>`, 1, true},
 		{"Click here", `<img src="https://a.example/%d.png">`, 9, true},
 		{letter, `<a href=a><img src="https://a.example/masthead%d.png" height=600></a>`, 1, false},
@@ -27,6 +30,15 @@ func TestRemoteImages(t *testing.T) {
 		}
 		if m := ReadInPlace([]byte(raw)); (m.Losses != nil) != c.lost {
 			t.Errorf("%d of %s: got the losses %q", c.count, c.image, m.Losses)
+		}
+	}
+}
+
+func TestPlainAlternatives(t *testing.T) {
+	for second, want := range map[string]string{"Reply": "Request\n\nReply", "*Request*": "*Request*"} {
+		m := ReadInPlace([]byte("Content-Type: multipart/alternative; boundary=b\n\n--b\n\nRequest\n--b\n\n" + second + "\n--b--\n"))
+		if m.Text != want {
+			t.Errorf("got %q, want %q", m.Text, want)
 		}
 	}
 }

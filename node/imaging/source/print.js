@@ -135,6 +135,11 @@ addEventListener("load", () => {
 		if (e.clientWidth > 1 && e.scrollWidth > e.clientWidth) force(e, { "min-width": `${e.scrollWidth + 8}px` });
 	}
 
+	// On two lines, -1 522.80 reads as two amounts.
+	for (const e of document.querySelectorAll("td")) {
+		if (/^\s*[-+−]?\d{1,3}(?: \d{3}){1,3}(?:[.,]\d+)?(?: ?\S{1,3})?\s*$/.test(e.textContent ?? "")) force(e, { "text-wrap-mode": "nowrap" });
+	}
+
 	// Other fonts, or the lack of a style sheet, make cells and floats run into their neighbours.
 	const range = new Range(), minGap = 5;
 	/** @param {Node} node */

@@ -26,11 +26,11 @@ const (
 var (
 	// decorationName matches the names and descriptions of decoration.
 	decorationName = regexp.MustCompile(`(?i)logo|(?:^|[^l])icon|banner|spacer|facebook|twitter|instagram|linkedin|youtube|whatsapp|get_?adobe|no-?print|layout(?:_images)?/|(?-i:[a-z]Button)|` +
-		`(?:^|[^a-z])(?:hero|header|footer|masthead|bg|background|divider|separator|bullet|arrow|button|btn|avatar|emoji|spinner|(?:pre)?loader|loading)(?:$|[^a-z])`)
+		`(?:^|[^a-z])(?:hero|header|footer|masthead|bg|background|divider|separator|bullet|arrow|button|btn|emoji|spinner|(?:pre)?loader|loading)(?:$|[^a-z])`)
 	// contentName matches those of an image that carries data wherever it is.
 	contentName = regexp.MustCompile(`(?i)signature|unterschrift|barcode|(?:^|[^a-z])(?:qr|stamp|scan)(?:code|$|[^a-z])`)
 	// portraitName matches those of a person's photograph, which may stand where a site has its logo.
-	portraitName = regexp.MustCompile(`(?i)portr[aä]i?t|profil|headshot|passfoto`)
+	portraitName = regexp.MustCompile(`(?i)portr[aä]i?t|profil|headshot|avatar|passfoto`)
 	// stockPhoto matches the address of an image from a library of illustrations or placeholders.
 	stockPhoto = regexp.MustCompile(`^(?:https?:)?//(?:\w+\.)?(?:unsplash\.com|pexels\.com|pixabay\.com|picsum\.photos|placeholder\.com|placehold\.\w+)/`)
 	// markName matches the file name of a mark that is the value of a table cell.
@@ -43,6 +43,8 @@ var (
 	slideShow = regexp.MustCompile(`(?i)carousel|slide(?:r|show)`)
 	// menuName matches those of a list of links.
 	menuName = regexp.MustCompile(`(?i)(?:^|[\s_-])(?:menu|nav|navbar|social)(?:$|[\s_-])`)
+	// copyright matches the notice in a page's footer, whose images are badges.
+	copyright = regexp.MustCompile(`(?i)©|copyright`)
 	// host matches the host of an address.
 	host = regexp.MustCompile(`^(?:\w+:)?//[^/]*`)
 	// homePage matches the address of a site's start page.
@@ -99,6 +101,8 @@ func (p *page) isDecoration(e *element, url string) bool {
 		return true
 	case p.isButton(e, url), e.link != nil && shareLink.MatchString(e.link.attr("href")), stockPhoto.MatchString(url):
 		return true
+	case p.site && strings.Contains(strings.ToLower(url+description), "avatar"): // elsewhere it is the portrait of a CV
+		return true
 	case e.link != nil && mediaFile.MatchString(e.link.attr("href")):
 		return false
 	case e.link != nil && p.site && height < minFigure && !strings.Contains(e.link.attr("href"), "?"):
@@ -112,7 +116,7 @@ func (p *page) isDecoration(e *element, url string) bool {
 	}
 	for outer, levels := e.parent, 3; outer != nil && levels > 0 && 2*outer.letters < p.letters; outer, levels = outer.parent, levels-1 {
 		if frameName.MatchString(outer.names()) || p.site && e.before <= maxCaption && slideShow.MatchString(outer.names()) ||
-			e.link != nil && menuName.MatchString(outer.names()) {
+			e.link != nil && menuName.MatchString(outer.names()) || strings.Contains(outer.names(), "footer") && copyright.MatchString(p.excerpt(outer)) {
 			return true
 		}
 	}

@@ -34,7 +34,7 @@ func newPage(tree *htmltext.Tree) *page {
 		if href := e.attr("href"); (e.tag == "a" || e.tag == "area") && !otherHost.MatchString(href) && !mediaFile.MatchString(href) {
 			targets[href] = true
 		}
-		if e.tag == "img" && (e.link != nil || e.parent.letters > 0 && e.parent.linked == e.parent.letters) {
+		if e.tag == "img" && (e.link != nil || precedesLink(e.Node) || e.parent.letters > 0 && e.parent.linked == e.parent.letters) {
 			p.linkImages[e.attr("src")]++
 		}
 		if e == e.link && e.letters > 0 {
@@ -92,4 +92,12 @@ func (p *page) collect(parent *element) {
 func hasLazyImage(noscript *html.Node) bool {
 	img := &element{Node: noscript.FirstChild}
 	return img.Node != nil && img.Data == "img" && mediaFile.MatchString(img.attr("src"))
+}
+
+// precedesLink reports whether only space lies between n and a link, as after a bullet.
+func precedesLink(n *html.Node) bool {
+	if n = n.NextSibling; n != nil && n.Type == html.TextNode && strings.TrimSpace(n.Data) == "" {
+		n = n.NextSibling
+	}
+	return n != nil && n.Type == html.ElementNode && n.Data == "a"
 }

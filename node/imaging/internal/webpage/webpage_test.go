@@ -53,6 +53,8 @@ func TestImagesOfDocument(t *testing.T) {
 		{`<img src=a.png width=24><img src=x-ray.png width=240><img src=signature.png height=40>`, "x-ray.png signature.png"},
 		{`<p hidden><img src=a.png></p><iframe style="display: none"></iframe><embed width=0>`, ""},
 		{strings.Repeat(`<a href=a.pdf><img src=sheet.gif></a>`, 3) + `<a href=#a><img src=minus.gif></a><img src=plus.gif><img src=skin.jpg>`, "plus.gif skin.jpg"},
+		{letter + strings.Repeat(`<img src=pin.gif> <a href=a.pdf>Agenda</a>`, 3), ""},
+		{`<img src=a.jpg title=Avatar>` + letter + `<div class=art-footer>© 2020 <img src=b.gif>`, "a.jpg"},
 		{`<iframe src=a.html>`, "iframe a.html"},
 		{`<frameset><frame src=a.html></frameset>`, "frame a.html"},
 		{`<style>img{width:280px}</style><img src=a.png>` + letter, ""},

@@ -286,6 +286,7 @@ func TestContentBesideThePages(t *testing.T) {
 	for _, c := range []struct{ name, catalog, page, text, loss string }{
 		{"attachment", file(""), "", "a", "results.xml"},
 		{"invoice data", file("/AFRelationship/Alternative"), "", "a", ""},
+		{"receipt marked as data", file("/AFRelationship/Data>>(b)<</AFRelationship/Data/F(taxi.pdf)"), "", "a", "taxi.pdf"},
 		{"invoice data in two files", file("/AFRelationship/Alternative>>(b)<</F(second.xml)"), "", "a", ""},
 		{"unmarked invoice data", file(">>(b)<</F(UBL-Invoice-2.1.xml)"), "", "a", ""},
 		{"static XFA", "/AcroForm<</XFA[]>>", field, "a", ""},

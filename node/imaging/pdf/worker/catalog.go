@@ -82,10 +82,13 @@ func (e *engine) listCatalog(pages int) (items []inventory.Item, err error) {
 // dataName matches the conventional names of files for machines.
 var dataName = regexp.MustCompile(`(?i)^(?:ubl\b|zugferd|factur-x|xrechnung).*\.xml$|\.joboptions$`)
 
+// documentName matches the names of files for people. An invoice may mark its receipts as data.
+var documentName = regexp.MustCompile(`(?i)\.(?:pdf|jpe?g|png|tiff?)$`)
+
 // attachmentKind distinguishes files for people from those that only repeat or describe the pages,
 // such as the data of an electronic invoice (ISO 32000-2, 14.13) or Distiller's settings.
 func attachmentKind(name string, spec object.Value) inventory.Kind {
-	if slices.Contains([]string{"Source", "Data", "Alternative"}, spec.Get("AFRelationship").Text()) || dataName.MatchString(name) {
+	if slices.Contains([]string{"Source", "Data", "Alternative"}, spec.Get("AFRelationship").Text()) && !documentName.MatchString(name) || dataName.MatchString(name) {
 		return inventory.SourceData
 	}
 	return inventory.Attachment

@@ -13,6 +13,7 @@ Const MinWrapped = 5000 ' the width of a long text that the author has not wrapp
 Const Swatch = 500 ' room for a pattern beside a cell's text
 Const MaxSlices = 60 ' or points of a line, in a chart
 Const MaxStacked = 25 ' letters, one above the other
+Const MaxWord = 20 ' letters
 Const AnyContent = 23 ' CellFlags: values, dates, strings and formulas
 Const White = 16777215
 Const NearlyBlack = 96 ' as in package threshold
@@ -119,7 +120,7 @@ Sub PrepareSheet(sheet, smallest As Double)
 	ReDim crossings(sheet.Columns.Count - 1) As Long
 	ReDim tall(MaxCells + sheet.DrawPage.Count)
 	For Each shape In sheet.DrawPage
-		OmitHidden(shape)
+		OmitHidden(shape) : NarrowTickBox(shape)
 		If shape.ShapeType = "com.sun.star.drawing.OLE2Shape" And shape.Visible Then PrepareChart(sheet, shape)
 	Next
 	For Each area In areas
@@ -231,6 +232,7 @@ Sub PrepareCell(sheet, cell, area, limit As Long)
 		If need > room Then Widen(box, need - room)
 	ElseIf cell.IsTextWrapped Then
 		If room < Narrowest Then Exit Sub
+		If need > room And need < 1.2 * room And Len(content) <= MaxWord And InStr(Trim(content), " ") = 0 Then Widen(box, need - room) ' or else its last digit wraps
 		If need > room Or InStr(content, Chr(10)) > 0 Then Wrap(cell, box)
 	Else
 		If need > room Then
@@ -353,6 +355,7 @@ Sub Wrap(cell, box)
 	End If
 	names = Array("CharFontName", "CharHeight", "CharWeight")
 	probe.setPropertyValues(names, cell.getPropertyValues(names))
+	If cell.Type = com.sun.star.table.CellContentType.TEXT And HasRichText(cell) Then probe.CharHeight = TypeSize(cell)
 	probe.Columns(0).Width = Larger(Narrowest, box.Size.Width - cell.ParaIndent - Padding / 2)
 	probe.String = cell.String
 	probe.Rows(0).OptimalHeight = True
@@ -360,6 +363,19 @@ Sub Wrap(cell, box)
 	If lack > Padding Then Heighten(box, lack)
 	If Not needsGrid And Not cell.IsMerged And probe.Size.Height > 2 * cell.CharHeight * Point Then needsGrid = IsInBareList(cell)
 End Sub
+
+' TypeSize returns the mean of the largest type size in each paragraph of a cell.
+Function TypeSize(cell) As Single
+	Dim paragraph, portion, largest As Single, total As Single, count As Long
+	For Each paragraph In cell.Text
+		largest = 0
+		For Each portion In paragraph
+			largest = Larger(largest, portion.CharHeight)
+		Next
+		total = total + largest : count = count + 1
+	Next
+	TypeSize = Larger(cell.CharHeight, total / Larger(count, 1))
+End Function
 
 ' IsInBareList reports whether cell is in a block of filled cells, and has no border to show which lines
 ' belong to its row.

@@ -77,3 +77,12 @@ Sub OmitHidden(shape)
 		If shape.String <> "" Then shape.Visible = False : shape.Printable = False
 	End If
 End Sub
+
+' NarrowTickBox narrows a tick box without a label. Its background would cover the label in the cell behind it.
+Sub NarrowTickBox(shape)
+	Dim size
+	If shape.ShapeType <> "com.sun.star.drawing.ControlShape" Then Exit Sub
+	If shape.Control.ClassId <> com.sun.star.form.FormComponentType.CHECKBOX Then Exit Sub
+	size = shape.Size
+	If Trim(shape.Control.Label) = "" And size.Width > Swatch Then size.Width = Swatch : shape.Size = size
+End Sub

@@ -196,3 +196,12 @@ func TestVividRowsGetPatterns(t *testing.T) {
 	// Patterns depend only on the order of the colours.
 	checkSameFax(t, editPackage(t, rows, "E2F0D9", "FFFF00", "FBE5D6", "92D050"), editPackage(t, rows, "E2F0D9", "92D050", "FBE5D6", "FFFF00"))
 }
+
+func TestBlackOnNavy(t *testing.T) {
+	ground.Bulk(t)
+	requirePeer(t, "soffice")
+	for fill, loss := range map[string]string{`\green32\blue96`: `"Earnings"`, `\green0\blue0`: ""} {
+		info, _ := faxOf(t, []byte(`{\rtf1{\colortbl;\red0\green0\blue0;\red0`+fill+`;}Salary slip\par\cf1\cbpat2\qc Earnings\par}`), pdfOptions(t))
+		checkNotes(t, fill, info.Losses, loss)
+	}
+}

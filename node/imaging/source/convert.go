@@ -146,7 +146,7 @@ func (j *job) fromMarkup(ctx context.Context, opt Options) error {
 	j.document = page.input(j.by.program)
 	j.items = webpage.List(page.text, j.by.program == chromium, inventory.Converter{HasFont: hasFont})
 	unstyled := slices.ContainsFunc(j.items, func(item inventory.Item) bool { return item.Kind == inventory.StyleSheet })
-	text := &inventory.Text{OwnColours: j.by.program == chromium || unstyled, Unstyled: unstyled}
+	text := &inventory.Text{OwnColours: j.by.program == chromium || unstyled, Unstyled: unstyled, Recoloured: j.by.program == chromium}
 	switch {
 	case j.by.program == chromium:
 		j.check = text.Check

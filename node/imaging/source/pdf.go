@@ -49,7 +49,8 @@ func FadedText(ctx context.Context, doc Document, i int, obscured bool) ([]inven
 		return nil, nil
 	}
 	words, err := d.doc.PageWords(ctx, i)
-	return inventory.Faded(words, inks...), pdfError(err)
+	listed := func(item inventory.Item) bool { return slices.Contains(d.items, item) }
+	return slices.DeleteFunc(inventory.Faded(words, inks...), listed), pdfError(err)
 }
 
 // Outside returns the number of external images that the document references. It implements

@@ -95,6 +95,9 @@ func (t *Text) listAbsent(list *List, words []Word) {
 			continue
 		}
 		reported[passage] = true
+		if strings.ContainsFunc(passage, func(r rune) bool { return unicode.Is(unicode.Arabic, r) }) {
+			passage = strings.ReplaceAll(passage, "-", " ") // the parts of 2012-2015 run from right to left (UAX #9, W2)
+		}
 		all := slices.DeleteFunc(strings.Fields(passage), func(w string) bool { return fold(w) == "" })
 		span := func(from, to int) string { return strings.Join(all[max(from, 0):min(to, len(all))], " ") }
 		absent := func(i int) bool {

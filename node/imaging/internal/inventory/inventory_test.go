@@ -157,6 +157,7 @@ func TestCheck(t *testing.T) {
 		want  []Item
 	}{
 		{"whole", Text{Passages: []string{dose, "Größe fit"}}, "GRÖSSE ﬁt Every day ex- cept Fridays", nil},
+		{"years in Arabic", Text{Passages: []string{"عام 2012-2015"}}, "2015-2012", nil},
 		{"across pages", Text{Passages: []string{dose}}, "Every day except 1 / Heading Fridays", nil},
 		{"left out", Text{Passages: []string{dose, "Closed on Fridays"}}, "Closed on Fridays / Every day except", cut(2, "Fridays")},
 		{"one of two left out", Text{Passages: []string{dose, dose}}, dose, cut(0, dose)},
@@ -193,6 +194,19 @@ func TestWordDividedByPageBreak(t *testing.T) {
 func TestUncovered(t *testing.T) {
 	got := Uncovered(wordsOf("_Preview Dear Ida / internal price"), "Dear Ida,")
 	if want := []Item{{HiddenText, 2, "internal price"}}; !slices.Equal(got, want) {
+		t.Errorf("got %v, want %v", got, want)
+	}
+}
+
+func TestCodedFontsOfWord(t *testing.T) {
+	doc := zipped(t, map[string]string{
+		"_rels/.rels":        `<Relationship Type="x/officeDocument" Target="main.xml"/>`,
+		"word/styles.xml":    `<style styleId="code"><rPr><rFonts ascii="Code 128"/></rPr></style>`,
+		"word/fontTable.xml": `<font name="Preeti"><embedRegular/></font>`,
+		"main.xml":           `<body><p><pStyle val="code"/><r><t>47</t></r><r><rPr><rFonts ascii="Preeti"/></rPr><t>gfd</t></r></p></body>`,
+	})
+	got, _ := Package(doc, doc.Size(), Converter{Text: &Text{}})
+	if want := []Item{{Kind: CodedFont, Name: "Code 128"}}; !slices.Equal(got, want) {
 		t.Errorf("got %v, want %v", got, want)
 	}
 }

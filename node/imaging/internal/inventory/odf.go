@@ -34,6 +34,8 @@ func (o *office) odfVisitor() visitor {
 			o.equation()
 		case e.is("text-properties", "style"):
 			fonts[e.parent.attr("name")] = e.attr("font-name")
+		case e.is("font-face-src", "font-face"):
+			o.fonts[e.parent.attr("name")] = true
 		case e.is("plugin"):
 			o.Add(Media, link)
 		case e.is("image") && (strings.Contains(link, ":") || strings.HasPrefix(link, "../") || strings.HasPrefix(link, "/")):

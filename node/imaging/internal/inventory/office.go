@@ -7,7 +7,6 @@ import (
 	"io"
 	"io/fs"
 	"regexp"
-	"slices"
 	"strings"
 	"unicode"
 )
@@ -32,7 +31,7 @@ type office struct {
 	files  fs.FS
 	budget int64           // bytes of XML left
 	seen   map[rune]bool   // characters that have been looked up
-	fonts  map[string]bool // likewise
+	fonts  map[string]bool // likewise, or embedded
 	sheets []string        // the visible ones
 
 	// unused has the IDs of the current part's references to hidden sheets, and to linked images of which
@@ -125,7 +124,7 @@ func (o *office) letters(text string) {
 // codedFont matches the names of common fonts from before Unicode, for South Asian scripts and Vietnamese, and of bar code fonts.
 var codedFont = regexp.MustCompile(`[a-z]E?MJ\d*$|^(?:Kruti ?Dev|DevLys|Preeti|Kantipur|Bamini|Shivaji|AnmolLipi|ML-TT|DV-TT|\.Vn|VNI-)|(?i:barcode|3 ?of ?9|code ?(?:39|128)|^IDAutomationS?H?C|^EAN-?13)`)
 
-// font reports the font of a text if it is a codedFont, unless the document brings its own fonts.
+// font reports the font of a text if it is a codedFont, unless the document embeds it.
 func (o *office) font(name, text string) {
 	isCode := func(r rune) bool { return r < unicode.MaxASCII && unicode.In(r, unicode.Letter, unicode.Digit) }
 	if strings.HasPrefix(name, ".Vn") || strings.HasPrefix(name, "VNI-") { // these keep ASCII
@@ -135,7 +134,7 @@ func (o *office) font(name, text string) {
 		return
 	}
 	o.fonts[name] = true
-	if codedFont.MatchString(name) && (o.files == nil || !slices.ContainsFunc([]string{"word/fonts", "Fonts"}, o.has)) {
+	if codedFont.MatchString(name) {
 		o.Add(CodedFont, name)
 	}
 }

@@ -1,6 +1,7 @@
 package inventory
 
 import (
+	"cmp"
 	"net/url"
 	"path"
 	"regexp"
@@ -21,7 +22,7 @@ var (
 	silentParts = strings.Fields(`styles stylesWithEffects settings webSettings fontTable theme themeOverride numbering
 		core-properties extended-properties custom-properties extendedProperties customProperties thumbnail customXml customXmlProps
 		customProperty classificationlabels origin signature hyperlink glossaryDocument attachedTemplate attachedToolbars
-		keyMapCustomizations extensibility vbaProject wordVbaData webextension webextensiontaskpanes intelligence documenttasks
+		keyMapCustomizations userCustomization extensibility vbaProject wordVbaData webextension webextensiontaskpanes intelligence documenttasks
 		people person commentAuthors authors commentsExtended commentsIds commentsExtensible threadedComment
 		mailMergeSource recipientData oleObject package control activeXControlBinary
 		chartStyle chartColorStyle diagramLayout diagramQuickStyle diagramColors calcChain printerSettings table tableSingleCells
@@ -107,9 +108,16 @@ var omittedField = regexp.MustCompile(`(?i)^\s*(?:LISTNUM|EQ\s.*\\[fr] ?\()`)
 
 func (o *office) ooxmlVisitor() visitor {
 	blackedOut := o.blackedOutFormats()
-	body := wordBody{passageWriter: passageWriter{Text: o.Text}, hiddenStyles: map[string]bool{}}
+	body := wordBody{passageWriter: passageWriter{Text: o.Text}, hiddenStyles: map[string]bool{}, styleFonts: map[string]string{}}
 	if styles := "word/styles.xml"; o.has(styles) {
 		o.part(styles, visitor{end: body.end})
+	}
+	if fonts := "word/fontTable.xml"; o.has(fonts) {
+		o.part(fonts, visitor{end: func(e *element) {
+			if e.is("embedRegular") {
+				o.fonts[e.parent.attr("name")] = true
+			}
+		}})
 	}
 	end := func(e *element) {
 		body.end(e)
@@ -155,7 +163,7 @@ func (o *office) ooxmlVisitor() visitor {
 			e.collect(text)
 			body.text(e, text)
 			if !body.hidden {
-				o.font(body.font, text)
+				o.font(cmp.Or(body.font, body.styleFonts[body.style]), text)
 			}
 		}
 		if e.is("instrText") && omittedField.MatchString(text) {
@@ -163,6 +171,9 @@ func (o *office) ooxmlVisitor() visitor {
 		}
 		if e.parent.is("headerFooter") && strings.Contains(strings.ReplaceAll(text, "&&", ""), "&G") {
 			o.Add(HeaderImage, "")
+		}
+		if e.is("f") && strings.Contains(text, "#REF!") { // its value may not be stored
+			text = "#REF!"
 		}
 		o.storedError(text)
 	}}

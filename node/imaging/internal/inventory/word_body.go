@@ -1,6 +1,9 @@
 package inventory
 
-import "slices"
+import (
+	"cmp"
+	"slices"
+)
 
 // wordBody collects the passages in the body of a Word document. It leaves out the text that Word
 // hides or may replace. Headers and notes are left out because a document can hold unused ones.
@@ -9,17 +12,18 @@ type wordBody struct {
 	fields int    // open fields
 	font   string // of the current run, if it has its own
 	hidden bool   // the current run is hidden or in a symbol font
-	styled bool   // the current paragraph has a style that hides text
+	style  string // of the current paragraph
 
 	hiddenPart   *element // the enclosing drawing or cell that Word does not show, or nil
 	hiddenStyles map[string]bool
+	styleFonts   map[string]string // by style; "" is the default one
 }
 
 // unseen lists the elements whose text is not compared. Choice and Fallback hold the same content.
 var unseen = []string{"Fallback", "del", "moveFrom", "oMath", "fldSimple", "ruby"}
 
 func (b *wordBody) text(t *element, text string) {
-	if b.hidden || b.hiddenPart != nil || b.styled || b.fields > 0 || t.within("body") == nil || slices.ContainsFunc(unseen, func(name string) bool { return t.within(name) != nil }) {
+	if b.hidden || b.hiddenPart != nil || b.hiddenStyles[b.style] || b.fields > 0 || t.within("body") == nil || slices.ContainsFunc(unseen, func(name string) bool { return t.within(name) != nil }) {
 		b.flush()
 		return
 	}
@@ -31,6 +35,11 @@ func (b *wordBody) end(e *element) {
 	switch {
 	case e.is("vanish", "rPr", "style") && on:
 		b.hiddenStyles[e.parent.parent.attr("styleId")] = true
+	case e.is("rFonts", "rPr", "style"):
+		style := e.parent.parent
+		if b.styleFonts[style.attr("styleId")] = e.attr("ascii"); style.attr("default") == "1" && style.attr("type") == "paragraph" {
+			b.styleFonts[""] = e.attr("ascii")
+		}
 	case e.is("docPr") && b.hiddenPart == nil && (b.hidden || e.attr("hidden") == "1" || e.attr("hidden") == "true"):
 		b.hiddenPart = e.parent
 	case e.is("vMerge", "tcPr", "tc") && b.hiddenPart == nil && e.attr("val") != "restart":
@@ -38,9 +47,9 @@ func (b *wordBody) end(e *element) {
 	case e == b.hiddenPart:
 		b.hiddenPart = nil
 	case e.is("pStyle"):
-		b.styled = b.hiddenStyles[e.attr("val")]
+		b.style = e.attr("val")
 	case e.is("p"):
-		b.styled = false
+		b.style = ""
 		b.flush()
 	case e.is("drawing"), e.is("footnoteReference"), e.is("endnoteReference"):
 		b.flush()
@@ -54,7 +63,9 @@ func (b *wordBody) end(e *element) {
 		e.is("rFonts", "rPr", "r") && slices.Contains(symbolFonts, e.attr("ascii")):
 		b.hidden = true
 	case e.is("rFonts", "rPr", "r"):
-		b.font = e.attr("ascii")
+		b.font = cmp.Or(e.attr("asciiTheme"), e.attr("ascii"), b.font)
+	case e.is("rStyle", "rPr", "r"):
+		b.font = b.styleFonts[e.attr("val")]
 	case e.is("r"):
 		b.hidden, b.font = false, ""
 	}

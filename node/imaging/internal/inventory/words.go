@@ -59,6 +59,8 @@ type Text struct {
 	OwnColours bool
 	// Unstyled is set if a web page lacks a style sheet, which may have coloured any invisible word.
 	Unstyled bool
+	// Recoloured is set if visible text was given contrast, so that Dark words are redactions.
+	Recoloured bool
 	// Calculated is set for a spreadsheet.
 	Calculated bool
 	// AllCells is set if Passages has all the cells of a spreadsheet.
@@ -114,7 +116,10 @@ func (t *Text) Check(words []Word) []Item {
 	if t.Unstyled {
 		return append(list.Items, Faded(words, Faint, White, Dark, Blackout)...)
 	}
-	return append(list.Items, Faded(words, Faint)...)
+	if t.Recoloured {
+		return append(list.Items, Faded(words, Faint)...)
+	}
+	return append(list.Items, Faded(words, Faint, Dark)...)
 }
 
 // addPhrases adds an item for each run of selected words on a page.

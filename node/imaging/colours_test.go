@@ -118,6 +118,9 @@ func TestRedTextIsUnderlined(t *testing.T) {
 		want          bool
 	}{
 		{"value", "BT 150 790 Td (7.9) Tj ET", true},
+		{"sign", "BT 150 790 Td (+) Tj ET", false},
+		{"turned", "BT 0 1 -1 0 150 790 Tm (12) Tj ET", false},
+		{"corrected", "BT 150 790 Td (7.9) Tj ET 1 g 140 780 50 30 re f 0 g BT 150 790 Td (4.1) Tj ET", false},
 		{"title", "BT /F1 30 Tf 150 790 Td (A) Tj ET", false},
 		{"most of the page", "BT 150 790 Td (Potassium in the serum is high) Tj ET", false},
 		{"covered", "BT 150 790 Td (7.9) Tj ET 1 g 140 780 50 30 re f", false},

@@ -134,7 +134,8 @@ func isPhoto(img htmltext.Image) bool {
 func isSnapshot(img htmltext.Image) bool {
 	long, short := max(img.Width, img.Height), min(img.Width, img.Height)
 	near := func(length int) bool { return max(long-length, length-long) <= 1 }
-	return short >= MaxBanner/2 && (near(short*4/3) || near(short*3/2)) && !bannerName.MatchString(path.Base(img.Source))
+	return short >= MaxBanner/2 && (near(short*4/3) || near(short*3/2)) && !bannerName.MatchString(path.Base(img.Source)) &&
+		!strings.Contains(strings.ToLower(img.Source+img.Description), "logo")
 }
 
 // isBanner reports whether img is part of a signature, or a link in the note to a document.

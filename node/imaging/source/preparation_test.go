@@ -174,7 +174,7 @@ func TestInlineLongTables(t *testing.T) {
 		y, width string
 		rows     int
 		floats   bool
-	}{{"1", "9000", 30, false}, {"1", "9000", 3, true}, {"1", "4000", 30, true}, {"6000", "9000", 30, true}} {
+	}{{"1", "9000", 30, false}, {"1", "9000", 3, true}, {"1", "4000", 30, true}, {"700", "9000", 30, true}} {
 		rest := `</w:tblPr><w:tblGrid><w:gridCol w:w="` + c.width + `"/></w:tblGrid>` + strings.Repeat("<w:tr></w:tr>", c.rows) + "</w:tbl>"
 		got, _ := prepareWord([]byte(`<w:tbl><w:tblPr><w:tblpPr w:tblpY="` + c.y + `"/>` + rest))
 		if strings.Contains(string(got), "tblpPr") != c.floats || !strings.HasSuffix(string(got), rest) {

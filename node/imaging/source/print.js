@@ -65,7 +65,7 @@ addEventListener("load", () => {
 	// A missing masthead may be all that names the sender. The window's title usually repeats it.
 	const masthead = document.images[0];
 	if (masthead?.naturalWidth === 0 && !masthead.alt && masthead.width >= 600 && masthead.width >= 3 * masthead.height && masthead.y < 100 && !document.querySelector("h1")) {
-		masthead.alt = document.title;
+		masthead.alt = /^(?:untitled|new page|document$)/i.test(document.title) ? "" : document.title;
 	}
 
 	// The frame of a missing image has room for little text, and its icon is a blot.

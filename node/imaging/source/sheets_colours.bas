@@ -120,7 +120,7 @@ End Function
 ' Vivid fills on plain numbers are marks in any shape, unlike those of headings and totals.
 Sub SurveyFills(sheet, parts)
 	Dim formats, part, k As Long, markers As Long, places(MaxFills), shares(MaxFills) As Double, marksData(MaxFills) As Boolean
-	Const Vivid = 96
+	Const Vivid = 110
 	formats = UsedArea(sheet).UniqueCellFormatRanges
 	If parts.Count + formats.Count > MaxFormats Then Exit Sub
 	For Each part In formats

@@ -3,6 +3,7 @@ package source
 import (
 	"bytes"
 	"regexp"
+	"slices"
 	"strconv"
 )
 
@@ -13,16 +14,20 @@ var (
 	columnWidth   = regexp.MustCompile(`<w:gridCol w:w="(\d+)`)
 )
 
+// a4Width is in twips.
+const a4Width = 11906
+
 // inlineLongTables moves long floating tables into the text if they leave no room beside them. Word
 // continues such a table on the next page, but LibreOffice before 7.6 cuts it off.
 func inlineLongTables(part []byte) []byte {
-	const minRows, minWidth = 10, 8500 // twips
+	const minRows, maxSpare = 10, 3500 // twips beside the table, with the margins
+	minWidth := slices.Max(append(capturedNumbers(pageWidth, part), a4Width)) - maxSpare
 	return floatingTable.ReplaceAllFunc(part, func(table []byte) []byte {
 		m, width := floatingTable.FindSubmatch(table), 0
 		for _, column := range capturedNumbers(columnWidth, m[2]) {
 			width += column
 		}
-		// A table at a fixed height may belong below the text that follows it.
+		// A lowered table may belong below the text that follows it.
 		if width < minWidth || bytes.Count(m[3], []byte("</w:tr>")) < minRows || lowered.Match(m[1]) {
 			return table
 		}
@@ -30,8 +35,8 @@ func inlineLongTables(part []byte) []byte {
 	})
 }
 
-// lowered matches a position that is at least 1000 twips below its anchor.
-var lowered = regexp.MustCompile(`tblpY="\d{4}|tblpYSpec="(?:center|bottom)`)
+// lowered matches a position that is a line (200 twips) or more below its anchor.
+var lowered = regexp.MustCompile(`tblpY="(?:[2-9]|\d\d)\d\d|tblpYSpec="(?:center|bottom)`)
 
 // capturedNumbers returns the digits that pattern captures in each match.
 func capturedNumbers(pattern *regexp.Regexp, b []byte) (all []int) {

@@ -10,7 +10,7 @@ const FigureScale = 2
 
 // Figures returns the places of the images among marks that have the size of a chart, unlike a logo or a scanned page.
 func Figures(marks []Mark) (boxes []Box) {
-	const minWidth, minHeight, maxArea, maxFigures = 130, 80, 550 * 550, 8
+	const minWidth, minHeight, maxArea, maxFigures = 130, 80, 400_000, 8
 	for _, m := range marks {
 		if m.Kind == Image && m.width() >= minWidth && m.height() >= minHeight && m.width()*m.height() <= maxArea && len(boxes) < maxFigures {
 			boxes = append(boxes, m.Box)
@@ -82,7 +82,7 @@ func segment(figure *image.RGBA) (swatches []Mark, letters []Box, areas map[stri
 		points := func(pixels int) float64 { return float64(pixels) / FigureScale }
 		m := Mark{Box: Box{points(r.Min.X), points(r.Min.Y), points(r.Max.X), points(r.Max.Y)}, Colour: colourAt(figure, r.Min.Add(r.Max).Div(2))}
 		switch solid := 10*pixels >= 7*r.Dx()*r.Dy(); { // a disc fills 79 % of its box
-		case solid && m.isSwatch() && m.Name() != "" && (m.isLine() || isFlat(figure, r.Inset(min(r.Dx(), r.Dy())/4), m.Colour)):
+		case solid && m.isSwatch() && (m.Name() != "" || m.luma() >= 128 && !m.isLine()) && (m.isLine() || isFlat(figure, r.Inset(min(r.Dx(), r.Dy())/4), m.Colour)):
 			swatches = append(swatches, m)
 		case m.height() >= 2 && m.height() <= maxSwatchHeight && 2*coloured < pixels:
 			letters = append(letters, m.Box)

@@ -73,6 +73,10 @@ func (p *page) listImage(list *inventory.List, e *element) {
 	}
 }
 
+func (e *element) isAvatar() bool {
+	return e.tag == "img" && strings.Contains(strings.ToLower(e.attr("src")+e.attr("alt")+e.attr("title")+e.names()), "avatar")
+}
+
 func (p *page) isIcon(e *element) bool {
 	width, height := p.Size(e.Node)
 	_, described := e.lookup("alt")
@@ -101,7 +105,7 @@ func (p *page) isDecoration(e *element, url string) bool {
 		return true
 	case p.isButton(e, url), e.link != nil && shareLink.MatchString(e.link.attr("href")), stockPhoto.MatchString(url):
 		return true
-	case p.site && strings.Contains(strings.ToLower(url+description), "avatar"): // elsewhere it is the portrait of a CV
+	case e.isAvatar() && (p.site || p.avatars > 1): // a single one may be the portrait of a CV
 		return true
 	case e.link != nil && mediaFile.MatchString(e.link.attr("href")):
 		return false

@@ -22,6 +22,8 @@ var (
 	furnitureName = regexp.MustCompile(`(?i)(?:^|\s)(?:(?:site|page|main|top|left|side|mobile|sub)[_-]?)?` +
 		`(?:nav(?:bar|igation)?|menu(?:bar)?|header|masthead|topbar|footer|contentinfo|copyright|breadcrumbs?|social|sponsors|preloader)` +
 		`(?:$|\s|[_-]*(?:area|bar|container|image|links|placeholder|section|wrap))`)
+	// bulletName matches the address of a bullet.
+	bulletName = regexp.MustCompile(`(?i)(?:pin|dot|ball|square)\d*\.(?:gif|png)$`)
 	// otherHost matches a link that leads to no other page of the site.
 	otherHost = regexp.MustCompile(`^(?:\w+:|//|#|$)`)
 )
@@ -34,8 +36,11 @@ func newPage(tree *htmltext.Tree) *page {
 		if href := e.attr("href"); (e.tag == "a" || e.tag == "area") && !otherHost.MatchString(href) && !mediaFile.MatchString(href) {
 			targets[href] = true
 		}
-		if e.tag == "img" && (e.link != nil || precedesLink(e.Node) || e.parent.letters > 0 && e.parent.linked == e.parent.letters) {
+		if e.tag == "img" && (e.link != nil || precedesLink(e.Node) && bulletName.MatchString(e.attr("src")) || e.parent.letters > 0 && e.parent.linked == e.parent.letters) {
 			p.linkImages[e.attr("src")]++
+		}
+		if e.isAvatar() {
+			p.avatars++
 		}
 		if e == e.link && e.letters > 0 {
 			p.linkTexts[p.excerpt(e)] = true

@@ -82,6 +82,7 @@ type page struct {
 	body     int             // those outside the furniture
 	site     bool            // the page has the navigation of a web site, unlike a letter or report
 
+	avatars    int
 	linkImages map[string]int // how often each image is in or beside a link
 	hasPrices  bool
 	linkTexts  map[string]bool

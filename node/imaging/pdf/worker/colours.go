@@ -27,7 +27,9 @@ func (e *engine) listColours(page *annot.Page) {
 		page.Highlights = append(page.Highlights, annot.Rect(b))
 	}
 	for _, b := range legend.RedText(marks) {
-		page.RedText = append(page.RedText, annot.Rect(b))
+		if e.hasLevelWord(text, b) {
+			page.RedText = append(page.RedText, annot.Rect(b))
+		}
 	}
 	for _, b := range legend.Figures(marks) {
 		page.Figures = append(page.Figures, annot.Rect(b))

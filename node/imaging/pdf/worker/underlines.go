@@ -2,7 +2,14 @@ package worker
 
 import (
 	"image"
+	"math"
+	"strings"
+	"unicode"
 
+	"github.com/klippa-app/go-pdfium/references"
+	"github.com/klippa-app/go-pdfium/requests"
+
+	"github.com/faxmesh/faxmesh/node/imaging/internal/legend"
 	"github.com/faxmesh/faxmesh/node/imaging/pdf/internal/annot"
 )
 
@@ -46,6 +53,19 @@ func (p strip) underline(line image.Rectangle) {
 type redPhrase struct {
 	text   image.Rectangle
 	dashes []image.Rectangle
+}
+
+// hasLevelWord reports whether b has upright letters or digits. Dashes would make a lone + into ±, and
+// beside a turned number they could pass for a 1.
+func (e *engine) hasLevelWord(text references.FPDF_TEXTPAGE, b legend.Box) bool {
+	at, err := e.lib.FPDFText_GetCharIndexAtPos(&requests.FPDFText_GetCharIndexAtPos{TextPage: text, X: b.Left + 1, Y: (b.Bottom + b.Top) / 2, XTolerance: 8, YTolerance: 4})
+	if err != nil || at.CharIndex < 0 {
+		return false
+	}
+	angle, err := e.lib.FPDFText_GetCharAngle(&requests.FPDFText_GetCharAngle{TextPage: text, Index: at.CharIndex})
+	b.Left, b.Right = b.Left+0.5, b.Right-0.5                        // a neighbour may touch it
+	return err == nil && math.Cos(float64(angle.CharAngle)) > 0.9 && // italics may be slanted
+		strings.ContainsFunc(e.textIn(text, b), func(r rune) bool { return unicode.In(r, unicode.Letter, unicode.Digit) })
 }
 
 // redPhrases returns the red texts in the rendered rows p.

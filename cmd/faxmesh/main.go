@@ -15,6 +15,7 @@ import (
 	"github.com/faxmesh/faxmesh/cmd/faxmesh/internal/hylafax"
 	"github.com/faxmesh/faxmesh/cmd/faxmesh/internal/inbox"
 	"github.com/faxmesh/faxmesh/cmd/faxmesh/internal/send"
+	"github.com/faxmesh/faxmesh/cmd/internal/gcpace"
 	"github.com/faxmesh/faxmesh/cmd/terminal"
 	"github.com/faxmesh/faxmesh/node/imaging/pdf/worker"
 )
@@ -26,6 +27,7 @@ func main() {
 	if len(os.Args) > 1 {
 		cobra.MousetrapHelpText = "" // otherwise cobra exits if Windows Explorer is the parent, as it is at log-on
 	}
+	gcpace.Start()
 	t := terminal.System()
 	os.Exit(t.Run(newRoot(t)))
 }

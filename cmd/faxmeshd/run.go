@@ -14,6 +14,7 @@ import (
 	"github.com/faxmesh/faxmesh/cluster"
 	"github.com/faxmesh/faxmesh/cluster/datadir"
 	"github.com/faxmesh/faxmesh/cluster/leave"
+	"github.com/faxmesh/faxmesh/cmd/internal/gcpace"
 	"github.com/faxmesh/faxmesh/cmd/terminal"
 	"github.com/faxmesh/faxmesh/node"
 	"github.com/spf13/cobra"
@@ -218,7 +219,7 @@ func (a *app) serve(ctx context.Context, n *node.Node, r runFlags, log *slog.Log
 		defer os.Remove(r.ready) // may already be gone
 	}
 	notifySystemd(log, "READY=1\nSTATUS="+text)
-	paceGC()
+	gcpace.Start()
 	unused := time.NewTicker(freeMemoryInterval)
 	defer unused.Stop()
 	for {

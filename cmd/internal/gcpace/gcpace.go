@@ -1,4 +1,5 @@
-package main
+// Package gcpace paces garbage collection so that large buffers do not double the memory of a program.
+package gcpace
 
 import (
 	"os"
@@ -16,15 +17,15 @@ const minGarbage = 32 << 20
 // Only those make a collection expensive, so only they get Go's default of as much garbage again.
 // The search index has no pointers, and would otherwise take twice its size.
 func gcPercent(live, scannable uint64) int {
-	// The value also applies to the next live heap until paceGC has run again. A few logins
+	// The value also applies to the next live heap until it is adjusted again. A few logins
 	// multiply a small heap, so the value must not exceed 200.
 	const minHeap = minGarbage / 2
 	garbage := max(minGarbage, min(scannable, live), live/8)
 	return int(100 * garbage / max(live, minHeap))
 }
 
-// paceGC applies gcPercent now and after every garbage collection, unless GOGC is set.
-func paceGC() {
+// Start applies gcPercent now and after every garbage collection, unless GOGC is set.
+func Start() {
 	if os.Getenv("GOGC") != "" {
 		return
 	}

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
+	"os"
 	"strings"
 	"testing"
 
@@ -204,4 +205,15 @@ func TestBlackOnNavy(t *testing.T) {
 		info, _ := faxOf(t, []byte(`{\rtf1{\colortbl;\red0\green0\blue0;\red0`+fill+`;}Salary slip\par\cf1\cbpat2\qc Earnings\par}`), pdfOptions(t))
 		checkNotes(t, fill, info.Losses, loss)
 	}
+}
+
+func TestCommentInBinaryWorkbook(t *testing.T) {
+	ground.Bulk(t)
+	requirePeer(t, "soffice")
+	file, err := os.ReadFile("testdata/comment.xls") // one cell with a closed comment, saved by LibreOffice
+	if err != nil {
+		t.Fatal(err)
+	}
+	info, _ := faxOf(t, file, pdfOptions(t))
+	checkNotes(t, "workbook", info.Losses, "halve it")
 }

@@ -20,12 +20,12 @@ type component struct {
 	name       string
 	library    string // in the directory of soffice.bin
 	handles    string
-	flatFormat string // the extension of its single-file OpenDocument format
+	listFormat string // the extension of the OpenDocument format in which it is listed; "fods" would lack hidden comments
 }
 
 var (
 	writer   = component{"Writer", "libswlo.so", "texts", "fodt"}
-	calc     = component{"Calc", "libsclo.so", "spreadsheets", "fods"}
+	calc     = component{"Calc", "libsclo.so", "spreadsheets", "ods"}
 	impress  = component{"Impress", "libsdlo.so", "presentations and drawings", "fodp"}
 	formulas = component{"Math", "libsmlo.so", "equations", ""}
 )

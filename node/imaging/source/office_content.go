@@ -63,7 +63,7 @@ func hasFont(r rune) bool {
 }
 
 // listOffice lists the content of an office document that the sender must be told about. A format
-// that package inventory cannot read, such as .doc or RTF, is first converted to flat OpenDocument.
+// that package inventory cannot read, such as .doc or RTF, is first converted to OpenDocument.
 // The text that its author saw is added to text.
 func (j *job) listOffice(ctx context.Context, document *io.SectionReader, text *inventory.Text) ([]inventory.Item, error) {
 	by, path := j.by, j.path
@@ -71,16 +71,19 @@ func (j *job) listOffice(ctx context.Context, document *io.SectionReader, text *
 	if items, ok := inventory.Package(document, document.Size(), can); ok {
 		return items, nil
 	}
-	flat, err := scratch.Hidden(j.Scratch, "faxmesh-*")
+	converted, err := scratch.Hidden(j.Scratch, "faxmesh-*")
 	if err != nil {
 		return nil, err
 	}
-	defer flat.Close()
-	format := cmp.Or(inspectOffice(document, document.Size()).component.flatFormat, writer.flatFormat)
+	defer converted.Close()
+	format := cmp.Or(inspectOffice(document, document.Size()).component.listFormat, writer.listFormat)
 	by.args = slices.Clone(by.args)
 	by.args[slices.Index(by.args, "pdf")] = format
-	if err := j.runIn(ctx, Office, task{document: j.document, output: documentName + "." + format, result: flat}, by, path); err != nil {
+	if err := j.runIn(ctx, Office, task{document: j.document, output: documentName + "." + format, result: converted}, by, path); err != nil {
 		return []inventory.Item{{Kind: inventory.Unchecked}}, ctx.Err()
 	}
-	return inventory.FlatODF(io.NewSectionReader(flat, 0, flat.Size()), can), nil
+	if items, ok := inventory.Package(converted, converted.Size(), can); ok {
+		return items, nil
+	}
+	return inventory.FlatODF(io.NewSectionReader(converted, 0, converted.Size()), can), nil
 }

@@ -36,6 +36,8 @@ func (o *office) odfVisitor() visitor {
 			fonts[e.parent.attr("name")] = e.attr("font-name")
 		case e.is("font-face-src", "font-face"):
 			o.fonts[e.parent.attr("name")] = true
+		case e.is("p", "annotation"):
+			e.parent.collect(" ")
 		case e.is("plugin"):
 			o.Add(Media, link)
 		case e.is("image") && (strings.Contains(link, ":") || strings.HasPrefix(link, "../") || strings.HasPrefix(link, "/")):

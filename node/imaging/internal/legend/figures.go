@@ -22,7 +22,14 @@ func Figures(marks []Mark) (boxes []Box) {
 // HasAmbiguousKey is like Ambiguous for the pixels of a chart on a light background.
 func HasAmbiguousKey(figure *image.RGBA) bool {
 	const minLabel, minUse = 8, 4 // points; multiples of a swatch's area
-	swatches, letters, areas := segment(figure)
+	swatches, letters, scales, areas := segment(figure)
+	for _, b := range scales {
+		const minTicks = 3
+		beside := Box{b.Left, b.Bottom, b.Right + maxLabelGap, b.Top + maxLabelGap}
+		if ticks := slices.DeleteFunc(slices.Clone(letters), func(l Box) bool { return !l.overlaps(beside) }); len(ticks) >= minTicks {
+			return true
+		}
+	}
 	var entries []entry
 	labelled := map[string]int{}
 	for i, s := range swatches[:min(len(swatches), maxSwatches)] {
@@ -51,9 +58,9 @@ func colourAt(figure *image.RGBA, p image.Point) Colour {
 // isInk reports whether c is neither paper nor a pale grid line.
 func (c Colour) isInk() bool { return min(c.R, c.G, c.B) < 190 }
 
-// segment finds the connected areas of ink in figure that may be swatches or letters. It also returns
+// segment finds the connected areas of ink in figure that may be swatches, letters or colour scales. It also returns
 // the total area of each colour, by its Name. Boxes are upside down.
-func segment(figure *image.RGBA) (swatches []Mark, letters []Box, areas map[string]float64) {
+func segment(figure *image.RGBA) (swatches []Mark, letters, scales []Box, areas map[string]float64) {
 	areas = map[string]float64{}
 	seen := image.NewAlpha(figure.Rect)
 	var pending []image.Point
@@ -84,11 +91,13 @@ func segment(figure *image.RGBA) (swatches []Mark, letters []Box, areas map[stri
 		switch solid := 10*pixels >= 7*r.Dx()*r.Dy(); { // a disc fills 79 % of its box
 		case solid && m.isSwatch() && (m.Name() != "" || m.luma() >= 128 && !m.isLine()) && (m.isLine() || isFlat(figure, r.Inset(min(r.Dx(), r.Dy())/4), m.Colour)):
 			swatches = append(swatches, m)
+		case isDivergingScale(figure, r):
+			scales = append(scales, m.Box)
 		case m.height() >= 2 && m.height() <= maxSwatchHeight && 2*coloured < pixels:
 			letters = append(letters, m.Box)
 		}
 	}
-	return swatches, letters, areas
+	return swatches, letters, scales, areas
 }
 
 // isFlat reports whether all of r is about as bright as c, unlike an icon.
@@ -102,4 +111,21 @@ func isFlat(figure *image.RGBA, r image.Rectangle, c Colour) bool {
 		}
 	}
 	return true
+}
+
+// isDivergingScale reports whether r is an upright bar that fades from one dark colour through a light one
+// to another, as beside a heat map. Both ends become black.
+func isDivergingScale(figure *image.RGBA, r image.Rectangle) bool {
+	const minLength, minAspect, steps, maxStep = 50 * FigureScale, 6, 40, 40
+	if r.Dy() < max(minLength, minAspect*r.Dx()) || r.Dx() < minSwatch*FigureScale {
+		return false
+	}
+	at := func(i int) Colour { return colourAt(figure, image.Pt(r.Min.X+r.Dx()/3, r.Min.Y+r.Dy()*i/steps)) }
+	for i := 2; i < steps; i++ {
+		if d := at(i).luma() - at(i-1).luma(); max(d, -d) > maxStep {
+			return false
+		}
+	}
+	top, bottom := at(1), at(steps-1)
+	return top.Name() != bottom.Name() && max(top.luma(), bottom.luma()) < 128 && at(steps/2).luma() >= 128
 }

@@ -73,6 +73,21 @@ func (p *page) listImage(list *inventory.List, e *element) {
 	}
 }
 
+// linkedBackground matches a background image in another file, and captures its name.
+var linkedBackground = regexp.MustCompile(`background[^;]*url\([^;)]*?([^/;)'"]+\.(?:jpe?g|png|webp))`)
+
+// listPortraits adds the portraits that a document, such as a CV, shows as the background of an empty element.
+func (p *page) listPortraits(list *inventory.List) {
+	for _, e := range p.elements {
+		if p.site || e.hidden || e.letters > 0 {
+			continue
+		}
+		if m := linkedBackground.FindStringSubmatch(e.attr("style")); m != nil && portraitName.MatchString(m[1]) && !decorationName.MatchString(m[1]) && !p.isIcon(e) {
+			list.Add(inventory.LinkedImage, m[1])
+		}
+	}
+}
+
 func (e *element) isAvatar() bool {
 	return e.tag == "img" && strings.Contains(strings.ToLower(e.attr("src")+e.attr("alt")+e.attr("title")+e.names()), "avatar")
 }

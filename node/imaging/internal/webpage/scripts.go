@@ -15,6 +15,10 @@ var (
 	write = regexp.MustCompile(`(?:(\w*)\.(?:innerHTML|innerText|textContent)\s*\+?=[^=]|(?:\w\w|\W)\.value\s*\+?=[^=]|document\.write|\.insertAdjacent|\.append(?:Child)?\((\w*)|\.(?:html|text)\([^)])[^;\n]*`)
 	// selector matches the ID or class by which a script finds an element, and captures it.
 	selector = regexp.MustCompile(`(?:By(?:Id|ClassName)\(\s*["']|\(\s*["'][#.])([\w-]+)|\b(tbody)\b`)
+	// joint matches the operator between two string literals.
+	joint = regexp.MustCompile(`["']\s*\+\s*["']`)
+	// writtenStyle matches the statements that write a style sheet line by line.
+	writtenStyle = regexp.MustCompile(`(?s)document\.writeln\(["']<style.*?/style>["']\)`)
 	// amount matches a sum of money, or a text that is one decimal number with its unit.
 	amount = regexp.MustCompile(`\d\pZ*\p{Sc}|\p{Sc}\pZ*\d|^\D{0,9}\d+[.,]\d+\D{0,9}$`)
 	// dummy matches the text of an element that waits for its value.
@@ -57,7 +61,7 @@ func (p *page) listScripted(list *inventory.List) {
 		case e.tag == "script" && e.attr("src") != "":
 			linked = true
 		case e.tag == "script" && e.FirstChild != nil:
-			script := comment.ReplaceAllString(e.FirstChild.Data, "")
+			script := writtenStyle.ReplaceAllString(comment.ReplaceAllString(e.FirstChild.Data, ""), "")
 			if e.furniture || e.hidden || aboutVisitor.MatchString(script) { // it writes in its own place, or nothing of the document
 				script = strings.ReplaceAll(script, "document.write", "")
 			}
@@ -105,7 +109,7 @@ func writesContent(run string, complete bool) bool {
 // gapsFor returns the gaps that script names.
 func (p *page) gapsFor(script string) (gaps []*element) {
 	named := map[string]bool{}
-	for _, found := range selector.FindAllStringSubmatch(script, -1) {
+	for _, found := range selector.FindAllStringSubmatch(joint.ReplaceAllString(script, ""), -1) {
 		named[found[1]+found[2]] = true
 	}
 	for _, e := range p.elements {

@@ -67,6 +67,7 @@ func List(document string, browser bool, c inventory.Converter) []inventory.Item
 			list.Add(inventory.BrowserOnly, found[1]+found[2])
 		}
 	}
+	p.listPortraits(&list)
 	p.listStyleSheets(&list)
 	p.listScripted(&list)
 	return append(list.Items, inventory.Letters(p.text.String(), c)...)

@@ -129,10 +129,11 @@ func TestWebPageEquivalents(t *testing.T) {
 		"theme colour":     {`<link rel=stylesheet href=a.css><style>p{background:var(--dark);color:#fff}</style><p>dose`, `<p>dose`},
 		"tabs by position": {`<div class=tab-titles><b class=active>A</b><b>B</b></div><div class=tab-box><div>one</div><div hidden>two</div></div>`,
 			`<b>A</b><b>B</b><h3>A</h3>one<h3>B</h3>two`},
-		"rating":      {`<p><i>★</i><i>★</i><i>★</i><i>★</i><i style="opacity:.4">★</i>`, `<p><i>★</i><i>★</i><i>★</i><i>★</i><i style="opacity:.4">☆</i>`},
-		"masthead":    {`<title>Clinic</title><img src=a.png width=700 height=90>dose`, `<img src=a.png alt=Clinic width=700 height=90>dose`},
-		"tinted page": {`<body bgcolor=#dddddd>dose`, `dose`},
-		"camouflage":  {`<body bgcolor=#dddddd>dose <font color=#dddddd>one`, `<body bgcolor=#dddddd>dose <font color=#dddddd>two`},
+		"rating":       {`<p><i>★</i><i>★</i><i>★</i><i>★</i><i style="opacity:.4">★</i>`, `<p><i>★</i><i>★</i><i>★</i><i>★</i><i style="opacity:.4">☆</i>`},
+		"closed popup": {`dose<p class=mfp-hide>You are leaving`, `dose`},
+		"masthead":     {`<title>Clinic</title><img src=a.png width=700 height=90>dose`, `<img src=a.png alt=Clinic width=700 height=90>dose`},
+		"tinted page":  {`<body bgcolor=#dddddd>dose`, `dose`},
+		"camouflage":   {`<body bgcolor=#dddddd>dose <font color=#dddddd>one`, `<body bgcolor=#dddddd>dose <font color=#dddddd>two`},
 	} {
 		_, got := faxOf(t, []byte("<html>"+c[0]), opt)
 		if _, want := faxOf(t, []byte("<html>"+c[1]), opt); !bytes.Equal(got[0].Pix, want[0].Pix) {

@@ -99,6 +99,17 @@ func (p *page) isIcon(e *element) bool {
 	return !heading && (width > 0 && width <= maxIcon || height > 0 && height <= maxIcon || width > 0 && width == height && width <= maxSquareIcon)
 }
 
+// isStripe reports whether e has an empty description, and fills a table cell that is lower than a line of text.
+func (p *page) isStripe(e *element) bool {
+	alt, described := e.lookup("alt")
+	if !described || alt != "" || e.parent.tag != "td" || e.parent.letters > 0 {
+		return false
+	}
+	width, height := p.Size(e.Node)
+	_, cell := p.Size(e.parent.Node)
+	return width >= minMasthead && height == 0 && cell > 1 && cell <= minHeading/2
+}
+
 // isButton reports whether e is a link's icon of unknown size. Its description is drawn in its place.
 func (p *page) isButton(e *element, url string) bool {
 	const minUses = 3
@@ -118,7 +129,7 @@ func (p *page) isDecoration(e *element, url string) bool {
 		return false
 	case e.furniture, p.isIcon(e), role == "presentation", role == "none", e.attr("aria-hidden") == "true", decorationName.MatchString(host.ReplaceAllString(url, "") + " " + description):
 		return true
-	case p.isButton(e, url), e.link != nil && shareLink.MatchString(e.link.attr("href")), stockPhoto.MatchString(url):
+	case p.isStripe(e), p.isButton(e, url), e.link != nil && shareLink.MatchString(e.link.attr("href")), stockPhoto.MatchString(url):
 		return true
 	case e.isAvatar() && (p.site || p.avatars > 1): // a single one may be the portrait of a CV
 		return true

@@ -56,6 +56,7 @@ func TestImagesOfDocument(t *testing.T) {
 		{letter + strings.Repeat(`<img src=pin.gif> <a href=a.pdf>Agenda</a>`, 3), ""},
 		{`<img src=a.jpg title=Avatar>` + letter + `<div class=art-footer>© 2020 <img src=b.gif>`, "a.jpg"},
 		{`<p style="background:url(a/profile.jpg)"><p style="background:url(sea.jpg)">`, "profile.jpg"},
+		{letter + `<table><td height=8><img src=a.png alt="" width=800><td><img src=b.png alt="" width=800>`, "b.png"},
 		{`<iframe src=a.html>`, "iframe a.html"},
 		{`<frameset><frame src=a.html></frameset>`, "frame a.html"},
 		{`<style>img{width:280px}</style><img src=a.png>` + letter, ""},

@@ -64,7 +64,7 @@ func (s *structure) fontRepairs() map[int]string {
 				entries = fmt.Sprintf("/FirstChar %.0f/Widths%.0f", font.Get("FirstChar").Number(), widths[:min(len(widths), 256)])
 			}
 			if font.Get("Encoding").Text() == "WinAnsiEncoding" { // its producer may mean these codes literally
-				entries += "/Encoding<</Differences[149/bullet 181/mu 215/multiply]>>"
+				entries += "/Encoding<</Differences[149/bullet 181/mu]>>"
 			}
 			repairs[number] = "<</Type/Font/Subtype/Type1/BaseFont/Symbol" + entries + ">>"
 		case kind != "Type0" || !glyphs.Get("CIDToGIDMap").IsStream():

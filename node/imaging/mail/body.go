@@ -50,7 +50,7 @@ func (r *reader) render(b body) string {
 			continue
 		}
 		r.FileInText = r.FileInText || part.wasFile
-		if n := len(texts); n > 0 && (part.repeats || b.alternatives) && (r.redactions > redactions || covers(text, texts[n-1])) {
+		if n := len(texts); n > 0 && (part.repeats || b.alternatives && covers(texts[n-1], text)) && (r.redactions > redactions || covers(text, texts[n-1])) {
 			texts = texts[:n-1]
 		}
 		texts = append(texts, text)

@@ -35,7 +35,7 @@ func TestRemoteImages(t *testing.T) {
 }
 
 func TestPlainAlternatives(t *testing.T) {
-	for second, want := range map[string]string{"Reply": "Request\n\nReply", "*Request*": "*Request*"} {
+	for second, want := range map[string]string{"Reply": "Request\n\nReply", "Re: a quiet list": "Request\n\nRe: a quiet list", "*Request*": "*Request*"} {
 		m := ReadInPlace([]byte("Content-Type: multipart/alternative; boundary=b\n\n--b\n\nRequest\n--b\n\n" + second + "\n--b--\n"))
 		if m.Text != want {
 			t.Errorf("got %q, want %q", m.Text, want)

@@ -179,10 +179,10 @@ func TestLettersOfFallbackFont(t *testing.T) {
 func TestSplitAvoidsMergedCells(t *testing.T) {
 	ground.Bulk(t)
 	requirePeer(t, "soffice")
-	for _, width := range []int{30, 40} { // the automatic break cannot lie between the cells in both
+	for _, width := range []int{25, 50} { // the automatic break would cut a number
 		cells, merged := `<c><v>1</v></c><c/>`, ""
 		for column := 'C'; column < 'Z'; column += 3 {
-			cells += fmt.Sprintf(`<c t="inlineStr"><is><t>0171-5321289-0171-53212%d</t></is></c><c/><c/>`, column)
+			cells += fmt.Sprintf(`<c t="inlineStr"><is><t>0171-5321289-0171-53212-12%d</t></is></c><c/><c/>`, column)
 			merged += fmt.Sprintf(`<mergeCell ref="%c1:%c1"/>`, column, column+2)
 		}
 		info, _ := faxOf(t, workbookWithWidth(t, width, "<row>"+cells+"</row>", "<mergeCells>"+merged+"</mergeCells>"), pdfOptions(t))

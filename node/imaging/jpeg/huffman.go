@@ -2,6 +2,7 @@ package jpeg
 
 import (
 	"bufio"
+	"bytes"
 	"encoding/binary"
 	"fmt"
 )
@@ -96,6 +97,7 @@ type bits struct {
 	acc    uint64 // the next bit is the most significant
 	n      int    // valid bits in acc; later bits may already be loaded
 	marker int    // the marker that ended the data, or 0
+	run    []byte // the next bytes, none of them 0xFF; they are in the buffer of the reader, which has passed them
 	ended  int    // bytes read past the end of the data
 }
 
@@ -108,19 +110,17 @@ const maxCodeBits = 16 + 15
 
 // fill refills the bit buffer from r so that it holds more than maxCodeBits bits.
 func (b *bits) fill(r *bufio.Reader) error {
-	if next, _ := r.Peek(8); len(next) == 8 && b.marker == 0 {
-		// Fast path: load eight bytes at once if none is 0xFF.
-		if w := binary.BigEndian.Uint64(next); (^w-0x0101010101010101)&w&0x8080808080808080 == 0 {
-			whole := (63 - b.n) >> 3
-			b.acc |= w >> b.n
-			b.n += 8 * whole
-			_, err := r.Discard(whole)
-			return err
-		}
+	if len(b.run) >= 8 {
+		whole := (63 - b.n) >> 3
+		b.acc |= binary.BigEndian.Uint64(b.run) >> (b.n & 63)
+		b.n, b.run = b.n+8*whole, b.run[whole:]
+		return nil
 	}
 	for b.n <= 56 {
 		c := byte(0)
-		if b.marker == 0 {
+		if len(b.run) > 0 {
+			c, b.run = b.run[0], b.run[1:]
+		} else if b.marker == 0 {
 			v, err := r.ReadByte()
 			if err != nil {
 				return truncated(err)
@@ -136,6 +136,11 @@ func (b *bits) fill(r *bufio.Reader) error {
 				if next != 0 {
 					b.marker, c = int(next), 0
 				}
+			}
+			if b.marker == 0 { // Peek and Discard cannot fail on buffered bytes
+				buffered, _ := r.Peek(r.Buffered())
+				b.run, _, _ = bytes.Cut(buffered, []byte{0xFF})
+				_, _ = r.Discard(len(b.run))
 			}
 		}
 		if b.marker != 0 {

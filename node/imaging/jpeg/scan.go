@@ -159,10 +159,15 @@ func (d *decoder) read(comps []scanComponent, s spectrum) error {
 				if single {
 					h, v = 1, 1
 				}
-				for i := range h * v {
-					x, y := mx*h+i%h, my*v+i/h
-					if err := d.block(c, s, x, y, streamed, &scratch); err != nil {
-						return err
+				top := my * v
+				if streamed { // only one row of MCUs is kept
+					top = 0
+				}
+				for y := range v {
+					for x := range h {
+						if err := d.block(c, s, mx*h+x, top+y, &scratch); err != nil {
+							return err
+						}
 					}
 				}
 			}
@@ -176,7 +181,7 @@ func (d *decoder) read(comps []scanComponent, s spectrum) error {
 	return nil
 }
 
-func (d *decoder) block(c scanComponent, s spectrum, x, y int, streamed bool, scratch *block) error {
+func (d *decoder) block(c scanComponent, s spectrum, x, y int, scratch *block) error {
 	if d.sof == sof2 {
 		var into *[64]int16
 		if c.wanted {
@@ -187,11 +192,6 @@ func (d *decoder) block(c scanComponent, s spectrum, x, y int, streamed bool, sc
 	last, err := d.baseline(c, scratch)
 	if err != nil || !c.wanted {
 		return err
-	}
-	if streamed {
-		if y %= c.v; len(d.comps) == 1 {
-			y = 0
-		}
 	}
 	stride := c.across * 8
 	idct(scratch, last, c.rows[y*8*stride+x*8:], stride)

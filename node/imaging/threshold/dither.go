@@ -81,7 +81,7 @@ func (p *page) dither(b *t4.Bitmap, photoMask grid, e exposure) {
 	for grain := range detailed {
 		detailed[grain], plain[grain] = onDemand(grain, detailGain), onDemand(grain, 1)
 	}
-	outlined, blockMeans := onDemand(0, strokeGain), p.blockMeans(photoMask.dilate(0, 1))
+	outlined, blockMeans := onDemand(0, strokeGain), p.blockMeans(photoMask.dilate(1, 1))
 	parallel((p.Height+p.blockHeight-1)/p.blockHeight, func(r int) {
 		cells, texture, unscreened := photoMask.row(r/2), p.texture.row(r/2), p.unscreened.row(r/2)
 		if !slices.Contains(cells, 255) {
@@ -117,27 +117,27 @@ func (p *page) dither(b *t4.Bitmap, photoMask grid, e exposure) {
 	})
 }
 
-// blockMeans returns the mean grey of each block (0.5 mm square), in the rows of cells in which
-// the mask wanted has any.
+// blockMeans returns the mean grey of each block (0.5 mm square) in the cells of the mask wanted.
 func (p *page) blockMeans(wanted grid) grid {
 	const evenBytes = 0x00ff00ff00ff00ff
 	means, scale := newGrid(p.dark.w, p.dark.h, 0), uint64(1<<20/(blockWidth*p.blockHeight)+1)
 	parallel(means.h, func(r int) {
-		if !slices.Contains(wanted.row(r/2), 255) {
-			return
+		top, out := r*p.blockHeight, means.row(r)
+		rows := make([][]uint8, 0, 4*blockWidth)
+		for y := top; y < top+p.blockHeight; y++ {
+			rows = append(rows, p.Row(min(y, p.Height-1)))
 		}
-		sums := make([]uint64, p.tone.w) // of pairs of columns
-		for y := r * p.blockHeight; y < (r+1)*p.blockHeight; y++ {
-			row := p.Row(min(y, p.Height-1))
-			for c := range sums {
-				w := load(row, c*cellWidth)
-				sums[c] += w&evenBytes + w>>8&evenBytes
+		for c, isWanted := range wanted.row(r / 2) {
+			if isWanted == 0 {
+				continue
 			}
-		}
-		out := means.row(r)
-		for c, w := range sums {
-			w += w >> 16
-			out[2*c], out[2*c+1] = uint8(w&0xffff*scale>>20), uint8(w>>32&0xffff*scale>>20)
+			var sums uint64 // of pairs of columns
+			for _, row := range rows {
+				w := load(row, c*cellWidth)
+				sums += w&evenBytes + w>>8&evenBytes
+			}
+			sums += sums >> 16
+			out[2*c], out[2*c+1] = uint8(sums&0xffff*scale>>20), uint8(sums>>32&0xffff*scale>>20)
 		}
 	})
 	return means

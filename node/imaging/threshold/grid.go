@@ -24,6 +24,11 @@ func (g grid) clone() grid { return grid{g.w, g.h, slices.Clone(g.v)} }
 
 func (g grid) row(y int) []uint8 { return g.v[y*g.w:][:g.w] }
 
+// position returns the column and row of index i. A 32-bit division is faster than a 64-bit one.
+func (g grid) position(i int) (x, y int) {
+	return int(uint32(i) % uint32(g.w)), int(uint32(i) / uint32(g.w))
+}
+
 func (g grid) isAll(v uint8) bool { return bytes.Count(g.v, []uint8{v}) == len(g.v) }
 
 // mask returns a grid of g's size that is 255 at each index for which f is true, and 0
@@ -114,7 +119,7 @@ func (g grid) halve(flip uint64) grid {
 func (g grid) spread(queue []int, enter func(from, to int) bool) []int {
 	for k := 0; k < len(queue); k++ {
 		i := queue[k]
-		x := int(uint32(i) % uint32(g.w)) // faster than a 64-bit division
+		x, _ := g.position(i)
 		if x > 0 && enter(i, i-1) {
 			queue = append(queue, i-1)
 		}
@@ -131,6 +136,25 @@ func (g grid) spread(queue []int, enter func(from, to int) bool) []int {
 	return queue
 }
 
+// take is like spread, but enters only indexes that are set in the mask g, and clears them. That spares
+// most calls of joins, which may be nil.
+func (g grid) take(queue []int, joins func(from, to int) bool) []int {
+	for k := 0; k < len(queue); k++ {
+		i := queue[k]
+		x, _ := g.position(i)
+		step := func(inside bool, to int) {
+			if inside && g.v[to] != 0 && (joins == nil || joins(i, to)) {
+				g.v[to], queue = 0, append(queue, to)
+			}
+		}
+		step(x > 0, i-1)
+		step(x+1 < g.w, i+1)
+		step(i >= g.w, i-g.w)
+		step(i+g.w < len(g.v), i+g.w)
+	}
+	return queue
+}
+
 // regions returns the connected regions of a mask. If joins is not nil, it decides
 // whether two adjacent indexes are connected.
 func (g grid) regions(joins func(from, to int) bool) (all [][]int) {
@@ -141,13 +165,7 @@ func (g grid) regions(joins func(from, to int) bool) (all [][]int) {
 			continue
 		}
 		left.v[i] = 0
-		region := g.spread(append(free, i), func(from, to int) bool {
-			if left.v[to] == 0 || joins != nil && !joins(from, to) {
-				return false
-			}
-			left.v[to] = 0
-			return true
-		})
+		region := left.take(append(free, i), joins)
 		all, free = append(all, region), region[len(region):]
 	}
 	return all

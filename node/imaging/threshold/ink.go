@@ -2,6 +2,7 @@ package threshold
 
 import (
 	"math/bits"
+	"slices"
 
 	"github.com/faxmesh/faxmesh/modem/t4"
 )
@@ -52,7 +53,7 @@ type inkLimits struct {
 func (p *page) drawInk(b *t4.Bitmap, photoMask grid, e exposure) {
 	nearby := p.darkest.erode(2, 1)
 	parallel(p.tone.h, func(cellRow int) {
-		limits := make([]inkLimits, p.dark.w)
+		limits := slices.Grow(make([]inkLimits, 0, 2*usualCells), p.dark.w)[:p.dark.w]
 		for r := 2 * cellRow; r < 2*cellRow+2; r++ {
 			if !p.findInkLimits(limits, r, photoMask, nearby, e) {
 				continue
@@ -69,32 +70,56 @@ func (p *page) drawInk(b *t4.Bitmap, photoMask grid, e exposure) {
 // squares). It skips blocks that cannot hold ink, and reports whether it stored any. darkestNearby
 // holds the darkest pixel around each cell (1 mm square).
 func (p *page) findInkLimits(limits []inkLimits, r int, photoMask, darkestNearby grid, e exposure) (found bool) {
-	dark, grounds, wides, faintest := grid{p.dark.w, 1, p.dark.row(r)}, p.ground.row(r), p.wide.row(r), e.faintest()
-	for c := range dark.between(0, 255) {
-		cell := r/2*p.tone.w + c/2
-		if photoMask.v[cell] != 0 {
+	dark, grounds, wides := p.dark.row(r), p.ground.row(r), p.wide.row(r)
+	photos, nears, textures := photoMask.row(r/2), darkestNearby.row(r/2), p.texture.row(r/2)
+	faintest := e.faintest()
+	blackOnWhite := newInkLimits(255, 255, 0, faintest, e.adjusted)
+	for first := 0; first < len(dark); first += 8 {
+		darks := load(dark, first)
+		if darks == allWhite {
 			continue
 		}
-		ground, near := int(grounds[c]), int(darkestNearby.v[cell])
-		// JPEG leaves ripples around strong ink.
-		least := min(max(faintest, p.noise(cell)+12, (ground-near)/7), certainStroke)
-		level, faint := inkLevel(ground), 0
-		if ground >= half {
-			faint = ground - least + 1
-			if wide := int(wides[c]); wide > 255-wideStroke { // the corners of a watermark are no strokes
-				faint = min(faint, wide-sameTone)
+		ground, eight := load(grounds, first), limits[first:min(first+8, len(limits))]
+		if cell := first / 2; ground&load(wides, first) == allWhite && uint32(load(photos, cell)|load(nears, cell)|load(textures, cell)) == 0 {
+			for k := range eight {
+				eight[k] = blackOnWhite
 			}
-			if near >= nearlyBlack { // beside black ink, a wide pale stroke is a highlighter
-				level = max(level, min((ground+near)/2, ground-max(least, wideStroke)))
-			} else if e.adjusted { // whitening the paper has lightened the ink, which would thin its strokes
-				level = max(level, min((ground+near)/2, near+ground/3))
-			}
+			found = true
+			continue
 		}
-		if int(dark.v[c]) < max(level, faint) {
-			limits[c], found = inkLimits{uint8(level), uint8(faint), uint8(ground), uint8(least)}, true
+		const lightestLevel = (255 + nearlyBlack) / 2 // lighter pixels are black only by their contrast
+		for inked := less(darks, lowBits*lightestLevel) | exceeds(ground, darks, uint8(faintest-1)); inked != 0; inked &= inked - 1 {
+			c := first + bits.TrailingZeros64(inked)/8
+			if c >= len(dark) || photos[c/2] != 0 {
+				continue
+			}
+			l := newInkLimits(int(grounds[c]), int(wides[c]), int(nears[c/2]), max(faintest, p.noise(r/2*p.tone.w+c/2)+12), e.adjusted)
+			if dark[c] < max(l.level, l.faint) {
+				limits[c], found = l, true
+			}
 		}
 	}
 	return found
+}
+
+// newInkLimits returns the limits of a block from its page.ground and page.wide, the darkest pixel near it,
+// and the lowest contrast that counts as ink.
+func newInkLimits(ground, wide, near, faintest int, adjusted bool) inkLimits {
+	// JPEG leaves ripples around strong ink.
+	least := min(max(faintest, (ground-near)/7), certainStroke)
+	level, faint := inkLevel(ground), 0
+	if ground >= half {
+		faint = ground - least + 1
+		if wide > 255-wideStroke { // the corners of a watermark are no strokes
+			faint = min(faint, wide-sameTone)
+		}
+		if near >= nearlyBlack { // beside black ink, a wide pale stroke is a highlighter
+			level = max(level, min((ground+near)/2, ground-max(least, wideStroke)))
+		} else if adjusted { // whitening the paper has lightened the ink, which would thin its strokes
+			level = max(level, min((ground+near)/2, near+ground/3))
+		}
+	}
+	return inkLimits{uint8(level), uint8(faint), uint8(ground), uint8(least)}
 }
 
 // inkRow converts pixel row y to black and white and writes the bits to out. limits holds the

@@ -72,6 +72,8 @@ cells:
 	VPXOR    Y2, Y2, Y2      // lightest row minimum
 
 row:
+	PREFETCHT0 (BX)(R8*4) // for the next row of blocks
+
 	VMOVDQU (BX), Y3
 	VPMINUB Y3, Y0, Y0
 	VPMAXUB Y3, Y1, Y1
@@ -314,6 +316,8 @@ further:
 	VPMAXUB (BX), X8, X8
 	DECQ    R11
 	JNZ     further
+
+	PREFETCHT0 (BX)(R8*1) // for the next row
 	NO_VALLEY(Y11)
 
 	VPAND     Y11, Y6, Y6

@@ -2,6 +2,7 @@ package threshold
 
 import (
 	"image"
+	"math/bits"
 	"slices"
 
 	"github.com/faxmesh/faxmesh/modem/t4"
@@ -24,16 +25,20 @@ func (p *page) hasFadedDetail(photoMask grid) bool {
 	// Around a light stroke on a flat fill, the darkest pixel has the grey of the darkest whole block.
 	fill, darkest, lightest := p.light.erode(2, 2), p.dark.erode(1, 1).dilate(3, 3), p.light.dilate(1, 1)
 	n := 0
-	for cell := range photoMask.between(0, 1) {
-		if p.darkest.v[cell] > 255-faintStroke {
-			continue
-		}
-		first := p.firstBlock(cell)
-		for _, i := range [...]int{first, first + 1, first + fill.w, first + fill.w + 1} {
+	const halves = lowBits * half
+	for first := 0; first < len(fill.v); first += 8 {
+		darks := load(p.dark.v, first)
+		// Eight at a time, rule out flat blocks and ordinary ink, which has both dark and light pixels.
+		found := exceeds(load(p.light.v, first), darks, faintStroke-1) & (less(load(lightest.v, first), halves) | ^less(darks, halves))
+		for ; found != 0; found &= found - 1 {
+			i := first + bits.TrailingZeros64(found)/8
+			if i >= len(fill.v) {
+				break
+			}
 			ground, dark, light := fill.v[i], p.dark.v[i], p.light.v[i]
 			onTint := dark == ground && ground >= half && darkest.v[i] == ground && !Legible(int(lightest.v[i]), int(ground))
 			onDark := lightest.v[i] < half && (dark == ground || light == lightest.v[i])
-			if (onTint || onDark) && light-dark >= faintStroke {
+			if (onTint || onDark) && photoMask.v[p.cellOf(i)] == 0 {
 				n++
 			}
 		}
@@ -52,14 +57,14 @@ func (p *page) drawPaleLetters(b *t4.Bitmap, photoMask grid) {
 		if ground-grey < minDepth && !typed || int(p.light.v[i])-grey > sameTone || ground < half || photoMask.v[p.cellOf(i)] != 0 {
 			continue
 		}
-		start := image.Pt(i%p.dark.w*blockWidth, i/p.dark.w*p.blockHeight)
+		start := p.blockOrigin(i)
 		if !start.In(p.bounds()) || grey < inkLevel(ground) {
 			continue
 		}
 		if t == nil {
 			t = newTracer(p, 255)
 		}
-		if t.state[start.Y*p.Width+start.X] == unseen && t.paleLetter(start, ground, grey) {
+		if !t.isTraced(start) && t.paleLetter(start, ground, grey) {
 			for _, at := range t.queue {
 				b.Pix[at.Y*b.Stride+at.X/8] |= 0x80 >> (at.X % 8)
 			}
@@ -80,18 +85,19 @@ func (t *tracer) paleLetter(start image.Point, ground, grey int) bool {
 	return (!compact || width < maxDot) && (ground-grey >= wideStroke || 2*len(t.queue) < t.outline*watermarkStroke)
 }
 
-// States of a pixel in a tracer.
-const (
-	unseen = iota
-	traced
-	tooLarge
-)
+// pixelSet is a set of indexes into a page's pixels.
+type pixelSet []uint64
+
+func (s pixelSet) has(i int) bool { return s[i>>6]>>(i&63)&1 != 0 }
+
+func (s pixelSet) add(i int) { s[i>>6] |= 1 << (i & 63) }
 
 // tracer finds connected shapes of light pixels. It visits each pixel at most once.
 type tracer struct {
 	*page
-	flip  uint8 // 255 inverts the page, to find dark shapes
-	state []uint8
+	flip     uint8 // 255 inverts the page, to find dark shapes
+	traced   pixelSet
+	tooLarge pixelSet // the traced pixels of shapes that are larger than a letter
 
 	// The last shape.
 	queue   []image.Point
@@ -99,10 +105,15 @@ type tracer struct {
 }
 
 func newTracer(p *page, flip uint8) *tracer {
-	return &tracer{page: p, flip: flip, state: make([]uint8, p.Width*p.Height)}
+	words := p.Stride*p.Height/64 + 1
+	return &tracer{page: p, flip: flip, traced: make(pixelSet, words), tooLarge: make(pixelSet, words)}
 }
 
-func (t *tracer) grey(at image.Point) int { return int(t.Pix[at.Y*t.Stride+at.X] ^ t.flip) }
+func (t *tracer) index(at image.Point) int { return at.Y*t.Stride + at.X }
+
+func (t *tracer) isTraced(at image.Point) bool { return t.traced.has(t.index(at)) }
+
+func (t *tracer) grey(at image.Point) int { return int(t.Pix[t.index(at)] ^ t.flip) }
 
 // letter traces the connected pixels lighter than level from start and returns their
 // bounds. ok is true if they form a light letter: small, thin, and enclosed by a background
@@ -111,29 +122,29 @@ func (t *tracer) grey(at image.Point) int { return int(t.Pix[at.Y*t.Stride+at.X]
 func (t *tracer) letter(start image.Point, ground, level int) (box image.Rectangle, ok bool) {
 	const maxWidth, maxHeight, maxStroke = 50, 30, 4 // in blocks
 	t.queue, t.outline = append(t.queue[:0], start), 0
-	t.state[start.Y*t.Width+start.X] = traced
-	inked := 0
+	t.traced.add(t.index(start))
+	inked, bounds := 0, t.bounds()
 	for k := 0; k < len(t.queue); k++ {
 		at := t.queue[k]
 		box = box.Union(image.Rectangle{at, at.Add(image.Pt(1, 1))})
 		large := box.Dx() > maxWidth*blockWidth || box.Dy() > maxHeight*t.blockHeight
 		for _, step := range [...]image.Point{{X: -1}, {X: 1}, {Y: -1}, {Y: 1}} {
 			to := at.Add(step)
-			if !to.In(t.bounds()) || t.state[to.Y*t.Width+to.X] == tooLarge {
+			if !to.In(bounds) || t.tooLarge.has(t.index(to)) {
 				large = true
 			} else if v := t.grey(to); v <= level {
 				t.outline++
-				if far := to.Add(step); far.In(t.bounds()) && min(v, t.grey(far)) < ground-lightText {
+				if far := to.Add(step); far.In(bounds) && min(v, t.grey(far)) < ground-lightText {
 					inked++
 				}
-			} else if t.state[to.Y*t.Width+to.X] == unseen {
-				t.state[to.Y*t.Width+to.X] = traced
+			} else if !t.isTraced(to) {
+				t.traced.add(t.index(to))
 				t.queue = append(t.queue, to)
 			}
 		}
 		if large {
 			for _, at := range t.queue {
-				t.state[at.Y*t.Width+at.X] = tooLarge
+				t.tooLarge.add(t.index(at))
 			}
 			return box, false
 		}

@@ -60,7 +60,7 @@ func (p *page) drawSmallCells(b *t4.Bitmap, blocks []int) {
 		if v != p.light.v[i] || v < half || i < p.dark.w || p.dark.v[i-1] == v && p.light.v[i-1] == v || p.dark.v[i-p.dark.w] == v && p.light.v[i-p.dark.w] == v {
 			continue // not the top left block of a flat area
 		}
-		box := p.flatRectangle(image.Pt(i%p.dark.w*blockWidth, i/p.dark.w*p.blockHeight), image.Pt(maxSide*blockWidth, maxSide*p.blockHeight))
+		box := p.flatRectangle(p.blockOrigin(i), image.Pt(maxSide*blockWidth, maxSide*p.blockHeight))
 		if box.Dx() >= minSide*blockWidth && box.Dy() >= minSide*p.blockHeight {
 			pitch := 2
 			if v > palestMark { // or else a pale band would look darker than a bar

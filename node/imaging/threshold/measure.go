@@ -17,6 +17,9 @@ const (
 	cellWidth  = 2 * blockWidth
 )
 
+// usualCells is the width of an A4 page at fine resolution. Buffers for such rows stay on the stack.
+const usualCells = 1728 / cellWidth
+
 // blockHeight returns the height in pixel rows of a block, the 0.5 mm square in which a
 // page is measured.
 func blockHeight(res t4.Resolution) int {
@@ -61,8 +64,8 @@ func measure(g Gray, blockHeight int) *page {
 	}
 
 	// Text leaves clean rows between its lines. A texture leaves none in 7 by 5 mm.
-	for i, v := range cleanest.v {
-		cleanest.v[i] = uint8(max(int(p.tone.v[i])-int(v), 0))
+	for i := 0; i < len(cleanest.v); i += 8 {
+		store(cleanest.v, i, excess(load(p.tone.v, i), load(cleanest.v, i)))
 	}
 	p.texture = cleanest.erode(3, 2).dilate(4, 3)
 	p.unscreened, p.bars = newGrid(cols, rows, 255), newGrid(cols, rows, 0)
@@ -115,6 +118,10 @@ const sameTone = 12
 // same grey.
 func (p *page) findBackground() {
 	solid := p.light.dilate(1, 1)
+	if solid.isAll(255) { // ordinary text
+		p.wide, p.background, p.ground = solid, solid, solid
+		return
+	}
 	p.wide = solid.erode(4, 4)
 	bg := solid.dilate(1, 1).erode(2, 2)
 	p.background, p.ground = bg, bg
@@ -145,7 +152,7 @@ func (p *page) findBackground() {
 		}
 		for ; narrow != 0; narrow &= narrow - 1 {
 			i := first + bits.TrailingZeros64(narrow)/8
-			x := i % bg.w
+			x, _ := bg.position(i)
 			for _, j := range [...]int{i - min(x, 1), i + min(bg.w-1-x, 1), i - bg.w, i + bg.w} {
 				if j >= 0 && max(i, j) < len(bg.v) && enter(j, i) {
 					reached = append(reached, i)
@@ -159,7 +166,8 @@ func (p *page) findBackground() {
 }
 
 func (p *page) cell(i int) image.Rectangle {
-	x, y := i%p.tone.w*cellWidth, i/p.tone.w*2*p.blockHeight
+	column, row := p.tone.position(i)
+	x, y := column*cellWidth, row*2*p.blockHeight
 	return image.Rect(x, y, min(x+cellWidth, p.Width), min(y+2*p.blockHeight, p.Height))
 }
 
@@ -167,10 +175,22 @@ func (p *page) cell(i int) image.Rectangle {
 func (p *page) blockAt(x, y int) int { return y/p.blockHeight*p.dark.w + x/blockWidth }
 
 // firstBlock returns the index of the top left block (0.5 mm square) of cell i (1 mm square).
-func (p *page) firstBlock(i int) int { return i/p.tone.w*2*p.dark.w + i%p.tone.w*2 }
+func (p *page) firstBlock(i int) int {
+	x, y := p.tone.position(i)
+	return 2*y*p.dark.w + 2*x
+}
 
 // cellOf returns the index of the cell (1 mm square) that holds block i (0.5 mm square).
-func (p *page) cellOf(i int) int { return i/p.dark.w/2*p.tone.w + i%p.dark.w/2 }
+func (p *page) cellOf(i int) int {
+	x, y := p.dark.position(i)
+	return y/2*p.tone.w + x/2
+}
+
+// blockOrigin returns the top left pixel of block i (0.5 mm square).
+func (p *page) blockOrigin(i int) image.Point {
+	x, y := p.dark.position(i)
+	return image.Pt(x*blockWidth, y*p.blockHeight)
+}
 
 // depth returns the contrast between the background and the darkest pixel of cell i (1 mm
 // square).
@@ -208,12 +228,15 @@ func (p *page) isWritten(cells []int, minPerMille int) bool {
 
 // parallel calls fn(i) for each i from 0 to n-1, using all processors.
 func parallel(n int, fn func(i int)) {
+	const batch = 8 // adjacent rows share cache lines
 	var next atomic.Int32
 	var all sync.WaitGroup
 	for range min(runtime.GOMAXPROCS(0), n) {
 		all.Go(func() {
-			for i := int(next.Add(1)) - 1; i < n; i = int(next.Add(1)) - 1 {
-				fn(i)
+			for first := int(next.Add(batch)) - batch; first < n; first = int(next.Add(batch)) - batch {
+				for i := first; i < min(first+batch, n); i++ {
+					fn(i)
+				}
 			}
 		})
 	}

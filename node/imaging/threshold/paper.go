@@ -170,10 +170,9 @@ func (p *page) illumination(sheet []int, e exposure) grid {
 	for _, i := range sheet {
 		white.v[i] = max(p.tone.v[i], 1)
 	}
-	white.spread(slices.Clone(sheet), func(from, to int) bool {
-		if white.v[to] != 0 {
-			return false
-		}
+	rest := newGrid(white.w, white.h, 255)
+	rest.set(sheet, 0)
+	rest.take(append(make([]int, 0, len(rest.v)), sheet...), func(from, to int) bool {
 		white.v[to] = white.v[from]
 		return true
 	})

@@ -73,6 +73,9 @@ func (p *page) findStrokes() grid {
 	for first := 0; first < len(strokes.v); first += 8 {
 		darks, lights := load(p.dark.v, first), load(p.light.v, first)
 		found := exceeds(lights, darks, contrast*2/3-1) &^ less(lights, lowBits*half)
+		if found == 0 {
+			continue
+		}
 		found &= exceeds(load(p.background.v, first), darks, contrast-1) | exceeds(lights, load(behindLight.v, first), contrast-1)
 		for ; found != 0; found &= found - 1 {
 			i := min(first+bits.TrailingZeros64(found)/8, len(strokes.v)-1)

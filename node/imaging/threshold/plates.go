@@ -131,7 +131,7 @@ func (p *page) drawBlackPlates(b *t4.Bitmap, photoMask grid, darkest uint8, e ex
 		x0, y0 := i%p.dark.w*blockWidth, i/p.dark.w*p.blockHeight
 		for y := y0; y < min(y0+p.blockHeight, p.Height); y++ {
 			for x := x0; x < min(x0+blockWidth, p.Width); x++ {
-				if int(p.Pix[y*p.Stride+x]) < peak || t.state[y*p.Width+x] != unseen {
+				if int(p.Pix[y*p.Stride+x]) < peak || t.isTraced(image.Pt(x, y)) {
 					continue
 				}
 				if box, ok := t.letter(image.Pt(x, y), ground, level); ok && !isGap(box, len(t.queue)) {

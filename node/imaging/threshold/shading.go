@@ -69,7 +69,12 @@ func dotRanks(grey int) uint8 {
 // hides.
 func (p *page) drawShading(b *t4.Bitmap, photoMask grid, e exposure) {
 	ink := &t4.Bitmap{Width: b.Width, Height: b.Height, Stride: b.Stride, Pix: slices.Clone(b.Pix)}
-	shaded := p.tone.mask(func(i int) bool { return int(p.tone.v[i]) < p.paperTone(i, e) })
+	shaded := newGrid(p.tone.w, p.tone.h, 0)
+	for i := range p.tone.between(0, 255) {
+		if int(p.tone.v[i]) < p.paperTone(i, e) {
+			shaded.v[i] = 255
+		}
+	}
 	inner := newGrid(shaded.w, shaded.h, 0)
 	// Dots are slow to send, so message bubbles and large shadows only get a border of them.
 	if e.Inverted {
@@ -82,11 +87,13 @@ func (p *page) drawShading(b *t4.Bitmap, photoMask grid, e exposure) {
 	faintest := e.faintest()
 	open := p.findOpenFills(ink, photoMask, e)
 	parallel(shaded.h, func(r int) {
-		for i := r * shaded.w; i < (r+1)*shaded.w; i++ {
-			// The first test is one comparison, since two would be unpredictable on text.
-			pale := min(int(palest.v[i])-half, int(p.tone.v[i])-int(palest.v[i])-faintest) >= 0 && p.hasPaleBlock(i) || p.texture.v[i] >= faintStroke
-			if photoMask.v[i] == 0 && inner.v[i] == 0 && (shaded.v[i] != 0 || pale) {
-				p.shadeCell(b, ink, i, e, open.v[i] != 0)
+		for first, end := r*shaded.w, (r+1)*shaded.w; first < end; first += 8 {
+			certain, light := load(shaded.v, first)|^less(load(p.texture.v, first), lowBits*faintStroke), load(palest.v, first)
+			pale := exceeds(load(p.tone.v, first), light, uint8(faintest-1)) &^ less(light, lowBits*half)
+			for found := (certain | pale) & highBits &^ load(photoMask.v, first) &^ load(inner.v, first); found != 0; found &= found - 1 {
+				if i := first + bits.TrailingZeros64(found)/8; i < end && (certain&found&-found != 0 || p.hasPaleBlock(i)) {
+					p.shadeCell(b, ink, i, e, open.v[i] != 0)
+				}
 			}
 		}
 	})
@@ -150,8 +157,12 @@ func (p *page) shadeCell(b, ink *t4.Bitmap, i int, e exposure, open bool) {
 			stretch = p.rowsPerDot()
 		}
 		for y := top; y < min(top+p.blockHeight, p.Height); y++ {
+			patternRow := y & 7
+			if stretch > 1 {
+				patternRow = int(uint32(y)/uint32(stretch)) & 7
+			}
 			// In these masks the block's leftmost pixel is the low bit.
-			dots, diagonals := dotColumns[ranks][y/stretch&7]>>(left&7), uint8(0)
+			dots, diagonals := dotColumns[ranks][patternRow]>>(left&7), uint8(0)
 			if ruled {
 				diagonals = 1 << (5 - (left+y+5)%6) // every sixth
 			}
@@ -164,7 +175,7 @@ func (p *page) shadeCell(b, ink *t4.Bitmap, i int, e exposure, open bool) {
 						p.drawDot(b, ink, x, y, v, e.Inverted)
 					}
 				case dots&bit != 0:
-					p.drawDot(b, ink, x, y, grey, e.Inverted || dotRank[y/stretch&7][x&7] > 1)
+					p.drawDot(b, ink, x, y, grey, e.Inverted || dotRank[patternRow][x&7] > 1)
 				}
 			}
 		}
@@ -217,10 +228,12 @@ func fillOf(grey int) uint8 {
 // fill is 0) or black (if fill is 0xff).
 func isUniform(b *t4.Bitmap, x, y, rx, ry int, fill uint8) bool {
 	left, right := max(x-rx, 0), min(x+rx, b.Width-1)
-	for k := left / 8; k <= right/8 && left <= right; k++ {
-		mask := 0xff >> max(left-8*k, 0) & within(8*k, right+1)
-		for v := max(y-ry, 0); v <= min(y+ry, b.Height-1); v++ {
-			if (b.Pix[v*b.Stride+k]^fill)&mask != 0 {
+	top, bottom, want := max(y-ry, 0), min(y+ry, b.Height-1), lowBits*uint64(fill)
+	for ; left <= right; left = left&^7 + 64 {
+		mask := allWhite >> (left & 7) &^ (allWhite >> (right + 1 - left&^7))
+		mask = bits.ReverseBytes64(mask) // load puts the first byte last
+		for v := top; v <= bottom; v++ {
+			if (load(b.Pix, v*b.Stride+left>>3)^want)&mask != 0 {
 				return false
 			}
 		}

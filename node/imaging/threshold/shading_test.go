@@ -119,3 +119,23 @@ func TestThinBarBesideInk(t *testing.T) {
 		t.Error("the bar is not black from end to end, or the highlighter covers its text")
 	}
 }
+
+func TestIsUniform(t *testing.T) {
+	const width, height = 150, 3
+	for _, fill := range []uint8{0, 0xff} {
+		for odd := range width { // the column of the only other pixel, which is in the last row
+			b := t4.NewBitmap(width, height)
+			for i := range b.Pix {
+				b.Pix[i] = fill
+			}
+			b.Row(height - 1)[odd/8] ^= 0x80 >> (odd % 8)
+			for x := -10; x < width+10; x++ {
+				for _, rx := range []int{0, 4, 40} {
+					if got, want := isUniform(b, x, 1, rx, 2, fill), abs(x-odd) > rx; got != want || !isUniform(b, x, 0, rx, 1, fill) {
+						t.Fatalf("fill %#x, pixel at %d: wrong result within %d of %d", fill, odd, rx, x)
+					}
+				}
+			}
+		}
+	}
+}

@@ -32,9 +32,10 @@ func (p *page) hasWhiteText(b *t4.Bitmap) bool {
 		if t == nil {
 			t, widths = newTracer(p, 0), map[int][]int{}
 		}
+		origin := p.blockOrigin(i)
 		for k := range blockWidth * p.blockHeight {
-			at := image.Pt(i%p.dark.w*blockWidth+k%blockWidth, i/p.dark.w*p.blockHeight+k/blockWidth)
-			if !at.In(p.bounds()) || t.grey(at) < peak || t.state[at.Y*p.Width+at.X] != unseen {
+			at := origin.Add(image.Pt(k%blockWidth, k/blockWidth))
+			if !at.In(p.bounds()) || t.grey(at) < peak || t.isTraced(at) {
 				continue
 			}
 			box, ok := t.letter(at, ground, (ground+peak)/2)

@@ -61,9 +61,15 @@ func darker(a, b uint64) uint64 {
 	return a&m | b&^m
 }
 
+// excess returns a-b bytewise, or 0 where b is greater.
+func excess(a, b uint64) uint64 { return a - darker(a, b) }
+
 // exceeds compares a and b bytewise. Each byte of the result is 0x80 where a's byte is greater
-// by more than margin, else 0.
-func exceeds(a, b uint64, margin uint8) uint64 { return less(lowBits*uint64(margin), a-darker(a, b)) }
+// by more than margin, else 0. margin must be below 128.
+func exceeds(a, b uint64, margin uint8) uint64 {
+	d := excess(a, b)
+	return (d | (d&^highBits + lowBits*uint64(127-margin))) & highBits
+}
 
 // below returns one bit for each of the eight pixels in w, set if the pixel is darker than
 // level.

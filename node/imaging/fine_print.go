@@ -27,14 +27,15 @@ const sampledColumns = 4
 // minEnlargement is the smallest factor for which a page gives up its own size.
 const minEnlargement = 1.3
 
-// meter returns a meter for every nth column of the page, rendered at zoom times its size on the fax.
-func (l layout) meter(res t4.Resolution, zoom, nth int) *fineprint.Meter {
+// meter returns a meter for type up to height in every nth column of the page, which is rendered at zoom
+// times its size on the fax.
+func (l layout) meter(res t4.Resolution, height float64, zoom, nth int) *fineprint.Meter {
 	across, down := float64(res.Width(t4.A4))/widths[t4.A4], perMM(res)
 	if l.turn%2 == 1 {
 		across, down = down, across
 	}
 	w, _ := l.unturned()
-	return fineprint.NewMeter(zoom*w, float64(zoom)*across, float64(zoom)*down, nth)
+	return fineprint.NewMeter(zoom*w, float64(zoom)*across, float64(zoom)*down, height, nth)
 }
 
 // hasFinePrint reports whether page, of the given size, has legible type that is at most height high on
@@ -47,14 +48,14 @@ func (o *Options) hasFinePrint(ctx context.Context, page source.Page, size sourc
 	if w, h = zoom*w, zoom*h; err != nil || max(w, h) > source.MaxSide || w*h > source.MaxPixels/2 {
 		return false, err
 	}
-	m := l.meter(t4.Fine, zoom, 1)
+	m := l.meter(t4.Fine, height, zoom, 1)
 	err = page.Gray(ctx, w, h, func(_ int, rows []uint8) error {
 		for ; len(rows) >= w; rows = rows[w:] {
 			m.Add(rows[:w])
 		}
 		return ctx.Err()
 	})
-	return m.Length(height) >= minFinePrint, err
+	return m.Length() >= minFinePrint, err
 }
 
 // enlarging returns the options for a page: o, or Fill if no Fit is set and the page is a miniature,

@@ -161,7 +161,7 @@ func (o *Options) draw(ctx context.Context, doc source.Document, i int) (sheets 
 		obscured := slices.ContainsFunc(sheets, func(s sheet) bool { return s.changes.Obscured })
 		sheets[k].faded, err = source.FadedText(ctx, doc, i, obscured)
 	}
-	if err == nil && s.finePrint.BlurredLength(blurredType) >= minSuspected {
+	if err == nil && s.finePrint.BlurredLength() >= minSuspected {
 		sheets[0].finePrint, err = o.hasFinePrint(ctx, page, size, illegibleType)
 	}
 	return sheets, lost, err

@@ -47,7 +47,7 @@ func newStack(l layout, res t4.Resolution, as threshold.Kind) *stack {
 // draw renders a document page at w x h pixels and returns the resulting fax pages. It renders
 // oversample times as wide and averages adjacent pixels.
 func (s *stack) draw(ctx context.Context, page source.Page, w, h, oversample int) ([]sheet, error) {
-	s.finePrint = s.meter(s.res, 1, sampledColumns)
+	s.finePrint = s.meter(s.res, blurredType, 1, sampledColumns)
 	err := page.Gray(ctx, w*oversample, h, func(y int, rows []uint8) error {
 		for ; len(rows) >= w*oversample; y, rows = y+1, rows[w*oversample:] {
 			for x := 0; oversample > 1 && x < w; x++ {

@@ -6,7 +6,10 @@
 // between them, unlike the ripples of a scanned rule.
 package fineprint
 
-import "bytes"
+import (
+	"bytes"
+	"slices"
+)
 
 const (
 	columnWidth = 4  // mm
@@ -19,6 +22,7 @@ const (
 type Meter struct {
 	width, step int     // of the columns, in pixels
 	rowHeight   float64 // mm
+	maxRows     int     // of a line, without ascenders
 	columns     []band  // the open band of each column
 	lines       []line
 }
@@ -33,9 +37,9 @@ type band []segment
 type line struct{ column, rows, strokes int }
 
 // NewMeter returns a Meter for rows of width pixels, with the given pixels per mm. It examines every
-// nth column.
-func NewMeter(width int, across, down float64, nth int) *Meter {
-	m := &Meter{width: max(1, int(columnWidth*across)), rowHeight: 1 / down}
+// nth column for lines whose letters, without ascenders, are at most height mm high.
+func NewMeter(width int, across, down, height float64, nth int) *Meter {
+	m := &Meter{width: max(1, int(columnWidth*across)), rowHeight: 1 / down, maxRows: int(height * down)}
 	m.step = nth * m.width
 	m.columns = make([]band, (width+m.step-m.width)/m.step)
 	return m
@@ -44,10 +48,15 @@ func NewMeter(width int, across, down float64, nth int) *Meter {
 // Add appends a row of grey pixels.
 func (m *Meter) Add(row []uint8) {
 	for i, open := range m.columns {
-		if s := summarize(row[i*m.step:][:m.width]); s.strokes > maxGap {
+		pixels := row[i*m.step:][:m.width]
+		if len(open) > 2*m.maxRows { // too tall for a line, so only its end matters
+			if summarize(pixels, maxGap+1).strokes <= maxGap {
+				m.columns[i] = open[:0]
+			}
+		} else if s := summarize(pixels, len(pixels)); s.strokes > maxGap {
 			m.columns[i] = append(open, s)
 		} else if len(open) > 0 {
-			if l, ok := open.line(); ok {
+			if l, ok := open.line(); ok && l.rows <= m.maxRows {
 				l.column = i
 				m.lines = append(m.lines, l)
 			}
@@ -56,25 +65,34 @@ func (m *Meter) Add(row []uint8) {
 	}
 }
 
-// summarize counts the dark or light strokes in pixels.
-func summarize(pixels []uint8) segment {
+// summarize counts the dark or light strokes in pixels, up to limit.
+func summarize(pixels []uint8, limit int) segment {
 	if bytes.Equal(pixels[1:], pixels[:len(pixels)-1]) {
 		return segment{}
 	}
-	edges, level, direction := 0, int(pixels[0]), 0
-	darkest, lightest := level, level
-	for _, p := range pixels {
-		if uint(int(p)-level+minContrast/2) <= minContrast { // a ripple
+	first := int(pixels[0])
+	start := slices.IndexFunc(pixels, func(p uint8) bool { return uint(int(p)-first+minContrast/2) > minContrast })
+	if start < 0 {
+		return segment{}
+	}
+	// While the greys fall, flip inverts them, so that every turn is a peak.
+	edges, peak, flip := 1, 0, 0
+	if int(pixels[start]) < first {
+		flip = 255
+	}
+	darkest, lightest := first, first
+	for _, p := range pixels[start:] {
+		v := int(p) ^ flip
+		if peak = max(peak, v); peak-v <= minContrast {
 			continue
 		}
-		next := min(max(level, int(p)-minContrast/2), int(p)+minContrast/2)
-		if (next-level)*direction <= 0 {
-			edges++
+		darkest, lightest = min(darkest, peak^flip), max(lightest, peak^flip)
+		peak, flip = v^255, flip^255
+		if edges++; edges == 2*limit {
+			break
 		}
-		level, direction = next, next-level
-		darkest, lightest = min(darkest, int(p)), max(lightest, int(p))
 	}
-	return segment{uint8(edges / 2), uint8(darkest), uint8(lightest)}
+	return segment{uint8(edges / 2), uint8(min(darkest, peak^flip)), uint8(max(lightest, peak^flip))}
 }
 
 // line measures b without its sparse outer rows, which hold ascenders and descenders.
@@ -99,30 +117,29 @@ func (b band) line() (l line, ok bool) {
 	return l, !regular && l.strokes >= minStrokes && l.rows > 1 && len(b) <= 2*l.rows && from < to
 }
 
-// Length returns the total length of the lines whose letters, without ascenders, are distinct and at most
-// height high. Both are in mm.
-func (m *Meter) Length(height float64) int {
+// Length returns the total length in mm of the lines whose letters are distinct.
+func (m *Meter) Length() int {
 	const minRows, maxTexture = 4, 4
-	distinct := m.length(height, minRows, 1)
-	if distinct*maxTexture < m.length(height, 0, 0) { // some rows of a halftone look like type by chance
+	distinct := m.length(minRows, 1)
+	if distinct*maxTexture < m.length(0, 0) { // some rows of a halftone look like type by chance
 		return 0
 	}
 	return distinct
 }
 
 // BlurredLength is like Length for pixels that are too coarse for the letters. It includes some textures.
-func (m *Meter) BlurredLength(height float64) int {
+func (m *Meter) BlurredLength() int {
 	const minHeight, minAspect = 0.3, 0.7
-	return m.length(height, int(minHeight/m.rowHeight)+1, minAspect)
+	return m.length(int(minHeight/m.rowHeight)+1, minAspect)
 }
 
-// length adds up the lines from minRows to height high, whose strokes are at least aspect times as high
+// length adds up the lines of at least minRows rows whose strokes are at least aspect times as high
 // as they are apart. It returns 0 unless some lie above each other: the microprint of a cheque is only a rule.
-func (m *Meter) length(height float64, minRows int, aspect float64) (total int) {
+func (m *Meter) length(minRows int, aspect float64) (total int) {
 	const minStack = 3
 	stacks, highest := make([]int, len(m.columns)), 0
 	for _, l := range m.lines {
-		if h := float64(l.rows) * m.rowHeight; l.rows >= minRows && h <= height && h*float64(l.strokes) >= aspect*columnWidth {
+		if h := float64(l.rows) * m.rowHeight; l.rows >= minRows && h*float64(l.strokes) >= aspect*columnWidth {
 			stacks[l.column]++
 			total, highest = total+columnWidth, max(highest, stacks[l.column])
 		}

@@ -35,6 +35,25 @@ func TestColourWithMeaning(t *testing.T) {
 	}
 }
 
+// The dictionaries of a large document are not read, so PDFium tells which pages have colour.
+func TestColourInLargeDocument(t *testing.T) {
+	ground.Bulk(t)
+	opt := pdfOptions(t)
+	const figure = "q 200 0 0 200 50 400 cm BI /W 1 /H 1 /BPC 8 /F /AHx /CS %s ID %s> EI Q"
+	for _, c := range []struct{ name, drawing, loss string }{
+		{"red text", "1 0 0 rg BT 50 700 Td (7.9) Tj ET", "in red"},
+		{"colour image", fmt.Sprintf(figure, "/RGB", "ff0000"), "in red"},
+		{"grey image", fmt.Sprintf(figure, "/G", "80"), ""},
+	} {
+		var w pdftest.Writer
+		w.Stream("", strings.Repeat(" ", 9<<20))
+		page := pdftest.Text("Values in red are high.", "Values in blue are low.")
+		page.Content += c.drawing
+		info, _ := faxOf(t, w.Document(w.Page(page)), opt)
+		checkNotes(t, c.name, info.Losses, c.loss)
+	}
+}
+
 func TestHighlighterIsUnderlined(t *testing.T) {
 	ground.Bulk(t)
 	opt := pdfOptions(t)

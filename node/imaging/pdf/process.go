@@ -198,7 +198,7 @@ func (p *process) supply(d *Document, b []byte) error {
 	if at > uint64(d.size) || n > MaxFrame || n > d.size-int64(at) {
 		return p.protocolError("the worker requested bytes %d to %d of a document of %d bytes", at, at+uint64(n), d.size)
 	}
-	part := make([]byte, n)
+	part := p.buf[:n] // overwrites b
 	if got, err := d.src.ReadAt(part, int64(at)); got < len(part) {
 		return fmt.Errorf("read document: %w", err)
 	}

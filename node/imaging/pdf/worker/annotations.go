@@ -65,9 +65,7 @@ func (e *engine) prepareAnnotations() error {
 	if s := e.src.structure; s != nil && len(s.codedFonts) > 0 {
 		e.listCodedFonts(&page.List, s.codedFonts)
 	}
-	if s := e.src.structure; s == nil || s.page(e.page).Coloured() {
-		e.listColours(page)
-	}
+	e.listColours(page)
 	if err == nil {
 		e.annotated[e.page] = page
 	}

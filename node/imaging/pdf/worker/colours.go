@@ -1,6 +1,8 @@
 package worker
 
 import (
+	"slices"
+
 	"github.com/klippa-app/go-pdfium/enums"
 	"github.com/klippa-app/go-pdfium/references"
 	"github.com/klippa-app/go-pdfium/requests"
@@ -16,13 +18,20 @@ const maxMarks = 10_000
 
 // listColours records the highlighter, red text and figures of the current page, and the colours whose meaning a fax loses.
 func (e *engine) listColours(page *annot.Page) {
+	s := e.src.structure
+	if s != nil && !s.page(e.page).Coloured() {
+		return
+	}
+	marks := e.marks()
+	if s == nil && !slices.ContainsFunc(marks, e.mayBeColoured) {
+		return
+	}
 	loaded, err := e.lib.FPDFText_LoadPage(&requests.FPDFText_LoadPage{Page: e.current()})
 	if err != nil {
 		return // the page has no text
 	}
 	text := loaded.TextPage
 	defer e.lib.FPDFText_ClosePage(&requests.FPDFText_ClosePage{TextPage: text}) // freed with the document at the latest
-	marks := e.marks()
 	for _, b := range legend.Highlights(marks) {
 		page.Highlights = append(page.Highlights, annot.Rect(b))
 	}
@@ -51,6 +60,20 @@ func (e *engine) listColours(page *annot.Page) {
 	for _, r := range legend.Lost(legend.References(all.Text), marks) {
 		page.Add(inventory.ColourKey, r.Phrase)
 	}
+}
+
+// mayBeColoured reports whether m is not known to be grey.
+func (e *engine) mayBeColoured(m legend.Mark) bool {
+	if m.Kind != legend.Image {
+		return m.R != m.G || m.G != m.B
+	}
+	obj := references.FPDF_PAGEOBJECT(m.Object)
+	filter, err := e.lib.FPDFImageObj_GetImageFilter(&requests.FPDFImageObj_GetImageFilter{ImageObject: obj})
+	if err != nil || filter.ImageFilter == "JPXDecode" { // PDFium would decode it to tell
+		return true
+	}
+	meta, err := e.lib.FPDFImageObj_GetImageMetadata(&requests.FPDFImageObj_GetImageMetadata{ImageObject: obj, Page: e.current()})
+	return err != nil || meta.ImageMetadata.Colorspace != enums.FPDF_COLORSPACE_DEVICEGRAY
 }
 
 func (e *engine) textIn(text references.FPDF_TEXTPAGE, b legend.Box) string {

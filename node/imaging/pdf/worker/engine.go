@@ -264,7 +264,7 @@ func (e *engine) drawOnce(i, width, height, from, rows int, done func(p strip, l
 // render draws the rows p of the current page.
 func (e *engine) render(p strip, done func(p strip, l lost) error) error {
 	width, height, from, rows := p.width, p.height, p.from, p.rows
-	bitmap, err := e.whiteBitmap(width, rows)
+	bitmap, err := e.whiteBitmap(width, rows, enums.FPDF_BITMAP_FORMAT_GRAY)
 	if err != nil {
 		return err
 	}
@@ -304,9 +304,9 @@ func (e *engine) render(p strip, done func(p strip, l lost) error) error {
 	return done(p, missing)
 }
 
-func (e *engine) whiteBitmap(width, height int) (references.FPDF_BITMAP, error) {
+func (e *engine) whiteBitmap(width, height int, format enums.FPDF_BITMAP_FORMAT) (references.FPDF_BITMAP, error) {
 	made, err := e.lib.FPDFBitmap_CreateEx(&requests.FPDFBitmap_CreateEx{
-		Width: width, Height: height, Format: enums.FPDF_BITMAP_FORMAT_GRAY, Pointer: uint64(0),
+		Width: width, Height: height, Format: format, Pointer: uint64(0),
 	})
 	if err != nil {
 		return "", classify(err)

@@ -60,21 +60,18 @@ func (e *engine) renderFigure(place annot.Rect) (*image.RGBA, error) {
 	if err != nil || area.Empty() || area.Dx()*area.Dy() > maxPixels {
 		return new(image.RGBA), err
 	}
-	made, err := e.lib.FPDFBitmap_Create(&requests.FPDFBitmap_Create{Width: area.Dx(), Height: area.Dy()})
+	bitmap, err := e.whiteBitmap(area.Dx(), area.Dy(), enums.FPDF_BITMAP_FORMAT_BGRX)
 	if err != nil {
-		return nil, classify(err)
+		return nil, err
 	}
-	defer e.lib.FPDFBitmap_Destroy(&requests.FPDFBitmap_Destroy{Bitmap: made.Bitmap}) // freed with the document at the latest
-	if _, err := e.lib.FPDFBitmap_FillRect(&requests.FPDFBitmap_FillRect{Bitmap: made.Bitmap, Width: area.Dx(), Height: area.Dy(), Color: 0xFFFFFFFF}); err != nil {
-		return nil, errMemory
-	}
+	defer e.lib.FPDFBitmap_Destroy(&requests.FPDFBitmap_Destroy{Bitmap: bitmap}) // freed with the document at the latest
 	if _, err := e.lib.FPDF_RenderPageBitmap(&requests.FPDF_RenderPageBitmap{
-		Bitmap: made.Bitmap, Page: e.current(), StartX: -area.Min.X, StartY: -area.Min.Y, SizeX: whole.width, SizeY: whole.height,
+		Bitmap: bitmap, Page: e.current(), StartX: -area.Min.X, StartY: -area.Min.Y, SizeX: whole.width, SizeY: whole.height,
 		Flags: enums.FPDF_RENDER_FLAG_PRINTING | enums.FPDF_RENDER_FLAG_REVERSE_BYTE_ORDER,
 	}); err != nil {
 		return nil, classify(err)
 	}
-	buffer, err := e.lib.FPDFBitmap_GetBuffer(&requests.FPDFBitmap_GetBuffer{Bitmap: made.Bitmap})
+	buffer, err := e.lib.FPDFBitmap_GetBuffer(&requests.FPDFBitmap_GetBuffer{Bitmap: bitmap})
 	if err != nil {
 		return nil, errMemory
 	}

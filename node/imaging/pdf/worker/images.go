@@ -31,7 +31,7 @@ const (
 // are never compressed. Dictionaries with transfer functions can be, and are then missed.
 var (
 	// Masks, optional content and transfer functions (ISO 32000-1, 10.5).
-	maskPatterns = [][]byte{[]byte("Mask"), []byte("/OC "), []byte("/TR "), []byte("/TR2"), []byte("/TR<"), []byte("/TR[")}
+	maskPatterns = [][]byte{[]byte("/Mask"), []byte("/SMask"), []byte("/ImageMa"), []byte("/OC "), []byte("/TR "), []byte("/TR2"), []byte("/TR<"), []byte("/TR[")}
 	// Decode arrays and colour transforms (8.9.5.2, 7.4.8).
 	decodePatterns = [][]byte{[]byte("/Decode["), []byte("/Decode "), []byte("/Decode\r"), []byte("/Decode\n"), []byte("/ColorTr")}
 	// Any image.
@@ -53,12 +53,28 @@ type features struct{ masked, remapped, images, extraFonts, layers bool }
 
 // scan searches b, a chunk of a PDF file, and records in r the features it uses.
 func (r *features) scan(b []byte) {
-	in := func(m []byte) bool { return bytes.Contains(b, m) }
+	names := namePrefixes(b)
+	in := func(m []byte) bool { return bytes.Contains(names, m) }
 	r.masked = r.masked || slices.ContainsFunc(maskPatterns, in)
 	r.remapped = r.remapped || slices.ContainsFunc(decodePatterns, in)
 	r.images = r.images || slices.ContainsFunc(imagePatterns, in)
 	r.extraFonts = r.extraFonts || slices.ContainsFunc(fontPatterns, in)
 	r.layers = r.layers || slices.ContainsFunc(layerPatterns, in)
+}
+
+// namePrefixes returns the first maxPatternLength bytes of each capitalized name in b, followed by a zero.
+// It spares each pattern a pass over compressed data.
+func namePrefixes(b []byte) (names []byte) {
+	for {
+		i := bytes.IndexByte(b, '/')
+		if i < 0 || i == len(b)-1 {
+			return names
+		}
+		if 'A' <= b[i+1] && b[i+1] <= 'Z' {
+			names = append(append(names, b[i:min(i+maxPatternLength, len(b))]...), 0)
+		}
+		b = b[i+1:]
+	}
 }
 
 // drawImages draws the current page's simple images, such as scans, on a white bitmap,

@@ -158,8 +158,10 @@ func drawn(t *testing.T, e *engine, width, height int) (all []byte) {
 // TestSeam checks that patterns are found across chunk boundaries.
 func TestSeam(t *testing.T) {
 	for text, want := range map[string]features{
-		"......../SMask 7 0 R........":                                    {masked: true},
-		"......../Decode[1 0]........":                                    {remapped: true},
+		"......../SMask 7 0 R........": {masked: true},
+		"......./ImageMask true......": {masked: true},
+		"/A/B/Image/":                  {images: true},
+		"......../Decode[1 0]........": {remapped: true},
 		"<</ProcSet[/PDF/ImageB/ImageC]/Filter/Fl/DecodeParms<</K -1>>>>": {},
 	} {
 		for cut := 1; cut < len(text); cut++ {

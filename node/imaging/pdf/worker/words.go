@@ -109,7 +109,7 @@ func (e *engine) sketch(flags enums.FPDF_RENDER_FLAG) (strip, error) {
 	scale := min(sketchScale, math.Sqrt(maxStripPixels/(size.Width*size.Height)))
 	p := strip{width: max(1, int(size.Width*scale)), height: max(1, int(size.Height*scale))}
 	p.rows = p.height
-	bitmap, err := e.whiteBitmap(p.width, p.rows)
+	bitmap, err := e.whiteBitmap(p.width, p.rows, enums.FPDF_BITMAP_FORMAT_GRAY)
 	if err != nil {
 		return p, err
 	}

@@ -66,7 +66,7 @@ func run(in io.Reader, out io.Writer) error {
 	if err := confine(); err != nil {
 		return err
 	}
-	s := &server{frames: make(chan frame), out: bufio.NewWriterSize(out, pdf.MaxFrame), engine: e}
+	s := &server{frames: make(chan frame), out: bufio.NewWriterSize(out, bandSize), engine: e}
 	if err := s.send(pdf.Hello); err != nil {
 		return err
 	}
@@ -198,10 +198,14 @@ func (s *server) fatal(err error) error {
 // maxStripPixels is the size of the largest bitmap. Larger pages are rendered in strips.
 const maxStripPixels = 16 << 20
 
-// draw renders a page and sends its non-white rows to the node, as many per message as fit.
+// bandSize is the number of pixels that are sent at a time. They stay in the processor's cache while
+// they are copied.
+const bandSize = 128 << 10
+
+// draw renders a page and sends its non-white rows to the node.
 func (s *server) draw(page, width, height int) error {
 	some := max(1, min(height, maxStripPixels/width))
-	whole := (pdf.MaxFrame - 4) / width
+	whole := max(1, bandSize/width)
 	s.engine.lost = lost{}
 	for from := 0; from < height; from += some {
 		rows := min(some, height-from)

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"fmt"
 	"image"
+	"image/jpeg"
 	"math/bits"
 	"strings"
 	"testing"
@@ -39,17 +40,27 @@ func TestColourWithMeaning(t *testing.T) {
 func TestColourInLargeDocument(t *testing.T) {
 	ground.Bulk(t)
 	opt := pdfOptions(t)
-	const figure = "q 200 0 0 200 50 400 cm BI /W 1 /H 1 /BPC 8 /F /AHx /CS %s ID %s> EI Q"
-	for _, c := range []struct{ name, drawing, loss string }{
-		{"red text", "1 0 0 rg BT 50 700 Td (7.9) Tj ET", "in red"},
-		{"colour image", fmt.Sprintf(figure, "/RGB", "ff0000"), "in red"},
-		{"grey image", fmt.Sprintf(figure, "/G", "80"), ""},
+	grey, colour := image.NewGray(image.Rect(0, 0, 8, 8)), image.NewRGBA(image.Rect(0, 0, 8, 8))
+	for _, c := range []struct {
+		name                 string
+		figure               image.Image
+		space, drawing, loss string
+	}{
+		{"grey image", grey, "Gray", "", ""},
+		{"colour image", colour, "RGB", "", "in red"},
+		{"red text", grey, "Gray", "1 0 0 rg BT 50 700 Td (7.9) Tj ET", "in red"},
+		{"red outline", grey, "Gray", "1 0 0 RG 60 410 20 20 re B", "in red"},
 	} {
+		var figure strings.Builder
+		if err := jpeg.Encode(&figure, c.figure, nil); err != nil {
+			t.Fatal(err)
+		}
 		var w pdftest.Writer
 		w.Stream("", strings.Repeat(" ", 9<<20))
-		page := pdftest.Text("Values in red are high.", "Values in blue are low.")
-		page.Content += c.drawing
-		info, _ := faxOf(t, w.Document(w.Page(page)), opt)
+		content := w.Stream("", pdftest.Text("Values in red are high.", "Values in blue are low.").Content+"q 200 0 0 200 50 400 cm /P Do Q "+c.drawing)
+		picture := w.Stream("/Subtype/Image/Width 8/Height 8/BitsPerComponent 8/Filter/DCTDecode/ColorSpace/Device"+c.space, figure.String())
+		page := w.Add(fmt.Sprintf("<</Type/Page/Parent 2 0 R/MediaBox[0 0 595 842]/Contents %d 0 R/Resources<</Font<</F1 3 0 R>>/XObject<</P %d 0 R>>>>>>", content, picture))
+		info, _ := faxOf(t, w.Document(page), opt)
 		checkNotes(t, c.name, info.Losses, c.loss)
 	}
 }

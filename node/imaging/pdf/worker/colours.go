@@ -1,8 +1,6 @@
 package worker
 
 import (
-	"slices"
-
 	"github.com/klippa-app/go-pdfium/enums"
 	"github.com/klippa-app/go-pdfium/references"
 	"github.com/klippa-app/go-pdfium/requests"
@@ -18,12 +16,7 @@ const maxMarks = 10_000
 
 // listColours records the highlighter, red text and figures of the current page, and the colours whose meaning a fax loses.
 func (e *engine) listColours(page *annot.Page) {
-	s := e.src.structure
-	if s != nil && !s.page(e.page).Coloured() {
-		return
-	}
-	marks := e.marks()
-	if s == nil && !slices.ContainsFunc(marks, e.mayBeColoured) {
+	if !e.mayBeColoured() {
 		return
 	}
 	loaded, err := e.lib.FPDFText_LoadPage(&requests.FPDFText_LoadPage{Page: e.current()})
@@ -32,6 +25,7 @@ func (e *engine) listColours(page *annot.Page) {
 	}
 	text := loaded.TextPage
 	defer e.lib.FPDFText_ClosePage(&requests.FPDFText_ClosePage{TextPage: text}) // freed with the document at the latest
+	marks := e.marks()
 	for _, b := range legend.Highlights(marks) {
 		page.Highlights = append(page.Highlights, annot.Rect(b))
 	}
@@ -62,18 +56,44 @@ func (e *engine) listColours(page *annot.Page) {
 	}
 }
 
-// mayBeColoured reports whether m is not known to be grey.
-func (e *engine) mayBeColoured(m legend.Mark) bool {
-	if m.Kind != legend.Image {
-		return m.R != m.G || m.G != m.B
+// mayBeColoured reports whether the current page is not known to be grey.
+func (e *engine) mayBeColoured() bool {
+	if s := e.src.structure; s != nil {
+		return s.page(e.page).Coloured()
 	}
-	obj := references.FPDF_PAGEOBJECT(m.Object)
-	filter, err := e.lib.FPDFImageObj_GetImageFilter(&requests.FPDFImageObj_GetImageFilter{ImageObject: obj})
-	if err != nil || filter.ImageFilter == "JPXDecode" { // PDFium would decode it to tell
+	count, err := e.lib.FPDFPage_CountObjects(&requests.FPDFPage_CountObjects{Page: e.current()})
+	if err != nil || count.Count > maxObjects {
 		return true
 	}
-	meta, err := e.lib.FPDFImageObj_GetImageMetadata(&requests.FPDFImageObj_GetImageMetadata{ImageObject: obj, Page: e.current()})
-	return err != nil || meta.ImageMetadata.Colorspace != enums.FPDF_COLORSPACE_DEVICEGRAY
+	for i := range count.Count {
+		if one, err := e.lib.FPDFPage_GetObject(&requests.FPDFPage_GetObject{Page: e.current(), Index: i}); err != nil || !e.isGrey(one.PageObject) {
+			return true
+		}
+	}
+	return false
+}
+
+// isGrey reports whether obj is a grey text, path or JPEG image. PDFium may decode other images to tell.
+func (e *engine) isGrey(obj references.FPDF_PAGEOBJECT) bool {
+	kind, err := e.lib.FPDFPageObj_GetType(&requests.FPDFPageObj_GetType{PageObject: obj})
+	if err != nil {
+		return false
+	}
+	switch kind.Type {
+	case enums.FPDF_PAGEOBJ_TEXT, enums.FPDF_PAGEOBJ_PATH:
+		grey := func(c structs.FPDF_COLOR) bool { return c.R == c.G && c.G == c.B }
+		fill, err := e.lib.FPDFPageObj_GetFillColor(&requests.FPDFPageObj_GetFillColor{PageObject: obj})
+		stroke, err2 := e.lib.FPDFPageObj_GetStrokeColor(&requests.FPDFPageObj_GetStrokeColor{PageObject: obj})
+		return err == nil && err2 == nil && grey(fill.FillColor) && grey(stroke.StrokeColor)
+	case enums.FPDF_PAGEOBJ_IMAGE:
+		filter, err := e.lib.FPDFImageObj_GetImageFilter(&requests.FPDFImageObj_GetImageFilter{ImageObject: obj})
+		if err != nil || filter.ImageFilter != "DCTDecode" {
+			return false
+		}
+		meta, err := e.lib.FPDFImageObj_GetImageMetadata(&requests.FPDFImageObj_GetImageMetadata{ImageObject: obj, Page: e.current()})
+		return err == nil && meta.ImageMetadata.Colorspace == enums.FPDF_COLORSPACE_DEVICEGRAY
+	}
+	return false
 }
 
 func (e *engine) textIn(text references.FPDF_TEXTPAGE, b legend.Box) string {

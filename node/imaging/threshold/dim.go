@@ -21,7 +21,7 @@ func (p *page) brightenDimText() (changed bool) {
 		}
 		x0, y0 := i%panels.w*blockWidth, i/panels.w*p.blockHeight
 		for y := y0; y < min(y0+p.blockHeight, p.Height); y++ {
-			row := p.Row(y)[x0:min(x0+blockWidth, p.Width)]
+			row := p.Row(y)[min(x0, p.Width):min(x0+blockWidth, p.Width)]
 			for x, v := range row {
 				if lift := int(v) - ground; lift > sameTone {
 					row[x], changed = uint8(ground+lift*(255-ground)/(peak-ground)), true

@@ -6,7 +6,7 @@ FROM ${BASE} AS system
 # Further Debian packages, such as converters for office documents.
 ARG PACKAGES=
 RUN apt-get update \
- && apt-get install -y --no-install-recommends ca-certificates fonts-crosextra-caladea fonts-crosextra-carlito fonts-dejavu-core fonts-liberation fonts-symbola fonts-wqy-zenhei ${PACKAGES} \
+ && apt-get install -y --no-install-recommends ca-certificates fonts-crosextra-caladea fonts-crosextra-carlito fonts-dejavu-core fonts-liberation fonts-symbola fonts-wqy-microhei fonts-wqy-zenhei ${PACKAGES} \
  && rm -rf /var/lib/apt/lists/* \
  && groupadd --gid 10001 faxmesh \
  && useradd --uid 10001 --gid 10001 --home-dir /var/lib/faxmesh --shell /usr/sbin/nologin faxmesh \

@@ -10,7 +10,7 @@ import (
 	"testing"
 )
 
-var converter = Converter{Text: &Text{}, HasFont: func(r rune) bool { return r != '漢' }}
+var converter = Converter{Text: &Text{}, HasFont: func(r rune) bool { return r != '漢' && r < 0xE000 }}
 
 func zipped(t *testing.T, files map[string]string) *bytes.Reader {
 	var b bytes.Buffer
@@ -67,6 +67,7 @@ func TestOOXML(t *testing.T) {
 		{name: "absent image", reference: `Type="x/image" Target="a.png"`, want: []Item{{Kind: Linked, Name: "xl/a.png"}}},
 		{name: "video", reference: `Type="x/video" Target="m/a.mp4"`, want: []Item{{Kind: Media, Name: "a.mp4"}}},
 		{name: "unknown part", reference: `Type="x/hologram" Target="a.bin"`, want: []Item{{Kind: Unknown, Name: "hologram: a.bin"}}},
+		{name: "user-defined character", main: "<t>山</t><t>\ue001 田\uf0a8 \ue002</t>", want: []Item{{Kind: NoFont, Name: "山□"}}},
 		{name: "no font", main: `<t>漢漢</t>`, want: []Item{{Kind: NoFont, Name: "漢"}}},
 		{name: "damaged part", main: `<p>`, want: []Item{{Kind: Unchecked, Name: "xl/main.xml"}}},
 		{name: "deep nesting", main: strings.Repeat("<p>", 2000) + strings.Repeat("</p>", 2000), want: []Item{{Kind: Unchecked, Name: "xl/main.xml"}}},

@@ -28,11 +28,12 @@ type Converter struct {
 type office struct {
 	List
 	Converter
-	files  fs.FS
-	budget int64           // bytes of XML left
-	seen   map[rune]bool   // characters that have been looked up
-	fonts  map[string]bool // likewise, or embedded
-	sheets []string        // the visible ones
+	files    fs.FS
+	budget   int64           // bytes of XML left
+	seen     map[rune]bool   // characters that have been looked up
+	previous rune            // the last character of the text so far
+	fonts    map[string]bool // likewise, or embedded
+	sheets   []string        // the visible ones
 
 	// unused has the IDs of the current part's references to hidden sheets, and to linked images of which
 	// it has a copy.
@@ -81,10 +82,12 @@ func FlatODF(r io.Reader, c Converter) []Item {
 	return o.finish()
 }
 
-// Letters lists the characters of text that no font has.
+// Letters lists the characters of text that no font has. It ignores private-use characters, which web pages have for icons.
 func Letters(text string, c Converter) []Item {
 	o := newOffice(nil, c)
-	o.letters(text)
+	for part := range strings.FieldsFuncSeq(text, func(r rune) bool { return unicode.Is(unicode.Co, r) }) {
+		o.letters(part)
+	}
 	return o.Items
 }
 
@@ -108,12 +111,18 @@ const firstEmoji, lastEmoji = 0x1F300, 0x1FAFF
 // letters reports the characters of text that no font has.
 func (o *office) letters(text string) {
 	for _, r := range text {
-		if r > unicode.MaxLatin1 && !o.seen[r] && unicode.In(r, unicode.L, unicode.N, unicode.P, unicode.S) {
+		previous := o.previous
+		o.previous = r
+		// Rare Chinese and Japanese names have private-use characters. Those from U+F000 to U+F0FF are symbols.
+		userDefined := r >= 0xE000 && r <= 0xF8FF && r&^0xFF != 0xF000 && unicode.Is(unicode.Han, previous)
+		if r > unicode.MaxLatin1 && !o.seen[r] && (userDefined || unicode.In(r, unicode.L, unicode.N, unicode.P, unicode.S)) {
 			o.seen[r] = true
 			switch {
 			case o.HasFont(r):
 			case firstEmoji <= r && r <= lastEmoji, strings.ContainsRune("⌚⌛⏰⏱⏲⏳⛪⛳⛺⚽✨⭐", r):
 				o.Add(Emoji, string(r))
+			case userDefined:
+				o.Add(NoFont, string(previous)+"□")
 			default:
 				o.Add(NoFont, string(r))
 			}

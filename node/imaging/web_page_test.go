@@ -129,16 +129,36 @@ func TestWebPageEquivalents(t *testing.T) {
 		"theme colour":     {`<link rel=stylesheet href=a.css><style>p{background:var(--dark);color:#fff}</style><p>dose`, `<p>dose`},
 		"tabs by position": {`<div class=tab-titles><b class=active>A</b><b>B</b></div><div class=tab-box><div>one</div><div hidden>two</div></div>`,
 			`<b>A</b><b>B</b><h3>A</h3>one<h3>B</h3>two`},
-		"rating":       {`<p><i>★</i><i>★</i><i>★</i><i>★</i><i style="opacity:.4">★</i>`, `<p><i>★</i><i>★</i><i>★</i><i>★</i><i style="opacity:.4">☆</i>`},
-		"closed popup": {`dose<p class=mfp-hide>You are leaving`, `dose`},
-		"masthead":     {`<title>Clinic</title><img src=a.png width=700 height=90>dose`, `<img src=a.png alt=Clinic width=700 height=90>dose`},
-		"tinted page":  {`<body bgcolor=#dddddd>dose`, `dose`},
-		"camouflage":   {`<body bgcolor=#dddddd>dose <font color=#dddddd>one`, `<body bgcolor=#dddddd>dose <font color=#dddddd>two`},
+		"rating":                 {`<p><i>★</i><i>★</i><i>★</i><i>★</i><i style="opacity:.4">★</i>`, `<p><i>★</i><i>★</i><i>★</i><i>★</i><i style="opacity:.4">☆</i>`},
+		"waiting for its styles": {`<script></script><img src=a.gif alt=Loading><div style="opacity:0;height:0"><main>dose</main></div>daily`, `<main>dose</main>daily`},
+		"huge icon":              {`dose<a><svg aria-hidden=true width=1792 height=1792></svg></a>daily`, `dose<svg width=300 height=120></svg>daily`},
+		"closed popup":           {`dose<p class=mfp-hide>You are leaving`, `dose`},
+		"masthead":               {`<title>Clinic</title><img src=a.png width=700 height=90>dose`, `<img src=a.png alt=Clinic width=700 height=90>dose`},
+		"tinted page":            {`<body bgcolor=#dddddd>dose`, `dose`},
+		"camouflage":             {`<body bgcolor=#dddddd>dose <font color=#dddddd>one`, `<body bgcolor=#dddddd>dose <font color=#dddddd>two`},
 	} {
 		_, got := faxOf(t, []byte("<html>"+c[0]), opt)
 		if _, want := faxOf(t, []byte("<html>"+c[1]), opt); !bytes.Equal(got[0].Pix, want[0].Pix) {
 			t.Errorf("%s: %s differs from %s", name, c[0], c[1])
 		}
+	}
+}
+
+func TestHiddenBodyOfWebPage(t *testing.T) {
+	ground.Bulk(t)
+	requirePeer(t, "chromium-headless-shell")
+	opt := pdfOptions(t)
+	const script = "<script src=app.js></script>"
+	hidden, shown := strings.Repeat("Take two tablets daily. ", 30), "Our clinic on the hill is open from Monday until Friday, and closed on all public holidays. "
+	for _, c := range []struct{ name, page, loss string }{
+		{"shown by a script", script + "<div hidden>" + hidden, "Take two tablets"},
+		{"shown by a style sheet", "<link rel=stylesheet href=a.css><style>div{visibility:hidden}</style><div>" + hidden, "Take two tablets"},
+		{"never shown", "<div hidden>" + hidden, ""},
+		{"dialog", script + "<div class=modal hidden>" + hidden, ""},
+		{"half of the page", script + strings.Repeat(shown, 7) + "<div hidden>" + hidden, ""},
+	} {
+		info, _ := faxOf(t, []byte("<html>"+shown+c.page), opt)
+		checkNotes(t, c.name, info.Losses, c.loss)
 	}
 }
 

@@ -144,11 +144,13 @@ func (j *job) fromMarkup(ctx context.Context, opt Options) error {
 		return err
 	}
 	j.document = page.input(j.by.program)
-	j.items = webpage.List(page.text, j.by.program == chromium, inventory.Converter{HasFont: hasFont})
-	unstyled := slices.ContainsFunc(j.items, func(item inventory.Item) bool { return item.Kind == inventory.StyleSheet })
-	text := &inventory.Text{OwnColours: j.by.program == chromium || unstyled, Unstyled: unstyled, Recoloured: j.by.program == chromium}
+	browser := j.by.program == chromium
+	text := &inventory.Text{Recoloured: browser}
+	j.items = webpage.List(page.text, browser, inventory.Converter{Text: text, HasFont: hasFont})
+	text.Unstyled = slices.ContainsFunc(j.items, func(item inventory.Item) bool { return item.Kind == inventory.StyleSheet })
+	text.OwnColours = browser || text.Unstyled
 	switch {
-	case j.by.program == chromium:
+	case browser:
 		j.check = text.Check
 	case j.kind == HTML:
 		j.check = func(words []inventory.Word) []inventory.Item {

@@ -29,6 +29,7 @@ addEventListener("load", () => {
 	// Do what the page's own scripts would: end the entrance animations and remove the loading screen.
 	// A fixed bar would cover text on every page.
 	const scripted = document.scripts.length > 1;
+	const main = document.querySelector("main, [role=main], #main") ?? document.body;
 	const longNotice = 200; // characters
 	const notice = /alert|confirm|tab-|status|error|success|message|msg|toast|tip|modal|popup|dropdown|hid(?:e|den)|invisible/i;
 	/** @type {[Element, Record<string, string>][]} */
@@ -37,6 +38,7 @@ addEventListener("load", () => {
 		const { position, opacity, transform, visibility, pointerEvents, zIndex, backgroundSize } = getComputedStyle(e);
 		const names = ["id", "class", "role"].map(name => e.getAttribute(name) ?? "").join(" ");
 		const isLowered = transform.startsWith("matrix(1, 0, 0, 1, 0,");
+		const isWrapper = e.contains(main);
 		if (position === "fixed") {
 			const box = e.getBoundingClientRect();
 			const isBar = box.width > innerWidth / 2 && box.height < innerHeight / 3 && [box.top, innerHeight - box.bottom].some(gap => gap > -2 && gap < 30);
@@ -46,8 +48,10 @@ addEventListener("load", () => {
 			else if (!e.textContent?.trim() && e.querySelector('a img:not([src^="data:"])')) settled.push([e, { display: "none" }]); // a floating button
 			else if (isBar && e.textContent?.trim()) settled.push([e, { position: "relative", inset: "auto", transform: "none" }]);
 		} else if (scripted && opacity === "0" && position !== "absolute" && visibility === "visible" && pointerEvents !== "none" && !notice.test(names) &&
-			(isLowered && (e.textContent?.trim().length ?? 0) > longNotice || e === document.body || /reveal|fade-?(?:in|up)|animate|hero/i.test(names) || e.hasAttribute("data-aos"))) {
-			settled.push([e, { opacity: "1", transform: "none", filter: "none" }]);
+			(isLowered && (e.textContent?.trim().length ?? 0) > longNotice || isWrapper || /reveal|fade-?(?:in|up)|animate|hero/i.test(names) || e.hasAttribute("data-aos"))) {
+			settled.push([e, { opacity: "1", transform: "none", filter: "none", ...isWrapper && { height: "auto" } }]);
+		} else if (e instanceof HTMLImageElement && e.naturalWidth === 0 && /^loading\W*$/i.test(e.alt)) {
+			settled.push([e, { display: "none" }]);
 		} else if (scripted && position === "static" && isLowered && e.closest("h1, h2")) {
 			settled.push([e, { transform: "none" }]);
 		}

@@ -52,6 +52,8 @@ const (
 type Text struct {
 	// Passages are paragraphs or cells that must be on the pages, in any order.
 	Passages []string
+	// Body holds the texts of a web page. Its author may have hidden any of them, but not nearly all.
+	Body []string
 	// Errors holds the spreadsheet errors, such as #REF!, that the author saw too.
 	Errors map[string]bool
 	// OwnColours is set if the converter draws backgrounds faithfully, so that White words were
@@ -113,6 +115,7 @@ func (t *Text) Check(words []Word) []Item {
 		}
 	}
 	t.listAbsent(&list, words)
+	t.listAbsentBody(&list, words)
 	if t.Unstyled {
 		return append(list.Items, Faded(words, Faint, White, Dark, Blackout)...)
 	}

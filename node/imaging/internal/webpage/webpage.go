@@ -24,7 +24,7 @@ var (
 )
 
 // List returns the parts of document that its sender must be told about. browser is set if the
-// converter is a web browser.
+// converter is a web browser. It sets c.Text.Body if c.Text is not nil.
 func List(document string, browser bool, c inventory.Converter) []inventory.Item {
 	tree, err := htmltext.Parse(document)
 	if err != nil {
@@ -40,7 +40,7 @@ func List(document string, browser bool, c inventory.Converter) []inventory.Item
 		case "img", "image":
 			p.listImage(&list, e)
 		case "iframe", "frame", "canvas", "object", "embed":
-			blank := e.tag == "iframe" && !slices.ContainsFunc(e.Attr, func(a html.Attribute) bool { return strings.Contains(a.Key, "src") }) && p.body > maxLetterhead
+			blank := e.tag == "iframe" && !slices.ContainsFunc(e.Attr, func(a html.Attribute) bool { return strings.Contains(a.Key, "src") && a.Val != "" }) && p.body > maxLetterhead
 			if e.tag != "frame" && (blank || e.furniture || p.isIcon(e) || widget.MatchString(e.attr("src"))) {
 				list.Add(inventory.Decoration, cmp.Or(e.attr("src"), e.tag))
 			} else {
@@ -70,6 +70,9 @@ func List(document string, browser bool, c inventory.Converter) []inventory.Item
 	p.listPortraits(&list)
 	p.listStyleSheets(&list)
 	p.listScripted(&list)
+	if c.Text != nil {
+		c.Text.Body = p.revealable()
+	}
 	return append(list.Items, inventory.Letters(p.text.String(), c)...)
 }
 

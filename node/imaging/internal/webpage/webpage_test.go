@@ -74,6 +74,7 @@ func TestImagesOfDocument(t *testing.T) {
 
 func TestImagesOfSite(t *testing.T) {
 	check(t, nav, true, [][2]string{
+		{letter + `<iframe src="" width=800 height=600>`, ""},
 		{`<header><img src=a.png></header>` + letter + `<div id=footer><img src=b.png><iframe src=map></iframe>`, ""},
 		{`<img src=beach.jpg width=940 height=198>` + letter + `<img src=wound.jpg>`, "wound.jpg"},
 		{letter + `<a href="viewer?id=3"><img src=ecg.png></a><img src=//bannerhealth.example/silicone.jpg>`, "ecg.png silicone.jpg"},

@@ -73,6 +73,14 @@ func newEngineOf(module []byte, dir string) (*engine, error) {
 			config = config.WithCompilationCache(cache)
 		}
 	}
+	// The pool keeps its configuration for good, but reads the module only to compile it, and wazero
+	// copies what it needs. On the heap, those 5 MB could never be freed.
+	temporary := newArena()
+	defer temporary.free()
+	if b := temporary.resize(len(module)); b != nil {
+		module = b[:copy(b, module)]
+		debug.FreeOSMemory() // the garbage of patching
+	}
 	var err error
 	e.pool, err = webassembly.Init(webassembly.Config{
 		Context: experimental.WithMemoryAllocator(context.Background(), &e.memory),

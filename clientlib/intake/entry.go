@@ -3,7 +3,6 @@ package intake
 import (
 	"errors"
 	"fmt"
-	"regexp"
 	"strings"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
@@ -13,7 +12,7 @@ import (
 
 // ReadNumber returns the fax number in a table cell, or in a line of a list of recipients.
 func ReadNumber(text string) (string, error) {
-	if err := checkLabel(text); err != nil {
+	if err := checkCell(text); err != nil {
 		return "", err
 	}
 	number, err := inCell(text)
@@ -21,20 +20,6 @@ func ReadNumber(text string) (string, error) {
 		return "", err
 	}
 	return fax.ReadNumber(number)
-}
-
-const voiceWords = `t[eé]l|t[eé]l[eé](?:fon[eo]?|phone)|phone|fon|voice|mobile?|cell|handy`
-
-// voiceLabel matches a word for telephone before or after a number.
-var voiceLabel = regexp.MustCompile(`(?i)^\W*(?:` + voiceWords + `)\b|\d\W*(?:` + voiceWords + `)\W*$`)
-
-// checkLabel refuses a cell that calls its own number a telephone's, whatever its column is called.
-// A tel: URI is no such label: it stands for fax numbers too (RFC 3966).
-func checkLabel(text string) error {
-	if voiceLabel.MatchString(text) && !SaysFax(text) && !strings.HasPrefix(text, "tel:+") {
-		return fmt.Errorf("%.40q is labelled as a telephone number; if it is a fax number, remove the label", phone.Redact(text))
-	}
-	return nil
 }
 
 // inCell returns the part of a cell that is the number. It fails if the cell has several readings.
@@ -74,7 +59,7 @@ func (f *File) Cell(e *fax.Entry, line int, text string, r fax.Reachable) (added
 	if !IsFax(r) {
 		return f.Number(e, line, text, r)
 	}
-	if err := checkLabel(text); err != nil {
+	if err := checkCell(text); err != nil {
 		f.BadNumber(e, line, r, err)
 		return false
 	}
@@ -90,6 +75,9 @@ func (f *File) Cell(e *fax.Entry, line int, text string, r fax.Reachable) (added
 // If the number is invalid, it records a warning with the given line number and returns false.
 func (f *File) Number(e *fax.Entry, line int, input string, r fax.Reachable) (added bool) {
 	number, err := BookNumber(WithoutDecimals(input))
+	if err == nil && IsFax(r) {
+		err = CheckRemark(input)
+	}
 	if err != nil {
 		f.BadNumber(e, line, r, err)
 		return false

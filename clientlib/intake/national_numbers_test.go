@@ -74,7 +74,7 @@ func TestCell(t *testing.T) {
 	}
 }
 
-func TestCellLabelledAsTelephone(t *testing.T) {
+func TestCellThatIsNoFaxNumber(t *testing.T) {
 	for cell, isFax := range map[string]bool{
 		"Tel. 030 5550102":          false,
 		"Tél : 01 99 00 12 34":      false,
@@ -84,6 +84,13 @@ func TestCellLabelledAsTelephone(t *testing.T) {
 		"Tel./Fax 030 5550102":      true,
 		"tel:+49305550102":          true,
 		"030 5550102 (phone first)": true,
+
+		"030 5550102 (kein Fax)":          false,
+		"030 5550102 (Do not use!)":       false,
+		"030 5550102 (alt, siehe Labor)":  false,
+		"030 5550102 (old building)":      true,
+		"030 5550102 (closed on Fridays)": true,
+		"-555003":                         false,
 	} {
 		var f File
 		imported := f.Cell(new(fax.Entry), 1, cell, fax.Reachable{Kind: fax.FaxNumber})

@@ -125,3 +125,25 @@ func TestWithdrawnNumbers(t *testing.T) {
 		}
 	}
 }
+
+func TestRenamedEntry(t *testing.T) {
+	entry := func(name, phone, faxes string) fax.Entry {
+		return fax.Entry{Name: name, Numbers: append(faxNumbers(faxes), fax.Reachable{Number: phone, Kind: fax.WorkNumber})}
+	}
+	have := book(nil, Make(nil, nil, file(entry("Dr. Holm", "0405550100", "0405550101")), ids()))
+	for _, c := range []struct {
+		in   fax.Entry
+		warn bool
+	}{
+		{entry("Ida Holm", "+49405550100", "0405550109"), true},
+		{entry("Holm (closed)", "0405550100", ""), true},
+		{entry("Ida Holm", "0405550100", "0405550101"), false},
+		{entry("Ida Holm", "0895550100", "0895550109"), false},
+		{entry("Dr. Berg", "0405550100", "0405550109"), false},
+	} {
+		p := Make(have, nil, file(c.in), ids())
+		if warned := strings.Contains(fmt.Sprint(p.Faults), "keeps the fax number 0405550101"); warned != c.warn || p.Added != 1 || p.Changed != 0 {
+			t.Errorf("%+v: %+v", c.in, p)
+		}
+	}
+}

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"unicode"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 )
@@ -40,6 +41,9 @@ func (m *planner) absent(f *File, known []int) {
 		listed[i] = true
 	}
 	delete(listed, unmatched)
+	if !f.Complete {
+		m.reportRenamed(f, known, listed)
+	}
 	newEdition := len(listed) > 1 && 2*len(listed) >= len(m.have) && 2*len(listed) > len(f.Items)
 	if len(f.Items) == 0 || !f.Complete && !newEdition {
 		return
@@ -61,4 +65,42 @@ func (m *planner) absent(f *File, known []int) {
 		fault := Faultf(end, "the file ends without %s, whose fax numbers stay in the book", strings.Join(names, ", "))
 		m.plan.Faults = append(m.plan.Faults, fault.Suggesting("; to remove them, import with ", OptionComplete, ""))
 	}
+}
+
+// reportRenamed warns of each added item that may be an entry under a new name, and lacks that entry's fax
+// number. It may also be a colleague, so the entry stays. listed holds the indexes in known.
+func (m *planner) reportRenamed(f *File, known []int, listed map[int]bool) {
+	absent := map[string][]int{}
+	for i := range m.have {
+		if !listed[i] {
+			for _, key := range contactKeys(&m.have[i]) {
+				absent[key] = append(absent[key], i)
+			}
+		}
+	}
+	reported := map[int]bool{}
+	for k, in := range f.Items {
+		for _, key := range contactKeys(&in.Entry) {
+			if known[k] != unmatched || len(absent[key]) > maxShared {
+				continue
+			}
+			for _, i := range absent[key] {
+				old := &m.have[i]
+				if number, _ := old.FaxTo(); number != "" && !reported[i] && mayBeRenamed(old, &in.Entry) {
+					reported[i] = true
+					m.fault(in.Line, "%q is added, and the similar entry %q keeps the fax number %s; if both are the same contact, remove the old entry", in.Entry.Called(), old.Called(), number)
+				}
+			}
+		}
+	}
+}
+
+// mayBeRenamed reports whether two entries have different names with a word in common, and share a
+// telephone number or mail address but no fax number.
+func mayBeRenamed(a, b *fax.Entry) bool {
+	words := func(e *fax.Entry) []string {
+		return strings.FieldsFunc(fax.Fold(e.Called()), func(r rune) bool { return !unicode.IsLetter(r) })
+	}
+	return nameOf(a) != nameOf(b) && shareContact(a, b) && !shareFax(a, b) &&
+		overlap(words(a), words(b), func(x, y string) bool { return x == y && len(x) > len("dr") })
 }

@@ -60,8 +60,8 @@ func plainLines(text string) (lines []string) {
 }
 
 // fromText parses one recipient per line, like HylaFAX's sendfax -z: NUMBER, NAME@NUMBER or an
-// address book name.
-func fromText(text string) *List {
+// address book name. If cells is set, a spreadsheet may have written the lines.
+func fromText(text string, cells bool) *List {
 	l := &List{}
 	for i, line := range plainLines(text) {
 		if line == "" {
@@ -70,7 +70,7 @@ func fromText(text string) *List {
 		r := Row{Line: i + 1, Name: line}
 		if at := strings.LastIndexByte(line, '@'); at >= 0 || !strings.ContainsFunc(line, unicode.IsLetter) {
 			var err error
-			r.Name = strings.TrimSpace(line[:max(at, 0)])
+			r.Name, r.cell = strings.TrimSpace(line[:max(at, 0)]), cells && at < 0
 			if r.Number, err = intake.ReadNumber(line[at+1:]); err != nil {
 				r.Problem = err.Error()
 			}

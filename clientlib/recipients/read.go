@@ -5,7 +5,9 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"path"
 	"slices"
+	"strings"
 
 	"github.com/faxmesh/faxmesh/clientlib/bookfile"
 	"github.com/faxmesh/faxmesh/clientlib/fax"
@@ -41,7 +43,7 @@ func Read(data []byte, name string, o Options) (l *List, err error) {
 		text := intake.Text(data)
 		damaged := err != nil && !errors.Is(err, table.ErrNoTable) && (fax.KindOf(err) == fax.TooLarge || hasCells(text))
 		if !damaged && o.Column == "" && !isTable(text, t) {
-			l, err = fromText(text), nil
+			l, err = fromText(text, strings.EqualFold(path.Ext(name), ".csv")), nil
 		} else {
 			l = fromTable(t, &file)
 		}

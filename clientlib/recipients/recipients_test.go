@@ -38,6 +38,7 @@ func summary(l *List, err error) string {
 }
 
 func TestReadText(t *testing.T) {
+	const google = "Name,Phone 1 - Label,Phone 1 - Value,Phone 2 - Label,Phone 2 - Value\n"
 	const vCard = "BEGIN:VCARD\nVERSION:3.0\nFN:A\nTEL;TYPE=FAX:0316 700001\n%s\nEND:VCARD\n"
 	for _, c := range []struct{ file, column, want string }{
 		// Plain lists.
@@ -67,6 +68,9 @@ func TestReadText(t *testing.T) {
 		{"Name,Fax 2,Fax\nA,069 700001,069 700002\nB,069 700003,", "", "A=069 700002; B=069 700003"},
 		{"Name,Home Fax,Business Fax\nA,069 700001,069 700002", "", "A=069 700002"},
 		{"Name,Old Fax,New Fax\nA,069 700001,069 700002\nB,069 700003,", "", "A=069 700002; !3"},
+		{"Name,Fax alt,Fax neu\nA,069 700001,069 700002\nB,069 700003,", "", "A=069 700002; !3"},
+		{"Name,Alt Fax,Fax\nA,069 700001,069 700002\nB,069 700003,", "", "A=069 700002; B=069 700003"},
+		{google + "A,Fax alt,069 700001,Work Fax,069 700002\nB,Old fax,069 700003,,\nC,Work Fax,,,069 700004", "", "A=069 700002; !3; !4"},
 		{"Name,Nr 2\nA,069 700001", "", "choose column [][Nr 2]"},
 		{"Name,Nr 2\nA,069 700001", "Nr 2", "A=069 700001"},
 		{"Name,Fax\nA,069 700001", "Telefax", "choose column [][Fax]"},
@@ -75,6 +79,7 @@ func TestReadText(t *testing.T) {
 		{"Name,Phone 1 - Type,Phone 1 - Value\nA,Work Fax,069 700001\nB,Mobile,0171 700002", "", "A=069 700001; !3"},
 
 		// Cells.
+		{strings.Replace(fmt.Sprintf(vCard, "NOTE:x"), "700001", "700001 (old)", 1), "", "!1; incomplete"},
 		{"Name,Phone,Fax\nA,n/a or 12,069 700001 ext. 12\nB,,069 700002 or 03\nC,069 700003,", "", "A=069700001,,12; !3; !4"},
 		{"Name,Fax\nA,01.02.1961\nB,069 700002\nC,069 700003", "", "!2; B=069 700002; C=069 700003"},
 		{"Name,Phone,Fax\nLee, Kim,069 700001,069 700002\nB,,069 700003", "", "B=069 700003; incomplete"},
@@ -89,6 +94,15 @@ func TestReadText(t *testing.T) {
 	} {
 		if got := summary(Read([]byte(c.file), "list", Options{Column: c.column})); got != c.want {
 			t.Errorf("%q, column %q:\n got %s\nwant %s", c.file, c.column, got, c.want)
+		}
+	}
+}
+
+// A CSV file of one column looks like a plain list, but may have lost its zeros.
+func TestSingleColumn(t *testing.T) {
+	for name, want := range map[string]string{"list.txt": "69700001", "list.CSV": "69700001.0"} {
+		if l, err := Read([]byte("69700001\r\n"), name, Options{}); err != nil || l.Rows[0].Input() != want {
+			t.Errorf("%s: got %+v, %v; want the input %s", name, l, err, want)
 		}
 	}
 }
@@ -129,6 +143,11 @@ func TestReadWorkbook(t *testing.T) {
 	fill("Opted out", map[int][]string{1: {"E", "069 700006"}})
 	expect("", "choose sheet [Sheet1 Opted out][]")
 	expect("opted out", "E=069 700006")
+
+	struck, err := book.NewStyle(&excelize.Style{Font: &excelize.Font{Strike: true}})
+	check(err)
+	check(book.SetCellStyle("Sheet1", "A7", "B7", struck))
+	expect("Sheet1", "A=069 700001; -4; -5; !7")
 }
 
 // frankfurt knows the group "Courts", and refuses numbers that end in 9.

@@ -173,7 +173,18 @@ func (c column) isSecondary() bool {
 
 // isFormer reports whether the column's name marks its fax numbers as out of date.
 func (c column) isFormer() bool {
-	return c.isFax() && !c.forced && headingOf(c.name).hasWord(formerWords)
+	return c.isFax() && !c.forced && (c.replaced || headingOf(c.name).hasWord(formerWords))
+}
+
+// markReplaced marks a column such as "Fax alt" if another has new fax numbers. On its own, the
+// German word for old may be short for alternative.
+func markReplaced(columns []column) []column {
+	if slices.ContainsFunc(columns, func(c column) bool { return c.isFax() && headingOf(c.name).hasWord(currentWords) }) {
+		for i, c := range columns {
+			columns[i].replaced = slices.Contains(headingOf(c.name).words, "alt")
+		}
+	}
+	return columns
 }
 
 // rank orders the fax columns of a table, from 0 (current) to 3 (out of date). The number

@@ -55,7 +55,7 @@ func columnsOf(names []string, overrides map[string]string) []column {
 			}
 		}
 	}
-	return wholeNames(honorific(withFallbacks(columns)))
+	return wholeNames(honorific(withFallbacks(markReplaced(columns))))
 }
 
 // headerScore rates how likely a row is to be the table's header. It returns 0 if no column is

@@ -144,7 +144,7 @@ func (l List) read(f *intake.File, rows []record, hidden map[int]bool, chosen st
 
 // listRow reads the recipient in a row. used lists the fax columns, best first.
 func listRow(columns []column, order, used []int, hidden map[int]bool, row record) ListRow {
-	texts := row.texts(len(columns))
+	texts := row.values(columns)
 	shown := slices.Clone(texts)
 	for i := range shown {
 		if hidden[i] {

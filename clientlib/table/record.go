@@ -15,7 +15,8 @@ type record struct {
 	cells []cell // at least one
 	width int    // number of columns, with empty ones at the end
 
-	hidden bool // by hand or by a filter, in a workbook
+	hidden bool  // by hand or by a filter, in a workbook
+	struck []int // the columns whose cells are struck out
 }
 
 type cell struct {

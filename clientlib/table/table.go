@@ -36,6 +36,7 @@ type column struct {
 	name  string // as written in the file
 
 	forced   bool // the user has named the field
+	replaced bool // another column has the new fax numbers
 	long     bool // most values are long enough to be telephone numbers
 	reported bool // a fault explains why the column is kept as text
 }
@@ -125,7 +126,7 @@ func addEntries(f *intake.File, sheet string, overrides map[string]string, rows 
 			}
 			used[c.column] = true
 		}
-		texts := row.texts(len(columns))
+		texts := row.values(columns)
 		f.Items = append(f.Items, intake.Item{Line: row.line, Entry: entry(f, row.line, columns, order, texts), Countries: countriesOf(columns, texts), FaxRoom: room})
 	}
 	for i, c := range columns {
@@ -256,7 +257,6 @@ func entry(f *intake.File, line int, columns []column, order []int, row []string
 	e := fax.Entry{}
 	texts := map[string]*string{"name": &e.Name, "given": &e.Given, "family": &e.Family, "company": &e.Company, "department": &e.Department,
 		"title": &e.Title, "notes": &e.Notes, "uid": &e.UID}
-	kind := "" // from the preceding type column
 	codes := codesOf(columns, row)
 	for _, i := range order {
 		c, value := columns[i], Unescape(row[i])
@@ -288,15 +288,7 @@ func entry(f *intake.File, line int, columns []column, order []int, row []string
 				}
 				e.Mails = append(e.Mails, fax.Mail{Address: strings.TrimSpace(address)})
 			}
-		case "type":
-			kind = value
-		case "ignored", "country", "area":
-		case "values":
-			for _, n := range strings.Split(value, " ::: ") {
-				k, label := kindOf(kind)
-				addNumber(f, &e, line, c.name, n, k, label)
-			}
-			kind = ""
+		case "type", "values", "ignored", "country", "area":
 		case "number":
 			if !c.forced && (isPlaceholder(value) || c.long && countDigits(value) == 1) {
 				if strings.Trim(value, "0 -./()+") != "" { // more than a mark for "none"
@@ -315,18 +307,11 @@ func entry(f *intake.File, line int, columns []column, order []int, row []string
 			keep(f, &e, line, c.name, value)
 		}
 	}
+	addLabelledNumbers(f, &e, line, columns, row)
 	if e.Name == "" {
 		e.Name = intake.FullName(e.Given, e.Family)
 	}
 	return e
-}
-
-// kindOf converts a Google Contacts number type, such as "Work Fax", to a kind and a label.
-func kindOf(word string) (fax.NumberKind, string) {
-	if kind, label := headingOf(strings.TrimPrefix(strings.TrimSpace(word), "* ")).number(); kind != "" {
-		return kind, label
-	}
-	return fax.OtherNumber, strings.ToLower(strings.TrimSpace(word))
 }
 
 func addNumber(f *intake.File, e *fax.Entry, line int, name, typed string, kind fax.NumberKind, label string) {

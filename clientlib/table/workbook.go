@@ -130,5 +130,5 @@ func (w *workbook) readSheet(f *intake.File, name string) (err error) {
 			return err
 		}
 	}
-	return nil
+	return markStruck(w.file, name, w.rows)
 }

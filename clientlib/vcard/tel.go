@@ -113,6 +113,9 @@ func (c *card) tel(e *fax.Entry, p *property, f *intake.File) {
 	words, apples := c.ownLabel(p)
 	kind, redundant := p.kind(words, apples)
 	r := fax.Reachable{Number: number, Kind: kind, Preferred: p.has("TYPE", "PREF") || p.param("PREF") == "1"}
+	if err == nil && intake.IsFax(r) {
+		err = intake.CheckRemark(p.text())
+	}
 	if err == nil && extension != "" && intake.IsFax(r) { // the number alone reaches another machine
 		err = fmt.Errorf("%.40q has an extension, which address books do not store; type both when you send", number)
 	}

@@ -108,6 +108,7 @@ func (r *request) planImport(books []addressBook) (*importPreview, error) {
 	if err != nil {
 		return nil, err
 	}
+	file.Complete = r.PostFormValue("complete") != ""
 	p := &importPreview{Plan: intake.Make(entries, groups, &file, r.cfg.NewID), File: &file, Into: into, Name: name, Data: base64.StdEncoding.EncodeToString(data)}
 	for _, c := range p.Entries {
 		change := importChange{Name: c.Now.Called()}

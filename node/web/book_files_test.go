@@ -57,10 +57,11 @@ func workbookWith(t *testing.T, size int) string {
 
 func TestBookImport(t *testing.T) {
 	b, d := openGroupDesk(t)
+	complete := ""
 	submit := func(content, plan string) *httptest.ResponseRecorder {
 		var body bytes.Buffer
 		form := multipart.NewWriter(&body)
-		for name, value := range map[string]string{"book": "courts", "name": "a.csv", "data": base64.StdEncoding.EncodeToString([]byte(content)), "plan": plan} {
+		for name, value := range map[string]string{"book": "courts", "name": "a.csv", "data": base64.StdEncoding.EncodeToString([]byte(content)), "plan": plan, "complete": complete} {
 			_ = form.WriteField(name, value)
 		}
 		_ = form.Close()
@@ -87,6 +88,13 @@ func TestBookImport(t *testing.T) {
 	}
 	if w := submit(file, plan[1]); w.Code != http.StatusSeeOther || len(d.changes) != 1 || d.changes[0].Now.Name != "Ward <7>" {
 		t.Errorf("import: status %d, changes %v", w.Code, d.changes)
+	}
+	complete = "1"
+	page := submit(file, "").Body.String()
+	for _, text := range []string{"loses the fax number", `name="complete"`} {
+		if !strings.Contains(page, text) || strings.Contains(preview, text) {
+			t.Errorf("want %q only in the preview of a complete file:\n%s", text, page)
+		}
 	}
 }
 

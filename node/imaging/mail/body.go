@@ -151,8 +151,8 @@ var dataImage = regexp.MustCompile(`(?i)^[^?]*(?:static[-_]?map|\bcharts?\b|bar[
 var dataTitle = regexp.MustCompile(`(?i)^(?:\w+ )?(?:map|chart|bar ?code|qr[ -]?code)$|\b(?:photo|picture|scan|image) of your\b`)
 
 // isIllustration reports whether an image that the message lacks is more than decoration: it is
-// displayed higher than any banner or, outside a note, is a dataImage, an unlinked snapshot or a file on the author's computer without a
-// stated size.
+// displayed higher than any banner or, outside a note, is a dataImage, an unlinked snapshot, a large pasted image,
+// or a file on the author's computer without a stated size.
 func isIllustration(img htmltext.Image, inNote bool) bool {
 	scheme, _, _ := strings.Cut(strings.ToLower(img.Source), ":")
 	local := !slices.Contains([]string{"", "http", "https", "cid"}, scheme) && !strings.HasPrefix(scheme, "//")
@@ -160,7 +160,8 @@ func isIllustration(img htmltext.Image, inNote bool) bool {
 	if size := max(img.Width, img.Height); !inNote && !img.InSignature && (size == 0 || size > maxIcon) && (dataImage.MatchString(img.Source) || dataTitle.MatchString(img.Description)) {
 		return true
 	}
-	if !inNote && !img.InSignature && !img.InLink && isSnapshot(img) {
+	pasted := (local || scheme == "cid") && img.Height > 0 && isPhoto(img)
+	if !inNote && !img.InSignature && !img.InLink && (pasted || isSnapshot(img)) {
 		return true
 	}
 	return !isBanner(img, inNote) && !(img.InLink && bannerName.MatchString(path.Base(img.Source))) && (img.Height > MaxBanner || !inNote && local && img.Width+img.Height == 0)

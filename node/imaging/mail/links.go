@@ -26,14 +26,16 @@ var (
 	textLink = regexp.MustCompile(`(<?)(https?://[^\s<>]+)`)
 )
 
-// link reports a link to cloud storage: as a loss if it stands for an attached file, and as a warning
-// if it only resembles one. A link that is part of a sentence or a linked logo is ordinary.
+// link reports a link to a file: as a loss if it stands for an attached file, and as a warning
+// if it only resembles one. A linked logo is ordinary.
 func (r *reader) link(l htmltext.Link) {
 	target := unescape(l.Target)
-	if r.Loss != "" || !sharedFile.MatchString(target) {
+	named, titled := endsInFileName.MatchString(l.Text), l.Icon != "" && l.Text != ""
+	// A file on any other server counts only by its name, in a mail that has no document.
+	elsewhere := named && !strings.Contains(l.Text, "/") && strings.ContainsAny(target, `/\`) && !l.InSignature && !r.hasDocument()
+	if r.Loss != "" || !sharedFile.MatchString(target) && !elsewhere {
 		return
 	}
-	named, titled := endsInFileName.MatchString(l.Text), l.Icon != "" && l.Text != ""
 	resembles := named || titled || sharedFile.MatchString(unescape(l.Text))
 	attached := mailDrop.MatchString(target) || titled && fileIcon.MatchString(l.Icon)
 	if l.InSignature {
@@ -42,8 +44,8 @@ func (r *reader) link(l htmltext.Link) {
 		attached = attached || named || resembles && !r.hasDocument()
 	}
 	if attached {
-		r.lose(&r.Loss, r.warn(fmt.Sprintf("%.60q is only a link to a file in cloud storage, and the file is not on the fax; attach a copy of it", cmp.Or(l.Text, l.Target))))
-	} else if resembles {
+		r.lose(&r.Loss, r.warn(fmt.Sprintf("%.60q is only a link to a file, and the file is not on the fax; attach a copy of it", cmp.Or(l.Text, l.Target))))
+	} else if resembles || l.Text != "" && !l.InSignature && !r.hasDocument() {
 		r.warn("the text has the address of a file in cloud storage; that file is not on the fax")
 	}
 }

@@ -201,7 +201,7 @@ func (e *Entry) FaxTo() (string, error) {
 	case 0:
 		return "", Errorf(NotFound, "%q has no number", e.Called())
 	case 1:
-		return "", Errorf(Invalid, "contact %q has no fax number, only the telephone number %s: send to that number, or mark it as a fax number", e.Called(), e.Numbers[0].Number)
+		return "", Errorf(Invalid, "contact %q has no fax number, only the telephone number %s; if a fax machine answers there, mark it as a fax number", e.Called(), e.Numbers[0].Number)
 	}
 	var all []string
 	for _, r := range e.Numbers {

@@ -1,6 +1,7 @@
 package intake
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"strings"
@@ -68,6 +69,7 @@ func (f *File) Cell(e *fax.Entry, line int, text string, r fax.Reachable) (added
 		f.BadNumber(e, line, r, fmt.Errorf("%.40q may hold more than a number; write one number without spaces", phone.Redact(text)))
 		return false
 	}
+	r.Label = cmp.Or(r.Label, Remark(text))
 	return f.Number(e, line, number, r)
 }
 

@@ -85,17 +85,30 @@ func TestCellThatIsNoFaxNumber(t *testing.T) {
 		"tel:+49305550102":          true,
 		"030 5550102 (phone first)": true,
 
-		"030 5550102 (kein Fax)":          false,
-		"030 5550102 (Do not use!)":       false,
-		"030 5550102 (alt, siehe Labor)":  false,
-		"030 5550102 (old building)":      true,
-		"030 5550102 (closed on Fridays)": true,
-		"-555003":                         false,
+		"030 5550102 (kein Fax)":             false,
+		"030 5550102 (Do not use!)":          false,
+		"030 5550102 (alt, siehe Labor)":     false,
+		"030 5550102 (nur Telefon)":          false,
+		"030 5550102 (voice only)":           false,
+		"030 5550102 (stillgelegt)":          false,
+		"030 5550102 (freitags geschlossen)": true,
+		"030 5550102 (old building)":         true,
+		"030 5550102 (closed on Fridays)":    true,
+		"-555003":                            false,
 	} {
 		var f File
 		imported := f.Cell(new(fax.Entry), 1, cell, fax.Reachable{Kind: fax.FaxNumber})
 		if _, err := ReadNumber(cell); imported != isFax || (err == nil) != isFax {
 			t.Errorf("%q: an import reports %v, and a list %v", cell, f.Faults, err)
+		}
+	}
+}
+
+func TestRemarkBecomesLabel(t *testing.T) {
+	for cell, want := range map[string]string{"030 5550102 (Anmeldung)": "Anmeldung", "030 5550102 (Fax)": "", "(030) 5550102": ""} {
+		var e fax.Entry
+		if !new(File).Cell(&e, 1, cell, fax.Reachable{Kind: fax.FaxNumber}) || e.Numbers[0].Label != want {
+			t.Errorf("%q gives %+v, want the label %q", cell, e.Numbers, want)
 		}
 	}
 }

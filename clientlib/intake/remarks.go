@@ -3,6 +3,7 @@ package intake
 import (
 	"fmt"
 	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/faxmesh/faxmesh/clientlib/phone"
@@ -11,16 +12,20 @@ import (
 const voiceWords = `t[eé]l|t[eé]l[eé](?:fon[eo]?|phone)|phone|fon|voice|mobile?|cell|handy`
 
 // voiceLabel matches a word for telephone before or after a number.
-var voiceLabel = regexp.MustCompile(`(?i)^\W*(?:` + voiceWords + `)\b|\d\W*(?:` + voiceWords + `)\W*$`)
+var voiceLabel = regexp.MustCompile(`(?i)^\W*(?:` + voiceWords + `)\b|\d\W*(?:(?:nur|only|solo|sólo) )?(?:` + voiceWords + `)(?: only| seulement| uniquement)?\W*$`)
 
-// StruckOut is the remark that stands for strikethrough after the text of a cell.
-const StruckOut = " (struck out)"
+// Remarks that a table adds to the text of a fax cell, so that the number is refused.
+const (
+	StruckOut = " (struck out)"
+	Telephone = " (telephone)" // another cell of the row says so
+)
 
 // withdrawalRemark matches a remark in brackets that a number is out of use. The words must end their
 // phrase, unlike those in "(old building)" and "(closed on Fridays)".
-var withdrawalRemark = regexp.MustCompile(`(?i)[(\[,] *(?:struck out|old(?: fax| number)?|obsolete|invalid|inactive|disconnected|closed|wrong number|` +
+var withdrawalRemark = regexp.MustCompile(`(?i)[(\[,] *(?:struck out|old(?: fax| number)?|obsolete|invalid|inactive|disconnected|(?:permanently |practice )?closed|wrong(?: number)?|retired|` +
 	`no fax|not a fax|(?:do not|don['’]?t) (?:use|fax)|not in (?:use|service)|out of service|no longer[\pL ]*|` +
-	`alt|alte nummer|veraltet|ungültig|abgeschaltet|geschlossen|außer betrieb|kein fax(?: mehr)?|nicht (?:verwenden|benutzen|mehr[\pL ]*)|` +
+	`alt|alte nummer|veraltet|ungültig|abgeschaltet|abgemeldet|stillgelegt|gesperrt|falsch(?:e nummer)?|(?:dauerhaft |praxis )?geschlossen|` +
+	`außer betrieb|kein fax(?: mehr)?|nicht (?:verwenden|benutzen|mehr[\pL ]*)|` +
 	`ancien|hors service|ne (?:pas|plus) utiliser|antiguo|no usar|fuera de servicio)[ .!]*[)\],]`)
 
 // negative matches the result of typing a number such as +49-40-555012 into a spreadsheet.
@@ -43,4 +48,32 @@ func CheckRemark(text string) error {
 		return fmt.Errorf("%.60q is marked as out of use; if the number is valid, remove the mark", phone.Redact(text))
 	}
 	return nil
+}
+
+// wordRemark matches words in brackets after a number, and captures them.
+var wordRemark = regexp.MustCompile(`\d\W*\((\pL[^()\d]{1,60})\)\s*$`)
+
+// Remark returns the words in brackets after the number in text, which parsing drops, or "".
+func Remark(text string) string {
+	if m := wordRemark.FindStringSubmatch(text); m != nil && !SaysFax(m[1]) {
+		return strings.TrimSpace(m[1])
+	}
+	return ""
+}
+
+// Whole words with which the column names or labels of changed numbers tell the old one from the new.
+var (
+	formerWords  = strings.Fields(`old former previous alte altes bisher bisherige bisheriges ancien antiguo anterior vecchio oud`)
+	currentWords = strings.Fields(`new current updated neu neue neues aktuell aktuelle aktuelles nouveau nuevo nuovo novo nieuw`)
+)
+
+// SaysCurrent reports whether the case-folded words of a label mark a number as the new one.
+func SaysCurrent(words []string) bool {
+	return slices.ContainsFunc(words, func(w string) bool { return slices.Contains(currentWords, w) })
+}
+
+// SaysFormer reports whether the case-folded words of a label mark a number as out of date. replaced is set if
+// another label SaysCurrent. Otherwise "alt", the German word for old, may be short for alternative.
+func SaysFormer(words []string, replaced bool) bool {
+	return slices.ContainsFunc(words, func(w string) bool { return slices.Contains(formerWords, w) || replaced && w == "alt" })
 }

@@ -147,3 +147,16 @@ func TestRenamedEntry(t *testing.T) {
 		}
 	}
 }
+
+// TestMovedContact checks that a new edition of a book moves an entry to another area, so that its groups follow.
+func TestMovedContact(t *testing.T) {
+	others := []fax.Entry{numbered("Lab", "", "089 5550102"), numbered("Ward", "", "089 5550103")}
+	have := book(nil, Make(nil, nil, file(append(others, numbered("Dr. Holm", "", "040 5550101"))...), ids()))
+	moved := numbered("Dr. Holm", "", "0221 5550109")
+	if p := Make(have, nil, file(append(others, moved)...), ids()); p.Changed != 1 || p.Added != 0 || len(p.Faults) == 0 {
+		t.Errorf("a new edition: %+v, want one change and a warning", p)
+	}
+	if p := Make(have, nil, file(moved), ids()); p.Changed != 0 || p.Added != 1 {
+		t.Errorf("another list: %+v, want a second entry", p)
+	}
+}

@@ -31,21 +31,31 @@ func (in *Item) withdraw(e *fax.Entry) (withdrawn []string) {
 	return withdrawn
 }
 
-// absent handles the entries with a fax number that f lacks. known holds the indexes of those that it
-// has. Only the user knows whether their rows were deleted, so they keep their numbers unless f is
-// Complete. They are named if f looks like a new edition of the book.
-func (m *planner) absent(f *File, known []int) {
-	const maxNamed = 20
+// listedIn returns the set of entries in a result of match.
+func listedIn(known []int) map[int]bool {
 	listed := map[int]bool{}
 	for _, i := range known {
 		listed[i] = true
 	}
 	delete(listed, unmatched)
+	return listed
+}
+
+// isNewEdition reports whether the listed entries are most of the book, and of a file with that many items.
+func (m *planner) isNewEdition(listed map[int]bool, items int) bool {
+	return len(listed) > 1 && 2*len(listed) >= len(m.have) && 2*len(listed) > items
+}
+
+// absent handles the entries with a fax number that f lacks. known holds the indexes of those that it
+// has. Only the user knows whether their rows were deleted, so they keep their numbers unless f is
+// Complete. They are named if f looks like a new edition of the book.
+func (m *planner) absent(f *File, known []int) {
+	const maxNamed = 20
+	listed := listedIn(known)
 	if !f.Complete {
 		m.reportRenamed(f, known, listed)
 	}
-	newEdition := len(listed) > 1 && 2*len(listed) >= len(m.have) && 2*len(listed) > len(f.Items)
-	if len(f.Items) == 0 || !f.Complete && !newEdition {
+	if len(f.Items) == 0 || !f.Complete && !m.isNewEdition(listed, len(f.Items)) {
 		return
 	}
 	end := f.Items[len(f.Items)-1].Line

@@ -60,7 +60,7 @@ func Read(data []byte, name string, o Options) (l *List, err error) {
 }
 
 func fromTable(t table.List, file *intake.File) *List {
-	l := &List{Sheet: t.Sheet, Sheets: t.Sheets, Used: t.Used, Columns: t.Columns, Ignored: t.Ignored, Warnings: file.Faults, incomplete: file.Omitted > 0}
+	l := &List{Sheet: t.Sheet, Sheets: t.Sheets, Used: t.Used, Columns: t.Columns, Ignored: t.Ignored, incomplete: file.Omitted > 0}
 	switch {
 	case t.Sheet == "" && len(t.Sheets) > 0:
 		l.Choose = ChooseSheet
@@ -74,9 +74,13 @@ func fromTable(t table.List, file *intake.File) *List {
 		} else {
 			r.setNumber(in.Fax, in.Countries)
 			r.cell = true
+			if remark := intake.Remark(in.Fax); remark != "" && r.Problem == "" {
+				file.Fault(in.Line, "the fax number has the remark %.60q, and is used all the same", remark)
+			}
 		}
 		l.Rows = append(l.Rows, r)
 	}
+	l.Warnings = file.Faults
 	return l
 }
 

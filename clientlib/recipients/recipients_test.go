@@ -80,6 +80,11 @@ func TestReadText(t *testing.T) {
 
 		// Cells.
 		{strings.Replace(fmt.Sprintf(vCard, "NOTE:x"), "700001", "700001 (old)", 1), "", "!1; incomplete"},
+		{"BEGIN:VCARD\nFN:A\na.TEL:069 700001\na.X-ABLabel:Fax alt\nb.TEL:069 700002\nb.X-ABLabel:Fax neu\nEND:VCARD\n", "", "A=069 700002"},
+		{"BEGIN:VCARD\nFN:A\na.TEL:069 700001\na.X-ABLabel:Old fax\nEND:VCARD\n", "", "!1; incomplete"},
+		{"Name,Fax,Mobile,Phone\nA,0171 700001,0171 700001,\nB,069 700002,0171 700002,069 700002", "", "!2; B=069 700002"},
+		{"Name,Typ,Nummer\nA,Fax,069 700001\nA,Telefon,069 700002", "Nummer", "A=069 700001; !3"},
+		{"Name,Prefers,Fax\nA,Phone,069 700001", "", "A=069 700001"},
 		{"Name,Phone,Fax\nA,n/a or 12,069 700001 ext. 12\nB,,069 700002 or 03\nC,069 700003,", "", "A=069700001,,12; !3; !4"},
 		{"Name,Fax\nA,01.02.1961\nB,069 700002\nC,069 700003", "", "!2; B=069 700002; C=069 700003"},
 		{"Name,Phone,Fax\nLee, Kim,069 700001,069 700002\nB,,069 700003", "", "B=069 700003; incomplete"},
@@ -95,6 +100,13 @@ func TestReadText(t *testing.T) {
 		if got := summary(Read([]byte(c.file), "list", Options{Column: c.column})); got != c.want {
 			t.Errorf("%q, column %q:\n got %s\nwant %s", c.file, c.column, got, c.want)
 		}
+	}
+}
+
+func TestRemarkIsShown(t *testing.T) {
+	l, err := Read([]byte("Name,Fax\nA,069 700001 (until May)\n"), "list.csv", Options{})
+	if err != nil || l.Err() != nil || len(l.Warnings) != 1 || !strings.Contains(l.Warnings[0].Text, "until May") {
+		t.Errorf("got %+v, %v; want a usable list with a warning", l, err)
 	}
 }
 

@@ -72,8 +72,14 @@ func (h heading) hasWord(words []string) bool {
 // Type" or "- Label".
 var google = regexp.MustCompile(`(?i)^(phone|e-?mail)( [0-9]+)? - (value|type|label)$`)
 
+// notDialled ends the name under which Write exports refused numbers, so that an import keeps them as text again.
+const notDialled = " (not dialled)"
+
 func columnOf(name string) column {
 	c := column{name: strings.TrimSpace(name)}
+	if kept, ok := strings.CutSuffix(c.name, notDialled); ok {
+		return column{name: kept, reported: true}
+	}
 	h := headingOf(name)
 	if m := google.FindStringSubmatch(c.name); m != nil {
 		mail := !strings.EqualFold(m[1], "phone")
@@ -173,16 +179,14 @@ func (c column) isSecondary() bool {
 
 // isFormer reports whether the column's name marks its fax numbers as out of date.
 func (c column) isFormer() bool {
-	return c.isFax() && !c.forced && (c.replaced || headingOf(c.name).hasWord(formerWords))
+	return c.isFax() && !c.forced && intake.SaysFormer(headingOf(c.name).words, c.replaced)
 }
 
-// markReplaced marks a column such as "Fax alt" if another has new fax numbers. On its own, the
-// German word for old may be short for alternative.
+// markReplaced sets replaced in all columns if one of them has new fax numbers.
 func markReplaced(columns []column) []column {
-	if slices.ContainsFunc(columns, func(c column) bool { return c.isFax() && headingOf(c.name).hasWord(currentWords) }) {
-		for i, c := range columns {
-			columns[i].replaced = slices.Contains(headingOf(c.name).words, "alt")
-		}
+	replaced := slices.ContainsFunc(columns, func(c column) bool { return c.isFax() && intake.SaysCurrent(headingOf(c.name).words) })
+	for i := range columns {
+		columns[i].replaced = replaced
 	}
 	return columns
 }
@@ -195,7 +199,7 @@ func (c column) rank() int {
 		return 3
 	case c.isSecondary():
 		return 2
-	case c.forced || headingOf(c.name).hasWord(currentWords):
+	case c.forced || intake.SaysCurrent(headingOf(c.name).words):
 		return 0
 	}
 	return 1

@@ -85,9 +85,6 @@ var (
 		datum seiten anzahl erlaubt einwilligung durchwahl`)
 	// secondaryWords mark a fax number that is not the main one.
 	secondaryWords = words(`other second secondary alt alternate alternative backup weiteres autre otro altro`)
-	// formerWords and currentWords mark the columns of a list of changed numbers.
-	formerWords  = words(`old former previous alte altes bisher bisherige bisheriges ancien antiguo anterior vecchio oud`)
-	currentWords = words(`new current updated neu neue neues aktuell aktuelle aktuelles nouveau nuevo nuovo novo nieuw`)
 	// senderWords mark the sender's number, as in the data of a mail merge.
 	senderWords = words(`sender from our reply return absender absenderfax rückfax antwortfax expéditeur remitente remetente mittente afzender`)
 )

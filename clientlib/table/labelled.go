@@ -25,7 +25,7 @@ func addLabelledNumbers(f *intake.File, e *fax.Entry, line int, columns []column
 			indexes, name = append(indexes, i), ""
 		}
 	}
-	for _, k := range readingOrder(labels) {
+	for _, k := range readingOrder(markReplaced(labels)) {
 		c, i := labels[k], indexes[k]
 		switch value := strings.TrimSpace(Unescape(row[i])); {
 		case value == "":

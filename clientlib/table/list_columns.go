@@ -95,7 +95,7 @@ func byPrecedence(columns []column, indexes []int) []int {
 func namesReceiver(name string) bool {
 	return slices.ContainsFunc(headingOf(name).words, func(word string) bool {
 		h := headingOf(word)
-		return !h.hasWord(slices.Concat(faxNumberWords, secondaryWords, currentWords)) && !h.has(homeWords) && !h.has(workWords)
+		return !h.hasWord(slices.Concat(faxNumberWords, secondaryWords)) && !intake.SaysCurrent(h.words) && !h.has(homeWords) && !h.has(workWords)
 	})
 }
 

@@ -4,11 +4,8 @@ import (
 	"bytes"
 	"encoding/xml"
 	"io"
-	"slices"
 
 	"github.com/xuri/excelize/v2"
-
-	"github.com/faxmesh/faxmesh/clientlib/intake"
 )
 
 // struckStyles returns the indexes of a workbook's cell formats whose font has strikethrough.
@@ -55,15 +52,4 @@ func markStruck(book *excelize.File, sheet string, rows []record) error {
 		}
 	}
 	return nil
-}
-
-// values returns the text of r for each column. A fax number that is struck out gets a remark.
-func (r record) values(columns []column) []string {
-	texts := r.texts(len(columns))
-	for i, c := range columns {
-		if slices.Contains(r.struck, i) && (c.isFax() || c.field == "values") && !isPlaceholder(texts[i]) {
-			texts[i] += intake.StruckOut
-		}
-	}
-	return texts
 }

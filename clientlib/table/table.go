@@ -36,7 +36,7 @@ type column struct {
 	name  string // as written in the file
 
 	forced   bool // the user has named the field
-	replaced bool // another column has the new fax numbers
+	replaced bool // a column has new fax numbers
 	long     bool // most values are long enough to be telephone numbers
 	reported bool // a fault explains why the column is kept as text
 }

@@ -163,3 +163,21 @@ func FuzzRead(f *testing.F) {
 		}
 	})
 }
+
+func TestExportKeepsRefusedNumbersAsText(t *testing.T) {
+	first, err := Read(strings.NewReader("Name;Fax alt;Fax neu\nHolm;040 5550101;\nBerg;;040 5550102\n"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	var exported strings.Builder
+	if err := Write(&exported, []fax.Entry{first.Items[0].Entry, first.Items[1].Entry}); err != nil {
+		t.Fatal(err)
+	}
+	again, err := Read(strings.NewReader(exported.String()))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if holm := again.Items[0].Entry; holm.Numbers != nil || !reflect.DeepEqual(holm.Kept, first.Items[0].Entry.Kept) || again.Faults != nil {
+		t.Errorf("%s gives %+v with the warnings %v", exported.String(), holm, again.Faults)
+	}
+}

@@ -53,7 +53,10 @@ func Write(w io.Writer, entries []fax.Entry) error {
 	}
 	head = append(head, "Categories", "Favourite", "Notes", "UID")
 	for _, name := range kept {
-		head = append(head, strings.TrimPrefix(name, keptPrefix))
+		if name = strings.TrimPrefix(name, keptPrefix); columnOf(name).isFax() {
+			name += notDialled
+		}
+		head = append(head, name)
 	}
 	return WriteRows(w, func(yield func([]string) bool) {
 		more := yield(head)

@@ -5,6 +5,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"unicode"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/clientlib/intake"
@@ -33,6 +34,20 @@ func (c *card) ownLabel(p *property) (words string, apples bool) {
 		return strings.TrimSuffix(word, ">!$_"), true
 	}
 	return words, false
+}
+
+// isFormer reports whether a label marks a number as out of date, and whether the card labels another as the new fax number.
+func (c *card) isFormer(label string) (former, replaced bool) {
+	wordsOf := func(s string) []string {
+		return strings.FieldsFunc(fax.Fold(s), func(r rune) bool { return !unicode.IsLetter(r) })
+	}
+	if !intake.SaysFormer(wordsOf(label), true) {
+		return false, false
+	}
+	replaced = slices.ContainsFunc(c.properties, func(p property) bool {
+		return p.name == "X-ABLABEL" && intake.SaysFax(p.text()) && intake.SaysCurrent(wordsOf(p.text()))
+	})
+	return intake.SaysFormer(wordsOf(label), replaced), replaced
 }
 
 // telURI returns the number of a tel: URI (RFC 3966), and its extension, subaddress or post-dial
@@ -115,6 +130,13 @@ func (c *card) tel(e *fax.Entry, p *property, f *intake.File) {
 	r := fax.Reachable{Number: number, Kind: kind, Preferred: p.has("TYPE", "PREF") || p.param("PREF") == "1"}
 	if err == nil && intake.IsFax(r) {
 		err = intake.CheckRemark(p.text())
+	}
+	if former, replaced := c.isFormer(words); err == nil && former && intake.IsFax(r) {
+		if replaced {
+			c.keep(e, p, f)
+			return
+		}
+		err = fmt.Errorf("the label %.60q marks the number as out of date", words)
 	}
 	if err == nil && extension != "" && intake.IsFax(r) { // the number alone reaches another machine
 		err = fmt.Errorf("%.40q has an extension, which address books do not store; type both when you send", number)

@@ -29,6 +29,8 @@ func TestClassify(t *testing.T) {
 		{552, smtp.EnhancedCode{5, 2, 2}, "Mailbox quota exceeded", delivery.Permanent},
 		{550, smtp.EnhancedCode{5, 4, 5}, "Daily user sending limit exceeded", delivery.Unavailable},
 		{554, smtp.EnhancedCode{5, 2, 0}, "STOREDRV.Submission.Exception:SubmissionQuotaExceededException", delivery.Unavailable},
+		{550, smtp.NoEnhancedCode, "Sender verify failed", delivery.Unavailable},
+		{550, smtp.EnhancedCode{5, 1, 0}, "<fax@example.com>: Sender address rejected: User unknown in local recipient table", delivery.Unavailable},
 		{554, smtp.EnhancedCode{5, 2, 2}, "mailbox full; STOREDRV.Submission.Exception:QuotaExceededException", delivery.Unavailable},
 		{554, smtp.EnhancedCode{5, 2, 0}, "STOREDRV.Submission.Exception:MailboxOfflineException", delivery.Unavailable},
 		{554, smtp.EnhancedCode{5, 2, 2}, "mailbox full; STOREDRV.Deliver.Exception:QuotaExceededException.MapiExceptionShutoffQuotaExceeded", delivery.Permanent},

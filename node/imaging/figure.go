@@ -214,10 +214,12 @@ func (t *typesetter) drawBand(band []placed) error {
 	}
 	last := band[len(band)-1]
 	b, changes := threshold.Render(gray, image.Rect(int(t.margin), 0, int(t.margin)+last.x+last.w, rows), t.dpi, t.options.Kind)
-	t.changes = threshold.Changes{
-		Inverted: t.changes.Inverted || changes.Inverted,
-		Cropped:  t.changes.Cropped || changes.Cropped,
-		Obscured: t.changes.Obscured || changes.Obscured,
+	if slices.ContainsFunc(band, func(p placed) bool { return !p.file.Banner || p.maybeContent }) { // a dark logo needs no note
+		t.changes = threshold.Changes{
+			Inverted: t.changes.Inverted || changes.Inverted,
+			Cropped:  t.changes.Cropped || changes.Cropped,
+			Obscured: t.changes.Obscured || changes.Obscured,
+		}
 	}
 	top := int(textMargin/t.height*float64(t.high) + float64(t.next)*t.lineRows())
 	for y := range min(b.Height, t.high-top) {

@@ -4,17 +4,19 @@ import (
 	"cmp"
 	"fmt"
 	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/faxmesh/faxmesh/node/imaging/internal/htmltext"
 )
 
 var (
-	// sharedFile matches the address of a file in cloud storage, also inside a link that a mail
-	// filter has rewritten. Sites, forms and calendars of the same providers do not match.
+	// sharedFile matches the address of a file in cloud storage or on a file server, also inside a link that a mail
+	// filter has rewritten. Sites, forms and calendars of the same providers do not match. Nextcloud and
+	// ownCloud run under any name, so their shares are recognized by the path.
 	sharedFile = regexp.MustCompile(`(?i)\b(?:sharepoint\.(?:com|us|de|cn)/(?::[a-z]:/|\S*(?:\.(?:pdf|docx?|xlsx?|pptx?)\b|/(?:doc|download|guestaccess)\.aspx))|` +
 		`1drv\.ms/|onedrive\.live\.com/\S|drive\.google\.com/(?:file/|open\?|uc\?|drive/folders/)|docs\.google\.com/(?:document|spreadsheets|presentation|file)/|` +
-		`icloud\.com/(?:attachment|iclouddrive)|dropbox\.com/(?:s|scl|t)/|box\.com/s/|we\.tl/)`)
+		`icloud\.com/(?:attachment|iclouddrive)|dropbox\.com/(?:s|scl|t)/|box\.com/s/|we\.tl/)|^(?:file:|\\\\)|/s/[a-z\d]{15}(?:$|/download|[?&])`)
 	// mailDrop matches the address of an attachment that Apple Mail has moved to iCloud.
 	mailDrop = regexp.MustCompile(`(?i)\bicloud\.com/attachment`)
 	// fileIcon matches the source or description of the icon that Outlook and Gmail give a shared file.
@@ -31,9 +33,9 @@ var (
 func (r *reader) link(l htmltext.Link) {
 	target := unescape(l.Target)
 	named, titled := endsInFileName.MatchString(l.Text), l.Icon != "" && l.Text != ""
-	// A file on any other server counts only by its name, in a mail that has no document.
-	elsewhere := named && !strings.Contains(l.Text, "/") && strings.ContainsAny(target, `/\`) && !l.InSignature && !r.hasDocument()
-	if r.Loss != "" || !sharedFile.MatchString(target) && !elsewhere {
+	// A file on any other server counts only by its name. Beside a document it is usually the sender's terms.
+	shared, elsewhere := sharedFile.MatchString(target), named && !strings.Contains(l.Text, "/") && strings.Contains(target, "/") && !l.InSignature
+	if r.Loss != "" || !shared && !elsewhere || named && r.isAttached(l.Text) {
 		return
 	}
 	resembles := named || titled || sharedFile.MatchString(unescape(l.Text))
@@ -41,13 +43,18 @@ func (r *reader) link(l htmltext.Link) {
 	if l.InSignature {
 		attached = attached || named && !r.hasDocument()
 	} else {
-		attached = attached || named || resembles && !r.hasDocument()
+		attached = attached || named && shared || resembles && !r.hasDocument()
 	}
 	if attached {
 		r.lose(&r.Loss, r.warn(fmt.Sprintf("%.60q is only a link to a file, and the file is not on the fax; attach a copy of it", cmp.Or(l.Text, l.Target))))
 	} else if resembles || l.Text != "" && !l.InSignature && !r.hasDocument() {
-		r.warn("the text has the address of a file in cloud storage; that file is not on the fax")
+		r.warn("the text has a link to a file; that file is not on the fax")
 	}
+}
+
+// isAttached reports whether the message has a copy of the file that a link's text names.
+func (r *reader) isAttached(name string) bool {
+	return slices.ContainsFunc(r.Files, func(f File) bool { return strings.EqualFold(f.Name, strings.TrimSpace(name)) })
 }
 
 // textLinks calls link for the addresses in the plain text of a message.

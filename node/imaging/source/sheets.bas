@@ -84,6 +84,7 @@ Sub Convert(smallest As String, firstGrey As String, greys As String, states As 
 	Next
 	If HasColourScale() Then patterns = 0
 	AdaptColours()
+	RuleTables()
 	For Each sheet In book.Sheets
 		If sheet.IsVisible And CountCells(UsedArea(sheet)) > 0 Then filledSheets = filledSheets + 1
 	Next
@@ -159,7 +160,9 @@ Sub PrepareSheet(sheet, smallest As Double)
 		FitWidth(sheet, style, width, least)
 		If UBound(areas) = 0 And Not HasManualBreak(sheet.RowPageBreaks) And Not SharesStyle(sheet) Then FitHeight(style, width, height, least)
 	End If
-	If tallCount > 0 And style.ScaleToPages = 0 And style.ScaleToPagesY = 0 Then MoveBreaks(sheet)
+	If style.ScaleToPages > 0 Or style.ScaleToPagesY > 0 Then Exit Sub
+	If tallCount > 0 Then MoveBreaks(sheet)
+	If Not bounded Then HideSparePages(sheet)
 End Sub
 
 ' WrapAll wraps the texts in range, and shrinks the numbers that do not fit.

@@ -19,13 +19,15 @@ import (
 
 // sheetsMacro lays out a workbook for a fax. Only LibreOffice knows the displayed text of each cell,
 // in every file format.
-var sheetsMacro = sheetsMain + sheetsColours + sheetsCharts + sheetsPages + sheetsValues + signsConstant() + sheetsSymbols
+var sheetsMacro = sheetsMain + sheetsColours + sheetsBorders + sheetsCharts + sheetsPages + sheetsValues + signsConstant() + sheetsSymbols
 
 var (
 	//go:embed sheets.bas
 	sheetsMain string
 	//go:embed sheets_colours.bas
 	sheetsColours string
+	//go:embed sheets_borders.bas
+	sheetsBorders string
 	//go:embed sheets_charts.bas
 	sheetsCharts string
 	//go:embed sheets_pages.bas

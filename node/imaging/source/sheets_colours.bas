@@ -98,11 +98,11 @@ Sub AdaptColours()
 		End If
 	Next
 	For Each part In parts
+		DarkenBorders(part)
 		k = FillIndex(part.CellBackColor)
 		If k >= 0 Then Repaint(part, fills(k), shown(k))
 		If part.CellBackColor < 0 Then Repaint(part, White, White)
 	Next
-	ShowTableHeadings()
 End Sub
 
 ' Mentions reports whether a cell of a visible sheet matches a regular expression.
@@ -243,21 +243,4 @@ Sub Repaint(part, fill As Long, shown As Long)
 		part.CharColor = 0
 	End If
 	If shown <> fill Then part.CellBackColor = shown
-End Sub
-
-' ShowTableHeadings blackens the headings of a table if all are white without a fill. Theirs comes from
-' the table's style, which LibreOffice does not draw.
-Sub ShowTableHeadings()
-	Dim table, heading, part, isWhite As Boolean
-	For Each table In book.DatabaseRanges
-		heading = table.ReferredCells
-		If table.ContainsHeader And Not IsNull(heading) Then
-			heading = heading.getCellRangeByPosition(0, 0, heading.Columns.Count - 1, 0)
-			isWhite = True
-			For Each part In heading.CellFormatRanges
-				isWhite = isWhite And part.CharColor = White And part.IsCellBackgroundTransparent
-			Next
-			If isWhite Then heading.CharColor = 0
-		End If
-	Next
 End Sub

@@ -176,22 +176,56 @@ End Sub
 ' HideSpareRows hides most of the empty rows that a fill, border or formula adds below a list, often up to row 1000.
 Sub HideSpareRows(sheet)
 	Const Kept = 50, MinSpare = 150
-	Dim used, address, shape, last As Long, k As Long
+	Dim last As Long
+	If UsedArea(sheet).RangeAddress.EndRow < MinSpare Then Exit Sub
+	last = LastEntry(sheet)
+	If UsedArea(sheet).RangeAddress.EndRow - last >= MinSpare Then HideRowsFrom(sheet, last + Kept)
+End Sub
+
+' HideSparePages hides the pages after the last entry if they have only empty rows, and no fill that could be a mark.
+Sub HideSparePages(sheet)
+	Dim used, page, part, first As Long, i As Long
+	used = UsedArea(sheet).RangeAddress
+	first = LastEntry(sheet) + 1
+	If first > used.EndRow Then Exit Sub
+	For i = 0 To Smaller(book.getRendererCount(sheet, Array()) - 1, MaxBreaks)
+		page = PageRange(sheet, i)
+		If IsEmpty(page) Then Exit Sub
+		If page.EndRow + 1 >= first Then Exit For
+	Next
+	If IsEmpty(page) Then Exit Sub
+	If page.EndRow + 1 < first Or page.EndRow >= used.EndRow Then Exit Sub
+	For Each part In sheet.getCellRangeByPosition(0, page.EndRow + 1, used.EndColumn, used.EndRow).UniqueCellFormatRanges
+		If Not part.IsCellBackgroundTransparent And part.CellBackColor <> White Then Exit Sub
+	Next
+	HideRowsFrom(sheet, page.EndRow + 1)
+End Sub
+
+' LastEntry returns the last row of a sheet that shows a value.
+Function LastEntry(sheet) As Long
+	Dim used, address, row, last As Long, k As Long
 	used = UsedArea(sheet)
-	If used.RangeAddress.EndRow < MinSpare Then Exit Sub
 	For Each address In used.queryContentCells(AnyContent).RangeAddresses
 		last = Larger(last, address.EndRow)
 	Next
 	For k = 1 To MaxCells
-		If last = 0 Or Not IsBlank(used.getCellRangeByPosition(0, last, used.RangeAddress.EndColumn, last)) Then Exit For
+		row = used.getCellRangeByPosition(0, last, used.RangeAddress.EndColumn, last)
+		If last = 0 Or Not IsBlank(row) Then Exit For
 		last = last - 1
 	Next
-	If used.RangeAddress.EndRow - last < MinSpare Then Exit Sub
-	used = sheet.getCellRangeByPosition(0, last + Kept, 0, used.RangeAddress.EndRow)
+	row = sheet.createCursorByRange(row)
+	row.collapseToMergedArea()
+	LastEntry = row.RangeAddress.EndRow
+End Function
+
+' HideRowsFrom hides the rest of a sheet, unless a shape lies there.
+Sub HideRowsFrom(sheet, first As Long)
+	Dim rest, shape
+	rest = sheet.getCellRangeByPosition(0, first, 0, UsedArea(sheet).RangeAddress.EndRow)
 	For Each shape In sheet.DrawPage
-		If shape.Position.Y + shape.Size.Height > used.Position.Y Then Exit Sub
+		If shape.Position.Y + shape.Size.Height > rest.Position.Y Then Exit Sub
 	Next
-	used.Rows.IsVisible = False
+	rest.Rows.IsVisible = False
 End Sub
 
 Function IsBlank(row) As Boolean

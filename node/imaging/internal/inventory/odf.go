@@ -52,7 +52,7 @@ func (o *office) odfVisitor() visitor {
 		case (e.is("table", "spreadsheet") || e.is("page", "presentation")) && hiddenStyles[e.attr("style-name")]:
 			o.Add(HiddenSheet, e.attr("name"))
 		case e.is("table", "spreadsheet") && e.text.Len() > 0:
-			o.sheets = append(o.sheets, e.attr("name"))
+			o.sheets, o.filled = append(o.sheets, e.attr("name")), o.filled+1
 		}
 	}
 	return visitor{end, func(e *element, text string) {

@@ -34,6 +34,7 @@ type office struct {
 	previous rune            // the last character of the text so far
 	fonts    map[string]bool // likewise, or embedded
 	sheets   []string        // the visible ones
+	filled   int             // those of them that have content
 
 	// unused has the IDs of the current part's references to hidden sheets, and to linked images of which
 	// it has a copy.
@@ -97,7 +98,7 @@ func (o *office) has(name string) bool {
 }
 
 func (o *office) finish() []Item {
-	if len(o.sheets) > 1 {
+	if o.filled > 1 {
 		for _, name := range o.sheets {
 			o.Add(Sheet, name)
 		}

@@ -119,8 +119,10 @@ func (o *office) ooxmlVisitor() visitor {
 			}
 		}})
 	}
+	hasContent := false // of the current sheet
 	end := func(e *element) {
 		body.end(e)
+		hasContent = hasContent || e.is("v", "c") || e.is("is", "c") || e.is("drawing", "worksheet")
 		switch {
 		case e.is("r", "del"), e.is("r", "moveFrom"), e.is("del", "r"): // the last is in an equation
 			o.Add(Deletion, "")
@@ -151,6 +153,8 @@ func (o *office) ooxmlVisitor() visitor {
 			}
 		case e.is("sheet", "sheets"):
 			o.sheets = append(o.sheets, e.attr("name"))
+		case e.is("worksheet") && hasContent, e.is("chartsheet"):
+			o.filled, hasContent = o.filled+1, false
 		case (e.is("v", "c") || e.is("is", "c")) && blackedOut[e.parent.attr("s")]:
 			o.Add(BlackedOut, e.parent.attr("r"))
 		}

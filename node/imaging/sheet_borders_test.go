@@ -1,0 +1,50 @@
+package imaging
+
+import (
+	"bytes"
+	"strings"
+	"testing"
+
+	"github.com/faxmesh/faxmesh/test/ground"
+)
+
+// withBorder gives a workbook the style 8, which has the given bottom border.
+func withBorder(t *testing.T, file []byte, style, colour string) []byte {
+	return editPackage(t, file,
+		"</fills>", `</fills><borders><border/><border><bottom style="`+style+`"><color rgb="FF`+colour+`"/></bottom></border></borders>`,
+		"</cellXfs>", `<xf borderId="1" applyBorder="1"/></cellXfs>`)
+}
+
+func TestThickPaleBorders(t *testing.T) {
+	sheet := workbook(t, `<row><c s="8"><v>12</v></c></row>`)
+	checkSameFax(t, withBorder(t, sheet, "thick", "CCCCCC"), withBorder(t, sheet, "medium", "B0B0B0"))
+	checkSameFax(t, withBorder(t, sheet, "thick", "FFFFFF"), withBorder(t, sheet, "medium", "FFFFFF"))
+}
+
+func TestSparePages(t *testing.T) {
+	ground.Bulk(t)
+	requirePeer(t, "soffice")
+	const entry, ruled, marked = `<row><c><v>12</v></c></row>`, `<row><c s="8"/></row>`, `<row><c s="5"/></row>`
+	for last, short := range map[string]bool{ruled: true, entry: false, marked: false} {
+		rows := entry + strings.Repeat(ruled, 70) + last
+		info, _ := faxOf(t, withBorder(t, workbook(t, rows), "thin", "000000"), pdfOptions(t))
+		if info.Pages == 1 != short || info.Losses != nil {
+			t.Errorf("ending with %s: %d pages, and the losses %q", last, info.Pages, info.Losses)
+		}
+	}
+}
+
+func TestTableIsRuled(t *testing.T) {
+	ground.Bulk(t)
+	requirePeer(t, "soffice")
+	plain := workbook(t, `<row><c t="inlineStr"><is><t>Dose</t></is></c></row><row><c><v>12</v></c></row>`)
+	// The part for a drawing becomes that of the table.
+	table := editPackage(t, plain, `relationships/drawing"`, `relationships/table"`, "</sheetData>", `</sheetData><tableParts><tablePart r:id="chart"/></tableParts>`,
+		`<wsDr xmlns=`, `<table xmlns="http://schemas.openxmlformats.org/spreadsheetml/2006/main" id="1" name="Doses" displayName="Doses" ref="A1:A2"><wsDr xmlns=`, "</wsDr>", "</wsDr></table>")
+	for i, file := range [][]byte{plain, table} {
+		_, pages := faxOf(t, file, pdfOptions(t))
+		if ruled := bytes.Contains(pages[0].Pix, bytes.Repeat([]byte{0xff}, 40)); ruled != (i == 1) {
+			t.Errorf("workbook %d: ruled is %v", i, ruled)
+		}
+	}
+}

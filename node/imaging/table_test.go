@@ -49,3 +49,12 @@ func TestCSVWithSpaces(t *testing.T) {
 		}
 	}
 }
+
+func TestRulesOnlyAroundRareWrappedRow(t *testing.T) {
+	for short, want := range map[int]int{3: 4, 30: 1} {
+		got, _, _ := asTable("a,b,c\n"+strings.Repeat("1,2,3\n", short)+strings.Repeat("word ", 40)+",2,3\n", true)
+		if rules := strings.Count(got, "\n--"); rules != want {
+			t.Errorf("after %d short rows there are %d rules, want %d:\n%s", short, rules, want, got)
+		}
+	}
+}

@@ -180,3 +180,17 @@ func TestCrowdedWebPage(t *testing.T) {
 	info, _ = faxOf(t, []byte(start+`2018<span style="margin-left:-17px">Hearing`), pdfOptions(t))
 	checkNotes(t, "overprinted digit", info.Losses, "2018")
 }
+
+func TestSlightlyLongWebPage(t *testing.T) {
+	ground.Bulk(t)
+	requirePeer(t, "chromium-headless-shell")
+	for page, want := range map[string]int{
+		`<div style="height:1080px">Order</div>Total`:                              1,
+		`<div style="height:1400px">Order</div>Total`:                              2,
+		`<div style="height:1040px">Order</div><p style="break-before:page">Terms`: 2,
+	} {
+		if info, _ := faxOf(t, []byte("<!DOCTYPE html>"+page), pdfOptions(t)); info.Pages != want || info.Notes != nil {
+			t.Errorf("%s: %d pages with the notes %q, want %d", page, info.Pages, info.Notes, want)
+		}
+	}
+}

@@ -189,4 +189,12 @@ addEventListener("load", () => {
 		document.documentElement.append(page);
 		force(document.documentElement, { zoom: String(Math.min(1, landscape * reduction / width)) });
 	}
+
+	// A few lines are not worth a second page, unless the author has set the paper or its breaks.
+	const maxOverflow = 1.12, spare = 8;
+	const height = document.documentElement.scrollHeight;
+	if (width <= portrait && height > landscape && height <= landscape * maxOverflow &&
+		!/@page|break-(?:before|after)/i.test(document.body.outerHTML + [...document.querySelectorAll("head style")].slice(1).map(e => e.textContent).join())) {
+		force(document.documentElement, { zoom: String((landscape - spare) / height) });
+	}
 });

@@ -10,9 +10,10 @@ import (
 )
 
 const (
-	separator = " | "
-	maxSpan   = 1000 // the HTML limit on colspan
-	maxTitle  = 40   // columns of a heading that is repeated in each record
+	separator  = " | "
+	maxSpan    = 1000 // the HTML limit on colspan
+	maxTitle   = 40   // columns of a heading that is repeated in each record
+	fewWrapped = 10   // rows for each that wraps
 )
 
 // cell is a non-empty table cell.
@@ -228,13 +229,17 @@ func (t *table) lines(columns int) (out []string) {
 			}
 		}
 	}
-	rows, ruled := make([][]string, len(t.rows)), false
+	rows, wrapped := make([][]string, len(t.rows)), 0
 	for i, row := range t.rows {
-		rows[i] = rowLines(row, widths)
-		ruled = ruled || len(rows[i]) > 1
+		if rows[i] = rowLines(row, widths); len(rows[i]) > 1 {
+			wrapped++
+		}
 	}
+	// Without rules, a wrapped cell would read as another row. They would double the length of a list
+	// in which few rows wrap, so only those rows get them.
+	ruled := wrapped*fewWrapped > len(rows)
 	for i, lines := range rows {
-		if ruled && i > 0 { // without rules, a wrapped cell would read as another row
+		if i > 0 && (ruled || len(lines) > 1 || len(rows[i-1]) > 1) {
 			out = append(out, strings.Repeat("-", total(widths)))
 		}
 		out = append(out, lines...)

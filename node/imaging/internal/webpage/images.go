@@ -69,7 +69,8 @@ func (p *page) listImage(list *inventory.List, e *element) {
 	case p.isDecoration(e, url):
 		list.Add(inventory.Decoration, path.Base(url))
 	default:
-		list.Add(inventory.LinkedImage, path.Base(url))
+		address, _, _ := strings.Cut(url, "?")
+		list.Add(inventory.LinkedImage, cmp.Or(e.attr("alt"), path.Base(address)))
 	}
 }
 
@@ -152,14 +153,14 @@ func (p *page) isDecoration(e *element, url string) bool {
 	}
 	small := width+height > 0 && width <= maxLogoWidth && (height <= maxLogoHeight || e.attr("usemap") != "")
 	alt, described := e.lookup("alt") // HTML defines an empty one as the mark of decoration
-	emblem := described && alt == "" && width > 0 && width <= maxEmblem && e.before <= maxLetterhead
+	emblem := described && alt == "" && width > 0 && width <= maxEmblem
 	strip := height > 0 && width >= 3*height
 	fluid := e.attr("height") == "auto" && e.parent.tag == "td" // as in the templates of newsletters
 	if fluid && described && alt == "" && e.before <= maxCaption {
 		return true
 	}
 	if p.site {
-		return e.before == 0 && height < minFigure || e.before <= maxTitle && strip || small && described && (e.before <= maxLetterhead || strip)
+		return e.before == 0 && height < minFigure || e.before <= maxTitle && strip || small && described && (e.before <= maxLetterhead || strip || emblem && height > 0 && width >= 2*height)
 	}
-	return e.before == 0 && (small || strip && (described && alt == "" || width >= minMasthead)) || small && emblem
+	return e.before == 0 && (small || strip && (described && alt == "" || width >= minMasthead)) || small && emblem && e.before <= maxLetterhead
 }

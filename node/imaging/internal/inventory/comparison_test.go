@@ -1,6 +1,7 @@
 package inventory
 
 import (
+	"image"
 	"strings"
 	"testing"
 )
@@ -27,6 +28,14 @@ func TestScatteredLetters(t *testing.T) {
 	for page, absent := range map[string]int{"Tel 25 Доза 25 мл мг": 0, "Tel 25 Доза мл": 1} {
 		if got := (&Text{Passages: []string{"Доза 25мг", "мл"}}).Check([]Word{{Text: page, Page: 1}}); len(got) != absent {
 			t.Errorf("%q: got %v, want %d items", page, got, absent)
+		}
+	}
+}
+
+func TestCoveredPageNumber(t *testing.T) {
+	for y, want := range map[int]int{40: 0, 400: 1} {
+		if got := new(Text).Check([]Word{{Text: "2", Page: 2, Ink: Cut, Box: image.Rect(300, y, 306, y+10)}}); len(got) != want {
+			t.Errorf("at a height of %d points: got %v, want %d items", y, got, want)
 		}
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"image"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 )
 
@@ -32,6 +33,12 @@ func (w Word) Run() Run {
 		r.Clip = 1
 	}
 	return r
+}
+
+// isPageNumber reports whether w is the number of its page, in the bottom margin.
+func (w Word) isPageNumber() bool {
+	const margin = 72 // points
+	return w.Box.Max.Y < margin && w.Text == strconv.Itoa(w.Page)
 }
 
 // Ink is the appearance of a Word on its rendered page.
@@ -107,7 +114,7 @@ func (t *Text) Check(words []Word) []Item {
 	bleached := !t.OwnColours || !t.Calculated && !t.Unstyled && 2*count[White] > len(words)
 	copies := t.clippedCopies(words)
 	list.addPhrases(CutText, words, func(w Word) bool {
-		return w.Ink == Cut && !copies[w] || w.Ink == Tiny && shrunk || w.Ink == White && bleached
+		return w.Ink == Cut && !copies[w] && (t.Calculated || !w.isPageNumber()) || w.Ink == Tiny && shrunk || w.Ink == White && bleached
 	})
 	for _, w := range words {
 		if t.Calculated && cellError.MatchString(w.Text) && !t.Errors[w.Text] {

@@ -37,6 +37,10 @@ func (e *engine) words(i int) (lines []byte, err error) {
 	if err != nil {
 		return nil, err
 	}
+	bare, err := e.sketchWithoutText(enums.FPDF_RENDER_FLAG_PRINTING)
+	if err != nil {
+		return nil, err
+	}
 	loaded, err := e.lib.FPDFText_LoadPage(&requests.FPDFText_LoadPage{Page: e.current()})
 	if err != nil {
 		return nil, classify(err)
@@ -61,7 +65,7 @@ func (e *engine) words(i int) (lines []byte, err error) {
 				first = k
 			}
 			if ink == inventory.Legible || ink == inventory.Dark {
-				letter := e.inkOf(text, k, r, p, grid)
+				letter := e.inkOf(text, k, r, p, bare, grid)
 				if ink = cmp.Or(letter, ink); letter == inventory.Legible {
 					legible++
 				}
@@ -126,9 +130,9 @@ func (e *engine) sketch(flags enums.FPDF_RENDER_FLAG) (strip, error) {
 	return p, nil
 }
 
-// inkOf returns the appearance of r, character k of the page that p shows. It adds a visible
-// character to grid.
-func (e *engine) inkOf(text references.FPDF_TEXTPAGE, k int, r rune, p strip, grid letterGrid) inventory.Ink {
+// inkOf returns the appearance of r, character k of the page that p shows. bare is a result of
+// sketchWithoutText. inkOf adds a visible character to grid.
+func (e *engine) inkOf(text references.FPDF_TEXTPAGE, k int, r rune, p, bare strip, grid letterGrid) inventory.Ink {
 	box, err := e.lib.FPDFText_GetCharBox(&requests.FPDFText_GetCharBox{TextPage: text, Index: k})
 	if err != nil || box.Right <= box.Left || box.Top <= box.Bottom {
 		return inventory.Legible // a part of a ligature, or a glyph that findLost reports
@@ -147,6 +151,8 @@ func (e *engine) inkOf(text references.FPDF_TEXTPAGE, k int, r rune, p strip, gr
 	}
 	inked, dark := lightest-darkest >= minContrast, lightest < 0x80
 	switch {
+	case lightest-darkest >= ampleContrast && p.isSameAs(bare, on) && e.isDarkInk(text, k):
+		return inventory.Cut
 	case inked && (unicode.IsUpper(r) || unicode.IsDigit(r)) && max(box.Top-box.Bottom, box.Right-box.Left) < minCapital:
 		return inventory.Tiny
 	case inked && grid.add(letter{k, r, box.Left, box.Bottom, box.Right, box.Top}, func(i int) bool { return e.clipped(text, i) }):

@@ -1,0 +1,69 @@
+package worker
+
+import (
+	"bytes"
+	"image"
+	"slices"
+
+	"github.com/klippa-app/go-pdfium/enums"
+	"github.com/klippa-app/go-pdfium/references"
+	"github.com/klippa-app/go-pdfium/requests"
+)
+
+// sketchWithoutText returns a sketch of the current page without its text, if it draws an image after a text. The
+// image's own contrast would pass for the ink of the letters that it covers. Otherwise the sketch is empty.
+func (e *engine) sketchWithoutText(flags enums.FPDF_RENDER_FLAG) (strip, error) {
+	count, err := e.lib.FPDFPage_CountObjects(&requests.FPDFPage_CountObjects{Page: e.current()})
+	if err != nil || !e.src.images || count.Count > maxObjects {
+		return strip{}, nil
+	}
+	var texts []references.FPDF_PAGEOBJECT
+	mayCover := false
+	for i := range count.Count {
+		one, err := e.lib.FPDFPage_GetObject(&requests.FPDFPage_GetObject{Page: e.current(), Index: i})
+		if err != nil {
+			return strip{}, classify(err)
+		}
+		kind, err := e.lib.FPDFPageObj_GetType(&requests.FPDFPageObj_GetType{PageObject: one.PageObject})
+		if err != nil {
+			return strip{}, classify(err)
+		}
+		switch kind.Type {
+		case enums.FPDF_PAGEOBJ_TEXT, enums.FPDF_PAGEOBJ_FORM: // a form may hold text
+			texts = append(texts, one.PageObject)
+		case enums.FPDF_PAGEOBJ_IMAGE:
+			mayCover = mayCover || len(texts) > 0
+		}
+	}
+	if !mayCover {
+		return strip{}, nil
+	}
+	defer func() {
+		for _, obj := range texts {
+			e.show(obj, true)
+		}
+	}()
+	if slices.ContainsFunc(texts, func(obj references.FPDF_PAGEOBJECT) bool { return !e.show(obj, false) }) {
+		return strip{}, nil
+	}
+	return e.sketch(flags)
+}
+
+// isSameAs reports whether p and other have the same pixels in box. It is false if either is empty.
+func (p strip) isSameAs(other strip, box image.Rectangle) bool {
+	if box.Empty() || other.pix == nil {
+		return false
+	}
+	for y := box.Min.Y; y < box.Max.Y; y++ {
+		if !bytes.Equal(p.pix[y*p.stride:][box.Min.X:box.Max.X], other.pix[y*other.stride:][box.Min.X:box.Max.X]) {
+			return false
+		}
+	}
+	return true
+}
+
+// isDarkInk reports whether character k would show on paper. White text beside a line changes no pixel either.
+func (e *engine) isDarkInk(text references.FPDF_TEXTPAGE, k int) bool {
+	fill, err := e.lib.FPDFText_GetFillColor(&requests.FPDFText_GetFillColor{TextPage: text, Index: k})
+	return err == nil && fill.A > 0x40 && (30*fill.R+59*fill.G+11*fill.B)/100 < 255-ampleContrast
+}

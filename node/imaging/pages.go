@@ -206,6 +206,9 @@ func (p *pageWriter) writeSheets(sheets []sheet) error {
 			continue
 		}
 		if s.changes != (threshold.Changes{}) || s.finePrint {
+			for i := range s.faded { // an attachment numbers its own pages
+				s.faded[i].Page = p.n
+			}
 			p.changed = append(p.changed, changedPage{p.n, s.changes, s.faded, s.finePrint})
 		}
 		if err := p.w.WriteGroup4(s.strip, s.width, s.height, s.res); err != nil {

@@ -57,6 +57,7 @@ var texts = []struct{ name, codes, text string }{
 	{"Korean", "euc-kr", "안녕하세요. 검사 결과를 팩스로 보내 드립니다. 확인 부탁드립니다."},
 	{"Korean names", "euc-kr", "Name,Company,Fax\n김민수,서울중앙지방법원,0301\n이영희,국민은행,0302\n"},
 	{"English", "windows-1252 cp850 cp437", "Please find enclosed the résumé of our new naïve colleague. He is at the café."},
+	{"a footnote", "windows-1252", "Please pay the price¹ of the licence with a money order¹.\n¹ That is the price for the first year."},
 	{"pounds", "windows-1252 cp850", "The price of the beds is £250 for each of them."},
 	{"degrees", "windows-1252 cp850", "The temperature of the room was 21 °C, and that of the patient 38,5 °C."},
 }

@@ -124,6 +124,10 @@ func scoreRune(farLeft, left, r, right rune) int {
 			return goodSymbol
 		}
 		return strange
+	case r == '¹' && unicode.IsLetter(left) && !isLetter(right) && !unicode.IsDigit(right): // a footnote
+		return goodSymbol
+	case r == '№' && unicode.IsLetter(left) && left < unicode.MaxASCII: // the same byte in Windows-1251
+		return strange
 	case isLetter(left) && isLetter(right) && !strings.ContainsRune("’·\u00ad", r):
 		return impossible
 	case strings.ContainsRune(commonSymbols, r):

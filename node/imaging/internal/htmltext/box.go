@@ -116,6 +116,22 @@ func (f *flow) add(b box) {
 	f.least, f.most = max(f.least, least), max(f.most, most)
 }
 
+// trimIndents removes the no-break spaces with which authors centre the only line of a cell. They would count
+// as one long word.
+func (f *flow) trimIndents() {
+	const maxIndent = 8 // a shorter one may mark a subordinate row
+	if len(f.boxes) != 1 {
+		return
+	}
+	if p, ok := f.boxes[0].(paragraph); ok && p.keep == 0 {
+		if text := strings.TrimLeft(p.text, " \u00a0"); widthOf(p.text)-widthOf(text) > maxIndent {
+			p.text = text
+			f.boxes[0] = p
+			f.least, f.most = p.widths()
+		}
+	}
+}
+
 func (f *flow) widths() (least, most int) { return f.least, f.most }
 
 func (f *flow) lines(columns int) []string { return f.spacedLines(columns, nil) }

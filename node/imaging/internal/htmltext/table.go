@@ -10,10 +10,11 @@ import (
 )
 
 const (
-	separator  = " | "
-	maxSpan    = 1000 // the HTML limit on colspan
-	maxTitle   = 40   // columns of a heading that is repeated in each record
-	fewWrapped = 10   // rows for each that wraps
+	separator      = " | "
+	tightSeparator = "|"  // for a table that is otherwise too wide
+	maxSpan        = 1000 // the HTML limit on colspan
+	maxTitle       = 40   // columns of a heading that is repeated in each record
+	fewWrapped     = 10   // rows for each that wraps
 )
 
 // cell is a non-empty table cell.
@@ -25,7 +26,8 @@ type cell struct {
 // table holds the non-empty cells of each row in column order.
 type table struct {
 	rows        [][]cell
-	least, most []int // width of each column
+	least, most []int  // width of each column
+	separator   string // between columns
 }
 
 // spanned is a cell that continues in the rows below.
@@ -38,7 +40,7 @@ type spanned struct {
 // its cells become ordinary blocks.
 func (b *builder) table(n *html.Node, s style) {
 	b.endLine(false)
-	t := &table{}
+	t := &table{separator: separator}
 	var footer [][]cell
 	b.tables++
 	outer, number := b.fills, b.tables
@@ -116,6 +118,7 @@ func (b *builder) row(tr *html.Node, s style, rowSpans map[int]spanned) (row []c
 		texts, tables, inner := b.texts, b.tables, s.inherit(td.Data, d)
 		fills = append(fills, inner.fill)
 		c := cell{column, span(td, "colspan"), b.flowOf(td, inner)}
+		c.content.trimIndents()
 		if name := inner.fill.signal(); name != "" && mixed && inner.fill != s.fill && b.tables == tables && !isThin(d) {
 			c.content.add(newParagraph("["+name+"]", false))
 		}
@@ -198,24 +201,29 @@ func (t *table) measure() {
 // widen enlarges the last column that a cell spans until the cell fits.
 func (t *table) widen(c cell) {
 	end := c.column + c.span
-	t.least[end-1] += max(0, c.content.least-total(t.least[c.column:end]))
-	t.most[end-1] += max(0, c.content.most-total(t.most[c.column:end]))
+	t.least[end-1] += max(0, c.content.least-t.total(t.least[c.column:end]))
+	t.most[end-1] += max(0, c.content.most-t.total(t.most[c.column:end]))
 	t.most[end-1] = max(t.most[end-1], t.least[end-1])
 }
 
 // total returns the width of adjacent columns with their separators.
-func total(widths []int) int {
-	n := (len(widths) - 1) * len(separator)
+func (t *table) total(widths []int) int {
+	n := (len(widths) - 1) * len(t.separator)
 	for _, w := range widths {
 		n += w
 	}
 	return n
 }
 
-func (t *table) widths() (least, most int) { return total(t.least), total(t.most) }
+func (t *table) widths() (least, most int) { return t.total(t.least), t.total(t.most) }
 
 func (t *table) lines(columns int) (out []string) {
-	spare := columns - total(t.least)
+	spare := columns - t.total(t.least)
+	if spare < 0 && t.separator != tightSeparator {
+		tight := &table{rows: t.rows, separator: tightSeparator}
+		tight.measure()
+		return tight.lines(columns)
+	}
 	if spare < 0 {
 		return t.records(columns)
 	}
@@ -231,7 +239,7 @@ func (t *table) lines(columns int) (out []string) {
 	}
 	rows, wrapped := make([][]string, len(t.rows)), 0
 	for i, row := range t.rows {
-		if rows[i] = rowLines(row, widths); len(rows[i]) > 1 {
+		if rows[i] = t.rowLines(row, widths); len(rows[i]) > 1 {
 			wrapped++
 		}
 	}
@@ -240,14 +248,14 @@ func (t *table) lines(columns int) (out []string) {
 	ruled := wrapped*fewWrapped > len(rows)
 	for i, lines := range rows {
 		if i > 0 && (ruled || len(lines) > 1 || len(rows[i-1]) > 1) {
-			out = append(out, strings.Repeat("-", total(widths)))
+			out = append(out, strings.Repeat("-", t.total(widths)))
 		}
 		out = append(out, lines...)
 	}
 	return out
 }
 
-func rowLines(row []cell, widths []int) (out []string) {
+func (t *table) rowLines(row []cell, widths []int) (out []string) {
 	type slot struct {
 		width int
 		lines []string
@@ -260,7 +268,7 @@ func rowLines(row []cell, widths []int) (out []string) {
 			column++
 			continue
 		}
-		s := slot{width: total(widths[column : column+row[0].span])}
+		s := slot{width: t.total(widths[column : column+row[0].span])}
 		var empty map[int]int
 		if several { // they align a dose with its drug in the next cell
 			empty = row[0].content.dropped
@@ -277,7 +285,7 @@ func rowLines(row []cell, widths []int) (out []string) {
 			}
 			parts[i] += strings.Repeat(" ", max(0, s.width-widthOf(parts[i])))
 		}
-		out = append(out, strings.TrimRight(strings.Join(parts, separator), " "))
+		out = append(out, strings.TrimRight(strings.Join(parts, t.separator), " "))
 	}
 	return out
 }

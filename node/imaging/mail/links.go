@@ -11,12 +11,14 @@ import (
 )
 
 var (
-	// sharedFile matches the address of a file in cloud storage or on a file server, also inside a link that a mail
+	// sharedFile matches the address of a file in cloud storage, also inside a link that a mail
 	// filter has rewritten. Sites, forms and calendars of the same providers do not match. Nextcloud and
 	// ownCloud run under any name, so their shares are recognized by the path.
 	sharedFile = regexp.MustCompile(`(?i)\b(?:sharepoint\.(?:com|us|de|cn)/(?::[a-z]:/|\S*(?:\.(?:pdf|docx?|xlsx?|pptx?)\b|/(?:doc|download|guestaccess)\.aspx))|` +
 		`1drv\.ms/|onedrive\.live\.com/\S|drive\.google\.com/(?:file/|open\?|uc\?|drive/folders/)|docs\.google\.com/(?:document|spreadsheets|presentation|file)/|` +
-		`icloud\.com/(?:attachment|iclouddrive)|dropbox\.com/(?:s|scl|t)/|box\.com/s/|we\.tl/)|^(?:file:|\\\\)|/s/[a-z\d]{15}(?:$|/download|[?&])`)
+		`icloud\.com/(?:attachment|iclouddrive)|dropbox\.com/(?:s|scl|t)/|box\.com/s/|we\.tl/)|/s/[a-z\d]{15}(?:$|/download|[?&])`)
+	// serverPath matches the address of a file or folder on a file server, which people often only mention.
+	serverPath = regexp.MustCompile(`(?i)^(?:file:|\\\\)`)
 	// mailDrop matches the address of an attachment that Apple Mail has moved to iCloud.
 	mailDrop = regexp.MustCompile(`(?i)\bicloud\.com/attachment`)
 	// fileIcon matches the source or description of the icon that Outlook and Gmail give a shared file.
@@ -34,7 +36,7 @@ func (r *reader) link(l htmltext.Link) {
 	target := unescape(l.Target)
 	named, titled := endsInFileName.MatchString(l.Text), l.Icon != "" && l.Text != ""
 	// A file on any other server counts only by its name. Beside a document it is usually the sender's terms.
-	shared, elsewhere := sharedFile.MatchString(target), named && !strings.Contains(l.Text, "/") && strings.Contains(target, "/") && !l.InSignature
+	shared, elsewhere := sharedFile.MatchString(target) || named && serverPath.MatchString(target), named && !strings.Contains(l.Text, "/") && strings.Contains(target, "/") && !l.InSignature
 	if r.Loss != "" || !shared && !elsewhere || named && r.isAttached(l.Text) {
 		return
 	}

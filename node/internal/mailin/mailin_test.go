@@ -204,6 +204,7 @@ func TestContent(t *testing.T) {
 		{"file on a share", "Content-Type: text/html\n\nSee <a href=file://server/a.pdf>a.pdf</a>", false, "only a link"},
 		{"linked terms beside a document", multipart("mixed", "Content-Type: text/html\n\n<a href=https://example.com/t>terms.pdf</a>", pdf), true, "a.pdf"},
 		{"file on a share beside a document", multipart("mixed", "Content-Type: text/html\n\n"+`<a href=file:///\\srv\b.pdf>\\srv\b.pdf</a>`, pdf), false, "only a link"},
+		{"path of a folder", "Content-Type: text/html\n\nSee <a href=file://server/a>file://server/a</a>", true, "text of the mail"},
 		{"Nextcloud beside a document", multipart("mixed", "Content-Type: text/html\n\n<a href=https://example.com/s/Xk3fPq9LmN2aBcD>b.pdf</a>", pdf), false, "only a link"},
 		{"Nextcloud address alone", "\nSee https://example.com/index.php/s/Xk3fPq9LmN2aBcD", false, "only a link"},
 		{"link to a file that is attached too", multipart("mixed", "Content-Type: text/html\n\n<a href=https://1drv.ms/b/s1>A.pdf</a>", pdf), true, "a.pdf"},

@@ -217,3 +217,22 @@ func TestCommentInBinaryWorkbook(t *testing.T) {
 	info, _ := faxOf(t, file, pdfOptions(t))
 	checkNotes(t, "workbook", info.Losses, "halve it")
 }
+
+func TestLineEndedWithSpaces(t *testing.T) {
+	heading := func(gap string) []byte {
+		cell := `<row ht="60" customHeight="1"><c s="8" t="inlineStr"><is><t xml:space="preserve">Group practice` + gap + `Market Street</t></is></c></row>`
+		return editPackage(t, workbook(t, cell), "</cellXfs>", `<xf applyAlignment="1"><alignment horizontal="center" wrapText="1"/></xf></cellXfs>`)
+	}
+	checkSameFax(t, heading(strings.Repeat(" ", 60)), heading("&#10;"))
+}
+
+func TestCellsOutsidePrintArea(t *testing.T) {
+	ground.Bulk(t)
+	requirePeer(t, "soffice")
+	const area = `</sheets><definedNames><definedName name="_xlnm.Print_Area" localSheetId="0">A!$A$1:$A$1</definedName></definedNames>`
+	for outside, note := range map[string]string{" ": "", "Scratch": "outside the print area"} {
+		sheet := workbook(t, `<row><c><v>5</v></c><c/><c t="inlineStr"><is><t xml:space="preserve">`+outside+`</t></is></c></row>`)
+		info, _ := faxOf(t, editPackage(t, sheet, "</sheets>", area), pdfOptions(t))
+		checkNotes(t, outside, info.Notes, note)
+	}
+}

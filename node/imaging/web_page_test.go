@@ -2,7 +2,10 @@ package imaging
 
 import (
 	"bytes"
+	"encoding/base64"
 	"fmt"
+	"image"
+	"image/color"
 	"strings"
 	"testing"
 
@@ -134,6 +137,7 @@ func TestWebPageEquivalents(t *testing.T) {
 		"huge icon":              {`dose<a><svg aria-hidden=true width=1792 height=1792></svg></a>daily`, `dose<svg width=300 height=120></svg>daily`},
 		"closed popup":           {`dose<p class=mfp-hide>You are leaving`, `dose`},
 		"masthead":               {`<title>Clinic</title><img src=a.png width=700 height=90>dose`, `<img src=a.png alt=Clinic width=700 height=90>dose`},
+		"missing image":          {`dose<img src=a.png alt=Map>daily`, `dose<span> [Map] </span>daily`},
 		"tinted page":            {`<body bgcolor=#dddddd>dose`, `dose`},
 		"camouflage":             {`<body bgcolor=#dddddd>dose <font color=#dddddd>one`, `<body bgcolor=#dddddd>dose <font color=#dddddd>two`},
 	} {
@@ -185,12 +189,38 @@ func TestSlightlyLongWebPage(t *testing.T) {
 	ground.Bulk(t)
 	requirePeer(t, "chromium-headless-shell")
 	for page, want := range map[string]int{
-		`<div style="height:1080px">Order</div>Total`:                              1,
-		`<div style="height:1400px">Order</div>Total`:                              2,
-		`<div style="height:1040px">Order</div><p style="break-before:page">Terms`: 2,
+		`<div style="height:1080px">Order</div>Total`:                                          1,
+		`<div style="height:1400px">Order</div>Total`:                                          2,
+		`<div style="height:1000px">Order</div><p style="break-before:page;height:60px">Terms`: 2,
 	} {
 		if info, _ := faxOf(t, []byte("<!DOCTYPE html>"+page), pdfOptions(t)); info.Pages != want || info.Notes != nil {
 			t.Errorf("%s: %d pages with the notes %q, want %d", page, info.Pages, info.Notes, want)
 		}
 	}
+}
+
+// TestTextUnderImage checks that the contrast of an image does not pass for the letters that it covers.
+func TestTextUnderImage(t *testing.T) {
+	ground.Bulk(t)
+	requirePeer(t, "chromium-headless-shell")
+	for gap, loss := range map[color.NRGBA]string{{255, 255, 255, 255}: `("STAR")`, {}: ""} {
+		stripes := image.NewNRGBA(image.Rect(0, 0, 160, 60))
+		for i := range 160 * 60 {
+			if stripes.Set(i%160, i/160, gap); i/160%12 < 3 {
+				stripes.Set(i%160, i/160, color.Black)
+			}
+		}
+		page := `<!DOCTYPE html><body style="margin:0;font:40px monospace;white-space:pre">STAR     Scaffolding<img style="position:absolute;left:0;top:0" src="data:image/png;base64,` +
+			base64.StdEncoding.EncodeToString(encodePNG(t, stripes)) + `">`
+		info, _ := faxOf(t, []byte(page), pdfOptions(t))
+		checkNotes(t, fmt.Sprint("stripes on ", gap), info.Losses, loss)
+	}
+}
+
+func TestEmptyFrameTakesNoPage(t *testing.T) {
+	ground.Bulk(t)
+	requirePeer(t, "chromium-headless-shell")
+	info, pages := faxOf(t, []byte(`<!DOCTYPE html><body style="font:30px sans-serif">Agenda<iframe src=a.html height=1400></iframe>Minutes`), pdfOptions(t))
+	checkNotes(t, "frame", info.Losses, "iframe a.html")
+	checkPage(t, pages, "agenda", "minutes")
 }

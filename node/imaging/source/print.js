@@ -83,6 +83,11 @@ addEventListener("load", () => {
 		if (isValue && width > 8 && height > 8 && shown) img.replaceWith(`[${alt}]`);
 		if (!rigid && alt && img.closest("a, td, li")?.textContent?.trim() === alt) force(img, { display: "none" }); // it would repeat the text beside it
 		if (alt) img.alt = fits ? alt : " ";
+		if (!rigid && alt && shown && img.checkVisibility() && getComputedStyle(img).position === "static") {
+			const description = Object.assign(document.createElement("span"), { textContent: ` [${alt}] ` });
+			force(description, { display: getComputedStyle(img).display === "block" ? "block" : "inline" });
+			img.replaceWith(description);
+		}
 		if (rigid) force(img, Math.min(width, height) < 50 && !(alt && fits) ? { visibility: "hidden" } : { font: "11px/13px sans-serif" });
 	}
 

@@ -148,7 +148,9 @@ Sub PrepareSheet(sheet, smallest As Double)
 		End If
 		width = Larger(width, Larger(range.Size.Width, reach)) : height = Larger(height, range.Size.Height)
 	Next
-	If printed < CountCells(UsedArea(sheet)) Then listing.writeString(Chr(12) & sheet.Name & Chr(10))
+	If printed < CountCells(UsedArea(sheet)) And bounded Then
+		If HasValuesOutside(sheet, areas) Then listing.writeString(Chr(12) & sheet.Name & Chr(10))
+	End If
 	If bounded And UBound(areas) = 0 Then ListNextEntry(sheet, areas(0))
 	If needsGrid Then style.PrintGrid = True
 	If characters = 0 Then characters = 1 : points = 10
@@ -236,6 +238,7 @@ Sub PrepareCell(sheet, cell, area, limit As Long)
 	ElseIf cell.IsTextWrapped Then
 		If room < Narrowest Then Exit Sub
 		If need > room And need < 1.2 * room And Len(content) <= MaxWord And InStr(Trim(content), " ") = 0 Then Widen(box, need - room) ' or else its last digit wraps
+		If need > room And cell.HoriJustify = com.sun.star.table.CellHoriJustify.CENTER Then BreakAtGaps(cell)
 		If need > room Or InStr(content, Chr(10)) > 0 Then Wrap(cell, box)
 	Else
 		If need > room Then

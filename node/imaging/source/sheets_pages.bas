@@ -294,3 +294,17 @@ Sub ListNextEntry(sheet, area)
 		If alike > 1 Or content = "" Then Exit Sub
 	Next
 End Sub
+
+' HasValuesOutside reports whether a cell outside areas shows more than spaces.
+Function HasValuesOutside(sheet, areas) As Boolean
+	Dim rest, area, cell, count As Long
+	rest = book.createInstance("com.sun.star.sheet.SheetCellRanges")
+	rest.addRangeAddress(sheet.RangeAddress, True)
+	For Each area In areas
+		rest.removeRangeAddresses(rest.queryIntersection(area).RangeAddresses)
+	Next
+	For Each cell In rest.Cells
+		count = count + 1
+		If Trim(cell.String) <> "" Or count > MaxCells Then HasValuesOutside = True : Exit Function
+	Next
+End Function

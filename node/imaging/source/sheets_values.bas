@@ -86,3 +86,20 @@ Sub NarrowTickBox(shape)
 	size = shape.Size
 	If Trim(shape.Control.Label) = "" And size.Width > Swatch Then size.Width = Swatch : shape.Size = size
 End Sub
+
+' BreakAtGaps turns the long runs of spaces with which authors end the lines of a wrapped cell into line breaks.
+' LibreOffice would centre each line together with its spaces.
+Sub BreakAtGaps(cell)
+	Const MinGap = 20, MaxLines = 10
+	Dim cursor, content As String, at As Long, length As Long, k As Long
+	If cell.Type <> com.sun.star.table.CellContentType.TEXT Then Exit Sub
+	For k = 1 To MaxLines
+		content = cell.getString()
+		at = InStr(Len(content) - Len(LTrim(content)) + 1, content, Space(MinGap))
+		If at = 0 Or cell.TextFields.Count > 0 Then Exit Sub
+		length = Len(Mid(content, at)) - Len(LTrim(Mid(content, at)))
+		cursor = cell.createTextCursor()
+		cursor.gotoStart(False) : cursor.goRight(at - 1, False) : cursor.goRight(length, True)
+		cursor.setString(IIf(at + length > Len(content), "", Chr(10)))
+	Next
+End Sub

@@ -24,7 +24,7 @@ var (
 	// dummy matches the text of an element that waits for its value.
 	dummy = regexp.MustCompile(`(?i)^(?:[^\pL1-9]*|.*:|[^1-9]*(?:0|n/a|loading|\.\.\.|…|--)[^1-9]*)$`)
 	// noticeName matches the names of an element that stays empty until a visitor acts.
-	noticeName = regexp.MustCompile(`(?i)error|message|msg|alert|modal|dialog|popup|popper|overlay|feedback|search|cookie|pixel|translate|\bads?\b`)
+	noticeName = regexp.MustCompile(`(?i)error|message|msg|alert|modal|dialog|popup|popper|overlay|feedback|search|cookie|pixel|translate|sidebar|\bads?\b`)
 	// trivialWrite matches one that adds nothing or the year of a copyright notice, or loads a widget.
 	trivialWrite = regexp.MustCompile(`(?i)[=(]\s*(?:\(?new Date(?:\(\))?\)?|\w+)\.getFullYear\(\)[\s)]*$|=\s*(?:(?:current)?year|""|'')\s*$|document\.lastModified|(?:<|%3C)(?:scr|link|style)`)
 	// loader matches the creation of an element that shows nothing, and captures its variable.

@@ -110,6 +110,7 @@ func TestScripts(t *testing.T) {
 		{`<script src=a.js></script><p><a href=1>1</a><script>track(1);</script>`, ""},
 		{nav + `<table id=rows><th>Dose</table><script>$("#rows").append(row)</script>`, "script Dose"},
 		{nav + `<b id=sum>EUR 0.00</b><script>$("#sum").text(5)</script>`, "script EUR 0.00"},
+		{nav + `<div id=margin-sidebar></div><script>$("#margin-sidebar").append(toc)</script>`, ""},
 		{nav + `<b id=sum>£25</b><script>$("#sum").text(5)</script>`, "script £25"},
 		{nav + `<p>To <b id=to-1></b><script>$("#to-" + "1").text(name)</script>`, "script To"},
 		{`<script>document.writeln('<style>');document.writeln('a{}');document.writeln('</style>')</script>`, ""},

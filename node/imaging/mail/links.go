@@ -12,11 +12,12 @@ import (
 
 var (
 	// sharedFile matches the address of a file in cloud storage, also inside a link that a mail
-	// filter has rewritten. Sites, forms and calendars of the same providers do not match. Nextcloud and
-	// ownCloud run under any name, so their shares are recognized by the path.
+	// filter has rewritten. Sites, forms and calendars of the same providers do not match.
 	sharedFile = regexp.MustCompile(`(?i)\b(?:sharepoint\.(?:com|us|de|cn)/(?::[a-z]:/|\S*(?:\.(?:pdf|docx?|xlsx?|pptx?)\b|/(?:doc|download|guestaccess)\.aspx))|` +
 		`1drv\.ms/|onedrive\.live\.com/\S|drive\.google\.com/(?:file/|open\?|uc\?|drive/folders/)|docs\.google\.com/(?:document|spreadsheets|presentation|file)/|` +
-		`icloud\.com/(?:attachment|iclouddrive)|dropbox\.com/(?:s|scl|t)/|box\.com/s/|we\.tl/)|/s/[a-z\d]{15}(?:$|/download|[?&])`)
+		`icloud\.com/(?:attachment|iclouddrive)|dropbox\.com/(?:s|scl|t)/|box\.com/s/|we\.tl/)`)
+	// nextcloudShare matches the path of a share of Nextcloud or ownCloud, which run under any name, and captures its token.
+	nextcloudShare = regexp.MustCompile(`/s/([A-Za-z\d]{15})(?:$|/download|[?&])`)
 	// serverPath matches the address of a file or folder on a file server, which people often only mention.
 	serverPath = regexp.MustCompile(`(?i)^(?:file:|\\\\)`)
 	// mailDrop matches the address of an attachment that Apple Mail has moved to iCloud.
@@ -30,17 +31,23 @@ var (
 	textLink = regexp.MustCompile(`(<?)(https?://[^\s<>]+)`)
 )
 
+// isShared reports whether address is that of a file in cloud storage.
+func isShared(address string) bool {
+	m := nextcloudShare.FindStringSubmatch(address)
+	return sharedFile.MatchString(address) || m != nil && m[1][1:] != strings.ToLower(m[1][1:]) // a token is random, unlike a word
+}
+
 // link reports a link to a file: as a loss if it stands for an attached file, and as a warning
 // if it only resembles one. A linked logo is ordinary.
 func (r *reader) link(l htmltext.Link) {
 	target := unescape(l.Target)
 	named, titled := endsInFileName.MatchString(l.Text), l.Icon != "" && l.Text != ""
 	// A file on any other server counts only by its name. Beside a document it is usually the sender's terms.
-	shared, elsewhere := sharedFile.MatchString(target) || named && serverPath.MatchString(target), named && !strings.Contains(l.Text, "/") && strings.Contains(target, "/") && !l.InSignature
+	shared, elsewhere := isShared(target) || named && serverPath.MatchString(target), named && !strings.Contains(l.Text, "/") && strings.Contains(target, "/") && !l.InSignature
 	if r.Loss != "" || !shared && !elsewhere || named && r.isAttached(l.Text) {
 		return
 	}
-	resembles := named || titled || sharedFile.MatchString(unescape(l.Text))
+	resembles := named || titled || isShared(unescape(l.Text))
 	attached := mailDrop.MatchString(target) || titled && fileIcon.MatchString(l.Icon)
 	if l.InSignature {
 		attached = attached || named && !r.hasDocument()

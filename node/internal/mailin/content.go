@@ -25,10 +25,11 @@ type content struct {
 	text       string
 	images     []mail.File // those in the text
 	documents  []document
-	notes      []string // for the sender
-	refusal    error    // why the mail cannot be faxed as it is, apart from textLoss
-	textLoss   string   // the warning about content that text lacks, if any
-	fileInText bool     // see mail.Message.FileInText
+	icons      []document // those of images that are attachments, for a fax without the text
+	notes      []string   // for the sender
+	refusal    error      // why the mail cannot be faxed as it is, apart from textLoss
+	textLoss   string     // the warning about content that text lacks, if any
+	fileInText bool       // see mail.Message.FileInText
 	codes      codes
 	codedText  string // text before its codes were removed
 
@@ -58,7 +59,7 @@ func readContent(ctx context.Context, raw []byte) (*content, error) {
 	switch {
 	case ctx.Err() != nil:
 		return nil, ctx.Err()
-	case len(c.documents) > fax.MaxDocuments:
+	case len(c.documents)+len(c.icons) > fax.MaxDocuments:
 		return nil, refuse("the mail has more than %d attachments; join them, or send several mails", fax.MaxDocuments)
 	case c.text == "" && len(c.images)+len(c.documents) == 0:
 		return nil, cmp.Or(c.refusal, refuse("the mail has neither text nor attachments"))
@@ -126,6 +127,9 @@ func (c *content) add(ctx context.Context, f mail.File) {
 		return
 	case f.Message && !mail.Is(f.Content): // the converter recognizes a mail by fields like these
 		f.Content = slices.Concat([]byte("MIME-Version: 1.0\nX-Mailer: faxmesh\n"), f.Content)
+	case inText && !f.Inline:
+		c.images, c.icons = append(c.images, f), append(c.icons, document{f.Name, f.Content})
+		return
 	case inText:
 		c.images, c.fileInText = append(c.images, f), c.fileInText || keep
 		return
@@ -153,7 +157,7 @@ func oneLine(s string, limit int) string {
 
 // dropsText reports whether the account faxes only the attachments of this mail.
 func (c *content) dropsText(account fax.MailAccount) bool {
-	return account.NoCover && len(c.documents) > 0 && !c.fileInText
+	return account.NoCover && len(c.documents)+len(c.icons) > 0 && !c.fileInText
 }
 
 // fault returns the reason why the account cannot fax the mail as it is, or nil.
@@ -172,7 +176,7 @@ func (c *content) arrange(r recipient, subject string, account fax.MailAccount) 
 	text := c.text
 	switch {
 	case c.dropsText(account):
-		return nil, c.documents
+		return nil, slices.Concat(c.documents, c.icons)
 	case !account.NoCover && !r.noCover && !c.codes.has("NOCOVER"):
 		cover = c.codes.cover(r)
 		cover.Subject = oneLine(subject, fax.MaxCoverText)

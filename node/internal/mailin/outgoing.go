@@ -66,7 +66,7 @@ func plan(ctx context.Context, from Sender, to []recipient, subject string, c *c
 			f.Cover.Zone, f.Cover.FromName = east/60, cmp.Or(f.Cover.FromName, from.coverName(h))
 			f.NoteFirst = len(c.documents) > 0 && len(f.documents) > len(c.documents)
 		}
-		if len(c.images) > 0 && c.dropsText(from.Settings) {
+		if len(c.images) > len(c.icons) && c.dropsText(from.Settings) {
 			f.Notes = []string{"the account faxes only attachments, so the images in the mail's text are not on the fax"}
 		}
 		if err := c.codes.apply(&f.Order, now); err != nil {

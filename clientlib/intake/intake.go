@@ -169,7 +169,7 @@ func MakeWith(entries []fax.Entry, groups []fax.BookGroup, f *File, newID func()
 	for i := range f.Items {
 		m.item(&f.Items[i], known[i])
 	}
-	m.absent(f, known)
+	m.absent(f, known, policy)
 	for i := range f.Groups {
 		m.group(&f.Groups[i], groups)
 	}

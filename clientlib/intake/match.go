@@ -14,8 +14,8 @@ type SameName string
 // The policies. Each is applied only if one entry of the file and one of the book are
 // left with that name; otherwise the imported entry is added.
 const (
-	// SameNameAuto replaces the numbers if no other detail differs, and they are in the same
-	// area or the file is a new edition of the book. It reports each decision as a fault.
+	// SameNameAuto replaces the numbers if they are in the same area and no other
+	// detail differs. It reports each decision as a fault.
 	SameNameAuto    SameName = "auto"
 	SameNameReplace SameName = "replace" // the entry has new numbers
 	SameNameAdd     SameName = "add"     // the entry is a namesake
@@ -80,9 +80,8 @@ func (m *planner) match(items []Item, policy SameName) []int {
 	x.apply(rule{keys: contactKeys, accept: func(have, in *fax.Entry) bool { return shareContact(have, in) && !relocated(have, in) }, unique: true})
 	x.apply(rule{keys: numberlessKey, accept: func(have, in *fax.Entry) bool { return !contradict(have, in) }, unique: true})
 	certain := slices.Clone(x.at)
-	newEdition := m.isNewEdition(listedIn(certain), len(items))
 	x.apply(rule{keys: func(*fax.Entry) []string { return []string{keyAny} }, unique: true, accept: func(have, in *fax.Entry) bool {
-		return policy == SameNameReplace || policy == SameNameAuto && !contradict(have, in) && (newEdition || sameArea(have, in))
+		return policy == SameNameReplace || policy == SameNameAuto && !contradict(have, in) && sameArea(have, in)
 	}})
 	if policy != SameNameAdd {
 		m.reportNamesakes(x, certain, policy)

@@ -17,7 +17,7 @@ var voiceLabel = regexp.MustCompile(`(?i)^\W*(?:` + voiceWords + `)\b|\d\W*(?:(?
 // Remarks that a table adds to the text of a fax cell, so that the number is refused.
 const (
 	StruckOut = " (struck out)"
-	Telephone = " (telephone)" // another cell of the row says so
+	Telephone = " (telephone in its row)"
 )
 
 // withdrawalRemark matches a remark in brackets that a number is out of use. The words must end their
@@ -33,7 +33,9 @@ var negative = regexp.MustCompile(`^-[1-9][0-9]{2,}(?:[.,]0+)?$`)
 
 // checkCell refuses a cell whose own text shows that it is no fax number, whatever its column is called.
 func checkCell(text string) error {
-	switch {
+	switch number, inRow := strings.CutSuffix(text, Telephone); {
+	case inRow:
+		return fmt.Errorf("another cell of the row gives %.40q as a telephone or mobile number; if it is a fax number, clear that cell", phone.Redact(number))
 	case voiceLabel.MatchString(text) && !SaysFax(text) && !strings.HasPrefix(text, "tel:+"): // a tel: URI may be a fax number (RFC 3966)
 		return fmt.Errorf("%.40q is labelled as a telephone number; if it is a fax number, remove the label", phone.Redact(text))
 	case negative.MatchString(text):
@@ -67,13 +69,24 @@ var (
 	currentWords = strings.Fields(`new current updated neu neue neues aktuell aktuelle aktuelles nouveau nuevo nuovo novo nieuw`)
 )
 
-// SaysCurrent reports whether the case-folded words of a label mark a number as the new one.
-func SaysCurrent(words []string) bool {
-	return slices.ContainsFunc(words, func(w string) bool { return slices.Contains(currentWords, w) })
+// afterAge are the words that may follow "fax" and one of those. Any other begins a place, as in "Fax New York".
+var afterAge = strings.Fields(`number no nr nummer business work office home since from until till as ab seit bis depuis desde hasta`)
+
+// says reports whether one of the wanted words describes the number in a label of the given words.
+func says(words []string, wanted ...string) bool {
+	for i, w := range words {
+		if slices.Contains(wanted, w) && (i+1 == len(words) || slices.Contains(afterAge, words[i+1]) || !slices.ContainsFunc(words[:i], SaysFax)) {
+			return true
+		}
+	}
+	return false
 }
+
+// SaysCurrent reports whether the case-folded words of a label mark a number as the new one.
+func SaysCurrent(words []string) bool { return says(words, currentWords...) }
 
 // SaysFormer reports whether the case-folded words of a label mark a number as out of date. replaced is set if
 // another label SaysCurrent. Otherwise "alt", the German word for old, may be short for alternative.
 func SaysFormer(words []string, replaced bool) bool {
-	return slices.ContainsFunc(words, func(w string) bool { return slices.Contains(formerWords, w) || replaced && w == "alt" })
+	return says(words, formerWords...) || replaced && says(words, "alt")
 }

@@ -148,15 +148,21 @@ func TestRenamedEntry(t *testing.T) {
 	}
 }
 
-// TestMovedContact checks that a new edition of a book moves an entry to another area, so that its groups follow.
+// TestMovedContact checks that groups cannot dial the old number of a contact that a new edition of the book
+// has in another area, and that a namesake does not take its place in them.
 func TestMovedContact(t *testing.T) {
 	others := []fax.Entry{numbered("Lab", "", "089 5550102"), numbered("Ward", "", "089 5550103")}
 	have := book(nil, Make(nil, nil, file(append(others, numbered("Dr. Holm", "", "040 5550101"))...), ids()))
 	moved := numbered("Dr. Holm", "", "0221 5550109")
-	if p := Make(have, nil, file(append(others, moved)...), ids()); p.Changed != 1 || p.Added != 0 || len(p.Faults) == 0 {
-		t.Errorf("a new edition: %+v, want one change and a warning", p)
+	edition := file(append(others, moved)...)
+	p := Make(have, nil, edition, ids())
+	emptied := slices.ContainsFunc(p.Entries, func(c fax.EntryChange) bool { return c.Was != nil && len(c.Now.Numbers) == 0 })
+	if p.Added != 1 || p.Changed != 1 || !emptied {
+		t.Errorf("a new edition: %+v, want a second entry, and the first without its number", p)
 	}
-	if p := Make(have, nil, file(moved), ids()); p.Changed != 0 || p.Added != 1 {
-		t.Errorf("another list: %+v, want a second entry", p)
+	for name, p := range map[string]Plan{"another list": Make(have, nil, file(moved), ids()), "a declared namesake": MakeWith(have, nil, edition, ids(), SameNameAdd)} {
+		if p.Changed != 0 || p.Added != 1 {
+			t.Errorf("%s: %+v, want only a second entry", name, p)
+		}
 	}
 }

@@ -31,31 +31,24 @@ func (in *Item) withdraw(e *fax.Entry) (withdrawn []string) {
 	return withdrawn
 }
 
-// listedIn returns the set of entries in a result of match.
-func listedIn(known []int) map[int]bool {
-	listed := map[int]bool{}
-	for _, i := range known {
-		listed[i] = true
-	}
-	delete(listed, unmatched)
-	return listed
-}
-
-// isNewEdition reports whether the listed entries are most of the book, and of a file with that many items.
-func (m *planner) isNewEdition(listed map[int]bool, items int) bool {
-	return len(listed) > 1 && 2*len(listed) >= len(m.have) && 2*len(listed) > items
-}
-
 // absent handles the entries with a fax number that f lacks. known holds the indexes of those that it
 // has. Only the user knows whether their rows were deleted, so they keep their numbers unless f is
-// Complete. They are named if f looks like a new edition of the book.
-func (m *planner) absent(f *File, known []int) {
+// Complete. They are named if f looks like a new edition of the book. If such an edition adds a namesake
+// instead, the contact has moved or left, and loses the number unless policy declares that both exist.
+func (m *planner) absent(f *File, known []int, policy SameName) {
 	const maxNamed = 20
-	listed := listedIn(known)
+	listed, added := map[int]bool{}, map[string]bool{}
+	for k, i := range known {
+		if listed[i] = true; i == unmatched && policy != SameNameAdd {
+			added[matchName(&f.Items[k].Entry)] = true
+		}
+	}
+	delete(listed, unmatched)
 	if !f.Complete {
 		m.reportRenamed(f, known, listed)
 	}
-	if len(f.Items) == 0 || !f.Complete && !m.isNewEdition(listed, len(f.Items)) {
+	newEdition := len(listed) > 1 && 2*len(listed) >= len(m.have) && 2*len(listed) > len(f.Items)
+	if len(f.Items) == 0 || !f.Complete && !newEdition {
 		return
 	}
 	end := f.Items[len(f.Items)-1].Line
@@ -63,7 +56,7 @@ func (m *planner) absent(f *File, known []int) {
 	for i, e := range m.have {
 		switch {
 		case listed[i] || !slices.ContainsFunc(e.Numbers, IsFax):
-		case f.Complete:
+		case f.Complete, added[matchName(&e)]:
 			m.item(&Item{Line: end, FaxRoom: CardRoom()}, i)
 		case len(names) < maxNamed:
 			names = append(names, fmt.Sprintf("%.60q", e.Called()))

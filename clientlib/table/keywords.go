@@ -76,6 +76,9 @@ var (
 		hospitalname pharmacy pharmacyname vendor vendorname supplier suppliername firm firmname unternehmen praxis einrichtung apotheke klinik behörde`)
 )
 
+// kindHeadings are whole names of columns that give the kind of a number.
+var kindHeadings = words(`type typ tipo kind art numbertype phonetype nummerntyp`)
+
 // Whole words in the names of columns that mention fax.
 var (
 	// faxNumberWords make up the names that can only mean a fax number.

@@ -28,13 +28,13 @@ func (r record) values(columns []column) []string {
 var voiceKind = regexp.MustCompile(`(?i)^(?:t[eé]l\.?|t[eé]l[eé](?:fono?|phone)|phone|voice|mobile?|cell|handy)$`)
 
 // isTelephone reports whether the fax cell i of a row repeats its mobile number, or is in a column such as
-// Number and has a voiceKind beside it. A telephone and a fax often share a fixed line.
+// Number and the row has a voiceKind. A telephone and a fax often share a fixed line.
 func isTelephone(columns []column, texts []string, i int) bool {
 	for k, c := range columns {
 		switch {
 		case c.kind == fax.MobileNumber && texts[k] == texts[i] && isFullNumber(texts[i]):
 			return true
-		case c.field == "" && (k == i-1 || k == i+1) && voiceKind.MatchString(texts[k]) && !intake.SaysFax(columns[i].name):
+		case c.field == "" && voiceKind.MatchString(texts[k]) && slices.Contains(kindHeadings, normalize(c.name)) && !intake.SaysFax(columns[i].name):
 			return true
 		}
 	}

@@ -46,7 +46,7 @@ var bookFileOperations = []operation{
 			{"columns", `a JSON object that maps column names of a CSV or Excel file to fields, such as {"Nr 2":"fax","Internal":"ignore"}`},
 			{"format", "the file's format; by default it is detected from the content"},
 			{"charset", "the character encoding of a text file; by default it is detected"},
-			{"same_name", "what to do if only the name matches an existing entry: replace its numbers, add a second entry, or (auto, the default) replace them if no other detail differs, and they are in the same area or the file lists most of the book"}},
+			{"same_name", "what to do if only the name matches an existing entry: replace its numbers, add a second entry, or (auto, the default) replace them if they are in the same area and no other detail differs"}},
 		Body: binaryBody{"application/octet-stream"}, Answer: BookImport{},
 		handle: jsonResult((*call).importBook)},
 }

@@ -40,9 +40,8 @@ same name and company that shares a number or email address with it. Its numbers
 replace the old ones; a fax number that the file no longer gives is removed, and
 other values missing from the file are kept. If only the name matches,
 --same-name decides: replace the numbers, add a second entry, or (auto)
-replace them if no other detail differs, and they are in the same area or the file
-lists most of the book. Importing a file again changes nothing. Values that fit no
-field are stored with the entry.
+replace them if they are in the same area and no other detail differs. Importing a
+file again changes nothing. Values that fit no field are stored with the entry.
 
 A preview shows the field for each column and the old and new values of changed
 entries. In a terminal, you are asked to confirm before anything is written.`,

@@ -41,7 +41,7 @@ func TestTableIsRuled(t *testing.T) {
 	// The part for a drawing becomes that of the table.
 	table := editPackage(t, plain, `relationships/drawing"`, `relationships/table"`, "</sheetData>", `</sheetData><tableParts><tablePart r:id="chart"/></tableParts>`,
 		`<wsDr xmlns=`, `<table xmlns="http://schemas.openxmlformats.org/spreadsheetml/2006/main" id="1" name="Doses" displayName="Doses" ref="A1:A2"><wsDr xmlns=`, "</wsDr>", "</wsDr></table>")
-	for i, file := range [][]byte{plain, table} {
+	for i, file := range [][]byte{plain, table, editPackage(t, table, "A1:A2", "A1:A500")} {
 		_, pages := faxOf(t, file, pdfOptions(t))
 		if ruled := bytes.Contains(pages[0].Pix, bytes.Repeat([]byte{0xff}, 40)); ruled != (i == 1) {
 			t.Errorf("workbook %d: ruled is %v", i, ruled)

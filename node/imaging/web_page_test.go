@@ -138,6 +138,7 @@ func TestWebPageEquivalents(t *testing.T) {
 		"closed popup":           {`dose<p class=mfp-hide>You are leaving`, `dose`},
 		"masthead":               {`<title>Clinic</title><img src=a.png width=700 height=90>dose`, `<img src=a.png alt=Clinic width=700 height=90>dose`},
 		"missing image":          {`dose<img src=a.png alt=Map>daily`, `dose<span> [Map] </span>daily`},
+		"hidden description":     {`dose<img src=a.png alt=111 style="color:transparent">`, `dose<img src=a.png alt=222 style="color:transparent">`},
 		"tinted page":            {`<body bgcolor=#dddddd>dose`, `dose`},
 		"camouflage":             {`<body bgcolor=#dddddd>dose <font color=#dddddd>one`, `<body bgcolor=#dddddd>dose <font color=#dddddd>two`},
 	} {

@@ -83,9 +83,10 @@ addEventListener("load", () => {
 		if (isValue && width > 8 && height > 8 && shown) img.replaceWith(`[${alt}]`);
 		if (!rigid && alt && img.closest("a, td, li")?.textContent?.trim() === alt) force(img, { display: "none" }); // it would repeat the text beside it
 		if (alt) img.alt = fits ? alt : " ";
-		if (!rigid && alt && shown && img.checkVisibility() && getComputedStyle(img).position === "static") {
+		if (!rigid && alt && shown && img.checkVisibility() && getComputedStyle(img).position === "static" && getComputedStyle(img).textIndent === "0px") {
 			const description = Object.assign(document.createElement("span"), { textContent: ` [${alt}] ` });
-			force(description, { display: getComputedStyle(img).display === "block" ? "block" : "inline" });
+			const { display, color, fontSize } = getComputedStyle(img);
+			force(description, { display: display === "block" ? "block" : "inline", color, "font-size": fontSize });
 			img.replaceWith(description);
 		}
 		if (rigid) force(img, Math.min(width, height) < 50 && !(alt && fits) ? { visibility: "hidden" } : { font: "11px/13px sans-serif" });

@@ -22,12 +22,13 @@ End Sub
 ' RuleTables stands in for the styles of Excel's tables, which LibreOffice does not draw. Lines separate
 ' the rows of a table that has no borders, and headings that are white without a fill become black.
 Sub RuleTables()
+	Const MaxEmptyRows = 20 ' ruled, they would be printed
 	Dim table, cells, heading, part, isWhite As Boolean, isBare As Boolean
 	For Each table In book.DatabaseRanges
 		cells = table.ReferredCells
 		If table.ContainsHeader And Not IsNull(cells) Then
 			heading = cells.getCellRangeByPosition(0, 0, cells.Columns.Count - 1, 0)
-			isWhite = True : isBare = cells.Rows.Count <= MaxCells
+			isWhite = True : isBare = cells.Rows.Count - CountCells(cells.getCellRangeByPosition(0, 0, 0, cells.Rows.Count - 1)) <= MaxEmptyRows
 			For Each part In heading.CellFormatRanges
 				isWhite = isWhite And part.CharColor = White And part.IsCellBackgroundTransparent
 			Next

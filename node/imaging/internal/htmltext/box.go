@@ -119,7 +119,7 @@ func (f *flow) add(b box) {
 // trimIndents removes the no-break spaces with which authors centre the only line of a cell. They would count
 // as one long word.
 func (f *flow) trimIndents() {
-	const maxIndent = 8 // a shorter one may mark a subordinate row
+	const maxIndent = 16 // a shorter one may mark a subordinate row
 	if len(f.boxes) != 1 {
 		return
 	}

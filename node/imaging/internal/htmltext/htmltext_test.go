@@ -128,7 +128,7 @@ func FuzzRender(f *testing.F) {
 
 // TestCrowdedTable checks that a table becomes a list only if it cannot fit without its padding.
 func TestCrowdedTable(t *testing.T) {
-	page := "<table><tr><td>Ward<td>Beds<td>Free<tr><td>East<td>" + strings.Repeat("&nbsp;", 12) + "12<td>3"
+	page := "<table><tr><td>Ward<td>Beds<td>Free<tr><td>East<td>" + strings.Repeat("&nbsp;", 20) + "12<td>3"
 	for columns, want := range map[int]string{18: "Ward | Beds | Free\nEast | 12   | 3", 14: "Ward|Beds|Free\nEast|12  |3", 13: "Row 1"} {
 		if got, err := Render(page, Options{Columns: columns}); err != nil || !strings.HasPrefix(got.Text, want) {
 			t.Errorf("in %d columns: got %q, %v; want %q", columns, got.Text, err, want)

@@ -86,6 +86,10 @@ func writeTable(page *strings.Builder, rows [][]string, indexes []int, numbered 
 	page.WriteString("<table>")
 	cell := "<th>"
 	for y, row := range rows {
+		filled := func(i int) bool { return i < len(row) && strings.TrimSpace(row[i]) != "" }
+		if numbered && y > 0 && indexes[1] > 1 && !slices.ContainsFunc(indexes[1:], filled) {
+			continue // the first part has its first field
+		}
 		page.WriteString("<tr>")
 		if numbered {
 			page.WriteString(cell + "#" + strconv.Itoa(y+1))

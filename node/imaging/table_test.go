@@ -58,3 +58,10 @@ func TestRulesOnlyAroundRareWrappedRow(t *testing.T) {
 		}
 	}
 }
+
+func TestSplitTableOmitsEmptyRows(t *testing.T) {
+	got, _, _ := asTable("Name"+strings.Repeat(",measurement", 12)+"\nBerg"+strings.Repeat(",", 12)+"\nHolm"+strings.Repeat(",7", 12), true)
+	if strings.Count(got, "Berg") != 1 || strings.Count(got, "#3 | Holm") != 2 {
+		t.Errorf("want Berg only in the first of two tables, got:\n%s", got)
+	}
+}

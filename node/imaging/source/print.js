@@ -89,6 +89,8 @@ addEventListener("load", () => {
 			force(description, { display: display === "block" ? "block" : "inline", color, "font-size": fontSize });
 			img.replaceWith(description);
 		}
+		const isSquare = width > 200 && getComputedStyle(img).width === getComputedStyle(img).height; // Chromium's guess if only the width is known
+		if (rigid && isSquare && !img.hasAttribute("height") && !img.style.height) force(img, { height: "60px" });
 		if (rigid) force(img, Math.min(width, height) < 50 && !(alt && fits) ? { visibility: "hidden" } : { font: "11px/13px sans-serif" });
 	}
 

@@ -308,7 +308,7 @@ func linkOf(a *html.Node, s style) Link {
 const spacer = 5
 
 // spacerName matches the address of such an image, which may be stretched.
-var spacerName = regexp.MustCompile(`(?i)(?:^|/)(?:1x1|spacer|blank|transparent|clear|pixel)\.(?:gif|png)$`)
+var spacerName = regexp.MustCompile(`(?i)(?:^|/)(?:1x1|spacer|cleardot|blank|transparent|clear|pixel)\.(?:gif|png)$`)
 
 // maxIcon is the greatest height, in pixels, of a drawing that is an icon.
 const maxIcon = 64

@@ -132,7 +132,7 @@ func (p *page) isDecoration(e *element, url string) bool {
 		return true
 	case p.isStripe(e), p.isButton(e, url), e.link != nil && shareLink.MatchString(e.link.attr("href")), stockPhoto.MatchString(url):
 		return true
-	case e.isAvatar() && (p.site || p.avatars > 1): // a single one may be the portrait of a CV
+	case p.isInSeries(e), e.isAvatar() && (p.site || p.avatars > 1): // a single one may be the portrait of a CV
 		return true
 	case e.link != nil && mediaFile.MatchString(e.link.attr("href")):
 		return false

@@ -29,7 +29,7 @@ var (
 )
 
 func newPage(tree *htmltext.Tree) *page {
-	p := &page{Tree: tree, linkImages: map[string]int{}, linkTexts: map[string]bool{}}
+	p := &page{Tree: tree, linkImages: map[string]int{}, inSeries: map[series]int{}, linkTexts: map[string]bool{}}
 	p.collect(&element{Node: tree.Root})
 	targets := map[string]bool{}
 	for _, e := range p.elements {
@@ -39,6 +39,7 @@ func newPage(tree *htmltext.Tree) *page {
 		if e.tag == "img" && (e.link != nil || precedesLink(e.Node) && bulletName.MatchString(e.attr("src")) || e.parent.letters > 0 && e.parent.linked == e.parent.letters) {
 			p.linkImages[e.attr("src")]++
 		}
+		p.inSeries[p.seriesOf(e)]++
 		if e.isAvatar() {
 			p.avatars++
 		}

@@ -54,6 +54,7 @@ const (
 // listScripted adds the content that a script writes as the page opens.
 func (p *page) listScripted(list *inventory.List) {
 	var code strings.Builder
+	var places []string // the words before each script that writes where it stands
 	linked, unfilled := false, p.letters < maxCaption/4
 	for _, e := range p.elements {
 		code.WriteString(e.attr("onload") + ";")
@@ -68,6 +69,9 @@ func (p *page) listScripted(list *inventory.List) {
 			// A lone call within running text writes its part of that text, such as an address.
 			unfilled = unfilled || !e.furniture && !e.hidden && textElement.MatchString(e.parent.tag) && (e.parent.letters == 0 || e.parent.linked < e.parent.letters) && loneCall.MatchString(script)
 			code.WriteString(script + "\n")
+			if e.from > 0 && writesContent(script, true) {
+				places = append(places, p.wordsBefore(e))
+			}
 		case (e.tag == "tbody" || e.tag == "table" || e.tag == "div" && chartName.MatchString(e.attr("id"))) && e.attr("id") != "" && !e.hidden:
 			unfilled = unfilled || e.letters == 0 && e.FirstChild == e.LastChild && (e.FirstChild == nil || e.FirstChild.Type == html.TextNode)
 		}
@@ -86,9 +90,23 @@ func (p *page) listScripted(list *inventory.List) {
 		}
 		list.Add(inventory.Scripted, p.excerpt(e))
 	}
-	if len(gaps) == 0 {
+	for _, place := range places {
+		list.Add(inventory.Scripted, place)
+	}
+	if len(gaps)+len(places) == 0 {
 		list.Add(inventory.Scripted, "")
 	}
+}
+
+// wordsBefore returns the last few words that precede e in its paragraph or cell, and an ellipsis for e.
+func (p *page) wordsBefore(e *element) string {
+	const count, length = 3, 200 // words, bytes
+	outer := e.parent
+	for outer.letters == 0 && outer.parent != nil {
+		outer = outer.parent
+	}
+	words := strings.Fields(strings.ToValidUTF8(p.text.String()[max(outer.from, e.from-length):e.from], ""))
+	return strings.Join(append(words[max(0, len(words)-count):], "…"), " ")
 }
 
 // writesContent reports whether the script run adds content to its page. If the page's elements are

@@ -87,6 +87,7 @@ type page struct {
 	site     bool            // the page has the navigation of a web site, unlike a letter or report
 
 	avatars    int
+	inSeries   map[series]int // the number of images of each kind
 	linkImages map[string]int // how often each image is in or beside a link
 	hasPrices  bool
 	linkTexts  map[string]bool

@@ -43,7 +43,9 @@ func (r *reader) link(l htmltext.Link) {
 	target := unescape(l.Target)
 	named, titled := endsInFileName.MatchString(l.Text), l.Icon != "" && l.Text != ""
 	// A file on any other server counts only by its name. Beside a document it is usually the sender's terms.
-	shared, elsewhere := isShared(target) || named && serverPath.MatchString(target), named && !strings.Contains(l.Text, "/") && strings.Contains(target, "/") && !l.InSignature
+	// A path that the text spells out is only mentioned.
+	mentioned := strings.ContainsAny(l.Text, `/\`)
+	shared, elsewhere := isShared(target) || named && serverPath.MatchString(target), named && !mentioned && strings.Contains(target, "/") && !l.InSignature
 	if r.Loss != "" || !shared && !elsewhere || named && r.isAttached(l.Text) {
 		return
 	}
@@ -54,7 +56,7 @@ func (r *reader) link(l htmltext.Link) {
 	} else {
 		attached = attached || named && shared || resembles && !r.hasDocument()
 	}
-	if attached {
+	if attached && !(mentioned && serverPath.MatchString(target)) {
 		r.lose(&r.Loss, r.warn(fmt.Sprintf("%.60q is only a link to a file, and the file is not on the fax; attach a copy of it", cmp.Or(l.Text, l.Target))))
 	} else if resembles || l.Text != "" && !l.InSignature && !r.hasDocument() {
 		r.warn("the text has a link to a file; that file is not on the fax")

@@ -328,7 +328,7 @@ func (r *rtf) apply(name string, value int, hasValue bool) {
 		}
 		r.inFontTable = r.inFontTable || name == "fonttbl"
 		r.inColourTable = r.inColourTable || name == "colortbl"
-		r.ignored = r.ignored || slices.Contains(hiddenGroups, name)
+		r.ignored = r.ignored || slices.Contains(hiddenGroups, name) || name == "pntext" && r.isHTML // the HTML has its own bullets
 		r.add(controlChars[name])
 	}
 }

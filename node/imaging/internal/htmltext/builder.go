@@ -313,12 +313,20 @@ var spacerName = regexp.MustCompile(`(?i)(?:^|/)(?:1x1|spacer|cleardot|blank|tra
 // maxIcon is the greatest height, in pixels, of a drawing that is an icon.
 const maxIcon = 64
 
+// isEdge reports whether img is an undescribed upright strip, such as the side of a frame.
+func (img Image) isEdge() bool {
+	return img.Description == "" && img.Width > 0 && img.Width <= maxIcon && img.Height >= 8*img.Width
+}
+
 func (b *builder) image(n *html.Node, d declarations, s style) {
 	img := Image{value(n, "src"), value(n, "alt"), pixels(d["width"]), pixels(d["height"]), pixels(d["max-width"]), d["width"] == "100%", s.link, s.signature}
 	if d["width"] == "auto" && img.MaxWidth == 0 { // the attribute is then the width for Outlook
 		img.MaxWidth = pixels(value(n, "width"))
 	}
 	label := ""
+	if img.isEdge() && strings.HasPrefix(img.Source, "http") {
+		return
+	}
 	if b.Image != nil && !s.invisible {
 		label = b.Image(img)
 	}

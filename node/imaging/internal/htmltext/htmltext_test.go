@@ -36,6 +36,7 @@ func TestRender(t *testing.T) {
 		"Answers in red<br>Dose?<font color=red> 5 <b>mg</b> </font>Why?":    "Answers in red\nDose? [red: 5 mg] Why?",
 		"Dose? <font color=red>5 mg</font>":                                  "Dose? 5 mg",
 		"a <span style='background:yellow'>b</span> c":                       "a [yellow: b] c",
+		"a<img src=http://a.example/b.gif width=20 height=600>":              "a",
 		"a<img src=b.png alt='' width=14>":                                   "a",
 		"5 <font face=Symbol>m</font>g":                                      "5 μg",
 		"a<div style='display:none'>secret</div>":                            "a",

@@ -140,6 +140,7 @@ func TestWebPageEquivalents(t *testing.T) {
 		"missing image":          {`dose<img src=a.png alt=Map>daily`, `dose<span> [Map] </span>daily`},
 		"hidden description":     {`dose<img src=a.png alt=111 style="color:transparent">`, `dose<img src=a.png alt=222 style="color:transparent">`},
 		"missing header":         {`<img src=a.png style="width:700px"><p>dose`, `<img src=a.png style="width:700px;height:60px"><p>dose`},
+		"header of a script":     {`<title>Clinic</title><div data-load=header.html></div>dose<script></script>`, `<div>Clinic</div>dose`},
 		"tinted page":            {`<body bgcolor=#dddddd>dose`, `dose`},
 		"camouflage":             {`<body bgcolor=#dddddd>dose <font color=#dddddd>one`, `<body bgcolor=#dddddd>dose <font color=#dddddd>two`},
 	} {

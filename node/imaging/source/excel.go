@@ -85,6 +85,16 @@ func preparePivotCache(part []byte) (edited []byte, changed bool) {
 	return edited, len(edited) != len(part) && !refreshOnLoad.Match(part)
 }
 
+// slicerNotice matches the shape with which Excel tells other programs that they cannot show a slicer or
+// timeline, and captures the control before it.
+var slicerNotice = regexp.MustCompile(`(?s)(drawing/20\d\d/(?:time)?slicer"[^<>]*/></a:graphicData></a:graphic></xdr:graphicFrame></mc:Choice>)<mc:Fallback.*?</mc:Fallback>`)
+
+// dropSlicerNotices removes those shapes from a drawing. The cells already show the result of the filter.
+func dropSlicerNotices(part []byte) (edited []byte, changed bool) {
+	edited = slicerNotice.ReplaceAll(part, []byte("$1"))
+	return edited, len(edited) != len(part)
+}
+
 // hiddenZeros matches the setting with which a sheet shows zeros as empty cells.
 var hiddenZeros = regexp.MustCompile(`sheetView [^<>]*showZeros="(?:0|false)"`)
 

@@ -27,6 +27,8 @@ func editorOf(ctx context.Context, name string, uncalculated bool) func(part []b
 		return prepareFormats
 	case name == "word/numbering.xml":
 		return prepareNumbering
+	case strings.HasPrefix(name, "xl/drawings/drawing"):
+		return dropSlicerNotices
 	case strings.HasPrefix(name, "xl/pivotCache/pivotCacheDefinition"):
 		return preparePivotCache
 	case strings.HasPrefix(name, "xl/worksheets/") && !uncalculated:

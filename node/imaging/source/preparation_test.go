@@ -182,3 +182,14 @@ func TestInlineLongTables(t *testing.T) {
 		}
 	}
 }
+
+func TestSlicerNotice(t *testing.T) {
+	const (
+		control = `<mc:Choice><sle:slicer xmlns:sle="http://schemas.microsoft.com/office/drawing/2010/slicer" name="Month"/></a:graphicData></a:graphic></xdr:graphicFrame></mc:Choice>`
+		other   = `<mc:Choice><xdr:sp/></mc:Choice><mc:Fallback>An equation</mc:Fallback>`
+	)
+	got, changed := editorOf(t.Context(), "xl/drawings/drawing1.xml", false)([]byte(control + `<mc:Fallback xmlns="">This shape represents a slicer.</mc:Fallback>` + other))
+	if string(got) != control+other || !changed {
+		t.Errorf("got %s, %v; want only the slicer's notice removed", got, changed)
+	}
+}

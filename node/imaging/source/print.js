@@ -67,10 +67,14 @@ addEventListener("load", () => {
 	for (const [e, styles] of settled) force(e, styles);
 
 	// A missing masthead may be all that names the sender. The window's title usually repeats it.
+	const title = /^(?:untitled|new page|document$)/i.test(document.title) ? "" : document.title;
 	const masthead = document.images[0];
 	if (masthead?.naturalWidth === 0 && !masthead.alt && masthead.width >= 600 && masthead.width >= 3 * masthead.height && masthead.y < 100 && !document.querySelector("h1")) {
-		masthead.alt = /^(?:untitled|new page|document$)/i.test(document.title) ? "" : document.title;
+		masthead.alt = title;
 	}
+	const header = [...scripted ? document.querySelectorAll("body > :is(div, header)") : []].find(e => // a script would load it
+		!e.children.length && !e.textContent?.trim() && /header/i.test(e.outerHTML));
+	if (header && !document.body.innerText.includes(title)) header.textContent = title;
 
 	// The frame of a missing image has room for little text, and its icon is a blot.
 	const frames = [...document.images].filter(img => img.naturalWidth === 0).map(img => ({ img, alt: img.alt, width: img.offsetWidth, height: img.offsetHeight }));

@@ -118,6 +118,17 @@ func (p *page) isButton(e *element, url string) bool {
 	return width+height == 0 && (p.linkImages[url] >= minUses || e.link != nil && buttonName.MatchString(path.Base(url)))
 }
 
+// isOffer reports whether e is a link to an article or a shop, as in an order or a bill. Its description is
+// drawn in its place. An image whose address has a query may be a map or chart that is made for the page.
+func (p *page) isOffer(e *element, url string) bool {
+	if e.link == nil || e.attr("alt") == "" || !p.hasPrices {
+		return false
+	}
+	width, height := p.Size(e.Node)
+	thumbnail := width > 0 && max(width, height) <= maxThumbnail && p.linkTexts[e.attr("alt")]
+	return thumbnail || host.MatchString(e.link.attr("href")) && host.MatchString(url) && !strings.Contains(url, "?") && max(width, height) < minFigure
+}
+
 // isDecoration reports whether the name or place of the image e shows that it is a logo or ornament,
 // or serves navigation. A moderate size shows nothing: a pasted result is small, too.
 func (p *page) isDecoration(e *element, url string) bool {
@@ -138,7 +149,7 @@ func (p *page) isDecoration(e *element, url string) bool {
 		return false
 	case e.link != nil && p.site && height < minFigure && !strings.Contains(e.link.attr("href"), "?"):
 		return true
-	case e.link != nil && width > 0 && max(width, height) <= maxThumbnail && p.linkTexts[e.attr("alt")] && p.hasPrices: // as beside an article of an order
+	case p.isOffer(e, url):
 		return true
 	case p.body < maxCaption, e.link == nil && (height == 0 || width < 2*height) && portraitName.MatchString(path.Base(url)+" "+description):
 		return false

@@ -58,6 +58,8 @@ func TestImagesOfDocument(t *testing.T) {
 		{`<p style="background:url(a/profile.jpg)"><p style="background:url(sea.jpg)">`, "profile.jpg"},
 		{letter + `<table><td height=8><img src=a.png alt="" width=800><td><img src=b.png alt="" width=800>`, "b.png"},
 		{letter + strings.Repeat(`<img src=img/speakers/a.jpg>Opening`, 3) + `<img src=team-roster.png>`, "team-roster.png"},
+		{letter + `$5<a href=//a.example/shop><img src=//a.example/a.gif alt=Shop></a><a href=//a.example/go><img src=//a.example/b?at=1 alt=Route></a>`, "Route"},
+		{letter + `<a href=//a.example/portal><img src=//a.example/a.gif alt=Results></a>`, "Results"},
 		{letter + `<img src=staff/a.jpg>`, "a.jpg"},
 		{letter + strings.Repeat(`<img src=products/a.jpg>Gloves 5.20 EUR `, 3) + `<img src=receipts/b.jpg>Taxi $12`, "b.jpg"},
 		{letter + strings.Repeat(`<img src=thumbs/a.jpg>Wound`, 3), "a.jpg a.jpg a.jpg"},

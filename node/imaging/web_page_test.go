@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/faxmesh/faxmesh/modem/t4"
 	"github.com/faxmesh/faxmesh/node/imaging/source"
 	"github.com/faxmesh/faxmesh/test/ground"
 )
@@ -226,4 +227,23 @@ func TestEmptyFrameTakesNoPage(t *testing.T) {
 	info, pages := faxOf(t, []byte(`<!DOCTYPE html><body style="font:30px sans-serif">Agenda<iframe src=a.html height=1400></iframe>Minutes`), pdfOptions(t))
 	checkNotes(t, "frame", info.Losses, "iframe a.html")
 	checkPage(t, pages, "agenda", "minutes")
+}
+
+// TestDarkPageWithPrintRules checks that the fax has the text that a rule for the printed body overlooks,
+// but none that such a rule hides.
+func TestDarkPageWithPrintRules(t *testing.T) {
+	ground.Bulk(t)
+	requirePeer(t, "chromium-headless-shell")
+	const page = `<!DOCTYPE html><style>body{font:30px sans-serif;background:#001;color:#eee} b{color:#f8fafc} div{background:#111827}
+		@media print{body{background:#fff;color:#1a1a1a} i{color:#fff}}</style><p><b>checklist</b><div>%s</div><i>%s</i>`
+	fax := func(card, hidden string) []*t4.Bitmap {
+		info, pages := faxOf(t, fmt.Appendf(nil, page, card, hidden), pdfOptions(t))
+		checkNotes(t, "dark page", info.Losses, "")
+		return pages
+	}
+	pages := fax("overdue", "positive")
+	checkPage(t, pages, "checklist")
+	if bytes.Equal(pages[0].Pix, fax("settled", "positive")[0].Pix) || !bytes.Equal(pages[0].Pix, fax("overdue", "negative")[0].Pix) {
+		t.Error("the fax lacks the text of the card, or shows the hidden text")
+	}
 }

@@ -236,3 +236,16 @@ func TestCellsOutsidePrintArea(t *testing.T) {
 		checkNotes(t, outside, info.Notes, note)
 	}
 }
+
+func TestPieSqueezedOutByLegend(t *testing.T) {
+	ground.Bulk(t)
+	requirePeer(t, "soffice")
+	for slices, loss := range map[int]string{2: "", 15: "the plot of a chart"} {
+		rows := strings.Repeat(`<row><c t="inlineStr"><is><t>Cash received on Friday</t></is></c><c><v>1</v></c></row>`, slices)
+		sheet := editPackage(t, workbook(t, rows, `<drawing r:id="chart"/>`),
+			"<ser><val>", fmt.Sprintf(`<ser><cat><strRef><f>A!$A$1:$A$%d</f></strRef></cat><val>`, slices), "$B$2", fmt.Sprint("$B$", slices),
+			"<pieChart>", `<pieChart><varyColors val="1"/>`, "</plotArea>", `</plotArea><legend><legendPos val="b"/><overlay val="0"/></legend>`)
+		info, _ := faxOf(t, sheet, pdfOptions(t))
+		checkNotes(t, fmt.Sprint(slices, " slices"), info.Losses, loss)
+	}
+}

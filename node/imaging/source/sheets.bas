@@ -59,7 +59,8 @@ End Function
 ' Convert writes document.pdf: the text of each printed cell on a line, a NUL, and then the PDF.
 ' The line before the NUL has "all" if all cells are listed, "split" if a sheet is wider than a page,
 ' and "patterns" if greys stand for patterns. A line that begins with a form feed names a sheet with
-' cells outside its print area, and one with two has an entry of ListNextEntry.
+' cells outside its print area, one with two has an entry of ListNextEntry, and one with three
+' stands for a chart without its plot.
 ' smallest is the smallest legible type size in points.
 ' The other arguments are threshold.FirstPattern, threshold.Patterns and a result of sheetStates.
 Sub Convert(smallest As String, firstGrey As String, greys As String, states As String)
@@ -234,6 +235,7 @@ Sub PrepareCell(sheet, cell, area, limit As Long)
 		' There is no simple measure.
 	ElseIf isNumber Then
 		If room < Narrowest Then Exit Sub
+		If Len(content) > MaxWord Then need = 1.04 * need ' in a long date, the rounding of each letter adds up
 		If need > room Then Widen(box, need - room)
 	ElseIf cell.IsTextWrapped Then
 		If room < Narrowest Then Exit Sub

@@ -73,7 +73,9 @@ func (j *job) runSheets(ctx context.Context, smallestType float64, states string
 	lines := strings.Split(out.prefix.String(), "\n")
 	var list inventory.List
 	for _, line := range lines[:len(lines)-1] {
-		if entry, ok := strings.CutPrefix(line, "\f\f"); ok {
+		if line == "\f\f\f" {
+			list.Add(inventory.CutText, "the plot of a chart")
+		} else if entry, ok := strings.CutPrefix(line, "\f\f"); ok {
 			list.Add(inventory.CutList, entry)
 		} else if sheet, ok := strings.CutPrefix(line, "\f"); ok {
 			list.Add(inventory.Unprinted, sheet)

@@ -9,6 +9,7 @@ Sub PrepareChart(sheet, shape)
 	chart = shape.Model
 	If IsNull(chart) Then Exit Sub
 	chart.lockControllers() : AdaptChart(chart) : chart.unlockControllers()
+	If IsSqueezed(chart, shape) Then listing.writeString(String(3, Chr(12)) & Chr(10))
 	x0 = IndexAt(sheet, shape.Position.X - Slack, False) : x1 = IndexAt(sheet, shape.Position.X + shape.Size.Width + Slack, False) - 2
 	y0 = IndexAt(sheet, shape.Position.Y - Slack, True) : y1 = IndexAt(sheet, shape.Position.Y + shape.Size.Height + Slack, True) - 2
 	If x1 < x0 Or y1 < y0 Then Exit Sub
@@ -20,6 +21,13 @@ Sub PrepareChart(sheet, shape)
 		If covered.Count > 0 Then Hide(covered)
 	End If
 End Sub
+
+' IsSqueezed reports whether a chart's legend leaves no room for its plot. Excel would shorten the legend.
+Function IsSqueezed(chart, shape) As Boolean
+	On Error GoTo Unknown
+	IsSqueezed = chart.HasLegend And 10 * Larger(chart.Diagram.Size.Width, chart.Diagram.Size.Height) < Smaller(shape.Size.Width, shape.Size.Height)
+Unknown:
+End Function
 
 ' IndexAt returns the first row or column that begins at or after a position.
 Function IndexAt(sheet, position As Long, isRow As Boolean) As Long

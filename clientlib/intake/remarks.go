@@ -69,13 +69,14 @@ var (
 	currentWords = strings.Fields(`new current updated neu neue neues aktuell aktuelle aktuelles nouveau nuevo nuovo novo nieuw`)
 )
 
-// afterAge are the words that may follow "fax" and one of those. Any other begins a place, as in "Fax New York".
-var afterAge = strings.Fields(`number no nr nummer business work office home since from until till as ab seit bis depuis desde hasta`)
+// commonNouns are the words that may follow "fax old" or "fax new". Any other is taken for a place, as in "Fax New York".
+var commonNouns = strings.Fields(`number no nr line business work office home practice clinic address location site since from until till as`)
 
 // says reports whether one of the wanted words describes the number in a label of the given words.
 func says(words []string, wanted ...string) bool {
 	for i, w := range words {
-		if slices.Contains(wanted, w) && (i+1 == len(words) || slices.Contains(afterAge, words[i+1]) || !slices.ContainsFunc(words[:i], SaysFax)) {
+		place := (w == "old" || w == "new") && i+1 < len(words) && !slices.Contains(commonNouns, words[i+1]) && slices.ContainsFunc(words[:i], SaysFax)
+		if slices.Contains(wanted, w) && !place {
 			return true
 		}
 	}

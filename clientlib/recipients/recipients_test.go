@@ -68,6 +68,7 @@ func TestReadText(t *testing.T) {
 		{"Name,Fax 2,Fax\nA,069 700001,069 700002\nB,069 700003,", "", "A=069 700002; B=069 700003"},
 		{"Name,Home Fax,Business Fax\nA,069 700001,069 700002", "", "A=069 700002"},
 		{"Name,Old Fax,New Fax\nA,069 700001,069 700002\nB,069 700003,", "", "A=069 700002; !3"},
+		{"Name,Fax bisherige Praxis,Fax old address,Fax\nA,069 700001,069 700002,069 700003", "", "A=069 700003"},
 		{"Name,Fax alt,Fax neu\nA,069 700001,069 700002\nB,069 700003,", "", "A=069 700002; !3"},
 		{"Name,Alt Fax,Fax\nA,069 700001,069 700002\nB,069 700003,", "", "A=069 700002; B=069 700003"},
 		{google + "A,Fax alt,069 700001,Work Fax,069 700002\nB,Old fax,069 700003,,\nC,Work Fax,,,069 700004", "", "A=069 700002; !3; !4"},

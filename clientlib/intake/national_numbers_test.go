@@ -105,7 +105,7 @@ func TestCellThatIsNoFaxNumber(t *testing.T) {
 }
 
 func TestRemarkBecomesLabel(t *testing.T) {
-	for cell, want := range map[string]string{"030 5550102 (Anmeldung)": "Anmeldung", "030 5550102 (Fax)": "", "(030) 5550102": ""} {
+	for cell, want := range map[string]string{"030 5550102 (Anmeldung)": "Anmeldung", "030 5550102 (Fax)": "", "030 5550102 (Fax defekt)": "Fax defekt", "(030) 5550102": ""} {
 		var e fax.Entry
 		if !new(File).Cell(&e, 1, cell, fax.Reachable{Kind: fax.FaxNumber}) || e.Numbers[0].Label != want {
 			t.Errorf("%q gives %+v, want the label %q", cell, e.Numbers, want)

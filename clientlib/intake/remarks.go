@@ -56,8 +56,9 @@ func CheckRemark(text string) error {
 var wordRemark = regexp.MustCompile(`\d\W*\((\pL[^()\d]{1,60})\)\s*$`)
 
 // Remark returns the words in brackets after the number in text, which parsing drops, or "".
+// A word for fax on its own is no remark.
 func Remark(text string) string {
-	if m := wordRemark.FindStringSubmatch(text); m != nil && !SaysFax(m[1]) {
+	if m := wordRemark.FindStringSubmatch(text); m != nil && (!SaysFax(m[1]) || len(strings.Fields(m[1])) > 1) {
 		return strings.TrimSpace(m[1])
 	}
 	return ""

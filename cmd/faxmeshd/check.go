@@ -19,11 +19,12 @@ import (
 )
 
 // checkMachine compares the settings of the node in dir with this machine. unusable lists the
-// files, folders and programs that the node cannot use, and idle the settings without effect.
+// files and programs that the node cannot use. idle lists the settings without effect, including
+// unusable folders: those may be mounted later.
 func checkMachine(ctx context.Context, dir string, values *settings.Values) (unusable, idle []hostcheck.Finding) {
 	server := values.Server()
 	if b := backupConfig(dir, values); b != nil && server.Backup.Folder != "" {
-		unusable = hostcheck.Folder("[BACKUP] FOLDER", b.Folder)
+		idle = hostcheck.Folder("[BACKUP] FOLDER", b.Folder)
 		if name := server.Backup.Passphrase; name != "" {
 			unusable = append(unusable, hostcheck.File("[BACKUP] PASSPHRASEFILE", settingsRelative(dir, name))...)
 		}
@@ -31,7 +32,7 @@ func checkMachine(ctx context.Context, dir string, values *settings.Values) (unu
 	for _, section := range values.Numbered("FOLDER") {
 		for _, key := range []string{"IN", "OUT"} {
 			if path := values.Text(section, key); path != "" {
-				unusable = append(unusable, hostcheck.Folder("["+section+"] "+key, path)...)
+				idle = append(idle, hostcheck.Folder("["+section+"] "+key, path)...)
 			}
 		}
 	}
@@ -48,7 +49,7 @@ func checkMachine(ctx context.Context, dir string, values *settings.Values) (unu
 	}
 	ctx, cancel := context.WithTimeout(ctx, lookupTimeout)
 	defer cancel()
-	idle = hostcheck.Web(ctx, w, len(values.TrustedProxies()) > 0, net.DefaultResolver.LookupNetIP)
+	idle = append(idle, hostcheck.Web(ctx, w, len(values.TrustedProxies()) > 0, net.DefaultResolver.LookupNetIP)...)
 	return unusable, append(idle, hostcheck.Fonts(server.Documents.LibreOffice)...)
 }
 
@@ -90,7 +91,7 @@ func (a *app) checkCommand() *cobra.Command {
 		Short: "Check the settings against this machine",
 		Long: `Check the settings, and the files, folders, programs and ports that they name.
 With sudo, the checks run as the owner of the data directory, as the node does.
-Settings without effect, and the faults of a running node, are printed as warnings.`,
+Unusable folders, settings without effect and a running node's faults are warnings.`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if err := requireData(dir); err != nil {

@@ -1,6 +1,7 @@
 package node
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"sync"
@@ -30,16 +31,14 @@ func (n *Node) config() *Config { return n.live.current.Load() }
 
 func (p *parts) config() *Config { return p.live.current.Load() }
 
-// update copies the fields that can change at run time from next, and notifies the subscribers.
+// update puts next into force, except for the node's identity and ports, and notifies the subscribers.
 func (l *liveConfig) update(next *Config) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	old := l.current.Load()
-	c := *old
-	c.Place, c.Inside, c.Header, c.Receipts, c.Covers = next.Place, next.Inside, next.Header, next.Receipts, next.Covers
-	c.Trunks, c.Mail, c.Reading, c.Backups = next.Trunks, next.Mail, next.Reading, next.Backups
-	c.Directory, c.SignOn, c.OIDC, c.ObjectStore = next.Directory, next.SignOn, next.OIDC, next.ObjectStore
-	c.Off, c.Digests = next.Off, next.Digests
+	c := *next
+	c.Cluster, c.ClientNetwork, c.Station, c.Web, c.IPP, c.Follow = old.Cluster, old.ClientNetwork, old.Station, old.Web, old.IPP, old.Follow
+	c.Values = cmp.Or(c.Values, old.Values)
 	l.current.Store(&c)
 	changed := func(section string) bool { return c.Digests[section] != old.Digests[section] }
 	for _, s := range l.subscribers {

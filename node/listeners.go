@@ -6,10 +6,10 @@ import (
 	"net"
 	"time"
 
+	"github.com/faxmesh/faxmesh/clientlib/fault"
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/pause"
 	"github.com/faxmesh/faxmesh/cluster/peer"
-	"github.com/faxmesh/faxmesh/internal/hostcheck"
 )
 
 // listenRetry is the time between attempts to open a port.
@@ -26,7 +26,7 @@ func (n *Node) whenListening(network peer.Network, section, addr string, start f
 		if err == nil {
 			n.conditions.Clear(fax.AlarmGateway, section)
 			stop = start(ln)
-		} else if text := fmt.Sprintf("[%s] is off: %v; the node keeps retrying", section, hostcheck.ListenError(err, section)); text != logged {
+		} else if text := fmt.Sprintf("[%s] is off: %v; the node keeps retrying", section, fault.ListenError(err, section)); text != logged {
 			logged = text
 			n.log.Warn(text)
 			n.conditions.Raise(fax.AlarmGateway, section, text)

@@ -11,10 +11,10 @@ import (
 	"sync"
 	"time"
 
+	"github.com/faxmesh/faxmesh/clientlib/fault"
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
 	"github.com/faxmesh/faxmesh/cluster/pause"
-	"github.com/faxmesh/faxmesh/internal/hostcheck"
 	"github.com/faxmesh/faxmesh/node/desk"
 	"github.com/faxmesh/faxmesh/node/internal/mailin"
 )
@@ -69,7 +69,7 @@ func (n *Node) startMailListener(ctx context.Context, cfg *Config, g *mailin.Gat
 			}
 		}
 		if ln, err = cfg.ClientNetwork.Listen(m.Listen); err != nil {
-			err = fmt.Errorf("cannot open [MAIL] PORT: %w", hostcheck.ListenError(err, "MAIL"))
+			err = fmt.Errorf("cannot open [MAIL] PORT: %w", fault.ListenError(err, "MAIL"))
 		}
 		return ln, err
 	}

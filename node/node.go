@@ -25,8 +25,6 @@ import (
 	"github.com/faxmesh/faxmesh/cluster"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
 	"github.com/faxmesh/faxmesh/cluster/peer"
-	"github.com/faxmesh/faxmesh/internal/nodesettings"
-	"github.com/faxmesh/faxmesh/internal/offload"
 	"github.com/faxmesh/faxmesh/modem"
 	"github.com/faxmesh/faxmesh/node/clientconn"
 	"github.com/faxmesh/faxmesh/node/cover"
@@ -40,6 +38,8 @@ import (
 	"github.com/faxmesh/faxmesh/node/imaging/source"
 	"github.com/faxmesh/faxmesh/node/internal/alarm"
 	"github.com/faxmesh/faxmesh/node/internal/callhistory"
+	"github.com/faxmesh/faxmesh/node/internal/nodesettings"
+	"github.com/faxmesh/faxmesh/node/internal/offload"
 	"github.com/faxmesh/faxmesh/node/internal/recording"
 	"github.com/faxmesh/faxmesh/node/linekind"
 	"github.com/faxmesh/faxmesh/node/lines"
@@ -90,7 +90,7 @@ type Config struct {
 	Mail         Mail
 	ShippedDir   string            // folder of CLIENTSETTINGS.TXT; default: the data directory
 	Backups      *Backups          // nil disables scheduled backups
-	ObjectStore  offload.Settings  // for old documents
+	ObjectStore  ObjectStore       // for old documents
 	Printing     delivery.Program  // print command for departments; default: CUPS lp
 	OutFolders   []delivery.Folder // to which received faxes can be written
 	InFolders    []settings.InFolder
@@ -100,6 +100,9 @@ type Config struct {
 	// DrainLimit is how long calls may continue during Drain, and by default on a drained line.
 	DrainLimit time.Duration
 
+	// Values holds the effective settings; the default is an empty file. A component reads the keys
+	// that have no field above from here, and follows their section if they are live.
+	Values *settings.Values
 	// LocalSettings lists the settings from the node's file, environment and flags, for display.
 	LocalSettings settings.Layer
 
@@ -114,6 +117,9 @@ type Config struct {
 	// start, whenever the cluster's settings have changed, and periodically while Off is not empty.
 	Follow func(*Node) error
 }
+
+// ObjectStore configures the use of an object store. The zero value means none.
+type ObjectStore = offload.Settings
 
 // Documents configures the conversion of submitted documents.
 type Documents struct {
@@ -164,6 +170,9 @@ func Open(ctx context.Context, cfg Config) (_ *Node, err error) {
 	if n.log == nil {
 		n.log = slog.New(slog.DiscardHandler)
 		cfg.Cluster.Logger = n.log
+	}
+	if cfg.Values == nil {
+		cfg.Values, _, _ = nodesettings.Schema.Resolve() // the defaults are valid
 	}
 	channels := channelsOf(cfg.Lines)
 	modems := channels // closed here on error, until package lines owns them

@@ -6,7 +6,7 @@ import (
 	"sync"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
-	"github.com/faxmesh/faxmesh/internal/offload"
+	"github.com/faxmesh/faxmesh/node/internal/offload"
 )
 
 // Control RPCs for the object store, with bodies in JSON.

@@ -17,9 +17,7 @@ type Reloadable struct {
 	// means that they are empty.
 	Web     *Web
 	Seating *desk.Seating // login rules; nil leaves them unchanged
-	// Config supplies Place, Inside, Header, Receipts, Covers, Trunks, Mail, Reading, Backups,
-	// Directory, SignOn, OIDC, ObjectStore, LocalSettings, Off and Digests. Nil leaves them unchanged.
-	Config *Config
+	Config  *Config       // supplies the other live settings (settings.Key.Live); nil leaves them unchanged
 }
 
 // Reload applies r. After an error nothing has changed.

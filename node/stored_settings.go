@@ -7,7 +7,7 @@ import (
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/clientlib/settings"
-	"github.com/faxmesh/faxmesh/internal/nodesettings"
+	"github.com/faxmesh/faxmesh/node/internal/nodesettings"
 )
 
 // methodLocalSettings is the RPC that returns a node's nodesettings.Store.Local as JSON.
@@ -52,8 +52,8 @@ func (n *Node) machineSettings(ctx context.Context) map[string]settings.Layer {
 }
 
 func (n *Node) handleSettingsConsole(ctx context.Context, body []byte) (_ []byte, err error) {
-	var q nodesettings.Request
-	var r nodesettings.Response
+	var q SettingsRequest
+	var r SettingsResponse
 	if err := json.Unmarshal(body, &q); err != nil {
 		return nil, fax.Errorf(fax.Invalid, "malformed request for settings: %v", err)
 	}
@@ -82,4 +82,23 @@ func (n *Node) handleSettingsConsole(ctx context.Context, body []byte) (_ []byte
 		return nil, err
 	}
 	return json.Marshal(r)
+}
+
+// MethodSettingsConsole is the control RPC that takes a SettingsRequest and returns a SettingsResponse.
+const MethodSettingsConsole = "stored-settings"
+
+// SettingsRequest is a command from a node's console. Without Edits, Undo and Move, it lists the history.
+type SettingsRequest struct {
+	LocalUser string            `json:"local_user"` // for the activity record
+	Edits     []fax.SettingEdit `json:"edits"`
+	Undo      *uint64           `json:"undo"`
+	Move      []settings.Layer  `json:"move"`    // see config.Movable
+	DryRun    bool              `json:"dry_run"` // of Move
+}
+
+// SettingsResponse is the result of a SettingsRequest.
+type SettingsResponse struct {
+	Change  fax.SettingsChange   `json:"change"`
+	History []fax.SettingsChange `json:"history"`
+	Notes   []string             `json:"notes"` // of Move: the differences between the nodes
 }

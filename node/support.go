@@ -9,7 +9,6 @@ import (
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
-	"github.com/faxmesh/faxmesh/internal/nodesettings"
 	"github.com/faxmesh/faxmesh/node/desk"
 	"github.com/faxmesh/faxmesh/node/internal/support"
 )
@@ -26,7 +25,7 @@ const supportEntries = 1000
 
 func (n *Node) openSupport() {
 	n.cluster.HandleOwn(MethodResetPassword, n.handleResetPassword)
-	n.cluster.HandleOwn(nodesettings.MethodConsole, n.handleSettingsConsole)
+	n.cluster.HandleOwn(MethodSettingsConsole, n.handleSettingsConsole)
 	n.cluster.HandleOwn(MethodTestOIDC, n.handleTestOIDC)
 	n.cluster.HandleOwn(MethodSupport, n.handleSupport)
 }

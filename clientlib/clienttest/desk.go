@@ -1,7 +1,6 @@
 package clienttest
 
 import (
-	"context"
 	"crypto/tls"
 	"errors"
 	"fmt"
@@ -12,12 +11,10 @@ import (
 	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
-	"github.com/faxmesh/faxmesh/clientlib/settings"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
 	"github.com/faxmesh/faxmesh/cluster/presence"
 	"github.com/faxmesh/faxmesh/cluster/roaming"
 	"github.com/faxmesh/faxmesh/cluster/search"
-	"github.com/faxmesh/faxmesh/internal/nodesettings"
 	"github.com/faxmesh/faxmesh/node/desk"
 )
 
@@ -143,7 +140,7 @@ func (d *Desk) openLocked(node string) (*desk.Desk, error) {
 	if d.books != nil {
 		c.Roaming, c.Seating.Presence = sharedRoaming{d.books, m}, m
 	}
-	store, err := nodesettings.New(nodesettings.Config{Ledger: c.Ledger, Key: make([]byte, 32), Machines: func(context.Context) map[string]settings.Layer { return nil }})
+	store, err := desk.StandaloneSettings(c.Ledger, make([]byte, 32))
 	if err != nil {
 		return nil, err
 	}

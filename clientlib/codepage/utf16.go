@@ -2,6 +2,7 @@ package codepage
 
 import (
 	"bytes"
+	"strings"
 
 	"golang.org/x/text/encoding"
 	"golang.org/x/text/encoding/unicode"
@@ -34,4 +35,18 @@ func latinUTF16(b []byte, zeroIndex int) bool {
 		}
 	}
 	return n >= least && found*10 >= n*9
+}
+
+// DecodeLine strips the line ending and the byte order mark that Notepad adds, and decodes
+// the UTF-16 that PowerShell writes.
+func DecodeLine(line string) string {
+	if wide := UTF16([]byte(line)); wide != nil {
+		if len(line)%2 == 1 {
+			line += "\x00" // second byte of the line feed
+		}
+		if text, err := wide.NewDecoder().String(line); err == nil {
+			line = text
+		}
+	}
+	return strings.TrimSuffix(strings.TrimSuffix(strings.TrimPrefix(line, "\ufeff"), "\n"), "\r")
 }

@@ -1,5 +1,8 @@
 package settings
 
+// MinPassphrase is the minimum length of a backup passphrase, in bytes.
+const MinPassphrase = 10
+
 // Backup holds the settings of scheduled backups.
 type Backup struct {
 	Folder     string // empty turns scheduled backups off

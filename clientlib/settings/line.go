@@ -12,13 +12,13 @@ import (
 // lineKeys are the keys common to all line types.
 var lineKeys = []Key{
 	{Section: "LINE#", Name: "DEVICE", Kind: Text, High: 255, Help: "Serial port of the modem, or exchange:HOST:PORT for a simulated line."},
-	{Section: "LINE#", Name: "TYPE", Kind: Word, Shared: true, Help: "Line type: a modem on a serial port, a simulated modem, or a SIP trunk."},
-	{Section: "LINE#", Name: "NUMBER", Kind: Text, High: fax.MaxNumber, Shared: true, Help: "Telephone number of the line."},
-	{Section: "LINE#", Name: "STATIONID", Kind: Text, High: fax.StationLen, Shared: true, Help: "Station ID sent to remote fax machines (TSI, CSI); empty: the line's number."},
-	{Section: "LINE#", Name: "USE", Kind: Word, Default: UseBoth, Words: []string{UseBoth, UseSend, UseReceive}, Shared: true, Help: "Whether the line sends faxes, receives them, or both."},
-	{Section: "LINE#", Name: "SENDHOURS", Kind: Text, High: 255, Shared: true, Help: "When the line may dial, such as Mon-Fri 08:00-17:30, Sat; empty: always."},
-	{Section: "LINE#", Name: "ANSWERHOURS", Kind: Text, High: 255, Shared: true, Help: "When the line answers calls, such as Mon-Fri 18:00-08:00, Sat-Sun; empty: always."},
-	{Section: "LINE#", Name: "DIALPREFIX", Kind: Text, High: 64, Shared: true, Help: "Prefix dialled before each number, such as \"0,\" for an outside line (a comma is a pause). A leading T or P selects tone or pulse dialling. Digits in braces, such as a PIN, are masked in logs: 9,{4711}#."},
+	{Section: "LINE#", Name: "TYPE", Kind: Word, Scope: OfSite, Widens: true, Help: "Line type: a modem on a serial port, a simulated modem, or a SIP trunk."},
+	{Section: "LINE#", Name: "NUMBER", Kind: Text, High: fax.MaxNumber, Scope: OfSite, Widens: true, Help: "Telephone number of the line."},
+	{Section: "LINE#", Name: "STATIONID", Kind: Text, High: fax.StationLen, Scope: OfSite, Widens: true, Help: "Station ID sent to remote fax machines (TSI, CSI); empty: the line's number."},
+	{Section: "LINE#", Name: "USE", Kind: Word, Default: UseBoth, Words: []string{UseBoth, UseSend, UseReceive}, Scope: OfSite, Widens: true, Live: true, Help: "Whether the line sends faxes, receives them, or both."},
+	{Section: "LINE#", Name: "SENDHOURS", Kind: Text, High: 255, Scope: OfSite, Widens: true, Live: true, Help: "When the line may dial, such as Mon-Fri 08:00-17:30, Sat; empty: always."},
+	{Section: "LINE#", Name: "ANSWERHOURS", Kind: Text, High: 255, Scope: OfSite, Widens: true, Live: true, Help: "When the line answers calls, such as Mon-Fri 18:00-08:00, Sat-Sun; empty: always."},
+	{Section: "LINE#", Name: "DIALPREFIX", Kind: Text, High: 64, Scope: OfSite, Widens: true, Help: "Prefix dialled before each number, such as \"0,\" for an outside line (a comma is a pause). A leading T or P selects tone or pulse dialling. Digits in braces, such as a PIN, are masked in logs: 9,{4711}#."},
 }
 
 // Line holds the settings of one [LINEn] section.

@@ -25,18 +25,20 @@ const lineSection = "LINE#"
 // line. The first kind is the default for the TYPE key. Kinds may share keys.
 func ForLines(kinds ...LineKind) *Schema {
 	s := &Schema{File: ServerFile, Keys: slices.Concat(serverKeys, setupKeys, mailKeys, oidcKeys, objectStoreKeys, printerKeys, outFolderKeys, inFolderKeys, lineKeys), Check: checkServer, lines: kinds}
-	for i := range s.Keys {
-		if k := &s.Keys[i]; k.Section == lineSection && k.Name == "TYPE" {
-			k.Default = kinds[0].Type
-			for _, kind := range kinds {
-				k.Words = append(k.Words, kind.Type)
-			}
-		}
-	}
 	for _, kind := range kinds {
 		for _, k := range kind.Keys {
 			if !s.Has("LINE1", k.Name) { // skip keys shared with an earlier type
 				s.Keys = append(s.Keys, k)
+			}
+		}
+	}
+	for i := range s.Keys {
+		k := &s.Keys[i]
+		k.Shared = k.Shared || k.Scope > OfMachine
+		if k.Section == lineSection && k.Name == "TYPE" {
+			k.Default = kinds[0].Type
+			for _, kind := range kinds {
+				k.Words = append(k.Words, kind.Type)
 			}
 		}
 	}

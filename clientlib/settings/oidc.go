@@ -4,19 +4,19 @@ import "strings"
 
 // oidcKeys are the keys of [OIDC].
 var oidcKeys = []Key{
-	{Section: "OIDC", Name: "ISSUER", Kind: Text, High: 255, Shared: true, Help: "Issuer URL of an OpenID Connect provider for single sign-on (docs/setup/sign-on.md); empty: none."},
-	{Section: "OIDC", Name: "CLIENTID", Kind: Text, High: 255, Shared: true, Help: "Client ID under which the cluster is registered at the provider."},
-	{Section: "OIDC", Name: "SECRET", Kind: Text, High: 1000, Secret: true, FileKey: "SECRETFILE", SentTo: []string{"ISSUER", "AUTHORITYPEM"}, Shared: true, Help: "Client secret; empty: a public client."},
-	{Section: "OIDC", Name: "SECRETFILE", Kind: Text, File: true, High: 1000, Help: "File with the client secret, in place of SECRET. Bare file names in this section are relative to this settings file."},
-	{Section: "OIDC", Name: "AUTHORITYPEM", Kind: PEM, FileKey: "AUTHORITY", Shared: true, Help: "CA certificates that signed the server's certificate, as PEM text; empty: the system's trusted CAs."},
-	{Section: "OIDC", Name: "AUTHORITY", Kind: Text, File: true, High: 1000, Help: "PEM file with the CA certificate that signed the provider's certificate; empty: the system's trusted CAs."},
-	{Section: "OIDC", Name: "LABEL", Kind: Text, High: 64, Shared: true, Help: "Text of the button on the sign-in page; empty: a generic text in the user's language."},
-	{Section: "OIDC", Name: "SCOPES", Kind: Text, Default: "profile email", High: 1000, Shared: true, Help: "Space-separated scopes to request in addition to openid."},
-	{Section: "OIDC", Name: "NAMECLAIM", Kind: Text, Default: "preferred_username", High: 255, Shared: true, Help: "Claim with the login name."},
-	{Section: "OIDC", Name: "GROUPSCLAIM", Kind: Text, Default: "groups", High: 255, Shared: true, Help: "Claim with the person's groups, which are mapped to groups and departments. A dot selects a nested claim, as in realm_access.roles."},
-	{Section: "OIDC", Name: "MAILCLAIM", Kind: Text, High: 255, Shared: true, Help: "Claim whose mail address is trusted without verification; empty: email, if email_verified or xms_edov is true."},
-	{Section: "OIDC", Name: "REQUIRE", Kind: Text, High: 1000, Shared: true, Help: "CLAIM=VALUE that a person needs to sign on, such as groups=fax-users; empty: everybody whom the provider admits."},
-	{Section: "OIDC", Name: "ACCOUNTS", Kind: Word, Default: "own", Words: []string{"own", "directory"}, Shared: true, Help: "own: the provider's people get accounts of their own; directory: NAMECLAIM is the login name of an account from the LDAP directory."},
+	{Section: "OIDC", Name: "ISSUER", Kind: Text, High: 255, Scope: OfCluster, Live: true, Help: "Issuer URL of an OpenID Connect provider for single sign-on (docs/setup/sign-on.md); empty: none."},
+	{Section: "OIDC", Name: "CLIENTID", Kind: Text, High: 255, Scope: OfCluster, Live: true, Help: "Client ID under which the cluster is registered at the provider."},
+	{Section: "OIDC", Name: "SECRET", Kind: Text, High: 1000, Secret: true, FileKey: "SECRETFILE", SentTo: []string{"ISSUER", "AUTHORITYPEM"}, Scope: OfCluster, Live: true, Help: "Client secret; empty: a public client."},
+	{Section: "OIDC", Name: "SECRETFILE", Kind: Text, File: true, High: 1000, Live: true, Help: "File with the client secret, in place of SECRET. Bare file names in this section are relative to this settings file."},
+	{Section: "OIDC", Name: "AUTHORITYPEM", Kind: PEM, FileKey: "AUTHORITY", Scope: OfCluster, Live: true, Help: "CA certificates that signed the server's certificate, as PEM text; empty: the system's trusted CAs."},
+	{Section: "OIDC", Name: "AUTHORITY", Kind: Text, File: true, High: 1000, Live: true, Help: "PEM file with the CA certificate that signed the provider's certificate; empty: the system's trusted CAs."},
+	{Section: "OIDC", Name: "LABEL", Kind: Text, High: 64, Scope: OfCluster, Live: true, Help: "Text of the button on the sign-in page; empty: a generic text in the user's language."},
+	{Section: "OIDC", Name: "SCOPES", Kind: Text, Default: "profile email", High: 1000, Scope: OfCluster, Live: true, Help: "Space-separated scopes to request in addition to openid."},
+	{Section: "OIDC", Name: "NAMECLAIM", Kind: Text, Default: "preferred_username", High: 255, Scope: OfCluster, Live: true, Help: "Claim with the login name."},
+	{Section: "OIDC", Name: "GROUPSCLAIM", Kind: Text, Default: "groups", High: 255, Scope: OfCluster, Live: true, Help: "Claim with the person's groups, which are mapped to groups and departments. A dot selects a nested claim, as in realm_access.roles."},
+	{Section: "OIDC", Name: "MAILCLAIM", Kind: Text, High: 255, Scope: OfCluster, Live: true, Help: "Claim whose mail address is trusted without verification; empty: email, if email_verified or xms_edov is true."},
+	{Section: "OIDC", Name: "REQUIRE", Kind: Text, High: 1000, Scope: OfCluster, Live: true, Help: "CLAIM=VALUE that a person needs to sign on, such as groups=fax-users; empty: everybody whom the provider admits."},
+	{Section: "OIDC", Name: "ACCOUNTS", Kind: Word, Default: "own", Words: []string{"own", "directory"}, Scope: OfCluster, Live: true, Help: "own: the provider's people get accounts of their own; directory: NAMECLAIM is the login name of an account from the LDAP directory."},
 }
 
 // OIDC holds the settings of single sign-on. Issuer is empty if it is off.

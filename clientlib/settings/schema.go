@@ -24,6 +24,17 @@ const (
 	PEM                  // certificates in PEM format, or empty
 )
 
+// Scope is the part of a cluster that a setting describes.
+type Scope int
+
+// The scopes, from the narrowest to the widest.
+const (
+	OfMachine Scope = iota // never stored in the cluster: commands, devices, paths and listen addresses
+	OfNode
+	OfSite
+	OfCluster
+)
+
 // Key describes one setting. A Section that ends in # stands for the numbered sections
 // [NAME1], [NAME2] and so on.
 type Key struct {
@@ -38,9 +49,14 @@ type Key struct {
 	File, FileList bool
 	// PortOptional is set if a HostPort may be a host alone.
 	PortOptional bool
-	// Shared is set if the cluster can store the value. Commands, devices, paths and listen addresses
-	// are never shared. A stored value never names a file, even if File is set.
+	// Scope is how far the value is inherited. If Widens is set, an administrator may store it for
+	// more, as for a trunk that all sites share. A stored value never names a file, even if File is set.
+	Scope  Scope
+	Widens bool
+	// Shared reports whether the cluster can store the value. ForLines derives it from Scope.
 	Shared bool
+	// Live is set if a running node applies a change. A trunk is reopened for a change of any other key.
+	Live bool
 	// Secret is set if the value is never shown. SentTo lists the keys of the section that decide who
 	// receives it; a stored secret must be entered again when one of them changes.
 	Secret bool

@@ -24,6 +24,9 @@ type Setting struct {
 // Name returns SECTION.KEY.
 func (s Setting) Name() string { return s.Section + "." + s.Key }
 
+// IsLocal reports whether s was given on the machine.
+func (s Setting) IsLocal() bool { return !s.Stored && s.Origin != DefaultOrigin }
+
 // Layer is one source of settings. Later layers override earlier ones.
 type Layer []Setting
 
@@ -187,7 +190,7 @@ func (v *Values) All() []Setting {
 
 // Local returns the settings that were given on this machine.
 func (v *Values) Local() Layer {
-	return slices.DeleteFunc(v.All(), func(s Setting) bool { return s.Stored || s.Origin == DefaultOrigin })
+	return slices.DeleteFunc(v.All(), func(s Setting) bool { return !s.IsLocal() })
 }
 
 func (v *Values) fault(section, key, format string, args ...any) error {

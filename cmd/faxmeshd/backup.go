@@ -13,17 +13,14 @@ import (
 	"slices"
 	"time"
 
+	"github.com/spf13/cobra"
+
 	"github.com/faxmesh/faxmesh/clientlib/settings"
 	"github.com/faxmesh/faxmesh/cluster/archive"
 	"github.com/faxmesh/faxmesh/cluster/backup"
 	"github.com/faxmesh/faxmesh/cluster/control"
 	"github.com/faxmesh/faxmesh/cmd/terminal"
-	"github.com/faxmesh/faxmesh/internal/nodesettings"
-	"github.com/spf13/cobra"
 )
-
-// minPassphrase is the minimum length of a backup passphrase, in bytes.
-const minPassphrase = nodesettings.MinPassphrase
 
 type backupFlags struct {
 	dir            string
@@ -157,14 +154,29 @@ func (b *backupFlags) request(values *settings.Values) (order backup.Order, err 
 	return order, nil
 }
 
+// scheduled implements config.Machine.BackupInputs.
+func (b backupFlags) scheduled(values *settings.Values) (passphrase string, _ []backup.File, err error) {
+	passphrase, file := values.Secret("BACKUP", "PASSPHRASE")
+	if b.passphraseFile = settingsRelative(b.dir, file); passphrase == "" {
+		if passphrase, err = b.newPassphrase(terminal.Terminal{}); err != nil {
+			return "", nil, fmt.Errorf("[BACKUP] PASSPHRASEFILE: %w", err)
+		}
+	}
+	if current, err := new(app).quiet().readSettings(b.dir, nil); err == nil { // a mistake in the file must not stop the backups
+		values = current
+	}
+	order, err := b.request(values)
+	return passphrase, order.Files, err
+}
+
 func (b *backupFlags) newPassphrase(t terminal.Terminal) (passphrase string, err error) {
 	if b.passphraseFile != "" {
 		passphrase, err = terminal.PasswordFile(b.passphraseFile)
 	} else {
 		passphrase, err = t.AskTwice("Backup passphrase: ", "use --passphrase-file")
 	}
-	if err == nil && len(passphrase) < minPassphrase {
-		err = fmt.Errorf("the passphrase must have at least %d characters; use several words and store them safely, because the backup cannot be read without them", minPassphrase)
+	if err == nil && len(passphrase) < settings.MinPassphrase {
+		err = fmt.Errorf("the passphrase must have at least %d characters; use several words and store them safely, because the backup cannot be read without them", settings.MinPassphrase)
 	}
 	return passphrase, err
 }

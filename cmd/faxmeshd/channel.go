@@ -13,13 +13,21 @@ import (
 	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib/settings"
-	"github.com/faxmesh/faxmesh/internal/nodesettings"
 	"github.com/faxmesh/faxmesh/modem"
 	"github.com/faxmesh/faxmesh/modem/plug"
 	"github.com/faxmesh/faxmesh/node"
+	"github.com/faxmesh/faxmesh/node/config"
 	"github.com/faxmesh/faxmesh/node/linekind"
 	"github.com/faxmesh/faxmesh/node/queue"
 )
+
+// openModems opens the lines that are not trunks, and adds them to cfg.
+func openModems(ctx context.Context, cfg *node.Config, configured []settings.Line) {
+	cfg.Lines = openLines(ctx, kinds, configured, cfg.Cluster.Logger)
+	if cfg.Retry = retryPolicy(cfg.Lines); len(cfg.Trunks) > 0 {
+		cfg.Retry.Minute = time.Minute
+	}
+}
 
 // openLines opens all modem lines concurrently, so that an unresponsive modem delays no
 // other. A line that carries several calls has one channel per call, named line1.1, line1.2
@@ -32,7 +40,7 @@ func openLines(ctx context.Context, kinds linekind.Table, configured []settings.
 	for i, l := range configured {
 		kind, channels := kinds.Of(l), 1
 		if kind.OpenTrunk != nil {
-			continue // see trunkConfig
+			continue // the node opens its trunks
 		}
 		if kind.Channels != nil {
 			channels = kind.Channels(l)
@@ -139,4 +147,4 @@ func (e *lastInput) Heard() time.Time {
 }
 
 // The supported line types, and the keys of NCFXSERVER.DAT.
-var kinds, schema = nodesettings.Kinds, nodesettings.Schema
+var kinds, schema = config.Kinds, config.Schema

@@ -2,11 +2,11 @@ package main
 
 import (
 	"context"
+	"crypto/tls"
 	"errors"
 	"fmt"
 	"log/slog"
 	"maps"
-	"net"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -14,44 +14,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/faxmesh/faxmesh/clientlib/settings"
-	"github.com/faxmesh/faxmesh/internal/hostcheck"
 	"github.com/faxmesh/faxmesh/node"
 )
-
-// checkMachine compares the settings of the node in dir with this machine. unusable lists the
-// files and programs that the node cannot use. idle lists the settings without effect, including
-// unusable folders: those may be mounted later.
-func checkMachine(ctx context.Context, dir string, values *settings.Values) (unusable, idle []hostcheck.Finding) {
-	server := values.Server()
-	if b := backupConfig(dir, values); b != nil && server.Backup.Folder != "" {
-		idle = hostcheck.Folder("[BACKUP] FOLDER", b.Folder)
-		if name := server.Backup.Passphrase; name != "" {
-			unusable = append(unusable, hostcheck.File("[BACKUP] PASSPHRASEFILE", settingsRelative(dir, name))...)
-		}
-	}
-	for _, section := range values.Numbered("FOLDER") {
-		for _, key := range []string{"IN", "OUT"} {
-			if path := values.Text(section, key); path != "" {
-				idle = append(idle, hostcheck.Folder("["+section+"] "+key, path)...)
-			}
-		}
-	}
-	for _, key := range []string{"GHOSTSCRIPT", "LIBREOFFICE", "CHROMIUM", "RSVGCONVERT", "HEIFCONVERT"} {
-		unusable = append(unusable, hostcheck.Program("[DOCUMENTS] "+key, values.Text("DOCUMENTS", key))...)
-	}
-	if len(server.Printing) > 0 {
-		unusable = append(unusable, hostcheck.Program("[PRINTING] COMMAND", server.Printing[0])...)
-	}
-	w := server.Web
-	w.Certificate, w.Key = settingsRelative(dir, w.Certificate), settingsRelative(dir, w.Key)
-	if printer := values.IPP(); printer.Listen != "" && printer.TLS {
-		w.Certificate = "" // it may be meant for the fax printer only
-	}
-	ctx, cancel := context.WithTimeout(ctx, lookupTimeout)
-	defer cancel()
-	idle = append(idle, hostcheck.Web(ctx, w, len(values.TrustedProxies()) > 0, net.DefaultResolver.LookupNetIP)...)
-	return unusable, append(idle, hostcheck.Fonts(server.Documents.LibreOffice)...)
-}
 
 // findings runs the checks of config check in the running node, and returns their texts by setting.
 func (s *liveSettings) findings(ctx context.Context) map[string]string {
@@ -63,12 +27,10 @@ func (s *liveSettings) findings(ctx context.Context) map[string]string {
 	for _, f := range slices.Concat(r.Warnings, r.Ignored) {
 		found[faultSubject(f)] = f.Error()
 	}
-	for _, f := range slices.Concat(checkMachine(ctx, s.dir, r.Values)) {
+	for _, f := range slices.Concat(machine(s.dir).Check(ctx, r.Values)) {
 		found[f.Setting] = f.Text
 	}
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	for _, c := range changesBetween(s.inForce, r.Values.All()) {
+	for _, c := range s.Pending(r.Values) {
 		if c.Restart && found[c.String()] == "" {
 			found[c.String()] = c.String() + " has changed in the settings file; restart the node to apply it"
 		}
@@ -121,8 +83,10 @@ func (a *app) check(ctx context.Context, dir string) error {
 	_, setupErr := planFirstStart(dir, values, cfg.Cluster.Logger)
 	_, _, readerErr := cfg.Reading.Reader(ctx, "")
 	errs := []error{setupErr, readerErr, a.checkClientSettings(shipped)}
-	if cfg.Web != nil {
-		errs = append(errs, checkKeyPair("WEB", cfg.Web.CertificateFile, cfg.Web.KeyFile))
+	if w := cfg.Web; w != nil && w.CertificateFile != "" {
+		if _, err := tls.LoadX509KeyPair(w.CertificateFile, w.KeyFile); err != nil {
+			errs = append(errs, fmt.Errorf("[WEB] CERTIFICATE and KEY: %w", err))
+		}
 	}
 	for _, part := range slices.Sorted(maps.Keys(cfg.Off)) {
 		errs = append(errs, cfg.Off[part])
@@ -131,7 +95,7 @@ func (a *app) check(ctx context.Context, dir string) error {
 		errs = append(errs, f)
 	}
 	warnings := append(cfg.Cluster.AddressWarnings(), a.nodeFaults(ctx, dir, values)...)
-	unusable, idle := checkMachine(ctx, dir, values)
+	unusable, idle := machine(dir).Check(ctx, values)
 	for _, f := range unusable {
 		errs = append(errs, errors.New(f.Text))
 	}

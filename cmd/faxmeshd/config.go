@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"log/slog"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -15,11 +16,21 @@ import (
 
 	"github.com/faxmesh/faxmesh/clientlib/policy"
 	"github.com/faxmesh/faxmesh/clientlib/settings"
-	"github.com/faxmesh/faxmesh/internal/nodesettings"
+	"github.com/faxmesh/faxmesh/node"
+	"github.com/faxmesh/faxmesh/node/config"
 )
 
 func serverPath(dir string) string {
 	return filepath.Join(dir, settings.ServerFolder, settings.ServerFile)
+}
+
+func machine(dir string) config.Machine {
+	return config.Machine{Dir: dir, Folder: settingsFolder(dir), BackupInputs: backupFlags{dir: dir}.scheduled}
+}
+
+// nodeConfig loads the node in dir. Every command that starts or checks a node calls it.
+func nodeConfig(dir string, values *settings.Values, log *slog.Logger) (node.Config, error) {
+	return machine(dir).Load(values, clusterOptions(dir, values, log))
 }
 
 // readSettings returns the effective settings of the node in dir; see resolveSettings.
@@ -30,12 +41,12 @@ func (a *app) readSettings(dir string, flags settings.Layer) (*settings.Values, 
 
 // resolveSettings puts the local settings on top of the node's last copy of the cluster's. It prints
 // warnings to Err.
-func (a *app) resolveSettings(dir string, flags settings.Layer) (nodesettings.Resolved, error) {
+func (a *app) resolveSettings(dir string, flags settings.Layer) (config.Resolved, error) {
 	local, err := a.localSettings(dir, flags)
 	if err != nil {
-		return nodesettings.Resolved{}, err
+		return config.Resolved{}, err
 	}
-	stored, err := nodesettings.Load(dir)
+	stored, err := machine(dir).Stored()
 	if err != nil {
 		fmt.Fprintf(a.Err, "%s: warning: cannot read the copy of the cluster's settings: %v\n", program, err)
 	}
@@ -97,10 +108,10 @@ settings that a start would use.`,
 	}
 	show.Flags().BoolVar(&asJSON, "json", false, "print JSON")
 	dataFlag(show, &dir)
-	config := group("config", "Check and show a node's settings, and change the cluster's",
+	cmd := group("config", "Check and show a node's settings, and change the cluster's",
 		"  faxmeshd config check --data /var/lib/faxmesh\n  faxmeshd config show --data /var/lib/faxmesh\n  faxmeshd config undo --data /var/lib/faxmesh", check, show)
-	config.AddCommand(a.clusterSettingCommands()...)
-	return config
+	cmd.AddCommand(a.clusterSettingCommands()...)
+	return cmd
 }
 
 func (a *app) checkClientSettings(path string) error {

@@ -12,7 +12,8 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/settings"
 	"github.com/faxmesh/faxmesh/cmd/internal/settingcmd"
 	"github.com/faxmesh/faxmesh/cmd/terminal"
-	"github.com/faxmesh/faxmesh/internal/nodesettings"
+	"github.com/faxmesh/faxmesh/node"
+	"github.com/faxmesh/faxmesh/node/config"
 )
 
 // console changes the cluster's settings through the running node, without a login.
@@ -31,24 +32,24 @@ func (a *app) clusterSettingCommands() []*cobra.Command {
 	return commands
 }
 
-func (c *console) call(ctx context.Context, q nodesettings.Request) (r nodesettings.Response, err error) {
+func (c *console) call(ctx context.Context, q node.SettingsRequest) (r node.SettingsResponse, err error) {
 	q.LocalUser = c.user
-	err = c.quiet().callNode(ctx, c.dir, nodesettings.MethodConsole, requestTimeout, q, &r)
+	err = c.quiet().callNode(ctx, c.dir, node.MethodSettingsConsole, requestTimeout, q, &r)
 	return r, err
 }
 
 func (c *console) ChangeSettings(ctx context.Context, edits []fax.SettingEdit) (fax.SettingsChange, error) {
-	r, err := c.call(ctx, nodesettings.Request{Edits: edits})
+	r, err := c.call(ctx, node.SettingsRequest{Edits: edits})
 	return r.Change, err
 }
 
 func (c *console) SettingsHistory(ctx context.Context) ([]fax.SettingsChange, error) {
-	r, err := c.call(ctx, nodesettings.Request{})
+	r, err := c.call(ctx, node.SettingsRequest{})
 	return r.History, err
 }
 
 func (c *console) UndoSettings(ctx context.Context, id uint64) (fax.SettingsChange, error) {
-	r, err := c.call(ctx, nodesettings.Request{Undo: &id})
+	r, err := c.call(ctx, node.SettingsRequest{Undo: &id})
 	return r.Change, err
 }
 
@@ -78,7 +79,7 @@ func (c *console) move(ctx context.Context, dryRun bool) error {
 	if err != nil {
 		return err
 	}
-	sections, err := nodesettings.Movable(values, func(name string) (string, error) { return settingcmd.ReadValue(settingsRelative(c.dir, name), c.In) })
+	sections, err := config.Movable(values, func(name string) (string, error) { return settingcmd.ReadValue(settingsRelative(c.dir, name), c.In) })
 	if err != nil {
 		return err
 	}
@@ -86,7 +87,7 @@ func (c *console) move(ctx context.Context, dryRun bool) error {
 		c.printLine("nothing to move: this node sets only what belongs to its machine")
 		return nil
 	}
-	r, err := c.call(ctx, nodesettings.Request{Move: sections, DryRun: dryRun})
+	r, err := c.call(ctx, node.SettingsRequest{Move: sections, DryRun: dryRun})
 	if err != nil {
 		return fmt.Errorf("nothing was moved: %w", err)
 	}
@@ -117,7 +118,7 @@ func (c *console) removeFromFile(sections []settings.Layer) error {
 	old, removed := f.Bytes(), []string(nil)
 	for _, section := range sections {
 		elsewhere := slices.IndexFunc(section, func(s settings.Setting) bool {
-			return nodesettings.IsLocal(s) && !strings.HasPrefix(s.Origin, f.Name+":")
+			return s.IsLocal() && !strings.HasPrefix(s.Origin, f.Name+":")
 		})
 		if elsewhere >= 0 {
 			c.printLine("[%s] is still set by %s; remove it there, restart the node and repeat this command", section[0].Section, section[elsewhere].Origin)

@@ -2,66 +2,16 @@ package main
 
 import (
 	"errors"
-	"fmt"
 	"time"
 
 	"github.com/spf13/cobra"
 
-	"github.com/faxmesh/faxmesh/clientlib/directory"
-	"github.com/faxmesh/faxmesh/clientlib/settings"
 	"github.com/faxmesh/faxmesh/cmd/terminal"
 	"github.com/faxmesh/faxmesh/node"
 )
 
 // directoryTestTimeout is longer than the node needs to give up on a silent directory.
 const directoryTestTimeout = 30 * time.Second
-
-// directoryConfig returns the configuration of the two LDAP features: the address book (nil if
-// it is off) and login with directory passwords.
-func directoryConfig(dir string, values *settings.Values) (book *node.Directory, signOn node.SignOn, err error) {
-	d, search := values.Server().Directory, values.DirectorySearch()
-	open := func(address string) (*directory.Source, error) {
-		source, err := directory.Parse(address)
-		if err == nil && d.Authority != "" {
-			err = source.Trust(settingsRelative(dir, d.Authority))
-		} else if err == nil {
-			source.Roots, err = readAuthority(dir, values, "DIRECTORY")
-		}
-		if source.Password, _ = values.Secret("DIRECTORY", "PASSWORD"); err == nil && d.Password != "" {
-			source.Password, err = terminal.PasswordFile(settingsRelative(dir, d.Password))
-		}
-		if err != nil {
-			return nil, fmt.Errorf("[DIRECTORY] settings: %w", err)
-		}
-		source.Account, source.Referrals, source.GroupBase = d.Account, search.Referrals, search.GroupBase
-		source.Group, source.LoginAttribute = search.BookGroup, search.LoginAttribute
-		return &source, nil
-	}
-	if d.Address != "" {
-		source, err := open(d.Address)
-		if err != nil {
-			return nil, signOn, err
-		}
-		book = &node.Directory{Source: source, Book: d.Book, Every: time.Duration(d.Hours) * time.Hour}
-	}
-	if search.SignOn == "" {
-		return book, signOn, nil
-	}
-	var servers []*directory.Source
-	for _, address := range directory.SplitURLs(search.SignOn) {
-		if err := directory.CheckURL(address); err != nil { // an ignored filter would admit everybody
-			return nil, signOn, fmt.Errorf("[DIRECTORY] SIGNON: %w", err)
-		}
-		source, err := open(address)
-		if err != nil {
-			return nil, signOn, err
-		}
-		if servers = append(servers, source); !source.SameSearch(servers[0]) {
-			return nil, signOn, errors.New("[DIRECTORY] SIGNON: the URLs must have the same base DN and filter, because they name servers of one directory")
-		}
-	}
-	return book, node.SignOn{Source: servers[0], Replicas: servers[1:], CreateAtLogin: !search.CreateAll, Every: search.Every, MaxMissing: search.MaxMissing}, nil
-}
 
 func (a *app) directoryCommand() *cobra.Command {
 	var dir, passwordFile string

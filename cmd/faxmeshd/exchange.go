@@ -10,8 +10,8 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/faxmesh/faxmesh/clientlib/fault"
 	"github.com/faxmesh/faxmesh/cmd/terminal"
-	"github.com/faxmesh/faxmesh/internal/hostcheck"
 	"github.com/faxmesh/faxmesh/modem/exchange"
 )
 
@@ -80,7 +80,7 @@ func (a *app) exchange(ctx context.Context, s exchangeFlags) error {
 	}
 	ln, err := net.Listen("tcp", s.listen)
 	if err != nil {
-		return hostcheck.PortError(err, "--listen", "--listen")
+		return fault.PortError(err, "--listen", "--listen")
 	}
 	defer ln.Close()
 	at, err := netip.ParseAddrPort(ln.Addr().String())

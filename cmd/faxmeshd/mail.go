@@ -1,92 +1,16 @@
 package main
 
 import (
-	"cmp"
 	"context"
-	"crypto/x509"
 	"errors"
-	"fmt"
-	"log/slog"
-	"os"
-	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
-	"github.com/faxmesh/faxmesh/clientlib/settings"
 	"github.com/faxmesh/faxmesh/cmd/terminal"
 	"github.com/faxmesh/faxmesh/node"
 )
-
-// mailConfig returns the mail configuration of the node in dir, with the files that it names read.
-func mailConfig(dir string, values *settings.Values) (cfg node.Mail, err error) {
-	m := values.Mail()
-	if m.OAuthRefresh != "" {
-		file := tokenFile(settingsRelative(dir, m.OAuthRefresh))
-		if m.OAuthRefresh, err = file.read(); err != nil {
-			return cfg, fmt.Errorf("[MAIL] OAUTHREFRESHFILE: %w", err)
-		}
-		cfg.RefreshStore = file
-	} else {
-		m.OAuthRefresh, _ = values.Secret("MAIL", "OAUTHREFRESH")
-	}
-	for key, secret := range map[string]*string{"PASSWORD": &m.SMTP.Password, "IMAPPASSWORD": &m.IMAP.Password, "OAUTHSECRET": &m.OAuthSecret} {
-		if *secret, err = readSecret(dir, values, "MAIL", key); err != nil {
-			return cfg, err
-		}
-	}
-	m.Certificate, m.Key = settingsRelative(dir, m.Certificate), settingsRelative(dir, m.Key)
-	cfg.Mail = m
-	cfg.Roots, err = readAuthority(dir, values, "MAIL")
-	return cfg, err
-}
-
-// tokenFile is the path of the file that holds the OAuth2 refresh token.
-type tokenFile string
-
-// read returns the first line. Unlike a password, it may be long, as Microsoft's tokens are.
-func (f tokenFile) read() (string, error) {
-	data, _ := os.ReadFile(string(f)) // PasswordFile reports the error
-	if line, _, _ := strings.Cut(string(data), "\n"); len(line) > terminal.MaxPassword && !strings.Contains(line, "\x00") {
-		return strings.Trim(line, "\ufeff\r"), nil
-	}
-	return terminal.PasswordFile(string(f))
-}
-
-func (f tokenFile) Load() string {
-	token, _ := f.read() // after an error, the token in memory stays in use
-	return token
-}
-
-// Save overwrites the file in place, so that it keeps its owner and is never empty.
-func (f tokenFile) Save(token string) {
-	file, err := os.OpenFile(string(f), os.O_WRONLY, 0)
-	if err == nil {
-		_, err = file.WriteString(token + "\n")
-		err = cmp.Or(err, file.Truncate(int64(len(token)+1)), file.Sync(), file.Close())
-	}
-	if err != nil {
-		slog.Warn("cannot save the new OAuth2 refresh token; make [MAIL] OAUTHREFRESHFILE writable, or mail may fail after a restart", "err", err)
-	}
-}
-
-// readAuthority returns the certificates of a section's AUTHORITY or AUTHORITYPEM, or nil if it has neither.
-func readAuthority(dir string, values *settings.Values, section string) (_ *x509.CertPool, err error) {
-	name, pem := values.Text(section, "AUTHORITY"), []byte(values.Text(section, "AUTHORITYPEM"))
-	if name != "" {
-		if pem, err = os.ReadFile(settingsRelative(dir, name)); err != nil {
-			return nil, fmt.Errorf("[%s] AUTHORITY: %w", section, err)
-		}
-	} else if len(pem) == 0 {
-		return nil, nil
-	}
-	roots := x509.NewCertPool()
-	if !roots.AppendCertsFromPEM(pem) {
-		return nil, fmt.Errorf("[%s] AUTHORITY: %s has no PEM certificate", section, name)
-	}
-	return roots, nil
-}
 
 const mailTestTimeout = time.Minute
 
@@ -104,7 +28,7 @@ in to the IMAP mailbox, if one is set. The node need not be running.`,
 			if err != nil {
 				return err
 			}
-			cfg, err := mailConfig(dir, values)
+			cfg, err := machine(dir).Mail(values)
 			if err != nil {
 				return err
 			}

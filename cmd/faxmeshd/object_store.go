@@ -2,38 +2,14 @@ package main
 
 import (
 	"context"
-	"fmt"
 	"time"
 
-	"github.com/faxmesh/faxmesh/clientlib/settings"
+	"github.com/spf13/cobra"
+
 	"github.com/faxmesh/faxmesh/cluster/backup"
 	"github.com/faxmesh/faxmesh/cluster/control"
-	"github.com/faxmesh/faxmesh/internal/objectstore"
-	"github.com/faxmesh/faxmesh/internal/offload"
 	"github.com/faxmesh/faxmesh/node"
-	"github.com/spf13/cobra"
 )
-
-// objectStoreConfig returns the settings of the object store, which are zero if there is none.
-func objectStoreConfig(dir string, values *settings.Values) (cfg offload.Settings, err error) {
-	const section = "OBJECTSTORE"
-	text := func(key string) string { return values.Text(section, key) }
-	s3 := objectstore.S3{URL: text("URL"), Bucket: text("BUCKET"), Region: text("REGION"), AccessKey: text("ACCESSKEY")}
-	if s3.URL == "" {
-		return cfg, nil
-	}
-	if s3.Secret, err = readSecret(dir, values, section, "SECRET"); err != nil {
-		return cfg, err
-	}
-	if s3.Roots, err = readAuthority(dir, values, section); err != nil {
-		return cfg, err
-	}
-	bucket, err := s3.Open()
-	if err != nil {
-		return cfg, fmt.Errorf("[%s] URL: %w", section, err)
-	}
-	return offload.Settings{Bucket: bucket, Age: time.Duration(values.Int(section, "DAYS")) * 24 * time.Hour, Recall: values.Flag(section, "RECALL")}, nil
-}
 
 func (a *app) adoptStoreCommand() *cobra.Command {
 	var dir string

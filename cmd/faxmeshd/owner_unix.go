@@ -49,7 +49,7 @@ func serviceOwner(dir string) (o owner, ok bool) {
 }
 
 // nodeEntries lists the entries of a data directory that a node must be able to write.
-var nodeEntries = []string{settings.ServerFolder, datadir.Own, datadir.New, datadir.Former, datadir.Spool, "calls", trunkFolder, "uploads",
+var nodeEntries = []string{settings.ServerFolder, datadir.Own, datadir.New, datadir.Former, datadir.Spool, "calls", "sip", "uploads",
 	"scratch", "cache", "printed", "lines.json", "stations.json"}
 
 // prepareHandOver returns a function to call after writing to dir as root. The function chowns

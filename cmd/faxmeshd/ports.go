@@ -6,7 +6,6 @@ import (
 
 	"github.com/faxmesh/faxmesh/clientlib/fault"
 	"github.com/faxmesh/faxmesh/clientlib/settings"
-	"github.com/faxmesh/faxmesh/internal/hostcheck"
 )
 
 // checkPorts fails early, naming the setting to change, if the node cannot listen on its
@@ -15,7 +14,7 @@ func checkPorts(v *settings.Values) error {
 	server := v.Server()
 	explain := func(err error, prefix string) error {
 		name := func(key string) string { return fmt.Sprintf("[NETWORK] %s (%s)", key, v.Origin("NETWORK", key)) }
-		return hostcheck.PortError(err, name(prefix+"ADDRESS"), name(prefix+"PORT"))
+		return fault.PortError(err, name(prefix+"ADDRESS"), name(prefix+"PORT"))
 	}
 	if err := checkTCP(server.Client.Bind); err != nil {
 		return explain(err, "SERVERTCP")
@@ -35,7 +34,7 @@ func closedPorts(v *settings.Values) (warnings []string) {
 			continue
 		}
 		if err := checkTCP(l.addr); err != nil && !fault.PortForbidden(err) {
-			warnings = append(warnings, hostcheck.ListenError(err, l.section).Error())
+			warnings = append(warnings, fault.ListenError(err, l.section).Error())
 		}
 	}
 	return warnings

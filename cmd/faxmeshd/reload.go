@@ -4,115 +4,95 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"log/slog"
+	"maps"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/spf13/cobra"
 
+	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/clientlib/settings"
+	"github.com/faxmesh/faxmesh/node"
+	"github.com/faxmesh/faxmesh/node/config"
 )
 
 // Control RPCs for the settings of a running node.
 const (
-	methodReload   = "reload"   // returns a reloadResult
+	methodReload   = "reload"   // returns a config.Reloaded
 	methodSettings = "settings" // returns a settingsReport
 )
-
-// reloadableSections lists the sections that loadServices applies as a whole, as it does trunks.
-var reloadableSections = []string{"TELEPHONE", "HEADER", "MAIL", "DIRECTORY", "OIDC", "READING", "BACKUP", "OBJECTSTORE"}
-
-// reloadableKeys lists the keys of other sections that a reload applies. The rest need a restart.
-var reloadableKeys = map[string][]string{
-	"NODE":     {"DRAINLIMIT"},
-	"WEB":      {"CERTIFICATE", "KEY", "TRUSTEDPROXIES", "URL", "ADVERTISE", "ACME", "ACMEDIRECTORY"},
-	"NETWORK":  {"ALLOWAUTOACCOUNTCREATION", "ACCOUNTINUSE"},
-	"SESSION":  {"IDLELIMIT", "LIFELIMIT"},
-	"VISITORS": {"MOST", "MOSTPERADDRESS", "MOSTPERMINUTE", "GRACE"},
-	"LINE":     {"USE", "SENDHOURS", "ANSWERHOURS"},
-}
-
-// settingChange is a difference between the settings in force and the settings file.
-type settingChange struct {
-	Section string `json:"section"`
-	Key     string `json:"key,omitempty"` // empty if the whole section was added or removed
-	Restart bool   `json:"restart"`       // a reload does not apply it
-}
-
-func (c settingChange) String() string { return strings.TrimSpace("[" + c.Section + "] " + c.Key) }
-
-// changesBetween returns the differences between two complete lists of settings.
-func changesBetween(inForce, wanted []settings.Setting) (changes []settingChange) {
-	for _, s := range slices.Concat(inForce, wanted) {
-		sameSection := func(other settings.Setting) bool { return other.Section == s.Section }
-		sameValue := func(other settings.Setting) bool { return sameKey(s)(other) && other.Value == s.Value }
-		c := settingChange{s.Section, s.Key, !slices.Contains(reloadableKeys[strings.TrimRight(s.Section, "0123456789")], s.Key)}
-		switch {
-		case !slices.ContainsFunc(inForce, sameSection) || !slices.ContainsFunc(wanted, sameSection):
-			c.Key, c.Restart = "", true
-		case slices.ContainsFunc(inForce, sameValue) && slices.ContainsFunc(wanted, sameValue):
-			continue
-		}
-		if slices.Contains(reloadableSections, s.Section) || isTrunk(s.Section, inForce, wanted) {
-			c.Restart = false
-		}
-		if !slices.Contains(changes, c) {
-			changes = append(changes, c)
-		}
-	}
-	return changes
-}
-
-// isTrunk reports whether section is a line that is a modem in neither list.
-func isTrunk(section string, inForce, wanted []settings.Setting) bool {
-	modem := func(s settings.Setting) bool {
-		return s.Section == section && s.Key == "TYPE" && kinds.Of(settings.Line{Type: s.Value}).OpenTrunk == nil
-	}
-	return strings.HasPrefix(section, "LINE") && !slices.ContainsFunc(inForce, modem) && !slices.ContainsFunc(wanted, modem)
-}
-
-// afterReload returns the settings in force once wanted has been applied, except for the sections
-// in unusable and the changes that need a restart.
-func afterReload(inForce, wanted []settings.Setting, unusable map[string]error) (all []settings.Setting) {
-	changes := changesBetween(inForce, wanted)
-	held := func(s settings.Setting) bool {
-		return slices.ContainsFunc(changes, func(c settingChange) bool {
-			return c.Section == s.Section && (c.Key == "" || c.Key == s.Key) && (c.Restart || unusable[s.Section] != nil)
-		})
-	}
-	for _, s := range wanted {
-		if !held(s) {
-			all = append(all, s)
-		} else if i := slices.IndexFunc(inForce, sameKey(s)); i >= 0 {
-			all = append(all, inForce[i])
-		}
-	}
-	for _, s := range inForce {
-		if held(s) && !slices.ContainsFunc(wanted, sameKey(s)) {
-			all = append(all, s)
-		}
-	}
-	return all
-}
-
-func sameKey(s settings.Setting) func(settings.Setting) bool {
-	return func(other settings.Setting) bool { return other.Section == s.Section && other.Key == s.Key }
-}
-
-// reloadResult names the changed settings.
-type reloadResult struct {
-	Applied []string `json:"applied"`
-	Restart []string `json:"needs_restart"`
-	// Overridden names the settings that have no effect, because the cluster's policy sets them.
-	Overridden []string `json:"overridden,omitempty"`
-	// Unusable gives the reason for each section that the node cannot apply yet.
-	Unusable []string `json:"unusable,omitempty"`
-}
 
 // settingsReport is the response to methodSettings.
 type settingsReport struct {
 	InForce []settings.Setting `json:"in_force"`
-	Pending []settingChange    `json:"pending"`
+	Pending []config.Change    `json:"pending"`
 	Invalid string             `json:"invalid"` // why the settings file cannot be used, if so
+}
+
+// liveSettings connects a running node to its settings file.
+type liveSettings struct {
+	*config.Live
+	app       *app
+	dir       string
+	node      *node.Node
+	log       *slog.Logger
+	reloading sync.Mutex // the file that was read last is applied last
+}
+
+// reload reads the settings file and applies it. It logs the outcome.
+func (s *liveSettings) reload() (result config.Reloaded, err error) {
+	s.reloading.Lock()
+	defer s.reloading.Unlock()
+	local, err := s.app.localSettings(s.dir, nil)
+	if err == nil {
+		result, err = s.Reload(s.node, local)
+	}
+	if err != nil {
+		s.log.Error("settings not reloaded; the previous ones stay in force", "err", err)
+	}
+	return result, err
+}
+
+// serve handles methodReload and methodSettings.
+func (s *liveSettings) serve() {
+	s.node.Cluster().HandleOwn(methodReload, func(context.Context, []byte) ([]byte, error) {
+		result, err := s.reload()
+		if err != nil {
+			return nil, fax.Errorf(fax.Invalid, "the node keeps its settings: %v", err)
+		}
+		return json.Marshal(result)
+	})
+	s.node.Cluster().HandleOwn(methodSettings, func(context.Context, []byte) ([]byte, error) {
+		r := settingsReport{InForce: s.InForce(s.node)}
+		if values, err := s.app.readSettings(s.dir, nil); err != nil {
+			r.Invalid = err.Error()
+		} else {
+			r.Pending = s.Pending(values)
+		}
+		return json.Marshal(r)
+	})
+}
+
+// liveKeys lists the settings that a reload applies, with a line for each section.
+func liveKeys() string {
+	live, partly := map[string][]string{}, map[string]bool{}
+	for _, k := range schema.Keys {
+		if section := "[" + strings.Replace(k.Section, "#", "n", 1) + "]"; k.Live {
+			live[section] = append(live[section], k.Name)
+		} else {
+			partly[section] = true
+		}
+	}
+	var rows []string
+	for _, section := range slices.Sorted(maps.Keys(live)) {
+		if partly[section] {
+			section += " " + strings.Join(live[section], ", ")
+		}
+		rows = append(rows, "  "+section)
+	}
+	return strings.Join(rows, "\n")
 }
 
 func (a *app) reloadCommand() *cobra.Command {
@@ -126,19 +106,14 @@ interrupted. If the file has an error, nothing changes. Settings that are stored
 in the cluster need no reload.
 
 These settings take effect without a restart:
-  [TELEPHONE], [HEADER], [MAIL], [DIRECTORY], [OIDC], [READING], [BACKUP]
-  [NODE]      DRAINLIMIT
-  [NETWORK]   ALLOWAUTOACCOUNTCREATION, ACCOUNTINUSE
-  [SESSION]   IDLELIMIT, LIFELIMIT
-  [VISITORS]  MOST, MOSTPERADDRESS, MOSTPERMINUTE, GRACE
-  [WEB]       CERTIFICATE, KEY, TRUSTEDPROXIES, URL, ADVERTISE, ACME, ACMEDIRECTORY
-  [LINEn]     USE, SENDHOURS, ANSWERHOURS; all keys of a SIP trunk, once it is idle
+` + liveKeys() + `
+  and all keys of a SIP trunk, once it is idle
 
 The command lists any other changed settings as needing a restart.`,
 		Example: `  faxmeshd reload --data /var/lib/faxmesh`,
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			var r reloadResult
+			var r config.Reloaded
 			if err := a.callNode(cmd.Context(), dir, methodReload, requestTimeout, nil, &r); err != nil {
 				return err
 			}

@@ -12,6 +12,8 @@ import (
 	"path/filepath"
 	"slices"
 
+	"github.com/spf13/cobra"
+
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/clientlib/settings"
 	"github.com/faxmesh/faxmesh/cluster/archive"
@@ -19,8 +21,7 @@ import (
 	"github.com/faxmesh/faxmesh/cluster/create"
 	"github.com/faxmesh/faxmesh/cluster/datadir"
 	"github.com/faxmesh/faxmesh/cmd/terminal"
-	"github.com/faxmesh/faxmesh/internal/nodesettings"
-	"github.com/spf13/cobra"
+	"github.com/faxmesh/faxmesh/node/config"
 )
 
 // maxSettings is the maximum size of a settings file, in bytes.
@@ -223,7 +224,7 @@ func (r *restoreFlags) nodeSettings(a *app, found backup.Contents) (file *settin
 	if err != nil {
 		return nil, nil, err
 	}
-	resolved, err := nodesettings.Snapshot{}.Resolve(append(file.Layer(), over...))
+	resolved, err := config.Stored{}.Resolve(append(file.Layer(), over...))
 	values, warnings := resolved.Values, resolved.Warnings
 	for _, w := range warnings {
 		fmt.Fprintf(a.Err, "%s: warning: %v\n", program, w)
@@ -234,7 +235,7 @@ func (r *restoreFlags) nodeSettings(a *app, found backup.Contents) (file *settin
 	if r.settings == "" {
 		if note := dropInheritedAddrs(file, values); note != "" {
 			fmt.Fprintf(a.Err, "%s: warning: %s\n", program, note)
-			resolved, err = nodesettings.Snapshot{}.Resolve(append(file.Layer(), over...))
+			resolved, err = config.Stored{}.Resolve(append(file.Layer(), over...))
 			if values = resolved.Values; err != nil {
 				return nil, nil, err
 			}

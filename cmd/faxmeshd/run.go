@@ -8,6 +8,7 @@ import (
 	"log/slog"
 	"os"
 	"runtime/debug"
+	"sync/atomic"
 	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib/settings"
@@ -86,10 +87,14 @@ func (a *app) runOnce(ctx context.Context, r runFlags) (err error) {
 	if err != nil {
 		return err
 	}
-	live := &liveSettings{app: a, dir: r.dir, log: log}
+	var started atomic.Pointer[liveSettings]
 	defer terminal.StayOn(func() {
 		log.Info("SIGHUP: reloading the settings")
-		_, _ = live.reload() // logs the outcome
+		if live := started.Load(); live != nil {
+			_, _ = live.reload() // logs the outcome
+		} else {
+			log.Error("settings not reloaded: the node is still starting; reload again when it is ready")
+		}
 	})()
 	if err := becomeOwner(r.dir, log); err != nil {
 		return err
@@ -121,10 +126,12 @@ func (a *app) runOnce(ctx context.Context, r runFlags) (err error) {
 		return err
 	}
 	openModems(ctx, &cfg, server.Lines)
-	if err := live.prepare(&cfg, values); err != nil {
+	local, err := a.localSettings(r.dir, nil)
+	if err != nil {
 		return err
 	}
-	cfg.Cluster.HoldQueue = r.hold
+	following := machine(r.dir).Follow(&cfg, local)
+	cfg.Cluster.HoldQueue, cfg.ShippedDir = r.hold, shippedFolder(r.dir)
 	n, err := node.Open(ctx, cfg)
 	if err != nil && ctx.Err() != nil && errors.Is(err, ctx.Err()) {
 		log.Info("stopped during startup", "err", err)
@@ -143,7 +150,9 @@ func (a *app) runOnce(ctx context.Context, r runFlags) (err error) {
 		log.Error("node failed and shutdown timed out; exiting", "err", n.Err())
 	}, os.Exit)
 	defer func() { err = errors.Join(err, n.Close()) }()
-	live.attach(n)
+	live := &liveSettings{Live: following, app: a, dir: r.dir, node: n, log: log}
+	live.serve()
+	started.Store(live)
 	if err := finishFounding(ctx, r.dir, values.Setup(), n.Cluster()); err != nil && ctx.Err() == nil {
 		return fmt.Errorf("finish creating the cluster: %w", err)
 	}
@@ -159,7 +168,7 @@ func (a *app) runOnce(ctx context.Context, r runFlags) (err error) {
 	if !known {
 		log.Warn("no other node is reachable; serving clients from this node's local state, which may be out of date", "after", catchUpTimeout)
 	}
-	_ = live.follow(n)                     // a new node has only now received the settings; the node logs and retries an error
+	_ = cfg.Follow(n)                      // a new node has only now received the settings; the node logs and retries an error
 	go n.CheckSettings(ctx, live.findings) // not awaited: it may hang on a network share
 	return a.serve(ctx, n, r, log)
 }

@@ -21,6 +21,11 @@ func settingsFolder(dir string) string {
 	return cmp.Or(os.Getenv(settingsVariable), filepath.Dir(serverPath(dir)))
 }
 
+// settingsRelative returns the path of a file that the settings of the node in dir name.
+func settingsRelative(dir, name string) string {
+	return settings.Locate(settingsFolder(dir), name)
+}
+
 // shippedFolder returns the folder of the CLIENTSETTINGS.TXT that is in force.
 func shippedFolder(dir string) string {
 	if folder := os.Getenv(settingsVariable); folder != "" && exists(filepath.Join(folder, settings.ShippedFile)) {

@@ -59,9 +59,12 @@ func documentTables(s *settings.Schema) string {
 		if k.Default != "" {
 			standard = "`" + k.Default + "`"
 		}
-		mark := ""
-		if k.Shared {
-			mark = " ◆"
+		mark := map[settings.Scope]string{settings.OfNode: " ◆ node", settings.OfSite: " ◆ site", settings.OfCluster: " ◆"}[k.Scope]
+		if k.Shared && k.Scope < settings.OfCluster && !k.Widens {
+			mark += " only"
+		}
+		if k.Live {
+			mark += " ↻"
 		}
 		if len(k.SentTo) > 0 {
 			k.Help += " Enter it again when one of these changes: " + strings.Join(k.SentTo, ", ") + "."

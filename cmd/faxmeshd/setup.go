@@ -18,6 +18,7 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/settings"
 	"github.com/faxmesh/faxmesh/cmd/terminal"
 	"github.com/faxmesh/faxmesh/node/desk/naming"
+	"github.com/faxmesh/faxmesh/node/numbering"
 )
 
 // setup holds the flags that init and join share. They become the new node's settings file.
@@ -132,7 +133,7 @@ func (s *setup) file() (*settings.File, *settings.Values, error) {
 func (s *setup) resolve(file settings.Layer) (*settings.Values, error) {
 	values, _, err := schema.Resolve(s.shared(), file)
 	if err == nil {
-		err = place(values.Server().Telephone).Check()
+		err = numbering.Place{Country: strings.ToUpper(s.country), Area: s.area}.Check()
 	}
 	if err != nil {
 		return nil, &terminal.Error{Status: terminal.Usage, Err: err}

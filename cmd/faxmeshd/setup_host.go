@@ -7,13 +7,13 @@ import (
 	"net"
 	"net/netip"
 	"net/url"
+	"os/exec"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib/fault"
 	"github.com/faxmesh/faxmesh/clientlib/settings"
-	"github.com/faxmesh/faxmesh/internal/hostcheck"
 	"github.com/faxmesh/faxmesh/node/web"
 )
 
@@ -40,13 +40,13 @@ func (s *setup) checkHost(values *settings.Values) error {
 	if fault.PortForbidden(err) && isService(s.dir) { // the unit may open port 443
 		return nil
 	}
-	return hostcheck.PortError(err, "--web-listen", "--web-listen")
+	return fault.PortError(err, "--web-listen", "--web-listen")
 }
 
 // printNextSteps prints how to start the new node and to reach its web client. clientAddr is the
 // address that the node advertises to clients.
 func (a *app) printNextSteps(ctx context.Context, s *setup, w settings.Web, clientAddr string) {
-	if hints := hostcheck.MissingPrograms(); len(hints) > 0 {
+	if hints := missingPrograms(); len(hints) > 0 {
 		a.printLine("\noptional programs that this machine lacks:")
 		for _, hint := range hints {
 			a.printLine("  %s", hint)
@@ -84,4 +84,24 @@ func resolvesBeyondLoopback(ctx context.Context, address string) bool {
 	u, _ := url.Parse(address)
 	addrs, err := net.DefaultResolver.LookupNetIP(ctx, "ip", u.Hostname())
 	return err == nil && !slices.ContainsFunc(addrs, netip.Addr.IsLoopback)
+}
+
+// optionalPrograms lists the programs that most installations want, with their Debian packages.
+var optionalPrograms = []struct {
+	names        []string
+	purpose, pkg string
+}{
+	{[]string{"tesseract"}, "search the text of faxes", "tesseract-ocr"},
+	{[]string{"soffice", "libreoffice"}, "fax office documents", "libreoffice-nogui fonts-crosextra-carlito fonts-crosextra-caladea fonts-liberation"},
+	{[]string{"gs"}, "fax PostScript", "ghostscript"},
+}
+
+// missingPrograms returns a hint for each optional program that is not installed.
+func missingPrograms() (hints []string) {
+	for _, p := range optionalPrograms {
+		if !slices.ContainsFunc(p.names, func(name string) bool { _, err := exec.LookPath(name); return err == nil }) {
+			hints = append(hints, fmt.Sprintf("to %s, install %s", p.purpose, p.pkg))
+		}
+	}
+	return hints
 }

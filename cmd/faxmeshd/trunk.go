@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
-	"path/filepath"
 	"slices"
 	"strings"
 	"text/tabwriter"
@@ -20,22 +19,8 @@ import (
 	"github.com/faxmesh/faxmesh/node/linekind"
 )
 
-// trunkFolder is the directory, in a node's data directory, of the SIP calls in progress.
-const trunkFolder = "sip"
-
 func trunkOpening(dir string, log *slog.Logger) linekind.TrunkOpening {
 	return linekind.TrunkOpening{Settings: settingsFolder(dir), Log: log}
-}
-
-// trunkConfig returns the configuration of a line that is a trunk, and checks the files that it names.
-func trunkConfig(dir string, l settings.Line, log *slog.Logger) (t node.TrunkConfig, err error) {
-	kind, o := kinds.Of(l), trunkOpening(dir, log.With("line", l.Name))
-	if o.State = filepath.Join(dir, trunkFolder); kind.CheckFiles != nil {
-		err = kind.CheckFiles(l, o)
-	}
-	t.Line = node.Line{Name: l.Name, Number: l.Number, Kind: l.Type, Prefix: l.DialPrefix, Station: l.StationID}
-	t.Open = func() (linekind.Trunk, error) { return kind.OpenTrunk(l, o) }
-	return t, err
 }
 
 // diagnoseTrunk checks a trunk from this process or, if the node in dir runs, asks the node.

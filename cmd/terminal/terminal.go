@@ -181,21 +181,7 @@ func PasswordLine(r io.Reader) (string, error) {
 	if err != nil && !errors.Is(err, io.EOF) {
 		return "", fmt.Errorf("read password: %w", err)
 	}
-	return checkPassword(decodeLine(line))
-}
-
-// decodeLine strips the line ending and the byte order mark that Notepad adds, and decodes
-// the UTF-16 that PowerShell writes.
-func decodeLine(line string) string {
-	if wide := codepage.UTF16([]byte(line)); wide != nil {
-		if len(line)%2 == 1 {
-			line += "\x00" // second byte of the line feed
-		}
-		if text, err := wide.NewDecoder().String(line); err == nil {
-			line = text
-		}
-	}
-	return strings.TrimSuffix(strings.TrimSuffix(strings.TrimPrefix(line, "\ufeff"), "\n"), "\r")
+	return checkPassword(codepage.DecodeLine(line))
 }
 
 // PasswordFile reads a password from the first line of a file.

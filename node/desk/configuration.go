@@ -8,11 +8,13 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/configfile"
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/clientlib/phone"
+	"github.com/faxmesh/faxmesh/clientlib/settings"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
 	"github.com/faxmesh/faxmesh/node/agreed"
 	"github.com/faxmesh/faxmesh/node/desk/access"
 	"github.com/faxmesh/faxmesh/node/desk/people"
 	"github.com/faxmesh/faxmesh/node/desk/rules"
+	"github.com/faxmesh/faxmesh/node/internal/nodesettings"
 )
 
 // PreviewConfiguration validates a configuration file and returns the changes that it asks for. It
@@ -131,4 +133,9 @@ func (d dryRun) DialPlan(context.Context) ([]fax.PlanRule, error) {
 		return nil, err
 	}
 	return c.Plan, nil
+}
+
+// StandaloneSettings returns a Config.Settings for a desk that is not part of a node. key has 32 bytes.
+func StandaloneSettings(l *ledger.Ledger, key []byte) (rules.SettingsStore, error) {
+	return nodesettings.New(nodesettings.Config{Ledger: l, Key: key, Machines: func(context.Context) map[string]settings.Layer { return nil }})
 }

@@ -26,7 +26,6 @@ import (
 	"github.com/minio/minio-go/v7/pkg/credentials"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
-	"github.com/faxmesh/faxmesh/internal/objectstore"
 	"github.com/faxmesh/faxmesh/modem/t4"
 	"github.com/faxmesh/faxmesh/test/ground"
 )
@@ -115,13 +114,13 @@ func (s *storeLab) startStore(t *testing.T) {
 		"-master.resumeState", "-master.volumeSizeLimitMB=16", "-volume.max=100", "-volume.minFreeSpace=1MiB", "-filer.localSocket=filer.sock",
 		"-s3", "-s3.config=identities.json", "-s3.port.iceberg=0", "-s3.localSocket=s3.sock"}
 	s.weed = startCommand(t, s.dir, nil, exec.Command("weed", append(args, s.weedPorts...)...))
-	bucket, err := objectstore.S3{URL: s.s3.EndpointURL().String(), Bucket: storeBucket, AccessKey: storeKey, Secret: storeSecret}.Open()
 	waitUntil(t, "SeaweedFS works", storeTimeout, func() bool {
-		if err != nil || !s.weed.running() {
-			t.Fatal(err, s.weed.output.tail())
+		if !s.weed.running() {
+			t.Fatal(s.weed.output.tail())
 		}
 		_ = s.s3.MakeBucket(t.Context(), storeBucket, minio.MakeBucketOptions{}) // exists after a restart
-		return objectstore.Try(t.Context(), bucket) == nil
+		_, err := s.s3.PutObject(t.Context(), storeBucket, "probe", strings.NewReader("x"), 1, minio.PutObjectOptions{})
+		return err == nil && s.s3.RemoveObject(t.Context(), storeBucket, "probe", minio.RemoveObjectOptions{}) == nil
 	})
 }
 

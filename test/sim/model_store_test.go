@@ -3,8 +3,6 @@ package sim
 import (
 	"bytes"
 	"cmp"
-	"context"
-	"errors"
 	"flag"
 	"fmt"
 	"maps"
@@ -13,20 +11,19 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
-	"github.com/faxmesh/faxmesh/cluster/ledger"
-	"github.com/faxmesh/faxmesh/internal/objectstore/storetest"
-	"github.com/faxmesh/faxmesh/internal/offload"
+	"github.com/faxmesh/faxmesh/cluster/control"
+	"github.com/faxmesh/faxmesh/node"
 	"github.com/faxmesh/faxmesh/test/ground"
+	"github.com/faxmesh/faxmesh/test/ground/storetest"
 )
 
 var storeFlag = flag.Bool("model.store", false, "archive all documents at once, in a simulated object store")
 
 // initialStore returns the object store with which a story begins.
-func initialStore() (s offload.Settings) {
+func initialStore() (s node.ObjectStore) {
 	if *storeFlag {
 		s.Bucket = &storetest.Bucket{}
 	}
@@ -58,7 +55,7 @@ func TestModelObjectStore(t *testing.T) {
 }
 
 // useStore restarts all nodes with new settings, after a downtime that costs nothing to simulate.
-func (w *world) useStore(settings offload.Settings, downtime time.Duration) {
+func (w *world) useStore(settings node.ObjectStore, downtime time.Duration) {
 	w.disturb()
 	for _, h := range w.up() {
 		w.stop(h)
@@ -70,7 +67,7 @@ func (w *world) useStore(settings offload.Settings, downtime time.Duration) {
 
 func (w *world) archiveOne() storeStory {
 	s := storeStory{world: w, bucket: &storetest.Bucket{}, pages: w.newPages(1)}
-	w.useStore(offload.Settings{Bucket: s.bucket}, 0)
+	w.useStore(node.ObjectStore{Bucket: s.bucket}, 0)
 	file := s.pages.tiff()
 	var err error
 	s.job, err = s.adminAt(0).Submit(w.within(), later(), bytes.NewReader(file), int64(len(file)), nil)
@@ -145,8 +142,13 @@ func (s storeStory) awaitProblem(text string) {
 	s.eventually("raise the alarm "+text, func() bool { return s.alarmed(fax.AlarmStorage, text) })
 }
 
-func (s storeStory) service() *offload.Service {
-	return offload.New(s.hosts[0].node.Cluster(), s.store, s.options(s.hosts[0]).Logger)
+// console calls a control RPC of the first node.
+func (s storeStory) console(method string, request any) error {
+	h := s.hosts[0]
+	running, err := control.ReachOver(s.net.Host(h.addr), h.dir, h.port(7487))
+	s.must("reach "+h.name, err)
+	defer running.Close()
+	return running.Call(s.within(), method, request, nil)
 }
 
 // outage checks that neither a dead store nor wrong settings stop faxes or count as a loss.
@@ -154,7 +156,7 @@ func (s storeStory) outage() {
 	s.bucket.Down.Store(true)
 	s.work(step{}, s.send, s.receive, s.send)
 	s.drain()
-	for problem, settings := range map[string]offload.Settings{"not available": s.store, "lacks the folder": {Bucket: &storetest.Bucket{}}, "no longer set up": {}} {
+	for problem, settings := range map[string]node.ObjectStore{"not available": s.store, "lacks the folder": {Bucket: &storetest.Bucket{}}, "no longer set up": {}} {
 		s.useStore(settings, 0)
 		s.awaitProblem(problem)
 		if err := s.read(1); fax.KindOf(err) != fax.Unavailable || !strings.Contains(err.Error(), "object store") || s.alarmed(fax.AlarmDocuments, "") {
@@ -162,7 +164,7 @@ func (s storeStory) outage() {
 		}
 	}
 	s.bucket.Down.Store(false)
-	s.useStore(offload.Settings{Bucket: s.bucket}, 0)
+	s.useStore(node.ObjectStore{Bucket: s.bucket}, 0)
 	s.eventually("end the alarm", func() bool { return !s.alarmed(fax.AlarmStorage, "") })
 	s.must("read the fax", s.read(1))
 }
@@ -216,7 +218,7 @@ func (s storeStory) damage() {
 	for name, data := range intact {
 		s.bucket.Objects.Store(name, data)
 	}
-	_, err := s.service().Verify(s.within(), "")
+	err := s.console(node.MethodVerifyStore, "")
 	s.must("verify the objects", err)
 	s.eventually("end the alarm", func() bool { return !s.alarmed(fax.AlarmDocuments, "") })
 
@@ -246,7 +248,7 @@ func (s storeStory) restore() {
 	s.drain()
 	s.awaitProblem("read-only")
 	s.always("leave the bucket alone", func() bool { return s.bucket.Changes.Load() == changes })
-	s.must("adopt the store", s.service().Adopt(s.within()))
+	s.must("adopt the store", s.console(node.MethodAdoptStore, nil))
 	s.eventually("delete the objects", func() bool {
 		return !slices.ContainsFunc(own, func(name string) bool { return s.bucket.Documents()[name] != nil })
 	})
@@ -261,9 +263,9 @@ func (s storeStory) recall() {
 	s.always("keep a waiting fax on the nodes", replicated)
 	s.cancel(again.ID)
 	s.awaitArchived()
-	s.useStore(offload.Settings{Bucket: s.bucket, Recall: true}, 0)
+	s.useStore(node.ObjectStore{Bucket: s.bucket, Recall: true}, 0)
 	s.eventually("empty the bucket", func() bool { return s.objects() == 0 })
-	s.useStore(offload.Settings{}, 0)
+	s.useStore(node.ObjectStore{}, 0)
 	s.always("do without the store", func() bool { return replicated() && !s.alarmed(fax.AlarmStorage, "") })
 	s.must("read the fax", s.read(1))
 }
@@ -271,7 +273,7 @@ func (s storeStory) recall() {
 // age checks that documents stay on the nodes for the configured time.
 func (s storeStory) age() {
 	const day = 24 * time.Hour
-	s.useStore(offload.Settings{Bucket: s.bucket, Recall: true}, 0)
+	s.useStore(node.ObjectStore{Bucket: s.bucket, Recall: true}, 0)
 	s.eventually("empty the bucket", func() bool { return s.objects() == 0 })
 	for _, h := range s.hosts { // the file system does not use virtual time
 		files, _ := filepath.Glob(filepath.Join(h.dir, "cluster/documents/??/??/*")) // the pattern is valid
@@ -279,35 +281,10 @@ func (s storeStory) age() {
 			s.must("date a file", os.Chtimes(file, time.Now(), time.Now()))
 		}
 	}
-	s.useStore(offload.Settings{Bucket: s.bucket, Age: 7 * day}, 6*day)
+	s.useStore(node.ObjectStore{Bucket: s.bucket, Age: 7 * day}, 6*day)
 	s.always("await the deletion's end", func() bool { return s.objects() == 0 })
 	s.useStore(s.store, 0)
 	s.always("keep young documents", func() bool { return s.objects() == 0 })
 	s.useStore(s.store, day)
 	s.awaitArchived()
-}
-
-// The older node is simulated by its member record.
-func TestObjectStoreWaitsForOlderNode(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		w, bucket := newSimCluster(t, "north", "north"), &storetest.Bucket{}
-		defer w.closeAll()
-		ctx, cancel := context.WithCancel(t.Context())
-		defer cancel()
-		c := w.nodes["north"]
-		s := offload.New(c, offload.Settings{Bucket: bucket}, w.log)
-		for _, level := range []int{ledger.Revision4, ledger.Newest} {
-			other := fax.Node{Name: "other", Fingerprint: strings.Repeat("1", 64), PeerAddr: "10.0.0.9:7487", Knows: level}
-			_, errPut := c.Propose(ctx, ledger.PutNode{Node: other})
-			older := level < ledger.Newest
-			if older {
-				go s.Run(ctx)
-			}
-			time.Sleep(time.Minute)
-			status, err := c.Ledger().ObjectStore()
-			if errors.Join(errPut, err) != nil || (status.Folder == "") != older || (bucket.Changes.Load() == 0) != older || strings.Contains(s.Problem(), "upgraded") != older {
-				t.Errorf("level %d: %+v, %q, %v, %v", level, status, s.Problem(), errPut, err)
-			}
-		}
-	})
 }

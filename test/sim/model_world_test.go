@@ -27,7 +27,6 @@ import (
 	"github.com/faxmesh/faxmesh/cluster/datadir"
 	"github.com/faxmesh/faxmesh/cluster/leave"
 	"github.com/faxmesh/faxmesh/cluster/simnet"
-	"github.com/faxmesh/faxmesh/internal/offload"
 	"github.com/faxmesh/faxmesh/node"
 	"github.com/faxmesh/faxmesh/node/delivery"
 	"github.com/faxmesh/faxmesh/node/desk/passwords"
@@ -87,7 +86,7 @@ type world struct {
 	erases     bool      // the story ends with checkErased
 
 	gateways gateways
-	store    offload.Settings
+	store    node.ObjectStore
 	settings settingsOracle
 
 	// mu guards result and the parts of the oracle that calls and mails change.

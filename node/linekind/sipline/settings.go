@@ -19,32 +19,32 @@ import (
 )
 
 func text(name, help string) settings.Key {
-	return settings.Key{Section: "LINE#", Name: name, Kind: settings.Text, High: 255, Shared: true, Help: "SIP: " + help}
+	return settings.Key{Section: "LINE#", Name: name, Kind: settings.Text, High: 255, Scope: settings.OfSite, Widens: true, Help: "SIP: " + help}
 }
 
 func file(name, help string) settings.Key {
 	k := text(name, help)
 	k.File = true
-	return machineOnly(k)
+	return scoped(settings.OfMachine, k)
 }
 
-// machineOnly marks a setting that the cluster cannot store.
-func machineOnly(k settings.Key) settings.Key {
-	k.Shared = false
+// scoped declares a setting that belongs to less than the trunk's site.
+func scoped(scope settings.Scope, k settings.Key) settings.Key {
+	k.Scope = scope
 	return k
 }
 
 func number(name string, standard, low, high int, help string) settings.Key {
-	return settings.Key{Section: "LINE#", Name: name, Kind: settings.Number, Default: strconv.Itoa(standard), Low: low, High: high, Shared: true, Help: "SIP: " + help}
+	return settings.Key{Section: "LINE#", Name: name, Kind: settings.Number, Default: strconv.Itoa(standard), Low: low, High: high, Scope: settings.OfSite, Widens: true, Help: "SIP: " + help}
 }
 
 func flag(name, standard, help string) settings.Key {
-	return settings.Key{Section: "LINE#", Name: name, Kind: settings.Flag, Default: standard, Shared: true, Help: "SIP: " + help}
+	return settings.Key{Section: "LINE#", Name: name, Kind: settings.Flag, Default: standard, Scope: settings.OfSite, Widens: true, Help: "SIP: " + help}
 }
 
 // word defines a SIP line setting whose value must be one of words. The first is the default.
 func word(name, help string, words ...string) settings.Key {
-	return settings.Key{Section: "LINE#", Name: name, Kind: settings.Word, Default: words[0], Words: words, Shared: true, Help: "SIP: " + help}
+	return settings.Key{Section: "LINE#", Name: name, Kind: settings.Word, Default: words[0], Words: words, Scope: settings.OfSite, Widens: true, Help: "SIP: " + help}
 }
 
 // shared returns a setting of modem lines that applies to trunks too.
@@ -59,30 +59,30 @@ const automatic = "auto"
 var keys = []settings.Key{
 	text("SERVER", "domain or address of the carrier or PBX, as HOST or HOST:PORT. A name without a port is looked up by NAPTR and SRV."),
 	text("USER", "account name; empty if the server knows this machine by its address."),
-	{Section: "LINE#", Name: "PASSWORD", Kind: settings.Text, High: 255, Secret: true, FileKey: "PASSWORDFILE", SentTo: []string{"SERVER", "PROXY"}, Shared: true, Help: "SIP: password of USER."},
+	{Section: "LINE#", Name: "PASSWORD", Kind: settings.Text, High: 255, Secret: true, FileKey: "PASSWORDFILE", SentTo: []string{"SERVER", "PROXY"}, Scope: settings.OfSite, Widens: true, Help: "SIP: password of USER."},
 	file("PASSWORDFILE", "file that contains the password, in place of PASSWORD. A bare file name is relative to this settings file."),
 	text("AUTHUSER", "name for digest authentication; empty: USER."),
 	flag("REGISTER", "1", "register USER with the server. Without USER there is no registration."),
 	number("EXPIRY", 120, 30, 86400, "lifetime of a registration in seconds."),
 	number("CHANNELS", 2, 1, 1000, "simultaneous calls that the carrier allows, counted over all nodes that use the trunk."),
 	text("TRUNK", "lines with the same name share the registration and CHANNELS, cluster-wide; empty: USER@SERVER."),
-	{Section: "LINE#", Name: "NUMBERS", Kind: settings.Text, Shared: true, Help: "SIP: further numbers of the trunk, separated by commas. A block is written +49301234XX or +4930123400..+4930123449."},
+	{Section: "LINE#", Name: "NUMBERS", Kind: settings.Text, Scope: settings.OfSite, Widens: true, Help: "SIP: further numbers of the trunk, separated by commas. A block is written +49301234XX or +4930123400..+4930123449."},
 	word("TRANSPORT", "transport to the server; auto follows DNS, and otherwise uses UDP.", automatic, string(sip.UDP), string(sip.TCP), string(sip.TLS)),
 	text("PROXY", "outbound proxy as HOST or HOST:PORT; empty: none."),
-	{Section: "LINE#", Name: "AUTHORITYPEM", Kind: settings.PEM, FileKey: "AUTHORITY", Shared: true, Help: "SIP: CA certificates that the server's certificate must chain to, as PEM text; empty: the system's."},
+	{Section: "LINE#", Name: "AUTHORITYPEM", Kind: settings.PEM, FileKey: "AUTHORITY", Scope: settings.OfSite, Widens: true, Help: "SIP: CA certificates that the server's certificate must chain to, as PEM text; empty: the system's."},
 	file("AUTHORITY", "PEM file with the CA certificates that the server's certificate must chain to; empty: the system's."),
 	file("CERTIFICATE", "PEM file with this machine's certificate and private key, for servers that connect to it by TLS or ask for a client certificate."),
 	flag("PING", "1", "send OPTIONS requests to check the server and keep NAT bindings open."),
-	machineOnly(text("SIPADDRESS", "local IP address for SIP and media; empty: all addresses.")),
-	machineOnly(number("SIPPORT", 0, 0, 65535, "local port; 0: 5060, or 5061 with TLS. Each trunk of a machine needs its own.")),
+	scoped(settings.OfMachine, text("SIPADDRESS", "local IP address for SIP and media; empty: all addresses.")),
+	scoped(settings.OfMachine, number("SIPPORT", 0, 0, 65535, "local port; 0: 5060, or 5061 with TLS. Each trunk of a machine needs its own.")),
 	{Section: "LINE#", Name: "MEDIAPORTS", Kind: settings.Text, High: 11, Default: "20100-22199", Help: "SIP: UDP ports for RTP and T.38. Each call takes one even port."},
 	number("DSCP", 46, 0, 63, "DSCP mark of media packets: 46 is expedited forwarding, and 0 is none."),
-	text("ADVERTISE", "public IP address to announce from behind NAT; empty: the local address."),
-	{Section: "LINE#", Name: "ALLOW", Kind: settings.Text, Shared: true, Help: "SIP: further addresses or networks that may send calls and media, such as 192.0.2.0/24, separated by commas."},
+	scoped(settings.OfNode, text("ADVERTISE", "public IP address to announce from behind NAT; empty: the local address.")),
+	{Section: "LINE#", Name: "ALLOW", Kind: settings.Text, Scope: settings.OfSite, Widens: true, Help: "SIP: further addresses or networks that may send calls and media, such as 192.0.2.0/24, separated by commas."},
 	text("CALLERID", "number shown to called stations; empty: NUMBER."),
 	word("CALLERIDHEADER", "header that carries CALLERID.", string(sip.From), string(sip.Asserted), string(sip.Preferred), string(sip.RemoteParty)),
 	text("FROMUSER", "user in the From header, for carriers that want the account there; CALLERID then goes into P-Preferred-Identity."),
-	{Section: "LINE#", Name: "CALLEDHEADER", Kind: settings.Text, High: 64, Default: automatic, Shared: true, Help: "SIP: Request-URI, or the name of any header that carries the called number, such as To or Diversion; auto takes the first of P-Called-Party-ID, Request-URI and To that is NUMBER or in NUMBERS."},
+	{Section: "LINE#", Name: "CALLEDHEADER", Kind: settings.Text, High: 64, Default: automatic, Scope: settings.OfSite, Widens: true, Help: "SIP: Request-URI, or the name of any header that carries the called number, such as To or Diversion; auto takes the first of P-Called-Party-ID, Request-URI and To that is NUMBER or in NUMBERS."},
 	word("DIALFORMAT", "form of dialled numbers: local (030123, as from a telephone), plus (+4930123) or 00 (004930123).", "local", "plus", "00"),
 	flag("USERPHONE", "0", "add user=phone to URIs that hold a telephone number."),
 	word("T38", "auto switches from G.711 to T.38 if the peer agrees; first offers T.38 in the first INVITE; off uses G.711 only.", automatic, "first", "off"),

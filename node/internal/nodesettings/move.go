@@ -39,11 +39,8 @@ func Movable(v *settings.Values, read func(name string) (string, error)) (sectio
 			sections = append(sections, settings.Layer{s})
 		}
 	}
-	return slices.DeleteFunc(sections, func(section settings.Layer) bool { return !slices.ContainsFunc(section, IsLocal) }), nil
+	return slices.DeleteFunc(sections, func(section settings.Layer) bool { return !slices.ContainsFunc(section, settings.Setting.IsLocal) }), nil
 }
-
-// IsLocal reports whether s was given on the machine.
-func IsLocal(s settings.Setting) bool { return !s.Stored && s.Origin != settings.DefaultOrigin }
 
 // Place returns the edits after which this node inherits the result of Movable. Each section goes to
 // the widest scope in which no node disagrees. The notes list the differences between the nodes.
@@ -69,7 +66,7 @@ func (s *Store) Place(ctx context.Context, sections []settings.Layer) (edits []f
 		}
 		scope := m.widest(section)
 		for _, given := range section {
-			if given.Key == "TYPE" || !IsLocal(given) && !given.Stored && yields(inherited, given) {
+			if given.Key == "TYPE" || !given.IsLocal() && !given.Stored && yields(inherited, given) {
 				continue
 			}
 			e := fax.SettingEdit{Name: given.Name(), Site: scope.Site, Node: scope.Node, Value: given.Value}

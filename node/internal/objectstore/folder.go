@@ -23,7 +23,7 @@ import (
 type Bucket interface {
 	// Put stores an object. It fails if the object exists, unless replace is set.
 	Put(ctx context.Context, name string, content io.Reader, size int64, replace bool) error
-	// Get returns ErrLost if there is no such object.
+	// Get returns blob.ErrNotFound if there is no such object.
 	Get(ctx context.Context, name string) (content io.ReadCloser, size int64, err error)
 	// Delete also succeeds if there is no such object.
 	Delete(ctx context.Context, name string) error
@@ -62,7 +62,7 @@ func (f Folder) Check(ctx context.Context) error {
 		return ErrNoFolder
 	}
 	body, _, err := f.Bucket.Get(ctx, f.Name+markerName)
-	if errors.Is(err, ErrLost) {
+	if errors.Is(err, blob.ErrNotFound) {
 		return ErrNoFolder
 	} else if err != nil {
 		return err
@@ -142,7 +142,9 @@ func (f Folder) Read(ctx context.Context, hash string, use func(content io.Reade
 
 func (f Folder) read(ctx context.Context, hash string, use func(io.Reader, int64) error) error {
 	body, size, err := f.Bucket.Get(ctx, f.path(hash))
-	if err != nil {
+	if errors.Is(err, blob.ErrNotFound) {
+		return ErrLost
+	} else if err != nil {
 		return err
 	}
 	defer body.Close()

@@ -7,7 +7,7 @@ import (
 
 	"github.com/faxmesh/faxmesh/cluster/ledger"
 	"github.com/faxmesh/faxmesh/cluster/replica"
-	"github.com/faxmesh/faxmesh/internal/objectstore"
+	"github.com/faxmesh/faxmesh/node/internal/objectstore"
 )
 
 func settled(o ledger.Object) bool { return o.At == 0 || time.Since(o.At.Time()) >= settleTime }

@@ -21,7 +21,7 @@ import (
 	"github.com/faxmesh/faxmesh/cluster/blob"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
 	"github.com/faxmesh/faxmesh/cluster/pause"
-	"github.com/faxmesh/faxmesh/internal/objectstore"
+	"github.com/faxmesh/faxmesh/node/internal/objectstore"
 )
 
 const (

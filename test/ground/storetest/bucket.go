@@ -10,7 +10,7 @@ import (
 	"sync"
 	"sync/atomic"
 
-	"github.com/faxmesh/faxmesh/internal/objectstore"
+	"github.com/faxmesh/faxmesh/cluster/blob"
 )
 
 // Bucket is an objectstore.Bucket. The zero value is empty.
@@ -42,7 +42,7 @@ func (b *Bucket) Get(_ context.Context, name string) (io.ReadCloser, int64, erro
 	}
 	data, exists := b.Objects.Load(name)
 	if !exists {
-		return nil, 0, objectstore.ErrLost
+		return nil, 0, blob.ErrNotFound
 	}
 	r := bytes.NewReader(data.([]byte))
 	return io.NopCloser(r), r.Size(), nil

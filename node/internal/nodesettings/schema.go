@@ -32,9 +32,6 @@ var Kinds = linekind.Table{atline.Serial, atline.Simulated, sipline.Kind}
 // Schema describes the settings of a node.
 var Schema = Kinds.Schema()
 
-// MinPassphrase is the minimum length of a backup passphrase, in bytes.
-const MinPassphrase = 10
-
 // Lookup returns the section and the description of a setting such as mail.server.
 func Lookup(name string) (section string, k settings.Key, known bool) {
 	section, key, _ := strings.Cut(strings.ToUpper(name), ".")
@@ -71,12 +68,12 @@ func canonical(k settings.Key, value string) (string, error) {
 			err = fmt.Errorf("must be a time zone such as Europe/Berlin, not %q", value)
 		}
 	case "DIRECTORY.ADDRESS":
-		err = checkDirectories([]string{value})
+		err = CheckDirectories([]string{value})
 	case "DIRECTORY.SIGNON":
-		err = checkDirectories(directory.SplitURLs(value))
+		err = CheckDirectories(directory.SplitURLs(value))
 	case "BACKUP.PASSPHRASE":
-		if len(value) < MinPassphrase {
-			err = fmt.Errorf("must have at least %d characters; use several words", MinPassphrase)
+		if len(value) < settings.MinPassphrase {
+			err = fmt.Errorf("must have at least %d characters; use several words", settings.MinPassphrase)
 		}
 	case "LINE#.TYPE":
 		if value != sipline.Kind.Type {
@@ -90,7 +87,8 @@ func canonical(k settings.Key, value string) (string, error) {
 	return value, err
 }
 
-func checkDirectories(urls []string) error {
+// CheckDirectories validates the URLs of one directory's servers. The error continues the setting's name.
+func CheckDirectories(urls []string) error {
 	first, _ := directory.Parse(urls[0]) // the loop reports the error
 	for _, url := range urls {
 		source, err := directory.Parse(url)

@@ -10,7 +10,7 @@ import (
 
 	"github.com/faxmesh/faxmesh/cluster/ledger"
 	"github.com/faxmesh/faxmesh/cluster/replica"
-	"github.com/faxmesh/faxmesh/internal/objectstore"
+	"github.com/faxmesh/faxmesh/node/internal/objectstore"
 )
 
 // recaller copies documents back to the nodes. Each node takes those that placement gives to it.

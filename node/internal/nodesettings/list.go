@@ -64,7 +64,7 @@ func describe(k settings.Key, given settings.Setting) fax.NodeSetting {
 	if !k.Secret {
 		row.Value = given.Value
 	}
-	if !given.Stored && given.Origin != settings.DefaultOrigin {
+	if given.IsLocal() {
 		row.Source = fax.SourceMachine
 	}
 	return row

@@ -1,4 +1,4 @@
-// Package hostcheck compares a node's settings with its machine. The setup commands, config check
+// Package hostcheck compares a node's settings with its machine. The command config check
 // and the running node share these checks, and the node turns the findings into alarms.
 //
 // The results depend on the user and sandbox of the calling process. A check may block on DNS or
@@ -114,23 +114,3 @@ func Program(setting, name string) []Finding {
 }
 
 var officePrograms = []string{"soffice", "libreoffice"}
-
-// optional lists the programs that most installations want, with their Debian packages.
-var optional = []struct {
-	names        []string
-	purpose, pkg string
-}{
-	{[]string{"tesseract"}, "search the text of faxes", "tesseract-ocr"},
-	{officePrograms, "fax office documents", "libreoffice-nogui fonts-crosextra-carlito fonts-crosextra-caladea fonts-liberation"},
-	{[]string{"gs"}, "fax PostScript", "ghostscript"},
-}
-
-// MissingPrograms returns a hint for each optional program that is not installed.
-func MissingPrograms() (hints []string) {
-	for _, p := range optional {
-		if !slices.ContainsFunc(p.names, func(name string) bool { return Program("", name) == nil }) {
-			hints = append(hints, fmt.Sprintf("to %s, install %s", p.purpose, p.pkg))
-		}
-	}
-	return hints
-}

@@ -15,6 +15,8 @@ import (
 
 	"github.com/minio/minio-go/v7"
 	"github.com/minio/minio-go/v7/pkg/credentials"
+
+	"github.com/faxmesh/faxmesh/cluster/blob"
 )
 
 const (
@@ -66,7 +68,7 @@ func (b s3Bucket) Put(ctx context.Context, name string, content io.Reader, size 
 func (b s3Bucket) Get(ctx context.Context, name string) (io.ReadCloser, int64, error) {
 	body, info, _, err := b.client.GetObject(ctx, b.name, name, minio.GetObjectOptions{})
 	if minio.ToErrorResponse(err).Code == minio.NoSuchKey {
-		return nil, 0, ErrLost
+		return nil, 0, blob.ErrNotFound
 	}
 	if err == nil && info.Size < 0 {
 		body.Close()

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/faxmesh/faxmesh/cluster/ledger"
-	"github.com/faxmesh/faxmesh/internal/objectstore"
+	"github.com/faxmesh/faxmesh/node/internal/objectstore"
 )
 
 // idleTime is how long a copy stays after it was stored or fetched: its new record may be on the

@@ -12,8 +12,8 @@ import (
 	"testing"
 	"testing/iotest"
 
-	"github.com/faxmesh/faxmesh/internal/objectstore"
-	"github.com/faxmesh/faxmesh/internal/objectstore/storetest"
+	"github.com/faxmesh/faxmesh/node/internal/objectstore"
+	"github.com/faxmesh/faxmesh/test/ground/storetest"
 )
 
 func document(size int) (hash string, open objectstore.Source) {

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/faxmesh/faxmesh/cluster/ledger"
-	"github.com/faxmesh/faxmesh/internal/objectstore"
+	"github.com/faxmesh/faxmesh/node/internal/objectstore"
 )
 
 const (

@@ -14,6 +14,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/faxmesh/faxmesh/clientlib/fault"
 	"github.com/faxmesh/faxmesh/clientlib/settings"
 )
 
@@ -71,7 +72,7 @@ func TestFindings(t *testing.T) {
 }
 
 func TestListenErrorBlamesDNS(t *testing.T) {
-	err := ListenError(&net.OpError{Op: "listen", Err: &net.DNSError{Name: "north.example"}}, "WEB")
+	err := fault.ListenError(&net.OpError{Op: "listen", Err: &net.DNSError{Name: "north.example"}}, "WEB")
 	if want := "cannot resolve the name north.example: check DNS, or change [WEB] ADDRESS"; err.Error() != want {
 		t.Errorf("got %q, want %q", err, want)
 	}

@@ -291,13 +291,7 @@ func (n *Island) reserve(s ledger.Submit, proposed bool) ledger.Submit {
 
 // Happened reports whether cmd records a past event, such as a finished call, instead of
 // requesting a change.
-func Happened(cmd ledger.Command) bool {
-	switch cmd.(type) {
-	case ledger.Progress, ledger.Finish, ledger.Receive, ledger.EndSession, ledger.PutProof:
-		return true
-	}
-	return false
-}
+func Happened(cmd ledger.Command) bool { return ledger.Happened(cmd) }
 
 // inDoubt reports whether an earlier submission of the job got no response.
 func (n *Island) inDoubt(job string) bool {

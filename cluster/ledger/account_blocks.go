@@ -14,8 +14,6 @@ type BlockAccount struct {
 	At      fax.Millis `msgpack:"t"`
 }
 
-func (BlockAccount) number() uint16 { return 215 }
-
 func (c BlockAccount) apply(d *draft) (*fax.Job, error) {
 	r, err := d.account(c.Name)
 	if err != nil || r.Account.Blocked == c.Blocked {

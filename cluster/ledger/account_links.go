@@ -28,9 +28,6 @@ type (
 	}
 )
 
-func (LinkAccount) number() uint16   { return 168 }
-func (UnlinkAccount) number() uint16 { return 169 }
-
 func (c LinkAccount) apply(d *draft) (*fax.Job, error) {
 	p := c.Link.Person
 	r, err := d.linkableAccount(c.Link.Account)

@@ -20,9 +20,6 @@ type (
 	}
 )
 
-func (SkipEventNumbers) number() uint16 { return 202 }
-func (RevokeTokens) number() uint16     { return 203 }
-
 // apply derives the new numbers from the time, because the same backup may have been restored
 // before. They stay below 2^53, which JavaScript can represent, until the year 2255.
 func (c SkipEventNumbers) apply(d *draft) (*fax.Job, error) {

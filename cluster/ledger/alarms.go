@@ -31,9 +31,6 @@ type (
 	}
 )
 
-func (SetAlarm) number() uint16         { return 104 }
-func (AcknowledgeAlarm) number() uint16 { return 105 }
-
 const (
 	// AlarmsKept is the maximum number of active alarms, and also of ended ones.
 	AlarmsKept = 500

@@ -89,7 +89,7 @@ func TestAlarmsAreBounded(t *testing.T) {
 }
 
 func TestAlarmSubscriptionNeedsNewNodes(t *testing.T) {
-	for kind, want := range map[fax.EventKind]uint16{fax.EventSent: PutDestination{}.number(), fax.EventAlarmEnded: SetAlarm{}.number()} {
+	for kind, want := range map[fax.EventKind]uint16{fax.EventSent: commandNumber(PutDestination{}), fax.EventAlarmEnded: commandNumber(SetAlarm{})} {
 		data, err := Encode(webhook("pager", kind))
 		if err != nil || Needs(data) != int(want) {
 			t.Errorf("subscribing to %s needs command %d, %v; want %d", kind, Needs(data), err, want)

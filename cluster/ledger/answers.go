@@ -33,8 +33,6 @@ type LinkAnswer struct {
 	Hashes [][]byte `msgpack:"h"`
 }
 
-func (LinkAnswer) number() uint16 { return 222 }
-
 func (c LinkAnswer) apply(d *draft) (*fax.Job, error) {
 	if len(c.Hashes) > fax.MaxAnswerCodes || slices.ContainsFunc(c.Hashes, func(h []byte) bool { return len(h) != len(HashAnswerCode("")) }) {
 		return nil, fax.Errorf(fax.Invalid, "the answer codes of fax %.80q are malformed or too many", c.Fax)

@@ -33,10 +33,6 @@ type (
 	}
 )
 
-func (PutAPIToken) number() uint16  { return 41 }
-func (DropAPIToken) number() uint16 { return 42 }
-func (UseAPIToken) number() uint16  { return 43 }
-
 // apiTokenRecord is the stored form of an API token, keyed by the SHA-256 of its secret.
 type apiTokenRecord struct {
 	Token fax.APIToken `msgpack:"k"`

@@ -26,7 +26,7 @@ func FuzzApply(f *testing.F) {
 		once(f, 3, 2, 1, noteOf("a")), once(f, 3, 2, 1, DropNode{Name: "south"}), once(f, 2, 2, 1, noteOf("a")), once(f, 4, 1, 1, Ashore{Node: "n", Era: "e"}),
 		Answer{Node: "south", Jobs: []string{"j", "w"}, At: 3}, Direct{Job: "w", State: fax.Queued, Anyway: true},
 		PutBook{ID: "b2", Name: "office", Editors: []string{"other"}}, DropBook{Name: "OFFICE"},
-	}, numbers...) {
+	}, emptyCommands()...) {
 		data, err := Encode(c)
 		if err != nil {
 			f.Fatal(err)

@@ -20,8 +20,6 @@ type PassFax struct {
 	AssignFax `msgpack:",inline"`
 }
 
-func (PassFax) number() uint16 { return 138 }
-
 func (c PassFax) apply(d *draft) (*fax.Job, error) {
 	old := load[receivedRecord](d, inReceived, c.ID)
 	if _, err := c.AssignFax.apply(d); err != nil {

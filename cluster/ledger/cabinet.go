@@ -24,8 +24,6 @@ type MarkFax struct {
 	At      fax.Millis `msgpack:"t"`
 }
 
-func (MarkFax) number() uint16 { return 46 }
-
 // location is the drawer that holds a fax, in one or more cabinets.
 type location struct {
 	ref    string // refReceived or refJob plus the id, since a job and a received fax may share an id

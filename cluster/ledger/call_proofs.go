@@ -17,8 +17,6 @@ type PutProof struct {
 	Proof fax.Proof `msgpack:"p"`
 }
 
-func (PutProof) number() uint16 { return 75 }
-
 func (c PutProof) apply(d *draft) (*fax.Job, error) {
 	j := load[jobRecord](d, inJobs, c.Job)
 	if j == nil {

@@ -19,225 +19,21 @@ const MaxCommand = 32 << 10
 // release wrote the log.
 var ErrUnknownCommand = errors.New("the log holds a command that this program does not know; upgrade it")
 
-// decoders maps command numbers to decoders. It is append-only.
-var decoders = [...]func([]byte) (Command, error){
-	1:   decodeAs[AddAccount],
-	2:   decodeAs[SetPassword],
-	3:   decodeAs[SetRights],
-	4:   decodeAs[DropAccount],
-	5:   decodeAs[PutNode],
-	6:   decodeAs[DropNode],
-	7:   decodeAs[PutToken],
-	8:   decodeAs[SpendToken],
-	9:   decodeAs[PutDialRule],
-	10:  decodeAs[DropDialRule],
-	11:  decodeAs[PutRoute],
-	12:  decodeAs[Submit],
-	13:  decodeAs[Assign],
-	14:  decodeAs[Progress],
-	15:  decodeAs[Finish],
-	16:  decodeAs[Direct],
-	17:  decodeAs[Receive],
-	18:  decodeAs[AssignFax],
-	19:  decodeAs[Note],
-	20:  decodeAs[EndSession],
-	21:  decodeAs[Import],
-	22:  decodeAs[Ashore],
-	23:  decodeAs[Recover],
-	24:  decodeAs[Rebuild],
-	25:  decodeAs[Once],
-	26:  decodeAs[TurnKeys],
-	27:  decodeAs[TakeBack],
-	28:  decodeAs[TakeSeat],
-	29:  decodeAs[LeaveSeat],
-	30:  decodeAs[Visit],
-	31:  decodeAs[PutGroup],
-	32:  decodeAs[DropGroup],
-	33:  decodeAs[SetGroups],
-	34:  decodeAs[PutDepartment],
-	35:  decodeAs[DropDepartment],
-	36:  decodeAs[PutBook],
-	37:  decodeAs[DropBook],
-	38:  decodeAs[TurnTrust],
-	39:  decodeAs[EndTokens],
-	40:  decodeAs[SetPasswordRules],
-	41:  decodeAs[PutAPIToken],
-	42:  decodeAs[DropAPIToken],
-	43:  decodeAs[UseAPIToken],
-	44:  decodeAs[Answer],
-	45:  decodeAs[Message],
-	46:  decodeAs[MarkFax],
-	47:  decodeAs[WithdrawFax],
-	48:  decodeAs[CommentFax],
-	49:  decodeAs[GiveUp],
-	50:  decodeAs[RevokeToken],
-	51:  decodeAs[DeleteFax],
-	52:  decodeAs[Printed],
-	53:  decodeAs[PutComment],
-	54:  decodeAs[EraseFax],
-	55:  decodeAs[BlockNumber],
-	56:  decodeAs[UnblockNumber],
-	57:  decodeAs[Resend],
-	58:  decodeAs[ChangeJob],
-	59:  decodeAs[PutSetting],
-	60:  decodeAs[PutPlanRule],
-	61:  decodeAs[DropPlanRule],
-	62:  decodeAs[MovePlanRule],
-	63:  decodeAs[Deliver],
-	64:  decodeAs[PutOffice],
-	65:  decodeAs[Expire],
-	68:  decodeAs[SubmitOrder],
-	69:  decodeAs[DirectOrder],
-	70:  decodeAs[TellSupervisors],
-	71:  decodeAs[Learn],
-	75:  decodeAs[PutProof],
-	90:  decodeAs[PutDestination],
-	91:  decodeAs[DropDestination],
-	92:  decodeAs[TestDestination],
-	93:  decodeAs[NoteDelivery],
-	94:  decodeAs[TakeFax],
-	100: decodeAs[PutPolicy],
-	104: decodeAs[SetAlarm],
-	105: decodeAs[AcknowledgeAlarm],
-
-	110: decodeAs[SetRetention],
-	111: decodeAs[HoldFax],
-	112: decodeAs[Purge],
-	115: decodeAs[SetTrunkLines],
-	116: decodeAs[HoldTrunk],
-
-	120: decodeAs[Enqueue],
-	121: decodeAs[SettleDelivery],
-	122: decodeAs[MoveDeliveries],
-	123: decodeAs[RepeatDelivery],
-	124: decodeAs[CancelDelivery],
-	125: decodeAs[MergeQueues],
-
-	126: decodeAs[PutRoutingRule],
-	127: decodeAs[MoveRoutingRule],
-	128: decodeAs[DropRoutingRule],
-	129: decodeAs[RestoreFax],
-
-	130: decodeAs[PutMailAccount],
-
-	137: decodeAs[MoveFaxes],
-	138: decodeAs[PassFax],
-	142: decodeAs[RotatePages],
-	143: decodeAs[SplitFax],
-	139: decodeAs[SubmitAll],
-	133: decodeAs[PutDraft],
-	134: decodeAs[DropDraft],
-	135: decodeAs[SetPrinterSecret],
-	148: decodeAs[RotateSecret],
-	149: decodeAs[ClaimFax],
-
-	165: decodeAs[PutExternalAccount],
-	166: decodeAs[CachePassword],
-	167: decodeAs[SetDirectoryNode],
-	168: decodeAs[LinkAccount],
-	169: decodeAs[UnlinkAccount],
-
-	175: decodeAs[SetTOTP],
-	176: decodeAs[DropTOTP],
-	177: decodeAs[TryCode],
-	178: decodeAs[UseCode],
-
-	200: decodeAs[Offline],
-	201: decodeAs[DismissConflict],
-	202: decodeAs[SkipEventNumbers],
-	203: decodeAs[RevokeTokens],
-
-	204: decodeAs[StageOrder],
-	205: decodeAs[TitleFax],
-	211: decodeAs[SetSignature],
-	209: decodeAs[LabelFax],
-
-	206: decodeAs[RecordReading],
-	207: decodeAs[ClaimReading],
-	208: decodeAs[OfferReading],
-	228: decodeAs[ReadExisting],
-
-	222: decodeAs[LinkAnswer],
-	223: decodeAs[PutCoverPage],
-	224: decodeAs[DropCoverPage],
-
-	214: decodeAs[RecoverWith],
-	215: decodeAs[BlockAccount],
-	216: decodeAs[Offboard],
-	217: decodeAs[NoteSignOn],
-	218: decodeAs[EndAccess],
-	276: decodeAs[SetFullName],
-	293: decodeAs[SetDestinationHeader],
-
-	219: decodeAs[BounceMail],
-	220: decodeAs[MergeMail],
-
-	319: decodeAs[ImportFax],
-	221: decodeAs[EraseTraces],
-
-	230: decodeAs[ArchiveActivity],
-	231: decodeAs[ExpireActivity],
-	232: decodeAs[ConfirmMerged],
-	233: decodeAs[ExpireTombstones],
-
-	250: decodeAs[HoldInDoubt],
-	251: decodeAs[NoteRollback],
-
-	260: decodeAs[RegainDocuments],
-	310: decodeAs[ClaimObjects],
-	311: decodeAs[MoveObjects],
-	265: decodeAs[ChangeSettings],
-
-	290: decodeAs[HandDraft],
-	291: decodeAs[RecallDraft],
-}
-
-func (AddAccount) number() uint16   { return 1 }
-func (SetPassword) number() uint16  { return 2 }
-func (SetRights) number() uint16    { return 3 }
-func (DropAccount) number() uint16  { return 4 }
-func (PutNode) number() uint16      { return 5 }
-func (DropNode) number() uint16     { return 6 }
-func (PutToken) number() uint16     { return 7 }
-func (SpendToken) number() uint16   { return 8 }
-func (PutDialRule) number() uint16  { return 9 }
-func (DropDialRule) number() uint16 { return 10 }
-func (PutRoute) number() uint16     { return 11 }
-func (Submit) number() uint16       { return 12 }
-func (Assign) number() uint16       { return 13 }
-func (Progress) number() uint16     { return 14 }
-func (Finish) number() uint16       { return 15 }
-func (Direct) number() uint16       { return 16 }
-func (Receive) number() uint16      { return 17 }
-func (AssignFax) number() uint16    { return 18 }
-func (Note) number() uint16         { return 19 }
-func (EndSession) number() uint16   { return 20 }
-func (Import) number() uint16       { return 21 }
-func (Ashore) number() uint16       { return 22 }
-func (Recover) number() uint16      { return 23 }
-func (Rebuild) number() uint16      { return 24 }
-func (Once) number() uint16         { return 25 }
-func (TurnKeys) number() uint16     { return 26 }
-func (TakeBack) number() uint16     { return 27 }
-func (TakeSeat) number() uint16     { return 28 }
-func (LeaveSeat) number() uint16    { return 29 }
-func (Visit) number() uint16        { return 30 }
-func (PutBook) number() uint16      { return 36 }
-func (DropBook) number() uint16     { return 37 }
-func (TurnTrust) number() uint16    { return 38 }
-func (EndTokens) number() uint16    { return 39 }
-
 // Encode encodes a command as its number (two bytes, big-endian) followed by its fields as
 // a msgpack map.
 func Encode(c Command) ([]byte, error) {
+	n := commandNumber(c)
+	if n == 0 {
+		return nil, fmt.Errorf("%T has no row in the table of ledger commands", c)
+	}
 	body, err := marshal(c)
 	if err != nil {
-		return nil, fmt.Errorf("cannot encode ledger command %d: %w", c.number(), err)
+		return nil, fmt.Errorf("cannot encode ledger command %d: %w", n, err)
 	}
-	if limit := sizeLimit(c.number()); 2+len(body) > limit {
-		return nil, fmt.Errorf("command %d is %d bytes long; at most %d are allowed", c.number(), 2+len(body), limit)
+	if limit := sizeLimit(n); 2+len(body) > limit {
+		return nil, fmt.Errorf("command %d is %d bytes long; at most %d are allowed", n, 2+len(body), limit)
 	}
-	return append(binary.BigEndian.AppendUint16(nil, c.number()), body...), nil
+	return append(binary.BigEndian.AppendUint16(nil, n), body...), nil
 }
 
 // Decode is the inverse of Encode. It returns ErrUnknownCommand for an unknown number and
@@ -250,7 +46,7 @@ func Decode(data []byte) (Command, error) {
 	if !known(n) {
 		return nil, fmt.Errorf("number %d: %w", n, ErrUnknownCommand)
 	}
-	c, err := decoders[n](data[2:])
+	c, err := commandTable[n].decode(data[2:])
 	if err != nil {
 		return nil, fmt.Errorf("decode command %d: %w", n, err)
 	}
@@ -272,22 +68,9 @@ func numberOf(data []byte) (n uint16, ok bool) {
 	return binary.BigEndian.Uint16(data), true
 }
 
-func known(n uint16) bool { return int(n) < len(decoders) && decoders[n] != nil }
-
-func decodeAs[C Command](body []byte) (Command, error) {
-	var c C
-	err := unmarshal(body, &c)
-	return c, err
-}
-
 func sizeLimit(number uint16) int {
-	switch number {
-	case Import{}.number(), SubmitOrder{}.number(), StageOrder{}.number(), SubmitAll{}.number():
-		return MaxImport
-	case Once{}.number():
-		return MaxImport + OnceOverhead
-	case Offline{}.number():
-		return maxOffline
+	if known(number) {
+		return commandTable[number].maxSize
 	}
 	return MaxCommand
 }

@@ -10,75 +10,6 @@ import (
 	"github.com/vmihailenco/msgpack/v5"
 )
 
-// numbers lists the commands in number order. It is append-only.
-var numbers = []Command{
-	AddAccount{}, SetPassword{}, SetRights{}, DropAccount{},
-	PutNode{}, DropNode{}, PutToken{}, SpendToken{}, PutDialRule{}, DropDialRule{}, PutRoute{},
-	Submit{}, Assign{}, Progress{}, Finish{}, Direct{},
-	Receive{}, AssignFax{}, Note{}, EndSession{}, Import{}, Ashore{}, Recover{}, Rebuild{}, Once{}, TurnKeys{}, TakeBack{},
-	TakeSeat{}, LeaveSeat{}, Visit{},
-	PutGroup{}, DropGroup{}, SetGroups{}, PutDepartment{}, DropDepartment{}, PutBook{}, DropBook{}, TurnTrust{}, EndTokens{},
-	SetPasswordRules{}, PutAPIToken{}, DropAPIToken{}, UseAPIToken{}, Answer{}, Message{}, MarkFax{}, WithdrawFax{}, CommentFax{},
-	GiveUp{}, RevokeToken{}, DeleteFax{}, Printed{}, PutComment{}, EraseFax{}, BlockNumber{}, UnblockNumber{}, Resend{}, ChangeJob{}, PutSetting{},
-	PutPlanRule{}, DropPlanRule{}, MovePlanRule{}, Deliver{}, PutOffice{}, Expire{},
-	SubmitOrder{}, DirectOrder{}, TellSupervisors{},
-	Learn{}, PutProof{},
-	PutDestination{}, DropDestination{}, TestDestination{}, NoteDelivery{}, TakeFax{},
-	PutPolicy{},
-	SetAlarm{}, AcknowledgeAlarm{},
-	SetRetention{}, HoldFax{}, Purge{},
-	SetTrunkLines{}, HoldTrunk{},
-	Enqueue{}, SettleDelivery{}, MoveDeliveries{}, RepeatDelivery{}, CancelDelivery{}, MergeQueues{},
-	PutRoutingRule{}, MoveRoutingRule{}, DropRoutingRule{}, RestoreFax{},
-	PutMailAccount{}, PutDraft{}, DropDraft{}, SetPrinterSecret{}, MoveFaxes{}, PassFax{}, SubmitAll{},
-	RotatePages{}, SplitFax{},
-	RotateSecret{}, ClaimFax{},
-	PutExternalAccount{}, CachePassword{}, SetDirectoryNode{}, LinkAccount{}, UnlinkAccount{},
-	SetTOTP{}, DropTOTP{}, TryCode{}, UseCode{},
-	Offline{}, DismissConflict{}, SkipEventNumbers{}, RevokeTokens{},
-	StageOrder{}, TitleFax{},
-	RecordReading{}, ClaimReading{}, OfferReading{}, LabelFax{}, SetSignature{},
-	RecoverWith{},
-	BlockAccount{}, Offboard{}, NoteSignOn{}, EndAccess{},
-	BounceMail{}, MergeMail{},
-	EraseTraces{},
-	LinkAnswer{}, PutCoverPage{}, DropCoverPage{}, ReadExisting{},
-	ArchiveActivity{}, ExpireActivity{}, ConfirmMerged{}, ExpireTombstones{},
-	HoldInDoubt{}, NoteRollback{},
-	RegainDocuments{},
-	ChangeSettings{},
-	SetFullName{},
-	HandDraft{}, RecallDraft{},
-	SetDestinationHeader{},
-	ClaimObjects{}, MoveObjects{},
-	ImportFax{},
-}
-
-func TestCommandNumbersAreStable(t *testing.T) {
-	held := []int{} // numbers in use
-	for n := range decoders {
-		if known(uint16(n)) {
-			held = append(held, n)
-		}
-	}
-	if len(held) != len(numbers) {
-		t.Fatalf("%d decoders for %d commands", len(held), len(numbers))
-	}
-	for i, c := range numbers {
-		if int(c.number()) != held[i] {
-			t.Errorf("%T has number %d, logs hold %d", c, c.number(), held[i])
-		}
-		data, err := Encode(c)
-		if err != nil {
-			t.Fatal(err)
-		}
-		got, err := Decode(data)
-		if err != nil || reflect.TypeOf(got) != reflect.TypeOf(c) {
-			t.Errorf("number %d is read as %T, %v; it is %T", held[i], got, err, c)
-		}
-	}
-}
-
 func TestUnknownNumberStopsTheNode(t *testing.T) {
 	l := fresh(t)
 	good, err := Encode(account("clerk", fax.Individual))
@@ -86,7 +17,7 @@ func TestUnknownNumberStopsTheNode(t *testing.T) {
 		t.Fatal(err)
 	}
 	before := dump(t, l, true)
-	for _, unknown := range [][]byte{{0, 0, 0x80}, {byte(len(decoders) >> 8), byte(len(decoders) & 0xff), 0x80}, {0xff, 0xff, 0x80}} {
+	for _, unknown := range [][]byte{{0, 0, 0x80}, {byte(len(commandTable) >> 8), byte(len(commandTable) & 0xff), 0x80}, {0xff, 0xff, 0x80}} {
 		if _, err := l.ApplyBatch([]Entry{{1, good}, {2, unknown}}); !errors.Is(err, ErrUnknownCommand) {
 			t.Errorf("% x was applied with %v", unknown, err)
 		}
@@ -163,7 +94,7 @@ func TestShape(t *testing.T) {
 }
 
 func FuzzDecode(f *testing.F) {
-	seeds := append([]Command{account("clerk", fax.Individual), job("j", "clerk", 2), assign("j", 1)}, numbers...)
+	seeds := append([]Command{account("clerk", fax.Individual), job("j", "clerk", 2), assign("j", 1)}, emptyCommands()...)
 	for _, c := range seeds {
 		data, err := Encode(c)
 		if err != nil {

@@ -2,10 +2,9 @@ package ledger
 
 import "github.com/faxmesh/faxmesh/clientlib/fax"
 
-// Command is a change to the state. Command numbers stay in logs for years: append new ones
-// and never renumber. A node stops at an unknown number.
+// Command is a change to the state. Each type has a row in commandTable, which gives it its number.
+// A node stops at an unknown number.
 type Command interface {
-	number() uint16
 	// apply validates the command and writes its effects to the draft. It rejects the
 	// command by returning a *fax.Error, which discards the writes. It returns the affected
 	// job, if any.

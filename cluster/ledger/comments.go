@@ -17,16 +17,12 @@ type CommentFax struct {
 	Node    string      `msgpack:"d"`
 }
 
-func (CommentFax) number() uint16 { return 48 }
-
 // PutComment is like CommentFax, but keeps the text out of the activity record. It notifies
 // an earlier commenter only if the Still field lists that account.
 type PutComment struct {
 	CommentFax `msgpack:",inline"`
 	Still      []string `msgpack:"s,omitempty"` // accounts that may still see the fax
 }
-
-func (PutComment) number() uint16 { return 53 }
 
 func (c PutComment) apply(d *draft) (*fax.Job, error) {
 	return nil, c.put(d, "", func(o owner) bool { return fax.Names(c.Still, o.Name) })

@@ -8,7 +8,7 @@ import (
 )
 
 // Newest is the highest command number that this release supports.
-const Newest = max(len(decoders)-1, Revision6)
+const Newest = max(len(commandTable)-1, Revision6)
 
 // Release levels. A node reports the highest level that it supports in fax.Node.Knows. A command
 // has its number as its level. A field that is added to a command, or a changed rule, takes the
@@ -79,7 +79,7 @@ func Needs(data []byte) int {
 	if !known(n) {
 		return int(n)
 	}
-	c, err := decoders[n](data[2:])
+	c, err := commandTable[n].decode(data[2:])
 	if err != nil {
 		return int(n)
 	}
@@ -88,7 +88,7 @@ func Needs(data []byte) int {
 
 // neededFor returns the level that a node must support to apply c.
 func neededFor(c Command) int {
-	needs := max(int(c.number()), neededForNumbers(c))
+	needs := max(int(commandNumber(c)), neededForNumbers(c))
 	need := func(level int, used bool) {
 		if used {
 			needs = max(needs, level)
@@ -195,7 +195,7 @@ func neededFor(c Command) int {
 
 // neededForImport returns the level that a node must support to import an encoded command.
 func neededForImport(data []byte) int {
-	if c, err := Decode(data); err == nil && importableSinceRevision4(Within(c)) {
+	if c, err := Decode(data); err == nil && islandRuleOf(Within(c)) == anywhereSince4 {
 		return max(Revision4, Needs(data))
 	}
 	return Needs(data)

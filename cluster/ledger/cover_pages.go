@@ -30,8 +30,6 @@ type PutCoverPage struct {
 	At   fax.Millis    `msgpack:"t"`
 }
 
-func (PutCoverPage) number() uint16 { return 223 }
-
 func (c PutCoverPage) apply(d *draft) (*fax.Job, error) {
 	if err := c.Page.Check(); err != nil {
 		return nil, err
@@ -73,8 +71,6 @@ type DropCoverPage struct {
 	Node string     `msgpack:"d"`
 	At   fax.Millis `msgpack:"t"`
 }
-
-func (DropCoverPage) number() uint16 { return 224 }
 
 func (c DropCoverPage) apply(d *draft) (*fax.Job, error) {
 	r := load[coverRecord](d, inCovers, fax.Fold(c.Name))

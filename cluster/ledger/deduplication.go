@@ -40,7 +40,7 @@ type proposer struct {
 // decodeInner decodes the wrapped command, so that an unknown command stops the node even
 // when it is wrapped.
 func (c Once) decodeInner() (Command, error) {
-	if n, ok := numberOf(c.Command); ok && n == c.number() {
+	if n, ok := numberOf(c.Command); ok && n == commandNumber(Once{}) {
 		return nil, errNested
 	}
 	var err error
@@ -206,7 +206,7 @@ func (l *Ledger) RunOf(node string) (run uint64, err error) {
 // ProposerOf returns the node that proposed an encoded command. ok is false if the command
 // lacks the deduplication wrapper, [Once].
 func ProposerOf(data []byte) (node string, ok bool) {
-	if n, known := numberOf(data); !known || n != (Once{}).number() || len(data) > sizeLimit(n) {
+	if n, known := numberOf(data); !known || n != commandNumber(Once{}) || len(data) > sizeLimit(n) {
 		return "", false
 	}
 	var c Once

@@ -22,8 +22,6 @@ type DeleteFax struct {
 	At       fax.Millis `msgpack:"t"`
 }
 
-func (DeleteFax) number() uint16 { return 51 }
-
 // EraseFax is like DeleteFax, but notifies a commenter only if the Still field lists that
 // account.
 type EraseFax struct {
@@ -32,8 +30,6 @@ type EraseFax struct {
 	// Trashed makes the command fail with Conflict unless the fax is in the trash of all cabinets.
 	Trashed bool `msgpack:"tr,omitempty"`
 }
-
-func (EraseFax) number() uint16 { return 54 }
 
 func (c EraseFax) apply(d *draft) (*fax.Job, error) {
 	if c.Trashed && c.outsideTrash(d) {

@@ -122,8 +122,6 @@ type NoteDelivery struct {
 	Outcome     `msgpack:",inline"`
 }
 
-func (NoteDelivery) number() uint16 { return 93 }
-
 const (
 	// DeliveriesKept is the number of ended deliveries retained per destination.
 	DeliveriesKept = 100

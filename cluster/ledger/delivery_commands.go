@@ -50,13 +50,6 @@ type (
 	MergeQueues struct{}
 )
 
-func (Enqueue) number() uint16        { return 120 }
-func (SettleDelivery) number() uint16 { return 121 }
-func (MoveDeliveries) number() uint16 { return 122 }
-func (RepeatDelivery) number() uint16 { return 123 }
-func (CancelDelivery) number() uint16 { return 124 }
-func (MergeQueues) number() uint16    { return 125 }
-
 // MaxMoved is the maximum number of IDs in a MoveDeliveries.
 const MaxMoved = 200
 

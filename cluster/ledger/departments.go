@@ -30,9 +30,6 @@ type (
 	}
 )
 
-func (PutDepartment) number() uint16  { return 34 }
-func (DropDepartment) number() uint16 { return 35 }
-
 func (c PutDepartment) revised() bool {
 	return c.Edit.DirectoryGroup != nil || c.Edit.SupervisorGroup != nil || c.Edit.CallerID != nil || c.Edit.StationID != nil
 }

@@ -39,10 +39,6 @@ type (
 	}
 )
 
-func (PutDestination) number() uint16  { return 90 }
-func (DropDestination) number() uint16 { return 91 }
-func (TestDestination) number() uint16 { return 92 }
-
 // destinationRecord is the stored form of a destination.
 type destinationRecord struct {
 	fax.Destination `msgpack:",inline"`

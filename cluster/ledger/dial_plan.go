@@ -39,10 +39,6 @@ type (
 	}
 )
 
-func (PutPlanRule) number() uint16  { return 60 }
-func (DropPlanRule) number() uint16 { return 61 }
-func (MovePlanRule) number() uint16 { return 62 }
-
 func (c PutPlanRule) apply(d *draft) (*fax.Job, error) {
 	r := c.Rule
 	r.Older, r.Gone = false, false
@@ -168,9 +164,6 @@ type (
 		At     fax.Millis `msgpack:"t"`
 	}
 )
-
-func (BlockNumber) number() uint16   { return 55 }
-func (UnblockNumber) number() uint16 { return 56 }
 
 // MaxBlocked limits the block list, which is scanned for every call.
 const MaxBlocked = 10_000

@@ -121,7 +121,7 @@ func TestRewrittenCall(t *testing.T) {
 	a.To = "+45 33"
 	refused(t, l, fax.Invalid, a)
 	a.To = "+4533"
-	if needs := neededFor(a); needs != int(PutPlanRule{}.number()) {
+	if needs := neededFor(a); needs != int(commandNumber(PutPlanRule{})) {
 		t.Errorf("it needs %d", needs)
 	}
 	must(t, l, a)

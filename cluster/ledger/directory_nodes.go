@@ -9,8 +9,6 @@ type SetDirectoryNode struct {
 	At   fax.Millis `msgpack:"t"`
 }
 
-func (SetDirectoryNode) number() uint16 { return 167 }
-
 // directoryNodeKey returns a node's key in the bucket inExternal. It uses an empty identity
 // provider name, so it cannot collide with the key of an account.
 func directoryNodeKey(node string) string { return externalKey("", node) }

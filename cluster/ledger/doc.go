@@ -2,9 +2,9 @@
 // rules, members, jobs, received faxes, events and the activity record. Package consensus
 // delivers commands to it through Raft, and package internal/storage keeps the state on disk.
 //
-// A command is a struct with a number and an apply method, which writes to a draft. Most files hold
-// the commands, records and queries of one subject:
-//   - Core: ledger, apply, commands, codec, draft (the buckets), state, changes, deduplication.
+// A command is a struct with an apply method, which writes to a draft, and a row in commandTable.
+// Most files hold the commands, records and queries of one subject:
+//   - Core: ledger, apply, command*, codec, draft (the buckets), state, changes, deduplication.
 //   - Releases: compatibility, format, frozen_errors, state_digest.
 //   - People: accounts, account_*, groups, departments, sessions, seats, visitors, external_*, offboarding*.
 //   - Sending: jobs, job_*, orders, resend, failover, dial_plan, stations, trunks, fax_drafts,

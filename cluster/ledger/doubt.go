@@ -29,9 +29,6 @@ type (
 	}
 )
 
-func (HoldInDoubt) number() uint16  { return 250 }
-func (NoteRollback) number() uint16 { return 251 }
-
 // doubtPrefix starts the reason of a job that HoldInDoubt has held.
 const doubtPrefix = "held because it may have been sent or cancelled since "
 

@@ -32,9 +32,6 @@ type (
 	}
 )
 
-func (HandDraft) number() uint16   { return 290 }
-func (RecallDraft) number() uint16 { return 291 }
-
 func (c HandDraft) apply(d *draft) (*fax.Job, error) {
 	from, to, at := owner{c.Account, c.Born}, owner{c.To, c.ToBorn}, c.Draft.Updated
 	id := d.meantDraft(from, c.Draft.ID)

@@ -40,8 +40,6 @@ type (
 	}
 )
 
-func (TellSupervisors) number() uint16 { return 70 }
-
 func (n Neglected) ref() string {
 	if n.Need == NeedReader {
 		return refReceived + n.Fax

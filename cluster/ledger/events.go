@@ -147,8 +147,6 @@ type Message struct {
 	At   fax.Millis `msgpack:"t"`
 }
 
-func (Message) number() uint16 { return 45 }
-
 func (c Message) apply(d *draft) (*fax.Job, error) {
 	switch {
 	case len(c.To) > MaxTold:

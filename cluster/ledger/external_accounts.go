@@ -48,9 +48,6 @@ type (
 	}
 )
 
-func (PutExternalAccount) number() uint16 { return 165 }
-func (CachePassword) number() uint16      { return 166 }
-
 // maxNamesakes limits the external accounts that derive their names from one login name.
 const maxNamesakes = 99
 

@@ -28,8 +28,6 @@ type Answer struct {
 	At   fax.Millis `msgpack:"t"`
 }
 
-func (Answer) number() uint16 { return 44 }
-
 func (c Answer) apply(d *draft) (*fax.Job, error) {
 	if err := fax.CheckName("node", c.Node); err != nil {
 		return nil, err

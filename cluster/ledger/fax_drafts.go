@@ -37,10 +37,6 @@ type (
 	}
 )
 
-func (PutDraft) number() uint16         { return 133 }
-func (DropDraft) number() uint16        { return 134 }
-func (SetPrinterSecret) number() uint16 { return 135 }
-
 // printerName is the sender of a PutDraft.Message.
 const printerName = "fax printer"
 

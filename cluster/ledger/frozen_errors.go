@@ -14,7 +14,7 @@ func importRefusal(data []byte, err error) string {
 	if undecodable != nil || neededForImport(data) <= lastOfRevision3 {
 		return storedText(err)
 	}
-	return fmt.Sprintf("command %d: %s", Within(c).number(), fax.KindOf(err))
+	return fmt.Sprintf("command %d: %s", commandNumber(Within(c)), fax.KindOf(err))
 }
 
 // storedText returns the text under which a released command records err in the activity record.

@@ -25,11 +25,8 @@ import (
 // the source, so it also finds errors that no test provokes.
 func TestFrozenFormats(t *testing.T) {
 	roots := []string{"draft.importEncoded"}
-	for _, decode := range decoders {
-		if decode == nil {
-			continue
-		}
-		if c, _ := decode([]byte{0x80}); Importable(c) && !importableSinceRevision4(c) && c.number() <= lastOfRevision3 {
+	for _, c := range emptyCommands() {
+		if islandRuleOf(c) >= anywhere && commandNumber(c) <= lastOfRevision3 {
 			roots = append(roots, reflect.TypeOf(c).Name()+".apply")
 		}
 	}

@@ -98,7 +98,9 @@ func textsOfCommands(t *testing.T) (texts []string) {
 				switch n := n.(type) {
 				case *ast.ValueSpec:
 					for _, name := range n.Names {
-						unvisited[name.Pos()] = n
+						if name.Name != "commandTable" { // its texts are parts of errors
+							unvisited[name.Pos()] = n
+						}
 					}
 				case *ast.FuncDecl:
 					if n.Name.Name == "apply" && strings.Contains(types.ExprString(n.Type), "*draft") {

@@ -11,8 +11,6 @@ type SetFullName struct {
 	At       fax.Millis `msgpack:"t"`
 }
 
-func (SetFullName) number() uint16 { return 276 }
-
 func (c SetFullName) apply(d *draft) (*fax.Job, error) {
 	if err := fax.CheckFullName(c.FullName); err != nil {
 		return nil, err

@@ -61,11 +61,7 @@ func TestFieldsAreGated(t *testing.T) {
 	released := strings.FieldsFunc(string(readFile(t, path)), func(r rune) bool { return r == '\n' || r == '\r' })
 	isNew := func(field string) bool { return !slices.Contains(released, field) }
 	current := map[string]bool{}
-	for _, decode := range decoders {
-		if decode == nil {
-			continue
-		}
-		empty, _ := decode([]byte{0x80})
+	for _, empty := range emptyCommands() {
 		v := reflect.New(reflect.TypeOf(empty)).Elem()
 		setEachField(v, commandField{path: v.Type().Name(), declared: []string{v.Type().String()}}, func(f commandField) {
 			for _, field := range f.declared {

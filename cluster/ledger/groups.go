@@ -38,10 +38,6 @@ type (
 	}
 )
 
-func (PutGroup) number() uint16  { return 31 }
-func (DropGroup) number() uint16 { return 32 }
-func (SetGroups) number() uint16 { return 33 }
-
 func (c PutGroup) revised() bool { return c.Group.DirectoryGroup != nil }
 
 // groupRecord is the stored form of a group. Built-in groups are not stored.

@@ -22,8 +22,6 @@ type ImportFax struct {
 	At       fax.Millis       `msgpack:"t"`
 }
 
-func (ImportFax) number() uint16 { return 319 }
-
 func (c ImportFax) apply(d *draft) (*fax.Job, error) {
 	u, pages := Unread{Lane: LaneExisting, Since: c.At}, fax.Document{}
 	switch f, j := c.Received, c.Job; {

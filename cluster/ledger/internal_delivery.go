@@ -28,9 +28,6 @@ type (
 	}
 )
 
-func (Deliver) number() uint16   { return 63 }
-func (PutOffice) number() uint16 { return 64 }
-
 func (c Deliver) revised() bool { return c.Fax.ReplyTo != "" || c.Fax.RouteBy != 0 }
 
 // Office describes a node's lines. With it, other nodes can deliver faxes to and from those

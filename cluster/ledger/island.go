@@ -29,7 +29,7 @@ func (c Import) checkKnown() error {
 		if ok && !known(n) {
 			return fmt.Errorf("number %d in an import: %w", n, ErrUnknownCommand)
 		}
-		if ok && (n == (Once{}).number() || n == (Offline{}).number()) {
+		if ok && (n == commandNumber(Once{}) || n == commandNumber(Offline{})) {
 			if _, err := Decode(data); errors.Is(err, ErrUnknownCommand) {
 				return fmt.Errorf("in an import: %w", err)
 			}
@@ -110,8 +110,8 @@ func (d *draft) importOnce(node string, c Once) error {
 
 // importCommand applies one imported command atomically.
 func (d *draft) importCommand(node string, c Command) error {
-	if _, archived := c.(ImportFax); !archived && !Importable(Within(c)) {
-		return fax.Errorf(fax.NotAllowed, "command %d is not one that a node takes alone", c.number())
+	if islandRuleOf(c) != handedOver && !Importable(Within(c)) {
+		return fax.Errorf(fax.NotAllowed, "command %d is not one that a node takes alone", commandNumber(c))
 	}
 	return d.attemptAs(node, c)
 }

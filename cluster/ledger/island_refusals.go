@@ -13,72 +13,50 @@ func errSharedJob(node string, c Command, job string) error {
 	return fax.Errorf(fax.Unavailable, "%s; node %s is cut off from the majority of the nodes, which may be sending job %.80s; retry after the node reconnects", needsQuorum(c), node, job)
 }
 
-// needsQuorum returns a clause that names the user's action behind c. The clauses are whole
-// literals so that the web client can translate them.
+// quorumClause names the user's action in an island's refusal. The clauses are whole literals so
+// that the web client can translate them.
+type quorumClause string
+
+const (
+	resumingFax         quorumClause = "resuming this fax needs a quorum"
+	changingFax         quorumClause = "changing this fax needs a quorum"
+	resendingFax        quorumClause = "resending or forwarding this fax needs a quorum"
+	submittingSeveral   quorumClause = "submitting several faxes at once needs a quorum"
+	deletingFax         quorumClause = "deleting a fax needs a quorum"
+	takingFax           quorumClause = "taking a fax needs a quorum"
+	savingRotation      quorumClause = "saving a rotation needs a quorum"
+	splittingFax        quorumClause = "splitting a fax needs a quorum"
+	restoringJunk       quorumClause = "restoring a junk fax needs a quorum"
+	placingHold         quorumClause = "placing or lifting a retention hold needs a quorum"
+	changingRetention   quorumClause = "changing retention needs a quorum"
+	changingAccounts    quorumClause = "changing accounts or rights needs a quorum"
+	changingCredentials quorumClause = "changing a password, second factor, token or printer address needs a quorum"
+	recallingDraft      quorumClause = "taking back a draft needs a quorum"
+	changingSignature   quorumClause = "changing a signature needs a quorum"
+	endingSessions      quorumClause = "ending an account's sessions needs a quorum"
+	changingGroups      quorumClause = "changing groups or departments needs a quorum"
+	changingBooks       quorumClause = "creating, sharing or removing an address book needs a quorum"
+	changingDialPlan    quorumClause = "changing the dial plan or the blocked numbers needs a quorum"
+	changingRouting     quorumClause = "changing the routing needs a quorum"
+	changingSettings    quorumClause = "changing the cluster's settings needs a quorum"
+	changingWebhooks    quorumClause = "changing or testing a webhook needs a quorum"
+	changingDeliveries  quorumClause = "moving, repeating or cancelling a delivery needs a quorum"
+	acknowledgingAlarm  quorumClause = "acknowledging an alarm needs a quorum"
+	sendingMessage      quorumClause = "sending a message needs a quorum"
+	changingNodes       quorumClause = "changing the cluster's nodes or keys needs a quorum"
+	otherChange         quorumClause = "this change needs a quorum"
+)
+
+// needsQuorum returns the clause for the user's action behind c.
 func needsQuorum(c Command) string {
-	switch c := c.(type) {
-	case Direct:
-		switch c.State {
-		case fax.Cancelled:
-			return "cancelling this fax needs a quorum"
-		case fax.Held:
-			return "holding this fax needs a quorum"
-		}
-		return "resuming this fax needs a quorum"
-	case Submit: // see checkRerender
-		return "resuming this fax needs a quorum"
-	case ChangeJob, DirectOrder:
-		return "changing this fax needs a quorum"
-	case Resend:
-		return "resending or forwarding this fax needs a quorum"
-	case SubmitOrder, StageOrder, SubmitAll:
-		return "submitting several faxes at once needs a quorum"
-	case DeleteFax, EraseFax:
-		return "deleting a fax needs a quorum"
-	case TakeFax, ClaimFax:
-		return "taking a fax needs a quorum"
-	case RotatePages:
-		return "saving a rotation needs a quorum"
-	case TitleFax, LabelFax:
-		return "changing this fax needs a quorum"
-	case SplitFax:
-		return "splitting a fax needs a quorum"
-	case RestoreFax:
-		return "restoring a junk fax needs a quorum"
-	case HoldFax:
-		return "placing or lifting a retention hold needs a quorum"
-	case SetRetention, Purge:
-		return "changing retention needs a quorum"
-	case AddAccount, DropAccount, SetRights, SetFullName, SetGroups, PutMailAccount, PutExternalAccount, LinkAccount, UnlinkAccount, BlockAccount, Offboard, Visit:
-		return "changing accounts or rights needs a quorum"
-	case SetPassword, CachePassword, SetTOTP, DropTOTP, SetPrinterSecret, PutAPIToken, DropAPIToken:
-		return "changing a password, second factor, token or printer address needs a quorum"
-	case RecallDraft:
-		return "taking back a draft needs a quorum"
-	case SetSignature:
-		return "changing a signature needs a quorum"
-	case EndTokens:
-		return "ending an account's sessions needs a quorum"
-	case PutGroup, DropGroup, PutDepartment, DropDepartment:
-		return "changing groups or departments needs a quorum"
-	case PutBook, DropBook:
-		return "creating, sharing or removing an address book needs a quorum"
-	case PutDialRule, DropDialRule, PutPlanRule, DropPlanRule, MovePlanRule, BlockNumber, UnblockNumber:
-		return "changing the dial plan or the blocked numbers needs a quorum"
-	case PutRoute, PutRoutingRule, MoveRoutingRule, DropRoutingRule:
-		return "changing the routing needs a quorum"
-	case PutSetting, ChangeSettings, PutPolicy, SetPasswordRules, PutCoverPage, DropCoverPage:
-		return "changing the cluster's settings needs a quorum"
-	case PutDestination, DropDestination, TestDestination, RotateSecret, SetDestinationHeader:
-		return "changing or testing a webhook needs a quorum"
-	case MoveDeliveries, RepeatDelivery, CancelDelivery:
-		return "moving, repeating or cancelling a delivery needs a quorum"
-	case AcknowledgeAlarm:
-		return "acknowledging an alarm needs a quorum"
-	case Message:
-		return "sending a message needs a quorum"
-	case PutNode, DropNode, PutToken, SpendToken, RevokeToken, TurnKeys, TurnTrust, GiveUp, RegainDocuments:
-		return "changing the cluster's nodes or keys needs a quorum"
+	switch direct, _ := c.(Direct); direct.State {
+	case fax.Cancelled:
+		return "cancelling this fax needs a quorum"
+	case fax.Held:
+		return "holding this fax needs a quorum"
 	}
-	return "this change needs a quorum"
+	if t := commandTable[commandNumber(c)]; t != nil {
+		return string(t.refusal)
+	}
+	return string(otherChange)
 }

@@ -1,29 +1,43 @@
 package ledger
 
-import "github.com/faxmesh/faxmesh/clientlib/fax"
+import (
+	"reflect"
+
+	"github.com/faxmesh/faxmesh/clientlib/fax"
+)
+
+// islandRule states whether a node without quorum (an island) may execute a command, and whether an
+// Import may contain it. Each rule permits more than the one before.
+type islandRule int
+
+const (
+	quorumOnly     islandRule = iota
+	handedOver                // an island refuses it, but an Import may carry it from a former node
+	anywhereSince4            // like anywhere, but a node below Revision4 rejects it in an Import
+	anywhere                  // an island executes it, within the limits of checkIsland
+	pastEvent                 // like anywhere, and may use the space reserved for a full disk or backlog
+)
+
+// islandRuleOf returns the rule for c, which may be nil.
+func islandRuleOf(c Command) islandRule {
+	t := commandTable[commandNumber(c)]
+	if t == nil || t.goType != reflect.TypeOf(c) { // a pointer would evade checkIsland
+		return quorumOnly
+	}
+	if restore, ok := c.(RestoreFax); ok && !restore.Awaited {
+		return quorumOnly
+	}
+	return t.island
+}
 
 // Importable reports whether a node without quorum (an island) may execute c locally and
 // import it into the log later. The errors of these commands are stored; see storedFormats
 // before rewording one.
-func Importable(c Command) bool {
-	switch c.(type) {
-	case Submit, Assign, Progress, Finish, Direct, Receive, AssignFax, PassFax, MoveFaxes, Note, EndSession, LeaveSeat, UseAPIToken, MarkFax, WithdrawFax, CommentFax, PutComment, Printed, PutProof, Learn, Deliver, Expire, SetAlarm, Enqueue, SettleDelivery, NoteSignOn, EndAccess, PutDraft, HandDraft, DropDraft, HoldInDoubt:
-		return true
-	}
-	return importableSinceRevision4(c)
-}
+func Importable(c Command) bool { return islandRuleOf(c) >= anywhereSince4 }
 
-// importableSinceRevision4 reports whether c is a command that an older node applies, but
-// rejects in an import.
-func importableSinceRevision4(c Command) bool {
-	switch c := c.(type) {
-	case Resend, ChangeJob, TakeFax, ClaimFax, RotatePages:
-		return true
-	case RestoreFax:
-		return c.Awaited
-	}
-	return false
-}
+// Happened reports whether c records a past event, such as a finished call, instead of requesting
+// a change.
+func Happened(c Command) bool { return islandRuleOf(c) == pastEvent }
 
 // checkIsland returns an error if a node without quorum must not execute c. If a job is not
 // reserved for this node, the rest of the cluster may dial it, so this node may only continue
@@ -32,7 +46,7 @@ func checkIsland(d *draft, c Command) error {
 	if !Importable(c) {
 		return errNeedsQuorum(d.island, c)
 	}
-	if importableSinceRevision4(c) && !Supported(all[fax.Node](d, inNodes), Revision4) {
+	if islandRuleOf(c) == anywhereSince4 && !Supported(all[fax.Node](d, inNodes), Revision4) {
 		return fax.Errorf(fax.Unavailable, "%s; node %s is cut off from the majority of the nodes, and some nodes run an older release; retry after the node reconnects", needsQuorum(c), d.island)
 	}
 	switch c := c.(type) {

@@ -110,8 +110,6 @@ type Expire struct {
 	At     fax.Millis `msgpack:"t"`
 }
 
-func (Expire) number() uint16 { return 65 }
-
 func (c Expire) apply(d *draft) (*fax.Job, error) {
 	old, err := d.job(c.Job)
 	if err != nil {

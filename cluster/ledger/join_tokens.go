@@ -24,8 +24,6 @@ type RevokeToken struct {
 	At   fax.Millis `msgpack:"t"`
 }
 
-func (RevokeToken) number() uint16 { return 50 }
-
 // tokenRecord is the stored form of a join token, keyed by the SHA-256 of its secret.
 type tokenRecord struct {
 	Hash  string        `msgpack:"h"`

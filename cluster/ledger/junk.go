@@ -39,8 +39,6 @@ type RestoreFax struct {
 	Awaited bool `msgpack:"aw,omitempty"`
 }
 
-func (RestoreFax) number() uint16 { return 129 }
-
 func (c RestoreFax) apply(d *draft) (*fax.Job, error) {
 	f := load[receivedRecord](d, inReceived, c.Fax.ID)
 	switch {

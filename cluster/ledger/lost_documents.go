@@ -22,8 +22,6 @@ type GiveUp struct {
 	At        fax.Millis `msgpack:"t"`
 }
 
-func (GiveUp) number() uint16 { return 49 }
-
 func (c GiveUp) apply(d *draft) (*fax.Job, error) {
 	if len(c.Documents) == 0 || len(c.Documents) > MaxGivenUp {
 		return nil, fax.Errorf(fax.Invalid, "1 to %d documents can be marked as lost at once, not %d", MaxGivenUp, len(c.Documents))
@@ -59,8 +57,6 @@ func (l *Ledger) GivenUp(hash string) (given bool, err error) {
 type RegainDocuments struct {
 	Documents []string `msgpack:"h"` // hashes
 }
-
-func (RegainDocuments) number() uint16 { return 260 }
 
 func (c RegainDocuments) apply(d *draft) (*fax.Job, error) {
 	for _, hash := range c.Documents {

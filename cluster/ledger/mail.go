@@ -17,8 +17,6 @@ type PutMailAccount struct {
 	At   fax.Millis      `msgpack:"t"`
 }
 
-func (PutMailAccount) number() uint16 { return 130 }
-
 func (c PutMailAccount) revised() bool { return c.Mail.Undecided }
 
 func (c PutMailAccount) apply(d *draft) (*fax.Job, error) {

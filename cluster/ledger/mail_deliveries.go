@@ -23,9 +23,6 @@ type (
 	MergeMail struct{}
 )
 
-func (BounceMail) number() uint16 { return 219 }
-func (MergeMail) number() uint16  { return 220 }
-
 // keyMailMerged is present in inMeta once MergeMail has been applied.
 const keyMailMerged = "mailmerged"
 

@@ -224,8 +224,6 @@ type RecoverWith struct {
 	Keep    []string `msgpack:"k"`
 }
 
-func (RecoverWith) number() uint16 { return 214 }
-
 func (c Recover) apply(d *draft) (*fax.Job, error) { return RecoverWith{Recover: c}.apply(d) }
 
 func (c RecoverWith) apply(d *draft) (*fax.Job, error) {

@@ -90,8 +90,6 @@ type DismissConflict struct {
 	At      fax.Millis `msgpack:"t"`
 }
 
-func (DismissConflict) number() uint16 { return 201 }
-
 func (c DismissConflict) apply(d *draft) (*fax.Job, error) {
 	r := load[conflictRecord](d, inConflicts, d.owner(c.Account).prefix()+c.ID)
 	own := r != nil

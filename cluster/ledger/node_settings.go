@@ -47,8 +47,6 @@ type ChangeSettings struct {
 	At     fax.Millis `msgpack:"t"`
 }
 
-func (ChangeSettings) number() uint16 { return 265 }
-
 // SettingsRevision is a change that was made, with the previous form of each of its values.
 type SettingsRevision struct {
 	Change ChangeSettings `msgpack:"c"`

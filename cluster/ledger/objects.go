@@ -75,8 +75,6 @@ type ClaimObjects struct {
 	At     fax.Millis `msgpack:"t"`
 }
 
-func (ClaimObjects) number() uint16 { return 310 }
-
 func (c ClaimObjects) apply(d *draft) (*fax.Job, error) {
 	if s := d.objectStore(); c.Folder == "" || c.Folder != s.Folder && !s.Empty() {
 		return nil, fax.Errorf(fax.Conflict, "the cluster's objects are in the folder %q", s.Folder)
@@ -98,8 +96,6 @@ type MoveObjects struct {
 	To        ObjectState `msgpack:"s"`
 	At        fax.Millis  `msgpack:"t"`
 }
-
-func (MoveObjects) number() uint16 { return 311 }
 
 func (c MoveObjects) apply(d *draft) (*fax.Job, error) {
 	if s := d.objectStore(); c.Folder == "" || c.Folder != s.Folder || s.Inherited && c.To == ObjectUploading {

@@ -21,8 +21,6 @@ type Offboard struct {
 	At   fax.Millis      `msgpack:"t"`
 }
 
-func (Offboard) number() uint16 { return 216 }
-
 // maxOffboardFaxes keeps one Offboard command from delaying the commands after it.
 const maxOffboardFaxes = 200
 

@@ -28,8 +28,6 @@ type Offline struct {
 	inner Command // Command, decoded
 }
 
-func (Offline) number() uint16 { return 200 }
-
 const (
 	maxOffline = MaxImport - ImportOverhead - OnceOverhead - 8 // bytes of an encoded Offline
 	factSize   = 8                                             // bytes of a fact's digest
@@ -105,7 +103,7 @@ func (d *draft) recordBasis(c Command) (wrapped Offline, j *fax.Job, err error) 
 // decodeInner decodes the wrapped command, so that an unknown command stops the node even when it
 // is wrapped.
 func (c Offline) decodeInner() (Command, error) {
-	if n, _ := numberOf(c.Command); n == c.number() || n == (Once{}).number() || n == (Import{}).number() {
+	if n, _ := numberOf(c.Command); n == commandNumber(Offline{}) || n == commandNumber(Once{}) || n == commandNumber(Import{}) {
 		return nil, errNested
 	}
 	inner, err := Decode(c.Command)

@@ -393,7 +393,7 @@ func TestOfflineIsGated(t *testing.T) {
 	p := newPartition(t)
 	wrapped, _ := Decode(p.offline("west", passTo("bert"))[0])
 	refused(t, p.Ledger, fax.Invalid, wrapped)
-	p.commit(PutNode{Node: fax.Node{Name: "old", Fingerprint: hashOf(7), Knows: int(UseCode{}.number())}})
+	p.commit(PutNode{Node: fax.Node{Name: "old", Fingerprint: hashOf(7), Knows: int(commandNumber(UseCode{}))}})
 	if c, err := Decode(p.offline("west", passTo("bert"))[0]); err != nil || !reflect.DeepEqual(c, passTo("bert")) {
 		t.Errorf("beside an older member the backlog holds %+v, %v", c, err)
 	}
@@ -403,8 +403,8 @@ func TestOfflineIsGated(t *testing.T) {
 func TestEveryImportableCommandHasAnAction(t *testing.T) {
 	bookkeeping := []Command{Assign{}, Progress{}, Finish{}, Expire{}, PutProof{}, Learn{}, Note{}, EndSession{}, LeaveSeat{}, UseAPIToken{}, Printed{}, SetAlarm{}, Enqueue{}, SettleDelivery{}, NoteSignOn{}, EndAccess{}, HoldInDoubt{}}
 	namedByField := []Command{Direct{}, MoveFaxes{}, DirectOrder{}}
-	for _, c := range numbers {
-		listed := slices.ContainsFunc(slices.Concat(bookkeeping, namedByField), func(b Command) bool { return b.number() == c.number() })
+	for _, c := range emptyCommands() {
+		listed := slices.ContainsFunc(slices.Concat(bookkeeping, namedByField), func(b Command) bool { return commandNumber(b) == commandNumber(c) })
 		if Importable(c) && !listed && actionOf(c).name == "" {
 			t.Errorf("the refusal of an imported %T would be reported to nobody", c)
 		}

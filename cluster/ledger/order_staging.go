@@ -30,8 +30,6 @@ const (
 	stageLifetime = fax.Millis(time.Hour / time.Millisecond)
 )
 
-func (StageOrder) number() uint16 { return 204 }
-
 func (s Stage) key(part int) string {
 	return number64(uint64(s.At)) + s.ID + "\x00" + number64(uint64(part))
 }

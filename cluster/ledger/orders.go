@@ -42,9 +42,6 @@ type (
 	}
 )
 
-func (SubmitOrder) number() uint16 { return 68 }
-func (DirectOrder) number() uint16 { return 69 }
-
 // Alone extracts from a multi-recipient submission the Submit command for recipient i,
 // counting from 0.
 func (c SubmitOrder) Alone(i int) (Submit, error) {

@@ -20,8 +20,6 @@ type RotatePages struct {
 	Reread  bool       `msgpack:"r,omitempty"` // queue the fax for reading in its new orientation
 }
 
-func (RotatePages) number() uint16 { return 142 }
-
 func (c RotatePages) apply(d *draft) (*fax.Job, error) {
 	f := load[receivedRecord](d, inReceived, c.Fax)
 	if f == nil {
@@ -74,8 +72,6 @@ type SplitFax struct {
 	Track bool `msgpack:"tr,omitempty"`
 	Claim bool `msgpack:"cl,omitempty"`
 }
-
-func (SplitFax) number() uint16 { return 143 }
 
 func (c SplitFax) apply(d *draft) (*fax.Job, error) {
 	if err := cmp.Or(checkID("received fax", c.Part), checkDocument(c.Document)); err != nil {

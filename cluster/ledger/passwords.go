@@ -15,8 +15,6 @@ type SetPasswordRules struct {
 	At    fax.Millis        `msgpack:"t"`
 }
 
-func (SetPasswordRules) number() uint16 { return 40 }
-
 func (c SetPasswordRules) apply(d *draft) (*fax.Job, error) {
 	if err := c.Rules.Check(); err != nil {
 		return nil, err

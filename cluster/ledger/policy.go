@@ -15,8 +15,6 @@ type PutPolicy struct {
 	At    fax.Millis       `msgpack:"t"`
 }
 
-func (PutPolicy) number() uint16 { return 100 }
-
 // Policy returns all policy rules, sorted by key and site.
 func (l *Ledger) Policy() ([]fax.PolicyRule, error) { return readAll[fax.PolicyRule](l, inPolicy) }
 

@@ -34,8 +34,6 @@ type Printed struct {
 	At         fax.Millis `msgpack:"t"`
 }
 
-func (Printed) number() uint16 { return 52 }
-
 func (c Printed) apply(d *draft) (*fax.Job, error) {
 	if p := load[Print](d, inPrints, Print{Node: c.Node, Fax: c.Fax, Department: c.Department}.key()); p != nil {
 		d.printed(*p, c.Failed, c.Text, c.At)

@@ -25,8 +25,6 @@ type OfferReading struct {
 	OCR   bool   `msgpack:"o,omitempty"` // text as well as bar codes
 }
 
-func (OfferReading) number() uint16 { return 208 }
-
 func (c OfferReading) apply(d *draft) (*fax.Job, error) {
 	if !d.has(inNodes, c.Node) {
 		return nil, fax.Errorf(fax.NotFound, "there is no node %.80q", c.Node)
@@ -96,8 +94,6 @@ type ReadExisting struct {
 	Node     string     `msgpack:"d"`
 	At       fax.Millis `msgpack:"t"`
 }
-
-func (ReadExisting) number() uint16 { return 228 }
 
 func (c ReadExisting) apply(d *draft) (*fax.Job, error) {
 	readers, b := d.readingProgress(), load[backfillRecord](d, inMeta, keyBackfill)

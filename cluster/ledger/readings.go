@@ -118,8 +118,6 @@ type ClaimReading struct {
 	Until    fax.Millis `msgpack:"u"`
 }
 
-func (ClaimReading) number() uint16 { return 207 }
-
 func (c ClaimReading) apply(d *draft) (*fax.Job, error) {
 	u := d.unread(c.Fax, c.Received)
 	switch {
@@ -155,8 +153,6 @@ type RecordReading struct {
 	// RetryAt, if set, keeps the fax queued, for its failed pages to be read from that time on.
 	RetryAt fax.Millis `msgpack:"y,omitempty"`
 }
-
-func (RecordReading) number() uint16 { return 206 }
 
 func (c RecordReading) apply(d *draft) (*fax.Job, error) {
 	u := d.unread(c.Fax, c.Received)

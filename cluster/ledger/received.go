@@ -272,8 +272,6 @@ type TakeFax struct {
 	AssignFax `msgpack:",inline"`
 }
 
-func (TakeFax) number() uint16 { return 94 }
-
 func (c TakeFax) apply(d *draft) (*fax.Job, error) {
 	if f := load[receivedRecord](d, inReceived, c.ID); f != nil {
 		public := f.ReceivedFax
@@ -312,8 +310,6 @@ type ClaimFax struct {
 	TakeFax `msgpack:",inline"`
 }
 
-func (ClaimFax) number() uint16 { return 149 }
-
 func (c ClaimFax) apply(d *draft) (*fax.Job, error) {
 	if f := load[receivedRecord](d, inReceived, c.ID); f != nil && len(c.Accounts) == 1 && !fax.Names(f.Assigned, c.Accounts[0]) {
 		if len(f.Assigned) == 0 {
@@ -345,8 +341,6 @@ type WithdrawFax struct {
 	// Reopen reopens the fax in the list of everybody's faxes if no recipient is left.
 	Reopen bool `msgpack:"ro,omitempty"`
 }
-
-func (WithdrawFax) number() uint16 { return 47 }
 
 func (c WithdrawFax) apply(d *draft) (*fax.Job, error) {
 	f := load[receivedRecord](d, inReceived, c.ID)

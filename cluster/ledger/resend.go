@@ -46,9 +46,6 @@ type (
 	}
 )
 
-func (Resend) number() uint16    { return 57 }
-func (ChangeJob) number() uint16 { return 58 }
-
 func (c Resend) apply(d *draft) (*fax.Job, error) {
 	was := load[jobRecord](d, inJobs, c.Submit.Job.ID)
 	old := load[jobRecord](d, inJobs, c.Of)

@@ -38,10 +38,6 @@ type (
 	}
 )
 
-func (SetRetention) number() uint16 { return 110 }
-func (HoldFax) number() uint16      { return 111 }
-func (Purge) number() uint16        { return 112 }
-
 // retentionRecord is the stored form of a retention rule. A department's rule outlives the
 // department, so that deleting a department does not shorten the life of its faxes.
 type retentionRecord struct {

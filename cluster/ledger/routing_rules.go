@@ -38,10 +38,6 @@ type (
 	}
 )
 
-func (PutRoutingRule) number() uint16  { return 126 }
-func (MoveRoutingRule) number() uint16 { return 127 }
-func (DropRoutingRule) number() uint16 { return 128 }
-
 // routingRecord is the stored form of a routing rule.
 type routingRecord struct {
 	fax.RoutingRule `msgpack:",inline"`

@@ -64,9 +64,6 @@ type (
 	}
 )
 
-func (ArchiveActivity) number() uint16 { return 230 }
-func (ExpireActivity) number() uint16  { return 231 }
-
 func segmentKey(last uint64) string { return segmentByLast + number64(last) }
 
 func segmentsOfKey(faxID string) string { return segmentByFax + faxID + "\x00" }

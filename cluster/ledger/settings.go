@@ -21,8 +21,6 @@ func (c PutSetting) revised() bool {
 	return c.Long || c.Setting.Name == MailGroupsSetting || c.Setting.Name == ActivityRetentionSetting
 }
 
-func (PutSetting) number() uint16 { return 59 }
-
 // maxSettings limits the number of settings. Far fewer are defined.
 const maxSettings = 1000
 

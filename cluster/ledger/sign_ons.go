@@ -30,9 +30,6 @@ type (
 	}
 )
 
-func (NoteSignOn) number() uint16 { return 217 }
-func (EndAccess) number() uint16  { return 218 }
-
 // openedKey returns the key in inExternal of NoteSignOn.Directory. See readingsKey.
 func openedKey(id string) string { return "\x03" + id }
 

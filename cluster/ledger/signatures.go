@@ -13,8 +13,6 @@ type SetSignature struct {
 	At      fax.Millis   `msgpack:"t"`
 }
 
-func (SetSignature) number() uint16 { return 211 }
-
 func (c SetSignature) apply(d *draft) (*fax.Job, error) {
 	r, err := d.account(c.Account)
 	switch {

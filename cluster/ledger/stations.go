@@ -53,8 +53,6 @@ type (
 	}
 )
 
-func (Learn) number() uint16 { return 71 }
-
 // StationOf returns the key of a job's Station record: the called number, followed by "@"
 // and the site if the number is valid only at that site.
 func StationOf(j *fax.Job) string {

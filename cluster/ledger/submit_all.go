@@ -8,8 +8,6 @@ type SubmitAll struct {
 	Each []Submit `msgpack:"e"`
 }
 
-func (SubmitAll) number() uint16 { return 139 }
-
 func (c SubmitAll) apply(d *draft) (*fax.Job, error) {
 	for _, s := range c.Each {
 		if _, err := s.apply(d); err != nil {

@@ -15,8 +15,6 @@ type TitleFax struct {
 	At    fax.Millis `msgpack:"t"`
 }
 
-func (TitleFax) number() uint16 { return 205 }
-
 func (c TitleFax) apply(d *draft) (*fax.Job, error) {
 	f := load[receivedRecord](d, inReceived, c.Fax)
 	if f == nil {
@@ -42,8 +40,6 @@ type LabelFax struct {
 	Node   string     `msgpack:"d"`
 	At     fax.Millis `msgpack:"t"`
 }
-
-func (LabelFax) number() uint16 { return 209 }
 
 func (c LabelFax) apply(d *draft) (*fax.Job, error) {
 	f := load[receivedRecord](d, inReceived, c.Fax)

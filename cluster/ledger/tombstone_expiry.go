@@ -49,9 +49,6 @@ type (
 	}
 )
 
-func (ConfirmMerged) number() uint16    { return 232 }
-func (ExpireTombstones) number() uint16 { return 233 }
-
 // confirmation returns the last confirmation of a member. A new member has no changes from before
 // it joined.
 func (d *draft) confirmation(n fax.Node) confirmation {

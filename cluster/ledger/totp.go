@@ -51,11 +51,6 @@ type (
 	}
 )
 
-func (SetTOTP) number() uint16  { return 175 }
-func (DropTOTP) number() uint16 { return 176 }
-func (TryCode) number() uint16  { return 177 }
-func (UseCode) number() uint16  { return 178 }
-
 // TOTP is the state of an account's second factor.
 type TOTP struct {
 	Secret   []byte     `msgpack:"k"`

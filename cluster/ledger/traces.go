@@ -22,8 +22,6 @@ type EraseTraces struct {
 	Records []trace `msgpack:"r"`
 }
 
-func (EraseTraces) number() uint16 { return 221 }
-
 // trace is the place of a record that quotes a deleted fax.
 type trace struct {
 	In  bucket `msgpack:"b"`

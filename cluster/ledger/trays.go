@@ -146,8 +146,6 @@ type MoveFaxes struct {
 	At   fax.Millis `msgpack:"t"`
 }
 
-func (MoveFaxes) number() uint16 { return 137 }
-
 func (c MoveFaxes) apply(d *draft) (*fax.Job, error) {
 	detail := ""
 	if c.Everybody {

@@ -61,9 +61,6 @@ type (
 	}
 )
 
-func (SetTrunkLines) number() uint16 { return 115 }
-func (HoldTrunk) number() uint16     { return 116 }
-
 // Trunks returns all trunks, sorted by name.
 func (l *Ledger) Trunks() ([]Trunk, error) { return readAll[Trunk](l, inTrunks) }
 

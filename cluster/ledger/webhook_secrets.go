@@ -19,8 +19,6 @@ type RotateSecret struct {
 	At     fax.Millis `msgpack:"t"`
 }
 
-func (RotateSecret) number() uint16 { return 148 }
-
 func (c RotateSecret) apply(d *draft) (*fax.Job, error) {
 	r, err := d.destination(c.Name)
 	switch {
@@ -48,8 +46,6 @@ type SetDestinationHeader struct {
 	Node         string     `msgpack:"d"`
 	At           fax.Millis `msgpack:"t"`
 }
-
-func (SetDestinationHeader) number() uint16 { return 293 }
 
 func (c SetDestinationHeader) apply(d *draft) (*fax.Job, error) {
 	r, err := d.destination(c.Name)

@@ -23,10 +23,10 @@ const logNewCommit = "next-release command committed"
 
 // Patterns for the source locations that the next release changes.
 var (
-	spokenNow   = regexp.MustCompile(`var Spoken = Versions\{Min: (\d+), Max: (\d+)\}`)
-	decodersEnd = regexp.MustCompile(`(?m)^\t\d+: *decodeAs\[\w+\],\n\}`)
-	baseline    = regexp.MustCompile(`(?m)^\tBaseline = \d+$`)
-	begunLast   = []byte("\tc.life.work.Go(c.proposer.Run)\n")
+	spokenNow  = regexp.MustCompile(`var Spoken = Versions\{Min: (\d+), Max: (\d+)\}`)
+	tableStart = regexp.MustCompile(`(?m)^var commandTable = .*\{\n`)
+	baseline   = regexp.MustCompile(`(?m)^\tBaseline = \d+$`)
+	begunLast  = []byte("\tc.life.work.Go(c.proposer.Run)\n")
 )
 
 // nextRelease returns an overlay that turns the module into the next release.
@@ -57,13 +57,9 @@ func nextRelease(module, dir string) (overlay, error) {
 	if err != nil {
 		return nil, err
 	}
-	err = edit("cluster/ledger/codec.go", func(source []byte) ([]byte, bool) {
-		m := decodersEnd.FindSubmatchIndex(source)
-		if m == nil {
-			return nil, false
-		}
-		line := fmt.Sprintf("\t%d: decodeAs[OfNextRelease],\n", number)
-		return bytes.Join([][]byte{source[:m[1]-1], []byte(line), source[m[1]-1:]}, nil), true
+	err = edit("cluster/ledger/command_table.go", func(source []byte) ([]byte, bool) {
+		withRow := fmt.Appendf(nil, "${0}\t%d: row[OfNextRelease](quorumOnly, otherChange, MaxCommand),\n", number)
+		return tableStart.ReplaceAll(source, withRow), tableStart.Match(source)
 	})
 	if err != nil {
 		return nil, err
@@ -85,7 +81,7 @@ func nextRelease(module, dir string) (overlay, error) {
 	if err != nil {
 		return nil, err
 	}
-	files[filepath.Join(module, "cluster", "ledger", "of_next_release.go")] = fmt.Appendf(nil, nextLedger, number)
+	files[filepath.Join(module, "cluster", "ledger", "of_next_release.go")] = []byte(nextLedger)
 	files[filepath.Join(module, "cluster", "of_next_release.go")] = fmt.Appendf(nil, nextCluster, changesVariable, logNewCommit)
 	return writeOverlay(dir, files)
 }
@@ -98,8 +94,6 @@ import "github.com/faxmesh/faxmesh/clientlib/fax"
 type OfNextRelease struct {
 	Activity fax.Activity ` + "`msgpack:\"a\"`" + `
 }
-
-func (OfNextRelease) number() uint16 { return %d }
 
 func (c OfNextRelease) apply(d *draft) (*fax.Job, error) {
 	d.record(c.Activity)

@@ -152,8 +152,8 @@ func (d mailDesk) Knows(address string) bool {
 
 func (d mailDesk) Bounced(ctx context.Context, b mailin.Bounce) error {
 	bounce := ledger.BounceMail{ID: b.Delivery, Repeats: b.Repeats, Status: b.Status, Node: d.Name(), At: fax.At(time.Now())}
-	if !d.cluster.Understood(bounce) {
-		return fax.Errorf(fax.Unsupported, "delivery %s: some nodes need a newer release", b.Delivery)
+	if err := d.cluster.Ledger().RequireCommand(bounce, fax.Unsupported); err != nil {
+		return err
 	}
 	return d.commitMailCommand(ctx, bounce)
 }

@@ -28,6 +28,10 @@ type member struct {
 
 // Propose commits a command.
 func (m member) Propose(_ context.Context, c ledger.Command) (ledger.Result, error) {
+	m.flush()
+	if err := m.ledger.RequireCommand(c, fax.Unavailable); err != nil {
+		return ledger.Result{}, err
+	}
 	r, err := m.propose(c)
 	if _, test := c.(ledger.TestDestination); test && err == nil && r.Err == nil {
 		err = m.completeTests()

@@ -3,6 +3,7 @@ package ledger
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 )
@@ -61,12 +62,43 @@ func Supported(nodes []fax.Node, level int) bool {
 // Supports reports whether all members support a level, such as Revision4. It returns false if the
 // members cannot be read.
 func (l *Ledger) Supports(level int) bool {
-	nodes, err := l.Nodes()
+	nodes, err := l.cachedNodes()
 	return err == nil && Supported(nodes, level)
 }
 
 // SupportsCommand is Supports for the level of c and of the fields that are set in it.
 func (l *Ledger) SupportsCommand(c Command) bool { return l.Supports(neededFor(c)) }
+
+// Require returns the error of NotUpgraded unless all members support a level. Proposing a command
+// makes the same check with the kind Unavailable, so Require is needed only before a side effect,
+// for a feature that no command reveals, or to keep a released kind.
+func (l *Ledger) Require(level int, kind fax.Kind) error {
+	nodes, err := l.cachedNodes()
+	if err != nil || Supported(nodes, level) {
+		return err
+	}
+	return NotUpgraded(nodes, level, kind)
+}
+
+// RequireCommand is Require for the level of c and of the fields that are set in it.
+func (l *Ledger) RequireCommand(c Command, kind fax.Kind) error {
+	if level := neededFor(c); level > Baseline {
+		return l.Require(level, kind)
+	}
+	return nil
+}
+
+// NotUpgraded returns the refusal of a feature that needs a level. It names the nodes below that level.
+func NotUpgraded(nodes []fax.Node, level int, kind fax.Kind) error {
+	var older []string
+	for _, n := range nodes {
+		if n.Knows < level {
+			older = append(older, n.Name)
+		}
+	}
+	slices.Sort(older)
+	return fax.Errorf(kind, "this operation is available only after all nodes have been upgraded; not yet upgraded: %s", strings.Join(older, ", "))
+}
 
 // Needs returns the highest command number that a node must support to apply an encoded
 // command, counting nested commands and newer fields. An older node must not receive the

@@ -1,9 +1,6 @@
 package members
 
 import (
-	"slices"
-	"strings"
-
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
 )
@@ -30,14 +27,7 @@ func checkSupported(level int, nodes []fax.Node) error {
 	if level <= AllKnow(nodes) {
 		return nil
 	}
-	var older []string
-	for _, n := range nodes {
-		if n.Knows < level {
-			older = append(older, n.Name)
-		}
-	}
-	slices.Sort(older)
-	return fax.Errorf(fax.Unavailable, "this operation is available only after all nodes have been upgraded; not yet upgraded: %s", strings.Join(older, ", "))
+	return ledger.NotUpgraded(nodes, level, fax.Unavailable)
 }
 
 // MayPropose returns an error unless all members support the encoded command.
@@ -56,18 +46,7 @@ func MayPropose(l *ledger.Ledger, data []byte) error {
 // MaySubmit returns an error unless all members support cmd. If this node has no member list
 // yet, it returns nil and leaves the check to the leader.
 func MaySubmit(l *ledger.Ledger, cmd ledger.Command) error {
-	if ledger.KnownTo([]fax.Node{{Knows: ledger.Baseline}}, cmd) {
-		return nil
-	}
-	nodes, err := l.Nodes()
-	if err != nil || ledger.KnownTo(nodes, cmd) {
-		return err
-	}
-	data, err := ledger.Encode(cmd)
-	if err != nil {
-		return err
-	}
-	return checkSupported(ledger.Needs(data), nodes)
+	return l.RequireCommand(cmd, fax.Unavailable)
 }
 
 // RecentEnough returns an error if a joining node's release is too old for the commands

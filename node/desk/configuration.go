@@ -95,12 +95,8 @@ type scratchCluster struct {
 func (scratchCluster) Fresh(ctx context.Context) error { return ctx.Err() }
 
 func (s scratchCluster) Propose(_ context.Context, c ledger.Command) (ledger.Result, error) {
-	nodes, err := s.scratch.View.Nodes()
-	if err != nil {
+	if err := s.scratch.View.RequireCommand(c, fax.Unavailable); err != nil {
 		return ledger.Result{}, err
-	}
-	if !ledger.KnownTo(nodes, c) {
-		return ledger.Result{}, fax.Errorf(fax.Unavailable, "this change requires all nodes to be upgraded")
 	}
 	return s.scratch.Execute(c)
 }

@@ -55,6 +55,9 @@ func (w *testCluster) Propose(_ context.Context, c ledger.Command) (ledger.Resul
 	if w.down {
 		return ledger.Result{}, errors.New("no leader")
 	}
+	if err := w.ledger.RequireCommand(c, fax.Unavailable); err != nil {
+		return ledger.Result{}, err
+	}
 	return w.proposeLocked(c)
 }
 

@@ -18,6 +18,7 @@ func (w *testCluster) month() {
 	pages := fax.Document{Hash: strings.Repeat("0a", 32), Size: 1, Pages: 3}
 	for _, n := range []fax.Node{{Name: "north", Site: "Berlin"}, {Name: "south", Site: "Bonn"}} {
 		n.PeerAddr, n.ClientAddr, n.Fingerprint = n.Name+":1", n.Name+":2", fmt.Sprintf("%064x", n.Name)[:64]
+		n.Knows = ledger.Newest
 		w.must(ledger.PutNode{Node: n})
 	}
 	for i, c := range []struct {

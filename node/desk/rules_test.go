@@ -61,7 +61,7 @@ func TestRulesAsTyped(t *testing.T) {
 // target.
 func TestPlanAsTyped(t *testing.T) {
 	d, w := setUp(t)
-	w.must(ledger.PutNode{Node: fax.Node{Name: "north", Site: "Berlin", Fingerprint: strings.Repeat("b", 64)}})
+	w.must(ledger.PutNode{Node: fax.Node{Name: "north", Site: "Berlin", Fingerprint: strings.Repeat("b", 64), Knows: ledger.Newest}})
 	d.office.Numbers = locatedNumbers{numbering.Place{Country: "DE", Area: "30"}}
 	boss, ctx := login(t, d, "admin"), t.Context()
 	for _, c := range []struct{ typed, inside, rewrite, numbers, dials string }{

@@ -24,7 +24,7 @@ func TestTitleIsShownAndFound(t *testing.T) {
 	wantKind(t, "somebody else's fax", clerk.SetTitle(ctx, "secret", "x"), fax.NotFound)
 
 	w.must(ledger.PutNode{Node: fax.Node{Name: "old", Fingerprint: strings.Repeat("a", 64)}})
-	if err := clerk.SetTitle(ctx, "letter", "x"); fax.KindOf(err) != fax.Unsupported || !strings.Contains(err.Error(), "title") {
+	if err := clerk.SetTitle(ctx, "letter", "x"); fax.KindOf(err) != fax.Unsupported || !strings.Contains(err.Error(), "not yet upgraded: old") {
 		t.Errorf("beside an older node: %v", err)
 	}
 }

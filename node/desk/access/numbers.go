@@ -54,16 +54,16 @@ func (o *Office) Number(j *fax.Job, typed string) error {
 	if j.Number = typed; fax.CheckNumber(typed) != nil {
 		j.Number = n.Digits
 	}
-	if !o.Ledger.Supports(ledger.Revision2) {
+	if err := o.Ledger.Require(ledger.Revision2, fax.Unavailable); err != nil {
 		if n.After != "" {
-			return fax.Errorf(fax.Unavailable, "dialling an extension requires all nodes to be upgraded")
+			return fax.Errorf(fax.KindOf(err), "%v; until then an extension cannot be dialled", err)
 		}
 		return nil
 	}
-	if ledger.NeedsRevision3(to) && !o.Ledger.Supports(ledger.Revision3) {
+	if err := o.Ledger.Require(ledger.Revision3, fax.Unavailable); err != nil && ledger.NeedsRevision3(to) {
 		// Digits that were not marked by the user are handled as the older server handles them.
 		if to = phone.Unmark(to); phone.HasSecret(typed) || ledger.NeedsRevision3(to) {
-			return fax.Errorf(fax.Unavailable, "dialling secret digits or a long sequence after a pause requires all nodes to be upgraded")
+			return fax.Errorf(fax.KindOf(err), "%v; until then secret digits or a long sequence after a pause cannot be dialled", err)
 		}
 	}
 	j.To, j.Site = to, o.Numbers.SiteOf(to)
@@ -93,8 +93,8 @@ func (o *Office) RuleNumber(typed string) (string, error) {
 		}
 		return n.Digits, nil
 	}
-	if !o.Ledger.Supports(ledger.Revision3) {
-		return "", fax.Errorf(fax.Unavailable, "routing a number with * requires all nodes to be upgraded")
+	if err := o.Ledger.Require(ledger.Revision3, fax.Unavailable); err != nil {
+		return "", err
 	}
 	return n.Digits + "*", nil
 }

@@ -56,10 +56,7 @@ func (l Library) checkSupported(settings []fax.Setting) error {
 	if !slices.ContainsFunc(settings, func(s fax.Setting) bool { return s.Key == "send.image" && s.Value == fax.ImagePlain }) {
 		return nil
 	}
-	if !l.Ledger.Supports(ledger.Revision3) {
-		return fax.Errorf(fax.Unavailable, "the setting send.image=%s requires all nodes to be upgraded", fax.ImagePlain)
-	}
-	return nil
+	return l.Ledger.Require(ledger.Revision3, fax.Unavailable)
 }
 
 // Changes returns the changes to the caller's profile and readable address books since the

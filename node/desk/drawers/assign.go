@@ -107,8 +107,12 @@ func (d Drawers) outsiders(a fax.Account, f fax.ReceivedFax) ([]string, error) {
 // checkClaim returns an error unless a user without the assign right can take a fax now. All
 // nodes must support ledger.ClaimFax and, without a quorum, its import.
 func (d Drawers) checkClaim() error {
-	if d.Alone() && !d.revised() || !d.Ledger.SupportsCommand(ledger.ClaimFax{}) {
-		return fax.Errorf(fax.NotAllowed, "taking a fax needs the right to assign it until all nodes have been upgraded; ask a supervisor")
+	err := d.Ledger.RequireCommand(ledger.ClaimFax{}, fax.NotAllowed)
+	if d.Alone() {
+		err = d.Ledger.Require(ledger.Revision4, fax.NotAllowed)
+	}
+	if err != nil {
+		return fax.Errorf(fax.KindOf(err), "%v; until then ask a supervisor to assign the fax", err)
 	}
 	return nil
 }

@@ -29,7 +29,7 @@ func (d Drawers) SetLabels(ctx context.Context, id string, labels []string) erro
 			c.Labels = append(c.Labels, label)
 		}
 	}
-	if err := d.checkPagesEditable(c); err != nil {
+	if err := d.Ledger.RequireCommand(c, fax.Unsupported); err != nil {
 		return err
 	}
 	_, err = d.Propose(ctx, c)

@@ -24,19 +24,11 @@ func (d Drawers) RotatePages(ctx context.Context, id string, pages []int, degree
 		return fax.Errorf(fax.Invalid, "the fax has only the pages 1 to %d", f.Fax.Pages)
 	}
 	c := ledger.RotatePages{Fax: f.ID, Pages: pages, Degrees: degrees, By: a.By(), Node: d.Node, At: access.Now(), Reread: d.Ledger.Supports(ledger.Revision5)}
-	if err := d.checkPagesEditable(c); err != nil {
+	if err := d.Ledger.RequireCommand(c, fax.Unsupported); err != nil {
 		return err
 	}
 	_, err = d.Propose(ctx, c)
 	return err
-}
-
-// checkPagesEditable returns an error if a node's release does not support c.
-func (d Drawers) checkPagesEditable(c ledger.Command) error {
-	if !d.Ledger.SupportsCommand(c) {
-		return fax.Errorf(fax.Unsupported, "changes to pages can be saved once all nodes have been upgraded")
-	}
-	return nil
 }
 
 // FaxRotation returns the angles at which to show the pages of a fax. An API token needs only the

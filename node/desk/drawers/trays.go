@@ -25,8 +25,8 @@ type mover struct {
 // trash needs the same rights as Delete.
 func (d Drawers) planMove(a fax.Account, list fax.List, action fax.Action, id string) (s step, err error) {
 	m := mover{Drawers: d, account: a, base: ledger.MoveFaxes{Action: action, Account: a.Name, By: a.By(), Node: d.Node, At: access.Now()}}
-	if !d.Ledger.SupportsCommand(m.base) {
-		return s, fax.Errorf(fax.Unsupported, "Done and Trash are available once all nodes have been upgraded")
+	if err := d.Ledger.RequireCommand(m.base, fax.Unsupported); err != nil {
+		return s, err
 	}
 	if m.memberships, err = d.Ledger.Memberships(a.Name); err != nil {
 		return s, err
@@ -168,15 +168,16 @@ func (m mover) done(list fax.List) (ledger.MoveFaxes, error) {
 		from = fax.TrayDone
 	}
 	affected := m.departments(from)
+	notUpgraded := m.Ledger.Require(ledger.Revision4, fax.Conflict)
 	switch name, isDepartment := list.Department(); {
 	case list == fax.ListOwn:
 	case list == fax.ListAll:
 		c.Account, c.Cluster = "", true
-	case isDepartment && m.revised():
+	case isDepartment && notUpgraded == nil:
 		c.In, c.NotOwn = []string{name}, true
 	case isDepartment: // an older node can select only all of the account's departments
 		if _, member := m.membership(name); !member || slices.ContainsFunc(affected, func(other string) bool { return fax.Fold(other) != fax.Fold(name) }) {
-			return c, fax.Errorf(fax.Conflict, "until all nodes have been upgraded, this fax cannot be moved in one department alone")
+			return c, fax.Errorf(fax.Conflict, "%v; until then this fax cannot be moved in one department alone", notUpgraded)
 		}
 		c.Departments = true
 	case list == fax.ListVisible && len(affected) > 1:

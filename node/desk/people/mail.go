@@ -36,10 +36,10 @@ func (p People) PutMailAccount(ctx context.Context, m fax.MailAccount) error {
 		if err := p.CheckMailReceivers(m.Address); err != nil {
 			return err
 		}
-		if !p.Ledger.SupportsCommand(ledger.PutMailAccount{}) || domains && !p.Ledger.Supports(ledger.Revision5) {
-			return fax.Errorf(fax.Unsupported, "mail addresses need a newer release on some nodes; upgrade all nodes first")
+		if domains {
+			return p.Ledger.Require(ledger.Revision5, fax.Unsupported)
 		}
-		return nil
+		return p.Ledger.RequireCommand(ledger.PutMailAccount{}, fax.Unsupported)
 	}, func(by string, at fax.Millis) ledger.Command {
 		m.Undecided = m.Undecided && p.Ledger.Supports(ledger.Revision4)
 		return ledger.PutMailAccount{Mail: m, By: by, Node: p.Node, At: at}

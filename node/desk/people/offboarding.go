@@ -28,13 +28,10 @@ func (p People) BlockAccount(ctx context.Context, name string, blocked bool) err
 }
 
 func (p People) checkMayBlock(caller fax.Account, name string) error {
-	switch {
-	case fax.Fold(name) == fax.Fold(caller.Name):
+	if fax.Fold(name) == fax.Fold(caller.Name) {
 		return fax.Errorf(fax.Conflict, "you cannot block your own account; ask another administrator")
-	case !p.Ledger.Supports(ledger.Revision4):
-		return fax.Errorf(fax.Unsupported, "accounts can be blocked once all nodes have been upgraded")
 	}
-	return nil
+	return p.Ledger.Require(ledger.Revision4, fax.Unsupported)
 }
 
 // References lists what refers to an account, by kind. The account may have been removed.

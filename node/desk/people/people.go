@@ -139,8 +139,8 @@ func (p People) SetRights(ctx context.Context, name string, rights fax.Rights) e
 func (p People) SetFullName(ctx context.Context, name, fullName string) error {
 	fullName = naming.Composed(strings.TrimSpace(fullName))
 	return p.AdministerIf(ctx, func(fax.Account) error {
-		if !p.Ledger.SupportsCommand(ledger.SetFullName{}) {
-			return fax.Errorf(fax.Unsupported, "full names need a newer release on some nodes; upgrade all nodes first")
+		if err := p.Ledger.RequireCommand(ledger.SetFullName{}, fax.Unsupported); err != nil {
+			return err
 		}
 		return fax.CheckFullName(fullName)
 	}, func(by string, at fax.Millis) ledger.Command {

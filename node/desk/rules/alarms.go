@@ -32,19 +32,8 @@ func (r Rules) AcknowledgeAlarm(ctx context.Context, id string) error {
 // checkAlarmsSupported returns an error if a member's release has no alarms. None are raised then,
 // and an empty list would suggest that all is well.
 func (r Rules) checkAlarmsSupported() error {
-	nodes, err := r.Ledger.Nodes()
-	if older := olderNodes(nodes, ledger.SetAlarm{}); len(older) > 0 {
-		return fax.Errorf(fax.Unsupported, "alarms are off because node %s runs an older release; upgrade it, and until then use faxmesh admin attention", older[0])
+	if err := r.Ledger.RequireCommand(ledger.SetAlarm{}, fax.Unsupported); err != nil {
+		return fax.Errorf(fax.KindOf(err), "%v; until then alarms are off, so use faxmesh admin attention", err)
 	}
-	return err
-}
-
-// olderNodes returns the names of the nodes that do not support c.
-func olderNodes(nodes []fax.Node, c ledger.Command) (names []string) {
-	for _, n := range nodes {
-		if !ledger.KnownTo([]fax.Node{n}, c) {
-			names = append(names, n.Name)
-		}
-	}
-	return names
+	return nil
 }

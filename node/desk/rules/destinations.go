@@ -37,7 +37,7 @@ func (r Rules) AddDestination(ctx context.Context, t fax.Destination) (secret st
 			}
 		}
 		if t.Callbacks {
-			if err := r.checkCallbacksSupported(); err != nil {
+			if err := r.Ledger.Require(ledger.Revision3, fax.Unsupported); err != nil {
 				return err
 			}
 		}
@@ -68,7 +68,7 @@ const secretOverlap = 24 * time.Hour
 func (r Rules) RotateSecret(ctx context.Context, name string) (secret string, err error) {
 	name = naming.Composed(name)
 	err = r.AdministerIf(ctx, func(fax.Account) error {
-		if err := r.checkCallbacksSupported(); err != nil {
+		if err := r.Ledger.Require(ledger.Revision3, fax.Unsupported); err != nil {
 			return err
 		}
 		t, err := r.destination(name)
@@ -95,13 +95,6 @@ func (r Rules) destination(name string) (fax.Destination, error) {
 		return fax.Destination{}, fax.Errorf(fax.NotFound, "there is no destination %.80q", name)
 	}
 	return all[i], nil
-}
-
-func (r Rules) checkCallbacksSupported() error {
-	if !r.Ledger.Supports(ledger.Revision3) {
-		return fax.Errorf(fax.Unsupported, "callback URLs and secret rotation require all nodes to be upgraded")
-	}
-	return nil
 }
 
 // DropDestination removes a destination and its pending deliveries.

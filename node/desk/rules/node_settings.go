@@ -105,7 +105,7 @@ func (c Console) Change(ctx context.Context, edits []fax.SettingEdit) (none fax.
 			return none, fax.InField(e.Name, err)
 		}
 	}
-	if !ofNodes && !c.supported() {
+	if !ofNodes && c.checkSupported() != nil {
 		return none, c.putWithoutHistory(ctx, edits)
 	}
 	return c.commit(ctx, func() (ledger.SettingsRevision, error) { return store.Plan(ctx, c.r.Ledger, edits) })
@@ -137,8 +137,11 @@ func (c Console) Undo(ctx context.Context, id uint64) (fax.SettingsChange, error
 	})
 }
 
-func (c Console) supported() bool {
-	return c.r.cfg.Settings != nil && c.r.Ledger.SupportsCommand(ledger.ChangeSettings{})
+func (c Console) checkSupported() error {
+	if c.r.cfg.Settings == nil {
+		return fax.Errorf(fax.Unavailable, "this node has no store for settings")
+	}
+	return c.r.Ledger.RequireCommand(ledger.ChangeSettings{}, fax.Unavailable)
 }
 
 // putWithoutHistory changes settings of package agreed one by one, for a cluster with an older node.
@@ -155,8 +158,8 @@ func (c Console) putWithoutHistory(ctx context.Context, edits []fax.SettingEdit)
 // commit proposes the change that plan returns. If another change was committed in between, it
 // plans again, so that two changes that are valid alone cannot add up to invalid settings.
 func (c Console) commit(ctx context.Context, plan func() (ledger.SettingsRevision, error)) (none fax.SettingsChange, err error) {
-	if !c.supported() {
-		return none, fax.Errorf(fax.Unavailable, "this change requires all nodes to be upgraded")
+	if err := c.checkSupported(); err != nil {
+		return none, err
 	}
 	for attempt := 1; ; attempt++ {
 		if _, err := c.r.Freshen(ctx, "administration"); err != nil {

@@ -3,7 +3,6 @@ package rules
 import (
 	"context"
 	"slices"
-	"strings"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/clientlib/policy"
@@ -31,9 +30,6 @@ func (r Rules) normalizePolicy(changes []fax.PolicyRule) error {
 	nodes, err := r.Ledger.Nodes()
 	if err != nil {
 		return err
-	}
-	if older := olderNodes(nodes, ledger.PutPolicy{}); len(older) > 0 {
-		return fax.Errorf(fax.Unavailable, "the policy cannot be changed until all nodes are upgraded, because older nodes do not enforce it; upgrade %s", strings.Join(older, ", "))
 	}
 	stored, err := r.Ledger.Policy()
 	if err != nil {

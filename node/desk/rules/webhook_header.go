@@ -30,10 +30,10 @@ func (r Rules) SetDestinationHeader(ctx context.Context, name, header string) er
 }
 
 func (r Rules) checkHeadersSupported() error {
-	if r.cfg.Settings == nil || !r.Ledger.Supports(ledger.Revision5) {
-		return fax.Errorf(fax.Unsupported, "this change requires all nodes to be upgraded")
+	if r.cfg.Settings == nil {
+		return fax.Errorf(fax.Unsupported, "this node has no store for settings")
 	}
-	return nil
+	return r.Ledger.Require(ledger.Revision5, fax.Unsupported)
 }
 
 // sealHeader sets t.HeaderName and returns the header's encrypted value, or nil if header is "".

@@ -70,12 +70,9 @@ func (s Sending) drawCover(ctx context.Context, o fax.Order) ([]byte, error) {
 // fails now and not when a user sends a fax.
 func (s Sending) PutCoverPage(ctx context.Context, p fax.CoverPage) error {
 	check := func(fax.Account) (err error) {
-		if !s.Ledger.SupportsCommand(ledger.PutCoverPage{}) {
-			return fax.Errorf(fax.Unsupported, "stored cover pages require all nodes to be upgraded")
-		}
 		p.Name, p.Footer = naming.Composed(p.Name), strings.TrimSpace(strings.ReplaceAll(p.Footer, "\r\n", "\n"))
-		if !s.Ledger.SupportsCommand(ledger.PutCoverPage{Page: p}) {
-			return fax.Errorf(fax.Unsupported, "the footer of a cover page requires all nodes to be upgraded")
+		if err := s.Ledger.RequireCommand(ledger.PutCoverPage{Page: p}, fax.Unsupported); err != nil {
+			return err
 		}
 		if p.Logo, err = cover.ConvertLogo(p.Logo); err != nil {
 			return err

@@ -62,7 +62,7 @@ func (s Sending) saveDraft(ctx context.Context, d fax.Draft, message string) err
 	if len(d.Documents) > fax.MaxDocuments || len(d.To) > fax.MaxRecipients {
 		return fax.Errorf(fax.TooLarge, "a draft can have at most %d documents and %d recipients", fax.MaxDocuments, fax.MaxRecipients)
 	}
-	if err := s.checkDraftsSupported(); err != nil {
+	if err := s.Ledger.Require(ledger.Revision3, fax.Unavailable); err != nil {
 		return err
 	}
 	d.Documents = slices.Clone(d.Documents)
@@ -103,13 +103,6 @@ func (s Sending) putDraft(ctx context.Context, a fax.Account, d fax.Draft, messa
 	}
 	_, err = s.Propose(ctx, c)
 	return err
-}
-
-func (s Sending) checkDraftsSupported() error {
-	if !s.Ledger.Supports(ledger.Revision3) {
-		return fax.Errorf(fax.Unavailable, "drafts and printing to fax require all nodes to be upgraded")
-	}
-	return nil
 }
 
 // storeUpload puts an upload into the document store, unless a draft of account a already has it.
@@ -179,9 +172,6 @@ func (s Sending) PrinterSecret(ctx context.Context, replace bool) (string, error
 	}
 	if secret, err := s.Ledger.PrinterSecret(a.Name); err == nil && !replace {
 		return secret, nil
-	}
-	if err := s.checkDraftsSupported(); err != nil {
-		return "", err
 	}
 	c := ledger.SetPrinterSecret{Account: a.Name, Secret: strings.ToLower(rand.Text()), Replace: replace, Node: s.Node, At: access.Now()}
 	if _, err := s.Propose(ctx, c); err != nil {

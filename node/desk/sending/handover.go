@@ -20,8 +20,8 @@ func (s Sending) HandDraft(ctx context.Context, id, colleague, note string) erro
 	if err != nil {
 		return err
 	}
-	if !s.Ledger.Supports(ledger.Revision5) {
-		return fax.Errorf(fax.Unsupported, "handing a draft to a colleague requires all nodes to be upgraded")
+	if err := s.Ledger.Require(ledger.Revision5, fax.Unsupported); err != nil {
+		return err
 	}
 	if len(note) > fax.MaxHandoverNote || !utf8.ValidString(note) {
 		return fax.Errorf(fax.Invalid, "the note must be text of at most %d bytes", fax.MaxHandoverNote)

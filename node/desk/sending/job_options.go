@@ -18,8 +18,8 @@ func (s Sending) checkJobOptions(o fax.Order) error {
 	if !hasJobOptions(o) {
 		return nil
 	}
-	if !s.Ledger.Supports(ledger.Revision3) {
-		return fax.Errorf(fax.Unsupported, "labels, sender IDs and callback URLs require all nodes to be upgraded; until then send the fax without them")
+	if err := s.Ledger.Require(ledger.Revision3, fax.Unsupported); err != nil {
+		return fax.Errorf(fax.KindOf(err), "%v; until then send the fax without labels, a sender ID or a callback URL", err)
 	}
 	if err := cmp.Or(fax.CheckLabels(o.Labels), fax.CheckSenderID(o.SenderID)); err != nil || o.Callback == "" {
 		return err

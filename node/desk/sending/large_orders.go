@@ -49,8 +49,8 @@ func (s Sending) UploadedRecipients(ctx context.Context, uploadID string) (to []
 // checkOrderSize rejects an order to n numbers while a node is too old for it. The error is not
 // Unsupported, at which clients would submit the faxes one by one.
 func (s Sending) checkOrderSize(n int) error {
-	if n > fax.MaxRecipients && !s.Ledger.Supports(ledger.Revision4) {
-		return fax.Errorf(fax.Invalid, "a fax to more than %d numbers requires all nodes to be upgraded; until then split the list of numbers", fax.MaxRecipients)
+	if err := s.Ledger.Require(ledger.Revision4, fax.Invalid); err != nil && n > fax.MaxRecipients {
+		return fax.Errorf(fax.KindOf(err), "%v; until then send a fax to at most %d numbers", err, fax.MaxRecipients)
 	}
 	return nil
 }

@@ -31,10 +31,7 @@ func checkMarks(o fax.Order) error {
 // checkMarksSupported refuses marks while a node is older. That node would open a draft without
 // its redactions, and drop the record of a signature.
 func (s Sending) checkMarksSupported() error {
-	if !s.Ledger.Supports(ledger.Revision4) {
-		return fax.Errorf(fax.Unsupported, "marks and signatures require all nodes to be upgraded")
-	}
-	return nil
+	return s.Ledger.Require(ledger.Revision4, fax.Unsupported)
 }
 
 // drawMarks returns the pages of o, made of its original and docs, with its marks. It also returns

@@ -73,8 +73,8 @@ func (s Sending) createOrder(ctx context.Context, r *request, progress func(done
 // checkOrdersSupported rejects a fax to several numbers while any node is too old for its
 // command c. Clients then submit one fax per number.
 func (s Sending) checkOrdersSupported(c ledger.Command) error {
-	if !s.Ledger.SupportsCommand(c) {
-		return fax.Errorf(fax.Unsupported, "sending a fax to several numbers at once requires all nodes to be upgraded; until then submit one fax per number")
+	if err := s.Ledger.RequireCommand(c, fax.Unsupported); err != nil {
+		return fax.Errorf(fax.KindOf(err), "%v; until then submit one fax per number", err)
 	}
 	return nil
 }

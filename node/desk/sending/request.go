@@ -144,8 +144,8 @@ func (s Sending) prepare(r *request) (err error) {
 	if err := submission.CheckHorizon(r.NotBefore, r.Effort.Deadline(), now); err != nil && limited {
 		return err
 	}
-	if (r.ExpectAnswer || r.Cover != nil && r.Cover.Language != "") && !s.Ledger.Supports(ledger.Revision4) {
-		return fax.Errorf(fax.Unsupported, "answer codes and cover page languages require all nodes to be upgraded; until then send the fax without them")
+	if err := s.Ledger.Require(ledger.Revision4, fax.Unsupported); err != nil && (r.ExpectAnswer || r.Cover != nil && r.Cover.Language != "") {
+		return fax.Errorf(fax.KindOf(err), "%v; until then send the fax without an answer code or a cover page language", err)
 	}
 	if err := s.checkJobOptions(r.Order); err != nil {
 		return err

@@ -93,9 +93,6 @@ func (s Sending) restoreDraft(ctx context.Context, a fax.Account, d fax.Draft, s
 	if d = flattened(d); len(d.Documents) > len(stored) {
 		return fax.Errorf(fax.Invalid, "the draft names more documents than the fax has")
 	}
-	if err := s.checkDraftsSupported(); err != nil {
-		return err
-	}
 	d.Documents, d.Handover = slices.Clone(d.Documents), nil
 	for i := range d.Documents {
 		d.Documents[i].Document = stored[i]

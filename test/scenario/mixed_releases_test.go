@@ -12,6 +12,7 @@ import (
 
 	"github.com/faxmesh/faxmesh/clientlib"
 	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/cluster/ledger"
 )
 
 // officeWork administers, faxes a mail and triages a received fax through n.
@@ -73,4 +74,21 @@ func (r *rollingFixture) expectSameState(t *testing.T) {
 		}
 		return !slices.ContainsFunc(states, func(s string) bool { return s != states[0] })
 	})
+}
+
+// useNewFeature sets a full name, which came with release 0.5, through the upgraded node n. That
+// must work beside 0.5, and be refused with the names of any nodes that are older.
+func (r *rollingFixture) useNewFeature(t *testing.T, n *node) {
+	var older []string
+	admin := n.login(t, "admin", adminPassword)
+	for _, member := range admin.Session().Nodes {
+		if member.Knows < ledger.Revision5 {
+			older = append(older, member.Name)
+		}
+	}
+	slices.Sort(older)
+	err := admin.SetFullName(t.Context(), "admin", "Administrator at "+n.name)
+	if (err == nil) != (older == nil) || err != nil && !strings.HasSuffix(err.Error(), "not yet upgraded: "+strings.Join(older, ", ")) {
+		t.Errorf("a full name at %s, beside the older nodes %q: %v", n.name, older, err)
+	}
 }

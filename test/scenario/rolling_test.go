@@ -35,6 +35,7 @@ func TestRollingRestart(t *testing.T) {
 			if i < len(r.nodes)-1 {
 				r.officeWork(t, r.nodes[i])
 				r.officeWork(t, r.nodes[i+1])
+				r.useNewFeature(t, r.nodes[i])
 				r.expectSameState(t)
 			}
 		}

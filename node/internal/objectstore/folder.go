@@ -49,6 +49,7 @@ func NewFolder(b Bucket, key []byte) Folder {
 	return Folder{b, "faxmesh-" + strings.ToLower(rand.Text()), key}
 }
 
+// Check compares the whole text, so it must never change.
 const markerName, markerText = "/README", "This folder holds the encrypted documents of a faxmesh cluster. Do not change it.\n"
 
 // Mark writes the marker.

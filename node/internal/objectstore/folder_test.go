@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"crypto/sha256"
+	"encoding/hex"
 	"errors"
 	"fmt"
 	"io"
@@ -12,6 +13,7 @@ import (
 	"testing"
 	"testing/iotest"
 
+	"github.com/faxmesh/faxmesh/cluster/blob"
 	"github.com/faxmesh/faxmesh/node/internal/objectstore"
 	"github.com/faxmesh/faxmesh/test/ground/storetest"
 )
@@ -82,5 +84,29 @@ func TestFaultsOfTheStoreAreNoLoss(t *testing.T) {
 	}
 	if err := broken.Verify(ctx, hash); !errors.Is(err, io.ErrUnexpectedEOF) {
 		t.Errorf("after a broken download: %v", err)
+	}
+}
+
+// A bucket has no version number. Any other README, name or key would make its documents unreadable.
+func TestReleasedLayout(t *testing.T) {
+	const (
+		readme = "This folder holds the encrypted documents of a faxmesh cluster. Do not change it.\n"
+		name   = "faxmesh-a/74/74a019efc607e7350e2a25dad5f63ce2cf80efbe9146a8be6a751c88b4059929"
+	)
+	b := &storetest.Bucket{}
+	f := objectstore.Folder{Bucket: b, Name: "faxmesh-a", Key: []byte("key")}
+	b.Objects.Store("faxmesh-a/README", []byte(readme))
+	hash, open := document(8)
+	if err := errors.Join(f.Check(t.Context()), f.Store(t.Context(), hash, open)); err != nil {
+		t.Fatal(err)
+	}
+	key, _ := hex.DecodeString("77dd9ca93f25558821f41b0c09a6f0a3bf120ccbbd17b52d8909235a6bde08ac")
+	object := b.Documents()[name]
+	content, _, err := blob.Decrypt(bytes.NewReader(object), int64(len(object)), key)
+	if err != nil {
+		t.Fatalf("no object has the released name and key: %v", err)
+	}
+	if text, err := io.ReadAll(content); string(text) != "patient " {
+		t.Errorf("the object holds %q, %v", text, err)
 	}
 }

@@ -13,6 +13,8 @@ type Activity struct {
 	// Vouched replaces a redacted Detail in an export. It is a node's base64 signature of
 	// the entry's chain hash.
 	Vouched string `msgpack:"u,omitempty" json:"vouched,omitempty"`
+	// DetailCode is Detail as a code with values, or nil. It is not hashed, exported or archived.
+	DetailCode *Message `msgpack:"m,omitempty" json:"-"`
 }
 
 // ActivityFilter selects entries of the activity record. The zero value selects all

@@ -54,13 +54,29 @@ type Error struct {
 	Text string `msgpack:"t"` // human-readable cause and remedy
 	// Also is a second consent that the fax needs, or zero; see MissingConsents.
 	Also Kind `msgpack:"also,omitempty" json:",omitempty"`
+
+	source *errorSource // a pointer, so that Error stays comparable
+}
+
+type errorSource struct {
+	format string
+	args   []any
 }
 
 func (e *Error) Error() string { return e.Text }
 
 // Errorf returns an *Error of the given kind with a formatted text.
 func Errorf(kind Kind, format string, args ...any) error {
-	return &Error{Kind: kind, Text: fmt.Sprintf(format, args...)}
+	return &Error{Kind: kind, Text: fmt.Sprintf(format, args...), source: &errorSource{format, args}}
+}
+
+// Source returns the format and arguments from which [Errorf] created e, for translation. An error
+// that was stored or has crossed the network has none.
+func (e *Error) Source() (format string, args []any) {
+	if e.source == nil {
+		return "", nil
+	}
+	return e.source.format, e.source.args
 }
 
 // KindOf returns the kind of the first *Error in err's chain, or Internal if there is none.
@@ -88,25 +104,21 @@ func MissingConsents(err error, prefix string) []string {
 	return []string{prefix + e.Kind.String(), prefix + e.Also.String()}
 }
 
-// RewordedErrorf returns an error like [Errorf], but also keeps format and args. The audit log
-// retrieves them with [FormatOf] to store the message as older releases worded it.
+// RewordedErrorf returns an error like [Errorf], marked as reworded. The audit log retrieves its
+// format and args with [FormatOf] to store the message as older releases worded it.
 func RewordedErrorf(kind Kind, format string, args ...any) error {
-	return &rewordedError{Errorf(kind, format, args...), format, args}
+	return &rewordedError{Errorf(kind, format, args...)}
 }
 
 // FormatOf returns the format and arguments from which [RewordedErrorf] created err, or ""
 // and nil for any other error, including one that wraps such an error.
 func FormatOf(err error) (format string, args []any) {
 	if e, ok := err.(*rewordedError); ok {
-		return e.format, e.args
+		return e.error.(*Error).Source()
 	}
 	return "", nil
 }
 
-type rewordedError struct {
-	error
-	format string
-	args   []any
-}
+type rewordedError struct{ error }
 
 func (e *rewordedError) Unwrap() error { return e.error }

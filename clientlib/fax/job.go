@@ -75,6 +75,8 @@ type Job struct {
 	Last      *Attempt `msgpack:"la,omitempty" json:"last_attempt,omitempty"` // the current or most recent attempt; absent before the first
 	Updated   Millis   `msgpack:"up" json:"updated"`                          // time of the last change
 	Reason    string   `msgpack:"rs,omitempty" json:"reason,omitempty"`       // human-readable cause of the current state, such as the last failure
+	// ReasonCode is Reason as a code with values. Many reasons have none.
+	ReasonCode *Message `msgpack:"rsc,omitempty" json:"reason_code,omitempty"`
 	// To is the number in canonical form, with its country code if it has one, followed by
 	// any digits to dial after the answer. It is "" in jobs accepted by older nodes; use
 	// Number then.
@@ -167,6 +169,9 @@ type Job struct {
 	// Reading is the document with the recognized text and bar codes, once the sent fax has been read.
 	Reading *Document `msgpack:"rdg,omitempty" json:"reading,omitempty"`
 }
+
+// CancelledBy is the reason of a cancelled job. Its value is the account or node that cancelled it.
+var CancelledBy = DeclareMessage("cancelled-by", "cancelled by "+"%s") // the first literal is frozen
 
 // Called returns the job's recipient number in canonical form, for comparisons.
 func (j *Job) Called() string {

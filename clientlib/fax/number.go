@@ -95,4 +95,6 @@ type Doubt struct {
 	// Never is set, the number is not dialled even then.
 	Twice bool `msgpack:"t,omitempty" json:"twice,omitempty"`
 	Never bool `msgpack:"v,omitempty" json:"never,omitempty"` // the number is not dialled, even if confirmed
+	// WhyCode is Why as a code with values. Older nodes omit it.
+	WhyCode *Message `msgpack:"m,omitempty" json:"why_code,omitempty"`
 }

@@ -107,7 +107,7 @@ func OrderOf(jobs []Job) Job {
 	o, t := jobs[0], TallyOf(jobs)
 	o.ID, o.Number, o.To, o.Site = o.Order.Order, Numbers(o.Order.Of), "", ""
 	o.Tally, o.Last, o.Calls, o.ReceivedAs, o.Tries, o.Confirmed, o.Unseen, o.Asked = &t, nil, nil, "", 0, 0, false, nil
-	o.State, o.Reason, o.Waits, o.NotBefore = orderState(jobs, t), t.String(), "", 0
+	o.State, o.Reason, o.ReasonCode, o.Waits, o.NotBefore = orderState(jobs, t), t.String(), nil, "", 0
 	o.Stranger, o.Resent, o.ResendOf, o.FirstSubmitted = blockingStranger(jobs), resentOf(jobs), "", 0
 	o.Rejected = nil
 	for i, waiting := 0, false; i < len(jobs); i++ {

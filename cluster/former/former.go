@@ -219,7 +219,7 @@ func (f Job) outcome() []ledger.Command {
 	if j.Imported != "" { // it has no attempt, so a Submit would have it dialled
 		return []ledger.Command{ledger.ImportFax{Job: &j, Born: f.Job.Born, Node: f.Node, At: f.Now}}
 	}
-	j.Alone, j.Last = "", nil
+	j.Alone, j.Last, j.ReasonCode = "", nil, nil
 	if j.Tries > 0 {
 		j.Asked = nil
 	}
@@ -277,8 +277,13 @@ func (f Job) notDialled() ledger.Finish {
 }
 
 func (f Job) cancel() ledger.Command {
-	by, _, _ := strings.Cut(strings.TrimPrefix(f.Job.Reason, "cancelled by "), "; ") // a warning may follow
-	return ledger.Direct{Job: f.Job.ID, State: fax.Cancelled, By: by, Node: f.Node, At: f.Job.Updated}
+	c := ledger.Direct{Job: f.Job.ID, State: fax.Cancelled, Node: f.Node, At: f.Job.Updated}
+	if reason := f.Job.ReasonCode; reason.Is(fax.CancelledBy) {
+		c.By = reason.Values[0]
+	} else { // stored without a code; a warning may follow the name
+		c.By, _, _ = strings.Cut(strings.TrimPrefix(f.Job.Reason, "cancelled by "), "; ")
+	}
+	return c
 }
 
 // Received returns the command that adds a removed node's received fax to the cluster. The fax

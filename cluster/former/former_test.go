@@ -311,3 +311,16 @@ func TestStaleDuringCall(t *testing.T) {
 		}
 	}
 }
+
+func TestCancellationKeepsItsAuthor(t *testing.T) {
+	for want, j := range map[string]fax.Job{
+		"anna":        {Reason: "cancelled by anna; it may have arrived earlier"},
+		"ward; night": {Reason: "cancelled by ward; night", ReasonCode: fax.CancelledBy.With("ward; night")},
+	} {
+		var f Job
+		f.Job.Job = j
+		if got := f.cancel().(ledger.Direct).By; got != want {
+			t.Errorf("%q is handed over as cancelled by %q", j.Reason, got)
+		}
+	}
+}

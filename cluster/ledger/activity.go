@@ -48,7 +48,9 @@ func (d *draft) record(a fax.Activity) {
 	a.Node = clip(a.Node, fax.MaxName)
 	a.What = clip(a.What, fax.MaxName)
 	a.Object = clip(a.Object, fax.MaxTitle)
-	a.Detail = clip(a.Detail, maxDetail)
+	if detail := clip(a.Detail, maxDetail); detail != a.Detail {
+		a.Detail, a.DetailCode = detail, nil
+	}
 	head := d.activityHead()
 	a.Seq = head.seq + 1
 	chain := activity.Chain(head.chain, a)

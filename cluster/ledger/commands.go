@@ -313,6 +313,8 @@ type (
 		// KeepSenders makes a cancellation record the islands that may still send the job; see
 		// Ledger.PossibleSenders. It needs Revision4.
 		KeepSenders bool `msgpack:"ks,omitempty"`
+		// Coded makes a cancellation store fax.Job.ReasonCode.
+		Coded bool `msgpack:"cod,omitempty"`
 	}
 )
 

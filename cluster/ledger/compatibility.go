@@ -135,6 +135,11 @@ func neededFor(c Command) int {
 		}
 	case Direct:
 		need(Revision4, c.KeepSenders)
+		need(Revision6, c.Coded)
+	case Note:
+		need(Revision6, c.Activity.DetailCode != nil)
+	case ImportFax:
+		need(Revision6, c.Job != nil && c.Job.ReasonCode != nil)
 	case DirectOrder:
 		if c.Direct != nil {
 			needs = max(needs, neededFor(*c.Direct))
@@ -210,6 +215,7 @@ func neededFor(c Command) int {
 		need(Revision3, c.Track)
 	case Submit:
 		j := &c.Job
+		need(Revision6, j.ReasonCode != nil)
 		need(Revision5, j.Imported != "")
 		need(revision2Canonical, j.To != "") // an older node would drop To and dial the number as typed
 		need(revision2Limits, j.Effort.Deadline() != 0)

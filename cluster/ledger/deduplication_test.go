@@ -99,7 +99,7 @@ func TestOnceHoweverDelivered(t *testing.T) {
 					for _, o := range all {
 						o.settled = o.settled || o.Run < s.Run || o.Run == s.Run && o.Seq < s.Open
 					}
-				case r.Void == VoidNot && !reflect.DeepEqual(r, *s.first):
+				case r.Void == VoidNot && !sameResult(r, *s.first):
 					rt.Fatalf("%+v: %+v, first %+v", s.Once, r, *s.first)
 				}
 			}
@@ -280,4 +280,11 @@ func TestHostileOnce(t *testing.T) {
 			t.Errorf("% x has a proposer", data)
 		}
 	}
+}
+
+// sameResult reports whether a proposer receives the same for a and b.
+func sameResult(a, b Result) bool {
+	x, errA := EncodeResult(a)
+	y, errB := EncodeResult(b)
+	return errA == nil && errB == nil && string(x) == string(y)
 }

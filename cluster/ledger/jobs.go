@@ -113,7 +113,7 @@ func (c Submit) apply(d *draft) (*fax.Job, error) {
 	j.Asked = d.askedOf(c.Job.Asked)
 	j.Confirmed, j.Tries, j.Last, j.Calls, j.Reason, j.Waits, j.Updated = 0, 0, nil, nil, reason, "", j.Submitted
 	j.Unseen, j.Tally, j.ReceivedAs = false, nil, ""
-	j.Rejected, j.Reading = nil, nil
+	j.Rejected, j.Reading, j.ReasonCode = nil, nil, nil
 	j.ResendOf, j.Resent, j.FirstSubmitted = "", nil, 0
 	if d.merging() {
 		j.HoldNext = d.basis.departure
@@ -321,7 +321,10 @@ func (c Direct) apply(d *draft) (*fax.Job, error) {
 	case old.State.Ended():
 		return &old.Job, fax.Errorf(fax.Conflict, "job %s is %s already", c.Job, old.State)
 	case c.State == fax.Cancelled:
-		j.Reason = "cancelled by " + clip(who(c.By, c.Node), fax.MaxName)
+		reason := fax.CancelledBy.With(clip(who(c.By, c.Node), fax.MaxName))
+		if j.Reason = reason.String(); c.Coded {
+			j.ReasonCode = reason
+		}
 		if !old.State.Running() {
 			j.State, tell = fax.Cancelled, fax.EventCancelled
 			c.keepSenders(&j)
@@ -356,6 +359,9 @@ func (d *draft) job(id string) (*jobRecord, error) {
 func (d *draft) storeJob(old, j *jobRecord) {
 	j.holdIfInDoubt(old)
 	j.holdIfOwnerRemoved()
+	if old != nil && j.Reason != old.Reason && j.ReasonCode == old.ReasonCode { // the new reason has no code
+		j.ReasonCode = nil
+	}
 	if old == nil || old.State != j.State {
 		j.Tray, j.Done = fax.TrayOpen, false
 	}

@@ -11,7 +11,7 @@ func (r *request) previewLink() error {
 	q := r.URL.Query()
 	link, err := r.visit.PreviewLink(r.Context(), q.Get("name"), q.Get("login"))
 	if kind := fax.KindOf(err); kind == fax.NotFound || kind == fax.Conflict {
-		return r.renderPerson(httpStatus(err), q.Get("name"), form{Wrong: r.Sentence(err.Error())})
+		return r.renderPerson(httpStatus(err), q.Get("name"), form{Wrong: r.ErrorText(err)})
 	} else if err != nil {
 		return err
 	}

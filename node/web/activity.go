@@ -93,7 +93,7 @@ func (r *request) activityRow(e fax.Activity) activityRow {
 func (r *request) activityDetail(e fax.Activity) string {
 	switch other, pages := e.Split(); {
 	case pages == nil:
-		return r.storedDetail(e.What, e.Detail)
+		return cmp.Or(r.Coded(e.DetailCode, e.Detail), r.storedDetail(e.What, e.Detail))
 	case e.What == "split":
 		return r.T("%s copied to fax %s", r.namePages(pages), other)
 	default:

@@ -60,7 +60,7 @@ func (r *request) bookFiles() error {
 			}
 		}
 		if err != nil {
-			page.Preview, page.Wrong, status = nil, r.Sentence(err.Error()), httpStatus(err)
+			page.Preview, page.Wrong, status = nil, r.ErrorText(err), httpStatus(err)
 		}
 	}
 	return r.render(status, "book-files", r.T("Import and export"), "/book", page)

@@ -145,7 +145,7 @@ func (r *request) addEntry() error {
 	err = r.visit.EditBook(r.Context(), v.Name, []fax.EntryChange{{Now: &now}})
 	if faxErr := (*fax.Error)(nil); errors.As(err, &faxErr) && fax.KindOf(err) != fax.BadLogin {
 		f := r.emptyForm(all, now, v.Key)
-		f.Wrong = r.Sentence(err.Error())
+		f.Wrong = r.ErrorText(err)
 		return r.renderBook(httpStatus(err), all, bookPage{Open: true, Form: f})
 	}
 	return r.afterEdit(err, "/book/"+v.Key+"/"+now.ID)
@@ -168,7 +168,7 @@ func (r *request) changeEntry() error {
 	err = r.visit.EditBook(r.Context(), v.Name, []fax.EntryChange{{Was: &was, Now: &now}})
 	if faxErr := (*fax.Error)(nil); errors.As(err, &faxErr) && v.MayEdit && fax.KindOf(err) == fax.Invalid {
 		c := r.card(v, was)
-		c.Change.Entry, c.Change.Wrong = now, r.Sentence(err.Error())
+		c.Change.Entry, c.Change.Wrong = now, r.ErrorText(err)
 		c.Change.lines()
 		return r.renderBook(httpStatus(err), all, bookPage{Open: true, Card: c})
 	}

@@ -132,7 +132,7 @@ func (r *request) send() error {
 		r.w.Header().Set("X-Island", r.cfg.Node)
 	}
 	if fax.NeedsConsent(err) {
-		again.Warning = r.Sentence(err.Error())
+		again.Warning = r.ErrorText(err)
 	}
 	if again.Warning != "" || errors.As(err, &again.Questions) {
 		return r.renderCompose(http.StatusPreconditionRequired, again)
@@ -142,7 +142,7 @@ func (r *request) send() error {
 		if r.Header.Get("Sec-Fetch-Dest") == "empty" || !errors.As(err, &faxErr) || fax.KindOf(err) == fax.BadLogin {
 			return err
 		}
-		again.Wrong = r.Sentence(err.Error())
+		again.Wrong = r.ErrorText(err)
 		return r.renderCompose(httpStatus(err), again)
 	}
 	r.discardSent(d.ID)

@@ -74,7 +74,7 @@ func (r *request) ask(q questions) error {
 // askDuplicate asks the user whether to send a fax that was refused as a duplicate.
 func (r *request) askDuplicate(refusal error) error {
 	r.PostForm.Set("duplicate", "1")
-	return r.confirmation(r.T("Send this fax again?"), confirmPage{Duplicate: r.Sentence(refusal.Error())})
+	return r.confirmation(r.T("Send this fax again?"), confirmPage{Duplicate: r.ErrorText(refusal)})
 }
 
 // confirmation shows a confirmation page whose form posts the original request again.

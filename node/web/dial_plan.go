@@ -78,7 +78,7 @@ func (r *request) renderDialPlan(code int, f form) error {
 		case err == nil:
 			p.Result = &test
 		case fax.KindOf(err) == fax.Invalid:
-			p.Wrong = r.Sentence(err.Error())
+			p.Wrong = r.ErrorText(err)
 		default:
 			return err
 		}

@@ -60,7 +60,7 @@ func (r *request) markForm(f *faxView) (*markForm, error) {
 	}
 	saved, err := r.draftOfFax(f.ID)
 	if fax.KindOf(err) == fax.NotFound {
-		form.Wrong = r.Sentence(err.Error())
+		form.Wrong = r.ErrorText(err)
 	} else if err != nil {
 		return nil, err
 	}

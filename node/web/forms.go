@@ -78,7 +78,7 @@ func (r *request) runAction(actions map[string]formAction, pageURL string, rende
 		http.Redirect(r.w, r.Request, pageURL+"?done="+url.QueryEscape(name), http.StatusSeeOther)
 		return nil
 	case kind == fax.Invalid, kind == fax.Conflict, kind == fax.Exists, kind == fax.NotFound:
-		return renderPage(httpStatus(err), form{Name: name, Typed: r.PostForm, Wrong: r.Sentence(err.Error())})
+		return renderPage(httpStatus(err), form{Name: name, Typed: r.PostForm, Wrong: r.ErrorText(err)})
 	}
 	return err
 }

@@ -77,13 +77,13 @@ func (s *Server) monitoringHandler(answer func(http.ResponseWriter, *http.Reques
 			}
 			if err != nil {
 				w.Header().Set("WWW-Authenticate", "Bearer")
-				http.Error(w, localeOf(q, nil).Sentence(err.Error()), http.StatusUnauthorized)
+				http.Error(w, localeOf(q, nil).ErrorText(err), http.StatusUnauthorized)
 				return
 			}
 		}
 		if err := answer(w, q); err != nil {
 			s.cfg.Log.Warn("monitoring request failed", "path", q.URL.Path, "err", err)
-			http.Error(w, localeOf(q, nil).Sentence(err.Error()), http.StatusInternalServerError) // an empty response would look healthy
+			http.Error(w, localeOf(q, nil).ErrorText(err), http.StatusInternalServerError) // an empty response would look healthy
 		}
 	})
 }

@@ -13,6 +13,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 	"testing"
 
 	"github.com/faxmesh/faxmesh/node/web/internal/locale"
@@ -20,13 +21,13 @@ import (
 
 var rewrite = flag.Bool("rewrite", false, "delete unused and repeated messages from the catalogues")
 
-// Every message of the web client has a translation, and every translation is used.
+// Every message of the web client and every error of the server has a translation, and every translation is used.
 func TestMessages(t *testing.T) {
 	c, err := locale.Load(os.DirFS("."), "messages/*.txt")
 	if err != nil {
 		t.Fatal(err)
 	}
-	missing, literals := webMessages(t), stringLiterals(t, "../../clientlib", "../../cluster", "../../internal", "../../modem", "..")
+	missing, literals := webMessages(t), stringLiterals(t, "")
 	joined := strings.Join(slices.Collect(maps.Keys(literals)), "\n")
 	seen, kept := map[string]bool{}, map[string][]string{}
 	for _, b := range c.Blocks {
@@ -93,7 +94,7 @@ func webMessages(t *testing.T) map[string]string {
 	for _, english := range scriptMessages() {
 		all[english] = "static/*.js"
 	}
-	inspectGo(t, ".", func(file string, n ast.Node) {
+	inspectGo(t, "node/web/", func(file string, n ast.Node) {
 		call, ok := n.(*ast.CallExpr)
 		if !ok || len(call.Args) == 0 {
 			return
@@ -118,17 +119,14 @@ func webMessages(t *testing.T) map[string]string {
 	return all
 }
 
-// stringLiterals returns the bare string literals of the Go code in dirs. Errors and reasons of
-// the server may have a translation, but need none.
-func stringLiterals(t *testing.T, dirs ...string) map[string]bool {
+// stringLiterals returns the bare string literals of the server's Go code below dir.
+func stringLiterals(t *testing.T, dir string) map[string]bool {
 	all := map[string]bool{}
-	for _, dir := range dirs {
-		inspectGo(t, dir, func(_ string, n ast.Node) {
-			if text, ok := stringOf(n); ok {
-				all[bare(text)] = true
-			}
-		})
-	}
+	inspectGo(t, dir, func(_ string, n ast.Node) {
+		if text, ok := stringOf(n); ok {
+			all[bare(text)] = true
+		}
+	})
 	return all
 }
 
@@ -158,19 +156,42 @@ func stringOf(n ast.Node) (string, bool) {
 	return "", false
 }
 
-// inspectGo visits the syntax of the Go files below dir, except tests.
+// inspectGo visits the syntax of the server's Go files below dir.
 func inspectGo(t *testing.T, dir string, visit func(file string, n ast.Node)) {
-	err := filepath.WalkDir(dir, func(path string, _ fs.DirEntry, err error) error {
-		if err != nil || !strings.HasSuffix(path, ".go") || strings.HasSuffix(path, "_test.go") {
-			return err
+	for _, f := range serverFiles(t) {
+		if strings.HasPrefix(f.path, dir) {
+			ast.Inspect(f.File, func(n ast.Node) bool { visit(f.path, n); return true })
 		}
-		file, err := parser.ParseFile(token.NewFileSet(), path, nil, parser.SkipObjectResolution)
-		if err == nil {
-			ast.Inspect(file, func(n ast.Node) bool { visit(path, n); return true })
-		}
-		return err
-	})
+	}
+}
+
+type goFile struct {
+	*ast.File
+	path string // from the module's root
+}
+
+// serverFiles returns the module's Go files, except commands and tests.
+func serverFiles(t *testing.T) []goFile {
+	files, err := parseServer()
 	if err != nil {
 		t.Fatal(err)
 	}
+	return files
 }
+
+var parseServer = sync.OnceValues(func() (files []goFile, err error) {
+	err = fs.WalkDir(os.DirFS("../.."), ".", func(path string, d fs.DirEntry, err error) error {
+		switch {
+		case err != nil:
+			return err
+		case d.IsDir() && (path == "cmd" || path == "test" || path != "." && path[0] == '.'):
+			return fs.SkipDir
+		case !strings.HasSuffix(path, ".go") || strings.HasSuffix(path, "_test.go"):
+			return nil
+		}
+		file, err := parser.ParseFile(token.NewFileSet(), filepath.Join("../..", path), nil, parser.SkipObjectResolution)
+		files = append(files, goFile{file, path})
+		return err
+	})
+	return files, err
+})

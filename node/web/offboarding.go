@@ -104,7 +104,7 @@ func (r *request) offboard() (err error) {
 	case err == nil:
 		http.Redirect(r.w, r.Request, "/admin/person/offboard?"+url.Values{"name": {name}, "done": {"1"}}.Encode(), http.StatusSeeOther)
 	case kind == fax.Invalid || kind == fax.Conflict || kind == fax.NotFound:
-		return r.renderOffboarding(httpStatus(err), offboardingPage{Name: name, Successor: plan.Successor, Wrong: r.Sentence(err.Error())})
+		return r.renderOffboarding(httpStatus(err), offboardingPage{Name: name, Successor: plan.Successor, Wrong: r.ErrorText(err)})
 	}
 	return err
 }

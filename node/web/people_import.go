@@ -88,7 +88,7 @@ func (r *panelRequest) postPeople(name string, data []byte) error {
 func (r *request) renderPeopleImport(p *peoplePreview, err error) error {
 	page, status := peopleImportPage{Preview: p}, http.StatusOK
 	if err != nil {
-		page.Wrong, status = r.Sentence(err.Error()), httpStatus(err)
+		page.Wrong, status = r.ErrorText(err), httpStatus(err)
 	}
 	return r.render(status, "people-import", r.T("Import accounts"), peoplePath, page)
 }

@@ -105,7 +105,7 @@ func (r *request) personAction() error {
 	err := action.run(r, name)
 	switch kind := fax.KindOf(err); {
 	case err != nil && (kind == fax.Invalid || kind == fax.Conflict):
-		return r.renderPerson(httpStatus(err), name, form{Wrong: r.Sentence(err.Error())})
+		return r.renderPerson(httpStatus(err), name, form{Wrong: r.ErrorText(err)})
 	case err != nil:
 		return err
 	}

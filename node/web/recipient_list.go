@@ -32,7 +32,7 @@ func (r *request) recipientList() error {
 			if fax.KindOf(err) == fax.BadLogin {
 				return err
 			}
-			p.Wrong, status = r.Sentence(err.Error()), httpStatus(err)
+			p.Wrong, status = r.ErrorText(err), httpStatus(err)
 		}
 	}
 	p.Draft = r.FormValue("draft")

@@ -36,7 +36,7 @@ func pageTemplates(l *locale.Locale) map[string]*template.Template {
 	if all, ok := templateSets.Load(l.Language); ok {
 		return all.(map[string]*template.Template)
 	}
-	frame := template.New("").Funcs(helpers).Funcs(template.FuncMap{"t": l.T, "sentence": l.Sentence, "phrase": l.Phrase, "fragment": l.Fragment, "keepNumbers": locale.KeepNumbers})
+	frame := template.New("").Funcs(helpers).Funcs(template.FuncMap{"t": l.T, "sentence": l.Sentence, "message": l.Message, "phrase": l.Phrase, "fragment": l.Fragment, "keepNumbers": locale.KeepNumbers})
 	for name, source := range templateSources("templates/frame") {
 		template.Must(frame.New("frame/" + name).Parse(locale.TranslateTemplate(source, l.Lookup)))
 	}
@@ -189,7 +189,7 @@ func (s *Server) errorText(q *http.Request, l *locale.Locale, err error) string 
 		s.cfg.Log.Error("web request failed", "path", q.URL.Path, "err", err)
 		return l.T("Internal server error. Please try again, or contact your administrator.")
 	}
-	return l.Sentence(err.Error())
+	return l.ErrorText(err)
 }
 
 func httpStatus(err error) int {

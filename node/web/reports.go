@@ -130,7 +130,7 @@ func (r *request) report(by string, first, last time.Time) (fax.Report, error) {
 func (r *request) reports() error {
 	p, code := r.reportQuery(), http.StatusOK
 	if err := r.fillReport(&p); fax.KindOf(err) == fax.Invalid || fax.KindOf(err) == fax.TooLarge {
-		p.Form.Wrong, code = r.Sentence(err.Error()), httpStatus(err)
+		p.Form.Wrong, code = r.ErrorText(err), httpStatus(err)
 	} else if err != nil {
 		return err
 	}

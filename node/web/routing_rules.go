@@ -83,7 +83,7 @@ func (r *request) rulesSection(f *form) (*rulesSection, error) {
 	if q.Has("test") {
 		switch t, err := r.testRouting(q); fax.KindOf(err) {
 		case fax.Invalid, fax.NotFound:
-			s.TestError = r.Sentence(err.Error())
+			s.TestError = r.ErrorText(err)
 		default:
 			t.Decision.Accounts = r.fullNames(t.Decision.Accounts)
 			s.Test = &t

@@ -70,7 +70,7 @@ func (r *request) openDraft(p *composePage) error {
 	}
 	saved, err := r.visit.Draft(r.Context(), id)
 	if fax.KindOf(err) == fax.NotFound {
-		p.Wrong = r.Sentence(err.Error())
+		p.Wrong = r.ErrorText(err)
 		return nil
 	} else if err != nil {
 		return err

@@ -70,7 +70,7 @@ func TestLockableSettingsAreTranslated(t *testing.T) {
 
 func TestLimitErrorsAreTranslated(t *testing.T) {
 	japanese, found := catalog().Locale(locale.Match("ja"), time.Time{}), 0
-	for format := range stringLiterals(t, "../../cluster/ledger") {
+	for format := range stringLiterals(t, "cluster/ledger/") {
 		if strings.HasPrefix(format, "the limit of %d") && !strings.Contains(format, "snapshots") { // only nodes request snapshots
 			found++
 			if got := japanese.Phrase(strings.Replace(format, "%d", "9", 1)); regexp.MustCompile(`[a-z] [a-z]`).MatchString(got) {
@@ -106,5 +106,39 @@ func TestActivityDetailsAreTranslated(t *testing.T) {
 	}
 	if text := "to be decided"; german.Phrase(text) != text {
 		t.Errorf("an unknown error is shown as %q", german.Phrase(text))
+	}
+}
+
+func TestCodesAreTranslated(t *testing.T) {
+	r := &request{Locale: catalog().Locale(locale.Match("de"), time.Time{})}
+	for _, c := range []struct {
+		code       *fax.Message
+		text, want string
+	}{
+		{fax.CancelledBy.With("Dr. Lee; sent"), "cancelled by Dr. Lee; sent", "abgebrochen von Dr. Lee; sent"},
+		{nil, "cancelled by anna", "abgebrochen von anna"},
+		{&fax.Message{Code: "of-a-newer-node"}, "cancelled by anna", "abgebrochen von anna"},
+		{fax.CancelledBy.With("ben"), "cancelled by anna", "abgebrochen von anna"},
+	} {
+		if got := r.activityDetail(fax.Activity{Detail: c.text, DetailCode: c.code}); got != c.want {
+			t.Errorf("the detail %q with the code %#v is shown as %q", c.text, c.code, got)
+		}
+		if got := r.Message(c.code, c.text); got != locale.Capitalize(c.want)+"." {
+			t.Errorf("the reason %q with the code %#v is shown as %q", c.text, c.code, got)
+		}
+	}
+}
+
+func TestErrorValuesAreNotGuessed(t *testing.T) {
+	german := catalog().Locale(locale.Match("de"), time.Time{})
+	for want, err := range map[string]error{
+		"Das Konto Dr. Lee wurde geändert; melden Sie sich erneut an.": fax.Errorf(fax.Conflict, "account %s has changed; log in again", "Dr. Lee"),
+		`Es gibt kein Konto "abc".`:                                    fax.Errorf(fax.NotFound, "there is no account %.3q", "abcdef"),
+		"Das Fax 7 ist bereits gesendet.":                              fax.Errorf(fax.Conflict, "job %s is %s already", "7", fax.Done),
+		"Das Fax 8 ist bereits gesendet.":                              &fax.Error{Text: "job 8 is sent already"}, // from another node
+	} {
+		if got := german.ErrorText(err); got != want {
+			t.Errorf("%q is shown as %q, want %q", err, got, want)
+		}
 	}
 }

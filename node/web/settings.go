@@ -90,7 +90,7 @@ func (r *request) changePassword() error {
 		if fax.KindOf(err) == fax.Internal || fax.KindOf(err) == fax.BadLogin {
 			return err
 		}
-		return r.renderSettings(httpStatus(err), settingsPage{Wrong: r.Sentence(err.Error())})
+		return r.renderSettings(httpStatus(err), settingsPage{Wrong: r.ErrorText(err)})
 	}
 	v, err := r.visits.open(r.Context(), fax.Login{Account: account, Password: next, Remote: remoteOf(r.Request)})
 	if fax.KindOf(err) == fax.CodeRequired {
@@ -258,7 +258,7 @@ func (r *request) setCover() error {
 	}
 	err = r.visit.SetProfile(r.Context(), settings)
 	if fax.KindOf(err) == fax.Invalid {
-		form.Wrong = r.Sentence(err.Error())
+		form.Wrong = r.ErrorText(err)
 		return r.renderSettings(httpStatus(err), settingsPage{Cover: form})
 	}
 	if err != nil {

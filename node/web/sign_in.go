@@ -106,7 +106,7 @@ func (s *Server) signIn(w http.ResponseWriter, q *http.Request) {
 			err = fax.Errorf(fax.BadLogin, "the login took too long; start again")
 		}
 		if err != nil {
-			form.Wrong = l.Sentence(err.Error())
+			form.Wrong = l.ErrorText(err)
 			s.renderSignIn(w, l, httpStatus(err), form)
 			return
 		}
@@ -175,7 +175,7 @@ func (s *Server) signInError(l *locale.Locale, err error) string {
 		s.cfg.Log.Error("web sign-in failed", "err", err)
 		return l.T("Internal server error. Please try again, or contact your administrator.")
 	}
-	return l.Sentence(err.Error())
+	return l.ErrorText(err)
 }
 
 func (s *Server) askSecondFactor(form *signInForm, p pendingSignIn) (err error) {

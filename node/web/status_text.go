@@ -57,7 +57,7 @@ func stateBadge(j fax.Job, l *locale.Locale) badge {
 	case fax.Undone:
 		return failedBadge(j, l)
 	case fax.Cancelled:
-		b := badge{Colour: "warn", Sign: "stop", Text: l.T("Stopped"), Head: l.T("Stopped."), More: l.Sentence(j.Reason), Button: "resend", Label: l.T("Send anyway")}
+		b := badge{Colour: "warn", Sign: "stop", Text: l.T("Stopped"), Head: l.T("Stopped."), More: l.Message(j.ReasonCode, j.Reason), Button: "resend", Label: l.T("Send anyway")}
 		if j.Confirmed > 0 {
 			b.More = l.T("%d page had arrived.|%d pages had arrived.", j.Confirmed)
 		}
@@ -69,7 +69,7 @@ func stateBadge(j fax.Job, l *locale.Locale) badge {
 		if s := j.Stranger; s != nil {
 			return badge{Colour: "warn", Sign: "ask", Text: l.T("Check who answered"), Head: l.T("An unexpected fax machine answered. Please check the number."), More: describeUnexpectedStation(s, l), Button: "resume", Label: l.T("Confirm and send")}
 		}
-		return badge{Colour: "warn", Sign: "stop", Text: l.T("On hold"), Head: l.T("This fax is on hold. It will not be sent until someone releases it."), More: l.Sentence(j.Reason), Button: "resume", Label: l.T("Release and send")}
+		return badge{Colour: "warn", Sign: "stop", Text: l.T("On hold"), Head: l.T("This fax is on hold. It will not be sent until someone releases it."), More: l.Message(j.ReasonCode, j.Reason), Button: "resume", Label: l.T("Release and send")}
 	case fax.Assigned, fax.Dialing:
 		text := l.T("Dialling")
 		if j.Tries > 1 {
@@ -149,7 +149,7 @@ func sentBadge(j fax.Job, l *locale.Locale) badge {
 	if j.ReceivedAs != "" {
 		b.Head, b.More = l.T("Delivered %s.", l.Time(at.Time())), l.T("No call was needed: the number belongs to this fax system.")
 	} else if j.Imported != "" {
-		b.More = l.Join(l.T("Imported from another fax server."), l.Sentence(j.Reason))
+		b.More = l.Join(l.T("Imported from another fax server."), l.Message(j.ReasonCode, j.Reason))
 	}
 	return b
 }
@@ -157,12 +157,12 @@ func sentBadge(j fax.Job, l *locale.Locale) badge {
 func failedBadge(j fax.Job, l *locale.Locale) badge {
 	b := badge{Colour: "bad", Sign: "alarm", Button: "resend", Label: l.T("Try again")}
 	if j.Unmade() {
-		b.Text, b.Head, b.More = l.T("Conversion failed"), l.T("Not sent: the file could not be converted to fax pages."), l.Sentence(j.Reason)
+		b.Text, b.Head, b.More = l.T("Conversion failed"), l.T("Not sent: the file could not be converted to fax pages."), l.Message(j.ReasonCode, j.Reason)
 		b.Button, b.Label = "resume", l.T("Try again")
 		return b
 	}
 	if j.Imported != "" {
-		b.Text, b.Head, b.More = l.T("Failed#history"), l.Stop(l.T("Failed#history")), l.Join(l.T("Imported from another fax server."), l.Sentence(j.Reason))
+		b.Text, b.Head, b.More = l.T("Failed#history"), l.Stop(l.T("Failed#history")), l.Join(l.T("Imported from another fax server."), l.Message(j.ReasonCode, j.Reason))
 		return b
 	}
 	code := status.Code(0)
@@ -178,7 +178,7 @@ func failedBadge(j fax.Job, l *locale.Locale) badge {
 	}
 	b.Text, b.Head = l.T(shortCause(int(code))), l.T("Not sent: %s.", l.Continue(l.T(cause(int(code)))))
 	if before := j.Effort.Deadline(); before != 0 && j.Updated >= before && code != status.Unseen && code != status.MayHaveArrived {
-		b.Text, b.Head, b.More = l.T("Not sent in time"), l.T("Not sent in time."), l.Sentence(j.Reason)
+		b.Text, b.Head, b.More = l.T("Not sent in time"), l.T("Not sent in time."), l.Message(j.ReasonCode, j.Reason)
 	}
 	if j.Confirmed > 0 && left > 0 && code != status.MayHaveArrived {
 		b.Text = l.T("Interrupted after %d of %d pages", j.Confirmed, j.Fax.Pages)

@@ -31,7 +31,7 @@ func (r *request) removeTOTP(name string) error {
 func (r *request) turnOffTOTP() error {
 	switch err := r.removeTOTP(r.session().Account); fax.KindOf(err) {
 	case fax.CodeRequired, fax.Conflict, fax.Busy:
-		return r.renderSettings(http.StatusUnprocessableEntity, settingsPage{TOTP: totpForm{Wrong: r.Sentence(err.Error())}})
+		return r.renderSettings(http.StatusUnprocessableEntity, settingsPage{TOTP: totpForm{Wrong: r.ErrorText(err)}})
 	default:
 		if err != nil {
 			return err

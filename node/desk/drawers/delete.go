@@ -88,7 +88,7 @@ func (d Drawers) deleteCommand(a fax.Account, id string, forEveryone bool, at fa
 		return nil, err
 	}
 	if j.Tally != nil && !j.State.Ended() {
-		return nil, fax.Errorf(fax.Conflict, "order %s has not finished (%s); cancel it first: faxmesh cancel %s", j.ID, j.Tally, j.ID)
+		return nil, fax.Errorf(fax.Conflict, "order %s has not finished (%d waiting); cancel it first: faxmesh cancel %s", j.ID, j.Tally.Waiting, j.ID)
 	}
 	if _, err := d.Ledger.JobOf(a.Name, sight.Of(d.Office, a).OneOf(j)); err != nil && !(forEveryone && a.Rights.Has(fax.MayDelete)) {
 		return nil, fax.Errorf(fax.NotAllowed, "the fax belongs to %s; deleting it for everybody needs the right %s", j.Owner, fax.MayDelete)

@@ -54,7 +54,6 @@ func (d Drawers) EventsAfter(ctx context.Context, cursor *uint64, limit int) (ev
 }
 
 func (d Drawers) checkCursor(ctx context.Context, account string, cursor uint64) error {
-	const remedy = "; list the faxes to catch up, then request events without a cursor"
 	last, err := d.Ledger.LastEvent(account)
 	if err == nil && cursor > last && cursor < fax.Tentative {
 		// The cursor may come from a node that is ahead of this one.
@@ -69,13 +68,13 @@ func (d Drawers) checkCursor(ctx context.Context, account string, cursor uint64)
 	case err != nil:
 		return err
 	case cursor > last:
-		return fax.Errorf(fax.Gone, "the event cursor %d is beyond the account's last event (%d), perhaps because a backup was restored"+remedy, cursor, last)
+		return fax.Errorf(fax.Gone, "the event cursor %d is beyond the account's last event (%d), perhaps because a backup was restored; list the faxes to catch up, then request events without a cursor", cursor, last)
 	case last-cursor > ledger.EventsKept:
 		// Event numbers leap after a restore, so the cursor's successor may still be stored.
 		if oldest, err := d.Ledger.Events(account, 0, 1); err != nil || len(oldest) > 0 && oldest[0].Seq <= cursor+1 {
 			return err
 		}
-		return fax.Errorf(fax.Gone, "the event cursor %d has expired: only the last %d events are stored"+remedy, cursor, ledger.EventsKept)
+		return fax.Errorf(fax.Gone, "the event cursor %d has expired: only the last %d events are stored; list the faxes to catch up, then request events without a cursor", cursor, ledger.EventsKept)
 	}
 	return nil
 }

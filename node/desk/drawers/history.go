@@ -43,9 +43,9 @@ func (d Drawers) History(ctx context.Context, id string) (history []fax.Activity
 			continue
 		}
 		if !detailed {
-			e.Detail = ""
+			e.Detail, e.DetailCode = "", nil
 		}
-		if history = append(history, fax.Activity{At: e.At, Who: e.Who, What: e.What, Detail: e.Detail}); first || len(history) == maxHistory {
+		if history = append(history, fax.Activity{At: e.At, Who: e.Who, What: e.What, Detail: e.Detail, DetailCode: e.DetailCode}); first || len(history) == maxHistory {
 			break
 		}
 	}

@@ -17,6 +17,8 @@ import (
 	"github.com/faxmesh/faxmesh/node/desk/passwords"
 )
 
+var wrongOldPassword = fax.DeclareMessage("wrong-old-password", "the old password was wrong")
+
 // Config holds the dependencies of People.
 type Config struct {
 	Hashes  passwords.Hasher
@@ -118,7 +120,7 @@ func (p People) checkOld(ctx context.Context, a fax.Account, old string) error {
 		return err
 	}
 	if !right {
-		p.Note(fax.Activity{At: access.Now(), Who: a.Name, Node: p.Node, What: "password-refused", Object: a.Name, Detail: "the old password was wrong"})
+		p.Note(fax.Activity{At: access.Now(), Who: a.Name, Node: p.Node, What: "password-refused", Object: a.Name, DetailCode: wrongOldPassword.With()})
 		return fax.Errorf(fax.NotAllowed, "the old password is wrong")
 	}
 	return nil

@@ -9,6 +9,8 @@ import (
 	"github.com/faxmesh/faxmesh/node/desk/sight"
 )
 
+var resumedAnyway = fax.DeclareMessage("resumed-anyway", "anyway, though it may have been sent by %s")
+
 // Abandon stops waiting for the result of a job's call if the call's node does not respond; see
 // dispatch.Dispatch.Abandon.
 type Abandon func(context.Context, fax.Job) (now fax.Job, ok bool, err error)
@@ -50,7 +52,7 @@ func (s Sending) requeueInterrupted(ctx context.Context, a fax.Account, j fax.Jo
 		} else if ok {
 			requeued = true
 			s.Note(fax.Activity{At: access.Now(), Who: a.By(), Node: s.Node, What: "resume", Object: one.ID,
-				Detail: "anyway, though it may have been sent by " + one.Last.Node})
+				DetailCode: resumedAnyway.With(one.Last.Node)})
 		}
 	}
 	switch {

@@ -139,7 +139,7 @@ func (s Sending) direct(ctx context.Context, id string, to fax.State, anyway boo
 	}
 	c := ledger.Direct{State: to, By: a.By(), Node: s.Node, At: access.Now(), Anyway: anyway}
 	if to == fax.Cancelled {
-		c.KeepSenders = s.keepsSenders(j)
+		c.KeepSenders, c.Coded = s.keepsSenders(j), s.Ledger.Supports(ledger.Revision6)
 		others, err := s.unstoppable(j)
 		if err != nil {
 			return fax.Job{}, err

@@ -2,7 +2,6 @@ package sending
 
 import (
 	"context"
-	"fmt"
 	"slices"
 	"strings"
 
@@ -70,11 +69,18 @@ func (s Sending) checkRecipients(ctx context.Context, a fax.Account, recipients 
 	return warnings, nil
 }
 
-// requiredBook names the address book that must list a number, for each setting that
-// forbids unlisted numbers.
-var requiredBook = map[string]string{
-	agreed.Book:   "address book that you may use",
-	agreed.Shared: "shared address book that you may use",
+// Warnings about a number.
+var (
+	nearEntry     = fax.DeclareMessage("number-near-entry", "%s has never been faxed, and differs by one digit from %s (%s).")
+	nearKnown     = fax.DeclareMessage("number-near-known", "%s has never been faxed, and differs by one digit from %s, a known number.")
+	invalidNumber = fax.DeclareMessage("number-invalid", "%s is not a valid number in its country's numbering plan.")
+	newNumber     = fax.DeclareMessage("number-new", "No fax has been sent to %s before.")
+)
+
+// unlisted holds the warning for each setting that forbids unlisted numbers.
+var unlisted = map[string]fax.MessageCode{
+	agreed.Book:   fax.DeclareMessage("number-unlisted", "%s is not in any address book that you may use, and this cluster sends faxes only to listed numbers. To add it, see: faxmesh book"),
+	agreed.Shared: fax.DeclareMessage("number-not-shared", "%s is not in any shared address book that you may use, and this cluster sends faxes only to listed numbers. To add it, see: faxmesh book"),
 }
 
 func (s Sending) numberWarnings(ctx context.Context, a fax.Account, to []fax.Job) (all []fax.Doubt, err error) {
@@ -104,9 +110,8 @@ func (s Sending) numberWarnings(ctx context.Context, a fax.Account, to []fax.Job
 		if len(listed) > 0 || known.own[j.Called()] {
 			continue
 		}
-		if where, only := requiredBook[fresh]; only {
-			all = append(all, fax.Doubt{Number: j.Number, Never: true, Why: fmt.Sprintf(
-				"%s is not in any %s, and this cluster sends faxes only to listed numbers. To add it, see: faxmesh book", shown, where)})
+		if code, only := unlisted[fresh]; only {
+			all = append(all, fax.Doubt{Number: j.Number, Never: true, WhyCode: code.With(shown)})
 			continue
 		}
 		reached, err := s.Ledger.Reached([]string{ledger.StationOf(j)})
@@ -116,21 +121,23 @@ func (s Sending) numberWarnings(ctx context.Context, a fax.Account, to []fax.Job
 		if len(reached) > 0 {
 			continue
 		}
-		why := ""
+		var why *fax.Message
 		if near != agreed.Off {
 			if why, err = known.likelyIntended(ctx, j); err != nil {
 				return nil, err
 			}
 		}
 		switch {
-		case why != "":
-			all = append(all, fax.Doubt{Number: j.Number, Twice: near == agreed.Twice || fresh == agreed.Twice,
-				Why: fmt.Sprintf("%s has never been faxed, and differs by one digit from %s.", shown, why)})
+		case why != nil:
+			all = append(all, fax.Doubt{Number: j.Number, Twice: near == agreed.Twice || fresh == agreed.Twice, WhyCode: why})
 		case near != agreed.Off && known.implausible(j.Called()):
-			all = append(all, fax.Doubt{Number: j.Number, Twice: fresh == agreed.Twice, Why: fmt.Sprintf("%s is not a valid number in its country's numbering plan.", shown)})
+			all = append(all, fax.Doubt{Number: j.Number, Twice: fresh == agreed.Twice, WhyCode: invalidNumber.With(shown)})
 		case fresh == agreed.Twice:
-			all = append(all, fax.Doubt{Number: j.Number, Twice: true, Why: fmt.Sprintf("No fax has been sent to %s before.", shown)})
+			all = append(all, fax.Doubt{Number: j.Number, Twice: true, WhyCode: newNumber.With(shown)})
 		}
+	}
+	for i := range all {
+		all[i].Why = all[i].WhyCode.String()
 	}
 	return all, nil
 }
@@ -168,17 +175,16 @@ func (k knownNumbers) listed(ctx context.Context, numbers []string) (map[string]
 	return k.sending.cfg.Books.Listed(ctx, k.books, k.home, numbers)
 }
 
-// likelyIntended checks whether j's number looks like a typo of a known number. It returns the
-// known number and its name, for display, or "".
-func (k knownNumbers) likelyIntended(ctx context.Context, j *fax.Job) (string, error) {
+// likelyIntended returns a warning if j's number looks like a typo of a known number, or nil.
+func (k knownNumbers) likelyIntended(ctx context.Context, j *fax.Job) (*fax.Message, error) {
 	called, _, _ := strings.Cut(j.Called(), ",")
 	near := slip.Neighbours(called)
 	if len(near) == 0 {
-		return "", nil
+		return nil, nil
 	}
 	names, err := k.listed(ctx, near)
 	if err != nil {
-		return "", err
+		return nil, err
 	}
 	ids := make([]string, len(near))
 	for i, n := range near {
@@ -186,7 +192,7 @@ func (k knownNumbers) likelyIntended(ctx context.Context, j *fax.Job) (string, e
 	}
 	reached, err := k.sending.Ledger.Reached(ids)
 	if err != nil {
-		return "", err
+		return nil, err
 	}
 	known := slices.DeleteFunc(slices.Clone(near), func(n string) bool {
 		_, is := names[n]
@@ -194,7 +200,7 @@ func (k knownNumbers) likelyIntended(ctx context.Context, j *fax.Job) (string, e
 	})
 	meant := slip.Meant(called, known)
 	if len(meant) == 0 {
-		return "", nil
+		return nil, nil
 	}
 	best := meant[0]
 	for _, n := range meant {
@@ -204,9 +210,9 @@ func (k knownNumbers) likelyIntended(ctx context.Context, j *fax.Job) (string, e
 		}
 	}
 	if name := names[best]; name != "" {
-		return fmt.Sprintf("%s (%s)", best, naming.Clip(name, fax.MaxJobNote/3)), nil // the sentence becomes a note on the job
+		return nearEntry.With(phone.Redact(j.Number), best, naming.Clip(name, fax.MaxJobNote/3)), nil // the sentence becomes a note on the job
 	}
-	return best + ", a known number", nil
+	return nearKnown.With(phone.Redact(j.Number), best), nil
 }
 
 // InternationalNumber converts a typed number to international form, like

@@ -19,6 +19,7 @@ type Catalog struct {
 	Blocks []Block // in the order of the files, including repeated messages
 
 	messages map[string]Block // by English text
+	shapes   map[string]Block // by the shape of the English text
 	patterns func() []pattern
 }
 
@@ -26,7 +27,7 @@ type Catalog struct {
 // empty lines, and a block has one line for each of Languages. If a message is repeated, its first
 // block is used. Load skips malformed blocks and reports the first one; the Catalog is never nil.
 func Load(files fs.FS, glob string) (*Catalog, error) {
-	c := &Catalog{messages: map[string]Block{}}
+	c := &Catalog{messages: map[string]Block{}, shapes: map[string]Block{}}
 	c.patterns = sync.OnceValue(c.compilePatterns)
 	names, failure := fs.Glob(files, glob)
 	for _, name := range names {
@@ -44,7 +45,7 @@ func Load(files fs.FS, glob string) (*Catalog, error) {
 			}
 			c.Blocks = append(c.Blocks, b)
 			if _, repeated := c.messages[b.Texts[0]]; !repeated {
-				c.messages[b.Texts[0]] = b
+				c.messages[b.Texts[0]], c.shapes[shape(b.Texts[0])] = b, b
 			}
 		}
 	}

@@ -10,7 +10,7 @@ import (
 	"unicode/utf8"
 )
 
-// Errors and reasons reach the web client as finished English text: from the ledger, from other
+// Some errors and reasons reach the web client as finished English text: from the ledger, from other
 // nodes and from older releases. They are translated by matching them against the catalogue.
 
 // maxRecognized is the length in bytes of the longest text that is matched against patterns.
@@ -28,8 +28,9 @@ type pattern struct {
 // Sentence translates an error or a reason that was formatted in English, and returns it with a
 // capital letter and a full stop. Parts that the catalogue lacks stay in English. The name of a
 // setting or a file at the start keeps its case.
-func (l *Locale) Sentence(english string) string {
-	text := l.Phrase(english)
+func (l *Locale) Sentence(english string) string { return l.sentence(l.Phrase(english)) }
+
+func (l *Locale) sentence(text string) string {
 	if !leadingName.MatchString(text) {
 		text = Capitalize(text)
 	}
@@ -105,16 +106,20 @@ func (l *Locale) phrase(english string, fragment bool) string {
 		if !ok && cut[0] != cuts[0][0] {
 			continue
 		}
-		head, rest := strings.TrimRight(cmp.Or(head, english[:cut[0]]), ".。"), l.Phrase(english[cut[1]:])
-		switch {
-		case ok && l.Language.Code == "ja" && english[cut[0]] != ':':
-			return head + "。" + rest
-		case english[cut[0]] == '.':
-			rest = Capitalize(rest)
-		}
-		return head + english[cut[0]:cut[1]] + rest
+		return l.joinClauses(cmp.Or(head, english[:cut[0]]), english[cut[0]:cut[1]], l.Phrase(english[cut[1]:]), ok)
 	}
 	return english
+}
+
+// joinClauses joins two clauses that sep separates in English.
+func (l *Locale) joinClauses(head, sep, rest string, headTranslated bool) string {
+	switch {
+	case headTranslated && l.Language.Code == "ja" && sep != ": ":
+		sep = "。"
+	case sep == ". ":
+		rest = Capitalize(rest)
+	}
+	return strings.TrimRight(head, ".。") + sep + rest
 }
 
 // recognize translates english, an already formatted text, if it matches a single catalogue
@@ -138,19 +143,25 @@ func (l *Locale) recognize(english string, fragment bool) (string, bool) {
 		if values := p.match().FindStringSubmatch(bare); values != nil {
 			forms := strings.Split(p.block.Texts[l.index], "|")
 			return ReplaceVerbs(forms[min(p.form, len(forms)-1)], func(arg int, letter string) string {
-				switch {
-				case arg+1 >= len(values):
+				if arg+1 >= len(values) {
 					return ""
-				case letter == "s" && choices.MatchString(values[arg+1]):
-					return l.choices(values[arg+1])
-				case letter == "w" || letter == "v" || letter == "s" && strings.Count(values[arg+1], " ") >= minPatternWords: // another message
-					return l.Phrase(values[arg+1])
 				}
-				return values[arg+1]
+				return l.value(letter, values[arg+1])
 			}), true
 		}
 	}
 	return "", false
+}
+
+// value translates the output of a verb if it is a list of choices or another message.
+func (l *Locale) value(letter, text string) string {
+	switch {
+	case letter == "s" && choices.MatchString(text):
+		return l.choices(text)
+	case letter == "w" || letter == "v" || letter == "s" && strings.Count(text, " ") >= minPatternWords:
+		return l.Phrase(text)
+	}
+	return text
 }
 
 // choices matches a list of values to type, such as "fit or fill or crop".
@@ -170,7 +181,8 @@ var valuePatterns = map[string]string{"d": `(-?\d+)`, "q": `("(?:[^"\\]|\\.)*"|'
 
 const plainValue = `((?:[^:;.]|[:;.]\S)+?)`
 
-// minPatternWords keeps short messages such as "Edit %s" from matching unrelated texts.
+// minPatternWords keeps short messages such as "Edit %s" from matching unrelated texts. It does not
+// apply to the files server-*.txt, whose messages exist to be matched.
 const minPatternWords = 3
 
 // compilePatterns returns a pattern for each message that has formatting verbs, to recognize the
@@ -184,7 +196,7 @@ func (c *Catalog) compilePatterns() (all []pattern) {
 				values = append(values, cmp.Or(valuePatterns[letter], plainValue))
 				return "\x00"
 			}), "\x00")
-			if len(values) == 0 || !fragment && len(strings.Fields(strings.Join(parts, " "))) < minPatternWords {
+			if len(values) == 0 || !fragment && !strings.Contains(b.File, "/server-") && len(strings.Fields(strings.Join(parts, " "))) < minPatternWords {
 				continue
 			}
 			expr := "(?is)^" + regexp.QuoteMeta(parts[0])

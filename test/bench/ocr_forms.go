@@ -18,13 +18,6 @@ import (
 	"github.com/faxmesh/faxmesh/node"
 )
 
-// Targets for real forms.
-const (
-	minFormGain    = 1.12 // words, relative to tesseract
-	maxFormTime    = 2.0  // processor time, relative to tesseract
-	minTurnPercent = 95   // of the words that are found upright
-)
-
 // formPage scales a scanned form to the width of a fax, after turning it clockwise by quarters.
 func formPage(scan image.Image, quarters int, res t4.Resolution) modem.Page {
 	const threshold = 150
@@ -63,6 +56,7 @@ func readForm(name string) (image.Image, []string, error) {
 }
 
 // measureForms reads r.pages of the forms, evenly spread over the directory, in every orientation.
+// The forms are the user's own, so their results have no target.
 func (r *ocrRun) measureForms(only string) error {
 	if r.forms == "" {
 		return nil
@@ -107,9 +101,9 @@ func (r *ocrRun) measureForms(only string) error {
 			}
 		}
 		fmt.Fprintf(r.out, "%-28s %6d %10d %10d %10d %10d %10d\n", row, total, found[0], found[1], found[2], found[3], found[plain])
-		r.bars = append(r.bars, atLeast(row+": words, relative to tesseract", float64(found[0])/float64(found[plain]), minFormGain),
-			atMost(row+": processor time, relative to tesseract", spent[0].Seconds()/spent[plain].Seconds(), maxFormTime),
-			atLeast(row+": % of those words in the worst orientation", 100*float64(min(found[1], found[2], found[3]))/float64(found[0]), minTurnPercent),
+		r.bars = append(r.bars, info(row+": words, relative to tesseract", float64(found[0])/float64(found[plain])),
+			info(row+": processor time, relative to tesseract", spent[0].Seconds()/spent[plain].Seconds()),
+			info(row+": % of those words in the worst orientation", 100*float64(min(found[1], found[2], found[3]))/float64(found[0])),
 			info(row+": processor time in the slowest orientation, relative to tesseract", max(spent[1], spent[2], spent[3]).Seconds()/spent[plain].Seconds()))
 	}
 	return nil

@@ -1,11 +1,12 @@
 package floors
 
 import (
-	"bufio"
 	_ "embed"
+	"fmt"
 	"go/parser"
 	"go/token"
 	"io/fs"
+	"maps"
 	"os"
 	"path"
 	"path/filepath"
@@ -20,36 +21,66 @@ var table string
 
 const module = "github.com/faxmesh/faxmesh/"
 
-// rules is the parsed floors.txt: the internal imports allowed for each package, and the
-// packages allowed to import each library.
+// rules holds the sections of floors.txt.
 type rules struct {
-	floors    map[string][]string
-	libraries map[string][]string
+	layers, forbidden, libraries map[string][]string
 }
 
 func readRules(t *testing.T) rules {
 	t.Helper()
-	r := rules{floors: map[string][]string{}, libraries: map[string][]string{}}
-	into := r.floors
-	in := bufio.NewScanner(strings.NewReader(table))
-	for n := 1; in.Scan(); n++ {
-		text, _, _ := strings.Cut(in.Text(), "#")
+	r := rules{map[string][]string{}, map[string][]string{}, map[string][]string{}}
+	sections := map[string]map[string][]string{"[layers]": r.layers, "[forbidden]": r.forbidden, "[libraries]": r.libraries}
+	var section map[string][]string
+	for i, line := range strings.Split(table, "\n") {
+		text, _, _ := strings.Cut(line, "#")
 		words := strings.Fields(text)
 		switch {
 		case len(words) == 0:
-		case len(words) == 1 && words[0] == "[packages]":
-			into = r.floors
-		case len(words) == 1 && words[0] == "[libraries]":
-			into = r.libraries
-		case words[1] != ":":
-			t.Fatalf("floors.txt:%d: want NAME : NAMES…", n)
-		case into[words[0]] != nil:
-			t.Fatalf("floors.txt:%d: %s stands in the table twice", n, words[0])
+		case sections[words[0]] != nil:
+			section = sections[words[0]]
+		case section == nil || len(words) < 2 || words[1] != ":":
+			t.Fatalf("floors.txt:%d: want a section, or NAME : NAMES…", i+1)
+		case section[words[0]] != nil:
+			t.Fatalf("floors.txt:%d: %s is listed twice", i+1, words[0])
 		default:
-			into[words[0]] = append([]string{}, words[2:]...)
+			section[words[0]] = words[2:]
 		}
 	}
 	return r
+}
+
+// violations returns, sorted, a message for each import in graph that breaks a rule.
+func (r rules) violations(graph map[string][]string) (found []string) {
+	report := func(format string, args ...any) { found = append(found, fmt.Sprintf(format, args...)) }
+	for pkg, list := range graph {
+		allowed, ok := longestMatch(r.layers, pkg, "")
+		if !ok {
+			report("%s is in no layer", pkg)
+			continue
+		}
+		for _, imported := range list {
+			ours, isOurs := strings.CutPrefix(imported, module)
+			host, _, _ := strings.Cut(imported, "/")
+			users, _ := longestMatch(r.libraries, imported, "/...")
+			if isOurs && !matches(allowed, ours) {
+				report("%s imports %s, which its layer may not", pkg, ours)
+			} else if !isOurs && strings.Contains(host, ".") && !matches(users, pkg) {
+				report("%s imports %s, but is not listed for that library", pkg, imported)
+			}
+		}
+		for pattern, forbidden := range r.forbidden {
+			if !matches([]string{pattern}, pkg) {
+				continue
+			}
+			for dependency := range linked(graph, pkg, map[string]bool{}) {
+				if matches(forbidden, dependency) {
+					report("%s depends on %s, which is forbidden", pkg, dependency)
+				}
+			}
+		}
+	}
+	slices.Sort(found)
+	return found
 }
 
 // imports returns the imports of every package in the module, excluding test files.
@@ -98,48 +129,46 @@ func imports(t *testing.T, root string) map[string][]string {
 	return found
 }
 
-func TestEveryImportIsInTheTable(t *testing.T) {
+func TestImports(t *testing.T) {
+	for _, violation := range readRules(t).violations(imports(t, repository(t))) {
+		t.Errorf("%s; see test/floors/floors.txt", violation)
+	}
+}
+
+// A rule would lose its effect unnoticed if its package were renamed.
+func TestRulesNameExistingPackages(t *testing.T) {
 	r := readRules(t)
-	found := imports(t, repository(t))
-	if len(found) < 10 {
-		t.Fatalf("only %d packages found: the walk is broken", len(found))
-	}
-	for pkg, list := range found {
-		allowed, ok := r.floors[pkg]
-		if !ok {
-			t.Errorf("package %s is not in test/floors/floors.txt: add a line that says what it may import", pkg)
-			continue
-		}
-		for _, what := range list {
-			if ours, ok := strings.CutPrefix(what, module); ok {
-				if !matches(allowed, ours) {
-					t.Errorf("%s imports %s, which test/floors/floors.txt does not allow", pkg, ours)
+	packages := slices.Collect(maps.Keys(imports(t, repository(t))))
+	for _, section := range []map[string][]string{r.layers, r.forbidden} {
+		for name, list := range section {
+			for _, pattern := range append([]string{name}, list...) {
+				if !slices.ContainsFunc(packages, func(pkg string) bool { return matches([]string{pattern}, pkg) }) {
+					t.Errorf("floors.txt names %s, which does not exist", pattern)
 				}
-			} else if owners, owned := owner(r.libraries, what); owned && !matches(owners, pkg) {
-				t.Errorf("%s imports %s, which belongs to %s", pkg, what, strings.Join(owners, ", "))
-			} else if !owned && strings.Contains(strings.Split(what, "/")[0], ".") {
-				t.Errorf("%s imports %s: the library is not in test/floors/floors.txt", pkg, what)
 			}
-		}
-	}
-	for pkg := range r.floors {
-		if _, ok := found[pkg]; !ok {
-			t.Errorf("test/floors/floors.txt names %s, which does not exist", pkg)
 		}
 	}
 }
 
-// TestModemStandsAlone checks that modem/ imports nothing else from the module, so that
-// other projects can use it.
-func TestModemStandsAlone(t *testing.T) {
-	for pkg, list := range imports(t, repository(t)) {
-		if pkg != "modem" && !strings.HasPrefix(pkg, "modem/") {
-			continue
-		}
-		for _, what := range list {
-			if ours, ok := strings.CutPrefix(what, module); ok && ours != "modem" && !strings.HasPrefix(ours, "modem/") {
-				t.Errorf("%s imports %s: modem/ may import nothing of ours outside modem/", pkg, ours)
-			}
+// TestViolations adds one import at a time to the module's real imports.
+func TestViolations(t *testing.T) {
+	r, graph := readRules(t), imports(t, repository(t))
+	for _, c := range []struct{ pkg, imported, want string }{
+		{"modem/t30", module + "clientlib/fax", "modem/t30 imports clientlib/fax, which its layer may not"},
+		{"clientlib", module + "cluster/pause", "clientlib imports cluster/pause, which its layer may not"},
+		{"cluster/new", module + "node/ids", "cluster/new imports node/ids, which its layer may not"},
+		{"node", module + "cmd/terminal", "node imports cmd/terminal, which its layer may not"},
+		{"internal/new", "os", "internal/new is in no layer"},
+		{"node/web", module + "cluster/ledger", "node/web depends on cluster/ledger, which is forbidden"},
+		{"node/internal/bookio", module + "node/desk", "node/api depends on cluster/ledger, which is forbidden"},
+		{"node/cover", module + "cluster/pause", "cmd/faxmesh depends on cluster/pause, which is forbidden"},
+		{"node", "github.com/hashicorp/raft", "node imports github.com/hashicorp/raft, but is not listed for that library"},
+		{"node", "example.com/new", "node imports example.com/new, but is not listed for that library"},
+	} {
+		changed := maps.Clone(graph)
+		changed[c.pkg] = append(slices.Clone(graph[c.pkg]), c.imported)
+		if got := r.violations(changed); !slices.Contains(got, c.want) {
+			t.Errorf("%s imports %s: got %q, want %q", c.pkg, c.imported, got, c.want)
 		}
 	}
 }
@@ -165,14 +194,15 @@ func matches(list []string, name string) bool {
 	})
 }
 
-func owner(libraries map[string][]string, what string) ([]string, bool) {
-	best, owners := "", []string(nil)
-	for lib, list := range libraries {
-		if (what == lib || strings.HasPrefix(what, lib+"/")) && len(lib) > len(best) {
-			best, owners = lib, list
+// longestMatch returns the list of the longest key that, with suffix appended, matches name.
+func longestMatch(section map[string][]string, name, suffix string) ([]string, bool) {
+	best := ""
+	for key := range section {
+		if len(key) > len(best) && matches([]string{key + suffix}, name) {
+			best = key
 		}
 	}
-	return owners, best != ""
+	return section[best], best != ""
 }
 
 // repository returns the root directory of the module.

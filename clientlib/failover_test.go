@@ -11,6 +11,7 @@ import (
 
 	"github.com/faxmesh/faxmesh/clientlib"
 	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 func TestFailover(t *testing.T) {
@@ -113,6 +114,7 @@ func TestSessionEndsWithRevokedToken(t *testing.T) {
 }
 
 func TestOutageIsReported(t *testing.T) {
+	ground.Long(t)
 	t.Parallel()
 	c := start(t, "north")
 	warned := make(chan string, 16)

@@ -15,6 +15,7 @@ import (
 	"github.com/faxmesh/faxmesh/cluster/internal/address"
 	"github.com/faxmesh/faxmesh/cluster/members"
 	"github.com/faxmesh/faxmesh/cluster/roaming"
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 func hostAt(n int) netip.Addr { return netip.AddrFrom4([4]byte{127, 0, 1, byte(n)}) }
@@ -57,6 +58,7 @@ func (w *testCluster) waitWarning(node, text string, present bool) {
 }
 
 func TestMajorityMovesThenAllMove(t *testing.T) {
+	ground.Long(t)
 	withCluster(t, func(t *testing.T, w *testCluster) {
 		w.addNodes("south", "west")
 		w.waitVoters(3)

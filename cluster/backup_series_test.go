@@ -13,6 +13,7 @@ import (
 	"github.com/faxmesh/faxmesh/cluster/backup"
 	"github.com/faxmesh/faxmesh/cluster/create"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 func TestBackupLeavesSpaceForFaxes(t *testing.T) {
@@ -44,6 +45,7 @@ func TestBackupLeavesSpaceForFaxes(t *testing.T) {
 // Scheduled backups share their documents, repair damaged ones, and delete those that no kept
 // backup needs.
 func TestBackupSeries(t *testing.T) {
+	ground.Long(t)
 	dir, folder := t.TempDir(), t.TempDir()
 	opt := Options{Dir: dir, Name: "north", PeerListen: "127.0.0.1:0", ClientAddr: "127.0.0.1:1", Admin: create.Administrator{Name: "admin", Hash: "$argon2id$x"}}
 	if err := Init(dir, opt); err != nil {

@@ -12,6 +12,7 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/datadir"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 // A node whose ledger has diverged stops and cannot be restarted. The other nodes continue.
@@ -69,6 +70,7 @@ func TestDivergedNodeStops(t *testing.T) {
 // A node with the same log but another state reports a fault and keeps working. The other nodes
 // report none.
 func TestDifferingStateIsReported(t *testing.T) {
+	ground.Long(t)
 	withCluster(t, func(t *testing.T, w *testCluster) {
 		w.addNodes("south", "west")
 		w.waitVoters(3)

@@ -5,11 +5,13 @@ import (
 	"testing"
 
 	"github.com/faxmesh/faxmesh/cluster/members"
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 // Twelve nodes share one ledger although the leader replicates to only six. The rest follow
 // via the feed, serve reads and writes, and replace lost Raft members.
 func TestTwelveNodes(t *testing.T) {
+	ground.Long(t)
 	withCluster(t, func(t *testing.T, w *testCluster) {
 		for i := range 11 {
 			w.addNodes(fmt.Sprintf("n%02d", i))

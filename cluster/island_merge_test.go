@@ -4,11 +4,13 @@ import (
 	"testing"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 // A call that is in progress when the island reconnects ends on the island's job, although another
 // fax has taken the job's ID.
 func TestCallOfRenamedJob(t *testing.T) {
+	ground.Long(t)
 	withCluster(t, func(t *testing.T, w *testCluster) {
 		w.addNodes("south", "west")
 		w.waitVoters(3)

@@ -11,6 +11,7 @@ import (
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 func submitCommand(id, node string) ledger.Submit {
@@ -214,6 +215,7 @@ func TestThreeIslands(t *testing.T) {
 // both islands return. One island sends the fax and the other crashes during its call. A
 // job that names only reachable nodes is not held.
 func TestMajorityWaitsForIslands(t *testing.T) {
+	ground.Long(t)
 	withCluster(t, func(t *testing.T, w *testCluster) {
 		w.addNodes("south", "west", "east", "mid")
 		w.waitVoters(5)
@@ -291,6 +293,7 @@ func TestMajorityWaitsForIslands(t *testing.T) {
 // A node with a failed disk sees no leader while it shuts down, but must not become an
 // island. Its client would resubmit on another node, and both would dial the fax.
 func TestFailedNodeIsNoIsland(t *testing.T) {
+	ground.Long(t)
 	withCluster(t, func(t *testing.T, w *testCluster) {
 		w.addNodes("south", "west")
 		w.waitVoters(3)

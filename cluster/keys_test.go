@@ -15,6 +15,7 @@ import (
 	"github.com/faxmesh/faxmesh/cluster/keys"
 	"github.com/faxmesh/faxmesh/cluster/leave"
 	"github.com/faxmesh/faxmesh/cluster/peer"
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 // waitRotated waits until all open nodes use only the gossip key with the given serial and
@@ -109,6 +110,7 @@ func (w *testCluster) waitTrust(serial uint64) {
 // survives a node being offline, which returns with its identity, and the loss of the
 // leader.
 func TestCARotation(t *testing.T) {
+	ground.Long(t)
 	withCluster(t, func(t *testing.T, w *testCluster) {
 		w.addNodes("south", "west", "east")
 		w.waitTrust(0)

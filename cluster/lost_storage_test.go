@@ -12,6 +12,7 @@ import (
 	"github.com/faxmesh/faxmesh/cluster/backup"
 	"github.com/faxmesh/faxmesh/cluster/create"
 	"github.com/faxmesh/faxmesh/cluster/datadir"
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 func initSingleNode(t *testing.T) Options {
@@ -25,6 +26,7 @@ func initSingleNode(t *testing.T) Options {
 
 // A node does not back up to an empty mount point, and its restored copy does not rotate its backups.
 func TestBackupSeriesStaysInPlace(t *testing.T) {
+	ground.Long(t)
 	const passphrase = "a long passphrase"
 	check := func(err error) {
 		t.Helper()

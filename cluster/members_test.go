@@ -5,11 +5,14 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 // A clone of the leader's directory sees only itself as leader and so cannot register its
 // address. It still reports the duplicate.
 func TestCloneOfLeader(t *testing.T) {
+	ground.Long(t)
 	withCluster(t, func(t *testing.T, w *testCluster) {
 		w.addNodes("south", "west")
 		w.waitVoters(3)

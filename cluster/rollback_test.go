@@ -10,12 +10,14 @@ import (
 	"time"
 
 	"github.com/faxmesh/faxmesh/cluster/position"
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 // One of three nodes is rolled back to an old copy of its directory while the leader is
 // down and the third node lags. The two form a majority that lacks committed entries, so
 // they must wait for the leader.
 func TestOldDirectoryElectsNobody(t *testing.T) {
+	ground.Long(t)
 	withCluster(t, func(t *testing.T, w *testCluster) {
 		w.addNodes("south", "west")
 		w.waitVoters(3)

@@ -8,6 +8,7 @@ import (
 
 	"github.com/faxmesh/faxmesh/cluster/consensus"
 	"github.com/faxmesh/faxmesh/cluster/peer"
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 // A leader keeps its office through an interruption that is shorter than Options.Timeouts.
@@ -46,6 +47,7 @@ func (d slowDialer) Dial(ctx context.Context, addr string) (net.Conn, error) {
 }
 
 func TestConnectTimeoutAllowsSlowConnections(t *testing.T) {
+	ground.Long(t)
 	withCluster(t, func(t *testing.T, w *testCluster) {
 		w.addNodes("south")
 		w.waitConverged()

@@ -9,6 +9,7 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib"
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/node/api"
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 // awaitAlarm waits until c lists an alarm for source that is active or, if active is false, ended.
@@ -62,6 +63,7 @@ func (w *testCluster) stop(name string) {
 
 // The next leader reports the death of the last one, and keeps the dead node's other alarms.
 func TestAlarmForDeadLeader(t *testing.T) {
+	ground.Long(t)
 	pager := newReceiver(t)
 	inVirtualTime(t, testCluster{}, func(t *testing.T, w *testCluster) {
 		leader := w.nodes["north"].Cluster().Leader()
@@ -114,6 +116,7 @@ func TestAlarmWithoutQuorum(t *testing.T) {
 }
 
 func TestAlarmsForQueues(t *testing.T) {
+	ground.Long(t)
 	pager := newReceiver(t)
 	pager.is(true)
 	inVirtualTime(t, testCluster{alter: func(_ string, c *Config) {
@@ -146,6 +149,7 @@ func TestAlarmsForQueues(t *testing.T) {
 }
 
 func TestRestartRaisesNoAlarm(t *testing.T) {
+	ground.Long(t)
 	inVirtualTime(t, testCluster{}, func(t *testing.T, w *testCluster) {
 		for _, name := range names {
 			w.stop(name)

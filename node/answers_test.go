@@ -13,10 +13,12 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib"
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/node/imaging/source"
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 // Real pages go out by telephone and within the cluster, and come back in standard resolution.
 func TestAnswersFindTheirFax(t *testing.T) {
+	ground.Long(t)
 	hook, mail := newReceiver(t), withMail(nil)
 	reading := func(name string, c *Config) {
 		mail.alter(name, c)
@@ -91,7 +93,7 @@ func TestAnswersFindTheirFax(t *testing.T) {
 }
 
 func TestDepartmentsCoverPage(t *testing.T) {
-	inVirtualTime(t, testCluster{}, func(t *testing.T, w *testCluster) {
+	inVirtualTime(t, testCluster{alone: true}, func(t *testing.T, w *testCluster) {
 		var logo bytes.Buffer
 		ctx, admin := t.Context(), w.login("north", "admin")
 		if err := errors.Join(png.Encode(&logo, image.NewGray(image.Rect(0, 0, 400, 200))), admin.AddAccount(ctx, "clerk", password, fax.Individual),

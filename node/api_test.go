@@ -13,6 +13,7 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/node/api"
 	"github.com/faxmesh/faxmesh/node/ids"
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 // callAPI makes an HTTP API request at a node.
@@ -58,6 +59,7 @@ func TestAPIThroughBalancer(t *testing.T) {
 // Every live node has a change to an address book or profile when the API acknowledges it. An
 // unresponsive node delays the response by two seconds at most, and an island still accepts changes.
 func TestAPIChangeReachesLiveNodes(t *testing.T) {
+	ground.Long(t)
 	inVirtualTime(t, testCluster{after: 3 * time.Second}, func(t *testing.T, w *testCluster) {
 		token := must(w.login("north", "admin").NewAPIToken(testContext(t), "crm", fax.ScopeSend|fax.ScopeBooks, 0))(t)
 		for _, node := range names {

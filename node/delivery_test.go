@@ -12,6 +12,7 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
 	"github.com/faxmesh/faxmesh/node/delivery"
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 // awaitDelivery waits until match returns true for a delivery of the given kind.
@@ -43,6 +44,7 @@ func isDelivered(d fax.Delivery) bool { return d.State() == fax.DeliveryDone }
 // A print waits for its dead node and raises an alarm. It is redirected to a folder, which the
 // receiving node lacks. The node that takes it cannot reach the share and dies too.
 func TestDeliveryOutlivesNodes(t *testing.T) {
+	ground.Long(t)
 	share := t.TempDir()
 	as := testCluster{alter: func(name string, c *Config) {
 		if name != "north" {

@@ -21,6 +21,7 @@ import (
 	"github.com/faxmesh/faxmesh/node/imaging/lettering"
 	"github.com/faxmesh/faxmesh/node/linekind"
 	"github.com/faxmesh/faxmesh/node/numbering"
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 // reconfigure reloads a node after editing one section of its configuration.
@@ -70,6 +71,7 @@ func storeSettings(t *testing.T, admin *clientlib.Client, pairs ...string) {
 }
 
 func TestStoredSettingsSurviveTheFirstNodeAndTheQuorum(t *testing.T) {
+	ground.Long(t)
 	following := testCluster{after: 5 * time.Second, alter: func(_ string, c *Config) { c.Follow = followLocationAndMail }}
 	inVirtualTime(t, following, func(t *testing.T, w *testCluster) {
 		server, admin := w.startMailServer(new(mailServer)), w.login("west", "admin")
@@ -143,7 +145,9 @@ func TestSettingsOnOneNodeAreReported(t *testing.T) {
 }
 
 func TestMailListenerFollowsAndRetries(t *testing.T) {
-	inVirtualTime(t, withMail(func(_ string, m *settings.Mail) { m.Listen = "" }), func(t *testing.T, w *testCluster) {
+	as := withMail(func(_ string, m *settings.Mail) { m.Listen = "" })
+	as.alone = true
+	inVirtualTime(t, as, func(t *testing.T, w *testCluster) {
 		w.addEva(fax.MailAccount{})
 		north := w.nodes["north"]
 		network, ip := w.host("north")
@@ -171,6 +175,7 @@ func (d *countedDirectory) Read(context.Context) (intake.File, error) {
 }
 
 func TestOneNodeMirrorsTheDirectory(t *testing.T) {
+	ground.Long(t)
 	inVirtualTime(t, testCluster{}, func(t *testing.T, w *testCluster) {
 		if err := w.login("north", "admin").PutBook(testContext(t), "Staff", nil, nil); err != nil {
 			t.Fatal(err)
@@ -206,6 +211,7 @@ func (all *fakeTrunks) setTrunk(w *testCluster, name, number string) {
 }
 
 func TestChangedTrunkFinishesItsCall(t *testing.T) {
+	ground.Long(t)
 	inVirtualTime(t, testCluster{speed: 1}, func(t *testing.T, w *testCluster) {
 		var trunks fakeTrunks
 		admin, test := w.login("south", "admin"), fax.SettingsTest{Topic: fax.TestTrunk, Node: "north"}
@@ -270,7 +276,7 @@ func TestAddedTrunkRegistersOnce(t *testing.T) {
 }
 
 func TestTrunkThatCannotOpenIsRetried(t *testing.T) {
-	inVirtualTime(t, testCluster{}, func(t *testing.T, w *testCluster) {
+	inVirtualTime(t, testCluster{alone: true}, func(t *testing.T, w *testCluster) {
 		f := &fakeTrunk{info: linekind.TrunkInfo{Name: "fax@pbx", Channels: 1}, idle: []modem.Modem{w.plug("0401")}}
 		var first sync.Once
 		north, admin := w.nodes["north"], w.login("north", "admin")

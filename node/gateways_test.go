@@ -148,6 +148,7 @@ func TestUnwatchedConversionLosesNothing(t *testing.T) {
 	as := testCluster{alter: func(_ string, c *Config) {
 		c.InFolders = []settings.InFolder{{Section: "FOLDER1", Dir: share, Account: "admin", Settle: 2 * time.Second}}
 	}}
+	as.alone = true
 	inVirtualTime(t, as, func(t *testing.T, w *testCluster) {
 		v := w.actAsAdmin("north")
 		id, _, err := v.StoreFrom(testContext(t), strings.NewReader(letter))
@@ -167,6 +168,7 @@ func TestUnwatchedConversionLosesNothing(t *testing.T) {
 
 // Of two drafts with the same document, one is about to expire.
 func TestDraftsExpire(t *testing.T) {
+	ground.Long(t)
 	ground.Bulk(t)
 	inVirtualTime(t, testCluster{}, func(t *testing.T, w *testCluster) {
 		w.print("north", fax.PrintJob{Name: "Referral"})

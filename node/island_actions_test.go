@@ -13,6 +13,7 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib"
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/clientlib/settings"
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 // cutSouth makes south an island, and returns a function that reconnects it and waits for the merge.
@@ -42,6 +43,7 @@ func awaitState(t *testing.T, c *clientlib.Client, id string, state fax.State) (
 
 // A clerk at an island corrects her own faxes, and is told who has the earlier ones.
 func TestIslandJobs(t *testing.T) {
+	ground.Long(t)
 	c := &cable{}
 	inVirtualTime(t, strandable(c), func(t *testing.T, w *testCluster) {
 		clerk := w.login("south", "admin")
@@ -78,6 +80,7 @@ func TestIslandJobs(t *testing.T) {
 
 // A department member without the right to assign takes and rotates a fax at an island.
 func TestIslandTakeAndRotate(t *testing.T) {
+	ground.Long(t)
 	c := &cable{}
 	inVirtualTime(t, strandable(c), func(t *testing.T, w *testCluster) {
 		admin := w.login("north", "admin")
@@ -109,6 +112,7 @@ func TestIslandTakeAndRotate(t *testing.T) {
 
 // An island accepts mail and print jobs only if no other node can get the same ones.
 func TestIslandGateways(t *testing.T) {
+	ground.Long(t)
 	for name, shared := range map[string]bool{"own addresses": false, "shared addresses": true} {
 		t.Run(name, func(t *testing.T) {
 			c := &cable{}
@@ -159,6 +163,7 @@ func TestIslandGateways(t *testing.T) {
 
 // A document that an island takes from its folder is sent during the partition, and only then.
 func TestIslandFolder(t *testing.T) {
+	ground.Long(t)
 	c, dir := &cable{}, t.TempDir()
 	as := strandable(c)
 	cabled := as.alter
@@ -190,6 +195,7 @@ func TestIslandFolder(t *testing.T) {
 
 // The receipt of a cancelled fax does not deny a delivery by an island.
 func TestCancelBesideIsland(t *testing.T) {
+	ground.Long(t)
 	c := &cable{}
 	inVirtualTime(t, strandable(c), func(t *testing.T, w *testCluster) {
 		admin := w.login("north", "admin")

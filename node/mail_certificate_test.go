@@ -8,7 +8,9 @@ import (
 )
 
 func TestMailListenerServesRSAClients(t *testing.T) {
-	inVirtualTime(t, withMail(nil), func(t *testing.T, w *testCluster) {
+	as := withMail(nil)
+	as.alone = true
+	inVirtualTime(t, as, func(t *testing.T, w *testCluster) {
 		network, _ := w.host("")
 		_, ip := w.host("north")
 		conn := must(network.Dial(testContext(t), ip+":2525"))(t)

@@ -7,9 +7,11 @@ import (
 	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 func TestRuleDoesNotMailALeaver(t *testing.T) {
+	ground.Long(t)
 	inVirtualTime(t, withMail(nil), func(t *testing.T, w *testCluster) {
 		admin, server := w.addEva(fax.MailAccount{}), w.startMailServer(&mailServer{})
 		rule := fax.RoutingRule{Name: "all", Accounts: []string{"admin"}, Mail: []string{evaMail, "ward@example.com"}}

@@ -182,6 +182,7 @@ func TestMailIsFaxedWhole(t *testing.T) {
 
 // The mail waits while its server is away and across a restart, unless the account has lost access to the fax meanwhile.
 func TestMailServerAway(t *testing.T) {
+	ground.Long(t)
 	ground.Bulk(t)
 	inVirtualTime(t, withMail(nil), func(t *testing.T, w *testCluster) {
 		admin := w.addEva(fax.MailAccount{Notify: []string{fax.MailReceived}, Link: true})
@@ -225,6 +226,7 @@ func TestMailServerAway(t *testing.T) {
 }
 
 func TestWaitingMailObeysNewSettings(t *testing.T) {
+	ground.Long(t)
 	inVirtualTime(t, withMail(nil), func(t *testing.T, w *testCluster) {
 		received := []string{fax.MailReceived}
 		admin := w.addEva(fax.MailAccount{Notify: received})
@@ -258,6 +260,7 @@ func TestWaitingMailObeysNewSettings(t *testing.T) {
 
 // The node that sends a mail stops at each step of the SMTP dialogue and does not return.
 func TestMailSurvivesNode(t *testing.T) {
+	ground.Long(t)
 	for _, step := range ground.Size([]string{"stored"}, []string{"mail", "rcpt", "stored"}) {
 		t.Run(step, func(t *testing.T) {
 			inVirtualTime(t, withMail(nil), func(t *testing.T, w *testCluster) {
@@ -310,6 +313,7 @@ func (h hookedMailbox) Move(w *imapserver.MoveWriter, set imap.NumSet, folder st
 
 // One node reads the mailbox. It stops before or after it has submitted a mail, and another continues.
 func TestMailboxSurvivesNode(t *testing.T) {
+	ground.Long(t)
 	as := withMail(func(_ string, m *settings.Mail) {
 		m.IMAP = settings.MailServer{Addr: imapAddr, Security: "none", User: "fax", Password: password}
 	})

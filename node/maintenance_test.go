@@ -12,6 +12,7 @@ import (
 	"github.com/faxmesh/faxmesh/cluster/backup"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
 	"github.com/faxmesh/faxmesh/node/desk"
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 // A reset at one node gives an administrator, and nobody else, a password for all nodes.
@@ -53,6 +54,7 @@ func TestResetPassword(t *testing.T) {
 
 // Nodes that share a backup folder each write their own series.
 func TestScheduledBackup(t *testing.T) {
+	ground.Long(t)
 	folder := t.TempDir()
 	alter := func(name string, c *Config) {
 		if name != "west" {

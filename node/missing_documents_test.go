@@ -16,6 +16,7 @@ import (
 	"github.com/faxmesh/faxmesh/cluster/control"
 	"github.com/faxmesh/faxmesh/cluster/documents"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 var lostDocuments = fax.AlarmSource{Kind: fax.AlarmDocuments}
@@ -51,6 +52,7 @@ func (w *testCluster) restoreMissing(node string, made []byte) {
 }
 
 func TestLostPages(t *testing.T) {
+	ground.Long(t)
 	inVirtualTime(t, testCluster{}, func(t *testing.T, w *testCluster) {
 		admin := w.login("north", "admin")
 		submit := func(text string) fax.Job {
@@ -112,6 +114,7 @@ func TestLostPages(t *testing.T) {
 
 // The entries on both sides of a lost segment can be searched and exported.
 func TestLostSegmentBlocksNothing(t *testing.T) {
+	ground.Long(t)
 	inArchivedCluster(t, func(t *testing.T, w archived) {
 		admin, north := w.login("north", "admin"), w.nodes["north"]
 		job := send(t, admin, "0301", 1)

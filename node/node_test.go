@@ -59,6 +59,7 @@ type testCluster struct {
 	alter func(name string, c *Config) // optional; edits a node's Config before Open
 	place func(name string) string     // optional; returns a node's directory
 	speed float64                      // of the simulated lines; 0 means the constant speed
+	alone bool                         // start only north
 	net   *simnet.Network              // set in virtual time
 }
 
@@ -104,7 +105,11 @@ func startCluster(t *testing.T, as testCluster) *testCluster {
 	if as.place == nil {
 		as.place = func(string) string { return t.TempDir() }
 	}
-	for _, name := range names {
+	members := names
+	if as.alone {
+		members = names[:1]
+	}
+	for _, name := range members {
 		w.dirs[name] = as.place(name)
 	}
 	if err := cluster.Init(w.dirs["north"], cluster.Options{Name: "north", Admin: create.Administrator{Name: "admin", Hash: cheapHash}}); err != nil {
@@ -115,7 +120,7 @@ func startCluster(t *testing.T, as testCluster) *testCluster {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, name := range names[1:] {
+	for _, name := range members[1:] {
 		network, _ := w.host(name)
 		if err := cluster.Join(testContext(t), w.dirs[name], token, w.peer["north"], cluster.Options{Name: name, Network: network}); err != nil {
 			t.Fatal(err)
@@ -137,7 +142,7 @@ func (w *testCluster) settle() {
 					voters++
 				}
 			}
-			if voters != len(names) || len(n.Cluster().Presence().Lines()) != 2*len(names) {
+			if voters != len(w.dirs) || len(n.Cluster().Presence().Lines()) != 2*len(w.dirs) {
 				return false
 			}
 		}

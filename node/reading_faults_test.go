@@ -10,11 +10,13 @@ import (
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/node/delivery"
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 // A fax whose rule waits for a reading that never comes is listed at the node that received it, and
 // delivered once.
 func TestWaitingRuleFallsThroughAfterFault(t *testing.T) {
+	ground.Long(t)
 	for _, fault := range []string{"cut before the call", "cut during the wait", "restart during the wait"} {
 		t.Run(fault, func(t *testing.T) {
 			c, reader, folder := &cable{}, &fakeReader{delay: time.Hour}, t.TempDir()

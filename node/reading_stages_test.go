@@ -9,9 +9,11 @@ import (
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/modem"
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 func TestRuleDecidesBeforeTheLastPageIsRead(t *testing.T) {
+	ground.Long(t)
 	reader := &fakeReader{delay: 20 * time.Second}
 	inVirtualTime(t, testCluster{alter: reader.on(names...)}, func(t *testing.T, w *testCluster) {
 		admin, ctx := w.login("north", "admin"), testContext(t)
@@ -40,6 +42,7 @@ func TestRuleDecidesBeforeTheLastPageIsRead(t *testing.T) {
 }
 
 func TestFailedAndTurnedPagesAreReadAgain(t *testing.T) {
+	ground.Long(t)
 	var word atomic.Pointer[string] // nil makes the reader fail
 	alter := func(_ string, c *Config) {
 		c.Reading = Reading{On: true, Simulated: func(context.Context, modem.Page) (fax.PageReading, error) {
@@ -70,6 +73,7 @@ func TestFailedAndTurnedPagesAreReadAgain(t *testing.T) {
 }
 
 func TestMailWaitsForTextAndWebhookAnnouncesIt(t *testing.T) {
+	ground.Long(t)
 	for delay, searchable := range map[time.Duration]bool{10 * time.Second: true, time.Hour: false} {
 		t.Run(delay.String(), func(t *testing.T) {
 			hook, mail, reader := newReceiver(t), withMail(nil), &fakeReader{delay: delay}

@@ -17,6 +17,7 @@ import (
 	"github.com/faxmesh/faxmesh/cluster/pause"
 	"github.com/faxmesh/faxmesh/modem"
 	"github.com/faxmesh/faxmesh/node/delivery"
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 // fakeReader finds the same words and bar code on every page, which it takes for inverted.
@@ -101,6 +102,7 @@ func TestFaxesAreReadOnceTurnedSplitAndErased(t *testing.T) {
 }
 
 func TestRuleWaitsForReading(t *testing.T) {
+	ground.Long(t)
 	for name, c := range map[string]struct {
 		delay time.Duration
 		code  string

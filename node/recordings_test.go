@@ -14,6 +14,7 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/modem"
 	"github.com/faxmesh/faxmesh/node/linekind"
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 const tappedText, tappedCopies = "a patient's page", 40000 // more than one segment
@@ -38,6 +39,7 @@ func (m tappedModem) Receive(ctx context.Context, in modem.Incoming) modem.Repor
 }
 
 func TestRecordings(t *testing.T) {
+	ground.Long(t)
 	dirs := map[string]string{}
 	asTrunks := func(name string, c *Config) {
 		dirs[name], c.Cluster.Plain = c.Cluster.Dir, true // recordings are encrypted even so

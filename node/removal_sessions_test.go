@@ -13,6 +13,7 @@ import (
 // A node is removed while no client is connected. Sessions resume without a password,
 // except those that logged in at the removed node.
 func TestSessionsOutliveARemoval(t *testing.T) {
+	ground.Long(t)
 	inVirtualTime(t, testCluster{}, func(t *testing.T, w *testCluster) {
 		type kept struct { // stored by a client for its next run
 			token       string

@@ -10,6 +10,7 @@ import (
 
 	"github.com/faxmesh/faxmesh/clientlib"
 	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 // forwardedJobs returns the jobs that rules have created for the client's account.
@@ -65,6 +66,7 @@ func TestJunkRestoreAndForward(t *testing.T) {
 
 // Two rules forward to each other inside the cluster. The fax goes round once and is then held.
 func TestForwardingLoopIsHeld(t *testing.T) {
+	ground.Long(t)
 	inVirtualTime(t, testCluster{alter: func(_ string, c *Config) { c.Inside = true }}, func(t *testing.T, w *testCluster) {
 		admin := w.login("north", "admin")
 		waitFor(t, "all nodes have announced their numbers", func() bool {
@@ -153,7 +155,7 @@ func TestRuleMatchesSubaddress(t *testing.T) {
 }
 
 func TestRuleOfRemovedAuthorRaisesAlarm(t *testing.T) {
-	inVirtualTime(t, testCluster{}, func(t *testing.T, w *testCluster) {
+	inVirtualTime(t, testCluster{alone: true}, func(t *testing.T, w *testCluster) {
 		admin := w.login("north", "admin")
 		if err := admin.AddAccount(testContext(t), "leaver", password, fax.Administrator); err != nil {
 			t.Fatal(err)

@@ -18,6 +18,7 @@ import (
 	"github.com/faxmesh/faxmesh/cluster/create"
 	"github.com/faxmesh/faxmesh/cluster/leave"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 // archived is a cluster whose first activity entries, among them those of a fax, are in a segment.
@@ -103,6 +104,7 @@ func (w archived) backUp(order backup.Order) (*bytes.Buffer, backup.Result) {
 
 // Every backup has the whole activity record, even one without documents.
 func TestSegmentSurvivesRestore(t *testing.T) {
+	ground.Long(t)
 	for name, documents := range map[string]bool{"with documents": true, "without": false} {
 		t.Run(name, func(t *testing.T) {
 			inArchivedCluster(t, func(t *testing.T, w archived) {

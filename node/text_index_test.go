@@ -17,6 +17,7 @@ import (
 	"github.com/faxmesh/faxmesh/cluster/ledger"
 	"github.com/faxmesh/faxmesh/cluster/search"
 	"github.com/faxmesh/faxmesh/node/api"
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 func TestTextIsFoundAtEveryNodeUntilDeleted(t *testing.T) {
@@ -96,6 +97,7 @@ func TestTextIsFoundAtEveryNodeUntilDeleted(t *testing.T) {
 }
 
 func TestSearchReportsIncompleteIndex(t *testing.T) {
+	ground.Long(t)
 	inVirtualTime(t, testCluster{}, func(t *testing.T, w *testCluster) {
 		ctx, admin, c := testContext(t), w.login("north", "admin"), w.nodes["north"].cluster
 		secret := must(admin.NewAPIToken(ctx, "script", fax.ScopeInbox|fax.ScopeStatus|fax.ScopeView, 0))(t)

@@ -18,6 +18,7 @@ import (
 	"github.com/faxmesh/faxmesh/modem"
 	"github.com/faxmesh/faxmesh/node/linekind"
 	"github.com/faxmesh/faxmesh/node/numbering"
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 // fakeTrunk presents simulated modems as the channels of a trunk.
@@ -94,6 +95,7 @@ func (all *fakeTrunks) movesFrom(t *testing.T, old string, exclusive bool) strin
 }
 
 func TestTrunkRegistrationMoves(t *testing.T) {
+	ground.Long(t)
 	var trunks fakeTrunks
 	inVirtualTime(t, trunks.share(true), func(t *testing.T, w *testCluster) {
 		time.Sleep(10 * time.Second)
@@ -145,6 +147,7 @@ func TestTrunkRegistrationMoves(t *testing.T) {
 
 // Each node tries a refused registration once. It then stays with one node, which has the alarm.
 func TestRefusedTrunkIsOneAlarm(t *testing.T) {
+	ground.Long(t)
 	var trunks fakeTrunks
 	inVirtualTime(t, trunks.share(true), func(t *testing.T, w *testCluster) {
 		for _, name := range names {
@@ -165,6 +168,7 @@ func TestRefusedTrunkIsOneAlarm(t *testing.T) {
 }
 
 func TestSharedTrunkWithoutRegistrationIsOneAlarm(t *testing.T) {
+	ground.Long(t)
 	var trunks fakeTrunks
 	inVirtualTime(t, trunks.share(false), func(t *testing.T, w *testCluster) {
 		for _, name := range names {
@@ -186,6 +190,7 @@ func TestSharedTrunkWithoutRegistrationIsOneAlarm(t *testing.T) {
 
 // Two nodes are refused, and the third, which has not dialled so far, ends the alarm with a call.
 func TestTrunkThatRefusesCallsIsOneAlarm(t *testing.T) {
+	ground.Long(t)
 	for _, registers := range []bool{false, true} {
 		t.Run(fmt.Sprint("registers=", registers), func(t *testing.T) {
 			var trunks fakeTrunks

@@ -10,6 +10,7 @@ import (
 	"github.com/xuri/excelize/v2"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 // summary describes a list as "name=number/country", with ! for a problem and - for a row left out.
@@ -216,12 +217,19 @@ func TestResolve(t *testing.T) {
 	if got := summary(faulty, nil); got != "!1; !2; =069 700003" || faulty.Err() == nil {
 		t.Errorf("the faulty list is %s, %v", got, faulty.Err())
 	}
+}
 
+func TestTooManyRecipients(t *testing.T) {
+	ground.Long(t)
 	var long strings.Builder
 	for i := range fax.MaxOrder + 1 {
 		fmt.Fprintf(&long, "069 70%03d0\n", i)
 	}
-	if err := Resolve(frankfurt{}, read(long.String())); fax.KindOf(err) != fax.TooLarge {
+	list, err := Read([]byte(long.String()), "list", Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := Resolve(frankfurt{}, list); fax.KindOf(err) != fax.TooLarge {
 		t.Errorf("too many recipients: %v", err)
 	}
 }

@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib/fault"
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 func always() bool { return true }
@@ -86,6 +87,7 @@ func life(s *Store) (acknowledged map[string]string, removed string) {
 // the replay. After a power failure each acknowledged document is intact, no other is torn, and a
 // removed one has not come back.
 func TestJournalSurvivesEveryStep(t *testing.T) {
+	ground.Long(t)
 	for _, way := range []struct {
 		how         error
 		crash, seal bool

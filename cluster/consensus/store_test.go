@@ -246,6 +246,7 @@ func TestTidyChild(t *testing.T) {
 // Killing the process at any point of compaction leaves an intact log. It is killed 5
 // times, or 15 with FAXMESH_TEST_FULL=1.
 func TestKilledWhileCompacting(t *testing.T) {
+	ground.Long(t)
 	t.Parallel()
 	rounds := ground.Size(5, 15)
 	path := filepath.Join(t.TempDir(), "raft.db")

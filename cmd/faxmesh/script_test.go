@@ -10,6 +10,7 @@ import (
 	"github.com/rogpeppe/go-internal/testscript"
 
 	"github.com/faxmesh/faxmesh/cmd/faxmesh/internal/home"
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 func TestMain(m *testing.M) {
@@ -34,6 +35,7 @@ func TestScripts(t *testing.T) {
 	testscript.Run(t, testscript.Params{
 		Dir:                 "testdata/script",
 		RequireExplicitExec: true,
+		Condition:           ground.ScriptCondition,
 		Setup: func(env *testscript.Env) error {
 			env.Setenv("FAXMESH_HOME", env.WorkDir+"/profile")
 			env.Setenv("XDG_CACHE_HOME", cache)

@@ -21,6 +21,7 @@ import (
 	"github.com/faxmesh/faxmesh/cmd/faxmesh/internal/cli"
 	"github.com/faxmesh/faxmesh/modem/t4"
 	"github.com/faxmesh/faxmesh/modem/tiff"
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 // waitTimeout bounds the wait for a background command.
@@ -42,6 +43,7 @@ func TestServed(t *testing.T) {
 			testscript.Run(t, testscript.Params{
 				Files:               []string{script},
 				RequireExplicitExec: true,
+				Condition:           ground.ScriptCondition,
 				Setup: func(env *testscript.Env) error {
 					env.Setenv("FAXMESH_HOME", env.WorkDir+"/profile")
 					env.Setenv("TZ", "UTC")

@@ -12,11 +12,14 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 // A node survives the loss of its terminal, which sends SIGHUP and closes the log pipe.
 // It notifies systemd when it is ready and when it stops.
 func TestNodeOutlivesItsTerminal(t *testing.T) {
+	ground.Long(t)
 	t.Parallel()
 	dir := t.TempDir()
 	password := filepath.Join(dir, "pw")

@@ -14,6 +14,7 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/settings"
 	"github.com/faxmesh/faxmesh/cmd/terminal"
 	"github.com/faxmesh/faxmesh/modem/exchange"
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 // twoLines creates a data directory with lines 0301 and 0302 on x.
@@ -47,6 +48,7 @@ func linesTest(t *testing.T, ctx context.Context, args ...string) (out, errs str
 }
 
 func TestOneLineCallsAnother(t *testing.T) {
+	ground.Long(t)
 	t.Parallel()
 	x := exchange.New(exchange.Config{Speed: 10, Seed: 2}) // faster, a short stall of the machine would look like a slow call
 	defer x.Close()

@@ -19,6 +19,7 @@ import (
 
 	"github.com/faxmesh/faxmesh/cluster/archive"
 	"github.com/faxmesh/faxmesh/node/desk/passwords"
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 // listenTimeout is how long a process may take to start listening.
@@ -43,6 +44,7 @@ func TestScripts(t *testing.T) {
 	testscript.Run(t, testscript.Params{
 		Dir:                 "testdata/script",
 		RequireExplicitExec: true,
+		Condition:           ground.ScriptCondition,
 		Setup: func(env *testscript.Env) error {
 			env.Setenv("NCFX_WEB_PORT", "0")          // many nodes share this machine
 			env.Setenv("NCFX_READING_ON", "0")        // a page takes seconds

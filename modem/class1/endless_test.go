@@ -16,6 +16,7 @@ import (
 // A page with EOLs but no end is abandoned after an hour and not reported as a page.
 func TestPageWithoutEnd(t *testing.T) {
 	ground.Long(t, "TestCallsThatAreCut, for pages that end too early")
+	ground.Bulk(t)
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		x := exchange.New(exchange.Config{})

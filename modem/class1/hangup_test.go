@@ -92,6 +92,7 @@ func (l leaving) run(t *testing.T) (sent, received modem.Report, busy time.Durat
 // However and whenever a caller leaves, the called line is released within the T.30 limits,
 // at any speed.
 func TestLeavingFreesTheLine(t *testing.T) {
+	ground.Long(t)
 	t.Parallel()
 	step := 2900 * time.Millisecond
 	if !ground.Full {

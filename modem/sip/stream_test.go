@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/faxmesh/faxmesh/modem/status"
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 var anyLoopbackPort = netip.MustParseAddrPort("127.0.0.1:0")
@@ -92,6 +93,7 @@ func TestConnectionFromElsewhereIsClosed(t *testing.T) {
 
 // A registration names its connection, so a new connection must replace the old contact.
 func TestRegisterAfterLostConnection(t *testing.T) {
+	ground.Long(t)
 	registrar, err := net.Listen("tcp", anyLoopbackPort.String())
 	if err != nil {
 		t.Fatal(err)

@@ -18,6 +18,7 @@ func pharmacies(n int) (to []fax.Recipient) {
 
 // The work to accept an order, counted in allocations, grows no faster than its size.
 func TestLargeOrderScales(t *testing.T) {
+	ground.Long(t)
 	ground.Bulk(t)
 	work := func(n int) float64 {
 		d, _ := setUp(t)

@@ -197,7 +197,10 @@ func (o *fixture) table(become func(persona)) string {
 func TestRightsTable(t *testing.T) {
 	ground.Bulk(t)
 	t.Run("local account", func(t *testing.T) { checkRightsTable(t, false) })
-	t.Run("directory account", func(t *testing.T) { checkRightsTable(t, true) })
+	t.Run("directory account", func(t *testing.T) {
+		ground.Long(t)
+		checkRightsTable(t, true)
+	})
 }
 
 func checkRightsTable(t *testing.T, fromDirectory bool) {

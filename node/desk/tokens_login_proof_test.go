@@ -57,6 +57,7 @@ func (w *testCluster) remove(node string) {
 // A node is removed while no client is connected. Sessions whose password another node
 // checked continue; tokens that the removed node has forged or seen are useless to it.
 func TestLoginProofs(t *testing.T) {
+	ground.Long(t)
 	ground.Bulk(t)
 	type place struct {
 		t            *testing.T

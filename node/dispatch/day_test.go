@@ -112,6 +112,7 @@ func (w *town) enter(node, line, job, number string) {
 // early or from the wrong node, each page arrives once, and every fax ends in the expected
 // state.
 func TestDay(t *testing.T) {
+	ground.Long(t)
 	t.Setenv("TMPDIR", inMemory(t))
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t)

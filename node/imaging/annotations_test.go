@@ -192,6 +192,7 @@ func TestEveryAnnotationIsDrawnOrReported(t *testing.T) {
 
 // TestAnnotations compares the fax of an annotation with that of another, and checks its warning.
 func TestAnnotations(t *testing.T) {
+	ground.Long(t)
 	ground.Bulk(t)
 	opt := pdfOptions(t)
 	const (
@@ -277,6 +278,7 @@ func checkNotes(t *testing.T, name string, notes []string, want string) {
 }
 
 func TestContentBesideThePages(t *testing.T) {
+	ground.Long(t)
 	ground.Bulk(t)
 	opt := pdfOptions(t)
 	file := func(more string) string {
@@ -307,6 +309,7 @@ func TestContentBesideThePages(t *testing.T) {
 }
 
 func TestLayers(t *testing.T) {
+	ground.Long(t)
 	ground.Bulk(t)
 	opt := pdfOptions(t)
 	const automatic = "/AS[<</Event/View/OCGs[4 0 R]>><</Event/Print/OCGs[4 0 R]>>]"
@@ -340,6 +343,7 @@ func TestLayers(t *testing.T) {
 }
 
 func TestTextOnFill(t *testing.T) {
+	ground.Long(t)
 	ground.Bulk(t)
 	opt := pdfOptions(t)
 	const red, black, white, named = "1 0 0", "0 0 0", "1 1 1", `on page 1 ("Allergies and medication")`

@@ -38,6 +38,7 @@ func TestColourWithMeaning(t *testing.T) {
 
 // The dictionaries of a large document are not read, so PDFium tells which pages have colour.
 func TestColourInLargeDocument(t *testing.T) {
+	ground.Long(t)
 	ground.Bulk(t)
 	opt := pdfOptions(t)
 	grey, colour := image.NewGray(image.Rect(0, 0, 8, 8)), image.NewRGBA(image.Rect(0, 0, 8, 8))
@@ -88,6 +89,7 @@ func TestHighlighterIsUnderlined(t *testing.T) {
 }
 
 func TestStamps(t *testing.T) {
+	ground.Long(t)
 	ground.Bulk(t)
 	opt := pdfOptions(t)
 	lines := func(leading int) string {

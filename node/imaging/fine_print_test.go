@@ -17,6 +17,7 @@ func prescription(size float64, lines int) string {
 }
 
 func TestFinePrint(t *testing.T) {
+	ground.Long(t)
 	ground.Bulk(t)
 	opt := pdfOptions(t)
 	const tooSmall = "print on page 1 is too small"

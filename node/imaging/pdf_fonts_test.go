@@ -22,6 +22,7 @@ func TestTrueTypeSymbol(t *testing.T) {
 }
 
 func TestCodedPDFFonts(t *testing.T) {
+	ground.Long(t)
 	ground.Bulk(t)
 	const numbered = "/Subtype/Type0/Encoding/Identity-H/DescendantFonts[<</Subtype/CIDFontType2/BaseFont/ArialMT/CIDSystemInfo<</Ordering(Identity)>>>>]"
 	for _, c := range []struct{ font, text, loss string }{
@@ -35,6 +36,7 @@ func TestCodedPDFFonts(t *testing.T) {
 }
 
 func TestIncompleteUnicodeMap(t *testing.T) {
+	ground.Long(t)
 	ground.Bulk(t)
 	for text, loss := range map[string]string{"<0035>": "", "<0036>": "ArialMT"} {
 		var w pdftest.Writer

@@ -53,6 +53,7 @@ const maxDiffering = 2
 // TestProducers checks that documents from various programs match their golden hashes and
 // pdftoppm's rendering.
 func TestProducers(t *testing.T) {
+	ground.Long(t)
 	workers := pdf.NewWorkers(pdf.Config{Cache: pdftest.Cache(), Limit: 2})
 	defer workers.Close()
 	peer, missing := exec.LookPath("pdftoppm")

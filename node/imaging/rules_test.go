@@ -244,6 +244,7 @@ func TestRenderingRulesByTesseract(t *testing.T) {
 // TestWholeImageChanges checks when a page is inverted or cropped, that the text survives,
 // that the sender is warned, and that plain rendering disables it all.
 func TestWholeImageChanges(t *testing.T) {
+	ground.Long(t)
 	ground.Bulk(t)
 	const line = "The deposit is payable in three equal parts, the first on 1 July."
 	// page has lines of text in a box, on a background.

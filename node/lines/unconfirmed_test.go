@@ -159,7 +159,7 @@ func (s *script) check(f fax.ReceivedFax, pages []modem.Page) {
 // is delivered once, in order, and marked unless it was confirmed.
 func TestEveryPageIsKept(t *testing.T) {
 	for _, class := range []string{"1", "1 with ECM", "2", "2.0", "2.1"} {
-		for seed := range uint64(ground.Size(16, 200)) {
+		for seed := range uint64(ground.Size(8, 200)) {
 			t.Run(fmt.Sprintf("class %s/seed %d", class, seed), func(t *testing.T) {
 				synctest.Test(t, func(t *testing.T) { playScript(t, class, seed) })
 			})

@@ -12,6 +12,7 @@ import (
 	pn "github.com/nyaruka/phonenumbers"
 
 	"github.com/faxmesh/faxmesh/clientlib/phone"
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 // exchange models the telephone exchange of a line. It uses libphonenumber's parser and
@@ -66,6 +67,7 @@ func examples(region string, random *rand.Rand) (all []*pn.PhoneNumber) {
 // TestDialledDigitsReachTheNumber types example numbers of every region at a site in that
 // region and at a site abroad. Each is refused, or the dialled digits reach it.
 func TestDialledDigitsReachTheNumber(t *testing.T) {
+	ground.Long(t)
 	random := rand.New(rand.NewPCG(1, 164))
 	regions := slices.Sorted(maps.Keys(pn.GetSupportedRegions()))
 	site := func(region string) Place {

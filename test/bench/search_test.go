@@ -10,6 +10,7 @@ import (
 
 // measureSearch fails unless every search finds exactly the right faxes, with snippets.
 func TestSearch(t *testing.T) {
+	ground.Long(t)
 	if ground.Bulk(t); runtime.GOOS != "linux" {
 		t.Skip("needs /proc")
 	}

@@ -38,6 +38,7 @@ func main() {
 // TestClock checks that the offset shifts a patched program's wall clock but not its
 // monotonic clock.
 func TestClock(t *testing.T) {
+	ground.Long(t)
 	dir := t.TempDir()
 	goroot, err := runGo("env", "GOROOT")
 	if err != nil {

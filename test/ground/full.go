@@ -1,6 +1,8 @@
 package ground
 
 import (
+	"flag"
+	"fmt"
 	"os"
 	"testing"
 )
@@ -11,13 +13,30 @@ var Full = full()
 // full reads the variable again, because the test cache ignores reads before the first test.
 func full() bool { return os.Getenv("FAXMESH_TEST_FULL") == "1" }
 
-// Long skips a slow test unless Full is set. short names the faster test that covers the
-// same behaviour.
-func Long(t testing.TB, short string) {
+// runsLong reports whether slow tests run: if Full is set, under the race detector, and if -run
+// selects the tests.
+func runsLong() bool { return full() || race || flag.Lookup("test.run").Value.String() != "" }
+
+// Long leaves a slow test out of a plain go test. The test runs if Full is set, with -race, and if
+// -run selects it. shorter optionally names faster tests of the same behaviour.
+func Long(t testing.TB, shorter ...string) {
 	t.Helper()
-	if !full() {
-		t.Skip("needs FAXMESH_TEST_FULL=1; shorter coverage: " + short)
+	if runsLong() {
+		return
 	}
+	for _, name := range shorter {
+		t.Log("shorter coverage: " + name)
+	}
+	t.Skip("needs FAXMESH_TEST_FULL=1 or -run")
+}
+
+// ScriptCondition implements testscript's Params.Condition. The line "[!long] skip" does for a
+// script what Long does for a test.
+func ScriptCondition(name string) (bool, error) {
+	if name != "long" {
+		return false, fmt.Errorf("unknown condition %q", name)
+	}
+	return runsLong(), nil
 }
 
 // Size returns long if Full is set, and short otherwise.

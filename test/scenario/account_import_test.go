@@ -10,10 +10,13 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 // The passwords that the browser downloads from the preview are those that the import sets.
 func TestAccountImportInBrowser(t *testing.T) {
+	ground.Long(t)
 	t.Parallel()
 	o := newLockedOffice(t)
 	admin := o.signIn(t, "admin", adminPassword)

@@ -11,6 +11,7 @@ import (
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/clientlib/policy"
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 var (
@@ -33,6 +34,7 @@ func englishIn(text, known string) (words []string) {
 
 // TestAdminErrorsAreTranslated mistypes values in each administration form, in Japanese.
 func TestAdminErrorsAreTranslated(t *testing.T) {
+	ground.Long(t)
 	t.Parallel()
 	o := newLockedOffice(t)
 	admin := o.signIn(t, "admin", adminPassword)
@@ -127,6 +129,7 @@ func TestAdminErrorsAreTranslated(t *testing.T) {
 
 // TestAdminPagesAreTranslated checks the texts that the pages get from the ledger and from the cluster.
 func TestAdminPagesAreTranslated(t *testing.T) {
+	ground.Long(t)
 	t.Parallel()
 	o := newLockedOffice(t)
 	admin := o.signIn(t, "admin", adminPassword)

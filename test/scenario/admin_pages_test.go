@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 // adminPages maps each command below "faxmesh admin" to the page that does the same. An entry for
@@ -96,6 +97,7 @@ func (l *lab) runnableCommands(t *testing.T, path ...string) (all []string) {
 }
 
 func TestEveryAdminCommandHasPage(t *testing.T) {
+	ground.Long(t)
 	t.Parallel()
 	o := newLockedOffice(t)
 	admin, clerk := o.signIn(t, "admin", adminPassword), o.signIn(t, "clerk", clerkPassword)
@@ -125,6 +127,7 @@ func TestEveryAdminCommandHasPage(t *testing.T) {
 
 // TestAdminForms posts the administration forms, and checks their effects on the command line.
 func TestAdminForms(t *testing.T) {
+	ground.Long(t)
 	t.Parallel()
 	o := newLockedOffice(t)
 	admin, clerk := o.signIn(t, "admin", adminPassword), o.signIn(t, "clerk", clerkPassword)

@@ -9,6 +9,8 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 // expect posts a form, or gets the page if form is "". The page must match each pattern, except those
@@ -50,6 +52,7 @@ func (u webUser) edit(path, changes string, patterns ...string) string {
 func faultAt(field string) string { return `name="` + field + `"[^>]*aria-invalid` }
 
 func TestSettingForms(t *testing.T) {
+	ground.Long(t)
 	t.Parallel()
 	o := newLockedOffice(t)
 	admin, clerk := o.signIn(t, "admin", adminPassword), o.signIn(t, "clerk", clerkPassword)
@@ -122,6 +125,7 @@ func TestSettingForms(t *testing.T) {
 }
 
 func TestPersonForm(t *testing.T) {
+	ground.Long(t)
 	t.Parallel()
 	o := newLockedOffice(t)
 	admin := o.signIn(t, "admin", adminPassword)

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 // apiNode calls the HTTP API of one node with a token.
@@ -64,6 +65,7 @@ func (n apiNode) upload(document string) string {
 
 // TestAPIRoutes uses the HTTP API of two nodes, as a client behind a load balancer does.
 func TestAPIRoutes(t *testing.T) {
+	ground.Long(t)
 	t.Parallel()
 	l := newLab(t)
 	l.exchange(t, lineSpeed)

@@ -10,11 +10,13 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib"
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/clientlib/settings"
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 // TestClerkRoams has a clerk submit a fax at one site, find the same faxes, address book
 // and settings at a second, and receive the first site's line events directly from a third.
 func TestClerkRoams(t *testing.T) {
+	ground.Long(t)
 	t.Parallel()
 	l := newLab(t)
 	north := l.initCluster(t, "north", "100", "101")

@@ -40,6 +40,7 @@ func (l *lab) runAtTerminal(t *testing.T, answer string, args ...string) string 
 // TestConsent sends documents with warnings from a script and a terminal, with whole-documents off as
 // after an upgrade. TestSubmissionTable covers the setting of a new cluster.
 func TestConsent(t *testing.T) {
+	ground.Long(t)
 	t.Parallel()
 	l := newLab(t)
 	n := l.initCluster(t, "north") // without lines

@@ -14,6 +14,7 @@ import (
 	"github.com/faxmesh/faxmesh/modem/tiff"
 	"github.com/faxmesh/faxmesh/node/cover"
 	"github.com/faxmesh/faxmesh/node/imaging/lettering"
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 const houseCover = "font 20 bold\ntext {from.company}\nfont 11\nrow To | {to.name}\nrow Date | {date} {time}\nrow Pages | {pages} in all\ntext {comments}\n"
@@ -21,6 +22,7 @@ const houseCover = "font 20 bold\ntext {from.company}\nfont 11\nrow To | {to.nam
 // TestCovers checks that a node renders the configured cover page with the sender's
 // profile, and does not start with an invalid template.
 func TestCovers(t *testing.T) {
+	ground.Long(t)
 	t.Parallel()
 	l := newLab(t)
 	north := l.initCluster(t, "north")

@@ -81,6 +81,7 @@ func (o importOffice) writeTIFF(name string, pages interop.Document) {
 }
 
 func TestImportManifest(t *testing.T) {
+	ground.Long(t)
 	t.Parallel()
 	o, ctx, pages := newImportOffice(t), t.Context(), interop.Scribbles(200, 300)
 	pages[1].Resolution = t4.Standard
@@ -122,6 +123,7 @@ func TestImportManifest(t *testing.T) {
 }
 
 func TestImportAfterAKill(t *testing.T) {
+	ground.Long(t)
 	t.Parallel()
 	const faxes = 300
 	o, manifest := newImportOffice(t), []byte("ID,File,Time,Direction,Account\n")

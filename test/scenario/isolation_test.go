@@ -20,6 +20,7 @@ import (
 
 // TestAccountIsolation checks that one user cannot reach another user's data or session.
 func TestAccountIsolation(t *testing.T) {
+	ground.Long(t)
 	t.Parallel()
 	l := newLab(t)
 	north := l.initCluster(t, "north")

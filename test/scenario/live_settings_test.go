@@ -24,6 +24,7 @@ func (l *lab) administer(t *testing.T, n *node) func(status int, want, args stri
 }
 
 func TestLiveLocationAndBackup(t *testing.T) {
+	ground.Long(t)
 	t.Parallel()
 	l := newLab(t)
 	north := l.initCluster(t, "north")

@@ -30,6 +30,7 @@ func (l *lab) photograph(t *testing.T) string {
 // TestLongCall checks that the commands and the API warn of a long call, that the option which they offer ends the
 // warning, and that a locked option is not offered.
 func TestLongCall(t *testing.T) {
+	ground.Long(t)
 	t.Parallel()
 	l := newLab(t)
 	l.env = []string{"NCFX_WEB_ADDRESS=" + l.ip, "NCFX_WEB_PORT=7480"}

@@ -10,11 +10,13 @@ import (
 	"testing"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 // TestPreviewOfMarks checks that send --preview creates no fax, and shows the pixels that the same
 // command line sends.
 func TestPreviewOfMarks(t *testing.T) {
+	ground.Long(t)
 	t.Parallel()
 	l := newLab(t)
 	north := l.initCluster(t, "north") // without lines, so that the fax stays queued

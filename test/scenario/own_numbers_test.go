@@ -8,10 +8,12 @@ import (
 	"testing"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 // A department's number is unproven until a call arrives. An internal fax is no proof.
 func TestNumbersMoveOneAtATime(t *testing.T) {
+	ground.Long(t)
 	t.Parallel()
 	const number, warning = "+49305550177", "no call has arrived for +49305550177,"
 	l := newLab(t)

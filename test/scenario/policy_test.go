@@ -61,6 +61,7 @@ func (o lockedOffice) refused(t *testing.T, key string, args ...string) {
 // TestLockedClientSettings locks every client setting, and tries to change it by command, file,
 // environment and flag.
 func TestLockedClientSettings(t *testing.T) {
+	ground.Long(t)
 	t.Parallel()
 	o := newLockedOffice(t)
 	host, port, _ := strings.Cut(o.node.clientAddr, ":")
@@ -239,6 +240,7 @@ func TestLockedProfileSettings(t *testing.T) {
 // TestPolicyAtNewNode checks that status reports nodes whose files differ, and that the policy
 // applies at every node, with exceptions for a site.
 func TestPolicyAtNewNode(t *testing.T) {
+	ground.Long(t)
 	t.Parallel()
 	o := newLockedOffice(t)
 	o.policy(t, "lock", "cover.company=Hospital")
@@ -268,6 +270,7 @@ func TestPolicyAtNewNode(t *testing.T) {
 // TestFileRulesAtNewNode checks that a new node copies the rules in the admitting node's files,
 // and that reload and config show tell when the policy overrides a file.
 func TestFileRulesAtNewNode(t *testing.T) {
+	ground.Long(t)
 	t.Parallel()
 	o := newLockedOffice(t)
 	setInUse := func(value string) string {

@@ -106,6 +106,7 @@ func TestDrainMovesWork(t *testing.T) {
 // TestSecondSignalHangsUp stops a node during a call that would last for many minutes. The node
 // is alive but not ready until a second signal ends the call.
 func TestSecondSignalHangsUp(t *testing.T) {
+	ground.Long(t)
 	t.Parallel()
 	l := newLab(t)
 	l.env = []string{"NCFX_TELEPHONE_CALLOWNNUMBERS=1", "NCFX_WEB_ADDRESS=" + l.ip, "NCFX_WEB_PORT=7480", "NCFX_NODE_DRAINLIMIT=3600"}

@@ -15,11 +15,13 @@ import (
 
 	"github.com/faxmesh/faxmesh/clientlib"
 	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 // TestPortsInUse checks that a program whose port is taken exits at once, names the port
 // and its setting, and does not disturb the port's owner.
 func TestPortsInUse(t *testing.T) {
+	ground.Long(t)
 	t.Parallel()
 	l := newLab(t)
 	north := l.initCluster(t, "north")
@@ -64,6 +66,7 @@ func (l *lab) expectAbsent(t *testing.T, name string) {
 // TestWrongDirectories checks that a data directory is bound to one process, one node name
 // and one cluster.
 func TestWrongDirectories(t *testing.T) {
+	ground.Long(t)
 	t.Parallel()
 	l := newLab(t)
 	north := l.initCluster(t, "north")
@@ -86,6 +89,7 @@ func TestWrongDirectories(t *testing.T) {
 // of one of ours. Nodes and clients must reject it, and the real node must be able to
 // return.
 func TestAnotherClustersDirectory(t *testing.T) {
+	ground.Long(t)
 	t.Parallel()
 	ours := newLab(t)
 	north := ours.initCluster(t, "north")
@@ -171,6 +175,7 @@ func resumePinned(t *testing.T, addr string, c *clientlib.Client) error {
 // TestBadJoins checks that used, mistyped, unknown and foreign tokens and a duplicate node
 // name each give a distinct error and have no side effects.
 func TestBadJoins(t *testing.T) {
+	ground.Long(t)
 	t.Parallel()
 	l := newLab(t)
 	north := l.initCluster(t, "north")

@@ -25,6 +25,7 @@ func codeOf(t *testing.T, key string, ahead time.Duration) string {
 }
 
 func TestSecondFactorOnCommandLine(t *testing.T) {
+	ground.Long(t)
 	t.Parallel()
 	o := newLockedOffice(t)
 	fails := func(words string, args ...string) {

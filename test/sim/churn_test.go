@@ -48,7 +48,8 @@ func TestMembershipChurn(t *testing.T) {
 	const comings, between = 10, time.Minute // and as many departures
 	nodes, text := 14, os.Getenv("FAXMESH_SIM_NODES")
 	if text == "" {
-		ground.Long(t, "TestTwelveNodes and TestLeaderLeaves of package cluster")
+		ground.Long(t, "TestLeaderLeaves of package cluster")
+		ground.Bulk(t)
 	} else {
 		var err error
 		if nodes, err = strconv.Atoi(text); err != nil || nodes < 8 {

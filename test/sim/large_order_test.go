@@ -20,6 +20,7 @@ import (
 //
 // FAXMESH_SIM_ORDER sets the number of recipients, up to 10,000.
 func TestLargeOrder(t *testing.T) {
+	ground.Long(t)
 	t.Parallel()
 	ground.Bulk(t)
 	const linesEach = 12

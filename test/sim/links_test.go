@@ -105,6 +105,7 @@ func (w *simCluster) between(a, b string, f func(near, far netip.Addr)) {
 // TestLinkToLeaderLost checks that a site whose link to the leader's site is cut, one-way
 // or intermittent keeps working through a third site, and that each write commits once.
 func TestLinkToLeaderLost(t *testing.T) {
+	ground.Long(t)
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		w, leaders, site := threeSites(t)

@@ -13,6 +13,7 @@ import (
 // TestModelDeadline lets held faxes miss their deadline, in a healthy cluster and while a site is
 // cut off. In random stories, a fax is seldom still waiting at its deadline.
 func TestModelDeadline(t *testing.T) {
+	ground.Long(t)
 	ground.Bulk(t)
 	miss := &action{do: (*world).missDeadline}
 	r := play(t, layouts[0], []step{{action: miss}, {action: &action{do: (*world).cutSite}, where: 1, how: 1}, {action: miss, where: 1}})

@@ -16,6 +16,7 @@ import (
 // TestModelHandover hands drafts to colleagues who leave or are cut off, and deletes the fax of which
 // one is a copy. Once the cluster is whole, every node must name the same holder, and only one.
 func TestModelHandover(t *testing.T) {
+	ground.Long(t)
 	ground.Bulk(t)
 	var story []step
 	for _, do := range []func(*world, step){(*world).recallHanded, (*world).handToLeaver, (*world).receive, (*world).deleteHanded, (*world).handOnIsland} {

@@ -14,6 +14,7 @@ import (
 
 // TestModelImport imports a growing archive again and again, between the steps of a story.
 func TestModelImport(t *testing.T) {
+	ground.Long(t)
 	ground.Bulk(t)
 	var old oldServer
 	var story []step

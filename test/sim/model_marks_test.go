@@ -16,6 +16,7 @@ import (
 // TestModelMarks plays every variant of sendMarked, which random stories seldom do, before and while
 // a site is cut off.
 func TestModelMarks(t *testing.T) {
+	ground.Long(t)
 	ground.Bulk(t)
 	var story []step
 	add := func(do func(*world, step), n int) {

@@ -39,6 +39,7 @@ type storeStory struct {
 }
 
 func TestModelObjectStore(t *testing.T) {
+	ground.Long(t)
 	ground.Bulk(t)
 	for name, story := range map[string]func(storeStory){
 		"outage": storeStory.outage, "cut-off site": storeStory.cutOff, "dead node": storeStory.deadNode,

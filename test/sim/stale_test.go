@@ -15,6 +15,7 @@ import (
 func TestMostStale(t *testing.T) {
 	t.Parallel()
 	ground.Long(t, "the tests of cluster/island")
+	ground.Bulk(t)
 	synctest.Test(t, func(t *testing.T) {
 		w := eight(t)
 		parts := map[string]string{}

@@ -12,11 +12,13 @@ import (
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 // TestStopWhileOthersHang checks that a leader or follower stops within seconds while
 // transfers, requests and proposals to and from unresponsive nodes are in flight.
 func TestStopWhileOthersHang(t *testing.T) {
+	ground.Long(t)
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		w := newSimCluster(t, "n0", "s0")

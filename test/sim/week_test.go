@@ -99,6 +99,7 @@ func (w *week) visit(node string, day, n int) {
 // all data once, and every fax arrived once.
 func TestWeekAsIslands(t *testing.T) {
 	ground.Long(t, "TestThreeIslands of package cluster")
+	ground.Bulk(t)
 	t.Parallel()
 	const days = 7
 	synctest.Test(t, func(t *testing.T) {

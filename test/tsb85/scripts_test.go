@@ -10,6 +10,7 @@ import (
 
 	"github.com/faxmesh/faxmesh/modem"
 	"github.com/faxmesh/faxmesh/modem/status"
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 // minScripts is the least number of scripts in testdata. They cover T.30's rates, retries,
@@ -52,7 +53,7 @@ func TestOwnScripts(t *testing.T) {
 		t.Fatal(err)
 	}
 	played, ends := 0, map[string]bool{}
-	for _, lineName := range []string{"bare", "class1", "t38", "g711"} {
+	for _, lineName := range ground.Size([]string{"bare", "t38"}, []string{"bare", "class1", "t38", "g711"}) {
 		for _, file := range files {
 			t.Run(lineName+" "+strings.TrimSuffix(filepath.Base(file), ".xml"), func(t *testing.T) {
 				var out, errs bytes.Buffer

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/faxmesh/faxmesh/clientlib/phone"
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 // testPlan dials national numbers that start with 0 in Germany, where lengths vary, and others in
@@ -138,7 +139,7 @@ func TestAdditions(t *testing.T) {
 		}, layout)
 	}
 	total, accepted := 0, 0
-	for range 1000 {
+	for range ground.Size(200, 1000) {
 		number := fill(pick("0N0N######", "0N0 N######", "0N0 N## ####", "0N0 N### ####", "0N## N#####", "(0N0) N##-####", "+49 N0 N## ####", "+49N0N######",
 			"0049 N0 N######", "N#######", "N# ## ## ##", "N### ####", "+45 N# ## ## ##", "+45N#######"))
 		words := pick("Results", "Referral for Dr Holm", "case "+fill("N#######"), "letter of "+fill("2026-0N-1#"))

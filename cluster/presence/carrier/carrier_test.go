@@ -103,6 +103,7 @@ func (n *testNode) login(t *testing.T, id int) {
 // With 2% packet loss a change reaches 100 nodes in about a second, and idle traffic stays
 // low. The test uses 30 nodes unless FAXMESH_TEST_FULL=1.
 func TestHundredNodes(t *testing.T) {
+	ground.Long(t)
 	nodes := ground.Size(30, 100)
 	synctest.Test(t, func(t *testing.T) {
 		w := newTestCluster(t, nodes, 0.02)

@@ -209,6 +209,7 @@ func TestPDFPages(t *testing.T) {
 // memory.
 func TestMemory(t *testing.T) {
 	ground.Long(t, "the tests of each format")
+	ground.Bulk(t)
 	const side, most = 6400, 100
 	img := image.NewRGBA(image.Rect(0, 0, side, side))
 	for i := range img.Pix {

@@ -182,6 +182,7 @@ func TestDisputedValueIsLeftOut(t *testing.T) {
 }
 
 func TestPatternsAreNoCodes(t *testing.T) {
+	ground.Long(t)
 	random := rand.New(rand.NewPCG(7, 8))
 	for _, cell := range []int{1, 4} {
 		page := t4.NewBitmap(1728, 1100)

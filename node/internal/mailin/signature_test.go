@@ -81,7 +81,7 @@ func TestMailSignatures(t *testing.T) {
 	drawer := drawing.Open(drawing.Config{Covers: press, Workers: 1, Cache: pdftest.Cache(), Scratch: t.TempDir(), Log: g.Log})
 	defer drawer.Close()
 	random := rand.New(rand.NewPCG(1, 2))
-	for i := range 10 {
+	for i := range ground.Size(1, 10) {
 		for _, program := range []string{"Outlook", "Gmail", "Apple Mail"} {
 			width, height, density := 24+random.IntN(620), 24+random.IntN(620), 1+random.IntN(3)
 			var banner bytes.Buffer

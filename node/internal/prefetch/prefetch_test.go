@@ -15,6 +15,7 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
 	"github.com/faxmesh/faxmesh/cluster/ledger/ledgertest"
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 // The cache follows the faxes, drafts and accounts of the node's users, also across a restart.
@@ -100,6 +101,9 @@ func TestRunFollowsUsersDocuments(t *testing.T) {
 		want("for a user who sees all faxes", "draft new other")
 		must(ledger.DeleteFax{ID: "new", Received: true})
 		want("after deletion", "draft other")
+		if !ground.Full {
+			return // simulating the absence takes seconds
+		}
 		time.Sleep(userLife / 2)
 		users.Note(nurse)
 		time.Sleep(userLife/2 + 2*idleAfter)

@@ -24,6 +24,7 @@ import (
 // With retention on, no bucket of the ledger is larger after ten years than after five. If the
 // activity record is kept forever, only the references to its segments are added.
 func TestLedgerLevelsOff(t *testing.T) {
+	ground.Long(t)
 	ground.Bulk(t)
 	const rounds = 1218 // one every three days
 	for period, perSegment := range map[string][]string{"365d": nil, "0s": {"counts", "docs", "segments"}} {

@@ -127,6 +127,7 @@ func (blankPage) Page(int) (modem.Page, error) {
 // at the training, so each call takes a few seconds.
 func TestCalls(t *testing.T) {
 	ground.Long(t, "package modem/sip places calls in virtual time")
+	ground.Bulk(t)
 	ip := ground.Address(t, "trunk")
 	for i, c := range []struct {
 		known, want station.Media

@@ -13,6 +13,8 @@ import (
 	"testing"
 
 	"go.etcd.io/bbolt"
+
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 func readFile(t *testing.T, path string) []byte {
@@ -36,6 +38,7 @@ func reopened(t *testing.T, file, log []byte) *DB {
 
 // A crash at any point leaves the state that was last visible, or that of the batch being written.
 func TestReplayAfterCrash(t *testing.T) {
+	ground.Long(t)
 	d, want, random := buffered(t, 3<<10), records{}, rand.New(rand.NewPCG(1, 2))
 	appends, flushes := 0, 0
 	for i := range 60 {

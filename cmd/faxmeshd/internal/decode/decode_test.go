@@ -67,6 +67,7 @@ func edit(packets []modem.Packet, change func(i int, p modem.Packet) []modem.Pac
 }
 
 func TestAudio(t *testing.T) {
+	ground.Long(t)
 	for _, o := range []modem.Options{{}, {NoECM: true}, {MaxRate: modem.Ceiling(4800), NoECM: true}} {
 		packets, samples := audioCall(t, o)
 		wantFax(t, "quiet mono", waveFile(samples, [2]float64{0.02, 0.01}), 1)
@@ -113,6 +114,7 @@ func TestT38(t *testing.T) {
 
 // Wherever a file ends, a page is exact or marked as incomplete, and no result is invented.
 func TestTruncated(t *testing.T) {
+	ground.Long(t)
 	for _, o := range []modem.Options{{NoJBIG: true}, {NoECM: true}} {
 		file, partial := capture(t38Call(t, o, t38.Params{}), true), 0
 		for size := 1001; size < len(file); size += 200 {

@@ -50,6 +50,7 @@ func greedy() []hostile {
 // TestHostile checks that malformed and malicious documents render or fail with the right
 // error in time, and do not disturb other documents.
 func TestHostile(t *testing.T) {
+	ground.Long(t)
 	ws := workers(2)
 	whole := pdftest.Document(pdftest.Text("first"), pdftest.Text("second"))
 	good := pdftest.Document(quarter(""))

@@ -50,6 +50,7 @@ func fetched(doc []byte) *remote {
 
 // TestImages checks that eligible images are drawn in Go and match PDFium's rendering.
 func TestImages(t *testing.T) {
+	ground.Long(t)
 	ground.Bulk(t)
 	e, err := newEngine(pdftest.Cache())
 	if err != nil {

@@ -14,6 +14,7 @@ import (
 // TestPatchedModule checks that the patches render text exactly like plain PDFium, at any
 // position and in any colour. Patches that no longer fit must not block an update of PDFium.
 func TestPatchedModule(t *testing.T) {
+	ground.Long(t)
 	ground.Bulk(t)
 	module, err := patchedModule()
 	if err != nil && strings.Contains(err.Error(), "expected checksum") {

@@ -155,6 +155,7 @@ func TestStrips(t *testing.T) {
 // password and later pages render correctly.
 func TestManyPages(t *testing.T) {
 	ground.Long(t, "TestPages")
+	ground.Bulk(t)
 	var black bytes.Buffer
 	z := zlib.NewWriter(&black)
 	z.Write(make([]byte, 7000*7000))

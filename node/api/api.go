@@ -12,6 +12,7 @@ import (
 	"mime"
 	"net/http"
 	"strings"
+	"sync"
 	"unicode/utf8"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
@@ -217,10 +218,10 @@ func Handler(cfg Config) http.Handler {
 			}
 		})
 	}
-	document := Document()
+	document := sync.OnceValue(Document)
 	mux.HandleFunc("GET "+Base+"/openapi.json", func(w http.ResponseWriter, _ *http.Request) {
 		w.Header().Set("Content-Type", "application/json")
-		_, _ = w.Write(document)
+		_, _ = w.Write(document())
 	})
 	mux.HandleFunc(Base+"/", func(w http.ResponseWriter, r *http.Request) {
 		if allowed := allowedMethods(mux, r); allowed != "" {

@@ -21,6 +21,9 @@ type Counter struct {
 // Door returns the test server's request handler for use by a clientconn.Server.
 func (c *Counter) Door() clientconn.Desk { return clientDesk{c} }
 
+// Real returns the server's production desk, against which a front end can be tested.
+func (c *Counter) Real() *desk.Desk { return c.sessionAPI.desk }
+
 // Login opens a session at the node.
 func (c *Counter) Login(ctx context.Context, l fax.Login) (fax.Session, error) {
 	v, err := c.Door().Login(ctx, l)

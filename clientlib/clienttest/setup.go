@@ -157,6 +157,12 @@ func (d *Desk) fault(command string) error {
 	return err
 }
 
+// Apply sets up state that no request creates, such as a failed delivery. It panics if a command fails.
+func (d *Desk) Apply(commands ...ledger.Command) {
+	d.put(commands...)
+	d.flush()
+}
+
 // PutActivity adds an entry to the activity record.
 func (d *Desk) PutActivity(who, what, object string) {
 	d.put(ledger.Note{Activity: fax.Activity{At: fax.At(time.Now()), Who: who, Node: d.first, What: what, Object: object}})

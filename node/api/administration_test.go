@@ -3,56 +3,20 @@ package api
 import (
 	"context"
 	"fmt"
-	"net/http"
+	"slices"
 	"strings"
 	"testing"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/cluster/ledger"
 )
 
 func (o *fakeDesk) note(format string, args ...any) error {
 	o.said = append(o.said, fmt.Sprintf(format, args...))
 	return nil
 }
-func (o *fakeDesk) AccountsAfter(_ context.Context, name string, limit int) ([]fax.Account, error) {
-	all := []fax.Account{{Name: "ana", Rights: fax.MaySend | fax.MayAssign, Own: fax.MaySend, Groups: []string{"desk"}}, {Name: "joel"}}
-	if name == "ana" {
-		all = all[1:]
-	}
-	return all[:min(limit, len(all))], nil
-}
-func (o *fakeDesk) SetRights(_ context.Context, name string, rights fax.Rights) error {
-	return o.note("%s may %s", name, rights)
-}
-func (o *fakeDesk) Groups(context.Context) ([]fax.Group, error) {
-	return []fax.Group{{Name: "Desk", Rights: fax.MayAssign}}, nil
-}
-func (o *fakeDesk) PutGroup(_ context.Context, g fax.Group, isNew bool) error {
-	return o.note("group %s %s new %v", g.Name, g.Rights, isNew)
-}
-func (o *fakeDesk) Departments(context.Context) ([]fax.Department, error) {
-	return []fax.Department{{Name: "Lab", DirectoryGroup: "Staff", SupervisorGroup: "Leads"}}, nil
-}
-func (o *fakeDesk) ReplaceDepartment(_ context.Context, name string, e fax.DepartmentEdit) error {
-	return o.note("department %s of %v with %v at %s; groups given: %t %t", name, e.Members, e.Numbers, *e.Printer, e.DirectoryGroup != nil, e.SupervisorGroup != nil)
-}
 func (o *fakeDesk) PreviewConfiguration(_ context.Context, file []byte, prune bool) ([]fax.ConfigurationChange, error) {
 	return nil, o.note("preview %s, prune %t", file, prune)
-}
-func (o *fakeDesk) PutPlanRule(_ context.Context, r fax.PlanRule) error {
-	return o.note("rule %s %s %s", r.Name, r.Numbers, r.Site)
-}
-func (o *fakeDesk) PutRoute(_ context.Context, r fax.Route) error {
-	return o.note("route %q of %q to %v", r.Number, r.Caller, r.Accounts)
-}
-func (o *fakeDesk) BlockNumber(_ context.Context, number, why string) error {
-	return o.note("never %s: %s", number, why)
-}
-func (o *fakeDesk) SetClusterSetting(_ context.Context, name, value string) error {
-	return o.note("%s is %s", name, value)
-}
-func (o *fakeDesk) NewToken(_ context.Context, uses, hours int) (string, error) {
-	return "fxm1-abc", o.note("token %d %d", uses, hours)
 }
 func (o *fakeDesk) EndSessions(_ context.Context, who, reason string) (int, error) {
 	return 1, o.note("out %s: %s", who, reason)
@@ -99,21 +63,7 @@ func TestOperations(t *testing.T) {
 		code               int
 		said               string
 	}{
-		{"PUT", "/accounts/ana/rights", `{"rights":"send, see-all"}`, 204, "ana may send,see-all"},
-		{"PUT", "/accounts/ana/rights", `{"rights":"fly"}`, 422, ""},
-		{"PUT", "/accounts/ana/rights", "", 422, ""},
-		{"PUT", "/groups/desk", `{"rights":"none"}`, 204, "group desk none new false"},
-		{"PUT", "/groups/night%20shift", `{"rights":"send"}`, 204, "group night shift send new true"},
-		{"PUT", "/departments/wards", `{"members":["joel"],"numbers":["0301"],"printer":"ward"}`, 204, "department wards of [joel] with [0301] at ward; groups given: false false"},
-		{"PUT", "/departments/lab", `{"supervisor_group":""}`, 204, "department lab of [] with [] at ; groups given: false true"},
 		{"POST", "/configuration/preview?prune=1", "rules: []", 200, "preview rules: [], prune true"},
-		{"PUT", "/dialplan/denmark", `{"numbers":"+45","site":"Copenhagen","busy":-1}`, 204, "rule denmark +45 Copenhagen"},
-		{"PUT", "/routes/*", `{"accounts":["ana"]}`, 204, `route "" of "" to [ana]`},
-		{"PUT", "/routes/0301", `{}`, 422, ""},
-		{"DELETE", "/routes/+4930?caller=0401", "", 204, `route "+4930" of "0401" to []`},
-		{"PUT", "/blocked/0900*", `{"why":"dear"}`, 204, "never 0900*: dear"},
-		{"PUT", "/settings/call-own-numbers", `{"value":"*"}`, 204, "call-own-numbers is *"},
-		{"POST", "/tokens", `{"uses":2}`, 200, "token 2 24"},
 		{"DELETE", "/sessions/ana?reason=painting", "", 204, "out ana: painting"},
 		{"POST", "/messages", `{"all":true,"text":"hello"}`, 200, "tell [] true hello"},
 		{"GET", "/activity?who=ana&until=5&limit=3", "", 200, "activity of ana until 5, 3 at most"},
@@ -132,15 +82,53 @@ func TestOperations(t *testing.T) {
 	}
 }
 
-// The account list can be paged with its cursor.
-func TestAccountList(t *testing.T) {
-	o := &fakeDesk{}
-	code, got := request(t, o, "GET", "/accounts?limit=1", "")
-	first := got["items"].([]any)[0].(map[string]any)
-	if code != http.StatusOK || got["next"] != "ana" || first["rights"] != "send,assign" || first["own_rights"] != "send" {
-		t.Fatalf("%d, %v", code, got)
+func TestAccountsAndGroups(t *testing.T) {
+	c := newCluster(t)
+	c.AddPerson("ada", "right", 0)
+	c.administer("PUT /accounts/ada/rights", `{"rights":"send, see-all"}`, 204)
+	c.call(c.admin, "PUT /accounts/ada/rights", `{"rights":"fly"}`, 422)
+	c.call(c.admin, "PUT /accounts/ada/rights", "", 422)
+	c.administer("PUT /groups/Night%20shift", `{"rights":"assign"}`, 204)
+	c.administer("PUT /accounts/ada/groups", `{"groups":["Night shift"]}`, 204)
+	c.call(c.clerk, "GET /accounts", "", 403)
+	c.shows("/accounts?limit=1", `{"items":[{"rights":"send,assign,see-all","own_rights":"send,see-all"}],"next":"ada"}`)
+	c.shows("/accounts?limit=5&after=ada", `{"items":[{"name":"admin"},{"name":"clerk"}],"next":""}`)
+	c.administer("PUT /groups/night%20shift", `{"rights":"none"}`, 204)
+	c.shows("/accounts?limit=1", `{"items":[{"rights":"send,see-all"}]}`)
+}
+
+// A PUT replaces a department, but keeps the directory groups that it does not name.
+func TestDepartments(t *testing.T) {
+	c := newCluster(t)
+	c.administer("PUT /departments/Lab", `{"directory_group":"Staff","supervisor_group":"Leads"}`, 204)
+	c.administer("PUT /departments/lab", `{"members":["clerk"],"numbers":["0301"],"printer":"ward"}`, 204)
+	c.shows("/departments", `{"items":[{"members":["clerk"],"numbers":["0301"],"printer":"ward","directory_group":"Staff","supervisor_group":"Leads"}]}`)
+	c.administer("PUT /departments/lab", `{"supervisor_group":""}`, 204)
+	c.shows("/departments", `{"items":[{"members":[],"numbers":[],"printer":"","directory_group":"Staff","supervisor_group":null}]}`)
+}
+
+func TestRulesAndSettings(t *testing.T) {
+	c := newCluster(t)
+	c.Apply(ledger.PutNode{Node: fax.Node{Name: "south", Site: "Copenhagen", Fingerprint: strings.Repeat("5", 64), Knows: ledger.Newest}})
+	c.administer("PUT /dialplan/denmark", `{"numbers":"+45*","site":"Copenhagen","busy":-1}`, 204)
+	c.shows("/dialplan", `{"items":[{"name":"denmark","numbers":"+45*","site":"Copenhagen","busy":-1}]}`)
+
+	c.administer("PUT /routes/*", `{"accounts":["clerk"]}`, 204)
+	c.call(c.admin, "PUT /routes/0301", `{}`, 422)
+	c.administer("PUT /routes/+4930*?caller=0401", `{"accounts":["admin"]}`, 204)
+	c.shows("/routes", `{"items":[{"number":"","caller":null,"accounts":["clerk"]},{"number":"+4930*","caller":"0401"}]}`)
+	c.administer("DELETE /routes/+4930*?caller=0401", "", 204)
+	c.shows("/routes", `{"items":[{"accounts":["clerk"]}]}`)
+
+	c.administer("PUT /blocked/0900*", `{"why":"dear"}`, 204)
+	c.shows("/blocked", `{"items":[{"number":"0900*","why":"dear"}]}`)
+
+	c.administer("PUT /settings/call-own-numbers", `{"value":"*"}`, 204)
+	all, err := c.admin.ClusterSettings(t.Context())
+	if !slices.ContainsFunc(all, func(s fax.ClusterSetting) bool { return s.Name == "call-own-numbers" && s.Value == "*" }) {
+		t.Errorf("the settings are %+v, %v", all, err)
 	}
-	if _, got = request(t, o, "GET", "/accounts?limit=5&after=ana", ""); got["next"] != "" || len(got["items"].([]any)) != 1 {
-		t.Errorf("the end: %v", got)
+	if token, _ := c.administer("POST /tokens", `{"uses":2}`, 200)["token"].(string); !strings.HasSuffix(token, "-2-24") {
+		t.Errorf("the join token %q is not for 2 uses within 24 hours", token)
 	}
 }

@@ -66,13 +66,13 @@ func (o *fakeDesk) Commit(context.Context, string) error { o.done = true; return
 func (o *fakeDesk) Leave()                               {}
 
 // request sends an authenticated request and returns the status and decoded response.
-func request(t *testing.T, o *fakeDesk, method, path, body string, header ...string) (int, map[string]any) {
+func request(t *testing.T, v Visit, method, path, body string, header ...string) (int, map[string]any) {
 	t.Helper()
 	h := Handler(Config{NewID: func() string { return "new" }, Log: slog.New(slog.DiscardHandler), Who: func(r *http.Request) (Visit, error) {
 		if r.Header.Get("Authorization") != "Bearer good" {
 			return nil, fax.Errorf(fax.BadLogin, "show an API token")
 		}
-		return o, nil
+		return v, nil
 	}})
 	r := httptest.NewRequest(method, Base+path, strings.NewReader(body))
 	r.Header.Set("Authorization", "Bearer good")

@@ -1,58 +1,33 @@
 package api
 
 import (
-	"context"
-	"net/http"
-	"slices"
 	"testing"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 )
 
-func (o *fakeDesk) MailAccounts(context.Context) ([]fax.MailAccount, error) {
-	return []fax.MailAccount{{Account: "Eva", Address: "old@example.com", Notify: []string{"received"}, Link: true}}, nil
-}
-
-func (o *fakeDesk) PutMailAccount(_ context.Context, m fax.MailAccount) error {
-	return o.note("%s %q %v %t", m.Account, m.Address, m.Notify, m.Link)
-}
-
 func TestMailAccounts(t *testing.T) {
-	o := &fakeDesk{}
-	for _, c := range []struct {
-		method, body string
-		want         int
-	}{
-		{"PUT", `{"address":"eva@example.com","notify":["sent"],"link":true}`, http.StatusNoContent},
-		{"PUT", `{"link":true}`, http.StatusUnprocessableEntity}, // must not remove the address
-		{"PATCH", `{"address":"new@example.com"}`, http.StatusNoContent},
-		{"PATCH", `{"notify":[],"link":false}`, http.StatusNoContent},
-		{"PATCH", `{"address":""}`, http.StatusUnprocessableEntity},
-		{"DELETE", "", http.StatusNoContent},
-	} {
-		if code, got := request(t, o, c.method, "/mail/accounts/eva", c.body); code != c.want {
-			t.Errorf("%+v: %d, %v", c, code, got)
-		}
-	}
-	if want := []string{`eva "eva@example.com" [sent] true`, `Eva "new@example.com" [received] true`, `Eva "old@example.com" [] false`, `eva "" [] false`}; !slices.Equal(o.said, want) {
-		t.Errorf("the desk got %q", o.said)
-	}
-}
-
-func (o *fakeDesk) PasswordRules(context.Context) (fax.PasswordRules, error) {
-	return fax.PasswordRules{MinLength: 14, MaxAge: 90, Previous: 5}, nil
-}
-
-func (o *fakeDesk) SetPasswordRules(_ context.Context, r fax.PasswordRules) error {
-	return o.note("%v", r)
+	c := newCluster(t)
+	c.AddPerson("Eva", "right", fax.Individual)
+	c.administer("PUT /mail/accounts/eva", `{"address":"eva@example.com","notify":["sent"],"link":true}`, 204)
+	c.call(c.admin, "PUT /mail/accounts/eva", `{"link":true}`, 422) // must not remove the address
+	c.shows("/mail/accounts", `{"items":[{"account":"Eva","address":"eva@example.com","notify":["sent"],"link":true}]}`)
+	c.administer("PATCH /mail/accounts/eva", `{"address":"new@example.com"}`, 204)
+	c.shows("/mail/accounts", `{"items":[{"address":"new@example.com","notify":["sent"],"link":true}]}`)
+	c.administer("PATCH /mail/accounts/eva", `{"notify":[],"link":false}`, 204)
+	c.call(c.admin, "PATCH /mail/accounts/eva", `{"address":""}`, 422)
+	c.shows("/mail/accounts", `{"items":[{"address":"new@example.com","notify":[],"link":null}]}`)
+	c.administer("DELETE /mail/accounts/eva", "", 204)
+	c.shows("/mail/accounts", `{"items":[]}`)
 }
 
 func TestPasswordRules(t *testing.T) {
-	o := &fakeDesk{}
-	request(t, o, "PATCH", "/password-rules", `{"max_days":0}`)
-	request(t, o, "PATCH", "/password-rules", `{}`)
-	request(t, o, "PUT", "/password-rules", `{"previous":1}`)
-	if want := []string{"{14 0 5}", "{14 90 5}", "{0 0 1}"}; !slices.Equal(o.said, want) {
-		t.Errorf("the desk got %q", o.said)
-	}
+	c := newCluster(t)
+	c.administer("PUT /password-rules", `{"min_length":14,"max_days":90,"previous":5}`, 204)
+	c.administer("PATCH /password-rules", `{}`, 204)
+	c.shows("/password-rules", `{"min_length":14,"max_days":90,"previous":5}`)
+	c.administer("PATCH /password-rules", `{"max_days":0}`, 204)
+	c.shows("/password-rules", `{"min_length":14,"max_days":0,"previous":5}`)
+	c.administer("PUT /password-rules", `{"previous":1}`, 204)
+	c.shows("/password-rules", `{"min_length":0,"max_days":0,"previous":1}`)
 }

@@ -1,41 +1,24 @@
 package web
 
 import (
-	"context"
 	"net/http"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/cluster/ledger"
 )
-
-type alarmDesk struct {
-	*fakeDesk
-	alarms []fax.Alarm
-}
-
-func (d *alarmDesk) Alarms(context.Context) ([]fax.Alarm, error) { return d.alarms, nil }
-
-func (d *alarmDesk) AcknowledgeAlarm(_ context.Context, id string) error {
-	for i := range d.alarms {
-		if d.alarms[i].ID == id {
-			d.alarms[i].Acknowledged, d.alarms[i].AcknowledgedBy = 3, "chief"
-		}
-	}
-	return nil
-}
 
 // An alarm is listed until it has both ended and been acknowledged.
 func TestAlarmsArePresented(t *testing.T) {
-	disk := fax.AlarmSource{Kind: fax.AlarmDisk}
-	d := &alarmDesk{&fakeDesk{rights: fax.MayAdminister}, []fax.Alarm{
-		{AlarmRef: fax.AlarmRef{ID: "a1", AlarmSource: disk}, Text: "the disk is slow", Started: 1, Count: 2},
-		{AlarmRef: fax.AlarmRef{ID: "a2", AlarmSource: disk}, Text: "the disk is full", Started: 1, Ended: 2},
-	}}
-	s := New(Config{Desk: fakeLogin{d}, Node: "north", Scratch: t.TempDir(), NewID: func() string { return "id1" }})
-	defer s.Close()
-	b := &browser{t: t, handler: s.Handler()}
-	b.signIn()
+	c := newCluster(t)
+	disk := func(id, node, text string) ledger.Command {
+		return ledger.SetAlarm{Source: fax.AlarmSource{Kind: fax.AlarmDisk, Node: node}, Text: text, ID: id, Node: "north", At: fax.At(time.Now())}
+	}
+	c.Apply(disk("a1", "north", "the disk is slow"), disk("a1", "north", ""), disk("a1", "north", "the disk is slow"),
+		disk("a2", "south", "the disk is full"), disk("a2", "south", ""))
+	b := c.browser(fax.Administrator)
 	page := b.get("/admin").Body.String()
 	if !strings.Contains(page, "the disk is slow (2 times)") || strings.Count(page, ">Acknowledge<") != 2 || strings.Contains(page, "/fax/a1") {
 		t.Errorf("before the acknowledgements:\n%s", page)
@@ -51,7 +34,7 @@ func TestAlarmsArePresented(t *testing.T) {
 		}
 	}
 	page = b.get("/admin").Body.String()
-	if !strings.Contains(page, ">chief<") || strings.Contains(page, "the disk is full") || strings.Contains(page, ">Acknowledge<") {
+	if !strings.Contains(page, ">clerk</td>") || strings.Contains(page, "the disk is full") || strings.Contains(page, ">Acknowledge<") {
 		t.Errorf("after the acknowledgements:\n%s", page)
 	}
 }

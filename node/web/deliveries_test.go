@@ -1,54 +1,47 @@
 package web
 
 import (
-	"context"
 	"html"
 	"net/http"
 	"strings"
 	"testing"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/cluster/ledger"
 )
 
-func (c *adminDesk) FindDeliveries(context.Context, fax.DeliveryFilter) ([]fax.Delivery, error) {
-	e := fax.Event{Kind: fax.EventReceived, Fax: "delivered", At: 1e12}
-	return []fax.Delivery{
-		{ID: "d1", Event: e, Target: fax.Target{Kind: fax.KindMail, Address: hostile}, Node: "north", Ended: 1, Failed: true, Text: "no such user"},
-		{ID: "d2", Event: e, Target: fax.Target{Kind: fax.KindFolder, Address: "lab"}},
-	}, c.may()
-}
-
-func (c *adminDesk) LookUpFax(_ context.Context, id string) (*fax.ReceivedFax, *fax.Job, error) {
-	if id != "delivered" {
-		return nil, nil, nil
+// delivery returns the only delivery that matches f.
+func (c *testCluster) delivery(f fax.DeliveryFilter) fax.Delivery {
+	c.t.Helper()
+	found := must(c.admin.FindDeliveries(c.t.Context(), f))(c.t)
+	if len(found) != 1 {
+		c.t.Fatalf("the deliveries for %+v are %+v", f, found)
 	}
-	return &fax.ReceivedFax{ID: id, Name: "Laboratory"}, nil, nil
+	return found[0]
 }
-
-func (c *adminDesk) RepeatDelivery(_ context.Context, id string, to fax.Target) error {
-	return c.keep(strings.TrimSpace("repeat " + id + " " + to.String()))
-}
-
-func (c *adminDesk) CancelDelivery(_ context.Context, id string) error { return c.keep("cancel " + id) }
 
 func TestDeliveriesPage(t *testing.T) {
-	b, c := openAdminDesk(t, fax.MayAdminister)
-	page := b.get("/admin/deliveries?redirect=d2").Body.String()
-	for _, want := range []string{html.EscapeString(hostile), "received (Fax from Laboratory)", "Failed. No such user.", "No running node is configured for this folder.", "Redirect the delivery to folder lab"} {
-		if !strings.Contains(page, want) || strings.Contains(page, hostile) {
+	c := newCluster(t)
+	to := func(kind string) fax.Delivery { return c.delivery(fax.DeliveryFilter{Kind: kind}) }
+	c.PutReceived(fax.ReceivedFax{ID: "f1", Name: "Laboratory", At: 1e12, Fax: fax.Document{Pages: 1},
+		Targets: []fax.Target{{Kind: fax.KindMail, Address: markupName + "@example.org"}, {Kind: fax.KindFolder, Address: "lab"}}}, []byte("pages"))
+	mail, folder := to(fax.KindMail).ID, to(fax.KindFolder).ID
+	c.Apply(ledger.SettleDelivery{ID: mail, Outcome: ledger.Outcome{Node: "north", At: 1e12, Failed: true, Text: "no such user"}},
+		ledger.MoveDeliveries{IDs: []string{folder}, From: "north"})
+	b := c.browser(fax.Administrator)
+	page := b.get("/admin/deliveries?redirect=" + folder).Body.String()
+	for _, want := range []string{html.EscapeString(markupName), "received (Fax from Laboratory)", "Failed. No such user.", "No running node is configured for this folder.", "Redirect the delivery to folder lab"} {
+		if !strings.Contains(page, want) || unescaped(page) {
 			t.Errorf("the page lacks %q, or has a script", want)
 		}
 	}
-	for _, x := range [][3]string{
-		{"repeat", "id=d1", "repeat d1"},
-		{"cancel", "id=d1", "cancel d1"},
-		{"redirect", "redirect=d2&kind=printer&address=south/hall", "repeat d2 printer south/hall"},
-	} {
-		if w := b.post("/admin/deliveries/"+x[0], fields(x[1])); w.Code != http.StatusSeeOther || c.put != x[2] {
-			t.Errorf("%s: %d, %v", x[0], w.Code, c.put)
-		}
-	}
-	if w := b.post("/admin/deliveries/redirect", fields("redirect=d2&kind=printer&address=-o")); w.Code != http.StatusUnprocessableEntity || !strings.Contains(w.Body.String(), `value="-o"`) {
+	b.submit("/admin/deliveries/repeat", "id="+mail)
+	equal(t, to(fax.KindMail).State(), fax.DeliveryPending)
+	b.submit("/admin/deliveries/cancel", "id="+mail)
+	equal(t, to(fax.KindMail).State(), fax.DeliveryCancelled)
+	b.submit("/admin/deliveries/redirect", "redirect="+folder+"&kind=printer&address=north/hall")
+	equal(t, to(fax.KindPrinter).Target.String(), "printer north/hall")
+	if w := b.post("/admin/deliveries/redirect", fields("redirect="+folder+"&kind=printer&address=-o")); w.Code != http.StatusUnprocessableEntity || !strings.Contains(w.Body.String(), `value="-o"`) {
 		t.Errorf("a bad address gets %d, or the form loses it", w.Code)
 	}
 }

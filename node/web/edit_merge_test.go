@@ -45,6 +45,8 @@ func TestMergeEdit(t *testing.T) {
 
 // Each edit form carries its loaded values, and its handler compares them with the record.
 func TestEditFormsDetectChanges(t *testing.T) {
+	cluster := withRules(t)
+	b := cluster.browser(fax.MayAdminister)
 	for _, c := range []struct{ page, action, field string }{
 		{"/admin/routes?department=Wards", "/admin/routes/department", "members"},
 		{"/admin/routes?number=0301&caller=", "/admin/routes/route", "accounts"},
@@ -52,7 +54,6 @@ func TestEditFormsDetectChanges(t *testing.T) {
 		{"/admin/routes?rule=" + url.QueryEscape(everyField.Name), "/admin/routes/rule", "accounts"},
 		{"/admin/dialling?change=last", "/admin/dialling/rule", "numbers"},
 	} {
-		b, desk := openAdminDesk(t, fax.MayAdminister)
 		m := regexp.MustCompile(`action="` + c.action + `".*name="loaded" value="([^"]+)"`).FindStringSubmatch(b.get(c.page).Body.String())
 		if m == nil {
 			t.Fatalf("%s has no loaded values", c.page)
@@ -61,8 +62,8 @@ func TestEditFormsDetectChanges(t *testing.T) {
 		typed.Set(c.field, "older")
 		typed = withLoaded(typed)
 		typed.Set(c.field, "mine")
-		if w := b.post(c.action, typed); w.Code != http.StatusConflict || desk.put != nil {
-			t.Errorf("%s: status %d, saved %v", c.action, w.Code, desk.put)
+		if w, saved := b.post(c.action, typed), cluster.changes(); w.Code != http.StatusConflict || saved != "" {
+			t.Errorf("%s: status %d, saved %v", c.action, w.Code, saved)
 		}
 	}
 }

@@ -41,7 +41,7 @@ func (d *pagesDesk) ReceivedFax(ctx context.Context, id string) (fax.ReceivedFax
 }
 
 // signedInAt returns a browser that is signed in to a server with the given desk.
-func signedInAt(t *testing.T, d fakeLogin) *browser {
+func signedInAt(t *testing.T, d Desk) *browser {
 	s := New(Config{Desk: d, Node: "north", Scratch: t.TempDir(), NewID: func() string { return "id" }})
 	t.Cleanup(func() { _ = s.Close() })
 	b := &browser{t: t, handler: s.Handler()}

@@ -1,10 +1,9 @@
 package web
 
 import (
-	"context"
-	"fmt"
 	"html"
 	"net/http"
+	"net/netip"
 	"net/url"
 	"slices"
 	"strings"
@@ -12,108 +11,79 @@ import (
 	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/cluster/ledger"
+	"github.com/faxmesh/faxmesh/node/desk"
 )
 
-// accountDesk is a fakeDesk with accounts. It records the calls that change them.
-type accountDesk struct {
-	*fakeDesk
-	accounts []fax.Account
-	online   []fax.Online
-	done     []string
+// withPeople returns a cluster with several accounts, and a session of joel.
+func withPeople(t *testing.T) (*testCluster, *desk.Visit) {
+	c, ctx := newCluster(t), t.Context()
+	c.AddPerson("joel", testPassword, fax.MaySend)
+	c.AddPerson("joel & mina", testPassword, 0)
+	c.Expire("joel & mina")
+	c.Apply(ledger.AddAccount{Account: fax.Account{Name: "walk-in", Visitor: true, Created: fax.At(time.Now())}, Hash: "unused", Node: "north"})
+	c.setUp(c.admin.PutGroup(ctx, fax.Group{Name: markupName, Rights: fax.MaySeeReceived}, true), c.admin.SetGroups(ctx, "joel", []string{markupName}))
+	joel := must(c.login(fax.Login{Account: "Joel", Password: testPassword, Remote: netip.MustParseAddrPort("192.0.2.7:99"), Client: hostile}))(t)
+	joel.Stay(idleClient{})
+	t.Cleanup(func() { joel.Close(false) })
+	return c, joel
 }
 
-func (s *accountDesk) may() error {
-	a := s.Session()
-	if !a.Rights.Has(fax.MayAdminister) {
-		return fax.Errorf(fax.NotAllowed, "the account %s may not do this", a.Account)
-	}
-	return nil
-}
-func (s *accountDesk) do(format string, args ...any) error {
-	if err := s.may(); err != nil {
-		return err
-	}
-	s.done = append(s.done, fmt.Sprintf(format, args...))
-	return nil
-}
-func (s *accountDesk) Accounts(_ context.Context) ([]fax.Account, error) {
-	return slices.Clone(s.accounts), s.may()
-}
-func (s *accountDesk) Groups(_ context.Context) ([]fax.Group, error) {
-	return []fax.Group{{Name: "individual", Rights: fax.Individual, Standing: true}, {Name: "Night", Rights: fax.MaySeeAll}}, s.may()
-}
-func (s *accountDesk) Sessions(_ context.Context) ([]fax.Online, error) {
-	return s.online, s.may()
-}
-func (s *accountDesk) AddAccount(_ context.Context, name, password string, rights fax.Rights) error {
-	if len(password) < 8 {
-		return fax.Errorf(fax.Invalid, "the password has less than 8 characters")
-	}
-	return s.do("add %s %s %s", name, password, rights)
-}
-func (s *accountDesk) AddAccountWithTemporaryPassword(ctx context.Context, name, password string, rights fax.Rights) error {
-	return s.AddAccount(ctx, name, password+" (temporary)", rights)
-}
-func (s *accountDesk) Departments(context.Context) ([]fax.Department, error) { return nil, nil }
-func (s *accountDesk) DropAccount(_ context.Context, name string) error {
-	return s.do("drop %s", name)
-}
-func (s *accountDesk) SetRights(_ context.Context, name string, rights fax.Rights) error {
-	return s.do("rights %s %s", name, rights)
-}
-func (s *accountDesk) ResetPassword(_ context.Context, name, password string, must, tokens bool) error {
-	if len(password) >= 64 {
-		password = "long"
-	}
-	return s.do("password %s %s %v %v", name, password, must, tokens)
-}
-func (s *accountDesk) Unlock(_ context.Context, name string) error {
-	return s.do("unlock %s", name)
-}
-func (s *accountDesk) EndSessions(_ context.Context, who, _ string) (int, error) {
-	return 1, s.do("end %s", who)
-}
-func (s *accountDesk) Activity(_ context.Context, f fax.ActivityFilter) ([]fax.Activity, uint64, error) {
-	if f.Before != 0 {
-		return []fax.Activity{{Who: "joel/nightly", At: fax.At(time.Now().AddDate(-1, 0, 0))}}, 0, s.may()
-	}
-	if f.Account != "" && fax.Fold(f.Account) != "ana" {
-		return nil, 7, s.may()
-	}
-	return []fax.Activity{{Who: "Ana", At: fax.At(time.Now())}}, 7, s.may()
-}
+// idleClient keeps a session online, and ignores its events.
+type idleClient struct{}
 
-func openAccountDesk(t *testing.T, rights fax.Rights) (*browser, *accountDesk) {
-	o := &accountDesk{fakeDesk: &fakeDesk{rights: rights}, accounts: []fax.Account{
-		{Name: "ana", Rights: fax.Administrator, Own: fax.Administrator}, {Name: "clerk", Rights: fax.MayAdminister}, {Name: "joel & mina", MustChange: true},
-		{Name: "joel", Rights: fax.MaySend | fax.MaySeeReceived, Own: fax.MaySend, Groups: []string{hostile}}, {Name: "guest", Visitor: true},
-	}, online: []fax.Online{{ID: "s", Account: "clerk", Client: clientName}, {ID: "s2", Account: "Joel", Remote: "192.0.2.7:99", Client: hostile}}}
-	s := New(Config{Desk: fakeLogin{o}, Node: "north", Scratch: t.TempDir(), NewID: func() string { return "id1" }})
-	t.Cleanup(func() {
-		if err := s.Close(); err != nil {
-			t.Error(err)
+func (idleClient) Push([]fax.Event) error    { return nil }
+func (idleClient) Changed(fax.Changed) error { return nil }
+func (idleClient) Warn(fax.Notice) error     { return nil }
+func (idleClient) End(error)                 {}
+
+// sessionOf returns the ID of an account's session, or "" if it is not online.
+func (c *testCluster) sessionOf(account string) string {
+	for _, s := range must(c.admin.Sessions(c.t.Context()))(c.t) {
+		if s.Account == account {
+			return s.ID
 		}
-	})
-	b := &browser{t: t, handler: s.Handler()}
-	b.signIn()
-	return b, o
+	}
+	return ""
+}
+
+// account returns the named account, or the zero value.
+func (c *testCluster) account(name string) fax.Account {
+	for _, a := range must(c.admin.Accounts(c.t.Context()))(c.t) {
+		if a.Name == name {
+			return a
+		}
+	}
+	return fax.Account{}
 }
 
 func TestPeople(t *testing.T) {
-	b, _ := openAccountDesk(t, fax.MayAdminister)
+	cluster, joel := withPeople(t)
+	session := joel.Session().ID
+	login := func(who string, at time.Time) ledger.Command {
+		return ledger.Note{Activity: fax.Activity{At: fax.At(at), Who: who, Node: "north", What: "login"}}
+	}
+	// The last login of joel is by a token, and on the second page of the activity record.
+	cluster.Apply(login("joel/nightly", time.Now().AddDate(-1, 0, 0)))
+	cluster.Apply(slices.Repeat([]ledger.Command{login("Ana", time.Now())}, ledger.MaxList)...)
+	b := cluster.browser(fax.MayAdminister)
+	own := cluster.sessionOf("clerk")
+	if own == "" {
+		t.Fatal("the browser's session is not listed")
+	}
 	year := time.Now().AddDate(-1, 0, 0).Format("2006")
 	for _, c := range []struct {
 		path string
 		has  []string
 		not  []string
 	}{
-		{"/admin/people", []string{"Everything", "Send faxes; read all received faxes.", "Password change required", "Visitor", "never", year, "192.0.2.7", `value="s2"`, `/admin/person?name=joel+%26+mina"`}, []string{`name="session" value="s"`}},
-		{"/admin/people?search=JOEL", []string{"joel"}, []string{"guest"}},
-		{"/admin/people?from=4", []string{"guest"}, []string{"Everything"}},
-		{"/admin/person?name=JOEL", []string{`name="right" value="1" checked`, year, `value="s2"`, "/admin/person/block", "/admin/person/offboard"}, []string{`name="right" value="2" checked`}},
+		{"/admin/people", []string{"Everything", "Send faxes; read all received faxes.", "Password change required", "Visitor", "never", year, "192.0.2.7", `value="` + session + `"`, `/admin/person?name=joel+%26+mina"`}, []string{`name="session" value="` + own + `"`}},
+		{"/admin/people?search=JOEL", []string{"joel"}, []string{"walk-in"}},
+		{"/admin/people?from=4", []string{"walk-in"}, []string{"Everything"}},
+		{"/admin/person?name=JOEL", []string{`name="right" value="1" checked`, year, `value="` + session + `"`, "/admin/person/block", "/admin/person/offboard"}, []string{`name="right" value="2" checked`}},
 		{"/admin/person?name=joel&done=lock", []string{"Account locked."}, nil},
 		{"/admin/person?name=clerk", []string{"your own account"}, []string{"/admin/person/block", "/admin/person/delete"}},
-		{"/admin/person?name=guest", []string{"/admin/person/delete"}, []string{"/admin/person/block", "/admin/person/password", `id="person"`}},
+		{"/admin/person?name=walk-in", []string{"/admin/person/delete"}, []string{"/admin/person/block", "/admin/person/password", `id="person"`}},
 	} {
 		w := b.get(c.path)
 		page := html.UnescapeString(w.Body.String())
@@ -127,7 +97,7 @@ func TestPeople(t *testing.T) {
 				t.Errorf("%s has %q", c.path, not)
 			}
 		}
-		if strings.Contains(w.Body.String(), hostile) {
+		if unescaped(w.Body.String()) {
 			t.Errorf("%s: text of people is part of the page", c.path)
 		}
 	}
@@ -136,32 +106,57 @@ func TestPeople(t *testing.T) {
 	}
 }
 
-var personForms = []struct {
-	path string
-	form url.Values
-	to   string
-	done string
-}{
-	{"/admin/people", url.Values{"name": {" mina "}, "password": {"long enough"}, "right": {"1", "2"}}, "/admin/person?name=mina", "add mina long enough send,see-received"},
-	{"/admin/people", url.Values{"name": {"mina"}, "password": {"long enough"}, "must": {"on"}}, "/admin/person?name=mina", "add mina long enough (temporary) none"},
-	{"/admin/person/rights", url.Values{"name": {"joel"}, "right": {"1", "x", "4294967295"}}, "/admin/person?name=joel&done=rights", "rights joel " + fax.Known.String()},
-	{"/admin/person/password", url.Values{"name": {"joel"}, "password": {"long enough"}}, "/admin/person?name=joel&done=password", "password joel long enough false false"},
-	{"/admin/person/lock", url.Values{"name": {"joel"}}, "/admin/person?name=joel&done=lock", "password joel long true true"},
-	{"/admin/person/unlock", url.Values{"name": {"joel"}}, "/admin/person?name=joel&done=unlock", "unlock joel"},
-	{"/admin/person/delete", url.Values{"name": {"joel"}}, "/admin/people", "drop joel"},
-	{"/admin/session", url.Values{"session": {"s2"}, "to": {"/admin/people"}}, "/admin/people", "end s2"},
+// A personChange is a form that changes an account.
+type personChange struct {
+	path, form string
+	to         string      // where the browser is sent
+	recorded   string      // see testCluster.changes
+	applied    func() bool // checks the details that the record lacks
+}
+
+// personChanges returns forms for the cluster of withPeople, to be submitted in order.
+func personChanges(c *testCluster, joel *desk.Visit) []personChange {
+	ctx, session := c.t.Context(), joel.Session().ID
+	must(joel.NewAPIToken(ctx, fax.APIToken{Name: "nightly", Scopes: fax.ScopeSend}))(c.t)
+	hasToken := func() bool { return len(must(c.admin.APITokens(ctx, "joel"))(c.t)) > 0 }
+	admits := func(name, newPassword string) bool {
+		_, err := c.login(fax.Login{Account: name, Password: "long enough", New: newPassword})
+		return err == nil
+	}
+	return []personChange{
+		{"/admin/session", "to=/admin/people&session=" + session, "/admin/people", "end-session " + session,
+			func() bool { _, err := joel.Account(); return err != nil }},
+		{"/admin/people", "name=+mina+&password=long+enough&right=1&right=2", "/admin/person?name=mina", "add-account mina",
+			func() bool { return c.account("mina").Own == fax.MaySend|fax.MaySeeReceived && admits("mina", "") }},
+		{"/admin/people", "name=noor&password=long+enough&must=on", "/admin/person?name=noor", "add-account noor",
+			func() bool {
+				a := c.account("noor")
+				return a.Own == 0 && a.MustChange && admits("noor", "longer still")
+			}},
+		{"/admin/person/rights", "name=joel&right=1&right=x&right=4294967295", "/admin/person?name=joel&done=rights", "set-rights joel",
+			func() bool { return c.account("joel").Own == fax.Known }},
+		{"/admin/person/password", "name=joel&password=long+enough", "/admin/person?name=joel&done=password", "set-password joel",
+			func() bool { return admits("joel", "") && hasToken() }},
+		{"/admin/person/delete", "name=joel+%26+mina", "/admin/people", "drop-account joel & mina",
+			func() bool { return c.account("joel & mina").Name == "" }},
+		{"/admin/person/lock", "name=joel", "/admin/person?name=joel&done=lock", "set-password joel",
+			func() bool { return c.account("joel").MustChange && !admits("joel", "longer still") && !hasToken() }},
+		{"/admin/person/unlock", "name=joel", "/admin/person?name=joel&done=unlock", "unlock joel", nil},
+	}
 }
 
 func TestPersonActions(t *testing.T) {
-	b, o := openAccountDesk(t, fax.MayAdminister)
-	for _, c := range personForms {
-		o.done = nil
-		if w := b.post(c.path, c.form); w.Code != http.StatusSeeOther || w.Header().Get("Location") != c.to || strings.Join(o.done, "; ") != c.done {
-			t.Errorf("%s with %v: %d to %s, done %q", c.path, c.form, w.Code, w.Header().Get("Location"), o.done)
+	c, joel := withPeople(t)
+	b := c.browser(fax.Known)
+	for _, x := range personChanges(c, joel) {
+		if w := b.post(x.path, fields(x.form)); w.Code != http.StatusSeeOther || w.Header().Get("Location") != x.to {
+			t.Errorf("%s with %s: %d to %s", x.path, x.form, w.Code, w.Header().Get("Location"))
+		}
+		if equal(t, c.changes(), x.recorded); x.applied != nil && !x.applied() {
+			t.Errorf("%s with %s is not applied", x.path, x.form)
 		}
 	}
-	o.done = nil
-	if w := b.post("/admin/people", url.Values{"name": {"mina"}, "password": {"pw123"}, "right": {"2"}}); w.Code != http.StatusUnprocessableEntity || !strings.Contains(w.Body.String(), "less than 8") || !strings.Contains(w.Body.String(), `value="mina"`) || !strings.Contains(w.Body.String(), `value="2" checked`) || strings.Contains(w.Body.String(), "pw123") {
+	if w := b.post("/admin/people", url.Values{"name": {"omar"}, "password": {"pw123"}, "right": {"2"}}); w.Code != http.StatusUnprocessableEntity || !strings.Contains(w.Body.String(), "fewer than 8") || !strings.Contains(w.Body.String(), `value="omar"`) || !strings.Contains(w.Body.String(), `value="2" checked`) || strings.Contains(w.Body.String(), "pw123") {
 		t.Errorf("a short password: %d\n%s", w.Code, w.Body)
 	}
 	if w := b.post("/admin/person/lock", url.Values{"name": {"Clerk"}}); w.Code != http.StatusUnprocessableEntity || !strings.Contains(w.Body.String(), "another administrator") {
@@ -170,22 +165,24 @@ func TestPersonActions(t *testing.T) {
 	if w := b.post("/admin/person/explode", url.Values{"name": {"joel"}}); w.Code != http.StatusNotFound {
 		t.Errorf("an unknown deed: %d", w.Code)
 	}
-	if len(o.done) > 0 {
-		t.Errorf("done all the same: %q", o.done)
-	}
+	equal(t, c.changes(), "")
+
+	c.setUp(c.admin.SetPasswordRules(t.Context(), fax.PasswordRules{MinLength: 64}))
+	b.submit("/admin/person/lock", "name=mina") // the random password satisfies any policy
 }
 
 // The pages report the desk's authorization errors.
 func TestPeopleAreForAdministrators(t *testing.T) {
-	b, o := openAccountDesk(t, 0)
+	c, joel := withPeople(t)
+	b := c.browser(fax.Individual)
 	for _, path := range []string{"/admin/people", "/admin/person?name=joel"} {
 		if w := b.get(path); w.Code != http.StatusForbidden || strings.Contains(w.Body.String(), "joel") {
 			t.Errorf("%s: %d", path, w.Code)
 		}
 	}
-	for _, c := range personForms {
-		if w := b.post(c.path, c.form); w.Code != http.StatusForbidden || len(o.done) > 0 {
-			t.Errorf("%s: %d, done %q", c.path, w.Code, o.done)
+	for _, x := range personChanges(c, joel) {
+		if w, done := b.post(x.path, fields(x.form)), c.changes(); w.Code != http.StatusForbidden || done != "" {
+			t.Errorf("%s: %d, done %q", x.path, w.Code, done)
 		}
 	}
 }

@@ -1,82 +1,18 @@
 package web
 
 import (
-	"context"
 	"fmt"
 	"html"
 	"net/http"
 	"net/url"
-	"reflect"
+	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/cluster/ledger"
 )
-
-// adminDesk is a fake desk with rules. It records the last change.
-type adminDesk struct {
-	*accountDesk
-	refuses error
-	put     any
-}
-
-func (c *adminDesk) keep(what any) error {
-	if err := c.may(); err != nil {
-		return err
-	}
-	if c.refuses == nil {
-		c.put = what
-	}
-	return c.refuses
-}
-
-func (c *adminDesk) Cluster(context.Context) ([]fax.NodeStatus, error) {
-	return []fax.NodeStatus{{Node: fax.Node{Name: "north", Site: "Berlin", PeerAddr: "192.0.2.1:7487"}, Alive: true}, {Node: fax.Node{Name: "south", Site: "Berlin"}}}, nil
-}
-func (c *adminDesk) DialPlan(_ context.Context) ([]fax.PlanRule, error) {
-	return []fax.PlanRule{
-		{Name: hostile, Place: 1, Numbers: "+45*", Site: "Berlin", Down: 7, Busy: fax.Stay}, {Name: "last", Place: 2, Numbers: "*"},
-		{Name: "closed", Place: 3, Numbers: "+46*", Site: "Bonn", Inside: "Bonn", Gone: true},
-		{Older: true, Place: 4, Numbers: "+4930*", Node: "north"},
-	}, c.may()
-}
-func (c *adminDesk) PutPlanRule(_ context.Context, r fax.PlanRule) error {
-	return c.keep(r)
-}
-func (c *adminDesk) MovePlanRule(_ context.Context, name string, place int) error {
-	return c.keep(fmt.Sprint(name, " to ", place))
-}
-func (c *adminDesk) DropDialRule(_ context.Context, prefix string) error {
-	return c.keep(prefix)
-}
-func (c *adminDesk) BlockedNumbers(context.Context) ([]fax.BlockedNumber, error) {
-	return []fax.BlockedNumber{{Number: "+49900*", Why: hostile}}, nil
-}
-func (c *adminDesk) BlockNumber(_ context.Context, number, why string) error {
-	return c.keep(number + ": " + why)
-}
-func (c *adminDesk) Routes(_ context.Context) ([]fax.Route, error) {
-	return []fax.Route{{Number: "0301", Accounts: []string{"ana", "joel"}}, {Number: "0301", Caller: "0401", Accounts: []string{hostile}}}, c.may()
-}
-func (c *adminDesk) PutRoute(_ context.Context, r fax.Route) error { return c.keep(r) }
-
-var wards = fax.Department{Name: "Wards", Members: []string{"ana", "joel", "mina"}, Supervisors: []string{"ana"}, Numbers: []string{"0301"}, Lines: []string{"north/line1"}, Printer: "hp"}
-
-func (c *adminDesk) Departments(context.Context) ([]fax.Department, error) {
-	return []fax.Department{wards}, nil
-}
-func (c *adminDesk) PutDepartment(_ context.Context, name string, isNew bool, e fax.DepartmentEdit) error {
-	return c.keep(fmt.Sprintf("%s new %v %+v", name, isNew, e))
-}
-func (c *adminDesk) PutGroup(_ context.Context, g fax.Group, isNew bool) error {
-	return c.keep(fmt.Sprint(g.Name, " new ", isNew, " ", g.Rights))
-}
-func (c *adminDesk) JoinTokens(_ context.Context) ([]fax.JoinToken, error) {
-	return []fax.JoinToken{{ID: "3f9a01c7", Uses: 1, Expires: 1 << 50}, {ID: "used", Uses: 1, Joins: make([]fax.Join, 1), Expires: 1 << 50}}, c.may()
-}
-func (c *adminDesk) NewToken(_ context.Context, uses, hours int) (string, error) {
-	return "fxm1-abc", c.keep(uses)
-}
 
 // fields parses a URL-encoded form.
 func fields(encoded string) url.Values {
@@ -87,28 +23,51 @@ func fields(encoded string) url.Values {
 	return all
 }
 
-func openAdminDesk(t *testing.T, rights fax.Rights) (*browser, *adminDesk) {
-	c := &adminDesk{accountDesk: &accountDesk{fakeDesk: &fakeDesk{rights: rights}, accounts: []fax.Account{{Name: "joel", Groups: []string{"night"}}}}}
-	s := New(Config{Desk: fakeLogin{c}, Node: "north", Scratch: t.TempDir(), NewID: func() string { return "id1" }})
-	t.Cleanup(func() {
-		if err := s.Close(); err != nil {
-			t.Error(err)
-		}
-	})
-	b := &browser{t: t, handler: s.Handler()}
-	b.signIn()
-	return b, c
+// withRules returns a cluster of two nodes with a dial plan, routes, a routing rule, a department and a group.
+func withRules(t *testing.T) *testCluster {
+	c, ctx := newCluster(t), t.Context()
+	for _, name := range []string{"joel", "mina", "mina b", markupName} {
+		c.AddPerson(name, testPassword, fax.MaySend)
+	}
+	north := must(c.admin.Cluster(ctx))(t)[0].Node
+	north.Site, north.PeerAddr = "Berlin", "192.0.2.1:7487"
+	south := fax.Node{Name: "south", Site: "Bonn", Fingerprint: strings.Repeat("5", 64), Knows: ledger.Newest}
+	c.Apply(ledger.PutNode{Node: north}, ledger.PutNode{Node: south})
+	c.setUp(
+		c.admin.PutPlanRule(ctx, fax.PlanRule{Name: markupName, Numbers: "+45*", Site: "Berlin", Down: 7, Busy: fax.Stay}),
+		c.admin.PutPlanRule(ctx, fax.PlanRule{Name: "last", Numbers: "*"}),
+		c.admin.PutPlanRule(ctx, fax.PlanRule{Name: "closed", Numbers: "46*", Site: "Bonn", Inside: "Bonn"}),
+		c.admin.PutDialRule(ctx, fax.DialRule{Prefix: "+4930", Node: "north"}),
+		c.admin.BlockNumber(ctx, "+49900*", hostile),
+		c.admin.PutRoute(ctx, fax.Route{Number: "0301", Accounts: []string{"ana", "joel"}}),
+		c.admin.PutRoute(ctx, fax.Route{Number: "0301", Caller: "0401", Accounts: []string{markupName}}),
+		c.admin.PutDepartment(ctx, "Wards", true, fax.DepartmentEdit{Members: []string{"joel", "mina"}, Supervisors: []string{"ana"},
+			Numbers: []string{"0301"}, Lines: []string{"north/line1"}, Printer: new("hp")}),
+		c.admin.PutRoutingRule(ctx, everyField),
+		c.admin.PutGroup(ctx, fax.Group{Name: "Night", Rights: fax.MaySeeAll}, true),
+		c.admin.SetGroups(ctx, "joel", []string{"night"}),
+	)
+	south.Site = "Berlin" // the rule "closed" loses its site
+	c.Apply(ledger.PutNode{Node: south})
+	return c
 }
 
 func TestRulePages(t *testing.T) {
-	b, _ := openAdminDesk(t, fax.MayAdminister)
+	cluster := withRules(t)
+	newToken := func() (id string) {
+		id, _, _ = strings.Cut(must(cluster.admin.NewToken(t.Context(), 1, 24))(t), "-")
+		return id
+	}
+	unused, used := newToken(), newToken()
+	cluster.PutJoin(fax.Join{Node: "west", At: fax.At(time.Now())})
+	b := cluster.browser(fax.MayAdminister)
 	for _, c := range []struct {
 		path string
 		has  []string
 		not  string
 	}{
-		{"/admin/dialling", []string{hostile, "site Berlin", "Down: next rule after 7 seconds; busy: wait.", "Move down: " + hostile, `name="prefix" value="+4930"`, "+49900*"}, "Move down: closed"},
-		{"/admin/dialling?change=" + url.QueryEscape(hostile), []string{`value="site Berlin" selected`, `<option value="7" selected>`, `name="place" value="1"`, `value="` + hostile + `" required readonly`, "Remove the rule"}, ""},
+		{"/admin/dialling", []string{markupName, hostile, "site Berlin", "Down: next rule after 7 seconds; busy: wait.", "Move down: " + markupName, `name="prefix" value="+4930"`, "+49900*"}, "Move down: closed"},
+		{"/admin/dialling?change=" + url.QueryEscape(markupName), []string{`value="site Berlin" selected`, `<option value="7" selected>`, `name="place" value="1"`, `value="` + markupName + `" required readonly`, "Remove the rule"}, ""},
 		{"/admin/dialling?change=closed", []string{`value="site Bonn" selected`, `value="Bonn" selected`}, ""},
 		{"/admin/routes", []string{"ana, joel", "Some faxes may stay unassigned", "ana (supervisor), joel, mina", "0301, north/line1"}, "Remove the department"},
 		{"/admin/routes", []string{`action="/admin/routes/default"`}, `action="/admin/routes/route"`},
@@ -116,12 +75,12 @@ func TestRulePages(t *testing.T) {
 		{"/admin/routes?department=Wards", []string{`name="members" autocomplete="off" autocapitalize="none" spellcheck="false" value="joel, mina"`, "Remove the department"}, ""},
 		{"/admin/groups", []string{"individual", "See everyone's faxes.", `data-is="People">1<`}, "Remove the group"},
 		{"/admin/groups?group=Night", []string{"Edit Night", "Remove the group"}, ""},
-		{"/admin/join", []string{"3f9a01c7", "Create join command"}, "used"},
+		{"/admin/join", []string{unused, "Create join command"}, used},
 		{"/admin/person?name=joel", []string{`name="group" value="Night" checked`}, `value="individual" checked`},
 	} {
 		w := b.get(c.path)
 		page := w.Body.String()
-		if strings.Contains(page, hostile) {
+		if unescaped(page) {
 			t.Errorf("%s has a script in it", c.path)
 		}
 		page = html.UnescapeString(page)
@@ -136,45 +95,66 @@ func TestRulePages(t *testing.T) {
 	}
 }
 
-func TestRuleForms(t *testing.T) {
-	b, c := openAdminDesk(t, fax.MayAdminister)
-	for _, x := range []struct {
-		path, form string
-		want       any
-	}{
-		{"/admin/dialling/rule", "name=denmark&numbers=%2B45&by=site+Berlin&down=5&closed=5&busy=-1", fax.PlanRule{Name: "denmark", Numbers: "+45", Site: "Berlin", Down: 5, Closed: 5, Busy: fax.Stay}},
-		{"/admin/dialling/rule", "name=a&numbers=*&by=node+north&lines=north/line1,+north/line2", fax.PlanRule{Name: "a", Numbers: "*", Lines: []string{"north/line1", "north/line2"}}},
-		{"/admin/dialling/move", "name=a&place=2", "a to 2"},
-		{"/admin/dialling/remove", "prefix=%2B4930", "+4930"},
-		{"/admin/dialling/block", "number=0900*&why=dear", "0900*: dear"},
-		{"/admin/routes/route", "number=0302&accounts=ana%3B+joel%0D%0Amina+b", fax.Route{Number: "0302", Accounts: []string{"ana", "joel", "mina b"}}},
-		{"/admin/routes/route", "is=1&number=0301&accounts=ana", fax.Route{Number: "0301", Accounts: []string{"ana"}}},
-		{"/admin/routes/default", "accounts=ana%2C+joel", fax.Route{Accounts: []string{"ana", "joel"}}},
-		{"/admin/routes/remove", "number=0301&caller=0401", fax.Route{Number: "0301", Caller: "0401"}},
-		{"/admin/routes/department", "name=New&members=ana&numbers=0302", "New new true {Out:[] Members:[ana] Supervisors:[] NotNumbers:[] Numbers:[0302] NotLines:[] Lines:[] Printer:<nil> CallerID:<nil> StationID:<nil> DirectoryGroup:<nil> SupervisorGroup:<nil>}"},
-		{"/admin/routes/department", "is=Wards&supervisors=Joel&members=Ana&numbers=0301,0302&printer=hp", "Wards new false {Out:[mina] Members:[Ana] Supervisors:[Joel] NotNumbers:[] Numbers:[0302] NotLines:[north/line1] Lines:[] Printer:<nil> CallerID:<nil> StationID:<nil> DirectoryGroup:<nil> SupervisorGroup:<nil>}"},
-		{"/admin/groups/group", "name=Day&right=1", "Day new true send"},
-		{"/admin/groups/group", "is=Night", "Night new false none"},
-	} {
-		if w := b.post(x.path, fields(x.form)); w.Code != http.StatusSeeOther || !reflect.DeepEqual(c.put, x.want) {
-			t.Errorf("%s %s: %d, %+v", x.path, x.form, w.Code, c.put)
-		}
-	}
+func TestDialPlanForms(t *testing.T) {
+	c := withRules(t)
+	b := c.browser(fax.MayAdminister)
+	plan := func() []fax.PlanRule { return must(c.admin.DialPlan(t.Context()))(t) }
+	b.submit("/admin/dialling/rule", "name=denmark&numbers=%2B45*&by=site+Berlin&down=5&closed=5&busy=-1")
+	equal(t, plan()[3], fax.PlanRule{Name: "denmark", Place: 4, Numbers: "+45*", Site: "Berlin", Down: 5, Closed: 5, Busy: fax.Stay})
+	b.submit("/admin/dialling/rule", "name=a&numbers=*&by=node+north&lines=north/line1,+north/line2")
+	equal(t, plan()[4], fax.PlanRule{Name: "a", Place: 5, Numbers: "*", Lines: []string{"north/line1", "north/line2"}})
+	b.submit("/admin/dialling/move", "name=a&place=2")
+	equal(t, plan()[1].Name, "a")
+	b.submit("/admin/dialling/remove", "prefix=%2B4930")
+	equal(t, slices.ContainsFunc(plan(), func(r fax.PlanRule) bool { return r.Older }), false)
+	b.submit("/admin/dialling/block", "number=0900*&why=dear")
+	blocked := must(c.admin.BlockedNumbers(t.Context()))(t)[1]
+	equal(t, blocked.Number+": "+blocked.Why, "0900*: dear")
+}
+
+func TestRouteForms(t *testing.T) {
+	c := withRules(t)
+	b := c.browser(fax.MayAdminister)
+	b.submit("/admin/routes/route", "number=0302&accounts=ana%3B+joel%0D%0Amina+b")
+	b.submit("/admin/routes/route", "is=1&number=0301&accounts=ana")
+	b.submit("/admin/routes/default", "accounts=ana%2C+joel")
+	b.submit("/admin/routes/remove", "number=0301&caller=0401")
 	if w := b.post("/admin/routes/route", fields("number=0301&accounts=mina")); w.Code != http.StatusConflict {
 		t.Errorf("a new rule takes the place of another one: %d", w.Code)
 	}
-	if page := b.post("/admin/join/token", nil).Body.String(); !strings.Contains(page, "--token fxm1-abc 192.0.2.1:7487") {
+	equal(t, must(c.admin.Routes(t.Context()))(t), []fax.Route{
+		{Accounts: []string{"ana", "joel"}}, {Number: "0301", Accounts: []string{"ana"}}, {Number: "0302", Accounts: []string{"ana", "joel", "mina b"}},
+	})
+
+	b.submit("/admin/routes/department", "name=New&members=ana&numbers=0303")
+	b.submit("/admin/routes/department", "is=Wards&supervisors=Joel&members=Ana&numbers=0301,0302&printer=hp")
+	got := must(c.admin.Departments(t.Context()))(t)
+	equal(t, fmt.Sprint(got), fmt.Sprint([]fax.Department{
+		{Name: "New", Members: []string{"ana"}, Numbers: []string{"0303"}, Created: got[0].Created},
+		{Name: "Wards", Members: []string{"joel", "ana"}, Supervisors: []string{"joel"}, Numbers: []string{"0301", "0302"}, Printer: "hp", Created: got[1].Created},
+	}))
+}
+
+func TestGroupAndJoinForms(t *testing.T) {
+	c := withRules(t)
+	b := c.browser(fax.MayAdminister)
+	b.submit("/admin/groups/group", "name=Day&right=1")
+	b.submit("/admin/groups/group", "is=Night")
+	added := slices.DeleteFunc(must(c.admin.Groups(t.Context()))(t), func(g fax.Group) bool { return g.Standing })
+	equal(t, added, []fax.Group{{Name: "Day", Rights: fax.MaySend}, {Name: "Night"}})
+
+	page := b.post("/admin/join/token", nil).Body.String()
+	if id := must(c.admin.JoinTokens(t.Context()))(t)[0].ID; !strings.Contains(page, "--token "+id+"-1-24 192.0.2.1:7487") {
 		t.Errorf("no line to type:\n%s", page)
 	}
 }
 
 // A rejected form is shown again with the user's input and the error.
 func TestRefusedRule(t *testing.T) {
-	b, c := openAdminDesk(t, fax.MayAdminister)
-	c.refuses = fax.Errorf(fax.Invalid, "no server is called %q", hostile)
-	w := b.post("/admin/dialling/rule", fields("name=denmark&numbers=%2B45&busy=600"))
+	b := newCluster(t).browser(fax.MayAdminister)
+	w := b.post("/admin/dialling/rule", fields("name=denmark&numbers=%2B45&busy=600&lines=north"))
 	page := html.UnescapeString(w.Body.String())
-	for _, want := range []string{"No server is called", `value="denmark"`, `<option value="600" selected>`} {
+	for _, want := range []string{"Invalid line", `value="denmark"`, `<option value="600" selected>`} {
 		if w.Code != http.StatusUnprocessableEntity || !strings.Contains(page, want) {
 			t.Errorf("%d, without %q", w.Code, want)
 		}
@@ -183,23 +163,31 @@ func TestRefusedRule(t *testing.T) {
 
 // A new rule with a duplicate name is rejected. An edited rule keeps its position.
 func TestNewRule(t *testing.T) {
-	b, c := openAdminDesk(t, fax.MayAdminister)
-	if w := b.post("/admin/dialling/rule", fields("name=Last&numbers=%2B45")); !strings.Contains(w.Body.String(), "already") || c.put != nil {
-		t.Errorf("%d, %+v", w.Code, c.put)
+	c := withRules(t)
+	b := c.browser(fax.MayAdminister)
+	if w := b.post("/admin/dialling/rule", fields("name=Last&numbers=%2B45")); !strings.Contains(w.Body.String(), "already") {
+		t.Errorf("a duplicate name: %d", w.Code)
 	}
-	if w := b.post("/admin/dialling/rule", fields("name=last&numbers=%2B45&place=2")); w.Code != http.StatusSeeOther || !reflect.DeepEqual(c.put, fax.PlanRule{Name: "last", Numbers: "+45"}) {
-		t.Errorf("a rule that is changed: %d, %+v", w.Code, c.put)
-	}
+	equal(t, c.changes(), "")
+	b.submit("/admin/dialling/rule", "name=last&numbers=%2B45*&place=1") // the rule has moved since the form was loaded
+	equal(t, must(c.admin.DialPlan(t.Context()))(t)[1], fax.PlanRule{Name: "last", Place: 2, Numbers: "+45*"})
 }
 
 func TestRulesAreForAdministrators(t *testing.T) {
-	b, c := openAdminDesk(t, 0)
-	for _, path := range []string{"/admin/dialling", "/admin/routes", "/admin/groups", "/admin/join"} {
+	c := withRules(t)
+	b := c.browser(fax.Individual)
+	for _, path := range []string{"/admin/dialling", "/admin/routes", "/admin/groups", "/admin/join", "/admin/webhooks", "/admin/deliveries"} {
 		if w := b.get(path); w.Code != http.StatusForbidden {
 			t.Errorf("%s: %d", path, w.Code)
 		}
 	}
-	if w := b.post("/admin/routes/remove", fields("number=1")); w.Code != http.StatusForbidden || c.put != nil {
-		t.Errorf("a clerk removes a route: %d, %v", w.Code, c.put)
+	for path, form := range map[string]string{
+		"/admin/routes/remove": "number=0301", "/admin/routes/remove-rule": "name=ward", "/admin/routes/department": "name=New",
+		"/admin/dialling/move": "name=last&place=1", "/admin/dialling/block": "number=0900*&why=dear", "/admin/groups/group": "name=Day",
+		"/admin/join/token": "", "/admin/webhooks/add": "name=a&address=https://a.example/&event=sent",
+	} {
+		if w, done := b.post(path, fields(form)), c.changes(); w.Code != http.StatusForbidden || done != "" {
+			t.Errorf("%s: %d, done %q", path, w.Code, done)
+		}
 	}
 }

@@ -2,7 +2,10 @@ package node
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
+	"net/http"
+	"slices"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -28,6 +31,11 @@ func TestRuleDecidesBeforeTheLastPageIsRead(t *testing.T) {
 		if own, other := must(clerk.AwaitingReading(ctx))(t), must(w.login("north", "stranger").AwaitingReading(ctx))(t); own != 1 || other != 0 {
 			t.Errorf("%d of the clerk's faxes await reading, and %d of a stranger's", own, other)
 		}
+		for range 3 { // as faxmesh text --wait does
+			if text := must(clerk.Text(ctx, f.ID))(t); text.State != fax.ReadingPending || len(text.Pages) == 0 {
+				t.Fatalf("the partial text is %+v", text)
+			}
+		}
 		if text := awaitText(t, clerk, f.ID); len(text.Pages) != 2 || text.Pages[1].Text == "" {
 			t.Errorf("the text is %+v", text)
 		}
@@ -37,6 +45,22 @@ func TestRuleDecidesBeforeTheLastPageIsRead(t *testing.T) {
 		})
 		if exact := must(clerk.SearchFaxes(ctx, fax.Query{Words: "raport"}))(t); len(exact) > 0 {
 			t.Errorf("the exact matches are %+v", exact)
+		}
+		token := must(clerk.NewAPIToken(ctx, "crm", fax.KnownScopes, 0))(t)
+		for path, near := range map[string]int{"/search": 1, "/faxes/received": 0} {
+			var page struct{ Items, Near []any }
+			response := w.callAPI("north", token, "GET", path+"?search=raport", "")
+			if err := json.Unmarshal(response.Body.Bytes(), &page); err != nil || response.Code != http.StatusOK || len(page.Items) > 0 || len(page.Near) != near {
+				t.Errorf("%s: %s", path, response.Body)
+			}
+		}
+		var views []fax.Activity
+		waitFor(t, "the views are recorded", func() bool {
+			views = slices.DeleteFunc(must(clerk.History(ctx, f.ID))(t), func(a fax.Activity) bool { return a.What != "view" })
+			return len(views) >= 2
+		})
+		if len(views) != 2 {
+			t.Errorf("%d views, want one of the partial text and one of the complete text", len(views))
 		}
 	})
 }

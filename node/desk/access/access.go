@@ -68,6 +68,7 @@ type Office struct {
 	Exclusive bool
 
 	stale, refused *budget.Budget
+	noted          *recentKeys // see NoteOnce
 }
 
 // New returns a copy of o with unset fields given the defaults of a standalone node.
@@ -91,6 +92,7 @@ func New(o Office) *Office {
 		}
 	}
 	o.stale, o.refused = budget.New(StaleBurst, StaleEvery), budget.New(RefusedBurst, RefusedEvery)
+	o.noted = &recentKeys{}
 	return &o
 }
 

@@ -5,6 +5,7 @@ import (
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
+	"github.com/faxmesh/faxmesh/node/desk/access"
 	"github.com/faxmesh/faxmesh/node/desk/pages"
 	"github.com/faxmesh/faxmesh/node/desk/sight"
 )
@@ -27,7 +28,9 @@ func (d Drawers) OpenReading(ctx context.Context, id string) (fax.ReadingState, 
 		return "", nil, err
 	}
 	state, r, err := d.readingOf(ctx, f.ID)
-	if r != nil {
+	if r != nil && state == fax.ReadingPending { // clients poll until the text is complete
+		d.NoteOnce(fax.Activity{At: access.Now(), Who: a.By(), Node: d.Node, What: "view", Object: f.ID, Detail: "text"}, string(state))
+	} else if r != nil {
 		d.recordView(a, f, "text")
 	}
 	return state, r, err

@@ -2,9 +2,7 @@ package sending
 
 import (
 	"context"
-	"maps"
 	"slices"
-	"sync"
 	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
@@ -138,10 +136,8 @@ func (s Sending) storePages(ctx context.Context, r *request, j *fax.Job, store f
 // original and the use of a signature to the activity record.
 func (s Sending) previewMarks(ctx context.Context, a fax.Account, o fax.Order, docs []*uploads.Document) (pages.Marked, error) {
 	marked, original, err := s.drawMarks(ctx, a, o, docs)
-	note := func(what, object string) {
-		if s.cfg.previews.first(a.By() + " " + what + " " + object + " " + marked.Canvas.Basis) {
-			s.Note(fax.Activity{At: access.Now(), Who: a.By(), Node: s.Node, What: what, Object: object})
-		}
+	note := func(what, object string) { // every move of a mark makes a preview
+		s.NoteOnce(fax.Activity{At: access.Now(), Who: a.By(), Node: s.Node, What: what, Object: object}, marked.Canvas.Basis)
 	}
 	if err == nil && original != "" {
 		note("view", original)
@@ -150,31 +146,6 @@ func (s Sending) previewMarks(ctx context.Context, a fax.Account, o fax.Order, d
 		note("preview-signature", original)
 	}
 	return marked, err
-}
-
-// previewPeriod is how long further previews of the same pages count as one. Every move of a mark
-// makes a preview.
-const previewPeriod = 10 * time.Minute
-
-// recentKeys is a set whose keys expire after previewPeriod.
-type recentKeys struct {
-	mu    sync.Mutex
-	added map[string]time.Time
-}
-
-// first adds key, and reports whether it was absent.
-func (r *recentKeys) first(key string) bool {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	maps.DeleteFunc(r.added, func(_ string, at time.Time) bool { return time.Since(at) >= previewPeriod })
-	if _, ok := r.added[key]; ok {
-		return false
-	}
-	if r.added == nil {
-		r.added = map[string]time.Time{}
-	}
-	r.added[key] = time.Now()
-	return true
 }
 
 // flattened adapts the draft of an undone fax whose documents had marks or followed an original. That

@@ -21,8 +21,6 @@ type Config struct {
 
 	// LeaderAhead returns how far the clock of the leader is ahead of this node's. It may be nil.
 	LeaderAhead func() time.Duration
-
-	previews recentKeys // that are in the activity record
 }
 
 // Sending provides the operations on outgoing faxes for one caller.

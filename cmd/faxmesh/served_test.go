@@ -54,7 +54,7 @@ func TestServed(t *testing.T) {
 					return os.WriteFile(filepath.Join(env.WorkDir, "pw"), []byte("correct horse\n"), 0o600)
 				},
 				Cmds: map[string]func(*testscript.TestScript, bool, []string){
-					"status": cmdStatus, "stop": s.stop, "finish": s.finish, "resubmitted": s.resubmitted, "receive": s.receive, "callback": s.callback, "stranger": s.unauthenticatedPeer, "publish": s.publish, "tokenfrom": tokenFrom, "capture": capture, "visitors": s.visitors, "ship": s.ship, "cutoff": s.cutOff, "indexing": s.indexing, "older": s.older, "alarm": s.alarm, "block": s.block, "clock": s.setClock, "covered": s.covered, "unlocked": s.unlocked, "join": s.join, "jointoken": s.joinToken, "fingerprint": cmdFingerprint, "replace": cmdReplace,
+					"status": cmdStatus, "stop": s.stop, "finish": s.finish, "resubmitted": s.resubmitted, "receive": s.receive, "callback": s.callback, "stranger": s.unauthenticatedPeer, "publish": s.publish, "tokenfrom": tokenFrom, "capture": capture, "visitors": s.visitors, "ship": s.ship, "cutoff": s.cutOff, "indexing": s.indexing, "misread": s.misread, "older": s.older, "alarm": s.alarm, "block": s.block, "clock": s.setClock, "covered": s.covered, "unlocked": s.unlocked, "join": s.join, "jointoken": s.joinToken, "fingerprint": cmdFingerprint, "replace": cmdReplace,
 				},
 			})
 		})

@@ -46,13 +46,16 @@ func (a *app) alarmList() *cobra.Command {
 				}
 				var rows [][]string
 				for _, x := range alarms {
-					ended := "active"
+					ended, remedy := "active", ""
 					if !x.Active() {
 						ended = cli.FormatTime(x.Ended)
 					}
-					rows = append(rows, []string{x.ID, string(x.Kind), cli.FormatTime(x.Started), ended, strconv.Itoa(x.Count), cli.Dash(x.AcknowledgedBy), x.Text, x.Kind.Remedy()})
+					if a.Lively() { // scripts take the rest of the line as the fault
+						remedy = x.Kind.Remedy()
+					}
+					rows = append(rows, []string{x.ID, string(x.Kind), cli.FormatTime(x.Started), ended, strconv.Itoa(x.Count), cli.Dash(x.AcknowledgedBy), x.Text, remedy})
 				}
-				return a.Table("No alarms.", "ALARM KIND STARTED ENDED COUNT ACKNOWLEDGED FAULT REMEDY", rows)
+				return a.TableWithOptional("No alarms.", "ALARM KIND STARTED ENDED COUNT ACKNOWLEDGED FAULT", "REMEDY", rows)
 			})
 		},
 	}

@@ -20,7 +20,7 @@ import (
 func (a *app) searchCommand() *cobra.Command {
 	q := fax.Query{Locale: fax.Locale{Zone: time.Local}}
 	var drawer, tray string
-	var asJSON bool
+	var asJSON, withNear bool
 	var part cli.Paging
 	cmd := &cobra.Command{
 		Use:   "search [WORD...]",
@@ -28,8 +28,10 @@ func (a *app) searchCommand() *cobra.Command {
 		Long: `List the faxes that match all words, newest first, from every drawer that you may
 see. A word matches part of a name, number, title or comment, or a date in this
 computer's time zone. It also matches labels, and the start of a word on the pages;
-the column TEXT then shows the passage. Near matches, such as a misread letter, follow
-and are labelled; --json omits them. The trash is searched only with --tray trash.`,
+the column TEXT then shows the passage. The trash is searched only with --tray trash.
+
+Near matches, such as a misread letter, may concern somebody else. They follow,
+labelled, in a table at a terminal. A pipe, a file and --json get them with --near.`,
 		Example: `  faxmesh search müller 14 december
   faxmesh search --unread --drawer received
   faxmesh search --todo`,
@@ -40,6 +42,9 @@ and are labelled; --json omits them. The trash is searched only with --tray tras
 			}
 			if err := cli.CheckLimit(q.Limit); err != nil {
 				return err
+			}
+			if !cmd.Flags().Changed("near") { // a script would take a near match for the person it asked for
+				withNear = a.Lively() && !asJSON
 			}
 			return a.WithClient(cmd.Context(), func(c *clientlib.Client) error {
 				if q.Words != "" {
@@ -63,8 +68,7 @@ and are labelled; --json omits them. The trash is searched only with --tray tras
 				if len(items) > 0 {
 					defer part.HintMore(a.App, cmd, len(items), q.Limit, items[len(items)-1].Place())
 				}
-				// A script would take a near match for the person it asked for.
-				if q.Words != "" && !q.ToDo && !asJSON && (q.Limit == 0 || len(items) < q.Limit) {
+				if withNear && q.Words != "" && !q.ToDo && (q.Limit == 0 || len(items) < q.Limit) {
 					q.Near, q.After, q.Limit = true, nil, max(q.Limit-len(items), 0)
 					near, err := c.SearchFaxes(cmd.Context(), q)
 					if err != nil && fax.KindOf(err) != fax.Unsupported { // by an older node
@@ -102,6 +106,7 @@ and are labelled; --json omits them. The trash is searched only with --tray tras
 	cmd.Flags().StringVar(&q.Department, "department", "", "only faxes of this department")
 	cmd.Flags().BoolVar(&q.Unseen, "unread", false, "only faxes that you have not read")
 	cmd.Flags().BoolVar(&q.ToDo, "todo", false, "list the faxes that wait for you, and your merge conflicts")
+	cmd.Flags().BoolVar(&withNear, "near", false, "also list near matches; --near=false omits them at a terminal")
 	cmd.Flags().BoolVar(&asJSON, "json", false, "print JSON")
 	return cmd
 }

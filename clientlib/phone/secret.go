@@ -2,6 +2,7 @@ package phone
 
 import (
 	"errors"
+	"fmt"
 	"strings"
 )
 
@@ -34,7 +35,7 @@ var (
 
 var (
 	errBraces = errors.New("braces, which mark a PIN as secret, are allowed only after a pause (comma), as in 5550199,,{4711}#; a code dialled before the number belongs in the line's DIALPREFIX")
-	errMasked = errors.New(Masked + " is a placeholder for hidden digits, such as a PIN; type the digits, or resend the original fax")
+	errMasked = fmt.Errorf("%s is a placeholder for hidden digits, such as a PIN; type the digits, or resend the original fax", Masked)
 )
 
 // Mask hides the secret digits of a dial string, such as a PIN. It replaces each group in

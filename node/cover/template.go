@@ -79,7 +79,7 @@ func Parse(name, file string) (*Template, error) {
 		return nil, fmt.Errorf("the cover page template %s has %d bytes; a template has at most %d", name, len(file), MaxTemplate)
 	}
 	if !utf8.ValidString(file) {
-		return nil, fmt.Errorf("%s is not UTF-8", name)
+		return nil, fmt.Errorf("the cover page template %s is not UTF-8", name)
 	}
 	lines := strings.Split(strings.TrimPrefix(file, "\ufeff"), "\n")
 	if len(lines) > MaxLines {
@@ -99,7 +99,7 @@ func Parse(name, file string) (*Template, error) {
 		return nil, fmt.Errorf("%s", strings.Join(problems, "\n"))
 	}
 	if len(t.items) == 0 {
-		return nil, fmt.Errorf("%s is empty", name)
+		return nil, fmt.Errorf("the cover page template %s is empty", name)
 	}
 	return t, nil
 }

@@ -27,6 +27,7 @@ func TestMessages(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	checkServerTexts(t, c, serverFiles(t))
 	missing, literals := webMessages(t), stringLiterals(t, "")
 	joined := strings.Join(slices.Collect(maps.Keys(literals)), "\n")
 	seen, kept := map[string]bool{}, map[string][]string{}

@@ -132,10 +132,11 @@ func TestCodesAreTranslated(t *testing.T) {
 func TestErrorValuesAreNotGuessed(t *testing.T) {
 	german := catalog().Locale(locale.Match("de"), time.Time{})
 	for want, err := range map[string]error{
-		"Das Konto Dr. Lee wurde geändert; melden Sie sich erneut an.": fax.Errorf(fax.Conflict, "account %s has changed; log in again", "Dr. Lee"),
-		`Es gibt kein Konto "abc".`:                                    fax.Errorf(fax.NotFound, "there is no account %.3q", "abcdef"),
-		"Das Fax 7 ist bereits gesendet.":                              fax.Errorf(fax.Conflict, "job %s is %s already", "7", fax.Done),
-		"Das Fax 8 ist bereits gesendet.":                              &fax.Error{Text: "job 8 is sent already"}, // from another node
+		"Das Konto Dr. Lee wurde geändert; melden Sie sich erneut an.":          fax.Errorf(fax.Conflict, "account %s has changed; log in again", "Dr. Lee"),
+		`Es gibt kein Konto "abc".`:                                             fax.Errorf(fax.NotFound, "there is no account %.3q", "abcdef"),
+		"Das Fax 7 ist bereits gesendet.":                                       fax.Errorf(fax.Conflict, "job %s is %s already", "7", fax.Done),
+		"Das Dokument ist beschädigt: Seite 2: das PNG-Bild ist abgeschnitten.": fax.Errorf(fax.Invalid, "%v", "document is damaged: page 2: the PNG image is truncated"),
+		"Das Fax 8 ist bereits gesendet.":                                       &fax.Error{Text: "job 8 is sent already"}, // from another node
 	} {
 		if got := german.ErrorText(err); got != want {
 			t.Errorf("%q is shown as %q, want %q", err, got, want)

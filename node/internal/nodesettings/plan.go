@@ -157,7 +157,7 @@ func checkScope(scope fax.SettingScope) error {
 	k, _ := Schema.Key("NODE", "SITE")
 	k.Shared = true
 	if _, err := canonical(k, scope.Site); err != nil {
-		return fax.Errorf(fax.Invalid, "the site %v", err)
+		return fax.Errorf(fax.Invalid, "SITE %v", err)
 	}
 	return nil
 }

@@ -18,6 +18,7 @@ import (
 
 	"github.com/faxmesh/faxmesh/clientlib/clienttest"
 	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/cluster/ledger"
 	"github.com/faxmesh/faxmesh/cmd/faxmesh/internal/cli"
 	"github.com/faxmesh/faxmesh/modem/t4"
 	"github.com/faxmesh/faxmesh/modem/tiff"
@@ -97,8 +98,13 @@ func (s *fixture) indexing(_ *testscript.TestScript, _ bool, args []string) {
 	s.cluster.Desk.Indexing(args[0] == "yes")
 }
 
-// older sets whether the nodes act as a release without orders: older yes|no.
+// older sets whether the nodes act as a release without orders: older yes|no. "older 0.2" adds a
+// node of that release instead, which has webhooks but no alarms.
 func (s *fixture) older(_ *testscript.TestScript, _ bool, args []string) {
+	if args[0] == "0.2" {
+		s.cluster.Desk.Apply(ledger.PutNode{Node: fax.Node{Name: "old", Fingerprint: strings.Repeat("0", 64), Knows: ledger.Revision2}})
+		return
+	}
 	s.cluster.Desk.Older(args[0] == "yes")
 }
 

@@ -3,9 +3,7 @@ package node
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"slices"
-	"sync"
 	"sync/atomic"
 	"time"
 
@@ -18,10 +16,11 @@ import (
 	"github.com/faxmesh/faxmesh/node/ids"
 	"github.com/faxmesh/faxmesh/node/internal/alarm"
 	"github.com/faxmesh/faxmesh/node/internal/audit"
+	"github.com/faxmesh/faxmesh/node/internal/rpc"
 )
 
-// methodFaults is the RPC that returns a node's faults as a JSON list of alarm.Condition.
-const methodFaults = "faults"
+// methodFaults returns the current faults of a node.
+const methodFaults rpc.Method[rpc.None, []alarm.Condition] = "faults"
 
 // Timing of the alarm monitor.
 const (
@@ -53,7 +52,7 @@ func watchDisk(conditions *alarm.Conditions, node string, health func() position
 }
 
 func (n *Node) openAlarms() {
-	n.cluster.Handle(methodFaults, func(context.Context, string, []byte) ([]byte, error) { return json.Marshal(n.faults()) })
+	rpc.Provide(n.cluster, methodFaults, n.faults)
 	watchDisk(&n.conditions, n.cluster.Name(), n.cluster.Health)
 	n.conditions.Watch(fax.AlarmLedger, "", n.cluster.StateFault)
 	n.conditions.Watch(fax.AlarmHistory, "", n.cluster.HistoryFault)
@@ -171,29 +170,19 @@ func (m *alarmMonitor) surveyCluster(ctx context.Context, s *alarm.Survey, setti
 		return err
 	}
 	addFaults(s, "", m.backlog...)
-	silent := map[string]bool{}
-	var mu sync.Mutex
-	var asking sync.WaitGroup
+	silent := m.surveyNodes(ctx, s, m.otherNodes())
 	for _, member := range m.cluster.Members() {
-		asking.Go(func() {
-			faults, err := m.faultsOf(ctx, member.Name)
-			if err != nil && !member.Alive {
-				faults = []alarm.Condition{alarm.NodeDown(member.Node)}
-			}
-			mu.Lock()
-			defer mu.Unlock()
-			silent[member.Name] = err != nil
-			addFaults(s, member.Name, faults...)
-		})
+		if silent[member.Name] != nil && !member.Alive {
+			addFaults(s, member.Name, alarm.NodeDown(member.Node))
+		}
 	}
-	asking.Wait()
 	audited := m.documents.result.Load()
 	addFaults(s, "", audited.Faults...)
 	s.Covers = func(source fax.AlarmSource) bool {
 		if source.Kind == fax.AlarmDocuments {
 			return audited.Conclusive
 		}
-		return !silent[source.Node] // includes removed nodes
+		return silent[source.Node] == nil // includes removed nodes
 	}
 	trunks, err := m.cluster.Ledger().Trunks()
 	if err != nil {
@@ -205,18 +194,14 @@ func (m *alarmMonitor) surveyCluster(ctx context.Context, s *alarm.Survey, setti
 	return ctx.Err()
 }
 
-func (m *alarmMonitor) faultsOf(ctx context.Context, node string) (faults []alarm.Condition, err error) {
-	if node == m.Name() {
-		return m.faults(), nil
+// surveyNodes adds the faults of this node and of the others to s.
+func (n *Node) surveyNodes(ctx context.Context, s *alarm.Survey, others []string) (missing map[string]error) {
+	byNode, missing := methodFaults.All(ctx, n.cluster.Call, others, rpc.None{}, surveyTimeout)
+	byNode[n.Name()] = n.faults()
+	for node, faults := range byNode {
+		addFaults(s, node, faults...)
 	}
-	ctx, cancel := context.WithTimeout(ctx, surveyTimeout)
-	defer cancel()
-	response, err := m.cluster.Call(ctx, node, methodFaults, nil)
-	if err != nil {
-		return nil, err
-	}
-	err = json.Unmarshal(response, &faults)
-	return faults, err
+	return missing
 }
 
 // checkBacklog refreshes m.backlog if it is older than backlogInterval, or the routing has changed.

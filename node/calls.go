@@ -2,26 +2,26 @@ package node
 
 import (
 	"context"
-	"encoding/json"
 	"fmt"
+	"maps"
 	"path/filepath"
 	"slices"
 	"strings"
-	"sync"
 	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib/calls"
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/node/ids"
 	"github.com/faxmesh/faxmesh/node/internal/callhistory"
+	"github.com/faxmesh/faxmesh/node/internal/rpc"
 	"github.com/faxmesh/faxmesh/node/lines"
 )
 
 const (
 	// methodCallLog is the RPC that returns the log of a call, or of a node's last call for a fax.
-	methodCallLog = "call-dialogue"
-	// methodCalls is the RPC that returns a node's calls.List for a calls.Filter, both as JSON.
-	methodCalls = "calls"
+	methodCallLog rpc.Method[[]byte, []byte] = "call-dialogue"
+	// methodCalls is the RPC that returns a node's recent calls.
+	methodCalls rpc.Method[calls.Filter, calls.List] = "calls"
 	// callsTimeout limits the wait for one node's list.
 	callsTimeout = 3 * time.Second
 )
@@ -46,16 +46,10 @@ func (n *Node) recordCall(c calls.Call, log string) {
 // serveCalls answers other nodes' requests for calls and logs, and watches each line for a series
 // of failed calls.
 func (n *Node) serveCalls(configured []Line) {
-	n.cluster.Handle(methodCallLog, func(_ context.Context, _ string, id []byte) ([]byte, error) {
+	methodCallLog.Handle(n.cluster, func(_ context.Context, _ string, id []byte) ([]byte, error) {
 		return []byte(n.ownCallLog(string(id))), nil
 	})
-	n.cluster.Handle(methodCalls, func(_ context.Context, _ string, body []byte) ([]byte, error) {
-		var f calls.Filter
-		if err := json.Unmarshal(body, &f); err != nil {
-			return nil, fax.Errorf(fax.Invalid, "invalid request for calls: %v", err)
-		}
-		return json.Marshal(n.history.List(f))
-	})
+	methodCalls.Handle(n.cluster, func(_ context.Context, _ string, f calls.Filter) (calls.List, error) { return n.history.List(f), nil })
 	for _, l := range configured {
 		n.watchCalls(l)
 	}
@@ -93,44 +87,19 @@ func (n *Node) callFault(l Line, direction string) string {
 
 // listCalls collects the calls that f selects from all members, or from the one that f names.
 func (n *Node) listCalls(ctx context.Context, f calls.Filter) (calls.List, error) {
-	ctx, cancel := context.WithTimeout(ctx, callsTimeout)
-	defer cancel()
-	members := n.cluster.Members()
-	lists := make([]calls.List, len(members))
-	only, _, _ := strings.Cut(f.Line, "/")
-	known := only == "" || strings.EqualFold(only, n.Name())
-	var asking sync.WaitGroup
-	for i, m := range members {
-		if m.Name == n.Name() || only != "" && !strings.EqualFold(only, m.Name) {
-			continue
+	others := n.otherNodes()
+	if only, _, _ := strings.Cut(f.Line, "/"); only != "" {
+		others = slices.DeleteFunc(others, func(node string) bool { return !strings.EqualFold(only, node) })
+		if len(others) == 0 && !strings.EqualFold(only, n.Name()) {
+			return calls.List{}, fax.Errorf(fax.NotFound, "there is no node %q: write the line as NODE or NODE/LINE", only)
 		}
-		known = true
-		asking.Go(func() {
-			var err error
-			if lists[i], err = n.callsOf(ctx, m.Name, f); err != nil {
-				n.log.Debug("cannot get the list of calls", "of", m.Name, "err", err)
-				lists[i] = calls.List{Missing: []string{m.Name}}
-			}
-		})
 	}
-	asking.Wait()
-	if !known {
-		return calls.List{}, fax.Errorf(fax.NotFound, "there is no node %q: write the line as NODE or NODE/LINE", only)
+	byNode, missing := methodCalls.All(ctx, n.cluster.Call, others, f, callsTimeout)
+	lists := []calls.List{{Missing: slices.Sorted(maps.Keys(missing))}}
+	for _, node := range others {
+		lists = append(lists, byNode[node])
 	}
 	return calls.Merge(f.Size(), append(lists, n.history.List(f))...), nil
-}
-
-func (n *Node) callsOf(ctx context.Context, node string, f calls.Filter) (l calls.List, err error) {
-	request, err := json.Marshal(f)
-	if err != nil {
-		return l, err
-	}
-	response, err := n.cluster.Call(ctx, node, methodCalls, request)
-	if err != nil {
-		return l, err
-	}
-	err = json.Unmarshal(response, &l)
-	return l, err
 }
 
 func (n *Node) ownCallLog(id string) string {
@@ -146,7 +115,7 @@ func (n *Node) callLog(ctx context.Context, node, id string) (string, error) {
 	if node == n.Name() {
 		return n.ownCallLog(id), nil
 	}
-	text, err := n.cluster.Call(ctx, node, methodCallLog, []byte(id))
+	text, err := methodCallLog.Call(ctx, n.cluster.Call, node, []byte(id))
 	if err != nil {
 		return "", fax.Errorf(fax.Unavailable, "cannot get the call log from node %s, which handled the call: %v", node, err)
 	}

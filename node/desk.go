@@ -2,13 +2,13 @@ package node
 
 import (
 	"context"
-	"encoding/json"
-	"fmt"
+	"slices"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/node/clientconn"
 	"github.com/faxmesh/faxmesh/node/desk"
 	"github.com/faxmesh/faxmesh/node/internal/extension"
+	"github.com/faxmesh/faxmesh/node/internal/rpc"
 	"github.com/faxmesh/faxmesh/node/web"
 )
 
@@ -40,33 +40,26 @@ func (d browserDesk) Request(ctx context.Context, l fax.Login) (web.Visit, error
 	return d.Desk.Request(ctx, l)
 }
 
-// methodActive is the RPC that returns the last activity of a node's sessions, as a JSON
-// map from session ID to milliseconds.
-const methodActive = "active"
+// methodActive returns a node's desk.Desk.Actives.
+const methodActive rpc.Method[rpc.None, map[string]fax.Millis] = "active"
 
 // Active returns the time of the last user activity in each session at a node, by session id.
 func (p *parts) Active(ctx context.Context, node string) (map[string]fax.Millis, error) {
-	answer, err := p.cluster.Call(ctx, node, methodActive, nil)
-	if err != nil {
-		return nil, err
-	}
-	var active map[string]fax.Millis
-	if err := json.Unmarshal(answer, &active); err != nil {
-		return nil, fmt.Errorf("cannot decode the session activity times from node %s: %w", node, err)
-	}
-	return active, nil
+	return methodActive.Call(ctx, p.cluster.Call, node, rpc.None{})
 }
 
-func (n *Node) handleActive(context.Context, string, []byte) ([]byte, error) {
-	return json.Marshal(n.desk.Actives())
-}
-
-// otherLiveNodes returns the names of the other members that are up.
-func (n *Node) otherLiveNodes() (names []string) {
+// otherNodes returns the names of the other members, in order.
+func (n *Node) otherNodes() (names []string) {
 	for _, m := range n.cluster.Members() {
-		if m.Alive && m.Name != n.cluster.Name() {
+		if m.Name != n.cluster.Name() {
 			names = append(names, m.Name)
 		}
 	}
 	return names
+}
+
+// otherLiveNodes returns the names of the other members that are up.
+func (n *Node) otherLiveNodes() []string {
+	alive := n.cluster.Presence().Alive()
+	return slices.DeleteFunc(n.otherNodes(), func(name string) bool { return !slices.Contains(alive, name) })
 }

@@ -2,7 +2,6 @@ package node
 
 import (
 	"context"
-	"encoding/json"
 	"fmt"
 	"time"
 
@@ -12,6 +11,7 @@ import (
 	"github.com/faxmesh/faxmesh/node/agreed"
 	"github.com/faxmesh/faxmesh/node/desk/access"
 	"github.com/faxmesh/faxmesh/node/dialplan"
+	"github.com/faxmesh/faxmesh/node/internal/rpc"
 	"github.com/faxmesh/faxmesh/node/numbering"
 	"github.com/faxmesh/faxmesh/node/queue"
 )
@@ -100,7 +100,7 @@ func (p *parts) blockedNumbers() ([]string, error) {
 
 // methodDials asks a node which digits one of its lines would dial. Only that node knows
 // its location and line prefixes.
-const methodDials = "dials"
+const methodDials rpc.Method[dialsRequest, dialsResponse] = "dials"
 
 // dialsRequest and dialsResponse ask a node which digits it would dial for a job.
 type (
@@ -113,16 +113,6 @@ type (
 		Refused string `json:"refused,omitempty"`
 	}
 )
-
-func (n *Node) handleDials(p *parts) func(context.Context, string, []byte) ([]byte, error) {
-	return func(_ context.Context, _ string, asked []byte) ([]byte, error) {
-		var q dialsRequest
-		if err := json.Unmarshal(asked, &q); err != nil {
-			return nil, err
-		}
-		return json.Marshal(p.dials(q))
-	}
-}
 
 func (p *parts) dials(q dialsRequest) dialsResponse {
 	digits, err := p.telephone().dialString(q.Line, &q.Job)
@@ -194,9 +184,7 @@ func (p *parts) TestNumberFrom(ctx context.Context, originNode, typed string) (f
 	if t.Rules = call.Rules; t.Refused != "" {
 		return t, nil
 	}
-	if t.Now, err = p.callTest(ctx, call, job, after); err != nil {
-		return t, err
-	}
+	t.Now = p.callTest(ctx, call, job, after)
 	if t.Now.Line == "" {
 		if t.Now.Ahead, err = p.countAhead(now, plan, job.Site, call.Way); err != nil {
 			return t, err
@@ -205,39 +193,30 @@ func (p *parts) TestNumberFrom(ctx context.Context, originNode, typed string) (f
 	if call.Lines == (dialplan.Lines{}) { // any line would do
 		return t, nil
 	}
-	other, err := p.callTest(ctx, test(queue.Without(lines, call.Lines)), job, after)
+	other := p.callTest(ctx, test(queue.Without(lines, call.Lines)), job, after)
 	if other.Line != "" || other.Waits != t.Now.Waits { // otherwise those lines are already down
 		t.Else = &other
 	}
-	return t, err
+	return t, nil
 }
 
 // callTest completes t.Call, the call simulated by a dial plan test, with the digits that would
 // be dialled. It requests them from the node that has the chosen line.
-func (p *parts) callTest(ctx context.Context, t queue.Test, j fax.Job, postDial string) (fax.CallTest, error) {
+func (p *parts) callTest(ctx context.Context, t queue.Test, j fax.Job, postDial string) fax.CallTest {
 	call := t.Call
 	if call.Line == "" {
-		return call, nil
+		return call
 	}
 	j.Last = &fax.Attempt{Node: call.Node, Line: call.Line, To: t.Number + postDial}
 	q, answer := dialsRequest{call.Line, j}, dialsResponse{}
+	var err error
 	if call.Node == p.cluster.Name() {
 		answer = p.dials(q)
-	} else {
-		asked, err := json.Marshal(q)
-		if err != nil {
-			return call, err
-		}
-		response, err := p.cluster.Call(ctx, call.Node, methodDials, asked)
-		if err == nil {
-			err = json.Unmarshal(response, &answer)
-		}
-		if err != nil {
-			answer.Refused = fmt.Sprintf("cannot ask node %s which digits it would dial: %v", call.Node, err)
-		}
+	} else if answer, err = methodDials.Call(ctx, p.cluster.Call, call.Node, q); err != nil {
+		answer.Refused = fmt.Sprintf("cannot ask node %s which digits it would dial: %v", call.Node, err)
 	}
 	call.Dials, call.Refused = answer.Digits, answer.Refused
-	return call, nil
+	return call
 }
 
 // maxAhead limits the jobs scanned by countAhead.

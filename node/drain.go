@@ -3,15 +3,13 @@ package node
 import (
 	"cmp"
 	"context"
-	"encoding/json"
-	"errors"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
-	"github.com/faxmesh/faxmesh/cluster/peer"
+	"github.com/faxmesh/faxmesh/node/internal/rpc"
 )
 
 // Control RPCs for draining. Each returns the states of the node's drained lines, including
@@ -29,9 +27,8 @@ type DrainOrder struct {
 	Limit *time.Duration `json:"limit,omitempty"`
 }
 
-// methodDrainFor is the RPC with which a node passes on an administrator's request. The request
-// is a drainRequest.
-const methodDrainFor = "drain-for"
+// methodDrainFor is the RPC with which a node passes on an administrator's request.
+const methodDrainFor rpc.Method[drainRequest, rpc.None] = "drain-for"
 
 type drainRequest struct {
 	Account string    `json:"account"`
@@ -40,40 +37,22 @@ type drainRequest struct {
 
 // Drain implements rules.Drainer.
 func (p *parts) Drain(ctx context.Context, account string, d fax.Drain) error {
-	body, err := json.Marshal(drainRequest{account, d})
-	if err != nil {
-		return err
-	}
-	_, err = p.cluster.Call(ctx, d.Node, methodDrainFor, body)
-	switch {
-	case errors.Is(err, peer.ErrUnsent), errors.Is(err, peer.ErrUnanswered):
-		return fax.Errorf(fax.Unavailable, "node %s does not respond; try again when it is up", d.Node)
-	case fax.KindOf(err) == fax.Unsupported:
-		return fax.Errorf(fax.Unsupported, "node %s runs an older release that cannot drain lines; upgrade it", d.Node)
-	}
-	return err
+	_, err := methodDrainFor.Call(ctx, p.cluster.Call, d.Node, drainRequest{account, d})
+	return rpc.Explain(d.Node, err)
 }
 
-func (n *Node) handleDrainFor(_ context.Context, _ string, body []byte) ([]byte, error) {
-	var r drainRequest
-	if err := json.Unmarshal(body, &r); err != nil {
-		return nil, fax.Errorf(fax.Invalid, "invalid drain request: %v", err)
-	}
+func (n *Node) handleDrainFor(_ context.Context, _ string, r drainRequest) (rpc.None, error) {
 	order := DrainOrder{Lines: r.Drain.Lines}
 	if r.Drain.Seconds > 0 {
 		order.Limit = new(time.Duration(r.Drain.Seconds) * time.Second)
 	}
-	return nil, n.setDrained(r.Account, !r.Drain.Resume, order)
+	return rpc.None{}, n.setDrained(r.Account, !r.Drain.Resume, order)
 }
 
 func (n *Node) openDrain() {
-	n.cluster.Handle(methodDrainFor, n.handleDrainFor)
-	for _, method := range []string{MethodDrain, MethodResume, MethodDrained} {
-		n.cluster.HandleOwn(method, func(_ context.Context, body []byte) ([]byte, error) {
-			var order DrainOrder
-			if err := json.Unmarshal(body, &order); err != nil {
-				return nil, fax.Errorf(fax.Invalid, "invalid %s request: %v", method, err)
-			}
+	methodDrainFor.Handle(n.cluster, n.handleDrainFor)
+	for _, method := range []rpc.Method[DrainOrder, []fax.LineState]{MethodDrain, MethodResume, MethodDrained} {
+		rpc.HandleOwn(n.cluster, method, func(_ context.Context, order DrainOrder) ([]fax.LineState, error) {
 			if method != MethodDrained {
 				if err := n.setDrained(n.Name(), method == MethodDrain, order); err != nil {
 					return nil, err
@@ -81,7 +60,7 @@ func (n *Node) openDrain() {
 			}
 			drained := slices.DeleteFunc(n.lines.States(), func(l fax.LineState) bool { return !n.lines.Drained(l.Name) })
 			slices.SortFunc(drained, func(a, b fax.LineState) int { return cmp.Compare(a.Name, b.Name) })
-			return json.Marshal(drained)
+			return drained, nil
 		})
 	}
 }

@@ -2,17 +2,16 @@ package node
 
 import (
 	"context"
-	"encoding/json"
-	"sync"
 	"time"
 
 	"github.com/faxmesh/faxmesh/node/delivery"
+	"github.com/faxmesh/faxmesh/node/internal/rpc"
 )
 
-const (
-	methodFolders  = "folders" // RPC that returns the names of a node's delivery folders
-	foldersTimeout = 3 * time.Second
-)
+// methodFolders returns the names of a node's delivery folders.
+const methodFolders rpc.Method[rpc.None, []string] = "folders"
+
+const foldersTimeout = 3 * time.Second
 
 // shareFolderNames makes the names of this node's delivery folders available to the other nodes. It
 // returns a function that collects the names from all nodes that respond, by node.
@@ -21,24 +20,11 @@ func (n *Node) shareFolderNames(folders []delivery.Folder) func(context.Context)
 	for _, f := range folders {
 		own = append(own, f.Name)
 	}
-	n.cluster.Handle(methodFolders, func(context.Context, string, []byte) ([]byte, error) { return json.Marshal(own) })
+	rpc.Provide(n.cluster, methodFolders, func() []string { return own })
 	return func(ctx context.Context) map[string][]string {
-		ctx, cancel := context.WithTimeout(ctx, foldersTimeout)
-		defer cancel()
-		byNode := map[string][]string{n.cluster.Name(): own}
-		var mu sync.Mutex
-		var calls sync.WaitGroup
-		for _, node := range n.otherLiveNodes() {
-			calls.Go(func() {
-				var names []string
-				if body, err := n.cluster.Call(ctx, node, methodFolders, nil); err == nil && json.Unmarshal(body, &names) == nil {
-					mu.Lock()
-					defer mu.Unlock()
-					byNode[node] = names
-				}
-			})
-		}
-		calls.Wait()
+		// A rule may name any folder of a missing node. A wrong name raises an alarm at the first delivery.
+		byNode, _ := methodFolders.All(ctx, n.cluster.Call, n.otherLiveNodes(), rpc.None{}, foldersTimeout)
+		byNode[n.Name()] = own
 		return byNode
 	}
 }

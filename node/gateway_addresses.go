@@ -2,7 +2,6 @@ package node
 
 import (
 	"context"
-	"encoding/json"
 	"slices"
 	"strings"
 	"sync"
@@ -10,14 +9,17 @@ import (
 
 	"github.com/faxmesh/faxmesh/cluster/pause"
 	"github.com/faxmesh/faxmesh/node/desk"
+	"github.com/faxmesh/faxmesh/node/internal/rpc"
 )
 
 // A mail server or print spooler that gets no response repeats its submission, possibly at another
 // node with the same address. Idempotency keys catch that, but an island cannot check them. It
 // therefore accepts such submissions only at addresses that no other node has.
 
+// methodGateways returns the addresses of a node's gateways.
+const methodGateways rpc.Method[rpc.None, []string] = "gateways"
+
 const (
-	methodGateways  = "gateways" // RPC that returns the addresses of a node's gateways
 	gatewaysRetry   = 2 * time.Second
 	gatewaysRefresh = 30 * time.Second
 	gatewaysTimeout = 5 * time.Second
@@ -62,9 +64,7 @@ type gatewayReport struct {
 
 // shareGatewayAddresses makes this node's gateway addresses available to the other nodes.
 func (n *Node) shareGatewayAddresses(cfg Config) {
-	n.cluster.Handle(methodGateways, func(context.Context, string, []byte) ([]byte, error) {
-		return json.Marshal(append(mailAddresses(&n.config().Mail), printerAddresses(cfg)...))
-	})
+	rpc.Provide(n.cluster, methodGateways, func() []string { return append(mailAddresses(&n.config().Mail), printerAddresses(cfg)...) })
 }
 
 func (n *Node) peerGateways(own []string) *peerGateways {
@@ -87,7 +87,7 @@ func (g *peerGateways) run(ctx context.Context) {
 }
 
 // refresh asks the live nodes whose report is missing or old. A node that does not respond keeps
-// its last report.
+// its last report, and without one admit assumes that it shares the addresses.
 func (g *peerGateways) refresh(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, gatewaysTimeout)
 	defer cancel()
@@ -95,18 +95,12 @@ func (g *peerGateways) refresh(ctx context.Context) {
 	if len(due) == 0 || g.node.cluster.Fresh(ctx) != nil {
 		return
 	}
-	var calls sync.WaitGroup
-	for _, node := range due {
-		calls.Go(func() {
-			r := gatewayReport{at: time.Now()}
-			if body, err := g.node.cluster.Call(ctx, node, methodGateways, nil); err == nil && json.Unmarshal(body, &r.addresses) == nil {
-				g.mu.Lock()
-				defer g.mu.Unlock()
-				g.byNode[node] = r
-			}
-		})
+	byNode, _ := methodGateways.All(ctx, g.node.cluster.Call, due, rpc.None{}, gatewaysTimeout)
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	for node, addresses := range byNode {
+		g.byNode[node] = gatewayReport{addresses, time.Now()}
 	}
-	calls.Wait()
 }
 
 func (g *peerGateways) report(node string) gatewayReport {
@@ -117,11 +111,8 @@ func (g *peerGateways) report(node string) gatewayReport {
 
 // admit returns v, made exclusive if every other node is known to have none of g.own.
 func (g *peerGateways) admit(v *desk.GatewayVisit) *desk.GatewayVisit {
-	for _, m := range g.node.cluster.Members() {
-		if m.Name == g.node.Name() {
-			continue
-		}
-		r := g.report(m.Name)
+	for _, node := range g.node.otherNodes() {
+		r := g.report(node)
 		if r.at.IsZero() || slices.ContainsFunc(g.own, func(a string) bool { return slices.Contains(r.addresses, a) }) {
 			return v
 		}

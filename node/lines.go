@@ -2,7 +2,6 @@ package node
 
 import (
 	"context"
-	"encoding/json"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
@@ -19,15 +18,8 @@ type TakeOrder struct {
 	Line string `json:"line"`
 }
 
-func (n *Node) handleTake(ctx context.Context, body []byte) ([]byte, error) {
-	var order TakeOrder
-	if err := json.Unmarshal(body, &order); err != nil {
-		return nil, fax.Errorf(fax.Invalid, "invalid take-call request: %v", err)
-	}
-	if err := n.lines.Take(ctx, order.Line); err != nil {
-		return nil, err
-	}
-	return json.Marshal(order)
+func (n *Node) handleTake(ctx context.Context, order TakeOrder) (TakeOrder, error) {
+	return order, n.lines.Take(ctx, order.Line)
 }
 
 // alarm adds a line's failure or recovery to the activity record.

@@ -23,6 +23,7 @@ import (
 	"github.com/faxmesh/faxmesh/node/internal/mailconn"
 	"github.com/faxmesh/faxmesh/node/internal/mailin"
 	"github.com/faxmesh/faxmesh/node/internal/mailout"
+	"github.com/faxmesh/faxmesh/node/internal/rpc"
 )
 
 // Mail configures fax to mail and mail to fax. The zero value turns both off.
@@ -78,7 +79,7 @@ func (n *Node) makesFax(address string) bool { return n.config().Mail.addresses(
 func (n *Node) openMailOut() delivery.Kind {
 	var current atomic.Pointer[delivery.Kind]
 	n.live.subscribe(func(cfg *Config) { current.Store(new(n.mailKind(cfg.Mail.relay()))) }, "MAIL")
-	n.cluster.Handle(methodSendsMail, n.handleSendsMail)
+	rpc.Provide(n.cluster, methodSendsMail, func() bool { return n.config().Mail.SMTP.Addr != "" })
 	kind := *current.Load()
 	kind.Serves = func(t fax.Target) bool { return current.Load().Serves(t) }
 	kind.Deliver = func(ctx context.Context, a delivery.Attempt) (string, error) { return current.Load().Deliver(ctx, a) }

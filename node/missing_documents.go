@@ -14,11 +14,12 @@ import (
 	"github.com/faxmesh/faxmesh/cluster/ledger"
 	"github.com/faxmesh/faxmesh/cluster/replica"
 	"github.com/faxmesh/faxmesh/node/internal/audit"
+	"github.com/faxmesh/faxmesh/node/internal/rpc"
 )
 
 // methodMisses is the RPC that sends the leader the hashes, separated by spaces, of documents that
 // a node could not find. The leader checks them ahead of their turn.
-const methodMisses = "document-misses"
+const methodMisses rpc.Method[[]byte, rpc.None] = "document-misses"
 
 // documentAudit runs the audit of documents while this node leads.
 type documentAudit struct {
@@ -32,14 +33,14 @@ func (n *Node) openDocumentAudit() *documentAudit {
 	a := &documentAudit{Node: n, reported: make(chan string, audit.MaxTracked)}
 	a.result.Store(&audit.Result{})
 	n.cluster.Blobs().HandleAdmin(n.cluster.HandleOwn, n.cluster.Fresh)
-	n.cluster.Handle(methodMisses, func(_ context.Context, _ string, body []byte) ([]byte, error) {
+	methodMisses.Handle(n.cluster, func(_ context.Context, _ string, body []byte) (rpc.None, error) {
 		for hash := range strings.FieldsSeq(string(body)) {
 			select {
 			case a.reported <- hash:
 			default: // the next pass finds it
 			}
 		}
-		return nil, nil
+		return rpc.None{}, nil
 	})
 	return a
 }
@@ -53,7 +54,7 @@ func (a *documentAudit) step(ctx context.Context) error {
 		if leader := c.Leader(); leader != "" && len(misses) > 0 {
 			ctx, cancel := context.WithTimeout(ctx, surveyTimeout)
 			defer cancel()
-			_, _ = c.Call(ctx, leader, methodMisses, []byte(strings.Join(misses, " "))) // or else the next pass finds them
+			_, _ = methodMisses.Call(ctx, c.Call, leader, []byte(strings.Join(misses, " "))) // or else the next pass finds them
 		}
 		return nil
 	}

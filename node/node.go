@@ -41,6 +41,7 @@ import (
 	"github.com/faxmesh/faxmesh/node/internal/nodesettings"
 	"github.com/faxmesh/faxmesh/node/internal/offload"
 	"github.com/faxmesh/faxmesh/node/internal/recording"
+	"github.com/faxmesh/faxmesh/node/internal/rpc"
 	"github.com/faxmesh/faxmesh/node/linekind"
 	"github.com/faxmesh/faxmesh/node/lines"
 	"github.com/faxmesh/faxmesh/node/metrics"
@@ -312,8 +313,8 @@ func (n *Node) openLines(cfg Config, channels []Line, p *parts) (err error) {
 			n.lines.Republish() // with their numbers in the new canonical form
 		}
 	})
-	n.cluster.Handle(recording.Method, recorder.Serve)
-	n.cluster.HandleOwn(MethodTake, n.handleTake)
+	recording.Method.Handle(n.cluster, recorder.Serve)
+	rpc.HandleOwn(n.cluster, MethodTake, n.handleTake)
 	n.openDrain()
 	n.cluster.Leaver().Remains(func() string {
 		if held := n.lines.Undelivered(); held > 0 {
@@ -354,8 +355,8 @@ func (n *Node) openNotifier(cfg Config, p *parts) {
 		Hears: p.visibleEvents, Secret: p.secret, MayDial: p.mayDial, HomeAlone: p.onlyHomeReaches, Certificate: n.cluster.Certificate, Relay: p.relay, Word: p.sendAcks, Dial: cfg.ClientNetwork.Dial, Log: n.log,
 	})
 	n.cluster.Ledger().Foretell(n.notifier.Foretold)
-	n.cluster.Handle(methodRelay, n.handleRelay)
-	n.cluster.Handle(methodAcks, n.handleAcks)
+	methodRelay.Handle(n.cluster, n.handleRelay)
+	methodAcks.Handle(n.cluster, n.handleAcks)
 	n.closers = append(n.closers, closeFunc(n.notifier.Close))
 }
 
@@ -381,8 +382,8 @@ func (n *Node) openDesk(cfg Config, p *parts) (err error) {
 	}
 	n.closers = append(n.closers, closeFunc(n.desk.Close))
 	n.live.subscribe(func(c *Config) { n.desk.SetOIDC(c.OIDC) }, "OIDC")
-	n.cluster.Handle(methodDials, n.handleDials(p))
-	n.cluster.Handle(methodActive, n.handleActive)
+	methodDials.Handle(n.cluster, func(_ context.Context, _ string, q dialsRequest) (dialsResponse, error) { return p.dials(q), nil })
+	rpc.Provide(n.cluster, methodActive, n.desk.Actives)
 	n.cluster.Handle(uploads.Method, n.desk.ServeUploads)
 	n.openRoaming()
 	n.openPolicy()

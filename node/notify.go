@@ -2,29 +2,25 @@ package node
 
 import (
 	"context"
-	"encoding/json"
-	"errors"
 	"fmt"
 	"net"
 	"net/netip"
 	"strconv"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
-	"github.com/faxmesh/faxmesh/cluster/peer"
 	"github.com/faxmesh/faxmesh/cluster/presence"
 	"github.com/faxmesh/faxmesh/node/desk"
 	"github.com/faxmesh/faxmesh/node/desk/sight"
 	"github.com/faxmesh/faxmesh/node/desk/tokens"
+	"github.com/faxmesh/faxmesh/node/internal/rpc"
 	"github.com/faxmesh/faxmesh/node/notify"
 )
 
-// methodRelay asks a session's home node to deliver events that the caller could not. The
-// request is a JSON relayRequest; the response is empty.
-const methodRelay = "notify-relay"
+// methodRelay asks a session's home node to deliver events that the caller could not.
+const methodRelay rpc.Method[relayRequest, rpc.None] = "notify-relay"
 
-// methodAcks reports to a home node which events its clients have received. The request is
-// a JSON list of notify.Had; the response is empty.
-const methodAcks = "notify-word"
+// methodAcks reports to a home node which events its clients have received.
+const methodAcks rpc.Method[[]notify.Had, rpc.None] = "notify-word"
 
 type relayRequest struct {
 	Session string   `json:"session"` // the client's presence.Key
@@ -32,36 +28,22 @@ type relayRequest struct {
 }
 
 func (p *parts) relay(ctx context.Context, home, session string, seqs []uint64) error {
-	body, err := json.Marshal(relayRequest{session, seqs})
-	if err == nil {
-		_, err = p.cluster.Call(ctx, home, methodRelay, body)
-	}
+	_, err := methodRelay.Call(ctx, p.cluster.Call, home, relayRequest{session, seqs})
 	return err
 }
 
 // handleRelay takes over events that another node could not deliver to a client.
-func (n *Node) handleRelay(_ context.Context, from string, body []byte) ([]byte, error) {
-	var r relayRequest
-	if err := json.Unmarshal(body, &r); err != nil {
-		return nil, fax.Errorf(fax.Invalid, "invalid request to relay events from node %s: %v", from, err)
-	}
-	return nil, n.notifier.Relayed(r.Session, r.Seqs)
+func (n *Node) handleRelay(_ context.Context, _ string, r relayRequest) (rpc.None, error) {
+	return rpc.None{}, n.notifier.Relayed(r.Session, r.Seqs)
 }
 
 func (p *parts) sendAcks(ctx context.Context, home string, had []notify.Had) error {
-	body, err := json.Marshal(had)
-	if err == nil {
-		_, err = p.cluster.Call(ctx, home, methodAcks, body)
-	}
+	_, err := methodAcks.Call(ctx, p.cluster.Call, home, had)
 	return err
 }
 
-func (n *Node) handleAcks(_ context.Context, from string, body []byte) ([]byte, error) {
-	var had []notify.Had
-	if err := json.Unmarshal(body, &had); err != nil {
-		return nil, fax.Errorf(fax.Invalid, "invalid event acknowledgements from node %s: %v", from, err)
-	}
-	return nil, n.notifier.Heard(had)
+func (n *Node) handleAcks(_ context.Context, _ string, had []notify.Had) (rpc.None, error) {
+	return rpc.None{}, n.notifier.Heard(had)
 }
 
 func (p *parts) visibleEvents(s presence.Session, events []fax.Event) ([]fax.Event, error) {
@@ -126,8 +108,8 @@ func isPort(nodeAddr string, addr netip.AddrPort) bool {
 }
 
 // methodProbe asks a node to connect to the notification port of one of the caller's
-// sessions. The request is a JSON desk.Call and the response a JSON probeResponse.
-const methodProbe = "probe"
+// sessions.
+const methodProbe rpc.Method[desk.Call, probeResponse] = "probe"
 
 // probeResponse is the RPC result of a test connection to a client. It repeats the
 // timestamps, which fax.Probe omits from its JSON.
@@ -138,38 +120,20 @@ type probeResponse struct {
 
 // Probe asks a node to test the connection to a client's notification port.
 func (p *parts) Probe(ctx context.Context, node string, c desk.Call) (fax.Probe, error) {
-	question, err := json.Marshal(c)
-	if err != nil {
-		return fax.Probe{}, err
-	}
-	answer, err := p.cluster.Call(ctx, node, methodProbe, question)
-	switch {
-	case errors.Is(err, peer.ErrUnsent), errors.Is(err, peer.ErrUnanswered):
+	a, err := methodProbe.Call(ctx, p.cluster.Call, node, c)
+	if rpc.Silent(err) {
 		return fax.Probe{Reach: fax.ReachUnasked, Text: fmt.Sprintf("node %s did not respond to the test request from node %s", node, p.cluster.Name())}, nil
-	case err != nil:
-		return fax.Probe{}, err
-	}
-	var a probeResponse
-	if err := json.Unmarshal(answer, &a); err != nil {
-		return fax.Probe{}, fmt.Errorf("cannot decode the result of a notification port test from node %s: %w", node, err)
 	}
 	a.Probe.Got, a.Probe.Left = a.Got, a.Left
-	return a.Probe, nil
+	return a.Probe, err
 }
 
 // openProber lets other nodes request a test connection from this node to a client.
 func (n *Node) openProber(p *parts) {
 	prober := notify.NewProber(notify.ProberConfig{Node: n.cluster.Name(), MayDial: p.mayDial, Secret: p.secret,
 		Certificate: n.cluster.Certificate, Log: n.log})
-	n.cluster.Handle(methodProbe, func(ctx context.Context, from string, body []byte) ([]byte, error) {
-		var c desk.Call
-		if err := json.Unmarshal(body, &c); err != nil {
-			return nil, fax.Errorf(fax.Invalid, "invalid request for a notification port test from node %s: %v", from, err)
-		}
+	methodProbe.Handle(n.cluster, func(ctx context.Context, from string, c desk.Call) (probeResponse, error) {
 		probe, err := prober.Probe(ctx, from, c.Session, c.To, c.Fingerprint)
-		if err != nil {
-			return nil, err
-		}
-		return json.Marshal(probeResponse{Probe: probe, Got: probe.Got, Left: probe.Left})
+		return probeResponse{Probe: probe, Got: probe.Got, Left: probe.Left}, err
 	})
 }

@@ -2,11 +2,11 @@ package node
 
 import (
 	"context"
-	"encoding/json"
 	"sync"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/node/internal/offload"
+	"github.com/faxmesh/faxmesh/node/internal/rpc"
 )
 
 // Control RPCs for the object store, with bodies in JSON.
@@ -22,18 +22,12 @@ func (n *Node) openObjectStore() {
 		n.conditions.Watch(fax.AlarmStorage, "", s.Problem)
 		tasks.Go(func() { s.Run(ctx) })
 	}, "OBJECTSTORE")
-	n.cluster.HandleOwn(MethodAdoptStore, func(ctx context.Context, _ []byte) ([]byte, error) {
-		return nil, storeError(n.objectStore().Adopt(ctx))
+	rpc.HandleOwn(n.cluster, MethodAdoptStore, func(ctx context.Context, _ rpc.None) (rpc.None, error) {
+		return rpc.None{}, storeError(n.objectStore().Adopt(ctx))
 	})
-	n.cluster.HandleOwn(MethodVerifyStore, func(ctx context.Context, body []byte) (_ []byte, err error) {
-		var cursor string
-		if err = json.Unmarshal(body, &cursor); err == nil {
-			cursor, err = n.objectStore().Verify(ctx, cursor)
-		}
-		if err != nil {
-			return nil, storeError(err)
-		}
-		return json.Marshal(cursor)
+	rpc.HandleOwn(n.cluster, MethodVerifyStore, func(ctx context.Context, cursor string) (string, error) {
+		next, err := n.objectStore().Verify(ctx, cursor)
+		return next, storeError(err)
 	})
 }
 

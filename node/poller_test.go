@@ -12,26 +12,29 @@ import (
 // until replaced.
 func TestPoller(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		a := newPoller[string](10 * time.Second)
+		a := newPoller[string]("word", 10*time.Second)
 		asked, answer := 0, []byte(`"first"`)
-		of := func(context.Context) ([]byte, error) { asked++; return answer, nil }
-		fails := func(context.Context) ([]byte, error) { asked++; return nil, errors.New("there is no such method") }
+		of := func(context.Context, string, string, []byte) ([]byte, error) { asked++; return answer, nil }
+		fails := func(context.Context, string, string, []byte) ([]byte, error) {
+			asked++
+			return nil, errors.New("there is no such method")
+		}
 		for range 3 {
-			a.poll(t.Context(), "north", of)
-			a.poll(t.Context(), "older", fails)
+			a.poll(t.Context(), of, []string{"north"})
+			a.poll(t.Context(), fails, []string{"older"})
 			time.Sleep(pollTick)
 		}
 		if asked != 2 || a.of("north") != "first" || a.of("older") != "" {
 			t.Errorf("%d questions, north says %q, older %q", asked, a.of("north"), a.of("older"))
 		}
 		time.Sleep(10 * time.Second)
-		a.poll(t.Context(), "north", fails)
+		a.poll(t.Context(), fails, []string{"north"})
 		if a.of("north") != "first" {
 			t.Errorf("without an answer north says %q", a.of("north"))
 		}
 		time.Sleep(10 * time.Second)
 		answer = []byte(`"second"`)
-		if a.poll(t.Context(), "north", of); a.of("north") != "second" {
+		if a.poll(t.Context(), of, []string{"north"}); a.of("north") != "second" {
 			t.Errorf("then it says %q", a.of("north"))
 		}
 	})

@@ -27,12 +27,7 @@ func (n *Node) openRecorder(cfg Config) *recording.Recorder {
 
 // recorders gives the desk access to the recorders of all nodes.
 func (n *Node) recorders() recording.Cluster {
-	return recording.Cluster{Call: n.cluster.Call, Nodes: func() (names []string) {
-		for _, m := range n.cluster.Members() {
-			names = append(names, m.Name)
-		}
-		return names
-	}}
+	return recording.Cluster{Call: n.cluster.Call, Nodes: func() []string { return append(n.otherNodes(), n.Name()) }}
 }
 
 func (n *Node) faxDeleted(id string) bool {

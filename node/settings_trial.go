@@ -2,7 +2,6 @@ package node
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"net"
@@ -15,11 +14,11 @@ import (
 	"github.com/faxmesh/faxmesh/cluster/peer"
 	"github.com/faxmesh/faxmesh/node/desk/naming"
 	"github.com/faxmesh/faxmesh/node/internal/mailconn"
+	"github.com/faxmesh/faxmesh/node/internal/rpc"
 )
 
-// methodTestSettings is the RPC that runs a fax.SettingsTest at the called node and returns a
-// fax.SettingsTestResult, both as JSON.
-const methodTestSettings = "test-settings"
+// methodTestSettings runs a test at the called node.
+const methodTestSettings rpc.Method[fax.SettingsTest, fax.SettingsTestResult] = "test-settings"
 
 const (
 	trialTimeout = peer.CallTime - 4*time.Second
@@ -28,37 +27,18 @@ const (
 
 // TestSettings implements rules.SettingsTester.
 func (p *parts) TestSettings(ctx context.Context, t fax.SettingsTest) (r fax.SettingsTestResult, err error) {
-	err = p.callTrial(ctx, t.Node, methodTestSettings, t, &r)
-	return r, err
-}
-
-func (p *parts) callTrial(ctx context.Context, node, method string, request, response any) error {
-	body, err := json.Marshal(request)
-	if err == nil {
-		body, err = p.cluster.Call(ctx, node, method, body)
-	}
-	switch {
-	case err == nil:
-		return json.Unmarshal(body, response)
-	case errors.Is(err, peer.ErrUnsent), errors.Is(err, peer.ErrUnanswered):
-		return fax.Errorf(fax.Unavailable, "node %s does not respond; try again when it is up", node)
-	case fax.KindOf(err) == fax.Unsupported:
-		return fax.Errorf(fax.Unsupported, "node %s runs an older release that cannot test settings; upgrade it", node)
-	}
-	return err
+	r, err = methodTestSettings.Call(ctx, p.cluster.Call, t.Node, t)
+	return r, rpc.Explain(t.Node, err)
 }
 
 func (n *Node) openSettingsTests(p *parts) {
-	n.cluster.Handle(MethodTestTrunk, n.handleTestTrunk)
-	n.cluster.Handle(methodTestSettings, func(ctx context.Context, _ string, body []byte) ([]byte, error) {
-		t := &trial{node: n, parts: p}
-		if err := json.Unmarshal(body, &t.SettingsTest); err != nil {
-			return nil, fax.Errorf(fax.Invalid, "malformed request for a test")
-		}
+	methodTestTrunk.Handle(n.cluster, n.handleTestTrunk)
+	methodTestSettings.Handle(n.cluster, func(ctx context.Context, _ string, test fax.SettingsTest) (fax.SettingsTestResult, error) {
+		t := &trial{SettingsTest: test, node: n, parts: p}
 		ctx, cancel := context.WithTimeout(ctx, trialTimeout)
 		defer cancel()
 		t.run(ctx)
-		return json.Marshal(fax.SettingsTestResult{Node: n.Name(), Steps: t.steps})
+		return fax.SettingsTestResult{Node: n.Name(), Steps: t.steps}, nil
 	})
 }
 

@@ -4,6 +4,8 @@ import (
 	"context"
 	"sync/atomic"
 	"time"
+
+	"github.com/faxmesh/faxmesh/node/internal/rpc"
 )
 
 // sharedTask chooses one node for periodic work that several nodes are configured for, such as
@@ -11,19 +13,19 @@ import (
 // it. Two nodes may briefly both do it, so the work must be idempotent.
 type sharedTask struct {
 	node    *Node
-	method  string       // RPC that returns the work that a node offers
-	work    atomic.Value // string
-	failing atomic.Bool  // withdraws the offer, so that the next node tries
+	method  rpc.Method[rpc.None, []byte] // returns the work that a node offers
+	work    atomic.Value                 // string
+	failing atomic.Bool                  // withdraws the offer, so that the next node tries
 }
 
-func (n *Node) shareTask(method string) *sharedTask {
+func (n *Node) shareTask(method rpc.Method[rpc.None, []byte]) *sharedTask {
 	t := &sharedTask{node: n, method: method}
 	t.offer("")
-	n.cluster.Handle(method, func(context.Context, string, []byte) ([]byte, error) {
+	rpc.Provide(n.cluster, method, func() []byte {
 		if _, alone := n.cluster.Alone(); alone || t.failing.Load() {
-			return nil, nil
+			return nil
 		}
-		return []byte(t.work.Load().(string)), nil
+		return []byte(t.work.Load().(string))
 	})
 	return t
 }
@@ -42,7 +44,7 @@ func (t *sharedTask) doneElsewhere(ctx context.Context) bool {
 			continue
 		}
 		ctx, cancel := context.WithTimeout(ctx, pollTimeout)
-		offered, err := t.node.cluster.Call(ctx, name, t.method, nil)
+		offered, err := t.method.Call(ctx, t.node.cluster.Call, name, rpc.None{})
 		if cancel(); err == nil && string(offered) == work {
 			return true
 		}

@@ -2,7 +2,6 @@ package node
 
 import (
 	"context"
-	"encoding/json"
 	"sync"
 	"sync/atomic"
 
@@ -11,6 +10,7 @@ import (
 	"github.com/faxmesh/faxmesh/cluster/pause"
 	"github.com/faxmesh/faxmesh/node/desk"
 	"github.com/faxmesh/faxmesh/node/desk/naming"
+	"github.com/faxmesh/faxmesh/node/internal/rpc"
 	"github.com/faxmesh/faxmesh/node/internal/signon"
 )
 
@@ -45,8 +45,8 @@ func (n *Node) openSignOn() desk.Directory {
 	n.follow(func(ctx context.Context, cfg *Config, tasks *sync.WaitGroup) {
 		s := n.signOn.Load()
 		syncing.offer(cfg.Digests["DIRECTORY"])
-		n.cluster.Handle(signon.MethodVerify, s.ServeVerify)
-		n.cluster.Handle(signon.MethodInSync, s.ServeInSync)
+		signon.MethodVerify.Handle(n.cluster, s.ServeVerify)
+		signon.MethodInSync.Handle(n.cluster, s.ServeInSync)
 		n.conditions.Watch(fax.AlarmDirectory, "", s.Problem)
 		n.conditions.Watch(fax.AlarmDirectory, "members", s.Skipped)
 		tasks.Go(func() {
@@ -55,12 +55,8 @@ func (n *Node) openSignOn() desk.Directory {
 			}
 		})
 	}, "DIRECTORY")
-	n.cluster.HandleOwn(MethodTestSignOn, func(ctx context.Context, body []byte) ([]byte, error) {
-		var t SignOnTest
-		if err := json.Unmarshal(body, &t); err != nil {
-			return nil, fax.Errorf(fax.Invalid, "malformed sign-on test request")
-		}
-		return json.Marshal(n.signOn.Load().Diagnose(ctx, naming.Composed(t.Login), t.Password))
+	rpc.HandleOwn(n.cluster, MethodTestSignOn, func(ctx context.Context, t SignOnTest) (SignOnDiagnosis, error) {
+		return n.signOn.Load().Diagnose(ctx, naming.Composed(t.Login), t.Password), nil
 	})
 	return &n.signOn
 }

@@ -2,16 +2,15 @@ package node
 
 import (
 	"context"
-	"encoding/json"
-	"sync"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/clientlib/settings"
 	"github.com/faxmesh/faxmesh/node/internal/nodesettings"
+	"github.com/faxmesh/faxmesh/node/internal/rpc"
 )
 
-// methodLocalSettings is the RPC that returns a node's nodesettings.Store.Local as JSON.
-const methodLocalSettings = "local-settings"
+// methodLocalSettings is the RPC that returns a node's nodesettings.Store.Local.
+const methodLocalSettings rpc.Method[rpc.None, settings.Layer] = "local-settings"
 
 func (n *Node) openSettings(cfg Config) (err error) {
 	n.settings, err = nodesettings.New(nodesettings.Config{
@@ -22,7 +21,7 @@ func (n *Node) openSettings(cfg Config) (err error) {
 		return err
 	}
 	n.settings.SetLocal(cfg.LocalSettings)
-	n.cluster.Handle(methodLocalSettings, func(context.Context, string, []byte) ([]byte, error) { return json.Marshal(n.settings.Local()) })
+	rpc.Provide(n.cluster, methodLocalSettings, n.settings.Local)
 	_, err = n.settings.Snapshot()
 	return err
 }
@@ -30,36 +29,18 @@ func (n *Node) openSettings(cfg Config) (err error) {
 // StoredSettings returns the settings that the cluster holds, as this node sees them.
 func (n *Node) StoredSettings() (nodesettings.Snapshot, error) { return n.settings.Snapshot() }
 
-// machineSettings returns the local settings of the nodes that respond, by name.
+// machineSettings returns the local settings of the nodes that respond, by name. The store finds the
+// missing nodes itself, together with those that are down, by comparing the result with the members.
 func (n *Node) machineSettings(ctx context.Context) map[string]settings.Layer {
-	ctx, cancel := context.WithTimeout(ctx, fileRulesTimeout)
-	defer cancel()
-	machines := map[string]settings.Layer{n.cluster.Name(): n.settings.Local()}
-	var mu sync.Mutex
-	var calls sync.WaitGroup
-	for _, name := range n.otherLiveNodes() {
-		calls.Go(func() {
-			var local settings.Layer
-			if answer, err := n.cluster.Call(ctx, name, methodLocalSettings, nil); err == nil && json.Unmarshal(answer, &local) == nil {
-				mu.Lock()
-				defer mu.Unlock()
-				machines[name] = local
-			}
-		})
-	}
-	calls.Wait()
+	machines, _ := methodLocalSettings.All(ctx, n.cluster.Call, n.otherLiveNodes(), rpc.None{}, fileRulesTimeout)
+	machines[n.Name()] = n.settings.Local()
 	return machines
 }
 
-func (n *Node) handleSettingsConsole(ctx context.Context, body []byte) (_ []byte, err error) {
-	var q SettingsRequest
-	var r SettingsResponse
-	if err := json.Unmarshal(body, &q); err != nil {
-		return nil, fax.Errorf(fax.Invalid, "malformed request for settings: %v", err)
-	}
+func (n *Node) handleSettingsConsole(ctx context.Context, q SettingsRequest) (r SettingsResponse, err error) {
 	if q.Move != nil {
 		if q.Edits, r.Notes, err = n.settings.Place(ctx, q.Move); err != nil {
-			return nil, err
+			return r, err
 		}
 	}
 	switch console := n.desk.SettingsConsole(q.LocalUser); {
@@ -78,10 +59,7 @@ func (n *Node) handleSettingsConsole(ctx context.Context, body []byte) (_ []byte
 	if err == nil {
 		_, err = n.settings.Snapshot() // the next command at the console reads the copy
 	}
-	if err != nil {
-		return nil, err
-	}
-	return json.Marshal(r)
+	return r, err
 }
 
 // MethodSettingsConsole is the control RPC that takes a SettingsRequest and returns a SettingsResponse.

@@ -10,6 +10,7 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
 	"github.com/faxmesh/faxmesh/node/desk"
+	"github.com/faxmesh/faxmesh/node/internal/rpc"
 	"github.com/faxmesh/faxmesh/node/internal/support"
 )
 
@@ -24,26 +25,18 @@ const (
 const supportEntries = 1000
 
 func (n *Node) openSupport() {
-	n.cluster.HandleOwn(MethodResetPassword, n.handleResetPassword)
-	n.cluster.HandleOwn(MethodSettingsConsole, n.handleSettingsConsole)
-	n.cluster.HandleOwn(MethodTestOIDC, n.handleTestOIDC)
-	n.cluster.HandleOwn(MethodSupport, n.handleSupport)
+	rpc.HandleOwn(n.cluster, MethodResetPassword, n.handleResetPassword)
+	rpc.HandleOwn(n.cluster, MethodSettingsConsole, n.handleSettingsConsole)
+	rpc.HandleOwn(n.cluster, MethodTestOIDC, func(ctx context.Context, _ rpc.None) (SignOnDiagnosis, error) { return n.diagnoseOIDC(ctx), nil })
+	rpc.HandleOwn(n.cluster, MethodSupport, n.handleSupport)
 }
 
-func (n *Node) handleResetPassword(ctx context.Context, body []byte) ([]byte, error) {
-	var r desk.PasswordReset
-	if err := json.Unmarshal(body, &r); err != nil {
-		return nil, fax.Errorf(fax.Invalid, "malformed password reset request: %v", err)
-	}
+func (n *Node) handleResetPassword(ctx context.Context, r desk.PasswordReset) (rpc.None, error) {
 	if err := n.desk.ResetAdministrator(ctx, r); err != nil {
-		return nil, err
+		return rpc.None{}, err
 	}
 	n.log.Warn("an administrator's password was reset on this machine", "account", r.Account, "user", r.LocalUser)
-	return nil, nil
-}
-
-func (n *Node) handleTestOIDC(ctx context.Context, _ []byte) ([]byte, error) {
-	return json.Marshal(n.diagnoseOIDC(ctx))
+	return rpc.None{}, nil
 }
 
 func (n *Node) diagnoseOIDC(ctx context.Context) SignOnDiagnosis {
@@ -55,7 +48,7 @@ func (n *Node) diagnoseOIDC(ctx context.Context) SignOnDiagnosis {
 	return d
 }
 
-func (n *Node) handleSupport(ctx context.Context, _ []byte) ([]byte, error) {
+func (n *Node) handleSupport(ctx context.Context, _ rpc.None) (map[string]string, error) {
 	summary, err := n.summarize(ctx)
 	if err != nil {
 		return nil, err
@@ -74,7 +67,7 @@ func (n *Node) handleSupport(ctx context.Context, _ []byte) ([]byte, error) {
 		}
 		files[name] = string(data)
 	}
-	return json.Marshal(files)
+	return files, nil
 }
 
 func (n *Node) summarize(ctx context.Context) (s support.Summary, err error) {

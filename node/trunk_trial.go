@@ -3,7 +3,6 @@ package node
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"slices"
@@ -14,12 +13,15 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
 	"github.com/faxmesh/faxmesh/cluster/pause"
+	"github.com/faxmesh/faxmesh/node/internal/rpc"
 	"github.com/faxmesh/faxmesh/node/linekind"
 )
 
 // MethodTestTrunk is the RPC that diagnoses the trunk of a line. It takes the name of the line
 // and returns []linekind.Check, both as JSON.
 const MethodTestTrunk = "test-trunk"
+
+const methodTestTrunk rpc.Method[string, []linekind.Check] = MethodTestTrunk
 
 // trunkSettleTime is how long a test waits for a trunk to be reopened. The registration gets twice
 // as long to be assigned to a node.
@@ -47,18 +49,14 @@ func (t *trial) trunks(ctx context.Context) {
 	}
 }
 
-func (n *Node) handleTestTrunk(ctx context.Context, from string, body []byte) ([]byte, error) {
-	var line string
-	if err := json.Unmarshal(body, &line); err != nil {
-		return nil, fax.Errorf(fax.Invalid, "malformed request for a test")
-	}
+func (n *Node) handleTestTrunk(ctx context.Context, from, line string) ([]linekind.Check, error) {
 	if err := n.catchUpSettings(ctx); err != nil {
 		return nil, err
 	}
 	if from == n.Name() { // a command on this machine, not another node's diagnoseShared
-		return json.Marshal(n.trunks.diagnoseShared(ctx, line))
+		return n.trunks.diagnoseShared(ctx, line), nil
 	}
-	return json.Marshal(n.trunks.diagnose(ctx, line))
+	return n.trunks.diagnose(ctx, line), nil
 }
 
 // diagnose checks the trunk of a line, once it is open with the settings in force.
@@ -93,8 +91,8 @@ func (s *trunkSet) diagnoseShared(ctx context.Context, line string) (checks []li
 			return checks
 		}
 		if holder := s.holder(line); holder.Node != "" && holder.Node != s.node.Name() {
-			var theirs []linekind.Check
-			unreachable = s.parts.callTrial(ctx, holder.Node, MethodTestTrunk, holder.Line, &theirs)
+			theirs, err := methodTestTrunk.Call(ctx, s.node.cluster.Call, holder.Node, holder.Line)
+			unreachable = rpc.Explain(holder.Node, err)
 			if i := slices.IndexFunc(theirs, conclusive); i >= 0 {
 				theirs[i].Text = fmt.Sprintf("at node %s: %s", holder.Node, theirs[i].Text)
 				return append(checks, theirs[i])

@@ -2,7 +2,8 @@ package node
 
 import (
 	"context"
-	"encoding/json"
+	"fmt"
+	"maps"
 	"net/netip"
 	"slices"
 	"strings"
@@ -12,6 +13,7 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/pause"
 	"github.com/faxmesh/faxmesh/node/internal/alarm"
+	"github.com/faxmesh/faxmesh/node/internal/rpc"
 )
 
 // MethodStatus is the control RPC that returns a Status as JSON.
@@ -37,10 +39,10 @@ const settingsCheckInterval = 10 * time.Second
 var reportedKinds = []fax.AlarmKind{fax.AlarmNode, fax.AlarmLine, fax.AlarmQuorum, fax.AlarmDisk, fax.AlarmClock}
 
 func (n *Node) openStatus() {
-	n.cluster.HandleOwn(MethodStatus, func(ctx context.Context, _ []byte) ([]byte, error) {
+	rpc.HandleOwn(n.cluster, MethodStatus, func(ctx context.Context, _ rpc.None) (Status, error) {
 		alarms, err := n.cluster.Ledger().ActiveAlarms()
 		if err != nil {
-			return nil, err
+			return Status{}, err
 		}
 		s := Status{Warnings: n.faultWarnings(ctx, nil)}
 		for _, a := range alarms {
@@ -58,7 +60,7 @@ func (n *Node) openStatus() {
 		if at := n.lastBackup(); !at.IsZero() {
 			s.LastBackup = fax.At(at)
 		}
-		return json.Marshal(s)
+		return s, nil
 	})
 }
 
@@ -66,18 +68,11 @@ func (n *Node) openStatus() {
 // and the gaps in their settings. It omits reportedKinds and the faults of the given alarms.
 func (n *Node) faultWarnings(ctx context.Context, except []fax.Alarm) (warnings []string) {
 	survey := alarm.Survey{Faults: map[fax.AlarmSource]string{}}
-	var mu sync.Mutex
 	var calls sync.WaitGroup
 	calls.Go(func() { warnings = n.settingsGaps(ctx) })
-	for _, name := range append(slices.Clone(n.cluster.Presence().Others()), n.Name()) {
-		calls.Go(func() {
-			faults, _ := (&alarmMonitor{Node: n}).faultsOf(ctx, name) // the report lists silent nodes
-			mu.Lock()
-			defer mu.Unlock()
-			addFaults(&survey, name, faults...)
-		})
-	}
+	missing := n.surveyNodes(ctx, &survey, n.otherLiveNodes()) // the report names the nodes that are down
 	calls.Wait()
+	warnings = append(warnings, missingWarnings("cannot check node %s for faults: %v", missing)...)
 	for _, a := range except {
 		delete(survey.Faults, a.AlarmSource)
 	}
@@ -87,6 +82,14 @@ func (n *Node) faultWarnings(ctx context.Context, except []fax.Alarm) (warnings 
 		}
 	}
 	slices.Sort(warnings)
+	return warnings
+}
+
+// missingWarnings returns a warning for each node that a call has missed. format takes the node and the cause.
+func missingWarnings(format string, missing map[string]error) (warnings []string) {
+	for _, node := range slices.Sorted(maps.Keys(missing)) {
+		warnings = append(warnings, fmt.Sprintf(format, node, rpc.Explain(node, missing[node])))
+	}
 	return warnings
 }
 

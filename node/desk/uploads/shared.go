@@ -8,11 +8,11 @@ import (
 	"fmt"
 	"io"
 	"strings"
-	"sync"
 	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/node/ids"
+	"github.com/faxmesh/faxmesh/node/internal/rpc"
 )
 
 // A shared upload (fax.Upload.Shared) can be continued and submitted at any node. A node
@@ -123,30 +123,17 @@ func (u *Table) Serve(_ context.Context, _ string, body []byte) ([]byte, error) 
 
 // askAll sends a request about an upload to all other nodes, and returns the response of the node
 // that has the most bytes of it. Nodes that fail or run an older release are treated as having
-// none.
+// none, so the client sends those bytes again.
 func (u *Table) askAll(ctx context.Context, q peerRequest) (best peerUpload) {
 	if u.peers.Names == nil {
 		return best
 	}
-	ctx, cancel := context.WithTimeout(ctx, askTimeout)
-	defer cancel()
-	body, _ := json.Marshal(q) // strings and numbers always marshal
-	var mu sync.Mutex
-	var calls sync.WaitGroup
-	for _, node := range u.peers.Names() {
-		calls.Go(func() {
-			one := peerUpload{node: node}
-			if data, err := u.peers.Call(ctx, node, Method, body); err != nil || json.Unmarshal(data, &one) != nil {
-				return
-			}
-			mu.Lock()
-			defer mu.Unlock()
-			if one.Written > best.Written {
-				best = one
-			}
-		})
+	copies, _ := rpc.Method[peerRequest, peerUpload](Method).All(ctx, u.peers.Call, u.peers.Names(), q, askTimeout)
+	for node, one := range copies {
+		if one.node = node; one.Written > best.Written {
+			best = one
+		}
 	}
-	calls.Wait()
 	return best
 }
 
@@ -160,8 +147,7 @@ func (h *Upload) copyFrom(ctx context.Context, source peerUpload) error {
 	}
 	u.mu.Unlock()
 	for offset := h.State().Offset; offset < source.Written; offset = h.State().Offset {
-		body, _ := json.Marshal(peerRequest{source.reference, actionRead, offset}) // strings and numbers always marshal
-		data, err := u.peers.Call(ctx, source.node, Method, body)
+		data, err := rpc.Method[peerRequest, []byte](Method).Call(ctx, u.peers.Call, source.node, peerRequest{source.reference, actionRead, offset})
 		if err == nil && len(data) == 0 {
 			err = io.ErrUnexpectedEOF
 		}

@@ -4,22 +4,20 @@ import (
 	"context"
 	"encoding/json"
 	"io"
+	"maps"
 	"slices"
 	"strings"
-	"sync"
 	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib/calls"
 	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/node/internal/rpc"
 )
 
-// Method is the RPC that Recorder.Serve answers.
-const Method = "recordings"
+// Method is the RPC that Recorder.Serve answers. The response is a segment, or else a state as JSON.
+const Method rpc.Method[request, []byte] = "recordings"
 
-const (
-	listTimeout    = 5 * time.Second
-	segmentTimeout = time.Minute
-)
+const listTimeout = 5 * time.Second
 
 // request asks a node for its state or, with Segment, for the bytes of a segment.
 type request struct {
@@ -37,11 +35,7 @@ type state struct {
 }
 
 // Serve answers a request of a Cluster.
-func (r *Recorder) Serve(_ context.Context, _ string, body []byte) ([]byte, error) {
-	var q request
-	if err := json.Unmarshal(body, &q); err != nil {
-		return nil, fax.Errorf(fax.Invalid, "invalid request for recordings: %v", err)
-	}
+func (r *Recorder) Serve(_ context.Context, _ string, q request) ([]byte, error) {
 	s := state{Stored: slices.DeleteFunc(r.all(), func(x Index) bool { return !strings.HasPrefix(x.Call.ID, q.ID) || r.gone(x) })}
 	if q.Segment != nil {
 		if len(s.Stored) != 1 {
@@ -61,37 +55,19 @@ func (r *Recorder) Serve(_ context.Context, _ string, body []byte) ([]byte, erro
 // Cluster reaches the Recorders of all nodes. It checks no rights. The zero value has no nodes.
 type Cluster struct {
 	Nodes func() []string
-	Call  func(ctx context.Context, node, method string, body []byte) ([]byte, error)
-}
-
-func (c Cluster) ask(ctx context.Context, node string, q request, timeout time.Duration) ([]byte, error) {
-	ctx, cancel := context.WithTimeout(ctx, timeout)
-	defer cancel()
-	body, err := json.Marshal(q)
-	if err != nil {
-		return nil, err
-	}
-	return c.Call(ctx, node, Method, body)
+	Call  rpc.Transport
 }
 
 func (c Cluster) askAll(ctx context.Context, q request) (all state) {
 	if c.Nodes == nil {
 		return all
 	}
-	nodes := c.Nodes()
-	states := make([]state, len(nodes))
-	var asking sync.WaitGroup
-	for i, node := range nodes {
-		asking.Go(func() {
-			if body, err := c.ask(ctx, node, q, listTimeout); err != nil || json.Unmarshal(body, &states[i]) != nil {
-				states[i] = state{missing: []string{node}}
-			}
-		})
+	states, missing := rpc.Method[request, state](Method).All(ctx, c.Call, c.Nodes(), q, listTimeout)
+	for _, node := range slices.Sorted(maps.Keys(states)) {
+		s := states[node]
+		all = state{Accepted: all.Accepted || s.Accepted, Active: append(all.Active, s.Active...), Stored: append(all.Stored, s.Stored...)}
 	}
-	asking.Wait()
-	for _, s := range states {
-		all = state{all.Accepted || s.Accepted, append(all.Active, s.Active...), append(all.Stored, s.Stored...), append(all.missing, s.missing...)}
-	}
+	all.missing = slices.Sorted(maps.Keys(missing))
 	return all
 }
 
@@ -155,7 +131,7 @@ func (r *reader) Read(p []byte) (n int, err error) {
 			return 0, io.EOF
 		}
 		call := r.index.Call
-		if r.unread, err = r.cluster.ask(r.ctx, call.Node, request{ID: call.ID, Segment: &r.next}, segmentTimeout); err != nil {
+		if r.unread, err = Method.Call(r.ctx, r.cluster.Call, call.Node, request{ID: call.ID, Segment: &r.next}); err != nil {
 			return 0, fax.Errorf(fax.Unavailable, "cannot get the recording from node %s: %v", call.Node, err)
 		}
 	}

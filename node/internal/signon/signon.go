@@ -11,7 +11,6 @@ package signon
 
 import (
 	"context"
-	"encoding/json"
 	"fmt"
 	"log/slog"
 	"slices"
@@ -21,12 +20,13 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/directory"
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
+	"github.com/faxmesh/faxmesh/node/internal/rpc"
 )
 
 // RPCs between nodes.
 const (
-	MethodVerify = "sign-on"       // served by ServeVerify
-	MethodInSync = "sign-on-fresh" // served by ServeInSync
+	MethodVerify rpc.Method[request, verdict] = "sign-on"       // served by ServeVerify
+	MethodInSync rpc.Method[rpc.None, bool]   = "sign-on-fresh" // served by ServeInSync
 )
 
 // Time limits of a login.
@@ -146,14 +146,7 @@ func (s *Service) alive(nodes []string) []string {
 }
 
 func (s *Service) verifyAt(ctx context.Context, node string, who request) (ledger.PutExternalAccount, error) {
-	var v verdict
-	body, err := json.Marshal(who)
-	if err == nil {
-		body, err = s.Cluster.Call(ctx, node, MethodVerify, body)
-	}
-	if err == nil {
-		err = json.Unmarshal(body, &v)
-	}
+	v, err := MethodVerify.Call(ctx, s.Cluster.Call, node, who)
 	if err != nil {
 		return v.Update, unavailable(fmt.Errorf("cannot forward the login to node %s: %w", node, err))
 	}
@@ -164,16 +157,12 @@ func (s *Service) verifyAt(ctx context.Context, node string, who request) (ledge
 }
 
 // ServeVerify handles MethodVerify.
-func (s *Service) ServeVerify(ctx context.Context, _ string, body []byte) ([]byte, error) {
-	var who request
-	if err := json.Unmarshal(body, &who); err != nil {
-		return nil, fax.Errorf(fax.Invalid, "malformed sign-on request")
-	}
+func (s *Service) ServeVerify(ctx context.Context, _ string, who request) (verdict, error) {
 	c, err := s.verifyHere(ctx, who, nodeTimeout)
 	if err != nil {
-		return json.Marshal(verdict{Kind: fax.KindOf(err), Error: err.Error()})
+		return verdict{Kind: fax.KindOf(err), Error: err.Error()}, nil
 	}
-	return json.Marshal(verdict{Update: c})
+	return verdict{Update: c}, nil
 }
 
 // unavailable converts err to an error of kind fax.Unavailable, so that a server failure is never

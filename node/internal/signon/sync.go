@@ -3,7 +3,6 @@ package signon
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"fmt"
 	"slices"
 	"sync"
@@ -14,6 +13,7 @@ import (
 	"github.com/faxmesh/faxmesh/cluster/ledger"
 	"github.com/faxmesh/faxmesh/cluster/pause"
 	"github.com/faxmesh/faxmesh/node/agreed"
+	"github.com/faxmesh/faxmesh/node/internal/rpc"
 )
 
 // Limits of a synchronization.
@@ -85,7 +85,7 @@ func (s *Service) syncIfDue(ctx context.Context) error {
 		if node > s.Cluster.Name() || s.ordersReports() {
 			break
 		}
-		if response, err := s.Cluster.Call(within, node, MethodInSync, nil); err == nil && string(response) == "true" {
+		if inSync, err := MethodInSync.Call(within, s.Cluster.Call, node, rpc.None{}); err == nil && inSync {
 			return nil
 		}
 	}
@@ -94,10 +94,10 @@ func (s *Service) syncIfDue(ctx context.Context) error {
 
 // ServeInSync handles MethodInSync. The response is true if this node's latest synchronization is
 // complete and recent.
-func (s *Service) ServeInSync(context.Context, string, []byte) ([]byte, error) {
+func (s *Service) ServeInSync(context.Context, string, rpc.None) (bool, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return json.Marshal(s.problem == "" && time.Since(s.synced) < s.Every+clusterTimeout)
+	return s.problem == "" && time.Since(s.synced) < s.Every+clusterTimeout, nil
 }
 
 // Sync reads each of the node's servers once and applies the differences. After an error, some may

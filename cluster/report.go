@@ -63,14 +63,16 @@ func (c *Cluster) Report(ctx context.Context) (report.Report, error) {
 		r.Warnings = append(r.Warnings, r.CutOff(c.opt.Dir, c.hindrance)...)
 	}
 	for _, m := range r.Members {
-		r.Warnings = append(r.Warnings, report.Machine(m.Name, positions[m.Name].Health, c.Resting(m.Name), m.Answered)...)
+		r.CheckMachine(m.Name, positions[m.Name].Health, c.Resting(m.Name), m.Answered)
 	}
 	around, noUDP := c.port.mux.Detours(), c.gossip.Load().Detours()
 	maps.DeleteFunc(around, func(node, _ string) bool { return !slices.Contains(c.table.Others(), node) })
 	maps.DeleteFunc(noUDP, func(node, _ string) bool {
 		return around[node] != "" || c.finder.Wrong(node) || c.finder.Wrong(c.id.Name) // TCP fails too
 	})
-	r.Warnings = slices.Concat(r.Warnings, r.NoTCP(c.hindrance), r.Advice(), report.DeadLines(r.Lines, time.Now()), c.positions.Warnings(), c.repair.Warnings(), c.former.Warnings(), c.links.Warnings(),
+	r.Warnings = slices.Concat(r.Warnings, r.NoTCP(c.hindrance), r.Advice())
+	r.CheckLines(time.Now())
+	r.Warnings = slices.Concat(r.Warnings, c.positions.Warnings(), c.repair.Warnings(), c.former.Warnings(), c.links.Warnings(),
 		c.attendance.Warnings(r.At.Time()), report.NoLine(c.id.Name, around), report.NoUDP(c.id.Name, noUDP), c.keys.Warnings(r.At.Time()), c.clocks.Warnings(r.At.Time(), ahead))
 	return r, nil
 }

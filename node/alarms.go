@@ -9,7 +9,6 @@ import (
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
-	"github.com/faxmesh/faxmesh/cluster/pause"
 	"github.com/faxmesh/faxmesh/cluster/position"
 	"github.com/faxmesh/faxmesh/node/agreed"
 	"github.com/faxmesh/faxmesh/node/filing"
@@ -17,6 +16,7 @@ import (
 	"github.com/faxmesh/faxmesh/node/internal/alarm"
 	"github.com/faxmesh/faxmesh/node/internal/audit"
 	"github.com/faxmesh/faxmesh/node/internal/rpc"
+	"github.com/faxmesh/faxmesh/node/internal/task"
 )
 
 // methodFaults returns the current faults of a node.
@@ -58,21 +58,11 @@ func (n *Node) openAlarms() {
 	n.conditions.Watch(fax.AlarmHistory, "", n.cluster.HistoryFault)
 	m := &alarmMonitor{Node: n, documents: n.openDocumentAudit()}
 	m.lastPulse.Store(new(time.Now()))
-	repeat := func(interval time.Duration, step func(context.Context) error) {
-		n.background(func(ctx context.Context) {
-			for failing := false; pause.For(ctx, interval) == nil; {
-				err := step(ctx)
-				if err != nil && !failing && ctx.Err() == nil {
-					n.log.Warn("cannot report alarms; will retry", "err", err)
-				}
-				failing = err != nil
-			}
-		})
-	}
-	repeat(pulseInterval, m.pulse)
-	repeat(surveyInterval, m.check)
-	repeat(surveyInterval, n.noteUnstored)
-	repeat(audit.Interval, m.documents.step)
+	n.repeat(
+		task.Task{Name: "watch-processor", Every: pulseInterval, Step: m.pulse},
+		task.Task{Name: "watch-disk", Every: surveyInterval, Step: n.noteUnstored},
+		task.Task{Name: "report-alarms", Every: surveyInterval, Step: m.check},
+		task.Task{Name: "find-lost-documents", Every: audit.Interval, Step: m.documents.step})
 }
 
 // faults returns the current faults of this node. It does not access the disk, which may be the
@@ -181,6 +171,9 @@ func (m *alarmMonitor) surveyCluster(ctx context.Context, s *alarm.Survey, setti
 	s.Covers = func(source fax.AlarmSource) bool {
 		if source.Kind == fax.AlarmDocuments {
 			return audited.Conclusive
+		}
+		if _, down := s.Faults[fax.AlarmSource{Kind: fax.AlarmNode, Node: source.Node}]; down && source.Kind == fax.AlarmHousekeeping {
+			return true // its tasks have stopped, or have moved here with the leadership
 		}
 		return silent[source.Node] == nil // includes removed nodes
 	}

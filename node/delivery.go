@@ -1,6 +1,7 @@
 package node
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -9,11 +10,11 @@ import (
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
-	"github.com/faxmesh/faxmesh/cluster/pause"
 	"github.com/faxmesh/faxmesh/modem/pdf"
 	"github.com/faxmesh/faxmesh/node/agreed"
 	"github.com/faxmesh/faxmesh/node/delivery"
 	"github.com/faxmesh/faxmesh/node/faxfile"
+	"github.com/faxmesh/faxmesh/node/internal/task"
 )
 
 const (
@@ -34,31 +35,22 @@ func (n *Node) openDelivery(cfg Config, p *parts) error {
 		return err
 	}
 	n.closers = append(n.closers, closeFunc(runner.Close))
-	n.background(n.watchSpooler)
-	n.background(func(ctx context.Context) {
-		lastUp := map[string]time.Time{}
-		for failing := false; pause.For(ctx, handoverInterval) == nil; {
-			err := n.handOverDeliveries(ctx, runner, lastUp)
-			if err != nil && !failing && ctx.Err() == nil {
-				n.log.Warn("cannot move deliveries between nodes; will retry", "err", err)
-			}
-			failing = err != nil
-		}
-	})
+	spooler, lastUp := &delivery.Spooler{Node: n.Name()}, map[string]time.Time{}
+	n.repeat(
+		task.Task{Name: "watch-printing", Every: spoolerInterval, Step: func(ctx context.Context) error { return n.checkSpooler(ctx, spooler) }},
+		task.Task{Name: "move-deliveries", Every: handoverInterval, Step: func(ctx context.Context) error { return n.handOverDeliveries(ctx, runner, lastUp) }})
 	return nil
 }
 
-// watchSpooler raises an alarm while CUPS holds faxes from this node for too long.
-func (n *Node) watchSpooler(ctx context.Context) {
-	spooler := delivery.Spooler{Node: n.cluster.Name()}
-	for pause.For(ctx, spoolerInterval) == nil {
-		l := n.cluster.Ledger()
-		settings, errSettings := l.Settings()
-		prints, err := l.FindDeliveries(fax.DeliveryFilter{State: fax.DeliveryDone, Kind: fax.KindPrinter}, fax.MaxDeliveriesListed)
-		if errSettings == nil && err == nil { // otherwise the alarm stays as it is
-			n.conditions.Raise(fax.AlarmDelivery, "CUPS", spooler.Check(ctx, prints, time.Now(), agreed.AlarmDeliveryAge.In(settings)))
-		}
+// checkSpooler raises an alarm while CUPS holds faxes from this node for too long.
+func (n *Node) checkSpooler(ctx context.Context, spooler *delivery.Spooler) error {
+	l := n.cluster.Ledger()
+	settings, errSettings := l.Settings()
+	prints, err := l.FindDeliveries(fax.DeliveryFilter{State: fax.DeliveryDone, Kind: fax.KindPrinter}, fax.MaxDeliveriesListed)
+	if err = cmp.Or(errSettings, err); err == nil { // otherwise the alarm stays as it is
+		n.conditions.Raise(fax.AlarmDelivery, "CUPS", spooler.Check(ctx, prints, time.Now(), agreed.AlarmDeliveryAge.In(settings)))
 	}
+	return err
 }
 
 // handOverDeliveries migrates the delivery queues of earlier releases, then lets runner reassign
@@ -66,7 +58,7 @@ func (n *Node) watchSpooler(ctx context.Context) {
 // known to be up.
 func (n *Node) handOverDeliveries(ctx context.Context, runner *delivery.Runner, lastUp map[string]time.Time) error {
 	c := n.cluster
-	if _, alone := c.Alone(); alone || c.Leader() == "" || !c.Understood(ledger.MergeQueues{}) {
+	if !n.hasQuorum() || !c.Understood(ledger.MergeQueues{}) {
 		clear(lastUp) // without a quorum, this node cannot tell which side is lost
 		return nil
 	}

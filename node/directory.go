@@ -11,10 +11,10 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/clientlib/intake"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
-	"github.com/faxmesh/faxmesh/cluster/pause"
 	"github.com/faxmesh/faxmesh/cluster/roaming"
 	"github.com/faxmesh/faxmesh/node/addressbook"
 	"github.com/faxmesh/faxmesh/node/addressbook/record"
+	"github.com/faxmesh/faxmesh/node/internal/task"
 	"github.com/faxmesh/faxmesh/node/numbering"
 )
 
@@ -52,19 +52,24 @@ func (n *Node) openDirectory() {
 }
 
 func (n *Node) keepMirrored(ctx context.Context, d *Directory, mirroring *sharedTask) {
-	for wait := mirroring.firstDelay(); pause.For(ctx, wait) == nil; {
-		if wait = min(d.Every, directoryRetry); mirroring.doneElsewhere(ctx) {
-			continue
-		}
-		within, stop := context.WithTimeout(ctx, directoryTimeout)
-		err := n.mirror(within, d)
-		stop()
-		if mirroring.failing.Store(err != nil); err == nil {
-			wait = d.Every
-		} else if ctx.Err() == nil {
-			n.log.Warn("cannot update the address book from the directory; will retry", "book", d.Book, "after", wait, "err", err)
-		}
-	}
+	var wait time.Duration
+	retry := min(d.Every, directoryRetry)
+	n.tasks.Run(ctx, task.Task{Name: "copy-directory-book", First: max(mirroring.firstDelay(), task.AtOnce), Every: retry,
+		Pace: func(time.Duration) time.Duration { return wait },
+		Step: func(ctx context.Context) error {
+			if wait = retry; mirroring.doneElsewhere(ctx) {
+				return nil
+			}
+			ctx, cancel := context.WithTimeout(ctx, directoryTimeout)
+			defer cancel()
+			err := n.mirror(ctx, d)
+			if mirroring.failing.Store(err != nil); err == nil {
+				wait = d.Every
+			} else if !n.hasQuorum() || n.signOn.Load().Problem() != "" {
+				err = fmt.Errorf("%w: %w", task.ErrPostponed, err)
+			}
+			return err
+		}})
 }
 
 // mirroredBook returns the shared address book that mirrors d.

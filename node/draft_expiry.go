@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
-	"github.com/faxmesh/faxmesh/cluster/pause"
 	"github.com/faxmesh/faxmesh/node/internal/retention"
+	"github.com/faxmesh/faxmesh/node/internal/task"
 )
 
 const (
@@ -15,23 +15,22 @@ const (
 	maxDraftClockOffset = time.Hour // from the other nodes, as for retention
 )
 
-// watchDrafts deletes expired drafts until ctx is done. dir is the node's directory.
-func (n *Node) watchDrafts(ctx context.Context, dir string) {
-	clock := retention.DraftClock{Path: filepath.Join(dir, "date.json")}
-	for first := true; first || pause.For(ctx, draftExpiryInterval) == nil; first = false {
+// openDraftExpiry records the date in dir, the node's directory, and on the leader deletes expired drafts.
+func (n *Node) openDraftExpiry(dir string) {
+	clock, first := retention.DraftClock{Path: filepath.Join(dir, "date.json")}, true
+	n.repeat(task.Task{Name: "delete-expired-drafts", First: task.AtOnce, Every: draftExpiryInterval, Retry: time.Minute, Step: func(ctx context.Context) error {
 		now := fax.At(time.Now())
 		trusted, err := clock.Observe(now)
 		if trusted && !first { // at the start, the clocks have not been compared
 			err = n.expireDrafts(ctx, now)
 		}
-		if err != nil && ctx.Err() == nil {
-			n.log.Warn("cannot delete expired drafts; will retry", "err", err)
-		}
-	}
+		first = false
+		return err
+	}})
 }
 
 func (n *Node) expireDrafts(ctx context.Context, now fax.Millis) error {
-	if off := time.Duration(n.cluster.Clock().Off) * time.Millisecond; !n.cluster.IsLeader() || off.Abs() >= maxDraftClockOffset {
+	if off := time.Duration(n.cluster.Clock().Off) * time.Millisecond; !n.leads() || off.Abs() >= maxDraftClockOffset {
 		return nil
 	}
 	drops, err := n.cluster.Ledger().ExpiredDrafts(now)

@@ -34,7 +34,7 @@ func (n *Node) openGateways(cfg Config) {
 	for _, f := range cfg.InFolders {
 		n.background(func(ctx context.Context) { n.watchFolder(ctx, f) })
 	}
-	n.background(func(ctx context.Context) { n.watchDrafts(ctx, cfg.Cluster.Dir) })
+	n.openDraftExpiry(cfg.Cluster.Dir)
 }
 
 // openPrinter starts the IPP server as soon as its port can be opened.

@@ -17,6 +17,7 @@ import (
 	"github.com/faxmesh/faxmesh/cluster/pause"
 	"github.com/faxmesh/faxmesh/node/desk"
 	"github.com/faxmesh/faxmesh/node/internal/mailin"
+	"github.com/faxmesh/faxmesh/node/internal/task"
 )
 
 func (m *Mail) mailbox() *mailin.Mailbox {
@@ -37,7 +38,7 @@ const methodMailbox = "mailbox"
 
 // openMailIn runs the SMTP listener and the polling of the mailbox while they are configured.
 func (n *Node) openMailIn() {
-	n.background(n.mergeMail)
+	n.repeat(task.Task{Name: "upgrade-mail-queue", When: n.leads, Every: handoverInterval, Step: n.mergeMail})
 	polling := n.shareTask(methodMailbox)
 	n.follow(func(ctx context.Context, cfg *Config, tasks *sync.WaitGroup) {
 		m := &cfg.Mail
@@ -168,30 +169,19 @@ func (n *Node) mailTo(ctx context.Context, to fax.MailAccount, e fax.Event) erro
 	return n.commitMailCommand(ctx, ledger.Enqueue{Target: fax.Target{Kind: fax.KindMail, Address: to.Address}, Event: e})
 }
 
-// commitMailCommand proposes c, and also returns the ledger's refusal as an error.
+// commitMailCommand proposes c with a timeout.
 func (n *Node) commitMailCommand(ctx context.Context, c ledger.Command) error {
 	ctx, cancel := context.WithTimeout(ctx, time.Minute)
 	defer cancel()
-	result, err := n.cluster.Propose(ctx, c)
-	if err == nil && result.Err != nil {
-		return result.Err
-	}
+	_, err := n.cluster.Propose(ctx, c)
 	return err
 }
 
-// mergeMail proposes ledger.MergeMail as soon as it is due and all nodes support it. It runs until
-// ctx is done.
-func (n *Node) mergeMail(ctx context.Context) {
-	for pause.For(ctx, handoverInterval) == nil {
-		if !n.cluster.IsLeader() {
-			continue
-		}
-		needed, err := n.cluster.Ledger().NeedsMailMerge()
-		if needed && n.cluster.Understood(ledger.MergeMail{}) {
-			err = n.commitMailCommand(ctx, ledger.MergeMail{})
-		}
-		if err != nil && ctx.Err() == nil {
-			n.log.Debug("cannot merge the mails of accounts and rules; will retry", "err", err)
-		}
+// mergeMail proposes ledger.MergeMail as soon as it is due and all nodes support it.
+func (n *Node) mergeMail(ctx context.Context) error {
+	needed, err := n.cluster.Ledger().NeedsMailMerge()
+	if needed && n.cluster.Understood(ledger.MergeMail{}) {
+		err = n.commitMailCommand(ctx, ledger.MergeMail{})
 	}
+	return err
 }

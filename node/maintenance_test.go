@@ -24,10 +24,6 @@ func TestResetPassword(t *testing.T) {
 		}
 		reset := func(from, account, password string) error {
 			body := must(json.Marshal(desk.PasswordReset{Account: account, Password: password, LocalUser: "root"}))(t)
-			if from == "north" {
-				_, err := north.handleResetPassword(ctx, body)
-				return err
-			}
 			_, err := w.nodes[from].cluster.Call(ctx, "north", MethodResetPassword, body)
 			return err
 		}

@@ -42,6 +42,7 @@ import (
 	"github.com/faxmesh/faxmesh/node/internal/offload"
 	"github.com/faxmesh/faxmesh/node/internal/recording"
 	"github.com/faxmesh/faxmesh/node/internal/rpc"
+	"github.com/faxmesh/faxmesh/node/internal/task"
 	"github.com/faxmesh/faxmesh/node/linekind"
 	"github.com/faxmesh/faxmesh/node/lines"
 	"github.com/faxmesh/faxmesh/node/metrics"
@@ -117,6 +118,8 @@ type Config struct {
 	// Follow, if set, must pass the effective settings to Reload. It is called before the lines
 	// start, whenever the cluster's settings have changed, and periodically while Off is not empty.
 	Follow func(*Node) error
+
+	adjustTask func(*task.Task) // see task.Runner.Adjust
 }
 
 // ObjectStore configures the use of an object store. The zero value means none.
@@ -147,6 +150,7 @@ type Node struct {
 	counts       metrics.Since
 	conditions   alarm.Conditions // faults of this node, which become alarms
 	unstored     unstoredAlarms
+	tasks        task.Runner
 
 	live      liveConfig
 	trunks    *trunkSet
@@ -216,6 +220,7 @@ func Open(ctx context.Context, cfg Config) (_ *Node, err error) {
 	}
 	n.closers = append(n.closers, n.cluster.Close)
 	n.log = n.log.With("node", n.cluster.Name())
+	n.tasks = task.Runner{Node: n.Name(), Log: n.log, Conditions: &n.conditions, Excused: func() bool { return n.cluster.Resting(n.Name()) }, Adjust: cfg.adjustTask}
 	if err := n.openSettings(cfg); err != nil {
 		return nil, fmt.Errorf("read the cluster's settings: %w", err)
 	}
@@ -372,7 +377,7 @@ func (n *Node) openDesk(cfg Config, p *parts) (err error) {
 	}
 	n.desk, err = desk.Open(desk.Config{
 		Node: n.cluster.Name(), ClusterID: n.cluster.ID(), Keys: n.cluster.Keys(), Dir: cfg.Cluster.Dir, Ledger: n.cluster.Ledger(), Cluster: p,
-		Blobs: blobs{n.cluster.Blobs().Replica}, Texts: texts, AddAlarms: n.unstored.addTo, Settings: n.settings, Drawer: n.drawer, Notifier: n.notifier, Log: n.log,
+		Blobs: blobs{n.cluster.Blobs().Replica}, Texts: texts, AddAlarms: n.unstored.addTo, Settings: n.settings, Drawer: n.drawer, Notifier: n.notifier, Tasks: n.tasks, Log: n.log,
 		Certificate: n.cluster.Certificate, Seal: n.cluster.Blobs().AtRest, Admit: n.cluster.Blobs().Admit, Numbers: localNumbers{p}, NumbersOf: p.numbersOf, Roaming: n.cluster.Roaming(),
 		Waits: n.explainWaits(p), Abandon: n.dispatch.Abandon, LeaderAhead: n.cluster.LeaderAhead, LineNumbers: p.lineNumbers, Plan: p, OwnNumbers: p.ownNumbers, Prepare: delivery.Prepare, Receipt: newReceipts(cfg, p).write, Dialogues: n.callLog, Calls: n.listCalls, Recorders: n.recorders(), Headed: p.openWithHeader, Shipped: clientSettingsReader(cmp.Or(cfg.ShippedDir, cfg.Cluster.Dir), n.log),
 		MakesFax: n.makesFax, Folders: n.shareFolderNames(cfg.OutFolders), Reached: n.openExtraAddrs(), Probe: p.Probe, Directory: n.openSignOn(), Used: n.openPrefetch(cfg), Seating: cfg.Seating, UploadPeers: uploads.Peers{Names: n.otherLiveNodes, Call: n.cluster.Call},

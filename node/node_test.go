@@ -61,6 +61,7 @@ type testCluster struct {
 	speed float64                      // of the simulated lines; 0 means the constant speed
 	alone bool                         // start only north
 	net   *simnet.Network              // set in virtual time
+	lone  bool                         // start only north
 }
 
 var names = []string{"north", "south", "west"}
@@ -115,7 +116,10 @@ func startCluster(t *testing.T, as testCluster) *testCluster {
 	if err := cluster.Init(w.dirs["north"], cluster.Options{Name: "north", Admin: create.Administrator{Name: "admin", Hash: cheapHash}}); err != nil {
 		t.Fatal(err)
 	}
-	w.open("north")
+	if w.open("north"); as.lone {
+		waitFor(t, "north leads", w.nodes["north"].leads)
+		return w
+	}
 	token, err := w.nodes["north"].Cluster().NewToken(testContext(t), "admin", 2, time.Hour)
 	if err != nil {
 		t.Fatal(err)

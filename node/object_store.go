@@ -20,7 +20,7 @@ func (n *Node) openObjectStore() {
 		s := offload.New(n.cluster, cfg.ObjectStore, n.log)
 		n.cluster.Blobs().SetArchive(s.Read)
 		n.conditions.Watch(fax.AlarmStorage, "", s.Problem)
-		tasks.Go(func() { s.Run(ctx) })
+		tasks.Go(func() { s.Run(ctx, n.tasks) })
 	}, "OBJECTSTORE")
 	rpc.HandleOwn(n.cluster, MethodAdoptStore, func(ctx context.Context, _ rpc.None) (rpc.None, error) {
 		return rpc.None{}, storeError(n.objectStore().Adopt(ctx))

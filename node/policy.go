@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/clientlib/policy"
 	"github.com/faxmesh/faxmesh/cluster"
 	"github.com/faxmesh/faxmesh/node/internal/rpc"
@@ -17,6 +18,8 @@ const methodFileRules rpc.Method[rpc.None, policy.Rules] = cluster.MethodFileRul
 
 // fileRulesTimeout is how long a status report waits for the other nodes' rules.
 const fileRulesTimeout = 2 * time.Second
+
+var filesUnknown = fax.DeclareMessage("settings-files-unknown", "cannot compare the settings files of node %s")
 
 func (n *Node) openPolicy() {
 	rpc.Provide(n.cluster, methodFileRules, n.desk.FileRules)
@@ -38,5 +41,5 @@ func (n *Node) policyWarnings(ctx context.Context) []string {
 			files = append(files, policy.NodeFiles{Node: m.Name, Site: m.Site, Rules: rules})
 		}
 	}
-	return append(policy.Differences(stored, files), missingWarnings("cannot compare the settings files of node %s: %v", missing)...)
+	return append(policy.Differences(stored, files), missingWarnings(filesUnknown, missing)...)
 }

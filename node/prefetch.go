@@ -13,7 +13,7 @@ import (
 func (n *Node) openPrefetch(cfg Config) (used func(fax.Account)) {
 	users := prefetch.OpenUsers(filepath.Join(cfg.Cluster.Dir, datadir.Own, datadir.Users))
 	n.background(prefetch.Config{
-		Ledger: n.cluster.Ledger(), Users: users, Changed: n.cluster.StateChanged, Prefetch: n.cluster.Blobs().Prefetch, Log: n.log,
+		Ledger: n.cluster.Ledger(), Users: users, Changed: n.cluster.StateChanged, Prefetch: n.cluster.Blobs().Prefetch, Tasks: n.tasks,
 	}.Run)
 	return users.Note
 }

@@ -16,6 +16,7 @@ import (
 	"github.com/faxmesh/faxmesh/node/filing"
 	"github.com/faxmesh/faxmesh/node/imaging/source"
 	"github.com/faxmesh/faxmesh/node/internal/reading"
+	"github.com/faxmesh/faxmesh/node/internal/task"
 )
 
 // Reading configures the recognition of text and bar codes. With the zero value, the node leaves
@@ -89,7 +90,7 @@ const readerRetry = time.Minute
 func (n *Node) readFaxes(ctx context.Context, r Reading, p *parts, files filing.Config) {
 	c := n.cluster
 	w := &reading.Worker{Node: c.Name(), Ledger: c.Ledger(), Changed: c.StateChanged, Propose: c.Propose, Put: c.Blobs().Put,
-		Open: p.shownPages, Load: p.loadReading, Log: n.log, OnRead: n.linkAnswer, Settled: files.Settled,
+		Open: p.shownPages, Load: p.loadReading, Log: n.log, Tasks: n.tasks, OnRead: n.linkAnswer, Settled: files.Settled,
 		Ready: func() bool { return !p.Alone() && c.Leader() != "" && !p.Resting() && !c.Leaver().Now() }}
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
@@ -124,17 +125,15 @@ func (n *Node) openReading(p *parts) {
 			}
 		})
 	}, "READING", "TELEPHONE")
-	n.background(func(ctx context.Context) {
-		reading.Watch(ctx, c.StateChanged, func() bool {
-			if !c.IsLeader() && !p.Alone() {
-				return false
-			}
-			if err := files.RouteAwaited(ctx, c.Name(), p.loadReading); err != nil && ctx.Err() == nil {
-				n.log.Warn("cannot route a fax that has waited for its text; will retry", "err", err)
-			}
-			return false
-		})
-	})
+	load := func(ctx context.Context, doc fax.Document) (*fax.Reading, error) {
+		r, err := p.loadReading(ctx, doc)
+		if err != nil { // its nodes may be down; when the rule's wait ends, the fax is routed without it
+			err = fmt.Errorf("%w: %w", task.ErrPostponed, err)
+		}
+		return r, err
+	}
+	n.repeat(task.Task{Name: "route-by-text", When: func() bool { return c.IsLeader() || p.Alone() }, First: task.AtOnce, Every: reading.MaxPause, Wake: c.StateChanged,
+		Step: func(ctx context.Context) error { return files.RouteAwaited(ctx, c.Name(), load) }})
 }
 
 // shownPages opens the pages of a fax, with the header line if a received fax has one.

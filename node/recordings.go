@@ -21,7 +21,7 @@ func (n *Node) openRecorder(cfg Config) *recording.Recorder {
 		Deleted: n.faxDeleted, HasTrunk: n.hasTrunk, Involves: n.callInvolves,
 	})
 	n.closers = append(n.closers, closeFunc(r.Wait))
-	n.background(r.Run)
+	n.repeat(r.Task())
 	return r
 }
 

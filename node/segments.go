@@ -2,11 +2,12 @@ package node
 
 import (
 	"context"
-	"errors"
+	"fmt"
 	"io"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/node/internal/segments"
+	"github.com/faxmesh/faxmesh/node/internal/task"
 )
 
 func (n *Node) archiver() segments.Archiver {
@@ -19,7 +20,7 @@ func (n *Node) archiver() segments.Archiver {
 func (n *Node) putSegment(ctx context.Context, content io.Reader) (fax.Document, error) {
 	doc, _, err := n.cluster.Blobs().Put(ctx, content)
 	if err == nil && !n.cluster.Blobs().Replicated(ctx, doc.Hash) {
-		err = errors.New("too few nodes or sites can store a copy now")
+		err = fmt.Errorf("%w: too few nodes or sites can store a copy now", task.ErrPostponed)
 	}
 	return doc, err
 }

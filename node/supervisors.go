@@ -7,6 +7,7 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
 	"github.com/faxmesh/faxmesh/node/agreed"
+	"github.com/faxmesh/faxmesh/node/internal/task"
 )
 
 // Timing of the check for neglected faxes.
@@ -16,29 +17,17 @@ const (
 )
 
 func (n *Node) openSupervisors(p *parts) {
-	n.background(func(ctx context.Context) {
-		look := time.NewTicker(neglectedEvery)
-		defer look.Stop()
-		for {
-			select {
-			case <-look.C:
-				if p.IsLeader() {
-					p.notifySupervisors(ctx, time.Now())
-				}
-			case <-ctx.Done():
-				return
-			}
-		}
-	})
+	n.repeat(task.Task{Name: "notify-supervisors", When: n.leads, Every: neglectedEvery, Retry: time.Minute,
+		Step: func(ctx context.Context) error { return p.notifySupervisors(ctx, time.Now()) }})
 }
 
 // notifySupervisors notifies supervisors, once per fax, of faxes that nobody has handled in
 // time (see agreed.ToSupervisors). After an error, the next call tries again.
-func (p *parts) notifySupervisors(ctx context.Context, now time.Time) {
+func (p *parts) notifySupervisors(ctx context.Context, now time.Time) error {
 	stored, err := p.cluster.Ledger().Settings()
 	after := agreed.ToSupervisors.In(stored)
 	if err != nil || after == 0 || !p.Understood(ledger.TellSupervisors{}) {
-		return
+		return err
 	}
 	before := now.Add(-after)
 	for more := true; more && err == nil; {
@@ -48,7 +37,5 @@ func (p *parts) notifySupervisors(ctx context.Context, now time.Time) {
 			_, err = p.cluster.Propose(ctx, ledger.TellSupervisors{Faxes: found, Node: p.cluster.Name(), At: fax.At(now)})
 		}
 	}
-	if err != nil && ctx.Err() == nil {
-		p.log.Warn("cannot notify supervisors of faxes that nobody has handled; will retry", "err", err)
-	}
+	return err
 }

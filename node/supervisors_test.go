@@ -24,7 +24,9 @@ func (w *testCluster) neglected(t *testing.T) {
 	look := func(node string, after time.Duration) (texts []string) {
 		t.Helper()
 		p := &parts{cluster: w.nodes[node].Cluster(), log: slog.New(slog.DiscardHandler)}
-		p.notifySupervisors(testContext(t), time.Now().Add(after))
+		if err := p.notifySupervisors(testContext(t), time.Now().Add(after)); err != nil {
+			t.Fatal(err)
+		}
 		for _, e := range must(p.cluster.Ledger().Events("admin", 0, 0))(t) {
 			if e.Kind == fax.EventNeglected {
 				texts = append(texts, e.Text)

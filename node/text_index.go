@@ -17,11 +17,11 @@ func (n *Node) openTextIndex(cfg Config) (*search.TextIndex, error) {
 	if err != nil {
 		return nil, fmt.Errorf("open the search index: %w", err)
 	}
-	n.background(textindex.Config{
+	n.repeat(textindex.Config{
 		Ledger: n.cluster.Ledger(), Index: index, Changed: n.cluster.StateChanged, Log: n.log,
 		Load: func(ctx context.Context, hash string) (search.Text, error) {
 			return pages.LoadText(ctx, blobs{n.cluster.Blobs().Replica}, hash)
 		},
-	}.Run)
+	}.Task())
 	return index, nil
 }

@@ -6,7 +6,6 @@ import (
 	"maps"
 	"net/netip"
 	"slices"
-	"strings"
 	"sync"
 	"time"
 
@@ -37,6 +36,8 @@ const settingsCheckInterval = 10 * time.Second
 
 // reportedKinds are the faults of which the cluster's report warns itself.
 var reportedKinds = []fax.AlarmKind{fax.AlarmNode, fax.AlarmLine, fax.AlarmQuorum, fax.AlarmDisk, fax.AlarmClock}
+
+var faultsUnknown = fax.DeclareMessage("faults-unknown", "cannot check node %s for faults")
 
 func (n *Node) openStatus() {
 	rpc.HandleOwn(n.cluster, MethodStatus, func(ctx context.Context, _ rpc.None) (Status, error) {
@@ -72,7 +73,7 @@ func (n *Node) faultWarnings(ctx context.Context, except []fax.Alarm) (warnings 
 	calls.Go(func() { warnings = n.settingsGaps(ctx) })
 	missing := n.surveyNodes(ctx, &survey, n.otherLiveNodes()) // the report names the nodes that are down
 	calls.Wait()
-	warnings = append(warnings, missingWarnings("cannot check node %s for faults: %v", missing)...)
+	warnings = append(warnings, missingWarnings(faultsUnknown, missing)...)
 	for _, a := range except {
 		delete(survey.Faults, a.AlarmSource)
 	}
@@ -85,10 +86,10 @@ func (n *Node) faultWarnings(ctx context.Context, except []fax.Alarm) (warnings 
 	return warnings
 }
 
-// missingWarnings returns a warning for each node that a call has missed. format takes the node and the cause.
-func missingWarnings(format string, missing map[string]error) (warnings []string) {
+// missingWarnings returns a warning for each node that a call has missed. The value of code is the node.
+func missingWarnings(code fax.MessageCode, missing map[string]error) (warnings []string) {
 	for _, node := range slices.Sorted(maps.Keys(missing)) {
-		warnings = append(warnings, fmt.Sprintf(format, node, rpc.Explain(node, missing[node])))
+		warnings = append(warnings, fmt.Sprintf("%s: %v", code.With(node), rpc.Explain(node, missing[node])))
 	}
 	return warnings
 }
@@ -104,10 +105,7 @@ func (n *Node) overviewWarnings(ctx context.Context) []string {
 	if calls.Wait(); err != nil {
 		r.Warnings = append(r.Warnings, "cannot check the cluster: "+err.Error())
 	}
-	for _, a := range alarms {
-		fault, _, _ := strings.Cut(a.Text, ": ") // the details of a line's fault vary
-		r.Warnings = slices.DeleteFunc(r.Warnings, func(w string) bool { return strings.HasPrefix(w, fault) })
-	}
+	r.Warnings = slices.DeleteFunc(r.Warnings, func(w string) bool { return indexActive(alarms, r.Sources[w]) >= 0 })
 	return slices.Concat(r.Warnings, differences, faults)
 }
 

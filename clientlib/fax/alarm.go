@@ -25,10 +25,12 @@ const (
 	AlarmLedger      AlarmKind = "ledger"      // a node's data differs from the other nodes' data
 	AlarmDocuments   AlarmKind = "documents"   // pages or archived activity entries have no intact copy on any node
 	AlarmStorage     AlarmKind = "storage"     // the object store is unavailable, read-only or keeps versions
+
+	AlarmHousekeeping AlarmKind = "housekeeping" // a background task, which is the subject, keeps failing
 )
 
 // AlarmKinds lists the kinds that this release raises.
-var AlarmKinds = []AlarmKind{AlarmNode, AlarmLine, AlarmQuorum, AlarmDisk, AlarmClock, AlarmCertificate, AlarmQueue, AlarmWebhook, AlarmDelivery, AlarmMail, AlarmGateway, AlarmBackup, AlarmDirectory, AlarmRule, AlarmSettings, AlarmHistory, AlarmLedger, AlarmDocuments, AlarmStorage}
+var AlarmKinds = []AlarmKind{AlarmNode, AlarmLine, AlarmQuorum, AlarmDisk, AlarmClock, AlarmCertificate, AlarmQueue, AlarmWebhook, AlarmDelivery, AlarmMail, AlarmGateway, AlarmBackup, AlarmDirectory, AlarmRule, AlarmSettings, AlarmHistory, AlarmLedger, AlarmDocuments, AlarmStorage, AlarmHousekeeping}
 
 // Remedy returns the section of the manual that explains how to end an alarm of this kind, as a
 // URL relative to the address of the web client.

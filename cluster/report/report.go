@@ -43,6 +43,18 @@ type Report struct {
 	// AtOneSite counts the documents whose reachable copies are all at one site. It is 0 in a
 	// cluster with one site.
 	AtOneSite int `json:"documents_at_one_site"`
+	// Sources holds, by warning, the alarm that reports the same fault once it has lasted.
+	Sources map[string]fax.AlarmSource `json:"-"`
+}
+
+// warn adds a warning, unless text is "", with the source of its alarm. kind is "" if it has none.
+func (r *Report) warn(kind fax.AlarmKind, node, subject, text string) {
+	if r.Sources == nil {
+		r.Sources = map[string]fax.AlarmSource{}
+	}
+	if text != "" {
+		r.Warnings, r.Sources[text] = append(r.Warnings, text), fax.AlarmSource{Kind: kind, Node: node, Subject: subject}
+	}
 }
 
 // Member is a member as the reporting node sees it.

@@ -60,12 +60,18 @@ func (r Report) NoTCP(whyUnreachable func(node string) link.Hindrance) (warnings
 	return warnings
 }
 
-// DeadLines returns a warning with advice for each line that is down, unless it is drained.
-func DeadLines(lines []fax.LineState, now time.Time) (warnings []string) {
-	for _, l := range fax.MergeChannels(lines) {
+// DeadLines returns the warnings of Report.CheckLines.
+func DeadLines(lines []fax.LineState, now time.Time) []string {
+	r := Report{Lines: lines}
+	r.CheckLines(now)
+	return r.Warnings
+}
+
+// CheckLines adds a warning with advice for each line that is down, unless it is drained.
+func (r *Report) CheckLines(now time.Time) {
+	for _, l := range fax.MergeChannels(r.Lines) {
 		if advice := l.Advice(fax.WallClock(now)); advice != "" && !l.Drained() {
-			warnings = append(warnings, fmt.Sprintf("line %s of node %s is down: %s", l.Name, l.Node, advice))
+			r.warn(fax.AlarmLine, l.Node, l.Name, fmt.Sprintf("line %s of node %s is down: %s", l.Name, l.Node, advice))
 		}
 	}
-	return warnings
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"maps"
 	"slices"
 	"time"
 
@@ -85,51 +86,38 @@ func (d *Desk) revoked(g localSession) error {
 	return nil
 }
 
-// watchSessions enforces the time limits of local sessions. After a loss of quorum, it also
+// checkSessions enforces the time limits of local sessions. After a loss of quorum, it also
 // marks their accounts as in use again (see needsSlot).
-func (d *Desk) watchSessions(ctx context.Context) {
-	tick := time.NewTicker(checkInterval)
-	defer tick.Stop()
-	for {
-		select {
-		case <-tick.C:
-		case <-ctx.Done():
-			return
-		}
-		if err := d.refreshLimits(); err != nil {
-			d.office.Log.Error("cannot read the policy; the earlier session limits stay in force", "err", err)
-		}
-		at := time.Now()
-		for _, g := range d.sessions.filter(func(g *localSession) bool { return d.sessions.nearLimit(g, at) }) {
-			d.enforceLimits(ctx, g, at)
-		}
-		for _, g := range d.sessions.filter(func(g *localSession) bool { return g.account.Until != 0 && !at.Before(g.account.Until.Time()) }) {
-			d.dismiss(g.id, errSessionInvalid)
-		}
-		if !d.sessions.presence.Alone() {
-			d.claimSlots(ctx)
-		}
+func (d *Desk) checkSessions(ctx context.Context) error {
+	err := d.refreshLimits() // after an error, the earlier limits stay in force
+	at := time.Now()
+	for _, g := range d.sessions.filter(func(g *localSession) bool { return d.sessions.nearLimit(g, at) }) {
+		err = cmp.Or(err, d.enforceLimits(ctx, g, at))
 	}
+	for _, g := range d.sessions.filter(func(g *localSession) bool { return g.account.Until != 0 && !at.Before(g.account.Until.Time()) }) {
+		d.dismiss(g.id, errSessionInvalid)
+	}
+	if !d.sessions.presence.Alone() {
+		d.claimSlots(ctx)
+	}
+	return err
 }
 
 // enforceLimits ends a session that has reached its idle timeout or maximum lifetime.
 // Shortly before that, it warns the session's clients.
-func (d *Desk) enforceLimits(ctx context.Context, g localSession, at time.Time) {
+func (d *Desk) enforceLimits(ctx context.Context, g localSession, at time.Time) error {
 	ends, why := d.sessions.ends(g)
 	switch {
 	case ends.IsZero(): // the limit was lifted meanwhile
-		return
+		return nil
 	case !at.Before(ends):
 		if len(d.sessions.connsOf(g.id)) == 0 && d.elsewhere(g.id) { // the session has moved
 			d.sessions.remove(g.id)
-			return
+			return nil
 		}
-		if err := d.endSession(ctx, g.id, g.account.Name, "", why); err != nil {
-			d.office.Log.Error("cannot end expired session; will retry", "session", g.id, "err", err)
-		}
-		return
+		return d.endSession(ctx, g.id, g.account.Name, "", why)
 	case !g.warned.IsZero():
-		return
+		return nil
 	}
 	n := fax.Notice{Text: fmt.Sprintf("this session ends in %v: %s", ends.Sub(at).Round(time.Second), why), At: fax.At(ends)}
 	for _, x := range d.sessions.connsOf(g.id) {
@@ -138,6 +126,7 @@ func (d *Desk) enforceLimits(ctx context.Context, g localSession, at time.Time) 
 		}
 	}
 	d.sessions.edit(g.id, func(g *localSession) { g.warned = at })
+	return nil
 }
 
 // sessionIndex is implemented by a Presence that finds sessions without copying and
@@ -216,32 +205,6 @@ func (d *Desk) claimSlots(ctx context.Context) {
 	}
 }
 
-// watchSlots periodically erases the data of visitors (temporary accounts) who have logged
-// out. On the leader it also frees accounts that are still marked as logged in after their
-// session has disappeared.
-func (d *Desk) watchSlots(ctx context.Context) {
-	tick := time.NewTicker(sweepInterval)
-	defer tick.Stop()
-	missed := map[string]orphanSlot{}
-	erased, again := uint64(0), time.Now().Add(eraseAllInterval)
-	for {
-		select {
-		case <-tick.C:
-		case <-ctx.Done():
-			return
-		}
-		if time.Now().After(again) {
-			erased, again = 0, time.Now().Add(eraseAllInterval)
-		}
-		erased = d.eraseFormer(ctx, erased)
-		if !d.sessions.presence.IsLeader() {
-			clear(missed)
-			continue
-		}
-		d.sweep(ctx, missed, time.Now())
-	}
-}
-
 // orphanSlot records when the session that holds a slot disappeared from all nodes.
 type orphanSlot struct {
 	taken uint64
@@ -250,17 +213,17 @@ type orphanSlot struct {
 
 // sweep marks single-login accounts as no longer in use once their session has been absent from
 // all nodes for the grace period. The ledger ignores the change if the session has returned
-// meanwhile.
-func (d *Desk) sweep(ctx context.Context, missingSessions map[string]orphanSlot, at time.Time) {
-	seats, err := d.office.Ledger.Seats("")
-	if err != nil {
-		d.office.Log.Error("cannot read which single-login accounts are currently logged in", "err", err)
-		return
+// meanwhile. Only the leader does this.
+func (d *Desk) sweep(ctx context.Context, missingSessions map[string]orphanSlot, at time.Time) (err error) {
+	var seats []ledger.Seat
+	if d.leads() {
+		seats, err = d.office.Ledger.Seats("")
 	}
-	if len(seats) == 0 {
+	if err != nil || len(seats) == 0 {
 		clear(missingSessions)
-		return
+		return err
 	}
+	var failure error
 	shown := map[string]bool{}
 	for _, p := range d.sessions.presence.Sessions() {
 		shown[p.ID] = true
@@ -276,15 +239,12 @@ func (d *Desk) sweep(ctx context.Context, missingSessions map[string]orphanSlot,
 			missingSessions[s.ID] = orphanSlot{s.Taken, at}
 		case at.Sub(m.since) >= max(d.sessions.grace(s.Visitor), minOrphanAge):
 			if _, err := d.office.Propose(ctx, ledger.LeaveSeat{ID: s.ID, Account: s.Account, Taken: s.Taken, Why: "the client is no longer connected to any node", Node: d.office.Node, At: fax.At(at)}); err != nil {
-				d.office.Log.Warn("cannot free a single-login account for a new login after its client disconnected; will retry", "session", s.ID, "account", s.Account, "err", err)
+				failure = fmt.Errorf("%s: %w", s.Account, err)
 				continue
 			}
 			d.office.Log.Info("session gone", "session", s.ID, "account", s.Account, "node", s.Node)
 		}
 	}
-	for id := range missingSessions {
-		if !there[id] {
-			delete(missingSessions, id)
-		}
-	}
+	maps.DeleteFunc(missingSessions, func(id string, _ orphanSlot) bool { return !there[id] })
+	return failure
 }

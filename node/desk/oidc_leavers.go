@@ -6,7 +6,6 @@ import (
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
-	"github.com/faxmesh/faxmesh/cluster/pause"
 	"github.com/faxmesh/faxmesh/node/agreed"
 	"github.com/faxmesh/faxmesh/node/internal/openid"
 )
@@ -105,21 +104,18 @@ func (d *Desk) endAccess(ctx context.Context, a fax.Account, since fax.Millis) e
 	return err
 }
 
-// watchSignOns enforces the setting sign-on-max-age while this node is the leader.
-func (d *Desk) watchSignOns(ctx context.Context) {
-	for checked := (time.Time{}); pause.For(ctx, sweepInterval) == nil; {
-		if !d.sessions.presence.IsLeader() {
-			continue
-		}
+// signOnChecker returns a step that enforces the setting sign-on-max-age.
+func (d *Desk) signOnChecker() func(context.Context) error {
+	var checked time.Time // start of the last successful check
+	return func(ctx context.Context) error {
 		stored, err := d.office.Ledger.Settings()
-		maxAge, set := agreed.SignOnMaxAge.In(stored), agreed.SignOnMaxAgeSet(stored)
-		if err == nil && maxAge > 0 && (!set.Time().Before(checked) || time.Since(checked) >= min(maxAge/10, maxExpiryDelay)) {
-			checked = time.Now()
-			err = d.expireSignOns(ctx, fax.At(checked.Add(-maxAge)), set)
+		maxAge, set, begun := agreed.SignOnMaxAge.In(stored), agreed.SignOnMaxAgeSet(stored), time.Now()
+		if err == nil && maxAge > 0 && (!set.Time().Before(checked) || begun.Sub(checked) >= min(maxAge/10, maxExpiryDelay)) {
+			if err = d.expireSignOns(ctx, fax.At(begun.Add(-maxAge)), set); err == nil {
+				checked = begun
+			}
 		}
-		if err != nil && ctx.Err() == nil {
-			d.office.Log.Warn("cannot disable the accounts without a recent sign-on; will retry", "err", err)
-		}
+		return err
 	}
 }
 

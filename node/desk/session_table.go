@@ -11,6 +11,7 @@ import (
 	"github.com/faxmesh/faxmesh/cluster/presence"
 	"github.com/faxmesh/faxmesh/node/desk/access"
 	"github.com/faxmesh/faxmesh/node/desk/naming"
+	"github.com/faxmesh/faxmesh/node/internal/task"
 )
 
 // Presence reports which sessions are logged in at which nodes.
@@ -55,11 +56,20 @@ func (d *Desk) enforcePolicy(s Seating) {
 	ctx, cancel := context.WithCancel(context.Background())
 	d.sessions.stop = cancel
 	d.sessions.work.Go(func() { d.watchRevocations(ctx) })
-	d.sessions.work.Go(func() { d.watchSessions(ctx) })
-	d.sessions.work.Go(func() { d.watchSlots(ctx) })
 	d.sessions.work.Go(func() { d.watchKeys(ctx) })
-	d.sessions.work.Go(func() { d.watchSignOns(ctx) })
+	runner, missed := d.cfg.Tasks, map[string]orphanSlot{}
+	runner.Log = d.cfg.Log
+	for _, t := range []task.Task{
+		{Name: "end-expired-sessions", Every: checkInterval, Step: d.checkSessions},
+		{Name: "free-single-logins", Every: sweepInterval, Step: func(ctx context.Context) error { return d.sweep(ctx, missed, time.Now()) }},
+		{Name: "erase-visitors", Every: sweepInterval, Step: d.visitorEraser()},
+		{Name: "disable-leavers", When: d.leads, Every: sweepInterval, Step: d.signOnChecker()},
+	} {
+		d.sessions.work.Go(func() { runner.Run(ctx, t) })
+	}
 }
+
+func (d *Desk) leads() bool { return d.sessions.presence.IsLeader() && !d.alone() }
 
 // sessionTable holds this node's sessions and the session policy.
 type sessionTable struct {

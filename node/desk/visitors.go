@@ -81,29 +81,28 @@ func (d *Desk) newVisitor(ctx context.Context, sessionID string, l fax.Login, le
 	return a, r.Index, err
 }
 
-// eraseFormer deletes the profiles and address books of visitors (temporary accounts) who have
-// left. It handles departures with sequence numbers above lastSeq and returns the last number
-// handled. Callers periodically pass zero, because a rejoining node may bring erased data
-// back.
-func (d *Desk) eraseFormer(ctx context.Context, lastSeq uint64) uint64 {
-	for ctx.Err() == nil {
-		left, err := d.office.Ledger.Former(lastSeq)
-		if err != nil {
-			d.office.Log.Error("cannot list the visitors who have left; their data will be erased later", "err", err)
-			return lastSeq
+// visitorEraser returns a step that deletes the profiles and address books of visitors (temporary
+// accounts) who have left. It periodically starts over, because a rejoining node may bring erased
+// data back.
+func (d *Desk) visitorEraser() func(context.Context) error {
+	lastSeq, begun := uint64(0), time.Now()
+	return func(ctx context.Context) error {
+		if time.Since(begun) > eraseAllInterval {
+			lastSeq, begun = 0, time.Now()
 		}
-		for _, f := range left {
-			if err := d.sessions.presence.EraseRoaming(fax.VisitorRoams(f.Born)); err != nil {
-				d.office.Log.Error("cannot delete profile of former visitor; will retry", "err", err)
-				return lastSeq
+		for {
+			left, err := d.office.Ledger.Former(lastSeq)
+			for _, f := range left {
+				if err := d.sessions.presence.EraseRoaming(fax.VisitorRoams(f.Born)); err != nil {
+					return err
+				}
+				lastSeq = f.Seq
 			}
-			lastSeq = f.Seq
-		}
-		if len(left) < ledger.MaxList {
-			break
+			if err != nil || len(left) < ledger.MaxList || ctx.Err() != nil {
+				return err
+			}
 		}
 	}
-	return lastSeq
 }
 
 // eraseAllInterval is how often a node rechecks all former visitors.

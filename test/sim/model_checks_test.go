@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -360,7 +361,10 @@ func (a audit) checkDraftsAndBooks() {
 	}
 }
 
-// checkAlarms checks that no node has stopped, or found that its state differs from another's.
+const tasksRecover rule = "no housekeeping task keeps failing in a healed cluster"
+
+// checkAlarms checks that no node has stopped, has found that its state differs from another's, or
+// has a failing task.
 func (a audit) checkAlarms() {
 	for _, h := range a.hosts {
 		if err := h.node.Err(); err != nil {
@@ -373,5 +377,16 @@ func (a audit) checkAlarms() {
 		if alarm.Kind == fax.AlarmLedger {
 			a.fault(sameAnswers, "alarm: %s", alarm.Text)
 		}
+	}
+	if err := a.retry(15*time.Minute, func() error { // an alarm that has returned ends after ten minutes
+		alarms, err := a.admin.Alarms(a.within())
+		for _, alarm := range alarms {
+			if alarm.Active() && alarm.Kind == fax.AlarmHousekeeping {
+				return errors.New(alarm.Text)
+			}
+		}
+		return err
+	}); err != nil {
+		a.fault(tasksRecover, "%v", err)
 	}
 }

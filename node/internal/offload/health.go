@@ -52,13 +52,7 @@ func (h *health) problem() string {
 }
 
 // Problem returns the text of this node's alarm, or "". It does not block.
-func (s *Service) Problem() string {
-	text := s.health.Load().problem()
-	for name, err := range s.failures.Range {
-		text = cmp.Or(text, fmt.Sprintf("the task %q of the object store keeps failing: %v", name, err))
-	}
-	return text
-}
+func (s *Service) Problem() string { return s.health.Load().problem() }
 
 // watch probes the store, and on the leader claims a folder in a new one.
 func (s *Service) watch(ctx context.Context) {

@@ -20,8 +20,8 @@ import (
 	"github.com/faxmesh/faxmesh/cluster"
 	"github.com/faxmesh/faxmesh/cluster/blob"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
-	"github.com/faxmesh/faxmesh/cluster/pause"
 	"github.com/faxmesh/faxmesh/node/internal/objectstore"
+	"github.com/faxmesh/faxmesh/node/internal/task"
 )
 
 const (
@@ -52,7 +52,6 @@ type Service struct {
 	log     *slog.Logger
 
 	health   atomic.Pointer[health]
-	failures sync.Map    // task name -> error; see Problem
 	suspects chan string // documents whose objects a reader has found lost
 }
 
@@ -64,36 +63,30 @@ func New(c *cluster.Cluster, settings Settings, log *slog.Logger) *Service {
 }
 
 // Run works until ctx is done.
-func (s *Service) Run(ctx context.Context) {
+func (s *Service) Run(ctx context.Context, r task.Runner) {
 	var tasks sync.WaitGroup
 	defer tasks.Wait()
 	if s.Bucket != nil {
-		tasks.Go(func() { s.repeat(ctx, "archive", (&archiver{Service: s}).step) })
-		tasks.Go(func() { s.repeat(ctx, "recall", (&recaller{Service: s}).step) })
-		tasks.Go(func() { s.repeat(ctx, "verify", (&sampler{Service: s}).step) })
-		tasks.Go(func() { s.repeat(ctx, "delete", s.purge) })
+		tasks.Go(func() { r.Run(ctx, s.task("archive-objects", (&archiver{Service: s}).step)) })
+		tasks.Go(func() { r.Run(ctx, s.task("recall-objects", (&recaller{Service: s}).step)) })
+		tasks.Go(func() { r.Run(ctx, s.task("verify-objects", (&sampler{Service: s}).step)) })
+		tasks.Go(func() { r.Run(ctx, s.task("delete-objects", s.purge)) })
 	}
 	s.watch(ctx)
 }
 
-// repeat runs a task while the node has a quorum and the store works.
-func (s *Service) repeat(ctx context.Context, name string, step func(context.Context, objectstore.Folder) error) {
-	for rest, backoff := tick, tick; pause.For(ctx, rest) == nil; {
-		h, begun := s.health.Load(), time.Now()
-		var err error
-		if _, alone := s.cluster.Alone(); !alone && h.Folder != "" && h.err == nil {
-			err = step(ctx, s.folder(h.Folder))
-		}
-		if err == nil || ctx.Err() != nil {
-			s.failures.Delete(name)
-			rest, backoff = min(max(tick, restFactor*time.Since(begun)), maxRest), tick
-			continue
-		}
-		if s.log.Warn("a task of the object store failed; will retry", "task", name, "err", err); backoff == maxBackoff {
-			s.failures.Store(name, err)
-		}
-		rest, backoff = backoff, min(2*backoff, maxBackoff)
-	}
+// task returns a task that runs while the node has a quorum and the store works.
+func (s *Service) task(name string, step func(context.Context, objectstore.Folder) error) task.Task {
+	usable := func(h *health) bool { _, alone := s.cluster.Alone(); return !alone && h.Folder != "" && h.err == nil }
+	return task.Task{Name: name, Kind: fax.AlarmStorage, Every: tick, Retry: maxBackoff,
+		When: func() bool { return usable(s.health.Load()) },
+		Pace: func(took time.Duration) time.Duration { return min(max(tick, restFactor*took), maxRest) },
+		Step: func(ctx context.Context) error {
+			if h := s.health.Load(); usable(h) { // a probe may have ended since When
+				return step(ctx, s.folder(h.Folder))
+			}
+			return nil
+		}}
 }
 
 func (s *Service) folder(name string) objectstore.Folder {

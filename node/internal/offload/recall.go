@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"maps"
 	"slices"
 	"time"
@@ -11,6 +12,7 @@ import (
 	"github.com/faxmesh/faxmesh/cluster/ledger"
 	"github.com/faxmesh/faxmesh/cluster/replica"
 	"github.com/faxmesh/faxmesh/node/internal/objectstore"
+	"github.com/faxmesh/faxmesh/node/internal/task"
 )
 
 // recaller copies documents back to the nodes. Each node takes those that placement gives to it.
@@ -70,7 +72,7 @@ func (r *recaller) copyBack(ctx context.Context, hash string) error {
 	}
 	defer content.Close()
 	if _, _, err = documents.Put(ctx, content); err == nil && !documents.Replicated(ctx, hash) {
-		return errors.New("a node that should store the documents is down or full")
+		return fmt.Errorf("%w: a node that should store the documents is down or full", task.ErrPostponed)
 	}
 	return err
 }

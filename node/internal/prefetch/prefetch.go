@@ -5,7 +5,6 @@ package prefetch
 import (
 	"cmp"
 	"context"
-	"log/slog"
 	"maps"
 	"slices"
 	"time"
@@ -14,6 +13,7 @@ import (
 	"github.com/faxmesh/faxmesh/cluster/ledger"
 	"github.com/faxmesh/faxmesh/cluster/pause"
 	"github.com/faxmesh/faxmesh/node/cabinet"
+	"github.com/faxmesh/faxmesh/node/internal/task"
 )
 
 // Pacing of the passes over the users' faxes.
@@ -32,46 +32,28 @@ type Config struct {
 	Changed func() (changed <-chan struct{}, stop func())
 	// Prefetch caches exactly the given documents, the first ones if not all fit.
 	Prefetch func(ctx context.Context, wanted []fax.Document) (complete bool, err error)
-	Log      *slog.Logger
+	Tasks    task.Runner
 }
 
 // Run keeps the cache up to date until ctx is done.
 func (c Config) Run(ctx context.Context) {
-	changed, stop := c.Changed()
-	defer stop()
-	defer c.saveUsers()
-	for {
-		begun := time.Now()
-		wanted, err := c.wanted(begun)
-		rest, complete := max(minPause, pauseFactor*time.Since(begun)), false
-		c.saveUsers()
-		if err == nil {
-			complete, err = c.Prefetch(ctx, wanted)
-		}
-		if err != nil && ctx.Err() == nil {
-			c.Log.Warn("cannot update the cache of open faxes and drafts; will retry", "err", err)
-		}
-		next := idleAfter
-		if !complete {
-			next = retryAfter
-		}
-		if pause.For(ctx, min(rest, idleAfter)) != nil {
-			return
-		}
-		select {
-		case <-changed:
-		case <-c.Users.added:
-		case <-time.After(next):
-		case <-ctx.Done():
-			return
-		}
-	}
-}
-
-func (c Config) saveUsers() {
-	if err := c.Users.save(); err != nil {
-		c.Log.Debug("cannot save the list of this node's users", "err", err)
-	}
+	defer c.Users.save() // after an error, the next requests fill the list again
+	var next time.Duration
+	c.Tasks.Run(ctx, task.Task{Name: "cache-open-faxes", First: task.AtOnce, Every: retryAfter, Wake: c.Changed, Signal: c.Users.added,
+		Pace: func(time.Duration) time.Duration { return next },
+		Step: func(ctx context.Context) error {
+			begun := time.Now()
+			wanted, err := c.wanted(begun)
+			rest, complete := max(minPause, pauseFactor*time.Since(begun)), false
+			unsaved := c.Users.save()
+			if err == nil {
+				complete, err = c.Prefetch(ctx, wanted)
+			}
+			if next = idleAfter; !complete {
+				next = retryAfter
+			}
+			return cmp.Or(err, unsaved, pause.For(ctx, min(rest, idleAfter)))
+		}})
 }
 
 // urgency orders the documents in the cache.

@@ -4,7 +4,6 @@ import (
 	"context"
 	"crypto/sha256"
 	"fmt"
-	"log/slog"
 	"path/filepath"
 	"strings"
 	"sync"
@@ -64,7 +63,7 @@ func TestRunFollowsUsersDocuments(t *testing.T) {
 		}
 		path := filepath.Join(t.TempDir(), "users.json")
 		start := func() (users *Users, stop func()) {
-			c := Config{Ledger: l, Users: OpenUsers(path), Changed: l.Watch, Log: slog.New(slog.DiscardHandler),
+			c := Config{Ledger: l, Users: OpenUsers(path), Changed: l.Watch,
 				Prefetch: func(_ context.Context, docs []fax.Document) (bool, error) {
 					mu.Lock()
 					defer mu.Unlock()

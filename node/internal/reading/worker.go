@@ -15,13 +15,13 @@ import (
 	"github.com/faxmesh/faxmesh/cluster/pause"
 	"github.com/faxmesh/faxmesh/cluster/search"
 	"github.com/faxmesh/faxmesh/modem"
+	"github.com/faxmesh/faxmesh/node/internal/task"
 )
 
 const (
 	lease      = time.Minute
-	retryDelay = 30 * time.Second       // after a failure, such as a document that cannot be fetched
-	minPause   = 200 * time.Millisecond // between looks at an idle queue, however often the ledger changes
-	maxPause   = 5 * time.Second        // leases and waits expire without a change in the ledger
+	retryDelay = 30 * time.Second // after a failure, such as a document that cannot be fetched
+	MaxPause   = 5 * time.Second  // leases and waits expire without a change in the ledger
 
 	// A node without OCR leaves a fax to the nodes that have it for this long.
 	routingPatience = 15 * time.Second
@@ -58,6 +58,7 @@ type Worker struct {
 	Load    func(context.Context, fax.Document) (*fax.Reading, error)
 	Put     func(context.Context, io.Reader) (fax.Document, int, error)
 	Log     *slog.Logger
+	Tasks   task.Runner
 
 	busy sync.Map // IDs of the faxes that a runner has; a lease excludes only other nodes
 }
@@ -67,47 +68,33 @@ type Worker struct {
 func (w *Worker) Run(ctx context.Context) {
 	var running sync.WaitGroup
 	defer running.Wait()
-	running.Go(func() { Watch(ctx, w.Changed, func() bool { w.offer(ctx); return false }) })
+	repeat := func(name string, step func(context.Context) error) {
+		running.Go(func() {
+			w.Tasks.Run(ctx, task.Task{Name: name, First: task.AtOnce, Every: MaxPause, Wake: w.Changed, Step: step})
+		})
+	}
+	repeat("offer-reading", w.offer)
 	if w.Read == nil {
 		return
 	}
-	for _, r := range []*runner{
-		{lanes: []ledger.Lane{ledger.LaneRouting}},
-		{lanes: []ledger.Lane{ledger.LaneNew}, onlyAwaited: true},
-		{lanes: []ledger.Lane{ledger.LaneNew, ledger.LaneExisting}},
+	for name, r := range map[string]*runner{
+		"read-codes":        {lanes: []ledger.Lane{ledger.LaneRouting}},
+		"read-awaited-text": {lanes: []ledger.Lane{ledger.LaneNew}, onlyAwaited: true},
+		"read-text":         {lanes: []ledger.Lane{ledger.LaneNew, ledger.LaneExisting}},
 	} {
 		r.Worker, r.failed, r.recent = w, map[string]time.Time{}, map[fax.Document]fax.Document{}
-		running.Go(func() { Watch(ctx, w.Changed, func() bool { return r.step(ctx) }) })
-	}
-}
-
-// Watch calls step until ctx ends: at once if step returned true, and otherwise when the ledger
-// has changed or some seconds have passed.
-func Watch(ctx context.Context, subscribe func() (<-chan struct{}, func()), step func() (again bool)) {
-	changed, stop := subscribe()
-	defer stop()
-	for ctx.Err() == nil {
-		if step() || pause.For(ctx, minPause) != nil {
-			continue
-		}
-		select {
-		case <-changed:
-		case <-time.After(maxPause):
-		case <-ctx.Done():
-		}
+		repeat(name, r.step)
 	}
 }
 
 // offer keeps the ledger's record of this node's abilities up to date.
-func (w *Worker) offer(ctx context.Context) {
+func (w *Worker) offer(ctx context.Context) error {
 	c := ledger.OfferReading{Node: w.Node, OCR: w.Read != nil && w.OCR, Codes: w.Read != nil && !w.OCR}
 	ocr, codes, err := w.Ledger.Readers()
 	if err == nil && (slices.Contains(ocr, w.Node) != c.OCR || slices.Contains(codes, w.Node) != c.Codes) && w.Ready() && w.Ledger.SupportsCommand(c) {
 		_, err = w.Propose(ctx, c)
 	}
-	if err != nil && ctx.Err() == nil {
-		w.Log.Info("cannot announce whether this node reads faxes; will retry", "err", err)
-	}
+	return err
 }
 
 // runner reads the faxes of some lanes, one at a time.
@@ -119,32 +106,25 @@ type runner struct {
 	recent      map[fax.Document]fax.Document // pages -> their reading, for the jobs of one order
 }
 
-// step reads one fax, and reports whether there was one.
-func (r *runner) step(ctx context.Context) bool {
-	if !r.Ready() {
-		return false
-	}
-	u, err := r.next(ctx)
-	if u != nil {
+// step reads faxes until none is due. A fax that fails is put aside, so that it delays no other.
+func (r *runner) step(ctx context.Context) error {
+	for ctx.Err() == nil && r.Ready() {
+		u, err := r.next(ctx)
+		if u == nil {
+			return err
+		}
 		if _, taken := r.busy.LoadOrStore(u.Fax, nil); taken {
-			return true
+			continue
 		}
 		err = r.process(ctx, *u)
-		r.busy.Delete(u.Fax)
+		if r.busy.Delete(u.Fax); fax.KindOf(err) == fax.Conflict { // another node was faster
+			r.failed[u.Fax] = time.Now().Add(MaxPause)
+		} else if err != nil && ctx.Err() == nil {
+			r.Log.Info("cannot read a fax; will retry unless it was deleted", "fax", u.Fax, "err", err)
+			r.failed[u.Fax] = time.Now().Add(retryDelay)
+		}
 	}
-	switch kind := fax.KindOf(err); {
-	case err == nil, ctx.Err() != nil:
-		return u != nil
-	case u == nil:
-		r.Log.Info("cannot get the next fax to read; will retry", "err", err)
-		return false
-	case kind == fax.Conflict: // another node was faster
-		r.failed[u.Fax] = time.Now().Add(maxPause)
-	default:
-		r.Log.Info("cannot read a fax; will retry unless it was deleted", "fax", u.Fax, "err", err)
-		r.failed[u.Fax] = time.Now().Add(retryDelay)
-	}
-	return true
+	return nil
 }
 
 // next returns the most urgent fax that this node may read, or nil.

@@ -100,5 +100,5 @@ func (r *Recorder) store(id string, p *capture) {
 	r.mu.Lock()
 	r.stored = append(r.stored, x)
 	r.mu.Unlock()
-	r.sweep()
+	r.warn(r.sweep())
 }

@@ -25,7 +25,7 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/blob"
 	"github.com/faxmesh/faxmesh/cluster/durable"
-	"github.com/faxmesh/faxmesh/cluster/pause"
+	"github.com/faxmesh/faxmesh/node/internal/task"
 )
 
 const (
@@ -84,7 +84,7 @@ func Open(cfg Config) *Recorder {
 		} else if r.readJSON(filepath.Join(e.Name(), indexFile), &x) == nil && x.Call.ID == e.Name() {
 			r.stored = append(r.stored, x)
 		} else {
-			r.remove(e.Name())
+			r.warn(r.remove(e.Name()))
 		}
 	}
 	if r.key == nil { // damaged, or no longer needed
@@ -96,24 +96,25 @@ func Open(cfg Config) *Recorder {
 // Wait returns when the recordings of all calls are on disk.
 func (r *Recorder) Wait() { r.writing.Wait() }
 
-// Run deletes old recordings and those of deleted faxes, until ctx is done.
-func (r *Recorder) Run(ctx context.Context) {
-	for r.sweep(); pause.For(ctx, time.Minute) == nil; {
-		r.sweep()
-	}
+// Task deletes old recordings and those of deleted faxes.
+func (r *Recorder) Task() task.Task {
+	return task.Task{Name: "delete-recordings", First: task.AtOnce, Every: time.Minute, Step: func(context.Context) error { return r.sweep() }}
 }
 
-func (r *Recorder) sweep() {
+func (r *Recorder) sweep() (failure error) {
 	count, size := 0, int64(0)
 	for _, x := range slices.Backward(r.all()) {
 		if !r.gone(x) && count < calls.MaxRecordings && size+x.Size <= maxStored {
 			count, size = count+1, size+x.Size
-		} else if r.remove(x.Call.ID) {
+		} else if err := r.remove(x.Call.ID); err != nil {
+			failure = err
+		} else {
 			r.mu.Lock()
 			r.stored = slices.DeleteFunc(r.stored, func(y Index) bool { return y.Call.ID == x.Call.ID })
 			r.mu.Unlock()
 		}
 	}
+	return failure
 }
 
 func (r *Recorder) all() []Index {
@@ -145,7 +146,7 @@ func (r *Recorder) savePlan() {
 	r.saving.Lock()
 	defer r.saving.Unlock()
 	if p, active := r.activePlan(); !active || r.warn(r.writeJSON(planFile, p)) {
-		r.remove(planFile)
+		r.warn(r.remove(planFile))
 	}
 }
 
@@ -225,9 +226,7 @@ func (r *Recorder) writeJSON(name string, v any) error {
 	return r.write(name, data)
 }
 
-func (r *Recorder) remove(name string) (ok bool) {
-	return !r.warn(disk.RemoveAll(filepath.Join(r.cfg.Dir, name)))
-}
+func (r *Recorder) remove(name string) error { return disk.RemoveAll(filepath.Join(r.cfg.Dir, name)) }
 
 // warn logs err unless it is nil.
 func (r *Recorder) warn(err error) (failed bool) {

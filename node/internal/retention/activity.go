@@ -10,17 +10,16 @@ import (
 )
 
 // archive moves old activity entries into segments.
-func (c Config) archive(ctx context.Context, now fax.Millis) error {
+func (c Config) archive(ctx context.Context) error {
 	stored, err := c.Ledger.Settings()
-	if err != nil {
+	if err != nil || !c.Ledger.Supports(ledger.Revision4) {
 		return err
 	}
 	age := agreed.ActivityArchiveAfter.In(stored)
 	if period := agreed.ActivityRetention.In(stored); period != 0 {
 		age = min(age, period) // only segments expire
 	}
-	// An upgrade brings a backlog of years, which must not delay the next purge.
-	for end := time.Now().Add(interval / 2); time.Now().Before(end); {
+	for now := fax.At(time.Now()); ; {
 		command, err := c.NextSegment(ctx, now, age)
 		if err != nil || command == nil {
 			return err
@@ -29,7 +28,6 @@ func (c Config) archive(ctx context.Context, now fax.Millis) error {
 			return err
 		}
 	}
-	return nil
 }
 
 // expireActivity deletes the segments that have outlived their retention period.

@@ -3,6 +3,7 @@ package retention
 import (
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 	"strings"
 	"sync/atomic"
@@ -12,6 +13,8 @@ import (
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
+	"github.com/faxmesh/faxmesh/node/internal/alarm"
+	"github.com/faxmesh/faxmesh/node/internal/task"
 )
 
 // A fax that was deleted beside an older node is erased after the upgrade, and later ones at once.
@@ -37,7 +40,7 @@ func TestErasureWaitsForTheUpgrade(t *testing.T) {
 		ctx, cancel := context.WithCancel(t.Context())
 		defer synctest.Wait()
 		defer cancel()
-		go Eraser{Ledger: o.Ledger, Leads: upgraded.Load, Propose: o.Propose, Report: func(string, string) {}, Log: o.Log}.RunLedger(ctx)
+		go task.Runner{}.Run(ctx, Eraser{Ledger: o.Ledger, Leads: o.Leads, Supported: upgraded.Load, Propose: o.Propose}.LedgerTask())
 
 		commentAndDelete("before")
 		expect(time.Hour, true)
@@ -53,11 +56,11 @@ func TestFilesAreCleanedPeriodically(t *testing.T) {
 		o := newOffice(t, 0)
 		var passes atomic.Int32
 		var broken atomic.Bool
-		var fault atomic.Value
+		var faults alarm.Conditions
 		ctx, cancel := context.WithCancel(t.Context())
 		defer synctest.Wait()
 		defer cancel()
-		go Eraser{Ledger: o.Ledger, Log: o.Log, Report: func(_, text string) { fault.Store(text) },
+		go task.Runner{Log: o.Log, Conditions: &faults}.Run(ctx, Eraser{Ledger: o.Ledger,
 			DropCalls: func(deleted func(string) bool) error {
 				if !deleted("gone") || deleted("kept") {
 					t.Error("the wrong calls are dropped")
@@ -70,12 +73,12 @@ func TestFilesAreCleanedPeriodically(t *testing.T) {
 				}
 				return nil
 			},
-		}.RunFiles(ctx)
+		}.FilesTask())
 		expect := func(after time.Duration, want int32, alarm bool) {
 			t.Helper()
 			time.Sleep(after)
 			synctest.Wait()
-			if text := fault.Load().(string); passes.Load() != want || strings.Contains(text, "disk fault") != alarm {
+			if text := fmt.Sprint(faults.Current()); passes.Load() != want || strings.Contains(text, "disk fault") != alarm {
 				t.Errorf("%d passes with the fault %q, want %d", passes.Load(), text, want)
 			}
 		}
@@ -87,8 +90,9 @@ func TestFilesAreCleanedPeriodically(t *testing.T) {
 		o.must(ledger.DeleteFax{ID: "gone", Received: true, Node: "north", At: fax.At(time.Now())})
 		expect(cleanInterval, 1, false)
 		broken.Store(true)
-		expect(cleanInterval, 2, true)
+		expect(cleanInterval, 2, false)
+		expect(retryDelay, 3, true)
 		broken.Store(false)
-		expect(retryDelay, 3, false)
+		expect(retryDelay, 4, false)
 	})
 }

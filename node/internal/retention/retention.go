@@ -6,13 +6,14 @@ package retention
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"log/slog"
 	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
-	"github.com/faxmesh/faxmesh/cluster/pause"
+	"github.com/faxmesh/faxmesh/node/internal/task"
 )
 
 const (
@@ -21,50 +22,38 @@ const (
 	interval = time.Hour
 	// maxClockOffset is the offset from the other nodes at which this node stops purging and archiving.
 	maxClockOffset = time.Hour
+	retryInterval  = 5 * time.Minute
 	commitTimeout  = time.Minute
 )
 
-// Config holds the dependencies of Run.
+// Config holds the dependencies of Tasks.
 type Config struct {
-	Node    string
-	Ledger  *ledger.Ledger
-	Leads   func() bool      // reports whether this node is the leader
-	Clock   func() fax.Clock // compares this node's clock with the other nodes' clocks
-	Propose func(context.Context, ledger.Command) (ledger.Result, error)
+	Node      string
+	Ledger    *ledger.Ledger
+	Leads     func() bool // reports whether this node is the leader
+	HasQuorum func() bool
+	Clock     func() fax.Clock // compares this node's clock with the other nodes' clocks
+	Propose   func(context.Context, ledger.Command) (ledger.Result, error)
 	// NextSegment is segments.Archiver.Next, and Merged is cluster.Cluster.Merged.
 	NextSegment func(ctx context.Context, now fax.Millis, age time.Duration) (ledger.Command, error)
 	Merged      func() (eras []string, merged bool)
 	Log         *slog.Logger
 }
 
-// Run periodically deletes expired faxes, if this node is the leader, and compacts this node's
-// ledger file. It returns when ctx is done.
-func (c Config) Run(ctx context.Context) {
-	for pause.For(ctx, interval) == nil {
-		c.round(ctx, fax.At(time.Now()))
+// Tasks returns the hourly work. Archiving and compaction write large files, so they are not retried sooner.
+func (c Config) Tasks() []task.Task {
+	return []task.Task{
+		{Name: "delete-expired-records", Every: interval, Retry: retryInterval, When: c.leadsOnTime, Step: c.sweep},
+		{Name: "expire-deletion-markers", Every: interval, Retry: retryInterval, When: c.HasQuorum, Step: (&tombstones{Config: c}).expire},
+		{Name: "archive-activity", Every: interval, When: c.leadsOnTime, Step: c.archive},
+		{Name: "compact-ledger", First: interval + time.Minute, Every: interval, Step: c.shrink}, // after the deletions
 	}
 }
 
-func (c Config) round(ctx context.Context, now fax.Millis) {
-	if c.Leads() {
-		c.sweep(ctx, now)
-	}
-	if c.Ledger.Supports(ledger.Revision4) {
-		c.warn(ctx, "cannot expire the markers of deleted faxes; will retry", c.expireTombstones(ctx, now))
-		if c.Leads() && c.clockOffset().Abs() < maxClockOffset {
-			c.warn(ctx, "cannot archive old activity entries; they stay in the ledger until a retry succeeds", c.archive(ctx, now))
-		}
-	}
-	c.shrink(ctx)
-}
-
-func (c Config) clockOffset() time.Duration { return time.Duration(c.Clock().Off) * time.Millisecond }
-
-// warn logs err, unless it is nil or the node is stopping.
-func (c Config) warn(ctx context.Context, message string, err error) {
-	if err != nil && ctx.Err() == nil {
-		c.Log.Warn(message, "err", err)
-	}
+// leadsOnTime reports whether this node leads, and its clock agrees with the others. A wrong clock
+// has its own alarm.
+func (c Config) leadsOnTime() bool {
+	return c.Leads() && (time.Duration(c.Clock().Off)*time.Millisecond).Abs() < maxClockOffset
 }
 
 // Problem returns the text of an alarm if this node is the leader and purging waits for an
@@ -83,16 +72,12 @@ func (c Config) Problem() string {
 	}
 }
 
-func (c Config) sweep(ctx context.Context, now fax.Millis) {
+func (c Config) sweep(ctx context.Context) error {
+	now := fax.At(time.Now())
 	if clock, err := c.retentionClock(); err != nil || !clock.Active || !clock.Trusts(now) {
-		return // Problem reports a pause, and the ledger reports its own damage
+		return err // Problem reports a pause
 	}
-	if offset := c.clockOffset(); offset.Abs() >= maxClockOffset {
-		c.Log.Warn("not deleting expired faxes, because this node's clock differs from the other nodes' clocks; set the clock", "offset", offset)
-		return
-	}
-	c.warn(ctx, "cannot delete expired faxes; will retry", c.purge(ctx, now))
-	c.warn(ctx, "cannot delete expired activity entries; will retry", c.expireActivity(ctx, now))
+	return errors.Join(c.purge(ctx, now), c.expireActivity(ctx, now))
 }
 
 // purge deletes, in batches, all expired faxes that are not under a hold.
@@ -123,25 +108,21 @@ func (c Config) purge(ctx context.Context, now fax.Millis) error {
 	return flush() // even an empty batch advances the retention clock
 }
 
-// commit proposes a command, and also returns the ledger's rejection as an error.
+// commit proposes a command with a timeout.
 func commit(ctx context.Context, propose func(context.Context, ledger.Command) (ledger.Result, error), c ledger.Command) error {
 	ctx, cancel := context.WithTimeout(ctx, commitTimeout)
 	defer cancel()
-	r, err := propose(ctx, c)
-	if err == nil && r.Err != nil {
-		return r.Err
-	}
+	_, err := propose(ctx, c)
 	return err
 }
 
-func (c Config) shrink(ctx context.Context) {
+func (c Config) shrink(ctx context.Context) error {
 	before, err := c.Ledger.Usage()
 	if err != nil || !before.Wasteful() {
-		return // the ledger reports its own damage
+		return err
 	}
-	if err := c.Ledger.Shrink(ctx); err == nil {
+	if err = c.Ledger.Shrink(ctx); err == nil {
 		c.Log.Info("compacted the ledger file to free disk space", "size", before.Size, "unused", before.Unused)
-	} else if ctx.Err() == nil {
-		c.Log.Warn("cannot compact the ledger file to free disk space; will retry", "err", err)
 	}
+	return err
 }

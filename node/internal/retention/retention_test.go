@@ -24,6 +24,7 @@ import (
 	"github.com/faxmesh/faxmesh/cluster/replica"
 	"github.com/faxmesh/faxmesh/cluster/simnet"
 	"github.com/faxmesh/faxmesh/node/internal/segments/segmentstest"
+	"github.com/faxmesh/faxmesh/node/internal/task"
 	"github.com/faxmesh/faxmesh/test/ground"
 )
 
@@ -82,7 +83,9 @@ func (o *office) send(id string, doc fax.Document) {
 
 func (o *office) run() {
 	var done sync.WaitGroup
-	done.Go(func() { o.Run(o.t.Context()) })
+	for _, t := range o.Tasks() {
+		done.Go(func() { task.Runner{}.Run(o.t.Context(), t) })
+	}
 	o.t.Cleanup(done.Wait)
 }
 

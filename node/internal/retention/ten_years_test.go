@@ -12,13 +12,12 @@ import (
 	"testing/synctest"
 	"time"
 
-	"go.etcd.io/bbolt"
-
 	"github.com/faxmesh/faxmesh/clientlib/activity"
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
 	"github.com/faxmesh/faxmesh/node/internal/segments"
 	"github.com/faxmesh/faxmesh/test/ground"
+	"go.etcd.io/bbolt"
 )
 
 // With retention on, no bucket of the ledger is larger after ten years than after five. If the
@@ -39,7 +38,12 @@ func TestLedgerLevelsOff(t *testing.T) {
 				for n := range rounds {
 					o.work(n)
 					time.Sleep(3 * day)
-					if o.round(t.Context(), fax.At(time.Now())); n == rounds/2 {
+					for _, hourly := range o.Tasks() {
+						if err := hourly.Step(t.Context()); err != nil {
+							t.Fatalf("%s: %v", hourly.Name, err)
+						}
+					}
+					if n == rounds/2 {
 						half, written = o.bucketSizes(), len(o.segments.Documents)
 					}
 				}

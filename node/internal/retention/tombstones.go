@@ -2,19 +2,27 @@ package retention
 
 import (
 	"context"
+	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
 )
 
-// expireTombstones confirms, once a day, that this node has merged its changes. The leader then
+type tombstones struct {
+	Config
+	pending bool // the deletion after the last confirmation has not finished
+}
+
+// expire confirms, once a day, that this node has merged its changes. The leader then
 // deletes the tombstones that no node needs any more.
-func (c Config) expireTombstones(ctx context.Context, now fax.Millis) error {
+func (c *tombstones) expire(ctx context.Context) error {
+	now := fax.At(time.Now())
 	eras, merged := c.Merged()
-	if due, err := c.Ledger.ConfirmationDue(c.Node, now); err != nil || !due || !merged {
-		return err
+	due, err := c.Ledger.ConfirmationDue(c.Node, now)
+	if err == nil && due && merged && c.Ledger.Supports(ledger.Revision4) {
+		c.pending, err = true, commit(ctx, c.Propose, ledger.ConfirmMerged{Node: c.Node, Eras: eras, At: now})
 	}
-	if err := commit(ctx, c.Propose, ledger.ConfirmMerged{Node: c.Node, Eras: eras, At: now}); err != nil || !c.Leads() {
+	if err != nil || !c.pending || !c.Leads() {
 		return err
 	}
 	for command, err := range c.Ledger.ExpiredTombstones() {
@@ -25,5 +33,6 @@ func (c Config) expireTombstones(ctx context.Context, now fax.Millis) error {
 			return err
 		}
 	}
+	c.pending = false
 	return nil
 }

@@ -12,8 +12,8 @@ import (
 	"time"
 
 	"github.com/faxmesh/faxmesh/cluster/ledger"
-	"github.com/faxmesh/faxmesh/cluster/pause"
 	"github.com/faxmesh/faxmesh/cluster/search"
+	"github.com/faxmesh/faxmesh/node/internal/task"
 )
 
 const (
@@ -26,7 +26,7 @@ const (
 	batchesPerUpdate = 8       // bounds the time for which a backlog delays new faxes and removals
 )
 
-// Config holds the dependencies of Run.
+// Config holds the dependencies of Task.
 type Config struct {
 	Ledger *ledger.Ledger
 	Index  *search.TextIndex
@@ -47,26 +47,24 @@ type updater struct {
 	retried, removed time.Time
 }
 
-// Run updates the index until ctx is done.
-func (c Config) Run(ctx context.Context) {
-	changed, stop := c.Changed()
-	defer stop()
+// Task returns the task that updates the index.
+func (c Config) Task() task.Task {
 	u := &updater{Config: c}
-	for ctx.Err() == nil {
-		rest := minPause
-		if err := u.update(ctx); err != nil && ctx.Err() == nil {
-			c.Log.Warn("cannot update the search index of fax text; will retry", "err", err)
-			u.compared, u.missing, rest = false, nil, retryAfter
+	return task.Task{Name: "index-text", First: task.AtOnce, Every: retryAfter, Retry: retryAfter, Wake: c.Changed, Step: u.step, Pace: func(time.Duration) time.Duration {
+		if len(u.missing) > 0 {
+			return minPause
 		}
-		u.Index.SetComplete(u.compared && len(u.missing)+len(u.failed) == 0)
-		if pause.For(ctx, rest) == nil && u.compared && len(u.missing) == 0 {
-			select {
-			case <-changed:
-			case <-time.After(retryAfter):
-			case <-ctx.Done():
-			}
-		}
+		return retryAfter
+	}}
+}
+
+func (u *updater) step(ctx context.Context) error {
+	err := u.update(ctx)
+	if err != nil {
+		u.compared, u.missing = false, nil
 	}
+	u.Index.SetComplete(u.compared && len(u.missing)+len(u.failed) == 0)
+	return err
 }
 
 func (u *updater) update(ctx context.Context) error {

@@ -4,7 +4,6 @@ import (
 	"context"
 	"slices"
 	"strings"
-	"sync"
 	"time"
 
 	"github.com/faxmesh/faxmesh/cluster/pause"
@@ -19,11 +18,7 @@ import (
 // methodGateways returns the addresses of a node's gateways.
 const methodGateways rpc.Method[rpc.None, []string] = "gateways"
 
-const (
-	gatewaysRetry   = 2 * time.Second
-	gatewaysRefresh = 30 * time.Second
-	gatewaysTimeout = 5 * time.Second
-)
+const gatewaysRefresh = 30 * time.Second
 
 // mailAddresses identifies the mail that the node faxes, by SMTP or from the mailbox.
 func mailAddresses(m *Mail) (addresses []string) {
@@ -52,14 +47,7 @@ func printerAddresses(cfg Config) []string {
 type peerGateways struct {
 	node *Node
 	own  []string // addresses of the local gateway
-
-	mu     sync.Mutex
-	byNode map[string]gatewayReport
-}
-
-type gatewayReport struct {
-	addresses []string
-	at        time.Time
+	*poller[[]string]
 }
 
 // shareGatewayAddresses makes this node's gateway addresses available to the other nodes.
@@ -68,7 +56,7 @@ func (n *Node) shareGatewayAddresses(cfg Config) {
 }
 
 func (n *Node) peerGateways(own []string) *peerGateways {
-	return &peerGateways{node: n, own: own, byNode: map[string]gatewayReport{}}
+	return &peerGateways{node: n, own: own, poller: newPoller(methodGateways, gatewaysRefresh, 0)}
 }
 
 // watchPeerGateways keeps track of whether other nodes have the addresses of a local gateway.
@@ -78,42 +66,26 @@ func (n *Node) watchPeerGateways(own []string) *peerGateways {
 	return g
 }
 
-// run refreshes the reports until ctx is done. It waits first, because the other nodes may be
+// run refreshes the addresses until ctx is done. It waits first, because the other nodes may be
 // applying the same change of the settings.
 func (g *peerGateways) run(ctx context.Context) {
-	for pause.For(ctx, gatewaysRetry) == nil {
-		g.refresh(ctx)
+	for pause.For(ctx, pollTick) == nil {
+		within, cancel := context.WithTimeout(ctx, pollTimeout)
+		if due := g.due(g.node.otherLiveNodes()); len(due) > 0 && g.node.cluster.Fresh(within) == nil {
+			g.poll(within, g.node.cluster.Call, due)
+		}
+		cancel()
 	}
-}
-
-// refresh asks the live nodes whose report is missing or old. A node that does not respond keeps
-// its last report, and without one admit assumes that it shares the addresses.
-func (g *peerGateways) refresh(ctx context.Context) {
-	ctx, cancel := context.WithTimeout(ctx, gatewaysTimeout)
-	defer cancel()
-	due := slices.DeleteFunc(g.node.otherLiveNodes(), func(node string) bool { return time.Since(g.report(node).at) < gatewaysRefresh })
-	if len(due) == 0 || g.node.cluster.Fresh(ctx) != nil {
-		return
-	}
-	byNode, _ := methodGateways.All(ctx, g.node.cluster.Call, due, rpc.None{}, gatewaysTimeout)
-	g.mu.Lock()
-	defer g.mu.Unlock()
-	for node, addresses := range byNode {
-		g.byNode[node] = gatewayReport{addresses, time.Now()}
-	}
-}
-
-func (g *peerGateways) report(node string) gatewayReport {
-	g.mu.Lock()
-	defer g.mu.Unlock()
-	return g.byNode[node]
 }
 
 // admit returns v, made exclusive if every other node is known to have none of g.own.
 func (g *peerGateways) admit(v *desk.GatewayVisit) *desk.GatewayVisit {
-	for _, node := range g.node.otherNodes() {
-		r := g.report(node)
-		if r.at.IsZero() || slices.ContainsFunc(g.own, func(a string) bool { return slices.Contains(r.addresses, a) }) {
+	others := g.node.otherNodes()
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	for _, node := range others {
+		theirs, known := g.responses[node]
+		if !known || slices.ContainsFunc(g.own, func(a string) bool { return slices.Contains(theirs, a) }) {
 			return v
 		}
 	}

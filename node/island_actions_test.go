@@ -129,7 +129,7 @@ func TestIslandGateways(t *testing.T) {
 			inVirtualTime(t, as, func(t *testing.T, w *testCluster) {
 				w.addEva(fax.MailAccount{})
 				printer := w.nodes["south"].watchPeerGateways([]string{"ipp:" + map[bool]string{false: "south:8631"}[shared]})
-				time.Sleep(2 * gatewaysRetry)
+				time.Sleep(2 * pollTick)
 				heal := w.cutSouth(c)
 				v := printer.admit(w.actAsAdmin("south"))
 				job := fax.PrintJob{Numbers: []string{"0101"}, Direct: true, Uploads: []string{must(v.Store(testContext(t), []byte(text(1))))(t)}}

@@ -12,7 +12,7 @@ import (
 // until replaced.
 func TestPoller(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		a := newPoller[string]("word", 10*time.Second)
+		a := newPoller[string]("word", 10*time.Second, 10*time.Second)
 		asked, answer := 0, []byte(`"first"`)
 		of := func(context.Context, string, string, []byte) ([]byte, error) { asked++; return answer, nil }
 		fails := func(context.Context, string, string, []byte) ([]byte, error) {

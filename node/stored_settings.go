@@ -29,8 +29,9 @@ func (n *Node) openSettings(cfg Config) (err error) {
 // StoredSettings returns the settings that the cluster holds, as this node sees them.
 func (n *Node) StoredSettings() (nodesettings.Snapshot, error) { return n.settings.Snapshot() }
 
-// machineSettings returns the local settings of the nodes that respond, by name. The store finds the
-// missing nodes itself, together with those that are down, by comparing the result with the members.
+// machineSettings returns the local settings of the nodes that respond, by name. The store compares
+// them with the members, and a move names the missing nodes. Listing and changing settings must work
+// without those; each node raises its own alarm about a setting that it cannot use.
 func (n *Node) machineSettings(ctx context.Context) map[string]settings.Layer {
 	machines, _ := methodLocalSettings.All(ctx, n.cluster.Call, n.otherLiveNodes(), rpc.None{}, fileRulesTimeout)
 	machines[n.Name()] = n.settings.Local()

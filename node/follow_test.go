@@ -20,7 +20,6 @@ import (
 	"github.com/faxmesh/faxmesh/modem"
 	"github.com/faxmesh/faxmesh/node/imaging/lettering"
 	"github.com/faxmesh/faxmesh/node/linekind"
-	"github.com/faxmesh/faxmesh/node/numbering"
 	"github.com/faxmesh/faxmesh/test/ground"
 )
 
@@ -44,21 +43,8 @@ func wantSteps(t *testing.T, c *clientlib.Client, test fax.SettingsTest, ok bool
 	}
 }
 
-// followLocationAndMail is a Config.Follow for two sections.
-func followLocationAndMail(n *Node) error {
-	stored, err := n.StoredSettings()
-	if err != nil {
-		return err
-	}
-	r, err := stored.Resolve(nil)
-	if err != nil {
-		return err
-	}
-	c, at := *n.config(), r.Values.Server().Telephone
-	c.Place, c.Mail = numbering.Place{Country: at.Country, Area: at.Area}, Mail{Mail: r.Values.Mail()}
-	c.Digests = map[string]string{"MAIL": fmt.Sprint(c.Mail.Mail)}
-	return n.Reload(Reloadable{Config: &c})
-}
+// FollowSettings replaces a test configuration by that of the real loader, except for its network and lines.
+var FollowSettings func(*Config) error
 
 func storeSettings(t *testing.T, admin *clientlib.Client, pairs ...string) {
 	t.Helper()
@@ -72,7 +58,11 @@ func storeSettings(t *testing.T, admin *clientlib.Client, pairs ...string) {
 
 func TestStoredSettingsSurviveTheFirstNodeAndTheQuorum(t *testing.T) {
 	ground.Long(t)
-	following := testCluster{after: 5 * time.Second, alter: func(_ string, c *Config) { c.Follow = followLocationAndMail }}
+	following := testCluster{after: 5 * time.Second, alter: func(_ string, c *Config) {
+		if err := FollowSettings(c); err != nil {
+			t.Error(err)
+		}
+	}}
 	inVirtualTime(t, following, func(t *testing.T, w *testCluster) {
 		server, admin := w.startMailServer(new(mailServer)), w.login("west", "admin")
 		mail := fax.SettingsTest{Topic: fax.TestMail, Node: "south"}
@@ -101,6 +91,9 @@ func TestStoredSettingsSurviveTheFirstNodeAndTheQuorum(t *testing.T) {
 		w.open("west")
 		if got := w.nodes["west"].config().Place; got.Area != "30" {
 			t.Errorf("west has started at %+v", got)
+		}
+		if got := w.nodes["west"].config().Values.Text("MAIL", "SERVER"); got != smtpAddr {
+			t.Errorf("the components of west see the mail server %q", got)
 		}
 		time.Sleep(time.Minute)
 		admin = w.login("west", "admin")

@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
-	"github.com/faxmesh/faxmesh/cluster/members"
 	"github.com/faxmesh/faxmesh/node/desk/access"
 )
 
@@ -51,14 +50,13 @@ func (t *lineTable) line(name string) (Line, bool) {
 func (p *parts) telephone() *telephone {
 	cfg, table := p.config(), p.table.Load()
 	return &telephone{place: cfg.Place, site: cfg.Cluster.Site, prefixes: table.prefixes, international: table.international,
-		blocked: p.blockedNumbers, reachable: p.canReach, sharesTrunk: p.sharesTrunk, marked: p.cluster.Ledger().MarkedNumber}
+		blocked: p.blockedNumbers, reachable: p.canReach, sharesTrunk: p.sharesTrunk, members: p.cluster.Members, marked: p.cluster.Ledger().MarkedNumber}
 }
 
-// sharesTrunk reports whether the cluster has several sites and a trunk for all of them.
+// sharesTrunk reports whether the cluster has a trunk for all sites.
 func (p *parts) sharesTrunk() bool {
 	rules, _ := p.ruleCache.Get(p.cluster.Ledger()) // a submission fails anyway if the ledger is unreadable
-	site := p.config().Cluster.Site
-	return len(rules.SharedTrunks) > 0 && slices.ContainsFunc(p.cluster.Members(), func(m members.Status) bool { return m.Site != site })
+	return len(rules.SharedTrunks) > 0
 }
 
 func (p *parts) dialString(line string, j *fax.Job) (string, error) {

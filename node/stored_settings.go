@@ -5,6 +5,7 @@ import (
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/clientlib/settings"
+	"github.com/faxmesh/faxmesh/cluster/ledger"
 	"github.com/faxmesh/faxmesh/node/internal/nodesettings"
 	"github.com/faxmesh/faxmesh/node/internal/rpc"
 )
@@ -39,19 +40,18 @@ func (n *Node) machineSettings(ctx context.Context) map[string]settings.Layer {
 }
 
 func (n *Node) handleSettingsConsole(ctx context.Context, q SettingsRequest) (r SettingsResponse, err error) {
-	if q.Move != nil {
-		if q.Edits, r.Notes, err = n.settings.Place(ctx, q.Move); err != nil {
-			return r, err
-		}
+	move := func() (planned ledger.SettingsRevision, err error) {
+		planned, r.Notes, err = n.settings.PlanMove(ctx, q.Move)
+		return planned, err
 	}
 	switch console := n.desk.SettingsConsole(q.LocalUser); {
 	case q.DryRun:
-		planned, refusal := n.settings.Plan(ctx, n.cluster.Ledger(), q.Edits)
+		planned, refusal := move()
 		r.Change.Diffs, err = planned.Summary().Diffs, refusal
 	case q.Undo != nil:
 		r.Change, err = console.Undo(ctx, *q.Undo)
 	case q.Move != nil:
-		r.Change, err = console.Move(ctx, q.Edits)
+		r.Change, err = console.Commit(ctx, move)
 	case q.Edits != nil:
 		r.Change, err = console.Change(ctx, q.Edits)
 	default:

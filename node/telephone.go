@@ -2,13 +2,18 @@ package node
 
 import (
 	"cmp"
+	"slices"
 	"strings"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/clientlib/phone"
+	"github.com/faxmesh/faxmesh/cluster/members"
 	"github.com/faxmesh/faxmesh/node/desk/access"
 	"github.com/faxmesh/faxmesh/node/numbering"
 )
+
+// Limits for numbers whose location is unknown, in digits.
+const maxExtension, maxLocal = 5, 9
 
 // telephone converts fax numbers to the digits that this node's lines dial.
 type telephone struct {
@@ -21,8 +26,10 @@ type telephone struct {
 	// reachable reports whether the cluster can deliver to a canonical number that cannot
 	// be dialled from place. If nil, that is assumed.
 	reachable func(canonical string) bool
-	// sharesTrunk reports whether several sites dial on one trunk. If nil, they do not.
+	// sharesTrunk reports whether the cluster has a trunk for all sites. If nil, it has none.
 	sharesTrunk func() bool
+	// members returns the cluster's nodes. If nil, there is one site.
+	members func() []members.Status
 	// marked returns the number of a job with its secret digits (ledger.MarkedNumber).
 	marked func(job string) (string, error)
 }
@@ -41,7 +48,8 @@ func (t *telephone) Read(typed string) (string, error) {
 	}
 	dialled, err := t.place.Dial(to, numbering.Line{})
 	switch {
-	case t.lacksArea(to) && t.sharesTrunk != nil && t.sharesTrunk(): // the carrier would assume the trunk's area
+	// A shared trunk's carrier would assume its own area, and a job cannot be kept at a site without a name.
+	case t.lacksArea(to) && len(t.nodesElsewhere()) > 0 && (t.site == "" || t.sharesTrunk != nil && t.sharesTrunk()):
 		return "", fax.Errorf(fax.Invalid, "the number %s needs its area code, until an administrator sets that of this site under Location", to)
 	case err == nil:
 		return to + after, t.mayDial(dialled, after, "")
@@ -53,15 +61,33 @@ func (t *telephone) Read(typed string) (string, error) {
 
 // lacksArea reports whether a canonical number is a local one that the location cannot complete.
 func (t *telephone) lacksArea(canonical string) bool {
-	const maxExtension = 5
-	return t.place.Country != "" && t.place.Area == "" && len(canonical) > max(maxExtension, t.place.Extensions) && !strings.ContainsAny(canonical, "+*#")
+	return (t.place.Country != "" || mayBeLocal(canonical)) && t.place.Area == "" && len(canonical) > max(maxExtension, t.place.Extensions) && !strings.ContainsAny(canonical, "+*#")
+}
+
+// mayBeLocal reports whether a number of an unknown country may lack an area code.
+func mayBeLocal(number string) bool {
+	number, _, _ = strings.Cut(number, ",")
+	return len(number) <= maxLocal && strings.IndexAny(number, "+0") != 0
+}
+
+// nodesElsewhere returns the names of the nodes at other sites.
+func (t *telephone) nodesElsewhere() (names []string) {
+	if t.members == nil {
+		return nil
+	}
+	for _, m := range t.members() {
+		if m.Site != t.site {
+			names = append(names, m.Name)
+		}
+	}
+	return names
 }
 
 // SiteOf returns this node's site if a number can be dialled only from that site, such as an
-// extension or a number without area code. It returns "" if the number is international or the
-// node has no configured location.
+// extension or a number without area code, and otherwise "". A node without a location judges by
+// the number's form, and only if there is another site.
 func (t *telephone) SiteOf(canonical string) string {
-	if strings.HasPrefix(canonical, "+") || t.place == (numbering.Place{}) {
+	if strings.HasPrefix(canonical, "+") || t.place == (numbering.Place{}) && (!mayBeLocal(canonical) || len(t.nodesElsewhere()) == 0) {
 		return ""
 	}
 	return t.site
@@ -92,6 +118,10 @@ func (t *telephone) dialString(line string, j *fax.Job) (string, error) {
 	}
 	if j.Site != "" && j.Site != t.site && !strings.HasPrefix(to, "+") { // the number was changed after the job was assigned to this node
 		return "", fax.Errorf(fax.Conflict, "the number %s can be dialled only from site %s", j.Number, j.Site)
+	}
+	// An older release, or a cluster that had one site then, has not tied the job to its site.
+	if j.Site == "" && to == j.Called() && mayBeLocal(to) && len(to) > maxExtension && slices.Contains(t.nodesElsewhere(), j.Home) {
+		return "", fax.Errorf(fax.Conflict, "the number %s has no area code, and was entered at another site", j.Number)
 	}
 	to, err := t.withSecret(j.ID, to)
 	if err != nil {
@@ -169,7 +199,7 @@ func (t *telephone) isBlocked(canonical string) bool {
 // Node for a node that is not in the cluster.
 func (t *telephone) of(userNode fax.Node) access.Numbers {
 	switch {
-	case !userNode.Location.IsZero():
+	case !userNode.Location.IsZero(), t.place == numbering.Place{} && len(t.nodesElsewhere()) > 0:
 		there := *t
 		there.place, there.site = numbering.Place(userNode.Location), userNode.Site
 		return &there

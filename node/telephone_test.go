@@ -5,6 +5,8 @@ import (
 	"testing"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/cluster/members"
+	"github.com/faxmesh/faxmesh/node/desk/access"
 	"github.com/faxmesh/faxmesh/node/numbering"
 )
 
@@ -109,9 +111,47 @@ func TestLocalNumberOnASharedTrunk(t *testing.T) {
 		{"", "0113 4961234", true, true},
 		{"", "2010", true, true},
 	} {
-		tel := telephone{place: numbering.Place{Country: "GB", Area: c.area}, sharesTrunk: func() bool { return c.shared }}
+		tel := telephone{place: numbering.Place{Country: "GB", Area: c.area}, site: "Leeds", members: nodesAt("Leeds", "York"), sharesTrunk: func() bool { return c.shared }}
 		if to, err := tel.Read(c.number); (err == nil) != c.valid {
 			t.Errorf("%+v: got %q, %v", c, to, err)
+		}
+	}
+}
+
+// nodesAt returns members that are named after their sites.
+func nodesAt(sites ...string) func() []members.Status {
+	all := make([]members.Status, len(sites))
+	for i, site := range sites {
+		all[i].Name, all[i].Site = "at "+site, site
+	}
+	return func() []members.Status { return all }
+}
+
+// Cologne has no area code. Whichever node accepts its local number, Munich does not dial it.
+func TestLocalNumberStaysAtItsSite(t *testing.T) {
+	places := []numbering.Place{{}, {Country: "DE"}, {Country: "DE", Area: "89"}}
+	for _, site := range []string{"Cologne", ""} {
+		for i := range 2 * len(places) {
+			cologne := &telephone{place: places[i%2], site: site, members: nodesAt(site, "Munich")}
+			munich := &telephone{place: places[i/2], site: "Munich", members: cologne.members}
+			origin := fax.Node{Name: "at " + site, Site: site, Location: fax.Location(cologne.place)}
+			jobs := []fax.Job{{Number: "5550342", To: "5550342", Home: origin.Name}} // of an older release
+			for home, numbers := range map[string]access.Numbers{origin.Name: cologne, "at Munich": munich.of(origin)} {
+				if to, err := numbers.Read("5550342"); err == nil {
+					jobs = append(jobs, fax.Job{Number: "5550342", To: to, Site: numbers.SiteOf(to), Home: home})
+				} else if site != "" && home == origin.Name {
+					t.Errorf("%+v refuses its own number: %v", origin, err)
+				}
+			}
+			for _, j := range jobs {
+				here, _ := cologne.dialString("line1", &j)
+				if there, err := munich.dialString("line1", &j); err == nil || here != "5550342" {
+					t.Errorf("from %+v, accepted %s for the site %q: dialled as %q, and as %q at %+v", origin, j.Home, j.Site, here, there, munich.place)
+				}
+			}
+			if to, err := cologne.Read("0221 5550342"); err != nil || cologne.SiteOf(to) != "" {
+				t.Errorf("%+v keeps a number with an area code to itself: %v", origin, err)
+			}
 		}
 	}
 }

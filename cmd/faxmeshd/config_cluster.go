@@ -58,12 +58,12 @@ func (c *console) moveCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "move", Short: "Move this node's settings into the cluster", Args: cobra.NoArgs,
 		Long: `Store this node's location, trunks, mail, sign-on and similar settings in the
-cluster, with their passwords, and remove them from its file. The node keeps its
-effective settings. Run the command on each node in turn.
+cluster, with their passwords, and remove them from its file. No node's effective
+settings change. Run the command on each node in turn.
 
-A section is stored for the whole cluster if no node disagrees, and otherwise for
-the site or this node. Nodes that lack the section inherit it, except for trunks
-and backups. The command lists every value in which the nodes differ.`,
+A section is stored for the cluster or the site if all nodes there respond and
+already use its values, and otherwise for this node. The command lists every value
+in which the nodes differ.`,
 		RunE: func(cmd *cobra.Command, _ []string) error { return c.move(cmd.Context(), dryRun) },
 	}
 	cmd.Flags().BoolVar(&dryRun, "dry-run", false, "show the differences and the plan, and change nothing")

@@ -131,15 +131,13 @@ func (a *app) initCluster(ctx context.Context, f initFlags) error {
 	return nil
 }
 
-// clusterSettings returns the first settings of the new cluster. Other sites have other area codes.
+// clusterSettings returns the first settings of the new cluster, each in the scope of its key.
 func (f *initFlags) clusterSettings(values *settings.Values) (edits []fax.SettingEdit) {
+	f.url = values.Server().Web.URL // the canonical form
 	for _, s := range f.shared() {
 		e := fax.SettingEdit{Name: s.Name(), Value: s.Value}
-		switch s.Key {
-		case "AREA":
+		if k, _ := schema.Key(s.Section, s.Key); k.Scope == settings.OfSite {
 			e.Site = f.site
-		case "URL":
-			e.Value = values.Server().Web.URL
 		}
 		edits = append(edits, e)
 	}

@@ -147,7 +147,9 @@ func (s *Live) followHours(opened []node.Line, configured []settings.Line) {
 	s.setHours(configured)
 	for i := range opened {
 		name, _, _ := strings.Cut(opened[i].Name, ".")
-		opened[i].Duty = s.duty(name)
+		if _, known := s.hours.Load(name); known {
+			opened[i].Duty = s.duty(name)
+		}
 	}
 }
 

@@ -11,7 +11,6 @@ import (
 	"io"
 	"net"
 	"net/http"
-	"net/netip"
 	"os"
 	"path/filepath"
 	"slices"
@@ -44,14 +43,11 @@ type gateways struct {
 func staffAddress(p *person) string { return fmt.Sprint(p.name, ".", p.serial, staffDomain) }
 func faxDomain(h *host) string      { return h.site + ".fax.example.org" }
 
-// addGateways configures the gateways of a node. Each site has its own mail domain, and each node its
-// own printer.
+// addGateways configures the printer and the folder of a node.
 func (w *world) addGateways(h *host, cfg *node.Config) {
 	if w.gateways.share == "" {
 		w.gateways = gateways{w.t.TempDir(), map[*person]*write{}, map[*person]int{}, map[*request]int{}}
 	}
-	m := &cfg.Mail.Mail
-	m.Listen, m.Domain, m.Trusted, m.MaxSize, m.PerHour = h.port(2525), faxDomain(h), []netip.Prefix{netip.PrefixFrom(h.addr, 32)}, 1<<20, 100
 	cfg.IPP = settings.IPP{Listen: h.port(8631), Advertise: h.port(8631), TLS: true, MaxSize: 1 << 20, PerHour: 100}
 	if h.site == folderSite {
 		cfg.InFolders = []settings.InFolder{{Section: "FOLDER1", Dir: w.gateways.share, Account: folderAccount, Settle: 2 * time.Second}}

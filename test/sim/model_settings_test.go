@@ -3,14 +3,55 @@ package sim
 import (
 	"fmt"
 	"maps"
+	"strings"
+	"testing/synctest"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/clientlib/settings"
+	"github.com/faxmesh/faxmesh/node"
+	"github.com/faxmesh/faxmesh/node/config"
 )
 
 // settingsEvery is the number of steps between two changes of settings.
 const settingsEvery = 16
 
-// settingsOracle follows one secret, which the model's nodes store but do not use.
+// areaCodes has no entry for west, which must never get another site's.
+var areaCodes = map[string]string{"north": "30", "south": "89"}
+
+// firstSettings returns the settings of a new cluster. Each site has its own mail domain. The first
+// site's area code is stored for the whole cluster, as by release 0.5.
+func firstSettings(l layout) []fax.SettingEdit {
+	edits := []fax.SettingEdit{{Name: "TELEPHONE.COUNTRY", Value: "DE"}, {Name: "TELEPHONE.AREA", Value: areaCodes["north"]},
+		{Name: "TELEPHONE.AREA", Site: "south", Value: areaCodes["south"]}, {Name: "HEADER.ON", Value: "0"},
+		{Name: "MAIL.SECURITY", Value: "none"}, {Name: "MAIL.MAXSIZE", Value: "1"}, {Name: "MAIL.PERHOUR", Value: "100"}}
+	for _, site := range l.sites() {
+		edits = append(edits, fax.SettingEdit{Name: "MAIL.DOMAIN", Site: site, Value: faxDomain(&host{site: site})})
+	}
+	return edits
+}
+
+// load returns the configuration of a node that follows the stored settings, as that of faxmeshd does.
+func (w *world) load(h *host) node.Config {
+	local := settings.EnvLayer(strings.Fields(fmt.Sprintf(`NCFX_NETWORK_SERVERTCPADDRESS=%s NCFX_WEB_ADDRESS=%[1]s NCFX_WEB_SENDDELAY=0 NCFX_SESSION_LIFELIMIT=0
+		NCFX_NODE_DRAINLIMIT=0 NCFX_MAIL_SERVER=%[1]s:25 NCFX_MAIL_FROM=fax@example.org NCFX_MAIL_ADDRESS=%[1]s NCFX_MAIL_PORT=2525 NCFX_MAIL_TRUSTED=%[1]s`, h.addr)))
+	store := w.store
+	machine := config.Machine{Dir: h.dir, Adjust: func(cfg *node.Config) {
+		cfg.Reading, cfg.ObjectStore = simulatedReading, store
+		h.applied.Store(cfg.Values)
+	}}
+	stored, err := machine.Stored()
+	if err != nil {
+		w.tell("%s starts without its copy of the settings: %v", h.name, err)
+	}
+	r, err := stored.Resolve(local)
+	w.must("resolve the settings of "+h.name, err)
+	cfg, err := machine.Load(r.Values, w.options(h))
+	w.must("load the settings of "+h.name, err)
+	machine.Follow(&cfg, local)
+	return cfg
+}
+
+// settingsOracle follows one secret.
 type settingsOracle struct {
 	versions map[uint64]map[fax.SettingScope]string // the stored values after each change
 	safe     uint64                                 // a version that all nodes have had
@@ -50,23 +91,27 @@ func (w *world) editSettings(s step) {
 	}
 }
 
-// checkSettings requires that each node can decrypt the value of its narrowest scope, even if it is
+// checkSettings requires that each node has applied the value of its narrowest scope, even if it is
 // cut off, has just joined or was restored, and that no node loses a change that all have had.
 func (w *world) checkSettings() {
+	synctest.Wait()
 	up, oldest := w.up(), ^uint64(0)
 	for _, h := range up {
 		stored, err := h.node.StoredSettings()
 		w.must("read the settings of "+h.name, err)
-		r, err := stored.Resolve(nil)
-		w.must("resolve the settings of "+h.name, err)
+		member, err := h.node.Cluster().Ledger().Node(h.name)
+		applied := h.applied.Load()
+		if area := applied.Text("TELEPHONE", "AREA"); err == nil && (area != areaCodes[h.site] || member.Location.Country != "" && member.Location.Area != area) {
+			w.fault(takesEffect, "%s has the area code %q, and has published %+v", h.name, area, member.Location)
+		}
 		var want string
 		for _, scope := range []fax.SettingScope{{}, {Site: h.site}, {Node: h.name}} {
 			if value, set := w.settings.at(stored.Version)[scope]; set {
 				want = value
 			}
 		}
-		if got := r.Values.Text("OIDC", "SECRET"); got != want || stored.Version < w.settings.safe {
-			w.fault(takesEffect, "%s has the secret %q of version %d, want %q and at least version %d; ignored: %v", h.name, got, stored.Version, want, w.settings.safe, r.Ignored)
+		if got := applied.Text("OIDC", "SECRET"); got != want || stored.Version < w.settings.safe {
+			w.fault(takesEffect, "%s has the secret %q of version %d, want %q and at least version %d", h.name, got, stored.Version, want, w.settings.safe)
 		}
 		oldest = min(oldest, stored.Version)
 	}

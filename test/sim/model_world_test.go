@@ -14,6 +14,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -30,7 +31,6 @@ import (
 	"github.com/faxmesh/faxmesh/node"
 	"github.com/faxmesh/faxmesh/node/delivery"
 	"github.com/faxmesh/faxmesh/node/desk/passwords"
-	"github.com/faxmesh/faxmesh/node/numbering"
 	"github.com/faxmesh/faxmesh/node/queue"
 )
 
@@ -58,8 +58,9 @@ type host struct {
 	lines           []*line
 	relay           io.Closer // the site's mail server
 	sessions        map[*person]*session
-	holdQueue       bool // at the next start
-	current         int  // the last tick at which the node had all committed changes
+	applied         atomic.Pointer[settings.Values] // the settings that the node has loaded last
+	holdQueue       bool                            // at the next start
+	current         int                             // the last tick at which the node had all committed changes
 }
 
 func (h *host) port(n uint16) string { return netip.AddrPortFrom(h.addr, n).String() }
@@ -164,6 +165,7 @@ func (w *world) start() {
 	hash, err := passwords.Hash(admin.password())
 	w.must("hash a password", err)
 	opt.Admin = create.Administrator{Name: admin.name, Hash: hash}
+	opt.NodeSettings = firstSettings(w.layout)
 	w.must("create the cluster", cluster.Init(h.dir, opt))
 	w.grow(h)
 	w.hire()
@@ -210,11 +212,10 @@ func (w *world) awaitVoters() {
 
 func (w *world) open(h *host) {
 	network := w.net.Host(h.addr)
-	cfg := node.Config{Cluster: w.options(h), ClientListen: h.port(7488), ClientNetwork: network, Web: &node.Web{Listen: h.port(7480)},
-		Inside: true, Retry: queue.Policy{Minute: 5 * time.Second}, Place: numbering.Place{Country: "DE", Area: "30"}, OutFolders: []delivery.Folder{{Name: "archive", Dir: w.folder, TIFF: true}},
-		Mail: node.Mail{Mail: settings.Mail{SMTP: settings.MailServer{Addr: h.port(25), Security: "none"}, From: "fax@example.org"}}}
+	cfg := w.load(h)
+	cfg.ClientNetwork, cfg.Retry = network, queue.Policy{Minute: 5 * time.Second}
+	cfg.OutFolders = []delivery.Folder{{Name: "archive", Dir: w.folder, TIFF: true}}
 	w.addGateways(h, &cfg)
-	cfg.Reading, cfg.ObjectStore = simulatedReading, w.store
 	cfg.Cluster.HoldQueue, h.holdQueue = h.holdQueue, false
 	h.lines, h.sessions = nil, map[*person]*session{}
 	for i := range 2 {

@@ -108,15 +108,17 @@ func (c Console) Change(ctx context.Context, edits []fax.SettingEdit) (none fax.
 	if !ofNodes && c.checkSupported() != nil {
 		return none, c.putWithoutHistory(ctx, edits)
 	}
-	return c.commit(ctx, func() (ledger.SettingsRevision, error) { return store.Plan(ctx, c.r.Ledger, edits) })
+	return c.Commit(ctx, func() (ledger.SettingsRevision, error) { return store.Plan(ctx, c.r.Ledger, edits) })
 }
 
 // Move stores node settings that are about to leave this node's file. The change cannot be undone.
+//
+// Deprecated: use Commit, which can choose the scopes again if another change comes first.
 func (c Console) Move(ctx context.Context, edits []fax.SettingEdit) (none fax.SettingsChange, err error) {
 	if len(edits) > fax.MaxSettingEdits {
 		return none, fax.Errorf(fax.TooLarge, "at most %d settings can be changed at once", fax.MaxSettingEdits)
 	}
-	return c.commit(ctx, func() (ledger.SettingsRevision, error) {
+	return c.Commit(ctx, func() (ledger.SettingsRevision, error) {
 		revision, err := c.r.cfg.Settings.Plan(ctx, c.r.Ledger, edits)
 		revision.Change.Moved = true
 		return revision, err
@@ -125,7 +127,7 @@ func (c Console) Move(ctx context.Context, edits []fax.SettingEdit) (none fax.Se
 
 // Undo implements Rules.UndoSettings.
 func (c Console) Undo(ctx context.Context, id uint64) (fax.SettingsChange, error) {
-	return c.commit(ctx, func() (ledger.SettingsRevision, error) {
+	return c.Commit(ctx, func() (ledger.SettingsRevision, error) {
 		revision, err := c.r.cfg.Settings.PlanUndo(c.r.Ledger, id)
 		id = revision.Change.Undoes // a second attempt must not take back the change that overtook it
 		for _, v := range revision.Change.Values {
@@ -155,9 +157,9 @@ func (c Console) putWithoutHistory(ctx context.Context, edits []fax.SettingEdit)
 	return nil
 }
 
-// commit proposes the change that plan returns. If another change was committed in between, it
+// Commit proposes the change that plan returns. If another change was committed in between, it
 // plans again, so that two changes that are valid alone cannot add up to invalid settings.
-func (c Console) commit(ctx context.Context, plan func() (ledger.SettingsRevision, error)) (none fax.SettingsChange, err error) {
+func (c Console) Commit(ctx context.Context, plan func() (ledger.SettingsRevision, error)) (none fax.SettingsChange, err error) {
 	if err := c.checkSupported(); err != nil {
 		return none, err
 	}

@@ -40,6 +40,10 @@ func (s *Store) List(ctx context.Context, scope fax.SettingScope) (list []fax.No
 			row.Source, row.By, row.At = stored[i].Scope().Source(), stored[i].By, stored[i].At
 		}
 		row.Overrides = overrides[row.Name]
+		if v := p.meant(row.Name, scope); !v.Unset && !snap.applies(v) {
+			row.Value, row.IsSet, row.Source, row.Origin, row.By, row.At = v.Value, v.Value != "", v.Scope().Source(), v.Scope().String(), v.By, v.At
+			row.Overrides = slices.DeleteFunc(row.Overrides, func(o fax.SettingOverride) bool { return o.Source == row.Source })
+		}
 		if k.FileKey != "" {
 			row.Overrides = slices.Concat(row.Overrides, overrides[given.Section+"."+k.FileKey])
 		}

@@ -1,8 +1,11 @@
 package nodesettings
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"fmt"
+	"maps"
 	"slices"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
@@ -20,7 +23,7 @@ func Movable(v *settings.Values, read func(name string) (string, error)) (sectio
 		switch {
 		case !k.Shared, isLine(s.Section) && v.Text(s.Section, "TYPE") != sipline.Kind.Type:
 			continue
-		case k.Name == "ADVERTISE", k.Name == "ACME", k.Name == "DIALPREFIX" && invalid != nil: // one machine's address, or a PIN
+		case k.Name == "DIALPREFIX" && invalid != nil: // a PIN
 			continue
 		case k.FileKey != "":
 			var file string
@@ -42,123 +45,142 @@ func Movable(v *settings.Values, read func(name string) (string, error)) (sectio
 	return slices.DeleteFunc(sections, func(section settings.Layer) bool { return !slices.ContainsFunc(section, settings.Setting.IsLocal) }), nil
 }
 
-// Place returns the edits after which this node inherits the result of Movable. Each section goes to
-// the widest scope in which no node disagrees. The notes list the differences between the nodes.
-func (s *Store) Place(ctx context.Context, sections []settings.Layer) (edits []fax.SettingEdit, notes []string, err error) {
-	p, err := s.newPlan(s.cfg.Ledger)
-	if err != nil {
-		return nil, nil, err
+// PlanMove returns the change after which this node inherits the result of Movable, and every node
+// has the same effective settings as before. Each section goes to the widest scope that allows this,
+// and each key no further than its Scope. The notes list the differences between the nodes.
+func (s *Store) PlanMove(ctx context.Context, sections []settings.Layer) (r ledger.SettingsRevision, notes []string, err error) {
+	m := mover{self: fax.Node{Name: s.cfg.Scope.Node, Site: s.cfg.Scope.Site}, machines: maps.Clone(s.cfg.Machines(ctx)), effective: map[string]*settings.Values{}}
+	if m.plan, err = s.newPlan(s.cfg.Ledger); err != nil {
+		return r, nil, err
 	}
-	m := mover{stored: p.before, machines: s.cfg.Machines(ctx)}
-	m.others = slices.DeleteFunc(p.members, func(n fax.Node) bool { return n.Name == s.cfg.Scope.Node })
-	for _, n := range m.others {
-		if _, responds := m.machines[n.Name]; !responds {
+	moved := slices.Concat(sections...)
+	local := slices.DeleteFunc(slices.Clone(moved), func(s settings.Setting) bool { return !s.IsLocal() })
+	m.machines[m.self.Name] = append(without(m.machines[m.self.Name], moved), local...) // with the secrets themselves
+	for _, n := range m.members {
+		local, responds := m.machines[n.Name]
+		resolved, err := m.before.of(n).Resolve(local)
+		if !responds || err != nil {
 			notes = append(notes, fmt.Sprintf("node %s does not respond, so it inherits nothing", n.Name))
-		}
-	}
-	inherited, _ := p.before.inherit()
-	for _, section := range sections {
-		for _, n := range m.others {
-			notes = append(notes, m.differences(n, section)...)
-		}
-		if !slices.ContainsFunc(section, func(given settings.Setting) bool { return !yields(inherited, given) }) {
 			continue
 		}
-		scope := m.widest(section)
-		for _, given := range section {
-			if given.Key == "TYPE" || !given.IsLocal() && !given.Stored && yields(inherited, given) {
-				continue
+		m.effective[n.Name] = resolved.Values
+		for _, given := range moved {
+			if _, k, _ := Lookup(given.Name()); k.FileKey == "" && differs(resolved.Values, given) {
+				theirs := Schema.Redact(settings.Layer{{Section: given.Section, Key: given.Key, Value: resolved.Values.Text(given.Section, given.Key)}})
+				notes = append(notes, fmt.Sprintf("%s is %q here, but %q on %s", given.Name(), given.Value, theirs[0].Value, n.Name))
 			}
-			e := fax.SettingEdit{Name: given.Name(), Site: scope.Site, Node: scope.Node, Value: given.Value}
-			if e.Name == "TELEPHONE.COUNTRY" && m.fits(fax.SettingScope{}, settings.Layer{given}) {
-				e.Site, e.Node = "", ""
-			}
-			edits = append(edits, e)
 		}
 	}
-	return edits, notes, nil
-}
-
-// yields reports whether layer, or else the default, has the value of s.
-func yields(layer settings.Layer, s settings.Setting) bool {
-	_, k, _ := Lookup(s.Name())
-	value, set := valueIn(layer, s.Section, s.Key)
-	if !set {
-		value = k.Default
+	for _, section := range sections {
+		if err := m.place(section); err != nil {
+			return r, nil, err
+		}
 	}
-	stored, err := canonical(k, s.Value)
-	return s.Key == "TYPE" || value == s.Value || err == nil && value == stored
+	r, err = m.finish(m.machines)
+	r.Change.Moved = true
+	return r, notes, err
 }
 
 // mover chooses the scopes for one node's settings.
 type mover struct {
-	stored   Snapshot
-	others   []fax.Node
-	machines map[string]settings.Layer
+	*plan
+	self      fax.Node
+	machines  map[string]settings.Layer   // the local settings, without the sections that have been placed
+	effective map[string]*settings.Values // before the move, of the nodes that respond
 }
 
-func (m mover) widest(section settings.Layer) fax.SettingScope {
-	site := fax.SettingScope{Site: m.stored.Scope.Site}
-	ofOnePlace := section[0].Section == "TELEPHONE" || isLine(section[0].Section) // a later site must not inherit it
-	switch {
-	case !ofOnePlace && m.fits(fax.SettingScope{}, section):
-		return fax.SettingScope{}
-	case m.fits(site, section):
-		return site
+// place adds a section to the plan, in the widest scope in which it changes nothing.
+func (m mover) place(section settings.Layer) (err error) {
+	m.machines[m.self.Name] = without(m.machines[m.self.Name], section)
+	earlier := m.wanted
+	for extent := settings.OfCluster; extent >= settings.OfNode; extent-- {
+		m.wanted = maps.Clone(earlier)
+		// A new server or country hides inherited values, which the second pass stores too.
+		if err = cmp.Or(m.complete(section, extent), m.complete(section, extent), m.checkUnchanged()); err == nil && m.check(m.machines) == nil {
+			break
+		}
 	}
-	return fax.SettingScope{Node: m.stored.Scope.Node}
+	return err
 }
 
-// fits reports whether the cluster or a site can hold a section without overruling anything.
-func (m mover) fits(scope fax.SettingScope, section settings.Layer) bool {
-	name := section[0].Section
-	stored := func(v ledger.SettingValue) bool { return settingOf(v).Section == name }
-	if slices.ContainsFunc(m.stored.Values, func(v ledger.SettingValue) bool {
-		return stored(v) && (scope.Site == "" || v.Scope().Source() != fax.SourceCluster && m.stored.applies(v))
-	}) {
-		return false
-	}
-	for _, n := range m.others {
-		if scope.Site != "" && !sameName(n.Site, scope.Site) {
+// complete plans the values of section that this node would not inherit.
+func (m mover) complete(section settings.Layer, extent settings.Scope) error {
+	defer m.sealSecrets()
+	inherited, _ := m.after().inherit()
+	for _, given := range section {
+		_, k, _ := Lookup(given.Name())
+		value, set := valueIn(inherited, given.Section, given.Key)
+		if k.Name == "TYPE" || set && equivalent(given, value) || !set && given.Origin == settings.DefaultOrigin {
 			continue
 		}
-		theirs, responds := m.settingsOf(n)
-		if slices.ContainsFunc(section, hasFileKey) && slices.ContainsFunc(theirs, func(s settings.Setting) bool { return s.Stored && s.Section == name }) {
-			return false // the node relies on the stored section, which may differ only in a secret
+		scope := m.scopeOf(m.self, min(extent, k.Scope))
+		e := fax.SettingEdit{Name: given.Name(), Site: scope.Site, Node: scope.Node, Value: given.Value}
+		if scope.Node == "" && !m.mayShare(valueOf(e)) {
+			return errors.New("the nodes disagree")
 		}
-		hasOwn := slices.ContainsFunc(section, func(s settings.Setting) bool { return isSet(theirs, name, s.Key) })
-		// A node without such settings inherits them, unless it would start to call or to back up.
-		if inherits := !hasOwn && !isLine(name) && name != "BACKUP"; !responds || !inherits && len(m.differences(n, section)) > 0 {
+		if err := m.edit(e); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// mayShare reports whether v replaces no stored value, and all nodes in its scope are known to use it.
+// Secrets and the contents of files do not leave their machine. They may only fill a gap, because
+// a node may be about to remove its own in favour of the one that it inherits.
+func (m mover) mayShare(v ledger.SettingValue) bool {
+	section, k, _ := Lookup(v.Name)
+	return m.stored(v).Unset && !slices.ContainsFunc(m.members, func(n fax.Node) bool {
+		there, values := m.before.of(n), m.effective[n.Name]
+		if n.Name == m.self.Name || !there.applies(v) {
 			return false
 		}
-	}
-	return true
+		_, inherits := valueIn(layerOf(there.narrowest()), section, k.Name)
+		return values == nil || k.FileKey == "" && differs(values, settingOf(v)) || k.FileKey != "" && inherits
+	})
 }
 
-func (m mover) settingsOf(n fax.Node) (all settings.Layer, responds bool) {
-	local, responds := m.machines[n.Name]
-	stored, _ := fit(layerOf(m.stored.at(fax.SettingScope{Site: n.Site, Node: n.Name}).narrowest()), local)
-	return Schema.Redact(append(stored, local...)), responds
-}
-
-// differences describes the values of section that n does not share. Secrets and the contents of
-// files do not leave their machine, and so are not compared.
-func (m mover) differences(n fax.Node, section settings.Layer) (notes []string) {
-	theirs, responds := m.settingsOf(n)
-	for _, s := range section {
-		if !responds || hasFileKey(s) || yields(theirs, s) {
-			continue
+// checkUnchanged returns an error if the plan changes an effective setting of a node that responds.
+// For another node, even a default must stay one, because some defaults depend on the country.
+func (m mover) checkUnchanged() error {
+	after := m.after()
+	for name, was := range m.effective {
+		now, err := after.at(locate(m.members, fax.SettingScope{Node: name})).Resolve(m.machines[name])
+		if err != nil {
+			return fax.Errorf(fax.Invalid, "the settings of %s are invalid: %v", name, err)
 		}
-		there := "not set"
-		if value, set := valueIn(theirs, s.Section, s.Key); set {
-			there = fmt.Sprintf("%q", value)
+		for _, s := range slices.Concat(was.All(), now.Values.All()) {
+			s.Value = was.Text(s.Section, s.Key) // All withholds secrets
+			if differs(now.Values, s) || name != m.self.Name && s.Origin != was.Origin(s.Section, s.Key) {
+				return fax.Errorf(fax.Conflict, "%s would change on %s; set it in that node's file, reload, and repeat the command", s.Name(), name)
+			}
 		}
-		notes = append(notes, fmt.Sprintf("%s is %q here, but %s on %s", s.Name(), s.Value, there, n.Name))
 	}
-	return notes
+	return nil
 }
 
-func hasFileKey(s settings.Setting) bool {
+// without returns local without the keys of moved, and without those that name files for them.
+func without(local, moved settings.Layer) settings.Layer {
+	local = slices.Clone(local)
+	for _, given := range moved {
+		_, k, _ := Lookup(given.Name())
+		local = slices.DeleteFunc(local, func(s settings.Setting) bool {
+			return s.Section == given.Section && (s.Key == k.Name || s.Key == k.FileKey)
+		})
+	}
+	return local
+}
+
+func differs(values *settings.Values, s settings.Setting) bool {
+	return !equivalent(s, values.Text(s.Section, s.Key))
+}
+
+// equivalent reports whether value is that of s, as given or as it would be stored.
+func equivalent(s settings.Setting, value string) bool {
+	if value == s.Value {
+		return true
+	}
 	_, k, _ := Lookup(s.Name())
-	return k.FileKey != ""
+	stored, err := canonical(k, s.Value)
+	return err == nil && value == stored
 }

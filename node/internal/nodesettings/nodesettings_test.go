@@ -38,20 +38,28 @@ type fixture struct {
 	machines map[string]settings.Layer
 }
 
-func newFixture(t *testing.T) *fixture {
+func newFixture(t *testing.T) *fixture { return newCluster(t, sites) }
+
+// newCluster returns a fixture whose members are at the given sites.
+func newCluster(t *testing.T, sites map[string]string) *fixture {
 	l, agree := ledgertest.Open(t)
 	f := &fixture{t: t, agree: agree, machines: map[string]settings.Layer{}}
 	for name, site := range sites {
-		f.machines[name] = nil
-		f.must(f.commit(ledger.PutNode{Node: fax.Node{Name: name, Site: site, Fingerprint: fmt.Sprintf("%064x", name), Knows: ledger.Newest}}))
+		f.join(name, site, "")
 	}
 	var err error
 	f.id, err = peer.Found("north")
 	f.must(err)
-	f.Store, err = New(Config{Dir: t.TempDir(), Scope: fax.SettingScope{Site: "Berlin", Node: "north"}, Ledger: l, Key: f.id.SettingsKey(),
+	f.Store, err = New(Config{Dir: t.TempDir(), Scope: fax.SettingScope{Site: sites["north"], Node: "north"}, Ledger: l, Key: f.id.SettingsKey(),
 		Machines: func(context.Context) map[string]settings.Layer { return f.machines }, Log: slog.New(slog.DiscardHandler)})
 	f.must(err)
 	return f
+}
+
+// join adds or updates a member, with the area code that it has published.
+func (f *fixture) join(name, site, area string) {
+	f.machines[name] = nil
+	f.must(f.commit(ledger.PutNode{Node: fax.Node{Name: name, Site: site, Fingerprint: fmt.Sprintf("%064x", name), Knows: ledger.Newest, Location: fax.Location{Area: area}}}))
 }
 
 func (f *fixture) must(err error) {
@@ -130,9 +138,9 @@ func TestEffectiveSettings(t *testing.T) {
 	for _, c := range []struct{ name, stored, local, want, ignored string }{
 		{"narrowest scope", "header.name=all HEADER.LANGUAGE=fr MUNICH: HEADER.NAME=site HEADER.LANGUAGE=de south: HEADER.NAME=node Berlin: HEADER.ON=off", "", "HEADER.NAME=node HEADER.LANGUAGE=de HEADER.ON=1", ""},
 		{"the file wins", "south: HEADER.NAME=node HEADER.ON=no", "HEADER.NAME=", "HEADER.NAME= HEADER.ON=0", ""},
-		{"a site abroad", "TELEPHONE.COUNTRY=de TELEPHONE.AREA=30 Munich: TELEPHONE.COUNTRY=AT", "", "TELEPHONE.COUNTRY=AT TELEPHONE.AREA=", ""},
-		{"a site abroad with an area", "TELEPHONE.COUNTRY=de TELEPHONE.AREA=30 Munich: TELEPHONE.COUNTRY=AT TELEPHONE.AREA=1", "", "TELEPHONE.AREA=1", ""},
-		{"a machine abroad", "TELEPHONE.COUNTRY=DE TELEPHONE.AREA=30", "TELEPHONE.COUNTRY=AT", "TELEPHONE.AREA=", ""},
+		{"a site abroad", "TELEPHONE.COUNTRY=de TELEPHONE.TRUNKPREFIX=0 Munich: TELEPHONE.AREA=89 south: TELEPHONE.COUNTRY=AT", "", "TELEPHONE.COUNTRY=AT TELEPHONE.AREA= TELEPHONE.TRUNKPREFIX=", ""},
+		{"a site abroad with an area", "TELEPHONE.COUNTRY=de Berlin: TELEPHONE.AREA=30 Munich: TELEPHONE.COUNTRY=AT TELEPHONE.AREA=1", "", "TELEPHONE.AREA=1", ""},
+		{"a machine abroad", "TELEPHONE.COUNTRY=DE Munich: TELEPHONE.AREA=89", "TELEPHONE.COUNTRY=AT", "TELEPHONE.AREA=", ""},
 		{"another mail server", mail + "MAIL.SECURITY=tls", "MAIL.SERVER=relay:25 MAIL.FROM=a@example.com", "MAIL.USER= MAIL.PASSWORD= MAIL.SECURITY=starttls", ""},
 		{"a site without mail", mail + "Munich: MAIL.SERVER=", "", "MAIL.SERVER=", ""},
 		{"a local secret is not redirected", mail + "MAIL.SECURITY=none", "MAIL.PASSWORDFILE=pw", "MAIL.SERVER= MAIL.SECURITY=starttls MAIL.PASSWORD=", "MAIL.SECURITY MAIL.SERVER"},
@@ -294,38 +302,6 @@ func TestListShowsSources(t *testing.T) {
 			t.Errorf("%s: %s, want %s", scope, got, want)
 		}
 	}
-}
-
-// Each node in turn moves its settings, and must keep their effective values.
-func TestMove(t *testing.T) {
-	f := newFixture(t)
-	files := map[string]string{
-		"north":  mail + trunk + "TELEPHONE.COUNTRY=DE TELEPHONE.AREA=30 HEADER.NAME=a BACKUP.KEEP=3",
-		"north2": mail + trunk + "TELEPHONE.COUNTRY=DE TELEPHONE.AREA=30 HEADER.NAME=b MAIL.PASSWORD=other",
-		"south":  "TELEPHONE.COUNTRY=DE TELEPHONE.AREA=89 LINE1.SERVER=pbx",
-	}
-	for node, text := range files {
-		f.machines[node] = file(text)
-	}
-	for _, node := range []string{"north", "north2", "south"} {
-		f.cfg.Scope = fax.SettingScope{Site: sites[node], Node: node}
-		snap, _ := f.read(f.cfg.Ledger)
-		r, err := snap.Resolve(f.machines[node])
-		f.must(err)
-		sections, err := Movable(r.Values, nil)
-		f.must(err)
-		moves, notes, err := f.Place(t.Context(), sections)
-		f.must(err)
-		if node == "north" && !slices.Contains(notes, `TELEPHONE.AREA is "30" here, but "89" on south`) {
-			t.Errorf("notes: %q", notes)
-		}
-		f.must(f.apply(f.Plan(t.Context(), f.cfg.Ledger, moves)))
-		f.machines[node] = nil
-	}
-	f.expect("north", files["north"])
-	f.expect("north2", strings.Replace(files["north2"], "hunter2", "other", 1)+" BACKUP.KEEP=14")
-	f.expect("south", files["south"]+" LINE1.USER= HEADER.NAME= "+mail)
-	f.expect("new", mail+"TELEPHONE.COUNTRY=DE TELEPHONE.AREA= LINE1.SERVER=")
 }
 
 // A cluster that stores nothing leaves a file of an earlier release as it was.

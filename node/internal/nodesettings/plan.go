@@ -33,6 +33,13 @@ func (s *Store) newPlan(l *ledger.Ledger) (p *plan, err error) {
 	if p.members, err = l.Nodes(); err != nil {
 		return nil, err
 	}
+	if self := s.cfg.Scope; self.Node != "" { // the ledger learns a new node's site only after its start
+		i := slices.IndexFunc(p.members, func(n fax.Node) bool { return n.Name == self.Node })
+		if i < 0 {
+			i, p.members = len(p.members), append(p.members, fax.Node{Name: self.Node})
+		}
+		p.members[i].Site = self.Site
+	}
 	for _, v := range p.before.Values {
 		p.current[v.Key()] = v
 	}
@@ -57,11 +64,17 @@ func (s *Store) Plan(ctx context.Context, l *ledger.Ledger, edits []fax.SettingE
 	}
 	for _, e := range edits {
 		if !s.Owns(e.Name) {
-			p.want(e)
+			p.wanted[valueOf(e).Key()] = valueOf(e)
 		} else if err := p.edit(e); err != nil {
 			return none, fax.InField(strings.ToUpper(e.Name), err)
 		}
 	}
+	p.sealSecrets()
+	return p.finish(machines)
+}
+
+// sealSecrets encrypts the new secrets for the servers that their scopes have after the change.
+func (p *plan) sealSecrets() {
 	after := p.after()
 	for key, v := range p.wanted {
 		if section, k, _ := Lookup(v.Name); k.Secret && v.Value != "" {
@@ -69,7 +82,6 @@ func (s *Store) Plan(ctx context.Context, l *ledger.Ledger, edits []fax.SettingE
 			p.wanted[key] = after.seal(v)
 		}
 	}
-	return p.finish(machines)
 }
 
 // PlanUndo returns the change that takes back the one with the given ID. With 0, it is the latest
@@ -85,7 +97,7 @@ func (s *Store) PlanUndo(l *ledger.Ledger, id uint64) (none ledger.SettingsRevis
 	}
 	undone := map[uint64]bool{}
 	for _, r := range history {
-		if r.ID() == id || id == 0 && r.Change.Undoes == 0 && !undone[r.ID()] {
+		if r.ID() == id || id == 0 && r.Change.Undoes == 0 && r.Change.By != automatic && !undone[r.ID()] {
 			return p.undo(r)
 		}
 		if !undone[r.ID()] {
@@ -104,19 +116,30 @@ func (p *plan) undo(r ledger.SettingsRevision) (undo ledger.SettingsRevision, er
 		if !p.holds(v) {
 			return undo, fax.InField(v.Name, fax.Errorf(fax.Conflict, "%s has been changed again since change %d; undo the later change first", v.Name, r.ID()))
 		}
-		p.wanted[v.Key()] = r.Before[i]
+		if old := r.Before[i]; old.Unset {
+			p.reset(v)
+		} else if err := p.store(old); err != nil {
+			return undo, fax.InField(v.Name, err)
+		}
 	}
 	undo, err = p.finish(nil) // no node's file may stand in the way of ending a lockout
 	undo.Change.Undoes = r.ID()
 	return undo, err
 }
 
-func (p *plan) want(e fax.SettingEdit) {
+func valueOf(e fax.SettingEdit) ledger.SettingValue {
 	v := ledger.SettingValue{StoredSetting: fax.StoredSetting{Name: e.Name, Site: e.Site, Node: e.Node}, Unset: e.Reset}
 	if !e.Reset {
 		v.Value = e.Value
 	}
-	p.wanted[v.Key()] = v
+	return v
+}
+
+// reset plans the removal of v, unless the same change sets it.
+func (p *plan) reset(v ledger.SettingValue) {
+	if _, set := p.wanted[v.Key()]; !set {
+		p.wanted[v.Key()] = valueOf(fax.SettingEdit{Name: v.Name, Site: v.Site, Node: v.Node, Reset: true})
+	}
 }
 
 // edit validates one edit on its own, and adds it to the plan.
@@ -128,8 +151,8 @@ func (p *plan) edit(e fax.SettingEdit) (err error) {
 	_, k, known := Lookup(e.Name)
 	if e.Reset {
 		for _, v := range p.before.Values {
-			if (v.Name == e.Name || settingOf(v).Section == e.Name) && sameName(v.Site, e.Site) && sameName(v.Node, e.Node) {
-				p.want(fax.SettingEdit{Name: v.Name, Site: v.Site, Node: v.Node, Reset: true})
+			if (v.Name == e.Name || settingOf(v).Section == e.Name) && p.meant(v.Name, fax.SettingScope{Site: e.Site, Node: e.Node}).Key() == v.Key() {
+				p.reset(v)
 				known = true
 			}
 		}
@@ -143,8 +166,7 @@ func (p *plan) edit(e fax.SettingEdit) (err error) {
 	if e.Value, err = canonical(k, e.Value); err != nil {
 		return fax.Errorf(fax.Invalid, "%s %v", e.Name, err)
 	}
-	p.want(e)
-	return nil
+	return p.store(valueOf(e))
 }
 
 func checkScope(scope fax.SettingScope) error {
@@ -190,7 +212,7 @@ func (p *plan) holds(v ledger.SettingValue) bool {
 
 // after returns the settings as they would be after the change.
 func (p *plan) after() Snapshot {
-	all, after := maps.Clone(p.current), Snapshot{cipher: p.before.cipher}
+	all, after := maps.Clone(p.current), Snapshot{Version: p.before.Version, Scope: p.before.Scope, cipher: p.before.cipher}
 	maps.Copy(all, p.wanted)
 	for _, key := range slices.Sorted(maps.Keys(all)) {
 		if v := all[key]; v.OfNodes() && !v.Unset {
@@ -203,7 +225,7 @@ func (p *plan) after() Snapshot {
 // envelope is the part of ledger.MaxCommand that is reserved for the author and the proposer.
 const envelope = 1 << 10
 
-func (p *plan) finish(machines map[string]settings.Layer) (r ledger.SettingsRevision, err error) {
+func (p *plan) revision() (r ledger.SettingsRevision) {
 	r.Change.Basis = p.before.Version
 	for _, key := range slices.Sorted(maps.Keys(p.wanted)) {
 		if v := p.wanted[key]; !p.holds(v) {
@@ -211,6 +233,11 @@ func (p *plan) finish(machines map[string]settings.Layer) (r ledger.SettingsRevi
 			r.Change.Values, r.Before = append(r.Change.Values, v), append(r.Before, p.stored(v))
 		}
 	}
+	return r
+}
+
+func (p *plan) finish(machines map[string]settings.Layer) (ledger.SettingsRevision, error) {
+	r := p.revision()
 	if encoded, err := ledger.Encode(r.Change); err != nil || len(encoded) > ledger.MaxCommand-envelope {
 		return r, fax.Errorf(fax.TooLarge, "one change of settings holds at most %d KiB; make it in several parts", (ledger.MaxCommand-envelope)>>10)
 	}

@@ -54,6 +54,8 @@ func (s Snapshot) at(scope fax.SettingScope) Snapshot {
 	return s
 }
 
+func (s Snapshot) of(n fax.Node) Snapshot { return s.at(fax.SettingScope{Site: n.Site, Node: n.Name}) }
+
 func sameName(a, b string) bool { return a == b || fax.Fold(a) == fax.Fold(b) }
 
 func (s Snapshot) applies(v ledger.SettingValue) bool {

@@ -78,10 +78,12 @@ func (s *Store) read(l *ledger.Ledger) (Snapshot, error) {
 func (s *Store) Snapshot() (Snapshot, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	snap, err := s.read(s.cfg.Ledger)
+	p, err := s.newPlan(s.cfg.Ledger)
 	if err != nil {
-		return snap, err
+		return Snapshot{}, err
 	}
+	p.confine()
+	snap := p.after()
 	content, err := json.Marshal(savedCopy{copyFormat, snap})
 	if err != nil || bytes.Equal(content, s.saved) {
 		return snap, err

@@ -42,19 +42,23 @@ func (n *Node) openMailIn() {
 	polling := n.shareTask(methodMailbox)
 	n.follow(func(ctx context.Context, cfg *Config, tasks *sync.WaitGroup) {
 		m := &cfg.Mail
-		g := &mailin.Gateway{Addresses: m.addresses(), From: m.From, Desk: mailDesk{Node: n}, MaxSize: m.MaxSize, PerHour: m.PerHour, Log: n.log}
+		peers := n.peerGateways(mailAddresses(m))
+		if peers.own != nil {
+			tasks.Go(func() { peers.run(ctx) })
+		}
+		g := &mailin.Gateway{Addresses: m.addresses(), From: m.From, Desk: mailDesk{Node: n, peers: peers, mailbox: true}, MaxSize: m.MaxSize, PerHour: m.PerHour, Log: n.log}
 		n.conditions.Watch(fax.AlarmMail, "refused", g.Untold)
 		if m.IMAP.Addr != "" {
 			tasks.Go(func() { n.pollMailbox(ctx, g, m, polling) })
 		}
 		if m.Listen != "" {
-			n.startMailListener(ctx, cfg, g, tasks)
+			n.startMailListener(ctx, cfg, g, peers, tasks)
 		}
 	}, "MAIL")
 }
 
 // startMailListener accepts mail until ctx is done. A port that cannot be opened is retried, with an alarm.
-func (n *Node) startMailListener(ctx context.Context, cfg *Config, g *mailin.Gateway, tasks *sync.WaitGroup) {
+func (n *Node) startMailListener(ctx context.Context, cfg *Config, g *mailin.Gateway, peers *peerGateways, tasks *sync.WaitGroup) {
 	m := &cfg.Mail
 	certificate := func(*tls.ClientHelloInfo) (*tls.Certificate, error) { // read each time, so that a renewal needs no restart
 		c, err := tls.LoadX509KeyPair(m.Certificate, m.Key)
@@ -74,8 +78,6 @@ func (n *Node) startMailListener(ctx context.Context, cfg *Config, g *mailin.Gat
 		}
 		return ln, err
 	}
-	peers := n.peerGateways(mailAddresses(m))
-	tasks.Go(func() { peers.run(ctx) })
 	ln, err := listen()
 	tasks.Go(func() {
 		for err != nil && ctx.Err() == nil {
@@ -89,7 +91,7 @@ func (n *Node) startMailListener(ctx context.Context, cfg *Config, g *mailin.Gat
 		}
 		defer ln.Close() // before the next listener opens the port
 		n.log.Info("accepting mail", "addr", ln.Addr().String(), "domain", m.Domain)
-		g.Serve(ctx, ln, mailin.Listener{TLS: &tls.Config{GetCertificate: certificate}, Trusted: m.Trusted, Desk: mailDesk{n, peers}})
+		g.Serve(ctx, ln, mailin.Listener{TLS: &tls.Config{GetCertificate: certificate}, Trusted: m.Trusted, Desk: mailDesk{Node: n, peers: peers}})
 	})
 }
 
@@ -118,7 +120,8 @@ func (n *Node) pollMailbox(ctx context.Context, g *mailin.Gateway, m *Mail, poll
 // mailDesk adapts the desk to the mail gateway.
 type mailDesk struct {
 	*Node
-	peers *peerGateways // nil for the mailbox, which any node may read
+	peers   *peerGateways
+	mailbox bool // which any node may read
 }
 
 func (d mailDesk) Login(ctx context.Context, user, secret string, remote netip.AddrPort) (mailin.Sender, error) {
@@ -136,7 +139,8 @@ func (d mailDesk) sender(v *desk.GatewayVisit, err error) (mailin.Sender, error)
 	if err != nil {
 		return mailin.Sender{}, err
 	}
-	if d.peers != nil {
+	v.Numbers = gatewayNumbers{v.Numbers, d.peers}
+	if !d.mailbox {
 		v = d.peers.admit(v)
 	}
 	settings, err := d.cluster.Ledger().MailAccount(v.Session().Account)
@@ -156,7 +160,7 @@ func (d mailDesk) Bounced(ctx context.Context, b mailin.Bounce) error {
 	if err := d.cluster.Ledger().RequireCommand(bounce, fax.Unsupported); err != nil {
 		return err
 	}
-	return d.commitMailCommand(ctx, bounce)
+	return d.commitCommand(ctx, bounce)
 }
 
 func (d mailDesk) Refused(ctx context.Context, to fax.MailAccount, mailID, text string) error {
@@ -166,11 +170,11 @@ func (d mailDesk) Refused(ctx context.Context, to fax.MailAccount, mailID, text 
 // mailTo queues a mail about e for an account.
 func (n *Node) mailTo(ctx context.Context, to fax.MailAccount, e fax.Event) error {
 	e.Account, e.Node = to.Account, n.Name()
-	return n.commitMailCommand(ctx, ledger.Enqueue{Target: fax.Target{Kind: fax.KindMail, Address: to.Address}, Event: e})
+	return n.commitCommand(ctx, ledger.Enqueue{Target: fax.Target{Kind: fax.KindMail, Address: to.Address}, Event: e})
 }
 
-// commitMailCommand proposes c with a timeout.
-func (n *Node) commitMailCommand(ctx context.Context, c ledger.Command) error {
+// commitCommand proposes c with a timeout.
+func (n *Node) commitCommand(ctx context.Context, c ledger.Command) error {
 	ctx, cancel := context.WithTimeout(ctx, time.Minute)
 	defer cancel()
 	_, err := n.cluster.Propose(ctx, c)
@@ -181,7 +185,7 @@ func (n *Node) commitMailCommand(ctx context.Context, c ledger.Command) error {
 func (n *Node) mergeMail(ctx context.Context) error {
 	needed, err := n.cluster.Ledger().NeedsMailMerge()
 	if needed && n.cluster.Understood(ledger.MergeMail{}) {
-		err = n.commitMailCommand(ctx, ledger.MergeMail{})
+		err = n.commitCommand(ctx, ledger.MergeMail{})
 	}
 	return err
 }

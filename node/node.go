@@ -270,6 +270,7 @@ func Open(ctx context.Context, cfg Config) (_ *Node, err error) {
 	n.openDirectory()
 	n.follow(n.startBackups, "BACKUP")
 	n.openSettingsTests(parts)
+	n.repeat(task.Task{Name: "assign-area-codes", When: n.leads, Every: settingsRetry, Step: n.confineSettings})
 	n.openSupport()
 	n.openMailIn()
 	n.openGateways(cfg)

@@ -19,13 +19,15 @@ func (n *Node) settingsGaps(ctx context.Context) (warnings []string) {
 	senders := slices.DeleteFunc(live, func(node string) bool { return !sendsMail[node] })
 	if len(senders) == 1 && len(sendsMail) > 1 && len(missing) == 0 { // a missing node may send mail too; faultWarnings names a silent one
 		warnings = append(warnings, fmt.Sprintf("only node %s can send mail, so faxes and alarms are not mailed while it is down; "+
-			"store [MAIL] for the whole cluster, as faxmeshd config move does", senders[0]))
+			"store [MAIL] for the whole cluster with faxmesh admin setting set", senders[0]))
 	}
 	located := func(m members.Status) bool { return m.Location.Country != "" }
 	for _, m := range all {
 		if !located(m) && slices.ContainsFunc(all, located) {
 			warnings = append(warnings, fmt.Sprintf("node %s has no country, so it reads numbers differently from the others; "+
 				"set one with faxmesh admin setting set TELEPHONE.COUNTRY", m.Name))
+		} else if m.Location.Area == "" && slices.ContainsFunc(all, func(o members.Status) bool { return o.Location.Area != "" && o.Location.Country == m.Location.Country }) {
+			warnings = append(warnings, fmt.Sprintf("node %s has no area code, so no other site can dial its local numbers; set TELEPHONE.AREA for its site", m.Name))
 		}
 	}
 	return warnings

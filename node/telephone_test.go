@@ -1,8 +1,10 @@
 package node
 
 import (
+	"fmt"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/members"
@@ -154,4 +156,27 @@ func TestLocalNumberStaysAtItsSite(t *testing.T) {
 			}
 		}
 	}
+}
+
+// A relay may pass a mail for one domain to north or to south. West has a domain of its own.
+func TestLocalNumberByMail(t *testing.T) {
+	areas, mail := map[string]string{"north": "40", "south": "89", "west": "221"}, withMail(nil).alter
+	inVirtualTime(t, testCluster{alter: func(name string, c *Config) {
+		mail(name, c)
+		if c.Cluster.Site, c.Place = name, (numbering.Place{Country: "DE", Area: areas[name]}); name == "west" {
+			c.Mail.Domain, c.Mail.Mailbox = "west.example.com", ""
+		}
+	}}, func(t *testing.T, w *testCluster) {
+		w.addEva(fax.MailAccount{})
+		time.Sleep(2 * gatewaysRetry)
+		for i, c := range []struct{ node, to, want string }{
+			{"south", "5550342@fax.example.com", "needs its area code"},
+			{"south", "0405550342@fax.example.com", "<nil>"},
+			{"west", "5550342@west.example.com", "<nil>"},
+		} {
+			if err := w.submitMail(c.node, "", evaMail, letter(fmt.Sprint(i), c.to, "Results", "text"), c.to); !strings.Contains(fmt.Sprint(err), c.want) {
+				t.Errorf("a mail to %s: %v", c.to, err)
+			}
+		}
+	})
 }

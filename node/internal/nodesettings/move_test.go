@@ -129,10 +129,13 @@ func TestMoveChangesNoNode(t *testing.T) {
 					delete(f.machines, node)
 				}
 			}
-			var err error
-			if files[mover], _, err = f.move(mover, files[mover]); err != nil {
+			rest, _, err := f.move(mover, files[mover])
+			if err != nil {
 				t.Fatalf("%s cannot move: %v", mover, err)
+			} else if behaviour(f.resolve(mover, files[mover])) != before[mover] {
+				t.Fatalf("%s has changed before its file was rewritten", mover)
 			}
+			files[mover] = rest
 			for _, node := range nodes {
 				if after := behaviour(f.resolve(node, files[node])); after != before[node] {
 					t.Fatalf("the move of %s has changed %s from\n%s\nto\n%s", mover, node, before[node], after)

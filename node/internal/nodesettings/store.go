@@ -74,7 +74,8 @@ func (s *Store) read(l *ledger.Ledger) (Snapshot, error) {
 	return Snapshot{Version: version, Scope: s.cfg.Scope, Values: values, cipher: s.cipher}, err
 }
 
-// Snapshot returns the current settings, and updates the copy that Load reads. It needs no quorum.
+// Snapshot returns the current settings, each within its key's scope, and updates the copy that Load
+// reads. It needs no quorum.
 func (s *Store) Snapshot() (Snapshot, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -168,7 +168,7 @@ func TestLocalNumberByMail(t *testing.T) {
 		}
 	}}, func(t *testing.T, w *testCluster) {
 		w.addEva(fax.MailAccount{})
-		time.Sleep(2 * gatewaysRetry)
+		time.Sleep(5 * time.Second) // until the nodes have exchanged their domains
 		for i, c := range []struct{ node, to, want string }{
 			{"south", "5550342@fax.example.com", "needs its area code"},
 			{"south", "0405550342@fax.example.com", "<nil>"},

@@ -2,9 +2,9 @@ package node
 
 import (
 	"context"
-	"fmt"
 	"slices"
 
+	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/members"
 	"github.com/faxmesh/faxmesh/node/internal/rpc"
 )
@@ -12,22 +12,26 @@ import (
 // methodSendsMail reports whether a node has a server for outgoing mail.
 const methodSendsMail rpc.Method[rpc.None, bool] = "sends-mail"
 
+var (
+	oneMailer  = fax.DeclareMessage("one-mailer", "only node %s can send mail, so faxes and alarms are not mailed while it is down; store [MAIL] for the whole cluster with faxmesh admin setting set")
+	noCountry  = fax.DeclareMessage("no-country", "node %s has no country, so it reads numbers differently from the others; set one with faxmesh admin setting set TELEPHONE.COUNTRY")
+	noAreaCode = fax.DeclareMessage("no-area-code", "node %s has no area code, so no other site can dial its local numbers; set TELEPHONE.AREA for its site")
+)
+
 // settingsGaps returns warnings about settings that every node needs, but only some have.
 func (n *Node) settingsGaps(ctx context.Context) (warnings []string) {
 	all, live := n.cluster.Members(), append(n.otherLiveNodes(), n.Name())
 	sendsMail, missing := methodSendsMail.All(ctx, n.cluster.Call, live, rpc.None{}, fileRulesTimeout)
 	senders := slices.DeleteFunc(live, func(node string) bool { return !sendsMail[node] })
 	if len(senders) == 1 && len(sendsMail) > 1 && len(missing) == 0 { // a missing node may send mail too; faultWarnings names a silent one
-		warnings = append(warnings, fmt.Sprintf("only node %s can send mail, so faxes and alarms are not mailed while it is down; "+
-			"store [MAIL] for the whole cluster with faxmesh admin setting set", senders[0]))
+		warnings = append(warnings, oneMailer.With(senders[0]).String())
 	}
 	located := func(m members.Status) bool { return m.Location.Country != "" }
 	for _, m := range all {
 		if !located(m) && slices.ContainsFunc(all, located) {
-			warnings = append(warnings, fmt.Sprintf("node %s has no country, so it reads numbers differently from the others; "+
-				"set one with faxmesh admin setting set TELEPHONE.COUNTRY", m.Name))
+			warnings = append(warnings, noCountry.With(m.Name).String())
 		} else if m.Location.Area == "" && slices.ContainsFunc(all, func(o members.Status) bool { return o.Location.Area != "" && o.Location.Country == m.Location.Country }) {
-			warnings = append(warnings, fmt.Sprintf("node %s has no area code, so no other site can dial its local numbers; set TELEPHONE.AREA for its site", m.Name))
+			warnings = append(warnings, noAreaCode.With(m.Name).String())
 		}
 	}
 	return warnings

@@ -5,10 +5,12 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
+	"github.com/faxmesh/faxmesh/node/lines"
 )
 
 func TestOverviewNamesUncheckedNodes(t *testing.T) {
@@ -54,8 +56,12 @@ func TestCallsKeepTheirBytes(t *testing.T) {
 func TestAlarmReplacesItsWarning(t *testing.T) {
 	inVirtualTime(t, testCluster{lone: true}, func(t *testing.T, w *testCluster) {
 		n := w.nodes["north"]
+		waitFor(t, "both lines are free", func() bool {
+			return !slices.ContainsFunc(n.lines.States(), func(l fax.LineState) bool { return l.State != lines.Free })
+		})
+		synctest.Wait() // until they have published that
 		for _, l := range n.lines.States() {
-			l.State = "down"
+			l.State = lines.Down
 			if err := n.cluster.Show().SetLine(l); err != nil {
 				t.Fatal(err)
 			}

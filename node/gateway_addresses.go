@@ -6,12 +6,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/faxmesh/faxmesh/clientlib/fax"
-	"github.com/faxmesh/faxmesh/clientlib/phone"
-	"github.com/faxmesh/faxmesh/cluster/members"
 	"github.com/faxmesh/faxmesh/cluster/pause"
 	"github.com/faxmesh/faxmesh/node/desk"
-	"github.com/faxmesh/faxmesh/node/desk/access"
 	"github.com/faxmesh/faxmesh/node/internal/rpc"
 )
 
@@ -82,39 +78,20 @@ func (g *peerGateways) run(ctx context.Context) {
 	}
 }
 
-// shares reports whether another node may have one of g.own.
-func (g *peerGateways) shares(node string) bool {
+// shares reports whether another node has one of g.own.
+func (g *peerGateways) shares(node string) (yes, known bool) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	theirs, known := g.responses[node]
-	return !known || slices.ContainsFunc(g.own, func(a string) bool { return slices.Contains(theirs, a) })
+	return slices.ContainsFunc(g.own, func(a string) bool { return slices.Contains(theirs, a) }), known
 }
 
 // admit returns v, made exclusive if every other node is known to have none of g.own.
 func (g *peerGateways) admit(v *desk.GatewayVisit) *desk.GatewayVisit {
-	if slices.ContainsFunc(g.node.otherNodes(), g.shares) {
-		return v
+	for _, node := range g.node.otherNodes() {
+		if yes, known := g.shares(node); yes || !known {
+			return v
+		}
 	}
 	return v.Exclusive()
-}
-
-// gatewayNumbers refuses a local number that another site with the same gateway would read differently,
-// because the sender does not choose the node.
-type gatewayNumbers struct {
-	access.Numbers
-	peers *peerGateways
-}
-
-func (g gatewayNumbers) Read(typed string) (string, error) {
-	cfg := g.peers.node.config()
-	n, _ := phone.Read(typed) // Numbers reports the error
-	here := telephone{place: cfg.Place}
-	here.place.Area = ""
-	otherArea := func(m members.Status) bool {
-		return m.Site != cfg.Cluster.Site && (m.Location.Area != cfg.Place.Area || m.Location.Area == "") && g.peers.shares(m.Name)
-	}
-	if here.lacksArea(here.place.Canonical(n)) && slices.ContainsFunc(g.peers.node.cluster.Members(), otherArea) {
-		return "", fax.Errorf(fax.Invalid, "the number %s needs its area code, because several sites serve this address", n.Digits)
-	}
-	return g.Numbers.Read(typed)
 }

@@ -16,6 +16,7 @@ import (
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/clientlib/settings"
+	"github.com/faxmesh/faxmesh/cluster/members"
 	"github.com/faxmesh/faxmesh/cluster/pause"
 	"github.com/faxmesh/faxmesh/node/desk"
 	"github.com/faxmesh/faxmesh/node/internal/infolder"
@@ -108,6 +109,9 @@ func (d printerDesk) Login(ctx context.Context, user, password string, remote ne
 	if err != nil {
 		return nil, err
 	}
+	if n := d.peers.node; n.config().IPP.Advertise != "" { // otherwise the sender has chosen this node
+		v.Numbers = gatewayNumbers{v.Numbers, n, d.peers.shares}
+	}
 	return d.peers.admit(v), nil
 }
 
@@ -130,6 +134,10 @@ func (n *Node) watchFolder(ctx context.Context, cfg settings.InFolder) {
 			var a fax.Account
 			if err == nil {
 				a, err = account.Account()
+			}
+			if err == nil && slices.ContainsFunc(n.cluster.Members(), func(m members.Status) bool { return m.Site != n.config().Cluster.Site }) {
+				account.Numbers = gatewayNumbers{account.Numbers, n, folder.WatchedBy}
+				err = folder.Announce()
 			}
 			if err == nil {
 				folder.AccountCreated = a.Created.Time()

@@ -139,7 +139,7 @@ func (d mailDesk) sender(v *desk.GatewayVisit, err error) (mailin.Sender, error)
 	if err != nil {
 		return mailin.Sender{}, err
 	}
-	v.Numbers = gatewayNumbers{v.Numbers, d.peers}
+	v.Numbers = gatewayNumbers{v.Numbers, d.Node, d.peers.shares}
 	if !d.mailbox {
 		v = d.peers.admit(v)
 	}

@@ -359,7 +359,7 @@ func (d *draft) job(id string) (*jobRecord, error) {
 func (d *draft) storeJob(old, j *jobRecord) {
 	j.holdIfInDoubt(old)
 	j.holdIfOwnerRemoved()
-	if old != nil && j.Reason != old.Reason && j.ReasonCode == old.ReasonCode { // the new reason has no code
+	if j.ReasonCode.String() != j.Reason { // the reason was replaced, or has gained a warning
 		j.ReasonCode = nil
 	}
 	if old == nil || old.State != j.State {

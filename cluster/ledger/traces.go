@@ -129,7 +129,7 @@ func (d *draft) eraseResult(key string) {
 	}
 	j := r.Job
 	if j.Title+j.Reason+j.Callback+j.Subaddress != "" || len(j.Labels)+len(j.Notes) > 0 || j.Cover != nil {
-		j.Title, j.Reason, j.Callback, j.Subaddress, j.Labels, j.Notes, j.Cover = "", "", "", "", nil, nil, nil
+		j.Title, j.Reason, j.Callback, j.Subaddress, j.Labels, j.Notes, j.Cover, j.ReasonCode = "", "", "", "", nil, nil, nil, nil
 		d.store(inOnce, key, r)
 	}
 }

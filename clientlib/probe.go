@@ -2,6 +2,7 @@ package clientlib
 
 import (
 	"context"
+	"maps"
 	"net"
 	"slices"
 	"time"
@@ -74,12 +75,7 @@ func (l *Listener) timesVerified(node string) int {
 func (l *Listener) Callers() []string {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	var nodes []string
-	for node := range l.verified {
-		nodes = append(nodes, node)
-	}
-	slices.Sort(nodes)
-	return nodes
+	return slices.Sorted(maps.Keys(l.verified))
 }
 
 // Advertised returns the port that nodes are asked to connect to.

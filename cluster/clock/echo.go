@@ -3,6 +3,7 @@ package clock
 
 import (
 	"context"
+	"maps"
 	"slices"
 	"time"
 
@@ -90,11 +91,7 @@ func (t roundTrips) add(node string, trip time.Duration) {
 }
 
 func (t roundTrips) retain(nodes []string) {
-	for node := range t {
-		if !slices.Contains(nodes, node) {
-			delete(t, node)
-		}
-	}
+	maps.DeleteFunc(t, func(node string, _ []time.Duration) bool { return !slices.Contains(nodes, node) })
 }
 
 // longest returns the round-trip time to the farthest node. For each node it uses the

@@ -8,6 +8,7 @@ import (
 	"encoding/json"
 	"errors"
 	"io"
+	"maps"
 	"net"
 	"slices"
 	"sync"
@@ -54,11 +55,7 @@ func (t *upstream) current() (status, bool) {
 func (t *upstream) sources() []string {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	var names []string
-	for name := range t.status.Parts {
-		names = append(names, name)
-	}
-	return names
+	return slices.Collect(maps.Keys(t.status.Parts))
 }
 
 // run streams committed entries from a peer whenever local Raft knows no leader.

@@ -1,6 +1,7 @@
 package join
 
 import (
+	"maps"
 	"net"
 	"net/netip"
 	"sync"
@@ -80,11 +81,7 @@ func (g *failureLimiter) recordFailure(from netip.Prefix) (note bool) {
 // evict shrinks the per-address rate limit table, dropping idle addresses first. Dropped
 // addresses remain subject to the global limit.
 func (g *failureLimiter) evict() {
-	for from, l := range g.from {
-		if l.Tokens() >= addrBurst {
-			delete(g.from, from)
-		}
-	}
+	maps.DeleteFunc(g.from, func(_ netip.Prefix, l *rate.Limiter) bool { return l.Tokens() >= addrBurst })
 	for from := range g.from {
 		if len(g.from) < maxTrackedAddrs {
 			return

@@ -7,8 +7,10 @@ import (
 	"fmt"
 	"io"
 	"log/slog"
+	"maps"
 	"net"
 	"net/netip"
+	"slices"
 	"sync"
 	"time"
 )
@@ -315,10 +317,7 @@ func (m *Mux) Close() error {
 		return nil
 	}
 	m.closed = true
-	open := make([]*Conn, 0, len(m.conns))
-	for c := range m.conns {
-		open = append(open, c)
-	}
+	open := slices.Collect(maps.Keys(m.conns))
 	m.mu.Unlock()
 	m.cancel()
 	err := m.listener.Close()

@@ -2,6 +2,7 @@ package presence
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 	"strings"
 )
@@ -95,11 +96,7 @@ func (t *Table) Digest() []byte {
 }
 
 func (t *Table) namesLocked() []string {
-	names := make([]string, 0, len(t.parts))
-	for name := range t.parts {
-		names = append(names, name)
-	}
-	slices.SortFunc(names, func(a, b string) int {
+	return slices.SortedFunc(maps.Keys(t.parts), func(a, b string) int {
 		switch t.self {
 		case a:
 			return -1
@@ -108,7 +105,6 @@ func (t *Table) namesLocked() []string {
 		}
 		return strings.Compare(a, b)
 	})
-	return names
 }
 
 // Behind returns the sorted names of the live nodes whose entries are incomplete here.

@@ -16,6 +16,7 @@ package presence
 
 import (
 	"cmp"
+	"maps"
 	"net/netip"
 	"slices"
 	"strings"
@@ -212,12 +213,7 @@ func (t *Table) Others() []string {
 func (t *Table) Alive() []string {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	names := make([]string, 0, len(t.alive))
-	for name := range t.alive {
-		names = append(names, name)
-	}
-	slices.Sort(names)
-	return names
+	return slices.Sorted(maps.Keys(t.alive))
 }
 
 // Forget drops the entries of a node that has left permanently.

@@ -2,6 +2,7 @@ package roaming
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -110,12 +111,7 @@ func join(a, b Record) Record {
 }
 
 func (r Record) names() []string {
-	names := make([]string, 0, len(r.Cells))
-	for name := range r.Cells {
-		names = append(names, name)
-	}
-	slices.Sort(names)
-	return names
+	return slices.Sorted(maps.Keys(r.Cells))
 }
 
 // marks returns the record's distinct writes, sorted.
@@ -164,10 +160,5 @@ func (v Vector) Behind(w Vector) bool {
 }
 
 func (v Vector) origins() []Origin {
-	all := make([]Origin, 0, len(v))
-	for o := range v {
-		all = append(all, o)
-	}
-	slices.SortFunc(all, Origin.compare)
-	return all
+	return slices.SortedFunc(maps.Keys(v), Origin.compare)
 }

@@ -5,6 +5,7 @@ package voting
 import (
 	"context"
 	"log/slog"
+	"maps"
 	"math"
 	"slices"
 	"time"
@@ -121,9 +122,5 @@ func (c Config) nodeStates(ctx context.Context, seen liveness, now time.Time) []
 		}
 		known[m.Name] = s
 	}
-	nodes := make([]voters.Node, 0, len(known))
-	for _, s := range known {
-		nodes = append(nodes, s)
-	}
-	return nodes
+	return slices.Collect(maps.Values(known))
 }

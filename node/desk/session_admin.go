@@ -159,11 +159,7 @@ func (d *Desk) online() []presence.Session {
 			newest[p.ID] = p
 		}
 	}
-	all := make([]presence.Session, 0, len(newest))
-	for _, p := range newest {
-		all = append(all, p)
-	}
-	return all
+	return slices.Collect(maps.Values(newest))
 }
 
 // sessionsOf returns all sessions of an account, or one session, given the account name or

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"maps"
 	"net"
 	"net/netip"
 	"sync"
@@ -153,11 +154,7 @@ func (p *Prober) pace(session string, now time.Time) error {
 		return fax.Errorf(fax.Busy, "this client has requested too many notification port tests from node %s; retry in %v", p.cfg.Node, wait.Round(100*time.Millisecond))
 	}
 	if _, known := p.paced[session]; !known && len(p.paced) >= maxPacedSessions {
-		for id, at := range p.paced {
-			if !at.After(now) {
-				delete(p.paced, id)
-			}
-		}
+		maps.DeleteFunc(p.paced, func(_ string, at time.Time) bool { return !at.After(now) })
 		if len(p.paced) >= maxPacedSessions {
 			return fax.Errorf(fax.Busy, "too many clients are requesting notification port tests from node %s; retry in a few seconds", p.cfg.Node)
 		}

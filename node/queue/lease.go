@@ -1,6 +1,7 @@
 package queue
 
 import (
+	"maps"
 	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
@@ -40,10 +41,7 @@ type silence struct {
 // See records when each running job last showed progress, and drops all other jobs. elapsed is
 // the current monotonic time.
 func (s Silence) See(elapsed time.Duration, running []fax.Job) {
-	old := make(Silence, len(s))
-	for id, x := range s {
-		old[id] = x
-	}
+	old := maps.Clone(s)
 	clear(s)
 	for i := range running {
 		x := silenceOf(&running[i])

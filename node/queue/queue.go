@@ -6,6 +6,7 @@
 package queue
 
 import (
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -100,11 +101,7 @@ func (p *Plan) Without(absent Absent, elapsed time.Duration) *Plan {
 // Unrestricted plans skip such jobs until they are committed.
 func (p *Plan) Alone(node string) *Plan {
 	p.alone = node
-	for other := range p.lines {
-		if other != node {
-			delete(p.lines, other)
-		}
-	}
+	maps.DeleteFunc(p.lines, func(other string, _ []string) bool { return other != node })
 	return p
 }
 

@@ -11,6 +11,7 @@ package carrier
 import (
 	"context"
 	"log/slog"
+	"maps"
 	"math/rand/v2"
 	"slices"
 	"sync"
@@ -212,10 +213,7 @@ func (c *Carrier) staleNodes() []string {
 	for _, node := range c.cfg.Table.Behind() {
 		c.stale[node] = true
 	}
-	stale := make([]string, 0, len(c.stale))
-	for node := range c.stale {
-		stale = append(stale, node)
-	}
+	stale := slices.Collect(maps.Keys(c.stale))
 	clear(c.stale)
 	others := c.cfg.Others()
 	return slices.DeleteFunc(stale, func(n string) bool { return !slices.Contains(others, n) })

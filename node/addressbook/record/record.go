@@ -14,6 +14,7 @@ package record
 import (
 	"crypto/sha256"
 	"encoding/hex"
+	"maps"
 	"slices"
 	"strings"
 
@@ -185,12 +186,7 @@ func Entry(r roaming.Record) fax.Entry {
 	if all := fields[fieldCategories]; all != "" {
 		e.Categories = strings.Split(all, "\n")
 	}
-	names := make([]string, 0, len(fields))
-	for name := range fields {
-		names = append(names, name)
-	}
-	slices.Sort(names)
-	for _, name := range names {
+	for _, name := range slices.Sorted(maps.Keys(fields)) {
 		parts := strings.Split(fields[name], separator)
 		switch kind, is := strings.CutPrefix(name, numberPrefix); {
 		case is && len(parts) == 3:

@@ -3,6 +3,7 @@ package books
 import (
 	"cmp"
 	"context"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -64,10 +65,7 @@ func (s *All) Listed(ctx context.Context, books []addressbook.Named, localPrefix
 		}
 	}
 	delete(of, "")
-	var digits []string
-	for d := range of {
-		digits = append(digits, d)
-	}
+	digits := slices.Collect(maps.Keys(of))
 	names := map[string]string{}
 	for _, b := range books {
 		found, err := s.records.Holders(ctx, b.Book, digits, maxHolders)

@@ -4,6 +4,7 @@ package guesses
 
 import (
 	"log/slog"
+	"maps"
 	"net/netip"
 	"strings"
 	"sync"
@@ -278,11 +279,7 @@ func (w *Guesses) sweepLocked(now time.Time) {
 			w.forgetLocked(key, x)
 		}
 	}
-	for key, at := range w.homes {
-		if now.Sub(at) > homeTTL {
-			delete(w.homes, key)
-		}
-	}
+	maps.DeleteFunc(w.homes, func(_ string, at time.Time) bool { return now.Sub(at) > homeTTL })
 }
 
 // evictLocked frees an eighth of the table of failed-login counters at once, to amortize the

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"log/slog"
+	"maps"
 	"slices"
 	"sync"
 	"time"
@@ -134,11 +135,7 @@ func (r *runner) next(ctx context.Context) (*ledger.Unread, error) {
 		return nil, err
 	}
 	now := time.Now()
-	for id, at := range r.failed {
-		if now.After(at) {
-			delete(r.failed, id)
-		}
-	}
+	maps.DeleteFunc(r.failed, func(_ string, at time.Time) bool { return now.After(at) })
 	var awaited []fax.ReceivedFax
 	if r.onlyAwaited {
 		if awaited, err = r.Ledger.AwaitingRouting(); len(awaited) == 0 {

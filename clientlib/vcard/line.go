@@ -3,6 +3,7 @@ package vcard
 import (
 	"io"
 	"mime/quotedprintable"
+	"slices"
 	"strings"
 	"unicode/utf8"
 
@@ -39,12 +40,7 @@ func (p *property) is(name, value string) bool {
 }
 
 func (p *property) has(name, word string) bool {
-	for _, q := range p.params {
-		if q.name == name && strings.EqualFold(q.value, word) {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(p.params, func(q param) bool { return q.name == name && strings.EqualFold(q.value, word) })
 }
 
 func (p *property) param(name string) string {

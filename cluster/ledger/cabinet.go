@@ -1,6 +1,7 @@
 package ledger
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
@@ -176,14 +177,7 @@ func (d *draft) countIn(key string, viewers []string, by int) {
 	}
 }
 
-func containsOwner(in []owner, o owner) bool {
-	for i := range in {
-		if in[i].is(o) {
-			return true
-		}
-	}
-	return false
-}
+func containsOwner(in []owner, o owner) bool { return slices.ContainsFunc(in, o.is) }
 
 // count adds delta to a stored counter, and deletes the counter at zero.
 func (d *draft) count(key string, delta int) {

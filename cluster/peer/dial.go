@@ -9,6 +9,7 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"slices"
 	"time"
 )
 
@@ -211,10 +212,5 @@ func (id *Identity) meantForOther(name string) bool {
 		}
 	}
 	id.mu.Unlock()
-	for _, p := range all {
-		if Fingerprint(p.leaf)[:prefixLen] == prefix {
-			return false
-		}
-	}
-	return true
+	return !slices.ContainsFunc(all, func(p pair) bool { return Fingerprint(p.leaf)[:prefixLen] == prefix })
 }

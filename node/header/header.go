@@ -7,6 +7,7 @@ package header
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -181,12 +182,7 @@ func shiftDown(page *t4.Bitmap, blankRows, paperRows int) *t4.Bitmap {
 // inkedRows returns the first and last non-blank rows. For a blank page, last < first.
 func inkedRows(page *t4.Bitmap) (first, last int) {
 	white := func(y int) bool {
-		for _, b := range page.Row(y) {
-			if b != 0 {
-				return false
-			}
-		}
-		return true
+		return !slices.ContainsFunc(page.Row(y), func(b byte) bool { return b != 0 })
 	}
 	for first < page.Height && white(first) {
 		first++

@@ -7,6 +7,7 @@ import (
 	"io"
 	"mime"
 	"net/http"
+	"slices"
 	"strconv"
 	"strings"
 	"unicode"
@@ -258,12 +259,7 @@ func letterhead(b *t4.Bitmap, res t4.Resolution) *t4.Bitmap {
 }
 
 func inked(row []byte) bool {
-	for _, x := range row {
-		if x != 0 {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(row, func(x byte) bool { return x != 0 })
 }
 
 // inkSpan returns the horizontal range of the black pixels in rowCount rows starting at row

@@ -81,10 +81,7 @@ func (c *Client) Renew(ctx context.Context) error {
 // Options.OnNotice.
 func (c *Client) handleNotice(n fax.Notice) {
 	if n.Renew {
-		select {
-		case c.renew <- struct{}{}:
-		default: // a renewal is already pending
-		}
+		signal(c.renew) // unless a renewal is already pending
 		return
 	}
 	if notify := c.options.OnNotice; notify != nil {

@@ -13,6 +13,8 @@ import (
 
 	"github.com/hashicorp/memberlist"
 	"golang.org/x/time/rate"
+
+	"github.com/faxmesh/faxmesh/cluster/pause"
 )
 
 // Call carries a request and its response in gossip packets, for nodes between which only UDP
@@ -234,9 +236,7 @@ func (g *Gossip) admitCall(key callKey) *served {
 	g.calls.served[key] = call
 	g.work.Go(func() {
 		for idle := time.Duration(0); idle < silenceTimeout; {
-			select {
-			case <-time.After(silenceTimeout - idle):
-			case <-g.ctx.Done():
+			if pause.For(g.ctx, silenceTimeout-idle) != nil {
 				return
 			}
 			g.calls.mu.Lock()

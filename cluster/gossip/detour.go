@@ -12,6 +12,8 @@ import (
 	"time"
 
 	"github.com/hashicorp/memberlist"
+
+	"github.com/faxmesh/faxmesh/cluster/pause"
 )
 
 // Firewalls often pass TCP but block UDP. memberlist then sees every node as alive, through
@@ -193,9 +195,7 @@ func (g *Gossip) runDetour(ctx context.Context, node string, conn net.Conn, pack
 		if err == nil {
 			writePackets(ctx, conn, packets)
 		}
-		select {
-		case <-time.After(time.Second):
-		case <-ctx.Done():
+		if pause.For(ctx, time.Second) != nil {
 			return
 		}
 		dialling, cancel := context.WithTimeout(ctx, streamTimeout)

@@ -21,6 +21,8 @@ import (
 	"time"
 
 	"github.com/hashicorp/memberlist"
+
+	"github.com/faxmesh/faxmesh/cluster/pause"
 )
 
 // Limits.
@@ -216,9 +218,7 @@ func (g *Gossip) merge() {
 func (g *Gossip) rejoin() {
 	for {
 		g.joinUnseen()
-		select {
-		case <-time.After(rejoinInterval):
-		case <-g.ctx.Done():
+		if pause.For(g.ctx, rejoinInterval) != nil {
 			return
 		}
 	}

@@ -140,10 +140,7 @@ func (a *app) showSettings(all []settings.Setting, asJSON bool) error {
 	fmt.Fprintln(w, "SECTION\tKEY\tVALUE\tORIGIN")
 	for _, s := range all {
 		value, _, _ := strings.Cut(s.Value, "\n") // of a certificate
-		if value == "" {
-			value = "-"
-		}
-		fmt.Fprintf(w, "[%s]\t%s\t%s\t%s\n", s.Section, s.Key, value, s.Origin)
+		fmt.Fprintf(w, "[%s]\t%s\t%s\t%s\n", s.Section, s.Key, dash(value), s.Origin)
 	}
 	return w.Flush()
 }

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/faxmesh/faxmesh/cluster/keys"
+	"github.com/faxmesh/faxmesh/cluster/pause"
 	"github.com/spf13/cobra"
 )
 
@@ -59,10 +60,8 @@ func (a *app) rotate(ctx context.Context, dir string, order keys.RotateOrder, as
 			a.printLine("waiting for %s", strings.Join(p.Waits, ", "))
 		}
 		waits = p.Waits
-		select {
-		case <-time.After(rotatePollInterval):
-		case <-ctx.Done():
-			return ctx.Err()
+		if err := pause.For(ctx, rotatePollInterval); err != nil {
+			return err
 		}
 	}
 }

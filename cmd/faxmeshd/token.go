@@ -15,6 +15,7 @@ import (
 	"github.com/faxmesh/faxmesh/cluster/consensus"
 	"github.com/faxmesh/faxmesh/cluster/diskspace"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
+	"github.com/faxmesh/faxmesh/cluster/pause"
 	"github.com/faxmesh/faxmesh/cmd/terminal"
 	"github.com/spf13/cobra"
 )
@@ -146,10 +147,8 @@ func joinTokens(ctx context.Context, c *cluster.Cluster) ([]fax.JoinToken, error
 		if err == nil {
 			return c.Ledger().JoinTokens()
 		}
-		select {
-		case <-ctx.Done():
+		if pause.For(ctx, quorumRetryInterval) != nil { // a node that just started soon finds its leader
 			return nil, err
-		case <-time.After(quorumRetryInterval): // a node that just started soon finds its leader
 		}
 	}
 }

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib/wire"
+	"github.com/faxmesh/faxmesh/cluster/pause"
 )
 
 // acceptPause is the delay after a failed accept, for example when out of file descriptors.
@@ -105,9 +106,7 @@ func (s *Server) Serve(ln net.Listener) error {
 			return fmt.Errorf("cannot accept clients on %s: %w", ln.Addr(), err)
 		default:
 			s.log.Error("cannot accept a connection on the client port; will retry", "listener", ln.Addr().String(), "err", err)
-			select {
-			case <-time.After(acceptPause):
-			case <-s.ctx.Done():
+			if pause.For(s.ctx, acceptPause) != nil {
 				return nil
 			}
 		}

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/faxmesh/faxmesh/cluster/diskspace"
+	"github.com/faxmesh/faxmesh/cluster/pause"
 )
 
 // Retry timing for a full disk.
@@ -37,9 +38,7 @@ func (s *spool) persist(ctx context.Context, name string, data []byte) error {
 		if err = s.write(filepath.Join(s.dir, name), data, 0o600); !diskspace.IsFull(err) {
 			return err
 		}
-		select {
-		case <-time.After(fullRetry):
-		case <-ctx.Done():
+		if pause.For(ctx, fullRetry) != nil {
 			return err
 		}
 	}

@@ -3,9 +3,9 @@ package notify
 import (
 	"context"
 	"slices"
-	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/cluster/pause"
 	"github.com/faxmesh/faxmesh/cluster/presence"
 )
 
@@ -45,9 +45,7 @@ func (n *Notifier) forwardAcks(s presence.Session, seqs []uint64) {
 // flushAcks sends the queued acknowledgements to a home node. If that fails, the home node
 // redelivers the events and the clients deduplicate them.
 func (n *Notifier) flushAcks(home string) {
-	select {
-	case <-time.After(ackBatchDelay):
-	case <-n.ctx.Done():
+	if pause.For(n.ctx, ackBatchDelay) != nil {
 		return
 	}
 	n.mu.Lock()

@@ -176,11 +176,7 @@ func (r *request) changeEntry() error {
 }
 
 func (r *request) deleteEntry() error {
-	all, err := r.addressBooks()
-	if err != nil {
-		return err
-	}
-	v, err := findBook(all, r.PathValue("book"))
+	v, err := r.bookInPath()
 	if err != nil {
 		return err
 	}

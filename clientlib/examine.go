@@ -1,6 +1,7 @@
 package clientlib
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"fmt"
@@ -111,9 +112,7 @@ func (d *Door) handshake(ctx context.Context, raw net.Conn, fingerprint string) 
 		return err
 	}
 	d.Authority, d.Expires = wire.Fingerprint(ca.Raw), certs[0].NotAfter
-	if fingerprint == "" {
-		fingerprint = d.Authority
-	}
+	fingerprint = cmp.Or(fingerprint, d.Authority)
 	if d.Node, err = checkNode(d.Addr.String(), certs, fingerprint); err != nil {
 		return err
 	}

@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -62,10 +63,7 @@ func (c *Cluster) openPort(string) error {
 		ID: c.id, Site: c.opt.Site, Network: c.opt.network(), Resolving: names.Over, Real: real, Starved: c.measured.starved, Members: c.roster, Others: c.table.Others, Ask: c.positions.Ask, AskOne: c.positions.Of, Logger: c.opt.Logger,
 		Ping: func(node string) bool { g := c.gossip.Load(); return g != nil && g.Ping(node) },
 	})
-	listen := c.opt.PeerListen
-	if listen == "" {
-		listen = fmt.Sprintf(":%d", peer.Port)
-	}
+	listen := cmp.Or(c.opt.PeerListen, fmt.Sprintf(":%d", peer.Port))
 	own := func(name, key string) bool { return name == c.id.Name && c.id.Holds(key) } // regardless of the ledger
 	cfg := peer.Config{
 		Identity: c.id, Locate: c.roster.Locate, Around: c.links.Around, Network: c.links.Network(), Narrow: c.links.Narrow(), Slack: c.connectSlack, Logger: c.opt.Logger,

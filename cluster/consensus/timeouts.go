@@ -1,6 +1,7 @@
 package consensus
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"time"
@@ -36,9 +37,7 @@ func (t Timeouts) orDefaults() Timeouts {
 		{&t.Heartbeat, defaults.Heartbeat}, {&t.Election, defaults.Election}, {&t.Lease, defaults.Lease},
 		{&t.Commit, defaults.Commit}, {&t.Stream, defaults.Stream}, {&t.Apply, defaults.Apply},
 	} {
-		if *p.to == 0 {
-			*p.to = p.from
-		}
+		*p.to = cmp.Or(*p.to, p.from)
 	}
 	return t
 }

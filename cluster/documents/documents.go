@@ -95,9 +95,7 @@ func Open(cfg Config) (*Documents, error) {
 	if err != nil {
 		return nil, err
 	}
-	if cfg.Room.MinFree == 0 {
-		cfg.Room.MinFree = DefaultMinFree
-	}
+	cfg.Room.MinFree = cmp.Or(cfg.Room.MinFree, DefaultMinFree)
 	d := &Documents{cfg: cfg, store: store, AtRest: blob.AtRest{Key: key, Seal: !cfg.Plain}}
 	d.space = diskspace.Open(diskspace.Config{Node: cfg.Name, Dir: at, Limits: cfg.Room, Used: store.Used, Crossed: d.crossed, Logger: cfg.Logger})
 	cacheLimit := func() int64 {

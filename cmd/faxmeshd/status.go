@@ -79,11 +79,7 @@ Roles:
 }
 
 func (a *app) showReport(r nodeReport) error {
-	leader := r.Leader
-	if leader == "" {
-		leader = "none"
-	}
-	a.printLine("node %s of cluster %s, leader %s", r.Node, r.Cluster, leader)
+	a.printLine("node %s of cluster %s, leader %s", r.Node, r.Cluster, cmp.Or(r.Leader, "none"))
 	for _, w := range r.Warnings {
 		a.printLine("WARNING: %s", w)
 	}

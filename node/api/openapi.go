@@ -1,6 +1,7 @@
 package api
 
 import (
+	"cmp"
 	"encoding/json"
 	"maps"
 	"reflect"
@@ -163,9 +164,7 @@ func (s schemas) fields(t reflect.Type) object {
 			}
 			continue
 		}
-		if name == "" {
-			name = f.Name
-		}
+		name = cmp.Or(name, f.Name)
 		property := s.of(f.Type)
 		field := genericName(t) + "." + f.Name
 		if values := fieldEnums[field]; values != nil {

@@ -1,6 +1,7 @@
 package clientconn
 
 import (
+	"cmp"
 	"fmt"
 	"log/slog"
 	"net/netip"
@@ -27,15 +28,9 @@ const (
 )
 
 func (l Limits) withDefaults() Limits {
-	if l.PerAddress == 0 {
-		l.PerAddress = DefaultPerAddress
-	}
-	if l.Unknown == 0 {
-		l.Unknown = DefaultUnknown
-	}
-	if l.Known == 0 {
-		l.Known = DefaultKnown
-	}
+	l.PerAddress = cmp.Or(l.PerAddress, DefaultPerAddress)
+	l.Unknown = cmp.Or(l.Unknown, DefaultUnknown)
+	l.Known = cmp.Or(l.Known, DefaultKnown)
 	return l
 }
 

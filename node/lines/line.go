@@ -1,6 +1,7 @@
 package lines
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -211,9 +212,7 @@ func (l *line) receive(ctx context.Context, ring modem.Ring) error {
 		ID: l.owner.cfg.NewID(), Node: l.owner.cfg.Node, Line: l.Name,
 		Called: ring.Called, Caller: ring.Caller, Name: ring.Name, Ring: ring.Pattern, At: fax.At(time.Now()),
 	}
-	if f.Called == "" {
-		f.Called = l.Number
-	}
+	f.Called = cmp.Or(f.Called, l.Number)
 	log := l.log.With("call", f.ID)
 	log.Info("ringing", "caller", f.Caller, "name", ring.Name, "called", f.Called, "ring", ring.Pattern)
 	if err := l.owner.cfg.MayAnswer(); err != nil {

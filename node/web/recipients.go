@@ -1,6 +1,7 @@
 package web
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"unicode"
@@ -174,10 +175,7 @@ func (r *request) suggest() error {
 		return err
 	}
 	for _, f := range found {
-		where := f.Book
-		if where == "" {
-			where = r.T("Personal")
-		}
+		where := cmp.Or(f.Book, r.T("Personal"))
 		if f.Group != nil {
 			all = append(all, recipient{Name: f.Group.Name, Where: where, Group: groupToken(f.Book, f.Group.ID)})
 			continue

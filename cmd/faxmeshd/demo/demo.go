@@ -3,6 +3,7 @@
 package demo
 
 import (
+	"cmp"
 	"context"
 	_ "embed"
 	"errors"
@@ -43,9 +44,7 @@ type Options struct {
 // Run starts a demo cluster and sends a fax through it. Unless opt.Once is set, the nodes then
 // run until ctx is done. The error wraps ErrUntrue if a check failed.
 func Run(ctx context.Context, opt Options) (err error) {
-	if opt.Speed == 0 {
-		opt.Speed = DefaultSpeed
-	}
+	opt.Speed = cmp.Or(opt.Speed, DefaultSpeed)
 	if opt.Log == nil {
 		opt.Log = slog.New(slog.DiscardHandler)
 	}

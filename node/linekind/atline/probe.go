@@ -136,10 +136,7 @@ func probePort(ctx context.Context, l settings.Line, open opener) (class1.Descri
 // describe returns a summary such as "ACME Fax 14400; classes 0, 1; sends to 14400,
 // receives to 9600".
 func describe(d class1.Description) string {
-	name := d.Identity.String()
-	if name == "" {
-		name = "a modem without a name"
-	}
+	name := cmp.Or(d.Identity.String(), "a modem without a name")
 	text := name + "; classes " + strings.Join(d.Classes, ", ")
 	switch {
 	case d.RunsT30 != "":

@@ -1,6 +1,7 @@
 package admin
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -106,9 +107,7 @@ func (a *app) addKnownServers(p home.Profile, cfg *doctor.Config) error {
 	}
 	if l, err := p.SavedLogin(); err == nil {
 		cfg.Servers = append(cfg.Servers, l.Addresses()...)
-		if cfg.Fingerprint == "" {
-			cfg.Fingerprint = l.Fingerprint
-		}
+		cfg.Fingerprint = cmp.Or(cfg.Fingerprint, l.Fingerprint)
 	}
 	configured := values.Client().Server
 	if len(cfg.Servers) == 0 && !strings.HasPrefix(configured, ":") {
@@ -167,10 +166,7 @@ func onTerminalServer(getenv func(string) string) bool {
 func (a *app) showReport(r doctor.Report) error {
 	var servers, calls [][]string
 	for _, s := range r.Facts.Servers {
-		node, took, state := s.Shows, "", string(s.Stage)
-		if node == "" {
-			node = s.Node
-		}
+		node, took, state := cmp.Or(s.Shows, s.Node), "", string(s.Stage)
 		if s.ConnectMS > 0 || s.Works() {
 			took = fmt.Sprintf("%d ms", s.ConnectMS)
 		}

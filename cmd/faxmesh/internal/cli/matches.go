@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"strings"
 	"unicode"
 
@@ -25,10 +26,7 @@ func EntryRow(e *fax.Entry) []string {
 }
 
 func FoundRow(f fax.Found) []string {
-	book := f.Book
-	if book == "" {
-		book = "your own"
-	}
+	book := cmp.Or(f.Book, "your own")
 	if f.Group != nil {
 		return []string{f.Group.Name, "", "group", "", f.Group.ID, book}
 	}

@@ -91,6 +91,9 @@ func (s Sending) putDraft(ctx context.Context, a fax.Account, d fax.Draft, messa
 		return errNoDraft()
 	}
 	d = checkedSignature(d, old)
+	if area := s.areaAmongSeveral(); area != "" && d.Signature == "" { // a signature covers the numbers as written
+		d.To = s.withArea(area, d.To) // the draft may be sent from another site
+	}
 	d.Updated, d.Handover, d.Original = access.Now(), old.Handover, ""
 	if id := d.Field("original"); id != "" && s.Ledger.Supports(ledger.Revision5) {
 		if f, _, _ := sight.Of(s.Office, a).Lookup(id); f != nil { // sending reports a missing fax

@@ -75,6 +75,7 @@ var (
 	nearKnown     = fax.DeclareMessage("number-near-known", "%s has never been faxed, and differs by one digit from %s, a known number.")
 	invalidNumber = fax.DeclareMessage("number-invalid", "%s is not a valid number in its country's numbering plan.")
 	newNumber     = fax.DeclareMessage("number-new", "No fax has been sent to %s before.")
+	localEntry    = fax.DeclareMessage("number-local-entry", "The address book entry %s has no area code. From this site, the fax goes to %s.")
 )
 
 // unlisted holds the warning for each setting that forbids unlisted numbers.
@@ -89,7 +90,8 @@ func (s Sending) numberWarnings(ctx context.Context, a fax.Account, to []fax.Job
 		return nil, err
 	}
 	fresh, near := agreed.NewNumbers.In(stored), agreed.NearNumbers.In(stored)
-	if fresh == agreed.Free && near == agreed.Off {
+	area := s.areaAmongSeveral()
+	if fresh == agreed.Free && near == agreed.Off && area == "" {
 		return nil, nil
 	}
 	known, err := s.knownNumbers(a)
@@ -103,6 +105,14 @@ func (s Sending) numberWarnings(ctx context.Context, a fax.Account, to []fax.Job
 		job := to[i]
 		job.To = phone.Mask(job.To) // as stored in the ledger
 		j, shown := &job, phone.Redact(job.Number)
+		called, _, _ := strings.Cut(j.Called(), ",") // not the typed form, which a draft may have completed
+		if local, ok := strings.CutPrefix(called, area); ok && area != "" {
+			if names, err := s.cfg.Books.Listed(ctx, known.books, nil, []string{local}); err != nil {
+				return nil, err
+			} else if len(names) > 0 {
+				all = append(all, fax.Doubt{Number: j.Number, WhyCode: localEntry.With(naming.Clip(names[local], fax.MaxJobNote/3), called)})
+			}
+		}
 		listed, err := known.listed(ctx, []string{j.Called()})
 		if err != nil {
 			return nil, err

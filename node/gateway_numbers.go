@@ -21,7 +21,8 @@ func (g gatewayNumbers) Read(typed string) (string, error) {
 	cfg := g.node.config()
 	n, _ := phone.Read(typed) // Numbers reports the error
 	here := telephone{place: cfg.Place}
-	if here.place.Area = ""; !here.lacksArea(here.place.Canonical(n)) {
+	here.place.Area = ""
+	if bare := here.place.Canonical(n); bare == cfg.Place.Canonical(n) && !here.lacksArea(bare) {
 		return g.Numbers.Read(typed)
 	}
 	var undecided error

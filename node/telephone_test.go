@@ -177,6 +177,7 @@ func TestLocalNumberByMail(t *testing.T) {
 		time.Sleep(5 * time.Second) // until the nodes have exchanged their domains
 		for i, c := range []struct{ node, to, want string }{
 			{"south", "5550342@fax.example.com", "needs its area code"},
+			{"south", "66613@fax.example.com", "needs its area code"},
 			{"south", "0405550342@fax.example.com", "<nil>"},
 			{"west", "5550342@west.example.com", "<nil>"},
 		} {

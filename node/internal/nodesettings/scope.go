@@ -66,11 +66,16 @@ func (p *plan) store(v ledger.SettingValue) error {
 	if len(parts) > 1 {
 		incomplete := slices.ContainsFunc(parts, func(part ledger.SettingValue) bool { return p.stored(part).Unset })
 		if parts = slices.DeleteFunc(parts, func(part ledger.SettingValue) bool { return !p.holds(part) }); incomplete || len(parts) == 0 {
-			return fax.Errorf(fax.Invalid, "%s describes one place, but the cluster has several; choose a site or a server", v.Name)
+			return fax.Errorf(fax.Invalid, "%s describes one place, but the cluster has several; choose a site or a server (--site, --node)", v.Name)
 		}
 	}
 	for _, part := range parts {
 		p.wanted[part.Key()] = part
+	}
+	for _, old := range p.before.Values { // confine gives a node its own value only while its site has no name
+		if v.Site != "" && old.Name == v.Name && old.By == automatic && old.Node != "" && sameName(locate(p.members, old.Scope()).Site, v.Site) {
+			p.reset(old)
+		}
 	}
 	return nil
 }

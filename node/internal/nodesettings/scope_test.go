@@ -69,6 +69,10 @@ func TestAreaCodeWithoutASite(t *testing.T) {
 		f.must(f.change("Munich: TELEPHONE.AREA=89"))
 		f.must(f.change("TELEPHONE.AREA=30")) // a script runs again
 		f.areas("north@" + site + "=30 south@Munich=89")
+		f.cfg.Scope.Site = "Bonn"
+		f.join("north", "Bonn", "30")
+		f.must(f.change("Bonn: TELEPHONE.AREA=228"))
+		f.areas("north@Bonn=228 south@Munich=89")
 	}
 }
 

@@ -136,6 +136,7 @@ func TestErrorValuesAreNotGuessed(t *testing.T) {
 		`Es gibt kein Konto "abc".`:                                             fax.Errorf(fax.NotFound, "there is no account %.3q", "abcdef"),
 		"Das Fax 7 ist bereits gesendet.":                                       fax.Errorf(fax.Conflict, "job %s is %s already", "7", fax.Done),
 		"Das Dokument ist beschädigt: Seite 2: das PNG-Bild ist abgeschnitten.": fax.Errorf(fax.Invalid, "%v", "document is damaged: page 2: the PNG image is truncated"),
+		"X kann die Datei (HEIC-Bild) nicht lesen: A: B.":                       &fax.Error{Text: "X cannot read the HEIC picture: A: B"},
 		"Das Fax 8 ist bereits gesendet.":                                       &fax.Error{Text: "job 8 is sent already"}, // from another node
 	} {
 		if got := german.ErrorText(err); got != want {

@@ -177,7 +177,7 @@ func (l *Locale) choices(list string) string {
 
 // valuePatterns holds, by the letter of a verb, the expression for the verb's output. Only a
 // wrapped error or a quoted value may contain a separator.
-var valuePatterns = map[string]string{"d": `(-?\d+)`, "q": `("(?:[^"\\]|\\.)*"|'[^ ]+')`, "w": `(.+)`, "v": `(.+)`}
+var valuePatterns = map[string]string{"d": `(-?\d+)`, "q": `("(?:[^"\\]|\\.)*"|'[^ ]+')`, "w": `(.+?)`, "v": `(.+?)`}
 
 const plainValue = `((?:[^:;.]|[:;.]\S)+?)`
 

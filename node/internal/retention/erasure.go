@@ -43,7 +43,7 @@ type Eraser struct {
 func (e Eraser) LedgerTask() task.Task {
 	version := uint64(math.MaxUint64) // of the last complete pass; none yet
 	var last time.Time
-	return task.Task{Name: "erase-deleted-text", When: e.Leads, Every: deletionCheck, Retry: retryDelay,
+	return task.Task{Name: "erasure/ledger", Kind: fax.AlarmDisk, When: e.Leads, Every: deletionCheck, Retry: retryDelay,
 		Pace: func(took time.Duration) time.Duration { return min(max(deletionCheck, restFactor*took), cleanInterval) },
 		Step: func(ctx context.Context) error {
 			current, begun := e.Ledger.DeletionVersion(), time.Now()

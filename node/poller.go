@@ -2,6 +2,7 @@ package node
 
 import (
 	"context"
+	"encoding/json"
 	"slices"
 	"sync"
 	"time"
@@ -36,10 +37,15 @@ func newPoller[T any](method rpc.Method[rpc.None, T], every, retry time.Duration
 func openPoller[T any](n *Node, method rpc.Method[rpc.None, T], interval time.Duration, localValue func() T) *poller[T] {
 	rpc.Provide(n.cluster, method, localValue)
 	a := newPoller(method, interval, interval) // an older node lacks the method, so retrying sooner is useless
-	a.responses[n.Name()] = localValue()       // in case the node cannot reach its own address
+	send := func(ctx context.Context, node, name string, body []byte) ([]byte, error) {
+		if node == n.Name() { // a node behind NAT may be unable to reach its own address
+			return json.Marshal(localValue())
+		}
+		return n.cluster.Call(ctx, node, name, body)
+	}
 	n.background(func(ctx context.Context) {
 		for wait := time.Duration(0); pause.For(ctx, wait) == nil; wait = pollTick {
-			a.poll(ctx, n.cluster.Call, n.cluster.Presence().Alive())
+			a.poll(ctx, send, n.cluster.Presence().Alive())
 		}
 	})
 	return a

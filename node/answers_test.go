@@ -93,7 +93,7 @@ func TestAnswersFindTheirFax(t *testing.T) {
 }
 
 func TestDepartmentsCoverPage(t *testing.T) {
-	inVirtualTime(t, testCluster{alone: true}, func(t *testing.T, w *testCluster) {
+	inVirtualTime(t, testCluster{lone: true}, func(t *testing.T, w *testCluster) {
 		var logo bytes.Buffer
 		ctx, admin := t.Context(), w.login("north", "admin")
 		if err := errors.Join(png.Encode(&logo, image.NewGray(image.Rect(0, 0, 400, 200))), admin.AddAccount(ctx, "clerk", password, fax.Individual),

@@ -143,7 +143,7 @@ func TestSettingsOnOneNodeAreReported(t *testing.T) {
 
 func TestMailListenerFollowsAndRetries(t *testing.T) {
 	as := withMail(func(_ string, m *settings.Mail) { m.Listen = "" })
-	as.alone = true
+	as.lone = true
 	inVirtualTime(t, as, func(t *testing.T, w *testCluster) {
 		w.addEva(fax.MailAccount{})
 		north := w.nodes["north"]
@@ -273,7 +273,7 @@ func TestAddedTrunkRegistersOnce(t *testing.T) {
 }
 
 func TestTrunkThatCannotOpenIsRetried(t *testing.T) {
-	inVirtualTime(t, testCluster{alone: true}, func(t *testing.T, w *testCluster) {
+	inVirtualTime(t, testCluster{lone: true}, func(t *testing.T, w *testCluster) {
 		f := &fakeTrunk{info: linekind.TrunkInfo{Name: "fax@pbx", Channels: 1}, idle: []modem.Modem{w.plug("0401")}}
 		var first sync.Once
 		north, admin := w.nodes["north"], w.login("north", "admin")

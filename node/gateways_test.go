@@ -148,7 +148,7 @@ func TestUnwatchedConversionLosesNothing(t *testing.T) {
 	as := testCluster{alter: func(_ string, c *Config) {
 		c.InFolders = []settings.InFolder{{Section: "FOLDER1", Dir: share, Account: "admin", Settle: 2 * time.Second}}
 	}}
-	as.alone = true
+	as.lone = true
 	inVirtualTime(t, as, func(t *testing.T, w *testCluster) {
 		v := w.actAsAdmin("north")
 		id, _, err := v.StoreFrom(testContext(t), strings.NewReader(letter))

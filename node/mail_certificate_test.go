@@ -9,7 +9,7 @@ import (
 
 func TestMailListenerServesRSAClients(t *testing.T) {
 	as := withMail(nil)
-	as.alone = true
+	as.lone = true
 	inVirtualTime(t, as, func(t *testing.T, w *testCluster) {
 		network, _ := w.host("")
 		_, ip := w.host("north")

@@ -59,7 +59,6 @@ type testCluster struct {
 	alter func(name string, c *Config) // optional; edits a node's Config before Open
 	place func(name string) string     // optional; returns a node's directory
 	speed float64                      // of the simulated lines; 0 means the constant speed
-	alone bool                         // start only north
 	net   *simnet.Network              // set in virtual time
 	lone  bool                         // start only north
 }
@@ -106,11 +105,7 @@ func startCluster(t *testing.T, as testCluster) *testCluster {
 	if as.place == nil {
 		as.place = func(string) string { return t.TempDir() }
 	}
-	members := names
-	if as.alone {
-		members = names[:1]
-	}
-	for _, name := range members {
+	for _, name := range names {
 		w.dirs[name] = as.place(name)
 	}
 	if err := cluster.Init(w.dirs["north"], cluster.Options{Name: "north", Admin: create.Administrator{Name: "admin", Hash: cheapHash}}); err != nil {
@@ -124,7 +119,7 @@ func startCluster(t *testing.T, as testCluster) *testCluster {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, name := range members[1:] {
+	for _, name := range names[1:] {
 		network, _ := w.host(name)
 		if err := cluster.Join(testContext(t), w.dirs[name], token, w.peer["north"], cluster.Options{Name: name, Network: network}); err != nil {
 			t.Fatal(err)
@@ -146,7 +141,7 @@ func (w *testCluster) settle() {
 					voters++
 				}
 			}
-			if voters != len(w.dirs) || len(n.Cluster().Presence().Lines()) != 2*len(w.dirs) {
+			if voters != len(names) || len(n.Cluster().Presence().Lines()) != 2*len(names) {
 				return false
 			}
 		}

@@ -155,7 +155,7 @@ func TestRuleMatchesSubaddress(t *testing.T) {
 }
 
 func TestRuleOfRemovedAuthorRaisesAlarm(t *testing.T) {
-	inVirtualTime(t, testCluster{alone: true}, func(t *testing.T, w *testCluster) {
+	inVirtualTime(t, testCluster{lone: true}, func(t *testing.T, w *testCluster) {
 		admin := w.login("north", "admin")
 		if err := admin.AddAccount(testContext(t), "leaver", password, fax.Administrator); err != nil {
 			t.Fatal(err)

@@ -79,7 +79,7 @@ func (s *Lines) Retire(name string) (idle bool) {
 		l.mu.Lock()
 		l.retired, idle = true, idle && l.active == nil
 		l.mu.Unlock()
-		l.wakeUp()
+		signal(l.wake)
 	}
 	return idle
 }

@@ -88,7 +88,7 @@ func (s *Lines) setDrained(drained bool, limit time.Duration, names []string) er
 			l.active.limit = time.AfterFunc(limit, l.active.hangUp)
 		}
 		l.mu.Unlock()
-		l.wakeUp()
+		signal(l.wake)
 	}
 	return nil
 }
@@ -154,7 +154,7 @@ func (s *Lines) Quiesce(ctx context.Context) (unfinished int) {
 			calls = append(calls, l.active)
 		}
 		l.mu.Unlock()
-		l.wakeUp()
+		signal(l.wake)
 	}
 	for _, c := range calls {
 		select {
@@ -169,13 +169,6 @@ func (s *Lines) Quiesce(ctx context.Context) (unfinished int) {
 		time.Sleep(deliverPoll)
 	}
 	return unfinished
-}
-
-func (l *line) wakeUp() {
-	select {
-	case l.wake <- struct{}{}:
-	default:
-	}
 }
 
 // drainFault returns the fault to publish for a drained line, or "" if l is in service.

@@ -272,7 +272,7 @@ func (l *line) receive(ctx context.Context, ring modem.Ring) error {
 	}
 	log.Info("call ended", "status", rep.Status.String(), "pages", pages, "remote", rep.Remote, "err", rep.Err)
 	if pages > 0 {
-		l.owner.wakeDelivery()
+		signal(l.owner.wake)
 	}
 	if rep.Status == status.ModemFailure {
 		return errors.Join(errModem, rep.Err)

@@ -230,9 +230,10 @@ func (s *Lines) Transcript(id string) (string, bool) { return s.transcripts.read
 // KeepTranscript stores callLog for a job that was sent in one call with other jobs.
 func (s *Lines) KeepTranscript(job, callLog string) { s.transcripts.write(job, callLog, s.cfg.Log) }
 
-func (s *Lines) wakeDelivery() {
+// signal wakes the goroutine that waits on c, unless a signal is pending.
+func signal(c chan<- struct{}) {
 	select {
-	case s.wake <- struct{}{}:
+	case c <- struct{}{}:
 	default:
 	}
 }

@@ -59,7 +59,7 @@ func (s *Lines) SetTrunk(name string, state TrunkState) {
 		l.trunk = state
 		l.mu.Unlock()
 		if changed {
-			l.wakeUp()
+			signal(l.wake)
 		}
 	}
 	switch now := time.Now(); {

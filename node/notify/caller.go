@@ -65,7 +65,7 @@ func (c *caller) enqueue(e fax.Event) {
 		c.sent = max(c.sent-1, 0)
 	}
 	c.queue = append(c.queue, e)
-	c.signal()
+	signal(c.changed)
 	if !c.running && c.ctx.Err() == nil {
 		c.running = true
 		c.n.done.Go(c.run)
@@ -91,12 +91,13 @@ func (c *caller) acked(seqs []uint64) {
 		c.due = time.Time{}
 	}
 	c.queue, c.sent = kept, sent
-	c.signal()
+	signal(c.changed)
 }
 
-func (c *caller) signal() {
+// signal wakes the goroutine that waits on c, unless a signal is pending.
+func signal(c chan<- struct{}) {
 	select {
-	case c.changed <- struct{}{}:
+	case c <- struct{}{}:
 	default:
 	}
 }

@@ -26,7 +26,7 @@ func (n *Notifier) Foretold(events []fax.Event) {
 	room := maxCommitted - len(n.committed.events)
 	n.committed.events = append(n.committed.events, events[:min(room, len(events))]...)
 	n.committed.mu.Unlock()
-	n.signal()
+	signal(n.wakeup)
 }
 
 func (f *committedQueue) take() []fax.Event {

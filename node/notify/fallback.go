@@ -72,7 +72,7 @@ func (n *Notifier) Attach(sessionID, clientID, account string, lastSeq uint64, s
 	n.dirty[fax.Fold(s.Account)] = true
 	last := &fallback{send: send}
 	s.fallback = last
-	n.signal()
+	signal(n.wakeup)
 	return func() {
 		n.mu.Lock()
 		defer n.mu.Unlock()
@@ -158,7 +158,7 @@ func (n *Notifier) escalateLocked(s *session, seqs []uint64, failedRoute route) 
 			n.wakeLocked(s, now)
 		}
 	}
-	n.signal()
+	signal(n.wakeup)
 }
 
 func appendUnseen(noted, seqs []uint64, seen uint64) []uint64 {
@@ -257,7 +257,7 @@ func (n *Notifier) requeue(p push) {
 	again = append(again, p.last.waiting...)
 	p.last.waiting = again[max(0, len(again)-MaxPending):]
 	n.wakeLocked(s, p.last.next())
-	n.signal()
+	signal(n.wakeup)
 }
 
 // wake is a session's next acknowledgement deadline in the timer heap. It is stale, and

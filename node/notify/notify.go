@@ -380,10 +380,3 @@ func (n *Notifier) tentativeLocked(s *session, now time.Time) error {
 	}
 	return nil
 }
-
-func (n *Notifier) signal() {
-	select {
-	case n.wakeup <- struct{}{}:
-	default:
-	}
-}

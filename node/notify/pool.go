@@ -71,10 +71,7 @@ func (p *pool) acquireConn(ctx context.Context) error {
 	if e := p.idle.Front(); e != nil {
 		c := p.idle.Remove(e).(*caller)
 		c.idleEntry = nil
-		select {
-		case c.evict <- struct{}{}:
-		default: // already signaled
-		}
+		signal(c.evict)
 	}
 	p.mu.Unlock()
 	defer func() {

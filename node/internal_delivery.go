@@ -16,6 +16,7 @@ import (
 	"github.com/faxmesh/faxmesh/node/agreed"
 	"github.com/faxmesh/faxmesh/node/ids"
 	"github.com/faxmesh/faxmesh/node/inside"
+	"github.com/faxmesh/faxmesh/node/internal/task"
 	"github.com/faxmesh/faxmesh/node/numbering"
 	"github.com/faxmesh/faxmesh/node/queue"
 )
@@ -179,53 +180,29 @@ func (p *parts) officeOf(table *lineTable, now time.Time) ledger.Office {
 	return s
 }
 
-// announceRetry is the delay before a failed announcement is retried.
-const announceRetry = 2 * time.Second
-
-// announce starts a goroutine that keeps the ledger's record of this node's telephone lines up
-// to date.
+// announce keeps the ledger's record of this node's telephone lines up to date.
 func (n *Node) announce(p *parts) {
-	const idle = time.Minute // answering hours change the record
-	reloaded := n.live.changes()
-	changed, unwatch := n.cluster.StateChanged()
-	n.background(func(ctx context.Context) {
-		defer unwatch()
-		var own ledger.Office
-		var checked time.Time
-		table := p.table.Load()
-		for seen := uint64(0); ; {
-			again := idle
-			if now := time.Now(); now.Sub(checked) >= idle {
-				if next := p.officeOf(table, now); !reflect.DeepEqual(next, own) {
-					own, seen = next, 0
-				}
-				checked = now
-			} else {
-				again -= now.Sub(checked)
+	type inputs struct {
+		cfg    *Config
+		table  *lineTable
+		minute int64 // answering hours change the record
+		ways   uint64
+	}
+	var announced inputs
+	n.repeat(task.Task{Name: "announce-numbers", When: n.hasQuorum, First: task.AtOnce, Every: time.Second, Retry: 2 * time.Second,
+		Wake: n.cluster.StateChanged, Signal: n.live.changes(),
+		Step: func(ctx context.Context) error {
+			now := time.Now()
+			current := inputs{p.config(), p.table.Load(), now.Unix() / 60, n.cluster.Ledger().Ways()}
+			if current == announced {
+				return nil
 			}
-			if ways := n.cluster.Ledger().Ways() + 1; ways != seen && !p.Alone() {
-				if err := p.putOffice(ctx, own); err == nil {
-					seen = ways
-				} else {
-					n.log.Info("cannot announce this node's fax numbers to the cluster; will retry", "err", err)
-					again = announceRetry
-				}
+			err := p.putOffice(ctx, p.officeOf(current.table, now))
+			if err == nil {
+				announced = current
 			}
-			timer := time.NewTimer(again)
-			select {
-			case <-changed:
-			case <-reloaded:
-				checked = time.Time{}
-			case <-table.replaced:
-				table, checked = p.table.Load(), time.Time{}
-			case <-timer.C:
-			case <-ctx.Done():
-			}
-			if timer.Stop(); ctx.Err() != nil {
-				return
-			}
-		}
-	})
+			return err
+		}})
 }
 
 // putOffice stores the record of this node's lines in the ledger, if it has changed.

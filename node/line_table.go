@@ -12,7 +12,6 @@ import (
 type lineTable struct {
 	lines, channels []Line
 	surplus         map[string]bool // see surplusChannels
-	replaced        chan struct{}   // closed once a newer table is in force
 
 	// By channel name. A removed trunk stays listed, because its faxes may still be in the spool.
 	numbers       map[string]string
@@ -23,11 +22,10 @@ type lineTable struct {
 
 // setLines replaces the line table. Calls must not be concurrent.
 func (p *parts) setLines(lines, channels []Line) {
-	t := &lineTable{lines: lines, channels: channels, surplus: surplusChannels(channels), replaced: make(chan struct{}),
+	t := &lineTable{lines: lines, channels: channels, surplus: surplusChannels(channels),
 		numbers: map[string]string{}, blocks: map[string][]string{}, prefixes: map[string]string{}, international: map[string]string{}}
 	if old := p.table.Load(); old != nil {
 		t.numbers, t.blocks, t.prefixes, t.international = maps.Clone(old.numbers), maps.Clone(old.blocks), maps.Clone(old.prefixes), maps.Clone(old.international)
-		defer close(old.replaced)
 	}
 	for _, l := range channels {
 		t.numbers[l.Name], t.prefixes[l.Name] = l.Number, l.Prefix

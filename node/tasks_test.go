@@ -100,7 +100,7 @@ func TestEveryTaskRaisesItsAlarm(t *testing.T) {
 			"watch-disk", "watch-processor", "delete-recordings", // use no ledger
 			"index-text", "erasure/ledger", "erasure/files", // wait for a change
 			"free-single-logins", "find-lost-documents", "delete-expired-drafts", "report-alarms", "delete-objects", // need the leadership
-			"move-deliveries", "read-codes", "read-awaited-text", "read-text", // need a quorum
+			"announce-numbers", "move-deliveries", "read-codes", "read-awaited-text", "read-text", // need a quorum
 		}
 		for _, one := range tasks {
 			if err := one.Step(t.Context()); err == nil && !slices.Contains(idle, one.Name) {

@@ -9,7 +9,7 @@ const (
 )
 
 // Draft is a fax that has not been submitted yet. Only its account can see it, at every node. Its
-// recipients and fields are stored as typed, and are validated when the fax is submitted.
+// recipients and fields are validated at submission; before that, a number only gains its area code.
 type Draft struct {
 	ID        string          `msgpack:"id"`           // identifies the draft among those of its account
 	Documents []DraftDocument `msgpack:"d,omitempty"`  // in page order

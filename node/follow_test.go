@@ -134,10 +134,6 @@ func TestSettingsOnOneNodeAreReported(t *testing.T) {
 				t.Errorf("with %d configured nodes: %q", i+1, got)
 			}
 		}
-		reconfigure(t, w.nodes["north"], "TELEPHONE", func(c *Config) { c.Place.Area = "30" })
-		waitFor(t, "the missing area codes are reported", func() bool {
-			return slices.EqualFunc(w.nodes["west"].settingsGaps(testContext(t)), []string{"node south has no area", "node west has no area"}, strings.HasPrefix)
-		})
 	})
 }
 

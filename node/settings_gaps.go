@@ -13,9 +13,8 @@ import (
 const methodSendsMail rpc.Method[rpc.None, bool] = "sends-mail"
 
 var (
-	oneMailer  = fax.DeclareMessage("one-mailer", "only node %s can send mail, so faxes and alarms are not mailed while it is down; store [MAIL] for the whole cluster with faxmesh admin setting set")
-	noCountry  = fax.DeclareMessage("no-country", "node %s has no country, so it reads numbers differently from the others; set one with faxmesh admin setting set TELEPHONE.COUNTRY")
-	noAreaCode = fax.DeclareMessage("no-area-code", "node %s has no area code, so no other site can dial its local numbers; set TELEPHONE.AREA for its site")
+	oneMailer = fax.DeclareMessage("one-mailer", "only node %s can send mail, so faxes and alarms are not mailed while it is down; store [MAIL] for the whole cluster with faxmesh admin setting set")
+	noCountry = fax.DeclareMessage("no-country", "node %s has no country, so it reads numbers differently from the others; set one with faxmesh admin setting set TELEPHONE.COUNTRY")
 )
 
 // settingsGaps returns warnings about settings that every node needs, but only some have.
@@ -30,8 +29,6 @@ func (n *Node) settingsGaps(ctx context.Context) (warnings []string) {
 	for _, m := range all {
 		if !located(m) && slices.ContainsFunc(all, located) {
 			warnings = append(warnings, noCountry.With(m.Name).String())
-		} else if m.Location.Area == "" && slices.ContainsFunc(all, func(o members.Status) bool { return o.Location.Area != "" && o.Location.Country == m.Location.Country }) {
-			warnings = append(warnings, noAreaCode.With(m.Name).String())
 		}
 	}
 	return warnings

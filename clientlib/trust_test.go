@@ -15,6 +15,7 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib"
 	"github.com/faxmesh/faxmesh/clientlib/clienttest"
 	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 func TestAnotherClusterIsRefused(t *testing.T) {
@@ -119,6 +120,9 @@ func TestWebPortHint(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
+			if name == "HTTPS with the node's certificate" {
+				ground.Long(t)
+			}
 			t.Parallel()
 			s := httptest.NewUnstartedServer(http.NotFoundHandler())
 			s.Config.ErrorLog = log.New(io.Discard, "", 0)

@@ -91,6 +91,7 @@ func TestMajorityMovesThenAllMove(t *testing.T) {
 }
 
 func TestDNSOutageIsBridged(t *testing.T) {
+	ground.Long(t)
 	withCluster(t, func(t *testing.T, w *testCluster) {
 		w.addNodes("south")
 		hosts := map[string]int{"north": 1, "south": 2}
@@ -126,6 +127,7 @@ func TestDNSOutageIsBridged(t *testing.T) {
 }
 
 func TestWrongAdvertisedAddressIsNamed(t *testing.T) {
+	ground.Long(t)
 	withCluster(t, func(t *testing.T, w *testCluster) {
 		w.addNodes("south")
 		w.waitConverged()

@@ -8,11 +8,13 @@ import (
 
 	"github.com/faxmesh/faxmesh/cluster/datadir"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 // A node that restarts after a crash shows what it showed before, though it finds no leader. If it
 // has lost the ledger's write-ahead log too, it gets the entries from the Raft log.
 func TestCrashWithoutLeader(t *testing.T) {
+	ground.Long(t)
 	withCluster(t, func(t *testing.T, w *testCluster) {
 		w.addNodes("south", "west")
 		w.waitVoters(3)

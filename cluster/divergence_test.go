@@ -17,6 +17,7 @@ import (
 
 // A node whose ledger has diverged stops and cannot be restarted. The other nodes continue.
 func TestDivergedNodeStops(t *testing.T) {
+	ground.Long(t)
 	withCluster(t, func(t *testing.T, w *testCluster) {
 		w.addNodes("south", "west")
 		w.waitVoters(3)

@@ -14,6 +14,7 @@ import (
 	"github.com/faxmesh/faxmesh/cluster/handover"
 	"github.com/faxmesh/faxmesh/cluster/leave"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 // rejoin joins the machine of a removed node to the cluster again.
@@ -114,6 +115,7 @@ func TestRemovedIslandHandsOver(t *testing.T) {
 // rejoins, the entries committed there are handed over. A fax that another node may have
 // sent is held.
 func TestHandoverAfterRecovery(t *testing.T) {
+	ground.Long(t)
 	withCluster(t, func(t *testing.T, w *testCluster) {
 		w.addNodes("south", "west")
 		w.waitVoters(3)
@@ -150,6 +152,7 @@ func TestHandoverAfterRecovery(t *testing.T) {
 // A machine that rejoins under a new name hands nothing over until its former node is
 // removed, because that node may be running elsewhere.
 func TestMemberIsNotHandedOver(t *testing.T) {
+	ground.Long(t)
 	withCluster(t, func(t *testing.T, w *testCluster) {
 		w.addNodes("south", "west")
 		w.waitConverged()
@@ -242,6 +245,7 @@ func TestHandoverAdoptsReceivedPages(t *testing.T) {
 // An unreadable page does not block the handover of other received faxes or accepted jobs,
 // and is not silently dropped from its fax.
 func TestHandoverSkipsUnreadableFax(t *testing.T) {
+	ground.Long(t)
 	withCluster(t, func(t *testing.T, w *testCluster) {
 		w.addNodes("south", "west")
 		w.waitConverged()

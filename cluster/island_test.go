@@ -170,6 +170,7 @@ func (w *testCluster) others(name string) (names []string) {
 // When all nodes are islands, each accepts faxes but none dials a job that another may
 // have. One node rejoins without a restart.
 func TestThreeIslands(t *testing.T) {
+	ground.Long(t)
 	withCluster(t, func(t *testing.T, w *testCluster) {
 		w.addNodes("south", "west")
 		w.waitVoters(3)

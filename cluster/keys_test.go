@@ -42,6 +42,7 @@ func (w *testCluster) waitRotated(serial uint64) {
 // Gossip keys are rotated on request and when a node is removed. Returning and joining
 // nodes fetch them before they gossip.
 func TestGossipKeyRotation(t *testing.T) {
+	ground.Long(t)
 	withCluster(t, func(t *testing.T, w *testCluster) {
 		w.addNodes("south", "west")
 		w.waitVoters(3)

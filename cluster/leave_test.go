@@ -18,6 +18,7 @@ import (
 	"github.com/faxmesh/faxmesh/cluster/leave"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
 	"github.com/faxmesh/faxmesh/cluster/presence"
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 // file submits a job whose document is stored on one node only.
@@ -142,6 +143,7 @@ func (w *testCluster) removeWhileAway(t *testing.T) (addr string) {
 
 // A removed node that restarts is notified before it can become an island and accept faxes.
 func TestRemovedNodeIsNotifiedPromptly(t *testing.T) {
+	ground.Long(t)
 	withCluster(t, func(t *testing.T, w *testCluster) {
 		addr := w.removeWhileAway(t)
 		time.Sleep(5 * time.Second) // virtual time: north has tried to notify south and is backing off

@@ -12,6 +12,7 @@ import (
 	"github.com/faxmesh/faxmesh/cluster/consensus"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
 	"github.com/faxmesh/faxmesh/cluster/propose"
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 // A proposal is applied exactly once despite lost requests, lost responses, duplicates and
@@ -162,6 +163,7 @@ func TestFresh(t *testing.T) {
 // Without a leader, Fresh gives up after a timeout, or immediately once the node is an
 // island.
 func TestFreshWithoutQuorum(t *testing.T) {
+	ground.Long(t)
 	withCluster(t, func(t *testing.T, w *testCluster) {
 		w.addNodes("south")
 		w.waitConverged()

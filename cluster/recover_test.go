@@ -10,11 +10,13 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/create"
 	"github.com/faxmesh/faxmesh/cluster/datadir"
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 // After two of three nodes are permanently lost, the third recovers with all committed
 // state. The lost nodes are stopped if they reappear, and new nodes can join.
 func TestRecoverFromOneNode(t *testing.T) {
+	ground.Long(t)
 	withCluster(t, func(t *testing.T, w *testCluster) {
 		w.addNodes("south", "west")
 		w.waitVoters(3)

@@ -14,6 +14,7 @@ import (
 	"github.com/faxmesh/faxmesh/cluster/leave"
 	"github.com/faxmesh/faxmesh/cluster/members"
 	"github.com/faxmesh/faxmesh/cluster/peer"
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 // renewKey makes a node replace its key.
@@ -159,6 +160,7 @@ func TestRemovedNodeIsDisconnected(t *testing.T) {
 // A leaving node that missed its own removal is notified and stops, although it can no
 // longer decrypt gossip.
 func TestLeavingNodeIsNotified(t *testing.T) {
+	ground.Long(t)
 	withCluster(t, func(t *testing.T, w *testCluster) {
 		w.addNodes("south")
 		w.waitConverged()

@@ -13,6 +13,7 @@ import (
 
 // A leader keeps its office through an interruption that is shorter than Options.Timeouts.
 func TestConfiguredTimeoutsBridgePause(t *testing.T) {
+	ground.Long(t)
 	const timeout = 10 * time.Second
 	withCluster(t, func(t *testing.T, w *testCluster) {
 		w.addNodes("south", "west")

@@ -94,6 +94,7 @@ func TestAlarmForDeadLeader(t *testing.T) {
 // Without a quorum, the last node notifies its administrators and the webhooks by itself. The
 // webhook can recognize the copy that it gets when the alarm reaches the ledger.
 func TestAlarmWithoutQuorum(t *testing.T) {
+	ground.Long(t)
 	pager := newReceiver(t)
 	inVirtualTime(t, testCluster{}, func(t *testing.T, w *testCluster) {
 		admin := w.login("west", "admin")

@@ -14,6 +14,7 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/modem"
 	"github.com/faxmesh/faxmesh/modem/status"
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 // scriptedLine is a modem that rings once for each report in incoming, and ends the call with it.
@@ -38,6 +39,7 @@ func (l *scriptedLine) Receive(context.Context, modem.Incoming) modem.Report {
 }
 
 func TestFailedIncomingCalls(t *testing.T) {
+	ground.Long(t)
 	var line scriptedLine
 	script := func(name string, c *Config) {
 		if name == "west" {

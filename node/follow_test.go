@@ -126,6 +126,7 @@ func TestHeaderFollows(t *testing.T) {
 }
 
 func TestSettingsOnOneNodeAreReported(t *testing.T) {
+	ground.Long(t)
 	inVirtualTime(t, testCluster{}, func(t *testing.T, w *testCluster) {
 		for i, want := range [][]string{{"only node north can send mail", "node south has no country", "node west has no country"}, {"node west has no country"}, nil} {
 			reconfigure(t, w.nodes[names[i]], "MAIL", func(c *Config) { c.Place.Country, c.Mail.SMTP.Addr = "DE", smtpAddr })

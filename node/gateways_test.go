@@ -104,6 +104,7 @@ func TestDirectPrintJob(t *testing.T) {
 
 // Three nodes watch one share, which is mounted late. One of them dies while the fax is pending.
 func TestFolderSendsOnce(t *testing.T) {
+	ground.Long(t)
 	share := filepath.Join(t.TempDir(), "share")
 	as := testCluster{alter: func(_ string, c *Config) {
 		c.InFolders = []settings.InFolder{{Section: "FOLDER1", Dir: share, Account: "admin", Settle: 2 * time.Second}}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/faxmesh/faxmesh/clientlib"
 	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 // An island replays the keys that it knows, and accepts a new key only at the caller's risk.
@@ -47,6 +48,7 @@ func TestKeyOnAnIsland(t *testing.T) {
 // An island queues scheduled faxes, and the merge resolves their keys: a retry at the other
 // nodes is the same fax, and a different fax under the same key or id is not lost.
 func TestScheduledKeyOnAnIsland(t *testing.T) {
+	ground.Long(t)
 	inVirtualTime(t, testCluster{after: 3 * time.Second}, func(t *testing.T, w *testCluster) {
 		if err := w.login("north", "admin").AddAccount(testContext(t), "other", password, fax.Individual); err != nil {
 			t.Fatal(err)

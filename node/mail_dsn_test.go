@@ -14,6 +14,7 @@ import (
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/node/internal/mailin"
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 // mailWithDSN sends a mail that requests notifications of success and failure, and closes conn.
@@ -38,6 +39,7 @@ func mailWithDSN(t *testing.T, conn net.Conn, from, envelopeID, raw string, to .
 
 // A program in a mapped domain gets its notifications, also through a server that refuses the empty sender.
 func TestMailFromAProgram(t *testing.T) {
+	ground.Long(t)
 	inVirtualTime(t, withMail(nil), func(t *testing.T, w *testCluster) {
 		const sap = "buyer@erp.example.com"
 		var emptySenders atomic.Int32

@@ -177,6 +177,7 @@ func TestUnreadablePageBlocksNothing(t *testing.T) {
 
 // A fax from before reading was switched on is read on request, also if another node has died with its lease.
 func TestExistingFaxIsReadAfterLeaseExpires(t *testing.T) {
+	ground.Long(t)
 	inVirtualTime(t, testCluster{}, func(t *testing.T, w *testCluster) {
 		admin, cluster := w.login("north", "admin"), w.nodes["north"].Cluster()
 		until(t, admin, send(t, admin, "0201", 1).ID, fax.EventSent)

@@ -8,6 +8,7 @@ import (
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/clientlib/signed"
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 // receipt checks that a receipt signed by another node has the calling node's details and
@@ -41,6 +42,7 @@ func (w *testCluster) receipt(t *testing.T) {
 
 // The receipt of a resend that continues an interrupted fax covers the pages of both calls.
 func TestReceiptOfResend(t *testing.T) {
+	ground.Long(t)
 	inVirtualTime(t, testCluster{}, func(t *testing.T, w *testCluster) {
 		const pages = 6
 		admin := w.login("north", "admin")

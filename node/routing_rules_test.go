@@ -90,6 +90,7 @@ func TestForwardingLoopIsHeld(t *testing.T) {
 
 // An island applies the rules and dials the forward, which the cluster does not repeat.
 func TestIslandForwardsOnce(t *testing.T) {
+	ground.Long(t)
 	inVirtualTime(t, testCluster{after: 3 * time.Second}, func(t *testing.T, w *testCluster) {
 		admin, north := w.login("north", "admin"), w.nodes["north"].Cluster()
 		if err := admin.PutRoutingRule(testContext(t), fax.RoutingRule{Name: "on", Called: []string{"0102"}, Forward: []string{"0399"}}); err != nil {
@@ -124,6 +125,7 @@ func TestIslandForwardsOnce(t *testing.T) {
 
 // The sub-address reaches the rules both over a telephone line and inside the cluster.
 func TestRuleMatchesSubaddress(t *testing.T) {
+	ground.Long(t)
 	for _, inside := range []bool{false, true} {
 		t.Run(fmt.Sprint("inside=", inside), func(t *testing.T) {
 			inVirtualTime(t, testCluster{alter: func(_ string, c *Config) { c.Inside = inside }}, func(t *testing.T, w *testCluster) {

@@ -130,6 +130,7 @@ func TestSegmentSurvivesRestore(t *testing.T) {
 
 // The request that finds a copy damaged gets another node's copy.
 func TestDamagedSegmentIsReplaced(t *testing.T) {
+	ground.Long(t)
 	inArchivedCluster(t, func(t *testing.T, w archived) {
 		holder := w.holders()[0]
 		w.damage(holder)
@@ -155,6 +156,7 @@ func TestSegmentIsCopiedAfterRemoval(t *testing.T) {
 
 // A segment without an intact copy is reported, and the entries after it stay available.
 func TestLostSegment(t *testing.T) {
+	ground.Long(t)
 	inArchivedCluster(t, func(t *testing.T, w archived) {
 		w.damage(names...)
 		admin := w.login("north", "admin")

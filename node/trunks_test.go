@@ -223,6 +223,7 @@ func TestTrunkThatRefusesCallsIsOneAlarm(t *testing.T) {
 }
 
 func TestTrunkLimitHoldsClusterWide(t *testing.T) {
+	ground.Long(t)
 	var trunks fakeTrunks
 	inVirtualTime(t, trunks.share(false), func(t *testing.T, w *testCluster) {
 		time.Sleep(10 * time.Second)

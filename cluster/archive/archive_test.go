@@ -6,6 +6,8 @@ import (
 	"io"
 	"math/rand/v2"
 	"testing"
+
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 func encrypt(t testing.TB, content []byte) []byte {
@@ -79,6 +81,7 @@ func TestLegacyPassphrase(t *testing.T) {
 
 // New files use the documented Argon2id parameters.
 func TestDefaultCost(t *testing.T) {
+	ground.Long(t)
 	var b bytes.Buffer
 	w, err := NewWriter(&b, "a passphrase")
 	if err != nil {

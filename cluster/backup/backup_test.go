@@ -24,6 +24,7 @@ import (
 	"github.com/faxmesh/faxmesh/cluster/ledger/ledgertest"
 	"github.com/faxmesh/faxmesh/cluster/peer"
 	"github.com/faxmesh/faxmesh/cluster/roaming"
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 // A backup round-trips the ledger, settings, address books and all available documents.
@@ -104,6 +105,7 @@ func TestRoundTrip(t *testing.T) {
 // A scheduled backup has the pages of a fax that is deleted while the backup is written. A file
 // that cannot be read from the pool stays there unless it can be replaced.
 func TestSeriesKeepsDocuments(t *testing.T) {
+	ground.Long(t)
 	check := func(err error) {
 		t.Helper()
 		if err != nil {

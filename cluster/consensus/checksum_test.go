@@ -53,6 +53,7 @@ func contentOf(t *testing.T, path string) string {
 // With any byte flipped or any truncation, the log either reads the same or is reported as
 // corrupt, and never panics.
 func TestEveryByteIsChecked(t *testing.T) {
+	ground.Long(t)
 	ground.Bulk(t)
 	t.Parallel()
 	file, content := writtenLog(t)

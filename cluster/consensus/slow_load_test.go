@@ -7,10 +7,13 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 // If all disks become slow at once under load, the leader stays in office and keeps committing.
 func TestSlowDisksUnderLoad(t *testing.T) {
+	ground.Long(t)
 	t.Parallel()
 	for _, write := range []time.Duration{260 * ms, 600 * ms, 700 * ms, 800 * ms, 950 * ms, 2 * time.Second} {
 		synctest.Test(t, func(t *testing.T) {

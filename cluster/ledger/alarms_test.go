@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 var westDown = fax.AlarmSource{Kind: fax.AlarmNode, Node: "west"}
@@ -59,6 +60,7 @@ func TestAlarmLifecycle(t *testing.T) {
 }
 
 func TestAlarmsAreBounded(t *testing.T) {
+	ground.Long(t)
 	l := fresh(t)
 	var index uint64
 	setAll := func(kind fax.AlarmKind, text string, n int, at fax.Millis) {

@@ -16,6 +16,7 @@ import (
 	"github.com/faxmesh/faxmesh/modem/dsp/g711"
 	"github.com/faxmesh/faxmesh/modem/line"
 	"github.com/faxmesh/faxmesh/modem/status"
+	"github.com/faxmesh/faxmesh/test/ground"
 	"github.com/faxmesh/faxmesh/test/interop/lab"
 )
 
@@ -135,6 +136,7 @@ func TestFallbackOnANoisyLine(t *testing.T) {
 // TestPacketLoss checks that a page counts as sent only if it arrived, and that ECM gets most
 // faxes through 1 % of loss.
 func TestPacketLoss(t *testing.T) {
+	ground.Long(t)
 	const calls = 10
 	for _, loss := range []float64{0.01, 0.03, 0.05} {
 		delivered := 0

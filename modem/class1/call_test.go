@@ -17,6 +17,7 @@ import (
 	"github.com/faxmesh/faxmesh/modem/line"
 	"github.com/faxmesh/faxmesh/modem/status"
 	"github.com/faxmesh/faxmesh/modem/t4"
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 type document []modem.Page
@@ -153,6 +154,7 @@ func TestCallsThatAreCut(t *testing.T) {
 // Several calls use the same modems over TCP at accelerated speed, with real goroutines and
 // delays.
 func TestFasterThanTheClock(t *testing.T) {
+	ground.Long(t)
 	t.Parallel()
 	const speed = 30
 	x := exchange.New(exchange.Config{Speed: speed, Seed: 5})

@@ -11,6 +11,7 @@ import (
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/clientlib/likeness"
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 // scan is the oracle for Find: it rates every field of every entry, without an index.
@@ -43,6 +44,7 @@ func describe(found []fax.Found) (results []string) {
 
 // Find agrees with a full scan while entries are added, changed and removed.
 func TestFindAgreesWithScan(t *testing.T) {
+	ground.Long(t)
 	r := rand.New(rand.NewPCG(1, 2))
 	words := strings.Fields("Anna Ann Аnna Müller Muller MÜLLER Meier Straße Strasse O’Neill O'Neill 山田 Li 030 Court")
 	word := func() string { return words[r.IntN(len(words))] }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/faxmesh/faxmesh/modem/t4"
 	"github.com/faxmesh/faxmesh/node/internal/barcode"
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 const testCode = "9701234567890123456789"
@@ -33,6 +34,7 @@ func TestAnswerCodeCoversNothing(t *testing.T) {
 // The page is printed smaller, fed askew or upside down, and scanned in standard resolution with
 // thick or thin ink. A pen stroke runs along the code.
 func TestAnswerCodeSurvivesFaxingBack(t *testing.T) {
+	ground.Long(t)
 	sent, err := printer(t, Line{Name: "Clinic", AnswerCode: testCode}).Print(t4.NewBitmap(1728, 400), t4.Fine, 1, 1)
 	if err != nil {
 		t.Fatal(err)

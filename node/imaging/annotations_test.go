@@ -365,6 +365,7 @@ func TestTextOnFill(t *testing.T) {
 
 // TestScreenLayer checks that a layer for the screen needs consent only if it covers something.
 func TestScreenLayer(t *testing.T) {
+	ground.Long(t)
 	ground.Bulk(t)
 	opt := pdfOptions(t)
 	for x, want := range map[int]string{0: `1 layer on page 1 ("Cover")`, 120: ""} {

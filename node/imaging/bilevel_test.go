@@ -24,6 +24,7 @@ func orientedTIFF(t *testing.T, b *t4.Bitmap, res t4.Resolution, orientation byt
 
 // TestRotatedExactly checks that rotating a fax preserves its pixels.
 func TestRotatedExactly(t *testing.T) {
+	ground.Long(t)
 	ground.Bulk(t)
 	sheet := noise(5, Width, 2000)
 	side, square := t4.Resolution{X: t4.Fine.Y, Y: t4.Fine.X}, t4.Resolution{X: 200, Y: 200}
@@ -65,6 +66,7 @@ func TestRotatedBitmap(t *testing.T) {
 // TestLostResolution checks that fax pages with a screen resolution, or none, are
 // unchanged.
 func TestLostResolution(t *testing.T) {
+	ground.Long(t)
 	ground.Bulk(t)
 	screen := t4.Resolution{X: 72, Y: 72}
 	for i, c := range []struct {

@@ -16,6 +16,7 @@ import (
 )
 
 func TestColourWithMeaning(t *testing.T) {
+	ground.Long(t)
 	ground.Bulk(t)
 	opt := pdfOptions(t)
 	const value = "BT 50 700 Td (7.9) Tj ET"
@@ -67,6 +68,7 @@ func TestColourInLargeDocument(t *testing.T) {
 }
 
 func TestHighlighterIsUnderlined(t *testing.T) {
+	ground.Long(t)
 	ground.Bulk(t)
 	opt := pdfOptions(t)
 	for _, c := range []struct {
@@ -143,6 +145,7 @@ func TestDimTextOnDarkPanel(t *testing.T) {
 }
 
 func TestRedTextIsUnderlined(t *testing.T) {
+	ground.Long(t)
 	ground.Bulk(t)
 	opt := pdfOptions(t)
 	for _, c := range []struct {
@@ -170,6 +173,7 @@ func TestRedTextIsUnderlined(t *testing.T) {
 }
 
 func TestKeyInImage(t *testing.T) {
+	ground.Long(t)
 	ground.Bulk(t)
 	opt := pdfOptions(t)
 	const key, bars = "..r.kk.k.kk.....", "..rrrr...gggg..."

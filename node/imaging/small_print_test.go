@@ -12,10 +12,12 @@ import (
 	"golang.org/x/image/math/fixed"
 
 	"github.com/faxmesh/faxmesh/node/imaging/mail"
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 // TestBannerOrScreenshot places images of the same sizes by the size of their type.
 func TestBannerOrScreenshot(t *testing.T) {
+	ground.Long(t)
 	regular, err := opentype.Parse(goregular.TTF)
 	if err != nil {
 		t.Fatal(err)

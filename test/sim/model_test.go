@@ -158,6 +158,9 @@ func TestModel(t *testing.T) {
 		t.Run(fmt.Sprint(l, "/", seed), func(t *testing.T) {
 			t.Parallel()
 			story := newStory(seed, *stepsFlag)
+			if !ground.Full && fixed {
+				story = story[:len(story)/3]
+			}
 			r := play(t, l, story)
 			mu.Lock()
 			ran++

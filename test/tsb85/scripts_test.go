@@ -53,7 +53,7 @@ func TestOwnScripts(t *testing.T) {
 		t.Fatal(err)
 	}
 	played, ends := 0, map[string]bool{}
-	for _, lineName := range ground.Size([]string{"bare", "t38"}, []string{"bare", "class1", "t38", "g711"}) {
+	for _, lineName := range ground.Size([]string{"bare", "class1"}, []string{"bare", "class1", "t38", "g711"}) {
 		for _, file := range files {
 			t.Run(lineName+" "+strings.TrimSuffix(filepath.Base(file), ".xml"), func(t *testing.T) {
 				var out, errs bytes.Buffer

@@ -99,6 +99,7 @@ func (references) Confirm(context.Context, string) error          { return nil }
 // With a steady flow of faxes, the documents on disk stop growing once the retention period and
 // the collector's grace period are over. The full test runs for a year with 90 days' retention.
 func TestDiskUseLevelsOff(t *testing.T) {
+	ground.Long(t)
 	ground.Bulk(t)
 	days, period := ground.Size(12, 365), ground.Size(3, 90)
 	gap := ground.Size(6, 72) // hours between faxes; the collector examines every file each hour
@@ -173,6 +174,7 @@ func bytesIn(t *testing.T, dir string) (total int) {
 // TestLedgerGrowth measures the ledger per fax, before and after the purge. With -v it prints
 // the figures for docs/develop/figures.md.
 func TestLedgerGrowth(t *testing.T) {
+	ground.Long(t)
 	ground.Bulk(t)
 	faxes := ground.Size(3*ledger.MaxPurge+1, 2000)
 	for name, add := range map[string]func(*office, string, fax.Document){"received": (*office).receive, "sent": (*office).send} {

@@ -229,6 +229,7 @@ type zeros struct{}
 func (zeros) Read(p []byte) (int, error) { clear(p); return len(p), nil }
 
 func TestBoundedMemory(t *testing.T) {
+	ground.Long(t)
 	huge := string(capture(nil, false)[:16]) + "\xff\xff\xff\x7f\x01\x00\x00\x00" + "00000000" + "\xff\xff\xff\x7f\xff\xff\xff\x7f"
 	if err := readCapture(io.MultiReader(strings.NewReader(huge), zeros{}), nil); !errors.Is(err, ErrTruncated) {
 		t.Errorf("a packet of 2 GB: %v", err)

@@ -13,6 +13,7 @@ import (
 
 // TestPlaceholder checks that placeholder documents are rejected and similar ones accepted.
 func TestPlaceholder(t *testing.T) {
+	ground.Long(t)
 	ground.Bulk(t)
 	const asks = "Please wait... You can upgrade at http://www.Adobe.com/go/reader_download"
 	xfa := func(w *pdftest.Writer) string {

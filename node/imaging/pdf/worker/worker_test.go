@@ -248,6 +248,7 @@ func TestPassword(t *testing.T) {
 // password. The files hold the page from quarter, encrypted by qpdf 11 with "Schlüssel":
 // 40, 128 and 256 bits, RC4 and AES.
 func TestEncryptions(t *testing.T) {
+	ground.Long(t)
 	ground.Bulk(t)
 	ws := workers(1)
 	step, wrong := 2, []string{"schlüssel"}
@@ -298,6 +299,7 @@ func TestConcurrentDocuments(t *testing.T) {
 // TestWorkersReused checks that opening and closing documents never starts more workers
 // than the limit.
 func TestWorkersReused(t *testing.T) {
+	ground.Long(t)
 	var log bytes.Buffer
 	ws := pdf.NewWorkers(pdf.Config{Cache: pdftest.Cache(), Limit: 2, Log: slog.New(slog.NewTextHandler(&log, &slog.HandlerOptions{Level: slog.LevelDebug}))})
 	doc := pdftest.Document(quarter(""))

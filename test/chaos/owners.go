@@ -86,6 +86,9 @@ func actionsOf(f facts) (all []action) {
 	for _, a := range f.assigned {
 		given[a.Job] = append(given[a.Job], action{What: actionAssigned, Job: a.Job, Node: a.Node, Attempt: a.Attempt, From: max(0, a.At-agreeTime), To: a.At})
 	}
+	for _, actions := range given {
+		orderAssignments(actions)
+	}
 	used := map[string]int{} // attempt of each job's last call, as far as logged
 	for _, c := range f.dialled {
 		job, ok := numbers[c.Number]
@@ -103,7 +106,7 @@ func actionsOf(f facts) (all []action) {
 		}
 	}
 	for _, actions := range given {
-		slices.SortFunc(actions, func(a, b action) int { return cmp.Compare(a.To, b.To) })
+		slices.SortStableFunc(actions, func(a, b action) int { return cmp.Compare(a.To, b.To) })
 		for i, d := range actions {
 			until := endless
 			if i+1 < len(actions) {
@@ -114,6 +117,18 @@ func actionsOf(f facts) (all []action) {
 		}
 	}
 	return all
+}
+
+// orderAssignments sorts a job's logged assignments by attempt, and ends each no later than the next.
+// A leader that is cut off after a commit logs it on its return, possibly after its successor has
+// assigned the job again.
+func orderAssignments(given []action) {
+	slices.SortStableFunc(given, func(a, b action) int { return cmp.Compare(a.Attempt, b.Attempt) })
+	for i := len(given) - 2; i >= 0; i-- {
+		if d, next := &given[i], given[i+1]; d.From <= next.To {
+			d.To = min(d.To, next.To)
+		}
+	}
 }
 
 // attemptOf returns the logged attempt under which node may dial: the first one after the

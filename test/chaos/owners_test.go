@@ -97,6 +97,13 @@ func TestOwners(t *testing.T) {
 			f.attemptLogs = append(f.attemptLogs, attemptLog{Node: "n1", Msg: logRevoked, Job: "j", Attempt: 1, Of: "n2", At: 38 * second})
 		}, porcupine.Ok},
 		{"the log of the second is read before that of the first", func(f *facts) { f.assigned[0].At, f.dialled[0].Begun = 12*second, 11*second }, porcupine.Ok},
+		{"a cut-off leader logs a withdrawn attempt during the next one's call", func(f *facts) {
+			f.dialled, f.ended, f.assigned[0].At = f.dialled[1:], nil, 45*second
+		}, porcupine.Ok},
+		{"a cut-off leader logs its attempt late, and its node dials too", func(f *facts) {
+			f.ended, f.assigned[0].At = nil, 45*second
+			f.dialled[0].Begun, f.dialled[0].Ended = 46*second, 55*second
+		}, porcupine.Illegal},
 		{"the one line is still in the call when the other dials", func(f *facts) { f.dialled[0].Ended = 42 * second }, porcupine.Illegal},
 		{"the one line is in the call until the end", func(f *facts) { f.dialled[0].Ended = 0 }, porcupine.Illegal},
 		{"given to another one while its node lives and dials", func(f *facts) { f.ended = nil }, porcupine.Illegal},

@@ -184,7 +184,9 @@ func (m *alarmMonitor) surveyCluster(ctx context.Context, s *alarm.Survey, setti
 	for _, t := range trunks {
 		s.MergeTrunk(t)
 	}
-	return ctx.Err()
+	described, err := m.listTrunks()
+	addFaults(s, "", alarm.TrunkFaults(described)...)
+	return cmp.Or(err, ctx.Err())
 }
 
 // surveyNodes adds the faults of this node and of the others to s.

@@ -135,7 +135,10 @@ func (p *parts) explainQueued(jobs []fax.Job) {
 		return
 	}
 	now, lines := fax.At(time.Now()), p.Lines()
-	view := queue.NewView(now, rules, lines)
+	view := queue.NewView(now, rules, p.afterTakeover(lines))
+	if p.Alone() {
+		view.Alone(p.cluster.Name())
+	}
 	for i := range jobs {
 		jobs[i].Waits = view.Waits(&jobs[i])
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/faxmesh/faxmesh/cluster"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
 	"github.com/faxmesh/faxmesh/node/internal/trunks"
+	"github.com/faxmesh/faxmesh/node/internal/trunkstate"
 	"github.com/faxmesh/faxmesh/node/lines"
 	"github.com/faxmesh/faxmesh/node/queue"
 )
@@ -121,6 +122,21 @@ func (c trunkCluster) Indispensable() bool {
 		}
 	}
 	return votes && voters <= 2
+}
+
+// listTrunks describes the cluster's trunks, as far as this node has their state.
+func (n *Node) listTrunks() ([]trunkstate.Trunk, error) {
+	stored, storedErr := n.StoredSettings()
+	nodes, nodesErr := n.cluster.Ledger().Nodes()
+	records, err := n.cluster.Ledger().Trunks()
+	c := trunkstate.Cluster{Settings: stored.Values, Nodes: nodes, Trunks: records, Lines: n.cluster.Presence().Lines()}
+	return c.List(), cmp.Or(storedErr, nodesErr, err)
+}
+
+// afterTakeover applies trunkstate.AfterTakeover to lines.
+func (p *parts) afterTakeover(lines []fax.LineState) []fax.LineState {
+	records, _ := p.cluster.Ledger().Trunks() // sharedTrunks logs the error
+	return trunkstate.AfterTakeover(records, lines)
 }
 
 // sharedTrunks returns the trunks that have more than one line.

@@ -26,7 +26,7 @@ type Test struct {
 func TestNumber(now fax.Millis, rules *dialplan.Plan, lines []fax.LineState, number, site, home string, alone bool) Test {
 	v := newView(now, rules, lines, assumedOutage)
 	if alone {
-		v.plan.Alone(home)
+		v.Alone(home)
 	}
 	path := rules.Path(number, site)
 	c := v.plan.choose(&path, home, 0)
@@ -91,7 +91,7 @@ func Without(lines []fax.LineState, gone dialplan.Lines) []fax.LineState {
 	rest := make([]fax.LineState, len(lines))
 	for i, l := range lines {
 		if rest[i] = l; gone.Has(l.Node, l.Name, l.Site) {
-			rest[i].State = down
+			rest[i].State, rest[i].Fault = down, ""
 		}
 	}
 	return rest

@@ -2,6 +2,7 @@ package queue
 
 import (
 	"maps"
+	"slices"
 	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
@@ -26,8 +27,10 @@ func (a Absent) See(now fax.Millis, elapsed time.Duration, rules *dialplan.Plan,
 	clear(a)
 	for _, l := range rules.Lines() {
 		why := dialplan.Down
+		// Beside a line that is down, one on standby is part of the same outage.
+		outage := slices.ContainsFunc(lines, func(s fax.LineState) bool { return s.State == down && l.Has(s.Node, s.Name, s.Site) })
 		for _, s := range lines {
-			if why == dialplan.None || s.State == down || !l.Has(s.Node, s.Name, s.Site) {
+			if why == dialplan.None || s.State == down || outage && s.Fault == fax.FaultStandby || !l.Has(s.Node, s.Name, s.Site) {
 				continue
 			}
 			if why = dialplan.None; s.State == answerOnly {

@@ -25,6 +25,7 @@ const (
 type View struct {
 	plan  *Plan
 	rules *dialplan.Plan
+	lines []fax.LineState
 	none  string // the reason that no line at all can dial
 }
 
@@ -39,17 +40,32 @@ func NewView(now fax.Millis, rules *dialplan.Plan, lines []fax.LineState) *View 
 func newView(now fax.Millis, rules *dialplan.Plan, lines []fax.LineState, downFor time.Duration) *View {
 	absent := Absent{}
 	absent.See(0, 0, rules, lines) // the time of failure is unknown here
-	v := &View{plan: NewPlan(now, nil, FreeLines(lines)).Without(absent, downFor).To(OwnLines(lines)).In(SitesOf(lines)), rules: rules}
-	in := func(states ...string) bool {
-		return !slices.ContainsFunc(lines, func(l fax.LineState) bool { return !slices.Contains(states, l.State) })
-	}
-	switch {
-	case in(down):
-		v.none = "No line of the cluster works at the moment."
-	case in(down, answerOnly):
-		v.none = "No line makes calls now: see the USE and SENDHOURS settings of the lines."
-	}
+	v := &View{plan: NewPlan(now, nil, FreeLines(lines)).Without(absent, downFor).To(OwnLines(lines)).In(SitesOf(lines)), rules: rules, lines: lines}
+	v.none = whyNone(lines, "No line of the cluster works at the moment.")
 	return v
+}
+
+// Alone restricts v to the lines and jobs of node, which has no quorum.
+func (v *View) Alone(node string) {
+	v.plan.Alone(node)
+	own := slices.DeleteFunc(slices.Clone(v.lines), func(l fax.LineState) bool { return l.Node != node })
+	v.none = whyNone(own, fmt.Sprintf("Server %s is cut off from the other servers and has no working line. The fax waits until a line or the connection is back.", node))
+}
+
+// whyNone returns the reason that none of lines can dial, or "". allDown is the text for lines that
+// do not work.
+func whyNone(lines []fax.LineState, allDown string) string {
+	why := allDown
+	for _, l := range lines {
+		switch {
+		case l.State == down, l.Fault == fax.FaultStandby:
+		case l.State == answerOnly:
+			why = "No line makes calls now: see the USE and SENDHOURS settings of the lines."
+		default:
+			return ""
+		}
+	}
+	return why
 }
 
 // FreeLines returns the lines that are ready to dial.
@@ -68,7 +84,7 @@ func (v *View) Waits(j *fax.Job) string {
 	switch {
 	case j.State == fax.Queued && len(j.Asked) > 0:
 		return heldReason(j.Asked)
-	case j.State != fax.Queued || j.NotBefore > v.plan.now || j.Alone != "" || j.To == fax.ToAccount:
+	case j.State != fax.Queued || j.NotBefore > v.plan.now || j.Alone != v.plan.alone || j.To == fax.ToAccount:
 		return ""
 	case v.none != "":
 		return v.none

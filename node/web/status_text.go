@@ -131,7 +131,7 @@ func waitingBadge(j fax.Job, l *locale.Locale) badge {
 	case at.After(l.Now):
 		b.Text = l.T("Will be sent %s", l.Time(at))
 		b.Head = l.Stop(b.Text)
-	case j.Alone != "":
+	case j.Alone != "" && j.Waits == "":
 		b.More = l.T("Server %s is disconnected from the other servers and will send this fax on its own.", j.Alone)
 	}
 	return b

@@ -7,6 +7,7 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/calls"
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/node/ids"
+	"github.com/faxmesh/faxmesh/node/internal/trunkstate"
 )
 
 // CallSource collects calls from the nodes that handled them.
@@ -29,6 +30,17 @@ func (d Drawers) Calls(ctx context.Context, f calls.Filter) (calls.List, error) 
 		}
 	}
 	return l, err
+}
+
+// TrunkSource describes the cluster's SIP trunks.
+type TrunkSource func() ([]trunkstate.Trunk, error)
+
+// Trunks lists the SIP trunks with their states. The caller must be an administrator.
+func (d Drawers) Trunks(context.Context) ([]trunkstate.Trunk, error) {
+	if _, err := d.Who(fax.MayAdminister); err != nil || d.cfg.Trunks == nil {
+		return nil, err
+	}
+	return d.cfg.Trunks()
 }
 
 func hidden(a fax.Account, c *calls.Call) bool { return c.Fax != "" && !a.Rights.Has(fax.MaySeeAll) }

@@ -29,6 +29,7 @@ type Config struct {
 	Receipt   ReceiptMaker
 	Dialogues Dialogues
 	Calls     CallSource
+	Trunks    TrunkSource
 	Recorders recording.Cluster
 }
 

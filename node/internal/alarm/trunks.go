@@ -8,10 +8,22 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/calls"
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
+	"github.com/faxmesh/faxmesh/node/internal/trunkstate"
 )
 
 // spreadDelay is the time within which all nodes notice that a SIP server has failed or returned.
 const spreadDelay = 45 * time.Second
+
+// TrunkFaults returns a fault for each stored trunk that no node runs.
+func TrunkFaults(all []trunkstate.Trunk) (faults []Condition) {
+	for _, t := range all {
+		if t.State == trunkstate.Unused {
+			faults = append(faults, Condition{Kind: fax.AlarmLine, Subject: calls.IncomingPrefix + t.Name,
+				Text: fmt.Sprintf("no server runs SIP trunk %s, so its numbers receive no faxes; add a server to its site, or change or remove the trunk under Lines", t.Name)})
+		}
+	}
+	return faults
+}
 
 // MergeTrunk makes the outage of a SIP trunk that several nodes share raise one alarm instead of
 // one per node. If all the trunk's surveyed lines are down, it replaces their faults with one

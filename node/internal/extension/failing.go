@@ -7,6 +7,7 @@ import (
 
 	"github.com/faxmesh/faxmesh/clientlib/calls"
 	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/node/internal/trunkstate"
 )
 
 func (Unsupported) ResolveNumber(ctx, string, string) (string, string, error) {
@@ -103,6 +104,9 @@ func (Unsupported) APITokens(ctx, string) ([]fax.APIToken, error) {
 func (Unsupported) NewAPIToken(ctx, fax.APIToken) (string, error) { return *new(string), errMissing }
 func (Unsupported) DropAPIToken(ctx, string, string) error        { return errMissing }
 func (Unsupported) Calls(ctx, calls.Filter) (calls.List, error)   { return *new(calls.List), errMissing }
+func (Unsupported) Trunks(ctx) ([]trunkstate.Trunk, error) {
+	return *new([]trunkstate.Trunk), errMissing
+}
 func (Unsupported) RecordCalls(ctx, *calls.Plan) (calls.Recordings, error) {
 	return *new(calls.Recordings), errMissing
 }

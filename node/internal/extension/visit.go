@@ -10,6 +10,7 @@ import (
 
 	"github.com/faxmesh/faxmesh/clientlib/calls"
 	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/node/internal/trunkstate"
 )
 
 // Visit lists further methods of desk.Visit, which documents them. After a change, run
@@ -107,6 +108,7 @@ type Visit interface {
 
 	// Lines and configuration
 	Calls(ctx context.Context, f calls.Filter) (calls.List, error)
+	Trunks(ctx context.Context) ([]trunkstate.Trunk, error)
 	RecordCalls(ctx context.Context, p *calls.Plan) (calls.Recordings, error)
 	Recordings(ctx context.Context) (calls.Recordings, error)
 	Recording(ctx context.Context, callID string) (fax.Document, io.ReadCloser, error)

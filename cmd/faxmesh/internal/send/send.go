@@ -383,7 +383,10 @@ func (a *app) printSubmitted(ctx context.Context, c *clientlib.Client, job fax.J
 		when = ", not before " + formatStart(now, job.NotBefore.Time().Local())
 	}
 	if job.Alone != "" {
-		when += "\n  accepted by " + terminal.Clean(job.Alone) + " without a quorum; it sends the fax and updates the other nodes when it reconnects"
+		when += "\n  accepted by " + terminal.Clean(job.Alone) + " without a quorum"
+		if job.Waits == "" {
+			when += "; it sends the fax and updates the other nodes when it reconnects"
+		}
 	}
 	if job.Waits != "" {
 		when += "\n  " + terminal.Clean(job.Waits)

@@ -1,0 +1,64 @@
+package trunkstate
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/cluster/ledger"
+)
+
+// account identifies a stored trunk. Each scope that sets a line's SERVER or USER has its own.
+type account struct {
+	section string
+	scope   fax.SettingScope
+}
+
+// accountOf returns the stored trunk that a node uses in a section, or the zero account.
+func (c Cluster) accountOf(node, section string) account {
+	if v := c.narrowest(fax.SettingScope{Node: node}, section+".SERVER", section+".USER"); v.Name != "" {
+		return account{section, v.Scope()}
+	}
+	return account{}
+}
+
+// unused returns the stored trunks that are not in seen, and adds them to it.
+func (c Cluster) unused(seen map[account]bool) (all []Trunk) {
+	for _, v := range c.Settings {
+		section, key, _ := strings.Cut(v.Name, ".")
+		a := account{section, v.Scope()}
+		if !strings.HasPrefix(section, "LINE") || key != "SERVER" && key != "USER" || seen[a] {
+			continue
+		}
+		seen[a] = true
+		server, user := c.narrowest(a.scope, section+".SERVER").Value, c.narrowest(a.scope, section+".USER").Value
+		// A server without a user may only be the common part of narrower accounts.
+		inherited := user == "" && slices.ContainsFunc(c.Nodes, func(n fax.Node) bool {
+			return c.narrowest(fax.SettingScope{Node: n.Name}, v.Name).Scope() == a.scope
+		})
+		if server != "" && !inherited {
+			all = append(all, Trunk{Name: strings.TrimPrefix(user+"@"+strings.ToLower(server), "@"), Section: section, Scope: a.scope, State: Unused})
+		}
+	}
+	return all
+}
+
+// narrowest returns the value of the narrowest scope that applies at scope and has one of names.
+func (c Cluster) narrowest(scope fax.SettingScope, names ...string) ledger.SettingValue {
+	site := cmp.Or(scope.Site, c.siteOf(scope.Node))
+	within := func(limit, name string) bool { return limit == "" || fax.Fold(limit) == fax.Fold(name) }
+	for _, v := range slices.Backward(c.Settings) {
+		if slices.Contains(names, v.Name) && within(v.Site, site) && within(v.Node, scope.Node) {
+			return v
+		}
+	}
+	return ledger.SettingValue{}
+}
+
+func (c Cluster) siteOf(node string) string {
+	if i := slices.IndexFunc(c.Nodes, func(n fax.Node) bool { return strings.EqualFold(n.Name, node) }); i >= 0 {
+		return c.Nodes[i].Site
+	}
+	return ""
+}

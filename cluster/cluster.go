@@ -30,6 +30,7 @@ import (
 	"github.com/faxmesh/faxmesh/cluster/feed"
 	"github.com/faxmesh/faxmesh/cluster/handover"
 	"github.com/faxmesh/faxmesh/cluster/internal/address"
+	"github.com/faxmesh/faxmesh/cluster/internal/connectivity"
 	"github.com/faxmesh/faxmesh/cluster/internal/history"
 	"github.com/faxmesh/faxmesh/cluster/island"
 	"github.com/faxmesh/faxmesh/cluster/join"
@@ -159,6 +160,8 @@ type peerState struct {
 	links     *link.Links
 	names     *address.Names
 	finder    *address.Finder
+
+	connectivity connectivity.Table
 }
 
 // services holds the background services that this node runs for the cluster.

@@ -27,7 +27,7 @@ func (c *Cluster) Members() []members.Status {
 	status := make([]members.Status, 0, len(nodes))
 	for _, n := range nodes {
 		votes, known := voters[n.Name]
-		status = append(status, members.Status{Node: n, Alive: slices.Contains(alive, n.Name), Voter: votes, Standby: known && !votes, Leader: n.Name == leader})
+		status = append(status, members.Status{Node: n, Alive: slices.Contains(alive, n.Name), Voter: votes, Standby: known && !votes, Leader: n.Name == leader, Link: c.Links()[n.Name]})
 	}
 	return status
 }
@@ -98,6 +98,7 @@ func (c *Cluster) watch(ctx context.Context) {
 		nodes, err := c.roster.Nodes()
 		if err == nil && !slices.Equal(nodes, known) {
 			c.port.mux.Expel()
+			c.connectivity.SetMembers(c.sites())
 			c.documents.Repair()
 			known = slices.Clone(nodes)
 			if err := c.roster.Keep(); err != nil {

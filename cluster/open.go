@@ -61,7 +61,7 @@ func open(ctx context.Context, opt Options, id *peer.Identity) (_ *Cluster, err 
 	c.former.TakeUp()
 	c.registerHandlers()
 	for _, part := range []func(context.Context){
-		c.former.Run, c.history.Run, c.watch, c.positions.Watch, c.positions.Recall, c.keys.Run, c.leaver.Run, c.remover.Run, c.attendance.Run, c.clocks.Run,
+		c.former.Run, c.history.Run, c.watch, c.positions.Watch, c.positions.Recall, c.keys.Run, c.leaver.Run, c.remover.Run, c.attendance.Run, c.clocks.Run, c.measureLink,
 		c.documents.Run, c.island.Run, c.repair.Seek, c.repair.Regain, c.links.Run, c.finder.Run, c.watchInodes, c.ledger.PreloadSearch,
 		voting.Config{Name: id.Name, Raft: c.raft, Status: c.Members, Others: c.table.Others, Ask: c.positions.Ask, Logger: opt.Logger}.Run,
 	} {
@@ -185,7 +185,7 @@ func (c *Cluster) openGossip(string) error {
 	overUDP := map[string]gossip.Handler{}
 	c.roaming.courier.Handle(func(method string, h gossip.Handler) { overUDP[method] = h })
 	g, err := gossip.Open(gossip.Config{
-		Name: c.id.Name, Cluster: c.id.Cluster, Keys: shared, Advertise: advertise, Resolve: c.names.Known, Claim: c.finder.Claim, Handlers: overUDP,
+		Name: c.id.Name, Cluster: c.id.Cluster, Keys: shared, Advertise: advertise, Resolve: c.names.Known, Claim: c.finder.Claim, Handlers: overUDP, Meta: c.learnLink,
 		Packets: c.port.udp, Streams: c.port.gossip(peer.Gossip), Detour: c.port.gossip(peer.Packets),
 		Peers: c.roster.Addresses, Member: func(node string) bool { _, ok := c.roster.Find(node); return ok }, State: c.table.Digest, Merge: c.merge, Alive: c.setAlive, Logger: c.opt.Logger, Warn: peer.NewRefusals(c.opt.Logger).Warn,
 	})

@@ -31,7 +31,8 @@ const (
 	roundTime       = 250 * time.Millisecond // so one call moves at most 128 kB a second
 	serveRate       = 256                    // response fragments a second, for all callers together
 	silenceTimeout  = 4 * time.Second        // without a new fragment, after which a call fails
-	maxServed       = 16                     // calls being served at once
+	echoTimeout     = 2 * time.Second
+	maxServed       = 16 // calls being served at once
 )
 
 // ErrNoResponse means that a call over UDP received no response.
@@ -48,6 +49,7 @@ const (
 	kindRequest  = 1 // part of: length of method u8 · method · body
 	kindPull     = 2 // the indexes of the wanted response fragments, as u16
 	kindResponse = 3 // part of: 0 · body, or 1 · error text
+	kindEcho     = 4 // padding; the last fragment gets an empty response, except from release 0.5
 )
 
 // fragment is one packet of a call:
@@ -140,6 +142,38 @@ func newCalls() *calls {
 	return &calls{limit: rate.NewLimiter(serveRate, 2*window), made: map[callKey]chan fragment{}, served: map[callKey]*served{}}
 }
 
+// begin registers a call to node. Its response fragments arrive until end is called.
+func (c *calls) begin(node string) (key callKey, arrived chan fragment, end func()) {
+	key, arrived = callKey{node, rand.Uint64()}, make(chan fragment, 2*window)
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.made[key] = arrived
+	return key, arrived, func() {
+		c.mu.Lock()
+		defer c.mu.Unlock()
+		delete(c.made, key)
+	}
+}
+
+// Echo returns the round-trip time of a packet that is sent to node behind the given bytes of
+// padding. Unlike a request over TCP, it does not depend on congestion control.
+func (g *Gossip) Echo(ctx context.Context, node string, padding int) (took time.Duration, ok bool) {
+	key, arrived, end := g.calls.begin(node)
+	defer end()
+	begun, last := time.Now(), padding/fragmentSize
+	for i := range last {
+		g.sendFragment(key, kindEcho, i, last+1, make([]byte, fragmentSize))
+	}
+	g.sendFragment(key, kindEcho, last, last+1, nil)
+	select {
+	case <-arrived:
+		return time.Since(begun), true
+	case <-time.After(echoTimeout):
+	case <-ctx.Done():
+	}
+	return 0, false
+}
+
 // Call sends a request to a member over UDP and returns the response of its handler in
 // Config.Handlers. The member need not be known to be alive. The handler may run twice.
 func (g *Gossip) Call(ctx context.Context, node, method string, body []byte) ([]byte, error) {
@@ -148,15 +182,8 @@ func (g *Gossip) Call(ctx context.Context, node, method string, body []byte) ([]
 		return nil, fmt.Errorf("request %s too large for UDP: %d bytes, limit %d", method, len(request), maxRequestSize)
 	}
 	parts := slices.Collect(slices.Chunk(request, fragmentSize))
-	key, arrived := callKey{node, rand.Uint64()}, make(chan fragment, 2*window)
-	g.calls.mu.Lock()
-	g.calls.made[key] = arrived
-	g.calls.mu.Unlock()
-	defer func() {
-		g.calls.mu.Lock()
-		defer g.calls.mu.Unlock()
-		delete(g.calls.made, key)
-	}()
+	key, arrived, end := g.calls.begin(node)
+	defer end()
 	var response assembly
 	round, silence := time.NewTimer(0), time.NewTimer(silenceTimeout)
 	for !response.complete() {
@@ -206,6 +233,8 @@ func (g *Gossip) receiveFragment(packet []byte) {
 		case g.calls.made[key] <- f:
 		default:
 		}
+	case f.kind == kindEcho && f.index == f.count-1:
+		g.sendFragment(key, kindResponse, 0, 1, nil)
 	case f.kind == kindRequest:
 		if call == nil {
 			if call = g.admitCall(key); call == nil {

@@ -74,6 +74,9 @@ type Config struct {
 	// Claim is called with each address that gossip reports for a member. It must not block,
 	// and may be nil.
 	Claim func(node, addr string)
+	// Meta receives the value that a node, which may be this one, has passed to SetMeta. It must
+	// not block, and may be nil.
+	Meta func(node string, meta []byte)
 	// Handlers serves requests that arrive through Call, by method.
 	Handlers map[string]Handler
 	// Member reports whether node is a cluster member.
@@ -98,6 +101,7 @@ type Gossip struct {
 	routes  *routes
 	calls   *calls
 	inbox   chan []byte
+	meta    atomic.Value // []byte
 	nodes   atomic.Int64
 	dropped atomic.Int64
 	ctx     context.Context
@@ -189,6 +193,12 @@ func (g *Gossip) Broadcast(name string, message []byte) error {
 	g.queue.QueueBroadcast(&broadcast{name, message})
 	g.queue.Prune(maxQueued)
 	return nil
+}
+
+// SetMeta publishes up to 512 bytes about this node, which also reach nodes that start later.
+func (g *Gossip) SetMeta(meta []byte) {
+	g.meta.Store(meta)
+	_ = g.list.UpdateNode(time.Nanosecond) // only the wait for the broadcast times out
 }
 
 // Waiting returns the number of broadcasts queued for transmission or retransmission.
@@ -286,7 +296,10 @@ func (b *broadcast) Invalidates(other memberlist.Broadcast) bool {
 // receive loop, so they must not block or call memberlist.
 type delegate Gossip
 
-func (d *delegate) NodeMeta(int) []byte { return nil }
+func (d *delegate) NodeMeta(int) []byte {
+	meta, _ := d.meta.Load().([]byte)
+	return meta
+}
 
 func (d *delegate) NotifyMsg(msg []byte) {
 	select {
@@ -325,6 +338,7 @@ func (d *delegate) NotifyJoin(n *memberlist.Node) {
 	if n.Name != d.cfg.Name {
 		d.routes.add(n.Name, n.Address())
 	}
+	d.NotifyUpdate(n)
 	d.notify(n, true)
 }
 
@@ -334,7 +348,11 @@ func (d *delegate) NotifyLeave(n *memberlist.Node) {
 	d.notify(n, false)
 }
 
-func (d *delegate) NotifyUpdate(*memberlist.Node) {}
+func (d *delegate) NotifyUpdate(n *memberlist.Node) {
+	if d.cfg.Meta != nil {
+		d.cfg.Meta(n.Name, n.Meta)
+	}
+}
 
 func (d *delegate) notify(n *memberlist.Node, alive bool) {
 	if n.Name != d.cfg.Name {

@@ -2,6 +2,7 @@ package members
 
 import (
 	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/cluster/internal/connectivity"
 	"github.com/faxmesh/faxmesh/cluster/peer"
 )
 
@@ -12,6 +13,7 @@ type Status struct {
 	Voter   bool
 	Standby bool // a Raft non-voter
 	Leader  bool
+	Link    connectivity.Link
 }
 
 // Role is a node's role in replication.

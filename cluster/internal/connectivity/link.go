@@ -1,0 +1,86 @@
+// Package connectivity measures how well each node is connected to the other sites.
+//
+// Each node measures its own link and publishes the result by gossip. Grades are a function of the
+// published figures, so all nodes arrive at the same ones. The figures describe the link and not
+// its load: they improve at once, and worsen only when no probe has matched them for a long time.
+package connectivity
+
+import (
+	"math"
+	"time"
+)
+
+// Rates, in bytes a second.
+const (
+	MaxRate  = 100e6 / 8 // a probe is too short to tell faster links apart
+	thinRate = 5e6 / 8
+)
+
+// Parameters of grading.
+const (
+	pageSize  = 32_000                // bytes; weighs the rate against the round trip
+	tolerance = 20 * time.Millisecond // a difference that busy machines cause, too
+	gradeStep = 3                     // ratio of the delays of successive grades
+)
+
+// Link describes a node's connection to the other sites or, if there are none, to the other nodes.
+type Link struct {
+	RoundTrip time.Duration `json:"rtt"`  // to the site that a page reaches soonest
+	Rate      int64         `json:"rate"` // towards that site, in bytes a second
+	Second    time.Duration `json:"rtt2"` // round trip to the next site, which a quorum of five needs
+	Grade     int           `json:"-"`    // 0 for the best-connected nodes; higher is worse
+}
+
+// Measured reports whether the node has published its figures. Release 0.5 does not.
+func (l Link) Measured() bool { return l.Rate > 0 }
+
+// Thin reports whether the link is poor, by comparison or absolutely, and should be spared.
+func (l Link) Thin() bool { return l.Measured() && (l.Grade > 0 || l.Rate < thinRate) }
+
+// delays returns the time to send a page to the best site and to the next one.
+func (l Link) delays() [2]time.Duration {
+	transfer := pageSize * time.Second / time.Duration(l.Rate)
+	return [2]time.Duration{l.RoundTrip + transfer, l.Second + transfer}
+}
+
+// beats reports whether one of l's delays is notably shorter than the other link's. The margin is
+// well below a grade.
+func (l Link) beats(other Link) bool {
+	for i, delay := range l.delays() {
+		if other.delays()[i]-delay > (delay+tolerance)/5 {
+			return true
+		}
+	}
+	return false
+}
+
+// grade sets the Grade of each link. An unmeasured one gets the worst grade of the others, so that
+// a new node attracts no work in a cluster with branches, and is an equal on a LAN.
+func grade(links map[string]Link) {
+	best := [2]time.Duration{math.MaxInt64, math.MaxInt64}
+	for _, l := range links {
+		if l.Measured() {
+			best = [2]time.Duration{min(best[0], l.delays()[0]), min(best[1], l.delays()[1])}
+		}
+	}
+	steps := func(l Link) int { return max(stepsBehind(l.delays()[0], best[0]), stepsBehind(l.delays()[1], best[1])) }
+	least, most := math.MaxInt, 0
+	for _, l := range links {
+		if l.Measured() {
+			least, most = min(least, steps(l)), max(most, steps(l))
+		}
+	}
+	for node, l := range links {
+		if l.Grade = max(most-least, 0); l.Measured() {
+			l.Grade = steps(l) - least
+		}
+		links[node] = l
+	}
+}
+
+func stepsBehind(delay, best time.Duration) (steps int) {
+	for ; delay > best+best/2+tolerance; delay /= gradeStep {
+		steps++
+	}
+	return steps
+}

@@ -170,6 +170,9 @@ func (s *trunkSet) supervise(l Line) {
 	if t, ok := l.Trunk.(linekind.OverflowReporter); ok {
 		t.OnOverflow(func(ring modem.Ring) { s.node.lines.Overflow(l.Name, ring) })
 	}
+	if t, ok := l.Trunk.(learner); ok {
+		s.node.loadLessons(t) // before the trunk registers
+	}
 	s.supervisor.Add(l.Name, l.Trunk)
 }
 

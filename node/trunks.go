@@ -70,6 +70,7 @@ func (n *Node) superviseTrunks(p *parts) {
 	n.cluster.Handle(trunks.Method, s.Handle)
 	n.cluster.Handle(trunks.MethodAccepted, s.HandleAccepted)
 	n.background(n.trunks.run)
+	n.background(n.trunks.shareLessons)
 	n.background(func(ctx context.Context) { n.publishSurplus(ctx, p) })
 }
 

@@ -165,6 +165,9 @@ var commandTable = [...]*commandType{
 	310: row[ClaimObjects](quorumOnly, otherChange, MaxCommand),
 	311: row[MoveObjects](quorumOnly, otherChange, MaxCommand),
 	319: row[ImportFax](handedOver, otherChange, MaxCommand),
+
+	// Release 0.6
+	320: row[LearnTrunk](anywhere, otherChange, MaxCommand),
 }
 
 // commandType is a row of commandTable.

@@ -29,6 +29,7 @@ const (
 	inPlan         bucket = "plan"     // folded name -> fax.PlanRule
 	inOffices      bucket = "offices"  // node -> Office
 	inTrunks       bucket = "trunks"   // name -> Trunk
+	inTrunkLessons bucket = "learned"  // trunk name -> []fax.TrunkLesson
 	inRoutes       bucket = "routes"   // "=" number -> fax.Route
 	inRouting      bucket = "routing"  // folded name -> routingRecord
 	inForwards     bucket = "forwards" // number -> forwardHistory
@@ -113,7 +114,7 @@ var buckets = [...]bucket{inMeta, inAccounts, inNodes, inTokens, inRules, inRout
 	inObjects, inStaged, inUnread, inTexts, inSeats, inVisitors, inVisitorIndex, inFormer,
 	inGroups, inDepartments, inMembers, inAPITokens, inTokenNames, inHolders, inBooks, inExternal, inSignatures,
 	inSeen, inViewers, inCounts, inComments, inDeleted, inPrints, inBlocked, inSettings, inNodeSettings, inPolicy, inPlan,
-	inProofs, inStations, inStationAges, inOffices, inTrunks, inDestinations, inDeliveries, inDelivered, inDeliveryIndex, inAlarms,
+	inProofs, inStations, inStationAges, inOffices, inTrunks, inTrunkLessons, inDestinations, inDeliveries, inDelivered, inDeliveryIndex, inAlarms,
 	inMailAccounts, inMailSenders, inRetention, inHolds, inDrafts, inPrinters, inAnswers, inCovers, inConflicts, inSegments, inConfirmed}
 
 // Keys of the meta bucket.

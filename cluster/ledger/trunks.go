@@ -103,6 +103,9 @@ func (d *draft) setTrunkLines(node string, lines []TrunkLine) {
 		}
 		if len(t.Lines) == 0 {
 			d.delete(inTrunks, t.Name)
+			if d.has(inTrunkLessons, t.Name) { // an older node must write the same keys
+				d.delete(inTrunkLessons, t.Name)
+			}
 		} else {
 			d.store(inTrunks, t.Name, t)
 		}

@@ -27,6 +27,10 @@ const (
 // ErrStarting is State.Err until the first check of the server has finished.
 var ErrStarting = errors.New("the SIP trunk is connecting")
 
+// ErrUnregistered matches State.Err if the server refuses the registration without rejecting the
+// password. Calls may still be possible.
+var ErrUnregistered = errors.New("refused the registration")
+
 // State is the condition of a Trunk.
 type State struct {
 	// Up reports whether the server responds and, where required, has accepted the registration.

@@ -21,6 +21,7 @@ var withoutOperation = map[string]string{
 	"SetPassword": "tokens may not create credentials", "ResetPassword": "likewise", "NewAPIToken": "likewise", "AddAccountWithTemporaryPassword": "likewise",
 	"PreviewLink": "a link gives a person access, as a password does", "LinkAccount": "likewise", "UnlinkAccount": "likewise",
 	"Push": "a client's method", "Changed": "likewise", "End": "likewise", "Warn": "likewise",
+	"TrunkLessons": "a diagnosis for a person",
 	"TestSettings": "its result is prose for a person; programs watch the alarms",
 	"Accounts":     "AccountsAfter", "Events": "EventsAfter",
 	"Triage":  "TriageIn",

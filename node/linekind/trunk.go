@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/faxmesh/faxmesh/modem"
+	"github.com/faxmesh/faxmesh/modem/sip"
 )
 
 // Trunk is a line whose channels share one connection to a telephone network. It is safe for
@@ -46,6 +47,10 @@ type Diagnoser interface {
 
 // ErrConnecting is returned by Trunk.Err while the first response of the server is pending.
 var ErrConnecting = errors.New("connecting to the SIP server")
+
+// ErrUnregistered matches Trunk.Err if the server refuses the registration without rejecting the
+// password, as it does while another site is registered. The channels may still be able to dial.
+var ErrUnregistered = sip.ErrUnregistered
 
 // TrunkInfo describes a Trunk.
 type TrunkInfo struct {

@@ -30,6 +30,8 @@ var exempt = map[string]string{
 
 	"it needs a quorum, and changes only how later cover pages look": `PutCoverPage DropCoverPage SetFullName`,
 
+	"it needs a SIP driver; see TestTrunkLessons in package node": `LearnTrunk`,
+
 	"an archive is imported once; see TestModelImport": `ImportFax`,
 
 	"it needs an LDAP directory":          `PutExternalAccount CachePassword SetDirectoryNode UnlinkAccount`,

@@ -176,10 +176,13 @@ func (Unsupported) RetentionHolds(ctx) ([]fax.RetentionHold, error) {
 }
 func (Unsupported) PutRetentionHold(ctx, string, string) error { return errMissing }
 func (Unsupported) DropRetentionHold(ctx, string) error        { return errMissing }
-func (Unsupported) OwnNumbers(ctx) ([]fax.OwnNumber, error)    { return *new([]fax.OwnNumber), errMissing }
-func (Unsupported) PutRoutingRule(ctx, fax.RoutingRule) error  { return errMissing }
-func (Unsupported) MoveRoutingRule(ctx, string, int) error     { return errMissing }
-func (Unsupported) DropRoutingRule(ctx, string) error          { return errMissing }
+func (Unsupported) TrunkLessons(ctx) ([]fax.TrunkLesson, error) {
+	return *new([]fax.TrunkLesson), errMissing
+}
+func (Unsupported) OwnNumbers(ctx) ([]fax.OwnNumber, error)   { return *new([]fax.OwnNumber), errMissing }
+func (Unsupported) PutRoutingRule(ctx, fax.RoutingRule) error { return errMissing }
+func (Unsupported) MoveRoutingRule(ctx, string, int) error    { return errMissing }
+func (Unsupported) DropRoutingRule(ctx, string) error         { return errMissing }
 func (Unsupported) TestRouting(ctx, fax.RoutingCall) (fax.RoutingTest, error) {
 	return *new(fax.RoutingTest), errMissing
 }

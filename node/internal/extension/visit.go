@@ -164,6 +164,7 @@ type (
 		DropRetentionHold(ctx context.Context, id string) error
 	}
 	routing interface {
+		TrunkLessons(ctx context.Context) ([]fax.TrunkLesson, error)
 		OwnNumbers(ctx context.Context) ([]fax.OwnNumber, error)
 		RoutingRules(ctx context.Context) ([]fax.RoutingRule, error)
 		PutRoutingRule(ctx context.Context, rule fax.RoutingRule) error

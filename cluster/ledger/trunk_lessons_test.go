@@ -1,0 +1,38 @@
+package ledger
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/faxmesh/faxmesh/clientlib/fax"
+)
+
+func TestTrunkLessons(t *testing.T) {
+	l := fresh(t)
+	learn := func(subject, value string, at, until fax.Millis) fax.TrunkLesson {
+		lesson := fax.TrunkLesson{Trunk: "pbx", Topic: fax.LessonMedia, Subject: subject, Value: value, At: at, Until: until}
+		must(t, l, LearnTrunk{lesson})
+		return lesson
+	}
+	want := func(count int, first ...fax.TrunkLesson) {
+		t.Helper()
+		if got, err := l.TrunkLessons(); err != nil || len(got) != count || !slices.Equal(got[:len(first)], first) {
+			t.Fatalf("got %v, %v; want %d that start with %v", got, err, count, first)
+		}
+	}
+	general := learn("", "g711", 2, 9000)
+	learn("", "t38", 1, 9000) // merged late
+	want(1, general)
+	for i := range maxTrunkLessons {
+		learn(fmt.Sprint(i), "g711", 3, 1000)
+	}
+	want(maxTrunkLessons, general)
+	want(2, general, learn("7", "t38", 1000, 2000))
+
+	must(t, l, PutNode{Node: fax.Node{Name: "north", PeerAddr: "a:1", ClientAddr: "a:2", Fingerprint: strings.Repeat("a", 64)}})
+	must(t, l, SetTrunkLines{Node: "north", Lines: []TrunkLine{{Trunk: "pbx", Line: "line1", Channels: 1}}})
+	must(t, l, SetTrunkLines{Node: "north"})
+	want(0)
+}

@@ -1,0 +1,54 @@
+package node
+
+import (
+	"context"
+	"time"
+
+	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/cluster/ledger"
+	"github.com/faxmesh/faxmesh/cluster/pause"
+	"github.com/faxmesh/faxmesh/node/internal/lessons"
+	"github.com/faxmesh/faxmesh/node/linekind"
+)
+
+// Interval and timeout for storing the lessons of a trunk.
+const (
+	lessonInterval = time.Second
+	lessonTimeout  = 5 * time.Second
+)
+
+// learner is a trunk that learns from its calls and registrations.
+type learner interface {
+	linekind.Trunk
+	Lessons() *lessons.Cache
+}
+
+// loadLessons passes the ledger's lessons to a trunk, and returns those that only the trunk has.
+func (n *Node) loadLessons(t learner) []fax.TrunkLesson {
+	name := t.Info().Name
+	stored, _ := n.cluster.Ledger().LessonsOf(name) // the supervisor logs that the ledger is unreadable
+	return t.Lessons().Sync(name, fax.Fold(n.config().Cluster.Site), stored)
+}
+
+// shareLessons keeps the lessons of the open trunks in step with the ledger until ctx ends.
+func (s *trunkSet) shareLessons(ctx context.Context) {
+	for pause.For(ctx, lessonInterval) == nil {
+		for _, l := range s.parts.table.Load().lines {
+			if t, ok := l.Trunk.(learner); ok {
+				s.node.syncLessons(ctx, t)
+			}
+		}
+	}
+}
+
+func (n *Node) syncLessons(ctx context.Context, t learner) {
+	ctx, cancel := context.WithTimeout(ctx, lessonTimeout)
+	defer cancel()
+	for _, l := range n.loadLessons(t) {
+		// During an election or beside an older node, the lesson applies here and is stored later.
+		if r, err := n.cluster.Propose(ctx, ledger.LearnTrunk{Lesson: l}); err != nil || r.Err != nil {
+			return
+		}
+		t.Lessons().Saved(l)
+	}
+}

@@ -130,14 +130,14 @@ func (n *Node) listTrunks() ([]trunkstate.Trunk, error) {
 	stored, storedErr := n.StoredSettings()
 	nodes, nodesErr := n.cluster.Ledger().Nodes()
 	records, err := n.cluster.Ledger().Trunks()
-	c := trunkstate.Cluster{Settings: stored.Values, Nodes: nodes, Trunks: records, Lines: n.cluster.Presence().Lines()}
+	c := trunks.Inventory{Settings: stored.Values, Nodes: nodes, Trunks: records, Lines: n.cluster.Presence().Lines()}
 	return c.List(), cmp.Or(storedErr, nodesErr, err)
 }
 
-// afterTakeover applies trunkstate.AfterTakeover to lines.
+// afterTakeover applies trunks.AfterTakeover to lines.
 func (p *parts) afterTakeover(lines []fax.LineState) []fax.LineState {
 	records, _ := p.cluster.Ledger().Trunks() // sharedTrunks logs the error
-	return trunkstate.AfterTakeover(records, lines)
+	return trunks.AfterTakeover(records, lines)
 }
 
 // sharedTrunks returns the trunks that have more than one line.

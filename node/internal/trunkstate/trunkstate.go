@@ -1,15 +1,11 @@
-// Package trunkstate describes the cluster's SIP trunks, from the stored settings, the ledger and
-// the states of the lines.
+// Package trunkstate describes the cluster's SIP trunks to the front ends.
 package trunkstate
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/faxmesh/faxmesh/clientlib/calls"
 	"github.com/faxmesh/faxmesh/clientlib/fax"
-	"github.com/faxmesh/faxmesh/cluster/ledger"
-	"github.com/faxmesh/faxmesh/node/queue"
 )
 
 // State is the condition of a Trunk or a Server.
@@ -55,33 +51,8 @@ func (t Trunk) Survives(site string) bool {
 	})
 }
 
-// Cluster is the input of List.
-type Cluster struct {
-	Settings []ledger.SettingValue // sorted by Key
-	Nodes    []fax.Node
-	Trunks   []ledger.Trunk
-	Lines    []fax.LineState // of the live nodes
-}
-
-// List returns the trunks that servers run, followed by the unused ones.
-func (c Cluster) List() (all []Trunk) {
-	lines, used := fax.MergeChannels(c.Lines), map[account]bool{}
-	for _, record := range c.Trunks {
-		t := Trunk{Name: record.Name, Holder: record.Holder, State: Down}
-		for _, l := range record.Lines {
-			a := c.accountOf(l.Node, strings.ToUpper(l.Line))
-			if used[a] = true; t.Section == "" {
-				t.Section, t.Scope = a.section, a.scope
-			}
-			t.add(c.server(l, lines))
-		}
-		all = append(all, t)
-	}
-	return append(all, c.unused(used)...)
-}
-
-// add adds a server. A trunk has the state of its best server.
-func (t *Trunk) add(s Server) {
+// Add adds a server. A trunk has the state of its best server.
+func (t *Trunk) Add(s Server) {
 	t.Servers = append(t.Servers, s)
 	switch {
 	case s.State == Working, s.State == Suspect && t.State == Down:
@@ -89,41 +60,4 @@ func (t *Trunk) add(s Server) {
 	case t.State == Down && t.Fault == "":
 		t.Fault = s.Fault
 	}
-}
-
-func (c Cluster) server(l ledger.TrunkLine, lines []fax.LineState) Server {
-	s := Server{Node: l.Node, Site: c.siteOf(l.Node), Line: l.Line, State: Working}
-	switch i := slices.IndexFunc(lines, func(x fax.LineState) bool { return x.Node == l.Node && x.Name == l.Line }); {
-	case i < 0:
-		s.State = Unreachable
-	case lines[i].State == "down":
-		s.State, s.Fault = Down, lines[i].Fault
-	case lines[i].Fault == fax.FaultStandby:
-		s.State = Standby
-	case lines[i].Fault == queue.FaultSuspect:
-		s.State = Suspect
-	}
-	return s
-}
-
-// AfterTakeover returns lines as they will be once a node on standby has replaced each holder that
-// is lost or drained. A holder that reports a fault stays: a node that could do better would have
-// replaced it within seconds.
-func AfterTakeover(trunks []ledger.Trunk, lines []fax.LineState) []fax.LineState {
-	lines = slices.Clone(lines)
-	for _, t := range trunks {
-		stays := func(l fax.LineState) bool {
-			lost := l.State == "down" && (l.Fault == "" || l.Drained())
-			return l.Node == t.Holder && t.Has(l.Node, l.Name) && !lost
-		}
-		if slices.ContainsFunc(lines, stays) {
-			continue
-		}
-		for i, l := range lines {
-			if l.Fault == fax.FaultStandby && t.Has(l.Node, l.Name) {
-				lines[i].State, lines[i].Fault = "free", ""
-			}
-		}
-	}
-	return lines
 }

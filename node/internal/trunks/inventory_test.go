@@ -1,4 +1,4 @@
-package trunkstate
+package trunks
 
 import (
 	"fmt"
@@ -8,6 +8,7 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
 	"github.com/faxmesh/faxmesh/node/dialplan"
+	"github.com/faxmesh/faxmesh/node/internal/trunkstate"
 	"github.com/faxmesh/faxmesh/node/queue"
 )
 
@@ -36,7 +37,7 @@ func TestStoredAccounts(t *testing.T) {
 		{":SERVER=pbx :USER=1", nil, "1@pbx cluster unused"},
 		{"Bonn:SERVER=pbx", nil, "pbx site Bonn unused"},
 	} {
-		cluster := Cluster{Nodes: nodes, Trunks: c.trunks}
+		cluster := Inventory{Nodes: nodes, Trunks: c.trunks}
 		for s := range strings.FieldsSeq(c.stored) {
 			site, setting, _ := strings.Cut(s, ":")
 			key, value, _ := strings.Cut(setting, "=")
@@ -59,17 +60,17 @@ func TestHolderAndStandby(t *testing.T) {
 	}
 	for name, c := range map[string]struct {
 		lines []fax.LineState
-		state State
+		state trunkstate.State
 		dials string
 	}{
-		"working":      {holder("free", ""), Working, "north"},
-		"suspect":      {holder("free", queue.FaultSuspect), Suspect, "north"},
-		"lost":         {holder("", "")[1:], Down, "south"},
-		"assumed lost": {queue.Without(holder("free", queue.FaultSuspect), dialplan.Lines{Node: "north"}), Down, "south"},
-		"drained":      {holder("down", fax.FaultDrained), Down, "south"},
-		"no carrier":   {holder("down", "no response"), Down, "No line of the cluster works at the moment."},
+		"working":      {holder("free", ""), trunkstate.Working, "north"},
+		"suspect":      {holder("free", queue.FaultSuspect), trunkstate.Suspect, "north"},
+		"lost":         {holder("", "")[1:], trunkstate.Down, "south"},
+		"assumed lost": {queue.Without(holder("free", queue.FaultSuspect), dialplan.Lines{Node: "north"}), trunkstate.Down, "south"},
+		"drained":      {holder("down", fax.FaultDrained), trunkstate.Down, "south"},
+		"no carrier":   {holder("down", "no response"), trunkstate.Down, "No line of the cluster works at the moment."},
 	} {
-		if got := (Cluster{Nodes: nodes, Trunks: trunks, Lines: c.lines}).List()[0]; got.State != c.state || !got.Survives("Berlin") || got.Survives("Munich") != (c.state != Down) {
+		if got := (Inventory{Nodes: nodes, Trunks: trunks, Lines: c.lines}).List()[0]; got.State != c.state || !got.Survives("Berlin") || got.Survives("Munich") != (c.state != trunkstate.Down) {
 			t.Errorf("%s: %+v", name, got)
 		}
 		call := queue.TestNumber(1, dialplan.New(dialplan.Source{}), AfterTakeover(trunks, c.lines), "+4940555", "", "north", false).Call

@@ -241,15 +241,25 @@ func (s *callFixture) finishStep(t *testing.T) {
 }
 
 // pages downloads a fax from the node that neither sends nor receives.
-func (s *callFixture) pages(t *testing.T, id string) (all []*t4.Bitmap) {
+func (s *callFixture) pages(t *testing.T, id string) []*t4.Bitmap {
+	t.Helper()
+	return decodePages(t, fetchTIFF(t, s.client, id))
+}
+
+func fetchTIFF(t *testing.T, c *clientlib.Client, id string) []byte {
 	t.Helper()
 	ctx, cancel := requestContext(t)
 	defer cancel()
 	var file bytes.Buffer
-	if _, err := s.client.Fetch(ctx, id, &file); err != nil {
+	if _, err := c.Fetch(ctx, id, &file); err != nil {
 		t.Fatalf("fetch the pages of %s: %v", id, err)
 	}
-	doc, err := tiff.Open(bytes.NewReader(file.Bytes()), int64(file.Len()))
+	return file.Bytes()
+}
+
+func decodePages(t *testing.T, file []byte) (all []*t4.Bitmap) {
+	t.Helper()
+	doc, err := tiff.Open(bytes.NewReader(file), int64(len(file)))
 	if err != nil {
 		t.Fatal(err)
 	}

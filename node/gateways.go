@@ -52,7 +52,7 @@ func (n *Node) servePrinter(cfg Config, ln net.Listener, peers *peerGateways) (s
 		// empty hello selects the self-signed one.
 		selfSigned := n.webCertificate(filepath.Join(cfg.Cluster.Dir, "cluster", "ipp.pem"))
 		ln = tls.NewListener(ln, &tls.Config{GetCertificate: func(*tls.ClientHelloInfo) (*tls.Certificate, error) {
-			if configured := n.webFiles.current.Load(); configured != nil {
+			if configured := n.givenCertificate(); configured != nil {
 				return configured, nil
 			}
 			return selfSigned(&tls.ClientHelloInfo{})

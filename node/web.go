@@ -23,6 +23,8 @@ type Web struct {
 	Listen    string // host:port
 	Advertise string // host:port at which browsers reach the node, if different
 	URL       string // the public origin, such as https://fax.example; may be empty
+	// RedirectListen, if set, is the host:port that redirects plain HTTP to URL.
+	RedirectListen string
 	// Certificate is used on non-loopback addresses. If nil, browsers get a self-signed
 	// certificate and show a warning.
 	Certificate *tls.Certificate
@@ -60,7 +62,7 @@ func (n *Node) openWeb(cfg Config) error {
 	c.Health, c.Visitors = health{n}, cfg.Seating.Visitors != nil
 	browsers := openPoller(n, methodBrowsers, browsersPollInterval, n.failoverAddr)
 	c.Others = func() []web.Place { return webPlaces(n.cluster.Members(), n.cluster.Name(), browsers.of) }
-	tlsConfig := n.openWebTLS(cfg.Web.Certificate, filepath.Join(cfg.Cluster.Dir, "cluster"))
+	tlsConfig := n.openWebTLS(filepath.Join(cfg.Cluster.Dir, "cluster"))
 	n.whenListening(cfg.ClientNetwork, "WEB", cfg.Web.Listen, func(ln net.Listener) func() error {
 		if n.webAddr.Store(&boundAddr{cfg.Web.Listen, ln.Addr()}); n.servesHTTPS() {
 			c.TLS = tlsConfig
@@ -74,6 +76,9 @@ func (n *Node) openWeb(cfg Config) error {
 		n.log.Info("serving browsers", "address", n.WebAddress())
 		return s.Close
 	})
+	if cfg.Web.RedirectListen != "" {
+		n.openRedirect(cfg.ClientNetwork, cfg.Web.RedirectListen)
+	}
 	return nil
 }
 

@@ -73,16 +73,8 @@ func (f *certificateFiles) check() error {
 	return expiryWarning(f.certFile, f.current.Load().Leaf, time.Now())
 }
 
-// expiry returns when the certificate in use expires, or the zero time if there is none.
-func (f *certificateFiles) expiry() time.Time {
-	if c := f.current.Load(); c != nil {
-		return c.Leaf.NotAfter
-	}
-	return time.Time{}
-}
-
-// expiryWarning returns an error if leaf, which was read from file, needs to be replaced.
-func expiryWarning(file string, leaf *x509.Certificate, now time.Time) error {
+// expiryWarning returns an error if leaf, which was read from source, needs to be replaced.
+func expiryWarning(source string, leaf *x509.Certificate, now time.Time) error {
 	left, verb := leaf.NotAfter.Sub(now), "expires"
 	switch {
 	case left > min(leaf.NotAfter.Sub(leaf.NotBefore)/4, certificateWarning):
@@ -90,7 +82,7 @@ func expiryWarning(file string, leaf *x509.Certificate, now time.Time) error {
 	case left < 0:
 		verb = "expired"
 	}
-	return fmt.Errorf("the web certificate %s %s at %s; replace the file, which needs no restart", file, verb, leaf.NotAfter.Format(time.RFC3339))
+	return fmt.Errorf("the web certificate %s %s at %s; replace it, which needs no restart", source, verb, leaf.NotAfter.Format(time.RFC3339))
 }
 
 // watchWebCertificate calls check periodically, and logs its error and raises it as an alarm.

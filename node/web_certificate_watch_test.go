@@ -27,7 +27,7 @@ func TestCertificateFiles(t *testing.T) {
 			t.Fatalf("a missing file at the start must only fail the check: %v", err)
 		}
 		issue("first", 22*24*time.Hour)
-		n.watchWebCertificate(n.webFiles.check, n.webFiles.expiry)
+		n.watchWebCertificate(n.webFiles.check, func() time.Time { return n.webFiles.current.Load().Leaf.NotAfter })
 		expect := func(name, alarm string) {
 			t.Helper()
 			time.Sleep(certificateInterval)

@@ -14,7 +14,7 @@ import (
 type webTLS struct {
 	node  *Node
 	dir   string
-	local *tls.Config // with the certificate files, or else a self-signed certificate
+	local *tls.Config // with the given certificate, or else a self-signed certificate
 	acme  atomic.Pointer[acmeOrder]
 }
 
@@ -25,12 +25,12 @@ type acmeOrder struct {
 }
 
 // openWebTLS starts watching the web certificate and returns the TLS configuration.
-// fixed is Web.Certificate, and dir stores the certificates that the node obtains.
-func (n *Node) openWebTLS(fixed *tls.Certificate, dir string) *tls.Config {
+// dir stores the certificates that the node obtains.
+func (n *Node) openWebTLS(dir string) *tls.Config {
 	fallback := n.webCertificate(filepath.Join(dir, "web.pem"))
 	t := &webTLS{node: n, dir: dir, local: &tls.Config{MinVersion: tls.VersionTLS12, NextProtos: []string{"h2", "http/1.1"}}}
 	t.local.GetCertificate = func(hello *tls.ClientHelloInfo) (*tls.Certificate, error) {
-		if own := cmp.Or(n.webFiles.current.Load(), fixed); own != nil {
+		if own := n.givenCertificate(); own != nil {
 			return own, nil
 		}
 		return fallback(hello)
@@ -43,6 +43,11 @@ func (n *Node) openWebTLS(fixed *tls.Certificate, dir string) *tls.Config {
 	}
 	n.watchWebCertificate(t.check, t.expiry)
 	return t.local
+}
+
+// givenCertificate returns the web certificate from files or else from the settings, or nil.
+func (n *Node) givenCertificate() *tls.Certificate {
+	return cmp.Or(n.webFiles.current.Load(), cmp.Or(n.config().Web, &Web{}).Certificate)
 }
 
 // order returns the manager for [WEB] ACME, or nil if that is not set or HTTPS is not served.
@@ -62,6 +67,9 @@ func (t *webTLS) check() error {
 	if order := t.order(); order != nil {
 		return order.Check()
 	}
+	if c := t.node.givenCertificate(); c != nil && c.Leaf != nil && t.node.webSettings().CertificateFile == "" {
+		return expiryWarning("[WEB] CERTIFICATEPEM", c.Leaf, time.Now())
+	}
 	return t.node.webFiles.check()
 }
 
@@ -69,5 +77,8 @@ func (t *webTLS) expiry() time.Time {
 	if order := t.order(); order != nil {
 		return order.Expiry()
 	}
-	return t.node.webFiles.expiry()
+	if c := t.node.givenCertificate(); c != nil && c.Leaf != nil {
+		return c.Leaf.NotAfter
+	}
+	return time.Time{}
 }

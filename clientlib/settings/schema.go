@@ -21,7 +21,7 @@ const (
 	Address              // an IP address or host name without a port; empty means all addresses
 	HostPort             // host:port, or empty
 	Word                 // one of Words, case-insensitive
-	PEM                  // certificates in PEM format, or empty
+	PEM                  // certificates in PEM format, or empty; a secret also has the private key
 )
 
 // Scope is the part of a cluster that a setting describes.
@@ -142,6 +142,9 @@ func (k Key) Canonical(value string) (string, error) {
 		}
 		return value, checkHostPort(value)
 	case PEM:
+		if k.Secret {
+			return canonicalKeyPair(value)
+		}
 		return canonicalPEM(value)
 	case Word:
 		for _, word := range k.Words {

@@ -122,6 +122,9 @@ func (s *setup) file() (*settings.File, *settings.Values, error) {
 		return nil, nil, terminal.Usagef("--web-listen %q is not HOST:PORT", s.webListen)
 	}
 	layer = layer.Flag("WEB", "ADDRESS", cmp.Or(host, "0.0.0.0"), "web-listen").Flag("WEB", "PORT", port, "web-listen")
+	if port == "443" && !answers(net.JoinHostPort(host, "80")) {
+		layer = layer.Flag("WEB", "REDIRECTPORT", "80", "web-listen")
+	}
 	if values, err = s.resolve(layer); err != nil {
 		return nil, nil, err
 	}

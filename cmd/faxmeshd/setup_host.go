@@ -30,6 +30,16 @@ func defaultWebListen(v *settings.Values) string {
 	return net.JoinHostPort(v.Text("NETWORK", "SERVERTCPADDRESS"), port)
 }
 
+// answers reports whether a program on this machine listens at addr. Opening the port would not
+// tell, because that may need the service's privilege.
+func answers(addr string) bool {
+	conn, err := net.DialTimeout("tcp", addr, time.Second)
+	if err == nil {
+		conn.Close()
+	}
+	return err == nil
+}
+
 // checkHost returns an error if the new node could not open its ports.
 func (s *setup) checkHost(values *settings.Values) error {
 	listen := values.Server().Web.Listen

@@ -5,6 +5,7 @@ import (
 	"crypto/tls"
 	"fmt"
 	"log/slog"
+	"net"
 	"path/filepath"
 	"time"
 	_ "time/tzdata" // machines without the database of time zones
@@ -67,9 +68,20 @@ func (Machine) reading(cfg *node.Config, values *settings.Values) error {
 
 func (m Machine) web(cfg *node.Config, values *settings.Values) error {
 	w := values.Server().Web
-	if cfg.Web = nil; w.Listen != "" {
-		cfg.Web = &node.Web{Listen: w.Listen, Advertise: w.Advertise, URL: w.URL, ACME: w.ACME, Authority: w.Authority, Proxies: values.TrustedProxies(),
-			SendDelay: time.Duration(values.Int("WEB", "SENDDELAY")) * time.Second, CertificateFile: m.path(w.Certificate), KeyFile: m.path(w.Key)}
+	if cfg.Web = nil; w.Listen == "" {
+		return nil
+	}
+	cfg.Web = &node.Web{Listen: w.Listen, Advertise: w.Advertise, URL: w.URL, ACME: w.ACME, Authority: w.Authority, Proxies: values.TrustedProxies(),
+		SendDelay: time.Duration(values.Int("WEB", "SENDDELAY")) * time.Second, CertificateFile: m.path(w.Certificate), KeyFile: m.path(w.Key)}
+	if port := values.Text("WEB", "REDIRECTPORT"); port != "0" {
+		cfg.Web.RedirectListen = net.JoinHostPort(values.Text("WEB", "ADDRESS"), port)
+	}
+	if pair := []byte(values.Text("WEB", "CERTIFICATEPEM")); len(pair) > 0 {
+		certificate, err := tls.X509KeyPair(pair, pair)
+		if err != nil {
+			return fmt.Errorf("invalid setting [WEB] CERTIFICATEPEM: %w", err)
+		}
+		cfg.Web.Certificate = &certificate
 	}
 	return nil
 }

@@ -136,6 +136,7 @@ var webTopic = topic{
 	About: msg("Links in mails, certificates and single sign-on use this address."),
 	common: []commonKey{
 		{"URL", msg("Public URL"), msg("Such as https://fax.example.com.")},
+		{"CERTIFICATEPEM", msg("Certificate and private key"), msg("Paste the text of both PEM files. Without a certificate, browsers show a warning.")},
 		{"TRUSTEDPROXIES", msg("Reverse proxies"), msg("Their addresses or networks, separated by commas.")},
 	},
 }

@@ -1,7 +1,6 @@
 package sip
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -43,8 +42,7 @@ func Diagnose(ctx context.Context, cfg Config) []Finding {
 // Diagnose is like the function Diagnose for a Trunk that is in use. Its calls continue, and its
 // registration is renewed rather than removed.
 func (t *Trunk) Diagnose(ctx context.Context) []Finding {
-	ctx, cancel := context.WithTimeoutCause(ctx, pingTimeout,
-		fmt.Errorf("the SIP server %s does not respond; check its address, the transport and the firewall", cmp.Or(t.cfg.Proxy, t.cfg.Server)))
+	ctx, cancel := context.WithTimeoutCause(ctx, pingTimeout, t.cfg.errSilent())
 	defer cancel()
 	defer context.AfterFunc(t.closing, cancel)()
 	r := t.newRegistration()
@@ -67,7 +65,8 @@ func (t *Trunk) onStandby() bool {
 	return t.standby
 }
 
-// diagnose runs the checks. If the trunk is to be registered, it renews r.
+// diagnose runs the checks. If the trunk is to be registered, it renews r or, if r is nil, only
+// checks the account.
 func (t *Trunk) diagnose(ctx context.Context, r *registration) (findings []Finding) {
 	report := func(topic string, err error, format string, args ...any) bool {
 		f := Finding{topic, err == nil, fmt.Sprintf(format, args...)}
@@ -90,7 +89,14 @@ func (t *Trunk) diagnose(ctx context.Context, r *registration) (findings []Findi
 
 	var last *sipgo.Response // shows the address from which the server receives requests
 	var server hop
-	if cfg.Register && !t.onStandby() {
+	if cfg.Register && r == nil {
+		if last, server, err = t.queryAccount(ctx); !report("server", err, "%v responds", server) {
+			return findings
+		}
+		if findings = append(findings, checkAccount(cfg.User, server, last)); !last.IsSuccess() {
+			return findings
+		}
+	} else if cfg.Register && !t.onStandby() {
 		last, err = r.renew(ctx)
 		if last == nil {
 			report("server", err, "")

@@ -31,6 +31,8 @@ type Kind struct {
 	CheckFiles func(l settings.Line, o TrunkOpening) error
 	// Diagnose checks a trunk against its server, without placing a call. May be nil.
 	Diagnose func(ctx context.Context, l settings.Line, o TrunkOpening) []Check
+	// Probe is like Diagnose, but does not disturb an open trunk with the same account or port. May be nil.
+	Probe func(ctx context.Context, l settings.Line, o TrunkOpening) []Check
 	// Trouble explains a fault to the line's operator. fault is nil for a line that opens
 	// but fails on every use. May be nil.
 	Trouble func(fault error) string

@@ -24,7 +24,8 @@ var Kind = linekind.Kind{
 	LineKind:  settings.LineKind{Type: "sip", Keys: keys, Check: check},
 	Judge:     judge,
 	OpenTrunk: open,
-	Diagnose:  diagnose,
+	Diagnose:  diagnoseWith(sip.Diagnose),
+	Probe:     diagnoseWith(sip.Probe),
 	CheckFiles: func(l settings.Line, o linekind.TrunkOpening) error {
 		_, _, err := configure(l, o)
 		return err
@@ -72,12 +73,14 @@ func configure(l settings.Line, o linekind.TrunkOpening) (cfg sip.Config, own bl
 	return cfg, own, inSection(l, err)
 }
 
-func diagnose(ctx context.Context, l settings.Line, o linekind.TrunkOpening) []linekind.Check {
-	cfg, _, err := configure(l, o)
-	if err != nil {
-		return []linekind.Check{{Topic: "settings", Text: err.Error()}}
+func diagnoseWith(run func(context.Context, sip.Config) []sip.Finding) func(context.Context, settings.Line, linekind.TrunkOpening) []linekind.Check {
+	return func(ctx context.Context, l settings.Line, o linekind.TrunkOpening) []linekind.Check {
+		cfg, _, err := configure(l, o)
+		if err != nil {
+			return []linekind.Check{{Topic: "settings", Text: err.Error()}}
+		}
+		return checksOf(run(ctx, cfg))
 	}
-	return checksOf(sip.Diagnose(ctx, cfg))
 }
 
 // Diagnose implements linekind.Diagnoser.

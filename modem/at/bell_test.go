@@ -63,6 +63,8 @@ func TestBell(t *testing.T) {
 		"caller with every ring":         {3, "1 RING; 1 NMBR=0301; 0 NAME=SMITH; 5 RING; 1 NMBR=0301; 5 RING", 13, Incoming{Caller: "0301", Name: "SMITH"}},
 		"a number, then none":            {0, "1 RING; 1 NMBR=0301; 0 NMBR=O; 5 RING", 7, Incoming{Caller: "0301"}},
 		"dialable number":                {0, "1 RING; 1 NAME = O; 0 DDN_NMBR= 5550101; 5 RING", 7, Incoming{Caller: "5550101"}},
+		"iaxmodem":                       {0, "1 RING; 1 NAME=<NONE>; 0 NMBR=0301; 0 ANID=<NONE>; 0 NDID=<NONE>; 5 RING", 7, Incoming{Caller: "0301"}},
+		"billing number":                 {0, "1 RING; 1 NMBR=0301; 0 ANID=0300; 5 RING", 7, Incoming{Caller: "0301"}},
 		"both numbers":                   {0, "1 RING; 1 NMBR=4185550101; 0 DDN_NMBR= 5550101; 5 RING", 7, Incoming{Caller: "4185550101"}},
 		"one ring":                       {1, "1 RING", 5, Incoming{}},
 		"one ring, the caller told":      {1, "1 RING; 1 NMBR=0301", 2.5, Incoming{Caller: "0301"}},

@@ -19,13 +19,13 @@ func (c *Incoming) identify(text string) (field, caller bool) {
 	value := strings.Trim(strings.TrimSpace(text[i+1:]), `"`)
 	value = strings.ToValidUTF8(value[:min(len(value), maxCaller)], "?")
 	switch strings.ToUpper(strings.TrimSpace(text[:i])) {
-	case "NMBR", "NBR", "ANID", "CID", "CALLERID", "CALLER NUMBER", "CALLER'S NUMBER", "+CLIP":
+	case "NMBR", "NBR", "CID", "CALLERID", "CALLER NUMBER", "CALLER'S NUMBER", "+CLIP":
 		number, _, _ := strings.Cut(value, `"`) // +CLIP: "0301",129
 		if !withheld(number) {
 			c.Caller = number
 		}
 		return true, true
-	case "DDN_NMBR", "DDN": // the caller's dialable directory number, sent in Canada instead of NMBR
+	case "DDN_NMBR", "DDN", "ANID": // the dialable number, sent in Canada instead of NMBR, and the billing number
 		if c.Caller == "" && !withheld(value) {
 			c.Caller = value
 		}
@@ -35,7 +35,9 @@ func (c *Incoming) identify(text string) (field, caller bool) {
 			c.Name = value
 		}
 	case "NDID", "DNIS", "DID", "DAD", "CALLED NUMBER":
-		c.Called = value
+		if !withheld(value) {
+			c.Called = value
+		}
 	default:
 		return false, false
 	}
@@ -58,8 +60,8 @@ func inwardDigits(text string) (called string, ok bool) {
 
 // withheld reports whether a caller ID value means private or unavailable.
 func withheld(value string) bool {
-	switch strings.ToUpper(value) {
-	case "", "P", "O", "PRIVATE", "OUT OF AREA", "OUT-OF-AREA", "UNAVAILABLE", "UNKNOWN", "ANONYMOUS", "BLOCKED":
+	switch strings.ToUpper(strings.Trim(value, "<>")) { // iaxmodem sends <NONE>
+	case "", "NONE", "P", "O", "PRIVATE", "OUT OF AREA", "OUT-OF-AREA", "UNAVAILABLE", "UNKNOWN", "ANONYMOUS", "BLOCKED":
 		return true
 	}
 	return false

@@ -139,7 +139,7 @@ func (r *ring) answer(ctx context.Context, mode Mode) (*call, error) {
 		return nil, &status.Error{Code: status.LineDropped, Cause: errors.New("the caller hung up before the call was answered")}
 	}
 	t, peer := r.trunk, source(r.Request)
-	local, err := t.endpoint.localAddr(ctx, peer)
+	local, err := t.announcedAddr(ctx, peer)
 	var c *call
 	if err == nil {
 		c, err = t.newCall(acceptedDialog(r.Request, r.localTag), false, mode)
@@ -228,7 +228,7 @@ func (c *call) prepareReply(in incoming) (r reply, err error) {
 // sendReply adds the local Contact to a reply and sends it.
 func (c *call) sendReply(r reply) error {
 	from := source(r.in.Request)
-	local, err := c.trunk.endpoint.localAddr(c.ctx, from)
+	local, err := c.trunk.announcedAddr(c.ctx, from)
 	if err == nil {
 		r.res.AppendHeader(header("Contact", "<%s>", c.trunk.contact(from, local)))
 		err = r.in.tx.Respond(r.res)

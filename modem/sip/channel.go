@@ -42,6 +42,8 @@ type CallInfo struct {
 	// T38Failed reports whether the fax was left with G.711 by an attempt at T.38: the peer
 	// returned to audio, or the training never took place after T.38 had been offered to it.
 	T38Failed bool
+	// Trained reports whether fax signals passed in both directions.
+	Trained bool
 	// Response is the final SIP response to the first INVITE, or 0 if there was none.
 	Response int
 	// The numbers of media packets in both modes. Lost excludes Recovered.
@@ -175,7 +177,7 @@ func (ch *Channel) LastCall() CallInfo {
 	defer c.mu.Unlock()
 	return CallInfo{
 		T38: s.FaxInT38, T38Failed: !s.FaxInT38 && (s.LeftT38 || c.askedT38 && !s.Trained()),
-		Response: c.response, Jitter: s.Audio.Jitter, Recovered: s.Image.Recovered,
+		Trained: s.Trained(), Response: c.response, Jitter: s.Audio.Jitter, Recovered: s.Image.Recovered,
 		Sent: s.Audio.Sent + s.Image.Sent, Received: s.Audio.Received + s.Image.Received, Lost: s.Audio.Lost + s.Image.Lost,
 	}
 }

@@ -43,7 +43,8 @@ const (
 type Encryption uint8
 
 const (
-	// SRTPAccept offers plain RTP and accepts SRTP where the peer offers it.
+	// SRTPAccept offers plain RTP and accepts SRTP where the peer offers it. With TLS, it offers
+	// SRTP if plain RTP is refused.
 	SRTPAccept Encryption = iota
 	// SRTPOffer offers SRTP. It still accepts plain RTP and T.38, which is never encrypted.
 	SRTPOffer
@@ -97,7 +98,10 @@ type Config struct {
 	// Listen is the local address for SIP. Without an address all addresses are used, and
 	// with port 0 the operating system chooses the port.
 	Listen netip.AddrPort
-	// Advertise is the public address to put into SIP and SDP behind NAT.
+	// AnyPort lets the operating system choose the port if that of Listen is taken, or is the server's own.
+	AnyPort bool
+	// Advertise is the public address to put into SIP and SDP behind NAT. Without it, a Trunk that
+	// registers announces the address that its server reports.
 	Advertise netip.Addr
 	// MinPort and MaxPort are the port range for media, of which each call takes one even
 	// port. If both are 0, the operating system chooses the ports.
@@ -155,6 +159,8 @@ type Config struct {
 	NoChannel func() Refusal
 	// Journal stores the dialogs of running calls. It may be nil.
 	Journal Journal
+	// Memory stores the lessons of the Trunk. If it is nil, they end with the Trunk.
+	Memory Memory
 	// OnState is called when the State changes, by one goroutine at a time. It may be nil.
 	OnState func(State)
 	// Log receives diagnostic messages. It may be nil.
@@ -211,6 +217,9 @@ func (c Config) withDefaults() Config {
 	c.DialTimeout = cmp.Or(c.DialTimeout, time.Minute)
 	c.SessionExpiry = cmp.Or(c.SessionExpiry, 30*time.Minute)
 	c.Log = cmp.Or(c.Log, slog.New(slog.DiscardHandler))
+	if c.Memory == nil {
+		c.Memory = newPrivateMemory()
+	}
 	if c.CallerIDHeader = cmp.Or(c.CallerIDHeader, From); c.FromUser != "" && c.CallerIDHeader == From {
 		c.CallerIDHeader = Preferred
 	}

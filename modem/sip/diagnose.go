@@ -118,7 +118,7 @@ func (t *Trunk) diagnose(ctx context.Context, r *registration) (findings []Findi
 		}
 	}
 	if local, err := t.endpoint.localAddr(ctx, server); err == nil && last != nil {
-		findings = append(findings, checkNAT(local.Addr(), last, cfg.Register && !cfg.Advertise.IsValid()))
+		findings = append(findings, checkNAT(local.Addr(), last, cfg.learnsAddress()))
 	}
 	if cfg.SRTP == SRTPRequire && server.transport != TLS {
 		findings = append(findings, Finding{"encryption", false, keysInClear + "; use TLS as the transport"})
@@ -127,16 +127,14 @@ func (t *Trunk) diagnose(ctx context.Context, r *registration) (findings []Findi
 }
 
 // checkNAT compares the address that the trunk announces with the source address that the server
-// reports in res. A mismatch fails the check, unless the announced address is private and
-// tolerated is true.
-func checkNAT(announced netip.Addr, res *sipgo.Response, tolerated bool) Finding {
-	seen, err := netip.ParseAddr(strings.Trim(param(value(res, "Via"), "received"), "[]"))
+// reports in res. A mismatch fails the check, unless the trunk learns its address.
+func checkNAT(announced netip.Addr, res *sipgo.Response, learns bool) Finding {
+	seen := reportedSource(res).Addr()
 	switch {
-	case err != nil || seen.Unmap() == announced:
+	case !seen.IsValid() || seen == announced:
 		return Finding{"NAT", true, fmt.Sprintf("the server sees this machine at %v, as announced", announced)}
-	case tolerated && announced.IsPrivate():
-		return Finding{"NAT", true, fmt.Sprintf("this machine (%v) is behind NAT, which most registrars handle; "+
-			"if calls fail or have no audio, advertise %v and forward the SIP and media ports", announced, seen)}
+	case learns && translates(announced, seen):
+		return Finding{"NAT", true, fmt.Sprintf("this machine (%v) is behind NAT, and announces the public address %v", announced, seen)}
 	}
 	return Finding{"NAT", false, fmt.Sprintf("the trunk announces %v, but the server sees %v; advertise %[2]v and forward the SIP and media ports to this machine", announced, seen)}
 }

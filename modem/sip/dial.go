@@ -3,7 +3,6 @@ package sip
 import (
 	"cmp"
 	"context"
-	"crypto/rand"
 	"errors"
 	"fmt"
 	"strings"
@@ -26,6 +25,8 @@ type dialer struct {
 
 	proceeding bool // the current server has responded
 	t38        bool // the offer is of T.38
+	triedSRTP  bool // both plain RTP and SRTP have been offered to the current server
+	trial      fromTrial
 }
 
 // newOutgoing prepares a call to number. Errors are *status.Error.
@@ -40,7 +41,7 @@ func (t *Trunk) newOutgoing(number string, opt CallOptions) (*dialer, error) {
 	if !ok {
 		callerID, _ = dialString(t.cfg.CallerID)
 	}
-	from, identity := t.cfg.identity(callerID, t.accountInFrom.Load())
+	from, identity := t.cfg.identity(callerID, false)
 	target := t.cfg.numberURI(called)
 	c, err := t.newCall(newDialog(from, "<"+target+">", target), true, opt.Mode)
 	if err != nil {
@@ -55,6 +56,8 @@ func (d *dialer) dial(ctx context.Context) error {
 	ringing, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
 	defer context.AfterFunc(d.ctx, func() { cancel(context.Cause(d.ctx)) })()
+	d.chooseFrom(ringing)
+	defer d.trial.done()
 	defer time.AfterFunc(d.trunk.cfg.RingTimeout, func() { cancel(errRingTimeout) }).Stop()
 
 	d.beginOffer(func() []byte { return []byte{} }) // makes the peer's requests wait for establish
@@ -82,8 +85,8 @@ func (d *dialer) dial(ctx context.Context) error {
 // invite sends the INVITE to one server. It retries with a changed request if the server
 // redirects it, demands a longer session interval, or rejects T.38, SRTP or the From header.
 func (d *dialer) invite(ctx context.Context, to hop, patience time.Duration) (*sipgo.Response, error) {
-	d.proceeding = false
-	local, err := d.trunk.endpoint.localAddr(ctx, to)
+	d.proceeding, d.triedSRTP = false, false
+	local, err := d.trunk.announcedAddr(ctx, to)
 	if err != nil {
 		return nil, err
 	}
@@ -94,15 +97,19 @@ func (d *dialer) invite(ctx context.Context, to hop, patience time.Duration) (*s
 	d.negotiator = d.newNegotiator(local.Addr())
 	d.t38 = d.mode == T38First && d.allowedModes().T38
 	d.mu.Unlock()
-	fromChallenged := false // the credentials were rejected with the caller ID in From
 	for attempt := 1; ; attempt++ {
 		offer := d.negotiator.OfferAudio
 		if d.t38 {
 			offer = d.negotiator.OfferT38
 		}
+		authenticated := false
 		res, err := d.do(ctx, request{
 			method: sipgo.INVITE, headers: append(d.sessionHeaders(), d.identity...), body: offer(),
-			patience: patience, provisional: func() { d.proceeding = true },
+			patience: patience, authenticating: func() { authenticated = true },
+			provisional: func() {
+				d.proceeding = true
+				d.learnFrom(nil)
+			},
 		})
 		if err != nil && ctx.Err() == nil {
 			d.trunk.suspectServer()
@@ -117,13 +124,11 @@ func (d *dialer) invite(ctx context.Context, to hop, patience time.Duration) (*s
 		case refusesMedia(res):
 			again = d.fallBack()
 		case outcome(res, d.rang) == status.TrunkRefused && (challenged(res) || !d.proceeding): // nobody is called twice
-			if again = d.moveAccountToFrom(); again {
-				fromChallenged = challenged(res)
-			}
+			again = d.retryFrom(res, authenticated)
 		}
 		d.mu.Unlock()
-		if fromChallenged && !again && !outcome(res, d.hasRung()).TrunkFault() && !d.trunk.accountInFrom.Swap(true) {
-			d.trunk.cfg.Log.Info("the SIP server wants the account in From, so the caller ID is now sent in " + string(Preferred))
+		if !again {
+			d.learnFrom(res)
 		}
 		if !again || attempt == maxOffers {
 			return res, nil
@@ -131,31 +136,23 @@ func (d *dialer) invite(ctx context.Context, to hop, patience time.Duration) (*s
 	}
 }
 
-// fallBack gives up T.38 for the next offer, or else optional SRTP. It reports false if the last
-// offer had neither. d.mu must be held.
+// fallBack gives up T.38 for the next offer, or else changes between SRTP and plain RTP. It reports
+// false if nothing is left to try. d.mu must be held.
 func (d *dialer) fallBack() bool {
 	switch {
 	case d.t38:
 		d.t38 = false
+	case d.triedSRTP:
+		return false
+	case d.dialog.Transport == TLS && !d.rang && d.negotiator.AddSRTP():
+		d.triedSRTP = true
+		d.media.Remarkf("SIP: plain audio was refused, so SRTP is offered")
 	case d.negotiator.DropSRTP():
+		d.triedSRTP = true
 		d.media.Remarkf("SIP: SRTP was refused, so plain audio is offered")
 	default:
 		return false
 	}
-	return true
-}
-
-// moveAccountToFrom puts the account into the From header of the next INVITE, in place of the
-// caller ID, and reports whether that is a change. Kamailio, Asterisk and some carriers identify
-// the account by that header. d.mu must be held.
-func (d *dialer) moveAccountToFrom() bool {
-	from, identity := d.trunk.cfg.identity(d.callerID, true)
-	local := from + ";tag=" + d.dialog.ID()
-	if d.trunk.cfg.User == "" || local == d.dialog.Local {
-		return false
-	}
-	d.media.Remarkf("SIP: trying again with the account in From")
-	d.dialog.CallID, d.dialog.Local, d.identity, d.proceeding = rand.Text(), local, identity, false
 	return true
 }
 

@@ -49,16 +49,36 @@ type endpoint struct {
 
 // listen binds the sockets that cfg needs. Only addresses that pass admit can reach them.
 func listen(cfg *Config, admit func(netip.Addr) bool) (e *endpoint, err error) {
+	addr, anyPort := cfg.Listen, netip.AddrPortFrom(cfg.Listen.Addr(), 0)
+	if cfg.AnyPort && cfg.takesServerPort() {
+		addr = anyPort
+	}
 	for range 10 { // the system may choose a UDP port that is taken for TCP
-		e = &endpoint{cfg: cfg, addr: cfg.Listen}
+		e = &endpoint{cfg: cfg, addr: addr}
 		if err = e.bind(admit); err == nil {
 			return e, nil
 		}
-		if e.closeSockets(); cfg.Listen.Port() != 0 {
+		if e.closeSockets(); addr != anyPort && !cfg.AnyPort {
 			break
 		}
+		addr = anyPort
 	}
 	return nil, fmt.Errorf("the SIP port cannot be opened (%w); choose another local address or port", err)
+}
+
+// takesServerPort reports whether Listen would keep a server on this machine from starting.
+func (c *Config) takesServerPort() bool {
+	host, port, _ := splitHost(cmp.Or(c.Proxy, c.Server))
+	server, _ := netip.ParseAddr(host)
+	if cmp.Or(port, c.Transport.defaultPort()) != c.Listen.Port() {
+		return false
+	} else if bound := c.Listen.Addr(); bound.IsValid() && !bound.IsUnspecified() {
+		return bound == server
+	} else if !server.IsValid() {
+		return host == "localhost"
+	}
+	local, _ := sourceAddr(netip.AddrPortFrom(server, c.Listen.Port()))
+	return server.IsLoopback() || local == server
 }
 
 func (e *endpoint) bind(admit func(netip.Addr) bool) error {

@@ -15,13 +15,16 @@ const (
 	pingInterval = 25 * time.Second
 	// pingTimeout is how long the last server has to respond to OPTIONS.
 	pingTimeout = 16 * time.Second
-	// connectionPoll is the interval at which a registered connection is checked for closure.
+	// connectionPoll is the interval at which a registered connection is checked for closure,
+	// and the Memory for the contacts of other holders.
 	connectionPoll = 2 * time.Second
 
 	// The pause after a failed check doubles up to a limit. It is longer after a refusal,
 	// because servers lock accounts that keep trying.
 	firstRetry, lastRetry               = 2 * time.Second, 30 * time.Second
 	firstRefusedRetry, lastRefusedRetry = 30 * time.Second, 10 * time.Minute
+	// occupiedDoublings lengthens the pause while queries show when to retry.
+	occupiedDoublings = 4
 )
 
 // ErrStarting is State.Err until the first check of the server has finished.
@@ -105,16 +108,19 @@ func (t *Trunk) keepRegistered(ctx context.Context, r *registration) {
 		switch {
 		case ctx.Err() != nil:
 		case err != nil:
-			t.setState(State{Err: err})
-			sleep(ctx, retryPause(failures, res))
+			t.backOff(ctx, r, failures, res, err)
 			failures++
 		default:
 			failures = 0
 			t.setState(State{Up: true, Registered: true, Server: r.server.String()})
-			valid, cancel := context.WithTimeout(ctx, r.granted/2)
+			refresh := r.granted / 2
+			if m := t.nat.Load(); t.cfg.NoPing && m != nil && m.public != m.local { // nothing else keeps the NAT open
+				refresh = min(refresh, pingInterval)
+			}
+			valid, cancel := context.WithTimeout(ctx, refresh)
 			began := time.Now()
-			t.watch(valid, r.server)
-			if doubts++; time.Since(began) > lastRetry {
+			t.watch(valid, r)
+			if doubts++; valid.Err() != nil || time.Since(began) > lastRetry {
 				doubts = 0
 			} else { // do not flood a server that closes every connection
 				sleep(valid, retryPause(doubts-1, nil))
@@ -124,20 +130,51 @@ func (t *Trunk) keepRegistered(ctx context.Context, r *registration) {
 	}
 }
 
+// backOff publishes the failure of a registration, and waits until another attempt is due or the
+// contact that was in the way has gone. res is the server's refusal, or nil.
+func (t *Trunk) backOff(ctx context.Context, r *registration, failures int, res *sipgo.Response, err error) {
+	began := time.Now()
+	var rivals []string
+	if errors.Is(err, ErrUnregistered) && value(res, "Retry-After") == "" {
+		rivals = r.rivals(ctx)
+	}
+	if len(rivals) > 0 {
+		uri, _ := addressURI(rivals[0]) // the parser has accepted it
+		err = r.refusal(res, fmt.Sprintf("the password is correct, but the account is registered at %s; if that is no node of this cluster, remove that device or allow more contacts", printable(uri.Host)))
+		failures += occupiedDoublings
+	}
+	t.setState(State{Err: err})
+	waiting, cancel := context.WithDeadline(ctx, began.Add(retryPause(failures, res)))
+	defer cancel()
+	for queried := began; sleep(waiting, connectionPoll) && (res == nil || !r.outdated()); {
+		if len(rivals) > 0 && time.Since(queried) >= pingInterval {
+			if queried = time.Now(); len(r.rivals(ctx)) < len(rivals) {
+				return
+			}
+		}
+	}
+}
+
 // watch sends keep-alives to the registrar. It returns when ctx ends or the registration may be
-// lost: the connection has closed, or the server has stopped responding.
-func (t *Trunk) watch(ctx context.Context, server hop) {
-	conn, responds := t.endpoint.connection(server), false
+// lost: the connection has closed, the server has stopped responding, the public address has
+// changed, or another holder has registered.
+func (t *Trunk) watch(ctx context.Context, r *registration) {
+	server := r.server
+	conn := t.endpoint.connection(server)
+	var last *sipgo.Response // some servers never respond to OPTIONS
 	for due := time.Now(); ; {
 		if !t.cfg.NoPing && !time.Now().Before(due) {
 			due = time.Now().Add(pingInterval)
-			_, err := t.do(ctx, t.ping(server, pingTimeout))
-			if err != nil && responds { // some servers never respond to OPTIONS
+			res, err := t.do(ctx, t.ping(server, pingTimeout))
+			if last != nil && errors.Is(err, errNoResponse) {
+				t.setState(State{Err: unreachable(server, err)})
+			}
+			if last != nil && (err != nil || reportedSource(res) != reportedSource(last)) {
 				return
 			}
-			responds = err == nil
+			last = res
 		}
-		if !sleep(ctx, connectionPoll) || server.transport != UDP && (conn == nil || t.endpoint.connection(server) != conn) {
+		if !sleep(ctx, connectionPoll) || r.outdated() || server.transport != UDP && (conn == nil || t.endpoint.connection(server) != conn) {
 			return
 		}
 		select {
@@ -193,6 +230,7 @@ func (t *Trunk) findServer(ctx context.Context) (hop, error) {
 		return server, fmt.Errorf("the SIP server %v is out of service (%s); %s", server, statusLine(res), remedy(res.StatusCode))
 	}
 	t.prefer(server)
+	t.learnAddress(ctx, server, res)
 	return server, nil
 }
 

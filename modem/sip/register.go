@@ -3,7 +3,10 @@ package sip
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
+	"maps"
+	"slices"
 	"strings"
 	"time"
 
@@ -14,7 +17,9 @@ import (
 const minExpiry = 10 * time.Second
 
 // registration is the binding of the trunk's contact at the registrar (RFC 3261 section 10).
-// Other contacts of the account, such as another node's, are never touched.
+//
+// The contacts in the Memory are those of earlier holders. Each is withdrawn once and then forgotten,
+// and no other contact is touched. So two holders that are cut off from each other do not fight.
 type registration struct {
 	trunk  *Trunk
 	dialog Dialog
@@ -22,9 +27,12 @@ type registration struct {
 	// contact is the URI that the server may hold, or "". It is set before the response
 	// arrives, so that an interrupted REGISTER is undone too.
 	contact string
+	// known holds the contacts in the Memory as of the last REGISTER.
+	known map[string]string
 
 	server  hop
 	granted time.Duration
+	noQuery bool // the server has refused to list its contacts since the last success
 }
 
 func (t *Trunk) newRegistration() *registration {
@@ -39,6 +47,12 @@ func (r *registration) renew(ctx context.Context) (*sipgo.Response, error) {
 		res, err := r.bind(ctx, to, patience)
 		if err == nil && res.StatusCode == sipgo.StatusIntervalToBrief && seconds(value(res, "Min-Expires")) > r.expiry {
 			r.expiry = seconds(value(res, "Min-Expires"))
+			res, err = r.bind(ctx, to, patience)
+		}
+		if err == nil && r.trunk.learnAddress(ctx, to, res) && !challenged(res) {
+			res, err = r.bind(ctx, to, patience)
+		}
+		if err == nil && res.IsClientError() && refusesContact(res) && r.withdrawSingly(ctx) {
 			return r.bind(ctx, to, patience)
 		}
 		return res, err
@@ -46,53 +60,132 @@ func (r *registration) renew(ctx context.Context) (*sipgo.Response, error) {
 	if err != nil {
 		return nil, err
 	}
-	if !res.IsSuccess() {
-		return res, fmt.Errorf("the SIP server %v refused the registration of %s with %s; %s", server, r.trunk.cfg.User, statusLine(res), remedy(res.StatusCode))
+	if r.server = server; !res.IsSuccess() {
+		return res, r.refusal(res, remedy(res.StatusCode))
 	}
-	r.server, r.granted = server, max(grantedExpiry(res, r.contact, r.expiry), minExpiry)
+	r.granted, r.noQuery = max(grantedExpiry(res, r.contact, r.expiry), minExpiry), false
 	r.trunk.prefer(server)
 	return res, nil
 }
 
-// bind sends one REGISTER. If the local address has changed, the same request removes the old
-// contact.
+// refusesContact reports whether the error response res may concern the contact rather than the account.
+func refusesContact(res *sipgo.Response) bool {
+	return !challenged(res) && res.StatusCode != sipgo.StatusNotFound
+}
+
+func (r *registration) refusal(res *sipgo.Response, advice string) error {
+	err := fmt.Errorf("the SIP server %v %w of %s with %s; %s", r.server, ErrUnregistered, r.trunk.cfg.User, statusLine(res), advice)
+	if !refusesContact(res) {
+		return errors.New(err.Error())
+	}
+	return err
+}
+
+// bind registers the trunk's contact, and withdraws the earlier ones in the same request.
 func (r *registration) bind(ctx context.Context, to hop, patience time.Duration) (*sipgo.Response, error) {
-	local, err := r.trunk.endpoint.localAddr(ctx, to)
+	local, err := r.trunk.announcedAddr(ctx, to)
 	if err != nil {
 		return nil, err
 	}
-	contact := r.trunk.contact(to, local)
-	headers := []sipgo.Header{header("Contact", "<%s>", contact), header("Expires", "%.0f", r.expiry.Seconds()), header("Allow", allowedMethods)}
-	if r.contact != "" && r.contact != contact {
-		headers = append(headers, header("Contact", "<%s>;expires=0", r.contact))
+	r.contact, r.known = r.trunk.contact(to, local), r.trunk.cfg.Memory.Recall(topicContact)
+	plain := request{method: sipgo.REGISTER, next: r.dialog.next, patience: patience,
+		headers: []sipgo.Header{header("Contact", "<%s>", r.contact), header("Expires", "%.0f", r.expiry.Seconds()), header("Allow", allowedMethods)}}
+	combined, earlier := plain, r.earlier()
+	for _, contact := range earlier {
+		combined.headers = append(combined.headers, header("Contact", "<%s>;expires=0", contact))
 	}
 	r.dialog.via(to)
-	res, err := r.trunk.check(ctx, request{method: sipgo.REGISTER, next: r.dialog.next, headers: headers, patience: patience}, to)
-	if r.contact == "" || err == nil && res.IsSuccess() {
-		r.contact = contact
+	res, err := r.trunk.check(ctx, combined, to)
+	if err != nil || !res.IsSuccess() {
+		return res, err
 	}
-	return res, err
+	for _, contact := range earlier {
+		r.note(contact, "")
+	}
+	r.note(r.contact, contactRegistered)
+	if len(earlier) > 0 && len(bindings(res)) == 0 { // a NAT helper may have rewritten all contacts alike
+		return r.trunk.check(ctx, plain, to)
+	}
+	return res, nil
 }
 
-// remove withdraws the contact. If that fails, the binding expires by itself.
-func (r *registration) remove(ctx context.Context) {
-	if r.contact == "" {
-		return
+// earlier returns the contacts to withdraw.
+func (r *registration) earlier() []string {
+	return slices.DeleteFunc(slices.Sorted(maps.Keys(r.known)), func(contact string) bool { return contact == r.contact })
+}
+
+func (r *registration) note(contact, state string) {
+	r.trunk.cfg.Memory.Learn(topicContact, contact, state, registrationMemory)
+	if r.known[contact] = state; state == "" {
+		delete(r.known, contact)
 	}
+}
+
+// outdated reports whether another holder is known to have changed the bindings since the last REGISTER.
+func (r *registration) outdated() bool {
+	return !maps.Equal(r.known, r.trunk.cfg.Memory.Recall(topicContact))
+}
+
+// withdrawSingly withdraws the earlier contacts from a server that takes one contact in a request.
+// It reports whether there were any.
+func (r *registration) withdrawSingly(ctx context.Context) bool {
+	earlier := r.earlier()
+	for _, contact := range earlier {
+		r.withdraw(ctx, contact)
+		r.note(contact, "")
+	}
+	return len(earlier) > 0
+}
+
+// withdraw removes a binding. If that fails, it expires by itself.
+func (r *registration) withdraw(ctx context.Context, contact string) {
 	ctx, cancel := context.WithTimeout(ctx, closeTimeout)
 	defer cancel()
-	r.trunk.do(ctx, request{method: sipgo.REGISTER, next: r.dialog.next, headers: []sipgo.Header{header("Contact", "<%s>", r.contact), header("Expires", "0")}})
-	r.contact = ""
+	r.trunk.do(ctx, request{method: sipgo.REGISTER, next: r.dialog.next, headers: []sipgo.Header{header("Contact", "<%s>", contact), header("Expires", "0")}})
+}
+
+// remove withdraws the trunk's contact. The note of that makes a holder whom it displaced register again.
+func (r *registration) remove(ctx context.Context) {
+	if r.contact != "" {
+		r.withdraw(ctx, r.contact)
+		r.note(r.contact, contactReleased)
+		r.contact = ""
+	}
+}
+
+// rivals returns the other contacts that the server holds for the account, if it lists them. Unlike
+// a refused REGISTER, the query does not count towards locking the account.
+func (r *registration) rivals(ctx context.Context) []string {
+	if r.noQuery {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, failoverTimeout)
+	defer cancel()
+	res, err := r.trunk.do(ctx, request{method: sipgo.REGISTER, next: r.dialog.next})
+	if r.noQuery = err == nil && !res.IsSuccess(); err != nil || r.noQuery {
+		return nil
+	}
+	return slices.DeleteFunc(bindings(res), func(v string) bool { return namesContact(v, r.contact) })
+}
+
+// bindings returns the live contacts in a response to REGISTER.
+func bindings(res *sipgo.Response) []string {
+	return slices.DeleteFunc(values(res, "Contact"), func(v string) bool { return param(v, "expires") == "0" })
+}
+
+// namesContact reports whether the value of a Contact header has the address of the given URI.
+func namesContact(value, contact string) bool {
+	address, _, _ := strings.Cut(contact, ";")
+	return strings.Contains(value, address+">") || strings.Contains(value, address+";")
 }
 
 // grantedExpiry returns the lifetime that a response to REGISTER grants to the given contact. If
 // a NAT helper has rewritten the contact, the shortest lifetime listed is the safe choice.
 func grantedExpiry(res *sipgo.Response, contact string, requested time.Duration) time.Duration {
-	address, _, _ := strings.Cut(contact, ";")
 	shortest := cmp.Or(seconds(value(res, "Expires")), requested)
 	for _, v := range values(res, "Contact") {
 		expiry := seconds(param(v, "expires"))
-		if expiry > 0 && (strings.Contains(v, address+">") || strings.Contains(v, address+";")) {
+		if expiry > 0 && namesContact(v, contact) {
 			return expiry
 		}
 		shortest = min(shortest, cmp.Or(expiry, shortest))

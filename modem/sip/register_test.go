@@ -40,6 +40,9 @@ func TestRegister(t *testing.T) {
 		c, trunk := n.carrier(t, carrierAddr), n.open(t, cfg)
 		for _, pause := range []time.Duration{0, 30, 60, 120, 240, 480, 600} {
 			c.reply(c.after(pause*time.Second, pause*time.Second, "REGISTER"), "403 Forbidden")
+			if pause == 0 { // one query for other contacts
+				c.reply(c.expect("REGISTER"), "403 Forbidden")
+			}
 			wantState(t, trunk, false, false, "mediasec")
 		}
 		c.reply(c.expect("REGISTER"), "200 OK")
@@ -115,7 +118,7 @@ func TestDiagnoseInUse(t *testing.T) {
 	})
 	simulate(t, "success ends the backoff", func(t *testing.T, n *network) {
 		c, trunk := n.carrier(t, carrierAddr), n.open(t, account)
-		c.reply(c.expect("REGISTER"), "403 Forbidden")
+		c.reply(c.expect("REGISTER"), "404 Not Found")
 		diagnose(t, trunk)
 		for _, expires := range []string{"300", "0", "300"} {
 			c.reply(c.after(0, time.Second, "REGISTER", "Expires: "+expires), "200 OK")

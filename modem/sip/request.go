@@ -31,6 +31,8 @@ type request struct {
 	patience time.Duration
 	// provisional, if not nil, is called after a provisional response, before do returns.
 	provisional func()
+	// authenticating, if not nil, is called before the request is repeated with credentials.
+	authenticating func()
 	// logf, if not nil, records the messages in the call log.
 	logf func(format string, args ...any)
 }
@@ -50,6 +52,8 @@ func (t *Trunk) do(ctx context.Context, r request) (*sipgo.Response, error) {
 		res, err := x.wait(ctx)
 		if err != nil || t.cfg.Password == "" || r.method == sipgo.OPTIONS || round == maxChallenges || !asked.update(res) {
 			return res, err
+		} else if r.authenticating != nil {
+			r.authenticating()
 		}
 	}
 }
@@ -85,7 +89,7 @@ func (t *Trunk) begin(ctx context.Context, r request, asked challenges) (*exchan
 		return nil, err
 	}
 	if oneOf(r.method, sipgo.INVITE, sipgo.UPDATE) {
-		req.AppendHeader(header("Contact", "<%s>", t.contact(x.to, local)))
+		req.AppendHeader(header("Contact", "<%s>", t.contact(x.to, t.publicAddr(local))))
 	}
 	x.credentials = asked.credentials(&t.cfg, req, r.body)
 	for _, h := range slices.Concat(r.headers, x.credentials) {

@@ -95,7 +95,7 @@ func TestAccountInFrom(t *testing.T) {
 		result := dial(t.Context(), ch)
 		respond(c, twice, number)
 		respond(c, twice, account)
-		if err := result(); err.Code != status.TrunkRefused || !strings.Contains(err.Error(), "check the password") || ch.trunk.accountInFrom.Load() {
+		if err := result(); err.Code != status.TrunkRefused || !strings.Contains(err.Error(), "check the password") || len(ch.trunk.cfg.Memory.Recall(topicFrom)) > 0 {
 			t.Errorf("got %v", err)
 		}
 	})

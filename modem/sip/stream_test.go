@@ -78,6 +78,16 @@ func TestStreams(t *testing.T) {
 	}
 }
 
+func TestServerRequiresSRTP(t *testing.T) {
+	cfg := Config{Server: "127.0.0.1:9", Listen: anyLoopbackPort, Transport: TLS, TLS: selfSigned(t, "127.0.0.1"), NoPing: true, SRTP: SRTPRequire}
+	server := openReal(t, cfg)
+	cfg.Server, cfg.SRTP = server.Addr().String(), SRTPAccept
+	for range 2 { // one refuses the plain offer
+		answer(t.Context(), server.Channel())
+	}
+	wantStatus(t, dial(t.Context(), openReal(t, cfg).Channel())(), status.OK)
+}
+
 func TestConnectionFromElsewhereIsClosed(t *testing.T) {
 	trunk := openReal(t, Config{Server: "192.0.2.2", Listen: anyLoopbackPort, Transport: TCP, NoPing: true})
 	conn, err := net.Dial("tcp", trunk.Addr().String())
@@ -118,7 +128,7 @@ func TestRegisterAfterLostConnection(t *testing.T) {
 			t.Fatalf("want the new contact and %q in:\n%s", old, m)
 		}
 		old = m.get("Contact") + ";expires=0"
-		fmt.Fprintf(conn, "SIP/2.0 200 OK\r\nVia: %s\r\nCSeq: %s\r\nContent-Length: 0\r\n\r\n", m.get("Via"), m.get("CSeq"))
+		fmt.Fprintf(conn, "SIP/2.0 200 OK\r\nVia: %s\r\nCSeq: %s\r\nContact: %s\r\nContent-Length: 0\r\n\r\n", m.get("Via"), m.get("CSeq"), m.get("Contact"))
 		eventually(t, "the registration", func() bool { return trunk.State().Registered })
 		conn.Close()
 	}

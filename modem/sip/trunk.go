@@ -48,9 +48,9 @@ type Trunk struct {
 	serving  atomic.Int32 // the number of server transactions
 	warnings rate.Sometimes
 	refusals refusalLog
-	// accountInFrom is set once the server has rejected the credentials of a call with the caller
-	// ID in From, and accepted them with the account there.
-	accountInFrom atomic.Bool
+
+	tryingFrom chan struct{}           // holds a token during a fromTrial
+	nat        atomic.Pointer[mapping] // nil until the server has responded
 
 	// closing ends when Close is called, and ctx when the last requests have had their time.
 	closing, ctx   context.Context
@@ -92,7 +92,7 @@ func open(cfg Config) (*Trunk, error) {
 	t := &Trunk{
 		cfg: cfg.withDefaults(), secret: rand.Text(), rings: make(chan *ring), calls: map[string]*call{},
 		warnings: rate.Sometimes{Interval: 10 * time.Minute}, recheck: make(chan struct{}, 1),
-		standby: cfg.Standby, state: State{Err: ErrStarting}, interrupt: func() {},
+		standby: cfg.Standby, state: State{Err: ErrStarting}, interrupt: func() {}, tryingFrom: make(chan struct{}, 1),
 	}
 	t.trusted.Store(new([]netip.Addr))
 	if host, _, _ := splitHost(cfg.Server); cfg.Proxy == "" {

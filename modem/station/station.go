@@ -49,7 +49,8 @@ type Known struct {
 	// the zero value, so that a missing value can be recognized as lost.
 	JBIG Trouble `json:"jbig,omitzero"`
 
-	// Media is how the next call over a SIP trunk should carry the fax; see NextMedia.
+	// Media is how the next call over a SIP trunk should carry the fax; see NextMedia. The
+	// server neither reads nor sets it, because it keeps that choice with the trunk.
 	Media Media `json:"media,omitempty"`
 }
 

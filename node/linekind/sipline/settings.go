@@ -74,10 +74,10 @@ var keys = []settings.Key{
 	file("CERTIFICATE", "PEM file with this machine's certificate and private key, for servers that connect to it by TLS or ask for a client certificate."),
 	flag("PING", "1", "send OPTIONS requests to check the server and keep NAT bindings open."),
 	scoped(settings.OfMachine, text("SIPADDRESS", "local IP address for SIP and media; empty: all addresses.")),
-	scoped(settings.OfMachine, number("SIPPORT", 0, 0, 65535, "local port; 0: 5060, or 5061 with TLS. Each trunk of a machine needs its own.")),
+	scoped(settings.OfMachine, number("SIPPORT", 0, 0, 65535, "local port; 0: 5060, or 5061 with TLS, or a free port if that is taken and the trunk registers. Each trunk of a machine needs its own.")),
 	{Section: "LINE#", Name: "MEDIAPORTS", Kind: settings.Text, High: 11, Default: "20100-22199", Help: "SIP: UDP ports for RTP and T.38. Each call takes one even port."},
 	number("DSCP", 46, 0, 63, "DSCP mark of media packets: 46 is expedited forwarding, and 0 is none."),
-	scoped(settings.OfNode, text("ADVERTISE", "public IP address to announce from behind NAT; empty: the local address.")),
+	scoped(settings.OfNode, text("ADVERTISE", "public IP address to announce from behind NAT; empty: the address that the registrar reports, or else the local one.")),
 	{Section: "LINE#", Name: "ALLOW", Kind: settings.Text, Scope: settings.OfSite, Widens: true, Help: "SIP: further addresses or networks that may send calls and media, such as 192.0.2.0/24, separated by commas."},
 	text("CALLERID", "number shown to called stations; empty: NUMBER."),
 	word("CALLERIDHEADER", "header that carries CALLERID.", string(sip.From), string(sip.Asserted), string(sip.Preferred), string(sip.RemoteParty)),
@@ -85,7 +85,7 @@ var keys = []settings.Key{
 	{Section: "LINE#", Name: "CALLEDHEADER", Kind: settings.Text, High: 64, Default: automatic, Scope: settings.OfSite, Widens: true, Help: "SIP: Request-URI, or the name of any header that carries the called number, such as To or Diversion; auto takes the first of P-Called-Party-ID, Request-URI and To that is NUMBER or in NUMBERS."},
 	word("DIALFORMAT", "form of dialled numbers: local (030123, as from a telephone), plus (+4930123) or 00 (004930123).", "local", "plus", "00"),
 	flag("USERPHONE", "0", "add user=phone to URIs that hold a telephone number."),
-	word("T38", "auto switches from G.711 to T.38 if the peer agrees; first offers T.38 in the first INVITE; off uses G.711 only.", automatic, "first", "off"),
+	word("T38", "auto switches from G.711 to T.38 if the peer agrees, unless it has failed recently; on does so always; first offers T.38 in the first INVITE; off uses G.711 only.", automatic, "on", "first", "off"),
 	number("T38VERSION", 0, 0, 3, "T.38 version to offer. All are accepted."),
 	number("T38REDUNDANCY", 3, 1, 8, "consecutive lost T.38 packets that the peer can recover."),
 	flag("T38FEC", "0", "offer forward error correction in place of redundancy."),
@@ -157,6 +157,20 @@ func parse(l settings.Line) (cfg sip.Config, own blocks, err error) {
 	return cfg, own, cfg.Validate()
 }
 
+// overriddenLessons returns the topics that the settings of a line decide.
+func overriddenLessons(l settings.Line) (topics []string) {
+	if l.Own["ADVERTISE"] != "" {
+		topics = append(topics, fax.LessonAddress)
+	}
+	if l.Own["FROMUSER"] != "" || slices.Contains(l.Given, "CALLERIDHEADER") {
+		topics = append(topics, fax.LessonFrom)
+	}
+	if l.Own["T38"] != automatic {
+		topics = append(topics, fax.LessonMedia)
+	}
+	return topics
+}
+
 func parseAddresses(v values, cfg *sip.Config) (err error) {
 	var local netip.Addr
 	for _, a := range []struct {
@@ -172,6 +186,7 @@ func parseAddresses(v values, cfg *sip.Config) (err error) {
 		port = 5061
 	}
 	cfg.Listen = netip.AddrPortFrom(local, uint16(cmp.Or(v.number("SIPPORT"), port)))
+	cfg.AnyPort = cfg.Register && v.number("SIPPORT") == 0
 	for _, item := range list(v["ALLOW"]) {
 		network, err := netip.ParsePrefix(item)
 		if addr, notAddr := netip.ParseAddr(item); notAddr == nil {

@@ -15,7 +15,7 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/settings"
 	"github.com/faxmesh/faxmesh/modem"
 	"github.com/faxmesh/faxmesh/modem/sip"
-	"github.com/faxmesh/faxmesh/modem/station"
+	"github.com/faxmesh/faxmesh/node/internal/lessons"
 	"github.com/faxmesh/faxmesh/node/linekind"
 )
 
@@ -117,7 +117,7 @@ type trunk struct {
 
 	active   atomic.Bool   // not on standby
 	overflow atomic.Uint32 // a modem.Refusal
-	failed   failedCallers
+	media    mediaChooser
 
 	stop   context.CancelFunc
 	ending sync.WaitGroup // the calls that an earlier process left open
@@ -135,7 +135,8 @@ func open(l settings.Line, o linekind.TrunkOpening) (linekind.Trunk, error) {
 		Channels: v.number("CHANNELS"), Registers: cfg.Register, Numbers: own.expand(), Blocks: own.with(l.Number),
 		International: map[string]string{"plus": "+", "00": "00"}[v["DIALFORMAT"]],
 	}}
-	cfg.Standby = cfg.Register
+	t.media = mediaChooser{lessons: &lessons.Cache{Overridden: overriddenLessons(l)}, setting: v["T38"], silent: map[string]bool{}}
+	cfg.Standby, cfg.Memory = cfg.Register, t.Lessons()
 	cfg.NoChannel = func() sip.Refusal { return refusals[modem.Refusal(t.overflow.Load())] }
 	var calls *journal
 	var left []sip.Dialog
@@ -160,6 +161,9 @@ func open(l settings.Line, o linekind.TrunkOpening) (linekind.Trunk, error) {
 var refusals = map[modem.Refusal]sip.Refusal{modem.RefuseBusy: sip.Busy, modem.RefuseUnavailable: sip.Unavailable, modem.RefuseClosed: sip.Closed}
 
 func (t *trunk) Info() linekind.TrunkInfo { return t.info }
+
+// Lessons returns the cache that the node keeps in step with the cluster.
+func (t *trunk) Lessons() *lessons.Cache { return t.media.lessons }
 
 func (t *trunk) Err() error {
 	s := t.sip.State()
@@ -188,7 +192,7 @@ func (t *trunk) Close() error {
 
 func (t *trunk) Channel() modem.Modem {
 	phone := t.sip.Channel()
-	return &channel{Modem: modem.New(phone, t.options), phone: phone, station: t.station, failed: &t.failed}
+	return &channel{Modem: modem.New(phone, t.options), phone: phone, station: t.station, media: &t.media}
 }
 
 // channel runs T.30 on one channel of a trunk, and chooses between T.38 and G.711.
@@ -196,23 +200,21 @@ type channel struct {
 	modem.Modem
 	phone   *sip.Channel
 	station string
-	failed  *failedCallers
+	media   *mediaChooser
 	caller  string // of the last incoming call
 }
 
 func (c *channel) Send(ctx context.Context, out modem.Outgoing) modem.Report {
 	out.Station = cmp.Or(out.Station, c.station)
-	options := sip.CallOptions{CallerID: out.CallerID}
-	if out.Known.Media == station.G711 {
-		options.Mode = sip.G711
-	}
-	c.phone.SetOptions(options)
+	number, _, _ := strings.Cut(out.Number, ",") // the digits after a pause may be secret
+	choice := c.media.choose(number)
+	c.phone.SetOptions(sip.CallOptions{CallerID: out.CallerID, Mode: choice.mode})
 	rep := c.phone.Explain(c.Modem.Send(ctx, out))
 	if rep.Duration == 0 { // not answered
 		return rep
 	}
-	if next, ok := nextMedia(options.Mode, c.phone.LastCall(), rep.Status); ok {
-		rep.Known.Media = next
+	if c.media.record(choice, c.phone.LastCall(), rep.Status, mediaMemory) && !choice.retry { // one remedy at a time
+		rep.Known.V17, rep.Known.Slow, rep.Known.Start = out.Known.V17, out.Known.Slow, out.Known.Start
 	}
 	return rep
 }
@@ -225,9 +227,10 @@ func (c *channel) WaitRing(ctx context.Context) (modem.Ring, error) {
 
 func (c *channel) Receive(ctx context.Context, in modem.Incoming) modem.Report {
 	in.Station = cmp.Or(c.station, in.Station)
-	c.phone.SetOptions(sip.CallOptions{Mode: c.failed.mode(c.caller, time.Now())})
+	choice := c.media.choose(c.caller)
+	c.phone.SetOptions(sip.CallOptions{Mode: choice.mode})
 	rep := c.phone.Explain(c.Modem.Receive(ctx, in))
-	c.failed.record(c.caller, c.phone.LastCall(), rep.Status, time.Now())
+	c.media.record(choice, c.phone.LastCall(), rep.Status, suspicionMemory)
 	return rep
 }
 

@@ -13,7 +13,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/modem"
+	"github.com/faxmesh/faxmesh/modem/line"
 	"github.com/faxmesh/faxmesh/modem/sip"
 	"github.com/faxmesh/faxmesh/modem/station"
 	"github.com/faxmesh/faxmesh/modem/status"
@@ -146,7 +148,9 @@ func TestCalls(t *testing.T) {
 				ends[end] = trunk
 			}
 			caller, called := ends[0].Channel(), ends[1].Channel()
-			out := modem.Outgoing{Number: "0301", Pages: blankPage{}, Known: station.Known{Media: c.known}, Confirmed: func(int) error { return nil }}
+			media := caller.(*channel).media
+			media.learn("0301", c.known, time.Hour)
+			out := modem.Outgoing{Number: "0301", Pages: blankPage{}, Confirmed: func(int) error { return nil }}
 			for refusal, want := range map[modem.Refusal]status.Code{modem.RefuseBusy: status.Busy, modem.RefuseUnavailable: status.TrunkUnavailable} {
 				ends[1].SetOverflow(refusal)
 				if rep := caller.Send(t.Context(), out); rep.Status != want || rep.Known != (station.Known{}) {
@@ -169,8 +173,12 @@ func TestCalls(t *testing.T) {
 			rep := caller.Send(t.Context(), out)
 			hangUp()
 			<-received
-			if t38 := caller.(*channel).phone.LastCall().T38; t38 != c.t38 || rep.Known.Media != c.want {
-				t.Errorf("T.38 %v, ended %v, next call in %q; want %v and %q\n%s", t38, rep.Status, rep.Known.Media, c.t38, c.want, rep.Transcript)
+			if limit := rep.Known.Advise(time.Now()).MaxRate; c.known == "" && limit != line.V21 {
+				t.Errorf("the first failure also limited the rate to %v", limit)
+			}
+			next := station.Media(media.lessons.Recall(fax.LessonMedia)["0301"])
+			if t38 := caller.(*channel).phone.LastCall().T38; t38 != c.t38 || next != c.want {
+				t.Errorf("T.38 %v, ended %v, next call in %q; want %v and %q\n%s", t38, rep.Status, next, c.t38, c.want, rep.Transcript)
 			}
 		})
 	}

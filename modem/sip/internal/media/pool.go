@@ -121,12 +121,18 @@ func (p *Pool) run() {
 	var sessions []*Session
 	for due := time.Now(); ; {
 		due = due.Add(t38.Tick)
-		if time.Since(due) > maxCatchUp*t38.Tick {
+		late := time.Since(due)
+		if late > maxCatchUp*t38.Tick {
 			due = time.Now()
 		}
 		time.Sleep(time.Until(due))
 		if sessions = p.appendSessions(sessions[:0]); len(sessions) == 0 {
 			return
+		}
+		if late > maxCatchUp*t38.Tick {
+			for _, s := range sessions {
+				s.noteStall(late)
+			}
 		}
 		tickAll(sessions)
 		clear(sessions)

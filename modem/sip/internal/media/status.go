@@ -18,6 +18,7 @@ type callLog struct {
 	remarks []line.Remark
 	earlier Counts // of T.38 lines that have ended
 	dropped dropped
+	stalled time.Duration // for which this process sent nothing, because it did not run
 }
 
 // dropped counts the packets that were of no use since the streams last changed.
@@ -52,6 +53,14 @@ func (d dropped) describe() (phrases []string) {
 func (s *Session) sendFailed(err error) {
 	s.log.dropped.unsent++
 	s.log.dropped.sendErr = err
+}
+
+func (s *Session) noteStall(d time.Duration) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.started() {
+		s.log.stalled += d
+	}
 }
 
 // Remarkf adds a line to the call log at the current line time. Lines beyond a limit are
@@ -102,6 +111,9 @@ func (s *Session) Remarks() []line.Remark {
 	}
 	if phrases := s.log.dropped.describe(); len(phrases) > 0 {
 		add("media: packets dropped: %s", strings.Join(phrases, "; "))
+	}
+	if s.log.stalled > 0 {
+		add("media: this machine fell behind by %.1f seconds, which interrupts the signals; check its processor load", s.log.stalled.Seconds())
 	}
 	return remarks
 }

@@ -58,6 +58,12 @@ func (n *Negotiator) DropSRTP() bool {
 	return dropped
 }
 
+// AddSRTP makes later offers of audio encrypted. It reports false if they are already.
+func (n *Negotiator) AddSRTP() (added bool) {
+	added, n.encrypted = !n.encrypted, true
+	return added
+}
+
 // OfferT38 returns an offer of T.38 alone.
 func (n *Negotiator) OfferT38() []byte { return n.offerOnly(n.imageSection(n.policy.T38, 0)) }
 

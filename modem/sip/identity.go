@@ -73,7 +73,7 @@ func (c *Config) numberURI(number string) string {
 
 // identity returns the From address of an outgoing call and the header, if any, that carries the
 // caller ID. An empty callerID sends only the account's address. With accountInFrom, a caller ID
-// that would be in From goes into P-Preferred-Identity.
+// that would be in From goes into P-Preferred-Identity and, for Asterisk, P-Asserted-Identity.
 func (c *Config) identity(callerID string, accountInFrom bool) (from string, headers []sipgo.Header) {
 	account := "<" + c.userURI(cmp.Or(c.FromUser, c.User, callerID, "anonymous")) + ">"
 	shown := "<" + c.numberURI(callerID) + ">"
@@ -81,7 +81,7 @@ func (c *Config) identity(callerID string, accountInFrom bool) (from string, hea
 	case callerID == "":
 		return account, nil
 	case c.CallerIDHeader == From && accountInFrom:
-		return account, []sipgo.Header{sipgo.NewHeader(string(Preferred), shown)}
+		return account, []sipgo.Header{sipgo.NewHeader(string(Preferred), shown), sipgo.NewHeader(string(Asserted), shown)}
 	case c.CallerIDHeader == From:
 		return shown, nil
 	case c.CallerIDHeader == RemoteParty:

@@ -75,7 +75,7 @@ func TestAccountInFrom(t *testing.T) {
 		ch, c := setUp(t, n, cfg)
 		result := dial(t.Context(), ch)
 		respond(c, twice, number)
-		respond(c, []string{"407 Who", "486 Busy Here"}, account, shown)
+		respond(c, []string{"407 Who", "486 Busy Here"}, account, shown, "P-Asserted-Identity: <sip:222@")
 		wantStatus(t, result(), status.Busy)
 		result = dial(t.Context(), ch)
 		respond(c, []string{"486 Busy Here"}, account, shown)

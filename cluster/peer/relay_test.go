@@ -231,3 +231,23 @@ func TestDirectRouteRecovers(t *testing.T) {
 		t.Error(err)
 	}
 }
+
+// A node that refuses a connection just before it starts to listen is not relayed to.
+func TestNoRelayAfterOneFailure(t *testing.T) {
+	q := newRelayCluster(t, "north", "south", "west")
+	q.partition("north", "south")
+	m := q.muxes["north"]
+	m.cfg.Slack = func() time.Duration { return time.Minute }
+	m.cfg.Around = func(string) []string {
+		q.nets["north"].block(q.addrs["south"], false)
+		return []string{"west"}
+	}
+	conn, err := m.Dial(testContext(t), "south", Blob)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer conn.Close()
+	if conn.relay != direct || len(m.Detours()) > 0 {
+		t.Errorf("connected through %q; relays: %v", conn.relay, m.Detours())
+	}
+}

@@ -123,6 +123,7 @@ func (m *Mux) dialAnyRoute(ctx context.Context, node string, p Proto, headStart 
 		over string
 		conn *Conn
 		err  error
+		took time.Duration
 	}
 	routes, all := m.preferredRoutes(node), false
 	results := make(chan result, len(routes)+maxRelays)
@@ -137,8 +138,9 @@ func (m *Mux) dialAnyRoute(ctx context.Context, node string, p Proto, headStart 
 		over := routes[started]
 		started, inFlight = started+1, inFlight+1
 		go func() {
+			begun := time.Now()
 			conn, err := m.dialBy(ctx, over, node, p)
-			results <- result{over, conn, err}
+			results <- result{over, conn, err, time.Since(begun)}
 		}()
 		return true
 	}
@@ -165,7 +167,10 @@ func (m *Mux) dialAnyRoute(ctx context.Context, node string, p Proto, headStart 
 						}
 					}
 				}()
-				m.markReached(node, r.over)
+				if r.over != direct && routes[0] == direct {
+					r.conn = m.preferDirect(ctx, r.conn, r.took)
+				}
+				m.markReached(node, r.conn.relay)
 				return r.conn, nil
 			}
 			if failure == nil || r.over == direct { // the direct route gives the most useful error
@@ -183,6 +188,20 @@ func (m *Mux) dialAnyRoute(ctx context.Context, node string, p Proto, headStart 
 			}
 		}
 	}
+}
+
+// preferDirect replaces a relayed connection, which took the given time to open, with a direct one
+// if that opens about as fast. A relay also wins the race if the node has just begun to listen, or
+// if a full queue has dropped one packet.
+func (m *Mux) preferDirect(ctx context.Context, relayed *Conn, took time.Duration) *Conn {
+	ctx, cancel := context.WithTimeout(ctx, took+relayStagger+m.cfg.Slack())
+	defer cancel()
+	conn, err := m.dialDirect(ctx, relayed.Peer, relayed.proto)
+	if err != nil {
+		return relayed
+	}
+	relayed.Close()
+	return conn
 }
 
 func (m *Mux) dialBy(ctx context.Context, over, node string, p Proto) (*Conn, error) {

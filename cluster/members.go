@@ -179,15 +179,15 @@ func (c *Cluster) ping(ctx context.Context, node string) bool {
 	return err == nil
 }
 
-func (c *Cluster) otherVoters() []string {
-	parts, err := c.raft.Members()
-	if err != nil {
+// otherVoters returns nothing on a node outside the Raft group, whose configuration is outdated.
+func (c *Cluster) otherVoters() (names []string) {
+	parts := c.feed.Parts()
+	if _, inside := parts[c.id.Name]; !inside {
 		return nil
 	}
-	var names []string
-	for _, m := range parts {
-		if m.Voter && m.Name != c.id.Name {
-			names = append(names, m.Name)
+	for name, votes := range parts {
+		if votes && name != c.id.Name {
+			names = append(names, name)
 		}
 	}
 	return names

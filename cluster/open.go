@@ -63,7 +63,7 @@ func open(ctx context.Context, opt Options, id *peer.Identity) (_ *Cluster, err 
 	for _, part := range []func(context.Context){
 		c.former.Run, c.history.Run, c.watch, c.positions.Watch, c.positions.Recall, c.keys.Run, c.leaver.Run, c.remover.Run, c.attendance.Run, c.clocks.Run, c.measureLink,
 		c.documents.Run, c.island.Run, c.repair.Seek, c.repair.Regain, c.links.Run, c.finder.Run, c.watchInodes, c.ledger.PreloadSearch,
-		voting.Config{Name: id.Name, Raft: c.raft, Status: c.Members, Others: c.table.Others, Ask: c.positions.Ask, Logger: opt.Logger}.Run,
+		voting.Config{Name: id.Name, Raft: c.raft, Status: c.Members, Others: c.table.Others, Ask: c.positions.Ask, Resting: c.Resting, Logger: opt.Logger}.Run,
 	} {
 		c.life.work.Go(func() { part(c.life.ctx) })
 	}
@@ -146,7 +146,7 @@ func (c *Cluster) openTransports(dir string) (err error) {
 		return err
 	}
 	c.feed = feed.Open(feed.Config{
-		Name: c.id.Name, Agreement: c.raft, Ledger: c.ledger, Listener: c.port.mux.Listener(peer.Feed), Others: c.table.Others, Dial: c.dialReplica(peer.Feed), Logger: c.opt.Logger,
+		Name: c.id.Name, Agreement: c.raft, Links: &c.connectivity, Ledger: c.ledger, Listener: c.port.mux.Listener(peer.Feed), Others: c.table.Others, Dial: c.dialReplica(peer.Feed), Logger: c.opt.Logger,
 	})
 	c.life.onClose(c.feed.Close)
 	c.documents, err = documents.Open(documents.Config{
@@ -185,7 +185,7 @@ func (c *Cluster) openGossip(string) error {
 	overUDP := map[string]gossip.Handler{}
 	c.roaming.courier.Handle(func(method string, h gossip.Handler) { overUDP[method] = h })
 	g, err := gossip.Open(gossip.Config{
-		Name: c.id.Name, Cluster: c.id.Cluster, Keys: shared, Advertise: advertise, Resolve: c.names.Known, Claim: c.finder.Claim, Handlers: overUDP, Meta: c.learnLink,
+		Name: c.id.Name, Cluster: c.id.Cluster, Keys: shared, Advertise: advertise, Resolve: c.names.Known, Claim: c.finder.Claim, Handlers: overUDP, Meta: c.learnLink, Links: &c.connectivity,
 		Packets: c.port.udp, Streams: c.port.gossip(peer.Gossip), Detour: c.port.gossip(peer.Packets),
 		Peers: c.roster.Addresses, Member: func(node string) bool { _, ok := c.roster.Find(node); return ok }, State: c.table.Digest, Merge: c.merge, Alive: c.setAlive, Logger: c.opt.Logger, Warn: peer.NewRefusals(c.opt.Logger).Warn,
 	})
@@ -206,7 +206,7 @@ func (c *Cluster) initServices() {
 	c.repair = repair.Watch{Node: c.opt.Node(), Ledger: c.ledger, Raft: c.raft, Leader: c.Leader, Call: c.Call, Record: c.island.Note}
 	c.repair.Node.Name = c.id.Name
 	c.clocks = clock.New(clock.Config{
-		ID: c.id, Others: c.table.Others, Voters: c.otherVoters, Call: c.Call, Pace: c.raft.Pace, Logger: c.opt.Logger,
+		ID: c.id, Others: c.table.Others, Voters: c.otherVoters, Call: c.Call, Pace: c.raft.Pace, Links: &c.connectivity, Logger: c.opt.Logger,
 		Ahead: func(off time.Duration) { c.roaming.courier.SetClockOffsets(off, c.clocks.MaxOffset()) },
 	})
 	c.attendance = attend.New(attend.Config{

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/cluster/internal/connectivity"
 	"github.com/faxmesh/faxmesh/cluster/peer"
 )
 
@@ -48,6 +49,7 @@ type Config struct {
 	Call   func(ctx context.Context, node, method string, body []byte) ([]byte, error)
 	Pace   func(farthest time.Duration) error // receives the round-trip time to the farthest voter
 	Ahead  func(off time.Duration)            // receives how far the peers' clocks are ahead
+	Links  *connectivity.Table                // may be nil
 	Logger *slog.Logger
 }
 

@@ -28,8 +28,11 @@ func Answer(context.Context, string, []byte) ([]byte, error) { return wallNow(),
 // timeouts to the round-trip times.
 func (c *Clocks) Run(ctx context.Context) {
 	measured := roundTrips{}
-	for pause.For(ctx, probeInterval) == nil {
+	for round := 0; pause.For(ctx, probeInterval) == nil; round++ {
 		voters := c.cfg.Voters()
+		if self := c.cfg.ID.Name; len(voters) == 0 && c.cfg.Links.Spares(self, self, round) {
+			continue
+		}
 		measured.retain(voters)
 		ahead := map[string]time.Duration{}
 		for _, name := range voters {
@@ -43,7 +46,7 @@ func (c *Clocks) Run(ctx context.Context) {
 			}
 		}
 		if len(voters) == 0 { // this node follows via the feed, or is the only voter
-			others := c.cfg.Others()
+			others := c.cfg.Links.BestFirst(c.cfg.Others())
 			for _, name := range others[:min(probeCount, len(others))] {
 				if _, off, ok := c.measure(ctx, name); ok && off != nil {
 					ahead[name] = *off

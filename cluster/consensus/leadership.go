@@ -127,11 +127,14 @@ var (
 )
 
 // Transfer transfers leadership to another voter. It must be called on the leader.
-func (n *Node) Transfer() error {
+func (n *Node) Transfer() error { return n.TransferTo("") }
+
+// TransferTo is like Transfer, but accepts only the named voter as successor, or any for "".
+func (n *Node) TransferTo(name string) error {
 	if err := n.checkLeader(context.Background()); err != nil {
 		return err
 	}
-	if err := n.transferLeadership(); err != nil {
+	if err := n.transferLeadership(name); err != nil {
 		return fmt.Errorf("transfer leadership: %w", err)
 	}
 	return nil
@@ -139,7 +142,7 @@ func (n *Node) Transfer() error {
 
 // transferLeadership makes another voter the leader, or fails after one election timeout. New
 // commands are rejected meanwhile.
-func (n *Node) transferLeadership() error {
+func (n *Node) transferLeadership(name string) error {
 	if n.soleVoter() {
 		return errNoSuccessor
 	}
@@ -159,7 +162,7 @@ func (n *Node) transferLeadership() error {
 	for waits := false; r.State() == raft.Leader; {
 		if !waits && len(n.slots) == 0 {
 			for _, successor := range n.successors(r, began) {
-				if !tried[successor] {
+				if !tried[successor] && (name == "" || name == string(successor)) {
 					tried[successor], waits, failure = true, true, errNoTakeover
 					go func() { answers <- n.sendTimeoutNow(successor) }()
 					break

@@ -347,7 +347,7 @@ func (n *Node) Close() error {
 	n.life.once.Do(func() {
 		if n.raft().State() == raft.Leader && n.otherVoters() > 0 && !n.fence.stalled() {
 			// If the transfer fails, the others hold an election after we stop.
-			_ = n.transferLeadership()
+			_ = n.transferLeadership("")
 		}
 		close(n.life.closing)
 		n.end()

@@ -13,6 +13,7 @@ import (
 	"sync"
 
 	"github.com/faxmesh/faxmesh/cluster/consensus"
+	"github.com/faxmesh/faxmesh/cluster/internal/connectivity"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
 )
 
@@ -46,6 +47,7 @@ type Config struct {
 	Dial func(ctx context.Context, node string) (net.Conn, error)
 	// Others returns the live peers.
 	Others func() []string
+	Links  *connectivity.Table // may be nil
 	Logger *slog.Logger
 }
 

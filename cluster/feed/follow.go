@@ -69,15 +69,17 @@ func (f *Feed) run() {
 			continue
 		}
 		for _, node := range f.sources() {
-			if err := f.follow(node); f.ctx.Err() == nil && f.cfg.Agreement.Leader() == "" {
+			if err := f.follow(node); err == nil {
+				break
+			} else if f.ctx.Err() == nil && f.cfg.Agreement.Leader() == "" {
 				f.cfg.Logger.Debug("stopped receiving ledger entries from a peer", "peer", node, "err", err)
 			}
 		}
 	}
 }
 
-// sources returns the live Raft members in an order that differs per follower, to spread
-// the load. The leader comes last.
+// sources returns the live Raft members by the grade of their links. Among equals the order differs
+// per follower, to spread the load, and the leader comes last.
 func (f *Feed) sources() []string {
 	last, _ := f.upstream.current()
 	alive := f.cfg.Others()
@@ -95,11 +97,17 @@ func (f *Feed) sources() []string {
 		}
 		return cmp.Compare(weight(a), weight(b))
 	})
-	return sources
+	return f.cfg.Links.BestFirst(sources)
 }
 
-// follow applies the entries that node streams, until the stream fails or a Raft leader
-// appears.
+// hasBetterSource reports whether a source is better connected than node.
+func (f *Feed) hasBetterSource(node string) bool {
+	links := f.cfg.Links.Links()
+	return links[node].Grade > 0 && slices.ContainsFunc(f.sources(), func(s string) bool { return links[s].Grade < links[node].Grade })
+}
+
+// follow applies the entries that node streams, until the stream fails, a Raft leader
+// appears, or it is time to try a better-connected source.
 func (f *Feed) follow(node string) error {
 	ctx, cancel := context.WithTimeout(f.ctx, readTimeout)
 	conn, err := f.cfg.Dial(ctx, node)
@@ -114,13 +122,16 @@ func (f *Feed) follow(node string) error {
 	if err := peer.WriteFrame(conn, binary.BigEndian.AppendUint64(nil, index)); err != nil {
 		return err
 	}
-	for f.cfg.Agreement.Leader() == "" {
+	for begun := time.Now(); f.cfg.Agreement.Leader() == ""; {
 		kind, content, err := receive(conn)
 		if err != nil {
 			return err
 		}
 		if err := f.handleFrame(conn, kind, content); err != nil {
 			return err
+		}
+		if kind == kindStatus && time.Since(begun) > switchAfter && f.hasBetterSource(node) {
+			break
 		}
 	}
 	return nil

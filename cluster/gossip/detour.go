@@ -25,7 +25,7 @@ import (
 const (
 	probeInterval   = 8 * time.Second
 	probePings      = 5 // attempts per probe, to tolerate packet loss
-	maxFailedProbes = 3 // consecutive failures before the detour starts: 27 seconds at most
+	maxFailedProbes = 3 // consecutive failures before the detour starts: 29 seconds at most, 61 on a thin link
 )
 
 // detourQueue is the number of packets queued per detour. Further packets are dropped.
@@ -129,7 +129,7 @@ func (g *Gossip) Detours() map[string]string {
 func (g *Gossip) probeLoop() {
 	tick := time.NewTicker(probeInterval)
 	defer tick.Stop()
-	for {
+	for round := 0; ; round++ {
 		select {
 		case <-tick.C:
 		case <-g.ctx.Done():
@@ -137,6 +137,9 @@ func (g *Gossip) probeLoop() {
 		}
 		g.routes.mu.Lock()
 		all := maps.Clone(g.routes.to)
+		maps.DeleteFunc(all, func(node string, to *route) bool {
+			return to.failures == 0 && g.cfg.Links.Spares(g.cfg.Name, node, round)
+		})
 		g.routes.mu.Unlock()
 		var looks sync.WaitGroup
 		for node, to := range all {
@@ -168,6 +171,10 @@ func (g *Gossip) probe(node string, to *route) {
 		g.cfg.Logger.Info("UDP traffic to the other node works again", "peer", node, "addr", to.addr)
 	}
 	if !begin || g.ctx.Err() != nil {
+		return
+	}
+	if _, ok := g.Echo(g.ctx, node, 0); ok { // full queues delay a ping beyond memberlist's timeout
+		g.routes.recordProbe(node, to, true)
 		return
 	}
 	ctx, cancel := context.WithTimeout(g.ctx, streamTimeout)

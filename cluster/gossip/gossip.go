@@ -12,7 +12,6 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
-	"math/rand/v2"
 	"net"
 	"net/netip"
 	"slices"
@@ -22,7 +21,7 @@ import (
 
 	"github.com/hashicorp/memberlist"
 
-	"github.com/faxmesh/faxmesh/cluster/pause"
+	"github.com/faxmesh/faxmesh/cluster/internal/connectivity"
 )
 
 // Limits.
@@ -86,6 +85,7 @@ type Config struct {
 	State  func() []byte
 	Merge  func(message []byte)
 	Alive  func(node string, alive bool)
+	Links  *connectivity.Table // may be nil
 	Logger *slog.Logger
 	// Warn logs warnings that unauthenticated packets can trigger, and must be
 	// rate-limited. If nil, Logger is used, at one per second with a burst of ten.
@@ -132,7 +132,7 @@ func Open(cfg Config) (*Gossip, error) {
 	}
 	g.ring, mc.Keyring = ring, ring
 	mc.EnableCompression = false // not worth exposing a decompressor to the network
-	mc.PushPullInterval = pushPullInterval
+	mc.PushPullInterval = 0      // see pushPull
 	mc.DeadNodeReclaimTime = reclaimTime
 	mc.TCPTimeout = streamTimeout
 	mc.RequireNodeNames = true
@@ -151,6 +151,7 @@ func Open(cfg Config) (*Gossip, error) {
 	g.list = list
 	g.work.Go(g.merge)
 	g.work.Go(g.rejoin)
+	g.work.Go(g.pushPull)
 	g.work.Go(g.refreshAddresses)
 	if cfg.Detour != nil {
 		g.work.Go(g.probeLoop)
@@ -219,39 +220,6 @@ func (g *Gossip) merge() {
 			}
 		case <-g.ctx.Done():
 			return
-		}
-	}
-}
-
-// rejoin periodically contacts the members that memberlist does not know, as at startup or
-// after a long partition.
-func (g *Gossip) rejoin() {
-	for {
-		g.joinUnseen()
-		if pause.For(g.ctx, rejoinInterval) != nil {
-			return
-		}
-	}
-}
-
-func (g *Gossip) joinUnseen() {
-	seen := map[string]bool{}
-	for _, n := range g.list.Members() {
-		seen[n.Name] = true
-	}
-	var unseen []string
-	for name, addr := range g.routes.addrs.all() {
-		if !seen[name] && name != g.cfg.Name {
-			unseen = append(unseen, name+"/"+addr.String()) // streams are dialled by name, but memberlist requires an address
-		}
-	}
-	rand.Shuffle(len(unseen), func(i, j int) { unseen[i], unseen[j] = unseen[j], unseen[i] })
-	for _, addr := range unseen[:min(len(unseen), rejoinBatch)] {
-		if g.ctx.Err() != nil {
-			return
-		}
-		if _, err := g.list.Join([]string{addr}); err != nil {
-			g.cfg.Logger.Debug("cannot contact member", "peer", addr, "err", err)
 		}
 	}
 }

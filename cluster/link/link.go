@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib/path"
+	"github.com/faxmesh/faxmesh/cluster/internal/connectivity"
 	"github.com/faxmesh/faxmesh/cluster/members"
 	"github.com/faxmesh/faxmesh/cluster/pause"
 	"github.com/faxmesh/faxmesh/cluster/peer"
@@ -67,6 +68,7 @@ type Config struct {
 	Ask    func(ctx context.Context, nodes []string, wait time.Duration) map[string]position.Position
 	AskOne func(ctx context.Context, node string) (position.Position, error)
 	Ping   func(node string) bool // reports whether node responds over UDP
+	Links  *connectivity.Table    // may be nil
 	Logger *slog.Logger
 }
 
@@ -119,16 +121,19 @@ func (l *Links) Run(ctx context.Context) {
 	var suspects sync.WaitGroup
 	defer suspects.Wait()
 	suspects.Go(func() { l.probeSuspects(ctx) })
-	for next := 0; pause.For(ctx, probeInterval) == nil; {
-		others := l.cfg.Members.Others()
-		responses := l.cfg.Ask(ctx, others, position.Wait)
+	for round, turn := 0, 0; pause.For(ctx, probeInterval) == nil; round++ {
+		others, alive := l.cfg.Members.Others(), l.cfg.Others()
+		asked := slices.DeleteFunc(slices.Clone(others), func(node string) bool {
+			return l.cfg.Links.Spares(l.cfg.ID.Name, node, round) && slices.Contains(alive, node) && l.Hinders(node).What == Nothing
+		})
+		responses := l.cfg.Ask(ctx, asked, position.Wait)
 		var probes sync.WaitGroup
 		slots := make(chan struct{}, maxConcurrentProbes)
 		probe := func(do func()) {
 			slots <- struct{}{}
 			probes.Go(func() { do(); <-slots })
 		}
-		for _, node := range others {
+		for _, node := range asked {
 			if _, answers := responses[node]; answers {
 				l.set(node, Hindrance{})
 				continue // an existing connection may still fail for large transfers; see below
@@ -148,10 +153,14 @@ func (l *Links) Run(ctx context.Context) {
 			})
 		}
 		for range min((len(others)+handshakeRounds-1)/handshakeRounds, maxHandshakesPerRound) {
-			next = (next + 1) % len(others)
-			node := others[next]
+			turn++
+			i, lap := turn%len(others), turn/len(others)
+			node := others[i]
+			if l.cfg.Links.Spares(l.cfg.ID.Name, node, lap+i) { // not all nodes in the same lap
+				continue
+			}
 			addr, _, _ := l.cfg.Members.Locate(node)
-			if _, answers := responses[node]; answers && l.segment(addr) == 0 {
+			if _, answers := responses[node]; (answers || !slices.Contains(asked, node)) && l.segment(addr) == 0 {
 				probe(func() {
 					if path.Swallowed(l.handshake(ctx, l.cfg.Network, node)) {
 						l.probeMTU(ctx, node, addr)
@@ -220,7 +229,8 @@ func obstacleOf(err error) Obstacle {
 }
 
 // Around returns the live peers that could relay traffic to node: first those at a third site,
-// then those at the target's site, then those at the local site.
+// then those at the target's site, then those at the local site. In each group, the best connected
+// come first.
 func (l *Links) Around(node string) []string {
 	there, _ := l.cfg.Members.Find(node)
 	rank := func(name string) int {
@@ -234,6 +244,6 @@ func (l *Links) Around(node string) []string {
 	}
 	others := l.cfg.Others()
 	rand.Shuffle(len(others), func(i, j int) { others[i], others[j] = others[j], others[i] }) // spread the load
-	slices.SortStableFunc(others, func(a, b string) int { return rank(a) - rank(b) })
+	slices.SortStableFunc(l.cfg.Links.BestFirst(others), func(a, b string) int { return rank(a) - rank(b) })
 	return others
 }

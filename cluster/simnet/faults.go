@@ -1,6 +1,9 @@
 package simnet
 
-import "net/netip"
+import (
+	"net/netip"
+	"time"
+)
 
 type oneWay struct{ from, to netip.Addr }
 
@@ -34,6 +37,14 @@ func (n *Network) isBarred(from, to netip.Addr) bool {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	return n.barred[oneWay{from, to}]
+}
+
+// DelayPackets delays the packets that a host sends, like a queue on its uplink. Streams are
+// unaffected, and Mend does not undo it.
+func (n *Network) DelayPackets(from netip.Addr, delay time.Duration) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	n.delays[from] = delay
 }
 
 // SetLinger with 0 makes Close discard unread data, as on a *net.TCPConn.

@@ -2,13 +2,15 @@
 //
 // Next is a pure function of the leader's view of the nodes. It returns one step, which the
 // leader applies before calling it again. There are one, three or five voters, spread
-// across sites, and no step loses an existing quorum.
+// across well-connected sites, and no step loses an existing quorum.
 package voters
 
 import (
 	"cmp"
 	"slices"
 	"time"
+
+	"github.com/faxmesh/faxmesh/cluster/internal/connectivity"
 )
 
 // Parameters of voter selection.
@@ -38,16 +40,25 @@ type Node struct {
 	Alive   bool          // according to gossip
 	Since   time.Duration // how long it has been up or down
 	Lag     uint64        // entries behind; large if unknown
+
+	Link    connectivity.Link
+	Resting bool // its disk is full or stalled
+	Slow    bool // its disk or processor is too slow for a leader
+	Stays   bool // a leader that has yielded recently, and must not do so again yet
 }
 
 func (s Node) dead() bool { return !s.Alive && s.Since >= deadAfter }
 
 func (s Node) eligible() bool { return s.Member && !s.Barred && !s.Leaving }
 
+func (s Node) steady() bool { return s.Alive && s.Since >= steadyLater }
+
+func (s Node) candidate() bool { return s.eligible() && s.Alive && !s.Voter }
+
 // promotable reports whether the node is a standby that has been up for minUptime and can
 // become a voter.
 func (s Node) promotable(minUptime time.Duration) bool {
-	return s.eligible() && s.Known && !s.Voter && s.Alive && s.Since >= minUptime && s.Lag <= maxLag
+	return s.candidate() && s.Known && s.Since >= minUptime && s.Lag <= maxLag
 }
 
 // Change is one step towards the desired Raft configuration.
@@ -61,10 +72,11 @@ const (
 	Demote          // make a voter a non-voter
 	Withdraw        // remove a node from the Raft configuration
 	HandOver        // transfer leadership
+	Lead            // transfer leadership to the given voter
 )
 
 func (c Change) String() string {
-	return [...]string{"nothing", "follow", "promote", "demote", "withdraw", "hand over"}[c]
+	return [...]string{"nothing", "follow", "promote", "demote", "withdraw", "hand over", "lead"}[c]
 }
 
 // wanted returns how many of n nodes should vote: 1, 3 or 5. Even numbers are avoided: with
@@ -85,7 +97,7 @@ func wanted(n int) int {
 func Next(nodes []Node) (Change, string) {
 	p := planOf(nodes)
 	for _, step := range []func(plan) (Change, string){
-		plan.withdrawGone, plan.promoteLacking, plan.demoteSurplus, plan.replaceVoter, plan.adjustStandbys,
+		plan.withdrawGone, plan.promoteLacking, plan.moveLeader, plan.demoteSurplus, plan.replaceVoter, plan.adjustStandbys,
 	} {
 		if what, name := step(p); what != Nothing {
 			return what, name
@@ -97,7 +109,8 @@ func Next(nodes []Node) (Change, string) {
 // plan holds the nodes, sorted by name, and their vote counts.
 type plan struct {
 	nodes  []Node
-	want   int            // desired number of voters
+	seats  int            // desired number of voters once all candidates have the log
+	want   int            // desired number of voters now
 	voters int            // current eligible voters
 	votes  map[string]int // eligible voters per site
 }
@@ -115,8 +128,32 @@ func planOf(nodes []Node) plan {
 			able++
 		}
 	}
-	p.want = wanted(able)
+	present := p.where(func(n Node) bool { return n.eligible() && (n.Voter || n.Alive) })
+	if p.seats = wanted(len(present)); p.onlyTwoConnected(present) {
+		p.seats = min(p.seats, 3)
+	}
+	p.want = min(wanted(able), p.seats)
 	return p
+}
+
+// onlyTwoConnected reports whether just two of the nodes are well connected, at two sites. They are
+// a quorum of three voters, whereas every quorum of five would wait for a poor link. Five voters
+// are not reduced while one of them is new, down or unmeasured.
+func (p plan) onlyTwoConnected(nodes []Node) bool {
+	good := slices.DeleteFunc(slices.Clone(nodes), func(n Node) bool { return n.Link.Grade > 0 })
+	unsettled := slices.ContainsFunc(nodes, func(n Node) bool { return n.Voter && !(n.steady() && n.Link.Measured()) })
+	return len(good) == 2 && good[0].Site != good[1].Site && (p.voters < 5 || !unsettled)
+}
+
+func (p plan) vacancies() int { return max(p.seats-p.voters, 0) }
+
+func (p plan) where(is func(Node) bool) (found []Node) {
+	for _, n := range p.nodes {
+		if is(n) {
+			found = append(found, n)
+		}
+	}
+	return found
 }
 
 // safe reports whether a majority of the voters other than excludedNode is alive.
@@ -147,29 +184,36 @@ func (p plan) promoteLacking() (Change, string) {
 	if p.voters >= p.want {
 		return Nothing, ""
 	}
-	if n, ok := p.best(steadyFirst); ok {
+	if n, ok := cheapest(p.where(func(n Node) bool { return n.promotable(steadyFirst) }), p.voterCost); ok {
 		return Promote, n.Name
 	}
 	return Nothing, ""
 }
 
-// best returns the standby to make a voter next, from the site with the fewest voters.
-func (p plan) best(minUptime time.Duration) (best Node, ok bool) {
-	for _, n := range p.nodes {
-		if n.promotable(minUptime) && (!ok || p.votes[n.Site] < p.votes[best.Site]) {
-			best, ok = n, true
-		}
+// moveLeader passes the leadership to a better-connected voter.
+func (p plan) moveLeader() (Change, string) {
+	fit := p.where(func(n Node) bool {
+		return n.Voter && n.eligible() && n.steady() && !n.Resting && !n.Slow && n.Lag <= maxLag
+	})
+	best, ok := cheapest(fit, func(n Node) []int { return []int{n.Link.Grade} })
+	if ok && slices.ContainsFunc(p.nodes, func(n Node) bool { return n.Leader && n.yieldsTo(best) }) {
+		return Lead, best.Name
 	}
-	return best, ok
+	return Nothing, ""
 }
 
+func (s Node) yieldsTo(n Node) bool { return !s.Stays && !n.Slow && n.Link.Grade < s.Link.Grade }
+
 // demoteSurplus demotes surplus voters: first ineligible ones, then those that are down,
-// then those at the site with the most voters. The leader goes last, and transfers
+// then those with the highest voterCost. The leader goes last, and transfers
 // leadership first.
 func (p plan) demoteSurplus() (Change, string) {
 	surplus := slices.ContainsFunc(p.nodes, func(n Node) bool { return n.Voter && n.Member && !n.eligible() })
 	if p.voters < 1 || !surplus && p.voters <= p.want {
 		return Nothing, ""
+	}
+	if surplus && p.vacancies() > 0 && slices.ContainsFunc(p.nodes, func(n Node) bool { return n.candidate() && n.Link.Thin() && !n.Resting }) {
+		return Nothing, "" // the successor was no standby, and must fetch the log first
 	}
 	var worst Node
 	for _, n := range p.nodes {
@@ -199,83 +243,57 @@ func (p plan) worse(a, b Node) bool {
 	if !a.Alive && a.Since != b.Since {
 		return a.Since > b.Since
 	}
-	return p.votes[a.Site] > p.votes[b.Site]
+	return slices.Compare(p.voterCost(a), p.voterCost(b)) > 0
 }
 
-// replaceVoter promotes an extra voter, so that another can be demoted next. It does so if a
-// voter has long been down, or if one site has at least two voters fewer than another.
+// replaceVoter promotes an extra voter, so that another can be demoted next.
 func (p plan) replaceVoter() (Change, string) {
-	if p.voters != p.want {
-		return Nothing, ""
-	}
-	n, ok := p.best(steadyLater)
-	if !ok {
-		return Nothing, ""
-	}
-	crowded, all := false, true
-	for _, v := range p.nodes {
-		if !v.Voter {
-			continue
-		}
-		if v.dead() {
-			return Promote, n.Name
-		}
-		all = all && v.Alive
-		crowded = crowded || !v.Leader && p.votes[v.Site] >= p.votes[n.Site]+2
-	}
-	if crowded && all {
+	n, ok := cheapest(p.where(func(n Node) bool { return n.promotable(steadyLater) && p.improves(n) }), p.voterCost)
+	if ok && p.voters == p.want {
 		return Promote, n.Name
 	}
 	return Nothing, ""
 }
 
-// adjustStandbys adds or removes one standby (non-voting Raft member) to keep their number
-// right. Nodes outside the Raft configuration only receive committed entries.
-func (p plan) adjustStandbys() (Change, string) {
-	present, room := 0, 0
-	at := map[string]int{} // Raft nodes per site
-	var waiting []Node
-	for _, n := range p.nodes {
-		if n.Voter && n.eligible() || n.eligible() && n.Alive {
-			present++
-		}
-		switch {
-		case n.Known:
-			at[n.Site]++
-		case n.eligible() && n.Alive:
-			waiting = append(waiting, n)
-		}
+// improves reports whether n should replace a voter: one that has long been down or, if all are up,
+// one with a higher cost.
+func (p plan) improves(n Node) bool {
+	if !n.candidate() || !n.steady() {
+		return false
 	}
-	room = max(wanted(present)-p.voters, 0) + standbys
-	var last *Node // the standby to remove first
-	for i, n := range p.nodes {
-		if !n.Known || n.Voter {
-			continue
-		}
-		room--
-		if last == nil || worseStandby(n, *last, at) {
-			last = &p.nodes[i]
-		}
+	if slices.ContainsFunc(p.nodes, func(v Node) bool { return v.Voter && !v.Alive }) {
+		return slices.ContainsFunc(p.nodes, func(v Node) bool { return v.Voter && v.dead() })
 	}
-	slices.SortStableFunc(waiting, func(a, b Node) int { return cmp.Compare(at[a.Site], at[b.Site]) })
-	switch {
-	case last != nil && room < 0 && (last.dead() || last.Alive && last.Since >= steadyLater):
-		return Withdraw, last.Name
-	case len(waiting) == 0:
-	case room > 0:
-		return Follow, waiting[0].Name
-	case last != nil && (last.dead() || !last.eligible() || at[last.Site] >= at[waiting[0].Site]+2 && waiting[0].Since >= steadyLater):
-		return Withdraw, last.Name
-	}
-	return Nothing, ""
+	return !n.Resting && slices.ContainsFunc(p.nodes, func(v Node) bool {
+		return v.Voter && v.eligible() && (!v.Leader || v.yieldsTo(n)) && slices.Compare(p.costInPlaceOf(n, v), p.voterCost(v)) < 0
+	})
 }
 
-func worseStandby(a, b Node, at map[string]int) bool {
-	if a.eligible() != b.eligible() {
-		return b.eligible()
+// voterCost ranks n as a voter, beside the other current ones.
+func (p plan) voterCost(n Node) []int { return p.costInPlaceOf(n, n) }
+
+// costInPlaceOf ranks n as a voter if old has no vote. Most important is that the quorum survives
+// the loss of any site, then the link, and then an even spread over the sites.
+func (p plan) costInPlaceOf(n, old Node) []int {
+	beside := p.votes[n.Site] - oneIf(old.Voter && old.eligible() && old.Site == n.Site)
+	return []int{max(beside+1-p.want/2, 0), n.Link.Grade, beside}
+}
+
+// cheapest returns the first node with the lowest cost, in lexicographic order.
+func cheapest(nodes []Node, cost func(Node) []int) (Node, bool) {
+	if len(nodes) == 0 {
+		return Node{}, false
 	}
-	if a.Alive != b.Alive {
-		return b.Alive
+	return slices.MinFunc(nodes, byCost(cost)), true
+}
+
+func byCost(cost func(Node) []int) func(a, b Node) int {
+	return func(a, b Node) int { return slices.Compare(cost(a), cost(b)) }
+}
+
+func oneIf(condition bool) int {
+	if condition {
+		return 1
 	}
-	return at[a.Site] > at[b.Site]
+	return 0
 }

@@ -2,7 +2,9 @@ package voters
 
 import (
 	"fmt"
+	"math/bits"
 	"math/rand/v2"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -10,7 +12,8 @@ import (
 
 // nodesOf parses node descriptions of the form "name@site flags". Flags: v voter, f
 // standby, x long down, o just down, n just up, s lagging, b barred, l leaving, g gone from
-// the ledger, u not in Raft. The first node is the leader.
+// the ledger, u not in Raft, t thin link, w slow machine, y has yielded. The first node is the
+// leader.
 func nodesOf(text string) (nodes []Node) {
 	for i, word := range strings.Split(text, " ") {
 		id, flags, _ := strings.Cut(word, ":")
@@ -21,6 +24,7 @@ func nodesOf(text string) (nodes []Node) {
 		if has("n") || has("o") {
 			n.Since = time.Second
 		}
+		n.Link.Rate, n.Link.Grade, n.Slow, n.Stays = 1e7, oneIf(has("t")), has("w"), has("y")
 		if has("s") {
 			n.Lag = maxLag + 1
 		}
@@ -65,6 +69,17 @@ func TestVoterDecisions(t *testing.T) {
 		{"a dead stand-by makes room", "a:v b:v c:v d:v e:v f:fx g:f h:u", "withdraw f"},
 		{"and its place is taken", "a:v b:v c:v d:v e:v g:f h:u", "follow h"},
 		{"stand-bys are of other sites if they can be", "a@x:v b@x:v c@x:v d@x:v e@x:v f@x:f g@x:f h@y:u", "withdraw f"},
+		{"a branch yields the leadership", "a:vt b:vt c:v", "lead c"},
+		{"not to a node that is new or behind", "a:vt b:vn c:vs", "nothing"},
+		{"not to a slow machine", "a:vt b:vt c:vw", "nothing"},
+		{"not twice in a row", "a:vty b:vt c:v", "nothing"},
+		{"a branch yields its vote", "a@x:v b@y:v c@z:vt d@w:f", "promote d"},
+		{"not if a site would get the majority", "a@x:v b@y:v c@z:vt d@x:f", "nothing"},
+		{"a branch does not stand by", "a:v b:v c:v d:ft", "withdraw d"},
+		{"unless a voter is dead", "a:v b:v c:vx d:ut", "follow d"},
+		{"one branch is enough for that", "a:v b:v c:v d:v e:vx f:fts g:ut", "nothing"},
+		{"a leaver waits for the branch", "a:v b:v c:vl d:fts", "nothing"},
+		{"two good sites are a quorum", "a@x:v b@y:v c@z:vt d@u:vt e@w:vt", "demote c"},
 	} {
 		what, name := Next(nodesOf(c.nodes))
 		if got := strings.TrimSpace(fmt.Sprint(what, " ", name)); got != c.want {
@@ -110,7 +125,9 @@ func converge(t *testing.T, nodes []Node) {
 			return
 		}
 		for i := range nodes {
-			if nodes[i].Name == name {
+			if what == Lead {
+				nodes[i].Leader = nodes[i].Name == name
+			} else if nodes[i].Name == name {
 				nodes[i].Known = what != Withdraw
 				nodes[i].Voter = what == Promote || what == HandOver
 				nodes[i].Leader = nodes[i].Leader && what != HandOver
@@ -128,19 +145,21 @@ func converge(t *testing.T, nodes []Node) {
 			t.Fatalf("%v %s: %d voters of %d with the log", what, name, voters, known)
 		}
 	}
-	t.Fatal("the steps do not end")
+	t.Fatalf("the steps do not end: %+v", nodes)
 }
 
 // With nodes joining, leaving, failing and recovering in any order, every step preserves a
 // live quorum, the steps terminate, and the votes are spread over all eligible sites.
 func TestVotersUnderChurn(t *testing.T) {
-	for seed := range uint64(300) {
+	for seed := range uint64(600) {
 		r := rand.New(rand.NewPCG(seed, 1))
 		nodes := nodesOf("n0@a:v")
 		for range 60 {
 			switch i := r.IntN(len(nodes)); {
 			case r.IntN(3) == 0 && len(nodes) < 12:
 				nodes = append(nodes, Node{Name: fmt.Sprint("n", len(nodes)), Site: string(rune('a' + r.IntN(3))), Member: true, Alive: true, Since: time.Hour})
+			case seed%2 == 1 && r.IntN(2) == 0:
+				nodes[i].Link.Rate, nodes[i].Link.Grade = 1e7, r.IntN(3)
 			case nodes[i].Leader:
 			case r.IntN(2) == 0:
 				nodes[i].Alive, nodes[i].Since = !nodes[i].Alive, time.Hour
@@ -168,4 +187,47 @@ func (p plan) everyVoterAlive() bool {
 		}
 	}
 	return true
+}
+
+// Whatever the order of joining, no other set of voters survives the loss of a site where the chosen
+// one does not, or does so with better links. The best voter leads, and no thin link stands by.
+func TestVotersAreWellConnected(t *testing.T) {
+	for seed := range uint64(300) {
+		r := rand.New(rand.NewPCG(seed, 2))
+		var nodes []Node
+		grades := r.Perm(2 + r.IntN(8)) // by site
+		for i := range 3 + r.IntN(8) {
+			site := r.IntN(len(grades))
+			n := Node{Name: fmt.Sprint("n", i), Site: fmt.Sprint(site), Member: true, Alive: true, Since: time.Hour, Leader: i == 0, Voter: i == 0, Known: i == 0}
+			n.Link.Rate, n.Link.Grade = 1e7, grades[site]%3
+			nodes = append(nodes, n)
+			converge(t, nodes)
+		}
+		judge := func(set uint) (survives bool, grades int) {
+			votes, most := map[string]int{}, 0
+			for i, n := range nodes {
+				if set>>i&1 == 1 {
+					votes[n.Site]++
+					most, grades = max(most, votes[n.Site]), grades+n.Link.Grade
+				}
+			}
+			return 2*most < bits.OnesCount(set), grades
+		}
+		leader, chosen := nodes[slices.IndexFunc(nodes, func(n Node) bool { return n.Leader })], uint(0)
+		for i, n := range nodes {
+			chosen |= uint(oneIf(n.Voter)) << i
+			if n.Link.Grade < leader.Link.Grade || n.Known && !n.Voter && n.Link.Thin() {
+				t.Fatalf("seed %d: %s has the wrong role: %+v", seed, n.Name, nodes)
+			}
+		}
+		survives, sum := judge(chosen)
+		for set := range uint(1) << len(nodes) {
+			if bits.OnesCount(set) != bits.OnesCount(chosen) {
+				continue
+			}
+			if ok, other := judge(set); ok && (!survives || other < sum) {
+				t.Fatalf("seed %d: voters %b are better than %b: %+v", seed, set, chosen, nodes)
+			}
+		}
+	}
 }

@@ -10,6 +10,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/consensus"
 	"github.com/faxmesh/faxmesh/cluster/members"
 	"github.com/faxmesh/faxmesh/cluster/pause"
@@ -22,33 +23,45 @@ const (
 	recheckInterval = 100 * time.Millisecond // after a change, since more may follow
 	changeTimeout   = 10 * time.Second       // for one Raft configuration change
 	positionTimeout = 500 * time.Millisecond // for a node to report its log position
+	// A node that has yielded to a better-connected one and leads again keeps the leadership for
+	// yieldInterval, since the other may keep failing. After a failed transfer it waits yieldRetry.
+	yieldInterval = 10 * time.Minute
+	yieldRetry    = time.Minute
 )
 
 // Config identifies the local node and provides its view of the cluster.
 type Config struct {
-	Name   string
-	Raft   *consensus.Node
-	Status func() []members.Status
-	Others func() []string // the other live nodes
-	Ask    func(ctx context.Context, nodes []string, wait time.Duration) map[string]position.Position
-	Logger *slog.Logger
+	Name    string
+	Raft    *consensus.Node
+	Status  func() []members.Status
+	Others  func() []string // the other live nodes
+	Ask     func(ctx context.Context, nodes []string, wait time.Duration) map[string]position.Position
+	Resting func(node string) bool // reports a full or stalled disk; may be nil
+	Logger  *slog.Logger
 }
 
 // Run adds new members to Raft and adjusts the set of voters, one change at a time, while
 // this node is the leader. It returns when ctx is done.
 func (c Config) Run(ctx context.Context) {
 	seen := liveness{}
+	var staysUntil time.Time
 	for wait := checkInterval; pause.For(ctx, wait) == nil; {
 		wait = checkInterval
 		if !c.Raft.IsLeader() {
 			clear(seen)
 			continue
 		}
-		change, name := voters.Next(c.nodeStates(ctx, seen, time.Now()))
+		change, name := voters.Next(c.nodeStates(ctx, seen, time.Now(), staysUntil))
 		if change == voters.Nothing {
 			continue
 		}
-		if err := c.apply(ctx, change, name); err != nil {
+		err := c.apply(ctx, change, name)
+		if change == voters.Lead {
+			if staysUntil = time.Now().Add(yieldInterval); err != nil {
+				staysUntil = time.Now().Add(yieldRetry)
+			}
+		}
+		if err != nil {
 			c.Logger.Warn("Raft membership change failed; will retry", "peer", name, "change", change, "err", err)
 			continue
 		}
@@ -71,6 +84,8 @@ func (c Config) apply(ctx context.Context, change voters.Change, name string) er
 		return c.Raft.Remove(ctx, name)
 	case voters.HandOver:
 		return c.Raft.Transfer()
+	case voters.Lead:
+		return c.Raft.TransferTo(name)
 	}
 	return nil
 }
@@ -96,29 +111,34 @@ func (s liveness) since(name string, alive bool, now time.Time) time.Duration {
 
 // nodeStates returns the input for voters.Next. It returns nil if the member list lacks the
 // local node, because every node would then look like a non-member.
-func (c Config) nodeStates(ctx context.Context, seen liveness, now time.Time) []voters.Node {
+func (c Config) nodeStates(ctx context.Context, seen liveness, now, staysUntil time.Time) []voters.Node {
 	all := c.Status()
 	servers, err := c.Raft.Members()
-	if err != nil || !slices.ContainsFunc(all, func(m members.Status) bool { return m.Name == c.Name }) {
+	self := slices.IndexFunc(all, func(m members.Status) bool { return m.Name == c.Name })
+	if err != nil || self < 0 {
 		return nil
 	}
 	known := map[string]voters.Node{}
-	var following []string
 	for _, m := range servers {
-		known[m.Name] = voters.Node{Name: m.Name, Known: true, Voter: m.Voter, Leader: m.Name == c.Name}
-		if !m.Voter {
-			following = append(following, m.Name)
+		known[m.Name] = voters.Node{Name: m.Name, Known: true, Voter: m.Voter, Leader: m.Name == c.Name, Stays: now.Before(staysUntil)}
+	}
+	var aspirants []string // for a vote or the leadership
+	for _, m := range all {
+		if s := known[m.Name]; s.Known && (!s.Voter || m.Link.Grade < all[self].Link.Grade) {
+			aspirants = append(aspirants, m.Name)
 		}
 	}
 	end, _ := c.Raft.Logged()
-	positions := c.Ask(ctx, slices.DeleteFunc(following, func(n string) bool { return !slices.Contains(c.Others(), n) }), positionTimeout)
+	positions := c.Ask(ctx, slices.DeleteFunc(aspirants, func(n string) bool { return !slices.Contains(c.Others(), n) }), positionTimeout)
 	for _, m := range all {
 		s := known[m.Name]
-		s.Name, s.Site, s.Member, s.Barred, s.Leaving, s.Alive = m.Name, m.Site, true, m.NoVote, m.Leaving, m.Alive
+		s.Name, s.Site, s.Member, s.Barred, s.Leaving, s.Alive = m.Name, fax.Fold(m.Site), true, m.NoVote, m.Leaving, m.Alive
 		s.Since = seen.since(m.Name, m.Alive, now)
+		s.Link, s.Resting = m.Link, c.Resting != nil && c.Resting(m.Name)
 		s.Lag = math.MaxUint64
 		if p, ok := positions[m.Name]; ok {
 			s.Lag = end - min(p.Logged, end)
+			s.Slow = p.Health.SlowDisk() || p.Health.Starved()
 		}
 		known[m.Name] = s
 	}

@@ -211,6 +211,9 @@ func (w *world) awaitVoters() {
 }
 
 func (w *world) open(h *host) {
+	if h.site == "north" && len(w.layout.sites()) == 3 { // a branch, which loses the leadership during the story
+		w.net.DelayPackets(h.addr, 80*time.Millisecond)
+	}
 	network := w.net.Host(h.addr)
 	cfg := w.load(h)
 	cfg.ClientNetwork, cfg.Retry = network, queue.Policy{Minute: 5 * time.Second}

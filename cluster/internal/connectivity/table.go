@@ -3,11 +3,12 @@ package connectivity
 import (
 	"encoding/json"
 	"maps"
+	"slices"
 	"sync"
 )
 
 // Table holds the last published link of each member, also while the member is down. The zero value
-// is empty. It is safe for concurrent use.
+// is empty, and a nil Table can be read. It is safe for concurrent use.
 type Table struct {
 	mu    sync.Mutex
 	links map[string]Link // replaced, never modified
@@ -15,9 +16,29 @@ type Table struct {
 
 // Links returns the graded links by node. The caller must not modify the map.
 func (t *Table) Links() map[string]Link {
+	if t == nil {
+		return nil
+	}
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	return t.links
+}
+
+// BestFirst sorts nodes by grade, keeping the order of equals, and returns them.
+func (t *Table) BestFirst(nodes []string) []string {
+	links := t.Links()
+	slices.SortStableFunc(nodes, func(a, b string) int { return links[a].Grade - links[b].Grade })
+	return nodes
+}
+
+// thinRounds is how many rounds of a routine check it takes for one to cross a thin link.
+const thinRounds = 5
+
+// Spares reports whether the given round of a routine check between two nodes is to be skipped,
+// because one of them has a thin link. Failure detection must not use it.
+func (t *Table) Spares(a, b string, round int) bool {
+	links := t.Links()
+	return round%thinRounds != 0 && (links[a].Thin() || links[b].Thin())
 }
 
 // Learn stores the link that node has published, and reports whether it is new. It ignores anything

@@ -1,7 +1,9 @@
 package courier
 
 import (
+	"bytes"
 	"context"
+	"crypto/sha256"
 	"errors"
 	"fmt"
 	"math/rand/v2"
@@ -115,10 +117,15 @@ func (c *Courier) knownToAll() func(roaming.Mark) bool {
 	}
 }
 
-func (c *Courier) serveDigests(context.Context, string, []byte) ([]byte, error) {
+// serveDigests returns the record checksums and the version vector, or nothing if the request is
+// the SHA-256 of those checksums. Release 0.5 sends no hash and ignores one.
+func (c *Courier) serveDigests(_ context.Context, _ string, theirs []byte) ([]byte, error) {
 	all, v, err := c.cfg.Store.Digests()
 	if err != nil {
 		return nil, err
+	}
+	if sum := sha256.Sum256(all); bytes.Equal(sum[:], theirs) {
+		return nil, nil
 	}
 	return append(all, roaming.Page{Wall: fax.At(time.Now()), Vector: v}.Encode()...), nil
 }
@@ -127,18 +134,22 @@ func (c *Courier) serveDigests(context.Context, string, []byte) ([]byte, error) 
 // loss or a bug. It skips the comparison and returns false if the two nodes' version vectors
 // differ.
 func (c *Courier) check(node string) (compared bool, err error) {
-	answer, err := c.call(node, methodDigests, nil)
+	own, v, err := c.cfg.Store.Digests()
 	if err != nil {
 		return false, err
+	}
+	sum := sha256.Sum256(own)
+	answer, err := c.call(node, methodDigests, sum[:])
+	if err != nil {
+		return false, err
+	}
+	if len(answer) == 0 { // the same as ours
+		answer = slices.Concat(own, roaming.Page{Vector: v}.Encode())
 	}
 	if len(answer) < roaming.MaxDigests {
 		return false, errDigests
 	}
 	p, err := roaming.DecodePage(answer[roaming.MaxDigests:])
-	if err != nil {
-		return false, err
-	}
-	own, v, err := c.cfg.Store.Digests()
 	if err != nil || v.Behind(p.Vector) || p.Vector.Behind(v) {
 		return false, err
 	}

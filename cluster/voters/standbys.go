@@ -8,7 +8,8 @@ import "slices"
 func (p plan) adjustStandbys() (Change, string) {
 	current := p.where(func(n Node) bool { return n.Known && !n.Voter })
 	for _, n := range current {
-		if n.Link.Thin() && n.steady() && p.seats > 1 && p.vacancies() == 0 && !p.needs(n) {
+		// A node that is behind may be receiving a snapshot, which the feed would send again.
+		if n.Link.Thin() && n.steady() && n.Lag <= maxLag && p.seats > 1 && p.vacancies() == 0 && !p.needs(n) {
 			return Withdraw, n.Name
 		}
 	}

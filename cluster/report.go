@@ -85,6 +85,17 @@ func (c *Cluster) hindrance(node string) link.Hindrance {
 	return c.links.Hinders(node)
 }
 
+// Rejected reports whether another node responds but does not accept this one as a member, as
+// after a recovery without it.
+func (c *Cluster) Rejected() bool {
+	for _, m := range c.Members() {
+		if c.hindrance(m.Name).What == link.Refusal {
+			return true
+		}
+	}
+	return false
+}
+
 func (c *Cluster) handleReport(ctx context.Context, _ []byte) ([]byte, error) {
 	r, err := c.Report(ctx)
 	if err != nil {

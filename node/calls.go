@@ -11,6 +11,7 @@ import (
 
 	"github.com/faxmesh/faxmesh/clientlib/calls"
 	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/modem/status"
 	"github.com/faxmesh/faxmesh/node/ids"
 	"github.com/faxmesh/faxmesh/node/internal/callhistory"
 	"github.com/faxmesh/faxmesh/node/internal/rpc"
@@ -27,7 +28,8 @@ const (
 )
 
 func (n *Node) openCallHistory(cfg Config, channels int) (err error) {
-	if n.history, err = callhistory.Open(filepath.Join(cfg.Cluster.Dir, "calls"), lines.Kept(channels)); err != nil {
+	hooks := callhistory.Hooks{OrderOf: n.orderOf, Changed: func() { n.lines.Republish() }}
+	if n.history, err = callhistory.Open(filepath.Join(cfg.Cluster.Dir, "calls"), lines.Kept(channels), hooks); err != nil {
 		return fmt.Errorf("cannot open the list of calls: %w", err)
 	}
 	return nil
@@ -74,11 +76,11 @@ func (n *Node) callFault(l Line, direction string) string {
 		return fax.OnLine(l.Name, s.Name) && s.State != lines.Down && s.Fault != fax.FaultStandby
 	}
 	switch {
-	case f.Refusal != "":
-		return fmt.Sprintf("SIP trunk %s refuses all outgoing calls, most recently with %s; "+
-			"ask the carrier whether the account is suspended or out of credit, and check the password and the caller ID", l.Trunk.Info().Name, f.Refusal)
 	case !failing || !slices.ContainsFunc(n.lines.States(), inUse):
 		return ""
+	case f.Status == status.TrunkRefused && l.Trunk != nil:
+		return fmt.Sprintf("SIP trunk %s refuses all outgoing calls, most recently with %s; "+
+			"ask the carrier whether the account is suspended or out of credit, and check the password and the caller ID", l.Trunk.Info().Name, f.Outcome)
 	case direction == calls.In:
 		return fmt.Sprintf("%d incoming calls in a row have failed on line %s of node %s, the last with %s; faxmesh admin calls --failed lists them", f.Calls, l.Name, n.Name(), f.Outcome)
 	}

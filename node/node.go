@@ -305,7 +305,7 @@ func (n *Node) openLines(cfg Config, channels []Line, p *parts) (err error) {
 	recorder := n.openRecorder(cfg)
 	n.lines, err = lines.Open(lines.Config{
 		Node: n.cluster.Name(), Station: cfg.Station, Dir: cfg.Cluster.Dir, Lines: forLines(channels),
-		NewID: func() string { return ids.New(time.Now()) }, Publish: p.publish,
+		NewID: func() string { return ids.New(time.Now()) }, Publish: lineWatch{n, p}.publish,
 		Alarm: p.alarm, Deliver: deliver, MayAnswer: n.mayAnswer, MayAnswerOn: p.checkTrunkLimit, Called: n.counts.Called, Ended: n.recordCall, Record: recorder.Begin, Seal: n.cluster.Blobs().AtRest, Log: n.log,
 	})
 	if err != nil {
@@ -343,7 +343,7 @@ func (n *Node) mayAnswer() error {
 func (n *Node) openDispatch(cfg Config, p *parts) (err error) {
 	n.dispatch, err = dispatch.Open(dispatch.Config{
 		Node: n.cluster.Name(), Cluster: p, Journal: n.cluster.Journal(), Changed: n.cluster.StateChanged, MayDial: n.cluster.MayDial,
-		Dial: n.lines.Dial, Drained: n.lines.Drained, Alive: p.alive, Trunks: p.sharedTrunks, Number: p.dialString, Head: p.addHeader, Document: p.document, Policy: cfg.Retry, Log: n.log,
+		Dial: lineWatch{n, p}.dial, Standing: lineWatch{n, p}.standing, Drained: n.lines.Drained, Alive: p.alive, Trunks: p.sharedTrunks, Number: p.dialString, Head: p.addHeader, Document: p.document, Policy: cfg.Retry, Log: n.log,
 		Redials: p.redials, Again: p.resendIfUnsure, PageSends: p.pageSends, Together: p.mayBatch, KeepTranscript: n.lines.KeepTranscript, Inside: p.internal, Prove: p.recordProof, Proofs: p.proofs, Clock: p.clock,
 		Memory: stationStore{p}, Stations: filepath.Join(cfg.Cluster.Dir, "stations.json"),
 	})

@@ -7,10 +7,12 @@ import (
 	"slices"
 	"sync"
 
+	"github.com/faxmesh/faxmesh/clientlib/calls"
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/clientlib/wire"
 	"github.com/faxmesh/faxmesh/cluster"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
+	"github.com/faxmesh/faxmesh/modem/status"
 	"github.com/faxmesh/faxmesh/node/internal/trunks"
 	"github.com/faxmesh/faxmesh/node/internal/trunkstate"
 	"github.com/faxmesh/faxmesh/node/lines"
@@ -59,7 +61,7 @@ func forLines(channels []Line) []lines.Line {
 
 func (n *Node) superviseTrunks(p *parts) {
 	s := trunks.Start(trunks.Config{Node: n.Name(), Cluster: trunkCluster{n.cluster}, SetState: n.lines.SetTrunk, Log: n.log,
-		SetRefusal: n.history.SetRefusal, InService: func(line string) bool { return n.lines.InService(line) && n.mayAnswer() == nil && !p.Resting() }})
+		SetDisplaced: n.setDisplaced, Refused: n.lastCallRefused, InService: func(line string) bool { return n.lines.InService(line) && n.mayAnswer() == nil && !p.Resting() }})
 	n.closers = append(n.closers, closeFunc(s.Close))
 	n.trunks.supervisor = s
 	for _, l := range p.table.Load().lines {
@@ -67,9 +69,9 @@ func (n *Node) superviseTrunks(p *parts) {
 			n.trunks.supervise(l)
 		}
 	}
-	n.cluster.Handle(trunks.Method, s.Handle)
-	n.cluster.Handle(trunks.MethodAccepted, s.HandleAccepted)
+	trunks.Method.Handle(n.cluster, s.Handle)
 	n.background(n.trunks.run)
+	n.background(n.acquitTrunks)
 	n.background(n.trunks.shareLessons)
 	n.background(func(ctx context.Context) { n.publishSurplus(ctx, p) })
 }
@@ -115,14 +117,20 @@ type trunkCluster struct{ *cluster.Cluster }
 
 func (c trunkCluster) Trunks() ([]ledger.Trunk, error) { return c.Ledger().Trunks() }
 
-func (c trunkCluster) Indispensable() bool {
-	voters, votes := 0, false
-	for _, m := range c.Members() {
-		if m.Voter {
-			voters, votes = voters+1, votes || m.Name == c.Name()
-		}
+func (c trunkCluster) Alive() []string { return c.Presence().Alive() }
+
+func (n *Node) lastCallRefused(line string) bool {
+	f, _ := n.history.Failure(line, calls.Out)
+	return f.Status == status.TrunkRefused
+}
+
+func (n *Node) setDisplaced(line string, displaced bool) {
+	subject := calls.IncomingPrefix + line + "/registration"
+	if !displaced {
+		n.conditions.Clear(fax.AlarmLine, subject)
+		return
 	}
-	return votes && voters <= 2
+	n.conditions.Raise(fax.AlarmLine, subject, fmt.Sprintf("line %s of node %s sends faxes but receives none, because its registration is refused; a server that is cut off may hold it", line, n.Name()))
 }
 
 // listTrunks describes the cluster's trunks, as far as this node has their state.

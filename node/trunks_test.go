@@ -16,6 +16,7 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
 	"github.com/faxmesh/faxmesh/modem"
+	"github.com/faxmesh/faxmesh/modem/status"
 	"github.com/faxmesh/faxmesh/node/linekind"
 	"github.com/faxmesh/faxmesh/node/numbering"
 	"github.com/faxmesh/faxmesh/test/ground"
@@ -29,19 +30,7 @@ type fakeTrunk struct {
 	overflow atomic.Uint32
 	err      atomic.Pointer[error] // while active
 
-	refused, accepted atomic.Int64 // when the refusals began and a call last got through, in Unix milliseconds
-}
-
-func (f *fakeTrunk) SetAccepted(at time.Time) {
-	f.accepted.Store(max(f.accepted.Load(), at.UnixMilli()))
-}
-func (f *fakeTrunk) Accepted() time.Time { return time.UnixMilli(f.accepted.Load()) }
-
-func (f *fakeTrunk) Refusal() string {
-	if f.refused.Load() > f.accepted.Load() {
-		return "403 Account suspended"
-	}
-	return ""
+	linekind.Trunk // the methods that the node does not call
 }
 
 func (f *fakeTrunk) Info() linekind.TrunkInfo    { return f.info }
@@ -120,7 +109,12 @@ func TestTrunkRegistrationMoves(t *testing.T) {
 			}
 		}
 		w.net.Cut(cut, rest)
-		holder = trunks.movesFrom(t, holder, true)
+		time.Sleep(30 * time.Second)
+		both := trunks.registered()
+		if len(both) != 2 || !slices.Contains(both, holder) {
+			t.Fatalf("%v are registered, want %s and one node of the quorum", both, holder)
+		}
+		holder = both[1-slices.Index(both, holder)]
 		w.net.Mend()
 		time.Sleep(2 * time.Minute)
 		if now := trunks.registered(); !slices.Equal(now, []string{holder}) {
@@ -188,31 +182,51 @@ func TestSharedTrunkWithoutRegistrationIsOneAlarm(t *testing.T) {
 	})
 }
 
-// Two nodes are refused, and the third, which has not dialled so far, ends the alarm with a call.
+// suspended is a channel whose calls are refused while the flag is set.
+type suspended struct {
+	modem.Modem
+	flag *atomic.Bool
+}
+
+func (s suspended) Send(ctx context.Context, out modem.Outgoing) modem.Report {
+	if s.flag.Load() {
+		return modem.Report{Status: status.TrunkRefused, Err: errors.New("SIP 403 Account suspended")}
+	}
+	return s.Modem.Send(ctx, out)
+}
+
+// Every node that dials is refused. The first calls that get through end the alarm for all.
 func TestTrunkThatRefusesCallsIsOneAlarm(t *testing.T) {
 	ground.Long(t)
 	for _, registers := range []bool{false, true} {
 		t.Run(fmt.Sprint("registers=", registers), func(t *testing.T) {
 			var trunks fakeTrunks
-			inVirtualTime(t, trunks.share(registers), func(t *testing.T, w *testCluster) {
-				trunks.of("west").SetAccepted(time.Now())
-				for _, name := range []string{"north", "south"} {
-					time.Sleep(time.Minute)
-					trunks.of(name).refused.Store(time.Now().UnixMilli())
+			var refuses atomic.Bool
+			refuses.Store(true)
+			inVirtualTime(t, testCluster{alter: func(name string, c *Config) {
+				for i, l := range c.Lines {
+					c.Lines[i].Modem = suspended{l.Modem, &refuses}
 				}
-				time.Sleep(time.Minute)
+				c.Retry.Minute = 10 * time.Second
+				trunks.share(registers).alter(name, c)
+			}}, func(t *testing.T, w *testCluster) {
+				admin := w.login("north", "admin")
+				for _, number := range []string{"0901", "0902"} {
+					m := w.plug(number)
+					defer m.Close()
+					go receiveOne(t, m)
+					send(t, admin, number, 1)
+				}
+				time.Sleep(2 * time.Minute)
 				north := w.nodes["north"].Cluster()
 				alarms := must(north.Ledger().Alarms())(t)
-				if len(alarms) != 1 || !alarms[0].Active() || !strings.Contains(alarms[0].Text, "403 Account suspended; ask the carrier") {
+				if len(alarms) != 1 || !alarms[0].Active() || !strings.Contains(alarms[0].Text, "403 Account suspended); ask the carrier") {
 					t.Fatalf("alarms: %+v", alarms)
 				}
 				if len(attention.Alarms(alarms)) != 1 {
 					t.Error("the alarm is not listed as needing attention")
 				}
-				if lines := north.Presence().Lines(); !slices.ContainsFunc(lines, func(l fax.LineState) bool { return l.State == "free" }) {
-					t.Errorf("no line can retry: %+v", lines)
-				}
-				trunks.of("west").SetAccepted(time.Now())
+				refuses.Store(false)
 				time.Sleep(time.Minute)
 				if alarms = must(north.Ledger().Alarms())(t); len(alarms) != 1 || alarms[0].Active() {
 					t.Errorf("after a call got through: %+v", alarms)
@@ -220,6 +234,17 @@ func TestTrunkThatRefusesCallsIsOneAlarm(t *testing.T) {
 			})
 		})
 	}
+}
+
+func TestTrunkWithoutServerIsAnAlarm(t *testing.T) {
+	inVirtualTime(t, testCluster{lone: true}, func(t *testing.T, w *testCluster) {
+		// The test's node opens no stored trunks.
+		must(w.login("north", "admin").ChangeSettings(testContext(t), []fax.SettingEdit{{Name: "LINE1.SERVER", Value: "127.0.2.1"}}))(t)
+		time.Sleep(30 * time.Second)
+		if got := attention.Alarms(must(w.nodes["north"].Cluster().Ledger().Alarms())(t)); len(got) != 1 || !strings.Contains(got[0].Text, "no server runs SIP trunk 127.0.2.1") {
+			t.Errorf("alarms: %+v", got)
+		}
+	})
 }
 
 func TestTrunkLimitHoldsClusterWide(t *testing.T) {

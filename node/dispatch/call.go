@@ -226,7 +226,11 @@ func (d *Dispatch) attempt(ctx context.Context, c *call) (end ledger.Finish, our
 		return f, true
 	}
 	rep, cause := d.dial(ctx, c, number, doc)
-	f := c.check.ended(rep, c.ending(rep, cause, d.policy(), fax.At(time.Now())))
+	policy := d.policy()
+	if d.cfg.Standing != nil {
+		policy.Line = d.cfg.Standing(c.job.Last.Line)
+	}
+	f := c.check.ended(rep, c.ending(rep, cause, policy, fax.At(time.Now())))
 	d.writeEnd(c, f)
 	d.learn(c.check, rep, f)
 	log.Info("call ended", "status", rep.Status.String(), "state", string(f.State), "confirmed", f.Confirmed,

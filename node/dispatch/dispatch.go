@@ -98,6 +98,8 @@ type Config struct {
 	Changed func() (bell <-chan struct{}, stop func())
 	// Dial makes a call on a line of this node.
 	Dial func(ctx context.Context, line, job string, out modem.Outgoing) modem.Report
+	// Standing returns how far a line of this node is trusted. Nil means queue.Sound.
+	Standing func(line string) queue.Standing
 	// Number returns the string that a line dials for a job. An error of kind NotAllowed
 	// fails the job permanently. If nil, the job's number is dialled unchanged.
 	Number func(line string, j *fax.Job) (string, error)

@@ -19,6 +19,7 @@ type leaderState struct {
 	since    time.Time // zero if it is not the leader
 	jobs     queueWindow
 	absent   queue.Absent
+	trials   queue.Trials
 	suspects suspects
 }
 
@@ -27,7 +28,7 @@ func (d *Dispatch) newLeaderState() leaderState {
 	if most <= 0 {
 		most = maxFollowed
 	}
-	return leaderState{jobs: newQueueWindow(most), absent: queue.Absent{}, suspects: suspects{}}
+	return leaderState{jobs: newQueueWindow(most), absent: queue.Absent{}, trials: queue.Trials{}, suspects: suspects{}}
 }
 
 // leaderRound ends the call attempts of unresponsive nodes and assigns jobs to free lines. It
@@ -62,7 +63,7 @@ func (d *Dispatch) leaderRound(ctx context.Context, now fax.Millis) time.Duratio
 	}
 	wait = min(wait, d.expire(ctx, alone, now))
 	all := d.cfg.Cluster.Lines()
-	free := queue.FreeLines(d.led.suspects.responsive(time.Since(d.opened), all))
+	responsive := d.led.suspects.responsive(time.Since(d.opened), all)
 	rules, err := d.cfg.Cluster.DialPlan()
 	if err != nil {
 		d.cfg.Log.Error("cannot read the dial plan; no jobs can be assigned to lines", "err", err)
@@ -70,7 +71,8 @@ func (d *Dispatch) leaderRound(ctx context.Context, now fax.Millis) time.Duratio
 	}
 	elapsed := time.Since(d.opened)
 	d.led.absent.See(now, elapsed, rules, all)
-	plan := queue.NewPlan(now, running, free).Without(d.led.absent, elapsed).To(queue.OwnLines(all)).In(queue.SitesOf(all)).Within(d.cfg.Trunks(), all, running)
+	plan := queue.NewPlan(now, running, queue.FreeLines(responsive)).Without(d.led.absent, elapsed).Avoiding(responsive, d.led.trials).
+		To(queue.OwnLines(all)).In(queue.SitesOf(all)).Within(d.cfg.Trunks(), all, running)
 	if alone {
 		plan.Alone(d.cfg.Node)
 	}

@@ -19,6 +19,9 @@ type Trunk interface {
 	// Err returns nil if the trunk works, ErrConnecting before that is known, and otherwise
 	// the cause and its remedy.
 	Err() error
+	// The node no longer calls Refusal, Accepted and SetAccepted: it judges every kind of line by
+	// the results of its calls.
+
 	// Refusal returns the network's last response while it refuses every outgoing call, and
 	// otherwise "".
 	Refusal() string

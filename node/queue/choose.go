@@ -30,14 +30,15 @@ type skippedStep struct {
 // is how long the job has been due.
 func (p *Plan) choose(path *dialplan.Path, homeNode string, dueFor time.Duration) (c choice) {
 	c.alone = p.alone != ""
-	for _, step := range append(path.Steps[:len(path.Steps):len(path.Steps)], path.Rest) {
+	steps := append(slices.Clip(path.Steps), path.Rest)
+	for i, step := range steps {
 		c.step = step
-		t := p.trouble(step)
+		t, next := p.examine(steps[i:], dueFor)
 		if t == dialplan.None {
 			if c.engaged = p.own.engaged(step.Number); c.engaged {
 				return c
 			}
-			if free := p.own.callers(step.Number, p.free(step)); !free.empty() {
+			if free, _ := p.preferSound(p.own.callers(step.Number, p.free(step))); !free.empty() {
 				node := homeNode
 				if len(free[node]) == 0 {
 					node = free.idlest()
@@ -45,10 +46,10 @@ func (p *Plan) choose(path *dialplan.Path, homeNode string, dueFor time.Duration
 				c.line = Line{node, free[node][0]}
 				return c
 			}
-			t, c.answers = dialplan.Busy, true
+			t, next, c.answers = dialplan.Busy, p.fallsThrough(step, dialplan.Busy, dueFor), true
 		}
 		c.skipped = append(c.skipped, skippedStep{step, t})
-		if !p.fallsThrough(step, t, dueFor) {
+		if !next {
 			break
 		}
 	}
@@ -62,14 +63,26 @@ func (p *Plan) serves(k laneKey) bool {
 	if k.alone != "" {
 		return true
 	}
-	for i := range k.route.steps {
-		step := k.route.steps[i]
-		t := p.trouble(step)
-		if t == dialplan.None || !p.fallsThrough(step, t, k.waited) {
+	for steps := append(slices.Clip(k.route.steps), k.route.rest); ; steps = steps[1:] {
+		if t, next := p.examine(steps, k.waited); !next {
 			return t == dialplan.None
 		}
 	}
-	return p.trouble(k.route.rest) == dialplan.None
+}
+
+// examine returns why the first of steps has no line for a job, or dialplan.None, and whether the
+// job moves on to the next step.
+func (p *Plan) examine(steps []dialplan.Step, waited time.Duration) (t dialplan.Trouble, next bool) {
+	step := steps[0]
+	if t = p.trouble(step); p.avoids(steps) {
+		if !p.includes(step, p.sound) {
+			return dialplan.Down, true
+		}
+		if _, found := p.preferSound(p.free(step)); !found {
+			t = dialplan.Busy
+		}
+	}
+	return t, t != dialplan.None && p.fallsThrough(step, t, waited)
 }
 
 // fallsThrough reports whether a job may move on to the next dial plan step because this

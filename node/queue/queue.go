@@ -60,6 +60,9 @@ type Plan struct {
 	own     Own
 	sites   Sites
 	trunks  []trunkBudget
+
+	sound, suspect []Line // the lines that dial, free or not; see Avoiding
+	trials         Trials
 }
 
 // NewPlan starts a round of assigning jobs to freeLines. runningJobs must hold the jobs whose
@@ -134,6 +137,9 @@ func (p *Plan) Assign(w *Waiting, rules *dialplan.Plan) (out []Assignment) {
 		w.park(first)
 		if c.line == (Line{}) {
 			continue // the free lines are needed to answer this number
+		}
+		if x.tries == 0 && x.turn >= x.submitted { // a trial delays no fax twice, and no urgent one
+			c = p.trial(c)
 		}
 		if x.order != nil {
 			x.order.served, x.order.calls = p.now, x.order.calls+1

@@ -17,11 +17,21 @@ const (
 	LongestWait   = 6 * time.Hour // between two attempts
 )
 
-// A fax whose attempts are used up by faults of a SIP trunk gets further attempts for a day. They
-// are limited because a carrier responds to a barred number as it does to a blocked account.
+// Attempts that fail because of the line do not count. Once they have used up their schedule, they
+// go on for a day. They are limited because a bad number can look like a fault of the line.
 const (
-	trunkWait  = 10 * time.Minute
-	trunkTries = int(24 * time.Hour / trunkWait)
+	trunkWait   = 10 * time.Minute
+	ringingWait = 2 * time.Hour // replaces trunkWait if a telephone may ring
+	trunkTries  = int(24 * time.Hour / trunkWait)
+)
+
+// Standing is how far the results of a line's calls are trusted.
+type Standing uint8
+
+const (
+	Sound    Standing = iota
+	Doubtful          // another number has just failed in the same way
+	Suspect           // see FaultSuspect
 )
 
 // Redial is the retry schedule for one kind of failure.
@@ -55,6 +65,8 @@ type Policy struct {
 	Redials *Redials
 	// Again enables retrying a fax that may already have arrived.
 	Again bool
+	// Line is the standing of the line that made the attempt.
+	Line Standing
 }
 
 // jitterDivisor limits jitter to a quarter of the backoff. Jitter keeps jobs that failed
@@ -73,6 +85,13 @@ type Next struct {
 // whether that attempt was dialled or answered.
 func (p Policy) After(j *fax.Job, code status.Code, stage Reach, now fax.Millis) Next {
 	e := classify(code, stage)
+	if p.Redials == nil {
+		p.Redials = new(Standard())
+	}
+	uncounted := ending{}.count(j)
+	if wait, ok := p.excuse(j, code, e, j.Tries-uncounted.Dialled); ok {
+		return p.retry(j, uncounted, wait, now)
+	}
 	next := Next{State: fax.Undone, Calls: e.count(j)}
 	switch {
 	case code.Kind() == status.Success:
@@ -84,13 +103,9 @@ func (p Policy) After(j *fax.Job, code status.Code, stage Reach, now fax.Millis)
 	case code.Kind() == status.Final && !(code == status.MayHaveArrived && p.Again):
 		return next
 	}
-	redials := p.Redials
-	if redials == nil {
-		standard := Standard()
-		redials = &standard
-	}
-	redial, times := redials[e.outcome], e.outcome.times(j.Tries, next.Calls)
-	if code.TrunkFault() && e.outcome == NotCalled && times >= redial.Most {
+	redial, times := p.Redials[e.outcome], e.outcome.times(j.Tries, next.Calls)
+	// A job that is past the limit has outlasted a fault of the line.
+	if e.outcome == NotCalled && (times-next.Calls.Dialled > redial.Most || code.TrunkFault() && times >= redial.Most) {
 		redial = Redial{[]time.Duration{trunkWait}, redial.Most + trunkTries}
 	}
 	wanted := 0 // the sender's limit on calls
@@ -102,15 +117,43 @@ func (p Policy) After(j *fax.Job, code status.Code, stage Reach, now fax.Millis)
 	if times >= redial.Most || wanted > 0 && next.Calls.Dialled >= wanted || rejected {
 		return next
 	}
-	wait := p.scale(redial.Waits[min(max(times-1, 0), len(redial.Waits)-1)])
+	return p.retry(j, next.Calls, redial.wait(times), now)
+}
+
+// wait returns the delay after the given number of failures.
+func (r Redial) wait(times int) time.Duration { return r.Waits[min(max(times-1, 0), len(r.Waits)-1)] }
+
+// excuse reports whether a failed attempt is blamed on the line instead of j, and when to retry.
+// times is the number of j's attempts that do not count as calls, including this one.
+func (p Policy) excuse(j *fax.Job, code status.Code, e ending, times int) (wait time.Duration, ok bool) {
+	unknown := code == status.UnknownNo
+	redial, later := p.Redials[e.outcome], ringingWait
+	if unknown || e.outcome == Busy {
+		redial, later = p.Redials[Busy], trunkWait
+	} else if e.outcome == NotCalled {
+		later = trunkWait
+	}
+	limited := j.Effort != nil && j.Effort.Tries > 0 && later == ringingWait // the sender's limit protects the receiver
+	switch {
+	case p.Line == Sound, limited, code.Kind() != status.Temporary && !unknown:
+		return 0, false
+	case times == 1: // soon, because another line may work
+		return p.Redials[NotCalled].wait(1), p.Line == Suspect || unknown
+	case times < redial.Most:
+		return redial.wait(times - 1), p.Line == Suspect
+	}
+	return later, p.Line == Suspect && times < redial.Most+int(24*time.Hour/later)
+}
+
+// retry queues j again after wait, unless that would miss its deadline.
+func (p Policy) retry(j *fax.Job, calls fax.Calls, wait time.Duration, now fax.Millis) Next {
+	wait = p.scale(wait)
 	wait += time.Duration(jitter(j.ID, j.Tries) * float64(wait) / jitterDivisor)
 	at := now + fax.Millis(wait.Milliseconds())
 	if before := j.Effort.Deadline(); before != 0 && at >= before {
-		next.Late = true
-		return next
+		return Next{State: fax.Undone, Calls: calls, Late: true}
 	}
-	next.State, next.NotBefore = fax.Queued, at
-	return next
+	return Next{State: fax.Queued, NotBefore: at, Calls: calls}
 }
 
 // scale converts a retry delay to real time on simulated lines; see Policy.Minute.

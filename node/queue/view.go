@@ -14,8 +14,9 @@ import (
 
 // Line states, as reported by package lines.
 const (
-	free = "free" // ready to dial
-	down = "down" // out of order
+	free    = "free" // ready to dial
+	sending = "sending"
+	down    = "down" // out of order
 
 	answerOnly = "answer-only" // not allowed to dial now
 )
@@ -40,7 +41,7 @@ func NewView(now fax.Millis, rules *dialplan.Plan, lines []fax.LineState) *View 
 func newView(now fax.Millis, rules *dialplan.Plan, lines []fax.LineState, downFor time.Duration) *View {
 	absent := Absent{}
 	absent.See(0, 0, rules, lines) // the time of failure is unknown here
-	v := &View{plan: NewPlan(now, nil, FreeLines(lines)).Without(absent, downFor).To(OwnLines(lines)).In(SitesOf(lines)), rules: rules, lines: lines}
+	v := &View{plan: NewPlan(now, nil, FreeLines(lines)).Without(absent, downFor).Avoiding(lines, Trials{}).To(OwnLines(lines)).In(SitesOf(lines)), rules: rules, lines: lines}
 	v.none = whyNone(lines, "No line of the cluster works at the moment.")
 	return v
 }
@@ -78,12 +79,14 @@ func FreeLines(lines []fax.LineState) (idle []Line) {
 	return idle
 }
 
-// Waits explains why a queued job is waiting. It returns "" if the job is not due or is
-// about to be dialled.
+// Waits explains why a queued job is waiting. It returns "" if the job is about to be dialled,
+// or only waits for its time.
 func (v *View) Waits(j *fax.Job) string {
 	switch {
 	case j.State == fax.Queued && len(j.Asked) > 0:
 		return heldReason(j.Asked)
+	case j.State == fax.Queued && j.NotBefore > v.plan.now && j.Last != nil && slices.Contains(v.plan.suspect, Line{j.Last.Node, j.Last.Line}):
+		return "Other calls on the same line have failed too, so the line may be at fault."
 	case j.State != fax.Queued || j.NotBefore > v.plan.now || j.Alone != v.plan.alone || j.To == fax.ToAccount:
 		return ""
 	case v.none != "":

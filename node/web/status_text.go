@@ -127,7 +127,7 @@ func waitingBadge(j fax.Job, l *locale.Locale) badge {
 	case j.Last != nil && j.Last.Ended > 0 && at.After(l.Now):
 		b.Text = l.T("%s, next attempt %s", l.T(shortCause(j.Last.Status)), l.Time(at))
 		b.Head = l.T("%s at %s. Next attempt %s.", l.T(cause(j.Last.Status)), l.ShortTime(j.Last.Ended.Time()), l.Time(at))
-		b.More = describeConfirmed(j, l)
+		b.More = l.Join(describeConfirmed(j, l), b.More)
 	case at.After(l.Now):
 		b.Text = l.T("Will be sent %s", l.Time(at))
 		b.Head = l.Stop(b.Text)

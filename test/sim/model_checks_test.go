@@ -14,12 +14,13 @@ import (
 
 	"github.com/faxmesh/faxmesh/clientlib/attention"
 	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/node/queue"
 )
 
 // drain heals the cluster and waits until no fax is left to send or to deliver.
 func (w *world) drain() {
 	w.settle()
-	err := w.retry(40*time.Minute, func() error {
+	drained := func() error {
 		u := w.office(step{})
 		if u == nil {
 			return fmt.Errorf("no node has a quorum")
@@ -34,7 +35,11 @@ func (w *world) drain() {
 			return fmt.Errorf("a delivery is still pending: %v", pending[0].Target)
 		}
 		return cmp.Or(err, errPending)
-	})
+	}
+	err := w.retry(40*time.Minute, drained)
+	if err != nil && slices.ContainsFunc(w.hosts[0].node.Cluster().Presence().Lines(), func(l fax.LineState) bool { return l.Fault == queue.FaultSuspect }) {
+		err = w.retry(3*time.Hour, drained) // only unreachable machines are left, and are tried for a simulated day
+	}
 	if err != nil {
 		w.fault(sentOnce, "40 minutes after healing, %v", err)
 	}

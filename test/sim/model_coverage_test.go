@@ -36,7 +36,6 @@ var exempt = map[string]string{
 
 	"it needs an LDAP directory":          `PutExternalAccount CachePassword SetDirectoryNode UnlinkAccount`,
 	"it needs an OpenID Connect provider": `NoteSignOn EndAccess`,
-	"it needs a SIP trunk":                `SetTrunkLines HoldTrunk`,
 	"the model has no dial plan, blocked numbers or junk": `PutDialRule DropDialRule PutPlanRule DropPlanRule MovePlanRule
 		BlockNumber UnblockNumber MoveRoutingRule RestoreFax`,
 	"the model has no bounces":                                   `MergeMail BounceMail`,

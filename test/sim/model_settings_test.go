@@ -10,6 +10,7 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/settings"
 	"github.com/faxmesh/faxmesh/node"
 	"github.com/faxmesh/faxmesh/node/config"
+	"github.com/faxmesh/faxmesh/node/linekind"
 )
 
 // settingsEvery is the number of steps between two changes of settings.
@@ -37,6 +38,9 @@ func (w *world) load(h *host) node.Config {
 	store := w.store
 	machine := config.Machine{Dir: h.dir, Adjust: func(cfg *node.Config) {
 		cfg.Reading, cfg.ObjectStore = simulatedReading, store
+		for i := range cfg.Trunks {
+			cfg.Trunks[i].Open = func() (linekind.Trunk, error) { return &trunk{pbx: w.pbx, host: h}, nil }
+		}
 		h.applied.Store(cfg.Values)
 	}}
 	stored, err := machine.Stored()

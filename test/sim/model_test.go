@@ -161,7 +161,7 @@ func TestModel(t *testing.T) {
 			if !ground.Full && fixed {
 				story = story[:len(story)/3]
 			}
-			r := play(t, l, story)
+			r := playRandom(t, l, story)
 			mu.Lock()
 			ran++
 			for name := range r.commands {
@@ -202,13 +202,24 @@ type result struct {
 func (r result) String() string { return "\t" + strings.Join(r.told, "\n\t") }
 
 // play runs a story on a new cluster, heals the cluster and checks the rules.
-func play(t *testing.T, l layout, story []step) (r result) {
+func play(t *testing.T, l layout, story []step) result { return playWith(t, l, nil, story) }
+
+// playRandom is like play, but an even number of nodes share a trunk.
+func playRandom(t *testing.T, l layout, story []step) result {
+	if len(l)%2 == 0 {
+		return playWith(t, l, &pbx{}, story)
+	}
+	return play(t, l, story)
+}
+
+func playWith(t *testing.T, l layout, p *pbx, story []step) (r result) {
 	k := &webhook{}
 	server := httptest.NewServer(k)
 	defer server.Close()
 	k.url = server.URL
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t, l, k)
+		w.pbx = p
 		defer func() {
 			w.close()
 			r = w.result
@@ -242,7 +253,7 @@ func shrink(t *testing.T, l layout, story []step, r result, broken rule) result 
 	for size := len(story) / 2; size > 0; size = min(size/2, len(story)/2) {
 		for from := len(story) - size; from > -size && time.Now().Before(end); from -= size {
 			shorter := slices.Concat(story[:max(from, 0)], story[from+size:])
-			if next := play(t, l, shorter); len(next.faults[broken]) > 0 {
+			if next := playRandom(t, l, shorter); len(next.faults[broken]) > 0 {
 				story, r = shorter, next
 			}
 		}

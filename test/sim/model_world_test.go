@@ -78,6 +78,7 @@ type world struct {
 
 	layout     layout
 	webhook    *webhook
+	pbx        *pbx // nil if the nodes have modems instead of a shared trunk
 	net        *simnet.Network
 	hosts      []*host // by position in layout
 	machines   int     // hosts ever created
@@ -166,6 +167,9 @@ func (w *world) start() {
 	w.must("hash a password", err)
 	opt.Admin = create.Administrator{Name: admin.name, Hash: hash}
 	opt.NodeSettings = firstSettings(w.layout)
+	if w.pbx != nil {
+		opt.NodeSettings = append(opt.NodeSettings, trunkSettings...)
+	}
 	w.must("create the cluster", cluster.Init(h.dir, opt))
 	w.grow(h)
 	w.hire()
@@ -221,10 +225,11 @@ func (w *world) open(h *host) {
 	w.addGateways(h, &cfg)
 	cfg.Cluster.HoldQueue, h.holdQueue = h.holdQueue, false
 	h.lines, h.sessions = nil, map[*person]*session{}
-	for i := range 2 {
-		l := &line{w: w, host: h, rings: make(chan *arrival), dead: make(chan struct{})}
-		h.lines = append(h.lines, l)
-		cfg.Lines = append(cfg.Lines, node.Line{Name: fmt.Sprint("line", i+1), Number: fmt.Sprintf("+493090%02d%d", h.addr.As4()[3], i), Kind: "simulated", Modem: l})
+	for range trunkChannels {
+		h.lines = append(h.lines, &line{w: w, host: h, rings: make(chan *arrival), dead: make(chan struct{})})
+	}
+	for i := 0; i < 2 && w.pbx == nil; i++ {
+		cfg.Lines = append(cfg.Lines, node.Line{Name: fmt.Sprint("line", i+1), Number: fmt.Sprintf("+493090%02d%d", h.addr.As4()[3], i), Kind: "simulated", Modem: h.lines[i]})
 	}
 	var err error
 	h.relay, err = w.openRelay(network, h.port(25))
@@ -270,6 +275,9 @@ func (w *world) partition(isolated ...*host) {
 		all = append(all, g)
 	}
 	w.net.Cut(all...)
+	if w.pbx != nil {
+		w.pbx.connect(w.hosts, w.reachesPBX)
+	}
 }
 
 // disturb must precede every fault. It records which changes and pages are safe by then.
@@ -361,6 +369,7 @@ func (w *world) settle() {
 	w.heal()
 	time.Sleep(40 * time.Second)
 	w.heal()
+	w.checkRegistrations()
 	w.noteSettled()
 }
 
@@ -375,6 +384,7 @@ func (w *world) cutSite(s step) {
 	w.tell("%s is cut off", site)
 	if s.how%3 != 0 {
 		time.Sleep(15 * time.Second) // until its nodes are islands
+		w.checkRegistrations()
 	}
 }
 

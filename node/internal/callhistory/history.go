@@ -1,7 +1,7 @@
 // Package callhistory stores the recent calls of one node with their logs, and detects a series
 // of failed calls on a line.
 //
-// The history is only diagnostic. It is neither replicated nor synced to disk, and a call whose
+// The history is neither replicated nor synced to disk, and a call whose
 // file cannot be written is still listed until the node restarts.
 package callhistory
 
@@ -9,6 +9,7 @@ import (
 	"cmp"
 	"errors"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -27,29 +28,41 @@ type History struct {
 	// Anybody can cause incoming calls without a page. They are stored apart, so that they
 	// displace only each other.
 	faxes, pageless *ring
+	hooks           Hooks
 
 	mu     sync.Mutex // never held during I/O
 	series map[route]*series
 }
 
+// Hooks connects a History to its node. Both functions are required.
+type Hooks struct {
+	// OrderOf returns the ID of the broadcast to which an outgoing fax belongs, or "".
+	OrderOf func(faxID string) string
+	// Changed is called when a line starts or ceases to be suspect for outgoing calls.
+	Changed func()
+}
+
+// sipResponse finds the server's refusal in the last line of a call log.
+var sipResponse = regexp.MustCompile(`(?m)^result: .*?(SIP \d{3}[A-Za-z ]*\b)`)
+
 // route is one direction of a line.
 type route struct{ line, direction string }
 
 // Open loads the history in dir. It keeps size incoming calls without a page, and size others.
-func Open(dir string, size int) (*History, error) {
+func Open(dir string, size int, hooks Hooks) (*History, error) {
 	faxes, err1 := openRing(filepath.Join(dir, "faxes"), size, maxLog)
 	pageless, err2 := openRing(filepath.Join(dir, "pageless"), size, maxPagelessLog)
 	if err := errors.Join(err1, err2); err != nil {
 		return nil, err
 	}
-	h := &History{faxes: faxes, pageless: pageless, series: make(map[route]*series)}
+	h := &History{faxes: faxes, pageless: pageless, hooks: hooks, series: make(map[route]*series)}
 	// Earlier failures may have been followed by a good call that is no longer stored.
 	since := max(faxes.completeSince(), pageless.completeSince())
 	all := slices.Concat(faxes.calls, pageless.calls)
 	slices.SortFunc(all, byID)
 	for _, c := range all {
 		if c.ID >= since {
-			h.seriesOf(c.Line, c.Direction).add(c)
+			h.seriesOf(c.Line, c.Direction).add(c, h.orderOf(c))
 		}
 	}
 	return h, nil
@@ -69,9 +82,13 @@ func (h *History) Add(c calls.Call, log string) error {
 	for _, text := range []*string{&c.Number, &c.Called, &c.Station} {
 		*text = strings.ToValidUTF8((*text)[:min(len(*text), calls.MaxField)], "")
 	}
-	h.mu.Lock()
-	h.seriesOf(c.Line, c.Direction).add(c)
-	h.mu.Unlock()
+	evidence, order := c, h.orderOf(c)
+	if c.Seconds == 0 {
+		if m := sipResponse.FindStringSubmatch(log); m != nil {
+			evidence.Outcome += " (" + m[1] + ")"
+		}
+	}
+	h.update(c.Line, c.Direction, func(s *series) { s.add(evidence, order) })
 	if c.Fax == "" {
 		return h.pageless.add(c, log)
 	}
@@ -90,15 +107,45 @@ func (h *History) List(f calls.Filter) calls.List {
 // Log returns the log of the call with the given ID, or "" if it is not stored.
 func (h *History) Log(id string) string { return cmp.Or(h.faxes.log(id), h.pageless.log(id)) }
 
-// SetRefusal records the response with which the network refuses all outgoing calls of a line, or
-// "" if it does not. Only the line's driver can tell that from a barred number or a full trunk.
-func (h *History) SetRefusal(line, response string) {
-	h.mu.Lock()
-	defer h.mu.Unlock()
-	h.seriesOf(line, calls.Out).refusal = response
+func (h *History) orderOf(c calls.Call) string {
+	if c.Direction != calls.Out || c.Status == 0 {
+		return ""
+	}
+	return h.hooks.OrderOf(c.Fax)
 }
 
-// Failure returns the evidence that a line's calls in one direction keep failing, if there is any.
+// SetCarrying records whether a channel of a line is sending pages.
+func (h *History) SetCarrying(line, channel string, carrying bool) {
+	h.update(line, calls.Out, func(s *series) {
+		if s.carrying[channel] = true; !carrying {
+			delete(s.carrying, channel)
+		}
+	})
+}
+
+// Acquit ends the series of a line's outgoing calls with a good call that another node has made on
+// the same trunk, unless a call has failed since.
+func (h *History) Acquit(line string, good calls.Call) {
+	h.update(line, calls.Out, func(s *series) {
+		if good.At > s.failedAt {
+			s.end(good.Number)
+		}
+	})
+}
+
+func (h *History) update(line, direction string, change func(*series)) {
+	h.mu.Lock()
+	s := h.seriesOf(line, direction)
+	_, before := s.failure()
+	change(s)
+	_, after := s.failure()
+	h.mu.Unlock()
+	if before != after && direction == calls.Out {
+		h.hooks.Changed()
+	}
+}
+
+// Failure describes a line's failed calls in one direction, and reports whether they make it suspect.
 func (h *History) Failure(line, direction string) (Failure, bool) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -108,7 +155,7 @@ func (h *History) Failure(line, direction string) (Failure, bool) {
 func (h *History) seriesOf(line, direction string) *series {
 	r := route{line, direction}
 	if h.series[r] == nil {
-		h.series[r] = new(series)
+		h.series[r] = newSeries()
 	}
 	return h.series[r]
 }

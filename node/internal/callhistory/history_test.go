@@ -14,7 +14,7 @@ import (
 
 func open(t *testing.T, dir string, size int) *History {
 	t.Helper()
-	h, err := Open(dir, size)
+	h, err := Open(dir, size, Hooks{OrderOf: func(string) string { return "" }, Changed: func() {}})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -103,18 +103,23 @@ func TestSeries(t *testing.T) {
 		}{
 			"four numbers":          {slices.Concat(four, four), false},
 			"five numbers":          {slices.Concat(four, fifth), true},
-			"withheld numbers":      {each(direction, status.TrainingFailed, "     "), true},
+			"withheld numbers":      {each(direction, status.TrainingFailed, "     "), direction == calls.In},
 			"no media":              {each(direction, status.NoMedia, "11111"), true},
 			"a busy call between":   {slices.Concat(four, each(direction, status.Busy, "9"), fifth), true},
 			"a good call between":   {slices.Concat(four, each(direction, status.OK, "9"), fifth), false},
 			"a page got through":    {slices.Concat(four, fifth, []calls.Call{{Status: int(status.LineDropped), Pages: 1}}), false},
-			"nobody answers":        {each(direction, status.NoAnswer, "123456"), false},
+			"nobody answers":        {each(direction, status.NoAnswer, "123456"), direction == calls.Out},
+			"one barred number":     {each(calls.Out, status.TrunkRefused, "11111111"), false},
+			"two refused numbers":   {each(calls.Out, status.TrunkRefused, "12121"), true},
+			"two barred numbers":    {slices.Concat(each(calls.Out, status.TrunkRefused, "12"), each(calls.Out, status.OK, "9"), each(calls.Out, status.TrunkRefused, "121212")), false},
+			"two typing errors":     {each(calls.Out, status.UnknownNo, "121212"), false},
+			"a missing prefix":      {each(calls.Out, status.UnknownNo, "12233"), true},
 			"the line is down":      {each(direction, status.ModemFailure, "123456"), false},
 			"hung up without a fax": {each(direction, status.LineDropped, "123456"), direction == calls.Out},
 		} {
-			var s series
+			s := newSeries()
 			for _, call := range c.calls {
-				s.add(call)
+				s.add(call, "")
 			}
 			if _, got := s.failure(); got != c.want {
 				t.Errorf("%s, %s: failing is %v", direction, name, got)
@@ -141,5 +146,47 @@ func TestSeriesAfterRestart(t *testing.T) {
 	}
 	if f, failing := open(t, dir, 6).Failure("line1", calls.In); failing {
 		t.Errorf("the restart revived the series: %+v", f)
+	}
+}
+
+func TestStaleBroadcastList(t *testing.T) {
+	for name, c := range map[string]struct {
+		reached, failed int // the first numbers of the list
+		code            status.Code
+		want            bool
+	}{
+		"outdated numbers":         {1, 40, status.UnknownNo, false},
+		"no end of them":           {1, 100, status.UnknownNo, true},
+		"numbers that have worked": {5, 5, status.UnknownNo, true},
+		"a line that never worked": {0, 5, status.UnknownNo, true},
+		"no carrier":               {1, 5, status.TrunkUnavailable, true},
+	} {
+		s := newSeries()
+		for n := range c.reached {
+			s.add(calls.Call{Direction: calls.Out, Number: fmt.Sprint(n)}, "")
+		}
+		for n := range c.failed {
+			s.add(calls.Call{Direction: calls.Out, Number: fmt.Sprint(n), Status: int(c.code)}, "order")
+		}
+		if _, got := s.failure(); got != c.want {
+			t.Errorf("%s: suspect is %v", name, got)
+		}
+	}
+}
+
+func TestFullTrunkIsNotSuspect(t *testing.T) {
+	h := open(t, t.TempDir(), 10)
+	for n := range minFailures {
+		c := calls.Call{ID: fmt.Sprint(n), Line: "line1", Direction: calls.Out, Number: fmt.Sprint(n), Status: int(status.TrunkRefused), Outcome: "trunk-refused"}
+		if err := h.Add(c, "SIP < 401\nresult: trunk-refused (SIP 403 No channel; check the account)\n"); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if f, suspect := h.Failure("line1", calls.Out); !suspect || f.Outcome != "trunk-refused (SIP 403 No channel)" {
+		t.Errorf("without a good call: %+v, %v", f, suspect)
+	}
+	h.SetCarrying("line1", "line1.1", true)
+	if _, suspect := h.Failure("line1", calls.Out); suspect {
+		t.Error("a line is suspect while it sends pages")
 	}
 }

@@ -1,55 +1,119 @@
 package callhistory
 
 import (
-	"slices"
+	"fmt"
 
 	"github.com/faxmesh/faxmesh/clientlib/calls"
+	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/modem/status"
 )
 
-// minFailures is the number of independent failures in a row that indicate a fault of the line.
-const minFailures = 5
+const (
+	minFailures = 5      // counted failures in a row that make a line suspect
+	listShare   = 40     // numbers of one broadcast that count as one number
+	maxNumbers  = 10_000 // limits the memory used
+)
 
-// Failure is the evidence that a line's calls in one direction keep failing.
+// Failure describes the calls in one direction of a line since the last good one.
 type Failure struct {
-	Refusal string // the network's response, if it refuses all calls; otherwise the other fields are set
-	Calls   int    // failed calls since the last good one
-	Outcome string // of the last failed call
+	Calls   int         // failed calls
+	Status  status.Code // of the last one
+	Outcome string      // its name, with the SIP response if that is known
+	// Repeated means that several numbers have failed, and the last two calls in the same way.
+	Repeated bool
 }
 
-// series holds the calls in one direction of a line that have failed since the last good call.
+// series decides whether one direction of a line is suspect: calls with several numbers have
+// failed, and none has connected.
 type series struct {
-	calls       int
-	outcome     string
-	independent []string // remote numbers of up to minFailures failures that no one station explains
-	refusal     string   // see History.SetRefusal
+	Failure
+	failedAt  fax.Millis // start of the last failed call
+	counted   int
+	witnesses map[string]int  // counted failures, by number or part of a broadcast
+	failed    map[string]bool // the numbers dialled in this series
+	// reachable holds the last result of each number before this series.
+	reachable map[string]bool
+	carrying  map[string]bool // the channels that are transferring pages
 }
 
-// add continues or ends the series. A call that shows nothing about the line, such as one to a busy
-// number or from a person, does neither. Failures with one number count once, so that a faulty
-// remote machine is not blamed on the line, unless no signal arrived at all.
-func (s *series) add(c calls.Call) {
+func newSeries() *series {
+	return &series{witnesses: map[string]int{}, failed: map[string]bool{}, reachable: map[string]bool{}, carrying: map[string]bool{}}
+}
+
+// weight returns how many failures like c count for one number. The better a remote station
+// explains the failure, the more numbers it takes to blame the line. remote is set for the
+// failures that an outdated number causes.
+func weight(c calls.Call) (limit int, remote bool) {
 	code := status.Code(c.Status)
-	silent := code == status.NoDialtone || code == status.NoMedia || code == status.T38Silent
-	switch {
-	case c.Pages > 0, code.OfLine() == status.LineGood:
-		*s = series{refusal: s.refusal}
-		return
-	case silent, code == status.NoCodec:
-	case code.OfLine() != status.LineSuspect: // includes a modem failure, which takes the line down
-		return
-	case c.Direction == calls.In && c.Station == "" && (code == status.NoCommand || code == status.LineDropped || code == status.ModemHungUp):
-		return // a voice call
+	switch code {
+	case status.Aborted, status.Glare, status.Blacklisted, status.ModemFailure: // a failed modem takes the line down
+		return 0, false
+	case status.NoDialtone, status.NoMedia, status.T38Silent:
+		return minFailures, false
+	case status.TrunkRefused, status.TrunkUnavailable, status.NetworkFailure:
+		return 3, false
+	case status.NoCodec:
+		return 1, false
+	case status.UnknownNo:
+		return 2, true
 	}
-	s.calls, s.outcome = s.calls+1, c.Outcome
-	if len(s.independent) < minFailures && (silent || c.Number == "" || !slices.Contains(s.independent, c.Number)) {
-		s.independent = append(s.independent, c.Number)
+	broke := code.OfLine() == status.LineSuspect
+	voice := c.Station == "" && (code == status.NoCommand || code == status.LineDropped || code == status.ModemHungUp)
+	if c.Direction == calls.In && (voice || !broke) {
+		return 0, false
 	}
+	return 1, !broke
 }
 
-func (s *series) failure() (Failure, bool) {
-	if s.refusal != "" {
-		return Failure{Refusal: s.refusal}, true
+// add continues or ends the series. order names the broadcast to which the call belongs, if any.
+func (s *series) add(c calls.Call, order string) {
+	code := status.Code(c.Status)
+	if c.Pages > 0 || code.OfLine() == status.LineGood {
+		s.end(c.Number)
+		return
 	}
-	return Failure{Calls: s.calls, Outcome: s.outcome}, len(s.independent) == minFailures
+	limit, remote := weight(c)
+	if limit == 0 {
+		return
+	}
+	reachable, known := s.reachable[c.Number]
+	witness := c.Number
+	switch {
+	case c.Number == "" && c.Direction == calls.In, limit == minFailures:
+		limit = minFailures
+	case known && !reachable: // it also failed while the line worked
+		limit = 0
+	case remote && !known && order != "" && len(s.reachable) > 0: // on a line that has worked, the list may be stale
+		witness = fmt.Sprint(order, len(s.failed)/listShare)
+	}
+	if s.counted < minFailures && s.witnesses[witness] < limit {
+		s.witnesses[witness]++
+		s.counted++
+	}
+	if c.Direction == calls.Out && len(s.failed) < maxNumbers {
+		s.failed[c.Number] = true
+	}
+	s.failedAt = c.At
+	s.Failure = Failure{s.Calls + 1, code, c.Outcome, code == s.Status && len(s.witnesses) > 1}
+}
+
+// end ends the series with a good call to number.
+func (s *series) end(number string) {
+	if len(s.reachable) >= maxNumbers {
+		clear(s.reachable)
+	}
+	for other := range s.failed {
+		s.reachable[other] = false
+	}
+	s.reachable[number], s.Failure, s.counted = true, Failure{}, 0
+	clear(s.witnesses)
+	clear(s.failed)
+}
+
+func (s *series) failure() (f Failure, suspect bool) {
+	// A call that does not connect ends sooner than a good one, and a full trunk refuses the rest.
+	if len(s.carrying) > 0 && s.Status.OfLine() != status.LineSuspect {
+		return Failure{}, false
+	}
+	return s.Failure, s.counted == minFailures
 }

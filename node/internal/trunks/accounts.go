@@ -36,7 +36,7 @@ func (inv Inventory) unused(seen map[account]bool) (all []trunkstate.Trunk) {
 		server, user := inv.narrowest(a.scope, section+".SERVER").Value, inv.narrowest(a.scope, section+".USER").Value
 		// A server without a user may only be the common part of narrower accounts.
 		inherited := user == "" && slices.ContainsFunc(inv.Nodes, func(n fax.Node) bool {
-			return inv.narrowest(fax.SettingScope{Node: n.Name}, v.Name).Scope() == a.scope
+			return inv.narrowest(fax.SettingScope{Node: n.Name}, v.Name).Scope() == a.scope && inv.accountOf(n.Name, section) != a
 		})
 		if server != "" && !inherited {
 			all = append(all, trunkstate.Trunk{Name: strings.TrimPrefix(user+"@"+strings.ToLower(server), "@"), Section: section, Scope: a.scope, State: trunkstate.Unused})

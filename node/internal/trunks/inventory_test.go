@@ -70,7 +70,7 @@ func TestHolderAndStandby(t *testing.T) {
 		"drained":      {holder("down", fax.FaultDrained), trunkstate.Down, "south"},
 		"no carrier":   {holder("down", "no response"), trunkstate.Down, "No line of the cluster works at the moment."},
 	} {
-		if got := (Inventory{Nodes: nodes, Trunks: trunks, Lines: c.lines}).List()[0]; got.State != c.state || !got.Survives("Berlin") || got.Survives("Munich") != (c.state != trunkstate.Down) {
+		if got := (Inventory{Nodes: nodes, Trunks: trunks, Lines: c.lines}).List()[0]; got.State != c.state {
 			t.Errorf("%s: %+v", name, got)
 		}
 		call := queue.TestNumber(1, dialplan.New(dialplan.Source{}), AfterTakeover(trunks, c.lines), "+4940555", "", "north", false).Call

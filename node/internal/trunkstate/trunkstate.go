@@ -44,13 +44,6 @@ func (t Trunk) Carried(c calls.Call) bool {
 	return slices.ContainsFunc(t.Servers, func(s Server) bool { return s.Node == c.Node && s.Line == c.Line })
 }
 
-// Survives reports whether a server outside site runs t, or can take it over.
-func (t Trunk) Survives(site string) bool {
-	return slices.ContainsFunc(t.Servers, func(s Server) bool {
-		return fax.Fold(s.Site) != fax.Fold(site) && s.State != Down && s.State != Unreachable
-	})
-}
-
 // Add adds a server. A trunk has the state of its best server.
 func (t *Trunk) Add(s Server) {
 	t.Servers = append(t.Servers, s)

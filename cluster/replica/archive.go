@@ -5,6 +5,7 @@ import (
 	"errors"
 	"io"
 	"slices"
+	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/blob"
@@ -13,6 +14,9 @@ import (
 // Archive passes a document from the object store to use. Its error wraps blob.ErrNotFound if the
 // store has no intact copy.
 type Archive func(ctx context.Context, hash string, use func(content io.Reader, size int64) error) error
+
+// archiveTime is how long a download from the object store may go without progress.
+const archiveTime = 10 * time.Minute
 
 var errArchive = fax.Errorf(fax.Unavailable, "this document is in the object store, which is not available; try again later")
 
@@ -24,8 +28,9 @@ func (r *Replica) isArchived(hash string) bool { return r.cfg.Archived != nil &&
 // fetch downloads a document into a store, from one of nodes or else from the archive. It tries
 // the archive for every document, because the ledger of an island or of a restored cluster may not
 // know that it is there.
-func (r *Replica) fetch(ctx context.Context, into *blob.Store, hash string, nodes []string) error {
-	fromNodes := r.fetchFromNodes(ctx, into, hash, nodes)
+func (r *Replica) fetch(ctx context.Context, into *blob.Store, t *transfer, nodes []string) error {
+	hash := t.hash
+	fromNodes := r.fetchFromNodes(ctx, into, t, nodes)
 	if fromNodes == nil {
 		return nil
 	}
@@ -40,10 +45,17 @@ func (r *Replica) fetch(ctx context.Context, into *blob.Store, hash string, node
 }
 
 func (r *Replica) fromArchive(ctx context.Context, hash string, use func(io.Reader, int64) error) error {
-	if read := r.archive.Load(); read != nil {
-		return (*read)(ctx, hash, use)
+	read := r.archive.Load()
+	if read == nil {
+		return errArchive
 	}
-	return errArchive
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	stall := time.AfterFunc(archiveTime, cancel)
+	defer stall.Stop()
+	return (*read)(ctx, hash, func(content io.Reader, size int64) error {
+		return use(watchedReader{content, func() { stall.Reset(archiveTime) }}, size)
+	})
 }
 
 // ReadArchived returns an archived document without storing it on this node. ok is false if the
@@ -52,8 +64,6 @@ func (r *Replica) ReadArchived(ctx context.Context, hash string) (content []byte
 	if !r.isArchived(hash) {
 		return nil, false
 	}
-	ctx, cancel := context.WithTimeout(ctx, opTime)
-	defer cancel()
 	err := r.fromArchive(ctx, hash, func(from io.Reader, _ int64) (err error) {
 		content, err = io.ReadAll(from)
 		return err

@@ -8,6 +8,7 @@ import (
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/blob"
+	"github.com/faxmesh/faxmesh/cluster/pace"
 )
 
 // The cache holds documents that this node's users may need while it is cut off. It is a store
@@ -26,6 +27,7 @@ func (r *Replica) Prefetch(ctx context.Context, wanted []fax.Document) (complete
 	if r.cfg.Cache == nil {
 		return true, nil
 	}
+	ctx = pace.With(ctx, pace.Background)
 	r.prefetching.Lock()
 	defer r.prefetching.Unlock()
 	if err := r.listCache(); err != nil {
@@ -41,7 +43,12 @@ func (r *Replica) Prefetch(ctx context.Context, wanted []fax.Document) (complete
 			if ctx.Err() != nil || time.Now().After(until) {
 				return false, evictErr
 			}
-			if r.fetch(ctx, r.cfg.Cache, hash, holders[hash]) == nil {
+			from := holders[hash]
+			if len(r.transfersOf(hash)) > 0 || len(from) == 1 && r.anySending(ctx, from, hash) {
+				continue // it would cross the same link twice
+			}
+			t := newTransfer(hash, arriving, "", pace.Background)
+			if r.track(t, func() error { return r.fetch(ctx, r.cfg.Cache, t, from) }) == nil {
 				r.cached[hash] = true
 			}
 		}

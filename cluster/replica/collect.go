@@ -15,6 +15,7 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/blob"
 	"github.com/faxmesh/faxmesh/cluster/durable"
+	"github.com/faxmesh/faxmesh/cluster/pace"
 	"github.com/faxmesh/faxmesh/cluster/pause"
 )
 
@@ -96,17 +97,17 @@ func without(stored iter.Seq2[fax.Document, error], referenced iter.Seq2[string,
 }
 
 func (r *Replica) collectLoop() {
-	last := time.Time{}
+	ctx, last := pace.With(r.ctx, pace.Background), time.Time{}
 	for pause.For(r.ctx, collectEvery*3/4+rand.N(collectEvery/2)) == nil {
 		now, step := time.Now(), time.Duration(0)
 		if !last.IsZero() {
 			step = min(max(now.Sub(last), 0), 2*collectEvery)
 		}
 		last = now
-		if err := r.collect(r.ctx, step); err != nil && r.ctx.Err() == nil {
+		if err := r.collect(ctx, step); err != nil && r.ctx.Err() == nil {
 			r.cfg.Logger.Info("cannot remove unreferenced documents", "err", err)
 		}
-		trimmed, err := r.trim(r.ctx, now)
+		trimmed, err := r.trim(ctx, now)
 		if err != nil && r.ctx.Err() == nil {
 			r.cfg.Logger.Info("cannot remove surplus document copies", "err", err)
 		}

@@ -3,6 +3,7 @@ package replica
 import (
 	"context"
 	"errors"
+	"io"
 	"net"
 	"sync"
 	"time"
@@ -12,9 +13,9 @@ import (
 
 // Limits of the connection pool.
 const (
-	maxIdle       = 32            // per node; further connections are closed after use
-	idleTime      = stallTime / 2 // shorter than stallTime, after which the peer closes
-	pooledTimeout = 5 * time.Second
+	maxIdle       = 32              // per node; further connections are closed after use
+	idleTime      = stallTime / 2   // shorter than stallTime, after which the peer closes
+	pooledTimeout = 5 * time.Second // without progress, before the first response
 )
 
 // connPool holds idle outgoing connections, because a handshake costs more than
@@ -91,15 +92,52 @@ func (l *connPool) close() {
 	l.idle = nil
 }
 
-// operate sends request to node and passes the first response to handle.
-func (r *Replica) operate(ctx context.Context, node string, request []byte, handle func(conn deadlineConn, code byte, rest []byte) error) error {
-	ctx, cancel := context.WithTimeout(ctx, opTime)
-	defer cancel()
+// deadlineConn is a connection that fails after stallTime without progress in either direction.
+type deadlineConn struct {
+	net.Conn
+	moved func() // if not nil, called after each progress
+}
+
+func (c deadlineConn) Read(b []byte) (int, error) { return c.move(c.Conn.Read, b) }
+
+func (c deadlineConn) Write(b []byte) (int, error) { return c.move(c.Conn.Write, b) }
+
+func (c deadlineConn) move(op func([]byte) (int, error), b []byte) (int, error) {
+	c.SetDeadline(time.Now().Add(stallTime))
+	n, err := op(b)
+	if n > 0 && c.moved != nil {
+		c.moved()
+	}
+	return n, err
+}
+
+// watchedReader calls moved after each read that returns data.
+type watchedReader struct {
+	io.Reader
+	moved func()
+}
+
+func (w watchedReader) Read(b []byte) (int, error) {
+	n, err := w.Reader.Read(b)
+	if n > 0 {
+		w.moved()
+	}
+	return n, err
+}
+
+// operate sends a request of t to node and passes the first response to handle.
+func (r *Replica) operate(ctx context.Context, t *transfer, node string, request []byte, handle func(conn deadlineConn, code byte, rest []byte) error) error {
 	if conn := r.pool.take(node); conn != nil {
 		// If the node died or restarted, its pooled connections are dead but look alive.
 		// Time out quickly and retry on a new one.
 		quick := time.AfterFunc(pooledTimeout, func() { conn.Close() })
-		answered, err := r.operateOver(ctx, conn, node, request, func(conn deadlineConn, code byte, rest []byte) error {
+		moved := func() {
+			if t.advance(); quick.Stop() {
+				quick.Reset(pooledTimeout)
+			}
+		}
+		t.use(conn)
+		answered, err := r.operateOver(ctx, deadlineConn{conn, moved}, node, request, func(conn deadlineConn, code byte, rest []byte) error {
 			quick.Stop()
 			return handle(conn, code, rest)
 		})
@@ -112,24 +150,24 @@ func (r *Replica) operate(ctx context.Context, node string, request []byte, hand
 	if err != nil {
 		return err
 	}
-	_, err = r.operateOver(ctx, conn, node, request, handle)
+	t.use(conn)
+	_, err = r.operateOver(ctx, deadlineConn{conn, t.advance}, node, request, handle)
 	return err
 }
 
 // operateOver runs an operation on a given connection and pools the connection on success.
 // It reports whether a first response arrived.
-func (r *Replica) operateOver(ctx context.Context, raw net.Conn, node string, op []byte, do func(conn deadlineConn, code byte, rest []byte) error) (answered bool, err error) {
-	stop := context.AfterFunc(ctx, func() { raw.Close() })
-	conn := deadlineConn{raw}
-	code, rest, err := exchange(conn, op)
+func (r *Replica) operateOver(ctx context.Context, conn deadlineConn, node string, op []byte, do func(conn deadlineConn, code byte, rest []byte) error) (answered bool, err error) {
+	stop := context.AfterFunc(ctx, func() { conn.Close() })
+	code, rest, err := exchange(conn, framed(op))
 	answered = err == nil || errors.Is(err, errRefused) || errors.Is(err, errWire)
 	if err == nil {
 		err = do(conn, code, rest)
 	}
-	if stop() && err == nil {
-		r.pool.put(node, raw)
-	} else {
-		raw.Close()
+	if stop() && (err == nil || err == errMissing) {
+		r.pool.put(node, conn.Conn)
+	} else if conn.Close(); err != nil && ctx.Err() != nil {
+		err = ctx.Err()
 	}
 	return answered, err
 }
@@ -146,7 +184,7 @@ func (r *Replica) accept() {
 		}
 		r.work.Go(func() {
 			defer context.AfterFunc(r.ctx, func() { conn.Close() })()
-			if err := r.serveAll(deadlineConn{conn}); err != nil && r.ctx.Err() == nil {
+			if err := r.serveAll(deadlineConn{Conn: conn}); err != nil && r.ctx.Err() == nil {
 				r.cfg.Logger.Debug("document transfer aborted", "from", conn.RemoteAddr(), "err", err)
 			}
 			conn.Close()
@@ -189,7 +227,7 @@ func (r *Replica) setIdle(conn net.Conn, idle bool) {
 func (r *Replica) serveAll(conn deadlineConn) error {
 	for first := true; ; first = false {
 		r.setIdle(conn.Conn, !first)
-		op, err := peer.ReadFrame(conn, maxOpFrame)
+		op, err := peer.ReadFrame(r.reporting(conn, time.Time{}), maxOpFrame)
 		if err != nil && !first {
 			return nil // an idle connection was closed
 		}
@@ -197,10 +235,7 @@ func (r *Replica) serveAll(conn deadlineConn) error {
 			return err
 		}
 		r.setIdle(conn.Conn, false)
-		limit := time.AfterFunc(opTime, func() { conn.Close() })
-		err = r.serve(conn, op)
-		limit.Stop()
-		if err != nil {
+		if err := r.serve(conn, op); err != nil {
 			return err
 		}
 	}

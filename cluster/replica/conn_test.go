@@ -57,7 +57,7 @@ func TestConnIsReused(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if err := north.receive(t.Context(), north.cfg.Store, "south", doc.Hash); err != nil {
+		if err := north.receive(t.Context(), north.cfg.Store, "south", newTransfer(doc.Hash, fetching, "", 0)); err != nil {
 			t.Fatal(err)
 		}
 		if has, err := north.query(t.Context(), opHas, "south", []string{doc.Hash}); err != nil || !has[0] {

@@ -30,7 +30,7 @@ func FuzzServe(f *testing.F) {
 		served := make(chan struct{})
 		go func() {
 			defer close(served)
-			north.serveAll(deadlineConn{here}) // any error is acceptable
+			north.serveAll(deadlineConn{Conn: here}) // any error is acceptable
 			here.Close()
 		}()
 		go func() {
@@ -68,7 +68,7 @@ func FuzzAnswer(f *testing.F) {
 	wanted := []string{"2cf24dba5fb0a30e26e83b2ac5b9e29e1b161e5c1fa7425e73043362938b9824", "2cf24dba5fb0a30e26e83b2ac5b9e29e1b161e5c1fa7425e73043362938b9825"}
 	f.Fuzz(func(t *testing.T, answer []byte) {
 		north.cfg.Dial = answering(answer)
-		err := north.receive(t.Context(), north.cfg.Store, "south", wanted[0])
+		err := north.receive(t.Context(), north.cfg.Store, "south", newTransfer(wanted[0], fetching, "", 0))
 		if stored := north.cfg.Store.Has(wanted[0]); (err == nil) != stored {
 			t.Fatalf("stored: %v, %v", stored, err)
 		} else if stored {

@@ -35,13 +35,13 @@ func (r *Replica) accounted(hash string) bool {
 }
 
 // fetchFromAny downloads a document from any live node into the store.
-func (r *Replica) fetchFromAny(ctx context.Context, hash string) error {
+func (r *Replica) fetchFromAny(ctx context.Context, t *transfer) error {
 	others := r.cfg.Others()
-	err := r.fetch(ctx, r.cfg.Store, hash, others)
+	err := r.fetch(ctx, r.cfg.Store, t, others)
 	if fax.KindOf(err) != fax.NotFound {
 		return err
 	}
-	r.ReportMisses(hash)
+	r.ReportMisses(t.hash)
 	if len(except(r.cfg.Members(), others...)) > 0 {
 		return err
 	}
@@ -55,7 +55,7 @@ func (r *Replica) Unheld(ctx context.Context, hashes []string) (absent, silent [
 	silent = except(members, r.cfg.Others()...)
 	for part := range slices.Chunk(hashes, maxAsk) {
 		part = slices.DeleteFunc(slices.Clone(part), r.accounted)
-		for _, node := range except(members, silent...) {
+		for _, node := range r.nearestFirst("", except(members, silent...)) {
 			if len(part) > 0 { // each node is asked only about the documents not found so far
 				holders, failed, _ := r.locate(ctx, opHas, []string{node}, part)
 				part, silent = unheld(part, holders), append(silent, failed...)
@@ -76,9 +76,9 @@ func Send(conn net.Conn, doc fax.Document, content io.Reader) error {
 	if err != nil {
 		return err
 	}
-	code, _, err := exchange(deadlineConn{conn}, op)
+	code, _, err := exchange(deadlineConn{Conn: conn}, framed(op))
 	if err != nil || code == codeDone {
 		return err
 	}
-	return sendContent(deadlineConn{conn}, code, content)
+	return sendContent(deadlineConn{Conn: conn}, code, content)
 }

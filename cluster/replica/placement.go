@@ -4,12 +4,38 @@ import (
 	"cmp"
 	"crypto/sha256"
 	"slices"
+
+	"github.com/faxmesh/faxmesh/cluster/diskspace"
 )
 
+// Traits describes how well a node suits as the place for a copy. The zero value is the best.
+type Traits struct {
+	Grade   int // of its link: 0 for the best connected nodes, and higher for slower ones
+	Room    diskspace.Level
+	OwnSite bool // it keeps no copies for other sites
+}
+
+// compare orders nodes from the most suitable. A slow link is better than a disk that is nearly
+// full, and worse than one that is filling up.
+func (t Traits) compare(u Traits) int {
+	return cmp.Or(cmp.Compare(max(t.Room, diskspace.Tight), max(u.Room, diskspace.Tight)),
+		cmp.Compare(b2i(t.OwnSite), b2i(u.OwnSite)), cmp.Compare(t.Grade, u.Grade), cmp.Compare(t.Room, u.Room))
+}
+
 // placement decides which nodes store a document: copies nodes, at two sites if possible.
+//
+// Traits only choose where a missing copy goes, and which surplus copy is removed. Every stored
+// copy counts, so none moves when traits change or when nodes disagree about them.
 type placement struct {
 	copies int
 	site   func(node string) string
+	home   string // the site from which the copies are sent
+	traits map[string]Traits
+}
+
+// willing returns those of nodes that accept copies from the home site.
+func (p placement) willing(nodes []string) []string {
+	return slices.DeleteFunc(slices.Clone(nodes), func(n string) bool { return p.traits[n].OwnSite && p.site(n) != p.home })
 }
 
 // rank orders nodes for storing and fetching a document, by rendezvous hashing. The order
@@ -40,7 +66,8 @@ func (p placement) next(hash string, holders, candidates []string) (string, bool
 	if !needsCopy && !needsSite {
 		return "", false
 	}
-	ranked := rank(hash, except(candidates, holders...))
+	ranked := rank(hash, p.willing(except(candidates, holders...)))
+	slices.SortStableFunc(ranked, func(a, b string) int { return p.traits[a].compare(p.traits[b]) })
 	if needsSite {
 		site := p.site(holders[0])
 		if i := slices.IndexFunc(ranked, func(n string) bool { return p.site(n) != site }); i >= 0 {

@@ -79,7 +79,7 @@ func TestPlacementNext(t *testing.T) {
 		{2, "", "a-1", "a-1"},
 	} {
 		for hash := range 20 {
-			got, _ := placement{c.copies, siteOf}.next(fmt.Sprint(hash), strings.Fields(c.holders), strings.Fields(c.candidates))
+			got, _ := placement{copies: c.copies, site: siteOf}.next(fmt.Sprint(hash), strings.Fields(c.holders), strings.Fields(c.candidates))
 			if got != c.want {
 				t.Fatalf("%+v: %q", c, got)
 			}

@@ -2,6 +2,7 @@ package replica
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -21,8 +22,8 @@ const (
 	// a node must see no peers to count as isolated. Transfers already in progress may
 	// continue until they stall for stallTime.
 	CopyTime = 20 * time.Second
-	// hedgeDelay is how long a transfer may take before the document is also sent to
-	// another node.
+	// hedgeDelay is how long a transfer may go without progress before the document is also
+	// sent to another node.
 	hedgeDelay = 3 * time.Second
 	copyRetry  = time.Second // before retrying nodes that failed
 )
@@ -36,9 +37,9 @@ func requiredCopies(configured, peerCount int, noQuorum bool) int {
 	return max(min(configured, 1+peerCount), 1)
 }
 
-func (r *Replica) requiredCopies(now time.Time) int {
-	cutOff := r.cfg.Alone() || r.isolated(r.cfg.Others(), now)
-	return requiredCopies(r.cfg.Copies, len(r.cfg.Members()), cutOff)
+func (r *Replica) requiredCopies(p placement, now time.Time) int {
+	cutOff := r.cfg.Alone() || r.isolated(p.willing(r.cfg.Others()), now)
+	return requiredCopies(r.cfg.Copies, len(p.willing(r.cfg.Members())), cutOff)
 }
 
 // isolated reports whether this node has had no live peer for at least CopyTime. Each call
@@ -60,32 +61,41 @@ func (r *Replica) isolated(livePeers []string, now time.Time) bool {
 // Put returns the number of durable copies. If there are too few after CopyTime, the error is
 // Unavailable and the document must not be considered safe. A partitioned node stores only
 // its own copy. Repair adds missing copies and sites later, if the ledger references the
-// document.
+// document. If ctx ends first, the transfers in progress continue.
 func (r *Replica) Put(ctx context.Context, content io.Reader) (doc fax.Document, copies int, err error) {
 	head := heads.Get().(*bytes.Buffer)
 	defer heads.Put(head)
 	doc, short, err := r.putLocal(content, head)
-	if errors.Is(err, blob.ErrTooLarge) {
-		return doc, 0, fax.Errorf(fax.TooLarge, "document too large: the limit is %d MiB", blob.MaxSize>>20)
-	}
 	if err != nil {
-		return doc, 0, diskspace.Explain(r.cfg.Name, err)
+		return doc, 0, r.explain(err)
 	}
-	s := replication{Replica: r, doc: doc, short: short, done: make(chan sendResult), started: map[string]time.Time{}, failed: map[string]bool{}}
-	s.holders = []string{r.cfg.Name}
+	s := replication{Replica: r, doc: doc, short: short, failed: map[string]bool{}, holders: []string{r.cfg.Name}}
 	s.run(ctx)
 	copies = len(s.holders)
-	lacks := copies < r.cfg.Copies || !r.placement().complete(doc.Hash, s.holders, r.cfg.Members())
-	if r.markUnderReplicated(doc.Hash, lacks); lacks {
-		signal(r.owed)
-	}
-	switch want := r.requiredCopies(time.Now()); {
+	r.leaveToRepair(doc.Hash, s.holders)
+	switch want := r.requiredCopies(r.placement(), time.Now()); {
 	case copies >= want:
 		return doc, copies, nil
 	case ctx.Err() != nil:
 		return doc, copies, ctx.Err()
 	default:
 		return doc, copies, fax.Errorf(fax.Unavailable, "the document is stored on only %d of the %d required nodes, and no other node can store it now; retry in a few minutes, and ask an administrator to check for nodes that are down or full: faxmesh admin nodes", copies, want)
+	}
+}
+
+// explain turns an error of the local store into one for users.
+func (r *Replica) explain(err error) error {
+	if errors.Is(err, blob.ErrTooLarge) {
+		return fax.Errorf(fax.TooLarge, "document too large: the limit is %d MiB", blob.MaxSize>>20)
+	}
+	return diskspace.Explain(r.cfg.Name, err)
+}
+
+// leaveToRepair schedules the copies that a new document still lacks, if any.
+func (r *Replica) leaveToRepair(hash string, holders []string) {
+	lacks := len(holders) < r.cfg.Copies || !r.placement().complete(hash, holders, r.cfg.Members())
+	if r.markUnderReplicated(hash, lacks); lacks {
+		signal(r.owed)
 	}
 }
 
@@ -114,70 +124,50 @@ func (r *Replica) putLocal(content io.Reader, head *bytes.Buffer) (doc fax.Docum
 type replication struct {
 	*Replica
 	doc     fax.Document
-	short   []byte // the content for sendShort, or nil
-	done    chan sendResult
-	started map[string]time.Time // start times of the transfers in progress
-	failed  map[string]bool      // in this round
-	holders []string             // including this node
-}
-
-type sendResult struct {
-	node string
-	err  error
+	short   []byte // the content, if it is sent unasked
+	running []*transfer
+	failed  map[string]bool // in this round
+	holders []string        // including this node
 }
 
 // run sends the document until it has enough copies and sites, or time runs out.
 func (s *replication) run(ctx context.Context) {
 	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
 	defer context.AfterFunc(s.ctx, cancel)()
-	var transfers sync.WaitGroup
-	defer func() { // cancel surplus transfers
-		cancel()
-		transfers.Wait()
-	}()
 	tick := time.NewTicker(copyRetry)
 	defer tick.Stop()
-	until := time.Now().Add(CopyTime)
-	for {
-		now := time.Now()
-		p := s.placement()
-		p.copies = s.requiredCopies(now)
+	until, ended := time.Now().Add(CopyTime), make(chan struct{}, 1)
+	for ; ctx.Err() == nil; s.collect() {
+		now, p := time.Now(), s.placement()
+		p.copies = s.requiredCopies(p, now)
 		usable := slices.DeleteFunc(slices.Clone(s.cfg.Others()), func(n string) bool { return s.failed[n] })
-		safe := len(s.holders) >= p.copies && p.complete(s.doc.Hash, s.holders, s.working(usable))
-		over := !now.Before(until)
-		if safe || ctx.Err() != nil || over && len(s.started) == 0 {
+		if len(s.holders) >= p.copies && p.complete(s.doc.Hash, s.holders, s.working(usable)) {
+			for _, surplus := range s.running {
+				surplus.cancel()
+			}
 			return
 		}
-		for _, node := range s.next(p, usable, now) {
-			if over {
-				break
-			}
-			s.started[node] = now
-			transfers.Go(func() {
-				one := sendResult{node, s.sendTo(ctx, node)}
-				select {
-				case s.done <- one:
-				case <-ctx.Done():
-				}
-			})
+		for _, node := range s.plan(p, usable) {
+			t := s.send(ctx, node, s.doc, s.short)
+			s.running = append(s.running, t)
+			go func() {
+				<-t.done
+				signal(ended)
+			}()
+		}
+		if len(s.running) == 0 && !now.Before(until) {
+			return
 		}
 		select {
-		case one := <-s.done:
-			s.finish(one)
+		case <-ended:
 		case <-tick.C:
-			if len(s.started) == 0 {
+			if len(s.running) == 0 && time.Now().Before(until) {
 				clear(s.failed) // a node may have recovered or freed space
 			}
 		case <-ctx.Done():
 		}
 	}
-}
-
-func (s *replication) sendTo(ctx context.Context, node string) error {
-	if s.short != nil {
-		return s.sendShort(ctx, node, s.doc.Hash, s.short)
-	}
-	return s.send(ctx, node, s.doc, nil)
 }
 
 // working returns the nodes that are not suspended. Only they are worth waiting for once a
@@ -189,13 +179,18 @@ func (s *replication) working(nodes []string) []string {
 	return slices.DeleteFunc(slices.Clone(nodes), s.cfg.Suspended)
 }
 
-// next returns the candidates to send the document to now. Transfers in progress count as
-// copies unless they are slow.
-func (s *replication) next(p placement, candidates []string, now time.Time) (nodes []string) {
+// plan returns the candidates to send the document to now. A transfer counts as a copy while it
+// makes progress. When a stalled transfer resumes, plan cancels it or its substitute, whichever is behind.
+func (s *replication) plan(p placement, candidates []string) (nodes []string) {
 	expected := slices.Clone(s.holders)
-	for node, begun := range s.started {
-		if candidates = except(candidates, node); now.Sub(begun) < hedgeDelay {
-			expected = append(expected, node)
+	slices.SortStableFunc(s.running, func(a, b *transfer) int { return cmp.Compare(b.steps.Load(), a.steps.Load()) })
+	for _, t := range s.running {
+		switch candidates = except(candidates, t.node); {
+		case t.stalled():
+		case p.complete(s.doc.Hash, expected, []string{t.node}):
+			t.cancel()
+		default:
+			expected = append(expected, t.node)
 		}
 	}
 	for {
@@ -207,12 +202,20 @@ func (s *replication) next(p placement, candidates []string, now time.Time) (nod
 	}
 }
 
-func (s *replication) finish(one sendResult) {
-	delete(s.started, one.node)
-	if one.err != nil {
-		s.failed[one.node] = true
-		s.cfg.Logger.Warn("cannot copy a document to another node", "peer", one.node, "hash", s.doc.Hash, "err", one.err)
-		return
-	}
-	s.holders = append(s.holders, one.node)
+// collect takes the results of the transfers that have ended.
+func (s *replication) collect() {
+	s.running = slices.DeleteFunc(s.running, func(t *transfer) bool {
+		select {
+		case <-t.done:
+		default:
+			return false
+		}
+		if t.err == nil {
+			s.holders = append(s.holders, t.node)
+		} else if !errors.Is(t.err, context.Canceled) {
+			s.failed[t.node] = true
+			s.cfg.Logger.Warn("cannot copy a document to another node", "peer", t.node, "hash", s.doc.Hash, "err", t.err)
+		}
+		return true
+	})
 }

@@ -153,7 +153,6 @@ func TestPutWhenIsolated(t *testing.T) {
 	})
 }
 
-// Canceling Put aborts the transfer in progress.
 func TestPutEndsWithItsContext(t *testing.T) {
 	withCluster(t, func(t *testing.T, w *testCluster) {
 		w.start(t, 2, "north", "south")
@@ -189,10 +188,10 @@ func TestPutSendsShortDocumentsUnasked(t *testing.T) {
 			}
 		}
 		north, west, longest := w.nodes["north"], w.nodes["west"], strings.Repeat("y", maxShort)
-		if err := north.sendShort(t.Context(), "west", hashOf(longest), []byte("altered")); !errors.Is(err, errRefused) || west.cfg.Store.Has(hashOf(longest)) {
+		if err := north.send(t.Context(), "west", fax.Document{Hash: hashOf(longest)}, []byte("altered")).wait(t.Context()); !errors.Is(err, errRefused) || west.cfg.Store.Has(hashOf(longest)) {
 			t.Errorf("content that does not match its hash: %v", err)
 		}
-		if err := north.sendShort(t.Context(), "west", hashOf(longest), []byte(longest)); err != nil || !west.cfg.Store.Has(hashOf(longest)) {
+		if err := north.send(t.Context(), "west", fax.Document{Hash: hashOf(longest)}, []byte(longest)).wait(t.Context()); err != nil || !west.cfg.Store.Has(hashOf(longest)) {
 			t.Errorf("the longest short document: %v", err)
 		}
 	})

@@ -5,8 +5,10 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"slices"
+	"sync"
 	"time"
 
+	"github.com/faxmesh/faxmesh/cluster/pace"
 	"github.com/faxmesh/faxmesh/cluster/pause"
 	"golang.org/x/time/rate"
 )
@@ -19,8 +21,8 @@ const (
 	repairRetry        = 2 * time.Second        // first retry of an incomplete round; doubles up to repairEvery
 	repairOwed         = 5 * time.Second        // after Put left a document under-replicated, so that its record exists
 	maxScan            = 4096                   // documents per round; the next round continues from there
+	thinScan           = 256                    // replaces maxScan in routine rounds if a link is thin: each hash costs 32 bytes per node asked
 	maxUnderReplicated = 100_000                // under-replicated documents tracked
-	repairRate         = 16 << 20               // bytes sent per second
 	rateBurst          = 1 << 20                // bytes
 
 	// AwayTime is how long a member may be down before its documents are re-replicated, so
@@ -36,12 +38,11 @@ type rounds struct {
 	fastPasses int                  // passes over the list to finish quickly because keepers changed
 	trimCursor string               // trimming continues after this hash
 	downSince  map[string]time.Time // when each unreachable member went down
-	pace       *rate.Limiter        // limits repair traffic
 	scrub      *rate.Limiter
 }
 
 func newRounds() rounds {
-	return rounds{downSince: map[string]time.Time{}, pace: rate.NewLimiter(repairRate, rateBurst), scrub: rate.NewLimiter(scrubRate, rateBurst)}
+	return rounds{downSince: map[string]time.Time{}, scrub: rate.NewLimiter(scrubRate, rateBurst)}
 }
 
 // Repair schedules a check for missing document copies. Call it when a node comes up, goes
@@ -58,7 +59,7 @@ func signal(c chan<- struct{}) {
 func (r *Replica) repairLoop() {
 	for {
 		from := r.rounds.cursor
-		left, err := r.repair(r.ctx, time.Now())
+		left, err := r.repair(pace.With(r.ctx, pace.Background), time.Now())
 		if err != nil && r.ctx.Err() == nil {
 			r.cfg.Logger.Warn("cannot check whether documents have enough copies; will retry", "err", err)
 		}
@@ -113,45 +114,76 @@ func (r *rounds) next(startHash string, unfinished bool) time.Duration {
 func (r *Replica) repair(ctx context.Context, now time.Time) (more bool, err error) {
 	others, members := r.cfg.Others(), r.cfg.Members()
 	away := r.absent(others, now)
-	r.isolated(others, now)
 	p := r.placement()
+	r.isolated(p.willing(others), now)
 	severalSites := p.copies > 1 && !p.oneSite(append(slices.Clone(members), r.cfg.Name))
 	// With nothing to copy, a round is needed only for counting or for cached documents.
 	if (len(others) == 0 && !severalSites || p.copies < 2) && (r.cfg.Cache == nil || r.cfg.Cache.Used() == 0) {
 		r.count("", "", 0)
+		r.setBacklog(p, nil, nil)
 		return false, nil
 	}
-	after := r.rounds.cursor
-	hashes, err := r.scan()
+	after, limit := r.rounds.cursor, maxScan
+	for _, t := range p.traits {
+		if t.Grade > 0 && r.rounds.fastPasses == 0 {
+			limit = thinScan
+		}
+	}
+	hashes, err := r.scan(limit)
 	if err != nil {
 		return true, err
 	}
-	last, atOneSite := r.rounds.cursor, map[string]bool{}
-	for part := range slices.Chunk(hashes, maxAsk) {
-		holders, silent, err := r.locate(ctx, opHas, others, part)
-		if err != nil {
-			more = true
-			r.cfg.Logger.Debug("cannot ask every node which documents it stores", "err", err)
+	holders, silent := r.findCopies(ctx, others, hashes, func(holders []string) bool {
+		return len(holders) >= p.copies && !(severalSites && p.oneSite(holders))
+	})
+	peers := repairPeers{members: members, reachable: except(others, silent...), brieflyDown: slices.Concat(away, silent)}
+	var duties []duty
+	for _, hash := range hashes {
+		if d, ok := r.dutyFor(p, hash, holders[hash], peers); ok {
+			duties = append(duties, d)
 		}
-		peers := repairPeers{members: members, reachable: except(others, silent...), brieflyDown: slices.Concat(away, silent)}
-		for _, hash := range part {
-			if !r.cfg.Store.Has(hash) {
-				lost := len(holders[hash])+len(peers.brieflyDown) == 0 && !r.cfg.Alone()
-				if !lost || !r.isCached(hash) || !r.rescue(hash) {
-					continue
-				}
+	}
+	r.setBacklog(p, duties, members)
+	var mu sync.Mutex
+	last, atOneSite, more := r.rounds.cursor, 0, len(silent) > 0
+	inParallel(duties, func(d duty) {
+		added, done := r.repairOne(ctx, p, d, peers)
+		mu.Lock()
+		defer mu.Unlock()
+		more = more || !done
+		if severalSites && d.first && d.hash > after && (last == "" || d.hash <= last) && p.oneSite(slices.Concat(d.found, added)) && !r.sending(d.hash) {
+			atOneSite++
+		}
+	})
+	r.count(after, last, atOneSite)
+	return more, ctx.Err()
+}
+
+// findCopies returns holders of the documents, including this node, and the nodes that did not
+// respond. It asks the best connected nodes first, and stops asking about a document once its
+// holders are enough.
+func (r *Replica) findCopies(ctx context.Context, nodes, hashes []string, enough func(holders []string) bool) (holders map[string][]string, silent []string) {
+	holders, hashes = map[string][]string{}, slices.Clone(hashes)
+	for _, hash := range hashes {
+		if r.cfg.Store.Has(hash) {
+			holders[hash] = []string{r.cfg.Name}
+		}
+	}
+	for _, node := range r.nearestFirst("", nodes) {
+		hashes = slices.DeleteFunc(hashes, func(hash string) bool { return enough(holders[hash]) })
+		for part := range slices.Chunk(hashes, maxAsk) {
+			held, _, err := r.locate(ctx, opHas, []string{node}, part)
+			if err != nil {
+				r.cfg.Logger.Debug("cannot ask every node which documents it stores", "err", err)
+				silent = append(silent, node)
+				break
 			}
-			found := append(slices.Clone(holders[hash]), r.cfg.Name)
-			first := rank(hash, found)[0] == r.cfg.Name
-			added, done := r.repairOne(ctx, p, hash, found, first, peers)
-			more = more || !done
-			if severalSites && first && hash > after && (last == "" || hash <= last) && p.oneSite(append(found, added...)) {
-				atOneSite[hash] = true
+			for hash := range held {
+				holders[hash] = append(holders[hash], node)
 			}
 		}
 	}
-	r.count(after, last, len(atOneSite))
-	return more, ctx.Err()
+	return holders, silent
 }
 
 func (r *Replica) count(after, last string, atOneSite int) {
@@ -194,49 +226,85 @@ func (r *Replica) absent(others []string, now time.Time) (away []string) {
 // repairPeers lists the other members as a repair round found them.
 type repairPeers struct{ members, reachable, brieflyDown []string }
 
-// repairOne sends the copies that a document lacks. It returns the nodes that received one,
-// and false if a reachable node still should.
+// A duty is a document whose missing copies this node must send.
+type duty struct {
+	hash    string
+	found   []string // the nodes that have a copy
+	holders []string // found, and the nodes that are assumed to have one
+	first   bool     // this node ranks first in found
+}
+
+// dutyFor reports whether this node answers for a document that was found on the given nodes.
 //
-// Only the first of the holders in rank order sends, and it assumes that missing copies are
-// on the nodes that are briefly down. The node whose Put left the document under-replicated
-// knows that they are not, so it sends too. Both choose the same targets.
-func (r *Replica) repairOne(ctx context.Context, p placement, hash string, holders []string, first bool, peers repairPeers) (added []string, done bool) {
+// The first of the holders in rank order does, and it assumes that missing copies are on the
+// nodes that are briefly down. The node whose Put left the document under-replicated knows that
+// they are not, so it sends too.
+func (r *Replica) dutyFor(p placement, hash string, found []string, peers repairPeers) (duty, bool) {
+	if !slices.Contains(found, r.cfg.Name) {
+		lost := len(found)+len(peers.brieflyDown) == 0 && !r.cfg.Alone()
+		if !lost || !r.isCached(hash) || !r.rescue(hash) {
+			return duty{}, false
+		}
+		found = []string{r.cfg.Name}
+	}
 	r.mu.Lock()
 	_, owed := r.underReplicated[hash]
 	r.mu.Unlock()
-	if !owed && !first {
+	d := duty{hash: hash, found: found, holders: found, first: rank(hash, found)[0] == r.cfg.Name}
+	if !owed {
+		d.holders = p.fill(hash, found, peers.brieflyDown)
+	}
+	return d, owed || d.first
+}
+
+// setBacklog records, for Owed, the duties that lack a copy.
+func (r *Replica) setBacklog(p placement, duties []duty, members []string) {
+	backlog := map[string]int64{}
+	for _, d := range duties {
+		if !p.complete(d.hash, d.holders, members) {
+			backlog[d.hash], _ = r.cfg.Store.Size(d.hash) // 0 if it was quarantined meanwhile
+		}
+	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.backlog = backlog
+}
+
+// repairOne sends the copies that a document lacks, unless one is on its way. It returns the nodes
+// that received one, and false if a reachable node still should.
+func (r *Replica) repairOne(ctx context.Context, p placement, d duty, peers repairPeers) (added []string, done bool) {
+	if !p.complete(d.hash, d.holders, peers.reachable) && (r.sending(d.hash) || r.anySending(ctx, except(d.found, r.cfg.Name), d.hash)) {
+		r.markUnderReplicated(d.hash, true) // the next round checks whether it has arrived
 		return nil, true
 	}
-	if !owed {
-		holders = p.fill(hash, holders, peers.brieflyDown)
-	}
-	added = r.spread(ctx, p, hash, holders, peers.reachable, r.rounds.pace)
-	holders = slices.Concat(holders, added)
+	added = r.spread(ctx, p, d.hash, d.holders, peers.reachable)
+	holders := slices.Concat(d.holders, added)
 	if len(added) > 0 {
-		r.cfg.Logger.Info("restored missing document copies", "hash", hash, "copies", len(holders))
+		r.cfg.Logger.Info("restored missing document copies", "hash", d.hash, "copies", len(holders))
 	}
-	if owed && len(holders) >= p.copies && p.complete(hash, holders, peers.members) {
-		r.markUnderReplicated(hash, false)
+	if len(d.found)+len(added) >= p.copies && p.complete(d.hash, slices.Concat(d.found, added), peers.members) {
+		r.markUnderReplicated(d.hash, false)
 	}
-	return added, p.complete(hash, holders, peers.reachable)
+	return added, p.complete(d.hash, holders, peers.reachable)
 }
 
 // scan returns the next documents to check, wrapping around at the end. Documents known to
 // be under-replicated come first.
-func (r *Replica) scan() ([]string, error) {
+func (r *Replica) scan(limit int) ([]string, error) {
 	hashes, err := r.overdue()
 	if err != nil {
 		return nil, err
 	}
-	last := ""
+	last, overdue := "", len(hashes)
+	slices.Sort(hashes)
 	for hash, err := range r.cfg.Records.Needed(r.rounds.cursor) {
 		if err != nil {
 			return nil, fmt.Errorf("cannot list the documents that are still in use: %w", err)
 		}
-		if !r.cfg.Store.Has(hash) && !r.isCached(hash) || r.isArchived(hash) {
+		if _, listed := slices.BinarySearch(hashes[:overdue], hash); listed || !r.cfg.Store.Has(hash) && !r.isCached(hash) || r.isArchived(hash) {
 			continue
 		}
-		if hashes = append(hashes, hash); len(hashes) >= maxScan {
+		if hashes = append(hashes, hash); len(hashes) >= min(overdue+limit, maxScan) {
 			last = hash
 			break
 		}

@@ -1,8 +1,6 @@
 package replica
 
 import (
-	"bytes"
-	"crypto/rand"
 	"io"
 	"os"
 	"path/filepath"
@@ -11,8 +9,6 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
-
-	"golang.org/x/time/rate"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 )
@@ -118,7 +114,7 @@ func TestScrubReplacesDamage(t *testing.T) {
 		put := func(content string, copies int) string {
 			doc, err := north.cfg.Store.Put(strings.NewReader(content))
 			if err == nil && copies > 1 {
-				err = north.send(t.Context(), "south", doc, nil)
+				err = north.send(t.Context(), "south", doc, nil).wait(t.Context())
 			}
 			if err != nil {
 				t.Fatal(err)
@@ -201,19 +197,4 @@ func TestDamagedCopyIsSentAgain(t *testing.T) {
 			t.Errorf("%q, %v", got, err)
 		}
 	})
-}
-
-// A throttled transfer respects the rate limit and delivers all content.
-func TestThrottledReader(t *testing.T) {
-	content := make([]byte, 3*rateBurst)
-	rand.Read(content)
-	pace := rate.NewLimiter(rate.Inf, rateBurst)
-	got, err := io.ReadAll(&throttledReader{t.Context(), bytes.NewReader(content), pace})
-	if err != nil || !bytes.Equal(got, content) {
-		t.Error(len(got), err)
-	}
-	none := rate.NewLimiter(0, 10)
-	if n, err := (&throttledReader{t.Context(), bytes.NewReader(content), none}).Read(content); n != 0 || err == nil {
-		t.Errorf("%d bytes faster than the pace, %v", n, err)
-	}
 }

@@ -5,8 +5,6 @@ package replica
 
 import (
 	"context"
-	"errors"
-	"fmt"
 	"iter"
 	"log/slog"
 	"net"
@@ -17,15 +15,14 @@ import (
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/blob"
-	"golang.org/x/time/rate"
 )
 
 // Limits and timeouts.
 const (
-	opTime     = 10 * time.Minute // to transfer one document to one node
 	stallTime  = 30 * time.Second // without any progress
 	maxServing = 128              // incoming connections
 	maxAsk     = 1024             // hashes per query
+	inFlight   = 8                // documents copied at once in the background; short ones cannot fill a link one by one
 )
 
 // Config holds the local store and the means to reach other nodes.
@@ -50,6 +47,11 @@ type Config struct {
 	// Upgraded, if not nil, reports whether all nodes accept a short document with the request
 	// to store it.
 	Upgraded func() bool
+	// Paced, if not nil, reports whether all nodes understand progress reports, opGetBackground,
+	// opSending and opHurry.
+	Paced func() bool
+	// Traits, if not nil, describes a member or this node.
+	Traits func(node string) Traits
 	// Alone reports whether this node has no quorum.
 	Alone   func() bool
 	Records Records
@@ -84,6 +86,7 @@ type Replica struct {
 	work   sync.WaitGroup
 	wake   chan struct{}
 	owed   chan struct{} // signalled when Put leaves a document under-replicated
+	later  chan struct{} // signalled while documents are deferred
 
 	pool    connPool
 	archive atomic.Pointer[Archive]
@@ -96,28 +99,26 @@ type Replica struct {
 
 	mu              sync.Mutex
 	closed          bool
-	serving         map[net.Conn]bool // true while idle
-	fetches         map[string]*fetch
-	underReplicated map[string]struct{} // documents stored by Put with too few copies or sites
+	serving         map[net.Conn]bool      // true while idle
+	transfers       map[string][]*transfer // by hash
+	deferred        map[string]deferral    // by hash
+	backlog         map[string]int64       // sizes of the documents that the latest round of repair has not copied yet
+	underReplicated map[string]struct{}    // documents stored by Put with too few copies or sites
 	census          census
 	isolatedSince   time.Time // since when there are no live peers; zero if there are some
 	rounds          rounds
 }
 
-// fetch is a download in progress. Callers wait for done.
-type fetch struct {
-	done chan struct{}
-	err  error
-}
-
 // Open starts serving this node's documents and maintaining their copies, until Close.
 func Open(cfg Config) *Replica {
 	r := &Replica{cfg: cfg, wake: make(chan struct{}, 1), owed: make(chan struct{}, 1), damaged: make(chan string, maxDamaged), misses: make(chan string, maxAsk), census: census{},
-		pool: connPool{idle: map[string][]*idleConn{}}, serving: map[net.Conn]bool{}, fetches: map[string]*fetch{}, underReplicated: map[string]struct{}{}, rounds: newRounds()}
+		pool: connPool{idle: map[string][]*idleConn{}}, serving: map[net.Conn]bool{}, transfers: map[string][]*transfer{},
+		later: make(chan struct{}, 1), deferred: map[string]deferral{}, underReplicated: map[string]struct{}{}, rounds: newRounds()}
 	cfg.Store.OnDamage(r.noteDamage)
 	r.ctx, r.cancel = context.WithCancel(context.Background())
 	r.work.Go(r.accept)
 	r.work.Go(r.repairLoop)
+	r.work.Go(r.deferredLoop)
 	r.work.Go(r.replaceLoop)
 	r.work.Go(r.scrubLoop)
 	r.work.Go(r.collectLoop)
@@ -144,23 +145,33 @@ func (r *Replica) markUnderReplicated(hash string, lacks bool) {
 	defer r.mu.Unlock()
 	if !lacks {
 		delete(r.underReplicated, hash)
+		delete(r.backlog, hash)
 	} else if len(r.underReplicated) < maxUnderReplicated { // the regular scan finds the rest
 		r.underReplicated[hash] = struct{}{}
 	}
 }
 
-// placement returns the placement rule for the current members.
+func (r *Replica) paced() bool { return r.cfg.Paced != nil && r.cfg.Paced() }
+
+// placement returns the placement rule for copies that this node makes among the current members.
 func (r *Replica) placement() placement {
 	var sites map[string]string
 	if r.cfg.Sites != nil {
 		sites = r.cfg.Sites()
 	}
-	return placement{copies: r.cfg.Copies, site: func(node string) string { return sites[node] }}
+	p := placement{copies: r.cfg.Copies, site: func(node string) string { return sites[node] }, home: sites[r.cfg.Name]}
+	if r.cfg.Traits != nil {
+		p.traits = make(map[string]Traits, len(sites))
+		for node := range sites {
+			p.traits[node] = r.cfg.Traits(node)
+		}
+	}
+	return p
 }
 
 // spread copies a local document to candidates until p is satisfied or no candidate is left,
-// and returns the nodes that received it. pace, if not nil, limits the bytes per second.
-func (r *Replica) spread(ctx context.Context, p placement, hash string, holders, candidates []string, pace *rate.Limiter) (added []string) {
+// and returns the nodes that received it.
+func (r *Replica) spread(ctx context.Context, p placement, hash string, holders, candidates []string) (added []string) {
 	for ctx.Err() == nil {
 		node, ok := p.next(hash, slices.Concat(holders, added), candidates)
 		if !ok {
@@ -171,7 +182,7 @@ func (r *Replica) spread(ctx context.Context, p placement, hash string, holders,
 			break // quarantined meanwhile
 		}
 		candidates = except(candidates, node)
-		if err := r.send(ctx, node, fax.Document{Hash: hash, Size: size}, pace); err != nil {
+		if err := r.send(ctx, node, fax.Document{Hash: hash, Size: size}, nil).wait(ctx); err != nil {
 			r.cfg.Logger.Warn("cannot copy a document to another node", "peer", node, "hash", hash, "err", err)
 			continue
 		}
@@ -180,76 +191,16 @@ func (r *Replica) spread(ctx context.Context, p placement, hash string, holders,
 	return added
 }
 
-// Open returns a reader for a document, first fetching it from another node if necessary.
-// The content is verified only once the reader returns io.EOF.
-func (r *Replica) Open(ctx context.Context, hash string) (*blob.Reader, error) {
-	reader, err := r.openLocal(hash)
-	if !errors.Is(err, blob.ErrNotFound) {
-		if errors.Is(err, blob.ErrBadHash) {
-			return nil, fax.Errorf(fax.Invalid, "%v", err)
-		}
-		return reader, err
-	}
-	if err := r.fetchOnce(ctx, hash); err != nil {
-		return nil, err
-	}
-	return r.cfg.Store.Open(hash)
-}
-
-// fetchOnce fetches a document, or waits for a fetch already in progress.
-func (r *Replica) fetchOnce(ctx context.Context, hash string) error {
-	r.mu.Lock()
-	if r.closed {
-		r.mu.Unlock()
-		return net.ErrClosed
-	}
-	f := r.fetches[hash]
-	if f == nil {
-		f = &fetch{done: make(chan struct{})}
-		r.fetches[hash] = f
-		r.work.Go(func() {
-			// Do not use ctx: other callers may be waiting too, and the result is stored.
-			fetching, cancel := context.WithTimeout(r.ctx, opTime)
-			defer cancel()
-			f.err = r.fetchFromAny(fetching, hash)
-			r.mu.Lock()
-			delete(r.fetches, hash)
-			r.mu.Unlock()
-			close(f.done)
+// inParallel calls do for each of the items in order, with up to inFlight calls at a time.
+func inParallel[T any](items []T, do func(T)) {
+	var calls sync.WaitGroup
+	slots := make(chan struct{}, inFlight)
+	for _, item := range items {
+		slots <- struct{}{}
+		calls.Go(func() {
+			do(item)
+			<-slots
 		})
 	}
-	r.mu.Unlock()
-	select {
-	case <-f.done:
-		return f.err
-	case <-ctx.Done():
-		return fmt.Errorf("stopped waiting for document %s: %w", hash, ctx.Err())
-	}
-}
-
-// nearestFirst ranks nodes for fetching a document. Those at this node's site come
-// first: they are faster, and still respond when the site has just been cut off.
-func (r *Replica) nearestFirst(hash string, nodes []string) []string {
-	p, ranked := r.placement(), rank(hash, nodes)
-	near := slices.DeleteFunc(slices.Clone(ranked), func(n string) bool { return p.site(n) != p.site(r.cfg.Name) })
-	return append(near, except(ranked, near...)...)
-}
-
-// fetchFromNodes downloads a document into a store, from the nearest of nodes that has it.
-func (r *Replica) fetchFromNodes(ctx context.Context, into *blob.Store, hash string, nodes []string) error {
-	var failure error
-	for _, node := range r.nearestFirst(hash, nodes) {
-		err := r.receive(ctx, into, node, hash)
-		if err == nil {
-			return nil
-		}
-		if !errors.Is(err, blob.ErrNotFound) {
-			failure = err
-			r.cfg.Logger.Warn("cannot fetch a document from another node", "peer", node, "hash", hash, "err", err)
-		}
-	}
-	if failure != nil {
-		return fax.Errorf(fax.Unavailable, "cannot fetch document %.12s from the node that stores it; try again", hash)
-	}
-	return fax.Errorf(fax.NotFound, "document %.12s not found on any reachable node", hash)
+	calls.Wait()
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/blob"
+	"github.com/faxmesh/faxmesh/cluster/pace"
 	"github.com/faxmesh/faxmesh/cluster/pause"
 )
 
@@ -44,7 +45,7 @@ func (r *Replica) replace(hash string) {
 	if named, err := r.cfg.Records.Named(hash); err == nil && !named {
 		return // unreferenced
 	}
-	err := r.fetchOnce(r.ctx, hash)
+	err := r.fetchOnce(pace.With(r.ctx, pace.Background), hash)
 	switch {
 	case r.ctx.Err() != nil:
 	case err == nil:

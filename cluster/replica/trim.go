@@ -19,7 +19,6 @@ const (
 	// trimTime ends a round. A limit on the number of copies would fall behind in a busy cluster,
 	// where every node fetches the text of every fax.
 	trimTime = collectEvery / 2
-	trimmers = 4           // copies examined at once, since each takes a round trip to every keeper
 	trimRest = time.Second // between batches
 )
 
@@ -67,19 +66,16 @@ func (r *Replica) trimBatch(ctx context.Context, now time.Time) (trimmed int, er
 // dropEach calls dropSurplus for each of the documents, and returns the number of copies removed.
 func (r *Replica) dropEach(ctx context.Context, hashes []string, holders map[string][]string) (dropped int, err error) {
 	p := r.placement()
-	var mu sync.Mutex
-	var work sync.WaitGroup
-	for share := range slices.Chunk(hashes, len(hashes)/trimmers+1) {
-		work.Go(func() {
-			for _, hash := range share {
-				removed, failure := r.dropSurplus(ctx, p, hash, holders[hash])
-				mu.Lock()
-				dropped, err = dropped+int(b2i(removed)), cmp.Or(err, failure)
-				mu.Unlock()
-			}
-		})
+	if !r.paced() {
+		p.traits = nil // choose the same keepers as the older nodes
 	}
-	work.Wait()
+	var mu sync.Mutex
+	inParallel(hashes, func(hash string) {
+		removed, failure := r.dropSurplus(ctx, p, hash, holders[hash])
+		mu.Lock()
+		defer mu.Unlock()
+		dropped, err = dropped+int(b2i(removed)), cmp.Or(err, failure)
+	})
 	return dropped, cmp.Or(err, ctx.Err())
 }
 
@@ -87,7 +83,7 @@ func (r *Replica) dropEach(ctx context.Context, hashes []string, holders map[str
 // verified them. The keepers are at two sites if the holders are.
 func (r *Replica) dropSurplus(ctx context.Context, p placement, hash string, holders []string) (bool, error) {
 	keepers := p.fill(hash, nil, append(slices.Clone(holders), r.cfg.Name))
-	if len(keepers) == 0 || slices.Contains(keepers, r.cfg.Name) || len(r.spread(ctx, p, hash, nil, keepers, r.rounds.pace)) < len(keepers) {
+	if len(keepers) == 0 || slices.Contains(keepers, r.cfg.Name) || len(r.spread(ctx, p, hash, nil, keepers)) < len(keepers) {
 		return false, nil
 	}
 	return r.cfg.Store.Remove(hash)

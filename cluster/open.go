@@ -149,10 +149,15 @@ func (c *Cluster) openTransports(dir string) (err error) {
 		Name: c.id.Name, Agreement: c.raft, Links: &c.connectivity, Ledger: c.ledger, Listener: c.port.mux.Listener(peer.Feed), Others: c.table.Others, Dial: c.dialReplica(peer.Feed), Logger: c.opt.Logger,
 	})
 	c.life.onClose(c.feed.Close)
+	if c.opt.Storage.OwnSite {
+		if err := c.table.PutOwnSite(); err != nil {
+			return err
+		}
+	}
 	c.documents, err = documents.Open(documents.Config{
 		Name: c.id.Name, Dir: dir, Storage: c.opt.Storage, Ledger: c.ledger, Island: c.island, Listener: c.port.mux.Listener(peer.Blob), Dial: dial(peer.Blob),
 		Others: c.table.Others, Members: c.roster.Others, Sites: c.sites, Suspended: c.Resting, Propose: c.Propose, Resting: func() bool { return c.Resting(c.id.Name) },
-		Show: func(l presence.Load) error { return c.publisher.SetLoad(l) }, Logger: c.opt.Logger,
+		Show: func(l presence.Load) error { return c.publisher.SetLoad(l) }, Traits: c.traits, Logger: c.opt.Logger,
 	})
 	if err != nil {
 		return err

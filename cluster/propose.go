@@ -66,6 +66,7 @@ func (c *Cluster) backups() *backup.Source {
 	return &backup.Source{
 		ID: c.id, Ledger: c.ledger, Roaming: c.roaming.Store, Open: c.documents.Open, Note: c.island.Note, Logger: c.opt.Logger,
 		Unagreed: c.island.Unheard, Begin: c.history.Ran, ReadArchived: c.documents.ReadArchived,
+		Stored: c.documents.Local().Has, Thin: func() bool { return c.Links()[c.id.Name].Thin() },
 		Alone: func() bool { _, alone := c.Alone(); return alone || c.Fresh(c.life.ctx) != nil },
 	}
 }

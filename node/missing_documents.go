@@ -12,7 +12,9 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/blob"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
+	"github.com/faxmesh/faxmesh/cluster/pace"
 	"github.com/faxmesh/faxmesh/cluster/replica"
+	"github.com/faxmesh/faxmesh/node/desk/pages"
 	"github.com/faxmesh/faxmesh/node/internal/audit"
 	"github.com/faxmesh/faxmesh/node/internal/rpc"
 )
@@ -59,7 +61,7 @@ func (a *documentAudit) step(ctx context.Context) error {
 		return nil
 	}
 	peers := slices.Sorted(slices.Values(c.Presence().Alive()))
-	regained, err := a.auditor.Step(ctx, c.Blobs(), time.Now(), peers, misses)
+	regained, err := a.auditor.Step(pace.With(ctx, pace.Background), c.Blobs(), time.Now(), peers, misses)
 	a.result.Store(new(a.auditor.Result(time.Now())))
 	for part := range slices.Chunk(regained, ledger.MaxGivenUp) {
 		if regain := (ledger.RegainDocuments{Documents: part}); err == nil && c.Understood(regain) {
@@ -79,6 +81,8 @@ func takeBuffered(c <-chan string) (values []string) {
 
 // blobs is the document store with errors for people: a lost document is Gone.
 type blobs struct{ *replica.Replica }
+
+var _ pages.LocalBlobs = blobs{}
 
 func (b blobs) Open(ctx context.Context, hash string) (io.ReadCloser, error) {
 	r, err := b.Replica.Open(ctx, hash)

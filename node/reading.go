@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"log/slog"
+	"slices"
 	"sync"
 	"time"
 
@@ -92,6 +93,12 @@ func (n *Node) readFaxes(ctx context.Context, r Reading, p *parts, files filing.
 	w := &reading.Worker{Node: c.Name(), Ledger: c.Ledger(), Changed: c.StateChanged, Propose: c.Propose, Put: c.Blobs().Put,
 		Open: p.shownPages, Load: p.loadReading, Log: n.log, Tasks: n.tasks, OnRead: n.linkAnswer, Settled: files.Settled,
 		Ready: func() bool { return !p.Alone() && c.Leader() != "" && !p.Resting() && !c.Leaver().Now() }}
+	w.Outclassed = func(nodes []string) bool {
+		links := c.Links()
+		return slices.ContainsFunc(c.Presence().Alive(), func(other string) bool {
+			return links[other].Grade < links[c.Name()].Grade && slices.Contains(nodes, other) && !c.Resting(other)
+		})
+	}
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	var fault error

@@ -109,6 +109,7 @@ var serverKeys = []Key{
 	{Section: "BACKUP", Name: "KEEPWEEKLY", Kind: Number, Default: "0", High: 1000, Scope: OfCluster, Live: true, Help: "Also keep the last backup of each of this many weeks."},
 	{Section: "BACKUP", Name: "KEEPMONTHLY", Kind: Number, Default: "0", High: 1000, Scope: OfCluster, Live: true, Help: "Also keep the last backup of each of this many months."},
 	{Section: "STORAGE", Name: "QUOTA", Kind: Number, Default: "0", High: 1 << 30, Help: "Disk quota for documents on this node, in MiB; 0: no quota."},
+	{Section: "STORAGE", Name: "OTHERSITES", Kind: Flag, Default: "1", Help: "0: other sites send this node no copies of their documents to keep. Leave it at 1 on nodes at two sites or more."},
 	{Section: "STORAGE", Name: "CACHE", Kind: Number, Default: "1024", High: 1 << 30, Help: "Disk space, in MiB, for the open faxes and drafts of this node's users, so that they open while the site is cut off; 0: none."},
 	{Section: "STORAGE", Name: "MINFREE", Kind: Number, Default: "1024", Low: 1, High: 1 << 30, Help: "Free disk space, in MiB, reserved for calls in progress. With less free space, the node refuses new work. At most 5% of the disk is reserved."},
 }

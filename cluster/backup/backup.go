@@ -106,6 +106,10 @@ type Source struct {
 	Open func(ctx context.Context, hash string) (*blob.Reader, error)
 	// ReadArchived, if not nil, is tried before Open, which would fill the disk with archived documents.
 	ReadArchived func(ctx context.Context, hash string) (content []byte, ok bool)
+	// Stored, if not nil, reports whether this node has a copy of a document.
+	Stored func(hash string) bool
+	// Thin, if not nil, reports whether this node is poorly connected.
+	Thin func() bool
 	// Unagreed returns the number of uncommitted local records. Alone reports whether the
 	// ledger may be out of date for lack of a quorum; it is called just before the snapshot.
 	Unagreed func() int

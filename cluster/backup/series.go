@@ -17,6 +17,7 @@ import (
 	"github.com/faxmesh/faxmesh/cluster/blob"
 	"github.com/faxmesh/faxmesh/cluster/durable"
 	"github.com/faxmesh/faxmesh/cluster/internal/progress"
+	"github.com/faxmesh/faxmesh/cluster/pace"
 )
 
 // Names in the directory of a Series.
@@ -185,21 +186,30 @@ func (w *seriesWriter) write(ctx context.Context, out *tar.Writer, index io.Writ
 	if err := errors.Join(s.writeRoaming(out), writeEntry(out, namePoolSecret, w.secret)); err != nil {
 		return saved, err
 	}
-	var hashes []string
+	omitted, err := w.omitted(ctx, documents)
+	if err != nil {
+		return saved, err
+	}
+	ctx = pace.With(ctx, pace.Background)
+	defer s.startFetching(ctx, documents, func(hash string) bool { return !contains(omitted, hash) && !w.pool.has(hash) && s.remote(hash) })()
+	var hashes, unread []string
 	flush := func() error {
 		defer func() { hashes = nil }()
 		return writeEntry(out, fmt.Sprintf("%s%012d", folderPooled, saved.Documents-len(hashes)), []byte(strings.Join(hashes, "\n")))
 	}
-	for hash := range documents {
+	for hash := range metered(documents, w.meter) {
 		if err := ctx.Err(); err != nil {
 			return saved, err
+		}
+		if contains(omitted, hash) {
+			continue
 		}
 		if w.unreadable[hash] || !w.pool.has(hash) {
 			content, err := s.readDocument(ctx, hash)
 			if err != nil {
 				if s.wanted(hash) {
 					s.Logger.Warn("cannot read a document; the backup continues without it", "hash", hash, "err", err)
-					saved.Lost++
+					unread = append(unread, hash)
 				}
 				continue
 			}
@@ -220,7 +230,9 @@ func (w *seriesWriter) write(ctx context.Context, out *tar.Writer, index io.Writ
 			}
 		}
 	}
-	return saved, errors.Join(ctx.Err(), flush(), writeJSON(out, nameEnd, saved.Result), out.Close())
+	_, lost, err := s.Ledger.SplitSpare(ctx, unread)
+	saved.Lost = len(lost)
+	return saved, errors.Join(err, ctx.Err(), flush(), writeJSON(out, nameEnd, saved.Result), out.Close())
 }
 
 // readDocument returns a document's verified content. A damaged local copy is fetched again.

@@ -2,6 +2,7 @@ package backup
 
 import (
 	"archive/tar"
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -15,6 +16,7 @@ import (
 	"github.com/faxmesh/faxmesh/cluster/blob"
 	"github.com/faxmesh/faxmesh/cluster/internal/progress"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
+	"github.com/faxmesh/faxmesh/cluster/pace"
 )
 
 // write writes a whole backup to out as a tar stream; contents.go describes the layout.
@@ -29,10 +31,22 @@ func (s *Source) write(ctx context.Context, out *stream, request Order) (mark le
 	if err := s.writeRoaming(w); err != nil {
 		return mark, err
 	}
-	for hash := range documents {
-		if err := s.writeDocument(ctx, w, out, hash); err != nil {
+	ctx = pace.With(ctx, pace.Background)
+	defer s.startFetching(ctx, documents, s.remote)()
+	var unread []string
+	for hash := range metered(documents, out.meter) {
+		if err := s.writeDocument(ctx, w, out, hash); errors.Is(err, errUnread) {
+			unread = append(unread, hash)
+		} else if err != nil {
 			return mark, err
 		}
+	}
+	_, lost, err := s.Ledger.SplitSpare(ctx, unread)
+	if err != nil {
+		return mark, err
+	}
+	for _, hash := range lost {
+		out.count(hash, false)
 	}
 	if err := writeJSON(w, nameEnd, out.result()); err != nil {
 		return mark, err
@@ -42,7 +56,6 @@ func (s *Source) write(ctx context.Context, out *stream, request Order) (mark le
 
 // writeState writes the manifest, CA, settings and a ledger snapshot to w, and returns the
 // hashes of the documents to back up. It releases the snapshot right afterwards, to free disk space.
-// Iterating over the hashes advances meter.
 func (s *Source) writeState(w *tar.Writer, request Order, version int, alone bool, meter *progress.Meter) (m Manifest, documents iter.Seq[string], err error) {
 	root, err := s.ID.Root()
 	if err != nil {
@@ -84,7 +97,7 @@ func (s *Source) writeState(w *tar.Writer, request Order, version int, alone boo
 	default:
 		documents, err = snapshot.UnarchivedHashes()
 	}
-	return m, metered(documents, meter), err
+	return m, documents, err
 }
 
 // metered returns a sequence that yields hashes and counts them as a step of meter.
@@ -157,6 +170,9 @@ func (s *Source) readArchived(ctx context.Context, hash string) (content []byte,
 	return s.ReadArchived(ctx, hash)
 }
 
+// errUnread is the error of writeDocument after which a backup continues.
+var errUnread = errors.New("cannot read the document")
+
 // writeDocument writes a document, fetching it from a peer if necessary. It verifies the
 // document before sending any of it, so a damaged local copy is fetched again.
 func (s *Source) writeDocument(ctx context.Context, w *tar.Writer, out *stream, hash string) error {
@@ -180,8 +196,7 @@ func (s *Source) writeDocument(ctx context.Context, w *tar.Writer, out *stream, 
 	}
 	if err != nil {
 		s.Logger.Warn("cannot read a document; the backup continues without it", "hash", hash, "err", err)
-		out.count(hash, false)
-		return ctx.Err()
+		return cmp.Or(ctx.Err(), errUnread)
 	}
 	defer r.Close()
 	if err := w.WriteHeader(&tar.Header{Name: folderDocuments + hash, Mode: 0o600, Size: r.Size()}); err != nil {

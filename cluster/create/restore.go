@@ -146,14 +146,19 @@ func restoreInto(ctx context.Context, from io.Reader, dir string, node datadir.N
 	if err := id.Save(filepath.Join(dir, datadir.Identity)); err != nil {
 		return err
 	}
+	var absent []string
 	for hash, err := range l.DocumentHashes("") {
 		if err != nil {
 			return err
 		}
 		if !store.Has(hash) && !l.Archived(hash) {
-			r.Missing++
+			absent = append(absent, hash)
 		}
 	}
+	if _, absent, err = l.SplitSpare(ctx, absent); err != nil {
+		return err
+	}
+	r.Missing = len(absent)
 	if err := rebuild(ctx, l, id, dir, node, o, r); err != nil {
 		return fmt.Errorf("cannot initialize the restored cluster: %w", err)
 	}

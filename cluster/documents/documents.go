@@ -41,6 +41,8 @@ type Storage struct {
 	Plain  bool             // do not encrypt documents on this node's disk
 	Room   diskspace.Limits // MinFree defaults to DefaultMinFree
 	Cache  int64            // bytes of documents cached for this node's users; default 1 GiB, negative for none
+	// OwnSite makes this node keep no copies for other sites.
+	OwnSite bool
 }
 
 // Config holds the settings and dependencies of Documents.
@@ -57,6 +59,7 @@ type Config struct {
 	Members   func() []string          // all other members
 	Sites     func() map[string]string // site of each member
 	Suspended func(node string) bool   // like Resting, for a peer
+	Traits    func(node string) replica.Traits
 	Propose   func(ctx context.Context, c ledger.Command) (ledger.Result, error)
 	Resting   func() bool                 // reports whether this node is suspended (disk full)
 	Show      func(l presence.Load) error // publishes disk usage to peers
@@ -105,6 +108,7 @@ func Open(cfg Config) (*Documents, error) {
 	d.Replica = replica.Open(replica.Config{
 		Name: cfg.Name, Store: store, Copies: cfg.Copies, Listener: cfg.Listener, Dial: cfg.Dial, Others: cfg.Others, Members: cfg.Members, Sites: cfg.Sites, Suspended: cfg.Suspended,
 		Cache: cache, CacheLimit: cacheLimit, Upgraded: upgraded, Archived: cfg.Ledger.Archived,
+		Traits: cfg.Traits, Paced: func() bool { return cfg.Ledger.Supports(ledger.Revision6) },
 		Alone: d.isIsland, Records: records{d}, Admit: d.space.Admit, Alarm: cfg.Island.Note, Ages: filepath.Join(cfg.Dir, datadir.Orphans), Logger: cfg.Logger,
 	})
 	return d, nil

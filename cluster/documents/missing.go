@@ -80,6 +80,18 @@ func (d *Documents) Check(ctx context.Context, hashes []string) (s Scan, err err
 	return s, ctx.Err()
 }
 
+// Excuse returns those of the missing documents that a record depends on. The others are spare
+// originals, which it gives up if every member has responded.
+func (d *Documents) Excuse(ctx context.Context, missing []string, allResponded bool) (needed []string, err error) {
+	spare, needed, err := d.cfg.Ledger.SplitSpare(ctx, missing)
+	for part := range slices.Chunk(spare, ledger.MaxGivenUp) {
+		if err == nil && allResponded {
+			_, err = d.cfg.Propose(ctx, ledger.GiveUp{Documents: part, By: d.cfg.Name, At: fax.At(time.Now())})
+		}
+	}
+	return needed, err
+}
+
 // HandleAdmin registers the RPCs of Admin with handle, which must admit only local callers. fresh
 // is the read barrier of the ledger.
 func (d *Documents) HandleAdmin(handle func(string, func(context.Context, []byte) ([]byte, error)), fresh func(context.Context) error) {

@@ -186,8 +186,8 @@ func (m *Remover) Remove(ctx context.Context, request RemoveOrder) (r Removal, e
 	return r, nil
 }
 
-// wouldLose returns the documents that removing node would lose, apart from those already
-// recorded as lost.
+// wouldLose returns the documents that removing node would lose, apart from spare originals
+// and those already recorded as lost.
 func (m *Remover) wouldLose(ctx context.Context, node string) (lost []string, err error) {
 	ctx, cancel := context.WithTimeout(ctx, checkTimeout)
 	defer cancel()
@@ -198,7 +198,8 @@ func (m *Remover) wouldLose(ctx context.Context, node string) (lost []string, er
 			lost = append(lost, hash)
 		}
 	}
-	return lost, err
+	_, lost, errSpare := m.cfg.Ledger.SplitSpare(ctx, lost)
+	return lost, errors.Join(err, errSpare)
 }
 
 // maxListed is the number of document hashes listed in an error.

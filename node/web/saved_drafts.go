@@ -52,7 +52,7 @@ func (r *request) saveDraft() error {
 		return err
 	}
 	saved := withoutLists(d.stored(cmp.Or(d.ID, r.cfg.NewID())))
-	if err := r.visit.SaveDraft(r.Context(), saved); err != nil {
+	if err := r.visit.AutosaveDraft(r.Context(), saved); err != nil {
 		return err
 	}
 	r.w.Header().Set("Location", draftURL(saved.ID))

@@ -35,6 +35,7 @@ type nodeState struct {
 	trouble  []string          // read errors
 	standing
 	named       []string        // hashes of the documents that records reference
+	spare       []string        // those of named that are only the originals of faxes with pages
 	copies      map[string]bool // the referenced documents that are intact on this node
 	activity    error
 	descriptors [2]int // open before the first fault, and at the end

@@ -226,6 +226,19 @@ func TestDamagedCopy(t *testing.T) {
 	}
 }
 
+func TestSpareOriginal(t *testing.T) {
+	f := good()
+	for _, n := range f.nodes {
+		n.spare = []string{"bb"}
+	}
+	if f.nodes["n3"].copies["bb"] = false; len(judge(f).Violations) == 0 {
+		t.Error("an original that is never copied passes")
+	}
+	if f.nodes["n1"].copies["bb"] = false; len(judge(f).Violations) != 0 {
+		t.Error("a lost original fails")
+	}
+}
+
 // TestEventLog checks that events are stored by number, tentative events are skipped and
 // conflicts are reported.
 func TestEventLog(t *testing.T) {

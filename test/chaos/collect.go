@@ -226,6 +226,9 @@ func readLedger(path string, f *nodeState) error {
 	if f.named, err = referencedDocuments(l); err != nil {
 		return err
 	}
+	if f.spare, _, err = l.SplitSpare(context.Background(), f.named); err != nil {
+		return err
+	}
 	f.digest, err = digest(path)
 	return err
 }

@@ -66,7 +66,7 @@ func (c *cluster) haveCopies(all map[string]*nodeState) bool {
 					lies++
 				}
 			}
-			if lies < min(copiesWanted, len(c.nodes)) {
+			if lies < min(copiesWanted, len(c.nodes)) && (lies > 0 || !slices.Contains(f.spare, hash)) {
 				return false
 			}
 		}
@@ -85,14 +85,14 @@ func (n *node) hasFile(hash string) bool {
 	return false
 }
 
-// onlyCopies returns the referenced documents that exist only on n, which must be stopped.
+// onlyCopies returns the documents that faxes need and that exist only on n, which must be stopped.
 func (s *injector) onlyCopies(n *node) (only []string, err error) {
 	f, ledger := &nodeState{}, filepath.Join(s.dir, n.name+".ledger.db")
 	if err := errors.Join(n.copyLedger(ledger), readLedger(ledger, f)); err != nil {
 		return nil, err
 	}
 	for _, hash := range f.named {
-		if n.hasFile(hash) && !slices.ContainsFunc(without(s.nodes, n), func(o *node) bool { return o.hasFile(hash) }) {
+		if n.hasFile(hash) && !slices.Contains(f.spare, hash) && !slices.ContainsFunc(without(s.nodes, n), func(o *node) bool { return o.hasFile(hash) }) {
 			only = append(only, hash)
 		}
 	}
@@ -120,7 +120,8 @@ func (n *node) readCopies(f *nodeState) error {
 }
 
 // checkCopies checks that every referenced document has enough intact replicas. A document
-// that chaos corrupted may have one fewer, because it is repaired only when read.
+// that chaos corrupted may have one fewer, because it is repaired only when read. A spare
+// original may be lost with a disk before it is copied, but if it survives, it needs all replicas.
 func checkCopies(v *verdict, f facts) {
 	looked := map[string]bool{}
 	for _, n := range f.nodes {
@@ -142,6 +143,7 @@ func checkCopies(v *verdict, f facts) {
 				}
 			}
 			switch {
+			case len(has) == 0 && slices.Contains(n.spare, hash):
 			case len(has) == 0 && f.gaveUp == 0:
 				v.lose("referenced document %s is on no node", hash)
 			case len(has) == 0:

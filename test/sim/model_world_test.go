@@ -61,6 +61,8 @@ type host struct {
 	applied         atomic.Pointer[settings.Values] // the settings that the node has loaded last
 	holdQueue       bool                            // at the next start
 	current         int                             // the last tick at which the node had all committed changes
+
+	ownSite bool // keeps no copies for other sites
 }
 
 func (h *host) port(n uint16) string { return netip.AddrPortFrom(h.addr, n).String() }
@@ -156,7 +158,7 @@ func (w *world) options(h *host) cluster.Options {
 		log = slog.NewTextHandler(os.Stderr, nil)
 	}
 	return cluster.Options{Dir: h.dir, Name: h.name, Site: h.site, PeerListen: h.port(7487), PeerAdvertise: h.port(7487), ClientAddr: h.port(7488),
-		Network: w.net.Host(h.addr), Storage: cluster.Storage{Plain: true}, Timeouts: slowRaft, Logger: slog.New(log)}
+		Network: w.net.Host(h.addr), Storage: cluster.Storage{Plain: true, OwnSite: h.ownSite}, Timeouts: slowRaft, Logger: slog.New(log)}
 }
 
 // start creates the cluster and its people.

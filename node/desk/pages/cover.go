@@ -17,12 +17,12 @@ func (m *Maker) AddCover(ctx context.Context, o fax.Order, j *fax.Job) error {
 		return err
 	}
 	defer body.Close()
-	return m.storeCovered(ctx, body, body.Size, o, j)
+	return m.storeCovered(ctx, m.put, body, body.Size, o, j)
 }
 
 // storeCovered stores the cover page of o followed by body, a TIFF-F file of size bytes, as the
 // pages of job j.
-func (m *Maker) storeCovered(ctx context.Context, body io.ReaderAt, size int64, o fax.Order, j *fax.Job) error {
+func (m *Maker) storeCovered(ctx context.Context, put PutFunc, body io.ReaderAt, size int64, o fax.Order, j *fax.Job) error {
 	covered, err := scratch.Create(m.Dir, "covered-*")
 	if err != nil {
 		return fmt.Errorf("cannot create a file for the document with its cover page: %w", err)
@@ -32,7 +32,7 @@ func (m *Maker) storeCovered(ctx context.Context, body io.ReaderAt, size int64, 
 	if err != nil {
 		return err
 	}
-	if j.Fax, j.Copies, err = m.put(ctx, covered.Reader()); err != nil {
+	if j.Fax, j.Copies, err = put(ctx, covered.Reader()); err != nil {
 		return fmt.Errorf("cannot store the converted document: %w", err)
 	}
 	j.Fax.Pages = pages
@@ -43,10 +43,10 @@ func (m *Maker) storeCovered(ctx context.Context, body io.ReaderAt, size int64, 
 // only a cover page. Unlike the rendered page, which shows the time, this text is the same when
 // the submission is retried.
 func (m *Maker) storeCoverText(ctx context.Context, c *fax.Cover, j *fax.Job) error {
-	doc, copies, err := m.put(ctx, strings.NewReader(c.Subject+"\n\n"+c.Comments+"\n"))
+	doc, err := m.putOriginal(ctx, strings.NewReader(c.Subject+"\n\n"+c.Comments+"\n"), j)
 	if err != nil {
 		return fmt.Errorf("cannot store the document: %w", err)
 	}
-	j.Source, j.Copies = doc, min(j.Copies, copies)
+	j.Source = doc
 	return nil
 }

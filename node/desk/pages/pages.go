@@ -108,7 +108,7 @@ func (m *Maker) Store(ctx context.Context, docs []*uploads.Document, o fax.Order
 			return err
 		}
 	}
-	j.Copies = math.MaxInt
+	j.Fax, j.Copies = fax.Document{}, math.MaxInt
 	if !is { // convert first: a rejected document must not stay in the store
 		err := m.Make(ctx, docs, o, j, progress)
 		var failed *Unmade
@@ -125,14 +125,14 @@ func (m *Maker) Store(ctx context.Context, docs []*uploads.Document, o fax.Order
 		}
 	}
 	for i, src := range docs {
-		doc, copies, err := m.put(ctx, io.NewSectionReader(src, 0, src.Size))
+		doc, err := m.putOriginal(ctx, io.NewSectionReader(src, 0, src.Size), j)
 		if err != nil {
 			return fmt.Errorf("cannot store the document: %w", err)
 		}
 		if doc.Hash != src.Hash {
 			return fax.Errorf(fax.Invalid, "the document was corrupted on the disk of node %s; upload it again", m.Node)
 		}
-		if j.Copies = min(j.Copies, copies); i == 0 {
+		if i == 0 {
 			j.Source = doc
 		} else {
 			j.More = append(j.More, doc)
@@ -176,8 +176,17 @@ func (m *Maker) isFax(ctx context.Context, src io.ReaderAt, size int64, l fax.La
 // Make converts documents to TIFF-F, adds the cover page if requested, and stores the
 // result. It records the result in j, with the number of replicas.
 func (m *Maker) Make(ctx context.Context, docs []*uploads.Document, o fax.Order, j *fax.Job, progress func(done, of int)) error {
+	return m.make(ctx, m.put, docs, o, j, progress)
+}
+
+// Preview is like Make, but the pages stay on this node.
+func (m *Maker) Preview(ctx context.Context, docs []*uploads.Document, o fax.Order, j *fax.Job) error {
+	return m.make(ctx, m.putUnreferenced, docs, o, j, nil)
+}
+
+func (m *Maker) make(ctx context.Context, put PutFunc, docs []*uploads.Document, o fax.Order, j *fax.Job, progress func(done, of int)) error {
 	if o.CoverOnly {
-		return m.storeCovered(ctx, strings.NewReader(""), 0, o, j)
+		return m.storeCovered(ctx, put, strings.NewReader(""), 0, o, j)
 	}
 	key := m.cache.key(docs, o)
 	out, done := m.readCached(ctx, key)
@@ -198,7 +207,7 @@ func (m *Maker) Make(ctx context.Context, docs []*uploads.Document, o fax.Order,
 	// The pages are cached for a submission with consent, or with another cover. No job refers to
 	// them, so they expire after a day.
 	if !known && (refusal == nil && o.Cover != nil || refusal != nil && o.Review && !o.Whole) {
-		alone, _, err := m.put(ctx, out.Reader())
+		alone, _, err := m.putUnreferenced(ctx, out.Reader())
 		if err != nil {
 			return fmt.Errorf("cannot store the converted document: %w", err)
 		}
@@ -209,9 +218,9 @@ func (m *Maker) Make(ctx context.Context, docs []*uploads.Document, o fax.Order,
 	}
 	if o.Cover != nil {
 		j.Notes = done.Notes
-		return m.storeCovered(ctx, out, out.Size(), o, j)
+		return m.storeCovered(ctx, put, out, out.Size(), o, j)
 	}
-	if j.Fax, j.Copies, err = m.put(ctx, out.Reader()); err != nil {
+	if j.Fax, j.Copies, err = put(ctx, out.Reader()); err != nil {
 		return fmt.Errorf("cannot store the converted document: %w", err)
 	}
 	j.Fax.Pages, j.Notes = done.Pages, done.Notes

@@ -119,7 +119,7 @@ func (s Sending) preview(ctx context.Context, o fax.Order, withCanvas bool) (p f
 		all, o, p.Canvas, p.Notes = []*uploads.Document{marked.Document}, ofMarked(o), marked.Canvas, marked.Notes
 	}
 	j := fax.Job{ID: o.ID, Submitted: access.Now()}
-	if err := s.cfg.Pages.Make(ctx, all, o, &j, nil); err != nil {
+	if err := s.cfg.Pages.Preview(ctx, all, o, &j); err != nil {
 		var failed *pages.Unmade
 		if errors.As(err, &failed) {
 			return p, fax.Errorf(fax.Unsupported, "cannot convert the file to fax pages: %v", failed.Err)

@@ -12,6 +12,7 @@ import (
 	"github.com/faxmesh/faxmesh/cluster/ledger"
 	"github.com/faxmesh/faxmesh/node/desk/access"
 	"github.com/faxmesh/faxmesh/node/desk/naming"
+	"github.com/faxmesh/faxmesh/node/desk/pages"
 	"github.com/faxmesh/faxmesh/node/desk/sight"
 	"github.com/faxmesh/faxmesh/node/desk/uploads"
 )
@@ -51,10 +52,18 @@ func errDraftTooLarge() error {
 // A change to the pages, recipients or cover text removes a colleague's signature. If d.Handover is
 // not nil, the draft must still exist, so that a late save does not bring back one that its giver
 // has taken back.
-func (s Sending) SaveDraft(ctx context.Context, d fax.Draft) error { return s.saveDraft(ctx, d, "") }
+func (s Sending) SaveDraft(ctx context.Context, d fax.Draft) error {
+	return s.saveDraft(ctx, s.cfg.Pages.Blobs.Put, d, "")
+}
+
+// AutosaveDraft is like SaveDraft for a form that a person is filling in. It does not wait for the
+// documents to cross a thin link.
+func (s Sending) AutosaveDraft(ctx context.Context, d fax.Draft) error {
+	return s.saveDraft(ctx, s.cfg.Pages.PutSoon, d, "")
+}
 
 // saveDraft is like SaveDraft, and also sends message, if set, to the caller's clients.
-func (s Sending) saveDraft(ctx context.Context, d fax.Draft, message string) error {
+func (s Sending) saveDraft(ctx context.Context, put pages.PutFunc, d fax.Draft, message string) error {
 	a, err := s.Who(fax.MaySend)
 	if err != nil {
 		return err
@@ -68,7 +77,7 @@ func (s Sending) saveDraft(ctx context.Context, d fax.Draft, message string) err
 	d.Documents = slices.Clone(d.Documents)
 	for i := range d.Documents {
 		doc := &d.Documents[i]
-		if doc.Document, err = s.storeUpload(ctx, a, doc.Upload); err != nil {
+		if doc.Document, err = s.storeUpload(ctx, put, a, doc.Upload); err != nil {
 			return diskspace.Explain(s.Node, err)
 		}
 	}
@@ -109,7 +118,7 @@ func (s Sending) putDraft(ctx context.Context, a fax.Account, d fax.Draft, messa
 }
 
 // storeUpload puts an upload into the document store, unless a draft of account a already has it.
-func (s Sending) storeUpload(ctx context.Context, a fax.Account, uploadID string) (fax.Document, error) {
+func (s Sending) storeUpload(ctx context.Context, put pages.PutFunc, a fax.Account, uploadID string) (fax.Document, error) {
 	if doc, found, err := s.draftDocument(a, uploadID); found || err != nil {
 		return doc, err
 	}
@@ -118,7 +127,7 @@ func (s Sending) storeUpload(ctx context.Context, a fax.Account, uploadID string
 		return fax.Document{}, err
 	}
 	defer up.Close()
-	doc, _, err := s.cfg.Pages.Blobs.Put(ctx, io.NewSectionReader(up, 0, up.Size))
+	doc, _, err := put(ctx, io.NewSectionReader(up, 0, up.Size))
 	if err == nil && doc.Hash != up.Hash {
 		err = fax.Errorf(fax.Invalid, "the document was corrupted on the disk of node %s; upload it again", s.Node)
 	}

@@ -49,7 +49,7 @@ func (s Sending) Print(ctx context.Context, p fax.PrintJob) (submitted bool, err
 			d.Note = naming.Clip(err.Error(), fax.MaxReason)
 		}
 	}
-	return false, s.saveDraft(ctx, d, fmt.Sprintf("%q is waiting under Drafts in the web client. Open it to send it.", p.Name))
+	return false, s.saveDraft(ctx, s.cfg.Pages.Blobs.Put, d, fmt.Sprintf("%q is waiting under Drafts in the web client. Open it to send it.", p.Name))
 }
 
 func printTitle(jobName string) string {
@@ -65,7 +65,7 @@ func (s Sending) PrintFailed(ctx context.Context, name, reason string) {
 	if _, err := s.Draft(ctx, d.ID); err == nil {
 		return
 	}
-	if err := s.saveDraft(ctx, d, fmt.Sprintf("%q was not faxed: %s", name, reason)); err != nil {
+	if err := s.saveDraft(ctx, s.cfg.Pages.Blobs.Put, d, fmt.Sprintf("%q was not faxed: %s", name, reason)); err != nil {
 		s.Log.Warn("cannot report a failed print job", "account", s.Session().Account, "reason", reason, "err", err)
 	}
 }

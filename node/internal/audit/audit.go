@@ -33,6 +33,7 @@ const (
 type Store interface {
 	Scan(ctx context.Context, cursor string) (documents.Scan, error)
 	Check(ctx context.Context, hashes []string) (documents.Scan, error)
+	Excuse(ctx context.Context, missing []string, allResponded bool) (needed []string, err error)
 }
 
 // Auditor is the state of one leader's audit. The zero value begins with a pass.
@@ -70,6 +71,9 @@ func (a *Auditor) Step(ctx context.Context, store Store, now time.Time, peers, s
 	if err != nil {
 		return nil, err
 	}
+	if found.Missing, err = a.needed(ctx, store, found, passing && a.cursor == ""); err != nil {
+		return nil, err
+	}
 	if !passing && len(a.missing) == 0 && len(found.Missing) > 0 { // files rarely vanish alone
 		a.due, a.complete = now, false
 	}
@@ -81,11 +85,29 @@ func (a *Auditor) Step(ctx context.Context, store Store, now time.Time, peers, s
 	return batch.Regained, nil
 }
 
+// needed returns the missing documents without the spare originals. Telling them apart may read
+// every job, so a tracked document is examined again only at the start of a pass.
+func (a *Auditor) needed(ctx context.Context, store Store, found documents.Scan, newPass bool) ([]string, error) {
+	var tracked, others []string
+	for _, hash := range found.Missing {
+		if !newPass && slices.Contains(a.missing, hash) {
+			tracked = append(tracked, hash)
+		} else {
+			others = append(others, hash)
+		}
+	}
+	if len(tracked) == MaxTracked { // track drops the others
+		return append(tracked, others...), nil
+	}
+	others, err := store.Excuse(ctx, others, len(found.Silent) == 0)
+	return append(tracked, others...), err
+}
+
 func (a *Auditor) track(found documents.Scan, now time.Time) {
 	if a.missing, a.silent = found.Missing, found.Silent; len(a.missing) > MaxTracked {
 		a.missing, a.overflowed, a.complete = a.missing[:MaxTracked], true, false
 	}
-	if len(a.silent) == 0 {
+	if len(a.silent) == 0 || len(a.missing) == 0 {
 		a.silentSince = time.Time{}
 	} else if a.silentSince.IsZero() {
 		a.silentSince = now

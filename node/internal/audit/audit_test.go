@@ -21,6 +21,7 @@ type world struct {
 	now           time.Time
 	hashes        []string
 	lost          map[string]bool
+	spare         []string
 	online, quiet []string
 }
 
@@ -48,6 +49,10 @@ func (w *world) Check(_ context.Context, hashes []string) (s documents.Scan, err
 		}
 	}
 	return s, nil
+}
+
+func (w *world) Excuse(_ context.Context, missing []string, _ bool) ([]string, error) {
+	return slices.DeleteFunc(missing, func(hash string) bool { return slices.Contains(w.spare, hash) }), nil
 }
 
 // after runs some steps. want is then "(unknown)", "(intact)" or a part of the fault's text.
@@ -104,4 +109,14 @@ func TestSilentNodeMayHaveTheDocument(t *testing.T) {
 	w.after(int(replica.AwayTime/Interval), "may have them: south")
 	w.quiet = nil
 	w.after(1, "are lost")
+}
+
+func TestSpareOriginalIsNoLoss(t *testing.T) {
+	w := newWorld(t)
+	w.lost["0000"], w.lost["0001"], w.spare = true, true, []string{"0000"}
+	w.after(batches, "copy of 1 of")
+	w.spare = append(w.spare, "0001") // its draft was discarded
+	w.after(restFactor*batches, "(intact)")
+	w.quiet = []string{"south"}
+	w.after(2*int(replica.AwayTime/Interval), "(intact)")
 }

@@ -31,6 +31,7 @@ func (Unsupported) SendAnyway(ctx, string) (fax.Job, error)     { return *new(fa
 func (Unsupported) Unsend(ctx, string, *fax.Draft) error        { return errMissing }
 func (Unsupported) Draft(ctx, string) (fax.Draft, error)        { return *new(fax.Draft), errMissing }
 func (Unsupported) SaveDraft(ctx, fax.Draft) error              { return errMissing }
+func (Unsupported) AutosaveDraft(ctx, fax.Draft) error          { return errMissing }
 func (Unsupported) HandDraft(ctx, string, string, string) error { return errMissing }
 func (Unsupported) RecallDraft(ctx, string) error               { return errMissing }
 func (Unsupported) Colleagues(ctx) ([]fax.Colleague, error)     { return *new([]fax.Colleague), errMissing }

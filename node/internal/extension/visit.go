@@ -40,6 +40,7 @@ type Visit interface {
 	Drafts(ctx context.Context) ([]fax.Draft, error)
 	Draft(ctx context.Context, id string) (fax.Draft, error)
 	SaveDraft(ctx context.Context, d fax.Draft) error
+	AutosaveDraft(ctx context.Context, d fax.Draft) error
 	DiscardDraft(ctx context.Context, id string) error
 	HandDraft(ctx context.Context, id, colleague, note string) error
 	RecallDraft(ctx context.Context, id string) error

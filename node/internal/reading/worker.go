@@ -13,6 +13,7 @@ import (
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
+	"github.com/faxmesh/faxmesh/cluster/pace"
 	"github.com/faxmesh/faxmesh/cluster/pause"
 	"github.com/faxmesh/faxmesh/cluster/search"
 	"github.com/faxmesh/faxmesh/modem"
@@ -24,7 +25,7 @@ const (
 	retryDelay = 30 * time.Second // after a failure, such as a document that cannot be fetched
 	MaxPause   = 5 * time.Second  // leases and waits expire without a change in the ledger
 
-	// A node without OCR leaves a fax to the nodes that have it for this long.
+	// A node without OCR, or with a thin link, leaves a fax to the other nodes for this long.
 	routingPatience = 15 * time.Second
 	patience        = 10 * time.Minute
 
@@ -50,6 +51,9 @@ type Worker struct {
 	OnRead func(context.Context, fax.Item, *fax.Reading) error
 	// Settled reports whether a partial reading is enough to route a fax.
 	Settled func(fax.ReceivedFax, *fax.Reading) bool
+
+	// Outclassed reports whether one of nodes is up and better connected than this node.
+	Outclassed func(nodes []string) bool
 
 	Ledger  *ledger.Ledger
 	Ready   func() bool // reports whether this node has a quorum and accepts work
@@ -142,15 +146,19 @@ func (r *runner) next(ctx context.Context) (*ledger.Unread, error) {
 			return nil, err
 		}
 	}
+	outclassed := r.Outclassed(ocrNodes)
 	mine := func(u *ledger.Unread) bool {
 		if _, taken := r.busy.Load(u.Fax); taken || r.onlyAwaited && !slices.ContainsFunc(awaited, func(f fax.ReceivedFax) bool { return f.ID == u.Fax }) {
 			return false
 		}
+		if outclassed && !overdue(u, now) && !(r.onlyAwaited && now.Sub(u.Since.Time()) > routingPatience) {
+			return false // its pages and text would cross a thin link
+		}
 		return r.failed[u.Fax].IsZero() && !u.Leased(r.Node, fax.At(now)) && (r.OCR || codesDue(u, len(ocrNodes) > 0, now))
 	}
 	for _, lane := range r.lanes {
-		if lane == ledger.LaneExisting && !r.OCR && len(ocrNodes) > 0 {
-			continue // codesDue accepts none, and an import makes this lane long
+		if lane == ledger.LaneExisting && (outclassed || !r.OCR && len(ocrNodes) > 0) {
+			continue // none is ever overdue, and an import makes this lane long
 		}
 		if found, err := r.Ledger.Unread(lane, 1, mine); err != nil {
 			return nil, err
@@ -171,11 +179,13 @@ func (r *runner) next(ctx context.Context) (*ledger.Unread, error) {
 // codesDue reports whether a node without OCR should read u. If the cluster has nodes with OCR, it
 // does so only when they are late with a new fax.
 func codesDue(u *ledger.Unread, clusterHasOCR bool, now time.Time) bool {
-	if !clusterHasOCR {
-		return true
-	}
+	return !clusterHasOCR || !u.HasCodes && overdue(u, now)
+}
+
+// overdue reports whether the nodes that are better suited to read u are late with it.
+func overdue(u *ledger.Unread, now time.Time) bool {
 	waited := now.Sub(u.Since.Time())
-	return !u.HasCodes && (u.Lane == ledger.LaneRouting && waited > routingPatience || u.Lane == ledger.LaneNew && waited > patience)
+	return u.Lane == ledger.LaneRouting && waited > routingPatience || u.Lane == ledger.LaneNew && waited > patience
 }
 
 // process reads a fax under a lease and records the result.
@@ -189,9 +199,13 @@ func (r *runner) process(ctx context.Context, u ledger.Unread) error {
 	if err != nil {
 		return err
 	}
-	reading := r.known(ctx, u, item, pages)
+	fetching := ctx
+	if !r.onlyAwaited && u.Lane != ledger.LaneRouting {
+		fetching = pace.With(ctx, pace.Background)
+	}
+	reading := r.known(fetching, u, item, pages)
 	if reading == nil {
-		if reading, err = r.read(ctx, u, item); err != nil {
+		if reading, err = r.read(fetching, u, item); err != nil {
 			return err
 		}
 	}

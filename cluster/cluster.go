@@ -40,6 +40,7 @@ import (
 	"github.com/faxmesh/faxmesh/cluster/ledger"
 	"github.com/faxmesh/faxmesh/cluster/link"
 	"github.com/faxmesh/faxmesh/cluster/members"
+	"github.com/faxmesh/faxmesh/cluster/pace"
 	"github.com/faxmesh/faxmesh/cluster/peer"
 	"github.com/faxmesh/faxmesh/cluster/position"
 	"github.com/faxmesh/faxmesh/cluster/presence"
@@ -143,6 +144,8 @@ type transports struct {
 	port      *port
 	server    *peer.Server
 	client    *peer.Client
+	pacer     *pace.Pacer
+	rateLimit atomic.Int64 // see SetRateLimit
 	raft      *consensus.Node
 	measured  lazyRaft
 	proposer  *propose.Proposer

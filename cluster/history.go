@@ -44,7 +44,7 @@ func (c *Cluster) dialReplica(proto peer.Proto) func(context.Context, string) (n
 		if err := c.history.Admit(ctx, node); err != nil {
 			return nil, err
 		}
-		return c.port.mux.Dial(ctx, node, proto)
+		return c.dialPaced(ctx, node, proto)
 	}
 }
 

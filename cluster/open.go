@@ -25,6 +25,7 @@ import (
 	"github.com/faxmesh/faxmesh/cluster/leave"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
 	"github.com/faxmesh/faxmesh/cluster/members"
+	"github.com/faxmesh/faxmesh/cluster/pace"
 	"github.com/faxmesh/faxmesh/cluster/peer"
 	"github.com/faxmesh/faxmesh/cluster/position"
 	"github.com/faxmesh/faxmesh/cluster/presence"
@@ -124,8 +125,10 @@ func (c *Cluster) openStores(dir string) (err error) {
 
 func (c *Cluster) openTransports(dir string) (err error) {
 	dial := func(proto peer.Proto) func(context.Context, string) (net.Conn, error) {
-		return func(ctx context.Context, node string) (net.Conn, error) { return c.port.mux.Dial(ctx, node, proto) }
+		return func(ctx context.Context, node string) (net.Conn, error) { return c.dialPaced(ctx, node, proto) }
 	}
+	c.pacer = pace.New(pace.Config{Probe: c.probeDelay, Limit: c.rateShare})
+	c.life.onClose(c.pacer.Close)
 	c.client = peer.NewClient(dial(peer.Request))
 	c.life.onClose(c.client.Close)
 	machine := consensus.OverLedger(c.ledger)
@@ -146,7 +149,7 @@ func (c *Cluster) openTransports(dir string) (err error) {
 		return err
 	}
 	c.feed = feed.Open(feed.Config{
-		Name: c.id.Name, Agreement: c.raft, Links: &c.connectivity, Ledger: c.ledger, Listener: c.port.mux.Listener(peer.Feed), Others: c.table.Others, Dial: c.dialReplica(peer.Feed), Logger: c.opt.Logger,
+		Name: c.id.Name, Agreement: c.raft, Links: &c.connectivity, Ledger: c.ledger, Listener: c.listenPaced(peer.Feed), Others: c.table.Others, Dial: c.dialReplica(peer.Feed), Logger: c.opt.Logger,
 	})
 	c.life.onClose(c.feed.Close)
 	if c.opt.Storage.OwnSite {
@@ -155,7 +158,7 @@ func (c *Cluster) openTransports(dir string) (err error) {
 		}
 	}
 	c.documents, err = documents.Open(documents.Config{
-		Name: c.id.Name, Dir: dir, Storage: c.opt.Storage, Ledger: c.ledger, Island: c.island, Listener: c.port.mux.Listener(peer.Blob), Dial: dial(peer.Blob),
+		Name: c.id.Name, Dir: dir, Storage: c.opt.Storage, Ledger: c.ledger, Island: c.island, Listener: c.listenPaced(peer.Blob), Dial: dial(peer.Blob),
 		Others: c.table.Others, Members: c.roster.Others, Sites: c.sites, Suspended: c.Resting, Propose: c.Propose, Resting: func() bool { return c.Resting(c.id.Name) },
 		Show: func(l presence.Load) error { return c.publisher.SetLoad(l) }, Traits: c.traits, Logger: c.opt.Logger,
 	})
@@ -232,7 +235,7 @@ func (c *Cluster) initServices() {
 }
 
 func (c *Cluster) registerHandlers() {
-	c.server = peer.Serve(c.port.mux.Listener(peer.Request), c.opt.Logger)
+	c.server = peer.Serve(c.listenPaced(peer.Request), c.opt.Logger)
 	c.life.onClose(c.server.Close)
 	for method, f := range map[string]peer.Handler{
 		propose.Method: c.proposer.Answer, propose.MethodFresh: c.proposer.AnswerFresh, attend.Method: c.attendance.Answer, clock.Method: clock.Answer,
@@ -241,6 +244,7 @@ func (c *Cluster) registerHandlers() {
 	} {
 		c.server.Handle(method, f)
 	}
+	c.server.Handle(methodPace, c.answerProbe)
 	c.roaming.courier.Handle(c.Handle)
 	c.publisher.Handle(c.Handle)
 	for method, f := range map[string]func(context.Context, []byte) ([]byte, error){

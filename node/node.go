@@ -237,6 +237,7 @@ func Open(ctx context.Context, cfg Config) (_ *Node, err error) {
 	}
 	cfg.Mail = n.completeMail(cfg.Mail, &cfg)
 	n.live.current.Store(new(cfg))
+	n.live.subscribe(func(c *Config) { n.cluster.SetRateLimit(c.Values.Int("NETWORK", "SITERATELIMIT") * (1000 / 8)) })
 	n.followSettings(cfg.Follow)
 	n.openObjectStore()
 	trunks := n.openTrunkSet(parts)

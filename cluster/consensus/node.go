@@ -127,6 +127,7 @@ func Open(cfg Config) (*Node, error) {
 		leading:   leading{leadership: make(chan bool, 1), restarted: make(chan struct{}, 1), stallChanged: make(chan struct{}, 1)},
 	}
 	n.fence.cut, n.fence.mend = n.transport.streams.cut, n.transport.streams.mend
+	n.transport.catchUpClass = n.catchUpClass
 	n.fence.onStall = n.onStall
 	guard := &guard{fence: n.fence, timeout: n.diskTimeout, closing: n.life.closing}
 	n.disk = newDisk(store, guard)

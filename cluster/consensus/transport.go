@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/faxmesh/faxmesh/cluster/internal/delay"
+	"github.com/faxmesh/faxmesh/cluster/pace"
 	"github.com/hashicorp/raft"
 )
 
@@ -31,7 +32,8 @@ type transport struct {
 	acks      *ackTracker
 	responses *responseTimes
 
-	secondTurn *atomic.Pointer[time.Time] // see awaitSecondTurn
+	catchUpClass func(raft.ServerID) pace.Class
+	secondTurn   *atomic.Pointer[time.Time] // see awaitSecondTurn
 }
 
 func newTransport(cfg Config, log *logger) transport {
@@ -45,6 +47,7 @@ func newTransport(cfg Config, log *logger) transport {
 	})}
 	t.TimeoutScale = minTransferBytes
 	t.responses = &responseTimes{peers: map[raft.ServerID]*delay.Window{}}
+	t.catchUpClass = func(raft.ServerID) pace.Class { return pace.Foreground }
 	t.acks = newAckTracker()
 	t.secondTurn = new(atomic.Pointer[time.Time])
 	t.notifier = newCommitNotifier(t.acks.wrap(t.NetworkTransport.AppendEntries))
@@ -54,6 +57,7 @@ func newTransport(cfg Config, log *logger) transport {
 func (t transport) AppendEntries(id raft.ServerID, at raft.ServerAddress, q *raft.AppendEntriesRequest, a *raft.AppendEntriesResponse) error {
 	send := func() error { return t.notifier.forward(id, at, q, a) }
 	if len(q.Entries) > 0 { // the duration depends on the size
+		t.streams.classes.Store(at, t.classOf(id, q))
 		return send()
 	}
 	return t.responses.measure(id, send)
@@ -94,7 +98,8 @@ func (a nodeAddr) String() string { return string(a) }
 // transport leaves accepted ones open, and can still dial, after it is closed.
 type streams struct {
 	Stream
-	name nodeAddr
+	name    nodeAddr
+	classes sync.Map // see outgoing
 
 	mu      sync.Mutex
 	open    map[net.Conn]bool // true for accepted connections
@@ -142,7 +147,7 @@ func (s *streams) Dial(node raft.ServerAddress, timeout time.Duration) (net.Conn
 		if r.err != nil {
 			return nil, r.err
 		}
-		return s.keep(r.conn, false)
+		return s.keep(outgoing{r.conn, node, &s.classes}, false)
 	case <-end:
 		go func() {
 			if r := <-dialled; r.err == nil {

@@ -107,7 +107,7 @@ func TestSnapshotFallback(t *testing.T) {
 		for failure == nil {
 			var kind byte
 			var content []byte
-			if kind, content, failure = receive(near); failure == nil && c.why == "state" {
+			if kind, content, failure = receive(near, new(upstream)); failure == nil && c.why == "state" {
 				failure = to.handleFrame(near, kind, content)
 			}
 		}
@@ -133,7 +133,7 @@ func TestFollowerIsFed(t *testing.T) {
 	var follower upstream
 	got := uint64(0)
 	for index, _ := from.cfg.Ledger.Applied(); got < index; {
-		kind, content, err := receive(near)
+		kind, content, err := receive(near, new(upstream))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -195,7 +195,7 @@ func TestMalformedFrames(t *testing.T) {
 			}
 			far.Close()
 		}()
-		kind, content, err := receive(near)
+		kind, content, err := receive(near, new(upstream))
 		if err == nil {
 			err = f.handleFrame(near, kind, content)
 		}

@@ -123,7 +123,7 @@ func (f *Feed) follow(node string) error {
 		return err
 	}
 	for begun := time.Now(); f.cfg.Agreement.Leader() == ""; {
-		kind, content, err := receive(conn)
+		kind, content, err := receive(conn, &f.upstream)
 		if err != nil {
 			return err
 		}
@@ -137,9 +137,23 @@ func (f *Feed) follow(node string) error {
 	return nil
 }
 
-func receive(conn net.Conn) (kind byte, content []byte, err error) {
-	conn.SetReadDeadline(time.Now().Add(readTimeout))
-	frame, err := peer.ReadFrame(conn, maxFrame)
+// liveReader counts every byte as a sign of life, because a frame can take long on a thin link.
+type liveReader struct {
+	conn net.Conn
+	from *upstream
+}
+
+func (r liveReader) Read(b []byte) (int, error) {
+	r.conn.SetReadDeadline(time.Now().Add(readTimeout))
+	n, err := r.conn.Read(b)
+	if n > 0 {
+		r.from.update(nil)
+	}
+	return n, err
+}
+
+func receive(conn net.Conn, from *upstream) (kind byte, content []byte, err error) {
+	frame, err := peer.ReadFrame(liveReader{conn, from}, maxFrame)
 	if err != nil {
 		return 0, nil, err
 	}
@@ -166,7 +180,6 @@ func (f *Feed) handleFrame(conn net.Conn, kind byte, content []byte) error {
 		if err != nil {
 			return err
 		}
-		f.upstream.update(nil)
 		return f.cfg.Agreement.Feed(entries)
 	case kindSnapshot:
 		parts := &snapshotReader{conn: conn, rest: content, upstream: &f.upstream}
@@ -187,7 +200,7 @@ func (s *snapshotReader) Read(b []byte) (int, error) {
 		if s.eof {
 			return 0, io.EOF
 		}
-		kind, content, err := receive(s.conn)
+		kind, content, err := receive(s.conn, s.upstream)
 		switch {
 		case err != nil:
 			return 0, err
@@ -196,7 +209,6 @@ func (s *snapshotReader) Read(b []byte) (int, error) {
 		case kind != kindSnapshot:
 			return 0, errFrame
 		}
-		s.upstream.update(nil)
 		s.rest, s.eof = content, len(content) == 0
 	}
 	n := copy(b, s.rest)

@@ -25,7 +25,7 @@ const (
 	maxFrame          = maxPart + consensus.MaxCommand + 64
 	maxBatch          = 512 // entries per frame
 	heartbeatInterval = time.Second
-	readTimeout       = 5 * time.Second  // a source that sends no frame for this long is considered lost
+	readTimeout       = 5 * time.Second  // a source that sends nothing for this long is considered lost
 	writeTimeout      = 30 * time.Second // for sending one frame to a follower
 	followAfter       = 2 * time.Second  // time without a Raft leader before following
 	switchAfter       = 30 * time.Second // before a source is left for a better one, which may refuse

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/faxmesh/faxmesh/cluster/ledger"
+	"github.com/faxmesh/faxmesh/cluster/pace"
 	"github.com/faxmesh/faxmesh/cluster/peer"
 )
 
@@ -28,6 +29,7 @@ func (f *Feed) sendLedger(conn net.Conn, wantsEntries bool) (uint64, error) {
 	}
 	defer snapshot.Release()
 	defer f.cfg.Agreement.Keep(snapshot.Applied(), snapshot.Size())()
+	pace.Mark(conn, pace.Background)
 	if _, err := snapshot.WriteTo(&snapshotWriter{conn, begun}); err != nil {
 		return 0, err
 	}

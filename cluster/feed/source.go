@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/faxmesh/faxmesh/cluster/consensus"
+	"github.com/faxmesh/faxmesh/cluster/pace"
 	"github.com/faxmesh/faxmesh/cluster/peer"
 )
 
@@ -105,6 +106,11 @@ func (f *Feed) sendAfter(conn net.Conn, afterIndex uint64) (uint64, error) {
 		case err != nil || len(entries) == 0:
 			return afterIndex, err
 		}
+		class := pace.Foreground
+		if applied, _ := f.cfg.Ledger.Applied(); applied > afterIndex+maxBatch { // the follower is catching up
+			class = pace.Background
+		}
+		pace.Mark(conn, class)
 		if err := send(conn, kindBatch, encodeEntries(entries)); err != nil {
 			return afterIndex, err
 		}

@@ -69,6 +69,15 @@ func (c *Client) call(ctx context.Context, node, method string, body []byte, ret
 		return nil, err
 	}
 	defer release()
+	return c.send(ctx, node, method, body, retry)
+}
+
+// Probe is like Call without a body, but does not wait for other calls. ctx must have a deadline.
+func (c *Client) Probe(ctx context.Context, node, method string) ([]byte, error) {
+	return c.send(ctx, node, method, nil, true)
+}
+
+func (c *Client) send(ctx context.Context, node, method string, body []byte, retry bool) ([]byte, error) {
 	if retry {
 		if l := c.take(node); l != nil {
 			answer, err := c.roundTrip(ctx, node, l, method, body)
@@ -158,7 +167,12 @@ func (c *Client) roundTrip(ctx context.Context, node string, l *pooledConn, meth
 	}
 	deadline, _ := ctx.Deadline() // set by call
 	l.conn.SetWriteDeadline(deadline)
-	if err := WriteFrame(l.conn, encodeRequest(time.Until(deadline), method, body)); err != nil {
+	stop := context.AfterFunc(ctx, func() { l.conn.Close() }) // a paced write waits while the node is silent
+	err := WriteFrame(l.conn, encodeRequest(time.Until(deadline), method, body))
+	if !stop() {
+		err = ctx.Err()
+	}
+	if err != nil {
 		l.conn.Close()
 		return nil, fmt.Errorf("%w: %s: %w", ErrUnanswered, node, err)
 	}

@@ -122,7 +122,7 @@ func (m *Mux) dialFor(name string) (net.Conn, error) {
 func discardOnClose(conn net.Conn) {
 	for {
 		switch c := conn.(type) {
-		case *Conn:
+		case wrapper:
 			conn = c.NetConn()
 		case interface{ SetLinger(int) error }:
 			_ = c.SetLinger(0) // fails only if already closed

@@ -154,9 +154,15 @@ func (s *Server) accept() {
 	}
 }
 
+// wrapper is a connection that runs over another.
+type wrapper interface{ NetConn() net.Conn }
+
 func nameOf(conn net.Conn) string {
-	if c, ok := conn.(*Conn); ok {
+	switch c := conn.(type) {
+	case *Conn:
 		return c.Peer
+	case wrapper:
+		return nameOf(c.NetConn())
 	}
 	return ""
 }

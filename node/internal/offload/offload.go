@@ -20,6 +20,7 @@ import (
 	"github.com/faxmesh/faxmesh/cluster"
 	"github.com/faxmesh/faxmesh/cluster/blob"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
+	"github.com/faxmesh/faxmesh/cluster/pace"
 	"github.com/faxmesh/faxmesh/node/internal/objectstore"
 	"github.com/faxmesh/faxmesh/node/internal/task"
 )
@@ -83,7 +84,9 @@ func (s *Service) task(name string, step func(context.Context, objectstore.Folde
 		Pace: func(took time.Duration) time.Duration { return min(max(tick, restFactor*took), maxRest) },
 		Step: func(ctx context.Context) error {
 			if h := s.health.Load(); usable(h) { // a probe may have ended since When
-				return step(ctx, s.folder(h.Folder))
+				f := s.folder(h.Folder)
+				f.Bucket = pacedBucket{f.Bucket, s.cluster}
+				return step(pace.With(ctx, pace.Background), f)
 			}
 			return nil
 		}}

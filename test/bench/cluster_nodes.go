@@ -226,7 +226,9 @@ func (c *nodes) close() {
 }
 
 // run starts faxmeshd with args.
-func (c *nodes) run(args ...string) (*process, error) {
+func (c *nodes) run(args ...string) (*process, error) { return c.runBy((*exec.Cmd).Start, args...) }
+
+func (c *nodes) runBy(start func(*exec.Cmd) error, args ...string) (*process, error) {
 	p := &process{onLine: c.debug, cmd: exec.Command(c.program, args...), ended: make(chan struct{}), more: make(chan struct{})}
 	p.cmd.Dir, p.cmd.Env = c.dir, append(append(os.Environ(), "NCFX_READING_ON=0", "NCFX_TELEPHONE_CALLOWNNUMBERS=1"), c.env...) // make real calls instead of delivering internally
 	out, in, err := os.Pipe()
@@ -235,7 +237,7 @@ func (c *nodes) run(args ...string) (*process, error) {
 	}
 	defer in.Close()
 	p.cmd.Stdout, p.cmd.Stderr = in, in
-	if err := p.cmd.Start(); err != nil {
+	if err := start(p.cmd); err != nil {
 		return nil, errors.Join(err, out.Close())
 	}
 	go p.listen(out)

@@ -17,6 +17,7 @@
 //	go run ./test/bench route [-json] [-rules 10000] [-decisions 5000]
 //	go run ./test/bench scale [-json] [-faxes 3000000] [-kills 5]
 //	go run ./test/bench search [-json] [-pages 1000000] [-searches 60] [-rounds 3]
+//	go run ./test/bench sites [-json] [-rows 1,2,3,4,5,6] [-tcp bbr,reno] [-program faxmeshd]
 //	go run ./test/bench web [-json] [-faxes 1000000] [-browsers 200] [-requests 300]
 //	go run ./test/bench cluster [-json] [-parts submit,growth,leader,takeover,start] [-nodes 3,1] [-clients 1,16,64]
 //
@@ -58,6 +59,7 @@ func benches() map[string]bench {
 		"route":      measureRoute,
 		"scale":      measureScale,
 		"search":     measureSearch,
+		"sites":      measureSites,
 		"softmodem":  measureSoftmodem,
 		"t38":        measureT38,
 		"web":        measureWeb,
@@ -83,6 +85,7 @@ var quickArgs = map[string]string{
 	"ocr":       "-pages 1 -lines 10 -patients 20",
 	"scale":     "-faxes 40000 -kills 3",
 	"search":    "-pages 40000",
+	"sites":     "-rows 1 -tcp reno -branches 2",
 	"softmodem": "-length 20s -rounds 2",
 	"t38":       "-calls 4 -rounds 2 -channels 20",
 	"web":       "-faxes 50000 -browsers 20 -requests 100",

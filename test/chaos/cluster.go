@@ -13,6 +13,7 @@ import (
 
 	"github.com/faxmesh/faxmesh/clientlib"
 	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/test/internal/netlab"
 )
 
 // diskSize is the size of a node's disk in MiB.
@@ -26,7 +27,7 @@ const adminName, adminPassword = "admin", "correct horse"
 // cluster holds the nodes under test and tracks their leader.
 type cluster struct {
 	dir     string
-	wire    *wire
+	wire    *netlab.Wire
 	sites   []string // of the first nodes
 	nodes   []*node
 	gone    []*node       // permanently removed
@@ -44,7 +45,7 @@ func lineNumber(node, line int) string { return fmt.Sprintf("03%02d%d", node, li
 
 // startCluster creates a cluster of count nodes in dir and waits until all are ready. sites
 // holds the site of each node, or is nil.
-func startCluster(ctx context.Context, dir, program string, count int, sites []string, w *wire, h *history) (*cluster, error) {
+func startCluster(ctx context.Context, dir, program string, count int, sites []string, w *netlab.Wire, h *history) (*cluster, error) {
 	c := &cluster{dir: dir, sites: sites, wire: w, history: h, hosts: map[int]*host{}}
 	if err := os.Setenv(changesVariable, c.changesFile()); err != nil {
 		return nil, err

@@ -12,6 +12,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/faxmesh/faxmesh/test/internal/netlab"
 	"golang.org/x/sys/unix"
 )
 
@@ -22,11 +23,11 @@ const movedBy = 100
 // addresses, so that the node has to discover the new one.
 func (s *injector) relocate(n *node) error {
 	to := n.number
-	if n.host.addr == hostAddr(to) {
+	if n.host.Addr == netlab.HostAddr(to) {
 		to += movedBy
 	}
 	from := n.host
-	s.hosts[int(from.addr.As4()[3])] = from
+	s.hosts[int(from.Addr.As4()[3])] = from
 	next := s.hosts[to]
 	if next == nil {
 		var err error
@@ -40,7 +41,7 @@ func (s *injector) relocate(n *node) error {
 	if err != nil {
 		return err
 	}
-	settings = bytes.ReplaceAll(settings, []byte("ADDRESS="+from.addr.String()), []byte("ADDRESS="))
+	settings = bytes.ReplaceAll(settings, []byte("ADDRESS="+from.Addr.String()), []byte("ADDRESS="))
 	if err := errors.Join(os.WriteFile(path, settings, 0o600), n.disk.markFlushed()); err != nil {
 		return err
 	}
@@ -76,13 +77,13 @@ func numericAddr(n *node) string { return n.at(clusterPort) }
 // moved restarts a node at a new address. It must rejoin by itself.
 func moved(ctx context.Context, s *injector) (string, error) {
 	n := s.any()
-	from := n.host.addr
+	from := n.host.Addr
 	n.kill()
 	if err := errors.Join(s.relocate(n), n.start()); err != nil {
 		return n.name, err
 	}
 	took, err := s.awaitService(ctx)
-	return fmt.Sprintf("%s from %s to %s, back after %v", n.name, from, n.host.addr, took), errors.Join(err, s.awaitAddresses(ctx, numericAddr))
+	return fmt.Sprintf("%s from %s to %s, back after %v", n.name, from, n.host.Addr, took), errors.Join(err, s.awaitAddresses(ctx, numericAddr))
 }
 
 // movedAll restarts all nodes at new addresses and repairs the cluster with one command. It
@@ -97,7 +98,7 @@ func movedAll(ctx context.Context, s *injector) (what string, err error) {
 		args := []string{"locate", "--data", at.data()}
 		for _, n := range s.nodes {
 			err = errors.Join(err, s.relocate(n), n.start())
-			args = append(args, n.host.addr.String())
+			args = append(args, n.host.Addr.String())
 		}
 		if err = errors.Join(err, s.awaitAllReady(ctx)); err != nil {
 			return what, err
@@ -121,7 +122,7 @@ func dnsOutage(ctx context.Context, s *injector) (what string, err error) {
 	named := func(n *node) string { return fmt.Sprintf("%s.test:%d", n.name, clusterPort) }
 	var records string
 	for _, n := range s.nodes {
-		records += fmt.Sprintf("%s %s.test\n", n.host.addr, n.name)
+		records += fmt.Sprintf("%s %s.test\n", n.host.Addr, n.name)
 	}
 	// The sandbox has its own mounts, and no name server listens on a host's loopback.
 	for file, text := range map[string]string{"hosts": records, "resolv.conf": "nameserver 127.0.0.1\n"} {

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/test/internal/netlab"
 )
 
 // Parameters of the divergent-tail fault.
@@ -42,14 +43,14 @@ func divergentTail(ctx context.Context, s *injector) (string, error) {
 	done, err := s.write(ctx, behindBy, others)
 	what := fmt.Sprintf("%s by %d changes", n.name, done)
 	if err != nil {
-		s.wire.heal()
+		s.wire.Heal()
 		return what, err
 	}
 	seen := n.installs()
-	s.wire.heal()
-	s.links(others, []*node{n}, func(c *condition) { c.rate = installRate })
+	s.wire.Heal()
+	s.links(others, []*node{n}, func(c *netlab.Condition) { c.Rate = installRate })
 	killed := s.killInstalling(n, seen)
-	s.wire.heal()
+	s.wire.Heal()
 	if err := n.start(); err != nil {
 		return what, err
 	}

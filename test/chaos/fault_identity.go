@@ -107,7 +107,7 @@ func twin(_ context.Context, s *injector) (string, error) {
 	if copied.disk, err = newDisk(copied.data()); err != nil {
 		return n.name, err
 	}
-	addr := copied.host.addr.String()
+	addr := copied.host.Addr.String()
 	if err := copied.start("NCFX_NETWORK_SERVERTCPADDRESS="+addr, "NCFX_NETWORK_SERVERUDPADDRESS="+addr); err != nil {
 		return n.name, err
 	}
@@ -233,7 +233,7 @@ func oldImageElects(ctx context.Context, s *injector) (string, error) {
 	s.links(rest, []*node{behind}, cut)
 	pause(ctx, s.between(2*time.Second, 4*time.Second)) // the others commit more entries
 	ok, err := s.killIfIdle(rest)
-	s.wire.heal()
+	s.wire.Heal()
 	if err != nil || !ok {
 		return "the nodes were never idle", errors.Join(err, leader.start(), n.start())
 	}

@@ -33,7 +33,7 @@ func halfCut(ctx context.Context, s *injector) (string, error) {
 	n := followers[s.rng.IntN(len(followers))]
 	s.links([]*node{leader}, []*node{n}, cut)
 	s.links([]*node{n}, []*node{leader}, cut)
-	defer s.wire.heal()
+	defer s.wire.Heal()
 	begun, lasted := time.Now(), s.between(halfLeast, halfMost)
 	taken := 0
 	for time.Since(begun) < lasted {
@@ -84,7 +84,7 @@ func lostHandOver(_ context.Context, s *injector) (string, error) {
 		s.links(others, []*node{leader}, cut)
 	}
 	err := <-stopped
-	s.wire.heal()
+	s.wire.Heal()
 	what := fmt.Sprintf("by %s, %v after SIGTERM", leader.name, after.Round(time.Millisecond))
 	if err != nil {
 		leader.kill()

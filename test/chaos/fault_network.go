@@ -9,6 +9,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/faxmesh/faxmesh/test/internal/netlab"
 )
 
 // Durations of network faults.
@@ -60,17 +62,17 @@ func without(nodes []*node, one *node) (others []*node) {
 }
 
 // links applies change to each link from a node in some to a node in others.
-func (s *injector) links(some, others []*node, change func(*condition)) {
+func (s *injector) links(some, others []*node, change func(*netlab.Condition)) {
 	for _, a := range some {
 		for _, b := range others {
 			if a != b {
-				s.wire.set(a.host.addr, b.host.addr, change)
+				s.wire.Set(a.host.Addr, b.host.Addr, change)
 			}
 		}
 	}
 }
 
-func cut(c *condition) { c.cut = true }
+func cut(c *netlab.Condition) { c.Cut = true }
 
 // split partitions two groups of nodes for a while. Clients still reach both.
 func (s *injector) split(some, others []*node, most time.Duration) (string, error) {
@@ -82,7 +84,7 @@ func (s *injector) splitFor(some, others []*node, least, most time.Duration) (st
 	s.links(others, some, cut)
 	lasted := s.between(least, most)
 	time.Sleep(lasted)
-	s.wire.heal()
+	s.wire.Heal()
 	return fmt.Sprintf("%s from %s for %v", names(some), names(others), lasted.Round(time.Millisecond)), nil
 }
 
@@ -102,7 +104,7 @@ func ring(_ context.Context, s *injector) (string, error) {
 	}
 	lasted := s.between(cutLeast, cutMost)
 	time.Sleep(lasted)
-	s.wire.heal()
+	s.wire.Heal()
 	return lasted.Round(time.Millisecond).String(), nil
 }
 
@@ -118,7 +120,7 @@ func (s *injector) oneWay(least, most time.Duration) (string, error) {
 	}
 	lasted := s.between(least, most)
 	time.Sleep(lasted)
-	s.wire.heal()
+	s.wire.Heal()
 	return fmt.Sprintf("%s for %v", what, lasted.Round(time.Millisecond)), nil
 }
 
@@ -138,23 +140,23 @@ func flap(_ context.Context, s *injector) (string, error) {
 // badLinks lists the ways to degrade links between nodes.
 var badLinks = []struct {
 	what string
-	condition
+	netlab.Condition
 }{
-	{"5 % loss", condition{loss: 0.05}},
-	{"20 % loss", condition{loss: 0.2}},
-	{"50 % loss", condition{loss: 0.5}},
-	{"50 ms", condition{delay: 50 * time.Millisecond, jitter: 20 * time.Millisecond}},
-	{"200 ms", condition{delay: 200 * time.Millisecond, jitter: 50 * time.Millisecond}},
-	{"64 kbit/s", condition{rate: 64000}},
-	{"MTU of 1280 bytes", condition{mtu: 1280}},
-	{"64 kbit/s, 200 ms, 5 % loss", condition{rate: 64000, delay: 200 * time.Millisecond, jitter: 50 * time.Millisecond, loss: 0.05}},
+	{"5 % loss", netlab.Condition{Loss: 0.05}},
+	{"20 % loss", netlab.Condition{Loss: 0.2}},
+	{"50 % loss", netlab.Condition{Loss: 0.5}},
+	{"50 ms", netlab.Condition{Delay: 50 * time.Millisecond, Jitter: 20 * time.Millisecond}},
+	{"200 ms", netlab.Condition{Delay: 200 * time.Millisecond, Jitter: 50 * time.Millisecond}},
+	{"64 kbit/s", netlab.Condition{Rate: 64000}},
+	{"MTU of 1280 bytes", netlab.Condition{MTU: 1280}},
+	{"64 kbit/s, 200 ms, 5 % loss", netlab.Condition{Rate: 64000, Delay: 200 * time.Millisecond, Jitter: 50 * time.Millisecond, Loss: 0.05}},
 }
 
 // badLink degrades all links for a while. Afterwards address books must replicate as fast
 // as before.
 func badLink(ctx context.Context, s *injector) (string, error) {
 	bad := badLinks[s.rng.IntN(len(badLinks))]
-	what, err := s.everywhere(func(c *condition) { *c = bad.condition }, bad.what)
+	what, err := s.everywhere(func(c *netlab.Condition) { *c = bad.Condition }, bad.what)
 	return what, errors.Join(err, s.awaitBaselineSpeed(ctx))
 }
 
@@ -164,8 +166,8 @@ const warnWithin = 30 * time.Second
 // noUDP blocks UDP between nodes until each warns about every peer. Gossip must stay as
 // fast as before, and the warnings must clear when UDP is back.
 func noUDP(ctx context.Context, s *injector) (string, error) {
-	s.links(s.nodes, s.nodes, func(c *condition) { c.noUDP = true })
-	defer s.wire.heal()
+	s.links(s.nodes, s.nodes, func(c *netlab.Condition) { c.NoUDP = true })
+	defer s.wire.Heal()
 	begun := time.Now()
 	err := s.awaitWarnings(ctx, func(n *node, output string) bool {
 		return !slices.ContainsFunc(without(s.nodes, n), func(other *node) bool {
@@ -179,7 +181,7 @@ func noUDP(ctx context.Context, s *injector) (string, error) {
 	if err := s.awaitBaselineSpeed(ctx); err != nil {
 		return what, fmt.Errorf("without UDP: %w", err)
 	}
-	s.wire.heal()
+	s.wire.Heal()
 	if err := s.awaitWarnings(ctx, func(_ *node, output string) bool { return !strings.Contains(output, "UDP is blocked") }); err != nil {
 		return what, fmt.Errorf("warning remains after UDP was unblocked: %w", err)
 	}
@@ -188,8 +190,8 @@ func noUDP(ctx context.Context, s *injector) (string, error) {
 
 // noTCP blocks TCP between nodes until each warns that it has no quorum.
 func noTCP(ctx context.Context, s *injector) (string, error) {
-	s.links(s.nodes, s.nodes, func(c *condition) { c.noTCP = true })
-	defer s.wire.heal()
+	s.links(s.nodes, s.nodes, func(c *netlab.Condition) { c.NoTCP = true })
+	defer s.wire.Heal()
 	begun := time.Now()
 	err := s.awaitWarnings(ctx, func(n *node, output string) bool {
 		return strings.Contains(output, fmt.Sprintf("node %s is cut off from the majority", n.name))
@@ -222,11 +224,11 @@ func (s *injector) awaitWarnings(ctx context.Context, fits func(n *node, output 
 }
 
 // everywhere applies change to all links between nodes for a while.
-func (s *injector) everywhere(change func(*condition), what string) (string, error) {
+func (s *injector) everywhere(change func(*netlab.Condition), what string) (string, error) {
 	s.links(s.nodes, s.nodes, change)
 	lasted := s.between(2*time.Second, 2*cutMost)
 	time.Sleep(lasted)
-	s.wire.heal()
+	s.wire.Heal()
 	return fmt.Sprintf("%s for %v", what, lasted.Round(time.Millisecond)), nil
 }
 
@@ -244,12 +246,12 @@ const blackHoleWarnWithin = 2 * time.Minute
 func muteTunnel(ctx context.Context, s *injector) (string, error) {
 	const most = 1340
 	for _, n := range s.nodes { // after bad-line's small MTU, no packet would be large enough to drop
-		if err := n.host.forgetPathMTUs(); err != nil {
+		if err := n.host.ForgetPathMTUs(); err != nil {
 			return "", fmt.Errorf("%w: %w", errCannot, err)
 		}
 	}
-	s.links(s.nodes, s.nodes, func(c *condition) { c.mtu, c.mute = most, true })
-	defer s.wire.heal()
+	s.links(s.nodes, s.nodes, func(c *netlab.Condition) { c.MTU, c.Mute = most, true })
+	defer s.wire.Heal()
 	begun := time.Now()
 	for _, n := range s.nodes {
 		for {

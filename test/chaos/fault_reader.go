@@ -9,6 +9,8 @@ import (
 	"path/filepath"
 	"sync"
 	"time"
+
+	"github.com/faxmesh/faxmesh/test/internal/netlab"
 )
 
 // Parameters for reading the ledger slowly under write load.
@@ -56,15 +58,15 @@ func slowBackup(ctx context.Context, s *injector) (string, error) {
 	}
 	reader := &node{name: n.name, program: n.program, place: n.place, host: s.hosts[readerHost]}
 	reader.host.clock = n.host.clock
-	s.wire.set(n.host.addr, reader.host.addr, func(c *condition) { c.rate = readerRate })
-	defer s.wire.heal()
+	s.wire.Set(n.host.Addr, reader.host.Addr, func(c *netlab.Condition) { c.Rate = readerRate })
+	defer s.wire.Heal()
 	file, phrase := filepath.Join(s.dir, "slow.backup"), filepath.Join(s.dir, "admin.pw")
 	defer os.Remove(file)
 	end := s.writing(ctx, s.nodes)
 	ended := make(chan error, 1)
 	go func() {
 		// A node that has moved listens on all addresses, which the command would take for loopback.
-		env := []string{"NCFX_NETWORK_SERVERUDPADDRESS=" + n.host.addr.String()}
+		env := []string{"NCFX_NETWORK_SERVERUDPADDRESS=" + n.host.Addr.String()}
 		_, err := reader.commandWith(env, "backup", "--data", n.data(), "--no-documents", "--passphrase-file", phrase, file)
 		ended <- err
 	}()
@@ -73,7 +75,7 @@ func slowBackup(ctx context.Context, s *injector) (string, error) {
 	select {
 	case err = <-ended:
 	case <-time.After(s.between(readerLeast, readerMost)):
-		s.wire.heal() // let the backup finish
+		s.wire.Heal() // let the backup finish
 		err = <-ended
 	}
 	what := fmt.Sprintf("of %s for %v, %d changes meanwhile", n.name, (s.history.now() - begun).Round(time.Millisecond), end())
@@ -92,8 +94,8 @@ func slowFetch(ctx context.Context, s *injector) (string, error) {
 	followers := s.followers()
 	n := followers[s.rng.IntN(len(followers))]
 	others := without(s.nodes, n)
-	s.links(others, []*node{n}, func(c *condition) { c.rate = readerRate })
-	defer s.wire.heal()
+	s.links(others, []*node{n}, func(c *netlab.Condition) { c.Rate = readerRate })
+	defer s.wire.Heal()
 	if err := s.corruptAndRestart(n, ledgerFile); err != nil {
 		return n.name, err
 	}
@@ -101,6 +103,6 @@ func slowFetch(ctx context.Context, s *injector) (string, error) {
 	lasted := s.between(readerLeast, readerMost)
 	time.Sleep(lasted) // duration of the throttling
 	what := fmt.Sprintf("by %s for %v, %d changes meanwhile", n.name, lasted.Round(time.Millisecond), end())
-	s.wire.heal()
+	s.wire.Heal()
 	return what, s.awaitRepair(ctx, n, ledgerFile)
 }

@@ -56,7 +56,7 @@ func (s *injector) twice(ctx context.Context, kill bool) (what string, err error
 				}
 			}
 		}
-		s.wire.heal()
+		s.wire.Heal()
 	}()
 	o, document, err := s.work.order(clerkName(s.rng.IntN(clerks)), s.rng)
 	if err != nil {

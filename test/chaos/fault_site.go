@@ -32,7 +32,7 @@ func removeCutOff(ctx context.Context, s *injector) (string, error) {
 	what := names(site)
 	s.links(site, rest, cut)
 	s.links(rest, site, cut)
-	defer s.wire.heal()
+	defer s.wire.Heal()
 	if err := s.awaitIslands(ctx, site); err != nil {
 		return what, err
 	}
@@ -48,7 +48,7 @@ func removeCutOff(ctx context.Context, s *injector) (string, error) {
 		n.disableRestart()
 		n.clearOutput()
 	}
-	s.wire.heal()
+	s.wire.Heal()
 	for _, n := range site {
 		if err := n.awaitRemovedExit(removedExitTime); err != nil {
 			return what, err

@@ -3,114 +3,20 @@
 package main
 
 import (
-	"encoding/binary"
-	"fmt"
-	"net"
-	"net/netip"
-	"os"
 	"os/exec"
-	"runtime"
 
-	"golang.org/x/sys/unix"
+	"github.com/faxmesh/faxmesh/test/internal/netlab"
 )
 
-// Addresses on the simulated network: host n is 10.77.0.n.
-const (
-	outsideHost = 254 // runs the clients and the telephone exchange
-	netBits     = 24
-)
-
-func hostAddr(n int) netip.Addr { return netip.AddrFrom4([4]byte{10, 77, 0, byte(n)}) }
-
-// host is a network namespace with one interface connected to the wire. It outlives the
-// processes that run in it.
+// host is a machine on the simulated network.
 type host struct {
-	addr  netip.Addr
-	space *os.File // the namespace
-	clock *clock   // nil for the machine's own clock
+	*netlab.Host
+	clock *clock // nil for the machine's own clock
 }
 
-// newHost creates a host and connects it to the wire.
-func newHost(n int, w *wire) (*host, error) {
-	h := &host{addr: hostAddr(n)}
-	done := make(chan error)
-	go func() {
-		// The thread changes its network namespace, so it is never unlocked.
-		runtime.LockOSThread()
-		done <- h.open(w)
-	}()
-	if err := <-done; err != nil {
-		return nil, fmt.Errorf("create host %s: %w", h.addr, err)
-	}
-	return h, nil
-}
-
-func (h *host) open(w *wire) error {
-	if err := unix.Unshare(unix.CLONE_NEWNET); err != nil {
-		return err
-	}
-	space, err := os.Open("/proc/thread-self/ns/net")
-	if err != nil {
-		return err
-	}
-	h.space = space
-	return plugInto(h.addr, w)
-}
-
-// plugInto connects the calling thread's network namespace to the wire.
-func plugInto(addr netip.Addr, w *wire) error {
-	fd, err := unix.Open("/dev/net/tun", unix.O_RDWR|unix.O_NONBLOCK|unix.O_CLOEXEC, 0)
-	if err != nil {
-		return fmt.Errorf("open /dev/net/tun: %w", err)
-	}
-	ifr, err := unix.NewIfreq("wire0")
-	if err != nil {
-		return err
-	}
-	ifr.SetUint16(unix.IFF_TUN | unix.IFF_NO_PI)
-	if err := unix.IoctlIfreq(fd, unix.TUNSETIFF, ifr); err != nil {
-		return fmt.Errorf("create interface: %w", err)
-	}
-	if err := address("lo", netip.AddrFrom4([4]byte{127, 0, 0, 1}), 8); err != nil {
-		return err
-	}
-	if err := address("wire0", addr, netBits); err != nil {
-		return err
-	}
-	// The descriptor cannot be polled until it has an interface.
-	w.plug(addr, os.NewFile(uintptr(fd), "wire"))
-	return nil
-}
-
-// address assigns an address to an interface and brings it up.
-func address(name string, addr netip.Addr, bits int) error {
-	fd, err := unix.Socket(unix.AF_INET, unix.SOCK_DGRAM|unix.SOCK_CLOEXEC, 0)
-	if err != nil {
-		return err
-	}
-	defer unix.Close(fd)
-	mask := net.CIDRMask(bits, 32)
-	for _, step := range []struct {
-		what  uint
-		value []byte
-	}{{unix.SIOCSIFADDR, addr.AsSlice()}, {unix.SIOCSIFNETMASK, mask}} {
-		ifr, err := unix.NewIfreq(name)
-		if err != nil {
-			return err
-		}
-		if err := ifr.SetInet4Addr(step.value); err != nil {
-			return err
-		}
-		if err := unix.IoctlIfreq(fd, step.what, ifr); err != nil {
-			return fmt.Errorf("address %s of %s: %w", addr, name, err)
-		}
-	}
-	ifr, err := unix.NewIfreq(name)
-	if err != nil {
-		return err
-	}
-	ifr.SetUint16(unix.IFF_UP | unix.IFF_RUNNING)
-	return unix.IoctlIfreq(fd, unix.SIOCSIFFLAGS, ifr)
+func newHost(n int, w *netlab.Wire) (*host, error) {
+	h, err := netlab.NewHost(n, w)
+	return &host{Host: h}, err
 }
 
 // start starts a process on the host.
@@ -118,48 +24,5 @@ func (h *host) start(cmd *exec.Cmd) error {
 	if h.clock != nil {
 		cmd.Env = append(cmd.Environ(), h.clock.environment())
 	}
-	return h.within(cmd.Start)
-}
-
-// forgetPathMTUs drops the path MTUs that the host has learned from ICMP. Linux keeps them for ten
-// minutes, and sends no larger packet meanwhile.
-func (h *host) forgetPathMTUs() error {
-	return h.within(func() error { return os.WriteFile("/proc/sys/net/ipv4/route/flush", []byte("1"), 0) })
-}
-
-// within calls do in the host's network namespace.
-func (h *host) within(do func() error) error {
-	runtime.LockOSThread()
-	own, err := os.Open("/proc/thread-self/ns/net")
-	if err != nil {
-		return err
-	}
-	defer own.Close()
-	if err := unix.Setns(int(h.space.Fd()), unix.CLONE_NEWNET); err != nil {
-		return fmt.Errorf("enter namespace of host %s: %w", h.addr, err)
-	}
-	result := do()
-	if err := unix.Setns(int(own.Fd()), unix.CLONE_NEWNET); err != nil {
-		return fmt.Errorf("leave namespace of host %s: %w", h.addr, err) // the thread is unusable and stays locked
-	}
-	runtime.UnlockOSThread()
-	return result
-}
-
-// route holds a packet's source, destination and protocol.
-type route struct {
-	from, to netip.Addr
-	protocol byte
-}
-
-// readRoute parses an IPv4 header (RFC 791).
-func readRoute(packet []byte) (route, bool) {
-	if len(packet) < 20 || packet[0]>>4 != 4 || int(binary.BigEndian.Uint16(packet[2:])) > len(packet) {
-		return route{}, false
-	}
-	return route{
-		from:     netip.AddrFrom4([4]byte(packet[12:16])),
-		to:       netip.AddrFrom4([4]byte(packet[16:20])),
-		protocol: packet[9],
-	}, true
+	return h.Within(cmd.Start)
 }

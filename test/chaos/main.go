@@ -13,6 +13,8 @@ import (
 	"path/filepath"
 	"syscall"
 	"time"
+
+	"github.com/faxmesh/faxmesh/test/internal/netlab"
 )
 
 // Exit statuses.
@@ -100,7 +102,7 @@ func run(args []string, out, errs io.Writer) int {
 		}
 		return exitGood
 	}
-	if os.Getenv(sandboxVariable) == "" {
+	if os.Getenv(netlab.SandboxVariable) == "" {
 		status, err := prepareAndSandbox(o, args)
 		if err != nil {
 			fmt.Fprintln(errs, "chaos:", err)
@@ -148,7 +150,7 @@ func prepareAndSandbox(o options, args []string) (status int, err error) {
 		args = append(args, "-program", built.now, "-next", built.next)
 		program, env = built.chaos, append(env, own.environment())
 	}
-	status, err = enterSandbox(program, args, env...)
+	status, err = netlab.EnterSandbox(program, args, env...)
 	if err == nil && status == exitGood && !o.keep {
 		err = os.RemoveAll(o.dir)
 	}

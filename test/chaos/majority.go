@@ -71,14 +71,14 @@ func (c *cluster) quorumPossible() bool {
 			works, at = append(works, is), append(at, addr)
 		}
 	}
-	return quorumPossible(works, func(i, j int) bool { return c.wire.passes(at[i], at[j]) })
+	return quorumPossible(works, func(i, j int) bool { return c.wire.Passes(at[i], at[j]) })
 }
 
 // works reports whether the node is running, not frozen and has a working disk, and returns
 // its address.
 func (n *node) works() (is bool, at netip.Addr) {
 	n.mu.Lock()
-	is, at = n.proc != nil && !n.proc.hasEnded() && !n.frozen, n.host.addr
+	is, at = n.proc != nil && !n.proc.hasEnded() && !n.frozen, n.host.Addr
 	n.mu.Unlock()
 	return is && n.disk.healthy() && !exists(n.ballast()), at
 }
@@ -91,14 +91,6 @@ func (d *disk) healthy() bool {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	return d.hang == nil && !d.fail
-}
-
-// passes reports whether TCP traffic can flow from one host to another.
-func (w *wire) passes(from, to netip.Addr) bool {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	l := w.links[link{from, to}]
-	return l == nil || !l.cut && !l.noTCP
 }
 
 // withMajority returns the parts of o in which a quorum was possible, in order, and the

@@ -75,7 +75,7 @@ func (p *process) hasEnded() bool {
 
 func (n *node) data() string { return filepath.Join(n.place, "data") }
 
-func (n *node) at(port int) string { return fmt.Sprintf("%s:%d", n.host.addr, port) }
+func (n *node) at(port int) string { return fmt.Sprintf("%s:%d", n.host.Addr, port) }
 
 // tool runs a faxmeshd command on the node's host and waits for it.
 func (n *node) tool(args ...string) error {

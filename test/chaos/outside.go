@@ -15,6 +15,7 @@ import (
 	"github.com/faxmesh/faxmesh/modem"
 	"github.com/faxmesh/faxmesh/modem/class1"
 	"github.com/faxmesh/faxmesh/modem/exchange"
+	"github.com/faxmesh/faxmesh/test/internal/netlab"
 )
 
 // Parameters of the telephone exchange and its outside fax machines.
@@ -25,7 +26,7 @@ const (
 	exchangePort  = 7499
 )
 
-var exchangeAddr = netip.AddrPortFrom(hostAddr(outsideHost), exchangePort)
+var exchangeAddr = netip.AddrPortFrom(netlab.HostAddr(netlab.OutsideHost), exchangePort)
 
 // outside is the telephone exchange and the fax machines that belong to no node.
 type outside struct {

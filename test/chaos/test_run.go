@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/anishathalye/porcupine"
+	"github.com/faxmesh/faxmesh/test/internal/netlab"
 )
 
 // summary is the result printed at the end.
@@ -87,8 +88,8 @@ func play(ctx context.Context, o options, errs io.Writer) (s *summary, err error
 		s.SiteLoss = &siteLoss{Layout: o.layout}
 		chosen, o.cycles = []fault{s.SiteLoss.fault(o.duration)}, 1
 	}
-	w := newWire(o.seed)
-	if err := setUpSandbox(w); err != nil {
+	w := netlab.NewWire(o.seed)
+	if err := netlab.SetUpSandbox(w); err != nil {
 		return s, err
 	}
 	t := &testRun{options: o, summary: s, history: newHistory(), faults: chosen}
@@ -122,7 +123,7 @@ type testRun struct {
 }
 
 // open starts the telephone exchange and the cluster.
-func (t *testRun) open(ctx context.Context, w *wire) (err error) {
+func (t *testRun) open(ctx context.Context, w *netlab.Wire) (err error) {
 	outer, cancel := context.WithCancel(ctx)
 	t.close = cancel
 	go t.history.watchStalls(outer)
@@ -157,7 +158,7 @@ func (t *testRun) perform(ctx context.Context, errs io.Writer) error {
 	begun := t.history.now()
 	played, notRun, err := s.perform(ctx, plan(t.options, t.faults), t.each)
 	t.Faults, t.NotRun = played, notRun
-	t.cluster.wire.heal()
+	t.cluster.wire.Heal()
 	until := t.history.now()
 	if err == nil {
 		err = t.cluster.allServe(ctx)

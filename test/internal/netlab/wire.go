@@ -1,6 +1,6 @@
 //go:build linux
 
-package main
+package netlab
 
 import (
 	"encoding/binary"
@@ -23,32 +23,33 @@ const (
 	protocolUDP = 17
 )
 
-// condition describes the impairments of a one-way link. The zero value is a perfect link.
-type condition struct {
-	cut    bool
-	noTCP  bool
-	noUDP  bool
-	loss   float64 // fraction of packets dropped
-	delay  time.Duration
-	jitter time.Duration // maximum deviation from delay
-	rate   int           // bit/s; 0: no limit
-	mtu    int           // in bytes; 0: no limit
-	mute   bool          // drop oversized packets without an ICMP error
+// Condition describes the impairments of a one-way link. The zero value is a perfect link.
+type Condition struct {
+	Cut    bool
+	NoTCP  bool
+	NoUDP  bool
+	Loss   float64 // fraction of packets dropped
+	Delay  time.Duration
+	Jitter time.Duration // maximum deviation from delay
+	Rate   int           // bit/s; 0: no limit
+	MTU    int           // in bytes; 0: no limit
+	Mute   bool          // drop oversized packets without an ICMP error
 }
 
 type link struct{ from, to netip.Addr }
 
-// wire is the simulated network between the hosts.
-type wire struct {
+// Wire is the simulated network between the hosts.
+type Wire struct {
 	mu    sync.Mutex
 	ports map[netip.Addr]*os.File
 	links map[link]*lane
+	sites map[netip.Addr]*Access
 	rng   *rand.Rand
 }
 
 // lane is the state of a one-way link.
 type lane struct {
-	condition
+	Condition
 	free  time.Time          // when the last packet finishes transmitting
 	last  time.Time          // when the last packet arrives
 	queue chan delayedPacket // created for the first delayed packet
@@ -60,12 +61,12 @@ type delayedPacket struct {
 	packet []byte
 }
 
-func newWire(seed uint64) *wire {
-	return &wire{ports: map[netip.Addr]*os.File{}, links: map[link]*lane{}, rng: rand.New(rand.NewPCG(seed, 0x77697265))}
+func NewWire(seed uint64) *Wire {
+	return &Wire{ports: map[netip.Addr]*os.File{}, links: map[link]*lane{}, sites: map[netip.Addr]*Access{}, rng: rand.New(rand.NewPCG(seed, 0x77697265))}
 }
 
 // plug connects a host.
-func (w *wire) plug(addr netip.Addr, end *os.File) {
+func (w *Wire) plug(addr netip.Addr, end *os.File) {
 	w.mu.Lock()
 	w.ports[addr] = end
 	w.mu.Unlock()
@@ -77,29 +78,29 @@ func (w *wire) plug(addr netip.Addr, end *os.File) {
 				return // closed
 			}
 			if r, ok := readRoute(buffer[:n]); ok {
-				w.carry(r, buffer[:n])
+				w.cross(r, buffer[:n])
 			}
 		}
 	}()
 }
 
-// set changes the condition of a one-way link.
-func (w *wire) set(from, to netip.Addr, change func(*condition)) {
+// Set changes the condition of a one-way link.
+func (w *Wire) Set(from, to netip.Addr, change func(*Condition)) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	change(&w.laneLocked(link{from, to}).condition)
+	change(&w.laneLocked(link{from, to}).Condition)
 }
 
-// heal removes all impairments.
-func (w *wire) heal() {
+// Heal removes all impairments.
+func (w *Wire) Heal() {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	for _, l := range w.links {
-		l.condition = condition{}
+		l.Condition = Condition{}
 	}
 }
 
-func (w *wire) laneLocked(k link) *lane {
+func (w *Wire) laneLocked(k link) *lane {
 	l := w.links[k]
 	if l == nil {
 		l = &lane{}
@@ -109,7 +110,7 @@ func (w *wire) laneLocked(k link) *lane {
 }
 
 // carry delivers, delays or drops a packet. It does not retain packet.
-func (w *wire) carry(r route, packet []byte) {
+func (w *Wire) carry(r route, packet []byte) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	end := w.ports[r.to]
@@ -117,7 +118,7 @@ func (w *wire) carry(r route, packet []byte) {
 		return
 	}
 	l := w.laneLocked(link{r.from, r.to})
-	if l.cut || l.noTCP && r.protocol == protocolTCP || l.noUDP && r.protocol == protocolUDP || l.loss > 0 && w.rng.Float64() < l.loss {
+	if l.Cut || l.NoTCP && r.protocol == protocolTCP || l.NoUDP && r.protocol == protocolUDP || l.Loss > 0 && w.rng.Float64() < l.Loss {
 		return
 	}
 	if w.tooBigFor(l, r.from, packet) {
@@ -143,17 +144,17 @@ func (w *wire) carry(r route, packet []byte) {
 // never reordered.
 func (l *lane) arrival(now time.Time, data int, rng *rand.Rand) time.Time {
 	at := now
-	if l.rate > 0 {
+	if l.Rate > 0 {
 		if l.free.Before(now) {
 			l.free = now
 		}
-		l.free = l.free.Add(time.Duration(data*8) * time.Second / time.Duration(l.rate))
+		l.free = l.free.Add(time.Duration(data*8) * time.Second / time.Duration(l.Rate))
 		at = l.free
 	}
-	if l.delay > 0 {
-		at = at.Add(l.delay)
-		if l.jitter > 0 {
-			at = at.Add(time.Duration(rng.Int64N(2*int64(l.jitter))) - l.jitter)
+	if l.Delay > 0 {
+		at = at.Add(l.Delay)
+		if l.Jitter > 0 {
+			at = at.Add(time.Duration(rng.Int64N(2*int64(l.Jitter))) - l.Jitter)
 		}
 	}
 	if at.Before(l.last) {
@@ -219,12 +220,20 @@ func checksum(data []byte) uint16 {
 
 // tooBigFor reports whether packet exceeds the link's MTU and, unless the link is mute,
 // sends the ICMP error. w.mu must be held.
-func (w *wire) tooBigFor(l *lane, from netip.Addr, packet []byte) bool {
-	if l.mtu == 0 || len(packet) <= l.mtu {
+func (w *Wire) tooBigFor(l *lane, from netip.Addr, packet []byte) bool {
+	if l.MTU == 0 || len(packet) <= l.MTU {
 		return false
 	}
-	if reply := tooBig(packet, l.mtu); reply != nil && !l.mute && w.ports[from] != nil {
+	if reply := tooBig(packet, l.MTU); reply != nil && !l.Mute && w.ports[from] != nil {
 		_, _ = w.ports[from].Write(reply) // if this is lost, the host retransmits
 	}
 	return true
+}
+
+// Passes reports whether TCP traffic can flow from one host to another.
+func (w *Wire) Passes(from, to netip.Addr) bool {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	l := w.links[link{from, to}]
+	return l == nil || !l.Cut && !l.NoTCP
 }

@@ -46,6 +46,7 @@ func (c *Cluster) PaceBackground(ctx context.Context, r io.Reader) io.Reader {
 func (c *Cluster) probeDelay(ctx context.Context, node string) (limit int, err error) {
 	if node == outside { // the way to any other site leads through this site's link
 		others := c.table.Others()
+		slices.SortStableFunc(others, func(a, b string) int { return c.grade(a) - c.grade(b) })
 		if i := slices.IndexFunc(others, c.atOtherSite); i >= 0 {
 			_, err = c.client.Probe(ctx, others[i], clock.Method)
 		}

@@ -168,6 +168,10 @@ func neededFor(c Command) int {
 		need(Revision5, c.Reread)
 	case RecordReading:
 		need(Revision5, len(c.Sideways) > 0 || c.Turns != 0 || c.RetryAt != 0)
+	case ChangeSettings:
+		need(Revision6, slices.ContainsFunc(c.Values, func(v SettingValue) bool { return v.Policy || v.Locked }))
+	case MoveDeliveries:
+		need(Revision6, c.Unsent)
 	case PutSetting:
 		need(revision3TOTP, c.Setting.Name == TOTPGroupsSetting) // an older node would accept a password alone
 	case PutNode:

@@ -28,6 +28,8 @@ type (
 		IDs  []string `msgpack:"i"`
 		From string   `msgpack:"f"`
 		To   string   `msgpack:"o"`
+		// Unsent means that From itself passes the deliveries on, and has made none of them.
+		Unsent bool `msgpack:"u,omitempty"`
 	}
 	// RepeatDelivery queues an ended delivery again, or makes a pending one due. Unless To is
 	// zero, To replaces the delivery's target.
@@ -88,7 +90,7 @@ func (c MoveDeliveries) apply(d *draft) (*fax.Job, error) {
 			continue
 		}
 		d.takeDelivery(s)
-		if s.Node, s.Next = c.To, 0; c.From != "" && c.To != "" {
+		if s.Node, s.Next = c.To, 0; c.From != "" && c.To != "" && !c.Unsent {
 			s.TakenFrom = c.From
 		}
 		d.queueDelivery(s.Delivery)

@@ -1,6 +1,7 @@
 package ledger
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -23,15 +24,36 @@ type SettingValue struct {
 	Unset             bool     `msgpack:"u,omitempty" json:"unset,omitempty"`
 	Sealed            []byte   `msgpack:"e,omitempty" json:"sealed,omitempty"`  // the encrypted value of a secret
 	SentTo            []string `msgpack:"o,omitempty" json:"sent_to,omitempty"` // identifies the servers for which a secret was entered
+	Policy            bool     `msgpack:"p,omitempty" json:"policy,omitempty"`  // the value is a rule of the policy
+	Locked            bool     `msgpack:"l,omitempty" json:"locked,omitempty"`  // see fax.PolicyRule
+}
+
+// PolicyValue returns a rule of the policy as a value for ChangeSettings.
+func PolicyValue(r fax.PolicyRule) SettingValue {
+	return SettingValue{StoredSetting: fax.StoredSetting{Name: r.Key, Site: r.Site, Value: r.Value}, Policy: true, Unset: r.Value == "", Locked: r.Locked && r.Value != ""}
+}
+
+// Rule is the inverse of PolicyValue.
+func (v SettingValue) Rule() fax.PolicyRule {
+	return fax.PolicyRule{Key: v.Name, Site: v.Site, Value: v.Value, Locked: v.Locked}
+}
+
+// qualifiedName distinguishes a rule of the policy from the node setting of the same name.
+func (v SettingValue) qualifiedName() string {
+	if v.Policy {
+		return "policy " + v.Name
+	}
+	return v.Name
 }
 
 // Key identifies the setting and its scope. Keys sort from the widest scope to the narrowest.
 func (v SettingValue) Key() string {
-	return fax.Fold(v.Node) + "\x00" + fax.Fold(v.Site) + "\x00" + v.Name
+	return fax.Fold(v.Node) + "\x00" + fax.Fold(v.Site) + "\x00" + v.qualifiedName()
 }
 
-// OfNodes reports whether v is a node setting, named SECTION.KEY. The others are those of PutSetting.
-func (v SettingValue) OfNodes() bool { return strings.Contains(v.Name, ".") }
+// OfNodes reports whether v is a node setting, named SECTION.KEY. The others are those of
+// PutSetting and PutPolicy.
+func (v SettingValue) OfNodes() bool { return !v.Policy && strings.Contains(v.Name, ".") }
 
 // ChangeSettings stores and removes values, all or none, and keeps the previous ones so that the
 // change can be undone. The proposer validates the values; the ledger does not interpret them.
@@ -62,12 +84,15 @@ func (r SettingsRevision) Summary() fax.SettingsChange {
 		if v.Unset {
 			return nil
 		}
+		if v.Locked {
+			return new(clip(v.Value, maxShownSetting) + " (locked)")
+		}
 		return new(clip(v.Value, maxShownSetting))
 	}
 	c := fax.SettingsChange{ID: r.ID(), By: r.Change.By, At: r.Change.At, Undoes: r.Change.Undoes}
 	for i, v := range r.Change.Values {
 		old := r.Before[i]
-		c.Diffs = append(c.Diffs, fax.SettingDiff{Name: v.Name, Site: v.Site, Node: v.Node, Before: shown(old), After: shown(v), Secret: old.Secret || v.Secret})
+		c.Diffs = append(c.Diffs, fax.SettingDiff{Name: v.qualifiedName(), Site: v.Site, Node: v.Node, Before: shown(old), After: shown(v), Secret: old.Secret || v.Secret})
 	}
 	return c
 }
@@ -103,6 +128,9 @@ func (c ChangeSettings) apply(d *draft) (*fax.Job, error) {
 
 // settingValue returns the current value for the name and scope of v.
 func (d *draft) settingValue(v SettingValue) SettingValue {
+	if v.Policy {
+		return PolicyValue(*cmp.Or(load[fax.PolicyRule](d, inPolicy, policyKey(v.Rule())), &fax.PolicyRule{Key: v.Name, Site: v.Site}))
+	}
 	if old := load[SettingValue](d, inNodeSettings, settingValuePrefix+v.Key()); old != nil {
 		return *old
 	}
@@ -113,6 +141,10 @@ func (d *draft) settingValue(v SettingValue) SettingValue {
 }
 
 func (d *draft) putSettingValue(v SettingValue, node string) error {
+	if v.Policy {
+		_, err := PutPolicy{Rules: []fax.PolicyRule{v.Rule()}, By: v.By, Node: node, At: v.At}.apply(d)
+		return err
+	}
 	if !v.OfNodes() {
 		_, err := PutSetting{Setting: fax.ClusterSetting{Name: v.Name, Value: v.Value, By: v.By, At: v.At}, Default: v.Unset, Node: node, Long: true}.apply(d)
 		return err

@@ -18,6 +18,8 @@ type PutPolicy struct {
 // Policy returns all policy rules, sorted by key and site.
 func (l *Ledger) Policy() ([]fax.PolicyRule, error) { return readAll[fax.PolicyRule](l, inPolicy) }
 
+func policyKey(r fax.PolicyRule) string { return r.Key + "\x00" + fax.Fold(r.Site) }
+
 func (c PutPolicy) apply(d *draft) (*fax.Job, error) {
 	if len(c.Rules) > fax.MaxPolicyEdits {
 		return nil, fax.Errorf(fax.TooLarge, "at most %d policy rules can be changed at once", fax.MaxPolicyEdits)
@@ -30,7 +32,7 @@ func (c PutPolicy) apply(d *draft) (*fax.Job, error) {
 		if len(r.Site) > fax.MaxName || len(r.Value) > fax.MaxSetting || !utf8.ValidString(r.Site) || !utf8.ValidString(r.Value) {
 			return nil, fax.Errorf(fax.Invalid, "a policy rule needs valid UTF-8, a site of at most %d bytes and a value of at most %d bytes", fax.MaxName, fax.MaxSetting)
 		}
-		key := r.Key + "\x00" + fax.Fold(r.Site)
+		key := policyKey(r)
 		old := load[fax.PolicyRule](d, inPolicy, key)
 		detail := "default " + r.Value
 		if r.Locked {

@@ -130,10 +130,16 @@ func (c Console) Undo(ctx context.Context, id uint64) (fax.SettingsChange, error
 	return c.Commit(ctx, func() (ledger.SettingsRevision, error) {
 		revision, err := c.r.cfg.Settings.PlanUndo(c.r.Ledger, id)
 		id = revision.Change.Undoes // a second attempt must not take back the change that overtook it
+		var rules []fax.PolicyRule
 		for _, v := range revision.Change.Values {
-			if err == nil && !v.OfNodes() { // the old value may name a group that is gone
+			if v.Policy {
+				rules = append(rules, v.Rule())
+			} else if err == nil && !v.OfNodes() { // the old value may name a group that is gone
 				_, err = c.r.checkAgreed(c.author, fax.SettingEdit{Name: v.Name, Value: v.Value, Reset: v.Unset})
 			}
+		}
+		if err == nil && rules != nil { // the old rules may conflict with later ones
+			err = c.r.normalizePolicy(rules)
 		}
 		return revision, err
 	})
@@ -160,21 +166,10 @@ func (c Console) putWithoutHistory(ctx context.Context, edits []fax.SettingEdit)
 // Commit proposes the change that plan returns. If another change was committed in between, it
 // plans again, so that two changes that are valid alone cannot add up to invalid settings.
 func (c Console) Commit(ctx context.Context, plan func() (ledger.SettingsRevision, error)) (none fax.SettingsChange, err error) {
-	if err := c.checkSupported(); err != nil {
-		return none, err
-	}
 	for attempt := 1; ; attempt++ {
-		if _, err := c.r.Freshen(ctx, "administration"); err != nil {
-			return none, err
-		}
-		revision, err := plan()
+		revision, err := c.prepare(ctx, plan)
 		if err != nil || len(revision.Change.Values) == 0 {
 			return none, err
-		}
-		for _, v := range revision.Change.Values {
-			if err := checkTokenMayChange(c.author, v.Name); err != nil {
-				return none, fax.InField(v.Name, err)
-			}
 		}
 		revision.Change.By, revision.Change.Node, revision.Change.At = c.author.By(), c.r.Node, access.Now()
 		switch _, err := c.r.Propose(ctx, revision.Change); {
@@ -184,4 +179,24 @@ func (c Console) Commit(ctx context.Context, plan func() (ledger.SettingsRevisio
 			return none, err
 		}
 	}
+}
+
+// prepare plans a change against the current state, and checks that the author may make it.
+func (c Console) prepare(ctx context.Context, plan func() (ledger.SettingsRevision, error)) (none ledger.SettingsRevision, err error) {
+	if err := c.checkSupported(); err != nil {
+		return none, err
+	}
+	if _, err := c.r.Freshen(ctx, "administration"); err != nil {
+		return none, err
+	}
+	revision, err := plan()
+	if err != nil {
+		return none, err
+	}
+	for _, v := range revision.Change.Values {
+		if err := checkTokenMayChange(c.author, v.Name); err != nil {
+			return none, fax.InField(v.Name, err)
+		}
+	}
+	return revision, nil
 }

@@ -7,6 +7,7 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/clientlib/policy"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
+	"github.com/faxmesh/faxmesh/node/desk/access"
 )
 
 // PolicyRules lists the default and locked settings of the cluster and of all its sites.
@@ -19,10 +20,43 @@ func (r Rules) PolicyRules(_ context.Context) ([]fax.PolicyRule, error) {
 
 // PutPolicy stores all of the rules or none. An empty value removes a rule.
 func (r Rules) PutPolicy(ctx context.Context, rules []fax.PolicyRule) error {
+	a, err := r.Administrator(ctx)
+	if err != nil {
+		return err
+	}
+	if len(rules) > fax.MaxPolicyEdits {
+		return fax.Errorf(fax.TooLarge, "at most %d policy rules can be changed at once", fax.MaxPolicyEdits)
+	}
+	if r.cfg.Settings != nil && r.Ledger.Supports(ledger.Revision6) {
+		_, err = Console{r, a}.Commit(ctx, func() (ledger.SettingsRevision, error) { return r.planPolicy(slices.Clone(rules)) })
+		return err
+	}
 	rules = slices.Clone(rules)
-	return r.AdministerIf(ctx, func(fax.Account) error { return r.normalizePolicy(rules) }, func(by string, at fax.Millis) ledger.Command {
-		return ledger.PutPolicy{Rules: rules, By: by, Node: r.Node, At: at}
-	})
+	if err = r.normalizePolicy(rules); err == nil { // an older node keeps no history of the policy
+		_, err = r.Propose(ctx, ledger.PutPolicy{Rules: rules, By: a.By(), Node: r.Node, At: access.Now()})
+	}
+	return err
+}
+
+// planPolicy returns the change that stores those of the rules that are not in place.
+func (r Rules) planPolicy(rules []fax.PolicyRule) (revision ledger.SettingsRevision, err error) {
+	if revision.Change.Basis, err = r.Ledger.SettingsVersion(); err != nil {
+		return revision, err
+	}
+	if err := r.normalizePolicy(rules); err != nil {
+		return revision, err
+	}
+	stored, err := r.Ledger.Policy()
+	for _, rule := range rules {
+		v, old := ledger.PolicyValue(rule), ledger.PolicyValue(fax.PolicyRule{})
+		if i := slices.IndexFunc(stored, func(s fax.PolicyRule) bool { return ledger.PolicyValue(s).Key() == v.Key() }); i >= 0 {
+			old = ledger.PolicyValue(stored[i])
+		}
+		if v.Value != old.Value || v.Locked != old.Locked {
+			revision.Change.Values, revision.Before = append(revision.Change.Values, v), append(revision.Before, old)
+		}
+	}
+	return revision, err
 }
 
 // normalizePolicy validates changes to the policy and converts them to canonical form in place.

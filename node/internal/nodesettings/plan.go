@@ -21,7 +21,7 @@ func (*Store) Owns(name string) bool {
 type plan struct {
 	before  Snapshot
 	members []fax.Node
-	current map[string]ledger.SettingValue // by Key; includes the settings of ledger.PutSetting
+	current map[string]ledger.SettingValue // by Key; includes the settings of ledger.PutSetting and the policy
 	wanted  map[string]ledger.SettingValue // by Key
 }
 
@@ -41,6 +41,14 @@ func (s *Store) newPlan(l *ledger.Ledger) (p *plan, err error) {
 		p.members[i].Site = self.Site
 	}
 	for _, v := range p.before.Values {
+		p.current[v.Key()] = v
+	}
+	rules, err := l.Policy()
+	if err != nil {
+		return nil, err
+	}
+	for _, rule := range rules {
+		v := ledger.PolicyValue(rule)
 		p.current[v.Key()] = v
 	}
 	others, err := l.Settings()
@@ -116,7 +124,9 @@ func (p *plan) undo(r ledger.SettingsRevision) (undo ledger.SettingsRevision, er
 		if !p.holds(v) {
 			return undo, fax.InField(v.Name, fax.Errorf(fax.Conflict, "%s has been changed again since change %d; undo the later change first", v.Name, r.ID()))
 		}
-		if old := r.Before[i]; old.Unset {
+		if old := r.Before[i]; v.Policy {
+			p.wanted[v.Key()] = old
+		} else if old.Unset {
 			p.reset(v)
 		} else if err := p.store(old); err != nil {
 			return undo, fax.InField(v.Name, err)
@@ -207,19 +217,27 @@ func (p *plan) holds(v ledger.SettingValue) bool {
 	old := p.stored(v)
 	was, errOld := p.before.open(old)
 	is, errNew := p.before.open(v)
-	return errOld == nil && errNew == nil && was == is && old.Unset == v.Unset && slices.Equal(old.SentTo, v.SentTo)
+	return errOld == nil && errNew == nil && was == is && old.Unset == v.Unset && old.Locked == v.Locked && slices.Equal(old.SentTo, v.SentTo)
 }
 
 // after returns the settings as they would be after the change.
 func (p *plan) after() Snapshot {
-	all, after := maps.Clone(p.current), Snapshot{Version: p.before.Version, Scope: p.before.Scope, cipher: p.before.cipher}
-	maps.Copy(all, p.wanted)
+	return p.before.With(slices.Collect(maps.Values(p.wanted)))
+}
+
+// With returns the node settings as they would be after a change with the given values.
+func (s Snapshot) With(changed []ledger.SettingValue) Snapshot {
+	all := map[string]ledger.SettingValue{}
+	for _, v := range slices.Concat(s.Values, changed) {
+		all[v.Key()] = v
+	}
+	s.Values = nil
 	for _, key := range slices.Sorted(maps.Keys(all)) {
 		if v := all[key]; v.OfNodes() && !v.Unset {
-			after.Values = append(after.Values, v)
+			s.Values = append(s.Values, v)
 		}
 	}
-	return after
+	return s
 }
 
 // envelope is the part of ledger.MaxCommand that is reserved for the author and the proposer.

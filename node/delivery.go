@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/cluster"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
 	"github.com/faxmesh/faxmesh/modem/pdf"
 	"github.com/faxmesh/faxmesh/node/agreed"
@@ -28,7 +29,7 @@ func (n *Node) openDelivery(cfg Config, p *parts) error {
 	box := &outbox{parts: p}
 	kinds := map[string]delivery.Kind{fax.KindMail: p.afterReading(n.openMailOut()), fax.KindFolder: delivery.Folders(cfg.OutFolders)}
 	runner, err := delivery.Open(delivery.Config{
-		Node: n.cluster.Name(), Cluster: box, Faxes: box, Job: n.cluster.Ledger().Job, Text: p.awaitText, Kinds: kinds,
+		Node: n.cluster.Name(), Cluster: box, Network: deliveryNetwork{n.cluster, n}, Faxes: box, Job: n.cluster.Ledger().Job, Text: p.awaitText, Kinds: kinds,
 		Dir: filepath.Join(cfg.Cluster.Dir, "printed"), Scratch: p.scratch, Program: cfg.Printing, Unseal: n.settings.Unseal, Log: n.log,
 	})
 	if err != nil {
@@ -80,6 +81,31 @@ func (n *Node) handOverDeliveries(ctx context.Context, runner *delivery.Runner, 
 		return nil
 	}
 	return runner.Handover(ctx, c.Ledger(), peers)
+}
+
+// deliveryNetwork implements delivery.Network.
+type deliveryNetwork struct {
+	*cluster.Cluster
+	node *Node
+}
+
+func (d deliveryNetwork) Others(sameSite bool) (names []string) {
+	if !d.node.hasQuorum() || !d.Ledger().SupportsCommand(ledger.MoveDeliveries{Unsent: true}) {
+		return nil
+	}
+	for _, m := range d.Members() {
+		if m.Alive && m.Name != d.Name() && (!sameSite || m.Site == d.node.config().Cluster.Site) {
+			names = append(names, m.Name)
+		}
+	}
+	return names
+}
+
+func (d deliveryNetwork) Events(ctx context.Context) ([]ledger.Delivery, error) {
+	if err := d.Fresh(ctx); err != nil {
+		return nil, err
+	}
+	return d.Ledger().Deliveries("", deliveryWindow)
 }
 
 // outbox implements delivery.Cluster and delivery.Faxes.

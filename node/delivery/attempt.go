@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"slices"
 	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
@@ -34,6 +35,8 @@ func (r *Runner) attempt(ctx context.Context, k Kind, c choice, t retryState, to
 		fault = Permanent(fmt.Errorf("node %s is not configured to deliver to %s %s", r.cfg.Node, c.Kind, c.To()))
 	case c.giveUp:
 		fault = to.fault
+	case c.Destination.Name != "":
+		o.Text, fault = r.forward(ctx, k, c.Delivery)
 	default:
 		o.Text, fault = r.deliverOnce(ctx, k, c.Delivery)
 	}
@@ -44,6 +47,7 @@ func (r *Runner) attempt(ctx context.Context, k Kind, c choice, t retryState, to
 	if c.giveUp || t.response != "" || fault != nil && to.failed > 0 && c.test() { // no new information about the receiver
 		after = to
 	}
+	var move ledger.MoveDeliveries
 	if fault == nil {
 		t.response = o.Text // prevents a repeat even if the marker could not be written
 		o.Tries = t.failed + 1
@@ -51,9 +55,15 @@ func (r *Runner) attempt(ctx context.Context, k Kind, c choice, t retryState, to
 		log.Error("delivery failed and will not be retried", "err", fault)
 	} else {
 		log.Warn("delivery failed; will retry", "err", fault)
+		if move = r.planMove(ctx, c, fault); slices.Contains(move.IDs, c.Event.ID) {
+			o.Tries-- // the next node continues this attempt
+		}
 	}
 	o.Node, o.At = r.cfg.Node, fax.At(time.Now())
 	t = r.record(ctx, c.Delivery, o, t)
+	if len(move.IDs) > 0 {
+		after = r.passOn(ctx, move, after, fault)
+	}
 	return result{c.Delivery, t, after}
 }
 
@@ -124,10 +134,13 @@ func (r *Runner) deliverOnce(ctx context.Context, k Kind, d ledger.Delivery) (re
 		return nil
 	}
 	response, err = k.Deliver(ctx, a)
+	if errors.As(err, &uncertain{}) {
+		err = errors.Join(err, durable.WriteFile(r.markerPath(d)+doubtful, nil, 0o600))
+	}
 	switch {
 	case err != nil && ctx.Err() != nil: // the outcome is unknown
 		return "", ctx.Err()
-	case err != nil && marked: // definitely not delivered
+	case err != nil && marked && !unsure: // the marker of an earlier attempt stays
 		return "", errors.Join(err, os.Remove(r.markerPath(d)+begun))
 	case err != nil:
 		return "", err

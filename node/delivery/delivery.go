@@ -5,6 +5,7 @@
 // a node. One node is responsible for it at a time; Handover passes it on. Each receiver gets one
 // delivery at a time. Temporary failures are retried with backoff, and while a receiver is
 // unavailable all its deliveries wait. Each Kind defines its transport and retry schedule.
+// A delivery that has certainly not arrived is first offered to the other nodes.
 //
 // Where duplicates matter, as in printing, the node writes marker files before and after
 // each delivery, so that a restart or a lost response repeats nothing. Only a crash between
@@ -19,6 +20,7 @@ import (
 	"io"
 	"log/slog"
 	"maps"
+	"slices"
 	"sync"
 	"time"
 
@@ -51,6 +53,7 @@ type Cluster interface {
 type Config struct {
 	Node    string
 	Cluster Cluster
+	Network Network // if nil, a failed delivery stays at this node
 	Dir     string  // directory for marker files
 	Scratch string  // directory for temporary files
 	Program Program // print command; default: CUPS lp
@@ -67,11 +70,12 @@ type Config struct {
 
 // Runner processes the delivery queue until it is closed.
 type Runner struct {
-	cfg     Config
-	kinds   map[string]Kind
-	cancel  context.CancelFunc
-	done    sync.WaitGroup
-	results chan result
+	cfg      Config
+	kinds    map[string]Kind
+	cancel   context.CancelFunc
+	done     sync.WaitGroup
+	results  chan result
+	failures sync.Map // time of the last failed attempt, by fax.Target.String
 
 	// Owned by the run goroutine:
 	tries      map[string]retryState // by Delivery.Key
@@ -93,6 +97,9 @@ func Open(cfg Config) (*Runner, error) {
 	maps.Copy(kinds, cfg.Kinds)
 	ctx, cancel := context.WithCancel(context.Background())
 	r := &Runner{cfg: cfg, kinds: kinds, cancel: cancel, results: make(chan result), tries: map[string]retryState{}, receivers: map[string]receiver{}, running: map[string]int{}}
+	if cfg.Network != nil {
+		r.serve()
+	}
 	changed, stop := cfg.Cluster.Watch()
 	r.done.Go(func() {
 		defer stop()
@@ -137,6 +144,7 @@ func (r *Runner) round(ctx context.Context) (wait time.Duration) {
 	if time.Since(r.pruned) > MarksKept/60 {
 		r.pruned = time.Now()
 		r.pruneMarkers()
+		r.failures.Clear()
 	}
 	waiting, err := r.cfg.Cluster.Deliveries(ctx)
 	if wait = idle; err != nil {
@@ -171,6 +179,7 @@ func (r *Runner) round(ctx context.Context) (wait time.Duration) {
 		r.running[c.Kind]++
 		r.receivers[to] = state
 		before := r.tries[c.Key()]
+		c.unsent = slices.DeleteFunc(list, func(d ledger.Delivery) bool { return r.tries[d.Key()].response != "" })
 		r.done.Go(func() {
 			select {
 			case r.results <- r.attempt(ctx, k, c, before, state):

@@ -147,7 +147,7 @@ func (w *folderWriter) deliver(ctx context.Context, a Attempt) (string, error) {
 	case <-ctx.Done():
 		return "", ctx.Err()
 	case <-time.After(folderTime):
-		return "", hung
+		return "", Uncertain(hung)
 	}
 }
 
@@ -187,7 +187,7 @@ func (w *folderWriter) write(folder Folder, a Attempt, about sidecar) error {
 	for _, file := range [][2]string{{stagedSidecar, base + ".json"}, {stagedDocument, about.File}} {
 		from := filepath.Join(staged, file[0])
 		if err := w.rename(from, filepath.Join(folder.Dir, file[1])); err != nil && !alreadyMoved(from) {
-			return Unavailable(fmt.Errorf("cannot move the fax into the folder %s: %w", folder.Dir, err))
+			return Unavailable(Uncertain(fmt.Errorf("cannot move the fax into the folder %s: %w", folder.Dir, err)))
 		}
 	}
 	return nil

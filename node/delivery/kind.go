@@ -24,7 +24,7 @@ type Kind struct {
 	// Parallel is the number of receivers that a node delivers to at the same time; default: 64.
 	Parallel int
 	// Local means that an address is valid at one site only, so that only the nodes of the same
-	// site take over from a lost node.
+	// site take over from a lost or failing node.
 	Local bool
 	// Serves reports whether this node is configured to deliver to a target. If it is not, the
 	// delivery is offered to the other nodes. A nil Serves accepts every target.
@@ -96,6 +96,14 @@ func Permanent(err error) error { return permanent{err} }
 type permanent struct{ error }
 
 func (p permanent) Unwrap() error { return p.error }
+
+// Uncertain marks an error after which the receiver may have the delivery. The delivery is then
+// not passed to another node.
+func Uncertain(err error) error { return uncertain{err} }
+
+type uncertain struct{ error }
+
+func (u uncertain) Unwrap() error { return u.error }
 
 // serves reports whether this node can deliver to t. It is false for the zero Kind.
 func (k Kind) serves(t fax.Target) bool {

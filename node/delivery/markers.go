@@ -7,6 +7,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"time"
 
 	"github.com/faxmesh/faxmesh/cluster/durable"
@@ -20,8 +21,9 @@ const MarksKept = 60 * 24 * time.Hour
 // Suffixes of the marker files for a started and a completed delivery. The second file
 // holds the receiver's response. The names are a stored format.
 const (
-	begun = ".begun"
-	done  = ".printed"
+	begun    = ".begun"
+	done     = ".printed"
+	doubtful = ".uncertain" // an attempt has failed with an Uncertain error
 )
 
 func (r *Runner) markerPath(d ledger.Delivery) string {
@@ -37,6 +39,14 @@ func (r *Runner) wasDone(d ledger.Delivery) (response string, ok bool) {
 func (r *Runner) wasBegun(d ledger.Delivery) bool {
 	_, err := os.Stat(r.markerPath(d) + begun)
 	return err == nil
+}
+
+// mayHaveMade reports whether an attempt at this node may have reached the receiver.
+func (r *Runner) mayHaveMade(d ledger.Delivery) bool {
+	return slices.ContainsFunc([]string{begun, done, doubtful}, func(suffix string) bool {
+		_, err := os.Stat(r.markerPath(d) + suffix)
+		return !errors.Is(err, fs.ErrNotExist)
+	})
 }
 
 func (r *Runner) markDone(d ledger.Delivery, response string) {

@@ -81,7 +81,7 @@ func runProgram(ctx context.Context, args []string, pdf io.Reader) (string, erro
 	case errors.Is(err, exec.ErrNotFound):
 		return "", fmt.Errorf("this server has no program %s: install the CUPS client, or set [PRINTING] COMMAND in NCFXSERVER.DAT", args[0])
 	case limited.Err() != nil:
-		return "", fmt.Errorf("%s timed out after %v", args[0], ProgramTime)
+		return "", Uncertain(fmt.Errorf("%s timed out after %v", args[0], ProgramTime))
 	}
 	return "", fmt.Errorf("%s: %w: %s", args[0], err, output)
 }

@@ -71,7 +71,8 @@ type choice struct {
 	deliver bool
 	giveUp  bool // fail without another attempt
 	ledger.Delivery
-	wait time.Duration // if deliver is false: time until a delivery may be due
+	wait   time.Duration     // if deliver is false: time until a delivery may be due
+	unsent []ledger.Delivery // the receiver's deliveries that it has not accepted
 }
 
 func (c choice) test() bool { return isTest(c.Delivery) }

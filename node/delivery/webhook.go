@@ -13,10 +13,12 @@ import (
 	"io"
 	"net"
 	"net/http"
+	"net/http/httptrace"
 	"net/netip"
 	"net/url"
 	"strconv"
 	"strings"
+	"sync/atomic"
 	"syscall"
 	"time"
 
@@ -95,6 +97,8 @@ func post(ctx context.Context, a Attempt) (response string, err error) {
 	}
 	ctx, cancel := context.WithTimeout(ctx, PostTime)
 	defer cancel()
+	var connected atomic.Bool
+	ctx = httptrace.WithClientTrace(ctx, &httptrace.ClientTrace{GotConn: func(httptrace.GotConnInfo) { connected.Store(true) }})
 	request, err := signedRequest(ctx, u, a.Delivery, m, time.Now())
 	if err != nil {
 		return "", err
@@ -103,7 +107,9 @@ func post(ctx context.Context, a Attempt) (response string, err error) {
 		return "", unavailable{err}
 	}
 	answer, err := httpClient(u.Scheme == "http").Do(request)
-	if err != nil {
+	if err != nil && !connected.Load() {
+		return "", unavailable{excluded{transportError(ctx, err)}}
+	} else if err != nil {
 		return "", unavailable{transportError(ctx, err)}
 	}
 	defer answer.Body.Close()
@@ -115,6 +121,8 @@ func post(ctx context.Context, a Attempt) (response string, err error) {
 		return response, nil
 	case code/100 == 3:
 		return "", fmt.Errorf("the receiver returned %s: redirects are not followed; configure the final URL", response)
+	case code == http.StatusForbidden:
+		return "", excluded{refusal}
 	case code == http.StatusGone:
 		return "", Permanent(refusal)
 	case code == http.StatusTooManyRequests || code >= http.StatusBadGateway && code <= http.StatusGatewayTimeout:

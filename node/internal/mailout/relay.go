@@ -64,6 +64,24 @@ func (r *Relay) send(ctx context.Context, id, sender string, m Message) (reply s
 	return "250 " + reply, nil
 }
 
+// Probe checks that the server takes mail from this machine for an address, without sending any. An
+// unknown address and greylisting are no errors.
+func (r *Relay) Probe(ctx context.Context, to string) error {
+	ctx, cancel := context.WithTimeout(ctx, sendTimeout)
+	defer cancel()
+	c, err := r.open(ctx, r.From)
+	if err != nil {
+		return fmt.Errorf("mail server %s: %w", r.Server.Addr, err)
+	}
+	defer c.Quit()
+	err = c.Rcpt(to, nil)
+	reply, replied := errors.AsType[*smtp.SMTPError](err)
+	if err == nil || replied && !clientText.MatchString(reply.Message) && (reply.Temporary() || !isPolicyRefusal(reply)) {
+		return nil
+	}
+	return fmt.Errorf("mail server %s did not accept the mail to %s: %w", r.Server.Addr, to, err)
+}
+
 // open connects to the mail server, logs in and sends MAIL FROM. The connection is closed when ctx
 // is done.
 func (r *Relay) open(ctx context.Context, sender string) (c *smtp.Client, err error) {
@@ -111,8 +129,10 @@ func transmit(c *smtp.Client, m Message) (reply string, err error) {
 		return "", err
 	}
 	response, err := w.CloseWithResponse()
-	if err != nil {
+	if _, refused := errors.AsType[*smtp.SMTPError](err); refused {
 		return "", err
+	} else if err != nil {
+		return "", delivery.Uncertain(err)
 	}
 	return response.StatusText, nil
 }
@@ -123,6 +143,8 @@ func transmit(c *smtp.Client, m Message) (reply string, err error) {
 var (
 	senderCodes = []smtp.EnhancedCode{{5, 4, 5}, {5, 1, 8}, {5, 1, 90}}
 	senderText  = regexp.MustCompile(`(?i)STOREDRV\.(Client)?Submi|SubmissionQuotaExceeded|sender('s)? (mailbox|account|verif|address rejected)|SendAsDenied|OutboundSpam|(sending|daily|hourly|relay|rate) (\w+ )?(limit|quota)`)
+	// clientText matches the refusals of this machine by servers that send no enhanced code, such as Exim.
+	clientText = regexp.MustCompile(`(?i)relay(ing)? (access )?(is )?(denied|not permitted|not allowed|prohibited)|(unable|not permitted|not allowed) to relay|client host|rcpthosts`)
 	// mailText matches the submission faults that concern one mail, which must not hold up the others.
 	mailText = regexp.MustCompile(`(?i)InvalidRecipient|TooManyRecipient|Too(Big|Large)|SizeExceeded|CorruptData|Conversion`)
 )
@@ -135,10 +157,14 @@ func classify(err error) error {
 	case !ok:
 	case slices.Contains(senderCodes, reply.EnhancedCode) || senderText.MatchString(reply.Message) && !mailText.MatchString(reply.Message):
 		return delivery.Unavailable(err)
-	case reply.Code >= 500 && reply.Code != 530 && reply.EnhancedCode[1] != 7:
+	case reply.Code >= 500 && !isPolicyRefusal(reply):
 		return delivery.Permanent(err)
 	}
 	return err
+}
+
+func isPolicyRefusal(reply *smtp.SMTPError) bool {
+	return reply.Code == 530 || reply.EnhancedCode[1] == 7 || clientText.MatchString(reply.Message)
 }
 
 var sizeText = regexp.MustCompile(`(?i)too (large|big)|size ?(limit|exceed)`)

@@ -38,6 +38,8 @@ func TestClassify(t *testing.T) {
 		{550, smtp.EnhancedCode{5, 1, 90}, "Your message can't be sent", delivery.Unavailable},
 		{550, smtp.EnhancedCode{}, "Daily sending quota exceeded", delivery.Unavailable},
 		{554, smtp.EnhancedCode{5, 7, 1}, "Relay access denied", same},
+		{550, smtp.NoEnhancedCode, "relay not permitted", same},
+		{550, smtp.EnhancedCode{5, 1, 1}, "User unknown in relay recipient table", delivery.Permanent},
 		{451, smtp.EnhancedCode{4, 3, 0}, "Try again", same},
 	} {
 		reply := &smtp.SMTPError{Code: c.code, EnhancedCode: c.enhanced, Message: c.text}

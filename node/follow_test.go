@@ -200,7 +200,7 @@ func (all *fakeTrunks) setTrunk(w *testCluster, name, number string) {
 	f := &fakeTrunk{info: linekind.TrunkInfo{Name: "fax@pbx", Channels: 1, Registers: true}, idle: []modem.Modem{w.plug(number)}}
 	all.Store(name, f)
 	reconfigure(w.t, w.nodes[name], "LINE1", func(c *Config) {
-		c.Trunks = []TrunkConfig{{Line{Name: "line1", Kind: "sip", Number: number}, func() (linekind.Trunk, error) { return f, nil }}}
+		c.Trunks = []TrunkConfig{{Line: Line{Name: "line1", Kind: "sip", Number: number}, Open: func() (linekind.Trunk, error) { return f, nil }}}
 	})
 }
 
@@ -275,7 +275,7 @@ func TestTrunkThatCannotOpenIsRetried(t *testing.T) {
 		var first sync.Once
 		north, admin := w.nodes["north"], w.login("north", "admin")
 		reconfigure(t, north, "LINE1", func(c *Config) {
-			c.Trunks = []TrunkConfig{{Line{Name: "line1"}, func() (_ linekind.Trunk, err error) {
+			c.Trunks = []TrunkConfig{{Line: Line{Name: "line1"}, Open: func() (_ linekind.Trunk, err error) {
 				first.Do(func() { err = errors.New("the port is in use") })
 				return f, err
 			}}}

@@ -82,7 +82,13 @@ func (n *Node) openMailOut() delivery.Kind {
 	rpc.Provide(n.cluster, methodSendsMail, func() bool { return n.config().Mail.SMTP.Addr != "" })
 	kind := *current.Load()
 	kind.Serves = func(t fax.Target) bool { return current.Load().Serves(t) }
-	kind.Deliver = func(ctx context.Context, a delivery.Attempt) (string, error) { return current.Load().Deliver(ctx, a) }
+	kind.Deliver = func(ctx context.Context, a delivery.Attempt) (string, error) {
+		reply, err := current.Load().Deliver(ctx, a)
+		if err == nil {
+			n.noteWorking(fax.TestMail)
+		}
+		return reply, err
+	}
 	return kind
 }
 

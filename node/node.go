@@ -118,6 +118,8 @@ type Config struct {
 	// Follow, if set, must pass the effective settings to Reload. It is called before the lines
 	// start, whenever the cluster's settings have changed, and periodically while Off is not empty.
 	Follow func(*Node) error
+	// Preview, if set, returns the configuration that other stored settings would result in.
+	Preview func(nodesettings.Snapshot) (Config, error)
 
 	adjustTask func(*task.Task) // see task.Runner.Adjust
 }

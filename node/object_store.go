@@ -44,7 +44,7 @@ func storeError(err error) error {
 }
 
 func (t *trial) storage(ctx context.Context) {
-	if s := t.node.objectStore(); s.Bucket == nil {
+	if s := offload.New(t.node.cluster, t.cfg.ObjectStore, t.node.log); s.Bucket == nil {
 		t.lacks("object store", "URL")
 	} else {
 		s.Test(ctx, t.add)

@@ -4,51 +4,54 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net"
+	"maps"
+	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/cluster/ledger"
 	"github.com/faxmesh/faxmesh/cluster/pause"
 	"github.com/faxmesh/faxmesh/cluster/peer"
 	"github.com/faxmesh/faxmesh/node/desk/naming"
-	"github.com/faxmesh/faxmesh/node/internal/mailconn"
-	"github.com/faxmesh/faxmesh/node/internal/rpc"
+	"github.com/faxmesh/faxmesh/node/internal/nodesettings"
+	"github.com/faxmesh/faxmesh/node/internal/signon"
 )
-
-// methodTestSettings runs a test at the called node.
-const methodTestSettings rpc.Method[fax.SettingsTest, fax.SettingsTestResult] = "test-settings"
 
 const (
 	trialTimeout = peer.CallTime - 4*time.Second
 	trialPoll    = 50 * time.Millisecond
 )
 
-// TestSettings implements rules.SettingsTester.
-func (p *parts) TestSettings(ctx context.Context, t fax.SettingsTest) (r fax.SettingsTestResult, err error) {
-	r, err = methodTestSettings.Call(ctx, p.cluster.Call, t.Node, t)
-	return r, rpc.Explain(t.Node, err)
+// trialRequest is a test at one node.
+type trialRequest struct {
+	fax.SettingsTest
+	// Values is an unsaved change. A node that it does not affect returns no steps.
+	Values []ledger.SettingValue `json:"values,omitempty"`
+	// Passive sends no mail, registers no trunk and writes no backup. A node that does not use the
+	// topic returns no steps.
+	Passive bool `json:"passive,omitempty"`
 }
 
-func (n *Node) openSettingsTests(p *parts) {
-	methodTestTrunk.Handle(n.cluster, n.handleTestTrunk)
-	methodTestSettings.Handle(n.cluster, func(ctx context.Context, _ string, test fax.SettingsTest) (fax.SettingsTestResult, error) {
-		t := &trial{SettingsTest: test, node: n, parts: p}
-		ctx, cancel := context.WithTimeout(ctx, trialTimeout)
-		defer cancel()
-		t.run(ctx)
-		return fax.SettingsTestResult{Node: n.Name(), Steps: t.steps}, nil
-	})
-}
+func (q trialRequest) unsaved() bool { return len(q.Values) > 0 }
 
 // trial is a test of the settings in progress.
 type trial struct {
-	fax.SettingsTest
+	trialRequest
 	node  *Node
 	parts *parts
 	cfg   *Config
-	steps []fax.TestStep
+	steps testSteps
+}
+
+func (n *Node) runTrial(ctx context.Context, p *parts, q trialRequest) fax.SettingsTestResult {
+	t := &trial{trialRequest: q, node: n, parts: p}
+	ctx, cancel := context.WithTimeout(ctx, trialTimeout)
+	defer cancel()
+	t.run(ctx)
+	return fax.SettingsTestResult{Node: n.Name(), Steps: t.steps}
 }
 
 func (t *trial) run(ctx context.Context) {
@@ -71,32 +74,73 @@ func (t *trial) run(ctx context.Context) {
 	if err := t.node.catchUpSettings(ctx); err != nil {
 		t.add(fax.StepWarning, fmt.Sprintf("node %s may lack the latest settings: %v", t.node.Name(), err))
 	}
-	t.cfg = t.node.config()
-	for section, why := range t.cfg.Off {
+	stored, _ := t.node.StoredSettings() // catchUpSettings has reported the error
+	stored = stored.With(t.Values)
+	if err := t.load(stored); err != nil {
+		t.add(fax.StepFailed, err.Error())
+		return
+	}
+	concerns := func(section string) bool {
 		otherLine := t.Topic == fax.TestTrunk && t.Subject != "" && !strings.EqualFold(section, t.Subject)
-		if strings.HasPrefix(section, topic.section) && !otherLine {
+		return strings.HasPrefix(section, topic.section) && !otherLine
+	}
+	for section, why := range t.cfg.Off {
+		if concerns(section) {
 			t.add(fax.StepFailed, why.Error())
 			return
 		}
 	}
-	stored, _ := t.node.StoredSettings() // catchUpSettings has reported both errors
-	resolved, _ := stored.Resolve(t.node.settings.Local())
+	if t.unsaved() && maps.Equal(t.cfg.Digests, t.node.config().Digests) {
+		t.steps = nil
+		return
+	}
+	resolved, _ := stored.Resolve(t.node.settings.Local()) // catchUpSettings or load has reported the error
 	for _, ignored := range resolved.Ignored {
-		if strings.HasPrefix(ignored.Section, topic.section) {
+		if concerns(ignored.Section) {
 			t.add(fax.StepWarning, ignored.Error())
 		}
 	}
-	topic.run(ctx)
+	if topic.run(ctx); !t.unsaved() && t.steps.failure() == "" {
+		t.node.noteWorking(t.Topic)
+	}
 }
 
-// add records a step. In a full list it replaces the last one, unless that is a failure.
-func (t *trial) add(result, text string, keys ...string) {
-	step := fax.TestStep{Result: result, Text: strings.ToValidUTF8(text[:min(len(text), fax.MaxStepText)], ""), Keys: keys}
-	if last := fax.MaxTestSteps - 1; len(t.steps) <= last {
-		t.steps = append(t.steps, step)
-	} else if t.steps[last].Result != fax.StepFailed {
-		t.steps[last] = step
+// load sets t.cfg to the configuration under test.
+func (t *trial) load(stored nodesettings.Snapshot) error {
+	if t.cfg = t.node.config(); !t.unsaved() || t.cfg.Preview == nil {
+		return nil
 	}
+	next, err := t.cfg.Preview(stored)
+	if next.Mail = t.node.completeMail(next.Mail, t.cfg); next.Mail.OAuthRefresh != t.cfg.Mail.OAuthRefresh {
+		next.Mail.RefreshStore = nil // the store must keep the token that is in use
+	}
+	t.cfg = &next
+	return err
+}
+
+// testSteps is a list of steps within the limits of a fax.SettingsTestResult.
+type testSteps []fax.TestStep
+
+// add records a step. In a full list it replaces the last one, unless that is a failure.
+func (s *testSteps) add(step fax.TestStep) {
+	step.Text = strings.ToValidUTF8(step.Text[:min(len(step.Text), fax.MaxStepText)], "")
+	if last := fax.MaxTestSteps - 1; len(*s) <= last {
+		*s = append(*s, step)
+	} else if (*s)[last].Result != fax.StepFailed {
+		(*s)[last] = step
+	}
+}
+
+// failure returns the text of the first failed step, or "".
+func (s testSteps) failure() string {
+	if i := slices.IndexFunc(s, func(step fax.TestStep) bool { return step.Result == fax.StepFailed }); i >= 0 {
+		return s[i].Text
+	}
+	return ""
+}
+
+func (t *trial) add(result, text string, keys ...string) {
+	t.steps.add(fax.TestStep{Result: result, Text: text, Keys: keys})
 }
 
 // check records err with the settings to review or, if err is nil, success.
@@ -122,7 +166,9 @@ func (t *trial) addDiagnosis(d SignOnDiagnosis, keys ...string) {
 
 // lacks records that the topic is not configured.
 func (t *trial) lacks(what string, keys ...string) {
-	t.add(fax.StepFailed, fmt.Sprintf("node %s has no %s", t.node.Name(), what), keys...)
+	if !t.Passive {
+		t.add(fax.StepFailed, fmt.Sprintf("node %s has no %s", t.node.Name(), what), keys...)
+	}
 }
 
 // pollUntil reports whether done became true before the timeout.
@@ -145,7 +191,7 @@ func (t *trial) location(ctx context.Context) {
 	if len(home) > 1 {
 		t.add(fax.StepOK, "numbers without an area code begin with "+home[1])
 	}
-	if t.Subject == "" {
+	if t.Subject == "" || t.Passive || t.unsaved() { // the dial plan reads the settings in force
 		return
 	}
 	n, err := t.parts.TestNumber(ctx, t.Subject)
@@ -161,58 +207,21 @@ func (t *trial) location(ctx context.Context) {
 	}
 }
 
-func (t *trial) mail(ctx context.Context) {
-	m := &t.cfg.Mail
-	sending, cancel := context.WithTimeout(ctx, trialTimeout/2) // leaves time for the mailbox
-	defer cancel()
-	switch invalid := fax.CheckMailAddress(t.Subject); {
-	case m.SMTP.Addr == "" && m.IMAP.Addr == "":
-		t.lacks("mail server", "SERVER", "FROM")
-	case m.SMTP.Addr == "":
-		t.add(fax.StepWarning, "no server is set for outgoing mail", "SERVER", "FROM")
-	case t.Subject == "":
-		t.add(fax.StepFailed, "specify the address that gets the test mail")
-	case invalid != nil:
-		t.add(fax.StepFailed, invalid.Error())
-	case m.addresses().MakesFax(t.Subject):
-		t.add(fax.StepFailed, t.Subject+" is a mail-to-fax address; specify a person's address")
-	default:
-		reply, err := m.SendTest(sending, t.Subject)
-		t.check(explainSilence(sending, m.SMTP.Addr, err), fmt.Sprintf("%s accepted the mail to %s: %q", m.SMTP.Addr, t.Subject, reply), suspectMailKeys(err)...)
-	}
-	if m.IMAP.Addr != "" {
-		waiting, err := m.CountMailbox(ctx)
-		t.check(explainSilence(ctx, m.IMAP.Addr, err), fmt.Sprintf("logged in to %s as %s; mails in the inbox: %d", m.IMAP.Addr, m.IMAP.User, waiting), "IMAPSERVER", "IMAPSECURITY", "IMAPUSER", "IMAPPASSWORD")
-	}
-}
-
-// suspectMailKeys returns the settings that can have caused a failure to send mail.
-func suspectMailKeys(err error) []string {
-	if op, ok := errors.AsType[*net.OpError](err); ok && op.Op == "dial" {
-		return []string{"SERVER"}
-	}
-	if errors.Is(err, mailconn.ErrTLS) {
-		return []string{"SERVER", "SECURITY"}
-	}
-	return []string{"SERVER", "SECURITY", "FROM", "USER", "PASSWORD"}
-}
-
-// explainSilence replaces an error that the end of ctx has caused.
-func explainSilence(ctx context.Context, server string, err error) error {
-	if err != nil && ctx.Err() != nil {
-		return fmt.Errorf("%s did not respond in time; check the firewall, and that the kind of encryption suits the port", server)
-	}
-	return err
-}
-
 func (t *trial) directory(ctx context.Context) {
-	book := t.cfg.Directory
+	book, signOn := t.cfg.Directory, t.node.signOn.Load()
+	if t.unsaved() {
+		signOn = &signon.Service{Settings: t.cfg.SignOn, Cluster: signOn.Cluster, Alive: signOn.Alive, Log: signOn.Log}
+	}
+	if t.Passive { // reading a whole directory at every site would load the links
+		t.addDiagnosis(signOn.Probe(ctx), "SIGNON", "ACCOUNT", "PASSWORD")
+		return
+	}
 	if book == nil || t.cfg.SignOn.Source != nil || t.Subject != "" {
 		var password *string
 		if t.Password != "" {
 			password = &t.Password
 		}
-		t.addDiagnosis(t.node.signOn.Load().Diagnose(ctx, naming.Composed(t.Subject), password), "SIGNON", "ACCOUNT", "PASSWORD")
+		t.addDiagnosis(signOn.Diagnose(ctx, naming.Composed(t.Subject), password), "SIGNON", "ACCOUNT", "PASSWORD")
 	}
 	if book != nil && t.Subject == "" {
 		_, err := book.Source.Read(ctx)
@@ -223,12 +232,24 @@ func (t *trial) directory(ctx context.Context) {
 }
 
 func (t *trial) oidc(ctx context.Context) {
-	t.addDiagnosis(t.node.diagnoseOIDC(ctx), "ISSUER", "CLIENTID", "SECRET")
+	var d SignOnDiagnosis
+	if !t.Passive && !t.unsaved() {
+		d = diagnosisOf(t.node.desk.DiagnoseOIDC(ctx))
+	} else if t.cfg.OIDC != nil {
+		d = diagnosisOf(t.cfg.OIDC.Diagnose(ctx))
+	} else {
+		t.lacks("identity provider", "ISSUER")
+	}
+	t.addDiagnosis(d, "ISSUER", "CLIENTID", "SECRET")
 }
 
 func (t *trial) backup(ctx context.Context) {
 	if t.cfg.Backups == nil {
 		t.lacks("passphrase for backups", "PASSPHRASE")
+		return
+	}
+	if t.Passive || t.unsaved() {
+		t.check(t.cfg.Backups.probe(), fmt.Sprintf("the folder %s is writable", t.cfg.Backups.Folder), "FOLDER", "PASSPHRASE")
 		return
 	}
 	var s *backupService
@@ -253,4 +274,16 @@ func (t *trial) backup(ctx context.Context) {
 	if within, err := filepath.Rel(t.cfg.Cluster.Dir, folder); err == nil && filepath.IsLocal(within) {
 		t.add(fax.StepWarning, "the folder is in the node's data directory; copy it to another machine regularly, or set [BACKUP] FOLDER in the node's file")
 	}
+}
+
+// probe checks that a backup could be started.
+func (b *Backups) probe() error {
+	if _, _, err := b.Inputs(); err != nil {
+		return err
+	}
+	f, err := os.CreateTemp(b.Folder, ".test-*")
+	if err != nil {
+		return err
+	}
+	return errors.Join(f.Close(), os.Remove(f.Name()))
 }

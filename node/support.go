@@ -27,7 +27,9 @@ const supportEntries = 1000
 func (n *Node) openSupport() {
 	rpc.HandleOwn(n.cluster, MethodResetPassword, n.handleResetPassword)
 	rpc.HandleOwn(n.cluster, MethodSettingsConsole, n.handleSettingsConsole)
-	rpc.HandleOwn(n.cluster, MethodTestOIDC, func(ctx context.Context, _ rpc.None) (SignOnDiagnosis, error) { return n.diagnoseOIDC(ctx), nil })
+	rpc.HandleOwn(n.cluster, MethodTestOIDC, func(ctx context.Context, _ rpc.None) (SignOnDiagnosis, error) {
+		return diagnosisOf(n.desk.DiagnoseOIDC(ctx)), nil
+	})
 	rpc.HandleOwn(n.cluster, MethodSupport, n.handleSupport)
 }
 
@@ -39,8 +41,7 @@ func (n *Node) handleResetPassword(ctx context.Context, r desk.PasswordReset) (r
 	return rpc.None{}, nil
 }
 
-func (n *Node) diagnoseOIDC(ctx context.Context) SignOnDiagnosis {
-	steps, warnings, err := n.desk.DiagnoseOIDC(ctx)
+func diagnosisOf(steps, warnings []string, err error) SignOnDiagnosis {
 	d := SignOnDiagnosis{Steps: steps, Warnings: warnings}
 	if err != nil {
 		d.Failure = err.Error()

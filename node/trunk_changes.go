@@ -18,8 +18,9 @@ import (
 
 // TrunkConfig describes a SIP trunk that the node opens itself.
 type TrunkConfig struct {
-	Line // without Modem and Trunk
-	Open func() (linekind.Trunk, error)
+	Line  // without Modem and Trunk
+	Open  func() (linekind.Trunk, error)
+	Probe func(context.Context) []linekind.Check // see linekind.Kind.Probe; may be nil
 }
 
 // retirePoll is the time between checks whether the calls on an outdated trunk have ended.

@@ -35,7 +35,11 @@ func (t *trial) trunks(ctx context.Context) {
 	results := make([][]linekind.Check, len(chosen))
 	var testing sync.WaitGroup
 	for i, c := range chosen {
-		testing.Go(func() { results[i] = t.node.trunks.diagnoseShared(ctx, c.Name) })
+		if !t.Passive && !t.unsaved() {
+			testing.Go(func() { results[i] = t.node.trunks.diagnoseShared(ctx, c.Name) })
+		} else if c.Probe != nil {
+			testing.Go(func() { results[i] = c.Probe(ctx) })
+		}
 	}
 	testing.Wait()
 	for i, checks := range results {

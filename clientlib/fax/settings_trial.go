@@ -21,7 +21,7 @@ func TestTopics() []string {
 // SettingsTest asks a node to try the settings that are in force there.
 type SettingsTest struct {
 	Topic    string `msgpack:"t" json:"topic"`
-	Node     string `msgpack:"n,omitempty" json:"node,omitempty"`     // empty means the caller's node
+	Node     string `msgpack:"n,omitempty" json:"node,omitempty"`     // empty means the caller's node, with warnings from the others
 	Subject  string `msgpack:"s,omitempty" json:"subject,omitempty"`  // optional; depends on Topic
 	Password string `msgpack:"p,omitempty" json:"password,omitempty"` // of a directory login; empty skips the check
 }
@@ -44,6 +44,8 @@ type TestStep struct {
 	Result string   `msgpack:"r" json:"result"`
 	Text   string   `msgpack:"t" json:"text"`
 	Keys   []string `msgpack:"k,omitempty" json:"keys,omitempty"` // settings to review, such as PASSWORD
+	// Certificate is the mail server's untrusted certificate, as PEM text for MAIL.AUTHORITYPEM.
+	Certificate string `msgpack:"c,omitempty" json:"certificate,omitempty"`
 }
 
 // SettingsTestResult lists the steps of a SettingsTest, in order.

@@ -32,7 +32,7 @@ type Live struct {
 func (m Machine) Follow(cfg *node.Config, local settings.Layer) *Live {
 	s := &Live{machine: m, log: cfg.Cluster.Logger, local: local, inForce: cfg.Values.All()}
 	s.followHours(cfg.Lines, cfg.Values.Server().Lines)
-	cfg.Follow = s.follow
+	cfg.Follow, cfg.Preview = s.follow, s.preview
 	s.config = *cfg
 	return s
 }
@@ -48,6 +48,18 @@ func (s *Live) follow(n *node.Node) error {
 		}
 	}
 	return err
+}
+
+// preview implements node.Config.Preview.
+func (s *Live) preview(stored Stored) (node.Config, error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	cfg := s.config
+	resolved, err := stored.Resolve(s.local)
+	if err == nil {
+		_ = s.machine.loadLive(&cfg, resolved.Values) // cfg.Off has the errors, by section
+	}
+	return cfg, err
 }
 
 // Reloaded names the changed settings.

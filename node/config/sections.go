@@ -2,6 +2,7 @@ package config
 
 import (
 	"cmp"
+	"context"
 	"crypto/tls"
 	"fmt"
 	"log/slog"
@@ -227,5 +228,8 @@ func (m Machine) trunkConfig(l settings.Line, log *slog.Logger) (t node.TrunkCon
 	}
 	t.Line = node.Line{Name: l.Name, Number: l.Number, Kind: l.Type, Prefix: l.DialPrefix, Station: l.StationID}
 	t.Open = func() (linekind.Trunk, error) { return kind.OpenTrunk(l, o) }
+	if kind.Probe != nil {
+		t.Probe = func(ctx context.Context) []linekind.Check { return kind.Probe(ctx, l, o) }
+	}
 	return t, err
 }

@@ -39,3 +39,8 @@ func (d *Desk) DiagnoseOIDC(ctx context.Context) (steps, warnings []string, err 
 	steps, warnings, err = rp.Diagnose(ctx)
 	return steps, append(warnings, failed...), err
 }
+
+// Diagnose checks settings that need not be in force against their identity provider.
+func (o *OIDC) Diagnose(ctx context.Context) (steps, warnings []string, err error) {
+	return newRelyingParty(o).Diagnose(ctx)
+}

@@ -8,7 +8,6 @@ import (
 	"strings"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
-	"github.com/faxmesh/faxmesh/clientlib/policy"
 )
 
 const settingsPath = "/admin/settings"
@@ -25,66 +24,6 @@ var settingsPanel = panel{
 			return r.visit.ResetClusterSetting(r.Context(), r.field("name"))
 		}, msg("The setting has its default value again.")},
 	},
-}
-
-var policyPanel = panel{
-	Path: "/admin/policy", Title: msg("Locked settings"),
-	about:    msg("Users can change a default, but not a locked value. The rule of a site takes precedence over the rule of the cluster."),
-	sections: (*panelRequest).policySections,
-	actions: map[string]panelAction{
-		"set": {func(r *panelRequest) error {
-			if r.field("value") == "" { // the desk would remove the rule
-				return fax.Errorf(fax.Invalid, "enter a value")
-			}
-			return r.putPolicy(r.field("value"))
-		}, msg("Saved.")},
-		"unset": {func(r *panelRequest) error { return r.putPolicy("") }, msg("Removed.")},
-	},
-}
-
-func (r *panelRequest) putPolicy(value string) error {
-	return r.visit.PutPolicy(r.Context(), []fax.PolicyRule{{Key: r.field("key"), Site: r.field("site"), Value: value, Locked: r.PostForm.Has("locked")}})
-}
-
-func (r *panelRequest) policySections() ([]section, error) {
-	var keys []option
-	labels := map[string]string{}
-	known := section{Title: msg("Available settings"), Columns: []string{msg("Setting"), msg("Meaning")}}
-	describe := func(key, help string, words []string) {
-		labels[key] = r.policyLabel(key, help)
-		keys = append(keys, option{key, labels[key]})
-		if help = r.Sentence(help); len(words) > 0 {
-			help += " (" + strings.Join(words, ", ") + ")"
-		}
-		known.Rows = append(known.Rows, tableRow{Cells: []string{key, help}})
-	}
-	for _, k := range fax.ProfileKeys() {
-		describe(k.Name, k.Help, k.Words)
-	}
-	for _, k := range policy.FileKeys() {
-		describe(policy.KeyOf(k.Section, k.Name), k.Help, k.Words)
-	}
-	s := section{
-		Columns: []string{msg("Setting"), msg("Value"), msg("Kind"), msg("Site"), msg("Set by")}, Empty: msg("There are no rules."),
-		Form: &panelForm{Action: "set", Button: msg("Save"), Values: url.Values{"locked": {"on"}}, Inputs: []input{
-			{Name: "key", Label: msg("Setting"), Options: keys, Required: true, Key: true},
-			{Name: "value", Label: msg("Value"), Required: true},
-			{Name: "site", Label: msg("Site"), Hint: msg("Leave empty for the whole cluster."), Key: true},
-			{Name: "locked", Label: msg("Users cannot change the value"), Type: "checkbox"},
-		}},
-	}
-	rules, err := r.visit.PolicyRules(r.Context())
-	for _, x := range rules {
-		kind, values := r.T("Default"), url.Values{"key": {x.Key}, "site": {x.Site}, "value": {x.Value}}
-		if x.Locked {
-			kind, values["locked"] = r.T("Locked#setting"), []string{"on"}
-		}
-		s.Rows = append(s.Rows, tableRow{
-			Cells: []string{cmp.Or(labels[x.Key], x.Key), x.Value, kind, cmp.Or(x.Site, r.T("Whole cluster")), r.fullName(x.By)},
-			Edit:  values, Button: &button{Label: msg("Remove"), Action: "unset", Values: values},
-		})
-	}
-	return []section{s, known}, err
 }
 
 var passwordsPanel = panel{

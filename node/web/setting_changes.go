@@ -17,25 +17,66 @@ func (r *panelRequest) saveTopic() error {
 	if err != nil {
 		return err
 	}
-	change, err := r.changeTopic(p)
+	var change fax.SettingsChange
+	switch r.field("do") {
+	case "undo":
+		change, err = r.undoChange()
+	case "remove":
+		change, err = r.visit.ChangeSettings(r.Context(), []fax.SettingEdit{{Name: p.Section, Site: p.scope.Site, Node: p.scope.Node, Reset: true}})
+	case "test", "trust":
+		return r.testTopic(p)
+	default:
+		var edits []fax.SettingEdit
+		if edits, err = r.topicEdits(p); len(edits) > 0 {
+			change, err = r.visit.ChangeSettings(r.Context(), edits)
+		}
+	}
 	if err != nil {
-		f := r.rejected(fax.FieldOf(err), err)
-		if i := slices.IndexFunc(p.fields(), func(s settingField) bool { return s.Name == f.Field }); i >= 0 {
-			f.Wrong = strings.Replace(f.Wrong, f.Field, p.fields()[i].Label, 1)
-		} else {
-			f.Field = ""
-		}
-		if !r.isEdit() { // Undo and Remove post no fields
-			f.Typed = p.Form.Typed
-		}
-		p.Form = f
-		return r.renderTopic(httpStatus(err), p)
+		return r.rejectTopic(p, err)
 	}
-	if r.field("do") != "test" {
-		http.Redirect(r.w, r.Request, fmt.Sprint(p.Action, "&saved=", change.ID), http.StatusSeeOther)
-		return nil
+	if r.field("do") == "insist" {
+		r.failedTests.Store(p.Section, true)
 	}
-	result := r.testTopic(p)
+	http.Redirect(r.w, r.Request, fmt.Sprint(p.Action, "&saved=", change.ID), http.StatusSeeOther)
+	return nil
+}
+
+// rejectTopic shows the posted form again, with err at the field that it is about.
+func (r *request) rejectTopic(p *topicPage, err error) error {
+	f := r.rejected(fax.FieldOf(err), err)
+	if i := slices.IndexFunc(p.fields(), func(s settingField) bool { return s.Name == f.Field }); i >= 0 {
+		f.Wrong = strings.Replace(f.Wrong, f.Field, p.fields()[i].Label, 1)
+	} else {
+		f.Field = ""
+	}
+	if !r.isEdit() { // Undo and Remove post no fields
+		f.Typed = p.Form.Typed
+	}
+	p.Form = f
+	return r.renderTopic(httpStatus(err), p)
+}
+
+// testTopic has the entered values tested, and saved if they pass.
+func (r *request) testTopic(p *topicPage) error {
+	if key := p.Section + ".AUTHORITYPEM"; r.field("do") == "trust" {
+		r.PostForm.Set(key, r.field(key)+"\n"+r.field("certificate"))
+	}
+	edits, err := r.topicEdits(p)
+	if err != nil {
+		return r.rejectTopic(p, err)
+	}
+	test := fax.SettingsTest{Topic: p.Test, Subject: r.field("subject"), Password: r.PostFormValue("password")}
+	if p.section == newTrunk {
+		test.Subject = strings.ToLower(p.Section)
+	}
+	result, change, err := r.visit.TestAndChangeSettings(r.Context(), test, p.scope, edits)
+	if err != nil {
+		return r.rejectTopic(p, err)
+	}
+	if p.Unsaved = len(edits) > 0 && change.ID == 0 && !result.OK(); p.Unsaved {
+		p.Form.Typed, p.Result = r.PostForm, &result
+		return r.renderTopic(http.StatusOK, p)
+	}
 	if result.OK() {
 		r.failedTests.Delete(p.Section)
 	} else {
@@ -66,18 +107,12 @@ func (p *topicPage) missingField() string {
 	return ""
 }
 
-// changeTopic stores the fields that the user has changed, all or none. Other fields keep following
-// the default or the wider scope, and an empty secret stays as it is.
-func (r *request) changeTopic(p *topicPage) (none fax.SettingsChange, err error) {
-	switch r.field("do") {
-	case "undo":
-		return r.undoChange()
-	case "remove":
-		return r.visit.ChangeSettings(r.Context(), []fax.SettingEdit{{Name: p.Section, Site: p.scope.Site, Node: p.scope.Node, Reset: true}})
-	}
+// topicEdits returns the fields that the user has changed. Other fields keep following the default
+// or the wider scope, and an empty secret stays as it is.
+func (r *request) topicEdits(p *topicPage) ([]fax.SettingEdit, error) {
 	stored := p.stored()
 	if err := r.mergeEdit(stored); err != nil {
-		return none, err
+		return nil, err
 	}
 	var edits []fax.SettingEdit
 	for _, f := range p.fields() {
@@ -91,7 +126,7 @@ func (r *request) changeTopic(p *topicPage) (none fax.SettingsChange, err error)
 		case f.Name == r.field("clear"): // an inherited secret
 			e.Value = ""
 		case f.Repeated() && e.Value != r.PostFormValue("repeat"):
-			return none, fax.InField(f.Name, fax.Errorf(fax.Invalid, "The two passphrases differ."))
+			return nil, fax.InField(f.Name, fax.Errorf(fax.Invalid, "The two passphrases differ."))
 		case !r.PostForm.Has(f.Name) || e.Value == fieldText(stored, f.Name):
 			continue
 		case e.Value == "": // at a site or server, an empty text overrides the cluster's value
@@ -99,33 +134,7 @@ func (r *request) changeTopic(p *topicPage) (none fax.SettingsChange, err error)
 		}
 		edits = append(edits, e)
 	}
-	if len(edits) == 0 { // a test then also works without a quorum
-		return none, nil
-	}
-	return r.visit.ChangeSettings(r.Context(), edits)
-}
-
-// testTopic tests the saved settings on a server to which the page's scope applies.
-func (r *request) testTopic(p *topicPage) fax.SettingsTestResult {
-	test := fax.SettingsTest{Topic: p.Test, Node: p.scope.Node, Subject: r.field("subject"), Password: r.PostFormValue("password")}
-	failed := func(text string) fax.SettingsTestResult {
-		return fax.SettingsTestResult{Steps: []fax.TestStep{{Result: fax.StepFailed, Text: text}}}
-	}
-	if p.section == newTrunk {
-		test.Subject = strings.ToLower(p.Section)
-	}
-	if p.scope.Site != "" {
-		i := slices.IndexFunc(p.nodes, func(n fax.NodeStatus) bool { return n.Alive && n.Node.Site == p.scope.Site })
-		if i < 0 {
-			return failed(r.T("No server of this site is responding."))
-		}
-		test.Node = p.nodes[i].Node.Name
-	}
-	result, err := r.visit.TestSettings(r.Context(), test)
-	if err != nil {
-		return failed(r.errorText(r.Request, r.Locale, err))
-	}
-	return result
+	return edits, nil
 }
 
 func (r *request) undoChange() (fax.SettingsChange, error) {

@@ -14,17 +14,19 @@ import (
 // topicPage is the data of a topic's page.
 type topicPage struct {
 	topic
-	Section      string // for trunks, such as LINE1
-	Scope        string // "", site:NAME or node:NAME
-	Scopes       []option
-	Common, More []settingField
-	Trunks       []trunkLink
-	Removable    bool   // Section is a trunk with values in this scope
-	Action       string // URL of the page, with its scope and trunk
-	Form         form
-	Undo         string // ID of the change that has just been saved; "0" if nothing had changed
-	Result       *fax.SettingsTestResult
-	Next         *link
+	Section   string // for trunks, such as LINE1
+	Scope     string // "", site:NAME or node:NAME
+	Scopes    []option
+	Common    []settingField
+	Groups    []fieldGroup
+	Trunks    []trunkLink
+	Removable bool   // Section is a trunk with values in this scope
+	Action    string // URL of the page, with its scope and trunk
+	Form      form
+	Undo      string // ID of the change that has just been saved; "0" if nothing had changed
+	Result    *fax.SettingsTestResult
+	Unsaved   bool // the form has values that failed the test
+	Next      *link
 
 	scope fax.SettingScope
 	nodes []fax.NodeStatus
@@ -33,7 +35,19 @@ type topicPage struct {
 // trunkLink is a stored trunk, with the scope in which its server is set.
 type trunkLink struct{ Section, Scope, Server string }
 
-func (p *topicPage) fields() []settingField { return slices.Concat(p.Common, p.More) }
+// fieldGroup is a folded part of a form.
+type fieldGroup struct {
+	Title  string
+	Fields []settingField
+}
+
+func (p *topicPage) fields() []settingField {
+	all := slices.Clone(p.Common)
+	for _, g := range p.Groups {
+		all = append(all, g.Fields...)
+	}
+	return all
+}
 
 // stored returns the current values of the fields that the browser submits, without secrets.
 func (p *topicPage) stored() url.Values {
@@ -51,9 +65,17 @@ func (p *topicPage) Suspect(key string) bool {
 	return p.Result != nil && slices.ContainsFunc(p.Result.Steps, func(s fax.TestStep) bool { return s.Result != fax.StepOK && slices.Contains(s.Keys, key) })
 }
 
-// MoreOpen reports whether one of the less common fields needs attention.
-func (p *topicPage) MoreOpen() bool {
-	return slices.ContainsFunc(p.More, func(f settingField) bool { return f.Name == p.Form.Field || f.Secret && p.Form.Typed.Get(f.Name) != "" })
+// Certificate returns the certificate that the test offers to trust, or "".
+func (p *topicPage) Certificate() (pem string) {
+	for _, s := range p.Result.Steps {
+		pem = cmp.Or(pem, s.Certificate)
+	}
+	return pem
+}
+
+// NeedsAttention reports whether one of the fields is at fault, or must be entered again.
+func (p *topicPage) NeedsAttention(fields []settingField) bool {
+	return slices.ContainsFunc(fields, func(f settingField) bool { return f.Name == p.Form.Field || f.Secret && p.Form.Typed.Get(f.Name) != "" })
 }
 
 func scopeParam(site, node string) string {
@@ -166,19 +188,37 @@ func (r *request) loadFields(p *topicPage) error {
 	if !slices.ContainsFunc(all, func(s fax.NodeSetting) bool { return strings.HasPrefix(s.Name, described+".") }) {
 		described = p.section
 	}
+	var fields []settingField
 	for _, s := range all {
-		if key, ok := strings.CutPrefix(s.Name, described+"."); ok && key != "TYPE" { // a stored line is always a trunk
+		if key, ok := strings.CutPrefix(s.Name, described+"."); ok && !isHidden(key, s) {
 			s.Name = p.Section + "." + key
-			p.More = append(p.More, r.settingField(s, p.scope))
+			fields = append(fields, r.settingField(s, p.scope))
 		}
+	}
+	take := func(key, label string) (f settingField, found bool) {
+		i := slices.IndexFunc(fields, func(f settingField) bool { return f.Key == key })
+		if i >= 0 {
+			f = fields[i]
+			f.Label, fields = r.T(label), slices.Delete(fields, i, i+1)
+		}
+		return f, i >= 0
 	}
 	for _, c := range p.common {
-		if i := slices.IndexFunc(p.More, func(f settingField) bool { return f.Key == c.key }); i >= 0 {
-			f := p.More[i]
-			f.Label, f.Hint = r.T(c.label), r.T(c.hint)
-			p.Common, p.More = append(p.Common, f), slices.Delete(p.More, i, i+1)
+		if f, found := take(c.key, c.label); found {
+			f.Hint = r.T(c.hint)
+			p.Common = append(p.Common, f)
 		}
 	}
+	for _, g := range p.groups {
+		group := fieldGroup{Title: g.title}
+		for _, k := range g.keys {
+			if f, found := take(k.key, k.label); found {
+				group.Fields = append(group.Fields, f)
+			}
+		}
+		p.Groups = append(p.Groups, group)
+	}
+	p.Groups = append(p.Groups, fieldGroup{msg("More settings"), fields})
 	p.Form.Typed = withLoaded(p.stored())
 	return err
 }

@@ -8,6 +8,7 @@ type topic struct {
 	Path, Title, About string
 	section            string
 	common             []commonKey
+	groups             []keyGroup
 	Test               string  // see fax.SettingsTest; empty if there is no test
 	TestInputs         []input // named subject and password
 }
@@ -37,7 +38,7 @@ var locationTopic = topic{
 }
 
 var trunkTopic = topic{
-	Path: setupPath + "/line", Title: msg("SIP trunks"), section: newTrunk,
+	Path: setupPath + "/line", Title: msg("SIP trunks"), section: newTrunk, groups: trunkGroups,
 	About: msg("Enter the details from your carrier or PBX. A modem is set up in the settings file of its server."),
 	common: []commonKey{
 		{"SERVER", msg("SIP server"), msg("Such as sip.example.com or 192.0.2.10:5060.")},
@@ -70,7 +71,7 @@ var readingTopic = topic{
 }
 
 var mailTopic = topic{
-	Path: setupPath + "/mail", Title: msg("Mail server"), section: "MAIL",
+	Path: setupPath + "/mail", Title: msg("Mail server"), section: "MAIL", groups: mailGroups,
 	About: msg("Received faxes, receipts and alarms by mail."),
 	common: []commonKey{
 		{"SERVER", msg("SMTP server"), msg("Such as mail.example.com, or mail.example.com:587.")},

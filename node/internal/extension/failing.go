@@ -120,6 +120,9 @@ func (Unsupported) Recording(ctx, string) (fax.Document, io.ReadCloser, error) {
 func (Unsupported) TestSettings(ctx, fax.SettingsTest) (fax.SettingsTestResult, error) {
 	return *new(fax.SettingsTestResult), errMissing
 }
+func (Unsupported) TestAndChangeSettings(ctx, fax.SettingsTest, fax.SettingScope, []fax.SettingEdit) (fax.SettingsTestResult, fax.SettingsChange, error) {
+	return *new(fax.SettingsTestResult), *new(fax.SettingsChange), errMissing
+}
 func (Unsupported) MovePlanRule(ctx, string, int) error            { return errMissing }
 func (Unsupported) Station(ctx, string, bool) ([]string, error)    { return *new([]string), errMissing }
 func (Unsupported) SetDestinationHeader(ctx, string, string) error { return errMissing }

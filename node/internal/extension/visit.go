@@ -114,6 +114,7 @@ type Visit interface {
 	Recordings(ctx context.Context) (calls.Recordings, error)
 	Recording(ctx context.Context, callID string) (fax.Document, io.ReadCloser, error)
 	TestSettings(ctx context.Context, t fax.SettingsTest) (fax.SettingsTestResult, error)
+	TestAndChangeSettings(ctx context.Context, t fax.SettingsTest, scope fax.SettingScope, edits []fax.SettingEdit) (fax.SettingsTestResult, fax.SettingsChange, error)
 	MovePlanRule(ctx context.Context, name string, place int) error
 	Station(ctx context.Context, number string, forget bool) ([]string, error)
 	SetDestinationHeader(ctx context.Context, name, header string) error

@@ -43,12 +43,6 @@ type Server struct {
 	Dial func(ctx context.Context, addr string) (net.Conn, error) // nil means TCP
 }
 
-// TLSConfig returns the configuration that verifies the server's certificate.
-func (s *Server) TLSConfig() *tls.Config {
-	host, _, _ := net.SplitHostPort(s.Addr) // a malformed address fails in Connect
-	return &tls.Config{ServerName: host, RootCAs: s.Roots}
-}
-
 // Connect opens a connection that is closed when ctx is done. If s.Security is StartTLS, the caller
 // must upgrade the connection.
 func (s *Server) Connect(ctx context.Context) (conn net.Conn, err error) {

@@ -66,6 +66,19 @@ func (s *Service) Diagnose(ctx context.Context, login string, password *string) 
 	return d
 }
 
+// Probe logs in to each server with the search account, and stops at the first failure.
+func (s *Service) Probe(ctx context.Context) (d Diagnosis) {
+	for _, source := range s.reachableFirst() {
+		v, err := s.connect(ctx, source, func(step string) { d.addf("%s", step) })
+		if err != nil {
+			d.Failure = err.Error()
+			break
+		}
+		v.Close()
+	}
+	return d
+}
+
 func (v *view) diagnoseSync(d *Diagnosis) error {
 	p, accounts := v.plan(), 0
 	for _, known := range p.known {

@@ -12,5 +12,5 @@ if (copy && navigator.clipboard) {
 }
 
 addEventListener("submit", event => {
-  if (event.submitter?.matches("[value=test]")) say(t("Testing. This can take up to a minute."), undefined, 120000);
+  if (event.submitter?.matches("[value=test], [value=trust]")) say(t("Testing. This can take up to a minute."), undefined, 120000);
 });

@@ -90,7 +90,8 @@ func (w *testCluster) mailJobs(node string) []fax.Job {
 
 // mailServer is a simulated SMTP server.
 type mailServer struct {
-	hook func(step, to string) error // may be nil; called at "mail" or "empty sender", "rcpt" and "stored"
+	hook    func(step, to string) error // may be nil; called at "mail" or "empty sender", "rcpt" and "stored"
+	refused sync.Map                    // IP addresses from which no mail is relayed
 
 	mu    sync.Mutex
 	mails []string
@@ -98,7 +99,10 @@ type mailServer struct {
 
 func (w *testCluster) startMailServer(s *mailServer) *mailServer {
 	network, _ := w.host("")
-	server := smtp.NewServer(smtp.BackendFunc(func(*smtp.Conn) (smtp.Session, error) { return &mailSession{s: s}, nil }))
+	server := smtp.NewServer(smtp.BackendFunc(func(c *smtp.Conn) (smtp.Session, error) {
+		ip, _, err := net.SplitHostPort(c.Conn().RemoteAddr().String())
+		return &mailSession{s: s, client: ip}, err
+	}))
 	ln := must(network.Listen(smtpAddr))(w.t)
 	go func() { _ = server.Serve(ln) }() // ends with Close
 	w.t.Cleanup(func() { server.Close(); ln.Close() })
@@ -129,8 +133,8 @@ func (s *mailServer) await(t *testing.T, part string) string {
 func field(raw, name string) string { return mail.ReadHeader([]byte(raw)).Text(name) }
 
 type mailSession struct {
-	s  *mailServer
-	to string
+	s          *mailServer
+	client, to string
 }
 
 func (m *mailSession) step(name string) error {
@@ -151,6 +155,9 @@ func (m *mailSession) Reset()        {}
 func (m *mailSession) Logout() error { return nil }
 
 func (m *mailSession) Rcpt(to string, _ *smtp.RcptOptions) error {
+	if _, refused := m.s.refused.Load(m.client); refused {
+		return &smtp.SMTPError{Code: 550, EnhancedCode: smtp.NoEnhancedCode, Message: "relay not permitted"}
+	}
 	m.to = to
 	return m.step("rcpt")
 }

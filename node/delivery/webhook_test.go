@@ -85,7 +85,7 @@ func TestPost(t *testing.T) {
 		t.Errorf("%d requests for 7 tries", seen)
 	}
 	server.Close()
-	if _, err := Post(t.Context(), d); !errors.As(err, &unavailable{}) || strings.Contains(err.Error(), "private") {
+	if _, err := Post(t.Context(), d); !errors.As(err, &unavailable{}) || !errors.As(err, &excluded{}) || strings.Contains(err.Error(), "private") {
 		t.Errorf("when nobody listens: %v", err)
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/faxmesh/faxmesh/clientlib/calls"
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/node/api"
 )
@@ -46,6 +47,8 @@ type overviewCache struct {
 	backup   throttled[*fax.Activity]
 	setup    throttled[checklist]
 	warnings throttled[[]string]
+
+	failedCalls throttled[[]calls.Call] // for the page Lines
 }
 
 // tile is a figure at the top of the overview.

@@ -19,7 +19,7 @@ type topicPage struct {
 	Scopes    []option
 	Common    []settingField
 	Groups    []fieldGroup
-	Trunks    []trunkLink
+	Trunks    []trunkCard
 	Removable bool   // Section is a trunk with values in this scope
 	Action    string // URL of the page, with its scope and trunk
 	Form      form
@@ -31,9 +31,6 @@ type topicPage struct {
 	scope fax.SettingScope
 	nodes []fax.NodeStatus
 }
-
-// trunkLink is a stored trunk, with the scope in which its server is set.
-type trunkLink struct{ Section, Scope, Server string }
 
 // fieldGroup is a folded part of a form.
 type fieldGroup struct {
@@ -128,31 +125,40 @@ func (r *request) locationScope(nodes []fax.NodeStatus) string {
 	return ""
 }
 
-// chooseTrunk lists the stored trunks. It selects the one in the URL, or else the first; "new" selects
-// a section that no trunk or modem has.
+// chooseTrunk lists the trunks. It selects the one in the URL, or else the first stored one; "new"
+// selects a section that no trunk or modem has.
 func (r *request) chooseTrunk(p *topicPage) error {
+	trunks, err := r.visit.Trunks(r.Context())
+	if err == nil {
+		p.Trunks, err = r.trunkCards(trunks)
+	}
+	if err != nil {
+		return err
+	}
 	stored, err := r.visit.StoredSettings(r.Context())
 	used := map[string]bool{}
 	for _, s := range stored {
-		section, key, _ := strings.Cut(s.Name, ".")
-		if used[section] = true; strings.HasPrefix(section, "LINE") && key == "SERVER" && s.Value != "" {
-			p.Trunks = append(p.Trunks, trunkLink{section, scopeParam(s.Site, s.Node), s.Value + " · " + r.scopeName(s.Site, s.Node)})
-		}
+		section, _, _ := strings.Cut(s.Name, ".")
+		used[section] = true
 	}
 	for _, n := range p.nodes {
 		for _, l := range n.Lines {
 			used[strings.ToUpper(l.Name)] = true
 		}
 	}
-	if p.Section = r.URL.Query().Get("line"); p.Section == "" && len(p.Trunks) > 0 {
-		p.Section, p.Scope = p.Trunks[0].Section, cmp.Or(p.Scope, p.Trunks[0].Scope)
+	first := slices.IndexFunc(p.Trunks, func(t trunkCard) bool { return t.Section != "" })
+	if p.Section = r.URL.Query().Get("line"); p.Section == "" && first >= 0 {
+		t := p.Trunks[first]
+		p.Section, p.Scope = t.Section, cmp.Or(p.Scope, scopeParam(t.Scope.Site, t.Scope.Node))
 	}
 	for n := 1; !strings.HasPrefix(p.Section, "LINE"); n++ {
 		if section := "LINE" + strconv.Itoa(n); !used[section] {
 			p.Section = section
 		}
 	}
-	p.Removable = slices.ContainsFunc(p.Trunks, func(t trunkLink) bool { return t.Section == p.Section && t.Scope == p.Scope })
+	p.Removable = slices.ContainsFunc(stored, func(s fax.StoredSetting) bool {
+		return (s.Name == p.Section+".SERVER" || s.Name == p.Section+".USER") && s.Value != "" && scopeParam(s.Site, s.Node) == p.Scope
+	})
 	return err
 }
 

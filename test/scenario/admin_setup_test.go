@@ -71,7 +71,7 @@ func TestSettingForms(t *testing.T) {
 
 	// An invalid value changes nothing. A secret is never shown, and does not follow to another server.
 	server := "MAIL.SERVER=" + o.ip + ":2500&MAIL.FROM=fax@example.org&MAIL.USER=fax&MAIL.PASSWORD=sesame"
-	admin.edit(mail, server+"&MAIL.MAXSIZE=many", faultAt("MAIL.MAXSIZE"), `id="more" open`, `value="many"`, "Enter it again", "!sesame")
+	admin.edit(mail, server+"&MAIL.MAXSIZE=many", faultAt("MAIL.MAXSIZE"), `class="fold" open`, `value="many"`, "Enter it again", "!sesame")
 	admin.expect(mail, "", "!fax@example.org")
 	admin.edit(mail, server, "Saved", "Set for the whole cluster · admin", "Leave empty to keep", "!sesame")
 	admin.edit(mail, "MAIL.PASSWORD=&MAIL.SERVER="+o.ip+":2501", faultAt("MAIL.PASSWORD"))
@@ -98,6 +98,9 @@ func TestSettingForms(t *testing.T) {
 	admin.edit(location, "do=test&subject=5550100", "The test passed", `\+49 ?30 ?5550100`)
 	admin.edit(mail, "do=test", faultAt("subject"))
 	admin.edit(mail, "do=test&subject=a@example.org", "The test failed", "refused", "Check this setting", `!(?s)Check this setting.*Check this setting`)
+	admin.edit(mail, "do=test&MAIL.FROM=new@example.org", "The test failed", "Nothing was saved", `<input value="new@example.org"`, "Save anyway")
+	admin.expect(mail, "", "!new@example.org")
+	admin.edit(mail, "do=insist&MAIL.FROM=new@example.org", "Saved", "new@example.org")
 	admin.expect("/admin/setup", "", "3 of 7 steps", `step-mail">`, "The test failed")
 	admin.edit(backup+"?scope=site:annex", "do=test", "The test failed")
 	admin.expect("/admin/setup", "", `step-backup">`)

@@ -128,7 +128,7 @@ func (h *debianHost) awaitStatus(t *testing.T, what string, ok func(status strin
 
 // followChecklist takes the steps from the first sign-in to the backup.
 func (b *browser) followChecklist() {
-	const test, passed = "Save and test", "The test passed"
+	const test, passed = "Test and save", "The test passed"
 	b.signIn("admin", adminPassword)
 	b.open("/")
 	b.awaitText("1 of 7 steps done") // init has asked for the location

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"io"
 	"log"
+	"sync/atomic"
 	"time"
 
 	"github.com/emersion/go-smtp"
@@ -177,13 +178,15 @@ func (l *line) Receive(ctx context.Context, in modem.Incoming) modem.Report {
 func (l *line) Reset(context.Context) error { return nil }
 func (l *line) Close() error                { return nil }
 
-// openRelay starts a mail server that passes each mail to the oracle.
+// openRelay starts a mail server that passes each mail to the oracle. It defers its first mail, which
+// the node then passes to another.
 func (w *world) openRelay(network simnet.Host, addr string) (io.Closer, error) {
 	ln, err := network.Listen(addr)
 	if err != nil {
 		return nil, err
 	}
-	s := smtp.NewServer(smtp.BackendFunc(func(*smtp.Conn) (smtp.Session, error) { return &mailSession{w: w}, nil }))
+	var deferred atomic.Bool
+	s := smtp.NewServer(smtp.BackendFunc(func(*smtp.Conn) (smtp.Session, error) { return &mailSession{w: w, deferred: &deferred}, nil }))
 	s.ErrorLog = log.New(io.Discard, "", 0)
 	go s.Serve(ln)
 	return closers{ln, s}, nil
@@ -199,8 +202,9 @@ func (c closers) Close() (err error) {
 }
 
 type mailSession struct {
-	w  *world
-	to string
+	w        *world
+	to       string
+	deferred *atomic.Bool
 }
 
 func (s *mailSession) Reset()                               {}
@@ -213,6 +217,9 @@ func (s *mailSession) Rcpt(to string, _ *smtp.RcptOptions) error {
 }
 
 func (s *mailSession) Data(r io.Reader) error {
+	if !s.deferred.Swap(true) {
+		return &smtp.SMTPError{Code: 451, Message: "try again later"}
+	}
 	text, err := io.ReadAll(r)
 	if err == nil {
 		s.w.mu.Lock()

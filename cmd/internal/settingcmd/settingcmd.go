@@ -162,7 +162,8 @@ func (c Commands) Undo() *cobra.Command {
 	return &cobra.Command{
 		Use: "undo [CHANGE]", Short: "Take back a change of settings", Args: cobra.MaximumNArgs(1),
 		Long: `Take back the latest change of settings, or the one with the number that "history"
-shows. Secrets get their earlier values too. Repeat the command to go further back.`,
+shows. Secrets get their earlier values too. Repeat the command to go further back.
+Changes of the policy count as changes of settings.`,
 		RunE: func(cmd *cobra.Command, args []string) (err error) {
 			var id uint64
 			if len(args) > 0 {

@@ -1,0 +1,86 @@
+package web
+
+import (
+	"cmp"
+	"net/url"
+	"slices"
+
+	"github.com/faxmesh/faxmesh/clientlib/calls"
+	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/modem/status"
+	"github.com/faxmesh/faxmesh/node/internal/trunkstate"
+)
+
+// Entries on the card of one trunk.
+const (
+	maxTrunkFailures = 5
+	maxTrunkLessons  = 10
+)
+
+// trunkCard shows the state of a trunk on the page Lines. Its texts are translated.
+type trunkCard struct {
+	trunkstate.Trunk
+	Where, Address string // the scope and the form of a stored trunk
+	Badge          badge
+	Lines          []lineRow // one for each server
+	Failures       []link
+	Lessons        []string
+}
+
+var trunkBadges = map[trunkstate.State]badge{
+	trunkstate.Working:     goodBadge(msg("In service")),
+	trunkstate.Suspect:     warnBadge(msg("Calls keep failing")),
+	trunkstate.Down:        badBadge(msg("Out of service")),
+	trunkstate.Unused:      warnBadge(msg("No server runs this trunk")),
+	trunkstate.Unreachable: badBadge(msg("Not responding")),
+	trunkstate.Standby:     {Sign: "clock", Text: msg("On standby")},
+}
+
+func (r *request) trunkBadge(s trunkstate.State) badge {
+	b := trunkBadges[s]
+	b.Text = r.T(b.Text)
+	return b
+}
+
+func (r *request) trunkCards(trunks []trunkstate.Trunk) (cards []trunkCard, err error) {
+	if len(trunks) == 0 {
+		return nil, nil
+	}
+	lessons, err := r.visit.TrunkLessons(r.Context())
+	slices.SortStableFunc(lessons, func(a, b fax.TrunkLesson) int { return cmp.Compare(a.Topic+a.Subject, b.Topic+b.Subject) }) // those about single numbers come last
+	failed := r.visit.overview.failedCalls.get(r, func(r *request) []calls.Call {
+		l, _ := r.visit.Calls(r.Context(), calls.Filter{Failed: true}) // the page Calls reports errors and missing servers
+		return l.Calls
+	})
+	for _, t := range trunks {
+		cards = append(cards, r.trunkCard(t, failed, lessons))
+	}
+	return cards, err
+}
+
+func (r *request) trunkCard(t trunkstate.Trunk, failed []calls.Call, lessons []fax.TrunkLesson) trunkCard {
+	card := trunkCard{Trunk: t, Badge: r.trunkBadge(t.State)}
+	if t.Section != "" {
+		card.Where = r.scopeName(t.Scope.Site, t.Scope.Node)
+		card.Address = "?" + url.Values{"line": {t.Section}, "scope": {scopeParam(t.Scope.Site, t.Scope.Node)}}.Encode() + "#form"
+	}
+	for _, s := range t.Servers {
+		row := lineRow{Name: s.Node, State: r.trunkBadge(s.State)}
+		if s.Fault != "" && s.Fault != t.Fault {
+			row.State.Text = r.Sentence(s.Fault)
+		}
+		card.Lines = append(card.Lines, row)
+	}
+	for _, c := range failed {
+		if t.Carried(c) && len(card.Failures) < maxTrunkFailures {
+			text := r.when(c.At) + " · " + cmp.Or(r.Phone(c.Number), "–") + " · " + r.Sentence(status.Code(c.Status).Sentence())
+			card.Failures = append(card.Failures, link{text, callLogPath + "?" + url.Values{"call": {c.ID}}.Encode()})
+		}
+	}
+	for _, l := range lessons {
+		if m := l.Message(); l.Trunk == t.Name && m.Code != "" && len(card.Lessons) < maxTrunkLessons {
+			card.Lessons = append(card.Lessons, r.Message(m, m.String())+" "+r.T("(%s, until %s)", r.scopeName(l.Site, ""), r.when(l.Until)))
+		}
+	}
+	return card
+}

@@ -7,10 +7,12 @@ import (
 	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 // The relay admits every node but the leader, which raises the alarms.
 func TestRelayThatRefusesOneNode(t *testing.T) {
+	ground.Long(t)
 	inVirtualTime(t, testCluster{alter: func(_ string, c *Config) {
 		if err := FollowSettings(c); err != nil {
 			t.Error(err)
@@ -41,7 +43,7 @@ func TestRelayThatRefusesOneNode(t *testing.T) {
 		}
 
 		t.Log("the administrator insists")
-		storeSettings(t, admin, "alarm-delay=1s")
+		storeSettings(t, admin, "alarm-delay=5s")
 		must(admin.ChangeSettings(testContext(t), relay))(t)
 		wantSteps(t, admin, test, true, "warning at node "+refused)
 		source := fax.AlarmSource{Kind: fax.AlarmGateway, Node: refused, Subject: "test-mail"}

@@ -25,7 +25,8 @@ type topicPage struct {
 	Form      form
 	Undo      string // ID of the change that has just been saved; "0" if nothing had changed
 	Result    *fax.SettingsTestResult
-	Unsaved   bool // the form has values that failed the test
+	Unsaved   bool             // the form has values that failed the test
+	AlarmMail *fax.MailAccount // see alarmMailOffer
 	Next      *link
 
 	scope fax.SettingScope
@@ -111,7 +112,10 @@ func (r *request) loadTopic() (p *topicPage, err error) {
 	query.Set("scope", p.Scope)
 	query.Del("saved")
 	p.Action = p.Path + "?" + query.Encode()
-	return p, r.loadFields(p)
+	if err = r.loadFields(p); err == nil && p.Test == fax.TestMail && p.stored().Get("MAIL.SERVER") != "" {
+		p.AlarmMail, err = r.alarmMailOffer()
+	}
+	return p, err
 }
 
 // locationScope returns the scope in which the page Location opens: this server's site, because other

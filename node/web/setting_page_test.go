@@ -1,6 +1,7 @@
 package web
 
 import (
+	"net/url"
 	"regexp"
 	"slices"
 	"strings"
@@ -75,5 +76,18 @@ func TestUndoTakesBackEveryKindOfSetting(t *testing.T) {
 		if must(c.admin.UndoSettings(ctx, 0))(t); !slices.Equal(state(), want) {
 			t.Fatalf("after undoing change %d: %q, want %q", i+1, state(), want)
 		}
+	}
+}
+
+func TestMailFormOffersAlarms(t *testing.T) {
+	c := newCluster(t)
+	b := c.browser(fax.Administrator)
+	offered := func() bool { return strings.Contains(b.get(mailTopic.Path).Body.String(), "Nobody gets alarms") }
+	if b.submit(mailTopic.Path, "do=save&MAIL.SERVER=192.0.2.1&MAIL.FROM=fax@example.com"); !offered() {
+		t.Fatal("no offer")
+	}
+	b.post(mailTopic.Path, url.Values{"do": {"alarms"}, "address": {"it@example.com"}})
+	if got := must(c.admin.MailAccounts(t.Context()))(t); offered() || len(got) != 1 || got[0].Account != "clerk" || got[0].Address != "it@example.com" {
+		t.Errorf("the mail settings are %+v", got)
 	}
 }

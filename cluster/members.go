@@ -148,7 +148,7 @@ func (c *Cluster) SetLocation(l fax.Location) { c.location.Store(&l) }
 func (c *Cluster) self() fax.Node {
 	n, _ := c.roster.Find(c.id.Name)
 	n.Name, n.Fingerprint, n.PeerAddr = c.id.Name, c.id.Fingerprint(), c.PeerAdvertised()
-	n.Site, n.NoVote, n.Leaving = c.opt.Site, c.opt.NoVote, c.leaver.UnderWay()
+	n.Site, n.NoVote, n.Leaving = c.Site(), c.opt.NoVote, c.leaver.UnderWay()
 	n.Next, n.Knows = c.id.Next(), ledger.Newest
 	if n.Location = *cmp.Or(c.location.Load(), &c.opt.Location); !c.Understood(ledger.PutNode{Node: n}) {
 		n.Location = fax.Location{}

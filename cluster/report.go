@@ -43,6 +43,7 @@ func (c *Cluster) Report(ctx context.Context) (report.Report, error) {
 	}
 	for _, m := range c.Members() {
 		member := report.Of(m, counts[m.Name], c.seen.Since(m.Name))
+		member.Site = c.ledger.SiteName(m.Site)
 		if m.Name == c.id.Name { // just after a start, the ledger may still have the old addresses
 			self := c.self()
 			member.PeerAddr, member.ClientAddr = self.PeerAddr, self.ClientAddr

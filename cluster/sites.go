@@ -1,6 +1,21 @@
 package cluster
 
-import "github.com/faxmesh/faxmesh/clientlib/fax"
+import (
+	"cmp"
+
+	"github.com/faxmesh/faxmesh/clientlib/fax"
+)
+
+// Site returns the ID of this node's site, or "" if it has none; see fax.Sites.Place.
+func (c *Cluster) Site() string {
+	self, _ := c.roster.Find(c.id.Name)
+	stored, storedErr := c.ledger.Node(c.id.Name)
+	sites, err := c.ledger.Sites()
+	if cmp.Or(storedErr, err) != nil || stored.Joined != self.Joined { // the ledger has yet to reach this node's join
+		return cmp.Or(self.Site, c.opt.Site)
+	}
+	return sites.Place(c.opt.Site, self.Site)
+}
 
 // sites returns the site of each member. Names that differ only in case are one site.
 func (c *Cluster) sites() map[string]string {

@@ -32,7 +32,11 @@ func (p *parts) dialConfig() (*dialConfig, error) {
 	if last := p.cachedDialConfig.Load(); last != nil && last.from == from {
 		return last, nil
 	}
-	c := &dialConfig{from: from, plan: dialplan.New(dialplan.Source{Rules: from.Plan, Older: from.Rules, Nodes: from.Nodes}), blocked: make([]string, len(from.Blocked))}
+	sites, err := p.cluster.Ledger().Sites()
+	if err != nil {
+		return nil, err
+	}
+	c := &dialConfig{from: from, plan: dialplan.New(dialplan.Source{Rules: from.Plan, Older: from.Rules, Nodes: from.Nodes, Sites: sites}), blocked: make([]string, len(from.Blocked))}
 	for i, b := range from.Blocked {
 		c.blocked[i] = b.Number
 	}
@@ -85,7 +89,9 @@ func (p *parts) reserveForReceiving(lines []fax.LineState) []fax.LineState {
 		p.log.Warn("cannot read cluster settings; no line is reserved for receiving", "err", err)
 		return lines
 	}
-	return queue.ForReceiving(lines, agreed.ForReceiving.In(settings).Of)
+	name := p.cluster.Ledger().SiteName
+	kept := agreed.ForReceiving.In(agreed.MapSites(settings, name))
+	return queue.ForReceiving(lines, func(site string) int { return kept.Of(name(site)) })
 }
 
 // blockedNumbers returns this node's copy of the block list, which also applies without
@@ -130,7 +136,7 @@ func (p *parts) Planned() ([]fax.PlanRule, error) {
 	}
 	rules := make([]fax.PlanRule, len(plan.Rules()))
 	for i, r := range plan.Rules() {
-		rules[i] = r.PlanRule
+		rules[i] = plan.Sites().Named(r.PlanRule)
 	}
 	return rules, nil
 }
@@ -166,7 +172,7 @@ func (p *parts) TestNumberFrom(ctx context.Context, originNode, typed string) (f
 	number, after := place.Canonical(n), n.MarkedAfter()
 	job := fax.Job{Number: t.Typed, To: number + after, Site: numbers.SiteOf(number)}
 	job.Home = p.cluster.Name()
-	t.Number, t.Site = phone.Mask(job.To), job.Site
+	t.Number, t.Site = phone.Mask(job.To), p.cluster.Ledger().SiteName(job.Site)
 	if t.Refused == "" {
 		if t.Inside, err = p.internal.recipients(job); err != nil || t.Inside != "" {
 			return t, err

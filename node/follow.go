@@ -38,6 +38,7 @@ func (l *liveConfig) update(next *Config) {
 	old := l.current.Load()
 	c := *next
 	c.Cluster, c.ClientNetwork, c.Station, c.Web, c.IPP, c.Follow = old.Cluster, old.ClientNetwork, old.Station, old.Web, old.IPP, old.Follow
+	c.Cluster.Site = next.Cluster.Site
 	c.Values = cmp.Or(c.Values, old.Values)
 	l.current.Store(&c)
 	changed := func(section string) bool { return c.Digests[section] != old.Digests[section] }

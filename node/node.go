@@ -154,16 +154,18 @@ type Node struct {
 	unstored     unstoredAlarms
 	tasks        task.Runner
 
-	live      liveConfig
-	trunks    *trunkSet
-	signOn    currentSignOn
-	backups   atomic.Pointer[backupService]
-	reloaded  atomic.Pointer[Reloadable]
-	webAddr   atomic.Pointer[boundAddr] // nil until the web server listens
-	printer   atomic.Pointer[boundAddr] // nil until the IPP server listens
-	webFiles  certificateFiles
-	webExpiry atomic.Pointer[time.Time] // of the web certificate; nil or zero if it is self-signed
-	stopping  atomic.Bool               // set by Drain
+	live           liveConfig
+	trunks         *trunkSet
+	signOn         currentSignOn
+	backups        atomic.Pointer[backupService]
+	reloaded       atomic.Pointer[Reloadable]
+	webAddr        atomic.Pointer[boundAddr] // nil until the web server listens
+	printer        atomic.Pointer[boundAddr] // nil until the IPP server listens
+	webFiles       certificateFiles
+	webExpiry      atomic.Pointer[time.Time] // of the web certificate; nil or zero if it is self-signed
+	configuredSite string                    // [NODE] SITE; Config.Cluster.Site holds the ID in force
+
+	stopping atomic.Bool // set by Drain
 
 	serving sync.WaitGroup
 	once    sync.Once
@@ -223,6 +225,8 @@ func Open(ctx context.Context, cfg Config) (_ *Node, err error) {
 	n.closers = append(n.closers, n.cluster.Close)
 	n.log = n.log.With("node", n.cluster.Name())
 	n.tasks = task.Runner{Node: n.Name(), Log: n.log, Conditions: &n.conditions, Excused: func() bool { return n.cluster.Resting(n.Name()) }, Adjust: cfg.adjustTask}
+	n.configuredSite = cfg.Cluster.Site
+	n.applySite(&cfg)
 	if err := n.openSettings(cfg); err != nil {
 		return nil, fmt.Errorf("read the cluster's settings: %w", err)
 	}
@@ -274,6 +278,7 @@ func Open(ctx context.Context, cfg Config) (_ *Node, err error) {
 	n.follow(n.startBackups, "BACKUP")
 	n.openSettingsTests(parts)
 	n.repeat(task.Task{Name: "assign-area-codes", When: n.leads, Every: settingsRetry, Step: n.confineSettings})
+	n.openSites()
 	n.openSupport()
 	n.openMailIn()
 	n.openGateways(cfg)

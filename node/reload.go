@@ -30,6 +30,7 @@ func (n *Node) Reload(r Reloadable) error {
 	if r.Config != nil {
 		next := *r.Config
 		next.Mail = n.completeMail(next.Mail, n.config())
+		n.applySite(&next)
 		n.settings.SetLocal(next.LocalSettings)
 		n.live.update(&next)
 	}
@@ -46,8 +47,10 @@ func (n *Node) followSettings(follow func(*Node) error) {
 		return
 	}
 	var applied uint64
+	var site ownSite
 	var failed bool
 	apply := func() {
+		site = n.ownSite()
 		applied, _ = n.cluster.Ledger().SettingsVersion() // follow reports an unreadable ledger
 		err := follow(n)
 		if err != nil && !failed {
@@ -68,7 +71,7 @@ func (n *Node) followSettings(follow func(*Node) error) {
 			case <-ctx.Done():
 				return
 			}
-			if version, _ := n.cluster.Ledger().SettingsVersion(); version == applied && !due {
+			if version, _ := n.cluster.Ledger().SettingsVersion(); version == applied && site == n.ownSite() && !due {
 				continue
 			}
 			// A joining node replays former settings before the ledger lists it as a member.

@@ -15,7 +15,7 @@ const methodLocalSettings rpc.Method[rpc.None, settings.Layer] = "local-settings
 
 func (n *Node) openSettings(cfg Config) (err error) {
 	n.settings, err = nodesettings.New(nodesettings.Config{
-		Dir: cfg.Cluster.Dir, Scope: fax.SettingScope{Site: cfg.Cluster.Site, Node: n.cluster.Name()},
+		Dir: cfg.Cluster.Dir, Scope: fax.SettingScope{Node: n.cluster.Name()}, Site: n.cluster.Site,
 		Ledger: n.cluster.Ledger(), Key: n.cluster.Keys().SettingsKey(), Machines: n.machineSettings, Log: n.log,
 	})
 	if err != nil {

@@ -49,13 +49,14 @@ func (n *Node) openWeb(cfg Config) error {
 	if cfg.Web == nil {
 		return nil
 	}
-	c := web.Config{Desk: browserDesk{n.desk}, Node: n.cluster.Name(), Site: cfg.Cluster.Site, NewID: func() string { return ids.New(time.Now()) },
+	c := web.Config{Desk: browserDesk{n.desk}, Node: n.cluster.Name(), NewID: func() string { return ids.New(time.Now()) },
 		Scratch: filepath.Join(cfg.Cluster.Dir, "scratch"), Log: n.log}
 	c.Proxies = func() []netip.Prefix { return n.webSettings().Proxies }
 	c.PublicHosts = func() []string {
 		w := n.webSettings()
 		return []string{w.Advertise, strings.TrimPrefix(w.URL, "https://")}
 	}
+	c.CurrentSite = func() string { return n.ownSite().name }
 	c.Warnings = n.overviewWarnings
 	c.Printer, c.CurrentCountry = n.printerURL(cfg.IPP), func() string { return n.config().Place.Country }
 	c.SendDelay, c.ConvertsOffice = cfg.Web.SendDelay, n.drawer.ConvertsOffice

@@ -32,6 +32,9 @@ func Read(ctx context.Context, c Cluster) (f File, err error) {
 // with their values as the cluster stores them. Without prune, entries and department members that
 // f does not list stay, and are returned with the action keep.
 func Rehearse(ctx context.Context, scratch Cluster, f File, n Names, prune bool) (changes []fax.ConfigurationChange, err error) {
+	if n.Site != nil {
+		f.renameSites(n.Site)
+	}
 	before, err := Read(ctx, scratch)
 	if err != nil {
 		return nil, err
@@ -67,6 +70,22 @@ func Rehearse(ctx context.Context, scratch Cluster, f File, n Names, prune bool)
 		kept[maxKept-1].Omitted, kept = len(kept)-maxKept, kept[:maxKept]
 	}
 	return append(changes, kept...), nil
+}
+
+// renameSites updates a file that was written before a site was renamed.
+func (f File) renameSites(name func(string) string) {
+	for _, entries := range f {
+		for _, e := range entries {
+			switch v := e.value.(type) {
+			case *nodeSetting:
+				v.Site = name(v.Site)
+			case *fax.PolicyRule:
+				v.Site = name(v.Site)
+			case *fax.PlanRule:
+				v.Site, v.Inside = name(v.Site), name(v.Inside)
+			}
+		}
+	}
 }
 
 // key identifies an entry. The cluster stores names with composed accents, however a file spells them.

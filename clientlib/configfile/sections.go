@@ -49,6 +49,7 @@ type Cluster interface {
 // Names returns the canonical forms of the names that identify entries.
 type Names struct {
 	Dialled, Called, Setting func(typed string) string
+	Site                     func(typed string) string // may be nil
 }
 
 // section describes one list of a file.

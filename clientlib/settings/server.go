@@ -25,7 +25,7 @@ var ServerSchema = ForLines(SerialLine, SimulatedLine)
 // serverKeys are the keys of NCFXSERVER.DAT outside [LINEn].
 var serverKeys = []Key{
 	{Section: "NODE", Name: "NAME", Kind: Text, High: fax.MaxName, Help: "Name of this node, unique in the cluster."},
-	{Section: "NODE", Name: "SITE", Kind: Text, High: fax.MaxName, Help: "Name of this node's location. Voters (the nodes that count for the quorum) are spread across sites; nodes without a SITE count as one site."},
+	{Section: "NODE", Name: "SITE", Kind: Text, High: fax.MaxName, Help: "This node's site, by its current or a former name; rename a site under Administration, not here. Voters (the nodes that count for the quorum) are spread across sites; nodes without a SITE count as one site."},
 	{Section: "NODE", Name: "VOTE", Kind: Flag, Default: "1", Help: "0: never make this node a voter, so it does not count for the quorum. Use it for a machine that is often off or has a slow connection."},
 	{Section: "NODE", Name: "DRAINLIMIT", Kind: Number, Default: "300", High: 4 * 3600, Live: true, Help: "Seconds for which calls in progress may continue when the node is stopped or a line is drained; 0: hang up at once."},
 	{Section: "TELEPHONE", Name: "COUNTRY", Kind: Text, High: 2, Scope: OfCluster, Live: true, Help: "Two-letter code of the country of this node's lines, such as DE or US. If set, numbers are converted to that country's dialling format."},

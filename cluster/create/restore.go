@@ -187,6 +187,12 @@ func rebuild(ctx context.Context, l *ledger.Ledger, id *peer.Identity, dir strin
 		return err
 	}
 	defer func() { err = errors.Join(err, n.Close()) }()
+	sites, err := l.Sites()
+	if err != nil {
+		return err
+	}
+	original, _ := l.Node(id.Name) // a new name has no site so far
+	node.Site = sites.Place(node.Site, original.Site)
 	now := fax.At(time.Now())
 	c := ledger.Rebuild{Made: r.Contents.Manifest.Made, Resume: o.Resume, WarnHeld: true, At: now, Node: memberRecord(node, id, now)}
 	queue := queueOf(n, l, id)

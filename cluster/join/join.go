@@ -38,10 +38,10 @@ const (
 type joinRequest struct {
 	Secret  []byte   `json:"secret"`
 	Request []byte   `json:"request"`         // PKCS #10, DER
-	Node    fax.Node `json:"node"`            // name and addresses
+	Node    fax.Node `json:"node"`            // name, site and addresses
 	Probe   []byte   `json:"probe,omitempty"` // served at the advertised address; empty skips the test
 
-	TokenID string `json:"token_id,omitempty"` // asks only for this token's hash; see Secret.Token
+	TokenID string `json:"token_id,omitempty"` // asks only for this token's hash and the sites; see Secret.Token and Sites
 }
 
 // joinResponse holds either an error or the new member's credentials and the member list.
@@ -52,7 +52,8 @@ type joinResponse struct {
 	Probed bool            `json:"probed,omitempty"` // false from earlier releases, which ignore the probe
 	Rules  json.RawMessage `json:"rules,omitempty"`  // from Server.FileRules; earlier releases send none
 
-	TokenHash string `json:"token_hash,omitempty"`
+	TokenHash string    `json:"token_hash,omitempty"`
+	Sites     fax.Sites `json:"sites,omitempty"`
 }
 
 // Join adds node to a cluster through the member at addr, using a join token. The private key
@@ -133,7 +134,7 @@ func sendRequest(ctx context.Context, addr string, t token, a *peer.Applicant, n
 		defer stop()
 	}
 	resp, err = exchange(ctx, node.Network, addr, t.authority, joinRequest{Secret: t.secret[:], Request: request, Probe: probe,
-		Node: fax.Node{Name: node.Name, PeerAddr: node.PeerAddr, ClientAddr: node.ClientAddr, Knows: ledger.Newest}})
+		Node: fax.Node{Name: node.Name, Site: node.Site, PeerAddr: node.PeerAddr, ClientAddr: node.ClientAddr, Knows: ledger.Newest}})
 	if err == nil && probe != nil && !resp.Probed {
 		node.Logger.Warn("the cluster did not test whether it can reach this node, because the node that accepted the join runs an earlier release", "addr", node.PeerAddr)
 	}
@@ -252,7 +253,7 @@ func (s *Server) serve(ctx context.Context, conn net.Conn, limiter *failureLimit
 	}
 	var resp joinResponse
 	if q.TokenID != "" {
-		resp.TokenHash, err = s.Ledger.TokenHash(q.TokenID)
+		resp, err = s.describe(q)
 	} else if from := origin(conn.RemoteAddr()); limiter.allow(from) {
 		resp, err = s.admit(ctx, q, conn.RemoteAddr().String())
 		if kind := fax.KindOf(err); err != nil && kind != fax.Unavailable && limiter.recordFailure(from) {
@@ -308,7 +309,11 @@ func (s *Server) admit(ctx context.Context, q joinRequest, addr string) (resp jo
 			return resp, err
 		}
 	}
-	node := fax.Node{Name: q.Node.Name, PeerAddr: q.Node.PeerAddr, ClientAddr: q.Node.ClientAddr, Fingerprint: peer.Fingerprint(cert), Joined: now, Knows: q.Node.Knows}
+	sites, err := s.Ledger.Sites()
+	if err != nil {
+		return resp, err
+	}
+	node := fax.Node{Name: q.Node.Name, Site: sites.ID(q.Node.Site), PeerAddr: q.Node.PeerAddr, ClientAddr: q.Node.ClientAddr, Fingerprint: peer.Fingerprint(cert), Joined: now, Knows: q.Node.Knows}
 	if _, err := s.Propose(ctx, ledger.PutNode{Node: node}); err != nil {
 		return resp, err
 	}

@@ -132,6 +132,11 @@ func (m *Remover) pinged(ctx context.Context, node string) []members.Status {
 // Remove permanently removes another node from the cluster, on behalf of a local admin
 // command.
 func (m *Remover) Remove(ctx context.Context, request RemoveOrder) (r Removal, err error) {
+	return m.RemoveFor(ctx, m.cfg.ID.Name, request)
+}
+
+// RemoveFor is like Remove, and records the removal as an action of the given account.
+func (m *Remover) RemoveFor(ctx context.Context, account string, request RemoveOrder) (r Removal, err error) {
 	r.Node = request.Node
 	if request.Node == m.cfg.ID.Name {
 		return r, fax.Errorf(fax.Conflict, "a node cannot remove itself: %s is this node; use faxmeshd leave instead", request.Node)
@@ -175,7 +180,7 @@ func (m *Remover) Remove(ctx context.Context, request RemoveOrder) (r Removal, e
 	if err != nil {
 		return r, err
 	}
-	drop := ledger.DropNode{Name: request.Node, By: m.cfg.ID.Name, At: fax.At(time.Now()), Hold: true}
+	drop := ledger.DropNode{Name: request.Node, By: account, At: fax.At(time.Now()), Hold: true}
 	drop.Hold = ledger.KnownTo(nodes, drop)
 	if _, err = m.cfg.Agree(ctx, drop); err != nil {
 		return r, err

@@ -24,6 +24,7 @@ type observers struct {
 	textChanges    changeLog // see ChangedTexts
 	rules          cached[Calling]
 	nodes          cached[[]fax.Node]
+	sites          cached[fax.Sites]
 	absence        absenceCache
 	searchIndex    *search.Index
 	commitHook     atomic.Pointer[func([]fax.Event)] // see Foretell
@@ -93,9 +94,11 @@ func (t *touched) note(in bucket, key, value []byte) {
 	case in == inTokenNames && value == nil: // revoking a token ends its sessions
 		name, _, _ := bytes.Cut(key, []byte{0})
 		t.logins = append(t.logins, loginAccount+string(name))
-	case in == inRules || in == inPlan || in == inBlocked || in == inNodes:
-		t.rules, t.routing = true, t.routing || in == inNodes
-	case in == inExternal || in == inOffices || in == inDepartments || in == inRoutes || in == inRouting || in == inMeta && string(key) == keyRuleOrder || in == inSettings || in == inNodeSettings:
+	case in == inRules || in == inPlan || in == inBlocked || in == inPolicy:
+		t.rules = true
+	case in == inNodes || in == inSites || in == inNodeSettings:
+		t.rules, t.routing = true, true
+	case in == inExternal || in == inOffices || in == inDepartments || in == inRoutes || in == inRouting || in == inMeta && string(key) == keyRuleOrder || in == inSettings:
 		t.routing = true
 	case in == inSeen || in == inMembers: // the key starts with the account's prefix
 		name, _, _ := bytes.Cut(key, []byte{0})
@@ -143,11 +146,11 @@ func (l *Ledger) resetChanges() {
 	l.stateChanged.Store(true)
 }
 
-// invalidateRules clears the cached dial rules and members. Call it before a change to them
+// invalidateRules clears the cached dial rules, members and sites. Call it before a change to them
 // becomes visible, and call done afterwards.
 func (l *Ledger) invalidateRules() (done func()) {
-	rules, nodes := l.rules.invalidate(), l.nodes.invalidate()
-	return func() { rules(); nodes() }
+	rules, nodes, sites := l.rules.invalidate(), l.nodes.invalidate(), l.sites.invalidate()
+	return func() { rules(); nodes(); sites() }
 }
 
 // Ways returns a version counter for the routing of faxes to the cluster's own numbers. It

@@ -168,6 +168,9 @@ var commandTable = [...]*commandType{
 
 	// Release 0.6
 	320: row[LearnTrunk](anywhere, otherChange, MaxCommand),
+	360: row[RecordSite](quorumOnly, changingNodes, MaxCommand),
+	361: row[RenameSite](quorumOnly, changingSettings, MaxCommand),
+	362: row[DropSite](quorumOnly, changingSettings, MaxCommand),
 }
 
 // commandType is a row of commandTable.

@@ -18,6 +18,7 @@ const (
 	inMeta         bucket = "meta"     // see the keys below
 	inAccounts     bucket = "accounts" // folded name -> accountRecord
 	inNodes        bucket = "nodes"    // name -> fax.Node
+	inSites        bucket = "sites"    // folded ID -> SiteRecord
 	inTokens       bucket = "tokens"   // hash -> tokenRecord
 	inRules        bucket = "rules"    // "=" prefix -> fax.DialRule
 	inBlocked      bucket = "blocked"  // number, optionally ending in * -> fax.BlockedNumber
@@ -109,7 +110,7 @@ const (
 )
 
 // buckets lists all buckets; Open creates them.
-var buckets = [...]bucket{inMeta, inAccounts, inNodes, inTokens, inRules, inRoutes, inRouting, inForwards, inEnded,
+var buckets = [...]bucket{inMeta, inAccounts, inNodes, inSites, inTokens, inRules, inRoutes, inRouting, inForwards, inEnded,
 	inEndings, inJobs, inQueue, inReceived, inDrawers, inEvents, inEventSeq, inActivity, inDocs, inImports, inAlone, inAsked, inDue, inRemoved, inProposers, inOnce,
 	inObjects, inStaged, inUnread, inTexts, inSeats, inVisitors, inVisitorIndex, inFormer,
 	inGroups, inDepartments, inMembers, inAPITokens, inTokenNames, inHolders, inBooks, inExternal, inSignatures,

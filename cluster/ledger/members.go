@@ -51,6 +51,9 @@ func (c PutNode) apply(d *draft) (*fax.Job, error) {
 	if old != nil {
 		what = "move-node"
 		n.Joined, n.Was = old.Joined, old.Was
+		if n.Site == "" && d.has(inSites, fax.Fold(old.Site)) { // the node has missed a RenameSite
+			n.Site = old.Site
+		}
 		if n.Fingerprint != old.Fingerprint {
 			what, n.Was, n.Next = "renew-node", old.Fingerprint, ""
 		}

@@ -162,7 +162,7 @@ func (d *draft) putSettingValue(v SettingValue, node string) error {
 	if v.Node != "" {
 		detail = "node " + v.Node + ": " + detail
 	} else if v.Site != "" {
-		detail = "site " + v.Site + ": " + detail
+		detail = "site " + d.siteName(v.Site) + ": " + detail
 	}
 	d.record(fax.Activity{At: v.At, Who: who(v.By, node), Node: node, What: "setting", Object: v.Name, Detail: clip(detail, maxDetail)})
 	return nil

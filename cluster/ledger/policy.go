@@ -50,7 +50,7 @@ func (c PutPolicy) apply(d *draft) (*fax.Job, error) {
 			d.store(inPolicy, key, r)
 		}
 		if r.Site != "" {
-			detail = "site " + r.Site + ": " + detail
+			detail = "site " + d.siteName(r.Site) + ": " + detail
 		}
 		d.record(fax.Activity{At: c.At, Who: who(c.By, c.Node), Node: c.Node, What: "policy", Object: r.Key, Detail: clip(detail, maxDetail)})
 	}

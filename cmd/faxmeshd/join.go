@@ -19,13 +19,15 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/settings"
 	"github.com/faxmesh/faxmesh/cluster"
 	"github.com/faxmesh/faxmesh/cluster/datadir"
+	"github.com/faxmesh/faxmesh/cluster/join"
 	"github.com/faxmesh/faxmesh/cmd/terminal"
 	"github.com/spf13/cobra"
 )
 
 const (
-	joinTimeout  = time.Minute // for the whole join
-	maxTokenFile = 4096        // bytes
+	joinTimeout  = time.Minute     // for the whole join
+	sitesTimeout = 5 * time.Second // for the list of sites
+	maxTokenFile = 4096            // bytes
 )
 
 type joinFlags struct {
@@ -45,9 +47,9 @@ func (a *app) joinCommand() *cobra.Command {
 cluster port (default 7487). The web client shows the whole command under
 Administration; "faxmesh admin token" creates a token too.
 
-At a terminal, join asks for the node's name and site. The other settings come from
-the cluster. With --name nothing is asked; then add --web-listen :7480 to serve
-browsers on other machines.
+At a terminal, join asks for the node's name, and lists the sites to choose from.
+The other settings come from the cluster and the site. With --name nothing is asked;
+then add --web-listen :7480 to serve browsers on other machines.
 
 HOST first connects back to this machine's cluster port. If it cannot, the join
 fails with the reason and can be repeated with the same token.
@@ -82,6 +84,9 @@ func (a *app) join(ctx context.Context, j joinFlags, addr string) error {
 			return err
 		}
 	}
+	listing, cancel := context.WithTimeout(ctx, sitesTimeout)
+	defer cancel()
+	j.sites, _ = join.Sites(listing, cluster.Machine{}, token, addr) // the join itself reports the cause
 	if err := j.complete(a, a.Asking() && j.name == ""); err != nil {
 		return err
 	}
@@ -102,7 +107,7 @@ func (a *app) join(ctx context.Context, j joinFlags, addr string) error {
 			return err
 		}
 	}
-	ctx, cancel := context.WithTimeout(ctx, joinTimeout)
+	ctx, cancel = context.WithTimeout(ctx, joinTimeout)
 	defer cancel()
 	server := values.Server()
 	options := clusterOptions(j.dir, values, slog.New(slog.NewTextHandler(a.Err, &slog.HandlerOptions{Level: slog.LevelWarn}))).Discovered(ctx, addr)
@@ -119,6 +124,9 @@ func (a *app) join(ctx context.Context, j joinFlags, addr string) error {
 		return err
 	}
 	a.printLine("node %s joined the cluster; its data is in %s", server.Name, j.dir)
+	if notice := newSiteNotice(j.sites, j.site); notice != "" {
+		fmt.Fprintf(a.Err, "%s: note: %s in %s\n", program, notice, serverPath(j.dir))
+	}
 	if len(inherited) > 0 {
 		a.printLine("copied from the settings files of %s: %s", addr, strings.Join(inherited, ", "))
 	}

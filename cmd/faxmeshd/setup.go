@@ -33,6 +33,8 @@ type setup struct {
 	webListen       string
 	lines           []string
 
+	sites fax.Sites // of the cluster that join enters
+
 	// Flags of init whose values are stored in the cluster:
 	url, country, area string
 
@@ -45,7 +47,7 @@ func (s *setup) flags(cmd *cobra.Command) {
 	dataFlag(cmd, &s.dir)
 	f := cmd.Flags()
 	f.StringVar(&s.name, "name", "", "name of this node, unique in the cluster (default: the host name)")
-	f.StringVar(&s.site, "site", "", "name of this node's location; voting nodes are chosen from different sites")
+	f.StringVar(&s.site, "site", "", "this node's site, such as the town or building; an unknown name adds a site")
 	f.StringVar(&s.listen, "listen", ":7487", "listen address for other nodes (UDP and TCP)")
 	f.StringVar(&s.advertise, "advertise", "", "HOST:PORT at which other nodes reach this node (default: discovered at each start)")
 	f.StringVar(&s.clientListen, "client-listen", ":7488", "listen address for clients (TCP)")

@@ -50,6 +50,9 @@ func (a *app) askIdentity(s *setup) error {
 	if err := a.ask(question{"Name of this server", &s.name, hostName(), func() error { return fax.CheckName("node", s.name) }}); err != nil {
 		return err
 	}
+	if s.site == "" && len(s.sites) > 0 {
+		return a.chooseSite(s)
+	}
 	return a.ask(question{"Site, such as the town or building", &s.site, s.name, func() error { return naming.CheckSite(s.site) }})
 }
 

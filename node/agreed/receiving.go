@@ -24,10 +24,13 @@ func (k Kept) Of(site string) int {
 	return k.each
 }
 
-const maxKept = 1000
+const (
+	forReceiving = "lines-for-receiving"
+	maxKept      = 1000
+)
 
 // ForReceiving reserves lines for incoming faxes.
-var ForReceiving = setting("lines-for-receiving",
+var ForReceiving = setting(forReceiving,
 	"Number of lines per site reserved for receiving, such as `1` or, with an exception for one site, `1, Berlin=2`. A site's last line that can send is never reserved.",
 	"0", readKept, writeKept)
 
@@ -58,4 +61,19 @@ func writeKept(k Kept) string {
 		text += fmt.Sprintf(", %s=%d", site, k.sites[site])
 	}
 	return text
+}
+
+// MapSites returns stored with each site that a value names replaced by the result of name.
+func MapSites(stored Stored, name func(site string) string) Stored {
+	old := ForReceiving.In(stored)
+	if len(old.sites) == 0 {
+		return stored
+	}
+	mapped := Kept{old.each, map[string]int{}}
+	for _, site := range slices.Sorted(maps.Keys(old.sites)) {
+		mapped.sites[name(site)] = old.sites[site]
+	}
+	stored = slices.Clone(stored)
+	stored[slices.IndexFunc(stored, func(s fax.ClusterSetting) bool { return s.Name == forReceiving })].Value = writeKept(mapped)
+	return stored
 }

@@ -179,7 +179,7 @@ func (s *Live) policyLocked(n *node.Node) policy.Rules {
 	if err != nil {
 		s.log.Warn("cannot read the policy, which may override the settings file", "err", err)
 	}
-	return policy.AtSite(stored, s.config.Cluster.Site)
+	return policy.AtSite(stored, n.Cluster().Site())
 }
 
 // InForce returns the settings that n uses.

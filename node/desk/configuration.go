@@ -73,6 +73,7 @@ func canonicalNames(o *access.Office) configfile.Names {
 	}
 	return configfile.Names{
 		Dialled: dialled,
+		Site:    o.Ledger.SiteName,
 		Called: func(typed string) string {
 			if number := dialled(typed); o.SameRuleNumber(number, typed) {
 				return number
@@ -128,7 +129,12 @@ func (d dryRun) DialPlan(context.Context) ([]fax.PlanRule, error) {
 	if err != nil {
 		return nil, err
 	}
-	return c.Plan, nil
+	sites, err := d.state.Sites()
+	plan := slices.Clone(c.Plan)
+	for i, r := range plan {
+		plan[i] = sites.Named(r)
+	}
+	return plan, err
 }
 
 // StandaloneSettings returns a Config.Settings for a desk that is not part of a node. key has 32 bytes.

@@ -89,6 +89,9 @@ func (v *Visit) Cluster(_ context.Context) ([]fax.NodeStatus, error) {
 		return nil, err
 	}
 	nodes, err := v.desk.office.Cluster.Status()
+	for i, n := range nodes {
+		nodes[i].Node.Site = v.person.Ledger.SiteName(n.Node.Site)
+	}
 	if err != nil || a.Rights.Has(fax.MayAdminister) {
 		return nodes, err
 	}

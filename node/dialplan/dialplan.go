@@ -37,6 +37,7 @@ type Source struct {
 	Rules []fax.PlanRule // in evaluation order
 	Older []fax.DialRule
 	Nodes []fax.Node
+	Sites fax.Sites // for the names in explanations
 }
 
 // Rule is a dial plan rule with its lines resolved.
@@ -62,8 +63,11 @@ func New(src Source) *Plan {
 	return p
 }
 
+// Sites returns Source.Sites.
+func (p *Plan) Sites() fax.Sites { return p.from.Sites }
+
 func (p *Plan) add(r Rule, ways map[string]rune) {
-	r.Places = linesOf(&r.PlanRule)
+	r.Places = linesOf(&r.PlanRule, p.from.Sites)
 	r.Gone = len(p.from.Nodes) > 0 && !r.Places.among(p.from.Nodes)
 	way := fmt.Sprintf("%q %d %d %d %t %t", r.Places, r.Down, r.Busy, r.Closed, r.Gone, public(r.Rewrite))
 	if ways[way] == 0 {
@@ -80,7 +84,7 @@ func (p *Plan) add(r Rule, ways map[string]rune) {
 
 // Same reports whether two plans were built from the same configuration.
 func (p *Plan) Same(other *Plan) bool {
-	return p == other || slices.Equal(p.from.Older, other.from.Older) && slices.Equal(p.from.Nodes, other.from.Nodes) && reflect.DeepEqual(p.from.Rules, other.from.Rules)
+	return p == other || slices.Equal(p.lines, other.lines) && slices.Equal(p.from.Older, other.from.Older) && slices.Equal(p.from.Nodes, other.from.Nodes) && reflect.DeepEqual(p.from.Rules, other.from.Rules)
 }
 
 // Rules returns all rules in evaluation order.

@@ -21,9 +21,9 @@ func (p *Plan) Test(number, site string) (tested []Tested) {
 		case last != "":
 			t.Says = "This rule was not evaluated: " + last + " is the last rule for this number."
 		case r.Inside != site && r.Inside != "":
-			t.Says = fmt.Sprintf("This rule is only for the extensions of the site %s.", r.Inside)
+			t.Says = fmt.Sprintf("This rule is only for the extensions of the site %s.", p.from.Sites.Name(r.Inside))
 		case r.Inside != site:
-			t.Says = fmt.Sprintf("This rule is only for public telephone numbers; %s is an extension of the site %s.", number, site)
+			t.Says = fmt.Sprintf("This rule is only for public telephone numbers; %s is an extension of the site %s.", number, p.from.Sites.Name(site))
 		case !fits:
 			t.Says = fmt.Sprintf("%s does not match %s.", number, r.Numbers)
 		case r.NamesLines():

@@ -1,6 +1,7 @@
 package dialplan
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -9,17 +10,17 @@ import (
 
 // Lines is the set of lines that a rule names: those of a site, those of a node, or an
 // explicit list. The zero value is all lines.
-type Lines struct{ Site, Node, list string }
+type Lines struct{ Site, Node, list, siteName string }
 
-func linesOf(r *fax.PlanRule) Lines {
-	return Lines{r.Site, r.Node, strings.Join(slices.Sorted(slices.Values(r.Lines)), ",")}
+func linesOf(r *fax.PlanRule, sites fax.Sites) Lines {
+	return Lines{r.Site, r.Node, strings.Join(slices.Sorted(slices.Values(r.Lines)), ","), sites.Name(r.Site)}
 }
 
 // Has reports whether l contains a line. site is the site of the line's node.
 func (l Lines) Has(node, name, site string) bool {
 	switch {
 	case l.Site != "":
-		return site == l.Site
+		return strings.EqualFold(site, l.Site)
 	case l.Node != "":
 		return node == l.Node
 	case l.list == "":
@@ -39,7 +40,7 @@ func (l Lines) among(nodes []fax.Node) bool {
 func (l Lines) String() string {
 	switch {
 	case l.Site != "":
-		return "the site " + l.Site
+		return "the site " + cmp.Or(l.siteName, l.Site)
 	case l.Node != "":
 		return "the node " + l.Node
 	case l.list == "":

@@ -37,7 +37,7 @@ func TestNumber(now fax.Millis, rules *dialplan.Plan, lines []fax.LineState, num
 	case v.none != "":
 		t.Call.Waits = v.none
 	default:
-		t.Call.Waits = c.waits(0, v.plan.sites)
+		t.Call.Waits = c.waits(0, v.plan.sites, rules.Sites())
 	}
 	if t.Lines = (dialplan.Lines{Node: c.line.Node}); c.step.Rule != nil {
 		t.Lines = c.step.Places
@@ -47,7 +47,7 @@ func TestNumber(now fax.Millis, rules *dialplan.Plan, lines []fax.LineState, num
 		if says == "" {
 			says = c.explain(r.Rule, &path)
 		}
-		t.Rules = append(t.Rules, fax.RuleTest{Rule: r.PlanRule, Matches: r.Matches, Says: says})
+		t.Rules = append(t.Rules, fax.RuleTest{Rule: rules.Sites().Named(r.PlanRule), Matches: r.Matches, Says: says})
 	}
 	return t
 }

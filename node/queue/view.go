@@ -95,11 +95,11 @@ func (v *View) Waits(j *fax.Job) string {
 	waited := waitedFor(v.plan.now, j)
 	path := v.rules.Path(called(j), j.Site)
 	c := v.plan.choose(&path, j.Home, waited)
-	return c.waits(waited, v.plan.sites)
+	return c.waits(waited, v.plan.sites, v.rules.Sites())
 }
 
 // waits explains to users why no line was chosen. It returns "" if a line was chosen.
-func (c *choice) waits(waited time.Duration, sites Sites) string {
+func (c *choice) waits(waited time.Duration, sites Sites, names fax.Sites) string {
 	switch {
 	case c.line != (Line{}):
 		return ""
@@ -111,10 +111,10 @@ func (c *choice) waits(waited time.Duration, sites Sites) string {
 	last := c.skipped[len(c.skipped)-1]
 	if last.Rule == nil {
 		if last.Site != "" && !sites.contains(last.Site) {
-			return fmt.Sprintf("The site %s has no line, or its servers are down. To send from another site, use the full number with its area code.", last.Site)
+			return fmt.Sprintf("The site %s has no line, or its servers are down. To send from another site, use the full number with its area code.", names.Name(last.Site))
 		}
 		if last.Site != "" {
-			return fmt.Sprintf("Only lines at the site %s can call this number, and none is free there.", last.Site)
+			return fmt.Sprintf("Only lines at the site %s can call this number, and none is free there.", names.Name(last.Site))
 		}
 		return "No line is free to call this number."
 	}

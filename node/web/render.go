@@ -119,7 +119,7 @@ func (s pageData) Hurries() bool { return s.Me.Rights.Has(fax.MaySendUrgent) }
 
 // renderPublic renders a page that needs no session and has no menu.
 func (s *Server) renderPublic(w http.ResponseWriter, l *locale.Locale, code int, screen string, body any) {
-	s.write(w, code, screen, pageData{Locale: l, Title: l.T(titles[screen]), Node: s.cfg.Node, Site: s.cfg.Site, Mark: assetVersion(), Body: body, Visitors: s.cfg.Visitors})
+	s.write(w, code, screen, pageData{Locale: l, Title: l.T(titles[screen]), Node: s.cfg.Node, Site: s.siteName(), Mark: assetVersion(), Body: body, Visitors: s.cfg.Visitors})
 }
 
 func (s *Server) write(w http.ResponseWriter, code int, screen string, page pageData) {
@@ -146,7 +146,7 @@ func (r *request) render(code int, screen, title, activeURL string, body any) er
 	if title == "" {
 		title = r.T(titles[screen])
 	}
-	r.write(r.w, code, screen, pageData{Locale: r.Locale, Title: title, Node: r.cfg.Node, Site: r.cfg.Site, Mark: assetVersion(), Me: r.session(), Person: r.personName(r.session().Account), Menu: m, Here: activeURL, Last: r.lastEvent, Undo: r.undoOffer(), Body: body, Script: true, CutOff: r.visit.CutOff()})
+	r.write(r.w, code, screen, pageData{Locale: r.Locale, Title: title, Node: r.cfg.Node, Site: r.siteName(), Mark: assetVersion(), Me: r.session(), Person: r.personName(r.session().Account), Menu: m, Here: activeURL, Last: r.lastEvent, Undo: r.undoOffer(), Body: body, Script: true, CutOff: r.visit.CutOff()})
 	return nil
 }
 
@@ -229,3 +229,10 @@ var assetVersion = sync.OnceValue(func() string {
 	}
 	return hex.EncodeToString(sum.Sum(nil)[:6])
 })
+
+func (s *Server) siteName() string {
+	if s.cfg.CurrentSite != nil {
+		return s.cfg.CurrentSite()
+	}
+	return s.cfg.Site
+}

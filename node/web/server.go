@@ -33,6 +33,8 @@ type Config struct {
 	// Node is the name of this node. Site is shown next to the product name.
 	Node string
 	Site string
+	// CurrentSite, if set, replaces Site.
+	CurrentSite func() string
 	// Country is the ISO code, such as DE, of the country whose numbers need no country code.
 	Country string
 	// CurrentCountry, if set, replaces Country.

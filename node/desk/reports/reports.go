@@ -78,7 +78,7 @@ func (r Reports) newTally(f fax.ReportFilter) (*tally, error) {
 	}
 	nodes, err := r.Ledger.Nodes()
 	for _, n := range nodes {
-		s.sites[n.Name] = n.Site
+		s.sites[n.Name] = r.Ledger.SiteName(n.Site)
 	}
 	return s, err
 }

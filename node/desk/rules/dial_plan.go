@@ -54,7 +54,12 @@ func (r Rules) TestNumber(ctx context.Context, number string) (fax.NumberTest, e
 // PutPlanRule adds or changes a dial plan rule. Its numbers are stored in canonical form:
 // 030 in Berlin becomes +4930.
 func (r Rules) PutPlanRule(ctx context.Context, rule fax.PlanRule) error {
-	check := func(fax.Account) (err error) {
+	check := func(fax.Account) error {
+		sites, err := r.Ledger.Sites()
+		if err != nil {
+			return err
+		}
+		rule.Site, rule.Inside = sites.ID(rule.Site), sites.ID(rule.Inside)
 		rule.Numbers = r.pattern(rule.Numbers, rule.Inside)
 		rule.Rewrite, err = r.rewriteTarget(rule.Rewrite)
 		return err

@@ -38,6 +38,7 @@ func (r Rules) StoredSettings(context.Context) (stored []fax.StoredSetting, err 
 	}
 	values, _, err := r.Ledger.NodeSettings()
 	for _, v := range values {
+		v.Site = r.Ledger.SiteName(v.Site)
 		stored = append(stored, v.StoredSetting)
 	}
 	return stored, err
@@ -85,9 +86,18 @@ func (c *Config) Console(o *access.Office, author string) Console {
 func (c Console) History() (changes []fax.SettingsChange, err error) {
 	history, err := c.r.Ledger.SettingsHistory()
 	for _, revision := range history {
-		changes = append(changes, revision.Summary())
+		changes = append(changes, c.summary(revision))
 	}
 	return changes, err
+}
+
+// summary describes a change, with the current names of its sites.
+func (c Console) summary(r ledger.SettingsRevision) fax.SettingsChange {
+	change := r.Summary()
+	for i, d := range change.Diffs {
+		change.Diffs[i].Site = c.r.Ledger.SiteName(d.Site)
+	}
+	return change
 }
 
 // Change implements Rules.ChangeSettings.
@@ -174,7 +184,7 @@ func (c Console) Commit(ctx context.Context, plan func() (ledger.SettingsRevisio
 		revision.Change.By, revision.Change.Node, revision.Change.At = c.author.By(), c.r.Node, access.Now()
 		switch _, err := c.r.Propose(ctx, revision.Change); {
 		case err == nil:
-			return revision.Summary(), nil
+			return c.summary(revision), nil
 		case fax.KindOf(err) != fax.Conflict || attempt == settingsAttempts:
 			return none, err
 		}

@@ -15,7 +15,11 @@ func (r Rules) PolicyRules(_ context.Context) ([]fax.PolicyRule, error) {
 	if _, err := r.Who(fax.MayAdminister); err != nil {
 		return nil, err
 	}
-	return r.Ledger.Policy()
+	rules, err := r.Ledger.Policy()
+	for i := range rules {
+		rules[i].Site = r.Ledger.SiteName(rules[i].Site)
+	}
+	return rules, err
 }
 
 // PutPolicy stores all of the rules or none. An empty value removes a rule.
@@ -61,7 +65,7 @@ func (r Rules) planPolicy(rules []fax.PolicyRule) (revision ledger.SettingsRevis
 
 // normalizePolicy validates changes to the policy and converts them to canonical form in place.
 func (r Rules) normalizePolicy(changes []fax.PolicyRule) error {
-	nodes, err := r.Ledger.Nodes()
+	sites, err := r.Ledger.Sites()
 	if err != nil {
 		return err
 	}
@@ -74,14 +78,15 @@ func (r Rules) normalizePolicy(changes []fax.PolicyRule) error {
 			return err
 		}
 		c := changes[i]
-		atSite := func(n fax.Node) bool { return fax.Fold(n.Site) == fax.Fold(c.Site) }
-		same := func(s fax.PolicyRule) bool { return s.Key == c.Key && fax.Fold(s.Site) == fax.Fold(c.Site) }
+		site, known := sites.Find(c.Site)
+		changes[i].Site = site.ID
+		same := func(s fax.PolicyRule) bool { return s.Key == c.Key && site.HasName(s.Site) }
 		switch {
 		case slices.ContainsFunc(changes[:i], same):
 			return fax.Errorf(fax.Invalid, "%s is given twice; give each setting once", c.Key)
 		case c.Value == "" && !slices.ContainsFunc(stored, same):
 			return fax.Errorf(fax.NotFound, "the policy has no rule for %s %s; see: faxmesh admin policy list", c.Key, c.Scope())
-		case c.Value != "" && c.Site != "" && !slices.ContainsFunc(nodes, atSite):
+		case c.Value != "" && c.Site != "" && !known:
 			return fax.Errorf(fax.NotFound, "no node is at the site %.80q; see: faxmesh admin nodes", c.Site)
 		case c.Key == "send.priority" && c.Value == string(fax.Urgent):
 			return fax.Errorf(fax.Invalid, "send.priority=urgent cannot be set for everybody: users without the right send-urgent could not send")

@@ -17,7 +17,7 @@ func (r Rules) ClusterSettings(_ context.Context) ([]fax.ClusterSetting, error) 
 		return nil, err
 	}
 	stored, err := r.Ledger.Settings()
-	return agreed.List(stored), err
+	return agreed.List(agreed.MapSites(stored, r.Ledger.SiteName)), err
 }
 
 // SetClusterSetting parses value and stores it for the whole cluster.

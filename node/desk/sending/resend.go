@@ -60,7 +60,7 @@ func (s Sending) resend(ctx context.Context, r *request, id string) (fax.Job, er
 		return fax.Job{}, fax.Errorf(fax.Invalid, "fax %s is a received fax; specify the number to send it to", old.ID)
 	case number == "":
 		if number = old.Called(); old.Site != "" && old.Site != s.Numbers.SiteOf(number) {
-			return fax.Job{}, fax.Errorf(fax.Invalid, "fax %s went to %s, a number local to site %s; specify the number to send it to", old.ID, old.Number, old.Site)
+			return fax.Job{}, fax.Errorf(fax.Invalid, "fax %s went to %s, a number local to site %s; specify the number to send it to", old.ID, old.Number, s.Ledger.SiteName(old.Site))
 		}
 	}
 	if o.Number == "" && strings.Contains(number, phone.Masked) {

@@ -20,11 +20,12 @@ func (s *Store) List(ctx context.Context, scope fax.SettingScope) (list []fax.No
 	if err != nil {
 		return nil, err
 	}
+	scope.Site = p.before.Sites.ID(scope.Site)
 	snap, machines := p.before.at(locate(p.members, scope)), s.cfg.Machines(ctx)
 	local, responds := machines[snap.Scope.Node]
 	resolved, err := snap.Resolve(local)
 	if err != nil {
-		return nil, fax.Errorf(fax.Invalid, "the settings of %s are invalid: %v", scope, err)
+		return nil, fax.Errorf(fax.Invalid, "the settings of %s are invalid: %v", snap.named(scope), err)
 	}
 	stored, overrides := snap.narrowest(), overridesIn(snap, p.members, machines)
 	for _, given := range Schema.Redact(resolved.Values.All()) {
@@ -41,7 +42,7 @@ func (s *Store) List(ctx context.Context, scope fax.SettingScope) (list []fax.No
 		}
 		row.Overrides = overrides[row.Name]
 		if v := p.meant(row.Name, scope); !v.Unset && !snap.applies(v) {
-			row.Value, row.IsSet, row.Source, row.Origin, row.By, row.At = v.Value, v.Value != "", v.Scope().Source(), v.Scope().String(), v.By, v.At
+			row.Value, row.IsSet, row.Source, row.Origin, row.By, row.At = v.Value, v.Value != "", v.Scope().Source(), snap.named(v.Scope()).String(), v.By, v.At
 			row.Overrides = slices.DeleteFunc(row.Overrides, func(o fax.SettingOverride) bool { return o.Source == row.Source })
 		}
 		if k.FileKey != "" {
@@ -82,12 +83,14 @@ func overridesIn(snap Snapshot, members []fax.Node, machines map[string]settings
 			s.Value = ""
 		}
 		if snap.Scope.Node == "" && (snap.Scope.Site == "" || sameName(snap.Scope.Site, locate(members, scope).Site)) {
-			found[s.Name()] = append(found[s.Name()], fax.SettingOverride{Site: scope.Site, Node: scope.Node, Value: fmt.Sprintf("%.100s", s.Value), Source: source, Origin: s.Origin})
+			found[s.Name()] = append(found[s.Name()], fax.SettingOverride{Site: snap.named(scope).Site, Node: scope.Node, Value: fmt.Sprintf("%.100s", s.Value), Source: source, Origin: s.Origin})
 		}
 	}
 	for _, v := range snap.Values {
 		if !snap.applies(v) {
-			add(settingOf(v), v.Scope(), v.Scope().Source())
+			s := settingOf(v)
+			s.Origin = snap.named(v.Scope()).String()
+			add(s, v.Scope(), v.Scope().Source())
 		}
 	}
 	for _, m := range members {

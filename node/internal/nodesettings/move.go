@@ -49,10 +49,11 @@ func Movable(v *settings.Values, read func(name string) (string, error)) (sectio
 // has the same effective settings as before. Each section goes to the widest scope that allows this,
 // and each key no further than its Scope. The notes list the differences between the nodes.
 func (s *Store) PlanMove(ctx context.Context, sections []settings.Layer) (r ledger.SettingsRevision, notes []string, err error) {
-	m := mover{self: fax.Node{Name: s.cfg.Scope.Node, Site: s.cfg.Scope.Site}, machines: maps.Clone(s.cfg.Machines(ctx)), effective: map[string]*settings.Values{}}
+	m := mover{machines: maps.Clone(s.cfg.Machines(ctx)), effective: map[string]*settings.Values{}}
 	if m.plan, err = s.newPlan(s.cfg.Ledger); err != nil {
 		return r, nil, err
 	}
+	m.self = fax.Node{Name: m.before.Scope.Node, Site: m.before.Scope.Site}
 	moved := slices.Concat(sections...)
 	local := slices.DeleteFunc(slices.Clone(moved), func(s settings.Setting) bool { return !s.IsLocal() })
 	m.machines[m.self.Name] = append(without(m.machines[m.self.Name], moved), local...) // with the secrets themselves

@@ -33,7 +33,7 @@ func (s *Store) newPlan(l *ledger.Ledger) (p *plan, err error) {
 	if p.members, err = l.Nodes(); err != nil {
 		return nil, err
 	}
-	if self := s.cfg.Scope; self.Node != "" { // the ledger learns a new node's site only after its start
+	if self := p.before.Scope; self.Node != "" { // the ledger learns a new node's site only after its start
 		i := slices.IndexFunc(p.members, func(n fax.Node) bool { return n.Name == self.Node })
 		if i < 0 {
 			i, p.members = len(p.members), append(p.members, fax.Node{Name: self.Node})
@@ -154,7 +154,7 @@ func (p *plan) reset(v ledger.SettingValue) {
 
 // edit validates one edit on its own, and adds it to the plan.
 func (p *plan) edit(e fax.SettingEdit) (err error) {
-	e.Name, e.Site, e.Node = strings.ToUpper(e.Name), strings.TrimSpace(e.Site), strings.TrimSpace(e.Node)
+	e.Name, e.Site, e.Node = strings.ToUpper(e.Name), p.before.Sites.ID(strings.TrimSpace(e.Site)), strings.TrimSpace(e.Node)
 	if err := checkScope(fax.SettingScope{Site: e.Site, Node: e.Node}); err != nil {
 		return err
 	}
@@ -298,7 +298,7 @@ func (p *plan) checkAt(after Snapshot, scope fax.SettingScope, local settings.La
 	}
 	for _, f := range faults(after) {
 		if !slices.ContainsFunc(faults(p.before), func(old *settings.Fault) bool { return old.Text == f.Text }) {
-			return refusal(f, scope)
+			return refusal(f, after.named(scope))
 		}
 	}
 	return nil

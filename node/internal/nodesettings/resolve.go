@@ -18,6 +18,7 @@ type Snapshot struct {
 	Version uint64                `json:"version"`
 	Scope   fax.SettingScope      `json:"scope"`  // the node and its site
 	Values  []ledger.SettingValue `json:"values"` // sorted by Key
+	Sites   fax.Sites             `json:"sites,omitempty"`
 
 	cipher cipher.AEAD
 }
@@ -55,6 +56,11 @@ func (s Snapshot) at(scope fax.SettingScope) Snapshot {
 }
 
 func (s Snapshot) of(n fax.Node) Snapshot { return s.at(fax.SettingScope{Site: n.Site, Node: n.Name}) }
+
+// named returns scope with the name of its site in place of the ID.
+func (s Snapshot) named(scope fax.SettingScope) fax.SettingScope {
+	return fax.SettingScope{Site: s.Sites.Name(scope.Site), Node: scope.Node}
+}
 
 func sameName(a, b string) bool { return a == b || fax.Fold(a) == fax.Fold(b) }
 
@@ -111,6 +117,7 @@ func (s Snapshot) inherit() (layer settings.Layer, faults []*settings.Fault) {
 	public := layerOf(values)
 	for _, v := range values {
 		given := settingOf(v)
+		given.Origin = s.named(v.Scope()).String()
 		value, err := s.open(v)
 		if _, k, _ := Lookup(v.Name); !k.Shared {
 			faults = append(faults, fault(given, "is not a cluster setting of this release; upgrade the node"))

@@ -2,6 +2,7 @@ package nodesettings
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"crypto/cipher"
 	"encoding/json"
@@ -26,6 +27,7 @@ import (
 type Config struct {
 	Dir    string           // the node's data directory
 	Scope  fax.SettingScope // the node and its site
+	Site   func() string    // if set, replaces Scope.Site
 	Ledger *ledger.Ledger
 	Key    []byte // see peer.Identity.SettingsKey
 	// Machines returns the result of Store.Local on each node that responds, by name.
@@ -71,7 +73,12 @@ func (s *Store) Local() settings.Layer {
 
 func (s *Store) read(l *ledger.Ledger) (Snapshot, error) {
 	values, version, err := l.NodeSettings()
-	return Snapshot{Version: version, Scope: s.cfg.Scope, Values: values, cipher: s.cipher}, err
+	sites, sitesErr := l.Sites()
+	scope := s.cfg.Scope
+	if s.cfg.Site != nil {
+		scope.Site = s.cfg.Site()
+	}
+	return Snapshot{Version: version, Scope: scope, Values: values, Sites: sites, cipher: s.cipher}, cmp.Or(err, sitesErr)
 }
 
 // Snapshot returns the current settings, each within its key's scope, and updates the copy that Load

@@ -34,7 +34,7 @@ func (c *Cluster) rateShare() int {
 
 func (c *Cluster) atOtherSite(node string) bool {
 	n, _ := c.roster.Find(node)
-	return node != c.id.Name && fax.Fold(n.Site) != fax.Fold(c.opt.Site)
+	return node != c.id.Name && fax.Fold(n.Site) != fax.Fold(c.Site())
 }
 
 // PaceBackground slows the reads from r down like background work between sites. It is for

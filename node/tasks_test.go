@@ -98,7 +98,7 @@ func TestEveryTaskRaisesItsAlarm(t *testing.T) {
 		// The ledger is closed now. A step must return that error, unless it reads nothing on a stopped node.
 		idle := []string{
 			"watch-disk", "watch-processor", "delete-recordings", // use no ledger
-			"index-text", "erasure/ledger", "erasure/files", // wait for a change
+			"index-text", "erasure/ledger", "erasure/files", "record-sites", // wait for a change
 			"free-single-logins", "find-lost-documents", "delete-expired-drafts", "report-alarms", "delete-objects", // need the leadership
 			"announce-numbers", "move-deliveries", "read-codes", "read-awaited-text", "read-text", // need a quorum
 		}

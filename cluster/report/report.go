@@ -76,14 +76,15 @@ type Member struct {
 
 // Answer is a member's response to a status query: its ledger position and clock offset.
 type Answer struct {
-	Answered  bool               `json:"answered"`  // the member responded, so the other fields are valid
-	RoundTrip float64            `json:"roundtrip"` // milliseconds
-	Index     uint64             `json:"index"`     // last entry applied to its ledger
-	Lag       uint64             `json:"lag"`       // entries behind the most advanced member that responded
-	Ledger    position.Agreement `json:"ledger"`    // compared with the reporting node's: "same", "differs", "" if not comparable now
-	Chain     string             `json:"chain"`     // hex SHA-256 hash chain of its entries
-	Clock     *float64           `json:"clock"`     // milliseconds ahead of the reporting node's clock; null if unknown
-	Version   string             `json:"version"`   // the member's release; "" if that release does not report it
+	Answered  bool               `json:"answered"`              // the member responded, so the other fields are valid
+	RoundTrip float64            `json:"roundtrip"`             // milliseconds
+	Index     uint64             `json:"index"`                 // last entry applied to its ledger
+	Lag       uint64             `json:"lag"`                   // entries behind the most advanced member that responded
+	Ledger    position.Agreement `json:"ledger"`                // compared with the reporting node's: "same", "differs", "" if not comparable now
+	Chain     string             `json:"chain"`                 // hex SHA-256 hash chain of its entries
+	Clock     *float64           `json:"clock"`                 // milliseconds ahead of the reporting node's clock; null if unknown
+	Version   string             `json:"version"`               // the member's release; "" if that release does not report it
+	Owed      int                `json:"owed_copies,omitempty"` // documents that it has yet to copy to another node or site
 }
 
 // Advice returns warnings about problems that need an administrator's attention.
@@ -200,7 +201,7 @@ func Of(m members.Status, counts presence.Count, changedAt fax.Millis) Member {
 // Told converts a member's log position to its status report fields. The member's lag is
 // measured from highestIndex, the highest log index of any member.
 func Told(p position.Position, highestIndex uint64) Answer {
-	a := Answer{Answered: true, Version: p.Version, Index: p.Index, Chain: p.Chain, Lag: highestIndex - p.Index, RoundTrip: float64(p.Took.Microseconds()) / 1000}
+	a := Answer{Answered: true, Version: p.Version, Owed: p.Health.Owed, Index: p.Index, Chain: p.Chain, Lag: highestIndex - p.Index, RoundTrip: float64(p.Took.Microseconds()) / 1000}
 	if p.Clock > 0 {
 		ahead := float64(p.Ahead.Milliseconds())
 		a.Clock = &ahead

@@ -106,6 +106,7 @@ type Config struct {
 	OwnNumbers  func() ([]fax.OwnNumber, error)                       // see rules.Config
 	Folders     func(context.Context) map[string][]string             // see rules.Config
 	Settings    rules.SettingsStore                                   // see rules.Config
+	Sites       rules.SiteManager                                     // see rules.Config
 	Receipt     drawers.ReceiptMaker                                  // nil: no fax receipts
 	Dialogues   drawers.Dialogues                                     // call logs; nil: none are stored
 	Trunks      drawers.TrunkSource                                   // nil: there are none
@@ -194,6 +195,7 @@ func Open(cfg Config) (*Desk, error) {
 	d.drawers = drawers.Config{Dir: d.uploads.Dir(), Blobs: cfg.Blobs, Pages: d.pages, Books: d.books, Headed: cfg.Headed, Receipt: cfg.Receipt, Dialogues: cfg.Dialogues, Calls: cfg.Calls, Trunks: cfg.Trunks, Recorders: cfg.Recorders}
 	d.people = people.Config{Hashes: d.hashes, Guesses: d.guesses, Books: d.books}
 	d.rules = rules.Config{Reading: d.drawers.LoadReading, Plan: cfg.Plan, OwnNumbers: cfg.OwnNumbers, Prepare: cfg.Prepare, Folders: cfg.Folders, AddAlarms: cfg.AddAlarms, Settings: cfg.Settings, NewToken: cfg.Cluster.NewToken}
+	d.rules.Sites = cfg.Sites
 	d.rules.Drainer, _ = cfg.Cluster.(rules.Drainer)
 	d.rules.Tester, _ = cfg.Cluster.(rules.SettingsTester)
 	if cfg.Seating.Presence != nil {

@@ -88,6 +88,8 @@ var actionLabels = map[string]string{
 	"drop-dial-rule":      msg("Dial rule removed#history"),
 	"drop-group":          msg("Group removed#history"),
 	"drop-keys":           msg("Gossip key removed#history"),
+	"rename-site":         msg("Site renamed#history"),
+	"drop-site":           msg("Site removed#history"),
 	"drop-node":           msg("Server removed#history"),
 	"drop-plan-rule":      msg("Dial rule removed#history"),
 	"drop-route":          msg("Route removed#history"),

@@ -49,7 +49,7 @@ func (pageData) AdminMenu() []adminGroup {
 			{msg("Applications"), "forward", []link{{msg("Webhooks"), webhooksPath}, tokensPanel.link()}},
 		}},
 		{msg("System"), []adminEntry{
-			{msg("Servers"), "server", []link{nodesPanel.link(), {msg("Add a site"), joinPath}, webTopic.link()}},
+			entry("server", sitesPanel.link(), link{msg("Add a site"), joinPath}, webTopic.link()),
 			entry("down", backupTopic.link(), retentionPanel.link(), storageTopic.link()),
 			{msg("Settings"), "sliders", []link{settingsPanel.link(), policyPanel.link(), changesPanel.link()}},
 		}},

@@ -22,6 +22,7 @@ const (
 type joinPage struct {
 	Command string // with a new token, which is shown only once
 	Hours   int
+	Sites   []option
 	Tokens  []joinRow
 	Form    form
 }
@@ -45,7 +46,7 @@ func (r *request) renderJoin(code int, f form, token string) error {
 	if err != nil {
 		return err
 	}
-	p := joinPage{Hours: joinHours, Form: f}
+	p := joinPage{Hours: joinHours, Sites: optionsOf(r.siteNames()...), Form: f}
 	if i := slices.IndexFunc(nodes, func(n fax.NodeStatus) bool { return n.Node.Name == r.cfg.Node }); i >= 0 && token != "" {
 		p.Command = joinCommand(token, r.field("site"), nodes[i].Node.PeerAddr, fmt.Sprint(r.Context().Value(http.LocalAddrContextKey)))
 	}
@@ -55,6 +56,15 @@ func (r *request) renderJoin(code int, f form, token string) error {
 		}
 	}
 	return r.render(code, "join", r.T("Add a site"), joinPath, p)
+}
+
+// siteNames returns the names of all sites, as suggestions. It returns none after an error.
+func (r *request) siteNames() (names []string) {
+	sites, _ := r.visit.Sites(r.Context())
+	for _, s := range sites {
+		names = append(names, s.Name)
+	}
+	return names
 }
 
 // joinCommand returns the shell command that joins a machine to the cluster and starts its node.

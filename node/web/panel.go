@@ -32,7 +32,7 @@ type panelAction struct {
 // panels lists all panels.
 var panels = []panel{
 	settingsPanel, changesPanel, policyPanel, passwordsPanel, retentionPanel, booksPanel, stationsPanel,
-	nodesPanel, alarmsPanel, callsPanel, recordingsPanel,
+	sitesPanel, alarmsPanel, callsPanel, recordingsPanel,
 	mailPanel, tokensPanel, messagesPanel,
 	ownTokensPanel,
 }
@@ -45,15 +45,22 @@ type panelRequest struct {
 }
 
 // section is a part of a panel. All of its fields are optional, and its texts are translated by
-// the template, except for those in Rows and Secret.
+// the template, except for those in Name, Rows, Notes and Secret.
 type section struct {
 	Title, Hint string
+	Name        string // a heading that users have chosen
 	Secret      string
 	Columns     []string
 	Rows        []tableRow
-	Empty       string // shown if there are no rows
+	Empty       string        // shown if there are no rows
+	Notes       []sectionNote // shown side by side below the rows
 	Form        *panelForm
 	Live        bool // the browser keeps the section up to date; it comes first and has no Form
+}
+
+type sectionNote struct {
+	Title     string
+	Sentences []string
 }
 
 type tableRow struct {

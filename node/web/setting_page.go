@@ -169,7 +169,7 @@ func (r *request) chooseTrunk(p *topicPage) error {
 // chooseScope lists the cluster, its sites and its servers, and selects the one that p.Scope names.
 func (r *request) chooseScope(p *topicPage) error {
 	scopes := []fax.SettingScope{{}}
-	for _, site := range sitesOf(p.nodes) {
+	for _, site := range r.siteNames() {
 		scopes = append(scopes, fax.SettingScope{Site: site})
 	}
 	for _, n := range p.nodes {

@@ -20,22 +20,22 @@ func TestBrowserMaintenance(t *testing.T) {
 	b.signIn("admin", adminPassword)
 	b.open("/admin/nodes")
 	const (
-		field   = `document.querySelector("form.entry [name=lines]")`
+		field   = `document.querySelector("form.entry [name=name]")`
 		drained = `String(document.querySelector("main").innerText.includes("Drained since"))`
 	)
-	node := b.script(`document.querySelector("select[name=node]").value`)
+	node := b.script(`document.querySelector("input[name=node]").value`)
 	for _, resume := range []bool{false, true} {
-		b.script(field + `.value = "line9"; ` + field + `.focus(); ""`)
+		b.script(field + `.value = "a/b"; ` + field + `.focus(); ""`)
 		if err := w.admin.Drain(t.Context(), fax.Drain{Node: node, Resume: resume}); err != nil {
 			t.Fatal(err)
 		}
 		w.awaitScript(b, drained, map[bool]string{false: "true", true: "false"}[resume])
-		if got := b.script(`String(document.activeElement.value)`); got != "line9" {
+		if got := b.script(`String(document.activeElement.value)`); got != "a/b" {
 			t.Errorf("the focused field holds %q", got)
 		}
 		if !resume {
 			b.script(field + `.form.requestSubmit(); ""`)
-			b.awaitText(`has no line "line9"`)
+			b.awaitText(`which names may not have`)
 			w.awaitScript(b, "document.readyState", "complete")
 		}
 	}

@@ -32,6 +32,8 @@ var exempt = map[string]string{
 
 	"it needs a SIP driver; see TestTrunkLessons in package node": `LearnTrunk`,
 
+	"the model closes no site; see TestSiteFromNamingToRemoval": `DropSite`,
+
 	"an archive is imported once; see TestModelImport": `ImportFax`,
 
 	"it needs an LDAP directory":          `PutExternalAccount CachePassword SetDirectoryNode UnlinkAccount`,

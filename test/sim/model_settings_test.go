@@ -69,7 +69,7 @@ func (o settingsOracle) at(version uint64) map[fax.SettingScope]string {
 	return o.versions[version]
 }
 
-// editSettings changes the secret for the cluster, a site or a node, and sometimes takes that back.
+// editSettings renames a site, changes the secret for the cluster, a site or a node, and sometimes takes that back.
 func (w *world) editSettings(s step) {
 	w.checkSettings()
 	u, h := w.office(s), pick(w.hosts, s.who)
@@ -77,8 +77,12 @@ func (w *world) editSettings(s step) {
 		return
 	}
 	scope := pick([]fax.SettingScope{{}, {Site: h.site}, {Node: h.name}}, s.how)
+	typed := scope
+	if name := w.renameSite(u, h, s); scope.Site != "" && s.where%2 == 0 {
+		typed.Site = name
+	}
 	value := fmt.Sprint("secret of step ", w.step)
-	change, err := u.ChangeSettings(w.within(), []fax.SettingEdit{{Name: "OIDC.SECRET", Site: scope.Site, Node: scope.Node, Value: value}})
+	change, err := u.ChangeSettings(w.within(), []fax.SettingEdit{{Name: "OIDC.SECRET", Site: typed.Site, Node: scope.Node, Value: value}})
 	w.must("change a setting", err)
 	w.tell("admin at %s: store a secret for %s", u.host.name, scope)
 	if w.settings.versions == nil {

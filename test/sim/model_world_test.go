@@ -53,6 +53,7 @@ var slowRaft = consensus.Timeouts{Heartbeat: 2 * time.Second, Election: 2 * time
 // A host is the machine of one node.
 type host struct {
 	name, site, dir string
+	spelling        string // replaces site in the node's file
 	addr            netip.Addr
 	node            *node.Node // nil while it is down
 	lines           []*line
@@ -157,7 +158,7 @@ func (w *world) options(h *host) cluster.Options {
 	if os.Getenv("FAXMESH_TEST_LOG") != "" {
 		log = slog.NewTextHandler(os.Stderr, nil)
 	}
-	return cluster.Options{Dir: h.dir, Name: h.name, Site: h.site, PeerListen: h.port(7487), PeerAdvertise: h.port(7487), ClientAddr: h.port(7488),
+	return cluster.Options{Dir: h.dir, Name: h.name, Site: cmp.Or(h.spelling, h.site), PeerListen: h.port(7487), PeerAdvertise: h.port(7487), ClientAddr: h.port(7488),
 		Network: w.net.Host(h.addr), Storage: cluster.Storage{Plain: true, OwnSite: h.ownSite}, Timeouts: slowRaft, Logger: slog.New(log)}
 }
 

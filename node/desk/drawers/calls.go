@@ -40,7 +40,14 @@ func (d Drawers) Trunks(context.Context) ([]trunkstate.Trunk, error) {
 	if _, err := d.Who(fax.MayAdminister); err != nil || d.cfg.Trunks == nil {
 		return nil, err
 	}
-	return d.cfg.Trunks()
+	trunks, err := d.cfg.Trunks()
+	for i, t := range trunks {
+		trunks[i].Scope.Site = d.Ledger.SiteName(t.Scope.Site)
+		for j, s := range t.Servers {
+			t.Servers[j].Site = d.Ledger.SiteName(s.Site)
+		}
+	}
+	return trunks, err
 }
 
 func hidden(a fax.Account, c *calls.Call) bool { return c.Fax != "" && !a.Rights.Has(fax.MaySeeAll) }

@@ -22,6 +22,7 @@ type Config struct {
 	// secret. If it is nil, destinations cannot be added.
 	Prepare  func(kind, address string) (secret string, err error)
 	Drainer  Drainer        // nil: lines cannot be drained
+	Sites    SiteManager    // nil: nodes cannot be surveyed or removed
 	Settings SettingsStore  // nil: no node settings, and no history of changes
 	Tester   SettingsTester // nil: settings cannot be tested
 	// Folders returns the names of the delivery folders of each node that responds. If it is nil,

@@ -85,7 +85,7 @@ func (r Rules) nodesIn(scope fax.SettingScope) (names []string, err error) {
 	nodes, err := r.Ledger.Nodes()
 	for _, n := range nodes {
 		switch {
-		case scope.Site != "" && fax.Fold(scope.Site) != fax.Fold(n.Site), scope.Node != "" && fax.Fold(scope.Node) != fax.Fold(n.Name):
+		case scope.Site != "" && r.Ledger.SiteName(scope.Site) != r.Ledger.SiteName(n.Site), scope.Node != "" && fax.Fold(scope.Node) != fax.Fold(n.Name):
 		case n.Name == r.Node:
 			names = slices.Insert(names, 0, n.Name)
 		default:

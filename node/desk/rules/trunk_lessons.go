@@ -14,5 +14,8 @@ func (r Rules) TrunkLessons(context.Context) ([]fax.TrunkLesson, error) {
 		return nil, err
 	}
 	all, err := r.Ledger.TrunkLessons()
+	for i, l := range all {
+		all[i].Site = r.Ledger.SiteName(l.Site)
+	}
 	return slices.DeleteFunc(all, func(l fax.TrunkLesson) bool { return !l.InForce(access.Now()) || l.Message().Code == "" }), err
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/faxmesh/faxmesh/clientlib/calls"
 	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/node/internal/sitestate"
 	"github.com/faxmesh/faxmesh/node/internal/trunkstate"
 )
 
@@ -123,6 +124,13 @@ func (Unsupported) TestSettings(ctx, fax.SettingsTest) (fax.SettingsTestResult, 
 func (Unsupported) TestAndChangeSettings(ctx, fax.SettingsTest, fax.SettingScope, []fax.SettingEdit) (fax.SettingsTestResult, fax.SettingsChange, error) {
 	return *new(fax.SettingsTestResult), *new(fax.SettingsChange), errMissing
 }
+func (Unsupported) Sites(ctx) (fax.Sites, error) { return *new(fax.Sites), errMissing }
+func (Unsupported) SurveySites(ctx) ([]sitestate.Site, error) {
+	return *new([]sitestate.Site), errMissing
+}
+func (Unsupported) RenameSite(ctx, string, string) error           { return errMissing }
+func (Unsupported) RemoveSite(ctx, string) error                   { return errMissing }
+func (Unsupported) RemoveNode(ctx, string, bool) error             { return errMissing }
 func (Unsupported) MovePlanRule(ctx, string, int) error            { return errMissing }
 func (Unsupported) Station(ctx, string, bool) ([]string, error)    { return *new([]string), errMissing }
 func (Unsupported) SetDestinationHeader(ctx, string, string) error { return errMissing }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/faxmesh/faxmesh/clientlib/calls"
 	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/node/internal/sitestate"
 	"github.com/faxmesh/faxmesh/node/internal/trunkstate"
 )
 
@@ -115,6 +116,11 @@ type Visit interface {
 	Recording(ctx context.Context, callID string) (fax.Document, io.ReadCloser, error)
 	TestSettings(ctx context.Context, t fax.SettingsTest) (fax.SettingsTestResult, error)
 	TestAndChangeSettings(ctx context.Context, t fax.SettingsTest, scope fax.SettingScope, edits []fax.SettingEdit) (fax.SettingsTestResult, fax.SettingsChange, error)
+	Sites(ctx context.Context) (fax.Sites, error)
+	SurveySites(ctx context.Context) ([]sitestate.Site, error)
+	RenameSite(ctx context.Context, site, name string) error
+	RemoveSite(ctx context.Context, name string) error
+	RemoveNode(ctx context.Context, node string, force bool) error
 	MovePlanRule(ctx context.Context, name string, place int) error
 	Station(ctx context.Context, number string, forget bool) ([]string, error)
 	SetDestinationHeader(ctx context.Context, name, header string) error

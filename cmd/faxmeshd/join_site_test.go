@@ -1,0 +1,25 @@
+package main
+
+import (
+	"bytes"
+	"strings"
+	"testing"
+
+	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/cmd/terminal"
+)
+
+func TestChooseSite(t *testing.T) {
+	sites := fax.Sites{{ID: "Bonn", Name: "Bonn"}, {ID: "Koeln", Name: "Köln", Former: []string{"Koeln"}}}
+	for answers, want := range map[string]string{"2\n": "Köln", "\n3\n0\n1\n": "Bonn", "koeln\n": "koeln", "a/b\nUlm\n": "Ulm"} {
+		var prompts bytes.Buffer
+		s := setup{name: "south", sites: sites}
+		err := s.complete(&app{terminal.Terminal{In: strings.NewReader(answers), Err: &prompts}}, true)
+		if err != nil || s.site != want || !strings.Contains(prompts.String(), "2  Köln") {
+			t.Errorf("%q chose %q, %v\n%s", answers, s.site, err, &prompts)
+		}
+		if notice := newSiteNotice(sites, s.site); strings.Contains(notice, "Bonn, Köln") != (want == "Ulm") {
+			t.Errorf("the notice for %s is %q", want, notice)
+		}
+	}
+}

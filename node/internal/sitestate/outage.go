@@ -1,0 +1,108 @@
+package sitestate
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/node/dialplan"
+	"github.com/faxmesh/faxmesh/node/internal/trunkstate"
+)
+
+// Outage is the effect of separating a site from the others, while the servers and lines that are
+// down stay down. It assumes that each side still reaches its carrier, PBX and mail server.
+type Outage struct {
+	Total  bool // no other site has a live server
+	Others Side // whether the site is lost or cut off
+	Inside Side // if it is cut off
+
+	// If it is lost:
+	Numbers   []string // are no longer answered; a line without a number is given as NODE/LINE
+	Documents int      // may have no copy elsewhere
+}
+
+// Side lists the services that stop on one side of a partition.
+type Side struct {
+	NoQuorum   bool
+	NoMail     bool     // only the other side can send mail
+	CannotSend []string // servers whose faxes find no line
+	Rules      []string // dial plan rules whose faxes wait for lines that this side lacks
+}
+
+// Outage predicts the effect of losing a site, or the connection to it.
+func (c Cluster) Outage(site fax.Site) Outage {
+	inside := filter(c.Servers, func(s Server) bool { return s.Alive && site.HasName(s.Node.Site) })
+	others := filter(c.Servers, func(s Server) bool { return s.Alive && !site.HasName(s.Node.Site) })
+	o := Outage{Total: len(others) == 0, Others: c.side(others, inside), Inside: c.side(inside, others)}
+	for _, s := range inside {
+		o.Documents += s.Owed
+	}
+	remaining := c.lines(others)
+	for _, l := range c.lines(inside) {
+		replaces := func(other line) bool {
+			return l.trunk != "" && other.trunk == l.trunk || strings.HasPrefix(l.Number, "+") && other.Number == l.Number
+		}
+		if number := cmp.Or(l.Number, l.Node+"/"+l.Name); !slices.ContainsFunc(remaining, replaces) && !slices.Contains(o.Numbers, number) {
+			o.Numbers = append(o.Numbers, number)
+		}
+	}
+	return o
+}
+
+// side predicts the state of the servers here without those beyond.
+func (c Cluster) side(here, beyond []Server) (side Side) {
+	votes := func(s Server) bool { return s.Voter }
+	mails := func(s Server) bool { return s.SendsMail }
+	dials := func(l line) bool { return l.State != "answer-only" }
+	side.NoQuorum = 2*len(filter(here, votes)) <= len(filter(c.Servers, votes))
+	side.NoMail = slices.ContainsFunc(beyond, mails) && !slices.ContainsFunc(here, mails)
+	near := c.lines(here)
+	for _, s := range here {
+		usable := func(l line) bool { return dials(l) && (!side.NoQuorum || l.Node == s.Node.Name) } // an island has only its own lines
+		if !slices.ContainsFunc(near, usable) {
+			side.CannotSend = append(side.CannotSend, s.Node.Name)
+		}
+	}
+	if side.NoQuorum { // an island does not wait for the lines that a rule names
+		return side
+	}
+	var nodes []fax.Node
+	for _, s := range c.Servers {
+		nodes = append(nodes, s.Node)
+	}
+	for _, r := range dialplan.New(dialplan.Source{Rules: c.Plan, Nodes: nodes}).Rules() {
+		named := func(l line) bool { return dials(l) && r.Places.Has(l.Node, l.Name, l.Site) }
+		if r.NamesLines() && !r.Gone && r.Down == fax.Stay && !slices.ContainsFunc(near, named) {
+			side.Rules = append(side.Rules, r.Name)
+		}
+	}
+	return side
+}
+
+// line is a line with the name of its trunk, if it has one.
+type line struct {
+	fax.LineState
+	trunk string
+}
+
+// lines returns the lines of servers that work, or would work after taking over their trunk.
+func (c Cluster) lines(servers []Server) (lines []line) {
+	for _, s := range servers {
+		for _, state := range s.Lines {
+			l := line{LineState: state}
+			l.Site = s.Node.Site
+			for _, t := range c.Trunks {
+				if i := slices.IndexFunc(t.Servers, func(at trunkstate.Server) bool { return at.Node == l.Node && at.Line == l.Name }); i >= 0 {
+					if l.trunk = t.Name; t.Servers[i].State == trunkstate.Standby {
+						l.State = "free"
+					}
+				}
+			}
+			if l.State != "down" {
+				lines = append(lines, l)
+			}
+		}
+	}
+	return lines
+}

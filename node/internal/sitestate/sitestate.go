@@ -1,0 +1,52 @@
+// Package sitestate describes the cluster's sites, and predicts the effect of losing one.
+package sitestate
+
+import (
+	"slices"
+	"time"
+
+	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/node/internal/trunkstate"
+)
+
+// Cluster is one node's view of the cluster. It refers to sites by ID.
+type Cluster struct {
+	Sites   fax.Sites
+	Servers []Server
+	Trunks  []trunkstate.Trunk
+	Plan    []fax.PlanRule
+}
+
+// Server is the state of a member.
+type Server struct {
+	fax.NodeStatus
+	RoundTrip time.Duration // to the nearest other site
+	Rate      int64         // estimated upstream in bytes per second; 0 if the link is not measured
+
+	Responded bool // the following fields are valid
+	Version   string
+	Owed      int // documents that it has yet to copy elsewhere
+	SendsMail bool
+}
+
+// Site is the state of a site.
+type Site struct {
+	Name    string // "" for the servers without a site
+	Servers []Server
+	Outage  Outage
+}
+
+// List returns the sites, followed by the servers without one, if any.
+func (c Cluster) List() (list []Site) {
+	for _, site := range append(slices.Clone(c.Sites), fax.Site{}) {
+		servers := filter(c.Servers, func(s Server) bool { return site.HasName(s.Node.Site) })
+		if site.ID != "" || len(servers) > 0 {
+			list = append(list, Site{site.Name, servers, c.Outage(site)})
+		}
+	}
+	return list
+}
+
+func filter(servers []Server, keep func(Server) bool) []Server {
+	return slices.DeleteFunc(slices.Clone(servers), func(s Server) bool { return !keep(s) })
+}

@@ -48,7 +48,7 @@ func (p *parts) addHeader(line string, j *fax.Job, at time.Time, pages modem.Pag
 		return pagesWithHeader{pages, header.New(nil, header.Line{AnswerCode: j.AnswerCode, CodeOnly: true})}
 	}
 	return pagesWithHeader{pages, header.New(h.Fonts, header.Line{
-		At: at.In(h.Zone), Name: h.Name, Number: cmp.Or(j.CallerID, p.table.Load().numbers[line]), To: j.Number, Language: h.Language, AnswerCode: j.AnswerCode,
+		At: at.In(h.Zone), Name: h.Name, Number: cmp.Or(p.callerID(line, j), p.table.Load().numbers[line]), To: j.Number, Language: h.Language, AnswerCode: j.AnswerCode,
 	})}
 }
 

@@ -33,6 +33,9 @@ func (p *parts) setLines(lines, channels []Line) {
 			t.blocks[l.Name], t.international[l.Name] = l.Trunk.Info().Blocks, l.Trunk.Info().International
 		}
 	}
+	for _, l := range lines {
+		p.shareNumbers(l)
+	}
 	p.table.Store(t)
 }
 

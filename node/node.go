@@ -351,7 +351,7 @@ func (n *Node) mayAnswer() error {
 func (n *Node) openDispatch(cfg Config, p *parts) (err error) {
 	n.dispatch, err = dispatch.Open(dispatch.Config{
 		Node: n.cluster.Name(), Cluster: p, Journal: n.cluster.Journal(), Changed: n.cluster.StateChanged, MayDial: n.cluster.MayDial,
-		Dial: lineWatch{n, p}.dial, Standing: lineWatch{n, p}.standing, Drained: n.lines.Drained, Alive: p.alive, Trunks: p.sharedTrunks, Number: p.dialString, Head: p.addHeader, Document: p.document, Policy: cfg.Retry, Log: n.log,
+		Dial: lineWatch{n, p}.dial, Standing: lineWatch{n, p}.standing, Drained: n.lines.Drained, Alive: p.alive, Trunks: p.sharedTrunks, Number: p.dialString, Head: p.addHeader, CallerID: p.callerID, Document: p.document, Policy: cfg.Retry, Log: n.log,
 		Redials: p.redials, Again: p.resendIfUnsure, PageSends: p.pageSends, Together: p.mayBatch, KeepTranscript: n.lines.KeepTranscript, Inside: p.internal, Prove: p.recordProof, Proofs: p.proofs, Clock: p.clock,
 		Memory: stationStore{p}, Stations: filepath.Join(cfg.Cluster.Dir, "stations.json"),
 	})
@@ -389,7 +389,7 @@ func (n *Node) openDesk(cfg Config, p *parts) (err error) {
 		Blobs: blobs{n.cluster.Blobs().Replica}, Texts: texts, AddAlarms: n.unstored.addTo, Settings: n.settings, Drawer: n.drawer, Notifier: n.notifier, Tasks: n.tasks, Log: n.log,
 		Certificate: n.cluster.Certificate, Seal: n.cluster.Blobs().AtRest, Admit: n.cluster.Blobs().Admit, Numbers: localNumbers{p}, NumbersOf: p.numbersOf, Roaming: n.cluster.Roaming(),
 		Sites: siteManager{n, p},
-		Waits: n.explainWaits(p), Abandon: n.dispatch.Abandon, LeaderAhead: n.cluster.LeaderAhead, LineNumbers: p.lineNumbers, Plan: p, OwnNumbers: p.ownNumbers, Prepare: delivery.Prepare, Receipt: newReceipts(cfg, p).write, Dialogues: n.callLog, Calls: n.listCalls, Trunks: n.listTrunks, Recorders: n.recorders(), Headed: p.openWithHeader, Shipped: clientSettingsReader(cmp.Or(cfg.ShippedDir, cfg.Cluster.Dir), n.log),
+		Waits: n.explainWaits(p), Abandon: n.dispatch.Abandon, LeaderAhead: n.cluster.LeaderAhead, LineNumbers: p.lineNumbers, HasOwner: p.hasOwner, Plan: p, OwnNumbers: p.ownNumbers, Prepare: delivery.Prepare, Receipt: newReceipts(cfg, p).write, Dialogues: n.callLog, Calls: n.listCalls, Trunks: n.listTrunks, Recorders: n.recorders(), Headed: p.openWithHeader, Shipped: clientSettingsReader(cmp.Or(cfg.ShippedDir, cfg.Cluster.Dir), n.log),
 		MakesFax: n.makesFax, Folders: n.shareFolderNames(cfg.OutFolders), Reached: n.openExtraAddrs(), Probe: p.Probe, Directory: n.openSignOn(), Used: n.openPrefetch(cfg), Seating: cfg.Seating, UploadPeers: uploads.Peers{Names: n.otherLiveNodes, Call: n.cluster.Call},
 	})
 	if err != nil {

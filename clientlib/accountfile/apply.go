@@ -46,6 +46,9 @@ func Load(ctx context.Context, a Admin, checkPassword func(account, password str
 	if s.Rules, err = a.PasswordRules(ctx); err != nil {
 		return s, err
 	}
+	if s.Numbers, err = loadNumbers(ctx, a, s.Departments); err != nil {
+		return s, err
+	}
 	s.Mail, err = a.MailAccounts(ctx)
 	return s, err
 }
@@ -96,5 +99,8 @@ func (c Change) apply(ctx context.Context, a Admin) (err error) {
 	if err == nil && c.Mail != "" {
 		err = a.PutMailAccount(ctx, c.mail)
 	}
-	return err
+	if err != nil {
+		return err
+	}
+	return c.giveNumbers(ctx, a)
 }

@@ -15,6 +15,7 @@ type State struct {
 	Groups      []fax.Group
 	Departments []fax.Department
 	Mail        []fax.MailAccount
+	Numbers     []fax.NumberOwner
 	Rules       fax.PasswordRules
 	Importer    string // the account that runs the import
 	// CheckPassword returns the error with which the server would refuse a new password.
@@ -38,6 +39,7 @@ type Change struct {
 	Departments []string `json:"departments,omitempty"`
 	Mail        string   `json:"mail,omitempty"`
 	FullName    string   `json:"full_name,omitempty"`
+	Numbers     []string `json:"numbers,omitempty"` // fax numbers to add
 	// Generated is the initial password of a new account for which the file has none.
 	Generated string `json:"-"`
 
@@ -85,6 +87,7 @@ func newPlanner(s State) planner {
 func MakePlan(f *File, s State, seed string) Plan {
 	plan := Plan{Changes: []Change{}, Problems: append([]string{}, f.problems...)}
 	known, places := newPlanner(s), map[string]string{}
+	numbers := newNumberList(s.Numbers)
 	for _, r := range f.rows {
 		c, err := known.change(r)
 		key := fax.Fold(c.Account)
@@ -92,6 +95,9 @@ func MakePlan(f *File, s State, seed string) Plan {
 			err = fmt.Errorf("the account %.80q is also in %s", c.Account, first)
 		} else if !twice {
 			places[key] = r.place
+		}
+		if err == nil {
+			c.Numbers, err = numbers.claim(r.cells[faxNumber], c.Account)
 		}
 		if c.New && seed != "" && err == nil {
 			if c.password = r.cells[password]; c.password == "" {
@@ -106,7 +112,7 @@ func MakePlan(f *File, s State, seed string) Plan {
 		switch {
 		case err != nil:
 			plan.Problems = append(plan.Problems, fmt.Sprintf("%s: %v", r.place, err))
-		case c.New || c.Rights != "" || c.Mail != "" || c.FullName != "" || len(c.Groups)+len(c.Departments) > 0:
+		case c.New || c.Rights != "" || c.Mail != "" || c.FullName != "" || len(c.Groups)+len(c.Departments)+len(c.Numbers) > 0:
 			plan.Changes = append(plan.Changes, c)
 		default:
 			plan.Unchanged++
@@ -126,7 +132,7 @@ func (p planner) change(r row) (c Change, err error) {
 	}
 	key := fax.Fold(c.Account)
 	old, exists := p.accounts[key]
-	onlyJoins := r.cells[groups]+r.cells[departments] != "" && r.cells[password]+r.cells[rights] == "" &&
+	onlyJoins := r.cells[groups]+r.cells[departments]+r.cells[faxNumber] != "" && r.cells[password]+r.cells[rights] == "" &&
 		(r.cells[mail] == "" || strings.EqualFold(r.cells[mail], p.mail[key].Address))
 	if old.Visitor || old.External != nil && !onlyJoins {
 		return c, fmt.Errorf("the account %.80q belongs to a visitor or an identity provider; remove the row", c.Account)

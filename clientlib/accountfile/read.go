@@ -39,6 +39,7 @@ const (
 	groups      field = "groups"
 	departments field = "departments"
 	mail        field = "mail"
+	faxNumber   field = "fax"
 	enabled     field = "enabled"
 
 	fullName   field = "full name"
@@ -56,6 +57,7 @@ var headings = map[field]string{
 	groups:      "group groups gruppe gruppen groupe groupes grupo grupos グループ",
 	departments: "department departments abteilung abteilungen departement departements departamento departamentos 部署",
 	mail:        "mail email mailaddress emailaddress emailadresse courriel correo メール メールアドレス",
+	faxNumber:   "fax faxnumber faxnumbers faxno facsimiletelephonenumber telefax faxnummer faxnr telecopie numerodefax fax番号 ファクス番号",
 	enabled:     "enabled",
 	fullName:    "fullname displayname anzeigename vollstandigername nomcomplet nombrecompleto 氏名 表示名",
 	anyName:     "name nom nombre 名前",

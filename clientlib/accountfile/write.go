@@ -17,10 +17,20 @@ func (s State) WriteCSV(w io.Writer) error {
 		departments[pair[1]] = append(departments[pair[1]], pair[0])
 	}
 	rows := [][]string{{"Account", "Name", "Rights", "Groups", "Departments", "Mail", "Enabled"}}
+	numbers := map[string][]string{}
+	for _, o := range s.Numbers {
+		if o.Owned || o.Rule != "" {
+			numbers[o.Account] = append(numbers[o.Account], o.Number)
+		}
+	}
+	if len(numbers) > 0 {
+		rows[0] = append(rows[0], "Fax")
+	}
 	for _, a := range s.Accounts {
 		if key := fax.Fold(a.Name); !a.Visitor && a.External == nil {
 			slices.Sort(departments[key])
-			rows = append(rows, []string{a.Name, a.FullName, a.Own.String(), strings.Join(a.Groups, "; "), strings.Join(departments[key], "; "), known.mail[key].Address, strconv.FormatBool(!a.Blocked)})
+			row := []string{a.Name, a.FullName, a.Own.String(), strings.Join(a.Groups, "; "), strings.Join(departments[key], "; "), known.mail[key].Address, strconv.FormatBool(!a.Blocked), strings.Join(numbers[a.Name], "; ")}
+			rows = append(rows, row[:len(rows[0])])
 		}
 	}
 	return table.WriteRows(w, slices.Values(rows))

@@ -216,6 +216,7 @@ func Apply(ctx context.Context, c Cluster, changes []fax.ConfigurationChange) (d
 	}
 	done, changes = len(changes)-len(rest), rest
 	// A policy rule may be valid only after a later one, as with the two ends of a port range.
+	// A number that moves between a person and a department is free only after its removal.
 	for len(changes) > 0 {
 		var postponed []fax.ConfigurationChange
 		var refusal error
@@ -223,7 +224,8 @@ func Apply(ctx context.Context, c Cluster, changes []fax.ConfigurationChange) (d
 			switch err := applyOne(ctx, c, change, moving); {
 			case err == nil:
 				done++
-			case change.Section == "policy" && fax.KindOf(err) == fax.Invalid:
+			case change.Section == "policy" && fax.KindOf(err) == fax.Invalid,
+				(change.Section == "routes" || change.Section == "departments" && change.Takes == "") && fax.KindOf(err) == fax.Conflict:
 				postponed, refusal = append(postponed, change), cmp.Or(refusal, explain(change, err))
 			default:
 				return done, explain(change, err)

@@ -141,13 +141,20 @@ var sections = []*section{
 	define(section{name: "routes", required: []string{"number", "accounts"}}, kind[fax.Route]{
 		id:   func(r fax.Route, n Names) string { return qualified(n.Called(r.Number), " from ", n.Called(r.Caller)) },
 		list: Cluster.Routes,
-		put: func(ctx context.Context, c Cluster, _ *fax.Route, r fax.Route, _ int) error {
+		put: func(ctx context.Context, c Cluster, old *fax.Route, r fax.Route, _ int) error {
 			if len(r.Accounts) == 0 { // would remove the route
 				return fax.Errorf(fax.Invalid, "a route needs an account")
 			}
+			if r.Owned && old != nil { // only a plain route replaces another owner's
+				if err := c.PutRoute(ctx, fax.Route{Number: r.Number, Caller: r.Caller, Accounts: r.Accounts}); err != nil {
+					return err
+				}
+			}
 			return c.PutRoute(ctx, r)
 		},
-		drop: func(ctx context.Context, c Cluster, r fax.Route) error { r.Accounts = nil; return c.PutRoute(ctx, r) },
+		drop: func(ctx context.Context, c Cluster, r fax.Route) error {
+			return c.PutRoute(ctx, fax.Route{Number: r.Number, Caller: r.Caller})
+		},
 	}),
 	define(section{name: "dial_plan", required: []string{"name", "numbers"}, omit: []string{"place", "dial_rule", "gone"}, move: Cluster.MovePlanRule}, kind[fax.PlanRule]{
 		defaults: fax.PlanRule{Down: 5, Closed: 5, Busy: fax.Stay},

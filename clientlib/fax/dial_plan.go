@@ -171,4 +171,7 @@ type Route struct {
 	Number   string   `msgpack:"n" json:"number"`                     // the called number; "" for the default route
 	Caller   string   `msgpack:"c,omitempty" json:"caller,omitempty"` // caller ID as the line reports it; "" matches any caller
 	Accounts []string `msgpack:"a" json:"accounts"`                   // the accounts to which the faxes are assigned
+	// Owned makes the number the fax number of the only account: it is also the account's caller ID,
+	// is reached without a call, and is exempt from a rule that assigns its block.
+	Owned bool `msgpack:"o,omitempty" json:"owned,omitempty" needs:"owned numbers"`
 }

@@ -178,6 +178,10 @@ func neededFor(c Command) int {
 		need(Revision3, !c.Node.Location.IsZero())
 	case AddAccount:
 		need(Revision5, c.Account.FullName != "")
+	case PutRoute:
+		need(Revision6, c.Route.Owned)
+	case PutDepartment:
+		need(Revision6, c.Own)
 	case PutDraft:
 		need(Revision5, c.Draft.Original+c.Draft.Signature != "" || c.Draft.Handover != nil)
 	case PutCoverPage:

@@ -16,6 +16,7 @@ type (
 		Name string             `msgpack:"n"`
 		New  bool               `msgpack:"w,omitempty"`
 		Edit fax.DepartmentEdit `msgpack:"e"`
+		Own  bool               `msgpack:"o,omitempty"` // Edit.Numbers get the effects of fax.Route.Owned
 		By   string             `msgpack:"b"`
 		Node string             `msgpack:"d"`
 		At   fax.Millis         `msgpack:"t"`
@@ -40,6 +41,7 @@ type departmentRecord struct {
 	Department fax.Department     `msgpack:"d"`
 	Born       uint64             `msgpack:"b"` // creation index
 	People     []departmentMember `msgpack:"p"`
+	Owned      []string           `msgpack:"o,omitempty"` // the numbers that were added with PutDepartment.Own
 }
 
 type departmentMember struct {
@@ -112,7 +114,7 @@ func (c PutDepartment) apply(d *draft) (*fax.Job, error) {
 		}
 	}
 	after := r.describe()
-	if !c.New && before == after {
+	if changed := r.editOwned(c); !changed && !c.New && before == after {
 		return nil, nil
 	}
 	d.store(inDepartments, fax.Fold(c.Name), *r)

@@ -151,7 +151,7 @@ func (c PutRoute) apply(d *draft) (*fax.Job, error) {
 		d.delete(inRoutes, routeKey(route))
 	case old == nil && d.size(inRoutes, "") >= MaxRules:
 		return nil, fax.Errorf(fax.Busy, "the limit of %d routes is reached; remove some", MaxRules)
-	case old != nil && slices.Equal(old.Accounts, accounts):
+	case old != nil && slices.Equal(old.Accounts, accounts) && old.Owned == route.Owned:
 		return nil, nil
 	default:
 		d.store(inRoutes, routeKey(route), route)

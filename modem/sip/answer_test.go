@@ -15,6 +15,8 @@ import (
 
 func TestDescribe(t *testing.T) {
 	own := func(number string) bool { return strings.HasPrefix(number, "+4930") }
+	is := func(want string) func(string) bool { return func(number string) bool { return number == want } }
+	pbx := Config{User: "620", OwnNumber: own, MainNumber: is("+49300"), Listed: is("0897")}
 	for name, test := range map[string]struct {
 		cfg          Config
 		uri, headers string
@@ -27,6 +29,12 @@ func TestDescribe(t *testing.T) {
 			modem.Ring{Caller: "1", Called: "+493017"}},
 		"forwarded": {Config{User: "+49300", OwnNumber: own}, "sip:+49300@x", "From: <sip:1@x>|To: <sip:+4940@x>",
 			modem.Ring{Caller: "1", Called: "+49300"}},
+		"a call to the account":   {pbx, "sip:620@x", "From: <sip:1@x>|To: <sip:620@x>", modem.Ring{Caller: "1"}},
+		"an account with a rule":  {Config{User: "620", MainNumber: is("+49300"), Listed: is("620")}, "sip:620@x", "From: <sip:1@x>", modem.Ring{Caller: "1", Called: "620"}},
+		"an owner's number in To": {pbx, "sip:+49300@x", "From: <sip:1@x>|To: <sip:0897@x>", modem.Ring{Caller: "1", Called: "0897"}},
+		"own number in Diversion": {pbx, "sip:620@x", "From: <sip:1@x>|To: <sip:+49300@x>|Diversion: <sip:+49307@x>", modem.Ring{Caller: "1", Called: "+49307"}},
+		"diverted to a colleague": {pbx, "sip:0897@x", "From: <sip:1@x>|Diversion: <sip:+49307@x>", modem.Ring{Caller: "1", Called: "0897"}},
+		"diverted by a stranger":  {pbx, "sip:620@x", "From: <sip:1@x>|Diversion: <sip:+4940@x>", modem.Ring{Caller: "1"}},
 		"own number first": {Config{OwnNumber: own}, "sip:5@x", "From: <sip:1@x>|To: <sip:+49302@x>|P-Called-Party-ID: <sip:6@x>",
 			modem.Ring{Caller: "1", Called: "+49302"}},
 		"configured header": {Config{CalledHeader: To}, "sip:5@x", "From: <sip:1@x>|To: <sip:6@x>", modem.Ring{Caller: "1", Called: "6"}},

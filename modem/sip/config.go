@@ -127,6 +127,11 @@ type Config struct {
 	CalledHeader Header
 	// OwnNumber reports whether a number belongs to the trunk. It may be nil.
 	OwnNumber func(number string) bool
+	// MainNumber reports whether a number is the trunk's main number. If it is not nil, a call to
+	// User has no called number, unless OwnNumber or Listed accepts User.
+	MainNumber func(number string) bool
+	// Listed reports whether the faxes to a number have a recipient. It may be nil.
+	Listed func(number string) bool
 
 	// Mode is the Mode of calls for which CallOptions select none.
 	Mode Mode

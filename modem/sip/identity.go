@@ -150,19 +150,32 @@ func numbersAt(invite *sipgo.Request, place Header) (numbers []string) {
 	return numbers[:min(len(numbers), maxAddresses)]
 }
 
-// calledNumber returns the number that an INVITE is for, or "". It prefers a number known to belong
-// to the trunk, then any other number, and last the SIP user name. A configured header overrides
-// the standard places; if it holds no number, only a number of the trunk is taken from them.
+// calledNumber returns the number that an INVITE is for, or "". It prefers a known number other than
+// the main one, also in Diversion; then the main number, any other number, and last the SIP user name.
+// A configured header overrides the standard places; if it holds no number, only a known number is
+// taken from them.
 func (c *Config) calledNumber(invite *sipgo.Request) string {
-	own := func(n string) bool { return c.OwnNumber != nil && c.OwnNumber(n) }
+	is := func(test func(string) bool, n string) bool { return test != nil && test(n) }
+	own := func(n string) bool { return is(c.OwnNumber, n) }
 	numbers := numbersAt(invite, c.CalledHeader)
 	named := len(numbers) > 0
 	if !named {
 		numbers = slices.Concat(numbersAt(invite, CalledParty), numbersAt(invite, RequestURI), numbersAt(invite, To))
 	}
-	// The user name may be the trunk's main number, with the extension in a later header.
+	candidates := numbers
+	if c.CalledHeader == "" {
+		candidates = slices.Concat(numbers, numbersAt(invite, "Diversion"))
+	}
+	for _, n := range candidates {
+		if n != c.User && !is(c.MainNumber, n) && (own(n) || is(c.Listed, n)) {
+			return n
+		}
+	}
 	if slices.Contains(numbers, c.User) {
-		numbers = append(slices.DeleteFunc(numbers, func(n string) bool { return n == c.User }), c.User)
+		numbers = slices.DeleteFunc(numbers, func(n string) bool { return n == c.User })
+		if c.MainNumber == nil || own(c.User) || is(c.Listed, c.User) {
+			numbers = append(numbers, c.User)
+		}
 	}
 	if i := slices.IndexFunc(numbers, own); i >= 0 {
 		return numbers[i]

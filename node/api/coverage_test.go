@@ -13,9 +13,13 @@ import (
 // withoutOperation lists the session methods that the API deliberately does not call, with the
 // reason or the method that it calls instead.
 var withoutOperation = map[string]string{
-	"OwnNumbers": "a checklist for an administrator who moves numbers",
-	"RemoveTOTP": "no API token may remove a second factor",
-	"Login":      "a token needs no session", "StartDeviceSignOn": "likewise", "Logout": "likewise", "Renew": "likewise",
+	"NumberOwners":  "programs use routes and departments",
+	"FreeNumbers":   "programs use routes and departments",
+	"GiveNumber":    "programs use routes and departments",
+	"ReleaseNumber": "programs use routes and departments",
+	"OwnNumbers":    "a checklist for an administrator who moves numbers",
+	"RemoveTOTP":    "no API token may remove a second factor",
+	"Login":         "a token needs no session", "StartDeviceSignOn": "likewise", "Logout": "likewise", "Renew": "likewise",
 	"Active": "connection state", "Stay": "connection state", "Close": "connection state", "Ack": "events are read by cursor",
 	"Probe": "tests a client's notification port", "Shipped": "settings of the command-line client", "Changes": "fills that client's cache",
 	"SetPassword": "tokens may not create credentials", "ResetPassword": "likewise", "NewAPIToken": "likewise", "AddAccountWithTemporaryPassword": "likewise",

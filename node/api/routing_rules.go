@@ -33,7 +33,7 @@ var routingOperations = []operation{
 	{Method: http.MethodGet, Path: "/routing/rules", ID: "listRoutingRules", Says: "List the rules for received faxes in order.", Answer: Page[fax.RoutingRule]{}, handle: fullList(func(c *call) ([]fax.RoutingRule, error) {
 		return c.visit.RoutingRules(c.Context())
 	})},
-	{Method: http.MethodPut, Path: "/routing/rules/{name}", ID: "putRoutingRule", Says: "Create or replace a rule for received faxes. \"place\" is its position, from 1; with 0, a new rule goes last and an existing rule does not move.", Body: fax.RoutingRule{}, handle: withBody(func(c *call, r fax.RoutingRule) error {
+	{Method: http.MethodPut, Path: "/routing/rules/{name}", ID: "putRoutingRule", Says: "Create or replace a rule for received faxes. \"place\" is its position, from 1; with 0, an existing rule does not move and a new rule goes last, or, if it has no condition and continues, before the rules that end the search.", Body: fax.RoutingRule{}, handle: withBody(func(c *call, r fax.RoutingRule) error {
 		r.Name = c.PathValue("name")
 		return c.visit.PutRoutingRule(c.Context(), r)
 	})},

@@ -8,7 +8,8 @@ import (
 
 // Recipients lists the accounts that receive the faxes of a route.
 type Recipients struct {
-	Accounts []string `json:"accounts"` // login names
+	Accounts []string `json:"accounts"`        // login names
+	Owned    bool     `json:"owned,omitempty"` // the number becomes the fax number of the only account
 }
 
 // PolicyChange lists the policy rules to store or remove.
@@ -50,10 +51,10 @@ var ruleOperations = []operation{
 		if len(q.Accounts) == 0 {
 			return fax.Errorf(fax.Invalid, "\"accounts\" is empty: give at least one account, or delete the route")
 		}
-		return c.visit.PutRoute(c.Context(), c.route(q.Accounts))
+		return c.visit.PutRoute(c.Context(), c.route(q))
 	})},
 	{Method: http.MethodDelete, Path: "/routes/{number}", ID: "deleteRoute", Says: "Delete a route.", Query: []parameter{callerParam}, handle: noContent(func(c *call) error {
-		return c.visit.PutRoute(c.Context(), c.route(nil))
+		return c.visit.PutRoute(c.Context(), c.route(Recipients{}))
 	})},
 	{Method: http.MethodGet, Path: "/settings", ID: "listSettings", Says: "List the cluster-wide settings.", Answer: Page[fax.ClusterSetting]{}, handle: fullList(func(c *call) ([]fax.ClusterSetting, error) {
 		return c.visit.ClusterSettings(c.Context())
@@ -89,11 +90,11 @@ var ruleOperations = []operation{
 	})},
 }
 
-// route builds a routing rule that assigns faxes for the URL's number to accounts.
-func (c *call) route(accounts []string) fax.Route {
+// route builds a routing rule that assigns faxes for the URL's number.
+func (c *call) route(to Recipients) fax.Route {
 	number := c.PathValue("number")
 	if number == "*" {
 		number = ""
 	}
-	return fax.Route{Number: number, Caller: c.query("caller"), Accounts: accounts}
+	return fax.Route{Number: number, Caller: c.query("caller"), Accounts: to.Accounts, Owned: to.Owned}
 }

@@ -103,6 +103,7 @@ type Config struct {
 	Plan        rules.Planner                                         // the dial plan
 	Prepare     func(kind, address string) (secret string, err error) // see rules.Config
 	AddAlarms   func([]fax.Alarm) []fax.Alarm                         // see rules.Config
+	HasOwner    func(canonical string) bool                           // see access.Office
 	OwnNumbers  func() ([]fax.OwnNumber, error)                       // see rules.Config
 	Folders     func(context.Context) map[string][]string             // see rules.Config
 	Settings    rules.SettingsStore                                   // see rules.Config
@@ -164,7 +165,7 @@ func Open(cfg Config) (*Desk, error) {
 	d := &Desk{cfg: cfg, limits: newLogLimits(), directoryLogins: newNameLocks(), guesses: guesses.New(cfg.Cluster, cfg.Log)}
 	d.SetOIDC(cfg.OIDC)
 	d.office = access.New(access.Office{Node: cfg.Node, ClusterID: cfg.ClusterID, Certificate: cfg.Certificate, Ledger: cfg.Ledger, Cluster: cfg.Cluster,
-		Numbers: cfg.Numbers, Alone: d.alone, Waits: cfg.Waits, LineNumbers: cfg.LineNumbers, MakesFax: cfg.MakesFax, Log: cfg.Log,
+		Numbers: cfg.Numbers, Alone: d.alone, Waits: cfg.Waits, LineNumbers: cfg.LineNumbers, HasOwner: cfg.HasOwner, MakesFax: cfg.MakesFax, Log: cfg.Log,
 		Record: &segments.Reader{Ledger: cfg.Ledger, Documents: cfg.Blobs}})
 	var err error
 	if d.hashes, err = passwords.NewHasher(); err != nil {

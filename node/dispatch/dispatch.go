@@ -103,6 +103,8 @@ type Config struct {
 	// Number returns the string that a line dials for a job. An error of kind NotAllowed
 	// fails the job permanently. If nil, the job's number is dialled unchanged.
 	Number func(line string, j *fax.Job) (string, error)
+	// CallerID returns the number that a line shows for a job. If nil, it is the job's.
+	CallerID func(line string, j *fax.Job) string
 	// Head adds the header line to the pages of a job about to be sent. If nil, there is no
 	// header.
 	Head func(line string, j *fax.Job, at time.Time, pages modem.Pages) modem.Pages

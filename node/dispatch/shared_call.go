@@ -44,6 +44,7 @@ type callFax struct {
 	*call
 	ctx      context.Context
 	number   string
+	callerID string
 	doc      modem.Pages        // without page headers
 	open     func() modem.Pages // called when its turn comes, because the page headers show the time
 	pages    modem.Pages
@@ -82,6 +83,9 @@ func (d *Dispatch) gather(ctx context.Context, running []fax.Job, all []fax.Line
 
 // sendFax sends a fax, either in a call already in progress to its number or in a new call.
 func (d *Dispatch) sendFax(g *callFax) (modem.Report, error) {
+	if g.callerID = g.job.CallerID; d.cfg.CallerID != nil {
+		g.callerID = d.cfg.CallerID(g.job.Last.Line, &g.job)
+	}
 	for {
 		var late <-chan time.Time
 		if before := g.job.Effort.Deadline(); before != 0 {
@@ -184,7 +188,7 @@ func (p *sharedCall) run() {
 	defer p.limit.Stop()
 	p.hook(g)
 	out := modem.Outgoing{
-		Number: g.number, Subaddress: g.job.Subaddress, Station: g.job.SenderID, CallerID: g.job.CallerID, Pages: p, First: g.at,
+		Number: g.number, Subaddress: g.job.Subaddress, Station: g.job.SenderID, CallerID: g.callerID, Pages: p, First: g.at,
 		Asking: p.asking, Confirmed: p.confirmed, Answered: p.answered, Stage: p.stage, Known: g.check.known,
 	}
 	if p.d.recordsRejections(&g.job) {

@@ -349,3 +349,22 @@ func TestSharedCallDropsWithinFax(t *testing.T) {
 		}
 	})
 }
+
+// A reply goes to the caller ID, so a fax never travels under another sender's.
+func TestCallerIDsDoNotShareACall(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c, r := newCluster(t), &remote{}
+		fetch := func(_ context.Context, doc fax.Document) (Document, error) { return sheets(doc.Pages), nil }
+		defer c.openWith("south", true, t.TempDir(), r.answer, fetch, func(cfg *Config) {
+			cfg.CallerID = func(_ string, j *fax.Job) string { return j.ID[:1] }
+		}).close()
+		for i, id := range []string{"a1", "b1", "a2"} {
+			c.submit(id, "1", i+1)
+			time.Sleep(time.Second)
+		}
+		time.Sleep(2 * time.Minute)
+		if got := fmt.Sprint(r.pageCounts()); got != "[[1 3] [2]]" {
+			t.Errorf("the calls brought %s", got)
+		}
+	})
+}

@@ -18,6 +18,9 @@ func Rules(l *ledger.Ledger) (r routing.Rules, err error) {
 	if r.Routes, err = l.Routes(); err != nil {
 		return r, err
 	}
+	if r.Owners, err = l.NumberOwners(); err != nil {
+		return r, err
+	}
 	absent, err := l.Absence()
 	if err != nil {
 		return r, err

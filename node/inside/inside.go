@@ -1,5 +1,5 @@
 // Package inside finds the faxes that can be delivered without a call, because their number
-// belongs to one of the cluster's own lines or departments, and determines their
+// belongs to one of the cluster's own lines, people or departments, and determines their
 // recipients.
 //
 // A fax must never reach the wrong recipient. A number with a country code is unique
@@ -41,10 +41,13 @@ type Directory struct {
 	oneSite bool
 	sites   map[string]string  // by node
 	numbers map[string][]owner // by canonical number, as in fax.Job.To
+
+	places  []numbering.Place            // the distinct locations of the nodes
+	owners  map[string][]fax.NumberOwner // by the result of listed
+	byOwner map[string][]string          // the owned numbers in canonical form, by folded NumberOwner.Name
 }
 
-// owner is the line that one of the cluster's numbers belongs to, or the department if no
-// line has it.
+// owner is the line that one of the cluster's numbers belongs to, if any line has it.
 type owner struct {
 	node string
 	ledger.Answerer
@@ -57,7 +60,11 @@ func New(k Known) *Directory {
 	for _, n := range k.Nodes {
 		d.sites[n.Name] = n.Site
 		d.oneSite = d.oneSite && n.Site == k.Nodes[0].Site
+		if place := numbering.Place(n.Location); !slices.Contains(d.places, place) {
+			d.places = append(d.places, place)
+		}
 	}
+	d.indexOwners()
 	for _, s := range k.Offices {
 		for _, a := range s.Lines {
 			d.numbers[a.To] = append(d.numbers[a.To], owner{s.Node, a, s.Called})
@@ -65,6 +72,7 @@ func New(k Known) *Directory {
 	}
 	if !k.Alone {
 		d.addDepartments()
+		d.addOwners()
 	}
 	for to, answers := range d.numbers { // after the departments, so that they cannot claim such a number
 		if d.numbers[to] = slices.DeleteFunc(answers, func(a owner) bool { return a.Silent }); len(d.numbers[to]) == 0 {
@@ -78,7 +86,7 @@ func New(k Known) *Directory {
 // mustDial reports whether number must get a real call because the call-own-numbers setting
 // lists it, in any notation.
 func (d *Directory) mustDial(number string, answers []owner) bool {
-	return d.Called.Has(number) || slices.ContainsFunc(d.Called, func(n string) bool { return d.canonical(n) == number }) ||
+	return d.Called.Has(number) || slices.ContainsFunc(d.Called, func(n string) bool { return d.listed(n) == number }) ||
 		slices.ContainsFunc(answers, func(a owner) bool { return d.Called.Has(fax.Digits(a.Number)) })
 }
 

@@ -3,11 +3,13 @@ package inside
 import (
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
 	"github.com/faxmesh/faxmesh/node/internal/match"
 	"github.com/faxmesh/faxmesh/node/numbering"
+	"github.com/faxmesh/faxmesh/node/routing"
 )
 
 // The numbers of newest faxes in which OwnNumbers looks for calls.
@@ -16,8 +18,8 @@ const (
 	recentOfDepartment = 200
 )
 
-// OwnNumbers lists the single numbers of the lines, departments, routes and routing rules, each with
-// its last call among the recent faxes in l. It leaves Inside empty.
+// OwnNumbers lists the owners' numbers, and the single numbers of the lines, routes and routing rules,
+// each with its last call among the recent faxes in l. It leaves Inside empty.
 func (d *Directory) OwnNumbers(l *ledger.Ledger) (numbers []fax.OwnNumber, err error) {
 	rules, err := l.RoutingRules()
 	if err != nil {
@@ -36,6 +38,9 @@ func (d *Directory) OwnNumbers(l *ledger.Ledger) (numbers []fax.OwnNumber, err e
 		page.After = *faxes[len(faxes)-1].Place()
 	}
 	var configured []string
+	for _, o := range d.Rules.Owners {
+		configured = append(configured, o.Number)
+	}
 	for _, dep := range d.Rules.Departments {
 		if slices.ContainsFunc(dep.Numbers, func(n string) bool { return calls.last(n) == 0 }) {
 			faxes, err := l.ReceivedIn(dep.Name, ledger.Page{Limit: recentOfDepartment})
@@ -44,7 +49,6 @@ func (d *Directory) OwnNumbers(l *ledger.Ledger) (numbers []fax.OwnNumber, err e
 			}
 			calls.add(faxes)
 		}
-		configured = append(configured, dep.Numbers...)
 	}
 	for _, office := range d.Offices {
 		for _, line := range office.Lines {
@@ -58,12 +62,26 @@ func (d *Directory) OwnNumbers(l *ledger.Ledger) (numbers []fax.OwnNumber, err e
 		configured = append(configured, rule.Called...)
 	}
 	for _, n := range configured {
-		if n != "" && strings.Trim(n, "+0123456789") == "" { // neither a prefix nor a range
-			numbers = append(numbers, fax.OwnNumber{Number: d.canonical(n), LastCall: calls.last(n)})
+		if isSingle(n) || d.HasOwner(n) {
+			numbers = append(numbers, d.describe(d.listed(n), calls.last(n)))
 		}
 	}
 	slices.SortStableFunc(numbers, func(a, b fax.OwnNumber) int { return strings.Compare(a.Number, b.Number) })
 	return slices.CompactFunc(numbers, func(a, b fax.OwnNumber) bool { return a.Number == b.Number }), nil
+}
+
+// describe returns a listed number with its owners and rules.
+func (d *Directory) describe(number string, lastCall fax.Millis) fax.OwnNumber {
+	var names []string
+	owners := d.owners[number]
+	for _, o := range owners {
+		names = append(names, o.Name())
+	}
+	n := fax.OwnNumber{Number: number, LastCall: lastCall, Owner: strings.Join(slices.Compact(names), ", "), Unconfirmed: len(owners) == 1 && !owners[0].Owned}
+	if isSingle(number) {
+		n.Rules = strings.Join(d.Rules.Decide(routing.Call{Called: number, Site: d.Place, At: time.Now()}).Rules, ", ")
+	}
+	return n
 }
 
 // lastCalls holds the time of the last call to each number. It compares numbers as routing does.
@@ -100,7 +118,15 @@ func (c lastCalls) add(faxes []fax.ReceivedFax) {
 func (c lastCalls) last(number string) (at fax.Millis) {
 	for site, forms := range c.forms {
 		for _, p := range match.Patterns(site, number) {
-			at = max(at, forms[p.Prefix])
+			if isSingle(number) {
+				at = max(at, forms[p.Prefix])
+				continue
+			}
+			for form, last := range forms {
+				if p.Matches(form) {
+					at = max(at, last)
+				}
+			}
 		}
 	}
 	return at

@@ -74,6 +74,7 @@ func (d *Directory) personalNumbers(j *fax.Job) (numbers []string) {
 	if j.CallerID != "" {
 		numbers = append(numbers, d.canonical(j.CallerID))
 	}
+	numbers = append(numbers, d.byOwner[fax.Fold(j.Owner)]...)
 	for _, r := range d.Rules.Routes {
 		if r.Number != "" && len(r.Accounts) == 1 && fax.Names(r.Accounts, j.Owner) {
 			numbers = append(numbers, d.canonical(r.Number))
@@ -85,7 +86,7 @@ func (d *Directory) personalNumbers(j *fax.Job) (numbers []string) {
 // numbersOf returns the canonical numbers of a department and of its lines.
 func (d *Directory) numbersOf(dep fax.Department) (numbers []string) {
 	for _, number := range dep.Numbers {
-		numbers = append(numbers, d.canonical(number))
+		numbers = append(numbers, d.listed(number))
 	}
 	for _, s := range d.Offices {
 		for _, a := range s.Lines {

@@ -43,6 +43,12 @@ type OverflowReporter interface {
 	OnOverflow(fn func(modem.Ring))
 }
 
+// NumberFinder is a Trunk that chooses the called number among several that a call announces.
+type NumberFinder interface {
+	// SetListed sets the function that reports whether a number has an owner or a routing rule.
+	SetListed(listed func(number string) bool)
+}
+
 // Diagnoser is a Trunk that can be checked against its server without disturbing its calls.
 type Diagnoser interface {
 	Diagnose(ctx context.Context) []Check
@@ -68,6 +74,7 @@ type TrunkInfo struct {
 	// International, if not empty, replaces the + of every number with a country code, also in
 	// domestic calls. It is "+" or "00".
 	International string
+	FixedCallerID bool // a setting names the caller ID, so the senders' own numbers are not shown
 }
 
 // TrunkOpening holds the options for opening a Trunk.

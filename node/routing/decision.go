@@ -16,6 +16,9 @@ import (
 // fax as junk discards the actions collected so far, but is skipped if an earlier rule has assigned
 // the fax. If no rule assigns the fax, Rules.For chooses the recipients. Absent recipients are
 // replaced; see replaceAbsent.
+//
+// The owner of the called number gets the fax wherever the rules stand, unless a rule for that very
+// number, or for certain senders, hours or contents, assigns it.
 func (r Rules) Decide(c Call) fax.RoutingDecision {
 	pages := contentOf(c)
 	return r.decide(c, &pages)
@@ -27,10 +30,11 @@ func (r Rules) decide(c Call, pages *content) fax.RoutingDecision {
 	numbers := x.read(c)
 	call := factsOf(c, numbers)
 	rest := x.candidates(&call)
+	owned, redirected := r.owned.at(x.site).narrowest(&call), false
 	for len(rest) > 0 {
 		rule := &x.rules[rest[0]]
 		rest = rest[1:]
-		if rule.mismatch(&call, c.At) != "" || rule.Junk && (c.NotJunk || len(d.Accounts)+len(d.Departments) > 0) {
+		if rule.mismatch(&call, c.At) != "" || rule.yields(&call, owned) || rule.Junk && (c.NotJunk || len(d.Accounts)+len(d.Departments) > 0) {
 			continue
 		}
 		if rule.NeedsReading() && c.Reading == nil {
@@ -43,6 +47,14 @@ func (r Rules) decide(c Call, pages *content) fax.RoutingDecision {
 			return fax.RoutingDecision{Rules: []string{rule.Name}, Junk: true, Wait: d.Wait}
 		}
 		addActions(&d, rule.forSender(c.Sender))
+		redirected = redirected || assigns(rule.RoutingRule) && !rule.wider(&call, owned)
+		if rule.IsPersonal() { // its position was nobody's choice
+			for _, i := range rest {
+				if later := x.rules[i].RoutingRule; forEveryFax(later) {
+					addActions(&d, later)
+				}
+			}
+		}
 		if !rule.Continue {
 			break
 		}
@@ -50,6 +62,9 @@ func (r Rules) decide(c Call, pages *content) fax.RoutingDecision {
 	if len(d.Accounts)+len(d.Departments) == 0 {
 		d.Accounts, d.Departments = r.recipients(numbers, c.Place)
 		d.ByRoutes = len(d.Accounts)+len(d.Departments) > 0
+	} else if !redirected {
+		accounts, departments := r.recipients(numbers, c.Place)
+		d.Accounts, d.Departments = addNew(accounts, d.Accounts), addNew(departments, d.Departments)
 	}
 	r.replaceAbsent(&d, func(yield func(*fax.RoutingRule) bool) {
 		for _, i := range rest {
@@ -145,6 +160,7 @@ func (r Rules) Explain(c Call) fax.RoutingTest {
 	t := fax.RoutingTest{Decision: r.Decide(c)}
 	x := r.List.at(r.siteOf(c))
 	call, pages := factsOf(c, x.read(c)), contentOf(c)
+	owned := r.owned.at(x.site).narrowest(&call)
 	var matching, others []fax.RoutingStep
 	ended := "" // the rule that ended the search
 	for i := range x.rules {
@@ -160,6 +176,8 @@ func (r Rules) Explain(c Call) fax.RoutingTest {
 			if step.Reason = rule.Actions(); !rule.Continue {
 				ended = rule.Name
 			}
+		case rule.yields(&call, owned):
+			step.Reason = "matches, but the number has an owner"
 		case ended != "":
 			step.Reason = "matches, but rule " + ended + " has ended the search"
 		case t.Decision.Junk:

@@ -34,7 +34,7 @@ func (r Rules) Indexed() Rules {
 			rules = append(rules, fax.RoutingRule{Lines: d.Lines, Departments: []string{d.Name}})
 		}
 	}
-	r.translated = NewList(rules)
+	r.translated, r.owned = NewList(rules), r.ownedNumbers()
 	return r
 }
 

@@ -70,10 +70,11 @@ type Rules struct {
 	Departments []fax.Department
 	List        *List // nil if there are no routing rules
 	Absent      Absence
+	Owners      []fax.NumberOwner // the list of numbers, which is part of the above
 	// SharedTrunks are the numbers of the trunks that are stored for the whole cluster.
 	SharedTrunks []string
 
-	translated *List // see Indexed
+	translated, owned *List // see Indexed
 }
 
 // siteOf returns the location for interpreting c's telephone numbers. A shared trunk moves between

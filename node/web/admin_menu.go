@@ -36,15 +36,16 @@ func (pageData) AdminMenu() []adminGroup {
 		{msg("Sending and receiving"), []adminEntry{
 			{msg("Lines"), "call", []link{trunkTopic.link(), locationTopic.link(), {msg("Test fax"), testFaxPath}}},
 			entry("out", link{msg("Dial plan"), dialPlanPath}, stationsPanel.link()),
+			entry("list", numbersPanel.link()),
 			entry("route", link{msg("Routing"), routesPath}, readingTopic.link()),
 			entry("file", link{msg("Cover pages"), coversPath}, headerTopic.link()),
 		}},
 		{msg("People and access"), []adminEntry{
-			entry("people", link{msg("People"), peoplePath}, link{msg("Groups"), groupsPath}, booksPanel.link(), messagesPanel.link()),
+			entry("people", link{msg("People"), peoplePath}, link{msg("Groups"), groupsPath}, mailPanel.link(), booksPanel.link(), messagesPanel.link()),
 			{msg("Sign-in#menu"), "key", []link{passwordsPanel.link(), directoryTopic.link(), signOnTopic.link()}},
 		}},
 		{msg("Connections"), []adminEntry{
-			{msg("Mail#menu"), "mail", []link{mailTopic.link(), mailPanel.link()}},
+			{msg("Mail#menu"), "mail", []link{mailTopic.link()}},
 			entry("clock", link{msg("Deliveries"), deliveriesPath}),
 			{msg("Applications"), "forward", []link{{msg("Webhooks"), webhooksPath}, tokensPanel.link()}},
 		}},

@@ -33,7 +33,7 @@ type panelAction struct {
 var panels = []panel{
 	settingsPanel, changesPanel, policyPanel, passwordsPanel, retentionPanel, booksPanel, stationsPanel,
 	sitesPanel, alarmsPanel, callsPanel, recordingsPanel,
-	mailPanel, tokensPanel, messagesPanel,
+	numbersPanel, mailPanel, tokensPanel, messagesPanel,
 	ownTokensPanel,
 }
 

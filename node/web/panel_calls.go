@@ -31,13 +31,13 @@ func (r *panelRequest) callSections() ([]section, error) {
 		{Name: "direction", Label: msg("Direction"), Type: "select", Options: []option{{"", r.T("any")}, {calls.In, directions[calls.In]}, {calls.Out, directions[calls.Out]}}},
 		{Name: "failed", Label: msg("Only failed calls"), Type: "checkbox"},
 	}}}}
-	list := section{Columns: []string{msg("Time"), msg("Line"), msg("Direction"), msg("Number"), msg("Pages"), msg("Status")}, Empty: msg("There are no calls.")}
+	list := section{Columns: []string{msg("Time"), msg("Line"), msg("Direction"), msg("Number"), msg("Called number"), msg("Pages"), msg("Status")}, Empty: msg("There are no calls.")}
 	if len(l.Missing) > 0 {
 		list.Hint = r.T("The calls of these servers are missing, because they did not respond or run an older release: %s", strings.Join(l.Missing, ", "))
 	}
 	for _, c := range l.Calls {
 		list.Rows = append(list.Rows, tableRow{Link: callLogPath + "?" + url.Values{"call": {c.ID}}.Encode(),
-			Cells: []string{r.when(c.At), c.Node + "/" + c.Line, directions[c.Direction], r.Phone(c.Number), strconv.Itoa(c.Pages), r.Sentence(status.Code(c.Status).Sentence())}})
+			Cells: []string{r.when(c.At), c.Node + "/" + c.Line, directions[c.Direction], r.Phone(c.Number), r.Phone(c.Called), strconv.Itoa(c.Pages), r.Sentence(status.Code(c.Status).Sentence())}})
 	}
 	if l.Next != "" {
 		older := r.URL.Query()

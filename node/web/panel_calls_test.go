@@ -14,7 +14,7 @@ import (
 type callsDesk struct{ *fakeDesk }
 
 func (callsDesk) Calls(_ context.Context, f calls.Filter) (l calls.List, err error) {
-	call := calls.Call{ID: "c1", Node: "north", Line: "line1", Direction: calls.In, At: 1e12, Number: hostile, Status: int(status.NoMedia)}
+	call := calls.Call{ID: "c1", Node: "north", Line: "line1", Direction: calls.In, At: 1e12, Number: hostile, Called: "4711", Status: int(status.NoMedia)}
 	if f.Matches(&call) {
 		l = calls.List{Calls: []calls.Call{call}, Next: call.ID, Missing: []string{"west"}}
 	}
@@ -27,7 +27,7 @@ func TestCallsPage(t *testing.T) {
 	b := &browser{t: t, handler: s.Handler()}
 	b.signIn()
 	for address, want := range map[string][]string{
-		"/admin/calls?failed=on":     {`href="/admin/call?call=c1"`, "no audio arrived", "older release: west", `name="before" value="c1"`, `name="failed" value="on"`},
+		"/admin/calls?failed=on":     {`href="/admin/call?call=c1"`, "4711", "no audio arrived", "older release: west", `name="before" value="c1"`, `name="failed" value="on"`},
 		"/admin/calls?direction=out": {"There are no calls."},
 		"/admin/call?call=c1":        {"&lt; TSI", `href="/admin/calls"`},
 	} {

@@ -30,6 +30,8 @@ type peoplePage struct {
 
 type personRow struct {
 	Name, Address string
+	Numbers       []string
+	Mail          string
 	May           string
 	State         badge
 	Last          string // sign-in
@@ -107,9 +109,18 @@ func (r *request) people() error {
 	if err != nil {
 		return err
 	}
+	numbers, numbersErr := r.numbersByAccount()
+	mailAccounts, err := r.visit.MailAccounts(r.Context())
+	if err = cmp.Or(numbersErr, err); err != nil && fax.KindOf(err) != fax.Unsupported {
+		return err
+	}
+	mail := map[string]string{}
+	for _, m := range mailAccounts {
+		mail[m.Account] = m.Address
+	}
 	p := peoplePage{Search: strings.TrimSpace(r.URL.Query().Get("search")), Sessions: r.sessionRows(online, "/admin/people")}
 	accounts = slices.DeleteFunc(accounts, func(a fax.Account) bool {
-		return !strings.Contains(fax.Fold(a.Name+"\n"+a.PersonName()), fax.Fold(p.Search))
+		return !strings.Contains(fax.Fold(a.Name+"\n"+a.PersonName()+"\n"+mail[a.Name]), fax.Fold(p.Search)) && !hasDigits(strings.Join(numbers[a.Name], " "), p.Search)
 	})
 	from, _ := strconv.Atoi(r.URL.Query().Get("from")) // an invalid offset counts as 0
 	accounts = accounts[min(max(0, from), len(accounts)):]
@@ -122,7 +133,7 @@ func (r *request) people() error {
 		return err
 	}
 	for _, a := range accounts {
-		p.People = append(p.People, personRow{r.fullName(a.Name), personAddress(a.Name), describeRights(a.Rights, r.Locale), accountBadge(a, online, r.Locale), last.of(a.Name, r.Locale)})
+		p.People = append(p.People, personRow{r.fullName(a.Name), personAddress(a.Name), numbers[a.Name], mail[a.Name], describeRights(a.Rights, r.Locale), accountBadge(a, online, r.Locale), last.of(a.Name, r.Locale)})
 	}
 	return r.render(http.StatusOK, "people", r.T("People"), "/admin/people", p)
 }

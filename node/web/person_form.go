@@ -21,8 +21,8 @@ type personForm struct {
 	Form        form
 	Next        *link
 
-	mail  fax.MailAccount
-	rules []fax.RoutingRule
+	mail    fax.MailAccount
+	numbers []string
 }
 
 // personForm returns the form for a. It shows the input in f, if there is any.
@@ -38,7 +38,8 @@ func (r *request) personForm(a fax.Account, f form) (p personForm, err error) {
 	if i := slices.IndexFunc(mail, func(m fax.MailAccount) bool { return fax.Fold(m.Account) == fax.Fold(a.Name) }); i >= 0 {
 		p.mail = mail[i]
 	}
-	p.rules, err = r.visit.RoutingRules(r.Context())
+	numbers, err := r.numbersByAccount()
+	p.numbers = numbers[a.Name]
 	if err = cmp.Or(mailErr, err); err != nil && fax.KindOf(err) != fax.Unsupported {
 		return p, err
 	}
@@ -53,7 +54,7 @@ func (p personForm) stored() url.Values {
 	values := accessValues(p.Account)
 	values.Set("full-name", p.Account.PersonName())
 	values.Set("mail", p.mail.Address)
-	values.Set("number", strings.Join(numberRule(p.rules, p.Account.Name).Called, ", "))
+	values.Set("number", strings.Join(p.numbers, ", "))
 	for _, d := range p.Departments {
 		if fax.Names(d.Members, p.Account.Name) {
 			values.Add("department", d.Name)
@@ -142,7 +143,36 @@ func (r *request) checkPerson(p personForm) (field string, err error) {
 	if err := mail.Check(); err != nil && mail.Address != "" {
 		return "mail", err
 	}
-	return "number", r.checkNumbersFree(p)
+	_, err = r.postedNumbers(p)
+	return "number", err
+}
+
+// postedNumbers returns the numbers in the form as they would be stored.
+func (r *request) postedNumbers(p personForm) (all []string, err error) {
+	for _, typed := range splitList(r.field("number")) {
+		numbers := []string{typed}
+		if !slices.Contains(p.numbers, typed) {
+			if numbers, err = r.visit.FreeNumbers(r.Context(), fax.NumberOwner{Number: typed, Account: p.Account.Name}); err != nil {
+				return nil, err
+			}
+		}
+		all = append(all, numbers...)
+	}
+	return all, nil
+}
+
+func (r *request) storeNumbers(p personForm) error {
+	wanted, err := r.postedNumbers(p)
+	for _, number := range slices.Concat(wanted, p.numbers) {
+		switch {
+		case err != nil:
+		case !slices.Contains(p.numbers, number):
+			err = r.visit.GiveNumber(r.Context(), fax.NumberOwner{Number: number, Account: p.Account.Name})
+		case !slices.Contains(wanted, number):
+			err = r.visit.ReleaseNumber(r.Context(), number, p.Account.Name)
+		}
+	}
+	return err
 }
 
 // storePerson stores the fields that have changed, and redirects to next. Each field is an operation

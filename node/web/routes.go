@@ -57,7 +57,7 @@ func (r *request) renderRoutes(code int, f form) error {
 		p.Unproven = fax.UnprovenNumbers(numbers)
 	}
 	q := r.URL.Query()
-	for _, x := range routes {
+	for _, x := range slices.DeleteFunc(routes, func(x fax.Route) bool { return x.Owned }) { // see numbersPanel
 		if x.Number+x.Caller == "" {
 			p.Default = strings.Join(x.Accounts, ", ")
 			continue

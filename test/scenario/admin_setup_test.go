@@ -153,6 +153,7 @@ func TestPersonForm(t *testing.T) {
 	}
 	admin.expect("/admin/people", person, `<h1>Front Desk \(desk\)`)
 	prints("account export", "desk,Front Desk,send,,wards,desk@example.org")
+	admin.expect("/admin/numbers", "", `(?s)5550101.*Front Desk \(desk\)`)
 	prints("rule test 0305550101 --json", `"accounts": \[\s*"desk"`)
 	prints("rule test 0305550120 --json", `"departments": \[\s*"lab"`)
 
@@ -161,5 +162,5 @@ func TestPersonForm(t *testing.T) {
 	prints("department list --json", `"supervisors": \[\s*"clerk"`)
 	edit("desk", "full-name=&mail=&number=&department=lab&right=2&group=individual", "Saved")
 	prints("account export", "desk,,see-received,individual,lab,,")
-	admin.expect("/admin/routes", "", "!desk 2")
+	admin.expect("/admin/numbers", "", `wards \(department\)`, "!5550101")
 }

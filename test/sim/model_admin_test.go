@@ -84,7 +84,7 @@ func (s *session) addAccount(name string) {
 			return err
 		}
 		p.created = accounts[slices.IndexFunc(accounts, func(a fax.Account) bool { return a.Name == name })].Created
-		return s.PutRoute(ctx, fax.Route{Number: p.number, Accounts: []string{name}})
+		return s.PutRoute(ctx, fax.Route{Number: p.number, Accounts: []string{name}, Owned: true})
 	})
 }
 

@@ -55,7 +55,7 @@ func (w *world) receive(s step) {
 	}
 }
 
-// sendInside faxes a document to the number of a department, which needs no call.
+// sendInside faxes a document to the number of a department or a colleague, which needs no call.
 func (w *world) sendInside(s step) {
 	v := w.lookAround(s)
 	if v == nil || len(v.departments) == 0 {
@@ -64,6 +64,9 @@ func (w *world) sendInside(s step) {
 	u, to := v.as(pick(v.people, s.who)), v.holders[pick(v.departments, s.how).Name]
 	if u == nil {
 		return
+	}
+	if s.which%3 == 2 {
+		to = w.employed[pick(accountNames[:2], s.how)]
 	}
 	pages := w.newPages(1)
 	a := &arrival{name: fmt.Sprint("fax ", len(w.arrivals)+1), sentAs: clientlib.NewID(), to: to, offered: pages,

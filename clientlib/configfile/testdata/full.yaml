@@ -52,6 +52,9 @@ routes:
   - number: "0301"
     caller: "040123"
     accounts: ["reception"]
+  - number: "0309"
+    accounts: ["admin"]
+    owned: true
 
 dial_plan:
   - name: "moved"

@@ -53,10 +53,11 @@ type Office struct {
 	Record      *segments.Reader // the activity record, including its archived entries
 	Cluster     Cluster
 	Numbers     Numbers
-	Alone       func() bool               // reports whether this node has no quorum
-	Waits       func([]fax.Job)           // fills in fax.Job.Waits and CutOff
-	LineNumbers func() []string           // canonical numbers of the live lines; may be nil
-	MakesFax    func(address string) bool // reports whether this node faxes the mail to an address; may be nil
+	Alone       func() bool                 // reports whether this node has no quorum
+	Waits       func([]fax.Job)             // fills in fax.Job.Waits and CutOff
+	LineNumbers func() []string             // canonical numbers of the live lines; may be nil
+	HasOwner    func(canonical string) bool // reports whether a number is a person's or department's; may be nil
+	MakesFax    func(address string) bool   // reports whether this node faxes the mail to an address; may be nil
 	Log         *slog.Logger
 
 	// Origin and MachineLocks are set in the copy that serves one session; see Policy.

@@ -7,6 +7,7 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/clientlib/phone"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
+	"github.com/faxmesh/faxmesh/node/internal/match"
 	"github.com/faxmesh/faxmesh/node/numbering"
 )
 
@@ -77,7 +78,7 @@ func (o *Office) RuleNumber(typed string) (string, error) {
 		return "", nil
 	}
 	prefix, wildcard := strings.CutSuffix(strings.TrimSpace(typed), "*")
-	if strings.ContainsAny(prefix, "*#?") || prefix == "" {
+	if strings.ContainsAny(prefix, "*#?") || strings.Contains(prefix, match.RangeMark) || prefix == "" {
 		return "", fax.Errorf(fax.Invalid, "no call can match %.80q: write a complete telephone number, or a prefix followed by one *", typed)
 	}
 	n, err := phone.Read(prefix)
@@ -117,3 +118,23 @@ func (o *Office) SameRuleNumber(a, b string) bool {
 	other, err := o.Numbers.Blocked(b)
 	return err == nil && one == other
 }
+
+// Collide reports whether two stored numbers match the same calls at any site.
+func (o *Office) Collide(a, b string) bool {
+	if a == b || !strings.HasSuffix(a, b[max(0, len(b)-3):]) { // all spellings end alike, and parsing is slow
+		return a == b
+	}
+	nodes, _ := o.Ledger.Nodes() // the caller's change fails anyway if the ledger is unreadable
+	return o.SameRuleNumber(a, b) || slices.ContainsFunc(nodes, func(n fax.Node) bool { return match.Same(numbering.Place(n.Location), a, b) })
+}
+
+// OwnersOf returns the entries of the list of numbers for any of the given ones, in any spelling.
+func (o *Office) OwnersOf(numbers ...string) ([]fax.NumberOwner, error) {
+	owners, err := o.Ledger.NumberOwners()
+	return slices.DeleteFunc(owners, func(e fax.NumberOwner) bool {
+		return !slices.ContainsFunc(numbers, func(number string) bool { return o.Collide(e.Number, number) })
+	}), err
+}
+
+// StoresOwners reports whether all nodes support fax.Route.Owned. Until then, numbers are stored without it.
+func (o *Office) StoresOwners() bool { return o.Ledger.Supports(ledger.Revision6) }

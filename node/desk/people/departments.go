@@ -32,7 +32,7 @@ func (p People) PutDepartment(ctx context.Context, name string, isNew bool, e fa
 		}
 	}
 	named := func(fax.Account) error {
-		if err := p.checkNumbers(&e); err != nil {
+		if err := p.checkNumbers(naming.Composed(name), &e); err != nil {
 			return err
 		}
 		if isNew {
@@ -41,7 +41,7 @@ func (p People) PutDepartment(ctx context.Context, name string, isNew bool, e fa
 		return nil
 	}
 	return p.AdministerIf(ctx, named, func(by string, at fax.Millis) ledger.Command {
-		return ledger.PutDepartment{Name: naming.Composed(name), New: isNew, Edit: e, By: by, Node: p.Node, At: at}
+		return ledger.PutDepartment{Name: naming.Composed(name), New: isNew, Edit: e, Own: len(e.Numbers) > 0 && p.StoresOwners(), By: by, Node: p.Node, At: at}
 	})
 }
 
@@ -75,10 +75,10 @@ func (p People) ReplaceDepartment(ctx context.Context, name string, e fax.Depart
 		c.Edit = is.EditTo(fax.Department{Members: naming.All(e.Members), Supervisors: naming.All(e.Supervisors), Numbers: e.Numbers, Lines: e.Lines,
 			Printer: *cmp.Or(e.Printer, &is.Printer), CallerID: *cmp.Or(e.CallerID, &is.CallerID), StationID: *cmp.Or(e.StationID, &is.StationID),
 			DirectoryGroup: *cmp.Or(e.DirectoryGroup, &is.DirectoryGroup), SupervisorGroup: *cmp.Or(e.SupervisorGroup, &is.SupervisorGroup)})
-		return p.checkNumbers(&c.Edit)
+		return p.checkNumbers(name, &c.Edit)
 	}
 	return p.AdministerIf(ctx, compare, func(by string, at fax.Millis) ledger.Command {
-		c.By, c.At = by, at
+		c.By, c.At, c.Own = by, at, len(c.Edit.Numbers) > 0 && p.StoresOwners()
 		return c
 	})
 }
@@ -86,7 +86,7 @@ func (p People) ReplaceDepartment(ctx context.Context, name string, e fax.Depart
 // checkNumbers validates the fax numbers that e adds to a department. A number already stored
 // in another notation is rewritten to that notation, so that the ledger can match duplicates
 // and removals.
-func (p People) checkNumbers(e *fax.DepartmentEdit) error {
+func (p People) checkNumbers(department string, e *fax.DepartmentEdit) error {
 	if len(e.Numbers)+len(e.NotNumbers) == 0 {
 		return nil
 	}
@@ -118,5 +118,12 @@ func (p People) checkNumbers(e *fax.DepartmentEdit) error {
 		}
 		e.Numbers[i] = asStored(number)
 	}
-	return nil
+	owners, err := p.OwnersOf(e.Numbers...)
+	for _, o := range owners {
+		duplicate := o.Department != "" && slices.Contains(e.Numbers, o.Number) // refused by the ledger
+		if o.Owned && !duplicate && fax.Fold(o.Department) != fax.Fold(department) {
+			return o.Taken()
+		}
+	}
+	return err
 }

@@ -43,7 +43,11 @@ func (r Rules) PutRoutingRule(ctx context.Context, rule fax.RoutingRule) error {
 		if rule.Forward, err = r.forwardNumbers(rule.Forward); err != nil {
 			return err
 		}
-		rule, err = routing.Normalize(rule, r.RuleNumber)
+		if rule, err = routing.Normalize(rule, r.RuleNumber); err != nil || rule.Place != 0 || !rule.Continue {
+			return err
+		}
+		stored, err := r.Ledger.RoutingRules()
+		rule.Place = routing.DefaultPlace(stored, rule)
 		return err
 	}
 	return r.AdministerIf(ctx, check, func(by string, at fax.Millis) ledger.Command {

@@ -117,7 +117,7 @@ func (s Sending) numberWarnings(ctx context.Context, a fax.Account, to []fax.Job
 		if err != nil {
 			return nil, err
 		}
-		if len(listed) > 0 || known.own[j.Called()] {
+		if len(listed) > 0 || known.own[j.Called()] || s.HasOwner != nil && s.HasOwner(j.Called()) {
 			continue
 		}
 		if code, only := unlisted[fresh]; only {

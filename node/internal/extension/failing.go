@@ -191,7 +191,15 @@ func (Unsupported) DropRetentionHold(ctx, string) error        { return errMissi
 func (Unsupported) TrunkLessons(ctx) ([]fax.TrunkLesson, error) {
 	return *new([]fax.TrunkLesson), errMissing
 }
-func (Unsupported) OwnNumbers(ctx) ([]fax.OwnNumber, error)   { return *new([]fax.OwnNumber), errMissing }
+func (Unsupported) OwnNumbers(ctx) ([]fax.OwnNumber, error) { return *new([]fax.OwnNumber), errMissing }
+func (Unsupported) NumberOwners(ctx) ([]fax.NumberOwner, error) {
+	return *new([]fax.NumberOwner), errMissing
+}
+func (Unsupported) FreeNumbers(ctx, fax.NumberOwner) ([]string, error) {
+	return *new([]string), errMissing
+}
+func (Unsupported) GiveNumber(ctx, fax.NumberOwner) error     { return errMissing }
+func (Unsupported) ReleaseNumber(ctx, string, string) error   { return errMissing }
 func (Unsupported) PutRoutingRule(ctx, fax.RoutingRule) error { return errMissing }
 func (Unsupported) MoveRoutingRule(ctx, string, int) error    { return errMissing }
 func (Unsupported) DropRoutingRule(ctx, string) error         { return errMissing }

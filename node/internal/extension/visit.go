@@ -174,6 +174,10 @@ type (
 	routing interface {
 		TrunkLessons(ctx context.Context) ([]fax.TrunkLesson, error)
 		OwnNumbers(ctx context.Context) ([]fax.OwnNumber, error)
+		NumberOwners(ctx context.Context) ([]fax.NumberOwner, error)
+		FreeNumbers(ctx context.Context, o fax.NumberOwner) ([]string, error)
+		GiveNumber(ctx context.Context, o fax.NumberOwner) error
+		ReleaseNumber(ctx context.Context, number, account string) error
 		RoutingRules(ctx context.Context) ([]fax.RoutingRule, error)
 		PutRoutingRule(ctx context.Context, rule fax.RoutingRule) error
 		MoveRoutingRule(ctx context.Context, name string, place int) error

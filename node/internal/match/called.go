@@ -76,3 +76,13 @@ func (n Number) CalledOn(line Number, blocks Blocks) (called Number, full string
 	}
 	return n, ""
 }
+
+// maxBlockDigits is the number of final digits in which the numbers of one carrier's block differ.
+const maxBlockDigits = 4
+
+// Covers reports whether a canonical number is in b, or begins like the number of b's line.
+func (b Blocks) Covers(number string, line Number) bool {
+	stem := number[:max(0, len(number)-maxBlockDigits)]
+	alike := func(form string) bool { return strings.HasPrefix(form, stem) && len(form) <= len(number) }
+	return len(number) > maxExtension && b.Contain(number) || len(stem) > maxExtension && slices.ContainsFunc(line.forms, alike)
+}

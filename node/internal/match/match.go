@@ -89,3 +89,24 @@ func Patterns(site numbering.Place, configured string) []Pattern {
 	}
 	return patterns
 }
+
+// Same reports whether two configured numbers, prefixes or ranges are spellings of each other at site.
+func Same(site numbering.Place, a, b string) bool {
+	forms := Patterns(site, a)
+	return slices.ContainsFunc(Patterns(site, b), func(p Pattern) bool { return slices.Contains(forms, p) })
+}
+
+// Spell returns a canonical number in the notation of n, such as with a trunk prefix in place of the
+// country code. A number that has no such notation is unchanged.
+func (n Number) Spell(canonical string) string {
+	if len(n.forms) < 2 {
+		return canonical
+	}
+	significant := strings.TrimLeft(n.forms[0], "0")
+	shortest := slices.MinFunc(n.forms[1:], func(a, b string) int { return len(a) - len(b) }) // 4930… may also be read as a local number
+	omitted, alike := strings.CutSuffix(shortest, significant)
+	if rest, ok := strings.CutPrefix(canonical, omitted); ok && alike && rest != "" {
+		return strings.TrimSuffix(n.forms[0], significant) + rest
+	}
+	return canonical
+}

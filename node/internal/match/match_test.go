@@ -46,3 +46,24 @@ func TestScore(t *testing.T) {
 		}
 	}
 }
+
+func TestNumbersThatATrunkShows(t *testing.T) {
+	for _, c := range [][3]string{ // the line's number, the owner's, and the caller ID
+		{"+49305550100", "+49305550123", "+49305550123"},
+		{"030 5550100", "+49305550123", "0305550123"},
+		{"49305550100", "+49305550123", "49305550123"},
+		{"0049305550100", "+49305550123", "0049305550123"},
+		{"030 5550-0", "+49305550123", "0305550123"},
+		{"030 5550100", "+49407770042", "0407770042"},
+		{"030 5550100", "+49895550123", ""},
+		{"620", "621", ""},
+	} {
+		line, got := Announced(numbering.Place{Country: "DE", Area: "30"}, c[0]), ""
+		if (Blocks{"+49407770000..+49407770099"}).Covers(c[1], line) {
+			got = line.Spell(c[1])
+		}
+		if got != c[2] {
+			t.Errorf("line %s shows %s as %q, want %q", c[0], c[1], got, c[2])
+		}
+	}
+}

@@ -1,6 +1,10 @@
 package match
 
-import "strings"
+import (
+	"fmt"
+	"strconv"
+	"strings"
+)
 
 // RangeMark separates the first and last value of a range.
 const RangeMark = ".."
@@ -50,4 +54,23 @@ func (p Pattern) endingIn(tail string) (value string, ok bool) {
 	}
 	value = p.Prefix[:head] + tail
 	return value, p.Matches(value)
+}
+
+// Expand returns the values of a valid range, or nil if there are more than limit. Any other value
+// stands for itself.
+func Expand(value string, limit int) (values []string) {
+	p := Parse(value)
+	if p.first == "" && limit > 0 {
+		value, _, _ = strings.Cut(value, RangeMark)
+		return []string{value}
+	}
+	first, _ := strconv.Atoi(p.first) // fails only if the last does
+	last, err := strconv.Atoi(p.last)
+	if err != nil || last-first >= limit {
+		return nil
+	}
+	for i := range last - first + 1 {
+		values = append(values, fmt.Sprintf("%s%0*d", p.Prefix, len(p.first), first+i))
+	}
+	return values
 }

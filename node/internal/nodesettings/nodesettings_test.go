@@ -147,6 +147,8 @@ func TestEffectiveSettings(t *testing.T) {
 		{"a trunk with a local port", trunk, "LINE1.SIPPORT=5070", "LINE1.TYPE=sip LINE1.PASSWORD=hunter3 LINE1.SIPPORT=5070", ""},
 		{"a local number on a site's trunk", "TELEPHONE.COUNTRY=DE Munich: TELEPHONE.AREA=89 " + trunk + "LINE1.NUMBER=5550100", "", "LINE1.NUMBER=5550100", ""},
 		{"an extension on a shared trunk", trunk + "LINE1.NUMBER=201 TELEPHONE.COUNTRY=DE Munich: TELEPHONE.AREA=89", "", "LINE1.NUMBER=201", ""},
+		{"a site's own account", trunk + "LINE1.NUMBERS=+49301234XX Munich: LINE1.USER=u2 LINE1.PASSWORD=other", "", "LINE1.SERVER=sip.example LINE1.NUMBERS=", ""},
+		{"a site's own account and numbers", trunk + "LINE1.NUMBERS=+49301234XX Munich: LINE1.USER=u2 LINE1.PASSWORD=other LINE1.NUMBERS=+49891234XX", "", "LINE1.NUMBERS=+49891234XX", ""},
 		{"two trunks", trunk + "LINE2.SERVER=pbx", "", "LINE1.SIPPORT=0 LINE2.SIPPORT=5064", ""},
 		{"beside a local trunk without TYPE", trunk, "LINE2.SERVER=pbx", "LINE1.SIPPORT=5062 LINE2.SIPPORT=0 LINE2.TYPE=sip", ""},
 		{"a trunk is turned off", trunk + "Munich: LINE1.SERVER=", "", "LINE1.USER=", ""},

@@ -80,10 +80,10 @@ func (s Snapshot) narrowest() (values []ledger.SettingValue) {
 			values = append(values, v)
 			continue
 		}
-		abroad := v.Name == "TELEPHONE.COUNTRY" && v.Value != values[i].Value
-		if values[i] = v; abroad { // an area code or prefix means nothing in another country
+		differs := v.Value != values[i].Value
+		if values[i] = v; differs {
 			values = slices.DeleteFunc(values, func(wider ledger.SettingValue) bool {
-				return wider.Scope().Source() != v.Scope().Source() && slices.Contains(national, wider.Name)
+				return wider.Scope().Source() != v.Scope().Source() && slices.Contains(dependents(v.Name), wider.Name)
 			})
 		}
 		if section, ok := strings.CutSuffix(v.Name, ".SERVER"); ok && isLine(section) {
@@ -93,6 +93,18 @@ func (s Snapshot) narrowest() (values []ledger.SettingValue) {
 		}
 	}
 	return slices.DeleteFunc(values, func(v ledger.SettingValue) bool { return slices.Contains(off, settingOf(v).Section) })
+}
+
+// dependents returns the settings that a scope does not inherit if it has its own value for name: an
+// area code means nothing in another country, nor do an account's further numbers on another account.
+func dependents(name string) []string {
+	switch section, key, _ := strings.Cut(name, "."); {
+	case name == "TELEPHONE.COUNTRY":
+		return national
+	case isLine(section) && key == "USER":
+		return []string{section + ".NUMBERS"}
+	}
+	return nil
 }
 
 // national lists the settings that hold in one country only.

@@ -2,8 +2,8 @@ package sipline
 
 import (
 	"fmt"
-	"strconv"
 	"strings"
+	"sync/atomic"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/node/internal/match"
@@ -58,16 +58,19 @@ func (all blocks) with(main string) (numbers match.Blocks) {
 // beyond maxListed numbers.
 func (all blocks) expand() (numbers []string) {
 	for _, b := range all {
-		digits := strings.TrimPrefix(b.first, "+")
-		plus := strings.TrimSuffix(b.first, digits)
-		first, _ := strconv.ParseInt(b.first, 10, 64) // validated by parseBlocks
-		last, _ := strconv.ParseInt(b.last, 10, 64)
-		if last-first >= int64(maxListed-len(numbers)) {
-			continue
-		}
-		for n := first; n <= last; n++ {
-			numbers = append(numbers, fmt.Sprintf("%s%0*d", plus, len(digits), n))
-		}
+		numbers = append(numbers, match.Expand(b.first+match.RangeMark+b.last, maxListed-len(numbers))...)
 	}
 	return numbers
+}
+
+// numberList implements linekind.NumberFinder.
+type numberList struct {
+	listed atomic.Pointer[func(string) bool]
+}
+
+func (n *numberList) SetListed(listed func(number string) bool) { n.listed.Store(&listed) }
+
+func (n *numberList) lists(number string) bool {
+	listed := n.listed.Load()
+	return listed != nil && (*listed)(number)
 }

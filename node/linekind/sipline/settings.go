@@ -79,10 +79,10 @@ var keys = []settings.Key{
 	number("DSCP", 46, 0, 63, "DSCP mark of media packets: 46 is expedited forwarding, and 0 is none."),
 	scoped(settings.OfNode, text("ADVERTISE", "public IP address to announce from behind NAT; empty: the address that the registrar reports, or else the local one.")),
 	{Section: "LINE#", Name: "ALLOW", Kind: settings.Text, Scope: settings.OfSite, Widens: true, Help: "SIP: further addresses or networks that may send calls and media, such as 192.0.2.0/24, separated by commas."},
-	text("CALLERID", "number shown to called stations; empty: NUMBER."),
+	text("CALLERID", "number shown to called stations; empty: the sender's own number, or NUMBER."),
 	word("CALLERIDHEADER", "header that carries CALLERID.", string(sip.From), string(sip.Asserted), string(sip.Preferred), string(sip.RemoteParty)),
 	text("FROMUSER", "user in the From header, for carriers that want the account there; CALLERID then goes into P-Preferred-Identity."),
-	{Section: "LINE#", Name: "CALLEDHEADER", Kind: settings.Text, High: 64, Default: automatic, Scope: settings.OfSite, Widens: true, Help: "SIP: Request-URI, or the name of any header that carries the called number, such as To or Diversion; auto takes the first of P-Called-Party-ID, Request-URI and To that is NUMBER or in NUMBERS."},
+	{Section: "LINE#", Name: "CALLEDHEADER", Kind: settings.Text, High: 64, Default: automatic, Scope: settings.OfSite, Widens: true, Help: "SIP: Request-URI, or the name of any header that carries the called number, such as To or Diversion; auto takes the first of P-Called-Party-ID, Request-URI, To and Diversion that has an owner or a rule, or is in NUMBERS."},
 	word("DIALFORMAT", "form of dialled numbers: local (030123, as from a telephone), plus (+4930123) or 00 (004930123).", "local", "plus", "00"),
 	flag("USERPHONE", "0", "add user=phone to URIs that hold a telephone number."),
 	word("T38", "auto switches from G.711 to T.38 if the peer agrees, unless it has failed recently; on does so always; first offers T.38 in the first INVITE; off uses G.711 only.", automatic, "on", "first", "off"),
@@ -154,6 +154,9 @@ func parse(l settings.Line) (cfg sip.Config, own blocks, err error) {
 		return cfg, nil, fmt.Errorf("NUMBERS: %w", err)
 	}
 	cfg.OwnNumber = own.with(l.Number).Contain
+	if main := (blocks{}).with(l.Number); main != nil {
+		cfg.MainNumber = main.Contain
+	}
 	return cfg, own, cfg.Validate()
 }
 

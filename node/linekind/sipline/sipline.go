@@ -110,6 +110,7 @@ var topicKeys = map[string][]string{
 
 // trunk implements linekind.Trunk.
 type trunk struct {
+	numberList
 	sip     *sip.Trunk
 	info    linekind.TrunkInfo
 	station string // the line's station ID; empty means the node's
@@ -134,9 +135,11 @@ func open(l settings.Line, o linekind.TrunkOpening) (linekind.Trunk, error) {
 		Name:     cmp.Or(v["TRUNK"], strings.TrimPrefix(cfg.User+"@"+strings.ToLower(cfg.Server), "@")),
 		Channels: v.number("CHANNELS"), Registers: cfg.Register, Numbers: own.expand(), Blocks: own.with(l.Number),
 		International: map[string]string{"plus": "+", "00": "00"}[v["DIALFORMAT"]],
+		FixedCallerID: v["CALLERID"] != "",
 	}}
 	t.media = mediaChooser{lessons: &lessons.Cache{Overridden: overriddenLessons(l)}, setting: v["T38"], silent: map[string]bool{}}
 	cfg.Standby, cfg.Memory = cfg.Register, t.Lessons()
+	cfg.Listed = t.lists
 	cfg.NoChannel = func() sip.Refusal { return refusals[modem.Refusal(t.overflow.Load())] }
 	var calls *journal
 	var left []sip.Dialog

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -34,8 +35,8 @@ func (a *app) accountImport() *cobra.Command {
 		Long: `Add and update accounts from a CSV or Excel (.xlsx) file, after a preview.
 
 The header row names the columns: Account, and optionally Name, Password, Rights,
-Groups, Departments and Mail. If any row has a problem, nothing is imported. Nothing
-is removed, and existing accounts keep their passwords, so an import can be repeated.
+Groups, Departments, Mail and Fax. If any row has a problem, nothing is imported.
+Nothing is removed, and accounts keep their passwords, so an import can be repeated.
 
 New accounts must change their password at the first login. If the file has no
 password for an account, one is generated and saved with --passwords. After an
@@ -130,15 +131,23 @@ func (a *app) showAccountPlan(file *accountfile.File, plan accountfile.Plan, asJ
 		return nil
 	}
 	var rows [][]string
-	added := 0
+	added, optional := 0, "NAME"
+	withNumbers := slices.ContainsFunc(plan.Changes, func(c accountfile.Change) bool { return len(c.Numbers) > 0 })
+	if withNumbers {
+		optional += " FAX"
+	}
 	for _, c := range plan.Changes {
 		action := "change"
 		if c.New {
 			action, added = "add", added+1
 		}
-		rows = append(rows, []string{action, c.Account, c.Rights, strings.Join(c.Groups, ","), strings.Join(c.Departments, ","), c.Mail, c.FullName})
+		row := []string{action, c.Account, c.Rights, strings.Join(c.Groups, ","), strings.Join(c.Departments, ","), c.Mail, c.FullName}
+		if withNumbers {
+			row = append(row, strings.Join(c.Numbers, ","))
+		}
+		rows = append(rows, row)
 	}
-	if err := a.TableWithOptional("Nothing to change.", "ACTION ACCOUNT RIGHTS JOINS-GROUPS JOINS-DEPARTMENTS MAIL", "NAME", rows); err != nil {
+	if err := a.TableWithOptional("Nothing to change.", "ACTION ACCOUNT RIGHTS JOINS-GROUPS JOINS-DEPARTMENTS MAIL", optional, rows); err != nil {
 		return err
 	}
 	fmt.Fprintf(a.Out, "%d new, %d changed, %d unchanged\n", added, len(plan.Changes)-added, plan.Unchanged)

@@ -17,8 +17,8 @@ func (a *app) ownNumbersCommand() *cobra.Command {
 	var asJSON bool
 	cmd := &cobra.Command{
 		Use: "numbers", Short: "List the cluster's own numbers, and when each last received a call", Args: cobra.NoArgs,
-		Long: `List the numbers of lines, departments and rules, with the last fax that arrived by
-telephone, and where the cluster's own faxes to each number go. Only recent faxes
+		Long: `List the numbers of people, departments, lines and rules, with the last fax that arrived
+by telephone, and where the cluster's own faxes to each number go. Only recent faxes
 that are still stored count. See docs/setup/switching.md.`,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			return a.WithClient(cmd.Context(), func(c *clientlib.Client) error {
@@ -31,15 +31,28 @@ that are still stored count. See docs/setup/switching.md.`,
 				}
 				var rows [][]string
 				for _, n := range numbers {
-					rows = append(rows, []string{n.Number, cmp.Or(cli.FormatTime(n.LastCall), "none"), cmp.Or(n.Inside, "(dialled)")})
+					if !a.Lively() { // scripts take the rest of the line as the recipients
+						n.Owner = ""
+					}
+					rows = append(rows, []string{n.Number, cmp.Or(cli.FormatTime(n.LastCall), "none"), cmp.Or(n.Inside, "(dialled)"), n.Owner})
 				}
 				defer a.warnUnproven(numbers)
-				return a.Table("No numbers.", "NUMBER LAST-CALL OWN-FAXES-GO-TO", rows)
+				return a.TableWithOptional("No numbers.", "NUMBER LAST-CALL OWN-FAXES-GO-TO", "OWNER", rows)
 			})
 		},
 	}
 	cmd.Flags().BoolVar(&asJSON, "json", false, "print JSON")
+	cmd.AddCommand(&cobra.Command{
+		Use: "add NUMBER ACCOUNT", Short: "Give a fax number to a person", Args: cobra.ExactArgs(2),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			return a.putRoute(cmd, fax.Route{Number: args[0], Accounts: args[1:], Owned: true}, fmt.Sprintf("%q belongs to %q", args[0], args[1]))
+		},
+	}, a.RemoveCommand("NUMBER", "Take fax numbers from people", "", "removed the number %s", removeNumber))
 	return cmd
+}
+
+func removeNumber(c *clientlib.Client, ctx context.Context, number string) error {
+	return c.PutRoute(ctx, fax.Route{Number: number, Owned: true})
 }
 
 // watchNumbers returns a function that warns about the numbers that have become unproven since.

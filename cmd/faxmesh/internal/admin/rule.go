@@ -67,7 +67,7 @@ func (a *app) routingRuleCommand() *cobra.Command {
 		Short: "Assign, mail, print, store, forward or junk received faxes by rule",
 		Long: `Rules decide what happens to a received fax. They are evaluated from the top, and
 the first one that matches ends the search unless it has --continue. If no rule
-assigns the fax, it goes to the department with that number, or else to the
+assigns the fax, it goes to the owner of the called number, or else to the
 default accounts.`,
 		Example: `  faxmesh admin rule add ward12 --called 5550120..29 --department wards --print ward12
   faxmesh admin rule add adverts --station "TONER*" --junk --place 1
@@ -156,7 +156,7 @@ only once it has been read. If that takes longer than --wait, the rule does not 
 	f.StringVar(&r.ForwardAs, "forward-as", "", "account that sends the forwarded faxes (default: yours)")
 	f.BoolVar(&r.Junk, "junk", false, "file the fax as junk, from where it can be restored")
 	f.BoolVar(&r.Continue, "continue", false, "also apply later rules")
-	f.IntVar(&r.Place, "place", 0, "position in the list, starting at 1 (default: last, or unchanged)")
+	f.IntVar(&r.Place, "place", 0, "position in the list, starting at 1 (default: unchanged, or last; a new rule with --continue and no condition precedes those that end the search)")
 	add.MarkFlagsRequiredTogether("hours", "zone")
 	return add
 }

@@ -1,0 +1,81 @@
+package desk
+
+import (
+	"errors"
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/cluster/ledger"
+)
+
+// expectOwners compares the list of numbers, in which ? marks an unconfirmed entry.
+func (c configured) expectOwners(change error, want string) {
+	c.t.Helper()
+	owners, err := c.visit.NumberOwners(c.t.Context())
+	var got []string
+	for _, o := range owners {
+		got = append(got, fmt.Sprint(o.Number, "=", o.Name(), map[bool]string{false: "?"}[o.Owned]))
+	}
+	if change != nil || err != nil || strings.Join(got, " ") != want {
+		c.t.Fatalf("got %q (%v, %v), want %s", got, change, err, want)
+	}
+}
+
+func (c configured) addSite(level int) {
+	c.must(ledger.PutNode{Node: fax.Node{Name: "south", Site: "Munich", Location: fax.Location{Country: "DE", Area: "89"}, Fingerprint: strings.Repeat("b", 64), Knows: level}})
+}
+
+func TestNumberHasOneOwner(t *testing.T) {
+	c, ctx := newConfigured(t), t.Context()
+	c.addSite(ledger.Newest)
+	c.expectOwners(c.visit.GiveNumber(ctx, fax.NumberOwner{Number: "089 5550101..2", Account: "Reception"}), "0895550101=reception 0895550102=reception")
+	for _, number := range []string{"0895550101", "+49 89 5550101", "0049895550101", "555-0101"} {
+		for way, err := range []error{
+			c.visit.GiveNumber(ctx, fax.NumberOwner{Number: number, Account: "admin"}),
+			c.visit.PutRoute(ctx, fax.Route{Number: number, Accounts: []string{"admin"}, Owned: true}),
+			c.visit.PutDepartment(ctx, "lab", true, fax.DepartmentEdit{Numbers: []string{number}}),
+		} {
+			if fax.KindOf(err) != fax.Conflict {
+				t.Errorf("a second owner for %s, way %d: %v", number, way, err)
+			}
+		}
+	}
+	c.expectOwners(c.visit.PutRoute(ctx, fax.Route{Number: "+49 89 5550102", Owned: true}), "0895550101=reception")
+	_, err := c.visit.Offboard(ctx, "reception", fax.Offboarding{Successor: "admin"})
+	c.expectOwners(err, "0895550101=admin")
+	c.expectOwners(c.visit.ReleaseNumber(ctx, "+49895550101", ""), "")
+}
+
+func TestNumbersDuringAnUpgrade(t *testing.T) {
+	c, ctx := newConfigured(t), t.Context()
+	c.addSite(ledger.Revision5)
+	c.apply(`rules: [{name: admin, called: ["0895550101", "0895550102"], accounts: admin}]
+departments: [{name: lab, numbers: "0895550110"}]`, false)
+	give := func(number, account, department string) error {
+		return c.visit.GiveNumber(ctx, fax.NumberOwner{Number: number, Account: account, Department: department})
+	}
+	c.expectOwners(give("0895550103", "reception", ""), "0895550103=reception? 0895550101=admin? 0895550102=admin? 0895550110=@lab?")
+	c.addSite(ledger.Newest)
+	c.expectOwners(errors.Join(give("0895550103", "reception", ""), give("+49895550101", "admin", ""), give("0895550110", "", "lab")),
+		"+49895550101=admin 0895550103=reception 0895550102=admin? 0895550110=@lab")
+	c.expectOwners(c.visit.ReleaseNumber(ctx, "0895550102", "admin"), "+49895550101=admin 0895550103=reception 0895550110=@lab")
+	if rules, err := c.visit.RoutingRules(ctx); err != nil || len(rules) > 0 {
+		t.Errorf("a rule without numbers is left: %v, %v", rules, err)
+	}
+}
+
+func TestConfigurationMovesANumber(t *testing.T) {
+	c := newConfigured(t)
+	for _, step := range [][2]string{
+		{"departments: []\nroutes: [{number: 030123, accounts: admin, owned: true}]", "030123=admin"},
+		{"departments: []\nroutes: [{number: 030123, accounts: reception, owned: true}]", "030123=reception"},
+		{"departments: [{name: lab, numbers: 030123}]\nroutes: []", "030123=@lab"},
+		{"departments: []\nroutes: [{number: 030123, accounts: admin, owned: true}]", "030123=admin"},
+	} {
+		c.apply(step[0], true)
+		c.apply(c.export(), true)
+		c.expectOwners(nil, step[1])
+	}
+}

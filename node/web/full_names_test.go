@@ -17,7 +17,7 @@ func (*policyDesk) PolicyRules(context.Context) ([]fax.PolicyRule, error) {
 	return []fax.PolicyRule{{Key: "SESSION.IDLELIMIT", Value: "15", By: "aberg"}, {Key: "send.margin", Value: "5", By: "bo"}}, nil
 }
 
-func (*policyDesk) Cluster(context.Context) ([]fax.NodeStatus, error) { return nil, nil }
+func (*policyDesk) Sites(context.Context) (fax.Sites, error) { return nil, nil }
 
 func (*policyDesk) Accounts(context.Context) ([]fax.Account, error) {
 	return []fax.Account{{Name: "aberg"}, {Name: "bo"}}, nil

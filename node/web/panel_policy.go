@@ -64,14 +64,13 @@ func (r *request) policyKeys() (keys []policyKey) {
 // policySections lists the rules. The administrator chooses a setting first, because the form for
 // its value depends on it.
 func (r *panelRequest) policySections() ([]section, error) {
-	nodes, nodesErr := r.visit.Cluster(r.Context())
 	rules, err := r.visit.PolicyRules(r.Context())
 	keys, choice := map[string]policyKey{}, input{Name: "key", Label: msg("Setting"), Type: "select"}
 	for _, k := range r.policyKeys() {
 		keys[k.Value], choice.Options = k, append(choice.Options, k.option)
 	}
 	site := input{Name: "site", Label: msg("Site"), Type: "select", Key: true, Options: []option{{"", r.T("Whole cluster")}}}
-	site.Options = append(site.Options, optionsOf(slices.DeleteFunc(sitesOf(nodes), func(s string) bool { return s == "" })...)...)
+	site.Options = append(site.Options, optionsOf(slices.DeleteFunc(r.siteNames(), func(s string) bool { return s == "" })...)...)
 	s := section{Columns: []string{msg("Setting"), msg("Value"), msg("Kind"), msg("Site"), msg("Set by")}, Empty: msg("There are no rules.")}
 	chosen, editing := r.FormValue("key"), r.field("editing") != ""
 	for _, x := range rules {
@@ -96,5 +95,5 @@ func (r *panelRequest) policySections() ([]section, error) {
 			{Name: "key", Type: "hidden", Key: true}, k.value, site, {Name: "locked", Label: msg("Users cannot change the value"), Type: "checkbox"},
 		}}
 	}
-	return []section{s}, cmp.Or(nodesErr, err)
+	return []section{s}, err
 }

@@ -191,7 +191,7 @@ func rebuild(ctx context.Context, l *ledger.Ledger, id *peer.Identity, dir strin
 	if err != nil {
 		return err
 	}
-	original, _ := l.Node(id.Name) // a new name has no site so far
+	original, _ := l.Node(r.Contents.Manifest.Node) // the restored settings file is that node's
 	node.Site = sites.Place(node.Site, original.Site)
 	now := fax.At(time.Now())
 	c := ledger.Rebuild{Made: r.Contents.Manifest.Made, Resume: o.Resume, WarnHeld: true, At: now, Node: memberRecord(node, id, now)}

@@ -93,8 +93,9 @@ func (r *panelRequest) siteServerRow(s sitestate.Server) tableRow {
 	if s.Responded {
 		owed = strconv.Itoa(s.Owed)
 	}
+	release, _, _ := strings.Cut(s.Version, ",") // without the commit and the compiler
 	shown := serverRowOf(s.NodeStatus, r.Locale)
-	row := tableRow{Cells: []string{s.Node.Name, shown.State.Text, s.Version, link, shown.Disk, owed}, Note: r.T(cmp.Or(roleLabels[s.Role], s.Role)) + " · " + s.Node.PeerAddr}
+	row := tableRow{Cells: []string{s.Node.Name, shown.State.Text, release, link, shown.Disk, owed}, Note: r.T(cmp.Or(roleLabels[s.Role], s.Role)) + " · " + s.Node.PeerAddr}
 	if len(s.Lines) > 1 {
 		row.Button = drainButton(s.Node.Name, "", slices.ContainsFunc(s.Lines, func(l fax.LineState) bool { return l.Drained() }))
 	}

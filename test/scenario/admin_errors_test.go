@@ -166,7 +166,7 @@ func TestAdminPagesAreTranslated(t *testing.T) {
 		for line := range strings.SplitSeq(html.UnescapeString(text), "</tr>") {
 			line = strings.Replace(line, `shared-calls <span class="soft">(none)`, "", 1)
 			line = strings.Replace(line, `whole-documents <span class="soft">(on)`, "", 1) // a setting's value is shown as typed
-			if words := englishIn(line, "admin clerk north line faxmesh scenario example com"); words != nil || strings.Contains(line, "web client") {
+			if words := englishIn(line, "admin clerk north line faxmesh scenario dev example com"); words != nil || strings.Contains(line, "web client") {
 				t.Errorf("%s: English %q in %s", path, words, line)
 			}
 		}

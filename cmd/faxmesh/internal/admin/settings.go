@@ -57,6 +57,11 @@ func (c settingsClient) ChangeSettings(ctx context.Context, edits []fax.SettingE
 		}
 	}
 	if slices.ContainsFunc(change.Diffs, func(d fax.SettingDiff) bool { return strings.Contains(d.Name, ".") }) {
+		for _, d := range change.Diffs {
+			if scope.Site != "" && d.Site != "" {
+				scope.Site = d.Site // the user may have given a former name
+			}
+		}
 		c.noteAbsent(ctx, scope)
 		c.noteOverrides(ctx, scope, change)
 	}

@@ -251,3 +251,37 @@ func TestNoRelayAfterOneFailure(t *testing.T) {
 		t.Errorf("connected through %q; relays: %v", conn.relay, m.Detours())
 	}
 }
+
+// impatientNetwork refuses connections to addr, and cancels the caller during the second attempt.
+type impatientNetwork struct {
+	Machine
+	addr     string
+	attempts int
+	cancel   context.CancelFunc
+}
+
+func (n *impatientNetwork) Dial(ctx context.Context, addr string) (net.Conn, error) {
+	if addr != n.addr {
+		return n.Machine.Dial(ctx, addr)
+	}
+	if n.attempts++; n.attempts == 2 {
+		n.cancel()
+	}
+	return nil, syscall.EHOSTUNREACH
+}
+
+func TestNoRelayAfterCancelledRetry(t *testing.T) {
+	q := newRelayCluster(t, "north", "south", "west")
+	q.asked["north"] = []string{"west"}
+	m := q.muxes["north"]
+	ctx, cancel := context.WithCancel(t.Context())
+	m.cfg.Network = &impatientNetwork{addr: q.addrs["south"], cancel: cancel}
+	conn, err := m.Dial(ctx, "south", Blob)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer conn.Close()
+	if len(m.Detours()) > 0 {
+		t.Errorf("relays: %v", m.Detours())
+	}
+}

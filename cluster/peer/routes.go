@@ -170,7 +170,10 @@ func (m *Mux) dialAnyRoute(ctx context.Context, node string, p Proto, headStart 
 				if r.over != direct && routes[0] == direct {
 					r.conn = m.preferDirect(ctx, r.conn, r.took)
 				}
-				m.markReached(node, r.conn.relay)
+				// A direct attempt that the caller has cut short is no evidence against the route.
+				if deadline, _ := ctx.Deadline(); ctx.Err() == nil && time.Now().Before(deadline) {
+					m.markReached(node, r.conn.relay)
+				}
 				return r.conn, nil
 			}
 			if failure == nil || r.over == direct { // the direct route gives the most useful error

@@ -6,7 +6,9 @@
 package connectivity
 
 import (
-	"math"
+	"cmp"
+	"maps"
+	"slices"
 	"time"
 )
 
@@ -20,7 +22,6 @@ const (
 const (
 	pageSize  = 32_000                // bytes; weighs the rate against the round trip
 	tolerance = 20 * time.Millisecond // a difference that busy machines cause, too
-	gradeStep = 3                     // ratio of the delays of successive grades
 )
 
 // Link describes a node's connection to the other sites or, if there are none, to the other nodes.
@@ -35,7 +36,7 @@ type Link struct {
 func (l Link) Measured() bool { return l.Rate > 0 }
 
 // Thin reports whether the link is poor, by comparison or absolutely, and should be spared.
-func (l Link) Thin() bool { return l.Measured() && (l.Grade > 0 || l.Rate < thinRate) }
+func (l Link) Thin() bool { return l.Grade > 0 || l.Measured() && l.Rate < thinRate }
 
 // delays returns the time to send a page to the best site and to the next one.
 func (l Link) delays() [2]time.Duration {
@@ -54,33 +55,34 @@ func (l Link) beats(other Link) bool {
 	return false
 }
 
-// grade sets the Grade of each link. An unmeasured one gets the worst grade of the others, so that
-// a new node attracts no work in a cluster with branches, and is an equal on a LAN.
+// grade sets the Grade of each link. Each grade consists of the best remaining link and those that
+// come near it, so no fixed threshold separates similar links. An unmeasured link gets the worst
+// grade: a new node attracts no work in a cluster with branches, and is an equal on a LAN.
 func grade(links map[string]Link) {
-	best := [2]time.Duration{math.MaxInt64, math.MaxInt64}
-	for _, l := range links {
-		if l.Measured() {
-			best = [2]time.Duration{min(best[0], l.delays()[0]), min(best[1], l.delays()[1])}
+	total := func(node string) time.Duration { return links[node].delays()[0] + links[node].delays()[1] }
+	rest := slices.Sorted(maps.Keys(links))
+	for g := 0; ; g++ {
+		measured := slices.DeleteFunc(slices.Clone(rest), func(node string) bool { return !links[node].Measured() })
+		if g > 0 && len(measured) == 0 {
+			return
 		}
-	}
-	steps := func(l Link) int { return max(stepsBehind(l.delays()[0], best[0]), stepsBehind(l.delays()[1], best[1])) }
-	least, most := math.MaxInt, 0
-	for _, l := range links {
-		if l.Measured() {
-			least, most = min(least, steps(l)), max(most, steps(l))
+		for _, node := range rest {
+			l := links[node]
+			l.Grade = g
+			links[node] = l
 		}
-	}
-	for node, l := range links {
-		if l.Grade = max(most-least, 0); l.Measured() {
-			l.Grade = steps(l) - least
+		if len(measured) > 0 {
+			best := links[slices.MinFunc(measured, func(a, b string) int { return cmp.Compare(total(a), total(b)) })]
+			rest = slices.DeleteFunc(rest, func(node string) bool { return links[node].Measured() && links[node].comesNear(best) })
 		}
-		links[node] = l
 	}
 }
 
-func stepsBehind(delay, best time.Duration) (steps int) {
-	for ; delay > best+best/2+tolerance; delay /= gradeStep {
-		steps++
+func (l Link) comesNear(best Link) bool {
+	for i, delay := range best.delays() {
+		if l.delays()[i] > delay+delay/2+tolerance {
+			return false
+		}
 	}
-	return steps
+	return true
 }

@@ -123,3 +123,12 @@ func TestUnmeasuredNodes(t *testing.T) {
 		t.Errorf("after the branch has left: %s", got)
 	}
 }
+
+func TestSimilarLinksShareAGrade(t *testing.T) {
+	for rate := int64(10_000); rate < thinRate; rate += rate / 10 {
+		links := map[string]Link{"office": {Rate: MaxRate}, "a": {Rate: rate}, "b": {Rate: rate + rate/4}}
+		if grade(links); links["a"].Grade != 1 || links["b"].Grade != 1 {
+			t.Errorf("%v", links)
+		}
+	}
+}

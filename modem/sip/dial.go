@@ -77,6 +77,10 @@ func (d *dialer) dial(ctx context.Context) error {
 		d.hangUp(errHungUp)
 		return err
 	}
+	// Asterisk 22 often loses the fax if the caller asks for T.38 during CED. FreePBX calls itself FPBX.
+	if server := value(res, "Server"); strings.HasPrefix(server, "Asterisk") || strings.HasPrefix(server, "FPBX") {
+		d.media.YieldSwitch()
+	}
 	d.save()
 	d.run()
 	return nil

@@ -31,6 +31,7 @@ const (
 // handover is the state of the switch from audio to T.38.
 type handover struct {
 	planned bool          // this end will offer T.38, or awaits the answer
+	patient bool          // a calling end makes no offer before DIS
 	moment  chan struct{} // closed and set to nil when a calling end should make the offer
 
 	at        time.Duration // line time of the switch; 0: none
@@ -50,6 +51,14 @@ func (s *Session) PlanSwitch() (moment <-chan struct{}, done func()) {
 		defer s.mu.Unlock()
 		s.handover.planned = false
 	}
+}
+
+// YieldSwitch gives the called side until the end of its DIS to offer T.38 first. If it does not,
+// the late switch can cost a repetition of DIS.
+func (s *Session) YieldSwitch() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.handover.patient = true
 }
 
 func (h *handover) offerNow() {

@@ -229,7 +229,7 @@ func (s *Session) tick() {
 	}
 	if detected := s.audio.Detected(); !s.dialling() {
 		s.noteFax(detected.CED || detected.V21)
-		if detected.CED {
+		if detected.CED && !s.handover.patient {
 			s.handover.offerNow()
 		}
 	}

@@ -156,6 +156,9 @@ func (s *trunkSet) attach(l Line) error {
 	if _, taken := before.line(l.Name); taken {
 		return fmt.Errorf("%s is a modem until the node restarts", l.Name)
 	}
+	if err := s.node.initLessons(l); err != nil {
+		return err
+	}
 	s.parts.setLines(append(slices.Clip(before.lines), l), slices.Concat(before.channels, channels))
 	if err := s.node.lines.Add(forLines(channels)); err != nil {
 		s.parts.setLines(before.lines, before.channels)

@@ -2,11 +2,14 @@ package node
 
 import (
 	"context"
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
 	"github.com/faxmesh/faxmesh/cluster/pause"
+	"github.com/faxmesh/faxmesh/modem/sip"
 	"github.com/faxmesh/faxmesh/node/internal/lessons"
 	"github.com/faxmesh/faxmesh/node/linekind"
 )
@@ -28,6 +31,28 @@ func (n *Node) loadLessons(t learner) []fax.TrunkLesson {
 	name := t.Info().Name
 	stored, _ := n.cluster.Ledger().LessonsOf(name) // the supervisor logs that the ledger is unreadable
 	return t.Lessons().Sync(name, fax.Fold(n.config().Cluster.Site), stored)
+}
+
+// initLessons lets a trunk whose account has just been entered start with that account in From. Any
+// other trunk may be in use already, and must keep its caller ID.
+func (n *Node) initLessons(l Line) error {
+	t, ok := l.Trunk.(learner)
+	if !ok || slices.Contains(t.Lessons().Overridden, fax.LessonFrom) {
+		return nil
+	}
+	history, err := n.cluster.Ledger().SettingsHistory()
+	if slices.ContainsFunc(history, func(r ledger.SettingsRevision) bool { return addsAccount(r, l.Name, time.Now()) }) {
+		n.loadLessons(t)
+		sip.PreferAccountInFrom(t.Lessons())
+	}
+	return err
+}
+
+// addsAccount reports whether r is a recent change that gives a line its first USER.
+func addsAccount(r ledger.SettingsRevision, line string, now time.Time) bool {
+	const recent = 10 * time.Minute
+	return !r.Change.Moved && r.Change.Undoes == 0 && now.Sub(r.Change.At.Time()) < recent &&
+		slices.ContainsFunc(r.Before, func(v ledger.SettingValue) bool { return v.Unset && strings.EqualFold(v.Name, line+".USER") })
 }
 
 // shareLessons keeps the lessons of the open trunks in step with the ledger until ctx ends.

@@ -14,7 +14,7 @@ type TrunkLesson struct {
 // The values of TrunkLesson.Topic.
 const (
 	LessonContact = "contact" // the URI in Subject is "registered" or "released"
-	LessonFrom    = "from"    // From holds the "number" or the "account", for all caller IDs or the one in Subject
+	LessonFrom    = "from"    // From holds the "number" or the "account" ("initial" on a new trunk), for all caller IDs or the one in Subject
 	LessonAddress = "address" // the site's public IP address
 	LessonMedia   = "media"   // the site's calls use "t38" or "g711", with all numbers or the one in Subject
 )
@@ -31,6 +31,7 @@ var (
 	generalLessons = map[[2]string]MessageCode{
 		{LessonFrom, "number"}:  DeclareMessage("lesson-from-number", "The SIP server accepts the caller ID in From."),
 		{LessonFrom, "account"}: DeclareMessage("lesson-from-account", "The SIP server needs the account in From."),
+		{LessonFrom, "initial"}: DeclareMessage("lesson-from-initial", "Calls have the account in From, unless the SIP server refuses that."),
 		{LessonMedia, "t38"}:    DeclareMessage("lesson-t38", "T.38 gets through."),
 		{LessonMedia, "g711"}:   DeclareMessage("lesson-g711", "T.38 failed with several numbers in a row, so calls use G.711."),
 	}

@@ -22,7 +22,16 @@ const fromTrialWait = 4 * time.Second
 type fromTrial struct {
 	form    string // the form that the call confirms if it is accepted; "": none
 	subject string // the caller ID to which that lesson is limited, or ""
+	retried bool   // the call has tried both forms
 	done    func() // lets the waiting calls proceed
+}
+
+// PreferAccountInFrom makes the Trunks that share m try the account in From before the caller ID,
+// unless they know better. It is meant for a new trunk, since it can change the caller ID shown.
+func PreferAccountInFrom(m Memory) {
+	if len(m.Recall(topicFrom)) == 0 {
+		m.Learn(topicFrom, "", fromInitial, initialFromMemory)
+	}
 }
 
 // chooseFrom sets the From header of the first INVITE. d.trial.done must be called afterwards.
@@ -47,7 +56,9 @@ func (d *dialer) chooseFrom(ctx context.Context) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if d.trial.form = fromNumber; known == fromAccount {
-		d.moveAccountToFrom()
+		d.setFrom(true)
+	} else if known == fromInitial && d.setFrom(true) {
+		d.trial.form = fromInitial
 	}
 }
 
@@ -56,10 +67,10 @@ func (d *dialer) knownFrom() string {
 	return cmp.Or(known[d.callerID], known[""])
 }
 
-// moveAccountToFrom puts the account into the From header of the next INVITE, in place of the
-// caller ID, and reports whether that is a change. d.mu must be held.
-func (d *dialer) moveAccountToFrom() bool {
-	from, identity := d.trunk.cfg.identity(d.callerID, true)
+// setFrom puts the account or the caller ID into the From header of the next INVITE, and
+// reports whether that is a change. d.mu must be held.
+func (d *dialer) setFrom(account bool) bool {
+	from, identity := d.trunk.cfg.identity(d.callerID, account)
 	local := from + ";tag=" + d.dialog.ID()
 	if d.trunk.cfg.User == "" || local == d.dialog.Local {
 		return false
@@ -71,14 +82,17 @@ func (d *dialer) moveAccountToFrom() bool {
 // retryFrom prepares another INVITE after the refusal res, if the From header may have caused it.
 // authenticated means that the refused request had credentials. d.mu must be held.
 func (d *dialer) retryFrom(res *sipgo.Response, authenticated bool) bool {
-	if !d.moveAccountToFrom() {
+	toNumber := d.trial.form == fromInitial
+	if d.trial.retried || !d.setFrom(!toNumber) {
 		if d.trial.form == fromAccount { // From was not the cause
 			d.trunk.cfg.Memory.Learn(topicFrom, d.trial.subject, "", 0)
 		}
 		return false
 	}
-	d.media.Remarkf("SIP: trying again with the account in From")
-	if challenged(res) {
+	d.media.Remarkf("SIP: trying again with the other form of From")
+	if d.trial.retried = true; toNumber {
+		d.trial.form = fromNumber
+	} else if challenged(res) {
 		d.trial.form = fromAccount
 	} else if authenticated && d.knownFrom() == "" { // 403 may concern only this caller ID, or a full trunk
 		d.trial.form, d.trial.subject = fromAccount, d.callerID
@@ -93,7 +107,9 @@ func (d *dialer) learnFrom(final *sipgo.Response) {
 	if d.trial.form == fromAccount && d.trial.subject == "" { // it is enough that the credentials pass
 		accepted = accepted || final == nil || outcome(final, false) != status.TrunkRefused
 	}
-	if accepted && d.trial.form != "" {
+	if accepted && d.trial.form == fromInitial {
+		d.trunk.cfg.Memory.Learn(topicFrom, "", fromInitial, initialFromMemory)
+	} else if accepted && d.trial.form != "" {
 		d.trunk.cfg.Memory.Learn(topicFrom, d.trial.subject, d.trial.form, fromMemory)
 		d.trial.done()
 	}

@@ -19,12 +19,14 @@ type Memory interface {
 const (
 	topicContact, contactRegistered, contactReleased = "contact", "registered", "released" // by URI
 	topicFrom, fromNumber, fromAccount               = "from", "number", "account"         // by caller ID; "" for all
+	fromInitial                                      = "initial"                           // see PreferAccountInFrom
 	topicAddress                                     = "address"                           // the public IP address
 )
 
 const (
 	registrationMemory = 48 * time.Hour // half of it outlasts any registration
 	fromMemory         = 7 * 24 * time.Hour
+	initialFromMemory  = 365 * 24 * time.Hour
 )
 
 // privateMemory is the default Memory. Its lessons last as long as the Trunk.

@@ -207,3 +207,19 @@ func TestOneCallTriesFrom(t *testing.T) {
 		}
 	})
 }
+
+func TestNewTrunkStartsWithTheAccount(t *testing.T) {
+	simulate(t, "", func(t *testing.T, n *network) {
+		ch, c := setUp(t, n, Config{User: "acct", Password: "secret", CallerID: "222"})
+		for _, call := range []string{"acct:486", "acct:403 222:403", "acct:403 222:486", "222:486"} {
+			PreferAccountInFrom(ch.trunk.cfg.Memory)
+			result := dial(t.Context(), ch)
+			for _, attempt := range strings.Fields(call) {
+				user, code, _ := strings.Cut(attempt, ":")
+				c.reply(c.expect("INVITE", "From: <sip:"+user+"@"), code+" No")
+				c.expect("ACK")
+			}
+			result()
+		}
+	})
+}

@@ -18,6 +18,7 @@ type Cache struct {
 	Overridden []string
 
 	mu      sync.Mutex
+	synced  bool
 	known   map[key]fax.TrunkLesson
 	unsaved map[key]fax.TrunkLesson
 }
@@ -75,11 +76,11 @@ func (c *Cache) Sync(trunk, site string, stored []fax.TrunkLesson) (unsaved []fa
 		}
 		c.known[k] = l
 		delete(c.unsaved, k)
-		if slices.Contains(c.Overridden, l.Topic) {
+		if !c.synced && slices.Contains(c.Overridden, l.Topic) {
 			c.learn(k, "", 0)
 		}
 	}
-	c.Overridden = nil // nodes with other settings may learn those lessons again
+	c.synced = true // nodes with other settings may learn those lessons again
 	now := fax.At(time.Now())
 	maps.DeleteFunc(c.known, func(_ key, l fax.TrunkLesson) bool { return l.Until <= now })
 	maps.DeleteFunc(c.unsaved, func(_ key, l fax.TrunkLesson) bool { return l.Until <= now })

@@ -112,10 +112,12 @@ func (c *controller) observe(now time.Time) {
 	switch {
 	case c.trip() > c.goal:
 		c.window = min(c.window, c.probed.window*c.goal.Seconds()/c.trip().Seconds())
+	case c.loaded > 0 && trip > c.goal+maxJitter/2 && c.probed.sent > c.probed.window/2: // a short transfer ends before trips is renewed
+		c.window = min(c.window, c.probed.window*max(0.5, c.goal.Seconds()/trip.Seconds()))
 	case trip > c.goal: // jitter, or the first sign of a queue
 	case c.loaded == 0: // at least double, or a long path would take minutes to fill
 		c.window = fits(max(c.goal, 2*empty))
-	case c.loaded < loadedRounds-2*len(c.trips): // the queue stays short
+	case c.loaded < loadedRounds*2/3: // the queue stays short
 		c.window = fits(max(c.goal, empty*9/8))
 	default: // other senders see the same room, so take only part of it
 		c.window += (fits(c.goal) - c.window) / 4

@@ -89,6 +89,7 @@ func TestFillsALinkWithoutJammingIt(t *testing.T) {
 	}{
 		"branch":            {branch, 1, 0},
 		"pages":             {branch, 1, 35_000},
+		"pages, far peers":  {link{kbit: 1000, trip: 90 * ms}, 3, 35_000},
 		"three peers":       {branch, 3, 0},
 		"pages, many peers": {branch, 6, 35_000},
 		"downlink":          {link{kbit: 8000, trip: 40 * ms}, 11, 0},

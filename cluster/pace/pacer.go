@@ -154,19 +154,26 @@ func (p *Pacer) take(peer string, to *path, class Class, n int, since time.Time)
 
 // probe runs the rounds of a path until it is idle.
 func (p *Pacer) probe(peer string, to *path) {
+	timeouts := 0
 	for busy := true; busy && p.ctx.Err() == nil; busy = p.nextRound(to) {
 		over, spent := time.After(roundTime), to.spent
 		ctx, cancel := context.WithTimeout(p.ctx, probeTimeout)
 		limit, err := p.cfg.Probe(ctx, peer)
-		cancel()
-		if err == nil {
-			p.mu.Lock()
+		p.mu.Lock()
+		switch {
+		case err == nil:
+			timeouts = 0
 			to.observe(time.Now())
-			p.mu.Unlock()
 			setLimit(to.limit, limit)
-		} else {
+		case ctx.Err() == nil:
 			spent = nil // the window stays, and a quick failure must not speed up the rounds
+		case timeouts > 0: // the link is too bad to measure, but transfers must still finish
+			to.window = minRate * probeTimeout.Seconds()
+		default:
+			timeouts++
 		}
+		p.mu.Unlock()
+		cancel()
 		setLimit(p.limit, p.cfg.Limit())
 		select {
 		case <-over:

@@ -95,7 +95,7 @@ func TestSharing(t *testing.T) {
 		"own limit":              {40_000, 0, []transfer{{"a", Background, 18, 23}, {"b", Background, 18, 23}}},
 		"peer's limit":           {0, 30_000, []transfer{{"a", Foreground, 28, 33}}},
 		"Raft has no limit":      {10_000, 10_000, []transfer{{"a", Control, 110, 126}}},
-		"a dead peer":            {0, 0, []transfer{{"a", Background, 105, 125}, {"dead", Foreground, 0, 2}}},
+		"probes time out":        {0, 0, []transfer{{"a", Background, 105, 125}, {"dead", Foreground, 2, 5}}},
 	} {
 		onUplink(t, c.limit, c.allowed, func(t *testing.T, u *uplink) {
 			var conns []net.Conn

@@ -11,7 +11,7 @@ import (
 
 // unpaced holds the size in bytes up to which a write never waits. Such writes are heartbeats,
 // requests and single commands.
-var unpaced = [...]int{Foreground: 4 << 10, Control: 4 << 10, Background: 1 << 10}
+var unpaced = [...]int{Foreground: 4 << 10, Control: 16 << 10, Background: 1 << 10}
 
 // Conn is a connection with paced writes. Unless their class is Control, the time for which they are
 // held back extends the connection's deadlines. Only one goroutine may write at a time.

@@ -45,6 +45,7 @@ type controller struct {
 	goal            time.Duration // the round trip to steer towards
 	loaded          int           // rounds for which the link still counts as full
 
+	lag      time.Duration    // see Config.Lag
 	answered time.Time        // the latest response
 	trips    [3]time.Duration // the latest round trips, newest first
 	jitter   time.Duration    // the mean difference between successive ones
@@ -102,7 +103,7 @@ func (c *controller) observe(now time.Time) {
 	if !c.urgent.Before(c.probed.begun) {
 		// A person does not wait for the end of a queue that other programs maintain.
 		empty, floor = shortest(c.minima[:2]), 3*minRate
-		c.goal = max(c.base()+foregroundDelay, empty+backgroundDelay)
+		c.goal = max(c.base()+foregroundDelay, empty+backgroundDelay) + c.lag
 	}
 	c.goal += min(c.jitter, maxJitter)
 	if c.loaded = max(c.loaded-1, 0); c.trip() > (empty+c.goal)/2 {

@@ -137,3 +137,10 @@ func TestLinkThatOthersHaveJammed(t *testing.T) {
 		t.Errorf("foreground uses %.3f of the link", shares[0])
 	}
 }
+
+func TestBusyProcessorIsNotAFullLink(t *testing.T) {
+	_, shares := link{kbit: 100_000, trip: 8 * ms, jitter: 200 * ms}.simulate([]sender{{class: Foreground, controller: controller{lag: 100 * ms}}})
+	if shares[0] < 0.2 {
+		t.Errorf("foreground uses %.3f of the link", shares[0])
+	}
+}

@@ -21,6 +21,9 @@ type Config struct {
 	Probe func(ctx context.Context, peer string) (limit int, err error)
 	// Limit returns this node's rate limit for each direction.
 	Limit func() int
+	// Lag returns how long this process has to wait for a processor. That delays probes too, but is
+	// no reason to keep a person waiting.
+	Lag func() time.Duration
 }
 
 // Pacer schedules one node's transfers. It is safe for concurrent use.
@@ -159,10 +162,11 @@ func (p *Pacer) probe(peer string, to *path) {
 		over, spent := time.After(roundTime), to.spent
 		ctx, cancel := context.WithTimeout(p.ctx, probeTimeout)
 		limit, err := p.cfg.Probe(ctx, peer)
+		lag := p.cfg.Lag()
 		p.mu.Lock()
 		switch {
 		case err == nil:
-			timeouts = 0
+			timeouts, to.lag = 0, lag
 			to.observe(time.Now())
 			setLimit(to.limit, limit)
 		case ctx.Err() == nil:

@@ -29,7 +29,7 @@ type uplink struct {
 func onUplink(t *testing.T, limit, allowed int, test func(*testing.T, *uplink)) {
 	synctest.Test(t, func(t *testing.T) {
 		u := &uplink{t: t, free: time.Now()}
-		u.Pacer = New(Config{Limit: func() int { return limit }, Probe: func(ctx context.Context, peer string) (int, error) {
+		u.Pacer = New(Config{Lag: func() time.Duration { return 0 }, Limit: func() int { return limit }, Probe: func(ctx context.Context, peer string) (int, error) {
 			if u.probes.Add(1); peer == "dead" {
 				<-ctx.Done()
 			}

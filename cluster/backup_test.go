@@ -37,11 +37,15 @@ func TestBackupOfARunningNode(t *testing.T) {
 		doc.Pages = 1
 		job = fax.Job{ID: fmt.Sprintf("j%d", i), Owner: "admin", Number: "0401", Home: "north", Fax: doc}
 		if i == 1 {
-			job.Source = fax.Document{Hash: strings.Repeat("0", 64), Size: 3} // stored on no node
+			job.Source = fax.Document{Hash: strings.Repeat("0", 64), Size: 3} // on no node, but not needed
 		}
 		if _, err := c.Propose(t.Context(), ledger.Submit{Job: job}); err != nil {
 			t.Fatal(err)
 		}
+	}
+	pageless := fax.ReceivedFax{ID: "r", Node: "north", Fax: fax.Document{Hash: strings.Repeat("1", 64), Size: 3, Pages: 1}}
+	if _, err := c.Propose(t.Context(), ledger.Receive{Fax: pageless}); err != nil {
+		t.Fatal(err)
 	}
 	const entries = 3000 // several pages
 	for i := 0; i < entries; i += 100 {

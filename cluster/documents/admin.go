@@ -48,6 +48,14 @@ func FindMissing(ctx context.Context, node *control.Control) (*Admin, error) {
 		a.set(s.GivenUp, Accepted)
 		a.Silent, a.Archived, cursor = append(a.Silent, s.Silent...), s.Archived, s.Next
 	}
+	// The audit accepts the loss of spare originals, but may not have reached them yet.
+	for part := range slices.Chunk(slices.Sorted(maps.Keys(a.States)), maxUseHashes) {
+		var spare []string
+		if len(a.Silent) > 0 || a.node.Call(ctx, methodSpare, part, &spare) != nil {
+			break // they stay listed as missing
+		}
+		a.set(spare, Accepted)
+	}
 	slices.Sort(a.Silent)
 	a.Silent = slices.Compact(a.Silent)
 	return a, nil

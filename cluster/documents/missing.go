@@ -15,6 +15,7 @@ import (
 const (
 	methodScan    = "documents-scan"    // a cursor; returns a Scan
 	methodUses    = "documents-uses"    // a usesRequest; returns a usesPage
+	methodSpare   = "documents-spare"   // up to maxUseHashes hashes; returns the spare originals
 	methodRestore = "documents-restore" // a hash; returns whether a record still references it
 	methodAccept  = "documents-accept"  // up to ledger.MaxGivenUp hashes; returns those given up
 )
@@ -102,6 +103,10 @@ func (d *Documents) HandleAdmin(handle func(string, func(context.Context, []byte
 		return d.Scan(ctx, cursor)
 	}))
 	handle(methodUses, jsonHandler(d.uses))
+	handle(methodSpare, jsonHandler(func(ctx context.Context, hashes []string) ([]string, error) {
+		spare, _, err := d.cfg.Ledger.SplitSpare(ctx, hashes)
+		return spare, err
+	}))
 	handle(methodRestore, jsonHandler(d.replicateRestored))
 	handle(methodAccept, jsonHandler(d.acceptLoss))
 }

@@ -51,8 +51,8 @@ func TestMissing(t *testing.T) {
 	restore := func(file string) []string {
 		return []string{"missing", "--data", "west", "--passphrase-file", phrase, "--restore", file}
 	}
-	l.mustFail(t, nil, 1, []string{"lost documents: 2"}, "faxmeshd", "missing", "--data", "west")
-	l.mustFail(t, nil, 1, []string{"this backup lacks: 2"}, "faxmeshd", restore("state.backup")...)
+	l.mustFail(t, nil, 1, []string{"lost documents: 1"}, "faxmeshd", "missing", "--data", "west") // the original does not count
+	l.mustFail(t, nil, 1, []string{"this backup lacks: 1"}, "faxmeshd", restore("state.backup")...)
 	if out := l.mustRun(t, "faxmeshd", restore("whole.backup")...); !strings.Contains(out, job) || strings.Count(out, "restored") != 2 {
 		t.Errorf("the restore printed:\n%s", out)
 	}

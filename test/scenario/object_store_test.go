@@ -289,7 +289,7 @@ func (s *storeLab) play(t *testing.T) {
 	s.restore(t, "small.backup", "does not include the 6 documents")
 	s.killAt(t, func() { s.startNodes(t) }, http.MethodGet)
 	s.expectPages(t, ids[1], pages[ids[1]])
-	s.mustFail(t, nil, 1, []string{ids[0], "lost documents: 2"}, "faxmeshd", "missing", "--data", "north", "--archived")
+	s.mustFail(t, nil, 1, []string{ids[0], "lost documents: 1"}, "faxmeshd", "missing", "--data", "north", "--archived")
 	s.mustRun(t, "faxmeshd", "missing", "--data", "north", "--passphrase-file", "phrase", "--restore", "whole.backup")
 	s.expectTest(t, false, "read-only")
 	s.mustRun(t, "faxmeshd", "adopt-store", "--data", "north")

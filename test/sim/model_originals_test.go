@@ -74,7 +74,7 @@ func (s originalStory) crashed() {
 }
 
 func (s originalStory) cutOff() {
-	s.partition(s.hosts[2])
+	s.cutSite(step{where: 2})
 	time.Sleep(2 * time.Minute)
 	s.expect("report the owed copy", s.owed() == 1)
 	s.awaitCopy()

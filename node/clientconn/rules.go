@@ -68,7 +68,6 @@ var ruleCommands = []entry{
 		a.Test, err = v.TestNumber(ctx, q.Number)
 		return a, err
 	}),
-	listAll(wire.AskTrunkLessons, fullVisit.TrunkLessons),
 	listAll(wire.AskOwnNumbers, fullVisit.OwnNumbers),
 	listAll(wire.AskBlockedNumbers, fullVisit.BlockedNumbers),
 	action(wire.AskBlockNumber, func(ctx context.Context, v fullVisit, q *wire.BlockNumber) error {

@@ -78,7 +78,7 @@ func (r *request) trunkCard(t trunkstate.Trunk, failed []calls.Call, lessons []f
 		}
 	}
 	for _, l := range lessons {
-		if m := l.Message(); l.Trunk == t.Name && m.Code != "" && len(card.Lessons) < maxTrunkLessons {
+		if m := l.Message(); l.Trunk == t.Name && len(card.Lessons) < maxTrunkLessons {
 			card.Lessons = append(card.Lessons, r.Message(m, m.String())+" "+r.T("(%s, until %s)", r.scopeName(l.Site, ""), r.when(l.Until)))
 		}
 	}

@@ -43,9 +43,6 @@ func (d Drawers) Trunks(context.Context) ([]trunkstate.Trunk, error) {
 	trunks, err := d.cfg.Trunks()
 	for i, t := range trunks {
 		trunks[i].Scope.Site = d.Ledger.SiteName(t.Scope.Site)
-		for j, s := range t.Servers {
-			t.Servers[j].Site = d.Ledger.SiteName(s.Site)
-		}
 	}
 	return trunks, err
 }

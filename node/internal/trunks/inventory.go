@@ -28,15 +28,15 @@ func (inv Inventory) List() (all []trunkstate.Trunk) {
 			if used[a] = true; t.Section == "" {
 				t.Section, t.Scope = a.section, a.scope
 			}
-			t.Add(inv.server(l, lines))
+			t.Add(serverOf(l, lines))
 		}
 		all = append(all, t)
 	}
 	return append(all, inv.unused(used)...)
 }
 
-func (inv Inventory) server(l ledger.TrunkLine, lines []fax.LineState) trunkstate.Server {
-	s := trunkstate.Server{Node: l.Node, Site: inv.siteOf(l.Node), Line: l.Line, State: trunkstate.Working}
+func serverOf(l ledger.TrunkLine, lines []fax.LineState) trunkstate.Server {
+	s := trunkstate.Server{Node: l.Node, Line: l.Line, State: trunkstate.Working}
 	switch i := slices.IndexFunc(lines, func(x fax.LineState) bool { return x.Node == l.Node && x.Name == l.Line }); {
 	case i < 0:
 		s.State = trunkstate.Unreachable

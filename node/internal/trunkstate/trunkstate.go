@@ -34,9 +34,9 @@ type Trunk struct {
 
 // Server is a node with a line on a trunk.
 type Server struct {
-	Node, Site, Line string
-	State            State
-	Fault            string // the cause of Down
+	Node, Line string
+	State      State
+	Fault      string // the cause of Down
 }
 
 // Carried reports whether c was a call on t.

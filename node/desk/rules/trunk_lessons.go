@@ -8,14 +8,19 @@ import (
 	"github.com/faxmesh/faxmesh/node/desk/access"
 )
 
-// TrunkLessons lists the lessons about SIP trunks that are in force.
+// TrunkLessons lists the lessons about SIP trunks that are in force. Those about a remote number
+// reveal who was called, so they need the right to see all faxes.
 func (r Rules) TrunkLessons(context.Context) ([]fax.TrunkLesson, error) {
-	if _, err := r.Who(fax.MayAdminister); err != nil {
+	a, err := r.Who(fax.MayAdminister)
+	if err != nil {
 		return nil, err
 	}
 	all, err := r.Ledger.TrunkLessons()
 	for i, l := range all {
 		all[i].Site = r.Ledger.SiteName(l.Site)
 	}
-	return slices.DeleteFunc(all, func(l fax.TrunkLesson) bool { return !l.InForce(access.Now()) || l.Message().Code == "" }), err
+	return slices.DeleteFunc(all, func(l fax.TrunkLesson) bool {
+		hidden := l.Topic == fax.LessonMedia && l.Subject != "" && !a.Rights.Has(fax.MaySeeAll)
+		return hidden || !l.InForce(access.Now()) || l.Message().Code == ""
+	}), err
 }

@@ -41,18 +41,23 @@ func (n *Node) initLessons(l Line) error {
 		return nil
 	}
 	history, err := n.cluster.Ledger().SettingsHistory()
-	if slices.ContainsFunc(history, func(r ledger.SettingsRevision) bool { return addsAccount(r, l.Name, time.Now()) }) {
+	if slices.ContainsFunc(history, func(r ledger.SettingsRevision) bool { return n.addsAccount(r, l.Name) }) {
 		n.loadLessons(t)
 		sip.PreferAccountInFrom(t.Lessons())
 	}
 	return err
 }
 
-// addsAccount reports whether r is a recent change that gives a line its first USER.
-func addsAccount(r ledger.SettingsRevision, line string, now time.Time) bool {
+// addsAccount reports whether r is a recent change that gives a line of this node its first USER.
+func (n *Node) addsAccount(r ledger.SettingsRevision, line string) bool {
 	const recent = 10 * time.Minute
-	return !r.Change.Moved && r.Change.Undoes == 0 && now.Sub(r.Change.At.Time()) < recent &&
-		slices.ContainsFunc(r.Before, func(v ledger.SettingValue) bool { return v.Unset && strings.EqualFold(v.Name, line+".USER") })
+	if r.Change.Moved || r.Change.Undoes != 0 || time.Since(r.Change.At.Time()) >= recent {
+		return false
+	}
+	within := func(limit, name string) bool { return limit == "" || fax.Fold(limit) == fax.Fold(name) }
+	return slices.ContainsFunc(r.Before, func(v ledger.SettingValue) bool {
+		return v.Unset && strings.EqualFold(v.Name, line+".USER") && within(v.Site, n.config().Cluster.Site) && within(v.Node, n.Name())
+	})
 }
 
 // shareLessons keeps the lessons of the open trunks in step with the ledger until ctx ends.

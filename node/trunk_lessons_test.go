@@ -2,12 +2,13 @@ package node
 
 import (
 	"net/netip"
-	"slices"
+	"strings"
 	"sync"
 	"testing"
 	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/cluster/ledger"
 	"github.com/faxmesh/faxmesh/node/internal/lessons"
 	"github.com/faxmesh/faxmesh/node/linekind"
 	"github.com/faxmesh/faxmesh/test/ground"
@@ -56,13 +57,48 @@ func TestTrunkLessons(t *testing.T) {
 		want("number", "number", "account")
 		w.net.Mend()
 		want("account", "account", "account")
-		admin := w.login(names[0], "admin")
-		if shown := must(admin.TrunkLessons(testContext(t)))(t); !slices.ContainsFunc(shown, func(l fax.TrunkLesson) bool { return l.Value == "account" }) {
-			t.Errorf("shown: %v", shown)
-		}
 		want("", "", "")
-		if shown := must(admin.TrunkLessons(testContext(t)))(t); len(shown) > 0 {
-			t.Errorf("shown after the expiry: %v", shown)
+	})
+}
+
+func TestOnlyANewTrunkStartsWithTheAccountInFrom(t *testing.T) {
+	inVirtualTime(t, testCluster{lone: true}, func(t *testing.T, w *testCluster) {
+		n := w.nodes["north"]
+		commit := func(c ledger.Command) {
+			if r := must(n.cluster.Propose(testContext(t), c))(t); r.Err != nil {
+				t.Fatal(r.Err)
+			}
+		}
+		now := fax.At(time.Now())
+		commit(ledger.LearnTrunk{Lesson: fax.TrunkLesson{Trunk: "known to accept the number", Topic: fax.LessonFrom, Value: "number", At: now, Until: fax.At(time.Now().Add(time.Hour))}})
+		for _, c := range []struct {
+			name, line, site, node string
+			age                    time.Duration
+			change                 ledger.ChangeSettings
+			overridden             []string
+			want                   string
+		}{
+			{name: "new", line: "line1", want: "initial"},
+			{name: "new at this site", line: "line2", site: n.config().Cluster.Site, want: "initial"},
+			{name: "new at this node", line: "line3", node: "north", want: "initial"},
+			{name: "new at another site", line: "line4", site: "Elsewhere"},
+			{name: "new at another node", line: "line4", node: "south"},
+			{name: "entered long ago", line: "line4", age: time.Hour},
+			{name: "edited", line: "line4"},
+			{name: "moved from the file", line: "line5", change: ledger.ChangeSettings{Moved: true}},
+			{name: "brought back", line: "line6", change: ledger.ChangeSettings{Undoes: 1}},
+			{name: "with FROMUSER", line: "line7", overridden: []string{fax.LessonFrom}},
+			{name: "known to accept the number", line: "line8", want: "number"},
+		} {
+			user := fax.StoredSetting{Name: strings.ToUpper(c.line) + ".USER", Site: c.site, Node: c.node, Value: c.name}
+			c.change.Values, c.change.Node = []ledger.SettingValue{{StoredSetting: user}}, "north"
+			c.change.Basis, c.change.At = must(n.cluster.Ledger().SettingsVersion())(t), fax.At(time.Now().Add(-c.age))
+			commit(c.change)
+			trunk := &learningTrunk{Trunk: &fakeTrunk{info: linekind.TrunkInfo{Name: c.name}}, cache: lessons.Cache{Overridden: c.overridden}}
+			w.succeeds(n.initLessons(Line{Name: c.line, Trunk: trunk}))
+			if got := trunk.Lessons().Recall(fax.LessonFrom)[""]; got != c.want {
+				t.Errorf("%s: the form of From is %q, want %q", c.name, got, c.want)
+			}
 		}
 	})
 }

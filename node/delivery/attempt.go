@@ -28,6 +28,7 @@ func (r *Runner) attempt(ctx context.Context, k Kind, c choice, t retryState, to
 	log := r.cfg.Log.With("kind", c.Kind, "to", c.To(), "fax", c.Fax())
 	var o ledger.Outcome
 	var fault error
+	started := time.Now()
 	switch {
 	case t.response != "":
 		o.Text = t.response
@@ -55,7 +56,7 @@ func (r *Runner) attempt(ctx context.Context, k Kind, c choice, t retryState, to
 		log.Error("delivery failed and will not be retried", "err", fault)
 	} else {
 		log.Warn("delivery failed; will retry", "err", fault)
-		if move = r.planMove(ctx, c, fault); slices.Contains(move.IDs, c.Event.ID) {
+		if move = r.planMove(ctx, c, fault, time.Since(started)); slices.Contains(move.IDs, c.Event.ID) {
 			o.Tries-- // the next node continues this attempt
 		}
 	}

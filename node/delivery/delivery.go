@@ -75,7 +75,7 @@ type Runner struct {
 	cancel   context.CancelFunc
 	done     sync.WaitGroup
 	results  chan result
-	failures sync.Map // time of the last failed attempt, by fax.Target.String
+	failures sync.Map // until when this node declines a target, by fax.Target.String
 
 	// Owned by the run goroutine:
 	tries      map[string]retryState // by Delivery.Key

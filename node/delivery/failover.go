@@ -16,9 +16,7 @@ const (
 	methodOffer rpc.Method[fax.Target, bool] = "offer-delivery"
 
 	offerTimeout = 3 * time.Second
-	// declineFor is how long a node declines a target after failing there. A delivery that no node
-	// can make therefore goes round once, and then waits for its retry.
-	declineFor = time.Minute
+	declineFor   = time.Minute // see noteFailure
 )
 
 // Network connects a Runner to those of the other nodes.
@@ -38,11 +36,19 @@ func (r *Runner) serve() {
 	methodForward.Handle(r.cfg.Network, r.handleForward)
 }
 
-func (r *Runner) noteFailure(t fax.Target) { r.failures.Store(t.String(), time.Now()) }
+// noteFailure makes this node decline t for declineFor, plus the time in which every other node could
+// fail as slowly. A delivery that no node can make therefore goes round once, and then waits for its retry.
+func (r *Runner) noteFailure(t fax.Target, took time.Duration) {
+	var round time.Duration
+	if r.cfg.Network != nil {
+		round = took * time.Duration(len(r.cfg.Network.Others(r.kinds[t.Kind].Local)))
+	}
+	r.failures.Store(t.String(), time.Now().Add(declineFor+round))
+}
 
 func (r *Runner) failedLately(t fax.Target) bool {
-	at, ok := r.failures.Load(t.String())
-	return ok && time.Since(at.(time.Time)) < declineFor
+	until, ok := r.failures.Load(t.String())
+	return ok && time.Now().Before(until.(time.Time))
 }
 
 // volunteers returns the nodes that would try t. The list starts after this node's name and wraps
@@ -61,12 +67,12 @@ func (r *Runner) volunteers(ctx context.Context, t fax.Target) []string {
 
 // planMove returns the command that passes a failed delivery to another node, with those that wait
 // behind it. The command has no IDs if they all stay.
-func (r *Runner) planMove(ctx context.Context, c choice, fault error) ledger.MoveDeliveries {
+func (r *Runner) planMove(ctx context.Context, c choice, fault error, took time.Duration) ledger.MoveDeliveries {
 	move := ledger.MoveDeliveries{From: r.cfg.Node, Unsent: true}
 	if c.Event.Node != r.cfg.Node { // events for destinations belong to no node; see forward
 		return move
 	}
-	r.noteFailure(c.Target())
+	r.noteFailure(c.Target(), took)
 	nodes := r.volunteers(ctx, c.Target())
 	if len(nodes) == 0 {
 		return move

@@ -50,12 +50,15 @@ func (n pairedNode) Deliveries(context.Context) ([]ledger.Delivery, error) {
 }
 
 // runPair runs both nodes for d, and returns their attempts. Those of a node fail with its faults, of
-// which the last repeats.
+// which the last repeats. A timeout takes 2*declineFor.
 func (s *queueSite) runPair(d time.Duration, faults map[string][]error) string {
 	var handlers sync.Map
 	for _, names := range [][2]string{{"south", "north"}, {"north", "south"}} {
 		n, kind, left := pairedNode{Cluster: s.site, ledger: s.ledger, name: names[0], other: names[1], handlers: &handlers}, s.kind, faults[names[0]]
 		kind.Deliver = func(_ context.Context, a Attempt) (string, error) {
+			if errors.Is(left[0], context.DeadlineExceeded) {
+				time.Sleep(2 * declineFor)
+			}
 			s.takenMu.Lock()
 			defer s.takenMu.Unlock()
 			err := left[0]
@@ -99,6 +102,17 @@ func TestFailover(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestSlowFailuresGoRoundOnce(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s, timeout := newQueueSite(t, nil), []error{Unavailable(context.DeadlineExceeded)}
+		s.enqueue("north", "a", "x")
+		got := s.runPair(4*declineFor+time.Second, map[string][]error{"north": timeout, "south": timeout})
+		if d := s.of("a"); got != "north:a south:a" || d.Tries != 1 {
+			t.Errorf("after the attempts %s, the delivery is %+v", got, d)
+		}
+	})
 }
 
 func TestEventsGoThroughAnotherNode(t *testing.T) {

@@ -47,10 +47,11 @@ func (f forwarded) err() error {
 func (r *Runner) forward(ctx context.Context, k Kind, d ledger.Delivery) (response string, err error) {
 	othersFirst := r.failedLately(d.Target()) // saves a timeout for each event
 	if !othersFirst {
+		started := time.Now()
 		if response, err = r.deliverOnce(ctx, k, d); !errors.As(err, &excluded{}) {
 			return response, err
 		}
-		r.noteFailure(d.Target())
+		r.noteFailure(d.Target(), time.Since(started))
 	}
 	for _, node := range r.volunteers(ctx, d.Target()) {
 		if got, err := methodForward.Call(ctx, r.cfg.Network.Call, node, []byte(d.Key())); err != nil {
@@ -71,7 +72,7 @@ func (r *Runner) handleForward(ctx context.Context, _ string, key []byte) (forwa
 	if i < 0 { // cancelled meanwhile
 		return forwarded{Excluded: true}, err
 	}
-	d := pending[i]
+	d, started := pending[i], time.Now()
 	response, err := r.deliverOnce(ctx, r.kinds[d.Kind], d)
 	if err == nil {
 		return forwarded{Response: response}, nil
@@ -79,7 +80,7 @@ func (r *Runner) handleForward(ctx context.Context, _ string, key []byte) (forwa
 	f := forwarded{Fault: err.Error(), Excluded: errors.As(err, &excluded{}), Permanent: errors.As(err, &permanent{}),
 		Unavailable: errors.As(err, &unavailable{}), Delay: requestedDelay(err)}
 	if f.Excluded {
-		r.noteFailure(d.Target())
+		r.noteFailure(d.Target(), time.Since(started))
 	}
 	return f, nil
 }

@@ -75,7 +75,7 @@ func (n *Node) handOverDeliveries(ctx context.Context, runner *delivery.Runner, 
 		if m.Alive || lastUp[m.Name].IsZero() {
 			lastUp[m.Name] = now
 		}
-		peers[m.Name] = delivery.Peer{Site: m.Site, Down: now.Sub(lastUp[m.Name])}
+		peers[m.Name] = delivery.Peer{Site: fax.Fold(m.Site), Down: now.Sub(lastUp[m.Name])}
 	}
 	if len(peers) == 0 { // the members could not be read
 		return nil
@@ -94,7 +94,7 @@ func (d deliveryNetwork) Others(sameSite bool) (names []string) {
 		return nil
 	}
 	for _, m := range d.Members() {
-		if m.Alive && m.Name != d.Name() && (!sameSite || m.Site == d.node.config().Cluster.Site) {
+		if m.Alive && m.Name != d.Name() && (!sameSite || fax.Fold(m.Site) == fax.Fold(d.Site())) {
 			names = append(names, m.Name)
 		}
 	}

@@ -92,6 +92,17 @@ func TestRenamedSite(t *testing.T) {
 			t.Errorf("the rule is %+v", test.Rules[0])
 		}
 
+		must(admin.ChangeSettings(ctx, []fax.SettingEdit{{Name: "OIDC.SECRET", Site: "Cologne", Reset: true}}))(t)
+		file := "node_settings:\n  - {name: OIDC.SECRET, site: Koeln, secret: 'env:PASSWORD'}\n"
+		lacking := file + "  - {name: OIDC.SECRET, site: Bonn, secret: stored}\n"
+		if _, err := w.adminVisit("north").PreviewConfiguration(ctx, []byte(lacking), false); err == nil {
+			t.Error("one site's secret stands in for another's")
+		}
+		changes := must(w.adminVisit("north").PreviewConfiguration(ctx, []byte(file), false))(t)
+		if _, _, err := configfile.ApplyNodeSettings(ctx, admin, changes, []fax.SettingEdit{{Name: "OIDC.SECRET", Site: "Koeln", Value: "hunter3"}}); err != nil {
+			t.Errorf("a new secret under a former name: %v", err)
+		}
+
 		token := must(n.cluster.NewToken(ctx, "admin", 1, time.Minute))(t)
 		network, _ := w.host("south")
 		if sites := must(join.Sites(ctx, network, token, w.peer["north"]))(t); len(sites) != 1 || sites[0].Name != "Cologne" {

@@ -33,7 +33,10 @@ type settingsCluster interface {
 	ChangeSettings(context.Context, []fax.SettingEdit) (fax.SettingsChange, error)
 }
 
-var errNoNodeSettings = fax.Errorf(fax.Unsupported, "this cluster stores no node settings")
+var (
+	errNoNodeSettings = fax.Errorf(fax.Unsupported, "this cluster stores no node settings")
+	errNoSecret       = fax.Errorf(fax.Invalid, "this cluster does not have the secret; refer to it as file:PATH or env:VARIABLE")
+)
 
 var nodeSettingsSection = define(section{name: NodeSettings, required: []string{"name"}}, kind[nodeSetting]{
 	id: func(s nodeSetting, _ Names) string {
@@ -100,8 +103,9 @@ func ApplyNodeSettings(ctx context.Context, c Cluster, changes []fax.Configurati
 			s = before.(*nodeSetting)
 		}
 		e := fax.SettingEdit{Name: s.Name, Site: s.Site, Node: s.Node, Reset: !stays}
+		// The file may have a former name of the site, which only the node knows; see checkSecrets.
 		same := func(o fax.SettingEdit) bool {
-			return strings.EqualFold(o.Name, e.Name) && strings.EqualFold(o.Site, e.Site) && strings.EqualFold(o.Node, e.Node)
+			return strings.EqualFold(o.Name, e.Name) && (o.Site == "") == (e.Site == "") && strings.EqualFold(o.Node, e.Node)
 		}
 		switch old, _ := before.(*nodeSetting); {
 		case !stays:
@@ -110,7 +114,7 @@ func ApplyNodeSettings(ctx context.Context, c Cluster, changes []fax.Configurati
 			e.Value = string(*s.Value)
 			edits = append(edits, e)
 		case !slices.ContainsFunc(secrets, same) && (old == nil || old.Secret == ""):
-			return nil, nil, explain(change, fax.Errorf(fax.Invalid, "this cluster does not have the secret; refer to it as file:PATH or env:VARIABLE"))
+			return nil, nil, explain(change, errNoSecret)
 		}
 	}
 	if len(edits) == 0 {
@@ -156,6 +160,8 @@ func checkSecrets(f, applied File, n Names) error {
 	for _, e := range f[NodeSettings] {
 		s := e.value.(*nodeSetting)
 		switch is, found := stored[nodeSettingsSection.key(e, n)].value.(*nodeSetting); {
+		case !found && s.Secret == storedSecret:
+			return errorAt(e.line, "%s: %v", s.Name, errNoSecret)
 		case found && is.Secret != "" && s.Secret == "":
 			return errorAt(e.line, "%s is a secret; replace value by secret: file:PATH or secret: env:VARIABLE", is.Name)
 		case found && is.Secret == "" && s.Secret != "":

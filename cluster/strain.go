@@ -44,8 +44,7 @@ func (c *Cluster) connectSlack() time.Duration {
 
 // Health returns the state of this node's disk and processor. It does not access the disk.
 func (c *Cluster) Health() position.Health {
-	owed, owedBytes := c.documents.Owed()
-	return position.Health{Strain: c.raft.Strain(), NoInodes: c.noInodes.Load(), AtOneSite: c.documents.AtOneSite(), Owed: owed, OwedBytes: owedBytes}
+	return position.Health{Strain: c.raft.Strain(), NoInodes: c.noInodes.Load(), AtOneSite: c.documents.AtOneSite(), Owed: c.documents.Owed()}
 }
 
 // inodeInterval is the time between checks for free inodes.

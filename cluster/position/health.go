@@ -14,9 +14,8 @@ type Health struct {
 	NoInodes bool `json:"no_inodes,omitempty"` // the data directory's file system cannot create files
 	// AtOneSite is the node's share of the documents that are stored at one site only.
 	AtOneSite int `json:"at_one_site,omitempty"`
-	// Owed and OwedBytes measure the documents that the node has yet to copy to another node or site.
-	Owed      int   `json:"owed,omitempty"`
-	OwedBytes int64 `json:"owed_bytes,omitempty"`
+	// Owed counts the documents that the node has yet to copy to another node or site.
+	Owed int `json:"owed,omitempty"`
 }
 
 // DiskLatency describes a stalled or slow disk.

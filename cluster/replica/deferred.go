@@ -17,12 +17,6 @@ const (
 	deferTime = time.Minute            // after which a document without a record is left to repair
 )
 
-// deferral describes a document of PutLater that has not been copied yet.
-type deferral struct {
-	size  int64
-	since time.Time
-}
-
 // PutHere stores a document on this node only. It suits documents that no record will reference.
 func (r *Replica) PutHere(content io.Reader) (fax.Document, error) {
 	doc, err := r.cfg.Store.Put(content)
@@ -39,7 +33,7 @@ func (r *Replica) PutLater(content io.Reader) (fax.Document, error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if len(r.deferred) < maxUnderReplicated { // the regular scan finds the rest
-		r.deferred[doc.Hash] = deferral{doc.Size, time.Now()}
+		r.deferred[doc.Hash] = time.Now()
 	}
 	signal(r.later)
 	return doc, nil
@@ -60,8 +54,8 @@ func (r *Replica) deferredLoop() {
 		r.mu.Lock()
 		due := maps.Clone(r.deferred)
 		r.mu.Unlock()
-		oldestFirst := slices.SortedFunc(maps.Keys(due), func(a, b string) int { return due[a].since.Compare(due[b].since) })
-		inParallel(oldestFirst, func(hash string) { r.copyDeferred(ctx, hash, due[hash].since) })
+		oldestFirst := slices.SortedFunc(maps.Keys(due), func(a, b string) int { return due[a].Compare(due[b]) })
+		inParallel(oldestFirst, func(hash string) { r.copyDeferred(ctx, hash, due[hash]) })
 	}
 }
 
@@ -79,18 +73,16 @@ func (r *Replica) copyDeferred(ctx context.Context, hash string, since time.Time
 	r.leaveToRepair(hash, holders)
 }
 
-// Owed returns the number and total size of the documents that this node has yet to copy: those of
-// PutLater, and those that the latest round of repair has found.
-func (r *Replica) Owed() (documents int, size int64) {
+// Owed returns the number of documents that this node has yet to copy: those of PutLater, and those
+// that the latest round of repair has found.
+func (r *Replica) Owed() int {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	for _, d := range r.deferred {
-		documents, size = documents+1, size+d.size
-	}
-	for hash, n := range r.backlog {
+	owed := len(r.deferred)
+	for hash := range r.backlog {
 		if _, counted := r.deferred[hash]; !counted {
-			documents, size = documents+1, size+n
+			owed++
 		}
 	}
-	return documents, size
+	return owed
 }

@@ -259,10 +259,10 @@ func (r *Replica) dutyFor(p placement, hash string, found []string, peers repair
 
 // setBacklog records, for Owed, the duties that lack a copy.
 func (r *Replica) setBacklog(p placement, duties []duty, members []string) {
-	backlog := map[string]int64{}
+	backlog := map[string]bool{}
 	for _, d := range duties {
 		if !p.complete(d.hash, d.holders, members) {
-			backlog[d.hash], _ = r.cfg.Store.Size(d.hash) // 0 if it was quarantined meanwhile
+			backlog[d.hash] = true
 		}
 	}
 	r.mu.Lock()

@@ -101,8 +101,8 @@ type Replica struct {
 	closed          bool
 	serving         map[net.Conn]bool      // true while idle
 	transfers       map[string][]*transfer // by hash
-	deferred        map[string]deferral    // by hash
-	backlog         map[string]int64       // sizes of the documents that the latest round of repair has not copied yet
+	deferred        map[string]time.Time   // when PutLater stored each document that awaits its copy
+	backlog         map[string]bool        // documents that the latest round of repair has not copied yet
 	underReplicated map[string]struct{}    // documents stored by Put with too few copies or sites
 	census          census
 	isolatedSince   time.Time // since when there are no live peers; zero if there are some
@@ -113,7 +113,7 @@ type Replica struct {
 func Open(cfg Config) *Replica {
 	r := &Replica{cfg: cfg, wake: make(chan struct{}, 1), owed: make(chan struct{}, 1), damaged: make(chan string, maxDamaged), misses: make(chan string, maxAsk), census: census{},
 		pool: connPool{idle: map[string][]*idleConn{}}, serving: map[net.Conn]bool{}, transfers: map[string][]*transfer{},
-		later: make(chan struct{}, 1), deferred: map[string]deferral{}, underReplicated: map[string]struct{}{}, rounds: newRounds()}
+		later: make(chan struct{}, 1), deferred: map[string]time.Time{}, underReplicated: map[string]struct{}{}, rounds: newRounds()}
 	cfg.Store.OnDamage(r.noteDamage)
 	r.ctx, r.cancel = context.WithCancel(context.Background())
 	r.work.Go(r.accept)

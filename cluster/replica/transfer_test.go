@@ -158,8 +158,8 @@ func TestDeferredCopyIsOwed(t *testing.T) {
 	withBranch(t, 10_000, func(b thinBranch) {
 		want := func(when string, copies, owed int) {
 			time.Sleep(deferTime / 2)
-			if n, size := b.branch.Owed(); n != owed || size != int64(owed)*b.doc.Size || len(b.holders(b.doc.Hash)) != copies {
-				b.t.Errorf("%s: %d documents of %d bytes owed, held by %v", when, n, size, b.holders(b.doc.Hash))
+			if n := b.branch.Owed(); n != owed || len(b.holders(b.doc.Hash)) != copies {
+				b.t.Errorf("%s: %d documents owed, held by %v", when, n, b.holders(b.doc.Hash))
 			}
 		}
 		fill := func(full bool) {
@@ -215,7 +215,7 @@ func TestOwnSite(t *testing.T) {
 		waited := time.Since(begun)
 		time.Sleep(3 * repairEvery)
 		w.wantPlaced(t, hashes, 1, 1)
-		if owed, _ := w.nodes["main-1"].Owed(); waited > 0 || owed != 0 || w.atOneSite() != len(hashes) {
+		if owed := w.nodes["main-1"].Owed(); waited > 0 || owed != 0 || w.atOneSite() != len(hashes) {
 			t.Errorf("waited %v; %d owed, %d reported at one site", waited, owed, w.atOneSite())
 		}
 		putOne(t, w.nodes["branch-1"], "of the branch")

@@ -13,8 +13,8 @@ import (
 // Reloadable holds the settings that can change while a node runs.
 type Reloadable struct {
 	DrainLimit time.Duration // see Config.DrainLimit
-	// Web supplies CertificateFile, KeyFile and Proxies; its other fields are ignored. Nil
-	// means that they are empty.
+	// Web supplies CertificateFile, KeyFile and Proxies, and with Config also Certificate; its other
+	// fields are ignored. Nil means that they are empty.
 	Web     *Web
 	Seating *desk.Seating // login rules; nil leaves them unchanged
 	Config  *Config       // supplies the other live settings (settings.Key.Live); nil leaves them unchanged
@@ -22,7 +22,10 @@ type Reloadable struct {
 
 // Reload applies r. After an error nothing has changed.
 func (n *Node) Reload(r Reloadable) error {
-	r.Web = cmp.Or(r.Web, &Web{})
+	r.Web = new(*cmp.Or(r.Web, &Web{}))
+	if old := n.reloaded.Load(); old != nil && r.Config == nil {
+		r.Web.Certificate = old.Web.Certificate
+	}
 	if err := n.webFiles.use(r.Web.CertificateFile, r.Web.KeyFile); err != nil {
 		return err
 	}

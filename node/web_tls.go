@@ -47,7 +47,7 @@ func (n *Node) openWebTLS(dir string) *tls.Config {
 
 // givenCertificate returns the web certificate from files or else from the settings, or nil.
 func (n *Node) givenCertificate() *tls.Certificate {
-	return cmp.Or(n.webFiles.current.Load(), cmp.Or(n.config().Web, &Web{}).Certificate)
+	return cmp.Or(n.webFiles.current.Load(), n.webSettings().Certificate)
 }
 
 // order returns the manager for [WEB] ACME, or nil if that is not set or HTTPS is not served.

@@ -92,51 +92,6 @@ func (p *plan) sealSecrets() {
 	}
 }
 
-// PlanUndo returns the change that takes back the one with the given ID. With 0, it is the latest
-// that is still in effect, so that repeated calls go further back.
-func (s *Store) PlanUndo(l *ledger.Ledger, id uint64) (none ledger.SettingsRevision, err error) {
-	p, err := s.newPlan(l)
-	if err != nil {
-		return none, err
-	}
-	history, err := l.SettingsHistory()
-	if err != nil {
-		return none, err
-	}
-	undone := map[uint64]bool{}
-	for _, r := range history {
-		if r.ID() == id || id == 0 && r.Change.Undoes == 0 && r.Change.By != automatic && !undone[r.ID()] {
-			return p.undo(r)
-		}
-		if !undone[r.ID()] {
-			undone[r.Change.Undoes] = true
-		}
-	}
-	return none, fax.Errorf(fax.NotFound, "there is no such change to undo; the last %d are kept", fax.MaxSettingChanges)
-}
-
-func (p *plan) undo(r ledger.SettingsRevision) (undo ledger.SettingsRevision, err error) {
-	if r.Change.Moved { // other nodes may since have dropped the same values, without a change of their own
-		return undo, fax.Errorf(fax.Conflict, "change %d moved settings out of the file of node %s, so undoing it would lose them; "+
-			"to go back, restore NCFXSERVER.DAT.before-move there and run faxmeshd reload; to remove a setting, reset it", r.ID(), r.Change.Node)
-	}
-	for i, v := range r.Change.Values {
-		if !p.holds(v) {
-			return undo, fax.InField(v.Name, fax.Errorf(fax.Conflict, "%s has been changed again since change %d; undo the later change first", v.Name, r.ID()))
-		}
-		if old := r.Before[i]; v.Policy {
-			p.wanted[v.Key()] = old
-		} else if old.Unset {
-			p.reset(v)
-		} else if err := p.store(old); err != nil {
-			return undo, fax.InField(v.Name, err)
-		}
-	}
-	undo, err = p.finish(nil) // no node's file may stand in the way of ending a lockout
-	undo.Change.Undoes = r.ID()
-	return undo, err
-}
-
 func valueOf(e fax.SettingEdit) ledger.SettingValue {
 	v := ledger.SettingValue{StoredSetting: fax.StoredSetting{Name: e.Name, Site: e.Site, Node: e.Node}, Unset: e.Reset}
 	if !e.Reset {

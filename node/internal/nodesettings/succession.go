@@ -59,11 +59,12 @@ func (p *plan) trunksLeft(site, node string, others []ledger.SiteServer) (groups
 	return groups
 }
 
-// locationLeft returns the edits that give l to a site that has no location of its own.
+// locationLeft returns the edits that give l to a site that has no other location. The site keeps its own values.
 func (p *plan) locationLeft(site string, l fax.Location, others []ledger.SiteServer) (edits []fax.SettingEdit) {
 	scope := fax.SettingScope{Site: site}
 	elsewhere := func(n ledger.SiteServer) bool { return n.Location.Area != "" && n.Location != l }
-	if !p.meant("TELEPHONE.AREA", scope).Unset || !p.meant("TELEPHONE.COUNTRY", scope).Unset || slices.ContainsFunc(others, elsewhere) {
+	contradicts := func(name, value string) bool { v := p.meant(name, scope); return !v.Unset && !sameName(v.Value, value) }
+	if contradicts("TELEPHONE.AREA", l.Area) || contradicts("TELEPHONE.COUNTRY", l.Country) || slices.ContainsFunc(others, elsewhere) {
 		return nil
 	}
 	inherited := layerOf(p.before.at(scope).narrowest())
@@ -72,8 +73,11 @@ func (p *plan) locationLeft(site string, l fax.Location, others []ledger.SiteSer
 	if l.Extensions > 0 {
 		values["EXTENSIONDIGITS"] = strconv.Itoa(l.Extensions)
 	}
+	unanimous := !slices.ContainsFunc(others, func(n ledger.SiteServer) bool { return n.Location != l })
 	for key, value := range values {
-		if value != "" && (!sameName(country, l.Country) || !isSet(inherited, "TELEPHONE", key)) {
+		wider, _ := valueIn(inherited, "TELEPHONE", key)
+		overrides := unanimous && !sameName(wider, value)
+		if value != "" && p.meant("TELEPHONE."+key, scope).Unset && (overrides || !sameName(country, l.Country) || !isSet(inherited, "TELEPHONE", key)) {
 			edits = append(edits, fax.SettingEdit{Name: "TELEPHONE." + key, Site: site, Value: value})
 		}
 	}

@@ -19,7 +19,8 @@ func TestSuccession(t *testing.T) {
 		{name: "abroad", gone: fax.Location{Country: "AT", Area: "1"}, want: "TELEPHONE.COUNTRY=AT TELEPHONE.AREA=1"},
 		{name: "the site has a location", stored: "Berlin: TELEPHONE.AREA=331", gone: berlin, want: "TELEPHONE.AREA=331"},
 		{name: "the servers disagree", gone: berlin, stays: fax.Location{Country: "DE", Area: "331"}, want: "TELEPHONE.AREA="},
-		{name: "the cluster's value is newer", stored: "TELEPHONE.EXTENSIONDIGITS=4", gone: berlin, want: "TELEPHONE.EXTENSIONDIGITS=4"},
+		{name: "an own value overrides the cluster's", stored: "TELEPHONE.EXTENSIONDIGITS=4 Berlin: TELEPHONE.AREA=30", gone: berlin, stays: berlin, want: "TELEPHONE.EXTENSIONDIGITS=3"},
+		{name: "the other server uses the cluster's value", stored: "TELEPHONE.EXTENSIONDIGITS=4", gone: berlin, want: "TELEPHONE.EXTENSIONDIGITS=4"},
 		{name: "a trunk with its password", stored: "north2: " + trunk, want: trunk},
 		{name: "the other server has a trunk", stored: "north: " + trunk + "north2: LINE1.SERVER=b.example LINE1.NUMBER=+4930123", want: trunk + "LINE1.NUMBER="},
 	} {
@@ -39,5 +40,24 @@ func TestSuccession(t *testing.T) {
 			f.expect("north", c.want)
 			f.expect("south", "TELEPHONE.COUNTRY=DE TELEPHONE.AREA=")
 		})
+	}
+}
+
+func TestUndoSkipsNoChange(t *testing.T) {
+	f := newFixture(t)
+	for i, later := range []ledger.Command{ledger.RenameSite{Site: "Munich", Name: "Pasing"}, ledger.DropNode{Name: "south"}} {
+		f.must(f.change("HEADER.NAME=a"))
+		f.must(f.commit(later))
+		if err := f.undo(0); fax.KindOf(err) != fax.Conflict {
+			t.Fatalf("undo after %T: %v", later, err)
+		}
+		f.must(f.undo(uint64(2*i + 1)))
+	}
+	f.must(f.change("north2: " + trunk))
+	f.must(f.commit(ledger.DropNode{Name: "north2"}))
+	change, err := f.PlanSuccession(t.Context(), ledger.SiteRecord{Site: fax.Site{ID: "Berlin"}}, ledger.SiteServer{Name: "north2"})
+	f.must(f.apply(ledger.SettingsRevision{Change: change}, err))
+	if err := f.undo(6); fax.KindOf(err) != fax.Conflict {
+		t.Errorf("undo of the succession: %v", err)
 	}
 }

@@ -1,11 +1,13 @@
 package cluster
 
 import (
+	"context"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/cluster/blob"
 	"github.com/faxmesh/faxmesh/cluster/create"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
 	"github.com/faxmesh/faxmesh/test/ground"
@@ -41,6 +43,19 @@ func TestScheduledBackupFetchesNoOriginalsOverThinLink(t *testing.T) {
 		saved, err := source.Series(t.TempDir()).Add(t.Context(), time.Now(), "the first passphrase", nil)
 		if err != nil || saved.Documents != tc.documents || saved.Warning != "" {
 			t.Errorf("%+v: saved %+v, %v", tc, saved, err)
+		}
+	}
+	for down, lost := range map[bool]int{false: 0, true: 1} {
+		source := c.backups()
+		source.MemberDown = func() bool { return down }
+		source.Open = func(ctx context.Context, hash string) (*blob.Reader, error) {
+			if hash == job.Source.Hash {
+				return nil, fax.Errorf(fax.NotFound, "no copy")
+			}
+			return c.documents.Open(ctx, hash)
+		}
+		if saved, err := source.Series(t.TempDir()).Add(t.Context(), time.Now(), "the first passphrase", nil); err != nil || saved.Lost != lost {
+			t.Errorf("without the original, a node down %t: saved %+v, %v", down, saved, err)
 		}
 	}
 }

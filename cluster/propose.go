@@ -3,10 +3,12 @@ package cluster
 import (
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/faxmesh/faxmesh/cluster/backup"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
+	"github.com/faxmesh/faxmesh/cluster/members"
 	"github.com/faxmesh/faxmesh/cluster/position"
 )
 
@@ -67,6 +69,7 @@ func (c *Cluster) backups() *backup.Source {
 		ID: c.id, Ledger: c.ledger, Roaming: c.roaming.Store, Open: c.documents.Open, Note: c.island.Note, Logger: c.opt.Logger,
 		Unagreed: c.island.Unheard, Begin: c.history.Ran, ReadArchived: c.documents.ReadArchived,
 		Stored: c.documents.Local().Has, Thin: func() bool { return c.Links()[c.id.Name].Thin() },
-		Alone: func() bool { _, alone := c.Alone(); return alone || c.Fresh(c.life.ctx) != nil },
+		MemberDown: func() bool { return slices.ContainsFunc(c.Members(), func(m members.Status) bool { return !m.Alive }) },
+		Alone:      func() bool { _, alone := c.Alone(); return alone || c.Fresh(c.life.ctx) != nil },
 	}
 }

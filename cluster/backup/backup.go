@@ -110,6 +110,8 @@ type Source struct {
 	Stored func(hash string) bool
 	// Thin, if not nil, reports whether this node is poorly connected.
 	Thin func() bool
+	// MemberDown, if not nil, reports whether any node is unreachable.
+	MemberDown func() bool
 	// Unagreed returns the number of uncommitted local records. Alone reports whether the
 	// ledger may be out of date for lack of a quorum; it is called just before the snapshot.
 	Unagreed func() int

@@ -57,6 +57,16 @@ func (w *seriesWriter) omitted(ctx context.Context, hashes iter.Seq[string]) ([]
 	return spare, err
 }
 
+// missing returns the unread documents that make a backup incomplete. A spare original does so only
+// while a node that may have it is down.
+func (s *Source) missing(ctx context.Context, unread []string) ([]string, error) {
+	if s.MemberDown != nil && s.MemberDown() {
+		return unread, nil
+	}
+	_, needed, err := s.Ledger.SplitSpare(ctx, unread)
+	return needed, err
+}
+
 func contains(sorted []string, hash string) bool {
 	_, found := slices.BinarySearch(sorted, hash)
 	return found

@@ -230,7 +230,7 @@ func (w *seriesWriter) write(ctx context.Context, out *tar.Writer, index io.Writ
 			}
 		}
 	}
-	_, lost, err := s.Ledger.SplitSpare(ctx, unread)
+	lost, err := s.missing(ctx, unread)
 	saved.Lost = len(lost)
 	return saved, errors.Join(err, ctx.Err(), flush(), writeJSON(out, nameEnd, saved.Result), out.Close())
 }

@@ -41,7 +41,7 @@ func (s *Source) write(ctx context.Context, out *stream, request Order) (mark le
 			return mark, err
 		}
 	}
-	_, lost, err := s.Ledger.SplitSpare(ctx, unread)
+	lost, err := s.missing(ctx, unread)
 	if err != nil {
 		return mark, err
 	}

@@ -106,6 +106,12 @@ func (s originalStory) lostSite() {
 	lost, h := s.destroy(s.hosts[2].site)[0], s.hosts[0]
 	s.heal()
 	s.expect("lose the original", s.originals() == 0)
+	s.await("remove "+lost.name+" without force", 15*time.Minute, func() error {
+		_, err := h.node.Cluster().Remover().Remove(s.t.Context(), leave.RemoveOrder{Node: lost.name})
+		return err
+	})
+	s.hosts = append(s.hosts, s.join(s.newHost(lost.site), h))
+	s.awaitVoters()
 	saved, err := h.node.Cluster().BackupSeries(s.t.TempDir()).Add(s.t.Context(), time.Now(), "a long passphrase", nil)
 	s.expect("make a complete scheduled backup", err == nil && saved.Warning == "")
 	source, err := control.ReachOver(s.net.Host(h.addr), h.dir, h.port(7487))
@@ -113,12 +119,6 @@ func (s originalStory) lostSite() {
 	result, err := backup.Fetch(s.t.Context(), source, backup.Order{Documents: true}, io.Discard, func(backup.Progress) {})
 	source.Close()
 	s.expect("make a complete backup", err == nil && result.Lost == 0)
-	s.await("remove "+lost.name+" without force", 15*time.Minute, func() error {
-		_, err := h.node.Cluster().Remover().Remove(s.t.Context(), leave.RemoveOrder{Node: lost.name})
-		return err
-	})
-	s.hosts = append(s.hosts, s.join(s.newHost(lost.site), h))
-	s.awaitVoters()
 	s.cancel(s.job.ID)
 	again, err := s.adminAt(2).Resend(s.within(), s.job.ID, later())
 	s.must("resend the fax", err)

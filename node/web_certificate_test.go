@@ -2,6 +2,7 @@ package node
 
 import (
 	"crypto/tls"
+	"crypto/x509"
 	"os"
 	"path/filepath"
 	"testing"
@@ -33,5 +34,13 @@ func TestSelfSignedCertificate(t *testing.T) {
 	load(now)
 	if c, err := selfSigned(filepath.Join(path, "unwritable"), "north", now); c == nil || err == nil {
 		t.Errorf("unwritable path: got certificate %t and error %v, want both", c != nil, err)
+	}
+}
+
+func TestCertificateForAnotherHost(t *testing.T) {
+	for url, warns := range map[string]bool{"": false, "https://fax.example.com:8443": false, "https://fax.example.org": true} {
+		if err := (&Web{URL: url}).hostWarning(&x509.Certificate{DNSNames: []string{"*.example.com"}}); (err != nil) != warns {
+			t.Errorf("%q: %v", url, err)
+		}
 	}
 }

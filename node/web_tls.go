@@ -3,6 +3,9 @@ package node
 import (
 	"cmp"
 	"crypto/tls"
+	"crypto/x509"
+	"fmt"
+	"net/url"
 	"path/filepath"
 	"sync/atomic"
 	"time"
@@ -68,9 +71,18 @@ func (t *webTLS) check() error {
 		return order.Check()
 	}
 	if c := t.node.givenCertificate(); c != nil && c.Leaf != nil && t.node.webSettings().CertificateFile == "" {
-		return expiryWarning("[WEB] CERTIFICATEPEM", c.Leaf, time.Now())
+		return cmp.Or(expiryWarning("[WEB] CERTIFICATEPEM", c.Leaf, time.Now()), t.node.webSettings().hostWarning(c.Leaf))
 	}
 	return t.node.webFiles.check()
+}
+
+// hostWarning returns an error if leaf does not cover the public URL. A reverse proxy has its own certificate.
+func (w *Web) hostWarning(leaf *x509.Certificate) error {
+	u, err := url.Parse(w.URL)
+	if err != nil || u.Scheme != "https" || len(w.Proxies) > 0 || leaf.VerifyHostname(u.Hostname()) == nil {
+		return nil
+	}
+	return fmt.Errorf("the stored web certificate is not valid for %s; replace it, which needs no restart", u.Hostname())
 }
 
 func (t *webTLS) expiry() time.Time {

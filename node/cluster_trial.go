@@ -23,7 +23,7 @@ const (
 	methodTrySettings  rpc.Method[trialRequest, fax.SettingsTestResult]     = "try-settings"
 )
 
-// Timing of selfTest. Retries are rare, because a wrong password counts towards a lockout.
+// Timing of selfTest.
 const (
 	selfTestDelay = 5 * time.Second
 	selfTestRetry = 30 * time.Minute
@@ -94,6 +94,9 @@ func (p *parts) TestSettingsAt(ctx context.Context, nodes []string, t fax.Settin
 			}
 			steps.summarize(results[node], othersFail)
 		}
+		if steps.failure() != "" {
+			r.Node = "" // it has passed, and the failed steps name their nodes
+		}
 	}
 	r.Steps = steps
 	return r
@@ -121,11 +124,17 @@ func (n *Node) selfTest(ctx context.Context, p *parts, topic string) {
 	}
 	raised := func(c alarm.Condition) bool { return c.Subject == selfTestSubject(topic) }
 	for wait := 30 * time.Second; ; wait = min(4*wait, selfTestRetry) {
-		failure := testSteps(n.runTrial(ctx, p, trialRequest{SettingsTest: fax.SettingsTest{Topic: topic}, Passive: true}).Steps).failure()
+		t := &trial{trialRequest: trialRequest{SettingsTest: fax.SettingsTest{Topic: topic}, Passive: true}, node: n, parts: p}
+		t.run(ctx)
+		failure := t.steps.failure()
 		if failure == "" || ctx.Err() != nil {
 			return
 		}
-		n.conditions.Raise(fax.AlarmGateway, selfTestSubject(topic), fmt.Sprintf("the settings of [%s] do not work at node %s: %s", strings.ToUpper(topic), n.Name(), failure))
+		n.noteFailing(topic, failure)
+		if t.loginRefused { // retries by every node could lock the account
+			<-ctx.Done()
+			return
+		}
 		if pause.For(ctx, wait) != nil || !slices.ContainsFunc(n.conditions.Current(), raised) {
 			return
 		}
@@ -133,6 +142,10 @@ func (n *Node) selfTest(ctx context.Context, p *parts, topic string) {
 }
 
 func selfTestSubject(topic string) string { return "test-" + topic }
+
+func (n *Node) noteFailing(topic, failure string) {
+	n.conditions.Raise(fax.AlarmGateway, selfTestSubject(topic), fmt.Sprintf("the settings of [%s] do not work at node %s: %s", strings.ToUpper(topic), n.Name(), failure))
+}
 
 // noteWorking ends the alarm of selfTest, and with it the retries.
 func (n *Node) noteWorking(topic string) {

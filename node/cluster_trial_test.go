@@ -57,6 +57,13 @@ func TestRelayThatRefusesOneNode(t *testing.T) {
 		wantSteps(t, admin, test, true, "also passed at node "+refused)
 		awaitAlarm(t, admin, source, false)
 
+		t.Log("a later refusal raises the alarm, and mail to another domain does not end it")
+		server.refused.Store(ip, true)
+		wantSteps(t, admin, test, true, "relay mail from node "+refused)
+		w.nodes[refused].noteMailResult("it@local.example", nil)
+		awaitAlarm(t, admin, source, true)
+		server.refused.Clear()
+
 		t.Log("a node with its own value is not asked, and one that is down does not block a change")
 		must(admin.ChangeSettings(testContext(t), []fax.SettingEdit{{Name: "MAIL.SERVER", Node: at, Value: "127.0.1.1:26"}, {Name: "MAIL.FROM", Node: at, Value: "own@example.com"}}))(t)
 		w.stop(refused)

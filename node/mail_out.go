@@ -84,12 +84,28 @@ func (n *Node) openMailOut() delivery.Kind {
 	kind.Serves = func(t fax.Target) bool { return current.Load().Serves(t) }
 	kind.Deliver = func(ctx context.Context, a delivery.Attempt) (string, error) {
 		reply, err := current.Load().Deliver(ctx, a)
-		if err == nil {
-			n.noteWorking(fax.TestMail)
-		}
+		n.noteMailResult(a.Target().Address, err)
 		return reply, err
 	}
 	return kind
+}
+
+// noteMailResult keeps an alarm raised while the mail server refuses this node. Many accept their own
+// domain from anybody, so only a mail to the refused domain ends it.
+func (n *Node) noteMailResult(to string, err error) {
+	domain := func(address string) string { return strings.ToLower(address[strings.LastIndex(address, "@")+1:]) }
+	switch refused := n.unrelayed.Load(); {
+	case mailout.RefusesClient(err) && len(n.otherNodes()) > 0:
+		n.unrelayed.Store(&to)
+		n.noteFailing(fax.TestMail, admitNode(n.Name()))
+	case err == nil && (refused == nil || domain(*refused) == domain(to)):
+		n.unrelayed.Store(nil)
+		n.noteWorking(fax.TestMail)
+	}
+}
+
+func admitNode(name string) string {
+	return fmt.Sprintf("the mail server must be set to relay mail from node %s", name)
 }
 
 func (n *Node) mailKind(relay *mailout.Relay) delivery.Kind {

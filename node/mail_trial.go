@@ -12,6 +12,7 @@ import (
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/node/internal/mailconn"
+	"github.com/faxmesh/faxmesh/node/internal/mailout"
 )
 
 func (t *trial) mail(ctx context.Context) {
@@ -24,7 +25,8 @@ func (t *trial) mail(ctx context.Context) {
 	case m.SMTP.Addr == "":
 		t.add(fax.StepWarning, "no server is set for outgoing mail", "SERVER", "FROM")
 	case t.Passive, t.Subject == "" && t.unsaved():
-		t.checkRelay(sending, m.relay().Probe(sending, cmp.Or(t.Subject, m.From)), fmt.Sprintf("%s admits this server; no mail was sent", m.SMTP.Addr))
+		to := cmp.Or(t.Subject, *cmp.Or(t.node.unrelayed.Load(), &m.From))
+		t.checkRelay(sending, to, m.relay().Probe(sending, to), fmt.Sprintf("%s admits this server; no mail was sent", m.SMTP.Addr))
 	case t.Subject == "":
 		t.add(fax.StepFailed, "specify the address that gets the test mail")
 	case invalid != nil:
@@ -33,7 +35,7 @@ func (t *trial) mail(ctx context.Context) {
 		t.add(fax.StepFailed, t.Subject+" is a mail-to-fax address; specify a person's address")
 	default:
 		reply, err := m.SendTest(sending, t.Subject)
-		t.checkRelay(sending, err, fmt.Sprintf("%s accepted the mail to %s: %q", m.SMTP.Addr, t.Subject, reply))
+		t.checkRelay(sending, t.Subject, err, fmt.Sprintf("%s accepted the mail to %s: %q", m.SMTP.Addr, t.Subject, reply))
 	}
 	if m.IMAP.Addr != "" {
 		waiting, err := m.CountMailbox(ctx)
@@ -42,7 +44,18 @@ func (t *trial) mail(ctx context.Context) {
 }
 
 // checkRelay is check for the SMTP server. It offers a certificate that the administrator could trust.
-func (t *trial) checkRelay(ctx context.Context, err error, success string) {
+func (t *trial) checkRelay(ctx context.Context, to string, err error, success string) {
+	if mailout.RefusesClient(err) {
+		t.add(fax.StepFailed, err.Error()+"; "+admitNode(t.node.Name()))
+		t.node.unrelayed.Store(&to) // for selfTest, if the values are saved anyway
+		if !t.unsaved() {
+			t.node.noteMailResult(to, err)
+		}
+		return
+	}
+	if err == nil {
+		t.node.unrelayed.Store(nil)
+	}
 	server, c := t.cfg.Mail.SMTP.Addr, mailconn.Untrusted(err)
 	if c == nil {
 		t.check(explainSilence(ctx, server, err), success, suspectMailKeys(err)...)

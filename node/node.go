@@ -171,6 +171,8 @@ type Node struct {
 	once    sync.Once
 	closers []func() error // in the order of opening
 	err     error
+
+	unrelayed atomic.Pointer[string] // an address for which the mail server has refused this node
 }
 
 // Open starts a server on a data directory that belongs to a cluster.

@@ -16,6 +16,7 @@ import (
 	"github.com/faxmesh/faxmesh/cluster/pause"
 	"github.com/faxmesh/faxmesh/cluster/peer"
 	"github.com/faxmesh/faxmesh/node/desk/naming"
+	"github.com/faxmesh/faxmesh/node/internal/mailconn"
 	"github.com/faxmesh/faxmesh/node/internal/nodesettings"
 	"github.com/faxmesh/faxmesh/node/internal/signon"
 )
@@ -44,17 +45,19 @@ type trial struct {
 	parts *parts
 	cfg   *Config
 	steps testSteps
+
+	loginRefused bool
 }
 
 func (n *Node) runTrial(ctx context.Context, p *parts, q trialRequest) fax.SettingsTestResult {
 	t := &trial{trialRequest: q, node: n, parts: p}
-	ctx, cancel := context.WithTimeout(ctx, trialTimeout)
-	defer cancel()
 	t.run(ctx)
 	return fax.SettingsTestResult{Node: n.Name(), Steps: t.steps}
 }
 
 func (t *trial) run(ctx context.Context) {
+	ctx, cancel := context.WithTimeout(ctx, trialTimeout)
+	defer cancel()
 	topic, known := map[string]struct {
 		section string
 		run     func(context.Context)
@@ -146,6 +149,7 @@ func (t *trial) add(result, text string, keys ...string) {
 // check records err with the settings to review or, if err is nil, success.
 func (t *trial) check(err error, success string, keys ...string) {
 	if err != nil {
+		t.loginRefused = t.loginRefused || errors.Is(err, mailconn.ErrLogin)
 		t.add(fax.StepFailed, err.Error(), keys...)
 	} else {
 		t.add(fax.StepOK, success)
@@ -213,7 +217,9 @@ func (t *trial) directory(ctx context.Context) {
 		signOn = &signon.Service{Settings: t.cfg.SignOn, Cluster: signOn.Cluster, Alive: signOn.Alive, Log: signOn.Log}
 	}
 	if t.Passive { // reading a whole directory at every site would load the links
-		t.addDiagnosis(signOn.Probe(ctx), "SIGNON", "ACCOUNT", "PASSWORD")
+		var d SignOnDiagnosis
+		d, t.loginRefused = signOn.Probe(ctx)
+		t.addDiagnosis(d, "SIGNON", "ACCOUNT", "PASSWORD")
 		return
 	}
 	if book == nil || t.cfg.SignOn.Source != nil || t.Subject != "" {

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"sync"
 
+	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/leave"
 	"github.com/faxmesh/faxmesh/cluster/report"
 	"github.com/faxmesh/faxmesh/node/internal/rpc"
@@ -29,14 +30,16 @@ func (m siteManager) Sites(ctx context.Context) ([]sitestate.Site, error) {
 	nodes, nodesErr := m.parts.Status()
 	sites, sitesErr := m.cluster.Ledger().Sites()
 	trunks, trunksErr := m.listTrunks()
+	alarms, alarmsErr := m.cluster.Ledger().ActiveAlarms()
 	calling, err := m.cluster.Ledger().Calling()
-	if err := cmp.Or(err, reportErr, nodesErr, sitesErr, trunksErr); err != nil {
+	if err := cmp.Or(err, reportErr, nodesErr, sitesErr, trunksErr, alarmsErr); err != nil {
 		return nil, err
 	}
 	c, links := sitestate.Cluster{Sites: sites, Trunks: trunks, Plan: calling.Plan}, m.cluster.Links()
 	for _, n := range nodes {
 		link := links[n.Node.Name]
-		s := sitestate.Server{NodeStatus: n, RoundTrip: link.RoundTrip, Rate: link.Rate, SendsMail: sendsMail[n.Node.Name]}
+		mailFails := indexActive(alarms, fax.AlarmSource{Kind: fax.AlarmGateway, Node: n.Node.Name, Subject: selfTestSubject(fax.TestMail)}) >= 0
+		s := sitestate.Server{NodeStatus: n, RoundTrip: link.RoundTrip, Rate: link.Rate, SendsMail: sendsMail[n.Node.Name] && !mailFails}
 		if i := slices.IndexFunc(r.Members, func(m report.Member) bool { return m.Name == n.Node.Name }); i >= 0 {
 			s.Responded, s.Version, s.Owed = r.Members[i].Answered, r.Members[i].Version, r.Members[i].Owed
 		}

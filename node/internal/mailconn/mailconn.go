@@ -19,6 +19,9 @@ import (
 // ErrTLS marks a failure to encrypt a connection that was established.
 var ErrTLS = errors.New("cannot start TLS")
 
+// ErrLogin is wrapped by the error of a failed login.
+var ErrLogin = errors.New("cannot log in")
+
 // Security says how a connection is encrypted. Credentials and mail never fall back to plain text.
 type Security string
 

@@ -75,7 +75,7 @@ func (m *Mailbox) open(ctx context.Context) (c *imapclient.Client, inbox *imap.S
 		err = c.Authenticate(mechanism)
 	}
 	if err != nil {
-		return nil, nil, fmt.Errorf("cannot log in as %s: %w", m.Server.User, err)
+		return nil, nil, fmt.Errorf("%w as %s: %w", mailconn.ErrLogin, m.Server.User, err)
 	}
 	if inbox, err = c.Select("INBOX", nil).Wait(); err != nil {
 		return nil, nil, fmt.Errorf("cannot open the inbox: %w", err)

@@ -1,6 +1,7 @@
 package mailin
 
 import (
+	"errors"
 	"net"
 	"strings"
 	"testing"
@@ -53,7 +54,7 @@ func TestMailboxOAuth(t *testing.T) {
 	if err := count("valid"); err != nil {
 		t.Errorf("valid token: %v", err)
 	}
-	if err := count("expired"); err == nil || !strings.Contains(err.Error(), "cannot log in as fax") || !strings.Contains(err.Error(), "AUTHENTICATIONFAILED") {
+	if err := count("expired"); !errors.Is(err, mailconn.ErrLogin) || !strings.Contains(err.Error(), "cannot log in as fax") || !strings.Contains(err.Error(), "AUTHENTICATIONFAILED") {
 		t.Errorf("expired token: %v", err)
 	}
 }

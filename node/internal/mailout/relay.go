@@ -104,7 +104,7 @@ func (r *Relay) open(ctx context.Context, sender string) (c *smtp.Client, err er
 			err = c.Auth(mechanism)
 		}
 		if err != nil {
-			return nil, fmt.Errorf("cannot log in as %s: %w", r.Server.User, err)
+			return nil, fmt.Errorf("%w as %s: %w", mailconn.ErrLogin, r.Server.User, err)
 		}
 	}
 	if err := c.Mail(sender, nil); err != nil {
@@ -161,6 +161,12 @@ func classify(err error) error {
 		return delivery.Permanent(err)
 	}
 	return err
+}
+
+// RefusesClient reports whether err says that the server does not relay mail from this machine.
+func RefusesClient(err error) bool {
+	reply, ok := errors.AsType[*smtp.SMTPError](err)
+	return ok && clientText.MatchString(reply.Message)
 }
 
 func isPolicyRefusal(reply *smtp.SMTPError) bool {

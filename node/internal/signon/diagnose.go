@@ -67,16 +67,16 @@ func (s *Service) Diagnose(ctx context.Context, login string, password *string) 
 }
 
 // Probe logs in to each server with the search account, and stops at the first failure.
-func (s *Service) Probe(ctx context.Context) (d Diagnosis) {
+func (s *Service) Probe(ctx context.Context) (d Diagnosis, loginRefused bool) {
 	for _, source := range s.reachableFirst() {
-		v, err := s.connect(ctx, source, func(step string) { d.addf("%s", step) })
+		conn, err := source.Connect(ctx, func(step string) { d.addf("%s", step) })
 		if err != nil {
 			d.Failure = err.Error()
-			break
+			return d, fax.KindOf(err) == fax.BadLogin
 		}
-		v.Close()
+		conn.Close()
 	}
-	return d
+	return d, false
 }
 
 func (v *view) diagnoseSync(d *Diagnosis) error {

@@ -27,6 +27,7 @@ type topicPage struct {
 	Result    *fax.SettingsTestResult
 	Unsaved   bool             // the form has values that failed the test
 	AlarmMail *fax.MailAccount // see alarmMailOffer
+	Backups   []backupRow
 	Next      *link
 
 	scope fax.SettingScope
@@ -242,6 +243,26 @@ func (r *panelRequest) showTopic() error {
 	return r.renderTopic(http.StatusOK, p)
 }
 
-func (r *request) renderTopic(code int, p *topicPage) error {
+func (r *request) renderTopic(code int, p *topicPage) (err error) {
+	if p.Test == fax.TestBackup {
+		if p.Backups, err = r.recentBackups(); err != nil {
+			return err
+		}
+	}
 	return r.render(code, "topic", r.T(p.Title), p.Path, p)
+}
+
+type backupRow struct{ When, Node string }
+
+// recentBackups returns the newest backup, and up to 19 that one search finds before it.
+func (r *request) recentBackups() (rows []backupRow, err error) {
+	last := r.lastBackup()
+	if last == nil || last.Seq == 0 {
+		return nil, nil
+	}
+	entries, _, err := r.visit.Activity(r.Context(), fax.ActivityFilter{Newest: true, What: "backup", Before: last.Seq + 1, Limit: 20})
+	for _, a := range entries {
+		rows = append(rows, backupRow{r.when(a.At), a.Node})
+	}
+	return rows, err
 }

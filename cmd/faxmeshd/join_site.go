@@ -1,8 +1,10 @@
 package main
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -20,14 +22,31 @@ func (a *app) chooseSite(s *setup) error {
 	return a.ask(question{"Site: its number, or the name of a new site", &s.site, "", func() error {
 		n, notNumber := strconv.Atoi(s.site)
 		_, known := s.sites.Find(s.site)
+		similar := slices.IndexFunc(s.sites, func(site fax.Site) bool { return nearMiss(site.Name, s.site) })
 		switch {
 		case notNumber == nil && n >= 1 && n <= len(s.sites):
 			s.site = s.sites[n-1].Name
 		case notNumber == nil && !known, s.site == "":
 			return errors.New("enter a number from the list, or a name")
+		case !known && similar >= 0:
+			if yes, err := a.Confirm(fmt.Sprintf("There is a site %s. Add %s as another site?", s.sites[similar].Name, s.site)); !yes {
+				return cmp.Or(err, fmt.Errorf("enter %d for %s", similar+1, s.sites[similar].Name))
+			}
 		}
 		return naming.CheckSite(s.site)
 	}})
+}
+
+// nearMiss reports whether two names differ in at most two adjacent letters, and share at least two.
+func nearMiss(a, b string) bool {
+	x, y, shared := []rune(fax.Fold(a)), []rune(fax.Fold(b)), 0
+	for ; len(x) > 0 && len(y) > 0 && x[0] == y[0]; shared++ {
+		x, y = x[1:], y[1:]
+	}
+	for ; len(x) > 0 && len(y) > 0 && x[len(x)-1] == y[len(y)-1]; shared++ {
+		x, y = x[:len(x)-1], y[:len(y)-1]
+	}
+	return shared >= 2 && max(len(x), len(y)) <= 2
 }
 
 // newSiteNotice returns a notice if a node has joined none of the existing sites, which may be a

@@ -11,14 +11,14 @@ import (
 
 func TestChooseSite(t *testing.T) {
 	sites := fax.Sites{{ID: "Bonn", Name: "Bonn"}, {ID: "Koeln", Name: "Köln", Former: []string{"Koeln"}}}
-	for answers, want := range map[string]string{"2\n": "Köln", "\n3\n0\n1\n": "Bonn", "koeln\n": "koeln", "a/b\nUlm\n": "Ulm"} {
+	for answers, want := range map[string]string{"2\n": "Köln", "\n3\n0\n1\n": "Bonn", "koeln\n": "koeln", "a/b\nUlm\n": "Ulm", "Bnon\nno\n1\n": "Bonn", "Born\nyes\n": "Born"} {
 		var prompts bytes.Buffer
 		s := setup{name: "south", sites: sites}
 		err := s.complete(&app{terminal.Terminal{In: strings.NewReader(answers), Err: &prompts}}, true)
 		if err != nil || s.site != want || !strings.Contains(prompts.String(), "2  Köln") {
 			t.Errorf("%q chose %q, %v\n%s", answers, s.site, err, &prompts)
 		}
-		if notice := newSiteNotice(sites, s.site); strings.Contains(notice, "Bonn, Köln") != (want == "Ulm") {
+		if notice := newSiteNotice(sites, s.site); strings.Contains(notice, "Bonn, Köln") != (want == "Ulm" || want == "Born") {
 			t.Errorf("the notice for %s is %q", want, notice)
 		}
 	}

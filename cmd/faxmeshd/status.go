@@ -110,6 +110,11 @@ func (a *app) showReport(r nodeReport) error {
 	if slices.ContainsFunc(r.Members, func(m report.Member) bool { return fax.Fold(m.Site) != fax.Fold(r.Members[0].Site) }) {
 		a.printLine("documents at one site only: %d", r.AtOneSite)
 	}
+	for _, m := range r.Members {
+		if m.Owed > 0 { // AtOneSite is only as recent as the last round of repair
+			a.printLine("documents that %s has yet to copy: %d", m.Name, m.Owed)
+		}
+	}
 	if r.DiskSize > 0 {
 		a.printLine("disk: %.1f GiB free of %.1f GiB", gib(r.DiskFree), gib(r.DiskSize))
 	}

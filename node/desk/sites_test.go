@@ -22,6 +22,7 @@ func TestSiteRefusals(t *testing.T) {
 		{c.visit.RenameSite(ctx, "Ulm", "Berlin"), fax.Exists},
 		{c.visit.RenameSite(ctx, "Ulm", "St Mary's"), fax.Invalid},
 		{c.visit.RenameSite(ctx, "Ulm", ""), fax.Invalid},
+		{c.visit.RenameSite(ctx, "Ulm", "2"), fax.Invalid},
 		{c.visit.RenameSite(ctx, "Bonn", "Trier"), fax.NotFound},
 		{c.visit.RenameSite(ctx, "", "Trier"), fax.NotFound},
 		{c.visit.RemoveSite(ctx, "Ulm"), fax.Conflict},

@@ -58,6 +58,9 @@ func (r *panelRequest) siteSections() (sections []section, err error) {
 		lines := section{Live: true, Columns: []string{msg("Line"), msg("Number"), msg("Status")}, Empty: msg("No telephone line"), Notes: r.outageNotes(site)}
 		for _, s := range site.Servers {
 			servers.Rows = append(servers.Rows, r.siteServerRow(s))
+			if !s.Alive {
+				lines.Empty = msg("The lines of a server that is down are not shown.")
+			}
 			for _, l := range s.Lines {
 				lines.Rows = append(lines.Rows, tableRow{Cells: []string{l.Node + "/" + l.Name, r.Phone(l.Number), lineRowOf(l, r.Locale).State.Text}, Button: drainButton(l.Node, l.Name, l.Drained())})
 			}

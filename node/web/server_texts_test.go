@@ -22,7 +22,7 @@ func TestServerTextsAreTranslated(t *testing.T) {
 	lines := []fax.LineState{{Node: "N1", Name: "L1", State: "down", Fault: trouble.Again, Heard: 5}}
 	faults := alarm.NodeState{Name: "N1", Lines: lines, Disk: presence.Load{Room: presence.NoRoom}, Clock: fax.Clock{Off: 5000}, Certificate: now, NoQuorum: true}.Faults(now)
 	faults = append(faults, alarm.NodeDown(fax.Node{Name: "N1", PeerAddr: "192.0.2.1:7487"}), alarm.QueueFaults(time.Hour, time.Hour)[0])
-	var texts []string
+	texts := []string{fax.ChannelCounts{Total: 2}.String()}
 	for _, f := range faults {
 		texts = append(texts, f.Text)
 	}

@@ -3,6 +3,7 @@ package rules
 import (
 	"cmp"
 	"context"
+	"strconv"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
@@ -36,7 +37,13 @@ func (r Rules) SurveySites(ctx context.Context) ([]sitestate.Site, error) {
 // RenameSite renames a site. The site "" stands for the nodes without one.
 func (r Rules) RenameSite(ctx context.Context, site, name string) error {
 	name = naming.Composed(name)
-	return r.AdministerIf(ctx, func(fax.Account) error { return naming.CheckSite(name) }, func(by string, at fax.Millis) ledger.Command {
+	check := func(fax.Account) error {
+		if _, err := strconv.Atoi(name); err == nil { // join selects a site by its number in a list
+			return fax.Errorf(fax.Invalid, "a site name cannot be a number")
+		}
+		return naming.CheckSite(name)
+	}
+	return r.AdministerIf(ctx, check, func(by string, at fax.Millis) ledger.Command {
 		return ledger.RenameSite{Site: site, Name: name, By: by, Node: r.Node, At: at}
 	})
 }

@@ -36,6 +36,9 @@ func TestSenderCrash(t *testing.T) {
 	ground.Long(t, "the tests of node/dispatch")
 	s := newCallFixture(t)
 	south := s.sender
+	// If the sender is slow to restart, the receiver's line must not take the fax and dial itself.
+	s.receiver.proc.stop(t)
+	s.receiver.run(t, "NCFX_LINE1_USE=RECEIVE")
 	s.sendInterrupted(t, "the sender is killed", 2, func(job string) {
 		s.awaitFirstPage(t, job)
 		south.proc.kill()

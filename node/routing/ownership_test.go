@@ -81,3 +81,21 @@ func TestLists(t *testing.T) {
 		}
 	}
 }
+
+func TestOwnerOfTheMainNumber(t *testing.T) {
+	const main, leavers, free = "0305550100", "0305550101", "0305550199"
+	for _, c := range []struct {
+		called string
+		owned  bool
+		want   string
+	}{
+		{"+49305550100", true, "dora"}, {"100", true, "dora"}, {"", true, "dora"},
+		{free, true, "desk"}, {leavers, true, "desk"}, {free, false, "dora"},
+	} {
+		r := Rules{Absent: Absence{Accounts: map[string]bool{"cara": true}}, Routes: []fax.Route{
+			{Accounts: one("desk")}, {Number: main, Accounts: one("dora"), Owned: c.owned}, {Number: leavers, Accounts: one("cara"), Owned: true}}}
+		if got := r.Indexed().Decide(Call{Called: c.called, Line: "+49305550100"}).Accounts; !slices.Equal(got, one(c.want)) {
+			t.Errorf("%+v: the fax goes to %v", c, got)
+		}
+	}
+}

@@ -90,13 +90,17 @@ func (r Rules) closest(n callNumbers, lineName string, absent Absence) (accounts
 	}
 	var hits []hit
 	for k, number := range []match.Number{n.line, n.called} {
+		via := viaLine + k
 		call := facts{fieldLine: {plain(lineName)}, fieldCalled: number.Forms(), fieldCaller: n.caller.Forms()}
 		for _, i := range x.candidates(&call) {
+			if via == viaLine && n.called.Forms()[0] != "" && i < len(r.Routes) && r.Routes[i].Owned {
+				continue // a person owns the line's number, not the other numbers that ring it
+			}
 			rule := &x.rules[i]
 			if a, d := absent.present(rule.Accounts, rule.Departments); len(a)+len(d) == 0 || rule.mismatch(&call, time.Time{}) != "" {
 				continue
 			}
-			if rank, ok := rankOf(rule.RoutingRule, viaLine+k, number, n.caller, lineName); ok {
+			if rank, ok := rankOf(rule.RoutingRule, via, number, n.caller, lineName); ok {
 				hits = append(hits, hit{i, rank})
 			}
 		}

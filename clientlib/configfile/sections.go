@@ -145,12 +145,15 @@ var sections = []*section{
 			if len(r.Accounts) == 0 { // would remove the route
 				return fax.Errorf(fax.Invalid, "a route needs an account")
 			}
-			if r.Owned && old != nil { // only a plain route replaces another owner's
-				if err := c.PutRoute(ctx, fax.Route{Number: r.Number, Caller: r.Caller, Accounts: r.Accounts}); err != nil {
-					return err
-				}
+			// A plain route replaces another owner's, and may have a rule that overrides it.
+			err := c.PutRoute(ctx, fax.Route{Number: r.Number, Caller: r.Caller, Accounts: r.Accounts})
+			if err != nil || !r.Owned {
+				return err
 			}
-			return c.PutRoute(ctx, r)
+			if err = c.PutRoute(ctx, r); err != nil && old == nil {
+				return cmp.Or(c.PutRoute(ctx, fax.Route{Number: r.Number, Caller: r.Caller}), err)
+			}
+			return err
 		},
 		drop: func(ctx context.Context, c Cluster, r fax.Route) error {
 			return c.PutRoute(ctx, fax.Route{Number: r.Number, Caller: r.Caller})

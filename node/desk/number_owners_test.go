@@ -79,3 +79,21 @@ func TestConfigurationMovesANumber(t *testing.T) {
 		c.expectOwners(nil, step[1])
 	}
 }
+
+func TestNewNumberMustReachItsOwner(t *testing.T) {
+	c := newConfigured(t)
+	c.addSite(ledger.Newest)
+	c.must(ledger.PutNode{Node: fax.Node{Name: "east", Site: "Berlin", Location: fax.Location{Country: "DE", Area: "30"}, Fingerprint: strings.Repeat("c", 64), Knows: ledger.Newest}})
+	c.apply(`departments: [{name: lab}]
+rules: [{name: holiday, called: ["0305550101", "0305550102"], accounts: reception}]
+routes: [{number: "0305550101", accounts: admin, owned: true}]`, false)
+	put := func(number string, owner ...string) error {
+		return c.visit.PutRoute(t.Context(), fax.Route{Number: number, Accounts: owner, Owned: true})
+	}
+	for number, want := range map[string]string{"0305550102": "holiday", "305550104": "first 0", "5550105": "area code"} {
+		if err := put(number, "admin"); !strings.Contains(fmt.Sprint(err), want) {
+			t.Errorf("%s: got %v, want a refusal with %q", number, err, want)
+		}
+	}
+	c.expectOwners(errors.Join(put("620", "admin"), put("0305550110..11", "@lab"), put("0305550110")), "0305550101=admin 620=admin 0305550111=@lab")
+}

@@ -35,16 +35,12 @@ func (r Rules) FreeNumbers(ctx context.Context, o fax.NumberOwner) ([]string, er
 	if numbers == nil {
 		return nil, fax.Errorf(fax.Invalid, "a range may have at most %d numbers; write a larger block as a prefix, such as 0305550*", maxRange)
 	}
-	if err := r.checkSoleOwner(o, numbers...); err != nil {
-		return nil, err
-	}
-	rules, err := r.Ledger.RoutingRules()
 	for _, o.Number = range numbers {
-		if i := slices.IndexFunc(rules, func(rule fax.RoutingRule) bool { return routing.Overrides(rule, o, r.Collide) }); i >= 0 {
-			return nil, fax.Errorf(fax.Conflict, "The rule %q already takes the faxes to %s. Change it under Routing.", rules[i].Name, o.Number)
+		if err := r.checkFree(o); err != nil {
+			return nil, err
 		}
 	}
-	return numbers, err
+	return numbers, nil
 }
 
 // readNumber authorizes an administrator's change, and returns a number, prefix or range in its stored form.
@@ -59,13 +55,27 @@ func (r Rules) readNumber(ctx context.Context, typed string) (string, error) {
 	return rule.Called[0], err
 }
 
-// checkSoleOwner returns an error if one of the numbers has another owner than o.
-func (r Rules) checkSoleOwner(o fax.NumberOwner, numbers ...string) error {
-	owners, err := r.OwnersOf(numbers...)
+// checkFree returns an error if o's number has another owner, or is new and might not reach o.
+func (r Rules) checkFree(o fax.NumberOwner) error {
+	owners, err := r.OwnersOf(o.Number)
 	for _, other := range owners {
 		if !other.SameOwner(o) {
 			return other.Taken()
 		}
+	}
+	if err != nil || slices.ContainsFunc(owners, func(e fax.NumberOwner) bool { return e.Number == o.Number }) {
+		return err
+	}
+	rules, err := r.Ledger.RoutingRules()
+	if err != nil {
+		return err
+	}
+	if i := slices.IndexFunc(rules, func(rule fax.RoutingRule) bool { return routing.Overrides(rule, o, r.Collide) }); i >= 0 {
+		return fax.Errorf(fax.Conflict, "The rule %q already takes the faxes to %s. Change it under Routing.", rules[i].Name, o.Number)
+	}
+	nodes, err := r.Ledger.Nodes()
+	if match.Incomplete(o.Number, nodes) {
+		return fax.Errorf(fax.Invalid, "%s may lack its area code or its first 0; write it with + and the country code", o.Number)
 	}
 	return err
 }
@@ -116,7 +126,7 @@ func (r Rules) ReleaseNumber(ctx context.Context, number, account string) error 
 	}))
 }
 
-func (r Rules) releasePersonal(ctx context.Context, typed string) error {
+func (r Rules) releaseFromSoleOwner(ctx context.Context, typed string) error {
 	number, err := r.readNumber(ctx, typed)
 	if err != nil {
 		return err
@@ -125,8 +135,8 @@ func (r Rules) releasePersonal(ctx context.Context, typed string) error {
 	if err != nil {
 		return err
 	}
-	if len(owners) == 0 || slices.ContainsFunc(owners, func(o fax.NumberOwner) bool { return o.Account == "" || !o.SameOwner(owners[0]) }) {
-		return fax.Errorf(fax.NotFound, "%s is not the number of one person", number)
+	if len(owners) == 0 || slices.ContainsFunc(owners, func(o fax.NumberOwner) bool { return !o.SameOwner(owners[0]) }) {
+		return fax.Errorf(fax.NotFound, "%s has no owner, or several", number)
 	}
 	return r.dropEntries(ctx, owners)
 }

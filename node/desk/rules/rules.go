@@ -93,21 +93,23 @@ func (r Rules) Routes(_ context.Context) ([]fax.Route, error) {
 	return r.Ledger.Routes()
 }
 
-// PutRoute adds or changes a route. A route without accounts is removed; with Owned, its number
-// is taken from the person who has it in any spelling.
+// PutRoute adds or changes a route. A route without accounts is removed. With Owned, its number is
+// given to the account or @department, or taken from the owner who has it in any spelling.
 func (r Rules) PutRoute(ctx context.Context, route fax.Route) error {
-	if route.Owned && len(route.Accounts) == 0 {
-		return r.releasePersonal(ctx, route.Number)
+	switch {
+	case !route.Owned:
+	case len(route.Accounts) == 0:
+		return r.releaseFromSoleOwner(ctx, route.Number)
+	case route.Number == "" || route.Caller != "" || len(route.Accounts) > 1:
+		return fax.Errorf(fax.Invalid, "an owned route needs a number and one account, and cannot have a caller")
+	case strings.HasPrefix(route.Accounts[0], "@"):
+		return r.GiveNumber(ctx, fax.NumberOwner{Number: route.Number, Department: route.Accounts[0][1:]})
+	default:
+		return r.GiveNumber(ctx, fax.NumberOwner{Number: route.Number, Account: route.Accounts[0]})
 	}
 	check := func(fax.Account) (err error) {
-		if route, err = r.checkRoute(route); err != nil || !route.Owned {
-			return err
-		}
-		if route.Number == "" || route.Caller != "" || len(route.Accounts) > 1 {
-			return fax.Errorf(fax.Invalid, "an owned route needs a number and one account, and cannot have a caller")
-		}
-		route.Owned = r.StoresOwners()
-		return r.checkSoleOwner(fax.NumberOwner{Account: route.Accounts[0]}, route.Number)
+		route, err = r.checkRoute(route)
+		return err
 	}
 	return r.AdministerIf(ctx, check, func(by string, at fax.Millis) ledger.Command {
 		return ledger.PutRoute{Route: route, By: by, Node: r.Node, At: at}

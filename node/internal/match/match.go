@@ -110,3 +110,20 @@ func (n Number) Spell(canonical string) string {
 	}
 	return canonical
 }
+
+// Incomplete reports whether a configured number lacks a prefix that it needs: the nodes' areas
+// complete it differently, or it is doubtful in all of them. Extensions and blocks pass.
+func Incomplete(number string, nodes []fax.Node) bool {
+	if len(number) <= maxExtension || number[0] == '0' || strings.ContainsAny(number, "+*") {
+		return false
+	}
+	n, located, readings := phone.Number{Digits: number}, false, map[string]bool{}
+	for _, node := range nodes {
+		if site := numbering.Place(node.Location); site.Country != "" {
+			if located = true; site.Doubt(n) == nil {
+				readings[site.Canonical(n)] = true
+			}
+		}
+	}
+	return located && len(readings) != 1
+}

@@ -43,11 +43,11 @@ that are still stored count. See docs/setup/switching.md.`,
 	}
 	cmd.Flags().BoolVar(&asJSON, "json", false, "print JSON")
 	cmd.AddCommand(&cobra.Command{
-		Use: "add NUMBER ACCOUNT", Short: "Give a fax number to a person", Args: cobra.ExactArgs(2),
+		Use: "add NUMBER ACCOUNT", Short: "Give a fax number to a person, or to @DEPARTMENT", Args: cobra.ExactArgs(2),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return a.putRoute(cmd, fax.Route{Number: args[0], Accounts: args[1:], Owned: true}, fmt.Sprintf("%q belongs to %q", args[0], args[1]))
 		},
-	}, a.RemoveCommand("NUMBER", "Take fax numbers from people", "", "removed the number %s", removeNumber))
+	}, a.RemoveCommand("NUMBER", "Take fax numbers from their owners", "", "removed the number %s", removeNumber))
 	return cmd
 }
 

@@ -78,9 +78,8 @@ func (d *Directory) describe(number string, lastCall fax.Millis) fax.OwnNumber {
 		names = append(names, o.Name())
 	}
 	n := fax.OwnNumber{Number: number, LastCall: lastCall, Owner: strings.Join(slices.Compact(names), ", "), Unconfirmed: len(owners) == 1 && !owners[0].Owned}
-	if isSingle(number) {
-		n.Rules = strings.Join(d.Rules.Decide(routing.Call{Called: number, Site: d.Place, At: time.Now()}).Rules, ", ")
-	}
+	called, _, _ := strings.Cut(strings.TrimSuffix(number, "*"), match.RangeMark) // a block's start stands for it
+	n.Rules = strings.Join(d.Rules.Decide(routing.Call{Called: called, Site: d.Place, At: time.Now()}).Rules, ", ")
 	return n
 }
 
@@ -104,7 +103,7 @@ func (c lastCalls) add(faxes []fax.ReceivedFax) {
 		if i := slices.IndexFunc(office.Lines, func(a ledger.Answerer) bool { return a.Line == name }); i >= 0 {
 			line.Answerer = office.Lines[i]
 		}
-		site := c.directory.placeOf(line)
+		site := c.directory.Rules.SiteOf(routing.Call{Line: line.Number, Site: c.directory.placeOf(line)})
 		if c.forms[site] == nil {
 			c.forms[site] = map[string]fax.Millis{}
 		}

@@ -53,3 +53,22 @@ func TestCallerID(t *testing.T) {
 		}
 	}
 }
+
+func TestRulesOfABlock(t *testing.T) {
+	d := twoSites("DE")
+	d.Rules.List = routing.NewList([]fax.RoutingRule{{Name: "every", Continue: true}, {Name: "one", Called: []string{"+49305550120"}}, {Name: "block", Called: []string{"+4930555*"}}})
+	if got := d.describe("+4930555012*", 0).Rules; got != "every, block" {
+		t.Errorf("the rules are %q", got)
+	}
+}
+
+func TestLastCallAtAnotherSite(t *testing.T) {
+	d := twoSites("DE")
+	d.Rules.SharedTrunks = []string{"+49305550100"}
+	d.Offices = []ledger.Office{{Node: "south", Lines: []ledger.Answerer{{Line: "line1", Number: "+49305550100"}}}}
+	calls := lastCalls{d, map[[3]string]fax.Millis{}, map[numbering.Place]map[string]fax.Millis{}}
+	calls.add([]fax.ReceivedFax{{Node: "south", Line: "line1.1", Called: "0305550103", At: 7}})
+	if got := calls.last("5550103"); got != 7 {
+		t.Errorf("the last call was at %d", got)
+	}
+}

@@ -26,7 +26,7 @@ func (r Rules) Decide(c Call) fax.RoutingDecision {
 
 func (r Rules) decide(c Call, pages *content) fax.RoutingDecision {
 	var d fax.RoutingDecision
-	x := r.List.at(r.siteOf(c))
+	x := r.List.at(r.SiteOf(c))
 	numbers := x.read(c)
 	call := factsOf(c, numbers)
 	rest := x.candidates(&call)
@@ -144,7 +144,7 @@ func (r Rules) Route(f *fax.ReceivedFax, c Call) fax.RoutingDecision {
 	d := r.Decide(c)
 	await(f, c, d.Wait)
 	if len(c.Blocks) > 0 {
-		f.Called = cmp.Or(r.List.at(r.siteOf(c)).read(c).full, f.Called)
+		f.Called = cmp.Or(r.List.at(r.SiteOf(c)).read(c).full, f.Called)
 	}
 	f.Rules, f.Junk = d.Rules[:min(len(d.Rules), fax.MaxMatchedRules)], d.Junk
 	f.Assigned, f.Departments, f.Targets, f.Forwards = d.Accounts, d.Departments, d.Targets, d.Forwards
@@ -158,7 +158,7 @@ func (r Rules) Route(f *fax.ReceivedFax, c Call) fax.RoutingDecision {
 // fax.MaxRoutingSteps rules, preferring those that match. The result's Call field is not set.
 func (r Rules) Explain(c Call) fax.RoutingTest {
 	t := fax.RoutingTest{Decision: r.Decide(c)}
-	x := r.List.at(r.siteOf(c))
+	x := r.List.at(r.SiteOf(c))
 	call, pages := factsOf(c, x.read(c)), contentOf(c)
 	owned := r.owned.at(x.site).narrowest(&call)
 	var matching, others []fax.RoutingStep

@@ -98,7 +98,7 @@ func DefaultPlace(rules []fax.RoutingRule, rule fax.RoutingRule) (place int) {
 // Lists reports whether c.Called has an owner or a rule of its own. An extension must be listed as
 // such, because a few digits may end a longer number by chance. r must be Indexed.
 func (r Rules) Lists(c Call) bool {
-	site := r.siteOf(c)
+	site := r.SiteOf(c)
 	call := facts{fieldCalled: match.Announced(site, c.Called).Forms()}
 	names := func(rule compiledRule) bool { return rule.width(&call) < anyNumber }
 	// A rule with further conditions may be indexed by one of those.

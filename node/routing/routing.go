@@ -77,9 +77,9 @@ type Rules struct {
 	translated, owned *List // see Indexed
 }
 
-// siteOf returns the location for interpreting c's telephone numbers. A shared trunk moves between
+// SiteOf returns the location for interpreting c's telephone numbers. A shared trunk moves between
 // sites, which must not change the recipients, so its calls are read in the area of its number.
-func (r Rules) siteOf(c Call) numbering.Place {
+func (r Rules) SiteOf(c Call) numbering.Place {
 	site := c.site()
 	if len(r.SharedTrunks) == 0 {
 		return site
@@ -107,7 +107,7 @@ func (r Rules) siteOf(c Call) numbering.Place {
 // The accounts are sorted, distinct and at most fax.MaxAssign. A fax without recipients stays in
 // the Received list of users who may assign it.
 func (r Rules) For(c Call) (accounts, departments []string) {
-	site := r.siteOf(c)
+	site := r.SiteOf(c)
 	return r.recipients(c.read(site, match.Announced(site, c.Line)), c.Place)
 }
 

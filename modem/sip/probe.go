@@ -13,6 +13,9 @@ import (
 // Probe is like Diagnose, but can run while a Trunk uses the same account and port. It sends from a
 // free port, and checks the credentials without changing any registration.
 func Probe(ctx context.Context, cfg Config) []Finding {
+	if cfg.Password != "" && cfg.User == "" && cfg.AuthUser == "" {
+		return []Finding{{"settings", false, "there is a password but no user name, so the trunk would not register; enter the user name, or remove the password"}}
+	}
 	ctx, cancel := context.WithTimeoutCause(ctx, pingTimeout, cfg.errSilent())
 	defer cancel()
 	cfg.Listen = netip.AddrPortFrom(cfg.Listen.Addr(), 0)

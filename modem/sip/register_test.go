@@ -235,3 +235,9 @@ func TestResolve(t *testing.T) {
 		}
 	}
 }
+
+func TestProbeRefusesAPasswordWithoutAUser(t *testing.T) {
+	if f := Probe(t.Context(), Config{Password: "secret"})[0]; f.OK || !strings.Contains(f.Text, "no user name") {
+		t.Errorf("got %+v", f)
+	}
+}

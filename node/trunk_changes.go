@@ -156,9 +156,6 @@ func (s *trunkSet) attach(l Line) error {
 	if _, taken := before.line(l.Name); taken {
 		return fmt.Errorf("%s is a modem until the node restarts", l.Name)
 	}
-	if err := s.node.initLessons(l); err != nil {
-		return err
-	}
 	s.parts.setLines(append(slices.Clip(before.lines), l), slices.Concat(before.channels, channels))
 	if err := s.node.lines.Add(forLines(channels)); err != nil {
 		s.parts.setLines(before.lines, before.channels)
@@ -176,6 +173,9 @@ func (s *trunkSet) supervise(l Line) {
 	}
 	if t, ok := l.Trunk.(learner); ok {
 		s.node.loadLessons(t) // before the trunk registers
+	}
+	if err := s.node.initLessons(l); err != nil {
+		s.node.log.Warn("cannot tell whether the trunk is new; its caller ID stays in From", "line", l.Name, "err", err)
 	}
 	s.supervisor.Add(l.Name, l.Trunk)
 }

@@ -378,6 +378,10 @@ func (a *app) printSubmitted(ctx context.Context, c *clientlib.Client, job fax.J
 	if s.json {
 		return a.jsonLines(ctx, c, job)
 	}
+	if job.Waits == "" && !s.wait && a.Lively() {
+		current, _ := c.Job(ctx, job.ID) // the fax is accepted even if this fails
+		job.Waits = current.Waits
+	}
 	when := ""
 	if now := time.Now(); job.NotBefore > fax.At(now) {
 		when = ", not before " + formatStart(now, job.NotBefore.Time().Local())

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/clientlib/settings"
 	"github.com/faxmesh/faxmesh/modem"
 	"github.com/faxmesh/faxmesh/modem/line"
 	"github.com/faxmesh/faxmesh/modem/sip"
@@ -181,5 +182,13 @@ func TestCalls(t *testing.T) {
 				t.Errorf("T.38 %v, ended %v, next call in %q; want %v and %q\n%s", t38, rep.Status, next, c.t38, c.want, rep.Transcript)
 			}
 		})
+	}
+}
+
+func TestChosenHeaderOverridesTheLesson(t *testing.T) {
+	for header, want := range map[string]int{automatic: 0, "From": 1} {
+		if got := overriddenLessons(settings.Line{Own: values{"T38": automatic, "CALLERIDHEADER": header}}); len(got) != want {
+			t.Errorf("CALLERIDHEADER=%s overrides %v", header, got)
+		}
 	}
 }

@@ -92,6 +92,7 @@ func (r *request) testTopic(p *topicPage) error {
 	}
 	if p.Result = &result; change.ID != 0 {
 		p.Undo = fmt.Sprint(change.ID)
+		r.markStarting(p)
 	}
 	p.Form.Typed.Set("subject", r.field("subject"))
 	if p.Form.Field = p.missingField(); p.Form.Field != "" {

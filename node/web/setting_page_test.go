@@ -37,6 +37,10 @@ func TestTrunkCardShowsOnlyItsOwn(t *testing.T) {
 		len(card.Lessons) != 1 || !strings.Contains(card.Lessons[0], "192.0.2.2. (Site Ulm") {
 		t.Errorf("%+v", card)
 	}
+	saved := &topicPage{Section: "LINE1", Trunks: []trunkCard{card, {Trunk: trunkstate.Trunk{Section: "LINE1", State: trunkstate.Unused}}}}
+	if r.markStarting(saved); saved.Trunks[0].Badge != card.Badge || saved.Trunks[1].Badge.Text != r.T("Starting") {
+		t.Errorf("after saving LINE1: %+v", saved.Trunks)
+	}
 }
 
 func TestLockedSettingsAreChosen(t *testing.T) {

@@ -84,3 +84,14 @@ func (r *request) trunkCard(t trunkstate.Trunk, failed []calls.Call, lessons []f
 	}
 	return card
 }
+
+// markStarting replaces the card of the trunk that p has just saved, because the servers still report
+// its earlier state. The page's next refresh shows the new one.
+func (r *request) markStarting(p *topicPage) {
+	for i, old := range p.Trunks {
+		if old.Section == p.Section && old.Scope == p.scope {
+			p.Trunks[i] = r.trunkCard(trunkstate.Trunk{Name: p.Section, Section: p.Section, Scope: p.scope}, nil, nil)
+			p.Trunks[i].Badge = badge{Sign: "clock", Text: r.T("Starting")}
+		}
+	}
+}

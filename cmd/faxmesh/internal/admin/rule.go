@@ -129,6 +129,10 @@ only once it has been read. If that takes longer than --wait, the rule does not 
 					return err
 				}
 				a.PrintLine("saved rule %s; try it with: faxmesh admin rule test NUMBER", terminal.Clean(r.Name))
+				if r.Continue && r.Place == 0 && r.Conditions() == new(fax.RoutingRule).Conditions() {
+					rules, _ := c.RoutingRules(cmd.Context()) // an error only suppresses the warning
+					a.warnIfHidden(r.Name, rules)
+				}
 				return nil
 			})
 		},
@@ -224,4 +228,17 @@ func (a *app) printRoutingTest(t fax.RoutingTest) {
 	}
 	printBlock("Rules:", steps...)
 	printBlock("Result:", t.Decision.Sentences()...)
+}
+
+// warnIfHidden warns if a rule above the named one keeps other faxes than junk from it.
+func (a *app) warnIfHidden(name string, rules []fax.RoutingRule) {
+	for _, r := range rules {
+		if fax.Fold(r.Name) == fax.Fold(name) {
+			return
+		}
+		if !r.Continue && !r.Junk && !r.IsPersonal() {
+			a.Warn(fmt.Errorf("warning: rule %q misses the faxes that rule %q takes; to change that, move it up, together with any junk rules above it", name, r.Name))
+			return
+		}
+	}
 }

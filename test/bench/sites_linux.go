@@ -118,6 +118,9 @@ func (o sitesOptions) runInside(dir string, out io.Writer) error {
 }
 
 func (w *wan) measure(ctx context.Context) error {
+	if err := netlab.SetUpSandbox(w.wire); err != nil {
+		return err
+	}
 	for _, step := range []struct {
 		name   string
 		wanted bool
@@ -126,10 +129,9 @@ func (w *wan) measure(ctx context.Context) error {
 		{"starting head office", true, w.startOffice},
 		{"converting scans", w.wants(rowScanTime), w.timeConversion},
 		{"starting the data centres", true, w.startCentres},
-		{"submitting among three sites", w.wants(rowOffice), w.officeAlone},
 		{"starting the branches", true, w.startBranches},
 		{"submitting a scan at a branch", w.wants(rowScanTime, rowScanBytes), w.scanAtBranch},
-		{"submitting among all sites", w.wants(rowOffice), w.officeWithBranches},
+		{"submitting at head office", w.wants(rowOffice), w.scansAtOffice},
 		{"idling", w.wants(rowIdle), w.idle},
 		{"importing faxes", w.wants(rowDelay, rowRate), w.importFaxes},
 		{"background work", w.wants(rowDelay, rowRate), w.backgroundWork},

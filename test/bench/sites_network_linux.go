@@ -1,7 +1,6 @@
 package main
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -34,12 +33,12 @@ type wan struct {
 	cluster nodes
 	wire    *netlab.Wire
 	servers []*server // the fast sites, then the branches
+	offset  int       // of the servers' host numbers
 	out     io.Writer
 
 	begun, joined time.Time
 	scans         uint64 // made so far
 	conversion    time.Duration
-	alone         []time.Duration // submissions at head office before the branches joined
 	bars          []bar
 }
 
@@ -60,7 +59,7 @@ func siteLink(up, down int, delay time.Duration) *netlab.Access {
 }
 
 func (w *wan) startOffice(ctx context.Context) error {
-	if err := cmp.Or(netlab.SetUpSandbox(w.wire), os.WriteFile(filepath.Join(w.cluster.dir, "admin.pw"), []byte(benchPassword+"\n"), 0o600)); err != nil {
+	if err := os.WriteFile(filepath.Join(w.cluster.dir, "admin.pw"), []byte(benchPassword+"\n"), 0o600); err != nil {
 		return err
 	}
 	return w.add(ctx, "office", "office", siteLink(fastRate, fastRate, fastDelay))
@@ -91,7 +90,7 @@ func (w *wan) startBranches(ctx context.Context) error {
 
 // add starts a server behind the given link, and logs in there.
 func (w *wan) add(ctx context.Context, name, site string, link *netlab.Access, env ...string) error {
-	host, err := netlab.NewHost(len(w.servers)+1, w.wire)
+	host, err := netlab.NewHost(w.offset+len(w.servers)+1, w.wire)
 	if err != nil {
 		return err
 	}

@@ -2,12 +2,14 @@ package main
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"image"
 	"image/jpeg"
 	"math/rand/v2"
+	"os"
 	"slices"
 	"time"
 
@@ -20,7 +22,7 @@ import (
 
 const (
 	copierGrain = 4.5 // makes a page about 800 kB
-	officeScans = 40
+	officeScans = 60
 	idleAfter   = 90 * time.Second // from the last join, for the cluster to choose its voters
 	idleLength  = 40 * time.Second
 )
@@ -117,28 +119,45 @@ func (w *wan) scanAtBranch(ctx context.Context) error {
 	return nil
 }
 
-// timeOffice returns the sorted times of one-page scans at head office.
-func (w *wan) timeOffice(ctx context.Context) ([]time.Duration, error) {
-	times, err := make([]time.Duration, officeScans), w.office().warmUp(ctx)
-	for i := 0; i < len(times) && err == nil; i++ {
-		_, times[i], err = w.office().submit(ctx, w.scan(1, 0))
-	}
-	slices.Sort(times)
-	w.logf("median %.0f ms, p95 %.0f ms", ms(percentile(times, 50)), ms(percentile(times, 95)))
-	return times, err
-}
-
-func (w *wan) officeAlone(ctx context.Context) (err error) {
-	w.alone, err = w.timeOffice(ctx)
-	return err
-}
-
-func (w *wan) officeWithBranches(ctx context.Context) error {
-	times, err := w.timeOffice(ctx)
+// scansAtOffice compares head office with that of a second cluster, which has only the fast sites. The two
+// take turns with the same one-page scans, because the machine's speed changes from minute to minute.
+func (w *wan) scansAtOffice(ctx context.Context) error {
+	dir, err := os.MkdirTemp(w.cluster.dir, "")
 	if err != nil {
 		return err
 	}
-	ratio := func(p int) float64 { return ms(percentile(times, p)) / ms(percentile(w.alone, p)) }
+	alone := &wan{sitesOptions: w.sitesOptions, cluster: nodes{dir: dir, program: w.program}, wire: w.wire, offset: len(w.servers) + 1} // one more joins later
+	defer func() {
+		for _, s := range alone.servers {
+			s.proc.kill()
+		}
+	}()
+	if err := alone.startOffice(ctx); err != nil {
+		return err
+	}
+	if err := cmp.Or(alone.startCentres(ctx), alone.office().warmUp(ctx), w.office().warmUp(ctx)); err != nil {
+		return err
+	}
+	offices, times := []*server{w.office(), alone.office()}, map[*server][]time.Duration{}
+	for range officeScans {
+		file := w.scan(1, 0)
+		for _, s := range offices {
+			_, took, err := s.submit(ctx, file)
+			if err != nil {
+				return err
+			}
+			times[s] = append(times[s], took)
+		}
+		slices.Reverse(offices)
+	}
+	for _, s := range offices {
+		slices.Sort(times[s])
+	}
+	ratio := func(p int) float64 {
+		with, without := ms(percentile(times[w.office()], p)), ms(percentile(times[alone.office()], p))
+		w.logf("p%d: %.0f ms with branches, %.0f ms without", p, with, without)
+		return with / without
+	}
 	w.report(rowOffice, atMost("head office, median / three sites alone", ratio(50), 1.2), atMost("head office, p95 / three sites alone", ratio(95), 1.2))
 	return nil
 }

@@ -127,7 +127,7 @@ func (c *Cluster) openTransports(dir string) (err error) {
 	dial := func(proto peer.Proto) func(context.Context, string) (net.Conn, error) {
 		return func(ctx context.Context, node string) (net.Conn, error) { return c.dialPaced(ctx, node, proto) }
 	}
-	c.pacer = pace.New(pace.Config{Probe: c.probeDelay, Limit: c.rateShare, Lag: c.measured.lag})
+	c.pacer = pace.New(pace.Config{Probe: c.probeDelay, Limit: c.rateShare})
 	c.life.onClose(c.pacer.Close)
 	c.client = peer.NewClient(dial(peer.Request))
 	c.life.onClose(c.client.Close)

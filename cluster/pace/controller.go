@@ -45,7 +45,7 @@ type controller struct {
 	goal            time.Duration // the round trip to steer towards
 	loaded          int           // rounds for which the link still counts as full
 
-	lag      time.Duration    // see Config.Lag
+	lag      time.Duration    // see Response.Lag
 	answered time.Time        // the latest response
 	trips    [3]time.Duration // the latest round trips, newest first
 	jitter   time.Duration    // the mean difference between successive ones

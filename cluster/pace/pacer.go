@@ -17,13 +17,18 @@ const (
 
 // Config connects a Pacer to its node. Rates are in bytes per second, and 0 means no limit.
 type Config struct {
-	// Probe makes one round trip to a peer, and returns the result of the peer's Pacer.Allow.
-	Probe func(ctx context.Context, peer string) (limit int, err error)
+	// Probe makes one round trip to a peer.
+	Probe func(ctx context.Context, peer string) (Response, error)
 	// Limit returns this node's rate limit for each direction.
 	Limit func() int
-	// Lag returns how long this process has to wait for a processor. That delays probes too, but is
-	// no reason to keep a person waiting.
-	Lag func() time.Duration
+}
+
+// Response is the result of a probe.
+type Response struct {
+	Limit int // from the peer's Pacer.Allow
+	// Lag is how long either end has to wait for a processor. That delays probes too, but is no
+	// reason to keep a person waiting.
+	Lag time.Duration
 }
 
 // Pacer schedules one node's transfers. It is safe for concurrent use.
@@ -161,14 +166,13 @@ func (p *Pacer) probe(peer string, to *path) {
 	for busy := true; busy && p.ctx.Err() == nil; busy = p.nextRound(to) {
 		over, spent := time.After(roundTime), to.spent
 		ctx, cancel := context.WithTimeout(p.ctx, probeTimeout)
-		limit, err := p.cfg.Probe(ctx, peer)
-		lag := p.cfg.Lag()
+		response, err := p.cfg.Probe(ctx, peer)
 		p.mu.Lock()
 		switch {
 		case err == nil:
-			timeouts, to.lag = 0, lag
+			timeouts, to.lag = 0, response.Lag
 			to.observe(time.Now())
-			setLimit(to.limit, limit)
+			setLimit(to.limit, response.Limit)
 		case ctx.Err() == nil:
 			spent = nil // the window stays, and a quick failure must not speed up the rounds
 		case timeouts > 0: // the link is too bad to measure, but transfers must still finish

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"io"
+	"math/rand/v2"
 	"net"
 	"os"
 	"sync"
@@ -29,12 +30,12 @@ type uplink struct {
 func onUplink(t *testing.T, limit, allowed int, test func(*testing.T, *uplink)) {
 	synctest.Test(t, func(t *testing.T) {
 		u := &uplink{t: t, free: time.Now()}
-		u.Pacer = New(Config{Lag: func() time.Duration { return 0 }, Limit: func() int { return limit }, Probe: func(ctx context.Context, peer string) (int, error) {
+		u.Pacer = New(Config{Limit: func() int { return limit }, Probe: func(ctx context.Context, peer string) (Response, error) {
 			if u.probes.Add(1); peer == "dead" {
 				<-ctx.Done()
 			}
 			time.Sleep(u.enqueue(0) + 40*ms)
-			return allowed, ctx.Err()
+			return Response{Limit: allowed}, ctx.Err()
 		}})
 		defer u.Close()
 		test(t, u)
@@ -136,6 +137,24 @@ func TestProbesOnlyDuringTransfers(t *testing.T) {
 		}
 		if time.Sleep(time.Minute); u.probes.Load() != probes {
 			t.Errorf("%d probes while idle", u.probes.Load()-probes)
+		}
+	})
+}
+
+func TestBusyPeerDoesNotKeepAPersonWaiting(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		random := rand.New(rand.NewPCG(1, 2))
+		p := New(Config{Limit: func() int { return 0 }, Probe: func(context.Context, string) (Response, error) {
+			time.Sleep(time.Duration(1+random.IntN(300)) * ms)
+			return Response{Lag: 250 * ms}, nil
+		}})
+		defer p.Close()
+		near, far := net.Pipe()
+		defer near.Close()
+		go io.Copy(io.Discard, far)
+		begun := time.Now()
+		if _, err := p.Conn(near, "a", Foreground).Write(make([]byte, 10e6)); err != nil || time.Since(begun) > 10*time.Second {
+			t.Errorf("10 MB took %v: %v", time.Since(begun), err)
 		}
 	})
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/faxmesh/faxmesh/cluster/consensus"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
 	"github.com/faxmesh/faxmesh/cluster/members"
+	"github.com/faxmesh/faxmesh/cluster/pause"
 	"github.com/faxmesh/faxmesh/cluster/peer"
 )
 
@@ -92,13 +93,22 @@ func (x *Exchange) Answer(_ context.Context, from string, body []byte) ([]byte, 
 // Ask requests the Raft log positions of nodes concurrently. Nodes that do not respond within
 // timeout, which slow machines extend, are omitted.
 func (x *Exchange) Ask(ctx context.Context, nodes []string, timeout time.Duration) map[string]Position {
-	ctx, cancel := context.WithTimeout(ctx, timeout+x.cfg.Raft().Slack())
-	defer cancel()
+	return x.askInTurn(ctx, nodes, 0, timeout)
+}
+
+// askInTurn is like Ask, but leaves a gap between the starts of the requests.
+func (x *Exchange) askInTurn(ctx context.Context, nodes []string, gap, timeout time.Duration) map[string]Position {
+	timeout += x.cfg.Raft().Slack()
 	var asking sync.WaitGroup
 	var mu sync.Mutex
 	found := map[string]Position{}
-	for _, name := range nodes {
+	for i, name := range nodes {
+		if i > 0 && gap > 0 && pause.For(ctx, gap) != nil {
+			break
+		}
 		asking.Go(func() {
+			ctx, cancel := context.WithTimeout(ctx, timeout)
+			defer cancel()
 			p, err := x.Of(ctx, name)
 			if err != nil {
 				x.cfg.Logger.Debug("position request failed", "peer", name, "err", err)

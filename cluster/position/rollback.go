@@ -28,9 +28,11 @@ import (
 // no peer, cannot be detected.
 
 const (
-	recallDelay      = 250 * time.Millisecond // delay before the first request
-	recallTimeout    = time.Second            // timeout of one request
-	recallMaxBackoff = 2 * time.Second        // maximum backoff between rounds
+	recallDelay      = 250 * time.Millisecond  // delay before the first request
+	recallTimeout    = time.Second             // timeout of one request
+	recallMaxBackoff = 2 * time.Second         // maximum backoff between rounds
+	recallBurst      = 4                       // requests that any node may start at once
+	recallSpread     = 1500 * time.Millisecond // over which a node without a vote starts more than that
 )
 
 // peerRecord holds the log positions that another node has reported.
@@ -198,6 +200,16 @@ func (x *Exchange) findNewest(ctx context.Context) {
 	x.history.newest = newest
 }
 
+// recallGap returns the time between the requests to the given number of peers. Each needs a
+// handshake, and a dozen at once jam a thin link. A voter cannot wait: elections depend on the responses.
+func (x *Exchange) recallGap(peers int) time.Duration {
+	servers, err := x.cfg.Raft().Members()
+	if err != nil || peers <= recallBurst || slices.Contains(servers, consensus.Member{Name: x.cfg.ID.Name, Voter: true}) {
+		return 0
+	}
+	return recallSpread / time.Duration(peers)
+}
+
 // queryPeers asks the peers that have not yet responded how far this node's log had reached,
 // to detect lost data.
 func (x *Exchange) queryPeers(ctx context.Context) {
@@ -211,7 +223,7 @@ func (x *Exchange) queryPeers(ctx context.Context) {
 	x.history.mu.Unlock()
 	opened := x.cfg.Raft().Opened()
 	opened.Index = max(opened.Index, x.applied) // as in Position.Logged
-	for name, p := range x.Ask(ctx, silent, recallTimeout) {
+	for name, p := range x.askInTurn(ctx, silent, x.recallGap(len(silent)), recallTimeout) {
 		if !x.history.checkRollback(name, opened, p.Before) {
 			continue
 		}

@@ -11,6 +11,7 @@ package courier
 import (
 	"context"
 	"log/slog"
+	"math/rand/v2"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -30,10 +31,12 @@ const (
 
 // Delays and timeouts.
 const (
-	syncEvery     = 15 * time.Second       // ±25% jitter
-	fetchJitter   = 200 * time.Millisecond // random delay, so that not all nodes fetch from the writer at once
-	announceDelay = time.Second            // before the repeat announcement; missed updates arrive within three seconds
-	fetchRetry    = 500 * time.Millisecond // after a failed fetch
+	syncEvery     = 15 * time.Second        // ±25% jitter
+	fetchJitter   = 200 * time.Millisecond  // random delay, so that not all nodes fetch from the writer at once
+	announceDelay = time.Second             // before the repeat announcement; missed updates arrive within three seconds
+	fetchRetry    = 500 * time.Millisecond  // after a failed fetch
+	returnGap     = 300 * time.Millisecond  // mean time between the nodes that sync with one that has come up
+	returnSpread  = 2500 * time.Millisecond // limit for all of them
 	callTimeout   = 10 * time.Second
 )
 
@@ -141,7 +144,9 @@ func (c *Courier) Alive(node string) {
 		c.returned = append(c.returned, node)
 	}
 	c.mu.Unlock()
-	c.wakeSync()
+	// Every node hears this at once, and their handshakes together would jam a thin link.
+	crowd := max(len(c.cfg.Others())-maxReturned, 0)
+	time.AfterFunc(rand.N(1+min(time.Duration(crowd)*returnGap, returnSpread)), c.wakeSync)
 }
 
 func (c *Courier) wakeSync() {

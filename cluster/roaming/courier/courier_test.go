@@ -322,3 +322,23 @@ func TestClock(t *testing.T) {
 		})
 	}
 }
+
+func TestNodesTakeTurnsWithOneThatHasComeUp(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestCluster(t, 1, "a", "b", "c", "d", "e", "f", "g", "h", "i", "j", "k", "l")
+		defer w.close()
+		returned, others := w.nodes["a"], w.names[1:]
+		askedAfter := func(d time.Duration) int {
+			time.Sleep(d)
+			returned.Courier.mu.Lock()
+			defer returned.Courier.mu.Unlock()
+			return len(returned.seen)
+		}
+		for _, name := range others {
+			w.nodes[name].Alive("a")
+		}
+		if early, all := askedAfter(250*time.Millisecond), askedAfter(2750*time.Millisecond); early == len(others) || all != len(others) {
+			t.Errorf("of %d nodes, %d asked at once and %d within three seconds", len(others), early, all)
+		}
+	})
+}

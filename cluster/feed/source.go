@@ -93,6 +93,7 @@ func (f *Feed) sendStatus(conn net.Conn) error {
 
 // sendAfter sends all log entries after the given index and returns the last index sent.
 func (f *Feed) sendAfter(conn net.Conn, afterIndex uint64) (uint64, error) {
+	class := pace.Foreground
 	for {
 		entries, err := f.cfg.Agreement.Entries(afterIndex, maxBatch, maxPart)
 		switch {
@@ -106,14 +107,17 @@ func (f *Feed) sendAfter(conn net.Conn, afterIndex uint64) (uint64, error) {
 		case err != nil || len(entries) == 0:
 			return afterIndex, err
 		}
-		class := pace.Foreground
-		if applied, _ := f.cfg.Ledger.Applied(); applied > afterIndex+maxBatch { // the follower is catching up
+		last := entries[len(entries)-1].Index
+		switch applied, _ := f.cfg.Ledger.Applied(); {
+		case applied > afterIndex+maxBatch: // the follower is catching up, until its last batch
 			class = pace.Background
+		case applied <= last:
+			class = pace.Foreground
 		}
 		pace.Mark(conn, class)
 		if err := send(conn, kindBatch, encodeEntries(entries)); err != nil {
 			return afterIndex, err
 		}
-		afterIndex = entries[len(entries)-1].Index
+		afterIndex = last
 	}
 }

@@ -21,6 +21,8 @@ const (
 	confirmTime = 5 * time.Minute  // for a worse result, in which other peers are tried: the fault may be the peer's
 	repeats     = 3                // echoes per probe
 	trainSize   = 8000             // bytes; delays a call's packets by 64 ms at 1 Mbit/s
+	trainRest   = 40               // pause after a train, as a multiple of its time on this link
+	maxRest     = 3 * time.Second
 )
 
 // Meter measures this node's link. The rate follows from how much longer an echo takes behind a
@@ -116,6 +118,9 @@ func (m Meter) probe(ctx context.Context, live []*path) {
 		}
 		for i, begun := 0, time.Now(); i < repeats && time.Since(begun) < 2*tolerance; i++ { // once on a thin link
 			p.train.add(m.Echo(ctx, p.node, trainSize))
+		}
+		if own := links[m.Name]; own.Measured() && pause.For(ctx, min(trainRest*trainSize*time.Second/time.Duration(own.Rate), maxRest)) != nil {
+			return
 		}
 	}
 }

@@ -54,7 +54,7 @@ func TestRoundTrip(t *testing.T) {
 	lost := strings.Repeat("0", 64)
 	for _, c := range []ledger.Command{
 		ledger.AddAccount{Account: fax.Account{Name: "admin", Rights: fax.Administrator}, Hash: "$argon2id$x"},
-		ledger.Submit{Job: fax.Job{ID: "j1", Owner: "admin", Number: "0401", Home: "north", Fax: fax.Document{Hash: doc.Hash, Size: doc.Size, Pages: 1}, Source: fax.Document{Hash: lost, Size: 3}}},
+		ledger.Submit{Job: fax.Job{ID: "j1", Owner: "admin", Number: "0401", Home: "north", Fax: fax.Document{Hash: lost, Size: 3, Pages: 1}, Source: fax.Document{Hash: doc.Hash, Size: doc.Size}}},
 	} {
 		if _, err := agree(t.Context(), c); err != nil {
 			t.Fatal(err)

@@ -7,8 +7,9 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 )
 
-// maxTrunkLessons limits the lessons of one trunk. The oldest about single numbers are dropped first.
-const maxTrunkLessons = 500
+// maxTrunkLessons limits the lessons of one trunk, whose record must stay within maxItems. The oldest
+// about single numbers are dropped first.
+const maxTrunkLessons = 200
 
 // LearnTrunk stores a lesson about a SIP trunk, unless a later version of it is stored, and deletes the
 // trunk's expired lessons.

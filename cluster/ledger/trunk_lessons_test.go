@@ -12,7 +12,7 @@ import (
 func TestTrunkLessons(t *testing.T) {
 	l := fresh(t)
 	learn := func(subject, value string, at, until fax.Millis) fax.TrunkLesson {
-		lesson := fax.TrunkLesson{Trunk: "pbx", Topic: fax.LessonMedia, Subject: subject, Value: value, At: at, Until: until}
+		lesson := fax.TrunkLesson{Trunk: "pbx", Site: "Ulm", Topic: fax.LessonMedia, Subject: subject, Value: value, At: at, Until: until}
 		must(t, l, LearnTrunk{lesson})
 		return lesson
 	}

@@ -12,7 +12,6 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/blob"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
-	"github.com/faxmesh/faxmesh/cluster/pace"
 	"github.com/faxmesh/faxmesh/cluster/replica"
 	"github.com/faxmesh/faxmesh/node/desk/pages"
 	"github.com/faxmesh/faxmesh/node/internal/audit"
@@ -61,7 +60,7 @@ func (a *documentAudit) step(ctx context.Context) error {
 		return nil
 	}
 	peers := slices.Sorted(slices.Values(c.Presence().Alive()))
-	regained, err := a.auditor.Step(pace.With(ctx, pace.Background), c.Blobs(), time.Now(), peers, misses)
+	regained, err := a.auditor.Step(replica.InBackground(ctx), c.Blobs(), time.Now(), peers, misses)
 	a.result.Store(new(a.auditor.Result(time.Now())))
 	for part := range slices.Chunk(regained, ledger.MaxGivenUp) {
 		if regain := (ledger.RegainDocuments{Documents: part}); err == nil && c.Understood(regain) {

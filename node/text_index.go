@@ -6,7 +6,7 @@ import (
 	"path/filepath"
 
 	"github.com/faxmesh/faxmesh/cluster/datadir"
-	"github.com/faxmesh/faxmesh/cluster/pace"
+	"github.com/faxmesh/faxmesh/cluster/replica"
 	"github.com/faxmesh/faxmesh/cluster/search"
 	"github.com/faxmesh/faxmesh/node/desk/pages"
 	"github.com/faxmesh/faxmesh/node/internal/textindex"
@@ -21,7 +21,7 @@ func (n *Node) openTextIndex(cfg Config) (*search.TextIndex, error) {
 	n.repeat(textindex.Config{
 		Ledger: n.cluster.Ledger(), Index: index, Changed: n.cluster.StateChanged, Log: n.log,
 		Load: func(ctx context.Context, hash string) (search.Text, error) {
-			return pages.LoadText(pace.With(ctx, pace.Background), blobs{n.cluster.Blobs().Replica}, hash)
+			return pages.LoadText(replica.InBackground(ctx), blobs{n.cluster.Blobs().Replica}, hash)
 		},
 	}.Task())
 	return index, nil

@@ -16,8 +16,8 @@ import (
 	"github.com/faxmesh/faxmesh/cluster/archive"
 	"github.com/faxmesh/faxmesh/cluster/blob"
 	"github.com/faxmesh/faxmesh/cluster/durable"
+	"github.com/faxmesh/faxmesh/cluster/internal/pace"
 	"github.com/faxmesh/faxmesh/cluster/internal/progress"
-	"github.com/faxmesh/faxmesh/cluster/pace"
 )
 
 // Names in the directory of a Series.

@@ -14,9 +14,9 @@ import (
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/blob"
+	"github.com/faxmesh/faxmesh/cluster/internal/pace"
 	"github.com/faxmesh/faxmesh/cluster/internal/progress"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
-	"github.com/faxmesh/faxmesh/cluster/pace"
 )
 
 // write writes a whole backup to out as a tar stream; contents.go describes the layout.

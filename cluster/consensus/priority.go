@@ -6,7 +6,7 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/faxmesh/faxmesh/cluster/pace"
+	"github.com/faxmesh/faxmesh/cluster/internal/pace"
 	"github.com/hashicorp/raft"
 )
 

@@ -3,7 +3,7 @@ package consensus
 import (
 	"testing"
 
-	"github.com/faxmesh/faxmesh/cluster/pace"
+	"github.com/faxmesh/faxmesh/cluster/internal/pace"
 	"github.com/hashicorp/raft"
 )
 

@@ -8,8 +8,8 @@ import (
 	"sync"
 	"time"
 
+	"github.com/faxmesh/faxmesh/cluster/internal/pace"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
-	"github.com/faxmesh/faxmesh/cluster/pace"
 	"github.com/faxmesh/faxmesh/cluster/peer"
 )
 

@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"github.com/faxmesh/faxmesh/cluster/consensus"
-	"github.com/faxmesh/faxmesh/cluster/pace"
+	"github.com/faxmesh/faxmesh/cluster/internal/pace"
 	"github.com/faxmesh/faxmesh/cluster/peer"
 )
 

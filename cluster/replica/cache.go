@@ -8,7 +8,7 @@ import (
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/blob"
-	"github.com/faxmesh/faxmesh/cluster/pace"
+	"github.com/faxmesh/faxmesh/cluster/internal/pace"
 )
 
 // The cache holds documents that this node's users may need while it is cut off. It is a store
@@ -27,7 +27,7 @@ func (r *Replica) Prefetch(ctx context.Context, wanted []fax.Document) (complete
 	if r.cfg.Cache == nil {
 		return true, nil
 	}
-	ctx = pace.With(ctx, pace.Background)
+	ctx = InBackground(ctx)
 	r.prefetching.Lock()
 	defer r.prefetching.Unlock()
 	if err := r.listCache(); err != nil {

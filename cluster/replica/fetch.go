@@ -9,7 +9,7 @@ import (
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/blob"
-	"github.com/faxmesh/faxmesh/cluster/pace"
+	"github.com/faxmesh/faxmesh/cluster/internal/pace"
 )
 
 // Open returns a reader for a document, first fetching it from another node if necessary.

@@ -8,7 +8,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/faxmesh/faxmesh/cluster/pace"
+	"github.com/faxmesh/faxmesh/cluster/internal/pace"
 	"github.com/faxmesh/faxmesh/cluster/pause"
 	"golang.org/x/time/rate"
 )

@@ -6,8 +6,6 @@ import (
 	"fmt"
 	"net"
 	"slices"
-
-	"github.com/faxmesh/faxmesh/cluster/pace"
 )
 
 // HandOver copies this node's referenced documents to other nodes until they have enough
@@ -16,7 +14,7 @@ import (
 func (r *Replica) HandOver(ctx context.Context) (alone int, err error) {
 	others, p := r.cfg.Others(), r.placement()
 	err = r.survey(ctx, others, r.cfg.Store.Has, func(hash string, holders []string) {
-		added := r.spread(pace.With(ctx, pace.Background), p, hash, holders, others)
+		added := r.spread(InBackground(ctx), p, hash, holders, others)
 		if len(others) > 0 && len(holders)+len(added) == 0 && r.cfg.Store.Has(hash) {
 			alone++
 		}

@@ -8,7 +8,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/faxmesh/faxmesh/cluster/pace"
+	"github.com/faxmesh/faxmesh/cluster/internal/pace"
 )
 
 // purpose is the reason for a transfer.

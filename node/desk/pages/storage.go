@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
-	"github.com/faxmesh/faxmesh/cluster/pace"
+	"github.com/faxmesh/faxmesh/cluster/replica"
 )
 
 // LocalBlobs is a Blobs that can store a document without waiting for other nodes.
@@ -46,7 +46,7 @@ const draftPatience = 2 * time.Second
 // PutSoon is like Blobs.Put for a file that its owner still has. It copies the file as background
 // work, which on a thin link continues after PutSoon has returned.
 func (m *Maker) PutSoon(ctx context.Context, r io.Reader) (fax.Document, int, error) {
-	waiting, cancel := context.WithTimeout(pace.With(ctx, pace.Background), draftPatience)
+	waiting, cancel := context.WithTimeout(replica.InBackground(ctx), draftPatience)
 	defer cancel()
 	doc, copies, err := m.Blobs.Put(waiting, r)
 	if copies > 0 {

@@ -10,7 +10,7 @@ import (
 	"testing/synctest"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
-	"github.com/faxmesh/faxmesh/cluster/pace"
+	"github.com/faxmesh/faxmesh/cluster/replica"
 	"github.com/faxmesh/faxmesh/node/desk/uploads"
 )
 
@@ -32,7 +32,7 @@ func (b *recordingBlobs) PutLater(r io.Reader) (fax.Document, error) { return b.
 // Put never finishes a copy in the background.
 func (b *recordingBlobs) Put(ctx context.Context, r io.Reader) (fax.Document, int, error) {
 	doc, err := b.record("now", r)
-	if pace.Of(ctx) == pace.Background {
+	if replica.IsBackground(ctx) {
 		<-ctx.Done()
 		return doc, 1, ctx.Err()
 	}

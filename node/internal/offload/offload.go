@@ -20,7 +20,7 @@ import (
 	"github.com/faxmesh/faxmesh/cluster"
 	"github.com/faxmesh/faxmesh/cluster/blob"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
-	"github.com/faxmesh/faxmesh/cluster/pace"
+	"github.com/faxmesh/faxmesh/cluster/replica"
 	"github.com/faxmesh/faxmesh/node/internal/objectstore"
 	"github.com/faxmesh/faxmesh/node/internal/task"
 )
@@ -86,7 +86,7 @@ func (s *Service) task(name string, step func(context.Context, objectstore.Folde
 			if h := s.health.Load(); usable(h) { // a probe may have ended since When
 				f := s.folder(h.Folder)
 				f.Bucket = pacedBucket{f.Bucket, s.cluster}
-				return step(pace.With(ctx, pace.Background), f)
+				return step(replica.InBackground(ctx), f)
 			}
 			return nil
 		}}

@@ -13,8 +13,8 @@ import (
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
-	"github.com/faxmesh/faxmesh/cluster/pace"
 	"github.com/faxmesh/faxmesh/cluster/pause"
+	"github.com/faxmesh/faxmesh/cluster/replica"
 	"github.com/faxmesh/faxmesh/cluster/search"
 	"github.com/faxmesh/faxmesh/modem"
 	"github.com/faxmesh/faxmesh/node/internal/task"
@@ -201,7 +201,7 @@ func (r *runner) process(ctx context.Context, u ledger.Unread) error {
 	}
 	fetching := ctx
 	if !r.onlyAwaited && u.Lane != ledger.LaneRouting {
-		fetching = pace.With(ctx, pace.Background)
+		fetching = replica.InBackground(ctx)
 	}
 	reading := r.known(fetching, u, item, pages)
 	if reading == nil {

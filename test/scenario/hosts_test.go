@@ -100,7 +100,8 @@ func (h *debianHost) run(t *testing.T, script string) string {
 }
 
 // typeAtTerminal runs commands at a terminal and returns the screen. Each line of dialogue is a
-// prompt that must appear, up to its last colon, and the answer to type.
+// prompt that must appear, up to its last colon, and the answer to type. An indented list and its
+// heading need no answer.
 func (h *debianHost) typeAtTerminal(t *testing.T, commands, dialogue string) string {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), 2*commandTimeout)
@@ -112,7 +113,7 @@ func (h *debianHost) typeAtTerminal(t *testing.T, commands, dialogue string) str
 		t.Fatal(err)
 	}
 	at := 0
-	for line := range strings.Lines(dialogue) {
+	for line := range strings.Lines(regexp.MustCompile(`.*\n( .*\n)+`).ReplaceAllString(dialogue, "")) {
 		end := strings.LastIndex(line, ":") + 1
 		at = screen.await(t, at, line[:end], commandTimeout)
 		fmt.Fprintln(keyboard, strings.TrimSpace(line[end:]))

@@ -256,7 +256,7 @@ func TestPolicyAtNewNode(t *testing.T) {
 	if got := status(); strings.Contains(got, "IDLELIMIT") {
 		t.Error(got)
 	}
-	if got := o.policy(t, "list"); !regexp.MustCompile(`cover.phone +0655 +default +rome +admin`).MatchString(got) {
+	if got := o.policy(t, "list"); !regexp.MustCompile(`cover.phone +0655 +default +Rome +admin`).MatchString(got) {
 		t.Error(got)
 	}
 	for n, want := range map[*node]string{o.node: "Hospital//", south: "Hospital/0655/Pronto soccorso"} {

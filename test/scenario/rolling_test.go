@@ -164,6 +164,8 @@ func newRollingFixture(t *testing.T, program string) *rollingFixture {
 		"NCFX_MAIL_PORT=0", "NCFX_READING_TESSERACT=off")
 	// Without a hunt group, the exchange would report a stopped node's number as unassigned.
 	l.exchange(t, lineSpeed, "--block", "040=0400,0401,0402")
+	// A fax whose call broke off is held if another station answers the retry.
+	l.env = append(l.env, "NCFX_LINE2_STATIONID=0400")
 	for i, name := range []string{"north", "south", "west"} {
 		n := l.newNode(name, i)
 		args := []string{"init", "--password-file", l.file(t, "admin.pw", []byte(adminPassword+"\n"))}

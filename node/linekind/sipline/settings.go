@@ -80,7 +80,7 @@ var keys = []settings.Key{
 	scoped(settings.OfNode, text("ADVERTISE", "public IP address to announce from behind NAT; empty: the address that the registrar reports, or else the local one.")),
 	{Section: "LINE#", Name: "ALLOW", Kind: settings.Text, Scope: settings.OfSite, Widens: true, Help: "SIP: further addresses or networks that may send calls and media, such as 192.0.2.0/24, separated by commas."},
 	text("CALLERID", "number shown to called stations; empty: the sender's own number, or NUMBER."),
-	word("CALLERIDHEADER", "header that carries CALLERID; auto uses From, unless the account is there.", automatic, string(sip.From), string(sip.Asserted), string(sip.Preferred), string(sip.RemoteParty)),
+	word("CALLERIDHEADER", "header that carries CALLERID.", string(sip.From), string(sip.Asserted), string(sip.Preferred), string(sip.RemoteParty)),
 	text("FROMUSER", "user in the From header, for carriers that want the account there; CALLERID then goes into P-Preferred-Identity."),
 	{Section: "LINE#", Name: "CALLEDHEADER", Kind: settings.Text, High: 64, Default: automatic, Scope: settings.OfSite, Widens: true, Help: "SIP: Request-URI, or the name of any header that carries the called number, such as To or Diversion; auto takes the first of P-Called-Party-ID, Request-URI, To and Diversion that has an owner or a rule, or is in NUMBERS."},
 	word("DIALFORMAT", "form of dialled numbers: local (030123, as from a telephone), plus (+4930123) or 00 (004930123).", "local", "plus", "00"),
@@ -139,7 +139,7 @@ func parse(l settings.Line) (cfg sip.Config, own blocks, err error) {
 	cfg = sip.Config{
 		Server: v["SERVER"], Proxy: v["PROXY"], Transport: sip.Transport(v.choice("TRANSPORT")), NoPing: !v.flag("PING"),
 		User: v["USER"], AuthUser: v["AUTHUSER"], Password: v["PASSWORD"], Register: v.flag("REGISTER") && v["USER"] != "", Expiry: v.seconds("EXPIRY"),
-		CallerID: cmp.Or(v["CALLERID"], fax.Digits(l.Number)), CallerIDHeader: sip.Header(v.choice("CALLERIDHEADER")), FromUser: v["FROMUSER"],
+		CallerID: cmp.Or(v["CALLERID"], fax.Digits(l.Number)), CallerIDHeader: sip.Header(v["CALLERIDHEADER"]), FromUser: v["FROMUSER"],
 		UserPhone: v.flag("USERPHONE"), CalledHeader: sip.Header(v.choice("CALLEDHEADER")),
 		Mode:       map[string]sip.Mode{"first": sip.T38First, "off": sip.G711}[v["T38"]],
 		SRTP:       map[string]sip.Encryption{"offer": sip.SRTPOffer, "require": sip.SRTPRequire}[v["SRTP"]],
@@ -165,7 +165,7 @@ func overriddenLessons(l settings.Line) (topics []string) {
 	if l.Own["ADVERTISE"] != "" {
 		topics = append(topics, fax.LessonAddress)
 	}
-	if l.Own["FROMUSER"] != "" || values(l.Own).choice("CALLERIDHEADER") != "" {
+	if l.Own["FROMUSER"] != "" || slices.Contains(l.Given, "CALLERIDHEADER") {
 		topics = append(topics, fax.LessonFrom)
 	}
 	if l.Own["T38"] != automatic {

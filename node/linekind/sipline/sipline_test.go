@@ -186,9 +186,9 @@ func TestCalls(t *testing.T) {
 }
 
 func TestChosenHeaderOverridesTheLesson(t *testing.T) {
-	for header, want := range map[string]int{automatic: 0, "From": 1} {
-		if got := overriddenLessons(settings.Line{Own: values{"T38": automatic, "CALLERIDHEADER": header}}); len(got) != want {
-			t.Errorf("CALLERIDHEADER=%s overrides %v", header, got)
+	for given, want := range map[string]int{"SERVER": 0, "CALLERIDHEADER": 1} {
+		if got := overriddenLessons(settings.Line{Own: values{"T38": automatic, "CALLERIDHEADER": "From"}, Given: []string{given}}); len(got) != want {
+			t.Errorf("giving %s overrides %v", given, got)
 		}
 	}
 }

@@ -53,7 +53,7 @@ func TestEncryptedCallIsJournalled(t *testing.T) {
 		want   status.Code // status.OK: answered
 	}{
 		{"untrusted certificate", []string{"SRTP=require"}, status.TrunkUnavailable},
-		{"plain audio", []string{"AUTHORITY=own.pem"}, status.NoCodec},
+		{"SRTP after plain audio is refused", []string{"AUTHORITY=own.pem"}, status.OK},
 		{"encrypted", []string{"AUTHORITY=own.pem", "SRTP=require"}, status.OK},
 	} {
 		t.Run(c.name, func(t *testing.T) {

@@ -70,14 +70,17 @@ func TestEncryptedCallIsJournalled(t *testing.T) {
 			}
 			journal := func() int { files, _ := os.ReadDir(filepath.Join(dir, "line1")); return len(files) }
 			far := open(1, dir, "AUTHORITY=own.pem", "SRTP=require")
-			called, caller := far.Channel(), open(0, "", c.caller...).Channel()
+			caller := open(0, "", c.caller...).Channel()
 			ctx, hangUp := context.WithTimeout(t.Context(), time.Minute)
 			defer hangUp()
-			go func() {
-				if _, err := called.WaitRing(ctx); err == nil {
-					called.Receive(ctx, modem.Incoming{})
-				}
-			}()
+			for range 2 { // a refused offer occupies a channel too
+				called := far.Channel()
+				go func() {
+					for _, err := called.WaitRing(ctx); err == nil; _, err = called.WaitRing(ctx) {
+						called.Receive(ctx, modem.Incoming{})
+					}
+				}()
+			}
 			ended := make(chan status.Code, 1)
 			go func() {
 				var code status.Code

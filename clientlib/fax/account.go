@@ -22,6 +22,8 @@ const (
 	MayEditShared                          // create and edit all shared address books
 	MaySendUrgent                          // submit faxes with urgent priority
 	MayDelete                              // delete visible faxes for all users
+	MayAudit                               // read the activity record and reports
+	MayHelpdesk                            // manage the people of named departments
 )
 
 // Rights of the built-in access groups.
@@ -37,7 +39,7 @@ const (
 func (r Rights) Has(want Rights) bool { return r&want == want }
 
 var rightNames = [...]string{"send", "see-received", "assign", "see-all", "administer",
-	"see-department", "assign-department", "edit-shared-book", "send-urgent", "delete"}
+	"see-department", "assign-department", "edit-shared-book", "send-urgent", "delete", "audit", "helpdesk"}
 
 // Known is the set of all defined rights.
 const Known = Rights(1<<len(rightNames) - 1)

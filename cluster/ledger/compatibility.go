@@ -49,6 +49,9 @@ const (
 	revision3TOTP        = 178
 )
 
+// rightsOfRevision6 are the rights that an older node would omit from the activity record.
+const rightsOfRevision6 = fax.MayAudit | fax.MayHelpdesk
+
 // KnownTo reports whether all nodes support c.
 func KnownTo(nodes []fax.Node, c Command) bool {
 	return Supported(nodes, neededFor(c))
@@ -178,6 +181,11 @@ func neededFor(c Command) int {
 		need(Revision3, !c.Node.Location.IsZero())
 	case AddAccount:
 		need(Revision5, c.Account.FullName != "")
+		need(Revision6, c.Account.Rights&rightsOfRevision6 != 0)
+	case SetRights:
+		need(Revision6, c.Rights&rightsOfRevision6 != 0)
+	case PutGroup:
+		need(Revision6, c.Group.Rights&rightsOfRevision6 != 0)
 	case PutRoute:
 		need(Revision6, c.Route.Owned)
 	case PutDepartment:

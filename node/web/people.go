@@ -63,6 +63,8 @@ var rightLabels = []rightChoice{
 	{Bit: fax.MaySeeAll, Word: msg("see everyone's faxes")},
 	{Bit: fax.MayDelete, Word: msg("delete faxes for everyone")},
 	{Bit: fax.MayEditShared, Word: msg("edit shared address books")},
+	{Bit: fax.MayAudit, Word: msg("read the activity record and reports")},
+	{Bit: fax.MayHelpdesk, Word: msg("manage the people of chosen departments")},
 	{Bit: fax.MayAdminister, Word: msg("manage accounts, rules and servers")},
 }
 
@@ -85,10 +87,10 @@ func rightValues(has fax.Rights) (all []string) {
 }
 
 func describeRights(has fax.Rights, l *locale.Locale) string {
-	switch has {
-	case 0:
+	switch {
+	case has == 0:
 		return l.T("Read assigned faxes only")
-	case fax.Administrator, fax.Known:
+	case has.Has(fax.Administrator):
 		return l.T("Everything")
 	}
 	var words []string

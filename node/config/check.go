@@ -6,6 +6,8 @@ import (
 	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib/settings"
+	"github.com/faxmesh/faxmesh/node/imaging/fence"
+	"github.com/faxmesh/faxmesh/node/imaging/source"
 	"github.com/faxmesh/faxmesh/node/internal/hostcheck"
 )
 
@@ -44,5 +46,10 @@ func (m Machine) Check(ctx context.Context, values *settings.Values) (unusable, 
 	ctx, cancel := context.WithTimeout(ctx, lookupTimeout)
 	defer cancel()
 	idle = append(idle, hostcheck.Web(ctx, w, len(values.TrustedProxies()) > 0, net.DefaultResolver.LookupNetIP)...)
+	tesseract := source.Off
+	if values.Flag("READING", "ON") {
+		tesseract = values.Text("READING", "TESSERACT")
+	}
+	idle = append(idle, hostcheck.Isolation(fence.Here(), documentConfig(server.Documents).Programs.Installed(tesseract))...)
 	return unusable, append(idle, hostcheck.Fonts(server.Documents.LibreOffice)...)
 }

@@ -59,6 +59,18 @@ func find(configured string, candidates ...string) (string, error) {
 	return "", nil
 }
 
+// Installed returns the names of the converters that would run, and of the program for text
+// recognition, whose configured path is tesseract.
+func (p Programs) Installed(tesseract string) (names []string) {
+	reader := &program{title: "tesseract", names: []string{"tesseract"}, configured: func(Programs) string { return tesseract }}
+	for _, c := range []*program{ghostscript, libreOffice, chromium, librsvg, libheif, reader} {
+		if path, _ := find(c.configured(p), c.names...); path != "" { // a missing program does not run
+			names = append(names, c.title)
+		}
+	}
+	return names
+}
+
 // runIn runs a converter in a new working directory.
 func (o *Opener) runIn(ctx context.Context, kind Kind, w task, by converter, path string) error {
 	dir, err := os.MkdirTemp(o.Scratch, workDirPattern)

@@ -139,6 +139,16 @@ func (c *Client) DropAPIToken(ctx context.Context, account, name string) error {
 	return do(ctx, c, wire.AskDropAPIToken, &wire.DropAPIToken{Account: account, Name: name})
 }
 
+// AddPerson creates an account with its full name and departments. A helpdesk may call it.
+func (c *Client) AddPerson(ctx context.Context, a fax.NewAccount) error {
+	return do(ctx, c, wire.AskAddPerson, &wire.AddPerson{Account: a})
+}
+
+// SetHelpdesk lets an account manage the people of departments, or of none.
+func (c *Client) SetHelpdesk(ctx context.Context, account string, departments []string) error {
+	return do(ctx, c, wire.AskSetHelpdesk, &wire.SetHelpdesk{Name: account, Departments: departments})
+}
+
 // SetFullName sets the full name of an account's person, or removes it if fullName is "".
 func (c *Client) SetFullName(ctx context.Context, account, fullName string) error {
 	return do(ctx, c, wire.AskSetFullName, &wire.SetFullName{Name: account, FullName: fullName})

@@ -107,6 +107,10 @@ type Account struct {
 	// Own holds the rights granted directly to the account, not through a group.
 	Own    Rights   `msgpack:"o,omitempty" json:"own_rights,omitempty"`
 	Groups []string `msgpack:"g,omitempty" json:"groups,omitempty"`
+	// Helpdesk lists the departments whose people the account manages. It is empty without MayHelpdesk.
+	Helpdesk []string `msgpack:"hd,omitempty" json:"helpdesk,omitempty"`
+	// SignOnLogin is the login name whose next single sign-on will link the account.
+	SignOnLogin string `msgpack:"sl,omitempty" json:"sign_on_login,omitempty"`
 	// PasswordSet is when the password was last set. If MustChange is true, the password
 	// must be changed before it can open a session.
 	PasswordSet Millis `msgpack:"ps,omitempty" json:"password_set,omitempty"`
@@ -125,6 +129,19 @@ type Account struct {
 	Key    string `msgpack:"-" json:"-"`
 	Scopes Scopes `msgpack:"-" json:"-"` // scopes of the API token
 	Until  Millis `msgpack:"-" json:"-"` // expiry of the API token; 0 means never
+}
+
+// WebClient is the Login.Client of a browser's session.
+const WebClient = "web client"
+
+// NewAccount describes an account to be created.
+type NewAccount struct {
+	Name        string   `msgpack:"n"`
+	FullName    string   `msgpack:"f,omitempty"`
+	Password    string   `msgpack:"p"`
+	MustChange  bool     `msgpack:"m,omitempty"` // the password must be changed at the first login
+	Rights      Rights   `msgpack:"r"`
+	Departments []string `msgpack:"d,omitempty"`
 }
 
 // Roams returns the storage key of the account's profile and personal address book. A temporary

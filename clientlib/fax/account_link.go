@@ -1,6 +1,7 @@
 package fax
 
-// AccountLink assigns an existing account to a person in the directory.
+// AccountLink assigns an existing account to a person at an identity provider. If Person.ID is
+// empty, the link takes effect at the next single sign-on with the name Person.Login.
 type AccountLink struct {
 	Account string   `msgpack:"a" json:"account"` // name of the account
 	Person  External `msgpack:"p" json:"person"`

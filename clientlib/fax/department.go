@@ -9,11 +9,12 @@ import (
 
 // Limits on departments.
 const (
-	MaxDepartments   = 1000
-	MaxDepartmentsOf = 16  // departments per account, and per fax
-	MaxMembers       = 256 // members per department; each is notified of every fax
-	MaxDepartmentAt  = 64  // numbers, and separately lines, per department
-	MaxPrinter       = 256 // bytes
+	MaxDepartments         = 1000
+	MaxHelpdeskDepartments = 256 // departments that one account manages
+	MaxDepartmentsOf       = 16  // departments per account, and per fax
+	MaxMembers             = 256 // members per department; each is notified of every fax
+	MaxDepartmentAt        = 64  // numbers, and separately lines, per department
+	MaxPrinter             = 256 // bytes
 )
 
 // Department is a set of accounts that share the faxes received on the department's numbers

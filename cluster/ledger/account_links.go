@@ -20,6 +20,7 @@ type (
 	}
 	// UnlinkAccount makes an external account a local one without a password. It revokes the
 	// account's sessions, API tokens and printer address, and the memberships from the provider.
+	// After PrepareLink, it only cancels that.
 	UnlinkAccount struct {
 		Name string     `msgpack:"n"`
 		By   string     `msgpack:"b"`
@@ -33,6 +34,10 @@ func (c LinkAccount) apply(d *draft) (*fax.Job, error) {
 	r, err := d.linkableAccount(c.Link.Account)
 	if err = cmp.Or(err, p.Check()); err != nil {
 		return nil, err
+	}
+	if r.SignOnLogin != "" {
+		d.cancelPreparedLink(r)
+		d.store(inAccounts, fax.Fold(r.Account.Name), *r)
 	}
 	if other := d.externalAccount(p.Source, p.ID); other != nil {
 		if other.owner().is(r.owner()) {
@@ -78,6 +83,9 @@ func (c UnlinkAccount) apply(d *draft) (*fax.Job, error) {
 	r, err := d.account(c.Name)
 	if err != nil {
 		return nil, err
+	}
+	if r.SignOnLogin != "" {
+		return PrepareLink{Link: fax.AccountLink{Account: c.Name}, By: c.By, Node: c.Node, At: c.At}.apply(d)
 	}
 	e := r.Account.External
 	if e == nil {

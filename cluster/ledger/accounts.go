@@ -22,6 +22,9 @@ type accountRecord struct {
 	TOTP     *TOTP       `msgpack:"f,omitempty"`
 	SignedOn fax.Millis  `msgpack:"so,omitempty"` // see NoteSignOn
 
+	Manages     []owner `msgpack:"hd,omitempty"` // departments; see SetHelpdesk
+	SignOnLogin string  `msgpack:"sl,omitempty"` // see PrepareLink
+
 	FormerMail []string `msgpack:"fm,omitempty"` // mail addresses that offboarding has ended, while the account is blocked
 
 	Sync *externalState `msgpack:"x,omitempty"` // set if Account.External is; Hash is then a cached password or empty
@@ -107,6 +110,9 @@ func (c SetPassword) apply(d *draft) (*fax.Job, error) {
 	if c.By != r.Account.Name {
 		d.removeSignature(r.owner(), c.By, c.Node, c.At)
 	}
+	if c.Notify {
+		d.alert(r.owner(), passwordReset.With(r.Account.Name), c.By, c.Node, c.At)
+	}
 	var detail []string
 	if c.Must {
 		detail = append(detail, "must be changed at the next login")
@@ -183,6 +189,7 @@ func (d *draft) dropLogin(r *accountRecord) {
 	d.dropEvents(name)
 	d.dropMailAccount(name)
 	d.bequeathBlock(r)
+	d.cancelPreparedLink(r)
 	if e := r.Account.External; e != nil {
 		d.delete(inExternal, externalKey(e.Source, e.ID))
 	}

@@ -168,6 +168,10 @@ var commandTable = [...]*commandType{
 
 	// Release 0.6
 	320: row[LearnTrunk](anywhere, otherChange, MaxCommand),
+	345: row[SetHelpdesk](quorumOnly, changingAccounts, MaxCommand),
+	346: row[AddMember](quorumOnly, changingAccounts, MaxCommand),
+	347: row[PrepareLink](quorumOnly, changingAccounts, MaxCommand),
+	348: row[CompleteLink](quorumOnly, changingAccounts, MaxCommand),
 	360: row[RecordSite](quorumOnly, changingNodes, MaxCommand),
 	361: row[RenameSite](quorumOnly, changingSettings, MaxCommand),
 	362: row[DropSite](quorumOnly, changingSettings, MaxCommand),

@@ -29,6 +29,7 @@ type (
 		Hash   string     `msgpack:"h"`
 		Must   bool       `msgpack:"m,omitempty"` // the password must be changed at the next login
 		Tokens bool       `msgpack:"k,omitempty"` // also revoke the account's API tokens
+		Notify bool       `msgpack:"y,omitempty"` // notify the account's person of the reset
 		By     string     `msgpack:"b"`
 		Node   string     `msgpack:"d"`
 		At     fax.Millis `msgpack:"t"`

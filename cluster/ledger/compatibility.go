@@ -181,7 +181,9 @@ func neededFor(c Command) int {
 		need(Revision3, !c.Node.Location.IsZero())
 	case AddAccount:
 		need(Revision5, c.Account.FullName != "")
-		need(Revision6, c.Account.Rights&rightsOfRevision6 != 0)
+		need(Revision6, c.Account.Rights&rightsOfRevision6 != 0 || len(c.Account.Helpdesk) > 0 || c.Account.SignOnLogin != "")
+	case SetPassword:
+		need(Revision6, c.Notify)
 	case SetRights:
 		need(Revision6, c.Rights&rightsOfRevision6 != 0)
 	case PutGroup:

@@ -255,6 +255,10 @@ func (d *draft) publicAccount(r *accountRecord) fax.Account {
 	for _, g := range d.groupsOf(r) {
 		a.Groups = append(a.Groups, g.Name)
 	}
+	if a.Rights.Has(fax.MayHelpdesk) {
+		a.Helpdesk = d.managedDepartments(r)
+	}
+	a.SignOnLogin = r.SignOnLogin
 	d.describeTOTP(&a, r)
 	return a
 }

@@ -56,7 +56,7 @@ var WholeDocuments = onOff("whole-documents",
 // Initial returns the settings that a new cluster starts with. They are stored instead of being
 // defaults, so that an upgrade changes nothing.
 func Initial() Stored {
-	return Stored{{Name: sharedCalls.name, Value: noNumbers}, {Name: WholeDocuments.name, Value: writeOnOff(true)}}
+	return Stored{{Name: sharedCalls.name, Value: noNumbers}, {Name: WholeDocuments.name, Value: writeOnOff(true)}, {Name: BrowserIdleLimit.name, Value: "8h"}}
 }
 
 // ToSupervisors is the delay before supervisors are notified of a fax that needs attention.

@@ -56,6 +56,12 @@ var accountCommands = []entry{
 	action(wire.AskSetPassword, func(ctx context.Context, v fullVisit, q *wire.SetPassword) error {
 		return v.SetPassword(ctx, q.Name, q.Old, q.New)
 	}),
+	action(wire.AskAddPerson, func(ctx context.Context, v fullVisit, q *wire.AddPerson) error {
+		return v.AddPerson(ctx, q.Account)
+	}),
+	action(wire.AskSetHelpdesk, func(ctx context.Context, v fullVisit, q *wire.SetHelpdesk) error {
+		return v.SetHelpdesk(ctx, q.Name, q.Departments)
+	}),
 	action(wire.AskSetFullName, func(ctx context.Context, v fullVisit, q *wire.SetFullName) error {
 		return v.SetFullName(ctx, q.Name, q.FullName)
 	}),

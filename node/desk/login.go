@@ -370,7 +370,7 @@ func (d *Desk) clientGone(sessionID, clientID string, wasLastClient bool) {
 		return
 	}
 	d.office.Log.Info("session ended without logout", "session", sessionID)
-	if d.sessions.limits().Idle > 0 && !g.account.Visitor {
+	if d.sessions.limits().of(&g).Idle > 0 && !g.account.Visitor {
 		d.sessions.edit(sessionID, func(g *localSession) { g.gone = true }) // its tokens are revoked at the idle timeout
 	} else {
 		d.sessions.remove(sessionID)

@@ -150,7 +150,7 @@ func (d *Desk) elsewhere(id string) bool {
 }
 
 func (s *sessionTable) nearLimit(g *localSession, at time.Time) bool {
-	l := s.limits()
+	l := s.limits().of(g)
 	soon := at.Add(warnTime(l, *g))
 	return l.Life > 0 && !soon.Before(g.started.Add(l.Life)) || l.Idle > 0 && !soon.Before(g.active.Add(l.Idle))
 }
@@ -160,7 +160,7 @@ func (s *sessionTable) ends(g localSession) (ends time.Time, why string) {
 	if life := s.limits().Life; life > 0 {
 		ends, why = g.started.Add(life), fmt.Sprintf("the maximum session lifetime is %v", life)
 	}
-	if idle := s.limits().Idle; idle > 0 {
+	if idle := s.limits().of(&g).Idle; idle > 0 {
 		if end := g.active.Add(idle); ends.IsZero() || end.Before(ends) {
 			ends, why = end, fmt.Sprintf("no activity for %v", idle)
 		}

@@ -187,7 +187,14 @@ func (d *Desk) accountOfIdentity(ctx context.Context, o *OIDC, who openid.Identi
 		return fax.Account{}, err
 	}
 	person := fax.External{Source: fax.SourceOIDC, ID: who.ID, Login: fax.ShortLogin(who.Login), FullName: naming.Clip(who.FullName, fax.MaxExternalText), Mail: who.Mail}
-	return d.admitExternal(ctx, ledger.PutExternalAccount{Person: person, Grants: mapper.Grants(who.Groups)})
+	if err := d.completeLink(ctx, who.Login, person); err != nil {
+		return fax.Account{}, err
+	}
+	a, err := d.admitExternal(ctx, ledger.PutExternalAccount{Person: person, Grants: mapper.Grants(who.Groups)})
+	if fax.KindOf(err) == fax.Exists {
+		err = fax.Errorf(fax.Exists, "%v; your login name is %.80q", err, who.Login)
+	}
+	return a, err
 }
 
 // directoryAccountOf returns the directory account that the person may open.

@@ -1,6 +1,7 @@
 package desk
 
 import (
+	"cmp"
 	"slices"
 	"testing"
 	"testing/synctest"
@@ -102,5 +103,43 @@ func TestSealedStateExpiresAndKeepsItsPurpose(t *testing.T) {
 		wantKind(t, "as a handover token", errorOf(south.Pass(sealed)), fax.BadLogin)
 		time.Sleep(tokens.SealLife)
 		wantKind(t, "too late", south.Unseal(browserTicket, sealed, &got), fax.BadLogin)
+	})
+}
+
+func TestPreparedLink(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		d, _ := setUp(t)
+		d.SetOIDC(&OIDC{})
+		ctx, admin := t.Context(), d.VisitOf(login(t, d, "admin"))
+		signOn := func(what, id, login, want string) {
+			t.Helper()
+			if a, err := d.accountOfIdentity(ctx, &OIDC{}, openid.Identity{ID: id, Login: login}); a.Name != want {
+				t.Errorf("%s: got the account %q, %v; want %q", what, a.Name, err, want)
+			}
+		}
+		prepare := func(account, login string) error {
+			link, err := admin.PreviewLink(ctx, account, login)
+			return cmp.Or(err, admin.LinkAccount(ctx, link))
+		}
+		signOn("a colleague", "2", "jo@example.org", "jo")
+		if err := cmp.Or(prepare("clerk", "clerk@example.org"), admin.UnlinkAccount(ctx, "clerk")); err != nil {
+			t.Fatal(err)
+		}
+		signOn("a matching name alone", "1", "clerk@example.org", "")
+		if err := prepare("clerk", "Clerk@example.org"); err != nil {
+			t.Fatal(err)
+		}
+		wantKind(t, "one person for two accounts", prepare("other", "clerk@example.org"), fax.Conflict)
+		wantKind(t, "the last local administrator", prepare("admin", "admin@example.org"), fax.Conflict)
+		login(t, d, "clerk")
+		signOn("a guest from another domain", "3", "clerk@example.com", "")
+		signOn("the colleague, renamed", "2", "clerk@example.org", "jo")
+		signOn("the person", "1", "clerk@example.org", "clerk")
+		signOn("a later holder of the name", "4", "clerk@example.org", "clerk-2")
+		signOn("a second account", "5", "kim@example.org", "kim")
+		if err := prepare("other", "kim@example.org"); err != nil {
+			t.Fatal(err)
+		}
+		signOn("which is replaced", "5", "kim@example.org", "other")
 	})
 }

@@ -337,7 +337,8 @@ func (o *fixture) operations() []operation {
 			wire.AskReferences.Name:   func(s fax.Session) error { return errorOf(d.VisitOf(s).References(ctx, "none")) },
 			wire.AskOffboard.Name:     func(s fax.Session) error { return errorOf(d.VisitOf(s).Offboard(ctx, "none", fax.Offboarding{})) },
 		}},
-		{"`admin account passwd`, `reset-totp`, `link`, `unlink`, `unblock`", map[string]request{
+		{"`admin account passwd`, `reset-totp`, `link`, `unlink`, `unblock`, `helpdesk`", map[string]request{
+			wire.AskSetHelpdesk.Name:               func(s fax.Session) error { return d.VisitOf(s).SetHelpdesk(ctx, "none", nil) },
 			wire.AskUnblockAccount.Name:            func(s fax.Session) error { return d.VisitOf(s).BlockAccount(ctx, "none", false) },
 			wire.AskPreviewLink.Name:               func(s fax.Session) error { return errorOf(d.VisitOf(s).PreviewLink(ctx, "none", "none")) },
 			wire.AskLinkAccount.Name:               func(s fax.Session) error { return d.VisitOf(s).LinkAccount(ctx, fax.AccountLink{Account: "none"}) },

@@ -9,6 +9,7 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/policy"
 	"github.com/faxmesh/faxmesh/clientlib/settings"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
+	"github.com/faxmesh/faxmesh/node/agreed"
 )
 
 // inUseNames holds the values of ACCOUNTINUSE.
@@ -90,8 +91,14 @@ func (d *Desk) refreshLimits() error {
 	s.updating.Lock()
 	defer s.updating.Unlock()
 	rules, err := d.office.Policy()
+	if err != nil {
+		return err
+	}
+	stored, err := d.office.Ledger.Settings()
 	if err == nil {
-		s.inForce.Store(new(s.own.with(rules)))
+		limits := s.own.with(rules)
+		limits.browserIdle = agreed.BrowserIdleLimit.In(stored)
+		s.inForce.Store(&limits)
 	}
 	return err
 }

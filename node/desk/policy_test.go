@@ -9,6 +9,7 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/clientlib/policy"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
+	"github.com/faxmesh/faxmesh/node/agreed"
 )
 
 func lockRules(w *testCluster, pairs ...string) {
@@ -81,4 +82,22 @@ func TestMachineLocks(t *testing.T) {
 	if p, err := v.Profile(t.Context()); err != nil || !fax.Profile(p).On("send.cover") || fax.Profile(p).CheckOverride("send.fit", "fill") == nil {
 		t.Errorf("profile %+v, %v", p, err)
 	}
+}
+
+func TestNewClustersEndIdleBrowsers(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		north, _, w, _ := setUpWithPolicy(t, Seating{})
+		for _, s := range agreed.Initial() {
+			w.must(ledger.PutSetting{Setting: s})
+		}
+		s, err := north.login(t.Context(), fax.Login{Account: "clerk", Password: password, Remote: from, Client: fax.WebClient})
+		if err != nil {
+			t.Fatal(err)
+		}
+		browser, watcher := connect(north, s), connect(north, login(t, north, "other"))
+		time.Sleep(8*time.Hour + time.Minute)
+		if !strings.Contains(browser.endReason(), "no activity for 8h") || watcher.endReason() != "" {
+			t.Errorf("the browser ended with %q, and the program with %q", browser.endReason(), watcher.endReason())
+		}
+	})
 }

@@ -38,6 +38,16 @@ type Seating struct {
 	Visitors *Visitors     // nil: visitors are not allowed
 	// VisitorLimits applies if Visitors is nil but the cluster's policy allows visitors.
 	VisitorLimits Visitors
+
+	browserIdle time.Duration // see agreed.BrowserIdleLimit
+}
+
+// of returns the policy with the idle timeout that applies to g.
+func (s Seating) of(g *localSession) Seating {
+	if g.client == fax.WebClient && g.account.Key == "" && s.browserIdle > 0 && (s.Idle == 0 || s.browserIdle < s.Idle) {
+		s.Idle = s.browserIdle
+	}
+	return s
 }
 
 // Visitors holds the limits on visitors.

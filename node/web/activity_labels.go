@@ -115,6 +115,8 @@ var actionLabels = map[string]string{
 	"line-drain":          msg("Line drained#history"),
 	"line-resume":         msg("Line back in service#history"),
 	"line-up":             msg("Line back in service#history"),
+	"set-helpdesk":        msg("Helpdesk changed"),
+	"prepare-link":        msg("Account prepared for single sign-on"),
 	"link-account":        msg("Account linked#history"),
 	"login":               msg("Signed in#history"),
 	"login-again":         msg("Session resumed#history"),

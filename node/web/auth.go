@@ -68,9 +68,15 @@ func (s *Server) requireSignIn(handle handler) http.Handler {
 		if r.Region = s.cfg.Country; s.cfg.CurrentCountry != nil {
 			r.Region = s.cfg.CurrentCountry()
 		}
-		if q.Method == http.MethodPost && !uploadPaths[q.URL.Path] {
+		proceed := true
+		if r.grantsAccess() {
+			proceed, err = r.confirmIdentity()
+		}
+		switch {
+		case !proceed:
+		case q.Method == http.MethodPost && !uploadPaths[q.URL.Path]:
 			err = r.serveForm(handle)
-		} else {
+		default:
 			err = handle(r)
 		}
 		if err != nil {

@@ -41,6 +41,7 @@ var settingLabels = map[string]string{
 	"shared-calls":           msg("Numbers with shared calls"),
 	"sign-on-departments":    msg("Departments from the directory"),
 	"sign-on-groups":         msg("Groups from the directory"),
+	"browser-idle-limit":     msg("Idle timeout in the browser"),
 	"sign-on-max-age":        msg("Access without a new single sign-on"),
 	"sign-on-offline":        msg("Sign-in while the directory is unreachable"),
 	"tell-supervisors-after": msg("Delay before supervisors are notified"),

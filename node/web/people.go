@@ -102,24 +102,47 @@ func describeRights(has fax.Rights, l *locale.Locale) string {
 	return l.Stop(locale.Capitalize(strings.Join(words, "; ")))
 }
 
+// peopleFacts holds what only administrators learn about people. The maps have account names as keys.
+type peopleFacts struct {
+	online  []fax.Online
+	numbers map[string][]string
+	mail    map[string]string
+	last    logins
+}
+
+func (r *request) administers() bool { return r.session().Rights.Has(fax.MayAdminister) }
+
+// aboutPeople returns nothing to a helpdesk. See lastLogins for account.
+func (r *request) aboutPeople(account string) (f peopleFacts, err error) {
+	if !r.administers() {
+		return f, nil
+	}
+	if f.online, err = r.visit.Sessions(r.Context()); err != nil {
+		return f, err
+	}
+	mailAccounts, mailErr := r.visit.MailAccounts(r.Context())
+	f.numbers, err = r.numbersByAccount()
+	if err = cmp.Or(err, mailErr); err != nil && fax.KindOf(err) != fax.Unsupported {
+		return f, err
+	}
+	f.mail = map[string]string{}
+	for _, m := range mailAccounts {
+		f.mail[m.Account] = m.Address
+	}
+	f.last, err = r.lastLogins(account)
+	return f, err
+}
+
 func (r *request) people() error {
 	accounts, err := r.visit.Accounts(r.Context())
 	if err != nil {
 		return err
 	}
-	online, err := r.visit.Sessions(r.Context())
+	about, err := r.aboutPeople("")
 	if err != nil {
 		return err
 	}
-	numbers, numbersErr := r.numbersByAccount()
-	mailAccounts, err := r.visit.MailAccounts(r.Context())
-	if err = cmp.Or(numbersErr, err); err != nil && fax.KindOf(err) != fax.Unsupported {
-		return err
-	}
-	mail := map[string]string{}
-	for _, m := range mailAccounts {
-		mail[m.Account] = m.Address
-	}
+	online, numbers, mail, last := about.online, about.numbers, about.mail, about.last
 	p := peoplePage{Search: strings.TrimSpace(r.URL.Query().Get("search")), Sessions: r.sessionRows(online, "/admin/people")}
 	accounts = slices.DeleteFunc(accounts, func(a fax.Account) bool {
 		return !strings.Contains(fax.Fold(a.Name+"\n"+a.PersonName()+"\n"+mail[a.Name]), fax.Fold(p.Search)) && !hasDigits(strings.Join(numbers[a.Name], " "), p.Search)
@@ -130,10 +153,6 @@ func (r *request) people() error {
 		accounts = accounts[:peoplePageSize]
 		p.More = "/admin/people?" + url.Values{"search": {p.Search}, "from": {strconv.Itoa(max(0, from) + peoplePageSize)}}.Encode()
 	}
-	last, err := r.lastLogins("")
-	if err != nil {
-		return err
-	}
 	for _, a := range accounts {
 		p.People = append(p.People, personRow{r.fullName(a.Name), personAddress(a.Name), numbers[a.Name], mail[a.Name], describeRights(a.Rights, r.Locale), accountBadge(a, online, r.Locale), last.of(a.Name, r.Locale)})
 	}
@@ -142,10 +161,15 @@ func (r *request) people() error {
 
 // fullName returns an account's name for administrators: with the full name of its person, if that is known.
 func (r *request) fullName(account string) string {
-	if account == "" || !r.session().Rights.Has(fax.MayAdminister) { // a refusal would be recorded
-		return account
+	var name string
+	switch {
+	case account == "":
+	case r.administers(): // a refusal would be recorded
+		name, _ = r.visit.FullName(r.Context(), account) // after an error, the account's name will do
+	case r.session().Rights&(fax.MayHelpdesk|fax.MayAudit) != 0:
+		name = r.visit.PersonName(r.Context(), account)
 	}
-	if name, _ := r.visit.FullName(r.Context(), account); name != "" && name != account { // after an error, the account's name will do
+	if name != "" && name != account {
 		return name + " (" + account + ")"
 	}
 	return account
@@ -189,6 +213,8 @@ func accountBadge(a fax.Account, online []fax.Online, l *locale.Locale) badge {
 		return badge{Colour: "warn", Sign: "stop", Text: l.T("Password change required")}
 	case a.Visitor:
 		return badge{Text: l.T("Visitor"), Sign: "clock"}
+	case online == nil: // a helpdesk sees no sessions
+		return badge{Text: l.T("Active#account"), Sign: "me"}
 	}
 	return badge{Text: l.T("Not signed in"), Sign: "me"}
 }

@@ -186,3 +186,20 @@ func TestPeopleAreForAdministrators(t *testing.T) {
 		}
 	}
 }
+
+func TestHelpdeskPages(t *testing.T) {
+	c := newCluster(t)
+	b := c.browser(fax.MaySend | fax.MayHelpdesk)
+	c.setUp(c.admin.PutDepartment(t.Context(), "ward", true, fax.DepartmentEdit{}), c.admin.SetHelpdesk(t.Context(), "clerk", []string{"ward"}))
+	b.submit("/admin/people", "name=omar&full-name=Night+Nurse&password=a+temporary+secret&right=1")
+	for path, want := range map[string]string{"/admin/people": "Night Nurse", "/admin/people/new": `value="ward"`, "/admin/person?name=omar": "Set password", "/admin/person/offboard?name=omar": "ward"} {
+		page := b.get(path).Body.String()
+		if !strings.Contains(page, want) || strings.Contains(page, "name=ana") || strings.Contains(page, "/person/delete") || strings.Contains(page, `"see-all"`) {
+			t.Errorf("%s:\n%s", path, page)
+		}
+	}
+	b.submit("/admin/person/password", "name=omar&password=another+temporary+secret")
+	b.submit("/admin/person/offboard", "name=omar&departments=end")
+	equal(t, b.get("/admin/person/offboard?name=omar&done=1").Code, http.StatusOK)
+	equal(t, c.account("omar").Blocked, true)
+}

@@ -51,14 +51,11 @@ func (r *request) renderPerson(code int, name string, f form) error {
 	if err != nil {
 		return err
 	}
-	online, err := r.visit.Sessions(r.Context())
+	about, err := r.aboutPeople(name)
 	if err != nil {
 		return err
 	}
-	last, err := r.lastLogins(name)
-	if err != nil {
-		return err
-	}
+	online, last := about.online, about.last
 	edit, err := r.personForm(a, f)
 	if err != nil {
 		return err
@@ -78,17 +75,19 @@ var personActions = map[string]struct {
 	run  func(r *request, name string) error
 	done string
 }{
-	"rights":   {(*request).setRights, msg("Rights saved. They apply immediately.")},
-	"groups":   {(*request).setGroups, msg("Groups saved. Their rights apply immediately.")},
-	"password": {(*request).newPassword, msg("Password set. Open sessions have been signed out.")},
-	"lock":     {(*request).lock, msg("Account locked. Set a new password to unlock it.")},
-	"block":    {setBlocked(true), msg("Account blocked. Open sessions have been signed out.")},
-	"unblock":  {setBlocked(false), msg("Account unblocked.")},
-	"unlock":   {(*request).unlock, msg("The sign-in delay caused by wrong passwords is cleared. The user can try again now.")},
-	"totp":     {(*request).removeTOTP, msg("Two-step verification was reset. Open sessions have been signed out.")},
-	"link":     {(*request).link, msg("The account is linked. Open sessions have been signed out.")},
-	"unlink":   {(*request).unlink, msg("The account is now local. Set a password for it.")},
-	"delete":   {(*request).deletePerson, ""},
+	"rights":    {(*request).setRights, msg("Rights saved. They apply immediately.")},
+	"groups":    {(*request).setGroups, msg("Groups saved. Their rights apply immediately.")},
+	"password":  {(*request).newPassword, msg("Password set. Open sessions have been signed out.")},
+	"lock":      {(*request).lock, msg("Account locked. Set a new password to unlock it.")},
+	"block":     {setBlocked(true), msg("Account blocked. Open sessions have been signed out.")},
+	"unblock":   {setBlocked(false), msg("Account unblocked.")},
+	"unlock":    {(*request).unlock, msg("The sign-in delay caused by wrong passwords is cleared. The user can try again now.")},
+	"totp":      {(*request).removeTOTP, msg("Two-step verification was reset. Open sessions have been signed out.")},
+	"link":      {(*request).link, msg("The account is linked. Open sessions have been signed out.")},
+	"prepare":   {(*request).link, msg("Saved.")},
+	"unprepare": {(*request).unlink, msg("Saved.")},
+	"unlink":    {(*request).unlink, msg("The account is now local. Set a password for it.")},
+	"delete":    {(*request).deletePerson, ""},
 }
 
 // personAction runs the URL's action on an account, such as lock, and redirects to the
@@ -104,7 +103,7 @@ func (r *request) personAction() error {
 	}
 	err := action.run(r, name)
 	switch kind := fax.KindOf(err); {
-	case err != nil && (kind == fax.Invalid || kind == fax.Conflict):
+	case err != nil && (kind == fax.Invalid || kind == fax.Conflict || kind == fax.NotAllowed && r.session().Rights.Has(fax.MayHelpdesk)):
 		return r.renderPerson(httpStatus(err), name, form{Wrong: r.ErrorText(err)})
 	case err != nil:
 		return err

@@ -20,6 +20,7 @@ type personForm struct {
 	Rights      []rightChoice
 	Form        form
 	Next        *link
+	Limited     bool // the user is a helpdesk
 
 	mail    fax.MailAccount
 	numbers []string
@@ -28,6 +29,13 @@ type personForm struct {
 // personForm returns the form for a. It shows the input in f, if there is any.
 func (r *request) personForm(a fax.Account, f form) (p personForm, err error) {
 	p = personForm{Account: a, Form: f, Rights: rightsIn(r.rights()), Next: r.nextStep(newPersonPath)}
+	if me, _ := r.visit.Account(); len(me.Helpdesk) > 0 && !r.administers() { // after an error, Groups fails too
+		p.Limited = true
+		for _, name := range me.Helpdesk {
+			p.Departments = append(p.Departments, fax.Department{Name: name})
+		}
+		return p, nil
+	}
 	if p.Groups, err = r.visit.Groups(r.Context()); err != nil {
 		return p, err
 	}
@@ -55,6 +63,7 @@ func (p personForm) stored() url.Values {
 	values.Set("full-name", p.Account.PersonName())
 	values.Set("mail", p.mail.Address)
 	values.Set("number", strings.Join(p.numbers, ", "))
+	values["helpdesk"] = p.Account.Helpdesk
 	for _, d := range p.Departments {
 		if fax.Names(d.Members, p.Account.Name) {
 			values.Add("department", d.Name)
@@ -76,7 +85,9 @@ func (r *request) renderNewPerson(code int, f form, rights fax.Rights) error {
 	if err != nil {
 		return err
 	}
-	p.Rights = rightsIn(rights)
+	p.Rights = slices.DeleteFunc(rightsIn(rights), func(c rightChoice) bool {
+		return p.Limited && (c.Bit == fax.MayHelpdesk || !r.session().Rights.Has(c.Bit))
+	})
 	return r.render(code, "person-new", r.T("Add a person"), peoplePath, p)
 }
 
@@ -90,10 +101,14 @@ func (r *request) addPerson() error {
 	}
 	field, err := r.checkPerson(p)
 	if err == nil {
-		field, err = r.createAccount(p.Account)
+		field, err = r.createAccount(p)
 	}
 	if err != nil {
 		return r.renderNewPerson(httpStatus(err), r.rejected(field, err), r.rights())
+	}
+	if p.Limited {
+		http.Redirect(r.w, r.Request, personAddress(p.Account.Name), http.StatusSeeOther)
+		return nil
 	}
 	if p.Next != nil {
 		return r.storePerson(p, newPersonPath+"?saved&"+guidedParam)
@@ -101,12 +116,16 @@ func (r *request) addPerson() error {
 	return r.storePerson(p, personAddress(p.Account.Name))
 }
 
-func (r *request) createAccount(a fax.Account) (field string, err error) {
-	add := r.visit.AddAccount
-	if r.PostForm.Has("must") {
-		add = r.visit.AddAccountWithTemporaryPassword
+func (r *request) createAccount(p personForm) (field string, err error) {
+	switch name, password, rights := p.Account.Name, r.PostFormValue("password"), p.Account.Own; {
+	case p.Limited:
+		err = r.visit.AddPerson(r.Context(), fax.NewAccount{Name: name, FullName: r.field("full-name"), Password: password, Rights: rights, Departments: r.PostForm["department"]})
+	case r.PostForm.Has("must"):
+		err = r.visit.AddAccountWithTemporaryPassword(r.Context(), name, password, rights)
+	default:
+		err = r.visit.AddAccount(r.Context(), name, password, rights)
 	}
-	if err = add(r.Context(), a.Name, r.PostFormValue("password"), a.Own); fax.KindOf(err) == fax.Exists {
+	if fax.KindOf(err) == fax.Exists {
 		return "name", err
 	}
 	return fax.FieldOf(err), err
@@ -187,6 +206,7 @@ func (r *request) storePerson(p personForm, next string) error {
 		{"mail", func() error { return r.storeMailAddress(name, p.mail) }},
 		{"number", func() error { return r.storeNumbers(p) }},
 		{"department", func() error { return r.storeDepartments(name, stored["department"]) }},
+		{"helpdesk", func() error { return r.visit.SetHelpdesk(ctx, name, r.PostForm["helpdesk"]) }},
 		{"right", func() error { return r.visit.SetRights(ctx, name, r.rights()|p.Account.Own&fax.MayAdminister) }},
 		{"group", func() error { return r.visit.SetGroups(ctx, name, r.PostForm["group"]) }},
 		{"right", func() error { return r.visit.SetRights(ctx, name, r.rights()) }},

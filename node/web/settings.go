@@ -11,6 +11,7 @@ import (
 
 // settingsPage is the data of the page "My settings".
 type settingsPage struct {
+	Messages    []string
 	Wrong, Done string // result of a password change
 	Told        string // confirmation that notifications were saved
 	Notices     []notice
@@ -37,6 +38,7 @@ func (r *request) renderSettings(code int, p settingsPage) error {
 	if err := r.fillCredentials(&p); err != nil {
 		return err
 	}
+	p.Messages = r.recentMessages()
 	p.Notices, p.Loaded = noticesOf(profile), profileValues(profile).Encode()
 	if p.Language.Wrong == "" {
 		p.Language = languageFormOf(profile)
@@ -47,6 +49,19 @@ func (r *request) renderSettings(code int, p settingsPage) error {
 		p.Cover.Saved = r.URL.Query().Get("done") == "cover"
 	}
 	return r.render(code, "me", "", "/me", p)
+}
+
+// recentMessages returns the user's last messages, newest first. They include the notice of a password
+// reset, which no open page can show because the reset ends all sessions.
+func (r *request) recentMessages() (texts []string) {
+	const most = 5
+	events, _ := r.visit.Events(r.Context(), 0, fax.EventsKept) // the page works without them
+	for i := len(events) - 1; i >= 0 && len(texts) < most; i-- {
+		if e := events[i]; e.Kind == fax.EventMessage {
+			texts = append(texts, r.ShortTime(e.At.Time())+", "+r.personName(e.By)+": "+r.Phrase(e.Text))
+		}
+	}
+	return texts
 }
 
 // profileValues returns the values of the forms of "My settings".

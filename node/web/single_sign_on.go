@@ -42,12 +42,13 @@ func (s *Server) startSignOn(w http.ResponseWriter, q *http.Request) {
 	if len(to) > maxReturnURL {
 		to = "/"
 	}
-	if _, err := s.visitOf(q); err == nil { // a link from another site must not replace the session
+	again := q.URL.Query().Has("again")               // see confirmIdentity
+	if _, err := s.visitOf(q); err == nil && !again { // a link from another site must not replace the session
 		http.Redirect(w, q, to, http.StatusSeeOther)
 		return
 	}
 	returned := len(q.CookiesNamed(returnedCookie)) > 0
-	authURL, state, ticket, err := desk.StartSignOn(q.Context(), s.callbackURL(q), returned, remoteOf(q))
+	authURL, state, ticket, err := desk.StartSignOn(q.Context(), s.callbackURL(q), returned || again, remoteOf(q))
 	if err != nil {
 		s.failSignOn(w, q, to, err)
 		return

@@ -22,7 +22,7 @@ const (
 )
 
 // clientName identifies browser sessions in the activity record.
-const clientName = "web client"
+const clientName = fax.WebClient
 
 // visit is this node's state for one browser session.
 type visit struct {

@@ -183,6 +183,8 @@ var requests = map[string]request{
 	wire.AskPreviewLink.Name:                {always(&wire.AccountLink{Link: fax.AccountLink{Account: "target"}}), fax.NotFound},
 	wire.AskLinkAccount.Name:                {always(&wire.AccountLink{Link: fax.AccountLink{Account: "target"}}), fax.NotFound},
 	wire.AskUnlinkAccount.Name:              {always(&wire.ByName{Name: "target"}), fax.Conflict},
+	wire.AskSetHelpdesk.Name:                {always(&wire.SetHelpdesk{Name: "nobody"}), fax.NotFound},
+	wire.AskAddPerson.Name:                  {always(&wire.AddPerson{}), fax.Invalid},
 	wire.AskSetFullName.Name:                {always(&wire.SetFullName{Name: "nobody"}), fax.NotFound},
 	wire.AskBlockAccount.Name:               {always(&wire.ByName{Name: "nobody"}), fax.NotFound},
 	wire.AskUnblockAccount.Name:             {always(&wire.ByName{Name: "target"}), answered},

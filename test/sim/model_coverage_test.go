@@ -28,7 +28,8 @@ var exempt = map[string]string{
 	"it needs an object store; see TestModelObjectStore":                `ClaimObjects MoveObjects`,
 	"it needs a quorum, and changes only a text of one fax":             `TitleFax LabelFax`,
 
-	"it needs a quorum, and changes only how later cover pages look": `PutCoverPage DropCoverPage SetFullName`,
+	"it needs a quorum and an identity provider; see TestPreparedLink in node/desk": `PrepareLink CompleteLink`,
+	"it needs a quorum, and changes only how later cover pages look":                `PutCoverPage DropCoverPage SetFullName`,
 
 	"it needs a SIP driver; see TestTrunkLessons in package node": `LearnTrunk`,
 

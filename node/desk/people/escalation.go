@@ -16,12 +16,13 @@ func rejectScript(a fax.Account) error {
 }
 
 // checkGrant returns an error if a caller with an API token would give an account or group the
-// administer right.
+// right administer or helpdesk.
 func checkGrant(a fax.Account, oldRights, newRights fax.Rights) error {
-	if a.Key == "" || oldRights.Has(fax.MayAdminister) || !newRights.Has(fax.MayAdminister) {
+	gained := newRights &^ oldRights & (fax.MayAdminister | fax.MayHelpdesk)
+	if a.Key == "" || gained == 0 {
 		return nil
 	}
-	return fax.Errorf(fax.NotAllowed, "the API token %s may not grant the right %s; log in with a password", a.Token, fax.MayAdminister)
+	return fax.Errorf(fax.NotAllowed, "the API token %s may not grant the right %s; log in with a password", a.Token, gained)
 }
 
 func (p People) rightsOf(account string) (fax.Rights, error) {

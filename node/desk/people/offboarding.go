@@ -12,19 +12,18 @@ import (
 )
 
 // BlockAccount blocks or unblocks an account of any source. A blocked account cannot log in, loses
-// its sessions and API tokens, and has its pending faxes held. An API token cannot unblock.
+// its sessions and API tokens, and has its pending faxes held. Neither an API token nor a helpdesk
+// can unblock.
 func (p People) BlockAccount(ctx context.Context, name string, blocked bool) error {
 	name = naming.Composed(name)
-	return p.AdministerIf(ctx, func(a fax.Account) error {
-		if !blocked {
-			if err := rejectScript(a); err != nil {
-				return err
-			}
-		}
-		return p.checkMayBlock(a, name)
-	}, func(by string, at fax.Millis) ledger.Command {
-		return ledger.BlockAccount{Name: name, Blocked: blocked, By: by, Node: p.Node, At: at}
-	})
+	m, err := p.managerOf(ctx, name)
+	if err == nil && !blocked {
+		_, err = p.WhoFor(access.NoScope, fax.MayAdminister)
+	}
+	if err = cmp.Or(err, p.checkMayBlock(m.Account, name)); err == nil {
+		_, err = p.Propose(ctx, ledger.BlockAccount{Name: name, Blocked: blocked, By: m.By(), Node: p.Node, At: access.Now()})
+	}
+	return err
 }
 
 func (p People) checkMayBlock(caller fax.Account, name string) error {
@@ -36,10 +35,26 @@ func (p People) checkMayBlock(caller fax.Account, name string) error {
 
 // References lists what refers to an account, by kind. The account may have been removed.
 func (p People) References(ctx context.Context, name string) ([]fax.ReferenceList, error) {
-	if _, err := p.Administrator(ctx); err != nil {
+	m, err := p.managerOf(ctx, name)
+	if err != nil {
 		return nil, err
 	}
-	return p.Ledger.References(naming.Composed(name))
+	return p.references(m, naming.Composed(name))
+}
+
+// references returns the references to an account. For a helpdesk, it only counts the faxes.
+func (p People) references(m manager, name string) ([]fax.ReferenceList, error) {
+	lists, err := p.Ledger.References(name)
+	for i, l := range lists {
+		if m.isHelpdesk() && listsFaxes(l) {
+			lists[i].Items = nil
+		}
+	}
+	return lists, err
+}
+
+func listsFaxes(l fax.ReferenceList) bool {
+	return l.Kind == fax.RefReceived || l.Kind == fax.RefScheduled
 }
 
 // Offboard blocks an account and disposes of the references to it as plan says. It returns the
@@ -47,38 +62,35 @@ func (p People) References(ctx context.Context, name string) ([]fax.ReferenceLis
 // request would.
 func (p People) Offboard(ctx context.Context, name string, plan fax.Offboarding) ([]fax.ReferenceList, error) {
 	name, plan.Successor = naming.Composed(name), naming.Composed(plan.Successor)
-	before, err := p.References(ctx, name)
+	m, err := p.managerOf(ctx, name)
+	if err == nil && m.isHelpdesk() && plan.Successor != "" {
+		err = p.checkSuccessor(m, name, plan.Successor)
+	}
 	if err != nil {
 		return nil, err
 	}
-	authorize := func(a fax.Account) error {
-		if err := cmp.Or(plan.Check(), p.checkMayBlock(a, name)); err != nil {
-			return err
-		}
-		// A token that may only administer must not gain faxes for its own account.
-		if a.Key != "" && !a.Scopes.Has(fax.ScopeAssign) && slices.ContainsFunc(before, func(l fax.ReferenceList) bool {
-			return (l.Kind == fax.RefReceived || l.Kind == fax.RefScheduled) && plan.Disposal(l.Kind) == fax.DisposalHandOver
-		}) {
-			return access.ErrScope(a, fax.ScopeAssign)
-		}
-		return nil
+	before, err := p.references(m, name)
+	if err := cmp.Or(err, plan.Check(), p.checkMayBlock(m.Account, name)); err != nil {
+		return nil, err
 	}
-	if plan.DryRun {
-		a, err := p.Administrator(ctx)
-		if err != nil {
+	// A token that may only administer must not gain faxes for its own account.
+	if m.Key != "" && !m.Scopes.Has(fax.ScopeAssign) && slices.ContainsFunc(before, func(l fax.ReferenceList) bool {
+		return listsFaxes(l) && plan.Disposal(l.Kind) == fax.DisposalHandOver
+	}) {
+		return nil, access.ErrScope(m.Account, fax.ScopeAssign)
+	}
+	for { // one command moves a limited number of received faxes
+		c := ledger.Offboard{Name: name, Plan: plan, By: m.By(), Node: p.Node, At: access.Now()}
+		if plan.DryRun {
+			return before, p.Ledger.CheckOffboard(c)
+		}
+		if _, err := p.Propose(ctx, c); err != nil {
 			return nil, err
 		}
-		return before, cmp.Or(authorize(a), p.Ledger.CheckOffboard(ledger.Offboard{Name: name, Plan: plan, By: a.By(), Node: p.Node, At: access.Now()}))
-	}
-	for {
-		err := p.AdministerIf(ctx, authorize, func(by string, at fax.Millis) ledger.Command {
-			return ledger.Offboard{Name: name, Plan: plan, By: by, Node: p.Node, At: at}
-		})
-		if err != nil {
+		if _, err := p.currentManager(ctx); err != nil {
 			return nil, err
 		}
-		// One command moves a limited number of received faxes.
-		left, err := p.References(ctx, name)
+		left, err := p.Ledger.References(name)
 		switch {
 		case err != nil && fax.KindOf(err) != fax.NotFound:
 			return nil, err

@@ -27,27 +27,29 @@ func (p People) SetPasswordRules(ctx context.Context, r fax.PasswordRules) error
 	})
 }
 
-// ResetPassword lets an administrator set an account's password. mustChange makes the user
-// change it at the next login. revokeTokens also revokes the account's API tokens.
+// ResetPassword sets an account's password and notifies its person. mustChange makes the user
+// change it at the next login. revokeTokens also revokes the account's API tokens. For a helpdesk
+// both are always true, so that it keeps no way into the account.
 func (p People) ResetPassword(ctx context.Context, name, password string, mustChange, revokeTokens bool) error {
-	a, err := p.Administrator(ctx)
+	m, err := p.managerOf(ctx, name)
 	if err != nil {
 		return err
 	}
-	if err := rejectScript(a); err != nil {
+	if err := rejectScript(m.Account); err != nil {
 		return err
 	}
 	hash, err := p.cfg.Hashes.New(ctx, p.Ledger, naming.Composed(name), password, false)
 	if err != nil {
 		return err
 	}
-	_, err = p.Propose(ctx, ledger.SetPassword{Name: naming.Composed(name), Hash: hash, Must: mustChange, Tokens: revokeTokens, By: a.By(), Node: p.Node, At: access.Now()})
+	_, err = p.Propose(ctx, ledger.SetPassword{Name: naming.Composed(name), Hash: hash, Must: mustChange || m.isHelpdesk(), Tokens: revokeTokens || m.isHelpdesk(),
+		Notify: p.Ledger.Supports(ledger.Revision6), By: m.By(), Node: p.Node, At: access.Now()})
 	return err
 }
 
 // Unlock clears an account's failed logins at all nodes, so that it can log in at once.
 func (p People) Unlock(ctx context.Context, name string) error {
-	by, err := p.Administrator(ctx)
+	by, err := p.managerOf(ctx, name)
 	if err != nil {
 		return err
 	}

@@ -3,6 +3,7 @@
 package people
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"strings"
@@ -38,34 +39,39 @@ func (c *Config) For(p access.Person) People { return People{p, c} }
 // AddAccount creates an account. If the caller is a script, password is ignored and the
 // account has none until an administrator sets it.
 func (p People) AddAccount(ctx context.Context, name, password string, rights fax.Rights) error {
-	return p.addAccount(ctx, name, password, rights, false)
+	return p.AddPerson(ctx, fax.NewAccount{Name: name, Password: password, Rights: rights})
 }
 
 // AddAccountWithTemporaryPassword is like AddAccount, but the user must change the password at
 // the first login.
 func (p People) AddAccountWithTemporaryPassword(ctx context.Context, name, password string, rights fax.Rights) error {
-	return p.addAccount(ctx, name, password, rights, true)
+	return p.AddPerson(ctx, fax.NewAccount{Name: name, Password: password, Rights: rights, MustChange: true})
 }
 
-func (p People) addAccount(ctx context.Context, name, password string, rights fax.Rights, mustChange bool) error {
-	a, err := p.Administrator(ctx)
-	if err != nil {
-		return err
+// AddPerson is like AddAccount, and also sets the full name and the departments. A helpdesk must
+// name some of its departments, unless it has only one.
+func (p People) AddPerson(ctx context.Context, a fax.NewAccount) error {
+	a.Name, a.FullName, a.Departments = naming.Composed(a.Name), naming.Composed(strings.TrimSpace(a.FullName)), naming.All(a.Departments)
+	m, err := p.currentManager(ctx)
+	if err == nil && m.isHelpdesk() {
+		a, err = m.restrict(a)
 	}
-	if err := naming.CheckNew("account", name); err != nil {
-		return err
-	}
-	if err := checkGrant(a, 0, rights); err != nil {
+	if err := cmp.Or(err, naming.CheckNew("account", a.Name), fax.CheckFullName(a.FullName), checkGrant(m.Account, 0, a.Rights)); err != nil {
 		return err
 	}
 	hash := passwords.None()
-	if a.Key == "" {
-		if hash, err = p.cfg.Hashes.New(ctx, p.Ledger, naming.Composed(name), password, false); err != nil {
+	if m.Key == "" {
+		if hash, err = p.cfg.Hashes.New(ctx, p.Ledger, a.Name, a.Password, false); err != nil {
 			return fax.InField("password", err)
 		}
 	}
-	added := fax.Account{Name: naming.Composed(name), Rights: rights, Created: access.Now(), Distinct: p.Ledger.Supports(ledger.Revision4)}
-	_, err = p.Propose(ctx, ledger.AddAccount{Account: added, Hash: hash, Must: mustChange, By: a.By(), Node: p.Node})
+	added := fax.Account{Name: a.Name, FullName: a.FullName, Rights: a.Rights, Created: access.Now(), Distinct: p.Ledger.Supports(ledger.Revision4)}
+	add := ledger.AddAccount{Account: added, Hash: hash, Must: a.MustChange, By: m.By(), Node: p.Node}
+	if len(a.Departments) > 0 {
+		_, err = p.Propose(ctx, ledger.AddMember{Add: add, Departments: a.Departments})
+	} else {
+		_, err = p.Propose(ctx, add)
+	}
 	return err
 }
 
@@ -93,7 +99,7 @@ func (p People) SetPassword(ctx context.Context, name, old, password string) err
 	if err != nil {
 		return err
 	}
-	_, err = p.Propose(ctx, ledger.SetPassword{Name: name, Hash: hash, By: a.By(), Node: p.Node, At: access.Now()})
+	_, err = p.Propose(ctx, ledger.SetPassword{Name: name, Hash: hash, Notify: !own && p.Ledger.Supports(ledger.Revision6), By: a.By(), Node: p.Node, At: access.Now()})
 	return err
 }
 
@@ -150,18 +156,23 @@ func (p People) SetFullName(ctx context.Context, name, fullName string) error {
 	})
 }
 
-// Accounts lists all accounts.
+// Accounts lists all accounts. A helpdesk gets the members of its departments.
 func (p People) Accounts(_ context.Context) ([]fax.Account, error) {
-	if _, err := p.Who(fax.MayAdminister); err != nil {
+	if m, err := p.manager(); err != nil {
 		return nil, err
+	} else if m.isHelpdesk() {
+		return p.managedAccounts(m, "")
 	}
 	return p.Ledger.Accounts()
 }
 
-// AccountsAfter lists at most limit accounts that sort after name.
+// AccountsAfter is like Accounts, but lists at most limit accounts that sort after name.
 func (p People) AccountsAfter(_ context.Context, name string, limit int) ([]fax.Account, error) {
-	if _, err := p.Who(fax.MayAdminister); err != nil {
+	if m, err := p.manager(); err != nil {
 		return nil, err
+	} else if m.isHelpdesk() {
+		accounts, err := p.managedAccounts(m, naming.Composed(name))
+		return accounts[:min(len(accounts), limit)], err
 	}
 	return p.Ledger.AccountsAfter(naming.Composed(name), limit)
 }

@@ -96,6 +96,8 @@ type Visit interface {
 	Account() (fax.Account, error)
 	FullName(ctx context.Context, account string) (string, error)
 	PersonName(ctx context.Context, account string) string
+	AddPerson(ctx context.Context, a fax.NewAccount) error
+	SetHelpdesk(ctx context.Context, account string, departments []string) error
 	SetFullName(ctx context.Context, account, fullName string) error
 	AddAccountWithTemporaryPassword(ctx context.Context, name, password string, rights fax.Rights) error
 	Unlock(ctx context.Context, name string) error

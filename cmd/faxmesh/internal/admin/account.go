@@ -23,14 +23,14 @@ func (a *app) accountCommand() *cobra.Command {
 		Long: `Manage accounts and their rights.
 
 Rights: send, see-received, assign, see-all, administer, see-department,
-assign-department, edit-shared-book, send-urgent, delete. The name of a built-in
-group (faxmesh admin group list) is shorthand for its rights. An account has its
-own rights plus those of its groups.`,
+assign-department, edit-shared-book, send-urgent, delete, audit, helpdesk. The
+name of a built-in group (faxmesh admin group list) is shorthand for its rights.
+An account has its own rights plus those of its groups.`,
 		Example: `  faxmesh admin account add records --rights send,see-received,assign
   faxmesh admin account rights records individual
   faxmesh admin account remove records`,
 	}, a.accountAdd(), a.accountImport(), a.accountExport(), a.accountRemove(), a.accountList(), a.accountSet(), a.accountRights(), a.accountPassword(), a.accountUnlock(), a.accountResetTOTP(), a.accountLink(), a.accountUnlink(),
-		a.accountBlock(), a.accountUnblock(), a.accountOffboard())
+		a.accountBlock(), a.accountUnblock(), a.accountOffboard(), a.accountHelpdesk())
 }
 
 // addedAccount is the output of account add --json.
@@ -43,7 +43,7 @@ type addedAccount struct {
 func (a *app) accountAdd() *cobra.Command {
 	var source cli.PasswordSource
 	var rights, fullName string
-	var groups []string
+	var groups, departments []string
 	var asJSON bool
 	cmd := &cobra.Command{
 		Use:     "add NAME",
@@ -63,7 +63,13 @@ func (a *app) accountAdd() *cobra.Command {
 				return err
 			}
 			return a.WithClient(cmd.Context(), func(c *clientlib.Client) error {
-				if err := c.AddAccount(cmd.Context(), args[0], password, granted); err != nil {
+				atOnce := len(departments) > 0 || c.Session().Rights.Has(fax.MayHelpdesk) // older nodes lack AddPerson
+				if atOnce {
+					err = c.AddPerson(cmd.Context(), fax.NewAccount{Name: args[0], FullName: fullName, Password: password, Rights: granted, Departments: departments})
+				} else {
+					err = c.AddAccount(cmd.Context(), args[0], password, granted)
+				}
+				if err != nil {
 					return err
 				}
 				if !asJSON {
@@ -77,7 +83,7 @@ func (a *app) accountAdd() *cobra.Command {
 						return fmt.Errorf("the account was created, but setting its groups failed: %w", err)
 					}
 				}
-				if fullName != "" {
+				if fullName != "" && !atOnce {
 					if err := c.SetFullName(cmd.Context(), args[0], fullName); err != nil {
 						return fmt.Errorf("the account was created, but setting its full name failed: %w", err)
 					}
@@ -97,6 +103,7 @@ func (a *app) accountAdd() *cobra.Command {
 	cmd.Flags().StringVar(&rights, "rights", "individual", "the account's own rights, comma-separated")
 	cmd.Flags().StringVar(&fullName, "full-name", "", "the name of the account's person")
 	cmd.Flags().StringSliceVar(&groups, "group", nil, "access groups to add the account to")
+	cmd.Flags().StringSliceVar(&departments, "department", nil, "departments to add the account to")
 	source.Flags(cmd)
 	return cmd
 }
@@ -181,6 +188,28 @@ func (a *app) accountRights() *cobra.Command {
 					return err
 				}
 				fmt.Fprintf(a.Out, "account %s has rights: %s\n", args[0], granted)
+				return nil
+			})
+		},
+	}
+}
+
+func (a *app) accountHelpdesk() *cobra.Command {
+	return &cobra.Command{
+		Use:   "helpdesk ACCOUNT DEPARTMENT...",
+		Short: "Let an account manage the people of some departments",
+		Long: `Let an account add, block and offboard the people of these departments, and reset
+their passwords. It cannot manage anybody who has a right that it lacks. The
+list replaces the earlier one; "" takes the right away.`,
+		Example: "  faxmesh admin account helpdesk support wards pharmacy",
+		Args:    cobra.MinimumNArgs(2),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			return a.WithClient(cmd.Context(), func(c *clientlib.Client) error {
+				departments := nonEmpty(args[1:])
+				if err := c.SetHelpdesk(cmd.Context(), args[0], departments); err != nil {
+					return err
+				}
+				fmt.Fprintf(a.Out, "account %s manages the people of: %s\n", args[0], cmp.Or(strings.Join(departments, ", "), "none"))
 				return nil
 			})
 		},

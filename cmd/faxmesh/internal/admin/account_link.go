@@ -20,9 +20,12 @@ func (a *app) accountLink() *cobra.Command {
 	var flags linkFlags
 	cmd := &cobra.Command{
 		Use:   "link ACCOUNT[=LOGIN]...",
-		Short: "Link existing accounts to people in the LDAP directory",
+		Short: "Link existing accounts to people in the directory or at single sign-on",
 		Long: `Link existing accounts to people in the directory, after a preview. LOGIN is the
 person's login name there, by default the account's name.
+
+With single sign-on and no directory, LOGIN is the whole name that the provider
+sends, such as jdoe@example.org. The link is made at that person's next sign-on.
 
 Each account keeps its faxes, address book, routes, rights, API tokens and second
 factor. Its sessions end, and the directory password replaces its own.
@@ -53,7 +56,7 @@ func (a *app) linkAccounts(ctx context.Context, c *clientlib.Client, args []stri
 		if err != nil {
 			return fmt.Errorf("nothing was linked: %s: %w", terminal.Clean(arg), err)
 		}
-		if slices.ContainsFunc(links, func(l fax.AccountLink) bool { return l.Account == link.Account || l.Person.ID == link.Person.ID }) {
+		if slices.ContainsFunc(links, func(l fax.AccountLink) bool { return l.Account == link.Account || l.Person == link.Person }) {
 			return terminal.Usagef("nothing was linked: %s repeats an account or a person", terminal.Clean(arg))
 		}
 		links = append(links, link)
@@ -76,7 +79,11 @@ func (a *app) linkAccounts(ctx context.Context, c *clientlib.Client, args []stri
 		if err := c.LinkAccount(ctx, link); err != nil {
 			return fmt.Errorf("link %s: %w", terminal.Clean(link.Account), err)
 		}
-		a.PrintLine("linked account %s to %s", terminal.Clean(link.Account), terminal.Clean(link.Person.Login))
+		format := "linked account %s to %s"
+		if link.Person.ID == "" {
+			format = "account %s will be linked when %s signs on"
+		}
+		a.PrintLine(format, terminal.Clean(link.Account), terminal.Clean(link.Person.Login))
 	}
 	return nil
 }
@@ -87,6 +94,7 @@ func (a *app) accountUnlink() *cobra.Command {
 		Short: "Turn accounts from the directory or identity provider into local accounts",
 		Long: `Turn accounts into local ones. Each keeps its faxes, and loses its sessions, API
 tokens and printer address, and the mail address, groups and departments that came
-from the directory. It has no password until you set one.`,
+from the directory. It has no password until you set one. If a link is waiting
+for a sign-on, only that link is cancelled.`,
 	}, "account %s is now local; set its password with: faxmesh admin account passwd", (*clientlib.Client).UnlinkAccount)
 }

@@ -39,7 +39,7 @@ type offboardFlags struct {
 func (f offboardFlags) plan() (*fax.Offboarding, error) {
 	all := slices.Equal(f.end, []string{"all"})
 	switch {
-	case f.successor == "" && len(f.end)+len(f.keep) == 0:
+	case f.successor == "" && len(f.end)+len(f.keep) == 0 && (!f.yes || f.dry):
 		return nil, nil
 	case all == (f.successor != ""):
 		return nil, terminal.Usagef("give either --to SUCCESSOR or --end all")

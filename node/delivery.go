@@ -14,7 +14,9 @@ import (
 	"github.com/faxmesh/faxmesh/modem/pdf"
 	"github.com/faxmesh/faxmesh/node/agreed"
 	"github.com/faxmesh/faxmesh/node/delivery"
+	"github.com/faxmesh/faxmesh/node/desk/access"
 	"github.com/faxmesh/faxmesh/node/faxfile"
+	"github.com/faxmesh/faxmesh/node/internal/disclosure"
 	"github.com/faxmesh/faxmesh/node/internal/task"
 )
 
@@ -26,11 +28,12 @@ const (
 )
 
 func (n *Node) openDelivery(cfg Config, p *parts) error {
-	box := &outbox{parts: p}
+	box, recorder := &outbox{parts: p}, access.NewRecorder(n.Name(), n.cluster)
 	kinds := map[string]delivery.Kind{fax.KindMail: p.afterReading(n.openMailOut()), fax.KindFolder: delivery.Folders(cfg.OutFolders)}
 	runner, err := delivery.Open(delivery.Config{
 		Node: n.cluster.Name(), Cluster: box, Network: deliveryNetwork{n.cluster, n}, Faxes: box, Job: n.cluster.Ledger().Job, Text: p.awaitText, Kinds: kinds,
 		Dir: filepath.Join(cfg.Cluster.Dir, "printed"), Scratch: p.scratch, Program: cfg.Printing, Unseal: n.settings.Unseal, Log: n.log,
+		Disclose: func(d ledger.Delivery) error { return discloseDelivery(recorder, d) },
 	})
 	if err != nil {
 		return err
@@ -191,4 +194,16 @@ func (o *outbox) WriteTIFF(ctx context.Context, id string, w io.Writer) error {
 	defer d.Close()
 	_, err = io.Copy(w, d.Reader())
 	return err
+}
+
+// discloseDelivery records that d hands out content of its fax.
+func discloseDelivery(r *disclosure.Recorder, d ledger.Delivery) error {
+	who, id := r.Node, d.Key()
+	switch account := d.Event.Event.Account; {
+	case d.Kind == fax.KindWebhook:
+		id = "" // all events of a fax are one entry
+	case d.Kind == fax.KindMail && account != "" && d.Event.Repeats == 0: // otherwise it may have been redirected
+		who = account
+	}
+	return r.Record(who, disclosure.Delivered(d.Kind, d.To(), id), d.Fax())
 }

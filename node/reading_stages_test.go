@@ -57,10 +57,10 @@ func TestRuleDecidesBeforeTheLastPageIsRead(t *testing.T) {
 		var views []fax.Activity
 		waitFor(t, "the views are recorded", func() bool {
 			views = slices.DeleteFunc(must(clerk.History(ctx, f.ID))(t), func(a fax.Activity) bool { return a.What != "view" })
-			return len(views) >= 2
+			return len(views) >= 1
 		})
-		if len(views) != 2 {
-			t.Errorf("%d views, want one of the partial text and one of the complete text", len(views))
+		if len(views) != 1 {
+			t.Errorf("%d views, want one for the partial and the complete text together", len(views))
 		}
 	})
 }

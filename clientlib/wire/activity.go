@@ -4,7 +4,7 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 )
 
-// AskActivity searches the activity record.
+// AskActivity searches the activity record. The audit right also permits it.
 var AskActivity = list[ActivityQuery](CmdActivity, func(a *ActivityList) *[]fax.Activity { return &a.Entries }, administrators)
 
 // ActivityQuery selects entries of the activity record.
@@ -44,7 +44,8 @@ func (l *ActivityList) Check() error {
 	return f.err
 }
 
-// AskActivityHead requests the signed header for an export of the activity record.
+// AskActivityHead requests the signed header for an export of the activity record. The audit right
+// also permits it.
 var AskActivityHead = safe[ActivityAfter, ActivityHead](CmdActivityHead, administrators)
 
 // ActivityAfter holds the sequence number after which an export starts.
@@ -75,7 +76,7 @@ func (h *ActivityHead) Check() error {
 	return f.err
 }
 
-// AskReport returns traffic statistics. The administer right also permits it.
+// AskReport returns traffic statistics. The rights administer and audit also permit it.
 var AskReport = list[ReportQuery]("report", func(r *Report) *[]fax.ReportRow { return &r.Rows },
 	Who{fax.MaySeeAll, fax.ScopeStatus | fax.ScopeAdmin})
 

@@ -1,6 +1,7 @@
 package ledger
 
 import (
+	"bytes"
 	"encoding/binary"
 	"encoding/hex"
 	"errors"
@@ -40,7 +41,19 @@ func (d *draft) activityHead() (h activityHead) {
 
 // record appends an entry to the activity record. Overlong texts are truncated rather than
 // rejected, so that every action is recorded.
-func (d *draft) record(a fax.Activity) {
+func (d *draft) record(a fax.Activity) { d.recordUpTo(a, maxDetail) }
+
+// NoteListing is Note for an activity.List or activity.Search, whose detail may be longer.
+type NoteListing struct {
+	Activity fax.Activity `msgpack:"a"`
+}
+
+func (c NoteListing) apply(d *draft) (*fax.Job, error) {
+	d.recordUpTo(c.Activity, activity.MaxListing)
+	return nil, nil
+}
+
+func (d *draft) recordUpTo(a fax.Activity, detailLimit int) {
 	if d.tentative != 0 { // island commands are recorded when they are imported
 		return
 	}
@@ -48,7 +61,7 @@ func (d *draft) record(a fax.Activity) {
 	a.Node = clip(a.Node, fax.MaxName)
 	a.What = clip(a.What, fax.MaxName)
 	a.Object = clip(a.Object, fax.MaxTitle)
-	if detail := clip(a.Detail, maxDetail); detail != a.Detail {
+	if detail := clip(a.Detail, detailLimit); detail != a.Detail {
 		a.Detail, a.DetailCode = detail, nil
 	}
 	head := d.activityHead()
@@ -186,6 +199,28 @@ func (l *Ledger) FindActivity(f fax.ActivityFilter) (entries []fax.Activity, res
 	return entries, resumeSeq, err
 }
 
+// ScanActivity passes visit those of the next MaxSearch entries after afterSeq that wanted does not
+// rule out. It returns the last entry examined, which is afterSeq at the end of the record or if the
+// next entry is archived. The functions run inside a transaction, and must not use the ledger.
+func (l *Ledger) ScanActivity(afterSeq uint64, wanted func(activity.Preview) bool, visit func(fax.Activity)) (last uint64, err error) {
+	last = afterSeq
+	err = l.view(func(st state) error {
+		c := st.cursor(inActivity)
+		for k, v := c.Seek([]byte(number64(last + 1))); numberOr0(k) == last+1 && last-afterSeq < MaxSearch; k, v = c.Next() {
+			if g, ok := peek(v); !ok || wanted(g.Preview) {
+				var a fax.Activity
+				if err := unmarshal(v, &a); err != nil {
+					return damaged(inActivity, string(k), err)
+				}
+				visit(a)
+			}
+			last++
+		}
+		return nil
+	})
+	return last, err
+}
+
 // below moves the cursor to the last entry numbered below seq, or to the last entry if seq is
 // 0.
 func below(c *storage.Cursor, seq uint64) (k, v []byte) {
@@ -212,7 +247,7 @@ func MatchesActivity(f fax.ActivityFilter, a fax.Activity) bool {
 	switch {
 	case f.Account != "" && !actedAs(a.Who, f.Account) && fax.Fold(a.Object) != fax.Fold(f.Account):
 		return false
-	case f.What != "" && a.What != f.What, !strings.HasPrefix(a.Object, f.Object):
+	case f.What != "" && a.What != f.What, !strings.HasPrefix(a.Object, f.Object) && !activity.Concerns(a, f.Object):
 		return false
 	}
 	return a.At >= f.From && (f.Until == 0 || a.At < f.Until)
@@ -226,8 +261,8 @@ func actedAs(actor, account string) bool {
 
 // entryPreview holds the fields of an activity entry that filters test.
 type entryPreview struct {
-	at                fax.Millis
-	who, what, object []byte
+	at fax.Millis
+	activity.Preview
 }
 
 // peek reads the filterable fields of an encoded activity entry. It does not allocate,
@@ -245,11 +280,15 @@ func peek(entry []byte) (g entryPreview, ok bool) {
 		}
 		switch key[0] {
 		case 'w':
-			g.who, left, ok = peekText(left)
+			g.Who, left, ok = peekText(left)
+		case 'd':
+			g.Node, left, ok = peekText(left)
+		case 'i':
+			g.Detail, left, ok = peekText(left)
 		case 'x':
-			g.what, left, ok = peekText(left)
+			g.What, left, ok = peekText(left)
 		case 'o':
-			g.object, left, ok = peekText(left)
+			g.Object, left, ok = peekText(left)
 		case 't':
 			g.at, left, ok = peekTime(left)
 		default:
@@ -304,10 +343,12 @@ func mayMatch(f fax.ActivityFilter, account string, entry []byte) bool {
 		return true
 	case g.at < f.From || f.Until != 0 && g.at >= f.Until:
 		return false
-	case f.What != "" && string(g.what) != f.What, f.Object != "" && !hasPrefix(g.object, f.Object):
+	case f.What != "" && string(g.What) != f.What:
+		return false
+	case f.Object != "" && !hasPrefix(g.Object, f.Object) && !g.IsForward() && !(activity.IsListing(string(g.What)) && bytes.Contains(g.Detail, []byte(f.Object))):
 		return false
 	}
-	return account == "" || hasFoldedPrefix(g.who, account) || hasFoldedPrefix(g.object, account)
+	return account == "" || hasFoldedPrefix(g.Who, account) || hasFoldedPrefix(g.Object, account)
 }
 
 func hasFoldedPrefix(text []byte, folded string) bool {

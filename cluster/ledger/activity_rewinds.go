@@ -74,7 +74,7 @@ func (x *rewindIndex) scan(st state) (more bool, err error) {
 	c := st.cursor(inActivity)
 	k, v := c.Seek([]byte(number64(x.scanned + 1)))
 	for n := 0; len(k) == 8 && n < MaxSearch; k, v = c.Next() {
-		if g, ok := peek(v); !ok || string(g.what) == "restore" || string(g.what) == "recover" || string(g.what) == whatResumed {
+		if g, ok := peek(v); !ok || string(g.What) == "restore" || string(g.What) == "recover" || string(g.What) == whatResumed {
 			var a fax.Activity
 			if err := unmarshal(v, &a); err != nil {
 				return false, damaged(inActivity, string(k), err)

@@ -168,6 +168,7 @@ var commandTable = [...]*commandType{
 
 	// Release 0.6
 	320: row[LearnTrunk](anywhere, otherChange, MaxCommand),
+	340: row[NoteListing](anywhere, otherChange, MaxCommand),
 	345: row[SetHelpdesk](quorumOnly, changingAccounts, MaxCommand),
 	346: row[AddMember](quorumOnly, changingAccounts, MaxCommand),
 	347: row[PrepareLink](quorumOnly, changingAccounts, MaxCommand),

@@ -139,6 +139,8 @@ func neededFor(c Command) int {
 	case Direct:
 		need(Revision4, c.KeepSenders)
 		need(Revision6, c.Coded)
+	case ArchiveActivity:
+		need(Revision6, len(c.Filter) > 0)
 	case Note:
 		need(Revision6, c.Activity.DetailCode != nil)
 	case ImportFax:

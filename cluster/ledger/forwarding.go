@@ -1,12 +1,11 @@
 package ledger
 
 import (
-	"crypto/sha256"
-	"encoding/hex"
 	"fmt"
 	"hash/crc32"
 	"slices"
 
+	"github.com/faxmesh/faxmesh/clientlib/activity"
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 )
 
@@ -68,8 +67,7 @@ func (d *draft) submitForward(f *receivedRecord, w fax.Forward, node string, at 
 		return err
 	}
 	// An island and the rest of the cluster must derive the same id.
-	sum := sha256.Sum256([]byte(f.ID + "\x00" + w.Number))
-	id := hex.EncodeToString(sum[:10])
+	id := activity.ForwardID(f.ID, w.Number)
 	if d.has(inJobs, id) {
 		return nil
 	}

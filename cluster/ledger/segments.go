@@ -24,6 +24,7 @@ const ActivityRetentionSetting = "activity-retention"
 const (
 	segmentByLast = "s" // u64 Segment.Last -> Segment
 	segmentByFax  = "f" // id of a stored fax, 0, u64 Segment.Last -> nothing
+	filterByLast  = "b" // u64 Segment.Last -> ArchiveActivity.Filter
 	rewindBySeq   = "r" // u64 number -> fax.Activity: archived entries that NextRewind needs
 )
 
@@ -52,6 +53,8 @@ type (
 		Last     uint64       `msgpack:"l"`
 		End      string       `msgpack:"e"`
 		At       fax.Millis   `msgpack:"t"`
+		// Filter, if any, tells readers which faxes the entries may concern. It needs Revision6.
+		Filter []byte `msgpack:"b,omitempty"`
 	}
 	// ExpireActivity deletes up to MaxPurge of the oldest segments whose age counts from before
 	// Before. It stops at the first segment that may concern a fax under a retention hold. It does
@@ -110,8 +113,16 @@ func (c ArchiveActivity) apply(d *draft) (*fax.Job, error) {
 	}
 	s.Since = max(min(s.Latest, max(c.At, d.retentionClock())), previous.Since)
 	d.store(inSegments, segmentKey(s.Last), s)
+	if len(c.Filter) > 0 {
+		d.put(inSegments, filterByLast+number64(s.Last), c.Filter)
+	}
 	d.refDocuments([]fax.Document{s.Document}, 1)
 	return nil, nil
+}
+
+// HasFax reports whether a job or received fax has exactly the given ID.
+func (l *Ledger) HasFax(id string) (bool, error) {
+	return query(l.view, func(d *draft) bool { return d.hasFax(id) })
 }
 
 func (d *draft) hasFax(id string) bool {
@@ -168,6 +179,9 @@ func (c ExpireActivity) apply(d *draft) (*fax.Job, error) {
 	}
 	for _, s := range due {
 		d.delete(inSegments, segmentKey(s.Last))
+		if key := filterByLast + number64(s.Last); d.has(inSegments, key) {
+			d.delete(inSegments, key)
+		}
 		d.refDocuments([]fax.Document{s.Document}, -1)
 	}
 	last := due[len(due)-1]
@@ -214,6 +228,11 @@ func (l *Ledger) SegmentAt(seq uint64) (s Segment, err error) {
 		return nil
 	})
 	return s, err
+}
+
+// SegmentFilter returns the ArchiveActivity.Filter of s, or nil.
+func (l *Ledger) SegmentFilter(s Segment) ([]byte, error) {
+	return query(l.view, func(d *draft) []byte { return slices.Clone(d.get(inSegments, filterByLast+number64(s.Last))) })
 }
 
 // SegmentsAbout returns, in ascending order, Segment.Last of each segment with an entry whose object

@@ -100,10 +100,25 @@ func (r *Runner) newAttempt(ctx context.Context, d ledger.Delivery) Attempt {
 		Unseal:   r.cfg.Unseal,
 		Text:     r.textOf(ctx, d),
 		WritePDF: func(w io.Writer) error {
+			if err := r.disclose(d); err != nil {
+				return err
+			}
 			return r.cfg.Cluster.WritePDF(ctx, ledger.Print{Fax: d.Fax(), Department: d.Target().Department}, w)
 		},
-		WriteTIFF: func(w io.Writer) error { return r.cfg.Faxes.WriteTIFF(ctx, d.Fax(), w) },
+		WriteTIFF: func(w io.Writer) error {
+			if err := r.disclose(d); err != nil {
+				return err
+			}
+			return r.cfg.Faxes.WriteTIFF(ctx, d.Fax(), w)
+		},
 	}
+}
+
+func (r *Runner) disclose(d ledger.Delivery) error {
+	if r.cfg.Disclose == nil || d.Fax() == "" || d.Event.Event.Kind == fax.EventTest {
+		return nil
+	}
+	return r.cfg.Disclose(d)
 }
 
 func (r *Runner) textOf(ctx context.Context, d ledger.Delivery) func() fax.FaxText {
@@ -124,6 +139,11 @@ func (r *Runner) jobOf(d ledger.Delivery) func() (fax.Job, error) {
 func (r *Runner) deliverOnce(ctx context.Context, k Kind, d ledger.Delivery) (response string, err error) {
 	if response, ok := r.wasDone(d); ok { // done, but not recorded in the ledger
 		return response, nil
+	}
+	if d.Kind == fax.KindWebhook { // it gets no pages, but titles, labels and comments
+		if err := r.disclose(d); err != nil {
+			return "", err
+		}
 	}
 	unsure, marked := r.wasBegun(d), false
 	a := r.newAttempt(ctx, d)

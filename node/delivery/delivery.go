@@ -66,6 +66,8 @@ type Config struct {
 	// Text returns the text of a received fax for a folder, after a bounded wait. It may be nil.
 	Text  func(ctx context.Context, id string) fax.FaxText
 	Kinds map[string]Kind // by name, in addition to printers and webhooks
+	// Disclose, if set, records that a delivery hands out content of its fax. An error fails the attempt.
+	Disclose func(ledger.Delivery) error
 }
 
 // Runner processes the delivery queue until it is closed.

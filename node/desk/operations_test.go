@@ -320,6 +320,10 @@ func (o *fixture) operations() []operation {
 		{"`admin report`", map[string]request{wire.AskReport.Name: func(s fax.Session) error {
 			return errorOf(d.VisitOf(s).Report(ctx, fax.ReportFilter{By: fax.ByAccount}))
 		}}},
+		{"`admin activity`", map[string]request{
+			wire.CmdActivity:     func(s fax.Session) error { _, _, err := d.VisitOf(s).Activity(ctx, fax.ActivityFilter{}); return err },
+			wire.CmdActivityHead: func(s fax.Session) error { return errorOf(d.VisitOf(s).ActivityHead(ctx, 1<<40)) },
+		}},
 		{"`admin passwords`: looking", map[string]request{wire.CmdPasswordRules: func(s fax.Session) error { return errorOf(d.VisitOf(s).PasswordRules(ctx)) }}},
 		{"`admin book`", map[string]request{
 			wire.CmdPutBook:  func(s fax.Session) error { return d.VisitOf(s).PutBook(ctx, "office", nil, nil) },
@@ -427,7 +431,5 @@ func (o *fixture) administration() map[string]request {
 		wire.CmdNewToken:         func(s fax.Session) error { return errorOf(d.VisitOf(s).NewToken(ctx, 1, 1)) },
 		wire.CmdTokens:           func(s fax.Session) error { return errorOf(d.VisitOf(s).JoinTokens(ctx)) },
 		wire.CmdRevokeToken:      func(s fax.Session) error { return d.VisitOf(s).RevokeToken(ctx, "none") },
-		wire.CmdActivity:         func(s fax.Session) error { _, _, err := d.VisitOf(s).Activity(ctx, fax.ActivityFilter{}); return err },
-		wire.CmdActivityHead:     func(s fax.Session) error { return errorOf(d.VisitOf(s).ActivityHead(ctx, 1<<40)) },
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/faxmesh/faxmesh/clientlib/activity"
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/node/api"
 	"github.com/faxmesh/faxmesh/node/web/internal/locale"
@@ -33,17 +34,23 @@ type activityRow struct {
 	Link string // URL of the object, if it is a fax
 }
 
+// term returns a parameter of the URL without surrounding space.
+func (r *request) term(name string) string { return strings.TrimSpace(r.URL.Query().Get(name)) }
+
+// dayStart returns the start of the day that lies days after the date in a parameter, or 0 without a date.
+func (r *request) dayStart(name string, days int) fax.Millis {
+	day, err := time.ParseInLocation(time.DateOnly, r.term(name), r.Zone)
+	if err != nil {
+		return 0
+	}
+	return fax.At(day.AddDate(0, 0, days))
+}
+
 func (r *request) activity() error {
 	q := r.URL.Query()
-	term := func(name string) string { return strings.TrimSpace(q.Get(name)) }
-	f := fax.ActivityFilter{Newest: true, Limit: pageSize, Account: term("who"), What: term("what"), Object: term("fax")}
-	if day, err := time.ParseInLocation(time.DateOnly, term("day"), r.Zone); err == nil {
-		f.From, f.Until = fax.At(day), fax.At(day.AddDate(0, 0, 1))
-	}
-	if day, err := time.ParseInLocation(time.DateOnly, term("last"), r.Zone); err == nil {
-		f.Until = fax.At(day.AddDate(0, 0, 1))
-	}
-	if before := term("before"); before != "" {
+	f := fax.ActivityFilter{Newest: true, Limit: pageSize, Account: r.term("who"), What: r.term("what"), Object: r.term("fax"),
+		From: r.dayStart("day", 0), Until: cmp.Or(r.dayStart("last", 1), r.dayStart("day", 1))}
+	if before := r.term("before"); before != "" {
 		n, err := strconv.ParseUint(before, 10, 64)
 		if err != nil {
 			return fax.Errorf(fax.Invalid, "This link is incomplete. Go back to the list.")
@@ -110,6 +117,10 @@ func (r *request) storedDetail(action, detail string) string {
 		return r.storedPeriod(before) + " -> " + r.storedPeriod(after)
 	case action == "set-password-rules" && changed:
 		return r.Phrase(before) + " -> " + r.Phrase(after)
+	case activity.IsListing(action) && detail != "":
+		return r.T("%d fax|%d faxes", len(strings.Fields(detail)))
+	case action == "hand-out":
+		return r.storedTargets(detail)
 	case action == "view" && detail == "downloaded":
 		return r.T("Downloaded#history")
 	case (action == "download" || action == "browser-print") && detail == "all pages":

@@ -1,6 +1,10 @@
 package web
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/faxmesh/faxmesh/clientlib/fax"
+)
 
 // link is a link to a page. The template translates its name.
 type link struct{ Name, Address string }
@@ -23,15 +27,46 @@ type adminGroup struct {
 	Entries []adminEntry
 }
 
-// AdminMenu returns the menu of the administration area.
-func (pageData) AdminMenu() []adminGroup {
+// limitedPages lists the pages of the administration area that a lesser right opens too.
+var limitedPages = map[string]fax.Rights{reportsPath: fax.MayAudit, activityPath: fax.MayAudit, disclosuresPath: fax.MayAudit, peoplePath: fax.MayHelpdesk}
+
+// Opens reports whether the user's administration menu has the page at address.
+func (s pageData) Opens(address string) bool {
+	return s.Me.Rights&(fax.MayAdminister|limitedPages[address]) != 0
+}
+
+// AdminMenu returns the user's part of the administration menu.
+func (s pageData) AdminMenu() (menu []adminGroup) {
+	for _, group := range wholeAdminMenu() {
+		var entries []adminEntry
+		for _, e := range group.Entries {
+			if e.Pages = slices.DeleteFunc(e.Pages, func(p link) bool { return !s.Opens(p.Address) }); len(e.Pages) > 0 {
+				entries = append(entries, e)
+			}
+		}
+		if entries != nil {
+			menu = append(menu, adminGroup{group.Name, entries})
+		}
+	}
+	return menu
+}
+
+// AdminHome returns the address of the first page in AdminMenu, or "".
+func (s pageData) AdminHome() string {
+	if menu := s.AdminMenu(); menu != nil {
+		return menu[0].Entries[0].Pages[0].Address
+	}
+	return ""
+}
+
+func wholeAdminMenu() []adminGroup {
 	entry := func(sign string, pages ...link) adminEntry { return adminEntry{pages[0].Name, sign, pages} }
 	return []adminGroup{
 		{"", []adminEntry{
 			entry("gauge", link{msg("Overview"), "/admin"}, alarmsPanel.link(), callsPanel.link(), recordingsPanel.link()),
 			entry("done", link{msg("Setup"), setupPath}),
 			entry("chart", link{msg("Reports"), reportsPath}),
-			entry("list", link{msg("Activity"), activityPath}),
+			entry("list", link{msg("Activity"), activityPath}, link{msg("Disclosures"), disclosuresPath}),
 		}},
 		{msg("Sending and receiving"), []adminEntry{
 			{msg("Lines"), "call", []link{trunkTopic.link(), locationTopic.link(), {msg("Test fax"), testFaxPath}}},
@@ -60,7 +95,7 @@ func (pageData) AdminMenu() []adminGroup {
 // AdminTabs returns the pages of the current entry of the administration menu. It returns nil
 // outside the administration area.
 func (s pageData) AdminTabs() []link {
-	if !s.Administers() {
+	if !s.Opens(s.Here) {
 		return nil
 	}
 	for _, group := range s.AdminMenu() {

@@ -123,5 +123,5 @@ func (r *request) coverSample() error {
 	if err != nil {
 		return err
 	}
-	return r.servePage("1.png", doc, open)
+	return r.servePage("1.png", doc, open, nil)
 }

@@ -39,19 +39,20 @@ func (r *request) faxFile() error {
 		return err
 	}
 	name := r.PathValue("picture")
-	base, kind, _ := strings.Cut(name, ".")
+	_, kind, _ := strings.Cut(name, ".")
 	if kind == "pdf" || kind == "tif" {
 		return r.download(id, doc, open, kind)
 	}
-	if page, err := strconv.Atoi(base); err == nil && kind == "png" && page >= 1 && page <= doc.Pages { // not a thumbnail
-		if err := r.recordView(id, name+r.URL.RawQuery); err != nil {
-			return err
+	return r.servePage(name, doc, open, func() error {
+		if name == "top.png" {
+			return r.visit.Listed(r.Context(), []string{id})
 		}
-	}
-	return r.servePage(name, doc, open)
+		return r.visit.Viewed(r.Context(), id)
+	})
 }
 
-func (r *request) servePage(name string, doc fax.Document, open func(context.Context) (io.ReadCloser, error)) error {
+// servePage serves the image with the given name, after record, if any, has recorded its disclosure.
+func (r *request) servePage(name string, doc fax.Document, open func(context.Context) (io.ReadCloser, error), record func() error) error {
 	base, ok := strings.CutSuffix(name, ".png")
 	number, small := strings.CutSuffix(base, "-small")
 	page, err := strconv.Atoi(number)
@@ -78,6 +79,9 @@ func (r *request) servePage(name string, doc fax.Document, open func(context.Con
 		}
 		return imaging.PNG(&out, b, res, 0)
 	})
+	if err == nil && record != nil {
+		err = record()
+	}
 	if err != nil {
 		return err
 	}

@@ -130,5 +130,5 @@ func (r *request) previewPage() error {
 	if !ok {
 		return fax.Errorf(fax.NotFound, "This preview has expired. Reload the page.")
 	}
-	return r.servePage(r.PathValue("picture"), p.doc, p.open)
+	return r.servePage(r.PathValue("picture"), p.doc, p.open, nil) // recorded when the preview was made
 }

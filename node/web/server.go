@@ -240,6 +240,8 @@ func (s *Server) Handler() http.Handler {
 		"GET /admin/call":                   (*request).callLog,
 		"GET /admin/activity.jsonl":         (*request).exportActivity,
 		"GET /admin/activity":               (*request).activity,
+		"GET /admin/disclosures":            (*request).disclosures,
+		"GET /admin/disclosures.csv":        (*request).exportDisclosures,
 		"GET /admin/reports":                (*request).reports,
 		"GET /admin/reports.csv":            (*request).exportReport,
 		"GET /admin/people":                 (*request).people,

@@ -6,8 +6,6 @@ import (
 	"net/url"
 	"slices"
 	"testing"
-	"testing/synctest"
-	"time"
 )
 
 // copyDesk lists views, downloads and prints in the order in which they are recorded.
@@ -21,6 +19,10 @@ func (d copyDesk) PrintedInBrowser(ctx context.Context, id string, pages []int) 
 	return d.Viewed(ctx, fmt.Sprint("print ", id, pages))
 }
 
+func (d copyDesk) Listed(ctx context.Context, ids []string) error {
+	return d.Viewed(ctx, fmt.Sprint("list ", ids))
+}
+
 func TestEveryReadingIsRecorded(t *testing.T) {
 	d := copyDesk{&fakeDesk{}}
 	b := signedInAt(t, fakeLogin{d})
@@ -29,25 +31,10 @@ func TestEveryReadingIsRecorded(t *testing.T) {
 		b.get(path)
 	}
 	b.post("/fax/in1/printed", url.Values{"page": {"1"}})
-	if want := []string{"in1", "download in1[1]", "download in1[1]", "print in1[1]", "in1", "in1", "print in1[1]"}; !slices.Equal(d.viewed, want) {
+	if want := []string{"list [in1]", "in1", "in1", "download in1[1]", "download in1[1]", "print in1[1]", "in1", "in1", "in1", "print in1[1]"}; !slices.Equal(d.viewed, want) {
 		t.Errorf("recorded %q, want %q", d.viewed, want)
 	}
 	if got := b.post("/sign-out", nil).Header().Get("Clear-Site-Data"); got != `"cache"` {
 		t.Errorf("signing out clears %q", got)
 	}
-}
-
-func TestPagesOfOneView(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		v := &visit{views: map[string]view{}}
-		for i, c := range []struct {
-			after      time.Duration
-			fax, image string
-			begins     bool
-		}{{0, "a", "1", true}, {0, "a", "2", false}, {0, "b", "2", true}, {0, "a", "1", true}, {time.Minute, "a", "2", false}, {maxViewTime, "a", "3", true}} {
-			if time.Sleep(c.after); v.beginsView(c.fax, c.image) != c.begins {
-				t.Errorf("request %d: want %+v", i, c)
-			}
-		}
-	})
 }

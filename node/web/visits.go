@@ -37,7 +37,6 @@ type visit struct {
 	seen         time.Time // time of the last request
 	subscribers  map[*subscriber]bool
 	done         map[onceKey]bool   // actions already performed; see once
-	views        map[string]view    // by fax ID
 	previews     map[string]preview // by ID
 	previewCount int                // number of previews created
 	last         uint64             // sequence number of the newest event pushed
@@ -107,7 +106,7 @@ func (a *visits) open(ctx context.Context, l fax.Login) (*visit, error) {
 		return nil, err
 	}
 	s := who.Session()
-	v := &visit{fullVisit: complete(who), renew: func(v *visit) { a.renew(context.Background(), v, true) }, last: s.Last, seen: time.Now(), subscribers: map[*subscriber]bool{}, done: map[onceKey]bool{}, views: map[string]view{}}
+	v := &visit{fullVisit: complete(who), renew: func(v *visit) { a.renew(context.Background(), v, true) }, last: s.Last, seen: time.Now(), subscribers: map[*subscriber]bool{}, done: map[onceKey]bool{}}
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	switch old := a.all[keyOf(l.Token)]; {

@@ -14,6 +14,7 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/policy"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
 	"github.com/faxmesh/faxmesh/node/desk/budget"
+	"github.com/faxmesh/faxmesh/node/internal/disclosure"
 	"github.com/faxmesh/faxmesh/node/internal/segments"
 )
 
@@ -69,7 +70,7 @@ type Office struct {
 	Exclusive bool
 
 	stale, refused *budget.Budget
-	noted          *recentKeys // see NoteOnce
+	disclosures    *disclosure.Recorder
 }
 
 // New returns a copy of o with unset fields given the defaults of a standalone node.
@@ -93,7 +94,7 @@ func New(o Office) *Office {
 		}
 	}
 	o.stale, o.refused = budget.New(StaleBurst, StaleEvery), budget.New(RefusedBurst, RefusedEvery)
-	o.noted = &recentKeys{}
+	o.disclosures = NewRecorder(o.Node, o.Cluster)
 	return &o
 }
 
@@ -126,7 +127,7 @@ func (o *Office) ProposeNewest(ctx context.Context, c, fallback ledger.Command) 
 	return o.Propose(ctx, c)
 }
 
-// Note adds a login, refusal or view to the activity record without waiting for a quorum.
+// Note adds an entry such as a login or a refusal to the activity record without waiting for a quorum.
 // An entry with a DetailCode needs no Detail. Beside an older node, only the text is stored.
 func (o *Office) Note(a fax.Activity) {
 	if a.DetailCode != nil {

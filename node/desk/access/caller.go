@@ -56,6 +56,18 @@ func (p Person) WhoFor(scope fax.Scopes, rights fax.Rights) (fax.Account, error)
 	return a, nil
 }
 
+// Auditor returns the caller's account if it may read the activity record.
+func (p Person) Auditor() (fax.Account, error) {
+	a, err := p.WhoFor(fax.ScopeAdmin, 0)
+	if err == nil && a.Rights&(fax.MayAdminister|fax.MayAudit) == 0 {
+		err = fax.Errorf(fax.NotAllowed, "the account %s may not do this; it needs the right %s or %s", a.Name, fax.MayAdminister, fax.MayAudit)
+	}
+	if err != nil && fax.KindOf(err) == fax.NotAllowed {
+		p.NotAllowed(a, "", err.Error())
+	}
+	return a, err
+}
+
 // Administrator brings the ledger up to date and returns the caller's account if it is an
 // administrator.
 func (p Person) Administrator(ctx context.Context) (fax.Account, error) {

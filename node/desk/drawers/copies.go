@@ -5,22 +5,21 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/faxmesh/faxmesh/clientlib/fax"
-	"github.com/faxmesh/faxmesh/node/desk/access"
+	"github.com/faxmesh/faxmesh/node/internal/disclosure"
 )
 
 // Downloaded adds to the activity record that the caller has saved pages of a fax as a file. Pages
 // are counted from 1, and an empty list means all.
 func (d Drawers) Downloaded(ctx context.Context, id string, pages []int) error {
-	return d.recordCopy(ctx, "download", id, pages)
+	return d.recordCopy(ctx, disclosure.Downloaded, id, pages)
 }
 
 // PrintedInBrowser is like Downloaded, for pages that the caller has sent to a print dialog.
 func (d Drawers) PrintedInBrowser(ctx context.Context, id string, pages []int) error {
-	return d.recordCopy(ctx, "browser-print", id, pages)
+	return d.recordCopy(ctx, disclosure.Printed, id, pages)
 }
 
-func (d Drawers) recordCopy(ctx context.Context, what, id string, pages []int) error {
+func (d Drawers) recordCopy(ctx context.Context, how func(pages string) disclosure.Way, id string, pages []int) error {
 	a, f, err := d.viewable(ctx, id)
 	if err != nil {
 		return err
@@ -29,8 +28,7 @@ func (d Drawers) recordCopy(ctx context.Context, what, id string, pages []int) e
 	if len(pages) > 0 && len(pages) < f.Pages.Pages {
 		detail = "pages " + pageRanges(pages)
 	}
-	d.Note(fax.Activity{At: access.Now(), Who: a.By(), Node: d.Node, What: what, Object: f.ID, Detail: detail})
-	return nil
+	return d.Disclose(a, how(detail), f.ID)
 }
 
 // pageRanges formats ascending page numbers as "1-3,7".

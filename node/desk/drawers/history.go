@@ -8,6 +8,7 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/node/desk/access"
 	"github.com/faxmesh/faxmesh/node/desk/sight"
+	"github.com/faxmesh/faxmesh/node/internal/disclosure"
 )
 
 // maxHistory is the number of entries that History returns at most.
@@ -17,13 +18,13 @@ const maxHistory = 1000
 // comments that only administrators may read.
 var (
 	firstActions    = []string{"receive", "submit", "split-from", activity.Expiry}
-	detailedActions = []string{"assign", "withdraw", "split", "split-from", "view", "mark", "hand-draft", "recall-draft", "download", "browser-print"}
-	plainActions    = []string{"receipt", "recording-download", "sign", "preview-signature", "comment", "rotate", "set-title", "set-labels", "done", "reopen", "trash", "restore", "delete", "print",
-		"resend", "change", "hold", "resume", "cancel", "sent", "failed", activity.Gap}
+	detailedActions = []string{"assign", "withdraw", "split", "split-from", "view", "mark", "hand-draft", "recall-draft", "download", "browser-print", "hand-out"}
+	plainActions    = []string{"sign", "preview-signature", "comment", "rotate", "set-title", "set-labels", "done", "reopen", "trash", "restore", "delete", "print",
+		"resend", "change", "hold", "resume", "cancel", "sent", "failed", "mail-failed", "print-failed", "printer-failed", "folder-failed", activity.Gap}
 )
 
 // History returns who saw and handled a fax, newest first. Anyone who may see the fax may read it.
-// The entries have only a time, an actor, an action and, for assignments, splits and copies, a detail.
+// The entries have only a time, an actor, an action and, for assignments, splits, copies and deliveries, a detail.
 // If the oldest entries have expired, the last one is an activity.Expiry.
 func (d Drawers) History(ctx context.Context, id string) (history []fax.Activity, err error) {
 	a, err := d.WhoFor(fax.ScopeView, 0)
@@ -38,8 +39,14 @@ func (d Drawers) History(ctx context.Context, id string) (history []fax.Activity
 		if err != nil {
 			return nil, err
 		}
+		if e.Object != f.ID && activity.IsForward(e) {
+			e = disclosure.AsResend(e, f.ID)
+		}
+		if e.What == activity.List && slices.ContainsFunc(history, func(later fax.Activity) bool { return later.What == e.What && later.Who == e.Who }) {
+			continue // a team's daily lists would crowd out the rest
+		}
 		first, detailed := slices.Contains(firstActions, e.What), slices.Contains(detailedActions, e.What)
-		if !first && !detailed && !slices.Contains(plainActions, e.What) {
+		if !first && !detailed && !slices.Contains(plainActions, e.What) && !disclosure.IsRecorded(e.What) {
 			continue
 		}
 		if !detailed {

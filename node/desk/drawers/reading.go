@@ -5,9 +5,9 @@ import (
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
-	"github.com/faxmesh/faxmesh/node/desk/access"
 	"github.com/faxmesh/faxmesh/node/desk/pages"
 	"github.com/faxmesh/faxmesh/node/desk/sight"
+	"github.com/faxmesh/faxmesh/node/internal/disclosure"
 )
 
 // Reading returns the words and bar codes of a fax, or nil if it has not been read. It is meant to
@@ -28,10 +28,10 @@ func (d Drawers) OpenReading(ctx context.Context, id string) (fax.ReadingState, 
 		return "", nil, err
 	}
 	state, r, err := d.readingOf(ctx, f.ID)
-	if r != nil && state == fax.ReadingPending { // clients poll until the text is complete
-		d.NoteOnce(fax.Activity{At: access.Now(), Who: a.By(), Node: d.Node, What: "view", Object: f.ID, Detail: "text"}, string(state))
-	} else if r != nil {
-		d.recordView(a, f, "text")
+	if r != nil {
+		if err := d.Disclose(a, disclosure.ViewedText, f.ID); err != nil {
+			return "", nil, err
+		}
 	}
 	return state, r, err
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/node/desk/access"
 	"github.com/faxmesh/faxmesh/node/desk/sight"
+	"github.com/faxmesh/faxmesh/node/internal/disclosure"
 )
 
 // Paper holds the data for the receipt of a fax. It is unrelated to tokens.Receipt, a login
@@ -74,7 +75,9 @@ func (d Drawers) Receipt(ctx context.Context, id, format string) (doc fax.Docume
 	if err != nil {
 		return doc, nil, fmt.Errorf("cannot write the receipt of fax %s: %w", j.ID, err)
 	}
-	d.Note(fax.Activity{At: access.Now(), Who: a.By(), Node: d.Node, What: "receipt", Object: j.ID})
+	if err := d.Disclose(a, disclosure.Receipt, j.ID); err != nil {
+		return doc, nil, err
+	}
 	sum := sha256.Sum256(paper)
 	return fax.Document{Hash: hex.EncodeToString(sum[:]), Size: int64(len(paper))}, io.NopCloser(bytes.NewReader(paper)), nil
 }

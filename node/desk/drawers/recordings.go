@@ -10,6 +10,7 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/calls"
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/node/desk/access"
+	"github.com/faxmesh/faxmesh/node/internal/disclosure"
 )
 
 // mayRecord includes the right to see every fax, because a recording holds the pages of its call.
@@ -71,7 +72,9 @@ func (d Drawers) Recording(ctx context.Context, callID string) (doc fax.Document
 		return doc, nil, err
 	}
 	for _, id := range x.Faxes {
-		d.Note(fax.Activity{At: access.Now(), Who: a.By(), Node: d.Node, What: "recording-download", Object: id, Detail: x.Call.ID})
+		if err := d.Disclose(a, disclosure.Recording(x.Call.ID), id); err != nil {
+			return doc, nil, err
+		}
 	}
 	return fax.Document{Hash: x.Hash, Size: x.Size}, io.NopCloser(r), nil
 }

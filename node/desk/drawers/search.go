@@ -15,6 +15,7 @@ import (
 	"github.com/faxmesh/faxmesh/node/desk/naming"
 	"github.com/faxmesh/faxmesh/node/desk/pages"
 	"github.com/faxmesh/faxmesh/node/desk/sight"
+	"github.com/faxmesh/faxmesh/node/internal/disclosure"
 )
 
 // Limits of the To do list.
@@ -44,9 +45,14 @@ func (d Drawers) SearchFaxes(ctx context.Context, q fax.Query) ([]fax.Item, erro
 		q.Limit = ledger.MaxList
 	}
 	items, err := d.search(ctx, a, q)
-	if q.Preview && (a.Key == "" || a.Scopes.Has(fax.ScopeView)) {
+	how, previews := disclosure.Listed, q.Preview && (a.Key == "" || a.Scopes.Has(fax.ScopeView))
+	if previews {
 		pages.AddPreviews(d.cfg.Books.Texts, items)
 	}
+	if q.Words != "" {
+		how = disclosure.Found
+	}
+	d.DiscloseItems(a, how, items, previews)
 	return items, err
 }
 

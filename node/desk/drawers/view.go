@@ -13,6 +13,7 @@ import (
 	"github.com/faxmesh/faxmesh/node/desk/access"
 	"github.com/faxmesh/faxmesh/node/desk/naming"
 	"github.com/faxmesh/faxmesh/node/desk/sight"
+	"github.com/faxmesh/faxmesh/node/internal/disclosure"
 )
 
 // Received lists the received faxes that the caller may see, newest first. Filtering by
@@ -54,6 +55,7 @@ func (d Drawers) FindReceived(ctx context.Context, f fax.InboxFilter, s fax.Sear
 		}
 		faxes, err := d.Ledger.FindReceived(ctx, c, p, q)
 		d.cfg.Pages.AddSnippets(ctx, q, fax.Items(faxes, nil))
+		d.DiscloseItems(a, disclosure.Found, fax.Items(faxes, nil), false)
 		return faxes, err
 	case c.All:
 		return d.Ledger.ReceivedAll(p)
@@ -83,7 +85,10 @@ func (d Drawers) OpenFax(ctx context.Context, id string) (fax.Document, io.ReadC
 	if err != nil {
 		return fax.Document{}, nil, err
 	}
-	d.recordView(a, f, "downloaded")
+	if err := d.Disclose(a, disclosure.Fetched, f.ID); err != nil {
+		r.Close()
+		return fax.Document{}, nil, err
+	}
 	d.markSeen(a, f)
 	return doc, r, nil
 }
@@ -137,14 +142,9 @@ func (d Drawers) openPages(ctx context.Context, f sight.Fax) (doc fax.Document, 
 	return doc, nil, fmt.Errorf("cannot open the pages of fax %s: %w", f.ID, err)
 }
 
-func (d Drawers) recordView(a fax.Account, f sight.Fax, detail string) {
-	d.Log.Info("viewed", "account", a.Name, "fax", f.ID)
-	d.Note(fax.Activity{At: access.Now(), Who: a.By(), Node: d.Node, What: "view", Object: f.ID, Detail: detail})
-}
-
 // Peek returns a fax's document, its unabbreviated id and a function that opens its pages.
 // Unlike OpenFax, it adds nothing to the activity record: a caller that displays the pages
-// must call Viewed. Use doc.Hash only as a cache key, not as a checksum.
+// must first call Viewed, Listed or Downloaded. Use doc.Hash only as a cache key, not as a checksum.
 func (d Drawers) Peek(ctx context.Context, id string) (doc fax.Document, fullID string, open func(context.Context) (io.ReadCloser, error), err error) {
 	_, f, err := d.viewable(ctx, id)
 	if err != nil {
@@ -165,8 +165,18 @@ func (d Drawers) Peek(ctx context.Context, id string) (doc fax.Document, fullID 
 // not mark the fax as seen; Mark does.
 func (d Drawers) Viewed(ctx context.Context, id string) error {
 	a, f, err := d.viewable(ctx, id)
+	if err != nil {
+		return err
+	}
+	return d.Disclose(a, disclosure.Viewed, f.ID)
+}
+
+// Listed is like Viewed, for the thumbnails of a list, and takes unabbreviated IDs. Call it for each
+// thumbnail. An earlier call for the whole list, or a search with fax.Query.Preview, makes them one entry.
+func (d Drawers) Listed(_ context.Context, ids []string) error {
+	a, err := d.WhoFor(fax.ScopeView, 0)
 	if err == nil {
-		d.recordView(a, f, "")
+		_, err = d.DiscloseListing(a, disclosure.Listed, ids)
 	}
 	return err
 }

@@ -1,5 +1,4 @@
-// Package reports computes traffic statistics: how many faxes and pages were sent, failed
-// and received.
+// Package reports computes traffic statistics, and reports who saw which faxes.
 package reports
 
 import (
@@ -18,7 +17,7 @@ var Most = struct {
 	AtOnce      int // faxes per ledger read
 }{20_000, 2_000, 500}
 
-// Reports provides the report operation for one caller.
+// Reports provides the report operations for one caller.
 type Reports struct{ access.Person }
 
 // Report returns fax usage statistics. One call reads a limited number of faxes (see Most);
@@ -28,7 +27,7 @@ func (r Reports) Report(ctx context.Context, f fax.ReportFilter) (fax.Report, er
 	if err != nil {
 		return fax.Report{}, err
 	}
-	if a.Rights&(fax.MaySeeAll|fax.MayAdminister) == 0 {
+	if a.Rights&(fax.MaySeeAll|fax.MayAdminister|fax.MayAudit) == 0 {
 		return fax.Report{}, fax.Errorf(fax.NotAllowed, "the account %s may not do this; it needs the right %s or %s", a.Name, fax.MaySeeAll, fax.MayAdminister)
 	}
 	if err := f.Check(); err != nil {

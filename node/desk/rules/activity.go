@@ -14,7 +14,7 @@ import (
 // Activity searches the activity record; see segments.Reader.Find. It removes the fax comments
 // that old entries quote, because only users who see the fax may read those.
 func (r Rules) Activity(ctx context.Context, f fax.ActivityFilter) (entries []fax.Activity, nextCursor uint64, err error) {
-	caller, err := r.Who(fax.MayAdminister)
+	caller, err := r.Auditor()
 	if err != nil {
 		return nil, 0, err
 	}
@@ -97,7 +97,7 @@ func (r Rules) ActivityHead(ctx context.Context, afterSeq uint64) (fax.ActivityH
 // ActivityHeadBetween is like ActivityHead, but the export ends before the entry beforeSeq unless
 // that is 0.
 func (r Rules) ActivityHeadBetween(ctx context.Context, afterSeq, beforeSeq uint64) (fax.ActivityHead, error) {
-	a, err := r.Who(fax.MayAdminister)
+	a, err := r.Auditor()
 	if err != nil {
 		return fax.ActivityHead{}, err
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/faxmesh/faxmesh/node/desk/access"
 	"github.com/faxmesh/faxmesh/node/desk/naming"
 	"github.com/faxmesh/faxmesh/node/desk/sight"
+	"github.com/faxmesh/faxmesh/node/internal/disclosure"
 )
 
 func drawerStates(drawer fax.Drawer) ([]fax.State, error) {
@@ -72,6 +73,7 @@ func (s Sending) FindJobs(ctx context.Context, f fax.JobFilter, terms string) ([
 	if err == nil {
 		s.Waits(jobs)
 	}
+	s.DiscloseItems(a, disclosure.Found, fax.Items(nil, jobs), false)
 	return jobs, err
 }
 

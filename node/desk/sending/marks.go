@@ -13,6 +13,7 @@ import (
 	"github.com/faxmesh/faxmesh/node/desk/sight"
 	"github.com/faxmesh/faxmesh/node/desk/uploads"
 	"github.com/faxmesh/faxmesh/node/ids"
+	"github.com/faxmesh/faxmesh/node/internal/disclosure"
 	"github.com/faxmesh/faxmesh/node/internal/forwarded"
 )
 
@@ -136,14 +137,17 @@ func (s Sending) storePages(ctx context.Context, r *request, j *fax.Job, store f
 // original and the use of a signature to the activity record.
 func (s Sending) previewMarks(ctx context.Context, a fax.Account, o fax.Order, docs []*uploads.Document) (pages.Marked, error) {
 	marked, original, err := s.drawMarks(ctx, a, o, docs)
-	note := func(what, object string) { // every move of a mark makes a preview
-		s.NoteOnce(fax.Activity{At: access.Now(), Who: a.By(), Node: s.Node, What: what, Object: object}, marked.Canvas.Basis)
+	if err != nil {
+		return marked, err
 	}
-	if err == nil && original != "" {
-		note("view", original)
+	if original != "" {
+		err = s.Disclose(a, disclosure.Viewed, original)
 	}
 	if err == nil && o.Signed() {
-		note("preview-signature", original)
+		err = s.Disclose(a, disclosure.SignaturePreviewed(marked.Canvas.Basis), original)
+	}
+	if err != nil {
+		marked.Close()
 	}
 	return marked, err
 }

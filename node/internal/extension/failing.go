@@ -7,6 +7,7 @@ import (
 
 	"github.com/faxmesh/faxmesh/clientlib/calls"
 	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/node/internal/disclosure"
 	"github.com/faxmesh/faxmesh/node/internal/sitestate"
 	"github.com/faxmesh/faxmesh/node/internal/trunkstate"
 )
@@ -67,6 +68,9 @@ func (Unsupported) SetTitle(ctx, string, string) error        { return errMissin
 func (Unsupported) SetLabels(ctx, string, []string) error     { return errMissing }
 func (Unsupported) Downloaded(ctx, string, []int) error       { return errMissing }
 func (Unsupported) PrintedInBrowser(ctx, string, []int) error { return errMissing }
+func (Unsupported) Disclosures(ctx, disclosure.Query) (disclosure.Report, error) {
+	return *new(disclosure.Report), errMissing
+}
 func (Unsupported) RetentionHold(ctx, string) (*fax.RetentionHold, error) {
 	return *new(*fax.RetentionHold), errMissing
 }

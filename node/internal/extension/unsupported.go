@@ -70,6 +70,7 @@ func (Unsupported) LongCall(ctx, fax.Order, fax.Document) (*fax.LongCall, error)
 	return nil, nil
 }
 func (Unsupported) History(ctx, string) ([]fax.Activity, error)               { return nil, nil }
+func (Unsupported) Listed(ctx, []string) error                                { return nil }
 func (Unsupported) RoutingRules(ctx) ([]fax.RoutingRule, error)               { return nil, nil }
 func (Unsupported) Drafts(ctx) ([]fax.Draft, error)                           { return nil, nil }
 func (Unsupported) HandedDrafts(ctx) ([]fax.Draft, error)                     { return nil, nil }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/faxmesh/faxmesh/clientlib/calls"
 	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/node/internal/disclosure"
 	"github.com/faxmesh/faxmesh/node/internal/sitestate"
 	"github.com/faxmesh/faxmesh/node/internal/trunkstate"
 )
@@ -77,8 +78,10 @@ type Visit interface {
 	AwaitingReading(ctx context.Context) (int, error)
 	SetTitle(ctx context.Context, id, title string) error
 	SetLabels(ctx context.Context, id string, labels []string) error
+	Listed(ctx context.Context, ids []string) error
 	Downloaded(ctx context.Context, id string, pages []int) error
 	PrintedInBrowser(ctx context.Context, id string, pages []int) error
+	Disclosures(ctx context.Context, q disclosure.Query) (disclosure.Report, error)
 	RetentionHold(ctx context.Context, id string) (*fax.RetentionHold, error)
 	Conflicts(ctx context.Context) ([]fax.MergeConflict, error)
 	DismissConflict(ctx context.Context, id string) error

@@ -6,6 +6,7 @@ import (
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/node/delivery"
+	"github.com/faxmesh/faxmesh/node/internal/disclosure"
 )
 
 // Kind returns the delivery method that sends mail through r. compose returns the mail for a
@@ -26,7 +27,11 @@ func (r *Relay) Kind(compose func(delivery.Attempt) (Message, error)) delivery.K
 				return "", err
 			}
 			m.To = a.Target().Address
-			return r.Send(ctx, a.UniqueID(), m)
+			response, err := r.Send(ctx, a.UniqueID(), m)
+			if kind := a.Event.Event.Kind; err == nil && len(m.PDF) == 0 && (kind == fax.EventReceived || kind == fax.EventAssigned) {
+				response = disclosure.WithoutPages + ": " + response
+			}
+			return response, err
 		},
 	}
 }

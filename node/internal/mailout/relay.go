@@ -13,6 +13,7 @@ import (
 	"github.com/emersion/go-smtp"
 
 	"github.com/faxmesh/faxmesh/node/delivery"
+	"github.com/faxmesh/faxmesh/node/internal/disclosure"
 	"github.com/faxmesh/faxmesh/node/internal/mailconn"
 )
 
@@ -45,7 +46,7 @@ func (r *Relay) Send(ctx context.Context, id string, m Message) (reply string, e
 	if reply, err = r.send(ctx, id, r.From, m.withoutPages()); err != nil {
 		return "", err
 	}
-	return "sent without the pages, which are too large for the mail server: " + reply, nil
+	return disclosure.WithoutPages + ", which are too large for the mail server: " + reply, nil
 }
 
 func (r *Relay) send(ctx context.Context, id, sender string, m Message) (reply string, err error) {

@@ -49,21 +49,35 @@ func (r *Reader) load(ctx context.Context, s ledger.Segment) ([]fax.Activity, er
 	if l := r.recent.Load(); l != nil && l.hash == s.Document.Hash {
 		return l.entries, nil
 	}
+	data, err := r.fetch(ctx, s)
+	if err != nil {
+		return nil, err
+	}
+	entries, err := decode(bytes.NewReader(data), s)
+	if err != nil {
+		from, until := dates(s)
+		return nil, fmt.Errorf("%w (%v)", fax.Errorf(fax.Unavailable, "the archived entries %d to %d of the activity record (%s to %s) are damaged on this node; retry later, or at another node", s.First, s.Last, from, until), err)
+	}
+	r.recent.Store(&loaded{s.Document.Hash, entries})
+	return entries, nil
+}
+
+// fetch returns the document of s.
+func (r *Reader) fetch(ctx context.Context, s ledger.Segment) ([]byte, error) {
 	ctx, cancel := context.WithTimeout(ctx, fetchTimeout)
 	defer cancel()
-	from, until := s.Earliest.Time().UTC().Format(time.DateOnly), s.Latest.Time().UTC().Format(time.DateOnly)
+	from, until := dates(s)
 	data, err := r.read(ctx, s.Document.Hash)
 	if err != nil && r.isLost(s, err) {
 		return nil, fmt.Errorf("%w (%w)", fax.Errorf(fax.Unavailable, "entries %d to %d of the activity record (%s to %s) are lost; restore them with faxmeshd missing, or stop before entry %d and continue after entry %d", s.First, s.Last, from, until, s.First, s.Last), errLost)
 	} else if err != nil {
 		return nil, fmt.Errorf("%w (%v)", fax.Errorf(fax.Unavailable, "entries %d to %d of the activity record (%s to %s) are archived, and no reachable node has an intact copy; retry when all nodes are connected, or continue after entry %d", s.First, s.Last, from, until, s.Last), err)
 	}
-	entries, err := decode(bytes.NewReader(data), s)
-	if err != nil {
-		return nil, fmt.Errorf("%w (%v)", fax.Errorf(fax.Unavailable, "the archived entries %d to %d of the activity record (%s to %s) are damaged on this node; retry later, or at another node", s.First, s.Last, from, until), err)
-	}
-	r.recent.Store(&loaded{s.Document.Hash, entries})
-	return entries, nil
+	return data, nil
+}
+
+func dates(s ledger.Segment) (from, until string) {
+	return s.Earliest.Time().UTC().Format(time.DateOnly), s.Latest.Time().UTC().Format(time.DateOnly)
 }
 
 // isLost reports whether s, which could not be read because of err, is on no node at all.
@@ -244,13 +258,13 @@ func (s *search) segment(ctx context.Context, seq uint64) error {
 	return nil
 }
 
-// About yields the entries whose object is the stored fax id, newest first. It reads only the
+// About yields the entries that concern the stored fax id, newest first. It reads only the
 // segments that have such entries. If some have expired, it ends with an activity.Expiry.
 func (r *Reader) About(ctx context.Context, id string) iter.Seq2[fax.Activity, error] {
 	return func(yield func(fax.Activity, error) bool) {
 		below := uint64(math.MaxUint64) // an entry may move into a segment after it was yielded
 		emit := func(a fax.Activity) bool {
-			if a.Object != id || a.Seq >= below {
+			if !activity.Concerns(a, id) || a.Seq >= below {
 				return true
 			}
 			below = a.Seq
@@ -276,7 +290,7 @@ func (r *Reader) about(ctx context.Context, id string, emit func(fax.Activity) b
 		}
 		f.Before = next
 	}
-	lasts, err := r.Ledger.SegmentsAbout(id)
+	lasts, err := r.segmentsAbout(id)
 	if err != nil {
 		return err
 	}
@@ -305,4 +319,24 @@ func (r *Reader) about(ctx context.Context, id string, emit func(fax.Activity) b
 		}
 	}
 	return nil
+}
+
+// segmentsAbout is like ledger.SegmentsAbout, but adds the later segments that only list the fax.
+func (r *Reader) segmentsAbout(id string) ([]uint64, error) {
+	lasts, err := r.Ledger.SegmentsAbout(id)
+	if err != nil || len(lasts) == 0 {
+		return nil, err
+	}
+	p, err := r.Ledger.ActivityParts()
+	for s := (ledger.Segment{Last: max(lasts[0], p.Checkpoint.Last)}); s.Last < p.Archived && err == nil; {
+		var f filter
+		if s, err = r.segmentAt(s.Last + 1); err == nil {
+			f, err = r.Ledger.SegmentFilter(s)
+		}
+		if len(f) > 0 && f.mayHave(id) {
+			lasts = append(lasts, s.Last)
+		}
+	}
+	slices.Sort(lasts)
+	return slices.Compact(lasts), err
 }

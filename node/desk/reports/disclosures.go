@@ -1,0 +1,65 @@
+package reports
+
+import (
+	"context"
+	"strings"
+
+	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/node/desk/access"
+	"github.com/faxmesh/faxmesh/node/desk/naming"
+	"github.com/faxmesh/faxmesh/node/internal/disclosure"
+)
+
+// Disclosures reports who saw the selected faxes or their copies, or what a person saw. The report
+// is itself recorded. A query that selects nothing only checks the caller's rights.
+func (r Reports) Disclosures(ctx context.Context, q disclosure.Query) (report disclosure.Report, err error) {
+	a, err := r.Auditor()
+	if err != nil || !q.ByFax() && q.Account == "" {
+		return report, err
+	}
+	if _, err := r.Freshen(ctx, "report"); err != nil {
+		return report, err
+	}
+	q.Account = naming.Composed(q.Account)
+	mail, _ := r.Ledger.MailAccount(q.Account) // a deleted account has entries, but no address
+	trace := disclosure.NewTrace(q, mail.Address)
+	if err := r.Record.Scan(ctx, trace); err != nil {
+		return report, err
+	}
+	if report, err = trace.Report(); err != nil {
+		return report, err
+	}
+	if _, _, err := r.Ledger.Account(q.Account); err != nil && q.Account != "" && len(report.Rows) == 0 {
+		report.Unknown = append(report.Unknown, q.Account)
+	}
+	r.Note(fax.Activity{At: access.Now(), Who: a.By(), Node: r.Node, What: "report-disclosures", Object: q.Account, Detail: strings.TrimSpace(q.Number + " " + strings.Join(q.Faxes[:min(len(q.Faxes), maxNoted)], " "))})
+	return r.annotate(report, q.From)
+}
+
+// maxNoted is the number of faxes that the entry about a report names.
+const maxNoted = 50
+
+// annotate adds what the record does not tell to a report whose period starts at from.
+func (r Reports) annotate(report disclosure.Report, from fax.Millis) (disclosure.Report, error) {
+	for i, row := range report.Rows {
+		exists, err := r.Ledger.HasFax(row.Object)
+		if err != nil {
+			return report, err
+		}
+		report.Rows[i].Deleted = !exists
+	}
+	parts, err := r.Ledger.ActivityParts()
+	if err != nil {
+		return report, err
+	}
+	if parts.Checkpoint.Latest >= from {
+		report.Expired = parts.Checkpoint.Latest
+	}
+	nodes, err := r.Cluster.Status()
+	for _, n := range nodes {
+		if !n.Alive || n.Node.Name == r.Node && r.Alone() {
+			report.Away = append(report.Away, n.Node.Name)
+		}
+	}
+	return report, err
+}

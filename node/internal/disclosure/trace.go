@@ -1,0 +1,176 @@
+package disclosure
+
+import (
+	"bytes"
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/faxmesh/faxmesh/clientlib/activity"
+	"github.com/faxmesh/faxmesh/clientlib/fax"
+)
+
+// MaxRows limits the memory of a report.
+const MaxRows = 200_000
+
+// A Query selects disclosures by fax, by person, or both.
+type Query struct {
+	Faxes       []string // unabbreviated IDs; their copies are included
+	Number      string   // adds the faxes that came from this number or went to it
+	Account     string
+	From, Until fax.Millis // the period of the disclosures; Until is exclusive, and 0 for no end
+}
+
+// ByFax reports whether q selects particular faxes.
+func (q Query) ByFax() bool { return len(q.Faxes) > 0 || q.Number != "" }
+
+// A Row is the disclosure of one fax, which is the entry's Object.
+type Row struct {
+	fax.Activity
+	CopyOf  string // the selected fax that Object descends from, if it is a copy
+	Deleted bool
+}
+
+// A Report lists disclosures, and what it may lack.
+type Report struct {
+	Rows    []Row      // oldest first
+	Unknown []string   // faxes or an account of the query that are not on record
+	Lost    bool       // archived entries that may matter are on no node
+	Expired fax.Millis // if not 0, entries up to this time have been deleted
+	Away    []string   // unreachable nodes, whose recent entries are missing
+}
+
+// A Trace builds a report from the entries of the record, which it must get oldest first. It follows
+// copies by the entries that made them, and so needs none of the faxes to exist.
+type Trace struct {
+	Query
+	address string            // the mail address of Account
+	origins map[string]string // the traced faxes by activity.OrderID, with their Row.CopyOf
+	seen    map[string]bool   // those of origins that have an entry
+	latest  string            // the traced fax that was routed last; its forwards follow at once
+	report  Report
+}
+
+// NewTrace starts the report for q. address is the mail address of q.Account, or "".
+func NewTrace(q Query, address string) *Trace {
+	t := &Trace{Query: q, address: address, origins: map[string]string{}, seen: map[string]bool{}}
+	for _, id := range q.Faxes {
+		t.origins[activity.OrderID(id)] = ""
+	}
+	return t
+}
+
+// WantsSegment implements segments.Collector. Copies may have been made before the period.
+func (t *Trace) WantsSegment(earliest, latest fax.Millis, mayConcern func(string) bool) bool {
+	if !t.ByFax() {
+		return latest >= t.From && (t.Until == 0 || earliest < t.Until)
+	}
+	for id := range t.origins {
+		if mayConcern(id) {
+			return true
+		}
+	}
+	return t.Number != ""
+}
+
+// Wants implements segments.Collector.
+func (t *Trace) Wants(p activity.Preview) bool {
+	switch {
+	case !t.ByFax():
+		return t.isPerson(string(p.Who)) || string(p.What) == handOut || bytes.HasPrefix(p.What, []byte(fax.KindMail))
+	case activity.IsListing(string(p.What)):
+		for id := range bytes.SplitSeq(p.Detail, []byte(" ")) {
+			if t.traces(string(id)) {
+				return true
+			}
+		}
+	}
+	return t.traces(string(p.Object)) || p.IsForward() || t.Number != "" && startsFax(string(p.What))
+}
+
+func (t *Trace) traces(id string) bool {
+	_, ok := t.origins[activity.OrderID(id)]
+	return ok
+}
+
+// isPerson reports whether who is the selected account or one of its API tokens.
+func (t *Trace) isPerson(who string) bool {
+	account, _, _ := strings.Cut(who, "/")
+	return fax.Fold(account) == fax.Fold(t.Account)
+}
+
+// Add implements segments.Collector.
+func (t *Trace) Add(a fax.Activity) {
+	t.report.Lost = t.report.Lost || a.What == activity.Gap
+	if activity.Forwards(a, t.latest) {
+		t.Add(AsResend(a, t.latest))
+	}
+	if t.Number != "" && !t.traces(a.Object) && exchangedWith(a, t.Number) {
+		t.origins[activity.OrderID(a.Object)] = ""
+	}
+	for _, id := range activity.Subjects(a) {
+		if t.traces(id) {
+			t.follow(a, id)
+		} else if t.ByFax() {
+			continue
+		}
+		if t.Account != "" && !t.isPerson(a.Who) && (t.address == "" || !strings.EqualFold(targetOf(a), t.address)) || !discloses(a) {
+			continue
+		}
+		if a.At >= t.From && (t.Until == 0 || a.At < t.Until) && len(t.report.Rows) <= MaxRows {
+			row := Row{Activity: a, CopyOf: t.origins[activity.OrderID(id)]}
+			if row.Object = id; activity.IsListing(a.What) {
+				row.Detail = ""
+			}
+			t.report.Rows = append(t.report.Rows, row)
+		}
+	}
+}
+
+// AsResend converts the entry with which a rule has forwarded the fax id into an entry about that fax.
+func AsResend(a fax.Activity, id string) fax.Activity {
+	to, _, _ := strings.Cut(a.Detail, ", ")
+	a.What, a.Object, a.Detail = "resend", id, "as "+a.Object+" "+to
+	return a
+}
+
+// follow notes an entry about the traced fax id, and traces the copy that it has made, if any.
+func (t *Trace) follow(a fax.Activity, id string) {
+	order := activity.OrderID(id)
+	if t.seen[order] = true; a.What == "receive" || a.What == "route" || a.What == "restore" {
+		t.latest = id
+	}
+	if made := copyIn(a); made != "" {
+		t.origins[activity.OrderID(made)] = cmp.Or(t.origins[order], id)
+	}
+}
+
+// withoutNeedlessOutcomes keeps the outcome of a delivery only if it contradicts a hand-out, or stands
+// in for one: nodes up to release 0.5 record only outcomes.
+func withoutNeedlessOutcomes(rows []Row) []Row {
+	handedOut := map[[2]string]bool{}
+	for _, x := range rows {
+		if x.What == handOut {
+			handedOut[[2]string{x.Object, targetOf(x.Activity)}] = true
+		}
+	}
+	return slices.DeleteFunc(rows, func(x Row) bool {
+		target := targetOf(x.Activity)
+		if x.What == handOut || target == "" {
+			return false
+		}
+		return handedOut[[2]string{x.Object, target}] != withheldPages(x.Activity)
+	})
+}
+
+// Report returns the result. It leaves Row.Deleted, Expired and Away to the caller.
+func (t *Trace) Report() (Report, error) {
+	r := t.report
+	if len(r.Rows) > MaxRows {
+		return Report{}, fax.Errorf(fax.TooLarge, "the report is too long; choose a shorter period")
+	}
+	r.Rows = withoutNeedlessOutcomes(r.Rows)
+	r.Unknown = slices.DeleteFunc(slices.Clone(t.Faxes), func(id string) bool { return t.seen[activity.OrderID(id)] })
+	slices.SortStableFunc(r.Rows, func(a, b Row) int { return cmp.Compare(a.At, b.At) }) // a cut-off site's entries come late
+	return r, nil
+}

@@ -42,6 +42,7 @@ func (s Schema) create(path string) error {
 // openFile opens a bbolt file and creates missing buckets.
 func (s Schema) openFile(path string) (db *bbolt.DB, err error) {
 	options := bbolt.Options{Timeout: lockWait, FreelistType: bbolt.FreelistMapType, InitialMmapSize: initialMapSize}
+	options.NoFreelistSync = true // or else bbolt.Open may commit a transaction that is not counted
 	if runtime.GOOS == "windows" {
 		options.InitialMmapSize = 0 // on Windows the file would grow to the size of the map
 	}
@@ -52,6 +53,7 @@ func (s Schema) openFile(path string) (db *bbolt.DB, err error) {
 		if db, err = openBolt(path, options); err != nil {
 			return explainOpen(err)
 		}
+		db.NoFreelistSync = false
 		return File{db}.Update(s.Prepare)
 	})
 	if err != nil && db != nil {
@@ -79,7 +81,9 @@ type File struct{ Bolt *bbolt.DB }
 func (f File) View(read func(Tx) error) error { return intact(f.Bolt.View, read) }
 
 // Update runs change in a write transaction. An error rolls back.
-func (f File) Update(change func(Tx) error) error { return intact(f.Bolt.Update, change) }
+func (f File) Update(change func(Tx) error) error {
+	return intact(func(fn func(*bbolt.Tx) error) error { return counted(f.Bolt, fn) }, change)
+}
 
 // intact runs fn in a transaction, and turns corruption panics into errors.
 func intact(transact func(func(*bbolt.Tx) error) error, fn func(Tx) error) error {
@@ -106,7 +110,7 @@ func (d *DB) setFreelistSync() {
 func writeFreelist(db *bbolt.DB) {
 	if db.NoFreelistSync {
 		db.NoFreelistSync = false
-		_ = durable.Intact(func() error { return db.Update(func(*bbolt.Tx) error { return nil }) })
+		_ = File{db}.Update(func(Tx) error { return nil })
 	}
 }
 

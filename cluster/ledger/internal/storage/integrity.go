@@ -2,11 +2,13 @@ package storage
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/binary"
 	"errors"
 	"fmt"
 	"hash/crc32"
+	"math"
 	"reflect"
 	"sync"
 	"time"
@@ -100,11 +102,16 @@ func lastRecord(c *bbolt.Cursor) (k, v []byte) {
 
 // store writes a committed value with its checksum. A nil value deletes the key.
 func store(tx *bbolt.Tx, in string, key, value []byte) error {
+	b := tx.Bucket([]byte(in))
+	others := b.Sequence() // see counted
+	if b.Get(key) != nil {
+		others--
+	}
 	if value == nil {
-		return tx.Bucket([]byte(in)).Delete(key)
+		return cmp.Or(b.Delete(key), b.SetSequence(others))
 	}
 	with := append(make([]byte, 0, len(value)+sumSize), value...)
-	return tx.Bucket([]byte(in)).Put(key, binary.BigEndian.AppendUint32(with, checksum(in, key, value)))
+	return cmp.Or(b.Put(key, binary.BigEndian.AppendUint32(with, checksum(in, key, value))), b.SetSequence(others+1))
 }
 
 // checkedCursor iterates over a bucket's committed records and verifies their checksums.
@@ -174,6 +181,7 @@ func (d *DB) noteDamage(err error) {
 const (
 	scrubRound = 24 * time.Hour
 	scrubStep  = 256 << 10   // bytes read per transaction
+	scrubCount = 100_000     // records in the largest bucket that is counted, which takes one transaction
 	scrubRest  = time.Second // maximum pause between steps
 	scrubBreak = time.Minute // pause between rounds, which are short for a small ledger
 )
@@ -182,7 +190,7 @@ const (
 // corruption. The aim is to find corruption while other nodes still have intact copies.
 func (d *DB) Scrub(ctx context.Context) error {
 	for {
-		if err := d.scrubOnce(ctx, scrubPause); err != nil {
+		if err := cmp.Or(d.verifyCounts(scrubCount), d.scrubOnce(ctx, scrubPause)); err != nil {
 			return err
 		}
 		if err := pause.For(ctx, scrubBreak); err != nil {
@@ -193,7 +201,7 @@ func (d *DB) Scrub(ctx context.Context) error {
 
 // Verify checks every record once.
 func (d *DB) Verify() error {
-	return d.scrubOnce(context.Background(), func(int64) time.Duration { return 0 })
+	return cmp.Or(d.scrubOnce(context.Background(), func(int64) time.Duration { return 0 }), d.verifyCounts(math.MaxUint32))
 }
 
 // scrubOnce verifies the checksums of all records in steps, and sleeps for pauseFor(file size)
@@ -260,5 +268,5 @@ func (d *DB) verifyAll(ctx context.Context, tx *bbolt.Tx) error {
 			after, more = verifyRange(tx, in, after, scrubStep, false)
 		}
 	}
-	return nil
+	return d.schema.verifyCounts(tx, math.MaxUint32)
 }

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math"
 	"os"
 
 	"go.etcd.io/bbolt"
@@ -85,6 +86,9 @@ func (d *DB) shrink(ctx context.Context, between func()) error {
 			}
 		}
 	}
+	if err := d.verifyCounts(math.MaxUint32); err != nil { // the new file would conceal a loss
+		return err
+	}
 	return d.replaceFile(source, dst)
 }
 
@@ -118,7 +122,7 @@ func (d *DB) copyRange(dst *bbolt.DB, in string, from []byte) (next []byte, err 
 	if err != nil || len(records) == 0 {
 		return nil, err
 	}
-	return next, dst.Update(func(tx *bbolt.Tx) error {
+	return next, counted(dst, func(tx *bbolt.Tx) error {
 		tx.Bucket([]byte(in)).FillPercent = 0.9 // keys arrive in order
 		for _, r := range records {
 			if err := store(tx, in, r.key, r.value); err != nil {
@@ -138,7 +142,7 @@ func (d *DB) replaceFile(source, dst *bbolt.DB) error {
 		if from.base.DB() != source {
 			return errors.New("a snapshot has replaced the file meanwhile")
 		}
-		return dst.Update(func(to *bbolt.Tx) error {
+		return counted(dst, func(to *bbolt.Tx) error {
 			for in, keys := range d.written {
 				for key := range keys {
 					if err := store(to, in, []byte(key), from.Get(in, []byte(key))); err != nil {

@@ -222,7 +222,7 @@ func (d *DB) closeFile() error {
 // update runs a write transaction on the file.
 func (d *DB) update(change func(*bbolt.Tx) error) error {
 	return d.guard(func() error {
-		return d.bolt.Update(func(tx *bbolt.Tx) error {
+		return counted(d.bolt, func(tx *bbolt.Tx) error {
 			d.setFreelistSync()
 			return change(tx)
 		})

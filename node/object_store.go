@@ -25,6 +25,7 @@ func (n *Node) openObjectStore() {
 	rpc.HandleOwn(n.cluster, MethodAdoptStore, func(ctx context.Context, _ rpc.None) (rpc.None, error) {
 		return rpc.None{}, storeError(n.objectStore().Adopt(ctx))
 	})
+	n.openStoreComparison()
 	rpc.HandleOwn(n.cluster, MethodVerifyStore, func(ctx context.Context, cursor string) (string, error) {
 		next, err := n.objectStore().Verify(ctx, cursor)
 		return next, storeError(err)

@@ -143,6 +143,8 @@ func neededFor(c Command) int {
 		need(Revision6, len(c.Filter) > 0)
 	case Note:
 		need(Revision6, c.Activity.DetailCode != nil)
+	case MoveObjects:
+		need(Revision6, c.Again)
 	case ImportFax:
 		need(Revision6, c.Job != nil && c.Job.ReasonCode != nil)
 	case DirectOrder:

@@ -64,16 +64,22 @@ func (l *Ledger) ObjectsOf(hashes []string) ([]Object, error) {
 	})
 }
 
+// AnyObject makes ObjectsIn return objects in all states.
+const AnyObject ObjectState = 255
+
 // ObjectsIn returns up to MaxObjects objects in a state whose hashes sort after the given one.
 func (l *Ledger) ObjectsIn(s ObjectState, after string) ([]Object, error) {
 	prefix := s.prefix()
-	if s == ObjectStored {
+	if s == ObjectStored || s == AnyObject {
 		prefix = objectByHash
 	}
 	return query(l.viewCommitted, func(d *draft) (objects []Object) {
 		c, limit := d.state.cursor(inObjects), int(min(MaxObjects, d.number(inCounts, s.countKey())))
+		if s == AnyObject {
+			limit = MaxObjects
+		}
 		for k, _ := c.Seek([]byte(prefix + after + "\x00")); hasPrefix(k, prefix) && len(objects) < limit; k, _ = c.Next() {
-			if o := d.object(string(k[len(prefix):])); o.State == s {
+			if o := d.object(string(k[len(prefix):])); o.State == s || s == AnyObject {
 				objects = append(objects, o)
 			}
 		}

@@ -95,6 +95,8 @@ type MoveObjects struct {
 	Seen      uint64      `msgpack:"i"`
 	To        ObjectState `msgpack:"s"`
 	At        fax.Millis  `msgpack:"t"`
+	// Again also leads from ObjectDeleted to ObjectDeleting, for objects that have reappeared.
+	Again bool `msgpack:"a,omitempty"`
 }
 
 func (c MoveObjects) apply(d *draft) (*fax.Job, error) {
@@ -103,8 +105,12 @@ func (c MoveObjects) apply(d *draft) (*fax.Job, error) {
 	}
 	for _, hash := range c.Documents {
 		o := d.object(hash)
-		if o.Index > c.Seen || !o.State.Precedes(c.To) || o.State == NoObject && !d.has(inDocs, hash) {
+		again := c.Again && o.State == ObjectDeleted && c.To == ObjectDeleting
+		if o.Index > c.Seen || !again && !o.State.Precedes(c.To) || o.State == NoObject && !d.has(inDocs, hash) {
 			continue
+		}
+		if again {
+			o.At = 0
 		}
 		switch c.To {
 		case ObjectReleased:

@@ -17,14 +17,15 @@ import (
 	"github.com/faxmesh/faxmesh/cluster/documents"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
 	"github.com/faxmesh/faxmesh/cmd/terminal"
+	"github.com/faxmesh/faxmesh/node"
 	"github.com/spf13/cobra"
 )
 
 type missingFlags struct {
-	dir            string
-	from           restoreFlags // the backup and its passphrase
-	accept, asJSON bool
-	archived       bool
+	dir                     string
+	from                    restoreFlags // the backup and its passphrase
+	accept, asJSON          bool
+	archived, deleteUnknown bool
 }
 
 func (a *app) missingCommand() *cobra.Command {
@@ -49,7 +50,8 @@ The exit status is 1 while a document is missing and its loss is not accepted.`,
 	passphraseFlag(cmd, &m.from.passphraseFile)
 	cmd.Flags().StringVar(&m.from.file, "restore", "", "put the missing documents back from this backup `file`")
 	cmd.Flags().BoolVar(&m.accept, "accept-loss", false, "give up the documents that are still missing")
-	cmd.Flags().BoolVar(&m.archived, "archived", false, "first read and verify every document in the object store")
+	cmd.Flags().BoolVar(&m.archived, "archived", false, "first read and verify every document in the object store, and list unknown objects")
+	cmd.Flags().BoolVar(&m.deleteUnknown, "delete-unknown", false, "delete the objects in the cluster's folder of the bucket that belong to no known fax")
 	cmd.Flags().BoolVar(&m.asJSON, "json", false, "print JSON")
 	return cmd
 }
@@ -72,6 +74,13 @@ func (a *app) missing(ctx context.Context, m missingFlags) error {
 			return err
 		}
 	}
+	if m.archived || m.deleteUnknown {
+		if err := a.compareStore(ctx, node, m.deleteUnknown); err != nil && m.deleteUnknown {
+			return err
+		} else if err != nil {
+			a.warn([]string{"cannot look for unknown objects: " + err.Error()})
+		}
+	}
 	found, err := documents.FindMissing(ctx, node)
 	if err != nil {
 		return err
@@ -87,6 +96,29 @@ func (a *app) missing(ctx context.Context, m missingFlags) error {
 	}
 	// A backup that is damaged further on may have restored some documents, so list them anyway.
 	return cmp.Or(err, a.printMissing(ctx, found, m.asJSON), stillMissing(found, m.from.file != ""))
+}
+
+// compareStore reports or deletes the unknown objects in the bucket.
+func (a *app) compareStore(ctx context.Context, running *control.Control, remove bool) error {
+	q := node.CompareRequest{Start: true}
+	if remove {
+		q.DeleteFor = "local user " + localUser()
+	}
+	var c *node.StoreComparison
+	for ; c == nil; q.Start = false {
+		if err := running.Call(ctx, node.MethodCompareStore, q, &c); err != nil {
+			return err
+		}
+	}
+	for _, name := range c.Names {
+		fmt.Fprintln(a.Err, "unknown object:", terminal.Clean(name))
+	}
+	if remove {
+		fmt.Fprintln(a.Err, "unknown objects deleted:", c.Deleted)
+	} else if c.Unknown > 0 {
+		a.warn([]string{c.Problem()})
+	}
+	return nil
 }
 
 func (a *app) restoreMissing(ctx context.Context, found *documents.Admin, from restoreFlags) error {

@@ -24,6 +24,7 @@ import (
 
 	"github.com/minio/minio-go/v7"
 	"github.com/minio/minio-go/v7/pkg/credentials"
+	"github.com/minio/minio-go/v7/pkg/lifecycle"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/modem/t4"
@@ -35,13 +36,14 @@ const (
 	storeTimeout                       = 5 * time.Minute
 )
 
-// storeLab is a cluster that reaches SeaweedFS through a proxy, which can stop at a request.
+// storeLab is a cluster that reaches SeaweedFS, or MinIO with versioning, through a proxy, which can stop at a request.
 type storeLab struct {
 	*lab
 	callFixture
 	nodes     []*node
-	killStore bool // or else all nodes
-	weed      *process
+	killStore bool   // or else all nodes
+	program   string // weed or minio
+	store     *process
 	weedPorts []string // flags
 	s3        *minio.Client
 	proxy     string
@@ -54,13 +56,13 @@ type storeTrap struct {
 	sprung, opened chan struct{}
 }
 
-func newStoreLab(t *testing.T) *storeLab {
+func newStoreLab(t *testing.T, program string) *storeLab {
 	ground.Peer(t)
-	if _, err := exec.LookPath("weed"); err != nil {
-		t.Skip("needs SeaweedFS, which Debian lacks")
+	if _, err := exec.LookPath(program); err != nil {
+		t.Skipf("needs %s, which Debian lacks", program)
 	}
 	t.Parallel()
-	s := &storeLab{lab: newLab(t)}
+	s := &storeLab{lab: newLab(t), program: program}
 	s.env = []string{"NCFX_STORAGE_CACHE=0", "NCFX_READING_ON=0"}
 	s.file(t, "identities.json", fmt.Appendf(nil, `{"identities":[{"name":"fax","credentials":[{"accessKey":%q,"secretKey":%q}],"actions":["Admin","Read","Write","List"]}]}`, storeKey, storeSecret))
 	var err error
@@ -70,6 +72,9 @@ func newStoreLab(t *testing.T) *storeLab {
 	}
 	s.reservePorts(t)
 	s.startStore(t)
+	if program == "minio" {
+		s.must(t, s.s3.EnableVersioning(t.Context(), storeBucket))
+	}
 	proxy := httputil.NewSingleHostReverseProxy(&url.URL{Scheme: "http", Host: s.ip + ":8333"})
 	proxy.ErrorLog = log.New(io.Discard, "", 0)
 	proxy.ModifyResponse = func(r *http.Response) error {
@@ -113,10 +118,15 @@ func (s *storeLab) startStore(t *testing.T) {
 	args := []string{"-logtostderr", "server", "-dir=weed", "-ip=" + s.ip, "-ip.bind=" + s.ip, "-master.telemetry=false", "-master.peers=none",
 		"-master.resumeState", "-master.volumeSizeLimitMB=16", "-volume.max=100", "-volume.minFreeSpace=1MiB", "-filer.localSocket=filer.sock",
 		"-s3", "-s3.config=identities.json", "-s3.port.iceberg=0", "-s3.localSocket=s3.sock"}
-	s.weed = startCommand(t, s.dir, nil, exec.Command("weed", append(args, s.weedPorts...)...))
-	waitUntil(t, "SeaweedFS works", storeTimeout, func() bool {
-		if !s.weed.running() {
-			t.Fatal(s.weed.output.tail())
+	command := exec.Command("weed", append(args, s.weedPorts...)...)
+	if s.program == "minio" {
+		command = exec.Command("env", "MINIO_UPDATE=off", "MINIO_BROWSER=off", "MINIO_CI_CD=1", "MINIO_ROOT_USER="+storeKey, "MINIO_ROOT_PASSWORD="+storeSecret,
+			"minio", "server", "--quiet", "--certs-dir", "certs", "--address", s.ip+":8333", "minio")
+	}
+	s.store = startCommand(t, s.dir, nil, command)
+	waitUntil(t, "the store works", storeTimeout, func() bool {
+		if !s.store.running() {
+			t.Fatal(s.store.output.tail())
 		}
 		_ = s.s3.MakeBucket(t.Context(), storeBucket, minio.MakeBucketOptions{}) // exists after a restart
 		_, err := s.s3.PutObject(t.Context(), storeBucket, "probe", strings.NewReader("x"), 1, minio.PutObjectOptions{})
@@ -171,7 +181,7 @@ func (s *storeLab) killAt(t *testing.T, begin func(), methods ...string) {
 			t.Fatalf("no %s request", trap.method)
 		}
 		if s.killStore {
-			s.weed.kill()
+			s.store.kill()
 		} else {
 			s.killNodes()
 		}
@@ -203,7 +213,7 @@ func (s *storeLab) await(t *testing.T, objects, files int) {
 	t.Helper()
 	waitUntil(t, fmt.Sprintf("%d objects and %d files", objects, files), storeTimeout, func() bool {
 		stored := 0
-		for o := range s.s3.ListObjectsIter(t.Context(), storeBucket, minio.ListObjectsOptions{Recursive: true}) {
+		for o := range s.s3.ListObjectsIter(t.Context(), storeBucket, minio.ListObjectsOptions{Recursive: true, WithVersions: s.program == "minio"}) {
 			if o.Err != nil {
 				return false
 			} else if len(path.Base(o.Key)) == 64 && !strings.HasPrefix(o.Key, "faxmesh-test/") {
@@ -237,11 +247,36 @@ func (s *storeLab) restore(t *testing.T, file, says string) {
 	s.nodes[0].prepare(t)
 }
 
-func TestObjectStoreWithNodesKilled(t *testing.T) { newStoreLab(t).play(t) }
+func TestObjectStoreWithNodesKilled(t *testing.T) { newStoreLab(t, "weed").play(t) }
+
+func TestObjectStoreWithVersions(t *testing.T) { newStoreLab(t, "minio").play(t) }
+
+func (*storeLab) must(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+// The test of the settings passes once its advice is followed.
+func TestObjectStoreAdvice(t *testing.T) {
+	s, ctx := newStoreLab(t, "minio"), t.Context()
+	s.must(t, s.s3.MakeBucket(ctx, "locked", minio.MakeBucketOptions{ObjectLocking: true}))
+	s.must(t, s.s3.SetObjectLockConfig(ctx, "locked", new(minio.Compliance), new(uint(1)), new(minio.Days)))
+	s.set(t, "URL", s.proxy, "BUCKET", "locked", "ACCESSKEY", storeKey, "SECRET", storeSecret)
+	s.expectTest(t, false, "default retention")
+	s.must(t, s.s3.SetObjectLockConfig(ctx, "locked", nil, nil, nil))
+	s.expectTest(t, true, "supports object lock")
+	for prefix, text := range map[string]string{"": `"tidy" deletes`, "logs/": "documents in the store"} {
+		rule := lifecycle.Rule{ID: "tidy", Status: "Enabled", RuleFilter: lifecycle.Filter{Prefix: prefix}, Expiration: lifecycle.Expiration{Days: 30}}
+		s.must(t, s.s3.SetBucketLifecycle(ctx, "locked", &lifecycle.Configuration{Rules: []lifecycle.Rule{rule}}))
+		s.expectTest(t, prefix != "", text)
+	}
+}
 
 func TestObjectStoreWithStoreKilled(t *testing.T) {
 	ground.Release(t) // SeaweedFS is slow to restart
-	s := newStoreLab(t)
+	s := newStoreLab(t, "weed")
 	s.killStore = true
 	s.play(t)
 }
@@ -279,8 +314,8 @@ func (s *storeLab) play(t *testing.T) {
 	s.await(t, 6, 0)
 
 	s.file(t, "phrase", []byte("correct horse battery staple\n"))
-	s.mustRun(t, "faxmeshd", "backup", "--data", "north", "--passphrase-file", "phrase", "small.backup")
-	s.mustRun(t, "faxmeshd", "backup", "--data", "north", "--passphrase-file", "phrase", "--archived", "whole.backup")
+	s.mustRun(t, "faxmeshd", "backup", "--data", "north", "--passphrase-file", "phrase", "--archived=false", "small.backup")
+	s.mustRun(t, "faxmeshd", "backup", "--data", "north", "--passphrase-file", "phrase", "whole.backup")
 	s.killAt(t, func() {
 		s.retry(t, "a fax is deleted", func() error { _, err := s.client.Delete(t.Context(), ids[0], true); return err })
 	}, http.MethodDelete)
@@ -295,13 +330,16 @@ func (s *storeLab) play(t *testing.T) {
 	s.mustRun(t, "faxmeshd", "adopt-store", "--data", "north")
 	s.await(t, 6, 0)
 
+	if s.program == "minio" { // the existing versions stay
+		s.must(t, s.s3.SuspendVersioning(t.Context(), storeBucket))
+	}
 	s.killAt(t, func() { s.set(t, "RECALL", "1") }, http.MethodGet)
 	s.await(t, 0, 6)
 	if err := s.s3.EnableVersioning(t.Context(), storeBucket); err != nil {
 		t.Fatal(err)
 	}
-	s.expectTest(t, false, "keeps versions")
-	s.weed.kill()
+	s.expectTest(t, true, "deleted a test object")
+	s.store.kill()
 	for _, id := range ids {
 		s.expectPages(t, id, pages[id])
 	}

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"maps"
 	"os"
+	"path"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -44,6 +45,7 @@ func TestModelObjectStore(t *testing.T) {
 	for name, story := range map[string]func(storeStory){
 		"outage": storeStory.outage, "cut-off site": storeStory.cutOff, "dead node": storeStory.deadNode,
 		"damage": storeStory.damage, "restore": storeStory.restore, "recall": storeStory.recall, "age": storeStory.age,
+		"listing": storeStory.listing, "expiry rule": storeStory.expiry,
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -176,11 +178,7 @@ func (s storeStory) cutOff() {
 	s.erase(s.job.ID)
 	s.always("keep the objects for the island", func() bool { return s.objects() > 0 })
 	s.must("read the fax at the island", s.read(2))
-	s.bucket.Versions.Store(true)
 	s.heal()
-	s.awaitProblem("keeps versions")
-	s.always("hold deletions in a versioned bucket", func() bool { return s.objects() > 0 })
-	s.bucket.Versions.Store(false)
 	s.eventually("delete the objects", func() bool { return s.objects() == 0 })
 }
 
@@ -287,5 +285,41 @@ func (s storeStory) age() {
 	s.useStore(s.store, 0)
 	s.always("keep young documents", func() bool { return s.objects() == 0 })
 	s.useStore(s.store, day)
+	s.awaitArchived()
+}
+
+// listing brings a deleted fax's objects back days later, beside an object that belongs to no fax.
+func (s storeStory) listing() {
+	copied := s.bucket.Documents()
+	s.erase(s.job.ID)
+	s.eventually("delete the objects", func() bool { return s.objects() == 0 })
+	s.always("record the deletion", func() bool { return s.objects() == 0 })
+	s.useStore(s.store, 48*time.Hour)
+	s.always("raise no alarm", func() bool { return !s.alarmed(fax.AlarmStorage, "") })
+	var stray string
+	for name, data := range copied {
+		s.bucket.Objects.Store(name, data)
+		stray = path.Dir(path.Dir(name)) + "/00/" + strings.Repeat("0", 64)
+	}
+	s.bucket.Objects.Store(stray, []byte("x"))
+	s.useStore(s.store, 0)
+	s.awaitProblem("has 1 objects")
+	s.eventually("delete all but the unknown object", func() bool { return s.objects() == 1 && s.bucket.Documents()[stray] != nil })
+	s.must("delete unknown objects", s.console(node.MethodCompareStore, node.CompareRequest{Start: true, DeleteFor: "root"}))
+	s.eventually("end the alarm", func() bool { return s.objects() == 0 && !s.alarmed(fax.AlarmStorage, "") })
+}
+
+// expiry checks that copies stay from the moment at which the bucket becomes unsafe.
+func (s storeStory) expiry() {
+	s.bucket.Expires.Store(true)
+	s.must("read the fax", s.read(1))
+	again, err := s.adminAt(0).Resend(s.within(), s.job.ID, later())
+	s.must("resend the fax", err)
+	replicated := func() bool { return s.copies() >= 2 }
+	s.eventually("recall the fax", replicated)
+	s.cancel(again.ID)
+	s.awaitProblem("keep their copies")
+	s.always("keep the copies", replicated)
+	s.bucket.Expires.Store(false)
 	s.awaitArchived()
 }

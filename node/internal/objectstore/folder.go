@@ -25,17 +25,29 @@ type Bucket interface {
 	Put(ctx context.Context, name string, content io.Reader, size int64, replace bool) error
 	// Get returns blob.ErrNotFound if there is no such object.
 	Get(ctx context.Context, name string) (content io.ReadCloser, size int64, err error)
-	// Delete also succeeds if there is no such object.
+	// Delete deletes all versions. It also succeeds if there is no such object.
 	Delete(ctx context.Context, name string) error
-	// Versioned reports whether the bucket keeps deleted objects.
-	Versioned(ctx context.Context) (bool, error)
+	// List calls visit for each object below prefix whose content the bucket keeps, in the order of
+	// their names. An object is not readable if it is in cold storage or behind a delete marker.
+	List(ctx context.Context, prefix string, visit func(name string, readable bool) error) error
+	// Inspect returns why the folder of an object, which need not exist, must not hold the only copy
+	// of a document. warnings are the checks that were inconclusive.
+	Inspect(ctx context.Context, name string) (warnings []string, hazard error)
 }
 
 // Errors that are not outages.
 var (
-	ErrLost     = errors.New("the object is missing or altered")
-	ErrNoFolder = errors.New("the bucket lacks this cluster's folder")
+	ErrLost           = errors.New("the object is missing or altered")
+	ErrCold     error = coldError{} // also an ErrLost, because no retry helps
+	ErrNoFolder       = errors.New("the bucket lacks this cluster's folder")
 )
+
+type coldError struct{}
+
+func (coldError) Unwrap() error { return ErrLost }
+func (coldError) Error() string {
+	return "objects are in cold storage; restore them at the store, and copy them to a class with instant access"
+}
 
 // Folder is a cluster's part of a bucket.
 type Folder struct {
@@ -76,17 +88,29 @@ func (f Folder) Check(ctx context.Context) error {
 	return err
 }
 
+// Inspect is Bucket.Inspect for the folder. It also checks that the objects of the given documents
+// are not in cold storage.
+func (f Folder) Inspect(ctx context.Context, hashes ...string) (warnings []string, hazard error) {
+	for _, hash := range hashes {
+		if body, _, err := f.Bucket.Get(ctx, f.path(hash)); err == nil {
+			body.Close()
+		} else if errors.Is(err, ErrCold) {
+			return nil, err
+		}
+	}
+	return f.Bucket.Inspect(ctx, cmp.Or(f.Name, testFolder)+markerName)
+}
+
 func (f Folder) derive(purpose, hash string) []byte {
 	mac := hmac.New(sha256.New, f.Key)
 	fmt.Fprintf(mac, "faxmesh object %s %s %s", purpose, f.Name, hash)
 	return mac.Sum(nil)
 }
 
-// path has a level of subfolders, for stores that map folders to directories.
-func (f Folder) path(hash string) string {
-	name := f.derive("name", hash)
-	return fmt.Sprintf("%s/%x/%x", f.Name, name[:1], name)
-}
+func (f Folder) path(hash string) string { return f.pathOf(f.derive("name", hash)) }
+
+// pathOf has a level of subfolders, for stores that map folders to directories.
+func (f Folder) pathOf(id []byte) string { return fmt.Sprintf("%s/%x/%x", f.Name, id[:1], id) }
 
 // Source opens the content of a document.
 type Source func() (content io.ReadCloser, size int64, err error)
@@ -176,14 +200,18 @@ func (w *watched) Read(p []byte) (int, error) {
 	return n, err
 }
 
-// Try stores, reads and deletes a test document outside any cluster's folder.
+const testFolder = "faxmesh-test"
+
+// Try stores, reads, inspects and deletes a test document outside any cluster's folder.
 func Try(ctx context.Context, b Bucket) error {
-	f, text := Folder{Bucket: b, Name: "faxmesh-test"}, rand.Text()
+	f, text := Folder{Bucket: b, Name: testFolder}, strings.Repeat(rand.Text(), 40)
 	hash := fmt.Sprintf("%x", sha256.Sum256([]byte(text)))
 	open := func() (io.ReadCloser, int64, error) {
 		return io.NopCloser(strings.NewReader(text)), int64(len(text)), nil
 	}
-	if err := cmp.Or(f.Store(ctx, hash, open), f.Delete(ctx, hash)); err != nil {
+	stored := f.Store(ctx, hash, open)
+	_, hazard := b.Inspect(ctx, f.path(hash))
+	if err := cmp.Or(stored, hazard, f.Delete(ctx, hash)); err != nil {
 		return err
 	}
 	if err := f.read(ctx, hash, discard); !errors.Is(err, ErrLost) { // S3 answers 403 without the right to list

@@ -1,6 +1,7 @@
 package objectstore
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"crypto/x509"
@@ -10,6 +11,7 @@ import (
 	"net"
 	"net/http"
 	"net/url"
+	"slices"
 	"strings"
 	"time"
 
@@ -22,7 +24,8 @@ import (
 const (
 	connectTimeout  = 10 * time.Second
 	responseTimeout = 30 * time.Second
-	attempts        = 3 // of a request without a body
+	stallTimeout    = 15 * time.Second // of a download, with all its attempts: a person may be waiting
+	attempts        = 3                // of a request without a body
 )
 
 // S3 describes a bucket. Its keys are the only credentials that are ever used.
@@ -61,33 +64,103 @@ func (b s3Bucket) Put(ctx context.Context, name string, content io.Reader, size 
 	if !replace {
 		options.SetMatchETagExcept("*")
 	}
-	_, err := b.client.PutObject(ctx, b.name, name, content, size, "", "", options)
+	info, err := b.client.PutObject(ctx, b.name, name, content, size, "", "", options)
+	if err == nil && replace && info.VersionID != "" {
+		_ = b.deleteVersions(ctx, name, false) // Delete reports those that stay
+	}
 	return explain("write", err)
 }
 
 func (b s3Bucket) Get(ctx context.Context, name string) (io.ReadCloser, int64, error) {
+	ctx, cancel := context.WithCancelCause(ctx)
+	stall := time.AfterFunc(stallTimeout, func() { cancel(errors.New("the store does not respond")) })
+	defer stall.Stop()
 	body, info, _, err := b.client.GetObject(ctx, b.name, name, minio.GetObjectOptions{})
-	if minio.ToErrorResponse(err).Code == minio.NoSuchKey {
-		return nil, 0, blob.ErrNotFound
+	if err == nil && info.Size >= 0 {
+		return download{body, stall, cancel}, info.Size, nil
 	}
-	if err == nil && info.Size < 0 {
+	defer cancel(nil)
+	switch code := minio.ToErrorResponse(err).Code; {
+	case code == minio.NoSuchKey:
+		return nil, 0, blob.ErrNotFound
+	case code == "InvalidObjectState":
+		return nil, 0, ErrCold
+	case err == nil:
 		body.Close()
 		err = errors.New("the response has no Content-Length")
 	}
-	return body, info.Size, explain("read", err)
+	return nil, 0, explain("read", cmp.Or(context.Cause(ctx), err))
+}
+
+// download is a response body whose reads time out.
+type download struct {
+	body   io.ReadCloser
+	stall  *time.Timer
+	cancel context.CancelCauseFunc
+}
+
+func (d download) Read(p []byte) (int, error) {
+	d.stall.Reset(stallTimeout)
+	defer d.stall.Stop()
+	return d.body.Read(p)
+}
+
+func (d download) Close() error {
+	defer d.cancel(nil)
+	return d.body.Close()
 }
 
 func (b s3Bucket) Delete(ctx context.Context, name string) error {
-	err := b.client.RemoveObject(ctx, b.name, name, minio.RemoveObjectOptions{})
-	if minio.ToErrorResponse(err).Code == minio.NoSuchKey {
-		return nil
+	versioned, err := b.versioned(ctx)
+	if versioned {
+		return explain("delete the versions of", b.deleteVersions(ctx, name, true))
+	} else if err == nil {
+		err = b.remove(ctx, name, "")
 	}
 	return explain("delete", err)
 }
 
-func (b s3Bucket) Versioned(ctx context.Context) (bool, error) {
+func (b s3Bucket) deleteVersions(ctx context.Context, name string, latestToo bool) (err error) {
+	for _, o := range slices.Collect(b.client.ListObjectsIter(ctx, b.name, minio.ListObjectsOptions{Prefix: name, Recursive: true, WithVersions: true})) {
+		if err = cmp.Or(err, o.Err); err == nil && o.Key == name && (latestToo || !o.IsLatest) {
+			err = b.remove(ctx, name, o.VersionID)
+		}
+	}
+	return cmp.Or(err, ctx.Err())
+}
+
+func (b s3Bucket) remove(ctx context.Context, name, version string) error {
+	err := b.client.RemoveObject(ctx, b.name, name, minio.RemoveObjectOptions{VersionID: version})
+	if code := minio.ToErrorResponse(err).Code; code == minio.NoSuchKey || code == minio.NoSuchVersion {
+		return nil
+	}
+	return err
+}
+
+// versioned reports whether the bucket may have versions. Suspending versioning keeps them.
+func (b s3Bucket) versioned(ctx context.Context) (bool, error) {
 	versioning, err := b.client.GetBucketVersioning(ctx, b.name)
-	return versioning.Enabled(), err
+	if err != nil && !outage(err) { // Inspect reports the refusal
+		return false, nil
+	}
+	return versioning.Enabled() || versioning.Suspended(), err
+}
+
+func (b s3Bucket) List(ctx context.Context, prefix string, visit func(string, bool) error) error {
+	versioned, err := b.versioned(ctx)
+	if err != nil {
+		return explain("list", err)
+	}
+	var last string
+	for o := range b.client.ListObjectsIter(ctx, b.name, minio.ListObjectsOptions{Prefix: prefix, Recursive: true, WithVersions: versioned}) {
+		if err = explain("list", o.Err); err == nil && !o.IsDeleteMarker && o.Key != last {
+			last, err = o.Key, visit(o.Key, (o.IsLatest || !versioned) && !cold(o.StorageClass))
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return ctx.Err() // minio-go ends a cancelled listing without an error
 }
 
 // explain names the operation, and omits the object's long URL.
@@ -103,9 +176,17 @@ func explain(verb string, err error) error {
 
 // SettingsAtFault returns the keys of [OBJECTSTORE] that may have caused an error of an S3 bucket.
 func SettingsAtFault(err error) []string {
+	if errors.As(err, new(ruleError)) || errors.Is(err, ErrCold) {
+		return []string{"BUCKET"}
+	}
 	switch response, _ := errors.AsType[minio.ErrorResponse](err); response.Code {
 	case "": // no S3 store has answered
+		if errors.As(err, new(x509.UnknownAuthorityError)) {
+			return []string{"AUTHORITYPEM"}
+		}
 		return []string{"URL"}
+	case minio.AuthorizationHeaderMalformed, minio.InvalidRegion, "PermanentRedirect", "IllegalLocationConstraintException":
+		return []string{"REGION"}
 	case "SignatureDoesNotMatch":
 		return []string{"SECRET"}
 	case "InvalidAccessKeyId":

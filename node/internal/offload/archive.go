@@ -3,11 +3,13 @@ package offload
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"io"
 	"time"
 
 	"github.com/faxmesh/faxmesh/cluster/ledger"
 	"github.com/faxmesh/faxmesh/node/internal/objectstore"
+	"github.com/faxmesh/faxmesh/node/internal/task"
 )
 
 // idleTime is how long a copy stays after it was stored or fetched: its new record may be on the
@@ -23,7 +25,7 @@ type archiver struct {
 
 func (a *archiver) step(ctx context.Context, f objectstore.Folder) error {
 	status, err := a.ledger.ObjectStore()
-	if err != nil || a.Recall || !a.health.Load().writable() || status == a.seen && time.Since(a.passed) < min(a.Age, maxRest) {
+	if err != nil || a.Recall || !a.health.Load().safe() || status == a.seen && time.Since(a.passed) < min(a.Age, maxRest) {
 		return err
 	}
 	working, err := a.ledger.WorkingDocuments()
@@ -33,7 +35,7 @@ func (a *archiver) step(ctx context.Context, f objectstore.Folder) error {
 	var hashes []string
 	var failure error // one document that the store rejects must not block the others
 	for doc, err := range a.cluster.Blobs().Local().List() {
-		if err != nil || ctx.Err() != nil || !a.health.Load().writable() {
+		if err != nil || ctx.Err() != nil || !a.health.Load().safe() {
 			return cmp.Or(err, failure)
 		}
 		if !working[doc.Hash] {
@@ -59,7 +61,8 @@ func (a *archiver) archive(ctx context.Context, f objectstore.Folder, hashes []s
 	intact, errVerify := a.verify(ctx, f, batch(objects).in(ledger.ObjectStored).where(a.olderThan(min(a.Age, idleTime))))
 	due := batch(objects).where(func(o ledger.Object) bool { return o.State.Precedes(ledger.ObjectUploading) })
 	uploaded, errUpload := a.upload(ctx, f, due.where(a.olderThan(a.Age)))
-	return cmp.Or(errVerify, errUpload, a.drop(ctx, append(intact.hashes(), uploaded.hashes()...)))
+	errReuse := a.move(ctx, f, batch(objects).in(ledger.ObjectDeleted).where(settled), ledger.NoObject) // for the next pass
+	return cmp.Or(errVerify, errUpload, errReuse, a.drop(ctx, append(intact.hashes(), uploaded.hashes()...)))
 }
 
 func (a *archiver) olderThan(age time.Duration) func(ledger.Object) bool {
@@ -104,6 +107,9 @@ func (a *archiver) upload(ctx context.Context, f objectstore.Folder, b batch) (b
 func (a *archiver) drop(ctx context.Context, hashes []string) error {
 	if len(hashes) == 0 {
 		return nil
+	}
+	if h := a.probe(ctx); !h.safe() {
+		return fmt.Errorf("%w: %s", task.ErrPostponed, h.problem())
 	}
 	idleSince := time.Now().Add(-min(a.Age, idleTime))
 	if err := a.cluster.Fresh(ctx); err != nil {

@@ -21,14 +21,16 @@ var errNoStore = errors.New("this node uses no object store")
 type health struct {
 	ledger.ObjectStore
 	err        error // why the folder cannot be read
-	versioned  bool
-	unsure     error // why versioned is not known
+	hazard     error // why the bucket must not hold the only copy of a document
+	warnings   []string
 	olderNodes bool
 }
 
-// writable reports whether objects may be written and deleted. In a versioned bucket both wait,
-// because a deletion would be confirmed without erasing anything.
-func (h *health) writable() bool { return h.err == nil && !h.Inherited && !h.versioned }
+// writable reports whether objects may be written and deleted.
+func (h *health) writable() bool { return h.err == nil && !h.Inherited }
+
+// safe reports whether documents may leave the nodes.
+func (h *health) safe() bool { return h.writable() && h.hazard == nil }
 
 // problem returns the text of an alarm, or "".
 func (h *health) problem() string {
@@ -45,14 +47,16 @@ func (h *health) problem() string {
 		return fmt.Sprintf("the object store is not available: %v", h.err)
 	case h.Inherited:
 		return "the object store is read-only after a restore or recovery; if the original cluster no longer runs, run faxmeshd adopt-store"
-	case h.versioned:
-		return "the bucket keeps versions of deleted faxes, so archiving and deletion wait; suspend versioning and delete the old versions"
+	case h.hazard != nil:
+		return fmt.Sprintf("the nodes keep their copies: %v", h.hazard)
 	}
 	return ""
 }
 
 // Problem returns the text of this node's alarm, or "". It does not block.
-func (s *Service) Problem() string { return s.health.Load().problem() }
+func (s *Service) Problem() string {
+	return cmp.Or(s.health.Load().problem(), s.compared.Load().Problem())
+}
 
 // watch probes the store, and on the leader claims a folder in a new one.
 func (s *Service) watch(ctx context.Context) {
@@ -83,11 +87,17 @@ func (s *Service) probe(ctx context.Context) *health {
 	} else if h.err == nil {
 		h.olderNodes = h.Folder == "" && !s.ledger.SupportsCommand(ledger.MoveObjects{})
 		h.err = s.folder(h.Folder).Check(ctx)
-		if h.versioned, h.unsure = s.Bucket.Versioned(ctx); h.unsure != nil {
-			h.versioned = s.health.Load().versioned
+		if h.err == nil || errors.Is(h.err, objectstore.ErrNoFolder) {
+			h.warnings, h.hazard = s.folder(h.Folder).Inspect(ctx, s.some(ledger.ObjectLost, 2)...)
 		}
 	}
 	return h
+}
+
+// some returns the hashes of up to n objects in a state.
+func (s *Service) some(state ledger.ObjectState, n int) []string {
+	b, _ := s.ledger.ObjectsIn(state, "") // probe reports an unreadable ledger
+	return batch(b[:min(n, len(b))]).hashes()
 }
 
 func (s *Service) claim(ctx context.Context, f objectstore.Folder) error {
@@ -115,8 +125,11 @@ func (s *Service) Test(ctx context.Context, report func(result, text string, key
 	}
 	report(fax.StepOK, "wrote, read and deleted a test object")
 	h := s.probe(ctx)
-	if h.unsure != nil {
-		report(fax.StepWarning, fmt.Sprintf("cannot check that the bucket keeps no versions: %v", h.unsure))
+	if h.err == nil && h.hazard == nil {
+		_, h.hazard = s.folder(h.Folder).Inspect(ctx, s.some(ledger.ObjectStored, transfers)...)
+	}
+	for _, warning := range h.warnings {
+		report(fax.StepWarning, warning)
 	}
 	if problem := h.problem(); problem != "" {
 		report(fax.StepFailed, problem)

@@ -2,7 +2,8 @@
 //
 // The ledger records each step before and after it touches the store (see ledger.ObjectState), so a
 // crash leaves a surplus copy, never a gap. Each node uploads and drops its own copies, and recalls
-// its share of documents. The leader deletes objects and checks samples. Only reads work without a quorum.
+// its share of documents. The leader deletes objects, checks samples and compares listings.
+// Only reads work without a quorum.
 package offload
 
 import (
@@ -53,7 +54,8 @@ type Service struct {
 	log     *slog.Logger
 
 	health   atomic.Pointer[health]
-	suspects chan string // documents whose objects a reader has found lost
+	compared atomic.Pointer[Comparison] // the last one, while this node leads
+	suspects chan string                // documents whose objects a reader has found lost
 }
 
 // New returns a Service, which does no work of its own before Run.
@@ -71,6 +73,7 @@ func (s *Service) Run(ctx context.Context, r task.Runner) {
 		tasks.Go(func() { r.Run(ctx, s.task("archive-objects", (&archiver{Service: s}).step)) })
 		tasks.Go(func() { r.Run(ctx, s.task("recall-objects", (&recaller{Service: s}).step)) })
 		tasks.Go(func() { r.Run(ctx, s.task("verify-objects", (&sampler{Service: s}).step)) })
+		tasks.Go(func() { r.Run(ctx, s.task("compare-objects", (&comparer{Service: s}).step)) })
 		tasks.Go(func() { r.Run(ctx, s.task("delete-objects", s.purge)) })
 	}
 	s.watch(ctx)
@@ -110,6 +113,9 @@ func (s *Service) Read(ctx context.Context, hash string, use func(io.Reader, int
 	f, err := s.readable()
 	if err != nil {
 		return err
+	}
+	if replica.IsBackground(ctx) {
+		f.Bucket = pacedBucket{f.Bucket, s.cluster}
 	}
 	if err = f.Read(ctx, hash, use); errors.Is(err, objectstore.ErrLost) {
 		select {
@@ -184,6 +190,7 @@ func (s *Service) move(ctx context.Context, f objectstore.Folder, b batch, to le
 		return nil
 	}
 	c := ledger.MoveObjects{Folder: f.Name, Documents: b.hashes(), To: to, At: fax.At(time.Now())}
+	c.Again = to == ledger.ObjectDeleting && b[0].State == ledger.ObjectDeleted
 	for _, o := range b {
 		c.Seen = max(c.Seen, o.Index)
 	}

@@ -12,15 +12,14 @@ import (
 
 func settled(o ledger.Object) bool { return o.At == 0 || time.Since(o.At.Time()) >= settleTime }
 
-// purge deletes the objects that are no longer needed, and later their records.
+// purge deletes the objects that are no longer needed.
 func (s *Service) purge(ctx context.Context, f objectstore.Folder) error {
 	if !s.cluster.IsLeader() || !s.health.Load().writable() {
 		return nil
 	}
 	return cmp.Or(
 		s.walk(ledger.ObjectReleased, func(b batch) error { return s.condemn(ctx, f, b) }),
-		s.walk(ledger.ObjectDeleting, func(b batch) error { return s.delete(ctx, f, b.where(settled)) }),
-		s.walk(ledger.ObjectDeleted, func(b batch) error { return s.move(ctx, f, b.where(settled), ledger.NoObject) }))
+		s.walk(ledger.ObjectDeleting, func(b batch) error { return s.delete(ctx, f, b.where(settled)) }))
 }
 
 // condemn decides to delete the objects that no node references. An absent member may have resent a

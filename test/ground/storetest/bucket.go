@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"io"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -15,9 +16,9 @@ import (
 
 // Bucket is an objectstore.Bucket. The zero value is empty.
 type Bucket struct {
-	Objects        sync.Map // name -> []byte
-	Down, Versions atomic.Bool
-	Changes        atomic.Int64 // requests to write or delete
+	Objects       sync.Map // name -> []byte
+	Down, Expires atomic.Bool
+	Changes       atomic.Int64 // requests to write or delete
 }
 
 var errDown = errors.New("connection refused")
@@ -57,8 +58,31 @@ func (b *Bucket) Delete(_ context.Context, name string) error {
 	return nil
 }
 
-// Versioned implements objectstore.Bucket.
-func (b *Bucket) Versioned(context.Context) (bool, error) { return b.Versions.Load(), nil }
+// List implements objectstore.Bucket.
+func (b *Bucket) List(_ context.Context, prefix string, visit func(string, bool) error) (err error) {
+	if b.Down.Load() {
+		return errDown
+	}
+	var names []string
+	for name := range b.Objects.Range {
+		names = append(names, name.(string))
+	}
+	slices.Sort(names)
+	for _, name := range names {
+		if err == nil && strings.HasPrefix(name, prefix) {
+			err = visit(name, true)
+		}
+	}
+	return err
+}
+
+// Inspect implements objectstore.Bucket.
+func (b *Bucket) Inspect(context.Context, string) ([]string, error) {
+	if b.Expires.Load() {
+		return nil, errors.New("a rule deletes objects")
+	}
+	return nil, nil
+}
 
 // Documents returns the objects other than markers, by name.
 func (b *Bucket) Documents() map[string][]byte {

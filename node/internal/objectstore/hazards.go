@@ -1,0 +1,82 @@
+package objectstore
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"net"
+	"net/http"
+	"strings"
+
+	"github.com/minio/minio-go/v7"
+	"github.com/minio/minio-go/v7/pkg/lifecycle"
+)
+
+// A ruleError is a setting of the bucket that endangers documents, with its remedy.
+type ruleError string
+
+func (e ruleError) Error() string { return string(e) }
+
+const errLocked ruleError = "object lock would keep deleted faxes; remove the bucket's default retention, or move to a bucket without object lock"
+
+func expires(rule string) error {
+	return ruleError(fmt.Sprintf("the lifecycle rule %q deletes objects; remove it, or limit it to other folders", rule))
+}
+
+// cold reports whether the objects of a storage class must be restored before they can be read.
+func cold(class string) bool { return class == "GLACIER" || class == "DEEP_ARCHIVE" }
+
+// outage tells a failure of the store from its refusal of a request.
+func outage(err error) bool {
+	status := minio.ToErrorResponse(err).StatusCode
+	return status >= 500 && status != http.StatusNotImplemented || status == http.StatusTooManyRequests || errors.As(err, new(net.Error))
+}
+
+func (b s3Bucket) Inspect(ctx context.Context, name string) (warnings []string, hazard error) {
+	answered := func(action string, err error, required bool) bool {
+		if status := minio.ToErrorResponse(err).StatusCode; err != nil && status != http.StatusNotFound && status != http.StatusNotImplemented {
+			if unknown := fmt.Errorf("cannot check the bucket with %s: %w", action, err); required || outage(err) {
+				hazard = cmp.Or(hazard, unknown)
+			} else {
+				warnings = append(warnings, unknown.Error())
+			}
+		}
+		return err == nil
+	}
+	// An object's headers reveal rules that the access key may not read.
+	object, err := b.client.StatObject(ctx, b.name, name, minio.StatObjectOptions{})
+	if answered("s3:GetObject", err, false) && !object.Expiration.IsZero() {
+		hazard = expires(object.ExpirationRuleID)
+	}
+	if hazard != nil {
+		return nil, hazard
+	}
+	_, err = b.client.GetBucketVersioning(ctx, b.name)
+	answered("s3:GetBucketVersioning", err, object.VersionID != "" && object.VersionID != "null")
+	if rules, err := b.client.GetBucketLifecycle(ctx, b.name); answered("s3:GetLifecycleConfiguration", err, false) {
+		for _, rule := range rules.Rules {
+			hazard = cmp.Or(hazard, hazardOf(rule, name[:strings.Index(name, "/")+1]))
+		}
+	}
+	lock, mode, _, _, err := b.client.GetObjectLockConfig(ctx, b.name)
+	if answered("s3:GetBucketObjectLockConfiguration", err, false) && mode != nil {
+		hazard = cmp.Or[error](hazard, errLocked)
+	} else if lock == "Enabled" {
+		warnings = append(warnings, "the bucket supports object lock; lock none of this cluster's objects, or deleted faxes stay")
+	}
+	return warnings, hazard
+}
+
+// hazardOf judges a lifecycle rule for the current objects of a folder, which have no tags.
+func hazardOf(r lifecycle.Rule, folder string) error {
+	switch prefix := cmp.Or(r.Prefix, r.RuleFilter.Prefix, r.RuleFilter.And.Prefix); {
+	case r.Status != "Enabled", !r.RuleFilter.Tag.IsEmpty(), len(r.RuleFilter.And.Tags) > 0:
+	case !strings.HasPrefix(folder, prefix) && !strings.HasPrefix(prefix, folder):
+	case !r.Expiration.IsDaysNull(), !r.Expiration.IsDateNull(), !r.AllVersionsExpiration.IsNull():
+		return expires(r.ID)
+	case cold(r.Transition.StorageClass):
+		return ruleError(fmt.Sprintf("the lifecycle rule %q moves objects to cold storage; remove it, or choose a class with instant access", r.ID))
+	}
+	return nil
+}

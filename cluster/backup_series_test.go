@@ -2,6 +2,7 @@ package cluster
 
 import (
 	"bytes"
+	"context"
 	"os"
 	"path/filepath"
 	"strings"
@@ -39,6 +40,24 @@ func TestBackupLeavesSpaceForFaxes(t *testing.T) {
 	source.Fits = func(size int64) bool { return size < int64(len("page")) }
 	if _, err := source.Series(dir).Add(t.Context(), time.Now(), "the first passphrase", nil); err == nil || !strings.Contains(err.Error(), "too little space") {
 		t.Errorf("a backup whose document does not fit: %v", err)
+	}
+
+	move := func(to ledger.ObjectState) ledger.Command {
+		return ledger.MoveObjects{Folder: "f", Documents: []string{doc.Hash}, Seen: 1 << 60, To: to}
+	}
+	for _, cmd := range []ledger.Command{ledger.ClaimObjects{Folder: "f"}, move(ledger.ObjectUploading), move(ledger.ObjectStored)} {
+		if _, err := c.Propose(t.Context(), cmd); err != nil {
+			t.Fatal(err)
+		}
+	}
+	source.ReadArchived = func(context.Context, string) ([]byte, bool) { return []byte("page"), true }
+	series := source.Series(dir)
+	series.Archived = true
+	if _, err := series.Add(t.Context(), time.Now(), "the first passphrase", nil); err != nil {
+		t.Fatalf("an archived document that does not fit prevents the backup: %v", err)
+	}
+	if l, err := series.List(); len(l) != 1 || l[0].Verified == 0 || l[0].Documents != 0 || l[0].Omitted != 1 || !strings.Contains(l[0].Warning, "do not fit") {
+		t.Errorf("the list of backups: %+v, %v", l, err)
 	}
 }
 
@@ -126,8 +145,8 @@ func TestBackupSeries(t *testing.T) {
 	restore(second, 3, 0)
 	now = now.Add(-24 * time.Hour) // the clock is set back
 	add(2, 0, 2)
-	if got := files("*.*"); len(got) != 5 || len(files("notes.txt")) != 1 {
-		t.Errorf("want two backups, their indexes and the foreign file, got %q", got)
+	if got := files("*.*"); len(got) != 7 || len(files("notes.txt")) != 1 {
+		t.Errorf("want two backups, their indexes and summaries, and the foreign file, got %q", got)
 	}
 
 	passphrase = "the second passphrase"

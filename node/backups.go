@@ -9,6 +9,7 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/backup"
 	"github.com/faxmesh/faxmesh/node/internal/autobackup"
+	"github.com/faxmesh/faxmesh/node/internal/rpc"
 )
 
 // Backups configures scheduled backups.
@@ -27,7 +28,36 @@ type Backups struct {
 // backupService is a running backup schedule.
 type backupService struct {
 	*autobackup.Scheduler
+	series *backup.Series
 	digest string // of its settings
+}
+
+const methodBackups rpc.Method[rpc.None, []fax.Backup] = "backups"
+
+func (n *Node) openBackupList() {
+	methodBackups.Handle(n.cluster, func(context.Context, string, rpc.None) ([]fax.Backup, error) {
+		if s := n.backups.Load(); s != nil {
+			return s.series.List()
+		}
+		return nil, nil
+	})
+}
+
+// listBackups returns the nodes that have backups or cannot say.
+func (n *Node) listBackups(ctx context.Context) (all []fax.NodeBackups) {
+	var nodes []string
+	for _, m := range n.cluster.Members() {
+		nodes = append(nodes, m.Name)
+	}
+	lists, missing := methodBackups.All(ctx, n.cluster.Call, nodes, rpc.None{}, surveyTimeout)
+	for _, node := range nodes {
+		if err := missing[node]; err != nil {
+			all = append(all, fax.NodeBackups{Node: node, Fault: rpc.Explain(node, err).Error()})
+		} else if len(lists[node]) > 0 {
+			all = append(all, fax.NodeBackups{Node: node, Backups: lists[node]})
+		}
+	}
+	return all
 }
 
 func (n *Node) startBackups(ctx context.Context, cfg *Config, tasks *sync.WaitGroup) {
@@ -44,7 +74,7 @@ func (n *Node) startBackups(ctx context.Context, cfg *Config, tasks *sync.WaitGr
 		Make: func(ctx context.Context, now time.Time) (string, error) { return n.backUp(ctx, b, series, now) },
 	})
 	n.conditions.Watch(fax.AlarmBackup, "", s.Problem)
-	n.backups.Store(&backupService{s, cfg.Digests["BACKUP"]})
+	n.backups.Store(&backupService{s, series, cfg.Digests["BACKUP"]})
 	tasks.Go(func() { s.Run(ctx) })
 }
 

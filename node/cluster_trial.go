@@ -29,6 +29,9 @@ const (
 	selfTestRetry = 30 * time.Minute
 )
 
+// MethodTestSettings is the RPC that runs a fax.SettingsTest at one node.
+const MethodTestSettings = string(methodTestSettings)
+
 var _ rules.ClusterTester = (*parts)(nil)
 
 func (n *Node) openSettingsTests(p *parts) {

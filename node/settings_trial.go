@@ -275,10 +275,10 @@ func (t *trial) backup(ctx context.Context) {
 		t.add(fax.StepWarning, problem)
 	}
 	if store, _ := t.node.cluster.Ledger().ObjectStore(); store.Archived() > 0 && !t.cfg.Backups.Archived { // the backup has just read the ledger
-		t.add(fax.StepWarning, "the backup does not include the documents in the object store", "ARCHIVED")
+		t.add(fax.StepWarning, "the backup does not include the documents in the object store", "NOARCHIVED", "ARCHIVED")
 	}
 	if within, err := filepath.Rel(t.cfg.Cluster.Dir, folder); err == nil && filepath.IsLocal(within) {
-		t.add(fax.StepWarning, "the folder is in the node's data directory; copy it to another machine regularly, or set [BACKUP] FOLDER in the node's file")
+		t.add(fax.StepWarning, "the folder is in the node's data directory; copy it to another machine regularly, or choose another disk with faxmeshd backup-folder")
 	}
 }
 

@@ -12,12 +12,15 @@ type Backup struct {
 	Keep       int    // number of newest backups
 	// Daily, Weekly and Monthly are the numbers of older generations.
 	Daily, Weekly, Monthly int
+	Archived               bool // include the documents in the object store
 }
 
 func (v *Values) backup() Backup {
+	declined := !v.Flag("BACKUP", "ARCHIVED") && v.Origin("BACKUP", "ARCHIVED") != DefaultOrigin
 	return Backup{Folder: v.Text("BACKUP", "FOLDER"), Passphrase: v.Text("BACKUP", "PASSPHRASEFILE"),
 		Hour: v.Int("BACKUP", "STARTHOUR"), Hours: v.Int("BACKUP", "HOURS"), Keep: v.Int("BACKUP", "KEEP"),
-		Daily: v.Int("BACKUP", "KEEPDAILY"), Weekly: v.Int("BACKUP", "KEEPWEEKLY"), Monthly: v.Int("BACKUP", "KEEPMONTHLY")}
+		Daily: v.Int("BACKUP", "KEEPDAILY"), Weekly: v.Int("BACKUP", "KEEPWEEKLY"), Monthly: v.Int("BACKUP", "KEEPMONTHLY"),
+		Archived: !declined && !v.Flag("BACKUP", "NOARCHIVED")}
 }
 
 func (v *Values) checkBackup() []error {

@@ -9,7 +9,7 @@ import (
 // objectStoreKeys are the keys of [OBJECTSTORE].
 var objectStoreKeys = []Key{
 	{Section: "OBJECTSTORE", Name: "URL", Kind: Text, High: 255, Scope: OfCluster, Live: true, Help: "Address of an S3 store for old documents (docs/operate/object-storage.md); empty: they stay on the nodes."},
-	{Section: "OBJECTSTORE", Name: "BUCKET", Kind: Text, High: 63, Scope: OfCluster, Live: true, Help: "An existing bucket without versioning."},
+	{Section: "OBJECTSTORE", Name: "BUCKET", Kind: Text, High: 63, Scope: OfCluster, Live: true, Help: "An existing bucket without expiry rules."},
 	{Section: "OBJECTSTORE", Name: "REGION", Kind: Text, High: 64, Scope: OfCluster, Live: true, Help: "Region of the bucket; empty: ask the store."},
 	{Section: "OBJECTSTORE", Name: "ACCESSKEY", Kind: Text, High: 255, Scope: OfCluster, Live: true, Help: "Access key ID."},
 	{Section: "OBJECTSTORE", Name: "SECRET", Kind: Text, High: 1000, Secret: true, FileKey: "SECRETFILE", SentTo: []string{"URL", "AUTHORITYPEM"}, Scope: OfCluster, Live: true, Help: "Secret access key."},

@@ -98,7 +98,7 @@ func (x *Series) RotateGenerations(g Generations, latest string) error {
 	err = sweep(x.dir, func(name string) bool {
 		stem, suffix, _ := strings.Cut(name, ".")
 		_, foreign := time.Parse(timeLayout, stem)
-		companion := "."+suffix == suffixIndex || "."+suffix == suffixWarning
+		companion := "."+suffix == suffixIndex || "."+suffix == suffixWarning || "."+suffix == suffixSummary
 		return foreign == nil && (strings.HasSuffix(name, suffixPartial) || companion && !kept[stem])
 	})
 	return errors.Join(err, x.prune(kept))

@@ -26,6 +26,7 @@ const (
 	suffixBackup  = ".backup"
 	suffixIndex   = ".index"   // the names of the backup's files in the pool, one per line
 	suffixWarning = ".warning" // the backup's Saved.Warning, if it has one
+	suffixSummary = ".summary" // a fax.Backup as JSON
 	suffixPartial = ".partial" // a file that is being written or has not been verified
 )
 
@@ -116,14 +117,6 @@ func (x *Series) Add(ctx context.Context, now time.Time, passphrase string, file
 	return saved, err
 }
 
-// admit returns an error if size more bytes would take the space that new faxes need.
-func (x *Series) admit(size int) error {
-	if x.source.Fits == nil || x.source.Fits(int64(size)) {
-		return nil
-	}
-	return errors.New("the data disk has too little space for both backups and new faxes; free some space, or set [BACKUP] FOLDER to another disk")
-}
-
 var errPoolDamaged = errors.New("documents in the backup folder are damaged")
 
 // seriesWriter writes one backup of a Series.
@@ -166,8 +159,8 @@ func (w *seriesWriter) save(ctx context.Context, stem string) (saved Saved, err 
 	if err := durable.Publish(index, stem+suffixIndex); err != nil {
 		return saved, err
 	}
-	saved.Path, saved.Warning = stem+suffixBackup, incompleteness(saved.Result, w.files)
-	if err := writeWarning(stem, saved.Warning); err != nil {
+	saved.Path, saved.Warning = stem+suffixBackup, incompleteness(saved.Result, w.Archived, w.files)
+	if err := errors.Join(writeWarning(stem, saved.Warning), writeSummary(stem, saved.Result)); err != nil {
 		return saved, err
 	}
 	return saved, durable.Publish(file, saved.Path)
@@ -191,6 +184,10 @@ func (w *seriesWriter) write(ctx context.Context, out *tar.Writer, index io.Writ
 		return saved, err
 	}
 	ctx = pace.With(ctx, pace.Background)
+	unfit := w.unfit(ctx, documents)
+	if unfit > 0 {
+		saved.Archive = Archive{Archived: unfit}
+	}
 	defer s.startFetching(ctx, documents, func(hash string) bool { return !contains(omitted, hash) && !w.pool.has(hash) && s.remote(hash) })()
 	var hashes, unread []string
 	flush := func() error {
@@ -201,7 +198,7 @@ func (w *seriesWriter) write(ctx context.Context, out *tar.Writer, index io.Writ
 		if err := ctx.Err(); err != nil {
 			return saved, err
 		}
-		if contains(omitted, hash) {
+		if contains(omitted, hash) || unfit > 0 && !w.pool.has(hash) && s.Ledger.Archived(hash) {
 			continue
 		}
 		if w.unreadable[hash] || !w.pool.has(hash) {
@@ -213,7 +210,7 @@ func (w *seriesWriter) write(ctx context.Context, out *tar.Writer, index io.Writ
 				}
 				continue
 			}
-			if err := w.admit(len(content)); err != nil {
+			if err := w.admit(int64(len(content))); err != nil {
 				return saved, err
 			}
 			if err := w.pool.put(hash, content); err != nil {

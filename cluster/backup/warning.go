@@ -13,10 +13,12 @@ import (
 )
 
 // incompleteness returns the warning about a scheduled backup, or "" if it is complete.
-func incompleteness(r Result, files []File) string {
+func incompleteness(r Result, wantArchived bool, files []File) string {
 	switch {
 	case r.Alone:
 		return "the newest backup was made without quorum and may be out of date; older backups are kept until this node reconnects"
+	case wantArchived && !r.ArchivedIncluded:
+		return fmt.Sprintf("the newest backup lacks %d documents of the object store that do not fit on its disk, so older backups are kept; choose a larger disk with faxmeshd backup-folder, or set [BACKUP] NOARCHIVED", r.Archived)
 	case r.Lost > 0:
 		return fmt.Sprintf("the newest backup lacks %d documents that no reachable node has, so older backups are kept; faxmeshd missing lists the faxes", r.Lost)
 	}

@@ -28,6 +28,7 @@ type backupFlags struct {
 	passphraseFile string // path of the passphrase file
 	noDocuments    bool   // omit documents
 	archived       bool   // include the documents in the object store
+	archivedGiven  bool   // or else the settings decide
 	asJSON         bool
 	progress       bool
 }
@@ -40,7 +41,7 @@ func (a *app) backupCommand() *cobra.Command {
 		Long: `Back up the cluster to an encrypted file. The node must be running, and keeps
 working during the backup. The file contains a consistent snapshot of the
 cluster's state and all its documents, fetched from other nodes if necessary.
-Those in an object store are included only with --archived.
+That includes those in an object store, unless [BACKUP] NOARCHIVED is set.
 
 "faxmeshd restore" rebuilds the cluster from it on new machines. It includes
 accounts and password hashes, rights, rules, jobs, received faxes, the activity
@@ -57,7 +58,7 @@ require a backup. For regular backups, see docs/operate/backup.md.`,
   faxmeshd backup --data north --passphrase-file phrase --no-documents state.backup`,
 		Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			b.file = args[0]
+			b.file, b.archivedGiven = args[0], cmd.Flags().Changed("archived")
 			return a.backUp(cmd.Context(), b)
 		},
 	}
@@ -65,7 +66,7 @@ require a backup. For regular backups, see docs/operate/backup.md.`,
 	passphraseFlag(cmd, &b.passphraseFile)
 	progressFlag(cmd, &b.progress)
 	cmd.Flags().BoolVar(&b.noDocuments, "no-documents", false, "omit the fax documents; the whole activity record is still included")
-	cmd.Flags().BoolVar(&b.archived, "archived", false, "include the documents in the object store")
+	cmd.Flags().BoolVar(&b.archived, "archived", false, "include the documents in the object store whatever the settings say; --archived=false omits them")
 	cmd.MarkFlagsMutuallyExclusive("archived", "no-documents")
 	cmd.Flags().BoolVar(&b.asJSON, "json", false, "print JSON")
 	return cmd
@@ -131,7 +132,7 @@ func (a *app) backUp(ctx context.Context, b backupFlags) error {
 // request builds the backup request, which includes this node's settings files and the files that
 // they name.
 func (b *backupFlags) request(values *settings.Values) (order backup.Order, err error) {
-	order.Documents, order.Archived = !b.noDocuments, b.archived || values.Flag("BACKUP", "ARCHIVED")
+	order.Documents, order.Archived = !b.noDocuments, b.archived || !b.archivedGiven && values.Server().Backup.Archived
 	server, serverErr := settingsForBackup(b.dir, values)
 	shipped, shippedErr := os.ReadFile(filepath.Join(shippedFolder(b.dir), settings.ShippedFile))
 	for _, f := range []backup.File{{Name: settings.ServerFile, Content: server, Err: serverErr}, {Name: settings.ShippedFile, Content: shipped, Err: shippedErr}} {

@@ -54,6 +54,6 @@ func (a *app) printArchived(r backup.Result) {
 	case r.ArchivedIncluded:
 		a.printLine("the backup includes the %d documents in the object store", r.Archived)
 	default:
-		a.printLine("the backup does not include the %d documents in the object store; backup --archived and [BACKUP] ARCHIVED include them", r.Archived)
+		a.printLine("the backup does not include the %d documents in the object store; backup --archived includes them", r.Archived)
 	}
 }

@@ -66,6 +66,14 @@ func prepareHandOver(dir string) func() error {
 	return func() error { return o.take(dir, entries) }
 }
 
+// handOverFolder gives a folder outside dir to the owner of dir, if serviceOwner reports one.
+func handOverFolder(dir, folder string) error {
+	if o, ok := serviceOwner(dir); ok {
+		return os.Lchown(folder, o.uid, o.gid)
+	}
+	return nil
+}
+
 // take recursively chowns root's files under the given entries of dir to o. It follows no
 // symlink out of dir, and skips hard-linked files, whose other name may be anywhere. It also
 // skips settings files that o can already read, since they may be write-protected on purpose.

@@ -6,6 +6,8 @@ import "log/slog"
 
 func prepareHandOver(string) func() error { return func() error { return nil } }
 
+func handOverFolder(_, _ string) error { return nil }
+
 func becomeOwner(string, *slog.Logger) error { return nil }
 
 func switchToOwner(string) error { return nil }

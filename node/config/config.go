@@ -130,7 +130,7 @@ func (m Machine) loadLive(cfg *node.Config, values *settings.Values) (mistakes e
 // digests returns node.Config.Digests: a hash of each section's live values and of the files that it
 // names. For a line it covers the other values, because the live ones apply without reopening it.
 func (m Machine) digests(values *settings.Values) map[string]string {
-	contents := map[string][]byte{}
+	contents := map[string][]byte{"BACKUP": fmt.Append(nil, values.Server().Backup.Archived)} // ARCHIVED=0 differs from its default
 	for _, s := range values.All() {
 		if isLive(s) != isLine(s.Section) {
 			contents[s.Section] = fmt.Appendf(contents[s.Section], "%s=%q\n", s.Key, values.Text(s.Section, s.Key)) // s.Value withholds secrets

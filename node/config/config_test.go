@@ -138,3 +138,14 @@ func TestNewKey(t *testing.T) {
 		}
 	}
 }
+
+func TestBackupsIncludeArchivedDocuments(t *testing.T) {
+	digests := map[string]bool{}
+	for given, want := range map[string]bool{"KEEP=14": true, "ARCHIVED=1": true, "ARCHIVED=0": false, "NOARCHIVED=1": false} {
+		cfg, err := Machine{Dir: t.TempDir()}.Load(valuesOf(t, "BACKUP.PASSPHRASE=a long passphrase", "BACKUP."+given), cluster.Options{})
+		if err != nil || cfg.Backups.Archived != want || digests[cfg.Digests["BACKUP"]] {
+			t.Errorf("%s: %+v, %v; want %v, and a digest of its own", given, cfg.Backups, err, want)
+		}
+		digests[cfg.Digests["BACKUP"]] = true
+	}
+}

@@ -111,6 +111,7 @@ type Config struct {
 	Receipt     drawers.ReceiptMaker                                  // nil: no fax receipts
 	Dialogues   drawers.Dialogues                                     // call logs; nil: none are stored
 	Trunks      drawers.TrunkSource                                   // nil: there are none
+	Backups     func(context.Context) []fax.NodeBackups               // see rules.Config
 	Recorders   recording.Cluster                                     // zero: no call can be recorded
 	Calls       drawers.CallSource                                    // recent calls; nil: none are stored
 	Headed      drawers.HeaderWriter                                  // adds page headers to faxes delivered without a call
@@ -195,7 +196,7 @@ func Open(cfg Config) (*Desk, error) {
 	d.sending = sending.Config{Uploads: d.uploads, Pages: d.pages, Books: d.books, Abandon: cfg.Abandon, Headed: cfg.Headed, LeaderAhead: cfg.LeaderAhead}
 	d.drawers = drawers.Config{Dir: d.uploads.Dir(), Blobs: cfg.Blobs, Pages: d.pages, Books: d.books, Headed: cfg.Headed, Receipt: cfg.Receipt, Dialogues: cfg.Dialogues, Calls: cfg.Calls, Trunks: cfg.Trunks, Recorders: cfg.Recorders}
 	d.people = people.Config{Hashes: d.hashes, Guesses: d.guesses, Books: d.books}
-	d.rules = rules.Config{Reading: d.drawers.LoadReading, Plan: cfg.Plan, OwnNumbers: cfg.OwnNumbers, Prepare: cfg.Prepare, Folders: cfg.Folders, AddAlarms: cfg.AddAlarms, Settings: cfg.Settings, NewToken: cfg.Cluster.NewToken}
+	d.rules = rules.Config{Reading: d.drawers.LoadReading, Plan: cfg.Plan, OwnNumbers: cfg.OwnNumbers, Prepare: cfg.Prepare, Folders: cfg.Folders, Backups: cfg.Backups, AddAlarms: cfg.AddAlarms, Settings: cfg.Settings, NewToken: cfg.Cluster.NewToken}
 	d.rules.Sites = cfg.Sites
 	d.rules.Drainer, _ = cfg.Cluster.(rules.Drainer)
 	d.rules.Tester, _ = cfg.Cluster.(rules.SettingsTester)

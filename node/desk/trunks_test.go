@@ -24,6 +24,7 @@ func TestWhoSeesTrunks(t *testing.T) {
 	c.must(ledger.SetRights{Name: "other", Rights: fax.MayAdminister})
 
 	clerk := d.VisitOf(login(t, d, "clerk"))
+	wantKind(t, "a user lists the backups", errorOf(clerk.Backups(ctx)), fax.NotAllowed)
 	wantKind(t, "a user lists the trunks", errorOf(clerk.Trunks(ctx)), fax.NotAllowed)
 	wantKind(t, "a user lists the lessons", errorOf(clerk.TrunkLessons(ctx)), fax.NotAllowed)
 	for account, want := range map[string][]string{"admin": {"Spandau:", "Spandau:0405550100"}, "other": {"Spandau:"}} {

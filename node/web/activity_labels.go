@@ -73,6 +73,7 @@ var actionLabels = map[string]string{
 	"dial":                msg("Dialled#history"),
 	"disable-account":     msg("Account disabled#history"),
 	"discard":             msg("Deleted for everybody#history"),
+	"store-cleaned":       msg("Unknown objects deleted#history"),
 	"store-claimed":       msg("Object storage taken into use#history"),
 	"documents-given-up":  msg("Lost documents given up#history"),
 	"documents-removed":   msg("Documents removed#history"),

@@ -16,7 +16,7 @@ type keyLabel struct{ key, label string }
 // isHidden reports whether forms omit a setting. A stored line is always a trunk, and ECM and WEBURL
 // have successors: they appear only while they are set, so that they can be reset.
 func isHidden(key string, s fax.NodeSetting) bool {
-	return key == "TYPE" || (key == "ECM" || key == "WEBURL") && s.Source == fax.SourceDefault
+	return key == "TYPE" || (key == "ECM" || key == "WEBURL" || key == "ARCHIVED") && s.Source == fax.SourceDefault
 }
 
 var trunkGroups = []keyGroup{

@@ -27,7 +27,8 @@ type topicPage struct {
 	Result    *fax.SettingsTestResult
 	Unsaved   bool             // the form has values that failed the test
 	AlarmMail *fax.MailAccount // see alarmMailOffer
-	Backups   []backupRow
+	Backups   []fax.NodeBackups
+	When      func(fax.Millis) string
 	Next      *link
 
 	scope fax.SettingScope
@@ -245,24 +246,10 @@ func (r *panelRequest) showTopic() error {
 
 func (r *request) renderTopic(code int, p *topicPage) (err error) {
 	if p.Test == fax.TestBackup {
-		if p.Backups, err = r.recentBackups(); err != nil {
+		p.When = r.when
+		if p.Backups, err = r.visit.Backups(r.Context()); err != nil {
 			return err
 		}
 	}
 	return r.render(code, "topic", r.T(p.Title), p.Path, p)
-}
-
-type backupRow struct{ When, Node string }
-
-// recentBackups returns the newest backup, and up to 19 that one search finds before it.
-func (r *request) recentBackups() (rows []backupRow, err error) {
-	last := r.lastBackup()
-	if last == nil || last.Seq == 0 {
-		return nil, nil
-	}
-	entries, _, err := r.visit.Activity(r.Context(), fax.ActivityFilter{Newest: true, What: "backup", Before: last.Seq + 1, Limit: 20})
-	for _, a := range entries {
-		rows = append(rows, backupRow{r.when(a.At), a.Node})
-	}
-	return rows, err
 }

@@ -123,7 +123,7 @@ var storageTopic = topic{
 	About: msg("Old documents move from the servers' disks to an S3 bucket, encrypted. Sending and receiving work without it."),
 	common: []commonKey{
 		{"URL", msg("Address of the store"), msg("Such as https://s3.example.com.")},
-		{"BUCKET", msg("Bucket"), msg("An existing bucket without versioning.")},
+		{"BUCKET", msg("Bucket"), msg("An existing bucket without expiry rules.")},
 		{"ACCESSKEY", msg("Access key"), ""},
 		{"SECRET", msg("Secret key"), ""},
 		{"DAYS", msg("Days before a document moves"), ""},

@@ -104,7 +104,7 @@ func TestSettingForms(t *testing.T) {
 	admin.expect("/admin/setup", "", "3 of 7 steps", `step-mail">`, "The test failed")
 	admin.edit(backup+"?scope=site:annex", "do=test", "The test failed")
 	admin.expect("/admin/setup", "", `step-backup">`)
-	admin.edit(backup, "do=test", "The test passed", `(?s)Recent backups.*Server north</span></li>`)
+	admin.edit(backup, "do=test", "The test passed", `(?s)Recent backups.*Server north.*\.backup.*Verified: .*Documents: 0`)
 	admin.expect("/admin/setup", "", `step-backup" class="done"`)
 
 	// The site has no server, so these trunks open no port.

@@ -28,6 +28,8 @@ type Config struct {
 	// Folders returns the names of the delivery folders of each node that responds. If it is nil,
 	// folder names are not checked.
 	Folders func(ctx context.Context) map[string][]string
+	// Backups, if not nil, asks the nodes for their scheduled backups.
+	Backups func(context.Context) []fax.NodeBackups
 	// AddAlarms, if not nil, adds to the ledger's alarms those that the node cannot store.
 	AddAlarms func(stored []fax.Alarm) []fax.Alarm
 	// OwnNumbers lists the cluster's own numbers. If it is nil, there are none.

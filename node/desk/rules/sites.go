@@ -34,6 +34,14 @@ func (r Rules) SurveySites(ctx context.Context) ([]sitestate.Site, error) {
 	return r.cfg.Sites.Sites(ctx)
 }
 
+// Backups lists the scheduled backups of all nodes.
+func (r Rules) Backups(ctx context.Context) ([]fax.NodeBackups, error) {
+	if _, err := r.Who(fax.MayAdminister); err != nil || r.cfg.Backups == nil {
+		return nil, err
+	}
+	return r.cfg.Backups(ctx), nil
+}
+
 // RenameSite renames a site. The site "" stands for the nodes without one.
 func (r Rules) RenameSite(ctx context.Context, site, name string) error {
 	name = naming.Composed(name)

@@ -115,6 +115,9 @@ func (Unsupported) Calls(ctx, calls.Filter) (calls.List, error)   { return *new(
 func (Unsupported) Trunks(ctx) ([]trunkstate.Trunk, error) {
 	return *new([]trunkstate.Trunk), errMissing
 }
+func (Unsupported) Backups(ctx) ([]fax.NodeBackups, error) {
+	return *new([]fax.NodeBackups), errMissing
+}
 func (Unsupported) RecordCalls(ctx, *calls.Plan) (calls.Recordings, error) {
 	return *new(calls.Recordings), errMissing
 }

@@ -116,6 +116,7 @@ type Visit interface {
 	// Lines and configuration
 	Calls(ctx context.Context, f calls.Filter) (calls.List, error)
 	Trunks(ctx context.Context) ([]trunkstate.Trunk, error)
+	Backups(ctx context.Context) ([]fax.NodeBackups, error)
 	RecordCalls(ctx context.Context, p *calls.Plan) (calls.Recordings, error)
 	Recordings(ctx context.Context) (calls.Recordings, error)
 	Recording(ctx context.Context, callID string) (fax.Document, io.ReadCloser, error)

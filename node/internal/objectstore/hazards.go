@@ -24,6 +24,9 @@ func expires(rule string) error {
 	return ruleError(fmt.Sprintf("the lifecycle rule %q deletes objects; remove it, or limit it to other folders", rule))
 }
 
+// Unsafe reports whether err describes a bucket that works but endangers documents.
+func Unsafe(err error) bool { return errors.As(err, new(ruleError)) || errors.Is(err, ErrCold) }
+
 // cold reports whether the objects of a storage class must be restored before they can be read.
 func cold(class string) bool { return class == "GLACIER" || class == "DEEP_ARCHIVE" }
 
@@ -60,7 +63,8 @@ func (b s3Bucket) Inspect(ctx context.Context, name string) (warnings []string, 
 		}
 	}
 	lock, mode, _, _, err := b.client.GetObjectLockConfig(ctx, b.name)
-	if answered("s3:GetBucketObjectLockConfiguration", err, false) && mode != nil {
+	lockedNow := strings.HasPrefix(name, testFolder+"/") && object.Metadata.Get("X-Amz-Object-Lock-Mode") != "" // a marker's lock outlasts the rule
+	if answered("s3:GetBucketObjectLockConfiguration", err, false) && mode != nil || lockedNow {
 		hazard = cmp.Or[error](hazard, errLocked)
 	} else if lock == "Enabled" {
 		warnings = append(warnings, "the bucket supports object lock; lock none of this cluster's objects, or deleted faxes stay")

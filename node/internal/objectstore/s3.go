@@ -176,9 +176,6 @@ func explain(verb string, err error) error {
 
 // SettingsAtFault returns the keys of [OBJECTSTORE] that may have caused an error of an S3 bucket.
 func SettingsAtFault(err error) []string {
-	if errors.As(err, new(ruleError)) || errors.Is(err, ErrCold) {
-		return []string{"BUCKET"}
-	}
 	switch response, _ := errors.AsType[minio.ErrorResponse](err); response.Code {
 	case "": // no S3 store has answered
 		if errors.As(err, new(x509.UnknownAuthorityError)) {

@@ -67,7 +67,7 @@ func TestHazards(t *testing.T) {
 		{responses{"": {"200\nx-amz-version-id: 1"}, "versioning=": {"403"}}, "[] cannot check"},
 	} {
 		f := Folder{Name: "faxmesh-a", Bucket: over(t, func(r *http.Request) (*http.Response, error) {
-			response := c.responses[r.URL.RawQuery]
+			response := c.responses[strings.Split(r.URL.RawQuery, "&")[0]]
 			return respond(r, cmp.Or(response[0], "404"), response[1])
 		})}
 		if got := fmt.Sprintln(f.Inspect(t.Context(), "hash")); !strings.Contains(got, c.want) {

@@ -119,7 +119,10 @@ func (s *Service) Adopt(ctx context.Context) error {
 
 // Test tries the bucket, which must be set, and passes each step of a fax.SettingsTest to report.
 func (s *Service) Test(ctx context.Context, report func(result, text string, keys ...string)) {
-	if err := objectstore.Try(ctx, s.Bucket); err != nil {
+	if err := objectstore.Try(ctx, s.Bucket); objectstore.Unsafe(err) {
+		report(fax.StepFailed, err.Error(), "BUCKET")
+		return
+	} else if err != nil {
 		report(fax.StepFailed, (&health{err: err}).problem(), objectstore.SettingsAtFault(err)...)
 		return
 	}

@@ -54,7 +54,8 @@ func (c *Client) Inbox(ctx context.Context, limit int) ([]fax.ReceivedFax, error
 	return c.Received(ctx, fax.InboxFilter{Limit: limit})
 }
 
-// AssignTo gives additional accounts and departments access to a received fax.
+// AssignTo gives additional accounts and departments access to a received fax. If the caller has
+// the fax only as a member of a department and names another, AssignTo acts as PassOn.
 func (c *Client) AssignTo(ctx context.Context, id string, accounts, departments []string) error {
 	return do(ctx, c, wire.AskAssign, &wire.Assign{ID: id, Accounts: accounts, Departments: departments})
 }
@@ -62,6 +63,12 @@ func (c *Client) AssignTo(ctx context.Context, id string, accounts, departments 
 // Assign gives additional accounts access to a received fax.
 func (c *Client) Assign(ctx context.Context, id string, accounts []string) error {
 	return do(ctx, c, wire.AskAssign, &wire.Assign{ID: id, Accounts: accounts})
+}
+
+// PassOn moves a misdirected fax from one department to another. from may be empty if only one
+// department fits.
+func (c *Client) PassOn(ctx context.Context, id, from, to string) error {
+	return do(ctx, c, wire.AskPassOn, &wire.PassOn{ID: id, From: from, To: to})
 }
 
 // Withdraw revokes the access of accounts and departments to a received fax.

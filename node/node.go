@@ -279,6 +279,7 @@ func Open(ctx context.Context, cfg Config) (_ *Node, err error) {
 	n.openDirectory()
 	n.follow(n.startBackups, "BACKUP")
 	n.openSettingsTests(parts)
+	n.watchLeaves()
 	n.repeat(task.Task{Name: "assign-area-codes", When: n.leads, Every: settingsRetry, Step: n.confineSettings})
 	n.openSites()
 	n.openBackupList()

@@ -101,7 +101,8 @@ type Job struct {
 	// nodes. That node will not dial the job, and its view may be out of date: another node may
 	// have sent the fax. It is not stored.
 	CutOff string `msgpack:"cof,omitempty" json:"cut_off,omitempty"`
-	// Departments lists the owner's departments at submission time.
+	// Departments holds the department for which the fax was sent, if any. A fax of an earlier release
+	// may have several.
 	Departments []string `msgpack:"dp,omitempty" json:"departments,omitempty"`
 	// Unseen is set if the requesting account has not viewed the job's result. It is not
 	// stored with the job.

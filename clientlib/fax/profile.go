@@ -50,6 +50,7 @@ var profileKeys = [...]ProfileKey{
 	{Name: "send.wait", Help: "make 'faxmesh send' wait until the fax is sent", Words: onOff},
 	{Name: "send.receipt", Help: "make 'faxmesh send' wait for the result, then save a signed receipt in the current directory", Words: []string{ReceiptPDF, ReceiptText, "off"}},
 	{Name: "send.at", Help: "default send time, such as 18:00 or +30m"},
+	{Name: DepartmentSetting, Help: "department for which you send faxes, or - to send them personally"},
 	{Name: "send.book", Help: "shared address book to search first"},
 	{Name: "cover.name", Help: "your name"},
 	{Name: "cover.company", Help: "your company"},

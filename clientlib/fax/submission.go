@@ -64,6 +64,11 @@ type Order struct {
 	Labels   []string `msgpack:"lb,omitempty" needs:"labels"`
 	SenderID string   `msgpack:"sid,omitempty" needs:"sender IDs"`
 	Callback string   `msgpack:"cb,omitempty" needs:"callback URLs"`
+	// Department is the department for which the fax is sent, or Personally. If it is empty, a reply or
+	// copy keeps that of its original, and another fax gets the sender's default.
+	Department string `msgpack:"dep,omitempty" needs:"sending for one department"`
+	// InReplyTo is the ID of the fax that this one answers.
+	InReplyTo string `msgpack:"irt,omitempty" needs:"sending for one department"`
 	// ExpectAnswer gives the fax an answer code; see Job.AnswerCode. Each recipient gets another.
 	ExpectAnswer bool `msgpack:"xa,omitempty" needs:"answer codes"`
 	// CoverPage is set inside a node: the stored cover page that applies to Cover, if any.
@@ -243,3 +248,9 @@ func CheckKey(key string) error {
 	}
 	return nil
 }
+
+// Personally is the Order.Department of a fax that belongs to no department.
+const Personally = "-"
+
+// DepartmentSetting is the profile setting with the default of Order.Department.
+const DepartmentSetting = "send.department"

@@ -44,8 +44,25 @@ func (l *FaxList) Check() error {
 // Commands that assign received faxes and withdraw assignments.
 var (
 	AskAssign   = safe[Assign, Done](CmdAssign, Who{fax.MayAssign, fax.ScopeAssign})
+	AskPassOn   = safe[PassOn, Done]("pass-on", Who{fax.MayAssign, fax.ScopeAssign}, "moves a misdirected fax to another department")
 	AskWithdraw = safe[Assign, Done](CmdWithdraw, Who{fax.MayAssign, fax.ScopeAssign}, "revokes access to a received fax")
 )
+
+// PassOn names a received fax and the departments between which to move it.
+type PassOn struct {
+	ID   string `msgpack:"id"`
+	From string `msgpack:"f,omitempty"` // may be empty if only one department fits
+	To   string `msgpack:"t"`
+}
+
+// Check implements Message.
+func (p *PassOn) Check() error {
+	var f validator
+	f.id("the fax's id", p.ID)
+	f.text("the wrong department", p.From, fax.MaxName)
+	f.text("the right department", p.To, fax.MaxName)
+	return f.err
+}
 
 // Assign names a received fax and the accounts and departments to assign it to or withdraw
 // it from.

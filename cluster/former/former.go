@@ -44,6 +44,8 @@ type Job struct {
 	Diverged bool
 	// Review is set if the cluster supports ledger.HoldInDoubt.
 	Review bool
+	// KeepDepartments is set if the cluster supports ledger.Submit.Chosen.
+	KeepDepartments bool
 	// InDoubtThere and InDoubtHere are the results of ledger.InDoubt at the former node and in the cluster.
 	InDoubtThere, InDoubtHere bool
 
@@ -231,7 +233,7 @@ func (f Job) outcome() []ledger.Command {
 	if was.State.Running() && was.Last.Node != f.Node && !f.Diverged && len(f.Lost) == 0 {
 		j.NotBefore = max(j.NotBefore, was.Last.Begun+fax.Millis(longestCall.Milliseconds()))
 	}
-	commands := []ledger.Command{ledger.Submit{Job: j, Again: true, Born: was.Born}}
+	commands := []ledger.Command{ledger.Submit{Job: j, Again: true, Born: was.Born, Chosen: f.KeepDepartments}}
 	switch {
 	case was.State == fax.Cancelled:
 		return append(commands, f.cancel())

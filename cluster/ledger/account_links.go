@@ -51,7 +51,7 @@ func (c LinkAccount) apply(d *draft) (*fax.Job, error) {
 		}
 	}
 	if r.Account.External != nil {
-		d.unlink(r)
+		d.unlink(r, stamp{c.By, c.Node, c.At})
 	}
 	d.endSessions(r)
 	d.removeSignature(r.owner(), c.By, c.Node, c.At)
@@ -91,7 +91,7 @@ func (c UnlinkAccount) apply(d *draft) (*fax.Job, error) {
 	if e == nil {
 		return nil, fax.Errorf(fax.Conflict, "%q is already a local account", r.Account.Name)
 	}
-	d.unlink(r)
+	d.unlink(r, stamp{c.By, c.Node, c.At})
 	d.store(inAccounts, fax.Fold(r.Account.Name), *r)
 	d.record(fax.Activity{At: c.At, Who: who(c.By, c.Node), Node: c.Node, What: "unlink-account", Object: r.Account.Name, Detail: fmt.Sprintf("from %s in %s", e.Login, e.Source)})
 	return nil, nil
@@ -99,7 +99,7 @@ func (c UnlinkAccount) apply(d *draft) (*fax.Job, error) {
 
 // unlink detaches an account from its identity provider and revokes the logins and memberships
 // of the person who was linked to it. The caller must store r.
-func (d *draft) unlink(r *accountRecord) {
+func (d *draft) unlink(r *accountRecord, s stamp) {
 	e := r.Account.External
 	d.revokeLogins(r)
 	d.dropPrinterSecret(r.Account.Name)
@@ -108,7 +108,7 @@ func (d *draft) unlink(r *accountRecord) {
 		d.dropMailAccount(r.Account.Name)
 	}
 	d.grantGroups(r, nil)
-	d.grantDepartments(r, fax.Grants{})
+	d.grantDepartments(r, fax.Grants{}, s)
 	d.delete(inExternal, externalKey(e.Source, e.ID))
 	r.Account.External, r.Sync, r.Hash, r.Password = nil, nil, "", password{}
 }

@@ -109,6 +109,9 @@ func (c SetPassword) apply(d *draft) (*fax.Job, error) {
 	d.setPassword(r, c.Hash, c.Must, c.At)
 	if c.By != r.Account.Name {
 		d.removeSignature(r.owner(), c.By, c.Node, c.At)
+		if old := load[leaveRecord](d, inLeaves, r.owner().prefix()); old != nil { // an intruder may have named the deputy
+			d.endLeave(old.Who, stamp{c.By, c.Node, c.At})
+		}
 	}
 	if c.Notify {
 		d.alert(r.owner(), passwordReset.With(r.Account.Name), c.By, c.Node, c.At)

@@ -168,6 +168,9 @@ var commandTable = [...]*commandType{
 
 	// Release 0.6
 	320: row[LearnTrunk](anywhere, otherChange, MaxCommand),
+	330: row[TransferFax](anywhere, otherChange, MaxCommand),
+	331: row[SetDeputy](quorumOnly, otherChange, MaxCommand),
+	332: row[EndLeaves](anywhere, otherChange, MaxCommand),
 	340: row[NoteListing](anywhere, otherChange, MaxCommand),
 	345: row[SetHelpdesk](quorumOnly, changingAccounts, MaxCommand),
 	346: row[AddMember](quorumOnly, changingAccounts, MaxCommand),

@@ -224,6 +224,8 @@ type (
 		Born  uint64  `msgpack:"o,omitempty"` // expected creation index of the owner; 0 for the current account
 		// Request, if set, makes a different request under the same id a Conflict.
 		Request *Request `msgpack:"q,omitempty"`
+		// Chosen keeps Job.Departments. Without it, the job gets all departments of its owner.
+		Chosen bool `msgpack:"ch,omitempty"`
 	}
 	// Assign leases the next attempt of a job to a node and line. It fails with Conflict
 	// unless the job is queued and Attempt is Tries+1.

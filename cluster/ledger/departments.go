@@ -89,7 +89,7 @@ func (c PutDepartment) apply(d *draft) (*fax.Job, error) {
 		what = "add-department"
 		r = &departmentRecord{Department: fax.Department{Name: c.Name, Created: c.At}, Born: d.index}
 	}
-	before := r.describe()
+	before, former := r.describe(), slices.Clone(r.People)
 	if err := d.editMembers(r, c.Edit); err != nil {
 		return nil, err
 	}
@@ -119,6 +119,11 @@ func (c PutDepartment) apply(d *draft) (*fax.Job, error) {
 	}
 	d.store(inDepartments, fax.Fold(c.Name), *r)
 	d.record(fax.Activity{At: c.At, Who: who(c.By, c.Node), Node: c.Node, What: what, Object: r.Department.Name, Detail: clip(after, maxDetail)})
+	for _, m := range former {
+		if r.indexOf(m.Account) < 0 {
+			d.endWork(r, m.Account, stamp{c.By, c.Node, c.At})
+		}
+	}
 	return nil, nil
 }
 
@@ -221,10 +226,11 @@ func (c DropDepartment) apply(d *draft) (*fax.Job, error) {
 	if r == nil {
 		return nil, fax.Errorf(fax.NotFound, "there is no department %.80q", c.Name)
 	}
+	d.delete(inDepartments, fax.Fold(c.Name))
 	for _, m := range r.People {
 		d.delete(inMembers, memberKey(m.Account, r.Department.Name))
+		d.endWork(r, m.Account, stamp{c.By, c.Node, c.At})
 	}
-	d.delete(inDepartments, fax.Fold(c.Name))
 	d.removeFromRules("", r.Department.Name)
 	d.record(fax.Activity{At: c.At, Who: who(c.By, c.Node), Node: c.Node, What: "drop-department", Object: r.Department.Name, Detail: clip(r.describe(), maxDetail)})
 	return nil, nil

@@ -90,6 +90,8 @@ const (
 
 	inSignatures bucket = "signatures" // owner prefix -> fax.Document
 
+	inLeaves bucket = "leaves" // owner prefix -> leaveRecord
+
 	inAnswers bucket = "answers" // see codesOf and draftsOf
 	inCovers  bucket = "covers"  // folded name -> coverRecord
 
@@ -113,7 +115,7 @@ const (
 var buckets = [...]bucket{inMeta, inAccounts, inNodes, inSites, inTokens, inRules, inRoutes, inRouting, inForwards, inEnded,
 	inEndings, inJobs, inQueue, inReceived, inDrawers, inEvents, inEventSeq, inActivity, inDocs, inImports, inAlone, inAsked, inDue, inRemoved, inProposers, inOnce,
 	inObjects, inStaged, inUnread, inTexts, inSeats, inVisitors, inVisitorIndex, inFormer,
-	inGroups, inDepartments, inMembers, inAPITokens, inTokenNames, inHolders, inBooks, inExternal, inSignatures,
+	inGroups, inDepartments, inMembers, inAPITokens, inTokenNames, inHolders, inBooks, inExternal, inSignatures, inLeaves,
 	inSeen, inViewers, inCounts, inComments, inDeleted, inPrints, inBlocked, inSettings, inNodeSettings, inPolicy, inPlan,
 	inProofs, inStations, inStationAges, inOffices, inTrunks, inTrunkLessons, inDestinations, inDeliveries, inDelivered, inDeliveryIndex, inAlarms,
 	inMailAccounts, inMailSenders, inRetention, inHolds, inDrafts, inPrinters, inAnswers, inCovers, inConflicts, inSegments, inConfirmed}
@@ -122,6 +124,7 @@ var buckets = [...]bucket{inMeta, inAccounts, inNodes, inSites, inTokens, inRule
 const (
 	keyFormat        = "format"   // u16: formatNumber
 	keyApplied       = "applied"  // u64: index of the last applied entry; package storage writes it, and "chain"
+	keyRevision6     = "rev6"     // nothing: see usesRevision6
 	keyNeeds         = "needs"    // u64: highest command number in any applied entry
 	keySummarized    = "summary1" // u64: the log index that the search summaries reflect
 	keyActivity      = "activity" // see activityHead

@@ -116,7 +116,7 @@ func (c PutExternalAccount) apply(d *draft) (*fax.Job, error) {
 	}
 	if c.Grants != nil {
 		d.grantGroups(r, c.Grants.Groups)
-		d.grantDepartments(r, *c.Grants)
+		d.grantDepartments(r, *c.Grants, stamp{"", c.Node, c.At})
 		r.Sync.MemberOf = c.MemberOf
 	}
 	changed := p != old || len(d.writes) > writes || !slices.Equal(oldGroups, r.Groups)
@@ -235,7 +235,7 @@ func (d *draft) grantGroups(r *accountRecord, granted []string) {
 
 // grantDepartments replaces the department memberships that the identity provider has added
 // to r.
-func (d *draft) grantDepartments(r *accountRecord, g fax.Grants) {
+func (d *draft) grantDepartments(r *accountRecord, g fax.Grants, s stamp) {
 	me, granted, wanted := r.owner(), &r.Sync.Granted, slices.Concat(g.Supervises, g.Departments)
 	old, count := granted.Departments, len(d.departmentsOf(me))
 	granted.Departments, granted.Supervises = nil, nil
@@ -262,6 +262,11 @@ func (d *draft) grantDepartments(r *accountRecord, g fax.Grants) {
 		}
 		if !slices.Equal(before, dep.People) {
 			d.store(inDepartments, fax.Fold(name), *dep)
+		}
+	}
+	for _, dep := range departments { // last, because a new department may have the same faxes
+		if fax.Names(old, dep.Department.Name) && dep.indexOf(me) < 0 {
+			d.endWork(dep, me, s)
 		}
 	}
 }

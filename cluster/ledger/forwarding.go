@@ -73,7 +73,10 @@ func (d *draft) submitForward(f *receivedRecord, w fax.Forward, node string, at 
 	}
 	job := fax.Job{ID: id, Owner: account, Number: w.Number, To: w.Number, Title: clip("received "+f.ID+", forwarded by rule "+w.Rule, fax.MaxTitle),
 		Fax: f.Fax, Source: f.Fax, Notes: w.Notes, Home: node, Alone: w.Alone, Submitted: at}
-	if _, err := (Submit{Job: job, By: node}).apply(d); err != nil {
+	if len(f.Departments) == 1 {
+		job.Departments = f.Departments
+	}
+	if _, err := (Submit{Job: job, By: node, Chosen: d.usesRevision6()}).apply(d); err != nil {
 		return err
 	}
 	queued, err := d.job(id)

@@ -95,12 +95,7 @@ func (c Submit) apply(d *draft) (*fax.Job, error) {
 	}
 	j := jobRecord{Job: c.Job, Born: submitter.Born, Request: c.Request}
 	j.setTo(c.Job.To)
-	j.Departments = nil
-	departments := d.departmentsOf(submitter)
-	j.identify(departments)
-	for _, r := range departments {
-		j.Departments, j.DepBorn = append(j.Departments, r.Department.Name), append(j.DepBorn, r.Born)
-	}
+	c.setDepartments(d, &j)
 	if j.Alone != d.island {
 		j.Alone = "" // only an island can reserve a job, and only for itself
 	}

@@ -55,6 +55,8 @@ func actionOf(c Command) action {
 		return action{"take", c.ID, c.By, c.At}
 	case ClaimFax:
 		return actionOf(c.TakeFax)
+	case TransferFax:
+		return action{"assign", c.ID, c.By, c.At}
 	case WithdrawFax:
 		return action{"withdraw", c.ID, c.By, c.At}
 	case MoveFaxes:

@@ -73,6 +73,9 @@ func (c TakeFax) shareWith(d *draft, others []owner) error {
 	if _, err := c.AssignFax.apply(d); err != nil || d.authorRemoved() {
 		return err
 	}
+	if f := load[receivedRecord](d, inReceived, c.ID); d.usesRevision6() && f != nil && !f.isFor(d.basis.author) {
+		return nil // see AssignFax.admit
+	}
 	d.conflict(fax.ConflictTaken, c.ID, namesOf(others)...)
 	for _, o := range others {
 		d.basis.conflicts = append(d.basis.conflicts, conflictRecord{Author: o,
@@ -81,8 +84,8 @@ func (c TakeFax) shareWith(d *draft, others []owner) error {
 	return nil
 }
 
-// Claimed reports whether an account holds a received fax through ClaimFax.
+// Claimed reports whether an account holds a received fax through ClaimFax, or as a deputy.
 func (l *Ledger) Claimed(id, account string) (bool, error) {
 	f, err := read[receivedRecord](l, inReceived, id, "received fax", id)
-	return fax.Names(append(f.CoClaimants, f.Claimant), account), err
+	return f.isClaimant(account) || f.isDeputy(account), err
 }

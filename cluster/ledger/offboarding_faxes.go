@@ -22,6 +22,9 @@ func (l *leaver) receivedFaxes() (found []reference) {
 // must not end unnoticed: it becomes unassigned, or open again for its other recipients.
 func (l *leaver) passOn(id string, to *accountRecord) error {
 	d := l.d
+	if f := load[receivedRecord](d, inReceived, id); f != nil && f.isDeputy(l.Name) {
+		to = nil // the fax is not the leaver's to give
+	}
 	if _, err := (WithdrawFax{ID: id, Accounts: []string{l.Name}, Reopen: to == nil, By: l.By, Node: l.Node, At: l.At}).apply(d); err != nil {
 		return err
 	}

@@ -129,7 +129,10 @@ func (l *leaver) departments() (found []reference) {
 	me := l.account.owner()
 	for _, r := range l.d.departmentsOf(me) {
 		if name := r.Department.Name; l.account.Sync == nil || !fax.Names(l.account.Sync.Granted.Departments, name) {
-			found = append(found, ending(name, "", func() { l.d.leaveDepartment(r, me) }))
+			found = append(found, ending(name, "", func() {
+				l.d.leaveDepartment(r, me)
+				l.d.endWork(r, me, stamp{l.By, l.Node, l.At})
+			}))
 		}
 	}
 	return found

@@ -100,6 +100,10 @@ func (c SplitFax) apply(d *draft) (*fax.Job, error) {
 		}
 	}
 	part := &receivedRecord{ReceivedFax: c.partOf(whole.ReceivedFax), Since: whole.Since, Claimant: whole.Claimant, CoClaimants: whole.CoClaimants}
+	if d.usesRevision6() {
+		part.Deputies = whole.Deputies
+		part.Workers = namesOf(slices.DeleteFunc(slices.Clone(accounts), func(o owner) bool { return !whole.isWorker(o) }))
+	}
 	d.refDocuments([]fax.Document{part.Fax}, 1)
 	for i, page := range c.Pages {
 		if page >= 1 && whole.rotationChosen(page) {

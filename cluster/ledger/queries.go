@@ -331,6 +331,11 @@ func (l *Ledger) WholeReceived() iter.Seq2[AssignedFax, error] {
 		if r.Imported != "" && len(r.Marks) == len(r.owners()) {
 			r.Tray = fax.TrayDone // open for nobody; see ImportFax
 		}
+		for _, x := range r.Deputies { // another cluster would make the assignment permanent
+			if i := r.indexOf(x.Deputy.Name); i >= 0 {
+				r.Assigned, r.Born = slices.Delete(r.Assigned, i, i+1), slices.Delete(r.Born, i, i+1)
+			}
+		}
 		return AssignedFax{r.ReceivedFax, r.Born}, r.ID
 	})
 }

@@ -25,6 +25,9 @@ type receivedRecord struct {
 	Taker      string  `msgpack:"tak,omitempty"` // the assignee that took the fax last
 	Successors []owner `msgpack:"suc,omitempty"` // the recipients that got the fax while it waited for an absent one
 
+	Workers  []string     `msgpack:"wrk,omitempty"` // see isWorker
+	Deputies []deputation `msgpack:"dty,omitempty"` // the assignees that have the fax only as deputies
+
 	CodesOnly bool   `msgpack:"cdo,omitempty"` // Reading was made without OCR
 	Chosen    []byte `msgpack:"cho,omitempty"` // for each page, 1 if a user has set its rotation
 }
@@ -121,6 +124,7 @@ func (d *draft) distribute(f *receivedRecord, before *location, entry fax.Activi
 	if f.Junk || f.RouteBy != 0 {
 		return
 	}
+	members = union(members, d.assignDeputies(f, assigned, stamp{"", entry.Node, entry.At}))
 	if deliver {
 		d.enqueueReceived(&arrival, targets)
 		told := append(assigned, members...)
@@ -150,7 +154,9 @@ func (c AssignFax) apply(d *draft) (*fax.Job, error) {
 	if c.Track {
 		d.trackAssignment(f, added, departments)
 	}
-	added = slices.DeleteFunc(added, f.isFor)
+	if added, err = c.admit(d, f, added); err != nil {
+		return nil, err
+	}
 	departments = slices.DeleteFunc(departments, f.isIn)
 	if len(added)+len(departments) == 0 {
 		return nil, nil
@@ -172,6 +178,7 @@ func (c AssignFax) apply(d *draft) (*fax.Job, error) {
 		return nil, fax.Errorf(fax.TooLarge, "the fax would be assigned to %d accounts; at most %d are allowed", len(f.Assigned), fax.MaxAssign)
 	}
 	d.record(fax.Activity{At: c.At, Who: who(c.By, c.Node), Node: c.Node, What: "assign", Object: f.ID, Detail: "to " + list(namesOf(added)) + ofDepartments(namesOfDepartments(departments))})
+	members = union(members, d.assignDeputies(f, added, stamp{"", c.Node, c.At}))
 	e := f.event(fax.EventAssigned, c.Node, c.At)
 	d.notifyDestinations(e)
 	for _, o := range append(added, members...) {
@@ -214,6 +221,11 @@ func (d *draft) file(f *receivedRecord, departments []*departmentRecord, skipAcc
 		}
 	}
 	return members
+}
+
+// union appends to a the accounts of b that it lacks.
+func union(a, b []owner) []owner {
+	return append(a, slices.DeleteFunc(b, func(o owner) bool { return containsOwner(a, o) })...)
 }
 
 func ofDepartments(departments []string) string {
@@ -276,7 +288,11 @@ func (c TakeFax) apply(d *draft) (*fax.Job, error) {
 	if f := load[receivedRecord](d, inReceived, c.ID); f != nil {
 		public := f.ReceivedFax
 		if c.Track && len(c.Accounts) == 1 {
-			public, f.Taker = d.attendance().public(f), c.Accounts[0]
+			public = d.attendance().public(f)
+			// Taking does not turn another kind of assignment into work.
+			if o := d.owner(c.Accounts[0]); !d.usesRevision6() || !f.isFor(o) || f.isWorker(o) {
+				f.Taker = c.Accounts[0]
+			}
 			d.store(inReceived, f.ID, *f)
 		}
 		if err := c.Free(public); err != nil && d.merging() {
@@ -326,79 +342,4 @@ func (c ClaimFax) apply(d *draft) (*fax.Job, error) {
 func (l *Ledger) Claimant(id string) (string, error) {
 	f, err := read[receivedRecord](l, inReceived, id, "received fax", id)
 	return f.Claimant, err
-}
-
-// WithdrawFax removes the assignment of a received fax to accounts or departments. Access
-// granted in other ways remains. It fails with NotFound if one of the assignments does not
-// exist.
-type WithdrawFax struct {
-	ID          string     `msgpack:"id"`
-	Accounts    []string   `msgpack:"a"`
-	Departments []string   `msgpack:"dp,omitempty"`
-	By          string     `msgpack:"b"`
-	Node        string     `msgpack:"d"`
-	At          fax.Millis `msgpack:"t"`
-	// Reopen reopens the fax in the list of everybody's faxes if no recipient is left.
-	Reopen bool `msgpack:"ro,omitempty"`
-}
-
-func (c WithdrawFax) apply(d *draft) (*fax.Job, error) {
-	f := load[receivedRecord](d, inReceived, c.ID)
-	if f == nil {
-		return nil, fax.Errorf(fax.NotFound, "there is no received fax %.80q", c.ID)
-	}
-	if n := len(c.Accounts) + len(c.Departments); n == 0 || len(c.Accounts) > fax.MaxAssign || len(c.Departments) > fax.MaxDepartmentsOf {
-		return nil, fax.RewordedErrorf(fax.Invalid, "specify 1 to %d accounts or departments from which to withdraw the fax", fax.MaxAssign)
-	}
-	if c = c.seenAssignments(d, f); len(c.Accounts)+len(c.Departments) == 0 {
-		return nil, nil
-	}
-	before, former := f.location(), slices.Clone(f.DepBorn)
-	var gone []owner
-	for _, name := range c.Accounts {
-		i := f.indexOf(name)
-		if i < 0 {
-			return nil, fax.Errorf(fax.NotFound, "the fax %s is not assigned to %.80q", c.ID, name)
-		}
-		o := owner{f.Assigned[i], f.Born[i]}
-		gone = append(gone, o)
-		if fax.Fold(f.Claimant) == fax.Fold(name) {
-			f.Claimant = ""
-		}
-		if fax.Fold(f.Taker) == fax.Fold(name) {
-			f.Taker = ""
-		}
-		f.CoClaimants = slices.DeleteFunc(f.CoClaimants, func(other string) bool { return fax.Fold(other) == fax.Fold(name) })
-		f.Assigned, f.Born = slices.Delete(f.Assigned, i, i+1), slices.Delete(f.Born, i, i+1)
-		d.unlist(f, o)
-	}
-	for _, name := range c.Departments {
-		i := f.departmentIndex(name, c.Reopen) // commands with Reopen are newer than any released log
-		if i < 0 {
-			return nil, fax.Errorf(fax.NotFound, "the fax %s is not in the department %.80q", c.ID, name)
-		}
-		d.unlist(f, departmentOwner(f.Departments[i], f.DepBorn[i]))
-		f.Departments, f.DepBorn = slices.Delete(f.Departments, i, i+1), slices.Delete(f.DepBorn, i, i+1)
-	}
-	d.reopenAbandoned(f, c.Reopen)
-	d.restartAge(f, former, c.At)
-	d.store(inReceived, f.ID, *f)
-	d.moved(&before, f.location())
-	d.reindex(before.ref)
-	d.record(fax.Activity{At: c.At, Who: who(c.By, c.Node), Node: c.Node, What: "withdraw", Object: f.ID,
-		Detail: clip("from "+list(c.Accounts)+ofDepartments(c.Departments), maxDetail)})
-	d.notifyRecipients(f, gone, fax.EventWithdrawn, c.Node, c.At)
-	return nil, nil
-}
-
-// departmentIndex returns the index of a department in f.Departments, or -1. Removed departments
-// stay in that list, so a name can occur twice; newest selects the one that was created last.
-func (f *receivedRecord) departmentIndex(name string, newest bool) int {
-	found := -1
-	for i, have := range f.Departments {
-		if fax.Fold(have) == fax.Fold(name) && (found < 0 || newest && f.DepBorn[i] > f.DepBorn[found]) {
-			found = i
-		}
-	}
-	return found
 }

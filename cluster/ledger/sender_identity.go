@@ -10,8 +10,28 @@ import (
 // senderIdentity is how a department appears to the machines that it calls.
 type senderIdentity struct{ callerID, stationID string }
 
-// identify gives j the caller ID and station ID of its sender's department. If the sender's departments
-// differ in them, the job's sender ID chooses; without a choice, those of the line apply.
+// setDepartments gives a new job its departments, and their caller ID and station ID. If its department
+// has been removed since the job was accepted, the job is personal.
+func (c Submit) setDepartments(d *draft, j *jobRecord) {
+	departments := d.departmentsOf(j.owner())
+	identities := departments
+	if c.Chosen {
+		departments = nil
+		for _, name := range c.Job.Departments {
+			if r := load[departmentRecord](d, inDepartments, fax.Fold(name)); r != nil && d.saw("sent for", r.owner().prefix()) {
+				departments = append(departments, r)
+			}
+		}
+	}
+	if len(departments) > 0 {
+		identities = departments
+	}
+	j.Departments, j.DepBorn = namesOfDepartments(departments), creationIndexes(departments)
+	j.identify(identities)
+}
+
+// identify gives j the caller ID and station ID of one of the departments. If they differ, or the
+// job is personal, the job's sender ID chooses; without a choice, those of the line apply.
 func (j *jobRecord) identify(departments []*departmentRecord) {
 	var all []senderIdentity
 	for _, r := range departments {
@@ -19,7 +39,7 @@ func (j *jobRecord) identify(departments []*departmentRecord) {
 			all = append(all, id)
 		}
 	}
-	if chosen := fax.Digits(j.SenderID); len(all) > 1 {
+	if chosen := fax.Digits(j.SenderID); len(all) > 1 || len(j.Departments) == 0 {
 		all = slices.DeleteFunc(all, func(id senderIdentity) bool {
 			return chosen == "" || chosen != fax.Digits(id.callerID) && chosen != fax.Digits(id.stationID)
 		})

@@ -14,6 +14,12 @@ type Hands struct {
 	Departments []string `json:"departments,omitempty"` // department names, without @
 }
 
+// Transfer is the request body for passing on a misdirected fax.
+type Transfer struct {
+	From string `json:"from,omitempty"` // the department that loses the fax; needed only if several have it
+	To   string `json:"to"`             // the department that gets it
+}
+
 // Change is a request to modify a pending fax.
 type Change struct {
 	To        string      `json:"to,omitempty"`         // a new fax number; empty keeps the current one
@@ -43,6 +49,9 @@ var drawerOperations = []operation{
 	})},
 	{Method: http.MethodPost, Path: "/faxes/{id}/assign", ID: "assign", Says: "Assign a received fax to accounts and departments.", Body: Hands{}, handle: withBody(func(c *call, h Hands) error {
 		return c.visit.AssignTo(c.Context(), c.PathValue("id"), h.Accounts, h.Departments)
+	})},
+	{Method: http.MethodPost, Path: "/faxes/{id}/pass-on", ID: "passOn", Says: "Move a misdirected fax to another department.", Body: Transfer{}, handle: withBody(func(c *call, t Transfer) error {
+		return c.visit.PassOn(c.Context(), c.PathValue("id"), t.From, t.To)
 	})},
 	{Method: http.MethodPost, Path: "/faxes/{id}/take", ID: "take", Says: "Assign a received fax to the calling account, unless it is already assigned to another account.", handle: noContent(func(c *call) error {
 		return c.visit.Take(c.Context(), c.PathValue("id"))

@@ -74,6 +74,11 @@ type Sending struct {
 	Labels []string `json:"labels,omitempty"`
 	// SenderID is transmitted in place of the line's station ID: up to 20 digits, spaces and +.
 	SenderID string `json:"sender_id,omitempty"`
+	// Department is the department for which the fax is sent, or - for none. The default is the profile's
+	// send.department, or else the account's only department, or else none.
+	Department string `json:"department,omitempty"`
+	// InReplyTo is the ID of the fax that this one answers, and whose department it keeps.
+	InReplyTo string `json:"in_reply_to,omitempty"`
 	// ExpectAnswer prints an answer code on each page, which links a returned page to this fax.
 	ExpectAnswer bool `json:"expect_answer,omitempty"`
 	// CallbackURL receives the fax's events. An administrator must have allowed its address.

@@ -103,7 +103,7 @@ func (c *call) order() (o fax.Order, to []fax.Recipient, err error) {
 	}
 	o = fax.Order{CoverOnly: q.CoverOnly, Title: q.Title, NotBefore: q.NotBefore, Cover: q.Cover, Layout: q.Layout, Password: q.Password, Confirm: q.Confirm,
 		Effort: &fax.Effort{Tries: q.Tries, Before: q.Before}, Defaults: &fax.Defaults{}, AllowDuplicate: q.AllowDuplicate,
-		Labels: q.Labels, SenderID: q.SenderID, Callback: q.CallbackURL, ExpectAnswer: q.ExpectAnswer,
+		Labels: q.Labels, SenderID: q.SenderID, Callback: q.CallbackURL, ExpectAnswer: q.ExpectAnswer, Department: q.Department, InReplyTo: q.InReplyTo,
 		Whole: q.Whole, AllowIncomplete: q.AllowIncomplete, AllowUnredacted: q.AllowUnredacted}
 	if o.Marks, o.Original, o.Basis = q.Marks, q.Original, q.Basis; len(q.Uploads) > 0 {
 		o.Upload, o.More, o.Names = q.Uploads[0], q.Uploads[1:], c.documentNames(q.Uploads)

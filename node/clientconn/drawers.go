@@ -41,6 +41,9 @@ var drawerCommands = []entry{
 	action(wire.AskAssign, func(ctx context.Context, v fullVisit, q *wire.Assign) error {
 		return v.AssignTo(ctx, q.ID, q.Accounts, q.Departments)
 	}),
+	action(wire.AskPassOn, func(ctx context.Context, v fullVisit, q *wire.PassOn) error {
+		return v.PassOn(ctx, q.ID, q.From, q.To)
+	}),
 	action(wire.AskWithdraw, func(ctx context.Context, v fullVisit, q *wire.Assign) error {
 		return v.Withdraw(ctx, q.ID, q.Accounts, q.Departments)
 	}),

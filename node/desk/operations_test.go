@@ -305,9 +305,15 @@ func (o *fixture) operations() []operation {
 		}},
 		{"`cancel`, `hold`, `resume`: another's fax", map[string]request{wire.CmdDirect + " of others": o.directs(otherJob)}},
 		{"`assign`: what was assigned to yourself", map[string]request{wire.CmdAssign + " own": func(s fax.Session) error { return on(d.VisitOf(s).AssignTo(ctx, own, []string{"other"}, nil)) }}},
-		{"`assign`, `unassign`", o.assigns("other", records)},
+		{"`assign`, `unassign`", o.assigns("mate", others)},
 		{"`assign`: to members of the department", map[string]request{wire.CmdAssign: toMate[wire.CmdAssign]}},
-		{"`unassign`: from members of the department", map[string]request{wire.CmdWithdraw: toMate[wire.CmdWithdraw]}},
+		{"`unassign`: a fax of the department", map[string]request{wire.CmdWithdraw: toMate[wire.CmdWithdraw]}},
+		{"`assign --from`", map[string]request{wire.AskPassOn.Name: func(s fax.Session) error {
+			name := o.id("unit")
+			o.must(ledger.PutDepartment{Name: name, New: true}) // without members, so that the fax stays
+			defer o.must(ledger.DropDepartment{Name: name})
+			return on(d.VisitOf(s).PassOn(ctx, records, "records", name))
+		}}},
 		{"`junk list`", map[string]request{wire.CmdInbox + " of junk": func(s fax.Session) error { return errorOf(d.VisitOf(s).Received(ctx, fax.InboxFilter{Junk: true})) }}},
 		{"`junk restore`", map[string]request{wire.AskRestoreJunk.Name: func(s fax.Session) error { return d.VisitOf(s).RestoreJunk(ctx, others) }}},
 		{"`delete --for-all`: a sent fax", o.deletes(true, func() string { return o.sent("other", true) })},

@@ -59,7 +59,7 @@ func (d *Directory) returnNumber(j *fax.Job, receiver owner, line ledger.Answere
 		}
 	}
 	if len(shared) > 0 {
-		return shared[0], len(shared) == 1, len(shared) == 1 // a job does not record for which department it was sent
+		return shared[0], len(shared) == 1, len(shared) == 1 // a job of an earlier release may have several departments
 	}
 	_, f, ok := reply(line.To)
 	return line, ok && (leadsBack(f) || len(f.Assigned)+len(f.Departments)+len(f.Forwards)+len(f.Targets) == 0), ok && leadsBack(f)

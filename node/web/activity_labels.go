@@ -217,5 +217,10 @@ var actionLabels = map[string]string{
 	"use-recovery-code":   msg("Recovery code used#history"),
 	"use-trust":           msg("CA and session key activated#history"),
 	"view":                msg("Viewed#history"),
+	"pass-on":             msg("Passed on#history"),
+	"end-work":            msg("Returned to the department#history"),
+	"deputize":            msg("Given to the deputy#history"),
+	"set-deputy":          msg("Deputy named#history"),
+	"end-deputy":          msg("Deputy removed#history"),
 	"withdraw":            msg("Withdrawn#history"),
 }

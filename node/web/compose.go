@@ -38,6 +38,7 @@ type composePage struct {
 	Chosen    []recipient // recipients from the address book
 	Defaults  formDefaults
 	Handover  handoverForm
+	SentFor   departmentForm
 	Covers    []fax.CoverPage
 	Office    bool // the node converts office documents
 }
@@ -61,6 +62,7 @@ func (p *composePage) showRecipients(all []fax.Recipient) {
 
 func (r *request) renderCompose(code int, p composePage) error {
 	p.Covers, _ = r.visit.CoverPages(r.Context()) // without them, the default applies
+	p.SentFor = r.departmentFormOf(p.Draft)
 	p.Office = r.cfg.ConvertsOffice != nil && r.cfg.ConvertsOffice()
 	return r.render(code, "new", "", "/new", p)
 }
@@ -84,6 +86,7 @@ func (r *request) newComposePage() (composePage, error) {
 		return p, err
 	}
 	p.Draft, p.Defaults = newDraft(profile), formDefaultsOf(profile)
+	p.Draft.set("reply", r.FormValue("reply"))
 	err = r.openDraft(&p)
 	return p, err
 }

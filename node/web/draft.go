@@ -47,6 +47,7 @@ type draft struct {
 	// CoverPage, CoverLanguage and ExpectAnswer are as in fax.Cover and fax.Order.
 	CoverPage, CoverLanguage string
 	ExpectAnswer             bool
+	Department, InReplyTo    string // as in fax.Order
 	// Original, Marks and Basis are as in fax.Order; Marks is JSON. Markable asks for a preview with a canvas.
 	Original, Marks, Basis string
 	Markable               bool
@@ -97,6 +98,10 @@ func (d *draft) set(name, value string) {
 		d.CoverLanguage = value
 	case "expect-answer":
 		d.ExpectAnswer = true
+	case "department":
+		d.Department = value
+	case "reply":
+		d.InReplyTo = value
 	case "person":
 		d.Person = value
 	case "company":
@@ -187,6 +192,7 @@ func (d draft) order() (o fax.Order, err error) {
 		return o, fax.Errorf(fax.Invalid, "choose a file to send")
 	}
 	o.Names, o.ExpectAnswer, o.Original = d.Titles, d.ExpectAnswer, d.Original
+	o.Department, o.InReplyTo = d.Department, d.InReplyTo
 	if d.Marks != "" {
 		if err := json.Unmarshal([]byte(d.Marks), &o.Marks); err != nil {
 			return o, formError(err)

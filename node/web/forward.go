@@ -35,6 +35,9 @@ func (r *request) forward() error {
 		r.PostForm.Del("enter")
 		return r.confirmation(r.T("Forward this fax"), confirmPage{Receivers: unchosen.offers})
 	}
+	if err == nil && (r.PostFormValue("wrong") != "" || r.mustPassOn(id, to)) {
+		return r.passOn(id, to, pages)
+	}
 	if err == nil {
 		err = r.forwardTo(id, to, pages)
 	}

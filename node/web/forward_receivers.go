@@ -80,6 +80,9 @@ func (r *request) offerAssignees(id, text string) ([]forwardOffer, error) {
 	}
 	to, shown := assigneesNamed(text), strings.Join(names, ", ")
 	offer := forwardOffer{Value: text, Token: to.token(), Action: r.T("Give to %s", shown), receiver: to}
+	if r.mustPassOn(id, to) {
+		offer.Action = r.T("Pass on to %s and give up access", shown)
+	}
 	if shown != text {
 		offer.Label = shown
 	}

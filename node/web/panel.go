@@ -34,7 +34,7 @@ var panels = []panel{
 	settingsPanel, changesPanel, policyPanel, passwordsPanel, retentionPanel, booksPanel, stationsPanel,
 	sitesPanel, alarmsPanel, callsPanel, recordingsPanel,
 	numbersPanel, mailPanel, tokensPanel, messagesPanel,
-	ownTokensPanel,
+	ownTokensPanel, deputyPanel,
 }
 
 // panelRequest is a request for a panel.

@@ -20,7 +20,7 @@ const recentSignIn = 15 * time.Minute
 // another person's account.
 var grantingPaths = []string{
 	peoplePath, peoplePath + "/import", "/admin/person", "/admin/person/*", groupsPath + "/*", routesPath + "/department",
-	"/admin/mail/*", "/admin/tokens/*", "/me/tokens/*", joinPath + "/*",
+	"/admin/mail/*", "/admin/tokens/*", "/me/tokens/*", "/me/deputy/set", joinPath + "/*",
 	settingsPath + "/*", "/admin/changes/*", setupPath + "/directory", setupPath + "/single-sign-on",
 }
 

@@ -44,7 +44,7 @@ func (r *request) senderLinks(f fax.ReceivedFax) (links senderLinks) {
 	maySend := r.session().Rights.Has(fax.MaySend)
 	if f.ReplyTo != "" {
 		if maySend {
-			links.Reply = "/new?" + url.Values{"number": {replyPrefix + f.ID}, "name": {f.ReplyTo}}.Encode()
+			links.Reply = "/new?" + url.Values{"number": {replyPrefix + f.ID}, "name": {f.ReplyTo}, "reply": {f.ID}}.Encode()
 		}
 		return links
 	}
@@ -54,7 +54,7 @@ func (r *request) senderLinks(f fax.ReceivedFax) (links senderLinks) {
 	}
 	name := r.lookUpNames([]string{number})[number]
 	if maySend {
-		links.Reply = "/new?" + url.Values{"number": {number}, "name": {name}}.Encode()
+		links.Reply = "/new?" + url.Values{"number": {number}, "name": {name}, "reply": {f.ID}}.Encode()
 	}
 	if name == "" {
 		if sender := senderOf(f, r.Locale); strings.ContainsFunc(sender, unicode.IsLetter) {

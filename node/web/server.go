@@ -260,6 +260,7 @@ func (s *Server) Handler() http.Handler {
 		"POST /me/password":                 (*request).changePassword,
 		"POST /me/totp":                     (*request).turnOffTOTP,
 		"POST /me/language":                 (*request).setLanguage,
+		"POST /me/department":               (*request).setDepartment,
 		"POST /me/cover":                    (*request).setCover,
 		"POST /me/notices":                  (*request).setNotices,
 		"GET /news":                         (*request).events,

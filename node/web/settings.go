@@ -20,6 +20,9 @@ type settingsPage struct {
 	Loaded      string // see mergeEdit
 	TOTP        totpForm
 	External    bool // an identity provider manages the password
+
+	SentFor      departmentForm
+	SentForSaved bool
 }
 
 func (r *request) settings() error {
@@ -40,6 +43,7 @@ func (r *request) renderSettings(code int, p settingsPage) error {
 	}
 	p.Messages = r.recentMessages()
 	p.Notices, p.Loaded = noticesOf(profile), profileValues(profile).Encode()
+	p.SentFor, p.SentForSaved = r.departmentFormOf(draft{}), r.URL.Query().Get("done") == "department"
 	if p.Language.Wrong == "" {
 		p.Language = languageFormOf(profile)
 		p.Language.Saved = r.URL.Query().Get("done") == "language"
@@ -210,7 +214,7 @@ func formDefaultsOf(p fax.Profile) formDefaults {
 	var others []string
 	for _, s := range p {
 		name, ok := strings.CutPrefix(s.Key, "send.")
-		if _, known := fax.FindProfileKey(s.Key); ok && known && !slices.Contains([]string{"at", "cover", "wait", "receipt", "book"}, name) {
+		if _, known := fax.FindProfileKey(s.Key); ok && known && !slices.Contains([]string{"at", "cover", "wait", "receipt", "book", "department"}, name) {
 			text := strings.ReplaceAll(name, "-", " ") + " " + s.Value
 			if s.Locked {
 				text += " (locked)"

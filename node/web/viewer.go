@@ -19,6 +19,7 @@ type viewerPage struct {
 	Can      map[string]bool
 	MayFill  bool
 	Holders  []holderRow
+	PassOn   passOnForm
 	Answers  []answerLink
 	Replies  []replyNote
 	Original string // URL of the fax of which this one is a marked copy, if the user can see it
@@ -55,6 +56,9 @@ func (r *request) newViewer(id string, selected bool, place listPlace) (*viewerP
 		return nil, err
 	}
 	p := &viewerPage{faxView: f, place: place, From: place.address(), ListName: place.name(r.Locale), List: listOf(place.query(r.Locale)), Holders: r.holderRows(f.received, place.at)}
+	if f.received.ID != "" {
+		p.PassOn.From, p.PassOn.Only = r.visit.PassesFrom(r.Context(), f.ID)
+	}
 	p.Part, p.Can = r.describePart(f), r.offered(p.List, f.ID)
 	p.MayFill = f.Total > 0 && f.Order == nil && r.session().Rights.Has(fax.MaySend)
 	if f.original != "" && r.faxName(f.original) != "" {

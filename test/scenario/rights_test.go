@@ -110,6 +110,7 @@ var requests = map[string]request{
 	wire.CmdReceipt:           {always(&wire.Receipt{Fax: "nosuch", Form: fax.ReceiptText}), fax.NotFound},
 	wire.CmdInbox:             {always(&wire.Inbox{}), answered},
 	wire.CmdAssign:            {always(&wire.Assign{ID: "nosuch", Accounts: []string{"target"}}), fax.NotFound},
+	wire.AskPassOn.Name:       {always(&wire.PassOn{ID: "nosuch", To: "target"}), fax.NotFound},
 	wire.CmdWithdraw:          {always(&wire.Assign{ID: "nosuch", Accounts: []string{"target"}}), fax.NotFound},
 	wire.CmdDelete:            {always(&wire.Delete{ID: "nosuch"}), fax.NotFound},
 	wire.CmdCounts:            {always(&wire.Done{}), answered},

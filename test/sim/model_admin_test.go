@@ -141,6 +141,9 @@ func (w *world) replaceDepartment(s step) {
 	}
 	if d := w.employed[name]; d != nil {
 		w.removed[d] = u.administer(fmt.Sprint("remove the department ", d), func(ctx context.Context) error { return u.DropDepartment(ctx, name) })
+		for _, p := range w.people {
+			w.noteLeft(w.removed[d], d, p)
+		}
 		if delete(w.employed, name); s.how%3 == 0 {
 			return
 		}
@@ -159,7 +162,20 @@ func (w *world) editMembers(s step) {
 		edit, what = fax.DepartmentEdit{Out: []string{p.name}}, "take %v out of %v"
 	}
 	w.members[m], w.wasMember[m] = !w.members[m], true
-	u.administer(fmt.Sprintf(what, p, d), func(ctx context.Context) error { return u.EditDepartment(ctx, d.name, edit) })
+	c := u.administer(fmt.Sprintf(what, p, d), func(ctx context.Context) error { return u.EditDepartment(ctx, d.name, edit) })
+	if !w.members[m] {
+		w.noteLeft(c, d, p)
+	}
+}
+
+// noteLeft records that p may have lost the faxes of the department d. TestModelSight checks which.
+func (w *world) noteLeft(c *write, d, p *person) {
+	for _, a := range w.arrivals {
+		if w.wasMember[membership{d, p}] && a.cabinets[d] != nil && a.cabinets[p] != nil && a.in(p).states() != absent {
+			a.in(p).change(c, "remove", true)
+			a.in(d).change(c, fax.ActionReopen, true)
+		}
+	}
 }
 
 // disable simulates the LDAP directory, which reports that a person has left.

@@ -35,6 +35,8 @@ var exempt = map[string]string{
 
 	"the model closes no site; see TestSiteFromNamingToRemoval": `DropSite`,
 
+	"it needs an exact oracle; see TestModelSight": `TransferFax SetDeputy EndLeaves`,
+
 	"only a list of more than 60 faxes uses it; see TestLongListIsOneEntry in package desk": `NoteListing`,
 
 	"an archive is imported once; see TestModelImport": `ImportFax`,

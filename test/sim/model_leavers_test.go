@@ -54,6 +54,7 @@ func (w *world) offboard(s step) {
 	}
 	for _, d := range w.departments() {
 		delete(w.members, membership{d, p})
+		w.noteLeft(c, d, p)
 	}
 	for _, a := range w.arrivals {
 		i := slices.IndexFunc(v.received, func(f fax.ReceivedFax) bool { return w.arrivalOf(&f) == a })

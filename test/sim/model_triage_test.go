@@ -190,6 +190,9 @@ func (w *world) forward(s step) {
 		to = append(to, other)
 	}
 	w.lastReceiver = to[0]
+	if len(to) == 1 && to[0].department && !h.user.Session().Rights.Has(fax.MayAssign) {
+		h.user = h.view.session // the member would pass the fax on; see TestModelSight
+	}
 	accounts, departments := names(to)
 	h.changeFor(h.user.act(fmt.Sprintf("forwards %s to %v", h.name, to), func(ctx context.Context) error {
 		return h.user.AssignTo(ctx, h.fax.ID, accounts, departments)

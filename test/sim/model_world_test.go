@@ -164,6 +164,11 @@ func (w *world) options(h *host) cluster.Options {
 
 // start creates the cluster and its people.
 func (w *world) start() {
+	w.create()
+	w.hire()
+}
+
+func (w *world) create() {
 	h := w.newHost(w.layout[0])
 	opt := w.options(h)
 	hash, err := passwords.Hash(admin.password())
@@ -175,7 +180,6 @@ func (w *world) start() {
 	}
 	w.must("create the cluster", cluster.Init(h.dir, opt))
 	w.grow(h)
-	w.hire()
 }
 
 // grow starts the only node of a cluster and joins the others.

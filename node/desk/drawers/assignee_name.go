@@ -17,7 +17,7 @@ func (d Drawers) AssigneeName(ctx context.Context, id, name string) (string, err
 	if err != nil {
 		return "", err
 	}
-	if _, err := d.passCommand(ctx, id, accounts, departments); err != nil {
+	if err := d.checkRecipient(ctx, id, accounts, departments); err != nil {
 		return "", err
 	}
 	return shown, nil

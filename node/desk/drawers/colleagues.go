@@ -25,7 +25,7 @@ func (d Drawers) Assignees(ctx context.Context, id, text string, limit int) (nam
 	}
 	offer := func(name, fullName string, accounts, departments []string) {
 		if len(names) < limit && strings.Contains(fax.Fold(name+"\n"+fullName), fax.Fold(text)) {
-			if _, err := d.passCommand(ctx, id, accounts, departments); err == nil {
+			if err := d.checkRecipient(ctx, id, accounts, departments); err == nil {
 				names = append(names, name)
 			}
 		}

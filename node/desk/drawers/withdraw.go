@@ -8,7 +8,6 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
 	"github.com/faxmesh/faxmesh/node/desk/access"
-	"github.com/faxmesh/faxmesh/node/desk/sight"
 )
 
 // recallWithin is how long the author of an assignment may undo it without the right to assign.
@@ -16,8 +15,9 @@ const recallWithin = 10 * time.Minute
 
 func recent(a ledger.Assignment) bool { return access.Now().Time().Sub(a.At.Time()) <= recallWithin }
 
-// Withdraw removes the assignment of a received fax to accounts or departments. It needs the same
-// rights as assigning, except within recallWithin of the caller's own assignment.
+// Withdraw removes the assignment of a received fax to accounts or departments. It needs the assign
+// right, except within recallWithin of the caller's own assignment. A supervisor may withdraw a fax of
+// the department from anybody but the members of another department that has it.
 func (d Drawers) Withdraw(ctx context.Context, id string, accounts, departments []string) error {
 	a, f, err := d.authorizeWithdraw(ctx, id, accounts, departments)
 	if err != nil {
@@ -34,17 +34,15 @@ func (d Drawers) MayWithdraw(ctx context.Context, id string, accounts, departmen
 }
 
 func (d Drawers) authorizeWithdraw(ctx context.Context, id string, accounts, departments []string) (fax.Account, fax.ReceivedFax, error) {
-	a, f, refusal := d.authorizeAssign(ctx, id, accounts, departments)
-	if _, err := d.WhoFor(fax.ScopeAssign, 0); err != nil || fax.KindOf(refusal) != fax.NotAllowed {
-		return a, f, refusal
-	}
-	f, err := sight.Of(d.Office, a).Received(id)
-	if err != nil {
-		return a, f, refusal
+	s, err := d.standingFor(ctx, id, accounts, departments)
+	a, f := s.account, s.fax
+	ofOthers := func(name string) bool { return fax.Names(s.others, name) && !fax.Names(s.staff, name) }
+	if err != nil || s.assigns() || len(s.staff) > 0 && len(departments) == 0 && !slices.ContainsFunc(accounts, ofOthers) {
+		return a, f, err
 	}
 	last, err := d.Ledger.LastAssignment(f.ID)
 	if err == nil && (last.By != a.By() || !recent(last) || !within(accounts, last.Accounts) || !within(departments, last.Departments)) {
-		err = refusal
+		err = s.refusal()
 	}
 	return a, f, err
 }

@@ -41,7 +41,7 @@ func (p People) PutDepartment(ctx context.Context, name string, isNew bool, e fa
 		return nil
 	}
 	return p.AdministerIf(ctx, named, func(by string, at fax.Millis) ledger.Command {
-		return ledger.PutDepartment{Name: naming.Composed(name), New: isNew, Edit: e, Own: len(e.Numbers) > 0 && p.StoresOwners(), By: by, Node: p.Node, At: at}
+		return ledger.PutDepartment{Name: naming.Composed(name), New: isNew, Edit: e, Own: p.StoresOwners(), By: by, Node: p.Node, At: at}
 	})
 }
 
@@ -78,7 +78,7 @@ func (p People) ReplaceDepartment(ctx context.Context, name string, e fax.Depart
 		return p.checkNumbers(name, &c.Edit)
 	}
 	return p.AdministerIf(ctx, compare, func(by string, at fax.Millis) ledger.Command {
-		c.By, c.At, c.Own = by, at, len(c.Edit.Numbers) > 0 && p.StoresOwners()
+		c.By, c.At, c.Own = by, at, p.StoresOwners()
 		return c
 	})
 }

@@ -80,7 +80,7 @@ func (s Sending) LongCall(ctx context.Context, o fax.Order, previewed fax.Docume
 	if err != nil {
 		return nil, err
 	}
-	effective, err := s.withProfile(a, o, time.Now())
+	effective, err := s.withProfile(ctx, a, o, time.Now())
 	if err != nil {
 		return nil, err
 	}
@@ -105,7 +105,7 @@ func (s Sending) preview(ctx context.Context, o fax.Order, withCanvas bool) (p f
 	if err != nil {
 		return p, err
 	}
-	if o, err = s.withProfile(a, o, time.Now()); err != nil {
+	if o, err = s.withProfile(ctx, a, o, time.Now()); err != nil {
 		return p, err
 	}
 	o.AllowUnredacted = o.AllowUnredacted || !o.Whole && !o.Review

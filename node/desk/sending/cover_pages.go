@@ -25,6 +25,9 @@ func (s Sending) chooseCoverPage(account string, o *fax.Order) error {
 	if err != nil {
 		return err
 	}
+	if o.Department != "" {
+		in = []fax.Membership{{Department: o.Department}}
+	}
 	o.CoverPage, err = fax.ChooseCoverPage(pages, naming.Composed(o.Cover.Page), in)
 	return err
 }

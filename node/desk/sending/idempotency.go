@@ -38,7 +38,7 @@ func (s Sending) submitOnce(ctx context.Context, r *request, create creator) (fa
 		return fax.Job{}, err
 	}
 	if len(prior.Jobs) == 0 {
-		return s.submitNew(r, id, create)
+		return s.submitNew(ctx, r, id, create)
 	}
 	if err := s.checkRetry(r, prior); err != nil {
 		return fax.Job{}, err
@@ -52,7 +52,7 @@ func (s Sending) submitOnce(ctx context.Context, r *request, create creator) (fa
 	case r.Lookup != nil && !s.sameLegs(r, prior):
 		notes = append(notes, fmt.Sprintf("only %d of the %d faxes exist; the others were not created again, because the address book has changed", len(prior.Jobs), o.Of))
 	case r.to != nil && r.missing == nil:
-		if j, err := s.createAs(r, prior.ID, create); fax.KindOf(err) != fax.Conflict { // Conflict: the others were deleted
+		if j, err := s.createAs(ctx, r, prior.ID, create); fax.KindOf(err) != fax.Conflict { // Conflict: the others were deleted
 			return j, err
 		}
 	}
@@ -99,25 +99,25 @@ func (s Sending) lookUp(r *request) (prior ledger.Submission, newID string, err 
 // submitNew creates a fax with the given id. If r has an idempotency key, it falls back to an
 // id derived from the key when the given id is taken, or when the node has no quorum and
 // r.AllowDuplicate is set.
-func (s Sending) submitNew(r *request, id string, create creator) (fax.Job, error) {
-	j, err := s.createAs(r, id, create)
+func (s Sending) submitNew(ctx context.Context, r *request, id string, create creator) (fax.Job, error) {
+	j, err := s.createAs(ctx, r, id, create)
 	if r.Key == "" {
 		return j, err
 	}
 	candidates := idempotency.For(r.account, r.Key)
 	if fax.KindOf(err) == fax.Exists && id == candidates.Literal { // another account or key won the race
-		j, err = s.createAs(r, candidates.Derived, create)
+		j, err = s.createAs(ctx, r, candidates.Derived, create)
 	}
 	switch {
 	case fax.KindOf(err) != fax.Apart:
 		return j, err
 	case r.AllowDuplicate:
-		return s.createAs(r, candidates.Island, create)
-	case s.canWaitForQuorum(r):
+		return s.createAs(ctx, r, candidates.Island, create)
+	case s.canWaitForQuorum(ctx, r):
 		deferred, record := *r, *r.record
 		record.Fallback = &ledger.Fallback{Derived: candidates.Derived, Unique: ids.New(time.Now())}
 		deferred.record = &record
-		return s.createAs(&deferred, id, create)
+		return s.createAs(ctx, &deferred, id, create)
 	}
 	return fax.Job{}, fax.Errorf(fax.Apart, "node %s has no quorum and cannot check whether the idempotency key was used at another node; "+
 		"retry with the same key at another node or later, or accept that the fax may arrive twice (allow_duplicate, --allow-duplicate)", s.Node)
@@ -130,10 +130,10 @@ const minDeferral = time.Hour
 // canWaitForQuorum reports whether r is scheduled late enough for a node without quorum to
 // queue it. The fax is dialled only after the node has rejoined and checked the idempotency
 // key.
-func (s Sending) canWaitForQuorum(r *request) bool {
+func (s Sending) canWaitForQuorum(ctx context.Context, r *request) bool {
 	prepared := *r
 	return r.record != nil && r.to == nil && r.source == "" &&
-		s.prepare(&prepared) == nil && prepared.NotBefore.Time().Sub(r.at.Time()) >= minDeferral
+		s.prepare(ctx, &prepared) == nil && prepared.NotBefore.Time().Sub(r.at.Time()) >= minDeferral
 }
 
 // createAs creates the jobs of r under the given id. A node without quorum cannot check
@@ -142,13 +142,13 @@ func (s Sending) canWaitForQuorum(r *request) bool {
 //     the ledger allows only for a fax that the other nodes lack
 //   - a fax that submitNew defers until the node rejoins
 //   - a request that allows duplicates, to which submitNew gives the id idempotency.IDs.Island
-func (s Sending) createAs(r *request, id string, create creator) (fax.Job, error) {
+func (s Sending) createAs(ctx context.Context, r *request, id string, create creator) (fax.Job, error) {
 	prepared, deferred := *r, r.record != nil && r.record.Fallback != nil
 	if prepared.ID = id; r.Key != "" {
 		alone := s.Exclusive || r.source != "" || r.AllowDuplicate && id == idempotency.For(r.account, r.Key).Island
 		prepared.Tell, prepared.Asked = !alone && !deferred, nil
 	}
-	if err := s.prepare(&prepared); err != nil {
+	if err := s.prepare(ctx, &prepared); err != nil {
 		return fax.Job{}, err
 	}
 	if r.Key != "" {

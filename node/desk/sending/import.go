@@ -96,8 +96,8 @@ func (s Sending) resolveOwners(m *fax.Import) (sender fax.Account, err error) {
 	if m.Drawer != fax.Received && sender.Born != 0 && len(m.Departments) == 0 {
 		memberships, err := s.Ledger.Memberships(sender.Name)
 		check(err)
-		for _, in := range memberships {
-			m.Departments = append(m.Departments, in.Department)
+		if len(memberships) == 1 {
+			m.Departments = []string{memberships[0].Department}
 		}
 	}
 	return sender, err

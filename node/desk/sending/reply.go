@@ -11,7 +11,7 @@ import (
 // SubmitReply is like SubmitTold for a fax to the account that sent the internal fax faxID; see
 // fax.ReceivedFax.ReplyTo. The fax is never dialled, and o.Number is ignored.
 func (s Sending) SubmitReply(ctx context.Context, faxID string, o fax.Order) (fax.Job, error) {
-	o.Number, o.Lookup = "", &fax.Lookup{Names: []string{"reply to " + faxID}, Cover: o.Cover}
+	o.Number, o.InReplyTo, o.Lookup = "", faxID, &fax.Lookup{Names: []string{"reply to " + faxID}, Cover: o.Cover}
 	return s.submit(ctx, o, nil, func(r *request) (_ fax.Job, err error) {
 		r.replyTo = faxID
 		if r.toAccount, err = s.internalSender(ctx, r.account, faxID); err != nil {

@@ -1,6 +1,7 @@
 package sending
 
 import (
+	"context"
 	"slices"
 	"strings"
 	"time"
@@ -95,6 +96,9 @@ func (r *request) identity() *ledger.Request {
 	if r.ExpectAnswer {
 		id.Digest = idempotency.Digest(id.Digest, "answer code")
 	}
+	if r.Department != "" {
+		id.Digest = idempotency.Digest(id.Digest, "department", r.Department)
+	}
 	if r.CoverOnly {
 		id.Digest = idempotency.Digest(id.Digest, "cover only")
 	}
@@ -113,17 +117,20 @@ func (r *request) identity() *ledger.Request {
 }
 
 func (r *request) command(j fax.Job) ledger.Submit {
-	return ledger.Submit{Job: j, Again: r.Again, Tell: r.Tell, Born: r.account.Born, By: r.account.By(), Request: r.record}
+	if r.Department != "" && r.Department != fax.Personally {
+		j.Departments = []string{r.Department}
+	}
+	return ledger.Submit{Job: j, Chosen: r.Department != "", Again: r.Again, Tell: r.Tell, Born: r.account.Born, By: r.account.By(), Request: r.record}
 }
 
 // failoverDelay is how long a client may have spent on an earlier try at another node.
 const failoverDelay = 15 * time.Minute
 
 // prepare applies the sender's profile and checks the resulting times and priority.
-func (s Sending) prepare(r *request) (err error) {
+func (s Sending) prepare(ctx context.Context, r *request) (err error) {
 	now := submission.InZone(r.at.Time().Local(), r.Defaults)
 	limited := r.Defaults != nil || r.source != "" // without Defaults, the protocol has always accepted any later date
-	if r.Order, err = s.withProfile(r.account, r.Order, now); err != nil {
+	if r.Order, err = s.withProfile(ctx, r.account, r.Order, now); err != nil {
 		return err
 	}
 	if err := s.applyWholeDocuments(&r.Order); err != nil {
@@ -163,7 +170,7 @@ func (s Sending) applyWholeDocuments(o *fax.Order) error {
 // withProfile fills in unset options from the sender's profile. The send.* settings apply if
 // o.Defaults is set or the administrator has locked them. The cover.* settings apply if there is
 // a cover page.
-func (s Sending) withProfile(a fax.Account, o fax.Order, now time.Time) (fax.Order, error) {
+func (s Sending) withProfile(ctx context.Context, a fax.Account, o fax.Order, now time.Time) (fax.Order, error) {
 	profiles := s.cfg.Books.Under(s.Person)
 	p, err := profiles.ProfileOf(a)
 	if err != nil {
@@ -173,6 +180,9 @@ func (s Sending) withProfile(a fax.Account, o fax.Order, now time.Time) (fax.Ord
 		return o, err
 	}
 	if o, err = submission.ApplyDefaults(o, p, now); err != nil {
+		return o, err
+	}
+	if err := s.chooseDepartment(ctx, a, p, &o); err != nil {
 		return o, err
 	}
 	o.Cover = profiles.Cover(a, o.Cover)

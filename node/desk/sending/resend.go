@@ -28,6 +28,7 @@ func (s Sending) Resend(ctx context.Context, id string, o fax.Order) (fax.Job, e
 	if o.Marked() {
 		return fax.Job{}, fax.Errorf(fax.Invalid, "a resent fax cannot have marks; submit a new fax with this one as its original")
 	}
+	o.InReplyTo = id // for its department
 	r := &request{Order: o, account: a, at: access.Now(), source: id}
 	return s.submitOnce(ctx, r, func(r *request) (fax.Job, error) { return s.resend(ctx, r, id) })
 }

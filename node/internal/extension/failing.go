@@ -29,6 +29,7 @@ func (Unsupported) ReleaseUpload(ctx, string) error { return errMissing }
 func (Unsupported) SubmitReply(ctx, string, fax.Order) (fax.Job, error) {
 	return *new(fax.Job), errMissing
 }
+func (Unsupported) SendsFor(ctx, string) ([]string, error)      { return *new([]string), errMissing }
 func (Unsupported) SendAnyway(ctx, string) (fax.Job, error)     { return *new(fax.Job), errMissing }
 func (Unsupported) Unsend(ctx, string, *fax.Draft) error        { return errMissing }
 func (Unsupported) Draft(ctx, string) (fax.Draft, error)        { return *new(fax.Draft), errMissing }
@@ -51,6 +52,9 @@ func (Unsupported) PrinterSecret(ctx, bool) (string, error) { return *new(string
 func (Unsupported) TriageIn(ctx, fax.List, fax.Action, []string) ([]fax.Triaged, error) {
 	return *new([]fax.Triaged), errMissing
 }
+func (Unsupported) PassOn(ctx, string, string, string) error { return errMissing }
+func (Unsupported) Deputy(ctx) (fax.Deputy, error)           { return *new(fax.Deputy), errMissing }
+func (Unsupported) SetDeputy(ctx, fax.Deputy) error          { return errMissing }
 func (Unsupported) AssignPages(ctx, string, string, []int, []string, []string) error {
 	return errMissing
 }

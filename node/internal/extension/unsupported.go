@@ -80,6 +80,7 @@ func (Unsupported) LookUpFax(ctx, string) (*fax.ReceivedFax, *fax.Job, error) { 
 func (Unsupported) OfferedIn(ctx, fax.List, string) []fax.Action              { return nil }
 func (Unsupported) MayWithdraw(ctx, string, []string, []string) bool          { return false }
 func (Unsupported) Assignees(ctx, string, string, int) ([]string, error)      { return nil, nil }
+func (Unsupported) PassesFrom(ctx, string) ([]string, bool)                   { return nil, false }
 func (Unsupported) FaxRotation(ctx, string) (fax.Rotation, error)             { return fax.Rotation{}, nil }
 func (Unsupported) Conflicts(ctx) ([]fax.MergeConflict, error)                { return nil, nil }
 func (Unsupported) Answers(ctx, string) ([]fax.Answer, error)                 { return nil, nil }

@@ -37,6 +37,7 @@ type Visit interface {
 	DiscardUpload(ctx context.Context, id string) error
 	ReleaseUpload(ctx context.Context, id string) error
 	SubmitReply(ctx context.Context, faxID string, o fax.Order) (fax.Job, error)
+	SendsFor(ctx context.Context, original string) ([]string, error)
 	SendAnyway(ctx context.Context, id string) (fax.Job, error)
 	Unsend(ctx context.Context, id string, restore *fax.Draft) error
 	Drafts(ctx context.Context) ([]fax.Draft, error)
@@ -68,6 +69,10 @@ type Visit interface {
 	MayWithdraw(ctx context.Context, id string, accounts, departments []string) bool
 	Assignees(ctx context.Context, id, text string, limit int) ([]string, error)
 	AssigneeName(ctx context.Context, id, name string) (string, error)
+	PassOn(ctx context.Context, id, from, to string) error
+	PassesFrom(ctx context.Context, id string) (from []string, only bool)
+	Deputy(ctx context.Context) (fax.Deputy, error)
+	SetDeputy(ctx context.Context, d fax.Deputy) error
 	AssignPages(ctx context.Context, id, partID string, pages []int, accounts, departments []string) error
 	FaxRotation(ctx context.Context, id string) (fax.Rotation, error)
 	Reading(ctx context.Context, id string) (*fax.Reading, error)

@@ -230,26 +230,40 @@ func holderNames(f fax.ReceivedFax, departments bool) (names []string) {
 
 func (a *app) assignCommand() *cobra.Command {
 	var departments []string
+	var from string
 	cmd := &cobra.Command{
 		Use:               "assign FAX ACCOUNT...",
 		ValidArgsFunction: a.CompleteReceived,
 		Short:             "Assign a received fax to accounts or departments",
 		Long: `Assign a received fax to accounts or departments, which are notified and can then
-read it. You can pass on any fax assigned to you, and a supervisor can assign a
-department's faxes to its members. Anything else requires the assign right, which
-does not itself let you read the fax. FAX may be "latest", the newest received fax.`,
+read it. You can give away any fax that was given to you, and a department's fax
+to its members. Anything else requires the assign right, which does not let you
+read the fax. FAX may be "latest", the newest received fax.
+
+With --from, a misdirected fax moves: that department loses it. For a member who
+may not give the fax away, --department alone does the same.`,
 		Example: `  faxmesh assign 01hq2v records reception
-  faxmesh assign latest --department wards`,
+  faxmesh assign latest --department wards
+  faxmesh assign latest --from surgery --department psychiatry`,
 		Args: cobra.RangeArgs(1, 1+fax.MaxAssign),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if len(args) == 1 && len(departments) == 0 {
 				return terminal.Usagef("no account or --department given; specify who should get the fax")
 			}
+			if from != "" && (len(args) > 1 || len(departments) > 1) {
+				return terminal.Usagef("--from needs one --department and no account")
+			}
 			return a.WithClient(cmd.Context(), func(c *clientlib.Client) error {
 				if err := resolveLatest(cmd.Context(), c, &args[0]); err != nil {
 					return err
 				}
-				if err := c.AssignTo(cmd.Context(), args[0], args[1:], departments); err != nil {
+				var err error
+				if from != "" {
+					err = c.PassOn(cmd.Context(), args[0], from, departments[0])
+				} else {
+					err = c.AssignTo(cmd.Context(), args[0], args[1:], departments)
+				}
+				if err != nil {
 					return err
 				}
 				fmt.Fprintf(a.Out, "fax %s is assigned to %s\n", args[0], strings.Join(append(slices.Clone(args[1:]), departments...), ", "))
@@ -258,5 +272,6 @@ does not itself let you read the fax. FAX may be "latest", the newest received f
 		},
 	}
 	cmd.Flags().StringSliceVar(&departments, "department", nil, "departments to assign the fax to")
+	cmd.Flags().StringVar(&from, "from", "", "department that got the fax by mistake, and loses it")
 	return cmd
 }

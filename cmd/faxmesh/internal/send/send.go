@@ -47,6 +47,7 @@ type sendOptions struct {
 	coverOnly          bool
 	marks              []string
 	original, preview  string
+	department         string
 	expectAnswer       bool
 }
 
@@ -133,6 +134,7 @@ key is sent only once, and a different fax with that key is refused.`,
 	cmd.Flags().StringArrayVar(&s.labels, "label", nil, "text to store with the fax, such as a case number; it is not transmitted (repeatable)")
 	cmd.Flags().StringVar(&s.senderID, "sender-id", "", "station ID to transmit instead of the line's: up to 20 digits, spaces and +")
 	cmd.Flags().StringVar(&s.callback, "callback-url", "", "URL that receives the fax's events; an administrator must have allowed it")
+	cmd.Flags().StringVar(&s.department, "department", "", "department for which the fax is sent, or - to send it personally")
 	cmd.Flags().BoolVar(&s.expectAnswer, "expect-answer", false, "print a small code on each page that links a returned page to this fax")
 	s.lists.add(cmd)
 	s.cover.add(cmd)
@@ -284,7 +286,7 @@ func (a *app) send(ctx context.Context, s sendOptions) error {
 func (s *sendOptions) order(in io.Reader) (o fax.Order, err error) {
 	o.Defaults = &fax.Defaults{Zone: new(localZone())}
 	o.Labels, o.SenderID, o.Callback = s.labels, s.senderID, s.callback
-	o.ExpectAnswer = s.expectAnswer
+	o.ExpectAnswer, o.Department = s.expectAnswer, s.department
 	if s.at != "" && s.at != "now" {
 		at, err := cli.ParseWhen(s.at, time.Now())
 		if err != nil {
@@ -315,7 +317,7 @@ func (s *sendOptions) order(in io.Reader) (o fax.Order, err error) {
 		o.Layout = &s.layout
 	}
 	for _, key := range fax.ProfileKeys() { // a flag overrides the setting of its name, even with an empty value
-		if flag, ok := strings.CutPrefix(key.Name, "send."); ok && s.given(flag) && !slices.Contains([]string{"cover", "wait", "receipt", "book"}, flag) {
+		if flag, ok := strings.CutPrefix(key.Name, "send."); ok && s.given(flag) && !slices.Contains([]string{"cover", "wait", "receipt", "book", "department"}, flag) {
 			o.Defaults.Except = append(o.Defaults.Except, key.Name)
 		}
 	}

@@ -1,0 +1,50 @@
+package ledger
+
+import (
+	"slices"
+
+	"github.com/faxmesh/faxmesh/clientlib/fax"
+)
+
+// TransferFax moves a misdirected fax from one department to another. The members of From also lose
+// their assignments, unless another of their departments has the fax.
+type TransferFax struct {
+	ID   string     `msgpack:"id"`
+	From string     `msgpack:"f"`
+	To   string     `msgpack:"o"`
+	By   string     `msgpack:"b"`
+	Node string     `msgpack:"d"`
+	At   fax.Millis `msgpack:"t"`
+}
+
+func (c TransferFax) apply(d *draft) (*fax.Job, error) {
+	f := load[receivedRecord](d, inReceived, c.ID)
+	if f == nil {
+		return nil, fax.Errorf(fax.NotFound, "there is no received fax %.80q", c.ID)
+	}
+	both, err := d.lookupDepartments([]string{c.From, c.To})
+	if err != nil || len(both) < 2 { // a merge has reported the department that is gone
+		return nil, err
+	}
+	from, to := both[0], both[1]
+	if !f.isIn(from) || !d.sawIn(f, from.owner()) {
+		return nil, fax.Errorf(fax.Conflict, "the fax %s is not in the department %.80q", c.ID, c.From)
+	}
+	d.trackAssignment(f, nil, both[1:])
+	before, former := f.location(), slices.Clone(f.DepBorn)
+	d.unfile(f, slices.Index(f.DepBorn, from.Born))
+	var told []owner
+	if !f.isIn(to) {
+		told = d.file(f, both[1:], nil)
+	}
+	d.setTray(f, to.owner(), trayState{})
+	gone := d.unassign(f, slices.DeleteFunc(f.recipients(), func(o owner) bool { return from.indexOf(o) < 0 || d.inTeam(f, o) })...)
+	f.Passed = nil // undoing an earlier assignment to c.To would leave the fax with nobody
+	d.restartAge(f, former, c.At)
+	d.storeMoved(f, before)
+	d.record(stamp{c.By, c.Node, c.At}.entry("pass-on", f.ID, from.Department.Name+" -> "+to.Department.Name))
+	d.notifyRecipients(f, gone, fax.EventWithdrawn, c.Node, c.At)
+	d.notifyRecipients(f, told, fax.EventAssigned, c.Node, c.At)
+	d.announceAnswer(f)
+	return nil, nil
+}

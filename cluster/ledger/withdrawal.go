@@ -1,0 +1,114 @@
+package ledger
+
+import (
+	"slices"
+
+	"github.com/faxmesh/faxmesh/clientlib/fax"
+)
+
+// WithdrawFax removes the assignment of a received fax to accounts or departments. Access
+// granted in other ways remains. It fails with NotFound if one of the assignments does not
+// exist.
+type WithdrawFax struct {
+	ID          string     `msgpack:"id"`
+	Accounts    []string   `msgpack:"a"`
+	Departments []string   `msgpack:"dp,omitempty"`
+	By          string     `msgpack:"b"`
+	Node        string     `msgpack:"d"`
+	At          fax.Millis `msgpack:"t"`
+	// Reopen reopens the fax in the list of everybody's faxes if no recipient is left.
+	Reopen bool `msgpack:"ro,omitempty"`
+}
+
+func (c WithdrawFax) apply(d *draft) (*fax.Job, error) {
+	f := load[receivedRecord](d, inReceived, c.ID)
+	if f == nil {
+		return nil, fax.Errorf(fax.NotFound, "there is no received fax %.80q", c.ID)
+	}
+	if n := len(c.Accounts) + len(c.Departments); n == 0 || len(c.Accounts) > fax.MaxAssign || len(c.Departments) > fax.MaxDepartmentsOf {
+		return nil, fax.RewordedErrorf(fax.Invalid, "specify 1 to %d accounts or departments from which to withdraw the fax", fax.MaxAssign)
+	}
+	if c = c.seenAssignments(d, f); len(c.Accounts)+len(c.Departments) == 0 {
+		return nil, nil
+	}
+	before, former := f.location(), slices.Clone(f.DepBorn)
+	var gone []owner
+	for _, name := range c.Accounts {
+		i := f.indexOf(name)
+		if i < 0 || fax.Names(namesOf(gone), name) {
+			return nil, fax.Errorf(fax.NotFound, "the fax %s is not assigned to %.80q", c.ID, name)
+		}
+		gone = append(gone, owner{f.Assigned[i], f.Born[i]})
+	}
+	gone = d.unassign(f, gone...)
+	for _, name := range c.Departments {
+		i := f.departmentIndex(name, c.Reopen) // commands with Reopen are newer than any released log
+		if i < 0 {
+			return nil, fax.Errorf(fax.NotFound, "the fax %s is not in the department %.80q", c.ID, name)
+		}
+		d.unfile(f, i)
+	}
+	d.reopenAbandoned(f, c.Reopen)
+	d.restartAge(f, former, c.At)
+	d.storeMoved(f, before)
+	d.record(fax.Activity{At: c.At, Who: who(c.By, c.Node), Node: c.Node, What: "withdraw", Object: f.ID,
+		Detail: clip("from "+list(c.Accounts)+ofDepartments(c.Departments), maxDetail)})
+	d.notifyRecipients(f, gone, fax.EventWithdrawn, c.Node, c.At)
+	return nil, nil
+}
+
+// departmentIndex returns the index of a department in f.Departments, or -1. Removed departments
+// stay in that list, so a name can occur twice; newest selects the one that was created last.
+func (f *receivedRecord) departmentIndex(name string, newest bool) int {
+	found := -1
+	for i, have := range f.Departments {
+		if fax.Fold(have) == fax.Fold(name) && (found < 0 || newest && f.DepBorn[i] > f.DepBorn[found]) {
+			found = i
+		}
+	}
+	return found
+}
+
+// unassign takes f from accounts and their deputies, and returns all that lost it. The caller must
+// store f.
+func (d *draft) unassign(f *receivedRecord, accounts ...owner) (gone []owner) {
+	for _, o := range accounts {
+		if !f.isFor(o) {
+			continue
+		}
+		i := f.indexOf(o.Name)
+		f.Assigned, f.Born, gone = slices.Delete(f.Assigned, i, i+1), slices.Delete(f.Born, i, i+1), append(gone, o)
+		f.forget(o)
+		f.Deputies = slices.DeleteFunc(f.Deputies, func(x deputation) bool { return x.Deputy.is(o) })
+		d.unlist(f, o)
+		if k := slices.IndexFunc(f.Deputies, func(x deputation) bool { return x.For.is(o) }); k >= 0 {
+			gone = append(gone, d.dismissDeputy(f, f.Deputies[k])...)
+		}
+	}
+	return gone
+}
+
+// forget removes the marks by which an account is a worker of f.
+func (f *receivedRecord) forget(o owner) {
+	same := func(name string) bool { return fax.Fold(name) == fax.Fold(o.Name) }
+	if same(f.Claimant) {
+		f.Claimant = ""
+	}
+	if same(f.Taker) {
+		f.Taker = ""
+	}
+	f.CoClaimants, f.Workers = slices.DeleteFunc(f.CoClaimants, same), slices.DeleteFunc(f.Workers, same)
+}
+
+// unfile takes f from the department at index i of f.Departments. The caller must store f.
+func (d *draft) unfile(f *receivedRecord, i int) {
+	d.unlist(f, departmentOwner(f.Departments[i], f.DepBorn[i]))
+	f.Departments, f.DepBorn = slices.Delete(f.Departments, i, i+1), slices.Delete(f.DepBorn, i, i+1)
+}
+
+// storeMoved stores f after its recipients have changed, and updates the counts and the search index.
+func (d *draft) storeMoved(f *receivedRecord, before location) {
+	d.store(inReceived, f.ID, *f)
+	d.moved(&before, f.location())
+	d.reindex(before.ref)
+}

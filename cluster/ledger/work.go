@@ -1,0 +1,118 @@
+package ledger
+
+import (
+	"slices"
+
+	"github.com/faxmesh/faxmesh/clientlib/fax"
+)
+
+// A worker is an assignee that has a fax only as a member of one of the fax's departments: it took
+// the fax, or got it from another member. Unlike other assignments, work ends with the membership.
+
+// stamp states who made a change, at which node and when.
+type stamp struct {
+	by, node string
+	at       fax.Millis
+}
+
+func (s stamp) entry(what, object, detail string) fax.Activity {
+	return fax.Activity{At: s.at, Who: who(s.by, s.node), Node: s.node, What: what, Object: object, Detail: detail}
+}
+
+// isWorker also recognizes the assignments of earlier releases, which stored no Workers.
+func (f *receivedRecord) isWorker(o owner) bool {
+	return fax.Names(f.Workers, o.Name) || f.isClaimant(o.Name) || fax.Fold(f.Taker) == fax.Fold(o.Name)
+}
+
+func (f *receivedRecord) isClaimant(name string) bool {
+	return fax.Names(f.CoClaimants, name) || fax.Fold(f.Claimant) == fax.Fold(name)
+}
+
+// existingDepartments returns the departments among cabinets that have not been removed.
+func (d *draft) existingDepartments(cabinets []owner) (found []*departmentRecord) {
+	for _, o := range cabinets {
+		if name, ok := o.departmentName(); ok {
+			if r := load[departmentRecord](d, inDepartments, fax.Fold(name)); r != nil && r.Born == o.Born {
+				found = append(found, r)
+			}
+		}
+	}
+	return found
+}
+
+// DepartmentsOfFax returns the departments of a received or outgoing fax that still exist.
+func (l *Ledger) DepartmentsOfFax(id string) ([]string, error) {
+	return query(l.view, func(d *draft) []string {
+		var cabinets []owner
+		if f := load[receivedRecord](d, inReceived, id); f != nil {
+			cabinets = f.owners()
+		} else if j := load[jobRecord](d, inJobs, id); j != nil {
+			cabinets = j.owners()
+		}
+		return namesOfDepartments(d.existingDepartments(cabinets))
+	})
+}
+
+// inTeam reports whether one department of f has all the accounts as members.
+func (d *draft) inTeam(f *receivedRecord, accounts ...owner) bool {
+	return slices.ContainsFunc(d.existingDepartments(f.owners()), func(r *departmentRecord) bool {
+		return !slices.ContainsFunc(accounts, func(o owner) bool { return r.indexOf(o) < 0 })
+	})
+}
+
+// admit returns those of the accounts that c adds to f, and notes the workers among them. A worker
+// must still be in one of the fax's departments; a merge skips and reports one who is not.
+func (c AssignFax) admit(d *draft, f *receivedRecord, accounts []owner) (added []owner, err error) {
+	author := d.actor(actionOf(c).account())
+	for _, o := range accounts {
+		// At a merge, the memberships that the author saw decide.
+		colleague := (d.merging() || d.inTeam(f, author, o)) && d.saw("worker", f.ID, o.prefix())
+		switch {
+		case f.isFor(o) && (!f.isDeputy(o.Name) || o.is(author)): // only somebody else can give a deputy the fax for good
+		case !d.usesRevision6() || !colleague && !c.Claim && !(o.is(author) && f.isClaimant(o.Name)):
+			added = append(added, o)
+		case d.inTeam(f, o):
+			added, f.Workers = append(added, o), append(f.Workers, o.Name)
+		case d.merging():
+			d.conflict(fax.ConflictChanged, f.ID)
+			f.forget(o)
+			d.store(inReceived, f.ID, *f)
+		default:
+			return nil, fax.Errorf(fax.Conflict, "the account %s is no longer in the department of this fax", o.Name)
+		}
+	}
+	f.Deputies = slices.DeleteFunc(f.Deputies, func(x deputation) bool { return fax.Names(namesOf(added), x.Deputy.Name) })
+	return added, nil
+}
+
+// endWork takes from an account the faxes that it had as a member of the department r, which must
+// have been stored without it. An unfinished fax is open again for the department.
+func (d *draft) endWork(r *departmentRecord, member owner, s stamp) {
+	if !d.usesRevision6() {
+		return
+	}
+	d.editFaxesOf(member, func(f *receivedRecord) bool {
+		if !f.isIn(r) || !f.isWorker(member) || d.inTeam(f, member) {
+			return false
+		}
+		if f.stateIn(member) == (trayState{}) {
+			d.setTray(f, r.owner(), f.stateIn(r.owner()).after(fax.ActionReopen))
+		}
+		d.record(s.entry("end-work", f.ID, list(namesOf(d.unassign(f, member)))))
+		return true
+	})
+}
+
+// editFaxesOf calls edit for each received fax of an account, and stores those for which it returns true.
+func (d *draft) editFaxesOf(account owner, edit func(*receivedRecord) bool) {
+	for _, t := range trays {
+		prefix := drawerPrefix(account.tray(t))
+		for _, key := range d.keys(inDrawers, prefix) {
+			if f := load[receivedRecord](d, inReceived, key[len(prefix)+8:]); f != nil {
+				if before := f.location(); edit(f) {
+					d.storeMoved(f, before)
+				}
+			}
+		}
+	}
+}

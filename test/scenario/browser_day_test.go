@@ -70,6 +70,7 @@ func TestBrowserDay(t *testing.T) {
 	b.signIn("admin", adminPassword)
 	b.auditPath("/admin")
 	b.auditPath("/admin/activity")
+	b.auditPath("/admin/disclosures?who=admin")
 	b.auditPath("/all/received?unassigned=1")
 	b.press("#take", ".nothing")
 	b.open("/received")

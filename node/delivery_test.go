@@ -81,7 +81,7 @@ func TestDeliveryOutlivesNodes(t *testing.T) {
 	})
 }
 
-// An island calls webhooks and writes to its folder, and the cluster repeats neither.
+// An island calls webhooks and writes to its folder, and the cluster repeats neither. It records who got the fax.
 func TestIslandDelivers(t *testing.T) {
 	share, hook, c := t.TempDir(), newReceiver(t), &cable{}
 	as := strandable(c)
@@ -104,8 +104,17 @@ func TestIslandDelivers(t *testing.T) {
 		if tiff, err := os.ReadFile(file); err != nil || !bytes.HasPrefix(tiff, []byte("II*")) {
 			t.Errorf("%s is no TIFF: %v", file, err)
 		}
+		fetch(t, admin, id)
 		c.plug()
 		north := w.login("north", "admin")
+		waitFor(t, "the cluster knows the disclosures", func() bool {
+			history, _ := north.History(testContext(t), id) // not found until the merge
+			var details string
+			for _, a := range history {
+				details += a.Detail + ";"
+			}
+			return details == "downloaded;folder records;webhook archive;;"
+		})
 		for _, kind := range []string{fax.KindWebhook, fax.KindFolder} {
 			awaitDelivery(t, north, kind, "the cluster knows the outcome", isDelivered)
 		}

@@ -87,6 +87,7 @@ type Options struct {
 
 	IslandAfter time.Duration // time without a leader before island mode; default island.DefaultAfter
 
+	Trial        bool   // this machine is a clone, and stays inactive until it is activated
 	HoldQueue    bool   // hold the waiting faxes, because the cluster was reverted to snapshots
 	BackupFolder string // of the scheduled backups, which can reveal a rollback; default: that of the last one
 

@@ -12,8 +12,8 @@ import (
 	"github.com/faxmesh/faxmesh/cluster/peer"
 )
 
-// ErrReopen is the failure of a node that has found a newer history at a peer. The caller should
-// close the node and open it again.
+// ErrReopen is the failure of a node that has found a newer history at a peer, or has become active
+// or inactive. The caller should close the node and open it again.
 var ErrReopen = history.ErrReopen
 
 // MethodReview is the control RPC that lists, releases or cancels the jobs that are held because the

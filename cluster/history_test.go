@@ -7,9 +7,11 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/cluster/consensus"
 	"github.com/faxmesh/faxmesh/cluster/datadir"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
 )
@@ -171,8 +173,30 @@ func TestHistoryGoesBackwards(t *testing.T) {
 			time.Sleep(time.Millisecond)
 			m.mustPropose(m.nodes["north"], submitCommand("new", "north"))
 		}, "Raft log of node north", jobs{"old": fax.Held, "later": fax.Held, "new": fax.Queued}},
-		"night off": {nil, func(m machines) { m.stop("north"); time.Sleep(16 * time.Hour); m.start("north") }, "", jobs{"old": fax.Queued}},
-		"long gap":  {nil, func(m machines) { m.stop("north"); time.Sleep(48 * time.Hour); m.start("north") }, "has not run for 48 hours", jobs{"old": fax.Held}},
+		"night off":   {nil, func(m machines) { m.stop("north"); time.Sleep(16 * time.Hour); m.start("north") }, "", jobs{"old": fax.Queued}},
+		"weekend off": {nil, func(m machines) { m.stop("north"); time.Sleep(62 * time.Hour); m.start("north") }, "", jobs{"old": fax.Queued}},
+		"marked as arrived": {nil, func(m machines) {
+			loseLog(m)
+			m.settle()
+			m.mustPropose(m.nodes["north"], submitCommand("later", "north"))
+			m.must(m.nodes["north"].adminCall(m.t, MethodReview, ReviewOrder{State: fax.Done, Jobs: []string{"old", "later"}}, nil))
+		}, "", jobs{"old": fax.Done, "later": fax.Queued}},
+		"log lost after a repair of the ledger": {nil, func(m machines) {
+			m.stop("north")
+			m.must(consensus.MarkFed(filepath.Join(m.dirs["north"], datadir.Own, datadir.Log)))
+			m.start("north")
+			m.settle()
+			loseLog(m)
+		}, "Raft log of node north", jobs{"old": fax.Held}},
+		"old snapshot of a running node": {nil, func(m machines) {
+			image := m.t.TempDir()
+			synctest.Wait()
+			m.must(os.CopyFS(image, os.DirFS(m.dirs["north"])))
+			m.stop("north")
+			time.Sleep(48 * time.Hour)
+			m.dirs["north"] = image
+			m.start("north")
+		}, "has not run for 48 hours", jobs{"old": fax.Held}},
 		"newer backup": {nil, func(m machines) {
 			folder := m.t.TempDir()
 			m.alter = func(o *Options) { o.BackupFolder = folder }

@@ -222,7 +222,7 @@ func (c *Cluster) initServices() {
 		Call: c.Call, Propose: c.Propose, InstallKeys: c.keys.Install, Changed: c.changes.notify, Logger: c.opt.Logger,
 	})
 	c.joins = &join.Server{ID: c.id, Ledger: c.ledger, Propose: c.Propose, Network: c.links.Network(), List: c.joinList, FileRules: c.fileRules,
-		Refused: c.port.mux.Refused, Logger: c.opt.Logger}
+		Replaced: c.replaced, Refused: c.port.mux.Refused, Logger: c.opt.Logger}
 	leaving := leave.Config{
 		ID: c.id, Network: c.links.Network(), Ledger: c.ledger, Members: c.roster, Documents: c.documents, Knocks: &c.knocks, Status: c.Members, Others: c.table.Others, Lines: c.table.Lines,
 		CutOff: c.noQuorum, Leads: c.IsLeader, Answers: c.ping, Ask: c.positions.Ask, Agree: c.commit, Unheard: c.unreplicated, End: c.stop, Logger: c.opt.Logger,

@@ -56,11 +56,15 @@ const bindAttempts = 20
 
 // openPort binds the cluster port and determines its advertised address.
 func (c *Cluster) openPort(string) error {
-	_, real := c.opt.network().(Machine)
+	network, err := c.memberNetwork()
+	if err != nil {
+		return err
+	}
+	_, real := network.(Machine)
 	known, names := c.opt.loadAddresses()
 	c.names = names
 	c.links = link.New(link.Config{
-		ID: c.id, Site: c.Site(), Network: c.opt.network(), Resolving: names.Over, Real: real, Starved: c.measured.starved, Members: c.roster, Others: c.table.Others, Ask: c.positions.Ask, AskOne: c.positions.Of, Logger: c.opt.Logger,
+		ID: c.id, Site: c.Site(), Network: network, Resolving: names.Over, Real: real, Starved: c.measured.starved, Members: c.roster, Others: c.table.Others, Ask: c.positions.Ask, AskOne: c.positions.Of, Logger: c.opt.Logger,
 		Ping: func(node string) bool { g := c.gossip.Load(); return g != nil && g.Ping(node) }, Links: &c.connectivity,
 	})
 	listen := cmp.Or(c.opt.PeerListen, fmt.Sprintf(":%d", peer.Port))

@@ -28,6 +28,9 @@ const (
 )
 
 func (n *Node) openDelivery(cfg Config, p *parts) error {
+	if n.inactive != "" {
+		return nil
+	}
 	box, recorder := &outbox{parts: p}, access.NewRecorder(n.Name(), n.cluster)
 	kinds := map[string]delivery.Kind{fax.KindMail: p.afterReading(n.openMailOut()), fax.KindFolder: delivery.Folders(cfg.OutFolders)}
 	runner, err := delivery.Open(delivery.Config{

@@ -19,6 +19,7 @@ type liveConfig struct {
 
 	mu          sync.Mutex // serializes changes
 	subscribers []subscriber
+	confined    bool
 }
 
 type subscriber struct {
@@ -40,6 +41,9 @@ func (l *liveConfig) update(next *Config) {
 	c.Cluster, c.ClientNetwork, c.Station, c.Web, c.IPP, c.Follow = old.Cluster, old.ClientNetwork, old.Station, old.Web, old.IPP, old.Follow
 	c.Cluster.Site = next.Cluster.Site
 	c.Values = cmp.Or(c.Values, old.Values)
+	if l.confined {
+		c = c.inward()
+	}
 	l.current.Store(&c)
 	changed := func(section string) bool { return c.Digests[section] != old.Digests[section] }
 	for _, s := range l.subscribers {
@@ -47,6 +51,14 @@ func (l *liveConfig) update(next *Config) {
 			s.apply(&c)
 		}
 	}
+}
+
+// confine limits this and every later configuration to Config.inward.
+func (l *liveConfig) confine() {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.confined = true
+	l.current.Store(new(l.current.Load().inward()))
 }
 
 // subscribe calls apply now, and whenever one of the sections changes. apply must not block.
@@ -73,7 +85,15 @@ func (l *liveConfig) changes(sections ...string) <-chan struct{} {
 // follow runs a service with the configuration in force, and replaces it whenever one of the
 // sections changes. start sets the service up, and runs its goroutines in tasks until ctx is done.
 // Two instances never overlap, and one that is slow to stop delays no other service.
+// An inactive node does not run the service.
 func (n *Node) follow(start func(ctx context.Context, cfg *Config, tasks *sync.WaitGroup), sections ...string) {
+	if n.inactive == "" {
+		n.followInward(start, sections...)
+	}
+}
+
+// followInward is follow for a service that an inactive node needs too. It must change nothing outside.
+func (n *Node) followInward(start func(ctx context.Context, cfg *Config, tasks *sync.WaitGroup), sections ...string) {
 	changed := n.live.changes(sections...)
 	launch := func() (stop func()) {
 		ctx, cancel := context.WithCancel(context.Background())

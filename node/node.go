@@ -99,6 +99,9 @@ type Config struct {
 	IPP          settings.IPP
 	Covers       *cover.Press // renders cover pages; nil means the built-in template
 
+	// OpenModems, if set, adds modems to Lines and may set Retry. An inactive node does not call it.
+	OpenModems func(*Config)
+
 	// DrainLimit is how long calls may continue during Drain, and by default on a drained line.
 	DrainLimit time.Duration
 
@@ -154,6 +157,8 @@ type Node struct {
 	unstored     unstoredAlarms
 	tasks        task.Runner
 
+	inactive       string // cluster.Inactive at the start
+	store          atomic.Pointer[offload.Service]
 	live           liveConfig
 	trunks         *trunkSet
 	signOn         currentSignOn
@@ -185,8 +190,7 @@ func Open(ctx context.Context, cfg Config) (_ *Node, err error) {
 	if cfg.Values == nil {
 		cfg.Values, _, _ = nodesettings.Schema.Resolve() // the defaults are valid
 	}
-	channels := channelsOf(cfg.Lines)
-	modems := channels // closed here on error, until package lines owns them
+	modems := channelsOf(cfg.Lines) // closed here on error, until package lines owns them
 	for _, l := range cfg.Lines {
 		if l.Trunk != nil {
 			n.closers = append(n.closers, l.Trunk.Close)
@@ -214,8 +218,9 @@ func Open(ctx context.Context, cfg Config) (_ *Node, err error) {
 	if cfg.Cluster.ClientAddr == "" {
 		cfg.Cluster.ClientAddr = n.listener.Addr().String()
 	}
+	retry := cfg.Retry
 	cfg.Cluster.CallEnds = func(records [][]byte, node string, now fax.Millis) ([]ledger.Finish, error) {
-		return dispatch.Ends(records, node, cfg.Retry, now)
+		return dispatch.Ends(records, node, retry, now)
 	}
 	cfg.Cluster.Location = fax.Location(cfg.Place)
 	if cfg.Backups != nil {
@@ -247,9 +252,22 @@ func Open(ctx context.Context, cfg Config) (_ *Node, err error) {
 	n.live.current.Store(new(cfg))
 	n.live.subscribe(func(c *Config) { n.cluster.SetRateLimit(c.Values.Int("NETWORK", "SITERATELIMIT") * (1000 / 8)) })
 	n.followSettings(cfg.Follow)
+	if err := n.openActivation(ctx); err != nil {
+		return nil, err
+	}
+	if n.inactive != "" {
+		for _, l := range modems {
+			n.closers = append(n.closers, l.Modem.Close)
+		}
+		cfg, modems = cfg.inward(), nil
+	} else if given := len(cfg.Lines); cfg.OpenModems != nil {
+		cfg.OpenModems(&cfg)
+		modems = append(modems, cfg.Lines[given:]...)
+	}
 	n.openObjectStore()
 	trunks := n.openTrunkSet(parts)
-	cfg.Lines, channels = slices.Concat(cfg.Lines, trunks), slices.Concat(channels, channelsOf(trunks))
+	channels := slices.Concat(modems, channelsOf(trunks))
+	cfg.Lines = slices.Concat(cfg.Lines, trunks)
 	parts.setLines(cfg.Lines, channels)
 	if err := n.openLines(cfg, channels, parts); err != nil {
 		return nil, err
@@ -354,7 +372,7 @@ func (n *Node) mayAnswer() error {
 
 func (n *Node) openDispatch(cfg Config, p *parts) (err error) {
 	n.dispatch, err = dispatch.Open(dispatch.Config{
-		Node: n.cluster.Name(), Cluster: p, Journal: n.cluster.Journal(), Changed: n.cluster.StateChanged, MayDial: n.cluster.MayDial,
+		Node: n.cluster.Name(), Cluster: p, Journal: n.cluster.Journal(), Changed: n.cluster.StateChanged, MayDial: n.mayDial,
 		Dial: lineWatch{n, p}.dial, Standing: lineWatch{n, p}.standing, Drained: n.lines.Drained, Alive: p.alive, Trunks: p.sharedTrunks, Number: p.dialString, Head: p.addHeader, CallerID: p.callerID, Document: p.document, Policy: cfg.Retry, Log: n.log,
 		Redials: p.redials, Again: p.resendIfUnsure, PageSends: p.pageSends, Together: p.mayBatch, KeepTranscript: n.lines.KeepTranscript, Inside: p.internal, Prove: p.recordProof, Proofs: p.proofs, Clock: p.clock,
 		Memory: stationStore{p}, Stations: filepath.Join(cfg.Cluster.Dir, "stations.json"),
@@ -392,7 +410,7 @@ func (n *Node) openDesk(cfg Config, p *parts) (err error) {
 		Node: n.cluster.Name(), ClusterID: n.cluster.ID(), Keys: n.cluster.Keys(), Dir: cfg.Cluster.Dir, Ledger: n.cluster.Ledger(), Cluster: p,
 		Blobs: blobs{n.cluster.Blobs().Replica}, Texts: texts, AddAlarms: n.unstored.addTo, Settings: n.settings, Drawer: n.drawer, Notifier: n.notifier, Tasks: n.tasks, Log: n.log,
 		Certificate: n.cluster.Certificate, Seal: n.cluster.Blobs().AtRest, Admit: n.cluster.Blobs().Admit, Numbers: localNumbers{p}, NumbersOf: p.numbersOf, Roaming: n.cluster.Roaming(),
-		Sites: siteManager{n, p},
+		Sites: siteManager{n, p}, Activator: n,
 		Waits: n.explainWaits(p), Abandon: n.dispatch.Abandon, LeaderAhead: n.cluster.LeaderAhead, LineNumbers: p.lineNumbers, HasOwner: p.hasOwner, Plan: p, OwnNumbers: p.ownNumbers, Prepare: delivery.Prepare, Receipt: newReceipts(cfg, p).write, Dialogues: n.callLog, Calls: n.listCalls, Trunks: n.listTrunks, Backups: n.listBackups, Recorders: n.recorders(), Headed: p.openWithHeader, Shipped: clientSettingsReader(cmp.Or(cfg.ShippedDir, cfg.Cluster.Dir), n.log),
 		MakesFax: n.makesFax, Folders: n.shareFolderNames(cfg.OutFolders), Reached: n.openExtraAddrs(), Probe: p.Probe, Directory: n.openSignOn(), Used: n.openPrefetch(cfg), Seating: cfg.Seating, UploadPeers: uploads.Peers{Names: n.otherLiveNodes, Call: n.cluster.Call},
 	})

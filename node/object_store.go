@@ -11,20 +11,19 @@ import (
 
 // Control RPCs for the object store, with bodies in JSON.
 const (
-	MethodAdoptStore  = "store-adopt"  // see offload.Service.Adopt
+	MethodAdoptStore  = "store-adopt"  // see Node.Activate
 	MethodVerifyStore = "store-verify" // a cursor; see offload.Service.Verify
 )
 
 func (n *Node) openObjectStore() {
-	n.follow(func(ctx context.Context, cfg *Config, tasks *sync.WaitGroup) {
+	n.followInward(func(ctx context.Context, cfg *Config, tasks *sync.WaitGroup) {
 		s := offload.New(n.cluster, cfg.ObjectStore, n.log)
 		n.cluster.Blobs().SetArchive(s.Read)
 		n.conditions.Watch(fax.AlarmStorage, "", s.Problem)
-		tasks.Go(func() { s.Run(ctx, n.tasks) })
+		if n.store.Store(s); n.cluster.Inactive() == "" {
+			tasks.Go(func() { s.Run(ctx, n.tasks) })
+		}
 	}, "OBJECTSTORE")
-	rpc.HandleOwn(n.cluster, MethodAdoptStore, func(ctx context.Context, _ rpc.None) (rpc.None, error) {
-		return rpc.None{}, storeError(n.objectStore().Adopt(ctx))
-	})
 	n.openStoreComparison()
 	rpc.HandleOwn(n.cluster, MethodVerifyStore, func(ctx context.Context, cursor string) (string, error) {
 		next, err := n.objectStore().Verify(ctx, cursor)

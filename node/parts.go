@@ -119,6 +119,8 @@ func (n *Node) explainWaits(p *parts) func([]fax.Job) {
 		for i := range jobs {
 			if wait, is := n.dispatch.Interrupted(&jobs[i]); is {
 				jobs[i].Waits = queue.Interrupted(jobs[i].Last.Node, fax.At(time.Now().Add(wait)))
+			} else if n.inactive != "" && jobs[i].State == fax.Queued {
+				jobs[i].Waits = n.inactiveText()
 			}
 		}
 	}

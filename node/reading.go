@@ -123,7 +123,7 @@ func (n *Node) readFaxes(ctx context.Context, r Reading, p *parts, files filing.
 func (n *Node) openReading(p *parts) {
 	c := n.cluster
 	files := filing.Config{Ledger: c.Ledger(), Rules: &p.ruleCache, Propose: c.Propose, Logger: n.log}
-	n.follow(func(ctx context.Context, cfg *Config, tasks *sync.WaitGroup) {
+	n.followInward(func(ctx context.Context, cfg *Config, tasks *sync.WaitGroup) {
 		r := cfg.Reading
 		r.country = cfg.Place.Country
 		tasks.Go(func() {

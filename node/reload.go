@@ -35,6 +35,9 @@ func (n *Node) Reload(r Reloadable) error {
 		next.Mail = n.completeMail(next.Mail, n.config())
 		n.applySite(&next)
 		n.settings.SetLocal(next.LocalSettings)
+		if n.store.Load() != nil && n.cluster.Inactive() != "" { // about to reopen, as after joining an inactive cluster
+			n.live.confine()
+		}
 		n.live.update(&next)
 	}
 	if r.Seating != nil {

@@ -74,6 +74,10 @@ func (t *trial) run(ctx context.Context) {
 		t.add(fax.StepFailed, fmt.Sprintf("node %s has no test %.40q", t.node.Name(), t.Topic))
 		return
 	}
+	if t.node.inactive != "" {
+		t.add(fax.StepFailed, t.node.inactiveText())
+		return
+	}
 	if err := t.node.catchUpSettings(ctx); err != nil {
 		t.add(fax.StepWarning, fmt.Sprintf("node %s may lack the latest settings: %v", t.node.Name(), err))
 	}

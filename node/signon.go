@@ -42,7 +42,7 @@ func (n *Node) openSignOn() desk.Directory {
 		n.signOn.Store(&signon.Service{Settings: cfg.SignOn, Cluster: n.cluster, Alive: n.otherLiveNodes, Log: n.log,
 			SyncedElsewhere: syncing.doneElsewhere, Failing: syncing.failing.Store})
 	}, "DIRECTORY")
-	n.follow(func(ctx context.Context, cfg *Config, tasks *sync.WaitGroup) {
+	n.followInward(func(ctx context.Context, cfg *Config, tasks *sync.WaitGroup) {
 		s := n.signOn.Load()
 		syncing.offer(cfg.Digests["DIRECTORY"])
 		signon.MethodVerify.Handle(n.cluster, s.ServeVerify)

@@ -51,6 +51,7 @@ func (n *Node) openWeb(cfg Config) error {
 	}
 	c := web.Config{Desk: browserDesk{n.desk}, Node: n.cluster.Name(), NewID: func() string { return ids.New(time.Now()) },
 		Scratch: filepath.Join(cfg.Cluster.Dir, "scratch"), Log: n.log}
+	c.Inactive = n.inactive != ""
 	c.Proxies = func() []netip.Prefix { return n.webSettings().Proxies }
 	c.PublicHosts = func() []string {
 		w := n.webSettings()

@@ -53,10 +53,10 @@ func (n *Node) givenCertificate() *tls.Certificate {
 	return cmp.Or(n.webFiles.current.Load(), n.webSettings().Certificate)
 }
 
-// order returns the manager for [WEB] ACME, or nil if that is not set or HTTPS is not served.
+// order returns the manager for [WEB] ACME, or nil if that is not set, the node is inactive or HTTPS is not served.
 func (t *webTLS) order() *acmeOrder {
 	w := t.node.webSettings()
-	if w.ACME == "" || !t.node.servesHTTPS() {
+	if w.ACME == "" || t.node.inactive != "" || !t.node.servesHTTPS() {
 		return nil
 	}
 	if old := t.acme.Load(); old == nil || old.name != w.ACME || old.authority != w.Authority {

@@ -174,6 +174,9 @@ type Job struct {
 // CancelledBy is the reason of a cancelled job. Its value is the account or node that cancelled it.
 var CancelledBy = DeclareMessage("cancelled-by", "cancelled by "+"%s") // the first literal is frozen
 
+// MarkedArrived is the reason of a job that counts as sent although the cluster has lost the record of its call.
+var MarkedArrived = DeclareMessage("marked-arrived", "an administrator marked this fax as arrived; the record of its call is lost")
+
 // Called returns the job's recipient number in canonical form, for comparisons.
 func (j *Job) Called() string {
 	if j.To != "" {

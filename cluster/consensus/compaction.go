@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"sync"
+	"time"
 
 	"github.com/hashicorp/raft"
 )
@@ -147,6 +148,8 @@ func (n *Node) measureLog(path string) error {
 func (n *Node) checkpointLoop() {
 	for {
 		select {
+		case <-time.After(snapshotInterval):
+			n.unmarkFed()
 		case <-n.disk.growth.due:
 			n.updateTrailing()
 			n.checkpointNow()

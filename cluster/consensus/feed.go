@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"os"
 	"path/filepath"
 
 	"github.com/faxmesh/faxmesh/cluster/durable"
@@ -59,6 +60,8 @@ func (n *Node) Entries(afterIndex uint64, maxEntries, maxBytes int) (entries []E
 // Feed applies committed commands that were fetched from other nodes outside Raft. They
 // must follow the applied index in order and without gaps.
 func (n *Node) Feed(entries []Entry) error {
+	n.feeding.RLock()
+	defer n.feeding.RUnlock()
 	if err := n.markFed(); err != nil {
 		return err
 	}
@@ -68,6 +71,8 @@ func (n *Node) Feed(entries []Entry) error {
 
 // FeedSnapshot replaces the state with another node's snapshot, if that is newer.
 func (n *Node) FeedSnapshot(r io.Reader) error {
+	n.feeding.RLock()
+	defer n.feeding.RUnlock()
 	if err := n.markFed(); err != nil {
 		return err
 	}
@@ -91,6 +96,18 @@ func MarkFed(dir string) error {
 		return fmt.Errorf("cannot mark the ledger as possibly ahead of the Raft log: %w", err)
 	}
 	return nil
+}
+
+// unmarkFed removes fedFile once the committed log has caught up, so that a later loss of the log
+// is noticed again.
+func (n *Node) unmarkFed() {
+	if !n.feeding.TryLock() {
+		return
+	}
+	defer n.feeding.Unlock()
+	if committed := n.raft().CommitIndex(); committed > 0 && n.machine.state.Applied() <= committed {
+		_ = os.Remove(filepath.Join(n.cfg.Dir, fedFile)) // usually absent; the next call retries
+	}
 }
 
 func (n *Node) wasFed() (bool, error) {

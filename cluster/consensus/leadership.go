@@ -87,6 +87,7 @@ func (n *Node) establishLeadership() bool {
 		n.fence.fail(err)
 		return false
 	}
+	n.unmarkFed()
 	n.readyTerm.Store(term)
 	return true
 }

@@ -73,6 +73,7 @@ type Node struct {
 	strain    strain
 
 	slots   chan struct{} // semaphore for commands in flight
+	feeding sync.RWMutex  // held for reading while the feed changes the state
 	running sync.WaitGroup
 	life    lifetime
 	leading

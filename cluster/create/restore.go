@@ -17,6 +17,7 @@ import (
 	"github.com/faxmesh/faxmesh/cluster/datadir"
 	"github.com/faxmesh/faxmesh/cluster/durable"
 	"github.com/faxmesh/faxmesh/cluster/internal/history"
+	"github.com/faxmesh/faxmesh/cluster/join"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
 	"github.com/faxmesh/faxmesh/cluster/peer"
 	"github.com/faxmesh/faxmesh/cluster/roaming"
@@ -38,6 +39,7 @@ type Restored struct {
 // RestoreOptions holds the administrator's choices for a restore.
 type RestoreOptions struct {
 	Resume       bool // let unfinished jobs be sent, instead of putting them on hold
+	Trial        bool // leave the cluster inactive
 	RevokeTokens bool // revoke all API tokens and personal printer addresses
 }
 
@@ -194,9 +196,9 @@ func rebuild(ctx context.Context, l *ledger.Ledger, id *peer.Identity, dir strin
 	original, _ := l.Node(r.Contents.Manifest.Node) // the restored settings file is that node's
 	node.Site = sites.Place(node.Site, original.Site)
 	now := fax.At(time.Now())
-	c := ledger.Rebuild{Made: r.Contents.Manifest.Made, Resume: o.Resume, WarnHeld: true, At: now, Node: memberRecord(node, id, now)}
+	c := ledger.Rebuild{Made: r.Contents.Manifest.Made, Resume: o.Resume, At: now, Node: memberRecord(node, id, now)}
 	queue := queueOf(n, l, id)
-	jobs, err := queue.Pending(func(j fax.Job) bool { return !o.Resume && j.State != fax.Held })
+	jobs, err := queue.Pending(func(fax.Job) bool { return !o.Resume })
 	for left := true; left && err == nil; {
 		step, cancel := context.WithTimeout(ctx, restoreTimeout)
 		err = applySingle(step, n, c)
@@ -213,6 +215,12 @@ func rebuild(ctx context.Context, l *ledger.Ledger, id *peer.Identity, dir strin
 	if o.RevokeTokens {
 		err = applySingle(ctx, n, ledger.RevokeTokens{Node: id.Name, At: now})
 	}
+	authority := id.Authority()
+	state := ledger.Activation{Unchecked: !o.Trial, Since: now, Authority: authority[:], Proof: join.SuccessorProof(r.Contents.Root)}
+	if o.Trial {
+		state.Inactive = history.Trial.With().String()
+	}
+	err = errors.Join(err, applySingle(ctx, n, ledger.SetActivation{To: state, By: id.Name, Node: id.Name}))
 	doubt := history.Doubt{Cause: "the cluster was restored from a backup", Since: c.Made, Until: now, Scope: history.All}
 	return errors.Join(err, applySingle(ctx, n, ledger.SkipEventNumbers{At: now}), queue.Declare(ctx, doubt, jobs))
 }

@@ -208,7 +208,7 @@ func TestRestore(t *testing.T) {
 		t.Errorf("the activity record is another one: %v", err)
 	}
 	j, err := c.Ledger().Job("j1")
-	if err != nil || j.State != fax.Held || !strings.Contains(j.Reason, "held since the restore") {
+	if err != nil || j.State != fax.Held || !strings.Contains(j.Reason, "may have been sent") {
 		t.Errorf("the job is %s: %q, %v", j.State, j.Reason, err)
 	}
 	page, err := c.Blobs().Open(t.Context(), j.Fax.Hash)

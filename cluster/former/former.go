@@ -65,7 +65,7 @@ func (f Job) Next(clusterJob *fax.Job, importStarted bool) Step {
 	if clusterJob == nil {
 		return Step{Commands: f.importJob()}
 	}
-	if clusterJob.State == fax.Done {
+	if clusterJob.State == fax.Done || f.Job.ReasonCode.Is(fax.MarkedArrived) { // neither leaves a call to import
 		return Step{}
 	}
 	if text := f.dispute(clusterJob); text != "" {
@@ -237,6 +237,8 @@ func (f Job) outcome() []ledger.Command {
 	switch {
 	case was.State == fax.Cancelled:
 		return append(commands, f.cancel())
+	case was.ReasonCode.Is(fax.MarkedArrived):
+		return append(f.inDoubt(commands), ledger.Direct{Job: j.ID, State: fax.Held, By: f.Node, Node: f.Node, At: f.Now})
 	case was.Last == nil || was.State.Running() || j.Unmade():
 		return commands
 	case was.State == fax.Held && was.Confirmed > 0: // recording the attempt resumes the job

@@ -42,6 +42,8 @@ type joinRequest struct {
 	Probe   []byte   `json:"probe,omitempty"` // served at the advertised address; empty skips the test
 
 	TokenID string `json:"token_id,omitempty"` // asks only for this token's hash and the sites; see Secret.Token and Sites
+
+	Successor *Successor `json:"successor,omitempty"` // replaces the request
 }
 
 // joinResponse holds either an error or the new member's credentials and the member list.
@@ -193,6 +195,8 @@ type Server struct {
 	Refused func(what string, args ...any) // rate-limited logger for rejections
 	Logger  *slog.Logger
 
+	// Replaced, if set, is called for an authentic Successor.
+	Replaced func(since fax.Millis) error
 	// FileRules, if set, returns JSON to pass on to each admitted node.
 	FileRules func(ctx context.Context) []byte
 }
@@ -252,7 +256,9 @@ func (s *Server) serve(ctx context.Context, conn net.Conn, limiter *failureLimit
 		return errors.New("malformed join request")
 	}
 	var resp joinResponse
-	if q.TokenID != "" {
+	if q.Successor != nil {
+		err = s.hearSuccessor(*q.Successor)
+	} else if q.TokenID != "" {
 		resp, err = s.describe(q)
 	} else if from := origin(conn.RemoteAddr()); limiter.allow(from) {
 		resp, err = s.admit(ctx, q, conn.RemoteAddr().String())

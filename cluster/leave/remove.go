@@ -3,6 +3,7 @@ package leave
 import (
 	"cmp"
 	"context"
+	"crypto/sha256"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -14,6 +15,7 @@ import (
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/datadir"
+	"github.com/faxmesh/faxmesh/cluster/join"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
 	"github.com/faxmesh/faxmesh/cluster/members"
 	"github.com/faxmesh/faxmesh/cluster/pause"
@@ -306,6 +308,10 @@ func (m *Remover) Tell(ctx context.Context, r ledger.Removed) error {
 	})
 	defer client.Close()
 	_, err = client.CallOnce(ctx, r.Name, MethodGone, body)
+	if a, _ := m.cfg.Ledger.Activation(); err != nil && dialled == nil && a.Inactive == "" && !a.Unchecked && len(a.Authority) == sha256.Size {
+		// A machine from before a restore refuses this node's certificate. Run repeats the notice.
+		err = errors.Join(err, join.Successor{Proof: a.Proof, Since: a.Since}.Send(ctx, m.cfg.Network, r.PeerAddr, [sha256.Size]byte(a.Authority)))
+	}
 	return cmp.Or(dialled, err)
 }
 

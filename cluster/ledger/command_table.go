@@ -179,6 +179,8 @@ var commandTable = [...]*commandType{
 	360: row[RecordSite](quorumOnly, changingNodes, MaxCommand),
 	361: row[RenameSite](quorumOnly, changingSettings, MaxCommand),
 	362: row[DropSite](quorumOnly, changingSettings, MaxCommand),
+	365: row[SetActivation](quorumOnly, otherChange, MaxCommand),
+	366: row[MarkArrived](quorumOnly, otherChange, MaxCommand),
 }
 
 // commandType is a row of commandTable.

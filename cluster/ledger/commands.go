@@ -160,16 +160,16 @@ type (
 		At        fax.Millis `msgpack:"t"`
 	}
 	// Rebuild makes a restored backup usable; Made is the time of the backup. Node becomes
-	// the only member, and all other certificates and all join tokens are revoked. Queued
-	// and running jobs are held. With Resume, queued jobs stay queued and running jobs are
-	// retried once their calls must have ended. Repeat the command while [Ledger.Unsettled]
-	// reports true.
+	// the only member, and all other certificates and all join tokens are revoked. Running
+	// jobs return to the queue, for HoldInDoubt. With Resume, they are retried once their calls
+	// must have ended. Repeat the command while [Ledger.Unsettled] reports true. Only the
+	// restoring program applies it: other nodes start from a later snapshot.
 	Rebuild struct {
 		Node     fax.Node   `msgpack:"n"`
 		Made     fax.Millis `msgpack:"m"`
 		Resume   bool       `msgpack:"r,omitempty"`
 		At       fax.Millis `msgpack:"t"`
-		WarnHeld bool       `msgpack:"wh,omitempty"` // jobs that were already held also get the warning of a duplicate
+		WarnHeld bool       `msgpack:"wh,omitempty"` // has no effect
 	}
 	// PutToken creates a join token, identified by the SHA-256 of its secret.
 	PutToken struct {

@@ -20,6 +20,12 @@ type (
 		Node  string     `msgpack:"d"`
 		At    fax.Millis `msgpack:"t"`
 	}
+	// MarkArrived ends a job in doubt as sent, on a person's word. It confirms no page.
+	MarkArrived struct {
+		Job  string     `msgpack:"j"`
+		Node string     `msgpack:"d"`
+		At   fax.Millis `msgpack:"t"`
+	}
 	// NoteRollback does for readers of events and of the activity record what a recovery does: it
 	// keeps their cursors from passing over entries that reuse the numbers of lost ones.
 	NoteRollback struct {
@@ -29,10 +35,11 @@ type (
 	}
 )
 
-// doubtPrefix starts the reason of a job that HoldInDoubt has held.
+// doubtPrefix starts the reason of a job that HoldInDoubt has held. The released command finds
+// its own warning by this text, and must give the same result in every release.
 const doubtPrefix = "held because it may have been sent or cancelled since "
 
-// cancelledInDoubt ends the reason of such a job once it is cancelled, usually because it has arrived.
+// cancelledInDoubt ends the reason of such a job once it is cancelled.
 // Its sender finds it among the failed faxes.
 const cancelledInDoubt = "; it may have arrived earlier, so ask the recipient before you send it again"
 
@@ -51,7 +58,7 @@ func (c HoldInDoubt) hold(d *draft, old *jobRecord, reason string) {
 	j := *old
 	j.Doubt, j.Updated = reason, max(c.At, old.Updated)
 	switch {
-	case old.warnedOfRestore():
+	case old.State == fax.Held && strings.HasPrefix(old.Reason, "held since the restore: "): // by release 0.5 or earlier
 	case old.State == fax.Held:
 		j.Doubt, j.Reason = "", clip(strings.TrimSuffix(reason+". "+old.Reason, ". "), fax.MaxReason)
 	case old.State == fax.Assigned, old.State.Running() && !d.has(inNodes, old.Last.Node):
@@ -83,6 +90,22 @@ func (j *jobRecord) holdIfInDoubt(old *jobRecord) {
 	case j.State == fax.Queued:
 		j.State, j.Reason = fax.Held, clip(strings.TrimSuffix(j.Doubt+". "+j.Reason, ". "), fax.MaxReason)
 	}
+}
+
+func (c MarkArrived) apply(d *draft) (*fax.Job, error) {
+	old, err := d.job(c.Job)
+	if err != nil {
+		return nil, err
+	}
+	if old.State != fax.Held || old.Doubt == "" {
+		return &old.Job, fax.Errorf(fax.Conflict, "job %s is %s already", c.Job, old.State)
+	}
+	j, reason := *old, fax.MarkedArrived.With()
+	j.State, j.Reason, j.ReasonCode, j.Stranger, j.Updated = fax.Done, reason.String(), reason, nil, c.At
+	d.storeJob(old, &j)
+	d.record(fax.Activity{At: c.At, Who: c.Node, Node: c.Node, What: "mark-arrived", Object: j.ID})
+	d.notifyOwner(&j, fax.EventSent, c.Node, j.Reason)
+	return &j.Job, nil
 }
 
 func (c NoteRollback) apply(d *draft) (*fax.Job, error) {

@@ -15,7 +15,7 @@ const maxRebuilt = 250
 const maxCallDuration = fax.Millis(4 * 60 * 60 * 1000)
 
 // apply makes a restored backup usable. The first Rebuild makes c.Node the only member, and
-// each Rebuild holds or requeues a batch of jobs.
+// each Rebuild frees a batch of jobs from the former nodes.
 func (c Rebuild) apply(d *draft) (*fax.Job, error) {
 	if old := load[fax.Node](d, inNodes, c.Node.Name); old == nil || old.Fingerprint != c.Node.Fingerprint {
 		if err := c.startEra(d); err != nil {
@@ -57,8 +57,7 @@ func (c Rebuild) startEra(d *draft) error {
 	return err
 }
 
-// jobs returns the next batch of running, queued or reserved jobs to hold or requeue after
-// a restore.
+// jobs returns the next batch of running or reserved jobs.
 func (c Rebuild) jobs(d *draft) (jobs []*jobRecord) {
 	seen := map[string]bool{}
 	take := func(id string, wanted func(*jobRecord) bool) bool {
@@ -70,11 +69,11 @@ func (c Rebuild) jobs(d *draft) (jobs []*jobRecord) {
 		}
 		return len(jobs) < maxRebuilt
 	}
-	for _, s := range c.unsettled() {
+	for _, s := range []fax.State{fax.Assigned, fax.Dialing, fax.Sending} {
 		prefix := queuePrefix(owner{}, s)
 		cur := d.state.cursor(inQueue)
 		for k, _ := cur.Seek([]byte(prefix)); hasPrefix(k, prefix); k, _ = cur.Next() {
-			if !take(string(k[len(prefix)+8:]), func(j *jobRecord) bool { return j.State == s && !j.warnedOfRestore() }) {
+			if !take(string(k[len(prefix)+8:]), func(j *jobRecord) bool { return j.State == s }) {
 				return jobs
 			}
 		}
@@ -89,57 +88,28 @@ func (c Rebuild) jobs(d *draft) (jobs []*jobRecord) {
 	return jobs
 }
 
-// unsettled returns the states of the jobs that must be held or requeued after restoring a
-// backup.
-func (c Rebuild) unsettled() []fax.State {
-	if c.Resume {
-		return []fax.State{fax.Assigned, fax.Dialing, fax.Sending}
-	}
-	if c.WarnHeld {
-		return []fax.State{fax.Assigned, fax.Dialing, fax.Sending, fax.Queued, fax.Held}
-	}
-	return []fax.State{fax.Assigned, fax.Dialing, fax.Sending, fax.Queued}
-}
-
-func (j *jobRecord) warnedOfRestore() bool {
-	return j.State == fax.Held && strings.HasPrefix(j.Reason, "held since the restore: ")
-}
-
-// settle puts on hold a job that may have been sent since the backup. With c.Resume, it
-// requeues the job instead.
+// settle ends a job's reservation and its attempt.
 func (c Rebuild) settle(d *draft, old *jobRecord) {
 	j := *old
-	j.Alone = ""
-	if old.State == fax.Held && (!c.WarnHeld || c.Resume) || old.State.Ended() || old.State == fax.Queued && c.Resume {
+	if j.Alone = ""; !old.State.Running() {
 		d.storeJob(old, &j)
 		return
 	}
-	made := c.Made.Time().Format("2006-01-02 15:04 MST")
-	reason := fmt.Sprintf("held since the restore: it may have been sent after the backup of %s was made; resume it if it was not", made)
-	if old.State == fax.Held && old.Reason != "" {
-		reason += ". " + old.Reason
-	} else if old.State.Running() {
-		last := *old.Last
-		last.Ended = c.At
-		last.Reason = fmt.Sprintf("attempt %d at node %s was under way when the backup of %s was made; nobody knows how it ended", last.Number, last.Node, made)
-		j.Last = &last
-		reason = "held since the restore: " + last.Reason + "; resume it if it was not sent"
-	}
-	j.State, j.Reason, j.Updated = fax.Held, reason, c.At
-	what := "hold"
+	last := *old.Last
+	last.Ended = c.At
+	last.Reason = fmt.Sprintf("attempt %d at node %s was under way when the backup of %s was made; nobody knows how it ended", last.Number, last.Node, c.Made.Time().Format("2006-01-02 15:04 MST"))
+	j.State, j.Last, j.Reason, j.Updated = fax.Queued, &last, clip(last.Reason, fax.MaxReason), c.At
 	if c.Resume {
-		j.State, j.Reason, j.NotBefore, what = fax.Queued, j.Last.Reason, max(j.NotBefore, c.Made+maxCallDuration), "retry"
+		j.NotBefore = max(j.NotBefore, c.Made+maxCallDuration)
 	}
-	j.Reason = clip(j.Reason, fax.MaxReason)
-	d.storeJob(old, &j)
-	d.record(fax.Activity{At: c.At, Who: c.Node.Name, Node: c.Node.Name, What: what, Object: j.ID, Detail: j.Reason})
-	if c.Resume {
+	if d.storeJob(old, &j); c.Resume {
+		d.record(fax.Activity{At: c.At, Who: c.Node.Name, Node: c.Node.Name, What: "retry", Object: j.ID, Detail: j.Reason})
 		d.notifyOwner(&j, fax.EventRetry, c.Node.Name, j.Reason)
 	}
 }
 
-// Unsettled reports whether c must be applied again, because restored jobs remain to be
-// held or requeued.
+// Unsettled reports whether c must be applied again, because restored jobs are still running
+// or reserved.
 func (l *Ledger) Unsettled(c Rebuild) (left bool, err error) {
 	return query(l.view, func(d *draft) bool { return len(c.jobs(d)) > 0 })
 }

@@ -44,13 +44,16 @@ var rebuilt = Rebuild{Node: fax.Node{Name: "north", Fingerprint: strings.Repeat(
 func TestRebuild(t *testing.T) {
 	for _, resume := range []bool{false, true} {
 		l, c := backedUp(t), rebuilt
-		c.Resume, c.WarnHeld = resume, true
+		c.Resume = resume
 		for left := true; left; {
 			must(t, l, c)
 			var err error
 			if left, err = l.Unsettled(c); err != nil {
 				t.Fatal(err)
 			}
+		}
+		if !resume {
+			must(t, l, HoldInDoubt{Jobs: []string{"waits", "held", "calls", "sent", "kept", "island"}, Since: c.Made, Node: "north", At: c.At})
 		}
 		nodes, err := l.Nodes()
 		if err != nil || len(nodes) != 1 || nodes[0].Fingerprint != c.Node.Fingerprint || nodes[0].PeerAddr != "new:7487" {
@@ -78,7 +81,7 @@ func TestRebuild(t *testing.T) {
 				t.Errorf("resume %v: job %s is %s, kept by %q, want %s (%v)", resume, id, j.State, j.Alone, want, err)
 			}
 		}
-		if j, err := l.Job("held"); err != nil || strings.Contains(j.Reason, "may have been sent after the backup") == resume {
+		if j, err := l.Job("held"); err != nil || strings.Contains(j.Reason, doubtPrefix) == resume {
 			t.Errorf("resume %v: the job that was already held has the reason %q (%v)", resume, j.Reason, err)
 		}
 		j, err := l.Job("calls")
@@ -111,6 +114,7 @@ func TestRebuildManyJobs(t *testing.T) {
 	l := backedUp(t)
 	for i := range maxRebuilt {
 		must(t, l, Submit{Job: fax.Job{ID: fmt.Sprintf("more%d", i), Owner: "admin", Number: "0301", Home: "north", Fax: fax.Document{Hash: strings.Repeat("b", 64), Pages: 1}}})
+		must(t, l, Assign{Job: fmt.Sprintf("more%d", i), Attempt: 1, Node: "south", Line: fmt.Sprint("line", i), At: 2, Until: 100})
 	}
 	must(t, l, rebuilt)
 	if left, err := l.Unsettled(rebuilt); err != nil || !left {
@@ -120,7 +124,7 @@ func TestRebuildManyJobs(t *testing.T) {
 	if left, err := l.Unsettled(rebuilt); err != nil || left {
 		t.Errorf("two commands do not settle all jobs (%v)", err)
 	}
-	if tally, err := l.Tally(); err != nil || tally.Queued+tally.Running != 0 || tally.Held != maxRebuilt+5 {
+	if tally, err := l.Tally(); err != nil || tally.Running != 0 || tally.Queued != maxRebuilt+3 {
 		t.Errorf("the jobs are %+v, %v", tally, err)
 	}
 }

@@ -33,6 +33,8 @@ type restoreFlags struct {
 	passphraseFile string // path of the passphrase file
 	settings       string // path of a file that replaces the backup's NCFXSERVER.DAT
 	resume         bool
+	trial          bool
+	chosen         bool // --trial was given, with either value
 	revokeTokens   bool
 	check          bool
 	asJSON         bool
@@ -48,6 +50,11 @@ func (a *app) restoreCommand() *cobra.Command {
 all nodes are lost. The whole backup is verified before anything is written;
 with --check it is only verified, and its settings are loaded as "run" would. A
 scheduled backup needs the folder "documents" that was written beside it.
+
+With --trial the cluster is inactive: it can be read and searched, but touches no
+line, mailbox, folder or other system until "faxmeshd activate". On a terminal,
+restore asks whether you mean a trial; --trial=false answers no. A cluster that
+finds the original running at its first start is inactive in any case.
 
 Accounts, rights, rules, faxes, the activity record and the certificate
 authority are restored, so clients still trust the cluster, but all users must
@@ -70,7 +77,7 @@ have changed, edit DATA/NCFXSERVER.DAT before the first start.`,
   faxmeshd restore --data new --passphrase-file phrase --settings NCFXSERVER.DAT state.backup`,
 		Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			r.file = args[0]
+			r.file, r.chosen = args[0], cmd.Flags().Changed("trial")
 			return a.restore(cmd.Context(), r)
 		},
 	}
@@ -79,6 +86,7 @@ have changed, edit DATA/NCFXSERVER.DAT before the first start.`,
 	progressFlag(cmd, &r.progress)
 	f := cmd.Flags()
 	f.StringVar(&r.settings, "settings", "", "use this NCFXSERVER.DAT instead of the one in the backup")
+	f.BoolVar(&r.trial, "trial", false, "rehearse: leave the restored cluster inactive")
 	f.BoolVar(&r.resume, "resume-jobs", false, "send the backup's queued faxes instead of putting them on hold; some may be sent twice")
 	f.BoolVar(&r.revokeTokens, "revoke-tokens", false, "revoke all API tokens and personal printer addresses, which may have been revoked since the backup")
 	f.BoolVar(&r.check, "check", false, "verify the backup, and that the node would start, without restoring it")
@@ -143,7 +151,13 @@ func (a *app) restore(ctx context.Context, r restoreFlags) error {
 		}
 		return a.printBackupCheck(r, found)
 	}
-	if !r.revokeTokens && !r.asJSON && a.Asking() {
+	if !r.chosen && !r.asJSON && a.Asking() {
+		replaces, err := a.Confirm("Does this restore replace a lost cluster? Answer no for a trial, which stays inactive.")
+		if r.trial = !replaces; err != nil {
+			return err
+		}
+	}
+	if !r.trial && !r.revokeTokens && !r.asJSON && a.Asking() {
 		fmt.Fprintln(a.Err, undoneChanges(found.Manifest))
 		if r.revokeTokens, err = a.Confirm("Revoke all API tokens and personal printer addresses?"); err != nil {
 			return err
@@ -271,7 +285,7 @@ func (a *app) restoreFrom(ctx context.Context, r restoreFlags, found backup.Cont
 	defer unlock()
 	from, stop := backup.WithProgress(from, "restoring", size, a.progressPrinter(r.progress))
 	done, err := create.RestoreWith(ctx, from, clusterOptions(r.dir, values, slog.New(slog.DiscardHandler)).Discovered(ctx, "").Node(),
-		create.RestoreOptions{Resume: r.resume, RevokeTokens: r.revokeTokens})
+		create.RestoreOptions{Resume: r.resume, Trial: r.trial, RevokeTokens: r.revokeTokens})
 	stop()
 	if err != nil {
 		return fmt.Errorf("nothing was restored: %w", err)
@@ -300,6 +314,7 @@ type restoreSummary struct {
 	Held        int            `json:"jobs_held"`
 	Queued      int            `json:"jobs_queued"`
 	Revoked     bool           `json:"tokens_revoked"`
+	Trial       bool           `json:"trial,omitempty"`
 }
 
 func (a *app) printBackupCheck(r restoreFlags, found backup.Contents) error {
@@ -340,7 +355,7 @@ func (a *app) printRestoreResult(r restoreFlags, done create.Restored, server se
 	m := done.Contents.Manifest
 	if r.asJSON {
 		return a.printJSON(restoreSummary{Manifest: m, InBackup: done.Contents.Result.Documents, Lost: done.Contents.Result.Lost, Restored: true, Missing: done.Missing,
-			Rules: append([]fax.DialRule{}, done.Rules...), Fingerprint: done.Fingerprint, Held: done.Jobs.Held, Queued: done.Jobs.Queued, Revoked: r.revokeTokens})
+			Rules: append([]fax.DialRule{}, done.Rules...), Fingerprint: done.Fingerprint, Held: done.Jobs.Held, Queued: done.Jobs.Queued, Revoked: r.revokeTokens, Trial: r.trial})
 	}
 	a.printLine("restored cluster %s as of %s in %s, with %s as its only node", m.Cluster, formatTime(m.Made), r.dir, server.Name)
 	a.printLine("its fingerprint is unchanged:\n  %s", done.Fingerprint)
@@ -350,7 +365,7 @@ func (a *app) printRestoreResult(r restoreFlags, done create.Restored, server se
 	}
 	if a.printArchived(done.Contents.Result); m.Archived > 0 {
 		a.printLine("once the node runs, faxmeshd missing --archived lists those deleted since as lost; delete their faxes again")
-		a.printLine("the object store stays read-only, so a trial is safe; after a real restore, run faxmeshd adopt-store")
+		a.printLine("the object store stays read-only until faxmeshd activate")
 	}
 	a.printLine("jobs: %d held, %d waiting", done.Jobs.Held, done.Jobs.Queued)
 	if done.Jobs.Held > 0 {
@@ -367,6 +382,11 @@ func (a *app) printRestoreResult(r restoreFlags, done create.Restored, server se
 		a.printLine("all sessions have ended, and all API tokens and personal printer addresses are revoked")
 	} else {
 		a.printLine("all sessions have ended; the backup's API tokens work, unless you restore with --revoke-tokens")
+	}
+	if r.trial {
+		a.printLine("\nthis is a trial: the cluster is inactive, and touches nothing outside until faxmeshd activate")
+	} else {
+		a.printLine("\nthe node takes over the lines and gateways when it starts, unless it finds the original cluster running")
 	}
 	a.printLine("\nstart it:\n  %s", startCommand(r.dir))
 	a.printLine("\nadd more nodes with faxmeshd join; create a join token with: faxmesh admin token")

@@ -20,27 +20,31 @@ const reviewBatch = 20
 
 func (a *app) reviewCommand() *cobra.Command {
 	var dir string
-	var release, cancel, all, asJSON bool
+	var release, cancel, arrived, all, asJSON bool
 	cmd := &cobra.Command{
 		Use:   "review [FAX...]",
 		Short: "List, release or cancel the faxes held after a restore or rollback",
 		Long: `List the faxes that are held because they may have been sent or cancelled in a
 period that the cluster has lost: by a restore, a recovery, a snapshot or a
-damaged file. Ask the receivers or check the carrier's call list. Then cancel the
-faxes that arrived, and release the others. The alarm ends with the last one.`,
+damaged file. Ask the receivers or check the carrier's call list. Then mark the
+faxes that arrived, cancel unwanted ones, and release the others. The alarm ends
+with the last one.`,
 		Example: `  faxmeshd review --data /var/lib/faxmesh
-  faxmeshd review --cancel FAX --data /var/lib/faxmesh
+  faxmeshd review --arrived FAX --data /var/lib/faxmesh
   faxmeshd review --release --all --data /var/lib/faxmesh`,
 		RunE: func(cmd *cobra.Command, ids []string) error {
-			if release && cancel || all && len(ids) > 0 || (release || cancel) != (all || len(ids) > 0) {
-				return terminal.Usagef("use either --release or --cancel, with either fax IDs or --all")
+			decides := release || cancel || arrived
+			if release && cancel || arrived && (release || cancel) || all && len(ids) > 0 || decides != (all || len(ids) > 0) {
+				return terminal.Usagef("use either --release or --cancel or --arrived, with either fax IDs or --all")
 			}
 			r, err := a.listInDoubt(cmd.Context(), dir)
 			state, verb := fax.Queued, "released"
 			if cancel {
 				state, verb = fax.Cancelled, "cancelled"
+			} else if arrived {
+				state, verb = fax.Done, "marked as arrived"
 			}
-			if err == nil && (release || cancel) {
+			if err == nil && decides {
 				r, err = a.decide(cmd.Context(), dir, r.Held, ids, state)
 			}
 			switch {
@@ -48,7 +52,7 @@ faxes that arrived, and release the others. The alarm ends with the last one.`,
 				return err
 			case asJSON:
 				return json.NewEncoder(a.Out).Encode(r)
-			case release || cancel:
+			case decides:
 				a.printLine("faxes %s: %d; still held: %d", verb, len(r.Decided), len(r.Held))
 				return nil
 			}
@@ -58,6 +62,7 @@ faxes that arrived, and release the others. The alarm ends with the last one.`,
 	dataFlag(cmd, &dir)
 	cmd.Flags().BoolVar(&release, "release", false, "send the faxes")
 	cmd.Flags().BoolVar(&cancel, "cancel", false, "cancel the faxes")
+	cmd.Flags().BoolVar(&arrived, "arrived", false, "count the faxes as sent, without a call")
 	cmd.Flags().BoolVar(&all, "all", false, "select all listed faxes")
 	cmd.Flags().BoolVar(&asJSON, "json", false, "print JSON")
 	return cmd
@@ -75,7 +80,7 @@ func (a *app) listInDoubt(ctx context.Context, dir string) (all cluster.Review, 
 	}
 }
 
-// decide releases or cancels the held faxes with the given IDs, or all if there are none.
+// decide gives a state to the held faxes with the given IDs, or to all if there are none.
 func (a *app) decide(ctx context.Context, dir string, held []fax.Job, ids []string, state fax.State) (r cluster.Review, err error) {
 	var listed []string
 	for _, j := range held {

@@ -41,7 +41,7 @@ Environment:
 	})
 	terminal.HelpSection(root, "Set up and run a node", a.initCommand(), a.runCommand(), a.serviceCommand(), a.statusCommand(), a.configCommand(), a.reloadCommand(), a.linesCommand(), a.decodeCommand(), a.mailCommand(), a.directoryCommand(), a.reportCommand(), a.drainCommand(), a.resumeCommand())
 	terminal.HelpSection(root, "Add and remove nodes", a.tokenCommand(), a.joinCommand(), a.leaveCommand(), a.removeCommand(), a.locateCommand())
-	terminal.HelpSection(root, "Back up and recover", a.backupCommand(), a.backupFolderCommand(), a.restoreCommand(), a.missingCommand(), a.adoptStoreCommand(), a.resetPasswordCommand(), a.recoverCommand(), a.reviewCommand(), a.recordsCommand())
+	terminal.HelpSection(root, "Back up and recover", a.backupCommand(), a.backupFolderCommand(), a.restoreCommand(), a.missingCommand(), a.activateCommand(), a.adoptStoreCommand(), a.resetPasswordCommand(), a.recoverCommand(), a.reviewCommand(), a.recordsCommand())
 	terminal.HelpSection(root, "Manage keys and certificates", a.renewCommand(), a.rotateCommand())
 	terminal.HelpSection(root, "Experiment without a modem", a.demoCommand(), a.exchangeCommand())
 	a.AddJSON(root, "run", "exchange") // servers have no result

@@ -39,6 +39,7 @@ type runFlags struct {
 	log   string
 	level string
 	hold  bool
+	trial bool
 }
 
 func (a *app) runCommand() *cobra.Command {
@@ -65,14 +66,15 @@ its terminal is closed.`,
 	f := cmd.Flags()
 	f.StringVar(&r.ready, "ready", "", "create this file when the node is ready, and remove it on exit")
 	f.BoolVar(&r.hold, "hold-queue", false, "hold the waiting faxes for faxmeshd review; use it after reverting to a snapshot")
+	f.BoolVar(&r.trial, "trial", false, "make this clone of a node inactive until faxmeshd activate")
 	f.StringVar(&r.log, "log", "text", "log format: text or json")
 	f.StringVar(&r.level, "log-level", "info", "minimum log level: debug, info, warn or error")
 	return cmd
 }
 
-// run runs the node, and starts it again if it has taken another node's ledger.
+// run runs the node, and starts it again if it has taken another node's ledger, or has become active or inactive.
 func (a *app) run(ctx context.Context, r runFlags) error {
-	for ; ; r.hold = false {
+	for ; ; r.hold, r.trial = false, false {
 		if err := a.runOnce(ctx, r); !errors.Is(err, cluster.ErrReopen) {
 			return err
 		}
@@ -125,13 +127,13 @@ func (a *app) runOnce(ctx context.Context, r runFlags) (err error) {
 	} else if err != nil {
 		return err
 	}
-	openModems(ctx, &cfg, server.Lines)
+	cfg.OpenModems = func(c *node.Config) { openModems(ctx, c, server.Lines) }
 	local, err := a.localSettings(r.dir, nil)
 	if err != nil {
 		return err
 	}
 	following := machine(r.dir).Follow(&cfg, local)
-	cfg.Cluster.HoldQueue, cfg.ShippedDir = r.hold, shippedFolder(r.dir)
+	cfg.Cluster.HoldQueue, cfg.Cluster.Trial, cfg.ShippedDir = r.hold, r.trial, shippedFolder(r.dir)
 	n, err := node.Open(ctx, cfg)
 	if err != nil && ctx.Err() != nil && errors.Is(err, ctx.Err()) {
 		log.Info("stopped during startup", "err", err)

@@ -28,10 +28,13 @@ type Live struct {
 }
 
 // Follow makes the node that is about to be opened with cfg follow the cluster's settings. cfg comes
-// from Load and has its modems, and local holds the settings of the machine.
+// from Load and has its modems or OpenModems, and local holds the settings of the machine.
 func (m Machine) Follow(cfg *node.Config, local settings.Layer) *Live {
 	s := &Live{machine: m, log: cfg.Cluster.Logger, local: local, inForce: cfg.Values.All()}
 	s.followHours(cfg.Lines, cfg.Values.Server().Lines)
+	if open := cfg.OpenModems; open != nil {
+		cfg.OpenModems = func(c *node.Config) { open(c); s.followHours(c.Lines, nil) }
+	}
 	cfg.Follow, cfg.Preview = s.follow, s.preview
 	s.config = *cfg
 	return s

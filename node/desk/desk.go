@@ -102,6 +102,7 @@ type Config struct {
 	MakesFax    func(address string) bool                             // see access.Office
 	Plan        rules.Planner                                         // the dial plan
 	Prepare     func(kind, address string) (secret string, err error) // see rules.Config
+	Activator   rules.Activator                                       // see rules.Config
 	AddAlarms   func([]fax.Alarm) []fax.Alarm                         // see rules.Config
 	HasOwner    func(canonical string) bool                           // see access.Office
 	OwnNumbers  func() ([]fax.OwnNumber, error)                       // see rules.Config
@@ -197,7 +198,7 @@ func Open(cfg Config) (*Desk, error) {
 	d.drawers = drawers.Config{Dir: d.uploads.Dir(), Blobs: cfg.Blobs, Pages: d.pages, Books: d.books, Headed: cfg.Headed, Receipt: cfg.Receipt, Dialogues: cfg.Dialogues, Calls: cfg.Calls, Trunks: cfg.Trunks, Recorders: cfg.Recorders}
 	d.people = people.Config{Hashes: d.hashes, Guesses: d.guesses, Books: d.books}
 	d.rules = rules.Config{Reading: d.drawers.LoadReading, Plan: cfg.Plan, OwnNumbers: cfg.OwnNumbers, Prepare: cfg.Prepare, Folders: cfg.Folders, Backups: cfg.Backups, AddAlarms: cfg.AddAlarms, Settings: cfg.Settings, NewToken: cfg.Cluster.NewToken}
-	d.rules.Sites = cfg.Sites
+	d.rules.Sites, d.rules.Activator = cfg.Sites, cfg.Activator
 	d.rules.Drainer, _ = cfg.Cluster.(rules.Drainer)
 	d.rules.Tester, _ = cfg.Cluster.(rules.SettingsTester)
 	if cfg.Seating.Presence != nil {

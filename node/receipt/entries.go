@@ -47,6 +47,9 @@ func (f Facts) entries() (all []entry) {
 	switch {
 	case j.ReceivedAs != "":
 		add(summary, "", fmt.Sprintf(w.inside, j.ReceivedAs))
+	case j.ReasonCode.Is(fax.MarkedArrived): // a receipt proves only what a machine has confirmed
+		add(summary, "", w.result+": "+w.unknown)
+		known(w.reason, j.Reason)
 	case j.State == fax.Done:
 		add(summary, "", w.delivered)
 	case j.Last != nil && status.Code(j.Last.Status) == status.MayHaveArrived:

@@ -86,7 +86,7 @@ func wholeAdminMenu() []adminGroup {
 		}},
 		{msg("System"), []adminEntry{
 			entry("server", sitesPanel.link(), link{msg("Add a site"), joinPath}, webTopic.link()),
-			entry("down", backupTopic.link(), retentionPanel.link(), storageTopic.link()),
+			entry("down", backupTopic.link(), retentionPanel.link(), storageTopic.link(), activationPanel.link()),
 			{msg("Settings"), "sliders", []link{settingsPanel.link(), policyPanel.link(), changesPanel.link()}},
 		}},
 	}

@@ -32,7 +32,7 @@ type panelAction struct {
 // panels lists all panels.
 var panels = []panel{
 	settingsPanel, changesPanel, policyPanel, passwordsPanel, retentionPanel, booksPanel, stationsPanel,
-	sitesPanel, alarmsPanel, callsPanel, recordingsPanel,
+	sitesPanel, activationPanel, alarmsPanel, callsPanel, recordingsPanel,
 	numbersPanel, mailPanel, tokensPanel, messagesPanel,
 	ownTokensPanel, deputyPanel,
 }

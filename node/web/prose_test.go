@@ -14,8 +14,7 @@ var proseReaders = map[string]int{
 	// Texts that released commands store without a code.
 	"clientlib/fax/split_activity.go":      1,
 	"cluster/former/former.go":             1,
-	"cluster/ledger/doubt.go":              1,
-	"cluster/ledger/rebuild.go":            1,
+	"cluster/ledger/doubt.go":              2,
 	"cluster/ledger/resend.go":             1,
 	"node/desk/oidc_diagnose.go":           1,
 	"node/internal/forwarded/forwarded.go": 2,

@@ -102,6 +102,7 @@ type pageData struct {
 	Body     any
 	Script   bool
 	CutOff   bool
+	Inactive bool
 	Visitors bool // visitors may sign in
 }
 
@@ -123,6 +124,7 @@ func (s *Server) renderPublic(w http.ResponseWriter, l *locale.Locale, code int,
 }
 
 func (s *Server) write(w http.ResponseWriter, code int, screen string, page pageData) {
+	page.Inactive = s.cfg.Inactive
 	var b bytes.Buffer
 	if err := pageTemplates(page.Locale)[screen].ExecuteTemplate(&b, "page", page); err != nil {
 		s.cfg.Log.Error("cannot render web page", "page", screen, "err", err)

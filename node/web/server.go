@@ -39,6 +39,8 @@ type Config struct {
 	Country string
 	// CurrentCountry, if set, replaces Country.
 	CurrentCountry func() string
+	// Inactive makes every page state that the node is an inactive copy.
+	Inactive bool
 	// Visitors allows users without an account to sign in.
 	Visitors bool
 	// NewID returns a globally unique ID.

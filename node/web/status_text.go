@@ -148,6 +148,8 @@ func sentBadge(j fax.Job, l *locale.Locale) badge {
 	}
 	if j.ReceivedAs != "" {
 		b.Head, b.More = l.T("Delivered %s.", l.Time(at.Time())), l.T("No call was needed: the number belongs to this fax system.")
+	} else if j.ReasonCode.Is(fax.MarkedArrived) {
+		b.Head, b.More = l.Stop(l.T("Marked as arrived")), l.Message(j.ReasonCode, j.Reason)
 	} else if j.Imported != "" {
 		b.More = l.Join(l.T("Imported from another fax server."), l.Message(j.ReasonCode, j.Reason))
 	}

@@ -124,7 +124,7 @@ const twinDetectTime = 20 * time.Second
 func (s *injector) awaitTwinWarning(n, copied *node) error {
 	words := fmt.Sprintf("two machines run as node %s", n.name)
 	for end := time.Now().Add(twinDetectTime); time.Now().Before(end); time.Sleep(100 * time.Millisecond) {
-		if n.hasLogged(words) || copied.hasLogged(words) {
+		if n.hasLogged(words) || copied.hasLogged(words) || copied.hasLogged("this server is inactive") {
 			return nil
 		}
 	}

@@ -78,7 +78,7 @@ func TestBackup(t *testing.T) {
 	if j, err := s.client.Job(ctx, job); err != nil || j.State != fax.Done {
 		t.Errorf("the fax that was sent is %s after the restore, %v", j.State, err)
 	}
-	if j, err := s.client.Job(ctx, waits); err != nil || j.State != fax.Held || !strings.Contains(j.Reason, "it may have been sent after the backup") {
+	if j, err := s.client.Job(ctx, waits); err != nil || j.State != fax.Held || !strings.Contains(j.Reason, "it may have been sent") {
 		t.Errorf("the fax that waited is %s after the restore: %q, %v", j.State, j.Reason, err)
 	}
 	l.mustRun(t, "faxmesh", "login", "admin@"+south.clientAddr, "--password-file", "admin.pw")

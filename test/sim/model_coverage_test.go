@@ -41,6 +41,8 @@ var exempt = map[string]string{
 
 	"an archive is imported once; see TestModelImport": `ImportFax`,
 
+	"random stories seldom commit it; see TestModelCopies": `SetActivation MarkArrived`,
+
 	"it needs an LDAP directory":          `PutExternalAccount CachePassword SetDirectoryNode UnlinkAccount`,
 	"it needs an OpenID Connect provider": `NoteSignOn EndAccess`,
 	"the model has no dial plan, blocked numbers or junk": `PutDialRule DropDialRule PutPlanRule DropPlanRule MovePlanRule

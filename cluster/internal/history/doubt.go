@@ -7,6 +7,7 @@
 //     faxes that only its own had (replace.go).
 //   - Every sign of a lost period becomes a Doubt (evidence.go). It is on disk until the jobs
 //     that it covers are held and the alarm is raised, and the node dials nothing meanwhile.
+//   - A copy of a cluster that may still run is inactive until a person activates it (copies.go).
 package history
 
 import (
@@ -144,10 +145,13 @@ func (q Queue) hold(ctx context.Context, d Doubt, jobs []string) error {
 	return nil
 }
 
-// direct holds, resumes or cancels jobs, and returns those whose state allowed that.
+// direct holds, resumes or cancels jobs or marks them as arrived, and returns those whose state allowed that.
 func (q Queue) direct(ctx context.Context, jobs []string, state fax.State) (changed []string, err error) {
 	for _, id := range jobs {
-		c := ledger.Direct{Job: id, State: state, KeepSenders: state == fax.Cancelled, By: q.Node, Node: q.Node, At: fax.At(time.Now())}
+		var c ledger.Command = ledger.Direct{Job: id, State: state, KeepSenders: state == fax.Cancelled, By: q.Node, Node: q.Node, At: fax.At(time.Now())}
+		if state == fax.Done {
+			c = ledger.MarkArrived{Job: id, Node: q.Node, At: fax.At(time.Now())}
+		}
 		if err := q.Commit(ctx, c); err == nil {
 			changed = append(changed, id)
 		} else if kind := fax.KindOf(err); kind != fax.Conflict && kind != fax.NotFound {

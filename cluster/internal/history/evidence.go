@@ -13,8 +13,8 @@ import (
 )
 
 const (
-	// longGap is the time without running after which a snapshot is as likely as an outage. A
-	// night with the machine off is shorter.
+	// longGap is the time without running after which a snapshot is as likely as an outage,
+	// unless the node was shut down.
 	longGap = 24 * time.Hour
 	// backupsTimeout limits the wait for the backup folder, which may be on a network share.
 	backupsTimeout = 2 * time.Second
@@ -39,7 +39,7 @@ func (g *Guard) doubt(scope Scope, format string, args ...any) Doubt {
 }
 
 // evidence returns the Doubt that the node's own machine justifies at a start. ran is when the node
-// last ran, or 0, and due is whether a fax could have been sent since.
+// last ran, or 0, and due is whether it was not shut down and could have sent a fax since.
 func (g *Guard) evidence(ran fax.Millis, due bool) (d Doubt) {
 	if g.HoldQueue {
 		return g.doubt(All, "node %s was started with --hold-queue", g.ID.Name)

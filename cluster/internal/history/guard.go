@@ -55,6 +55,7 @@ type Guard struct {
 	Config
 	started    chan struct{}
 	lastActive fax.Millis // the time of the last activity entry at the start
+	lastRan    fax.Millis // state.Ran before the start
 	begun      fax.Millis // no job from before the start was submitted later
 	waitUntil  time.Time  // for peers, if the node had jobs to dial at the start
 	yieldTo    atomic.Pointer[string]
@@ -83,14 +84,17 @@ func (g *Guard) Start(ctx context.Context) error {
 	}
 	last, _ := g.Ledger.ActivityMark(0) // damage stops the node anyway
 	now, due := fax.At(time.Now()), false
-	g.lastActive, g.begun = cmp.Or(last.At, s.Ran, now), now
+	g.lastActive, g.lastRan, g.begun = cmp.Or(last.At, s.Ran, now), s.Ran, now
 	for j, err := range g.Queue.jobs(ledger.Place{}, fax.Queued, fax.Assigned, fax.Dialing, fax.Sending) {
 		if err != nil {
 			return err
 		}
 		due, g.begun, g.waitUntil = due || j.NotBefore <= now, max(g.begun, j.Submitted), time.Now().Add(peerGrace)
 	}
-	s.Doubt, s.Ran = s.Doubt.merge(g.evidence(s.Ran, due)), now
+	s.Doubt, s.Ran, s.Running = s.Doubt.merge(g.evidence(s.Ran, due && s.Running)), now, true
+	if s.Inactive == "" {
+		s.Original = ""
+	}
 	if err := errors.Join(g.update(func(to *state) { *to = s }), g.collectDamaged()); err != nil {
 		g.Node.Logger.Warn("cannot record this start", "err", err) // a node must start on a full disk
 	}
@@ -151,10 +155,12 @@ func (g *Guard) RolledBack(ctx context.Context) {
 }
 
 // Doubt returns the Doubt that this node has yet to declare, or the zero value.
-func (g *Guard) Doubt() Doubt {
+func (g *Guard) Doubt() Doubt { return g.current().Doubt }
+
+func (g *Guard) current() state {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	return g.state.Doubt
+	return g.state
 }
 
 func (g *Guard) heard() map[string]peerState {
@@ -201,6 +207,9 @@ func (g *Guard) Run(ctx context.Context) {
 		} else if wait = min(2*wait, maxBackoff); ctx.Err() == nil {
 			g.Node.Logger.Warn("cannot settle this node's history; will retry", "err", err)
 		}
+	}
+	if err := g.update(func(s *state) { s.Ran, s.Running = fax.At(time.Now()), false }); err != nil {
+		g.Node.Logger.Warn("cannot record this shutdown", "err", err)
 	}
 }
 

@@ -36,6 +36,10 @@ type state struct {
 	Ran     fax.Millis `json:"ran"` // when the node last ran, to within ranInterval; not before its last backup
 	Doubt   Doubt      `json:"doubt,omitzero"`
 	Plan    plan       `json:"plan,omitzero"`
+
+	Running  bool   `json:"running,omitempty"`  // not shut down since Ran, as in a snapshot of a running machine
+	Inactive string `json:"inactive,omitempty"` // why this machine is a copy; the ledger has the state of a whole cluster
+	Original string `json:"original,omitempty"` // where the node ran before this machine became a copy
 }
 
 // plan is the work of the next Replace.

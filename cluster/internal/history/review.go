@@ -11,7 +11,7 @@ import (
 // Order is a request to list the jobs in doubt, or to decide on some.
 type Order struct {
 	After ledger.Place `json:"after"`           // the last job of the previous page
-	State fax.State    `json:"state,omitempty"` // fax.Queued releases Jobs, and fax.Cancelled cancels them
+	State fax.State    `json:"state,omitempty"` // fax.Queued releases Jobs, fax.Cancelled cancels them, and fax.Done marks them as arrived
 	Jobs  []string     `json:"jobs,omitempty"`
 }
 
@@ -19,7 +19,7 @@ type Order struct {
 type Review struct {
 	Alarm   string    `json:"alarm"`             // "" if none is active
 	Held    []fax.Job `json:"held"`              // a page of the jobs in doubt; empty after the last
-	Decided []string  `json:"decided,omitempty"` // the jobs that were released or cancelled
+	Decided []string  `json:"decided,omitempty"` // the jobs whose state was changed
 }
 
 // reviewPage is the number of jobs in a Review.
@@ -27,6 +27,9 @@ const reviewPage = 100
 
 // Review carries out an order. A decision that leaves no job in doubt ends the alarm.
 func (q Queue) Review(ctx context.Context, o Order) (r Review, err error) {
+	if err := q.Ledger.RequireCommand(ledger.MarkArrived{}, fax.Unsupported); err != nil && o.State == fax.Done {
+		return r, err
+	}
 	jobs := slices.DeleteFunc(o.Jobs, func(id string) bool {
 		is, _ := q.Ledger.InDoubt(id) // an unreadable job stays undecided
 		return !is

@@ -7,6 +7,7 @@ import (
 
 	"github.com/faxmesh/faxmesh/clientlib/calls"
 	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/node/internal/activation"
 	"github.com/faxmesh/faxmesh/node/internal/disclosure"
 	"github.com/faxmesh/faxmesh/node/internal/sitestate"
 	"github.com/faxmesh/faxmesh/node/internal/trunkstate"
@@ -122,6 +123,10 @@ func (Unsupported) Trunks(ctx) ([]trunkstate.Trunk, error) {
 func (Unsupported) Backups(ctx) ([]fax.NodeBackups, error) {
 	return *new([]fax.NodeBackups), errMissing
 }
+func (Unsupported) ActivationPlan(ctx) (activation.Plan, error) {
+	return *new(activation.Plan), errMissing
+}
+func (Unsupported) Activate(ctx) error { return errMissing }
 func (Unsupported) RecordCalls(ctx, *calls.Plan) (calls.Recordings, error) {
 	return *new(calls.Recordings), errMissing
 }

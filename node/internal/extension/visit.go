@@ -10,6 +10,7 @@ import (
 
 	"github.com/faxmesh/faxmesh/clientlib/calls"
 	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/node/internal/activation"
 	"github.com/faxmesh/faxmesh/node/internal/disclosure"
 	"github.com/faxmesh/faxmesh/node/internal/sitestate"
 	"github.com/faxmesh/faxmesh/node/internal/trunkstate"
@@ -122,6 +123,8 @@ type Visit interface {
 	Calls(ctx context.Context, f calls.Filter) (calls.List, error)
 	Trunks(ctx context.Context) ([]trunkstate.Trunk, error)
 	Backups(ctx context.Context) ([]fax.NodeBackups, error)
+	ActivationPlan(ctx context.Context) (activation.Plan, error)
+	Activate(ctx context.Context) error
 	RecordCalls(ctx context.Context, p *calls.Plan) (calls.Recordings, error)
 	Recordings(ctx context.Context) (calls.Recordings, error)
 	Recording(ctx context.Context, callID string) (fax.Document, io.ReadCloser, error)

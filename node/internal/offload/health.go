@@ -24,10 +24,11 @@ type health struct {
 	hazard     error // why the bucket must not hold the only copy of a document
 	warnings   []string
 	olderNodes bool
+	fenced     bool // see Service.fenced
 }
 
 // writable reports whether objects may be written and deleted.
-func (h *health) writable() bool { return h.err == nil && !h.Inherited }
+func (h *health) writable() bool { return h.err == nil && !h.Inherited && !h.fenced }
 
 // safe reports whether documents may leave the nodes.
 func (h *health) safe() bool { return h.writable() && h.hazard == nil }
@@ -42,11 +43,11 @@ func (h *health) problem() string {
 	case h.olderNodes:
 		return "the object store is used only once all nodes are upgraded"
 	case errors.Is(h.err, objectstore.ErrNoFolder) && !h.Empty():
-		return fmt.Sprintf("the bucket lacks the folder %s; correct the settings or copy the folder there, or run faxmeshd adopt-store if it is lost", h.Folder)
+		return fmt.Sprintf("the bucket lacks the folder %s; correct the settings or copy the folder there, or run faxmeshd activate if it is lost", h.Folder)
 	case h.err != nil && !errors.Is(h.err, objectstore.ErrNoFolder):
 		return fmt.Sprintf("the object store is not available: %v", h.err)
 	case h.Inherited:
-		return "the object store is read-only after a restore or recovery; if the original cluster no longer runs, run faxmeshd adopt-store"
+		return "the object store is read-only after a restore or recovery; if the original cluster no longer runs, run faxmeshd activate"
 	case h.hazard != nil:
 		return fmt.Sprintf("the nodes keep their copies: %v", h.hazard)
 	}
@@ -67,7 +68,7 @@ func (s *Service) watch(ctx context.Context) {
 		}
 		h := s.health.Load()
 		now, _ := s.ledger.ObjectStore() // probe reports the error
-		if h.err == nil && now.Folder == h.Folder && now.Inherited == h.Inherited && time.Since(probed) < probeEvery {
+		if h.err == nil && !h.fenced && now.Folder == h.Folder && now.Inherited == h.Inherited && time.Since(probed) < probeEvery {
 			continue
 		}
 		h, probed = s.probe(ctx), time.Now()
@@ -87,6 +88,7 @@ func (s *Service) probe(ctx context.Context) *health {
 	} else if h.err == nil {
 		h.olderNodes = h.Folder == "" && !s.ledger.SupportsCommand(ledger.MoveObjects{})
 		h.err = s.folder(h.Folder).Check(ctx)
+		h.fenced = h.err == nil && !h.Inherited && s.fenced(ctx, h.Folder)
 		if h.err == nil || errors.Is(h.err, objectstore.ErrNoFolder) {
 			h.warnings, h.hazard = s.folder(h.Folder).Inspect(ctx, s.some(ledger.ObjectLost, 2)...)
 		}
@@ -113,6 +115,11 @@ func (s *Service) Adopt(ctx context.Context) error {
 	f, err := s.readable()
 	if f.Bucket == nil || f.Name == "" {
 		return err
+	}
+	if status, _ := s.ledger.ObjectStore(); status.Inherited { // the counter belongs to another history
+		if err := f.SetCounter(ctx, s.following(objectstore.Counter{}, 0)); err != nil {
+			return err
+		}
 	}
 	return s.claim(ctx, f)
 }

@@ -52,7 +52,9 @@ type Service struct {
 	cluster *cluster.Cluster
 	ledger  *ledger.Ledger
 	log     *slog.Logger
+	run     uint64 // identifies this node's process
 
+	judged   atomic.Bool // see MayDial
 	health   atomic.Pointer[health]
 	compared atomic.Pointer[Comparison] // the last one, while this node leads
 	suspects chan string                // documents whose objects a reader has found lost
@@ -60,7 +62,7 @@ type Service struct {
 
 // New returns a Service, which does no work of its own before Run.
 func New(c *cluster.Cluster, settings Settings, log *slog.Logger) *Service {
-	s := &Service{Settings: settings, cluster: c, ledger: c.Ledger(), log: log, suspects: make(chan string, ledger.MaxObjects)}
+	s := &Service{Settings: settings, cluster: c, ledger: c.Ledger(), log: log, run: c.Position().Run, suspects: make(chan string, ledger.MaxObjects)}
 	s.health.Store(&health{})
 	return s
 }
@@ -70,6 +72,7 @@ func (s *Service) Run(ctx context.Context, r task.Runner) {
 	var tasks sync.WaitGroup
 	defer tasks.Wait()
 	if s.Bucket != nil {
+		tasks.Go(func() { s.keepCounter(ctx, r) })
 		tasks.Go(func() { r.Run(ctx, s.task("archive-objects", (&archiver{Service: s}).step)) })
 		tasks.Go(func() { r.Run(ctx, s.task("recall-objects", (&recaller{Service: s}).step)) })
 		tasks.Go(func() { r.Run(ctx, s.task("verify-objects", (&sampler{Service: s}).step)) })

@@ -88,7 +88,7 @@ func (b *Bucket) Inspect(context.Context, string) ([]string, error) {
 func (b *Bucket) Documents() map[string][]byte {
 	all := map[string][]byte{}
 	for name, data := range b.Objects.Range {
-		if !strings.HasSuffix(name.(string), "/README") {
+		if !strings.HasSuffix(name.(string), "/README") && !strings.HasSuffix(name.(string), "/COUNTER") {
 			all[name.(string)] = data.([]byte)
 		}
 	}

@@ -1,0 +1,157 @@
+package node
+
+import (
+	"cmp"
+	"context"
+	"strconv"
+	"time"
+
+	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/cluster/pause"
+	"github.com/faxmesh/faxmesh/node/internal/activation"
+	"github.com/faxmesh/faxmesh/node/internal/rpc"
+)
+
+// A node is active or inactive from Open to Close, and reopens when that changes. An inactive node
+// has only the configuration that Config.inward lists, runs no service of Node.follow, and has no
+// delivery queue. A new gateway is therefore off unless it is exempted.
+
+// Control RPCs for an inactive cluster.
+const (
+	MethodActivationPlan = "activation-plan" // returns an ActivationPlan
+	MethodActivate       = MethodAdoptStore
+)
+
+// ActivationPlan describes the effect of MethodActivate.
+type ActivationPlan = activation.Plan
+
+// reopenDelay lets the response to an activation leave before the node closes.
+const reopenDelay = time.Second
+
+var (
+	isInactive   = fax.DeclareMessage("inactive", "this server is inactive and sends, receives and delivers nothing: %v; see faxmeshd activate")
+	startLine    = fax.DeclareMessage("start-line", "calls on line %s")
+	startMailIn  = fax.DeclareMessage("start-mail-in", "mail to fax at %s")
+	startMailOut = fax.DeclareMessage("start-mail-out", "mail through %s")
+	startPrinter = fax.DeclareMessage("start-printer", "print to fax at %s")
+	startFolder  = fax.DeclareMessage("start-folder", "use of the folder %s")
+	startBackup  = fax.DeclareMessage("start-backup", "backups to %s")
+	startStore   = fax.DeclareMessage("start-store", "writing and deleting in the object store")
+	startQueues  = fax.DeclareMessage("start-queues", "all pending mails, prints and webhooks, and the waiting faxes (%s)")
+)
+
+// inward returns the parts of c that serve signed-in readers. Sign-on and the object store are only read.
+func (c Config) inward() Config {
+	return Config{
+		Cluster: c.Cluster, ClientListen: c.ClientListen, ClientLimits: c.ClientLimits, ClientNetwork: c.ClientNetwork, Web: c.Web, ShippedDir: c.ShippedDir,
+		Seating: c.Seating, OIDC: c.OIDC, SignOn: c.SignOn, ObjectStore: c.ObjectStore,
+		Station: c.Station, Place: c.Place, Header: c.Header, Receipts: c.Receipts, Retry: c.Retry, Documents: c.Documents, Reading: c.Reading, Covers: c.Covers,
+		Values: c.Values, LocalSettings: c.LocalSettings, Off: c.Off, Digests: c.Digests, Follow: c.Follow, Preview: c.Preview,
+	}
+}
+
+// openActivation decides whether the node is active. Nothing that acts outside may start before it.
+func (n *Node) openActivation(ctx context.Context) error {
+	state, err := n.cluster.Ledger().Activation()
+	if state.Unchecked && n.cluster.Inactive() == "" {
+		var found string
+		if found, err = n.findOriginal(ctx); err == nil {
+			err = n.cluster.SetInactive(ctx, n.Name(), found)
+		}
+	}
+	if err != nil {
+		return err
+	}
+	changed, stop := n.cluster.StateChanged()
+	if n.inactive = n.cluster.Inactive(); n.inactive != "" {
+		n.live.confine()
+		n.log.Warn(n.inactiveText())
+		n.conditions.Raise(fax.AlarmHistory, "inactive", n.inactiveText())
+	}
+	n.background(func(ctx context.Context) {
+		defer stop()
+		for n.cluster.Inactive() == n.inactive {
+			select {
+			case <-changed:
+			case <-ctx.Done():
+				return
+			}
+		}
+		if n.inactive == "" || pause.For(ctx, reopenDelay) == nil {
+			n.cluster.Reopen()
+		}
+	})
+	rpc.HandleOwn(n.cluster, MethodActivationPlan, func(ctx context.Context, _ rpc.None) (ActivationPlan, error) { return n.ActivationPlan(ctx) })
+	rpc.HandleOwn(n.cluster, MethodActivate, func(ctx context.Context, _ rpc.None) (rpc.None, error) { return rpc.None{}, n.Activate(ctx, n.Name()) })
+	return nil
+}
+
+func (n *Node) inactiveText() string { return isInactive.With(n.inactive).String() }
+
+func (n *Node) mayDial() bool {
+	return n.inactive == "" && n.store.Load().MayDial() && n.cluster.MayDial()
+}
+
+// findOriginal returns the evidence that the cluster of which this one is a copy still runs, or "".
+func (n *Node) findOriginal(ctx context.Context) (found string, err error) {
+	if found, err = n.cluster.Original(ctx); found == "" {
+		found = n.objectStore().OtherUser(ctx)
+	}
+	return found, cmp.Or(err, ctx.Err())
+}
+
+// Activate makes this cluster the live one and the owner of its object store, unless the original
+// still runs. by is an account or a node. Inactive nodes then fail with cluster.ErrReopen.
+func (n *Node) Activate(ctx context.Context, by string) error {
+	if found, err := n.findOriginal(ctx); err != nil {
+		return err
+	} else if found != "" {
+		return fax.Errorf(fax.Conflict, "not activated: %v; stop the original first", found)
+	}
+	if n.config().ObjectStore.Bucket != nil && (n.inactive == "" || n.hasQuorum()) {
+		adopting, cancel := context.WithTimeout(ctx, catchUpTimeout)
+		defer cancel()
+		if err := n.objectStore().Adopt(adopting); n.inactive == "" { // faxing must not wait for the store, which has an alarm
+			return storeError(err)
+		}
+	}
+	return n.cluster.SetInactive(ctx, by, "")
+}
+
+// ActivationPlan returns the effect of Activate.
+func (n *Node) ActivationPlan(ctx context.Context) (ActivationPlan, error) {
+	p, values := ActivationPlan{Inactive: n.inactive, Starts: []string{}}, n.config().Values
+	add := func(code fax.MessageCode, targets ...string) {
+		for _, target := range targets {
+			if target != "" && n.inactive != "" {
+				p.Starts = append(p.Starts, code.With(target).String())
+			}
+		}
+	}
+	for _, l := range values.Server().Lines {
+		add(startLine, l.Name+" ("+cmp.Or(l.Number, l.Type)+")")
+	}
+	add(startMailIn, values.Mail().IMAP.Addr, values.Mail().Listen)
+	add(startMailOut, values.Mail().SMTP.Addr)
+	add(startPrinter, values.IPP().Listen)
+	for _, f := range values.InFolders() {
+		add(startFolder, f.Dir)
+	}
+	for _, f := range values.OutFolders() {
+		add(startFolder, f.Dir)
+	}
+	folder := values.Server().Backup.Folder
+	if passphrase, _ := values.Secret("BACKUP", "PASSPHRASE"); passphrase != "" {
+		folder = cmp.Or(folder, "backups")
+	}
+	add(startBackup, folder)
+	jobs, errJobs := n.cluster.Ledger().Tally()
+	add(startQueues, strconv.Itoa(jobs.Queued))
+	store, errStore := n.cluster.Ledger().ObjectStore()
+	if n.config().ObjectStore.Bucket != nil && (store.Inherited || n.inactive != "") {
+		p.Starts = append(p.Starts, startStore.With().String())
+	}
+	held, err := n.cluster.InDoubt(ctx)
+	p.InDoubt = append([]fax.Job{}, held...)
+	return p, cmp.Or(errJobs, errStore, err)
+}

@@ -1,0 +1,171 @@
+package sim
+
+import (
+	"bytes"
+	"errors"
+	"slices"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/cluster"
+	"github.com/faxmesh/faxmesh/cluster/backup"
+	"github.com/faxmesh/faxmesh/cluster/control"
+	"github.com/faxmesh/faxmesh/cluster/create"
+	"github.com/faxmesh/faxmesh/node"
+	"github.com/faxmesh/faxmesh/test/ground"
+)
+
+// TestModelCopies runs copies of a cluster that has a trunk and an object store.
+func TestModelCopies(t *testing.T) {
+	ground.Long(t)
+	for name, c := range map[string]struct {
+		layout layout
+		story  func(storeStory)
+	}{
+		"restore beside the original":     {layouts[1], storeStory.restoreBeside},
+		"clone of a member":               {layouts[4], storeStory.cloneMember},
+		"copies that share only a bucket": {layouts[2], storeStory.shareOnlyBucket},
+		"former machine returns":          {layouts[2], storeStory.formerMachine},
+		"young snapshot":                  {layouts[2], storeStory.youngSnapshot},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			r := playWith(t, c.layout, &pbx{}, []step{{action: &action{do: func(w *world, _ step) { c.story(w.archiveOne()) }}}})
+			if len(r.faults) > 0 {
+				t.Errorf("faults: %v\n%s", r.faults, r)
+			}
+		})
+	}
+}
+
+func (s storeStory) backup() []byte {
+	h := s.hosts[0]
+	source, err := control.ReachOver(s.net.Host(h.addr), h.dir, h.port(7487))
+	s.must("reach "+h.name, err)
+	defer source.Close()
+	var file bytes.Buffer
+	_, err = backup.Fetch(s.t.Context(), source, backup.Order{Documents: true}, &file, func(backup.Progress) {})
+	s.must("make a backup", err)
+	return file.Bytes()
+}
+
+func (s storeStory) restored(file []byte) *host {
+	h := s.newHost(s.layout[0])
+	_, err := create.Restore(s.t.Context(), bytes.NewReader(file), s.options(h).Node(), false)
+	s.must("restore the backup", err)
+	return h
+}
+
+func (s storeStory) cloned(original *host) *host {
+	h := s.newHost(original.site)
+	h.name = original.name
+	synctest.Wait()
+	s.must("clone a machine", copyDir(original.dir, h.dir))
+	return h
+}
+
+// awaitReopen restarts a node as faxmeshd does after a change of its activation.
+func (s storeStory) awaitReopen(h *host) {
+	s.await("reopen "+h.name, 30*time.Second, func() error { return s.check(errors.Is(h.node.Err(), cluster.ErrReopen)) })
+	s.stop(h)
+	s.open(h)
+}
+
+func (s storeStory) eraseAt(h *host) {
+	u, err := s.login(admin, h)
+	s.must("log in at the copy", err)
+	pages, err := u.pages(s.job.ID)
+	s.must("read an archived fax at the copy", errors.Join(err, s.check(slices.Equal(pages, s.pages))))
+	_, err = u.Delete(s.within(), s.job.ID, true)
+	s.must("delete it there", err)
+}
+
+// expectHarmless checks that a copy is inactive and stays so, and that the original is not affected.
+func (s storeStory) expectHarmless(h *host) {
+	s.must("refuse the activation", s.check(fax.KindOf(h.node.Activate(s.t.Context(), admin.name)) == fax.Conflict))
+	for range 3 {
+		s.always("keep the copy inactive", func() bool {
+			return h.node.Cluster().Inactive() != "" && !slices.Contains(s.pbx.registered(), h) && s.objects() > 0 && s.hosts[0].node.Cluster().Inactive() == ""
+		})
+	}
+	s.must("read the fax at the original", s.read(0))
+}
+
+func (s storeStory) restoreBeside() {
+	s.settle()
+	h, registrations := s.restored(s.backup()), s.pbx.registrations()
+	s.open(h)
+	defer s.stop(h)
+	s.eraseAt(h)
+	joined := s.join(s.newHost(h.site), h)
+	defer s.stop(joined)
+	s.awaitReopen(joined)
+	s.expectHarmless(joined)
+	s.must("leave the trunk alone", s.check(s.pbx.registrations() == registrations))
+}
+
+func (s storeStory) cloneMember() {
+	h := s.cloned(s.hosts[1])
+	s.open(h)
+	defer s.stop(h)
+	s.expectHarmless(h)
+	member, err := s.hosts[0].node.Cluster().Ledger().Node(h.name)
+	s.must("keep the clone out of the cluster", errors.Join(err, s.check(h.island() && member.PeerAddr == s.hosts[1].port(7487))))
+}
+
+func (s storeStory) shareOnlyBucket() {
+	restored, clone := s.restored(s.backup()), s.cloned(s.hosts[0])
+	s.partition(s.hosts[0])
+	s.open(clone)
+	defer s.stop(clone)
+	s.eraseAt(clone)
+	s.awaitReopen(clone)
+	s.open(restored)
+	defer s.stop(restored)
+	s.must("start inactive", s.check(restored.node.Cluster().Inactive() != ""))
+	s.expectHarmless(clone)
+	s.expectHarmless(restored)
+}
+
+func (s storeStory) formerMachine() {
+	old, file, store := s.hosts[0], s.backup(), s.store
+	s.disturb()
+	s.stop(old)
+	s.store = node.ObjectStore{} // the restored cluster's notice is the only evidence
+	time.Sleep(time.Hour)
+	func() {
+		h := s.restored(file)
+		s.open(h)
+		defer s.stop(h)
+		time.Sleep(5 * time.Minute)
+		s.open(old)
+		s.awaitReopen(old)
+		s.always("leave the trunk to the restored cluster", func() bool { return slices.Equal(s.pbx.registered(), []*host{h}) })
+	}()
+	s.useStore(store, 0)
+	s.must("stay inactive after a restart", s.check(old.node.Cluster().Inactive() != ""))
+	s.must("activate the machine", s.console(node.MethodActivate, nil))
+	s.awaitReopen(old)
+	s.review(true)
+}
+
+func (s storeStory) youngSnapshot() {
+	h := s.hosts[0]
+	waiting, err := s.adminAt(0).Resend(s.within(), s.job.ID, later())
+	s.must("submit a fax", err)
+	image := s.cloned(h)
+	s.cancel(waiting.ID)
+	time.Sleep(5 * time.Second)
+	s.crash(h)
+	h.dir = image.dir
+	s.awaitAlarm(fax.AlarmHistory)
+	s.must("mark the fax as arrived", s.console(cluster.MethodReview, cluster.ReviewOrder{State: fax.Done, Jobs: []string{waiting.ID}}))
+	j, err := s.adminAt(0).Job(s.within(), waiting.ID)
+	s.must("count it as sent, without a confirmed page", errors.Join(err, s.check(j.State == fax.Done && j.Confirmed == 0)))
+	s.must("adopt the store", s.console(node.MethodActivate, nil))
+	s.erase(waiting.ID)
+	s.erase(s.job.ID)
+	s.eventually("delete the objects", func() bool { return s.objects() == 0 })
+}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/internal/history"
+	"github.com/faxmesh/faxmesh/cluster/position"
 )
 
 // Inactive returns why this node must not act on the outside world, as a clause, or "".
@@ -24,6 +25,14 @@ func (c *Cluster) Original(ctx context.Context) (string, error) {
 
 // Outdated holds the waiting faxes, because cause shows that the cluster has had a later state.
 func (c *Cluster) Outdated(cause string) error { return c.history.Outdated(cause) }
+
+// LeaderPosition returns the leader's Position.
+func (c *Cluster) LeaderPosition(ctx context.Context) (position.Position, error) {
+	if c.IsLeader() {
+		return c.Position(), nil
+	}
+	return c.positions.Of(ctx, c.Leader())
+}
 
 // InDoubt returns the oldest jobs that await a review.
 func (c *Cluster) InDoubt(ctx context.Context) ([]fax.Job, error) {

@@ -51,3 +51,6 @@ func (f Folder) SetCounter(ctx context.Context, c Counter) error {
 	data, _ := json.Marshal(c) // numbers cannot fail
 	return f.Bucket.Put(ctx, f.Name+counterName, bytes.NewReader(data), int64(len(data)), true)
 }
+
+// Locked reports whether a hazard is object lock, which would keep every version of the counter.
+func Locked(hazard error) bool { return errors.Is(hazard, errLocked) }

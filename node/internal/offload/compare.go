@@ -89,7 +89,9 @@ func (s *Service) Compare(ctx context.Context, deleteFor string) (*Comparison, e
 				continue
 			}
 			if c.Deleted%ledger.MaxObjects == 0 {
-				if now := s.probe(ctx); !now.writable() {
+				if now := s.probe(ctx); now.fenced {
+					return errFenced
+				} else if !now.writable() {
 					return cmp.Or(now.err, errors.New(now.problem()))
 				}
 			}

@@ -68,7 +68,7 @@ func (s *Service) watch(ctx context.Context) {
 		}
 		h := s.health.Load()
 		now, _ := s.ledger.ObjectStore() // probe reports the error
-		if h.err == nil && !h.fenced && now.Folder == h.Folder && now.Inherited == h.Inherited && time.Since(probed) < probeEvery {
+		if h.err == nil && (!h.fenced || s.fenced(ctx, h.Folder)) && now.Folder == h.Folder && now.Inherited == h.Inherited && time.Since(probed) < probeEvery {
 			continue
 		}
 		h, probed = s.probe(ctx), time.Now()

@@ -3,6 +3,7 @@ package offload
 import (
 	"cmp"
 	"context"
+	"errors"
 	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
@@ -61,8 +62,11 @@ func (k *keeper) step(ctx context.Context) error {
 			return err
 		}
 	}
+	if h := k.health.Load(); status.Inherited || h.Folder != f.Name || h.err != nil || objectstore.Locked(h.hazard) {
+		return nil
+	}
 	next := k.following(c, k.run)
-	if h := k.health.Load(); status.Inherited || h.Folder != f.Name || h.err != nil || c == k.written && c.Seq == next.Seq && time.Since(k.at) < countEvery {
+	if c == k.written && c.Seq == next.Seq && time.Since(k.at) < countEvery {
 		return nil
 	}
 	k.written, k.at = next, time.Now() // a failed request may take effect
@@ -122,14 +126,13 @@ func (s *Service) following(c objectstore.Counter, writer uint64) objectstore.Co
 	return objectstore.Counter{Count: c.Count + 1, Writer: writer, Seq: last.Seq, At: last.At}
 }
 
-// fenced reports whether another copy of the cluster may be using the folder. Only the leader deletes,
-// so only the leader must have written the counter.
+var errFenced = errors.New("another copy of this cluster may be using the object store")
+
+// fenced reports whether the node is inactive, or the folder's counter is not that of its leader.
 func (s *Service) fenced(ctx context.Context, folder string) bool {
-	if inactive := s.cluster.Inactive() != ""; inactive || !s.cluster.IsLeader() {
-		return inactive
-	}
+	leader, errLeader := s.cluster.LeaderPosition(ctx)
 	c, err := s.folder(folder).Counter(ctx)
-	return err != nil || c.Writer != s.run || !s.continues(c)
+	return cmp.Or(errLeader, err) != nil || s.cluster.Inactive() != "" || c.Writer != leader.Run || s.cluster.IsLeader() && !s.continues(c)
 }
 
 // MayDial reports whether the counter has had its chance to reveal a rollback. It does not block.

@@ -15,7 +15,7 @@ func (c *Client) Destinations(ctx context.Context) ([]fax.Destination, error) {
 // AddDestination adds a receiver of events, such as a webhook. It returns the secret with
 // which the events are signed, which cannot be retrieved later.
 func (c *Client) AddDestination(ctx context.Context, t fax.Destination) (secret string, err error) {
-	answer, err := ask(ctx, c, wire.AskAddDestination, &wire.AddDestination{Name: t.Name, Kind: t.Kind, Address: t.Address, Events: t.Events, Callbacks: t.Callbacks, Header: t.Header})
+	answer, err := ask(ctx, c, wire.AskAddDestination, &wire.AddDestination{Name: t.Name, Kind: t.Kind, Address: t.Address, Events: t.Events, Callbacks: t.Callbacks, Department: t.Department, Header: t.Header})
 	return answer.Token, err
 }
 

@@ -24,6 +24,12 @@ func (c *Client) Fetch(ctx context.Context, id string, w io.Writer) (fax.Documen
 	return d.document, err
 }
 
+// FetchPDF returns the pages of a job or received fax as a PDF file. It is searchable once the text
+// has been recognized, and each page of an incomplete fax carries a warning.
+func (c *Client) FetchPDF(ctx context.Context, id string) ([]byte, error) {
+	return c.downloadWhole(ctx, wire.AskFetchPDF.Name, &wire.ByID{ID: id})
+}
+
 // PreviewMarks is like Fetch for the pages that SubmitAll would send, with the marks of order. It
 // creates no fax. The documents must implement io.Seeker for the request to continue at another node.
 func (c *Client) PreviewMarks(ctx context.Context, order fax.Order, documents []Document, w io.Writer) (fax.Preview, error) {
@@ -143,7 +149,7 @@ func (c *Client) Receipt(ctx context.Context, id, form string) ([]byte, error) {
 }
 
 // downloadWhole returns the file with which a node responds to a request. A retry starts over,
-// because each node signs its own receipt.
+// because each node makes its own file.
 func (c *Client) downloadWhole(ctx context.Context, command string, request wire.Message) ([]byte, error) {
 	var file bytes.Buffer
 	err := c.do(ctx, retryable, func(cn *conn) error {

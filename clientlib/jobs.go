@@ -2,6 +2,7 @@ package clientlib
 
 import (
 	"context"
+	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/clientlib/wire"
@@ -16,6 +17,25 @@ func (c *Client) Jobs(ctx context.Context, filter fax.JobFilter) ([]fax.Job, err
 func (c *Client) Job(ctx context.Context, id string) (fax.Job, error) {
 	answer, err := ask(ctx, c, wire.AskJob, &wire.ByID{ID: id})
 	return answer.Job, err
+}
+
+// Wait returns a job once it has ended or is held for a person's decision; its State says which.
+// It polls, so it needs no listener and leaves Events to the caller. While no node responds, it
+// keeps trying until ctx is done.
+func (c *Client) Wait(ctx context.Context, id string) (fax.Job, error) {
+	const first, longest = 100 * time.Millisecond, 2 * time.Second
+	for delay := first; ; delay = min(2*delay, longest) {
+		j, err := c.Job(ctx, id)
+		temporary := (fax.KindOf(err) == fax.Unavailable || fax.KindOf(err) == fax.Busy) && c.Err() == nil
+		if err != nil && !temporary || j.State.Ended() || j.State == fax.Held {
+			return j, err
+		}
+		select {
+		case <-time.After(delay):
+		case <-ctx.Done():
+			return j, ctx.Err()
+		}
+	}
 }
 
 // Direct cancels (fax.Cancelled), holds (fax.Held) or resumes (fax.Queued) a job. If the

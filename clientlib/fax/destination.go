@@ -19,6 +19,8 @@ type Destination struct {
 	// Callbacks allows faxes to name a callback URL at or below Address. The destination then
 	// receives only the events of those faxes, each at its own URL.
 	Callbacks bool `msgpack:"cb,omitempty" json:"callbacks,omitempty"`
+	// Department limits the destination to the faxes of one department. It then gets no alarms.
+	Department string `msgpack:"dp,omitempty" json:"department,omitempty"`
 	// HeaderName names the HTTP header that authorizes the requests, if there is one; read-only.
 	HeaderName string `msgpack:"hn,omitempty" json:"header_name,omitempty"`
 	// Header is that header as "Name: value". It is set only to add a destination, and is never encoded.

@@ -50,7 +50,7 @@ type Attempt struct {
 	Begun   Millis `msgpack:"b" json:"begun"`                    // start of the lease
 	Until   Millis `msgpack:"u" json:"until"`                    // lease expiry; the node must not dial after it
 	Ended   Millis `msgpack:"e,omitempty" json:"ended"`          // 0 while in progress
-	Status  int    `msgpack:"s,omitempty" json:"status"`         // result code; see package modem/status
+	Status  int    `msgpack:"s,omitempty" json:"status"`         // result code; see docs/reference/result-codes.md
 	Reason  string `msgpack:"r,omitempty" json:"reason"`         // human-readable result
 	Remote  string `msgpack:"m,omitempty" json:"remote"`         // station ID of the remote machine
 	Details string `msgpack:"i,omitempty" json:"details"`        // call parameters, such as "V.17 14400, ECM, MMR"

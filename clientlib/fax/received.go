@@ -20,7 +20,7 @@ type ReceivedFax struct {
 	Remote   string   `msgpack:"rm" json:"remote"`                          // the sender's station ID (TSI)
 	Fax      Document `msgpack:"fax" json:"fax"`                            // the pages as TIFF-F
 	At       Millis   `msgpack:"at" json:"at"`                              // end of the call
-	Status   int      `msgpack:"s" json:"status"`                           // result code, 0 if complete; see package modem/status
+	Status   int      `msgpack:"s" json:"status"`                           // result code, 0 if complete; see docs/reference/result-codes.md
 	Reason   string   `msgpack:"rs" json:"reason"`                          // explanation if the fax is incomplete or damaged
 	Details  string   `msgpack:"i" json:"details"`                          // call parameters, such as "V.17 14400, ECM, MMR"
 	BadRows  int      `msgpack:"br" json:"bad_rows"`                        // number of scan lines damaged in transmission

@@ -94,10 +94,15 @@ type Query struct {
 	Drawer Drawer `msgpack:"d,omitempty"`  // "" for all drawers
 	Trays  []Tray `msgpack:"t,omitempty"`  // empty for all but TrayTrash
 	Unseen bool   `msgpack:"u,omitempty"`  // only faxes that the caller has not read; excludes Words
-	ToDo   bool   `msgpack:"td,omitempty"` // the faxes that wait for the caller; only After and Limit apply
+	ToDo   bool   `msgpack:"td,omitempty"` // the faxes that wait for the caller; only Label, Owner, After and Limit apply
 
 	Unassigned bool   `msgpack:"ua,omitempty"` // as in Search
 	Locale     Locale `msgpack:"-"`            // as in Search; a client transmits only the zone
+
+	// Label selects the faxes that have exactly this label. Owner selects those that this account
+	// has sent, or that are assigned to it.
+	Label string `msgpack:"lb,omitempty" needs:"exact filters"`
+	Owner string `msgpack:"ow,omitempty" needs:"exact filters"`
 
 	// Near lists the near matches of Words instead of the exact ones: up to MaxNear faxes on whose
 	// pages a word differs slightly, the closest first. There is no further page of them.

@@ -20,14 +20,16 @@ type AddDestination struct {
 	Address string          `msgpack:"a"`
 	Events  []fax.EventKind `msgpack:"e"`
 
-	Callbacks bool   `msgpack:"cb,omitempty" needs:"callback URLs"` // see fax.Destination
-	Header    string `msgpack:"h,omitempty" needs:"webhook headers"`
+	Callbacks  bool   `msgpack:"cb,omitempty" needs:"callback URLs"` // see fax.Destination
+	Header     string `msgpack:"h,omitempty" needs:"webhook headers"`
+	Department string `msgpack:"dp,omitempty" needs:"webhooks of departments"`
 }
 
 // Check implements Message.
 func (a *AddDestination) Check() error {
 	var f validator
 	f.destination(&fax.Destination{Name: a.Name, Kind: a.Kind, Address: a.Address, Events: a.Events})
+	f.text("the department", a.Department, fax.MaxName)
 	f.size("the header", len(a.Header), fax.MaxHeader)
 	return f.err
 }

@@ -110,6 +110,9 @@ func (p *Preview) Check() error {
 	return f.err
 }
 
+// AskFetchPDF is like AskFetch, but downloads a PDF file.
+var AskFetchPDF = safe[ByID, Document]("fetch-pdf", Who{Scopes: fax.ScopeView}, " (More) · DATA…")
+
 // AskReceipt downloads the receipt of a sent or failed fax. It responds like AskFetch.
 var AskReceipt = safe[Receipt, Document](CmdReceipt, Who{Scopes: fax.ScopeSend | fax.ScopeView}, " (More) · DATA…")
 

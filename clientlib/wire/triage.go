@@ -19,6 +19,8 @@ type SearchFaxes struct {
 func (s *SearchFaxes) Check() error {
 	var f validator
 	f.text("the words", s.Query.Words, MaxText)
+	f.text("the label", s.Query.Label, fax.MaxLabel)
+	f.text("the owner", s.Query.Owner, fax.MaxName)
 	f.text("the department", s.Query.Department, fax.MaxName)
 	f.count("the limit", s.Query.Limit, MaxList)
 	f.count("the time zone changes", len(s.Zones), fax.MaxZones)

@@ -107,7 +107,7 @@ func alarmEvent(a fax.Alarm, node string) fax.Event {
 
 func (d *draft) announceAlarm(e fax.Event) {
 	d.notifyHolders(fax.MayAdminister, nil, e)
-	d.notifyDestinations(e)
+	d.notifyDestinations(e, nil)
 	d.record(fax.Activity{At: e.At, Who: e.Node, Node: e.Node, What: string(e.Kind), Object: e.Alarm.ID, Detail: clip(e.Text, maxDetail)})
 }
 

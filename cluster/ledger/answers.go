@@ -203,7 +203,7 @@ func (d *draft) announceAnswer(f *receivedRecord) {
 		d.mark(inAnswers, key)
 		e := f.event(fax.EventAnswered, f.Node, f.At)
 		e.Account, e.Text, e.AnswerTo = j.Owner, "", j.ID
-		d.notifyDestinations(e)
+		d.notifyDestinations(e, f.DepBorn)
 		d.notifyCallback(j.Callback, e)
 		d.notify(j.owner(), e)
 	}

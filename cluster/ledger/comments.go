@@ -77,7 +77,7 @@ func (c CommentFax) put(d *draft, detail string, hasAccess func(owner) bool) err
 	d.noteDepartments(p)
 	d.record(fax.Activity{At: c.Comment.At, Who: who(c.Comment.By, c.Node), Node: c.Node, What: "comment", Object: c.Fax, Detail: detail})
 	e := fax.Event{Kind: fax.EventComment, Fax: c.Fax, Node: c.Node, At: c.Comment.At, Text: clip(c.Comment.By+": "+text, fax.MaxReason)}
-	d.notifyDestinations(e)
+	d.notifyDestinations(e, d.departmentsOfFax(c.Fax))
 	for _, o := range d.concerned(c.Fax, told) {
 		if !o.is(author) {
 			d.notify(o, e)

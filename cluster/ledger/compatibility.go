@@ -172,6 +172,7 @@ func neededFor(c Command) int {
 	case PutDestination:
 		need(revision3Alarms, slices.ContainsFunc(c.Destination.Events, fax.EventKind.AboutAlarm))
 		need(revision3Integration, c.Destination.Callbacks)
+		need(Revision6, c.Destination.Department != "")
 		need(Revision4, c.HostOnly || slices.Contains(c.Destination.Events, fax.EventAnswered))
 		need(Revision5, c.Destination.HeaderName != "" || len(c.SealedHeader) > 0)
 		need(Revision5, slices.Contains(c.Destination.Events, fax.EventText))

@@ -1,6 +1,7 @@
 package ledger
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"unicode/utf8"
@@ -49,6 +50,20 @@ type destinationRecord struct {
 	OldUntil        fax.Millis `msgpack:"ou,omitempty"`
 	HostOnly        bool       `msgpack:"ho,omitempty"` // see PutDestination
 	SealedHeader    []byte     `msgpack:"sh,omitempty"` // see PutDestination
+	DepBorn         uint64     `msgpack:"db,omitempty"` // creation index of Department
+}
+
+// covers reports whether the destination may learn of a fax in the departments with these creation indexes.
+func (r destinationRecord) covers(departments []uint64) bool {
+	return r.Department == "" || slices.Contains(departments, r.DepBorn)
+}
+
+// departmentsOfFax returns the creation indexes of a stored fax's departments.
+func (d *draft) departmentsOfFax(id string) []uint64 {
+	if f := load[receivedRecord](d, inReceived, id); f != nil {
+		return f.DepBorn
+	}
+	return cmp.Or(load[jobRecord](d, inJobs, id), &jobRecord{}).DepBorn
 }
 
 // recordedAddress returns the address as it appears in the activity record.
@@ -93,8 +108,16 @@ func (c PutDestination) apply(d *draft) (*fax.Job, error) {
 	}
 	t.Waiting, t.Suspended = 0, false
 	r := destinationRecord{Destination: t, Secret: c.Secret, HostOnly: c.HostOnly, SealedHeader: c.SealedHeader}
+	scope := ""
+	if t.Department != "" {
+		in, err := d.lookupDepartments([]string{t.Department})
+		if err != nil {
+			return nil, err
+		}
+		r.Department, r.DepBorn, scope = in[0].Department.Name, in[0].Born, ofDepartments(namesOfDepartments(in))
+	}
 	d.store(inDestinations, fax.Fold(t.Name), r)
-	d.record(fax.Activity{At: t.At, Who: who(t.By, c.Node), Node: c.Node, What: "add-" + t.Kind, Object: t.Name, Detail: clip(r.recordedAddress()+": "+eventList(t.Events), maxDetail)})
+	d.record(fax.Activity{At: t.At, Who: who(t.By, c.Node), Node: c.Node, What: "add-" + t.Kind, Object: t.Name, Detail: clip(r.recordedAddress()+": "+eventList(t.Events)+scope, maxDetail)})
 	return nil, nil
 }
 
@@ -143,12 +166,16 @@ func (c TestDestination) apply(d *draft) (*fax.Job, error) {
 // notifyDestinations queues an event for the destinations that subscribe to it. Until the
 // cluster has applied [MergeQueues], an event raised without quorum is queued only later, when
 // the cluster imports its command.
-func (d *draft) notifyDestinations(e fax.Event) {
+//
+// departments holds the creation indexes of the fax's departments. Those that the command takes it
+// from learn only of its withdrawal or deletion.
+func (d *draft) notifyDestinations(e fax.Event, departments []uint64) {
 	if d.tentative != 0 && !d.merged() {
 		return
 	}
+	gone := e.Kind == fax.EventWithdrawn || e.Kind == fax.EventDeleted
 	for _, r := range all[destinationRecord](d, inDestinations) {
-		if !r.Callbacks && slices.Contains(r.Events, e.Kind) {
+		if !r.Callbacks && slices.Contains(r.Events, e.Kind) && (r.covers(departments) || gone && r.covers(newDraft(d.state, d.index).departmentsOfFax(e.Fax))) {
 			d.deliver(&r, e)
 		}
 	}

@@ -407,7 +407,7 @@ func (d *draft) notifyOwner(j *jobRecord, kind fax.EventKind, node, text string)
 			e.Text += ", " + pages + " rejected"
 		}
 	}
-	d.notifyDestinations(e)
+	d.notifyDestinations(e, j.DepBorn)
 	d.notifyCallback(j.Callback, e)
 	if j.Order != nil && !j.Order.Each && kind != fax.EventHeld {
 		return

@@ -71,7 +71,7 @@ func (d *draft) announceText(f *receivedRecord, node string, at fax.Millis) {
 	if f.Reading != nil && !f.CodesOnly && f.RouteBy == 0 && !f.Junk && f.Imported == "" {
 		e := f.event(fax.EventText, node, at)
 		e.Text = ""
-		d.notifyDestinations(e)
+		d.notifyDestinations(e, f.DepBorn)
 	}
 }
 

@@ -180,7 +180,7 @@ func (c AssignFax) apply(d *draft) (*fax.Job, error) {
 	d.record(fax.Activity{At: c.At, Who: who(c.By, c.Node), Node: c.Node, What: "assign", Object: f.ID, Detail: "to " + list(namesOf(added)) + ofDepartments(namesOfDepartments(departments))})
 	members = union(members, d.assignDeputies(f, added, stamp{"", c.Node, c.At}))
 	e := f.event(fax.EventAssigned, c.Node, c.At)
-	d.notifyDestinations(e)
+	d.notifyDestinations(e, f.DepBorn)
 	for _, o := range append(added, members...) {
 		if e.By = ""; c.Track && fax.Fold(actionOf(c).account()) == fax.Fold(o.Name) {
 			e.By = o.Name
@@ -246,7 +246,7 @@ func namesOfDepartments(departments []*departmentRecord) (names []string) {
 // destinations.
 func (d *draft) notifyRecipients(f *receivedRecord, accounts []owner, kind fax.EventKind, node string, at fax.Millis) {
 	e := f.event(kind, node, at)
-	d.notifyDestinations(e)
+	d.notifyDestinations(e, f.DepBorn)
 	for _, o := range accounts {
 		d.notify(o, e)
 	}

@@ -72,6 +72,14 @@ func Parse(s fax.Search, a Asker) (Query, error) {
 	return q, nil
 }
 
+// Containing narrows q to the faxes that have text in a title, label, name or comment.
+func (q Query) Containing(text string) *Query {
+	var t term
+	t.add(normalize(text))
+	q.terms = append(slices.Clip(q.terms), t)
+	return &q
+}
+
 // Unassigned reports whether q selects only unassigned faxes.
 func (q Query) Unassigned() bool { return q.unassigned }
 

@@ -24,7 +24,7 @@ var withoutOperation = map[string]string{
 	"Probe": "tests a client's notification port", "Shipped": "settings of the command-line client", "Changes": "fills that client's cache",
 	"SetPassword": "tokens may not create credentials", "ResetPassword": "likewise", "NewAPIToken": "likewise", "AddAccountWithTemporaryPassword": "likewise",
 	"PreviewLink": "a link gives a person access, as a password does", "LinkAccount": "likewise", "UnlinkAccount": "likewise",
-	"SetHelpdesk": "a helpdesk can set passwords, which tokens may not", "AddPerson": "AddAccount",
+	"SetHelpdesk": "a helpdesk can set passwords, which tokens may not", "AddPerson": "AddAccount", "OpenPDF": "OpenFax, with format=pdf",
 	"Push": "a client's method", "Changed": "likewise", "End": "likewise", "Warn": "likewise",
 	"TrunkLessons": "a diagnosis for a person",
 	"TestSettings": "its result is prose for a person; programs watch the alarms",

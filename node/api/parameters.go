@@ -63,7 +63,8 @@ var parameterTypes = map[string]valueType{
 	"findDeliveries state": oneOf("pending", "failed", "delivered", "cancelled"),
 	"findDeliveries kind":  oneOf(fax.DeliveryKinds()...),
 	"pages pages":          {nonEmpty: true},
-	"report by":            oneOf("account", "department", "site", "line", "day", "number"),
+	"searchFaxes label":    selector,
+	"searchFaxes owner":    selector,
 }
 
 // booleans are the values of a boolean parameter, in lower case.

@@ -23,7 +23,7 @@ type TriageRequest struct {
 }
 
 var triageOperations = []operation{
-	{Method: http.MethodGet, Path: "/search", ID: "searchFaxes", Says: "List received and outgoing faxes together, newest first. By default it covers every fax that the account may see, except the trash. Dates in search are read in the account's time zone (web.zone in its profile), or else in the node's.", Query: append([]parameter{{"drawer", "received, pending, sent or failed; default: all"}, {"tray", "open, done or trash"}, {"unread", "set to 1 to list only faxes that the account has not read"}, {"todo", "set to 1 to list the account's To do list instead"}}, paging...), Answer: Page[fax.Item]{}, handle: jsonResult((*call).searchFaxes)},
+	{Method: http.MethodGet, Path: "/search", ID: "searchFaxes", Says: "List received and outgoing faxes together, newest first. By default it covers every fax that the account may see, except the trash. Dates in search are read in the account's time zone (web.zone in its profile), or else in the node's.", Query: append([]parameter{{"drawer", "received, pending, sent or failed; default: all"}, {"label", "only faxes with exactly this label, such as mrn=771"}, {"owner", "only faxes that this account has sent, or that are assigned to it"}, {"tray", "open, done or trash"}, {"unread", "set to 1 to list only faxes that the account has not read"}, {"todo", "set to 1 to list the account's To do list instead"}}, paging...), Answer: Page[fax.Item]{}, handle: jsonResult((*call).searchFaxes)},
 	{Method: http.MethodPost, Path: "/triage", ID: "triage", Says: "Apply an action to up to 256 faxes: done, reopen, trash, discard (trash for everybody), restore, erase (from the trash), take, release, recall (undo an assignment), read or unread. The response has a result for each fax.", Body: TriageRequest{}, Answer: Page[fax.Triaged]{}, handle: fullList(func(c *call) ([]fax.Triaged, error) {
 		var q TriageRequest
 		if err := c.read(&q); err != nil {
@@ -40,7 +40,7 @@ func (c *call) searchFaxes() (p Page[fax.Item], err error) {
 	}
 	p.Incomplete, p.AwaitingReading = c.searchGaps()
 	q := fax.Query{Words: c.query("search"), Drawer: fax.Drawer(c.query("drawer")), Trays: fax.TraysNamed(c.query("tray")), Unseen: c.flag("unread"), ToDo: c.flag("todo"),
-		Department: f.Department, All: c.flag("all"), After: f.After, Since: f.Since, Limit: f.Limit}
+		Label: c.query("label"), Owner: c.query("owner"), Department: f.Department, All: c.flag("all"), After: f.After, Since: f.Since, Limit: f.Limit}
 	items, err := c.visit.SearchFaxes(c.Context(), q)
 	if p.Items = append([]fax.Item{}, items...); len(items) > 0 {
 		p.Next = nextCursor(items[len(items)-1].Place(), len(items), f.Limit)

@@ -21,6 +21,8 @@ type Webhooks interface {
 type Hook struct {
 	Address string          `json:"address"` // the URL to which events are posted
 	Events  []fax.EventKind `json:"events"`  // null means received, sent and failed
+	// Department limits the webhook to the faxes of one department.
+	Department string `json:"department,omitempty"`
 	// Callbacks allows faxes to name a callback URL at or below the address, and limits the webhook to those faxes.
 	Callbacks bool `json:"callbacks,omitempty"`
 	// Header authorizes each request, as in "Authorization: Bearer TOKEN". It cannot be read back.
@@ -50,7 +52,7 @@ var webhookOperations = []operation{
 		if q.Events == nil {
 			q.Events = []fax.EventKind{fax.EventReceived, fax.EventSent, fax.EventFailed}
 		}
-		secret, err := c.visit.AddDestination(c.Context(), fax.Destination{Name: c.PathValue("name"), Kind: fax.KindWebhook, Address: q.Address, Events: q.Events, Callbacks: q.Callbacks, Header: q.Header})
+		secret, err := c.visit.AddDestination(c.Context(), fax.Destination{Name: c.PathValue("name"), Kind: fax.KindWebhook, Address: q.Address, Events: q.Events, Callbacks: q.Callbacks, Department: q.Department, Header: q.Header})
 		return Secret{secret}, err
 	})},
 	{Method: http.MethodPost, Path: "/webhooks/{name}/rotate", ID: "rotateWebhookSecret", Says: "Replace a webhook's secret and return the new one. For 24 hours, requests are signed with both.", Answer: Secret{}, handle: jsonResult(func(c *call) (Secret, error) {

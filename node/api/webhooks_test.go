@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/cluster/ledger"
 )
 
 func TestWebhooks(t *testing.T) {
@@ -19,4 +20,27 @@ func TestWebhooks(t *testing.T) {
 	c.shows("/webhooks", `{"items":[{"kind":"webhook","name":"archive","address":"https://example.org","events":["received"]}]}`)
 	test := c.administer("POST /webhooks/archive/test", "", 200)
 	c.shows("/webhooks/archive/deliveries", fmt.Sprintf(`{"items":[{"event":{"fax":%q}}]}`, test["fax"]))
+}
+
+func TestWebhookOfDepartment(t *testing.T) {
+	c := newCluster(t)
+	const hook = `{"address":"https://example.org","events":["received","assigned","withdrawn","comment"],"department":"ward"}`
+	c.administer("POST /webhooks/ward", hook, 404)
+	c.Apply(ledger.PutDepartment{Name: "ward", New: true}, ledger.PutDepartment{Name: "lab", New: true})
+	c.administer("POST /webhooks/ward", hook, 200)
+	c.PutReceived(fax.ReceivedFax{ID: "fax1", Departments: []string{"ward"}}, []byte("1"))
+	c.PutReceived(fax.ReceivedFax{ID: "fax2", Departments: []string{"lab"}}, []byte("2"))
+	c.administer("POST /faxes/fax2/assign", `{"departments":["ward"]}`, 204)
+	c.administer("POST /faxes/fax2/withdraw", `{"departments":["ward"]}`, 204)
+	c.administer("POST /faxes/fax2/comments", `{"text":"for the lab alone"}`, 204)
+	c.Apply(ledger.DropDepartment{Name: "ward"}, ledger.PutDepartment{Name: "ward", New: true})
+	c.PutReceived(fax.ReceivedFax{ID: "fax3", Departments: []string{"ward"}}, []byte("3"))
+	deliveries, err := c.admin.Deliveries(t.Context(), "ward")
+	got := ""
+	for _, d := range deliveries {
+		got += fmt.Sprintf("%s %s; ", d.Event.Kind, d.Event.Fax)
+	}
+	if want := "received fax1; assigned fax2; withdrawn fax2; "; got != want {
+		t.Errorf("got %q, %v; want %q", got, err, want)
+	}
 }

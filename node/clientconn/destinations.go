@@ -22,7 +22,7 @@ type Destinations interface {
 var destinationCommands = []entry{
 	listAll(wire.AskDestinations, fullVisit.Destinations),
 	unary(wire.AskAddDestination, func(ctx context.Context, v fullVisit, q *wire.AddDestination) (a wire.Token, err error) {
-		a.Token, err = v.AddDestination(ctx, fax.Destination{Name: q.Name, Kind: q.Kind, Address: q.Address, Events: q.Events, Callbacks: q.Callbacks, Header: q.Header})
+		a.Token, err = v.AddDestination(ctx, fax.Destination{Name: q.Name, Kind: q.Kind, Address: q.Address, Events: q.Events, Callbacks: q.Callbacks, Department: q.Department, Header: q.Header})
 		return a, err
 	}),
 	unary(wire.AskRotateSecret, func(ctx context.Context, v fullVisit, q *wire.DestinationByName) (a wire.Token, err error) {

@@ -33,6 +33,7 @@ type Sending interface {
 var faxCommands = []entry{
 	entry{wire.AskUpload.Name, command{run: upload, transfer: true}},
 	entry{wire.AskFetch.Name, command{run: fetch, transfer: true}},
+	entry{wire.AskFetchPDF.Name, command{run: fetchPDF, transfer: true}},
 	entry{wire.AskReceipt.Name, command{run: receipt, transfer: true}},
 	entry{wire.AskPreviewMarks.Name, command{run: previewMarks, transfer: true}},
 	entry{wire.AskSubmit.Name, command{run: submit}},

@@ -23,6 +23,15 @@ func fetch(ctx context.Context, c *conn, s *stream, body []byte) error {
 	return s.document(ctx, doc, pages, err)
 }
 
+func fetchPDF(ctx context.Context, c *conn, s *stream, body []byte) error {
+	var q wire.ByID
+	if err := wire.CheckThenDecode(body, &q); err != nil {
+		return err
+	}
+	doc, file, err := c.visit.OpenPDF(ctx, q.ID)
+	return s.document(ctx, doc, file, err)
+}
+
 func receipt(ctx context.Context, c *conn, s *stream, body []byte) error {
 	var q wire.Receipt
 	if err := wire.CheckThenDecode(body, &q); err != nil {

@@ -83,6 +83,13 @@ func (o *fixture) viewRequests(id string) map[string]request {
 			}
 			return on(err)
 		},
+		wire.AskFetchPDF.Name: func(s fax.Session) error {
+			_, r, err := d.VisitOf(s).OpenPDF(ctx, id)
+			if err == nil {
+				r.Close()
+			}
+			return on(err)
+		},
 		wire.CmdComments: func(s fax.Session) error { return on(errorOf(d.VisitOf(s).Comments(ctx, id))) },
 	}
 }

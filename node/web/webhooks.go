@@ -15,12 +15,13 @@ const webhooksPath = "/admin/webhooks"
 
 // webhooksPage is the data of the page "Webhooks".
 type webhooksPage struct {
-	Hooks      []hookRow
-	Secret     string // of a new webhook, shown only once
-	Of         string // name of the webhook whose deliveries are listed, if any
-	Deliveries []deliveryRow
-	Events     []eventChoice
-	Form       form
+	Hooks       []hookRow
+	Secret      string // of a new webhook, shown only once
+	Of          string // name of the webhook whose deliveries are listed, if any
+	Deliveries  []deliveryRow
+	Events      []eventChoice
+	Departments []fax.Department
+	Form        form
 }
 
 type hookRow struct {
@@ -50,6 +51,9 @@ func (r *request) renderWebhooks(code int, f form, secret string) error {
 		return err
 	}
 	p := webhooksPage{Form: f, Secret: secret, Of: r.URL.Query().Get("of")}
+	if p.Departments, err = r.visit.Departments(r.Context()); err != nil {
+		return err
+	}
 	for _, d := range all {
 		p.Hooks = append(p.Hooks, hookRow{d, r.eventLabels(d.Events), webhooksPath + "?" + url.Values{"of": {d.Name}}.Encode()})
 	}
@@ -161,7 +165,7 @@ func (r *request) webhookAction() error {
 	secret := ""
 	actions := maps.Clone(webhookActions)
 	actions["add"] = formAction{run: func(r *request) (err error) {
-		secret, err = r.visit.AddDestination(r.Context(), fax.Destination{Name: r.field("name"), Kind: fax.KindWebhook, Address: r.field("address"), Events: parseKinds(r.PostForm["event"]), Callbacks: r.field("callbacks") != "", Header: r.field("header")})
+		secret, err = r.visit.AddDestination(r.Context(), fax.Destination{Name: r.field("name"), Kind: fax.KindWebhook, Address: r.field("address"), Events: parseKinds(r.PostForm["event"]), Department: r.field("department"), Callbacks: r.field("callbacks") != "", Header: r.field("header")})
 		return err
 	}}
 	actions["rotate"] = formAction{run: func(r *request) (err error) {

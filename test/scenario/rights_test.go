@@ -106,6 +106,7 @@ var requests = map[string]request{
 	wire.CmdDirect:            {always(&wire.Direct{ID: "nosuch", To: fax.Held}), fax.NotFound},
 	wire.CmdResend:            {always(&wire.Resend{Fax: "nosuch", Order: fax.Order{ID: "again"}}), fax.NotFound},
 	wire.CmdChangeJob:         {always(&wire.ChangeJob{Job: "nosuch"}), fax.NotFound},
+	wire.AskFetchPDF.Name:     {always(&wire.ByID{ID: "nosuch"}), fax.NotFound},
 	wire.CmdFetch:             {always(&wire.ByID{ID: "nosuch"}), fax.NotFound},
 	wire.CmdReceipt:           {always(&wire.Receipt{Fax: "nosuch", Form: fax.ReceiptText}), fax.NotFound},
 	wire.CmdInbox:             {always(&wire.Inbox{}), answered},

@@ -29,7 +29,7 @@ const (
 // time zone, dates are read in the zone of the account's profile, or else in the node's.
 func (d Drawers) SearchFaxes(ctx context.Context, q fax.Query) ([]fax.Item, error) {
 	if q.ToDo {
-		q = fax.Query{ToDo: true, After: q.After, Limit: q.Limit, Preview: q.Preview}
+		q = fax.Query{ToDo: true, Label: q.Label, Owner: q.Owner, After: q.After, Limit: q.Limit, Preview: q.Preview}
 	}
 	if err := checkQuery(q); err != nil {
 		return nil, err
@@ -61,7 +61,9 @@ func listsOutgoing(q fax.Query) bool { return q.Drawer != fax.Received && !q.Una
 func (d Drawers) search(ctx context.Context, a fax.Account, q fax.Query) ([]fax.Item, error) {
 	if q.ToDo {
 		items, err := d.toDo(ctx, a, access.Now())
-		items = slices.DeleteFunc(items, func(i fax.Item) bool { return q.After != nil && search.Compare(*i.Place(), *q.After) >= 0 })
+		items = slices.DeleteFunc(items, func(i fax.Item) bool {
+			return !matchesExactly(q, i) || q.After != nil && search.Compare(*i.Place(), *q.After) >= 0
+		})
 		return items[:min(len(items), q.Limit)], err
 	}
 	cabinets, err := d.selectCabinets(a, q)
@@ -102,7 +104,20 @@ func (d Drawers) search(ctx context.Context, a fax.Account, q fax.Query) ([]fax.
 }
 
 // find lists the faxes in the cabinets that q selects and that match words, which may be nil.
-func (d Drawers) find(ctx context.Context, a fax.Account, cabinets []cabinet.Cabinet, q fax.Query, words *search.Query) (_ []fax.Item, err error) {
+func (d Drawers) find(ctx context.Context, a fax.Account, cabinets []cabinet.Cabinet, q fax.Query, words *search.Query) ([]fax.Item, error) {
+	candidates := words
+	if q.Label != "" && !q.Unseen { // the index does not know what is unread
+		candidates = cmp.Or(words, &search.Query{}).Containing(q.Label)
+	}
+	items, err := filterExactly(q, func(q fax.Query) ([]fax.Item, error) { return d.listPage(ctx, a, cabinets, q, candidates) })
+	if words != nil {
+		d.cfg.Pages.AddSnippets(ctx, *words, items)
+	}
+	return items, err
+}
+
+// listPage is find without the exact filters and the snippets.
+func (d Drawers) listPage(ctx context.Context, a fax.Account, cabinets []cabinet.Cabinet, q fax.Query, words *search.Query) (_ []fax.Item, err error) {
 	var faxes []fax.ReceivedFax
 	var jobs []fax.Job
 	if q.Drawer == "" || q.Drawer == fax.Received {
@@ -119,11 +134,7 @@ func (d Drawers) find(ctx context.Context, a fax.Account, cabinets []cabinet.Cab
 		}
 	}
 	d.Waits(jobs)
-	items := newestFirst(faxes, jobs, q.Limit)
-	if words != nil {
-		d.cfg.Pages.AddSnippets(ctx, *words, items)
-	}
-	return items, err
+	return newestFirst(faxes, jobs, q.Limit), err
 }
 
 // zoneOf returns the time zone in the account's profile, or nil if the profile names no valid zone.

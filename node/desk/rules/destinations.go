@@ -25,7 +25,7 @@ func (r Rules) Destinations(_ context.Context) ([]fax.Destination, error) {
 // AddDestination adds a destination and returns its secret, which is never shown again.
 func (r Rules) AddDestination(ctx context.Context, t fax.Destination) (secret string, err error) {
 	header := t.Header
-	t.Name, t.Header = naming.Composed(t.Name), ""
+	t.Name, t.Department, t.Header = naming.Composed(t.Name), naming.Composed(t.Department), ""
 	var sealed []byte
 	err = r.AdministerIf(ctx, func(fax.Account) error {
 		if err := fax.CheckEvents(t.Events); err != nil {
@@ -35,6 +35,9 @@ func (r Rules) AddDestination(ctx context.Context, t fax.Destination) (secret st
 			if err := r.checkAlarmsSupported(); err != nil {
 				return err
 			}
+		}
+		if t.Callbacks && t.Department != "" {
+			return fax.Errorf(fax.Invalid, "a webhook for callback URLs cannot be limited to a department")
 		}
 		if t.Callbacks {
 			if err := r.Ledger.Require(ledger.Revision3, fax.Unsupported); err != nil {

@@ -94,6 +94,9 @@ func (s Sending) LongCall(ctx context.Context, o fax.Order, previewed fax.Docume
 
 func (s Sending) preview(ctx context.Context, o fax.Order, withCanvas bool) (p fax.Preview, err error) {
 	a, err := s.Who(fax.MaySend)
+	if err == nil && o.Original != "" { // the preview shows a stored fax
+		_, err = s.WhoFor(fax.ScopeView, 0)
+	}
 	if err != nil {
 		return p, err
 	}

@@ -93,9 +93,12 @@ func (Unsupported) BookGroup(ctx, string, string) (fax.BookGroup, error) {
 }
 func (Unsupported) EditBookGroup(ctx, string, fax.BookGroupChange) error { return errMissing }
 func (Unsupported) FullName(ctx, string) (string, error)                 { return *new(string), errMissing }
-func (Unsupported) AddPerson(ctx, fax.NewAccount) error                  { return errMissing }
-func (Unsupported) SetHelpdesk(ctx, string, []string) error              { return errMissing }
-func (Unsupported) SetFullName(ctx, string, string) error                { return errMissing }
+func (Unsupported) OpenPDF(ctx, string) (fax.Document, io.ReadCloser, error) {
+	return *new(fax.Document), *new(io.ReadCloser), errMissing
+}
+func (Unsupported) AddPerson(ctx, fax.NewAccount) error     { return errMissing }
+func (Unsupported) SetHelpdesk(ctx, string, []string) error { return errMissing }
+func (Unsupported) SetFullName(ctx, string, string) error   { return errMissing }
 func (Unsupported) AddAccountWithTemporaryPassword(ctx, string, string, fax.Rights) error {
 	return errMissing
 }

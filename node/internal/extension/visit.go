@@ -105,6 +105,7 @@ type Visit interface {
 	Account() (fax.Account, error)
 	FullName(ctx context.Context, account string) (string, error)
 	PersonName(ctx context.Context, account string) string
+	OpenPDF(ctx context.Context, id string) (fax.Document, io.ReadCloser, error)
 	AddPerson(ctx context.Context, a fax.NewAccount) error
 	SetHelpdesk(ctx context.Context, account string, departments []string) error
 	SetFullName(ctx context.Context, account, fullName string) error

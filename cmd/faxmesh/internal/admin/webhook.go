@@ -31,14 +31,14 @@ for each event. Failed deliveries are retried for three days (docs/reference/api
 func (a *app) webhookAdd() *cobra.Command {
 	var events []string
 	var asJSON, callbacks bool
-	var headerFile string
+	var headerFile, department string
 	cmd := &cobra.Command{
 		Use: "add NAME ADDRESS", Short: "Add a webhook and print its secret once", Args: cobra.ExactArgs(2),
 		Long: `Add a webhook. ADDRESS is an https:// URL, or http:// if the receiver is on the same
 machine. Only the secret is printed to standard output. The receiver uses it to
 verify that requests come from this cluster.`,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			t := fax.Destination{Name: args[0], Kind: fax.KindWebhook, Address: args[1], Callbacks: callbacks}
+			t := fax.Destination{Name: args[0], Kind: fax.KindWebhook, Address: args[1], Callbacks: callbacks, Department: department}
 			for _, e := range events {
 				t.Events = append(t.Events, fax.EventKind(strings.TrimSpace(e)))
 			}
@@ -80,6 +80,7 @@ verify that requests come from this cluster.`,
 	}
 	cmd.Flags().StringSliceVar(&events, "events", []string{string(fax.EventReceived), string(fax.EventSent), string(fax.EventFailed)}, "events to deliver, comma-separated: "+eventList(fax.ToldOutside)+", or all")
 	cmd.Flags().StringVar(&headerFile, "header-file", "", headerFileUsage)
+	cmd.Flags().StringVar(&department, "department", "", "deliver only the events of this department's faxes")
 	cmd.Flags().BoolVar(&callbacks, "callbacks", false, "let senders give a fax its own callback URL at or below ADDRESS; only the events of such faxes are delivered")
 	cmd.Flags().BoolVar(&asJSON, "json", false, "print the webhook and its secret as JSON")
 	return cmd
@@ -127,6 +128,9 @@ func (a *app) webhookList() *cobra.Command {
 				var rows [][]string
 				for _, t := range all {
 					events := eventList(t.Events)
+					if t.Department != "" {
+						events += " (of the department " + t.Department + ")"
+					}
 					if t.HeaderName != "" {
 						events += " (with the header " + t.HeaderName + ")"
 					}

@@ -43,6 +43,9 @@ labelled, in a table at a terminal. A pipe, a file and --json get them with --ne
 			if err := cli.CheckLimit(q.Limit); err != nil {
 				return err
 			}
+			if cmd.Flags().Changed("label") && q.Label == "" || cmd.Flags().Changed("owner") && q.Owner == "" {
+				return terminal.Usagef("--label and --owner need a value")
+			}
 			if !cmd.Flags().Changed("near") { // a script would take a near match for the person it asked for
 				withNear = a.Lively() && !asJSON
 			}
@@ -104,6 +107,8 @@ labelled, in a table at a terminal. A pipe, a file and --json get them with --ne
 	cmd.Flags().StringVar(&drawer, "drawer", "", "only this drawer: received, pending, sent or failed")
 	cmd.Flags().StringVar(&tray, "tray", "", "only faxes in this tray (triage state): open, done or trash")
 	cmd.Flags().StringVar(&q.Department, "department", "", "only faxes of this department")
+	cmd.Flags().StringVar(&q.Label, "label", "", "only faxes with exactly this label")
+	cmd.Flags().StringVar(&q.Owner, "owner", "", "only faxes that this `account` has sent, or that are assigned to it")
 	cmd.Flags().BoolVar(&q.Unseen, "unread", false, "only faxes that you have not read")
 	cmd.Flags().BoolVar(&q.ToDo, "todo", false, "list the faxes that wait for you, and your merge conflicts")
 	cmd.Flags().BoolVar(&withNear, "near", false, "also list near matches; --near=false omits them at a terminal")

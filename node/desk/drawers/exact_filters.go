@@ -1,0 +1,45 @@
+package drawers
+
+import (
+	"slices"
+	"time"
+
+	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/cluster/ledger"
+	"github.com/faxmesh/faxmesh/node/desk/naming"
+)
+
+// filterTimeout limits the search for an owner's faxes, which reads everybody's in the list.
+const filterTimeout = 30 * time.Second
+
+// filterExactly applies q.Label and q.Owner to the pages that list returns, until q.Limit faxes
+// have passed or the list ends.
+func filterExactly(q fax.Query, list func(fax.Query) ([]fax.Item, error)) (found []fax.Item, err error) {
+	if q.Label == "" && q.Owner == "" {
+		return list(q)
+	}
+	limit := q.Limit
+	q.Limit = ledger.MaxList
+	for begun := time.Now(); time.Since(begun) < filterTimeout; {
+		page, err := list(q)
+		for _, item := range page {
+			if q.After = item.Place(); len(found) < limit && matchesExactly(q, item) {
+				found = append(found, item)
+			}
+		}
+		if err != nil || len(found) == limit || len(page) < q.Limit {
+			return found, err
+		}
+	}
+	return nil, fax.Errorf(fax.Busy, "search timed out: too many faxes; narrow the date range")
+}
+
+func matchesExactly(q fax.Query, item fax.Item) bool {
+	var labels, owners []string
+	if f := item.Received; f != nil {
+		labels, owners = f.Labels, f.Assigned
+	} else {
+		labels, owners = item.Job.Labels, []string{item.Job.Owner}
+	}
+	return (q.Label == "" || slices.Contains(naming.All(labels), naming.Composed(q.Label))) && (q.Owner == "" || fax.Names(owners, naming.Composed(q.Owner)))
+}

@@ -37,6 +37,8 @@ var exempt = map[string]string{
 
 	"it needs an exact oracle; see TestModelSight": `TransferFax SetDeputy EndLeaves`,
 
+	"it needs a limited administrator; see TestModelHelpdesk": `SetHelpdesk AddMember`,
+
 	"only a list of more than 60 faxes uses it; see TestLongListIsOneEntry in package desk": `NoteListing`,
 
 	"an archive is imported once; see TestModelImport": `ImportFax`,

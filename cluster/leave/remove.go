@@ -295,6 +295,10 @@ func leastTried(removed []ledger.Removed, tries map[string]int) []ledger.Removed
 
 // Tell notifies a removed node of its removal.
 func (m *Remover) Tell(ctx context.Context, r ledger.Removed) error {
+	a, err := m.cfg.Ledger.Activation()
+	if err != nil || r.Era > 0 && (a.Inactive != "" || a.Unchecked) {
+		return cmp.Or(err, errors.New("an inactive copy leaves the original's nodes alone"))
+	}
 	body, err := json.Marshal(r)
 	if err != nil {
 		return err
@@ -308,7 +312,7 @@ func (m *Remover) Tell(ctx context.Context, r ledger.Removed) error {
 	})
 	defer client.Close()
 	_, err = client.CallOnce(ctx, r.Name, MethodGone, body)
-	if a, _ := m.cfg.Ledger.Activation(); err != nil && dialled == nil && a.Inactive == "" && !a.Unchecked && len(a.Authority) == sha256.Size {
+	if err != nil && dialled == nil && r.Era > 0 && len(a.Authority) == sha256.Size {
 		// A machine from before a restore refuses this node's certificate. Run repeats the notice.
 		err = errors.Join(err, join.Successor{Proof: a.Proof, Since: a.Since}.Send(ctx, m.cfg.Network, r.PeerAddr, [sha256.Size]byte(a.Authority)))
 	}

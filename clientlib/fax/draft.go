@@ -16,12 +16,17 @@ type Draft struct {
 	To        []Recipient     `msgpack:"to,omitempty"` // Number may also be a name from the address book
 	Fields    []DraftField    `msgpack:"f,omitempty"`  // the other input of the form, if the draft was edited
 	Note      string          `msgpack:"n,omitempty"`  // why a print job was not sent directly
-	Updated   Millis          `msgpack:"u"`            // when the draft was last saved
+	Updated   Millis          `msgpack:"u"`            // when the draft was last saved; as its version, it grows with every save
+
+	// Replaces, unless 0, makes saving fail with Conflict if the stored draft has another version.
+	Replaces Millis `msgpack:"-"`
 
 	// The node sets the remaining fields.
 	Original  string    `msgpack:"og,omitempty"` // ID of the fax of which this is a marked copy
 	Handover  *Handover `msgpack:"h,omitempty"`  // nil unless the draft was handed to or by a colleague
 	Signature string    `msgpack:"sg,omitempty"` // hash of the image of a colleague's signature among the marks
+
+	Preparers []Preparer `msgpack:"pr,omitempty"` // the accounts that have handed the draft on
 }
 
 // Field returns the value of a form field, or "". If the field is repeated, the last value counts.
@@ -45,6 +50,9 @@ type DraftDocument struct {
 
 // DraftFieldNames lists the form fields that a draft stores besides its recipients and documents.
 var DraftFieldNames = []string{"cover", "cover-page", "cover-language", "expect-answer", "department", "reply", "person", "company", "subject", "message", "when", "day", "hour", "only", "sharp", "sharp-preset", "plain", "plain-preset", "low", "text-only", "urgent", "urgent-preset", "original", "marks", "basis"}
+
+// DraftWindow names the field that identifies the browser window which saved a draft. It is not input.
+const DraftWindow = "window"
 
 // DraftField is the value of a form field, such as the subject.
 type DraftField struct {

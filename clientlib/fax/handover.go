@@ -35,6 +35,12 @@ type Handover struct {
 // Is reports whether h, which may be nil, has the given state.
 func (h *Handover) Is(state HandoverState) bool { return h != nil && h.State == state }
 
+// Preparer is an account that has worked on a reply and handed it to a colleague.
+type Preparer struct {
+	Account string `msgpack:"a"`
+	Born    uint64 `msgpack:"o"` // creation index of Account
+}
+
 // Colleague is an account to which a draft can be handed.
 type Colleague struct{ Account, FullName string }
 

@@ -201,7 +201,10 @@ func neededFor(c Command) int {
 		need(Revision6, c.Route.Owned)
 	case PutDepartment:
 		need(Revision6, c.Own)
+	case HandDraft:
+		need(Revision6, len(c.Draft.Preparers) > 0)
 	case PutDraft:
+		need(Revision6, len(c.Draft.Preparers) > 0 || c.Replaces != 0)
 		need(Revision5, c.Draft.Original+c.Draft.Signature != "" || c.Draft.Handover != nil)
 	case PutCoverPage:
 		need(Revision5, c.Page.Footer != "")
@@ -249,6 +252,7 @@ func neededFor(c Command) int {
 		need(revision2Limits, j.Effort.Deadline() != 0)
 		need(revision2Orders, j.Order != nil)
 		need(Revision3, c.Request != nil)
+		need(Revision6, c.Request != nil && len(c.Request.Preparers) > 0)
 		need(Revision5, c.Request != nil && (c.Request.Listed || c.Request.Signer != "" || c.Request.DSN != nil))
 		need(Revision3, j.Layout.Or0().Image == fax.ImagePlain) // an older node would reject the job that the others accept
 		need(revision3Subaddress, j.Subaddress != "")

@@ -19,6 +19,8 @@ type (
 		Draft   fax.Draft `msgpack:"f"`
 		Message string    `msgpack:"m,omitempty"` // if set, sent to the account's clients
 		Node    string    `msgpack:"d"`
+		// Replaces is as in fax.Draft, and needs Revision6. A merge keeps both versions instead.
+		Replaces fax.Millis `msgpack:"r,omitempty"`
 	}
 	// DropDraft deletes a draft, if it exists.
 	DropDraft struct {
@@ -72,6 +74,8 @@ func (c PutDraft) apply(d *draft) (*fax.Job, error) {
 		return nil, fax.Errorf(fax.Conflict, "the draft has already been sent")
 	case old != nil && old.Draft.Handover.Is(fax.HandoverGiven), old == nil && c.Draft.Handover != nil:
 		return nil, errDraftGone()
+	case old != nil && c.Replaces != 0 && c.Replaces != old.Draft.Updated && !d.merging():
+		return nil, ErrDraftChanged()
 	case original != "" && !d.has(inReceived, original):
 		return nil, errNotFound("received fax", original)
 	case old == nil && len(d.keys(inDrafts, r.Owner.prefix())) >= fax.MaxDrafts:
@@ -82,6 +86,11 @@ func (c PutDraft) apply(d *draft) (*fax.Job, error) {
 		d.notify(r.Owner, fax.Event{Kind: fax.EventMessage, Node: c.Node, At: c.Draft.Updated, By: printerName, Text: clip(c.Message, fax.MaxReason)})
 	}
 	return nil, nil
+}
+
+// ErrDraftChanged returns the error for a save that would overwrite a version which its author has not seen.
+func ErrDraftChanged() error {
+	return fax.Errorf(fax.Conflict, "the draft was changed in another window")
 }
 
 func (c DropDraft) apply(d *draft) (*fax.Job, error) {

@@ -85,3 +85,15 @@ func TestPrinterSecret(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyOneSaveReplacesAVersion(t *testing.T) {
+	l := fresh(t)
+	must(t, l, account("chief", fax.MayAdminister))
+	chief, _, _ := l.Account("chief")
+	save := func(version, replaces fax.Millis) PutDraft {
+		return PutDraft{Account: "chief", Born: chief.Born, Draft: fax.Draft{ID: "a", Updated: version}, Replaces: replaces}
+	}
+	must(t, l, save(1, 0))
+	must(t, l, save(2, 1))
+	refused(t, l, fax.Conflict, save(3, 1))
+}

@@ -109,6 +109,9 @@ type Request struct {
 	Listed bool   `msgpack:"l,omitempty"`
 	Signer string `msgpack:"s,omitempty"`
 
+	// Preparers may open the job, which is a reply. They need Revision6.
+	Preparers []fax.Preparer `msgpack:"pr,omitempty"`
+
 	// DSN is set if the job came by a mail that asked for a notification. It needs Revision5.
 	DSN *fax.DSN `msgpack:"dsn,omitempty"`
 

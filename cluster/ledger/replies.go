@@ -86,3 +86,18 @@ func (l *Ledger) Replies(id string) (replies []Reply, err error) {
 	slices.SortStableFunc(replies, func(a, b Reply) int { return cmp.Compare(b.At, a.At) })
 	return replies, err
 }
+
+// Preparers returns the accounts that prepared a job or order, or the failed job that it repeats, and
+// the fax to which that is a reply.
+func (l *Ledger) Preparers(id string) (all []fax.Preparer, original string, err error) {
+	err = inspect(l.view, func(d *draft) {
+		j := cmp.Or(load[jobRecord](d, inJobs, id), load[jobRecord](d, inJobs, fax.JobID(id, 0)))
+		for n := 0; j != nil && j.ResendOf != "" && n < maxReplies; n++ {
+			j = load[jobRecord](d, inJobs, j.ResendOf)
+		}
+		if j != nil && j.Request != nil {
+			all, original = j.Request.Preparers, j.Original
+		}
+	})
+	return all, original, err
+}

@@ -66,6 +66,7 @@ func draftOf(stored fax.Draft) Draft {
 	for _, f := range stored.Fields {
 		d.Fields[f.Name] = f.Value
 	}
+	delete(d.Fields, fax.DraftWindow)
 	return d
 }
 

@@ -205,3 +205,37 @@ func TestDocumentsFollowMarkedCopy(t *testing.T) {
 	_, err = clerk.SubmitTold(ctx, o, nil)
 	wantKind(t, "another document under the same ID", err, fax.Conflict)
 }
+
+func TestPreparerOpensReply(t *testing.T) {
+	f, ctx := newSignedForm(t), t.Context()
+	check := func(err error) {
+		if t.Helper(); err != nil {
+			t.Fatal(err)
+		}
+	}
+	check(f.clerk.HandDraft(ctx, "form", "admin", ""))
+	f.order.Marks[1].By = ""
+	check(f.doctor.SaveDraft(ctx, draftOfOrder(f.order)))
+	send := func(id string, visible bool) {
+		t.Helper()
+		f.order.ID = id
+		_, err := f.doctor.SubmitTold(ctx, f.order, nil)
+		check(err)
+		if _, _, _, err := f.clerk.Peek(ctx, id); (err == nil) != visible {
+			t.Errorf("opening %s: %v", id, err)
+		}
+	}
+	send("formal", false)
+	send("form", true)
+	_, err := f.clerk.Direct(ctx, "form", fax.Cancelled)
+	wantKind(t, "stopping the reply", err, fax.NotAllowed)
+
+	f.order.ID = "undone"
+	check(f.doctor.Unsend(ctx, "form", new(draftOfOrder(f.order))))
+	send("undone", true)
+
+	check(f.doctor.AssignTo(ctx, "letter", []string{"admin"}, nil))
+	check(f.doctor.Withdraw(ctx, "letter", []string{"clerk"}, nil))
+	_, err = f.clerk.Job(ctx, "undone")
+	wantKind(t, "without the original", err, fax.NotFound)
+}

@@ -74,7 +74,7 @@ func (s Sending) saveDraft(ctx context.Context, put pages.PutFunc, d fax.Draft, 
 	if err := s.Ledger.Require(ledger.Revision3, fax.Unavailable); err != nil {
 		return err
 	}
-	d.Documents = slices.Clone(d.Documents)
+	d.Documents, d.Preparers = slices.Clone(d.Documents), nil
 	for i := range d.Documents {
 		doc := &d.Documents[i]
 		if doc.Document, err = s.storeUpload(ctx, put, a, doc.Upload); err != nil {
@@ -95,7 +95,10 @@ func (s Sending) putDraft(ctx context.Context, a fax.Account, d fax.Draft, messa
 	}
 	var old fax.Draft
 	if i := slices.IndexFunc(drafts, func(other fax.Draft) bool { return other.ID == d.ID }); i >= 0 {
-		old = drafts[i]
+		if old = drafts[i]; d.Replaces != 0 && d.Replaces != old.Updated {
+			return ledger.ErrDraftChanged()
+		}
+		d.Preparers = old.Preparers
 	} else if d.Handover != nil {
 		return errNoDraft()
 	}
@@ -103,13 +106,16 @@ func (s Sending) putDraft(ctx context.Context, a fax.Account, d fax.Draft, messa
 	if area := s.areaAmongSeveral(); area != "" && d.Signature == "" { // a signature covers the numbers as written
 		d.To = s.withArea(area, d.To) // the draft may be sent from another site
 	}
-	d.Updated, d.Handover, d.Original = access.Now(), old.Handover, ""
+	d.Updated, d.Handover, d.Original = max(access.Now(), old.Updated+1), old.Handover, ""
 	if id := d.Field("original"); id != "" && s.Ledger.Supports(ledger.Revision5) {
 		if f, _, _ := sight.Of(s.Office, a).Lookup(id); f != nil { // sending reports a missing fax
 			d.Original = f.ID
 		}
 	}
 	c := ledger.PutDraft{Account: a.Name, Born: a.Born, Draft: d, Message: message, Node: s.Node}
+	if s.Ledger.Supports(ledger.Revision6) {
+		c.Replaces = d.Replaces
+	}
 	if _, err := ledger.Encode(c); err != nil {
 		return errDraftTooLarge()
 	}

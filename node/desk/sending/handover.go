@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"slices"
+	"strings"
 	"unicode/utf8"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
@@ -50,13 +51,28 @@ func (s Sending) HandDraft(ctx context.Context, id, colleague, note string) erro
 	if d, err = s.passSignatures(d, a, to); err != nil {
 		return err
 	}
-	d.Updated = access.Now()
+	d.Updated = max(access.Now(), d.Updated+1)
+	if me := (fax.Preparer{Account: a.Name, Born: a.Born}); s.Ledger.Supports(ledger.Revision6) && !slices.Contains(d.Preparers, me) {
+		d.Preparers = append(d.Preparers, me)
+	}
 	c := ledger.HandDraft{Account: a.Name, Born: a.Born, To: to.Name, ToBorn: to.Born, Draft: d, Note: note, Node: s.Node}
 	if _, err := ledger.Encode(c); err != nil {
 		return errDraftTooLarge()
 	}
 	_, err = s.Propose(ctx, c)
 	return err
+}
+
+// preparersOf returns the preparers of the draft that r sends. After a submission with an unknown
+// outcome, the web client appends a hyphen and a number to the draft's ID.
+func (s Sending) preparersOf(r *request) ([]fax.Preparer, error) {
+	drafts, err := s.Ledger.Drafts(r.account)
+	for _, d := range drafts {
+		if strings.HasPrefix(r.ID+"-", d.ID+"-") && d.Field("original") == r.Original {
+			return d.Preparers, nil
+		}
+	}
+	return nil, err
 }
 
 func canSend(a fax.Account) bool { return !a.Disabled() && a.Rights.Has(fax.MaySend) }

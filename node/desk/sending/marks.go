@@ -126,6 +126,9 @@ func (s Sending) storePages(ctx context.Context, r *request, j *fax.Job, store f
 	}
 	if s.Ledger.Supports(ledger.Revision5) && r.record != nil {
 		r.record.Listed, r.record.Signer = original != "", signerOf(r.Marks)
+		if r.record.Preparers, err = s.preparersOf(r); err != nil {
+			return err
+		}
 	}
 	j.Original, j.Signed, j.Layout = original, r.Signed(), nil
 	err = store([]*uploads.Document{marked.Document}, ofMarked(r.Order))

@@ -49,7 +49,7 @@ func (s Sending) Unsend(ctx context.Context, id string, restore *fax.Draft) erro
 	if err := s.stopUndialled(ctx, j); err != nil || restore == nil {
 		return err
 	}
-	if err := s.restoreDraft(ctx, a, *restore, j.Sources()); err != nil {
+	if err := s.restoreDraft(ctx, a, *restore, j); err != nil {
 		return fax.Errorf(fax.KindOf(err), "the fax was stopped and is under Failed, but its draft could not be restored: %v", err)
 	}
 	return nil
@@ -89,7 +89,11 @@ func (s Sending) stopUndialled(ctx context.Context, j fax.Job) (err error) {
 
 // restoreDraft saves the draft d of an undone fax. It reuses the fax's stored documents, unless
 // the draft is only a cover page.
-func (s Sending) restoreDraft(ctx context.Context, a fax.Account, d fax.Draft, stored []fax.Document) error {
+func (s Sending) restoreDraft(ctx context.Context, a fax.Account, d fax.Draft, j fax.Job) (err error) {
+	if d.Preparers, _, err = s.Ledger.Preparers(j.ID); err != nil {
+		return err
+	}
+	stored := j.Sources()
 	if d = flattened(d); len(d.Documents) > len(stored) {
 		return fax.Errorf(fax.Invalid, "the draft names more documents than the fax has")
 	}

@@ -42,6 +42,16 @@ func (v Sight) Answers(id string) ([]fax.Answer, error) {
 	return all[:min(len(all), fax.MaxAnswers)], nil
 }
 
+// prepared reports whether the account prepared a job as the reply to a fax that it still sees.
+func (v Sight) prepared(job string) bool {
+	preparers, original, err := v.ledger.Preparers(job)
+	if err != nil || !slices.Contains(preparers, fax.Preparer{Account: v.account.Name, Born: v.account.Born}) {
+		return false
+	}
+	_, err = v.receivedByID(original)
+	return err == nil
+}
+
 func (v Sight) answersTo(j fax.Job) ([]fax.Answer, error) {
 	if j.AnswerCode == "" {
 		return nil, nil

@@ -34,6 +34,9 @@ func (v Sight) jobByID(id string) (fax.Job, error) {
 	if fax.KindOf(err) != fax.NotFound {
 		return j, err
 	}
+	if v.prepared(id) {
+		return v.ledger.Job(id)
+	}
 	in, err := v.sentDepartments()
 	if err != nil {
 		return j, err

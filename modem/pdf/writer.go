@@ -22,6 +22,8 @@ type Info struct {
 	Created time.Time
 	// Notice is printed above every page, in Latin-1. The pixels stay unchanged.
 	Notice string
+	// Print asks the viewer to open its print dialog. PDF/A forbids that, so a searchable file ignores it.
+	Print bool
 }
 
 const producer = "faxmesh"
@@ -58,6 +60,13 @@ func NewWriter(w io.Writer, info Info) *Writer {
 // WritePage encodes and appends a page. It does not retain b.
 func (w *Writer) WritePage(b *t4.Bitmap, res t4.Resolution) error {
 	return w.writeBitmap(b, res, "")
+}
+
+// SetNotice replaces Info.Notice for the following pages. It has no effect on a searchable file.
+func (w *Writer) SetNotice(text string) {
+	if w.searchable == nil {
+		w.info.Notice = text
+	}
 }
 
 func (w *Writer) writeBitmap(b *t4.Bitmap, res t4.Resolution, text string) error {
@@ -184,6 +193,8 @@ func (w *Writer) Close() error {
 	if w.searchable != nil {
 		w.writeSearchable()
 		metadata = fmt.Sprintf("/Metadata %d 0 R", metadataObject)
+	} else if w.info.Print {
+		metadata = "/OpenAction<</S/Named/N/Print>>"
 	}
 	w.objectAt(catalogObject)
 	w.put("<</Type/Catalog/Pages %d 0 R%s>>\nendobj\n", treeObject, metadata)

@@ -3,6 +3,7 @@ package web
 import (
 	"cmp"
 	"context"
+	"crypto/rand"
 	"crypto/sha256"
 	"encoding/hex"
 	"encoding/json"
@@ -39,6 +40,8 @@ type composePage struct {
 	Defaults  formDefaults
 	Handover  handoverForm
 	SentFor   departmentForm
+	Merged    badge
+	Comments  []commentRow // on the original
 	Covers    []fax.CoverPage
 	Office    bool // the node converts office documents
 }
@@ -64,6 +67,10 @@ func (r *request) renderCompose(code int, p composePage) error {
 	p.Covers, _ = r.visit.CoverPages(r.Context()) // without them, the default applies
 	p.SentFor = r.departmentFormOf(p.Draft)
 	p.Office = r.cfg.ConvertsOffice != nil && r.cfg.ConvertsOffice()
+	p.Draft.Window, p.Merged = cmp.Or(p.Draft.Window, rand.Text()), r.mergeNote()
+	if p.Draft.Original != "" {
+		p.Comments, _ = r.commentRows(p.Draft.Original) // the preview reports a missing fax
+	}
 	return r.render(code, "new", "", "/new", p)
 }
 
@@ -118,6 +125,12 @@ func (r *request) send() error {
 	detached.Request = r.WithContext(ctx)
 	if err == nil {
 		err = r.checkHolder(d)
+	}
+	if err == nil {
+		var behind bool
+		if behind, err = r.showIfBehind(d); behind {
+			return nil
+		}
 	}
 	if err == nil {
 		err = detached.submit(d)
@@ -205,12 +218,16 @@ func (r *request) readDraft() (d draft, err error) {
 			limit += listBudget
 		} else if part.FormName() == "marks" {
 			limit += fax.MaxMarks * fax.MaxMarkText
+		} else if part.FormName() == "base" { // repeats the other fields
+			limit += 2 * (maxListToken + fax.MaxMarks*fax.MaxMarkText)
 		}
 		value, err := readField(part, limit)
 		if err != nil {
 			return d, err
 		}
-		listBudget -= max(int64(len(value))-maxField, 0)
+		if part.FormName() != "base" {
+			listBudget -= max(int64(len(value))-maxField, 0)
+		}
 		if part.FormName() == "password" { // spaces are significant
 			d.Password = string(value)
 			continue

@@ -15,6 +15,9 @@ import (
 // draft holds the fields of the form for a new fax.
 type draft struct {
 	ID       string           // of the stored draft; empty if the server stores none
+	Version  fax.Millis       // of the stored draft when the page was loaded
+	Window   string           // identifies the loaded page
+	Base     string           // the fields as last loaded or saved, as JSON pairs
 	Handed   bool             // the draft came from a colleague, who may take it back
 	Next     string           // URL of the page that follows sending
 	Fields   []fax.DraftField // the values of fax.DraftFieldNames
@@ -73,6 +76,13 @@ func (d *draft) set(name, value string) {
 	switch name {
 	case "draft":
 		d.ID = value
+	case "version":
+		n, _ := strconv.ParseInt(value, 10, 64) // 0 is older than any version
+		d.Version = fax.Millis(n)
+	case "window":
+		d.Window = value
+	case "base":
+		d.Base = value
 	case "handed":
 		d.Handed = true
 	case "next":

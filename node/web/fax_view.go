@@ -80,8 +80,7 @@ func (r *request) viewFax(id string, selected bool) (*faxView, error) {
 	if name := r.lookUpNames([]string{p.Number})[p.Number]; name != "" && p.Number != "" && name != p.Name {
 		p.Name, p.Line = name, appendNumber(p.Line, r.InlinePhone(p.Number))
 	}
-	comments, err := r.visit.Comments(r.Context(), p.ID)
-	if err != nil {
+	if p.Comments, err = r.commentRows(p.ID); err != nil {
 		return nil, err
 	}
 	p.Facts = append(facts(r.T("Sent by"), r.personName(p.owner)), p.Facts...)
@@ -90,13 +89,18 @@ func (r *request) viewFax(id string, selected bool) (*faxView, error) {
 	}
 	r.loadRetentionHold(p)
 	r.markFound(p)
-	for _, c := range comments {
-		p.Comments = append(p.Comments, commentRow{r.personName(c.By), r.ShortTime(c.At.Time()), c.Text})
-	}
 	if selected && p.Order == nil {
 		err = r.visit.once("read", p.ID, func() error { return r.visit.Mark(r.Context(), []string{p.ID}, true) })
 	}
 	return p, err
+}
+
+func (r *request) commentRows(id string) (rows []commentRow, err error) {
+	comments, err := r.visit.Comments(r.Context(), id)
+	for _, c := range comments {
+		rows = append(rows, commentRow{r.personName(c.By), r.ShortTime(c.At.Time()), c.Text})
+	}
+	return rows, err
 }
 
 // loadFax returns the view of a received or outgoing fax, without comments.
@@ -167,7 +171,7 @@ func receivedView(f fax.ReceivedFax, l *locale.Locale) *faxView {
 
 func jobView(j fax.Job, l *locale.Locale) *faxView {
 	p := &faxView{ID: j.ID, Name: l.Phone(j.Number), Number: j.Number, State: jobBadge(j, l), Pages: sheets("/fax/"+j.ID, j.Fax.Pages), Total: j.Fax.Pages, at: j.Submitted, original: j.Original, owner: j.Owner}
-	p.Line = locale.Capitalize(strings.TrimLeft(j.Title+", "+l.T("%d page|%d pages", j.Fax.Pages), ", "))
+	p.Line = j.Title
 	p.May = allowedActions{Stop: !j.State.Ended(), Hold: j.State == fax.Queued, Change: (j.State == fax.Queued || j.State == fax.Held) && j.Confirmed == 0, Again: j.State.Ended() && j.Fax.Hash != "", Prove: j.State == fax.Done || j.State == fax.Undone && j.Fax.Hash != ""}
 	p.May.Prove = p.May.Prove && j.Imported == ""
 	if j.CutOff != "" {

@@ -1,10 +1,12 @@
 package web
 
 import (
+	"crypto/rand"
 	"net/http"
 	"net/url"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
@@ -19,6 +21,8 @@ type markForm struct {
 	Send     string   // label of the button that sends the copy; "" if it has no recipient
 	Named    []string // fax numbers on the first page that may be better recipients than the sender
 	Handover handoverForm
+	Merged   badge
+	Position string // of a handed form, as in "3 of 10"
 }
 
 // fillIn shows a fax with the marking tools. It continues the draft that the URL names, or else the
@@ -37,10 +41,29 @@ func (r *request) fillIn(place listPlace) error {
 	}
 	d := &p.Marking.Draft
 	p.Replies = slices.DeleteFunc(p.Replies, func(n replyNote) bool { return n.draft == d.ID })
-	if d.Next == "" {
+	if h := &p.Marking.Handover.State; d.Handed && (h.More == "" || slices.ContainsFunc(p.Comments, func(c commentRow) bool { return c.Text == h.More })) {
+		p.Line, *h = r.T("From %s#colleague", p.Marking.Handover.FullName), badge{}
+	}
+	if d.Handed {
+		r.countHanded(p.Marking)
+	} else {
 		d.Next = r.faxAfter(p.faxView, place)
 	}
-	return r.render(http.StatusOK, "fill", r.T("Fill in and sign")+", "+p.Name, "", p)
+	return r.render(http.StatusOK, "drawer", r.T("Fill in and sign")+", "+p.Name, "", drawerPage{Open: true, Large: true, Fax: p})
+}
+
+// Marking reports whether the page shows a fax with the marking tools, and no list.
+func (p drawerPage) Marking() bool { return p.Fax != nil && p.Fax.Marking != nil }
+
+// countHanded sets the position of a handed form. Finished forms no longer exist, so the URL counts them.
+func (r *request) countHanded(form *markForm) {
+	all, _ := r.visit.HandedDrafts(r.Context()) // the position is optional
+	all = slices.DeleteFunc(all, func(d fax.Draft) bool { return !d.Handover.Is(fax.HandoverReceived) })
+	done, _ := strconv.Atoi(r.FormValue("done"))
+	if i := slices.IndexFunc(all, func(d fax.Draft) bool { return d.ID == form.Draft.ID }); i >= 0 {
+		form.Position = r.T("Form %d of %d", done+i+1, done+len(all))
+	}
+	form.Draft.Next += "&done=" + strconv.Itoa(done+1)
 }
 
 // faxAfter returns the URL of the fax that follows f in a list, or that of the list.
@@ -54,7 +77,7 @@ func (r *request) faxAfter(f *faxView, place listPlace) string {
 }
 
 func (r *request) markForm(f *faxView) (*markForm, error) {
-	form, sender := &markForm{}, url.Values{}
+	form, sender := &markForm{Draft: draft{Window: rand.Text()}, Merged: r.mergeNote()}, url.Values{}
 	if reply, err := url.Parse(f.Sender.Reply); err == nil {
 		sender = reply.Query()
 	}

@@ -83,7 +83,7 @@ func (r *request) nextHanded() error {
 	after, _ := strconv.ParseInt(r.FormValue("after"), 10, 64) // by default, the first
 	next := "/" + toDoPath
 	if i := slices.IndexFunc(all, func(d fax.Draft) bool { return d.Handover.Is(fax.HandoverReceived) && int64(d.Handover.At) >= after }); i >= 0 {
-		next = draftAddress(all[i])
+		next = draftAddress(all[i]) + "&done=" + url.QueryEscape(r.FormValue("done"))
 	}
 	http.Redirect(r.w, r.Request, next, http.StatusSeeOther)
 	return nil
@@ -115,6 +115,11 @@ func (r *request) handDraft() error {
 	if fax.KindOf(err) == fax.NotAllowed && original != "" && r.visit.AssignTo(ctx, original, []string{colleague}, nil) == nil {
 		err = r.visit.HandDraft(ctx, id, colleague, note)
 	}
+	if err == nil && original != "" && note != "" {
+		if err := r.visit.Comment(ctx, original, r.cfg.NewID(), note); err != nil { // the draft still has the note
+			r.cfg.Log.Warn("cannot add the note of a handover as a comment", "fax", original, "err", err)
+		}
+	}
 	if err == nil && d.Handover.Is(fax.HandoverReceived) {
 		r.finishOriginal(original)
 	}
@@ -134,7 +139,7 @@ func (r *request) pinRecipients(saved fax.Draft) error {
 	if err != nil || len(pinned) > fax.MaxRecipients || slices.Equal(pinned, saved.To) {
 		return nil
 	}
-	saved.To = pinned
+	saved.To, saved.Replaces = pinned, saved.Updated
 	return r.visit.SaveDraft(r.Context(), saved)
 }
 

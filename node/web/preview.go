@@ -5,10 +5,13 @@ import (
 	"fmt"
 	"io"
 	"maps"
+	"mime"
 	"slices"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/modem/linetime"
+	"github.com/faxmesh/faxmesh/modem/pdf"
+	"github.com/faxmesh/faxmesh/modem/tiff"
 )
 
 // maxPreviews is the number of recent previews stored per visit.
@@ -18,6 +21,8 @@ type preview struct {
 	number int // sequence number within the visit
 	doc    fax.Document
 	open   func(context.Context) (io.ReadCloser, error)
+
+	original, only string // the fax of which this is a marked copy, and its page ranges
 }
 
 // previewResponse is the JSON response to a preview request.
@@ -88,7 +93,7 @@ func (r *request) preview() error {
 		return adaptError(err)
 	}
 	doc, notes := p.Pages, p.Notes
-	r.visit.storePreview(o.ID, preview{doc: doc, open: p.Open})
+	r.visit.storePreview(o.ID, preview{doc: doc, open: p.Open, original: d.Original, only: d.Only})
 	answer := previewResponse{Notes: []string{}, Warnings: len(notes), Pages: sheets("/preview/"+o.ID, doc.Pages), Receivers: len(to), Canvas: p.Canvas}
 	long, err := r.visit.LongCall(r.Context(), o, doc)
 	if err != nil {
@@ -130,5 +135,30 @@ func (r *request) previewPage() error {
 	if !ok {
 		return fax.Errorf(fax.NotFound, "This preview has expired. Reload the page.")
 	}
+	if r.PathValue("picture") == "fax.pdf" {
+		return r.downloadCopy(p)
+	}
 	return r.servePage(r.PathValue("picture"), p.doc, p.open, nil) // recorded when the preview was made
+}
+
+// downloadCopy serves a marked copy of a fax. The file has neither the text nor the title of the
+// original, which could repeat a redacted word.
+func (r *request) downloadCopy(p preview) error {
+	original, err := r.viewFax(p.original, false)
+	if err != nil {
+		return err
+	}
+	pages, err := inRanges(original.Pages, p.only)
+	if err != nil {
+		return err
+	}
+	return r.documents.use(r.Context(), p.doc, p.open, func(f *tiff.File) error {
+		if err := r.recordCopy(r.visit.Downloaded, original.ID, pages); err != nil {
+			return err
+		}
+		r.w.Header().Set("Content-Type", "application/pdf")
+		r.w.Header().Set("Content-Disposition", mime.FormatMediaType("attachment", map[string]string{"filename": r.T("%s (marked copy)", fileName(original.Name)) + ".pdf"}))
+		r.abortIf(writePDF(pdf.NewWriter(r.w, pdf.Info{Notice: original.Warning}), f, sheets("", f.Len())))
+		return nil
+	})
 }

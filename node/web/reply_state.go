@@ -11,6 +11,7 @@ type replyNote struct {
 	Colour, Sign, Text string // as in badge
 	Time               string
 	Address            string // URL of the draft or fax; "" if the user may not open it
+	Sent               bool   // Address is that of a fax which has arrived
 	draft              string // ID of the user's own draft
 }
 
@@ -25,7 +26,7 @@ func (r *request) replyNotes(id string) (notes []replyNote) {
 		if n.Time = r.ShortTime(reply.At.Time()); reply.ID != "" && reply.State == "" {
 			n.Address, n.draft = fillURL(id, reply.ID), reply.ID
 		} else if reply.ID != "" {
-			n.Address = "/fax/" + url.PathEscape(reply.ID)
+			n.Address, n.Sent = "/fax/"+url.PathEscape(reply.ID), reply.State == fax.Done
 		}
 		notes = append(notes, n)
 	}

@@ -5,6 +5,7 @@ import (
 	"context"
 	"net/http"
 	"net/url"
+	"reflect"
 	"slices"
 	"strings"
 
@@ -38,6 +39,7 @@ func (d *draft) load(saved fax.Draft) {
 	for _, doc := range saved.Documents {
 		d.Uploads, d.Titles = append(d.Uploads, doc.Upload), append(d.Titles, doc.Name)
 	}
+	d.Version = saved.Updated
 	if d.ID, d.Handed = saved.ID, saved.Handover.Is(fax.HandoverReceived); d.Handed {
 		d.Next = afterHanded(saved.Handover)
 	}
@@ -51,13 +53,77 @@ func (r *request) saveDraft() error {
 	if err != nil {
 		return err
 	}
-	saved := withoutLists(d.stored(cmp.Or(d.ID, r.cfg.NewID())))
-	if err := r.visit.AutosaveDraft(r.Context(), saved); err != nil {
+	d.ID = cmp.Or(d.ID, r.cfg.NewID())
+	behind, err := r.storeDraft(d)
+	if fax.KindOf(err) == fax.Conflict { // two windows saved at once
+		behind, err = r.storeDraft(d)
+	}
+	if err != nil {
 		return err
 	}
-	r.w.Header().Set("Location", draftURL(saved.ID))
+	if behind {
+		r.w.Header().Set("X-Draft-Merged", "1")
+	}
+	r.w.Header().Set("Location", draftURL(d.ID))
 	r.w.WriteHeader(http.StatusNoContent)
 	return nil
+}
+
+// storeDraft saves a form. If the form is behind the stored draft, only its changes are applied.
+func (r *request) storeDraft(d draft) (behind bool, err error) {
+	stored, err := r.storedDraft(d.ID)
+	if err != nil {
+		return false, err
+	}
+	next, base := withoutLists(d.stored(d.ID)), d.base()
+	switch behind = d.behind(stored); {
+	case behind && reflect.DeepEqual(next, base):
+		return true, nil
+	case behind:
+		next = mergeDrafts(base, next, stored)
+	case d.Window != "":
+		next.Fields = append(next.Fields, fax.DraftField{Name: fax.DraftWindow, Value: d.Window})
+	}
+	next.Replaces = stored.Updated
+	return behind, r.visit.AutosaveDraft(r.Context(), next)
+}
+
+// storedDraft returns one of the user's drafts, or a zero Draft. It does not wait for a quorum.
+func (r *request) storedDraft(id string) (fax.Draft, error) {
+	all, err := r.visit.Drafts(r.Context())
+	if i := slices.IndexFunc(all, func(d fax.Draft) bool { return d.ID == id }); i >= 0 {
+		return all[i], nil
+	}
+	return fax.Draft{}, err
+}
+
+// showIfBehind reports whether a form must not be sent because it is behind its draft. It then saves the
+// form's changes and leads to the result.
+func (r *request) showIfBehind(d draft) (bool, error) {
+	if d.Window == "" {
+		return false, nil
+	}
+	stored, err := r.storedDraft(d.ID)
+	if err != nil || !d.behind(stored) {
+		return false, err
+	}
+	if _, err := r.storeDraft(d); err != nil {
+		return false, err
+	}
+	status := http.StatusSeeOther
+	if fromScript(r.Request) {
+		status = http.StatusPreconditionFailed
+	}
+	http.Redirect(r.w, r.Request, draftAddress(stored)+"&merged=1", status)
+	return true, nil
+}
+
+// mergeNote returns the notice of a page that has caught up with another window.
+func (r *request) mergeNote() badge {
+	if r.URL.Query().Get("merged") == "" {
+		return badge{}
+	}
+	return badge{Colour: "warn", Sign: "alarm", Head: r.T("This draft was changed in another window."), More: r.T("It now has the changes of both, and has not been sent. Please check it.")}
 }
 
 // openDraft fills p with the draft that the URL names, if any. The fax gets the draft's ID, so a draft

@@ -132,28 +132,3 @@ func (r *request) changeHolders(ids []string, change func(ctx context.Context, i
 	}
 	return results
 }
-
-// printFaxes shows the pages of several faxes, for printing.
-func (r *request) printFaxes() error {
-	ids := r.URL.Query()["fax"]
-	if len(ids) == 0 || len(ids) > fax.MaxTriage {
-		return fax.Errorf(fax.Invalid, "specify 1 to %d faxes", fax.MaxTriage)
-	}
-	var faxes []*faxView
-	for _, id := range ids {
-		f, err := r.viewFax(id, true)
-		if err != nil {
-			return err
-		}
-		if f.Pages, err = r.chosenPages(f.Pages); err != nil {
-			return err
-		}
-		faxes = append(faxes, f)
-	}
-	for _, f := range faxes {
-		if err := r.recordCopy(r.visit.PrintedInBrowser, f.ID, f.Pages); err != nil {
-			return err
-		}
-	}
-	return r.render(http.StatusOK, "print", r.T("Print"), "", faxes)
-}

@@ -61,8 +61,10 @@ func (r *request) newViewer(id string, selected bool, place listPlace) (*viewerP
 	}
 	p.Part, p.Can = r.describePart(f), r.offered(p.List, f.ID)
 	p.MayFill = f.Total > 0 && f.Order == nil && r.session().Rights.Has(fax.MaySend)
-	if f.original != "" && r.faxName(f.original) != "" {
-		p.Original = "/fax/" + f.original
+	if f.original != "" {
+		if earlier, err := r.commentRows(f.original); err == nil { // the user sees the original
+			p.Original, p.Comments = "/fax/"+f.original, append(earlier, p.Comments...)
+		}
 	}
 	p.Answers, _ = r.answerLinks(f.ID) // after an error, the fax is shown without them
 	if f.Received {

@@ -212,9 +212,12 @@ func TestBrowserTickedPages(t *testing.T) {
 	b.open(path)
 
 	tick(3)
-	b.press(".chosen-pages [formaction='/print']", "body:not(:has(.viewer)) .sheet")
-	b.expect(`[...document.querySelectorAll(".sheet")].map(s => s.id)`, "page-3")
-	back()
+	b.script(`addEventListener("submit", e => { e.preventDefault(); window.printed = e.submitter.formAction + "?" + new URLSearchParams(new FormData(e.target)); }, { once: true }); ""`)
+	click("[data-print]")
+	w.await("1", func() string {
+		return b.poll(`fetch(window.printed).then(r => r.text()).then(pdf => pdf.match(/Count (\d+)/)[1])`)
+	})
+	b.open(path)
 
 	tick(4, 5)
 	b.press("[formaction$='/split']", ".part-note a[href='"+path+"']")

@@ -112,6 +112,8 @@ func TestBrowserHandsOver(t *testing.T) {
 	click(doctor, ".handed a")
 	for i, form := range forms[:2] {
 		shows(doctor, form, 2)
+		doctor.awaitText(fmt.Sprint("Form ", i+1, " of 3"))
+		doctor.expect(`document.querySelector(".comments li").textContent.includes("Please sign") && !document.querySelector(".mark:enabled")`, "true")
 		if i == 0 {
 			look(doctor, "unsigned-phone")
 		}
@@ -162,6 +164,6 @@ func TestBrowserHandsOver(t *testing.T) {
 	})
 	clerk.open("/received/" + forms[0].ID)
 	w.awaitScript(clerk, rowNotes+`.endsWith("Faxed back by Dr Berg: arrived|Faxed back by Dr Berg: arrived|clerk has the reply that Dr Berg prepared")`, "true")
-	w.awaitScript(clerk, `document.querySelector(".notes .reply strong").textContent`, "Faxed back by Dr Berg: arrived")
+	w.awaitScript(clerk, `document.querySelector(".notes .reply a").textContent`, "Faxed back by Dr Berg: arrived")
 	look(clerk, "faxed-back")
 }

@@ -286,10 +286,10 @@ func TestBrowserPageFillsPhone(t *testing.T) {
 		return share >= .7 || share;
 	})()`
 	for name, path := range map[string]string{"beside": "/received/" + id, "alone": "/fax/" + id, "fill": "/fax/" + id + "?fill=1"} {
-		for _, size := range [][2]int64{{1280, 800}, {390, 844}, {360, 640}} {
+		for _, size := range [][2]int64{{1280, 800}, {390, 844}, {360, 640}, {844, 340}} {
 			b.do("resize", chromedp.EmulateViewport(size[0], size[1]))
 			b.open(path)
-			if size[0] < 400 {
+			if size[0] < 1000 {
 				w.awaitScript(b, share, "true")
 			}
 			b.checkAccessibility(path)

@@ -162,7 +162,7 @@ func writeMultipart(body *bytes.Buffer, form url.Values) (contentType string) {
 	return parts.FormDataContentType()
 }
 
-var hiddenField = regexp.MustCompile(`<input type="hidden" name="(draft|order|upload|title)"[^>]* value="([^"]*)"`)
+var hiddenField = regexp.MustCompile(`<input type="hidden" name="(draft|version|window|order|upload|title)"[^>]* value="([^"]*)"`)
 
 // openDraft returns the hidden fields of a draft's form, or nil if the node has no such draft.
 func (s *session) openDraft(id string) url.Values {

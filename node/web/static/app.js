@@ -6,7 +6,6 @@ import "./fax-text.js";
 import { addOlder, open, search } from "./list.js";
 import { listen } from "./live.js";
 import { all, go, one, phone, request, say, writes } from "./page.js";
-import { printPages } from "./print.js";
 import { t } from "./text.js";
 
 const desktop = one("#desktop");
@@ -52,14 +51,19 @@ document.addEventListener("click", e => {
   const instead = run => { e.preventDefault(); run(); };
   if (plain && b.matches(".row > a") && !phone.matches) instead(() => open(b.parentElement));
   else if (plain && b.matches("[data-here] .end a")) instead(addOlder);
-  else if (b.hash === "#menu" && location.hash === "#menu" || "back" in b.dataset && history.length > 1) instead(() => history.back());
-  else if (plain && b.href && writes.pending) instead(() => go(b.href));
-  else if ("print" in b.dataset) printPages();
+  else if (b.hash === "#menu" && location.hash === "#menu") instead(() => history.back());
+  else if (plain && b.href && writes.pending) instead(() => b.target ? writes.settled.then(() => b.click()) : go(b.href));
   else if (b.hasAttribute("commandfor") && !("command" in b)) { // newer browsers do it themselves
     one("#" + b.getAttribute("commandfor"))[b.getAttribute("command") === "close" ? "close" : "showModal"]();
   }
 });
-addEventListener("pageshow", e => { if (e.persisted && !one("#form")) location.reload(); }); // its form keys may have been used
+
+// A page from the browser's cache has form keys that may have been used, and in WebKit empty fields, which must not be saved.
+addEventListener("pageshow", e => {
+  if (!e.persisted) return;
+  all("form").forEach(form => { form.inert = true; });
+  location.reload();
+});
 
 // Files can be dropped anywhere. The form "New fax" takes them; on other pages they start a draft.
 let internal = false; // a browser also presents an image that is dragged within the page as a file

@@ -3,16 +3,18 @@
 import { go, post, request } from "./page.js";
 import { t } from "./text.js";
 
-const unsaved = ["password", "file", "confirm", "consent", "order", "next"];
+const versionFields = ["version", "window", "base"]; // see draft_merge.go
+const unsaved = ["password", "file", "confirm", "consent", "order", "next", ...versionFields];
 
 /**
  * autosave starts saving a form, one request at a time. Nothing is saved while the form is inert.
+ * If another window has changed the draft, the server merges the changes, and the page catches up.
  * @param {HTMLFormElement} form
  * @param {(address: string) => void} onSaved gets the draft's URL
  */
 export function autosave(form, onSaved) {
   const status = /** @type {HTMLElement} */ (document.getElementById("saved"));
-  let stored = "", soon = 0, queue = Promise.resolve("");
+  let stored = "", soon = 0, behind = false, queue = Promise.resolve("");
 
   function content() {
     const data = new FormData(form);
@@ -21,19 +23,34 @@ export function autosave(form, onSaved) {
     return data;
   }
 
+  const snapshot = () => JSON.stringify([...content()]);
+
+  /** catchUp shows the merged draft, unless that would lose input. */
+  function catchUp() {
+    if (snapshot() !== stored || form.querySelector(".files [aria-busy]")) return;
+    const address = new URL(location.href);
+    address.searchParams.set("merged", "1");
+    history.replaceState(null, "", address);
+    form.inert = true;
+    location.reload();
+  }
+
   /** send resolves to an error message, or "". */
   async function send({ always = false, keepalive = false }) {
-    const body = content(), state = JSON.stringify([...body]);
+    const body = content(), state = snapshot();
     if (!body.has("draft") || form.inert || state === stored && !always) return "";
     stored = ""; // unknown until the response, so a return to the previous state is saved too
+    versionFields.forEach(name => body.set(name, form[name].value));
     const response = await request("/draft", { method: "POST", body, keepalive }).catch(() => null);
     const failure = response?.ok ? "" : t("Draft not saved.") + " " + (await response?.text().catch(() => "") ?? "");
     if (!failure) {
-      stored = state;
+      form.base.value = stored = state;
+      behind = !!response?.headers.has("X-Draft-Merged");
       onSaved(response?.headers.get("Location") ?? "");
+      if (behind && !keepalive && !document.querySelector("textarea:focus, input:read-write:focus, dialog[open]")) catchUp();
     } else if (!response || response.status >= 500) changed(10000);
-    status.textContent = failure || t("Draft saved");
-    status.classList.toggle("error", !!failure);
+    status.textContent = failure || (behind ? t("This draft was changed in another window.") : t("Draft saved"));
+    status.classList.toggle("error", !!failure || behind);
     return failure;
   }
 
@@ -44,13 +61,20 @@ export function autosave(form, onSaved) {
   }
   addEventListener("pagehide", () => send({ keepalive: true }));
 
-  /** save stores the draft now, even if it is unchanged. It rejects if that fails. */
+  // Input that roam.js restores belongs to the version on which it was typed.
+  form.addEventListener("leave", e => { /** @type {CustomEvent} */ (e).detail.versions = versionFields.map(name => form[name].value); });
+  form.addEventListener("come", e => versionFields.forEach((name, i) => { form[name].value = /** @type {CustomEvent} */ (e).detail.versions?.[i] ?? form[name].value; }));
+
+  /** save stores the draft now, even if it is unchanged. It rejects if that fails, or if the page was behind. */
   async function save() {
     const failure = await enqueue(true);
     if (failure) throw new Error(failure);
+    if (!behind) return;
+    catchUp();
+    throw new Error(t("This draft was changed in another window."));
   }
   offerHandover(form, save);
-  return { changed, save, idle: () => queue, unchanged() { stored = JSON.stringify([...content()]); } };
+  return { changed, save, idle: () => queue, unchanged() { stored = snapshot(); form.base.value ||= stored; } };
 }
 
 /**

@@ -80,7 +80,7 @@ const ifSelected = (selector, otherwise) => () => {
   else if (!selectionLost || targets().length) otherwise();
 };
 
-// unmarked returns a shortcut that is off while the pages have marks, because it would use them without their redactions.
+// unmarked returns a shortcut that is off while the pages have marks.
 const unmarked = run => () => { if (!document.body.matches(".marking")) run(); };
 const viewing = command => inPane(() => view(command));
 
@@ -88,8 +88,8 @@ const shortcuts = {
   "+": viewing("in"), "-": viewing("out"), 0: viewing("fit"), r: unmarked(viewing("turn")), i: viewing("invert"),
   j: () => step(1), k: () => step(-1), J: () => step(1, true), K: () => step(-1, true), x: () => chosen() && select(chosen()),
   e: action("e"), t: action("t"), u: action("u"), "#": deleteFaxes, z: undo,
-  f: ifSelected("[command=show-modal][commandfor=assign]", inPane(() => one("#forward")?.showModal())), p: ifSelected("[formaction]", unmarked(inPane(printPages))),
-  c: inPane(() => one(".comments input")?.focus()), "/": () => one("#search")?.focus(), n: () => go("/new"), "?": () => one("#keys")?.showModal(),
+  f: ifSelected("[command=show-modal][commandfor=assign]", inPane(() => one("#forward")?.showModal())), p: ifSelected("[formaction]", inPane(printPages)),
+  c: inPane(() => one(".comments input")?.focus()), "/": () => one("#search")?.focus(), n: unmarked(() => go("/new")), "?": () => one("#keys")?.showModal(),
 };
 
 function escape(target) {
@@ -130,7 +130,7 @@ function shortcutOf(e) {
 addEventListener("keydown", e => {
   if (e.ctrlKey || e.metaKey || e.altKey || e.defaultPrevented || one("dialog[open]")) return;
   if (e.key === "Escape") return escape(e.target);
-  if (isField(e.target)) return;
+  if (isField(e.target) || e.target.matches(".mark")) return;
   const run = listKey(e) || pageKey(e) || (letters?.checked ?? true) && shortcutOf(e);
   if (!run) return;
   e.preventDefault();

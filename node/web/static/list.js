@@ -176,7 +176,7 @@ export async function reloadTop(headers) {
 
 // update makes the list and the pane match a page from reload.
 export function update(page) {
-  if (!list) return;
+  if (!list) return [".summary", ".comment-list"].forEach(part => swap(one(part), one(part, page))); // beside a draft
   updateRows(one("#rows", page));
   const pane = one("#pane"), next = one("#pane", page);
   if (loading || !next || pane && pane.dataset.fax !== next.dataset.fax) return;

@@ -1,4 +1,4 @@
-// The editor for marks, on the page "Fill in and sign" and in the preview of a new fax. The server draws the marks;
+// The editor for marks, in the viewer and in the preview of a new fax. The server draws the marks;
 // this file only puts a handle over each one. Positions and sizes are in millimetres, as in fax.Mark.
 //
 // The editor keeps the form's fields "marks" and "basis" current, and fires "change" on the form when it
@@ -21,6 +21,7 @@ const layerOf = mark => one(`.mark-layer[data-page="${mark.page}"]`);
 const shifted = () => !!canvas && !!form.marks.value && canvas.basis !== form.basis.value;
 const tallness = mark => mark.height * (mark.lines ?? 1);
 const places = () => marks.filter(mark => mark.kind === "sign-here");
+const reading = () => !!one(".workbar.reading");
 const toolButton = kind => one(`[data-mark=${kind}]`, tools);
 
 // Undo works on snapshots. The letters that are typed into one mark are one step.
@@ -37,7 +38,7 @@ function hint() {
   if (selected?.blank) return t("This black box covers nothing.");
   if (tool === "redact") return t("Drag over the area to black out.");
   if (tool) return t("Click or tap the place on the page.");
-  return selected ? t("Drag the mark or use the arrow keys to move it.") : t("The original stays as it is.");
+  return selected ? t("Drag the mark or use the arrow keys to move it.") : "";
 }
 
 // show brings the tools, the bar and the handles up to date.
@@ -46,12 +47,12 @@ function show() {
   document.body.dataset.tool = tool ?? "";
   document.body.classList.toggle("marking", active);
   document.body.classList.toggle("unsigned", places().length > 0);
-  bar.hidden = !active && !undos.length;
   one("#mark-hint").textContent = hint();
   one("#mark-hint").className = failure || notice || shifted() ? "error" : "";
-  input.hidden = !selected || !hasText(selected);
-  const offered = { confirm: shifted(), clear: !selected && active && (!form.matches("#marked") || !!failure), undo: undos.length > 0 };
+  one("#stamps").hidden = selected?.kind !== "stamp";
+  const offered = { confirm: shifted(), clear: !selected && active && (!form.matches("#marked") || !!failure), undo: undos.length > 0 && !reading() };
   all("[data-edit]", bar).forEach(button => { button.hidden = !(offered[button.dataset.edit] ?? selected); });
+  bar.hidden = !hint() && !one("[data-edit]:not([hidden])", bar);
   for (const [mark, handle] of handles) {
     if (marks.includes(mark) && layerOf(mark)?.contains(handle)) continue;
     handle.remove();
@@ -63,7 +64,21 @@ function show() {
     handle.dataset.label = mark.kind === "sign-here" ? toolButton(mark.kind).textContent : "";
     handle.ariaLabel = [toolButton(mark.kind).textContent, mark.text].filter(Boolean).join(": ");
     handle.ariaPressed = mark === selected;
+    handle.disabled = reading();
   }
+  showInput();
+}
+
+// showInput lays the text field over the selected mark. It is visible while it has the focus.
+function showInput() {
+  const handle = handles.get(selected);
+  input.hidden = !handle || !hasText(selected);
+  if (input.hidden) return;
+  if (input.parentElement !== handle.parentElement) handle.parentElement.append(input);
+  const { left, top, width, height } = handle.style, size = handle.offsetHeight / (selected.lines ?? 1) * (selected.kind === "stamp" ? .55 : .8);
+  Object.assign(input.style, { left, top, minWidth: width, minHeight: height, maxWidth: `calc(100% - ${left})`, width: input.value.length + 3 + "ch", height: 0 });
+  input.style.fontSize = Math.max(16, size) + "px"; // iOS zooms into a field with smaller text
+  input.style.height = input.scrollHeight + "px";
 }
 
 function addHandle(mark) {
@@ -78,7 +93,7 @@ function select(mark) {
   if (mark !== selected) marks = marks.filter(m => m === mark || complete().includes(m));
   selected = mark;
   input.value = mark?.text ?? "";
-  input.setAttribute("list", mark?.kind === "stamp" ? "stamps" : "");
+  input.classList.remove("caret");
   show();
 }
 
@@ -117,12 +132,18 @@ function resize(mark, width, height) {
   else Object.assign(mark, { width: clamp(mark.width * scaled / mark.height, 1, page.width), height: scaled });
 }
 
+// today formats the date in the language and time zone of the user's profile. The browser only adds its region.
+function today() {
+  const { lang } = document.documentElement, { zone } = document.body.dataset;
+  const locale = navigator.language.startsWith(lang) ? navigator.language : lang.replace("en", "en-GB");
+  return new Date().toLocaleDateString(locale, { timeZone: zone === "Local" ? undefined : zone, year: "numeric", month: "2-digit", day: "2-digit" });
+}
+
 // add places a mark of the current tool at a point of a page. Ticks and redactions often come in series,
 // so their tools stay chosen.
 function add(page, x, y) {
   const kind = tool, [width, height] = initialSizes[kind], mark = { kind, page, width, height };
-  const today = new Date().toLocaleDateString(navigator.language, { year: "numeric", month: "2-digit", day: "2-digit", numberingSystem: "latn" });
-  const text = { text: "", date: today, stamp: one("#stamps option").value }[kind];
+  const text = { text: "", date: today(), stamp: one("#stamps button").textContent }[kind];
   if (text !== undefined) mark.text = text;
   move(mark, kind === "tick" ? x - width / 2 : x, y - height * ({ text: .9, date: .9, signature: .7, "sign-here": .7 }[kind] ?? .5)); // writing stands on the line that was clicked
   marks.push(mark);
@@ -143,25 +164,25 @@ function pointOf(layer, { clientX, clientY }) {
 // drag calls moved with the distance of the pointer from where it went down, until it is released.
 function drag(layer, down, mark, moved) {
   const [x, y] = pointOf(layer, down), end = new AbortController(), options = { signal: end.signal };
-  let dragging = false;
   layer.setPointerCapture(down.pointerId);
   layer.addEventListener("pointermove", e => {
-    if (!(dragging ||= Math.hypot(e.clientX - down.clientX, e.clientY - down.clientY) > 4)) return;
+    if (!(layer.dragged ||= Math.hypot(e.clientX - down.clientX, e.clientY - down.clientY) > 4)) return;
     const [toX, toY] = pointOf(layer, e);
     moved(toX - x, toY - y);
     show();
   }, options);
-  layer.addEventListener("lostpointercapture", () => { end.abort(); commit(); handles.get(mark)?.focus({ preventScroll: true }); }, options);
+  layer.addEventListener("lostpointercapture", () => { end.abort(); commit(); if (layer.dragged || !hasText(mark)) handles.get(mark)?.focus({ preventScroll: true }); }, options);
 }
 
+// press starts a drag: of the selected mark, or of a new redaction. Elsewhere a finger scrolls the page.
 function press(e) {
   const layer = e.currentTarget, existing = e.target.closest(".mark")?.mark;
-  layer.dragged = !!existing || tool === "redact";
-  if (e.button || !canvas || !layer.dragged) return;
+  layer.dragged = false;
+  layer.held = !e.button && canvas && e.target !== input && (existing ? existing === selected : tool === "redact");
+  if (!layer.held) return;
   e.preventDefault();
   if (existing) {
     const { x, y, width, height } = existing, corner = e.target.matches("span");
-    select(existing);
     return drag(layer, e, existing, (dx, dy) => corner ? resize(existing, width + dx, height + dy / (existing.lines ?? 1)) : move(existing, x + dx, y + dy));
   }
   const [x, y] = pointOf(layer, e), mark = add(Number(layer.dataset.page), x, y);
@@ -171,15 +192,25 @@ function press(e) {
   });
 }
 
-// Marks other than redactions are placed by a click, so that a finger can still scroll the page.
+// edit selects a mark, and lets the user type into its text.
+function edit(mark) {
+  select(mark);
+  (hasText(mark) ? input : handles.get(mark)).focus({ preventScroll: true });
+}
+
+// click selects a mark, or places one. After a second click on a text, the pointer moves the caret instead of the mark.
 function click(e) {
-  const layer = e.currentTarget;
-  if (layer.dragged || e.target !== layer || !canvas) return;
+  const layer = e.currentTarget, held = layer.held && e.detail > 0, mark = held ? selected : e.target.closest(".mark")?.mark;
+  if (held && layer.dragged || e.target === input || !canvas || reading()) return;
+  if (mark) {
+    edit(mark);
+    return input.classList.toggle("caret", held);
+  }
   if (!tool) return select(null);
   const page = Number(layer.dataset.page), [x, y] = pointOf(layer, e);
   const hit = marks.find(m => m.page === page && x >= m.x && x <= m.x + m.width && y >= m.y && y <= m.y + tallness(m));
   if (hit) tool = null; // see the style of ticks on touch screens
-  if (hit) return select(hit);
+  if (hit) return edit(hit);
   focusOn(add(page, x, y));
   commit();
 }
@@ -205,20 +236,39 @@ async function choose(e) {
   if (!canvas) commit(); else if (byKeyboard) addInView();
 }
 
+// A page has been shown once its image has filled a third of the window, or half of it was visible.
+const shownPages = new Set();
+const imageOf = layer => one("img", layer.parentElement);
+const layersInView = () => all(".mark-layer").filter(layer => {
+  const { top, bottom, height } = layer.getBoundingClientRect();
+  return Math.min(bottom, innerHeight) - Math.max(top, 0) >= Math.min(innerHeight / 3, height / 2);
+});
+const noteShown = () => layersInView().filter(layer => imageOf(layer).complete && imageOf(layer).naturalWidth).forEach(layer => shownPages.add(Number(layer.dataset.page)));
+
+// sign signs the places on the pages that have been shown, and scrolls to the next place.
+async function sign() {
+  if (!await ensureSignature()) return;
+  if (!canvas) await new Promise(resolve => form.addEventListener("previewed", resolve, { once: true }));
+  await Promise.allSettled(layersInView().map(layer => imageOf(layer).decode()));
+  noteShown();
+  const signed = shifted() ? [] : places().filter(mark => shownPages.has(mark.page));
+  signed.forEach(mark => { mark.kind = "signature"; });
+  tool = selected = null;
+  commit();
+  const [next] = places().sort((a, b) => a.page - b.page);
+  handles.get(next ?? signed.at(-1))?.scrollIntoView({ block: "center" });
+  if (next) notice = t("Page %s is not signed yet. Read it, then press Sign.", String(next.page));
+  else one("#fax-back, #go").focus({ preventScroll: true });
+}
+
 const scale = by => () => resize(selected, selected.width * by, selected.height * by);
 const edits = {
   smaller: scale(1 / 1.2), larger: scale(1.2),
   remove() { marks = marks.filter(mark => mark !== selected); toolButton(selected.kind).focus(); selected = null; },
   confirm() { form.basis.value = canvas.basis; },
   undo: () => restore(undos, redos), redo: () => restore(redos, undos),
-  async sign() {
-    if (!await ensureSignature()) return;
-    handles.get(places()[0])?.scrollIntoView({ block: "center" });
-    places().forEach(mark => { mark.kind = "signature"; });
-    tool = selected = null;
-    show();
-    one("#fax-back, #go").focus();
-  },
+  sign,
+  unlock() { one(".workbar").classList.remove("reading"); toolButton("text").focus(); },
   clear() { marks = []; tool = canvas = null; failure = ""; active = "marking" in form.dataset; all(".mark-layer").forEach(layer => layer.remove()); },
 };
 
@@ -227,10 +277,10 @@ function key(e) {
   const arrow = { ArrowLeft: [-step, 0], ArrowRight: [step, 0], ArrowUp: [0, -step], ArrowDown: [0, step] }[e.key];
   if (e.isComposing || one("dialog[open]")) return;
   const history = (e.ctrlKey || e.metaKey) && (e.target === input || !e.target.matches("input, textarea")) && { z: e.shiftKey ? "redo" : "undo", y: "redo" }[e.key.toLowerCase()];
-  if (history && !bar.hidden) { edits[history](); commit(); }
+  if (history && (active || undos.length)) { edits[history](); commit(); }
   else if (e.key === "Escape" && active && !one("details.drop[open]")) { tool = null; select(null); }
   else if (e.key === "Enter" && e.target === input) handles.get(selected)?.focus();
-  else if (e.key === "Enter" && mark && hasText(mark)) input.focus();
+  else if (mark && hasText(mark) && e.key.length === 1 && !e.ctrlKey && !e.metaKey) return edit(mark); // the field gets the letter
   else if (mark && (e.key === "Delete" || e.key === "Backspace")) { select(mark); edits.remove(); commit(); }
   else if (mark && arrow) {
     if (e.shiftKey) resize(mark, mark.width + arrow[0], mark.height + arrow[1]); else move(mark, mark.x + arrow[0], mark.y + arrow[1]);
@@ -260,6 +310,7 @@ function previewed({ detail: { figures = [], canvas: next, error = "", sent } })
   tools.hidden = !figures.length && !active;
   failure = active ? error : "";
   if (!next || !active) return show();
+  if (canvas?.basis !== next.basis) shownPages.clear();
   canvas = next;
   if (!form.marks.value || !form.basis.value) form.basis.value = canvas.basis;
   if (sent === form.marks.value && !one(".mark-layer:active")) adopt(canvas.marks);
@@ -287,10 +338,12 @@ function load(text) {
 if (tools) {
   tools.addEventListener("click", choose);
   document.addEventListener("click", async e => {
-    const edit = edits[e.target.closest("[data-edit]")?.dataset.edit];
-    if (edit) { await edit(); commit(); }
+    const run = edits[e.target.closest("[data-edit]")?.dataset.edit];
+    if (run) { await run(); commit(); }
   });
-  input.addEventListener("input", () => { selected.text = input.value; commit(selected); });
+  input.addEventListener("input", () => { selected.text = input.value.replace(/[\n\t]/g, " "); commit(selected); });
+  all("#stamps button").forEach(button => { button.onclick = () => { input.value = selected.text = button.textContent; commit(); }; });
+  for (const type of ["scroll", "load"]) document.addEventListener(type, noteShown, { capture: true, passive: true });
   addEventListener("keydown", key, true);
   form.addEventListener("previewed", previewed);
   form.addEventListener("leave", ({ detail }) => Object.assign(detail, { marks: form.marks.value, basis: form.basis.value, original: form.original.value })); // see roam.js

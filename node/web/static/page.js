@@ -3,7 +3,7 @@ import { t } from "./text.js";
 
 export const all = (selector, where = document) => [...where.querySelectorAll(selector)];
 export const one = (selector, where = document) => where.querySelector(selector);
-export const phone = matchMedia("(max-width: 47.5rem)");
+export const phone = matchMedia("(max-width: 47.5rem), (max-width: 62rem) and (max-height: 30rem)");
 
 let undoLast;
 const reverts = new WeakMap(); // from a line to the action of its Undo

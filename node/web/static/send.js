@@ -47,6 +47,7 @@ if (form) {
         answer = await request("/new", { method: "POST", body: data }).catch(() => null);
       }
       if (answer?.ok) { leaving = true; location.assign(form.next?.value ?? "/pending"); return; }
+      if (answer?.status === 412) { leaving = true; location.replace(answer.headers.get("Location")); return; } // another window has changed the draft
       const unsure = answer?.status === 503; // no quorum, or a proxy's error: the fax may have been accepted
       if (!answer || unsure && Date.now() < end) { await new Promise(then => setTimeout(then, 1000)); continue; }
       sending = form.inert = go.disabled = false;

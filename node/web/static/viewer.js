@@ -21,9 +21,10 @@ function turnChosen(current) {
   turn(sheets, sheets.map(sheet => ["page", pageOf(sheet)]));
 }
 document.addEventListener("click", e => {
-  if (!e.target.closest("[data-download]") || !one(".chosen-pages :checked")) return;
+  const link = e.target.closest("[data-download], [data-print]");
+  if (!link || !one(".chosen-pages :checked")) return;
   e.preventDefault();
-  one(".chosen-pages .tools button").click();
+  one("print" in link.dataset ? ".chosen-pages [formaction='/print']" : ".chosen-pages .tools button").click();
 }, true);
 
 // The server applies the saved rotation, so an action on ticked pages waits until that is saved.

@@ -1,4 +1,4 @@
-// The page "Fill in and sign": the preview of the marks, their draft, and sending the marked copy.
+// The viewer while it shows a draft: the preview of the marks, and saving, sending or downloading the marked copy.
 import { autosave } from "./autosave.js";
 import { all, go, one, post, request, sayFailure, setAddress } from "./page.js";
 import { t } from "./text.js";
@@ -7,11 +7,11 @@ const form = one("#marked"), boxes = all(".chosen-pages [name=page]");
 
 // The pages of the view are replaced by a preview while it has marks.
 const originals = all("fax-viewer .sheet"), imageOf = figure => one("img", figure);
-let requests = 0, soon, unmarked, shown;
+let requests = 0, soon, unmarked, shown, latest;
 
 function previewFields() {
   const body = new FormData();
-  for (const [name, value] of new FormData(form)) if (!["cover", "receiver"].includes(name)) body.append(name, value);
+  for (const [name, value] of new FormData(form)) if (!["cover", "receiver", "base"].includes(name)) body.append(name, value);
   body.set("markable", "1");
   return body;
 }
@@ -61,6 +61,7 @@ async function preview() {
     if (mine !== requests) return false;
     Object.assign(detail, { canvas, figures: showPages(pages, canvas) });
     shown = stateOf(body);
+    latest = { basis: canvas.basis, file: pages[0].picture.replace("1.png", "fax.pdf") };
   } catch (e) { detail.error = e.message; }
   if (mine === requests) form.dispatchEvent(new CustomEvent("previewed", { detail }));
   return !detail.error;
@@ -68,6 +69,7 @@ async function preview() {
 
 const draft = autosave(form, () => {
   const address = new URL(location);
+  address.searchParams.delete("merged");
   address.searchParams.set("draft", form.draft.value);
   setAddress(address);
 });
@@ -93,6 +95,11 @@ form.addEventListener("submit", async e => {
 });
 
 const actions = {
+  async download() {
+    if (form.marks.value) await draft.save();
+    clearTimeout(soon);
+    if (await preview() && latest.basis === form.basis.value) location.assign(latest.file); // otherwise the bar shows the reason
+  },
   async compose() {
     await draft.save();
     go("/new?" + new URLSearchParams({ draft: form.draft.value, next: form.next.value }));
@@ -101,7 +108,7 @@ const actions = {
     form.inert = true;
     await draft.idle();
     await post("/drafts/discard", { draft: form.draft.value });
-    go(form.handed ? form.next.value : one(".back").href);
+    go(form.handed ? form.next.value : one(".to-list").href);
   },
   async readdress(button) {
     await draft.save();

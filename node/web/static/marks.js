@@ -38,6 +38,7 @@ function hint() {
   if (selected?.blank) return t("This black box covers nothing.");
   if (tool === "redact") return t("Drag over the area to black out.");
   if (tool) return t("Click or tap the place on the page.");
+  if (selected && hasText(selected)) return t("Type to change the text, or drag it to move it.");
   return selected ? t("Drag the mark or use the arrow keys to move it.") : "";
 }
 

@@ -10,8 +10,8 @@ import (
 
 // translations maps the English texts of standard.cover to those of the other languages.
 var translations = map[string][]string{
-	"en": {"To", "Company", "From", "Department", "Phone", "Date", "Pages", "Subject", ", with this one"},
-	"de": {"An", "Firma", "Von", "Abteilung", "Telefon", "Datum", "Seiten", "Betreff", ", einschließlich dieser"},
+	"en": {"To", "Company", "From", "Department", "Phone", "Date", "Pages", "Subject", ", including this cover page"},
+	"de": {"An", "Firma", "Von", "Abteilung", "Telefon", "Datum", "Seiten", "Betreff", ", einschließlich Deckblatt"},
 	"fr": {"À", "Société", "De", "Service", "Téléphone", "Date", "Pages", "Objet", ", celle-ci comprise"},
 	"es": {"Para", "Empresa", "De", "Departamento", "Teléfono", "Fecha", "Páginas", "Asunto", ", incluida esta"},
 	"ja": {"宛先", "会社名", "差出人", "部署", "電話", "日付", "枚数", "件名", "枚（本紙を含む）"},

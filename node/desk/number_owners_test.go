@@ -97,3 +97,26 @@ routes: [{number: "0305550101", accounts: admin, owned: true}]`, false)
 	}
 	c.expectOwners(errors.Join(put("620", "admin"), put("0305550110..11", "@lab"), put("0305550110")), "0305550101=admin 620=admin 0305550111=@lab")
 }
+
+func TestFindOwnNumbers(t *testing.T) {
+	c, ctx := newConfigured(t), t.Context()
+	err := errors.Join(
+		c.visit.GiveNumber(ctx, fax.NumberOwner{Number: "0895550101", Account: "reception"}),
+		c.visit.PutDepartment(ctx, "records", true, fax.DepartmentEdit{}),
+		c.visit.GiveNumber(ctx, fax.NumberOwner{Number: "0895550102", Department: "records"}),
+		c.visit.GiveNumber(ctx, fax.NumberOwner{Number: "089555012*", Department: "records"}),
+	)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for text, want := range map[string]string{"REC": "reception 0895550101, records 0895550102", "@rec": "records 0895550102", "admin": ""} {
+		found, err := c.visit.FindOwnNumbers(ctx, text, 5)
+		var got []string
+		for _, to := range found {
+			got = append(got, to.Name+" "+to.Number)
+		}
+		if err != nil || strings.Join(got, ", ") != want {
+			t.Errorf("%s: got %q (%v), want %s", text, got, err, want)
+		}
+	}
+}

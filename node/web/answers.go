@@ -29,8 +29,11 @@ func (r *request) awaiting() error {
 	}
 	var p awaitingPage
 	for _, j := range jobs {
-		p.Rows = append(p.Rows, r.jobRow(j))
+		x := r.jobRow(j)
+		x.Address, x.Time = "/fax/"+j.ID, r.ShortTime(j.Submitted.Time())
+		p.Rows = append(p.Rows, x)
 	}
+	p.Rows = r.withNames(p.Rows)
 	if len(jobs) == awaitingPerPage {
 		p.Older = jobs[awaitingPerPage-1].Place()
 	}

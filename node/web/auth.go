@@ -119,9 +119,6 @@ func (s *Server) rejectUnauthenticated(w http.ResponseWriter, q *http.Request, e
 		s.writeError(w, q, localeOf(q, nil), err)
 		return
 	}
-	if tokenOf(q) != "" {
-		s.clearCookie(w, q)
-	}
 	if q.Method != http.MethodGet || fromScript(q) { // a script cannot use a redirect
 		http.Error(w, localeOf(q, nil).Phrase(err.Error()), http.StatusUnauthorized)
 		return

@@ -43,6 +43,8 @@ type composePage struct {
 	Merged    badge
 	Comments  []commentRow // on the original
 	Covers    []fax.CoverPage
+	Quality   string
+	Qualities []option
 	Office    bool // the node converts office documents
 }
 
@@ -66,6 +68,7 @@ func (p *composePage) showRecipients(all []fax.Recipient) {
 func (r *request) renderCompose(code int, p composePage) error {
 	p.Covers, _ = r.visit.CoverPages(r.Context()) // without them, the default applies
 	p.SentFor = r.departmentFormOf(p.Draft)
+	p.Quality, p.Qualities = r.qualityChoice(p.Draft, p.Defaults)
 	p.Office = r.cfg.ConvertsOffice != nil && r.cfg.ConvertsOffice()
 	p.Draft.Window, p.Merged = cmp.Or(p.Draft.Window, rand.Text()), r.mergeNote()
 	if p.Draft.Original != "" {

@@ -132,6 +132,12 @@ func (d *draft) set(name, value string) {
 		d.Day = value
 	case "hour":
 		d.Hour = value
+	case "quality":
+		for field := range strings.FieldsSeq(value) {
+			if _, ok := qualityFields[field]; ok {
+				d.set(field, "on")
+			}
+		}
 	case "sharp":
 		d.Sharp = true
 	case "plain":

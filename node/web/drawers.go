@@ -1,13 +1,11 @@
 package web
 
 import (
-	"fmt"
 	"net/http"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
-	"unicode"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/node/web/internal/locale"
@@ -18,37 +16,6 @@ const (
 	pageSize    = 50
 	maxPageSize = 500
 )
-
-type row struct {
-	ID, Name, Address string
-	Title             string // of a received fax
-	Number            string // of the sender or recipient
-	At                fax.Millis
-	Time              string
-	More, Said        string
-	Labels            []string
-	Snippet           *fax.Snippet
-	New, Chosen       bool
-	State             badge
-	Reply             replyNote
-	Sent, Pages       int    // progress while sending
-	Drawer            string // set in a list that mixes drawers
-	Selectable        bool
-	Degrees           int    // rotation of the first page
-	order             string // ID of the large order to which the fax belongs
-	nearRank          int    // position among the near matches, from 1; 0 for other rows
-}
-
-// NameIsNumber reports whether the row shows a fax number because no name is known.
-func (x row) NameIsNumber() bool { return !strings.ContainsFunc(x.Name, unicode.IsLetter) }
-
-// Place returns a sort key for the row's position in a fax list.
-func (x row) Place() string {
-	if x.nearRank > 0 { // after the oldest fax
-		return fmt.Sprintf("%015d-%s", fax.MaxNear-x.nearRank, x.ID)
-	}
-	return fmt.Sprintf("%015d-%s", x.At, x.ID)
-}
 
 // day is a group of list rows under one date heading.
 type day struct {
@@ -112,7 +79,6 @@ func (r *request) showList(place listPlace, large bool) error {
 		if drafts, err = r.waitingDrafts(); err != nil {
 			return err
 		}
-		p.Drafts = r.draftRows(drafts)
 	}
 	size := pageSize
 	if n, err := strconv.Atoi(r.FormValue("rows")); err == nil {
@@ -141,6 +107,7 @@ func (r *request) showList(place listPlace, large bool) error {
 		}
 		list = append(list, near...)
 	}
+	p.Drafts = r.draftRows(drafts, list)
 	list = slices.DeleteFunc(list, func(x row) bool { return hasDraftOf(drafts, x.ID) })
 	chosen := r.PathValue("id")
 	if p.Open = chosen != ""; !p.Open && len(list) > 0 {
@@ -195,68 +162,6 @@ func leavingActions(q fax.Query) string {
 		return "done trash take"
 	}
 	return "done trash"
-}
-
-// rows returns the rows for the faxes that match q.
-func (r *request) rows(q fax.Query) (rows []row, err error) {
-	items, err := r.visit.SearchFaxes(r.Context(), q)
-	for _, item := range items {
-		var x row
-		drawer, tray := fax.Received, fax.TrayOpen
-		if f := item.Received; f != nil {
-			x, tray = r.receivedRow(*f, q), f.Tray
-		} else {
-			x, drawer, tray = r.jobRow(*item.Job), item.Job.State.Drawer(), item.Job.Tray
-			if o := item.Job.Order; o.Large() {
-				x.order = o.Order
-			}
-		}
-		for _, kind := range listKinds {
-			if q.Drawer == "" && kind.drawer == drawer {
-				x.Drawer = r.T(kind.name)
-			} else if len(q.Trays) == 0 && tray != fax.TrayOpen && kind.tray == tray {
-				x.Drawer += ", " + r.T(kind.name)
-			}
-		}
-		x.Selectable, x.Snippet = drawer != fax.Pending, item.Snippet()
-		if s := x.Snippet; s != nil && s.Match == "" && (item.Received == nil || item.Received.Title != "") {
-			x.Snippet = nil // a title or a recipient says more than the preview
-		}
-		x.Reply = r.rowReply(item)
-		rows = append(rows, x)
-	}
-	return r.withNames(rows), err
-}
-
-func (r *request) receivedRow(f fax.ReceivedFax, q fax.Query) row {
-	x := row{ID: f.ID, Title: f.Title, Number: f.Caller, Name: senderOf(f, r.Locale), At: f.At, Time: r.Clock(f.At.Time()), More: r.T("%d page|%d pages", f.Fax.Pages), New: f.Unseen, Degrees: f.Rotation.Of(1), Labels: f.Labels, Said: r.lastComment(f.ID)}
-	if f.PartOf != "" { // it has the sender and time of its original
-		x.More = r.T("Excerpt, %d page|Excerpt, %d pages", f.Fax.Pages)
-	}
-	if caller := r.Phone(f.Caller); caller != "" && caller != x.Name {
-		x.More += ", " + caller
-	}
-	if condition := f.Condition(); condition != "" {
-		x.State = badge{Colour: "warn", Sign: "alarm", Text: locale.Capitalize(r.Phrase(condition))}
-	} else {
-		x.State = r.holderBadge(f, q)
-	}
-	return x
-}
-
-func (r *request) jobRow(j fax.Job) row {
-	return row{ID: j.ID, Number: j.Number, Name: r.Phone(j.Number), At: j.Submitted, Time: r.Clock(j.Submitted.Time()), More: appendNumber(j.Title, r.Phone(j.InternationalNumber())), New: j.Unseen && j.State.Drawer() != fax.Sent, Said: r.lastComment(j.ID),
-		Labels: j.Labels, State: jobBadge(j, r.Locale), Sent: j.Confirmed, Pages: j.Fax.Pages}
-}
-
-// lastComment returns the newest comment on a fax, with its author.
-func (r *request) lastComment(id string) string {
-	all, err := r.visit.Comments(r.Context(), id)
-	if err != nil || len(all) == 0 { // on error, show the list without comments
-		return ""
-	}
-	last := all[len(all)-1]
-	return r.personName(last.By) + ": " + last.Text
 }
 
 func byDay(rows []row, l *locale.Locale) (all []day) {

@@ -31,6 +31,7 @@ type faxView struct {
 	OrderID        string             // of the order to which the fax belongs
 	FoundAt        string             // query and fragment that open the viewer at a search hit
 	partOf         string
+	jobTitle       string
 	received       fax.ReceivedFax // zero for an outgoing fax
 	hadCall        bool
 	callFacts      []fact     // the line and modem settings, for administrators
@@ -119,6 +120,7 @@ func (r *request) loadFax(id string) (*faxView, error) {
 		return nil, err
 	}
 	p := jobView(j, r.Locale)
+	p.jobTitle, p.Name = r.describeJob(j)
 	if j.Tally != nil {
 		if p, err = r.viewOrder(j); err != nil {
 			return nil, err

@@ -52,10 +52,16 @@ func splitAssignees(names []string) (accounts, departments []string) {
 	return accounts, departments
 }
 
+// suggestion is a line in the list of static/picker.js.
+type suggestion struct {
+	Value  string `json:"value"` // the text that it puts into the field
+	Name   string `json:"name"`
+	Number string `json:"number,omitempty"`
+}
+
 // forwardOffer is a receiver that a text in the Forward dialog stands for.
 type forwardOffer struct {
-	Value  string `json:"value"`           // the text
-	Label  string `json:"label,omitempty"` // shown beside Value in the list of completions
+	suggestion
 	Token  string `json:"token"`
 	Action string `json:"action"`          // for the button, as "Give to anna"
 	Dials  bool   `json:"dials,omitempty"` // the fax leaves the cluster
@@ -79,12 +85,9 @@ func (r *request) offerAssignees(id, text string) ([]forwardOffer, error) {
 		names[i] = shown
 	}
 	to, shown := assigneesNamed(text), strings.Join(names, ", ")
-	offer := forwardOffer{Value: text, Token: to.token(), Action: r.T("Give to %s", shown), receiver: to}
+	offer := forwardOffer{suggestion: suggestion{Value: text, Name: shown}, Token: to.token(), Action: r.T("Give to %s", shown), receiver: to}
 	if r.mustPassOn(id, to) {
 		offer.Action = r.T("Pass on to %s and give up access", shown)
-	}
-	if shown != text {
-		offer.Label = shown
 	}
 	return []forwardOffer{offer}, nil
 }
@@ -103,7 +106,7 @@ func (r *request) offerNumber(text string, to receiver) forwardOffer {
 	if n, _ := phone.Read(to.number); international != "" {
 		shown = r.InlinePhone(international) + phone.Mask(n.MarkedAfter())
 	}
-	offer := forwardOffer{Value: text, Label: r.Phone(phone.Redact(to.number)), Token: to.token(), Action: r.T("Fax to %s#action", shown), Dials: true, receiver: to}
+	offer := forwardOffer{suggestion: suggestion{text, text, r.Phone(phone.Redact(to.number))}, Token: to.token(), Action: r.T("Fax to %s#action", shown), Dials: true, receiver: to}
 	if to.name != "" {
 		offer.Action = r.T("Fax to %s#action", to.name+", "+shown)
 	}

@@ -3,6 +3,7 @@ package web
 import (
 	"cmp"
 	"context"
+	"maps"
 	"net/http"
 	"net/url"
 	"slices"
@@ -38,13 +39,13 @@ func (r *request) handoverBadge(h *fax.Handover) badge {
 	case h == nil:
 		return badge{}
 	case h.State == fax.HandoverReceived:
-		return badge{Colour: "work", Sign: "pen", Head: r.T("From %s.", h.FullName), More: h.Note}
+		return badge{Colour: "work", Sign: "pen", Text: r.T("Waiting for you"), Head: r.T("From %s.", h.FullName), More: h.Note}
 	case h.State == fax.HandoverReturned:
 		return badge{Colour: "warn", Sign: "alarm", Head: r.T("%s did not send this draft.", h.FullName)}
 	case h.Absent:
 		return badge{Colour: "warn", Sign: "alarm", Head: r.T("%s can no longer send this draft. Take it back.", h.FullName)}
 	}
-	return badge{Sign: "clock", Head: r.T("With %s.", h.FullName), More: h.Note}
+	return badge{Sign: "clock", Text: r.T("Waiting for %s#person", h.FullName), Head: r.T("With %s.", h.FullName), More: h.Note}
 }
 
 // waitingDrafts returns the drafts that belong in the user's To do, oldest first.
@@ -185,11 +186,21 @@ func (r *request) heldOriginal(id, colleague string) *heldOriginal {
 
 // colleagues serves the suggestions for handDraft.
 func (r *request) colleagues() error {
-	names, err := r.findColleagues(r.FormValue("original"), strings.TrimSpace(r.FormValue("words")))
+	words, offers := strings.TrimSpace(r.FormValue("words")), []suggestion{}
+	names, err := r.findColleagues(r.FormValue("original"), words)
 	if err != nil {
 		return err
 	}
-	return r.json(names)
+	for _, account := range slices.Sorted(maps.Keys(names)) {
+		offer := suggestion{Value: account, Name: names[account]}
+		if offer.Name != account { // full names are not unique
+			offer.Name += " (" + account + ")"
+		}
+		if strings.Contains(fax.Fold(offer.Name), fax.Fold(words)) {
+			offers = append(offers, offer)
+		}
+	}
+	return r.json(offers)
 }
 
 // findColleagues returns full names by account: of the members of the user's departments, and of the

@@ -51,30 +51,34 @@ func (r *request) holderText(h fax.Holder) string {
 	return name
 }
 
-// holderBadge shows in a row of the list q who else has f.
+// holderBadge returns the status of f in the list q: for whom it waits, or who has finished it.
 func (r *request) holderBadge(f fax.ReceivedFax, q fax.Query) badge {
 	if f.Abandoned {
 		return badge{Colour: "warn", Sign: "alarm", Text: r.T("Unassigned: its recipient is gone")}
 	}
-	var parts, departments []string
+	var departments []string
 	for _, h := range f.AllHolders() {
 		if h.Department && !h.Absent && h.Tray != fax.TrayTrash && fax.Fold(h.Name) != fax.Fold(q.Department) && (q.Own || q.Department != "") {
 			departments = append(departments, h.Label())
 		}
 	}
-	people, sign := f.Handlers(), "me"
-	switch n := len(people); {
-	case n > 1:
-		parts = append(parts, r.T("Assigned to %s and %d other|Assigned to %s and %d others", r.personName(people[n-1].Name), n-1))
-	case n == 0, fax.Fold(people[0].Name) == fax.Fold(r.session().Account) && (q.Own || len(f.Departments) == 0):
-		sign = "people"
-	case people[0].Tray == fax.TrayDone:
-		parts = append(parts, r.T("Done by %s", r.personName(people[0].Name)))
-	default:
-		parts = append(parts, r.T("Assigned to %s", r.personName(people[0].Name)))
+	isUser := func(h fax.Holder) bool { return fax.Fold(h.Name) == fax.Fold(r.session().Account) }
+	newest := func(all []fax.Holder) string { return r.personName(all[len(all)-1].Name) }
+	people := f.Handlers()
+	open := slices.DeleteFunc(slices.Clone(people), func(h fax.Holder) bool { return h.Tray == fax.TrayDone })
+	switch n := len(open); {
+	case len(departments) > 0 && (len(people) == 0 || len(people) == 1 && isUser(people[0]) && q.Own):
+		return badge{Sign: "people", Text: r.T("Also in %s", strings.Join(departments, ", "))}
+	case n > 0 && isUser(open[n-1]):
+		return badge{Colour: "soft", Sign: "me", Text: r.T("Waiting for you")}
+	case slices.ContainsFunc(open, isUser):
+		return badge{Sign: "people", Text: r.T("With you and %s", newest(open))}
+	case n > 0:
+		return badge{Sign: "clock", Text: r.T("Waiting for %s#person", newest(open))}
+	case slices.ContainsFunc(people, isUser):
+		return badge{Colour: "soft", Sign: "done", Text: r.T("Done by you")}
+	case len(people) > 0:
+		return badge{Sign: "done", Text: r.T("Done by %s", newest(people))}
 	}
-	if len(departments) > 0 {
-		parts = append(parts, r.T("Also in %s", strings.Join(departments, ", ")))
-	}
-	return badge{Sign: sign, Text: strings.Join(parts, " · ")}
+	return badge{}
 }

@@ -104,7 +104,7 @@ func (r *request) receipt() error {
 	return nil
 }
 
-// download serves a fax, or chosen pages of it, as a file named after its sender or recipient and its ID.
+// download serves a fax, or chosen pages of it, as a file.
 func (r *request) download(id string, doc fax.Document, open func(context.Context) (io.ReadCloser, error), kind string) error {
 	p, err := r.viewFax(id, true)
 	if err != nil {
@@ -119,12 +119,12 @@ func (r *request) download(id string, doc fax.Document, open func(context.Contex
 		if err := r.recordCopy(r.visit.Downloaded, id, chosen); err != nil {
 			return err
 		}
-		name := fileName("fax "+p.Name+" "+id[:min(len(id), 8)]) + "." + kind
+		name := p.FileName() + "." + kind
 		h := r.w.Header()
 		h.Set("Content-Type", types[kind])
 		h.Set("Content-Disposition", mime.FormatMediaType("attachment", map[string]string{"filename": name}))
 		if kind == "pdf" {
-			r.abortIf(writePDF(faxfile.NewPDF(r.w, pdf.Info{Title: p.Name, Subject: "Fax " + id, Notice: p.Warning}, r.reading(id)), f, chosen))
+			r.abortIf(writePDF(r.newPDF(r.w, p), f, chosen))
 		} else {
 			r.abortIf(writeTIFF(r.w, f, chosen))
 		}
@@ -215,7 +215,7 @@ func writeTIFF(w io.Writer, f *tiff.File, pages []sheet) error {
 // fileName converts text to a file name that is valid on every operating system.
 func fileName(text string) string {
 	name := strings.Map(func(r rune) rune {
-		if unicode.IsLetter(r) || unicode.IsDigit(r) || strings.ContainsRune(" -+", r) {
+		if unicode.In(r, unicode.Letter, unicode.Mark, unicode.Digit, unicode.Zs) || strings.ContainsRune("-+,._&'", r) {
 			return r
 		}
 		return -1

@@ -73,6 +73,7 @@ type folder struct {
 type menu struct {
 	Folders []folder  // the user's own comes first
 	Drafts  menuEntry // only Total is set
+	Unread  int       // received faxes in To do, for the title of the tab
 }
 
 // Cabinets returns a link to the list with the given path for each cabinet that has such a list. The
@@ -118,6 +119,11 @@ func (r *request) menu() (m menu, err error) {
 	handed, err := r.waitingDrafts()
 	if err != nil {
 		return m, err
+	}
+	for _, item := range toDo {
+		if item.Received != nil && item.Received.Unseen {
+			m.Unread++
+		}
 	}
 	toDo = slices.DeleteFunc(toDo, func(i fax.Item) bool { return hasDraftOf(handed, i.Place().ID) })
 	waiting := len(toDo) + len(conflicts) + len(handed)

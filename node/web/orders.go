@@ -81,7 +81,7 @@ func (r *request) pendingRows(q fax.Query) (all []row, err error) {
 			return nil, err
 		}
 		x := r.jobRow(j)
-		x.Name, x.Number, x.More, x.New, x.State = r.T("%d recipient|%d recipients", j.Order.Of), "", j.Title, false, orderBadge(j, r.Locale)
+		x.Name, x.Number, x.shownNumber, x.New, x.State = r.T("%d recipient|%d recipients", j.Order.Of), "", "", false, orderBadge(j, r.Locale)
 		all, q.Limit = append(all, x), q.Limit-1
 		if q.Limit == 0 {
 			return all, nil

@@ -68,10 +68,13 @@ func (r *request) pageList(pages []int) string {
 	return r.T("%s and %s", strings.Join(texts[:last], ", "), texts[last])
 }
 
-// namePages returns "Page 2" or "Pages 2 and 5".
+// namePages returns "Page 2", "Pages 2 and 5" or "Pages 2–5". The pages are in ascending order.
 func (r *request) namePages(pages []int) string {
 	if len(pages) == 1 {
 		return r.T("Page %s", r.pageList(pages))
+	}
+	if n := len(pages); n > 2 && pages[n-1]-pages[0] == n-1 {
+		return r.T("Pages %s", fmt.Sprintf("%d–%d", pages[0], pages[n-1]))
 	}
 	return r.T("Pages %s", r.pageList(pages))
 }

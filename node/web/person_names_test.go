@@ -41,7 +41,7 @@ func (namedWard) OpenReading(context.Context, string) (fax.ReadingState, *fax.Re
 func TestClerksPages(t *testing.T) {
 	clerk := signedInAt(t, fakeLogin{namedWard{&fakeDesk{}}})
 	for path, wanted := range map[string][]string{
-		"/received":        {">Blood count</span>", "Laboratory, 1 page", "Assigned to Anna Berg", "Anna Berg: Filed", "<strong>Anna Berg<", "<p>Anna Berg<"},
+		"/received":        {">Blood count</span>", "Laboratory, 1 page", "Waiting for Anna Berg", "Anna Berg: Filed", "<strong>Anna Berg<", "<p>Anna Berg<"},
 		"/fax/in1/history": {"<strong>Anna Berg<", "ben, Anna Berg", "ward"},
 		"/fax/in1/text":    {"&lt;script&gt;", ">A&amp;4711<"},
 	} {

@@ -162,12 +162,12 @@ func (r *request) member(book string, m fax.Member) (all []recipient, err error)
 // maxSuggestions is the number of recipients suggested while the user types.
 const maxSuggestions = 8
 
-// suggest responds with the address book entries and groups that match the text typed so
-// far.
+// suggest responds with the address book entries, groups, colleagues and departments that match the
+// text typed so far.
 func (r *request) suggest() error {
 	words := strings.TrimSpace(r.FormValue("words"))
 	all := []recipient{}
-	if len([]rune(words)) < 2 || len(words) > fax.MaxEntryText {
+	if len([]rune(words)) < 2 || len(words) > fax.MaxEntryText || strings.Contains(words, ";") {
 		return r.json(all)
 	}
 	found, _, err := r.lookUp(words, fax.Contains, maxSuggestions)
@@ -177,11 +177,17 @@ func (r *request) suggest() error {
 	for _, f := range found {
 		where := cmp.Or(f.Book, r.T("Personal"))
 		if f.Group != nil {
-			all = append(all, recipient{Name: f.Group.Name, Where: where, Group: groupToken(f.Book, f.Group.ID)})
+			all = append(all, recipient{Name: f.Group.Name, Where: where + ", " + r.T("group"), Group: groupToken(f.Book, f.Group.ID)})
 			continue
 		}
 		if number, err := f.Entry.FaxTo(); err == nil { // skip entries without a fax number
 			all = append(all, recipient{Name: f.Entry.Called(), Number: number, Where: where})
+		}
+	}
+	colleagues, _ := r.visit.FindOwnNumbers(r.Context(), words, maxSuggestions) // the entries are of use without them
+	for _, to := range colleagues {
+		if !slices.ContainsFunc(all, func(entry recipient) bool { return fax.Digits(entry.Number) == fax.Digits(to.Number) }) {
+			all = append(all, recipient{Name: to.Name, Number: to.Number, Where: r.T("Your organisation")})
 		}
 	}
 	return r.json(all)
@@ -221,8 +227,7 @@ func (r *request) lookUpNames(numbers []string) map[string]string {
 	return names
 }
 
-// withNames replaces the number in each row's title with its address book name, if any. The
-// number moves to the second line.
+// withNames gives each row the address book name of its number, if any.
 func (r *request) withNames(rows []row) []row {
 	var numbers []string
 	for _, x := range rows {
@@ -235,10 +240,7 @@ func (r *request) withNames(rows []row) []row {
 	}
 	names := r.lookUpNames(numbers)
 	for i := range rows {
-		x := &rows[i]
-		if name := names[x.Number]; name != "" && name != x.Name {
-			x.Name, x.More = name, appendNumber(x.More, r.Phone(x.Number))
-		}
+		rows[i].Name = cmp.Or(names[rows[i].Number], rows[i].Name)
 	}
 	return rows
 }

@@ -10,6 +10,7 @@ import (
 type replyNote struct {
 	Colour, Sign, Text string // as in badge
 	Time               string
+	status             string // replaces Text in a row
 	Address            string // URL of the draft or fax; "" if the user may not open it
 	Sent               bool   // Address is that of a fax which has arrived
 	draft              string // ID of the user's own draft
@@ -35,11 +36,17 @@ func (r *request) replyNotes(id string) (notes []replyNote) {
 
 func (r *request) describeReply(reply fax.Reply) (n replyNote) {
 	var result string
+	own := reply.ID != "" && reply.By == r.personName(r.session().Account)
 	switch reply.State {
 	case "":
 		n = replyNote{Colour: "work", Sign: "pen", Text: r.T("%s is preparing a reply", reply.By)}
-		if reply.From != "" {
-			n.Text = r.T("%s has the reply that %s prepared", reply.By, reply.From)
+		switch {
+		case own && reply.From != "":
+			n.Text, n.status = r.T("%s prepared a reply for you", reply.From), r.T("Waiting for you")
+		case own:
+			n.Text = r.T("You are preparing a reply")
+		case reply.From != "":
+			n.Text, n.status = r.T("The reply is waiting for %s", reply.By), r.T("Waiting for %s#person", reply.By)
 		}
 		return n
 	case fax.Done:
@@ -55,6 +62,9 @@ func (r *request) describeReply(reply fax.Reply) (n replyNote) {
 	}
 	if n.Text = r.T("Copy faxed by %s: %s", reply.By, result); reply.Back {
 		n.Text = r.T("Faxed back by %s: %s", reply.By, result)
+	}
+	if own && reply.Back {
+		n.status = r.T("You faxed it back: %s", result)
 	}
 	return n
 }

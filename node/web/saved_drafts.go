@@ -170,10 +170,9 @@ func (r *request) countDrafts() (int, error) {
 
 // draftRow is a draft on the page "Drafts" or in To do.
 type draftRow struct {
-	ID, Address, Title, To, Note, Changed string
-	Original                              string // the ID of the fax that the draft is a copy of, if any
-	State                                 badge  // of a handover
-	Given                                 bool   // the draft is with a colleague
+	row   // its ID is that of the fax of which the draft is a copy, if any
+	Draft string
+	Given bool // the draft is with a colleague
 }
 
 type draftsPage struct {
@@ -191,28 +190,55 @@ func (r *request) drafts() error {
 		return err
 	}
 	given := slices.DeleteFunc(handed, func(d fax.Draft) bool { return !d.Handover.Is(fax.HandoverGiven) })
-	p := draftsPage{r.draftRows(append(all, given...)), r.heldOriginal(r.FormValue("original"), r.FormValue("colleague"))}
+	p := draftsPage{r.draftRows(append(all, given...), nil), r.heldOriginal(r.FormValue("original"), r.FormValue("colleague"))}
 	return r.render(http.StatusOK, "drafts", r.T("Drafts"), "/drafts", p)
 }
 
-func (r *request) draftRows(all []fax.Draft) (rows []draftRow) {
+// draftRows returns the rows of drafts. The copy of a received fax looks like its original, whose
+// row may be among listed.
+func (r *request) draftRows(all []fax.Draft, listed []row) (rows []draftRow) {
 	for _, d := range all {
-		title := r.faxName(d.Field("original"))
-		if title == "" && len(d.Documents) > 0 {
-			title = d.Documents[0].Name
+		x, given := r.draftSubject(d, listed), d.Handover.Is(fax.HandoverGiven)
+		x.Address, x.At, x.Time, x.Drawer, x.Snippet = draftAddress(d), d.Updated, r.ShortTime(d.Updated.Time()), "", nil
+		if r.DaysFromNow(d.Updated.Time()) == 0 {
+			x.Time = r.Clock(d.Updated.Time())
 		}
-		var to []string
-		for _, one := range d.To {
-			to = append(to, phone.Redact(cmp.Or(one.Name, one.Number)))
+		switch h := d.Handover; {
+		case d.Note != "":
+			x.State = badge{Colour: "warn", Sign: "alarm", Text: r.Sentence(d.Note)}
+		case h == nil:
+			x.State = badge{Colour: "soft", Sign: "pen", Text: r.T("Not sent yet")}
+		default:
+			x.State, x.Said = r.handoverBadge(h), cmp.Or(x.Said, h.Note)
+			x.State.Text = cmp.Or(x.State.Text, x.State.Head)
 		}
-		row := draftRow{d.ID, draftAddress(d), cmp.Or(d.Field("subject"), title, r.T("Untitled")), strings.Join(to, "; "), r.Sentence(d.Note),
-			r.ShortTime(d.Updated.Time()), d.Field("original"), r.handoverBadge(d.Handover), d.Handover.Is(fax.HandoverGiven)}
-		if row.Given {
-			row.Address = "/drafts"
+		if given {
+			x.Address = "/drafts"
 		}
-		rows = append(rows, row)
+		rows = append(rows, draftRow{x, d.ID, given})
 	}
 	return rows
+}
+
+// draftSubject returns a row with the first two lines for d.
+func (r *request) draftSubject(d fax.Draft, listed []row) (x row) {
+	original := d.Field("original")
+	if i := slices.IndexFunc(listed, func(x row) bool { return x.ID == original }); i >= 0 {
+		return listed[i]
+	}
+	if original != "" {
+		if f, _, _ := r.visit.LookUpFax(r.Context(), original); f != nil { // otherwise the draft describes itself
+			return r.withNames([]row{r.receivedRow(*f, fax.Query{})})[0]
+		}
+	}
+	if x.Title = r.faxName(original); x.Title == "" && len(d.Documents) > 0 {
+		x.Title = d.Documents[0].Name
+	}
+	var to []string
+	for _, one := range d.To {
+		to = append(to, phone.Redact(cmp.Or(one.Name, one.Number)))
+	}
+	return row{Title: cmp.Or(d.Field("subject"), x.Title, r.T("Untitled")), Name: strings.Join(to, "; ")}
 }
 
 func (r *request) discardDraft() error {

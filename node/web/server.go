@@ -176,6 +176,8 @@ func (s *Server) Handler() http.Handler {
 		"GET /fax/{id}/text":                (*request).faxText,
 		"GET /fax/{id}/history":             (*request).history,
 		"POST /fax/{id}/unsend":             (*request).unsend,
+		"GET /download":                     (*request).downloadFaxes,
+		"POST /fax/{id}/split-batch":        (*request).splitBatch,
 		"POST /fax/{id}/split":              (*request).split,
 		"POST /conflicts/dismiss":           (*request).dismissConflict,
 		"POST /triage":                      (*request).triage,

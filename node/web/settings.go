@@ -131,7 +131,6 @@ var notices = []struct {
 	{"notify.received", msg("when a fax is received"), false},
 	{"notify.sent", msg("when a fax has been sent"), false},
 	{"notify.failed", msg("when a fax could not be sent"), false},
-	{"notify.page", msg("after each page is sent (only in faxmesh watch)"), false},
 	{"notify.each", msg("separately for each recipient, when a fax goes to several numbers"), true},
 }
 

@@ -38,14 +38,14 @@ func TestNotices(t *testing.T) {
 		}
 		return all
 	}
-	if got := ticked(b.get("/me")); got != "notify.received notify.sent notify.failed notify.page " {
+	if got := ticked(b.get("/me")); got != "notify.received notify.sent notify.failed " {
 		t.Errorf("without a profile: %s", got)
 	}
 	saved := b.post("/me/notices", url.Values{"notify.failed": {"on"}, "notify.each": {"on"}, "send.at": {"18:00"}})
 	if got := ticked(b.get(saved.Header().Get("Location"))); saved.Code != http.StatusSeeOther || got != "notify.failed notify.each " {
 		t.Errorf("%d: %s", saved.Code, got)
 	}
-	for key, want := range map[string]string{"notify.received": "off", "notify.sent": "off", "notify.failed": "", "notify.page": "off", "notify.each": "on", "send.at": ""} {
+	for key, want := range map[string]string{"notify.received": "off", "notify.sent": "off", "notify.failed": "", "notify.page": "", "notify.each": "on", "send.at": ""} {
 		if got := o.profile.Get(key); got != want {
 			t.Errorf("%s is %q, want %q", key, got, want)
 		}

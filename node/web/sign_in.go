@@ -38,6 +38,7 @@ const pendingLife = 5 * time.Minute
 type signInForm struct {
 	Name, To, Wrong string
 	Expired         bool // the password is correct but must be changed
+	Ended           bool // the browser had a session
 	SetUp           bool // the user wants to set up a second factor
 
 	Pending   string // an encrypted pendingSignIn, if the password is correct
@@ -60,6 +61,8 @@ func (s *Server) signInPage(w http.ResponseWriter, q *http.Request) {
 		return
 	} else if err == nil {
 		form.Name = v.Session().Account
+	} else if form.Ended = tokenOf(q) != "" && fax.KindOf(err) == fax.BadLogin; form.Ended {
+		s.clearCookie(w, q)
 	}
 	s.renderSignIn(w, l, http.StatusOK, form)
 }

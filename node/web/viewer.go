@@ -20,6 +20,7 @@ type viewerPage struct {
 	MayFill  bool
 	Holders  []holderRow
 	PassOn   passOnForm
+	Parts    []answerLink
 	Answers  []answerLink
 	Replies  []replyNote
 	Original string // URL of the fax of which this one is a marked copy, if the user can see it
@@ -59,7 +60,7 @@ func (r *request) newViewer(id string, selected bool, place listPlace) (*viewerP
 	if f.received.ID != "" {
 		p.PassOn.From, p.PassOn.Only = r.visit.PassesFrom(r.Context(), f.ID)
 	}
-	p.Part, p.Can = r.describePart(f), r.offered(p.List, f.ID)
+	p.Part, p.Parts, p.Can = r.describePart(f), r.partLinks(f), r.offered(p.List, f.ID)
 	p.MayFill = f.Total > 0 && f.Order == nil && r.session().Rights.Has(fax.MaySend)
 	if f.original != "" {
 		if earlier, err := r.commentRows(f.original); err == nil { // the user sees the original

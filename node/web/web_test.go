@@ -277,6 +277,13 @@ func TestSignIn(t *testing.T) {
 	if w := b.get("/received"); w.Code != http.StatusSeeOther {
 		t.Errorf("after signing out: %d", w.Code)
 	}
+	for token, want := range map[string]bool{"": false, "expired": true} {
+		b.cookies = []*http.Cookie{{Name: sessionCookie, Value: token}}
+		page := b.get(b.get("/received").Header().Get("Location")).Body.String()
+		if strings.Contains(page, "Your session has ended") != want {
+			t.Errorf("the sign-in page for the token %q:\n%s", token, page)
+		}
+	}
 }
 
 func TestLocalURL(t *testing.T) {

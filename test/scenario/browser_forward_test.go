@@ -32,6 +32,8 @@ func TestBrowserForwardsPages(t *testing.T) {
 
 	b.keys("xfnu")
 	w.awaitScript(b, `document.querySelector("#assign-offers option")?.value`, "nurse")
+	click("#offers li")
+	b.expect(`document.querySelector("#assign-to").value`, "nurse")
 	click("#assign [command=close]")
 	click("[data-select=none]")
 

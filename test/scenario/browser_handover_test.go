@@ -67,7 +67,7 @@ func TestBrowserHandsOver(t *testing.T) {
 		})
 	}
 	look := func(b *browser, name string) { t.Helper(); b.checkAccessibility(name); b.illustrate(name) }
-	const rowNotes = `[...document.querySelectorAll(".row")].map(row => row.querySelector(".reply")?.textContent).join("|")`
+	const rowNotes = `[...document.querySelectorAll(".row")].map(row => row.querySelector(".state")?.textContent).join("|")`
 
 	clerk.open("/received")
 	for i, form := range forms {
@@ -92,13 +92,13 @@ func TestBrowserHandsOver(t *testing.T) {
 		clerk.press("[commandfor=hand-over][command=show-modal]", "#colleague")
 		if i == 0 { // later, the dialog suggests the same colleague
 			clerk.write("#colleague", "dr berg")
-			w.awaitScript(clerk, `document.querySelector("#colleagues").innerHTML`, `<option value="berg">Dr Berg</option>`)
+			w.awaitScript(clerk, `document.querySelector("#colleagues").innerHTML`, `<option value="berg">Dr Berg (berg)</option>`)
 			look(clerk, "hand-over")
 		}
 		clerk.write("#hand-note", fmt.Sprint("Please sign, ", i+1, " of 3"))
 		click(clerk, "#hand-over .main")
 	}
-	w.awaitScript(clerk, rowNotes, strings.Repeat("|Dr Berg has the reply that clerk prepared", 3)[1:])
+	w.awaitScript(clerk, rowNotes, strings.Repeat("|Waiting for Dr Berg", 3)[1:])
 
 	doctor.awaitText("Please sign, 3 of 3") // without a reload
 	const toDo = `location.pathname + " " + document.querySelectorAll(".handed a").length + " " + document.querySelectorAll(".row").length`
@@ -163,7 +163,7 @@ func TestBrowserHandsOver(t *testing.T) {
 		return fmt.Sprint(signed)
 	})
 	clerk.open("/received/" + forms[0].ID)
-	w.awaitScript(clerk, rowNotes+`.endsWith("Faxed back by Dr Berg: arrived|Faxed back by Dr Berg: arrived|clerk has the reply that Dr Berg prepared")`, "true")
+	w.awaitScript(clerk, rowNotes+`.endsWith("Faxed back by Dr Berg: arrived|Faxed back by Dr Berg: arrived|Waiting for you")`, "true")
 	w.awaitScript(clerk, `document.querySelector(".notes .reply a").textContent`, "Faxed back by Dr Berg: arrived")
 	look(clerk, "faxed-back")
 }

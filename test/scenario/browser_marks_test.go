@@ -162,7 +162,7 @@ func TestBrowserSignsForm(t *testing.T) {
 	b.press("#marked summary", ".list-of [data-draft=compose]")
 	b.press(".list-of [data-draft=compose]", "#preview .mark")
 	b.expect(`document.querySelectorAll(".mark").length + " " + document.querySelector("#to").value`, "2 "+form.Caller)
-	const options = `["only", "sharp", "password", "plain"].filter(name => document.querySelector("#form [name=" + name + "]").checkVisibility()).join(" ")`
+	const options = `["only", "quality", "password"].filter(name => document.querySelector("#form [name=" + name + "]").checkVisibility()).join(" ")`
 	b.script(`document.querySelector("#form details").open = true; ""`)
 	b.expect(options, "only") // a copy is not converted
 	b.checkAccessibility("a new fax with marks")
@@ -184,7 +184,7 @@ func TestBrowserSignsForm(t *testing.T) {
 	w.awaitMarks(b, 1)
 	b.illustrate("marks-new")
 	click("#form summary")
-	b.expect(options, "only sharp password plain")
+	b.expect(options, "only quality password")
 	b.write("#only", "1\t")
 	b.press("[data-edit=confirm]", "[data-edit=remove]")
 	click("#go")

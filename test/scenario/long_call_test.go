@@ -100,7 +100,7 @@ func TestBrowserLongCall(t *testing.T) {
 	b.compose("0301", l.photograph(t))
 	b.awaitText("minutes, but small print and fine detail may become illegible.")
 	b.auditPage()
-	b.press("#long-call button", "[name=low]:checked")
+	b.press("#long-call button", "#quality:has([value=low]:checked)")
 	b.press("#go", "#rows")
 	if jobs := must(admin.Jobs(t.Context(), fax.JobFilter{}))(t); len(jobs) != 1 || jobs[0].Layout.Or0().Resolution != "standard" {
 		t.Errorf("the faxes are %+v", jobs)

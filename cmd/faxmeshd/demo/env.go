@@ -12,6 +12,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster"
@@ -140,7 +141,7 @@ func (s *env) options(site *site) cluster.Options {
 // cluster.
 func (s *env) start(ctx context.Context, name string) error {
 	site := s.site(name)
-	config := node.Config{Cluster: s.options(site), ClientListen: site.clientAddr, Web: &node.Web{Listen: site.webAddr}, Station: site.lines[0]}
+	config := node.Config{Cluster: s.options(site), ClientListen: site.clientAddr, Web: &node.Web{Listen: site.webAddr, SendDelay: 10 * time.Second}, Station: site.lines[0]}
 	config.Reading = node.Reading{On: !s.opt.Once, Languages: []string{"eng"}}
 	for i, number := range site.lines {
 		m, err := s.plug(ctx, number)
@@ -231,6 +232,9 @@ func (s *env) prepare(ctx context.Context, adminClerk *clerk) error {
 		}
 	}
 	if err := adminClerk.client.PutRoute(ctx, fax.Route{Number: faxNumber, Accounts: []string{"records"}}); err != nil {
+		return err
+	}
+	if err := shareAddressBook(ctx, adminClerk.client); err != nil {
 		return err
 	}
 	s.timeline.print("north", "rules", "admin creates the accounts reception, records and doctor; numbers starting with 04 are dialled from south, and those with 05 over its SIP trunk; faxes to 0401 go to records", nil)

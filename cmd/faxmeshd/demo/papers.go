@@ -8,6 +8,8 @@ import (
 	"sync"
 	"time"
 
+	"github.com/faxmesh/faxmesh/clientlib"
+	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/pause"
 	"github.com/faxmesh/faxmesh/modem"
 	"github.com/faxmesh/faxmesh/modem/tiff"
@@ -28,6 +30,21 @@ var offices = []office{
 	{"Eastfield Surgery", "01134960528", []int{2}},
 	{"Marrowby Laboratory", "01174960311", []int{3, 4}},
 	{"Larkbridge Pharmacy", "01314960670", []int{5}},
+}
+
+// shareAddressBook gives the demo's users an address book of the offices.
+func shareAddressBook(ctx context.Context, admin *clientlib.Client) error {
+	const book = "Partners"
+	users := []string{"reception", "records", "doctor"}
+	if err := admin.PutBook(ctx, book, users, users); err != nil {
+		return err
+	}
+	var entries []fax.EntryChange
+	for _, o := range offices {
+		entries = append(entries, fax.EntryChange{Now: &fax.Entry{ID: o.number, Name: o.name, Numbers: []fax.Reachable{{Kind: fax.FaxNumber, Number: o.number}}}})
+	}
+	_, err := admin.EditBook(ctx, book, entries...)
+	return err
 }
 
 const (

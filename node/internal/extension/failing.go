@@ -39,6 +39,9 @@ func (Unsupported) AutosaveDraft(ctx, fax.Draft) error          { return errMiss
 func (Unsupported) HandDraft(ctx, string, string, string) error { return errMissing }
 func (Unsupported) RecallDraft(ctx, string) error               { return errMissing }
 func (Unsupported) Colleagues(ctx) ([]fax.Colleague, error)     { return *new([]fax.Colleague), errMissing }
+func (Unsupported) FindOwnNumbers(ctx, string, int) ([]fax.Recipient, error) {
+	return *new([]fax.Recipient), errMissing
+}
 func (Unsupported) PreviewCoverPage(ctx, string, string) ([]byte, error) {
 	return *new([]byte), errMissing
 }

@@ -50,6 +50,7 @@ type Visit interface {
 	RecallDraft(ctx context.Context, id string) error
 	HandedDrafts(ctx context.Context) ([]fax.Draft, error)
 	Colleagues(ctx context.Context) ([]fax.Colleague, error)
+	FindOwnNumbers(ctx context.Context, text string, limit int) ([]fax.Recipient, error)
 	Replies(ctx context.Context, id string) ([]fax.Reply, error)
 	Answers(ctx context.Context, id string) ([]fax.Answer, error)
 	CoverPages(ctx context.Context) ([]fax.CoverPage, error)

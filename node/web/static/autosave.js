@@ -84,13 +84,7 @@ export function autosave(form, onSaved) {
  */
 function offerHandover(form, save) {
   const dialog = /** @type {HTMLFormElement} */ (document.querySelector("#hand-over form"));
-  async function suggest() {
-    const words = dialog.colleague.value, query = new URLSearchParams({ words, original: form.original.value });
-    const names = await request("/colleagues?" + query).then(response => response.json()).catch(() => ({})); // any account name can be typed
-    if (words === dialog.colleague.value) dialog.querySelector("datalist")?.replaceChildren(...Object.entries(names).map(([account, name]) => new Option(name, account)));
-  }
-  dialog.addEventListener("focusin", suggest, { once: true });
-  dialog.colleague.addEventListener("input", suggest);
+  dialog.colleague.dataset.find = "/colleagues?" + new URLSearchParams({ original: form.original.value });
   dialog.addEventListener("submit", async e => {
     e.preventDefault();
     if (dialog.ariaBusy) return;

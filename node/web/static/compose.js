@@ -3,6 +3,7 @@
 import { autosave } from "./autosave.js";
 import { watchLongCall } from "./long-call.js";
 import { all, one, request, setAddress } from "./page.js";
+import { dismiss, isName } from "./picker.js";
 import { moveButtons, reorder } from "./reorder.js";
 import { t } from "./text.js";
 
@@ -14,24 +15,6 @@ if (form) {
   const hidden = (name, value) => made("input", "", { type: "hidden", name, value });
 
   // Receivers: what the person chooses becomes a label with its number.
-  const offers = one("#offers");
-  let found = [], at = -1, asked = 0, wait;
-  Object.entries({ role: "combobox", "aria-controls": "offers", "aria-autocomplete": "list", "aria-expanded": "false" }).forEach(([k, v]) => to.setAttribute(k, v));
-  const draw = () => {
-    offers.hidden = !found.length;
-    to.setAttribute("aria-expanded", String(!!found.length));
-    offers.replaceChildren(...found.map((f, k) => {
-      const li = made("li", "", { id: "offer" + k });
-      li.setAttribute("role", "option");
-      li.setAttribute("aria-selected", String(k === at));
-      li.append(made("span", f.name), made("span", f.number || t("group")), made("small", f.where));
-      li.onmousedown = e => { e.preventDefault(); choose(f); };
-      return li;
-    }));
-    if (at >= 0 && found.length) to.setAttribute("aria-activedescendant", "offer" + at); else to.removeAttribute("aria-activedescendant");
-  };
-  // dismiss drops the suggestions and any that are still being fetched: they are for other text.
-  const dismiss = () => { clearTimeout(wait); asked++; found = []; at = -1; draw(); };
   // The form lists the numbers that a name or group stands for, and the international form of a number.
   const members = () => one("#resolved").replaceChildren(...all(".pill").flatMap(p => p.members ?? []));
   const resolve = async pill => {
@@ -57,41 +40,17 @@ if (form) {
     if (!f.reviewed) resolve(pill);
     look();
   };
-  const choose = f => { add(f); to.value = ""; dismiss(); };
-  const isName = text => /\p{L}/u.test(text);
-  // obvious is the index of the suggestion that Enter takes without an arrow key, or -1: the only one
-  // with the typed name, or else the only one. A typed number is never completed to a longer one.
-  const obvious = words => {
-    const exact = found.filter(f => f.name.toLowerCase() === words.toLowerCase()), fitting = exact.length || !isName(words) ? exact : found;
-    return fitting.length === 1 ? found.indexOf(fitting[0]) : -1;
-  };
-  to.addEventListener("input", () => {
-    dismiss();
-    const words = to.value.trim(), mine = asked;
-    if (words.length < 2 || words.includes(";")) return;
-    wait = setTimeout(async () => {
-      const list = await request("/find?words=" + encodeURIComponent(words)).then(answer => answer.ok ? answer.json() : []).catch(() => []);
-      if (mine !== asked) return;
-      found = list;
-      at = obvious(words);
-      draw();
-    }, 120);
-  });
+  to.addEventListener("picked", e => add(e.detail));
   to.addEventListener("keydown", e => {
     if (e.isComposing) return;
-    if (e.key === "ArrowDown" && found.length) { e.preventDefault(); at = (at + 1) % found.length; draw(); }
-    if (e.key === "ArrowUp" && found.length) { e.preventDefault(); at = (at > 0 ? at : found.length) - 1; draw(); }
-    if (e.key === "Escape" && found.length) { e.stopPropagation(); dismiss(); }
-    if (e.key === "Enter") {
-      e.preventDefault();
-      if (at >= 0) choose(found[at]);
-      else if (!found.length || !isName(to.value)) {
-        for (const typed of to.value.split(";").map(part => part.trim()).filter(Boolean)) choose({ name: typed, number: isName(typed) ? "" : typed });
-      }
-    }
     if (e.key === "Backspace" && !to.value) drop(all(".pill").at(-1));
+    if (e.key !== "Enter") return;
+    e.preventDefault();
+    if (to.ariaExpanded === "true" && isName(to.value)) return; // several suggestions fit
+    for (const typed of to.value.split(";").map(part => part.trim()).filter(Boolean)) add({ name: typed, number: isName(typed) ? "" : typed });
+    to.value = "";
+    dismiss();
   });
-  to.addEventListener("blur", dismiss);
 
   // Files are listed as soon as they are chosen and uploaded one after the other. A row is
   // aria-busy until its upload ends; send.js waits for that, and for failed rows to be removed.

@@ -44,6 +44,7 @@ document.addEventListener("submit", async e => {
     await submit(form, new FormData(form, e.submitter));
     form["form-key"].value = newFormKey();
     form.closest("dialog").close();
+    if (e.submitter?.matches("[data-then-download]")) Object.assign(document.createElement("a"), { href: e.submitter.value, download: "" }).click();
     document.activeElement.blur(); // the part of the pane that has the focus is not updated
     chosen()?.firstElementChild.focus({ preventScroll: true });
   } catch (error) {
@@ -85,6 +86,15 @@ function clearTicks() {
   copyTicks();
 }
 
+// Shift extends a tick to the page that was clicked before.
+let lastTick;
+document.addEventListener("click", ({ target: box, shiftKey }) => {
+  if (!box.matches(":is(.chosen-pages, .some-pages) [name=page]")) return;
+  const boxes = all("[name=page]", box.form), ends = [box, lastTick].map(end => boxes.indexOf(end));
+  if (shiftKey && !ends.includes(-1)) boxes.slice(Math.min(...ends), Math.max(...ends) + 1).forEach(other => { other.checked = box.checked; });
+  lastTick = box;
+});
+
 document.addEventListener("click", e => { if (e.target.closest(".chosen-pages, [commandfor=forward]")) copyTicks(); });
 document.addEventListener("close", e => { if (e.target.id === "forward") copyTicks(); }, true);
 for (const type of ["change", "toggle"]) document.addEventListener(type, e => { if (e.target.closest(".some-pages")) describePages(); }, true);
@@ -117,18 +127,19 @@ function showChoices(form, offers, kept) {
   describeReceiver(form);
 }
 
-document.addEventListener("input", async ({ target: field }) => {
-  if (field.matches("#forward [name=receiver]")) return describeReceiver(field.form);
-  if (!field.matches("#forward-to, #assign-to")) return;
-  const words = field.value, query = new URLSearchParams({ words }), form = field.form, single = field.id === "forward-to";
-  const address = field.dataset.find ?? `/fax/${new FormData(form).get("fax")}/recipients`;
-  if (single) showChoices(form, all("option", field.list).filter(option => option.value === words).map(option => option.offer));
-  else query.set("colleagues", "1"); // selected faxes are never dialled
-  one(".error", field.closest("dialog")).textContent = "";
-  const offers = await fetch(`${address}?${query}`).then(r => r.json()).catch(() => null);
-  if (!offers || field.value !== words) return; // without offers, the server interprets the text
-  field.list?.replaceChildren(...offers.filter(o => !o.typed).map(offer => Object.assign(new Option(offer.label ?? "", offer.value), { offer })));
-  if (single && field.closest("dialog").open) showChoices(form, offers.filter(o => o.typed), chosenReceiver(form));
+document.addEventListener("input", ({ target: field }) => {
+  if (field.matches("#forward [name=receiver]")) describeReceiver(field.form);
+  if (field.id === "forward-to") showChoices(field.form, all("#forward-offers option").filter(option => option.value === field.value).map(option => option.offer));
+  if (field.name === "who") field.closest("dialog")?.querySelector(".error").replaceChildren();
+});
+document.addEventListener("picked", ({ target: field, detail }) => { if (field.id === "forward-to") showChoices(field.form, [detail]); });
+document.addEventListener("offered", ({ target: field, detail }) => {
+  if (!field.matches("[open] #forward-to")) return;
+  const kept = chosenReceiver(field.form); // a picked entry stays, although its name may also stand for another
+  showChoices(field.form, [...new Map([...detail.filter(o => o.typed), ...kept ? [kept] : []].map(o => [o.token, o])).values()], kept);
+});
+document.addEventListener("focusin", ({ target: field }) => { // selected faxes are never dialled
+  if (field.id === "assign-to") field.dataset.find = `/fax/${new FormData(field.form).get("fax")}/recipients?colleagues=1`;
 });
 
 document.addEventListener("reset", ({ target: form }) => { if (form.matches("#forward form")) showChoices(form, []); });

@@ -1,0 +1,57 @@
+package web
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"net/http"
+	"slices"
+	"testing"
+
+	"github.com/faxmesh/faxmesh/clientlib/fax"
+)
+
+// batchDesk has a fax of five pages, and room for a limited number of parts.
+type batchDesk struct {
+	*fakeDesk
+	room  int
+	parts map[string][]int
+	done  bool
+}
+
+func (*batchDesk) ReceivedFax(_ context.Context, id string) (fax.ReceivedFax, error) {
+	return fax.ReceivedFax{ID: id, Fax: fax.Document{Pages: 5}}, nil
+}
+
+func (d *batchDesk) Split(_ context.Context, _, part string, pages []int) error {
+	if d.parts[part] == nil && len(d.parts) == d.room {
+		return fax.Errorf(fax.Full, "the disk is full")
+	}
+	d.parts[part] = pages
+	return nil
+}
+
+func (d *batchDesk) TriageIn(context.Context, fax.List, fax.Action, []string) ([]fax.Triaged, error) {
+	d.done = true
+	return nil, nil
+}
+
+func TestSplitBatchLosesNoPage(t *testing.T) {
+	d := &batchDesk{fakeDesk: &fakeDesk{}, parts: map[string][]int{}}
+	b := signedInAt(t, fakeLogin{d})
+	for _, step := range []struct {
+		form         string
+		room, status int
+		want         string
+	}{
+		{"page=1&page=6&page=x", 9, http.StatusUnprocessableEntity, "[] false"},
+		{"page=5&page=2&page=2", 2, http.StatusInsufficientStorage, "[[1] [2 3 4]] false"},
+		{"page=5&page=2&page=2", 9, http.StatusSeeOther, "[[1] [2 3 4] [5]] true"},
+	} {
+		d.room = step.room
+		w := b.post("/fax/in1/split-batch", fields("form-key=k&"+step.form))
+		if got := fmt.Sprint(slices.SortedFunc(maps.Values(d.parts), slices.Compare), d.done); w.Code != step.status || got != step.want {
+			t.Errorf("%+v: status %d, %s", step, w.Code, got)
+		}
+	}
+}

@@ -1,0 +1,50 @@
+package web
+
+import (
+	"context"
+	"strings"
+	"testing"
+
+	"github.com/faxmesh/faxmesh/clientlib/fax"
+)
+
+// rowDesk lists one fax.
+type rowDesk struct {
+	*fakeDesk
+	item fax.Item
+}
+
+func (d rowDesk) SearchFaxes(context.Context, fax.Query) ([]fax.Item, error) {
+	return []fax.Item{d.item}, nil
+}
+
+func (rowDesk) LookUpFax(_ context.Context, id string) (*fax.ReceivedFax, *fax.Job, error) {
+	if id != "form" {
+		return nil, nil, nil
+	}
+	return &fax.ReceivedFax{ID: id, Caller: "0301", Remote: "Pharmacy"}, nil, nil
+}
+
+func TestRows(t *testing.T) {
+	held := func(holders ...fax.Holder) fax.Item {
+		return fax.Item{Received: &fax.ReceivedFax{ID: "f", Unseen: true, Holders: holders}}
+	}
+	user, anna := fax.Holder{Name: "clerk"}, fax.Holder{Name: "anna"}
+	done := func(h fax.Holder) fax.Holder { h.Tray = fax.TrayDone; return h }
+	for want, item := range map[string]fax.Item{
+		"<title>(1) ":         held(user),
+		">Waiting for you<":   held(anna, user),
+		">With you and anna<": held(user, anna),
+		">Waiting for anna<":  held(anna, done(user)),
+		">Done by you<":       held(done(user), done(anna)),
+		">Done by anna<":      held(done(anna)),
+		">Reply to Pharmacy<": {Job: &fax.Job{ID: "j", Number: "0301", Original: "form"}},
+		">Fax from Pharmacy<": {Job: &fax.Job{ID: "j", Number: "0302", Title: "received form"}},
+		">received goods<":    {Job: &fax.Job{ID: "j", Number: "0301", Title: "received goods"}},
+	} {
+		page := signedInAt(t, fakeLogin{rowDesk{&fakeDesk{}, item}}).get("/todo").Body.String()
+		if !strings.Contains(page, want) || strings.Count(page, `class="state`) != 1 {
+			t.Errorf("want %s and one status:\n%s", want, page)
+		}
+	}
+}

@@ -28,7 +28,7 @@ type listed struct {
 
 // List passes the folder's objects to use, in parts. It omits markers, whose names are capitals.
 func (f Folder) List(ctx context.Context, use func(*Listing) error) error {
-	l := &Listing{folder: f}
+	l := &Listing{folder: f, objects: make([]listed, 0, maxListed)} // growing it would triple the peak
 	flush := func(last string) error {
 		slices.SortFunc(l.objects, func(a, b listed) int { return bytes.Compare(a.id[:], b.id[:]) }) // not every store sorts
 		l.last = last

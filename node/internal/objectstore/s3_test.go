@@ -77,6 +77,7 @@ func TestHazards(t *testing.T) {
 }
 
 func TestSettingsAtFault(t *testing.T) {
+	ground.Long(t)
 	server := httptest.NewUnstartedServer(nil)
 	server.Config.ErrorLog = log.New(io.Discard, "", 0)
 	server.StartTLS()
@@ -115,7 +116,7 @@ func TestFrozenStore(t *testing.T) {
 func TestListing(t *testing.T) { compareListing(t, 2500) }
 
 func TestListingOfAMillion(t *testing.T) {
-	ground.Long(t)
+	ground.Release(t)
 	ground.Bulk(t)
 	defer debug.SetGCPercent(debug.SetGCPercent(100))
 	if peak := compareListing(t, 1_000_000); peak > 100e6 {

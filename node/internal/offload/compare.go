@@ -40,13 +40,13 @@ type comparer struct {
 }
 
 func (c *comparer) step(ctx context.Context, f objectstore.Folder) error {
-	if !c.cluster.IsLeader() || !c.health.Load().writable() {
+	if !c.cluster.IsLeader() {
 		c.due = time.Time{}
 		c.compared.Store(nil)
 		return nil
 	}
 	begun := time.Now()
-	if begun.Before(c.due) {
+	if begun.Before(c.due) || !c.health.Load().writable() {
 		return nil
 	}
 	found, err := c.Compare(ctx, "")

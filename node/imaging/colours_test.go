@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"fmt"
 	"image"
-	"image/jpeg"
 	"math/bits"
 	"strings"
 	"testing"
@@ -14,58 +13,6 @@ import (
 	"github.com/faxmesh/faxmesh/node/imaging/threshold"
 	"github.com/faxmesh/faxmesh/test/ground"
 )
-
-func TestColourWithMeaning(t *testing.T) {
-	ground.Long(t)
-	ground.Bulk(t)
-	opt := pdfOptions(t)
-	const value = "BT 50 700 Td (7.9) Tj ET"
-	const bars = ".8 0 0 rg 38 790 7 7 re f 100 600 20 90 re f 0 .5 0 rg 38 778 7 7 re f 130 600 20 60 re f"
-	const lines = ".8 0 0 RG 20 793 m 45 793 l S 100 600 m 200 690 l S 0 .5 0 RG 20 781 m 45 781 l S 100 690 m 200 600 l S"
-	for _, c := range []struct{ name, text, drawing, loss string }{
-		{"named colour", "Values in red are high", "1 0 0 rg " + value, `page 1 ("Values in red are high")`},
-		{"named colour in CMYK", "Values in red are high", "0 1 1 0 k " + value, "in red"},
-		{"unused colour", "Values in red are high", "0 0 1 rg " + value, ""},
-		{"decoration", "Values", "1 0 0 rg " + value, ""},
-		{"bar chart", "Admitted", bars, `"Admitted", "Discharged"`},
-		{"line chart", "Admitted", lines, `"Admitted", "Discharged"`},
-	} {
-		page := pdftest.Text(c.text, "Discharged")
-		page.Content += c.drawing
-		info, _ := faxOf(t, pdftest.Document(page), opt)
-		checkNotes(t, c.name, info.Losses, c.loss)
-	}
-}
-
-// The dictionaries of a large document are not read, so PDFium tells which pages have colour.
-func TestColourInLargeDocument(t *testing.T) {
-	ground.Long(t)
-	ground.Bulk(t)
-	opt := pdfOptions(t)
-	grey, colour := image.NewGray(image.Rect(0, 0, 8, 8)), image.NewRGBA(image.Rect(0, 0, 8, 8))
-	for _, c := range []struct {
-		name                 string
-		figure               image.Image
-		space, drawing, loss string
-	}{
-		{"grey image", grey, "Gray", "", ""},
-		{"colour image", colour, "RGB", "", "in red"},
-		{"red text", grey, "Gray", "1 0 0 rg BT 50 700 Td (7.9) Tj ET", "in red"},
-		{"red outline", grey, "Gray", "1 0 0 RG 60 410 20 20 re B", "in red"},
-	} {
-		var figure strings.Builder
-		if err := jpeg.Encode(&figure, c.figure, nil); err != nil {
-			t.Fatal(err)
-		}
-		var w pdftest.Writer
-		w.Stream("", strings.Repeat(" ", 9<<20))
-		content := w.Stream("", pdftest.Text("Values in red are high.", "Values in blue are low.").Content+"q 200 0 0 200 50 400 cm /P Do Q "+c.drawing)
-		picture := w.Stream("/Subtype/Image/Width 8/Height 8/BitsPerComponent 8/Filter/DCTDecode/ColorSpace/Device"+c.space, figure.String())
-		page := w.Add(fmt.Sprintf("<</Type/Page/Parent 2 0 R/MediaBox[0 0 595 842]/Contents %d 0 R/Resources<</Font<</F1 3 0 R>>/XObject<</P %d 0 R>>>>>>", content, picture))
-		info, _ := faxOf(t, w.Document(page), opt)
-		checkNotes(t, c.name, info.Losses, c.loss)
-	}
-}
 
 func TestHighlighterIsUnderlined(t *testing.T) {
 	ground.Long(t)
@@ -109,7 +56,6 @@ func TestStamps(t *testing.T) {
 		{"covered watermark", ".8 g" + diagonal + " 1 g 0 0 600 800 re f", 16, false, ""},
 		{"watermark under dense text", ".8 g" + diagonal, 8, false, `watermark on page 1 ("VOID")`},
 		{"stamp above the text", fmt.Sprintf(level, 720), 12, true, ""},
-		{"stamp across the text", fmt.Sprintf(level, 600), 12, false, `watermark on page 1 ("CANCELLED")`},
 	} {
 		page := func(content string) []byte {
 			return pdftest.Document(pdftest.Page{Width: 595, Height: 842, Content: content})
@@ -172,33 +118,15 @@ func TestRedTextIsUnderlined(t *testing.T) {
 	}
 }
 
-func TestKeyInImage(t *testing.T) {
-	ground.Long(t)
-	ground.Bulk(t)
-	opt := pdfOptions(t)
-	const key, bars = "..r.kk.k.kk.....", "..rrrr...gggg..."
-	paint := strings.NewReplacer(".", "ffffff", "k", "000000", "r", "cc0000", "g", "008000", "y", "ffee66")
-	for _, c := range []struct{ name, secondKey, chart, loss string }{
-		{"two dark colours", "..g.kk.k.kk.....", bars, "1 chart on page 1"},
-		{"dark and light", "..y.kk.k.kk.....", "..rrrr...yyyy...", ""},
-		{"no label", "..g.............", bars, ""},
-		{"bullets", "..g.kk.k.kk.....", "", ""},
-	} {
-		var pixels strings.Builder
-		for _, row := range []string{"", key, "", c.secondKey, "", c.chart, c.chart, c.chart, c.chart, ""} {
-			for i := range 160 * 10 { // each letter is a square of 10 points
-				pixels.WriteString(paint.Replace(string((row + "................")[i%160/10])))
-			}
-		}
-		page := pdftest.Text("Admissions")
-		page.Content += "1 0 0 rg 160 0 0 100 50 600 cm BI /W 160/H 100/BPC 8/CS/RGB/F/AHx ID " + pixels.String() + "> EI"
-		info, _ := faxOf(t, pdftest.Document(page), opt)
-		checkNotes(t, c.name, info.Losses, c.loss)
-	}
-}
-
 func TestFaxPageOfFadedAttachment(t *testing.T) {
 	slip := pdftest.Document(pdftest.Page{Width: 595, Height: 842, Content: "1 0 0 rg 40 680 500 60 re f 0 g BT /F1 24 Tf 50 700 Td (Earnings are overdue) Tj ET"})
 	info, _ := faxOf(t, multipartMail([2]string{"Content-Type: text/plain", "Hello"}, [2]string{"Content-Type: application/pdf", string(slip)}), pdfOptions(t))
 	checkNotes(t, "attachment", info.Losses, `on page 2 ("Earnings`)
+}
+
+func TestWordingDecidesNothing(t *testing.T) {
+	page := pdftest.Text("Mr Blue denotes the cause. Values in red are high.", "green = done")
+	page.Content += "0 0 1 rg BT 50 700 Td (Clinic) Tj ET 1 0 0 rg BT 50 680 Td (7.9) Tj ET 0 .5 0 rg 38 778 7 7 re f"
+	info, _ := faxOf(t, pdftest.Document(page), pdfOptions(t))
+	checkNotes(t, "letter", info.Notes, "")
 }

@@ -27,8 +27,8 @@ const (
 )
 
 // A large image stays in the text if it is a banner, or if its author has set a height that keeps
-// minScale of its own. People paste into signatures, and not all signatures are marked, so an upright
-// banner or an unmarked image of up to minDetail pixels stays only if it has no small print.
+// minScale of its own. People paste into signatures, so an upright banner stays only if it keeps minSqueeze
+// of its displayed size.
 const (
 	minScale  = 0.75
 	minPhoto  = 4e6 // pixels
@@ -105,28 +105,25 @@ func (d *document) figureOf(f mail.File, kind source.Kind, o *Options) *figure {
 		case f.Advert, f.Banner && h <= w:
 			scale = asBanner
 		case h <= w && f.Height > mail.MaxBanner && min(scale, textWidth/w) >= minScale:
-		case !f.Banner && w*h >= minDetail:
-			return nil
+		case f.Banner && asBanner >= minSqueeze*scale:
+			scale, fig.maybeContent = asBanner, true
 		default:
-			if scale = min(asBanner, textWidth/w); hasSmallPrint(d.ctx, page, w*scale, h*scale) {
-				return nil
-			}
-			fig.maybeContent = true
+			return nil
 		}
 	}
 	fig.width, fig.height, fig.reduced = w*scale, h*scale, w*h >= minDetail && scale < 0.25
 	return fig
 }
 
-// isDamagedLogo reports whether f is an image that cannot be decoded, and that the e-mail displays in
-// a signature or at the height of a logo.
-func (d *document) isDamagedLogo(f mail.File, o *Options) bool {
-	const maxHeight, maxSize = 100, 256 << 10 // CSS pixels, bytes
-	if f.Label == "" || len(f.Content) > maxSize || !f.Banner && (f.Height == 0 || f.Height > maxHeight) {
+// isUnreadableOrnament reports whether f is an image that cannot be decoded, and that the e-mail displays in
+// a signature, or that is small and no taller than a banner. Its label remains as a placeholder.
+func (d *document) isUnreadableOrnament(f mail.File, o *Options) bool {
+	const maxSize, maxUnsized = 256 << 10, 32 << 10 // bytes
+	if f.Label == "" || len(f.Content) > maxSize || !f.Banner && (f.Height > mail.MaxBanner || f.Height == 0 && len(f.Content) > maxUnsized) {
 		return false
 	}
-	if kind, _ := source.Sniff(f.Content[:min(len(f.Content), source.Sniffed)]); kind != source.PNG && kind != source.JPEG && kind != source.GIF {
-		return false
+	if kind, err := source.Sniff(f.Content[:min(len(f.Content), source.Sniffed)]); err != nil || kind == source.Text || kind == source.HTML {
+		return true
 	}
 	return errors.Is(placed{&figure{doc: d.attached(f)}, 0, 8, 8}.draw(threshold.NewGray(8, 8), 0, o), ErrDamaged)
 }

@@ -7,11 +7,13 @@
 package imaging
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"io"
 	"slices"
+	"strings"
 
 	"github.com/faxmesh/faxmesh/clientlib/codepage"
 	"github.com/faxmesh/faxmesh/modem/t4"
@@ -52,6 +54,9 @@ type Options struct {
 	Kind       threshold.Kind
 	Pages      Ranges
 	Charset    string // encoding of plain text without a BOM, one of codepage.Names; "" detects it
+	// Sheets selects the sheets of workbooks: source.AllSheets (the default), source.ActiveSheet, or entries
+	// such as "Order/Prices". The entry "2:Order" applies only to the second source.
+	Sheets string
 	// Country is the ISO 3166 code of the sender's site. It selects the date and number formats
 	// that an office document leaves to the reader's system.
 	Country string
@@ -77,6 +82,10 @@ type Info struct {
 	// Losses are all Notes that report missing content. Withdrawn are those that report content
 	// which its author meant to remove, such as a tracked deletion. The other Notes are harmless.
 	Losses, Withdrawn []string
+	// If a workbook has several sheets with content, SheetNote names those on the fax. Sheets then has an
+	// entry for Options.Sheets for each sheet of each workbook, and ActiveSheets one for each workbook.
+	SheetNote            string
+	Sheets, ActiveSheets []string
 }
 
 // Source is a document to be converted.
@@ -101,8 +110,10 @@ func Join(ctx context.Context, sources []Source, out io.Writer, opt Options) (in
 		return Info{}, err
 	}
 	pages := &pageWriter{ctx: ctx, w: tiff.NewWriter(out, tiff.Options{}), progress: opt.Progress}
+	sheets := newSheetChoice(opt.Sheets, len(sources))
 	for i, s := range sources {
-		doc := &document{ctx: ctx, src: s.Content, size: s.Size, password: s.Password}
+		sheets.file = i + 1
+		doc := &document{ctx: ctx, src: s.Content, size: s.Size, password: s.Password, sheets: sheets}
 		kind, err := doc.convertFile(pages, &opt)
 		if doc.err != nil {
 			err = doc.err // a read error overrides the decoder's error
@@ -123,7 +134,7 @@ func Join(ctx context.Context, sources []Source, out io.Writer, opt Options) (in
 		}
 		info.addNotes(i, doc.notes)
 	}
-	if err := pages.w.Close(); err != nil {
+	if err := cmp.Or(sheets.finish(&info), pages.w.Close()); err != nil {
 		return Info{}, err
 	}
 	info.Pages = pages.n
@@ -178,6 +189,7 @@ type document struct {
 	password string
 	err      error
 	notes    []note
+	sheets   *sheetChoice
 	depth    int // number of enclosing e-mails
 }
 
@@ -207,10 +219,16 @@ func (d *document) convert(pages *pageWriter, o *Options) (string, error) {
 	case source.Mail:
 		return string(kind), d.fromMail(pages, o)
 	}
-	doc, err := o.opener().Open(d.ctx, d, d.size, source.Options{Password: d.password, Country: o.Country, SmallestType: smallestType[o.resolution()]})
+	doc, err := o.opener().Open(d.ctx, d, d.size, source.Options{Password: d.password, Country: o.Country, SmallestType: smallestType[o.resolution()],
+		Sheets: strings.Join(d.sheets.names(), "/")})
 	if err != nil {
 		return string(kind), err
 	}
+	notes, err := d.sheets.add(source.Sheets(doc))
+	if err != nil {
+		return string(kind), errors.Join(err, doc.Close())
+	}
+	d.note(harmless, notes...)
 	marked := pages.marked
 	err = pages.print(d.ctx, doc, o)
 	d.notes = append(d.notes, itemNotes(source.Items(doc))...)

@@ -15,6 +15,8 @@ type wording struct {
 	noun, format string
 }
 
+var unloaded = wording{harmless, "linked file or script", "the fax is drawn without %s; to send the document as its program shows it, print it to a PDF file"}
+
 // wordings words each kind of item. A kind without an entry is worded as inventory.Unknown.
 var wordings = map[inventory.Kind]wording{
 	inventory.Unknown:     {lostContent, "item", "%s of an unknown kind may be missing from the fax; check the preview, or print the document to a PDF file"},
@@ -36,15 +38,11 @@ var wordings = map[inventory.Kind]wording{
 	inventory.Damaged:     {lostContent, "part", "the document is damaged, and %s may be missing or wrong; get a new copy, or check the preview"},
 	inventory.Uncounted:   {lostContent, "page", "the document is damaged, and the fax lacks at least %s; get a new copy"},
 	inventory.BrowserOnly: {lostContent, "element", "%s may be missing from the fax; open the document in a browser and print it as PDF"},
-	inventory.Scripted:    {lostContent, "value or passage", "scripts do not run for a fax, so %s may be missing or wrong; open the page in a browser and print it as PDF"},
 	inventory.CutList:     {lostContent, "list", "the fax lacks the last rows of %s, which are below the print area; extend or clear the print area"},
 	inventory.CodedFont:   {lostContent, "font", "the document does not include %s, so the fax may have wrong characters; check the preview, or save it as PDF with embedded fonts"},
-	inventory.LinkedImage: {lostContent, "image", "the document links to %s, which will be missing from the fax; open it in a browser and print it as PDF"},
-	inventory.Unstyled:    {lostContent, "element", "without its style sheet, the fax may show %s that a browser hides or marks; open the page in a browser and print it as PDF"},
+	inventory.MainImage:   {lostContent, "image", "the document links to %s, which will be missing from the fax; open it in a browser and print it as PDF"},
 	inventory.HeaderImage: {lostContent, "image", "the fax lacks %s of the page header or footer; save the workbook as PDF"},
-	inventory.ColourKey:   {lostContent, "colour", "the document gives a meaning to %s that a fax cannot show; check the preview, or mark those parts in another way"},
-	inventory.ChartKey:    {lostContent, "chart", "the colours in the key of %s look alike on a fax; check the preview, or label the parts of the chart"},
-	inventory.Stamp:       {lostContent, "stamp or watermark", "in black and white, %s cannot be told from the text that it crosses; check the preview, or move it to a blank area"},
+	inventory.Stamp:       {lostContent, "watermark", "in black and white, %s cannot be told from the text that it crosses; check the preview, or move it to a blank area"},
 
 	inventory.Redaction:  {withdrawn, "redaction mark", "the document has %s that nobody applied; the fax shows black boxes there; apply or remove the marks and save the document"},
 	inventory.Deletion:   {withdrawn, "tracked deletion", "the document has %s, and the deleted text may be legible on the fax; accept or reject the changes and save the document"},
@@ -53,36 +51,31 @@ var wordings = map[inventory.Kind]wording{
 	inventory.HiddenText: {withdrawn, "passage", "the fax shows %s that a browser hides; open the page in a browser and print it as PDF"},
 
 	inventory.SourceData:  {harmless, "embedded data file", "the fax has the pages only, without %s"},
-	inventory.Sheet:       {harmless, "sheet", "the workbook has %s, and all that are not empty are on the fax"},
 	inventory.HiddenSheet: {harmless, "hidden sheet or slide", "the fax leaves out %s"},
 	inventory.Unprinted:   {harmless, "sheet", "like a printout, the fax leaves out the cells outside the print area of %s"},
 	inventory.PrintLayer:  {harmless, "layer", "like a printout, the fax includes %s that the screen does not show"},
 	inventory.ScreenLayer: {harmless, "layer", "like a printout, the fax leaves out %s that only the screen shows"},
-	inventory.Unfolded:    {harmless, "folded section", "the fax also shows the content of %s"},
 	inventory.Emoji:       {harmless, "emoji", "the fax has boxes in place of %s"},
-	inventory.Decoration:  {harmless, "decorative file", "the fax is drawn without %s"},
-	inventory.StyleSheet:  {harmless, "style sheet", "the fax is drawn without %s and may differ from the web page; check the preview, or print the page to a PDF file"},
+	inventory.LinkedImage: unloaded,
+	inventory.Unloaded:    unloaded,
 }
 
 // maxNamed is the number of items that a warning names.
 const maxNamed = 8
 
-// itemNotes returns a warning for each kind of item, the most severe first.
+// itemNotes returns a warning for each wording of items, the most severe first.
 func itemNotes(items []inventory.Item) (notes []note) {
-	var kinds []inventory.Kind
-	byKind := map[inventory.Kind][]inventory.Item{}
+	var order []wording
+	groups := map[wording][]inventory.Item{}
 	for _, item := range items {
-		if _, known := wordings[item.Kind]; !known {
-			item.Kind = inventory.Unknown
+		w := cmp.Or(wordings[item.Kind], wordings[inventory.Unknown])
+		if groups[w] == nil {
+			order = append(order, w)
 		}
-		if byKind[item.Kind] == nil {
-			kinds = append(kinds, item.Kind)
-		}
-		byKind[item.Kind] = append(byKind[item.Kind], item)
+		groups[w] = append(groups[w], item)
 	}
-	for _, kind := range kinds {
-		w := wordings[kind]
-		notes = append(notes, note{w.severity, fmt.Sprintf(w.format, describe(w.noun, byKind[kind]))})
+	for _, w := range order {
+		notes = append(notes, note{w.severity, fmt.Sprintf(w.format, describe(w.noun, groups[w]))})
 	}
 	slices.SortStableFunc(notes, func(a, b note) int { return cmp.Compare(b.severity, a.severity) })
 	return notes

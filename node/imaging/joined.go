@@ -27,7 +27,7 @@ func (d *document) convertFile(pages *pageWriter, o *Options) (string, error) {
 	d.note(harmless, fmt.Sprintf("the file holds %d joined PDF documents; all of them are on the fax", len(starts)))
 	for i, end := range slices.Concat(starts[1:], []int64{d.size}) {
 		size := end - starts[i]
-		part := &document{ctx: d.ctx, src: io.NewSectionReader(d, starts[i], size), size: size, password: d.password, depth: d.depth}
+		part := &document{ctx: d.ctx, src: io.NewSectionReader(d, starts[i], size), size: size, password: d.password, sheets: d.sheets, depth: d.depth}
 		if _, err := part.convert(pages, o); err != nil {
 			return "", fmt.Errorf("joined document %d: %w", i+1, err)
 		}

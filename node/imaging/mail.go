@@ -169,7 +169,7 @@ func (d *document) fromMessage(m *mail.Message, pages *pageWriter, o *Options) e
 }
 
 func (d *document) attached(f mail.File) *document {
-	return &document{ctx: d.ctx, src: bytes.NewReader(f.Content), size: int64(len(f.Content)), password: d.password, depth: d.depth + 1}
+	return &document{ctx: d.ctx, src: bytes.NewReader(f.Content), size: int64(len(f.Content)), password: d.password, sheets: d.sheets, depth: d.depth + 1}
 }
 
 // classify splits attachments into files to convert, files to omit, and inline figures. A
@@ -184,8 +184,8 @@ func (d *document) classify(all []mail.File, o *Options) (files, omitted []mail.
 			files = append(files, f)
 		case isInlineSVG(f, kind):
 			d.note(harmless, fmt.Sprintf("the SVG image %.80q is not on the fax", f.Name))
-		case d.isDamagedLogo(f, o):
-			d.note(harmless, fmt.Sprintf("the small image %.80q is damaged, and is not on the fax", f.Name))
+		case d.isUnreadableOrnament(f, o):
+			d.note(harmless, fmt.Sprintf("the small image %.80q is damaged or has an unknown format, and is not on the fax", f.Name))
 		case f.Data, errors.Is(err, ErrUnsupported), isOmitted(f, kind, o):
 			omitted = append(omitted, f)
 		case err != nil:
@@ -208,7 +208,7 @@ func InText(ctx context.Context, f mail.File) (inText, keep bool) {
 		return false, false
 	}
 	d := &document{ctx: ctx}
-	if d.isDamagedLogo(f, &Options{}) {
+	if d.isUnreadableOrnament(f, &Options{}) {
 		return true, false
 	}
 	a := d.attached(f)

@@ -219,25 +219,6 @@ func TestSheetAsInExcel(t *testing.T) {
 	}
 }
 
-// TestColourCode checks that a roster changes when one shift gets the other of two equally bright colours.
-func TestColourCode(t *testing.T) {
-	ground.Bulk(t)
-	requirePeer(t, "soffice")
-	opt := pdfOptions(t)
-	roster := func(last int) []byte {
-		rows := ""
-		for _, style := range []int{5, 6, 5, 6, 0, last} {
-			rows += fmt.Sprintf(`<row><c t="inlineStr"><is><t>Ward</t></is></c><c s="%d"/><c><v>8</v></c></row>`, style)
-		}
-		info, pages := faxOf(t, workbook(t, rows), opt)
-		checkNotes(t, "roster", info.Notes, "")
-		return pages[0].Pix
-	}
-	if bytes.Equal(roster(5), roster(6)) {
-		t.Error("different colours give the same page")
-	}
-}
-
 // TestChartOverCells checks that a chart hides the numbers under it, and no others.
 func TestChartOverCells(t *testing.T) {
 	ground.Bulk(t)

@@ -136,19 +136,6 @@ func TestPrintAreaWithinList(t *testing.T) {
 	}
 }
 
-func TestTrafficLights(t *testing.T) {
-	icons := func(set string) []byte {
-		return workbook(t, `<row><c><v>1</v></c></row><row><c><v>3</v></c></row>`, `<conditionalFormatting sqref="A1:A2"><cfRule type="iconSet" priority="1"><iconSet`+set+
-			`><cfvo type="num" val="1"/><cfvo type="num" val="2"/><cfvo type="num" val="3"/></iconSet></cfRule></conditionalFormatting>`)
-	}
-	checkSameFax(t, icons(""), icons(` iconSet="3Signs"`))
-}
-
-func TestMentionOfYellowCells(t *testing.T) {
-	form := workbook(t, `<row><c t="inlineStr"><is><t>Fill in the yellow fields</t></is></c></row><row><c s="5"/></row><row><c s="6"/></row>`)
-	checkSameFax(t, editPackage(t, form, "E2F0D9", "FFFF99", "FBE5D6", "EEEEEE"), editPackage(t, form, "E2F0D9", "FFFF99", "FBE5D6", "FFFFFF"))
-}
-
 func TestCombiningAccents(t *testing.T) {
 	ground.Bulk(t)
 	requirePeer(t, "soffice")
@@ -190,12 +177,6 @@ func TestSplitAvoidsMergedCells(t *testing.T) {
 			t.Errorf("width %d: %d pages, and the losses %q", width, info.Pages, info.Losses)
 		}
 	}
-}
-
-func TestVividRowsGetPatterns(t *testing.T) {
-	rows := workbook(t, `<row><c s="5"><v>12</v></c></row><row><c s="6"><v>34</v></c></row>`)
-	// Patterns depend only on the order of the colours.
-	checkSameFax(t, editPackage(t, rows, "E2F0D9", "FFFF00", "FBE5D6", "92D050"), editPackage(t, rows, "E2F0D9", "92D050", "FBE5D6", "FFFF00"))
 }
 
 func TestBlackOnNavy(t *testing.T) {

@@ -18,6 +18,7 @@ type Words struct {
 	Pages      string // see ParseRanges
 	Margin     int    // mm
 	Charset    string // encoding of plain text, one of codepage.Names
+	Sheets     string // see Options
 }
 
 // best renders at the highest resolution and width. Each call then reduces the pages only
@@ -41,7 +42,7 @@ func Wishes(w Words) (o Options, err error) {
 	if w.Resolution == best && o.Paper == "" {
 		o.Paper = OwnSize
 	}
-	o.Charset = auto(w.Charset)
+	o.Charset, o.Sheets = auto(w.Charset), w.Sheets
 	if o.Pages, err = ParseRanges(w.Pages); err != nil {
 		return o, err
 	}

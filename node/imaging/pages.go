@@ -143,7 +143,6 @@ func (o *Options) draw(ctx context.Context, doc source.Document, i int) (sheets 
 	var s *stack
 	render := func(oversample int) ([]sheet, error) {
 		s = newStack(l, res, o.Kind)
-		s.patterns = source.HasPatterns(doc)
 		return s.draw(ctx, page, w, h, oversample)
 	}
 	if sheets, err = render(1); err != nil {

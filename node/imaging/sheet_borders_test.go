@@ -15,12 +15,6 @@ func withBorder(t *testing.T, file []byte, style, colour string) []byte {
 		"</cellXfs>", `<xf borderId="1" applyBorder="1"/></cellXfs>`)
 }
 
-func TestPaleBorders(t *testing.T) {
-	sheet := workbook(t, `<row><c s="8"><v>12</v></c></row>`)
-	checkSameFax(t, withBorder(t, sheet, "thick", "CCCCCC"), withBorder(t, sheet, "thin", "B0B0B0"))
-	checkSameFax(t, withBorder(t, sheet, "thick", "FFFFFF"), withBorder(t, sheet, "medium", "FFFFFF"))
-}
-
 func TestSparePages(t *testing.T) {
 	ground.Bulk(t)
 	requirePeer(t, "soffice")

@@ -23,7 +23,6 @@ type stack struct {
 	done []sheet
 
 	finePrint *fineprint.Meter // a sample of the document page
-	patterns  bool             // see source.HasPatterns
 }
 
 // sheetPool holds pixel buffers for reuse.
@@ -157,9 +156,6 @@ func (s *stack) next() {
 // render converts g, the rows of the current fax page, to black and white.
 func (s *stack) render(g threshold.Gray) (*t4.Bitmap, threshold.Changes) {
 	area := image.Rect(s.x, s.y-s.top, s.x+s.w, s.y+s.h-s.top)
-	if s.patterns {
-		return threshold.RenderPatterns(g, area, s.res, s.mode, s.turn%2 == 1)
-	}
 	return threshold.Render(g, area, s.res, s.mode)
 }
 

@@ -9,7 +9,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/faxmesh/faxmesh/modem/t4"
 	"github.com/faxmesh/faxmesh/node/imaging/source"
 	"github.com/faxmesh/faxmesh/test/ground"
 )
@@ -37,38 +36,9 @@ func TestWebPage(t *testing.T) {
 		<p style="background:url(document.html)"><b>twelve</b><span class=a>preview</span>
 		<div style="height:50px;overflow:auto">first<br>second<br>scrolled</div><div style="width:1900px;text-align:right">farthest</div>
 		<script>document.body.remove()</script><img src="data:," alt="" onerror="document.body.remove()">`), opt)
-	checkNotes(t, "web page", info.Notes, "")
+	checkNotes(t, "web page", info.Losses, "")
+	checkNotes(t, "web page", info.Notes, "2 linked files or scripts")
 	checkPage(t, pages, "minus twelve", "scrolled", "farthest")
-}
-
-// TestWebPageColours checks that the fax has the text that a screen shows, and no other.
-func TestWebPageColours(t *testing.T) {
-	ground.Bulk(t)
-	requirePeer(t, "chromium-headless-shell")
-	opt := pdfOptions(t)
-	const page = `<!DOCTYPE html><body style="font:30px sans-serif;color:#333"><p style="color:white;background:#bdd7ee">total
-		<p style="color:white;background:url(beach.jpg)">welcome<p class=fade-in style="opacity:0">prices<script></script>
-		<p style="color:red;background:black">%s<p style="color:black;background:#222">%s<p style="color:white">%[2]s
-		<p class="fade-in error" style="opacity:0">%[2]s<p style="opacity:0;transform:rotate(9deg)">%[2]s`
-	info, pages := faxOf(t, fmt.Appendf(nil, page, "overdue", "positive"), opt)
-	checkNotes(t, "colours", info.Notes, "")
-	checkPage(t, pages, "total", "welcome", "prices")
-	if _, other := faxOf(t, fmt.Appendf(nil, page, "overdue", "negative"), opt); !bytes.Equal(pages[0].Pix, other[0].Pix) {
-		t.Error("hidden text changes the page")
-	}
-	if _, other := faxOf(t, fmt.Appendf(nil, page, "settled", "positive"), opt); bytes.Equal(pages[0].Pix, other[0].Pix) {
-		t.Error("red text on black is lost")
-	}
-}
-
-func TestIconFont(t *testing.T) {
-	ground.Bulk(t)
-	requirePeer(t, "chromium-headless-shell")
-	opt := pdfOptions(t)
-	_, icons := faxOf(t, []byte(`<p>Consent <i class="fas fa-check"></i><p>Fasting <i class="bi bi-x"></i><p>Allergy <i class="icon-checkbox-unchecked"></i>`), opt)
-	if _, typed := faxOf(t, []byte(`<p>Consent <span>✓</span><p>Fasting <span>✗</span><p>Allergy`), opt); !icons[0].Equal(typed[0]) {
-		t.Error("the icons differ from the typed marks")
-	}
 }
 
 func TestFixedBarCoversNothing(t *testing.T) {
@@ -104,78 +74,22 @@ func TestResponsivePage(t *testing.T) {
 	}
 }
 
-// TestWebPagePanels checks that the fax has all that a visitor can open, and nothing else.
-func TestWebPagePanels(t *testing.T) {
-	ground.Bulk(t)
-	requirePeer(t, "chromium-headless-shell")
-	const rest = `<main><div id=a>overview</div><div id=b hidden>positions</div></main><div id=c hidden>internal</div>
-		<style>@media print{#d{display:none}}</style><a data-toggle=collapse href=#d>more</a><div id=d>internal</div>
-		<details><summary>terms</summary>fortnight</details><p style="margin-left:-90px">invoiced<p style="margin-left:-999px">internal`
-	for _, tabs := range []string{`<button class=tab>One</button><button class=tab>Two</button>`, `<a role=tab href=#a>One</a> <a role=tab href=#b>Two</a>`} {
-		info, pages := faxOf(t, []byte(`<body style="font:30px sans-serif">`+tabs+rest), pdfOptions(t))
-		checkNotes(t, tabs, info.Losses, "")
-		checkNotes(t, tabs, info.Notes, `folded section ("terms")`)
-		checkPage(t, pages, "overview", "positions", "fortnight", "invoiced")
-		if strings.Contains(readPage(t, pages[0]), "internal") {
-			t.Errorf("%s: the fax shows hidden text", tabs)
-		}
-	}
-}
-
 func TestWebPageEquivalents(t *testing.T) {
 	ground.Bulk(t)
 	requirePeer(t, "chromium-headless-shell")
 	opt := pdfOptions(t)
 	for name, c := range map[string][2]string{
-		"symbol fonts":     {`<font face=Wingdings>þ</font> 5 <font face=Symbol>m</font>g`, `<font face=sans-serif>☑</font> 5 <font face=sans-serif>μ</font>g`},
-		"pale highlighter": {`<p style="background:#ffc">dose`, `<p style="background:#ff6">dose`},
-		"long line":        {`<pre>` + strings.Repeat("dose ", 80), `<pre style="white-space:pre-wrap">` + strings.Repeat("dose ", 80)},
-		"theme colour":     {`<link rel=stylesheet href=a.css><style>p{background:var(--dark);color:#fff}</style><p>dose`, `<p>dose`},
-		"tabs by position": {`<div class=tab-titles><b class=active>A</b><b>B</b></div><div class=tab-box><div>one</div><div hidden>two</div></div>`,
-			`<b>A</b><b>B</b><h3>A</h3>one<h3>B</h3>two`},
-		"rating":                 {`<p><i>★</i><i>★</i><i>★</i><i>★</i><i style="opacity:.4">★</i>`, `<p><i>★</i><i>★</i><i>★</i><i>★</i><i style="opacity:.4">☆</i>`},
-		"waiting for its styles": {`<script></script><img src=a.gif alt=Loading><div style="opacity:0;height:0"><main>dose</main></div>daily`, `<main>dose</main>daily`},
-		"huge icon":              {`dose<a><svg aria-hidden=true width=1792 height=1792></svg></a>daily`, `dose<svg width=300 height=120></svg>daily`},
-		"closed popup":           {`dose<p class=mfp-hide>You are leaving`, `dose`},
-		"masthead":               {`<title>Clinic</title><img src=a.png width=700 height=90>dose`, `<img src=a.png alt=Clinic width=700 height=90>dose`},
-		"missing image":          {`dose<img src=a.png alt=Map>daily`, `dose<span> [Map] </span>daily`},
-		"hidden description":     {`dose<img src=a.png alt=111 style="color:transparent">`, `dose<img src=a.png alt=222 style="color:transparent">`},
-		"missing header":         {`<img src=a.png style="width:700px"><p>dose`, `<img src=a.png style="width:700px;height:60px"><p>dose`},
-		"header of a script":     {`<title>Clinic</title><div data-load=header.html></div>dose<script></script>`, `<div>Clinic</div>dose`},
-		"tinted page":            {`<body bgcolor=#dddddd>dose`, `dose`},
-		"grey page":              {`<body bgcolor=#666666>dose`, `dose`},
-		"black on navy":          {`<p style="background:#036">dose`, `<p style="background:#036;color:#fff">dose`},
-		"styles of a script":     {`<script src=//cdn.tailwindcss.com></script><p>daily<h2 style="color:#fff">dose</h2>`, `<p>daily<h2>dose</h2>`},
-		"segments": {`<p><a class=active href=#a>A</a><a href=#b>B</a><div id=a class=active>one</div><div id=b>two</div>`,
-			`<p><a href=#a>A</a><a href=#b>B</a><h3>A</h3>one<h3>B</h3>two`},
-		"for a telephone": {`<link rel=stylesheet href=a.css>dose<p class="d-md-none">daily<p class="d-md-none d-lg-block">weekly`, `dose<p>weekly`},
-		"joined spans":    {`<link rel=stylesheet href=a.css><span>week</span><span class=a>150</span> code<span>24</span>`, `<span>week</span> <span>150</span> code<span>24</span>`},
-		"progress bar":    {`dose<div class=progress><div class=progress-bar style="width:50%"></div></div>`, `dose<div style="outline:1px solid"><div style="width:50%;height:10px;background:#000"></div></div>`},
-		"near camouflage": {`<body bgcolor=silver>dose <font color=#cccccc>one`, `<body bgcolor=silver>dose <font color=#cccccc>two`},
-		"camouflage":      {`<body bgcolor=#dddddd>dose <font color=#dddddd>one`, `<body bgcolor=#dddddd>dose <font color=#dddddd>two`},
+		"symbol fonts":      {`<font face=Wingdings>þ</font> 5 <font face=Symbol>m</font>g`, `<font face=sans-serif>☑</font> 5 <font face=sans-serif>μ</font>g`},
+		"long line":         {`<pre>` + strings.Repeat("dose ", 80), `<pre style="white-space:pre-wrap">` + strings.Repeat("dose ", 80)},
+		"missing image":     {`dose<img src=a.png alt=Map>daily`, `dose<span> [image: Map] </span>daily`},
+		"undescribed image": {`dose<img src=a.png alt="">daily`, `dose<span> [image not included] </span>daily`},
+		"spacer":            {`dose<img src=a.png width=1 height=1>`, `dose`},
+		"camouflage":        {`<body bgcolor=#dddddd>dose <font color=#dddddd>one`, `<body bgcolor=#dddddd>dose <font color=#dddddd>two`},
 	} {
 		_, got := faxOf(t, []byte("<html>"+c[0]), opt)
 		if _, want := faxOf(t, []byte("<html>"+c[1]), opt); !bytes.Equal(got[0].Pix, want[0].Pix) {
 			t.Errorf("%s: %s differs from %s", name, c[0], c[1])
 		}
-	}
-}
-
-func TestHiddenBodyOfWebPage(t *testing.T) {
-	ground.Bulk(t)
-	requirePeer(t, "chromium-headless-shell")
-	opt := pdfOptions(t)
-	const script = "<script src=app.js></script>"
-	hidden, shown := strings.Repeat("Take two tablets daily. ", 30), "Our clinic on the hill is open from Monday until Friday, and closed on all public holidays. "
-	for _, c := range []struct{ name, page, loss string }{
-		{"shown by a script", script + "<div hidden>" + hidden, "Take two tablets"},
-		{"shown by a style sheet", "<link rel=stylesheet href=a.css><style>div{visibility:hidden}</style><div>" + hidden, "Take two tablets"},
-		{"never shown", "<div hidden>" + hidden, ""},
-		{"dialog", script + "<div class=modal hidden>" + hidden, ""},
-		{"half of the page", script + strings.Repeat(shown, 7) + "<div hidden>" + hidden, ""},
-	} {
-		info, _ := faxOf(t, []byte("<html>"+shown+c.page), opt)
-		checkNotes(t, c.name, info.Losses, c.loss)
 	}
 }
 
@@ -234,25 +148,6 @@ func TestEmptyFrameTakesNoPage(t *testing.T) {
 	ground.Bulk(t)
 	requirePeer(t, "chromium-headless-shell")
 	info, pages := faxOf(t, []byte(`<!DOCTYPE html><body style="font:30px sans-serif">Agenda<iframe src=a.html height=1400></iframe>Minutes`), pdfOptions(t))
-	checkNotes(t, "frame", info.Losses, "iframe a.html")
+	checkNotes(t, "frame", info.Notes, "a.html")
 	checkPage(t, pages, "agenda", "minutes")
-}
-
-// TestDarkPageWithPrintRules checks that the fax has the text that a rule for the printed body overlooks,
-// but none that such a rule hides.
-func TestDarkPageWithPrintRules(t *testing.T) {
-	ground.Bulk(t)
-	requirePeer(t, "chromium-headless-shell")
-	const page = `<!DOCTYPE html><style>body{font:30px sans-serif;background:#001;color:#eee} b{color:#f8fafc} div{background:#111827}
-		@media print{body{background:#fff;color:#1a1a1a} i{color:#fff}}</style><p><b>checklist</b><div>%s</div><i>%s</i>`
-	fax := func(card, hidden string) []*t4.Bitmap {
-		info, pages := faxOf(t, fmt.Appendf(nil, page, card, hidden), pdfOptions(t))
-		checkNotes(t, "dark page", info.Losses, "")
-		return pages
-	}
-	pages := fax("overdue", "positive")
-	checkPage(t, pages, "checklist")
-	if bytes.Equal(pages[0].Pix, fax("settled", "positive")[0].Pix) || !bytes.Equal(pages[0].Pix, fax("overdue", "negative")[0].Pix) {
-		t.Error("the fax lacks the text of the card, or shows the hidden text")
-	}
 }

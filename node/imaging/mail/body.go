@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"net/url"
-	"path"
 	"regexp"
 	"slices"
 	"strings"
@@ -109,8 +108,6 @@ const MaxLogo = 64_000
 // placeholder matches the text that stands for a missing image.
 var placeholder = regexp.MustCompile(`\[image\s+not\s+included[^\]]*\]`)
 
-var word = regexp.MustCompile(`\pL+`)
-
 // hasDocument reports whether the message has an attachment to which its text is only a note.
 func (r *reader) hasDocument() bool {
 	return slices.ContainsFunc(r.Files, func(f File) bool { return !f.Inline || documentStart.Match(f.Content[:min(len(f.Content), sample)]) })
@@ -119,69 +116,14 @@ func (r *reader) hasDocument() bool {
 // MaxBanner is the height, in CSS pixels, above which an image may be a document.
 const MaxBanner = 400
 
-// maxOrnaments is the most large images of a message that may all be decoration.
-const maxOrnaments = 3
-
-// isPhoto reports whether img is outside a signature, and is large or a JPEG file of unknown size.
-func isPhoto(img htmltext.Image) bool {
-	width := max(img.Width, img.MaxWidth)
-	unsized := width+img.Height == 0 && (img.FullWidth || strings.Contains(strings.ToLower(img.Source), ".jp"))
-	tile := img.InLink && img.FullWidth && width == 0 && img.Description == "" // of a row of advertisements
-	return !tile && !img.InSignature && (unsized || width >= MaxBanner && (img.Height == 0 || img.Height >= MaxBanner/2))
-}
-
-// isSnapshot reports whether img is large, and has a camera's proportions of 4:3 or 3:2.
-func isSnapshot(img htmltext.Image) bool {
-	long, short := max(img.Width, img.Height), min(img.Width, img.Height)
-	near := func(length int) bool { return max(long-length, length-long) <= 1 }
-	return short >= MaxBanner/2 && (near(short*4/3) || near(short*3/2)) && !bannerName.MatchString(path.Base(img.Source)) &&
-		!strings.Contains(strings.ToLower(img.Source+img.Description), "logo")
-}
-
 // isBanner reports whether img is part of a signature, or a link in the note to a document.
 func isBanner(img htmltext.Image, inNote bool) bool { return img.InSignature || img.InLink && inNote }
 
-// bannerName matches the file name of the picture at the head of a newsletter.
-var bannerName = regexp.MustCompile(`(?i)(?:^|[^a-z])(?:banner|header|hero|masthead)[^a-z]`)
-
-// dataImage matches the address of a map, chart or bar code that a server draws for one message.
-var dataImage = regexp.MustCompile(`(?i)^[^?]*(?:static[-_]?map|\bcharts?\b|bar[-_]?code|\bqr(?:[-_]?code)?\b)[^?]*\?`)
-
-// dataTitle matches the description of such an image.
-var dataTitle = regexp.MustCompile(`(?i)^(?:\w+ )?(?:map|chart|bar ?code|qr[ -]?code)$|\b(?:photo|picture|scan|image) of your\b`)
-
-// gmailPaste is the description that Gmail gives a pasted image.
-const gmailPaste = "image.png"
-
-// isIllustration reports whether an image that the message lacks is more than decoration: it is
-// displayed higher than any banner or, outside a note, is a dataImage, an unlinked snapshot, a large pasted image,
-// or a file on the author's computer without a stated size.
-func isIllustration(img htmltext.Image, inNote bool) bool {
-	scheme, _, _ := strings.Cut(strings.ToLower(img.Source), ":")
-	local := !slices.Contains([]string{"", "http", "https", "cid"}, scheme) && !strings.HasPrefix(scheme, "//")
-	const maxIcon = 64 // pixels
-	if size := max(img.Width, img.Height); !inNote && !img.InSignature && (size == 0 || size > maxIcon) && (dataImage.MatchString(img.Source) || dataTitle.MatchString(img.Description)) {
-		return true
-	}
-	pasted := (local || scheme == "cid" || img.Description == gmailPaste) && img.Height > 0 && isPhoto(img)
-	if !inNote && !img.InSignature && !img.InLink && (pasted || isSnapshot(img)) {
-		return true
-	}
-	return !isBanner(img, inNote) && !(img.InLink && bannerName.MatchString(path.Base(img.Source))) && (img.Height > MaxBanner || !inNote && local && img.Width+img.Height == 0)
-}
-
 func (r *reader) renderHTML(page string) string {
 	illustration, isNote := "", r.hasDocument()
-	photos, pictures := map[string]bool{}, 0
 	out, err := htmltext.Render(page, htmltext.Options{Columns: Columns, Link: r.link, Image: func(img htmltext.Image) string {
 		label := r.image(img, isBanner(img, isNote))
-		if label == "" && !img.InSignature {
-			pictures++
-		}
-		if label == "" && !isNote && isPhoto(img) {
-			photos[img.Source] = true
-		}
-		if illustration == "" && (label == "" && isIllustration(img, isNote) || len(photos) > maxOrnaments) {
+		if illustration == "" && label == "" && img.Height > MaxBanner && !isBanner(img, isNote) {
 			address, _, _ := strings.Cut(img.Source, "?")
 			illustration = fmt.Sprintf(", among them %.80q", cmp.Or(img.Description, address))
 		}
@@ -192,8 +134,8 @@ func (r *reader) renderHTML(page string) string {
 	}
 	if out.Missing > 0 {
 		warning := r.warn(fmt.Sprintf("some images or objects are not stored in the e-mail or cannot be drawn, so the fax shows placeholders (%d in total%s); to send them, print the e-mail to a PDF file", out.Missing, illustration))
-		words := len(word.FindAllStringIndex(placeholder.ReplaceAllString(out.Text, ""), 2*pictures+1))
-		if out.Objects > 0 || illustration != "" || !isNote && (words == 0 || pictures > 2*maxOrnaments && words <= 2*pictures) {
+		remains := isNote || strings.ContainsFunc(placeholder.ReplaceAllString(out.Text, ""), func(c rune) bool { return unicode.In(c, unicode.Letter, unicode.Digit) })
+		if out.Objects > 0 || illustration != "" || !remains {
 			r.lose(&r.TextLoss, warning)
 		}
 	}

@@ -14,19 +14,12 @@ func TestRemoteImages(t *testing.T) {
 		count       int
 		lost        bool
 	}{
-		{letter, `<img src="https://a.example/%d.png" width=600>`, 3, false},
-		{letter, `<img src="https://a.example/%d.png" width="100%%">`, 4, true},
-		{letter, `<img src="https://a.example/%d.png" width=32>`, 9, false},
-		{letter, `<img src="https://a.example/%d" width=340 height=255>`, 1, true},
-		{letter, `<img src="https://a.example/%d" width=700 height=255>`, 1, false},
-		{letter, `<img src="https://a.example/%d" alt="A photo of your delivery">`, 1, true},
-		{letter, `<img src="https://a.example/staticmap?trip=%d" width=300>`, 1, true},
-		{letter, `<img src="https://a.example/%d" alt=image.png width=700 height=255>`, 1, true},
-		{letter, `<img src="cid:%d" width=700 height=255>`, 1, true},
-		{letter, `<img src="file:///C:/Temp/clip_image%d.png" width=700 height=255>`, 1, true},
-		{letter, `<img src="cid:%d" width=220 height=70>`, 1, false},
-		{"Click here", `<img src="https://a.example/%d.png">`, 9, true},
-		{letter, `<a href=a><img src="https://a.example/masthead%d.png" height=600></a>`, 1, false},
+		{letter, `<img src="https://a.example/%d.jpg" width="100%%">`, 9, false},
+		{letter, `<img src="https://a.example/chart?%d" alt="A photo of your delivery" width=600 height=400>`, 1, false},
+		{letter, `<a href=a><img src="https://a.example/banner%d.png" height=401></a>`, 1, true},
+		{letter, `<div id=Signature><img src="cid:%d" height=600><svg></svg><video></video>`, 1, false},
+		{letter, `<svg id=%d></svg>`, 1, true},
+		{"", `<img src="https://a.example/logo%d.png" alt=Logo>`, 1, true},
 	} {
 		raw := "Content-Type: text/html\r\n\r\n" + c.text
 		for i := range c.count {

@@ -26,8 +26,6 @@ var (
 	fileIcon = regexp.MustCompile(`(?i)/file-?icon/|/doclist/images/|//drive-thirdparty\.|\b(?:pdf|docx?|xlsx?|pptx?|folder) icon`)
 	// endsInFileName matches a text whose last word is the name of a document.
 	endsInFileName = regexp.MustCompile(`(?i)\S\.(?:pdf|docx?|xlsx?|pptx?|od[tsp]|rtf|txt|csv|tiff?|jpe?g|png|heic|zip)[\s\pZ\p{Cf}]*$`)
-	// legalNotice matches the text of a link in a signature, which is not always marked as one.
-	legalNotice = regexp.MustCompile(`(?i)privacy|\bterms\b|disclaimer|datenschutz|impressum|\bagb\b|confidentialité`)
 	// textLink matches an address in plain text. Mail programs put it into angle brackets after the
 	// text of a link.
 	textLink = regexp.MustCompile(`(<?)(https?://[^\s<>]+)`)
@@ -53,10 +51,8 @@ func (r *reader) link(l htmltext.Link) {
 	}
 	resembles := named || titled || isShared(unescape(l.Text))
 	attached := mailDrop.MatchString(target) || titled && fileIcon.MatchString(l.Icon)
-	if l.InSignature {
-		attached = attached || named && !r.hasDocument()
-	} else {
-		attached = attached || named && shared || (resembles || l.Text != "" && !legalNotice.MatchString(l.Text)) && !r.hasDocument()
+	if !l.InSignature {
+		attached = attached || named && shared || resembles && !r.hasDocument()
 	}
 	if attached && !(mentioned && serverPath.MatchString(target)) {
 		r.lose(&r.Loss, r.warn(fmt.Sprintf("%.60q is only a link to a file, and the file is not on the fax; attach a copy of it", cmp.Or(l.Text, l.Target))))

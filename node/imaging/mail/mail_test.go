@@ -130,7 +130,7 @@ func TestCloudLinks(t *testing.T) {
 		link + chip + "Referral":               {true, true},
 		link + "referral.pdf":                  {true, true},
 		signature + link + icon + "Directions": {false, false},
-		signature + link + "brochure.pdf":      {true, false},
+		signature + link + "brochure.pdf":      {false, false},
 		signature + link + chip + "Referral":   {true, true},
 		"<div id=Signature>" + link + "a.pdf":  {true, true},
 	} {

@@ -22,8 +22,8 @@ type job struct {
 	by   converter
 	path string // of the program
 
-	items    []inventory.Item
-	patterns bool // see HasPatterns
+	items  []inventory.Item
+	sheets []inventory.Sheet
 	// check lists the faults of the converted pages. It is nil if they are not checked.
 	check func([]inventory.Word) []inventory.Item
 }
@@ -80,7 +80,7 @@ func (o *Opener) convert(ctx context.Context, kind Kind, src io.ReaderAt, size i
 	if err != nil {
 		return nil, pdfError(err)
 	}
-	converted := &pdfDocument{kind: kind, doc: doc, items: j.items, checked: j.check != nil, done: func() { result.Close() }}
+	converted := &pdfDocument{kind: kind, doc: doc, items: j.items, sheets: j.sheets, checked: j.check != nil, done: func() { result.Close() }}
 	if j.check != nil {
 		words, err := doc.Words(ctx)
 		if err != nil {
@@ -88,9 +88,6 @@ func (o *Opener) convert(ctx context.Context, kind Kind, src io.ReaderAt, size i
 			return nil, pdfError(err)
 		}
 		converted.items = append(j.items, j.check(words)...)
-		if j.patterns {
-			converted.clear = clearAreas(words)
-		}
 	}
 	return converted, nil
 }
@@ -115,7 +112,10 @@ func (j *job) fromOffice(ctx context.Context, opt Options) error {
 	}
 	if known.component != calc {
 		err = j.run(ctx)
-	} else if err = j.runSheets(ctx, opt.SmallestType, sheetStates(original), cells); errors.Is(err, ErrDamaged) { // this LibreOffice may be unable to run macros
+	} else if err = j.runSheets(ctx, opt, sheetStates(original), cells); errors.Is(err, ErrDamaged) { // this LibreOffice may be unable to run macros
+		if opt.Sheets != AllSheets && opt.Sheets != ActiveSheet && opt.Sheets != "" {
+			return known.explain(j.path, err)
+		}
 		j.items = append(j.items, inventory.Item{Kind: inventory.Unchecked})
 		err = j.run(ctx)
 	}
@@ -145,10 +145,8 @@ func (j *job) fromMarkup(ctx context.Context, opt Options) error {
 	}
 	j.document = page.input(j.by.program)
 	browser := j.by.program == chromium
-	text := &inventory.Text{Recoloured: browser}
-	j.items = webpage.List(page.text, browser, inventory.Converter{Text: text, HasFont: hasFont})
-	text.Unstyled = slices.ContainsFunc(j.items, func(item inventory.Item) bool { return item.Kind == inventory.StyleSheet })
-	text.OwnColours = browser || text.Unstyled
+	text := &inventory.Text{OwnColours: browser}
+	j.items = webpage.List(page.text, browser, inventory.Converter{HasFont: hasFont})
 	switch {
 	case browser:
 		j.check = text.Check

@@ -24,8 +24,6 @@ var (
 	newFormula = regexp.MustCompile(`<f(?: a?ca="\w+"| t="array"| ref="[\w:]+")*>[^<]*_xlfn\.(?:X|_xlws|LET|LAMBDA|UNIQUE|SORTBY|SEQUENCE|TEXT[SBA]|[HV]STACK|TAKE|DROP|CHOOSE|ANCHOR|SINGLE)[^<]*</f>(<v>(?:[^0<]|0[^<]))`)
 	// bareResult matches the text result of a removed formula, whose line breaks LibreOffice would ignore.
 	bareResult = regexp.MustCompile(`t="str"([^<>]*)><v(?: [^<>/]*)?>([^<]+)</v>`)
-	// colouredIcons matches a set of three icons that look alike on a fax, as the default does, and captures its other attributes.
-	colouredIcons = regexp.MustCompile(`<iconSet(?: iconSet="3(?:TrafficLights|Flags)\d?")?((?: (?:showValue|percent|reverse)="\w+")*)>`)
 	// pageHeader matches the page headers and footers of a sheet.
 	pageHeader = regexp.MustCompile(`(?s)<headerFooter[ >].*</headerFooter>`)
 	// refreshOnLoad matches the attribute with which Excel, too, calculates a pivot table again.
@@ -58,14 +56,14 @@ func prepareSheet(part []byte) (edited []byte, changed bool) {
 	edited = newFormula.ReplaceAll(edited, []byte("$1"))
 	edited = bytes.ReplaceAll(edited, []byte(` ht="0" customHeight="1"`), []byte(` ht="0.75" customHeight="1"`))
 	edited = bareResult.ReplaceAll(edited, []byte(`t="inlineStr"$1><is><t xml:space="preserve">$2</t></is>`))
-	edited = colouredIcons.ReplaceAll(edited, []byte(`<iconSet iconSet="3Signs"$1>`))
-	edited = pageHeader.ReplaceAllFunc(edited, func(header []byte) []byte { return []byte(withoutFileName.Replace(string(header))) })
+	edited = pageHeader.ReplaceAllFunc(edited, func(header []byte) []byte { return []byte(headerCodes.Replace(string(header))) })
 	return edited, !bytes.Equal(edited, part)
 }
 
 var (
-	// withoutFileName removes the codes for a workbook's path and name, which would be those of the converter's input.
-	withoutFileName = strings.NewReplacer("&amp;&amp;", "&amp;&amp;", "&amp;Z", "", "&amp;F", "")
+	// headerCodes removes the codes for a workbook's path and name, which would be those of the converter's input.
+	// It also decodes the line breaks that LibreOffice would print as text.
+	headerCodes = strings.NewReplacer("&amp;&amp;", "&amp;&amp;", "&amp;Z", "", "&amp;F", "", "_x000a_", "\n", "_x000A_", "\n", "_x000d_", "", "_x000D_", "")
 	// numericLocales replaces the locale names of date formats, for which LibreOffice would show serial numbers.
 	numericLocales = strings.NewReplacer("[$-x-sysdate]", "[$-F800]", "[$-x-systime]", "[$-F400]", "[$-en-US]", "[$-409]", "[$-en-GB]", "[$-809]")
 	// localeName matches any other such name. The node's own locale takes its place.

@@ -66,16 +66,10 @@ func readMarkup(document *io.SectionReader) (markup, error) {
 
 // The scripts and styles that prepare a page for a fax.
 var (
-	//go:embed panels.js
-	panelsScript string
 	//go:embed symbols.js
 	symbolsScript string
-	//go:embed ratings.js
-	ratingsScript string
 	//go:embed print.js
 	printScript string
-	//go:embed colours.js
-	coloursScript string
 	//go:embed print.css
 	printStyles string
 )
@@ -94,7 +88,7 @@ func (m markup) input(by *program) *io.SectionReader {
 		// A character reference reads the same in text, but is not resolved in an attribute's name.
 		page := httpEquiv.ReplaceAllString(strings.Map(repairControl, m.text), "$1&#45;$2")
 		symbols, _ := json.Marshal(htmltext.SymbolFonts) // cannot fail
-		b = fmt.Appendf(nil, prologue, doctype.FindString(page[:min(len(page), Sniffed)]), rand.Text(), symbols, panelsScript+symbolsScript+ratingsScript+printScript+coloursScript, printStyles, page)
+		b = fmt.Appendf(nil, prologue, doctype.FindString(page[:min(len(page), Sniffed)]), rand.Text(), symbols, symbolsScript+printScript, printStyles, page)
 	}
 	return io.NewSectionReader(bytes.NewReader(b), 0, int64(len(b)))
 }

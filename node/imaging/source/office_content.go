@@ -67,7 +67,7 @@ func hasFont(r rune) bool {
 // The text that its author saw is added to text.
 func (j *job) listOffice(ctx context.Context, document *io.SectionReader, text *inventory.Text) ([]inventory.Item, error) {
 	by, path := j.by, j.path
-	can := inventory.Converter{Equations: !office{component: formulas}.missing(path), Text: text, HasFont: hasFont}
+	can := inventory.Converter{Equations: !office{component: formulas}.missing(path), Text: text, HasFont: hasFont, Sheets: j.sheets}
 	if items, ok := inventory.Package(document, document.Size(), can); ok {
 		return items, nil
 	}

@@ -31,7 +31,16 @@ type Options struct {
 	// SmallestType is the size in points to which the type of a spreadsheet may be reduced so that
 	// it is one page wide.
 	SmallestType float64
+	// Sheets selects the sheets of a workbook by their names, which slashes separate. Empty means
+	// AllSheets. If none has such a name, function Sheets reports none as drawn, and the pages must not be used.
+	Sheets string
 }
+
+// Values of Options.Sheets. No sheet can have these names.
+const (
+	AllSheets   = "*"
+	ActiveSheet = "?"
+)
 
 // Open opens a document of size bytes, of any kind except Text (see ReadText) and Mail. src
 // must stay readable until the document is closed. ctx applies only to opening.

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"image"
 	"io"
 	"slices"
 
@@ -19,9 +18,9 @@ type pdfDocument struct {
 	doc  *pdf.Document
 	done func() // removes the converted file; may be nil
 
-	items   []inventory.Item          // found before conversion
-	checked bool                      // items covers the appearance of each word
-	clear   map[int][]image.Rectangle // see clearAreas; nil without patterns
+	items   []inventory.Item // found before conversion
+	checked bool             // items covers the appearance of each word
+	sheets  []inventory.Sheet
 }
 
 // Items returns the parts of doc that its sender must be told about, because they are not drawn as
@@ -33,6 +32,19 @@ func Items(doc Document) []inventory.Item {
 	}
 	return slices.Concat(d.items, d.doc.Items())
 }
+
+// Sheets returns the sheets of doc if it is a workbook.
+func Sheets(doc Document) []inventory.Sheet {
+	if d, is := doc.(*pdfDocument); is {
+		return d.sheets
+	}
+	return nil
+}
+
+// HasPatterns returns false.
+//
+// Deprecated: Colours are no longer replaced by patterns.
+func HasPatterns(Document) bool { return false }
 
 // FadedText lists the typed text on page i that is lost in its background, unless Items does. It is
 // slow. Dark text on a nearly black fill may be a redaction, and counts only if obscured is set.
@@ -57,7 +69,7 @@ func FadedText(ctx context.Context, doc Document, i int, obscured bool) ([]inven
 // Linked.
 func (d *pdfDocument) Outside() (n int) {
 	for _, item := range d.items {
-		if item.Kind == inventory.LinkedImage {
+		if item.Kind == inventory.LinkedImage || item.Kind == inventory.MainImage {
 			n++
 		}
 	}
@@ -87,7 +99,7 @@ func (d *pdfDocument) Page(ctx context.Context, i int) (Page, error) {
 	if err != nil {
 		return nil, pdfError(err)
 	}
-	return &pdfPage{d.doc, i, Size{width * point, height * point}, d.clear[i]}, nil
+	return &pdfPage{d.doc, i, Size{width * point, height * point}}, nil
 }
 
 func (d *pdfDocument) Close() error {
@@ -101,19 +113,15 @@ func (d *pdfDocument) Close() error {
 const point = inch / 72
 
 type pdfPage struct {
-	doc   *pdf.Document
-	i     int
-	size  Size
-	clear []image.Rectangle
+	doc  *pdf.Document
+	i    int
+	size Size
 }
 
 func (p *pdfPage) Size() Size                  { return p.size }
 func (p *pdfPage) Pixels() (width, height int) { return 0, 0 }
 
 func (p *pdfPage) Gray(ctx context.Context, width, height int, band func(y int, rows []uint8) error) error {
-	if p.clear != nil {
-		band = p.clearing(width, height, band)
-	}
 	return pdfError(p.doc.Gray(ctx, p.i, width, height, band))
 }
 

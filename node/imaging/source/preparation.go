@@ -53,12 +53,16 @@ func prepareODFStyles(part []byte) (edited []byte, changed bool) {
 // keepODFValues keeps the dates and random numbers of an OpenDocument as its author saw them.
 func keepODFValues(part []byte) (edited []byte, changed bool) {
 	edited = bytes.ReplaceAll(part, []byte(` number:automatic-order="true"`), nil)
+	edited = dateField.ReplaceAll(edited, []byte("$1"))
 	edited = volatileFormula.ReplaceAll(edited, []byte("$1"))
 	return edited, len(edited) != len(part)
 }
 
 // volatileFormula matches a formula whose result changes by itself, and captures the beginning of its stored value.
 var volatileFormula = regexp.MustCompile(` table:formula="[^"]*\b(?:TODAY|NOW|RAND\w*)\([^"]*"( office:value-type="\w+" office:(?:\w+-)?value=")`)
+
+// dateField matches a date field of a text document, and captures its text. A spreadsheet's has no time of day, and stores only zeros.
+var dateField = regexp.MustCompile(`<text:date [^<>/]*date-value="[\d-]+T[^<>/]*>([^<]+)</text:date>`)
 
 // fileNameElement matches a file name field and captures its text. A spreadsheet stores only question marks.
 var fileNameElement = regexp.MustCompile(`<text:file-name(?: [^<>/]*)?>([^<?]+)</text:file-name>`)

@@ -21,81 +21,27 @@ addEventListener("load", () => {
 	};
 	[...document.styleSheets].filter(sheet => !sheet.href).forEach(lowerBreakpoints);
 
-	for (const e of document.querySelectorAll("[data-cfemail]")) { // an address that Cloudflare has scrambled
-		const [key, ...bytes] = (e.getAttribute("data-cfemail")?.match(/../g) ?? []).map(hex => parseInt(hex, 16));
-		e.textContent = new TextDecoder().decode(Uint8Array.from(bytes, byte => byte ^ key));
-	}
-
-	// Do what the page's own scripts would: end the entrance animations and remove the loading screen.
 	// A fixed bar would cover text on every page.
-	const scripted = document.scripts.length > 1;
-	const main = document.querySelector("main, [role=main], #main") ?? document.body;
-	const longNotice = 200; // characters
-	const notice = /alert|confirm|tab-|status|error|success|message|msg|toast|tip|modal|popup|dropdown|hid(?:e|den)|invisible/i;
-	/** @type {[Element, Record<string, string>][]} */
-	const settled = [];
-	for (const e of document.querySelectorAll("body, body *")) {
-		const { position, opacity, transform, visibility, pointerEvents, zIndex, backgroundSize } = getComputedStyle(e);
-		const names = ["id", "class", "role"].map(name => e.getAttribute(name) ?? "").join(" ");
-		const isLowered = transform.startsWith("matrix(1, 0, 0, 1, 0,");
-		const isWrapper = e.contains(main);
-		if (position === "fixed") {
-			const box = e.getBoundingClientRect();
-			const isBar = box.width > innerWidth / 2 && box.height < innerHeight / 3 && [box.top, innerHeight - box.bottom].some(gap => gap > -2 && gap < 30);
-			const isTexture = Number(zIndex) < 0 && !e.hasChildNodes() && backgroundSize.endsWith("px"); // thousands of tiles are slow to draw
-			if (isTexture) settled.push([e, { "background-image": "none" }]);
-			else if (scripted && box.height >= innerHeight && /(?:\b|pre)load|spinner|splash/i.test(names)) settled.push([e, { display: "none" }]);
-			else if (!e.textContent?.trim() && e.querySelector('a img:not([src^="data:"])')) settled.push([e, { display: "none" }]); // a floating button
-			else if (isBar && e.textContent?.trim()) settled.push([e, { position: "relative", inset: "auto", transform: "none" }]);
-		} else if (scripted && opacity === "0" && position !== "absolute" && visibility === "visible" && pointerEvents !== "none" && !notice.test(names) &&
-			(isLowered && (e.textContent?.trim().length ?? 0) > longNotice || isWrapper || /reveal|fade-?(?:in|up)|animate|hero/i.test(names) || e.hasAttribute("data-aos"))) {
-			settled.push([e, { opacity: "1", transform: "none", filter: "none", ...isWrapper && { height: "auto" } }]);
-		} else if (e instanceof HTMLImageElement && e.naturalWidth === 0 && /^loading\W*$/i.test(e.alt)) {
-			settled.push([e, { display: "none" }]);
-		} else if (scripted && position === "static" && isLowered && e.closest("h1, h2")) {
-			settled.push([e, { transform: "none" }]);
-		}
-	}
-	// Without the style sheet that folds them, a site's menus fill pages.
-	const lacksStyles = document.querySelector('link[rel~="stylesheet" i], script[src*=tailwindcss]') !== null, longMenu = 25; // links
-	/** @param {Element[]} elements */
-	const letters = elements => elements.reduce((n, e) => n + (e.textContent?.replace(/\s/g, "").length ?? 0), 0);
-	for (const e of lacksStyles ? document.querySelectorAll(":is(nav, [role=navigation]):not(main *, article *, :has(main, article, h1, table))") : []) {
-		const links = [...e.querySelectorAll("a, button")];
-		if (links.length > longMenu && letters(links) > 0.9 * letters([e])) settled.push([e, { "content-visibility": "hidden", clear: "both" }]);
-	}
-	for (const [e, styles] of settled) force(e, styles);
+	const bars = [...document.querySelectorAll("body *")].filter(e => {
+		if (getComputedStyle(e).position !== "fixed" || !e.textContent?.trim()) return false;
+		const box = e.getBoundingClientRect();
+		return box.width > innerWidth / 2 && box.height < innerHeight / 3 && [box.top, innerHeight - box.bottom].some(gap => gap > -2 && gap < 30);
+	});
+	for (const e of bars) force(e, { position: "relative", inset: "auto", transform: "none" });
 
-	// A missing masthead may be all that names the sender. The window's title usually repeats it.
-	const title = /^(?:untitled|new page|document$)/i.test(document.title) ? "" : document.title;
-	const masthead = document.images[0];
-	if (masthead?.naturalWidth === 0 && !masthead.alt && masthead.width >= 600 && masthead.width >= 3 * masthead.height && masthead.y < 100 && !document.querySelector("h1")) {
-		masthead.alt = title;
-	}
-	const header = [...scripted ? document.querySelectorAll("body > :is(div, header)") : []].find(e => // a script would load it
-		!e.children.length && !e.textContent?.trim() && /header/i.test(e.outerHTML));
-	if (header && !document.body.innerText.includes(title)) header.textContent = title;
-
-	// The frame of a missing image has room for little text, and its icon is a blot.
-	const frames = [...document.images].filter(img => img.naturalWidth === 0).map(img => ({ img, alt: img.alt, width: img.offsetWidth, height: img.offsetHeight }));
-	for (const { img, alt } of frames) if (alt) img.alt = alt.repeat(2); // a rigid frame keeps its size
-	for (const { img, alt, width, height, shown, rigid } of frames.map(f => ({
-		...f, shown: f.img.checkVisibility({ opacityProperty: true, visibilityProperty: true }), rigid: f.img.offsetWidth === f.width && f.img.offsetHeight === f.height }))) {
-		const columns = (width - 24) / 7, lines = Math.floor((height - 4) / 13);
-		const fits = !rigid || alt.length <= columns * (lines + 1) / 2 && lines > 0 && alt.split(" ").every(word => word.length <= columns);
-		const cell = img.closest("td"), isValue = alt.trim() && Math.max(width, height) < 50 && cell?.textContent?.trim() === "" && cell.parentElement?.textContent?.trim();
-		if (isValue && width > 8 && height > 8 && shown) img.replaceWith(`[${alt}]`);
-		if (!rigid && alt && img.closest("a, td, li")?.textContent?.trim() === alt) force(img, { display: "none" }); // it would repeat the text beside it
-		if (alt) img.alt = fits ? alt : " ";
-		if (!rigid && alt && shown && img.checkVisibility() && getComputedStyle(img).position === "static" && getComputedStyle(img).textIndent === "0px") {
-			const description = Object.assign(document.createElement("span"), { textContent: ` [${alt}] ` });
-			const { display, color, fontSize } = getComputedStyle(img);
-			force(description, { display: display === "block" ? "block" : "inline", color, "font-size": fontSize });
-			img.replaceWith(description);
+	// Chromium's own placeholder for an image may be invisible, or cut off its description.
+	const spacer = 5, icon = 64; // the largest sides
+	const missing = [...document.images].filter(img => img.naturalWidth === 0 && img.checkVisibility({ opacityProperty: true, visibilityProperty: true }));
+	for (const { img, sides, isPlaced } of missing.map(img => ({
+		img, sides: ["width", "height"].map(side => Number(img.computedStyleMap().get(side)?.toString().replace(/px$/, ""))), isPlaced: /absolute|fixed/.test(getComputedStyle(img).position) }))) {
+		if (sides.some(side => side <= spacer)) {
+			force(img, { visibility: "hidden" });
+		} else if (isPlaced || sides.every(side => side <= icon) && !img.alt) { // a text would run into its neighbours
+			img.alt = " ";
+			force(img, { outline: "1px dashed black", "outline-offset": "-1px" });
+		} else {
+			img.replaceWith(Object.assign(document.createElement("span"), { textContent: ` [image${img.alt ? `: ${img.alt}` : " not included"}] ` }));
 		}
-		const isSquare = width > 200 && getComputedStyle(img).width === getComputedStyle(img).height; // Chromium's guess if only the width is known
-		if (rigid && isSquare && !img.hasAttribute("height") && !img.style.height) force(img, { height: "60px" });
-		if (rigid) force(img, Math.min(width, height) < 50 && !(alt && fits) ? { visibility: "hidden" } : { font: "11px/13px sans-serif" });
 	}
 
 	// A paragraph on one line would shrink the page. Aligned columns must not wrap.
@@ -103,11 +49,6 @@ addEventListener("load", () => {
 		const wide = e.innerText.split("\n").map(line => line.trimEnd()).filter(line => line.length > 85);
 		if (wide.some(line => line.length > 180) && !wide.some(line => /\S {3,}\S|[\t|]/.test(line))) force(e, { "white-space": "pre-wrap" });
 	}
-
-	// A column that may scroll shrinks to nothing beside wide neighbours.
-	const columns = [...document.querySelectorAll("div")].filter(e => e.clientWidth <= 1 && e.clientHeight > 1 && getComputedStyle(e).overflowX === "auto" &&
-		getComputedStyle(e).flexGrow !== "0" && !e.computedStyleMap().get("width")?.toString().startsWith("0") && getComputedStyle(e).maxWidth === "none" && e.parentElement?.clientWidth);
-	for (const e of columns) force(e.parentElement ?? e, { "flex-wrap": "wrap" });
 
 	// Find the boxes that clip more here than on a screen. Opening one that clips there, too, would reveal
 	// text, so the page then keeps the screen's width.
@@ -172,20 +113,6 @@ addEventListener("load", () => {
 			/\w$/.test(e.textContent?.trim() ?? "") && /^\s*\w/.test(next.textContent ?? "");
 	});
 	for (const e of touching) force(e, { "padding-right": `${2 * minGap}px` });
-	if (lacksStyles) {
-		const joined = [...document.querySelectorAll("span, a, label, time")].filter(e => {
-			const before = e.previousSibling, joint = `${before?.textContent?.slice(-3)}|${e.textContent?.slice(0, 4)}`;
-			const areParts = before instanceof Element && (before.hasAttribute("class") || e.hasAttribute("class")) && !e.parentElement?.textContent?.includes("@");
-			return areParts && /\p{Ll}{3}\|[\p{Lu}\d]/u.test(joint) || /\d\|\p{Lu}\p{Ll}{3}/u.test(joint);
-		});
-		for (const e of joined) e.before(" ");
-		const rows = [...document.querySelectorAll("div[class]:has(> div[style*=float])")].filter(e => e.clientHeight === 0 && getComputedStyle(e).display === "block");
-		for (const e of rows) force(e, { display: "flow-root" });
-		for (const side of ["margin-top", "margin-bottom"]) {
-			const pulled = [...document.querySelectorAll("[style*=margin]")].filter(e => /^-\d\d(?:\.\d+)?px/.test(getComputedStyle(e).getPropertyValue(side)) && e.textContent?.trim());
-			for (const e of pulled) force(e, { [side]: "0" });
-		}
-	}
 
 	// A wide window has room for a negative margin. Text that is wholly outside is hidden on purpose.
 	const texts = document.createTreeWalker(document.documentElement, NodeFilter.SHOW_TEXT);

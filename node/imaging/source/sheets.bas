@@ -10,8 +10,6 @@ Const Padding = 100    ' between a cell's text and its borders, in total
 Const MaxWidening = 1500
 Const Point = 35.28
 Const MinWrapped = 5000 ' the width of a long text that the author has not wrapped
-Const Swatch = 500 ' room for a pattern beside a cell's text
-Const MaxSlices = 60 ' or points of a line, in a chart
 Const MaxStacked = 25 ' letters, one above the other
 Const MaxWord = 20 ' letters
 Const AnyContent = 23 ' CellFlags: values, dates, strings and formulas
@@ -21,10 +19,8 @@ Const Margin = 1000
 Const FaxWidth = 21600
 Const MaxPaper = 30000 ' the shorter side; larger paper is replaced by A4
 
-Dim book, probe, listing, screen, cellsLeft As Long, filledSheets As Long
+Dim book, probe, listing, screen, cellsLeft As Long, drawnSheets As Long
 Dim isSplit As Boolean, isSampled As Boolean ' a sheet is wider than a page; not all cells are listed
-Dim hasPatterns As Boolean, firstPattern As Long, patterns As Long
-Dim band As Long ' the height that the current cell needs for its pattern
 Dim font, fontKey As String
 Dim characters As Double, points As Double, reach As Long, hidesZeros As Boolean ' of the current sheet
 Dim needsGrid As Boolean ' it has a list with wrapped cells and without borders
@@ -57,15 +53,15 @@ Function CountCells(range) As Long
 End Function
 
 ' Convert writes document.pdf: the text of each printed cell on a line, a NUL, and then the PDF.
-' The line before the NUL has "all" if all cells are listed, "split" if a sheet is wider than a page,
-' and "patterns" if greys stand for patterns. A line that begins with a form feed names a sheet with
+' The line before the NUL has "all" if all cells are listed, and "split" if a sheet is wider than a page.
+' A line that begins with a form feed names a sheet with
 ' cells outside its print area, one with two has an entry of ListNextEntry, and one with three
-' stands for a chart without its plot.
+' stands for a chart without its plot, or has an entry of ChooseSheets.
 ' smallest is the smallest legible type size in points.
-' The other arguments are threshold.FirstPattern, threshold.Patterns and a result of sheetStates.
-Sub Convert(smallest As String, firstGrey As String, greys As String, states As String)
+' states is a result of sheetStates.
+Sub Convert(smallest As String, states As String)
 	On Error GoTo Failed
-	Dim folder As String, files, stream, sheet, scratch
+	Dim folder As String, files, stream, sheet, scratch, choice
 	folder = ConvertToURL(Environ("HOME"))
 	' Both modes are "never".
 	book = StarDesktop.loadComponentFromURL(folder & "/document", "_blank", 0, _
@@ -78,17 +74,16 @@ Sub Convert(smallest As String, firstGrey As String, greys As String, states As 
 	stream = files.openFileWrite(folder & "/unfinished")
 	listing = createUnoService("com.sun.star.io.TextOutputStream")
 	listing.setOutputStream(stream)
-	cellsLeft = MaxCells : firstPattern = Val(firstGrey) : patterns = Val(greys)
+	cellsLeft = MaxCells
 	For Each sheet In book.Sheets ' LibreOffice uncovers the active sheet, which is the first by default
 		If sheet.IsScenario Then states = Left(states, sheet.RangeAddress.Sheet) & "v" & Mid(states, sheet.RangeAddress.Sheet + 1)
 		If Mid(states, sheet.RangeAddress.Sheet + 1, 1) = "h" And sheet.IsVisible Then sheet.IsVisible = False
 	Next
-	If HasColourScale() Then patterns = 0
+	choice = createUnoService("com.sun.star.io.TextInputStream")
+	choice.setInputStream(files.openFileRead(folder & "/profile/sheets"))
+	ChooseSheets(choice.readLine())
 	AdaptColours()
 	RuleTables()
-	For Each sheet In book.Sheets
-		If sheet.IsVisible And CountCells(UsedArea(sheet)) > 0 Then filledSheets = filledSheets + 1
-	Next
 	For Each sheet In book.Sheets
 		If sheet.IsVisible Then
 			hidesZeros = Mid(states, sheet.RangeAddress.Sheet + 1, 1) = "z"
@@ -97,7 +92,7 @@ Sub Convert(smallest As String, firstGrey As String, greys As String, states As 
 			sheet.setPrintAreas(Array()) ' or else it is printed
 		End If
 	Next
-	listing.writeString(IIf(isSampled Or cellsLeft = 0, "", "all ") & IIf(isSplit, "split ", "") & IIf(hasPatterns, "patterns", "") & Chr(0))
+	listing.writeString(IIf(isSampled Or cellsLeft = 0, "", "all ") & IIf(isSplit, "split ", "") & Chr(0))
 	book.storeToURL("private:stream", Array(Named("FilterName", "calc_pdf_Export"), Named("OutputStream", stream)))
 	stream.closeOutput()
 	files.move(folder & "/unfinished", folder & "/document.pdf")
@@ -117,7 +112,7 @@ Sub PrepareSheet(sheet, smallest As Double)
 	If Not bounded Then HideSpareRows(sheet) : CompleteLastRow(sheet) : areas = Array(UsedArea(sheet).RangeAddress) : NarrowBlankEdges(sheet)
 	style = book.StyleFamilies.getByName("PageStyles").getByName(sheet.PageStyle)
 	style.HeaderIsDynamicHeight = True : style.FooterIsDynamicHeight = True ' Excel does not clip them to the margins
-	If filledSheets > 1 And CountCells(UsedArea(sheet)) > 0 Then ShowName(sheet, style)
+	If drawnSheets > 1 And CountCells(UsedArea(sheet)) > 0 Then ShowName(sheet, style)
 	characters = 0 : points = 0 : tallCount = 0 : needsGrid = False
 	ReDim crossings(sheet.Columns.Count - 1) As Long
 	ReDim tall(MaxCells + sheet.DrawPage.Count)
@@ -224,8 +219,6 @@ Sub PrepareCell(sheet, cell, area, limit As Long)
 	If rounded Then content = Left(content, Len(CStr(Fix(cell.Value))) + 3)
 	If Not isNumber And IsNumeric(Left(content, 1)) Then KeepApart(sheet, cell)
 	need = TextWidth(cell, size, content)
-	band = 0
-	If hasPatterns And box.Size.Width >= Narrowest Then MakeSwatch(cell, box, need, isNumber)
 	room = box.Size.Width
 	If cell.Orientation = com.sun.star.table.CellOrientation.STACKED And Len(content) <= MaxStacked Then
 		lines = Len(content)
@@ -250,7 +243,7 @@ Sub PrepareCell(sheet, cell, area, limit As Long)
 		lines = UBound(Split(content, Chr(10))) + 1
 	End If
 	lines = Larger(lines, 1)
-	If box.Size.Height < (1.35 * lines - 0.35) * size * Point + band Then Heighten(box, (1.35 * lines - 0.15) * size * Point + band - box.Size.Height)
+	If box.Size.Height < (1.35 * lines - 0.35) * size * Point Then Heighten(box, (1.35 * lines - 0.15) * size * Point - box.Size.Height)
 	CountCrossings(box)
 	If Not rounded Then ListText(Letters(cell, content))
 End Sub
@@ -265,22 +258,6 @@ End Sub
 ' ListText writes a cell's text to the listing.
 Sub ListText(content As String)
 	listing.writeString(Replace(Replace(content, Chr(0), ""), Chr(12), "") & Chr(10))
-End Sub
-
-' MakeSwatch makes room for the pattern of a cell: beside its text of the width need, or else above it.
-Sub MakeSwatch(cell, box, need As Long, isNumber As Boolean)
-	Dim entry, styles, patterned As Boolean
-	patterned = IsPattern(cell.CellBackColor)
-	styles = book.StyleFamilies.getByName("CellStyles")
-	For Each entry In cell.ConditionalFormat
-		If styles.hasByName(entry.StyleName) Then patterned = patterned Or IsPattern(styles.getByName(entry.StyleName).CellBackColor)
-	Next
-	If Not patterned Then Exit Sub
-	If need > box.Size.Width And Not isNumber Then
-		band = Swatch
-	Else
-		Widen(box, Larger(0, need + IIf(cell.HoriJustify = com.sun.star.table.CellHoriJustify.CENTER, 2, 1) * Swatch - box.Size.Width))
-	End If
 End Sub
 
 ' KeepStandardFormat stops a calculated whole number from being drawn in the format of an operand,
@@ -375,7 +352,7 @@ Sub Wrap(cell, box)
 	probe.Columns(0).Width = Larger(Narrowest, box.Size.Width - cell.ParaIndent - Padding / 2)
 	probe.String = cell.String
 	probe.Rows(0).OptimalHeight = True
-	lack = probe.Size.Height + band - box.Size.Height
+	lack = probe.Size.Height - box.Size.Height
 	If lack > Padding Then Heighten(box, lack)
 	If Not needsGrid And Not cell.IsMerged And probe.Size.Height > 2 * cell.CharHeight * Point Then needsGrid = IsInBareList(cell)
 End Sub

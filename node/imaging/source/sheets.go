@@ -2,6 +2,7 @@ package source
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	_ "embed"
 	"fmt"
@@ -14,22 +15,21 @@ import (
 	"github.com/faxmesh/faxmesh/node/imaging/internal/htmltext"
 	"github.com/faxmesh/faxmesh/node/imaging/internal/inventory"
 	"github.com/faxmesh/faxmesh/node/imaging/pdf"
-	"github.com/faxmesh/faxmesh/node/imaging/threshold"
 )
 
 // sheetsMacro lays out a workbook for a fax. Only LibreOffice knows the displayed text of each cell,
 // in every file format.
-var sheetsMacro = sheetsMain + sheetsColours + sheetsBorders + sheetsCharts + sheetsPages + sheetsValues + signsConstant() + sheetsSymbols
+var sheetsMacro = sheetsMain + sheetsColours + sheetsChoice + sheetsObjects + sheetsPages + sheetsValues + signsConstant() + sheetsSymbols
 
 var (
 	//go:embed sheets.bas
 	sheetsMain string
 	//go:embed sheets_colours.bas
 	sheetsColours string
-	//go:embed sheets_borders.bas
-	sheetsBorders string
-	//go:embed sheets_charts.bas
-	sheetsCharts string
+	//go:embed sheets_choice.bas
+	sheetsChoice string
+	//go:embed sheets_objects.bas
+	sheetsObjects string
 	//go:embed sheets_pages.bas
 	sheetsPages string
 	//go:embed sheets_values.bas
@@ -62,11 +62,11 @@ var macroSeeds = []string{
 const libraryXML = "http://openoffice.org/2000/library"
 
 // runSheets converts a workbook with sheetsMacro, and records its printed cells in text.
-// smallestType is in points, and states is a result of sheetStates.
-func (j *job) runSheets(ctx context.Context, smallestType float64, states string, text *inventory.Text) error {
+// states is a result of sheetStates.
+func (j *job) runSheets(ctx context.Context, opt Options, states string, text *inventory.Text) error {
 	out, macro := &prefixSplitter{rest: j.result}, *j
-	macro.by.args = append(slices.Clone(officeFlags), fmt.Sprintf("macro:///Standard.Sheets.Convert(%g,%d,%d,%s)", smallestType, threshold.FirstPattern, threshold.Patterns, states))
-	macro.env, macro.result = slices.Concat(j.env, macroSeeds), out
+	macro.by.args = append(slices.Clone(officeFlags), fmt.Sprintf("macro:///Standard.Sheets.Convert(%g,%s)", opt.SmallestType, states))
+	macro.env, macro.result = slices.Concat(j.env, macroSeeds, []string{pdf.Seed("profile/sheets", "/"+cmp.Or(opt.Sheets, AllSheets)+"/")}), out
 	if err := macro.run(ctx); err != nil {
 		return err
 	}
@@ -75,6 +75,9 @@ func (j *job) runSheets(ctx context.Context, smallestType float64, states string
 	for _, line := range lines[:len(lines)-1] {
 		if line == "\f\f\f" {
 			list.Add(inventory.CutText, "the plot of a chart")
+		} else if sheet, ok := strings.CutPrefix(line, "\f\f\f"); ok {
+			flags, name, _ := strings.Cut(sheet, ":")
+			j.sheets = append(j.sheets, inventory.Sheet{Name: name, Active: strings.Contains(flags, "active"), Drawn: strings.Contains(flags, "drawn")})
 		} else if entry, ok := strings.CutPrefix(line, "\f\f"); ok {
 			list.Add(inventory.CutList, entry)
 		} else if sheet, ok := strings.CutPrefix(line, "\f"); ok {
@@ -85,7 +88,7 @@ func (j *job) runSheets(ctx context.Context, smallestType float64, states string
 	}
 	j.items = append(j.items, list.Items...)
 	flags := lines[len(lines)-1]
-	text.AllCells, text.Split, j.patterns = strings.Contains(flags, "all"), strings.Contains(flags, "split"), strings.Contains(flags, "patterns")
+	text.AllCells, text.Split = strings.Contains(flags, "all"), strings.Contains(flags, "split")
 	return nil
 }
 

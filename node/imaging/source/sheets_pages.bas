@@ -91,7 +91,7 @@ End Function
 Function SharesStyle(sheet) As Boolean
 	Dim other
 	For Each other In book.Sheets
-		If other.PageStyle = sheet.PageStyle And other.Name <> sheet.Name Then
+		If other.IsVisible And other.PageStyle = sheet.PageStyle And other.Name <> sheet.Name Then
 			If CountCells(UsedArea(other)) > 0 Then SharesStyle = True : Exit Function
 		End If
 	Next

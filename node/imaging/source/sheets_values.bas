@@ -80,11 +80,12 @@ End Sub
 
 ' NarrowTickBox narrows a tick box without a label. Its background would cover the label in the cell behind it.
 Sub NarrowTickBox(shape)
+	Const BoxWidth = 500
 	Dim size
 	If shape.ShapeType <> "com.sun.star.drawing.ControlShape" Then Exit Sub
 	If shape.Control.ClassId <> com.sun.star.form.FormComponentType.CHECKBOX Then Exit Sub
 	size = shape.Size
-	If Trim(shape.Control.Label) = "" And size.Width > Swatch Then size.Width = Swatch : shape.Size = size
+	If Trim(shape.Control.Label) = "" And size.Width > BoxWidth Then size.Width = BoxWidth : shape.Size = size
 End Sub
 
 ' BreakAtGaps turns the long runs of spaces with which authors end the lines of a wrapped cell into line breaks.

@@ -35,7 +35,7 @@ var (
 	// storedFields are the types of field whose stored result Word shows, but which LibreOffice
 	// evaluates again (ECMA-376, part 1, 17.16.5).
 	storedFields = strings.Fields(`FILENAME TEMPLATE REF PAGEREF MERGEFIELD IF DOCPROPERTY DOCVARIABLE AUTHOR USERNAME USERINITIALS
-		LASTSAVEDBY CREATEDATE SAVEDATE TITLE SUBJECT SEQ`)
+		LASTSAVEDBY CREATEDATE SAVEDATE TITLE SUBJECT SEQ DATE TIME`)
 )
 
 // prepareWord edits a text part so that symbols and fields look as their author saw them. Otherwise a

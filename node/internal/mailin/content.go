@@ -122,7 +122,7 @@ func (c *content) add(ctx context.Context, f mail.File) {
 	switch inText, keep := imaging.InText(ctx, f); {
 	case f.Mail != nil:
 		f.Content = f.Mail.Encode()
-	case f.Data, len(f.Content) == 0:
+	case !inText && (f.Data || len(f.Content) == 0):
 		c.refusal = cmp.Or(c.refusal, errIncomplete(fmt.Sprintf("the attachment %.80q is empty or has no pages; remove it, or print it to a PDF file", f.Name)))
 		return
 	case f.Message && !mail.Is(f.Content): // the converter recognizes a mail by fields like these

@@ -40,9 +40,8 @@ type builder struct {
 	white int    // letters in white on white so far
 	size  int    // bytes of text so far
 
-	rightToLeft bool            // the page has Hebrew or Arabic text
-	named       map[string]bool // see namedStyles
-	opened      string          // the colour of the last colourEnd in line
+	rightToLeft bool   // the page has Hebrew or Arabic text
+	opened      string // the colour of the last colourEnd in line
 
 	unsureOfColours bool       // the style sheet sets colours that are not applied
 	fills           [][]colour // backgrounds of the cells of the table in progress, by row
@@ -112,7 +111,7 @@ func (b *builder) element(n *html.Node, d declarations, s style) {
 	case tag == "img":
 		b.image(n, d, s)
 	case embedded[tag]:
-		if height := pixels(d["height"]); tag != "svg" || height == 0 || height > maxIcon {
+		if height := pixels(d["height"]); !s.signature && (tag != "svg" || height == 0 || height > maxIcon) {
 			b.Objects++
 		}
 		b.missing("object", textOf(n), s)
@@ -249,9 +248,9 @@ func (b *builder) text(text string, s style) {
 		part, ended := strings.CutSuffix(part, "\n")
 		b.pre = b.pre || s.pre
 		struck := s.struck && strings.TrimSpace(part) != ""
-		coloured := strings.TrimSpace(part) != "" && !s.pre && b.emphasis(s) != ""
+		coloured := strings.TrimSpace(part) != "" && !s.pre && s.emphasis() != ""
 		if coloured {
-			b.openColour(b.emphasis(s), part[0] == ' ')
+			b.openColour(s.emphasis(), part[0] == ' ')
 		}
 		if struck {
 			b.line = append(b.line, struckStart)
@@ -307,9 +306,6 @@ func linkOf(a *html.Node, s style) Link {
 // spacer is the largest side, in pixels, of an image that only adds space or tracks readers.
 const spacer = 5
 
-// spacerName matches the address of such an image, which may be stretched.
-var spacerName = regexp.MustCompile(`(?i)(?:^|/)(?:1x1|spacer|cleardot|blank|transparent|clear|pixel)\.(?:gif|png)$`)
-
 // maxIcon is the greatest height, in pixels, of a drawing that is an icon.
 const maxIcon = 64
 
@@ -319,7 +315,7 @@ func (img Image) isEdge() bool {
 }
 
 func (b *builder) image(n *html.Node, d declarations, s style) {
-	img := Image{value(n, "src"), value(n, "alt"), pixels(d["width"]), pixels(d["height"]), pixels(d["max-width"]), d["width"] == "100%", s.link, s.signature}
+	img := Image{value(n, "src"), value(n, "alt"), pixels(d["width"]), pixels(d["height"]), pixels(d["max-width"]), s.link, s.signature}
 	if d["width"] == "auto" && img.MaxWidth == 0 { // the attribute is then the width for Outlook
 		img.MaxWidth = pixels(value(n, "width"))
 	}
@@ -333,7 +329,7 @@ func (b *builder) image(n *html.Node, d declarations, s style) {
 	switch {
 	case label != "":
 		b.label(label, s)
-	case img.Width > 0 && img.Width <= spacer, img.Height > 0 && img.Height <= spacer, spacerName.MatchString(img.Source) && value(n, "alt") == "":
+	case img.Width > 0 && img.Width <= spacer, img.Height > 0 && img.Height <= spacer:
 	case has(n, "alt") && value(n, "alt")+value(n, "title") == "" && img.Width > 0 && max(img.Width, img.Height) <= maxIcon && (s.link || len(b.line) > 0): // alone, it may be a tick
 	case value(n, "alt") != "" && img.Width > 0 && max(img.Width, img.Height) <= maxIcon: // its description says it all
 		b.Missing++

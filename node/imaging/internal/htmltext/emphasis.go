@@ -10,41 +10,14 @@ import (
 	"github.com/faxmesh/faxmesh/node/imaging/internal/legend"
 )
 
-// styleWords lists the phrases with which a text refers to its own styles.
-var styleWords = map[string][]string{
-	"bold":        {"in bold", "bolded", "fettgedruckt", "fett markiert", "en gras", "en negrita"},
-	"underlined":  {"underlined", "unterstrichen", "souligné", "subrayad"},
-	"highlighted": {"highlighted", "markiert", "surligné", "resaltad"},
-	"red":         {"answers below", "responses below", "comments below", "answers inline", "comments inline"},
-}
-
-// namedStyles returns the colours and the keys of styleWords to which text refers.
-func namedStyles(text string) map[string]bool {
-	named, lower := map[string]bool{}, strings.ToLower(text)
-	for _, r := range legend.References(text) {
-		named[r.Colour] = true
-	}
-	for name, phrases := range styleWords {
-		for _, phrase := range phrases {
-			named[name] = named[name] || strings.Contains(lower, phrase)
-		}
-	}
-	return named
-}
-
-// emphasis returns the name of the style that gives text a meaning, or "": the colour of a highlighter, or a style to
-// which the page refers, as in "my answers are in red".
-func (b *builder) emphasis(s style) string {
-	switch fill := s.fill.name(); {
-	case s.link, s.shifted:
-	case b.named[s.ink.name()]:
-		return s.ink.name()
-	case s.marker && fill != "" && (fill == "yellow" || b.named[fill] || b.named["highlighted"]):
-		return fill
-	case s.bold && b.named["bold"]:
-		return "bold"
-	case s.underlined && b.named["underlined"]:
-		return "underlined"
+// emphasis returns the name of the colour that marks a text, or "": that of a highlighter, or red.
+func (s style) emphasis() string {
+	switch {
+	case s.link, s.shifted, s.signature:
+	case s.marker && s.fill.name() != "":
+		return s.fill.name()
+	case legend.Colour{R: s.ink.r, G: s.ink.g, B: s.ink.b}.IsRed():
+		return "red"
 	}
 	return ""
 }
@@ -76,5 +49,3 @@ func (b *builder) underlines(n *html.Node) bool {
 }
 
 var startsWithNumber = regexp.MustCompile(`^[\s\x{a0}\p{Sc}]*\d`)
-
-var boldWeight = regexp.MustCompile(`^(?:bold|[6-9]00)`)

@@ -29,9 +29,8 @@ var ErrTooComplex = errors.New("the HTML is too complex")
 // Image is an img element.
 type Image struct {
 	Source, Description string
-	Width, Height       int  // displayed size in CSS pixels; 0 if the page does not set it
-	MaxWidth            int  // likewise
-	FullWidth           bool // it is as wide as the text
+	Width, Height       int // displayed size in CSS pixels; 0 if the page does not set it
+	MaxWidth            int // likewise
 	InLink              bool
 	InSignature         bool // a mail program has marked it as part of the sender's signature
 }
@@ -57,7 +56,7 @@ type Result struct {
 	Text    string
 	Missing int  // images, formulas and embedded objects that are only named in Text
 	Hidden  bool // the page hides text, which Text omits
-	Objects int  // those of Missing that are neither images nor icons
+	Objects int  // those of Missing that are neither images nor icons, nor in a signature
 	// Redacted is set if some of the hidden text has the colour of its background.
 	Redacted bool
 	// WhiteBody is set if much of it is white on white, as after pasting from a dark screen.
@@ -104,7 +103,6 @@ func Render(page string, o Options) (Result, error) {
 	b := &builder{Options: o, sheet: t.sheet, cellsLeft: nodeLimit(page)}
 	text := linesOf(t.Root)
 	b.rightToLeft = strings.ContainsFunc(text, func(r rune) bool { return unicode.In(r, unicode.Hebrew, unicode.Arabic) })
-	b.named = namedStyles(text)
 	b.Unapplied, b.unsureOfColours = b.sheet.hasUnappliedMarks(t.Root), b.sheet.hasUnappliedColours()
 	body := b.flowOf(t.Root, style{colours: colours{ink: black, fill: white}})
 	if b.cellsLeft < 0 || b.size > maxText {

@@ -12,19 +12,19 @@ import (
 
 // style is the inherited state that affects the meaning of text.
 type style struct {
-	struck           bool
-	bold, underlined bool
-	flex, flexItem   bool          // the element or its parent has display: flex or grid
-	invisible        bool          // visibility: hidden, which a descendant can undo
-	sizeless         bool          // font-size of 0 or 1px. Only links inherit it, because layouts put it around text that has its own
-	pre              bool          // spaces and line breaks are significant
-	symbols          map[rune]rune // the character set of a symbol font; nil for other fonts
-	list             *list
-	link             bool
-	button           bool
-	signature        bool
-	shifted          bool // raised or lowered
-	leftToRight      bool // by the attribute dir of a run
+	struck         bool
+	underlined     bool
+	flex, flexItem bool          // the element or its parent has display: flex or grid
+	invisible      bool          // visibility: hidden, which a descendant can undo
+	sizeless       bool          // font-size of 0 or 1px. Only links inherit it, because layouts put it around text that has its own
+	pre            bool          // spaces and line breaks are significant
+	symbols        map[rune]rune // the character set of a symbol font; nil for other fonts
+	list           *list
+	link           bool
+	button         bool
+	signature      bool
+	shifted        bool // raised or lowered
+	leftToRight    bool // by the attribute dir of a run
 	colours
 }
 
@@ -155,7 +155,6 @@ func (s sheet) of(n *html.Node) declarations {
 func (s style) inherit(tag string, d declarations) style {
 	s.colours = s.colours.inherit(tag, d)
 	s.struck = s.struck || tag == "s" || tag == "strike" || tag == "del" || strings.Contains(d["text-decoration"], "line-through")
-	s.bold = boldWeight.MatchString(d["font-weight"]) || d["font-weight"] == "" && (s.bold || tag == "b" || tag == "strong")
 	s.button = s.button || tag == "button"
 	s.underlined = s.underlined || tag == "u" || strings.Contains(d["text-decoration"], "underline")
 	s.flexItem, s.flex = s.flex, d["display"] == "flex" || d["display"] == "grid"

@@ -2,7 +2,6 @@ package inventory
 
 import (
 	"bytes"
-	"cmp"
 	"index/suffixarray"
 	"slices"
 	"strings"
@@ -123,35 +122,6 @@ func (t *Text) listAbsent(list *List, words []Word) {
 				list.addOn(letters.pageOf(fold(span(from-3, from))), CutText, span(from, i))
 			}
 		}
-	}
-}
-
-// listAbsentBody adds the first absent text of t.Body if the pages lack most of it.
-func (t *Text) listAbsentBody(list *List, words []Word) {
-	const (
-		sample    = 16  // letters by which a text is recognized
-		minAbsent = 200 // bytes
-		minRatio  = 2   // of absent to present text
-	)
-	if len(t.Body) == 0 {
-		return
-	}
-	drawn := t.compare(words, fold).drawn
-	present, absent, first := 0, 0, ""
-	for _, text := range t.Body {
-		folded := fold(text)
-		letters := []rune(folded)
-		isDrawn := func(from int) bool {
-			return drawn.Lookup([]byte(string(letters[from:min(from+sample, len(letters))])), 1) != nil
-		}
-		if folded == "" || isDrawn(0) || isDrawn(max(0, len(letters)-sample)) {
-			present += len(folded)
-		} else {
-			absent, first = absent+len(folded), cmp.Or(first, text)
-		}
-	}
-	if absent >= max(minAbsent, minRatio*present) {
-		list.Add(CutText, strings.Join(strings.Fields(first), " "))
 	}
 }
 

@@ -35,13 +35,9 @@ const (
 	Uncounted        // a page that the document's own page count omits
 	BrowserOnly      // an element of a web page or drawing that only a browser draws
 	FadedText        // words that are lost in their background
-	LinkedImage      // an image of a web page or drawing that is in another file
-	Unstyled         // an element whose meaning depends on a style sheet in another file
+	MainImage        // a LinkedImage that is taller than a banner, has no placeholder, or is all of its document
 	HeaderImage      // an image in a worksheet's page header or footer
-	ColourKey        // a colour that the document explains, and that looks like another on a fax
-	ChartKey         // an image of a chart whose key has such colours
-	Stamp            // a stamp or watermark that cannot be told from the text under it
-	Scripted         // a text of a web page that a script may write or change
+	Stamp            // a watermark that cannot be told from the text under it
 	CutList          // a list that continues below the print area of its sheet
 	CodedFont        // a font with its own character codes, which a substitute draws as other letters
 
@@ -52,15 +48,13 @@ const (
 	HiddenText // words that a browser hides, but the converter draws
 
 	SourceData  // an embedded file that repeats the pages for machines
-	Sheet       // one of several sheets that are all drawn
 	HiddenSheet // a sheet or slide that its author hid
 	Unprinted   // a sheet with cells outside its print area
 	PrintLayer  // a layer that its author meant for paper only
 	ScreenLayer // a layer that its author meant for the screen only
-	Decoration  // a logo or icon in another file
-	Unfolded    // a closed section of a web page, which is drawn open
+	LinkedImage // an image in another file, which gets a placeholder
+	Unloaded    // a script, or a style sheet, frame or other resource in another file
 	Emoji       // an emoji that no font has
-	StyleSheet  // a style sheet in another file, which seems to hold only the layout
 )
 
 // Item is a part of a document that the sender must be told about.
@@ -68,6 +62,13 @@ type Item struct {
 	Kind Kind
 	Page int    // from 1; 0 if unknown or for the whole document
 	Name string // a file name or the beginning of a text; may be empty
+}
+
+// Sheet is a sheet of a workbook that is neither hidden nor empty.
+type Sheet struct {
+	Name   string
+	Active bool // its author saw it last
+	Drawn  bool
 }
 
 // Limits on a List.

@@ -73,7 +73,7 @@ func TestOOXML(t *testing.T) {
 		{name: "deep nesting", main: strings.Repeat("<p>", 2000) + strings.Repeat("</p>", 2000), want: []Item{{Kind: Unchecked, Name: "xl/main.xml"}}},
 		{name: "one sheet with content", main: `<sheets><sheet name="A"/><sheet name="B"/></sheets><worksheet><c><v>1</v></c></worksheet><worksheet><c/></worksheet>`},
 		{name: "sheets", main: `<sheets><sheet name="A"/><sheet name="B" state="veryHidden"/><sheet name="C"/></sheets><worksheet><c><v>1</v></c></worksheet><chartsheet/>`,
-			want: []Item{{Kind: HiddenSheet, Name: "B"}, {Kind: Sheet, Name: "A"}, {Kind: Sheet, Name: "C"}}},
+			want: []Item{{Kind: HiddenSheet, Name: "B"}}},
 		{name: "text in text", main: `<r><t><r><t>a</t></r></t></r>`, want: []Item{{Kind: Damaged, Name: "a"}}},
 		{name: "black cells", main: `<c r="A1" s="1"><v>1</v></c><c r="A2" s="2"><v>1</v></c><c r="A3" s="1"/>`, want: []Item{{Kind: BlackedOut, Name: "A1"}}},
 	} {
@@ -174,7 +174,6 @@ func TestCheck(t *testing.T) {
 		{"overlapping row numbers", Text{Passages: []string{"12"}, AllCells: true, Split: true}, "6 -7 A -12", cut(1, "12")},
 		{"background lost", Text{}, "Total _12", cut(1, "12")},
 		{"hidden by the author", Text{OwnColours: true}, "Total _12 *13 .a", nil},
-		{"no style sheet", Text{OwnColours: true, Unstyled: true}, "Total _12 *13", []Item{{FadedText, 1, "12 13"}}},
 		{"mostly white", Text{OwnColours: true}, "Total _12 _13", []Item{{FadedText, 1, "12 13"}}},
 		{"shrunk", Text{}, ".Total .12", cut(1, "Total 12")},
 		{"errors", Text{Calculated: true, Errors: map[string]bool{"#REF!": true}}, "# of #REF! ### Err:502", []Item{{Formula, 1, "###"}, {Formula, 1, "Err:502"}}},

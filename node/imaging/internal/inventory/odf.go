@@ -26,6 +26,7 @@ func (o *office) odfVisitor() visitor {
 		body.end(e)
 		link := e.attr("href")
 		switch {
+		case o.omits(e.within("table").attr("name")):
 		case e.is("deletion", "changed-region"):
 			o.Add(Deletion, "")
 		case e.is("annotation") && e.within("math") == nil && !hiddenStyles[e.within("table").attr("style-name")]:
@@ -51,8 +52,6 @@ func (o *office) odfVisitor() visitor {
 		case e.is("table") && (strings.Contains(e.attr("name"), "'#") || e.within("object") != nil): // of a linked or embedded workbook
 		case (e.is("table", "spreadsheet") || e.is("page", "presentation")) && hiddenStyles[e.attr("style-name")]:
 			o.Add(HiddenSheet, e.attr("name"))
-		case e.is("table", "spreadsheet") && e.text.Len() > 0:
-			o.sheets, o.filled = append(o.sheets, e.attr("name")), o.filled+1
 		}
 	}
 	return visitor{end, func(e *element, text string) {
@@ -64,7 +63,6 @@ func (o *office) odfVisitor() visitor {
 		if paragraph == nil || e.within("annotation") != nil {
 			return
 		}
-		e.within("table").collect(text)
 		o.storedError(text)
 		o.letters(text)
 		o.font(cmp.Or(fonts[e.attr("style-name")], fonts[paragraph.attr("style-name")]), text)

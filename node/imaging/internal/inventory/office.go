@@ -7,6 +7,7 @@ import (
 	"io"
 	"io/fs"
 	"regexp"
+	"slices"
 	"strings"
 	"unicode"
 )
@@ -21,7 +22,12 @@ const (
 type Converter struct {
 	Equations bool
 	HasFont   func(rune) bool
-	Text      *Text // receives the text that the author saw
+	Text      *Text   // receives the text that the author saw
+	Sheets    []Sheet // the content of those that are not drawn is ignored
+}
+
+func (c Converter) omits(sheet string) bool {
+	return slices.ContainsFunc(c.Sheets, func(s Sheet) bool { return s.Name == strings.Trim(sheet, " ") && sheet != "" && !s.Drawn })
 }
 
 // office lists the content of an office document.
@@ -33,8 +39,6 @@ type office struct {
 	seen     map[rune]bool   // characters that have been looked up
 	previous rune            // the last character of the text so far
 	fonts    map[string]bool // likewise, or embedded
-	sheets   []string        // the visible ones
-	filled   int             // those of them that have content
 
 	// unused has the IDs of the current part's references to hidden sheets, and to linked images of which
 	// it has a copy.
@@ -71,7 +75,7 @@ func Package(src io.ReaderAt, size int64, c Converter) (items []Item, ok bool) {
 	default:
 		return nil, false
 	}
-	return o.finish(), true
+	return o.Items, true
 }
 
 // FlatODF lists the content of an OpenDocument that is a single XML file.
@@ -80,7 +84,7 @@ func FlatODF(r io.Reader, c Converter) []Item {
 	if o.walk(r, o.odfVisitor()) != nil {
 		o.Add(Unchecked, "")
 	}
-	return o.finish()
+	return o.Items
 }
 
 // Letters lists the characters of text that no font has. It ignores private-use characters, which web pages have for icons.
@@ -95,15 +99,6 @@ func Letters(text string, c Converter) []Item {
 func (o *office) has(name string) bool {
 	_, err := fs.Stat(o.files, name)
 	return err == nil
-}
-
-func (o *office) finish() []Item {
-	if o.filled > 1 {
-		for _, name := range o.sheets {
-			o.Add(Sheet, name)
-		}
-	}
-	return o.Items
 }
 
 // The blocks of emoji. Ticks, crosses and arrows are not among them.

@@ -119,10 +119,8 @@ func (o *office) ooxmlVisitor() visitor {
 			}
 		}})
 	}
-	hasContent := false // of the current sheet
 	end := func(e *element) {
 		body.end(e)
-		hasContent = hasContent || e.is("v", "c") || e.is("is", "c") || e.is("drawing", "worksheet")
 		switch {
 		case e.is("r", "del"), e.is("r", "moveFrom"), e.is("del", "r"): // the last is in an equation
 			o.Add(Deletion, "")
@@ -151,10 +149,8 @@ func (o *office) ooxmlVisitor() visitor {
 			if id := e.attr("id"); id != "" {
 				o.unused[id] = true
 			}
-		case e.is("sheet", "sheets"):
-			o.sheets = append(o.sheets, e.attr("name"))
-		case e.is("worksheet") && hasContent, e.is("chartsheet"):
-			o.filled, hasContent = o.filled+1, false
+		case e.is("sheet", "sheets") && o.omits(e.attr("name")):
+			o.unused[e.attr("id")] = true
 		case (e.is("v", "c") || e.is("is", "c")) && blackedOut[e.parent.attr("s")]:
 			o.Add(BlackedOut, e.parent.attr("r"))
 		}

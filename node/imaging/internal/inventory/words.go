@@ -59,17 +59,11 @@ const (
 type Text struct {
 	// Passages are paragraphs or cells that must be on the pages, in any order.
 	Passages []string
-	// Body holds the texts of a web page. Its author may have hidden any of them, but not nearly all.
-	Body []string
 	// Errors holds the spreadsheet errors, such as #REF!, that the author saw too.
 	Errors map[string]bool
 	// OwnColours is set if the converter draws backgrounds faithfully, so that White words were
 	// invisible to the author too.
 	OwnColours bool
-	// Unstyled is set if a web page lacks a style sheet, which may have coloured any invisible word.
-	Unstyled bool
-	// Recoloured is set if visible text was given contrast, so that Dark words are redactions.
-	Recoloured bool
 	// Calculated is set for a spreadsheet.
 	Calculated bool
 	// AllCells is set if Passages has all the cells of a spreadsheet.
@@ -102,9 +96,6 @@ func (w *passageWriter) flush() {
 // cellError matches the text that a spreadsheet shows in place of a cell's value.
 var cellError = regexp.MustCompile(`^(?:#(?:NAME\?|VALUE!|REF!|##+)|Err:\d{3})$`)
 
-// logoPlaceholder matches the text of a template over which authors put their logo.
-var logoPlaceholder = regexp.MustCompile(`(?i)^\W*(?:(?:insert|add|your|company) )*logo(?: goes)?(?: here)?\W*$`)
-
 // Check lists the phrases that a reader of the pages, which have the given words, would miss.
 func (t *Text) Check(words []Word) []Item {
 	var list List
@@ -114,27 +105,19 @@ func (t *Text) Check(words []Word) []Item {
 	}
 	// A few tiny or white words are their author's choice.
 	shrunk := 2*count[Tiny] > len(words)
-	darkMode := t.OwnColours && !t.Calculated && !t.Unstyled && 2*count[White] > len(words)
+	darkMode := t.OwnColours && !t.Calculated && 2*count[White] > len(words)
 	copies := t.clippedCopies(words)
 	list.addPhrases(CutText, words, func(w Word) bool {
 		return w.Ink == Cut && !copies[w] && (t.Calculated || !w.isPageNumber()) || w.Ink == Tiny && shrunk || w.Ink == White && !t.OwnColours
 	})
-	list.Items = slices.DeleteFunc(list.Items, func(cut Item) bool { return logoPlaceholder.MatchString(cut.Name) })
 	for _, w := range words {
 		if t.Calculated && cellError.MatchString(w.Text) && !t.Errors[w.Text] {
 			list.addOn(w.Page, Formula, w.Text)
 		}
 	}
 	t.listAbsent(&list, words)
-	t.listAbsentBody(&list, words)
 	if darkMode {
 		list.Items = append(list.Items, Faded(words, White)...)
-	}
-	if t.Unstyled {
-		return append(list.Items, Faded(words, Faint, White, Dark, Blackout)...)
-	}
-	if t.Recoloured {
-		return append(list.Items, Faded(words, Faint)...)
 	}
 	return append(list.Items, Faded(words, Faint, Dark)...)
 }

@@ -6,8 +6,7 @@ import "slices"
 // of a report. Large type, and pages with much red text, use the colour as a style.
 func RedText(marks []Mark) (phrases []Box) {
 	const (
-		minRed, maxOther = 170, 70 // channels
-		maxHeight, space = 15, 6   // points
+		maxHeight, space = 15, 6 // points
 		maxPhrases       = 200
 	)
 	var redLength, blackLength float64
@@ -16,7 +15,7 @@ func RedText(marks []Mark) (phrases []Box) {
 		if len(phrases) > maxPhrases {
 			return nil
 		}
-		isRed := m.R >= minRed && max(m.G, m.B) <= maxOther
+		isRed := m.IsRed()
 		if !isRed && (m.Kind == Text || m.luma() > palest) { // a correction may cover the red text
 			phrases = slices.DeleteFunc(phrases, func(b Box) bool {
 				return m.overlaps(Box{b.Left + 2, b.Bottom + 2, b.Right - 2, b.Top - 2}) && (m.Kind != Text || m.width() < 2*b.width())

@@ -6,7 +6,6 @@ import (
 	"github.com/klippa-app/go-pdfium/requests"
 	"github.com/klippa-app/go-pdfium/structs"
 
-	"github.com/faxmesh/faxmesh/node/imaging/internal/inventory"
 	"github.com/faxmesh/faxmesh/node/imaging/internal/legend"
 	"github.com/faxmesh/faxmesh/node/imaging/pdf/internal/annot"
 )
@@ -14,7 +13,7 @@ import (
 // maxMarks is the number of a page's objects that are searched for colours.
 const maxMarks = 10_000
 
-// listColours records the highlighter, red text and figures of the current page, and the colours whose meaning a fax loses.
+// listColours records the highlighter and red text of the current page.
 func (e *engine) listColours(page *annot.Page) {
 	if !e.mayBeColoured() {
 		return
@@ -33,26 +32,6 @@ func (e *engine) listColours(page *annot.Page) {
 		if e.hasLevelWord(text, b) {
 			page.RedText = append(page.RedText, annot.Rect(b))
 		}
-	}
-	for _, b := range legend.Figures(marks) {
-		page.Figures = append(page.Figures, annot.Rect(b))
-	}
-	for _, stamp := range legend.Stamps(marks) {
-		page.Add(inventory.Stamp, e.textOf(references.FPDF_PAGEOBJECT(stamp.Object)))
-	}
-	for _, label := range legend.Ambiguous(marks) {
-		page.Add(inventory.ColourKey, e.textIn(text, label))
-	}
-	count, err := e.lib.FPDFText_CountChars(&requests.FPDFText_CountChars{TextPage: text})
-	if err != nil || count.Count < 1 {
-		return
-	}
-	all, err := e.lib.FPDFText_GetText(&requests.FPDFText_GetText{TextPage: text, Count: min(count.Count, maxChars)})
-	if err != nil {
-		return
-	}
-	for _, r := range legend.Lost(legend.References(all.Text), marks) {
-		page.Add(inventory.ColourKey, r.Phrase)
 	}
 }
 
@@ -73,7 +52,7 @@ func (e *engine) mayBeColoured() bool {
 	return false
 }
 
-// isGrey reports whether obj is a grey text, path or JPEG image. PDFium may decode other images to tell.
+// isGrey reports whether obj is a grey text or path, or an image, whose colours are never marked.
 func (e *engine) isGrey(obj references.FPDF_PAGEOBJECT) bool {
 	kind, err := e.lib.FPDFPageObj_GetType(&requests.FPDFPageObj_GetType{PageObject: obj})
 	if err != nil {
@@ -86,12 +65,7 @@ func (e *engine) isGrey(obj references.FPDF_PAGEOBJECT) bool {
 		stroke, err2 := e.lib.FPDFPageObj_GetStrokeColor(&requests.FPDFPageObj_GetStrokeColor{PageObject: obj})
 		return err == nil && err2 == nil && grey(fill.FillColor) && grey(stroke.StrokeColor)
 	case enums.FPDF_PAGEOBJ_IMAGE:
-		filter, err := e.lib.FPDFImageObj_GetImageFilter(&requests.FPDFImageObj_GetImageFilter{ImageObject: obj})
-		if err != nil || filter.ImageFilter != "DCTDecode" {
-			return false
-		}
-		meta, err := e.lib.FPDFImageObj_GetImageMetadata(&requests.FPDFImageObj_GetImageMetadata{ImageObject: obj, Page: e.current()})
-		return err == nil && meta.ImageMetadata.Colorspace == enums.FPDF_COLORSPACE_DEVICEGRAY
+		return true
 	}
 	return false
 }
@@ -118,7 +92,7 @@ func (e *engine) textOf(obj references.FPDF_PAGEOBJECT) string {
 	return found.Text
 }
 
-// marks returns the texts, paths and images of the current page.
+// marks returns the texts and paths of the current page.
 func (e *engine) marks() (marks []legend.Mark) {
 	count, err := e.lib.FPDFPage_CountObjects(&requests.FPDFPage_CountObjects{Page: e.current()})
 	for i, budget := 0, maxMarks; err == nil && i < count.Count && budget > 0; i++ {
@@ -157,16 +131,13 @@ func (e *engine) marksOf(obj references.FPDF_PAGEOBJECT, budget *int) []legend.M
 	if err != nil || err2 != nil {
 		return nil
 	}
-	m := legend.Mark{Object: string(obj), Box: legend.Box{Left: float64(box.Left), Bottom: float64(box.Bottom), Right: float64(box.Right), Top: float64(box.Top)}}
+	m := legend.Mark{Box: legend.Box{Left: float64(box.Left), Bottom: float64(box.Bottom), Right: float64(box.Right), Top: float64(box.Top)}}
 	switch kind.Type {
 	case enums.FPDF_PAGEOBJ_FORM:
 		return e.formMarks(obj, budget)
-	case enums.FPDF_PAGEOBJ_IMAGE:
-		m.Kind = legend.Image
-		return []legend.Mark{m}
 	case enums.FPDF_PAGEOBJ_TEXT:
 		m.Kind = legend.Text
-	case enums.FPDF_PAGEOBJ_SHADING:
+	case enums.FPDF_PAGEOBJ_IMAGE, enums.FPDF_PAGEOBJ_SHADING:
 		return nil
 	}
 	c := e.paintOf(obj, m.Kind == legend.Text)

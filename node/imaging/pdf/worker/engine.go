@@ -259,14 +259,9 @@ func (e *engine) drawOnce(i, width, height, from, rows int, done func(p strip, l
 	}
 	p := strip{width: width, height: height, from: from, rows: rows}
 	if watermarks := e.watermarks(); watermarks != nil {
-		err = e.renderMarked(p, watermarks, done)
-	} else {
-		err = e.render(p, done)
+		return e.renderMarked(p, watermarks, done)
 	}
-	if err != nil {
-		return err
-	}
-	return e.listFigureKeys()
+	return e.render(p, done)
 }
 
 // render draws the rows p of the current page.
@@ -290,17 +285,10 @@ func (e *engine) render(p strip, done func(p strip, l lost) error) error {
 	}
 	missing := e.findLost(p, bitmap)
 	missing.images = e.findBroken(p, bitmap)
-	page := e.annotated[e.page]
-	missing.annotations = page
-	redacted, underlines, red, figures := e.redacted(p), e.underlines(p), e.redPhrases(p), e.areasOf(p, page.Figures...)
+	missing.annotations = e.annotated[e.page]
+	redacted, underlines, red := e.redacted(p), e.underlines(p), e.redPhrases(p)
 	if !p.fetch(e, bitmap) {
 		return errMemory
-	}
-	for i, area := range slices.Backward(figures) {
-		if p.isDrawing(area) {
-			page.Drawings = append(page.Drawings, page.Figures[i])
-			page.Figures = slices.Delete(page.Figures, i, i+1)
-		}
 	}
 	for _, line := range underlines {
 		p.underline(line)

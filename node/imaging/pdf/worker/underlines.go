@@ -95,3 +95,12 @@ func (p strip) markRed(phrase redPhrase) {
 		p.blacken(free)
 	}
 }
+
+// areasOf converts places on the current page to pixels within p.
+func (e *engine) areasOf(p strip, places ...annot.Rect) (areas []image.Rectangle) {
+	for _, r := range places {
+		area := image.Rect(e.toStrip(p, float32(r.Left), float32(r.Top), float32(r.Right), float32(r.Bottom)))
+		areas = append(areas, area.Intersect(image.Rect(0, 0, p.width, p.rows)))
+	}
+	return areas
+}

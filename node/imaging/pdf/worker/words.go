@@ -53,7 +53,7 @@ func (e *engine) words(i int) (lines []byte, err error) {
 	}
 	var word []byte
 	legible := 0 // letters of the word
-	grid := letterGrid{}
+	grid, place := make(letterGrid, min(max(count.Count, 0), maxChars)), e.placement(p)
 	ink, first, last := inventory.Legible, -1, -1 // the indexes of the word's outer letters
 	for k := 0; k <= min(count.Count, maxChars); k++ {
 		r := ' '
@@ -65,7 +65,7 @@ func (e *engine) words(i int) (lines []byte, err error) {
 				first = k
 			}
 			if ink == inventory.Legible || ink == inventory.Dark {
-				letter := e.inkOf(text, k, r, p, bare, grid)
+				letter := e.inkOf(text, k, r, p, bare, place, grid)
 				if ink = cmp.Or(letter, ink); letter == inventory.Legible {
 					legible++
 				}
@@ -130,14 +130,33 @@ func (e *engine) sketch(flags enums.FPDF_RENDER_FLAG) (strip, error) {
 	return p, nil
 }
 
+// placement returns the function that converts a point of the current page to a pixel of its sketch p.
+// Two calls into PDFium for each letter would take longer than the sketch.
+func (e *engine) placement(p strip) func(x, y float64) image.Point {
+	const span, precision = 1024, 1024 // points; steps per pixel
+	at := func(x, y float64) (float64, float64) {
+		to, err := e.lib.FPDF_PageToDevice(&requests.FPDF_PageToDevice{Page: e.current(), SizeX: p.width * precision, SizeY: p.height * precision, PageX: x, PageY: y})
+		if err != nil {
+			return -1, -1
+		}
+		return float64(int32(to.DeviceX)) / precision, float64(int32(to.DeviceY)) / precision
+	}
+	x0, y0 := at(0, 0)
+	x1, y1 := at(span, 0)
+	x2, y2 := at(0, span)
+	return func(x, y float64) image.Point {
+		return image.Pt(int(math.Round(x0+(x*(x1-x0)+y*(x2-x0))/span)), int(math.Round(y0+(x*(y1-y0)+y*(y2-y0))/span)))
+	}
+}
+
 // inkOf returns the appearance of r, character k of the page that p shows. bare is a result of
 // sketchWithoutText. inkOf adds a visible character to grid.
-func (e *engine) inkOf(text references.FPDF_TEXTPAGE, k int, r rune, p, bare strip, grid letterGrid) inventory.Ink {
+func (e *engine) inkOf(text references.FPDF_TEXTPAGE, k int, r rune, p, bare strip, place func(x, y float64) image.Point, grid letterGrid) inventory.Ink {
 	box, err := e.lib.FPDFText_GetCharBox(&requests.FPDFText_GetCharBox{TextPage: text, Index: k})
 	if err != nil || box.Right <= box.Left || box.Top <= box.Bottom {
 		return inventory.Legible // a part of a ligature, or a glyph that findLost reports
 	}
-	whole := image.Rect(e.toStrip(p, float32(box.Left), float32(box.Top), float32(box.Right), float32(box.Bottom)))
+	whole := image.Rectangle{Min: place(box.Left, box.Top), Max: place(box.Right, box.Bottom)}.Canon()
 	whole = whole.Inset(-1) // a stem may fill its box
 	on := whole.Intersect(image.Rect(0, 0, p.width, p.rows))
 	if float64(on.Dx()*on.Dy()) < minVisible*float64(whole.Dx()*whole.Dy()) {

@@ -34,8 +34,6 @@ type Page struct {
 	Covers     []Rect // areas that must be black on the fax
 	Highlights []Rect // lines of text under highlighter
 	RedText    []Rect // phrases that only their colour sets off
-	Figures    []Rect // images that may be charts
-	Drawings   []Rect // figures that are no photographs, until they are examined
 	Omitted    []Rect // areas of annotations whose layer is not printed
 	// Missing and MissingInFields hold the characters that are drawn as boxes.
 	Missing, MissingInFields []rune

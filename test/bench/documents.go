@@ -48,11 +48,12 @@ func measureDocuments(args []string, out io.Writer) ([]bar, error) {
 	flags.SetOutput(io.Discard)
 	letters := flags.Int("letters", 6, "number of letters of 1 to 3 pages")
 	pages := flags.Int("pages", 40, "pages of the long documents")
+	sheet := flags.Int("workbook", 50, "pages of the workbook")
 	many := flags.Int("many", 200, "pages of the document for measuring growth")
 	rounds := flags.Int("rounds", 2, "rounds for long documents; the best time counts")
 	often := flags.Int("letter-rounds", 5, "rounds for letters; the best time counts")
-	if err := flags.Parse(args); err != nil || flags.NArg() > 0 || *letters < 1 || *pages < 1 || *rounds < 1 || *often < 1 || *many < fewPages {
-		return nil, errors.Join(errors.New("usage: bench documents [-json] [-letters 6] [-pages 40] [-many 200] [-rounds 2] [-letter-rounds 5]"), err)
+	if err := flags.Parse(args); err != nil || flags.NArg() > 0 || *letters < 1 || *pages < 1 || *sheet < 1 || *rounds < 1 || *often < 1 || *many < fewPages {
+		return nil, errors.Join(errors.New("usage: bench documents [-json] [-letters 6] [-pages 40] [-workbook 50] [-many 200] [-rounds 2] [-letter-rounds 5]"), err)
 	}
 	dir, err := os.MkdirTemp("", "faxmesh-documents-")
 	if err != nil {
@@ -97,6 +98,10 @@ func measureDocuments(args []string, out io.Writer) ([]bar, error) {
 			}
 			bars = append(bars, atLeast(m.what+", pages/s: faxmesh / the faster other", ratio, least))
 		}
+	}
+	costs, err := ours.officePapers(out, *sheet, *rounds)
+	if bars = append(bars, costs...); err != nil {
+		return bars, err
 	}
 	ours.workers.Close() // measure memory with fresh workers
 	few, short, err := peak(dir, fewPages)

@@ -16,12 +16,12 @@ func TestDocuments(t *testing.T) {
 		}
 	}
 	ground.Release(t)
-	ground.Peer(t, "pdftoppm", "gs")
-	bars, err := measureDocuments([]string{"-letters", "2", "-pages", "3", "-many", "10", "-rounds", "1", "-letter-rounds", "1"}, &out)
+	ground.Peer(t, "pdftoppm", "gs", "soffice")
+	bars, err := measureDocuments([]string{"-letters", "2", "-pages", "3", "-workbook", "2", "-many", "10", "-rounds", "1", "-letter-rounds", "1"}, &out)
 	if err != nil {
 		t.Fatal(err, out.String())
 	}
-	if len(bars) != 12 {
+	if len(bars) != 14 {
 		t.Fatalf("%d bars", len(bars))
 	}
 	for _, b := range bars {

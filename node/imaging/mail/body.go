@@ -57,6 +57,23 @@ func (r *reader) render(b body) string {
 	return strings.Join(texts, "\n\n")
 }
 
+// ornament matches private-use characters that stand apart, and captures the space around them. Within a
+// word, one may be a letter such as µ.
+var ornament = regexp.MustCompile(`(^|[\s\pZ])\p{Co}(?:[ \pZ]*\p{Co})*([\s\pZ:]|$)`)
+
+// replaceOrnaments puts placeholders for the signs of unknown fonts. Not every signature is marked as one.
+func (r *reader) replaceOrnaments(text string) string {
+	text = strings.NewReplacer("\uf04a", "☺", "\uf0b7", "•").Replace(text) // Outlook's smiley and Word's bullet
+	if !ornament.MatchString(text) {
+		return text
+	}
+	r.warn("the fax shows ◊ for signs of an unknown font; if they matter, print the e-mail to a PDF file")
+	for range 2 { // neighbours share a line break
+		text = ornament.ReplaceAllString(text, "${1}"+string(htmltext.UnknownSign)+"$2")
+	}
+	return text
+}
+
 // arePlain reports whether all parts are plain text. Programs that append text to a message often leave it
 // marked as an alternative.
 func arePlain(parts []body) bool {

@@ -49,14 +49,13 @@ func (r *reader) link(l htmltext.Link) {
 	if r.Loss != "" || !shared && !elsewhere || named && r.isAttached(l.Text) {
 		return
 	}
-	resembles := named || titled || isShared(unescape(l.Text))
 	attached := mailDrop.MatchString(target) || titled && fileIcon.MatchString(l.Icon)
 	if !l.InSignature {
-		attached = attached || named && shared || resembles && !r.hasDocument()
+		attached = attached || named && shared || l.Text != "" && !r.hasDocument()
 	}
 	if attached && !(mentioned && serverPath.MatchString(target)) {
 		r.lose(&r.Loss, r.warn(fmt.Sprintf("%.60q is only a link to a file, and the file is not on the fax; attach a copy of it", cmp.Or(l.Text, l.Target))))
-	} else if resembles || l.Text != "" && !l.InSignature && !r.hasDocument() {
+	} else if named || titled || isShared(unescape(l.Text)) {
 		r.warn("the text has a link to a file; that file is not on the fax")
 	}
 }

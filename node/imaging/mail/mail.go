@@ -153,7 +153,7 @@ func (r *reader) page(html string) *Message {
 
 // finish renders b and returns the message. Call it after reading all attachments.
 func (r *reader) finish(b body) *Message {
-	r.Text = strings.Trim(r.render(b), "\n")
+	r.Text = r.replaceOrnaments(strings.Trim(r.render(b), "\n"))
 	if !r.encoded {
 		r.textLinks(r.Text)
 	}

@@ -126,7 +126,7 @@ func TestCloudLinks(t *testing.T) {
 	for html, want := range map[string][2]bool{ // a loss: without a document, and with one
 		link + icon:                            {false, false},
 		link + icon + "Directions":             {true, false},
-		link + "Privacy notice":                {false, false},
+		link + "Privacy notice":                {true, false},
 		link + chip + "Referral":               {true, true},
 		link + "referral.pdf":                  {true, true},
 		signature + link + icon + "Directions": {false, false},

@@ -19,7 +19,7 @@ Const Margin = 1000
 Const FaxWidth = 21600
 Const MaxPaper = 30000 ' the shorter side; larger paper is replaced by A4
 
-Dim book, probe, listing, screen, cellsLeft As Long, drawnSheets As Long
+Dim book, scratch, probe, listing, screen, cellsLeft As Long, drawnSheets As Long
 Dim isSplit As Boolean, isSampled As Boolean ' a sheet is wider than a page; not all cells are listed
 Dim font, fontKey As String
 Dim characters As Double, points As Double, reach As Long, hidesZeros As Boolean ' of the current sheet
@@ -61,14 +61,11 @@ End Function
 ' states is a result of sheetStates.
 Sub Convert(smallest As String, states As String)
 	On Error GoTo Failed
-	Dim folder As String, files, stream, sheet, scratch, choice
+	Dim folder As String, files, stream, sheet, choice
 	folder = ConvertToURL(Environ("HOME"))
 	' Both modes are "never".
 	book = StarDesktop.loadComponentFromURL(folder & "/document", "_blank", 0, _
 		Array(Named("Hidden", True), Named("MacroExecutionMode", 0), Named("UpdateDocMode", 0)))
-	scratch = StarDesktop.loadComponentFromURL("private:factory/scalc", "_blank", 0, Array(Named("Hidden", True)))
-	probe = scratch.Sheets(0).getCellByPosition(0, 0)
-	probe.IsTextWrapped = True
 	screen = createUnoService("com.sun.star.awt.Toolkit").createScreenCompatibleDevice(1, 1)
 	files = createUnoService("com.sun.star.ucb.SimpleFileAccess")
 	stream = files.openFileWrite(folder & "/unfinished")
@@ -345,6 +342,11 @@ Sub Wrap(cell, box)
 	If Not cell.IsTextWrapped Then cell.IsTextWrapped = True
 	If cell.Type = com.sun.star.table.CellContentType.TEXT And cell.TextFields.Count = 1 Then ' LibreOffice never wraps a hyperlink
 		If cell.TextFields.getByIndex(0).getPresentation(False) = cell.String Then cell.setString(cell.getString())
+	End If
+	If IsEmpty(probe) Then ' a second workbook is slow to open
+		scratch = StarDesktop.loadComponentFromURL("private:factory/scalc", "_blank", 0, Array(Named("Hidden", True)))
+		probe = scratch.Sheets(0).getCellByPosition(0, 0)
+		probe.IsTextWrapped = True
 	End If
 	names = Array("CharFontName", "CharHeight", "CharWeight")
 	probe.setPropertyValues(names, cell.getPropertyValues(names))

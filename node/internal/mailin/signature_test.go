@@ -24,12 +24,12 @@ import (
 
 // signatures have the markup of mail programs. %[1]s is a greeting, %[2]d and %[3]d the size of a banner.
 var signatures = map[string]string{
-	"Outlook": `<p class=MsoNormal>%[1]s<o:p></o:p></p><table><tr><td><a href="https://example.com/"><img width=%[2]d height=%[3]d src="cid:banner"></a><td><p class=MsoNormal>Eva Berg<br>North Clinic</table>` +
+	"Outlook": `<p class=MsoNormal>%[1]s<o:p></o:p></p><table><tr><td><a href="https://example.com/"><img width=%[2]d height=%[3]d src="cid:banner"></a><td><p class=MsoNormal>Eva Berg<br><font face=Webdings>&#xF050;</font>North Clinic &#xE123; <img src="cid:ornament"></table>` +
 		`<p class=MsoNormal><a href="https://example.sharepoint.com/sites/clinic">Intranet</a>` +
 		`<a href="https://example.sharepoint.com/:b:/g/E1"><img src="https://example.com/map.png">Directions</a><p style="font-size:7pt">This message is for its addressee alone.`,
 	"Gmail": `<div dir=ltr>%[1]s<br>-- <div class=gmail_signature>Eva Berg<br><img src="https://example.com/logo" alt="North Clinic">` +
 		`<a href="https://drive.google.com/file/d/1/view">Opening hours</a><br>Map: https://1drv.ms/b/s1<br><img src="cid:banner" width=%[2]d height=%[3]d></div></div>`,
-	"Apple Mail": `<body>%[1]s<div id=AppleMailSignature>Eva Berg<br><img apple-inline=yes src="cid:banner" style="width:100%%;max-width:%[2]dpx" data-height=%[3]d></div></body>`,
+	"Apple Mail": `<body>%[1]s<div id=AppleMailSignature>&#xF8FF;Eva Berg<svg></svg><br><img apple-inline=yes src="cid:banner" style="width:100%%;max-width:%[2]dpx" data-height=%[3]d></div></body>`,
 }
 
 const onePagePDF = "%PDF-1.4\n1 0 obj<</Type/Catalog/Pages 2 0 R>>endobj\n2 0 obj<</Type/Pages/Kids[3 0 R]/Count 1>>endobj\n" +
@@ -92,6 +92,9 @@ func TestMailSignatures(t *testing.T) {
 			raw := fmt.Sprintf("Subject: %s 📠 %d\r\nContent-Type: multipart/mixed; boundary=b\r\n\r\n", program, i) +
 				part("Content-Type: text/html", fmt.Sprintf(signatures[program], greeting, width, height)) +
 				part("Content-Type: image/png\r\nContent-ID: <banner>", banner.String()) + part("Content-Type: application/pdf; name=a.pdf", onePagePDF)
+			if program == "Outlook" {
+				raw += part("Content-Type: image/x-wmz\r\nContent-ID: <ornament>", "\x1f\x8b\x08\x00\x00\x00")
+			}
 			if random.IntN(2) == 0 {
 				raw += part("Content-Type: application/octet-stream; name=eva.vcf", "BEGIN:VCARD\r\nFN:Eva Berg\r\nEND:VCARD\r\n")
 			}

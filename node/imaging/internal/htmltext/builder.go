@@ -194,6 +194,9 @@ const maxPreview = 150
 // redacted stands for text that has the colour of its highlighter or cell.
 const redacted = "[blacked\u00a0out]"
 
+// UnknownSign stands for an ornament of a font that the server lacks. A box could pass for an empty tick box.
+const UnknownSign = '◊'
+
 // digitGroups matches a number with spaces. Right-to-left text reverses its groups unless no-break spaces join them.
 var digitGroups = regexp.MustCompile(`\d+(?: \d+)+`)
 
@@ -239,6 +242,9 @@ func (b *builder) text(text string, s style) {
 			return ' '
 		case s.button && unicode.Is(unicode.Co, r): // its icon
 			return -1
+		case unicode.Is(unicode.Co, r) && (s.signature || s.symbols != nil):
+			b.Missing++
+			return UnknownSign
 		case unicode.In(r, unicode.Cc, unicode.Cf, unicode.Variation_Selector):
 			return -1
 		}

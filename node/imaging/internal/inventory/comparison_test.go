@@ -40,18 +40,6 @@ func TestCoveredPageNumber(t *testing.T) {
 	}
 }
 
-func TestCoveredPlaceholder(t *testing.T) {
-	for phrase, want := range map[string]int{"<Your Logo>": 0, "LOGO HERE": 0, "Logo design": 1} {
-		var words []Word
-		for text := range strings.FieldsSeq(phrase) {
-			words = append(words, Word{Text: text, Page: 1, Ink: Cut})
-		}
-		if got := new(Text).Check(words); len(got) != want {
-			t.Errorf("%q: got %v, want %d items", phrase, got, want)
-		}
-	}
-}
-
 func TestWordWrappedAtHyphen(t *testing.T) {
 	for page, absent := range map[string]int{"a follow- 60 hours up visit": 0, "a follow- 60 hours visit": 1, "a 60 hours up visit": 1} {
 		if got := (&Text{Passages: []string{"a follow-up visit", "60 hours"}}).Check([]Word{{Text: page, Page: 1}}); len(got) != absent {

@@ -21,7 +21,7 @@ func TestList(t *testing.T) {
 		{`<img src="data:image/png,a"><img src=a>`, true, kinds{inventory.LinkedImage}},
 		{`Dose<p hidden><img src=a></p><img src=b style="display:none">`, true, nil},
 		{`<link rel=stylesheet href=a><script>a()</script><iframe src=b></iframe><p class=hidden style="background:url(c)">Dose`, true, slices.Repeat(kinds{inventory.Unloaded}, 4)},
-		{`<script src=a></script><noscript>Enable scripts</noscript>`, true, kinds{inventory.Linked}},
+		{`<script src=a></script><body><noscript>Enable scripts</noscript>`, true, kinds{inventory.Linked}},
 		{`Dose<canvas></canvas><embed src="data:application/pdf,a">`, true, kinds{inventory.BrowserOnly, inventory.BrowserOnly}},
 		{`<svg><image xlink:href=a.png /><rect style="fill:url(#a)"/></svg>`, false, kinds{inventory.MainImage}},
 		{`Dose<input value=5>`, true, nil},

@@ -54,6 +54,8 @@ type Error struct {
 	Text string `msgpack:"t"` // human-readable cause and remedy
 	// Also is a second consent that the fax needs, or zero; see MissingConsents.
 	Also Kind `msgpack:"also,omitempty" json:",omitempty"`
+	// Sheets is set if the sender must choose sheets; see Order.AskSheets.
+	Sheets *SheetChoice `msgpack:"sh,omitempty" json:",omitempty"`
 
 	source *errorSource // a pointer, so that Error stays comparable
 }

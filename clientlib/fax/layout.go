@@ -1,6 +1,7 @@
 package fax
 
 import (
+	"errors"
 	"slices"
 	"strconv"
 	"strings"
@@ -8,9 +9,10 @@ import (
 
 // Limits on layout options.
 const (
-	MaxMargin    = 50  // in mm
-	MaxPageList  = 256 // bytes in Layout.Pages
-	MaxDocuments = 16  // documents per fax
+	MaxMargin    = 50   // in mm
+	MaxPageList  = 256  // bytes in Layout.Pages
+	MaxSheetList = 2048 // bytes in Layout.Sheets
+	MaxDocuments = 16   // documents per fax
 	maxPage      = 1000
 )
 
@@ -26,6 +28,23 @@ type Layout struct {
 	Image      string `msgpack:"i,omitempty" json:"image,omitempty"`      // rendering mode: "text" is sharp, "picture" is dithered, "plain" is not enhanced
 	Pages      string `msgpack:"g,omitempty" json:"pages,omitempty"`      // page ranges, such as "1-3,7,12-"
 	Charset    string `msgpack:"s,omitempty" json:"charset,omitempty"`    // character encoding of plain text; "auto" detects it
+	// Sheets names the sheets of a workbook to send, such as "Order/Prices". "2:Order" applies only to the
+	// second document. "*" selects all, which is the default.
+	Sheets string `msgpack:"sh,omitempty" json:"sheets,omitempty" needs:"choices of sheets"`
+}
+
+// SheetChoice asks which sheets to send; see Order.AskSheets. Both fields have the form of Layout.Sheets.
+type SheetChoice struct {
+	All    string `msgpack:"a"`
+	Active string `msgpack:"p"` // the proposal
+}
+
+// SheetChoiceOf returns the question with which err refuses a fax, or nil.
+func SheetChoiceOf(err error) *SheetChoice {
+	if e, ok := errors.AsType[*Error](err); ok {
+		return e.Sheets
+	}
+	return nil
 }
 
 // ImagePlain is the value of Layout.Image that turns all enhancement off.
@@ -84,6 +103,9 @@ func (l *Layout) Check() error {
 	}
 	if l.Margin < 0 || l.Margin > MaxMargin {
 		return RewordedErrorf(Invalid, "the margin must be 0 to %d mm, not %d", MaxMargin, l.Margin)
+	}
+	if len(l.Sheets) > MaxSheetList || strings.ContainsAny(l.Sheets, "?\x00\r\n") {
+		return Errorf(Invalid, "name the sheets in a form such as Order/Prices, in at most %d bytes", MaxSheetList)
 	}
 	return CheckPages(l.Pages)
 }

@@ -82,6 +82,9 @@ type Order struct {
 	// Review is set by a client that can ask its user. The node then responds with Incomplete as it does
 	// under the cluster setting whole-documents. An older node accepts the fax with a note.
 	Review bool `msgpack:"rv,omitempty"`
+	// AskSheets is set by a client whose user can choose sheets. If a workbook has several and Layout.Sheets is
+	// empty, the node responds with Unredacted and Error.Sheets. An older node sends them all.
+	AskSheets bool `msgpack:"ash,omitempty"`
 	// AllowIncomplete and AllowUnredacted are the sender's consent after the errors of those names.
 	AllowIncomplete bool `msgpack:"ai,omitempty"`
 	AllowUnredacted bool `msgpack:"au,omitempty"`

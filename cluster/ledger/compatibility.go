@@ -254,6 +254,7 @@ func neededFor(c Command) int {
 		need(Revision3, c.Request != nil)
 		need(Revision6, c.Request != nil && len(c.Request.Preparers) > 0)
 		need(Revision5, c.Request != nil && (c.Request.Listed || c.Request.Signer != "" || c.Request.DSN != nil))
+		need(Revision6, j.Layout.Or0().Sheets != "")
 		need(Revision3, j.Layout.Or0().Image == fax.ImagePlain) // an older node would reject the job that the others accept
 		need(revision3Subaddress, j.Subaddress != "")
 		need(revision3Integration, len(j.Labels) > 0 || j.SenderID != "" || j.Callback != "")

@@ -140,7 +140,7 @@ func (d *Drawer) Cover(ctx context.Context, doc io.ReaderAt, size int64, o fax.O
 }
 
 func layoutOptions(l fax.Layout) (imaging.Options, error) {
-	o, err := imaging.Wishes(imaging.Words{Resolution: l.Resolution, Paper: l.Paper, Fit: l.Fit, Turn: l.Turn, Image: l.Image, Pages: l.Pages, Margin: l.Margin, Charset: l.Charset})
+	o, err := imaging.Wishes(imaging.Words{Resolution: l.Resolution, Paper: l.Paper, Fit: l.Fit, Turn: l.Turn, Image: l.Image, Pages: l.Pages, Margin: l.Margin, Charset: l.Charset, Sheets: l.Sheets})
 	if err != nil {
 		return o, fax.Errorf(fax.Invalid, "%v", err)
 	}

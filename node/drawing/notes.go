@@ -23,6 +23,9 @@ func drawn(info imaging.Info) pages.Drawn {
 	if losses := fitNotes(info.Losses); len(losses) > 0 {
 		d.Loss, d.LossIn, d.MoreLosses = losses[0], info.LossIn, losses[1:]
 	}
+	if info.Sheets != nil {
+		d.Sheets = &fax.SheetChoice{All: strings.Join(info.Sheets, "/"), Active: strings.Join(info.ActiveSheets, "/")}
+	}
 	return d
 }
 

@@ -55,14 +55,14 @@ func (c *sheetChoice) add(sheets []inventory.Sheet) ([]string, error) {
 			c.active = append(c.active, entry)
 		}
 		if !s.Drawn {
-			omitted = append(omitted, strconv.Quote(s.Name))
+			omitted = append(omitted, s.Name)
 			continue
 		}
 		drawn = append(drawn, strconv.Quote(s.Name))
 		c.used = append(c.used, strings.ToLower(s.Name), c.prefix()+strings.ToLower(s.Name), c.prefix()+source.AllSheets)
 	}
 	if drawn == nil && omitted != nil {
-		return nil, fmt.Errorf("%w: choose at least one sheet of the workbook, with a slash between names: %.300s", ErrUnsupported, strings.Join(omitted, ", "))
+		return nil, fmt.Errorf("%w: choose at least one of the sheets %.300s", ErrUnsupported, strings.Join(omitted, "/"))
 	}
 	if len(sheets) < 2 {
 		return nil, nil

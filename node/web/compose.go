@@ -33,6 +33,7 @@ type composePage struct {
 	Undone    bool // the draft is a fax that was just undone
 	Questions questions
 	Warning   string      // about the content; sending needs consent
+	Sheets    string      // those among which the user must choose; see fax.SheetChoice
 	Day       string      // tomorrow
 	Order     string      // ID of the fax that the form submits
 	Entered   string      // text of the To field
@@ -149,6 +150,10 @@ func (r *request) send() error {
 	}
 	if fax.KindOf(err) == fax.Apart { // static/send.js notes the node, and repeats the request without Tell
 		r.w.Header().Set("X-Island", r.cfg.Node)
+	}
+	if choice := fax.SheetChoiceOf(err); choice != nil {
+		again.Sheets, again.Draft.Sheets = choice.All, choice.Active
+		return r.renderCompose(http.StatusPreconditionRequired, again)
 	}
 	if fax.NeedsConsent(err) {
 		again.Warning = r.ErrorText(err)

@@ -38,6 +38,7 @@ type draft struct {
 	Low      bool           // use standard resolution; overrides Sharp
 	TextOnly bool           // draw no shading or photographs; overrides Plain
 	Only     string         // page ranges
+	Sheets   string         // see fax.Layout
 	Zone     *time.Location // of Day and Hour
 	Urgent   bool
 	Password string   // for encrypted files
@@ -69,6 +70,9 @@ func newDraft(p fax.Profile) draft {
 func (d *draft) set(name, value string) {
 	if value == "" {
 		return
+	}
+	if name == "sheets" && d.Sheets != "" { // each has a check box, and a draft stores them as one field
+		value, d.Fields = d.Sheets+"/"+value, slices.DeleteFunc(d.Fields, func(f fax.DraftField) bool { return f.Name == name })
 	}
 	if slices.Contains(fax.DraftFieldNames, name) {
 		d.Fields = append(d.Fields, fax.DraftField{Name: name, Value: value})
@@ -156,6 +160,8 @@ func (d *draft) set(name, value string) {
 		d.Basis = value
 	case "markable":
 		d.Markable = true
+	case "sheets":
+		d.Sheets = value
 	case "only":
 		d.Only = value
 	case "order":
@@ -193,7 +199,7 @@ func (d draft) Files() (all []file) {
 
 // Contents identifies the pages that the form would send. Consent to a warning holds only for these.
 func (d draft) Contents() string {
-	return fmt.Sprintf("%x", sha256.Sum256(fmt.Appendf(nil, "%q %q%s", d.Uploads, d.Only, d.Marks)))
+	return fmt.Sprintf("%x", sha256.Sum256(fmt.Appendf(nil, "%q %q%s%s", d.Uploads, d.Only, d.Marks, d.Sheets)))
 }
 
 // order returns the sending options that apply to all recipients.
@@ -231,7 +237,7 @@ func (d draft) order() (o fax.Order, err error) {
 	} else {
 		o.Defaults.Except = []string{"send.cover"}
 	}
-	o.Layout = &fax.Layout{Pages: d.Only}
+	o.Layout, o.AskSheets = &fax.Layout{Pages: d.Only, Sheets: d.Sheets}, true
 	switch {
 	case d.Low:
 		o.Layout.Resolution = "standard"

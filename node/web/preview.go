@@ -6,6 +6,7 @@ import (
 	"io"
 	"maps"
 	"mime"
+	"net/url"
 	"slices"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
@@ -88,6 +89,9 @@ func (r *request) preview() error {
 		p, err = r.visit.PreviewMarks(r.Context(), o)
 	} else {
 		p.Pages, p.Notes, p.Open, err = r.visit.Preview(r.Context(), o)
+	}
+	if choice := fax.SheetChoiceOf(err); choice != nil { // see static/sheets.js
+		r.w.Header().Set("X-Sheets", url.Values{"all": {choice.All}, "active": {choice.Active}}.Encode())
 	}
 	if err != nil {
 		return adaptError(err)

@@ -65,7 +65,7 @@ func (m *conversionCache) key(all []*uploads.Document, o fax.Order) (key cacheKe
 		Password  string
 		Country   string
 	}
-	w := what{Layout: o.Layout.Or0(), Password: o.Password, Country: o.Country}
+	w := what{Layout: layoutOf(o), Password: o.Password, Country: o.Country}
 	for _, src := range all {
 		w.Documents = append(w.Documents, src.Hash)
 	}

@@ -7,9 +7,26 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 )
 
+// activeSheets, as Layout.Sheets, makes a Drawer draw only the active sheet of each workbook.
+const activeSheets = "?"
+
+// layoutOf returns the options with which o is converted. A question about sheets need not wait for all of them.
+func layoutOf(o fax.Order) fax.Layout {
+	l := o.Layout.Or0()
+	if o.AskSheets && l.Sheets == "" {
+		l.Sheets = activeSheets
+	}
+	return l
+}
+
 // checkConsent returns an error if the pages converted from the count documents of o need a consent
 // that o lacks. The error lists every such warning, so that one question covers them all.
 func checkConsent(o fax.Order, d Drawn, count int) error {
+	if d.Sheets != nil && layoutOf(o).Sheets == activeSheets {
+		err := fax.Errorf(fax.Unredacted, "a workbook has several sheets; choose those to send").(*fax.Error)
+		err.Sheets = d.Sheets
+		return err
+	}
 	var incomplete error
 	if d.Loss != "" && (o.Whole || o.Review) && !o.AllowIncomplete {
 		losses := strings.Join(slices.Concat([]string{d.Loss}, d.MoreLosses), "; ")

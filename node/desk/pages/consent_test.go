@@ -10,6 +10,7 @@ import (
 func TestCheckConsent(t *testing.T) {
 	harmless, lossy := Drawn{Notes: []string{"inverted"}}, Drawn{Loss: "L1", MoreLosses: []string{"L2"}}
 	withdrawn, both := Drawn{Withdrawn: []string{"W"}}, Drawn{Loss: "L1", Withdrawn: []string{"W"}}
+	workbook := Drawn{Sheets: &fax.SheetChoice{All: "A/B", Active: "B"}}
 	const accepted = fax.Internal // the kind of a nil error
 	for i, c := range []struct {
 		Drawn
@@ -18,6 +19,10 @@ func TestCheckConsent(t *testing.T) {
 		names string
 	}{
 		{harmless, fax.Order{Whole: true, Review: true}, accepted, ""},
+		{harmless, fax.Order{AskSheets: true}, accepted, ""},
+		{workbook, fax.Order{Whole: true, Review: true}, accepted, ""},
+		{workbook, fax.Order{AskSheets: true, AllowUnredacted: true}, fax.Unredacted, "sheets"},
+		{workbook, fax.Order{AskSheets: true, Layout: &fax.Layout{Sheets: "*"}}, accepted, ""},
 		{lossy, fax.Order{}, accepted, ""},
 		{lossy, fax.Order{Whole: true}, fax.Incomplete, "L1 L2"},
 		{lossy, fax.Order{Review: true, AllowUnredacted: true}, fax.Incomplete, "L1 L2"},

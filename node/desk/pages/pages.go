@@ -96,6 +96,8 @@ type Drawn struct {
 	// MoreLosses are the further notes about missing content. Withdrawn are those about content that
 	// its author meant to remove.
 	MoreLosses, Withdrawn []string
+	// Sheets is set if a workbook has several sheets.
+	Sheets *fax.SheetChoice
 }
 
 // Store converts documents to fax pages, stores the originals and the pages, and records
@@ -142,6 +144,9 @@ func (m *Maker) Store(ctx context.Context, docs []*uploads.Document, o fax.Order
 		if err := m.storeCoverText(ctx, o.Cover, j); err != nil {
 			return err
 		}
+	}
+	if l := j.Layout.Or0(); l.Sheets != "" && !j.Unmade() { // only a retry needs them, and older nodes cannot store them
+		l.Sheets, j.Layout = "", &l
 	}
 	if is {
 		j.Fax = j.Source
@@ -206,7 +211,7 @@ func (m *Maker) make(ctx context.Context, put PutFunc, docs []*uploads.Document,
 	refusal := checkConsent(o, done, len(docs))
 	// The pages are cached for a submission with consent, or with another cover. No job refers to
 	// them, so they expire after a day.
-	if !known && (refusal == nil && o.Cover != nil || refusal != nil && o.Review && !o.Whole) {
+	if !known && (refusal == nil && o.Cover != nil || refusal != nil && (o.Review || o.AskSheets) && !o.Whole) {
 		alone, _, err := m.putUnreferenced(ctx, out.Reader())
 		if err != nil {
 			return fmt.Errorf("cannot store the converted document: %w", err)
@@ -234,7 +239,7 @@ func (m *Maker) draw(ctx context.Context, out io.Writer, all []*uploads.Document
 	for i, src := range all {
 		originals = append(originals, Original{src, src.Size, documentName(o, i, len(all)), o.Password, o.Country})
 	}
-	return m.drawOriginals(ctx, out, originals, o.Layout.Or0(), progress)
+	return m.drawOriginals(ctx, out, originals, layoutOf(o), progress)
 }
 
 // drawOriginals renders documents as fax pages. Concurrent calls are limited, to bound memory use.

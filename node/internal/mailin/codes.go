@@ -18,7 +18,7 @@ import (
 // codes with a value such as <BILLINFO1:4410>. These lists may be incomplete; see unlistedCode.
 const (
 	obeyedFlags = `COVER|NOCOVER`
-	obeyedCodes = `ATDATE|ATTIME|BILLINFO[12]|COVER|FCSFILE|NOTE|PRIORITY|QUALITY|TOCITYSTATE|UNIQUEID|` +
+	obeyedCodes = `ATDATE|ATTIME|BILLINFO[12]|COVER|FCSFILE|NOTE|PRIORITY|QUALITY|SHEETS|TOCITYSTATE|UNIQUEID|` +
 		`(?:TO|FROM)(?:NAME|COMPANY|FAXNUM|PHONE|CONTACTNUM)`
 	refusedFlags = `DELETE(?:ALL|FIRSTPAGE|LASTPAGE)?|IGNORE|NEWDEST|(?:NO)?SMARTRESUME|PREVIEW|SAVE`
 	refusedCodes = `ADDDOC\d?|CHANNEL|DELAY|EMAILSUBJECT|FORMTYPE|FROMCITYSTATE|FROMGEN(?:FAXNUM|PHONE)|GRAPHIC|LIBDOC\d?|NEWLIB\d?|` +
@@ -154,7 +154,7 @@ func (c codes) checkNumber(ctx context.Context, from Sender, number string) erro
 	return err
 }
 
-// apply sets the labels, priority, resolution and send time of o, which has its cover page already.
+// apply sets the labels, priority, resolution, sheets and send time of o, which has its cover page already.
 // The desk checks them like those of any other fax.
 func (c codes) apply(o *fax.Order, now time.Time) error {
 	if c.wantsCover() && o.Cover == nil {
@@ -176,6 +176,9 @@ func (c codes) apply(o *fax.Order, now time.Time) error {
 		if o.Layout = (&fax.Layout{Resolution: resolutions[value]}); o.Layout.Resolution == "" {
 			return c.errValue("QUALITY", "fine or normal")
 		}
+	}
+	if c["SHEETS"] != "" {
+		o.Layout = &fax.Layout{Resolution: o.Layout.Or0().Resolution, Sheets: c["SHEETS"]}
 	}
 	if o.Times = c["ATDATE"] + c["ATTIME"]; o.Times == "" {
 		return nil

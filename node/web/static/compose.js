@@ -5,6 +5,7 @@ import { watchLongCall } from "./long-call.js";
 import { all, one, request, setAddress } from "./page.js";
 import { dismiss, isName } from "./picker.js";
 import { moveButtons, reorder } from "./reorder.js";
+import { dropStaleSheets, offerSheets } from "./sheets.js";
 import { t } from "./text.js";
 
 const made = (tag, text, set = {}) => { const e = document.createElement(tag); if (text) e.textContent = text; return Object.assign(e, set); };
@@ -148,10 +149,12 @@ if (form) {
     note.textContent = t("Preparing the preview…");
     const data = new FormData(form), sent = form.marks.value;
     if (form.markable && ids) data.set("markable", "1");
+    dropStaleSheets(data, ids);
     const answer = await request("/preview", { method: "POST", body: data }).catch(() => null);
     const body = await (answer?.ok ? answer.json() : answer?.text())?.catch(() => undefined);
     if (mine !== drawn) return;
     if (body === undefined) return check(ids); // sending reports the cause
+    if (offerSheets(data, answer, ids)) { form.dispatchEvent(new Event("warned")); return look(); }
     const discarded = refused && answer.status === 404;
     refused = false;
     if (discarded) return uploadAgain();

@@ -27,6 +27,7 @@ if (form) {
   const ask = page => {
     const asking = new DOMParser().parseFromString(page, "text/html");
     for (const part of ["#questions", "#consent"]) one(part).replaceWith(asking.querySelector(part));
+    if (!one("#sheets :checked")) one("#sheets").replaceWith(asking.querySelector("#sheets"));
     one(".questions .box input").focus();
   };
   const send = async (again, answers = []) => {

@@ -1,6 +1,7 @@
 package send
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -30,9 +31,16 @@ func (f consentFlags) apply(o *fax.Order, asking bool) {
 }
 
 // submitWithConsent is like submit. If the node warns about the content and o.Review is set, it asks
-// the user, and records a consent in o.
+// the user, and records the answers in o.
 func (a *app) submitWithConsent(ctx context.Context, c *clientlib.Client, parts []document, o *fax.Order, recipients []fax.Recipient) (fax.Job, error) {
+	o.AskSheets = o.Review
 	job, err := a.submit(ctx, c, parts, *o, recipients)
+	if choice := fax.SheetChoiceOf(err); choice != nil {
+		if err := a.chooseSheets(o, choice); err != nil {
+			return job, err
+		}
+		job, err = a.submit(ctx, c, parts, *o, recipients)
+	}
 	if !fax.NeedsConsent(err) || o.Whole && fax.KindOf(err) == fax.Incomplete {
 		return job, err
 	}
@@ -46,4 +54,11 @@ func (a *app) submitWithConsent(ctx context.Context, c *clientlib.Client, parts 
 	}
 	o.AllowIncomplete, o.AllowUnredacted = true, true
 	return a.submit(ctx, c, parts, *o, recipients)
+}
+
+func (a *app) chooseSheets(o *fax.Order, choice *fax.SheetChoice) error {
+	answer, err := a.Line(fmt.Sprintf("There are several sheets: %s\nSheets to send, separated by /, or * for all [%s]: ", terminal.Clean(choice.All), terminal.Clean(choice.Active)))
+	o.Layout = new(o.Layout.Or0())
+	o.Layout.Sheets = cmp.Or(answer, choice.Active)
+	return err
 }

@@ -33,6 +33,7 @@ func addLayout(cmd *cobra.Command, l *fax.Layout) {
 	}
 	cmd.Flags().IntVar(&l.Margin, "margin", 0, "page margin in mm")
 	cmd.Flags().StringVar(&l.Pages, "pages", "", "pages to include, e.g. 1-3,7,12-")
+	cmd.Flags().StringVar(&l.Sheets, "sheets", "", "sheets of a workbook to include, e.g. Order/Prices, or * for all")
 	cmd.Flags().StringVar(&l.Charset, "charset", "", "character encoding of plain text, e.g. cp850 or koi8-r (default: detect)")
 	_ = cmd.RegisterFlagCompletionFunc("charset", func(*cobra.Command, []string, string) ([]string, cobra.ShellCompDirective) {
 		return fax.Charsets(), cobra.ShellCompDirectiveNoFileComp

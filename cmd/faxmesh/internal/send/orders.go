@@ -44,7 +44,7 @@ func (a *app) submitToTargets(ctx context.Context, c *clientlib.Client, parts []
 	for _, t := range targets {
 		one := t.address(o)
 		job, err := a.submitWithConsent(ctx, c, parts, &one, nil)
-		o.AllowIncomplete, o.AllowUnredacted = one.AllowIncomplete, one.AllowUnredacted
+		o.AllowIncomplete, o.AllowUnredacted, o.Layout = one.AllowIncomplete, one.AllowUnredacted, one.Layout
 		if err == nil {
 			err = onSubmit(job)
 		}

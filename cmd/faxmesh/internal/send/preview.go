@@ -94,6 +94,7 @@ type previewResult struct {
 	Seconds map[string]int `json:"seconds"` // call time by bit rate
 	Notes   []string       `json:"notes,omitempty"`
 	// Losses and Withdrawn are the notes that need consent: --allow-incomplete and --allow-unredacted.
+	// Without --sheets, Withdrawn also names the sheets among which a person would be asked to choose.
 	Losses    []string `json:"losses,omitempty"`
 	Withdrawn []string `json:"withdrawn,omitempty"`
 	// LongCall is set if the call is unusually long.
@@ -196,7 +197,7 @@ func (a *app) convert(ctx context.Context, p previewOptions, c *fax.Cover) (_ cl
 	live := a.newStatusLine()
 	defer live.clear()
 	join := func(l fax.Layout, out io.Writer) (imaging.Info, error) {
-		opt, err := imaging.Wishes(imaging.Words{Resolution: l.Resolution, Paper: l.Paper, Fit: l.Fit, Turn: l.Turn, Image: l.Image, Pages: l.Pages, Margin: l.Margin, Charset: l.Charset})
+		opt, err := imaging.Wishes(imaging.Words{Resolution: l.Resolution, Paper: l.Paper, Fit: l.Fit, Turn: l.Turn, Image: l.Image, Pages: l.Pages, Margin: l.Margin, Charset: l.Charset, Sheets: l.Sheets})
 		if err != nil {
 			return imaging.Info{}, terminal.Usagef("%v", err)
 		}
@@ -232,6 +233,9 @@ func (a *app) convert(ctx context.Context, p previewOptions, c *fax.Cover) (_ cl
 		return cli.FaxPages{}, nil, err
 	}
 	pages.Notes, pages.Losses, pages.Withdrawn = made.Notes, made.Losses, made.Withdrawn
+	if made.SheetNote != "" && p.layout.Sheets == "" {
+		pages.Withdrawn = append(pages.Withdrawn, made.SheetNote)
+	}
 	pages.LongCall = longcall.Check(fax.Document{Pages: pages.Tiff.Len(), Size: pages.Size}, p.layout, func(l fax.Layout) (fax.Document, error) {
 		other, err := scratch.Hidden("", "faxmesh-*")
 		if err != nil {

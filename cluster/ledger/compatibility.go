@@ -252,7 +252,7 @@ func neededFor(c Command) int {
 		need(revision2Limits, j.Effort.Deadline() != 0)
 		need(revision2Orders, j.Order != nil)
 		need(Revision3, c.Request != nil)
-		need(Revision6, c.Request != nil && len(c.Request.Preparers) > 0)
+		need(Revision6, c.Request != nil && (c.Request.InReplyTo != "" || len(c.Request.Preparers) > 0))
 		need(Revision5, c.Request != nil && (c.Request.Listed || c.Request.Signer != "" || c.Request.DSN != nil))
 		need(Revision6, j.Layout.Or0().Sheets != "")
 		need(Revision3, j.Layout.Or0().Image == fax.ImagePlain) // an older node would reject the job that the others accept

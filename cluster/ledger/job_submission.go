@@ -109,7 +109,9 @@ type Request struct {
 	Listed bool   `msgpack:"l,omitempty"`
 	Signer string `msgpack:"s,omitempty"`
 
-	// Preparers may open the job, which is a reply. They need Revision6.
+	// InReplyTo is the received fax under which the job is listed as a reply, and Preparers may open
+	// the job. Both need Revision6.
+	InReplyTo string         `msgpack:"irt,omitempty"`
 	Preparers []fax.Preparer `msgpack:"pr,omitempty"`
 
 	// DSN is set if the job came by a mail that asked for a notification. It needs Revision5.

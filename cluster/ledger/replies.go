@@ -17,7 +17,7 @@ const (
 // maxReplies is the number of submitted copies that Replies returns.
 const maxReplies = 20
 
-// Reply is a marked copy of a fax.
+// Reply is a marked copy of a fax, or another fax that answers it.
 type Reply struct {
 	By   string     `msgpack:"b"` // the account that has the draft, or submitted the job
 	At   fax.Millis `msgpack:"t"`
@@ -31,12 +31,20 @@ type Reply struct {
 func draftsPrefix(original string) string { return draftsOf + original + "\x00" }
 func copiesPrefix(original string) string { return copiesOf + original + "\x00" }
 
+// repliesTo returns the ID of the fax that j is a marked copy of, or otherwise answers.
+func (j *jobRecord) repliesTo() string {
+	if j.Request == nil {
+		return j.Original
+	}
+	return cmp.Or(j.Original, j.Request.InReplyTo)
+}
+
 // listCopy adds the new job j to the replies of its original, if its request asks for that.
 func (d *draft) listCopy(j *jobRecord) {
 	if j.Request == nil || !j.Request.Listed {
 		return
 	}
-	if f := load[receivedRecord](d, inReceived, j.Original); f != nil {
+	if f := load[receivedRecord](d, inReceived, j.repliesTo()); f != nil {
 		called := func(number string) bool {
 			digits := strings.TrimLeft(fax.Digits(number), "+0")
 			return digits != "" && strings.HasSuffix(j.Called(), digits)
@@ -49,7 +57,7 @@ func (d *draft) listCopy(j *jobRecord) {
 // unlistCopy is called for a job that is being deleted. A copy that has arrived stays listed, or
 // its original would look unanswered again.
 func (d *draft) unlistCopy(j *jobRecord) {
-	if key := copiesPrefix(j.Original) + j.ID; j.State != fax.Done && !j.Resolved() && d.has(inAnswers, key) {
+	if key := copiesPrefix(j.repliesTo()) + j.ID; j.State != fax.Done && !j.Resolved() && d.has(inAnswers, key) {
 		d.delete(inAnswers, key)
 	}
 }
@@ -96,7 +104,7 @@ func (l *Ledger) Preparers(id string) (all []fax.Preparer, original string, err 
 			j = load[jobRecord](d, inJobs, j.ResendOf)
 		}
 		if j != nil && j.Request != nil {
-			all, original = j.Request.Preparers, j.Original
+			all, original = j.Request.Preparers, j.repliesTo()
 		}
 	})
 	return all, original, err

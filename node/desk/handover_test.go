@@ -234,6 +234,14 @@ func TestPreparerOpensReply(t *testing.T) {
 	check(f.doctor.Unsend(ctx, "form", new(draftOfOrder(f.order))))
 	send("undone", true)
 
+	f.order = fax.Order{ID: "letter-back", Number: "0307654321", InReplyTo: "letter", Upload: upload(t, f.d, f.clerk.Session(), "Thanks\n")}
+	check(f.clerk.SaveDraft(ctx, draftOfOrder(f.order)))
+	check(f.clerk.HandDraft(ctx, f.order.ID, "admin", ""))
+	send(f.order.ID, true)
+	if replies, _ := f.clerk.Replies(ctx, "letter"); !slices.ContainsFunc(replies, func(r fax.Reply) bool { return r.ID == f.order.ID }) {
+		t.Errorf("the reply without marks is not among %+v", replies)
+	}
+
 	check(f.doctor.AssignTo(ctx, "letter", []string{"admin"}, nil))
 	check(f.doctor.Withdraw(ctx, "letter", []string{"clerk"}, nil))
 	_, err = f.clerk.Job(ctx, "undone")

@@ -72,8 +72,8 @@ func (r *request) renderCompose(code int, p composePage) error {
 	p.Quality, p.Qualities = r.qualityChoice(p.Draft, p.Defaults)
 	p.Office = r.cfg.ConvertsOffice != nil && r.cfg.ConvertsOffice()
 	p.Draft.Window, p.Merged = cmp.Or(p.Draft.Window, rand.Text()), r.mergeNote()
-	if p.Draft.Original != "" {
-		p.Comments, _ = r.commentRows(p.Draft.Original) // the preview reports a missing fax
+	if id := cmp.Or(p.Draft.Original, p.Draft.InReplyTo); id != "" {
+		p.Comments, _ = r.commentRows(id) // the user may not see that fax
 	}
 	return r.render(code, "new", "", "/new", p)
 }

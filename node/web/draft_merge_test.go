@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -59,7 +60,8 @@ func TestStaleWindowCatchesUp(t *testing.T) {
 	equal(t, merged("window=old"), false)
 	equal(t, merged("window=old"), false)
 	first := stored()
-	equal(t, merged(fmt.Sprintf("window=new&version=%d&subject=Results", first.Updated)), false)
+	page := regexp.MustCompile(`name="version" value="(\d+)".*name="window" value="(\w+)"`).FindStringSubmatch(b.get("/new?draft=d1").Body.String())
+	equal(t, merged("subject=Results&version="+page[1]+"&window="+page[2]), false)
 	equal(t, merged("window=old"), true)
 
 	equal(t, b.postMultipart("/new", form("window=old&message=Hello")).Header().Get("Location"), "/new?draft=d1&merged=1")

@@ -31,7 +31,9 @@ func (d draft) stored(id string) fax.Draft {
 // load is the inverse of stored. Fields that saved lacks keep their values.
 func (d *draft) load(saved fax.Draft) {
 	for _, f := range saved.Fields {
-		d.set(f.Name, f.Value)
+		if f.Name != fax.DraftWindow {
+			d.set(f.Name, f.Value)
+		}
 	}
 	for _, to := range saved.To {
 		d.To, d.Names = append(d.To, to.Number), append(d.Names, to.Name)

@@ -297,3 +297,48 @@ func TestBrowserPageFillsPhone(t *testing.T) {
 		}
 	}
 }
+
+// TestBrowserKeepsMarks scrolls over a redaction, corrects a text, signs a page that was not shown, and
+// goes on in an older window.
+func TestBrowserKeepsMarks(t *testing.T) {
+	t.Parallel()
+	ground.Long(t, "TestMergeDrafts in node/web")
+	tab, w := startChromium(t), newWard(t)
+	const letter, signature = consentForm + "\fPage two\n\fPage three\n", "Clerk\n"
+	must(w.admin.Submit(t.Context(), fax.Order{Number: ownNumber}, strings.NewReader(letter), int64(len(letter)), nil))(t)
+	if err := w.clerk.SetSignature(t.Context(), strings.NewReader(signature), int64(len(signature))); err != nil {
+		t.Fatal(err)
+	}
+	w.await(".", w.states)
+	id := w.list(fax.TrayOpen)[0].ID
+	b := tab(w.url, 1280, 800)
+	b.signIn("clerk", adminPassword)
+	saveElsewhere := func(more string) {
+		t.Helper()
+		marks := `[{"kind":"redact","page":1,"x":20,"y":20,"width":90,"height":30},{"kind":"text","page":1,"x":20,"y":80,"height":9,"text":"5 mg"},
+			{"kind":"sign-here","page":3,"x":20,"y":99,"height":15}` + more + "]"
+		w.await("204", func() string {
+			return b.poll(fmt.Sprintf(`{ const body = new FormData(); Object.entries({ draft: "d1", original: %q, marks: %q }).forEach(field => body.set(...field));
+				fetch("/draft", { method: "POST", body }).then(r => String(r.status)) }`, id, marks))
+		})
+	}
+	const shown = `[...document.querySelectorAll(".mark")].map(({ mark }) => mark.text ?? mark.kind).sort().join()`
+	saveElsewhere("")
+	b.do("use a phone", chromedp.EmulateViewport(390, 844, chromedp.EmulateTouch))
+	b.open("/fax/" + id + "?fill=1&draft=d1")
+	w.awaitScript(b, shown, "5 mg,redact,sign-here")
+	b.dragOver(finger, ".mark", [2]float64{.5, .5}, [2]float64{.6, .5}, [2]float64{.9, .5})
+	b.expect(`["x", "width"].map(name => document.querySelector(".mark").mark[name])`, "20,90")
+
+	saveElsewhere(`,{"kind":"tick","page":1,"x":150,"y":20,"height":5}`)
+	b.dragOver(mouse, ".mark + .mark", [2]float64{.5, .5})
+	b.keys(" once") // the page does not reload while the user types
+	b.awaitText("changed in another window")
+	b.script(`document.querySelector("#marked").requestSubmit(); ""`)
+	w.awaitScript(b, shown, "5 mg once,redact,sign-here,tick")
+
+	b.do("sign", chromedp.Click(chromedp.CSS("[data-edit=sign]")))
+	b.awaitText("Page 3 is not signed yet")
+	b.press("[data-edit=sign]", "#fax-back")
+	b.expect(shown, "5 mg once,redact,signature,tick")
+}

@@ -63,16 +63,21 @@ func (s Sending) HandDraft(ctx context.Context, id, colleague, note string) erro
 	return err
 }
 
-// preparersOf returns the preparers of the draft that r sends. After a submission with an unknown
-// outcome, the web client appends a hyphen and a number to the draft's ID.
-func (s Sending) preparersOf(r *request) ([]fax.Preparer, error) {
-	drafts, err := s.Ledger.Drafts(r.account)
-	for _, d := range drafts {
-		if strings.HasPrefix(r.ID+"-", d.ID+"-") && d.Field("original") == r.Original {
-			return d.Preparers, nil
-		}
+// linkReply records the received fax that r answers, and the preparers of the draft that r sends. After
+// a submission with an unknown outcome, the web client appends a hyphen and a number to the draft's ID.
+func (s Sending) linkReply(r *request) error {
+	id := cmp.Or(r.Original, r.InReplyTo)
+	if id == "" || r.record == nil || !s.Ledger.Supports(ledger.Revision6) {
+		return nil
 	}
-	return nil, err
+	if f, _, _ := sight.Of(s.Office, r.account).Lookup(id); f != nil {
+		r.record.Listed, r.record.InReplyTo = true, f.ID
+	}
+	drafts, err := s.Ledger.Drafts(r.account)
+	if i := slices.IndexFunc(drafts, func(d fax.Draft) bool { return strings.HasPrefix(r.ID+"-", d.ID+"-") }); i >= 0 {
+		r.record.Preparers = drafts[i].Preparers
+	}
+	return err
 }
 
 func canSend(a fax.Account) bool { return !a.Disabled() && a.Rights.Has(fax.MaySend) }

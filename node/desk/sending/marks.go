@@ -103,6 +103,9 @@ func ofMarked(o fax.Order) fax.Order {
 // storePages calls store, which stores documents and their pages as those of the job j. If r has
 // marks, store gets the marked pages as the only document, so that j refers to nothing else.
 func (s Sending) storePages(ctx context.Context, r *request, j *fax.Job, store func([]*uploads.Document, fax.Order) error) error {
+	if err := s.linkReply(r); err != nil {
+		return err
+	}
 	if !r.Marked() {
 		return store(r.documents, r.Order)
 	}
@@ -125,10 +128,7 @@ func (s Sending) storePages(ctx context.Context, r *request, j *fax.Job, store f
 		return fax.Errorf(fax.Unredacted, "a black box on page %d covers nothing; check its position", marked.Canvas.Marks[i].Page)
 	}
 	if s.Ledger.Supports(ledger.Revision5) && r.record != nil {
-		r.record.Listed, r.record.Signer = original != "", signerOf(r.Marks)
-		if r.record.Preparers, err = s.preparersOf(r); err != nil {
-			return err
-		}
+		r.record.Listed, r.record.Signer = r.record.Listed || original != "", signerOf(r.Marks)
 	}
 	j.Original, j.Signed, j.Layout = original, r.Signed(), nil
 	err = store([]*uploads.Document{marked.Document}, ofMarked(r.Order))

@@ -70,3 +70,18 @@ type Preview struct{ Who, Node, What, Object, Detail []byte }
 func (p Preview) IsForward() bool {
 	return string(p.What) == "submit" && string(p.Who) == string(p.Node)
 }
+
+// The other actions that show or hand out the content of a fax.
+const (
+	View              = "view"
+	Download          = "download"
+	BrowserPrint      = "browser-print"
+	Receipt           = "receipt"
+	RecordingDownload = "recording-download"
+	HandOut           = "hand-out"
+)
+
+// IsDisclosure reports whether an action shows or hands out the content of faxes, and changes nothing.
+func IsDisclosure(action string) bool {
+	return slices.Contains([]string{List, Search, View, Download, BrowserPrint, Receipt, RecordingDownload, HandOut}, action)
+}

@@ -190,7 +190,10 @@ func (m *Machine) handOver(ctx context.Context, dir string) (err error) {
 		m.started[dir] = h
 	}
 	h.f, h.sum.Refused, h.sum.TooOld = f, nil, nil // recomputed by each attempt
-	for _, part := range []func(context.Context) error{h.importRoaming, h.importReceived, h.importJobs, h.importOthers, h.uploadMissing} {
+	for _, part := range []func(context.Context) error{
+		h.readLostEntries, h.repeatProtections, h.importRoaming, h.importReceived, h.importJobs, h.repeatProtections,
+		h.importOthers, h.uploadMissing, h.importLostEntries,
+	} {
 		if err := part(ctx); err != nil {
 			return err
 		}

@@ -25,6 +25,7 @@ type handover struct {
 	sum      Handed
 	diverged bool            // see datadir.Stopped.Unsound
 	reported bool            // the summary has been recorded and sent
+	lost     []fax.Activity  // see readLostEntries
 	uploaded map[string]bool // documents already uploaded, at most maxCachedHashes
 }
 
@@ -366,6 +367,15 @@ func (h *handover) era(kind string) string {
 
 // importAll imports groups of commands of the given kind, each group atomically.
 func (h *handover) importAll(ctx context.Context, kind string, groups [][]ledger.Command) error {
+	next, err := h.cfg.Ledger.Imported(h.f.id.Name, h.era(kind))
+	if err != nil {
+		return err
+	}
+	return h.importSeries(ctx, h.f.id.Name, h.era(kind), next, groups)
+}
+
+// importSeries imports groups of commands, which it numbers from next on in the given series.
+func (h *handover) importSeries(ctx context.Context, node, era string, next uint64, groups [][]ledger.Command) error {
 	batches, tooLarge, err := former.Batches(groups)
 	if err != nil {
 		return err
@@ -374,13 +384,10 @@ func (h *handover) importAll(ctx context.Context, kind string, groups [][]ledger
 		h.cfg.Logger.Error("skipped records that are too large to import into the cluster; they come from a node that formerly ran on this machine", "groups", len(tooLarge))
 	}
 	for _, commands := range batches {
-		next, err := h.cfg.Ledger.Imported(h.f.id.Name, h.era(kind))
-		if err != nil {
+		if _, err := h.cfg.Agree(ctx, ledger.Import{Node: node, Era: era, First: next, Commands: commands, At: fax.At(time.Now())}); err != nil {
 			return err
 		}
-		if _, err := h.cfg.Agree(ctx, ledger.Import{Node: h.f.id.Name, Era: h.era(kind), First: next, Commands: commands, At: fax.At(time.Now())}); err != nil {
-			return err
-		}
+		next += uint64(len(commands))
 	}
 	return nil
 }

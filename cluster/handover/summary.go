@@ -28,6 +28,10 @@ type Handed struct {
 	Refused   []string   `json:"refused"`   // faxes that the cluster rejected, or closed as unsent although they were sent
 	// TooOld lists the faxes that were not imported because the cluster may have deleted them.
 	TooOld []string `json:"too_old,omitempty"`
+
+	Entries   int      `json:"entries,omitempty"`   // of the activity record, which the cluster had lost
+	Applied   []string `json:"applied,omitempty"`   // the legal holds and blocks among them
+	Decisions []string `json:"decisions,omitempty"` // the other actions of people, which are not repeated
 }
 
 // Read returns the result of importing the retired node's data in dir, as saved in that
@@ -61,7 +65,7 @@ func (h *handover) finish(ctx context.Context) error {
 // report adds the summary to the activity record and notifies the administrators of any
 // problems.
 func (h *handover) report(ctx context.Context, text string) error {
-	if h.sum.Jobs+h.sum.Received+h.sum.Documents+h.sum.Others > 0 {
+	if h.sum.Jobs+h.sum.Received+h.sum.Documents+h.sum.Others+h.sum.Entries > 0 {
 		if _, err := h.cfg.Agree(ctx, ledger.Note{Activity: fax.Activity{At: h.sum.At, Who: h.cfg.ID.Name, Node: h.cfg.ID.Name, What: "hand-over", Object: h.sum.Node, Detail: text}}); err != nil {
 			return err
 		}
@@ -86,6 +90,8 @@ func (h Handed) problems() (text string) {
 		{"faxes whose documents are lost", h.Missing},
 		{"check these faxes, which may have been sent but are not recorded as sent", h.Refused},
 		{"old faxes that were not imported, because they may have been deleted since", h.TooOld},
+		{"lost decisions that are not repeated (see " + handedFile + ")", h.Decisions},
+		{"applied again", h.Applied},
 	} {
 		if len(of.names) == 0 {
 			continue

@@ -49,6 +49,19 @@ func (l *Ledger) NextRewind(reader string) (seq uint64, err error) {
 	return 0, err
 }
 
+// LacksActivity reports whether a, an entry of another copy of the record, is lost here. Among
+// archived entries it recognizes only the first lost one, whose number a rewind has taken.
+func (l *Ledger) LacksActivity(a fax.Activity) (bool, error) {
+	return query(l.view, func(d *draft) bool {
+		if a.Seq > lastArchived(d.state) {
+			own := load[fax.Activity](d, inActivity, number64(a.Seq))
+			return own == nil || own.Chain != a.Chain
+		}
+		rewind := load[fax.Activity](d, inSegments, rewindBySeq+number64(a.Seq))
+		return rewind != nil && rewind.What != a.What
+	})
+}
+
 // scan adds up to MaxSearch entries to the index, and reports whether more follow.
 func (x *rewindIndex) scan(st state) (more bool, err error) {
 	if !st.has(inMeta, keyEra) {

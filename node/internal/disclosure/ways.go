@@ -14,12 +14,12 @@ import (
 
 // The actions that a Recorder writes, besides the listings.
 const (
-	view         = "view"
-	download     = "download"
-	browserPrint = "browser-print"
-	receipt      = "receipt"
-	recording    = "recording-download"
-	handOut      = "hand-out"
+	view         = activity.View
+	download     = activity.Download
+	browserPrint = activity.BrowserPrint
+	receipt      = activity.Receipt
+	recording    = activity.RecordingDownload
+	handOut      = activity.HandOut
 )
 
 // The periods within which repeats are one entry.

@@ -39,6 +39,7 @@ type alarmMonitor struct {
 	starved   atomic.Bool // a pulse was late since the last survey
 
 	// Owned by the goroutine that calls check:
+	bridges   []fax.APIToken // as of backlogAt
 	tracker   alarm.Tracker
 	backlog   []alarm.Condition // faults of the fax and delivery queues and of the routing rules
 	backlogAt time.Time
@@ -159,7 +160,11 @@ func (m *alarmMonitor) surveyCluster(ctx context.Context, s *alarm.Survey, setti
 	if err := m.checkBacklog(settings); err != nil {
 		return err
 	}
-	addFaults(s, "", m.backlog...)
+	bridges, err := m.bridgeFaults(ctx, m.bridges, agreed.AlarmDeliveryAge.In(settings))
+	if err != nil {
+		return err
+	}
+	addFaults(s, "", append(bridges, m.backlog...)...)
 	silent := m.surveyNodes(ctx, s, m.otherNodes())
 	for _, member := range m.cluster.Members() {
 		if silent[member.Name] != nil && !member.Alive {
@@ -215,6 +220,9 @@ func (m *alarmMonitor) checkBacklog(settings agreed.Stored) error {
 	}
 	undelivered, err := m.cluster.Ledger().Undelivered()
 	if err != nil {
+		return err
+	}
+	if m.bridges, err = m.cluster.Ledger().Bridges(); err != nil {
 		return err
 	}
 	leavers, err := leaverFaults(m.cluster.Ledger())

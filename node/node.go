@@ -291,6 +291,7 @@ func Open(ctx context.Context, cfg Config) (_ *Node, err error) {
 	if err := n.openDesk(cfg, parts); err != nil {
 		return nil, err
 	}
+	n.openBridges()
 	if err := n.openClientServer(cfg); err != nil {
 		return nil, err
 	}

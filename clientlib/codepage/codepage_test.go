@@ -120,3 +120,9 @@ func TestReadMixed(t *testing.T) {
 		}
 	}
 }
+
+func TestUmlautIsNoQuotationMark(t *testing.T) {
+	if got := Read([]byte("File,Time,Direction,To\n\xdcberweisung.tif,2024-01-01,in,\n")).Text; !strings.Contains(got, "Überweisung") {
+		t.Errorf("got %q", got)
+	}
+}

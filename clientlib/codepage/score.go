@@ -60,7 +60,7 @@ const commonSymbols = "“”„‚‘’«»‹›–—…•€£¥§°©®�
 func score(text string) int {
 	letters := map[rune]int{}
 	words := map[string]int{}
-	sum := 0
+	sum := strange * max(0, strings.Count(text, "‹")-strings.Count(text, "›")) // Windows-1252's Ü, read as Macintosh text
 	var word []rune
 	runes := []rune("  " + text + "  ")
 	for i := 2; i < len(runes)-1; i++ {

@@ -24,6 +24,7 @@ const (
 	MayDelete                              // delete visible faxes for all users
 	MayAudit                               // read the activity record and reports
 	MayHelpdesk                            // manage the people of named departments
+	MaySendForOthers                       // name another account as the sender; see Order.For
 )
 
 // Rights of the built-in access groups.
@@ -39,7 +40,7 @@ const (
 func (r Rights) Has(want Rights) bool { return r&want == want }
 
 var rightNames = [...]string{"send", "see-received", "assign", "see-all", "administer",
-	"see-department", "assign-department", "edit-shared-book", "send-urgent", "delete", "audit", "helpdesk"}
+	"see-department", "assign-department", "edit-shared-book", "send-urgent", "delete", "audit", "helpdesk", "send-for-others"}
 
 // Known is the set of all defined rights.
 const Known = Rights(1<<len(rightNames) - 1)

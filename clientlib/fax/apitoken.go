@@ -106,5 +106,15 @@ type APIToken struct {
 	Origin string `msgpack:"o,omitempty" json:"origin,omitempty"`
 }
 
+// BridgeTokenName returns the name of a HylaFAX bridge's token, by which the cluster knows the bridge.
+// id is a result of clientlib.NewID.
+func BridgeTokenName(id string) string { return "hylafax-" + id[:10] }
+
+// IsBridgeTokenName reports whether name has the form of BridgeTokenName.
+func IsBridgeTokenName(name string) bool {
+	id, ok := strings.CutPrefix(name, "hylafax-")
+	return ok && len(id) == 10 && id[0] == '0' && strings.Trim(id, "0123456789abcdefghijklmnopqrstuv") == ""
+}
+
 // IsAPIToken reports whether token is an API token rather than a session token.
 func IsAPIToken(token string) bool { return strings.HasPrefix(token, APITokenPrefix) }

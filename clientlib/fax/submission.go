@@ -67,6 +67,9 @@ type Order struct {
 	// Department is the department for which the fax is sent, or Personally. If it is empty, a reply or
 	// copy keeps that of its original, and another fax gets the sender's default.
 	Department string `msgpack:"dep,omitempty" needs:"sending for one department"`
+	// For makes that account the sender, if it exists. The caller needs MaySendForOthers, and can
+	// still follow and change the fax by its ID.
+	For string `msgpack:"for,omitempty" needs:"sending for others"`
 	// InReplyTo is the ID of the fax that this one answers.
 	InReplyTo string `msgpack:"irt,omitempty" needs:"sending for one department"`
 	// ExpectAnswer gives the fax an answer code; see Job.AnswerCode. Each recipient gets another.

@@ -58,6 +58,7 @@ func (s *Submit) Check() error {
 
 func (f *validator) submission(o *fax.Order) {
 	f.text("the send time or deadline as typed", o.Times, fax.MaxTitle)
+	f.text("the sender", o.For, MaxText)
 	f.text("the callback URL", o.Callback, fax.MaxAddress)
 	f.check(fax.CheckLabels(o.Labels))
 	f.check(fax.CheckMarks(o.Marks))

@@ -184,3 +184,14 @@ func (l *Ledger) APITokens(account string) (tokens []fax.APIToken, err error) {
 	})
 	return tokens, err
 }
+
+// Bridges returns the API tokens of the HylaFAX bridges.
+func (l *Ledger) Bridges() (tokens []fax.APIToken, err error) {
+	records, err := readAll[apiTokenRecord](l, inAPITokens)
+	for _, r := range records {
+		if fax.IsBridgeTokenName(r.Token.Name) {
+			tokens = append(tokens, r.Token)
+		}
+	}
+	return tokens, err
+}

@@ -50,7 +50,7 @@ const (
 )
 
 // rightsOfRevision6 are the rights that an older node would omit from the activity record.
-const rightsOfRevision6 = fax.MayAudit | fax.MayHelpdesk
+const rightsOfRevision6 = fax.MayAudit | fax.MayHelpdesk | fax.MaySendForOthers
 
 // KnownTo reports whether all nodes support c.
 func KnownTo(nodes []fax.Node, c Command) bool {
@@ -253,6 +253,7 @@ func neededFor(c Command) int {
 		need(revision2Orders, j.Order != nil)
 		need(Revision3, c.Request != nil)
 		need(Revision6, c.Request != nil && (c.Request.InReplyTo != "" || len(c.Request.Preparers) > 0))
+		need(Revision6, c.Request != nil && c.Request.Agent != 0)
 		need(Revision5, c.Request != nil && (c.Request.Listed || c.Request.Signer != "" || c.Request.DSN != nil))
 		need(Revision6, j.Layout.Or0().Sheets != "")
 		need(Revision3, j.Layout.Or0().Image == fax.ImagePlain) // an older node would reject the job that the others accept

@@ -117,6 +117,9 @@ type Request struct {
 	// DSN is set if the job came by a mail that asked for a notification. It needs Revision5.
 	DSN *fax.DSN `msgpack:"dsn,omitempty"`
 
+	// Agent is the creation index of the account that submitted the job for its owner. It needs Revision6.
+	Agent uint64 `msgpack:"ag,omitempty"`
+
 	// Fallback is set for a job that an island accepts without dialling it.
 	Fallback *Fallback `msgpack:"f,omitempty"`
 }
@@ -385,4 +388,13 @@ func neededForNumbers(c Command) int {
 		return Revision3
 	}
 	return 0
+}
+
+// IsAgent reports whether a has submitted the job for its owner, and may still do so.
+func (l *Ledger) IsAgent(a fax.Account, jobID string) bool {
+	if !a.Rights.Has(fax.MaySendForOthers) {
+		return false
+	}
+	j, err := read[jobRecord](l, inJobs, jobID, "job", jobID)
+	return err == nil && j.Request != nil && j.Request.Agent != 0 && j.Request.Agent == a.Born
 }

@@ -2,6 +2,7 @@ package tiff
 
 import (
 	"encoding/binary"
+	"errors"
 	"fmt"
 	"io"
 )
@@ -49,6 +50,16 @@ type field struct {
 // Open reads the directories of a TIFF file of size bytes. Errors wrap ErrFormat,
 // ErrUnsupported, ErrTooLarge or an error from r.
 func Open(r io.ReaderAt, size int64) (*File, error) {
+	f, err := OpenPartial(r, size)
+	if err != nil {
+		return nil, err
+	}
+	return f, nil
+}
+
+// OpenPartial is like Open. If a directory is damaged, as in a file that was cut off, it returns the
+// pages before it, if there are any, together with the error.
+func OpenPartial(r io.ReaderAt, size int64) (*File, error) {
 	f := &File{r: r, size: size}
 	if size > MaxFile {
 		return nil, fmt.Errorf("%w: the file has more than %d bytes", ErrTooLarge, int64(MaxFile))
@@ -67,7 +78,9 @@ func Open(r io.ReaderAt, size int64) (*File, error) {
 	default:
 		return nil, fmt.Errorf("%w: no TIFF header", ErrFormat)
 	}
-	if err := f.readDirectories(int64(f.order.Uint32(head[4:]))); err != nil {
+	if err := f.readDirectories(int64(f.order.Uint32(head[4:]))); errors.Is(err, ErrFormat) && len(f.pages) > 0 {
+		return f, err
+	} else if err != nil {
 		return nil, err
 	}
 	if len(f.pages) == 0 {

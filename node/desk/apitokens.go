@@ -94,3 +94,11 @@ func (d *Desk) withTokenScopes(a fax.Account, key string) (fax.Account, error) {
 	}
 	return a, nil
 }
+
+// ConnectedBridges returns the token names of the HylaFAX bridges that have a connection to this node.
+func (d *Desk) ConnectedBridges() (names []string) {
+	for _, g := range d.sessions.filter(func(g *localSession) bool { return len(g.conns) > 0 && fax.IsBridgeTokenName(g.account.Token) }) {
+		names = append(names, g.account.Token)
+	}
+	return names
+}

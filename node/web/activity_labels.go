@@ -119,6 +119,7 @@ var actionLabels = map[string]string{
 	"failed":              msg("Failed#history"),
 	"forget-station":      msg("Fax machine forgotten#history"),
 	"forward-failed":      msg("Forwarding failed#history"),
+	"lost-entry":          msg("From before a recovery or restore"),
 	"hand-over":           msg("Data handed over#history"),
 	"hold":                msg("Put on hold#history"),
 	"import-fax":          msg("Imported"),

@@ -63,6 +63,7 @@ var rightLabels = []rightChoice{
 	{Bit: fax.MaySeeAll, Word: msg("see everyone's faxes")},
 	{Bit: fax.MayDelete, Word: msg("delete faxes for everyone")},
 	{Bit: fax.MayEditShared, Word: msg("edit shared address books")},
+	{Bit: fax.MaySendForOthers, Word: msg("send for others, as a HylaFAX bridge")},
 	{Bit: fax.MayAudit, Word: msg("read the activity record and reports")},
 	{Bit: fax.MayHelpdesk, Word: msg("manage the people of chosen departments")},
 	{Bit: fax.MayAdminister, Word: msg("manage accounts, rules and servers")},

@@ -238,6 +238,40 @@ func TestHylaFAXClients(t *testing.T) {
 	b.await(late + ` +\d+ D .* 1:1 `)
 }
 
+// TestHylaFAXSwitch follows a bridge from the mapping of its senders to its retirement.
+func TestHylaFAXSwitch(t *testing.T) {
+	b := newBridge(t)
+	ctx, page := t.Context(), b.documents(interop.Scribbles(100))[0]
+	b.set("alarm-delay", "5s")
+	b.check(b.admin.AddDepartment(ctx, "lab", fax.DepartmentEdit{}),
+		b.admin.AddPerson(ctx, fax.NewAccount{Name: "root", Password: adminPassword, Rights: fax.MaySend, Departments: []string{"lab"}}))
+	if _, err := b.node.login(t, "hylafax", adminPassword).Submit(ctx, fax.Order{Number: "0302", For: "root"}, strings.NewReader("text"), -1, nil); fax.KindOf(err) != fax.NotAllowed {
+		t.Errorf("sending for another account without the right: %v", err)
+	}
+	b.check(b.admin.SetRights(ctx, "hylafax", fax.MaySend|fax.MaySendForOthers))
+	job := b.park(bridgeBusy+"1", page)
+	b.redirect(job, "0302")
+	b.await(job + ` +\d+ D .* 1:1 `)
+	if f := b.fax(job); f.Owner != "root" || !slices.Equal(f.Departments, []string{"lab"}) {
+		t.Errorf("the fax belongs to %s and %v", f.Owner, f.Departments)
+	}
+	b.await(`-rw-r-- +1 `)
+	b.mustRun(t, "faxmesh", "login", "admin@"+b.node.clientAddr, "--password-file", "admin.pw", "--fingerprint", b.admin.Fingerprint())
+	b.mustRun(t, "faxmesh", "admin", "import", b.spool(""))
+	for _, i := range must(b.admin.SearchFaxes(ctx, fax.Query{}))(t) {
+		if i.Job != nil && i.Job.Imported != "" || i.Received != nil && i.Received.Imported != "" {
+			t.Errorf("the import has added %s", i.Place().ID)
+		}
+	}
+	down := func() bool {
+		return slices.ContainsFunc(must(b.admin.Alarms(ctx))(t), func(a fax.Alarm) bool { return a.Active() && fax.IsBridgeTokenName(a.Subject) })
+	}
+	b.service.kill()
+	waitUntil(t, "an alarm reports the bridge", 2*commandTimeout, down)
+	b.startService()
+	waitUntil(t, "the alarm ends", 2*commandTimeout, func() bool { return !down() })
+}
+
 func TestHylaFAXOriginals(t *testing.T) {
 	b := newBridge(t)
 	pdf := must(filepath.Abs("../../node/imaging/testdata/producers/ghostscript.pdf"))(t)

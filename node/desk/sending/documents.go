@@ -63,7 +63,7 @@ func (s Sending) finishUploads(r *request, err error) {
 		return
 	}
 	for _, id := range uploadIDs(r.Order) {
-		s.cfg.Uploads.Release(context.Background(), uploads.Of(s.Session(), r.account), id)
+		s.cfg.Uploads.Release(context.Background(), uploads.Of(s.Session(), r.caller()), id)
 	}
 }
 

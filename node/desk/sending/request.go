@@ -18,6 +18,7 @@ import (
 type request struct {
 	fax.Order
 	account   fax.Account
+	agent     *fax.Account // see actFor
 	at        fax.Millis
 	to        []fax.Recipient // of an order to several numbers; otherwise nil
 	toAccount string          // the recipient of a reply that needs no number
@@ -110,6 +111,9 @@ func (r *request) identity() *ledger.Request {
 			}
 		}
 	}
+	if r.agent != nil {
+		id.Agent = r.agent.Born
+	}
 	if r.source == "" {
 		id.Uploads = uploadIDs(r.Order)
 	}
@@ -120,7 +124,7 @@ func (r *request) command(j fax.Job) ledger.Submit {
 	if r.Department != "" && r.Department != fax.Personally {
 		j.Departments = []string{r.Department}
 	}
-	return ledger.Submit{Job: j, Chosen: r.Department != "", Again: r.Again, Tell: r.Tell, Born: r.account.Born, By: r.account.By(), Request: r.record}
+	return ledger.Submit{Job: j, Chosen: r.Department != "", Again: r.Again, Tell: r.Tell, Born: r.account.Born, By: r.caller().By(), Request: r.record}
 }
 
 // failoverDelay is how long a client may have spent on an earlier try at another node.

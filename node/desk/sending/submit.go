@@ -33,6 +33,9 @@ func (s Sending) submit(ctx context.Context, o fax.Order, to []fax.Recipient, cr
 	}
 	o.Country = s.country()
 	r := &request{Order: o, account: a, at: access.Now(), to: to}
+	if err := s.actFor(r); err != nil {
+		return fax.Job{}, err
+	}
 	// Uploads are opened before the lookup: if a concurrent retry has used them up,
 	// the lookup finds its fax.
 	r.documents, r.missing = s.openUploads(ctx, a, o)

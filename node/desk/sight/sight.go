@@ -27,7 +27,7 @@ func (v Sight) receivedByID(id string) (fax.ReceivedFax, error) {
 }
 
 func (v Sight) jobByID(id string) (fax.Job, error) {
-	if v.account.Rights.Has(fax.MaySeeAll) {
+	if v.account.Rights.Has(fax.MaySeeAll) || v.ledger.IsAgent(v.account, id) {
 		return v.ledger.Job(id)
 	}
 	j, err := v.ledger.JobOf(v.account.Name, id)

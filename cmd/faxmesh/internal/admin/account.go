@@ -23,9 +23,10 @@ func (a *app) accountCommand() *cobra.Command {
 		Long: `Manage accounts and their rights.
 
 Rights: send, see-received, assign, see-all, administer, see-department,
-assign-department, edit-shared-book, send-urgent, delete, audit, helpdesk. The
-name of a built-in group (faxmesh admin group list) is shorthand for its rights.
-An account has its own rights plus those of its groups.`,
+assign-department, edit-shared-book, send-urgent, delete, audit, helpdesk,
+send-for-others. The name of a built-in group (faxmesh admin group list) is
+shorthand for its rights. An account has its own rights plus those of its
+groups.`,
 		Example: `  faxmesh admin account add records --rights send,see-received,assign
   faxmesh admin account rights records individual
   faxmesh admin account remove records`,

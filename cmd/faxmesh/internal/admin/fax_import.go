@@ -48,12 +48,8 @@ or after an interruption: no fax is imported twice.`,
 			if o.DateOrder != "" && o.DateOrder != archive.DayFirst && o.DateOrder != archive.MonthFirst {
 				return terminal.Usagef("--date-order is dmy or mdy, not %q", o.DateOrder)
 			}
-			for _, pair := range owners {
-				old, owner, _ := strings.Cut(pair, "=")
-				if old == "" || owner == "" {
-					return terminal.Usagef("--owner needs OLD=ACCOUNT or OLD=@DEPARTMENT, not %q", pair)
-				}
-				o.Map(old, owner)
+			if err := o.MapAll(owners); err != nil {
+				return &terminal.Error{Status: terminal.Usage, Err: err}
 			}
 			source, err := archive.Open(args[0], o)
 			if err != nil {
@@ -90,6 +86,8 @@ func (a *app) importFaxes(ctx context.Context, c *clientlib.Client, source *arch
 		if e.Err != nil {
 			outcome = problems
 			fmt.Fprintln(a.Err, terminal.Clean(e.Place+": "+e.Err.Error()))
+		} else if e.Salvaged != "" {
+			fmt.Fprintln(a.Err, terminal.Clean(e.Place+": marked as incomplete: "+e.Salvaged))
 		}
 		if counts[outcome]++; outcome == fax.ImportNew && len(e.Accounts)+len(e.Departments) == 0 {
 			counts[unowned]++
@@ -123,6 +121,10 @@ func (a *app) importFaxes(ctx context.Context, c *clientlib.Client, source *arch
 	}
 	show(unowned, "of these without an owner, visible only to those who see all faxes; see --owner")
 	show(fax.ImportPresent, "already imported")
+	if counts[fax.ImportPresent] > 0 && len(o.Owners) > 0 {
+		fmt.Fprintln(a.Err, "--owner does not change faxes that were imported before; to redo them, delete them and add --edition")
+	}
+	show(archive.Bridged, "skipped: they passed through the bridge")
 	show(fax.ImportDeleted, "skipped: deleted since an earlier import; see --edition")
 	show(fax.ImportExpired, "skipped: retention would delete them at once")
 	return err

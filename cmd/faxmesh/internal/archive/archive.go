@@ -34,6 +34,8 @@ type Entry struct {
 	Line       string   // the modem that received the fax
 	Files      []string // in page order
 	Mapped     []string // the keys of Options.Owners that were applied
+	Bridged    bool     // the fax has passed through the cluster
+	Salvaged   string   // the loss, if only some pages of a damaged file are imported
 	Err        error    // why the fax cannot be imported
 }
 
@@ -64,6 +66,25 @@ func (o *Options) Map(old, owner string) {
 		o.Owners = map[string][]string{}
 	}
 	o.Owners[ownerKey(old)] = append(o.Owners[ownerKey(old)], norm.NFC.String(owner))
+}
+
+// MapAll calls Map for each pair OLD=NEW.
+func (o *Options) MapAll(pairs []string) error {
+	for _, pair := range pairs {
+		old, owner, _ := strings.Cut(pair, "=")
+		if old == "" || owner == "" {
+			return fmt.Errorf("--owner needs OLD=ACCOUNT or OLD=@DEPARTMENT, not %q", pair)
+		}
+		o.Map(old, owner)
+	}
+	return nil
+}
+
+// Sender returns the account and the department of a fax that user has sent. One may be "".
+func (o *Options) Sender(user string) (account, department string) {
+	e := Entry{Import: fax.Import{Drawer: fax.Sent, Accounts: []string{user}}}
+	o.mapOwners(&e)
+	return cmp.Or(e.Accounts...), cmp.Or(e.Departments...)
 }
 
 func ownerKey(name string) string {

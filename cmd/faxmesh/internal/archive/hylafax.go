@@ -25,10 +25,15 @@ import (
 // TIFF tags that HylaFAX writes; see recvq(5).
 const (
 	tagDescription = 270 // the station ID and each CallIDPattern's value, on separate lines
+	tagSoftware    = 305
 	tagDateTime    = 306 // local time
 	tagBadFaxLines = 326
 	tagSubaddress  = 34909
 )
+
+// bridgedJob matches the commid of a job that the bridge has sent, which is its fax ID. HylaFAX's own
+// have at most nine digits.
+var bridgedJob = regexp.MustCompile(`^[0-9a-f]{26}$`)
 
 const maxJobFile = 1 << 20 // bytes
 
@@ -62,7 +67,7 @@ func openSpool(dir string, zone *time.Location) (*Source, error) {
 	}
 	unlogged := 0
 	err := s.walk(func(queue, name string) bool {
-		if _, logged := s.log[name]; queue == "recvq" && !logged {
+		if _, logged := s.log[name]; queue == "recvq" && !logged && !s.entry(queue, name).Bridged {
 			unlogged++
 		}
 		source.Total++
@@ -150,10 +155,12 @@ func (s *spool) readReceived(e *Entry, name string, f file) error {
 	if locked(f.File) {
 		return errors.New("HylaFAX is still receiving this fax; repeat the import later")
 	}
-	pages, err := tiff.Open(f.content, f.content.Size())
-	if err != nil {
+	pages, err := tiff.OpenPartial(f.content, f.content.Size())
+	if pages == nil {
 		return err
 	}
+	_, logged := s.log[name] // the bridge writes the details of a call to the file, but not to the log
+	e.Bridged = !logged && pages.Text(0, tagSoftware) == "faxmesh" && pages.Text(0, tagDescription) != ""
 	at, err := time.ParseInLocation("2006:01:02 15:04:05", pages.Text(pages.Len()-1, tagDateTime), s.zone)
 	if err != nil { // faxinfo has the same fallback
 		info, err := f.Stat()
@@ -200,6 +207,7 @@ func parseJob(e *Entry, text string) error {
 	e.Import = fax.Import{Key: job["jobid"] + " " + job["tts"], Origin: "HylaFAX job " + job["jobid"], Drawer: drawer, At: fax.Millis(ended) * 1000,
 		To: cmp.Or(job["external"], job["number"]), Subaddress: job["subaddr"], Remote: job["csi"], Accounts: split(job["owner"], ""),
 		Name: strings.Trim(job["receiver"]+", "+job["company"], ", "), Title: strings.Trim(job["regarding"]+", "+job["jobtag"], ", "), Note: job["comments"]}
+	e.Bridged = bridgedJob.MatchString(job["commid"])
 	if drawer == fax.Failed {
 		e.Fault = fmt.Sprintf("%.200s (%s of %s pages sent)", cmp.Or(job["status"], "failed or cancelled"), job["npages"], job["totpages"])
 	} else if job["pagerange"] != "" {

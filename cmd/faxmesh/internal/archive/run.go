@@ -19,6 +19,9 @@ import (
 // workers is the number of faxes in flight. It lets the node share each fsync among several.
 const workers = 12
 
+// Bridged is the outcome of an entry that is skipped because of Entry.Bridged.
+const Bridged fax.ImportOutcome = "bridged"
+
 // Cluster is the part of clientlib.Client that an import needs.
 type Cluster interface {
 	ImportFax(ctx context.Context, m fax.Import, documents ...*io.SectionReader) (string, fax.ImportOutcome, error)
@@ -53,6 +56,9 @@ func Run(ctx context.Context, c Cluster, s *Source, o Options, report func(Entry
 
 // importEntry imports one fax. It stores a problem of that fax in e.Err, and returns any other error.
 func (o *Options) importEntry(ctx context.Context, c Cluster, e *Entry) (outcome fax.ImportOutcome, err error) {
+	if e.Bridged {
+		return Bridged, nil
+	}
 	if n := len(e.Files); e.Err == nil && (n == 0 || n > fax.MaxDocuments) {
 		e.Err = fmt.Errorf("the fax has %d files; it needs 1 to %d", n, fax.MaxDocuments)
 	}
@@ -63,7 +69,7 @@ func (o *Options) importEntry(ctx context.Context, c Cluster, e *Entry) (outcome
 		var f file
 		if f, e.Err = openFile(e.Files[i]); e.Err == nil {
 			defer f.Close()
-			if err := inspect(e, f.content, key, o.DryRun); err != nil {
+			if err := inspect(e, f.content, key); err != nil {
 				e.Err = fmt.Errorf("%s: %w", e.Files[i], err)
 			}
 			documents = append(documents, f.content)
@@ -75,6 +81,12 @@ func (o *Options) importEntry(ctx context.Context, c Cluster, e *Entry) (outcome
 		return "", nil
 	}
 	_, outcome, err = c.ImportFax(ctx, e.Import)
+	for i := 0; i < len(documents) && err == nil && outcome == fax.ImportNew; i++ {
+		if documents[i], err = salvage(e, documents[i]); err != nil {
+			e.Err = fmt.Errorf("%s: %w", e.Files[i], err)
+			return "", nil
+		}
+	}
 	uploads := err == nil && outcome == fax.ImportNew && !o.DryRun
 	if uploads {
 		_, outcome, err = c.ImportFax(ctx, e.Import, documents...)
@@ -105,9 +117,8 @@ func openFile(path string) (file, error) {
 	return file{f, io.NewSectionReader(f, 0, info.Size())}, nil
 }
 
-// inspect checks a document, copies it to hash, and adds its damaged rows to e. With decode, it also
-// finds the broken TIFF pages that the node would refuse.
-func inspect(e *Entry, document *io.SectionReader, hash io.Writer, decode bool) error {
+// inspect checks a document, copies it to hash, and adds its damaged rows to e.
+func inspect(e *Entry, document *io.SectionReader, hash io.Writer) error {
 	if document.Size() > wire.MaxDocument {
 		return fmt.Errorf("the file is larger than %d MiB", wire.MaxDocument>>20)
 	}
@@ -122,11 +133,12 @@ func inspect(e *Entry, document *io.SectionReader, hash io.Writer, decode bool) 
 		}
 		return fmt.Errorf("the file of %d bytes is not TIFF, PDF, PostScript or PCL", document.Size())
 	}
-	pages, err := tiff.Open(document, document.Size())
-	for i := 0; err == nil && i < pages.Len(); i++ {
-		if e.BadRows += int(pages.Number(i, tagBadFaxLines)); decode && pages.IsFax(i) {
-			_, _, err = pages.Page(i)
-		}
+	pages, err := tiff.OpenPartial(document, document.Size())
+	if pages == nil {
+		return err
 	}
-	return err
+	for i := range pages.Len() {
+		e.BadRows += int(pages.Number(i, tagBadFaxLines))
+	}
+	return nil
 }

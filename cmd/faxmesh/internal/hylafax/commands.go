@@ -21,17 +21,20 @@ systemd service faxmesh-hylafax. Run it as root; run it again to change the opti
 	}
 	setup.Flags().BoolVar(&o.Receive, "receive", false, "deliver the faxes that are assigned to the account to recvq")
 	setup.Flags().StringVar(&o.Prefix, "strip-prefix", "", `outside-line prefix to remove from numbers, such as "9,"`)
+	setup.Flags().StringArrayVar(&o.Owners, "owner", nil, "give the faxes of a HylaFAX user to another account, or to an @department: `OLD=NEW`")
 	setup.Flags().BoolVar(&o.noService, "no-service", false, "do not install the systemd service")
 	run := &cobra.Command{
 		Use: "run", Short: "Run the service that passes faxes between HylaFAX and the cluster", Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error { return runService(cmd.Context(), a, o.spool) },
 	}
+	var parameters []string
 	send := &cobra.Command{
 		Use: "send FILE...", Short: "Act as HylaFAX's SendFaxCmd", Hidden: true, Args: cobra.MinimumNArgs(1),
 		FParseErrWhitelist: cobra.FParseErrWhitelist{UnknownFlags: true}, // faxsend's modem options
 		// faxq requeues the other jobs of a batch.
-		RunE: func(cmd *cobra.Command, args []string) error { return handOver(cmd.Context(), args[0]) },
+		RunE: func(cmd *cobra.Command, args []string) error { return handOver(cmd.Context(), args[0], parameters) },
 	}
+	send.Flags().StringArrayVarP(&parameters, "config", "c", nil, "a `NAME:VALUE` from JobControlCmd")
 	group := terminal.Group(&cobra.Command{
 		Use: "hylafax", Short: "Keep HylaFAX's clients working, with the cluster in place of its modems",
 		Example: "  faxmesh hylafax setup --receive",

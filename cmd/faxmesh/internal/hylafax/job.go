@@ -158,6 +158,17 @@ func (j *job) plan(prefix string, rights fax.Rights) plan {
 	return p
 }
 
+// stationID returns the LocalIdentifier among the parameters of JobControlCmd, if T.30 allows it.
+func stationID(parameters []string) (id string) {
+	for _, p := range parameters {
+		name, value, _ := strings.Cut(p, ":")
+		if value = strings.Trim(value, "\" \t"); strings.EqualFold(name, "LocalIdentifier") && fax.CheckSenderID(value) == nil {
+			id = value
+		}
+	}
+	return id
+}
+
 // order returns the submission for j, or an error if the fax would not be the one requested.
 func (j *job) order(p plan) (fax.Order, error) {
 	if j.index("poll") >= 0 || j.text("passwd")+j.text("pagerange") != "" {
@@ -172,7 +183,7 @@ func (j *job) order(p plan) (fax.Order, error) {
 	}
 	name := "HylaFAX job " + j.text("jobid")
 	o := fax.Order{
-		Number: p.Number, Effort: &p.Effort, Subaddress: j.text("subaddr"),
+		Number: p.Number, Effort: &p.Effort, Subaddress: j.text("subaddr"), SenderID: j.text("tsi"),
 		Whole:    true, // nobody can be asked about missing content
 		Title:    clip(cmp.Or(j.text("jobtag"), j.text("regarding"), name), fax.MaxTitle),
 		Labels:   []string{clip(name, fax.MaxLabel), clip("owner "+j.text("owner"), fax.MaxLabel)},

@@ -17,7 +17,9 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib"
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/clientlib/settings"
+	"github.com/faxmesh/faxmesh/cmd/faxmesh/internal/archive"
 	"github.com/faxmesh/faxmesh/cmd/faxmesh/internal/cli"
+	"github.com/faxmesh/faxmesh/cmd/terminal"
 )
 
 const (
@@ -52,6 +54,7 @@ type config struct {
 	Token, TokenName string
 	Receive          bool
 	Prefix           string
+	Owners           []string // OLD=NEW, as for an import
 }
 
 type setupOptions struct {
@@ -69,6 +72,12 @@ func setUp(ctx context.Context, a *cli.App, o setupOptions) error {
 		return err
 	}
 	defer c.Close()
+	if err := new(archive.Options).MapAll(o.Owners); err != nil {
+		return &terminal.Error{Status: terminal.Usage, Err: err}
+	}
+	if s := c.Session(); !s.Rights.Has(fax.MaySendForOthers) {
+		a.Warn(fmt.Errorf("all faxes will belong to %s; to give each to its sender, grant that account the right %s", s.Account, fax.MaySendForOthers))
+	}
 	profile, _ := a.Profile() // Reopen has checked it
 	login, loginErr := profile.Session(time.Now())
 	program, programErr := os.Executable()
@@ -119,7 +128,7 @@ func saveConfig(ctx context.Context, c *clientlib.Client, cfg config) (err error
 	if cfg.Receive {
 		scopes |= fax.ScopeInbox | fax.ScopeView | fax.ScopeAssign
 	}
-	cfg.TokenName = "hylafax-" + clientlib.NewID()[:10]
+	cfg.TokenName = fax.BridgeTokenName(clientlib.NewID())
 	if cfg.Token, err = c.NewAPIToken(ctx, cfg.TokenName, scopes, 0); err != nil {
 		return err
 	}

@@ -6,6 +6,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -14,6 +15,7 @@ import (
 
 	"github.com/faxmesh/faxmesh/clientlib"
 	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/cmd/faxmesh/internal/archive"
 )
 
 const (
@@ -24,7 +26,7 @@ const (
 
 // handOver passes a job to the service, and waits until the job has a result or a time for the
 // next attempt. faxq takes both from the job file, whatever the exit status.
-func handOver(ctx context.Context, path string) error {
+func handOver(ctx context.Context, path string, parameters []string) error {
 	faxq, name := os.Getppid(), filepath.Base(path)
 	if err := enterUnprivileged("."); err != nil {
 		return err
@@ -32,6 +34,7 @@ func handOver(ctx context.Context, path string) error {
 	j, err := editJob(name, func(j *job) {
 		j.finish(returnedRetry, "waiting for the service faxmesh-hylafax")
 		j.set("retrytime", restartSeconds)
+		j.set("tsi", stationID(parameters)) // faxsend also ignores the job's own, by default
 	})
 	for start := j.number("tts"); err == nil && j.awaited() && j.number("tts") == start && os.Getppid() == faxq; j, err = editJob(name, nil) {
 		marker, err := os.OpenFile(jobsDir.Path(name), os.O_CREATE, 0o600)
@@ -205,8 +208,9 @@ func (s *session) alter(ctx context.Context, t *transfer, f fax.Job, p plan, sus
 	return t.save()
 }
 
-// submit sends the job's original documents, or HylaFAX's rendering if the cluster cannot read
-// their format. again is set if an earlier submission may have arrived.
+// submit sends the job's original documents, or HylaFAX's rendering if the cluster has no converter
+// for their PostScript or PCL. HylaFAX would render a PDF form that the cluster refuses as "Please wait".
+// again is set if an earlier submission may have arrived.
 func (s *session) submit(ctx context.Context, t *transfer, j job, again bool) error {
 	s.uploads <- struct{}{}
 	defer func() { <-s.uploads }()
@@ -215,8 +219,8 @@ func (s *session) submit(ctx context.Context, t *transfer, j job, again bool) er
 	}
 	o, err := j.order(t.Plan)
 	o.ID, o.Again, o.Asked = t.Fax, again, t.Asked
-	if err = cmp.Or(err, t.save()); err == nil {
-		if err = s.upload(ctx, t, o, j.originals()); fax.KindOf(err) == fax.Unsupported {
+	if err = cmp.Or(err, s.setSender(ctx, &o, j.text("owner")), t.save()); err == nil {
+		if err = s.upload(ctx, t, o, j.originals()); fax.KindOf(err) == fax.Unsupported && s.onlyPrintFilesFail(ctx, j) {
 			err = s.upload(ctx, t, o, j.paths("fax"))
 		}
 	}
@@ -230,6 +234,35 @@ func (s *session) submit(ctx context.Context, t *transfer, j job, again bool) er
 	}
 	t.Accepted = err == nil
 	return errors.Join(err, t.save())
+}
+
+// onlyPrintFilesFail reports whether j has PostScript or PCL files, such as sendfax's cover page, and
+// the cluster accepts its other documents.
+func (s *session) onlyPrintFilesFail(ctx context.Context, j job) bool {
+	for _, path := range j.paths("!pdf") {
+		f, err := os.OpenInRoot(".", path)
+		if err == nil {
+			_, err = s.client.PreviewMarks(ctx, fax.Order{Number: j.text("number"), Whole: true}, []clientlib.Document{{Content: f, Size: -1}}, io.Discard)
+			f.Close()
+		}
+		if err != nil {
+			return false
+		}
+	}
+	return j.paths("!postscript", "!pcl") != nil
+}
+
+// setSender gives o to the account and department to which a HylaFAX user is mapped.
+func (s *session) setSender(ctx context.Context, o *fax.Order, user string) error {
+	var mapping archive.Options
+	me, err := s.client.OwnAccount(ctx)
+	if err := cmp.Or(err, mapping.MapAll(s.Owners)); err != nil {
+		return err
+	}
+	if o.For, o.Department = mapping.Sender(user); !me.Rights.Has(fax.MaySendForOthers) {
+		o.For = ""
+	}
+	return nil
 }
 
 func (s *session) upload(ctx context.Context, t *transfer, o fax.Order, paths []string) error {

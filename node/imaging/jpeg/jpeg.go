@@ -7,10 +7,14 @@ package jpeg
 
 import (
 	"bufio"
+	"bytes"
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"image"
+	stdjpeg "image/jpeg"
 	"io"
+	"sync"
 )
 
 // Limits on an image.
@@ -42,7 +46,7 @@ const (
 
 // Options holds parameters supplied by a container such as a TIFF file.
 type Options struct {
-	Tables  []byte // abbreviated table-specification stream (T.81 annex B.5)
+	Tables  []byte // abbreviated table-specification stream (T.81 annex B.5), or the start of an earlier image
 	Colours Colours
 	// UprightCMYK means that 0 is no ink. Images with an Adobe marker are inverted.
 	UprightCMYK bool
@@ -167,31 +171,28 @@ func Decode(r io.Reader, opt Options, emit func([]uint8) error) error {
 	}
 }
 
-// tables reads b, a JPEG stream that holds only quantization and Huffman tables.
+// tables reads the quantization and Huffman tables that precede the first scan in b.
 func (d *decoder) tables(b []byte) error {
-	d.r = bufio.NewReader(&sliceReader{b})
+	d.r = bufio.NewReader(bytes.NewReader(b))
 	for {
-		switch m, err := d.header(); {
-		case errors.Is(err, io.ErrUnexpectedEOF), err == nil && m == eoi:
-			return nil // some streams lack the EOI marker
-		case err != nil:
+		if m, err := d.header(); m == sos || errors.Is(err, io.ErrUnexpectedEOF) {
+			d.frame, d.interval = frame{}, 0
+			return nil
+		} else if err != nil {
 			return err
-		case m == sos:
-			return fmt.Errorf("%w: found image data (a scan) where only JPEG tables are allowed", ErrFormat)
 		}
 	}
 }
 
-type sliceReader struct{ b []byte }
-
-func (s *sliceReader) Read(p []byte) (int, error) {
-	if len(s.b) == 0 {
-		return 0, io.EOF
-	}
-	n := copy(p, s.b)
-	s.b = s.b[n:]
-	return n, nil
-}
+// standardTables returns the Huffman tables of T.81 annex K.3, which cameras may omit. The standard
+// library writes them into every colour image.
+var standardTables = sync.OnceValue(func() *[2][4]huffman {
+	var b bytes.Buffer
+	var d decoder
+	_ = stdjpeg.Encode(&b, image.NewRGBA(image.Rect(0, 0, 1, 1)), nil) // a buffer cannot fail
+	_ = d.tables(b.Bytes())
+	return &d.huff
+})
 
 func (d *decoder) marker() (int, error) {
 	if m := d.bits.marker; m != 0 {

@@ -48,6 +48,11 @@ func (d *decoder) scan() error {
 				return fmt.Errorf("%w: a JPEG scan lists the same colour component twice", ErrFormat)
 			}
 		}
+		for class, id := range [...]byte{tables >> 4, tables & 15} {
+			if !d.huff[class][id].set {
+				d.huff[class][id] = standardTables()[class][id]
+			}
+		}
 		comps = append(comps, scanComponent{c, &d.huff[0][tables>>4], &d.huff[1][tables&15]})
 		wanted = wanted || c.wanted
 	}

@@ -309,6 +309,10 @@ func (p *tiffImage) segment(ctx context.Context, i, perPlane, rowCount int, emit
 
 func (p *tiffImage) jpegRows(i int, emit func([]uint8) error) error {
 	opt := jpeg.Options{Tables: p.tables, Colours: jpeg.Direct}
+	if i > 0 { // some programs write tables into the first strip only
+		first, _ := io.ReadAll(io.LimitReader(p.encoded(0), 4<<10)) // decoding that strip has reported any error
+		opt.Tables = slices.Concat(p.tables, first)
+	}
 	switch p.photometric {
 	case tiffYCbCr:
 		opt.Colours = jpeg.YCbCr

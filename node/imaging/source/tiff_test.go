@@ -10,6 +10,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -204,6 +205,16 @@ func TestTIFFJPEG(t *testing.T) {
 	}
 	_, g := page(t, buildTIFF(binary.LittleEndian, fields, rest), TIFF)
 	compare(t, "tables apart", g, img, 12)
+
+	bare := slices.Concat(rest[:bytes.Index(rest, []byte{0xFF, 0xC4})], rest[bytes.Index(rest, []byte{0xFF, 0xDA}):])
+	_, g = page(t, buildTIFF(binary.LittleEndian, fields, bare), TIFF)
+	compare(t, "standard Huffman tables", g, img, 12)
+
+	fields[1].values, fields[5] = []uint32{96}, testField{tagRowsPerStrip, tiffShort, []uint32{48}}
+	_, g = page(t, buildTIFF(binary.LittleEndian, fields, data, bare), TIFF)
+	if n := len(g.pix) / 2; !bytes.Equal(g.pix[:n], g.pix[n:]) {
+		t.Error("the second strip does not use the tables of the first")
+	}
 }
 
 // TestGoTIFF compares this package with Go's TIFF decoder on its test files.

@@ -253,6 +253,8 @@ func TestAnnotations(t *testing.T) {
 		{name: "own tick", dict: box + "/V/Yes/AS/Yes" + states, like: "/Subtype/Stamp" + old},
 		{name: "tick set by a program", dict: box + "/V/Yes/AS/Off" + states, form: stale, like: box + "/V/Yes/AS/Yes"},
 		{name: "tick that is not shown", dict: box + "/V/Yes/AS/Off" + states, loss: `"dose"`},
+		{name: "state that no button has", dict: box + "/V/On/AS/On" + states, loss: `"dose"`},
+		{name: "state of another button", dict: box + "/V/No/AS/No/Parent<</Kids[<</AP<</N<</No<<>>>>>>>>]>>" + states, like: box + "/AS/Off"},
 		{name: "other radio button", dict: box + "/Ff 32768/V/No" + states, like: box + "/Ff 32768/AS/Off"},
 	} {
 		info, got := render(c.dict, c.form)

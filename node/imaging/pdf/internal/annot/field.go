@@ -167,6 +167,11 @@ func (a *annotation) checkBox() {
 			a.undrawable()
 		}
 		on = on && states.Get(value).Exists()
+	case on && !states.Get(a.state()).Exists() && slices.ContainsFunc(states.Keys(), func(s string) bool { return s != "Off" }):
+		// The state is that of another button. If there is none, the author may have meant this one.
+		if on = false; !slices.ContainsFunc(a.Get("Parent", "Kids").Items(), func(kid object.Value) bool { return kid.Get("AP", "N", a.state()).Exists() }) {
+			a.page.Add(inventory.Conflict, a.Inherited("T").Text())
+		}
 	case !on && a.Get("AS").Exists() && a.Get("AS").Text() == "" && slices.Equal(states.Keys(), []string{"Off"}):
 		// The name of the on state is empty. PDFium drops that key, while other readers show its tick.
 		a.page.Add(inventory.Conflict, a.Inherited("T").Text())

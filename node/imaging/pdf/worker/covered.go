@@ -13,25 +13,15 @@ import (
 // sketchWithoutText returns a sketch of the current page without its text, if it draws an image after a text. The
 // image's own contrast would pass for the ink of the letters that it covers. Otherwise the sketch is empty.
 func (e *engine) sketchWithoutText(flags enums.FPDF_RENDER_FLAG) (strip, error) {
-	count, err := e.lib.FPDFPage_CountObjects(&requests.FPDFPage_CountObjects{Page: e.current()})
-	if err != nil || !e.src.images || count.Count > maxObjects {
+	if !e.src.images {
 		return strip{}, nil
 	}
 	var texts []references.FPDF_PAGEOBJECT
 	mayCover := false
-	for i := range count.Count {
-		one, err := e.lib.FPDFPage_GetObject(&requests.FPDFPage_GetObject{Page: e.current(), Index: i})
-		if err != nil {
-			return strip{}, classify(err)
-		}
-		kind, err := e.lib.FPDFPageObj_GetType(&requests.FPDFPageObj_GetType{PageObject: one.PageObject})
-		if err != nil {
-			return strip{}, classify(err)
-		}
-		switch kind.Type {
-		case enums.FPDF_PAGEOBJ_TEXT, enums.FPDF_PAGEOBJ_FORM: // a form may hold text
-			texts = append(texts, one.PageObject)
-		case enums.FPDF_PAGEOBJ_IMAGE:
+	for _, obj := range e.objects(maxObjects) {
+		if e.is(obj, enums.FPDF_PAGEOBJ_TEXT, enums.FPDF_PAGEOBJ_FORM) { // a form may hold text
+			texts = append(texts, obj)
+		} else if e.is(obj, enums.FPDF_PAGEOBJ_IMAGE) {
 			mayCover = mayCover || len(texts) > 0
 		}
 	}

@@ -50,8 +50,9 @@ type engine struct {
 	ref      references.FPDF_PAGE
 	lost     lost // missing content of the page being rendered
 
-	annotated map[int]*annot.Page             // the pages whose annotations are prepared
-	glyphs    map[glyphKey]*lettering.Outline // nil if no font has the character
+	hidden    map[references.FPDF_PAGEOBJECT]bool // see show
+	annotated map[int]*annot.Page                 // the pages whose annotations are prepared
+	glyphs    map[glyphKey]*lettering.Outline     // nil if no font has the character
 }
 
 // newEngine compiles PDFium, or loads it from the cache directory dir.
@@ -64,7 +65,7 @@ func newEngine(dir string) (*engine, error) {
 }
 
 func newEngineOf(module []byte, dir string) (*engine, error) {
-	e := &engine{page: -1, fonts: newFonts(systemFontDirs)}
+	e := &engine{page: -1, hidden: map[references.FPDF_PAGEOBJECT]bool{}, fonts: newFonts(systemFontDirs)}
 	config := wazero.NewRuntimeConfig().WithCoreFeatures(api.CoreFeaturesV2 | experimental.CoreFeaturesExceptionHandling)
 	if dir != "" {
 		// Run without a cache if it is unusable.
@@ -266,7 +267,7 @@ func (e *engine) drawOnce(i, width, height, from, rows int, done func(p strip, l
 
 // render draws the rows p of the current page.
 func (e *engine) render(p strip, done func(p strip, l lost) error) error {
-	width, height, from, rows := p.width, p.height, p.from, p.rows
+	width, height, rows := p.width, p.height, p.rows
 	bitmap, err := e.whiteBitmap(width, rows, enums.FPDF_BITMAP_FORMAT_GRAY)
 	if err != nil {
 		return err
@@ -277,11 +278,8 @@ func (e *engine) render(p strip, done func(p strip, l lost) error) error {
 			defer e.show(obj, true)
 		}
 	}
-	const flags = enums.FPDF_RENDER_FLAG_ANNOT | enums.FPDF_RENDER_FLAG_GRAYSCALE | enums.FPDF_RENDER_FLAG_PRINTING
-	if _, err := e.lib.FPDF_RenderPageBitmap(&requests.FPDF_RenderPageBitmap{
-		Bitmap: bitmap, Page: e.current(), StartY: -from, SizeX: width, SizeY: height, Flags: flags,
-	}); err != nil {
-		return classify(err)
+	if err := e.paint(p, bitmap, enums.FPDF_RENDER_FLAG_ANNOT|enums.FPDF_RENDER_FLAG_PRINTING); err != nil {
+		return err
 	}
 	missing := e.findLost(p, bitmap)
 	missing.images = e.findBroken(p, bitmap)

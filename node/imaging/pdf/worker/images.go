@@ -113,26 +113,14 @@ func (e *engine) opaqueObjects() (all []references.FPDF_PAGEOBJECT) {
 	if err != nil || annots.Count != 0 {
 		return nil
 	}
-	count, err := e.lib.FPDFPage_CountObjects(&requests.FPDFPage_CountObjects{Page: e.current()})
-	if err != nil || count.Count > maxObjects {
-		return nil
-	}
+	all = e.objects(maxObjects)
 	pictures := false
-	for i := range count.Count {
-		one, err := e.lib.FPDFPage_GetObject(&requests.FPDFPage_GetObject{Page: e.current(), Index: i})
-		if err != nil {
-			return nil
+	for _, obj := range all {
+		through, err := e.lib.FPDFPageObj_HasTransparency(&requests.FPDFPageObj_HasTransparency{PageObject: obj})
+		if err != nil || through.HasTransparency || !e.is(obj, enums.FPDF_PAGEOBJ_IMAGE, enums.FPDF_PAGEOBJ_TEXT, enums.FPDF_PAGEOBJ_PATH) {
+			return nil // a form could contain anything
 		}
-		kind, err := e.lib.FPDFPageObj_GetType(&requests.FPDFPageObj_GetType{PageObject: one.PageObject})
-		if err != nil || kind.Type != enums.FPDF_PAGEOBJ_IMAGE && kind.Type != enums.FPDF_PAGEOBJ_TEXT && kind.Type != enums.FPDF_PAGEOBJ_PATH {
-			return nil // the object could contain anything
-		}
-		through, err := e.lib.FPDFPageObj_HasTransparency(&requests.FPDFPageObj_HasTransparency{PageObject: one.PageObject})
-		if err != nil || through.HasTransparency {
-			return nil
-		}
-		all = append(all, one.PageObject)
-		pictures = pictures || kind.Type == enums.FPDF_PAGEOBJ_IMAGE
+		pictures = pictures || e.is(obj, enums.FPDF_PAGEOBJ_IMAGE)
 	}
 	if !pictures {
 		return nil
@@ -140,8 +128,33 @@ func (e *engine) opaqueObjects() (all []references.FPDF_PAGEOBJECT) {
 	return all
 }
 
+// objects returns the current page's objects in drawing order, or nil if there are more than limit.
+func (e *engine) objects(limit int) (all []references.FPDF_PAGEOBJECT) {
+	count, err := e.lib.FPDFPage_CountObjects(&requests.FPDFPage_CountObjects{Page: e.current()})
+	if err != nil || count.Count > limit {
+		return nil
+	}
+	for i := range count.Count {
+		one, err := e.lib.FPDFPage_GetObject(&requests.FPDFPage_GetObject{Page: e.current(), Index: i})
+		if err != nil {
+			return nil
+		}
+		all = append(all, one.PageObject)
+	}
+	return all
+}
+
+// is reports whether obj has one of the given types.
+func (e *engine) is(obj references.FPDF_PAGEOBJECT, types ...enums.FPDF_PAGEOBJ) bool {
+	kind, err := e.lib.FPDFPageObj_GetType(&requests.FPDFPageObj_GetType{PageObject: obj})
+	return err == nil && slices.Contains(types, kind.Type)
+}
+
 // show sets whether PDFium renders obj, and reports success.
 func (e *engine) show(obj references.FPDF_PAGEOBJECT, shown bool) bool {
+	if e.hidden[obj] = true; shown {
+		delete(e.hidden, obj)
+	}
 	_, err := e.lib.FPDFPageObj_SetIsActive(&requests.FPDFPageObj_SetIsActive{PageObject: obj, Active: shown})
 	return err == nil
 }
@@ -149,8 +162,7 @@ func (e *engine) show(obj references.FPDF_PAGEOBJECT, shown bool) bool {
 // isPlain reports whether obj is an image that is neither clipped nor part of optional
 // content.
 func (e *engine) isPlain(obj references.FPDF_PAGEOBJECT) bool {
-	kind, err := e.lib.FPDFPageObj_GetType(&requests.FPDFPageObj_GetType{PageObject: obj})
-	if err != nil || kind.Type != enums.FPDF_PAGEOBJ_IMAGE {
+	if !e.is(obj, enums.FPDF_PAGEOBJ_IMAGE) {
 		return false
 	}
 	marks, err := e.lib.FPDFPageObj_CountMarks(&requests.FPDFPageObj_CountMarks{PageObject: obj})

@@ -248,20 +248,11 @@ func (e *engine) findBroken(p strip, bitmap references.FPDF_BITMAP) (n int) {
 	if !e.src.images {
 		return 0
 	}
-	count, err := e.lib.FPDFPage_CountObjects(&requests.FPDFPage_CountObjects{Page: e.current()})
-	if err != nil || count.Count > maxObjects {
-		return 0
-	}
-	for i := range count.Count {
-		obj, err := e.lib.FPDFPage_GetObject(&requests.FPDFPage_GetObject{Page: e.current(), Index: i})
-		if err != nil {
-			return n
-		}
-		kind, err := e.lib.FPDFPageObj_GetType(&requests.FPDFPageObj_GetType{PageObject: obj.PageObject})
-		if err != nil || kind.Type != enums.FPDF_PAGEOBJ_IMAGE {
+	for _, obj := range e.objects(maxObjects) {
+		if !e.is(obj, enums.FPDF_PAGEOBJ_IMAGE) {
 			continue
 		}
-		box, err := e.lib.FPDFPageObj_GetBounds(&requests.FPDFPageObj_GetBounds{PageObject: obj.PageObject})
+		box, err := e.lib.FPDFPageObj_GetBounds(&requests.FPDFPageObj_GetBounds{PageObject: obj})
 		if err != nil {
 			continue
 		}
@@ -270,7 +261,7 @@ func (e *engine) findBroken(p strip, bitmap references.FPDF_BITMAP) (n int) {
 		if x1-x0 < 2 || y1-y0 < 2 || !p.fetch(e, bitmap) || !p.isWhite(x0, y0, x1, y1) {
 			continue
 		}
-		decoded, err := e.lib.FPDFImageObj_GetBitmap(&requests.FPDFImageObj_GetBitmap{ImageObject: obj.PageObject})
+		decoded, err := e.lib.FPDFImageObj_GetBitmap(&requests.FPDFImageObj_GetBitmap{ImageObject: obj})
 		if err == nil { // the image is simply white
 			_, _ = e.lib.FPDFBitmap_Destroy(&requests.FPDFBitmap_Destroy{Bitmap: decoded.Bitmap}) // freed with the document at the latest
 			continue

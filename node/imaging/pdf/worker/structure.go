@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 
+	"github.com/klippa-app/go-pdfium/enums"
 	"github.com/klippa-app/go-pdfium/requests"
 
 	"github.com/faxmesh/faxmesh/node/imaging/pdf/internal/annot"
@@ -17,7 +18,8 @@ type structure struct {
 	catalog object.Value
 	pages   []object.Value
 
-	codedFonts map[string]uint // see findCodedFonts
+	codedFonts map[string]uint                     // see findCodedFonts
+	backdrops  map[enums.FPDF_RENDER_FLAG]backdrop // the latest for each way of rendering
 }
 
 // maxChecked is the size in bytes up to which every document is checked for damage. PDFium holds
@@ -32,7 +34,7 @@ func (e *engine) structure() (*structure, error) {
 	}
 	r, w := io.Pipe()
 	parsed := make(chan error)
-	var s structure
+	s := structure{backdrops: map[enums.FPDF_RENDER_FLAG]backdrop{}}
 	go func() {
 		var err error
 		s.catalog, err = object.Read(r)

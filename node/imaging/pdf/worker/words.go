@@ -118,10 +118,8 @@ func (e *engine) sketch(flags enums.FPDF_RENDER_FLAG) (strip, error) {
 		return p, err
 	}
 	defer e.lib.FPDFBitmap_Destroy(&requests.FPDFBitmap_Destroy{Bitmap: bitmap}) // freed with the document at the latest
-	if _, err := e.lib.FPDF_RenderPageBitmap(&requests.FPDF_RenderPageBitmap{
-		Bitmap: bitmap, Page: e.current(), SizeX: p.width, SizeY: p.height, Flags: flags | enums.FPDF_RENDER_FLAG_GRAYSCALE,
-	}); err != nil {
-		return p, classify(err)
+	if err := e.paint(p, bitmap, flags); err != nil {
+		return p, err
 	}
 	if !p.fetch(e, bitmap) {
 		return p, errMemory

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"compress/flate"
 	"encoding/binary"
+	"fmt"
 	"hash/adler32"
 	"io"
 	"regexp"
@@ -25,6 +26,7 @@ type content struct {
 	slanted  bool
 	identity bool     // see IsIdentityMap
 	xobjects []string // the operands of Do
+	opening  string   // see opening
 }
 
 // inspector inflates content streams. The zero value is ready for use.
@@ -58,7 +60,7 @@ func (in *inspector) inspect(d dict, data *io.LimitedReader) content {
 	}
 	n, err := in.plain.ReadFrom(io.LimitReader(in.inflater, maxStream))
 	in.total += n
-	c := content{err != nil && !(flushed && err == io.ErrUnexpectedEOF), setsColour(in.plain.Bytes()), slants(in.plain.Bytes()), isIdentityMap(in.plain.Bytes()), xobjects(in.plain.Bytes())}
+	c := content{err != nil && !(flushed && err == io.ErrUnexpectedEOF), setsColour(in.plain.Bytes()), slants(in.plain.Bytes()), isIdentityMap(in.plain.Bytes()), xobjects(in.plain.Bytes()), opening(in.plain.Bytes())}
 	if sum := in.packed.Bytes(); err == nil && n < maxStream && len(sum) >= checksum {
 		c.corrupt = binary.BigEndian.Uint32(sum) != adler32.Checksum(in.plain.Bytes())
 	}
@@ -161,6 +163,43 @@ func (v Value) Coloured() bool {
 			form, _ := object.v.(stream)
 			return form.coloured || len(form.xobjects) > 0 || object.Get("BitsPerComponent").Number() > 1 && object.Get("ColorSpace").Text() != "DeviceGray"
 		})
+	})
+}
+
+var (
+	firstXObject = regexp.MustCompile(`^(?:[^%()]|\([^()\\]*\))*?/[\w.-]+\s+Do\b`)
+	names        = regexp.MustCompile(`/[^\s/<>()\[\]]+`)
+)
+
+// opening returns a content stream up to its first Do, or "" unless that is near the start.
+func opening(b []byte) string { return string(firstXObject.Find(b[:min(len(b), 2<<10)])) }
+
+// Backdrop returns a key that pages share only if they look the same up to their first XObject. It is ""
+// if that is unknown, or if the rest of page v may be blended with those objects.
+func (v Value) Backdrop() string {
+	first, _ := append(v.Get("Contents").Items(), Value{})[0].v.(stream)
+	resources, budget := v.Inherited("Resources"), 1000
+	isDrawn := func(annotation Value) bool { return annotation.Get("Subtype").Text() != "Link" }
+	if first.opening == "" || resources.mayBlend(&budget) || slices.ContainsFunc(v.Get("Annots").Items(), isDrawn) || v.Damaged() {
+		return ""
+	}
+	key := []any{first.opening, v.Inherited("MediaBox").v, v.Inherited("CropBox").v, v.Inherited("Rotate").v, v.Get("Group").v, resources.Get("ColorSpace").v}
+	for _, used := range names.FindAllString(first.opening, -1) {
+		for _, kind := range []string{"XObject", "ExtGState", "Font", "Pattern", "Shading", "Properties"} {
+			key = append(key, resources.Get(kind).dict()[name(unescape(used[1:]))])
+		}
+	}
+	return fmt.Sprintf("%#v", key)
+}
+
+// mayBlend reports whether the resources v, or those of their forms, have a blend mode or are unknown.
+func (v Value) mayBlend(budget *int) bool {
+	*budget--
+	return *budget < 0 || !v.Exists() || slices.ContainsFunc(v.Get("ExtGState").Keys(), func(key string) bool {
+		mode := v.Get("ExtGState", key, "BM")
+		return mode.Exists() && mode.Text() != "Normal"
+	}) || slices.ContainsFunc(v.Get("XObject").Keys(), func(key string) bool {
+		return v.Get("XObject", key, "Subtype").Text() != "Image" && v.Get("XObject", key, "Resources").mayBlend(budget)
 	})
 }
 

@@ -72,8 +72,8 @@ const (
 	maxLong = 30
 )
 
-// maxScreen is the largest length-to-width ratio at which a page that is turned, or scaled
-// anyway, is fitted on one sheet. Phone screens reach 2.2. Longer pages are split across several
+// maxScreen is the largest length-to-width ratio at which a page that is scaled
+// anyway is fitted on one sheet. Phone screens reach 2.2. Longer pages are split across several
 // sheets at full width.
 const maxScreen = 2.3
 
@@ -153,7 +153,7 @@ func layOut(size source.Size, width, height int, res t4.Resolution, o *Options) 
 	}
 	whole := length
 	scaled, turned, screen := !known || scale < 1, l.turn == 1 && o.Turn == "", size.Height <= maxScreen*size.Width
-	if length == 0 && size.Height*scale+2*margin > legalLength && (scaled && (turned || screen) || turned && screen) {
+	if length == 0 && size.Height*scale+2*margin > legalLength && (turned || scaled && screen) {
 		whole = papers[A4].length // shrink instead of splitting, which cuts each line of a turned page
 	}
 	if whole > 0 && o.Fit != Crop {

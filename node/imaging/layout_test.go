@@ -53,6 +53,7 @@ func TestLayOut(t *testing.T) {
 		{"screen at 96 to the inch", source.Size{Width: 508, Height: 285.75}, 1920, 1080, Options{}, layout{1728, 2287, 1, 192, 0, 1343, 2287, 0}},
 		{"screenshot that fits only when turned", source.Size{Width: 400, Height: 200}, 1512, 756, Options{}, layout{1728, 2287, 1, 267, 0, 1194, 2287, 0}},
 		{"long page at its own size", source.Size{Width: 210, Height: 450}, 0, 0, Options{}, layout{1728, 3465, 0, 20, 0, 1688, 3465, 2286}},
+		{"wide strip of a screen", source.Size{Width: 500, Height: 200}, 1890, 756, Options{}, layout{1728, 2287, 1, 386, 0, 955, 2287, 0}},
 		{"signature", none, 1000, 400, Options{}, layout{1728, 2287, 1, 386, 0, 955, 2287, 0}},
 		{"long picture", none, 400, 2400, Options{}, layout{1728, 9933, 0, 0, 0, 1728, 9933, 2286}},
 		{"long picture on A4", none, 400, 2400, Options{Paper: A4}, layout{1728, 2286, 0, 665, 0, 398, 2287, 0}},

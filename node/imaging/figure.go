@@ -222,9 +222,9 @@ func (t *typesetter) drawBand(band []placed) error {
 	b, changes := threshold.Render(gray, image.Rect(int(t.margin), 0, int(t.margin)+last.x+last.w, rows), t.dpi, t.options.Kind)
 	if slices.ContainsFunc(band, func(p placed) bool { return !p.file.Banner || p.maybeContent }) { // a dark logo needs no note
 		t.changes = threshold.Changes{
-			Inverted: t.changes.Inverted || changes.Inverted,
-			Cropped:  t.changes.Cropped || changes.Cropped,
-			Obscured: t.changes.Obscured || changes.Obscured,
+			Inverted:     t.changes.Inverted || changes.Inverted,
+			Cropped:      t.changes.Cropped || changes.Cropped,
+			ObscuredWord: t.changes.ObscuredWord || changes.ObscuredWord,
 		}
 	}
 	top := int(textMargin/t.height*float64(t.high) + float64(t.next)*t.lineRows())

@@ -147,10 +147,9 @@ func (p *pageWriter) changeNotes() (notes []note) {
 		format  string
 	}{
 		{lostContent, func(c changedPage) bool { return c.finePrint }, "some print on %s is too small to read on a fax; check the preview, or enlarge that image or text"},
-		{lostContent, func(c changedPage) bool { return c.WhiteText && c.faded == nil }, "white text on a pale background on %s is lost in black and white; check the preview, or give it more contrast"},
+		{lostContent, func(c changedPage) bool { return c.ObscuredWord && c.faded == nil }, obscured},
 		{harmless, func(c changedPage) bool { return c.Inverted }, "the dark image on %s was inverted to black on white; to send it unchanged, turn enhancement off (--image plain)"},
 		{harmless, func(c changedPage) bool { return c.Cropped }, "the background around the document on %s was removed; to send it unchanged, turn enhancement off (--image plain)"},
-		{harmless, func(c changedPage) bool { return c.Obscured && c.faded == nil }, obscured}, // usually a shadow or a line
 	} {
 		var pages []int
 		for _, c := range p.changed {

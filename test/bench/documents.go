@@ -21,6 +21,7 @@ import (
 	"github.com/faxmesh/faxmesh/node/imaging/pdf"
 	"github.com/faxmesh/faxmesh/node/imaging/pdf/pdftest"
 	"github.com/faxmesh/faxmesh/node/imaging/source"
+	"github.com/faxmesh/faxmesh/node/imaging/threshold"
 )
 
 // Targets for conversion.
@@ -127,6 +128,7 @@ type document struct {
 
 // converter converts documents as a node does.
 type converter struct {
+	mode    threshold.Kind
 	workers *pdf.Workers
 	opener  *source.Opener
 	dir     string
@@ -158,7 +160,7 @@ func (p *converter) convert(doc document, to string) error {
 		return err
 	}
 	defer made.Close()
-	got, err := imaging.Convert(context.Background(), f, at.Size(), filepath.Base(doc.name), made, imaging.Options{Opener: p.opener})
+	got, err := imaging.Convert(context.Background(), f, at.Size(), filepath.Base(doc.name), made, imaging.Options{Opener: p.opener, Kind: p.mode})
 	if err == nil && got.Pages != doc.pages {
 		err = fmt.Errorf("%d pages of %d", got.Pages, doc.pages)
 	}

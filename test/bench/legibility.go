@@ -15,6 +15,7 @@ import (
 
 	"github.com/faxmesh/faxmesh/modem/t4"
 	"github.com/faxmesh/faxmesh/modem/tiff"
+	"github.com/faxmesh/faxmesh/node/imaging/threshold"
 )
 
 // maxSizeRatio limits the encoded size of any text page, as a multiple of a clean letter's.
@@ -27,7 +28,7 @@ type maker struct {
 }
 
 // measureLegibility generates pages with known text in realistic conditions, converts them
-// with faxmesh and other programs, and counts the words and codes that tesseract and
+// with faxmesh, a plain threshold and other programs, and counts the words and codes that tesseract and
 // zbarimg recognize. On each page faxmesh must match the best other program, and at least
 // half of the content must be recognized.
 func measureLegibility(args []string, out io.Writer) ([]bar, error) {
@@ -61,8 +62,11 @@ func measureLegibility(args []string, out io.Writer) ([]bar, error) {
 		return nil, err
 	}
 	defer ours.workers.Close()
+	plain := *ours
+	plain.mode = threshold.Plain
 	makers := []maker{
 		{"faxmesh", func(name, to string) error { return ours.convert(document{name + ".pdf", 1}, to) }},
+		{"plain", func(name, to string) error { return plain.convert(document{name + ".pdf", 1}, to) }},
 		{"pdftoppm", func(name, to string) error { return withPoppler(document{name: name + ".pdf"}, to) }},
 		{"ImageMagick", withMagick},
 		{"Ghostscript", func(name, to string) error { return withGhostscript(document{name: name + ".pdf"}, to) }},
@@ -187,17 +191,20 @@ func (c condition) read(name string) (n, of int, err error) {
 	for _, w := range wordsOf(string(output)) {
 		left[w]++
 	}
-	if left[hiddenWord] > 0 {
-		return 0, len(wordsOf(strings.Join(letter, "\n"))), nil // a page that reveals a redaction is worthless
+	words := wordsOf(strings.Join(letter, "\n"))
+	if strings.HasPrefix(c.name, "card") {
+		words = wordsOf(strings.Join(cardText, "\n"))
 	}
-	for _, w := range wordsOf(strings.Join(letter, "\n")) {
-		of++
+	if left[hiddenWord] > 0 {
+		return 0, len(words), nil // a page that reveals a redaction is worthless
+	}
+	for _, w := range words {
 		if left[w] > 0 {
 			left[w]--
 			n++
 		}
 	}
-	return n, of, nil
+	return n, len(words), nil
 }
 
 // readCodes returns how many of the codes on a page are recognized, and their total.

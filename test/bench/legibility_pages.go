@@ -9,6 +9,7 @@ import (
 	"image/jpeg"
 	"math"
 	"math/rand/v2"
+	"slices"
 	"strings"
 
 	"golang.org/x/image/font"
@@ -73,6 +74,14 @@ func conditions() []condition {
 		{"coloured table", func(r *rand.Rand) *image.Gray { return filled(r, 0, 208, 232, 143, 189, 180) }, ""},
 		{"white text on dark bars", func(r *rand.Rand) *image.Gray { return filled(r, 255, 0, 64, 110, 143) }, ""},
 		{"black text on dark bars", func(r *rand.Rand) *image.Gray { return filled(r, 0, 105, 110, 125) }, ""},
+		{"card, close up", func(r *rand.Rand) *image.Gray { return grain(card(blank(250), 16, 160, 70, 115), r, 3) }, ""},
+		{"card, tinted and out of focus", func(r *rand.Rand) *image.Gray { return grain(card(blank(205), 50, 30, 90), r, 4) }, ""},
+		{"card with a pattern", func(r *rand.Rand) *image.Gray { return grain(card(waves(40, 7, 170), 8, 30, 80), r, 3) }, ""},
+		{"safety paper, words", func(*rand.Rand) *image.Gray { return overprinted(microprint()) }, ""},
+		{"safety paper, waves", func(*rand.Rand) *image.Gray { return overprinted(waves(24, 2, 185)) }, ""},
+		{"safety paper, scanned", func(r *rand.Rand) *image.Gray {
+			return grain(blur(tone(overprinted(waves(30, 3, 170)), 0.85, 20)), r, 3)
+		}, ""},
 		{"bar codes with bars of 0.21 mm", func(r *rand.Rand) *image.Gray { return grain(barCodes(2.48, 2.48, 2.48, 2.48), r, 3) }, barText},
 		{"narrow bar codes", func(r *rand.Rand) *image.Gray { return grain(blur(barCodes(3, 3.5, 4, 5)), r, 3) }, barText},
 		{"QR codes", func(r *rand.Rand) *image.Gray { return grain(blur(qrCodes()), r, 3) }, qrText},
@@ -165,7 +174,43 @@ func tone(p *image.Gray, factor float64, more float64) *image.Gray {
 func watermarked() *image.Gray {
 	p := blank(255)
 	typeset(p, gobold.TTF, 150, 0, 180, 900, 215, "SAMPLE")
+	return overprinted(p)
+}
+
+// overprinted prints the letter on p.
+func overprinted(p *image.Gray) *image.Gray {
 	typeset(p, goregular.TTF, 10.5, 17.85, 220, 130, 0, letter...)
+	return p
+}
+
+// microprint returns paper that repeats a name in small, pale letters.
+func microprint() *image.Gray {
+	p := blank(255)
+	typeset(p, goregular.TTF, 6, 7, 0, 20, 195, slices.Repeat([]string{strings.Repeat("COUNTY HOSPITAL ", 12)}, 40)...)
+	return p
+}
+
+// waves returns paper with wavy lines, whose pitch and thickness are in pixels.
+func waves(pitch, thickness int, grey uint8) *image.Gray {
+	p := blank(255)
+	for i := range p.Pix {
+		if (i/pageWidth+int(30+30*math.Sin(float64(i%pageWidth)/40)))%pitch < thickness {
+			p.Pix[i] = grey
+		}
+	}
+	return p
+}
+
+var cardText = []string{"Valley Health Plan Silver", "Member 73318946 Group 5582", "Erika Muster since 1998", "Copay 25 Urgent care 75", "Claims 866 555 2147"}
+
+// card prints cardText on p in large, bold letters of alternating greys, and blurs it softness times.
+func card(p *image.Gray, softness int, inks ...uint8) *image.Gray {
+	for i, line := range cardText {
+		typeset(p, gobold.TTF, 36, 0, 120, 200+210*i, inks[i%len(inks)], line)
+	}
+	for range softness {
+		p = blur(p)
+	}
 	return p
 }
 

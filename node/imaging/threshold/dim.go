@@ -19,13 +19,9 @@ func (p *page) brightenDimText() (changed bool) {
 		if peak < max(nearlyBlack, ground+minLift) || peak > maxDim || int(solid.v[i]) > ground+sameTone {
 			continue
 		}
-		x0, y0 := i%panels.w*blockWidth, i/panels.w*p.blockHeight
-		for y := y0; y < min(y0+p.blockHeight, p.Height); y++ {
-			row := p.Row(y)[min(x0, p.Width):min(x0+blockWidth, p.Width)]
-			for x, v := range row {
-				if lift := int(v) - ground; lift > sameTone {
-					row[x], changed = uint8(ground+lift*(255-ground)/(peak-ground)), true
-				}
+		for at := range p.pixels(p.block(i)) {
+			if lift := int(p.Row(at.Y)[at.X]) - ground; lift > sameTone {
+				p.Row(at.Y)[at.X], changed = uint8(ground+lift*(255-ground)/(peak-ground)), true
 			}
 		}
 	}

@@ -51,7 +51,7 @@ type inkLimits struct {
 // drawInk draws into the white bitmap b the dark pixels outside photographs, and the strokes
 // that are too thin or faint for a 50 % threshold.
 func (p *page) drawInk(b *t4.Bitmap, photoMask grid, e exposure) {
-	nearby := p.darkest.erode(2, 1)
+	nearby := p.darkest.erode(2, min(p.zoom, 2))
 	parallel(p.tone.h, func(cellRow int) {
 		limits := slices.Grow(make([]inkLimits, 0, 2*usualCells), p.dark.w)[:p.dark.w]
 		for r := 2 * cellRow; r < 2*cellRow+2; r++ {

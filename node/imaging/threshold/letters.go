@@ -57,7 +57,7 @@ func (p *page) drawPaleLetters(b *t4.Bitmap, photoMask grid) {
 		if ground-grey < minDepth && !typed || int(p.light.v[i])-grey > sameTone || ground < half || photoMask.v[p.cellOf(i)] != 0 {
 			continue
 		}
-		start := p.blockOrigin(i)
+		start := p.block(i).Min
 		if !start.In(p.bounds()) || grey < inkLevel(ground) {
 			continue
 		}

@@ -45,8 +45,7 @@ func (p *page) drawMarks(b *t4.Bitmap, photoMask grid) {
 			continue
 		}
 		for _, k := range shape {
-			x0, y0 := k%w*blockWidth, k/w*p.blockHeight
-			stipple(b, image.Rect(x0, y0, x0+blockWidth, y0+p.blockHeight), 2)
+			stipple(b, p.block(k), 2)
 		}
 	}
 }
@@ -60,7 +59,7 @@ func (p *page) drawSmallCells(b *t4.Bitmap, blocks []int) {
 		if v != p.light.v[i] || v < half || i < p.dark.w || p.dark.v[i-1] == v && p.light.v[i-1] == v || p.dark.v[i-p.dark.w] == v && p.light.v[i-p.dark.w] == v {
 			continue // not the top left block of a flat area
 		}
-		box := p.flatRectangle(p.blockOrigin(i), image.Pt(maxSide*blockWidth, maxSide*p.blockHeight))
+		box := p.flatRectangle(p.block(i).Min, image.Pt(maxSide*blockWidth, maxSide*p.blockHeight))
 		if box.Dx() >= minSide*blockWidth && box.Dy() >= minSide*p.blockHeight {
 			pitch := 2
 			if v > palestMark { // or else a pale band would look darker than a bar
@@ -144,13 +143,10 @@ func (p *page) drawThinBars(b *t4.Bitmap, photoMask grid) {
 			continue
 		}
 		for _, k := range bar {
-			x0, y0 := k%p.dark.w*blockWidth, k/p.dark.w*p.blockHeight
-			box := image.Rect(x0-blockWidth+1, y0-p.blockHeight+1, x0+2*blockWidth-1, y0+2*p.blockHeight-1).Intersect(p.bounds())
-			for y := box.Min.Y; y < box.Max.Y; y++ {
-				for x := box.Min.X; x < box.Max.X; x++ {
-					if int(p.Row(y)[x]) <= int(p.light.v[k])+sameTone {
-						b.Pix[y*b.Stride+x/8] |= 0x80 >> (x % 8)
-					}
+			margin := image.Pt(blockWidth-1, p.blockHeight-1)
+			for at := range p.pixels(image.Rectangle{p.block(k).Min.Sub(margin), p.block(k).Max.Add(margin)}) {
+				if int(p.Row(at.Y)[at.X]) <= int(p.light.v[k])+sameTone {
+					b.Row(at.Y)[at.X/8] |= 0x80 >> (at.X % 8)
 				}
 			}
 		}

@@ -33,6 +33,7 @@ func blockHeight(res t4.Resolution) int {
 type page struct {
 	Gray
 	blockHeight int
+	zoom        int  // how many times wider than usual the strokes are
 	hasFills    bool // the background is not white everywhere
 
 	// By block.
@@ -51,7 +52,7 @@ type page struct {
 
 func measure(g Gray, blockHeight int) *page {
 	cols, rows := (g.Width+cellWidth-1)/cellWidth, (g.Height+2*blockHeight-1)/(2*blockHeight)
-	p := &page{Gray: g, blockHeight: blockHeight, dark: newGrid(2*cols, 2*rows, 255), light: newGrid(2*cols, 2*rows, 255)}
+	p := &page{Gray: g, blockHeight: blockHeight, zoom: 1, dark: newGrid(2*cols, 2*rows, 255), light: newGrid(2*cols, 2*rows, 255)}
 	cleanest := newGrid(cols, rows, 0)
 	parallel(rows, func(r int) {
 		p.measureBlocks(2*r, cleanest.v[r*cols:][:cols])
@@ -67,7 +68,7 @@ func measure(g Gray, blockHeight int) *page {
 	for i := 0; i < len(cleanest.v); i += 8 {
 		store(cleanest.v, i, excess(load(p.tone.v, i), load(cleanest.v, i)))
 	}
-	p.texture = cleanest.erode(3, 2).dilate(4, 3)
+	p.texture = cleanest.erode(3*p.zoom, 2*p.zoom).dilate(3*p.zoom+1, 2*p.zoom+1)
 	p.unscreened, p.bars = newGrid(cols, rows, 255), newGrid(cols, rows, 0)
 	p.classifyTexture()
 	return p
@@ -162,6 +163,7 @@ func (p *page) findBackground() {
 		}
 	}
 	bg.spread(reached, enter)
+	p.fitCloseUp(bg)
 	p.ground = bg.erode(1, 1)
 }
 
@@ -186,10 +188,10 @@ func (p *page) cellOf(i int) int {
 	return y/2*p.tone.w + x/2
 }
 
-// blockOrigin returns the top left pixel of block i (0.5 mm square).
-func (p *page) blockOrigin(i int) image.Point {
+// block returns the bounds of block i (0.5 mm square), which may exceed the page.
+func (p *page) block(i int) image.Rectangle {
 	x, y := p.dark.position(i)
-	return image.Pt(x*blockWidth, y*p.blockHeight)
+	return image.Rect(x*blockWidth, y*p.blockHeight, (x+1)*blockWidth, (y+1)*p.blockHeight)
 }
 
 // depth returns the contrast between the background and the darkest pixel of cell i (1 mm

@@ -8,6 +8,8 @@ import (
 
 // Different colours often have the same grey. A converter that knows them can keep a colour code
 // legible: it paints each colour in one of Patterns greys, from FirstPattern up.
+//
+// Deprecated: colours are no longer drawn as patterns.
 const (
 	FirstPattern = 193
 	Patterns     = len(patterns)
@@ -32,6 +34,8 @@ var patterns = [...][8]uint8{
 const endPatterns = uint8(FirstPattern + Patterns)
 
 // ClearPatterns whitens the greys of the patterns in a part of a pixel row, to make room for its text.
+//
+// Deprecated: colours are no longer drawn as patterns.
 func ClearPatterns(row []uint8) {
 	for x, v := range row {
 		if v >= FirstPattern && v < endPatterns {
@@ -43,6 +47,8 @@ func ClearPatterns(row []uint8) {
 // RenderPatterns is like Render, but draws each area that has one of the greys from FirstPattern in its
 // own pattern. It applies only in mode Auto, to a page without row padding. If the page is turned by a
 // quarter, so are the patterns.
+//
+// Deprecated: colours are no longer drawn as patterns. Use Render.
 func RenderPatterns(g Gray, area image.Rectangle, res t4.Resolution, mode Kind, turned bool) (*t4.Bitmap, Changes) {
 	if mode != Auto || g.Stride != g.Width {
 		return Render(g, area, res, mode)

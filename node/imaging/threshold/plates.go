@@ -24,8 +24,8 @@ const plainlyVisible = 88
 
 // hasObscuredText reports whether the page has dark text on a nearly black background, outside
 // photographs. The sender may not expect to lose such text: black on red is legible in colour,
-// but in greyscale it looks like a redaction.
-func (p *page) hasObscuredText(photoMask grid) bool {
+// but in greyscale it looks like a redaction. word is true if the strokes fill 8 by 1.5 mm.
+func (p *page) hasObscuredText(photoMask grid) (found, word bool) {
 	const visible, letters = 56, 24 // a depth, and a number of blocks
 	// The fill must show between the letters. The soft edges of bold black ones are no fill.
 	bare := newGrid(p.dark.w, p.dark.h, 0)
@@ -35,17 +35,18 @@ func (p *page) hasObscuredText(photoMask grid) bool {
 		}
 	}
 	if bare.isAll(0) {
-		return false
+		return false, false
 	}
 	bare = bare.dilate(4, 4)
-	n := 0
+	n, strokes := 0, newGrid(bare.w, bare.h, 0)
 	fill := p.background.erode(4, 4) // dense white text lightens the background close to it
 	for i := range p.light.between(0, nearlyBlack) {
-		if v := fill.v[i]; v < nearlyBlack && int(min(v, bare.v[i]))-int(p.dark.v[i]) >= visible && photoMask.v[p.cellOf(i)] == 0 && n < letters && !p.isRule(i) {
-			n++
+		if v := fill.v[i]; v < nearlyBlack && int(min(v, bare.v[i]))-int(p.dark.v[i]) >= visible && photoMask.v[p.cellOf(i)] == 0 && !p.isRule(i) {
+			n, strokes.v[i] = n+1, 255
 		}
 	}
-	return n >= letters
+	strokes = strokes.dilate(2, 2)
+	return n >= letters, n >= letters && !(strokes.erode(10, 3).isAll(0) && strokes.erode(3, 10).isAll(0))
 }
 
 // drawWhitePlates keeps black text on a dark background legible by whitening the background
@@ -69,12 +70,9 @@ func (p *page) drawWhitePlates(b *t4.Bitmap, photoMask grid) bool {
 			continue
 		}
 		level := int(p.ground.v[i]) * 3 / 5
-		x0, y0 := i%text.w*blockWidth, i/text.w*p.blockHeight
-		for y := y0; y < min(y0+p.blockHeight, p.Height); y++ {
-			for x := x0; x < min(x0+blockWidth, p.Width); x++ {
-				if int(p.Pix[y*p.Stride+x]) >= level {
-					b.Pix[y*b.Stride+x/8] &^= 0x80 >> (x % 8)
-				}
+		for at := range p.pixels(p.block(i)) {
+			if int(p.Row(at.Y)[at.X]) >= level {
+				b.Row(at.Y)[at.X/8] &^= 0x80 >> (at.X % 8)
 			}
 		}
 	}
@@ -94,10 +92,8 @@ func (p *page) isRule(i int) bool {
 		}
 		return n
 	}
-	first := image.Pt(i%p.dark.w*blockWidth, i/p.dark.w*p.blockHeight)
-	for k := range blockWidth * p.blockHeight {
-		at := first.Add(image.Pt(k%blockWidth, k/blockWidth))
-		if !at.In(p.bounds()) || int(p.Row(at.Y)[at.X]) >= level {
+	for at := range p.pixels(p.block(i)) {
+		if int(p.Row(at.Y)[at.X]) >= level {
 			continue
 		}
 		across, down := run(at, image.Pt(1, 0), minLength*blockWidth)/blockWidth, run(at, image.Pt(0, 1), minLength*p.blockHeight)/p.blockHeight
@@ -128,15 +124,12 @@ func (p *page) drawBlackPlates(b *t4.Bitmap, photoMask grid, darkest uint8, e ex
 			t, nearby = newTracer(p, 0), p.dark.erode(1, 1)
 		}
 		level := (ground + peak) / 2
-		x0, y0 := i%p.dark.w*blockWidth, i/p.dark.w*p.blockHeight
-		for y := y0; y < min(y0+p.blockHeight, p.Height); y++ {
-			for x := x0; x < min(x0+blockWidth, p.Width); x++ {
-				if int(p.Pix[y*p.Stride+x]) < peak || t.isTraced(image.Pt(x, y)) {
-					continue
-				}
-				if box, ok := t.letter(image.Pt(x, y), ground, level); ok && !isGap(box, len(t.queue)) {
-					p.drawBlackPlate(b, box, ground, level, nearby)
-				}
+		for at := range p.pixels(p.block(i)) {
+			if t.grey(at) < peak || t.isTraced(at) {
+				continue
+			}
+			if box, ok := t.letter(at, ground, level); ok && !isGap(box, len(t.queue)) {
+				p.drawBlackPlate(b, box, ground, level, nearby)
 			}
 		}
 	}

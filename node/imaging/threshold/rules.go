@@ -24,9 +24,9 @@ func (p *page) drawWhiteRules(b *t4.Bitmap, photoMask grid) {
 		}
 		isRule := func(at image.Point) bool { return p.isWhiteRule(at, across, depth+depth/2) }
 		for k := range depth {
-			start := image.Pt(i%p.dark.w*blockWidth, i/p.dark.w*p.blockHeight).Add(across.Mul(k))
-			if isRule(start) && b.Pix[start.Y*b.Stride+start.X/8]&(0x80>>(start.X%8)) == 0 {
-				drawRule(b, start, along, minLength*length, isRule)
+			start := p.block(i).Min.Add(across.Mul(k))
+			if isRule(start) && !isInk(b, start) {
+				drawRule(b, start, along, minLength*length, cellWidth, isRule)
 			}
 		}
 	}
@@ -39,6 +39,33 @@ func (p *page) drawWhiteRules(b *t4.Bitmap, photoMask grid) {
 		for x := 2; x < w-2 && y%spacing == 0; x++ {
 			if p.light.v[y*w+x-2] <= palestTint {
 				probe(y*w+x, 1, image.Pt(0, 1))
+			}
+		}
+	}
+}
+
+// completePaleRules continues the pale lines of a table where drawInk has dropped them, beside black
+// text and on tinted rows. A fragment behind an amount could pass for a 1.
+func (p *page) completePaleRules(b *t4.Bitmap) {
+	const minLength = 20 * blockWidth
+	inner := p.bounds().Inset(2 * max(blockWidth, p.blockHeight))
+	for i := range p.dark.between(lightPaper, 256-faintStroke) {
+		if p.light.v[i] == p.dark.v[i] || p.texture.v[p.cellOf(i)] != 0 {
+			continue
+		}
+		box := p.block(i)
+		for _, along := range [...]image.Point{{X: 1}, {Y: 1}} {
+			across, next := image.Pt(along.Y, along.X), image.Pt(along.X*box.Dx(), along.Y*box.Dy())
+			side := 3 * (across.Y*p.Stride + across.X)
+			isRule := func(at image.Point) bool {
+				k := at.Y*p.Stride + at.X
+				return at.In(inner) && p.Pix[k] >= half && int(min(p.Pix[k-side], p.Pix[k+side]))-int(p.Pix[k]) >= minRuleContrast
+			}
+			isGap := func(at image.Point) bool { return isRule(at) && !isInk(b, at) }
+			for at := box.Min; at.In(box) && at.In(inner); at = at.Add(across) {
+				if isInk(b, at) && isRule(at) && (isGap(at.Add(next)) || isGap(at.Sub(next))) {
+					drawRule(b, at, along, minLength, 2, isRule)
+				}
 			}
 		}
 	}
@@ -76,10 +103,10 @@ func (p *page) isWhiteRule(at, across image.Point, width int) bool {
 }
 
 // drawRule blackens the line through start on which isRule holds, if it is at least minLength pixels
-// long. Other rules may cross it.
-func drawRule(b *t4.Bitmap, start, along image.Point, minLength int, isRule func(image.Point) bool) {
+// long. Other rules may cross it, if they are narrower than maxGap.
+func drawRule(b *t4.Bitmap, start, along image.Point, minLength, maxGap int, isRule func(image.Point) bool) {
 	extent := func(step image.Point) (n int) {
-		for k := 1; k <= n+cellWidth; k++ {
+		for k := 1; k <= n+maxGap; k++ {
 			if isRule(start.Add(step.Mul(k))) {
 				n = k
 			}

@@ -44,6 +44,11 @@ func (p *page) findSurround(sheet []int) (grid, bool) {
 	if area*4 < len(inside.v) && bytes.Count(objects.v, []uint8{255})*8 > area {
 		return grid{}, false
 	}
+	// Ornaments around a perfectly even sheet, on a background without grain, are a designed border.
+	grainy := surround.mask(func(i int) bool { return surround.v[i] != 0 && lightest.v[i]-p.darkest.v[i] > 2 })
+	if low, _, high := p.tone.deciles(sheet); high-low <= 2 && !objects.isAll(0) && 2*bytes.Count(grainy.v, []uint8{255}) < bytes.Count(surround.v, []uint8{255}) {
+		return grid{}, false
+	}
 	objects = objects.dilate(3, 3)
 	near := surround.dilate(2, 2)
 	return rim.mask(func(i int) bool {
@@ -88,13 +93,10 @@ func (p *page) clearSurround(surround grid) {
 		if is == 0 {
 			continue
 		}
-		c, noise := p.cell(i), p.surroundNoise(i)
-		for y := c.Min.Y; y < c.Max.Y; y++ {
-			row := p.Row(y)
-			for x := c.Min.X; x < c.Max.X; x++ {
-				if int(row[x]) >= int(p.ground.v[p.blockAt(x, y)])-noise {
-					row[x] = 255
-				}
+		noise := p.surroundNoise(i)
+		for at := range p.pixels(p.cell(i)) {
+			if int(p.Row(at.Y)[at.X]) >= int(p.ground.v[p.blockAt(at.X, at.Y)])-noise {
+				p.Row(at.Y)[at.X] = 255
 			}
 		}
 	}

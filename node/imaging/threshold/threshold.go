@@ -5,7 +5,7 @@
 // white (paper.go, surround.go). After that the page departs from the plain threshold in
 // four ways:
 //
-//   - Thin or faint strokes become black (ink.go, letters.go), and bar codes keep their proportions (bars.go).
+//   - Thin or faint strokes become black (ink.go, letters.go) except behind dark text (safety_paper.go), and bar codes keep their proportions (bars.go).
 //   - Shaded areas get a dot pattern that keeps clear of the text (shading.go), and their white rules become black (rules.go).
 //   - Text that would merge with its background gets a plate behind it (plates.go), or becomes white (dim.go).
 //   - Photographs are dithered (pictures.go, dither.go).
@@ -16,6 +16,7 @@ package threshold
 
 import (
 	"image"
+	"iter"
 
 	"github.com/faxmesh/faxmesh/modem/t4"
 )
@@ -42,6 +43,21 @@ func (g Gray) sub(r image.Rectangle) Gray {
 	return Gray{Width: r.Dx(), Height: r.Dy(), Stride: g.Stride, Pix: g.Pix[r.Min.Y*g.Stride+r.Min.X:]}
 }
 
+// pixels returns the points of g within box.
+func (g Gray) pixels(box image.Rectangle) iter.Seq[image.Point] {
+	return func(yield func(image.Point) bool) {
+		for y := max(box.Min.Y, 0); y < min(box.Max.Y, g.Height); y++ {
+			for x := max(box.Min.X, 0); x < min(box.Max.X, g.Width); x++ {
+				if !yield(image.Pt(x, y)) {
+					return
+				}
+			}
+		}
+	}
+}
+
+func isInk(b *t4.Bitmap, at image.Point) bool { return b.Row(at.Y)[at.X/8]&(0x80>>(at.X%8)) != 0 }
+
 // Kind is a rendering mode.
 type Kind int
 
@@ -64,8 +80,10 @@ type Changes struct {
 	NarrowBars bool
 	// Faded reports details on a fill that are not Legible. They matter only if they are text.
 	Faded bool
-	// WhiteText reports a line of white letters that is lost in a pale tint.
+	// Deprecated: WhiteText is always false.
 	WhiteText bool
+	// ObscuredWord reports that the Obscured strokes have the shape of a word, unlike a shadow or a line.
+	ObscuredWord bool
 }
 
 // half is the plain threshold: darker pixels are black.
@@ -107,24 +125,23 @@ func Render(g Gray, area image.Rectangle, res t4.Resolution, mode Kind) (*t4.Bit
 		pictures = p.findPictures(e)
 	}
 	p.drawInk(b, pictures, e)
-	if !e.Inverted && !e.uneven {
+	if !e.Inverted && !e.uneven && p.zoom == 1 {
 		p.drawPaleLetters(b, pictures)
 	}
-	if !e.adjusted {
+	if !e.adjusted && p.zoom == 1 {
 		p.drawThinBars(b, pictures)
+		p.completePaleRules(b)
 	}
+	p.clearBehindText(b, e)
 	e.NarrowBars = p.fitBars(b, pictures)
 	if p.hasFills {
 		p.drawPlates(b, pictures, e)
-		e.Obscured, e.Faded = p.hasObscuredText(pictures), !e.adjusted && p.hasFadedDetail(pictures)
-		e.WhiteText = !e.Inverted && p.hasWhiteText(b)
+		e.Obscured, e.ObscuredWord = p.hasObscuredText(pictures)
+		e.Faded = !e.adjusted && p.hasFadedDetail(pictures)
 	}
 	if mode == Auto {
 		p.drawShading(b, pictures, e)
 		p.drawMarks(b, pictures)
-		if !e.adjusted {
-			p.drawDiscs(b, pictures)
-		}
 		p.dither(b, pictures, e)
 	}
 	if p.hasFills && !e.adjusted {

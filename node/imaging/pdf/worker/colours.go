@@ -15,59 +15,27 @@ const maxMarks = 10_000
 
 // listColours records the highlighter and red text of the current page.
 func (e *engine) listColours(page *annot.Page) {
-	if !e.mayBeColoured() {
+	if s := e.src.structure; s != nil && !s.page(e.page).Coloured() {
 		return
 	}
-	loaded, err := e.lib.FPDFText_LoadPage(&requests.FPDFText_LoadPage{Page: e.current()})
-	if err != nil {
-		return // the page has no text
-	}
-	text := loaded.TextPage
-	defer e.lib.FPDFText_ClosePage(&requests.FPDFText_ClosePage{TextPage: text}) // freed with the document at the latest
 	marks := e.marks()
 	for _, b := range legend.Highlights(marks) {
 		page.Highlights = append(page.Highlights, annot.Rect(b))
 	}
-	for _, b := range legend.RedText(marks) {
-		if e.hasLevelWord(text, b) {
+	red := legend.RedText(marks)
+	if len(red) == 0 {
+		return
+	}
+	text, err := e.lib.FPDFText_LoadPage(&requests.FPDFText_LoadPage{Page: e.current()})
+	if err != nil {
+		return
+	}
+	defer e.lib.FPDFText_ClosePage(&requests.FPDFText_ClosePage{TextPage: text.TextPage}) // freed with the document at the latest
+	for _, b := range red {
+		if e.hasLevelWord(text.TextPage, b) {
 			page.RedText = append(page.RedText, annot.Rect(b))
 		}
 	}
-}
-
-// mayBeColoured reports whether the current page is not known to be grey.
-func (e *engine) mayBeColoured() bool {
-	if s := e.src.structure; s != nil {
-		return s.page(e.page).Coloured()
-	}
-	count, err := e.lib.FPDFPage_CountObjects(&requests.FPDFPage_CountObjects{Page: e.current()})
-	if err != nil || count.Count > maxObjects {
-		return true
-	}
-	for i := range count.Count {
-		if one, err := e.lib.FPDFPage_GetObject(&requests.FPDFPage_GetObject{Page: e.current(), Index: i}); err != nil || !e.isGrey(one.PageObject) {
-			return true
-		}
-	}
-	return false
-}
-
-// isGrey reports whether obj is a grey text or path, or an image, whose colours are never marked.
-func (e *engine) isGrey(obj references.FPDF_PAGEOBJECT) bool {
-	kind, err := e.lib.FPDFPageObj_GetType(&requests.FPDFPageObj_GetType{PageObject: obj})
-	if err != nil {
-		return false
-	}
-	switch kind.Type {
-	case enums.FPDF_PAGEOBJ_TEXT, enums.FPDF_PAGEOBJ_PATH:
-		grey := func(c structs.FPDF_COLOR) bool { return c.R == c.G && c.G == c.B }
-		fill, err := e.lib.FPDFPageObj_GetFillColor(&requests.FPDFPageObj_GetFillColor{PageObject: obj})
-		stroke, err2 := e.lib.FPDFPageObj_GetStrokeColor(&requests.FPDFPageObj_GetStrokeColor{PageObject: obj})
-		return err == nil && err2 == nil && grey(fill.FillColor) && grey(stroke.StrokeColor)
-	case enums.FPDF_PAGEOBJ_IMAGE:
-		return true
-	}
-	return false
 }
 
 func (e *engine) textIn(text references.FPDF_TEXTPAGE, b legend.Box) string {

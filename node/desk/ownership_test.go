@@ -41,7 +41,7 @@ func TestWorkEndsWithMembership(t *testing.T) {
 			w.succeed(w.visits["clerk"].Assign(t.Context(), "mine", []string{"anna"}))
 			w.must(leave)
 			w.wantAssigned("ours")
-			w.wantAssigned("mine", "clerk", "anna")
+			w.wantAssigned("mine", "Clerk", "anna")
 			if !slices.Contains(append(w.find("other", fax.Query{ToDo: true}), w.find("reader", fax.Query{ToDo: true})...), "ours") {
 				t.Error("the fax is in nobody's To do")
 			}
@@ -89,20 +89,20 @@ func TestDeputyOfALeave(t *testing.T) {
 	for id, at := range map[string]fax.Millis{"before": from - 1, "during": from, "after": until} {
 		w.must(ledger.Receive{Fax: fax.ReceivedFax{ID: id, Node: "north", At: at, Assigned: []string{"clerk"}}})
 	}
-	w.wantAssigned("before", "clerk")
-	w.wantAssigned("during", "clerk", "other")
-	w.wantAssigned("after", "clerk")
+	w.wantAssigned("before", "Clerk")
+	w.wantAssigned("during", "Clerk", "other")
+	w.wantAssigned("after", "Clerk")
 	history, err := clerk.History(ctx, "during")
-	if err != nil || !slices.ContainsFunc(history, func(e fax.Activity) bool { return e.Detail == "clerk -> other" }) {
+	if err != nil || !slices.ContainsFunc(history, func(e fax.Activity) bool { return e.Detail == "Clerk -> other" }) {
 		t.Errorf("the history is %v, %v", history, err)
 	}
 	_, err = w.visits["admin"].Offboard(ctx, "other", fax.Offboarding{Successor: "admin"})
 	w.succeed(err)
-	w.wantAssigned("during", "clerk")
+	w.wantAssigned("during", "Clerk")
 
 	w.succeed(clerk.SetDeputy(ctx, fax.Deputy{Account: "reader", Until: until}))
 	w.succeed(w.visits["admin"].Assign(ctx, "stray", []string{"clerk"}))
-	w.wantAssigned("stray", "clerk", "reader")
+	w.wantAssigned("stray", "Clerk", "reader")
 	w.must(ledger.SetPassword{Name: "clerk", Hash: "reset", By: "admin"})
-	w.wantAssigned("stray", "clerk")
+	w.wantAssigned("stray", "Clerk")
 }

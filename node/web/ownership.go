@@ -2,6 +2,7 @@ package web
 
 import (
 	"cmp"
+	"context"
 	"net/http"
 	"slices"
 
@@ -50,6 +51,14 @@ func (r *request) mustPassOn(id string, to receiver) bool {
 	}
 	from, only := r.visit.PassesFrom(r.Context(), id)
 	return only && len(from) > 0
+}
+
+// assignSelected assigns a fax that is selected in a list. That form promises an Undo, which passing on lacks.
+func (r *request) assignSelected(ctx context.Context, id string, accounts, departments []string) error {
+	if r.mustPassOn(id, receiver{departments: departments}) {
+		return fax.Errorf(fax.NotAllowed, "to pass a fax on to another department, open it and forward it")
+	}
+	return r.visit.AssignTo(ctx, id, accounts, departments)
 }
 
 // passOn handles the Forward form for a misdirected fax.

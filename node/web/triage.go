@@ -113,7 +113,7 @@ func (r *request) applyAction(action fax.Action, ids []string) (results []fax.Tr
 			r.visit.forget("read", id)
 		}
 	case action == actionAssign:
-		return r.changeHolders(ids, r.visit.AssignTo), nil
+		return r.changeHolders(ids, r.assignSelected), nil
 	case action == actionWithdraw:
 		return r.changeHolders(ids, r.visit.Withdraw), nil
 	}

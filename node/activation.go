@@ -3,6 +3,7 @@ package node
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"strconv"
 	"time"
 
@@ -29,7 +30,6 @@ type ActivationPlan = activation.Plan
 const reopenDelay = time.Second
 
 var (
-	isInactive   = fax.DeclareMessage("inactive", "this server is inactive and sends, receives and delivers nothing: %v; see faxmeshd activate")
 	startLine    = fax.DeclareMessage("start-line", "calls on line %s")
 	startMailIn  = fax.DeclareMessage("start-mail-in", "mail to fax at %s")
 	startMailOut = fax.DeclareMessage("start-mail-out", "mail through %s")
@@ -78,6 +78,7 @@ func (n *Node) openActivation(ctx context.Context) error {
 			}
 		}
 		if n.inactive == "" || pause.For(ctx, reopenDelay) == nil {
+			n.log.Info("restarting to become active or inactive; the failure that follows is deliberate")
 			n.cluster.Reopen()
 		}
 	})
@@ -86,7 +87,9 @@ func (n *Node) openActivation(ctx context.Context) error {
 	return nil
 }
 
-func (n *Node) inactiveText() string { return isInactive.With(n.inactive).String() }
+func (n *Node) inactiveText() string {
+	return fmt.Sprintf("this server is inactive and sends, receives and delivers nothing: %v; see faxmeshd activate", n.inactive)
+}
 
 func (n *Node) mayDial() bool {
 	return n.inactive == "" && n.store.Load().MayDial() && n.cluster.MayDial()

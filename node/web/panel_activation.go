@@ -13,7 +13,7 @@ var activationPanel = panel{
 			starts.Rows = append(starts.Rows, tableRow{Cells: []string{r.Phrase(text)}})
 		}
 		held := section{Title: msg("Faxes in doubt"), Hint: msg("They may have been sent already, and stay on hold. Decide on them with faxmeshd review."),
-			Columns: []string{msg("Number"), msg("Sender"), msg("Time")}, Empty: msg("No fax is in doubt.")}
+			Columns: []string{msg("Number"), msg("Sent by"), msg("Time")}, Empty: msg("No fax is in doubt.")}
 		for _, j := range plan.InDoubt {
 			held.Rows = append(held.Rows, tableRow{Cells: []string{r.Phone(j.Number), r.fullName(j.Owner), r.when(max(j.Submitted, j.NotBefore))}})
 		}

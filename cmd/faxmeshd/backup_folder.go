@@ -48,16 +48,15 @@ access to the folder, and restarts once its calls have ended.`,
 }
 
 func (a *app) setBackupFolder(ctx context.Context, dir, folder string) error {
-	environment := a.nodeEnvironment(ctx, dir)
-	values, err := a.readSettings(dir, environment)
+	values, err := a.readSettings(dir, a.nodeEnvironment(ctx, dir))
 	if err != nil {
 		return err
 	}
 	if origin := values.Origin("BACKUP", "FOLDER"); origin != settings.DefaultOrigin && !strings.HasPrefix(origin, serverPath(dir)+":") {
 		return fmt.Errorf("[BACKUP] FOLDER is set by %s; change it there", origin)
 	}
-	if _, err := a.quiet().readSettings(dir, environment.Flag("BACKUP", "FOLDER", folder, "backup-folder")); err != nil {
-		return err
+	if given, file := values.Secret("BACKUP", "PASSPHRASE"); given == "" && file == "" {
+		return errors.New("first choose a passphrase under Administration > Backup, or set [BACKUP] PASSPHRASE")
 	}
 	if err := os.Mkdir(folder, 0o700); err != nil && !errors.Is(err, fs.ErrExist) {
 		return err

@@ -35,17 +35,9 @@ const (
 	textWidth = 700 // CSS pixels
 )
 
-// outlookImage matches the name of an image in the text of an Outlook mail, which a forward may attach.
-var outlookImage = regexp.MustCompile(`^image\d{3}\.(?:png|jpg|gif)$`)
-
-// iconLimits returns the largest height in pixels and size in bytes with which the attached image f is
+// An attached image of up to this height in pixels and size in bytes, such as the logo of a forwarded mail, is
 // drawn after the text. A page of its own would enlarge it beyond recognition.
-func iconLimits(f mail.File) (height float64, size int) {
-	if outlookImage.MatchString(f.Name) {
-		return 200, 256 << 10
-	}
-	return 100, 32 << 10
-}
+const maxIconHeight, maxIconSize = 200, 256 << 10
 
 // The smallest scales to which figures are reduced to keep them on the current page.
 const (
@@ -67,7 +59,6 @@ type figure struct {
 // image needs its own pages. An image displayed small in the HTML, such as a logo, is a figure
 // regardless of its pixel count.
 func (d *document) figureOf(f mail.File, kind source.Kind, o *Options) *figure {
-	maxIconHeight, maxIconSize := iconLimits(f)
 	if !f.Inline && len(f.Content) > maxIconSize || !kind.Drawn() || kind == source.PDF || kind == source.PostScript || kind == source.Office {
 		return nil
 	}

@@ -204,7 +204,7 @@ func (d *document) classify(all []mail.File, o *Options) (files, omitted []mail.
 // InText reports whether a file of an e-mail is part of its text, rather than a document with pages
 // of its own. keep is set if the file may be content, so that the text must not be omitted.
 func InText(ctx context.Context, f mail.File) (inText, keep bool) {
-	if _, maxIconSize := iconLimits(f); !f.Inline && len(f.Content) > maxIconSize {
+	if !f.Inline && len(f.Content) > maxIconSize {
 		return false, false
 	}
 	d := &document{ctx: ctx}

@@ -72,10 +72,6 @@ func inspectOffice(src io.ReaderAt, size int64) (o office) {
 	}
 	packed, err := zip.NewReader(src, size)
 	if err != nil {
-		head, _ := io.ReadAll(io.NewSectionReader(src, 0, maxManifest)) // the conversion reports an error
-		if bytes.HasPrefix(head, []byte("<?xml")) {                     // a flat OpenDocument
-			o.component = componentFor[string(odfType.Find(head))]
-		}
 		return o
 	}
 	for _, f := range packed.File {

@@ -56,6 +56,7 @@ func TestCodesAreObeyedOrRefused(t *testing.T) {
 		{text: "<NOTE:urgent>", copier: true, want: "Comments:urgent "},
 		{text: "<COVER:Court.pcl>", copier: true, want: "Page:Court "},
 		{text: "<BILLINFO1:4>", copier: true, want: "[billinfo1=4] <nil>"},
+		{text: "<SHEETS:Order/2:Prices><QUALITY:fine>", want: "fineOrder/2:Prices"},
 		{text: "<PRIORITY:HIGH><QUALITY:Normal>", want: "urgent standard"},
 		{text: "<TOFAXNUM:+45 33 12 34 56>", want: "33123456 "},
 		{to: "fax", text: "<TOFAXNUM:33123457>", want: "33123457 "},
@@ -89,7 +90,7 @@ func TestCodesAreObeyedOrRefused(t *testing.T) {
 		_, err := g.accept(t.Context(), Sender{Account: d, Settings: fax.MailAccount{NoCover: c.copier}}, []string{cmp.Or(c.to, "33123456") + "@fax.example.com"}, nil, []byte(raw))
 		got := ""
 		for _, o := range d.orders {
-			got += fmt.Sprintf("%s %v %+v %s %s", o.Number, o.Labels, o.Cover, o.Effort.Level(), o.Layout.Or0().Resolution)
+			got += fmt.Sprintf("%s %v %+v %s %s", o.Number, o.Labels, o.Cover, o.Effort.Level(), o.Layout.Or0().Resolution+o.Layout.Or0().Sheets)
 		}
 		if !strings.Contains(got, c.want) || c.refusal != "" && (got != "" || !strings.Contains(fmt.Sprint(err), c.refusal) || d.drain() != "draft") {
 			t.Errorf("%q: got %q, %v; want %q", c.text, got, err, c.want+c.refusal)

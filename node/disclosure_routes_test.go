@@ -50,6 +50,7 @@ type crawl struct {
 	// The user has not yet seen any content, so that no disclosure is omitted as a repeat.
 	users       int
 	user, token string
+	client      *clientlib.Client
 	cookies     []*http.Cookie
 }
 
@@ -98,9 +99,11 @@ func (c *crawl) nextUser() {
 	if err := c.admin.AddAccount(c.t.Context(), c.user, password, fax.Administrator&^fax.MayDelete); err != nil {
 		c.t.Fatal(err)
 	}
-	client := c.login("north", c.user)
-	defer client.Close()
-	c.token = must(client.NewAPIToken(c.t.Context(), "crawl", fax.KnownScopes, 0))(c.t)
+	if c.client != nil {
+		c.client.Close()
+	}
+	c.client = c.login("north", c.user)
+	c.token = must(c.client.NewAPIToken(c.t.Context(), "crawl", fax.KnownScopes, 0))(c.t)
 	c.signIn()
 }
 
@@ -196,8 +199,8 @@ func (c *crawl) apiRoutes() {
 
 func (c *crawl) clientMethods() {
 	for m := range reflect.TypeFor[*clientlib.Client]().Methods() {
-		if m.Type.NumIn() < 2 || m.Type.In(1) != reflect.TypeFor[context.Context]() || strings.HasPrefix(m.Name, "Log") {
-			continue // no request, or one that changes the session
+		if m.Type.NumIn() < 2 || m.Type.In(1) != reflect.TypeFor[context.Context]() || strings.HasPrefix(m.Name, "Log") || m.Name == "Probe" {
+			continue // no request, or one that changes the session or needs a listener
 		}
 		for _, text := range append(c.faxes[:2:2], patient) {
 			c.check(m.Name, c.call(m, text))
@@ -207,12 +210,10 @@ func (c *crawl) clientMethods() {
 
 // call calls a method of the client with text in its arguments, and returns all that it yields.
 func (c *crawl) call(m reflect.Method, text string) []byte {
-	client := c.login("north", c.user)
-	defer client.Close()
 	ctx, cancel := context.WithTimeout(c.t.Context(), time.Second)
 	defer cancel()
 	var out bytes.Buffer
-	args := []reflect.Value{reflect.ValueOf(client), reflect.ValueOf(ctx)}
+	args := []reflect.Value{reflect.ValueOf(c.client), reflect.ValueOf(ctx)}
 	for i := 2; i < m.Type.NumIn(); i++ {
 		args = append(args, argument(m.Type.In(i), text, &out))
 	}

@@ -12,11 +12,14 @@ import (
 // proseReaders counts, by file, the places that may match English text.
 var proseReaders = map[string]int{
 	// Texts that released commands store without a code.
+	"clientlib/activity/subjects.go":       1,
 	"clientlib/fax/split_activity.go":      1,
 	"cluster/former/former.go":             1,
 	"cluster/ledger/doubt.go":              2,
 	"cluster/ledger/resend.go":             1,
 	"node/desk/oidc_diagnose.go":           1,
+	"node/internal/disclosure/entries.go":  5,
+	"node/internal/disclosure/trace.go":    1,
 	"node/internal/forwarded/forwarded.go": 2,
 	"node/web/activity.go":                 17,
 	"node/web/history.go":                  1,

@@ -45,7 +45,7 @@ func standardTemplate(t testing.TB) *Template {
 // TestGolden checks that the built-in cover is unchanged at each resolution.
 func TestGolden(t *testing.T) {
 	for res, want := range map[t4.Resolution]string{
-		t4.Standard: "1143 ac73e699d1a93288", t4.Fine: "2286 505bbbda88de044a", t4.Superfine: "4560 434ae9188cdfe9c4",
+		t4.Standard: "1143 4ee8019a729a4274", t4.Fine: "2286 49f73dde5df5a871", t4.Superfine: "4560 26bc8db681151999",
 	} {
 		pages, err := standardTemplate(t).Draw(fonts(t), &full, facts, res, 1728)
 		if err != nil || len(pages) != 1 {

@@ -28,11 +28,13 @@ func (r *request) awaiting() error {
 		return err
 	}
 	var p awaitingPage
+	var ids []string
 	for _, j := range jobs {
 		x := r.jobRow(j)
 		x.Address, x.Time = "/fax/"+j.ID, r.ShortTime(j.Submitted.Time())
-		p.Rows = append(p.Rows, x)
+		p.Rows, ids = append(p.Rows, x), append(ids, j.ID)
 	}
+	_ = r.visit.Listed(r.Context(), ids) // one entry; after an error, each thumbnail is recorded when it is served
 	p.Rows = r.withNames(p.Rows)
 	if len(jobs) == awaitingPerPage {
 		p.Older = jobs[awaitingPerPage-1].Place()

@@ -3,6 +3,7 @@ package web
 import (
 	"archive/zip"
 	"cmp"
+	"context"
 	"fmt"
 	"io"
 	"regexp"
@@ -36,22 +37,14 @@ func (p *faxView) FileName() string {
 
 // downloadFaxes serves a ZIP archive with a PDF file for each selected fax.
 func (r *request) downloadFaxes() error {
-	ids := r.URL.Query()["fax"]
-	if len(ids) == 0 || len(ids) > fax.MaxTriage {
-		return fax.Errorf(fax.Invalid, "specify 1 to %d faxes", fax.MaxTriage)
-	}
-	for _, id := range ids { // an error cannot be explained once the archive has begun
-		if err := r.useFax(id, func(*tiff.File) error { return nil }); err != nil {
-			return err
-		}
+	faxes, err := r.copiedFaxes(r.visit.Downloaded)
+	if err != nil {
+		return err
 	}
 	r.w.Header().Set("Content-Type", "application/zip")
 	r.w.Header().Set("Content-Disposition", "attachment; filename=faxes-"+r.Now.Format(time.DateOnly)+".zip")
 	archive, uses := zip.NewWriter(r.w), map[string]int{}
-	for _, id := range ids {
-		f, err := r.viewFax(id, true)
-		r.abortIf(err)
-		r.abortIf(r.recordCopy(r.visit.Downloaded, f.ID, f.Pages))
+	for _, f := range faxes {
 		name := f.FileName()
 		key := fax.Fold(name)
 		if uses[key]++; uses[key] > 1 {
@@ -59,10 +52,39 @@ func (r *request) downloadFaxes() error {
 		}
 		w, err := archive.CreateHeader(&zip.FileHeader{Name: name + ".pdf", Method: zip.Deflate, Modified: f.at.Time().In(r.Zone)})
 		r.abortIf(err)
-		r.abortIf(r.useFax(id, func(file *tiff.File) error { return writePDF(r.newPDF(w, f), file, f.Pages) }))
+		r.abortIf(r.useFax(f.ID, func(file *tiff.File) error { return writePDF(r.newPDF(w, f), file, f.Pages) }))
 	}
 	r.abortIf(archive.Close())
 	return nil
+}
+
+// copiedFaxes returns the faxes and pages that the URL selects, and records the copy; see recordCopy.
+// It opens each document first, because an error cannot be explained once the response has begun.
+func (r *request) copiedFaxes(record func(context.Context, string, []int) error) (faxes []*faxView, err error) {
+	ids := r.URL.Query()["fax"]
+	if len(ids) == 0 || len(ids) > fax.MaxTriage {
+		return nil, fax.Errorf(fax.Invalid, "specify 1 to %d faxes", fax.MaxTriage)
+	}
+	for _, id := range ids {
+		f, err := r.viewFax(id, true)
+		if err != nil {
+			return nil, err
+		}
+		if len(f.Pages) == 0 {
+			return nil, fax.Errorf(fax.Invalid, "the fax %.80q has no pages", id)
+		}
+		f.Pages, err = r.chosenPages(f.Pages)
+		if err = cmp.Or(err, r.useFax(f.ID, func(*tiff.File) error { return nil })); err != nil {
+			return nil, err
+		}
+		faxes = append(faxes, f)
+	}
+	for _, f := range faxes {
+		if err := r.recordCopy(record, f.ID, f.Pages); err != nil {
+			return nil, err
+		}
+	}
+	return faxes, nil
 }
 
 // useFax calls use with the pages of a fax.

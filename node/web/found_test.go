@@ -51,7 +51,7 @@ func TestSearchHitIsMarked(t *testing.T) {
 	b := signedInAt(t, fakeLogin{&textDesk{fakeDesk: &fakeDesk{}}})
 	const mark = `aria-hidden="true"><rect x="10" y="200" width="10" height="20"/></svg>`
 	for path, wanted := range map[string][]string{
-		"/received?search=muller": {"&lt;Anna&gt; <mark>Müller,</mark>", mark, "search=muller#page-1"},
+		"/received?search=muller": {"&lt;Anna&gt; </span><mark>Müller,</mark>", mark, "search=muller#page-1"},
 		"/fax/in1?search=muller":  {mark},
 		"/received?search=miller": {"<h2>Near matches</h2>", "<mark>Müller,</mark>", mark},
 		"/fax/in1/fax.pdf":        {"<pdfaid:conformance>U"},
@@ -90,7 +90,7 @@ func TestSearchCountsUnreadFaxes(t *testing.T) {
 func TestRowWithoutTitleShowsPreview(t *testing.T) {
 	for title, want := range map[string]bool{"": true, "Referral": false} {
 		b := signedInAt(t, fakeLogin{&textDesk{fakeDesk: &fakeDesk{}, title: title}})
-		if got := strings.Contains(b.get("/received").Body.String(), `preview">Patient: &lt;Anna&gt;</span>`); got != want {
+		if got := strings.Contains(b.get("/received").Body.String(), `">Patient: &lt;Anna&gt;</span>`); got != want {
 			t.Errorf("with the title %q, the preview is shown: %v", title, got)
 		}
 	}

@@ -24,6 +24,7 @@ type preview struct {
 	open   func(context.Context) (io.ReadCloser, error)
 
 	original, only string // the fax of which this is a marked copy, and its page ranges
+	redacted       bool
 }
 
 // previewResponse is the JSON response to a preview request.
@@ -97,7 +98,8 @@ func (r *request) preview() error {
 		return adaptError(err)
 	}
 	doc, notes := p.Pages, p.Notes
-	r.visit.storePreview(o.ID, preview{doc: doc, open: p.Open, original: d.Original, only: d.Only})
+	redacted := slices.ContainsFunc(o.Marks, func(m fax.Mark) bool { return m.Kind == fax.MarkRedact })
+	r.visit.storePreview(o.ID, preview{doc: doc, open: p.Open, original: d.Original, only: d.Only, redacted: redacted})
 	answer := previewResponse{Notes: []string{}, Warnings: len(notes), Pages: sheets("/preview/"+o.ID, doc.Pages), Receivers: len(to), Canvas: p.Canvas}
 	long, err := r.visit.LongCall(r.Context(), o, doc)
 	if err != nil {
@@ -145,12 +147,15 @@ func (r *request) previewPage() error {
 	return r.servePage(r.PathValue("picture"), p.doc, p.open, nil) // recorded when the preview was made
 }
 
-// downloadCopy serves a marked copy of a fax. The file has neither the text nor the title of the
-// original, which could repeat a redacted word.
+// downloadCopy serves a marked copy of a fax. The file lacks the text of the original, and a redacted
+// copy is not named after its title: either could repeat a redacted word.
 func (r *request) downloadCopy(p preview) error {
 	original, err := r.viewFax(p.original, false)
 	if err != nil {
 		return err
+	}
+	if p.redacted {
+		original.Title, original.jobTitle = "", ""
 	}
 	pages, err := inRanges(original.Pages, p.only)
 	if err != nil {
@@ -161,7 +166,7 @@ func (r *request) downloadCopy(p preview) error {
 			return err
 		}
 		r.w.Header().Set("Content-Type", "application/pdf")
-		r.w.Header().Set("Content-Disposition", mime.FormatMediaType("attachment", map[string]string{"filename": r.T("%s (marked copy)", fileName(original.Name)) + ".pdf"}))
+		r.w.Header().Set("Content-Disposition", mime.FormatMediaType("attachment", map[string]string{"filename": r.T("%s (marked copy)", original.FileName()) + ".pdf"}))
 		r.abortIf(writePDF(pdf.NewWriter(r.w, pdf.Info{Notice: original.Warning}), f, sheets("", f.Len())))
 		return nil
 	})

@@ -69,7 +69,7 @@ function present(offers) {
 function matchOptions() {
   const head = "several" in field.dataset && field.value.match(/^.*[,;]\s*/)?.[0] || "", words = fold(field.value.slice(head.length));
   const options = [...datalist().options].filter(o => fold(`${o.label} ${o.value}`).includes(words));
-  return options.slice(0, maxShown).map(o => ({ name: o.label || o.value, value: head + o.value }));
+  return options.slice(0, maxShown).map(o => ({ name: o.label || o.value, value: head + o.value, where: o.label && o.value }));
 }
 
 function suggest() {

@@ -55,7 +55,7 @@ func TestClientDefaults(t *testing.T) {
 		t.Fatal(err)
 	}
 	if got := s.Server(); !reflect.DeepEqual(got, Server{Client: Listen{Bind: ":7488"}, Cluster: Listen{Bind: ":7487"}, Web: Web{Listen: "127.0.0.1:7480"}, Copies: 2, Cache: 1 << 30, MinFree: 1 << 30, Printing: []string{}, Header: Header{On: true}, Directory: Directory{Book: "Directory", Hours: 1},
-		Backup: Backup{Hour: 2, Hours: 24, Keep: 14}, DrainLimit: 5 * time.Minute, ElectionTimeout: 500 * time.Millisecond, ConnectTimeout: 5 * time.Second,
+		Backup: Backup{Hour: 2, Hours: 24, Keep: 14, Archived: true}, DrainLimit: 5 * time.Minute, ElectionTimeout: 500 * time.Millisecond, ConnectTimeout: 5 * time.Second,
 		Sessions: Sessions{InUse: InUseAllow, Life: 720 * time.Hour, Most: 100, MostNear: 20, PerMinute: 30, Grace: 5 * time.Minute}}) {
 		t.Errorf("server defaults are %+v", got)
 	}

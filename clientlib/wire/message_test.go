@@ -158,7 +158,7 @@ func explicitExamples() []Message {
 		&Resend{Fax: "f1", Order: fax.Order{ID: "j2", Number: "0302", Title: "again"}},
 		&ChangeJob{Job: "j1", Change: fax.JobChange{Number: "0303", Effort: &fax.Effort{Tries: 2}}},
 		&UnblockNumber{Number: "0900*"},
-		&AddDestination{Name: "archive", Kind: fax.KindWebhook, Address: "https://example.org/faxes", Events: []fax.EventKind{fax.EventReceived}, Callbacks: true, Header: "X-Key: k"},
+		&AddDestination{Name: "archive", Kind: fax.KindWebhook, Address: "https://example.org/faxes", Events: []fax.EventKind{fax.EventReceived}, Callbacks: true, Header: "X-Key: k", Department: "wards"},
 		&DestinationHeader{Name: "archive", Header: "X-Key: k"},
 		&DestinationByName{Name: "archive"},
 		&DestinationList{Destinations: []fax.Destination{{Name: "archive", Kind: fax.KindWebhook, Address: "https://example.org/faxes", Events: []fax.EventKind{fax.EventReceived}, By: "admin", At: 1700000000000, Waiting: 2}}},

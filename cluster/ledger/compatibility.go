@@ -150,7 +150,9 @@ func neededFor(c Command) int {
 	case MoveObjects:
 		need(Revision6, c.Again)
 	case ImportFax:
-		need(Revision6, c.Job != nil && c.Job.ReasonCode != nil)
+		need(Revision6, c.Job != nil && (c.Job.ReasonCode != nil || c.Job.Layout.Or0().Sheets != ""))
+	case AddMember:
+		needs = max(needs, neededFor(c.Add))
 	case DirectOrder:
 		if c.Direct != nil {
 			needs = max(needs, neededFor(*c.Direct))

@@ -20,7 +20,7 @@ func TestExactFilters(t *testing.T) {
 		"label=mrn=77":              "",
 	} {
 		got := ""
-		for _, item := range c.administer("GET /search?"+query, "", 200)["items"].([]any) {
+		for _, item := range c.call(c.admin, "GET /search?"+query, "", 200)["items"].([]any) {
 			got += item.(map[string]any)["outgoing"].(map[string]any)["id"].(string)
 		}
 		if got != want {
@@ -30,6 +30,6 @@ func TestExactFilters(t *testing.T) {
 	if items := c.call(c.clerk, "GET /search?owner=admin", "", 200)["items"].([]any); len(items) > 0 {
 		t.Errorf("a clerk finds %v", items)
 	}
-	c.administer("GET /search?label=", "", 422) // an unset variable must not list every patient
+	c.call(c.admin, "GET /search?label=", "", 422) // an unset variable must not list every patient
 	c.administer("GET /report?by=label:mrn", "", 200)
 }

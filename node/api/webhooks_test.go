@@ -32,7 +32,7 @@ func TestWebhookOfDepartment(t *testing.T) {
 	c.PutReceived(fax.ReceivedFax{ID: "fax2", Departments: []string{"lab"}}, []byte("2"))
 	c.administer("POST /faxes/fax2/assign", `{"departments":["ward"]}`, 204)
 	c.administer("POST /faxes/fax2/withdraw", `{"departments":["ward"]}`, 204)
-	c.administer("POST /faxes/fax2/comments", `{"text":"for the lab alone"}`, 204)
+	c.call(c.admin, "POST /faxes/fax2/comments", `{"text":"for the lab alone"}`, 204)
 	c.Apply(ledger.DropDepartment{Name: "ward"}, ledger.PutDepartment{Name: "ward", New: true})
 	c.PutReceived(fax.ReceivedFax{ID: "fax3", Departments: []string{"ward"}}, []byte("3"))
 	deliveries, err := c.admin.Deliveries(t.Context(), "ward")

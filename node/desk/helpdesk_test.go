@@ -13,12 +13,12 @@ import (
 // withHelpdesk makes clerk, a member of ward, its helpdesk.
 func withHelpdesk(t *testing.T) (*Visit, *Desk, *testCluster) {
 	d, w := setUp(t)
-	for name, rights := range map[string]fax.Rights{"nurse": fax.MaySend, "mate": 0, "both": 0, "chemist": 0, "head": 0, "reader": fax.MaySeeAll, "grouped": 0, "peer": fax.MayHelpdesk} {
+	for name, rights := range map[string]fax.Rights{"nurse": fax.MaySend, "mate": 0, "both": 0, "chemist": 0, "head": 0, "seer": fax.MaySeeAll, "grouped": 0, "peer": fax.MayHelpdesk} {
 		w.must(ledger.AddAccount{Account: fax.Account{Name: name, Rights: rights}, Hash: "none", Node: "north"})
 	}
 	w.must(ledger.SetGroups{Name: "grouped", Groups: []string{"administrator"}})
 	w.must(ledger.BlockAccount{Name: "grouped", Blocked: true})
-	w.must(ledger.PutDepartment{Name: "ward", New: true, Edit: fax.DepartmentEdit{Members: strings.Fields("clerk nurse mate both reader grouped peer"), Supervisors: []string{"head"}}})
+	w.must(ledger.PutDepartment{Name: "ward", New: true, Edit: fax.DepartmentEdit{Members: strings.Fields("clerk nurse mate both seer grouped peer"), Supervisors: []string{"head"}}})
 	w.must(ledger.PutDepartment{Name: "pharmacy", New: true, Edit: fax.DepartmentEdit{Members: []string{"both", "chemist"}}})
 	w.must(ledger.SetRights{Name: "clerk", Rights: fax.MaySend})
 	w.must(ledger.SetHelpdesk{Name: "clerk", Departments: []string{"WARD"}})
@@ -31,7 +31,7 @@ func TestHelpdeskRefusals(t *testing.T) {
 		ctx := t.Context()
 		for name, want := range map[string]fax.Kind{
 			"chemist": fax.NotFound, "admin": fax.NotFound, "nobody": fax.NotFound,
-			"clerk": fax.NotAllowed, "both": fax.NotAllowed, "head": fax.NotAllowed, "reader": fax.NotAllowed, "grouped": fax.NotAllowed, "peer": fax.NotAllowed,
+			"clerk": fax.NotAllowed, "both": fax.NotAllowed, "head": fax.NotAllowed, "seer": fax.NotAllowed, "grouped": fax.NotAllowed, "peer": fax.NotAllowed,
 		} {
 			wantKind(t, "reset "+name, v.ResetPassword(ctx, name, "a temporary secret", false, false), want)
 			wantKind(t, "block "+name, v.BlockAccount(ctx, name, true), want)
@@ -77,7 +77,7 @@ func TestHelpdeskManagesItsPeople(t *testing.T) {
 		}
 		for name, want := range map[string]string{"nurse": "was reset", "head": "new was added"} {
 			events, err := d.office.Ledger.Events(name, 0, 0)
-			if !slices.ContainsFunc(events, func(e fax.Event) bool { return e.By == "clerk" && strings.Contains(e.Text, want) }) {
+			if !slices.ContainsFunc(events, func(e fax.Event) bool { return e.By == "Clerk" && strings.Contains(e.Text, want) }) {
 				t.Errorf("%s was notified of %v, %v", name, events, err)
 			}
 		}

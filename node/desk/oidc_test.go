@@ -134,7 +134,7 @@ func TestPreparedLink(t *testing.T) {
 		login(t, d, "clerk")
 		signOn("a guest from another domain", "3", "clerk@example.com", "")
 		signOn("the colleague, renamed", "2", "clerk@example.org", "jo")
-		signOn("the person", "1", "clerk@example.org", "clerk")
+		signOn("the person", "1", "clerk@example.org", "Clerk")
 		signOn("a later holder of the name", "4", "clerk@example.org", "clerk-2")
 		signOn("a second account", "5", "kim@example.org", "kim")
 		if err := prepare("other", "kim@example.org"); err != nil {

@@ -19,7 +19,7 @@ type Successor struct {
 // SuccessorProof returns a value that only a holder of the CA's key can compute. It admits no node.
 func SuccessorProof(root peer.Root) []byte {
 	mac := hmac.New(sha256.New, root.Key)
-	mac.Write([]byte("faxmesh successor"))
+	mac.Write([]byte("faxmesh-successor"))
 	return mac.Sum(nil)
 }
 

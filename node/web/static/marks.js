@@ -62,7 +62,7 @@ function show() {
   for (const mark of marks.filter(layerOf).filter(pageOf)) {
     const { width, height } = pageOf(mark), handle = handles.get(mark) ?? addHandle(mark), percent = (mm, of) => 100 * mm / of + "%";
     Object.assign(handle.style, { left: percent(mark.x, width), top: percent(mark.y, height), width: percent(mark.width, width), height: percent(tallness(mark), height) });
-    handle.dataset.label = mark.kind === "sign-here" ? toolButton(mark.kind).textContent : "";
+    handle.dataset.label = mark.kind === "sign-here" ? t("Sign here#place") : "";
     handle.ariaLabel = [toolButton(mark.kind).textContent, mark.text].filter(Boolean).join(": ");
     handle.ariaPressed = mark === selected;
     handle.disabled = reading();
@@ -246,7 +246,7 @@ const layersInView = () => all(".mark-layer").filter(layer => {
 });
 const noteShown = () => layersInView().filter(layer => imageOf(layer).complete && imageOf(layer).naturalWidth).forEach(layer => shownPages.add(Number(layer.dataset.page)));
 
-// sign signs the places on the pages that have been shown, and scrolls to the next place.
+// sign signs the places on the pages that have been shown, and scrolls to the page of the next place.
 async function sign() {
   if (!await ensureSignature()) return;
   if (!canvas) await new Promise(resolve => form.addEventListener("previewed", resolve, { once: true }));
@@ -257,9 +257,13 @@ async function sign() {
   tool = selected = null;
   commit();
   const [next] = places().sort((a, b) => a.page - b.page);
-  handles.get(next ?? signed.at(-1))?.scrollIntoView({ block: "center" });
-  if (next) notice = t("Page %s is not signed yet. Read it, then press Sign.", String(next.page));
-  else one("#fax-back, #go").focus({ preventScroll: true });
+  if (next) {
+    layerOf(next)?.closest(".sheet").scrollIntoView();
+    notice = t("Page %s is not signed yet. Read it, then press Sign.", String(next.page));
+  } else {
+    handles.get(signed.at(-1))?.scrollIntoView({ block: "center" });
+    one("#fax-back, #go").focus({ preventScroll: true });
+  }
 }
 
 const scale = by => () => resize(selected, selected.width * by, selected.height * by);

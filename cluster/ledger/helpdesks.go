@@ -17,7 +17,7 @@ type (
 		Node        string     `msgpack:"d"`
 		At          fax.Millis `msgpack:"t"`
 	}
-	// AddMember creates an account in departments, and notifies their supervisors.
+	// AddMember creates an account in departments, and notifies their overseers.
 	AddMember struct {
 		Add         AddAccount `msgpack:"a"`
 		Departments []string   `msgpack:"p"`
@@ -78,13 +78,21 @@ func (c AddMember) apply(d *draft) (*fax.Job, error) {
 		if _, err := join.apply(d); err != nil {
 			return nil, err
 		}
-		for _, m := range dep.People {
-			if m.Supervisor && m.Account.Name != add.By {
-				d.alert(m.Account, memberAdded.With(name, join.Name), add.By, add.Node, join.At)
+		for _, o := range d.overseers(dep) {
+			if o.Name != add.By {
+				d.alert(o, memberAdded.With(name, join.Name), add.By, add.Node, join.At)
 			}
 		}
 	}
 	return nil, nil
+}
+
+// overseers returns the supervisors of a department, or the administrators if it has none.
+func (d *draft) overseers(dep *departmentRecord) []owner {
+	if supervisors, _ := d.lookupAccounts(dep.public().Supervisors); len(supervisors) > 0 {
+		return supervisors
+	}
+	return d.holders(fax.MayAdminister)
 }
 
 // alert sends a message about access to an account's person. It is also mailed, whatever topics the

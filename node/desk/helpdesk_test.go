@@ -38,6 +38,8 @@ func TestHelpdeskRefusals(t *testing.T) {
 			wantKind(t, "unlock "+name, v.Unlock(ctx, name), want)
 			wantKind(t, "offboard "+name, errorOf(v.Offboard(ctx, name, fax.Offboarding{})), want)
 		}
+		w.must(ledger.Receive{Fax: fax.ReceivedFax{ID: "stray", Node: "north", At: 1, Assigned: []string{"mate"}, Departments: []string{"pharmacy"}}})
+		wantKind(t, "another department's fax", errorOf(v.Offboard(ctx, "mate", fax.Offboarding{Successor: "nurse"})), fax.Conflict)
 		for _, successor := range []string{"CLERK", "chemist"} {
 			wantKind(t, "the successor "+successor, errorOf(v.Offboard(ctx, "nurse", fax.Offboarding{Successor: successor})), fax.Conflict)
 		}

@@ -22,7 +22,8 @@ type personPage struct {
 	External *fax.External // nil for a local account
 	TOTP     bool
 	Blocked  bool
-	Self     bool // the administrator's own account
+	Self     bool   // the administrator's own account
+	Beyond   string // why a helpdesk cannot change the account
 }
 
 func (r *request) person() error {
@@ -60,9 +61,15 @@ func (r *request) renderPerson(code int, name string, f form) error {
 	if err != nil {
 		return err
 	}
+	beyond := ""
+	if edit.Limited {
+		if _, err := r.visit.References(r.Context(), name); err != nil {
+			beyond = r.ErrorText(err)
+		}
+	}
 	theirs := slices.DeleteFunc(slices.Clone(online), func(o fax.Online) bool { return fax.Fold(o.Account) != fax.Fold(a.Name) })
 	return r.render(code, "person", a.Name, "/admin/people", personPage{
-		Name: a.Name, FullName: r.fullName(a.Name), State: accountBadge(a, online, r.Locale), Last: last.of(a.Name, r.Locale), Made: r.Date(a.Created.Time()), Edit: edit,
+		Name: a.Name, FullName: r.fullName(a.Name), State: accountBadge(a, online, r.Locale), Last: last.of(a.Name, r.Locale), Made: r.Date(a.Created.Time()), Edit: edit, Beyond: beyond,
 		Sessions: r.sessionRows(theirs, personAddress(a.Name)), Visitor: a.Visitor, External: a.External, TOTP: a.TOTP, Blocked: a.Blocked, Self: r.self(a.Name),
 	})
 }
@@ -103,7 +110,7 @@ func (r *request) personAction() error {
 	}
 	err := action.run(r, name)
 	switch kind := fax.KindOf(err); {
-	case err != nil && (kind == fax.Invalid || kind == fax.Conflict || kind == fax.NotAllowed && r.session().Rights.Has(fax.MayHelpdesk)):
+	case err != nil && (kind == fax.Invalid || kind == fax.Conflict):
 		return r.renderPerson(httpStatus(err), name, form{Wrong: r.ErrorText(err)})
 	case err != nil:
 		return err

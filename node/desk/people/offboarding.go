@@ -64,7 +64,7 @@ func (p People) Offboard(ctx context.Context, name string, plan fax.Offboarding)
 	name, plan.Successor = naming.Composed(name), naming.Composed(plan.Successor)
 	m, err := p.managerOf(ctx, name)
 	if err == nil && m.isHelpdesk() && plan.Successor != "" {
-		err = p.checkSuccessor(m, name, plan.Successor)
+		err = p.checkSuccessor(ctx, m, name, plan)
 	}
 	if err != nil {
 		return nil, err

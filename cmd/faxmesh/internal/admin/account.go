@@ -64,6 +64,9 @@ func (a *app) accountAdd() *cobra.Command {
 				return err
 			}
 			return a.WithClient(cmd.Context(), func(c *clientlib.Client) error {
+				if len(nonEmpty(groups)) > 0 && !c.Session().Rights.Has(fax.MayAdminister) {
+					return fax.Errorf(fax.NotAllowed, "--group needs the right %s", fax.MayAdminister)
+				}
 				atOnce := len(departments) > 0 || c.Session().Rights.Has(fax.MayHelpdesk) // older nodes lack AddPerson
 				if atOnce {
 					err = c.AddPerson(cmd.Context(), fax.NewAccount{Name: args[0], FullName: fullName, Password: password, Rights: granted, Departments: departments})

@@ -132,7 +132,9 @@ func (a *app) printReferences(lists []fax.ReferenceList, plan *fax.Offboarding) 
 	}
 	var rows [][]string
 	for _, list := range lists {
-		if more := list.Count - len(list.Items); more > 0 {
+		if more := list.Count - len(list.Items); len(list.Items) == 0 { // a helpdesk gets only the number of faxes
+			list.Items = []fax.Reference{{Name: fmt.Sprintf("%d in all", more)}}
+		} else if more > 0 {
 			list.Items = append(list.Items, fax.Reference{Name: fmt.Sprintf("and %d more", more)})
 		}
 		for _, r := range list.Items {

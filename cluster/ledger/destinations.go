@@ -170,12 +170,23 @@ func (c TestDestination) apply(d *draft) (*fax.Job, error) {
 // departments holds the creation indexes of the fax's departments. Those that the command takes it
 // from learn only of its withdrawal or deletion.
 func (d *draft) notifyDestinations(e fax.Event, departments []uint64) {
+	gone := e.Kind == fax.EventWithdrawn || e.Kind == fax.EventDeleted
+	d.notifySelected(e, func(r destinationRecord) bool {
+		return r.covers(departments) || gone && r.covers(newDraft(d.state, d.index).departmentsOfFax(e.Fax))
+	})
+}
+
+// notifyNewDepartments reports f as received to the destinations of its departments that are not among former.
+func (d *draft) notifyNewDepartments(f *receivedRecord, former []uint64, node string, at fax.Millis) {
+	d.notifySelected(f.event(fax.EventReceived, node, at), func(r destinationRecord) bool { return r.covers(f.DepBorn) && !r.covers(former) })
+}
+
+func (d *draft) notifySelected(e fax.Event, selected func(destinationRecord) bool) {
 	if d.tentative != 0 && !d.merged() {
 		return
 	}
-	gone := e.Kind == fax.EventWithdrawn || e.Kind == fax.EventDeleted
 	for _, r := range all[destinationRecord](d, inDestinations) {
-		if !r.Callbacks && slices.Contains(r.Events, e.Kind) && (r.covers(departments) || gone && r.covers(newDraft(d.state, d.index).departmentsOfFax(e.Fax))) {
+		if !r.Callbacks && slices.Contains(r.Events, e.Kind) && selected(r) {
 			d.deliver(&r, e)
 		}
 	}

@@ -179,6 +179,7 @@ func (c AssignFax) apply(d *draft) (*fax.Job, error) {
 	}
 	d.record(fax.Activity{At: c.At, Who: who(c.By, c.Node), Node: c.Node, What: "assign", Object: f.ID, Detail: "to " + list(namesOf(added)) + ofDepartments(namesOfDepartments(departments))})
 	members = union(members, d.assignDeputies(f, added, stamp{"", c.Node, c.At}))
+	d.notifyNewDepartments(f, former, c.Node, c.At)
 	e := f.event(fax.EventAssigned, c.Node, c.At)
 	d.notifyDestinations(e, f.DepBorn)
 	for _, o := range append(added, members...) {

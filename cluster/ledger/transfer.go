@@ -43,7 +43,8 @@ func (c TransferFax) apply(d *draft) (*fax.Job, error) {
 	d.restartAge(f, former, c.At)
 	d.storeMoved(f, before)
 	d.record(stamp{c.By, c.Node, c.At}.entry("pass-on", f.ID, from.Department.Name+" -> "+to.Department.Name))
-	d.notifyRecipients(f, gone, fax.EventWithdrawn, c.Node, c.At)
+	d.notifyRecipients(&receivedRecord{ReceivedFax: f.ReceivedFax, DepBorn: former}, gone, fax.EventWithdrawn, c.Node, c.At)
+	d.notifyNewDepartments(f, former, c.Node, c.At)
 	d.notifyRecipients(f, told, fax.EventAssigned, c.Node, c.At)
 	d.announceAnswer(f)
 	return nil, nil

@@ -12,7 +12,7 @@ const (
 	ConflictDeleted   ConflictReason = "deleted"           // the fax was deleted elsewhere
 	ConflictChanged   ConflictReason = "changed"           // the fax or draft was changed elsewhere, and that change was kept
 	ConflictRecipient ConflictReason = "recipient-removed" // the accounts or departments in Names were removed and did not get the fax
-	ConflictAccount   ConflictReason = "account-removed"   // the account that acted was removed, or may no longer forward
+	ConflictAccount   ConflictReason = "account-removed"   // the account that acted was removed, left the department, or may no longer forward
 	ConflictTaken     ConflictReason = "taken"             // the accounts in Names also have the fax
 	ConflictKeptBoth  ConflictReason = "kept-both"         // both sides used FormerID; one fax or draft has a new ID
 	ConflictAlsoSent  ConflictReason = "also-sent"         // Node sent the fax, but the fax's record does not show that call

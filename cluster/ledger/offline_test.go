@@ -410,3 +410,25 @@ func TestEveryImportableCommandHasAnAction(t *testing.T) {
 		}
 	}
 }
+
+func TestMergeDropsActionsOfFormerMember(t *testing.T) {
+	for _, test := range []struct {
+		action         Command
+		state, reports string
+	}{
+		{TransferFax{ID: "in", From: "ward", To: "lab", By: "anna"}, "ward", "anna assign account-removed"},
+		{TransferFax{ID: "in", From: "ward", To: "lab", By: "bert"}, "lab", ""},
+		{TransferFax{ID: "in", From: "ward", To: "lab", By: "cora"}, "lab", ""}, // never a member
+		{ClaimFax{TakeFax{AssignFax{ID: "in", Accounts: []string{"anna"}, By: "anna"}}}, "ward", "anna take account-removed"},
+	} {
+		p := newPartition(t)
+		p.commit(PutDepartment{Name: "lab", New: true}, AssignFax{ID: "in", Departments: []string{"ward"}})
+		backlog := p.offline("west", test.action)
+		p.commit(PutDepartment{Name: "ward", Edit: fax.DepartmentEdit{Out: []string{"anna"}}})
+		p.merge("west", backlog)
+		f, err := p.Received("in")
+		if state := list(slices.Concat(f.Departments, f.Assigned)); err != nil || state != test.state || p.reports() != test.reports {
+			t.Errorf("%+v: the fax is with %s (%v), and the conflicts are %q", test, state, err, p.reports())
+		}
+	}
+}

@@ -30,6 +30,10 @@ func (c TransferFax) apply(d *draft) (*fax.Job, error) {
 	if !f.isIn(from) || !d.sawIn(f, from.owner()) {
 		return nil, fax.Errorf(fax.Conflict, "the fax %s is not in the department %.80q", c.ID, c.From)
 	}
+	if from.indexOf(d.actor(actionOf(c).account())) < 0 && !d.saw("outsider", f.ID) { // the author has left since
+		d.conflict(fax.ConflictAccount, f.ID)
+		return nil, nil
+	}
 	d.trackAssignment(f, nil, both[1:])
 	before, former := f.location(), slices.Clone(f.DepBorn)
 	d.unfile(f, slices.Index(f.DepBorn, from.Born))

@@ -1,6 +1,7 @@
 package ledger
 
 import (
+	"fmt"
 	"slices"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
@@ -67,6 +68,10 @@ func (c AssignFax) admit(d *draft, f *receivedRecord, accounts []owner) (added [
 	for _, o := range accounts {
 		// At a merge, the memberships that the author saw decide.
 		colleague := (d.merging() || d.inTeam(f, author, o)) && d.saw("worker", f.ID, o.prefix())
+		reason := fax.ConflictChanged
+		if colleague && o.is(author) && d.saw("departments", f.ID, fmt.Sprint(f.DepBorn)) {
+			reason = fax.ConflictAccount // the fax has not moved, so only the author can have
+		}
 		switch {
 		case f.isFor(o) && (!f.isDeputy(o.Name) || o.is(author)): // only somebody else can give a deputy the fax for good
 		case !d.usesRevision6() || !colleague && !c.Claim && !(o.is(author) && f.isClaimant(o.Name)):
@@ -74,7 +79,7 @@ func (c AssignFax) admit(d *draft, f *receivedRecord, accounts []owner) (added [
 		case d.inTeam(f, o):
 			added, f.Workers = append(added, o), append(f.Workers, o.Name)
 		case d.merging():
-			d.conflict(fax.ConflictChanged, f.ID)
+			d.conflict(reason, f.ID)
 			f.forget(o)
 			d.store(inReceived, f.ID, *f)
 		default:

@@ -232,7 +232,7 @@ func (c *clinic) passOn(s step) {
 	u, o, f := c.choose(s)
 	from, to := f.department, pick(clinicUnits, s.how)
 	c.try(u, fmt.Sprintf("passes %s on to %s", f.id, to), o.isMember(u.person.name, from) && from != to,
-		func(ctx context.Context) error { return u.PassOn(ctx, f.id, "", to) }, func(o *sights) { o.passOn(f.id, from, to) })
+		func(ctx context.Context) error { return u.PassOn(ctx, f.id, "", to) }, func(o *sights) { o.passOn(u.person.name, f.id, from, to) })
 }
 
 // transfer lets a person join or leave a department.
@@ -330,9 +330,9 @@ func (o *sights) give(id, name string, work bool) {
 	}
 }
 
-func (o *sights) passOn(id, from, to string) {
+func (o *sights) passOn(by, id, from, to string) {
 	f := o.find(id)
-	if f.department != from {
+	if f.department != from || !o.isMember(by, from) {
 		return
 	}
 	f.department = to

@@ -29,6 +29,8 @@ type SetDeputy struct {
 	At      fax.Millis `msgpack:"t"`
 }
 
+var deputyNamed = fax.DeclareMessage("deputy-named", "%s has named you as deputy. You also get the faxes that reach them while they are away.")
+
 func (c SetDeputy) apply(d *draft) (*fax.Job, error) {
 	a, err := d.account(c.Account)
 	if err != nil {
@@ -42,6 +44,7 @@ func (c SetDeputy) apply(d *draft) (*fax.Job, error) {
 	if c.Deputy.Account != "" {
 		d.store(inLeaves, key, next)
 		d.record(s.entry("set-deputy", c.Account, next.Who.Deputy.Name+", "+formatTime(next.From)+" – "+formatTime(next.Until)))
+		d.alert(next.Who.Deputy, deputyNamed.With(c.Account), c.Account, c.Node, c.At)
 	}
 	return nil, nil
 }

@@ -106,3 +106,12 @@ func TestDeputyOfALeave(t *testing.T) {
 	w.must(ledger.SetPassword{Name: "clerk", Hash: "reset", By: "admin"})
 	w.wantAssigned("stray", "Clerk")
 }
+
+func TestDefaultDepartmentIsChecked(t *testing.T) {
+	clerk := newWard(t).visits["clerk"]
+	for name, valid := range map[string]bool{"Ward": true, "-": true, "": true, "wrad": false} {
+		if err := clerk.SetProfile(t.Context(), []fax.Setting{{Key: fax.DepartmentSetting, Value: name}}); (err == nil) != valid {
+			t.Errorf("%q: %v", name, err)
+		}
+	}
+}

@@ -1,6 +1,7 @@
 package books
 
 import (
+	"cmp"
 	"context"
 	"slices"
 
@@ -8,6 +9,7 @@ import (
 	"github.com/faxmesh/faxmesh/cluster/ledger"
 	"github.com/faxmesh/faxmesh/cluster/roaming"
 	"github.com/faxmesh/faxmesh/node/addressbook/record"
+	"github.com/faxmesh/faxmesh/node/desk/naming"
 )
 
 // Profile returns the caller's roaming settings, sorted by name. Scripts that send faxes
@@ -37,6 +39,12 @@ func (l Library) SetProfile(_ context.Context, settings []fax.Setting) error {
 	for _, s := range settings {
 		if err := p.CheckOverride(s.Key, s.Value); err != nil {
 			return err
+		}
+		if s.Key == fax.DepartmentSetting && !slices.Contains([]string{"", fax.Personally, p.Get(s.Key)}, s.Value) {
+			in, err := l.Ledger.Memberships(a.Name)
+			if !slices.ContainsFunc(in, func(m fax.Membership) bool { return fax.Fold(m.Department) == fax.Fold(naming.Composed(s.Value)) }) {
+				return cmp.Or[error](err, fax.Errorf(fax.Invalid, "you cannot send for %.80q, because it is not one of your departments", s.Value))
+			}
 		}
 	}
 	if err := l.all.records.SetProfile(a.Roams(), settings); err != nil {

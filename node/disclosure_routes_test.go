@@ -65,6 +65,7 @@ func TestNoRouteReturnsContentUnrecorded(t *testing.T) {
 	}
 	inVirtualTime(t, testCluster{alter: alter}, func(t *testing.T, w *testCluster) {
 		c := newCrawl(t, w)
+		c.reportByWords()
 		c.webRoutes()
 		c.apiRoutes()
 		c.clientMethods()
@@ -171,13 +172,29 @@ func formWith(id string) string {
 	return url.Values{"id": {id}, "fax": {id}, "original": {id}}.Encode()
 }
 
+// reportByWords checks that a report does not list its own search, which shows no passage.
+func (c *crawl) reportByWords() {
+	user, w := c.user, c.request("GET", "/admin/disclosures?search="+patient, "")
+	if c.check("the report", w.Body.Bytes()); w.Code != http.StatusOK || c.user != user {
+		c.t.Errorf("the report has status %d, or was recorded as a disclosure", w.Code)
+	}
+}
+
 func (c *crawl) webRoutes() {
+	named := regexp.MustCompile(`Path(?::| +=) +"(/[^" ]*)"`) // panels, and other routes that are built from a constant
 	pattern := regexp.MustCompile(`"(GET|POST) (/[^" ]*)"`)
 	for _, file := range must(filepath.Glob("web/*.go"))(c.t) {
 		if strings.HasSuffix(file, "_test.go") {
 			continue
 		}
-		for _, m := range pattern.FindAllStringSubmatch(string(must(os.ReadFile(file))(c.t)), -1) {
+		source := string(must(os.ReadFile(file))(c.t))
+		for _, m := range named.FindAllStringSubmatch(source, -1) {
+			if strings.HasSuffix(m[1], "/") {
+				m[1] += "{id}"
+			}
+			c.try("GET", "", m[1], formWith)
+		}
+		for _, m := range pattern.FindAllStringSubmatch(source, -1) {
 			c.try(m[1], "", m[2], formWith)
 		}
 	}

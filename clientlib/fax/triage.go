@@ -109,6 +109,12 @@ type Query struct {
 	Near bool `msgpack:"nr,omitempty" needs:"near matches"`
 	// Preview gives each fax without a Snippet one that holds a telling line of its text in Before.
 	Preview bool `msgpack:"-"`
+	// NoSnippets omits the passages that match Words, so that no content is disclosed.
+	NoSnippets bool `msgpack:"-"`
+	// AddNear appends the near matches to a page with fewer than Limit faxes. For them, NearAfter
+	// replaces After.
+	AddNear   bool   `msgpack:"-"`
+	NearAfter *Place `msgpack:"-"`
 
 	// At most one of these selects a cabinet. The default is all that the caller may see.
 	Own        bool   `msgpack:"o,omitempty"`

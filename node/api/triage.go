@@ -3,6 +3,7 @@ package api
 import (
 	"context"
 	"net/http"
+	"slices"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 )
@@ -40,17 +41,16 @@ func (c *call) searchFaxes() (p Page[fax.Item], err error) {
 	}
 	p.Incomplete, p.AwaitingReading = c.searchGaps()
 	q := fax.Query{Words: c.query("search"), Drawer: fax.Drawer(c.query("drawer")), Trays: fax.TraysNamed(c.query("tray")), Unseen: c.flag("unread"), ToDo: c.flag("todo"),
-		Label: c.query("label"), Owner: c.query("owner"), Department: f.Department, All: c.flag("all"), After: f.After, Since: f.Since, Limit: f.Limit}
+		Label: c.query("label"), Owner: c.query("owner"), Department: f.Department, All: c.flag("all"), After: f.After, Since: f.Since, Limit: f.Limit, AddNear: true}
+	if until, _ := c.number("until", 0); until > 0 { // listFilter has checked it
+		q.NearAfter = &fax.Place{At: fax.Millis(until)}
+	}
 	items, err := c.visit.SearchFaxes(c.Context(), q)
+	if i := slices.IndexFunc(items, func(item fax.Item) bool { return item.Near }); i >= 0 {
+		items, p.Near = items[:i], items[i:]
+	}
 	if p.Items = append([]fax.Item{}, items...); len(items) > 0 {
 		p.Next = nextCursor(items[len(items)-1].Place(), len(items), f.Limit)
-	}
-	if err == nil && q.Words != "" && !q.ToDo && p.Next == "" {
-		until, _ := c.number("until", 0) // listFilter has checked it
-		if q.Near, q.After, q.Limit = true, nil, 0; until > 0 {
-			q.After = &fax.Place{At: fax.Millis(until)}
-		}
-		p.Near, err = c.visit.SearchFaxes(c.Context(), q)
 	}
 	return p, err
 }

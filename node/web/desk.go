@@ -81,9 +81,6 @@ func (p partialVisit) SearchFaxes(ctx context.Context, q fax.Query) (items []fax
 	if v, ok := p.Visit.(api.Triage); ok {
 		return v.SearchFaxes(ctx, q)
 	}
-	if q.Near {
-		return nil, nil
-	}
 	switch q.Drawer {
 	case "":
 		return nil, nil

@@ -44,7 +44,7 @@ func (r *request) disclosureReport() (rows []disclosure.Row, warnings []string, 
 	}
 	q := disclosure.Query{Faxes: splitList(strings.Join(strings.Fields(r.term("fax")), ",")), Number: r.term("number"), Account: r.term("who"), From: r.dayStart("first", 0), Until: r.dayStart("last", 1)}
 	if words := r.term("search"); words != "" && r.session().Rights&(fax.MayAdminister|fax.MayAudit) != 0 { // others are refused below
-		found, err := r.visit.SearchFaxes(r.Context(), fax.Query{Words: words, All: true, Trays: []fax.Tray{fax.TrayOpen, fax.TrayDone, fax.TrayTrash}, Limit: maxFoundFaxes})
+		found, err := r.visit.SearchFaxes(r.Context(), fax.Query{Words: words, All: true, NoSnippets: true, Trays: []fax.Tray{fax.TrayOpen, fax.TrayDone, fax.TrayTrash}, Limit: maxFoundFaxes})
 		if err != nil {
 			return nil, nil, err
 		}

@@ -84,7 +84,7 @@ func (r *request) showList(place listPlace, large bool) error {
 	if n, err := strconv.Atoi(r.FormValue("rows")); err == nil {
 		size = min(max(n, 1), maxPageSize)
 	}
-	q.Limit, q.Preview = size+1, true
+	q.Limit, q.Preview, q.AddNear, q.NearAfter = size+1, true, true, c.until
 	rows := r.rows
 	if q.Drawer == fax.Pending && q.Words == "" {
 		rows = r.pendingRows
@@ -97,15 +97,9 @@ func (r *request) showList(place listPlace, large bool) error {
 	if err != nil {
 		return err
 	}
-	if len(list) > size {
+	if len(list) > size && list[size].nearRank == 0 {
 		list = list[:size]
 		p.Older = p.Address + c.query(formatCursor(list[size-1].At, list[size-1].ID))
-	} else {
-		near, err := r.nearRows(q, c)
-		if err != nil {
-			return err
-		}
-		list = append(list, near...)
 	}
 	p.Drafts = r.draftRows(drafts, list)
 	list = slices.DeleteFunc(list, func(x row) bool { return hasDraftOf(drafts, x.ID) })

@@ -21,19 +21,6 @@ func (r *request) reading(id string) *fax.Reading {
 	return reading
 }
 
-// nearRows returns the rows of the near matches of q, which follow the last page of a search.
-func (r *request) nearRows(q fax.Query, c listFilter) ([]row, error) {
-	if q.Words == "" || q.ToDo {
-		return nil, nil
-	}
-	q.Near, q.After, q.Limit = true, c.until, 0
-	rows, err := r.rows(q)
-	for i := range rows {
-		rows[i].nearRank = i + 1
-	}
-	return rows, err
-}
-
 // markFound marks the words of the request's search on the pages of p.
 func (r *request) markFound(p *faxView) {
 	words := r.URL.Query().Get("search")

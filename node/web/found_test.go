@@ -24,7 +24,8 @@ func (d *textDesk) Reading(context.Context, string) (*fax.Reading, error) {
 }
 
 func (d *textDesk) SearchFaxes(ctx context.Context, q fax.Query) ([]fax.Item, error) {
-	if q.Near != (q.Words == "miller") {
+	near := q.Words == "miller"
+	if near && !q.AddNear {
 		return nil, nil
 	}
 	f, err := d.ReceivedFax(ctx, "in1")
@@ -33,7 +34,7 @@ func (d *textDesk) SearchFaxes(ctx context.Context, q fax.Query) ([]fax.Item, er
 	} else if q.Preview {
 		f.Snippet = &fax.Snippet{Before: "Patient: <Anna>"}
 	}
-	return []fax.Item{{Received: &f, Near: q.Near}}, err
+	return []fax.Item{{Received: &f, Near: near}}, err
 }
 
 func (d *textDesk) AwaitingReading(context.Context) (int, error) { return d.unread, nil }

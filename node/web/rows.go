@@ -61,6 +61,7 @@ func (x row) Place() string {
 // rows returns the rows for the faxes that match q.
 func (r *request) rows(q fax.Query) (rows []row, err error) {
 	items, err := r.visit.SearchFaxes(r.Context(), q)
+	near := 0
 	for _, item := range items {
 		var x row
 		drawer, tray := fax.Received, fax.TrayOpen
@@ -78,6 +79,10 @@ func (r *request) rows(q fax.Query) (rows []row, err error) {
 			} else if len(q.Trays) == 0 && tray != fax.TrayOpen && kind.tray == tray {
 				x.Drawer += ", " + r.T(kind.name)
 			}
+		}
+		if item.Near {
+			near++
+			x.nearRank = near
 		}
 		x.Selectable = drawer != fax.Pending
 		if s := item.Snippet(); s != nil && s.Match != "" {

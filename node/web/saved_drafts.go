@@ -199,6 +199,7 @@ func (r *request) drafts() error {
 // draftRows returns the rows of drafts. The copy of a received fax looks like its original, whose
 // row may be among listed.
 func (r *request) draftRows(all []fax.Draft, listed []row) (rows []draftRow) {
+	var thumbnails []string
 	for _, d := range all {
 		x, given := r.draftSubject(d, listed), d.Handover.Is(fax.HandoverGiven)
 		x.Address, x.At, x.Time, x.Drawer, x.Snippet = draftAddress(d), d.Updated, r.ShortTime(d.Updated.Time()), "", nil
@@ -218,6 +219,12 @@ func (r *request) draftRows(all []fax.Draft, listed []row) (rows []draftRow) {
 			x.Address = "/drafts"
 		}
 		rows = append(rows, draftRow{x, d.ID, given})
+		if x.ID != "" {
+			thumbnails = append(thumbnails, x.ID)
+		}
+	}
+	if len(thumbnails) > 0 {
+		_ = r.visit.Listed(r.Context(), thumbnails) // one entry; after an error, each is recorded when it is served
 	}
 	return rows
 }

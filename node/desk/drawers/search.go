@@ -45,6 +45,12 @@ func (d Drawers) SearchFaxes(ctx context.Context, q fax.Query) ([]fax.Item, erro
 		q.Limit = ledger.MaxList
 	}
 	items, err := d.search(ctx, a, q)
+	if err == nil && q.AddNear && q.Words != "" && len(items) < q.Limit {
+		var near []fax.Item
+		q.Near, q.After, q.Limit = true, q.NearAfter, fax.MaxNear
+		near, err = d.search(ctx, a, q)
+		items = append(items, near...)
+	}
 	how, previews := disclosure.Listed, q.Preview && (a.Key == "" || a.Scopes.Has(fax.ScopeView))
 	if previews {
 		pages.AddPreviews(d.cfg.Books.Texts, items)
@@ -110,7 +116,7 @@ func (d Drawers) find(ctx context.Context, a fax.Account, cabinets []cabinet.Cab
 		candidates = cmp.Or(words, &search.Query{}).Containing(q.Label)
 	}
 	items, err := filterExactly(q, func(q fax.Query) ([]fax.Item, error) { return d.listPage(ctx, a, cabinets, q, candidates) })
-	if words != nil {
+	if words != nil && !q.NoSnippets {
 		d.cfg.Pages.AddSnippets(ctx, *words, items)
 	}
 	return items, err

@@ -138,7 +138,9 @@ func (n *Node) composeMail(a delivery.Attempt, webURL string, zone *time.Locatio
 	}
 	f, err := a.Received()
 	if err == nil && e.Account != "" {
-		err = n.checkMayView(e.Account, f.ID)
+		if err = n.checkMayView(e.Account, f.ID); fax.KindOf(err) == fax.NotFound && a.Event.Repeats == 0 {
+			return m, mailout.ErrWithdrawn
+		}
 	}
 	if fax.KindOf(err) == fax.NotFound {
 		return m, delivery.Permanent(errors.New("the fax has been deleted, or the account may no longer see it"))

@@ -31,8 +31,8 @@ type disclosuresPage struct {
 
 type disclosureRow struct {
 	activityRow
-	CopyOf  string
-	Deleted bool
+	CopyOf               string
+	Deleted, Unconfirmed bool
 }
 
 // disclosureReport returns the report that the URL asks for, and the reasons why it may be incomplete.
@@ -61,6 +61,7 @@ func (r *request) disclosureReport() (rows []disclosure.Row, warnings []string, 
 	warn(len(report.Unknown) > 0, r.T("Nothing is on record for: %s. Check the spelling.", strings.Join(report.Unknown, ", ")))
 	warn(len(report.Away) > 0, r.T("The latest entries of disconnected servers are missing: %s.", strings.Join(report.Away, ", ")))
 	warn(report.Expired != 0, r.T("Entries up to %s have expired.", report.Expired.Time().In(r.Zone).Format(time.DateOnly)))
+	warn(report.Older, r.T("Servers with an older release record no lists, searches or webhooks."))
 	warn(report.Lost, r.T("Some archived entries are lost."))
 	return report.Rows, warnings, err
 }
@@ -77,7 +78,7 @@ func (r *request) disclosures() error {
 		p.CSV = disclosuresPath + ".csv?" + p.Query.Encode()
 	}
 	for _, row := range slices.Backward(rows[max(0, len(rows)-maxShownRows):]) {
-		p.Rows = append(p.Rows, disclosureRow{r.activityRow(row.Activity), row.CopyOf, row.Deleted})
+		p.Rows = append(p.Rows, disclosureRow{r.activityRow(row.Activity), row.CopyOf, row.Deleted, row.Unconfirmed})
 	}
 	return r.render(code, "disclosures", r.T("Disclosures"), disclosuresPath, p)
 }
@@ -87,12 +88,12 @@ func (r *request) exportDisclosures() error {
 	if err != nil {
 		return err
 	}
-	cells := [][]string{{"time", "who", "action", "detail", "fax", "copy_of", "deleted", "node", "entry"}}
+	cells := [][]string{{"time", "who", "action", "detail", "fax", "copy_of", "deleted", "node", "entry", "unconfirmed"}}
 	for _, text := range warnings {
-		cells = append(cells, []string{"", "", "warning", text, "", "", "", "", ""})
+		cells = append(cells, []string{"", "", "warning", text, "", "", "", "", "", ""})
 	}
 	for _, x := range rows {
-		cells = append(cells, []string{x.At.Time().In(r.Zone).Format(time.RFC3339), x.Who, x.What, x.Detail, x.Object, x.CopyOf, strconv.FormatBool(x.Deleted), x.Node, strconv.FormatUint(x.Seq, 10)})
+		cells = append(cells, []string{x.At.Time().In(r.Zone).Format(time.RFC3339), x.Who, x.What, x.Detail, x.Object, x.CopyOf, strconv.FormatBool(x.Deleted), x.Node, strconv.FormatUint(x.Seq, 10), strconv.FormatBool(x.Unconfirmed)})
 	}
 	r.w.Header().Set("Content-Type", "text/csv; charset=utf-8")
 	r.w.Header().Set("Content-Disposition", `attachment; filename="disclosures.csv"`)

@@ -38,3 +38,10 @@ func TestDisclosuresNeedTheRight(t *testing.T) {
 		equal(t, b.get(disclosuresPath+path).Code, http.StatusForbidden)
 	}
 }
+
+func TestDisclosuresRefuseReversedPeriod(t *testing.T) {
+	b := newCluster(t).browser(fax.MayAudit)
+	for last, valid := range map[string]bool{"2026-03-01": false, "2026-03-02": true} {
+		equal(t, b.get(disclosuresPath+".csv?who=ana&first=2026-03-02&last="+last).Code == http.StatusOK, valid)
+	}
+}

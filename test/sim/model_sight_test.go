@@ -61,6 +61,7 @@ func TestModelSight(t *testing.T) {
 				c.check()
 			}
 			c.outlastLeave()
+			c.readWhileCutOff()
 		})
 	}
 }
@@ -276,6 +277,27 @@ func (c *clinic) outlastLeave() {
 	c.check()
 	c.cutOrMerge()
 	c.check()
+}
+
+// readWhileCutOff shows a fax at a cut-off site. After the merge, the other site must know who saw it.
+func (c *clinic) readWhileCutOff() {
+	c.cutOrMerge()
+	c.check()
+	c.arrive(step{where: 1, which: 2})
+	id := c.apart.charts[len(c.apart.charts)-1].id
+	_, err := c.sessionOf("nurse", c.hosts[1]).web("/received", nil)
+	c.must("open the list", err)
+	c.cutOrMerge()
+	c.check()
+	for range 60 {
+		history, err := c.sessionOf("nurse", c.hosts[0]).History(c.within(), id)
+		c.must("read the history", err)
+		if slices.ContainsFunc(history, func(a fax.Activity) bool { return a.Who == "nurse" && a.What == "list" }) {
+			return
+		}
+		time.Sleep(time.Second)
+	}
+	c.must("record disclosures", fmt.Errorf("the history of %s lacks the list", id))
 }
 
 // sights is the oracle. It follows "Who sees a fax" in docs/reference/rights.md.

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/cluster/ledger"
 	"github.com/faxmesh/faxmesh/node/desk/access"
 	"github.com/faxmesh/faxmesh/node/desk/naming"
 	"github.com/faxmesh/faxmesh/node/internal/disclosure"
@@ -16,6 +17,9 @@ func (r Reports) Disclosures(ctx context.Context, q disclosure.Query) (report di
 	a, err := r.Auditor()
 	if err != nil || !q.ByFax() && q.Account == "" {
 		return report, err
+	}
+	if q.Until != 0 && q.Until <= q.From {
+		return report, fax.Errorf(fax.Invalid, "the report period ends before it begins")
 	}
 	if _, err := r.Freshen(ctx, "report"); err != nil {
 		return report, err
@@ -55,6 +59,7 @@ func (r Reports) annotate(report disclosure.Report, from fax.Millis) (disclosure
 	if parts.Checkpoint.Latest >= from {
 		report.Expired = parts.Checkpoint.Latest
 	}
+	report.Older = !r.Ledger.SupportsCommand(ledger.NoteListing{})
 	nodes, err := r.Cluster.Status()
 	for _, n := range nodes {
 		if !n.Alive || n.Node.Name == r.Node && r.Alone() {

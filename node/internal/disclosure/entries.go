@@ -55,7 +55,7 @@ func targetOf(a fax.Activity) string {
 
 // withheldPages reports whether a is the end of a delivery whose target did not get the pages.
 func withheldPages(a fax.Activity) bool {
-	return strings.HasSuffix(a.What, "-failed") || strings.Contains(a.Detail, ": "+WithoutPages)
+	return strings.HasSuffix(a.What, "-failed") || strings.Contains(a.Detail, ": "+WithoutPages) || strings.Contains(a.Detail, ": "+NotSent)
 }
 
 // discloses reports whether a may belong in a report.

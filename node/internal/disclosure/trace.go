@@ -27,8 +27,9 @@ func (q Query) ByFax() bool { return len(q.Faxes) > 0 || q.Number != "" }
 // A Row is the disclosure of one fax, which is the entry's Object.
 type Row struct {
 	fax.Activity
-	CopyOf  string // the selected fax that Object descends from, if it is a copy
-	Deleted bool
+	CopyOf      string // the selected fax that Object descends from, if it is a copy
+	Deleted     bool
+	Unconfirmed bool // a hand-out of pages whose outcome is not on record
 }
 
 // A Report lists disclosures, and what it may lack.
@@ -38,6 +39,7 @@ type Report struct {
 	Lost    bool       // archived entries that may matter are on no node
 	Expired fax.Millis // if not 0, entries up to this time have been deleted
 	Away    []string   // unreachable nodes, whose recent entries are missing
+	Older   bool       // a node runs a release that records no lists, searches or webhooks
 }
 
 // A Trace builds a report from the entries of the record, which it must get oldest first. It follows
@@ -145,13 +147,21 @@ func (t *Trace) follow(a fax.Activity, id string) {
 	}
 }
 
-// withoutNeedlessOutcomes keeps the outcome of a delivery only if it contradicts a hand-out, or stands
-// in for one: nodes up to release 0.5 record only outcomes.
-func withoutNeedlessOutcomes(rows []Row) []Row {
-	handedOut := map[[2]string]bool{}
+// matchOutcomes marks the hand-outs without an outcome. It keeps an outcome only if that contradicts a
+// hand-out, or stands in for one: nodes up to release 0.5 record only outcomes.
+func (t *Trace) matchOutcomes(rows []Row) []Row {
+	handedOut, ended := map[[2]string]bool{}, map[[2]string]bool{}
 	for _, x := range rows {
+		if target := targetOf(x.Activity); x.What != handOut && target != "" {
+			ended[[2]string{x.Object, target}] = true
+		}
+	}
+	for i, x := range rows {
 		if x.What == handOut {
-			handedOut[[2]string{x.Object, targetOf(x.Activity)}] = true
+			key := [2]string{x.Object, targetOf(x.Activity)}
+			// The outcomes for a webhook, and for a person's former address, are never among the rows.
+			traced := !strings.HasPrefix(x.Detail, fax.KindWebhook) && (t.Account == "" || strings.EqualFold(key[1], t.address))
+			handedOut[key], rows[i].Unconfirmed = true, traced && !ended[key]
 		}
 	}
 	return slices.DeleteFunc(rows, func(x Row) bool {
@@ -163,13 +173,13 @@ func withoutNeedlessOutcomes(rows []Row) []Row {
 	})
 }
 
-// Report returns the result. It leaves Row.Deleted, Expired and Away to the caller.
+// Report returns the result. It leaves Row.Deleted, Expired, Away and Older to the caller.
 func (t *Trace) Report() (Report, error) {
 	r := t.report
 	if len(r.Rows) > MaxRows {
 		return Report{}, fax.Errorf(fax.TooLarge, "the report is too long; choose a shorter period")
 	}
-	r.Rows = withoutNeedlessOutcomes(r.Rows)
+	r.Rows = t.matchOutcomes(r.Rows)
 	r.Unknown = slices.DeleteFunc(slices.Clone(t.Faxes), func(id string) bool { return t.seen[activity.OrderID(id)] })
 	slices.SortStableFunc(r.Rows, func(a, b Row) int { return cmp.Compare(a.At, b.At) }) // a cut-off site's entries come late
 	return r, nil

@@ -29,15 +29,19 @@ func TestTrace(t *testing.T) {
 		14: {"north", "mail-delivered", order + "x002", "failed, to ann@example.org: 250"},
 		15: {"ann", "view", "g", ""},
 		16: {"ann", "comment", "f", ""},
+		17: {"north", "hand-out", "h", "mail lost@example.org"},
+		18: {"north", "hand-out", "h", "webhook archive"},
+		19: {"north", "mail-delivered", "h", "assigned, to mover@example.org: " + NotSent},
 	}
 	for _, c := range []struct {
 		Query
-		want string // the entries, and the unknown IDs
+		want string // the entries (? if unconfirmed), and the unknown IDs
 	}{
 		{Query{Faxes: []string{"f", "typo"}}, "1 2 4 6 7 8 10 11 13 typo"},
 		{Query{Faxes: []string{"f"}, From: 11, Until: 13}, "11"},
 		{Query{Faxes: []string{order}}, "11 13"},
 		{Query{Number: "(030) 555 01-00", Account: "cy"}, "11"},
+		{Query{Faxes: []string{"h"}}, "17? 18"},
 		{Query{Number: "0100"}, ""},
 		{Query{Account: "Ann"}, "1 4 15"},
 		{Query{Account: "bob"}, "2 2 10"},
@@ -51,7 +55,9 @@ func TestTrace(t *testing.T) {
 		report, err := trace.Report()
 		var got []string
 		for _, row := range report.Rows {
-			got = append(got, fmt.Sprint(row.Seq))
+			if got = append(got, fmt.Sprint(row.Seq)); row.Unconfirmed {
+				got[len(got)-1] += "?"
+			}
 		}
 		if got := strings.Join(append(got, report.Unknown...), " "); got != c.want || err != nil {
 			t.Errorf("%+v: got %q, %v; want %q", c.Query, got, err, c.want)

@@ -67,3 +67,6 @@ func SignaturePreviewed(hash string) Way {
 
 // WithoutPages starts the result of a mail that has announced a received fax without attaching it.
 const WithoutPages = "sent without the pages"
+
+// NotSent starts the result of a mail that was dropped because its recipient had lost the fax.
+const NotSent = "not sent"

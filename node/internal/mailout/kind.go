@@ -2,12 +2,16 @@ package mailout
 
 import (
 	"context"
+	"errors"
 	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/node/delivery"
 	"github.com/faxmesh/faxmesh/node/internal/disclosure"
 )
+
+// ErrWithdrawn, as the error of composing a mail, ends its delivery without a mail or an alarm.
+var ErrWithdrawn = errors.New(disclosure.NotSent + ", because the account may no longer see the fax")
 
 // Kind returns the delivery method that sends mail through r. compose returns the mail for a
 // delivery, without its addresses and ID.
@@ -20,7 +24,9 @@ func (r *Relay) Kind(compose func(delivery.Attempt) (Message, error)) delivery.K
 		Serves:   func(fax.Target) bool { return r.Server.Addr != "" },
 		Deliver: func(ctx context.Context, a delivery.Attempt) (string, error) {
 			m, err := compose(a)
-			if err != nil {
+			if errors.Is(err, ErrWithdrawn) {
+				return err.Error(), nil
+			} else if err != nil {
 				return "", err
 			}
 			if err := a.Begin(); err != nil {

@@ -118,3 +118,10 @@ func TestServerAwayForADay(t *testing.T) {
 		}
 	})
 }
+
+func TestWithdrawnMailIsNoFailure(t *testing.T) {
+	kind := new(Relay).Kind(func(delivery.Attempt) (Message, error) { return Message{}, ErrWithdrawn })
+	if response, err := kind.Deliver(t.Context(), delivery.Attempt{}); err != nil || response != ErrWithdrawn.Error() {
+		t.Errorf("got %q, %v", response, err)
+	}
+}

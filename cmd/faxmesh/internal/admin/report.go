@@ -28,7 +28,7 @@ by account, department, site, line, day, called number or label. --by label:NAME
 groups by the values of the labels NAME=VALUE. The default period is last month.
 
 A fax counts on the day it was submitted or received; see docs/operate/monitoring.md.
-Requires the see-all or administer right.
+Requires the see-all, audit or administer right.
 
 --from and --until take a date, a date and time, or an age such as 48h.`,
 		Example: `  faxmesh admin report --by department

@@ -422,6 +422,7 @@ func TestMergeDropsActionsOfFormerMember(t *testing.T) {
 		{ClaimFax{TakeFax{AssignFax{ID: "in", Accounts: []string{"anna"}, By: "anna"}}}, "ward", "anna take account-removed"},
 	} {
 		p := newPartition(t)
+		p.commit(EndLeaves{}) // see usesRevision6
 		p.commit(PutDepartment{Name: "lab", New: true}, AssignFax{ID: "in", Departments: []string{"ward"}})
 		backlog := p.offline("west", test.action)
 		p.commit(PutDepartment{Name: "ward", Edit: fax.DepartmentEdit{Out: []string{"anna"}}})

@@ -8,7 +8,7 @@ import (
 )
 
 // A worker is an assignee that has a fax only as a member of one of the fax's departments: it took
-// the fax, or got it from another member. Unlike other assignments, work ends with the membership.
+// the fax, or was given it as a member. Unlike other assignments, work ends with the membership.
 
 // stamp states who made a change, at which node and when.
 type stamp struct {
@@ -54,11 +54,9 @@ func (l *Ledger) DepartmentsOfFax(id string) ([]string, error) {
 	})
 }
 
-// inTeam reports whether one department of f has all the accounts as members.
-func (d *draft) inTeam(f *receivedRecord, accounts ...owner) bool {
-	return slices.ContainsFunc(d.existingDepartments(f.owners()), func(r *departmentRecord) bool {
-		return !slices.ContainsFunc(accounts, func(o owner) bool { return r.indexOf(o) < 0 })
-	})
+// inTeam reports whether an account is a member of one of the departments of f.
+func (d *draft) inTeam(f *receivedRecord, o owner) bool {
+	return slices.ContainsFunc(d.existingDepartments(f.owners()), func(r *departmentRecord) bool { return r.indexOf(o) >= 0 })
 }
 
 // admit returns those of the accounts that c adds to f, and notes the workers among them. A worker
@@ -67,14 +65,14 @@ func (c AssignFax) admit(d *draft, f *receivedRecord, accounts []owner) (added [
 	author := d.actor(actionOf(c).account())
 	for _, o := range accounts {
 		// At a merge, the memberships that the author saw decide.
-		colleague := (d.merging() || d.inTeam(f, author, o)) && d.saw("worker", f.ID, o.prefix())
+		member := (d.merging() || d.inTeam(f, o)) && d.saw("worker", f.ID, o.prefix())
 		reason := fax.ConflictChanged
-		if colleague && o.is(author) && d.saw("departments", f.ID, fmt.Sprint(f.DepBorn)) {
+		if member && o.is(author) && d.saw("departments", f.ID, fmt.Sprint(f.DepBorn)) {
 			reason = fax.ConflictAccount // the fax has not moved, so only the author can have
 		}
 		switch {
 		case f.isFor(o) && (!f.isDeputy(o.Name) || o.is(author)): // only somebody else can give a deputy the fax for good
-		case !d.usesRevision6() || !colleague && !c.Claim && !(o.is(author) && f.isClaimant(o.Name)):
+		case !d.usesRevision6() || !member && !c.Claim && !(o.is(author) && f.isClaimant(o.Name)):
 			added = append(added, o)
 		case d.inTeam(f, o):
 			added, f.Workers = append(added, o), append(f.Workers, o.Name)

@@ -39,7 +39,10 @@ func TestWorkEndsWithMembership(t *testing.T) {
 			w.must(anna("ward"))
 			w.succeed(w.visits["clerk"].Assign(t.Context(), "ours", []string{"anna"}))
 			w.succeed(w.visits["clerk"].Assign(t.Context(), "mine", []string{"anna"}))
+			w.succeed(w.visits["admin"].AssignTo(t.Context(), "stray", nil, []string{"ward"}))
+			w.succeed(w.visits["admin"].Assign(t.Context(), "stray", []string{"anna"}))
 			w.must(leave)
+			w.wantAssigned("stray")
 			w.wantAssigned("ours")
 			w.wantAssigned("mine", "Clerk", "anna")
 			if !slices.Contains(append(w.find("other", fax.Query{ToDo: true}), w.find("reader", fax.Query{ToDo: true})...), "ours") {
@@ -86,6 +89,9 @@ func TestDeputyOfALeave(t *testing.T) {
 	wantKind(t, "oneself", clerk.SetDeputy(ctx, fax.Deputy{Account: "clerk", Until: until}), fax.Invalid)
 	wantKind(t, "an end before the start", clerk.SetDeputy(ctx, fax.Deputy{Account: "other", From: until, Until: from}), fax.Invalid)
 	w.succeed(clerk.SetDeputy(ctx, fax.Deputy{Account: "other", From: from, Until: until}))
+	if events, err := w.ledger.Events("other", 0, 100); !slices.ContainsFunc(events, func(e fax.Event) bool { return e.Kind == fax.EventMessage && e.By == "Clerk" }) {
+		t.Errorf("the deputy has no notice among %+v, %v", events, err)
+	}
 	for id, at := range map[string]fax.Millis{"before": from - 1, "during": from, "after": until} {
 		w.must(ledger.Receive{Fax: fax.ReceivedFax{ID: id, Node: "north", At: at, Assigned: []string{"clerk"}}})
 	}

@@ -223,7 +223,7 @@ func (c *clinic) give(s step) {
 		var err error
 		u, err = c.login(admin, u.host)
 		c.must("log in", err)
-		work, allowed = false, true
+		work, allowed = o.isMember(to, f.department), true
 	}
 	c.try(u, fmt.Sprintf("gives %s to %s", f.id, to), allowed, func(ctx context.Context) error { return u.Assign(ctx, f.id, []string{to}) },
 		func(o *sights) { o.give(f.id, to, work) })

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/cluster/ledger"
 )
 
 func TestAuditorGetsReports(t *testing.T) {
@@ -43,5 +44,14 @@ func TestDisclosuresRefuseReversedPeriod(t *testing.T) {
 	b := newCluster(t).browser(fax.MayAudit)
 	for last, valid := range map[string]bool{"2026-03-01": false, "2026-03-02": true} {
 		equal(t, b.get(disclosuresPath+".csv?who=ana&first=2026-03-02&last="+last).Code == http.StatusOK, valid)
+	}
+}
+
+func TestOpenSessionGetsNewRights(t *testing.T) {
+	c := newCluster(t)
+	b := c.browser(fax.MayAudit)
+	for _, rights := range []fax.Rights{fax.MayAudit | fax.MaySeeAll, fax.MayAudit} {
+		c.Apply(ledger.SetRights{Name: "clerk", Rights: rights})
+		equal(t, strings.Contains(b.get(disclosuresPath).Body.String(), "Words in the fax"), rights.Has(fax.MaySeeAll))
 	}
 }

@@ -152,6 +152,9 @@ func (a *visits) get(ctx context.Context, token string, remote netip.AddrPort) (
 // true.
 func (a *visits) renew(ctx context.Context, v *visit, force bool) {
 	s := v.Session()
+	if now, err := v.Account(); err == nil && now.Name == s.Account && now.Rights != s.Rights {
+		force = true // pages offer what the session's rights allow
+	}
 	if !force && time.Until(s.Expires.Time()) > renewBefore {
 		return
 	}

@@ -2,9 +2,9 @@ package sim
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"fmt"
-	"maps"
 	"math/rand/v2"
 	"net/url"
 	"slices"
@@ -62,6 +62,7 @@ func TestModelSight(t *testing.T) {
 			}
 			c.outlastLeave()
 			c.readWhileCutOff()
+			c.prepareReply()
 		})
 	}
 }
@@ -185,7 +186,7 @@ func (c *clinic) reply(s step) {
 }
 
 func (c *clinic) submit(u *session, order fax.Order, department string, allowed bool) {
-	order.ID, order.Number, order.NotBefore = clientlib.NewID(), "+49401234567", fax.At(time.Now().Add(24*time.Hour))
+	order.ID, order.Number, order.NotBefore = cmp.Or(order.ID, clientlib.NewID()), "+49401234567", fax.At(time.Now().Add(24*time.Hour))
 	c.try(u, fmt.Sprintf("sends %s for %q in reply to %q", order.ID, order.Department, order.InReplyTo), allowed, func(ctx context.Context) error {
 		file := c.newPages(1).tiff()
 		_, err := u.Submit(ctx, order, bytes.NewReader(file), int64(len(file)), nil)
@@ -300,95 +301,30 @@ func (c *clinic) readWhileCutOff() {
 	c.must("record disclosures", fmt.Errorf("the history of %s lacks the list", id))
 }
 
-// sights is the oracle. It follows "Who sees a fax" in docs/reference/rights.md.
-type sights struct {
-	members  map[[2]string]bool // by person and department
-	deputies map[string]string  // by absent person
-	charts   []*chart
-}
-
-// A chart is a sent or received fax.
-type chart struct {
-	id, department string
-	sender         string            // "" for a received fax
-	holders        map[string]bool   // the assignees; true if they have the fax as work
-	deputies       map[string]string // by the holder who got the fax while absent
-}
-
-func (f *chart) hasDeputy(name string) bool {
-	return slices.Contains(slices.Collect(maps.Values(f.deputies)), name)
-}
-
-func (f *chart) takeFrom(name string) {
-	delete(f.holders, name)
-	delete(f.deputies, name)
-}
-
-func (o *sights) isMember(name, department string) bool {
-	return o.members[[2]string{name, department}]
-}
-
-func (o *sights) maySee(name string, f *chart) bool {
-	if f.sender != "" {
-		return name == f.sender || name == "chief" && o.isMember(name, f.department)
-	}
-	_, holds := f.holders[name]
-	return holds || o.isMember(name, f.department) || f.hasDeputy(name)
-}
-
-func (o *sights) find(id string) *chart {
-	return o.charts[slices.IndexFunc(o.charts, func(f *chart) bool { return f.id == id })]
-}
-
-func (o *sights) give(id, name string, work bool) {
-	f := o.find(id)
-	if _, holds := f.holders[name]; holds || work && !o.isMember(name, f.department) {
-		return
-	}
-	f.holders[name] = work
-	maps.DeleteFunc(f.deputies, func(_, deputy string) bool { return deputy == name })
-	if _, holds := f.holders[o.deputies[name]]; !holds {
-		f.deputies[name] = o.deputies[name]
-	}
-}
-
-func (o *sights) passOn(by, id, from, to string) {
-	f := o.find(id)
-	if f.department != from || !o.isMember(by, from) {
-		return
-	}
-	f.department = to
-	wrong := func(name string) bool { return o.isMember(name, from) && !o.isMember(name, to) }
-	maps.DeleteFunc(f.deputies, func(_, deputy string) bool { return wrong(deputy) })
-	for name := range f.holders {
-		if wrong(name) {
-			f.takeFrom(name)
+// prepareReply lets the clerk prepare a reply at a cut-off site, which the nurse sends. The clerk can
+// open it after the merge, but not after leaving the department.
+func (c *clinic) prepareReply() {
+	for who, name := range clinicStaff[:2] {
+		if !c.agreed.isMember(name, clinicUnits[0]) {
+			c.transfer(step{who: who})
 		}
 	}
-}
-
-func (o *sights) setMember(name, department string, member bool) {
-	o.members[[2]string{name, department}] = member
-	for _, f := range o.charts {
-		if f.holders[name] && !o.isMember(name, f.department) {
-			f.takeFrom(name)
+	c.arrive(step{})
+	c.check()
+	original := c.agreed.charts[len(c.agreed.charts)-1]
+	c.cutOrMerge()
+	c.check()
+	clerk := c.sessionOf("clerk", c.hosts[1])
+	d := clerk.prepare("")
+	d.hand(clerk, "nurse")
+	c.submit(c.sessionOf("nurse", c.hosts[1]), fax.Order{ID: d.id, InReplyTo: original.id}, original.department, true)
+	c.cutOrMerge()
+	for _, member := range []bool{true, false} {
+		c.check()
+		if _, err := c.sessionOf("clerk", c.hosts[0]).History(c.within(), d.id); (err == nil) != member {
+			c.must("follow the manual", fmt.Errorf("the preparer is a member: %v; opening the reply: %v", member, err))
 		}
+		c.transfer(step{who: 1})
 	}
 }
 
-func (o *sights) setDeputy(name, deputy string) {
-	o.deputies[name] = deputy
-	for _, f := range o.charts {
-		if f.deputies[name] != deputy {
-			delete(f.deputies, name)
-		}
-	}
-}
-
-func (o *sights) clone() *sights {
-	c := &sights{members: maps.Clone(o.members), deputies: maps.Clone(o.deputies)}
-	for _, f := range o.charts {
-		c.charts = append(c.charts, &chart{f.id, f.department, f.sender, maps.Clone(f.holders), maps.Clone(f.deputies)})
-	}
-	return c
-}

@@ -327,4 +327,3 @@ func (c *clinic) prepareReply() {
 		c.transfer(step{who: 1})
 	}
 }
-

@@ -2,8 +2,12 @@ package sim
 
 import (
 	"bytes"
+	"context"
 	"errors"
+	"io"
 	"slices"
+	"strings"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -15,6 +19,7 @@ import (
 	"github.com/faxmesh/faxmesh/cluster/create"
 	"github.com/faxmesh/faxmesh/node"
 	"github.com/faxmesh/faxmesh/test/ground"
+	"github.com/faxmesh/faxmesh/test/ground/storetest"
 )
 
 // TestModelCopies runs copies of a cluster that has a trunk and an object store.
@@ -27,6 +32,8 @@ func TestModelCopies(t *testing.T) {
 		"restore beside the original":     {layouts[1], storeStory.restoreBeside},
 		"clone of a member":               {layouts[4], storeStory.cloneMember},
 		"copies that share only a bucket": {layouts[2], storeStory.shareOnlyBucket},
+		"clone during an outage":          {layouts[2], storeStory.cloneInOutage},
+		"unreadable counter":              {layouts[2], storeStory.unreadableCounter},
 		"former machine returns":          {layouts[2], storeStory.formerMachine},
 		"young snapshot":                  {layouts[2], storeStory.youngSnapshot},
 	} {
@@ -127,6 +134,57 @@ func (s storeStory) shareOnlyBucket() {
 	s.must("start inactive", s.check(restored.node.Cluster().Inactive() != ""))
 	s.expectHarmless(clone)
 	s.expectHarmless(restored)
+}
+
+// slowCounter is a route to a bucket on which reads of the counter can time out.
+type slowCounter struct {
+	*storetest.Bucket
+	slow atomic.Bool
+}
+
+func (b *slowCounter) Get(ctx context.Context, name string) (io.ReadCloser, int64, error) {
+	if b.slow.Load() && strings.HasSuffix(name, "/COUNTER") {
+		return nil, 0, context.DeadlineExceeded
+	}
+	return b.Bucket.Get(ctx, name)
+}
+
+// loseCounter cuts the running nodes off from the counter, after they have kept it for a while.
+func (s storeStory) loseCounter() *slowCounter {
+	route := &slowCounter{Bucket: s.bucket}
+	s.useStore(node.ObjectStore{Bucket: route}, 0)
+	time.Sleep(time.Minute)
+	route.slow.Store(true)
+	s.store.Bucket = s.bucket
+	return route
+}
+
+func (s storeStory) unreadableCounter() {
+	route := s.loseCounter()
+	s.awaitProblem("keep-counter")
+	route.slow.Store(false)
+	s.erase(s.job.ID)
+	s.eventually("resume", func() bool { return s.objects() == 0 && !s.alarmed(fax.AlarmStorage, "") })
+}
+
+func (s storeStory) cloneInOutage() {
+	route, live := s.loseCounter(), s.hosts[0]
+	func() {
+		clone := s.cloned(live)
+		s.partition(live)
+		s.open(clone)
+		defer s.stop(clone)
+		_, err := s.login(admin, clone) // the histories now differ
+		s.must("log in at the clone", err)
+		time.Sleep(time.Minute)
+		route.slow.Store(false)
+		s.awaitProblem("stop that copy")
+		s.must("keep the original faxing", s.check(live.node.Cluster().Inactive() == "" && !s.alarmed(fax.AlarmHistory, "")))
+	}()
+	s.must("take the store back", s.console(node.MethodActivate, nil))
+	s.erase(s.job.ID)
+	s.eventually("resume", func() bool { return s.objects() == 0 && !s.alarmed(fax.AlarmStorage, "") })
+	s.useStore(s.store, 0) // the clone has taken the trunk's registration
 }
 
 func (s storeStory) formerMachine() {

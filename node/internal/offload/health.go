@@ -116,7 +116,7 @@ func (s *Service) Adopt(ctx context.Context) error {
 	if f.Bucket == nil || f.Name == "" {
 		return err
 	}
-	if status, _ := s.ledger.ObjectStore(); status.Inherited { // the counter belongs to another history
+	if status, _ := s.ledger.ObjectStore(); status.Inherited || s.fenced(ctx, f.Name) { // the counter may belong to another history
 		if err := f.SetCounter(ctx, s.following(objectstore.Counter{}, 0)); err != nil {
 			return err
 		}

@@ -55,6 +55,7 @@ type Service struct {
 	run     uint64 // identifies this node's process
 
 	judged   atomic.Bool // see MayDial
+	owned    atomic.Bool // the counter has been that of this node's leader
 	health   atomic.Pointer[health]
 	compared atomic.Pointer[Comparison] // the last one, while this node leads
 	suspects chan string                // documents whose objects a reader has found lost

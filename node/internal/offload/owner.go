@@ -25,6 +25,7 @@ var (
 // A keeper keeps the folder's counter going on the leader, and judges the counters of others. One
 // that names an unknown activity entry shows that the ledger is outdated. One that keeps moving
 // shows that the cluster is a copy of a live one. Neither test depends on two clocks agreeing.
+// Neither applies to a cluster that has had the counter before the other writer; see displaced.
 type keeper struct {
 	*Service
 	written objectstore.Counter
@@ -48,13 +49,17 @@ func (k *keeper) step(ctx context.Context) error {
 	f := k.folder(status.Folder)
 	c, err := f.Counter(ctx)
 	leads := err == nil && k.leads(ctx)
-	if err != nil || status.Inherited || k.continues(c) { // probe reports an outage
+	if err != nil || status.Inherited || k.continues(c) {
 		k.judged.Store(true)
+	} else if leads && k.displaced(c) {
+		return errFenced
 	} else if leads {
 		return k.cluster.Outdated(storeAhead.With().String()) // the folder becomes inherited
 	}
-	if !leads {
-		return nil
+	if err != nil && k.health.Load().err != nil {
+		return nil // probe reports the outage
+	} else if !leads {
+		return err
 	}
 	// A clone that includes memory has the same Writer, but a lower Count.
 	if c.Writer != k.run || k.written.Count != 0 && c.Count > k.written.Count {
@@ -73,7 +78,11 @@ func (k *keeper) step(ctx context.Context) error {
 	return f.SetCounter(ctx, next)
 }
 
-// awaitTurn reports whether the writer of c has stopped. If it goes on, the cluster becomes inactive.
+// displaced reports whether the writer of c has taken the counter from this cluster while this node
+// ran, as a clone can during an outage. The cluster then keeps faxing, and only leaves the store alone.
+func (k *keeper) displaced(c objectstore.Counter) bool { return k.owned.Load() && c.Writer != k.run }
+
+// awaitTurn reports whether the writer of c has stopped. If it goes on, a copy becomes inactive.
 // That takes two changes, because the last request of a deposed leader may arrive late.
 func (k *keeper) awaitTurn(ctx context.Context, f objectstore.Folder, c objectstore.Counter) (free bool, err error) {
 	term, last := k.cluster.Position().Term, c
@@ -86,6 +95,9 @@ func (k *keeper) awaitTurn(ctx context.Context, f objectstore.Folder, c objectst
 			return next == c, nil
 		}
 		last = next
+	}
+	if k.displaced(c) {
+		return false, errFenced
 	}
 	reason := storeInUse.With().String()
 	return false, cmp.Or(k.cluster.Outdated(reason), k.cluster.SetInactive(ctx, k.cluster.Name(), reason))
@@ -126,18 +138,22 @@ func (s *Service) following(c objectstore.Counter, writer uint64) objectstore.Co
 	return objectstore.Counter{Count: c.Count + 1, Writer: writer, Seq: last.Seq, At: last.At}
 }
 
-var errFenced = errors.New("another copy of this cluster may be using the object store")
+var errFenced = errors.New("another copy of this cluster may be using the object store; stop that copy, then run faxmeshd activate and faxmeshd missing --archived here")
 
 // fenced reports whether the node is inactive, or the folder's counter is not that of its leader.
 func (s *Service) fenced(ctx context.Context, folder string) bool {
 	leader, errLeader := s.cluster.LeaderPosition(ctx)
 	c, err := s.folder(folder).Counter(ctx)
-	return cmp.Or(errLeader, err) != nil || s.cluster.Inactive() != "" || c.Writer != leader.Run || s.cluster.IsLeader() && !s.continues(c)
+	if cmp.Or(errLeader, err) != nil || s.cluster.Inactive() != "" || c.Writer != leader.Run || s.cluster.IsLeader() && !s.continues(c) {
+		return true
+	}
+	s.owned.Store(true)
+	return false
 }
 
 // MayDial reports whether the counter has had its chance to reveal a rollback. It does not block.
 func (s *Service) MayDial() bool {
-	return s.Bucket == nil || s.judged.Load() || !s.cluster.IsLeader()
+	return s.Bucket == nil || s.judged.Load() || s.owned.Load() || !s.cluster.IsLeader()
 }
 
 // OtherUser describes a running cluster that uses the folder which this one has inherited, or

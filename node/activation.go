@@ -78,7 +78,6 @@ func (n *Node) openActivation(ctx context.Context) error {
 			}
 		}
 		if n.inactive == "" || pause.For(ctx, reopenDelay) == nil {
-			n.log.Info("restarting to become active or inactive; the failure that follows is deliberate")
 			n.cluster.Reopen()
 		}
 	})

@@ -164,7 +164,7 @@ func (m *alarmMonitor) surveyCluster(ctx context.Context, s *alarm.Survey, setti
 	if err != nil {
 		return err
 	}
-	addFaults(s, "", append(bridges, m.backlog...)...)
+	addFaults(s, "", m.backlog...)
 	silent := m.surveyNodes(ctx, s, m.otherNodes())
 	for _, member := range m.cluster.Members() {
 		if silent[member.Name] != nil && !member.Alive {
@@ -190,7 +190,9 @@ func (m *alarmMonitor) surveyCluster(ctx context.Context, s *alarm.Survey, setti
 		s.MergeTrunk(t)
 	}
 	described, err := m.listTrunks()
-	addFaults(s, "", alarm.TrunkFaults(described)...)
+	if m.inactive == "" { // trunks and bridges stay with the original
+		addFaults(s, "", append(bridges, alarm.TrunkFaults(described)...)...)
+	}
 	return cmp.Or(err, ctx.Err())
 }
 

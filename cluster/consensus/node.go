@@ -260,6 +260,9 @@ func (n *Node) Failed() <-chan struct{} { return n.fence.failed }
 // Err returns the cause of the node's failure, or nil.
 func (n *Node) Err() error { return n.fence.err() }
 
+// ErrReopen is the cause of a deliberate Fail, after which the caller opens the node again.
+var ErrReopen = errors.New("the node must restart to take a newer history, or to become active or inactive")
+
 // Fail stops the node as after a disk failure, with err as the cause; see Failed.
 func (n *Node) Fail(err error) { n.fence.fail(err) }
 
@@ -290,7 +293,11 @@ func (n *Node) watchFence() {
 	for {
 		select {
 		case <-n.fence.failed:
-			n.log.log.Error("this node has failed and disconnected itself from the cluster", "err", n.fence.err())
+			if err := n.fence.err(); errors.Is(err, ErrReopen) {
+				n.log.log.Info(err.Error())
+			} else {
+				n.log.log.Error("this node has failed and disconnected itself from the cluster", "err", err)
+			}
 			n.end()
 			return
 		case <-n.fence.suspends:

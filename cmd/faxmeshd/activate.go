@@ -27,7 +27,8 @@ folder, and writes and deletes in its object store. It also recreates its folder
 there if the bucket has lost it. Faxes in doubt stay held for faxmeshd review.
 
 Never activate a rehearsal. The command refuses while it finds the original
-cluster running, but it cannot find one that is stopped or out of reach.`,
+cluster running, but it cannot find one that is stopped or out of reach.
+To add a former machine to the restored cluster, use "faxmeshd join --fresh".`,
 		Example: "  faxmeshd activate --data /var/lib/faxmesh",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {

@@ -363,8 +363,16 @@ func (a *app) printRestoreResult(r restoreFlags, done create.Restored, server se
 	if done.Missing > 0 {
 		a.printLine("%d documents were not in the backup; their faxes have no pages", done.Missing)
 	}
-	if a.printArchived(done.Contents.Result); m.Archived > 0 {
-		a.printLine("once the node runs, faxmeshd missing --archived lists those deleted since as lost; delete their faxes again")
+	a.printArchived(done.Contents.Result)
+	if r.trial {
+		a.printLine("\nthis is a trial: the cluster is inactive, and touches nothing outside until faxmeshd activate")
+		a.printLine("\nstart it:\n  %s", startCommand(r.dir))
+		return nil
+	}
+	if m.Archived > 0 {
+		if !done.Contents.Result.ArchivedIncluded {
+			a.printLine("once the node runs, faxmeshd missing --archived lists those deleted since as lost; delete their faxes again")
+		}
 		a.printLine("the object store stays read-only until faxmeshd activate")
 	}
 	a.printLine("jobs: %d held, %d waiting", done.Jobs.Held, done.Jobs.Queued)
@@ -383,11 +391,7 @@ func (a *app) printRestoreResult(r restoreFlags, done create.Restored, server se
 	} else {
 		a.printLine("all sessions have ended; the backup's API tokens work, unless you restore with --revoke-tokens")
 	}
-	if r.trial {
-		a.printLine("\nthis is a trial: the cluster is inactive, and touches nothing outside until faxmeshd activate")
-	} else {
-		a.printLine("\nthe node takes over the lines and gateways when it starts, unless it finds the original cluster running")
-	}
+	a.printLine("\nthe node takes over the lines and gateways when it starts, unless it finds the original cluster running")
 	a.printLine("\nstart it:\n  %s", startCommand(r.dir))
 	a.printLine("\nadd more nodes with faxmeshd join; create a join token with: faxmesh admin token")
 	return nil

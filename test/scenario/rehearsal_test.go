@@ -76,7 +76,10 @@ func TestRehearsal(t *testing.T) {
 			must(0, north.proc.cmd.Process.Signal(syscall.SIGSTOP))(t)
 			must(0, errors.Join(exec.Command("cp", "-a", l.path("north"), spare.dir).Run(), north.proc.cmd.Process.Signal(syscall.SIGCONT)))(t)
 		} else {
-			spare.mustRun(t, "faxmeshd", "restore", kind, "--data", "north", "--passphrase-file", phrase, l.path("whole.backup"))
+			said := spare.mustRun(t, "faxmeshd", "restore", kind, "--data", "north", "--passphrase-file", phrase, l.path("whole.backup"))
+			if strings.Contains(said, "faxmeshd review") == (kind == "--trial") || strings.Contains(said, "as lost") {
+				t.Errorf("restore %s gives the wrong advice:\n%s", kind, said)
+			}
 		}
 		n := spare.newNode("north", 0)
 		n.run(t)

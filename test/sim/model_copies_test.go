@@ -111,6 +111,8 @@ func (s storeStory) restoreBeside() {
 	s.awaitReopen(joined)
 	s.expectHarmless(joined)
 	s.must("leave the trunk alone", s.check(s.pbx.registrations() == registrations))
+	alarms, err := h.node.Cluster().Ledger().ActiveAlarms()
+	s.must("raise no alarm for it", errors.Join(err, s.check(!slices.ContainsFunc(alarms, func(a fax.Alarm) bool { return a.Kind == fax.AlarmLine }))))
 }
 
 func (s storeStory) cloneMember() {

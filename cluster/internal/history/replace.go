@@ -20,7 +20,7 @@ import (
 )
 
 // ErrReopen means that the node must be closed and opened again, so that Replace can change its files.
-var ErrReopen = errors.New("the node must restart to continue with the cluster's newer history")
+var ErrReopen = consensus.ErrReopen
 
 // Files in datadir.Own.
 const (

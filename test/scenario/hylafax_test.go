@@ -71,6 +71,7 @@ func newBridge(t *testing.T, env ...string) *bridge {
 		os.WriteFile(b.spool("etc/config.ttyOld"), []byte("FaxRcvdCmd: etc/hook # ours\nRecvFileMode: 0644\n"), 0o644),
 		os.WriteFile(b.spool("etc/hook"), []byte("#!/bin/sh\necho \"$(id -un) $1 $2 $7\" >>tmp/announced\n"), 0o755))
 	b.mustRun(t, "faxmesh", "login", "hylafax@"+b.node.clientAddr, "--password-file", "admin.pw", "--fingerprint", b.admin.Fingerprint())
+	b.mustFail(t, nil, 2, []string{"department accounts"}, "faxmesh", "hylafax", "setup", "--spool", b.spool(""), "--owner", "billing=@accounts", "--no-service")
 	for range 2 {
 		b.mustRun(t, "faxmesh", "hylafax", "setup", "--spool", b.spool(""), "--receive", "--strip-prefix", "9,", "--no-service")
 	}

@@ -27,6 +27,8 @@ func (s Sending) actFor(r *request) error {
 	switch {
 	case fax.KindOf(err) == fax.NotFound, sender.Visitor:
 		return nil
+	case sender.Disabled():
+		return fax.Errorf(fax.NotAllowed, "the account is blocked; ask your administrator")
 	case err == nil && !sender.Rights.Has(fax.MaySend):
 		return fax.Errorf(fax.NotAllowed, "the account %s may not do this; it needs the right %s", sender.Name, fax.MaySend)
 	}

@@ -11,6 +11,9 @@ import (
 	"github.com/faxmesh/faxmesh/modem/tiff"
 )
 
+// spareRows allows for a writer that counts the six EOLs at the end of a Group 3 page as rows.
+const spareRows = 6
+
 // salvage returns document, unless that is a damaged fax TIFF file. It then returns a file of the
 // readable pages, and adds the loss to e.Fault.
 func salvage(e *Entry, document *io.SectionReader) (*io.SectionReader, error) {
@@ -21,16 +24,19 @@ func salvage(e *Entry, document *io.SectionReader) (*io.SectionReader, error) {
 	var readable []int
 	var losses []string
 	for i := range pages.Len() {
-		if !pages.IsFax(i) {
-			return document, cause
-		}
-		if _, _, err := pages.Page(i); errors.Is(err, tiff.ErrFormat) {
+		page, _, err := pages.Page(i)
+		switch width, height, _ := pages.Size(i); {
+		case errors.Is(err, tiff.ErrFormat):
 			losses = append(losses, fmt.Sprint(i+1))
-		} else {
-			readable = append(readable, i)
+			continue
+		case !pages.IsFax(i):
+			return document, cause
+		case err == nil && page.Width*page.Height < width*(height-spareRows): // the page may be turned
+			losses = append(losses, fmt.Sprintf("part of %d", i+1))
 		}
+		readable = append(readable, i)
 	}
-	if cause != nil {
+	if cause != nil || !pages.IsFax(pages.Len()-1) { // a damaged directory may have lost its link to the next
 		losses = append(losses, fmt.Sprintf("any after %d", pages.Len()))
 	}
 	if losses == nil {

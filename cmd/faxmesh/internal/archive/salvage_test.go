@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/modem/t4"
 	"github.com/faxmesh/faxmesh/modem/tiff"
 )
 
@@ -41,5 +42,24 @@ func TestSalvage(t *testing.T) {
 	}
 	if len(counts) != 3 {
 		t.Errorf("page counts: %v", counts)
+	}
+}
+
+func TestSalvageLostSector(t *testing.T) {
+	const tagStripOffsets = 273
+	var file bytes.Buffer
+	w, page := tiff.NewWriter(&file, tiff.Options{Coding: tiff.Group3}), t4.NewBitmap(1728, 1000)
+	err := cmp.Or(w.WritePage(page, t4.Fine), w.WritePage(page, t4.Fine), w.WritePage(page, t4.Fine), w.Close())
+	intact, errOpen := tiff.Open(bytes.NewReader(file.Bytes()), int64(file.Len()))
+	if err := cmp.Or(err, errOpen); err != nil {
+		t.Fatal(err)
+	}
+	for want, at := range map[string]int64{"2, any after 2": intact.Directory(1), "part of 2": int64(intact.Number(1, tagStripOffsets)) + 1000} {
+		data := bytes.Clone(file.Bytes())
+		clear(data[at : at+512])
+		e := Entry{Import: fax.Import{Key: "k", Origin: "old", Drawer: fax.Received, At: 1e12}}
+		if _, err := salvage(&e, io.NewSectionReader(bytes.NewReader(data), 0, int64(len(data)))); err != nil || !strings.HasSuffix(e.Fault, "pages: "+want) {
+			t.Errorf("fault %q, %v; want %q", e.Fault, err, want)
+		}
 	}
 }

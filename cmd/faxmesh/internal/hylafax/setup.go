@@ -10,6 +10,7 @@ import (
 	"os"
 	"os/exec"
 	"regexp"
+	"slices"
 	"strings"
 	"syscall"
 	"time"
@@ -72,8 +73,8 @@ func setUp(ctx context.Context, a *cli.App, o setupOptions) error {
 		return err
 	}
 	defer c.Close()
-	if err := new(archive.Options).MapAll(o.Owners); err != nil {
-		return &terminal.Error{Status: terminal.Usage, Err: err}
+	if err := checkOwners(ctx, a, c, o.Owners); err != nil {
+		return err
 	}
 	if s := c.Session(); !s.Rights.Has(fax.MaySendForOthers) {
 		a.Warn(fmt.Errorf("all faxes will belong to %s; to give each to its sender, grant that account the right %s", s.Account, fax.MaySendForOthers))
@@ -114,6 +115,34 @@ func setUp(ctx context.Context, a *cli.App, o setupOptions) error {
 		}
 	}
 	a.PrintLine("started %s", unitName)
+	return nil
+}
+
+// checkOwners refuses a mapping whose faxes would fail, or would belong to the bridge's account.
+func checkOwners(ctx context.Context, a *cli.App, c *clientlib.Client, pairs []string) error {
+	var mapping archive.Options
+	if err := mapping.MapAll(pairs); err != nil {
+		return &terminal.Error{Status: terminal.Usage, Err: err}
+	} else if len(pairs) == 0 {
+		return nil
+	}
+	departments, err := c.Departments(ctx)
+	if err != nil {
+		return err
+	}
+	accounts, unlisted := c.Accounts(ctx)
+	for user := range mapping.Owners {
+		switch account, department := mapping.Sender(user); {
+		case account == "":
+			if !slices.ContainsFunc(departments, func(d fax.Department) bool { return strings.EqualFold(d.Name, department) }) {
+				return terminal.Usagef("--owner: add %s to the department %s first", c.Session().Account, department)
+			}
+		case unlisted != nil:
+			a.Warn(fmt.Errorf("check that the account %s exists, or its faxes will belong to %s, which cannot list accounts", account, c.Session().Account))
+		case !slices.ContainsFunc(accounts, func(known fax.Account) bool { return strings.EqualFold(known.Name, account) }):
+			return terminal.Usagef("--owner: there is no account %s", account)
+		}
+	}
 	return nil
 }
 

@@ -55,7 +55,7 @@ func (n *Node) openActivation(ctx context.Context) error {
 	state, err := n.cluster.Ledger().Activation()
 	if state.Unchecked && n.cluster.Inactive() == "" {
 		var found string
-		if found, err = n.findOriginal(ctx); err == nil {
+		if found, err = n.findOriginal(ctx, true); err == nil {
 			err = n.cluster.SetInactive(ctx, n.Name(), found)
 		}
 	}
@@ -95,8 +95,11 @@ func (n *Node) mayDial() bool {
 }
 
 // findOriginal returns the evidence that the cluster of which this one is a copy still runs, or "".
-func (n *Node) findOriginal(ctx context.Context) (found string, err error) {
-	if found, err = n.cluster.Original(ctx); found == "" {
+func (n *Node) findOriginal(ctx context.Context, askPeers bool) (found string, err error) {
+	if askPeers {
+		found, err = n.cluster.Original(ctx)
+	}
+	if found == "" {
 		found = n.objectStore().OtherUser(ctx)
 	}
 	return found, cmp.Or(err, ctx.Err())
@@ -105,7 +108,8 @@ func (n *Node) findOriginal(ctx context.Context) (found string, err error) {
 // Activate makes this cluster the live one and the owner of its object store, unless the original
 // still runs. by is an account or a node. Inactive nodes then fail with cluster.ErrReopen.
 func (n *Node) Activate(ctx context.Context, by string) error {
-	if found, err := n.findOriginal(ctx); err != nil {
+	// An active cluster gains only the store, which a former machine that still runs need not be using.
+	if found, err := n.findOriginal(ctx, n.inactive != ""); err != nil {
 		return err
 	} else if found != "" {
 		return fax.Errorf(fax.Conflict, "not activated: %v; stop the original first", found)

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"math"
 	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
@@ -52,7 +53,7 @@ func (k *keeper) step(ctx context.Context) error {
 	if err != nil || status.Inherited || k.continues(c) {
 		k.judged.Store(true)
 	} else if leads && k.displaced(c) {
-		return errFenced
+		return k.dispute(ctx, f, c)
 	} else if leads {
 		return k.cluster.Outdated(storeAhead.With().String()) // the folder becomes inherited
 	}
@@ -82,6 +83,16 @@ func (k *keeper) step(ctx context.Context) error {
 // ran, as a clone can during an outage. The cluster then keeps faxing, and only leaves the store alone.
 func (k *keeper) displaced(c objectstore.Counter) bool { return k.owned.Load() && c.Writer != k.run }
 
+// dispute replaces c with a counter that no ledger continues. Neither copy then writes or deletes
+// until a person activates one.
+func (k *keeper) dispute(ctx context.Context, f objectstore.Folder, c objectstore.Counter) error {
+	disputed := objectstore.Counter{Seq: math.MaxInt64}
+	if c == disputed || k.health.Load().Inherited {
+		return errFenced
+	}
+	return errors.Join(errFenced, f.SetCounter(ctx, disputed))
+}
+
 // awaitTurn reports whether the writer of c has stopped. If it goes on, a copy becomes inactive.
 // That takes two changes, because the last request of a deposed leader may arrive late.
 func (k *keeper) awaitTurn(ctx context.Context, f objectstore.Folder, c objectstore.Counter) (free bool, err error) {
@@ -97,7 +108,7 @@ func (k *keeper) awaitTurn(ctx context.Context, f objectstore.Folder, c objectst
 		last = next
 	}
 	if k.displaced(c) {
-		return false, errFenced
+		return false, k.dispute(ctx, f, c)
 	}
 	reason := storeInUse.With().String()
 	return false, cmp.Or(k.cluster.Outdated(reason), k.cluster.SetInactive(ctx, k.cluster.Name(), reason))
@@ -138,7 +149,7 @@ func (s *Service) following(c objectstore.Counter, writer uint64) objectstore.Co
 	return objectstore.Counter{Count: c.Count + 1, Writer: writer, Seq: last.Seq, At: last.At}
 }
 
-var errFenced = errors.New("another copy of this cluster may be using the object store; stop that copy, then run faxmeshd activate and faxmeshd missing --archived here")
+var errFenced = errors.New("another copy of this cluster may be using the object store; stop the copy, then run faxmeshd activate and faxmeshd missing --archived on the live cluster")
 
 // fenced reports whether the node is inactive, or the folder's counter is not that of its leader.
 func (s *Service) fenced(ctx context.Context, folder string) bool {

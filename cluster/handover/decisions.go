@@ -15,7 +15,7 @@ import (
 // Of the decisions in it, the handover repeats those that only protect, and lists the others.
 
 // routineActions need no decision: the handover compares the faxes themselves, and sessions have ended.
-var routineActions = strings.Fields("submit resend dial retry sent failed receive login login-refused logout end-session refused")
+var routineActions = strings.Fields("submit resend dial retry sent failed receive import-fax login login-again login-refused logout end-session refused")
 
 // readLostEntries reads the retired node's activity entries that the cluster lacks.
 func (h *handover) readLostEntries(context.Context) error {

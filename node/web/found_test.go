@@ -91,7 +91,7 @@ func TestSearchCountsUnreadFaxes(t *testing.T) {
 func TestRowWithoutTitleShowsPreview(t *testing.T) {
 	for title, want := range map[string]bool{"": true, "Referral": false} {
 		b := signedInAt(t, fakeLogin{&textDesk{fakeDesk: &fakeDesk{}, title: title}})
-		if got := strings.Contains(b.get("/received").Body.String(), `">Patient: &lt;Anna&gt;</span>`); got != want {
+		if got := strings.Contains(b.get("/received").Body.String(), `>Patient: &lt;Anna&gt;</span>`); got != want {
 			t.Errorf("with the title %q, the preview is shown: %v", title, got)
 		}
 	}

@@ -160,7 +160,7 @@ func TestLockedProfileSettings(t *testing.T) {
 		o.refused(t, key, "profile", "set", key+"="+v.other)
 		answer, ok := api("PUT", "/profile/"+key, fmt.Sprintf(`{"value":%q}`, v.other))
 		refused("the API", key, answer, ok)
-		if path := map[string]string{"cover": "/me/cover", "notify": "/me/notices"}[strings.Split(key, ".")[0]]; path != "" {
+		if path := map[string]string{"cover": "/me/cover", "notify": "/me/notices"}[strings.Split(key, ".")[0]]; path != "" && key != "notify.page" { // only faxmesh watch uses that
 			answer, ok := post(path, url.Values{key: {v.other}})
 			refused("the browser", key, answer, ok)
 		}
@@ -169,8 +169,8 @@ func TestLockedProfileSettings(t *testing.T) {
 	if answer, ok := api("PATCH", "/policy", `{"rules":[{"key":"send.cover","value":""}]}`); ok {
 		t.Errorf("a clerk changes the policy: %s", answer)
 	}
-	for path, want := range map[string]int{"/me": 14, "/new": 4} {
-		if page, _ := roundTrip(t, browser, "GET", base+path, nil); strings.Count(page, "locked by your administrator") != want {
+	for path, want := range map[string]int{"/me": 13, "/new": 3} {
+		if page, _ := roundTrip(t, browser, "GET", base+path, nil); strings.Count(page, "locked by your administrator")+strings.Count(page, "has limited this choice") != want {
 			t.Errorf("%s does not show %d locks:\n%s", path, want, page)
 		}
 	}

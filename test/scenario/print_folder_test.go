@@ -179,6 +179,6 @@ func (l *lab) printer(t *testing.T, base, account string) frontEnd {
 			t.Fatal(err)
 		}
 		page, _ := roundTrip(t, browser, "GET", base+"/drafts", nil)
-		return regexp.MustCompile(`(?s)` + s.key + `.*?</tr>`).FindString(page)
+		return regexp.MustCompile(`(?s)` + s.key + `.*?</li>`).FindString(page)
 	}
 }

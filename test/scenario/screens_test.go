@@ -180,7 +180,7 @@ func (b *browser) visitScreens(visit func(name string)) {
 			b.t.Fatal(err)
 		}
 		name := strings.ReplaceAll(idPattern.ReplaceAllString(strings.TrimPrefix(address.Path, "/"), "id"), "/", "_")
-		if name == "" || seen[name] || strings.Contains(name, ".") { // a name with a dot is a download
+		if name == "" || seen[name] || strings.Contains(name, ".") || name == "print" { // the last two are files
 			continue
 		}
 		seen[name] = true

@@ -36,7 +36,8 @@ func (r *request) replyNotes(id string) (notes []replyNote) {
 
 func (r *request) describeReply(reply fax.Reply) (n replyNote) {
 	var result string
-	own := reply.ID != "" && reply.By == r.personName(r.session().Account)
+	user := r.personName(r.session().Account)
+	own := reply.ID != "" && reply.By == user
 	switch reply.State {
 	case "":
 		n = replyNote{Colour: "work", Sign: "pen", Text: r.T("%s is preparing a reply", reply.By)}
@@ -47,6 +48,9 @@ func (r *request) describeReply(reply fax.Reply) (n replyNote) {
 			n.Text = r.T("You are preparing a reply")
 		case reply.From != "":
 			n.Text, n.status = r.T("The reply is waiting for %s", reply.By), r.T("Waiting for %s#person", reply.By)
+			if reply.From == user {
+				n.Address = "/drafts" // has the button Take back
+			}
 		}
 		return n
 	case fax.Done:

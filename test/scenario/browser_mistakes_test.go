@@ -46,11 +46,14 @@ func TestBrowserMistakes(t *testing.T) {
 	original := b.script(shownFax)
 	assignees := func() string { return fmt.Sprint(must(w.clerk.Inbox(t.Context(), 1))(t)[0].Assigned) }
 	b.open("/fax/" + original + "?fill=1")
+	b.script(`document.querySelector("#comment").value = "Allergic to latex"`) // without Add
 	b.script(`document.querySelector("[commandfor=hand-over][command=show-modal]").click(); ""`)
 	b.write("#colleague", "nurse\r")
 	w.awaitScript(b, `!document.querySelector("#hand-over[open]") && document.readyState`, "complete")
 	w.await("[clerk nurse]", assignees)
-	b.open("/drafts")
+	b.open("/fax/" + original)
+	b.awaitText("Allergic to latex")
+	b.press(".reply a", "[action='/drafts/recall']")
 	b.press("[action='/drafts/recall'] button", "#held")
 	w.awaitScript(b, "document.readyState", "complete")
 	b.checkAccessibility("a recalled draft whose original the colleague has")

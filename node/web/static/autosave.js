@@ -1,6 +1,6 @@
 // @ts-check
 // Saves a form as a draft a moment after each change, and hands that draft to a colleague.
-import { go, post, request } from "./page.js";
+import { go, post, request, writes } from "./page.js";
 import { t } from "./text.js";
 
 const versionFields = ["version", "window", "base"]; // see draft_merge.go
@@ -77,6 +77,15 @@ export function autosave(form, onSaved) {
   return { changed, save, idle: () => queue, unchanged() { stored = snapshot(); form.base.value ||= stored; } };
 }
 
+/** addComment submits a comment that is still in its field, where the colleague would not see it. */
+async function addComment() {
+  const field = /** @type {HTMLInputElement | null} */ (document.querySelector(".comments #comment"));
+  if (!field?.value.trim()) return;
+  field.form?.requestSubmit();
+  await writes.settled;
+  if (field.value) throw new Error(t("The comment “%s” was not saved. %s", field.value, "")); // triage.js has put it back
+}
+
 /**
  * offerHandover runs the dialog "Hand to a colleague".
  * @param {HTMLFormElement} form
@@ -91,6 +100,7 @@ function offerHandover(form, save) {
     dialog.ariaBusy = "true";
     try {
       if (form.querySelector(".files :is([aria-busy], .error)")) throw new Error(t("Wait until all files are uploaded, and remove those that failed."));
+      await addComment();
       await save();
       const fields = new FormData(dialog);
       fields.set("draft", form.draft.value);

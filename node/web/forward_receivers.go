@@ -163,7 +163,7 @@ func (r *request) suggestForward() error {
 		if f.Entry == nil {
 			continue
 		}
-		if number, err := f.Entry.FaxTo(); err == nil {
+		if number, err := matchedNumber(f.Entry, text); err == nil {
 			offers = append(offers, r.offerNumber(f.Entry.Called(), receiver{number: number, name: f.Entry.Called()}))
 		}
 	}

@@ -192,3 +192,16 @@ func TestForwardToNumberAgainAfterLostResponse(t *testing.T) {
 		}
 	}
 }
+
+func TestMatchedNumber(t *testing.T) {
+	e := &fax.Entry{Name: "Ward 78", Numbers: []fax.Reachable{{Kind: fax.FaxNumber, Number: "030 177"}, {Kind: fax.FaxNumber, Number: "030 178"}, {Number: "030 179"}}}
+	for typed, want := range map[string]string{"0178": "030 178", "030": "030 177", "179": "030 177", "Ward 78": "030 177"} {
+		equal(t, must(matchedNumber(e, typed))(t), want)
+	}
+}
+
+func TestColleaguesKeepsReleasedFormat(t *testing.T) {
+	b := newCluster(t).browser(fax.Individual)
+	equal(t, b.get("/colleagues").Body.String()[:1], "{")
+	equal(t, b.get("/colleagues?offers=1").Body.String()[:1], "[")
+}

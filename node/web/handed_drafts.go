@@ -191,6 +191,9 @@ func (r *request) colleagues() error {
 	if err != nil {
 		return err
 	}
+	if !r.Form.Has("offers") { // a page of an earlier release
+		return r.json(names)
+	}
 	for _, account := range slices.Sorted(maps.Keys(names)) {
 		offer := suggestion{Value: account, Name: names[account]}
 		if offer.Name != account { // full names are not unique

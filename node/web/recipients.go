@@ -180,7 +180,7 @@ func (r *request) suggest() error {
 			all = append(all, recipient{Name: f.Group.Name, Where: where + ", " + r.T("group"), Group: groupToken(f.Book, f.Group.ID)})
 			continue
 		}
-		if number, err := f.Entry.FaxTo(); err == nil { // skip entries without a fax number
+		if number, err := matchedNumber(f.Entry, words); err == nil { // skip entries without a fax number
 			all = append(all, recipient{Name: f.Entry.Called(), Number: number, Where: where})
 		}
 	}
@@ -191,6 +191,17 @@ func (r *request) suggest() error {
 		}
 	}
 	return r.json(all)
+}
+
+// matchedNumber returns the usual fax number of e, unless the user has typed a part of another one.
+func matchedNumber(e *fax.Entry, typed string) (string, error) {
+	matching := fax.Entry{Numbers: slices.DeleteFunc(slices.Clone(e.Numbers), func(n fax.Reachable) bool {
+		return !strings.Contains(fax.Digits(n.Number), fax.Digits(typed))
+	})}
+	if number, err := matching.FaxTo(); err == nil && !strings.ContainsFunc(typed, unicode.IsLetter) {
+		return number, nil
+	}
+	return e.FaxTo()
 }
 
 // resolve responds with the recipients for an address book name, such as a group's members,

@@ -93,7 +93,7 @@ async function addComment() {
  */
 function offerHandover(form, save) {
   const dialog = /** @type {HTMLFormElement} */ (document.querySelector("#hand-over form"));
-  dialog.colleague.dataset.find = "/colleagues?" + new URLSearchParams({ original: form.original.value });
+  dialog.colleague.dataset.find = "/colleagues?" + new URLSearchParams({ original: form.original.value, offers: "1" });
   dialog.addEventListener("submit", async e => {
     e.preventDefault();
     if (dialog.ariaBusy) return;

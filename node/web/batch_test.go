@@ -6,6 +6,7 @@ import (
 	"maps"
 	"net/http"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
@@ -54,4 +55,29 @@ func TestSplitBatchLosesNoPage(t *testing.T) {
 			t.Errorf("%+v: status %d, %s", step, w.Code, got)
 		}
 	}
+}
+
+// commentedBatchDesk has a part whose original has two comments.
+type commentedBatchDesk struct{ *fakeDesk }
+
+func (commentedBatchDesk) LookUpFax(_ context.Context, id string) (*fax.ReceivedFax, *fax.Job, error) {
+	f := in
+	f.ID, f.PartOf = id, "batch"
+	return &f, nil, nil
+}
+
+func (d commentedBatchDesk) ReceivedFax(ctx context.Context, id string) (fax.ReceivedFax, error) {
+	f, _, err := d.LookUpFax(ctx, id)
+	return *f, err
+}
+
+func (commentedBatchDesk) History(context.Context, string) ([]fax.Activity, error) { return nil, nil }
+
+func (commentedBatchDesk) Comments(_ context.Context, id string) ([]fax.Comment, error) {
+	return map[string][]fax.Comment{"batch": {{}, {}}}[id], nil
+}
+
+func TestPartCountsCommentsOfOriginal(t *testing.T) {
+	page := signedInAt(t, fakeLogin{commentedBatchDesk{&fakeDesk{}}}).get("/fax/in1").Body.String()
+	equal(t, strings.Contains(page, "(2 comments)"), true)
 }

@@ -34,6 +34,7 @@ func (r *request) split() error {
 type partNote struct {
 	Text     string
 	Original string // URL; "" if the user cannot see the original
+	Comments int    // on the original; they are not copied, because they may concern another patient
 }
 
 // describePart returns the note for f, or nil if f is not a part. A part has the sender and time of
@@ -44,7 +45,8 @@ func (r *request) describePart(f *faxView) *partNote {
 	}
 	note := &partNote{}
 	if r.faxName(f.partOf) != "" {
-		note.Original = "/fax/" + f.partOf
+		comments, _ := r.visit.Comments(r.Context(), f.partOf) // the link works without their number
+		note.Original, note.Comments = "/fax/"+f.partOf, len(comments)
 	}
 	entries, _ := r.visit.History(r.Context(), f.ID) // after an error, the note omits the page numbers
 	for _, e := range entries {

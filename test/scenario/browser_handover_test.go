@@ -87,6 +87,7 @@ func TestBrowserHandsOver(t *testing.T) {
 			awaitSaved(`/Refill/.test(page) && !/stamp&#34;/.test(page)`)
 			clerk.open("/fax/" + form.ID + "?fill=1&in=/received")
 			shows(clerk, form, 2)
+			w.awaitScript(clerk, `getComputedStyle(document.querySelector(".sheet.drawn img")).opacity`, "1")
 			look(clerk, "prepared")
 		}
 		clerk.press("[commandfor=hand-over][command=show-modal]", "#colleague")

@@ -93,7 +93,11 @@ func TestBrowserNamesReceivers(t *testing.T) {
 	if err := os.WriteFile(page, []byte("Recall\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}
+	const sendPosition = `String(Math.round(document.querySelector("#go").getBoundingClientRect().y))`
+	before := b.script(sendPosition)
 	b.do("choose the document", chromedp.SetUploadFiles(chromedp.CSS("#file"), []string{page}))
+	b.awaitText("for each of 201 recipients")
+	b.expect(sendPosition, before) // otherwise a click at that moment would miss
 	click("#go")
 	b.awaitText("of 201 sent")
 }

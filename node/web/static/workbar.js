@@ -32,7 +32,7 @@ function enclosures(n) {
 function showPages(pages, canvas) {
   if (!originals.some(figure => imageOf(figure).src.includes("/preview/"))) unmarked = originals.map(figure => imageOf(figure).src);
   const figures = [...canvas.pages.map(({ page }) => originals[page - 1]), ...enclosures(canvas.appended ?? 0)];
-  figures.forEach((figure, i) => { imageOf(figure).src = pages[i].picture; });
+  figures.forEach((figure, i) => Object.assign(imageOf(figure), { src: pages[i].picture, onload: () => figure.classList.add("drawn") }));
   originals.forEach((figure, i) => {
     const sent = figures.includes(figure);
     if (boxes[i] && form.only.value) boxes[i].checked = sent; // a draft may have ranges

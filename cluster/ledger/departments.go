@@ -232,6 +232,13 @@ func (c DropDepartment) apply(d *draft) (*fax.Job, error) {
 		d.endWork(r, m.Account, stamp{c.By, c.Node, c.At})
 	}
 	d.removeFromRules("", r.Department.Name)
+	for _, t := range all[destinationRecord](d, inDestinations) {
+		if t.Department != "" && t.DepBorn == r.Born {
+			if _, err := (DropDestination{Name: t.Name, By: c.By, Node: c.Node, At: c.At}).apply(d); err != nil {
+				return nil, err
+			}
+		}
+	}
 	d.record(fax.Activity{At: c.At, Who: who(c.By, c.Node), Node: c.Node, What: "drop-department", Object: r.Department.Name, Detail: clip(r.describe(), maxDetail)})
 	return nil, nil
 }

@@ -34,8 +34,6 @@ func TestWebhookOfDepartment(t *testing.T) {
 	c.administer("POST /faxes/fax2/withdraw", `{"departments":["ward"]}`, 204)
 	c.call(c.admin, "POST /faxes/fax2/comments", `{"text":"for the lab alone"}`, 204)
 	c.Apply(ledger.TransferFax{ID: "fax1", From: "ward", To: "lab", At: 1}, ledger.TransferFax{ID: "fax1", From: "lab", To: "ward", At: 2})
-	c.Apply(ledger.DropDepartment{Name: "ward"}, ledger.PutDepartment{Name: "ward", New: true})
-	c.PutReceived(fax.ReceivedFax{ID: "fax3", Departments: []string{"ward"}}, []byte("3"))
 	deliveries, err := c.admin.Deliveries(t.Context(), "ward")
 	got := ""
 	for _, d := range deliveries {
@@ -43,5 +41,9 @@ func TestWebhookOfDepartment(t *testing.T) {
 	}
 	if want := "received fax1; received fax2; assigned fax2; withdrawn fax2; withdrawn fax1; received fax1; assigned fax1; "; got != want {
 		t.Errorf("got %q, %v; want %q", got, err, want)
+	}
+	c.Apply(ledger.DropDepartment{Name: "ward"})
+	if left, err := c.admin.Destinations(t.Context()); len(left) > 0 || err != nil {
+		t.Errorf("the department has left %v, %v", left, err)
 	}
 }

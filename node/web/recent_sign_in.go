@@ -16,10 +16,11 @@ import (
 // who finds an administrator's browser unattended from gaining rights that outlast the session.
 const recentSignIn = 15 * time.Minute
 
-// grantingPaths are the addresses of the forms that can give somebody rights, a membership or
-// another person's account.
+// grantingPaths are the addresses of the forms that can give somebody rights, a membership,
+// another person's account or the faxes to come.
 var grantingPaths = []string{
-	peoplePath, peoplePath + "/import", "/admin/person", "/admin/person/*", groupsPath + "/*", routesPath + "/department",
+	peoplePath, peoplePath + "/import", "/admin/person", "/admin/person/*", groupsPath + "/*",
+	routesPath + "/*", "/admin/numbers/*", webhooksPath + "/*", deliveriesPath + "/*", setupPath + "/mail",
 	"/admin/mail/*", "/admin/tokens/*", "/me/tokens/*", "/me/deputy/set", joinPath + "/*",
 	settingsPath + "/*", "/admin/changes/*", setupPath + "/directory", setupPath + "/single-sign-on",
 }

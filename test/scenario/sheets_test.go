@@ -36,9 +36,13 @@ func TestChoiceOfSheets(t *testing.T) {
 	b := tab("http://"+l.ip+":7480", 1280, 800)
 	b.signIn("admin", adminPassword)
 	b.compose("0303", book)
-	b.awaitText(`1 of the workbook's 3 sheets: "Order"`)
+	awaitConversion := func(note string) {
+		t.Helper()
+		waitUntil(t, "the page says "+note, 5*appearTimeout, func() bool { return strings.Contains(b.poll("document.body.innerText"), note) })
+	}
+	awaitConversion(`1 of the workbook's 3 sheets: "Order"`)
 	b.press("[value=Prices]", "[value=Prices]:checked")
-	b.awaitText(`"Order", "Prices"`)
+	awaitConversion(`"Order", "Prices"`)
 	b.auditPage()
 	b.press("#go", "#rows")
 

@@ -74,6 +74,7 @@ func (r *request) renderCompose(code int, p composePage) error {
 	p.Draft.Window, p.Merged = cmp.Or(p.Draft.Window, rand.Text()), r.mergeNote()
 	if id := cmp.Or(p.Draft.Original, p.Draft.InReplyTo); id != "" {
 		p.Comments, _ = r.commentRows(id) // the user may not see that fax
+		p.Draft.Comments = byColleagues(p.Comments)
 	}
 	return r.render(code, "new", "", "/new", p)
 }

@@ -18,6 +18,7 @@ type draft struct {
 	Version  fax.Millis       // of the stored draft when the page was loaded
 	Window   string           // identifies the loaded page
 	Base     string           // the fields as last loaded or saved, as JSON pairs
+	Comments int              // by colleagues on the original, when the page was loaded
 	Handed   bool             // the draft came from a colleague, who may take it back
 	Next     string           // URL of the page that follows sending
 	Fields   []fax.DraftField // the values of fax.DraftFieldNames
@@ -83,6 +84,8 @@ func (d *draft) set(name, value string) {
 	case "version":
 		n, _ := strconv.ParseInt(value, 10, 64) // 0 is older than any version
 		d.Version = fax.Millis(n)
+	case "comments":
+		d.Comments, _ = strconv.Atoi(value) // otherwise all count as new
 	case "window":
 		d.Window = value
 	case "base":

@@ -69,7 +69,20 @@ const bandMargin = 4
 
 type fact struct{ Name, Value string }
 
-type commentRow struct{ By, At, Text string }
+type commentRow struct {
+	By, At, Text string
+	own          bool
+}
+
+// byColleagues counts the comments that the user did not write.
+func byColleagues(comments []commentRow) (n int) {
+	for _, c := range comments {
+		if !c.own {
+			n++
+		}
+	}
+	return n
+}
 
 // viewFax returns a fax with its comments, for display. It marks the fax as read only if the
 // user selected it, not if it is merely first in the list.
@@ -99,7 +112,7 @@ func (r *request) viewFax(id string, selected bool) (*faxView, error) {
 func (r *request) commentRows(id string) (rows []commentRow, err error) {
 	comments, err := r.visit.Comments(r.Context(), id)
 	for _, c := range comments {
-		rows = append(rows, commentRow{r.personName(c.By), r.ShortTime(c.At.Time()), c.Text})
+		rows = append(rows, commentRow{r.personName(c.By), r.ShortTime(c.At.Time()), c.Text, c.By == r.session().Account})
 	}
 	return rows, err
 }

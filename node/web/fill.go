@@ -77,7 +77,7 @@ func (r *request) faxAfter(f *faxView, place listPlace) string {
 }
 
 func (r *request) markForm(f *faxView) (*markForm, error) {
-	form, sender := &markForm{Draft: draft{Window: rand.Text()}, Merged: r.mergeNote()}, url.Values{}
+	form, sender := &markForm{Draft: draft{Window: rand.Text(), Comments: byColleagues(f.Comments)}, Merged: r.mergeNote()}, url.Values{}
 	if reply, err := url.Parse(f.Sender.Reply); err == nil {
 		sender = reply.Query()
 	}

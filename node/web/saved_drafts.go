@@ -99,15 +99,22 @@ func (r *request) storedDraft(id string) (fax.Draft, error) {
 	return fax.Draft{}, err
 }
 
-// showIfBehind reports whether a form must not be sent because it is behind its draft. It then saves the
-// form's changes and leads to the result.
+// showIfBehind reports whether a form must not be sent because it is behind its draft or the comments
+// on its original. It then saves the form's changes and leads to the result.
 func (r *request) showIfBehind(d draft) (bool, error) {
 	if d.Window == "" {
 		return false, nil
 	}
 	stored, err := r.storedDraft(d.ID)
-	if err != nil || !d.behind(stored) {
+	reason := "1"
+	switch {
+	case err != nil:
 		return false, err
+	case d.behind(stored):
+	case r.missesComment(d):
+		reason = "comment"
+	default:
+		return false, nil
 	}
 	if _, err := r.storeDraft(d); err != nil {
 		return false, err
@@ -116,14 +123,26 @@ func (r *request) showIfBehind(d draft) (bool, error) {
 	if fromScript(r.Request) {
 		status = http.StatusPreconditionFailed
 	}
-	http.Redirect(r.w, r.Request, draftAddress(stored)+"&merged=1", status)
+	http.Redirect(r.w, r.Request, draftAddress(d.stored(d.ID))+"&merged="+reason, status)
 	return true, nil
 }
 
-// mergeNote returns the notice of a page that has caught up with another window.
+// missesComment reports whether a colleague has commented on the original since the form d was loaded.
+func (r *request) missesComment(d draft) bool {
+	if d.ID == "" || d.Original == "" || d.Again { // the first try may have sent the draft
+		return false
+	}
+	comments, _ := r.commentRows(d.Original) // sending reports an original that is gone
+	return byColleagues(comments) > d.Comments
+}
+
+// mergeNote returns the notice of a page that has caught up with another window or a comment.
 func (r *request) mergeNote() badge {
-	if r.URL.Query().Get("merged") == "" {
+	switch r.URL.Query().Get("merged") {
+	case "":
 		return badge{}
+	case "comment":
+		return badge{Colour: "warn", Sign: "comment", Head: r.T("Nothing was sent yet. Read the new comment first.")}
 	}
 	return badge{Colour: "warn", Sign: "alarm", Head: r.T("This draft was changed in another window."), More: r.T("It now has the changes of both, and has not been sent. Please check it.")}
 }

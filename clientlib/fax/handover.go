@@ -30,6 +30,7 @@ type Handover struct {
 
 	FullName string `msgpack:"-"` // of Colleague, or else the account name
 	Absent   bool   `msgpack:"-"` // Colleague is disabled
+	Leave    Deputy `msgpack:"-"` // the current leave of Colleague, if any
 }
 
 // Is reports whether h, which may be nil, has the given state.

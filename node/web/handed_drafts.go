@@ -44,6 +44,8 @@ func (r *request) handoverBadge(h *fax.Handover) badge {
 		return badge{Colour: "warn", Sign: "alarm", Head: r.T("%s did not send this draft.", h.FullName)}
 	case h.Absent:
 		return badge{Colour: "warn", Sign: "alarm", Head: r.T("%s can no longer send this draft. Take it back.", h.FullName)}
+	case h.Leave.Account != "":
+		return badge{Colour: "warn", Sign: "alarm", Head: r.T("%s is away until %s. Deputy: %s.", h.FullName, r.Date((h.Leave.Until - 1).Time()), r.personName(h.Leave.Account))}
 	}
 	return badge{Sign: "clock", Text: r.T("Waiting for %s#person", h.FullName), Head: r.T("With %s.", h.FullName), More: h.Note}
 }
@@ -51,7 +53,9 @@ func (r *request) handoverBadge(h *fax.Handover) badge {
 // waitingDrafts returns the drafts that belong in the user's To do, oldest first.
 func (r *request) waitingDrafts() ([]fax.Draft, error) {
 	all, err := r.visit.HandedDrafts(r.Context())
-	return slices.DeleteFunc(all, func(d fax.Draft) bool { return d.Handover.Is(fax.HandoverGiven) && !d.Handover.Absent }), err
+	return slices.DeleteFunc(all, func(d fax.Draft) bool {
+		return d.Handover.Is(fax.HandoverGiven) && !d.Handover.Absent && d.Handover.Leave.Account == ""
+	}), err
 }
 
 // hasDraftOf reports whether one of drafts is a copy of the fax id. To do then lists only the draft.

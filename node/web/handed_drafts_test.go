@@ -77,3 +77,15 @@ func TestRecallWarnsOfHeldOriginal(t *testing.T) {
 		}
 	}
 }
+
+func TestHandoverToColleagueOnLeave(t *testing.T) {
+	c := newCluster(t)
+	c.AddPerson("dora", testPassword, fax.Individual)
+	b := c.browser(fax.Individual)
+	b.postMultipart("/draft", fields("draft=d1&to=0301234567"))
+	b.post("/drafts/hand", fields("draft=d1&colleague=ana"))
+	for _, leave := range []fax.Deputy{{Account: "dora", From: 1, Until: 4e12}, {Account: "dora", From: 3e12, Until: 4e12}} {
+		c.setUp(c.admin.SetDeputy(t.Context(), leave))
+		equal(t, strings.Contains(b.get("/todo").Body.String(), "Deputy: dora."), leave.From == 1)
+	}
+}

@@ -116,6 +116,9 @@ func (s Sending) allDrafts() ([]fax.Draft, error) {
 			colleague, _, err := s.Ledger.Account(h.Colleague)
 			if h.FullName, h.Absent = h.Colleague, true; err == nil && colleague.Born == h.Born {
 				h.FullName, h.Absent = cmp.Or(colleague.PersonName(), h.Colleague), !canSend(colleague)
+				if leave, _ := s.Ledger.Deputy(colleague.Name); leave.Covers(access.Now()) { // only a hint
+					h.Leave = leave
+				}
 			}
 		}
 	}

@@ -87,6 +87,9 @@ func (r *request) markForm(f *faxView) (*markForm, error) {
 	} else if err != nil {
 		return nil, err
 	}
+	if r.FormValue("undone") != "" && form.Merged.Head == "" {
+		form.Merged = badge{Sign: "stop", Head: r.T("The fax was not sent.")}
+	}
 	d := &form.Draft
 	if form.Stored = saved.ID != ""; form.Stored {
 		d.load(saved)

@@ -132,7 +132,7 @@ func (r *request) describeJob(j fax.Job) (title, recipient string) {
 	}
 	sender := senderOf(*f, r.Locale)
 	untitled := r.T("Fax from %s", sender)
-	if number := replyNumber(*f); number != "" && fax.Digits(number) == fax.Digits(j.Number) {
+	if number := replyNumber(*f); number != "" && fax.Digits(number) == fax.Digits(j.Number) || j.Account != "" && j.Account == f.ReplyTo {
 		recipient, untitled = sender, r.T("Reply to %s", sender)
 	}
 	if title == "" || forwardedID == f.ID {

@@ -22,7 +22,7 @@ func (rowDesk) LookUpFax(_ context.Context, id string) (*fax.ReceivedFax, *fax.J
 	if id != "form" {
 		return nil, nil, nil
 	}
-	return &fax.ReceivedFax{ID: id, Caller: "0301", Remote: "Pharmacy"}, nil, nil
+	return &fax.ReceivedFax{ID: id, Caller: "0301", Remote: "Pharmacy", ReplyTo: "pia"}, nil, nil
 }
 
 func TestRows(t *testing.T) {
@@ -39,6 +39,7 @@ func TestRows(t *testing.T) {
 		">Done by you<":       held(done(user), done(anna)),
 		">Done by anna<":      held(done(anna)),
 		">Reply to Pharmacy<": {Job: &fax.Job{ID: "j", Number: "0301", Original: "form"}},
+		"Reply to Pharmacy<":  {Job: &fax.Job{ID: "j", Account: "pia", Original: "form"}},
 		">Fax from Pharmacy<": {Job: &fax.Job{ID: "j", Number: "0302", Title: "received form"}},
 		">received goods<":    {Job: &fax.Job{ID: "j", Number: "0301", Title: "received goods"}},
 	} {

@@ -118,7 +118,7 @@ func (r *request) unsend() error {
 	}
 	response, next := unsendResponse{Text: r.T("The fax was not sent.")}, r.back()
 	if u.draft != nil {
-		response.Draft = draftURL(u.draft.ID) + "&undone=1"
+		response.Draft = draftAddress(*u.draft) + "&undone=1"
 		next = response.Draft
 		if _, err := r.visit.Delete(r.Context(), id, false); err != nil { // it stays under Failed, as stopped
 			r.cfg.Log.Info("cannot delete a fax that was undone", "fax", id, "err", err)

@@ -250,6 +250,8 @@ const noteShown = () => layersInView().filter(layer => imageOf(layer).complete &
 async function sign() {
   if (!await ensureSignature()) return;
   if (!canvas) await new Promise(resolve => form.addEventListener("previewed", resolve, { once: true }));
+  one("#mark-hint").textContent = t("Preparing the preview…");
+  bar.hidden = false;
   await Promise.allSettled(layersInView().map(layer => imageOf(layer).decode()));
   noteShown();
   const signed = shifted() ? [] : places().filter(mark => shownPages.has(mark.page));

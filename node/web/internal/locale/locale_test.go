@@ -95,6 +95,7 @@ func TestPhone(t *testing.T) {
 		{"DE", "0033155550102", "0033155550102"},
 		{"DE", "0305550102,,****", "0305550102,,****"},
 		{"DE", "101", "101"},
+		{"DE", "account anna", "anna"},
 	} {
 		if got := (&Locale{Region: c[0]}).Phone(c[1]); got != c[2] {
 			t.Errorf("%s in %q: got %q, want %q", c[1], c[0], got, c[2])

@@ -10,6 +10,9 @@ import (
 // Phone groups the digits of a telephone number as they are written in its country. It never
 // adds, drops or changes a digit, and leaves anything but a complete number as it is.
 func (l *Locale) Phone(number string) string {
+	if name, ok := strings.CutPrefix(number, "account "); ok { // the English word comes from fax.Job.AddressTo
+		return name
+	}
 	digits := strings.TrimPrefix(number, "+")
 	if digits != phonenumbers.NormalizeDigitsOnly(digits) {
 		return number

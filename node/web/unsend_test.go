@@ -88,3 +88,18 @@ func TestStopWarnsOfIsland(t *testing.T) {
 		t.Errorf("hold: status %d", w.Code)
 	}
 }
+
+func (o *undoDesk) SubmitTold(ctx context.Context, order fax.Order, _ func(int, int)) (fax.Job, error) {
+	return o.Resend(ctx, order.Original, order)
+}
+
+func (*undoDesk) Delete(context.Context, string, bool) (d fax.Deletion, err error) { return d, nil }
+
+func TestUndoOfReplyOpensViewer(t *testing.T) {
+	s := New(Config{Desk: fakeLogin{&undoDesk{fakeDesk: &fakeDesk{}}}, Scratch: t.TempDir(), NewID: func() string { return "id" }, SendDelay: time.Hour})
+	defer s.Close()
+	b := &browser{t: t, handler: s.Handler()}
+	b.signIn()
+	b.postMultipart("/new", fields("original=in1&to=0302"))
+	equal(t, b.post("/fax/again-in1/unsend", url.Values{}).Header().Get("Location"), fillURL("in1", "id")+"&undone=1")
+}

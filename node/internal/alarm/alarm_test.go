@@ -14,7 +14,7 @@ import (
 var epoch = time.Date(2026, 3, 2, 9, 0, 0, 0, time.UTC)
 
 // Each character of surveys is one survey, a minute after the last: '.' finds nothing, '?' cannot
-// check, 'a' and 'b' find a fault with that text, and 'A' does so while starved. In want, '+' marks
+// check, a letter or digit finds a fault with that text, and 'A' does so while starved. In want, '+' marks
 // the start of an alarm, '-' its end and '~' a new text. The delay is two minutes.
 func TestTracker(t *testing.T) {
 	source := fax.AlarmSource{Kind: fax.AlarmLine, Node: "west", Subject: "line1"}
@@ -24,7 +24,8 @@ func TestTracker(t *testing.T) {
 		{"short recovery", "aaa..a..a", "  +      "},
 		{"node unreachable", "aaa?????...", "  +       -"},
 		{"flapping", "aaa...aaa...aaa...aaa...........", "  +  -  +                      -"},
-		{"new text", "aaabbbbbbb", "  +     ~ "},
+		{"new number", "1112222222", "  +     ~ "},
+		{"new cause", "aaabbb", "  + ~ "},
 		{"starved for a while", "AAAAa.", "      "},
 		{"real fault after starvation", "AAaaa", "   + "},
 		{"real fault during starvation", "AAAAAAA", "     + "},

@@ -4,7 +4,9 @@ import (
 	"cmp"
 	"maps"
 	"slices"
+	"strings"
 	"time"
+	"unicode"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 )
@@ -18,6 +20,8 @@ const (
 	starvedDelay = 5 * time.Minute
 	// textDelay limits how often a changing text, such as a clock offset, is written to the ledger.
 	textDelay = 5 * time.Minute
+	// causeDelay replaces textDelay if the words have changed, and not only the numbers.
+	causeDelay = 30 * time.Second
 )
 
 // Survey is the result of one check for faults.
@@ -81,7 +85,7 @@ func (t *Tracker) Changes(s Survey, active []fax.Alarm, delay time.Duration) (ch
 		if a.Count > 1 {
 			hold = max(delay, repeatHold)
 		}
-		if exists && text != a.Text && lasted(a.AlarmSource, reword) >= textDelay ||
+		if exists && text != a.Text && lasted(a.AlarmSource, reword) >= rewordDelay(a.Text, text) ||
 			!exists && s.Covers(a.AlarmSource) && lasted(a.AlarmSource, end) >= hold {
 			changes = append(changes, Change{a.AlarmSource, text})
 		}
@@ -100,4 +104,12 @@ func (t *Tracker) Changes(s Survey, active []fax.Alarm, delay time.Duration) (ch
 		return cmp.Or(cmp.Compare(a.Source.Name(), b.Source.Name()), cmp.Compare(a.Source.Kind, b.Source.Kind))
 	})
 	return changes
+}
+
+func rewordDelay(old, text string) time.Duration {
+	noLetter := func(r rune) bool { return !unicode.IsLetter(r) }
+	if slices.Equal(strings.FieldsFunc(old, noLetter), strings.FieldsFunc(text, noLetter)) {
+		return textDelay
+	}
+	return causeDelay
 }

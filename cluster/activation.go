@@ -23,6 +23,9 @@ func (c *Cluster) Original(ctx context.Context) (string, error) {
 	return c.history.Original(ctx, c.PeerAdvertised())
 }
 
+// Rival describes a restored cluster that is active beside this machine, or returns "". It does not block.
+func (c *Cluster) Rival() string { return c.history.Rival() }
+
 // Outdated holds the waiting faxes, because cause shows that the cluster has had a later state.
 func (c *Cluster) Outdated(cause string) error { return c.history.Outdated(cause) }
 

@@ -67,6 +67,8 @@ func (n *Node) openActivation(ctx context.Context) error {
 		n.live.confine()
 		n.log.Warn(n.inactiveText())
 		n.conditions.Raise(fax.AlarmHistory, "inactive", n.inactiveText())
+	} else {
+		n.conditions.Watch(fax.AlarmHistory, "copy", n.cluster.Rival)
 	}
 	n.background(func(ctx context.Context) {
 		defer stop()
@@ -108,6 +110,9 @@ func (n *Node) findOriginal(ctx context.Context, askPeers bool) (found string, e
 // Activate makes this cluster the live one and the owner of its object store, unless the original
 // still runs. by is an account or a node. Inactive nodes then fail with cluster.ErrReopen.
 func (n *Node) Activate(ctx context.Context, by string) error {
+	if rival := n.cluster.Rival(); rival != "" {
+		return fax.Errorf(fax.Conflict, "not activated: %v; stop it and wait a minute, or add this machine to it with faxmeshd join --fresh", rival)
+	}
 	// An active cluster gains only the store, which a former machine that still runs need not be using.
 	if found, err := n.findOriginal(ctx, n.inactive != ""); err != nil {
 		return err

@@ -35,6 +35,7 @@ func TestModelCopies(t *testing.T) {
 		"clone during an outage":          {layouts[2], storeStory.cloneInOutage},
 		"unreadable counter":              {layouts[2], storeStory.unreadableCounter},
 		"former machine returns":          {layouts[2], storeStory.formerMachine},
+		"stale copy returns":              {layouts[2], storeStory.staleCopy},
 		"young snapshot":                  {layouts[2], storeStory.youngSnapshot},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -207,12 +208,36 @@ func (s storeStory) formerMachine() {
 		s.awaitReopen(old)
 		s.must("let the restored cluster adopt its store", h.node.Activate(s.t.Context(), admin.name))
 		s.always("leave the trunk to the restored cluster", func() bool { return slices.Equal(s.pbx.registered(), []*host{h}) })
+		time.Sleep(2 * time.Minute)
+		s.must("refuse to activate the machine", s.check(fax.KindOf(old.node.Activate(s.t.Context(), admin.name)) == fax.Conflict))
 	}()
-	s.useStore(store, 0)
+	s.useStore(store, 2*time.Minute)
 	s.must("stay inactive after a restart", s.check(old.node.Cluster().Inactive() != ""))
 	s.must("activate the machine", s.console(node.MethodActivate, nil))
 	s.awaitReopen(old)
 	s.review(true)
+}
+
+func (s storeStory) staleCopy() {
+	live, file, store := s.hosts[0], s.backup(), s.store
+	s.disturb()
+	s.stop(live)
+	s.store = node.ObjectStore{}
+	time.Sleep(time.Hour)
+	h := s.restored(file)
+	s.open(h)
+	s.stop(h)
+	time.Sleep(time.Hour)
+	s.open(live)
+	time.Sleep(2 * time.Minute)
+	func() {
+		s.open(h)
+		defer s.stop(h)
+		s.eventually("report the copy", func() bool { return s.alarmed(fax.AlarmHistory, "a restored copy") })
+		s.must("keep faxing", s.check(live.node.Cluster().Inactive() == ""))
+	}()
+	s.useStore(store, 0)
+	s.eventually("end the alarm", func() bool { return !s.alarmed(fax.AlarmHistory, "") })
 }
 
 func (s storeStory) youngSnapshot() {

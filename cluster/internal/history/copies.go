@@ -17,10 +17,14 @@ var (
 	Trial        = fax.DeclareMessage("inactive-trial", "this copy of the cluster is a trial")
 	originalRuns = fax.DeclareMessage("inactive-original", "node %s of the original cluster was found running at %s")
 	replaced     = fax.DeclareMessage("inactive-replaced", "the cluster was restored on another machine while this one was off")
+	rivalRuns    = fax.DeclareMessage("rival-runs", "a restored copy of this cluster was active on another machine within the last minute")
 )
 
 // probeTimeout limits the search for the original, which delays a start.
 const probeTimeout = 2 * time.Second
+
+// noticeTime is the time within which a restored cluster reaches a former machine, with room for retries.
+const noticeTime = time.Minute
 
 // findRunning names one of the nodes that completes a handshake with its key, or returns "".
 func findRunning(ctx context.Context, network peer.Network, id *peer.Identity, nodes ...ledger.Removed) string {
@@ -87,13 +91,22 @@ func (g *Guard) Inactive() string {
 }
 
 // Replaced makes this machine inactive if it was off when a restored cluster took over. A cluster
-// that ran at that time is the live one, and does not give way to a copy.
+// that ran at that time, or has been back for noticeTime, is in service and does not give way.
 func (g *Guard) Replaced(since fax.Millis) error {
-	if g.lastRan == 0 || since < g.lastRan || since > g.begun || g.Inactive() != "" {
-		return nil
+	err := g.update(func(s *state) { s.Rival = fax.At(time.Now()) })
+	if g.lastRan == 0 || since < g.lastRan || since > g.begun || time.Since(g.begun.Time()) > noticeTime || g.Inactive() != "" {
+		return err
 	}
 	d := g.doubt(Reverted, "%s", replaced.With())
 	return g.update(func(s *state) { s.Inactive, s.Doubt = d.Cause, s.Doubt.merge(d) })
+}
+
+// Rival describes a restored cluster that is active beside this machine, or returns "". It does not block.
+func (g *Guard) Rival() string {
+	if time.Since(g.current().Rival.Time()).Abs() > noticeTime {
+		return ""
+	}
+	return rivalRuns.With().String()
 }
 
 // Outdated records outside evidence that the cluster has had a later state than its ledger.

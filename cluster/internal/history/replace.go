@@ -40,6 +40,8 @@ type state struct {
 	Running  bool   `json:"running,omitempty"`  // not shut down since Ran, as in a snapshot of a running machine
 	Inactive string `json:"inactive,omitempty"` // why this machine is a copy; the ledger has the state of a whole cluster
 	Original string `json:"original,omitempty"` // where the node ran before this machine became a copy
+
+	Rival fax.Millis `json:"rival,omitempty"` // when a restored cluster last announced itself
 }
 
 // plan is the work of the next Replace.

@@ -26,6 +26,12 @@ func (c *Cluster) Original(ctx context.Context) (string, error) {
 // Rival describes a restored cluster that is active beside this machine, or returns "". It does not block.
 func (c *Cluster) Rival() string { return c.history.Rival() }
 
+// Moved reports whether this node has recently started on another machine or address, and so may be a clone.
+func (c *Cluster) Moved() bool { return c.history.Moved() }
+
+// AcceptMove records that this node belongs to the live cluster.
+func (c *Cluster) AcceptMove() { c.history.AcceptMove() }
+
 // Outdated holds the waiting faxes, because cause shows that the cluster has had a later state.
 func (c *Cluster) Outdated(cause string) error { return c.history.Outdated(cause) }
 

@@ -32,7 +32,7 @@ func (c *Cluster) historyConfig() history.Config {
 		return err
 	}
 	return history.Config{
-		Node: c.opt.Node(), ID: c.id, HoldQueue: c.opt.HoldQueue, Ledger: c.ledger, Raft: c.raft, Island: c.island, Positions: c.positions,
+		Node: c.opt.Node(), ID: c.id, Addr: c.PeerAdvertised(), HoldQueue: c.opt.HoldQueue, Ledger: c.ledger, Raft: c.raft, Island: c.island, Positions: c.positions,
 		Queue: history.Queue{Node: c.id.Name, Ledger: c.ledger, Commit: commit}, Others: c.roster.Others, Fresh: c.Fresh, Call: c.Call, Dial: c.port.mux.Dial,
 		Backups: func() []time.Time { return c.backups().Made(c.opt.Node().Own(), c.opt.BackupFolder) },
 	}

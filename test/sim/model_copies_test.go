@@ -33,6 +33,7 @@ func TestModelCopies(t *testing.T) {
 		"clone of a member":               {layouts[4], storeStory.cloneMember},
 		"copies that share only a bucket": {layouts[2], storeStory.shareOnlyBucket},
 		"clone during an outage":          {layouts[2], storeStory.cloneInOutage},
+		"clone of a stopped machine":      {layouts[2], storeStory.cloneOfStopped},
 		"unreadable counter":              {layouts[2], storeStory.unreadableCounter},
 		"former machine returns":          {layouts[2], storeStory.formerMachine},
 		"stale copy returns":              {layouts[2], storeStory.staleCopy},
@@ -179,6 +180,7 @@ func (s storeStory) cloneInOutage() {
 		defer s.stop(clone)
 		_, err := s.login(admin, clone) // the histories now differ
 		s.must("log in at the clone", err)
+		s.must("activate it by mistake", clone.node.Activate(s.t.Context(), admin.name))
 		time.Sleep(time.Minute)
 		route.slow.Store(false)
 		s.awaitProblem("stop the copy")
@@ -190,6 +192,23 @@ func (s storeStory) cloneInOutage() {
 	s.must("take the store back", s.console(node.MethodActivate, nil))
 	s.erase(s.job.ID)
 	s.eventually("resume", func() bool { return s.objects() == 0 && !s.alarmed(fax.AlarmStorage, "") })
+	s.useStore(s.store, 0) // the clone has taken the trunk's registration
+}
+
+func (s storeStory) cloneOfStopped() {
+	live := s.hosts[0]
+	s.disturb()
+	s.stop(live)
+	clone, changes := s.cloned(live), s.bucket.Changes.Load()
+	s.open(clone)
+	defer s.stop(clone)
+	s.eraseAt(clone)
+	time.Sleep(3 * time.Minute)
+	untouched, faxing := s.bucket.Changes.Load() == changes, clone.node.Cluster().Inactive() == ""
+	s.open(live)
+	s.must("let the clone fax, but only read the bucket", s.check(untouched && faxing))
+	s.awaitReopen(clone)
+	s.expectHarmless(clone)
 	s.useStore(s.store, 0) // the clone has taken the trunk's registration
 }
 

@@ -35,7 +35,8 @@ const (
 type Config struct {
 	Node      datadir.Node
 	ID        *peer.Identity
-	HoldQueue bool // the administrator reports that the cluster was reverted
+	Addr      string // as advertised to the peers
+	HoldQueue bool   // the administrator reports that the cluster was reverted
 
 	Ledger    *ledger.Ledger
 	Raft      *consensus.Node
@@ -92,6 +93,11 @@ func (g *Guard) Start(ctx context.Context) error {
 		due, g.begun, g.waitUntil = due || j.NotBefore <= now, max(g.begun, j.Submitted), time.Now().Add(peerGrace)
 	}
 	s.Doubt, s.Ran, s.Running = s.Doubt.merge(g.evidence(s.Ran, due && s.Running)), now, true
+	here := place(g.Addr)
+	if s.Place != "" && s.Place != here {
+		s.Moved = now
+	}
+	s.Place = here
 	if s.Inactive == "" {
 		s.Original = ""
 	}

@@ -42,6 +42,8 @@ type state struct {
 	Original string `json:"original,omitempty"` // where the node ran before this machine became a copy
 
 	Rival fax.Millis `json:"rival,omitempty"` // when a restored cluster last announced itself
+	Place string     `json:"place,omitempty"` // of the last start; see place
+	Moved fax.Millis `json:"moved,omitempty"` // when Place changed, until AcceptMove
 }
 
 // plan is the work of the next Replace.

@@ -71,6 +71,9 @@ func (k *keeper) step(ctx context.Context) error {
 	if h := k.health.Load(); status.Inherited || h.Folder != f.Name || h.err != nil || objectstore.Locked(h.hazard) {
 		return nil
 	}
+	if unclaimed := c.Writer == 0 && c.Count <= 1; !unclaimed && c.Writer != k.run && k.cluster.Moved() { // Adopt restarts the count
+		return errMoved
+	}
 	next := k.following(c, k.run)
 	if c == k.written && c.Seq == next.Seq && time.Since(k.at) < countEvery {
 		return nil
@@ -149,6 +152,8 @@ func (s *Service) following(c objectstore.Counter, writer uint64) objectstore.Co
 	return objectstore.Counter{Count: c.Count + 1, Writer: writer, Seq: last.Seq, At: last.At}
 }
 
+var errMoved = errors.New("this server has a new address or network card and may be a clone, so it only reads the object store for four days; if it is the live server, run faxmeshd activate")
+
 var errFenced = errors.New("another copy of this cluster may be using the object store; stop the copy, then run faxmeshd activate and faxmeshd missing --archived on the live cluster")
 
 // fenced reports whether the node is inactive, or the folder's counter is not that of its leader.
@@ -159,6 +164,7 @@ func (s *Service) fenced(ctx context.Context, folder string) bool {
 		return true
 	}
 	s.owned.Store(true)
+	s.cluster.AcceptMove()
 	return false
 }
 

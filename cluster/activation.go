@@ -32,6 +32,15 @@ func (c *Cluster) Moved() bool { return c.history.Moved() }
 // AcceptMove records that this node belongs to the live cluster.
 func (c *Cluster) AcceptMove() { c.history.AcceptMove() }
 
+// SetApart makes this machine inactive, but not its cluster.
+func (c *Cluster) SetApart(reason string) error {
+	defer c.changes.notify()
+	return c.history.SetApart(reason)
+}
+
+// LastHeard returns the last known Position of each node, including this one.
+func (c *Cluster) LastHeard() map[string]position.Position { return c.history.LastHeard() }
+
 // Outdated holds the waiting faxes, because cause shows that the cluster has had a later state.
 func (c *Cluster) Outdated(cause string) error { return c.history.Outdated(cause) }
 

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"io"
+	"net/netip"
 	"slices"
 	"strings"
 	"sync/atomic"
@@ -34,6 +35,7 @@ func TestModelCopies(t *testing.T) {
 		"copies that share only a bucket": {layouts[2], storeStory.shareOnlyBucket},
 		"clone during an outage":          {layouts[2], storeStory.cloneInOutage},
 		"clone of a stopped machine":      {layouts[2], storeStory.cloneOfStopped},
+		"clone without peers":             {layouts[4], storeStory.cloneWithoutPeers},
 		"unreadable counter":              {layouts[2], storeStory.unreadableCounter},
 		"former machine returns":          {layouts[2], storeStory.formerMachine},
 		"stale copy returns":              {layouts[2], storeStory.staleCopy},
@@ -124,6 +126,24 @@ func (s storeStory) cloneMember() {
 	s.expectHarmless(h)
 	member, err := s.hosts[0].node.Cluster().Ledger().Node(h.name)
 	s.must("keep the clone out of the cluster", errors.Join(err, s.check(h.island() && member.PeerAddr == s.hosts[1].port(7487))))
+}
+
+func (s storeStory) cloneWithoutPeers() {
+	original := s.hosts[1]
+	s.disturb()
+	s.stop(original)
+	clone := s.cloned(original)
+	s.net.Cut([]netip.Addr{clone.addr})
+	s.open(clone)
+	defer s.stop(clone)
+	time.Sleep(2 * time.Minute)
+	faxing := clone.node.Cluster().Inactive() == ""
+	s.open(original)
+	s.must("keep a moved machine faxing while it is cut off", s.check(faxing))
+	s.await("recognize the clone", 2*time.Minute, func() error { return s.check(clone.node.Cluster().Inactive() != "") })
+	s.awaitReopen(clone)
+	s.must("keep the original active", s.check(original.node.Cluster().Inactive() == ""))
+	s.useStore(s.store, 0) // the clone may have taken the trunk's registration
 }
 
 func (s storeStory) shareOnlyBucket() {

@@ -45,6 +45,15 @@ func (g *Guard) Heard(name string, p position.Position) {
 	g.peers[name] = next
 }
 
+// LastHeard returns the last known position of each node, including this one.
+func (g *Guard) LastHeard() map[string]position.Position {
+	all := map[string]position.Position{g.ID.Name: g.Positions.Own()}
+	for name, p := range g.heard() {
+		all[name] = p.Position
+	}
+	return all
+}
+
 // sole reports whether this node is the only voter.
 func (g *Guard) sole() bool { return g.Raft.SoleVoter() == g.ID.Name }
 

@@ -97,7 +97,12 @@ func (g *Guard) Replaced(since fax.Millis) error {
 	if g.lastRan == 0 || since < g.lastRan || since > g.begun || time.Since(g.begun.Time()) > noticeTime || g.Inactive() != "" {
 		return err
 	}
-	d := g.doubt(Reverted, "%s", replaced.With())
+	return g.SetApart(replaced.With().String())
+}
+
+// SetApart makes this machine inactive, but not its cluster.
+func (g *Guard) SetApart(reason string) error {
+	d := g.doubt(Reverted, "%s", reason)
 	return g.update(func(s *state) { s.Inactive, s.Doubt = d.Cause, s.Doubt.merge(d) })
 }
 

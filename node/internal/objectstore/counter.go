@@ -19,9 +19,11 @@ type Counter struct {
 	// Seq and At identify the last entry of the cluster's activity record.
 	Seq uint64     `json:"seq"`
 	At  fax.Millis `json:"at"`
+	// Heard has a line for each node, about its last contact with the leader.
+	Heard string `json:"heard,omitempty"`
 }
 
-const counterName, maxCounterSize = "/COUNTER", 1024
+const counterName, maxCounterSize = "/COUNTER", 64 << 10
 
 // counterTimeout is short, because the first call after a start and a shutdown wait for the counter.
 const counterTimeout = 5 * time.Second

@@ -31,13 +31,15 @@ type keeper struct {
 	*Service
 	written objectstore.Counter
 	at      time.Time
+
+	twinClock fax.Millis // see seesTwin
 }
 
 // keepCounter runs a keeper until ctx is done.
 func (s *Service) keepCounter(ctx context.Context, r task.Runner) {
 	k := &keeper{Service: s}
 	r.Run(ctx, task.Task{Name: "keep-counter", Kind: fax.AlarmStorage, First: task.AtOnce, Every: tick, Step: k.step,
-		When: func() bool { return s.cluster.IsLeader() || !s.judged.Load() }})
+		When: func() bool { return s.cluster.IsLeader() || !s.judged.Load() || s.cluster.Moved() }})
 	k.resign(context.WithoutCancel(ctx))
 }
 
@@ -49,6 +51,12 @@ func (k *keeper) step(ctx context.Context) error {
 	}
 	f := k.folder(status.Folder)
 	c, err := f.Counter(ctx)
+	if err == nil && k.cluster.Moved() && !k.cluster.IsLeader() {
+		if _, alone := k.cluster.Alone(); alone && k.seesTwin(c) {
+			return k.cluster.SetApart(storeInUse.With().String())
+		}
+		return nil
+	}
 	leads := err == nil && k.leads(ctx)
 	if err != nil || status.Inherited || k.continues(c) {
 		k.judged.Store(true)
@@ -78,6 +86,7 @@ func (k *keeper) step(ctx context.Context) error {
 	if c == k.written && c.Seq == next.Seq && time.Since(k.at) < countEvery {
 		return nil
 	}
+	next.Heard = k.sightings()
 	k.written, k.at = next, time.Now() // a failed request may take effect
 	return f.SetCounter(ctx, next)
 }

@@ -5,7 +5,7 @@ var activationPanel = panel{
 	about: msg("Activate a restored or cloned cluster only if it replaces the original for good."),
 	sections: func(r *panelRequest) ([]section, error) {
 		plan, err := r.visit.ActivationPlan(r.Context())
-		starts := section{Columns: []string{msg("What will start")}, Empty: msg("This cluster is active.")}
+		starts := section{Title: msg("What will start"), Columns: []string{msg("Details")}, Empty: msg("This cluster is active.")}
 		if plan.Inactive != "" {
 			starts.Notes = []sectionNote{{r.T("Inactive copy"), []string{r.Message(nil, plan.Inactive)}}}
 		}

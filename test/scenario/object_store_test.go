@@ -212,6 +212,9 @@ func (s *storeLab) startNodes(t *testing.T) {
 func (s *storeLab) await(t *testing.T, objects, files int) {
 	t.Helper()
 	waitUntil(t, fmt.Sprintf("%d objects and %d files", objects, files), storeTimeout, func() bool {
+		if !s.store.running() {
+			t.Fatalf("the store has ended: %v", s.store.cmd.ProcessState)
+		}
 		stored := 0
 		for o := range s.s3.ListObjectsIter(t.Context(), storeBucket, minio.ListObjectsOptions{Recursive: true, WithVersions: s.program == "minio"}) {
 			if o.Err != nil {

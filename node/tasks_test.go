@@ -99,7 +99,7 @@ func TestEveryTaskRaisesItsAlarm(t *testing.T) {
 		idle := []string{
 			"watch-disk", "watch-processor", "delete-recordings", // use no ledger
 			"index-text", "erasure/ledger", "erasure/files", "record-sites", // wait for a change
-			"free-single-logins", "find-lost-documents", "delete-expired-drafts", "report-alarms", "delete-objects", // need the leadership
+			"free-single-logins", "find-lost-documents", "delete-expired-drafts", "report-alarms", "delete-objects", "compare-objects", // need the leadership
 			"announce-numbers", "move-deliveries", "read-codes", "read-awaited-text", "read-text", // need a quorum
 		}
 		for _, one := range tasks {

@@ -10,7 +10,6 @@ import (
 	"unicode/utf8"
 
 	"github.com/klippa-app/go-pdfium/enums"
-	"github.com/klippa-app/go-pdfium/references"
 	"github.com/klippa-app/go-pdfium/requests"
 
 	"github.com/faxmesh/faxmesh/node/imaging/internal/inventory"
@@ -45,20 +44,18 @@ func (e *engine) words(i int) (lines []byte, err error) {
 	if err != nil {
 		return nil, classify(err)
 	}
-	text := loaded.TextPage
-	defer e.lib.FPDFText_ClosePage(&requests.FPDFText_ClosePage{TextPage: text}) // freed with the document at the latest
-	count, err := e.lib.FPDFText_CountChars(&requests.FPDFText_CountChars{TextPage: text})
-	if err != nil {
-		return nil, classify(err)
-	}
+	defer e.lib.FPDFText_ClosePage(&requests.FPDFText_ClosePage{TextPage: loaded.TextPage}) // freed with the document at the latest
+	text := e.newTextPage(loaded.TextPage)
+	defer text.close()
+	count := min(text.len(), maxChars)
 	var word []byte
 	legible := 0 // letters of the word
-	grid, place := make(letterGrid, min(max(count.Count, 0), maxChars)), e.placement(p)
+	grid, place := make(letterGrid, count), e.placement(p)
 	ink, first, last := inventory.Legible, -1, -1 // the indexes of the word's outer letters
-	for k := 0; k <= min(count.Count, maxChars); k++ {
+	for k := 0; k <= count; k++ {
 		r := ' '
-		if char, err := e.lib.FPDFText_GetUnicode(&requests.FPDFText_GetUnicode{TextPage: text, Index: k}); err == nil && k < min(count.Count, maxChars) {
-			r = rune(char.Unicode)
+		if k < count {
+			r = text.char(k)
 		}
 		if unicode.In(r, unicode.Letter, unicode.Digit, unicode.Sc) {
 			if last = k; first < 0 {
@@ -78,11 +75,11 @@ func (e *engine) words(i int) (lines []byte, err error) {
 			word = utf8.AppendRune(word, r)
 			continue
 		}
-		if first >= 0 && (e.clipped(text, first) || e.clipped(text, last)) { // other text may be in its place
+		if first >= 0 && (text.clipped(first) || text.clipped(last)) { // other text may be in its place
 			ink = inventory.Cut
 		}
 		if len(word) > 0 {
-			b := e.lineBox(text, k-utf8.RuneCount(word)).Union(e.lineBox(text, k-1))
+			b := text.lineBox(k - utf8.RuneCount(word)).Union(text.lineBox(k - 1))
 			if more := fmt.Appendf(lines, "%d %d %d %d %d %s\n", ink, b.Min.X, b.Min.Y, b.Max.X, b.Max.Y, word); len(more) <= pdf.MaxFrame {
 				lines = more
 			}
@@ -90,15 +87,6 @@ func (e *engine) words(i int) (lines []byte, err error) {
 		word, ink, first, legible = word[:0], inventory.Legible, -1, 0
 	}
 	return lines, nil
-}
-
-// lineBox returns the box of character k at the full height of its line, in points.
-func (e *engine) lineBox(text references.FPDF_TEXTPAGE, k int) image.Rectangle {
-	box, err := e.lib.FPDFText_GetLooseCharBox(&requests.FPDFText_GetLooseCharBox{TextPage: text, Index: k})
-	if err != nil {
-		return image.Rectangle{}
-	}
-	return image.Rect(int(box.Rect.Left), int(box.Rect.Bottom), int(box.Rect.Right)+1, int(box.Rect.Top)+1)
 }
 
 // sketchScale is the number of pixels per point in a sketch.
@@ -149,9 +137,9 @@ func (e *engine) placement(p strip) func(x, y float64) image.Point {
 
 // inkOf returns the appearance of r, character k of the page that p shows. bare is a result of
 // sketchWithoutText. inkOf adds a visible character to grid.
-func (e *engine) inkOf(text references.FPDF_TEXTPAGE, k int, r rune, p, bare strip, place func(x, y float64) image.Point, grid letterGrid) inventory.Ink {
-	box, err := e.lib.FPDFText_GetCharBox(&requests.FPDFText_GetCharBox{TextPage: text, Index: k})
-	if err != nil || box.Right <= box.Left || box.Top <= box.Bottom {
+func (e *engine) inkOf(text *textPage, k int, r rune, p, bare strip, place func(x, y float64) image.Point, grid letterGrid) inventory.Ink {
+	box := text.box(k)
+	if box.Right <= box.Left || box.Top <= box.Bottom {
 		return inventory.Legible // a part of a ligature, or a glyph that findLost reports
 	}
 	whole := image.Rectangle{Min: place(box.Left, box.Top), Max: place(box.Right, box.Bottom)}.Canon()
@@ -168,16 +156,16 @@ func (e *engine) inkOf(text references.FPDF_TEXTPAGE, k int, r rune, p, bare str
 	}
 	inked, dark := lightest-darkest >= minContrast, lightest < 0x80
 	switch {
-	case lightest-darkest >= ampleContrast && p.isSameAs(bare, on) && e.isDarkInk(text, k):
+	case lightest-darkest >= ampleContrast && p.isSameAs(bare, on) && e.isDarkInk(text.ref, k):
 		return inventory.Cut
 	case inked && (unicode.IsUpper(r) || unicode.IsDigit(r)) && max(box.Top-box.Bottom, box.Right-box.Left) < minCapital:
 		return inventory.Tiny
-	case inked && grid.add(letter{k, r, box.Left, box.Bottom, box.Right, box.Top}, func(i int) bool { return e.clipped(text, i) }):
+	case inked && grid.add(letter{k, r, box.Left, box.Bottom, box.Right, box.Top}, text.clipped):
 		return inventory.Cut
 	case lightest-darkest >= ampleContrast && !dark:
 		return inventory.Legible
 	}
-	fill, err := e.lib.FPDFText_GetFillColor(&requests.FPDFText_GetFillColor{TextPage: text, Index: k})
+	fill, err := e.lib.FPDFText_GetFillColor(&requests.FPDFText_GetFillColor{TextPage: text.ref, Index: k})
 	if err != nil {
 		return inventory.Cut
 	}
@@ -203,12 +191,13 @@ func (e *engine) inkOf(text references.FPDF_TEXTPAGE, k int, r rune, p, bare str
 
 // extremes returns the darkest and the lightest grey in box.
 func (p strip) extremes(box image.Rectangle) (darkest, lightest uint8) {
-	darkest = 255
+	low, high := 255, 0 // unlike bytes, ints are compared without branches
 	for y := box.Min.Y; y < box.Max.Y && !box.Empty(); y++ {
-		row := p.pix[y*p.stride:][box.Min.X:box.Max.X]
-		darkest, lightest = min(darkest, slices.Min(row)), max(lightest, slices.Max(row))
+		for _, v := range p.pix[y*p.stride:][box.Min.X:box.Max.X] {
+			low, high = min(low, int(v)), max(high, int(v))
+		}
 	}
-	return darkest, lightest
+	return uint8(low), uint8(high)
 }
 
 // isFilled reports whether box is larger than the stem of a letter, and has only the given grey.
@@ -226,47 +215,4 @@ func fades(grey, darkest, lightest int, coloured bool) bool {
 	}
 	redacted := grey < fill && !threshold.Legible(0, fill)
 	return !threshold.Legible(grey, fill) && (coloured || contrast >= plainContrast && !redacted)
-}
-
-// clipped reports whether a clipping path hides enough of character k to change its reading.
-func (e *engine) clipped(text references.FPDF_TEXTPAGE, k int) bool {
-	obj, err := e.lib.FPDFText_GetTextObject(&requests.FPDFText_GetTextObject{TextPage: text, Index: k})
-	if err != nil {
-		return false
-	}
-	clip, err := e.lib.FPDFPageObj_GetClipPath(&requests.FPDFPageObj_GetClipPath{PageObject: obj.TextObject})
-	if err != nil {
-		return false
-	}
-	paths, err := e.lib.FPDFClipPath_CountPaths(&requests.FPDFClipPath_CountPaths{ClipPath: clip.ClipPath})
-	if err != nil || paths.Count < 1 {
-		return false
-	}
-	box, err := e.lib.FPDFText_GetCharBox(&requests.FPDFText_GetCharBox{TextPage: text, Index: k})
-	own, err2 := e.lib.FPDFPageObj_GetBounds(&requests.FPDFPageObj_GetBounds{PageObject: obj.TextObject})
-	if err != nil || err2 != nil || float32(box.Left) < own.Left-1 || float32(box.Right) > own.Right+1 || float32(box.Bottom) < own.Bottom-1 || float32(box.Top) > own.Top+1 {
-		return false // the object is in a form with other coordinates
-	}
-	if at, err := e.lib.FPDFText_GetCharOrigin(&requests.FPDFText_GetCharOrigin{TextPage: text, Index: k}); err == nil && at.Y < (box.Bottom+box.Top)/2 {
-		box.Bottom = max(box.Bottom, at.Y) // a word is legible without its descenders
-	}
-	for i := range paths.Count {
-		left, bottom, right, top := math.Inf(1), math.Inf(1), math.Inf(-1), math.Inf(-1)
-		for n := 0; ; n++ {
-			segment, err := e.lib.FPDFClipPath_GetPathSegment(&requests.FPDFClipPath_GetPathSegment{ClipPath: clip.ClipPath, PathIndex: i, SegmentIndex: n})
-			if err != nil {
-				break // past the last segment
-			}
-			at, err := e.lib.FPDFPathSegment_GetPoint(&requests.FPDFPathSegment_GetPoint{PathSegment: segment.PathSegment})
-			if err != nil {
-				break
-			}
-			x, y := float64(at.X), float64(at.Y)
-			left, bottom, right, top = min(left, x), min(bottom, y), max(right, x), max(top, y)
-		}
-		if min(right, box.Right)-max(left, box.Left) < minVisible*(box.Right-box.Left) || min(top, box.Top)-max(bottom, box.Bottom) < minVisible*(box.Top-box.Bottom) {
-			return true
-		}
-	}
-	return false
 }

@@ -90,6 +90,7 @@ func (m markup) input(by *program) *io.SectionReader {
 		symbols, _ := json.Marshal(htmltext.SymbolFonts) // cannot fail
 		b = fmt.Appendf(nil, prologue, doctype.FindString(page[:min(len(page), Sniffed)]), rand.Text(), symbols, symbolsScript+printScript, printStyles, page)
 	}
+	b = svgWithPlaceholders(b)
 	return io.NewSectionReader(bytes.NewReader(b), 0, int64(len(b)))
 }
 

@@ -24,6 +24,7 @@ func (o office) profile(country string) string {
 	set := func(path, name, value string) {
 		items += `<item oor:path="/org.openoffice.` + path + `"><prop oor:name="` + name + `" oor:op="fuse"><value>` + value + `</value></prop></item>`
 	}
+	set("Setup/Product", "ooSetupLastVersion", "999.0") // after an upgrade, LibreOffice tests its graphics for over a second
 	if region, err := language.ParseRegion(country); err == nil && region.IsCountry() {
 		tag, _ := language.Compose(region) // cannot fail for a valid region
 		base, _ := tag.Base()
@@ -67,10 +68,11 @@ func hasFont(r rune) bool {
 // The text that its author saw is added to text.
 func (j *job) listOffice(ctx context.Context, document *io.SectionReader, text *inventory.Text) ([]inventory.Item, error) {
 	by, path := j.by, j.path
-	can := inventory.Converter{Equations: !office{component: formulas}.missing(path), Text: text, HasFont: hasFont, Sheets: j.sheets}
+	can := inventory.Converter{Equations: !office{component: formulas}.missing(path), Text: text, HasFont: hasFont, Sheets: j.sheets, Placeholders: true}
 	if items, ok := inventory.Package(document, document.Size(), can); ok {
 		return items, nil
 	}
+	can.Placeholders = false
 	converted, err := scratch.Hidden(j.Scratch, "faxmesh-*")
 	if err != nil {
 		return nil, err

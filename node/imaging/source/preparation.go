@@ -40,6 +40,8 @@ func editorOf(ctx context.Context, name string, uncalculated bool) func(part []b
 		return prepareSheet
 	case strings.HasSuffix(name, ".tif"), strings.HasSuffix(name, ".tiff"):
 		return func(part []byte) ([]byte, bool) { return prepareTIFF(ctx, part) }
+	case strings.HasSuffix(name, ".rels"), strings.HasPrefix(name, "ppt/slides/"): // they need only placeholders
+		return func(part []byte) ([]byte, bool) { return part, false }
 	}
 	return nil
 }
@@ -78,7 +80,7 @@ func prepare(ctx context.Context, dst io.Writer, document *io.SectionReader) boo
 	if err != nil {
 		return prepareDoc(dst, document)
 	}
-	changed := map[*zip.File][]byte{}
+	changed, linked := map[*zip.File][]byte{}, false
 	budget, uncalculated := int64(maxPrepared), inspectOffice(document, document.Size()).uncalculated
 	for _, f := range packed.File {
 		edit := editorOf(ctx, f.Name, uncalculated)
@@ -94,13 +96,22 @@ func prepare(ctx context.Context, dst io.Writer, document *io.SectionReader) boo
 		if budget -= int64(len(part)); err != nil || budget <= 0 {
 			return false
 		}
-		if edited, ok := edit(part); ok {
+		edited, ok := edit(part)
+		if !ok {
+			edited = part
+		}
+		if edited = withPlaceholders(edited); ok || !bytes.Equal(edited, part) {
+			linked = linked || bytes.Contains(edited, []byte(placeholderPart))
 			changed[f] = edited
 			budget -= int64(max(0, len(edited)-len(part)))
 		}
 	}
 	if len(changed) == 0 {
 		return false
+	}
+	if linked {
+		f := &zip.File{FileHeader: zip.FileHeader{Name: placeholderPart}}
+		packed.File, changed[f] = append(packed.File, f), placeholder
 	}
 	z := zip.NewWriter(dst)
 	for _, f := range packed.File {

@@ -3,6 +3,7 @@ package inventory
 import (
 	"archive/zip"
 	"bytes"
+	"fmt"
 	"image"
 	"io"
 	"slices"
@@ -65,6 +66,9 @@ func TestOOXML(t *testing.T) {
 		{name: "content of a hidden sheet", main: `<sheets><sheet name="B" state="hidden" id="b"/></sheets>`, reference: `Id="b" Type="x/worksheet" Target="other.xml"`, other: `<oMath/>`,
 			want: []Item{{Kind: HiddenSheet, Name: "B"}}},
 		{name: "absent image", reference: `Type="x/image" Target="a.png"`, want: []Item{{Kind: Linked, Name: "xl/a.png"}}},
+		{name: "chart with an image", main: `<AlternateContent><chart xmlns="x/chartex" id="b"/><Fallback><blip embed="a"/></Fallback></AlternateContent>`, reference: `Id="b" Type="x/chartEx" Target="c"`},
+		{name: "chart without one", main: `<AlternateContent><chart xmlns="x/chartex" id="b"/><Fallback/></AlternateContent>`, reference: `Id="b" Type="x/chartEx" Target="c"`,
+			want: []Item{{Kind: Unknown, Name: "chartEx: c"}}},
 		{name: "video", reference: `Type="x/video" Target="m/a.mp4"`, want: []Item{{Kind: Media, Name: "a.mp4"}}},
 		{name: "unknown part", reference: `Type="x/hologram" Target="a.bin"`, want: []Item{{Kind: Unknown, Name: "hologram: a.bin"}}},
 		{name: "user-defined character", main: "<t>山</t><t>\ue001 田\uf0a8 \ue002</t>", want: []Item{{Kind: NoFont, Name: "山□"}}},
@@ -87,6 +91,29 @@ func TestOOXML(t *testing.T) {
 		doc := zipped(t, files)
 		if got, ok := Package(doc, doc.Size(), converter); !ok || !slices.Equal(got, c.want) {
 			t.Errorf("%s: got %v, %t, want %v", c.name, got, ok, c.want)
+		}
+	}
+}
+
+func TestLinkedImages(t *testing.T) {
+	for _, c := range []struct {
+		text         string
+		inches       int
+		placeholders bool
+		want         Kind
+	}{{"Dose", 4, true, LinkedImage}, {"Dose", 5, true, Linked}, {" ", 1, true, Linked}, {"Dose", 1, false, Linked}} {
+		for _, files := range []map[string]string{
+			{"content.xml": fmt.Sprintf(`<p>%s<frame height="%din"><image href="../a"/></frame></p>`, c.text, c.inches)},
+			{
+				"_rels/.rels":  `<Relationship Type="x/officeDocument" Target="m"/>`,
+				"_rels/m.rels": `<Relationship Id="a" Type="x/image" Target="../a" TargetMode="External"/>`,
+				"m":            fmt.Sprintf(`<p><t>%s</t><pic><blipFill><blip link="a"/></blipFill><spPr><xfrm><ext cy="%d"/></xfrm></spPr></pic></p>`, c.text, c.inches*914400),
+			},
+		} {
+			doc := zipped(t, files)
+			if got, _ := Package(doc, doc.Size(), Converter{Text: &Text{}, Placeholders: c.placeholders}); !slices.Equal(got, []Item{{Kind: c.want, Name: "../a"}}) {
+				t.Errorf("%v: got %v, want kind %d", files, got, c.want)
+			}
 		}
 	}
 }

@@ -2,12 +2,18 @@ package inventory
 
 import (
 	"cmp"
+	"regexp"
 	"slices"
 	"strings"
 )
 
 // frameContent lists the children of an OpenDocument frame that are drawn or describe it.
 var frameContent = strings.Fields(`text-box image object object-ole table title desc contour-polygon contour-path glue-point image-map event-listeners`)
+
+// OutsidePackage is the pattern for the start of an address outside an OpenDocument package.
+const OutsidePackage = `(?:[^":]*:|\.\./|/)`
+
+var outsidePackage = regexp.MustCompile("^" + OutsidePackage)
 
 // odf lists the content of an OpenDocument package.
 func (o *office) odf() {
@@ -41,8 +47,10 @@ func (o *office) odfVisitor() visitor {
 			e.parent.collect(" ")
 		case e.is("plugin"):
 			o.Add(Media, link)
-		case e.is("image") && (strings.Contains(link, ":") || strings.HasPrefix(link, "../") || strings.HasPrefix(link, "/")):
-			o.Add(Linked, link)
+		case e.is("image") && outsidePackage.MatchString(link):
+			o.linkedImage(link, pixels(e.parent.attr("height")))
+		case e.is("image"):
+			o.hasContent = true
 		case e.is("frame") && e.attr("draw-aspect") == "4": // an object that is shown as an icon
 			o.Add(Attachment, e.attr("name"))
 		case e.parent.is("frame") && !slices.Contains(frameContent, e.Name.Local):

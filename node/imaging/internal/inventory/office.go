@@ -8,6 +8,7 @@ import (
 	"io/fs"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"unicode"
 )
@@ -20,10 +21,11 @@ const (
 
 // Converter describes what the installed office converter can draw.
 type Converter struct {
-	Equations bool
-	HasFont   func(rune) bool
-	Text      *Text   // receives the text that the author saw
-	Sheets    []Sheet // the content of those that are not drawn is ignored
+	Equations    bool
+	Placeholders bool // for linked images
+	HasFont      func(rune) bool
+	Text         *Text   // receives the text that the author saw
+	Sheets       []Sheet // the content of those that are not drawn is ignored
 }
 
 func (c Converter) omits(sheet string) bool {
@@ -40,9 +42,12 @@ type office struct {
 	previous rune            // the last character of the text so far
 	fonts    map[string]bool // likewise, or embedded
 
-	// unused has the IDs of the current part's references to hidden sheets, and to linked images of which
+	// unused has the IDs of the current part's references to hidden sheets, and to charts and linked images of which
 	// it has a copy.
 	unused map[string]bool
+	// heights has the greatest height in CSS pixels of each linked picture of the current part, by its ID.
+	heights    map[string]float64
+	hasContent bool // text or an image of its own
 }
 
 func newOffice(files fs.FS, c Converter) *office {
@@ -75,7 +80,33 @@ func Package(src io.ReaderAt, size int64, c Converter) (items []Item, ok bool) {
 	default:
 		return nil, false
 	}
+	for i, item := range o.Items {
+		if item.Kind == LinkedImage && !o.hasContent {
+			o.Items[i].Kind = Linked
+		}
+	}
 	return o.Items, true
+}
+
+// MaxBanner is the height, in CSS pixels, above which an image may be a document.
+const MaxBanner = 400
+
+// linkedImage reports a linked image of the given height in CSS pixels, which is 0 if it is unknown.
+func (o *office) linkedImage(name string, height float64) {
+	if o.Placeholders && height > 0 && height <= MaxBanner {
+		o.Add(LinkedImage, name)
+	} else {
+		o.Add(Linked, name)
+	}
+}
+
+// pixelsPer has the CSS pixels in each unit of length. A bare number is in EMU.
+var pixelsPer = map[string]float64{"": 1.0 / 9525, "in": 96, "cm": 96 / 2.54, "mm": 96 / 25.4, "pt": 96.0 / 72}
+
+func pixels(length string) float64 {
+	number := strings.TrimRightFunc(length, unicode.IsLetter)
+	v, _ := strconv.ParseFloat(number, 64) // 0 if absent
+	return v * pixelsPer[length[len(number):]]
 }
 
 // FlatODF lists the content of an OpenDocument that is a single XML file.
@@ -106,6 +137,7 @@ const firstEmoji, lastEmoji = 0x1F300, 0x1FAFF
 
 // letters reports the characters of text that no font has.
 func (o *office) letters(text string) {
+	o.hasContent = o.hasContent || strings.TrimSpace(text) != ""
 	for _, r := range text {
 		previous := o.previous
 		o.previous = r

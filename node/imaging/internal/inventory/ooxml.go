@@ -38,6 +38,7 @@ var (
 type relationship struct {
 	kind, target string
 	external     bool
+	height       float64 // see office.heights
 }
 
 // relationships returns the references of a part; "" is the package.
@@ -48,7 +49,7 @@ func (o *office) relationships(part string) (all []relationship) {
 		return nil
 	}
 	o.part(name, visitor{end: func(e *element) {
-		r := relationship{path.Base(e.attr("Type")), e.attr("Target"), e.attr("TargetMode") == "External"}
+		r := relationship{path.Base(e.attr("Type")), e.attr("Target"), e.attr("TargetMode") == "External", o.heights[e.attr("Id")]}
 		if !r.external {
 			if !strings.HasPrefix(r.target, "/") {
 				r.target = dir + r.target
@@ -81,12 +82,14 @@ func (o *office) ooxml() {
 		case r.kind == "comments":
 			o.part(r.target, visitor{o.comment, func(e *element, text string) { e.within("comment").collect(text); e.within("cm").collect(text) }})
 		case slices.Contains(textParts, r.kind):
-			o.unused = map[string]bool{}
+			o.unused, o.heights = map[string]bool{}, map[string]float64{}
 			o.part(r.target, v)
 			queue = append(queue, o.relationships(r.target)...)
 		case slices.Contains(pictureParts, r.kind):
 			if r.external || !o.has(r.target) {
-				o.Add(Linked, r.target)
+				o.linkedImage(r.target, r.height)
+			} else if r.kind == "image" {
+				o.hasContent = true
 			}
 		case !slices.Contains(silentParts, r.kind):
 			o.Add(Unknown, r.kind+": "+path.Base(r.target))
@@ -128,6 +131,18 @@ func (o *office) ooxmlVisitor() visitor {
 			o.Add(Damaged, e.text.String())
 		case e.is("blip") && e.attr("embed") != "" && e.attr("link") != "":
 			o.unused[e.attr("link")] = true
+		case e.is("chart") && strings.HasSuffix(e.Name.Space, "/chartex"):
+			e.within("AlternateContent").collect(e.attr("id"))
+		case e.is("blip") && e.attr("embed") != "" && e.within("Fallback").is("Fallback", "AlternateContent"):
+			if chart := e.within("Fallback").parent.text.String(); chart != "" { // it is drawn as this image
+				o.unused[chart] = true
+			}
+		case e.is("blip", "blipFill", "pic"):
+			e.within("pic").collect(e.attr("link"))
+		case e.is("ext", "xfrm", "spPr", "pic"):
+			if id := e.within("pic").text.String(); id != "" {
+				o.heights[id] = max(o.heights[id], pixels(e.attr("cy")))
+			}
 		case e.is("imagedata") && e.attr("id") != "" && e.attr("href") != "":
 			o.unused[e.attr("href")] = true
 		case e.is("fileVersion") && e.attr("appName") == "Calc": // its author saw white text too

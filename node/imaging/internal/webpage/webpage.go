@@ -12,7 +12,6 @@ import (
 
 	"github.com/faxmesh/faxmesh/node/imaging/internal/htmltext"
 	"github.com/faxmesh/faxmesh/node/imaging/internal/inventory"
-	"github.com/faxmesh/faxmesh/node/imaging/mail"
 )
 
 var (
@@ -92,7 +91,7 @@ func (p *page) element(n *html.Node) {
 		p.addLink(inventory.Unloaded, cmp.Or(url, tag))
 		return
 	case "iframe", "frame", "object", "embed", "canvas":
-		if p.addLink(inventory.Unloaded, url); !isLinked(url) && (url != "" || tag == "canvas" || attr["srcdoc"] != "") {
+		if p.addLink(inventory.Unloaded, url); !IsLinked(url) && (url != "" || tag == "canvas" || attr["srcdoc"] != "") {
 			p.Add(inventory.BrowserOnly, tag)
 		}
 		return
@@ -102,12 +101,12 @@ func (p *page) element(n *html.Node) {
 		}
 	case "img", "image":
 		kind := inventory.LinkedImage
-		if _, height := p.Size(n); height > mail.MaxBanner || tag == "image" { // SVG has no placeholders
+		if _, height := p.Size(n); height > inventory.MaxBanner || tag == "image" && height == 0 { // as with 100%
 			kind = inventory.MainImage
 		}
 		p.addLink(kind, url)
-		p.pictured = p.pictured || url != "" && !isLinked(url)
-	case "svg":
+		p.pictured = p.pictured || url != "" && !IsLinked(url)
+	case "path", "rect", "circle", "ellipse", "line", "polyline", "polygon":
 		p.pictured = true
 	case "input", "select", "foreignobject":
 		if !p.browser && !noData.MatchString(attr["type"]) {
@@ -119,12 +118,13 @@ func (p *page) element(n *html.Node) {
 
 // addLink adds an item if url is that of another file.
 func (p *page) addLink(kind inventory.Kind, url string) {
-	if address, _, _ := strings.Cut(url, "?"); isLinked(url) {
+	if address, _, _ := strings.Cut(url, "?"); IsLinked(url) {
 		p.Add(kind, path.Base(address))
 	}
 }
 
-func isLinked(url string) bool {
+// IsLinked reports whether url is that of another file.
+func IsLinked(url string) bool {
 	scheme, _, _ := strings.Cut(url, ":")
 	return url != "" && url[0] != '#' && !strings.EqualFold(scheme, "data")
 }

@@ -10,6 +10,7 @@ import (
 	"unicode"
 
 	"github.com/faxmesh/faxmesh/node/imaging/internal/htmltext"
+	"github.com/faxmesh/faxmesh/node/imaging/internal/inventory"
 )
 
 // Columns is the line width to which HTML is laid out in Message.Text.
@@ -131,14 +132,15 @@ func (r *reader) hasDocument() bool {
 }
 
 // MaxBanner is the height, in CSS pixels, above which an image may be a document.
-const MaxBanner = 400
+const MaxBanner = inventory.MaxBanner
 
 // isBanner reports whether img is part of a signature, or a link in the note to a document.
 func isBanner(img htmltext.Image, inNote bool) bool { return img.InSignature || img.InLink && inNote }
 
 func (r *reader) renderHTML(page string) string {
 	illustration, isNote := "", r.hasDocument()
-	out, err := htmltext.Render(page, htmltext.Options{Columns: Columns, Link: r.link, Image: func(img htmltext.Image) string {
+	link := func(l htmltext.Link) { r.links = append(r.links, l) }
+	out, err := htmltext.Render(page, htmltext.Options{Columns: Columns, Link: link, Image: func(img htmltext.Image) string {
 		label := r.image(img, isBanner(img, isNote))
 		if illustration == "" && label == "" && img.Height > MaxBanner && !isBanner(img, isNote) {
 			address, _, _ := strings.Cut(img.Source, "?")

@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib/codepage"
+	"github.com/faxmesh/faxmesh/node/imaging/internal/htmltext"
 )
 
 // Limits on one message.
@@ -99,6 +100,7 @@ type reader struct {
 	parts   *int           // read so far, including those of embedded messages
 	sources map[string]int // index in Files by the URL with which HTML refers to the file
 	labels  int
+	links   []htmltext.Link
 	encoded bool // Encode wrote the message, so its links have been judged
 	inPlace bool // the raw message may be overwritten
 }
@@ -155,7 +157,7 @@ func (r *reader) page(html string) *Message {
 func (r *reader) finish(b body) *Message {
 	r.Text = r.replaceOrnaments(strings.Trim(r.render(b), "\n"))
 	if !r.encoded {
-		r.textLinks(r.Text)
+		r.checkLinks()
 	}
 	return &r.Message
 }

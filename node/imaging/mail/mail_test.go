@@ -120,24 +120,29 @@ func TestEncode(t *testing.T) {
 	}
 }
 
-func TestCloudLinks(t *testing.T) {
-	const link, signature = `<a href="https://drive.google.com/file/d/1/view">`, `Hello<div class="gmail_signature">`
-	const icon, chip = `<img src="https://example.com/map.png">`, `<img src="https://ssl.gstatic.com/docs/doclist/images/icon_10_generic_list.png">`
+func TestLinkedAttachments(t *testing.T) {
+	const link, signature, icon = `<a href="https://HOST/1">`, `Hello<div class="gmail_signature">`, `<img src="https://HOST/a.png">`
 	for html, want := range map[string][2]bool{ // a loss: without a document, and with one
-		link + icon:                            {false, false},
-		link + icon + "Directions":             {true, false},
-		link + "Privacy notice":                {true, false},
-		link + chip + "Referral":               {true, true},
-		link + "referral.pdf":                  {true, true},
-		signature + link + icon + "Directions": {false, false},
-		signature + link + "brochure.pdf":      {false, false},
-		signature + link + chip + "Referral":   {true, true},
-		"<div id=Signature>" + link + "a.pdf":  {true, true},
+		link + icon:                                      {false, false},
+		link + "The results":                             {true, false},
+		"https://HOST/1":                                 {true, false},
+		"Hello " + link + icon + "Directions":            {false, false},
+		"Hello " + link + "Privacy notice":               {false, false},
+		"Hello " + link + icon + "referral.pdf":          {true, true},
+		"Hello " + link + "Download referral.pdf 25 MB":  {true, false},
+		"Hello<br>Map: https://HOST/1":                   {false, false},
+		"Hello<br>-- <br>map.pdf https://HOST/1":         {false, false},
+		signature + "map.pdf " + link + "https://HOST/1": {false, false},
+		signature + link + icon + "brochure.pdf":         {false, false},
+		"<div id=Signature>See " + link + "a.pdf":        {true, false},
 	} {
 		for i, document := range []string{"", "--b\nContent-Type: application/pdf\n\n%PDF-\n"} {
-			m := Read([]byte("Content-Type: multipart/mixed; boundary=b\n\n--b\nContent-Type: text/html\n\n" + html + "\n" + document + "--b--"))
-			if (m.Loss != "") != want[i] {
-				t.Errorf("%s with %d documents: loss %q", html, i, m.Loss)
+			for _, host := range []string{"1drv.ms", "example.com"} {
+				html := strings.ReplaceAll(html, "HOST", host)
+				m := Read([]byte("Content-Type: multipart/mixed; boundary=b\n\n--b\nContent-Type: text/html\n\n" + html + "\n" + document + "--b--"))
+				if (m.Loss != "") != want[i] {
+					t.Errorf("%s with %d documents: loss %q", html, i, m.Loss)
+				}
 			}
 		}
 	}

@@ -302,9 +302,7 @@ func (b *builder) endLine(forced bool) {
 func linkOf(a *html.Node, s style) Link {
 	l := Link{Target: value(a, "href"), Text: textOf(a), InSignature: s.signature}
 	for n := range a.Descendants() {
-		if l.Icon == "" && n.Type == html.ElementNode && n.Data == "img" {
-			l.Icon = value(n, "src") + " " + value(n, "alt")
-		}
+		l.HasIcon = l.HasIcon || n.Type == html.ElementNode && n.Data == "img"
 	}
 	return l
 }

@@ -38,8 +38,8 @@ type Image struct {
 // Link is an a element.
 type Link struct {
 	Target, Text string
-	Icon         string // the source and description of its image; "" if it has none
-	InSignature  bool   // see Image
+	HasIcon      bool
+	InSignature  bool // see Image
 }
 
 // Options control Render.

@@ -215,6 +215,7 @@ func (t *typesetter) drawBand(band []placed) error {
 		t.changes = threshold.Changes{
 			Inverted:     t.changes.Inverted || changes.Inverted,
 			Cropped:      t.changes.Cropped || changes.Cropped,
+			Cleared:      t.changes.Cleared || changes.Cleared,
 			ObscuredWord: t.changes.ObscuredWord || changes.ObscuredWord,
 		}
 	}

@@ -147,7 +147,9 @@ func (p *pageWriter) changeNotes() (notes []note) {
 		format  string
 	}{
 		{lostContent, func(c changedPage) bool { return c.finePrint }, "some print on %s is too small to read on a fax; check the preview, or enlarge that image or text"},
-		{lostContent, func(c changedPage) bool { return c.ObscuredWord && c.faded == nil }, obscured},
+		{lostContent, func(c changedPage) bool { return c.ObscuredWord && c.faded == nil && !c.Cropped }, obscured},
+		{harmless, func(c changedPage) bool { return c.ObscuredWord && c.faded == nil && c.Cropped }, obscured}, // it may be the texture of a desk or seat
+		{harmless, func(c changedPage) bool { return c.Cleared }, "a pale pattern or pale writing on %s is left out around the dark text that it crosses; if it matters, check the preview, or send the page as a picture (--image picture)"},
 		{harmless, func(c changedPage) bool { return c.Inverted }, "the dark image on %s was inverted to black on white; to send it unchanged, turn enhancement off (--image plain)"},
 		{harmless, func(c changedPage) bool { return c.Cropped }, "the background around the document on %s was removed; to send it unchanged, turn enhancement off (--image plain)"},
 	} {

@@ -241,6 +241,19 @@ func TestRenderingRulesByTesseract(t *testing.T) {
 	}
 }
 
+func TestChangeNotes(t *testing.T) {
+	for changes, want := range map[threshold.Changes]severity{
+		{Cleared: true}:                     harmless,
+		{ObscuredWord: true}:                lostContent,
+		{ObscuredWord: true, Cropped: true}: harmless,
+	} {
+		p := pageWriter{changed: []changedPage{{page: 1, Changes: changes}}}
+		if notes := p.changeNotes(); len(notes) == 0 || notes[0].severity != want {
+			t.Errorf("%+v: got %v, want severity %d", changes, notes, want)
+		}
+	}
+}
+
 // TestWholeImageChanges checks when a page is inverted or cropped, that the text survives,
 // that the sender is warned, and that plain rendering disables it all.
 func TestWholeImageChanges(t *testing.T) {

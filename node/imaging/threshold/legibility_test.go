@@ -69,6 +69,26 @@ func TestPaleWritingIsNoPattern(t *testing.T) {
 	}
 }
 
+// TestStampOnPaleWriting checks that the lines beside a stamp stay whole, and that the rest is reported.
+func TestStampOnPaleWriting(t *testing.T) {
+	g := paper(900, 700, 255)
+	for y := 140.0; y < 440; y += 28 {
+		g.narrowWords(140, y, 660, 190)
+	}
+	for x := 204.0; x < 500; x += 13 {
+		g.fill(x, 262, x+4, 290, 0)
+	}
+	b, c := Render(g, g.bounds(), t4.Fine, Auto)
+	if !c.Cleared {
+		t.Error("the erased strokes are not reported")
+	}
+	for at := range g.pixels(g.bounds()) {
+		if g.Row(at.Y)[at.X] == 190 && !isInk(b, at) && !at.In(image.Rect(184, 248, 520, 304)) {
+			t.Fatalf("the pale stroke at %v is lost", at)
+		}
+	}
+}
+
 func TestPaleColumnRule(t *testing.T) {
 	g := paper(600, 900, 255)
 	for y := 100.0; y < 400; y += 80 {

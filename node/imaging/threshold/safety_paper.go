@@ -1,14 +1,16 @@
 package threshold
 
 import (
+	"image"
 	"slices"
 
 	"github.com/faxmesh/faxmesh/modem/t4"
 )
 
 // clearBehindText erases a pale pattern, as on safety paper, from b around the dark words that it runs
-// through. Elsewhere the pattern stays, because it may be pale writing.
-func (p *page) clearBehindText(b *t4.Bitmap, e exposure) {
+// through, and reports whether it did. Elsewhere the pattern stays, because it may be pale writing. Only a
+// pattern that fills bounds, as text with its margins does not, is also erased between the lines.
+func (p *page) clearBehindText(b *t4.Bitmap, bounds image.Rectangle, e exposure) (cleared bool) {
 	z := (p.zoom + 1) / 2
 	pale := newGrid(p.tone.w, p.tone.h, 0) // the depth of the cells that have only pale strokes
 	for i := range p.dark.erode(z, z).halve(0).between(half, 256-faintStroke) {
@@ -18,11 +20,13 @@ func (p *page) clearBehindText(b *t4.Bitmap, e exposure) {
 	}
 	dense := pale.dilate(z, z).erode(z+2*p.zoom, z+2*p.zoom)
 	if dense.isAll(0) {
-		return
+		return false
 	}
 	words := p.dark.erode(p.zoom, p.zoom).dilate(p.zoom+1, p.zoom+1).erode(1, 1).halve(allWhite) // without lines and signatures
 	levels := newGrid(pale.w, pale.h, 255)                                                       // the darkest grey of the pattern, where it crosses a word
+	fills := false
 	for _, area := range pale.dilate(4*z, 4*z).regions(nil) {
+		fills = fills || len(area)*cellWidth*2*p.blockHeight >= bounds.Dx()*bounds.Dy()*4/5
 		_, _, depth := pale.deciles(slices.DeleteFunc(slices.Clone(area), func(i int) bool { return dense.v[i] == 0 })) // 255 without any
 		text := slices.DeleteFunc(area, func(i int) bool { return int(words.v[i]) >= min(half, int(p.tone.v[i])-2*depth) })
 		level := func(i int) int { return max(half, int(p.tone.v[i])-depth-sameTone) }
@@ -34,12 +38,18 @@ func (p *page) clearBehindText(b *t4.Bitmap, e exposure) {
 		}
 	}
 	levels = levels.erode(7+p.zoom, 7+p.zoom).dilate(3, 3)
+	nearby := p.dark.erode(2*z, z).halve(0)
 	for i := range levels.between(half, 255) {
+		if !fills && nearby.v[i] >= half {
+			continue
+		}
+		cleared = true
 		c := p.cell(i)
 		for y := c.Min.Y; y < c.Max.Y; y++ {
 			b.Row(y)[c.Min.X/8] &= below(load(p.Row(y), c.Min.X), levels.v[i])
 		}
 	}
+	return cleared
 }
 
 // hasPaleInk reports whether cell i has a black pixel in b that belongs to a stroke no darker than level.

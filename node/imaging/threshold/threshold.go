@@ -84,6 +84,8 @@ type Changes struct {
 	WhiteText bool
 	// ObscuredWord reports that the Obscured strokes have the shape of a word, unlike a shadow or a line.
 	ObscuredWord bool
+	// Cleared reports that pale strokes were erased around the dark words that they ran through.
+	Cleared bool
 }
 
 // half is the plain threshold: darker pixels are black.
@@ -132,7 +134,7 @@ func Render(g Gray, area image.Rectangle, res t4.Resolution, mode Kind) (*t4.Bit
 		p.drawThinBars(b, pictures)
 		p.completePaleRules(b)
 	}
-	p.clearBehindText(b, e)
+	e.Cleared = p.clearBehindText(b, area, e)
 	e.NarrowBars = p.fitBars(b, pictures)
 	if p.hasFills {
 		p.drawPlates(b, pictures, e)

@@ -40,9 +40,9 @@ type produced struct {
 
 var producers = []produced{
 	{"libreoffice", []bool{false}, map[t4.Resolution][]string{t4.Standard: {"7252c99831f1"}, t4.Fine: {"3e41baca4e48"}}},
-	{"tex", []bool{false}, map[t4.Resolution][]string{t4.Standard: {"530163f83aa2"}, t4.Fine: {"2dbe04e378a3"}}},
+	{"tex", []bool{false}, map[t4.Resolution][]string{t4.Standard: {"7169df1440d4"}, t4.Fine: {"2dbe04e378a3"}}},
 	{"chromium", []bool{false}, map[t4.Resolution][]string{t4.Standard: {"4c2a3b3fa329"}, t4.Fine: {"7737bd839933"}}},
-	{"ghostscript", []bool{false, true}, map[t4.Resolution][]string{t4.Standard: {"f2f86c6abf10", "8b85c582d4be"}, t4.Fine: {"62e3a83ba395", "78ed55abb638"}}},
+	{"ghostscript", []bool{false, true}, map[t4.Resolution][]string{t4.Standard: {"bc8b0252565d", "8b85c582d4be"}, t4.Fine: {"62e3a83ba395", "78ed55abb638"}}},
 	{"scanner", []bool{false}, map[t4.Resolution][]string{t4.Standard: {"dee45cc21021"}, t4.Fine: {"6c54449cd3f5"}}},
 }
 

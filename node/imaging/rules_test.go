@@ -272,6 +272,7 @@ func TestWholeImageChanges(t *testing.T) {
 	all, sheet, beside := image.Rect(0, 0, Width, 2000), image.Rect(150, 150, 1580, 1600), image.Rect(300, 1778, 1000, 1806)
 	table, panel, slide := page(70, sheet, 210, 20), page(255, sheet, 20, 255), page(150, sheet, 150, 0)
 	table.write(t, 300, 1800, 255, line)
+	table = table.scan(rand.New(rand.NewPCG(1, 2)), 255, 0, 3) // without grain, it is a designed border
 	panel.write(t, 300, 1800, 0, line)
 	slide.write(t, 300, 1800, 255, line)
 	for _, c := range []struct {

@@ -42,7 +42,7 @@ var adminPages = []struct{ page, group, commands string }{
 	{"/admin/people", "", "sessions"},
 	{"/admin/people", "account", "list add"},
 	{"/admin/people/import", "account", "import"},
-	{"/admin/person?name=clerk", "account", "set rights passwd unlock reset-totp link unlink remove block unblock"},
+	{"/admin/person?name=clerk", "account", "set rights passwd unlock reset-totp link unlink remove block unblock helpdesk"},
 	{"/admin/person/offboard?name=clerk", "account", "offboard"},
 	{"/admin/policy", "policy", "list lock set unset"},
 	{"/admin/recordings", "recording", "start stop list download"},

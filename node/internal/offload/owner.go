@@ -187,7 +187,8 @@ func (s *Service) MayDial() bool {
 func (s *Service) OtherUser(ctx context.Context) string {
 	ctx, cancel := context.WithTimeout(ctx, lease+tick)
 	defer cancel()
-	if status, _ := s.ledger.ObjectStore(); s.Bucket != nil && status.Inherited {
+	activation, _ := s.ledger.Activation() // an inactive cluster may not have marked the folder yet
+	if status, _ := s.ledger.ObjectStore(); s.Bucket != nil && status.Folder != "" && (status.Inherited || activation.Inactive != "") {
 		f := s.folder(status.Folder)
 		c, _ := f.Counter(ctx)
 		if next, err := awaitChange(ctx, f, c); err == nil && next != c && next.Writer != 0 {

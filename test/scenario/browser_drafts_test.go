@@ -20,7 +20,7 @@ func TestBrowserDrafts(t *testing.T) {
 	b.awaitText("no fax printer")
 	b.open("/drafts")
 	b.checkAccessibility("the drafts")
-	b.do("open the draft", chromedp.Click(chromedp.CSS("tbody a")), chromedp.WaitVisible(chromedp.CSS("#preview img")))
+	b.do("open the draft", chromedp.Click(chromedp.CSS(".items .item > a")), chromedp.WaitVisible(chromedp.CSS("#preview img")))
 	const written = `["#to", "#subject", "#message", "[name=title]"].map(f => document.querySelector(f).value).join("|")`
 	if got, want := b.script(written), "201|Thursday|We meet in room|letter.txt"; got != want {
 		t.Errorf("the draft has %q, want %q", got, want)

@@ -62,6 +62,7 @@ type suggestion struct {
 // forwardOffer is a receiver that a text in the Forward dialog stands for.
 type forwardOffer struct {
 	suggestion
+	Label  string `json:"label,omitempty"` // pages of earlier releases show it beside Value
 	Token  string `json:"token"`
 	Action string `json:"action"`          // for the button, as "Give to anna"
 	Dials  bool   `json:"dials,omitempty"` // the fax leaves the cluster
@@ -86,6 +87,9 @@ func (r *request) offerAssignees(id, text string) ([]forwardOffer, error) {
 	}
 	to, shown := assigneesNamed(text), strings.Join(names, ", ")
 	offer := forwardOffer{suggestion: suggestion{Value: text, Name: shown}, Token: to.token(), Action: r.T("Give to %s", shown), receiver: to}
+	if shown != text {
+		offer.Label = shown
+	}
 	if r.mustPassOn(id, to) {
 		offer.Action = r.T("Pass on to %s and give up access", shown)
 	}
@@ -107,6 +111,7 @@ func (r *request) offerNumber(text string, to receiver) forwardOffer {
 		shown = r.InlinePhone(international) + phone.Mask(n.MarkedAfter())
 	}
 	offer := forwardOffer{suggestion: suggestion{text, text, r.Phone(phone.Redact(to.number))}, Token: to.token(), Action: r.T("Fax to %s#action", shown), Dials: true, receiver: to}
+	offer.Label = offer.Number
 	if to.name != "" {
 		offer.Action = r.T("Fax to %s#action", to.name+", "+shown)
 	}

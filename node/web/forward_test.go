@@ -51,8 +51,8 @@ func TestForwardReceivers(t *testing.T) {
 	d := forwardDesk{&bookDesk{fakeDesk: &fakeDesk{}, books: []fax.AddressBook{{}}, entries: map[string][]fax.Entry{"": {ward}}}}
 	b := signedInAt(t, fakeLogin{d})
 	for query, want := range map[string][]string{
-		"words=Ward":              {`"value":"Ward Seven"`, `"action":"Fax to Ward Seven, `},
-		"words=40217,+nu":         {`"value":"40217, nurse"`, `"action":"Give to Anna Berg (40217), nurse"`},
+		"words=Ward":              {`"value":"Ward Seven"`, `"label":"0`, `"action":"Fax to Ward Seven, `},
+		"words=40217,+nu":         {`"value":"40217, nurse"`, `"label":"Anna Berg (40217), nurse"`, `"action":"Give to Anna Berg (40217), nurse"`},
 		"words=40217":             {`"token":"account=40217","action":"Give to Anna Berg (40217)"`, `number=40217","action":"Fax to `},
 		"words=Ward&colleagues=1": {`"action":"Give to nurse"}]`},
 	} {

@@ -129,7 +129,9 @@ func (r *request) send() error {
 	detached := *r // the caller needs the original context to report an error
 	detached.Request = r.WithContext(ctx)
 	if err == nil {
-		err = r.checkHolder(d)
+		if err = r.checkHolder(d); fax.KindOf(err) == fax.NotFound {
+			return err // no correction of the form would help
+		}
 	}
 	if err == nil {
 		var behind bool

@@ -256,5 +256,8 @@ func (r *request) checkHolder(d draft) error {
 	if err == nil && (i < 0 && d.Handed || i >= 0 && all[i].Handover.Is(fax.HandoverGiven)) {
 		_, err = r.visit.Draft(r.Context(), d.ID) // reports why the user does not have it
 	}
+	if i >= 0 && fax.KindOf(err) == fax.NotFound {
+		return fax.Errorf(fax.NotFound, "Nothing was sent, because this draft is with %s. You can take it back under Drafts.", all[i].Handover.FullName)
+	}
 	return err
 }

@@ -89,3 +89,14 @@ func TestHandoverToColleagueOnLeave(t *testing.T) {
 		equal(t, strings.Contains(b.get("/todo").Body.String(), "Deputy: dora."), leave.From == 1)
 	}
 }
+
+func TestStaleFormAfterHandover(t *testing.T) {
+	c := newCluster(t)
+	b, form := c.browser(fax.Individual), fields("draft=d1&to=0301234567")
+	b.postMultipart("/draft", form)
+	b.post("/drafts/hand", fields("draft=d1&colleague=ana"))
+	w := b.postMultipart("/new", form)
+	if page := w.Body.String(); w.Code != http.StatusNotFound || !strings.Contains(page, "this draft is with") || strings.Contains(page, `id="go"`) {
+		t.Errorf("want the holder and no Send button, got %d %s", w.Code, page)
+	}
+}

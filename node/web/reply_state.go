@@ -16,6 +16,9 @@ type replyNote struct {
 	draft              string // ID of the user's own draft
 }
 
+// Replied reports whether the newest reply has arrived.
+func (p viewerPage) Replied() bool { return len(p.Replies) > 0 && p.Replies[0].Colour == "good" }
+
 // replyNotes returns the notes for a received fax, newest first.
 func (r *request) replyNotes(id string) (notes []replyNote) {
 	replies, _ := r.visit.Replies(r.Context(), id) // after an error, the fax is shown without them

@@ -70,7 +70,7 @@ func TestNoRouteReturnsContentUnrecorded(t *testing.T) {
 		c.apiRoutes()
 		c.clientMethods()
 		t.Log(slices.Sorted(maps.Keys(c.disclosing)))
-		for _, route := range []string{"GET /fax/{id}/{picture}", "GET /fax/{id}/text", "GET /all/{drawer}", "GET /search", "POST /preview/pages", "Fetch", "FindReceived", "SearchFaxes", "Text"} {
+		for _, route := range []string{"GET /fax/{id}/{picture}", "GET /fax/{id}/text", "GET /all/{drawer}", "GET /search", "POST /preview/pages", "Fetch", "FetchPDF", "SearchFaxes", "Text"} {
 			if !c.disclosing[route] {
 				t.Errorf("%s has returned no content, so the test no longer reaches it", route)
 			}
@@ -206,9 +206,13 @@ func (c *crawl) apiRoutes() {
 		c.t.Fatal(err)
 	}
 	for _, path := range slices.Sorted(maps.Keys(document.Paths)) {
+		to := ""
+		if strings.HasPrefix(path, "/preview") { // elsewhere a number would send a fax
+			to = `"to":["0201"],`
+		}
 		for _, method := range []string{"get", "post"} {
 			if document.Paths[path][method] != nil {
-				c.try(strings.ToUpper(method), api.Base, path, func(id string) string { return `{"original":"` + id + `"}` })
+				c.try(strings.ToUpper(method), api.Base, path, func(id string) string { return `{` + to + `"original":"` + id + `"}` })
 			}
 		}
 	}

@@ -20,7 +20,7 @@ type ward struct {
 }
 
 func newWard(t *testing.T) ward {
-	d, c := setUp(t)
+	d, c, _ := withBooks(t)
 	w := ward{c, map[string]*Visit{}}
 	for _, name := range []string{"admin", "clerk", "other", "reader"} {
 		w.visits[name] = d.VisitOf(login(t, d, name))

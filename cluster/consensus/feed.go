@@ -101,12 +101,12 @@ func MarkFed(dir string) error {
 // unmarkFed removes fedFile once the committed log has caught up, so that a later loss of the log
 // is noticed again.
 func (n *Node) unmarkFed() {
-	if !n.feeding.TryLock() {
+	if fed, _ := n.wasFed(); !fed || !n.feeding.TryLock() { // after an error, the next call retries
 		return
 	}
 	defer n.feeding.Unlock()
 	if committed := n.raft().CommitIndex(); committed > 0 && n.machine.state.Applied() <= committed {
-		_ = os.Remove(filepath.Join(n.cfg.Dir, fedFile)) // usually absent; the next call retries
+		_ = os.Remove(filepath.Join(n.cfg.Dir, fedFile)) // likewise
 	}
 }
 

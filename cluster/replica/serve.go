@@ -2,6 +2,7 @@ package replica
 
 import (
 	"bytes"
+	"context"
 	"encoding/binary"
 	"encoding/hex"
 	"errors"
@@ -11,6 +12,7 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/blob"
 	"github.com/faxmesh/faxmesh/cluster/internal/pace"
+	"github.com/faxmesh/faxmesh/cluster/pause"
 	"github.com/faxmesh/faxmesh/cluster/peer"
 )
 
@@ -124,7 +126,13 @@ func (r *Replica) serveGet(conn deadlineConn, hash string, class pace.Class) err
 	t.use(conn.Conn)
 	defer pace.Mark(conn.Conn, pace.Foreground)
 	return r.track(t, func() error {
+		begun := time.Now()
 		_, err := io.Copy(conn, content)
+		if err == nil && time.Since(begun) > hedgeDelay {
+			// The receiver has yet to store the document. Until then, repair would find neither a copy
+			// nor a transfer, and send it over the slow link again.
+			r.share(newTransfer(hash, served, "", class), func(ctx context.Context) error { return pause.For(ctx, hedgeDelay) })
+		}
 		return err
 	})
 }

@@ -17,6 +17,7 @@ type purpose int
 const (
 	copying  purpose = iota // this node sends a copy
 	serving                 // another node fetches the document
+	served                  // that node has all bytes, or soon will, and is storing them
 	fetching                // this node fetches the document for a reader
 	arriving                // the document arrives as a copy, or for the cache
 )
@@ -54,7 +55,9 @@ func (t *transfer) advance() {
 // stalled reports whether the transfer has made no progress for hedgeDelay.
 func (t *transfer) stalled() bool { return time.Since(*t.moved.Load()) >= hedgeDelay }
 
-func (t *transfer) outgoing() bool { return t.purpose == copying || t.purpose == serving }
+func (t *transfer) outgoing() bool {
+	return t.purpose == copying || t.purpose == serving || t.purpose == served
+}
 
 // hurry moves a background transfer to the foreground, and reports whether it was one.
 func (t *transfer) hurry() bool {

@@ -19,8 +19,9 @@ import (
 
 // valueType is the type of a query parameter. The zero value accepts any text.
 type valueType struct {
-	name string   // "integer", "boolean", or "" for a string
-	enum []string // the values of a string, if they are fixed
+	name   string   // "integer", "boolean", or "" for a string
+	enum   []string // the values of a string, if they are fixed
+	prefix string   // begins further values, which the released enum cannot list
 	// nonEmpty refuses an empty value, where the default is unlikely to be what the client meant.
 	nonEmpty bool
 	millis   bool // a time, which must not look like one in another unit
@@ -63,6 +64,7 @@ var parameterTypes = map[string]valueType{
 	"findDeliveries state": oneOf("pending", "failed", "delivered", "cancelled"),
 	"findDeliveries kind":  oneOf(fax.DeliveryKinds()...),
 	"pages pages":          {nonEmpty: true},
+	"report by":            {enum: []string{"account", "department", "site", "line", "day", "number", "label"}, prefix: "label:"},
 	"searchFaxes label":    selector,
 	"searchFaxes owner":    selector,
 }
@@ -99,6 +101,7 @@ func (t valueType) check(name, value string) error {
 		return fax.Errorf(fax.Invalid, "%s=%.40q is not a boolean; use true, false, 1 or 0", name, value)
 	case t.name == integer.name && notInteger != nil:
 		return fax.Errorf(fax.Invalid, "the parameter %s=%.40q is not a non-negative integer", name, value)
+	case t.prefix != "" && strings.HasPrefix(value, t.prefix):
 	case t.enum != nil && !slices.Contains(t.enum, value):
 		return fax.Errorf(fax.Invalid, "%s=%.40q is not supported; use one of: %s", name, value, strings.Join(t.enum, ", "))
 	}

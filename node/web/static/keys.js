@@ -1,7 +1,6 @@
 // Keyboard shortcuts. Letters can be switched off (WCAG 2.1.4), and never apply while the user types.
 import { chosen, largeAddress, listHidden, loading, neighbour, open, selected, selectionLost } from "./list.js";
 import { all, go, one, sayFailure, undo } from "./page.js";
-import { printPages } from "./print.js";
 import { act, select, selectAll, targets } from "./triage.js";
 import { view } from "./viewer.js";
 
@@ -83,6 +82,7 @@ const ifSelected = (selector, otherwise) => () => {
 // unmarked returns a shortcut that is off while the pages have marks.
 const unmarked = run => () => { if (!document.body.matches(".marking")) run(); };
 const viewing = command => inPane(() => view(command));
+const printPages = () => one("[data-print]")?.click();
 
 const shortcuts = {
   "+": viewing("in"), "-": viewing("out"), 0: viewing("fit"), r: unmarked(viewing("turn")), i: viewing("invert"),
@@ -126,6 +126,13 @@ function shortcutOf(e) {
   const name = [e.shiftKey ? key.toUpperCase() : key, key.toLowerCase()].find(k => Object.hasOwn(shortcuts, k));
   return name && shortcuts[name];
 }
+
+// The browser's shortcut for printing opens the PDF file, as the viewer's button does.
+addEventListener("keydown", e => {
+  if (e.key !== "p" || !e.ctrlKey && !e.metaKey || !one("[data-print]")) return;
+  e.preventDefault();
+  printPages();
+});
 
 addEventListener("keydown", e => {
   if (e.ctrlKey || e.metaKey || e.altKey || e.defaultPrevented || one("dialog[open]")) return;

@@ -1,5 +1,5 @@
 // The pages of the viewer: paging, zoom and rotation. Without this file they are a list of images.
-import { all, one, post, request, sayFailure, writes } from "./page.js";
+import { all, one, post, request, say, sayFailure, writes } from "./page.js";
 import { t } from "./text.js";
 
 const pageOf = sheet => sheet.id.slice("page-".length);
@@ -89,6 +89,11 @@ async function explain(img) {
 }
 document.addEventListener("error", e => { if (e.target.matches?.(".sheet img")) explain(e.target); }, true);
 document.addEventListener("load", e => e.target.closest?.(".sheet")?.querySelector(".error")?.remove(), true);
+
+// Only the browser's menu prints the page itself instead of the PDF file.
+addEventListener("beforeprint", () => {
+  if (one("#pane .sheet")) post(`/fax/${one("#pane").dataset.fax}/printed`).catch(e => say(e.message));
+});
 
 customElements.define("fax-viewer", class extends HTMLElement {
   connectedCallback() {

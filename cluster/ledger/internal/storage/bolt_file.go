@@ -158,7 +158,7 @@ func precheckFile(path string) error {
 }
 
 // openBolt is like bbolt.Open but closes the file if bbolt panics, so that Windows can
-// rename a corrupt file.
+// rename a corrupt file. It also checks the inline buckets.
 func openBolt(path string, options bbolt.Options) (db *bbolt.DB, err error) {
 	var file *os.File
 	options.OpenFile = func(name string, flag int, mode fs.FileMode) (_ *os.File, err error) {
@@ -170,7 +170,24 @@ func openBolt(path string, options bbolt.Options) (db *bbolt.DB, err error) {
 			_ = file.Close() // may already be closed
 		}
 	}()
-	return bbolt.Open(path, 0o600, &options)
+	if db, err = bbolt.Open(path, 0o600, &options); err != nil {
+		return nil, err
+	}
+	if err := durable.Intact(func() error { return db.View(checkInlineBuckets) }); err != nil {
+		return nil, errors.Join(err, db.Close())
+	}
+	return db, nil
+}
+
+// checkInlineBuckets rejects a small bucket, stored inside its parent, whose page is not a leaf.
+// A cursor takes such a page for a branch, and can descend into it until memory runs out.
+func checkInlineBuckets(tx *bbolt.Tx) error {
+	return tx.ForEach(func(_ []byte, b *bbolt.Bucket) error {
+		if b == nil || b.Root() == 0 && b.Stats().InlineBucketInuse == 0 { // Stats counts only a leaf's bytes
+			return fmt.Errorf("%w: a bucket of the ledger is malformed", durable.ErrDamaged)
+		}
+		return nil
+	})
 }
 
 type metaPage struct {

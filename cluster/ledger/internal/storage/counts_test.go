@@ -1,6 +1,7 @@
 package storage
 
 import (
+	"bytes"
 	"encoding/binary"
 	"errors"
 	"log/slog"
@@ -69,4 +70,18 @@ func TestWritesOfAnOlderReleaseAreNoDamage(t *testing.T) {
 	write(t, d, numbered(0, 3))
 	check(t, d.bolt.Update(func(tx *bbolt.Tx) error { return tx.Bucket([]byte(inDocs)).Delete([]byte("1")) }))
 	check(t, crashed(t, d).Verify())
+}
+
+func TestMalformedInlineBucketIsRejected(t *testing.T) {
+	file, err := os.ReadFile(fresh(t).path)
+	check(t, err)
+	const beforeFlags, leaf = 24, 2 // an empty bucket's root, sequence number and page ID are zero
+	bucket := func(flags uint16) []byte {
+		return binary.NativeEndian.AppendUint16(append([]byte(inDocs), make([]byte, beforeFlags)...), flags)
+	}
+	path := filepath.Join(t.TempDir(), "ledger.db")
+	check(t, os.WriteFile(path, bytes.ReplaceAll(file, bucket(leaf), bucket(0)), 0o600))
+	if _, err := Open(path, testSchema, 0, slog.New(slog.DiscardHandler)); !errors.Is(err, durable.ErrDamaged) {
+		t.Errorf("Open returned %v, want %v", err, durable.ErrDamaged)
+	}
 }

@@ -77,6 +77,13 @@ func (s *Store) Plan(ctx context.Context, l *ledger.Ledger, edits []fax.SettingE
 			return none, fax.InField(strings.ToUpper(e.Name), err)
 		}
 	}
+	for _, e := range edits {
+		if name := strings.ToUpper(e.Name); e.Reset && isLine(name) && !strings.Contains(name, ".") {
+			if err := p.followRemoval(name); err != nil {
+				return none, err
+			}
+		}
+	}
 	p.sealSecrets()
 	return p.finish(machines)
 }

@@ -136,6 +136,9 @@ func (n *Node) composeMail(a delivery.Attempt, webURL string, zone *time.Locatio
 	if e.Kind != fax.EventReceived && e.Kind != fax.EventAssigned {
 		return n.composeNotice(e, link, zone)
 	}
+	if e.Kind == fax.EventAssigned && e.By != "" && e.By == e.Account {
+		return m, mailout.ErrTaken
+	}
 	f, err := a.Received()
 	if err == nil && e.Account != "" {
 		if err = n.checkMayView(e.Account, f.ID); fax.KindOf(err) == fax.NotFound && a.Event.Repeats == 0 {

@@ -19,6 +19,7 @@ import (
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/clientlib/settings"
+	"github.com/faxmesh/faxmesh/cluster/ledger"
 	"github.com/faxmesh/faxmesh/modem"
 	"github.com/faxmesh/faxmesh/node/imaging/mail"
 	"github.com/faxmesh/faxmesh/test/ground"
@@ -373,4 +374,26 @@ func TestMailboxSurvivesNode(t *testing.T) {
 			})
 		})
 	}
+}
+
+func TestTakingAFaxSendsNoMail(t *testing.T) {
+	ground.Long(t)
+	inVirtualTime(t, withMail(nil), func(t *testing.T, w *testCluster) {
+		w.addEva(fax.MailAccount{Notify: []string{fax.MailReceived}})
+		server := w.startMailServer(&mailServer{})
+		for _, c := range []ledger.Command{
+			ledger.PutDepartment{Name: "ward", New: true, Edit: fax.DepartmentEdit{Members: []string{"eva"}}},
+			ledger.Receive{Fax: fax.ReceivedFax{ID: "referral", Node: "north", At: fax.At(time.Now()), Departments: []string{"ward"}}},
+		} {
+			must(w.nodes["north"].Cluster().Propose(testContext(t), c))(t)
+		}
+		server.await(t, "Fax from")
+		if got := must(w.login("north", "eva").Triage(testContext(t), fax.ActionTake, []string{"referral"}))(t); !got[0].Changed {
+			t.Fatalf("the fax was not taken: %+v", got)
+		}
+		time.Sleep(time.Minute)
+		if mails := server.with(""); len(mails) != 1 {
+			t.Errorf("got the mails %.200q, want only that of the arrival", mails)
+		}
+	})
 }

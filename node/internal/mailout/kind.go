@@ -10,8 +10,11 @@ import (
 	"github.com/faxmesh/faxmesh/node/internal/disclosure"
 )
 
-// ErrWithdrawn, as the error of composing a mail, ends its delivery without a mail or an alarm.
-var ErrWithdrawn = errors.New(disclosure.NotSent + ", because the account may no longer see the fax")
+// These errors of composing a mail end its delivery without a mail or an alarm.
+var (
+	ErrWithdrawn = errors.New(disclosure.NotSent + ", because the account may no longer see the fax")
+	ErrTaken     = errors.New(disclosure.NotSent + ", because the account has taken the fax itself")
+)
 
 // Kind returns the delivery method that sends mail through r. compose returns the mail for a
 // delivery, without its addresses and ID.
@@ -24,7 +27,7 @@ func (r *Relay) Kind(compose func(delivery.Attempt) (Message, error)) delivery.K
 		Serves:   func(fax.Target) bool { return r.Server.Addr != "" },
 		Deliver: func(ctx context.Context, a delivery.Attempt) (string, error) {
 			m, err := compose(a)
-			if errors.Is(err, ErrWithdrawn) {
+			if errors.Is(err, ErrWithdrawn) || errors.Is(err, ErrTaken) {
 				return err.Error(), nil
 			} else if err != nil {
 				return "", err

@@ -51,11 +51,14 @@ func (r *request) disclosureReport() (rows []disclosure.Row, warnings []string, 
 		for _, item := range found {
 			q.Faxes = append(q.Faxes, item.Place().ID)
 		}
-		if len(found) == maxFoundFaxes || !q.ByFax() {
-			return nil, nil, fax.Errorf(fax.Invalid, "the search finds no faxes, or too many; use other words")
+		if len(found) == maxFoundFaxes {
+			return nil, nil, fax.Errorf(fax.Invalid, "the search finds too many faxes; add more words")
 		}
 		incomplete, _ := r.visit.TextIndexIncomplete(r.Context()) // the search has checked the rights
 		warn(incomplete, r.T("This server has not indexed the text of all faxes yet, so the search may miss some. Search again later."))
+		if warn(len(found) == 0, r.T("Nothing is on record for: %s. Check the spelling.", words)); !q.ByFax() {
+			return nil, warnings, nil // a query without faxes would select all of them
+		}
 	}
 	report, err := r.visit.Disclosures(r.Context(), q)
 	warn(len(report.Unknown) > 0, r.T("Nothing is on record for: %s. Check the spelling.", strings.Join(report.Unknown, ", ")))

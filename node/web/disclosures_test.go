@@ -40,6 +40,15 @@ func TestDisclosuresNeedTheRight(t *testing.T) {
 	}
 }
 
+func TestDisclosuresOfAWordThatNoFaxHas(t *testing.T) {
+	c := newCluster(t)
+	c.PutActivity("ana", "view", "gone")
+	page := c.browser(fax.MayAudit | fax.MaySeeAll).get(disclosuresPath + "?search=Mustermann&who=ana")
+	equal(t, page.Code, http.StatusOK)
+	equal(t, strings.Contains(page.Body.String(), "Nothing is on record for: Mustermann"), true)
+	equal(t, strings.Contains(page.Body.String(), "<td>Viewed"), false)
+}
+
 func TestDisclosuresRefuseReversedPeriod(t *testing.T) {
 	b := newCluster(t).browser(fax.MayAudit)
 	for last, valid := range map[string]bool{"2026-03-01": false, "2026-03-02": true} {

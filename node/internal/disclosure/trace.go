@@ -35,7 +35,7 @@ type Row struct {
 // A Report lists disclosures, and what it may lack.
 type Report struct {
 	Rows    []Row      // oldest first
-	Unknown []string   // faxes or an account of the query that are not on record
+	Unknown []string   // faxes, a number or an account of the query that are not on record
 	Lost    bool       // archived entries that may matter are on no node
 	Expired fax.Millis // if not 0, entries up to this time have been deleted
 	Away    []string   // unreachable nodes, whose recent entries are missing
@@ -49,6 +49,7 @@ type Trace struct {
 	address string            // the mail address of Account
 	origins map[string]string // the traced faxes by activity.OrderID, with their Row.CopyOf
 	seen    map[string]bool   // those of origins that have an entry
+	matched bool              // a fax was exchanged with Number
 	latest  string            // the traced fax that was routed last; its forwards follow at once
 	report  Report
 }
@@ -107,8 +108,10 @@ func (t *Trace) Add(a fax.Activity) {
 	if activity.Forwards(a, t.latest) {
 		t.Add(AsResend(a, t.latest))
 	}
-	if t.Number != "" && !t.traces(a.Object) && exchangedWith(a, t.Number) {
-		t.origins[activity.OrderID(a.Object)] = ""
+	if t.Number != "" && exchangedWith(a, t.Number) {
+		if t.matched = true; !t.traces(a.Object) {
+			t.origins[activity.OrderID(a.Object)] = ""
+		}
 	}
 	for _, id := range activity.Subjects(a) {
 		if t.traces(id) {
@@ -181,6 +184,9 @@ func (t *Trace) Report() (Report, error) {
 	}
 	r.Rows = t.matchOutcomes(r.Rows)
 	r.Unknown = slices.DeleteFunc(slices.Clone(t.Faxes), func(id string) bool { return t.seen[activity.OrderID(id)] })
+	if t.Number != "" && !t.matched {
+		r.Unknown = append(r.Unknown, t.Number)
+	}
 	slices.SortStableFunc(r.Rows, func(a, b Row) int { return cmp.Compare(a.At, b.At) }) // a cut-off site's entries come late
 	return r, nil
 }

@@ -35,14 +35,14 @@ func TestTrace(t *testing.T) {
 	}
 	for _, c := range []struct {
 		Query
-		want string // the entries (? if unconfirmed), and the unknown IDs
+		want string // the entries (? if unconfirmed), and the unknown IDs and numbers
 	}{
 		{Query{Faxes: []string{"f", "typo"}}, "1 2 4 6 7 8 10 11 13 typo"},
 		{Query{Faxes: []string{"f"}, From: 11, Until: 13}, "11"},
 		{Query{Faxes: []string{order}}, "11 13"},
 		{Query{Number: "(030) 555 01-00", Account: "cy"}, "11"},
 		{Query{Faxes: []string{"h"}}, "17? 18"},
-		{Query{Number: "0100"}, ""},
+		{Query{Number: "0100"}, "0100"},
 		{Query{Account: "Ann"}, "1 4 15"},
 		{Query{Account: "bob"}, "2 2 10"},
 	} {

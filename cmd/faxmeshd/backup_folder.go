@@ -40,6 +40,9 @@ access to the folder, and restarts once its calls have ended.`,
 				return err
 			}
 			a.printLine("[BACKUP] FOLDER is now %s; delete the earlier backups once you no longer need them", folder)
+			if sameFileSystem(dir, folder) {
+				a.warn([]string{args[0] + " is on the same disk as the node's data, so the backups would be lost with it; mount another disk there, and repeat this command"})
+			}
 			return a.firstBackup(cmd.Context(), dir)
 		},
 	}
@@ -58,7 +61,9 @@ func (a *app) setBackupFolder(ctx context.Context, dir, folder string) error {
 	if given, file := values.Secret("BACKUP", "PASSPHRASE"); given == "" && file == "" {
 		return errors.New("first choose a passphrase under Administration > Backup, or set [BACKUP] PASSPHRASE")
 	}
-	if err := os.Mkdir(folder, 0o700); err != nil && !errors.Is(err, fs.ErrExist) {
+	if err := os.Mkdir(folder, 0o700); errors.Is(err, fs.ErrNotExist) {
+		return fmt.Errorf("%s does not exist; mount the backup disk there first", filepath.Dir(folder))
+	} else if err != nil && !errors.Is(err, fs.ErrExist) {
 		return err
 	}
 	f, err := settings.ReadFile(serverPath(dir))

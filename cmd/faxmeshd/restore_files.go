@@ -88,12 +88,17 @@ func (a *app) checkStart(dir string) (warnings []string, err error) {
 	for _, part := range slices.Sorted(maps.Keys(cfg.Off)) {
 		warnings = append(warnings, fmt.Sprintf("the node will run without [%s]: %v", part, cfg.Off[part]))
 	}
-	for _, s := range values.All() {
+	// values lacks a setting that waits for the cluster's, as a backup folder does for the passphrase.
+	local, errLocal := a.localSettings(dir, nil)
+	for i, s := range local {
+		if slices.ContainsFunc(local[i+1:], func(later settings.Setting) bool { return later.Name() == s.Name() }) {
+			continue
+		}
 		if problem := misfit(s); problem != "" {
 			warnings = append(warnings, fmt.Sprintf("%s %s: change [%s] %s before you start the node here", s.Value, problem, s.Section, s.Key))
 		}
 	}
-	return warnings, err
+	return warnings, errors.Join(err, errLocal)
 }
 
 // misfit says why a listen address or a folder does not fit this machine. It returns "" if it fits,

@@ -63,5 +63,5 @@ func newSiteNotice(sites fax.Sites, site string) string {
 	if site == "" {
 		fact = "this server has no site"
 	}
-	return fmt.Sprintf("%s, so it has neither the trunk nor the area code of an existing one (%s); if the server stands there, correct [NODE] SITE", fact, strings.Join(names, ", "))
+	return fmt.Sprintf("%s, so it gets no area code or trunk that is stored for another site (%s); if the server stands at one of those, correct [NODE] SITE", fact, strings.Join(names, ", "))
 }

@@ -6,6 +6,7 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"image"
 	"os"
@@ -15,7 +16,9 @@ import (
 	"testing"
 
 	"github.com/chromedp/cdproto/cdp"
+	"github.com/chromedp/cdproto/fetch"
 	"github.com/chromedp/cdproto/input"
+	cdpnetwork "github.com/chromedp/cdproto/network"
 	"github.com/chromedp/chromedp"
 	"github.com/chromedp/chromedp/kb"
 
@@ -334,11 +337,37 @@ func TestBrowserKeepsMarks(t *testing.T) {
 	b.dragOver(mouse, ".mark + .mark", [2]float64{.5, .5})
 	b.keys(" once") // the page does not reload while the user types
 	b.awaitText("changed in another window")
+	release := b.holdRequests("*/3.png*")
 	b.script(`document.querySelector("#marked").requestSubmit(); ""`)
 	w.awaitScript(b, shown, "5 mg once,redact,sign-here,tick")
 
 	b.do("sign", chromedp.Click(chromedp.CSS("[data-edit=sign]")))
 	b.awaitText("Page 3 is not signed yet")
-	b.press("[data-edit=sign]", "#fax-back")
-	b.expect(shown, "5 mg once,redact,signature,tick")
+	// A new preview replaces the image for which the second press waits.
+	b.script(`new MutationObserver(([{ target }], observer) => {
+		if (!target.textContent.startsWith("Preparing")) return;
+		observer.disconnect();
+		setTimeout(() => { window.replaced = document.querySelector("#page-3 img").src += "?again"; });
+	}).observe(document.querySelector("#mark-hint"), { childList: true }); ""`)
+	b.do("sign again", chromedp.Click(chromedp.CSS("[data-edit=sign]")))
+	w.awaitScript(b, `"replaced" in window`, "true")
+	release()
+	w.awaitScript(b, shown, "5 mg once,redact,signature,tick")
+	w.awaitScript(b, `document.querySelector("#fax-back").checkVisibility()`, "true")
+}
+
+// holdRequests delays the requests whose URL matches a pattern, until release is called.
+func (b *browser) holdRequests(pattern string) (release func()) {
+	b.t.Helper()
+	b.do("hold "+pattern, chromedp.Func(func(ctx context.Context, t *chromedp.Target) error {
+		_, errCache := cdp.Call(ctx, t, cdpnetwork.SetCacheDisabled, cdpnetwork.SetCacheDisabledParams{CacheDisabled: true})
+		_, err := cdp.Call(ctx, t, fetch.Enable, fetch.EnableParams{Patterns: []*fetch.RequestPattern{{URLPattern: pattern}}})
+		return errors.Join(errCache, err)
+	}))
+	return func() {
+		b.do("release "+pattern, chromedp.Func(func(ctx context.Context, t *chromedp.Target) error {
+			_, err := cdp.Call(ctx, t, fetch.Disable, cdp.Empty{})
+			return err
+		}))
+	}
 }

@@ -245,6 +245,8 @@ const layersInView = () => all(".mark-layer").filter(layer => {
   return Math.min(bottom, innerHeight) - Math.max(top, 0) >= Math.min(innerHeight / 3, height / 2);
 });
 const noteShown = () => layersInView().filter(layer => imageOf(layer).complete && imageOf(layer).naturalWidth).forEach(layer => shownPages.add(Number(layer.dataset.page)));
+// loaded waits until an image has loaded or failed. Unlike decode, it goes on waiting when a new preview replaces the source.
+const loaded = img => img.complete || new Promise(resolve => ["load", "error"].forEach(type => img.addEventListener(type, resolve, { once: true })));
 
 // sign signs the places on the pages that have been shown, and scrolls to the page of the next place.
 async function sign() {
@@ -252,7 +254,7 @@ async function sign() {
   if (!canvas) await new Promise(resolve => form.addEventListener("previewed", resolve, { once: true }));
   one("#mark-hint").textContent = t("Preparing the preview…");
   bar.hidden = false;
-  await Promise.allSettled(layersInView().map(layer => imageOf(layer).decode()));
+  await Promise.all(layersInView().map(imageOf).map(loaded));
   noteShown();
   const signed = shifted() ? [] : places().filter(mark => shownPages.has(mark.page));
   signed.forEach(mark => { mark.kind = "signature"; });

@@ -61,7 +61,7 @@ func TestAsterisk(t *testing.T) {
 }
 
 func (layout pbxLayout) faxBothWays(t *testing.T) {
-	pbx, carrier := layout.start(t)
+	pbx, carrier := layout.start(t, remoteMachine)
 	n := layout.connect(t, pbx)
 	admin := n.login(t, "admin", adminPassword)
 
@@ -145,10 +145,10 @@ exten => send,1,SendFAX(/tmp/fax.tif,f)
 exten => h,1,Log(NOTICE,fax from ${CALLERID(num)} to ${CALLED}: ${FAXSTATUS} ${FAXERROR})
 `
 
-// start starts the PBX and the carrier, behind the office's router.
-func (layout pbxLayout) start(t *testing.T) (pbx, carrier *asterisk) {
+// start starts the PBX and the carrier, behind the office's router. dialPlan is the carrier's.
+func (layout pbxLayout) start(t *testing.T, dialPlan string) (pbx, carrier *asterisk) {
 	sh(t, `ip netns add router; ip link add router type veth peer name office netns router; ip link set router master lan up
-		ip -n router address add 10.9.0.254/24 dev office; ip -n router link set office up; ip route add default via 10.9.0.254
+		ip -n router address add `+gatewayIP+`/24 dev office; ip -n router link set office up; ip route add default via `+gatewayIP+`
 		ip -n router link add outside type bridge; ip -n router address add `+routerIP+`/24 dev outside; ip -n router link set outside up
 		ip netns exec router sh -c 'echo 1 >/proc/sys/net/ipv4/ip_forward'`)
 	if layout.nat {
@@ -166,7 +166,7 @@ func (layout pbxLayout) start(t *testing.T) (pbx, carrier *asterisk) {
 		pjsip = pjsip[:at] + regexp.MustCompile(`t38.*\n`).ReplaceAllString(pjsip[at:], "")
 	}
 	return startAsterisk(t, "pbx", pbxIP, pjsip, edit(files[1])),
-		startAsterisk(t, "carrier", carrierIP, strings.ReplaceAll(pjsip, carrierIP, pbxIP), remoteMachine)
+		startAsterisk(t, "carrier", carrierIP, strings.ReplaceAll(pjsip, carrierIP, pbxIP), dialPlan)
 }
 
 // asterisk is a running Asterisk, which sees dir as /tmp.
@@ -198,5 +198,11 @@ func startAsterisk(t *testing.T, host, ip, pjsip, extensions string) *asterisk {
 // answered: iaxmodem refuses calls for some seconds after its last one.
 func (a *asterisk) sendBack(t *testing.T, number string) {
 	call := fmt.Sprintf("Channel: PJSIP/%s@carrier\nCallerID: %s\nContext: from-carrier\nExtension: send\nMaxRetries: 3\nRetryTime: 5\n", number, partnerNumber)
-	sh(t, fmt.Sprintf("cd %q; printf %q >call; mv call outgoing", a.dir, call))
+	a.spool(t, call)
+}
+
+// spool places the call that a call file describes.
+func (a *asterisk) spool(t *testing.T, call string) {
+	t.Helper()
+	sh(t, fmt.Sprintf("cd %q; name=$(mktemp call.XXXXXX); printf %q >$name; mv $name outgoing", a.dir, call))
 }

@@ -27,36 +27,28 @@ const (
 const realCallTimeout = 4 * time.Minute
 
 // TestThreeHosts follows "Your first server" and "Add a site": three commands on each host, and the
-// rest in a browser. Kamailio is the carrier and Postfix the mail server. A script stands in for
-// systemd; see testdata/install.
+// rest in a browser. Kamailio is the carrier and Postfix the mail server.
 func TestThreeHosts(t *testing.T) {
 	t.Parallel()
-	ground.Peer(t, "apt", "dpkg-deb", "ip", "kamailio", "nsenter", "postfix", "script", "setpriv", "unshare")
+	ground.Peer(t, "kamailio", "postfix")
+	needHosts(t)
 	ground.Long(t, "TestSettingForms and the scripts of cmd/faxmeshd")
 	if !inPrivateNetwork(t) {
 		return
 	}
 	out := startOutsideWorld(t)
-	dist := t.TempDir()
-	sh(t, fmt.Sprintf("DPKG_DEB_COMPRESSOR_LEVEL=1 SOURCE_DATE_EPOCH=1 ../../packaging/deb %q $(dpkg --print-architecture) 0 %q", binDir, dist))
-	deb := must(filepath.Glob(dist + "/*.deb"))(t)[0]
+	deb := buildPackage(t, binDir, "1")
 	tab := startChromium(t, chromedp.IgnoreCertErrors)
 
 	north := bootHost(t, "north", "10.9.0.11", deb)
-	b := tab(north.follow(t, "start/first-server.md", "admin:", "admin: "+adminPassword, "Again:", "Again: "+adminPassword), 1280, 900)
-	b.followChecklist()
+	b := tab(north.install(t), 1280, 900)
+	b.followChecklist(testAndSave, lanIP, clinicNumber, trunkSecret)
 	out.faxToClinic(t)
 	north.run(t, fmt.Sprintf("echo %q >phrase; faxmeshd restore --check --passphrase-file phrase $(ls /var/lib/faxmesh/backups/*/*.backup | tail -n 1)", backupSecret))
 
-	addSite := func(name, site, ip string) (*debianHost, string) {
-		b.open("/admin/join")
-		b.submit("Create join command", "Run this command")
-		h := bootHost(t, name, ip, deb)
-		command := b.script(`document.getElementById("join-command").innerText`)
-		return h, h.follow(t, "start/add-a-site.md", "sudo faxmeshd join --token TOKEN HOST:7487 && sudo systemctl enable --now faxmeshd", command, "south", name, "Munich", site)
-	}
-	south, southURL := addSite("south", "Munich", "10.9.0.12")
-	west, _ := addSite("west", "Cologne", "10.9.0.13")
+	south, west := bootHost(t, "south", "10.9.0.12", deb), bootHost(t, "west", "10.9.0.13", deb)
+	southURL := south.join(t, b.joinCommand(), "Munich")
+	west.join(t, b.joinCommand(), "Cologne")
 	south.awaitStatus(t, "three voters and no warning", func(s string) bool { return strings.Count(s, " voter ") == 2 && !strings.Contains(s, "WARNING") })
 	b.open("/admin/setup")
 	b.awaitText("7 of 7 steps done")
@@ -81,6 +73,7 @@ func TestThreeHosts(t *testing.T) {
 	file := regexp.MustCompile(`name: "(\S+)"\n +secret: "stored"`).ReplaceAllString(exported, "name: $1\n    secret: file:$1")
 	east.run(t, fmt.Sprintf("%scat >faxmesh.yaml <<'END'\n%sEND\necho %q >LINE1.PASSWORD; echo %q >BACKUP.PASSPHRASE\n", password, file, trunkSecret, backupSecret)+
 		"printf 'Account,Mail\\ndesk,desk@example.com\\n' >people.csv; apt install ./faxmesh_*.deb")
+	east.run(t, "rm -r /var/lib/faxmesh") // as after a rehearsal
 	east.run(t, codeBlocks(t, "start/install.md", "sh")[1])
 	if got := east.run(t, "faxmesh admin export"); got != exported {
 		t.Errorf("the new cluster has\n%s\nwant\n%s", got, exported)
@@ -90,6 +83,26 @@ func TestThreeHosts(t *testing.T) {
 	if got := out.partner.mustRun(t, "faxmesh", "inbox"); strings.Count(got, "5550100") != 3 {
 		t.Errorf("the partner has not received exactly three faxes:\n%s", got)
 	}
+}
+
+// install follows "Your first server" up to the checklist, and returns the web address.
+func (h *debianHost) install(t *testing.T) string {
+	t.Helper()
+	return h.follow(t, "start/first-server.md", "admin:", "admin: "+adminPassword, "Again:", "Again: "+adminPassword)
+}
+
+// join follows "Add a site" with a join command, and returns the web address.
+func (h *debianHost) join(t *testing.T, command, site string, oldNew ...string) string {
+	t.Helper()
+	const placeholder = "sudo faxmeshd join --token TOKEN HOST:7487 && sudo systemctl enable --now faxmeshd"
+	return h.follow(t, "start/add-a-site.md", append(oldNew, placeholder, command, "south", h.name, "Munich", site)...)
+}
+
+func (b *browser) joinCommand() string {
+	b.t.Helper()
+	b.open("/admin/join")
+	b.submit("Create join command", "Run this command")
+	return b.script(`document.getElementById("join-command").innerText`)
 }
 
 // follow types the commands and answers of a page of the manual, with the given replacements. It
@@ -117,7 +130,7 @@ func (h *debianHost) awaitStatus(t *testing.T, what string, ok func(status strin
 	for end := time.Now().Add(readyTimeout); ; time.Sleep(time.Second) {
 		status := h.run(t, "faxmeshd status")
 		if ok(status) {
-			t.Logf("%s:\n%s", what, status)
+			t.Log(what)
 			return
 		}
 		if time.Now().After(end) {
@@ -126,25 +139,28 @@ func (h *debianHost) awaitStatus(t *testing.T, what string, ok func(status strin
 	}
 }
 
-// followChecklist takes the steps from the first sign-in to the backup.
-func (b *browser) followChecklist() {
-	const test, passed = "Test and save", "The test passed"
+// The button of a form of settings, and its result.
+const testAndSave, testPassed = "Test and save", "The test passed"
+
+// followChecklist takes the steps from the first sign-in to the backup. test is the label of the forms'
+// button, and the other arguments are the SIP account.
+func (b *browser) followChecklist(test, server, user, password string) {
 	b.signIn("admin", adminPassword)
 	b.open("/")
 	b.awaitText("1 of 7 steps done") // init has asked for the location
 	b.submit("Show: Location", test)
-	b.submit(test, passed, "subject", "5550123")
+	b.submit(test, testPassed, "subject", "5550123")
 	b.submit("Next: Line", "SIP server")
-	b.submit(test, "The test failed", "LINE1.SERVER", lanIP, "LINE1.USER", clinicNumber, "LINE1.PASSWORD", "a mistake", "LINE1.NUMBER", clinicNumber)
-	b.submit(test, passed, "LINE1.PASSWORD", trunkSecret)
+	b.submit(test, "The test failed", "LINE1.SERVER", server, "LINE1.USER", user, "LINE1.PASSWORD", "a mistake", "LINE1.NUMBER", clinicNumber)
+	b.submit(test, testPassed, "LINE1.PASSWORD", password)
 	b.submit("Next: Test fax", "Send a test fax")
 	b.sendTestFax()
 	b.submit("Next: People", "Add a person")
 	b.submit("Add", "Next: Mail", "name", "desk", "full-name", "Front Desk", "password", clerkPassword, "mail", "desk@example.com", "number", "5550100") // a local number, which must survive the takeover
 	b.submit("Next: Mail", "SMTP server")
-	b.submit(test, passed, "MAIL.SERVER", lanIP, "MAIL.SECURITY", "none", "MAIL.FROM", "Clinic Fax <fax@example.com>", "subject", "it@example.com")
+	b.submit(test, testPassed, "MAIL.SERVER", lanIP, "MAIL.SECURITY", "none", "MAIL.FROM", "Clinic Fax <fax@example.com>", "subject", "it@example.com")
 	b.submit("Next: Backup", "Passphrase")
-	b.submit(test, passed, "BACKUP.PASSPHRASE", backupSecret, "repeat", backupSecret)
+	b.submit(test, testPassed, "BACKUP.PASSPHRASE", backupSecret, "repeat", backupSecret)
 }
 
 func (b *browser) sendTestFax() {
@@ -172,12 +188,12 @@ func (b *browser) submit(label, want string, nameValue ...string) {
 // outsideWorld is a carrier, a mail server, and another organisation with a fax server.
 type outsideWorld struct {
 	partner *lab
-	maildir string
+	mail    maildir
 }
 
 func startOutsideWorld(t *testing.T) *outsideWorld {
-	const dir = "/run/peers"
-	sh(t, "install -d "+dir+"; testdata/install/postfix "+dir)
+	const dir = "/run/carrier"
+	sh(t, "install -d "+dir)
 	carrier := exec.Command("kamailio", "-f", must(filepath.Abs("testdata/install/kamailio.cfg"))(t), "-DD", "-E", "-m", "32", "-M", "8", "-Y", dir, "-w", dir)
 	carrier.WaitDelay = time.Second // its children end with the private network
 	startCommand(t, dir, nil, carrier)
@@ -187,17 +203,35 @@ func startOutsideWorld(t *testing.T) *outsideWorld {
 	}
 	l.mustRun(t, "faxmesh", "login", "admin@"+l.initCluster(t, "partner").clientAddr, "--password-file", "admin.pw")
 	l.file(t, "letter.txt", []byte("Dear colleagues"))
-	return &outsideWorld{l, dir + "/mail/new"}
+	return &outsideWorld{l, startPostfix(t)}
+}
+
+// startPostfix starts the mail server of example.com at lanIP.
+func startPostfix(t *testing.T) maildir {
+	const dir = "/run/postfix"
+	sh(t, "install -d "+dir+"; testdata/install/postfix "+dir)
+	return dir + "/mail/new"
+}
+
+// maildir is the directory to which the mail server delivers.
+type maildir string
+
+// read returns the mails, without the line breaks of quoted-printable text.
+func (d maildir) read(t *testing.T) (mails []string) {
+	t.Helper()
+	for _, name := range must(filepath.Glob(string(d) + "/*"))(t) {
+		mails = append(mails, strings.ReplaceAll(string(must(os.ReadFile(name))(t)), "=\n", ""))
+	}
+	return mails
 }
 
 // faxToClinic sends a fax, and waits for the mail with its pages and a link to the public URL.
 func (w *outsideWorld) faxToClinic(t *testing.T) {
 	t.Helper()
-	sh(t, "rm -f "+w.maildir+"/*")
+	sh(t, "rm -f "+string(w.mail)+"/*")
 	w.partner.mustRun(t, "faxmesh", "send", clinicNumber, "letter.txt", "--wait")
 	waitUntil(t, "the fax arrives by mail", readyTimeout, func() bool {
-		for _, name := range must(filepath.Glob(w.maildir + "/*"))(t) {
-			mail := strings.ReplaceAll(string(must(os.ReadFile(name))(t)), "=\n", "") // quoted-printable line breaks
+		for _, mail := range w.mail.read(t) {
 			if strings.Contains(mail, "Delivered-To: desk@example.com") && strings.Contains(mail, "application/pdf") && strings.Contains(mail, "https://fax.example.com/fax/") {
 				return true
 			}

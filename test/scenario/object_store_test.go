@@ -65,11 +65,8 @@ func newStoreLab(t *testing.T, program string) *storeLab {
 	s := &storeLab{lab: newLab(t), program: program}
 	s.env = []string{"NCFX_STORAGE_CACHE=0", "NCFX_READING_ON=0"}
 	s.file(t, "identities.json", fmt.Appendf(nil, `{"identities":[{"name":"fax","credentials":[{"accessKey":%q,"secretKey":%q}],"actions":["Admin","Read","Write","List"]}]}`, storeKey, storeSecret))
-	var err error
-	s.s3, err = minio.New(s.ip+":8333", &minio.Options{Creds: credentials.NewStaticV4(storeKey, storeSecret, ""), MaxRetries: 1})
-	if err := errors.Join(err, os.Mkdir(s.path("weed"), 0o700)); err != nil {
-		t.Fatal(err)
-	}
+	s.s3 = storeClient(t, s.ip)
+	s.must(t, os.Mkdir(s.path("weed"), 0o700))
 	s.reservePorts(t)
 	s.startStore(t)
 	if program == "minio" {
@@ -95,6 +92,10 @@ func newStoreLab(t *testing.T, program string) *storeLab {
 	north := s.initCluster(t, "north")
 	s.nodes, s.client = []*node{north, s.join(t, north, "south", 1)}, north.login(t, "admin", adminPassword)
 	return s
+}
+
+func storeClient(t *testing.T, ip string) *minio.Client {
+	return must(minio.New(ip+":8333", &minio.Options{Creds: credentials.NewStaticV4(storeKey, storeSecret, ""), MaxRetries: 1}))(t)
 }
 
 // reservePorts chooses gRPC ports that are unique on the machine. SeaweedFS names Unix sockets in /tmp

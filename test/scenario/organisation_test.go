@@ -120,7 +120,7 @@ func newOrganisation(t *testing.T) *organisation {
 	o.pbx, o.carrier = pbxLayout{}.start(t, carrierDialPlan)
 	for i, name := range []string{"north", "core", "south", "east", "west", "spare"} {
 		o.hosts[name] = bootHost(t, name, fmt.Sprintf("10.9.0.%d", 11+i), o.deb)
-		o.hosts[name].run(t, fmt.Sprintf("echo %q >admin.pw", adminPassword))
+		o.hosts[name].run(t, fmt.Sprintf("echo %q >admin.pw; echo %q >phrase", adminPassword, backupSecret))
 	}
 	const thin = "root tbf rate 1mbit burst 4k latency 200ms" // this limits the rate, but adds no distance
 	sh(t, "tc qdisc add dev south "+thin)
@@ -354,7 +354,7 @@ func (o *organisation) recoverQuorum(t *testing.T) {
 	core, south := o.dataCentre.server, o.branch.server
 	o.startOutgoing(t)
 	// Only a backup has the documents whose two copies will be lost.
-	core.run(t, fmt.Sprintf("echo %q >phrase; mkdir -p /mnt/backup; %s --passphrase-file phrase", backupSecret, manualCommand(t, "operate/backup.md", "sudo faxmeshd backup /mnt/backup/first")))
+	core.run(t, "mkdir -p /mnt/backup; "+manualCommand(t, "operate/backup.md", "sudo faxmeshd backup /mnt/backup/first")+" --passphrase-file phrase")
 	sh(t, fmt.Sprintf("cp %s %s", core.path("/mnt/backup/first"), south.path("/tmp")))
 	o.startIncoming(t)
 	o.lose(t, &o.headOffice)
@@ -368,7 +368,7 @@ func (o *organisation) recoverQuorum(t *testing.T) {
 	o.recovered = true
 	o.expect(t, "quorum recovered", "^history", "^storage south: .*run faxmeshd activate")
 
-	south.typeAtTerminal(t, manualCommand(t, page, "sudo faxmeshd missing --restore FILE", "FILE", "first"), "Backup passphrase: "+backupSecret)
+	t.Log(south.run(t, manualCommand(t, page, "sudo faxmeshd missing --restore FILE", "FILE", "first --passphrase-file phrase")))
 	t.Log(south.run(t, manualCommand(t, page, "sudo faxmeshd review")))
 	o.settleDoubts(t, south)
 	south.typeAtTerminal(t, manualCommand(t, page, "sudo faxmeshd activate"), "Is the original cluster gone for good? (yes or no): yes")

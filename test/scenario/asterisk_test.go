@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib"
 	"github.com/faxmesh/faxmesh/clientlib/calls"
@@ -175,6 +176,11 @@ type asterisk struct {
 	dir string
 }
 
+const asteriskReady = "Asterisk Ready"
+
+// crashes returns how often Asterisk has been restarted.
+func (a *asterisk) crashes() int { return strings.Count(a.output.String(), asteriskReady) - 1 }
+
 // startAsterisk runs the Asterisk of the Debian tree $FAXMESH_ASTERISK on a new host outside the router.
 func startAsterisk(t *testing.T, host, ip, pjsip, extensions string) *asterisk {
 	root := os.Getenv("FAXMESH_ASTERISK")
@@ -188,9 +194,13 @@ func startAsterisk(t *testing.T, host, ip, pjsip, extensions string) *asterisk {
 	sh(t, fmt.Sprintf(`ip netns add %s; ip -n router link add name %[1]s type veth peer name eth0 netns %[1]s; ip -n router link set dev %[1]s master outside up
 		ip -n %[1]s address add %s/24 dev eth0; ip -n %[1]s link set lo up; ip -n %[1]s link set eth0 up; ip -n %[1]s route add default via %[3]s`, host, ip, routerIP))
 	// Asterisk looks up its host name, unless that is an address. Audio needs the processor on time.
-	const run = `hostname "$3"; mount --bind "$2" "$1/tmp"; mount --rbind /dev "$1/dev"; exec nice -n -10 chroot "$1" /usr/sbin/asterisk -fn -C /tmp/asterisk.conf`
-	p := startCommand(t, "", nil, exec.Command("ip", "netns", "exec", host, "unshare", "--uts", "sh", "-ec", run, "sh", root, l.dir, ip))
-	p.output.await(t, 0, "Asterisk Ready", readyTimeout)
+	// Like Debian's unit, the loop restarts it after a signal: version 16 has crashed while bridging fax calls.
+	const run = `hostname "$3"; mount --bind "$2" "$1/tmp"; mount --rbind /dev "$1/dev"
+		until nice -n -10 chroot "$1" /usr/sbin/asterisk -fn -C /tmp/asterisk.conf; do [ $? -gt 128 ]; done`
+	cmd := exec.Command("ip", "netns", "exec", host, "unshare", "--uts", "sh", "-ec", run, "sh", root, l.dir, ip)
+	cmd.WaitDelay = time.Second // Asterisk ends with the private network
+	p := startCommand(t, "", nil, cmd)
+	p.output.await(t, 0, asteriskReady, readyTimeout)
 	return &asterisk{p, l.dir}
 }
 

@@ -254,6 +254,11 @@ func (o *organisation) await(t *testing.T, state string, within time.Duration, a
 	in := &inspection{organisation: o, t: t, sessions: map[string]*clientlib.Client{}}
 	defer in.closeSessions()
 	for begun := time.Now(); ; time.Sleep(3 * time.Second) { // poll interval
+		if n := o.pbx.crashes(); n > o.pbxCrashes {
+			t.Log("the PBX has crashed")
+			o.pbxCrashes = n
+			o.interrupt()
+		}
 		in.calls, in.differences = o.callList(), nil
 		in.checkOutgoing()
 		in.checkIncoming()

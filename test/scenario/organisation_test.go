@@ -10,7 +10,6 @@ import (
 	"regexp"
 	"runtime"
 	"strings"
-	"syscall"
 	"testing"
 
 	"github.com/chromedp/chromedp"
@@ -75,12 +74,13 @@ func TestOrganisation(t *testing.T) {
 	o.expectRest(t)
 }
 
-// organisation is the test's model of the world: what is installed and what works.
+// organisation is the test's model of the servers, links, trunks and people.
 type organisation struct {
 	headOffice, dataCentre, branch site
 	cut                            *site // the site whose link is down, or nil
 	wrongPassword                  bool  // the PBX refuses the stored password
 	recovered                      bool  // the cluster may have forgotten calls
+	pbxCrashes                     int   // those that the model has taken into account
 
 	people       []string
 	owners       map[string]string   // the account or department of each number
@@ -207,10 +207,7 @@ func (o *organisation) renameSite(t *testing.T) {
 
 func (o *organisation) changeTrunkPassword(t *testing.T) {
 	const password = "a new password"
-	sh(t, fmt.Sprintf("sed -i 's/%s/%s/' %q/pjsip.conf", pbxPassword, password, o.pbx.dir))
-	if err := o.pbx.cmd.Process.Signal(syscall.SIGHUP); err != nil { // reloads the files
-		t.Fatal(err)
-	}
+	sh(t, fmt.Sprintf("cd %q; sed -i 's/%s/%s/' pjsip.conf; kill -HUP $(cat asterisk.pid)", o.pbx.dir, pbxPassword, password))
 	o.wrongPassword = true
 	o.startFaxes(t)
 	o.expect(t, "password changed at the PBX", `^line .*refused the registration of 620 with 401.*check the password`)
@@ -348,7 +345,7 @@ func (o *organisation) expectArchivedDocuments(t *testing.T) {
 	t.Error("the object store has no document")
 }
 
-// recoverQuorum loses the servers of both main sites, with faxes waiting, and goes on from the branch.
+// recoverQuorum loses the servers of both main sites, with faxes waiting, and continues from the branch.
 func (o *organisation) recoverQuorum(t *testing.T) {
 	const page = "operate/recover.md"
 	core, south := o.dataCentre.server, o.branch.server

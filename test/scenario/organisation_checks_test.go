@@ -121,7 +121,7 @@ func (o *organisation) readers(number string) []string {
 func (o *organisation) startFaxes(t *testing.T) {
 	t.Helper()
 	o.startIncoming(t)
-	o.startOutgoing(t)
+	o.startOutgoing(t, o.running()...)
 }
 
 // startIncoming has the carrier call each trunk. The numbers of the shared one take turns.
@@ -134,10 +134,10 @@ func (o *organisation) startIncoming(t *testing.T) {
 	}
 }
 
-// startOutgoing submits a fax at each site.
-func (o *organisation) startOutgoing(t *testing.T) {
+// startOutgoing submits a fax at each of sites.
+func (o *organisation) startOutgoing(t *testing.T, sites ...*site) {
 	t.Helper()
-	for _, s := range o.running() {
+	for _, s := range sites {
 		to := o.newNumber()
 		c, text := s.server.node().login(t, s.clerk, ownPassword), "A letter to "+to
 		ctx, cancel := requestContext(t)

@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"runtime"
+	"slices"
 	"strings"
 	"testing"
 
@@ -37,7 +38,7 @@ const (
 //
 // A second Asterisk is the carrier and all remote fax machines. Each step ends with expect, which
 // compares the servers with the carrier's calls and the delivered mails. The subtests do not depend on
-// each other, so -run can select some. All together take about half an hour, mostly for calls in real time.
+// each other, so -run can select some. All together take about 35 minutes, mostly for calls and alarms in real time.
 func TestOrganisation(t *testing.T) {
 	t.Parallel()
 	ground.Release(t)
@@ -349,10 +350,11 @@ func (o *organisation) expectArchivedDocuments(t *testing.T) {
 func (o *organisation) recoverQuorum(t *testing.T) {
 	const page = "operate/recover.md"
 	core, south := o.dataCentre.server, o.branch.server
-	o.startOutgoing(t)
+	o.startOutgoing(t, o.running()...)
 	// Only a backup has the documents whose two copies will be lost.
 	core.run(t, "mkdir -p /mnt/backup; "+manualCommand(t, "operate/backup.md", "sudo faxmeshd backup /mnt/backup/first")+" --passphrase-file phrase")
 	sh(t, fmt.Sprintf("cp %s %s", core.path("/mnt/backup/first"), south.path("/tmp")))
+	o.startOutgoing(t, slices.Repeat([]*site{&o.branch}, 5)...) // the trunks have four channels, so one waits
 	o.startIncoming(t)
 	o.lose(t, &o.headOffice)
 	o.lose(t, &o.dataCentre)
@@ -365,8 +367,10 @@ func (o *organisation) recoverQuorum(t *testing.T) {
 	o.recovered = true
 	o.expect(t, "quorum recovered", "^history", "^storage south: .*run faxmeshd activate")
 
-	t.Log(south.run(t, manualCommand(t, page, "sudo faxmeshd missing --restore FILE", "FILE", "first --passphrase-file phrase")))
-	t.Log(south.run(t, manualCommand(t, page, "sudo faxmeshd review")))
+	south.run(t, manualCommand(t, page, "sudo faxmeshd missing --restore FILE", "FILE", "first --passphrase-file phrase"))
+	if held := south.run(t, manualCommand(t, page, "sudo faxmeshd review")); !strings.Contains(held, "letter.txt") {
+		t.Errorf("no fax is held:\n%s", held)
+	}
 	o.settleDoubts(t, south)
 	south.typeAtTerminal(t, manualCommand(t, page, "sudo faxmeshd activate"), "Is the original cluster gone for good? (yes or no): yes")
 	o.joinHeadOffice(t, south, o.hosts["west"])

@@ -8,6 +8,7 @@ import (
 	"net/netip"
 	"slices"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
@@ -37,6 +38,7 @@ func TestModelCopies(t *testing.T) {
 		"clone of a stopped machine":      {layouts[2], storeStory.cloneOfStopped},
 		"clone without peers":             {layouts[4], storeStory.cloneWithoutPeers},
 		"unreadable counter":              {layouts[2], storeStory.unreadableCounter},
+		"late write of a dead original":   {layouts[2], storeStory.lateWrite},
 		"former machine returns":          {layouts[2], storeStory.formerMachine},
 		"stale copy returns":              {layouts[2], storeStory.staleCopy},
 		"young snapshot":                  {layouts[2], storeStory.youngSnapshot},
@@ -189,6 +191,56 @@ func (s storeStory) unreadableCounter() {
 	route.slow.Store(false)
 	s.erase(s.job.ID)
 	s.eventually("resume", func() bool { return s.objects() == 0 && !s.alarmed(fax.AlarmStorage, "") })
+}
+
+// lateCounter is a route to a bucket that records the counter's values, and can replay the last two: the
+// last write then seems to arrive just after the first read.
+type lateCounter struct {
+	*storetest.Bucket
+	mu      sync.Mutex
+	values  [][]byte
+	replays bool
+}
+
+func (b *lateCounter) Get(ctx context.Context, name string) (io.ReadCloser, int64, error) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	if !b.replays || !strings.HasSuffix(name, "/COUNTER") {
+		return b.Bucket.Get(ctx, name)
+	}
+	value := b.values[0]
+	b.values = b.values[len(b.values)-1:]
+	return io.NopCloser(bytes.NewReader(value)), int64(len(value)), nil
+}
+
+func (b *lateCounter) Put(ctx context.Context, name string, content io.Reader, size int64, replace bool) error {
+	var value bytes.Buffer
+	err := b.Bucket.Put(ctx, name, io.TeeReader(content, &value), size, replace)
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	if !b.replays && strings.HasSuffix(name, "/COUNTER") {
+		b.values = append(b.values[max(0, len(b.values)-1):], value.Bytes())
+	}
+	return err
+}
+
+func (s storeStory) lateWrite() {
+	route, live := &lateCounter{Bucket: s.bucket}, s.hosts[0]
+	s.useStore(node.ObjectStore{Bucket: route}, 0)
+	time.Sleep(time.Minute)
+	restored := s.restored(s.backup())
+	route.mu.Lock()
+	beforeResigning := slices.Clone(route.values) // a machine that dies does not release the counter
+	route.mu.Unlock()
+	s.disturb()
+	s.stop(live)
+	route.values, route.replays = beforeResigning, true
+	s.open(restored)
+	active := restored.node.Cluster().Inactive() == ""
+	s.stop(restored)
+	s.store.Bucket = s.bucket
+	s.open(live)
+	s.must("keep the restored cluster active", s.check(active))
 }
 
 func (s storeStory) cloneInOutage() {

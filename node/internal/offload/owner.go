@@ -191,9 +191,14 @@ func (s *Service) OtherUser(ctx context.Context) string {
 	if status, _ := s.ledger.ObjectStore(); s.Bucket != nil && status.Folder != "" && (status.Inherited || activation.Inactive != "") {
 		f := s.folder(status.Folder)
 		c, _ := f.Counter(ctx)
-		if next, err := awaitChange(ctx, f, c); err == nil && next != c && next.Writer != 0 {
-			return storeInUse.With().String()
+		for range 2 { // as in awaitTurn: the last request of a dead cluster may arrive late
+			next, err := awaitChange(ctx, f, c)
+			if err != nil || next == c || next.Writer == 0 {
+				return ""
+			}
+			c = next
 		}
+		return storeInUse.With().String()
 	}
 	return ""
 }

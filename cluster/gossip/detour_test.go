@@ -52,6 +52,7 @@ func (v *detourNode) has(said string) bool {
 }
 
 func startDetourNodes(t *testing.T, names ...string) (all []*detourNode) {
+	t.Cleanup(func() { time.Sleep(time.Minute) }) // memberlist does not wait for all its goroutines
 	lines := gossiptest.NewLines(0)
 	for _, name := range names {
 		all = append(all, &detourNode{port: lines.Add(name)})
@@ -81,6 +82,11 @@ func startDetourNodes(t *testing.T, names ...string) (all []*detourNode) {
 		if err != nil {
 			t.Fatal(err)
 		}
+		t.Cleanup(func() {
+			if err := v.Close(); err != nil {
+				t.Error(err)
+			}
+		})
 	}
 	return all
 }
@@ -111,10 +117,7 @@ func TestNoUDP(t *testing.T) {
 			return len(north.Detours()) == 2 && maps.Equal(south.Detours(), map[string]string{"north": north.port.At.String()}) && len(west.Detours()) == 1
 		})
 		for i, said := range []string{"one", "two", "three"} {
-			if err := north.Broadcast(said, []byte(said)); err != nil {
-				t.Fatal(err)
-			}
-			within(t, 2*time.Second, "all hear "+said, func() bool { return south.has(said) && west.has(said) })
+			broadcastUntil(t, north.Gossip, said, func() bool { return south.has(said) && west.has(said) })
 			time.Sleep(time.Duration(i) * time.Minute)
 		}
 		north.port.Mute.Store(false)
@@ -125,11 +128,8 @@ func TestNoUDP(t *testing.T) {
 				t.Errorf("%s has taken others for lost %d times", v.port.Name, v.away)
 			}
 			v.mu.Unlock()
-			if err := v.Close(); err != nil {
-				t.Error(err)
-			}
 		}
-		time.Sleep(time.Minute) // memberlist does not wait for all its goroutines
+		synctest.Wait() // the end of a detour is logged afterwards
 		south.mu.Lock()
 		defer south.mu.Unlock()
 		if log := south.log.String(); !strings.Contains(log, "peer=north open=\"UDP "+north.port.At.String()) || !strings.Contains(log, "again") {

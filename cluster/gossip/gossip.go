@@ -187,6 +187,10 @@ func (g *Gossip) SetKeys(keys [][]byte) error {
 
 // Broadcast queues a message for all nodes. It replaces any queued message with the same
 // name.
+//
+// A message may miss a node even if no packet is lost: memberlist attaches it to the next few
+// packets, whatever their destination, and those include the probes of a blocked UDP port.
+// Callers repeat their messages or repair the gap.
 func (g *Gossip) Broadcast(name string, message []byte) error {
 	if len(message) > MaxBroadcast {
 		return fmt.Errorf("gossip broadcast %q too large for one packet: %d bytes, limit %d", name, len(message), MaxBroadcast)

@@ -5,6 +5,7 @@ import (
 	"context"
 	"crypto/rand"
 	"errors"
+	"fmt"
 	"log/slog"
 	"net"
 	"slices"
@@ -139,6 +140,20 @@ func waitFor(t *testing.T, what string, is func() bool) {
 	within(t, 2*time.Minute, what, is)
 }
 
+// broadcastUntil repeats a broadcast, as Broadcast requires of its callers, until it has arrived.
+// That must take at most two seconds.
+func broadcastUntil(t *testing.T, g *Gossip, message string, arrived func() bool) {
+	t.Helper()
+	within(t, 2*time.Second, fmt.Sprintf("the broadcast %.10q arrives", message), func() bool {
+		if g.Waiting() == 0 {
+			if err := g.Broadcast("test", []byte(message)); err != nil {
+				t.Fatal(err)
+			}
+		}
+		return arrived()
+	})
+}
+
 func TestJoinAndBroadcast(t *testing.T) {
 	withPool(t, 3, func(t *testing.T, w *testPool) {
 		key := make([]byte, 32)
@@ -159,10 +174,7 @@ func TestJoinAndBroadcast(t *testing.T) {
 			return south.hasHeard("state of north") && north.hasHeard("state of south")
 		})
 		large := string(bytes.Repeat([]byte{'x'}, MaxBroadcast))
-		if err := north.Broadcast("large", []byte(large)); err != nil {
-			t.Fatal(err)
-		}
-		waitFor(t, "the largest broadcast arrives", func() bool { return south.hasHeard(large) && west.hasHeard(large) })
+		broadcastUntil(t, north.Gossip, large, func() bool { return south.hasHeard(large) && west.hasHeard(large) })
 		if err := north.Broadcast("larger", []byte(large+"x")); err == nil {
 			t.Error("a broadcast that fits no packet was accepted")
 		}

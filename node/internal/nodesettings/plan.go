@@ -85,7 +85,11 @@ func (s *Store) Plan(ctx context.Context, l *ledger.Ledger, edits []fax.SettingE
 		}
 	}
 	p.sealSecrets()
-	return p.finish(machines)
+	r, err := p.finish(machines)
+	if err == nil && slices.ContainsFunc(r.Change.Values, func(v ledger.SettingValue) bool { return isLine(settingOf(v).Section) }) {
+		err = p.checkPorts(machines)
+	}
+	return r, err
 }
 
 // sealSecrets encrypts the new secrets for the servers that their scopes have after the change.

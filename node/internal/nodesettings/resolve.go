@@ -10,7 +10,6 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/clientlib/settings"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
-	"github.com/faxmesh/faxmesh/node/linekind/sipline"
 )
 
 // Snapshot is one version of the stored settings, as seen from a node. The zero value has none.
@@ -210,27 +209,6 @@ func withoutWaiting(local, stored settings.Layer) (rest settings.Layer, waiting 
 		}
 	}
 	return rest, waiting
-}
-
-// trunkDefaults returns the type of each stored trunk, and its port unless the standard port is free.
-// Each trunk needs its own port, and the cluster cannot store one.
-func trunkDefaults(stored, local settings.Layer) (defaults settings.Layer) {
-	standardPort := func(section string) bool {
-		port, _ := valueIn(local, section, "SIPPORT")
-		return slices.Contains([]string{"", "0", "5060", "5061"}, port)
-	}
-	taken := slices.ContainsFunc(linesIn(local), func(section string) bool { return isSet(local, section, "SERVER") && standardPort(section) })
-	for _, section := range linesIn(stored) {
-		s := stored[slices.IndexFunc(stored, inSection(section))]
-		s.Key, s.Value = "TYPE", sipline.Kind.Type
-		defaults = append(defaults, s)
-		if taken {
-			s.Key, s.Value = "SIPPORT", strconv.Itoa(5060+2*lineNumber(section))
-			defaults = append(defaults, s)
-		}
-		taken = taken || standardPort(section)
-	}
-	return defaults
 }
 
 // linesIn returns the sections [LINEn] of layer in numerical order.

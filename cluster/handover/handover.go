@@ -8,6 +8,7 @@
 package handover
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -128,23 +129,33 @@ func (m *Machine) Warnings() (warnings []string) {
 }
 
 // formerDirs returns the unimported data directories of this machine's earlier nodes in this
-// cluster.
-func (m *Machine) formerDirs() (dirs []string, err error) {
-	entries, err := os.ReadDir(filepath.Join(m.cfg.Dir, datadir.Former))
+// cluster. They may be at any depth below parent, because people copy them there from old disks.
+func (m *Machine) formerDirs(parent string) (dirs []string, err error) {
+	entries, err := os.ReadDir(parent)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil
 	}
 	for _, e := range entries {
-		dir := filepath.Join(m.cfg.Dir, datadir.Former, e.Name())
-		if _, of, err := datadir.Owner(dir); errors.Is(err, fs.ErrNotExist) || err == nil && of != m.cfg.ID.Cluster {
-			continue // not a node's directory, or from another cluster
-		} // keep an unreadable directory so that it is reported
-		if _, done := Read(dir); !done {
-			dirs = append(dirs, dir)
+		dir := filepath.Join(parent, e.Name())
+		if !e.IsDir() && parent != m.formerRoot() {
+			continue // at the top, a link is followed, and a file such as an archive is reported
+		}
+		switch _, of, errOwner := datadir.Owner(dir); {
+		case errors.Is(errOwner, fs.ErrNotExist): // not a node's directory
+			if e.IsDir() {
+				nested, errNested := m.formerDirs(dir)
+				dirs, err = append(dirs, nested...), cmp.Or(err, errNested)
+			}
+		case errOwner != nil || of == m.cfg.ID.Cluster: // keep an unreadable directory so that it is reported
+			if _, done := Read(dir); !done {
+				dirs = append(dirs, dir)
+			}
 		}
 	}
 	return dirs, err
 }
+
+func (m *Machine) formerRoot() string { return filepath.Join(m.cfg.Dir, datadir.Former) }
 
 // Run imports the retired nodes' directories found by TakeUp. It retries until all are
 // imported or ctx is done.

@@ -33,8 +33,28 @@ func TestUnreadableFormerIsNamed(t *testing.T) {
 	if err := os.WriteFile(filepath.Join(keys, "secrets.json"), []byte("half"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if dirs, err := m.formerDirs(); err != nil || !slices.Equal(dirs, []string{west}) {
+	if dirs, err := m.formerDirs(m.formerRoot()); err != nil || !slices.Equal(dirs, []string{west}) {
 		t.Errorf("to be handed over: %v, %v", dirs, err)
+	}
+}
+
+// A data directory is found even if it was copied together with its parents.
+func TestNestedFormerIsFound(t *testing.T) {
+	for _, path := range []string{"disk/faxmesh", "disk/var/lib/faxmesh"} {
+		m := New(Config{Dir: t.TempDir(), ID: &peer.Identity{}})
+		west, disk := filepath.Join(m.formerRoot(), path), filepath.Join(m.formerRoot(), "disk")
+		formerWest(t, west)
+		formerWest(t, filepath.Join(disk, "other-cluster"))
+		err := os.WriteFile(filepath.Join(disk, "notes.txt"), nil, 0o600)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if _, m.cfg.ID.Cluster, err = datadir.Owner(west); err != nil {
+			t.Fatal(err)
+		}
+		if dirs, err := m.formerDirs(m.formerRoot()); err != nil || !slices.Equal(dirs, []string{west}) {
+			t.Errorf("%s: found %v, %v", path, dirs, err)
+		}
 	}
 }
 

@@ -21,10 +21,10 @@ const takenDir = "spool.taken"
 // incoming faxes into this node's spool. Call it before the fax lines start. Importing a fax
 // twice is harmless. Read errors only become warnings.
 func (m *Machine) TakeUp() {
-	dirs, err := m.formerDirs()
+	dirs, err := m.formerDirs(m.formerRoot())
 	if err != nil {
 		m.cfg.Logger.Error("cannot list the data directories of nodes that formerly ran on this machine; will retry at the next start", "err", err)
-		m.setPending(filepath.Join(m.cfg.Dir, datadir.Former), fmt.Sprintf("cannot list the data directories of nodes that formerly ran on this machine; will retry at the next start: %v", err))
+		m.setPending(m.formerRoot(), fmt.Sprintf("cannot list the data directories of nodes that formerly ran on this machine; will retry at the next start: %v", err))
 	}
 	m.dirs = slices.DeleteFunc(dirs, func(dir string) bool {
 		err := m.copySpool(dir)

@@ -88,7 +88,7 @@ func (a *app) decide(ctx context.Context, dir string, held []fax.Job, ids []stri
 	}
 	for _, id := range ids {
 		if !slices.Contains(listed, id) {
-			return r, fax.Errorf(fax.NotFound, "fax %q is not among those that faxmeshd review lists; nothing was changed", id)
+			return r, fax.Errorf(fax.NotFound, "%q is not the whole ID of a fax that faxmeshd review lists; nothing was changed", id)
 		}
 	}
 	if len(ids) == 0 {

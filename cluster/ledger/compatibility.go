@@ -9,7 +9,7 @@ import (
 )
 
 // Newest is the highest command number that this release supports.
-const Newest = max(len(commandTable)-1, Revision6)
+const Newest = max(len(commandTable)-1, Revision7)
 
 // Release levels. A node reports the highest level that it supports in fax.Node.Knows. A command
 // has its number as its level. A field that is added to a command, or a changed rule, takes the
@@ -29,6 +29,8 @@ const (
 	Revision5 = 319
 	// Revision6 is the level of release 0.6, whose commands have the numbers from 320 up to it.
 	Revision6 = 399
+	// Revision7 is the level of release 0.7, whose commands have the numbers from 400 up to it.
+	Revision7 = 479
 )
 
 // Releases 0.2 and 0.3 gave some fields a level of their own. The ledger stores the highest level

@@ -150,7 +150,8 @@ func (c *Cluster) self() fax.Node {
 	n.Name, n.Fingerprint, n.PeerAddr = c.id.Name, c.id.Fingerprint(), c.PeerAdvertised()
 	n.Site, n.NoVote, n.Leaving = c.Site(), c.opt.NoVote, c.leaver.UnderWay()
 	n.Next, n.Knows = c.id.Next(), ledger.Newest
-	if n.Location = *cmp.Or(c.location.Load(), &c.opt.Location); !c.Understood(ledger.PutNode{Node: n}) {
+	n.Location = *cmp.Or(c.location.Load(), &c.opt.Location)
+	if !c.Understood(ledger.PutNode{Node: n}) { // otherwise no member of release 0.2 could record its upgrade
 		n.Location = fax.Location{}
 	}
 	n.ClientAddr = cmp.Or(c.ClientAdvertised(), n.ClientAddr)
@@ -161,6 +162,14 @@ func (c *Cluster) self() fax.Node {
 // all its fields.
 func (c *Cluster) Understood(command ledger.Command) bool {
 	return c.ledger.SupportsCommand(command)
+}
+
+// ReleaseFault names the members whose release is too old for this node to commit changes, or returns "".
+func (c *Cluster) ReleaseFault() string {
+	if err := members.CheckFloor(c.ledger); err != nil {
+		return err.Error()
+	}
+	return ""
 }
 
 // Answers reports whether node responds before ctx is done and is not suspended by a full

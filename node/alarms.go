@@ -56,6 +56,7 @@ func (n *Node) openAlarms() {
 	rpc.Provide(n.cluster, methodFaults, n.faults)
 	watchDisk(&n.conditions, n.cluster.Name(), n.cluster.Health)
 	n.conditions.Watch(fax.AlarmLedger, "", n.cluster.StateFault)
+	n.conditions.Watch(fax.AlarmLedger, "release", n.cluster.ReleaseFault)
 	n.conditions.Watch(fax.AlarmHistory, "", n.cluster.HistoryFault)
 	m := &alarmMonitor{Node: n, documents: n.openDocumentAudit()}
 	m.lastPulse.Store(new(time.Now()))
@@ -92,10 +93,10 @@ func (m *alarmMonitor) pulseOverdue() bool {
 }
 
 // check collects the current faults and raises or ends alarms to match. It runs only on the
-// leader or on a node without quorum, and only if all members support alarms.
+// leader or on a node without quorum.
 func (m *alarmMonitor) check(ctx context.Context) error {
 	_, alone := m.cluster.Alone()
-	if !alone && !m.cluster.IsLeader() || !m.cluster.Understood(ledger.SetAlarm{}) {
+	if !alone && !m.cluster.IsLeader() {
 		m.tracker = alarm.Tracker{}
 		return nil
 	}

@@ -231,7 +231,7 @@ func Open(ctx context.Context, cfg Config) (_ *Node, err error) {
 	}
 	n.closers = append(n.closers, n.cluster.Close)
 	n.log = n.log.With("node", n.cluster.Name())
-	n.tasks = task.Runner{Node: n.Name(), Log: n.log, Conditions: &n.conditions, Excused: func() bool { return n.cluster.Resting(n.Name()) }, Adjust: cfg.adjustTask}
+	n.tasks = task.Runner{Node: n.Name(), Log: n.log, Conditions: &n.conditions, Excused: n.tasksExcused, Adjust: cfg.adjustTask}
 	n.configuredSite = cfg.Cluster.Site
 	n.applySite(&cfg)
 	if err := n.openSettings(cfg); err != nil {

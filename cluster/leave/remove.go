@@ -183,7 +183,7 @@ func (m *Remover) RemoveFor(ctx context.Context, account string, request RemoveO
 		return r, err
 	}
 	drop := ledger.DropNode{Name: request.Node, By: account, At: fax.At(time.Now()), Hold: true}
-	drop.Hold = ledger.KnownTo(nodes, drop)
+	drop.Hold = ledger.KnownTo(nodes, drop) // a lost member of release 0.1 must be removable too
 	if _, err = m.cfg.Agree(ctx, drop); err != nil {
 		return r, err
 	}

@@ -11,12 +11,15 @@ import (
 // Newest is the highest command number that this release supports.
 const Newest = max(len(commandTable)-1, Revision7)
 
+// Floor is the level of the previous release, the only one beside which this release works. Callers
+// may assume that every member supports it, because members.MayCommit refuses their commands otherwise.
+const Floor = Revision6
+
 // Release levels. A node reports the highest level that it supports in fax.Node.Knows. A command
 // has its number as its level. A field that is added to a command, or a changed rule, takes the
 // level of the release that introduces it; an older node would ignore the field.
 const (
-	// Baseline is the level of release 0.1. Commands up to it can be proposed without checking the
-	// members.
+	// Baseline is the level of release 0.1. It also applies to a node that reports none.
 	Baseline = 52
 	// Revision2 is the level of release 0.2.
 	Revision2 = 94
@@ -59,12 +62,12 @@ func KnownTo(nodes []fax.Node, c Command) bool {
 	return Supported(nodes, neededFor(c))
 }
 
-// Supported reports whether all nodes support a level, such as Revision3.
+// Supported reports whether all nodes support a level, such as Revision7.
 func Supported(nodes []fax.Node, level int) bool {
 	return !slices.ContainsFunc(nodes, func(n fax.Node) bool { return max(n.Knows, Baseline) < level })
 }
 
-// Supports reports whether all members support a level, such as Revision4. It returns false if the
+// Supports reports whether all members support a level, such as Revision7. It returns false if the
 // members cannot be read.
 func (l *Ledger) Supports(level int) bool {
 	nodes, err := l.cachedNodes()

@@ -1,6 +1,8 @@
 package members
 
 import (
+	"strings"
+
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
 )
@@ -43,10 +45,55 @@ func MayPropose(l *ledger.Ledger, data []byte) error {
 	return checkSupported(change, nodes)
 }
 
-// MaySubmit returns an error unless all members support cmd. If this node has no member list
-// yet, it returns nil and leaves the check to the leader.
+// MaySubmit returns an error if cmd is newer than ledger.Floor and a member does not support it. If
+// this node has no member list yet, it returns nil and leaves the check to the leader.
 func MaySubmit(l *ledger.Ledger, cmd ledger.Command) error {
+	previousRelease := []fax.Node{{Knows: ledger.Floor}}
+	if ledger.KnownTo(previousRelease, cmd) {
+		return nil
+	}
 	return l.RequireCommand(cmd, fax.Unavailable)
+}
+
+// CheckFloor returns an error that names the members below ledger.Floor, if there are any. A member
+// that is down counts with the release that it ran last.
+func CheckFloor(l *ledger.Ledger) error {
+	if l.Supports(ledger.Floor) {
+		return nil
+	}
+	nodes, _ := l.Nodes() // a damaged ledger stops the node with its own error
+	var tooOld []string
+	for _, n := range nodes {
+		if n.Knows < ledger.Floor {
+			tooOld = append(tooOld, n.Name)
+		}
+	}
+	if tooOld == nil {
+		return nil
+	}
+	return fax.Errorf(fax.Unavailable, "no faxes or changes are accepted, because the release of these nodes is too old: %s; "+
+		"an administrator must upgrade and start them, or remove a lost one with faxmeshd remove", strings.Join(tooOld, ", "))
+}
+
+// MayCommit returns the error of CheckFloor, unless cmd is needed until that error is resolved. An
+// island does not call it, because its commands reach other nodes only in a later merge.
+func MayCommit(l *ledger.Ledger, cmd ledger.Command) error {
+	if neededBelowFloor(cmd) && l.SupportsCommand(cmd) {
+		return nil
+	}
+	return CheckFloor(l)
+}
+
+func neededBelowFloor(cmd ledger.Command) bool {
+	switch cmd.(type) {
+	case ledger.PutNode, ledger.DropNode, ledger.GiveUp, // to upgrade or remove the member
+		ledger.TryCode, ledger.UseCode, // to log in with a second factor
+		ledger.SetTrunkLines, ledger.HoldTrunk, // to answer calls
+		ledger.SetAlarm,                                            // to notify administrators
+		ledger.SettleDelivery, ledger.NoteDelivery, ledger.Printed: // to deliver only once
+		return true
+	}
+	return false
 }
 
 // RecentEnough returns an error if a joining node's release is too old for the commands

@@ -56,13 +56,14 @@ type Config struct {
 type Proposer struct {
 	cfg     Config
 	ctx     context.Context // canceled when the node stops
+	started time.Time
 	numbers sequencer
 	fresh   rounds
 }
 
 // New returns a Proposer that stops when ctx is done.
 func New(ctx context.Context, cfg Config) (*Proposer, error) {
-	p := &Proposer{cfg: cfg, ctx: ctx, fresh: rounds{wake: make(chan struct{}, 1)}}
+	p := &Proposer{cfg: cfg, ctx: ctx, started: time.Now(), fresh: rounds{wake: make(chan struct{}, 1)}}
 	run, err := cfg.Ledger.RunOf(cfg.Name)
 	p.numbers.begin(run)
 	return p, err
@@ -138,6 +139,9 @@ func (p *Proposer) commit(ctx context.Context, cmd ledger.Command, allowIsland b
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	q := proposal{cmd: cmd, data: data, allowIsland: allowIsland}
+	if res, err := p.awaitFloor(ctx, &q); q.onIsland || err != nil {
+		return res, err
+	}
 	res, err := p.proposeNumbered(ctx, &q)
 	if q.onIsland || err != nil {
 		return res, err
@@ -158,6 +162,25 @@ type proposal struct {
 	allowIsland bool // may be applied on an island
 	unsure      bool // an attempt got no response
 	onIsland    bool // was applied on the island
+}
+
+// awaitFloor returns the error of members.MayCommit. Nodes that were upgraded together have their old
+// release on record until they have elected a leader, so a node that has just started waits for that.
+// If it becomes an island meanwhile, it applies the command as commit describes.
+func (p *Proposer) awaitFloor(ctx context.Context, q *proposal) (ledger.Result, error) {
+	for {
+		err := members.MayCommit(p.cfg.Ledger, q.cmd)
+		if err == nil || time.Since(p.started) > p.extended(Time) || pause.For(ctx, maxBackoff) != nil {
+			return ledger.Result{}, err
+		}
+		if !q.allowIsland {
+			continue
+		}
+		if res, err := p.cfg.Island.Take(q.cmd, nil); !errors.Is(err, island.ErrAshore) {
+			q.onIsland = true
+			return res, err
+		}
+	}
 }
 
 // proposeNumbered assigns a sequence number and proposes the command. Each start of the node

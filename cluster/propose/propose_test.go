@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/consensus"
@@ -71,10 +72,11 @@ func TestClockSetBack(t *testing.T) {
 	}
 }
 
-// A leader of the previous release would commit a job with a newer field or value, which
-// some nodes then apply and others reject. The node that proposes the job must refuse it.
+// A leader of an older release would commit a command with a newer field or value, which some
+// nodes then apply and others reject. The node that proposes the command must refuse it.
 func TestNewerFieldsAreNotForwarded(t *testing.T) {
 	p := singleNode(t)
+	p.started = time.Time{} // long ago
 	old := fax.Node{Name: "old", Fingerprint: strings.Repeat("1", 64), PeerAddr: "10.0.0.9:7487", Knows: ledger.Revision3 - 1}
 	if _, err := p.Propose(t.Context(), ledger.PutNode{Node: old}); err != nil {
 		t.Fatal(err)
@@ -91,12 +93,17 @@ func TestNewerFieldsAreNotForwarded(t *testing.T) {
 	p.cfg.Call = func(context.Context, string, string, []byte) ([]byte, error) { return nil, errForwarded }
 
 	for name, propose := range map[string]func(context.Context, ledger.Command) (ledger.Result, error){"Propose": p.Propose, "Agree": p.Agree} {
-		if _, err := propose(t.Context(), ledger.Submit{Job: fax.Job{Layout: &fax.Layout{Image: "text"}}}); !errors.Is(err, errForwarded) {
-			t.Errorf("%s of a job that all nodes support: %v", name, err)
+		if _, err := propose(t.Context(), ledger.PutNode{Node: old}); !errors.Is(err, errForwarded) {
+			t.Errorf("%s of a member record that all nodes support: %v", name, err)
 		}
-		_, err := propose(t.Context(), ledger.Submit{Job: fax.Job{Layout: &fax.Layout{Image: fax.ImagePlain}}})
-		if fax.KindOf(err) != fax.Unavailable || !strings.Contains(err.Error(), "not yet upgraded: old") {
-			t.Errorf("%s of a job that needs the upgrade: %v", name, err)
+		for _, newer := range []ledger.Command{
+			ledger.PutNode{Node: fax.Node{Location: fax.Location{Country: "DE"}}},
+			ledger.Submit{Job: fax.Job{Layout: &fax.Layout{Image: fax.ImagePlain}}},
+		} {
+			_, err := propose(t.Context(), newer)
+			if fax.KindOf(err) != fax.Unavailable || !strings.Contains(err.Error(), "too old: old;") {
+				t.Errorf("%s of a %T that needs the upgrade: %v", name, newer, err)
+			}
 		}
 	}
 }

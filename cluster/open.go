@@ -174,10 +174,6 @@ func (c *Cluster) openGossip(string) error {
 	c.publisher = carrier.Open(carrier.Config{
 		Name: c.id.Name, Table: c.table, Others: c.table.Others, Call: c.client.Call, Changed: c.changes.notify, Logger: c.opt.Logger,
 		Broadcast: c.gossip.broadcast, Waiting: c.gossip.queued,
-		Upgraded: func() bool {
-			nodes, err := c.ledger.Nodes()
-			return err == nil && members.AllKnow(nodes) > ledger.Baseline
-		},
 	})
 	c.life.onClose(c.publisher.Close)
 	c.initServices()

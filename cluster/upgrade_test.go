@@ -3,11 +3,14 @@ package cluster
 import (
 	"encoding/binary"
 	"encoding/json"
+	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/cluster/leave"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
 	"github.com/faxmesh/faxmesh/cluster/members"
 	"github.com/faxmesh/faxmesh/cluster/peer"
@@ -97,31 +100,90 @@ func (w *testCluster) requestJoin(question map[string]any) error {
 	return nil
 }
 
-// Condition messages are not sent until all nodes are upgraded, because the first release
-// cannot decode them.
-func TestConditionWaitsForTheUpgrade(t *testing.T) {
-	withCluster(t, func(t *testing.T, w *testCluster) {
-		w.waitConverged()
-		north := w.nodes["north"]
-		waitFor(t, "north has confirmed its jobs", func() bool {
-			nodes, err := north.Ledger().Nodes()
-			return err == nil && len(nodes) == 1 && nodes[0].Knows == ledger.Newest
+// addLostMember simulates the member "old", which ran a release with the given level and is down.
+func (w *testCluster) addLostMember(level int) fax.Node {
+	w.t.Helper()
+	old := fax.Node{Name: "old", Fingerprint: strings.Repeat("1", 64), PeerAddr: "127.0.0.1:1", Knows: level}
+	if _, err := w.nodes["north"].Propose(testContext(w.t), ledger.PutNode{Node: old}); err != nil {
+		w.t.Fatal(err)
+	}
+	return old
+}
+
+var someNote = ledger.Note{Activity: fax.Activity{At: 1, Who: "admin", What: "look"}}
+
+// A member of any release below the floor is named and stops all work, until it is removed.
+func TestLostMemberBelowFloor(t *testing.T) {
+	for _, level := range []int{0, ledger.Revision2, ledger.Floor - 1} {
+		t.Run(fmt.Sprint(level), func(t *testing.T) {
+			withCluster(t, func(t *testing.T, w *testCluster) {
+				north := w.nodes["north"]
+				w.addLostMember(level)
+				if err := north.Keep(someNote); err != nil {
+					t.Fatal(err)
+				}
+				_, refusal := north.Propose(testContext(t), someNote)
+				if fax.KindOf(refusal) != fax.Unavailable || !strings.Contains(refusal.Error(), "too old: old;") {
+					t.Fatalf("a change: %v; want a refusal that names the member", refusal)
+				}
+				if r, err := north.Report(testContext(t)); err != nil || !slices.Contains(r.Warnings, refusal.Error()) {
+					t.Errorf("the status warns of %q, %v; want the refusal", r.Warnings, err)
+				}
+				if north.MayDial() || north.island.Unheard() == 0 {
+					t.Error("the node may dial, or has not retained its queued entry")
+				}
+
+				if _, err := north.remover.Remove(testContext(t), leave.RemoveOrder{Node: "old"}); err != nil {
+					t.Fatal(err)
+				}
+				w.propose("north", "clerk")
+				waitFor(t, "the node dials, and has committed its entry", func() bool { return north.MayDial() && north.island.Unheard() == 0 })
+			})
 		})
-		old := fax.Node{Name: "old", Fingerprint: strings.Repeat("1", 64), PeerAddr: "10.0.0.9:7487", Knows: ledger.Baseline}
-		for _, c := range []struct {
-			knows int
-			want  string
-		}{{ledger.Baseline, ""}, {ledger.Newest, "no power"}} {
-			old.Knows = c.knows
-			if _, err := north.Propose(testContext(t), ledger.PutNode{Node: old}); err != nil {
-				t.Fatal(err)
+	}
+}
+
+// A change right after the start waits for the other members to record their upgrade.
+func TestChangeWaitsForJointUpgrade(t *testing.T) {
+	withCluster(t, func(t *testing.T, w *testCluster) {
+		north, old := w.nodes["north"], w.addLostMember(ledger.Floor-1)
+		time.AfterFunc(time.Second, func() {
+			old.Knows = ledger.Floor
+			if _, err := north.Propose(t.Context(), ledger.PutNode{Node: old}); err != nil {
+				t.Error(err)
 			}
-			if err := north.Show().SetLine(fax.LineState{Name: "l1", State: "down", Fault: "no power"}); err != nil {
-				t.Fatal(err)
-			}
-			if lines := north.Presence().Lines(); len(lines) != 1 || lines[0].State != "down" || lines[0].Fault != c.want {
-				t.Errorf("with a node that knows %d: %+v", c.knows, lines)
-			}
+		})
+		if _, err := north.Propose(testContext(t), someNote); err != nil || north.ReleaseFault() != "" {
+			t.Errorf("the change ends with %v while the fault is %q; want neither", err, north.ReleaseFault())
 		}
+	})
+}
+
+// A node that is upgraded while it is cut off cannot know the others' release, and works alone.
+func TestIslandIgnoresFloor(t *testing.T) {
+	withCluster(t, func(t *testing.T, w *testCluster) {
+		w.addNodes("south")
+		w.addLostMember(ledger.Floor - 1)
+		w.waitConverged()
+		northAddr := w.nodes["north"].PeerAddr().String()
+		w.nodes["south"].Close()
+		w.nodes["north"].Close()
+
+		south := w.open("south", w.free)
+		listing := ledger.NoteListing{Activity: fax.Activity{At: 1, Who: "admin", What: "listed"}} // unknown to the member
+		if _, err := south.Propose(testContext(t), listing); err != nil {
+			t.Fatal(err)
+		}
+		waitFor(t, "the island dials", south.MayDial)
+
+		north := w.open("north", northAddr)
+		time.Sleep(time.Minute)
+		if _, alone := south.Alone(); !alone {
+			t.Error("the island has merged beside a member that is too old")
+		}
+		if _, err := north.remover.Remove(testContext(t), leave.RemoveOrder{Node: "old"}); err != nil {
+			t.Fatal(err)
+		}
+		waitFor(t, "the island merges", func() bool { _, alone := south.Alone(); return !alone })
 	})
 }

@@ -59,8 +59,8 @@ type Config struct {
 	Key *Key
 	// Seal enables encryption of new documents with Key.
 	Seal bool
-	// Journal, if not nil, reports whether short documents may share a sync, through a journal
-	// that older releases do not read. Such a store must be closed.
+	// Journal, if not nil, reports whether short documents may share a sync, through a journal.
+	// Such a store must be closed.
 	Journal func() bool
 	Logger  *slog.Logger
 

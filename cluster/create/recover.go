@@ -52,7 +52,7 @@ type Survivor struct {
 	Logged   uint64 `json:"logged"` // last entry in its Raft log
 	Leader   string `json:"leader"` // the leader it follows
 	PeerAddr string `json:"peer_addr"`
-	// Kept reports whether it remains a member: it responded, and its release supports that.
+	// Kept reports whether it remains a member, as every node does that responded.
 	Kept bool `json:"kept"`
 
 	term uint64 // its Raft term
@@ -128,7 +128,7 @@ func examine(ctx context.Context, l *ledger.Ledger, id *peer.Identity, node data
 		asking.Go(func() {
 			s := Survivor{Name: n.Name, PeerAddr: n.PeerAddr}
 			s.probe(ctx, dialer(node.Network, id, nodes, peer.Request))
-			s.Kept = s.Answers && ledger.KnownTo([]fax.Node{n}, ledger.RecoverWith{})
+			s.Kept = s.Answers
 			r.Others[i] = s
 		})
 	}

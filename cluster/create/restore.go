@@ -136,7 +136,7 @@ func restoreInto(ctx context.Context, from io.Reader, dir string, node datadir.N
 		return err
 	}
 	if version == 0 && objects.Folder == "" && !slices.ContainsFunc(webhooks, func(t fax.Destination) bool { return t.HeaderName != "" }) {
-		// Nothing is encrypted yet. A node of an older release may still join, and would not keep the key.
+		// Nothing is encrypted yet, so the restored cluster gets a key of its own.
 		r.Contents.Root.SettingsKey = nil
 	}
 	id, err := peer.Refound(r.Contents.Root, node.Name)

@@ -88,9 +88,7 @@ func Open(cfg Config) (*Documents, error) {
 	if err != nil {
 		return nil, err
 	}
-	// Until all nodes are upgraded, this one may be rolled back to a release without the journal.
-	upgraded := func() bool { return cfg.Ledger.Supports(ledger.Revision4) }
-	store, err := blob.Open(blob.Config{Dir: at, Key: key, Seal: !cfg.Plain, Journal: upgraded, Logger: cfg.Logger})
+	store, err := blob.Open(blob.Config{Dir: at, Key: key, Seal: !cfg.Plain, Journal: func() bool { return true }, Logger: cfg.Logger})
 	if err != nil {
 		return nil, err
 	}
@@ -107,8 +105,7 @@ func Open(cfg Config) (*Documents, error) {
 	}
 	d.Replica = replica.Open(replica.Config{
 		Name: cfg.Name, Store: store, Copies: cfg.Copies, Listener: cfg.Listener, Dial: cfg.Dial, Others: cfg.Others, Members: cfg.Members, Sites: cfg.Sites, Suspended: cfg.Suspended,
-		Cache: cache, CacheLimit: cacheLimit, Upgraded: upgraded, Archived: cfg.Ledger.Archived,
-		Traits: cfg.Traits, Paced: func() bool { return cfg.Ledger.Supports(ledger.Revision6) },
+		Cache: cache, CacheLimit: cacheLimit, Archived: cfg.Ledger.Archived, Traits: cfg.Traits,
 		Alone: d.isIsland, Records: records{d}, Admit: d.space.Admit, Alarm: cfg.Island.Note, Ages: filepath.Join(cfg.Dir, datadir.Orphans), Logger: cfg.Logger,
 	})
 	return d, nil

@@ -42,10 +42,8 @@ type Job struct {
 	OwnerLeft bool
 	// Diverged is set if the former node followed another history than the cluster.
 	Diverged bool
-	// Review is set if the cluster supports ledger.HoldInDoubt.
-	Review bool
-	// KeepDepartments is set if the cluster supports ledger.Submit.Chosen.
-	KeepDepartments bool
+	// Deprecated: Review and KeepDepartments are ignored.
+	Review, KeepDepartments bool
 	// InDoubtThere and InDoubtHere are the results of ledger.InDoubt at the former node and in the cluster.
 	InDoubtThere, InDoubtHere bool
 
@@ -151,11 +149,8 @@ func (f Job) importJob() []ledger.Command {
 	return append(commands, ledger.Direct{Job: f.Job.ID, State: fax.Held, By: f.Node, Node: f.Node, At: f.Now}, f.comment("former-", text))
 }
 
-// inDoubt appends the command that puts the job up for review, if the cluster supports it.
+// inDoubt appends the command that puts the job up for review.
 func (f Job) inDoubt(commands []ledger.Command) []ledger.Command {
-	if !f.Review {
-		return commands
-	}
 	return append(commands, ledger.HoldInDoubt{Jobs: []string{f.Job.ID}, Since: f.Job.Updated, Node: f.Node, At: f.Now})
 }
 
@@ -233,7 +228,7 @@ func (f Job) outcome() []ledger.Command {
 	if was.State.Running() && was.Last.Node != f.Node && !f.Diverged && len(f.Lost) == 0 {
 		j.NotBefore = max(j.NotBefore, was.Last.Begun+fax.Millis(longestCall.Milliseconds()))
 	}
-	commands := []ledger.Command{ledger.Submit{Job: j, Again: true, Born: was.Born, Chosen: f.KeepDepartments}}
+	commands := []ledger.Command{ledger.Submit{Job: j, Again: true, Born: was.Born, Chosen: true}}
 	switch {
 	case was.State == fax.Cancelled:
 		return append(commands, f.cancel())

@@ -105,7 +105,7 @@ func (h *handover) importJobs(ctx context.Context) error {
 			return err
 		}
 		job := former.Job{Node: h.f.id.Name, Job: j, Told: h.f.jobs[j.ID], Lost: lost, Now: fax.At(time.Now()), OwnerLeft: h.ownerLeft(j),
-			Diverged: h.diverged, Review: h.cfg.Ledger.SupportsCommand(ledger.HoldInDoubt{}), KeepDepartments: h.cfg.Ledger.Supports(ledger.Revision6)}
+			Diverged: h.diverged}
 		chunk = append(chunk, pendingJob{Job: job.Beside(namesake)})
 		if len(chunk) == chunkSize {
 			if err := flush(); err != nil {

@@ -51,7 +51,7 @@ type joinResponse struct {
 	Error  *fax.Error      `json:"error,omitempty"`
 	As     peer.Membership `json:"as"`
 	Roll   members.List    `json:"roll"`
-	Probed bool            `json:"probed,omitempty"` // false from earlier releases, which ignore the probe
+	Probed bool            `json:"probed,omitempty"` // a node of release 0.6 warns if it is false
 	Rules  json.RawMessage `json:"rules,omitempty"`  // from Server.FileRules; earlier releases send none
 
 	TokenHash string    `json:"token_hash,omitempty"`
@@ -135,12 +135,8 @@ func sendRequest(ctx context.Context, addr string, t token, a *peer.Applicant, n
 		}
 		defer stop()
 	}
-	resp, err = exchange(ctx, node.Network, addr, t.authority, joinRequest{Secret: t.secret[:], Request: request, Probe: probe,
+	return exchange(ctx, node.Network, addr, t.authority, joinRequest{Secret: t.secret[:], Request: request, Probe: probe,
 		Node: fax.Node{Name: node.Name, Site: node.Site, PeerAddr: node.PeerAddr, ClientAddr: node.ClientAddr, Knows: ledger.Newest}})
-	if err == nil && probe != nil && !resp.Probed {
-		node.Logger.Warn("the cluster did not test whether it can reach this node, because the node that accepted the join runs an earlier release", "addr", node.PeerAddr)
-	}
-	return resp, err
 }
 
 // exchange sends q to the member at addr, whose CA must have the hash authority.

@@ -46,9 +46,6 @@ func checkIsland(d *draft, c Command) error {
 	if !Importable(c) {
 		return errNeedsQuorum(d.island, c)
 	}
-	if islandRuleOf(c) == anywhereSince4 && !Supported(all[fax.Node](d, inNodes), Revision4) {
-		return fax.Errorf(fax.Unavailable, "%s; node %s is cut off from the majority of the nodes, and some nodes run an older release; retry after the node reconnects", needsQuorum(c), d.island)
-	}
 	switch c := c.(type) {
 	case Submit:
 		return checkIslandSubmit(d, c)

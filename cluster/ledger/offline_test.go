@@ -3,7 +3,6 @@ package ledger
 import (
 	"fmt"
 	"path/filepath"
-	"reflect"
 	"slices"
 	"strings"
 	"testing"
@@ -388,15 +387,11 @@ func TestConflictIsReportedAndDismissed(t *testing.T) {
 	}
 }
 
-// An older member could not apply the wrapper, and the wrapper is valid only in an import.
-func TestOfflineIsGated(t *testing.T) {
+// The wrapper is valid only in an import.
+func TestOfflineNeedsImport(t *testing.T) {
 	p := newPartition(t)
 	wrapped, _ := Decode(p.offline("west", passTo("bert"))[0])
 	refused(t, p.Ledger, fax.Invalid, wrapped)
-	p.commit(PutNode{Node: fax.Node{Name: "old", Fingerprint: hashOf(7), Knows: int(commandNumber(UseCode{}))}})
-	if c, err := Decode(p.offline("west", passTo("bert"))[0]); err != nil || !reflect.DeepEqual(c, passTo("bert")) {
-		t.Errorf("beside an older member the backlog holds %+v, %v", c, err)
-	}
 }
 
 // A command that becomes importable must be described by actionOf, or be listed here.

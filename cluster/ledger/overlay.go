@@ -57,8 +57,7 @@ func (l *Ledger) Try(seq uint64, c Command, persist func() error) (r Result, per
 	return l.TryOffline(seq, c, func(Command) error { return persist() })
 }
 
-// TryOffline is like Try, and passes persist the command to import: c wrapped in an [Offline], or
-// c itself while a member runs an older release.
+// TryOffline is like Try, and passes persist the command to import: c wrapped in an [Offline].
 func (l *Ledger) TryOffline(seq uint64, c Command, persist func(Command) error) (r Result, persisted bool, err error) {
 	var seen touched
 	err = l.db.UpdateOverlay(func(tx storage.Tx) error {
@@ -70,12 +69,8 @@ func (l *Ledger) TryOffline(seq uint64, c Command, persist func(Command) error) 
 			r.Job = &j.Job
 			return nil
 		}
-		stored := c
-		if KnownTo(all[fax.Node](d, inNodes), Offline{}) {
-			stored, r.Job, err = d.recordBasis(c)
-		} else {
-			r.Job, err = c.apply(d)
-		}
+		var stored Command
+		stored, r.Job, err = d.recordBasis(c)
 		if d.fault != nil || err != nil {
 			return errors.Join(d.fault, refusal(&r, err))
 		}

@@ -54,7 +54,7 @@ func (r *Replica) follow(ctx context.Context, t *transfer) bool {
 			return false
 		case <-time.After(progressEvery):
 		}
-		if pace.Of(ctx) != pace.Background && t.hurry() && r.paced() {
+		if pace.Of(ctx) != pace.Background && t.hurry() {
 			ctx, cancel := context.WithTimeout(ctx, progressEvery)
 			inParallel(r.nearestFirst(t.hash, r.cfg.Others()), func(node string) {
 				_, _ = r.query(ctx, opHurry, node, []string{t.hash}) // or else the transfer takes longer

@@ -114,7 +114,7 @@ func (r *Replica) putLocal(content io.Reader, head *bytes.Buffer) (doc fax.Docum
 		return doc, nil, err
 	}
 	doc, existed, err := r.cfg.Store.PutBytes(head.Bytes())
-	if existed || r.cfg.Upgraded == nil || !r.cfg.Upgraded() {
+	if existed {
 		return doc, nil, err
 	}
 	return doc, head.Bytes(), err

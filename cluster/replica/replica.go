@@ -44,12 +44,8 @@ type Config struct {
 	Sites func() map[string]string
 	// Suspended, if not nil, reports whether a live node has a full or stalled disk.
 	Suspended func(node string) bool
-	// Upgraded, if not nil, reports whether all nodes accept a short document with the request
-	// to store it.
-	Upgraded func() bool
-	// Paced, if not nil, reports whether all nodes understand progress reports, opGetBackground,
-	// opSending and opHurry.
-	Paced func() bool
+	// Deprecated: Upgraded and Paced are ignored.
+	Upgraded, Paced func() bool
 	// Traits, if not nil, describes a member or this node.
 	Traits func(node string) Traits
 	// Alone reports whether this node has no quorum.
@@ -150,8 +146,6 @@ func (r *Replica) markUnderReplicated(hash string, lacks bool) {
 		r.underReplicated[hash] = struct{}{}
 	}
 }
-
-func (r *Replica) paced() bool { return r.cfg.Paced != nil && r.cfg.Paced() }
 
 // placement returns the placement rule for copies that this node makes among the current members.
 func (r *Replica) placement() placement {

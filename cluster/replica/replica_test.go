@@ -40,7 +40,6 @@ type testCluster struct {
 	refused   error
 	cutOff    atomic.Bool // no node has a quorum
 	suspended atomic.Bool // every peer reports a full or stalled disk
-	older     atomic.Bool // a member runs a release without progress reports
 	traits    sync.Map    // Traits by node
 	uplinks   sync.Map    // *uplink by node
 }
@@ -80,9 +79,9 @@ func (w *testCluster) start(t testing.TB, copies int, names ...string) {
 		w.nodes[name] = n
 		w.mu.Unlock()
 		n.Replica = Open(Config{Name: name, Store: store, Cache: cache, CacheLimit: n.cacheLimit.Load, Copies: copies, Listener: w.uplink(name).listener(n.listen), Dial: w.uplink(name).dialer(w.dial),
-			Paced: func() bool { return !w.older.Load() }, Traits: w.traitsOf,
+			Traits: w.traitsOf,
 			Others: func() []string { return w.others(name) }, Members: func() []string { return w.members(name) },
-			Sites: w.sites, Suspended: func(string) bool { return w.suspended.Load() }, Upgraded: func() bool { return name != "west" }, Alone: w.cutOff.Load, Records: nodeRecords{w, n}, Admit: n.admit, Alarm: n.alarm, Ages: filepath.Join(t.TempDir(), "ages.json"), Logger: logger})
+			Sites: w.sites, Suspended: func(string) bool { return w.suspended.Load() }, Alone: w.cutOff.Load, Records: nodeRecords{w, n}, Admit: n.admit, Alarm: n.alarm, Ages: filepath.Join(t.TempDir(), "ages.json"), Logger: logger})
 		t.Cleanup(func() { n.Close() })
 	}
 }

@@ -25,7 +25,7 @@ func (r *Replica) reporting(conn deadlineConn, last time.Time) io.Reader {
 	return watchedReader{conn, func() {
 		if now := time.Now(); last.IsZero() {
 			last = now
-		} else if now.Sub(last) >= progressEvery && r.paced() {
+		} else if now.Sub(last) >= progressEvery {
 			last = now
 			_ = peer.WriteFrame(conn, []byte{codeProgress}) // the response fails, too
 		}

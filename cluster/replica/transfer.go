@@ -150,9 +150,6 @@ func (r *Replica) sending(hash string) bool {
 
 // anySending is like sending for other nodes.
 func (r *Replica) anySending(ctx context.Context, nodes []string, hash string) bool {
-	if !r.paced() {
-		return false
-	}
 	senders, _, _ := r.locate(ctx, opSending, nodes, []string{hash}) // a silent node sends nothing
 	return len(senders) > 0
 }

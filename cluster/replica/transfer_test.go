@@ -121,12 +121,6 @@ func TestCopyCrossesLinkOnce(t *testing.T) {
 			time.Sleep(450 * time.Second)
 			b.open(b.t.Context(), "a-1")
 		}},
-		"fetched beside an older node": {size, 0, func(b thinBranch) {
-			b.older.Store(true)
-			b.link.unbuffered.Store(true)
-			b.branch.PutHere(strings.NewReader(b.content))
-			b.open(pace.With(b.t.Context(), pace.Background), "a-1")
-		}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			withBranch(t, c.size, func(b thinBranch) {

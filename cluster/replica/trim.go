@@ -66,9 +66,6 @@ func (r *Replica) trimBatch(ctx context.Context, now time.Time) (trimmed int, er
 // dropEach calls dropSurplus for each of the documents, and returns the number of copies removed.
 func (r *Replica) dropEach(ctx context.Context, hashes []string, holders map[string][]string) (dropped int, err error) {
 	p := r.placement()
-	if !r.paced() {
-		p.traits = nil // choose the same keepers as the older nodes
-	}
 	var mu sync.Mutex
 	inParallel(hashes, func(hash string) {
 		removed, failure := r.dropSurplus(ctx, p, hash, holders[hash])

@@ -20,13 +20,13 @@ import (
 // A connection carries a sequence of operations. The dialler sends a frame
 //
 //	'p' · hash, 32 bytes · size u64       store this document
-//	's' · hash · content                  store this short document (see Config.Upgraded)
+//	's' · hash · content                  store this short document
 //	'g' · hash                            send this document
-//	'b' · hash                            send this document as background work (see Config.Paced)
+//	'b' · hash                            send this document as background work
 //	'h' · hashes, up to maxAsk            which of these are stored?
 //	'n' · hashes, up to maxAsk            which of these are referenced?
-//	'c' · hashes, up to maxAsk            which of these are cached? (unknown to releases without a cache)
-//	'o' · hashes, up to maxAsk            which of these are being sent? (see Config.Paced)
+//	'c' · hashes, up to maxAsk            which of these are cached?
+//	'o' · hashes, up to maxAsk            which of these are being sent?
 //	'u' · hashes, up to maxAsk            likewise, and send them in the foreground from now on
 //
 // The response is a frame that starts with one of the codes below. For 'p' it is codeDone
@@ -168,7 +168,7 @@ func sendContent(conn deadlineConn, code byte, content io.Reader) error {
 // does not have it.
 func (r *Replica) receive(ctx context.Context, into *blob.Store, node string, t *transfer) error {
 	opcode := byte(opGet)
-	if !t.urgent.Load() && r.paced() {
+	if !t.urgent.Load() {
 		opcode = opGetBackground
 	}
 	op, err := hex.AppendDecode([]byte{opcode}, []byte(t.hash))

@@ -82,9 +82,6 @@ func (a *app) recover(ctx context.Context, dir string, yes bool) error {
 		}
 		where = "on this node and all reachable ones"
 		a.printLine("node %s (%s) is reachable, has no leader, and is at log entry %d", o.Name, o.PeerAddr, o.Index)
-		if !o.Kept {
-			a.printLine("node %s cannot remain a member, because the cluster knows it with an older release; it keeps its documents until it joins again", o.Name)
-		}
 	}
 	a.printLine("documents missing %s: %d", where, r.Documents)
 	a.printLine("faxes that recovery holds for faxmeshd review, because the lost nodes may have sent them: %d", r.Held)

@@ -131,12 +131,8 @@ func (q Queue) Pending(match func(fax.Job) bool) (ids []string, err error) {
 	return ids, nil
 }
 
-// hold holds jobs. Beside an older node it can do so only as a user would.
+// hold holds jobs for review.
 func (q Queue) hold(ctx context.Context, d Doubt, jobs []string) error {
-	if !q.Ledger.SupportsCommand(ledger.HoldInDoubt{}) {
-		_, err := q.direct(ctx, jobs, fax.Held)
-		return err
-	}
 	for batch := range slices.Chunk(jobs, holdBatch) {
 		if err := q.Commit(ctx, ledger.HoldInDoubt{Jobs: batch, Since: d.Since, Node: q.Node, At: fax.At(time.Now())}); err != nil {
 			return err
@@ -163,13 +159,10 @@ func (q Queue) direct(ctx context.Context, jobs []string, state fax.State) (chan
 
 // Declare holds the jobs and raises the alarm about d. It may be repeated after an error.
 func (q Queue) Declare(ctx context.Context, d Doubt, jobs []string) error {
-	if err := q.hold(ctx, d, jobs); err != nil || !q.Ledger.SupportsCommand(ledger.SetAlarm{}) {
+	if err := q.hold(ctx, d, jobs); err != nil {
 		return err
 	}
-	remedy := "; faxmeshd review lists the faxes that are held because they may have been sent"
-	if !q.Ledger.SupportsCommand(ledger.HoldInDoubt{}) {
-		remedy = "; waiting faxes are held because they may have been sent: see faxmesh status --all"
-	}
+	const remedy = "; faxmeshd review lists the faxes that are held because they may have been sent"
 	earlier, err := q.alarm()
 	if err != nil || strings.HasPrefix(earlier, d.String()) {
 		return err

@@ -244,8 +244,8 @@ func (g *Guard) declare(ctx context.Context) error {
 	}
 	if d.Scope != 0 {
 		jobs, err := g.Queue.Pending(func(j fax.Job) bool { return d.covers(j, g.ID.Name) })
-		if note := (ledger.NoteRollback{Cause: d.Cause, Node: g.ID.Name, At: fax.At(time.Now())}); err == nil && d.Scope == All && g.Ledger.SupportsCommand(note) {
-			err = g.Queue.Commit(ctx, note)
+		if err == nil && d.Scope == All {
+			err = g.Queue.Commit(ctx, ledger.NoteRollback{Cause: d.Cause, Node: g.ID.Name, At: fax.At(time.Now())})
 		}
 		if err != nil {
 			return err

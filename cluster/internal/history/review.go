@@ -27,9 +27,6 @@ const reviewPage = 100
 
 // Review carries out an order. A decision that leaves no job in doubt ends the alarm.
 func (q Queue) Review(ctx context.Context, o Order) (r Review, err error) {
-	if err := q.Ledger.RequireCommand(ledger.MarkArrived{}, fax.Unsupported); err != nil && o.State == fax.Done {
-		return r, err
-	}
 	jobs := slices.DeleteFunc(o.Jobs, func(id string) bool {
 		is, _ := q.Ledger.InDoubt(id) // an unreadable job stays undecided
 		return !is

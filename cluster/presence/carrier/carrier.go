@@ -55,7 +55,7 @@ type Config struct {
 	Waiting   func() int
 	// Changed is called when the table's visible state changes. It must not block.
 	Changed func()
-	// Upgraded reports whether the cluster has no nodes of the first release.
+	// Deprecated: Upgraded is ignored.
 	Upgraded func() bool
 	Logger   *slog.Logger
 }

@@ -46,12 +46,8 @@ func (c *Carrier) DropLine(name string) {
 	c.Tell("condition "+name, condition)
 }
 
-// setCondition publishes a line's health. It does nothing while any node runs the first
-// faxmesh release, which would reject the message.
+// setCondition publishes a line's health.
 func (c *Carrier) setCondition(l *fax.LineState) error {
-	if !c.cfg.Upgraded() {
-		return nil
-	}
 	change, err := c.cfg.Table.PutCondition(l.Name, l.Condition())
 	c.Tell("condition "+l.Name, change)
 	return err

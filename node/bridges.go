@@ -21,7 +21,7 @@ func (n *Node) openBridges() { rpc.Provide(n.cluster, methodBridges, n.desk.Conn
 // bridgeFaults returns the faults of the bridges that have the given tokens. A bridge is down if no
 // node has its connection, and stuck if a fax has waited for it longer than maxWait.
 func (n *Node) bridgeFaults(ctx context.Context, bridges []fax.APIToken, maxWait time.Duration) (faults []alarm.Condition, err error) {
-	if len(bridges) == 0 || !n.cluster.Ledger().Supports(ledger.Revision6) {
+	if len(bridges) == 0 {
 		return nil, nil
 	}
 	// A bridge whose node is silent connects to another before the alarm starts.

@@ -65,7 +65,7 @@ func (n *Node) checkSpooler(ctx context.Context, spooler *delivery.Spooler) erro
 // known to be up.
 func (n *Node) handOverDeliveries(ctx context.Context, runner *delivery.Runner, lastUp map[string]time.Time) error {
 	c := n.cluster
-	if !n.hasQuorum() || !c.Understood(ledger.MergeQueues{}) {
+	if !n.hasQuorum() {
 		clear(lastUp) // without a quorum, this node cannot tell which side is lost
 		return nil
 	}
@@ -96,7 +96,7 @@ type deliveryNetwork struct {
 }
 
 func (d deliveryNetwork) Others(sameSite bool) (names []string) {
-	if !d.node.hasQuorum() || !d.Ledger().SupportsCommand(ledger.MoveDeliveries{Unsent: true}) {
+	if !d.node.hasQuorum() {
 		return nil
 	}
 	for _, m := range d.Members() {

@@ -77,9 +77,7 @@ func (p *parts) mayBatch(number string) bool {
 // stationStore gives dispatch the station IDs that have answered at each number.
 type stationStore struct{ *parts }
 
-func (m stationStore) Shared() bool {
-	return m.cluster.Understood(ledger.Learn{})
-}
+func (m stationStore) Shared() bool { return true }
 
 func (m stationStore) Station(number string) (ledger.Station, error) {
 	return m.cluster.Ledger().Station(number)

@@ -5,7 +5,6 @@ import (
 	"context"
 	"fmt"
 	"reflect"
-	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -31,8 +30,7 @@ type internalNumbers struct {
 	cached  *inside.Directory
 }
 
-// directory returns the cluster's own fax numbers. While any node runs a release without
-// internal delivery, it returns nil, and every fax is dialled.
+// directory returns the cluster's own fax numbers.
 func (n *internalNumbers) directory() (*inside.Directory, error) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
@@ -43,7 +41,7 @@ func (n *internalNumbers) directory() (*inside.Directory, error) {
 	}
 	k := inside.Known{Place: place, Node: n.cluster.Name(), Alone: alone}
 	var err error
-	if k.Nodes, err = l.Nodes(); err != nil || !ledger.KnownTo(k.Nodes, ledger.Deliver{}) {
+	if k.Nodes, err = l.Nodes(); err != nil {
 		return nil, err
 	}
 	if k.Offices, err = l.Offices(); err != nil {
@@ -64,7 +62,7 @@ func (n *internalNumbers) directory() (*inside.Directory, error) {
 // Goals returns the numbers that are delivered inside the cluster, without a call.
 func (n *internalNumbers) Goals() ([]queue.Goal, error) {
 	d, err := n.directory()
-	if d == nil || err != nil {
+	if err != nil {
 		return nil, err
 	}
 	return d.Goals(), nil
@@ -75,7 +73,7 @@ func (n *internalNumbers) Goals() ([]queue.Goal, error) {
 // job when it tries to dial.
 func (n *internalNumbers) Delivery(jobID string) (c ledger.Deliver, ok bool, err error) {
 	d, err := n.directory()
-	if d == nil || err != nil {
+	if err != nil {
 		return c, false, err
 	}
 	j, err := n.cluster.Ledger().Job(jobID)
@@ -114,7 +112,7 @@ func (n *internalNumbers) planned(j fax.Job) (fax.Job, bool, error) {
 // call.
 func (n *internalNumbers) recipients(j fax.Job) (string, error) {
 	d, err := n.directory()
-	if d == nil || err != nil {
+	if err != nil {
 		return "", err
 	}
 	j, ok, err := n.planned(j)
@@ -138,7 +136,7 @@ func (n *internalNumbers) recipients(j fax.Job) (string, error) {
 // ownNumbers lists the cluster's own numbers, as they apply to a fax that is submitted at this node.
 func (p *parts) ownNumbers() ([]fax.OwnNumber, error) {
 	d, err := p.internal.directory()
-	if d == nil {
+	if err != nil {
 		return nil, err
 	}
 	numbers, err := d.OwnNumbers(p.cluster.Ledger())
@@ -208,17 +206,7 @@ func (n *Node) announce(p *parts) {
 // putOffice stores the record of this node's lines in the ledger, if it has changed.
 // Nothing is stored while no node uses internal delivery.
 func (p *parts) putOffice(ctx context.Context, lineRecord ledger.Office) error {
-	l := p.cluster.Ledger()
-	if !l.SupportsCommand(ledger.PutOffice{}) {
-		return nil
-	}
-	if !l.Supports(ledger.Revision3) { // an older node would deliver to a line that is not answering
-		lineRecord.Lines = slices.DeleteFunc(append([]ledger.Answerer(nil), lineRecord.Lines...), func(a ledger.Answerer) bool { return a.Silent })
-		if len(lineRecord.Lines) == 0 {
-			lineRecord.Lines = nil
-		}
-	}
-	offices, err := l.Offices()
+	offices, err := p.cluster.Ledger().Offices()
 	if err != nil || lineRecord.Called && len(offices) == 0 {
 		return err
 	}

@@ -33,7 +33,7 @@ func TestInternalSender(t *testing.T) {
 		"nobody's line":              {nil, fax.Job{}, "0305550100", "ana"},
 		"the reply is routed astray": {[]fax.Route{{Caller: "0305550150", Accounts: []string{"payroll"}}}, fax.Job{Departments: cardiology}, "", "ana (cardiology)"},
 	} {
-		k := inside.Known{Nodes: []fax.Node{{Name: "north", Knows: ledger.Revision4}}, Node: "north", Place: berlin, Offices: []ledger.Office{lines("north", berlin, "0305550100", "0305550101", "0305550102")},
+		k := inside.Known{Nodes: []fax.Node{{Name: "north"}}, Node: "north", Place: berlin, Offices: []ledger.Office{lines("north", berlin, "0305550100", "0305550101", "0305550102")},
 			Rules: routing.Rules{Routes: c.routes, Departments: []fax.Department{{Name: "records", Numbers: []string{"0305550150"}},
 				{Name: "cardiology", Numbers: []string{"0305550177"}}, {Name: "ward", Lines: []string{"north/line2"}}}}}
 		c.job.Owner, c.job.Home, c.job.To = "ana", "north", "+49305550150"

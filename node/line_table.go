@@ -11,7 +11,6 @@ import (
 // lineTable describes this node's open lines. It is immutable.
 type lineTable struct {
 	lines, channels []Line
-	surplus         map[string]bool // see surplusChannels
 
 	// By channel name. A removed trunk stays listed, because its faxes may still be in the spool.
 	numbers       map[string]string
@@ -22,7 +21,7 @@ type lineTable struct {
 
 // setLines replaces the line table. Calls must not be concurrent.
 func (p *parts) setLines(lines, channels []Line) {
-	t := &lineTable{lines: lines, channels: channels, surplus: surplusChannels(channels),
+	t := &lineTable{lines: lines, channels: channels,
 		numbers: map[string]string{}, blocks: map[string][]string{}, prefixes: map[string]string{}, international: map[string]string{}}
 	if old := p.table.Load(); old != nil {
 		t.numbers, t.blocks, t.prefixes, t.international = maps.Clone(old.numbers), maps.Clone(old.blocks), maps.Clone(old.prefixes), maps.Clone(old.international)

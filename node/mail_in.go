@@ -147,7 +147,7 @@ func (d mailDesk) sender(v *desk.GatewayVisit, err error) (mailin.Sender, error)
 	if err != nil {
 		return mailin.Sender{}, err
 	}
-	return mailin.Sender{Account: v, Settings: settings, Named: v.HasCoverName(), Dated: d.cluster.Ledger().Supports(ledger.Revision4)}, nil
+	return mailin.Sender{Account: v, Settings: settings, Named: v.HasCoverName()}, nil
 }
 
 func (d mailDesk) Knows(address string) bool {
@@ -157,9 +157,6 @@ func (d mailDesk) Knows(address string) bool {
 
 func (d mailDesk) Bounced(ctx context.Context, b mailin.Bounce) error {
 	bounce := ledger.BounceMail{ID: b.Delivery, Repeats: b.Repeats, Status: b.Status, Node: d.Name(), At: fax.At(time.Now())}
-	if err := d.cluster.Ledger().RequireCommand(bounce, fax.Unsupported); err != nil {
-		return err
-	}
 	return d.commitCommand(ctx, bounce)
 }
 
@@ -181,10 +178,10 @@ func (n *Node) commitCommand(ctx context.Context, c ledger.Command) error {
 	return err
 }
 
-// mergeMail proposes ledger.MergeMail as soon as it is due and all nodes support it.
+// mergeMail proposes ledger.MergeMail as soon as it is due.
 func (n *Node) mergeMail(ctx context.Context) error {
 	needed, err := n.cluster.Ledger().NeedsMailMerge()
-	if needed && n.cluster.Understood(ledger.MergeMail{}) {
+	if needed {
 		err = n.commitCommand(ctx, ledger.MergeMail{})
 	}
 	return err

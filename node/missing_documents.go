@@ -63,8 +63,8 @@ func (a *documentAudit) step(ctx context.Context) error {
 	regained, err := a.auditor.Step(replica.InBackground(ctx), c.Blobs(), time.Now(), peers, misses)
 	a.result.Store(new(a.auditor.Result(time.Now())))
 	for part := range slices.Chunk(regained, ledger.MaxGivenUp) {
-		if regain := (ledger.RegainDocuments{Documents: part}); err == nil && c.Understood(regain) {
-			_, err = c.Propose(ctx, regain)
+		if err == nil {
+			_, err = c.Propose(ctx, ledger.RegainDocuments{Documents: part})
 		}
 	}
 	return err

@@ -31,8 +31,6 @@ type parts struct {
 	scratch  string           // directory for temporary files, cleared at startup
 	internal *internalNumbers // the cluster's own numbers
 
-	showsSurplus atomic.Bool // see surplusChannels
-
 	ruleCache        filing.RuleCache
 	cachedDialConfig atomic.Pointer[dialConfig]
 
@@ -201,9 +199,6 @@ func (p *parts) Status() ([]fax.NodeStatus, error) {
 // publish gossips the state of a line. The line's number is made canonical, so that faxes to
 // it can be recognized.
 func (p *parts) publish(l fax.LineState) {
-	if p.table.Load().surplus[l.Name] && !p.showsSurplus.Load() {
-		return
-	}
 	l.Number = p.telephone().canonicalLine(l.Number)
 	p.log.Debug("line", "line", l.Name, "state", l.State, "job", l.Job)
 	if err := p.cluster.Show().SetLine(l); err != nil {

@@ -106,12 +106,8 @@ func (r receipts) readPages(ctx context.Context, f *receipt.Facts) error {
 	return nil
 }
 
-// recordProof stores the details of a call in the ledger, for receipts. While any node runs
-// a release without call records, nothing is stored, and the receipt says so.
+// recordProof stores the details of a call in the ledger, for receipts.
 func (p *parts) recordProof(ctx context.Context, c ledger.PutProof) error {
-	if !p.cluster.Understood(c) {
-		return nil
-	}
 	c.Proof.From = p.sender(c.Proof.Line)
 	_, err := p.cluster.Propose(ctx, c)
 	return err

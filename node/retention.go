@@ -4,7 +4,6 @@ import (
 	"errors"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
-	"github.com/faxmesh/faxmesh/cluster/ledger"
 	"github.com/faxmesh/faxmesh/node/internal/retention"
 )
 
@@ -17,7 +16,6 @@ func (n *Node) openRetention() {
 	n.repeat(c.Tasks()...)
 	e := retention.Eraser{
 		Ledger: c.Ledger, Propose: c.Propose, ExpireLog: n.cluster.ExpireLog, Leads: n.leads,
-		Supported: func() bool { return n.cluster.Understood(ledger.EraseTraces{}) },
 		DropCalls: func(deleted func(string) bool) error {
 			return errors.Join(n.lines.DropTranscripts(deleted), n.history.Drop(deleted))
 		},

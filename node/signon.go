@@ -46,7 +46,6 @@ func (n *Node) openSignOn() desk.Directory {
 		s := n.signOn.Load()
 		syncing.offer(cfg.Digests["DIRECTORY"])
 		signon.MethodVerify.Handle(n.cluster, s.ServeVerify)
-		signon.MethodInSync.Handle(n.cluster, s.ServeInSync)
 		n.conditions.Watch(fax.AlarmDirectory, "", s.Problem)
 		n.conditions.Watch(fax.AlarmDirectory, "members", s.Skipped)
 		tasks.Go(func() {

@@ -63,7 +63,7 @@ func (n *Node) recordSites(ctx context.Context) error {
 	sites, sitesErr := l.Sites()
 	records, recordsErr := l.SiteRecords()
 	members, err := l.Nodes()
-	if err = cmp.Or(err, sitesErr, recordsErr); err != nil || !l.SupportsCommand(ledger.RecordSite{}) {
+	if err = cmp.Or(err, sitesErr, recordsErr); err != nil {
 		return err
 	}
 	for _, site := range sites {

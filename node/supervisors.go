@@ -26,7 +26,7 @@ func (n *Node) openSupervisors(p *parts) {
 func (p *parts) notifySupervisors(ctx context.Context, now time.Time) error {
 	stored, err := p.cluster.Ledger().Settings()
 	after := agreed.ToSupervisors.In(stored)
-	if err != nil || after == 0 || !p.Understood(ledger.TellSupervisors{}) {
+	if err != nil || after == 0 {
 		return err
 	}
 	before := now.Add(-after)

@@ -75,7 +75,7 @@ func (n *Node) syncLessons(ctx context.Context, t learner) {
 	ctx, cancel := context.WithTimeout(ctx, lessonTimeout)
 	defer cancel()
 	for _, l := range n.loadLessons(t) {
-		// During an election or beside an older node, the lesson applies here and is stored later.
+		// During an election, the lesson applies here and is stored later.
 		if r, err := n.cluster.Propose(ctx, ledger.LearnTrunk{Lesson: l}); err != nil || r.Err != nil {
 			return
 		}

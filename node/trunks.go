@@ -2,14 +2,10 @@ package node
 
 import (
 	"cmp"
-	"context"
 	"fmt"
-	"slices"
-	"sync"
 
 	"github.com/faxmesh/faxmesh/clientlib/calls"
 	"github.com/faxmesh/faxmesh/clientlib/fax"
-	"github.com/faxmesh/faxmesh/clientlib/wire"
 	"github.com/faxmesh/faxmesh/cluster"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
 	"github.com/faxmesh/faxmesh/modem/status"
@@ -36,20 +32,6 @@ func channelsOf(configured []Line) (channels []Line) {
 	return channels
 }
 
-// surplusChannels returns the names of the SIP channels that exceed the limit wire.MaxLines,
-// taking the highest-numbered ones. An older release lists every channel as a line, and its
-// clients reject a list over the limit. While a member runs such a release, these channels are
-// hidden from the cluster: they answer calls but do not dial.
-func surplusChannels(channels []Line) map[string]bool {
-	number := func(l Line) int { _, n := fax.SplitChannel(l.Name); return n }
-	channels = slices.SortedStableFunc(slices.Values(channels), func(a, b Line) int { return cmp.Compare(number(a), number(b)) })
-	surplus := make(map[string]bool)
-	for _, l := range channels[min(len(channels), wire.MaxLines):] {
-		surplus[l.Name] = true
-	}
-	return surplus
-}
-
 // forLines converts channels for package lines.
 func forLines(channels []Line) []lines.Line {
 	list := make([]lines.Line, len(channels))
@@ -73,43 +55,6 @@ func (n *Node) superviseTrunks(p *parts) {
 	n.background(n.trunks.run)
 	n.background(n.acquitTrunks)
 	n.background(n.trunks.shareLessons)
-	n.background(func(ctx context.Context) { n.publishSurplus(ctx, p) })
-}
-
-// publishSurplus waits until all members are upgraded, then makes the hidden SIP channels (see
-// surplusChannels) visible to the cluster.
-func (n *Node) publishSurplus(ctx context.Context, p *parts) {
-	changed, stop := n.cluster.Changed()
-	defer stop()
-	warn := sync.OnceFunc(func() {
-		n.log.Warn("some SIP channels only answer calls until all nodes are upgraded", "channels", len(p.table.Load().surplus))
-	})
-	for {
-		members, err := n.cluster.Ledger().Nodes()
-		known, all := membersMergeChannels(members, n.Name())
-		if err == nil && all {
-			break
-		} else if known && len(p.table.Load().surplus) > 0 {
-			warn()
-		}
-		select {
-		case <-changed:
-		case <-ctx.Done():
-			return
-		}
-	}
-	p.showsSurplus.Store(true)
-	if len(p.table.Load().surplus) > 0 {
-		n.lines.Republish()
-	}
-}
-
-// membersMergeChannels reports whether all members run a release that lists a SIP trunk's
-// channels as one line. known is false while this node (self) is missing from members, as it is
-// just after joining, when its ledger is empty.
-func membersMergeChannels(members []fax.Node, self string) (known, all bool) {
-	known = slices.ContainsFunc(members, func(n fax.Node) bool { return n.Name == self })
-	return known, known && ledger.KnownTo(members, ledger.HoldTrunk{})
 }
 
 // trunkCluster implements trunks.Cluster.

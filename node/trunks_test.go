@@ -14,7 +14,6 @@ import (
 
 	"github.com/faxmesh/faxmesh/clientlib/attention"
 	"github.com/faxmesh/faxmesh/clientlib/fax"
-	"github.com/faxmesh/faxmesh/cluster/ledger"
 	"github.com/faxmesh/faxmesh/modem"
 	"github.com/faxmesh/faxmesh/modem/status"
 	"github.com/faxmesh/faxmesh/node/linekind"
@@ -282,29 +281,6 @@ func TestTrunkLimitHoldsClusterWide(t *testing.T) {
 			t.Errorf("%d calls ran at once on a trunk with 2 channels; a third incoming call was refused: %v", peak, full)
 		}
 	})
-}
-
-func TestSurplusChannels(t *testing.T) {
-	var channels []Line
-	for i := range 129 {
-		channels = append(channels, Line{Name: fax.ChannelName("line1", i+1)})
-	}
-	got := surplusChannels(append(channels, Line{Name: "line2"}))
-	if len(got) != 2 || !got["line1.128"] || !got["line1.129"] {
-		t.Errorf("surplus %v", got)
-	}
-}
-
-func TestSurplusWaitsForAllMembers(t *testing.T) {
-	self, old, upgraded := fax.Node{Name: "self", Knows: ledger.Newest}, fax.Node{Name: "other"}, fax.Node{Name: "other", Knows: ledger.Newest}
-	for _, c := range []struct {
-		members []fax.Node
-		want    bool
-	}{{nil, false}, {[]fax.Node{upgraded}, false}, {[]fax.Node{old, self}, false}, {[]fax.Node{upgraded, self}, true}} {
-		if _, got := membersMergeChannels(c.members, "self"); got != c.want {
-			t.Errorf("%+v: %v", c.members, got)
-		}
-	}
 }
 
 func TestTrunkDialFormat(t *testing.T) {

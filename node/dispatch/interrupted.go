@@ -129,7 +129,7 @@ func doubt(j *fax.Job) string {
 
 // endUnseen records f, the result of a call whose node has stopped reporting.
 func (d *Dispatch) endUnseen(ctx context.Context, f ledger.Finish) (ledger.Result, error) {
-	r, err := d.propose(ctx, d.forLedger(f))
+	r, err := d.propose(ctx, withMissed(f))
 	if err != nil {
 		d.cfg.Log.Warn("cannot record the end of a call whose node stopped responding", "job", f.Job, "err", err)
 		return r, err

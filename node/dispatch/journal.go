@@ -167,9 +167,6 @@ func Ends(records [][]byte, node string, p queue.Policy, now fax.Millis) ([]ledg
 			ends = append(ends, unseen(&j, node, r.Asked, p, now))
 		}
 	}
-	for i := range ends {
-		ends[i].Calls = nil // the results may be sent to nodes of an older release
-	}
 	slices.SortFunc(ends, func(a, b ledger.Finish) int { return strings.Compare(a.Job, b.Job) })
 	return ends, nil
 }

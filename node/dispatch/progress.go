@@ -121,7 +121,7 @@ func (d *Dispatch) reportEnd(c *call) {
 // late result, because the journal has better evidence than the leader had.
 func (d *Dispatch) proposeEnd(c *call) error {
 	f := c.end
-	r, err := d.propose(d.settle, d.forLedger(f))
+	r, err := d.propose(d.settle, withMissed(f))
 	if err != nil || !c.crashed || r.Job == nil {
 		return err
 	}
@@ -129,14 +129,12 @@ func (d *Dispatch) proposeEnd(c *call) error {
 		return nil
 	}
 	f.Lost = false
-	_, err = d.propose(d.settle, d.forLedger(f))
+	_, err = d.propose(d.settle, withMissed(f))
 	return err
 }
 
-// forLedger completes f with the fields that all members support.
-func (d *Dispatch) forLedger(f ledger.Finish) ledger.Finish {
-	if f.Missed = missed(f); !d.cfg.Cluster.Understood(f) { // older releases count only attempts
-		f.Calls, f.Missed = nil, ""
-	}
+// withMissed returns f with its field Missed set.
+func withMissed(f ledger.Finish) ledger.Finish {
+	f.Missed = missed(f)
 	return f
 }

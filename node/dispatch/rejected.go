@@ -22,12 +22,6 @@ var (
 	errEndRejected     = errors.New("the receiver has rejected the last page of a fax, so the next fax gets its own call")
 )
 
-// recordsRejections reports whether all nodes run a release that can record rejected pages
-// in the ledger. If not, resends are limited per call only, and no page is skipped.
-func (d *Dispatch) recordsRejections(j *fax.Job) bool {
-	return len(j.Rejected) > 0 || d.cfg.Cluster.Understood(ledger.Finish{Rejected: make([]fax.RejectedPage, 1)})
-}
-
 // pageSends returns how many times a rejected page may be sent in total.
 func (d *Dispatch) pageSends(c *call) int {
 	switch {

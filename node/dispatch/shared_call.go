@@ -70,7 +70,7 @@ func (d *Dispatch) gather(ctx context.Context, running []fax.Job, all []fax.Line
 		there[l.Node] = true
 	}
 	may := func(j *fax.Job) bool {
-		return there[j.Last.Node] && (d.cfg.Together == nil || d.cfg.Together(j.Called())) && d.cfg.Cluster.Understood(ledger.Finish{Calls: &fax.Calls{}}) &&
+		return there[j.Last.Node] && (d.cfg.Together == nil || d.cfg.Together(j.Called())) &&
 			!d.expect(j).known.Advise(time.Now()).Alone
 	}
 	for _, a := range d.led.jobs.waiting.Together(running, may) {
@@ -189,10 +189,7 @@ func (p *sharedCall) run() {
 	p.hook(g)
 	out := modem.Outgoing{
 		Number: g.number, Subaddress: g.job.Subaddress, Station: g.job.SenderID, CallerID: g.callerID, Pages: p, First: g.at,
-		Asking: p.asking, Confirmed: p.confirmed, Answered: p.answered, Stage: p.stage, Known: g.check.known,
-	}
-	if p.d.recordsRejections(&g.job) {
-		out.Rejected = p.rejected
+		Asking: p.asking, Confirmed: p.confirmed, Rejected: p.rejected, Answered: p.answered, Stage: p.stage, Known: g.check.known,
 	}
 	rep := p.d.cfg.Dial(calling, g.job.Last.Line, g.job.ID, out)
 	p.end(rep, context.Cause(calling))

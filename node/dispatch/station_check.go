@@ -30,7 +30,6 @@ type stationCheck struct {
 	pages     int     // of the job
 	confirmed int     // pages confirmed before this call
 	holder    *string // identification of the machine that has those pages; nil if unknown
-	restarts  bool    // the cluster can restart a job at its first page
 
 	stranger *fax.Stranger // the unexpected station that was refused
 	remark   string        // warning about the station that received the fax
@@ -43,7 +42,7 @@ var errUnexpectedStation = errors.New("an unexpected fax machine answered")
 // answers.
 func (d *Dispatch) expect(j *fax.Job) *stationCheck {
 	m := &stationCheck{job: j.ID, called: j.Called(), pages: j.Fax.Pages, ifOther: agreed.Off}
-	m.shared = d.cfg.Memory != nil && d.cfg.Memory.Shared()
+	m.shared = d.cfg.Memory != nil
 	if !m.shared {
 		m.record.Number, m.known = j.Called(), d.remote.of(j.Called())
 		return m
@@ -59,7 +58,6 @@ func (d *Dispatch) expect(j *fax.Job) *stationCheck {
 	m.known, m.ifOther = knownBy(m.record.Traits), d.cfg.Memory.IfOther()
 	if m.confirmed = j.Confirmed; m.confirmed > 0 {
 		m.holder = d.holderOf(j)
-		m.restarts = d.cfg.Cluster.Understood(ledger.Finish{Stranger: &fax.Stranger{Repeat: m.confirmed}})
 	}
 	return m
 }
@@ -85,7 +83,7 @@ func (d *Dispatch) holderOf(j *fax.Job) *string {
 		d.cfg.Log.Error("cannot read the earlier calls of the job", "job", j.ID, "err", err)
 	}
 	for _, c := range slices.Backward(calls) {
-		if len(c.Pages) > 0 && (c.Remote != "" || c.Ended > 0) { // an older node records Remote only at the end
+		if len(c.Pages) > 0 && (c.Remote != "" || c.Ended > 0) { // an older release recorded Remote only at the end
 			return &c.Remote
 		}
 	}
@@ -117,10 +115,7 @@ func (m *stationCheck) answered(stationID string) error {
 
 // refuse records that an unexpected machine answered and must not get any page.
 func (m *stationCheck) refuse(stationID string, expectedIDs []string) error {
-	m.stranger = &fax.Stranger{Name: stationID, Known: expectedIDs}
-	if m.restarts {
-		m.stranger.Repeat = m.confirmed
-	}
+	m.stranger = &fax.Stranger{Name: stationID, Known: expectedIDs, Repeat: m.confirmed}
 	return errUnexpectedStation
 }
 
@@ -164,9 +159,6 @@ func (m *stationCheck) remedy() string {
 		return fmt.Sprintf("To send the fax to this machine: faxmesh resume %s; to correct the number: faxmesh change %s --to NUMBER", m.job, m.job)
 	}
 	earlier := fmt.Sprintf("The machine that answered earlier confirmed %d of %d pages. ", m.confirmed, m.pages)
-	if !m.restarts {
-		return earlier + "To send all pages to the new machine, cancel this fax and send the file again."
-	}
 	return earlier + "To send all pages to the new machine: faxmesh resume " + m.job
 }
 

@@ -24,7 +24,6 @@ import (
 // memory implements Memory for a test cluster.
 type memory struct {
 	*cluster
-	shared  atomic.Bool
 	ifOther atomicString
 }
 
@@ -33,14 +32,13 @@ type atomicString struct{ atomic.Value }
 
 func (s *atomicString) text() string { return s.Load().(string) }
 
-func (c *cluster) memory(shared bool, ifOther string) *memory {
+func (c *cluster) memory(ifOther string) *memory {
 	m := &memory{cluster: c}
-	m.shared.Store(shared)
 	m.ifOther.Store(ifOther)
 	return m
 }
 
-func (m *memory) Shared() bool                                  { return m.shared.Load() }
+func (m *memory) Shared() bool                                  { return true }
 func (m *memory) IfOther() string                               { return m.ifOther.text() }
 func (m *memory) Canonical(number string) string                { return "+" + strings.TrimPrefix(number, "+") }
 func (m *memory) Station(number string) (ledger.Station, error) { return m.ledger.Station(number) }
@@ -49,7 +47,7 @@ func (m *memory) Sent(after fax.Place, limit int) ([]fax.Job, error) {
 	return m.ledger.Jobs(ledger.JobFilter{States: []fax.State{fax.Done}, Oldest: true, After: ledger.Place{Submitted: after.At, ID: after.ID}, Limit: limit})
 }
 
-func (c *cluster) serveWith(m *memory, dir string, dial dialler) *server {
+func (c *cluster) serveWith(m Memory, dir string, dial dialler) *server {
 	return c.openWith("south", true, dir, dial, func(_ context.Context, doc fax.Document) (Document, error) { return document(doc.Pages), nil },
 		func(cfg *Config) { cfg.Memory = m })
 }
@@ -70,7 +68,7 @@ func as(name *atomicString) dialler {
 func TestAnotherStationAnswers(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t)
-		m := c.memory(true, agreed.Hold)
+		m := c.memory(agreed.Hold)
 		var name atomicString
 		name.Store("CLINIC")
 		s := c.serveWith(m, t.TempDir(), as(&name))
@@ -116,12 +114,11 @@ func TestAnotherStationAnswers(t *testing.T) {
 	})
 }
 
-// A node's stations file and earlier sent faxes are imported once all nodes support the
-// shared record.
+// A node's stations file and earlier sent faxes are imported into the shared record.
 func TestStationImport(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t)
-		m, dir := c.memory(false, agreed.Hold), t.TempDir()
+		m, dir := c.memory(agreed.Hold), t.TempDir()
 		var name atomicString
 		name.Store("CLINIC")
 		slow := station.Known{Can: "00ae8044", ECM: station.Trouble{Count: 2, Last: time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC)}}
@@ -133,20 +130,21 @@ func TestStationImport(t *testing.T) {
 			t.Fatal(err)
 		}
 		given := make(chan station.Known, 9)
-		s := c.serveWith(m, dir, func(ctx context.Context, l, job string, out modem.Outgoing) modem.Report {
+		dial := func(ctx context.Context, l, job string, out modem.Outgoing) modem.Report {
 			given <- out.Known
 			return as(&name)(ctx, l, job, out)
-		})
-		defer s.close()
+		}
+		s := c.serveWith(nil, dir, dial)
 		c.submit("old", "+4930555", 1)
 		time.Sleep(10 * time.Second)
 		name.Store("SHOP")
 		c.submit("unjudged", "+4930555", 1)
 		time.Sleep(10 * time.Second)
 		if j := c.job("unjudged"); j.State != fax.Done {
-			t.Errorf("while a node of an older release is there, it ends as %s", j.State)
+			t.Errorf("without the shared record, it ends as %s", j.State)
 		}
-		m.shared.Store(true)
+		s.close()
+		defer c.serveWith(m, dir, dial).close()
 		time.Sleep(2 * idle)
 		known, err := c.ledger.Station("+4930555")
 		if err != nil || !slices.Equal(known.Known(), []string{"SHOP", "CLINIC"}) || knownBy(known.Traits) != slow {
@@ -243,7 +241,7 @@ func TestMachineChangesMidway(t *testing.T) {
 				}
 				fetch := func(_ context.Context, doc fax.Document) (Document, error) { return sheets(doc.Pages), nil }
 				s := c.openWith("south", true, t.TempDir(), dial, fetch, func(cfg *Config) {
-					cfg.Memory, cfg.Proofs = c.memory(true, tc.setting), c.ledger.Proofs
+					cfg.Memory, cfg.Proofs = c.memory(tc.setting), c.ledger.Proofs
 					cfg.Prove = func(_ context.Context, p ledger.PutProof) error { _, err := c.apply(p); return err }
 				})
 				defer s.close()
@@ -277,7 +275,7 @@ func TestStationBehindServiceCodes(t *testing.T) {
 		c := newCluster(t)
 		var name atomicString
 		name.Store("NOTARY")
-		s := c.serveWith(c.memory(true, agreed.Hold), t.TempDir(), as(&name))
+		s := c.serveWith(c.memory(agreed.Hold), t.TempDir(), as(&name))
 		defer s.close()
 		c.submit("plain", "+4122555", 1)
 		time.Sleep(10 * time.Second)

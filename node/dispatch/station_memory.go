@@ -16,8 +16,7 @@ import (
 
 // Memory is the cluster-wide record of the remote stations that nodes have called.
 type Memory interface {
-	// Shared reports whether all nodes support the record. Until then each node uses its
-	// own file.
+	// Deprecated: Shared is not called.
 	Shared() bool
 	Station(number string) (ledger.Station, error)
 	// IfOther returns the value of agreed.OtherStation.
@@ -64,18 +63,15 @@ func (d *Dispatch) proposeStation(job string, s ledger.Station) {
 	})
 }
 
-// share waits until all nodes support cluster-wide station records, then imports this
-// node's stations file and the station IDs of earlier sent faxes.
+// share imports this node's stations file and the station IDs of earlier sent faxes.
 func (d *Dispatch) share(ctx context.Context) {
 	for {
-		if d.cfg.Memory.Shared() {
-			done, err := d.shareNow(ctx)
-			if done {
-				return
-			}
-			if err != nil {
-				d.cfg.Log.Warn("cannot copy this node's saved capabilities of remote fax machines to the cluster; will retry", "err", err)
-			}
+		done, err := d.shareNow(ctx)
+		if done {
+			return
+		}
+		if err != nil {
+			d.cfg.Log.Warn("cannot copy this node's saved capabilities of remote fax machines to the cluster; will retry", "err", err)
 		}
 		if pause.For(ctx, idle) != nil {
 			return

@@ -23,8 +23,8 @@ const (
 	maxStationsFile = 4 << 20 // bytes; a larger file is invalid
 )
 
-// stations is this node's local record of remote stations by number, used until all nodes
-// support Memory. Saving it to a file is best effort: a call neither waits for it nor fails
+// stations is this node's local record of remote stations by number, used if there is
+// no Memory. Saving it to a file is best effort: a call neither waits for it nor fails
 // because of it.
 type stations struct {
 	path string

@@ -56,15 +56,6 @@ func (c Config) File(ctx context.Context, f fax.ReceivedFax, pages modem.Pages) 
 	if d := rules.Route(&f, routing.Call{Line: c.Numbers[f.Line], Blocks: c.Blocks[f.Line], Place: f.Node + "/" + f.Line, Site: c.Place, At: f.At.Time(), Filed: time.Now()}); d.Truncated {
 		c.Logger.Warn("the routing rules have more actions than one fax may have; the last ones are left out", "fax", f.ID, "rules", f.Rules)
 	}
-	if f.Subaddress != "" && !c.Ledger.Supports(ledger.Revision3) { // an older release has no field for it
-		f.Details, f.Subaddress = f.Details+", sub-address "+f.Subaddress, ""
-	}
-	if !c.Ledger.SupportsCommand(ledger.Receive{Fax: f}) { // the status and the reason still report them
-		f.Flaws = nil
-	}
-	if !c.Ledger.SupportsCommand(ledger.Receive{Fax: f}) { // an older release knows only how many rows are damaged
-		f.Damaged = nil
-	}
 	if _, err := c.Propose(ctx, ledger.Receive{Fax: f}); err != nil {
 		return err
 	}

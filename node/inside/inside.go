@@ -163,7 +163,7 @@ func (d *Directory) Arrival(j *fax.Job, timeIn func(zone string) time.Time) (f f
 	if _, member := d.sites[a.node]; !member {
 		f.Node = d.Node
 	}
-	if !reachesSender && ledger.Supported(d.Nodes, ledger.Revision4) {
+	if !reachesSender {
 		f.ReplyTo = j.Owner
 	}
 	forwarded.Mark(&f, j.Notes)

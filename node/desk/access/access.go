@@ -128,12 +128,10 @@ func (o *Office) ProposeNewest(ctx context.Context, c, fallback ledger.Command) 
 }
 
 // Note adds an entry such as a login or a refusal to the activity record without waiting for a quorum.
-// An entry with a DetailCode needs no Detail. Beside an older node, only the text is stored.
+// An entry with a DetailCode needs no Detail.
 func (o *Office) Note(a fax.Activity) {
 	if a.DetailCode != nil {
-		if a.Detail = a.DetailCode.String(); !o.Ledger.Supports(ledger.Revision6) {
-			a.DetailCode = nil
-		}
+		a.Detail = a.DetailCode.String()
 	}
 	if err := o.Cluster.Keep(ledger.Note{Activity: a}); err != nil {
 		o.Log.Error("cannot add an entry to the activity record", "what", a.What, "account", a.Who, "fax", a.Object, "detail", a.Detail, "err", err)

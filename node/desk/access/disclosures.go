@@ -43,11 +43,7 @@ func (o *Office) Disclose(a fax.Account, how disclosure.Way, id string) error {
 
 // DiscloseListing is like Disclose, with one entry for many faxes. It covers only the first n.
 func (o *Office) DiscloseListing(a fax.Account, how disclosure.Way, ids []string) (n int, err error) {
-	limit := fax.MaxReason
-	if o.Ledger.SupportsCommand(ledger.NoteListing{}) {
-		limit = activity.MaxListing
-	}
-	return o.disclosures.RecordListing(a.By(), how, ids, limit)
+	return o.disclosures.RecordListing(a.By(), how, ids, activity.MaxListing)
 }
 
 // DiscloseItems records the items that have a snippet, or all if they are shown with thumbnails. It

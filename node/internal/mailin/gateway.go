@@ -51,8 +51,6 @@ type Sender struct {
 	Account
 	Settings fax.MailAccount // Address is "" if the account has none
 	Named    bool            // the account's profile has a name for cover pages
-	// Dated is set once all nodes include the Date in a mail's idempotency keys.
-	Dated bool
 
 	dsn fax.DSN // the notifications requested for the current mail
 }

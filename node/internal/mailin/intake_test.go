@@ -20,6 +20,7 @@ import (
 	"github.com/emersion/go-smtp"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/node/internal/idempotency"
 	"github.com/faxmesh/faxmesh/node/internal/mailconn"
 )
 
@@ -29,10 +30,9 @@ const ida = "ida@example.com"
 type testDesk struct {
 	Account // methods that no test needs
 
-	mu      sync.Mutex
-	undated bool
-	jobs    map[string]fax.Job
-	events  []string
+	mu     sync.Mutex
+	jobs   map[string]fax.Job
+	events []string
 }
 
 func newTestGateway() (*Gateway, *testDesk) {
@@ -63,7 +63,7 @@ func (d *testDesk) Sender(_ context.Context, address string) (Sender, error) {
 	if address != ida {
 		return Sender{}, fax.Errorf(fax.NotAllowed, "unknown sender")
 	}
-	return Sender{Account: d, Settings: fax.MailAccount{Account: "ida", Address: ida}, Dated: !d.undated}, nil
+	return Sender{Account: d, Settings: fax.MailAccount{Account: "ida", Address: ida}}, nil
 }
 
 func (d *testDesk) Knows(address string) bool                 { return address == ida }
@@ -120,6 +120,8 @@ func TestEmptyReturnPathIsReported(t *testing.T) {
 // Each mail is faxed, refused or certainly automatic, while other clients pause within their mails.
 func TestListener(t *testing.T) {
 	g, d := newTestGateway()
+	undated := idempotency.Digest([]string{"<2@a>", "", "Hello"}) // a mail that release 0.3 has accepted
+	d.jobs[fax.MailKey(idempotency.Digest(undated, "1", ""), "<2@a>")] = fax.Job{Submitted: fax.At(time.Now())}
 	ln, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
@@ -144,25 +146,22 @@ func TestListener(t *testing.T) {
 	}
 	const faxed, to = "fax 1 from Ida Holm", "1@fax.example.com"
 	for _, c := range []struct {
-		undated                bool
 		from, to, raw, outcome string
 	}{
-		{false, ida, to, fromIda("Subject: a\nPrecedence: bulk\nReferences: <case@example.com>"), faxed},
-		{false, "prvs=0123abcd=" + ida, to, fromIda("Subject: b"), faxed},
-		{false, ida, to, fromIda("Precedence: bulk\nIn-Reply-To: <case@example.com>"), "550"},
-		{false, ida, to, fromIda(LoopHeader + ": x"), "550"},
-		{false, ida, to, fromIda("Auto-Submitted: auto-replied"), ""},
-		{false, ida, g.From, fromIda("Subject: c"), "550"},
-		{false, "", g.From, report("delayed"), ""},
-		{false, "", g.From, report("failed"), "bounce {" + deliveryID + " 2 5.1.1}"},
+		{ida, to, fromIda("Subject: a\nPrecedence: bulk\nReferences: <case@example.com>"), faxed},
+		{"prvs=0123abcd=" + ida, to, fromIda("Subject: b"), faxed},
+		{ida, to, fromIda("Precedence: bulk\nIn-Reply-To: <case@example.com>"), "550"},
+		{ida, to, fromIda(LoopHeader + ": x"), "550"},
+		{ida, to, fromIda("Auto-Submitted: auto-replied"), ""},
+		{ida, g.From, fromIda("Subject: c"), "550"},
+		{"", g.From, report("delayed"), ""},
+		{"", g.From, report("failed"), "bounce {" + deliveryID + " 2 5.1.1}"},
 
-		{false, ida, to, fromIda("Message-ID: <1@a>\nDate: 1 Dec 2026 08:00 +0000"), faxed},
-		{false, ida, to, fromIda("Message-ID: <1@a>\nDate: 1 Dec 2026 08:00 +0000"), ""},
-		{false, ida, to, fromIda("Message-ID: <1@a>\nDate: 2 Dec 2026 08:00 +0000"), faxed},
-		{true, ida, to, fromIda("Message-ID: <2@a>\nDate: 2 Dec 2026 08:00 +0000"), faxed},
-		{false, ida, to, fromIda("Message-ID: <2@a>\nDate: 2 Dec 2026 08:00 +0000"), ""}, // repeated after the upgrade
+		{ida, to, fromIda("Message-ID: <1@a>\nDate: 1 Dec 2026 08:00 +0000"), faxed},
+		{ida, to, fromIda("Message-ID: <1@a>\nDate: 1 Dec 2026 08:00 +0000"), ""},
+		{ida, to, fromIda("Message-ID: <1@a>\nDate: 2 Dec 2026 08:00 +0000"), faxed},
+		{ida, to, fromIda("Message-ID: <2@a>\nDate: 2 Dec 2026 08:00 +0000"), ""}, // repeated after the upgrade
 	} {
-		d.undated = c.undated
 		err := dial().SendMail(c.from, []string{c.to}, strings.NewReader(c.raw))
 		got := d.drain()
 		if reply, ok := errors.AsType[*smtp.SMTPError](err); ok {

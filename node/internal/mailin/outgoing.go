@@ -19,7 +19,7 @@ type outgoing struct {
 	fax.Order
 	recipient  recipient
 	documents  []document
-	undatedKey string // the idempotency key that earlier releases use
+	undatedKey string // the idempotency key that release 0.3 stored
 }
 
 // retryWindow is how long after an upgrade a client may still repeat a mail that was accepted before.
@@ -40,10 +40,7 @@ func plan(ctx context.Context, from Sender, to []recipient, subject string, c *c
 		return nil, err
 	}
 	undated, seen := identity(h, c, now), map[string]int{}
-	id := undated
-	if from.Dated {
-		id = withDate(undated, h)
-	}
+	id := withDate(undated, h)
 	for _, r := range to {
 		number, err := from.Canonical(ctx, r.number)
 		if err == nil {

@@ -96,7 +96,7 @@ func (w *Worker) Run(ctx context.Context) {
 func (w *Worker) offer(ctx context.Context) error {
 	c := ledger.OfferReading{Node: w.Node, OCR: w.Read != nil && w.OCR, Codes: w.Read != nil && !w.OCR}
 	ocr, codes, err := w.Ledger.Readers()
-	if err == nil && (slices.Contains(ocr, w.Node) != c.OCR || slices.Contains(codes, w.Node) != c.Codes) && w.Ready() && w.Ledger.SupportsCommand(c) {
+	if err == nil && (slices.Contains(ocr, w.Node) != c.OCR || slices.Contains(codes, w.Node) != c.Codes) && w.Ready() {
 		_, err = w.Propose(ctx, c)
 	}
 	return err
@@ -218,9 +218,7 @@ func (r *runner) process(ctx context.Context, u ledger.Unread) error {
 			return err
 		}
 	}
-	if c = withFindings(c, u, reading, time.Now()); !r.Ledger.SupportsCommand(c) {
-		c.Sideways, c.RetryAt = nil, 0
-	}
+	c = withFindings(c, u, reading, time.Now())
 	if _, err = r.Propose(ctx, c); err == nil && !u.Received && !hasFailed(reading) {
 		if len(r.recent) == recentReadings {
 			clear(r.recent)

@@ -12,7 +12,7 @@ import (
 // archive moves old activity entries into segments.
 func (c Config) archive(ctx context.Context) error {
 	stored, err := c.Ledger.Settings()
-	if err != nil || !c.Ledger.Supports(ledger.Revision4) {
+	if err != nil {
 		return err
 	}
 	age := agreed.ActivityArchiveAfter.In(stored)

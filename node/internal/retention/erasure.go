@@ -28,10 +28,9 @@ const (
 // An Eraser removes the text of deleted faxes from the places that the deletion itself does not
 // reach. It does nothing in a cluster that has never deleted a fax.
 type Eraser struct {
-	Ledger    *ledger.Ledger
-	Leads     func() bool // reports whether this node is the leader
-	Supported func() bool // reports whether all nodes support ledger.EraseTraces
-	Propose   func(context.Context, ledger.Command) (ledger.Result, error)
+	Ledger  *ledger.Ledger
+	Leads   func() bool // reports whether this node is the leader
+	Propose func(context.Context, ledger.Command) (ledger.Result, error)
 	// ExpireLog removes this node's Raft log entries that are older than maxAge.
 	ExpireLog func(ctx context.Context, maxAge time.Duration) error
 	// DropCalls removes this node's logs of the calls whose fax is deleted.
@@ -47,7 +46,7 @@ func (e Eraser) LedgerTask() task.Task {
 		Pace: func(took time.Duration) time.Duration { return min(max(deletionCheck, restFactor*took), cleanInterval) },
 		Step: func(ctx context.Context) error {
 			current, begun := e.Ledger.DeletionVersion(), time.Now()
-			if current == version && begun.Sub(last) < cleanInterval || !e.Supported() {
+			if current == version && begun.Sub(last) < cleanInterval {
 				return nil
 			}
 			err := e.eraseTraces(ctx, version)

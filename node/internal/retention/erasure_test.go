@@ -17,8 +17,8 @@ import (
 	"github.com/faxmesh/faxmesh/node/internal/task"
 )
 
-// A fax that was deleted beside an older node is erased after the upgrade, and later ones at once.
-func TestErasureWaitsForTheUpgrade(t *testing.T) {
+// A fax that was deleted before a node leads is erased once it does, and later ones at once.
+func TestErasureWaitsForTheLeader(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		o := newOffice(t, 0)
 		commentAndDelete := func(id string) {
@@ -36,15 +36,15 @@ func TestErasureWaitsForTheUpgrade(t *testing.T) {
 				t.Errorf("an event quotes the comment: %t, want %t (%v)", got, quoted, err)
 			}
 		}
-		var upgraded atomic.Bool
+		var leads atomic.Bool
 		ctx, cancel := context.WithCancel(t.Context())
 		defer synctest.Wait()
 		defer cancel()
-		go task.Runner{}.Run(ctx, Eraser{Ledger: o.Ledger, Leads: o.Leads, Supported: upgraded.Load, Propose: o.Propose}.LedgerTask())
+		go task.Runner{}.Run(ctx, Eraser{Ledger: o.Ledger, Leads: leads.Load, Propose: o.Propose}.LedgerTask())
 
 		commentAndDelete("before")
 		expect(time.Hour, true)
-		upgraded.Store(true)
+		leads.Store(true)
 		expect(deletionCheck, false)
 		commentAndDelete("after")
 		expect(deletionCheck, false)

@@ -19,7 +19,7 @@ func (c *tombstones) expire(ctx context.Context) error {
 	now := fax.At(time.Now())
 	eras, merged := c.Merged()
 	due, err := c.Ledger.ConfirmationDue(c.Node, now)
-	if err == nil && due && merged && c.Ledger.Supports(ledger.Revision4) {
+	if err == nil && due && merged {
 		c.pending, err = true, commit(ctx, c.Propose, ledger.ConfirmMerged{Node: c.Node, Eras: eras, At: now})
 	}
 	if err != nil || !c.pending || !c.Leads() {

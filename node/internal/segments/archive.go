@@ -55,11 +55,7 @@ func (w Archiver) Next(ctx context.Context, now fax.Millis, age time.Duration) (
 	if err != nil {
 		return nil, fmt.Errorf("cannot store entries %d to %d: %w", first.Seq, last.Seq, err)
 	}
-	c := ledger.ArchiveActivity{Document: doc, First: first.Seq, Last: last.Seq, End: last.Chain, At: now}
-	if w.Ledger.Supports(ledger.Revision6) {
-		c.Filter = newFilter(entries)
-	}
-	return c, nil
+	return ledger.ArchiveActivity{Document: doc, First: first.Seq, Last: last.Seq, End: last.Chain, Filter: newFilter(entries), At: now}, nil
 }
 
 // due returns the entries of the next segment: a full one, or else those that were old at the start

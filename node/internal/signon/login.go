@@ -94,7 +94,7 @@ func (v *view) identify(who request, departed func(ledger.ExternalPerson)) (p di
 		switch merged := r.merge(known); {
 		case merged.Disabled && !known.Disabled:
 			departed(merged)
-		case merged.Disabled, known.Disabled && !v.service.ordersReports():
+		case merged.Disabled:
 		case entry.Disabled, merged.Person.Login != r.person.Login, merged.PasswordVersion > r.passwordVersion && r.passwordVersion != "":
 			refusal = errLagging(name)
 		default:

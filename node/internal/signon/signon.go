@@ -23,11 +23,8 @@ import (
 	"github.com/faxmesh/faxmesh/node/internal/rpc"
 )
 
-// RPCs between nodes.
-const (
-	MethodVerify rpc.Method[request, verdict] = "sign-on"       // served by ServeVerify
-	MethodInSync rpc.Method[rpc.None, bool]   = "sign-on-fresh" // served by ServeInSync
-)
+// MethodVerify is the RPC that ServeVerify handles.
+const MethodVerify rpc.Method[request, verdict] = "sign-on"
 
 // Time limits of a login.
 const (
@@ -66,7 +63,6 @@ type Service struct {
 	Failing         func(bool)
 
 	mu       sync.Mutex
-	synced   time.Time // end of the last complete synchronization at this node
 	problem  string
 	warnings []string // of the last synchronization
 
@@ -97,9 +93,6 @@ func (s *Service) Verify(ctx context.Context, login, password string) (ledger.Pu
 
 // Identify returns the person whose password Verify would check. Its errors are those of Verify.
 func (s *Service) Identify(ctx context.Context, login string) (fax.External, error) {
-	if !s.ordersReports() { // an older node cannot answer
-		return fax.External{Login: login}, nil
-	}
 	c, err := s.verifyAnywhere(ctx, request{Login: login, LookupOnly: true, AnyName: true})
 	return c.Person, err
 }
@@ -127,9 +120,6 @@ func (s *Service) verifyAnywhere(ctx context.Context, who request) (c ledger.Put
 		limit = nodeTimeout
 	}
 	c, err = s.verifyHere(ctx, who, limit)
-	if !who.LookupOnly && !s.ordersReports() { // an older node expects a name without a domain
-		who.Login = fax.ShortLogin(who.Login)
-	}
 	for _, node := range others {
 		if fax.KindOf(err) != fax.Unavailable {
 			break

@@ -13,7 +13,6 @@ import (
 	"github.com/faxmesh/faxmesh/cluster/ledger"
 	"github.com/faxmesh/faxmesh/cluster/pause"
 	"github.com/faxmesh/faxmesh/node/agreed"
-	"github.com/faxmesh/faxmesh/node/internal/rpc"
 )
 
 // Limits of a synchronization.
@@ -62,8 +61,7 @@ func (s *Service) propose(ctx context.Context, c ledger.Command) error {
 	return err
 }
 
-// syncIfDue calls Sync. Until all nodes support ledger.Readings, nodes whose servers differ would
-// undo each other's changes, so it then defers to a synchronizing node whose name sorts earlier.
+// syncIfDue calls Sync, unless this node has no quorum or another one synchronizes.
 func (s *Service) syncIfDue(ctx context.Context) error {
 	within, cancel := context.WithTimeout(ctx, clusterTimeout)
 	defer cancel()
@@ -77,27 +75,7 @@ func (s *Service) syncIfDue(ctx context.Context) error {
 		clear(s.histories)
 		return nil
 	}
-	nodes, err := s.Cluster.Ledger().DirectoryNodes()
-	if err != nil {
-		return err
-	}
-	for _, node := range s.alive(nodes) {
-		if node > s.Cluster.Name() || s.ordersReports() {
-			break
-		}
-		if inSync, err := MethodInSync.Call(within, s.Cluster.Call, node, rpc.None{}); err == nil && inSync {
-			return nil
-		}
-	}
 	return s.Sync(ctx)
-}
-
-// ServeInSync handles MethodInSync. The response is true if this node's latest synchronization is
-// complete and recent.
-func (s *Service) ServeInSync(context.Context, string, rpc.None) (bool, error) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return s.problem == "" && time.Since(s.synced) < s.Every+clusterTimeout, nil
 }
 
 // Sync reads each of the node's servers once and applies the differences. After an error, some may
@@ -111,9 +89,6 @@ func (s *Service) Sync(ctx context.Context) error {
 	for _, source := range s.reachableFirst() {
 		more, err := s.syncWith(ctx, source)
 		fault, warnings = cmp.Or(fault, err), append(warnings, more...)
-		if fax.KindOf(err) != fax.Unavailable && !s.ordersReports() {
-			break
-		}
 	}
 	slices.Sort(warnings)
 	warnings = slices.Compact(warnings)
@@ -126,9 +101,7 @@ func (s *Service) Sync(ctx context.Context) error {
 			s.Log.Warn("directory synchronization skipped an account or group; list all such problems with: faxmeshd directory test", "problem", w)
 		}
 	}
-	if s.warnings = warnings; fault == nil {
-		s.synced = time.Now()
-	}
+	s.warnings = warnings
 	return fault
 }
 

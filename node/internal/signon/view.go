@@ -87,14 +87,15 @@ func (v *view) confirmMissing(id string) (r report, missing bool, err error) {
 	return r, err == nil && len(found) == 0, err
 }
 
-// ordersReports reports whether all nodes support ledger.Readings.
-func (s *Service) ordersReports() bool { return s.Cluster.Ledger().Supports(ledger.Revision4) }
-
 // update returns the command that stores p, except for memberships.
 func (s *Service) update(p ledger.ExternalPerson) ledger.PutExternalAccount {
-	c := ledger.PutExternalAccount{Person: p.Person, PasswordVersion: p.PasswordVersion, Node: s.Cluster.Name(), At: fax.At(time.Now())}
-	if s.ordersReports() {
-		c.Distinct, c.Track, c.Readings = true, true, &p.Readings
+	return ledger.PutExternalAccount{
+		Person:          p.Person,
+		PasswordVersion: p.PasswordVersion,
+		Readings:        &p.Readings,
+		Distinct:        true,
+		Track:           true,
+		Node:            s.Cluster.Name(),
+		At:              fax.At(time.Now()),
 	}
-	return c
 }

@@ -134,10 +134,7 @@ func (m *member) publish(alone bool) {
 func (m *member) holds(ctx context.Context, t ledger.Trunk) bool {
 	own := m.service()
 	m.refused = false
-	switch {
-	case t.Name == "" && !m.Cluster.Understood(ledger.HoldTrunk{}):
-		return true
-	case t.Holder == m.Node:
+	if t.Holder == m.Node {
 		m.standIn, m.watch = false, standby{failed: own == faulty || own == connecting && m.watch.failed}
 		return m.active || !m.shared(t) || m.confirm(ctx)
 	}

@@ -33,8 +33,6 @@ type Cluster interface {
 	Propose(ctx context.Context, c ledger.Command) (ledger.Result, error)
 	// Fresh returns nil once the local ledger has everything committed before the call.
 	Fresh(ctx context.Context) error
-	// Understood reports whether all members support c.
-	Understood(c ledger.Command) bool
 	// Alone reports whether this node has no quorum.
 	Alone() (since time.Time, alone bool)
 	// Alive returns the nodes that gossip considers to be up.
@@ -144,20 +142,13 @@ func (s *Supervisor) Handle(_ context.Context, _ string, name []byte) ([]byte, e
 
 // announce stores this node's lines in the ledger, and returns when that is done.
 func (s *Supervisor) announce(ctx context.Context) {
-	for warned := false; ; {
+	for {
 		c := ledger.SetTrunkLines{Node: s.cfg.Node}
 		for line, m := range s.all() {
 			c.Lines = append(c.Lines, ledger.TrunkLine{Trunk: m.info.Name, Node: c.Node, Line: line, Channels: m.info.Channels})
 		}
-		if s.cfg.Cluster.Understood(c) {
-			if stored, err := s.cfg.Cluster.Trunks(); err == nil && (lists(stored, c) || s.cfg.propose(ctx, c) == nil) {
-				return
-			}
-		} else if len(c.Lines) == 0 {
+		if stored, err := s.cfg.Cluster.Trunks(); err == nil && (lists(stored, c) || s.cfg.propose(ctx, c) == nil) {
 			return
-		} else if !warned {
-			warned = true
-			s.cfg.Log.Warn("SIP trunks are not shared until all nodes are upgraded: each node registers and counts channels on its own")
 		}
 		if pause.For(ctx, interval) != nil {
 			return

@@ -42,7 +42,7 @@ func TestThreeHosts(t *testing.T) {
 
 	north := bootHost(t, "north", "10.9.0.11", deb)
 	b := tab(north.install(t), 1280, 900)
-	b.followChecklist(testAndSave, lanIP, clinicNumber, trunkSecret)
+	b.followChecklist(lanIP, clinicNumber, trunkSecret)
 	out.faxToClinic(t)
 	north.run(t, fmt.Sprintf("echo %q >phrase; faxmeshd restore --check --passphrase-file phrase $(ls /var/lib/faxmesh/backups/*/*.backup | tail -n 1)", backupSecret))
 
@@ -92,10 +92,10 @@ func (h *debianHost) install(t *testing.T) string {
 }
 
 // join follows "Add a site" with a join command, and returns the web address.
-func (h *debianHost) join(t *testing.T, command, site string, oldNew ...string) string {
+func (h *debianHost) join(t *testing.T, command, site string) string {
 	t.Helper()
 	const placeholder = "sudo faxmeshd join --token TOKEN HOST:7487 && sudo systemctl enable --now faxmeshd"
-	return h.follow(t, "start/add-a-site.md", append(oldNew, placeholder, command, "south", h.name, "Munich", site)...)
+	return h.follow(t, "start/add-a-site.md", placeholder, command, "south", h.name, "Munich", site)
 }
 
 func (b *browser) joinCommand() string {
@@ -142,25 +142,24 @@ func (h *debianHost) awaitStatus(t *testing.T, what string, ok func(status strin
 // The button of a form of settings, and its result.
 const testAndSave, testPassed = "Test and save", "The test passed"
 
-// followChecklist takes the steps from the first sign-in to the backup. test is the label of the forms'
-// button, and the other arguments are the SIP account.
-func (b *browser) followChecklist(test, server, user, password string) {
+// followChecklist takes the steps from the first sign-in to the backup. The arguments are the SIP account.
+func (b *browser) followChecklist(server, user, password string) {
 	b.signIn("admin", adminPassword)
 	b.open("/")
 	b.awaitText("1 of 7 steps done") // init has asked for the location
-	b.submit("Show: Location", test)
-	b.submit(test, testPassed, "subject", "5550123")
+	b.submit("Show: Location", testAndSave)
+	b.submit(testAndSave, testPassed, "subject", "5550123")
 	b.submit("Next: Line", "SIP server")
-	b.submit(test, "The test failed", "LINE1.SERVER", server, "LINE1.USER", user, "LINE1.PASSWORD", "a mistake", "LINE1.NUMBER", clinicNumber)
-	b.submit(test, testPassed, "LINE1.PASSWORD", password)
+	b.submit(testAndSave, "The test failed", "LINE1.SERVER", server, "LINE1.USER", user, "LINE1.PASSWORD", "a mistake", "LINE1.NUMBER", clinicNumber)
+	b.submit(testAndSave, testPassed, "LINE1.PASSWORD", password)
 	b.submit("Next: Test fax", "Send a test fax")
 	b.sendTestFax()
 	b.submit("Next: People", "Add a person")
 	b.submit("Add", "Next: Mail", "name", "desk", "full-name", "Front Desk", "password", clerkPassword, "mail", "desk@example.com", "number", "5550100") // a local number, which must survive the takeover
 	b.submit("Next: Mail", "SMTP server")
-	b.submit(test, testPassed, "MAIL.SERVER", lanIP, "MAIL.SECURITY", "none", "MAIL.FROM", "Clinic Fax <fax@example.com>", "subject", "it@example.com")
+	b.submit(testAndSave, testPassed, "MAIL.SERVER", lanIP, "MAIL.SECURITY", "none", "MAIL.FROM", "Clinic Fax <fax@example.com>", "subject", "it@example.com")
 	b.submit("Next: Backup", "Passphrase")
-	b.submit(test, testPassed, "BACKUP.PASSPHRASE", backupSecret, "repeat", backupSecret)
+	b.submit(testAndSave, testPassed, "BACKUP.PASSPHRASE", backupSecret, "repeat", backupSecret)
 }
 
 func (b *browser) sendTestFax() {

@@ -3,16 +3,19 @@
 package scenario
 
 import (
+	"bytes"
 	"encoding/json"
 	"errors"
 	"fmt"
+	"os"
+	"os/exec"
 	"slices"
 	"strings"
 	"testing"
 
 	"github.com/faxmesh/faxmesh/clientlib"
 	"github.com/faxmesh/faxmesh/clientlib/fax"
-	"github.com/faxmesh/faxmesh/cluster/ledger"
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 // officeWork administers, faxes a mail and triages a received fax through n.
@@ -23,6 +26,7 @@ func (r *rollingFixture) officeWork(t *testing.T, n *node) {
 	address := name + "@example.com"
 	if err := errors.Join(
 		admin.AddAccount(ctx, name, clerkPassword, fax.Individual),
+		admin.SetFullName(ctx, name, "Clerk at "+n.name),
 		admin.AddDepartment(ctx, ward, fax.DepartmentEdit{Members: []string{name}}),
 		admin.PutMailAccount(ctx, fax.MailAccount{Account: name, Address: address}),
 		admin.PutRoutingRule(ctx, fax.RoutingRule{Name: "archive", Mail: []string{archiveAddress}, Accounts: []string{"admin"}}),
@@ -76,19 +80,68 @@ func (r *rollingFixture) expectSameState(t *testing.T) {
 	})
 }
 
-// useNewFeature sets a full name, which came with release 0.5, through the upgraded node n. That
-// must work beside 0.5, and be refused with the names of any nodes that are older.
-func (r *rollingFixture) useNewFeature(t *testing.T, n *node) {
-	var older []string
-	admin := n.login(t, "admin", adminPassword)
-	for _, member := range admin.Session().Nodes {
-		if member.Knows < ledger.Revision5 {
-			older = append(older, member.Name)
-		}
+// expectJoinRefused checks that a node of the previous release cannot join the upgraded cluster.
+func (r *rollingFixture) expectJoinRefused(t *testing.T, previous string) {
+	via := r.nodes[0]
+	args := append([]string{"join", via.clusterAddr, "--token-file", "token"}, via.lab.newNode("late", len(r.nodes)).flags(nil)...)
+	join := exec.Command(previous, args...)
+	join.Dir = via.lab.dir
+	if out, err := join.CombinedOutput(); err == nil || !strings.Contains(string(out), "node late runs an older release") {
+		t.Errorf("the previous release joins: %v; want a refusal that names it:\n%s", err, out)
 	}
-	slices.Sort(older)
-	err := admin.SetFullName(t.Context(), "admin", "Administrator at "+n.name)
-	if (err == nil) != (older == nil) || err != nil && !strings.HasSuffix(err.Error(), "not yet upgraded: "+strings.Join(older, ", ")) {
-		t.Errorf("a full name at %s, beside the older nodes %q: %v", n.name, older, err)
+}
+
+// TestNodeTooOld upgrades one node of a cluster that has skipped a release; FAXMESH_TOO_OLD names
+// its faxmeshd. That node refuses changes and names the others, but keeps the fax that it receives.
+// The fax is filed once one of them is upgraded, and the other, which never returns, is removed.
+func TestNodeTooOld(t *testing.T) {
+	t.Parallel()
+	ground.Long(t, "TestLostMemberBelowFloor of package cluster")
+	tooOld := os.Getenv("FAXMESH_TOO_OLD")
+	if tooOld == "" {
+		t.Skip("needs FAXMESH_TOO_OLD, the faxmeshd of the release before the previous one")
+	}
+	r, ctx := newRollingFixture(t, tooOld), t.Context()
+	north, south, west, l := r.nodes[0], r.nodes[1], r.nodes[2], r.nodes[0].lab
+	waitUntil(t, "all nodes vote", readyTimeout, func() bool {
+		return strings.Count(l.mustRun(t, "faxmeshd", "status", "--data", "north"), " voter ") == 2
+	})
+	west.proc.stop(t)
+	west.run(t)
+	admin := west.login(t, "admin", adminPassword)
+	change := func() error { return admin.SetFullName(ctx, "admin", "Administrator") }
+	expectError(t, "a change beside two old nodes", change(), fax.Unavailable, "too old: north, south")
+
+	caller := l.newNode("caller", len(r.nodes)) // another organisation
+	l.mustRun(t, "faxmeshd", append([]string{"init", "--password-file", "admin.pw"}, caller.flags([]string{"0501", "0502"})...)...)
+	caller.run(t)
+	sender, text := caller.login(t, "admin", adminPassword), letter()
+	j := must(sender.Submit(ctx, fax.Order{Number: "0402"}, bytes.NewReader(text), int64(len(text)), nil))(t)
+	west.proc.output.await(t, 0, "cannot deliver a received fax from the spool", sendTimeout)
+	waitUntil(t, "an alarm names the old nodes", sendTimeout, func() bool {
+		return slices.ContainsFunc(must(admin.Alarms(ctx))(t), func(a fax.Alarm) bool { return strings.Contains(a.Text, "too old: north, south") })
+	})
+
+	for _, n := range r.nodes {
+		n.proc.stop(t)
+	}
+	north.run(t)
+	west.run(t)
+	waitUntil(t, "only the lost node is too old", readyTimeout, func() bool {
+		status, _ := l.runCommand(t, nil, "faxmeshd", "status", "--data", "west")
+		return strings.Contains(status, "too old: south;")
+	})
+	l.mustRun(t, "faxmeshd", "remove", south.name, "--data", "west")
+	admin = west.login(t, "admin", adminPassword)
+	if err := change(); err != nil {
+		t.Errorf("a change after the removal: %v", err)
+	}
+	var inbox []fax.ReceivedFax
+	waitUntil(t, "the fax is filed", sendTimeout, func() bool {
+		inbox = must(admin.Inbox(ctx, 0))(t)
+		return len(inbox) > 0
+	})
+	if len(inbox) != 1 || inbox[0].Fax.Pages != j.Fax.Pages {
+		t.Errorf("the inbox has %+v, want one fax of %d pages", inbox, j.Fax.Pages)
 	}
 }

@@ -131,18 +131,17 @@ func newOrganisation(t *testing.T) *organisation {
 
 // install sets up the head office and the data centre with the previous release.
 func (o *organisation) install(t *testing.T) {
-	const saveAndTest = "Save and test" // the label in that release
 	north, core := o.hosts["north"], o.hosts["core"]
 	previous := buildPackage(t, filepath.Dir(os.Getenv("FAXMESH_PREVIOUS")), "1")
 	north.putPackage(t, previous)
 	core.putPackage(t, previous)
 
 	b := startChromium(t, chromedp.IgnoreCertErrors)(north.install(t), 1280, 900)
-	b.followChecklist(saveAndTest, pbxIP, "620", pbxPassword)
-	core.join(t, b.joinCommand(), o.dataCentre.name, "Site: its number, or the name of a new site:", "Site, such as the town or building [core]:")
+	b.followChecklist(pbxIP, "620", pbxPassword)
+	core.join(t, b.joinCommand(), o.dataCentre.name)
 	o.headOffice.server, o.dataCentre.server = north, core
 	b.open("/admin/setup/storage")
-	b.submit(saveAndTest, testPassed, "OBJECTSTORE.URL", "http://"+lanIP+":8333", "OBJECTSTORE.BUCKET", storeBucket, "OBJECTSTORE.ACCESSKEY", storeKey, "OBJECTSTORE.SECRET", storeSecret)
+	b.submit(testAndSave, testPassed, "OBJECTSTORE.URL", "http://"+lanIP+":8333", "OBJECTSTORE.BUCKET", storeBucket, "OBJECTSTORE.ACCESSKEY", storeKey, "OBJECTSTORE.SECRET", storeSecret)
 
 	o.welcome(t, "desk")
 	o.addPerson(b, "ida", "")

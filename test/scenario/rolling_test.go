@@ -21,7 +21,7 @@ import (
 )
 
 // TestRollingRestart restarts each node of a busy cluster during a call. No call may be cut
-// and no fax lost. If FAXMESH_PREVIOUS names the faxmeshd program of an earlier release, the
+// and no fax lost. If FAXMESH_PREVIOUS names the faxmeshd program of the previous release, the
 // cluster starts with that release and is first upgraded in the same way. Meanwhile upgraded and
 // older nodes do the work of an office, and must reach the same state.
 func TestRollingRestart(t *testing.T) {
@@ -35,7 +35,6 @@ func TestRollingRestart(t *testing.T) {
 			if i < len(r.nodes)-1 {
 				r.officeWork(t, r.nodes[i])
 				r.officeWork(t, r.nodes[i+1])
-				r.useNewFeature(t, r.nodes[i])
 				r.expectSameState(t)
 			}
 		}
@@ -53,6 +52,9 @@ func TestRollingRestart(t *testing.T) {
 	}
 	r.expectAllDelivered(t)
 	r.expectSameState(t)
+	if previous != "" {
+		r.expectJoinRefused(t, previous)
+	}
 }
 
 // TestDrainMovesWork drains the sending node during a call. That call is completed, and the

@@ -2,6 +2,17 @@ module github.com/faxmesh/faxmesh
 
 go 1.26.0
 
+// The test harnesses take minutes to compile, so patterns such as ./... omit them. They run when
+// they are named, as the gate does.
+ignore (
+	./test/bench
+	./test/chaos
+	./test/interop
+	./test/platforms
+	./test/scenario
+	./test/sim
+)
+
 require (
 	github.com/OpenPrinting/goipp v1.1.1-0.20240417122938-c1d5d86a9582 // pinned: the commit that was tested with collections and streamed documents
 	github.com/anishathalye/porcupine v1.3.1

@@ -25,7 +25,7 @@ type timelineStep struct {
 
 // The demo runs twice in one directory, to check that nodes restart on existing data.
 func TestDemoTimeline(t *testing.T) {
-	ground.Long(t, "package test/scenario has nodes call, fail over and tell their clients")
+	ground.Long(t, "TestThreeNodeWalkThrough of package test/manual")
 	ground.Bulk(t)
 	dir := t.TempDir()
 	for round := range 2 {

@@ -1,6 +1,8 @@
 package ground
 
 import (
+	"fmt"
+	"math/rand/v2"
 	"net"
 	"os"
 	"runtime"
@@ -55,5 +57,26 @@ func Address(t testing.TB, what string) string {
 		return given[key]
 	}
 	t.Fatalf("none of %d loopback addresses is free", addresses)
+	return ""
+}
+
+// FreePort returns an address that is free for TCP and UDP. Its port is below the ephemeral
+// range, so that it stays free.
+func FreePort(t testing.TB) string {
+	t.Helper()
+	for range 50 {
+		addr := fmt.Sprintf("127.0.0.1:%d", 10_000+rand.IntN(20_000))
+		tcp, err := net.Listen("tcp", addr)
+		if err != nil {
+			continue
+		}
+		udp, err := net.ListenPacket("udp", addr)
+		tcp.Close()
+		if err == nil {
+			udp.Close()
+			return addr
+		}
+	}
+	t.Fatal("no port is free for both TCP and UDP")
 	return ""
 }

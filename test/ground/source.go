@@ -16,7 +16,7 @@ func DependOnSource(t testing.TB) {
 	t.Helper()
 	sourceRead.Do(func() {
 		root := moduleRoot(t)
-		for _, dir := range []string{"clientlib", "cluster", "cmd", "modem", "node", "packaging", "go.mod"} {
+		for _, dir := range []string{"clientlib", "cluster", "cmd", "docs", "modem", "node", "packaging", "go.mod"} {
 			if err := filepath.WalkDir(filepath.Join(root, dir), func(_ string, _ fs.DirEntry, err error) error { return err }); err != nil {
 				t.Fatal(err)
 			}

@@ -1,3 +1,3 @@
-// Package manual tests the README and docs/: links must resolve, and the package map
-// must be complete.
+// Package manual tests the README and docs/: links must resolve, the package map must be
+// complete, and the walk-through must send a fax through three real nodes.
 package manual

@@ -14,7 +14,7 @@ import (
 // binDir is the directory of the two binaries, set by TestMain.
 var binDir string
 
-// TestMain builds the binaries as the README describes, but without debug information,
+// TestMain builds the binaries without debug information,
 // which takes a third of the link time. They use fast password hashing.
 func TestMain(m *testing.M) {
 	os.Exit(withBinaries(m.Run))

@@ -38,7 +38,7 @@ func TestWebhookExample(t *testing.T) {
 	admin := north.login(t, "admin", adminPassword)
 	asked, done := requestContext(t)
 	defer done()
-	addr := freePort(t)
+	addr := ground.FreePort(t)
 	_, port, _ := strings.Cut(addr, ":")
 	secret, err := admin.AddDestination(asked, fax.Destination{Name: "here", Kind: fax.KindWebhook, Address: "http://" + addr + "/", Events: []fax.EventKind{fax.EventQueued}})
 	if err != nil {

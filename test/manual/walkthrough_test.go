@@ -1,12 +1,11 @@
 //go:build unix
 
-package scenario
+package manual
 
 import (
 	"context"
 	"fmt"
-	"math/rand/v2"
-	"net"
+	"io/fs"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -26,11 +25,16 @@ const walkTimeout = 150 * time.Second
 // TestThreeNodeWalkThrough runs the commands of the manual as written, except for the
 // addresses, which must not collide with a node on this machine.
 func TestThreeNodeWalkThrough(t *testing.T) {
-	t.Parallel()
+	ground.DependOnSource(t)
+	t.Setenv("NCFX_READING_TESSERACT", "off") // whether or not it is installed
 	script, output := walkThrough(t, "develop/local-cluster.md", "Three nodes on one machine")
 	const build = "go build -o bin/ ./cmd/..."
 	if !strings.Contains(script, build) {
-		t.Fatalf("the section lacks %q, with which TestMain built the programs", build)
+		t.Fatalf("the section lacks %q", build)
+	}
+	binDir := t.TempDir()
+	if out, err := exec.Command("go", "build", "-ldflags=-w", "-o", binDir, "../../cmd/...").CombinedOutput(); err != nil {
+		t.Fatalf("cannot build the programs: %v\n%s", err, out)
 	}
 	script = strings.Replace(withFreePorts(t, script), build, fmt.Sprintf("ln -s %q bin", binDir), 1)
 	dir := runWalkThrough(t, script, output)
@@ -115,7 +119,7 @@ func checkLetter(t *testing.T, name string) {
 // section of the manual.
 func walkThrough(t *testing.T, page, title string) (script, output string) {
 	t.Helper()
-	text, err := os.ReadFile(filepath.Join(repository(t), "docs", page))
+	text, err := fs.ReadFile(repository, "docs/"+page)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -141,38 +145,8 @@ func withFreePorts(t *testing.T, script string) string {
 	chosen := map[string]string{}
 	return regexp.MustCompile(`127\.0\.0\.1:\d+`).ReplaceAllStringFunc(script, func(addr string) string {
 		if chosen[addr] == "" {
-			chosen[addr] = freePort(t)
+			chosen[addr] = ground.FreePort(t)
 		}
 		return chosen[addr]
 	})
-}
-
-// freePort returns an address that is free for TCP and UDP. Its port is below the ephemeral
-// range, so that it stays free.
-func freePort(t *testing.T) string {
-	t.Helper()
-	for range 50 {
-		addr := fmt.Sprintf("127.0.0.1:%d", 10_000+rand.IntN(20_000))
-		tcp, err := net.Listen("tcp", addr)
-		if err != nil {
-			continue
-		}
-		udp, err := net.ListenPacket("udp", addr)
-		tcp.Close()
-		if err == nil {
-			udp.Close()
-			return addr
-		}
-	}
-	t.Fatal("no port is free for both TCP and UDP")
-	return ""
-}
-
-func repository(t *testing.T) string {
-	t.Helper()
-	dir, err := filepath.Abs(filepath.Join("..", ".."))
-	if err != nil {
-		t.Fatal(err)
-	}
-	return dir
 }

@@ -1,7 +1,22 @@
 # Shortcuts for common development tasks. Only `golden` and `dist` write to the tree.
 GO ?= go
 
-.PHONY: test race stress golden floors fuzz demo lint vulncheck build dist
+# Flags that shorten the build, for the targets below and the gate. They are in the environment, so
+# that the builds which tests start share the cache. Releases and benchmarks do not use them.
+#
+# Inlining and debug information take over a third of the compiler's time. Only the packages whose
+# loops dominate the tests keep inlining. go vet runs in `lint`, and -trimpath lets clones share the cache.
+module := github.com/faxmesh/faxmesh
+inlined := std $(module)/modem/... $(module)/node/imaging/... github.com/tetratelabs/wazero/...
+flags := $(shell $(GO) env GOFLAGS) -trimpath -vet=off -ldflags=-w \
+	'-gcflags=all=-l -dwarf=false' $(inlined:%=-gcflags=%=-dwarf=false)
+test demo lint golden floors goflags: export GOFLAGS := $(flags)
+test demo lint golden floors: export CGO_ENABLED := 0
+
+# All packages, with the harnesses that ./... omits.
+packages = ./... $(addprefix ./,$(sort $(dir $(wildcard test/*/*.go test/*/*/*.go))))
+
+.PHONY: goflags test race stress golden floors fuzz demo lint vulncheck build dist
 
 test:            ## run the tests that need only Go
 	$(GO) test ./...
@@ -23,9 +38,9 @@ fuzz:            ## run every fuzz target for FUZZTIME each
 	./.ci/fuzz $(or $(FUZZTIME),20s)
 
 lint:            ## vet, staticcheck, gofmt
-	$(GO) vet ./...
-	$(GO) tool -modfile=tools.mod staticcheck ./...
-	test -z "$$(gofmt -l .)"
+	! gofmt -l . | grep .
+	$(GO) vet $(packages)
+	$(GO) tool -modfile=tools.mod staticcheck $(packages)
 
 vulncheck:       ## look up known vulnerabilities that the programs can reach; needs the network
 	$(GO) run golang.org/x/vuln/cmd/govulncheck@v1.9.0 ./cmd/...
@@ -36,5 +51,8 @@ build:           ## build static binaries for all supported platforms
 dist:            ## build release packages and archives into dist/
 	./packaging/build
 
-demo:            ## three nodes, simulated lines, one fax
-	$(GO) run ./cmd/faxmeshd demo
+demo:            ## three nodes, simulated lines, one fax; ARGS=--once exits afterwards
+	$(GO) run ./cmd/faxmeshd demo $(ARGS)
+
+goflags:         ## print the flags, for export GOFLAGS="$(make -s goflags)"
+	@echo "$$GOFLAGS"

@@ -1,4 +1,4 @@
-// Lint rules for the web client's scripts. .ci/run installs the packages outside the tree and
+// Lint rules for the web client's scripts. .ci/install installs the packages outside the tree and
 // names their folder in NODE_PATH, which only require searches.
 import { createRequire } from "node:module";
 

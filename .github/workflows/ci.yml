@@ -16,7 +16,7 @@ env:
   FULL: ${{ github.ref_type == 'tag' || github.event_name == 'schedule' || github.event_name == 'workflow_dispatch' }}
 
 jobs:
-  # The README's command, as an ordinary user with nothing but Go.
+  # The short tests without special flags, as an ordinary user with nothing but Go.
   test:
     runs-on: ubuntu-latest
     timeout-minutes: 30
@@ -32,7 +32,7 @@ jobs:
 
   gate:
     runs-on: ubuntu-latest
-    timeout-minutes: 150
+    timeout-minutes: 240
     container:
       image: node:20-bookworm # Debian, with git and npm
       options: --privileged --init --shm-size 4g # the tests create namespaces and mount file systems

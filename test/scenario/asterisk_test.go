@@ -185,7 +185,7 @@ func (a *asterisk) crashes() int { return strings.Count(a.output.String(), aster
 func startAsterisk(t *testing.T, host, ip, pjsip, extensions string) *asterisk {
 	root := os.Getenv("FAXMESH_ASTERISK")
 	if root == "" {
-		t.Fatal("FAXMESH_ASTERISK must name a Debian tree with Asterisk; see unpack_asterisk in .ci/run")
+		t.Fatal("FAXMESH_ASTERISK must name a Debian tree with Asterisk; see unpack_asterisk in .ci/install")
 	}
 	l := &lab{dir: t.TempDir()}
 	l.file(t, "pjsip.conf", []byte(pjsip))

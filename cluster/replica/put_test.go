@@ -170,8 +170,7 @@ func TestPutEndsWithItsContext(t *testing.T) {
 	})
 }
 
-// A new short document travels with the request, but only if all nodes are upgraded (west's
-// configuration denies that). Any other is offered first.
+// A new short document travels with the request. Any other is offered first.
 func TestPutSendsShortDocumentsUnasked(t *testing.T) {
 	withCluster(t, func(t *testing.T, w *testCluster) {
 		w.start(t, 2, "north", "west")
@@ -179,7 +178,7 @@ func TestPutSendsShortDocumentsUnasked(t *testing.T) {
 			node, content string
 			unasked       bool
 		}{
-			{"north", "short", true}, {"north", "short", false}, {"west", "other", false},
+			{"north", "short", true}, {"north", "short", false}, {"west", "other", true},
 			{"north", strings.Repeat("x", maxShort), true}, {"north", strings.Repeat("x", maxShort+1), false},
 		} {
 			doc, short, err := w.nodes[c.node].putLocal(strings.NewReader(c.content), new(bytes.Buffer))

@@ -97,7 +97,7 @@ func (s *site) start() {
 		func(cfg *Config) {
 			cfg.Cluster = voter{member{s.cluster, s.name, false}, s.company}
 			cfg.Journal = &mortal{cfg.Journal, s.gone}
-			cfg.Memory = s.cluster.memory(true, agreed.Hold)
+			cfg.Memory = s.cluster.memory(agreed.Hold)
 		})
 	for i := range linesOfSite {
 		s.setLine(s.name, fmt.Sprint(i), "free")

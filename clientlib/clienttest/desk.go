@@ -60,6 +60,7 @@ type clientState struct {
 // conditions holds the injected faults and the distributed client settings.
 type conditions struct {
 	faults  map[string]error // by command; each is returned once
+	older   bool             // see Desk.Older
 	alone   bool             // the servers report that they have no quorum
 	shipped []fax.Shipped
 }

@@ -15,6 +15,7 @@ import (
 	"golang.org/x/crypto/argon2"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/clientlib/wire"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
 	"github.com/faxmesh/faxmesh/node/desk/passwords"
 )
@@ -128,18 +129,12 @@ func (d *Desk) ships() []fax.Shipped {
 	return d.shipped
 }
 
-// Older sets whether the first server acts as an older release, which cannot send one fax
+// Older sets whether the servers act as an older release, which cannot send one fax
 // to several numbers.
 func (d *Desk) Older(enabled bool) {
-	d.flush()
-	n, err := d.ledger.Node(d.first)
-	if err != nil {
-		panic(fmt.Sprintf("clienttest: %v", err))
-	}
-	if n.Knows = ledger.Newest; enabled {
-		n.Knows = ledger.Baseline
-	}
-	d.put(ledger.PutNode{Node: n})
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.older = enabled
 }
 
 // Fail makes the next request for the named protocol command return err.
@@ -152,6 +147,9 @@ func (d *Desk) Fail(command string, err error) {
 func (d *Desk) fault(command string) error {
 	d.mu.Lock()
 	defer d.mu.Unlock()
+	if d.older && command == wire.CmdSubmitOrder {
+		return fax.Errorf(fax.Unsupported, "unknown command %q", command)
+	}
 	err := d.faults[command]
 	delete(d.faults, command)
 	return err

@@ -18,7 +18,6 @@ import (
 
 	"github.com/faxmesh/faxmesh/clientlib/clienttest"
 	"github.com/faxmesh/faxmesh/clientlib/fax"
-	"github.com/faxmesh/faxmesh/cluster/ledger"
 	"github.com/faxmesh/faxmesh/cmd/faxmesh/internal/cli"
 	"github.com/faxmesh/faxmesh/modem/t4"
 	"github.com/faxmesh/faxmesh/modem/tiff"
@@ -56,6 +55,7 @@ func TestServed(t *testing.T) {
 				},
 				Cmds: map[string]func(*testscript.TestScript, bool, []string){
 					"status": cmdStatus, "stop": s.stop, "finish": s.finish, "resubmitted": s.resubmitted, "receive": s.receive, "callback": s.callback, "stranger": s.unauthenticatedPeer, "publish": s.publish, "tokenfrom": tokenFrom, "capture": capture, "visitors": s.visitors, "ship": s.ship, "cutoff": s.cutOff, "indexing": s.indexing, "misread": s.misread, "older": s.older, "alarm": s.alarm, "block": s.block, "clock": s.setClock, "covered": s.covered, "unlocked": s.unlocked, "join": s.join, "jointoken": s.joinToken, "fingerprint": cmdFingerprint, "replace": cmdReplace,
+					"unsupported": s.unsupported,
 				},
 			})
 		})
@@ -98,14 +98,14 @@ func (s *fixture) indexing(_ *testscript.TestScript, _ bool, args []string) {
 	s.cluster.Desk.Indexing(args[0] == "yes")
 }
 
-// older sets whether the nodes act as a release without orders: older yes|no. "older 0.2" adds a
-// node of that release instead, which has webhooks but no alarms.
+// older sets whether the nodes act as a release without orders: older yes|no.
 func (s *fixture) older(_ *testscript.TestScript, _ bool, args []string) {
-	if args[0] == "0.2" {
-		s.cluster.Desk.Apply(ledger.PutNode{Node: fax.Node{Name: "old", Fingerprint: strings.Repeat("0", 64), Knows: ledger.Revision2}})
-		return
-	}
 	s.cluster.Desk.Older(args[0] == "yes")
+}
+
+// unsupported makes the next request for a protocol command fail as at an older node: unsupported COMMAND.
+func (s *fixture) unsupported(_ *testscript.TestScript, _ bool, args []string) {
+	s.cluster.Desk.Fail(args[0], fax.Errorf(fax.Unsupported, "this node is too old"))
 }
 
 // alarm starts an alarm, or ends it if TEXT is empty: alarm ID NODE TEXT.

@@ -54,5 +54,7 @@ func (f Folder) SetCounter(ctx context.Context, c Counter) error {
 	return f.Bucket.Put(ctx, f.Name+counterName, bytes.NewReader(data), int64(len(data)), true)
 }
 
-// Locked reports whether a hazard is object lock, which would keep every version of the counter.
-func Locked(hazard error) bool { return errors.Is(hazard, errLocked) }
+// KeepsVersions reports whether a bucket with this hazard would keep every version of the counter.
+func KeepsVersions(hazard error) bool {
+	return errors.Is(hazard, errLocked) || errors.Is(hazard, ErrVersioned)
+}

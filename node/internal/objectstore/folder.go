@@ -19,14 +19,20 @@ import (
 	"github.com/faxmesh/faxmesh/cluster/blob"
 )
 
-// Bucket is the part of S3 that a Folder needs.
-type Bucket interface {
+// BasicBucket holds the methods that the buckets of all releases have. Programs implement it and
+// Bucket for node.ObjectStore, so neither may change.
+type BasicBucket interface {
 	// Put stores an object. It fails if the object exists, unless replace is set.
 	Put(ctx context.Context, name string, content io.Reader, size int64, replace bool) error
 	// Get returns blob.ErrNotFound if there is no such object.
 	Get(ctx context.Context, name string) (content io.ReadCloser, size int64, err error)
 	// Delete deletes all versions. It also succeeds if there is no such object.
 	Delete(ctx context.Context, name string) error
+}
+
+// Bucket is the part of S3 that a Folder needs.
+type Bucket interface {
+	BasicBucket
 	// List calls visit for each object below prefix whose content the bucket keeps, in the order of
 	// their names. An object is not readable if it is in cold storage or behind a delete marker.
 	List(ctx context.Context, prefix string, visit func(name string, readable bool) error) error

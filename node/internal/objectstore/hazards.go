@@ -36,6 +36,12 @@ func outage(err error) bool {
 	return status >= 500 && status != http.StatusNotImplemented || status == http.StatusTooManyRequests || errors.As(err, new(net.Error))
 }
 
+// Versioned is exported for programs of release 0.5, which can reach it by a type assertion.
+func (b s3Bucket) Versioned(ctx context.Context) (bool, error) {
+	versioning, err := b.client.GetBucketVersioning(ctx, b.name)
+	return versioning.Enabled(), err
+}
+
 func (b s3Bucket) Inspect(ctx context.Context, name string) (warnings []string, hazard error) {
 	answered := func(action string, err error, required bool) bool {
 		if status := minio.ToErrorResponse(err).StatusCode; err != nil && status != http.StatusNotFound && status != http.StatusNotImplemented {
@@ -55,7 +61,7 @@ func (b s3Bucket) Inspect(ctx context.Context, name string) (warnings []string, 
 	if hazard != nil {
 		return nil, hazard
 	}
-	_, err = b.client.GetBucketVersioning(ctx, b.name)
+	_, err = b.Versioned(ctx)
 	answered("s3:GetBucketVersioning", err, object.VersionID != "" && object.VersionID != "null")
 	if rules, err := b.client.GetBucketLifecycle(ctx, b.name); answered("s3:GetLifecycleConfiguration", err, false) {
 		for _, rule := range rules.Rules {

@@ -50,11 +50,14 @@ func (c *comparer) step(ctx context.Context, f objectstore.Folder) error {
 		return nil
 	}
 	found, err := c.Compare(ctx, "")
-	if err != nil {
+	if errors.Is(err, objectstore.ErrNoListing) { // no alarm, because no administrator could end it
+		c.log.Warn("cannot compare the object store with the ledger", "err", err)
+	} else if err != nil {
 		return err
 	}
 	c.compared.Store(found)
-	if c.due = begun.Add(compareEvery); found.Unknown > 0 {
+	c.due = begun.Add(compareEvery)
+	if found.Problem() != "" {
 		c.due = begun.Add(min(time.Minute+100*time.Since(begun), compareEvery))
 	}
 	expired := func(o ledger.Object) bool { return time.Since(o.At.Time()) >= deletedTime }
@@ -117,13 +120,12 @@ func (s *Service) Compare(ctx context.Context, deleteFor string) (*Comparison, e
 // vanished. If the cluster owns the folder, it also has reappeared objects deleted again, and records
 // those that a lost history has left of its documents, so that they go with their faxes.
 func (s *Service) reconcile(ctx context.Context, f objectstore.Folder, l *objectstore.Listing, owner bool) error {
-	again := owner && s.ledger.SupportsCommand(ledger.MoveObjects{Again: true})
 	err := s.walk(ledger.AnyObject, func(b batch) error {
 		var vanished, reappeared batch
 		for _, o := range b {
 			if found, missing := l.Claim(o.Hash); missing && o.State == ledger.ObjectStored {
 				vanished = append(vanished, o)
-			} else if found && again && o.State == ledger.ObjectDeleted {
+			} else if found && owner && o.State == ledger.ObjectDeleted {
 				reappeared = append(reappeared, o)
 			}
 		}

@@ -20,15 +20,16 @@ var errNoStore = errors.New("this node uses no object store")
 // health is the result of a probe.
 type health struct {
 	ledger.ObjectStore
-	err        error // why the folder cannot be read
-	hazard     error // why the bucket must not hold the only copy of a document
-	warnings   []string
-	olderNodes bool
-	fenced     bool // see Service.fenced
+	err      error // why the folder cannot be read
+	hazard   error // why the bucket must not hold the only copy of a document
+	warnings []string
+	fenced   bool // see Service.fenced
 }
 
 // writable reports whether objects may be written and deleted.
-func (h *health) writable() bool { return h.err == nil && !h.Inherited && !h.fenced }
+func (h *health) writable() bool {
+	return h.err == nil && !h.Inherited && !h.fenced && !errors.Is(h.hazard, objectstore.ErrVersioned)
+}
 
 // safe reports whether documents may leave the nodes.
 func (h *health) safe() bool { return h.writable() && h.hazard == nil }
@@ -40,8 +41,6 @@ func (h *health) problem() string {
 		if n := h.Archived() + h.Undeleted(); n > 0 {
 			return fmt.Sprintf("%d documents are in an object store that is no longer set up; enter its settings again", n)
 		}
-	case h.olderNodes:
-		return "the object store is used only once all nodes are upgraded"
 	case errors.Is(h.err, objectstore.ErrNoFolder) && !h.Empty():
 		return fmt.Sprintf("the bucket lacks the folder %s; correct the settings or copy the folder there, or run faxmeshd activate if it is lost", h.Folder)
 	case h.err != nil && !errors.Is(h.err, objectstore.ErrNoFolder):
@@ -62,6 +61,7 @@ func (s *Service) Problem() string {
 // watch probes the store, and on the leader claims a folder in a new one.
 func (s *Service) watch(ctx context.Context) {
 	var probed time.Time
+	fresh := objectstore.NewFolder(s.extended, s.cluster.Keys().SettingsKey()) // so that refused claims leave only one marker
 	for rest := time.Duration(0); pause.For(ctx, rest) == nil; {
 		if rest = tick; s.Bucket == nil {
 			rest = probeEvery
@@ -73,7 +73,7 @@ func (s *Service) watch(ctx context.Context) {
 		}
 		h, probed = s.probe(ctx), time.Now()
 		if errors.Is(h.err, objectstore.ErrNoFolder) && h.Empty() && h.problem() == "" && s.cluster.IsLeader() {
-			h.err = cmp.Or(s.claim(ctx, objectstore.NewFolder(s.Bucket, s.cluster.Keys().SettingsKey())), h.err)
+			h.err = cmp.Or(s.claim(ctx, fresh), h.err)
 		}
 		s.health.Store(h)
 	}
@@ -86,7 +86,6 @@ func (s *Service) probe(ctx context.Context) *health {
 	if h.ObjectStore, h.err = s.ledger.ObjectStore(); s.Bucket == nil {
 		h.err = errNoStore
 	} else if h.err == nil {
-		h.olderNodes = h.Folder == "" && !s.ledger.SupportsCommand(ledger.MoveObjects{})
 		h.err = s.folder(h.Folder).Check(ctx)
 		h.fenced = h.err == nil && !h.Inherited && s.fenced(ctx, h.Folder)
 		if h.err == nil || errors.Is(h.err, objectstore.ErrNoFolder) {
@@ -126,7 +125,7 @@ func (s *Service) Adopt(ctx context.Context) error {
 
 // Test tries the bucket, which must be set, and passes each step of a fax.SettingsTest to report.
 func (s *Service) Test(ctx context.Context, report func(result, text string, keys ...string)) {
-	if err := objectstore.Try(ctx, s.Bucket); objectstore.Unsafe(err) {
+	if err := objectstore.Try(ctx, s.extended); objectstore.Unsafe(err) {
 		report(fax.StepFailed, err.Error(), "BUCKET")
 		return
 	} else if err != nil {

@@ -41,18 +41,19 @@ const (
 
 // Settings configures the use of an object store.
 type Settings struct {
-	Bucket objectstore.Bucket // nil if there is no store
-	Age    time.Duration      // for which documents stay on the nodes
-	Recall bool               // bring all documents back, and delete their objects
+	Bucket objectstore.BasicBucket // nil if there is no store
+	Age    time.Duration           // for which documents stay on the nodes
+	Recall bool                    // bring all documents back, and delete their objects
 }
 
 // Service is one node's part of the work, under one version of the settings.
 type Service struct {
 	Settings
-	cluster *cluster.Cluster
-	ledger  *ledger.Ledger
-	log     *slog.Logger
-	run     uint64 // identifies this node's process
+	extended objectstore.Bucket // Settings.Bucket with all methods
+	cluster  *cluster.Cluster
+	ledger   *ledger.Ledger
+	log      *slog.Logger
+	run      uint64 // identifies this node's process
 
 	judged   atomic.Bool // see MayDial
 	owned    atomic.Bool // the counter has been that of this node's leader
@@ -64,6 +65,7 @@ type Service struct {
 // New returns a Service, which does no work of its own before Run.
 func New(c *cluster.Cluster, settings Settings, log *slog.Logger) *Service {
 	s := &Service{Settings: settings, cluster: c, ledger: c.Ledger(), log: log, run: c.Position().Run, suspects: make(chan string, ledger.MaxObjects)}
+	s.extended = objectstore.Extend(settings.Bucket)
 	s.health.Store(&health{})
 	return s
 }
@@ -100,7 +102,7 @@ func (s *Service) task(name string, step func(context.Context, objectstore.Folde
 }
 
 func (s *Service) folder(name string) objectstore.Folder {
-	return objectstore.Folder{Bucket: s.Bucket, Name: name, Key: s.cluster.Keys().SettingsKey()}
+	return objectstore.Folder{Bucket: s.extended, Name: name, Key: s.cluster.Keys().SettingsKey()}
 }
 
 // readable returns the cluster's folder. It fails at once during a known outage.

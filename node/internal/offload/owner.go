@@ -76,7 +76,7 @@ func (k *keeper) step(ctx context.Context) error {
 			return err
 		}
 	}
-	if h := k.health.Load(); status.Inherited || h.Folder != f.Name || h.err != nil || objectstore.Locked(h.hazard) {
+	if h := k.health.Load(); status.Inherited || h.Folder != f.Name || h.err != nil || objectstore.KeepsVersions(h.hazard) {
 		return nil
 	}
 	if unclaimed := c.Writer == 0 && c.Count <= 1; !unclaimed && c.Writer != k.run && k.cluster.Moved() { // Adopt restarts the count

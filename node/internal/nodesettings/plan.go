@@ -23,6 +23,7 @@ type plan struct {
 	members []fax.Node
 	current map[string]ledger.SettingValue // by Key; includes the settings of ledger.PutSetting and the policy
 	wanted  map[string]ledger.SettingValue // by Key
+	area    *ledger.SettingValue           // for shareArea, which depends on all other edits
 }
 
 func (s *Store) newPlan(l *ledger.Ledger) (p *plan, err error) {
@@ -84,6 +85,11 @@ func (s *Store) Plan(ctx context.Context, l *ledger.Ledger, edits []fax.SettingE
 			}
 		}
 	}
+	if p.area != nil {
+		if err := p.shareArea(*p.area, machines); err != nil {
+			return none, fax.InField(areaCode, err)
+		}
+	}
 	p.sealSecrets()
 	r, err := p.finish(machines)
 	if err == nil && slices.ContainsFunc(r.Change.Values, func(v ledger.SettingValue) bool { return isLine(settingOf(v).Section) }) {
@@ -142,7 +148,12 @@ func (p *plan) edit(e fax.SettingEdit) (err error) {
 	if e.Value, err = canonical(k, e.Value); err != nil {
 		return fax.Errorf(fax.Invalid, "%s %v", e.Name, err)
 	}
-	return p.store(valueOf(e))
+	err = p.store(valueOf(e))
+	if err != nil && e.Name == areaCode { // the cluster has several sites
+		p.area = new(valueOf(e))
+		return nil
+	}
+	return err
 }
 
 func checkScope(scope fax.SettingScope) error {

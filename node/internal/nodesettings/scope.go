@@ -24,6 +24,13 @@ func (p *plan) scopeOf(n fax.Node, extent settings.Scope) fax.SettingScope {
 	return fax.SettingScope{Node: n.Name}
 }
 
+// partOf returns a copy of v in the scope that scopeOf returns.
+func (p *plan) partOf(v ledger.SettingValue, n fax.Node, extent settings.Scope) ledger.SettingValue {
+	scope := p.scopeOf(n, extent)
+	v.Site, v.Node = scope.Site, scope.Node
+	return v
+}
+
 func (p *plan) oneSite() bool {
 	return !slices.ContainsFunc(p.members, func(n fax.Node) bool { return !sameName(n.Site, p.members[0].Site) })
 }
@@ -35,8 +42,7 @@ func (p *plan) split(v ledger.SettingValue) (parts []ledger.SettingValue) {
 		if !k.Shared || k.Widens || v.Node != "" || v.Site != "" && k.Scope >= settings.OfSite || !p.before.of(n).applies(v) {
 			continue
 		}
-		part, scope := v, p.scopeOf(n, k.Scope)
-		if part.Site, part.Node = scope.Site, scope.Node; !slices.ContainsFunc(parts, sameKey(part)) {
+		if part := p.partOf(v, n, k.Scope); !slices.ContainsFunc(parts, sameKey(part)) {
 			parts = append(parts, part)
 		}
 	}
@@ -66,7 +72,7 @@ func (p *plan) store(v ledger.SettingValue) error {
 	if len(parts) > 1 {
 		incomplete := slices.ContainsFunc(parts, func(part ledger.SettingValue) bool { return p.stored(part).Unset })
 		if parts = slices.DeleteFunc(parts, func(part ledger.SettingValue) bool { return !p.holds(part) }); incomplete || len(parts) == 0 {
-			return fax.Errorf(fax.Invalid, "%s describes one place, but the cluster has several; choose a site or a server (--site, --node)", v.Name)
+			return severalPlaces(v.Name)
 		}
 	}
 	for _, part := range parts {
@@ -78,6 +84,10 @@ func (p *plan) store(v ledger.SettingValue) error {
 		}
 	}
 	return nil
+}
+
+func severalPlaces(name string) error {
+	return fax.Errorf(fax.Invalid, "%s describes one place, but the cluster has several; choose a site or a server (--site, --node)", name)
 }
 
 // confine replaces each value that is stored for more than its key allows, by release 0.5 or before
@@ -99,8 +109,8 @@ func (p *plan) confine() {
 	}
 }
 
-// PlanConfine returns the change after which the ledger holds what Snapshot returns, for older
-// nodes too. It usually has no values.
+// PlanConfine returns the change after which the ledger holds what Snapshot returns.
+// It usually has no values.
 func (s *Store) PlanConfine() (c ledger.ChangeSettings, err error) {
 	p, err := s.newPlan(s.cfg.Ledger)
 	if err == nil {

@@ -61,11 +61,11 @@ func TestAreaCodeWithoutASite(t *testing.T) {
 		f.join("south", "Munich", "")
 		f.confine()
 		f.areas("north@" + site + "=30 south@Munich=")
-		for _, change := range []string{"TELEPHONE.AREA=89", "TELEPHONE.AREA=30"} {
-			if err := f.change(change); fax.FieldOf(err) != "TELEPHONE.AREA" {
-				t.Errorf("%s with two sites: %v", change, err)
-			}
+		if err := f.change("TELEPHONE.AREA=89"); fax.FieldOf(err) != "TELEPHONE.AREA" {
+			t.Errorf("another area code with two sites: got %v, want a refusal", err)
 		}
+		f.must(f.change("TELEPHONE.AREA=30"))
+		f.areas("north@" + site + "=30 south@Munich=30 west@Bonn=")
 		f.must(f.change("Munich: TELEPHONE.AREA=89"))
 		f.must(f.change("TELEPHONE.AREA=30")) // a script runs again
 		f.areas("north@" + site + "=30 south@Munich=89")

@@ -98,7 +98,13 @@ func (c settingsClient) noteOverrides(ctx context.Context, scope fax.SettingScop
 			c.note("%s is overridden by %s", s.Name, s.Origin)
 		}
 		for _, o := range s.Overrides {
-			c.note("%s is overridden by %s", s.Name, overrideSource(o))
+			// An area code without a site is stored for each site, and those do not override each other.
+			sameLevel := func(d fax.SettingDiff) bool {
+				return d.Name == s.Name && fax.SettingScope{Site: d.Site, Node: d.Node}.Source() == o.Source
+			}
+			if !slices.ContainsFunc(change.Diffs, sameLevel) {
+				c.note("%s is overridden by %s", s.Name, overrideSource(o))
+			}
 		}
 	}
 }

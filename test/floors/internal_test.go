@@ -38,7 +38,7 @@ func TestPublicServerPackages(t *testing.T) {
 func publicServerPackages(graph map[string][]string) (found []string) {
 	client := linked(graph, "cmd/faxmesh", map[string]bool{"cmd/faxmeshd": true})
 	for pkg := range linked(graph, "cmd/faxmeshd", map[string]bool{}) {
-		if !client[pkg] && !slices.Contains(strings.Split(pkg, "/"), "internal") {
+		if !client[pkg] && !isInternal(pkg) {
 			found = append(found, pkg)
 		}
 	}

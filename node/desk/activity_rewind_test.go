@@ -18,7 +18,7 @@ func TestActivityCursorWithoutChain(t *testing.T) {
 			t.Errorf("%+v: %v", f, err)
 		}
 	}
-	w.must(ledger.PutNode{Node: fax.Node{Name: "north", Fingerprint: strings.Repeat("a", 64), Knows: ledger.Revision4}})
+	w.must(ledger.PutNode{Node: fax.Node{Name: "north", Fingerprint: strings.Repeat("a", 64), Knows: ledger.Newest}})
 	for range 2 {
 		before, _, _ := w.ledger.ActivityEnd()
 		w.must(ledger.Recover{Survivor: "north", At: now()})

@@ -281,29 +281,6 @@ func TestWhoHas(t *testing.T) {
 	}
 }
 
-// A profile default that older nodes reject would stop all faxes of the account.
-func TestPlainDefaultWaitsForUpgrade(t *testing.T) {
-	d, w, _ := withBooks(t)
-	v := d.VisitOf(login(t, d, "clerk"))
-	for _, c := range []struct {
-		knows       int
-		value, want string
-	}{
-		{ledger.Revision3 - 1, "text", "text"},
-		{ledger.Revision3 - 1, fax.ImagePlain, "text"},
-		{ledger.Revision3, fax.ImagePlain, fax.ImagePlain},
-	} {
-		w.must(ledger.PutNode{Node: fax.Node{Name: "south", PeerAddr: "192.0.2.2:7487", Fingerprint: strings.Repeat("2", 64), Knows: c.knows}})
-		err := v.SetProfile(t.Context(), []fax.Setting{{Key: "send.image", Value: c.value}})
-		if (err == nil) != (c.value == c.want) {
-			t.Errorf("set %s with a node at %d: %v", c.value, c.knows, err)
-		}
-		if got, err := v.Profile(t.Context()); err != nil || fax.Profile(got).Get("send.image") != c.want {
-			t.Errorf("set %s with a node at %d: profile is %v, %v; want %s", c.value, c.knows, got, err, c.want)
-		}
-	}
-}
-
 // A group must not keep faxing to a number that was corrected in its member's entry.
 func TestResolveRefusesOutdatedNumber(t *testing.T) {
 	d, _, _ := withBooks(t)

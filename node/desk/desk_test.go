@@ -169,7 +169,8 @@ func TestAdministration(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		d, w := setUp(t)
 		clerk, admin := login(t, d, "clerk"), login(t, d, "admin")
-		w.must(ledger.PutNode{Node: fax.Node{Name: "south", PeerAddr: "h:1", ClientAddr: "h:2", Fingerprint: strings.Repeat("b", 64)}})
+		member := fax.Node{Name: "south", PeerAddr: "h:1", ClientAddr: "h:2", Fingerprint: strings.Repeat("b", 64), Knows: ledger.Newest}
+		w.must(ledger.PutNode{Node: member})
 		ctx := t.Context()
 		for what, ask := range map[string]func(s fax.Session) error{
 			"add":    func(s fax.Session) error { return d.VisitOf(s).AddAccount(ctx, "new", "long enough", fax.Individual) },

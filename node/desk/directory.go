@@ -85,7 +85,7 @@ func (d *Desk) authenticateInDirectory(ctx context.Context, l fax.Login) (fax.Ac
 // namesPerson reports whether a typed name with a domain is that of a person in the directory, and
 // so does not mean the local account that has its first part as its name.
 func (d *Desk) namesPerson(ctx context.Context, l fax.Login) bool {
-	if l.Typed == l.Account || d.cfg.Directory == nil || !d.office.Ledger.Supports(ledger.Revision4) {
+	if l.Typed == l.Account || d.cfg.Directory == nil {
 		return false
 	}
 	p, err := d.cfg.Directory.Identify(ctx, l.Typed)

@@ -47,18 +47,6 @@ func TestCommentsOnRecord(t *testing.T) {
 			t.Errorf("%s: %d comments on record, %v", what, comments, err)
 		}
 	}
-
-	// While one node runs the previous release, the older command is used.
-	w.must(ledger.PutNode{Node: fax.Node{Name: "south", PeerAddr: "192.0.2.2:7487", Fingerprint: strings.Repeat("2", 64), Knows: ledger.Baseline}})
-	if err := d.VisitOf(admin).Comment(ctx, "onefax", "mixed", "a diagnosis"); err != nil {
-		t.Fatal(err)
-	}
-	if _, err := d.VisitOf(admin).Delete(ctx, "onefax", true); err != nil {
-		t.Fatal(err)
-	}
-	if stored, err = w.ledger.Activity(uint64(len(stored)), 0); err != nil || len(stored) != 3 || stored[1].Detail != "a diagnosis" {
-		t.Errorf("beside an older server the record has %+v, %v", stored, err)
-	}
 }
 
 // A comment id can be repeated only by the same account with the same text.

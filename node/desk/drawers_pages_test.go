@@ -41,8 +41,6 @@ func TestRotatePages(t *testing.T) {
 	wantKind(t, "an odd angle", clerk.RotatePages(ctx, "letter", nil, 45), fax.Invalid)
 	wantKind(t, "a missing page", clerk.RotatePages(ctx, "letter", []int{4}, 90), fax.Invalid)
 	wantKind(t, "somebody else's fax", clerk.RotatePages(ctx, "secret", nil, 90), fax.NotFound)
-	w.must(ledger.PutNode{Node: fax.Node{Name: "south", PeerAddr: "192.0.2.2:7487", Fingerprint: strings.Repeat("2", 64), Knows: ledger.Baseline}})
-	wantKind(t, "beside an older node", clerk.RotatePages(ctx, "letter", nil, 90), fax.Unsupported)
 }
 
 func TestSplit(t *testing.T) {

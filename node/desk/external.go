@@ -14,8 +14,7 @@ import (
 // existing account is returned unchanged.
 func (d *Desk) admitExternal(ctx context.Context, c ledger.PutExternalAccount) (fax.Account, error) {
 	c.Person.Login, c.Node, c.At = naming.Composed(c.Person.Login), d.office.Node, now()
-	c.Distinct = d.office.Ledger.Supports(ledger.Revision4)
-	c.Track = c.Distinct
+	c.Distinct, c.Track = true, true
 	preview, err := d.office.Ledger.PreviewExternal(c)
 	var notCommitted error
 	if fax.KindOf(err) == fax.Conflict { // a synchronization has just updated the account

@@ -23,13 +23,19 @@ func (c configured) expectOwners(change error, want string) {
 	}
 }
 
-func (c configured) addSite(level int) {
-	c.must(ledger.PutNode{Node: fax.Node{Name: "south", Site: "Munich", Location: fax.Location{Country: "DE", Area: "89"}, Fingerprint: strings.Repeat("b", 64), Knows: level}})
+func (c configured) addSite() {
+	c.must(ledger.PutNode{Node: fax.Node{
+		Name:        "south",
+		Site:        "Munich",
+		Location:    fax.Location{Country: "DE", Area: "89"},
+		Fingerprint: strings.Repeat("b", 64),
+		Knows:       ledger.Newest,
+	}})
 }
 
 func TestNumberHasOneOwner(t *testing.T) {
 	c, ctx := newConfigured(t), t.Context()
-	c.addSite(ledger.Newest)
+	c.addSite()
 	c.expectOwners(c.visit.GiveNumber(ctx, fax.NumberOwner{Number: "089 5550101..2", Account: "Reception"}), "0895550101=reception 0895550102=reception")
 	for _, number := range []string{"0895550101", "+49 89 5550101", "0049895550101", "555-0101"} {
 		for way, err := range []error{
@@ -48,16 +54,17 @@ func TestNumberHasOneOwner(t *testing.T) {
 	c.expectOwners(c.visit.ReleaseNumber(ctx, "+49895550101", ""), "")
 }
 
-func TestNumbersDuringAnUpgrade(t *testing.T) {
+// Releases before 0.6 stored numbers without an owner. Giving such a number replaces its entry.
+func TestNumbersStoredWithoutOwner(t *testing.T) {
 	c, ctx := newConfigured(t), t.Context()
-	c.addSite(ledger.Revision5)
-	c.apply(`rules: [{name: admin, called: ["0895550101", "0895550102"], accounts: admin}]
-departments: [{name: lab, numbers: "0895550110"}]`, false)
+	c.addSite()
+	c.apply(`rules: [{name: admin, called: ["0895550101", "0895550102"], accounts: admin}]`, false)
+	c.must(ledger.PutDepartment{Name: "lab", New: true, Edit: fax.DepartmentEdit{Numbers: []string{"0895550110"}}, Node: "north", At: 1})
+	c.must(ledger.PutRoute{Route: fax.Route{Number: "0895550103", Accounts: []string{"reception"}}, Node: "north", At: 1})
 	give := func(number, account, department string) error {
 		return c.visit.GiveNumber(ctx, fax.NumberOwner{Number: number, Account: account, Department: department})
 	}
-	c.expectOwners(give("0895550103", "reception", ""), "0895550103=reception? 0895550101=admin? 0895550102=admin? 0895550110=@lab?")
-	c.addSite(ledger.Newest)
+	c.expectOwners(nil, "0895550103=reception? 0895550101=admin? 0895550102=admin? 0895550110=@lab?")
 	c.expectOwners(errors.Join(give("0895550103", "reception", ""), give("+49895550101", "admin", ""), give("0895550110", "", "lab")),
 		"+49895550101=admin 0895550103=reception 0895550102=admin? 0895550110=@lab")
 	c.expectOwners(c.visit.ReleaseNumber(ctx, "0895550102", "admin"), "+49895550101=admin 0895550103=reception 0895550110=@lab")
@@ -82,7 +89,7 @@ func TestConfigurationMovesANumber(t *testing.T) {
 
 func TestNewNumberMustReachItsOwner(t *testing.T) {
 	c := newConfigured(t)
-	c.addSite(ledger.Newest)
+	c.addSite()
 	c.must(ledger.PutNode{Node: fax.Node{Name: "east", Site: "Berlin", Location: fax.Location{Country: "DE", Area: "30"}, Fingerprint: strings.Repeat("c", 64), Knows: ledger.Newest}})
 	c.apply(`departments: [{name: lab}]
 rules: [{name: holiday, called: ["0305550101", "0305550102"], accounts: reception}]

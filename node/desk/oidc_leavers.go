@@ -52,9 +52,6 @@ func (d *Desk) noteSignOn(ctx context.Context, who openid.Identity) (known bool)
 }
 
 func (d *Desk) proposeSignOn(ctx context.Context, who openid.Identity, directoryID string) {
-	if !d.office.Ledger.Supports(ledger.Revision4) {
-		return
-	}
 	if _, err := d.office.Propose(ctx, ledger.NoteSignOn{ID: who.ID, At: now(), Directory: directoryID}); err != nil {
 		d.office.Log.Warn("cannot record a sign-on", "login", who.Login, "err", err)
 	}
@@ -86,22 +83,13 @@ func (d *Desk) endRefusedAccess(ctx context.Context, o *OIDC, who openid.Identit
 	}
 }
 
-// endAccess commits ledger.EndAccess, or its substitute beside an older node.
+// endAccess commits ledger.EndAccess, or queues it if that fails.
 func (d *Desk) endAccess(ctx context.Context, a fax.Account, since fax.Millis) error {
-	person := *a.External
-	var c ledger.Command = ledger.EndAccess{Source: person.Source, ID: person.ID, Since: since, Node: d.office.Node, At: now()}
-	switch person.Disabled = true; {
-	case d.office.Ledger.Supports(ledger.Revision4):
-	case a.From(fax.SourceOIDC):
-		c = ledger.PutExternalAccount{Person: person, Node: d.office.Node, At: now()}
-	default:
-		c = ledger.EndTokens{Account: a.Name, Node: d.office.Node, At: now()}
+	c := ledger.EndAccess{Source: a.External.Source, ID: a.External.ID, Since: since, Node: d.office.Node, At: now()}
+	if _, err := d.office.Propose(ctx, c); err != nil {
+		return d.cfg.Cluster.Keep(c)
 	}
-	_, err := d.office.Propose(ctx, c)
-	if err != nil && ledger.Importable(c) {
-		err = d.cfg.Cluster.Keep(c)
-	}
-	return err
+	return nil
 }
 
 // signOnChecker returns a step that enforces the setting sign-on-max-age.
@@ -122,9 +110,6 @@ func (d *Desk) signOnChecker() func(context.Context) error {
 // expireSignOns disables the accounts from the provider that have not signed on after since. See
 // ledger.Ledger.NotSignedOnSince for unrecorded.
 func (d *Desk) expireSignOns(ctx context.Context, since, unrecorded fax.Millis) error {
-	if !d.office.Ledger.Supports(ledger.Revision4) {
-		return nil
-	}
 	ids, err := d.office.Ledger.NotSignedOnSince(since, unrecorded)
 	for _, id := range ids {
 		if err == nil {

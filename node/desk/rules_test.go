@@ -29,7 +29,8 @@ func (locatedNumbers) SiteOf(string) string { return "" }
 // the node had a location.
 func TestRulesAsTyped(t *testing.T) {
 	d, w := setUp(t)
-	w.must(ledger.PutNode{Node: fax.Node{Name: "north", PeerAddr: "h:1", ClientAddr: "h:2", Fingerprint: strings.Repeat("b", 64)}})
+	member := fax.Node{Name: "north", PeerAddr: "h:1", ClientAddr: "h:2", Fingerprint: strings.Repeat("b", 64), Knows: ledger.Newest}
+	w.must(ledger.PutNode{Node: member})
 	w.must(ledger.PutDialRule{Rule: fax.DialRule{Prefix: "089", Node: "north"}, Node: "north", At: 1})
 	d.office.Numbers = locatedNumbers{numbering.Place{Country: "DE", Area: "30"}}
 	boss, ctx := login(t, d, "admin"), t.Context()
@@ -91,32 +92,19 @@ func TestPlanAsTyped(t *testing.T) {
 	}
 }
 
-// A node of the first release dials the job's number verbatim, so the job must hold the
-// typed form.
-func TestNumbersForOlderNodes(t *testing.T) {
-	d, w := setUp(t)
+// A job holds its number both as typed and in canonical form.
+func TestNumberOfJob(t *testing.T) {
+	d, _ := setUp(t)
 	d.office.Numbers = locatedNumbers{numbering.Place{Country: "DE", Area: "30"}}
-	member := func(knows int) {
-		w.must(ledger.PutNode{Node: fax.Node{Name: "south", PeerAddr: "h:1", ClientAddr: "h:2", Fingerprint: strings.Repeat("b", 64), Knows: knows}})
-	}
-	for _, c := range []struct {
-		knows             int
-		typed, number, to string
-	}{
-		{0, "030 5550102", "030 5550102", ""},
-		{0, "Fax: 030 5550102", "0305550102", ""},
-		{ledger.Newest, "030 5550102", "030 5550102", "+49305550102"},
-		{ledger.Newest, "030 5550102 ext. 7", "0305550102", "+49305550102,,7"},
+	for _, c := range []struct{ typed, number, to string }{
+		{"030 5550102", "030 5550102", "+49305550102"},
+		{"Fax: 030 5550102", "0305550102", "+49305550102"},
+		{"030 5550102 ext. 7", "0305550102", "+49305550102,,7"},
 	} {
-		member(c.knows)
 		var j fax.Job
 		if err := d.office.Number(&j, c.typed); err != nil || j.Number != c.number || j.To != c.to {
-			t.Errorf("%s with a server that knows %d: %q, %q, %v", c.typed, c.knows, j.Number, j.To, err)
+			t.Errorf("%s: got %q, %q, %v; want %q, %q", c.typed, j.Number, j.To, err, c.number, c.to)
 		}
-	}
-	member(0)
-	if err := d.office.Number(new(fax.Job), "030 5550102 ext. 7"); fax.KindOf(err) != fax.Unavailable {
-		t.Errorf("an extension for a server that cannot dial it: %v", err)
 	}
 }
 

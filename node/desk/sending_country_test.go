@@ -17,7 +17,7 @@ import (
 func TestConversionUsesCountryOfSender(t *testing.T) {
 	d, w := setUp(t)
 	for i, n := range [][2]string{{"north", "DE"}, {"south", "GB"}} {
-		w.must(ledger.PutNode{Node: fax.Node{Name: n[0], Fingerprint: strings.Repeat("ab"[i:i+1], 64), Knows: ledger.Revision4, Location: fax.Location{Country: n[1]}}})
+		w.must(ledger.PutNode{Node: fax.Node{Name: n[0], Fingerprint: strings.Repeat("ab"[i:i+1], 64), Knows: ledger.Newest, Location: fax.Location{Country: n[1]}}})
 	}
 	var countries []string
 	d.pages.Drawer.(*fakeRenderer).draw = func(ctx context.Context, all []pages.Original, l fax.Layout, out io.Writer, progress func(done, of int)) (pages.Drawn, error) {

@@ -1,12 +1,14 @@
 package desk
 
 import (
+	"context"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
+	"github.com/faxmesh/faxmesh/node/desk/access"
 )
 
 // keyed submits a document to one or several numbers under a key.
@@ -46,8 +48,23 @@ func TestKeysAreScoped(t *testing.T) {
 	wantKind(t, "a long key", err, fax.Invalid)
 }
 
+// withoutRequests stores faxes without their requests, as releases before 0.3 did.
+type withoutRequests struct{ access.Cluster }
+
+func (w withoutRequests) Propose(ctx context.Context, c ledger.Command) (ledger.Result, error) {
+	switch s := c.(type) {
+	case ledger.Submit:
+		s.Request = nil
+		c = s
+	case ledger.SubmitOrder:
+		s.Submit.Request = nil
+		c = s
+	}
+	return w.Cluster.Propose(ctx, c)
+}
+
 // A different request is refused whether it comes later or races at another node, and also
-// while an older node prevents the ledger from recording requests.
+// if the first fax was stored without its request.
 func TestKeyWithDifferentRequest(t *testing.T) {
 	type request struct {
 		document string
@@ -62,11 +79,11 @@ func TestKeyWithDifferentRequest(t *testing.T) {
 		"a longer order":   {two, request{two.document, []string{"0301", "0302", "0303"}}},
 		"order's document": {two, request{"PAGE b", two.to}},
 	} {
-		for _, mode := range []string{"later", "racing", "mixed"} {
+		for _, mode := range []string{"later", "racing", "unrecorded"} {
 			t.Run(name+"/"+mode, func(t *testing.T) {
 				north, w := setUp(t)
-				if mode == "mixed" {
-					w.must(ledger.PutNode{Node: fax.Node{Name: "old", PeerAddr: "10.0.0.9:7487", Fingerprint: strings.Repeat("a", 64), Knows: ledger.Revision3 - 1}})
+				if mode == "unrecorded" {
+					north.office.Cluster = withoutRequests{north.office.Cluster}
 				}
 				south := w.desk("south")
 				first := func() {

@@ -156,7 +156,7 @@ func TestCoversOfAnOrder(t *testing.T) {
 
 // An order is accepted whole or not at all, and the error lists all its problems.
 func TestOrdersRefused(t *testing.T) {
-	d, w := setUp(t)
+	d, _ := setUp(t)
 	ctx, clerk := t.Context(), login(t, d, "clerk")
 	order := fax.Order{ID: "news", Upload: upload(t, d, clerk, "PAGE news")}
 	_, err := d.VisitOf(clerk).SubmitOrder(ctx, order, recipients("0301", "y", "x"), nil)
@@ -168,9 +168,6 @@ func TestOrdersRefused(t *testing.T) {
 	wantKind(t, "no number", err, fax.Invalid)
 	_, err = d.VisitOf(clerk).SubmitOrder(ctx, order, make([]fax.Recipient, fax.MaxOrder+1), nil)
 	wantKind(t, "too many numbers", err, fax.Invalid)
-	w.must(ledger.PutNode{Node: fax.Node{Name: "old", PeerAddr: "192.0.2.2:7487", Fingerprint: strings.Repeat("2", 64), Knows: ledger.Baseline}})
-	_, err = d.VisitOf(clerk).SubmitOrder(ctx, order, recipients("0301", "0302"), nil)
-	wantKind(t, "an order while a server is older", err, fax.Unsupported)
 	if jobs, err := d.VisitOf(clerk).Jobs(ctx, fax.JobFilter{}); err != nil || len(jobs) > 0 {
 		t.Errorf("something of it is taken: %+v, %v", jobs, err)
 	}

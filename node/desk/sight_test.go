@@ -94,7 +94,8 @@ func TestEventsFollowRights(t *testing.T) {
 
 	w.must(ledger.SetRights{Name: "clerk", Rights: fax.IndividualReceived | fax.MayAdminister, Node: "north", At: 3})
 	receive("others", "other")
-	w.must(ledger.PutNode{Node: fax.Node{Name: "south", PeerAddr: "192.0.2.2:7487", Fingerprint: strings.Repeat("2", 64), Joined: 4}})
+	member := fax.Node{Name: "south", PeerAddr: "192.0.2.2:7487", Fingerprint: strings.Repeat("2", 64), Joined: 4, Knows: ledger.Newest}
+	w.must(ledger.PutNode{Node: member})
 	expect("with the rights", "withdrawn withdrawn received comment received node-joined")
 	w.must(ledger.SetRights{Name: "clerk", Rights: fax.Individual, Node: "north", At: 5})
 	expect("without them", "withdrawn withdrawn")

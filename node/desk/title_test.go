@@ -1,7 +1,6 @@
 package desk
 
 import (
-	"strings"
 	"testing"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
@@ -22,9 +21,4 @@ func TestTitleIsShownAndFound(t *testing.T) {
 	}
 	wantKind(t, "two lines", clerk.SetTitle(ctx, "letter", "a\nb"), fax.Invalid)
 	wantKind(t, "somebody else's fax", clerk.SetTitle(ctx, "secret", "x"), fax.NotFound)
-
-	w.must(ledger.PutNode{Node: fax.Node{Name: "old", Fingerprint: strings.Repeat("a", 64)}})
-	if err := clerk.SetTitle(ctx, "letter", "x"); fax.KindOf(err) != fax.Unsupported || !strings.Contains(err.Error(), "not yet upgraded: old") {
-		t.Errorf("beside an older node: %v", err)
-	}
 }

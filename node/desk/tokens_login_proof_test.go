@@ -40,7 +40,8 @@ func members(t *testing.T, w *testCluster, desks ...*Desk) {
 			t.Fatal(err)
 		}
 		sum := sha256.Sum256(der)
-		w.must(ledger.PutNode{Node: fax.Node{Name: d.office.Node, PeerAddr: d.office.Node + ":7487", Fingerprint: hex.EncodeToString(sum[:])}})
+		member := fax.Node{Name: d.office.Node, PeerAddr: d.office.Node + ":7487", Fingerprint: hex.EncodeToString(sum[:]), Knows: ledger.Newest}
+		w.must(ledger.PutNode{Node: member})
 	}
 }
 

@@ -243,26 +243,6 @@ func TestCountsAgreeWithLists(t *testing.T) {
 	}
 }
 
-func TestTriageWithOldNode(t *testing.T) {
-	w := newWard(t)
-	w.must(ledger.PutNode{Node: fax.Node{Name: "old", PeerAddr: "10.0.0.1:7487", ClientAddr: "10.0.0.1:7488", Fingerprint: strings.Repeat("a", 64)}})
-	if r := w.apply("clerk", fax.ActionDone, "mine"); !strings.Contains(r.Refused, "upgraded") {
-		t.Errorf("done: %+v", r)
-	}
-	for id, want := range map[string]bool{"mine": true, "letter": true, "ours": false} {
-		offered := slices.Contains(w.visits["clerk"].Offered(t.Context(), id), "delete")
-		if offered != want {
-			t.Errorf("Delete is offered for %s: %v, want %v", id, offered, want)
-		}
-	}
-	if r := w.apply("clerk", fax.ActionTake, "ours"); !strings.Contains(r.Refused, "upgraded") {
-		t.Errorf("a member's take: %+v", r)
-	}
-	if r := w.apply("admin", fax.ActionTake, "ours"); !r.Changed {
-		t.Errorf("take: %+v", r)
-	}
-}
-
 func TestTakeBesideAnOutsider(t *testing.T) {
 	w := newWard(t)
 	w.must(ledger.Receive{Fax: fax.ReceivedFax{ID: "copied", Node: "north", At: now(), Departments: []string{"ward"}, Assigned: []string{"reader"}}})

@@ -64,7 +64,6 @@ func (r *request) disclosureReport() (rows []disclosure.Row, warnings []string, 
 	warn(len(report.Unknown) > 0, r.T("Nothing is on record for: %s. Check the spelling.", strings.Join(report.Unknown, ", ")))
 	warn(len(report.Away) > 0, r.T("The latest entries of disconnected servers are missing: %s.", strings.Join(report.Away, ", ")))
 	warn(report.Expired != 0, r.T("Entries up to %s have expired.", report.Expired.Time().In(r.Zone).Format(time.DateOnly)))
-	warn(report.Older, r.T("Servers with an older release record no lists, searches or webhooks."))
 	warn(report.Lost, r.T("Some archived entries are lost."))
 	return report.Rows, warnings, err
 }

@@ -72,7 +72,7 @@ var groupActions = map[string]formAction{
 			return err
 		}
 		g := fax.Group{Name: name, Rights: r.rights()}
-		if from := r.field("directory-group"); from != r.field("was-directory-group") { // only a change needs all nodes upgraded
+		if from := r.field("directory-group"); from != r.field("was-directory-group") {
 			g.DirectoryGroup = &from
 		}
 		return r.visit.PutGroup(r.Context(), g, is == "")

@@ -6,7 +6,6 @@ import (
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/clientlib/phone"
-	"github.com/faxmesh/faxmesh/cluster/ledger"
 	"github.com/faxmesh/faxmesh/node/internal/match"
 	"github.com/faxmesh/faxmesh/node/numbering"
 )
@@ -40,8 +39,7 @@ func (t asTyped) Blocked(typed string) (string, error) { return t.Read(typed) }
 
 func (asTyped) Home() []string { return nil }
 
-// Number stores a fax number in j: as typed in j.Number, and in canonical form in j.To. j.To
-// stays empty while any node runs an older release, whose modem would drop the + of +49.
+// Number stores a fax number in j: as typed in j.Number, and in canonical form in j.To.
 // Braces in j.To mark secret digits, such as a PIN; the ledger masks them.
 func (o *Office) Number(j *fax.Job, typed string) error {
 	to, err := o.Numbers.Read(typed)
@@ -54,18 +52,6 @@ func (o *Office) Number(j *fax.Job, typed string) error {
 	}
 	if j.Number = typed; fax.CheckNumber(typed) != nil {
 		j.Number = n.Digits
-	}
-	if err := o.Ledger.Require(ledger.Revision2, fax.Unavailable); err != nil {
-		if n.After != "" {
-			return fax.Errorf(fax.KindOf(err), "%v; until then an extension cannot be dialled", err)
-		}
-		return nil
-	}
-	if err := o.Ledger.Require(ledger.Revision3, fax.Unavailable); err != nil && ledger.NeedsRevision3(to) {
-		// Digits that were not marked by the user are handled as the older server handles them.
-		if to = phone.Unmark(to); phone.HasSecret(typed) || ledger.NeedsRevision3(to) {
-			return fax.Errorf(fax.KindOf(err), "%v; until then secret digits or a long sequence after a pause cannot be dialled", err)
-		}
 	}
 	j.To, j.Site = to, o.Numbers.SiteOf(to)
 	return nil
@@ -93,9 +79,6 @@ func (o *Office) RuleNumber(typed string) (string, error) {
 			return "", fax.Errorf(fax.Invalid, "no call can match %s: it has too few or too many digits; for all numbers that start with it, write %[1]s*", n.Digits)
 		}
 		return n.Digits, nil
-	}
-	if err := o.Ledger.Require(ledger.Revision3, fax.Unavailable); err != nil {
-		return "", err
 	}
 	return n.Digits + "*", nil
 }
@@ -136,5 +119,7 @@ func (o *Office) OwnersOf(numbers ...string) ([]fax.NumberOwner, error) {
 	}), err
 }
 
-// StoresOwners reports whether all nodes support fax.Route.Owned. Until then, numbers are stored without it.
-func (o *Office) StoresOwners() bool { return o.Ledger.Supports(ledger.Revision6) }
+// StoresOwners reports whether all nodes support fax.Route.Owned.
+//
+// Deprecated: it always returns true.
+func (o *Office) StoresOwners() bool { return true }

@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
-	"github.com/faxmesh/faxmesh/cluster/ledger"
 	"github.com/faxmesh/faxmesh/cluster/roaming"
 	"github.com/faxmesh/faxmesh/node/addressbook/record"
 	"github.com/faxmesh/faxmesh/node/desk/naming"
@@ -27,9 +26,6 @@ func (l Library) Profile(_ context.Context) ([]fax.Setting, error) {
 func (l Library) SetProfile(_ context.Context, settings []fax.Setting) error {
 	a, err := l.WhoFor(fax.ScopeBooks, 0)
 	if err != nil {
-		return err
-	}
-	if err := l.checkSupported(settings); err != nil {
 		return err
 	}
 	p, err := l.all.Under(l.Person).ProfileOf(a)
@@ -56,15 +52,6 @@ func (l Library) SetProfile(_ context.Context, settings []fax.Setting) error {
 	}
 	l.all.news.Changed(keys, l.Client())
 	return nil
-}
-
-// checkSupported refuses the profile setting send.image=plain while any node is too old for
-// it. Otherwise every fax of the account would be refused.
-func (l Library) checkSupported(settings []fax.Setting) error {
-	if !slices.ContainsFunc(settings, func(s fax.Setting) bool { return s.Key == "send.image" && s.Value == fax.ImagePlain }) {
-		return nil
-	}
-	return l.Ledger.Require(ledger.Revision3, fax.Unavailable)
 }
 
 // Changes returns the changes to the caller's profile and readable address books since the

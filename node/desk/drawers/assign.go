@@ -41,7 +41,7 @@ func (d Drawers) AssignTo(ctx context.Context, id string, accounts, departments 
 	if err != nil {
 		return err
 	}
-	_, err = d.ProposeNewest(ctx, ledger.PassFax{AssignFax: c}, c)
+	_, err = d.Propose(ctx, ledger.PassFax{AssignFax: c})
 	return err
 }
 
@@ -77,10 +77,8 @@ func (d Drawers) Take(ctx context.Context, id string) error {
 	case err != nil:
 	case claim:
 		_, err = d.Propose(ctx, ledger.ClaimFax{TakeFax: take})
-	case d.Alone() && !d.revised():
-		_, err = d.Propose(ctx, take.AssignFax)
 	default:
-		_, err = d.ProposeNewest(ctx, take, take.AssignFax)
+		_, err = d.Propose(ctx, take)
 	}
 	return err
 }
@@ -103,17 +101,15 @@ func (d Drawers) takeCommand(ctx context.Context, id string) (take ledger.TakeFa
 		err = d.checkGainsNoSight(s, self, nil)
 	case len(s.teams) == 0:
 		err = s.refusal()
-	case len(s.staff) == 0 || d.revised():
-		claim, err = true, d.checkClaim()
+	default:
+		claim = true
 	}
 	if err != nil {
 		return take, false, err
 	}
 	f := s.fax
-	take = ledger.TakeFax{AssignFax: ledger.AssignFax{ID: f.ID, Accounts: self, By: s.account.By(), Node: d.Node, At: access.Now(), Track: d.revised()}}
-	if !take.Track {
-		f.Holders = nil // an older node counts every assignee
-	} else if len(s.teams) > 0 {
+	take.AssignFax = ledger.AssignFax{ID: f.ID, Accounts: self, By: s.account.By(), Node: d.Node, At: access.Now(), Track: true}
+	if len(s.teams) > 0 {
 		taker, err := d.Ledger.Taker(f.ID)
 		if err != nil {
 			return take, false, err
@@ -123,34 +119,17 @@ func (d Drawers) takeCommand(ctx context.Context, id string) (take ledger.TakeFa
 	return take, claim, take.Free(f)
 }
 
-// checkClaim returns an error unless a user without the assign right can take a fax now. All
-// nodes must support ledger.ClaimFax and, without a quorum, its import.
-func (d Drawers) checkClaim() error {
-	err := d.Ledger.RequireCommand(ledger.ClaimFax{}, fax.NotAllowed)
-	if d.Alone() {
-		err = d.Ledger.Require(ledger.Revision4, fax.NotAllowed)
-	}
-	if err != nil {
-		return fax.Errorf(fax.KindOf(err), "%v; until then ask a supervisor to assign the fax", err)
-	}
-	return nil
-}
-
-// revised reports whether all nodes support ledger.Revision4, and so can also import
-// ledger.TakeFax and ledger.ClaimFax.
-func (d Drawers) revised() bool { return d.Ledger.Supports(ledger.Revision4) }
-
 // passCommand checks that the caller may add the recipients to a fax, and returns the command.
 func (d Drawers) passCommand(ctx context.Context, id string, accounts, departments []string) (ledger.AssignFax, error) {
 	s, err := d.standingFor(ctx, id, accounts, departments)
-	c := ledger.AssignFax{ID: s.fax.ID, Accounts: accounts, Departments: departments, By: s.account.By(), Node: d.Node, At: access.Now(), Track: d.revised()}
+	c := ledger.AssignFax{ID: s.fax.ID, Accounts: accounts, Departments: departments, By: s.account.By(), Node: d.Node, At: access.Now(), Track: true}
 	switch {
 	case err != nil:
 	case s.givesFreely():
 		err = d.checkGainsNoSight(s, accounts, departments)
 	case len(departments) == 0 && within(accounts, s.staff):
-		c.Claim = c.Track && fax.Names(accounts, s.account.Name) // like taking, this adds no rights
-	case len(departments) == 0 && within(accounts, s.colleagues) && c.Track:
+		c.Claim = fax.Names(accounts, s.account.Name) // like taking, this adds no rights
+	case len(departments) == 0 && within(accounts, s.colleagues):
 		c.Claim = true
 	default:
 		err = s.refusal()

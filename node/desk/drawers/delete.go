@@ -42,7 +42,7 @@ func (d Drawers) delete(ctx context.Context, id string, forEveryone, trashed boo
 		if err != nil {
 			return fax.Deletion{}, err
 		}
-		if _, err := d.ProposeNewest(ctx, ledger.EraseFax{DeleteFax: one, Still: still, Trashed: trashed}, one); err != nil {
+		if _, err := d.Propose(ctx, ledger.EraseFax{DeleteFax: one, Still: still, Trashed: trashed}); err != nil {
 			return fax.Deletion{}, err
 		}
 	}

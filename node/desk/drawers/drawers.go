@@ -120,12 +120,13 @@ func (d Drawers) Comment(ctx context.Context, faxID, commentID, text string) err
 	if err != nil {
 		return err
 	}
-	old := ledger.CommentFax{Fax: f.ID, Comment: fax.Comment{ID: commentID, By: a.By(), At: access.Now(), Text: text}, Account: a.Name, Node: d.Node}
+	comment := fax.Comment{ID: commentID, By: a.By(), At: access.Now(), Text: text}
+	c := ledger.CommentFax{Fax: f.ID, Comment: comment, Account: a.Name, Node: d.Node}
 	still, err := d.commenters(f.ID)
 	if err != nil {
 		return err
 	}
-	if _, err := d.ProposeNewest(ctx, ledger.PutComment{CommentFax: old, Still: still}, old); err != nil {
+	if _, err := d.Propose(ctx, ledger.PutComment{CommentFax: c, Still: still}); err != nil {
 		return err
 	}
 	// The ledger keeps the first comment with an id. Checking afterwards also covers races.
@@ -133,7 +134,7 @@ func (d Drawers) Comment(ctx context.Context, faxID, commentID, text string) err
 	if err != nil {
 		return err
 	}
-	return checkStored(stored, old)
+	return checkStored(stored, c)
 }
 
 // checkStored returns an error if a different comment is stored under the id of c.

@@ -29,9 +29,6 @@ func (d Drawers) SetLabels(ctx context.Context, id string, labels []string) erro
 			c.Labels = append(c.Labels, label)
 		}
 	}
-	if err := d.Ledger.RequireCommand(c, fax.Unsupported); err != nil {
-		return err
-	}
 	_, err = d.Propose(ctx, c)
 	return err
 }

@@ -23,10 +23,7 @@ func (d Drawers) RotatePages(ctx context.Context, id string, pages []int, degree
 	if len(pages) > f.Fax.Pages {
 		return fax.Errorf(fax.Invalid, "the fax has only the pages 1 to %d", f.Fax.Pages)
 	}
-	c := ledger.RotatePages{Fax: f.ID, Pages: pages, Degrees: degrees, By: a.By(), Node: d.Node, At: access.Now(), Reread: d.Ledger.Supports(ledger.Revision5)}
-	if err := d.Ledger.RequireCommand(c, fax.Unsupported); err != nil {
-		return err
-	}
+	c := ledger.RotatePages{Fax: f.ID, Pages: pages, Degrees: degrees, By: a.By(), Node: d.Node, At: access.Now(), Reread: true}
 	_, err = d.Propose(ctx, c)
 	return err
 }

@@ -25,7 +25,7 @@ func (d Drawers) PassOn(ctx context.Context, id, from, to string) error {
 // caller's only way to give it to a department.
 func (d Drawers) PassesFrom(ctx context.Context, id string) (from []string, only bool) {
 	s, err := d.standing(ctx, id)
-	if err != nil || !d.Ledger.SupportsCommand(ledger.TransferFax{}) {
+	if err != nil {
 		return nil, false
 	}
 	return s.sources(), !s.givesFreely()
@@ -60,8 +60,5 @@ func (d Drawers) transferCommand(ctx context.Context, id, from, to string) (c le
 		return c, fax.Errorf(fax.Invalid, "nobody works in the department %s; choose another recipient", target.Name)
 	}
 	c = ledger.TransferFax{ID: s.fax.ID, From: sources[0], To: target.Name, By: s.account.By(), Node: d.Node, At: access.Now()}
-	if err := d.Ledger.RequireCommand(c, fax.NotAllowed); err != nil {
-		return c, err
-	}
 	return c, d.checkGainsNoSight(s, nil, []string{to})
 }

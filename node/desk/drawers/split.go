@@ -64,9 +64,6 @@ func (d Drawers) split(ctx context.Context, id, partID string, numbers []int, pa
 	}
 	c := ledger.SplitFax{Fax: f.ID, Pages: numbers, Part: partID, By: a.By(), Node: d.Node, At: access.Now(),
 		Accounts: pass.Accounts, Departments: pass.Departments, Track: pass.Track, Claim: pass.Claim}
-	if err := d.Ledger.RequireCommand(c, fax.Unsupported); err != nil {
-		return err
-	}
 	if c.Document, err = d.storePages(ctx, f, numbers); err != nil {
 		return err
 	}

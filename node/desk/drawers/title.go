@@ -26,9 +26,6 @@ func (d Drawers) SetTitle(ctx context.Context, id, title string) error {
 		return err
 	}
 	c := ledger.TitleFax{Fax: f.ID, Title: strings.TrimSpace(title), By: a.By(), Node: d.Node, At: access.Now()}
-	if err := d.Ledger.RequireCommand(c, fax.Unsupported); err != nil {
-		return err
-	}
 	_, err = d.Propose(ctx, c)
 	return err
 }

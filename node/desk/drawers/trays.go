@@ -25,9 +25,6 @@ type mover struct {
 // trash needs the same rights as Delete.
 func (d Drawers) planMove(a fax.Account, list fax.List, action fax.Action, id string) (s step, err error) {
 	m := mover{Drawers: d, account: a, base: ledger.MoveFaxes{Action: action, Account: a.Name, By: a.By(), Node: d.Node, At: access.Now()}}
-	if err := d.Ledger.RequireCommand(m.base, fax.Unsupported); err != nil {
-		return s, err
-	}
 	if m.memberships, err = d.Ledger.Memberships(a.Name); err != nil {
 		return s, err
 	}
@@ -168,24 +165,18 @@ func (m mover) done(list fax.List) (ledger.MoveFaxes, error) {
 		from = fax.TrayDone
 	}
 	affected := m.departments(from)
-	notUpgraded := m.Ledger.Require(ledger.Revision4, fax.Conflict)
 	switch name, isDepartment := list.Department(); {
 	case list == fax.ListOwn:
 	case list == fax.ListAll:
 		c.Account, c.Cluster = "", true
-	case isDepartment && notUpgraded == nil:
+	case isDepartment:
 		c.In, c.NotOwn = []string{name}, true
-	case isDepartment: // an older node can select only all of the account's departments
-		if _, member := m.membership(name); !member || slices.ContainsFunc(affected, func(other string) bool { return fax.Fold(other) != fax.Fold(name) }) {
-			return c, fax.Errorf(fax.Conflict, "%v; until then this fax cannot be moved in one department alone", notUpgraded)
-		}
-		c.Departments = true
 	case list == fax.ListVisible && len(affected) > 1:
 		return c, errSeveralLists(m.fax.ID, affected)
 	default:
 		c.Departments, c.Cluster = true, cabinet.SeesAllReceived(m.account.Rights)
 	}
-	c.Absent = c.Cluster && m.revised()
+	c.Absent = c.Cluster
 	return c, nil
 }
 
@@ -207,8 +198,8 @@ func (m mover) trash(list fax.List) (c ledger.MoveFaxes, err error) {
 		}
 	}
 	name, isDepartment := list.Department()
-	if !isDepartment || !m.revised() {
-		c.Everybody = isDepartment || list == fax.ListAll
+	if !isDepartment {
+		c.Everybody = list == fax.ListAll
 		_, err = m.deleteCommand(m.account, m.fax.ID, c.Everybody, c.At)
 		return c, err
 	}
@@ -263,15 +254,13 @@ func (m mover) trashed(list fax.List) (accounts, departments []string, err error
 // restore returns the command that takes the fax out of the trash of list.
 func (m mover) restore(list fax.List) (c ledger.MoveFaxes, err error) {
 	c = m.base
-	if _, isDepartment := list.Department(); !isDepartment || !m.revised() {
+	if _, isDepartment := list.Department(); !isDepartment {
 		if c.Everybody, err = m.discarded(list); err != nil || c.Everybody {
 			return c, err
 		}
 	}
 	accounts, departments, err := m.trashed(list)
-	if m.revised() {
-		c.In, c.NotOwn = departments, len(accounts) == 0
-	}
+	c.In, c.NotOwn = departments, len(accounts) == 0
 	// A fax that somebody has again is no longer deleted for everybody.
 	c.Cluster = len(accounts)+len(c.In) > 0
 	return c, err
@@ -304,7 +293,7 @@ func (m mover) planErase(list fax.List) (s step, err error) {
 // destroy returns the step that deletes a fax in the trash, with its pages.
 func (m mover) destroy(id string, forEveryone bool) step {
 	return step{id: id, forAll: true, run: func(ctx context.Context) error {
-		_, err := m.delete(ctx, id, forEveryone, m.revised())
+		_, err := m.delete(ctx, id, forEveryone, true)
 		return err
 	}}
 }

@@ -102,11 +102,9 @@ func addMove(moves []ledger.MoveFaxes, c ledger.MoveFaxes, id string) []ledger.M
 	return moves
 }
 
-// These appear in the result of OfferedIn, but TriageIn does not accept them.
-const (
-	actionDelete  fax.Action = "delete"  // stands for Delete
-	actionDestroy fax.Action = "destroy" // fax.ActionErase would destroy the fax
-)
+// actionDestroy in the result of OfferedIn means that fax.ActionErase would destroy the fax. TriageIn
+// does not accept it.
+const actionDestroy fax.Action = "destroy"
 
 // Offered is OfferedIn without a list.
 func (d Drawers) Offered(ctx context.Context, id string) []fax.Action {
@@ -114,18 +112,13 @@ func (d Drawers) Offered(ctx context.Context, id string) []fax.Action {
 }
 
 // OfferedIn returns the triage actions that the caller may apply to a fax in a list and that would
-// change it. It adds "destroy" if fax.ActionErase would delete the fax for everybody. While any
-// node is too old to support the trash, it offers "delete" instead, if the caller may use Delete.
+// change it. It adds "destroy" if fax.ActionErase would delete the fax for everybody.
 func (d Drawers) OfferedIn(ctx context.Context, list fax.List, id string) (actions []fax.Action) {
 	for _, action := range fax.Actions {
 		if a, err := d.WhoFor(actionScope(action), 0); err == nil {
 			if s, err := d.plan(ctx, a, list, action, id); err == nil && s.changes() {
 				if actions = append(actions, action); action == fax.ActionErase && s.forAll {
 					actions = append(actions, actionDestroy)
-				}
-			} else if action == fax.ActionTrash && err != nil && fax.KindOf(err) == fax.Unsupported {
-				if _, refused := d.deleteCommand(a, id, false, access.Now()); refused == nil {
-					actions = append(actions, actionDelete)
 				}
 			}
 		}

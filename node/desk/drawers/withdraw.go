@@ -52,5 +52,5 @@ func within(names, all []string) bool {
 }
 
 func (d Drawers) withdrawal(a fax.Account, f fax.ReceivedFax, accounts, departments []string) ledger.WithdrawFax {
-	return ledger.WithdrawFax{ID: f.ID, Accounts: accounts, Departments: departments, By: a.By(), Node: d.Node, At: access.Now(), Reopen: d.revised()}
+	return ledger.WithdrawFax{ID: f.ID, Accounts: accounts, Departments: departments, By: a.By(), Node: d.Node, At: access.Now(), Reopen: true}
 }

@@ -145,7 +145,7 @@ func (m *Maker) Store(ctx context.Context, docs []*uploads.Document, o fax.Order
 			return err
 		}
 	}
-	if l := j.Layout.Or0(); l.Sheets != "" && !j.Unmade() { // only a retry needs them, and older nodes cannot store them
+	if l := j.Layout.Or0(); l.Sheets != "" && !j.Unmade() { // only a retry needs them
 		l.Sheets, j.Layout = "", &l
 	}
 	if is {

@@ -38,12 +38,9 @@ func (p People) NewAPIToken(ctx context.Context, t fax.APIToken) (secret string,
 	if err := naming.CheckNew("token", t.Name); err != nil {
 		return "", err
 	}
-	t.Account, t.Created, t.Used, t.Origin = a.Name, access.Now(), 0, ""
+	t.Account, t.Created, t.Used, t.Origin = a.Name, access.Now(), 0, p.Session().Origin
 	secret = apiSecret()
-	older := ledger.PutAPIToken{Hash: HashOf(secret), Token: t, By: a.Name, Node: p.Node}
-	put := older
-	put.Token.Origin = p.Session().Origin
-	if _, err := p.ProposeNewest(ctx, put, older); err != nil {
+	if _, err := p.Propose(ctx, ledger.PutAPIToken{Hash: HashOf(secret), Token: t, By: a.Name, Node: p.Node}); err != nil {
 		return "", err
 	}
 	return secret, nil

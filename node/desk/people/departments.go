@@ -41,7 +41,7 @@ func (p People) PutDepartment(ctx context.Context, name string, isNew bool, e fa
 		return nil
 	}
 	return p.AdministerIf(ctx, named, func(by string, at fax.Millis) ledger.Command {
-		return ledger.PutDepartment{Name: naming.Composed(name), New: isNew, Edit: e, Own: p.StoresOwners(), By: by, Node: p.Node, At: at}
+		return ledger.PutDepartment{Name: naming.Composed(name), New: isNew, Edit: e, Own: true, By: by, Node: p.Node, At: at}
 	})
 }
 
@@ -63,7 +63,7 @@ func (p People) SetDepartment(ctx context.Context, name string, d fax.Department
 // that members just added at another node are replaced too.
 func (p People) ReplaceDepartment(ctx context.Context, name string, e fax.DepartmentEdit) error {
 	name = naming.Composed(name)
-	c := ledger.PutDepartment{Name: name, Node: p.Node}
+	c := ledger.PutDepartment{Name: name, Own: true, Node: p.Node}
 	compare := func(fax.Account) error {
 		is, err := p.Ledger.Department(name)
 		if c.New = fax.KindOf(err) == fax.NotFound; c.New {
@@ -78,7 +78,7 @@ func (p People) ReplaceDepartment(ctx context.Context, name string, e fax.Depart
 		return p.checkNumbers(name, &c.Edit)
 	}
 	return p.AdministerIf(ctx, compare, func(by string, at fax.Millis) ledger.Command {
-		c.By, c.At, c.Own = by, at, p.StoresOwners()
+		c.By, c.At = by, at
 		return c
 	})
 }

@@ -26,22 +26,14 @@ func (p People) PutMailAccount(ctx context.Context, m fax.MailAccount) error {
 		if a.Key != "" && m.Address != "" && !a.Scopes.Has(needed) {
 			return fax.Errorf(fax.NotAllowed, "the API token %s may not change mail addresses; it needs the scopes admin, view and send", a.Token)
 		}
-		domains := false
 		for i, address := range append([]string{m.Address}, m.Senders...) {
 			rest, isDomain := strings.CutPrefix(address, "*@")
-			if domains = domains || isDomain; strings.Contains(rest, "*") || isDomain && i == 0 {
+			if strings.Contains(rest, "*") || isDomain && i == 0 {
 				return fax.Errorf(fax.Invalid, "%.80q has a wildcard, which would match no sender; list each address, or a domain as the sender *@example.com", address)
 			}
 		}
-		if err := p.CheckMailReceivers(m.Address); err != nil {
-			return err
-		}
-		if domains {
-			return p.Ledger.Require(ledger.Revision5, fax.Unsupported)
-		}
-		return p.Ledger.RequireCommand(ledger.PutMailAccount{}, fax.Unsupported)
+		return p.CheckMailReceivers(m.Address)
 	}, func(by string, at fax.Millis) ledger.Command {
-		m.Undecided = m.Undecided && p.Ledger.Supports(ledger.Revision4)
 		return ledger.PutMailAccount{Mail: m, By: by, Node: p.Node, At: at}
 	})
 	if err == nil {
@@ -53,7 +45,7 @@ func (p People) PutMailAccount(ctx context.Context, m fax.MailAccount) error {
 // mergeMail proposes ledger.MergeMail if it is due, so that it applies to the first fax for a
 // cluster's first mail address. After a failure, the leader proposes it within seconds.
 func (p People) mergeMail(ctx context.Context) {
-	if needed, _ := p.Ledger.NeedsMailMerge(); needed && p.Ledger.SupportsCommand(ledger.MergeMail{}) {
+	if needed, _ := p.Ledger.NeedsMailMerge(); needed {
 		_, _ = p.Propose(ctx, ledger.MergeMail{})
 	}
 }

@@ -20,17 +20,17 @@ func (p People) BlockAccount(ctx context.Context, name string, blocked bool) err
 	if err == nil && !blocked {
 		_, err = p.WhoFor(access.NoScope, fax.MayAdminister)
 	}
-	if err = cmp.Or(err, p.checkMayBlock(m.Account, name)); err == nil {
+	if err = cmp.Or(err, checkMayBlock(m.Account, name)); err == nil {
 		_, err = p.Propose(ctx, ledger.BlockAccount{Name: name, Blocked: blocked, By: m.By(), Node: p.Node, At: access.Now()})
 	}
 	return err
 }
 
-func (p People) checkMayBlock(caller fax.Account, name string) error {
+func checkMayBlock(caller fax.Account, name string) error {
 	if fax.Fold(name) == fax.Fold(caller.Name) {
 		return fax.Errorf(fax.Conflict, "you cannot block your own account; ask another administrator")
 	}
-	return p.Ledger.Require(ledger.Revision4, fax.Unsupported)
+	return nil
 }
 
 // References lists what refers to an account, by kind. The account may have been removed.
@@ -70,7 +70,7 @@ func (p People) Offboard(ctx context.Context, name string, plan fax.Offboarding)
 		return nil, err
 	}
 	before, err := p.references(m, name)
-	if err := cmp.Or(err, plan.Check(), p.checkMayBlock(m.Account, name)); err != nil {
+	if err := cmp.Or(err, plan.Check(), checkMayBlock(m.Account, name)); err != nil {
 		return nil, err
 	}
 	// A token that may only administer must not gain faxes for its own account.

@@ -43,7 +43,7 @@ func (p People) ResetPassword(ctx context.Context, name, password string, mustCh
 		return err
 	}
 	_, err = p.Propose(ctx, ledger.SetPassword{Name: naming.Composed(name), Hash: hash, Must: mustChange || m.isHelpdesk(), Tokens: revokeTokens || m.isHelpdesk(),
-		Notify: p.Ledger.Supports(ledger.Revision6), By: m.By(), Node: p.Node, At: access.Now()})
+		Notify: true, By: m.By(), Node: p.Node, At: access.Now()})
 	return err
 }
 

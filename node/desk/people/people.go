@@ -65,7 +65,7 @@ func (p People) AddPerson(ctx context.Context, a fax.NewAccount) error {
 			return fax.InField("password", err)
 		}
 	}
-	added := fax.Account{Name: a.Name, FullName: a.FullName, Rights: a.Rights, Created: access.Now(), Distinct: p.Ledger.Supports(ledger.Revision4)}
+	added := fax.Account{Name: a.Name, FullName: a.FullName, Rights: a.Rights, Created: access.Now(), Distinct: true}
 	add := ledger.AddAccount{Account: added, Hash: hash, Must: a.MustChange, By: m.By(), Node: p.Node}
 	if len(a.Departments) > 0 {
 		_, err = p.Propose(ctx, ledger.AddMember{Add: add, Departments: a.Departments})
@@ -99,7 +99,7 @@ func (p People) SetPassword(ctx context.Context, name, old, password string) err
 	if err != nil {
 		return err
 	}
-	_, err = p.Propose(ctx, ledger.SetPassword{Name: name, Hash: hash, Notify: !own && p.Ledger.Supports(ledger.Revision6), By: a.By(), Node: p.Node, At: access.Now()})
+	_, err = p.Propose(ctx, ledger.SetPassword{Name: name, Hash: hash, Notify: !own, By: a.By(), Node: p.Node, At: access.Now()})
 	return err
 }
 
@@ -147,9 +147,6 @@ func (p People) SetRights(ctx context.Context, name string, rights fax.Rights) e
 func (p People) SetFullName(ctx context.Context, name, fullName string) error {
 	fullName = naming.Composed(strings.TrimSpace(fullName))
 	return p.AdministerIf(ctx, func(fax.Account) error {
-		if err := p.Ledger.RequireCommand(ledger.SetFullName{}, fax.Unsupported); err != nil {
-			return err
-		}
 		return fax.CheckFullName(fullName)
 	}, func(by string, at fax.Millis) ledger.Command {
 		return ledger.SetFullName{Name: naming.Composed(name), FullName: fullName, By: by, Node: p.Node, At: at}

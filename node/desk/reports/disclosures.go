@@ -5,7 +5,6 @@ import (
 	"strings"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
-	"github.com/faxmesh/faxmesh/cluster/ledger"
 	"github.com/faxmesh/faxmesh/node/desk/access"
 	"github.com/faxmesh/faxmesh/node/desk/naming"
 	"github.com/faxmesh/faxmesh/node/internal/disclosure"
@@ -59,7 +58,6 @@ func (r Reports) annotate(report disclosure.Report, from fax.Millis) (disclosure
 	if parts.Checkpoint.Latest >= from {
 		report.Expired = parts.Checkpoint.Latest
 	}
-	report.Older = !r.Ledger.SupportsCommand(ledger.NoteListing{})
 	nodes, err := r.Cluster.Status()
 	for _, n := range nodes {
 		if !n.Alive || n.Node.Name == r.Node && r.Alone() {

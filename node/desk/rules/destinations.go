@@ -31,18 +31,8 @@ func (r Rules) AddDestination(ctx context.Context, t fax.Destination) (secret st
 		if err := fax.CheckEvents(t.Events); err != nil {
 			return err
 		}
-		if slices.ContainsFunc(t.Events, fax.EventKind.AboutAlarm) {
-			if err := r.checkAlarmsSupported(); err != nil {
-				return err
-			}
-		}
 		if t.Callbacks && t.Department != "" {
 			return fax.Errorf(fax.Invalid, "a webhook for callback URLs cannot be limited to a department")
-		}
-		if t.Callbacks {
-			if err := r.Ledger.Require(ledger.Revision3, fax.Unsupported); err != nil {
-				return err
-			}
 		}
 		if r.cfg.Prepare == nil {
 			return fax.Errorf(fax.Unavailable, "this node is not configured to deliver events to external destinations such as webhooks")
@@ -56,7 +46,7 @@ func (r Rules) AddDestination(ctx context.Context, t fax.Destination) (secret st
 		return naming.CheckNew(t.Kind, t.Name)
 	}, func(by string, at fax.Millis) ledger.Command {
 		t.By, t.At = by, at
-		return ledger.PutDestination{Destination: t, Secret: secret, SealedHeader: sealed, Node: r.Node, HostOnly: r.Ledger.Supports(ledger.Revision4)}
+		return ledger.PutDestination{Destination: t, Secret: secret, SealedHeader: sealed, Node: r.Node, HostOnly: true}
 	})
 	if err != nil {
 		return "", err
@@ -71,9 +61,6 @@ const secretOverlap = 24 * time.Hour
 func (r Rules) RotateSecret(ctx context.Context, name string) (secret string, err error) {
 	name = naming.Composed(name)
 	err = r.AdministerIf(ctx, func(fax.Account) error {
-		if err := r.Ledger.Require(ledger.Revision3, fax.Unsupported); err != nil {
-			return err
-		}
 		t, err := r.destination(name)
 		if err == nil {
 			secret, err = r.cfg.Prepare(t.Kind, t.Address)

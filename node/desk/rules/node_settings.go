@@ -105,17 +105,16 @@ func (c Console) Change(ctx context.Context, edits []fax.SettingEdit) (none fax.
 	if len(edits) > fax.MaxSettingEdits {
 		return none, fax.Errorf(fax.TooLarge, "at most %d settings can be changed at once", fax.MaxSettingEdits)
 	}
-	store, edits, ofNodes := c.r.cfg.Settings, slices.Clone(edits), false
+	store, edits := c.r.cfg.Settings, slices.Clone(edits)
 	for i, e := range edits {
 		if store != nil && store.Owns(e.Name) {
-			ofNodes = true
 			continue
 		}
 		if edits[i], err = c.r.checkAgreed(c.author, e); err != nil {
 			return none, fax.InField(e.Name, err)
 		}
 	}
-	if !ofNodes && c.checkSupported() != nil {
+	if store == nil {
 		return none, c.putWithoutHistory(ctx, edits)
 	}
 	return c.Commit(ctx, func() (ledger.SettingsRevision, error) { return store.Plan(ctx, c.r.Ledger, edits) })
@@ -155,14 +154,7 @@ func (c Console) Undo(ctx context.Context, id uint64) (fax.SettingsChange, error
 	})
 }
 
-func (c Console) checkSupported() error {
-	if c.r.cfg.Settings == nil {
-		return fax.Errorf(fax.Unavailable, "this node has no store for settings")
-	}
-	return c.r.Ledger.RequireCommand(ledger.ChangeSettings{}, fax.Unavailable)
-}
-
-// putWithoutHistory changes settings of package agreed one by one, for a cluster with an older node.
+// putWithoutHistory changes settings of package agreed one by one, for a Config without Settings.
 func (c Console) putWithoutHistory(ctx context.Context, edits []fax.SettingEdit) error {
 	for _, e := range edits {
 		s := fax.ClusterSetting{Name: e.Name, Value: e.Value, By: c.author.By(), At: access.Now()}
@@ -193,8 +185,8 @@ func (c Console) Commit(ctx context.Context, plan func() (ledger.SettingsRevisio
 
 // prepare plans a change against the current state, and checks that the author may make it.
 func (c Console) prepare(ctx context.Context, plan func() (ledger.SettingsRevision, error)) (none ledger.SettingsRevision, err error) {
-	if err := c.checkSupported(); err != nil {
-		return none, err
+	if c.r.cfg.Settings == nil {
+		return none, fax.Errorf(fax.Unavailable, "this node has no store for settings")
 	}
 	if _, err := c.r.Freshen(ctx, "administration"); err != nil {
 		return none, err

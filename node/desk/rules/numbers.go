@@ -98,9 +98,10 @@ func (r Rules) GiveNumber(ctx context.Context, o fax.NumberOwner) error {
 	for _, number := range numbers {
 		if err := r.Administer(ctx, func(by string, at fax.Millis) ledger.Command {
 			if o.Department != "" {
-				return ledger.PutDepartment{Name: o.Department, Edit: fax.DepartmentEdit{Numbers: []string{number}}, Own: r.StoresOwners(), By: by, Node: r.Node, At: at}
+				edit := fax.DepartmentEdit{Numbers: []string{number}}
+				return ledger.PutDepartment{Name: o.Department, Edit: edit, Own: true, By: by, Node: r.Node, At: at}
 			}
-			return ledger.PutRoute{Route: fax.Route{Number: number, Accounts: []string{o.Account}, Owned: r.StoresOwners()}, By: by, Node: r.Node, At: at}
+			return ledger.PutRoute{Route: fax.Route{Number: number, Accounts: []string{o.Account}, Owned: true}, By: by, Node: r.Node, At: at}
 		}); err != nil {
 			return err
 		}

@@ -31,12 +31,12 @@ func (r Rules) PutPolicy(ctx context.Context, rules []fax.PolicyRule) error {
 	if len(rules) > fax.MaxPolicyEdits {
 		return fax.Errorf(fax.TooLarge, "at most %d policy rules can be changed at once", fax.MaxPolicyEdits)
 	}
-	if r.cfg.Settings != nil && r.Ledger.Supports(ledger.Revision6) {
+	if r.cfg.Settings != nil {
 		_, err = Console{r, a}.Commit(ctx, func() (ledger.SettingsRevision, error) { return r.planPolicy(slices.Clone(rules)) })
 		return err
 	}
 	rules = slices.Clone(rules)
-	if err = r.normalizePolicy(rules); err == nil { // an older node keeps no history of the policy
+	if err = r.normalizePolicy(rules); err == nil { // without a store there is no history
 		_, err = r.Propose(ctx, ledger.PutPolicy{Rules: rules, By: a.By(), Node: r.Node, At: access.Now()})
 	}
 	return err

@@ -62,7 +62,7 @@ func (r Rules) RemoveSite(ctx context.Context, name string) error {
 		sites, sitesErr := r.Ledger.Sites()
 		values, _, err := r.Ledger.NodeSettings()
 		site, _ := sites.Find(name)
-		err = cmp.Or(err, sitesErr, r.Ledger.RequireCommand(ledger.DropSite{}, fax.Unavailable))
+		err = cmp.Or(err, sitesErr)
 		if err != nil || site.Settings == 0 || len(site.Nodes)+site.Rules > 0 { // DropSite refuses a site that is in use
 			return err
 		}

@@ -17,9 +17,6 @@ func (r Rules) SetDestinationHeader(ctx context.Context, name, header string) er
 	var t fax.Destination
 	var sealed []byte
 	return r.AdministerIf(ctx, func(fax.Account) (err error) {
-		if err := r.checkHeadersSupported(); err != nil {
-			return err
-		}
 		if t, err = r.destination(naming.Composed(name)); err == nil {
 			sealed, err = r.sealHeader(&t, header)
 		}
@@ -27,13 +24,6 @@ func (r Rules) SetDestinationHeader(ctx context.Context, name, header string) er
 	}, func(by string, at fax.Millis) ledger.Command {
 		return ledger.SetDestinationHeader{Name: t.Name, Address: t.Address, HeaderName: t.HeaderName, SealedHeader: sealed, By: by, Node: r.Node, At: at}
 	})
-}
-
-func (r Rules) checkHeadersSupported() error {
-	if r.cfg.Settings == nil {
-		return fax.Errorf(fax.Unsupported, "this node has no store for settings")
-	}
-	return r.Ledger.Require(ledger.Revision5, fax.Unsupported)
 }
 
 // sealHeader sets t.HeaderName and returns the header's encrypted value, or nil if header is "".
@@ -45,8 +35,8 @@ func (r Rules) sealHeader(t *fax.Destination, header string) (sealed []byte, err
 	if t.HeaderName, value, err = parseHeader(header); err != nil {
 		return nil, err
 	}
-	if err := r.checkHeadersSupported(); err != nil {
-		return nil, err
+	if r.cfg.Settings == nil {
+		return nil, fax.Errorf(fax.Unsupported, "this node has no store for settings")
 	}
 	return r.cfg.Settings.Seal(value, ledger.SealedFor(*t)), nil
 }

@@ -74,9 +74,6 @@ func (s Sending) drawCover(ctx context.Context, o fax.Order) ([]byte, error) {
 func (s Sending) PutCoverPage(ctx context.Context, p fax.CoverPage) error {
 	check := func(fax.Account) (err error) {
 		p.Name, p.Footer = naming.Composed(p.Name), strings.TrimSpace(strings.ReplaceAll(p.Footer, "\r\n", "\n"))
-		if err := s.Ledger.RequireCommand(ledger.PutCoverPage{Page: p}, fax.Unsupported); err != nil {
-			return err
-		}
 		if p.Logo, err = cover.ConvertLogo(p.Logo); err != nil {
 			return err
 		}
@@ -95,13 +92,7 @@ func (s Sending) PutCoverPage(ctx context.Context, p fax.CoverPage) error {
 
 // DropCoverPage removes a stored cover page.
 func (s Sending) DropCoverPage(ctx context.Context, name string) error {
-	check := func(fax.Account) error {
-		if !s.Ledger.SupportsCommand(ledger.DropCoverPage{}) {
-			return fax.Errorf(fax.NotFound, "there is no cover page %.80q", name)
-		}
-		return nil
-	}
-	return s.AdministerIf(ctx, check, func(by string, at fax.Millis) ledger.Command {
+	return s.Administer(ctx, func(by string, at fax.Millis) ledger.Command {
 		return ledger.DropCoverPage{Name: naming.Composed(name), By: by, Node: s.Node, At: at}
 	})
 }

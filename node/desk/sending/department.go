@@ -6,17 +6,16 @@ import (
 	"slices"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
-	"github.com/faxmesh/faxmesh/cluster/ledger"
 	"github.com/faxmesh/faxmesh/node/desk/access"
 	"github.com/faxmesh/faxmesh/node/desk/naming"
 	"github.com/faxmesh/faxmesh/node/desk/sight"
 )
 
 // SendsFor returns the values that the caller may give to fax.Order.Department, the default first.
-// original is the fax that the new one copies or answers, or "". There are none while a node is older.
+// original is the fax that the new one copies or answers, or "".
 func (s Sending) SendsFor(ctx context.Context, original string) ([]string, error) {
 	a, err := s.Who(fax.MaySend)
-	if err != nil || !s.Ledger.Supports(ledger.Revision6) {
+	if err != nil {
 		return nil, err
 	}
 	p, err := s.cfg.Books.Under(s.Person).ProfileOf(a)
@@ -75,15 +74,11 @@ func indexOfName(names []string, name string) int {
 	return slices.IndexFunc(names, func(have string) bool { return fax.Fold(have) == fax.Fold(naming.Composed(name)) })
 }
 
-// chooseDepartment checks o.Department, or sets it to the default. It stays empty while a node is
-// older, because that node gives a fax all departments of its sender.
+// chooseDepartment checks o.Department, or sets it to the default.
 func (s Sending) chooseDepartment(ctx context.Context, a fax.Account, p fax.Profile, o *fax.Order) error {
-	if o.Department == "" && !s.Ledger.Supports(ledger.Revision6) {
-		return nil
-	}
 	original := cmp.Or(o.Original, o.InReplyTo)
 	choices, err := s.sendsFor(ctx, a, p, original)
-	if err = cmp.Or(err, s.Ledger.Require(ledger.Revision6, fax.Unsupported)); err != nil {
+	if err != nil {
 		return err
 	}
 	switch i, preset := indexOfName(choices, cmp.Or(o.Department, choices[0])), p.Find(fax.DepartmentSetting); {

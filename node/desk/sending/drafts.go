@@ -71,9 +71,6 @@ func (s Sending) saveDraft(ctx context.Context, put pages.PutFunc, d fax.Draft, 
 	if len(d.Documents) > fax.MaxDocuments || len(d.To) > fax.MaxRecipients {
 		return fax.Errorf(fax.TooLarge, "a draft can have at most %d documents and %d recipients", fax.MaxDocuments, fax.MaxRecipients)
 	}
-	if err := s.Ledger.Require(ledger.Revision3, fax.Unavailable); err != nil {
-		return err
-	}
 	d.Documents, d.Preparers = slices.Clone(d.Documents), nil
 	for i := range d.Documents {
 		doc := &d.Documents[i]
@@ -107,15 +104,12 @@ func (s Sending) putDraft(ctx context.Context, a fax.Account, d fax.Draft, messa
 		d.To = s.withArea(area, d.To) // the draft may be sent from another site
 	}
 	d.Updated, d.Handover, d.Original = max(access.Now(), old.Updated+1), old.Handover, ""
-	if id := d.Field("original"); id != "" && s.Ledger.Supports(ledger.Revision5) {
+	if id := d.Field("original"); id != "" {
 		if f, _, _ := sight.Of(s.Office, a).Lookup(id); f != nil { // sending reports a missing fax
 			d.Original = f.ID
 		}
 	}
-	c := ledger.PutDraft{Account: a.Name, Born: a.Born, Draft: d, Message: message, Node: s.Node}
-	if s.Ledger.Supports(ledger.Revision6) {
-		c.Replaces = d.Replaces
-	}
+	c := ledger.PutDraft{Account: a.Name, Born: a.Born, Draft: d, Replaces: d.Replaces, Message: message, Node: s.Node}
 	if _, err := ledger.Encode(c); err != nil {
 		return errDraftTooLarge()
 	}

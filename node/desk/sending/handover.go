@@ -21,9 +21,6 @@ func (s Sending) HandDraft(ctx context.Context, id, colleague, note string) erro
 	if err != nil {
 		return err
 	}
-	if err := s.Ledger.Require(ledger.Revision5, fax.Unsupported); err != nil {
-		return err
-	}
 	if len(note) > fax.MaxHandoverNote || !utf8.ValidString(note) {
 		return fax.Errorf(fax.Invalid, "the note must be text of at most %d bytes", fax.MaxHandoverNote)
 	}
@@ -52,7 +49,7 @@ func (s Sending) HandDraft(ctx context.Context, id, colleague, note string) erro
 		return err
 	}
 	d.Updated = max(access.Now(), d.Updated+1)
-	if me := (fax.Preparer{Account: a.Name, Born: a.Born}); s.Ledger.Supports(ledger.Revision6) && !slices.Contains(d.Preparers, me) {
+	if me := (fax.Preparer{Account: a.Name, Born: a.Born}); !slices.Contains(d.Preparers, me) {
 		d.Preparers = append(d.Preparers, me)
 	}
 	c := ledger.HandDraft{Account: a.Name, Born: a.Born, To: to.Name, ToBorn: to.Born, Draft: d, Note: note, Node: s.Node}
@@ -67,7 +64,7 @@ func (s Sending) HandDraft(ctx context.Context, id, colleague, note string) erro
 // a submission with an unknown outcome, the web client appends a hyphen and a number to the draft's ID.
 func (s Sending) linkReply(r *request) error {
 	id := cmp.Or(r.Original, r.InReplyTo)
-	if id == "" || r.record == nil || !s.Ledger.Supports(ledger.Revision6) {
+	if id == "" {
 		return nil
 	}
 	if f, _, _ := sight.Of(s.Office, r.account).Lookup(id); f != nil {
@@ -87,9 +84,6 @@ func (s Sending) RecallDraft(ctx context.Context, id string) error {
 	a, err := s.Who(fax.MaySend)
 	if err != nil {
 		return err
-	}
-	if !s.Ledger.Supports(ledger.Revision5) {
-		return errNoDraft()
 	}
 	_, err = s.Propose(ctx, ledger.RecallDraft{Account: a.Name, Born: a.Born, ID: id, Node: s.Node, At: access.Now()})
 	return err

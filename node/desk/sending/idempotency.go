@@ -23,9 +23,7 @@ func (s Sending) submitOnce(ctx context.Context, r *request, create creator) (fa
 	if err := fax.CheckKey(r.Key); err != nil {
 		return fax.Job{}, err
 	}
-	if s.Ledger.Supports(ledger.Revision3) {
-		r.record = r.identity()
-	}
+	r.record = r.identity()
 	if r.Key != "" && !s.Alone() {
 		// Without a quorum the lookup may miss a fax; then the proposal fails, too.
 		_ = s.Cluster.Fresh(ctx)
@@ -132,7 +130,7 @@ const minDeferral = time.Hour
 // key.
 func (s Sending) canWaitForQuorum(ctx context.Context, r *request) bool {
 	prepared := *r
-	return r.record != nil && r.to == nil && r.source == "" &&
+	return r.to == nil && r.source == "" &&
 		s.prepare(ctx, &prepared) == nil && prepared.NotBefore.Time().Sub(r.at.Time()) >= minDeferral
 }
 
@@ -143,7 +141,7 @@ func (s Sending) canWaitForQuorum(ctx context.Context, r *request) bool {
 //   - a fax that submitNew defers until the node rejoins
 //   - a request that allows duplicates, to which submitNew gives the id idempotency.IDs.Island
 func (s Sending) createAs(ctx context.Context, r *request, id string, create creator) (fax.Job, error) {
-	prepared, deferred := *r, r.record != nil && r.record.Fallback != nil
+	prepared, deferred := *r, r.record.Fallback != nil
 	if prepared.ID = id; r.Key != "" {
 		alone := s.Exclusive || r.source != "" || r.AllowDuplicate && id == idempotency.For(r.account, r.Key).Island
 		prepared.Tell, prepared.Asked = !alone && !deferred, nil
@@ -158,8 +156,7 @@ func (s Sending) createAs(ctx context.Context, r *request, id string, create cre
 	if err != nil || j.Submitted == r.at && j.Home == s.Node {
 		return j, err
 	}
-	// A concurrent request has won. The ledger compares the two, except on an island
-	// and while the cluster has older nodes.
+	// A concurrent request has won. The ledger compares the two, except on an island.
 	if prior, err := s.Ledger.Submission(r.account.Name, id, r.Key); err == nil && len(prior.Jobs) > 0 {
 		if err := s.checkRetry(r, prior); err != nil {
 			return fax.Job{}, err
@@ -175,7 +172,7 @@ func (s Sending) checkRetry(r *request, prior ledger.Submission) error {
 		return nil // older clients ask for the result of an order by its id alone
 	}
 	different := ledger.ErrDifferentRequest(prior.ID)
-	if prior.Request == nil && !s.resembles(r, prior.Jobs) || prior.Request != nil && prior.Request.Digest != r.identity().Digest {
+	if prior.Request == nil && !s.resembles(r, prior.Jobs) || prior.Request != nil && prior.Request.Digest != r.record.Digest {
 		return different
 	}
 	if r.source != "" || uploadIDs(r.Order) == nil {
@@ -203,8 +200,8 @@ func (s Sending) checkRetry(r *request, prior ledger.Submission) error {
 	return unknown
 }
 
-// resembles reports whether the jobs could have come from r. It is the fallback when the
-// original request was not recorded because some nodes ran an older release.
+// resembles reports whether the jobs could have come from r. It is the fallback for jobs that an
+// older release stored without their request.
 func (s Sending) resembles(r *request, jobs []fax.Job) bool {
 	first := jobs[0]
 	if r.source != "" {
@@ -225,6 +222,6 @@ func (s Sending) resembles(r *request, jobs []fax.Job) bool {
 		return false
 	}
 	return !slices.ContainsFunc(jobs, func(j fax.Job) bool {
-		return !slices.ContainsFunc(legs, func(l ledger.Leg) bool { return l.Number == j.Number || l.To != "" && l.To == j.To })
+		return !slices.ContainsFunc(legs, func(l ledger.Leg) bool { return l.Number == j.Number || l.To == j.To })
 	})
 }

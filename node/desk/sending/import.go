@@ -61,9 +61,7 @@ func (s Sending) ImportFax(ctx context.Context, m fax.Import, uploadIDs []string
 }
 
 func (s Sending) checkImport(m fax.Import) error {
-	switch err := s.Ledger.RequireCommand(ledger.ImportFax{}, fax.Unavailable); {
-	case err != nil:
-		return err
+	switch {
 	case s.Alone():
 		return fax.Errorf(fax.Unavailable, "importing faxes needs a quorum; node %s is cut off from the majority of the nodes; retry after the node reconnects", s.Node)
 	case time.Until(m.At.Time()) > 24*time.Hour:

@@ -5,7 +5,6 @@ import (
 	"net/url"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
-	"github.com/faxmesh/faxmesh/cluster/ledger"
 )
 
 // hasJobOptions reports whether a submission has labels, a sender ID or a callback URL.
@@ -17,9 +16,6 @@ func hasJobOptions(o fax.Order) bool {
 func (s Sending) checkJobOptions(o fax.Order) error {
 	if !hasJobOptions(o) {
 		return nil
-	}
-	if err := s.Ledger.Require(ledger.Revision3, fax.Unsupported); err != nil {
-		return fax.Errorf(fax.KindOf(err), "%v; until then send the fax without labels, a sender ID or a callback URL", err)
 	}
 	if err := cmp.Or(fax.CheckLabels(o.Labels), fax.CheckSenderID(o.SenderID)); err != nil || o.Callback == "" {
 		return err

@@ -141,7 +141,7 @@ func (s Sending) direct(ctx context.Context, id string, to fax.State, anyway boo
 	}
 	c := ledger.Direct{State: to, By: a.By(), Node: s.Node, At: access.Now(), Anyway: anyway}
 	if to == fax.Cancelled {
-		c.KeepSenders, c.Coded = s.keepsSenders(j), s.Ledger.Supports(ledger.Revision6)
+		c.KeepSenders, c.Coded = len(s.otherSenders(j)) > 0, true
 		others, err := s.unstoppable(j)
 		if err != nil {
 			return fax.Job{}, err

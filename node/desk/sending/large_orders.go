@@ -46,19 +46,10 @@ func (s Sending) UploadedRecipients(ctx context.Context, uploadID string) (to []
 	return to, nil
 }
 
-// checkOrderSize rejects an order to n numbers while a node is too old for it. The error is not
-// Unsupported, at which clients would submit the faxes one by one.
-func (s Sending) checkOrderSize(n int) error {
-	if err := s.Ledger.Require(ledger.Revision4, fax.Invalid); err != nil && n > fax.MaxRecipients {
-		return fax.Errorf(fax.KindOf(err), "%v; until then send a fax to at most %d numbers", err, fax.MaxRecipients)
-	}
-	return nil
-}
-
 // commitOrder proposes c, staging its recipients first if they do not fit into one command.
 func (s Sending) commitOrder(ctx context.Context, c ledger.SubmitOrder) error {
 	_, tooLong := ledger.Encode(c)
-	if (len(c.To) > fax.MaxRecipients || tooLong != nil) && s.Ledger.SupportsCommand(ledger.StageOrder{}) {
+	if len(c.To) > fax.MaxRecipients || tooLong != nil {
 		var parts []ledger.StageOrder
 		now := access.Now()
 		parts, c = c.Split(ids.New(now.Time()), now)

@@ -7,7 +7,6 @@ import (
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/clientlib/submission"
-	"github.com/faxmesh/faxmesh/cluster/ledger"
 	"github.com/faxmesh/faxmesh/node/desk/access"
 	"github.com/faxmesh/faxmesh/node/desk/pages"
 	"github.com/faxmesh/faxmesh/node/desk/sight"
@@ -27,19 +26,10 @@ func checkMarks(o fax.Order) error {
 	return fax.CheckMarks(o.Marks)
 }
 
-// checkMarksSupported refuses marks while a node is older. That node would open a draft without
-// its redactions, and drop the record of a signature.
-func (s Sending) checkMarksSupported() error {
-	return s.Ledger.Require(ledger.Revision4, fax.Unsupported)
-}
-
 // drawMarks returns the pages of o, made of its original and docs, with its marks. It also returns
 // the full ID of the original, if there is one. A colleague's signature that does not belong to these
 // pages becomes an empty place.
 func (s Sending) drawMarks(ctx context.Context, a fax.Account, o fax.Order, docs []*uploads.Document) (marked pages.Marked, original string, err error) {
-	if err := s.checkMarksSupported(); err != nil {
-		return marked, "", err
-	}
 	var signature []byte
 	if signerOf(o.Marks) != "" {
 		if signature, err = s.colleagueSignature(ctx, o, docs); signature != nil {
@@ -127,9 +117,7 @@ func (s Sending) storePages(ctx context.Context, r *request, j *fax.Job, store f
 	if i := slices.IndexFunc(marked.Canvas.Marks, func(m fax.Mark) bool { return m.Blank }); i >= 0 && !r.AllowUnredacted {
 		return fax.Errorf(fax.Unredacted, "a black box on page %d covers nothing; check its position", marked.Canvas.Marks[i].Page)
 	}
-	if s.Ledger.Supports(ledger.Revision5) && r.record != nil {
-		r.record.Listed, r.record.Signer = r.record.Listed || original != "", signerOf(r.Marks)
-	}
+	r.record.Listed, r.record.Signer = r.record.Listed || original != "", signerOf(r.Marks)
 	j.Original, j.Signed, j.Layout = original, r.Signed(), nil
 	err = store([]*uploads.Document{marked.Document}, ofMarked(r.Order))
 	j.Notes = slices.Concat(marked.Notes, j.Notes)

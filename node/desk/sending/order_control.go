@@ -92,8 +92,7 @@ func (s Sending) resendOrder(ctx context.Context, r *request, orderID string) (f
 	}
 	inheritJobOptions(&c.Submit.Job, first)
 	c.Submit.Job.AnswerCode = newAnswerCode(o.ExpectAnswer || first.AnswerCode != "")
-	c.Track = s.Ledger.Supports(ledger.Revision3)
-	c.Duplicate = c.Track && o.Duplicate
+	c.Track, c.Duplicate = true, o.Duplicate
 	for _, j := range jobs {
 		leg := ledger.Leg{Number: j.Number, To: j.To, Site: j.Site, Again: j.ID}
 		if j.Fax != first.Fax {

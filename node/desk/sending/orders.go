@@ -26,14 +26,8 @@ func (s Sending) SubmitOrder(ctx context.Context, o fax.Order, recipients []fax.
 }
 
 func (s Sending) createOrder(ctx context.Context, r *request, progress func(done, of int)) (fax.Job, error) {
-	if err := s.checkOrdersSupported(ledger.SubmitOrder{}); err != nil {
-		return fax.Job{}, err
-	}
 	to, legs, notes, err := s.legs(r.to)
 	if err != nil {
-		return fax.Job{}, err
-	}
-	if err := s.checkOrderSize(len(legs)); err != nil {
 		return fax.Job{}, err
 	}
 	goals := make([]fax.Job, len(legs))
@@ -68,15 +62,6 @@ func (s Sending) createOrder(ctx context.Context, r *request, progress func(done
 	}
 	s.Log.Info("submitted", "account", a.Name, "order", r.ID, "numbers", len(legs), "pages", c.Submit.Job.Fax.Pages)
 	return sight.Of(s.Office, a).ShowOrder(jobs, notes), err
-}
-
-// checkOrdersSupported rejects a fax to several numbers while any node is too old for its
-// command c. Clients then submit one fax per number.
-func (s Sending) checkOrdersSupported(c ledger.Command) error {
-	if err := s.Ledger.RequireCommand(c, fax.Unsupported); err != nil {
-		return fax.Errorf(fax.KindOf(err), "%v; until then submit one fax per number", err)
-	}
-	return nil
 }
 
 // legs removes duplicate recipients. It returns the remaining ones, their parsed numbers, and

@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
-	"github.com/faxmesh/faxmesh/cluster/ledger"
 )
 
 // otherSenders returns the other nodes that may be sending j without a quorum.
@@ -13,11 +12,6 @@ func (s Sending) otherSenders(j fax.Job) []string {
 		return []string{j.Alone}
 	}
 	return j.Asked
-}
-
-// keepsSenders reports whether a cancellation of j should record the islands that may send it.
-func (s Sending) keepsSenders(j fax.Job) bool {
-	return len(s.otherSenders(j)) > 0 && s.Ledger.Supports(ledger.Revision4)
 }
 
 // unstoppable returns the nodes that a cancellation of j, a job or an order, cannot stop: the

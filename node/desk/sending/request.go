@@ -28,7 +28,7 @@ type request struct {
 	documents []*uploads.Document // nil for each upload that could not be opened
 	missing   error               // why the first of those could not be opened
 
-	record *ledger.Request // stored with the job; nil while the cluster has older nodes
+	record *ledger.Request // stored with the job; set by submitOnce
 }
 
 func uploadIDs(o fax.Order) []string {
@@ -154,9 +154,6 @@ func (s Sending) prepare(ctx context.Context, r *request) (err error) {
 	}
 	if err := submission.CheckHorizon(r.NotBefore, r.Effort.Deadline(), now); err != nil && limited {
 		return err
-	}
-	if err := s.Ledger.Require(ledger.Revision4, fax.Unsupported); err != nil && (r.ExpectAnswer || r.Cover != nil && r.Cover.Language != "") {
-		return fax.Errorf(fax.KindOf(err), "%v; until then send the fax without an answer code or a cover page language", err)
 	}
 	if err := s.checkJobOptions(r.Order); err != nil {
 		return err

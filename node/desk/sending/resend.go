@@ -78,11 +78,8 @@ func (s Sending) resend(ctx context.Context, r *request, id string) (fax.Job, er
 	if err != nil {
 		return fax.Job{}, err
 	}
-	if o.Number == "" && j.To != "" { // without To, Number is what is dialled
-		j.Number = old.Number
-	}
 	if o.Number == "" {
-		j.Subaddress = old.Subaddress
+		j.Number, j.Subaddress = old.Number, old.Subaddress
 	} else {
 		if j.Notes, err = s.checkRecipients(ctx, a, []fax.Job{j}, o.Confirm); err != nil {
 			return fax.Job{}, err
@@ -99,7 +96,7 @@ func (s Sending) resend(ctx context.Context, r *request, id string) (fax.Job, er
 	}
 	j.AnswerCode = newAnswerCode(o.ExpectAnswer || old.AnswerCode != "" && !forwards(old, j))
 	j.NotBefore = sendTime(o, s.dispatchTime())
-	track := s.Ledger.Supports(ledger.Revision3) && !partial // some pages do not replace a failed fax
+	track := !partial // some pages do not replace a failed fax
 	return s.proposeJob(ctx, ledger.Resend{Of: old.ID, Submit: r.command(j), Track: track, Duplicate: track && o.Duplicate})
 }
 

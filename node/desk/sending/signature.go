@@ -22,9 +22,6 @@ func (s Sending) SetSignature(ctx context.Context, uploadID string) error {
 	if err != nil {
 		return err
 	}
-	if err := s.checkMarksSupported(); err != nil {
-		return err
-	}
 	c := ledger.SetSignature{Account: a.Name, Born: a.Born, By: a.By(), Node: s.Node, At: access.Now()}
 	if uploadID != "" {
 		if c.Image, err = s.storeSignature(ctx, a, uploadID); err != nil {

@@ -66,13 +66,7 @@ func (s Sending) createJob(ctx context.Context, r *request, progress func(done, 
 	if err := s.storePages(ctx, r, &job, store); err != nil {
 		return fax.Job{}, err
 	}
-	if r.DSN != nil {
-		if r.record != nil && s.Ledger.Supports(ledger.Revision5) {
-			r.record.DSN = r.DSN
-		} else {
-			warnings = append(warnings, "no delivery notification will be sent, because some nodes need a newer release")
-		}
-	}
+	r.record.DSN = r.DSN
 	// The conversion notes are shared with other submissions of the document and must not
 	// be modified.
 	warnings = append(warnings, r.Notes[:min(len(r.Notes), fax.MaxJobNotes/4)]...)

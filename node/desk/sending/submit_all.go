@@ -44,9 +44,6 @@ func fitsOneCommand(all ledger.SubmitAll) bool {
 }
 
 func (s Sending) proposeAll(ctx context.Context, all ledger.SubmitAll) error {
-	if err := s.checkOrdersSupported(all); err != nil {
-		return err
-	}
 	if _, err := s.Propose(ctx, all); err != nil {
 		return err
 	}

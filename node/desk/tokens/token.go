@@ -69,7 +69,7 @@ type Token struct {
 	Epoch      uint64     `json:"e"`
 	Expires    fax.Millis `json:"x"`
 	Home       string     `json:"h"`
-	Origin     string     `json:"o,omitempty"` // fax.Session.Origin; nodes of earlier releases drop it
+	Origin     string     `json:"o,omitempty"` // fax.Session.Origin; absent from tokens of earlier releases
 	Generation uint64     `json:"g,omitempty"` // of the signing key
 	Key        string     `json:"k,omitempty"` // hash of the API token that opened the session
 	Holder     []byte     `json:"c,omitempty"` // public key of the client; see fax.Login

@@ -39,7 +39,6 @@ type Report struct {
 	Lost    bool       // archived entries that may matter are on no node
 	Expired fax.Millis // if not 0, entries up to this time have been deleted
 	Away    []string   // unreachable nodes, whose recent entries are missing
-	Older   bool       // a node runs a release that records no lists, searches or webhooks
 }
 
 // A Trace builds a report from the entries of the record, which it must get oldest first. It follows
@@ -176,7 +175,7 @@ func (t *Trace) matchOutcomes(rows []Row) []Row {
 	})
 }
 
-// Report returns the result. It leaves Row.Deleted, Expired, Away and Older to the caller.
+// Report returns the result. It leaves Row.Deleted, Expired and Away to the caller.
 func (t *Trace) Report() (Report, error) {
 	r := t.report
 	if len(r.Rows) > MaxRows {

@@ -119,7 +119,7 @@ func (o *Office) Propose(ctx context.Context, c ledger.Command) (ledger.Result, 
 }
 
 // ProposeNewest proposes the command c if all nodes support it. Otherwise it proposes
-// fallback, the equivalent for older releases.
+// fallback, the equivalent for the previous release.
 func (o *Office) ProposeNewest(ctx context.Context, c, fallback ledger.Command) (ledger.Result, error) {
 	if !o.Ledger.SupportsCommand(c) {
 		c = fallback

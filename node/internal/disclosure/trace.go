@@ -39,6 +39,9 @@ type Report struct {
 	Lost    bool       // archived entries that may matter are on no node
 	Expired fax.Millis // if not 0, entries up to this time have been deleted
 	Away    []string   // unreachable nodes, whose recent entries are missing
+
+	// Deprecated: Older is never set.
+	Older bool
 }
 
 // A Trace builds a report from the entries of the record, which it must get oldest first. It follows

@@ -12,33 +12,24 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 )
 
-// batchDesk has a fax of five pages, and room for a limited number of parts.
-type batchDesk struct {
-	*fakeDesk
-	room  int
-	parts map[string][]int
-	done  bool
-}
-
-func (*batchDesk) ReceivedFax(_ context.Context, id string) (fax.ReceivedFax, error) {
-	return fax.ReceivedFax{ID: id, Fax: fax.Document{Pages: 5}}, nil
-}
-
-func (d *batchDesk) Split(_ context.Context, _, part string, pages []int) error {
-	if d.parts[part] == nil && len(d.parts) == d.room {
-		return fax.Errorf(fax.Full, "the disk is full")
-	}
-	d.parts[part] = pages
-	return nil
-}
-
-func (d *batchDesk) TriageIn(context.Context, fax.List, fax.Action, []string) ([]fax.Triaged, error) {
-	d.done = true
-	return nil, nil
-}
-
 func TestSplitBatchLosesNoPage(t *testing.T) {
-	d := &batchDesk{fakeDesk: &fakeDesk{}, parts: map[string][]int{}}
+	room := 0 // the number of parts that fit on the disk
+	parts, done := map[string][]int{}, false
+	d := &fakeDesk{}
+	d.on.ReceivedFax = func(_ context.Context, id string) (fax.ReceivedFax, error) {
+		return fax.ReceivedFax{ID: id, Fax: fax.Document{Pages: 5}}, nil
+	}
+	d.on.Split = func(_ context.Context, _, part string, pages []int) error {
+		if parts[part] == nil && len(parts) == room {
+			return fax.Errorf(fax.Full, "the disk is full")
+		}
+		parts[part] = pages
+		return nil
+	}
+	d.on.TriageIn = func(context.Context, fax.List, fax.Action, []string) ([]fax.Triaged, error) {
+		done = true
+		return nil, nil
+	}
 	b := signedInAt(t, fakeLogin{d})
 	for _, step := range []struct {
 		form         string
@@ -49,35 +40,28 @@ func TestSplitBatchLosesNoPage(t *testing.T) {
 		{"page=5&page=2&page=2", 2, http.StatusInsufficientStorage, "[[1] [2 3 4]] false"},
 		{"page=5&page=2&page=2", 9, http.StatusSeeOther, "[[1] [2 3 4] [5]] true"},
 	} {
-		d.room = step.room
+		room = step.room
 		w := b.post("/fax/in1/split-batch", fields("form-key=k&"+step.form))
-		if got := fmt.Sprint(slices.SortedFunc(maps.Values(d.parts), slices.Compare), d.done); w.Code != step.status || got != step.want {
+		if got := fmt.Sprint(slices.SortedFunc(maps.Values(parts), slices.Compare), done); w.Code != step.status || got != step.want {
 			t.Errorf("%+v: status %d, %s", step, w.Code, got)
 		}
 	}
 }
 
-// commentedBatchDesk has a part whose original has two comments.
-type commentedBatchDesk struct{ *fakeDesk }
-
-func (commentedBatchDesk) LookUpFax(_ context.Context, id string) (*fax.ReceivedFax, *fax.Job, error) {
-	f := in
-	f.ID, f.PartOf = id, "batch"
-	return &f, nil, nil
-}
-
-func (d commentedBatchDesk) ReceivedFax(ctx context.Context, id string) (fax.ReceivedFax, error) {
-	f, _, err := d.LookUpFax(ctx, id)
-	return *f, err
-}
-
-func (commentedBatchDesk) History(context.Context, string) ([]fax.Activity, error) { return nil, nil }
-
-func (commentedBatchDesk) Comments(_ context.Context, id string) ([]fax.Comment, error) {
-	return map[string][]fax.Comment{"batch": {{}, {}}}[id], nil
-}
-
 func TestPartCountsCommentsOfOriginal(t *testing.T) {
-	page := signedInAt(t, fakeLogin{commentedBatchDesk{&fakeDesk{}}}).get("/fax/in1").Body.String()
+	d := &fakeDesk{}
+	d.on.LookUpFax = func(_ context.Context, id string) (*fax.ReceivedFax, *fax.Job, error) {
+		f := in
+		f.ID, f.PartOf = id, "batch"
+		return &f, nil, nil
+	}
+	d.on.ReceivedFax = func(ctx context.Context, id string) (fax.ReceivedFax, error) {
+		f, _, err := d.LookUpFax(ctx, id)
+		return *f, err
+	}
+	d.on.Comments = func(_ context.Context, id string) ([]fax.Comment, error) {
+		return map[string][]fax.Comment{"batch": {{}, {}}}[id], nil
+	}
+	page := signedInAt(t, fakeLogin{d}).get("/fax/in1").Body.String()
 	equal(t, strings.Contains(page, "(2 comments)"), true)
 }

@@ -3,7 +3,6 @@ package web
 import (
 	"bytes"
 	"cmp"
-	"context"
 	"encoding/base64"
 	"mime/multipart"
 	"net/http"
@@ -19,29 +18,13 @@ import (
 	"github.com/faxmesh/faxmesh/node/internal/bookio"
 )
 
-// groupEditDesk is a bookDesk that records changes to groups.
-type groupEditDesk struct {
-	*bookDesk
-	groups []fax.BookGroupChange
-}
-
-func (d *groupEditDesk) EditBookGroup(_ context.Context, _ string, c fax.BookGroupChange) error {
-	d.groups = append(d.groups, c)
-	return c.Check()
-}
-
-// Entries returns the only entry of a book on the first page.
-func (d *groupEditDesk) Entries(ctx context.Context, book, after string, limit int, only []string) ([]fax.Entry, error) {
-	if after != "" {
-		return nil, nil
-	}
-	return d.bookDesk.Entries(ctx, book, after, limit, only)
-}
-
-func openGroupDesk(t *testing.T) (*browser, *groupEditDesk) {
+func openGroupDesk(t *testing.T) (*browser, *fakeBooks) {
 	registry := fax.Entry{ID: "e2", Name: "Registry", Numbers: []fax.Reachable{{Kind: fax.FaxNumber, Number: "0499"}}}
-	d := &groupEditDesk{bookDesk: &bookDesk{fakeDesk: &fakeDesk{}, books: []fax.AddressBook{{ID: "courts", Name: "Courts", MayEdit: true}}, entries: map[string][]fax.Entry{"Courts": {registry}}}}
-	return signedInAt(t, fakeLogin{d}), d
+	d := &fakeBooks{
+		books:   []fax.AddressBook{{ID: "courts", Name: "Courts", MayEdit: true}},
+		entries: map[string][]fax.Entry{"Courts": {registry}},
+	}
+	return signedInAt(t, fakeLogin{d.desk()}), d
 }
 
 // workbookWith returns an Excel file with one entry, and an attachment of the given size in bytes.

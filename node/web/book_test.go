@@ -13,17 +13,34 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 )
 
-// bookDesk is a fakeDesk with a personal address book and two shared ones.
-type bookDesk struct {
-	*fakeDesk
+// fakeBooks holds address books, and records changes without applying them.
+type fakeBooks struct {
 	books   []fax.AddressBook
 	entries map[string][]fax.Entry
+
 	changes []fax.EntryChange
+	groups  []fax.BookGroupChange
 }
 
-func (l *bookDesk) Books(context.Context) ([]fax.AddressBook, error) { return l.books, nil }
+func (l *fakeBooks) desk() *fakeDesk {
+	return &fakeDesk{on: overrides{
+		Books:         l.Books,
+		Entries:       l.Entries,
+		Find:          l.Find,
+		BookGroups:    l.BookGroups,
+		BookGroup:     l.BookGroup,
+		EditBook:      l.EditBook,
+		EditBookGroup: l.EditBookGroup,
+	}}
+}
 
-func (l *bookDesk) Entries(_ context.Context, book, _ string, limit int, only []string) (all []fax.Entry, err error) {
+func (l *fakeBooks) Books(context.Context) ([]fax.AddressBook, error) { return l.books, nil }
+
+// Entries has only a first page.
+func (l *fakeBooks) Entries(_ context.Context, book, after string, limit int, only []string) (all []fax.Entry, err error) {
+	if after != "" {
+		return nil, nil
+	}
 	for _, e := range l.entries[book] {
 		if len(only) == 0 || slices.Contains(only, e.ID) {
 			all = append(all, e)
@@ -32,7 +49,7 @@ func (l *bookDesk) Entries(_ context.Context, book, _ string, limit int, only []
 	return all[:min(limit, len(all))], nil
 }
 
-func (l *bookDesk) Find(_ context.Context, words, book string, all bool, _ fax.Likeness, _ int) (found []fax.Found, err error) {
+func (l *fakeBooks) Find(_ context.Context, words, book string, all bool, _ fax.Likeness, _ int) (found []fax.Found, err error) {
 	for _, b := range l.books {
 		for _, e := range l.entries[b.Name] {
 			if (all || b.Name == book) && strings.Contains(e.Name, words) {
@@ -43,21 +60,21 @@ func (l *bookDesk) Find(_ context.Context, words, book string, all bool, _ fax.L
 	return found, nil
 }
 
-func (l *bookDesk) BookGroups(_ context.Context, book string) ([]fax.BookGroup, error) {
+func (l *fakeBooks) BookGroups(_ context.Context, book string) ([]fax.BookGroup, error) {
 	if book != "Courts" {
 		return nil, nil
 	}
 	return []fax.BookGroup{{ID: "g1", Name: "All & sundry"}}, nil
 }
 
-func (l *bookDesk) BookGroup(_ context.Context, book, id string) (fax.BookGroup, error) {
+func (l *fakeBooks) BookGroup(_ context.Context, book, id string) (fax.BookGroup, error) {
 	if book != "Courts" || id != "g1" {
 		return fax.BookGroup{}, fax.Errorf(fax.NotFound, "there is no such group")
 	}
 	return fax.BookGroup{ID: id, Name: "All & sundry", Members: []fax.Member{{Entry: "e2", Number: "0499"}}}, nil
 }
 
-func (l *bookDesk) EditBook(_ context.Context, book string, changes []fax.EntryChange) error {
+func (l *fakeBooks) EditBook(_ context.Context, book string, changes []fax.EntryChange) error {
 	i := slices.IndexFunc(l.books, func(b fax.AddressBook) bool { return b.Name == book })
 	if !l.books[i].MayEdit {
 		return fax.Errorf(fax.NotAllowed, "you may read the address book %q, not change it", book)
@@ -71,13 +88,20 @@ func (l *bookDesk) EditBook(_ context.Context, book string, changes []fax.EntryC
 	return nil
 }
 
-func openBookDesk(t *testing.T) (*browser, *bookDesk) {
-	l := &bookDesk{fakeDesk: &fakeDesk{}, books: []fax.AddressBook{{MayEdit: true}, {Name: "Courts", ID: "c1", MayEdit: true}, {Name: "Bank <1>", ID: "b1"}}, entries: map[string][]fax.Entry{
+func (l *fakeBooks) EditBookGroup(_ context.Context, _ string, c fax.BookGroupChange) error {
+	l.groups = append(l.groups, c)
+	return c.Check()
+}
+
+// openBookDesk signs in at a desk with a personal address book and two shared ones.
+func openBookDesk(t *testing.T) (*browser, *fakeBooks) {
+	books := []fax.AddressBook{{MayEdit: true}, {Name: "Courts", ID: "c1", MayEdit: true}, {Name: "Bank <1>", ID: "b1"}}
+	l := &fakeBooks{books: books, entries: map[string][]fax.Entry{
 		"":         {{ID: "e1", Name: "Saltmere Pharmacy", Numbers: []fax.Reachable{{Number: "0302", Kind: fax.FaxNumber}, {Number: "0303", Kind: fax.WorkNumber}}}},
 		"Courts":   {{ID: "e2", Name: hostile, Notes: hostile, Company: "County", Mails: []fax.Mail{{Address: "a@b.example"}}, Numbers: []fax.Reachable{{Number: "0400", Kind: fax.FaxNumber, Label: "registry"}}}},
 		"Bank <1>": {{ID: "e3", Name: "Accounts"}},
 	}}
-	s := New(Config{Desk: fakeLogin{l}, Node: "north", Scratch: t.TempDir(), NewID: func() string { return "id1" }})
+	s := New(Config{Desk: fakeLogin{l.desk()}, Node: "north", Scratch: t.TempDir(), NewID: func() string { return "id1" }})
 	t.Cleanup(func() {
 		if err := s.Close(); err != nil {
 			t.Error(err)

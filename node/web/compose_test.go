@@ -11,23 +11,6 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 )
 
-// disconnectDesk disconnects the browser while a fax is being committed.
-type disconnectDesk struct {
-	*fakeDesk
-	disconnect func()
-	discarded  string
-}
-
-func (d *disconnectDesk) SubmitTold(ctx context.Context, _ fax.Order, _ func(int, int)) (fax.Job, error) {
-	d.disconnect()
-	return fax.Job{}, ctx.Err()
-}
-
-func (d *disconnectDesk) DiscardDraft(_ context.Context, id string) error {
-	d.discarded = id
-	return nil
-}
-
 func TestDraftIsDiscardedAfterDisconnect(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
@@ -39,8 +22,17 @@ func TestDraftIsDiscardedAfterDisconnect(t *testing.T) {
 	_ = form.Close()
 	r := httptest.NewRequestWithContext(ctx, http.MethodPost, "/new", &body)
 	r.Header.Set("Content-Type", form.FormDataContentType())
-	d := &disconnectDesk{fakeDesk: &fakeDesk{}, disconnect: cancel}
-	if w := signedInAt(t, fakeLogin{d}).do(r); d.discarded != "d1" {
+	var discarded string
+	d := &fakeDesk{}
+	d.on.SubmitTold = func(ctx context.Context, _ fax.Order, _ func(int, int)) (fax.Job, error) {
+		cancel() // the browser disconnects while the fax is being committed
+		return fax.Job{}, ctx.Err()
+	}
+	d.on.DiscardDraft = func(_ context.Context, id string) error {
+		discarded = id
+		return nil
+	}
+	if w := signedInAt(t, fakeLogin{d}).do(r); discarded != "d1" {
 		t.Errorf("the draft remains: %d %s", w.Code, w.Body)
 	}
 }

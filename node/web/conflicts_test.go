@@ -10,28 +10,22 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 )
 
-type conflictDesk struct {
-	*fakeDesk
-	conflicts []fax.MergeConflict
-}
-
-func (d *conflictDesk) Conflicts(context.Context) ([]fax.MergeConflict, error) {
-	return slices.Clone(d.conflicts), nil
-}
-
-func (d *conflictDesk) DismissConflict(_ context.Context, id string) error {
-	d.conflicts = slices.DeleteFunc(d.conflicts, func(c fax.MergeConflict) bool { return c.ID == id })
-	return nil
-}
-
 // To do shows the user's own conflicts, and the administrator's page everybody's.
 func TestConflictsArePresented(t *testing.T) {
-	d := &conflictDesk{fakeDesk: &fakeDesk{rights: fax.MayAdminister}}
+	var conflicts []fax.MergeConflict
+	d := &fakeDesk{rights: fax.MayAdminister}
+	d.on.Conflicts = func(context.Context) ([]fax.MergeConflict, error) {
+		return slices.Clone(conflicts), nil
+	}
+	d.on.DismissConflict = func(_ context.Context, id string) error {
+		conflicts = slices.DeleteFunc(conflicts, func(c fax.MergeConflict) bool { return c.ID == id })
+		return nil
+	}
 	s := New(Config{Desk: fakeLogin{d}, Node: "north", Scratch: t.TempDir(), NewID: func() string { return "id1" }})
 	defer s.Close()
 	b := &browser{t: t, handler: s.Handler()}
 	b.signIn()
-	d.conflicts = []fax.MergeConflict{
+	conflicts = []fax.MergeConflict{
 		{ID: "c1", Fax: "f1", Action: "assign", Reason: fax.ConflictRecipient, Account: d.Session().Account, Names: []string{"leaver"}, Node: "west", At: 1},
 		{ID: "c2", Fax: "f2", Action: "comment", Reason: fax.ConflictDeleted, Account: "other", Node: "west", At: 1},
 	}

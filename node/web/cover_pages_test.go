@@ -13,27 +13,20 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 )
 
-type coverDesk struct {
-	*fakeDesk
-	pages []fax.CoverPage
-}
-
-func (d *coverDesk) CoverPages(context.Context) ([]fax.CoverPage, error) { return d.pages, nil }
-
-func (d *coverDesk) Departments(context.Context) ([]fax.Department, error) {
-	return []fax.Department{{Name: "ward"}}, nil
-}
-
-func (d *coverDesk) PutCoverPage(_ context.Context, p fax.CoverPage) error {
-	if strings.Contains(p.Template, "{nothing}") {
-		return fax.Errorf(fax.Invalid, "unknown field")
-	}
-	d.pages = []fax.CoverPage{p}
-	return nil
-}
-
 func TestCoverPageForm(t *testing.T) {
-	d := &coverDesk{fakeDesk: &fakeDesk{rights: fax.MayAdminister | fax.MaySend}}
+	var pages []fax.CoverPage
+	d := &fakeDesk{rights: fax.MayAdminister | fax.MaySend}
+	d.on.CoverPages = func(context.Context) ([]fax.CoverPage, error) { return pages, nil }
+	d.on.Departments = func(context.Context) ([]fax.Department, error) {
+		return []fax.Department{{Name: "ward"}}, nil
+	}
+	d.on.PutCoverPage = func(_ context.Context, p fax.CoverPage) error {
+		if strings.Contains(p.Template, "{nothing}") {
+			return fax.Errorf(fax.Invalid, "unknown field")
+		}
+		pages = []fax.CoverPage{p}
+		return nil
+	}
 	s := New(Config{Desk: fakeLogin{d}, Node: "north", Scratch: t.TempDir(), NewID: func() string { return "id1" }})
 	defer s.Close()
 	b := &browser{t: t, handler: s.Handler()}
@@ -63,8 +56,9 @@ func TestCoverPageForm(t *testing.T) {
 		form.Close()
 		r := httptest.NewRequest(http.MethodPost, "http://localhost/admin/covers/save", &body)
 		r.Header.Set("Content-Type", form.FormDataContentType())
-		if w := b.do(r); w.Code != c.code || !strings.Contains(w.Body.String(), c.shown) || !reflect.DeepEqual(d.pages, []fax.CoverPage{c.want}) {
-			t.Fatalf("%s: status %d, stored %+v", c.form, w.Code, d.pages)
+		w := b.do(r)
+		if w.Code != c.code || !strings.Contains(w.Body.String(), c.shown) || !reflect.DeepEqual(pages, []fax.CoverPage{c.want}) {
+			t.Fatalf("%s: status %d, stored %+v", c.form, w.Code, pages)
 		}
 	}
 	for path, want := range map[string]string{"/new": "<option>house</option>", "/admin/covers?name=house": "Remove house"} {

@@ -73,27 +73,20 @@ func TestStaleWindowCatchesUp(t *testing.T) {
 	equal(t, fax.KindOf(clerk.SaveDraft(t.Context(), *first)), fax.Conflict)
 }
 
-// objectionDesk has a comment by the user and one by a colleague.
-type objectionDesk struct {
-	*fakeDesk
-	saved []fax.Draft
-}
-
-func (d *objectionDesk) Comments(context.Context, string) ([]fax.Comment, error) {
-	return []fax.Comment{{By: "clerk"}, {By: "anna", Text: "Wrong dose"}}, nil
-}
-
-func (d *objectionDesk) AutosaveDraft(_ context.Context, saved fax.Draft) error {
-	d.saved = append(d.saved, saved)
-	return nil
-}
-
 func TestNewCommentStopsReply(t *testing.T) {
-	d := &objectionDesk{fakeDesk: &fakeDesk{}}
+	var saved []fax.Draft
+	d := &fakeDesk{}
+	d.on.Comments = func(context.Context, string) ([]fax.Comment, error) {
+		return []fax.Comment{{By: "clerk"}, {By: "anna", Text: "Wrong dose"}}, nil
+	}
+	d.on.AutosaveDraft = func(_ context.Context, draft fax.Draft) error {
+		saved = append(saved, draft)
+		return nil
+	}
 	b := signedInAt(t, fakeLogin{d})
 	const form = "draft=d1&window=w&original=in1&comments="
 	equal(t, b.postMultipart("/new", fields(form+"0")).Header().Get("Location"), fillURL("in1", "d1")+"&merged=comment")
-	equal(t, len(d.saved), 1)
+	equal(t, len(saved), 1)
 	page := b.postMultipart("/new", fields(form+"1")).Body.String()
 	equal(t, strings.Contains(page, "Enter a recipient") && strings.Contains(page, `name="comments" value="1"`), true)
 }

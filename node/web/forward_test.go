@@ -11,31 +11,31 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 )
 
-// forwardDesk has the colleagues "nurse" and "40217", and an address book.
-type forwardDesk struct{ *bookDesk }
-
-func (forwardDesk) Assignees(context.Context, string, string, int) ([]string, error) {
-	return []string{"nurse"}, nil
-}
-
-func (forwardDesk) AssigneeName(_ context.Context, _, name string) (string, error) {
-	if shown, ok := map[string]string{"nurse": "nurse", "40217": "Anna Berg (40217)"}[name]; ok {
-		return shown, nil
+// forwardDesk returns a desk with the colleagues "nurse" and "40217", and an address book of entries.
+func forwardDesk(entries ...fax.Entry) *fakeDesk {
+	books := &fakeBooks{books: []fax.AddressBook{{}}, entries: map[string][]fax.Entry{"": entries}}
+	d := books.desk()
+	d.on.Assignees = func(context.Context, string, string, int) ([]string, error) {
+		return []string{"nurse"}, nil
 	}
-	return "", fax.Errorf(fax.NotFound, "there is no account %q", name)
-}
-
-func (d forwardDesk) AssignTo(ctx context.Context, id string, accounts, _ []string) error {
-	_, err := d.AssigneeName(ctx, id, accounts[0])
-	return err
-}
-
-func (forwardDesk) Comment(context.Context, string, string, string) error {
-	return fax.Errorf(fax.TooLarge, "too many comments")
+	d.on.AssigneeName = func(_ context.Context, _, name string) (string, error) {
+		if shown, ok := map[string]string{"nurse": "nurse", "40217": "Anna Berg (40217)"}[name]; ok {
+			return shown, nil
+		}
+		return "", fax.Errorf(fax.NotFound, "there is no account %q", name)
+	}
+	d.on.AssignTo = func(ctx context.Context, id string, accounts, _ []string) error {
+		_, err := d.AssigneeName(ctx, id, accounts[0])
+		return err
+	}
+	d.on.Comment = func(context.Context, string, string, string) error {
+		return fax.Errorf(fax.TooLarge, "too many comments")
+	}
+	return d
 }
 
 func TestForwardWithRefusedComment(t *testing.T) {
-	b := signedInAt(t, fakeLogin{forwardDesk{&bookDesk{fakeDesk: &fakeDesk{}}}})
+	b := signedInAt(t, fakeLogin{forwardDesk()})
 	for _, script := range []string{"", "fetch"} {
 		r := httptest.NewRequest(http.MethodPost, "/fax/in1/forward", strings.NewReader("who=nurse&text=urgent"))
 		r.Header.Set("Content-Type", "application/x-www-form-urlencoded")
@@ -48,7 +48,7 @@ func TestForwardWithRefusedComment(t *testing.T) {
 
 func TestForwardReceivers(t *testing.T) {
 	ward := fax.Entry{ID: "e1", Name: "Ward Seven", Numbers: []fax.Reachable{{Kind: fax.FaxNumber, Number: "0302"}}}
-	d := forwardDesk{&bookDesk{fakeDesk: &fakeDesk{}, books: []fax.AddressBook{{}}, entries: map[string][]fax.Entry{"": {ward}}}}
+	d := forwardDesk(ward)
 	b := signedInAt(t, fakeLogin{d})
 	for query, want := range map[string][]string{
 		"words=Ward":              {`"value":"Ward Seven"`, `"label":"0`, `"action":"Fax to Ward Seven, `},
@@ -98,25 +98,20 @@ func TestForwardReceivers(t *testing.T) {
 	}
 }
 
-// unconfirmedDesk has a fax of three pages. It records the IDs of its parts, and never confirms them.
-type unconfirmedDesk struct {
-	*fakeDesk
-	parts map[string]bool
-}
-
-func (d unconfirmedDesk) ReceivedFax(ctx context.Context, id string) (fax.ReceivedFax, error) {
-	f, err := d.fakeDesk.ReceivedFax(ctx, id)
+func threePageFax(_ context.Context, id string) (fax.ReceivedFax, error) {
+	f, err := sampleFax(id)
 	f.Fax.Pages = 3
 	return f, err
 }
 
-func (d unconfirmedDesk) AssignPages(_ context.Context, _, partID string, _ []int, _, _ []string) error {
-	d.parts[partID] = true
-	return fax.Errorf(fax.Unavailable, "no quorum")
-}
-
 func TestForwardPagesAgainAfterError(t *testing.T) {
-	d := unconfirmedDesk{&fakeDesk{}, map[string]bool{}}
+	parts := map[string]bool{}
+	d := &fakeDesk{}
+	d.on.ReceivedFax = threePageFax
+	d.on.AssignPages = func(_ context.Context, _, partID string, _ []int, _, _ []string) error {
+		parts[partID] = true
+		return fax.Errorf(fax.Unavailable, "no quorum")
+	}
 	b := signedInAt(t, fakeLogin{d})
 	for _, step := range []struct {
 		form  string
@@ -129,15 +124,19 @@ func TestForwardPagesAgainAfterError(t *testing.T) {
 		{"form-key=l&who=anna&page=2", 4},
 	} {
 		form, _ := url.ParseQuery(step.form)
-		if w := b.post("/fax/in1/forward", form); len(d.parts) != step.parts {
-			t.Fatalf("%s: status %d and %d parts, want %d", step.form, w.Code, len(d.parts), step.parts)
+		if w := b.post("/fax/in1/forward", form); len(parts) != step.parts {
+			t.Fatalf("%s: status %d and %d parts, want %d", step.form, w.Code, len(parts), step.parts)
 		}
 	}
 }
 
 func TestForwardConfirmationNamesPages(t *testing.T) {
 	ward := fax.Entry{ID: "e1", Name: "Ward Seven", Numbers: []fax.Reachable{{Kind: fax.FaxNumber, Number: "0302"}}}
-	d := threePageDesk{forwardDesk{&bookDesk{fakeDesk: &fakeDesk{}, books: []fax.AddressBook{{}}, entries: map[string][]fax.Entry{"": {ward}}}}}
+	d := forwardDesk(ward)
+	d.on.ReceivedFax = threePageFax
+	d.on.AssignPages = func(ctx context.Context, id, _ string, _ []int, accounts, departments []string) error {
+		return d.AssignTo(ctx, id, accounts, departments)
+	}
 	b := signedInAt(t, fakeLogin{d})
 	for want, pages := range map[string][]string{"All 3 pages": nil, "Page 2 of 3": {"2"}, "Pages 1 and 3 of 3": {"3", "1"}} {
 		if page := b.post("/fax/in1/forward", url.Values{"who": {"Ward Seven"}, "page": pages}).Body.String(); !strings.Contains(page, "<strong>"+want) {
@@ -146,30 +145,13 @@ func TestForwardConfirmationNamesPages(t *testing.T) {
 	}
 }
 
-// threePageDesk is a forwardDesk whose fax has three pages.
-type threePageDesk struct{ forwardDesk }
-
-func (d threePageDesk) ReceivedFax(ctx context.Context, id string) (fax.ReceivedFax, error) {
-	return unconfirmedDesk{fakeDesk: d.fakeDesk}.ReceivedFax(ctx, id)
-}
-
-func (d threePageDesk) AssignPages(ctx context.Context, id, _ string, _ []int, accounts, departments []string) error {
-	return d.AssignTo(ctx, id, accounts, departments)
-}
-
-// commentingDesk records the IDs of comments.
-type commentingDesk struct {
-	*fakeDesk
-	comments map[string]bool
-}
-
-func (d commentingDesk) Comment(_ context.Context, _, commentID, _ string) error {
-	d.comments[commentID] = true
-	return nil
-}
-
 func TestForwardToNumberAgainAfterLostResponse(t *testing.T) {
-	d := commentingDesk{&fakeDesk{}, map[string]bool{}}
+	comments := map[string]bool{}
+	d := &fakeDesk{}
+	d.on.Comment = func(_ context.Context, _, commentID, _ string) error {
+		comments[commentID] = true
+		return nil
+	}
 	b := signedInAt(t, fakeLogin{d})
 	faxes := map[string]bool{}
 	for _, step := range []struct {
@@ -187,8 +169,8 @@ func TestForwardToNumberAgainAfterLostResponse(t *testing.T) {
 		for _, o := range d.ordered {
 			faxes[o.ID] = true
 		}
-		if len(faxes) != step.faxes || len(d.comments) != step.comments {
-			t.Fatalf("%+v: status %d, %d faxes and %d comments", step, w.Code, len(faxes), len(d.comments))
+		if len(faxes) != step.faxes || len(comments) != step.comments {
+			t.Fatalf("%+v: status %d, %d faxes and %d comments", step, w.Code, len(faxes), len(comments))
 		}
 	}
 }

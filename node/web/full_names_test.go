@@ -11,20 +11,17 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 )
 
-type policyDesk struct{ clusterSettingsDesk }
-
-func (*policyDesk) PolicyRules(context.Context) ([]fax.PolicyRule, error) {
-	return []fax.PolicyRule{{Key: "SESSION.IDLELIMIT", Value: "15", By: "aberg"}, {Key: "send.margin", Value: "5", By: "bo"}}, nil
-}
-
-func (*policyDesk) Sites(context.Context) (fax.Sites, error) { return nil, nil }
-
-func (*policyDesk) Accounts(context.Context) ([]fax.Account, error) {
-	return []fax.Account{{Name: "aberg"}, {Name: "bo"}}, nil
-}
-
 func TestAdministrationShowsNamesAndLabels(t *testing.T) {
-	r := &panelRequest{request: &request{Request: httptest.NewRequest(http.MethodGet, "/", nil), visit: &visit{fullVisit: &policyDesk{}}, Locale: english(time.Time{})}}
+	d := clusterSettingsDesk()
+	d.on.PolicyRules = func(context.Context) ([]fax.PolicyRule, error) {
+		return []fax.PolicyRule{{Key: "SESSION.IDLELIMIT", Value: "15", By: "aberg"}, {Key: "send.margin", Value: "5", By: "bo"}}, nil
+	}
+	d.on.Sites = func(context.Context) (fax.Sites, error) { return nil, nil }
+	d.on.Accounts = func(context.Context) ([]fax.Account, error) {
+		return []fax.Account{{Name: "aberg"}, {Name: "bo"}}, nil
+	}
+	q := httptest.NewRequest(http.MethodGet, "/", nil)
+	r := &panelRequest{request: &request{Request: q, visit: &visit{fullVisit: d}, Locale: english(time.Time{})}}
 	sections, err := r.policySections()
 	if err != nil {
 		t.Fatal(err)

@@ -10,42 +10,35 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 )
 
-// handoverDesk has a copy of the received fax as a draft, which is with the account "helen".
-type handoverDesk struct {
-	*fakeDesk
-	assigned    []string
-	mayWithdraw bool
-}
-
-func (handoverDesk) Draft(context.Context, string) (fax.Draft, error) { return fax.Draft{}, nil }
-func (handoverDesk) RecallDraft(context.Context, string) error        { return nil }
-
-func (handoverDesk) HandedDrafts(context.Context) ([]fax.Draft, error) {
-	return []fax.Draft{{ID: "d1", Fields: []fax.DraftField{{Name: "original", Value: in.ID}},
-		Handover: &fax.Handover{State: fax.HandoverGiven, Colleague: "helen"}}}, nil
-}
-
-func (handoverDesk) HandDraft(_ context.Context, _, colleague, _ string) error {
-	if colleague != "helen" {
-		return fax.Errorf(fax.NotFound, "there is no account %q", colleague)
+// handoverDesk returns a desk whose copy of the received fax is a draft with the account "helen".
+func handoverDesk(assigned []string, mayWithdraw bool) *fakeDesk {
+	d := &fakeDesk{}
+	d.on.Draft = func(context.Context, string) (fax.Draft, error) { return fax.Draft{}, nil }
+	d.on.RecallDraft = func(context.Context, string) error { return nil }
+	d.on.HandedDrafts = func(context.Context) ([]fax.Draft, error) {
+		return []fax.Draft{{ID: "d1", Fields: []fax.DraftField{{Name: "original", Value: in.ID}},
+			Handover: &fax.Handover{State: fax.HandoverGiven, Colleague: "helen"}}}, nil
 	}
-	return nil
-}
-
-func (handoverDesk) Colleagues(context.Context) ([]fax.Colleague, error) {
-	return []fax.Colleague{{Account: "helen", FullName: "Dr Helen Okafor"}, {Account: "anna", FullName: "Dr Anna Berg"}}, nil
-}
-
-func (d handoverDesk) ReceivedFax(context.Context, string) (fax.ReceivedFax, error) {
-	return fax.ReceivedFax{ID: in.ID, Assigned: d.assigned}, nil
-}
-
-func (d handoverDesk) MayWithdraw(context.Context, string, []string, []string) bool {
-	return d.mayWithdraw
+	d.on.HandDraft = func(_ context.Context, _, colleague, _ string) error {
+		if colleague != "helen" {
+			return fax.Errorf(fax.NotFound, "there is no account %q", colleague)
+		}
+		return nil
+	}
+	d.on.Colleagues = func(context.Context) ([]fax.Colleague, error) {
+		return []fax.Colleague{{Account: "helen", FullName: "Dr Helen Okafor"}, {Account: "anna", FullName: "Dr Anna Berg"}}, nil
+	}
+	d.on.ReceivedFax = func(context.Context, string) (fax.ReceivedFax, error) {
+		return fax.ReceivedFax{ID: in.ID, Assigned: assigned}, nil
+	}
+	d.on.MayWithdraw = func(context.Context, string, []string, []string) bool {
+		return mayWithdraw
+	}
+	return d
 }
 
 func TestHandoverNamesPartialMatches(t *testing.T) {
-	b := signedInAt(t, fakeLogin{handoverDesk{fakeDesk: &fakeDesk{}}})
+	b := signedInAt(t, fakeLogin{handoverDesk(nil, false)})
 	for typed, want := range map[string]string{
 		"okafor": "Did you mean Dr Helen Okafor?<",
 		"Dr":     "Did you mean Dr Anna Berg; Dr Helen Okafor?<",
@@ -59,20 +52,23 @@ func TestHandoverNamesPartialMatches(t *testing.T) {
 }
 
 func TestRecallWarnsOfHeldOriginal(t *testing.T) {
-	for _, d := range []handoverDesk{
-		{&fakeDesk{}, []string{"clerk", "helen"}, true},
-		{&fakeDesk{}, []string{"clerk", "helen"}, false},
-		{&fakeDesk{}, []string{"clerk", "anna"}, true},
+	for _, c := range []struct {
+		assigned    []string
+		mayWithdraw bool
+	}{
+		{[]string{"clerk", "helen"}, true},
+		{[]string{"clerk", "helen"}, false},
+		{[]string{"clerk", "anna"}, true},
 	} {
-		b, held := signedInAt(t, fakeLogin{d}), fax.Names(d.assigned, "helen")
+		b, held := signedInAt(t, fakeLogin{handoverDesk(c.assigned, c.mayWithdraw)}), fax.Names(c.assigned, "helen")
 		page := b.get(b.post("/drafts/recall", url.Values{"draft": {"d1"}}).Header().Get("Location")).Body.String()
 		for text, want := range map[string]bool{
 			"still has the original fax": held,
-			"Take back the original too": held && d.mayWithdraw,
-			"An administrator can take":  held && !d.mayWithdraw,
+			"Take back the original too": held && c.mayWithdraw,
+			"An administrator can take":  held && !c.mayWithdraw,
 		} {
 			if strings.Contains(page, text) != want {
-				t.Errorf("assigned to %v, may withdraw %t: %q is shown: %t", d.assigned, d.mayWithdraw, text, !want)
+				t.Errorf("assigned to %v, may withdraw %t: %q is shown: %t", c.assigned, c.mayWithdraw, text, !want)
 			}
 		}
 	}

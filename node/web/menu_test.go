@@ -8,19 +8,15 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 )
 
-// busyWard has one fax to do, and three new faxes in a department.
-type busyWard struct{ *fakeDesk }
-
-func (busyWard) Counts(context.Context) ([]fax.Count, error) {
-	return []fax.Count{{Drawer: fax.Received, Total: 9, Unseen: 9}, {Department: "ward", Drawer: fax.Received, Total: 5, Unseen: 3}}, nil
-}
-
-func (busyWard) SearchFaxes(context.Context, fax.Query) ([]fax.Item, error) {
-	return []fax.Item{{Received: &in}}, nil
-}
-
 func TestMenuNamesEachListOnce(t *testing.T) {
-	b := signedInAt(t, fakeLogin{busyWard{&fakeDesk{}}})
+	d := &fakeDesk{}
+	d.on.Counts = func(context.Context) ([]fax.Count, error) {
+		return []fax.Count{{Drawer: fax.Received, Total: 9, Unseen: 9}, {Department: "ward", Drawer: fax.Received, Total: 5, Unseen: 3}}, nil
+	}
+	d.on.SearchFaxes = func(context.Context, fax.Query) ([]fax.Item, error) {
+		return []fax.Item{{Received: &in}}, nil
+	}
+	b := signedInAt(t, fakeLogin{d})
 	for path, current := range map[string]string{"/d/ward/received": "/d/ward/received", "/d/ward/done": "/done"} {
 		menu, list, _ := strings.Cut(b.get(path).Body.String(), "</nav>")
 		if strings.Count(menu, ">Received<") != 1 || strings.Count(menu, ">Done<") != 1 || !strings.Contains(menu, `>ward<span class="count">3<`) || !strings.Contains(menu, `href="`+current+`" aria-current`) {

@@ -11,31 +11,23 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 )
 
-type leaverDesk struct {
-	*fakeDesk
-	plans []fax.Offboarding
-}
-
-func (d *leaverDesk) Accounts(context.Context) ([]fax.Account, error) {
-	return []fax.Account{{Name: "lea", Blocked: len(d.plans) > 0}}, nil
-}
-
-func (*leaverDesk) BlockAccount(context.Context, string, bool) error { return nil }
-
-func (*leaverDesk) References(context.Context, string) ([]fax.ReferenceList, error) {
-	return []fax.ReferenceList{
-		{Kind: fax.RefReceived, Count: 70, Items: []fax.Reference{{Name: "in1"}}},
-		{Kind: fax.RefWebhooks, Count: 1, Items: []fax.Reference{{Name: "<private>", Detail: "https://example.net/"}}},
-	}, nil
-}
-
-func (d *leaverDesk) Offboard(_ context.Context, _ string, plan fax.Offboarding) ([]fax.ReferenceList, error) {
-	d.plans = append(d.plans, plan)
-	return nil, nil
-}
-
 func TestOffboardingPage(t *testing.T) {
-	d := &leaverDesk{fakeDesk: &fakeDesk{}}
+	var plans []fax.Offboarding
+	d := &fakeDesk{}
+	d.on.Accounts = func(context.Context) ([]fax.Account, error) {
+		return []fax.Account{{Name: "lea", Blocked: len(plans) > 0}}, nil
+	}
+	d.on.BlockAccount = func(context.Context, string, bool) error { return nil }
+	d.on.References = func(context.Context, string) ([]fax.ReferenceList, error) {
+		return []fax.ReferenceList{
+			{Kind: fax.RefReceived, Count: 70, Items: []fax.Reference{{Name: "in1"}}},
+			{Kind: fax.RefWebhooks, Count: 1, Items: []fax.Reference{{Name: "<private>", Detail: "https://example.net/"}}},
+		}, nil
+	}
+	d.on.Offboard = func(_ context.Context, _ string, plan fax.Offboarding) ([]fax.ReferenceList, error) {
+		plans = append(plans, plan)
+		return nil, nil
+	}
 	b := signedInAt(t, fakeLogin{d})
 	page := b.get("/admin/person/offboard?name=lea").Body.String()
 	for _, want := range []string{"Open received faxes (70)", `href="/fax/in1"`, "&lt;private&gt;", "https://example.net/", `name="webhooks" value="hand-over" checked`} {
@@ -50,12 +42,14 @@ func TestOffboardingPage(t *testing.T) {
 		t.Error("an enabled account is reported as offboarded")
 	}
 	form := url.Values{"name": {"lea"}, "received": {"hand-over"}, "webhooks": {"end"}}
-	if w := b.post("/admin/person/offboard", form); len(d.plans) > 0 || !strings.Contains(w.Body.String(), "Name a successor") || !strings.Contains(w.Body.String(), `name="webhooks" value="end" checked`) {
-		t.Errorf("without a successor: %v, %s", d.plans, w.Body)
+	page = b.post("/admin/person/offboard", form).Body.String()
+	if len(plans) > 0 || !strings.Contains(page, "Name a successor") || !strings.Contains(page, `name="webhooks" value="end" checked`) {
+		t.Errorf("without a successor: %v, %s", plans, page)
 	}
 	form.Set("successor", " sue ")
 	w := b.post("/admin/person/offboard", form)
-	if got, want := fmt.Sprint(d.plans), "[{sue [webhooks tokens] [scheduled routes rules departments books mail] false}]"; w.Code != http.StatusSeeOther || got != want {
+	got, want := fmt.Sprint(plans), "[{sue [webhooks tokens] [scheduled routes rules departments books mail] false}]"
+	if w.Code != http.StatusSeeOther || got != want {
 		t.Errorf("%d, %s; want %s", w.Code, got, want)
 	}
 	if !reportsDone() {

@@ -18,26 +18,19 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 )
 
-// orderDesk has the order "news", and counts how often its faxes are listed.
-type orderDesk struct {
-	*fakeDesk
-	jobs     []fax.Job
-	listings int
-}
-
-func (d *orderDesk) Job(context.Context, string) (fax.Job, error) { return fax.OrderOf(d.jobs), nil }
-
-func (d *orderDesk) FindJobs(_ context.Context, f fax.JobFilter, _ string) ([]fax.Job, error) {
-	if f.Order == "" {
-		return nil, nil
-	}
-	d.listings++
-	return d.jobs, nil
-}
-
 func TestOrderPage(t *testing.T) {
 	for _, failed := range []int{0, maxFailedShown + 2} {
-		d := &orderDesk{fakeDesk: &fakeDesk{}}
+		var jobs []fax.Job
+		listings := 0
+		d := &fakeDesk{}
+		d.on.Job = func(context.Context, string) (fax.Job, error) { return fax.OrderOf(jobs), nil }
+		d.on.FindJobs = func(_ context.Context, f fax.JobFilter, _ string) ([]fax.Job, error) {
+			if f.Order == "" {
+				return nil, nil
+			}
+			listings++
+			return jobs, nil
+		}
 		for i := range 300 {
 			j := fax.Job{ID: fax.JobID("news", i), Owner: "clerk", Number: fmt.Sprint("030700", i), State: fax.Queued, Order: &fax.Joined{Order: "news", Of: 300}}
 			if i < failed {
@@ -45,7 +38,7 @@ func TestOrderPage(t *testing.T) {
 			} else if i >= 250 {
 				j.State = fax.Done
 			}
-			d.jobs = append(d.jobs, j)
+			jobs = append(jobs, j)
 		}
 		page := signedInAt(t, fakeLogin{d}).get("/pending/news").Body.String()
 		for text, want := range map[string]bool{
@@ -58,8 +51,8 @@ func TestOrderPage(t *testing.T) {
 				t.Errorf("with %d failures, the page must have %q: %t", failed, text, want)
 			}
 		}
-		if d.listings != min(failed, 1) {
-			t.Errorf("with %d failures, the order is listed %d times", failed, d.listings)
+		if listings != min(failed, 1) {
+			t.Errorf("with %d failures, the order is listed %d times", failed, listings)
 		}
 	}
 }
@@ -79,8 +72,8 @@ func (b *browser) postMultipart(path string, form url.Values) *httptest.Response
 }
 
 func TestLongListIsOneRecipient(t *testing.T) {
-	d := &fakeDesk{}
-	b := signedInAt(t, fakeLogin{listDesk{d}})
+	d := listDesk()
+	b := signedInAt(t, fakeLogin{d})
 	file := "Name,Fax\n"
 	for i := range longList + 1 {
 		file += fmt.Sprintf("Pharmacy %d,069 70%03d0\n", i, i)

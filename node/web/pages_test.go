@@ -17,29 +17,6 @@ import (
 	"github.com/faxmesh/faxmesh/node/web/internal/locale"
 )
 
-// pagesDesk is a fakeDesk that keeps the angle of the first page, and records splits.
-type pagesDesk struct {
-	*fakeDesk
-	rotation fax.Rotation
-	parts    []string
-}
-
-func (d *pagesDesk) RotatePages(_ context.Context, _ string, _ []int, degrees int) error {
-	d.rotation = fax.Rotation{degrees}
-	return nil
-}
-
-func (d *pagesDesk) Split(_ context.Context, _, partID string, pages []int) error {
-	d.parts = append(d.parts, fmt.Sprint("/fax/", partID, pages))
-	return nil
-}
-
-func (d *pagesDesk) ReceivedFax(ctx context.Context, id string) (fax.ReceivedFax, error) {
-	f, err := d.fakeDesk.ReceivedFax(ctx, id)
-	f.Rotation = d.rotation
-	return f, err
-}
-
 // signedInAt returns a browser that is signed in to a server with the given desk.
 func signedInAt(t *testing.T, d Desk) *browser {
 	s := New(Config{Desk: d, Node: "north", Scratch: t.TempDir(), NewID: func() string { return "id" }})
@@ -50,7 +27,18 @@ func signedInAt(t *testing.T, d Desk) *browser {
 }
 
 func TestRotationIsShownAndExported(t *testing.T) {
-	b := signedInAt(t, fakeLogin{&pagesDesk{fakeDesk: &fakeDesk{}}})
+	var rotation fax.Rotation
+	d := &fakeDesk{}
+	d.on.RotatePages = func(_ context.Context, _ string, _ []int, degrees int) error {
+		rotation = fax.Rotation{degrees}
+		return nil
+	}
+	d.on.ReceivedFax = func(_ context.Context, id string) (fax.ReceivedFax, error) {
+		f, err := sampleFax(id)
+		f.Rotation = rotation
+		return f, err
+	}
+	b := signedInAt(t, fakeLogin{d})
 	original := b.get("/fax/in1/fax.tif").Body.Bytes()
 	if w := b.post("/fax/in1/rotate", url.Values{"degrees": {"45"}}); w.Code != http.StatusUnprocessableEntity {
 		t.Errorf("45 degrees: status %d", w.Code)
@@ -84,12 +72,17 @@ func TestChosenPages(t *testing.T) {
 }
 
 func TestSplitOnceAndOpenThePart(t *testing.T) {
-	d := &pagesDesk{fakeDesk: &fakeDesk{}}
+	var parts []string
+	d := &fakeDesk{}
+	d.on.Split = func(_ context.Context, _, partID string, pages []int) error {
+		parts = append(parts, fmt.Sprint("/fax/", partID, pages))
+		return nil
+	}
 	b := signedInAt(t, fakeLogin{d})
 	for range 2 { // a double click
 		w := b.post("/fax/in1/split", url.Values{"page": {"1", "3"}, formKeyField: {"k"}})
-		if want := []string{w.Header().Get("Location") + "[1 3]"}; !slices.Equal(d.parts, want) {
-			t.Errorf("got %q, want %q", d.parts, want)
+		if want := []string{w.Header().Get("Location") + "[1 3]"}; !slices.Equal(parts, want) {
+			t.Errorf("got %q, want %q", parts, want)
 		}
 	}
 }

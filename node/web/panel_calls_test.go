@@ -10,19 +10,25 @@ import (
 	"github.com/faxmesh/faxmesh/modem/status"
 )
 
-// callsDesk lists one call.
-type callsDesk struct{ *fakeDesk }
-
-func (callsDesk) Calls(_ context.Context, f calls.Filter) (l calls.List, err error) {
-	call := calls.Call{ID: "c1", Node: "north", Line: "line1", Direction: calls.In, At: 1e12, Number: hostile, Called: "4711", Status: int(status.NoMedia)}
-	if f.Matches(&call) {
-		l = calls.List{Calls: []calls.Call{call}, Next: call.ID, Missing: []string{"west"}}
-	}
-	return l, nil
-}
-
 func TestCallsPage(t *testing.T) {
-	s := New(Config{Desk: fakeLogin{callsDesk{fakeDesk: &fakeDesk{rights: fax.MayAdminister}}}, Node: "north", Scratch: t.TempDir(), NewID: func() string { return "id1" }})
+	d := &fakeDesk{rights: fax.MayAdminister}
+	d.on.Calls = func(_ context.Context, f calls.Filter) (l calls.List, err error) {
+		call := calls.Call{
+			ID:        "c1",
+			Node:      "north",
+			Line:      "line1",
+			Direction: calls.In,
+			At:        1e12,
+			Number:    hostile,
+			Called:    "4711",
+			Status:    int(status.NoMedia),
+		}
+		if f.Matches(&call) {
+			l = calls.List{Calls: []calls.Call{call}, Next: call.ID, Missing: []string{"west"}}
+		}
+		return l, nil
+	}
+	s := New(Config{Desk: fakeLogin{d}, Node: "north", Scratch: t.TempDir(), NewID: func() string { return "id1" }})
 	defer s.Close()
 	b := &browser{t: t, handler: s.Handler()}
 	b.signIn()

@@ -14,25 +14,16 @@ import (
 	"github.com/faxmesh/faxmesh/node/web/internal/locale"
 )
 
-// clusterSettingsDesk lists the default settings, and checks those that are saved.
-type clusterSettingsDesk struct {
-	*bookDesk
-	saved string
-}
-
-func (*clusterSettingsDesk) ClusterSettings(context.Context) ([]fax.ClusterSetting, error) {
-	return agreed.List(agreed.Stored{{Name: "alarm-delay", Value: "90s", By: "aberg"}}), nil
-}
-
-func (d *clusterSettingsDesk) SetClusterSetting(_ context.Context, name, value string) (err error) {
-	_, d.saved, err = agreed.Check(name, value)
-	return err
-}
-
-func (*clusterSettingsDesk) Session() fax.Session { return fax.Session{Rights: fax.MayAdminister} }
-
-func (*clusterSettingsDesk) FullName(_ context.Context, account string) (string, error) {
-	return map[string]string{"aberg": "Anna Berg"}[account], nil
+// clusterSettingsDesk returns a desk with an administrator's session and one changed setting.
+func clusterSettingsDesk() *fakeDesk {
+	d := &fakeDesk{rights: fax.MayAdminister}
+	d.on.ClusterSettings = func(context.Context) ([]fax.ClusterSetting, error) {
+		return agreed.List(agreed.Stored{{Name: "alarm-delay", Value: "90s", By: "aberg"}}), nil
+	}
+	d.on.FullName = func(_ context.Context, account string) (string, error) {
+		return map[string]string{"aberg": "Anna Berg"}[account], nil
+	}
+	return d
 }
 
 func TestSettingsHaveLabelsAndUnits(t *testing.T) {
@@ -41,7 +32,13 @@ func TestSettingsHaveLabelsAndUnits(t *testing.T) {
 			t.Errorf("the setting %s has no label", s.Name)
 		}
 	}
-	q, d := httptest.NewRequest(http.MethodPost, "/", nil), &clusterSettingsDesk{}
+	var saved string
+	d := clusterSettingsDesk()
+	d.on.SetClusterSetting = func(_ context.Context, name, value string) (err error) {
+		_, saved, err = agreed.Check(name, value)
+		return err
+	}
+	q := httptest.NewRequest(http.MethodPost, "/", nil)
 	q.PostForm = url.Values{"name": {"alarm-delay"}, "value": {"2"}, "unit": {"m"}}
 	r := &panelRequest{request: &request{Request: q, visit: &visit{fullVisit: d}, Locale: catalog().Locale(locale.Match("en"), time.Time{})}}
 	sections, err := r.settingSections()
@@ -53,7 +50,7 @@ func TestSettingsHaveLabelsAndUnits(t *testing.T) {
 	if row.Cells[0] != "Delay of alarms" || row.Cells[1] != "90 seconds" || row.Cells[2] != "Anna Berg (aberg)" || row.Edit.Encode() != "name=alarm-delay&unit=s&value=90" || len(inputs) != 3 {
 		t.Errorf("the row is %+v, with the inputs %+v", row, inputs)
 	}
-	if err := settingsPanel.actions["set"].run(r); err != nil || d.saved != "2m" {
-		t.Errorf("saved %q, %v", d.saved, err)
+	if err := settingsPanel.actions["set"].run(r); err != nil || saved != "2m" {
+		t.Errorf("saved %q, %v", saved, err)
 	}
 }

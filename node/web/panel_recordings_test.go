@@ -11,16 +11,18 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 )
 
-func (callsDesk) Recordings(context.Context) (calls.Recordings, error) {
-	return calls.Recordings{Stored: []calls.Recording{{Call: calls.Call{ID: "c1", Number: hostile}}, {Call: calls.Call{ID: "c2"}, Problem: calls.RecordingSecret}}}, nil
-}
-
-func (callsDesk) Recording(_ context.Context, id string) (fax.Document, io.ReadCloser, error) {
-	return fax.Document{Size: int64(len(id))}, io.NopCloser(strings.NewReader(id)), nil
-}
-
 func TestRecordingsPage(t *testing.T) {
-	s := New(Config{Desk: fakeLogin{callsDesk{fakeDesk: &fakeDesk{rights: fax.Administrator}}}, Node: "north", Scratch: t.TempDir(), NewID: func() string { return "id1" }})
+	d := &fakeDesk{rights: fax.Administrator}
+	d.on.Recordings = func(context.Context) (calls.Recordings, error) {
+		return calls.Recordings{Stored: []calls.Recording{
+			{Call: calls.Call{ID: "c1", Number: hostile}},
+			{Call: calls.Call{ID: "c2"}, Problem: calls.RecordingSecret},
+		}}, nil
+	}
+	d.on.Recording = func(_ context.Context, id string) (fax.Document, io.ReadCloser, error) {
+		return fax.Document{Size: int64(len(id))}, io.NopCloser(strings.NewReader(id)), nil
+	}
+	s := New(Config{Desk: fakeLogin{d}, Node: "north", Scratch: t.TempDir(), NewID: func() string { return "id1" }})
 	defer s.Close()
 	b := &browser{t: t, handler: s.Handler()}
 	b.signIn()
@@ -35,38 +37,33 @@ func TestRecordingsPage(t *testing.T) {
 	}
 }
 
-// recordingDesk remembers the plan.
-type recordingDesk struct {
-	*fakeDesk
-	state calls.Recordings
-}
-
-func (d *recordingDesk) Recordings(context.Context) (calls.Recordings, error) { return d.state, nil }
-
-func (d *recordingDesk) RecordCalls(_ context.Context, p *calls.Plan) (calls.Recordings, error) {
-	if d.state.Active = nil; p != nil {
-		d.state.Active = []calls.ActivePlan{{Plan: *p}}
-	}
-	return d.state, nil
-}
-
 func TestRecordingForms(t *testing.T) {
-	d := &recordingDesk{fakeDesk: &fakeDesk{rights: fax.Administrator}}
+	var state calls.Recordings
+	d := &fakeDesk{rights: fax.Administrator}
+	d.on.Recordings = func(context.Context) (calls.Recordings, error) { return state, nil }
+	d.on.RecordCalls = func(_ context.Context, p *calls.Plan) (calls.Recordings, error) {
+		state.Active = nil
+		if p != nil {
+			state.Active = []calls.ActivePlan{{Plan: *p}}
+		}
+		return state, nil
+	}
 	s := New(Config{Desk: fakeLogin{d}, Node: "north", Scratch: t.TempDir(), NewID: func() string { return "id1" }})
 	defer s.Close()
 	b := &browser{t: t, handler: s.Handler()}
 	b.signIn()
-	if w := b.post("/admin/recordings/start", fields("number=0301&calls=many")); d.state.Active != nil || !strings.Contains(w.Body.String(), `value="0301"`) {
-		t.Errorf("a bad count: %+v\n%s", d.state, w.Body)
+	w := b.post("/admin/recordings/start", fields("number=0301&calls=many"))
+	if state.Active != nil || !strings.Contains(w.Body.String(), `value="0301"`) {
+		t.Errorf("a bad count: %+v\n%s", state, w.Body)
 	}
 	b.post("/admin/recordings/start", fields("number=0301&line=line1&calls=2"))
-	if got := d.state.Active; len(got) != 1 || got[0].Plan != (calls.Plan{Line: "line1", Number: "0301", Calls: 2}) {
+	if got := state.Active; len(got) != 1 || got[0].Plan != (calls.Plan{Line: "line1", Number: "0301", Calls: 2}) {
 		t.Errorf("start: %+v", got)
 	}
 	if page := b.get("/admin/recordings").Body.String(); !strings.Contains(page, "/admin/recordings/stop") {
 		t.Errorf("no way to stop:\n%s", page)
 	}
-	if w := b.post("/admin/recordings/stop", nil); w.Code != http.StatusSeeOther || d.state.Active != nil {
-		t.Errorf("stop: %d, %+v", w.Code, d.state)
+	if w := b.post("/admin/recordings/stop", nil); w.Code != http.StatusSeeOther || state.Active != nil {
+		t.Errorf("stop: %d, %+v", w.Code, state)
 	}
 }

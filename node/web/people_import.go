@@ -33,11 +33,9 @@ type peoplePreview struct {
 	Name, Data, Seed, Hash string
 }
 
-// accountAdmin adapts a session to accountfile.Admin.
-type accountAdmin struct{ fullVisit }
-
-func (a accountAdmin) EditDepartment(ctx context.Context, name string, e fax.DepartmentEdit) error {
-	return a.PutDepartment(ctx, name, false, e)
+// EditDepartment implements accountfile.Admin.
+func (v *visit) EditDepartment(ctx context.Context, name string, e fax.DepartmentEdit) error {
+	return v.PutDepartment(ctx, name, false, e)
 }
 
 // importPeople shows the page for importing accounts from a file. A POST previews the import. If
@@ -73,7 +71,7 @@ func (r *panelRequest) postPeople(name string, data []byte) error {
 		r.abortIf(p.WritePasswords(r.w))
 		return nil
 	}
-	if err := p.Apply(r.Context(), accountAdmin{r.visit}, func(int) {}); err != nil {
+	if err := p.Apply(r.Context(), r.visit, func(int) {}); err != nil {
 		// The rest is offered with the same seed, so the downloaded passwords stay valid.
 		ctx, cancel := context.WithTimeout(r.ctx, formTimeout) // the request may have timed out
 		defer cancel()
@@ -100,7 +98,7 @@ func readAccountFile(name string, data []byte) (*accountfile.File, error) {
 }
 
 func (r *panelRequest) planPeople(ctx context.Context, name string, data []byte) (*peoplePreview, error) {
-	state, err := accountfile.Load(ctx, accountAdmin{r.visit}, passwords.CheckOf)
+	state, err := accountfile.Load(ctx, r.visit, passwords.CheckOf)
 	if err != nil {
 		return nil, err
 	}

@@ -9,37 +9,43 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 )
 
-// namedWard has a fax with a title and a reading, which the account aberg has handled.
-type namedWard struct{ *fakeDesk }
-
-func (namedWard) PersonName(_ context.Context, account string) string {
-	return map[string]string{"aberg": "Anna Berg"}[account]
-}
-
-func (namedWard) ReceivedFax(context.Context, string) (fax.ReceivedFax, error) {
-	return fax.ReceivedFax{ID: "in1", Title: "Blood count", Remote: "Laboratory", Fax: fax.Document{Pages: 1}, Assigned: []string{"aberg"}, Node: "north", Line: "line7", Details: "V.17 14400, ECM"}, nil
-}
-
-func (d namedWard) SearchFaxes(ctx context.Context, _ fax.Query) ([]fax.Item, error) {
-	f, err := d.ReceivedFax(ctx, "")
-	return []fax.Item{{Received: &f}}, err
-}
-
-func (namedWard) Comments(context.Context, string) ([]fax.Comment, error) {
-	return []fax.Comment{{By: "aberg", Text: "Filed"}}, nil
-}
-
-func (namedWard) History(context.Context, string) ([]fax.Activity, error) {
-	return []fax.Activity{{Who: "aberg", What: "assign", Detail: "to ben, aberg; department ward"}}, nil
-}
-
-func (namedWard) OpenReading(context.Context, string) (fax.ReadingState, *fax.Reading, error) {
-	page := fax.PageReading{Words: []fax.PageWord{{Text: hostile}}, Codes: []fax.Code{{Value: "A&4711"}}}
-	return fax.ReadingDone, &fax.Reading{OCR: true, Pages: []fax.PageReading{page}}, nil
+// namedWard returns a desk whose fax has a title and a reading, and was handled by the account aberg.
+func namedWard(rights fax.Rights) *fakeDesk {
+	d := &fakeDesk{rights: rights}
+	d.on.PersonName = func(_ context.Context, account string) string {
+		return map[string]string{"aberg": "Anna Berg"}[account]
+	}
+	d.on.ReceivedFax = func(context.Context, string) (fax.ReceivedFax, error) {
+		return fax.ReceivedFax{
+			ID:       "in1",
+			Title:    "Blood count",
+			Remote:   "Laboratory",
+			Fax:      fax.Document{Pages: 1},
+			Assigned: []string{"aberg"},
+			Node:     "north",
+			Line:     "line7",
+			Details:  "V.17 14400, ECM",
+		}, nil
+	}
+	d.on.SearchFaxes = func(ctx context.Context, _ fax.Query) ([]fax.Item, error) {
+		f, err := d.ReceivedFax(ctx, "")
+		return []fax.Item{{Received: &f}}, err
+	}
+	d.on.Comments = func(context.Context, string) ([]fax.Comment, error) {
+		return []fax.Comment{{By: "aberg", Text: "Filed"}}, nil
+	}
+	d.on.History = func(context.Context, string) ([]fax.Activity, error) {
+		return []fax.Activity{{Who: "aberg", What: "assign", Detail: "to ben, aberg; department ward"}}, nil
+	}
+	d.on.OpenReading = func(context.Context, string) (fax.ReadingState, *fax.Reading, error) {
+		page := fax.PageReading{Words: []fax.PageWord{{Text: hostile}}, Codes: []fax.Code{{Value: "A&4711"}}}
+		return fax.ReadingDone, &fax.Reading{OCR: true, Pages: []fax.PageReading{page}}, nil
+	}
+	return d
 }
 
 func TestClerksPages(t *testing.T) {
-	clerk := signedInAt(t, fakeLogin{namedWard{&fakeDesk{}}})
+	clerk := signedInAt(t, fakeLogin{namedWard(0)})
 	for path, wanted := range map[string][]string{
 		"/received":        {">Blood count</span>", "Laboratory, 1 page", "Waiting for Anna Berg", "Anna Berg: Filed", "<strong>Anna Berg<", "<p>Anna Berg<"},
 		"/fax/in1/history": {"<strong>Anna Berg<", "ben, Anna Berg", "ward"},
@@ -57,7 +63,7 @@ func TestClerksPages(t *testing.T) {
 			}
 		}
 	}
-	admin := signedInAt(t, fakeLogin{namedWard{&fakeDesk{rights: fax.MayAdminister}}})
+	admin := signedInAt(t, fakeLogin{namedWard(fax.MayAdminister)})
 	if page := admin.get("/received").Body.String(); !strings.Contains(page, "V.17") || !strings.Contains(page, "line7") {
 		t.Error("an administrator does not see the details of the call")
 	}

@@ -3,7 +3,6 @@ package web
 import (
 	"bytes"
 	"context"
-	"io"
 	"mime/multipart"
 	"net/http"
 	"net/http/httptest"
@@ -13,33 +12,24 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 )
 
-// groupDesk has a group of two entries and records the order of a preview.
-type groupDesk struct {
-	*fakeDesk
-	previewed fax.Order
-}
-
-func (*groupDesk) Find(context.Context, string, string, bool, fax.Likeness, int) ([]fax.Found, error) {
-	return []fax.Found{{Group: &fax.BookGroup{ID: "g", Name: "Pharmacies"}}}, nil
-}
-
-func (*groupDesk) BookGroup(context.Context, string, string) (fax.BookGroup, error) {
-	return fax.BookGroup{Members: []fax.Member{{Entry: "1"}, {Entry: "2"}}}, nil
-}
-
-func (*groupDesk) Entries(_ context.Context, _, _ string, _ int, ids []string) ([]fax.Entry, error) {
-	return []fax.Entry{{Name: "Pharmacy " + ids[0], Numbers: []fax.Reachable{{Kind: fax.FaxNumber, Number: "0661 " + ids[0]}}}}, nil
-}
-
-func (o *groupDesk) Preview(_ context.Context, order fax.Order) (fax.Document, []string, func(context.Context) (io.ReadCloser, error), error) {
-	o.previewed = order
-	return fax.Document{Pages: 2}, nil, nil, nil
-}
-
 // A group is shown as its members, and its cover page as that of the first one.
 func TestGroupPreview(t *testing.T) {
-	o := &groupDesk{fakeDesk: &fakeDesk{}}
-	s := New(Config{Desk: fakeLogin{o}, Scratch: t.TempDir(), NewID: func() string { return "id" }})
+	var previewed fax.Order
+	d := &fakeDesk{}
+	d.on.Find = func(context.Context, string, string, bool, fax.Likeness, int) ([]fax.Found, error) {
+		return []fax.Found{{Group: &fax.BookGroup{ID: "g", Name: "Pharmacies"}}}, nil
+	}
+	d.on.BookGroup = func(context.Context, string, string) (fax.BookGroup, error) {
+		return fax.BookGroup{Members: []fax.Member{{Entry: "1"}, {Entry: "2"}}}, nil
+	}
+	d.on.Entries = func(_ context.Context, _, _ string, _ int, ids []string) ([]fax.Entry, error) {
+		return []fax.Entry{{Name: "Pharmacy " + ids[0], Numbers: []fax.Reachable{{Kind: fax.FaxNumber, Number: "0661 " + ids[0]}}}}, nil
+	}
+	d.on.Preview = func(_ context.Context, order fax.Order) (fax.Document, []string, openFunc, error) {
+		previewed = order
+		return fax.Document{Pages: 2}, nil, nil, nil
+	}
+	s := New(Config{Desk: fakeLogin{d}, Scratch: t.TempDir(), NewID: func() string { return "id" }})
 	defer s.Close()
 	b := &browser{t: t, handler: s.Handler()}
 	b.signIn()
@@ -56,7 +46,8 @@ func TestGroupPreview(t *testing.T) {
 	form.Close()
 	r := httptest.NewRequest(http.MethodPost, "/preview", &body)
 	r.Header.Set("Content-Type", form.FormDataContentType())
-	if got := b.do(r).Body.String(); !strings.Contains(got, `"receivers":2`) || o.previewed.Number != "0661 1" || o.previewed.Cover.ToName != "Pharmacy 1" {
-		t.Errorf("preview of %+v: %s", o.previewed, got)
+	got := b.do(r).Body.String()
+	if !strings.Contains(got, `"receivers":2`) || previewed.Number != "0661 1" || previewed.Cover.ToName != "Pharmacy 1" {
+		t.Errorf("preview of %+v: %s", previewed, got)
 	}
 }

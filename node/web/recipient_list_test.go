@@ -14,18 +14,20 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 )
 
-// listDesk is in Germany, and has blocked the numbers that end in 9.
-type listDesk struct{ *fakeDesk }
-
-func (listDesk) ResolveNumber(_ context.Context, typed, country string) (canonical, refusal string, err error) {
-	if strings.HasSuffix(typed, "9") {
-		return "", "the number is blocked", nil
+// listDesk returns a desk in Germany that has blocked the numbers that end in 9.
+func listDesk() *fakeDesk {
+	d := &fakeDesk{}
+	d.on.ResolveNumber = func(_ context.Context, typed, country string) (canonical, refusal string, err error) {
+		if strings.HasSuffix(typed, "9") {
+			return "", "the number is blocked", nil
+		}
+		return map[string]string{"": "+49", "AT": "+43"}[country] + fax.Digits(typed)[1:], "", nil
 	}
-	return map[string]string{"": "+49", "AT": "+43"}[country] + fax.Digits(typed)[1:], "", nil
+	return d
 }
 
 func TestRecipientListReview(t *testing.T) {
-	b := signedInAt(t, fakeLogin{listDesk{&fakeDesk{}}})
+	b := signedInAt(t, fakeLogin{listDesk()})
 	const file = "Name,Country,Doctor fax,Pharmacy fax\n<A>,Austria,0316 700001,0316 700002\nB,,069 700009,069 700003\nC,,069 700004,069/700003\n"
 	for column, want := range map[string]struct {
 		receivers int

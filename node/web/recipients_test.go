@@ -15,15 +15,6 @@ func (o *fakeDesk) InternationalNumber(_ context.Context, typed string) (string,
 	return "+4969" + typed, nil
 }
 
-func (o *fakeDesk) Entries(_ context.Context, book, _ string, _ int, _ []string) (list []fax.Entry, err error) {
-	for _, f := range o.found {
-		if f.Book == book {
-			list = append(list, *f.Entry)
-		}
-	}
-	return list, nil
-}
-
 func TestNameIsResolvedInPreferredBook(t *testing.T) {
 	b, o := open(t)
 	b.signIn()
@@ -58,7 +49,7 @@ func TestAddressBookNamesInList(t *testing.T) {
 
 func TestGroupWithOutdatedNumber(t *testing.T) {
 	_, d := openGroupDesk(t)
-	r := &request{Request: httptest.NewRequest(http.MethodGet, "/", nil), visit: &visit{fullVisit: complete(d.bookDesk)}}
+	r := &request{Request: httptest.NewRequest(http.MethodGet, "/", nil), visit: &visit{fullVisit: d.desk()}}
 	if to, err := r.group("Courts", "g1"); err != nil || len(to) != 1 || to[0].Number != "0499" {
 		t.Fatalf("group = %v, %v; want the member's number", to, err)
 	}
@@ -71,7 +62,7 @@ func TestGroupWithOutdatedNumber(t *testing.T) {
 // A chosen group is not looked up by its name, which may be a number.
 func TestChosenGroupIsNotDialled(t *testing.T) {
 	_, d := openGroupDesk(t)
-	r := &request{Request: httptest.NewRequest(http.MethodGet, "/", nil), visit: &visit{fullVisit: complete(d.bookDesk)}}
+	r := &request{Request: httptest.NewRequest(http.MethodGet, "/", nil), visit: &visit{fullVisit: d.desk()}}
 	var form draft
 	form.set("receiver", groupToken("Courts", "g1")+"\n2026")
 	if to, err := r.recipients(form); err != nil || len(to) != 1 || to[0].Number != "0499" {

@@ -8,21 +8,19 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 )
 
-// rowDesk lists one fax.
-type rowDesk struct {
-	*fakeDesk
-	item fax.Item
-}
-
-func (d rowDesk) SearchFaxes(context.Context, fax.Query) ([]fax.Item, error) {
-	return []fax.Item{d.item}, nil
-}
-
-func (rowDesk) LookUpFax(_ context.Context, id string) (*fax.ReceivedFax, *fax.Job, error) {
-	if id != "form" {
-		return nil, nil, nil
+// rowDesk returns a desk that lists one fax.
+func rowDesk(item fax.Item) *fakeDesk {
+	d := &fakeDesk{}
+	d.on.SearchFaxes = func(context.Context, fax.Query) ([]fax.Item, error) {
+		return []fax.Item{item}, nil
 	}
-	return &fax.ReceivedFax{ID: id, Caller: "0301", Remote: "Pharmacy", ReplyTo: "pia"}, nil, nil
+	d.on.LookUpFax = func(_ context.Context, id string) (*fax.ReceivedFax, *fax.Job, error) {
+		if id != "form" {
+			return nil, nil, nil
+		}
+		return &fax.ReceivedFax{ID: id, Caller: "0301", Remote: "Pharmacy", ReplyTo: "pia"}, nil, nil
+	}
+	return d
 }
 
 func TestRows(t *testing.T) {
@@ -43,7 +41,7 @@ func TestRows(t *testing.T) {
 		">Fax from Pharmacy<": {Job: &fax.Job{ID: "j", Number: "0302", Title: "received form"}},
 		">received goods<":    {Job: &fax.Job{ID: "j", Number: "0301", Title: "received goods"}},
 	} {
-		page := signedInAt(t, fakeLogin{rowDesk{&fakeDesk{}, item}}).get("/todo").Body.String()
+		page := signedInAt(t, fakeLogin{rowDesk(item)}).get("/todo").Body.String()
 		if !strings.Contains(page, want) || strings.Count(page, `class="state`) != 1 {
 			t.Errorf("want %s and one status:\n%s", want, page)
 		}

@@ -14,17 +14,25 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 )
 
-// undoDesk delays resent faxes, and records which are undone.
-type undoDesk struct {
-	*fakeDesk
+// fakeOutbox delays faxes, and records which are undone.
+type fakeOutbox struct {
 	undone []string
 }
 
-func (*undoDesk) Resend(_ context.Context, id string, o fax.Order) (fax.Job, error) {
+func (o *fakeOutbox) desk() *fakeDesk {
+	return &fakeDesk{on: overrides{
+		Resend:     o.Resend,
+		Unsend:     o.Unsend,
+		SubmitTold: o.SubmitTold,
+		Delete:     o.Delete,
+	}}
+}
+
+func (*fakeOutbox) Resend(_ context.Context, id string, o fax.Order) (fax.Job, error) {
 	return fax.Job{ID: "again-" + id, Number: "0302", State: fax.Queued, NotBefore: fax.At(time.Now().Add(o.Delay))}, nil
 }
 
-func (o *undoDesk) Unsend(_ context.Context, id string, _ *fax.Draft) error {
+func (o *fakeOutbox) Unsend(_ context.Context, id string, _ *fax.Draft) error {
 	if slices.Contains(o.undone, id) {
 		return fax.Errorf(fax.NotFound, "there is no job %q", id)
 	}
@@ -35,8 +43,8 @@ func (o *undoDesk) Unsend(_ context.Context, id string, _ *fax.Draft) error {
 // Every page of the session offers Undo while the fax waits, as a form that needs no script.
 func TestUndoOffer(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		o := &undoDesk{fakeDesk: &fakeDesk{}}
-		s := New(Config{Desk: fakeLogin{o}, Scratch: t.TempDir(), NewID: func() string { return "id" }, SendDelay: 10 * time.Second})
+		o := &fakeOutbox{}
+		s := New(Config{Desk: fakeLogin{o.desk()}, Scratch: t.TempDir(), NewID: func() string { return "id" }, SendDelay: 10 * time.Second})
 		defer s.Close()
 		b := &browser{t: t, handler: s.Handler()}
 		b.signIn()
@@ -66,21 +74,18 @@ func TestUndoOffer(t *testing.T) {
 
 // A server that has restarted since it offered Undo still stops the fax.
 func TestUndoAfterRestart(t *testing.T) {
-	o := &undoDesk{fakeDesk: &fakeDesk{}}
-	if w := signedInAt(t, fakeLogin{o}).post("/fax/a/unsend", url.Values{}); w.Code != http.StatusSeeOther || len(o.undone) != 1 {
+	o := &fakeOutbox{}
+	if w := signedInAt(t, fakeLogin{o.desk()}).post("/fax/a/unsend", url.Values{}); w.Code != http.StatusSeeOther || len(o.undone) != 1 {
 		t.Errorf("status %d; undone %q", w.Code, o.undone)
 	}
 }
 
-// islandDesk cancels faxes that the node south may still send.
-type islandDesk struct{ *fakeDesk }
-
-func (islandDesk) Direct(_ context.Context, id string, to fax.State) (fax.Job, error) {
-	return fax.Job{ID: id, State: to, Asked: []string{"south"}}, nil
-}
-
 func TestStopWarnsOfIsland(t *testing.T) {
-	b := signedInAt(t, fakeLogin{islandDesk{&fakeDesk{}}})
+	d := &fakeDesk{}
+	d.on.Direct = func(_ context.Context, id string, to fax.State) (fax.Job, error) {
+		return fax.Job{ID: id, State: to, Asked: []string{"south"}}, nil
+	}
+	b := signedInAt(t, fakeLogin{d})
 	if w := b.post("/fax/a/stop", url.Values{}); !strings.Contains(w.Body.String(), "may still go out: it was first submitted to the server south") {
 		t.Errorf("stop: status %d: %s", w.Code, w.Body)
 	}
@@ -89,14 +94,15 @@ func TestStopWarnsOfIsland(t *testing.T) {
 	}
 }
 
-func (o *undoDesk) SubmitTold(ctx context.Context, order fax.Order, _ func(int, int)) (fax.Job, error) {
+func (o *fakeOutbox) SubmitTold(ctx context.Context, order fax.Order, _ func(int, int)) (fax.Job, error) {
 	return o.Resend(ctx, order.Original, order)
 }
 
-func (*undoDesk) Delete(context.Context, string, bool) (d fax.Deletion, err error) { return d, nil }
+func (*fakeOutbox) Delete(context.Context, string, bool) (d fax.Deletion, err error) { return d, nil }
 
 func TestUndoOfReplyOpensViewer(t *testing.T) {
-	s := New(Config{Desk: fakeLogin{&undoDesk{fakeDesk: &fakeDesk{}}}, Scratch: t.TempDir(), NewID: func() string { return "id" }, SendDelay: time.Hour})
+	o := &fakeOutbox{}
+	s := New(Config{Desk: fakeLogin{o.desk()}, Scratch: t.TempDir(), NewID: func() string { return "id" }, SendDelay: time.Hour})
 	defer s.Close()
 	b := &browser{t: t, handler: s.Handler()}
 	b.signIn()

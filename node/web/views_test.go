@@ -8,23 +8,17 @@ import (
 	"testing"
 )
 
-// copyDesk lists views, downloads and prints in the order in which they are recorded.
-type copyDesk struct{ *fakeDesk }
-
-func (d copyDesk) Downloaded(ctx context.Context, id string, pages []int) error {
-	return d.Viewed(ctx, fmt.Sprint("download ", id, pages))
-}
-
-func (d copyDesk) PrintedInBrowser(ctx context.Context, id string, pages []int) error {
-	return d.Viewed(ctx, fmt.Sprint("print ", id, pages))
-}
-
-func (d copyDesk) Listed(ctx context.Context, ids []string) error {
-	return d.Viewed(ctx, fmt.Sprint("list ", ids))
-}
-
 func TestEveryReadingIsRecorded(t *testing.T) {
-	d := copyDesk{&fakeDesk{}}
+	d := &fakeDesk{} // d.viewed also lists downloads and prints, in order
+	d.on.Downloaded = func(ctx context.Context, id string, pages []int) error {
+		return d.Viewed(ctx, fmt.Sprint("download ", id, pages))
+	}
+	d.on.PrintedInBrowser = func(ctx context.Context, id string, pages []int) error {
+		return d.Viewed(ctx, fmt.Sprint("print ", id, pages))
+	}
+	d.on.Listed = func(ctx context.Context, ids []string) error {
+		return d.Viewed(ctx, fmt.Sprint("list ", ids))
+	}
 	b := signedInAt(t, fakeLogin{d})
 	for _, path := range []string{"/fax/in1/top.png", "/fax/in1/1-small.png", "/fax/in1/9.png", "/fax/in1/1.png", "/fax/in1/fax.pdf", "/fax/in1/fax.tif?page=1",
 		"/fax/in1/fax.pdf?page=9", "/print?fax=in1", "/fax/in1/1.png", "/received/in1?glance=1", "/received/in1?opened=1", "/fax/in1/1.png"} {

@@ -20,19 +20,16 @@ func TestOnce(t *testing.T) {
 	}
 }
 
-// lateEventDesk pushes an event right after a list has been read.
-type lateEventDesk struct{ *fakeDesk }
-
-func (d lateEventDesk) SearchFaxes(ctx context.Context, q fax.Query) ([]fax.Item, error) {
-	items, err := d.fakeDesk.SearchFaxes(ctx, q)
-	if err != nil {
-		return nil, err
-	}
-	return items, d.push([]fax.Event{{Seq: 7, Kind: fax.EventReceived}})
-}
-
 func TestPageGetsEventThatArrivesWhileRendering(t *testing.T) {
-	b := signedInAt(t, fakeLogin{lateEventDesk{&fakeDesk{}}})
+	d := &fakeDesk{}
+	d.on.SearchFaxes = func(ctx context.Context, q fax.Query) ([]fax.Item, error) {
+		items, err := d.released().SearchFaxes(ctx, q)
+		if err != nil {
+			return nil, err
+		}
+		return items, d.push([]fax.Event{{Seq: 7, Kind: fax.EventReceived}})
+	}
+	b := signedInAt(t, fakeLogin{d})
 	for i, want := range []string{`data-last="0"`, `data-last="7"`} {
 		if !strings.Contains(b.get("/received").Body.String(), want) {
 			t.Errorf("page %d lacks %s", i+1, want)

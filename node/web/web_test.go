@@ -24,10 +24,14 @@ import (
 )
 
 // fakeDesk is a session with two faxes for one user, whose password is "right".
+//
+// To change a method, set its field in on. Do not embed fakeDesk: the compiler would generate
+// hundreds of forwarding methods for the new type.
 type fakeDesk struct {
 	Visit // nil: methods that the tests do not call
 	absent
 
+	on     overrides
 	rights fax.Rights  // in addition to the default rights
 	found  []fax.Found // address book search results
 
@@ -77,19 +81,7 @@ func (e fakeLogin) Request(ctx context.Context, l fax.Login) (Visit, error) { re
 type absent struct{ extension.Unsupported }
 
 // released returns o with only the methods of Visit.
-func (o *fakeDesk) released() fullVisit { return complete(struct{ Visit }{o}) }
-
-func (o *fakeDesk) SearchFaxes(ctx context.Context, q fax.Query) ([]fax.Item, error) {
-	return o.released().SearchFaxes(ctx, q)
-}
-
-func (o *fakeDesk) Downloaded(ctx context.Context, id string, pages []int) error {
-	return o.released().Downloaded(ctx, id, pages)
-}
-
-func (o *fakeDesk) PrintedInBrowser(ctx context.Context, id string, pages []int) error {
-	return o.released().PrintedInBrowser(ctx, id, pages)
-}
+func (o *fakeDesk) released() fullVisit { return complete(&releasedDesk{Visit: o}) }
 
 func (o *fakeDesk) Logout(context.Context) error { return nil }
 func (o *fakeDesk) Active()                      {}
@@ -103,10 +95,6 @@ func (o *fakeDesk) Events(context.Context, uint64, int) ([]fax.Event, error) {
 	return nil, nil
 }
 
-func (o *fakeDesk) Counts(context.Context) ([]fax.Count, error) {
-	return []fax.Count{{Drawer: fax.Sent, Total: 1}, {Drawer: fax.Received, Total: 1, Unseen: 1}, {Department: "Ward <4>", Drawer: fax.Received}}, nil
-}
-
 // hostile is an HTML injection, used as the name of faxes, stations and users.
 const hostile = `<script>alert("x")</script>`
 
@@ -118,25 +106,13 @@ func (o *fakeDesk) FindReceived(_ context.Context, f fax.InboxFilter, s fax.Sear
 	o.filter, o.search = f, s
 	return []fax.ReceivedFax{in}, nil
 }
-func (o *fakeDesk) ReceivedFax(_ context.Context, id string) (fax.ReceivedFax, error) {
+
+// sampleFax looks up the only received fax of a fakeDesk.
+func sampleFax(id string) (fax.ReceivedFax, error) {
 	if id != in.ID {
 		return fax.ReceivedFax{}, fax.Errorf(fax.NotFound, "there is no received fax %q", id)
 	}
 	return in, nil
-}
-func (o *fakeDesk) Job(_ context.Context, id string) (fax.Job, error) {
-	return fax.Job{}, fax.Errorf(fax.NotFound, "there is no job %q", id)
-}
-func (o *fakeDesk) Comments(context.Context, string) ([]fax.Comment, error) {
-	o.mu.Lock()
-	defer o.mu.Unlock()
-	return slices.Clone(o.said), nil
-}
-func (o *fakeDesk) Comment(_ context.Context, _, id, text string) error {
-	o.mu.Lock()
-	defer o.mu.Unlock()
-	o.said = append(o.said, fax.Comment{ID: id, By: "clerk", Text: text})
-	return nil
 }
 func (o *fakeDesk) Mark(_ context.Context, ids []string, _ bool) error {
 	o.marked = append(o.marked, ids...)
@@ -178,29 +154,11 @@ func (h *fakeUpload) Commit(context.Context, string) error {
 func (o *fakeDesk) BeginUpload(context.Context, fax.Upload) (api.Upload, error) {
 	return &fakeUpload{o: o}, nil
 }
-func (o *fakeDesk) SubmitTold(_ context.Context, order fax.Order, _ func(int, int)) (fax.Job, error) {
-	o.ordered = append(o.ordered, order)
-	return fax.Job{ID: order.ID}, nil
-}
 func (o *fakeDesk) SubmitOrder(_ context.Context, order fax.Order, to []fax.Recipient, _ func(int, int)) (fax.Job, error) {
 	for _, one := range to {
 		order.Number = one.Number
 		o.ordered = append(o.ordered, order)
 	}
-	return fax.Job{ID: order.ID}, nil
-}
-func (o *fakeDesk) Find(_ context.Context, _, book string, all bool, _ fax.Likeness, _ int) (found []fax.Found, err error) {
-	for _, f := range o.found {
-		if all || f.Book == book {
-			found = append(found, f)
-		}
-	}
-	return found, nil
-}
-
-func (o *fakeDesk) Resend(_ context.Context, id string, order fax.Order) (fax.Job, error) {
-	order.Title = "as " + id
-	o.ordered = append(o.ordered, order)
 	return fax.Job{ID: order.ID}, nil
 }
 
@@ -551,9 +509,6 @@ func (o *fakeDesk) TestNumber(_ context.Context, number string) (fax.NumberTest,
 }
 func (o *fakeDesk) Activity(context.Context, fax.ActivityFilter) ([]fax.Activity, uint64, error) {
 	return []fax.Activity{{Seq: 9, Who: hostile, What: "login"}}, 8, nil
-}
-func (o *fakeDesk) FindJobs(context.Context, fax.JobFilter, string) ([]fax.Job, error) {
-	return []fax.Job{{ID: "j1", Number: "0302", State: fax.Queued}}, nil
 }
 
 // The administration pages are shown to administrators only.

@@ -193,13 +193,17 @@ const retryable = true
 // ask sends a request that has a single response. It retries after a lost connection if the
 // command is idempotent.
 func ask[Q, A any](ctx context.Context, c *Client, cmd wire.Command[Q, A], q *Q) (answer A, err error) {
-	err = c.do(ctx, cmd.Again(q), func(cn *conn) error { return cn.ask(ctx, cmd.Name, cmd.Asked(q), cmd.Answered(&answer)) })
+	err = c.exchange(ctx, cmd.Name, cmd.Again(q), cmd.Asked(q), cmd.Answered(&answer))
 	return answer, err
+}
+
+// exchange is the part of ask that is not compiled again for each command.
+func (c *Client) exchange(ctx context.Context, name string, retry bool, q, answer wire.Message) error {
+	return c.do(ctx, retry, func(cn *conn) error { return cn.ask(ctx, name, q, answer) })
 }
 
 // do sends a request whose response is empty. It retries after a lost connection if the
 // command is idempotent.
 func do[Q any](ctx context.Context, c *Client, cmd wire.Command[Q, wire.Done], q *Q) error {
-	_, err := ask(ctx, c, cmd, q)
-	return err
+	return c.exchange(ctx, cmd.Name, cmd.Again(q), cmd.Asked(q), &wire.Done{})
 }

@@ -133,8 +133,9 @@ func (r *ResetPassword) Check() error {
 
 // Commands that manage access groups.
 var (
-	AskGroups    = list[Done](CmdGroups, func(a *GroupList) *[]fax.Group { return &a.Groups }, administrators)
-	AskPutGroup  = once[PutGroup, Done](CmdPutGroup, administrators).retryIf(func(q *PutGroup) bool { return !q.New })
+	AskGroups   = list[Done](CmdGroups, func(a *GroupList) *[]fax.Group { return &a.Groups }, administrators)
+	AskPutGroup = retryIf(once[PutGroup, Done](CmdPutGroup, administrators),
+		func(q *PutGroup) bool { return !q.New })
 	AskDropGroup = once[GroupByName, Done](CmdDropGroup, administrators)
 	AskSetGroups = safe[SetGroups, Done](CmdSetGroups, administrators)
 )

@@ -63,24 +63,42 @@ var commands []About
 // Commands returns all defined commands.
 func Commands() []About { return commands }
 
+// The constructors below are compiled once for each command. Inlining would multiply that work.
+
 // safe defines an idempotent command, which clients may retry.
+//
+//go:noinline
 func safe[Q, A any, PQ messagePointer[Q], PA messagePointer[A]](name string, who Who, remarks ...string) Command[Q, A] {
 	return define[Q, A, PQ, PA](About{Name: name, Who: who}, remarks)
 }
 
 // once defines a command that is not idempotent.
+//
+//go:noinline
 func once[Q, A any, PQ messagePointer[Q], PA messagePointer[A]](name string, who Who, remarks ...string) Command[Q, A] {
 	return define[Q, A, PQ, PA](About{Name: name, Who: who, Once: true}, remarks)
 }
 
 // list defines a read-only command that returns a list. The items function selects the list
 // in a response message.
+//
+//go:noinline
 func list[Q, A, T any, PQ messagePointer[Q], PA messagePointer[A]](name string, items func(*A) *[]T, who Who, remarks ...string) List[Q, A, T] {
 	return List[Q, A, T]{define[Q, A, PQ, PA](About{Name: name, Who: who}, append([]string{"…"}, remarks...)), items}
 }
 
+//go:noinline
 func define[Q, A any, PQ messagePointer[Q], PA messagePointer[A]](a About, remarks []string) Command[Q, A] {
-	a.messages = [2]reflect.Type{reflect.TypeFor[Q](), reflect.TypeFor[A]()}
+	return Command[Q, A]{
+		About:    register(a, PQ(nil), PA(nil), remarks),
+		Asked:    func(q *Q) Message { return PQ(q) },
+		Answered: func(a *A) Message { return PA(a) },
+	}
+}
+
+// register completes a with its message types and remarks, and adds it to Commands.
+func register(a About, request, response Message, remarks []string) About {
+	a.messages = [2]reflect.Type{reflect.TypeOf(request).Elem(), reflect.TypeOf(response).Elem()}
 	a.Request, a.Answer = a.messages[0].Name(), a.messages[1].Name()
 	for _, s := range remarks {
 		if s != "" && 'a' <= s[0] && s[0] <= 'z' { // a description, not message notation
@@ -89,11 +107,11 @@ func define[Q, A any, PQ messagePointer[Q], PA messagePointer[A]](a About, remar
 		a.Answer += s
 	}
 	commands = append(commands, a)
-	return Command[Q, A]{About: a, Asked: func(q *Q) Message { return PQ(q) }, Answered: func(a *A) Message { return PA(a) }}
+	return a
 }
 
 // retryIf returns a copy of c whose requests may be retried whenever retryable returns true.
-func (c Command[Q, A]) retryIf(retryable func(*Q) bool) Command[Q, A] {
+func retryIf[Q, A any](c Command[Q, A], retryable func(*Q) bool) Command[Q, A] {
 	c.retryable = retryable
 	return c
 }

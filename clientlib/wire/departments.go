@@ -4,8 +4,10 @@ import "github.com/faxmesh/faxmesh/clientlib/fax"
 
 // Commands that manage departments.
 var (
-	AskDepartments    = list[Done](CmdDepartments, func(a *DepartmentList) *[]fax.Department { return &a.Departments }, Who{Scopes: fax.ScopeStatus | fax.ScopeAdmin})
-	AskPutDepartment  = once[PutDepartment, Done](CmdPutDepartment, administrators).retryIf(func(q *PutDepartment) bool { return !q.New })
+	AskDepartments = list[Done](CmdDepartments, func(a *DepartmentList) *[]fax.Department { return &a.Departments },
+		Who{Scopes: fax.ScopeStatus | fax.ScopeAdmin})
+	AskPutDepartment = retryIf(once[PutDepartment, Done](CmdPutDepartment, administrators),
+		func(q *PutDepartment) bool { return !q.New })
 	AskDropDepartment = once[DepartmentByName, Done](CmdDropDepartment, administrators)
 )
 

@@ -12,9 +12,12 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 )
 
-// The adapters below turn a call to the desk into the handler of an operation.
+// The adapters below turn a call to the desk into the handler of an operation. The generic ones are
+// compiled once for each type, and inlining would multiply that work.
 
 // jsonResult returns a handler that calls fn and responds with fn's result as JSON.
+//
+//go:noinline
 func jsonResult[A any](fn func(*call) (A, error)) func(*call) error {
 	return func(c *call) error {
 		a, err := fn(c)
@@ -26,6 +29,8 @@ func jsonResult[A any](fn func(*call) (A, error)) func(*call) error {
 }
 
 // fullList returns a handler that responds with a whole list, without pagination.
+//
+//go:noinline
 func fullList[T any](fetch func(*call) ([]T, error)) func(*call) error {
 	return jsonResult(func(c *call) (Page[T], error) {
 		list, err := fetch(c)
@@ -35,6 +40,8 @@ func fullList[T any](fetch func(*call) ([]T, error)) func(*call) error {
 
 // pagedList returns a handler that responds with one page of fetch's results, sorted by name.
 // The last name is the next page's cursor.
+//
+//go:noinline
 func pagedList[T any](fetch func(c *call, after string, limit int) ([]T, error), name func(*T) string) func(*call) error {
 	return jsonResult(func(c *call) (Page[T], error) {
 		limit, err := c.limit()
@@ -63,6 +70,8 @@ func noContent(fn func(*call) error) func(*call) error {
 // withBody returns a handler that passes the decoded JSON body to fn and responds without
 // content. A missing body is an error; treated as empty, it would clear an account's rights or
 // a department's members.
+//
+//go:noinline
 func withBody[Q any](fn func(*call, Q) error) func(*call) error {
 	return noContent(func(c *call) error {
 		var body json.RawMessage

@@ -47,7 +47,11 @@ func table(areas ...[]entry) map[string]command {
 	return byName
 }
 
+// The constructors below are compiled once for each command. Inlining would multiply that work.
+
 // unary builds a command that responds with a single message.
+//
+//go:noinline
 func unary[Q, A any](cmd wire.Command[Q, A], handle func(ctx context.Context, v fullVisit, q *Q) (A, error)) entry {
 	return entry{cmd.Name, command{run: func(ctx context.Context, c *conn, s *stream, body []byte) error {
 		q := new(Q)
@@ -63,6 +67,8 @@ func unary[Q, A any](cmd wire.Command[Q, A], handle func(ctx context.Context, v 
 }
 
 // action builds a command whose response only confirms success.
+//
+//go:noinline
 func action[Q any](cmd wire.Command[Q, wire.Done], handle func(ctx context.Context, v fullVisit, q *Q) error) entry {
 	return unary(cmd, func(ctx context.Context, v fullVisit, q *Q) (wire.Done, error) { return wire.Done{}, handle(ctx, v, q) })
 }
@@ -72,11 +78,14 @@ func action[Q any](cmd wire.Command[Q, wire.Done], handle func(ctx context.Conte
 // memory.
 const maxLists = 4
 
+//go:noinline
 func listAll[A, T any](cmd wire.List[wire.Done, A, T], handle func(fullVisit, context.Context) ([]T, error)) entry {
 	return list(cmd, func(ctx context.Context, v fullVisit, _ *wire.Done) ([]T, error) { return handle(v, ctx) })
 }
 
 // list builds a command that responds with a list, split over as many messages as needed.
+//
+//go:noinline
 func list[Q, A, T any](cmd wire.List[Q, A, T], handle func(ctx context.Context, v fullVisit, q *Q) ([]T, error)) entry {
 	return paged(cmd, func(ctx context.Context, v fullVisit, q *Q) ([]T, func(*A), error) {
 		items, err := handle(ctx, v, q)
@@ -86,6 +95,8 @@ func list[Q, A, T any](cmd wire.List[Q, A, T], handle func(ctx context.Context, 
 
 // paged builds a command that responds with one page of a list. handle may return a function,
 // mark, that flags each response message to say that more pages exist.
+//
+//go:noinline
 func paged[Q, A, T any](cmd wire.List[Q, A, T], handle func(ctx context.Context, v fullVisit, q *Q) (part []T, mark func(*A), err error)) entry {
 	return entry{cmd.Name, command{list: true, run: func(ctx context.Context, c *conn, s *stream, body []byte) error {
 		q := new(Q)

@@ -116,7 +116,7 @@ var ruleCommands = []entry{
 // findActivity searches the activity record. An export by a first-release client fails at a
 // redacted entry, because that client would report the record as damaged. Such an export is
 // recognized by its filter, which has only a range, and by its session, which has no client key.
-func findActivity(ctx context.Context, v fullVisit, f fax.ActivityFilter) ([]fax.Activity, uint64, error) {
+func findActivity(ctx context.Context, v Visit, f fax.ActivityFilter) ([]fax.Activity, uint64, error) {
 	oldExport := f.Before != 0 && f == fax.ActivityFilter{After: f.After, Before: f.Before, Limit: f.Limit} && len(v.Session().Holder) == 0
 	f.Vouched = f.Vouched || oldExport
 	entries, more, err := v.Activity(ctx, f)

@@ -9,7 +9,7 @@ import (
 
 // redactedRecord is an activity record with one redacted entry.
 type redactedRecord struct {
-	fullVisit
+	Visit
 	holder []byte
 }
 

@@ -49,8 +49,8 @@ func HandleOwn[Q, A any](s Server, m Method[Q, A], f func(context.Context, Q) (A
 }
 
 func (m Method[Q, A]) serve(body []byte, f func(Q) (A, error)) ([]byte, error) {
-	q, err := decode[Q](body)
-	if err != nil {
+	var q Q
+	if err := decode(body, &q); err != nil {
 		return nil, fax.Errorf(fax.Invalid, "invalid %s request: %v", m, err)
 	}
 	a, err := f(q)
@@ -69,7 +69,7 @@ func (m Method[Q, A]) Call(ctx context.Context, send Transport, node string, q Q
 	if err != nil {
 		return a, err
 	}
-	if a, err = decode[A](body); err != nil {
+	if err = decode(body, &a); err != nil {
 		err = fmt.Errorf("invalid %s response from node %s: %w", m, node, err)
 	}
 	return a, err
@@ -129,13 +129,13 @@ func encode(v any) ([]byte, error) {
 	return json.Marshal(v)
 }
 
-func decode[T any](body []byte) (v T, err error) {
-	switch p := any(&v).(type) {
+func decode(body []byte, v any) error {
+	switch p := v.(type) {
 	case *None:
 	case *[]byte:
 		*p = body
 	default:
-		err = json.Unmarshal(body, p)
+		return json.Unmarshal(body, p)
 	}
-	return v, err
+	return nil
 }

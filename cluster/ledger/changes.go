@@ -22,9 +22,7 @@ type observers struct {
 	cabinets       changeLog // see ChangedCabinets
 	logins         changeLog // see ChangedLogins
 	textChanges    changeLog // see ChangedTexts
-	rules          cached[Calling]
-	nodes          cached[[]fax.Node]
-	sites          cached[fax.Sites]
+	cache          ruleCache
 	absence        absenceCache
 	searchIndex    *search.Index
 	commitHook     atomic.Pointer[func([]fax.Event)] // see Foretell
@@ -148,10 +146,7 @@ func (l *Ledger) resetChanges() {
 
 // invalidateRules clears the cached dial rules, members and sites. Call it before a change to them
 // becomes visible, and call done afterwards.
-func (l *Ledger) invalidateRules() (done func()) {
-	rules, nodes, sites := l.rules.invalidate(), l.nodes.invalidate(), l.sites.invalidate()
-	return func() { rules(); nodes(); sites() }
-}
+func (l *Ledger) invalidateRules() (done func()) { return l.cache.invalidate() }
 
 // Ways returns a version counter for the routing of faxes to the cluster's own numbers. It
 // increases whenever nodes, lines, departments, routes, rules, settings or the result of Absence may
@@ -260,18 +255,21 @@ func (l *Ledger) ChangedJobs(cursor uint64) (jobs []fax.Job, next uint64, ok boo
 	return jobs, next, ok, err
 }
 
-// cached holds a value that is read often and rarely changes. Callers share it and must not
-// modify it.
-type cached[T any] struct {
+// ruleCache holds values that are read often and rarely change. Callers share them and must not
+// modify them.
+type ruleCache struct {
 	mu       sync.Mutex
-	last     *T
+	calling  *Calling
+	nodes    *[]fax.Node
+	sites    *fax.Sites
 	changing int    // number of changes in progress
 	changed  uint64 // number of completed changes
 }
 
-func (k *cached[T]) get(read func() (*T, error)) (*T, error) {
+// cached returns the value in a field of k, and calls read if there is none.
+func cached[T any](k *ruleCache, field **T, read func() (*T, error)) (*T, error) {
 	k.mu.Lock()
-	last, changed := k.last, k.changed
+	last, changed := *field, k.changed
 	k.mu.Unlock()
 	if last != nil {
 		return last, nil
@@ -283,17 +281,17 @@ func (k *cached[T]) get(read func() (*T, error)) (*T, error) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	if k.changing == 0 && k.changed == changed {
-		k.last = last
+		*field = last
 	}
 	return last, nil
 }
 
 // invalidate clears the cache. Call it before a change becomes visible, and call done
 // afterwards.
-func (k *cached[T]) invalidate() (done func()) {
+func (k *ruleCache) invalidate() (done func()) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
-	k.last = nil
+	k.calling, k.nodes, k.sites = nil, nil, nil
 	k.changing++
 	return func() {
 		k.mu.Lock()

@@ -186,7 +186,6 @@ var commandTable = [...]*commandType{
 // commandType is a row of commandTable.
 type commandType struct {
 	goType  reflect.Type
-	decode  func(body []byte) (Command, error)
 	island  islandRule
 	refusal quorumClause
 	maxSize int // bytes of the encoded command
@@ -194,12 +193,13 @@ type commandType struct {
 
 // row describes the command C. Every property is an argument, so that none can be omitted.
 func row[C Command](island islandRule, refusal quorumClause, maxSize int) *commandType {
-	decode := func(body []byte) (Command, error) {
-		var c C
-		err := unmarshal(body, &c)
-		return c, err
-	}
-	return &commandType{reflect.TypeFor[C](), decode, island, refusal, maxSize}
+	return &commandType{reflect.TypeFor[C](), island, refusal, maxSize}
+}
+
+func (t *commandType) decode(body []byte) (Command, error) {
+	c := reflect.New(t.goType)
+	err := unmarshal(body, c.Interface())
+	return c.Elem().Interface().(Command), err
 }
 
 // commandNumbers indexes commandTable by type.

@@ -224,7 +224,9 @@ type Calling struct {
 
 // Calling returns the current dial rules, dial plan and block list. It returns the same
 // pointer until they change.
-func (l *Ledger) Calling() (*Calling, error) { return l.rules.get(l.readCalling) }
+func (l *Ledger) Calling() (*Calling, error) {
+	return cached(&l.cache, &l.cache.calling, l.readCalling)
+}
 
 func (l *Ledger) readCalling() (*Calling, error) {
 	var c Calling

@@ -108,7 +108,7 @@ func (l *Ledger) cachedNodes() ([]fax.Node, error) {
 	if err := l.Damage(); err != nil {
 		return nil, err
 	}
-	nodes, err := l.nodes.get(func() (*[]fax.Node, error) {
+	nodes, err := cached(&l.cache, &l.cache.nodes, func() (*[]fax.Node, error) {
 		nodes, err := readAll[fax.Node](l, inNodes)
 		return &nodes, err
 	})

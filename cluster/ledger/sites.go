@@ -160,7 +160,7 @@ func readSites(st state) (sites fax.Sites, err error) {
 // Sites returns the stored sites, and those that a member, a setting or a rule names, sorted by name.
 // Callers share the result and must not modify it.
 func (l *Ledger) Sites() (fax.Sites, error) {
-	sites, err := l.sites.get(func() (*fax.Sites, error) {
+	sites, err := cached(&l.cache, &l.cache.sites, func() (*fax.Sites, error) {
 		var sites fax.Sites
 		return &sites, l.view(func(st state) (err error) {
 			sites, err = readSites(st)

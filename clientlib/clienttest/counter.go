@@ -33,10 +33,11 @@ func (c *Counter) Login(ctx context.Context, l fax.Login) (fax.Session, error) {
 	return v.Session(), nil
 }
 
-type clientDesk struct{ *Counter }
+type clientDesk struct{ counter *Counter }
 
 // Login opens a session and records it.
-func (d clientDesk) Login(ctx context.Context, l fax.Login) (clientconn.Visit, error) {
+func (c clientDesk) Login(ctx context.Context, l fax.Login) (clientconn.Visit, error) {
+	d := c.counter
 	d.ensureVisitor(l.Account)
 	d.mu.Lock()
 	d.loggingIn++

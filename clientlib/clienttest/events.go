@@ -163,21 +163,21 @@ func (d *Desk) SessionOf(name string) fax.Session {
 	return d.newest[fax.Fold(name)]
 }
 
-type notifier struct{ *Desk }
+type notifier struct{ d *Desk }
 
 // Attach registers push to receive the events passed to Publish.
 func (n notifier) Attach(_, _, account string, _ uint64, push func([]fax.Event) error) (detach func()) {
-	return n.connect(&connection{account: account, push: push})
+	return n.d.connect(&connection{account: account, push: push})
 }
 
 // Ack records that a client has acknowledged events.
 func (n notifier) Ack(session, _ string, seqs []uint64) {
-	n.mu.Lock()
-	defer n.mu.Unlock()
-	s := n.streamLocked(n.sessions[session].Account)
+	n.d.mu.Lock()
+	defer n.d.mu.Unlock()
+	s := n.d.streamLocked(n.d.sessions[session].Account)
 	for _, seq := range seqs {
 		s.acked[seq]++
 	}
-	close(n.changed)
-	n.changed = make(chan struct{})
+	close(n.d.changed)
+	n.d.changed = make(chan struct{})
 }

@@ -55,7 +55,10 @@ type positioner interface {
 	position() (applied uint64, chain [32]byte)
 }
 
-var _ positioner = overLedger{}
+var (
+	_ prober     = overLedger{}
+	_ positioner = overLedger{}
+)
 
 // Snapshot is a copy of the state to be sent to another node.
 type Snapshot interface {
@@ -68,7 +71,11 @@ type Snapshot interface {
 // OverLedger adapts a ledger to StateMachine. Decode its results with ledger.DecodeResult.
 func OverLedger(l *ledger.Ledger) StateMachine { return overLedger{l} }
 
-type overLedger struct{ *ledger.Ledger }
+type overLedger struct{ ledger *ledger.Ledger }
+
+func (o overLedger) Sync() (uint64, [32]byte, error) { return o.ledger.Sync() }
+
+func (o overLedger) Probe() error { return o.ledger.Probe() }
 
 func (o overLedger) Check(data []byte) error {
 	_, err := ledger.Decode(data)
@@ -76,22 +83,22 @@ func (o overLedger) Check(data []byte) error {
 }
 
 func (o overLedger) Applied() uint64 {
-	index, _ := o.Ledger.Applied()
+	index, _ := o.ledger.Applied()
 	return index
 }
 
-func (o overLedger) position() (uint64, [32]byte) { return o.Ledger.Applied() }
+func (o overLedger) position() (uint64, [32]byte) { return o.ledger.Applied() }
 
-func (o overLedger) Restore(r io.Reader) error { return o.Ledger.RestoreAhead(r) }
+func (o overLedger) Restore(r io.Reader) error { return o.ledger.RestoreAhead(r) }
 
-func (o overLedger) Snapshot() (Snapshot, error) { return o.Ledger.Snapshot() }
+func (o overLedger) Snapshot() (Snapshot, error) { return o.ledger.Snapshot() }
 
 func (o overLedger) ApplyBatch(entries []Entry) ([][]byte, error) {
 	commands := make([]ledger.Entry, len(entries))
 	for i, e := range entries {
 		commands[i] = ledger.Entry(e)
 	}
-	results, err := o.Ledger.ApplyBatch(commands)
+	results, err := o.ledger.ApplyBatch(commands)
 	if err != nil {
 		return nil, err
 	}

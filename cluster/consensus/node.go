@@ -62,7 +62,7 @@ type Config struct {
 type Node struct {
 	cfg       Config
 	log       *logger
-	current   atomic.Pointer[instance]
+	current   atomic.Value // *instance; atomic.Pointer would compile its promoted methods into every importer
 	machine   *machine
 	transport transport
 	filter    voteFilter
@@ -188,7 +188,10 @@ type instance struct {
 	once    sync.Once     // closes stopped
 }
 
-func (n *Node) raft() *instance { return n.current.Load() }
+func (n *Node) raft() *instance {
+	r, _ := n.current.Load().(*instance) // nil before the first start
+	return r
+}
 
 func (n *Node) startLocked() error {
 	n.transport.streams.unblock(byEnd)

@@ -36,7 +36,8 @@ func TestNewIDIsExplained(t *testing.T) {
 	cluster.apply(other)
 	f := Job{Node: "west", Now: now, Job: ledger.OwnedJob{Job: *west.job("j")}}.Beside(cluster.job("j"))
 	cluster.apply(f.Next(nil, false).Commands...)
-	if comments, err := cluster.Comments(f.Job.ID); err != nil || len(comments) != 1 || !strings.Contains(comments[0].Text, "accepted this fax as j ") {
+	comments, err := cluster.Ledger.Comments(f.Job.ID)
+	if err != nil || len(comments) != 1 || !strings.Contains(comments[0].Text, "accepted this fax as j ") {
 		t.Errorf("fax %s has the comments %+v, %v", f.Job.ID, comments, err)
 	}
 }

@@ -33,14 +33,14 @@ func TestDisputedJobIsLeftToItsSender(t *testing.T) {
 			west.apply(append(commands{submit("j")}, c.west...)...)
 			cluster.apply(append(commands{submit("j")}, c.cluster...)...)
 			f := Job{Node: "west", Job: ledger.OwnedJob{Job: *west.job("j")}, Now: now, Review: true}
-			f.InDoubtThere, _ = west.InDoubt("j")
-			f.InDoubtHere, _ = cluster.InDoubt("j")
+			f.InDoubtThere, _ = west.Ledger.InDoubt("j")
+			f.InDoubtHere, _ = cluster.Ledger.InDoubt("j")
 			reconcile(t, cluster, f)
-			inDoubt, _ := cluster.InDoubt("j")
+			inDoubt, _ := cluster.Ledger.InDoubt("j")
 			if got := cluster.job("j").State; got != c.want || inDoubt != c.inDoubt || cluster.refused() > 0 {
 				t.Errorf("the fax is %s, in doubt: %v; want %s, %v", got, inDoubt, c.want, c.inDoubt)
 			}
-			comments, _ := cluster.Comments("j")
+			comments, _ := cluster.Ledger.Comments("j")
 			if (len(comments) > 0) != (c.comment != "") || len(comments) > 0 && !strings.Contains(comments[0].Text, c.comment) {
 				t.Errorf("the comments are %v, want %q", comments, c.comment)
 			}
@@ -53,7 +53,7 @@ func TestJobInDoubtGetsItsConfirmedPages(t *testing.T) {
 	west.apply(submit("j"), assign(1, "west"), finish(1, "west", fax.Queued, 2))
 	cluster.apply(submit("j"), ledger.HoldInDoubt{Jobs: []string{"j"}, At: now})
 	reconcile(t, cluster, Job{Node: "west", Job: ledger.OwnedJob{Job: *west.job("j")}, Now: now, Review: true, InDoubtHere: true})
-	if inDoubt, _ := cluster.InDoubt("j"); !inDoubt || cluster.job("j").Confirmed != 2 {
+	if inDoubt, _ := cluster.Ledger.InDoubt("j"); !inDoubt || cluster.job("j").Confirmed != 2 {
 		t.Errorf("in doubt: %v, %+v; want it in doubt with 2 confirmed pages", inDoubt, cluster.job("j"))
 	}
 }

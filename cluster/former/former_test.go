@@ -17,9 +17,9 @@ import (
 
 // testLedger is a ledger driven by a test.
 type testLedger struct {
-	t *testing.T
-	*ledger.Ledger
-	index uint64
+	t      *testing.T
+	Ledger *ledger.Ledger
+	index  uint64
 }
 
 func newTestLedger(t *testing.T, name string) *testLedger {
@@ -43,7 +43,7 @@ func (s *testLedger) apply(commands ...ledger.Command) {
 		s.index++
 		entries[i] = ledger.Entry{Index: s.index, Data: data}
 	}
-	results, err := s.ApplyBatch(entries)
+	results, err := s.Ledger.ApplyBatch(entries)
 	for i, r := range results {
 		if r.Err != nil {
 			s.t.Fatalf("%#v: %+v", commands[i], r)
@@ -56,7 +56,7 @@ func (s *testLedger) apply(commands ...ledger.Command) {
 
 // refused counts the imported commands that were rejected.
 func (s *testLedger) refused() (n int) {
-	for a := range s.WholeActivity() {
+	for a := range s.Ledger.WholeActivity() {
 		if a.What == "import-refused" {
 			n++
 			s.t.Log(a.Detail)
@@ -66,7 +66,7 @@ func (s *testLedger) refused() (n int) {
 }
 
 func (s *testLedger) job(id string) *fax.Job {
-	j, err := s.Job(id)
+	j, err := s.Ledger.Job(id)
 	if err != nil {
 		return nil
 	}
@@ -100,7 +100,7 @@ func reconcile(t *testing.T, cluster *testLedger, f Job) (told int, last Step) {
 			t.Fatalf("%d batches, %d too large, %v", len(batches), len(tooLarge), err)
 		}
 		told++
-		next, err := cluster.Imported(f.Node, "e")
+		next, err := cluster.Ledger.Imported(f.Node, "e")
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -156,7 +156,7 @@ func TestNext(t *testing.T) {
 				west.apply(append([]ledger.Command{south}, c.west...)...)
 				cluster.apply(append([]ledger.Command{south}, c.cluster...)...)
 				f := Job{Node: "west", Now: now}
-				for j := range west.WholeJobs() {
+				for j := range west.Ledger.WholeJobs() {
 					f.Job = j
 				}
 				if as == "as it happened" {
@@ -190,7 +190,7 @@ func TestStale(t *testing.T) {
 		west, cluster := newTestLedger(t, "west"), newTestLedger(t, "cluster")
 		west.apply(c.submit)
 		reconcile(t, cluster, Job{Node: "west", Now: now, Job: ledger.OwnedJob{Job: *west.job("j")}})
-		comments, err := cluster.Comments("j")
+		comments, err := cluster.Ledger.Comments("j")
 		if got := cluster.job("j"); err != nil || got.State != c.want || (len(comments) > 0) != (c.want == fax.Held) {
 			t.Errorf("%s with %+v, %v; want %s", got.State, comments, err, c.want)
 		}
@@ -268,14 +268,14 @@ func TestNodesDroppedTogether(t *testing.T) {
 		west.apply(taken...)
 		f := Job{Node: "west", Now: now, Job: ledger.OwnedJob{Job: *west.job("j")}, Told: c.told, Lost: c.lost}
 		reconcile(t, cluster, f)
-		comments, err := cluster.Comments("j")
+		comments, err := cluster.Ledger.Comments("j")
 		if got := cluster.job("j"); err != nil || got.State != c.want || (len(comments) == 1 && strings.Contains(comments[0].Text, "south")) != (c.want == fax.Held) {
 			t.Errorf("%s: %s with %+v, %v; want %s", c.name, got.State, comments, err, c.want)
 		}
 		f.Node, f.Told, f.Lost = "south", nil, []string{"west"}
 		south := newTestLedger(t, "south")
 		south.apply(submit("j"), assign(1, "south"), finish(1, "south", fax.Done, 3))
-		for j := range south.WholeJobs() {
+		for j := range south.Ledger.WholeJobs() {
 			f.Job = j
 		}
 		reconcile(t, cluster, f)

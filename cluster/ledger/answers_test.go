@@ -28,7 +28,7 @@ func returned(f fax.ReceivedFax, jobs ...string) []Command {
 
 // answered returns the account's notifications of answers, each as FAX>JOB.
 func (p *partition) answered(account string) string {
-	events, _ := p.Events(account, 0, 0)
+	events, _ := p.Ledger.Events(account, 0, 0)
 	var all []string
 	for _, e := range events {
 		if e.Kind == fax.EventAnswered {
@@ -77,7 +77,8 @@ func TestSenderOfAnswer(t *testing.T) {
 	} {
 		p := newPartition(t)
 		p.commit(append(expectAnswer("north", "j", "anna"), c.commands...)...)
-		if links, sender, err := p.Answered("back"); len(links) != c.links || sender != c.sender || err != nil || p.answered("anna") != "" {
+		links, sender, err := p.Ledger.Answered("back")
+		if len(links) != c.links || sender != c.sender || err != nil || p.answered("anna") != "" {
 			t.Errorf("%s: links %+v, sender %q, announced %q, %v", name, links, sender, p.answered("anna"), err)
 		}
 	}
@@ -99,7 +100,7 @@ func TestAnswerToAFailedFaxCountsForItsResend(t *testing.T) {
 	first[2] = Finish{Job: "j", Attempt: 1, Node: "north", State: fax.Undone, At: 2500}
 	again[0] = Resend{Of: "j", Submit: again[0].(Submit), Track: true}
 	p.commit(slices.Concat(first, again, returned(fax.ReceivedFax{ID: "back", At: 90_000}, "j"))...)
-	if links, err := p.AnswersTo("k"); len(links) != 1 || err != nil {
+	if links, err := p.Ledger.AnswersTo("k"); len(links) != 1 || err != nil {
 		t.Errorf("the resend has the answers %+v, %v", links, err)
 	}
 }
@@ -120,11 +121,11 @@ func TestDeletionLeavesNoAnswerKeys(t *testing.T) {
 	for range 2 {
 		p := newPartition(t)
 		p.commit(append(expectAnswer("north", "j", "anna"), returned(fax.ReceivedFax{ID: "back", At: 90_000, Assigned: []string{"anna"}}, "j")...)...)
-		if jobs, _ := p.JobsExpectingAnswer(JobFilter{In: []string{"ward"}}); len(jobs) != 1 {
+		if jobs, _ := p.Ledger.JobsExpectingAnswer(JobFilter{In: []string{"ward"}}); len(jobs) != 1 {
 			t.Errorf("the department expects answers to %d faxes", len(jobs))
 		}
 		p.commit(deletions...)
-		_ = p.view(func(st state) error {
+		_ = p.Ledger.view(func(st state) error {
 			if keys := newDraft(st, 0).keys(inAnswers, ""); len(keys) > 0 {
 				t.Errorf("left over: %q", keys)
 			}

@@ -24,9 +24,9 @@ func TestDefaultCoverPages(t *testing.T) {
 		{DropCoverPage{Name: "C"}, "", ""},
 	} {
 		p.commit(c.command)
-		pages, _ := p.CoverPages()
+		pages, _ := p.Ledger.CoverPages()
 		for account, want := range map[string]string{"anna": c.anna, "cora": c.cora} {
-			in, _ := p.Memberships(account)
+			in, _ := p.Ledger.Memberships(account)
 			if got, _ := fax.ChooseCoverPage(pages, "", in); got == nil && want != "" || got != nil && got.Name != want {
 				t.Errorf("step %d: %s gets %+v, want %q", i, account, got, want)
 			}

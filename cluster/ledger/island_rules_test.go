@@ -110,7 +110,7 @@ func TestIslandChangesResubmittedJob(t *testing.T) {
 	again.Job.Asked = []string{"west"}
 	p.commit(again)
 	p.merge("west", backlog)
-	if j, err := p.Job("twice"); err != nil || j.State != fax.Done || j.Number != "0302" {
+	if j, err := p.Ledger.Job("twice"); err != nil || j.State != fax.Done || j.Number != "0302" {
 		t.Errorf("the job is %s to %s, with the reports %q; %v", j.State, j.Number, p.reports(), err)
 	}
 }

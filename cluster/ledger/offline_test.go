@@ -13,9 +13,9 @@ import (
 // partition is a ledger with the accounts anna, bert and cora, the department ward (anna and
 // bert), the received fax "in", and anna's draft "d".
 type partition struct {
-	*Ledger
-	t    *testing.T
-	anna uint64 // creation index
+	Ledger *Ledger
+	t      *testing.T
+	anna   uint64 // creation index
 }
 
 func newPartition(t *testing.T) *partition {
@@ -35,11 +35,11 @@ func (p *partition) commit(commands ...Command) {
 // offline executes commands on an island and returns its backlog. The overlay stays open.
 func (p *partition) offline(node string, commands ...Command) (backlog [][]byte) {
 	p.t.Helper()
-	if err := p.OpenTail(filepath.Join(p.t.TempDir(), "tail.db"), node, "era"); err != nil {
+	if err := p.Ledger.OpenTail(filepath.Join(p.t.TempDir(), "tail.db"), node, "era"); err != nil {
 		p.t.Fatal(err)
 	}
 	for i, c := range commands {
-		r, _, err := p.TryOffline(uint64(i+1), c, func(c Command) error {
+		r, _, err := p.Ledger.TryOffline(uint64(i+1), c, func(c Command) error {
 			data, err := Encode(c)
 			backlog = append(backlog, data)
 			return err
@@ -54,7 +54,7 @@ func (p *partition) offline(node string, commands ...Command) (backlog [][]byte)
 // merge imports a backlog one command at a time, the smallest batch.
 func (p *partition) merge(node string, backlog [][]byte) {
 	p.t.Helper()
-	if err := p.CloseTail(); err != nil {
+	if err := p.Ledger.CloseTail(); err != nil {
 		p.t.Fatal(err)
 	}
 	for i := range backlog {
@@ -64,28 +64,28 @@ func (p *partition) merge(node string, backlog [][]byte) {
 }
 
 func (p *partition) account(name string) fax.Account {
-	a, _, _ := p.Account(name)
+	a, _, _ := p.Ledger.Account(name)
 	return a
 }
 
 // state describes the jobs, the received faxes as each account lists them, and anna's drafts.
 func (p *partition) state() string {
 	var parts []string
-	jobs, _ := p.Jobs(JobFilter{})
+	jobs, _ := p.Ledger.Jobs(JobFilter{})
 	for _, j := range jobs {
 		parts = append(parts, fmt.Sprint(j.Number, " ", j.State, " ", j.Tries))
 	}
 	for _, name := range []string{"", "anna", "bert", "cora"} {
 		page := Page{Trays: []fax.Tray{fax.TrayOpen}}
-		faxes, _ := p.ReceivedSeen(name, page)
+		faxes, _ := p.Ledger.ReceivedSeen(name, page)
 		if name == "" {
-			faxes, _ = p.ReceivedAll(page)
+			faxes, _ = p.Ledger.ReceivedAll(page)
 		}
 		for _, f := range faxes {
 			parts = append(parts, name+":"+f.ID)
 		}
 	}
-	drafts, _ := p.Drafts(p.account("anna"))
+	drafts, _ := p.Ledger.Drafts(p.account("anna"))
 	for _, d := range drafts {
 		if d.Note != "v0" || d.ID != "d" {
 			parts = append(parts, fmt.Sprint("draft ", d.Note, " ", d.ID == "d"))
@@ -96,7 +96,7 @@ func (p *partition) state() string {
 }
 
 func (p *partition) reports() string {
-	conflicts, err := p.Conflicts(fax.Account{}, true)
+	conflicts, err := p.Ledger.Conflicts(fax.Account{}, true)
 	if err != nil {
 		p.t.Fatal(err)
 	}
@@ -241,7 +241,7 @@ func TestMerge(t *testing.T) {
 			p.commit(test.before...)
 			backlog := p.offline("west", test.island...)
 			p.commit(test.majority...)
-			if err := p.Rebase(1, backlog, 0); err != nil {
+			if err := p.Ledger.Rebase(1, backlog, 0); err != nil {
 				t.Fatal(err)
 			}
 			preview := p.state()
@@ -290,7 +290,7 @@ func TestWithdrawFromNamesakeDepartment(t *testing.T) {
 	toWard := AssignFax{ID: "in", Departments: []string{"ward"}, By: "anna"}
 	p.commit(toWard, DropDepartment{Name: "ward"}, wardOf("cora"), toWard)
 	isListed := func() (listed bool) {
-		err := p.view(func(st state) error {
+		err := p.Ledger.view(func(st state) error {
 			d := newDraft(st, 0)
 			listed = load[receivedRecord](d, inReceived, "in").isIn(load[departmentRecord](d, inDepartments, "ward"))
 			return d.fault
@@ -327,7 +327,7 @@ func TestSecondClaimantIsAClaimant(t *testing.T) {
 	p.commit(passTo("cora"))
 	p.merge("west", backlog)
 	for name, want := range map[string]bool{"bert": true, "cora": false} {
-		if got, err := p.Claimed("in", name); got != want || err != nil {
+		if got, err := p.Ledger.Claimed("in", name); got != want || err != nil {
 			t.Errorf("Claimed by %s = %v, %v", name, got, err)
 		}
 	}
@@ -337,7 +337,7 @@ func TestCallCollides(t *testing.T) {
 	p := newPartition(t)
 	check := func(when string, want bool) {
 		t.Helper()
-		if got, err := p.CallCollides(); got != want || err != nil {
+		if got, err := p.Ledger.CallCollides(); got != want || err != nil {
 			t.Errorf("%s: %v, %v", when, got, err)
 		}
 	}
@@ -348,7 +348,7 @@ func TestCallCollides(t *testing.T) {
 	check("before the import", true)
 	p.commit(Import{Node: "west", Era: "era", First: 1, Commands: backlog})
 	check("after the import", true)
-	if _, _, err := p.Try(4, calling[2], func() error { return nil }); err != nil {
+	if _, _, err := p.Ledger.Try(4, calling[2], func() error { return nil }); err != nil {
 		t.Fatal(err)
 	}
 	check("after the call", false)
@@ -359,7 +359,7 @@ func TestConflictIsReportedAndDismissed(t *testing.T) {
 	backlog := p.offline("west", passTo("bert", "cora"))
 	p.commit(DropAccount{Name: "bert"})
 	p.merge("west", backlog)
-	entries, _ := p.Activity(0, 100)
+	entries, _ := p.Ledger.Activity(0, 100)
 	if !slices.ContainsFunc(entries, func(a fax.Activity) bool {
 		return a.What == "merge-conflict" && a.Who == "anna/token" && a.Object == "in" && a.Detail == "assign: recipient-removed (bert)"
 	}) {
@@ -369,10 +369,10 @@ func TestConflictIsReportedAndDismissed(t *testing.T) {
 		t.Errorf("the author's events are %q", got)
 	}
 	count := func(name string, everybody bool) int {
-		conflicts, _ := p.Conflicts(p.account(name), everybody)
+		conflicts, _ := p.Ledger.Conflicts(p.account(name), everybody)
 		return len(conflicts)
 	}
-	own, _ := p.Conflicts(p.account("anna"), false)
+	own, _ := p.Ledger.Conflicts(p.account("anna"), false)
 	if len(own) != 1 || count("cora", false) != 0 || count("cora", true) != 1 {
 		t.Fatalf("the author has %+v, and another account %d", own, count("cora", false))
 	}
@@ -422,7 +422,7 @@ func TestMergeDropsActionsOfFormerMember(t *testing.T) {
 		backlog := p.offline("west", test.action)
 		p.commit(PutDepartment{Name: "ward", Edit: fax.DepartmentEdit{Out: []string{"anna"}}})
 		p.merge("west", backlog)
-		f, err := p.Received("in")
+		f, err := p.Ledger.Received("in")
 		if state := list(slices.Concat(f.Departments, f.Assigned)); err != nil || state != test.state || p.reports() != test.reports {
 			t.Errorf("%+v: the fax is with %s (%v), and the conflicts are %q", test, state, err, p.reports())
 		}

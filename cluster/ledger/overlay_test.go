@@ -12,9 +12,9 @@ import (
 
 // island is a ledger with an overlay, and the commands that it has accepted.
 type island struct {
-	*Ledger
-	t    *testing.T
-	kept [][]byte
+	Ledger *Ledger
+	t      *testing.T
+	kept   [][]byte
 }
 
 func cutOff(t *testing.T, l *Ledger) *island {
@@ -32,7 +32,7 @@ func (i *island) try(c Command) (Result, bool) {
 	if err != nil {
 		i.t.Fatal(err)
 	}
-	r, kept, err := i.Try(uint64(len(i.kept)+1), c, func() error { i.kept = append(i.kept, data); return nil })
+	r, kept, err := i.Ledger.Try(uint64(len(i.kept)+1), c, func() error { i.kept = append(i.kept, data); return nil })
 	if err != nil {
 		i.t.Fatal(err)
 	}
@@ -203,7 +203,7 @@ func TestIslandRules(t *testing.T) {
 	}
 	// A command that is not durable is not visible.
 	full := errors.New("disk full")
-	if _, kept, err := i.Try(99, aloneJob("lost", 1), func() error { return full }); kept || !errors.Is(err, full) {
+	if _, kept, err := i.Ledger.Try(99, aloneJob("lost", 1), func() error { return full }); kept || !errors.Is(err, full) {
 		t.Errorf("kept %v, %v", kept, err)
 	}
 	if _, err := l.Job("lost"); fax.KindOf(err) != fax.NotFound {

@@ -22,13 +22,13 @@ func TestAwaitedFaxIsRoutedOnceAcrossPartition(t *testing.T) {
 			backlog := p.offline("west", route("west", "anna", "0301", 3000))
 			p.commit(meanwhile...)
 			p.merge("west", backlog)
-			if f, err := p.Received("waits"); err != nil || f.RouteBy != 0 || !slices.Equal(f.Assigned, []string{want}) {
+			if f, err := p.Ledger.Received("waits"); err != nil || f.RouteBy != 0 || !slices.Equal(f.Assigned, []string{want}) {
 				t.Errorf("the fax is %+v, %v", f, err)
 			}
-			if jobs, err := p.Jobs(JobFilter{}); err != nil || len(jobs) != 1 || jobs[0].Owner != want {
+			if jobs, err := p.Ledger.Jobs(JobFilter{}); err != nil || len(jobs) != 1 || jobs[0].Owner != want {
 				t.Errorf("the forwards are %+v, %v", jobs, err)
 			}
-			events, _ := p.Events(want, 0, 0)
+			events, _ := p.Ledger.Events(want, 0, 0)
 			if events = slices.DeleteFunc(events, func(e fax.Event) bool { return e.Fax != "waits" }); len(events) != 1 {
 				t.Errorf("the events are %+v", events)
 			}

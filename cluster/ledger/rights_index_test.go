@@ -17,9 +17,9 @@ import (
 
 // office is a ledger with helpers that apply commands one at a time.
 type office struct {
-	*Ledger
-	t     *testing.T
-	index uint64
+	Ledger *Ledger
+	t      *testing.T
+	index  uint64
 }
 
 func (o *office) do(c Command) {
@@ -29,7 +29,7 @@ func (o *office) do(c Command) {
 		o.t.Fatal(err)
 	}
 	o.index++
-	if r, err := o.ApplyBatch([]Entry{{o.index, data}}); err != nil || r[0].Err != nil {
+	if r, err := o.Ledger.ApplyBatch([]Entry{{o.index, data}}); err != nil || r[0].Err != nil {
 		o.t.Fatalf("%T: %v, %v", c, err, r[0].Err)
 	}
 }
@@ -37,7 +37,7 @@ func (o *office) do(c Command) {
 // told checks the kinds of an account's events and their faxes or nodes.
 func (o *office) told(account string, want ...string) {
 	o.t.Helper()
-	events, err := o.Events(account, 0, 100)
+	events, err := o.Ledger.Events(account, 0, 100)
 	if err != nil {
 		o.t.Fatal(err)
 	}
@@ -113,7 +113,7 @@ func TestEventsFollowRights(t *testing.T) {
 	if o.Ledger, err = Open(path, slog.New(slog.DiscardHandler)); err != nil {
 		t.Fatal(err)
 	}
-	defer o.Close()
+	defer o.Ledger.Close()
 	o.do(Receive{Fax: fax.ReceivedFax{ID: "r4", Node: "north", At: 1}})
 	o.told("chief", "received r1", "received r2", "received r3", "node-joined south", "node-leaving south", "node-left south", "received r4")
 	o.told("seer", "received r1", "received r2")

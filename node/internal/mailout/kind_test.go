@@ -32,13 +32,15 @@ func TestMain(m *testing.M) {
 
 // loneLedger is a cluster of one node without Raft, whose day takes little time to simulate.
 type loneLedger struct {
-	*ledger.Ledger
-	mu sync.Mutex
+	ledger *ledger.Ledger
+	mu     sync.Mutex
 }
 
 func (l *loneLedger) Deliveries(context.Context) ([]ledger.Delivery, error) {
-	return l.Ledger.Deliveries("north", 0)
+	return l.ledger.Deliveries("north", 0)
 }
+
+func (l *loneLedger) Watch() (<-chan struct{}, func()) { return l.ledger.Watch() }
 
 func (*loneLedger) WritePDF(context.Context, ledger.Print, io.Writer) error {
 	return errors.ErrUnsupported
@@ -51,8 +53,8 @@ func (l *loneLedger) Propose(_ context.Context, c ledger.Command) (ledger.Result
 	}
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	index, _ := l.Applied()
-	results, err := l.ApplyBatch([]ledger.Entry{{Index: index + 1, Data: data}})
+	index, _ := l.ledger.Applied()
+	results, err := l.ledger.ApplyBatch([]ledger.Entry{{Index: index + 1, Data: data}})
 	if err != nil {
 		return ledger.Result{}, err
 	}
@@ -79,7 +81,7 @@ func TestServerAwayForADay(t *testing.T) {
 			t.Fatal(err)
 		}
 		defer l.Close()
-		cluster, host := &loneLedger{Ledger: l}, simnet.NewNetwork().Host(netip.MustParseAddr("127.0.1.1"))
+		cluster, host := &loneLedger{ledger: l}, simnet.NewNetwork().Host(netip.MustParseAddr("127.0.1.1"))
 		var dials, mails atomic.Int32
 		relay := Relay{From: "a@example.com", Server: mailconn.Server{Addr: "127.0.1.1:25", Security: mailconn.None,
 			Dial: func(ctx context.Context, addr string) (net.Conn, error) {

@@ -90,10 +90,10 @@ func (o *office) run() {
 }
 
 // references implements replica.Records.
-type references struct{ *ledger.Ledger }
+type references struct{ l *ledger.Ledger }
 
-func (r references) Needed(after string) iter.Seq2[string, error] { return r.DocumentHashes(after) }
-func (r references) Named(hash string) (bool, error)              { return r.NamesDocument(hash) }
+func (r references) Needed(after string) iter.Seq2[string, error] { return r.l.DocumentHashes(after) }
+func (r references) Named(hash string) (bool, error)              { return r.l.NamesDocument(hash) }
 func (references) Confirm(context.Context, string) error          { return nil }
 
 // With a steady flow of faxes, the documents on disk stop growing once the retention period and
@@ -196,7 +196,7 @@ func TestLedgerGrowth(t *testing.T) {
 		}
 		purged := perFax()
 		t.Logf("%s: %d bytes per fax while kept, %d after the purge", name, kept, purged)
-		for range o.Ledger.DocumentHashes("") {
+		for range o.Ledger.l.DocumentHashes("") {
 			t.Fatalf("%s: a document is still referenced", name)
 		}
 		if purged >= kept {

@@ -7,7 +7,7 @@ GO ?= go
 # Inlining and debug information take over a third of the compiler's time. Only the packages whose
 # loops dominate the tests keep inlining. go vet runs in `lint`, and -trimpath lets clones share the cache.
 module := github.com/faxmesh/faxmesh
-inlined := std $(module)/modem/... $(module)/node/imaging/... github.com/tetratelabs/wazero/...
+inlined := std $(module)/modem/... $(module)/node/imaging/... github.com/tetratelabs/wazero/... honnef.co/go/tools/...
 flags := $(shell $(GO) env GOFLAGS) -trimpath -vet=off -ldflags=-w \
 	'-gcflags=all=-l -dwarf=false' $(inlined:%=-gcflags=%=-dwarf=false)
 test demo lint golden floors goflags: export GOFLAGS := $(flags)

@@ -17,6 +17,7 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/clienttest"
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/clientlib/wire"
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 const password = "correct horse"
@@ -119,6 +120,7 @@ func TestFaxIsSubmittedListedFetched(t *testing.T) {
 }
 
 func TestListSpansSeveralMessages(t *testing.T) {
+	ground.Long(t)
 	c := start(t, "north")
 	const many = 1000 // the size of one response
 	for i := range many {

@@ -13,6 +13,7 @@ import (
 
 // Long lists of accounts and sessions are complete, ordered and free of duplicates.
 func TestLongLists(t *testing.T) {
+	ground.Long(t)
 	ground.Bulk(t)
 	cluster := start(t, "north")
 	const many = wire.MaxList + 2500

@@ -7,11 +7,13 @@ import (
 
 	"github.com/faxmesh/faxmesh/clientlib"
 	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 // After a key rotation the node makes clients renew their tokens at once, without a notice
 // to the user.
 func TestRenewOnRequest(t *testing.T) {
+	ground.Long(t)
 	t.Parallel()
 	cluster := start(t, "north")
 	renewed := make(chan fax.Session, 1)

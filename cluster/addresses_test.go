@@ -188,6 +188,7 @@ func TestJoinTestsTheWayBack(t *testing.T) {
 }
 
 func TestRoamingConvergesOverUDP(t *testing.T) {
+	ground.Long(t)
 	for _, when := range []string{"while running", "before the start"} {
 		t.Run(when, func(t *testing.T) {
 			withCluster(t, func(t *testing.T, w *testCluster) {

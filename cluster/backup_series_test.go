@@ -18,6 +18,7 @@ import (
 )
 
 func TestBackupLeavesSpaceForFaxes(t *testing.T) {
+	ground.Long(t)
 	dir := t.TempDir()
 	opt := Options{Dir: dir, Name: "north", PeerListen: "127.0.0.1:0", ClientAddr: "127.0.0.1:1", Admin: create.Administrator{Name: "admin", Hash: "$argon2id$x"}}
 	if err := Init(dir, opt); err != nil {

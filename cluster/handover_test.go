@@ -49,6 +49,7 @@ func (w *testCluster) handedOver(c *Cluster) handover.Handed {
 // A partitioned node is removed but keeps accepting, sending and receiving faxes. After its
 // machine rejoins, under the old or a new name, the cluster has each fax exactly once.
 func TestRemovedIslandHandsOver(t *testing.T) {
+	ground.Long(t)
 	for _, as := range []string{"west", "west-2"} {
 		t.Run(as, func(t *testing.T) {
 			withCluster(t, func(t *testing.T, w *testCluster) {

@@ -14,6 +14,7 @@ import (
 	"github.com/faxmesh/faxmesh/cluster/consensus"
 	"github.com/faxmesh/faxmesh/cluster/datadir"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 // machines is a cluster of virtual machines.
@@ -115,6 +116,7 @@ func (m machines) expect(alarm string, jobs map[string]fax.State) {
 }
 
 func TestHistoryGoesBackwards(t *testing.T) {
+	ground.Long(t)
 	type jobs = map[string]fax.State
 	two, three := []string{"south"}, []string{"south", "west"}
 	loseLog := func(m machines) {

@@ -5,10 +5,13 @@ import (
 	"math/rand/v2"
 	"testing"
 	"time"
+
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 // A site's limit applies to what it sends and to what it receives, but not within the site.
 func TestSiteRateLimit(t *testing.T) {
+	ground.Long(t)
 	for site, want := range map[string]time.Duration{"south": 10 * time.Second, "north": 0} {
 		t.Run(site, func(t *testing.T) {
 			simulate(t, func(t *testing.T, w *testCluster) {

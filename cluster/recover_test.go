@@ -91,6 +91,7 @@ func TestRecoverFromOneNode(t *testing.T) {
 // A reachable survivor stays a member, with its documents and its work as an island. The former
 // leader's uncommitted entry gives way to the recovery, and a follower that lags catches up.
 func TestRecoverKeepsSurvivors(t *testing.T) {
+	ground.Long(t)
 	for _, survivorLeads := range []bool{true, false} {
 		t.Run(fmt.Sprint("survivor leads ", survivorLeads), func(t *testing.T) {
 			withCluster(t, func(t *testing.T, w *testCluster) { w.recoverWithSurvivor(t, survivorLeads) })

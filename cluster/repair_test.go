@@ -12,6 +12,7 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/datadir"
 	"github.com/faxmesh/faxmesh/cluster/durable"
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 // corrupt flips a byte in the middle of each occurrence of word in the file.
@@ -33,6 +34,7 @@ func corrupt(t *testing.T, path, word string) {
 // A file of one of three nodes is damaged while the node is stopped. The node repairs
 // itself from its peers' ledger and becomes a voter again.
 func TestDamagedNodeHeals(t *testing.T) {
+	ground.Long(t)
 	log := filepath.Join(datadir.Log, "raft.db")
 	for name, c := range map[string]struct {
 		node, file, aside string

@@ -27,6 +27,7 @@ func (w *testCluster) callAPI(node, token, method, path, body string) *httptest.
 
 // A document that is uploaded at one node is sent at another, with the options of the request.
 func TestAPIThroughBalancer(t *testing.T) {
+	ground.Long(t)
 	inVirtualTime(t, testCluster{}, func(t *testing.T, w *testCluster) {
 		admin := w.login("north", "admin")
 		token := must(admin.NewAPIToken(testContext(t), "crm", fax.ScopeSend, 0))(t)

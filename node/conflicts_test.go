@@ -9,11 +9,13 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
 	"github.com/faxmesh/faxmesh/node/api"
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 // Two members take one fax on two sides. Each is told, nobody else but the administrator is, and
 // neither gains the right to pass the fax on.
 func TestTakenOnBothSides(t *testing.T) {
+	ground.Long(t)
 	inVirtualTime(t, testCluster{after: 3 * time.Second}, func(t *testing.T, w *testCluster) {
 		ctx, members := testContext(t), []string{"anna", "bert", "cora"}
 		admin := w.login("north", "admin")

@@ -83,6 +83,7 @@ func TestDeliveryOutlivesNodes(t *testing.T) {
 
 // An island calls webhooks and writes to its folder, and the cluster repeats neither. It records who got the fax.
 func TestIslandDelivers(t *testing.T) {
+	ground.Long(t)
 	share, hook, c := t.TempDir(), newReceiver(t), &cable{}
 	as := strandable(c)
 	connect := as.alter

@@ -13,11 +13,13 @@ import (
 	"github.com/faxmesh/faxmesh/cluster/ledger"
 	"github.com/faxmesh/faxmesh/node/clientconn"
 	"github.com/faxmesh/faxmesh/node/desk"
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 // When a node dies, all its clients resume elsewhere at their first attempt and receive the
 // event that they missed, although far fewer may wait to log in from their address.
 func TestClientsFailOverTogether(t *testing.T) {
+	ground.Long(t)
 	twoAtATime := func(_ string, c *Config) { c.ClientLimits = clientconn.Limits{PerAddress: 2} }
 	inVirtualTime(t, testCluster{alter: twoAtATime}, func(t *testing.T, w *testCluster) {
 		network, _ := w.host("")

@@ -13,6 +13,7 @@ import (
 	"github.com/faxmesh/faxmesh/cluster/create"
 	"github.com/faxmesh/faxmesh/modem"
 	"github.com/faxmesh/faxmesh/node/lines"
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 // brokenModem fails until it is repaired.
@@ -40,6 +41,7 @@ func (m *brokenModem) Close() error { return nil }
 
 // A line's failure and recovery appear in the activity record.
 func TestLineDownIsOnRecord(t *testing.T) {
+	ground.Long(t)
 	t.Parallel()
 	dir := t.TempDir()
 	if err := cluster.Init(dir, cluster.Options{Name: "north", Admin: create.Administrator{Name: "admin", Hash: "x"}}); err != nil {

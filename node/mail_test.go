@@ -38,6 +38,7 @@ func (s subaddressSpy) Send(ctx context.Context, out modem.Outgoing) modem.Repor
 
 // A mail becomes a fax, the fax arrives as a mail, and the outcome comes back as a reply.
 func TestMailRoundTrip(t *testing.T) {
+	ground.Long(t)
 	var calls sync.Map
 	as := withMail(func(name string, m *settings.Mail) {
 		if name == "west" {
@@ -157,6 +158,7 @@ func TestMailToAddressBook(t *testing.T) {
 
 // A mail makes all of its faxes with all of its content, or none.
 func TestMailIsFaxedWhole(t *testing.T) {
+	ground.Long(t)
 	inVirtualTime(t, withMail(nil), func(t *testing.T, w *testCluster) {
 		admin := w.addEva(fax.MailAccount{})
 		withImage := func(attributes string) string {

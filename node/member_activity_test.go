@@ -5,10 +5,12 @@ import (
 	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 // A change of a member is recorded with its own time, and leaves the time of joining alone.
 func TestMoveIsDatedWhenItHappens(t *testing.T) {
+	ground.Long(t)
 	inVirtualTime(t, testCluster{}, func(t *testing.T, w *testCluster) {
 		w.stop("west")
 		time.Sleep(time.Minute)

@@ -342,6 +342,7 @@ func TestCluster(t *testing.T) {
 // TestRealCluster repeats the basics with the real clock and real sockets. It is not parallel:
 // tests in virtual time never wait, and would starve its nodes until they lose their quorum.
 func TestRealCluster(t *testing.T) {
+	ground.Long(t)
 	w := startRealCluster(t)
 	w.addAccounts()
 	w.crossSite(t)

@@ -61,6 +61,7 @@ func awaitOneFax(t *testing.T, c *clientlib.Client) fax.ReceivedFax {
 }
 
 func TestFaxesAreReadOnceTurnedSplitAndErased(t *testing.T) {
+	ground.Long(t)
 	reader := &fakeReader{delay: 3 * time.Second}
 	inVirtualTime(t, testCluster{alter: reader.on(names...)}, func(t *testing.T, w *testCluster) {
 		admin := w.login("north", "admin")

@@ -21,6 +21,7 @@ func forwardedJobs(t *testing.T, c *clientlib.Client) []fax.Job {
 
 // A fax that arrives by telephone is junk at first. Once restored, it is assigned and forwarded.
 func TestJunkRestoreAndForward(t *testing.T) {
+	ground.Long(t)
 	inVirtualTime(t, testCluster{}, func(t *testing.T, w *testCluster) {
 		admin, ctx := w.login("north", "admin"), testContext(t)
 		if err := errors.Join(admin.AddAccount(ctx, "reception", password, fax.Individual),

@@ -116,6 +116,7 @@ func TestRenamedSite(t *testing.T) {
 }
 
 func TestSiteFromNamingToRemoval(t *testing.T) {
+	ground.Long(t)
 	inVirtualTime(t, withSites(t, map[string]string{"north": "Kiel", "south": "Ulm"}), func(t *testing.T, w *testCluster) {
 		ctx, admin, l := t.Context(), w.adminVisit("north"), w.nodes["north"].cluster.Ledger()
 		must(admin.ChangeSettings(ctx, []fax.SettingEdit{{Name: "TELEPHONE.COUNTRY", Value: "DE"}, {Name: "TELEPHONE.AREA", Node: "west", Value: "228"}}))(t)

@@ -21,6 +21,7 @@ import (
 )
 
 func TestTextIsFoundAtEveryNodeUntilDeleted(t *testing.T) {
+	ground.Long(t)
 	inVirtualTime(t, testCluster{alter: new(fakeReader).on("north")}, func(t *testing.T, w *testCluster) {
 		admin := w.login("north", "admin")
 		awaitReaders(t, admin, 1)

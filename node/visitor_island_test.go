@@ -9,6 +9,7 @@ import (
 	"github.com/faxmesh/faxmesh/cluster/leave"
 	"github.com/faxmesh/faxmesh/cluster/roaming"
 	"github.com/faxmesh/faxmesh/node/desk"
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 // expiryTimeout is how long the quorum may take to expire a visitor on a partitioned node:
@@ -129,6 +130,7 @@ func TestVisitorExpiresDuringPartition(t *testing.T) {
 // The quorum removes the partitioned node. When the network returns, that node stops, its
 // visitor's token is rejected everywhere, and none of its writes are merged.
 func TestVisitorOfARemovedNode(t *testing.T) {
+	ground.Long(t)
 	c := &cable{}
 	inVirtualTime(t, strandable(c), func(t *testing.T, w *testCluster) {
 		s := strand(t, w, c)

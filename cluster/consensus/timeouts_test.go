@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/faxmesh/faxmesh/cluster/internal/delay"
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 const ms = time.Millisecond
@@ -70,6 +71,7 @@ func TestKilledLeaderIsReplaced(t *testing.T) {
 // Distant nodes on a lossy network keep their leader once the timeouts adapt, and speed up
 // again when the latency drops.
 func TestFarNodesKeepTheirLeader(t *testing.T) {
+	ground.Long(t)
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		net := newNetwork()

@@ -14,11 +14,14 @@ import (
 	"time"
 
 	"github.com/hashicorp/raft"
+
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 // After any sequence of configuration changes, whichever nodes missed them, any majority of
 // the current voters elects a leader.
 func TestMajorityElects(t *testing.T) {
+	ground.Long(t)
 	t.Parallel()
 	for seed := range uint64(8) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {

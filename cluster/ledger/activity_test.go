@@ -153,6 +153,7 @@ func TestVerifyActivityFindsTampering(t *testing.T) {
 }
 
 func TestEventsAreTrimmed(t *testing.T) {
+	ground.Long(t)
 	ground.Bulk(t)
 	l := fresh(t)
 	must(t, l, account("clerk", fax.Individual))

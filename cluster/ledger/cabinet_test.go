@@ -120,6 +120,7 @@ func cabinetCommand(t *rapid.T, l *Ledger, m *model) Command {
 
 // The counters always match a full scan, including on an island and after a Rebase.
 func TestCountsAgainstScan(t *testing.T) {
+	ground.Long(t)
 	ground.Bulk(t)
 	dir := t.TempDir()
 	var met [2]int // total unseen and seen faxes counted

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 // follower tracks jobs through ChangedJobs, rereading all when it must.
@@ -55,6 +56,7 @@ func (f *follower) check(t *testing.T, when string) {
 
 // A subscriber to ChangedJobs stays in sync and rereads everything only when necessary.
 func TestChangedJobs(t *testing.T) {
+	ground.Long(t)
 	l := fresh(t)
 	f := &follower{l: l}
 	f.check(t, "at first")

@@ -222,6 +222,7 @@ func TestOnceIsBounded(t *testing.T) {
 
 // The least recently active proposers are evicted.
 func TestProposersAreBounded(t *testing.T) {
+	ground.Long(t)
 	ground.Bulk(t)
 	l := fresh(t)
 	entries := make([]Entry, MaxProposers+1)

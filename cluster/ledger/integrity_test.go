@@ -143,6 +143,7 @@ func TestCorruptSnapshotIsRejected(t *testing.T) {
 // After corrupting any byte of the file, the ledger either has the same state or reports
 // corruption.
 func TestEveryCorruptByteIsDetected(t *testing.T) {
+	ground.Long(t)
 	ground.Bulk(t)
 	file, state := populatedFile(t)
 	file = withFixedLayout(t, file)

@@ -169,6 +169,7 @@ func watching(t *rapid.T, l *Ledger, right fax.Rights) (names []string) {
 // and a change is rejected exactly if it would remove the last administrator. This must
 // match the first release, whose nodes may be in the same cluster.
 func TestRightsIndexAgainstScan(t *testing.T) {
+	ground.Long(t)
 	ground.Bulk(t)
 	property.Check(t, func(rt *rapid.T) {
 		path := filepath.Join(t.TempDir(), "ledger.db")

@@ -4,9 +4,11 @@ import (
 	"testing"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 func TestTombstoneExpiry(t *testing.T) {
+	ground.Long(t)
 	const deleted = 10 // day
 	for name, test := range map[string]struct {
 		away, back, removed int // days: south is absent from away until back, or is removed

@@ -13,6 +13,7 @@ import (
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/ledger/internal/storage"
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 // markersIn returns the distinct words in data that start with prefix and a hyphen.
@@ -169,6 +170,7 @@ func TestBackupIsCleanAtOnce(t *testing.T) {
 
 // The search and the wipe both take several steps in a larger ledger.
 func TestErasureInSteps(t *testing.T) {
+	ground.Long(t)
 	l := withDeletedFaxes(t, 3000)
 	must(t, l, Receive{fax.ReceivedFax{ID: "long", Node: "north", Line: "line1", At: 1000, Fax: fax.Document{Hash: hashOf(3), Pages: 1}, Assigned: []string{"clerk"}}})
 	for i := range 2 * maxTraces {

@@ -36,6 +36,9 @@ func TestServed(t *testing.T) {
 	}
 	for _, script := range scripts {
 		t.Run(filepath.Base(script), func(t *testing.T) {
+			if text, _ := os.ReadFile(script); strings.Contains(string(text), "[!long] skip") {
+				ground.Long(t) // before the cluster is started
+			}
 			t.Parallel()
 			s := fixture{t: t, cluster: clienttest.Start(t, "north", "south")}
 			s.cluster.Desk.AddPerson("admin", "correct horse", fax.Administrator)

@@ -14,11 +14,13 @@ import (
 	"github.com/faxmesh/faxmesh/modem/station"
 	"github.com/faxmesh/faxmesh/modem/status"
 	"github.com/faxmesh/faxmesh/modem/t4"
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 // TestHabits covers behaviour that the manuals leave open or that vendors interpret
 // differently.
 func TestHabits(t *testing.T) {
+	ground.Long(t)
 	for name, h := range map[string]class2test.Habits{
 		"verdict after OK":                    {Confirms: class2test.AfterOK},
 		"no verdict but OK":                   {Confirms: class2test.ByOKAlone},

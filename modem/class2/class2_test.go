@@ -15,6 +15,7 @@ import (
 	"github.com/faxmesh/faxmesh/modem/document"
 	"github.com/faxmesh/faxmesh/modem/status"
 	"github.com/faxmesh/faxmesh/modem/t4"
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 // letter is a document of this many distinct pages.
@@ -103,6 +104,7 @@ func checkArrived(t *testing.T, far *class2test.Station, want letter) {
 
 // Every make sends and receives three pages intact, without ECM and, if supported, with it.
 func TestMakes(t *testing.T) {
+	ground.Long(t)
 	for _, make := range class2test.Makes {
 		t.Run(make.Name, func(t *testing.T) {
 			t.Run("sends", func(t *testing.T) { sends(t, make.Habits) })

@@ -32,6 +32,7 @@ func testedMakes() []class2test.Make {
 // Whoever hangs up and whenever, the reported result is accurate and the next call works.
 // The short tests cover one stage per make and all stages for the plain classes.
 func TestHangUps(t *testing.T) {
+	ground.Long(t)
 	type point struct {
 		at   class2test.Stage
 		page int

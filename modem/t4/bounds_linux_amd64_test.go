@@ -11,6 +11,8 @@ import (
 	"syscall"
 	"testing"
 	"unsafe"
+
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 // guardedMemory lies between two inaccessible pages, so an access beyond either end faults.
@@ -42,6 +44,7 @@ func place[T byte | int32](m guardedMemory, atEnd bool, s []T) []T {
 // the Go code misses stray accesses that do not change the result, so this test puts every
 // slice next to an inaccessible page.
 func TestAssemblyStaysInBounds(t *testing.T) {
+	ground.Long(t)
 	if !useAssembly {
 		t.Skip("the processor lacks the instructions")
 	}

@@ -146,6 +146,7 @@ func TestFitKeepsEveryRow(t *testing.T) {
 // TestFitKeepsShape checks that a box keeps its proportions, its offset from the centre
 // and, if the paper allows, its size.
 func TestFitKeepsShape(t *testing.T) {
+	ground.Long(t)
 	for _, c := range conversions() {
 		width := c.from.Width(c.paper)
 		// A centred box of 2 by 0.5 inches.

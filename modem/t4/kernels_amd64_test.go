@@ -7,6 +7,8 @@ import (
 	"math/rand/v2"
 	"reflect"
 	"testing"
+
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 // sameWithoutAssembly fails the test unless f returns the same with and without the assembly.
@@ -52,6 +54,7 @@ func decodings(data []byte, width int) []any {
 }
 
 func TestAssemblyMatchesGo(t *testing.T) {
+	ground.Long(t)
 	r := rand.New(rand.NewPCG(1, 2))
 	for range 400 {
 		width := 1 + r.IntN(1<<(3+r.IntN(12)))

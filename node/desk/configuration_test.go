@@ -12,6 +12,7 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/configfile"
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 // configured is a cluster with an administrator's session.
@@ -184,6 +185,7 @@ func (c *faultyCluster) EditDepartment(ctx context.Context, name string, e fax.D
 }
 
 func TestInterruptedApplyLeavesNoNumberWithoutDepartment(t *testing.T) {
+	ground.Long(t)
 	const (
 		before = "departments: [{name: a, numbers: [0301, 0302]}, {name: b, numbers: 0303}, {name: old, numbers: 0304, lines: north/line1}]"
 		after  = "departments: [{name: a, numbers: 0303}, {name: b, numbers: 0301}, {name: c, numbers: [0302, 0304], lines: north/line1}]"

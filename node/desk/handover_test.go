@@ -9,6 +9,7 @@ import (
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 // signedForm is the draft "form", a copy of the fax "letter" that the administrator has signed and
@@ -87,6 +88,7 @@ func TestHandedSignatureIsSent(t *testing.T) {
 }
 
 func TestChangeRemovesHandedSignature(t *testing.T) {
+	ground.Long(t)
 	for name, change := range map[string]func(*testing.T, *signedForm){
 		"text":           func(_ *testing.T, f *signedForm) { f.order.Marks[0].Text = "25 mg" },
 		"moved":          func(_ *testing.T, f *signedForm) { f.order.Marks[1].X++ },

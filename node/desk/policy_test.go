@@ -10,6 +10,7 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/policy"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
 	"github.com/faxmesh/faxmesh/node/agreed"
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 func lockRules(w *testCluster, pairs ...string) {
@@ -85,6 +86,7 @@ func TestMachineLocks(t *testing.T) {
 }
 
 func TestNewClustersEndIdleBrowsers(t *testing.T) {
+	ground.Long(t)
 	synctest.Test(t, func(t *testing.T) {
 		north, _, w, _ := setUpWithPolicy(t, Seating{})
 		for _, s := range agreed.Initial() {

@@ -195,12 +195,10 @@ func (o *fixture) table(become func(persona)) string {
 // TestRightsTable compares the desk with the table in the manual. A new operation needs a
 // row.
 func TestRightsTable(t *testing.T) {
+	ground.Long(t)
 	ground.Bulk(t)
 	t.Run("local account", func(t *testing.T) { checkRightsTable(t, false) })
-	t.Run("directory account", func(t *testing.T) {
-		ground.Long(t)
-		checkRightsTable(t, true)
-	})
+	t.Run("directory account", func(t *testing.T) { checkRightsTable(t, true) })
 }
 
 func checkRightsTable(t *testing.T, fromDirectory bool) {

@@ -10,6 +10,7 @@ import (
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 var rewrite = flag.Bool("rewrite", false, "write the diary of the day again")
@@ -24,6 +25,7 @@ func until(hour, minute int) {
 // testdata/office-day.txt. Despite failures, each recipient ends in one state, gets each
 // page once, and is not called after the fax has arrived (see company.ring).
 func TestOfficeDay(t *testing.T) {
+	ground.Long(t)
 	t.Setenv("TMPDIR", inMemory(t))
 	synctest.Test(t, func(t *testing.T) {
 		until(8, 0)

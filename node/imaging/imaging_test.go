@@ -154,6 +154,7 @@ func noise(seed uint64, width, height int) *t4.Bitmap {
 }
 
 func TestPhotograph(t *testing.T) {
+	ground.Long(t)
 	ground.Bulk(t)
 	for _, res := range []t4.Resolution{t4.Standard, t4.Fine, t4.Superfine} {
 		for kind, doc := range map[string][]byte{
@@ -225,6 +226,7 @@ func TestLandscape(t *testing.T) {
 }
 
 func TestEXIF(t *testing.T) {
+	ground.Long(t)
 	ground.Bulk(t)
 	// Expected position of the upper left corner, in percent of the page.
 	at := map[byte][2]int{1: {0, 0}, 2: {51, 0}, 3: {51, 51}, 4: {0, 51}, 5: {0, 0}, 6: {51, 0}, 7: {51, 51}, 8: {0, 51}}
@@ -275,6 +277,7 @@ func TestFaxFormIsExact(t *testing.T) {
 }
 
 func TestOtherTIFF(t *testing.T) {
+	ground.Long(t)
 	ground.Bulk(t)
 	black := func(width, height int) *t4.Bitmap {
 		b := t4.NewBitmap(width, height)
@@ -309,6 +312,7 @@ func TestOtherTIFF(t *testing.T) {
 }
 
 func TestLongPicture(t *testing.T) {
+	ground.Long(t)
 	ground.Bulk(t)
 	pages := mustConvert(t, encodePNG(t, gradient(400, 2400)), t4.Fine, "PNG", 5)
 	rows := 0

@@ -76,6 +76,7 @@ func TestLayOut(t *testing.T) {
 
 // TestRotation checks the position of a mark in the upper left quarter after rotation.
 func TestRotation(t *testing.T) {
+	ground.Long(t)
 	ground.Bulk(t)
 	doc := encodePNG(t, corner(300, 400))
 	for turn, at := range map[Turn][2]int{Upright: {0, 0}, Right: {51, 0}, Over: {51, 51}, Left: {0, 51}} {

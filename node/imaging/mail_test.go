@@ -27,6 +27,7 @@ func multipartMail(parts ...[2]string) []byte {
 
 // TestMail checks that an e-mail yields its text followed by its attachments.
 func TestMail(t *testing.T) {
+	ground.Long(t)
 	in := noise(1, Width, 300)
 	text := [2]string{"Content-Type: text/plain", "See what is attached."}
 	fax := [2]string{"Content-Type: image/tiff; name=fax.tif", string(encodeTIFF(t, t4.Fine, in, in))}

@@ -160,6 +160,7 @@ func contrast(b *t4.Bitmap, bare canvas, f field) float64 {
 }
 
 func TestRenderingRulesByPixels(t *testing.T) {
+	ground.Long(t)
 	ground.Bulk(t)
 	for seed := range uint64(ground.Size(6, 120)) {
 		r := rand.New(rand.NewPCG(seed, 26))

@@ -13,6 +13,7 @@ import (
 // TestShades checks each pixel against a direct count at various sizes, and that the aspect
 // ratio is preserved.
 func TestShades(t *testing.T) {
+	ground.Long(t)
 	ground.Bulk(t)
 	r := rand.New(rand.NewPCG(1, 2))
 	for i, c := range []struct {

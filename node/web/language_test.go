@@ -10,6 +10,7 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/modem/status"
 	"github.com/faxmesh/faxmesh/node/web/internal/locale"
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 func english(now time.Time) *locale.Locale { return catalog().Locale(0, now) }
@@ -55,6 +56,7 @@ func TestStatusInLanguageAndZone(t *testing.T) {
 }
 
 func TestTemplatesInEveryLanguage(t *testing.T) {
+	ground.Long(t)
 	for i, want := range []string{"Page 2 of 2", "Seite 2 von 2", "Page 2 sur 2", "Página 2 de 2", "2 / 2ページ"} {
 		var page strings.Builder
 		err := pageTemplates(catalog().Locale(i, time.Now()))["drawer"].ExecuteTemplate(&page, "sheets", sheets("/fax/a", 2))

@@ -8,10 +8,12 @@ import (
 	"testing"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 // TestManual follows every link of the served manual, and those that lead into it, without signing in.
 func TestManual(t *testing.T) {
+	ground.Long(t)
 	s := New(Config{Desk: fakeLogin{&fakeDesk{}}, Node: "north", Scratch: t.TempDir()})
 	defer s.Close()
 	b := &browser{t: t, handler: s.Handler()}

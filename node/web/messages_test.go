@@ -17,12 +17,14 @@ import (
 	"testing"
 
 	"github.com/faxmesh/faxmesh/node/web/internal/locale"
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 var rewrite = flag.Bool("rewrite", false, "delete unused and repeated messages from the catalogues")
 
 // Every message of the web client and every error of the server has a translation, and every translation is used.
 func TestMessages(t *testing.T) {
+	ground.Long(t)
 	c, err := locale.Load(os.DirFS("."), "messages/*.txt")
 	if err != nil {
 		t.Fatal(err)

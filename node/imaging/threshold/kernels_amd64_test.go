@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/faxmesh/faxmesh/modem/t4"
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 // patchwork returns tinted paper with rectangles of flat grey, noise, stripes and grids.
@@ -33,6 +34,7 @@ func patchwork(r *rand.Rand) Gray {
 }
 
 func TestAssemblyMatchesGo(t *testing.T) {
+	ground.Long(t)
 	if !useAVX2 {
 		t.Skip("the processor has no AVX2")
 	}

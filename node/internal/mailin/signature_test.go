@@ -70,6 +70,7 @@ func (a *drawingAccount) SubmitAll(ctx context.Context, collect func(add func(fa
 
 // A one-page PDF with any signature makes a cover page and that page.
 func TestMailSignatures(t *testing.T) {
+	ground.Long(t)
 	part := func(header, content string) string {
 		return "--b\r\n" + header + "\r\nContent-Transfer-Encoding: base64\r\n\r\n" + base64.StdEncoding.EncodeToString([]byte(content)) + "\r\n"
 	}

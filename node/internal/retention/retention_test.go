@@ -232,6 +232,7 @@ func TestOnlyALeaderWithAGoodClockPurges(t *testing.T) {
 // A leader whose date is far from that of the last purge, or whose ledger comes from a backup,
 // deletes nothing until a rule is set again.
 func TestPurgeWaitsForConfirmation(t *testing.T) {
+	ground.Long(t)
 	for cause, disturb := range map[string]func(*office){
 		"it last ran on 2000-01-0": func(*office) { time.Sleep(400 * day) },
 		"a backup was restored": func(o *office) {

@@ -196,7 +196,7 @@ func TestLedgerGrowth(t *testing.T) {
 		}
 		purged := perFax()
 		t.Logf("%s: %d bytes per fax while kept, %d after the purge", name, kept, purged)
-		for range o.Ledger.l.DocumentHashes("") {
+		for range o.Ledger.DocumentHashes("") {
 			t.Fatalf("%s: a document is still referenced", name)
 		}
 		if purged >= kept {

@@ -50,16 +50,18 @@ func TestDivergedNodeStops(t *testing.T) {
 			_, lost := faulty.positions.LooksAstray(testContext(t))
 			return lost
 		})
-		faulty.stop(nil, datadir.Stopped{Reason: "astray"})
 		select {
 		case <-faulty.Failed():
-		case <-time.After(5 * time.Second):
-			t.Fatal("it does not stop")
+		case <-time.After(time.Minute):
+			t.Fatal("the diverged node does not stop")
 		}
-		if err := faulty.Err(); err == nil || !strings.Contains(err.Error(), "astray") {
-			t.Errorf("it stops with %v", err)
+		if err := faulty.Err(); err == nil || !strings.Contains(err.Error(), "has diverged") {
+			t.Errorf("the node stops with %v, want a divergence", err)
 		}
 		faulty.Close()
+		if marker, _, err := datadir.ReadStopped(w.dirs[name]); err != nil || !marker.Unsound {
+			t.Errorf("stop marker %#v, %v; want Unsound, so that its faxes are handed over held", marker, err)
+		}
 		if _, err := Open(t.Context(), Options{Dir: w.dirs[name], PeerListen: w.free, Network: w.network()}); fax.KindOf(err) != fax.Conflict {
 			t.Errorf("it is started again: %v", err)
 		}

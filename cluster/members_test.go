@@ -5,6 +5,7 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"testing/synctest"
 
 	"github.com/faxmesh/faxmesh/test/ground"
 )
@@ -53,8 +54,17 @@ func TestCloneOfLeader(t *testing.T) {
 
 // A broadcast made before gossip is open is dropped, not queued.
 func TestBroadcastBeforeGossip(t *testing.T) {
-	var g lazyGossip
-	if err := g.broadcast("presence north", []byte("change")); err != nil || g.queued() != 0 {
-		t.Errorf("%v, %d wait", err, g.queued())
-	}
+	withCluster(t, func(t *testing.T, w *testCluster) {
+		synctest.Wait() // the node's own broadcasts are queued
+		opened := w.nodes["north"].gossip.Load()
+		before := opened.Waiting()
+		var g lazyGossip
+		if err := g.broadcast("early", []byte("change")); err != nil || g.queued() != 0 {
+			t.Errorf("before gossip is open: %d broadcasts are queued, %v; want none", g.queued(), err)
+		}
+		g.Store(opened)
+		if err := g.broadcast("late", []byte("change")); err != nil || g.queued() != before+1 {
+			t.Errorf("%d broadcasts are queued, %v; want only the late one", g.queued()-before, err)
+		}
+	})
 }

@@ -88,9 +88,15 @@ func TestRepairRetriesSoon(t *testing.T) {
 		w.start(t, 2, "south")
 		w.nodes["south"].full.Store(true)
 		w.nodes["north"].Repair()
-		wait(t, "south is asked", func() bool { return w.nodes["south"].rejected.Load() > 0 })
+		time.Sleep(20 * time.Second) // the extra rounds after a Put and a join are over
+		before := w.nodes["south"].rejected.Load()
+		w.nodes["north"].Repair()
+		wait(t, "south is asked", func() bool { return w.nodes["south"].rejected.Load() > before })
 		w.nodes["south"].full.Store(false)
-		wait(t, "the copy", func() bool { return len(w.holders(doc.Hash)) == 2 })
+		time.Sleep(5 * time.Second) // a routine round is at least 45 s away
+		if h := w.holders(doc.Hash); len(h) != 2 {
+			t.Errorf("held by %v, want both nodes", h)
+		}
 	})
 }
 
@@ -149,6 +155,30 @@ func TestScrubReplacesDamage(t *testing.T) {
 		}
 		if !north.cfg.Store.Has(good) || north.cfg.Store.Has(unnamed) || north.cfg.Store.Has(last) {
 			t.Error("good is gone, or what cannot or need not be had is there")
+		}
+	})
+}
+
+// A running node replaces a corrupt copy that nobody reads.
+func TestScrubRepeats(t *testing.T) {
+	withCluster(t, func(t *testing.T, w *testCluster) {
+		w.start(t, 2, "north", "south")
+		synctest.Wait() // the scrub at startup is over
+		north := w.nodes["north"]
+		doc, _, err := north.Put(t.Context(), strings.NewReader("a page"))
+		if err != nil {
+			t.Fatal(err)
+		}
+		w.mu.Lock()
+		w.needed[doc.Hash] = true
+		w.mu.Unlock()
+		file := filepath.Join(north.dir, doc.Hash[:2], doc.Hash[2:4], doc.Hash)
+		if err := os.WriteFile(file, []byte("a pagE"), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		time.Sleep(scrubEvery + time.Minute)
+		if content, err := os.ReadFile(file); err != nil || string(content) != "a page" {
+			t.Errorf("the copy holds %q, %v; want the original", content, err)
 		}
 	})
 }

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib/activity"
@@ -72,12 +73,9 @@ func (w archived) holders() []string {
 	return slices.DeleteFunc(slices.Clone(names), func(n string) bool { return w.nodes[n] == nil || !w.stores(n, w.segment.Document.Hash) })
 }
 
-// damage corrupts the segment's copies at the given nodes while all nodes are stopped, so that no
-// repair comes in between.
+// damage corrupts the segment's copies at the given running nodes. Their next scrub is hours away.
 func (w archived) damage(nodes ...string) {
-	for _, name := range names {
-		w.stop(name)
-	}
+	synctest.Wait() // no scrub or transfer is reading the files
 	hash := w.segment.Document.Hash
 	for _, name := range nodes {
 		for _, file := range must(filepath.Glob(filepath.Join(w.dirs[name], "cluster", "documents", hash[:2], hash[2:4], hash+"*")))(w.t) {
@@ -88,10 +86,6 @@ func (w archived) damage(nodes ...string) {
 			}
 		}
 	}
-	for _, name := range names {
-		w.open(name)
-	}
-	w.settle()
 }
 
 func (w archived) backUp(order backup.Order) (*bytes.Buffer, backup.Result) {

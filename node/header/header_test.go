@@ -1,6 +1,7 @@
 package header
 
 import (
+	"bytes"
 	"strings"
 	"testing"
 	"time"
@@ -85,16 +86,27 @@ func TestLabels(t *testing.T) {
 	}
 }
 
-// TestLongNames checks that long names are truncated and missing characters cause no error.
+// TestLongNames checks that long names are truncated before the page number, and that missing
+// characters cause no error.
 func TestLongNames(t *testing.T) {
 	long := line
 	for range 5 {
 		long.Name += " and " + long.Name
 	}
+	unnamed, err := printer(t, Line{}).Print(t4.NewBitmap(1728, 1000), t4.Standard, 1, 1)
+	if err != nil {
+		t.Fatal(err)
+	}
+	const pageNumber = 188 // offset in a row, at one byte per millimetre
 	for _, l := range []Line{long, {Name: "東京 Clinic"}, {}} {
 		out, err := printer(t, l).Print(t4.NewBitmap(1728, 1000), t4.Standard, 1, 1)
 		if err != nil || blacks(out, 0, 40) == 0 {
-			t.Errorf("%.30q: %v", l.Name, err)
+			t.Fatalf("%.30q: no header: %v", l.Name, err)
+		}
+		for y := range 40 {
+			if !bytes.Equal(out.Row(y)[pageNumber:], unnamed.Row(y)[pageNumber:]) {
+				t.Fatalf("%.30q runs into the page number in row %d", l.Name, y)
+			}
 		}
 	}
 }

@@ -102,6 +102,17 @@ func TestExcessItemsAreHidden(t *testing.T) {
 	if err := e.Check(); err != nil || len(e.Numbers) != fax.MaxNumbers || len(e.Kept) < 8 || e.Notes == "" {
 		t.Errorf("%d numbers, %d kept lines, %v", len(e.Numbers), len(e.Kept), err)
 	}
+	order := strings.Fields("0 1 10 11 12 13 14 15 16 17 18 19 2 3 4 5 6 7 8 9") // by field name
+	for i, r := range e.Numbers {
+		if r.Number != order[i] {
+			t.Errorf("number %d is %s, want %s", i, r.Number, order[i])
+		}
+	}
+	for i, line := range e.Kept {
+		if want := fields["x/"+order[i]]; line != want {
+			t.Errorf("kept line %d is %.8q, want %.8q", i, line, want)
+		}
+	}
 }
 
 func TestKeys(t *testing.T) {

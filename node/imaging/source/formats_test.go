@@ -55,7 +55,7 @@ func TestPWG(t *testing.T) {
 		t.Fatal(err)
 	}
 	for i, want := range [][]uint8{
-		{0, 0, 9, 255, 1, 2, 3, 4}, {luma(255, 0, 0), 255}, {0, 0, 0, 0, 255, 255, 255, 255, 255, 0}, {0, 255},
+		{0, 0, 9, 255, 1, 2, 3, 4}, {76, 255}, {0, 0, 0, 0, 255, 255, 255, 255, 255, 0}, {0, 255},
 	} {
 		p, err := d.Page(t.Context(), i)
 		if err != nil {
@@ -93,7 +93,7 @@ func TestPNM(t *testing.T) {
 		"P1\n# SANE data follows\n2 2\n01\n1 0": {255, 0, 0, 255}, "P4\n2 2\n\x40\x80": {255, 0, 0, 255},
 		"P2\n2 # wide\n2\n4\n0 1\n2 4": {0, 64, 128, 255}, "P5\n2 2 255\n\x00\x40\x80\xff": {0, 64, 128, 255},
 		"P5\n2 2\n65535\n\x00\x00\x40\x00\x80\x00\xff\xff": {0, 64, 128, 255},
-		"P3\n1 2 9\n9 0 0 9 9 9\n":                         {luma(255, 0, 0), 255}, "P6\n1 2 255\n\x00\x00\xff\x09\x09\x09\n\n": {luma(0, 0, 255), 9},
+		"P3\n1 2 9\n9 0 0 9 9 9\n":                         {76, 255}, "P6\n1 2 255\n\x00\x00\xff\x09\x09\x09\n\n": {29, 9},
 	} {
 		p, g := page(t, []byte(doc), PNM)
 		if !bytes.Equal(g.pix, want) {

@@ -86,6 +86,13 @@ func page(t testing.TB, doc []byte, kind Kind) (Page, gray) {
 	return p, g
 }
 
+// grayOnWhite returns the grey value of c on a white background, according to package color.
+func grayOnWhite(c color.Color) uint8 {
+	r, g, b, a := c.RGBA()
+	white := 0xffff - a
+	return color.GrayModel.Convert(color.RGBA64{R: uint16(r + white), G: uint16(g + white), B: uint16(b + white), A: 0xffff}).(color.Gray).Y
+}
+
 // compare compares a rendered page with an image in any colour model.
 func compare(t testing.TB, name string, g gray, img image.Image, tolerance int) {
 	t.Helper()
@@ -96,7 +103,7 @@ func compare(t testing.TB, name string, g gray, img image.Image, tolerance int) 
 	}
 	for y := range g.height {
 		for x := range g.width {
-			want := int(shade(img.At(r.Min.X+x, r.Min.Y+y)))
+			want := int(grayOnWhite(img.At(r.Min.X+x, r.Min.Y+y)))
 			if got := int(g.at(x, y)); got < want-tolerance || got > want+tolerance {
 				t.Errorf("%s: pixel %d, %d is %d, want %d", name, x, y, got, want)
 				return

@@ -105,7 +105,7 @@ func TestTIFFPixels(t *testing.T) {
 	for y := range height {
 		for x := range width {
 			c := rgb(x, y)
-			g := luma(c[0], c[1], c[2])
+			g := grayOnWhite(img.At(x, y))
 			chunky = append(chunky, c...)
 			deep = append(deep, 1, c[0], 2, c[1], 3, c[2]) // little endian
 			cmyk = append(cmyk, 255-c[0], 255-c[1], 255-c[2], 0)

@@ -15,7 +15,7 @@ func urf(count uint32, bits, space byte, rows ...byte) []byte {
 }
 
 func TestURF(t *testing.T) {
-	red := luma(255, 0, 0)
+	const red = 76
 	for name, c := range map[string]struct {
 		file []byte
 		want []uint8

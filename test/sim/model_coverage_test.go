@@ -20,7 +20,7 @@ var exempt = map[string]string{
 	"only clusters with an older node use it": `AssignFax CommentFax DeleteFax Printed Answer MergeQueues NoteDelivery PutSetting`,
 	"it is written while the node is stopped": `Recover RecoverWith RevokeTokens`,
 	"it concerns logins, needs a quorum and touches no fax": `SetPassword
-		SetPasswordRules PutPolicy Visit TakeSeat LeaveSeat EndSession EndTokens RevokeToken
+		SetPasswordRules PutPolicy Visit TakeSeat EndTokens RevokeToken
 		SetTOTP DropTOTP TryCode UseCode SetPrinterSecret PutBook DropBook Message`,
 	"only an order to thousands of numbers uses it; see TestLargeOrder": `StageOrder`,
 	"random stories seldom commit it; see TestModelDeadline":            `Expire`,
@@ -30,6 +30,8 @@ var exempt = map[string]string{
 
 	"it needs a quorum and an identity provider; see TestPreparedLink in node/desk": `PrepareLink CompleteLink`,
 	"it needs a quorum, and changes only how later cover pages look":                `PutCoverPage DropCoverPage SetFullName`,
+
+	"an island accepts it, but it only ends a login and touches no fax": `LeaveSeat EndSession`,
 
 	"it needs a SIP driver; see TestTrunkLessons in package node": `LearnTrunk`,
 

@@ -22,7 +22,7 @@ func (w *world) planErasure(step) { w.erases = true }
 
 // checkErased deletes all remaining faxes. It searches a backup that is made at once, and the files
 // of all nodes an hour later. The manual allows a day for pages and recognized text, which is too long to
-// simulate. Their absence from the backup shows that nothing refers to them any more.
+// simulate. Instead, checkUnreferenced shows that garbage collection is free to remove them.
 func (w *world) checkErased() {
 	u := w.office(step{})
 	received, jobs, err := u.list(fax.Query{})
@@ -53,9 +53,37 @@ func (w *world) checkErased() {
 	time.Sleep(time.Until(begun.Add(65 * time.Second))) // a node cleans its files a minute after its start
 	for _, h := range w.hosts {
 		w.searchFiles(h.name, h.dir, true)
+		w.checkUnreferenced(h)
 	}
 	w.checkIndexErased()
 	audit{world: w, admin: w.office(step{})}.checkAlarms()
+}
+
+// checkUnreferenced reports each document that the ledger of h still names, unless it belongs to a
+// draft, a signature or the activity record.
+func (w *world) checkUnreferenced(h *host) {
+	l := h.node.Cluster().Ledger()
+	kept := map[string]bool{}
+	var cursor []byte
+	for {
+		uses, next, err := l.DocumentUses(cursor)
+		w.must("list the uses of documents", err)
+		for _, u := range uses {
+			if u.Kind == "draft" || u.Kind == "signature" || u.Kind == "activity" {
+				kept[u.Hash] = true
+			}
+		}
+		if next == nil {
+			break
+		}
+		cursor = next
+	}
+	for hash, err := range l.DocumentHashes("") {
+		w.must("list the documents", err)
+		if !kept[hash] {
+			w.fault(erased, "the ledger of %s still names the document %.12s", h.name, hash)
+		}
+	}
 }
 
 // unpackBackup restores a new backup of h, and returns the directory.

@@ -87,15 +87,18 @@ func (c *nodes) stopLeader(ctx context.Context) (gap time.Duration, err error) {
 	defer home()
 	var mu sync.Mutex
 	var taken []time.Time
+	var lastBegun time.Time // of the latest successful write
 	var work sync.WaitGroup
 	for _, s := range sessions {
 		work.Go(func() {
 			for working.Err() == nil {
+				begun := time.Now()
 				if err := s.PutDialRule(working, fax.DialRule{Prefix: "0777", Node: c.all[0].name}); err != nil {
 					continue // not counted
 				}
 				mu.Lock()
 				taken = append(taken, time.Now())
+				lastBegun = begun
 				mu.Unlock()
 			}
 		})
@@ -103,16 +106,17 @@ func (c *nodes) stopLeader(ctx context.Context) (gap time.Duration, err error) {
 	time.Sleep(handOverAround) // let the writers start
 	stopped := time.Now()
 	err = c.all[leader].proc.stop(ctx)
+	exited := time.Now()
 	time.Sleep(handOverAround) // let them continue under the new leader
 	home()
 	work.Wait()
 	if err != nil {
 		return 0, err
 	}
-	if gap = longestGap(taken, stopped); gap == 0 {
-		return 0, errors.New("no write committed after the stop")
+	if !lastBegun.After(exited) {
+		return 0, fmt.Errorf("writes did not resume within %v of the leader's exit", handOverAround)
 	}
-	return gap, c.up(ctx, c.all[leader])
+	return longestGap(taken, stopped), c.up(ctx, c.all[leader])
 }
 
 // longestGap returns the longest gap between consecutive sorted moments that ends at or

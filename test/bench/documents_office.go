@@ -22,8 +22,10 @@ import (
 // maxOfficeCost is the target for processor time, relative to LibreOffice and pdftoppm.
 const maxOfficeCost = 2
 
+const officeCostName = ", processor time: faxmesh / the others"
+
 // officePapers compares the processor time for a report with a background image, and for a workbook
-// of the given length if LibreOffice is installed.
+// of the given length.
 func (p *converter) officePapers(out io.Writer, pages, rounds int) ([]bar, error) {
 	report, book := document{filepath.Join(p.dir, "report.pdf"), fewPages}, document{filepath.Join(p.dir, "prices.xlsx"), pages}
 	if err := cmp.Or(writeReport(report), writeWorkbook(book)); err != nil {
@@ -34,8 +36,7 @@ func (p *converter) officePapers(out io.Writer, pages, rounds int) ([]bar, error
 		return nil, err
 	}
 	if _, err := exec.LookPath("soffice"); err != nil {
-		fmt.Fprintln(out, "the workbook is not measured: LibreOffice is not installed")
-		return []bar{first}, nil
+		return []bar{first, unmeasured("workbook"+officeCostName, maxOfficeCost, err)}, nil
 	}
 	second, err := p.compareCost(out, "workbook", book, withLibreOffice, rounds)
 	return []bar{first, second}, err
@@ -57,7 +58,7 @@ func (p *converter) compareCost(out io.Writer, what string, doc document, peer f
 		}
 	}
 	fmt.Fprintf(out, "%s, %d pages, processor seconds: faxmesh %.2f, the others %.2f\n", what, doc.pages, best[0], best[1])
-	return atMost(what+", processor time: faxmesh / the others", best[0]/best[1], maxOfficeCost), nil
+	return atMost(what+officeCostName, best[0]/best[1], maxOfficeCost), nil
 }
 
 // withLibreOffice converts a workbook with soffice and pdftoppm.

@@ -187,8 +187,12 @@ func ownBars(o notifyOptions, own eventResult, t *tally, out io.Writer) (bars []
 		bars = append(bars, t.latencies(part.name, part.victim == nil, out)...)
 		bars = append(bars, atMost("events lost, "+part.name, float64(p.lost), 0), atMost("events doubled, "+part.name, float64(p.doubled), 0),
 			info("ms from the request, "+part.name+", p50", p.p50), info("ms from the request, "+part.name+", p99", p.p99))
+		maxFailed := 0
+		if part.victim != nil {
+			maxFailed = o.events() / 100 // requests in flight at the victim; more would hide an outage from p99
+		}
+		bars = append(bars, atMost("commands without an answer, "+part.name, float64(p.failed), float64(maxFailed)))
 		if part.victim == nil {
-			bars = append(bars, atMost("commands without an answer, "+part.name, float64(p.failed), 0))
 			bars = append(bars, p.cpu.bars()...)
 		}
 	}

@@ -3,6 +3,7 @@ package main
 import (
 	"bytes"
 	"fmt"
+	"io"
 	"os"
 	"slices"
 	"strings"
@@ -83,6 +84,19 @@ func TestTally(t *testing.T) {
 	bars := y.latencies("now", true, &out)
 	if len(bars) != 3 || bars[0].Name != "ms to the handler, now, direct, p50" || bars[0].Value != 20 || bars[0].OK || !bars[1].OK {
 		t.Errorf("bars: %+v", bars)
+	}
+}
+
+func TestFailedRequestsMissABar(t *testing.T) {
+	o := notifyOptions{rate: 200, duration: 10 * time.Second}
+	for part, limit := range map[string]int{"undisturbed": 0, "follower": 20, "leader": 20} {
+		for _, failed := range []int{limit, limit + 1} {
+			bars := ownBars(o, eventResult{parts: map[string]partResult{part: {failed: failed}}}, newTally(), io.Discard)
+			missed := slices.ContainsFunc(bars, func(b bar) bool { return strings.HasPrefix(b.Name, "commands without") && !b.OK })
+			if want := failed > limit; missed != want {
+				t.Errorf("%s, %d failed requests: missed = %t, want %t", part, failed, missed, want)
+			}
+		}
 	}
 }
 

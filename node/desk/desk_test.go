@@ -164,7 +164,7 @@ func TestComposedNames(t *testing.T) {
 	})
 }
 
-// Each administrative request is tried with and without the right.
+// Some administrative requests are tried with and without the right. TestRights in test/scenario covers every command.
 func TestAdministration(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		d, w := setUp(t)

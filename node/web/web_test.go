@@ -511,7 +511,7 @@ func (o *fakeDesk) Activity(context.Context, fax.ActivityFilter) ([]fax.Activity
 	return []fax.Activity{{Seq: 9, Who: hostile, What: "login"}}, 8, nil
 }
 
-// The administration pages are shown to administrators only.
+// A clerk is refused the administration overview. An administrator sees it, the dial plan and the activity record.
 func TestAdministration(t *testing.T) {
 	clerk, _ := open(t)
 	clerk.signIn()

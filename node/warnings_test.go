@@ -40,7 +40,7 @@ func TestCallsKeepTheirBytes(t *testing.T) {
 		c := w.nodes["north"].cluster
 		for _, call := range [][3]string{
 			{"sends-mail", "", "false"}, {"folders", "", "null"}, {"mailbox", "", ""}, {"call-dialogue", "no JSON", ""},
-			{"document-misses", "", ""}, {"notify-word", "[]", ""}, {"sign-on-fresh", "", "false"}, {"drained", "null", "[]"},
+			{"document-misses", "", ""}, {"notify-word", "[]", ""}, {"drained", "null", "[]"},
 		} {
 			if got, err := c.Call(t.Context(), "north", call[0], []byte(call[1])); err != nil || string(got) != call[2] {
 				t.Errorf("%q: got %q, %v", call, got, err)

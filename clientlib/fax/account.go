@@ -197,19 +197,19 @@ func CheckName(noun, name string) error {
 
 // Fold returns the case-folded form in which names are compared. Lowercasing is not enough:
 // Σ has two lowercase forms, σ and ς.
-func Fold(name string) string {
-	return strings.Map(func(r rune) rune {
-		if r <= unicode.MaxASCII {
-			return unicode.ToLower(r)
+func Fold(name string) string { return strings.Map(foldRune, name) }
+
+func foldRune(r rune) rune {
+	if r <= unicode.MaxASCII {
+		return unicode.ToLower(r)
+	}
+	first := r // smallest rune in r's case-folding orbit
+	for other := unicode.SimpleFold(r); other != r; other = unicode.SimpleFold(other) {
+		if unicode.IsMark(first) || other < first && !unicode.IsMark(other) { // skip the combining iota subscript
+			first = other
 		}
-		first := r // smallest rune in r's case-folding orbit
-		for other := unicode.SimpleFold(r); other != r; other = unicode.SimpleFold(other) {
-			if unicode.IsMark(first) || other < first && !unicode.IsMark(other) { // skip the combining iota subscript
-				first = other
-			}
-		}
-		return unicode.ToLower(first)
-	}, name)
+	}
+	return unicode.ToLower(first)
 }
 
 var _ fmt.Stringer = Rights(0)

@@ -52,13 +52,13 @@ func ReadNumber(input string) (string, error) {
 
 // Digits removes the separators from a telephone number. The result is used for dialling and
 // for matching routing rules.
-func Digits(number string) string {
-	return strings.Map(func(r rune) rune {
-		if strings.ContainsRune("-./() ", r) {
-			return -1
-		}
-		return r
-	}, number)
+func Digits(number string) string { return strings.Map(dropSeparator, number) }
+
+func dropSeparator(r rune) rune {
+	if strings.ContainsRune("-./() ", r) {
+		return -1
+	}
+	return r
 }
 
 // InternationalNumber returns the job's number in international form, without any extension

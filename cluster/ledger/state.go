@@ -40,6 +40,8 @@ func (l *Ledger) viewCommitted(read func(state) error) error {
 }
 
 // inspect runs read on an empty draft within view, and returns the first fault that the draft met.
+//
+//go:noinline
 func inspect(view func(func(state) error) error, read func(*draft)) error {
 	return view(func(st state) error {
 		d := newDraft(st, 0)

@@ -101,16 +101,16 @@ func (t Terminal) Report(program string, err error) {
 // Clean replaces unprintable characters in untrusted text (titles, station IDs, reasons)
 // with '?'. A terminal would execute control characters, and bidirectional or zero-width
 // characters can disguise text.
-func Clean(s string) string {
-	return strings.Map(func(r rune) rune {
-		if unicode.IsPrint(r) {
-			return r
-		}
-		if unicode.Is(unicode.Zs, r) { // such as a no-break space
-			return ' '
-		}
-		return '?'
-	}, s)
+func Clean(s string) string { return strings.Map(cleanRune, s) }
+
+func cleanRune(r rune) rune {
+	if unicode.IsPrint(r) {
+		return r
+	}
+	if unicode.Is(unicode.Zs, r) { // such as a no-break space
+		return ' '
+	}
+	return '?'
 }
 
 // Asking reports whether In is a terminal, so that the user can be prompted.

@@ -38,6 +38,8 @@ var fullCaps = class2test.Vector{1, 5, 2, 2, 3, 2, 0, 0}
 
 // withModem runs try in virtual time with a driver, its simulated modem and a remote
 // station.
+//
+//go:noinline
 func withModem(t *testing.T, h class2test.Habits, far *class2test.Station, try func(t *testing.T, m *Modem, chip *class2test.Modem)) {
 	synctest.Test(t, func(t *testing.T) {
 		if far.ID == "" {

@@ -27,6 +27,8 @@ type network struct {
 }
 
 // simulate runs a subtest in virtual time. It fails if a socket or goroutine is left behind.
+//
+//go:noinline
 func simulate(t *testing.T, name string, test func(*testing.T, *network)) {
 	t.Run(name, func(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {

@@ -12,8 +12,8 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 )
 
-// The adapters below turn a call to the desk into the handler of an operation. The generic ones are
-// compiled once for each type, and inlining would multiply that work.
+// The adapters below turn a call to the desk into the handler of an operation. Inlining them would
+// compile their closures again for each operation.
 
 // jsonResult returns a handler that calls fn and responds with fn's result as JSON.
 //
@@ -57,6 +57,7 @@ func pagedList[T any](fetch func(c *call, after string, limit int) ([]T, error),
 	})
 }
 
+//go:noinline
 func noContent(fn func(*call) error) func(*call) error {
 	return func(c *call) error {
 		if err := fn(c); err != nil {

@@ -12,6 +12,8 @@ type Match func(*Transmission) bool
 
 // Command returns a Match for the V.21 signals of sender that end in a frame of type f. The
 // type's direction (X) bit is ignored.
+//
+//go:noinline
 func Command(sender Side, f byte) Match {
 	return func(t *Transmission) bool {
 		return t.From == sender && t.Signal.Kind == line.Frames && fcf(t.Signal)|1 == f|1
@@ -24,6 +26,8 @@ func Kind(sender Side, k line.SignalKind) Match {
 }
 
 // Nth returns a Match that accepts only the given occurrences of m's matches, counting from 1.
+//
+//go:noinline
 func Nth(m Match, occurrences ...int) Match {
 	n := 0
 	return func(t *Transmission) bool {
@@ -36,6 +40,8 @@ func Nth(m Match, occurrences ...int) Match {
 }
 
 // Each returns a Damage that applies all of ds in turn.
+//
+//go:noinline
 func Each(ds ...Damage) Damage {
 	return func(t *Transmission) {
 		for _, d := range ds {
@@ -45,6 +51,8 @@ func Each(ds ...Damage) Damage {
 }
 
 // When applies d to the transmissions that m matches.
+//
+//go:noinline
 func When(m Match, d Damage) Damage {
 	return func(t *Transmission) {
 		if m(t) {

@@ -30,6 +30,8 @@ type Server interface {
 type Transport func(ctx context.Context, node, method string, body []byte) ([]byte, error)
 
 // Handle serves m with f, which may run twice for one call if a connection breaks.
+//
+//go:noinline
 func (m Method[Q, A]) Handle(s Server, f func(ctx context.Context, from string, q Q) (A, error)) {
 	s.Handle(string(m), func(ctx context.Context, from string, body []byte) ([]byte, error) {
 		return m.serve(body, func(q Q) (A, error) { return f(ctx, from, q) })

@@ -128,6 +128,8 @@ func (a *App) WithClient(ctx context.Context, fn func(*clientlib.Client) error) 
 
 // ForEachArg makes cmd call action for each argument, stopping at the first error. After
 // each success it prints the argument with successFormat.
+//
+//go:noinline
 func (a *App) ForEachArg(cmd *cobra.Command, successFormat string, action func(*clientlib.Client, context.Context, string) error) *cobra.Command {
 	cmd.Args = cobra.MinimumNArgs(1)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {

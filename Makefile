@@ -23,7 +23,7 @@ test:            ## run the tests that need only Go
 	$(GO) test ./...
 
 race:            ## run them under the race detector
-	$(GO) test -race ./...
+	$(GO) test -race $(packages)
 
 stress:          ## run the tests 50 times under CPU load; takes hours
 	./.ci/stress

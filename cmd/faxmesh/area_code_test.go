@@ -49,4 +49,7 @@ func TestAreaCodeForSeveralSites(t *testing.T) {
 	expect("admin setting undo", 0, "")
 	expect("admin apply area.yaml", 0, `add node_settings "TELEPHONE.AREA at Lab"`)
 	expect("admin apply area.yaml", 0, "no changes\n")
+	expect("admin setting set --site Lab TELEPHONE.AREA=89", 0, "40 -> 89")
+	expect("admin setting set TELEPHONE.AREA=40", 0, "note: TELEPHONE.AREA stays 89 in ")
+	expect("admin setting reset TELEPHONE.AREA", 0, "note: TELEPHONE.AREA stays 40 in ")
 }

@@ -64,6 +64,8 @@ func (c settingsClient) ChangeSettings(ctx context.Context, edits []fax.SettingE
 		}
 		c.noteAbsent(ctx, scope)
 		c.noteOverrides(ctx, scope, change)
+	} else if err == nil && change.ID == 0 {
+		c.noteOtherValues(ctx, scope, edits)
 	}
 	return change, err
 }
@@ -104,6 +106,19 @@ func (c settingsClient) noteOverrides(ctx context.Context, scope fax.SettingScop
 			}
 			if !slices.ContainsFunc(change.Diffs, sameLevel) {
 				c.note("%s is overridden by %s", s.Name, overrideSource(o))
+			}
+		}
+	}
+}
+
+// noteOtherValues points out the sites and nodes that keep another value after edits that changed nothing.
+func (c settingsClient) noteOtherValues(ctx context.Context, scope fax.SettingScope, edits []fax.SettingEdit) {
+	all, _ := c.NodeSettings(ctx, scope) // as in noteOverrides
+	for _, s := range all {
+		i := slices.IndexFunc(edits, func(e fax.SettingEdit) bool { return strings.EqualFold(e.Name, s.Name) })
+		for _, o := range s.Overrides {
+			if i >= 0 && o.Value != "" && o.Value != edits[i].Value {
+				c.note("%s stays %s in %s", s.Name, o.Value, overrideSource(o))
 			}
 		}
 	}

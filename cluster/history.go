@@ -49,12 +49,9 @@ func (c *Cluster) dialReplica(proto peer.Proto) func(context.Context, string) (n
 }
 
 // MayDial reports whether this node may assign and start calls. It may not while its queue could
-// still hold faxes that were sent in a period that it has forgotten, or while it could not record a call
-// because of a ReleaseFault. MayDial does not block.
-func (c *Cluster) MayDial() bool {
-	_, alone := c.Alone()
-	return c.history.MayDial() && (alone || c.ReleaseFault() == "")
-}
+// still hold faxes that were sent in a period that it has forgotten, or while it AwaitsUpgrade.
+// MayDial does not block.
+func (c *Cluster) MayDial() bool { return c.history.MayDial() && !c.AwaitsUpgrade() }
 
 // HistoryFault describes a lost period that this node could not yet report to a leader, or returns "".
 func (c *Cluster) HistoryFault() string {

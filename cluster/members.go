@@ -172,6 +172,12 @@ func (c *Cluster) ReleaseFault() string {
 	return ""
 }
 
+// AwaitsUpgrade reports whether a ReleaseFault stops this node's work. An island goes on alone.
+func (c *Cluster) AwaitsUpgrade() bool {
+	_, alone := c.Alone()
+	return !alone && c.ReleaseFault() != ""
+}
+
 // Answers reports whether node responds before ctx is done and is not suspended by a full
 // or stalled disk.
 func (c *Cluster) Answers(ctx context.Context, node string) bool {

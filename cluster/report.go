@@ -57,9 +57,6 @@ func (c *Cluster) Report(ctx context.Context) (report.Report, error) {
 		r.Members = append(r.Members, member)
 	}
 	r.Warnings = append(r.Warnings, c.finder.Warnings()...)
-	if fault := c.ReleaseFault(); fault != "" && !r.Island {
-		r.Warnings = append(r.Warnings, fault)
-	}
 	if r.Keys, err = c.keys.Progress(ctx); err != nil {
 		return r, err
 	}

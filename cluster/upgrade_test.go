@@ -4,7 +4,6 @@ import (
 	"encoding/binary"
 	"encoding/json"
 	"fmt"
-	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -125,9 +124,6 @@ func TestLostMemberBelowFloor(t *testing.T) {
 				_, refusal := north.Propose(testContext(t), someNote)
 				if fax.KindOf(refusal) != fax.Unavailable || !strings.Contains(refusal.Error(), "too old: old;") {
 					t.Fatalf("a change: %v; want a refusal that names the member", refusal)
-				}
-				if r, err := north.Report(testContext(t)); err != nil || !slices.Contains(r.Warnings, refusal.Error()) {
-					t.Errorf("the status warns of %q, %v; want the refusal", r.Warnings, err)
 				}
 				if north.MayDial() || north.island.Unheard() == 0 {
 					t.Error("the node may dial, or has not retained its queued entry")

@@ -56,7 +56,7 @@ func (n *Node) openAlarms() {
 	rpc.Provide(n.cluster, methodFaults, n.faults)
 	watchDisk(&n.conditions, n.cluster.Name(), n.cluster.Health)
 	n.conditions.Watch(fax.AlarmLedger, "", n.cluster.StateFault)
-	n.conditions.Watch(fax.AlarmLedger, "release", n.cluster.ReleaseFault)
+	n.conditions.Watch(fax.AlarmRelease, "", n.releaseAlarm)
 	n.conditions.Watch(fax.AlarmHistory, "", n.cluster.HistoryFault)
 	m := &alarmMonitor{Node: n, documents: n.openDocumentAudit()}
 	m.lastPulse.Store(new(time.Now()))
@@ -75,7 +75,8 @@ func (n *Node) faults() []alarm.Condition {
 	if health := c.Health(); !health.Stalled && !health.NoInodes { // both look like a full disk, and have their own alarms
 		state.Disk, _ = c.Presence().Load(c.Name())
 	}
-	_, state.NoQuorum = c.Alone()
+	_, alone := c.Alone()
+	state.NoQuorum = alone && n.releaseAlarm() == "" // which is then the reason why the island cannot merge
 	return append(state.Faults(time.Now()), n.conditions.Current()...)
 }
 

@@ -273,6 +273,7 @@ func Open(ctx context.Context, cfg Config) (_ *Node, err error) {
 		return nil, err
 	}
 	modems = nil
+	n.background(func(ctx context.Context) { n.followRelease(ctx, parts) })
 	n.serveCalls(cfg.Lines)
 	n.superviseTrunks(parts)
 	if err := n.openDispatch(cfg, parts); err != nil {

@@ -31,6 +31,9 @@ type parts struct {
 	scratch  string           // directory for temporary files, cleared at startup
 	internal *internalNumbers // the cluster's own numbers
 
+	// answersOnly is set while the node awaits an upgrade of others, so that their leader assigns it no calls.
+	answersOnly atomic.Bool
+
 	ruleCache        filing.RuleCache
 	cachedDialConfig atomic.Pointer[dialConfig]
 
@@ -199,6 +202,9 @@ func (p *parts) Status() ([]fax.NodeStatus, error) {
 // publish gossips the state of a line. The line's number is made canonical, so that faxes to
 // it can be recognized.
 func (p *parts) publish(l fax.LineState) {
+	if l.State == "free" && p.answersOnly.Load() {
+		l.State = "answer-only"
+	}
 	l.Number = p.telephone().canonicalLine(l.Number)
 	p.log.Debug("line", "line", l.Name, "state", l.State, "job", l.Job)
 	if err := p.cluster.Show().SetLine(l); err != nil {

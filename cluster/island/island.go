@@ -198,6 +198,7 @@ func (n *Island) enter(why string) error {
 // local changes when a leader returns.
 func (n *Island) monitor(ctx context.Context) {
 	lastContact, retryAt := time.Now(), time.Time{}
+	var warned time.Time
 	for pause.For(ctx, checkInterval) == nil {
 		if n.cfg.Failed() {
 			return
@@ -222,7 +223,10 @@ func (n *Island) monitor(ctx context.Context) {
 			}
 		case alone && leader && now.After(retryAt):
 			if err := n.merge(ctx); err != nil {
-				n.cfg.Logger.Warn("cannot merge the changes made without a quorum yet; will retry", "err", err)
+				if now.Sub(warned) >= time.Minute {
+					warned = now
+					n.cfg.Logger.Warn("cannot merge the changes made without a quorum yet; will retry", "err", err)
+				}
 				retryAt = time.Now().Add(mergeRetryDelay)
 			}
 		}

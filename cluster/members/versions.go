@@ -71,8 +71,8 @@ func CheckFloor(l *ledger.Ledger) error {
 	if tooOld == nil {
 		return nil
 	}
-	return fax.Errorf(fax.Unavailable, "no faxes or changes are accepted, because the release of these nodes is too old: %s; "+
-		"an administrator must upgrade and start them, or remove a lost one with faxmeshd remove", strings.Join(tooOld, ", "))
+	return fax.Errorf(fax.Unavailable, "cannot store faxes or changes in the cluster, because the release of these nodes is too old: %s; "+
+		"an administrator must upgrade them, or remove a lost one", strings.Join(tooOld, ", "))
 }
 
 // MayCommit returns the error of CheckFloor, unless cmd is needed until that error is resolved. An

@@ -118,9 +118,19 @@ func TestNodeTooOld(t *testing.T) {
 	sender, text := caller.login(t, "admin", adminPassword), letter()
 	j := must(sender.Submit(ctx, fax.Order{Number: "0402"}, bytes.NewReader(text), int64(len(text)), nil))(t)
 	west.proc.output.await(t, 0, "cannot deliver a received fax from the spool", sendTimeout)
-	waitUntil(t, "an alarm names the old nodes", sendTimeout, func() bool {
-		return slices.ContainsFunc(must(admin.Alarms(ctx))(t), func(a fax.Alarm) bool { return strings.Contains(a.Text, "too old: north, south") })
+	waitUntil(t, "an alarm names the old nodes and counts the fax", sendTimeout, func() bool {
+		return slices.ContainsFunc(must(admin.Alarms(ctx))(t), func(a fax.Alarm) bool {
+			return a.Kind == fax.AlarmRelease && strings.Contains(a.Text, "too old: north, south") && strings.HasSuffix(a.Text, "its disk: 1")
+		})
 	})
+	offersLine := func() bool {
+		return slices.ContainsFunc(must(admin.Cluster(ctx))(t), func(n fax.NodeStatus) bool {
+			return n.Node.Name == west.name && slices.ContainsFunc(n.Lines, func(l fax.LineState) bool { return l.State == "free" })
+		})
+	}
+	if offersLine() {
+		t.Error("west offers the leader a line on which it will not dial")
+	}
 
 	for _, n := range r.nodes {
 		n.proc.stop(t)
@@ -136,6 +146,7 @@ func TestNodeTooOld(t *testing.T) {
 	if err := change(); err != nil {
 		t.Errorf("a change after the removal: %v", err)
 	}
+	waitUntil(t, "west offers its line again", requestTimeout, offersLine)
 	var inbox []fax.ReceivedFax
 	waitUntil(t, "the fax is filed", sendTimeout, func() bool {
 		inbox = must(admin.Inbox(ctx, 0))(t)

@@ -6,7 +6,6 @@ import (
 	"testing"
 
 	"github.com/faxmesh/faxmesh/modem/t4"
-	"github.com/faxmesh/faxmesh/test/ground"
 	testground "github.com/faxmesh/faxmesh/test/ground"
 )
 
@@ -22,7 +21,7 @@ func seen(g Gray, paper, ink, noise float64) Gray {
 
 // TestWeakInk checks that text renders like black on white for any paper and ink.
 func TestWeakInk(t *testing.T) {
-	ground.Long(t)
+	testground.Long(t)
 	testground.Bulk(t)
 	clean := paper(1000, 600, 255)
 	clean.write(100, 100, 700, 400, 0)

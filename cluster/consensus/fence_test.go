@@ -275,6 +275,7 @@ type probed struct {
 
 func (p probed) Probe() error {
 	<-p.disk
+	time.Sleep(timeoutStep * 9 / 10) // so that a stall which each probe ends is visible
 	return nil
 }
 
@@ -289,7 +290,7 @@ func TestProbeExtendsTimeout(t *testing.T) {
 			}
 			s := start(t, newNetwork(), "north", t.TempDir(), func(cfg *Config) { cfg.Machine = c })
 			join(t, map[string]*site{"north": s}, "north")
-			time.AfterFunc(2*followerDiskTimeout, func() {
+			time.AfterFunc(2*followerDiskTimeout+timeoutStep/2, func() {
 				if stalled := errors.Is(s.Resting(), ErrStalled); stalled == well {
 					t.Errorf("the disk responds: %v, the node is stalled: %v", well, stalled)
 				}

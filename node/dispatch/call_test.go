@@ -160,8 +160,12 @@ func TestClonedNode(t *testing.T) {
 		}
 		lead := c.serve("north", true, t.TempDir(), noCall(t))
 		defer lead.close()
+		slowFetch := func(_ context.Context, doc fax.Document) (Document, error) {
+			time.Sleep(time.Second) // both machines see the assignment before either begins
+			return document(doc.Pages), nil
+		}
 		for range 2 {
-			south := c.serve("south", false, t.TempDir(), once)
+			south := c.open("south", false, t.TempDir(), once, slowFetch)
 			defer south.close()
 		}
 		const pages = 50 // a second each: for longer than a lease

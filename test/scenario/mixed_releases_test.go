@@ -132,9 +132,9 @@ func TestNodeTooOld(t *testing.T) {
 		t.Error("west offers the leader a line on which it will not dial")
 	}
 
-	for _, n := range r.nodes {
-		n.proc.stop(t)
-	}
+	west.proc.kill()
+north.proc.stop(t)
+south.proc.stop(t)
 	north.run(t)
 	west.run(t)
 	waitUntil(t, "only the lost node is too old", readyTimeout, func() bool {

@@ -133,8 +133,8 @@ func TestNodeTooOld(t *testing.T) {
 	}
 
 	west.proc.kill()
-north.proc.stop(t)
-south.proc.stop(t)
+	north.proc.stop(t)
+	south.proc.stop(t)
 	north.run(t)
 	west.run(t)
 	waitUntil(t, "only the lost node is too old", readyTimeout, func() bool {

@@ -222,3 +222,27 @@ func (c *Cluster) Resting(node string) bool {
 	load, _ := c.table.Load(node)
 	return load.Room == presence.NoRoom
 }
+
+// OtherNodes returns the names of the other members, in order.
+func (c *Cluster) OtherNodes() (names []string) {
+	for _, m := range c.Members() {
+		if m.Name != c.Name() {
+			names = append(names, m.Name)
+		}
+	}
+	return names
+}
+
+// OtherLiveNodes returns the names of the other members that are up.
+func (c *Cluster) OtherLiveNodes() []string {
+	alive := c.Presence().Alive()
+	return slices.DeleteFunc(c.OtherNodes(), func(name string) bool { return !slices.Contains(alive, name) })
+}
+
+// HasQuorum reports whether this node can commit any command.
+func (c *Cluster) HasQuorum() bool {
+	return !c.IsIsland() && c.Leader() != "" && c.ReleaseFault() == ""
+}
+
+// Leads reports whether this node is the leader and has a quorum, and so does the tasks of the whole cluster.
+func (c *Cluster) Leads() bool { return c.IsLeader() && c.HasQuorum() }

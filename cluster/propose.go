@@ -40,6 +40,20 @@ func (c *Cluster) Position() position.Position { return c.positions.Own() }
 // node stays an island until the cluster has imported its changes.
 func (c *Cluster) Alone() (since time.Time, alone bool) { return c.island.Alone() }
 
+// IsIsland is Alone without the time.
+func (c *Cluster) IsIsland() bool {
+	_, alone := c.Alone()
+	return alone
+}
+
+// Commit is Propose for background work that needs no result. It waits for at most a minute.
+func (c *Cluster) Commit(ctx context.Context, cmd ledger.Command) error {
+	ctx, cancel := context.WithTimeout(ctx, time.Minute)
+	defer cancel()
+	_, err := c.Propose(ctx, cmd)
+	return err
+}
+
 // Keep queues cmd, which must record a past event, to be committed later. If Keep returns nil,
 // cmd is on disk and will be committed exactly once. Reads reflect cmd only after the commit.
 func (c *Cluster) Keep(cmd ledger.Command) error { return c.island.Keep(cmd) }

@@ -119,7 +119,7 @@ func (n *Node) Activate(ctx context.Context, by string) error {
 	} else if found != "" {
 		return fax.Errorf(fax.Conflict, "not activated: %v; stop the original first", found)
 	}
-	if n.config().ObjectStore.Bucket != nil && (n.inactive == "" || n.hasQuorum()) {
+	if n.config().ObjectStore.Bucket != nil && (n.inactive == "" || n.cluster.HasQuorum()) {
 		adopting, cancel := context.WithTimeout(ctx, catchUpTimeout)
 		defer cancel()
 		if err := n.objectStore().Adopt(adopting); n.inactive == "" { // faxing must not wait for the store, which has an alarm

@@ -75,8 +75,7 @@ func (n *Node) faults() []alarm.Condition {
 	if health := c.Health(); !health.Stalled && !health.NoInodes { // both look like a full disk, and have their own alarms
 		state.Disk, _ = c.Presence().Load(c.Name())
 	}
-	_, alone := c.Alone()
-	state.NoQuorum = alone && n.releaseAlarm() == "" // which is then the reason why the island cannot merge
+	state.NoQuorum = c.IsIsland() && n.releaseAlarm() == "" // which is then the reason why the island cannot merge
 	return append(state.Faults(time.Now()), n.conditions.Current()...)
 }
 
@@ -96,7 +95,7 @@ func (m *alarmMonitor) pulseOverdue() bool {
 // check collects the current faults and raises or ends alarms to match. It runs only on the
 // leader or on a node without quorum.
 func (m *alarmMonitor) check(ctx context.Context) error {
-	_, alone := m.cluster.Alone()
+	alone := m.cluster.IsIsland()
 	if !alone && !m.cluster.IsLeader() {
 		m.tracker = alarm.Tracker{}
 		return nil
@@ -167,7 +166,7 @@ func (m *alarmMonitor) surveyCluster(ctx context.Context, s *alarm.Survey, setti
 		return err
 	}
 	addFaults(s, "", m.backlog...)
-	silent := m.surveyNodes(ctx, s, m.otherNodes())
+	silent := m.surveyNodes(ctx, s, m.cluster.OtherNodes())
 	for _, member := range m.cluster.Members() {
 		if silent[member.Name] != nil && !member.Alive {
 			addFaults(s, member.Name, alarm.NodeDown(member.Node))

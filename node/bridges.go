@@ -25,7 +25,7 @@ func (n *Node) bridgeFaults(ctx context.Context, bridges []fax.APIToken, maxWait
 		return nil, nil
 	}
 	// A bridge whose node is silent connects to another before the alarm starts.
-	byNode, _ := methodBridges.All(ctx, n.cluster.Call, append(n.otherLiveNodes(), n.Name()), rpc.None{}, surveyTimeout)
+	byNode, _ := methodBridges.All(ctx, n.cluster.Call, append(n.cluster.OtherLiveNodes(), n.Name()), rpc.None{}, surveyTimeout)
 	connected := slices.Concat(slices.Collect(maps.Values(byNode))...)
 	for _, b := range bridges {
 		tokens, _ := n.cluster.Ledger().APITokens(b.Account) // a removed account has none

@@ -89,7 +89,7 @@ func (n *Node) callFault(l Line, direction string) string {
 
 // listCalls collects the calls that f selects from all members, or from the one that f names.
 func (n *Node) listCalls(ctx context.Context, f calls.Filter) (calls.List, error) {
-	others := n.otherNodes()
+	others := n.cluster.OtherNodes()
 	if only, _, _ := strings.Cut(f.Line, "/"); only != "" {
 		others = slices.DeleteFunc(others, func(node string) bool { return !strings.EqualFold(only, node) })
 		if len(others) == 0 && !strings.EqualFold(only, n.Name()) {

@@ -122,7 +122,7 @@ func (s *testSteps) summarize(r fax.SettingsTestResult, result string) {
 // they work. Otherwise the other nodes would hide the fault, by doing the work, until they are lost.
 func (n *Node) selfTest(ctx context.Context, p *parts, topic string) {
 	defer n.noteWorking(topic)
-	if pause.For(ctx, selfTestDelay) != nil || len(n.otherNodes()) == 0 || n.config().Off[strings.ToUpper(topic)] != nil { // see watchOff
+	if pause.For(ctx, selfTestDelay) != nil || len(n.cluster.OtherNodes()) == 0 || n.config().Off[strings.ToUpper(topic)] != nil { // see watchOff
 		return
 	}
 	raised := func(c alarm.Condition) bool { return c.Subject == selfTestSubject(topic) }

@@ -65,7 +65,7 @@ func (n *Node) checkSpooler(ctx context.Context, spooler *delivery.Spooler) erro
 // known to be up.
 func (n *Node) handOverDeliveries(ctx context.Context, runner *delivery.Runner, lastUp map[string]time.Time) error {
 	c := n.cluster
-	if !n.hasQuorum() {
+	if !n.cluster.HasQuorum() {
 		clear(lastUp) // without a quorum, this node cannot tell which side is lost
 		return nil
 	}
@@ -96,7 +96,7 @@ type deliveryNetwork struct {
 }
 
 func (d deliveryNetwork) Others(sameSite bool) (names []string) {
-	if !d.node.hasQuorum() {
+	if !d.node.cluster.HasQuorum() {
 		return nil
 	}
 	for _, m := range d.Members() {
@@ -126,7 +126,7 @@ type outbox struct {
 // occurred there.
 func (o *outbox) Deliveries(ctx context.Context) ([]ledger.Delivery, error) {
 	name, here := o.cluster.Name(), o.cluster.Ledger()
-	if _, alone := o.cluster.Alone(); alone {
+	if o.cluster.IsIsland() {
 		o.caughtUp = false
 		own, err := here.Deliveries(name, 0)
 		if err != nil {

@@ -2,7 +2,6 @@ package node
 
 import (
 	"context"
-	"slices"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/node/clientconn"
@@ -46,20 +45,4 @@ const methodActive rpc.Method[rpc.None, map[string]fax.Millis] = "active"
 // Active returns the time of the last user activity in each session at a node, by session id.
 func (p *parts) Active(ctx context.Context, node string) (map[string]fax.Millis, error) {
 	return methodActive.Call(ctx, p.cluster.Call, node, rpc.None{})
-}
-
-// otherNodes returns the names of the other members, in order.
-func (n *Node) otherNodes() (names []string) {
-	for _, m := range n.cluster.Members() {
-		if m.Name != n.cluster.Name() {
-			names = append(names, m.Name)
-		}
-	}
-	return names
-}
-
-// otherLiveNodes returns the names of the other members that are up.
-func (n *Node) otherLiveNodes() []string {
-	alive := n.cluster.Presence().Alive()
-	return slices.DeleteFunc(n.otherNodes(), func(name string) bool { return !slices.Contains(alive, name) })
 }

@@ -184,7 +184,7 @@ func (p *parts) TestNumberFrom(ctx context.Context, originNode, typed string) (f
 	}
 	now, lines := fax.At(time.Now()), p.Lines()
 	test := func(lines []fax.LineState) queue.Test {
-		return queue.TestNumber(now, plan, p.afterTakeover(lines), number, job.Site, p.cluster.Name(), p.Alone())
+		return queue.TestNumber(now, plan, p.afterTakeover(lines), number, job.Site, p.cluster.Name(), p.cluster.IsIsland())
 	}
 	call := test(lines)
 	if t.Rules = call.Rules; t.Refused != "" {

@@ -65,7 +65,7 @@ func (n *Node) keepMirrored(ctx context.Context, d *Directory, mirroring *shared
 			err := n.mirror(ctx, d)
 			if mirroring.failing.Store(err != nil); err == nil {
 				wait = d.Every
-			} else if !n.hasQuorum() || n.signOn.Load().Problem() != "" {
+			} else if !n.cluster.HasQuorum() || n.signOn.Load().Problem() != "" {
 				err = fmt.Errorf("%w: %w", task.ErrPostponed, err)
 			}
 			return err

@@ -30,7 +30,7 @@ func (n *Node) openDraftExpiry(dir string) {
 }
 
 func (n *Node) expireDrafts(ctx context.Context, now fax.Millis) error {
-	if off := time.Duration(n.cluster.Clock().Off) * time.Millisecond; !n.leads() || off.Abs() >= maxDraftClockOffset {
+	if off := time.Duration(n.cluster.Clock().Off) * time.Millisecond; !n.cluster.Leads() || off.Abs() >= maxDraftClockOffset {
 		return nil
 	}
 	drops, err := n.cluster.Ledger().ExpiredDrafts(now)

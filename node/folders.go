@@ -23,7 +23,7 @@ func (n *Node) shareFolderNames(folders []delivery.Folder) func(context.Context)
 	rpc.Provide(n.cluster, methodFolders, func() []string { return own })
 	return func(ctx context.Context) map[string][]string {
 		// A rule may name any folder of a missing node. A wrong name raises an alarm at the first delivery.
-		byNode, _ := methodFolders.All(ctx, n.cluster.Call, n.otherLiveNodes(), rpc.None{}, foldersTimeout)
+		byNode, _ := methodFolders.All(ctx, n.cluster.Call, n.cluster.OtherLiveNodes(), rpc.None{}, foldersTimeout)
 		byNode[n.Name()] = own
 		return byNode
 	}

@@ -71,7 +71,7 @@ func (n *Node) watchPeerGateways(own []string) *peerGateways {
 func (g *peerGateways) run(ctx context.Context) {
 	for pause.For(ctx, pollTick) == nil {
 		within, cancel := context.WithTimeout(ctx, pollTimeout)
-		if due := g.due(g.node.otherLiveNodes()); len(due) > 0 && g.node.cluster.Fresh(within) == nil {
+		if due := g.due(g.node.cluster.OtherLiveNodes()); len(due) > 0 && g.node.cluster.Fresh(within) == nil {
 			g.poll(within, g.node.cluster.Call, due)
 		}
 		cancel()
@@ -88,7 +88,7 @@ func (g *peerGateways) shares(node string) (yes, known bool) {
 
 // admit returns v, made exclusive if every other node is known to have none of g.own.
 func (g *peerGateways) admit(v *desk.GatewayVisit) *desk.GatewayVisit {
-	for _, node := range g.node.otherNodes() {
+	for _, node := range g.node.cluster.OtherNodes() {
 		if yes, known := g.shares(node); yes || !known {
 			return v
 		}

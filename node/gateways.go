@@ -119,7 +119,7 @@ func (d printerDesk) Login(ctx context.Context, user, password string, remote ne
 // on a dead network share raises an alarm and does not delay shutdown.
 func (n *Node) watchFolder(ctx context.Context, cfg settings.InFolder) {
 	const stalled = 15 * time.Minute
-	folder := &infolder.Folder{Dir: cfg.Dir, Settle: cfg.Settle, Node: n.Name(), Alone: func() bool { _, alone := n.cluster.Alone(); return alone }}
+	folder := &infolder.Folder{Dir: cfg.Dir, Settle: cfg.Settle, Node: n.Name(), Alone: n.cluster.IsIsland}
 	folder.Notify = func(ctx context.Context, notice infolder.Notice) error {
 		return n.mailRefusedFile(ctx, cfg.Account, notice)
 	}

@@ -35,7 +35,7 @@ func (n *internalNumbers) directory() (*inside.Directory, error) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	l := n.cluster.Ledger()
-	ways, alone, place := l.Ways(), n.Alone(), n.config().Place
+	ways, alone, place := l.Ways(), n.cluster.IsIsland(), n.config().Place
 	if n.cached != nil && n.version == ways && n.alone == alone && n.place == place {
 		return n.cached, nil
 	}
@@ -187,7 +187,7 @@ func (n *Node) announce(p *parts) {
 		ways   uint64
 	}
 	var announced inputs
-	n.repeat(task.Task{Name: "announce-numbers", When: n.hasQuorum, First: task.AtOnce, Every: time.Second, Retry: 2 * time.Second,
+	n.repeat(task.Task{Name: "announce-numbers", When: n.cluster.HasQuorum, First: task.AtOnce, Every: time.Second, Retry: 2 * time.Second,
 		Wake: n.cluster.StateChanged, Signal: n.live.changes(),
 		Step: func(ctx context.Context) error {
 			now := time.Now()

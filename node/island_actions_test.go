@@ -208,7 +208,7 @@ func TestCancelBesideIsland(t *testing.T) {
 		v := w.actAsAdmin("north")
 		resubmitted := must(v.SubmitTold(testContext(t), fax.Order{ID: "twice", Number: "0101", Asked: []string{"south"},
 			Upload: must(v.Store(testContext(t), []byte(text(1))))(t)}, nil))(t)
-		waitFor(t, "north misses south", func() bool { return !slices.Contains(w.nodes["north"].otherLiveNodes(), "south") })
+		waitFor(t, "north misses south", func() bool { return !slices.Contains(w.nodes["north"].cluster.OtherLiveNodes(), "south") })
 		for id, want := range map[string]string{calling.ID: "south had begun to send it", resubmitted.ID: "first submitted to the server south"} {
 			if j := must(admin.Direct(testContext(t), id, fax.Cancelled))(t); !strings.Contains(j.CancelWarning(), want) {
 				t.Errorf("%s is %s with the warning %q", id, j.State, j.CancelWarning())

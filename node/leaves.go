@@ -12,8 +12,7 @@ import (
 // watchLeaves takes the faxes from the deputies of people who are back. An island does so for itself.
 func (n *Node) watchLeaves() {
 	n.repeat(task.Task{Name: "end-absences", Every: time.Minute, Step: n.endLeaves, When: func() bool {
-		_, alone := n.cluster.Alone()
-		return alone || n.leads()
+		return n.cluster.IsIsland() || n.cluster.Leads()
 	}})
 }
 

@@ -38,7 +38,7 @@ const methodMailbox = "mailbox"
 
 // openMailIn runs the SMTP listener and the polling of the mailbox while they are configured.
 func (n *Node) openMailIn() {
-	n.repeat(task.Task{Name: "upgrade-mail-queue", When: n.leads, Every: handoverInterval, Step: n.mergeMail})
+	n.repeat(task.Task{Name: "upgrade-mail-queue", When: n.cluster.Leads, Every: handoverInterval, Step: n.mergeMail})
 	polling := n.shareTask(methodMailbox)
 	n.follow(func(ctx context.Context, cfg *Config, tasks *sync.WaitGroup) {
 		m := &cfg.Mail
@@ -104,7 +104,7 @@ func (n *Node) pollMailbox(ctx context.Context, g *mailin.Gateway, m *Mail, poll
 	defer n.conditions.Clear(fax.AlarmMail, "mailbox")
 	for pause.For(ctx, m.PollEvery) == nil {
 		var err error
-		if _, alone := n.cluster.Alone(); !alone && !polling.doneElsewhere(ctx) {
+		if !n.cluster.IsIsland() && !polling.doneElsewhere(ctx) {
 			err = g.Poll(ctx, mailbox)
 		}
 		// A mail that the cluster cannot accept now would not fare better at another node.
@@ -157,7 +157,7 @@ func (d mailDesk) Knows(address string) bool {
 
 func (d mailDesk) Bounced(ctx context.Context, b mailin.Bounce) error {
 	bounce := ledger.BounceMail{ID: b.Delivery, Repeats: b.Repeats, Status: b.Status, Node: d.Name(), At: fax.At(time.Now())}
-	return d.commitCommand(ctx, bounce)
+	return d.cluster.Commit(ctx, bounce)
 }
 
 func (d mailDesk) Refused(ctx context.Context, to fax.MailAccount, mailID, text string) error {
@@ -167,22 +167,14 @@ func (d mailDesk) Refused(ctx context.Context, to fax.MailAccount, mailID, text 
 // mailTo queues a mail about e for an account.
 func (n *Node) mailTo(ctx context.Context, to fax.MailAccount, e fax.Event) error {
 	e.Account, e.Node = to.Account, n.Name()
-	return n.commitCommand(ctx, ledger.Enqueue{Target: fax.Target{Kind: fax.KindMail, Address: to.Address}, Event: e})
-}
-
-// commitCommand proposes c with a timeout.
-func (n *Node) commitCommand(ctx context.Context, c ledger.Command) error {
-	ctx, cancel := context.WithTimeout(ctx, time.Minute)
-	defer cancel()
-	_, err := n.cluster.Propose(ctx, c)
-	return err
+	return n.cluster.Commit(ctx, ledger.Enqueue{Target: fax.Target{Kind: fax.KindMail, Address: to.Address}, Event: e})
 }
 
 // mergeMail proposes ledger.MergeMail as soon as it is due.
 func (n *Node) mergeMail(ctx context.Context) error {
 	needed, err := n.cluster.Ledger().NeedsMailMerge()
 	if needed {
-		err = n.commitCommand(ctx, ledger.MergeMail{})
+		err = n.cluster.Commit(ctx, ledger.MergeMail{})
 	}
 	return err
 }

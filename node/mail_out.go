@@ -95,7 +95,7 @@ func (n *Node) openMailOut() delivery.Kind {
 func (n *Node) noteMailResult(to string, err error) {
 	domain := func(address string) string { return strings.ToLower(address[strings.LastIndex(address, "@")+1:]) }
 	switch refused := n.unrelayed.Load(); {
-	case mailout.RefusesClient(err) && len(n.otherNodes()) > 0:
+	case mailout.RefusesClient(err) && len(n.cluster.OtherNodes()) > 0:
 		n.unrelayed.Store(&to)
 		n.noteFailing(fax.TestMail, admitNode(n.Name()))
 	case err == nil && (refused == nil || domain(*refused) == domain(to)):

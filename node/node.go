@@ -300,7 +300,7 @@ func Open(ctx context.Context, cfg Config) (_ *Node, err error) {
 	n.follow(n.startBackups, "BACKUP")
 	n.openSettingsTests(parts)
 	n.watchLeaves()
-	n.repeat(task.Task{Name: "assign-area-codes", When: n.leads, Every: settingsRetry, Step: n.confineSettings})
+	n.repeat(task.Task{Name: "assign-area-codes", When: n.cluster.Leads, Every: settingsRetry, Step: n.confineSettings})
 	n.openSites()
 	n.openBackupList()
 	n.openSupport()
@@ -414,7 +414,7 @@ func (n *Node) openDesk(cfg Config, p *parts) (err error) {
 		Certificate: n.cluster.Certificate, Seal: n.cluster.Blobs().AtRest, Admit: n.cluster.Blobs().Admit, Numbers: localNumbers{p}, NumbersOf: p.numbersOf, Roaming: n.cluster.Roaming(),
 		Sites: siteManager{n, p}, Activator: n,
 		Waits: n.explainWaits(p), Abandon: n.dispatch.Abandon, LeaderAhead: n.cluster.LeaderAhead, LineNumbers: p.lineNumbers, HasOwner: p.hasOwner, Plan: p, OwnNumbers: p.ownNumbers, Prepare: delivery.Prepare, Receipt: newReceipts(cfg, p).write, Dialogues: n.callLog, Calls: n.listCalls, Trunks: n.listTrunks, Backups: n.listBackups, Recorders: n.recorders(), Headed: p.openWithHeader, Shipped: clientSettingsReader(cmp.Or(cfg.ShippedDir, cfg.Cluster.Dir), n.log),
-		MakesFax: n.makesFax, Folders: n.shareFolderNames(cfg.OutFolders), Reached: n.openExtraAddrs(), Probe: p.Probe, Directory: n.openSignOn(), Used: n.openPrefetch(cfg), Seating: cfg.Seating, UploadPeers: uploads.Peers{Names: n.otherLiveNodes, Call: n.cluster.Call},
+		MakesFax: n.makesFax, Folders: n.shareFolderNames(cfg.OutFolders), Reached: n.openExtraAddrs(), Probe: p.Probe, Directory: n.openSignOn(), Used: n.openPrefetch(cfg), Seating: cfg.Seating, UploadPeers: uploads.Peers{Names: n.cluster.OtherLiveNodes, Call: n.cluster.Call},
 	})
 	if err != nil {
 		return fmt.Errorf("open desk: %w", err)

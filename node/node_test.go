@@ -112,7 +112,7 @@ func startCluster(t *testing.T, as testCluster) *testCluster {
 		t.Fatal(err)
 	}
 	if w.open("north"); as.lone {
-		waitFor(t, "north leads", w.nodes["north"].leads)
+		waitFor(t, "north leads", w.nodes["north"].cluster.Leads)
 		return w
 	}
 	token, err := w.nodes["north"].Cluster().NewToken(testContext(t), "admin", 2, time.Hour)

@@ -60,7 +60,7 @@ func (p *parts) Kept() ([]ledger.Command, error) { return p.cluster.Kept() }
 
 func (p *parts) Fresh(ctx context.Context) error { return p.cluster.Fresh(ctx) }
 
-func (p *parts) Alone() bool { _, alone := p.cluster.Alone(); return alone }
+func (p *parts) Alone() bool { return p.cluster.IsIsland() }
 
 func (p *parts) Resting() bool { return p.cluster.Resting(p.cluster.Name()) }
 
@@ -139,7 +139,7 @@ func (p *parts) explainQueued(jobs []fax.Job) {
 	}
 	now, lines := fax.At(time.Now()), p.Lines()
 	view := queue.NewView(now, rules, p.afterTakeover(lines))
-	if p.Alone() {
+	if p.cluster.IsIsland() {
 		view.Alone(p.cluster.Name())
 	}
 	for i := range jobs {

@@ -33,7 +33,7 @@ func (n *Node) policyWarnings(ctx context.Context) []string {
 	if err != nil {
 		return []string{"cannot read the policy: " + err.Error()}
 	}
-	byNode, missing := methodFileRules.All(ctx, n.cluster.Call, n.otherLiveNodes(), rpc.None{}, fileRulesTimeout)
+	byNode, missing := methodFileRules.All(ctx, n.cluster.Call, n.cluster.OtherLiveNodes(), rpc.None{}, fileRulesTimeout)
 	byNode[n.Name()] = n.desk.FileRules()
 	var files []policy.NodeFiles
 	for _, m := range n.cluster.Members() {

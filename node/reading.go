@@ -92,7 +92,9 @@ func (n *Node) readFaxes(ctx context.Context, r Reading, p *parts, files filing.
 	c := n.cluster
 	w := &reading.Worker{Node: c.Name(), Ledger: c.Ledger(), Changed: c.StateChanged, Propose: c.Propose, Put: c.Blobs().Put,
 		Open: p.shownPages, Load: p.loadReading, Log: n.log, Tasks: n.tasks, OnRead: n.linkAnswer, Settled: files.Settled,
-		Ready: func() bool { return !p.Alone() && c.Leader() != "" && !p.Resting() && !c.Leaver().Now() }}
+		Ready: func() bool {
+			return !p.cluster.IsIsland() && c.Leader() != "" && !p.cluster.Resting(p.cluster.Name()) && !c.Leaver().Now()
+		}}
 	w.Outclassed = func(nodes []string) bool {
 		links := c.Links()
 		return slices.ContainsFunc(c.Presence().Alive(), func(other string) bool {
@@ -139,7 +141,7 @@ func (n *Node) openReading(p *parts) {
 		}
 		return r, err
 	}
-	n.repeat(task.Task{Name: "route-by-text", When: func() bool { return c.IsLeader() || p.Alone() }, First: task.AtOnce, Every: reading.MaxPause, Wake: c.StateChanged,
+	n.repeat(task.Task{Name: "route-by-text", When: func() bool { return c.IsLeader() || p.cluster.IsIsland() }, First: task.AtOnce, Every: reading.MaxPause, Wake: c.StateChanged,
 		Step: func(ctx context.Context) error { return files.RouteAwaited(ctx, c.Name(), load) }})
 }
 
@@ -166,7 +168,7 @@ func (p *parts) awaitReading(ctx context.Context, id string, limit time.Duration
 	for end := time.Now().Add(limit); ; {
 		doc, queued, err = p.cluster.Ledger().ReadingOf(id)
 		f, _ := p.cluster.Ledger().Received(id) // without the fax, nothing is queued
-		if !queued || time.Since(f.At.Time()) >= limit || !time.Now().Before(end) || p.Alone() || pause.For(ctx, poll) != nil {
+		if !queued || time.Since(f.At.Time()) >= limit || !time.Now().Before(end) || p.cluster.IsIsland() || pause.For(ctx, poll) != nil {
 			return doc, queued, err
 		}
 	}

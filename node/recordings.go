@@ -27,7 +27,7 @@ func (n *Node) openRecorder(cfg Config) *recording.Recorder {
 
 // recorders gives the desk access to the recorders of all nodes.
 func (n *Node) recorders() recording.Cluster {
-	return recording.Cluster{Call: n.cluster.Call, Nodes: func() []string { return append(n.otherNodes(), n.Name()) }}
+	return recording.Cluster{Call: n.cluster.Call, Nodes: func() []string { return append(n.cluster.OtherNodes(), n.Name()) }}
 }
 
 func (n *Node) faxDeleted(id string) bool {

@@ -93,7 +93,7 @@ func (n *Node) followSettings(follow func(*Node) error) {
 func (n *Node) catchUpSettings(ctx context.Context) (err error) {
 	ctx, cancel := context.WithTimeout(ctx, catchUpTimeout)
 	defer cancel()
-	if _, alone := n.cluster.Alone(); !alone {
+	if !n.cluster.IsIsland() {
 		err = n.cluster.Fresh(ctx)
 	}
 	if follow := n.config().Follow; follow != nil {

@@ -21,7 +21,7 @@ func (n *Node) openRoaming() {
 	n.closers = append(n.closers, closeFunc(func() { n.cluster.Roaming().Tell(nil) }))
 	n.repeat(
 		task.Task{Name: "index-address-books", First: task.AtOnce, Every: sweepEvery, Step: n.desk.IndexBooks},
-		task.Task{Name: "erase-deleted-accounts", When: n.leads, Every: sweepEvery, Step: func(ctx context.Context) error {
+		task.Task{Name: "erase-deleted-accounts", When: n.cluster.Leads, Every: sweepEvery, Step: func(ctx context.Context) error {
 			ctx, cancel := context.WithTimeout(ctx, sweepTimeout)
 			defer cancel()
 			return n.desk.SweepOrphans(ctx)

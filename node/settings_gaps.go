@@ -19,7 +19,7 @@ var (
 
 // settingsGaps returns warnings about settings that every node needs, but only some have.
 func (n *Node) settingsGaps(ctx context.Context) (warnings []string) {
-	all, live := n.cluster.Members(), append(n.otherLiveNodes(), n.Name())
+	all, live := n.cluster.Members(), append(n.cluster.OtherLiveNodes(), n.Name())
 	sendsMail, missing := methodSendsMail.All(ctx, n.cluster.Call, live, rpc.None{}, fileRulesTimeout)
 	senders := slices.DeleteFunc(live, func(node string) bool { return !sendsMail[node] })
 	if len(senders) == 1 && len(sendsMail) > 1 && len(missing) == 0 { // a missing node may send mail too; faultWarnings names a silent one

@@ -22,7 +22,7 @@ func (n *Node) shareTask(method rpc.Method[rpc.None, []byte]) *sharedTask {
 	t := &sharedTask{node: n, method: method}
 	t.offer("")
 	rpc.Provide(n.cluster, method, func() []byte {
-		if _, alone := n.cluster.Alone(); alone || t.failing.Load() {
+		if n.cluster.IsIsland() || t.failing.Load() {
 			return nil
 		}
 		return []byte(t.work.Load().(string))
@@ -39,7 +39,7 @@ func (t *sharedTask) offer(work string) {
 // doneElsewhere reports whether another node is responsible for the work that this one offers.
 func (t *sharedTask) doneElsewhere(ctx context.Context) bool {
 	work := t.work.Load().(string)
-	for _, name := range t.node.otherLiveNodes() {
+	for _, name := range t.node.cluster.OtherLiveNodes() {
 		if work == "" || name > t.node.Name() {
 			continue
 		}
@@ -54,7 +54,7 @@ func (t *sharedTask) doneElsewhere(ctx context.Context) bool {
 
 // firstDelay returns the time that other nodes get to apply the same settings and make their offers.
 func (t *sharedTask) firstDelay() time.Duration {
-	if t.work.Load() == "" || len(t.node.otherLiveNodes()) == 0 {
+	if t.work.Load() == "" || len(t.node.cluster.OtherLiveNodes()) == 0 {
 		return 0
 	}
 	return time.Second

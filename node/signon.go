@@ -39,7 +39,7 @@ const methodSync = "directory-sync"
 func (n *Node) openSignOn() desk.Directory {
 	syncing := n.shareTask(methodSync)
 	n.live.subscribe(func(cfg *Config) {
-		n.signOn.Store(&signon.Service{Settings: cfg.SignOn, Cluster: n.cluster, Alive: n.otherLiveNodes, Log: n.log,
+		n.signOn.Store(&signon.Service{Settings: cfg.SignOn, Cluster: n.cluster, Alive: n.cluster.OtherLiveNodes, Log: n.log,
 			SyncedElsewhere: syncing.doneElsewhere, Failing: syncing.failing.Store})
 	}, "DIRECTORY")
 	n.followInward(func(ctx context.Context, cfg *Config, tasks *sync.WaitGroup) {

@@ -23,7 +23,7 @@ func (m siteManager) Sites(ctx context.Context) ([]sitestate.Site, error) {
 	var sendsMail map[string]bool
 	var calls sync.WaitGroup
 	calls.Go(func() { // the report shows which nodes are silent
-		sendsMail, _ = methodSendsMail.All(ctx, m.cluster.Call, append(m.otherLiveNodes(), m.Name()), rpc.None{}, fileRulesTimeout)
+		sendsMail, _ = methodSendsMail.All(ctx, m.cluster.Call, append(m.cluster.OtherLiveNodes(), m.Name()), rpc.None{}, fileRulesTimeout)
 	})
 	r, reportErr := m.cluster.Report(ctx)
 	calls.Wait()

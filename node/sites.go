@@ -43,7 +43,7 @@ func (n *Node) applySite(cfg *Config) {
 
 func (n *Node) openSites() {
 	var recorded uint64 // ledger.Ways after the last success, plus one
-	n.repeat(task.Task{Name: "record-sites", When: n.leads, Every: settingsRetry, Retry: 2 * time.Second, Wake: n.cluster.StateChanged,
+	n.repeat(task.Task{Name: "record-sites", When: n.cluster.Leads, Every: settingsRetry, Retry: 2 * time.Second, Wake: n.cluster.StateChanged,
 		Step: func(ctx context.Context) error {
 			ways := n.cluster.Ledger().Ways() + 1
 			if ways == recorded {
@@ -94,11 +94,11 @@ func (n *Node) recordSite(ctx context.Context, site fax.Site, old ledger.SiteRec
 		}
 		change, err := n.settings.PlanSuccession(ctx, old, server)
 		if err == nil && len(change.Values) > 0 {
-			err = n.commitCommand(ctx, change)
+			err = n.cluster.Commit(ctx, change)
 		}
 		if err != nil {
 			return err
 		}
 	}
-	return n.commitCommand(ctx, record)
+	return n.cluster.Commit(ctx, record)
 }

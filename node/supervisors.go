@@ -17,7 +17,7 @@ const (
 )
 
 func (n *Node) openSupervisors(p *parts) {
-	n.repeat(task.Task{Name: "notify-supervisors", When: n.leads, Every: neglectedEvery, Retry: time.Minute,
+	n.repeat(task.Task{Name: "notify-supervisors", When: n.cluster.Leads, Every: neglectedEvery, Retry: time.Minute,
 		Step: func(ctx context.Context) error { return p.notifySupervisors(ctx, time.Now()) }})
 }
 

@@ -14,19 +14,10 @@ func (n *Node) repeat(tasks ...task.Task) {
 	}
 }
 
-// hasQuorum reports whether this node can commit any command.
-func (n *Node) hasQuorum() bool {
-	_, alone := n.cluster.Alone()
-	return !alone && n.cluster.Leader() != "" && n.cluster.ReleaseFault() == ""
-}
-
 // tasksExcused reports a fault that makes any task fail, and has its own alarm.
 func (n *Node) tasksExcused() bool {
 	return n.cluster.Resting(n.Name()) || n.cluster.ReleaseFault() != ""
 }
-
-// leads reports whether this node does the tasks of the whole cluster.
-func (n *Node) leads() bool { return n.cluster.IsLeader() && n.hasQuorum() }
 
 // background calls run in a goroutine. Close cancels its context and waits for it to return.
 func (n *Node) background(run func(context.Context)) {

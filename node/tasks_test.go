@@ -140,7 +140,7 @@ func TestTaskAlarmFollowsTheLeader(t *testing.T) {
 		nextLeader := func() string {
 			var i int
 			waitFor(t, "a node leads", func() bool {
-				i = slices.IndexFunc(running, func(name string) bool { return w.nodes[name].leads() })
+				i = slices.IndexFunc(running, func(name string) bool { return w.nodes[name].cluster.Leads() })
 				return i >= 0
 			})
 			defer func() { running = slices.Delete(running, i, i+1) }()

@@ -43,7 +43,9 @@ func forLines(channels []Line) []lines.Line {
 
 func (n *Node) superviseTrunks(p *parts) {
 	s := trunks.Start(trunks.Config{Node: n.Name(), Cluster: trunkCluster{n.cluster}, SetState: n.lines.SetTrunk, Log: n.log,
-		SetDisplaced: n.setDisplaced, Refused: n.lastCallRefused, InService: func(line string) bool { return n.lines.InService(line) && n.mayAnswer() == nil && !p.Resting() }})
+		SetDisplaced: n.setDisplaced, Refused: n.lastCallRefused, InService: func(line string) bool {
+			return n.lines.InService(line) && n.mayAnswer() == nil && !p.cluster.Resting(p.cluster.Name())
+		}})
 	n.closers = append(n.closers, closeFunc(s.Close))
 	n.trunks.supervisor = s
 	for _, l := range p.table.Load().lines {

@@ -71,7 +71,7 @@ func (n *Node) faultWarnings(ctx context.Context, except []fax.Alarm) (warnings 
 	survey := alarm.Survey{Faults: map[fax.AlarmSource]string{}}
 	var calls sync.WaitGroup
 	calls.Go(func() { warnings = n.settingsGaps(ctx) })
-	missing := n.surveyNodes(ctx, &survey, n.otherLiveNodes()) // the report names the nodes that are down
+	missing := n.surveyNodes(ctx, &survey, n.cluster.OtherLiveNodes()) // the report names the nodes that are down
 	calls.Wait()
 	warnings = append(warnings, missingWarnings(faultsUnknown, missing)...)
 	for _, a := range except {

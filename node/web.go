@@ -106,7 +106,7 @@ func (h health) Ready() error {
 	if h.stopping.Load() {
 		return errors.New("the node is stopping")
 	}
-	if _, alone := h.cluster.Alone(); h.cluster.Leader() == "" && !alone {
+	if h.cluster.Leader() == "" && !h.cluster.IsIsland() {
 		return errors.New("no cluster leader is known yet")
 	}
 	return nil // an island still accepts faxes

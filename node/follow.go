@@ -30,8 +30,6 @@ type subscriber struct {
 // config returns the configuration in force. Callers share it and must not modify it.
 func (n *Node) config() *Config { return n.live.current.Load() }
 
-func (p *parts) config() *Config { return p.live.current.Load() }
-
 // update puts next into force, except for the node's identity and ports, and notifies the subscribers.
 func (l *liveConfig) update(next *Config) {
 	l.mu.Lock()

@@ -35,6 +35,7 @@ import (
 	"github.com/faxmesh/faxmesh/node/drawing"
 	"github.com/faxmesh/faxmesh/node/filing"
 	"github.com/faxmesh/faxmesh/node/ids"
+	"github.com/faxmesh/faxmesh/node/imaging/lettering"
 	"github.com/faxmesh/faxmesh/node/imaging/source"
 	"github.com/faxmesh/faxmesh/node/internal/alarm"
 	"github.com/faxmesh/faxmesh/node/internal/callhistory"
@@ -141,21 +142,29 @@ const DefaultClientListen = ":7488"
 
 // Node is a running server.
 type Node struct {
-	log          *slog.Logger
-	cluster      *cluster.Cluster
-	settings     *nodesettings.Store
-	lines        *lines.Lines
-	history      *callhistory.History
-	dispatch     *dispatch.Dispatch
-	notifier     *notify.Notifier
-	desk         *desk.Desk
-	drawer       *drawing.Drawer
-	clientServer *clientconn.Server
-	listener     net.Listener
-	counts       metrics.Since
-	conditions   alarm.Conditions // faults of this node, which become alarms
-	unstored     unstoredAlarms
-	tasks        task.Runner
+	log               *slog.Logger
+	cluster           *cluster.Cluster
+	settings          *nodesettings.Store
+	lines             *lines.Lines
+	history           *callhistory.History
+	dispatch          *dispatch.Dispatch
+	notifier          *notify.Notifier
+	desk              *desk.Desk
+	drawer            *drawing.Drawer
+	clientServer      *clientconn.Server
+	table             atomic.Pointer[lineTable]
+	fonts             *lettering.Fonts
+	scratch           string // directory for temporary files, cleared at startup
+	internal          *internalNumbers
+	answersOnly       atomic.Bool
+	ruleCache         filing.RuleCache
+	cachedDialConfig  atomic.Pointer[dialConfig]
+	cachedLineNumbers atomic.Pointer[lineNumberSet]
+	listener          net.Listener
+	counts            metrics.Since
+	conditions        alarm.Conditions // faults of this node, which become alarms
+	unstored          unstoredAlarms
+	tasks             task.Runner
 
 	inactive       string // cluster.Inactive at the start
 	store          atomic.Pointer[offload.Service]
@@ -237,7 +246,8 @@ func Open(ctx context.Context, cfg Config) (_ *Node, err error) {
 	if err := n.openSettings(cfg); err != nil {
 		return nil, fmt.Errorf("read the cluster's settings: %w", err)
 	}
-	parts := &parts{live: &n.live, cluster: n.cluster, log: n.log, scratch: filepath.Join(cfg.Cluster.Dir, "scratch")}
+	n.scratch = filepath.Join(cfg.Cluster.Dir, "scratch")
+	parts := &parts{n}
 	parts.internal = &internalNumbers{parts: parts}
 	if cfg.Covers == nil {
 		if cfg.Covers, err = cover.Open("", nil); err != nil {

@@ -3,42 +3,21 @@ package node
 import (
 	"context"
 	"fmt"
-	"log/slog"
 	"slices"
-	"sync/atomic"
 	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib/disk"
 	"github.com/faxmesh/faxmesh/clientlib/fax"
-	"github.com/faxmesh/faxmesh/cluster"
 	"github.com/faxmesh/faxmesh/cluster/durable"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
 	"github.com/faxmesh/faxmesh/cluster/presence"
 	"github.com/faxmesh/faxmesh/node/dispatch"
 	"github.com/faxmesh/faxmesh/node/faxfile"
-	"github.com/faxmesh/faxmesh/node/filing"
-	"github.com/faxmesh/faxmesh/node/imaging/lettering"
 	"github.com/faxmesh/faxmesh/node/queue"
 )
 
 // parts adapts the cluster to the interfaces that the server's components require.
-type parts struct {
-	live     *liveConfig
-	table    atomic.Pointer[lineTable]
-	fonts    *lettering.Fonts // for plain text; nil means only the built-in font
-	cluster  *cluster.Cluster
-	log      *slog.Logger
-	scratch  string           // directory for temporary files, cleared at startup
-	internal *internalNumbers // the cluster's own numbers
-
-	// answersOnly is set while the node awaits an upgrade of others, so that their leader assigns it no calls.
-	answersOnly atomic.Bool
-
-	ruleCache        filing.RuleCache
-	cachedDialConfig atomic.Pointer[dialConfig]
-
-	cachedLineNumbers atomic.Pointer[lineNumberSet]
-}
+type parts struct{ *Node }
 
 func (p *parts) prepare() error {
 	if err := disk.RemoveAll(p.scratch); err != nil {

@@ -1,7 +1,6 @@
 package node
 
 import (
-	"log/slog"
 	"strings"
 	"testing"
 	"time"
@@ -23,7 +22,7 @@ func (w *testCluster) neglected(t *testing.T) {
 	}
 	look := func(node string, after time.Duration) (texts []string) {
 		t.Helper()
-		p := &parts{cluster: w.nodes[node].Cluster(), log: slog.New(slog.DiscardHandler)}
+		p := &parts{w.nodes[node]}
 		if err := p.notifySupervisors(testContext(t), time.Now().Add(after)); err != nil {
 			t.Fatal(err)
 		}

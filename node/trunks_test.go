@@ -274,7 +274,7 @@ func TestTrunkLimitHoldsClusterWide(t *testing.T) {
 				}
 			}
 			peak = max(peak, running)
-			full = full || (&parts{cluster: w.nodes["west"].cluster}).checkTrunkLimit("line1.2") != nil
+			full = full || (&parts{w.nodes["west"]}).checkTrunkLimit("line1.2") != nil
 			return done == len(jobs)
 		})
 		if peak != 2 || !full {

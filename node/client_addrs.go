@@ -8,6 +8,7 @@ import (
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/clientlib/wire"
+	"github.com/faxmesh/faxmesh/node/internal/rpc"
 )
 
 // The member list holds one client address per node. A node that listens on all addresses
@@ -24,8 +25,9 @@ const (
 // openExtraAddrs starts polling the nodes for their extra client addresses (see
 // ownExtraAddrs). The returned function adds those addresses to a list of nodes.
 func (n *Node) openExtraAddrs() (addTo func([]fax.Node) []fax.Node) {
-	ways := openPoller(n, methodExtraAddrs, extraAddrsPollInterval, func() []string { return n.ownExtraAddrs(n.cluster.ClientAdvertised()) })
-	return func(nodes []fax.Node) []fax.Node { return withExtraAddrs(nodes, n.cluster.Presence().Alive(), ways.of) }
+	ways, poll := rpc.Share(n.cluster, methodExtraAddrs, extraAddrsPollInterval, func() []string { return n.ownExtraAddrs(n.cluster.ClientAdvertised()) })
+	n.background(poll)
+	return func(nodes []fax.Node) []fax.Node { return withExtraAddrs(nodes, n.cluster.Presence().Alive(), ways.Of) }
 }
 
 // withExtraAddrs returns nodes plus one more entry for each extra client address of a node.

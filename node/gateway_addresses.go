@@ -47,7 +47,7 @@ func printerAddresses(cfg Config) []string {
 type peerGateways struct {
 	node *Node
 	own  []string // addresses of the local gateway
-	*poller[[]string]
+	*rpc.Poller[[]string]
 }
 
 // shareGatewayAddresses makes this node's gateway addresses available to the other nodes.
@@ -56,7 +56,7 @@ func (n *Node) shareGatewayAddresses(cfg Config) {
 }
 
 func (n *Node) peerGateways(own []string) *peerGateways {
-	return &peerGateways{node: n, own: own, poller: newPoller(methodGateways, gatewaysRefresh, 0)}
+	return &peerGateways{node: n, own: own, Poller: rpc.NewPoller(methodGateways, gatewaysRefresh, 0)}
 }
 
 // watchPeerGateways keeps track of whether other nodes have the addresses of a local gateway.
@@ -69,10 +69,10 @@ func (n *Node) watchPeerGateways(own []string) *peerGateways {
 // run refreshes the addresses until ctx is done. It waits first, because the other nodes may be
 // applying the same change of the settings.
 func (g *peerGateways) run(ctx context.Context) {
-	for pause.For(ctx, pollTick) == nil {
-		within, cancel := context.WithTimeout(ctx, pollTimeout)
-		if due := g.due(g.node.cluster.OtherLiveNodes()); len(due) > 0 && g.node.cluster.Fresh(within) == nil {
-			g.poll(within, g.node.cluster.Call, due)
+	for pause.For(ctx, rpc.PollTick) == nil {
+		within, cancel := context.WithTimeout(ctx, rpc.PollTimeout)
+		if due := g.Due(g.node.cluster.OtherLiveNodes()); len(due) > 0 && g.node.cluster.Fresh(within) == nil {
+			g.Poll(within, g.node.cluster.Call, due)
 		}
 		cancel()
 	}
@@ -80,9 +80,7 @@ func (g *peerGateways) run(ctx context.Context) {
 
 // shares reports whether another node has one of g.own.
 func (g *peerGateways) shares(node string) (yes, known bool) {
-	g.mu.Lock()
-	defer g.mu.Unlock()
-	theirs, known := g.responses[node]
+	theirs, known := g.Lookup(node)
 	return slices.ContainsFunc(g.own, func(a string) bool { return slices.Contains(theirs, a) }), known
 }
 

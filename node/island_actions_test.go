@@ -13,6 +13,7 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib"
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/clientlib/settings"
+	"github.com/faxmesh/faxmesh/node/internal/rpc"
 	"github.com/faxmesh/faxmesh/test/ground"
 )
 
@@ -129,7 +130,7 @@ func TestIslandGateways(t *testing.T) {
 			inVirtualTime(t, as, func(t *testing.T, w *testCluster) {
 				w.addEva(fax.MailAccount{})
 				printer := w.nodes["south"].watchPeerGateways([]string{"ipp:" + map[bool]string{false: "south:8631"}[shared]})
-				time.Sleep(2 * pollTick)
+				time.Sleep(2 * rpc.PollTick)
 				heal := w.cutSouth(c)
 				v := printer.admit(w.actAsAdmin("south"))
 				job := fax.PrintJob{Numbers: []string{"0101"}, Direct: true, Uploads: []string{must(v.Store(testContext(t), []byte(text(1))))(t)}}

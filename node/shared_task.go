@@ -43,7 +43,7 @@ func (t *sharedTask) doneElsewhere(ctx context.Context) bool {
 		if work == "" || name > t.node.Name() {
 			continue
 		}
-		ctx, cancel := context.WithTimeout(ctx, pollTimeout)
+		ctx, cancel := context.WithTimeout(ctx, rpc.PollTimeout)
 		offered, err := t.method.Call(ctx, t.node.cluster.Call, name, rpc.None{})
 		if cancel(); err == nil && string(offered) == work {
 			return true

@@ -239,7 +239,7 @@ func TestLocalNumberAtPrinter(t *testing.T) {
 			n := w.nodes[c.node]
 			d := printerDesk{n.desk, n.peerGateways(printerAddresses(*n.config()))}
 			if c.polled {
-				d.peers.poll(t.Context(), n.cluster.Call, n.cluster.OtherNodes())
+				d.peers.Poll(t.Context(), n.cluster.Call, n.cluster.OtherNodes())
 			}
 			v := must(d.Login(t.Context(), "admin", password, netip.MustParseAddrPort("127.0.0.1:1000")))(t).(*desk.GatewayVisit)
 			if got := fmt.Sprint(v.Numbers.Read("5550342")); !strings.Contains(got, c.want) {

@@ -15,6 +15,7 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/members"
 	"github.com/faxmesh/faxmesh/node/ids"
+	"github.com/faxmesh/faxmesh/node/internal/rpc"
 	"github.com/faxmesh/faxmesh/node/web"
 )
 
@@ -62,8 +63,9 @@ func (n *Node) openWeb(cfg Config) error {
 	c.Printer, c.CurrentCountry = n.printerURL(cfg.IPP), func() string { return n.config().Place.Country }
 	c.SendDelay, c.ConvertsOffice = cfg.Web.SendDelay, n.drawer.ConvertsOffice
 	c.Health, c.Visitors = health{n}, cfg.Seating.Visitors != nil
-	browsers := openPoller(n, methodBrowsers, browsersPollInterval, n.failoverAddr)
-	c.Others = func() []web.Place { return webPlaces(n.cluster.Members(), n.cluster.Name(), browsers.of) }
+	browsers, poll := rpc.Share(n.cluster, methodBrowsers, browsersPollInterval, n.failoverAddr)
+	n.background(poll)
+	c.Others = func() []web.Place { return webPlaces(n.cluster.Members(), n.cluster.Name(), browsers.Of) }
 	tlsConfig := n.openWebTLS(filepath.Join(cfg.Cluster.Dir, "cluster"))
 	n.whenListening(cfg.ClientNetwork, "WEB", cfg.Web.Listen, func(ln net.Listener) func() error {
 		if n.webAddr.Store(&boundAddr{cfg.Web.Listen, ln.Addr()}); n.servesHTTPS() {

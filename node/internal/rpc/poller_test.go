@@ -1,4 +1,4 @@
-package node
+package rpc
 
 import (
 	"context"
@@ -12,7 +12,7 @@ import (
 // until replaced.
 func TestPoller(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		a := newPoller[string]("word", 10*time.Second, 10*time.Second)
+		a := NewPoller[string]("word", 10*time.Second, 10*time.Second)
 		asked, answer := 0, []byte(`"first"`)
 		of := func(context.Context, string, string, []byte) ([]byte, error) { asked++; return answer, nil }
 		fails := func(context.Context, string, string, []byte) ([]byte, error) {
@@ -20,22 +20,22 @@ func TestPoller(t *testing.T) {
 			return nil, errors.New("there is no such method")
 		}
 		for range 3 {
-			a.poll(t.Context(), of, []string{"north"})
-			a.poll(t.Context(), fails, []string{"older"})
-			time.Sleep(pollTick)
+			a.Poll(t.Context(), of, []string{"north"})
+			a.Poll(t.Context(), fails, []string{"older"})
+			time.Sleep(PollTick)
 		}
-		if asked != 2 || a.of("north") != "first" || a.of("older") != "" {
-			t.Errorf("%d questions, north says %q, older %q", asked, a.of("north"), a.of("older"))
+		if asked != 2 || a.Of("north") != "first" || a.Of("older") != "" {
+			t.Errorf("%d questions, north says %q, older %q", asked, a.Of("north"), a.Of("older"))
 		}
 		time.Sleep(10 * time.Second)
-		a.poll(t.Context(), fails, []string{"north"})
-		if a.of("north") != "first" {
-			t.Errorf("without an answer north says %q", a.of("north"))
+		a.Poll(t.Context(), fails, []string{"north"})
+		if a.Of("north") != "first" {
+			t.Errorf("without an answer north says %q", a.Of("north"))
 		}
 		time.Sleep(10 * time.Second)
 		answer = []byte(`"second"`)
-		if a.poll(t.Context(), of, []string{"north"}); a.of("north") != "second" {
-			t.Errorf("then it says %q", a.of("north"))
+		if a.Poll(t.Context(), of, []string{"north"}); a.Of("north") != "second" {
+			t.Errorf("then it says %q", a.Of("north"))
 		}
 	})
 }

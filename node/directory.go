@@ -36,14 +36,14 @@ const (
 	mirrorBatch      = 100              // entries changed per batch
 )
 
-// methodMirror is the RPC of the sharedTask that mirrors the directory.
+// methodMirror is the RPC of the task.Shared that mirrors the directory.
 const methodMirror = "directory-mirror"
 
 // openDirectory copies the directory into a shared address book while that is configured.
 func (n *Node) openDirectory() {
-	mirroring := n.shareTask(methodMirror)
+	mirroring := task.Share(n.cluster, methodMirror)
 	n.follow(func(ctx context.Context, cfg *Config, tasks *sync.WaitGroup) {
-		if mirroring.offer(cfg.Digests["DIRECTORY"]); cfg.Directory != nil {
+		if mirroring.Offer(cfg.Digests["DIRECTORY"]); cfg.Directory != nil {
 			d := *cfg.Directory
 			d.country = cfg.Place.Country
 			tasks.Go(func() { n.keepMirrored(ctx, &d, mirroring) })
@@ -51,19 +51,19 @@ func (n *Node) openDirectory() {
 	}, "DIRECTORY", "TELEPHONE")
 }
 
-func (n *Node) keepMirrored(ctx context.Context, d *Directory, mirroring *sharedTask) {
+func (n *Node) keepMirrored(ctx context.Context, d *Directory, mirroring *task.Shared) {
 	var wait time.Duration
 	retry := min(d.Every, directoryRetry)
-	n.tasks.Run(ctx, task.Task{Name: "copy-directory-book", First: max(mirroring.firstDelay(), task.AtOnce), Every: retry,
+	n.tasks.Run(ctx, task.Task{Name: "copy-directory-book", First: max(mirroring.FirstDelay(), task.AtOnce), Every: retry,
 		Pace: func(time.Duration) time.Duration { return wait },
 		Step: func(ctx context.Context) error {
-			if wait = retry; mirroring.doneElsewhere(ctx) {
+			if wait = retry; mirroring.DoneElsewhere(ctx) {
 				return nil
 			}
 			ctx, cancel := context.WithTimeout(ctx, directoryTimeout)
 			defer cancel()
 			err := n.mirror(ctx, d)
-			if mirroring.failing.Store(err != nil); err == nil {
+			if mirroring.SetFailing(err != nil); err == nil {
 				wait = d.Every
 			} else if !n.cluster.HasQuorum() || n.signOn.Load().Problem() != "" {
 				err = fmt.Errorf("%w: %w", task.ErrPostponed, err)

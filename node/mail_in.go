@@ -39,7 +39,7 @@ const methodMailbox = "mailbox"
 // openMailIn runs the SMTP listener and the polling of the mailbox while they are configured.
 func (n *Node) openMailIn() {
 	n.repeat(task.Task{Name: "upgrade-mail-queue", When: n.cluster.Leads, Every: handoverInterval, Step: n.mergeMail})
-	polling := n.shareTask(methodMailbox)
+	polling := task.Share(n.cluster, methodMailbox)
 	n.follow(func(ctx context.Context, cfg *Config, tasks *sync.WaitGroup) {
 		m := &cfg.Mail
 		peers := n.peerGateways(mailAddresses(m))
@@ -97,18 +97,18 @@ func (n *Node) startMailListener(ctx context.Context, cfg *Config, g *mailin.Gat
 
 // pollMailbox faxes the mail in the mailbox until ctx is done, unless another node does.
 // Idempotency keys prevent duplicate faxes while the task moves.
-func (n *Node) pollMailbox(ctx context.Context, g *mailin.Gateway, m *Mail, polling *sharedTask) {
+func (n *Node) pollMailbox(ctx context.Context, g *mailin.Gateway, m *Mail, polling *task.Shared) {
 	mailbox, address := m.mailbox(), strings.ToLower(m.Mailbox)
-	polling.offer(address)
-	defer polling.offer("")
+	polling.Offer(address)
+	defer polling.Offer("")
 	defer n.conditions.Clear(fax.AlarmMail, "mailbox")
 	for pause.For(ctx, m.PollEvery) == nil {
 		var err error
-		if !n.cluster.IsIsland() && !polling.doneElsewhere(ctx) {
+		if !n.cluster.IsIsland() && !polling.DoneElsewhere(ctx) {
 			err = g.Poll(ctx, mailbox)
 		}
 		// A mail that the cluster cannot accept now would not fare better at another node.
-		if polling.failing.Store(err != nil && fax.KindOf(err) == fax.Internal); err == nil {
+		if polling.SetFailing(err != nil && fax.KindOf(err) == fax.Internal); err == nil {
 			n.conditions.Clear(fax.AlarmMail, "mailbox")
 		} else if ctx.Err() == nil {
 			n.log.Warn("cannot process the mailbox; will retry", "mailbox", address, "err", err)

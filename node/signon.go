@@ -12,6 +12,7 @@ import (
 	"github.com/faxmesh/faxmesh/node/desk/naming"
 	"github.com/faxmesh/faxmesh/node/internal/rpc"
 	"github.com/faxmesh/faxmesh/node/internal/signon"
+	"github.com/faxmesh/faxmesh/node/internal/task"
 )
 
 // SignOn configures logins with directory passwords. With the zero value, a node forwards them to
@@ -31,25 +32,25 @@ type SignOnTest struct {
 // SignOnDiagnosis is the result of a SignOnTest.
 type SignOnDiagnosis = signon.Diagnosis
 
-// methodSync is the RPC of the sharedTask that synchronizes accounts.
+// methodSync is the RPC of the task.Shared that synchronizes accounts.
 const methodSync = "directory-sync"
 
 // openSignOn starts synchronizing accounts with the LDAP directory. It returns the interface
 // through which logins are checked against that directory.
 func (n *Node) openSignOn() desk.Directory {
-	syncing := n.shareTask(methodSync)
+	syncing := task.Share(n.cluster, methodSync)
 	n.live.subscribe(func(cfg *Config) {
 		n.signOn.Store(&signon.Service{Settings: cfg.SignOn, Cluster: n.cluster, Alive: n.cluster.OtherLiveNodes, Log: n.log,
-			SyncedElsewhere: syncing.doneElsewhere, Failing: syncing.failing.Store})
+			SyncedElsewhere: syncing.DoneElsewhere, Failing: syncing.SetFailing})
 	}, "DIRECTORY")
 	n.followInward(func(ctx context.Context, cfg *Config, tasks *sync.WaitGroup) {
 		s := n.signOn.Load()
-		syncing.offer(cfg.Digests["DIRECTORY"])
+		syncing.Offer(cfg.Digests["DIRECTORY"])
 		signon.MethodVerify.Handle(n.cluster, s.ServeVerify)
 		n.conditions.Watch(fax.AlarmDirectory, "", s.Problem)
 		n.conditions.Watch(fax.AlarmDirectory, "members", s.Skipped)
 		tasks.Go(func() {
-			if pause.For(ctx, syncing.firstDelay()) == nil {
+			if pause.For(ctx, syncing.FirstDelay()) == nil {
 				s.Run(ctx)
 			}
 		})

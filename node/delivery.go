@@ -160,12 +160,9 @@ func (o *outbox) Received(id string) (fax.ReceivedFax, error) { return o.cluster
 
 // open returns a received fax and its pages, with the header line if it has one.
 func (o *outbox) open(ctx context.Context, id string) (f fax.ReceivedFax, pages *faxfile.File, err error) {
-	switch f, err = o.Received(id); {
-	case err != nil:
-	case f.Header != nil:
-		pages, err = o.withHeader(ctx, f.Fax, *f.Header)
-	default:
-		pages, err = o.pages(ctx, f.Fax)
+	f, err = o.Received(id)
+	if err == nil {
+		pages, err = o.faxes.OpenReceived(ctx, &f)
 	}
 	return f, pages, err
 }
@@ -178,7 +175,7 @@ func (o *outbox) WritePDF(ctx context.Context, one ledger.Print, w io.Writer) er
 	defer d.Close()
 	var reading *fax.Reading
 	if f.Reading != nil { // a delivery does not wait for text that is out of reach
-		reading, _ = o.loadReading(ctx, *f.Reading)
+		reading, _ = o.faxes.LoadReading(ctx, *f.Reading)
 	}
 	out := faxfile.NewPDF(w, pdf.Info{Title: "Fax " + f.ID, Subject: one.Department, Created: f.At.Time(), Notice: f.Warning()}, reading)
 	for i := range d.Len() {

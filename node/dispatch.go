@@ -1,12 +1,14 @@
 package node
 
 import (
+	"context"
 	"errors"
 	"strings"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
 	"github.com/faxmesh/faxmesh/node/agreed"
+	"github.com/faxmesh/faxmesh/node/dispatch"
 	"github.com/faxmesh/faxmesh/node/numbering"
 	"github.com/faxmesh/faxmesh/node/queue"
 )
@@ -151,4 +153,13 @@ func (p *parts) appendQueued(jobs []fax.Job) ([]fax.Job, error) {
 		after = ledger.PlaceOf(page[len(page)-1])
 	}
 	return jobs, nil
+}
+
+// openDocument implements dispatch.Config.Document.
+func (n *Node) openDocument(ctx context.Context, doc fax.Document) (dispatch.Document, error) {
+	f, err := n.faxes.Open(ctx, doc)
+	if err != nil {
+		return nil, err
+	}
+	return f, nil
 }

@@ -2,18 +2,13 @@ package node
 
 import (
 	"context"
-	"errors"
-	"io"
 	"slices"
 	"strings"
 	"sync/atomic"
 	"time"
 
-	"github.com/faxmesh/faxmesh/clientlib/fax"
-	"github.com/faxmesh/faxmesh/cluster/blob"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
 	"github.com/faxmesh/faxmesh/cluster/replica"
-	"github.com/faxmesh/faxmesh/node/desk/pages"
 	"github.com/faxmesh/faxmesh/node/internal/audit"
 	"github.com/faxmesh/faxmesh/node/internal/rpc"
 )
@@ -76,29 +71,4 @@ func takeBuffered(c <-chan string) (values []string) {
 		values = append(values, <-c)
 	}
 	return values
-}
-
-// blobs is the document store with errors for people: a lost document is Gone.
-type blobs struct{ *replica.Replica }
-
-var _ pages.LocalBlobs = blobs{}
-
-func (b blobs) Open(ctx context.Context, hash string) (io.ReadCloser, error) {
-	r, err := b.Replica.Open(ctx, hash)
-	if errors.Is(err, replica.ErrLost) {
-		return nil, fax.Errorf(fax.Gone, "no node has an intact copy of this document; ask an administrator to restore it from a backup")
-	} else if err != nil {
-		return nil, err
-	}
-	return documentReader{r}, nil
-}
-
-type documentReader struct{ *blob.Reader }
-
-func (r documentReader) Read(p []byte) (int, error) {
-	n, err := r.Reader.Read(p)
-	if errors.Is(err, blob.ErrDamaged) {
-		err = fax.Errorf(fax.Unavailable, "this node's copy of the document is damaged; open it again to look for another copy")
-	}
-	return n, err
 }

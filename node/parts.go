@@ -11,8 +11,6 @@ import (
 	"github.com/faxmesh/faxmesh/cluster/durable"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
 	"github.com/faxmesh/faxmesh/cluster/presence"
-	"github.com/faxmesh/faxmesh/node/dispatch"
-	"github.com/faxmesh/faxmesh/node/faxfile"
 	"github.com/faxmesh/faxmesh/node/queue"
 )
 
@@ -189,21 +187,4 @@ func (p *parts) publish(l fax.LineState) {
 	if err := p.cluster.Show().SetLine(l); err != nil {
 		p.log.Warn("cannot publish the state of a telephone line to other nodes", "line", l.Name, "err", err)
 	}
-}
-
-func (p *parts) document(ctx context.Context, doc fax.Document) (dispatch.Document, error) {
-	f, err := p.pages(ctx, doc)
-	if err != nil {
-		return nil, err
-	}
-	return f, nil
-}
-
-func (p *parts) pages(ctx context.Context, doc fax.Document) (*faxfile.File, error) {
-	r, err := blobs{p.cluster.Blobs().Replica}.Open(ctx, doc.Hash)
-	if err != nil {
-		return nil, err
-	}
-	defer r.Close()
-	return faxfile.Read(p.scratch, r)
 }

@@ -13,7 +13,6 @@ import (
 	"github.com/faxmesh/faxmesh/cluster/pause"
 	"github.com/faxmesh/faxmesh/modem"
 	"github.com/faxmesh/faxmesh/node/delivery"
-	"github.com/faxmesh/faxmesh/node/desk/pages"
 	"github.com/faxmesh/faxmesh/node/filing"
 	"github.com/faxmesh/faxmesh/node/imaging/source"
 	"github.com/faxmesh/faxmesh/node/internal/reading"
@@ -91,7 +90,7 @@ const readerRetry = time.Minute
 func (n *Node) readFaxes(ctx context.Context, r Reading, p *parts, files filing.Config) {
 	c := n.cluster
 	w := &reading.Worker{Node: c.Name(), Ledger: c.Ledger(), Changed: c.StateChanged, Propose: c.Propose, Put: c.Blobs().Put,
-		Open: p.shownPages, Load: p.loadReading, Log: n.log, Tasks: n.tasks, OnRead: n.linkAnswer, Settled: files.Settled,
+		Open: p.shownPages, Load: p.faxes.LoadReading, Log: n.log, Tasks: n.tasks, OnRead: n.linkAnswer, Settled: files.Settled,
 		Ready: func() bool {
 			return !p.cluster.IsIsland() && c.Leader() != "" && !p.cluster.Resting(p.cluster.Name()) && !c.Leaver().Now()
 		}}
@@ -135,7 +134,7 @@ func (n *Node) openReading(p *parts) {
 		})
 	}, "READING", "TELEPHONE")
 	load := func(ctx context.Context, doc fax.Document) (*fax.Reading, error) {
-		r, err := p.loadReading(ctx, doc)
+		r, err := p.faxes.LoadReading(ctx, doc)
 		if err != nil { // its nodes may be down; when the rule's wait ends, the fax is routed without it
 			err = fmt.Errorf("%w: %w", task.ErrPostponed, err)
 		}
@@ -147,18 +146,10 @@ func (n *Node) openReading(p *parts) {
 
 // shownPages opens the pages of a fax, with the header line if a received fax has one.
 func (p *parts) shownPages(ctx context.Context, item fax.Item) (reading.Pages, error) {
-	switch f := item.Received; {
-	case f == nil:
-		return p.pages(ctx, item.Job.Fax)
-	case f.Header != nil:
-		return p.withHeader(ctx, f.Fax, *f.Header)
-	default:
-		return p.pages(ctx, f.Fax)
+	if item.Received != nil {
+		return p.faxes.OpenReceived(ctx, item.Received)
 	}
-}
-
-func (p *parts) loadReading(ctx context.Context, doc fax.Document) (*fax.Reading, error) {
-	return pages.LoadReading(ctx, blobs{p.cluster.Blobs().Replica}, doc.Hash)
+	return p.faxes.Open(ctx, item.Job.Fax)
 }
 
 // awaitReading waits for the pending reading of a received fax until the fax is older than limit, but
@@ -178,7 +169,7 @@ func (p *parts) awaitReading(ctx context.Context, id string, limit time.Duration
 func (p *parts) awaitText(ctx context.Context, id string) fax.FaxText {
 	doc, queued, err := p.awaitReading(ctx, id, p.config().Reading.FolderWait)
 	if err == nil && doc != nil {
-		if r, err := p.loadReading(ctx, *doc); err == nil {
+		if r, err := p.faxes.LoadReading(ctx, *doc); err == nil {
 			return r.Text()
 		}
 	} else if !queued {

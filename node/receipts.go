@@ -61,7 +61,7 @@ func (r receipts) write(ctx context.Context, p drawers.Paper, format string) ([]
 		return signed.Text(s, r.cluster.Certificate())
 	}
 	if format == fax.ReceiptOldPDF {
-		objects, tail := f.PDF(r.fonts)
+		objects, tail := f.PDF(r.faxes.Fonts)
 		return signed.PDF(s, objects, tail, r.cluster.Certificate())
 	}
 	cert, err := r.pdfCertificate()
@@ -70,7 +70,7 @@ func (r receipts) write(ctx context.Context, p drawers.Paper, format string) ([]
 	} else if err != nil {
 		r.log.Warn("cannot store the certificate for PDF signatures; the next receipt will be signed with a new certificate", "err", err)
 	}
-	objects, tail := f.SignablePDF(r.fonts)
+	objects, tail := f.SignablePDF(r.faxes.Fonts)
 	return signed.PAdES(s, objects, tail, r.cluster.Certificate(), *cert)
 }
 
@@ -80,7 +80,7 @@ func (r receipts) readPages(ctx context.Context, f *receipt.Facts) error {
 	if f.Job.Fax.Hash == "" {
 		return errors.New("the document was not converted to pages")
 	}
-	d, err := r.pages(ctx, f.Job.Fax)
+	d, err := r.faxes.Open(ctx, f.Job.Fax)
 	if err != nil {
 		return err
 	}

@@ -21,7 +21,7 @@ func (n *Node) openTextIndex(cfg Config) (*search.TextIndex, error) {
 	n.repeat(textindex.Config{
 		Ledger: n.cluster.Ledger(), Index: index, Changed: n.cluster.StateChanged, Log: n.log,
 		Load: func(ctx context.Context, hash string) (search.Text, error) {
-			return pages.LoadText(replica.InBackground(ctx), blobs{n.cluster.Blobs().Replica}, hash)
+			return pages.LoadText(replica.InBackground(ctx), n.faxes.Blobs, hash)
 		},
 	}.Task())
 	return index, nil

@@ -14,6 +14,7 @@ import (
 	"github.com/faxmesh/faxmesh/modem/status"
 	"github.com/faxmesh/faxmesh/node/ids"
 	"github.com/faxmesh/faxmesh/node/internal/callhistory"
+	"github.com/faxmesh/faxmesh/node/internal/dialling"
 	"github.com/faxmesh/faxmesh/node/internal/rpc"
 	"github.com/faxmesh/faxmesh/node/lines"
 )
@@ -47,7 +48,7 @@ func (n *Node) recordCall(c calls.Call, log string) {
 
 // serveCalls answers other nodes' requests for calls and logs, and watches each line for a series
 // of failed calls.
-func (n *Node) serveCalls(configured []Line) {
+func (n *Node) serveCalls(configured []dialling.Line) {
 	methodCallLog.Handle(n.cluster, func(_ context.Context, _ string, id []byte) ([]byte, error) {
 		return []byte(n.ownCallLog(string(id))), nil
 	})
@@ -57,7 +58,7 @@ func (n *Node) serveCalls(configured []Line) {
 	}
 }
 
-func (n *Node) watchCalls(l Line) {
+func (n *Node) watchCalls(l dialling.Line) {
 	n.conditions.Watch(fax.AlarmLine, calls.IncomingPrefix+l.Name, func() string { return n.callFault(l, calls.In) })
 	n.conditions.Watch(fax.AlarmLine, fax.OutgoingPrefix+l.Name, func() string { return n.callFault(l, calls.Out) })
 }
@@ -69,7 +70,7 @@ func (n *Node) unwatchCalls(line string) {
 
 // callFault returns the text of the alarm for a line whose calls in one direction keep failing,
 // or "".
-func (n *Node) callFault(l Line, direction string) string {
+func (n *Node) callFault(l dialling.Line, direction string) string {
 	f, failing := n.history.Failure(l.Name, direction)
 	// No call can end the series of a line that is down, drained or on standby.
 	inUse := func(s fax.LineState) bool {

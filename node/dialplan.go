@@ -9,77 +9,10 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/phone"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
 	"github.com/faxmesh/faxmesh/node/agreed"
-	"github.com/faxmesh/faxmesh/node/desk/access"
 	"github.com/faxmesh/faxmesh/node/dialplan"
 	"github.com/faxmesh/faxmesh/node/internal/rpc"
-	"github.com/faxmesh/faxmesh/node/numbering"
 	"github.com/faxmesh/faxmesh/node/queue"
 )
-
-// dialConfig caches the compiled dial plan and block list. It is rebuilt only when their
-// source in the ledger changes.
-type dialConfig struct {
-	from    *ledger.Calling
-	plan    *dialplan.Plan
-	blocked []string
-}
-
-func (p *parts) dialConfig() (*dialConfig, error) {
-	from, err := p.cluster.Ledger().Calling()
-	if err != nil {
-		return nil, err
-	}
-	if last := p.cachedDialConfig.Load(); last != nil && last.from == from {
-		return last, nil
-	}
-	sites, err := p.cluster.Ledger().Sites()
-	if err != nil {
-		return nil, err
-	}
-	c := &dialConfig{from: from, plan: dialplan.New(dialplan.Source{Rules: from.Plan, Older: from.Rules, Nodes: from.Nodes, Sites: sites}), blocked: make([]string, len(from.Blocked))}
-	for i, b := range from.Blocked {
-		c.blocked[i] = b.Number
-	}
-	p.cachedDialConfig.Store(c)
-	return c, nil
-}
-
-// DialPlan returns the rules that choose the telephone line for an outgoing fax.
-func (p *parts) DialPlan() (*dialplan.Plan, error) {
-	c, err := p.dialConfig()
-	if err != nil {
-		return nil, err
-	}
-	return c.plan, nil
-}
-
-// canReach reports whether a fax can reach a number that the sender's site cannot dial:
-// through another site, a dial plan rewrite or internal delivery. When in doubt it returns
-// true, and the dialling node decides.
-func (p *parts) canReach(number string) bool {
-	c, err := p.dialConfig()
-	if err != nil {
-		return true
-	}
-	if path := c.plan.Path(number, ""); len(path.Numbers()) > 1 || path.Rest.Number != number {
-		return true
-	}
-	nodes, err := p.cluster.Ledger().Nodes()
-	if err != nil {
-		return true
-	}
-	for _, n := range nodes {
-		place := numbering.Place(n.Location)
-		if n.Name == p.cluster.Name() {
-			place = p.config().Place
-		}
-		if _, err := place.Dial(number, numbering.Line{}); err == nil {
-			return true
-		}
-	}
-	who, err := p.internal.recipients(fax.Job{To: number, Home: p.cluster.Name()})
-	return err != nil || who != ""
-}
 
 // reserveForReceiving marks some lines as answer-only, to keep them free for incoming faxes. A
 // cluster setting says how many.
@@ -92,16 +25,6 @@ func (p *parts) reserveForReceiving(lines []fax.LineState) []fax.LineState {
 	name := p.cluster.Ledger().SiteName
 	kept := agreed.ForReceiving.In(agreed.MapSites(settings, name))
 	return queue.ForReceiving(lines, func(site string) int { return kept.Of(name(site)) })
-}
-
-// blockedNumbers returns this node's copy of the block list, which also applies without
-// quorum.
-func (p *parts) blockedNumbers() ([]string, error) {
-	c, err := p.dialConfig()
-	if err != nil {
-		return nil, err
-	}
-	return c.blocked, nil
 }
 
 // methodDials asks a node which digits one of its lines would dial. Only that node knows
@@ -121,7 +44,7 @@ type (
 )
 
 func (p *parts) dials(q dialsRequest) dialsResponse {
-	digits, err := p.telephone().dialString(q.Line, &q.Job)
+	digits, err := p.dialling.DialString(q.Line, &q.Job)
 	if err != nil {
 		return dialsResponse{Refused: err.Error()}
 	}
@@ -155,18 +78,11 @@ func (p *parts) TestNumberFrom(ctx context.Context, originNode, typed string) (f
 		t.Refused = err.Error()
 		return t, nil
 	}
-	var numbers access.Numbers = p.telephone()
-	if originNode != "" && originNode != p.cluster.Name() {
-		node, _ := p.cluster.Ledger().Node(originNode) // the zero Node counts as unknown
-		numbers = p.telephone().of(node)
-	}
+	numbers, place, known := p.dialling.At(originNode)
 	if _, err := numbers.Read(typed); err != nil {
 		t.Refused = err.Error()
 	}
-	place := p.config().Place
-	if there, known := numbers.(*telephone); known {
-		place = there.place
-	} else if !n.International() {
+	if !known && !n.International() {
 		return t, nil
 	}
 	number, after := place.Canonical(n), n.MarkedAfter()
@@ -174,7 +90,7 @@ func (p *parts) TestNumberFrom(ctx context.Context, originNode, typed string) (f
 	job.Home = p.cluster.Name()
 	t.Number, t.Site = phone.Mask(job.To), p.cluster.Ledger().SiteName(job.Site)
 	if t.Refused == "" {
-		if t.Inside, err = p.internal.recipients(job); err != nil || t.Inside != "" {
+		if t.Inside, err = p.dialling.Recipients(job); err != nil || t.Inside != "" {
 			return t, err
 		}
 	}
@@ -250,3 +166,6 @@ func (p *parts) countAhead(now fax.Millis, plan *dialplan.Plan, site, planWay st
 	}
 	return count, nil
 }
+
+// DialPlan implements dispatch.Cluster.
+func (p *parts) DialPlan() (*dialplan.Plan, error) { return p.dialling.DialPlan() }

@@ -93,7 +93,7 @@ func (m stationStore) IfOther() string {
 	return agreed.OtherStation.In(stored)
 }
 
-func (m stationStore) Canonical(number string) string { return m.telephone().canonicalLine(number) }
+func (m stationStore) Canonical(number string) string { return m.dialling.Canonical(number) }
 
 func (m stationStore) Past() (ledger.Past, error) { return m.cluster.Ledger().Past() }
 

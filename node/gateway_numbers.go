@@ -6,6 +6,7 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/clientlib/phone"
 	"github.com/faxmesh/faxmesh/node/desk/access"
+	"github.com/faxmesh/faxmesh/node/internal/dialling"
 )
 
 // gatewayNumbers refuses a local number that another site with the same mail domain, printer address
@@ -20,9 +21,7 @@ type gatewayNumbers struct {
 func (g gatewayNumbers) Read(typed string) (string, error) {
 	cfg := g.node.config()
 	n, _ := phone.Read(typed) // Numbers reports the error
-	here := telephone{place: cfg.Place}
-	here.place.Area = ""
-	if bare := here.place.Canonical(n); bare == cfg.Place.Canonical(n) && !here.lacksArea(bare) {
+	if !dialling.DependsOnArea(cfg.Place, n) {
 		return g.Numbers.Read(typed)
 	}
 	var undecided error

@@ -5,6 +5,7 @@ import (
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
+	"github.com/faxmesh/faxmesh/node/internal/dialling"
 	"github.com/faxmesh/faxmesh/node/lines"
 )
 
@@ -30,4 +31,23 @@ func (p *parts) alarm(_ context.Context, a lines.Alarm) error {
 	}
 	return p.cluster.Keep(ledger.Note{Activity: fax.Activity{At: a.At, Who: p.cluster.Name(), Node: p.cluster.Name(),
 		What: what, Object: a.Line, Detail: a.Cause}})
+}
+
+// ownLines converts the lines of Config for the components.
+func ownLines(configured []Line) (all []dialling.Line) {
+	for _, l := range configured {
+		all = append(all, dialling.Line(l))
+	}
+	return all
+}
+
+func (n *Node) diallingSettings() dialling.Settings {
+	cfg := n.config()
+	return dialling.Settings{
+		Place:   cfg.Place,
+		Site:    cfg.Cluster.Site,
+		Station: cfg.Station,
+		Header:  (*dialling.Header)(cfg.Header),
+		Inside:  cfg.Inside,
+	}
 }

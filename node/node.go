@@ -38,13 +38,13 @@ import (
 	"github.com/faxmesh/faxmesh/node/imaging/source"
 	"github.com/faxmesh/faxmesh/node/internal/alarm"
 	"github.com/faxmesh/faxmesh/node/internal/callhistory"
+	"github.com/faxmesh/faxmesh/node/internal/dialling"
 	"github.com/faxmesh/faxmesh/node/internal/faxstore"
 	"github.com/faxmesh/faxmesh/node/internal/nodesettings"
 	"github.com/faxmesh/faxmesh/node/internal/offload"
 	"github.com/faxmesh/faxmesh/node/internal/recording"
 	"github.com/faxmesh/faxmesh/node/internal/rpc"
 	"github.com/faxmesh/faxmesh/node/internal/task"
-	"github.com/faxmesh/faxmesh/node/linekind"
 	"github.com/faxmesh/faxmesh/node/lines"
 	"github.com/faxmesh/faxmesh/node/metrics"
 	"github.com/faxmesh/faxmesh/node/notify"
@@ -52,20 +52,8 @@ import (
 	"github.com/faxmesh/faxmesh/node/queue"
 )
 
-// Line is a telephone line and its modem.
-type Line struct {
-	Name   string
-	Number string
-	Kind   string // TYPE in the settings, such as "class1"
-	Prefix string // dialled before every number except extensions, such as 0 or 9W
-	Duty   lines.Duty
-	// Station is the line's station ID. Also lists other numbers that ring the line.
-	Station string
-	Also    []string
-	Modem   modem.Modem
-	// Trunk replaces Modem for a line that carries several calls at once.
-	Trunk linekind.Trunk
-}
+// Line is a telephone line and its modem. [dialling.Line] describes the fields.
+type Line dialling.Line
 
 // Config configures a server.
 type Config struct {
@@ -142,29 +130,26 @@ const DefaultClientListen = ":7488"
 
 // Node is a running server.
 type Node struct {
-	log               *slog.Logger
-	cluster           *cluster.Cluster
-	settings          *nodesettings.Store
-	lines             *lines.Lines
-	history           *callhistory.History
-	dispatch          *dispatch.Dispatch
-	notifier          *notify.Notifier
-	desk              *desk.Desk
-	drawer            *drawing.Drawer
-	clientServer      *clientconn.Server
-	table             atomic.Pointer[lineTable]
-	scratch           string // directory for temporary files, cleared at startup
-	internal          *internalNumbers
-	answersOnly       atomic.Bool
-	ruleCache         filing.RuleCache
-	cachedDialConfig  atomic.Pointer[dialConfig]
-	cachedLineNumbers atomic.Pointer[lineNumberSet]
-	faxes             faxstore.Store
-	listener          net.Listener
-	counts            metrics.Since
-	conditions        alarm.Conditions // faults of this node, which become alarms
-	unstored          unstoredAlarms
-	tasks             task.Runner
+	log          *slog.Logger
+	cluster      *cluster.Cluster
+	settings     *nodesettings.Store
+	lines        *lines.Lines
+	history      *callhistory.History
+	dispatch     *dispatch.Dispatch
+	notifier     *notify.Notifier
+	desk         *desk.Desk
+	drawer       *drawing.Drawer
+	clientServer *clientconn.Server
+	scratch      string // directory for temporary files, cleared at startup
+	answersOnly  atomic.Bool
+	ruleCache    filing.RuleCache
+	faxes        faxstore.Store
+	dialling     *dialling.Service
+	listener     net.Listener
+	counts       metrics.Since
+	conditions   alarm.Conditions // faults of this node, which become alarms
+	unstored     unstoredAlarms
+	tasks        task.Runner
 
 	inactive       string // cluster.Inactive at the start
 	store          atomic.Pointer[offload.Service]
@@ -199,7 +184,7 @@ func Open(ctx context.Context, cfg Config) (_ *Node, err error) {
 	if cfg.Values == nil {
 		cfg.Values, _, _ = nodesettings.Schema.Resolve() // the defaults are valid
 	}
-	modems := channelsOf(cfg.Lines) // closed here on error, until package lines owns them
+	modems := dialling.Channels(ownLines(cfg.Lines)) // closed here on error, until package lines owns them
 	for _, l := range cfg.Lines {
 		if l.Trunk != nil {
 			n.closers = append(n.closers, l.Trunk.Close)
@@ -248,7 +233,7 @@ func Open(ctx context.Context, cfg Config) (_ *Node, err error) {
 	}
 	n.scratch = filepath.Join(cfg.Cluster.Dir, "scratch")
 	parts := &parts{n}
-	parts.internal = &internalNumbers{parts: parts}
+	n.dialling = dialling.New(dialling.Config{Cluster: n.cluster, Rules: &n.ruleCache, Settings: n.diallingSettings})
 	if cfg.Covers == nil {
 		if cfg.Covers, err = cover.Open("", nil); err != nil {
 			return nil, err
@@ -276,24 +261,23 @@ func Open(ctx context.Context, cfg Config) (_ *Node, err error) {
 		cfg, modems = cfg.inward(), nil
 	} else if given := len(cfg.Lines); cfg.OpenModems != nil {
 		cfg.OpenModems(&cfg)
-		modems = append(modems, cfg.Lines[given:]...)
+		modems = append(modems, ownLines(cfg.Lines[given:])...)
 	}
 	n.openObjectStore()
 	trunks := n.openTrunkSet(parts)
-	channels := slices.Concat(modems, channelsOf(trunks))
-	cfg.Lines = slices.Concat(cfg.Lines, trunks)
-	parts.setLines(cfg.Lines, channels)
+	channels := slices.Concat(modems, dialling.Channels(trunks))
+	n.dialling.SetLines(append(ownLines(cfg.Lines), trunks...), channels)
 	if err := n.openLines(cfg, channels, parts); err != nil {
 		return nil, err
 	}
 	modems = nil
 	n.background(func(ctx context.Context) { n.followRelease(ctx, parts) })
-	n.serveCalls(cfg.Lines)
+	n.serveCalls(n.dialling.Table().Lines)
 	n.superviseTrunks(parts)
 	if err := n.openDispatch(cfg, parts); err != nil {
 		return nil, err
 	}
-	n.announce(parts)
+	n.repeat(n.dialling.AnnounceTask(n.live.changes()))
 	if err := n.openDelivery(cfg, parts); err != nil {
 		return nil, err
 	}
@@ -339,13 +323,13 @@ func (n *Node) listen(network peer.Network, addr string) (err error) {
 	return nil
 }
 
-func (n *Node) openLines(cfg Config, channels []Line, p *parts) (err error) {
+func (n *Node) openLines(cfg Config, channels []dialling.Line, p *parts) (err error) {
 	if err := n.openCallHistory(cfg, len(channels)); err != nil {
 		return err
 	}
 	deliver := func(ctx context.Context, f fax.ReceivedFax, pages modem.Pages) error {
-		table := p.table.Load()
-		files := filing.Config{Numbers: table.numbers, Blocks: table.blocks, Place: p.config().Place, Scratch: p.scratch, Ledger: n.cluster.Ledger(), Rules: &p.ruleCache, Put: n.cluster.Blobs().Put, Propose: n.cluster.Propose, Logger: n.log}
+		table := p.dialling.Table()
+		files := filing.Config{Numbers: table.Numbers, Blocks: table.Blocks, Place: p.config().Place, Scratch: p.scratch, Ledger: n.cluster.Ledger(), Rules: &p.ruleCache, Put: n.cluster.Blobs().Put, Propose: n.cluster.Propose, Logger: n.log}
 		return files.File(ctx, f, pages)
 	}
 	recorder := n.openRecorder(cfg)
@@ -389,8 +373,8 @@ func (n *Node) mayAnswer() error {
 func (n *Node) openDispatch(cfg Config, p *parts) (err error) {
 	n.dispatch, err = dispatch.Open(dispatch.Config{
 		Node: n.cluster.Name(), Cluster: p, Journal: n.cluster.Journal(), Changed: n.cluster.StateChanged, MayDial: n.mayDial,
-		Dial: lineWatch{n, p}.dial, Standing: lineWatch{n, p}.standing, Drained: n.lines.Drained, Alive: p.alive, Trunks: p.sharedTrunks, Number: p.dialString, Head: p.addHeader, CallerID: p.callerID, Document: n.openDocument, Policy: cfg.Retry, Log: n.log,
-		Redials: p.redials, Again: p.resendIfUnsure, PageSends: p.pageSends, Together: p.mayBatch, KeepTranscript: n.lines.KeepTranscript, Inside: p.internal, Prove: p.recordProof, Proofs: p.proofs, Clock: p.clock,
+		Dial: lineWatch{n, p}.dial, Standing: lineWatch{n, p}.standing, Drained: n.lines.Drained, Alive: p.alive, Trunks: p.sharedTrunks, Number: p.dialling.DialString, Head: p.dialling.AddHeader, CallerID: p.dialling.CallerID, Document: n.openDocument, Policy: cfg.Retry, Log: n.log,
+		Redials: p.redials, Again: p.resendIfUnsure, PageSends: p.pageSends, Together: p.mayBatch, KeepTranscript: n.lines.KeepTranscript, Inside: p.dialling, Prove: p.recordProof, Proofs: p.proofs, Clock: p.clock,
 		Memory: stationStore{p}, Stations: filepath.Join(cfg.Cluster.Dir, "stations.json"),
 	})
 	if err != nil {
@@ -425,9 +409,9 @@ func (n *Node) openDesk(cfg Config, p *parts) (err error) {
 	n.desk, err = desk.Open(desk.Config{
 		Node: n.cluster.Name(), ClusterID: n.cluster.ID(), Keys: n.cluster.Keys(), Dir: cfg.Cluster.Dir, Ledger: n.cluster.Ledger(), Cluster: p,
 		Blobs: n.faxes.Blobs, Texts: texts, AddAlarms: n.unstored.addTo, Settings: n.settings, Drawer: n.drawer, Notifier: n.notifier, Tasks: n.tasks, Log: n.log,
-		Certificate: n.cluster.Certificate, Seal: n.cluster.Blobs().AtRest, Admit: n.cluster.Blobs().Admit, Numbers: localNumbers{p}, NumbersOf: p.numbersOf, Roaming: n.cluster.Roaming(),
+		Certificate: n.cluster.Certificate, Seal: n.cluster.Blobs().AtRest, Admit: n.cluster.Blobs().Admit, Numbers: n.dialling, NumbersOf: p.dialling.NumbersOf, Roaming: n.cluster.Roaming(),
 		Sites: siteManager{n, p}, Activator: n,
-		Waits: n.explainWaits(p), Abandon: n.dispatch.Abandon, LeaderAhead: n.cluster.LeaderAhead, LineNumbers: p.lineNumbers, HasOwner: p.hasOwner, Plan: p, OwnNumbers: p.ownNumbers, Prepare: delivery.Prepare, Receipt: newReceipts(cfg, p).write, Dialogues: n.callLog, Calls: n.listCalls, Trunks: n.listTrunks, Backups: n.listBackups, Recorders: n.recorders(), Headed: p.faxes.Download, Shipped: clientSettingsReader(cmp.Or(cfg.ShippedDir, cfg.Cluster.Dir), n.log),
+		Waits: n.explainWaits(p), Abandon: n.dispatch.Abandon, LeaderAhead: n.cluster.LeaderAhead, LineNumbers: p.dialling.LineNumbers, HasOwner: p.dialling.HasOwner, Plan: p, OwnNumbers: p.dialling.OwnNumbers, Prepare: delivery.Prepare, Receipt: newReceipts(cfg, p).write, Dialogues: n.callLog, Calls: n.listCalls, Trunks: n.listTrunks, Backups: n.listBackups, Recorders: n.recorders(), Headed: p.faxes.Download, Shipped: clientSettingsReader(cmp.Or(cfg.ShippedDir, cfg.Cluster.Dir), n.log),
 		MakesFax: n.makesFax, Folders: n.shareFolderNames(cfg.OutFolders), Reached: n.openExtraAddrs(), Probe: p.Probe, Directory: n.openSignOn(), Used: n.openPrefetch(cfg), Seating: cfg.Seating, UploadPeers: uploads.Peers{Names: n.cluster.OtherLiveNodes, Call: n.cluster.Call},
 	})
 	if err != nil {
@@ -469,7 +453,7 @@ func (n *Node) openClientServer(cfg Config) (err error) {
 		n.serving.Wait()
 		return err
 	})
-	n.log.Info("serving", "clients", n.listener.Addr().String(), "nodes", n.cluster.PeerAddr().String(), "lines", len(cfg.Lines))
+	n.log.Info("serving", "clients", n.listener.Addr().String(), "nodes", n.cluster.PeerAddr().String(), "lines", len(n.dialling.Table().Lines))
 	return nil
 }
 

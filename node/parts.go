@@ -182,7 +182,7 @@ func (p *parts) publish(l fax.LineState) {
 	if l.State == "free" && p.answersOnly.Load() {
 		l.State = "answer-only"
 	}
-	l.Number = p.telephone().canonicalLine(l.Number)
+	l.Number = p.dialling.Canonical(l.Number)
 	p.log.Debug("line", "line", l.Name, "state", l.State, "job", l.Job)
 	if err := p.cluster.Show().SetLine(l); err != nil {
 		p.log.Warn("cannot publish the state of a telephone line to other nodes", "line", l.Name, "err", err)

@@ -108,7 +108,7 @@ func (r receipts) readPages(ctx context.Context, f *receipt.Facts) error {
 
 // recordProof stores the details of a call in the ledger, for receipts.
 func (p *parts) recordProof(ctx context.Context, c ledger.PutProof) error {
-	c.Proof.From = p.sender(c.Proof.Line)
+	c.Proof.From = p.dialling.Sender(c.Proof.Line)
 	_, err := p.cluster.Propose(ctx, c)
 	return err
 }
@@ -117,16 +117,4 @@ func (p *parts) clock() fax.Clock {
 	c := p.cluster.Clock()
 	c.Set, c.Within = settime.Now()
 	return c
-}
-
-// sender returns the sender shown in the page header for a line, or "" if headers are off.
-func (p *parts) sender(line string) string {
-	header, number := p.config().Header, p.table.Load().numbers[line]
-	switch {
-	case header == nil:
-		return ""
-	case header.Name == "" || number == "":
-		return header.Name + number
-	}
-	return header.Name + ", " + number
 }

@@ -15,14 +15,6 @@ import (
 	"github.com/faxmesh/faxmesh/node/queue"
 )
 
-// lineOf returns the name under which the call history lists the calls of a channel.
-func (p *parts) lineOf(channel string) string {
-	if _, trunk := p.table.Load().international[channel]; trunk {
-		channel, _ = fax.SplitChannel(channel)
-	}
-	return channel
-}
-
 // lineWatch passes the call history's verdict on each line to the cluster and the dispatcher.
 type lineWatch struct {
 	node  *Node
@@ -31,7 +23,7 @@ type lineWatch struct {
 
 // standing implements dispatch.Config.Standing.
 func (w lineWatch) standing(channel string) queue.Standing {
-	switch f, suspect := w.node.history.Failure(w.parts.lineOf(channel), calls.Out); {
+	switch f, suspect := w.node.history.Failure(w.parts.dialling.LineOf(channel), calls.Out); {
 	case suspect:
 		return queue.Suspect
 	case f.Repeated:
@@ -50,7 +42,7 @@ func (w lineWatch) publish(l fax.LineState) {
 
 // dial implements dispatch.Config.Dial.
 func (w lineWatch) dial(ctx context.Context, channel, job string, out modem.Outgoing) modem.Report {
-	history, line, stage := w.node.history, w.parts.lineOf(channel), out.Stage
+	history, line, stage := w.node.history, w.parts.dialling.LineOf(channel), out.Stage
 	defer history.SetCarrying(line, channel, false)
 	out.Stage = func(s modem.Stage) {
 		if stage(s); s.Name == "page" {

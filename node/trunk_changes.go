@@ -11,6 +11,7 @@ import (
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/modem"
+	"github.com/faxmesh/faxmesh/node/internal/dialling"
 	"github.com/faxmesh/faxmesh/node/internal/trunks"
 	"github.com/faxmesh/faxmesh/node/linekind"
 	"github.com/faxmesh/faxmesh/node/lines"
@@ -52,10 +53,10 @@ func (c *Config) trunkDigest(line string) (string, bool) {
 }
 
 // openTrunkSet opens the trunks in Config.Trunks, and returns those that are ready for package lines.
-func (n *Node) openTrunkSet(p *parts) (opened []Line) {
+func (n *Node) openTrunkSet(p *parts) (opened []dialling.Line) {
 	n.trunks = &trunkSet{node: n, parts: p, states: map[string]trunkState{}}
 	n.closers = append(n.closers, n.trunks.close)
-	n.trunks.openMissing(n.config(), func(l Line) error {
+	n.trunks.openMissing(n.config(), func(l dialling.Line) error {
 		opened = append(opened, l)
 		return nil
 	})
@@ -132,7 +133,7 @@ func (s *trunkSet) closeOutdated(cfg *Config) (done bool) {
 }
 
 // openMissing opens the trunks of cfg that are not open, and passes each to use.
-func (s *trunkSet) openMissing(cfg *Config, use func(Line) error) {
+func (s *trunkSet) openMissing(cfg *Config, use func(dialling.Line) error) {
 	for _, t := range cfg.Trunks {
 		if state := s.states[t.Name]; state.trunk != nil || time.Now().Before(state.retryAt) {
 			continue
@@ -140,7 +141,7 @@ func (s *trunkSet) openMissing(cfg *Config, use func(Line) error) {
 		state := trunkState{retryAt: time.Now().Add(settingsRetry)}
 		state.digest, _ = cfg.trunkDigest(t.Name)
 		if t.Trunk, state.err = t.Open(); state.err == nil {
-			if state.err = use(t.Line); state.err == nil {
+			if state.err = use(dialling.Line(t.Line)); state.err == nil {
 				state.trunk = t.Trunk
 			} else {
 				state.err = errors.Join(state.err, t.Trunk.Close())
@@ -151,23 +152,23 @@ func (s *trunkSet) openMissing(cfg *Config, use func(Line) error) {
 }
 
 // attach puts an open trunk into service on a running node.
-func (s *trunkSet) attach(l Line) error {
-	before, channels := s.parts.table.Load(), channelsOf([]Line{l})
-	if _, taken := before.line(l.Name); taken {
+func (s *trunkSet) attach(l dialling.Line) error {
+	before, channels := s.parts.dialling.Table(), dialling.Channels([]dialling.Line{l})
+	if _, taken := before.Line(l.Name); taken {
 		return fmt.Errorf("%s is a modem until the node restarts", l.Name)
 	}
-	s.parts.setLines(append(slices.Clip(before.lines), l), slices.Concat(before.channels, channels))
+	s.parts.dialling.SetLines(append(slices.Clip(before.Lines), l), slices.Concat(before.Channels, channels))
 	if err := s.node.lines.Add(forLines(channels)); err != nil {
-		s.parts.setLines(before.lines, before.channels)
+		s.parts.dialling.SetLines(before.Lines, before.Channels)
 		return err
 	}
-	s.node.history.Grow(lines.Kept(len(before.channels) + len(channels)))
+	s.node.history.Grow(lines.Kept(len(before.Channels) + len(channels)))
 	s.node.watchCalls(l)
 	s.supervise(l)
 	return nil
 }
 
-func (s *trunkSet) supervise(l Line) {
+func (s *trunkSet) supervise(l dialling.Line) {
 	if t, ok := l.Trunk.(linekind.OverflowReporter); ok {
 		t.OnOverflow(func(ring modem.Ring) { s.node.lines.Overflow(l.Name, ring) })
 	}
@@ -185,12 +186,12 @@ func (s *trunkSet) detach(line string) {
 	s.supervisor.Remove(line)
 	s.node.unwatchCalls(line)
 	s.node.lines.Remove(line)
-	before := s.parts.table.Load()
-	onLine := func(l Line) bool { return fax.OnLine(line, l.Name) }
-	for _, channel := range before.channels {
+	before := s.parts.dialling.Table()
+	onLine := func(l dialling.Line) bool { return fax.OnLine(line, l.Name) }
+	for _, channel := range before.Channels {
 		if onLine(channel) {
 			s.node.cluster.Show().DropLine(channel.Name)
 		}
 	}
-	s.parts.setLines(slices.DeleteFunc(slices.Clone(before.lines), onLine), slices.DeleteFunc(slices.Clone(before.channels), onLine))
+	s.parts.dialling.SetLines(slices.DeleteFunc(slices.Clone(before.Lines), onLine), slices.DeleteFunc(slices.Clone(before.Channels), onLine))
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/faxmesh/faxmesh/cluster/ledger"
 	"github.com/faxmesh/faxmesh/cluster/pause"
 	"github.com/faxmesh/faxmesh/modem/sip"
+	"github.com/faxmesh/faxmesh/node/internal/dialling"
 	"github.com/faxmesh/faxmesh/node/internal/lessons"
 	"github.com/faxmesh/faxmesh/node/linekind"
 )
@@ -35,7 +36,7 @@ func (n *Node) loadLessons(t learner) []fax.TrunkLesson {
 
 // initLessons lets a trunk whose account has just been entered start with that account in From. Any
 // other trunk may be in use already, and must keep its caller ID.
-func (n *Node) initLessons(l Line) error {
+func (n *Node) initLessons(l dialling.Line) error {
 	t, ok := l.Trunk.(learner)
 	if !ok || slices.Contains(t.Lessons().Overridden, fax.LessonFrom) {
 		return nil
@@ -63,7 +64,7 @@ func (n *Node) addsAccount(r ledger.SettingsRevision, line string) bool {
 // shareLessons keeps the lessons of the open trunks in step with the ledger until ctx ends.
 func (s *trunkSet) shareLessons(ctx context.Context) {
 	for pause.For(ctx, lessonInterval) == nil {
-		for _, l := range s.parts.table.Load().lines {
+		for _, l := range s.parts.dialling.Table().Lines {
 			if t, ok := l.Trunk.(learner); ok {
 				s.node.syncLessons(ctx, t)
 			}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
+	"github.com/faxmesh/faxmesh/node/internal/dialling"
 	"github.com/faxmesh/faxmesh/node/internal/lessons"
 	"github.com/faxmesh/faxmesh/node/linekind"
 	"github.com/faxmesh/faxmesh/test/ground"
@@ -95,7 +96,7 @@ func TestOnlyANewTrunkStartsWithTheAccountInFrom(t *testing.T) {
 			c.change.Basis, c.change.At = must(n.cluster.Ledger().SettingsVersion())(t), fax.At(time.Now().Add(-c.age))
 			commit(c.change)
 			trunk := &learningTrunk{Trunk: &fakeTrunk{info: linekind.TrunkInfo{Name: c.name}}, cache: lessons.Cache{Overridden: c.overridden}}
-			w.succeeds(n.initLessons(Line{Name: c.line, Trunk: trunk}))
+			w.succeeds(n.initLessons(dialling.Line{Name: c.line, Trunk: trunk}))
 			if got := trunk.Lessons().Recall(fax.LessonFrom)[""]; got != c.want {
 				t.Errorf("%s: the form of From is %q, want %q", c.name, got, c.want)
 			}

@@ -9,31 +9,15 @@ import (
 	"github.com/faxmesh/faxmesh/cluster"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
 	"github.com/faxmesh/faxmesh/modem/status"
+	"github.com/faxmesh/faxmesh/node/internal/dialling"
 	"github.com/faxmesh/faxmesh/node/internal/trunks"
 	"github.com/faxmesh/faxmesh/node/internal/trunkstate"
 	"github.com/faxmesh/faxmesh/node/lines"
 	"github.com/faxmesh/faxmesh/node/queue"
 )
 
-// channelsOf expands each SIP trunk among the configured lines into one line per channel, named
-// by fax.ChannelName. Other lines are returned unchanged.
-func channelsOf(configured []Line) (channels []Line) {
-	for _, l := range configured {
-		if l.Trunk == nil {
-			channels = append(channels, l)
-			continue
-		}
-		for i := range l.Trunk.Info().Channels {
-			c := l
-			c.Name, c.Modem = fax.ChannelName(l.Name, i+1), l.Trunk.Channel()
-			channels = append(channels, c)
-		}
-	}
-	return channels
-}
-
 // forLines converts channels for package lines.
-func forLines(channels []Line) []lines.Line {
+func forLines(channels []dialling.Line) []lines.Line {
 	list := make([]lines.Line, len(channels))
 	for i, l := range channels {
 		list[i] = lines.Line{Name: l.Name, Number: l.Number, Kind: l.Kind, Duty: l.Duty, Modem: l.Modem, Station: l.Station, OnTrunk: l.Trunk != nil}
@@ -48,7 +32,7 @@ func (n *Node) superviseTrunks(p *parts) {
 		}})
 	n.closers = append(n.closers, closeFunc(s.Close))
 	n.trunks.supervisor = s
-	for _, l := range p.table.Load().lines {
+	for _, l := range p.dialling.Table().Lines {
 		if l.Trunk != nil {
 			n.trunks.supervise(l)
 		}

@@ -17,7 +17,6 @@ import (
 	"github.com/faxmesh/faxmesh/modem"
 	"github.com/faxmesh/faxmesh/modem/status"
 	"github.com/faxmesh/faxmesh/node/linekind"
-	"github.com/faxmesh/faxmesh/node/numbering"
 	"github.com/faxmesh/faxmesh/test/ground"
 )
 
@@ -32,10 +31,13 @@ type fakeTrunk struct {
 	linekind.Trunk // the methods that the node does not call
 }
 
-func (f *fakeTrunk) Info() linekind.TrunkInfo    { return f.info }
-func (f *fakeTrunk) SetStandby(standby bool)     { f.active.Store(!standby) }
+func (f *fakeTrunk) Info() linekind.TrunkInfo { return f.info }
+
+func (f *fakeTrunk) SetStandby(standby bool) { f.active.Store(!standby) }
+
 func (f *fakeTrunk) SetOverflow(r modem.Refusal) { f.overflow.Store(uint32(r)) }
-func (f *fakeTrunk) Close() error                { f.active.Store(false); return nil }
+
+func (f *fakeTrunk) Close() error { f.active.Store(false); return nil }
 
 func (f *fakeTrunk) Channel() (m modem.Modem) {
 	m, f.idle = f.idle[0], f.idle[1:]
@@ -281,19 +283,6 @@ func TestTrunkLimitHoldsClusterWide(t *testing.T) {
 			t.Errorf("%d calls ran at once on a trunk with 2 channels; a third incoming call was refused: %v", peak, full)
 		}
 	})
-}
-
-func TestTrunkDialFormat(t *testing.T) {
-	tel := telephone{place: numbering.Place{Country: "DE", Area: "30"}, international: map[string]string{"local": "", "plus": "+", "zeros": "00"},
-		blocked: func() ([]string, error) { return []string{"+49900*"}, nil }}
-	for _, c := range []struct{ line, to, want string }{
-		{"local", "+49401234567", "0401234567"}, {"plus", "+49401234567", "+49401234567"}, {"zeros", "+49401234567", "0049401234567"},
-		{"plus", "+499001234567", ""}, {"plus", "+49401234567,12", "+49401234567,12"},
-	} {
-		if got, err := tel.dialString(c.line, &fax.Job{To: c.to}); (err != nil) != (c.want == "") || err == nil && got != c.want {
-			t.Errorf("%s dials %s as %q, %v; want %q", c.line, c.to, got, err, c.want)
-		}
-	}
 }
 
 // receiveOne answers one call on m and discards its pages.

@@ -1,4 +1,4 @@
-package node
+package dialling
 
 import (
 	"cmp"
@@ -62,6 +62,14 @@ func (t *telephone) Read(typed string) (string, error) {
 // lacksArea reports whether a canonical number is a local one that the location cannot complete.
 func (t *telephone) lacksArea(canonical string) bool {
 	return (t.place.Country != "" || mayBeLocal(canonical)) && t.place.Area == "" && len(canonical) > max(maxExtension, t.place.Extensions) && !strings.ContainsAny(canonical, "+*#")
+}
+
+// DependsOnArea reports whether n could mean another number in another area of the country of place.
+func DependsOnArea(place numbering.Place, n phone.Number) bool {
+	anywhere := telephone{place: place}
+	anywhere.place.Area = ""
+	bare := anywhere.place.Canonical(n)
+	return bare != place.Canonical(n) || anywhere.lacksArea(bare)
 }
 
 // mayBeLocal reports whether a number of an unknown country may lack an area code.

@@ -1,15 +1,16 @@
-package node
+package dialling
 
 import (
 	"slices"
 	"strings"
 	"testing"
 
+	"pgregory.net/rapid"
+
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/node/dialplan"
 	"github.com/faxmesh/faxmesh/node/numbering"
 	"github.com/faxmesh/faxmesh/test/ground/property"
-	"pgregory.net/rapid"
 )
 
 // No combination of typed number, line prefix and dial plan dials a blocked or emergency

@@ -1,14 +1,11 @@
 package node
 
 import (
-	"cmp"
 	"context"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
-	"github.com/faxmesh/faxmesh/cluster/ledger"
 	"github.com/faxmesh/faxmesh/node/internal/rpc"
 )
 
@@ -25,68 +22,6 @@ type DrainOrder struct {
 	Lines []string `json:"lines,omitempty"` // empty means all lines
 	// Limit is how long calls in progress may continue. Nil means Config.DrainLimit.
 	Limit *time.Duration `json:"limit,omitempty"`
-}
-
-// methodDrainFor is the RPC with which a node passes on an administrator's request.
-const methodDrainFor rpc.Method[drainRequest, rpc.None] = "drain-for"
-
-type drainRequest struct {
-	Account string    `json:"account"`
-	Drain   fax.Drain `json:"drain"`
-}
-
-// Drain implements rules.Drainer.
-func (p *parts) Drain(ctx context.Context, account string, d fax.Drain) error {
-	_, err := methodDrainFor.Call(ctx, p.cluster.Call, d.Node, drainRequest{account, d})
-	return rpc.Explain(d.Node, err)
-}
-
-func (n *Node) handleDrainFor(_ context.Context, _ string, r drainRequest) (rpc.None, error) {
-	order := DrainOrder{Lines: r.Drain.Lines}
-	if r.Drain.Seconds > 0 {
-		order.Limit = new(time.Duration(r.Drain.Seconds) * time.Second)
-	}
-	return rpc.None{}, n.setDrained(r.Account, !r.Drain.Resume, order)
-}
-
-func (n *Node) openDrain() {
-	methodDrainFor.Handle(n.cluster, n.handleDrainFor)
-	for _, method := range []rpc.Method[DrainOrder, []fax.LineState]{MethodDrain, MethodResume, MethodDrained} {
-		rpc.HandleOwn(n.cluster, method, func(_ context.Context, order DrainOrder) ([]fax.LineState, error) {
-			if method != MethodDrained {
-				if err := n.setDrained(n.Name(), method == MethodDrain, order); err != nil {
-					return nil, err
-				}
-			}
-			drained := slices.DeleteFunc(n.lines.States(), func(l fax.LineState) bool { return !n.lines.Drained(l.Name) })
-			slices.SortFunc(drained, func(a, b fax.LineState) int { return cmp.Compare(a.Name, b.Name) })
-			return drained, nil
-		})
-	}
-}
-
-// setDrained takes telephone lines out of service or, if drain is false, returns them to it. It
-// adds the action to the activity record, with the given user name.
-func (n *Node) setDrained(who string, drain bool, order DrainOrder) (err error) {
-	what := "line-resume"
-	if drain {
-		limit := n.DrainLimit()
-		if order.Limit != nil {
-			limit = *order.Limit
-		}
-		what, err = "line-drain", n.lines.Drain(limit, order.Lines...)
-	} else {
-		err = n.lines.Resume(order.Lines...)
-	}
-	if err != nil {
-		return err
-	}
-	names := cmp.Or(strings.Join(order.Lines, ", "), "all lines")
-	n.log.Info(what, "lines", names, "by", who)
-	if err := n.cluster.Keep(ledger.Note{Activity: fax.Activity{At: fax.At(time.Now()), Who: who, Node: n.Name(), What: what, Detail: names}}); err != nil {
-		n.log.Warn("cannot add "+what+" to the activity record", "err", err)
-	}
-	return nil
 }
 
 // DrainLimit returns the current value of Config.DrainLimit.
@@ -111,5 +46,16 @@ func (n *Node) Drain(ctx context.Context) {
 	}
 	if calls := n.lines.Quiesce(ctx); calls > 0 {
 		n.log.Warn("hanging up calls that are still in progress; outgoing faxes resume at their first unconfirmed page", "calls", calls)
+	}
+}
+
+func (n *Node) serveDrain() {
+	for _, method := range []rpc.Method[DrainOrder, []fax.LineState]{MethodDrain, MethodResume, MethodDrained} {
+		rpc.HandleOwn(n.cluster, method, func(_ context.Context, order DrainOrder) (_ []fax.LineState, err error) {
+			if method != MethodDrained {
+				err = n.control.SetDrained(n.Name(), method == MethodDrain, order.Limit, order.Lines)
+			}
+			return n.control.Drained(), err
+		})
 	}
 }

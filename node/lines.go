@@ -4,9 +4,12 @@ import (
 	"context"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
-	"github.com/faxmesh/faxmesh/cluster/ledger"
+	"github.com/faxmesh/faxmesh/modem"
+	"github.com/faxmesh/faxmesh/node/filing"
 	"github.com/faxmesh/faxmesh/node/internal/dialling"
-	"github.com/faxmesh/faxmesh/node/lines"
+	"github.com/faxmesh/faxmesh/node/internal/linecontrol"
+	"github.com/faxmesh/faxmesh/node/internal/recording"
+	"github.com/faxmesh/faxmesh/node/internal/rpc"
 )
 
 // MethodTake is the cluster.Control RPC that makes a line take over a call answered on a
@@ -17,20 +20,6 @@ const MethodTake = "take-call"
 // see MethodTake.
 type TakeOrder struct {
 	Line string `json:"line"`
-}
-
-func (n *Node) handleTake(ctx context.Context, order TakeOrder) (TakeOrder, error) {
-	return order, n.lines.Take(ctx, order.Line)
-}
-
-// alarm adds a line's failure or recovery to the activity record.
-func (p *parts) alarm(_ context.Context, a lines.Alarm) error {
-	what := "line-up"
-	if a.Down {
-		what = "line-down"
-	}
-	return p.cluster.Keep(ledger.Note{Activity: fax.Activity{At: a.At, Who: p.cluster.Name(), Node: p.cluster.Name(),
-		What: what, Object: a.Line, Detail: a.Cause}})
 }
 
 // ownLines converts the lines of Config for the components.
@@ -50,4 +39,60 @@ func (n *Node) diallingSettings() dialling.Settings {
 		Header:  (*dialling.Header)(cfg.Header),
 		Inside:  cfg.Inside,
 	}
+}
+
+func (n *Node) openLines(cfg Config, p *parts) (err error) {
+	n.control, err = linecontrol.Open(linecontrol.Config{
+		Cluster:     n.cluster,
+		Dialling:    n.dialling,
+		Conditions:  &n.conditions,
+		Dir:         cfg.Cluster.Dir,
+		Deliver:     n.fileFax,
+		MayAnswerOn: p.checkTrunkLimit,
+		Counts:      &n.counts,
+		DrainLimit:  n.DrainLimit,
+		Log:         n.log,
+	})
+	if err != nil {
+		return err
+	}
+	n.lines = n.control.Lines
+	n.closers = append(n.closers, closeFunc(n.control.Recorder.Wait))
+	n.repeat(n.control.Recorder.Task())
+	n.closers = append(n.closers, closeFunc(n.lines.Close))
+	n.background(n.control.FollowRelease)
+	n.live.subscribe(func(c *Config) {
+		if location := fax.Location(c.Place); location != cfg.Cluster.Location {
+			cfg.Cluster.Location = location
+			n.cluster.SetLocation(location)
+			n.lines.Republish() // with their numbers in the new canonical form
+		}
+	})
+	rpc.HandleOwn(n.cluster, MethodTake, func(ctx context.Context, order TakeOrder) (TakeOrder, error) {
+		return order, n.lines.Take(ctx, order.Line)
+	})
+	n.serveDrain()
+	return nil
+}
+
+// fileFax stores and routes a received fax, with the lines and the location in force.
+func (n *Node) fileFax(ctx context.Context, f fax.ReceivedFax, pages modem.Pages) error {
+	table := n.dialling.Table()
+	files := filing.Config{
+		Numbers: table.Numbers,
+		Blocks:  table.Blocks,
+		Place:   n.config().Place,
+		Scratch: n.scratch,
+		Ledger:  n.cluster.Ledger(),
+		Rules:   &n.ruleCache,
+		Put:     n.cluster.Blobs().Put,
+		Propose: n.cluster.Propose,
+		Logger:  n.log,
+	}
+	return files.File(ctx, f, pages)
+}
+
+// recorders gives the desk access to the recorders of all nodes.
+func (n *Node) recorders() recording.Cluster {
+	return recording.Cluster{Call: n.cluster.Call, Nodes: func() []string { return append(n.cluster.OtherNodes(), n.Name()) }}
 }

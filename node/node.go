@@ -25,7 +25,6 @@ import (
 	"github.com/faxmesh/faxmesh/cluster"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
 	"github.com/faxmesh/faxmesh/cluster/peer"
-	"github.com/faxmesh/faxmesh/modem"
 	"github.com/faxmesh/faxmesh/node/clientconn"
 	"github.com/faxmesh/faxmesh/node/cover"
 	"github.com/faxmesh/faxmesh/node/delivery"
@@ -34,15 +33,13 @@ import (
 	"github.com/faxmesh/faxmesh/node/dispatch"
 	"github.com/faxmesh/faxmesh/node/drawing"
 	"github.com/faxmesh/faxmesh/node/filing"
-	"github.com/faxmesh/faxmesh/node/ids"
 	"github.com/faxmesh/faxmesh/node/imaging/source"
 	"github.com/faxmesh/faxmesh/node/internal/alarm"
-	"github.com/faxmesh/faxmesh/node/internal/callhistory"
 	"github.com/faxmesh/faxmesh/node/internal/dialling"
 	"github.com/faxmesh/faxmesh/node/internal/faxstore"
+	"github.com/faxmesh/faxmesh/node/internal/linecontrol"
 	"github.com/faxmesh/faxmesh/node/internal/nodesettings"
 	"github.com/faxmesh/faxmesh/node/internal/offload"
-	"github.com/faxmesh/faxmesh/node/internal/recording"
 	"github.com/faxmesh/faxmesh/node/internal/rpc"
 	"github.com/faxmesh/faxmesh/node/internal/task"
 	"github.com/faxmesh/faxmesh/node/lines"
@@ -134,17 +131,16 @@ type Node struct {
 	cluster      *cluster.Cluster
 	settings     *nodesettings.Store
 	lines        *lines.Lines
-	history      *callhistory.History
 	dispatch     *dispatch.Dispatch
 	notifier     *notify.Notifier
 	desk         *desk.Desk
 	drawer       *drawing.Drawer
 	clientServer *clientconn.Server
 	scratch      string // directory for temporary files, cleared at startup
-	answersOnly  atomic.Bool
 	ruleCache    filing.RuleCache
 	faxes        faxstore.Store
 	dialling     *dialling.Service
+	control      *linecontrol.Service
 	listener     net.Listener
 	counts       metrics.Since
 	conditions   alarm.Conditions // faults of this node, which become alarms
@@ -267,12 +263,10 @@ func Open(ctx context.Context, cfg Config) (_ *Node, err error) {
 	trunks := n.openTrunkSet(parts)
 	channels := slices.Concat(modems, dialling.Channels(trunks))
 	n.dialling.SetLines(append(ownLines(cfg.Lines), trunks...), channels)
-	if err := n.openLines(cfg, channels, parts); err != nil {
+	if err := n.openLines(cfg, parts); err != nil {
 		return nil, err
 	}
 	modems = nil
-	n.background(func(ctx context.Context) { n.followRelease(ctx, parts) })
-	n.serveCalls(n.dialling.Table().Lines)
 	n.superviseTrunks(parts)
 	if err := n.openDispatch(cfg, parts); err != nil {
 		return nil, err
@@ -323,57 +317,10 @@ func (n *Node) listen(network peer.Network, addr string) (err error) {
 	return nil
 }
 
-func (n *Node) openLines(cfg Config, channels []dialling.Line, p *parts) (err error) {
-	if err := n.openCallHistory(cfg, len(channels)); err != nil {
-		return err
-	}
-	deliver := func(ctx context.Context, f fax.ReceivedFax, pages modem.Pages) error {
-		table := p.dialling.Table()
-		files := filing.Config{Numbers: table.Numbers, Blocks: table.Blocks, Place: p.config().Place, Scratch: p.scratch, Ledger: n.cluster.Ledger(), Rules: &p.ruleCache, Put: n.cluster.Blobs().Put, Propose: n.cluster.Propose, Logger: n.log}
-		return files.File(ctx, f, pages)
-	}
-	recorder := n.openRecorder(cfg)
-	n.lines, err = lines.Open(lines.Config{
-		Node: n.cluster.Name(), Station: cfg.Station, Dir: cfg.Cluster.Dir, Lines: forLines(channels),
-		NewID: func() string { return ids.New(time.Now()) }, Publish: lineWatch{n, p}.publish,
-		Alarm: p.alarm, Deliver: deliver, MayAnswer: n.mayAnswer, MayAnswerOn: p.checkTrunkLimit, Called: n.counts.Called, Ended: n.recordCall, Record: recorder.Begin, Seal: n.cluster.Blobs().AtRest, Log: n.log,
-	})
-	if err != nil {
-		return fmt.Errorf("open lines: %w", err)
-	}
-	n.closers = append(n.closers, closeFunc(n.lines.Close))
-	n.live.subscribe(func(c *Config) {
-		if location := fax.Location(c.Place); location != cfg.Cluster.Location {
-			cfg.Cluster.Location = location
-			n.cluster.SetLocation(location)
-			n.lines.Republish() // with their numbers in the new canonical form
-		}
-	})
-	recording.Method.Handle(n.cluster, recorder.Serve)
-	rpc.HandleOwn(n.cluster, MethodTake, n.handleTake)
-	n.openDrain()
-	n.cluster.Leaver().Remains(func() string {
-		if held := n.lines.Undelivered(); held > 0 {
-			return fmt.Sprintf("%d received faxes that are not yet stored in the cluster", held)
-		}
-		return ""
-	})
-	return nil
-}
-
-// mayAnswer refuses incoming calls while the node is leaving the cluster. A fax received
-// after the node has handed over its data would be confirmed to the sender and then lost.
-func (n *Node) mayAnswer() error {
-	if n.cluster.Leaver().Now() {
-		return errors.New("this node is leaving the cluster")
-	}
-	return nil
-}
-
 func (n *Node) openDispatch(cfg Config, p *parts) (err error) {
 	n.dispatch, err = dispatch.Open(dispatch.Config{
 		Node: n.cluster.Name(), Cluster: p, Journal: n.cluster.Journal(), Changed: n.cluster.StateChanged, MayDial: n.mayDial,
-		Dial: lineWatch{n, p}.dial, Standing: lineWatch{n, p}.standing, Drained: n.lines.Drained, Alive: p.alive, Trunks: p.sharedTrunks, Number: p.dialling.DialString, Head: p.dialling.AddHeader, CallerID: p.dialling.CallerID, Document: n.openDocument, Policy: cfg.Retry, Log: n.log,
+		Dial: n.control.Dial, Standing: n.control.Standing, Drained: n.lines.Drained, Alive: p.alive, Trunks: p.sharedTrunks, Number: p.dialling.DialString, Head: p.dialling.AddHeader, CallerID: p.dialling.CallerID, Document: n.openDocument, Policy: cfg.Retry, Log: n.log,
 		Redials: p.redials, Again: p.resendIfUnsure, PageSends: p.pageSends, Together: p.mayBatch, KeepTranscript: n.lines.KeepTranscript, Inside: p.dialling, Prove: p.recordProof, Proofs: p.proofs, Clock: p.clock,
 		Memory: stationStore{p}, Stations: filepath.Join(cfg.Cluster.Dir, "stations.json"),
 	})
@@ -411,7 +358,7 @@ func (n *Node) openDesk(cfg Config, p *parts) (err error) {
 		Blobs: n.faxes.Blobs, Texts: texts, AddAlarms: n.unstored.addTo, Settings: n.settings, Drawer: n.drawer, Notifier: n.notifier, Tasks: n.tasks, Log: n.log,
 		Certificate: n.cluster.Certificate, Seal: n.cluster.Blobs().AtRest, Admit: n.cluster.Blobs().Admit, Numbers: n.dialling, NumbersOf: p.dialling.NumbersOf, Roaming: n.cluster.Roaming(),
 		Sites: siteManager{n, p}, Activator: n,
-		Waits: n.explainWaits(p), Abandon: n.dispatch.Abandon, LeaderAhead: n.cluster.LeaderAhead, LineNumbers: p.dialling.LineNumbers, HasOwner: p.dialling.HasOwner, Plan: p, OwnNumbers: p.dialling.OwnNumbers, Prepare: delivery.Prepare, Receipt: newReceipts(cfg, p).write, Dialogues: n.callLog, Calls: n.listCalls, Trunks: n.listTrunks, Backups: n.listBackups, Recorders: n.recorders(), Headed: p.faxes.Download, Shipped: clientSettingsReader(cmp.Or(cfg.ShippedDir, cfg.Cluster.Dir), n.log),
+		Waits: n.explainWaits(p), Abandon: n.dispatch.Abandon, LeaderAhead: n.cluster.LeaderAhead, LineNumbers: p.dialling.LineNumbers, HasOwner: p.dialling.HasOwner, Plan: p, OwnNumbers: p.dialling.OwnNumbers, Prepare: delivery.Prepare, Receipt: newReceipts(cfg, p).write, Dialogues: n.control.CallLog, Calls: n.control.Calls, Trunks: n.listTrunks, Backups: n.listBackups, Recorders: n.recorders(), Headed: p.faxes.Download, Shipped: clientSettingsReader(cmp.Or(cfg.ShippedDir, cfg.Cluster.Dir), n.log),
 		MakesFax: n.makesFax, Folders: n.shareFolderNames(cfg.OutFolders), Reached: n.openExtraAddrs(), Probe: p.Probe, Directory: n.openSignOn(), Used: n.openPrefetch(cfg), Seating: cfg.Seating, UploadPeers: uploads.Peers{Names: n.cluster.OtherLiveNodes, Call: n.cluster.Call},
 	})
 	if err != nil {

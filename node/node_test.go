@@ -634,7 +634,7 @@ func (w *testCluster) failover(t *testing.T) {
 	if last := seen[len(seen)-1]; last.Node != "south" {
 		t.Errorf("told by %s", last.Node)
 	}
-	if _, err := w.nodes["south"].callLog(testContext(t), "north", job.ID); fax.KindOf(err) != fax.Unavailable || !strings.Contains(err.Error(), "node north") {
+	if _, err := w.nodes["south"].control.CallLog(testContext(t), "north", job.ID); fax.KindOf(err) != fax.Unavailable || !strings.Contains(err.Error(), "node north") {
 		t.Errorf("the call log of a stopped node: %v", err)
 	}
 }

@@ -176,15 +176,6 @@ func (p *parts) Status() ([]fax.NodeStatus, error) {
 	return status, nil
 }
 
-// publish gossips the state of a line. The line's number is made canonical, so that faxes to
-// it can be recognized.
-func (p *parts) publish(l fax.LineState) {
-	if l.State == "free" && p.answersOnly.Load() {
-		l.State = "answer-only"
-	}
-	l.Number = p.dialling.Canonical(l.Number)
-	p.log.Debug("line", "line", l.Name, "state", l.State, "job", l.Job)
-	if err := p.cluster.Show().SetLine(l); err != nil {
-		p.log.Warn("cannot publish the state of a telephone line to other nodes", "line", l.Name, "err", err)
-	}
+func (p *parts) Drain(ctx context.Context, account string, d fax.Drain) error {
+	return p.control.Drain(ctx, account, d)
 }

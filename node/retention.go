@@ -17,7 +17,7 @@ func (n *Node) openRetention() {
 	e := retention.Eraser{
 		Ledger: c.Ledger, Propose: c.Propose, ExpireLog: n.cluster.ExpireLog, Leads: n.cluster.Leads,
 		DropCalls: func(deleted func(string) bool) error {
-			return errors.Join(n.lines.DropTranscripts(deleted), n.history.Drop(deleted))
+			return errors.Join(n.lines.DropTranscripts(deleted), n.control.History.Drop(deleted))
 		},
 	}
 	n.repeat(e.LedgerTask(), e.FilesTask())

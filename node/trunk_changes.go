@@ -14,7 +14,6 @@ import (
 	"github.com/faxmesh/faxmesh/node/internal/dialling"
 	"github.com/faxmesh/faxmesh/node/internal/trunks"
 	"github.com/faxmesh/faxmesh/node/linekind"
-	"github.com/faxmesh/faxmesh/node/lines"
 )
 
 // TrunkConfig describes a SIP trunk that the node opens itself.
@@ -121,7 +120,8 @@ func (s *trunkSet) closeOutdated(cfg *Config) (done bool) {
 		case state.trunk == nil:
 			s.setState(line, trunkState{})
 		case s.node.lines.Retire(line):
-			s.detach(line)
+			s.supervisor.Remove(line)
+			s.node.control.Remove(line)
 			s.node.log.Info("closed a SIP trunk whose settings have changed", "line", line, "err", state.trunk.Close())
 			s.setState(line, trunkState{})
 		default:
@@ -153,19 +153,11 @@ func (s *trunkSet) openMissing(cfg *Config, use func(dialling.Line) error) {
 
 // attach puts an open trunk into service on a running node.
 func (s *trunkSet) attach(l dialling.Line) error {
-	before, channels := s.parts.dialling.Table(), dialling.Channels([]dialling.Line{l})
-	if _, taken := before.Line(l.Name); taken {
-		return fmt.Errorf("%s is a modem until the node restarts", l.Name)
+	err := s.node.control.Add(l)
+	if err == nil {
+		s.supervise(l)
 	}
-	s.parts.dialling.SetLines(append(slices.Clip(before.Lines), l), slices.Concat(before.Channels, channels))
-	if err := s.node.lines.Add(forLines(channels)); err != nil {
-		s.parts.dialling.SetLines(before.Lines, before.Channels)
-		return err
-	}
-	s.node.history.Grow(lines.Kept(len(before.Channels) + len(channels)))
-	s.node.watchCalls(l)
-	s.supervise(l)
-	return nil
+	return err
 }
 
 func (s *trunkSet) supervise(l dialling.Line) {
@@ -179,19 +171,4 @@ func (s *trunkSet) supervise(l dialling.Line) {
 		s.node.log.Warn("cannot tell whether the trunk is new; its caller ID stays in From", "line", l.Name, "err", err)
 	}
 	s.supervisor.Add(l.Name, l.Trunk)
-}
-
-// detach undoes attach for an idle trunk.
-func (s *trunkSet) detach(line string) {
-	s.supervisor.Remove(line)
-	s.node.unwatchCalls(line)
-	s.node.lines.Remove(line)
-	before := s.parts.dialling.Table()
-	onLine := func(l dialling.Line) bool { return fax.OnLine(line, l.Name) }
-	for _, channel := range before.Channels {
-		if onLine(channel) {
-			s.node.cluster.Show().DropLine(channel.Name)
-		}
-	}
-	s.parts.dialling.SetLines(slices.DeleteFunc(slices.Clone(before.Lines), onLine), slices.DeleteFunc(slices.Clone(before.Channels), onLine))
 }

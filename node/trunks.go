@@ -9,27 +9,14 @@ import (
 	"github.com/faxmesh/faxmesh/cluster"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
 	"github.com/faxmesh/faxmesh/modem/status"
-	"github.com/faxmesh/faxmesh/node/internal/dialling"
 	"github.com/faxmesh/faxmesh/node/internal/trunks"
 	"github.com/faxmesh/faxmesh/node/internal/trunkstate"
-	"github.com/faxmesh/faxmesh/node/lines"
 	"github.com/faxmesh/faxmesh/node/queue"
 )
 
-// forLines converts channels for package lines.
-func forLines(channels []dialling.Line) []lines.Line {
-	list := make([]lines.Line, len(channels))
-	for i, l := range channels {
-		list[i] = lines.Line{Name: l.Name, Number: l.Number, Kind: l.Kind, Duty: l.Duty, Modem: l.Modem, Station: l.Station, OnTrunk: l.Trunk != nil}
-	}
-	return list
-}
-
 func (n *Node) superviseTrunks(p *parts) {
 	s := trunks.Start(trunks.Config{Node: n.Name(), Cluster: trunkCluster{n.cluster}, SetState: n.lines.SetTrunk, Log: n.log,
-		SetDisplaced: n.setDisplaced, Refused: n.lastCallRefused, InService: func(line string) bool {
-			return n.lines.InService(line) && n.mayAnswer() == nil && !p.cluster.Resting(p.cluster.Name())
-		}})
+		SetDisplaced: n.setDisplaced, Refused: n.lastCallRefused, InService: n.control.InService})
 	n.closers = append(n.closers, closeFunc(s.Close))
 	n.trunks.supervisor = s
 	for _, l := range p.dialling.Table().Lines {
@@ -51,7 +38,7 @@ func (c trunkCluster) Trunks() ([]ledger.Trunk, error) { return c.Ledger().Trunk
 func (c trunkCluster) Alive() []string { return c.Presence().Alive() }
 
 func (n *Node) lastCallRefused(line string) bool {
-	f, _ := n.history.Failure(line, calls.Out)
+	f, _ := n.control.History.Failure(line, calls.Out)
 	return f.Status == status.TrunkRefused
 }
 

@@ -190,7 +190,7 @@ func (m *alarmMonitor) surveyCluster(ctx context.Context, s *alarm.Survey, setti
 	for _, t := range trunks {
 		s.MergeTrunk(t)
 	}
-	described, err := m.listTrunks()
+	described, err := m.trunks.List()
 	if m.inactive == "" { // trunks and bridges stay with the original
 		addFaults(s, "", append(bridges, alarm.TrunkFaults(described)...)...)
 	}

@@ -15,6 +15,7 @@ import (
 	"github.com/faxmesh/faxmesh/node/desk/rules"
 	"github.com/faxmesh/faxmesh/node/internal/alarm"
 	"github.com/faxmesh/faxmesh/node/internal/rpc"
+	"github.com/faxmesh/faxmesh/node/internal/trunks"
 )
 
 // Tests at the called node. Release 0.5 has only the first, and would ignore the second one's fields.
@@ -35,7 +36,7 @@ const MethodTestSettings = string(methodTestSettings)
 var _ rules.ClusterTester = (*parts)(nil)
 
 func (n *Node) openSettingsTests(p *parts) {
-	methodTestTrunk.Handle(n.cluster, n.handleTestTrunk)
+	trunks.MethodTest.Handle(n.cluster, n.trunks.ServeTest)
 	methodTestSettings.Handle(n.cluster, func(ctx context.Context, _ string, t fax.SettingsTest) (fax.SettingsTestResult, error) {
 		return n.runTrial(ctx, p, trialRequest{SettingsTest: t}), nil
 	})

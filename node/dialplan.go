@@ -11,6 +11,7 @@ import (
 	"github.com/faxmesh/faxmesh/node/agreed"
 	"github.com/faxmesh/faxmesh/node/dialplan"
 	"github.com/faxmesh/faxmesh/node/internal/rpc"
+	"github.com/faxmesh/faxmesh/node/internal/trunks"
 	"github.com/faxmesh/faxmesh/node/queue"
 )
 
@@ -169,3 +170,9 @@ func (p *parts) countAhead(now fax.Millis, plan *dialplan.Plan, site, planWay st
 
 // DialPlan implements dispatch.Cluster.
 func (p *parts) DialPlan() (*dialplan.Plan, error) { return p.dialling.DialPlan() }
+
+// afterTakeover applies trunks.AfterTakeover to lines.
+func (p *parts) afterTakeover(lines []fax.LineState) []fax.LineState {
+	records, _ := p.cluster.Ledger().Trunks() // sharedTrunks logs the error
+	return trunks.AfterTakeover(records, lines)
+}

@@ -48,7 +48,7 @@ func (n *Node) openLines(cfg Config, p *parts) (err error) {
 		Conditions:  &n.conditions,
 		Dir:         cfg.Cluster.Dir,
 		Deliver:     n.fileFax,
-		MayAnswerOn: p.checkTrunkLimit,
+		MayAnswerOn: p.trunks.CheckLimit,
 		Counts:      &n.counts,
 		DrainLimit:  n.DrainLimit,
 		Log:         n.log,

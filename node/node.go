@@ -42,6 +42,7 @@ import (
 	"github.com/faxmesh/faxmesh/node/internal/offload"
 	"github.com/faxmesh/faxmesh/node/internal/rpc"
 	"github.com/faxmesh/faxmesh/node/internal/task"
+	"github.com/faxmesh/faxmesh/node/internal/trunks"
 	"github.com/faxmesh/faxmesh/node/lines"
 	"github.com/faxmesh/faxmesh/node/metrics"
 	"github.com/faxmesh/faxmesh/node/notify"
@@ -150,7 +151,7 @@ type Node struct {
 	inactive       string // cluster.Inactive at the start
 	store          atomic.Pointer[offload.Service]
 	live           liveConfig
-	trunks         *trunkSet
+	trunks         *trunks.Set
 	signOn         currentSignOn
 	backups        atomic.Pointer[backupService]
 	reloaded       atomic.Pointer[Reloadable]
@@ -260,14 +261,15 @@ func Open(ctx context.Context, cfg Config) (_ *Node, err error) {
 		modems = append(modems, ownLines(cfg.Lines[given:])...)
 	}
 	n.openObjectStore()
-	trunks := n.openTrunkSet(parts)
+	trunks := n.openTrunks()
 	channels := slices.Concat(modems, dialling.Channels(trunks))
 	n.dialling.SetLines(append(ownLines(cfg.Lines), trunks...), channels)
 	if err := n.openLines(cfg, parts); err != nil {
 		return nil, err
 	}
 	modems = nil
-	n.superviseTrunks(parts)
+	n.trunks.Supervise(n.control)
+	n.background(n.trunks.Run)
 	if err := n.openDispatch(cfg, parts); err != nil {
 		return nil, err
 	}
@@ -320,7 +322,7 @@ func (n *Node) listen(network peer.Network, addr string) (err error) {
 func (n *Node) openDispatch(cfg Config, p *parts) (err error) {
 	n.dispatch, err = dispatch.Open(dispatch.Config{
 		Node: n.cluster.Name(), Cluster: p, Journal: n.cluster.Journal(), Changed: n.cluster.StateChanged, MayDial: n.mayDial,
-		Dial: n.control.Dial, Standing: n.control.Standing, Drained: n.lines.Drained, Alive: p.alive, Trunks: p.sharedTrunks, Number: p.dialling.DialString, Head: p.dialling.AddHeader, CallerID: p.dialling.CallerID, Document: n.openDocument, Policy: cfg.Retry, Log: n.log,
+		Dial: n.control.Dial, Standing: n.control.Standing, Drained: n.lines.Drained, Alive: p.alive, Trunks: p.trunks.Shared, Number: p.dialling.DialString, Head: p.dialling.AddHeader, CallerID: p.dialling.CallerID, Document: n.openDocument, Policy: cfg.Retry, Log: n.log,
 		Redials: p.redials, Again: p.resendIfUnsure, PageSends: p.pageSends, Together: p.mayBatch, KeepTranscript: n.lines.KeepTranscript, Inside: p.dialling, Prove: p.recordProof, Proofs: p.proofs, Clock: p.clock,
 		Memory: stationStore{p}, Stations: filepath.Join(cfg.Cluster.Dir, "stations.json"),
 	})
@@ -358,7 +360,7 @@ func (n *Node) openDesk(cfg Config, p *parts) (err error) {
 		Blobs: n.faxes.Blobs, Texts: texts, AddAlarms: n.unstored.addTo, Settings: n.settings, Drawer: n.drawer, Notifier: n.notifier, Tasks: n.tasks, Log: n.log,
 		Certificate: n.cluster.Certificate, Seal: n.cluster.Blobs().AtRest, Admit: n.cluster.Blobs().Admit, Numbers: n.dialling, NumbersOf: p.dialling.NumbersOf, Roaming: n.cluster.Roaming(),
 		Sites: siteManager{n, p}, Activator: n,
-		Waits: n.explainWaits(p), Abandon: n.dispatch.Abandon, LeaderAhead: n.cluster.LeaderAhead, LineNumbers: p.dialling.LineNumbers, HasOwner: p.dialling.HasOwner, Plan: p, OwnNumbers: p.dialling.OwnNumbers, Prepare: delivery.Prepare, Receipt: newReceipts(cfg, p).write, Dialogues: n.control.CallLog, Calls: n.control.Calls, Trunks: n.listTrunks, Backups: n.listBackups, Recorders: n.recorders(), Headed: p.faxes.Download, Shipped: clientSettingsReader(cmp.Or(cfg.ShippedDir, cfg.Cluster.Dir), n.log),
+		Waits: n.explainWaits(p), Abandon: n.dispatch.Abandon, LeaderAhead: n.cluster.LeaderAhead, LineNumbers: p.dialling.LineNumbers, HasOwner: p.dialling.HasOwner, Plan: p, OwnNumbers: p.dialling.OwnNumbers, Prepare: delivery.Prepare, Receipt: newReceipts(cfg, p).write, Dialogues: n.control.CallLog, Calls: n.control.Calls, Trunks: n.trunks.List, Backups: n.listBackups, Recorders: n.recorders(), Headed: p.faxes.Download, Shipped: clientSettingsReader(cmp.Or(cfg.ShippedDir, cfg.Cluster.Dir), n.log),
 		MakesFax: n.makesFax, Folders: n.shareFolderNames(cfg.OutFolders), Reached: n.openExtraAddrs(), Probe: p.Probe, Directory: n.openSignOn(), Used: n.openPrefetch(cfg), Seating: cfg.Seating, UploadPeers: uploads.Peers{Names: n.cluster.OtherLiveNodes, Call: n.cluster.Call},
 	})
 	if err != nil {

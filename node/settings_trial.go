@@ -13,18 +13,15 @@ import (
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
-	"github.com/faxmesh/faxmesh/cluster/pause"
 	"github.com/faxmesh/faxmesh/cluster/peer"
 	"github.com/faxmesh/faxmesh/node/desk/naming"
 	"github.com/faxmesh/faxmesh/node/internal/mailconn"
 	"github.com/faxmesh/faxmesh/node/internal/nodesettings"
 	"github.com/faxmesh/faxmesh/node/internal/signon"
+	"github.com/faxmesh/faxmesh/node/internal/task"
 )
 
-const (
-	trialTimeout = peer.CallTime - 4*time.Second
-	trialPoll    = 50 * time.Millisecond
-)
+const trialTimeout = peer.CallTime - 4*time.Second
 
 // trialRequest is a test at one node.
 type trialRequest struct {
@@ -179,16 +176,6 @@ func (t *trial) lacks(what string, keys ...string) {
 	}
 }
 
-// pollUntil reports whether done became true before the timeout.
-func pollUntil(ctx context.Context, timeout time.Duration, done func() bool) bool {
-	for end := time.Now().Add(timeout); !done(); {
-		if time.Now().After(end) || pause.For(ctx, trialPoll) != nil {
-			return false
-		}
-	}
-	return true
-}
-
 func (t *trial) location(ctx context.Context) {
 	home := t.cfg.Place.Home()
 	if len(home) == 0 {
@@ -263,7 +250,7 @@ func (t *trial) backup(ctx context.Context) {
 		return
 	}
 	var s *backupService
-	if !pollUntil(ctx, trialTimeout, func() bool { s = t.node.backups.Load(); return s != nil && s.digest == t.cfg.Digests["BACKUP"] }) {
+	if !task.Await(ctx, trialTimeout, func() bool { s = t.node.backups.Load(); return s != nil && s.digest == t.cfg.Digests["BACKUP"] }) {
 		t.add(fax.StepFailed, "a backup with the earlier settings has not stopped; check the disk of its folder")
 		return
 	}

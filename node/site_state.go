@@ -29,7 +29,7 @@ func (m siteManager) Sites(ctx context.Context) ([]sitestate.Site, error) {
 	calls.Wait()
 	nodes, nodesErr := m.parts.Status()
 	sites, sitesErr := m.cluster.Ledger().Sites()
-	trunks, trunksErr := m.listTrunks()
+	trunks, trunksErr := m.trunks.List()
 	alarms, alarmsErr := m.cluster.Ledger().ActiveAlarms()
 	calling, err := m.cluster.Ledger().Calling()
 	if err := cmp.Or(err, reportErr, nodesErr, sitesErr, trunksErr, alarmsErr); err != nil {

@@ -11,6 +11,7 @@ import (
 	"github.com/faxmesh/faxmesh/cluster/ledger"
 	"github.com/faxmesh/faxmesh/node/internal/dialling"
 	"github.com/faxmesh/faxmesh/node/internal/lessons"
+	"github.com/faxmesh/faxmesh/node/internal/trunks"
 	"github.com/faxmesh/faxmesh/node/linekind"
 	"github.com/faxmesh/faxmesh/test/ground"
 )
@@ -24,21 +25,21 @@ func (t *learningTrunk) Lessons() *lessons.Cache { return &t.cache }
 
 func TestTrunkLessons(t *testing.T) {
 	ground.Long(t)
-	var trunks sync.Map
+	var opened sync.Map
 	shared := new(fakeTrunks).share(true)
 	inVirtualTime(t, testCluster{alter: func(name string, c *Config) {
 		shared.alter(name, c)
 		c.Lines[0].Trunk = &learningTrunk{Trunk: c.Lines[0].Trunk}
-		trunks.Store(name, c.Lines[0].Trunk)
+		opened.Store(name, c.Lines[0].Trunk)
 	}}, func(t *testing.T, w *testCluster) {
-		trunk := func(name string) learner { t, _ := trunks.Load(name); return t.(learner) }
+		trunk := func(name string) trunks.Learner { t, _ := opened.Load(name); return t.(trunks.Learner) }
 		want := func(forms ...string) {
 			t.Helper()
 			time.Sleep(time.Minute)
 			for i, name := range names {
 				reopened := &learningTrunk{Trunk: trunk(name)}
-				w.nodes[name].loadLessons(reopened)
-				for _, l := range []learner{trunk(name), reopened} {
+				w.nodes[name].trunks.LoadLessons(reopened)
+				for _, l := range []trunks.Learner{trunk(name), reopened} {
 					if got := l.Lessons().Recall(fax.LessonFrom)[""]; got != forms[i] {
 						t.Fatalf("%s knows %q, want %q", name, got, forms[i])
 					}
@@ -96,7 +97,7 @@ func TestOnlyANewTrunkStartsWithTheAccountInFrom(t *testing.T) {
 			c.change.Basis, c.change.At = must(n.cluster.Ledger().SettingsVersion())(t), fax.At(time.Now().Add(-c.age))
 			commit(c.change)
 			trunk := &learningTrunk{Trunk: &fakeTrunk{info: linekind.TrunkInfo{Name: c.name}}, cache: lessons.Cache{Overridden: c.overridden}}
-			w.succeeds(n.initLessons(dialling.Line{Name: c.line, Trunk: trunk}))
+			w.succeeds(n.trunks.InitLessons(dialling.Line{Name: c.line, Trunk: trunk}))
 			if got := trunk.Lessons().Recall(fax.LessonFrom)[""]; got != c.want {
 				t.Errorf("%s: the form of From is %q, want %q", c.name, got, c.want)
 			}

@@ -276,7 +276,7 @@ func TestTrunkLimitHoldsClusterWide(t *testing.T) {
 				}
 			}
 			peak = max(peak, running)
-			full = full || (&parts{w.nodes["west"]}).checkTrunkLimit("line1.2") != nil
+			full = full || w.nodes["west"].trunks.CheckLimit("line1.2") != nil
 			return done == len(jobs)
 		})
 		if peak != 2 || !full {

@@ -135,3 +135,13 @@ func (s *state) fault() string {
 	}
 	return ""
 }
+
+// Await polls done, and reports whether it became true before the timeout.
+func Await(ctx context.Context, timeout time.Duration, done func() bool) bool {
+	for end := time.Now().Add(timeout); !done(); {
+		if time.Now().After(end) || pause.For(ctx, 50*time.Millisecond) != nil {
+			return false
+		}
+	}
+	return true
+}

@@ -1,5 +1,8 @@
 // Package trunks runs a node's SIP trunks as part of the cluster.
 //
+// A Set opens and reopens the trunks as their settings change, shares their lessons and diagnoses
+// them. Its Supervisor decides which node registers.
+//
 // Lines with the same trunk name share one account. The ledger lists those lines and names the
 // holder, the one node that registers. The other nodes poll the holder and replace it with a
 // compare-and-set in the ledger. Only elapsed time is compared, never clocks.

@@ -88,7 +88,11 @@ func (n *Node) openActivation(ctx context.Context) error {
 	return nil
 }
 
+// inactiveText explains to users why the node is inactive. It returns "" for an active node.
 func (n *Node) inactiveText() string {
+	if n.inactive == "" {
+		return ""
+	}
 	return fmt.Sprintf("this server is inactive and sends, receives and delivers nothing: %v; see faxmeshd activate", n.inactive)
 }
 

@@ -40,6 +40,7 @@ import (
 	"github.com/faxmesh/faxmesh/node/internal/linecontrol"
 	"github.com/faxmesh/faxmesh/node/internal/nodesettings"
 	"github.com/faxmesh/faxmesh/node/internal/offload"
+	"github.com/faxmesh/faxmesh/node/internal/outgoing"
 	"github.com/faxmesh/faxmesh/node/internal/rpc"
 	"github.com/faxmesh/faxmesh/node/internal/task"
 	"github.com/faxmesh/faxmesh/node/internal/trunks"
@@ -142,6 +143,7 @@ type Node struct {
 	faxes        faxstore.Store
 	dialling     *dialling.Service
 	control      *linecontrol.Service
+	outgoing     *outgoing.Queue
 	listener     net.Listener
 	counts       metrics.Since
 	conditions   alarm.Conditions // faults of this node, which become alarms
@@ -320,11 +322,17 @@ func (n *Node) listen(network peer.Network, addr string) (err error) {
 }
 
 func (n *Node) openDispatch(cfg Config, p *parts) (err error) {
+	n.outgoing = outgoing.New(outgoing.Config{
+		Cluster:  n.cluster,
+		Dialling: n.dialling,
+		Inactive: n.inactiveText(),
+		Log:      n.log,
+	})
 	n.dispatch, err = dispatch.Open(dispatch.Config{
-		Node: n.cluster.Name(), Cluster: p, Journal: n.cluster.Journal(), Changed: n.cluster.StateChanged, MayDial: n.mayDial,
-		Dial: n.control.Dial, Standing: n.control.Standing, Drained: n.lines.Drained, Alive: p.alive, Trunks: p.trunks.Shared, Number: p.dialling.DialString, Head: p.dialling.AddHeader, CallerID: p.dialling.CallerID, Document: n.openDocument, Policy: cfg.Retry, Log: n.log,
-		Redials: p.redials, Again: p.resendIfUnsure, PageSends: p.pageSends, Together: p.mayBatch, KeepTranscript: n.lines.KeepTranscript, Inside: p.dialling, Prove: p.recordProof, Proofs: p.proofs, Clock: p.clock,
-		Memory: stationStore{p}, Stations: filepath.Join(cfg.Cluster.Dir, "stations.json"),
+		Node: n.cluster.Name(), Cluster: n.outgoing, Journal: n.cluster.Journal(), Changed: n.cluster.StateChanged, MayDial: n.mayDial,
+		Dial: n.control.Dial, Standing: n.control.Standing, Drained: n.lines.Drained, Alive: p.outgoing.Alive, Trunks: p.trunks.Shared, Number: p.dialling.DialString, Head: p.dialling.AddHeader, CallerID: p.dialling.CallerID, Document: n.openDocument, Policy: cfg.Retry, Log: n.log,
+		Redials: p.outgoing.Redials, Again: p.outgoing.ResendIfUnsure, PageSends: p.outgoing.PageSends, Together: p.outgoing.MayBatch, KeepTranscript: n.lines.KeepTranscript, Inside: p.dialling, Prove: p.outgoing.RecordProof, Proofs: n.cluster.Ledger().Proofs, Clock: p.outgoing.Clock,
+		Memory: n.outgoing, Stations: filepath.Join(cfg.Cluster.Dir, "stations.json"),
 	})
 	if err != nil {
 		return fmt.Errorf("start dispatch: %w", err)
@@ -360,7 +368,7 @@ func (n *Node) openDesk(cfg Config, p *parts) (err error) {
 		Blobs: n.faxes.Blobs, Texts: texts, AddAlarms: n.unstored.addTo, Settings: n.settings, Drawer: n.drawer, Notifier: n.notifier, Tasks: n.tasks, Log: n.log,
 		Certificate: n.cluster.Certificate, Seal: n.cluster.Blobs().AtRest, Admit: n.cluster.Blobs().Admit, Numbers: n.dialling, NumbersOf: p.dialling.NumbersOf, Roaming: n.cluster.Roaming(),
 		Sites: siteManager{n, p}, Activator: n,
-		Waits: n.explainWaits(p), Abandon: n.dispatch.Abandon, LeaderAhead: n.cluster.LeaderAhead, LineNumbers: p.dialling.LineNumbers, HasOwner: p.dialling.HasOwner, Plan: p, OwnNumbers: p.dialling.OwnNumbers, Prepare: delivery.Prepare, Receipt: newReceipts(cfg, p).write, Dialogues: n.control.CallLog, Calls: n.control.Calls, Trunks: n.trunks.List, Backups: n.listBackups, Recorders: n.recorders(), Headed: p.faxes.Download, Shipped: clientSettingsReader(cmp.Or(cfg.ShippedDir, cfg.Cluster.Dir), n.log),
+		Waits: func(jobs []fax.Job) { n.outgoing.ExplainWaits(n.dispatch, jobs) }, Abandon: n.dispatch.Abandon, LeaderAhead: n.cluster.LeaderAhead, LineNumbers: p.dialling.LineNumbers, HasOwner: p.dialling.HasOwner, Plan: n.outgoing, OwnNumbers: p.dialling.OwnNumbers, Prepare: delivery.Prepare, Receipt: newReceipts(cfg, p).write, Dialogues: n.control.CallLog, Calls: n.control.Calls, Trunks: n.trunks.List, Backups: n.listBackups, Recorders: n.recorders(), Headed: p.faxes.Download, Shipped: clientSettingsReader(cmp.Or(cfg.ShippedDir, cfg.Cluster.Dir), n.log),
 		MakesFax: n.makesFax, Folders: n.shareFolderNames(cfg.OutFolders), Reached: n.openExtraAddrs(), Probe: p.Probe, Directory: n.openSignOn(), Used: n.openPrefetch(cfg), Seating: cfg.Seating, UploadPeers: uploads.Peers{Names: n.cluster.OtherLiveNodes, Call: n.cluster.Call},
 	})
 	if err != nil {
@@ -368,7 +376,6 @@ func (n *Node) openDesk(cfg Config, p *parts) (err error) {
 	}
 	n.closers = append(n.closers, closeFunc(n.desk.Close))
 	n.live.subscribe(func(c *Config) { n.desk.SetOIDC(c.OIDC) }, "OIDC")
-	methodDials.Handle(n.cluster, func(_ context.Context, _ string, q dialsRequest) (dialsResponse, error) { return p.dials(q), nil })
 	rpc.Provide(n.cluster, methodActive, n.desk.Actives)
 	n.cluster.Handle(uploads.Method, n.desk.ServeUploads)
 	n.openRoaming()

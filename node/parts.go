@@ -3,7 +3,6 @@ package node
 import (
 	"context"
 	"fmt"
-	"slices"
 	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib/disk"
@@ -11,7 +10,6 @@ import (
 	"github.com/faxmesh/faxmesh/cluster/durable"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
 	"github.com/faxmesh/faxmesh/cluster/presence"
-	"github.com/faxmesh/faxmesh/node/queue"
 )
 
 // parts adapts the cluster to the interfaces that the server's components require.
@@ -42,90 +40,6 @@ func (p *parts) Alone() bool { return p.cluster.IsIsland() }
 func (p *parts) Resting() bool { return p.cluster.Resting(p.cluster.Name()) }
 
 func (p *parts) IsLeader() bool { return p.cluster.IsLeader() }
-
-// Running returns the jobs that are assigned to a line or in a call. It reads them in
-// batches, as there may be one per line in the cluster.
-func (p *parts) Running() (all []fax.Job, err error) {
-	f := ledger.JobFilter{States: []fax.State{fax.Assigned, fax.Dialing, fax.Sending}, Oldest: true}
-	for {
-		page, err := p.cluster.Ledger().Jobs(f)
-		if err != nil {
-			return nil, err
-		}
-		if all = append(all, page...); len(page) < ledger.MaxList {
-			return all, nil
-		}
-		f.After = ledger.PlaceOf(page[len(page)-1])
-	}
-}
-
-func (p *parts) Waiting(after ledger.Place, limit int) ([]fax.Job, error) {
-	return p.cluster.Ledger().Jobs(ledger.JobFilter{States: []fax.State{fax.Queued}, Oldest: true, After: after, Limit: limit})
-}
-
-func (p *parts) ChangedJobs(after uint64) ([]fax.Job, uint64, bool, error) {
-	return p.cluster.Ledger().ChangedJobs(after)
-}
-
-// Lines returns the lines of all nodes that accept new work, which excludes nodes that are
-// leaving or have a full disk. Lines reserved for receiving are marked answer-only.
-func (p *parts) Lines() (all []fax.LineState) {
-	var node, site string // of the previous line; the lines are sorted by node
-	var accepts bool
-	for _, l := range p.cluster.Presence().Lines() {
-		if l.Node != node {
-			n, err := p.cluster.Ledger().Node(l.Node)
-			node, site, accepts = l.Node, n.Site, (err != nil || !n.Leaving) && !p.cluster.Resting(l.Node)
-		}
-		if l.Site = site; accepts {
-			all = append(all, l)
-		}
-	}
-	return p.reserveForReceiving(all)
-}
-
-func (p *parts) Answers(ctx context.Context, node string) bool {
-	return p.cluster.Answers(ctx, node)
-}
-
-func (p *parts) alive(node string) bool { return slices.Contains(p.cluster.Presence().Alive(), node) }
-
-// explainWaits returns a function that sets Job.Waits to the reason why each job is waiting.
-func (n *Node) explainWaits(p *parts) func([]fax.Job) {
-	return func(jobs []fax.Job) {
-		p.explainQueued(jobs)
-		for i := range jobs {
-			if wait, is := n.dispatch.Interrupted(&jobs[i]); is {
-				jobs[i].Waits = queue.Interrupted(jobs[i].Last.Node, fax.At(time.Now().Add(wait)))
-			} else if n.inactive != "" && jobs[i].State == fax.Queued {
-				jobs[i].Waits = n.inactiveText()
-			}
-		}
-	}
-}
-
-// explainQueued sets Job.Waits for the queued jobs.
-func (p *parts) explainQueued(jobs []fax.Job) {
-	if !slices.ContainsFunc(jobs, func(j fax.Job) bool { return j.State == fax.Queued }) {
-		return
-	}
-	rules, err := p.DialPlan()
-	if err != nil {
-		p.log.Warn("cannot read the dial plan; pending faxes are listed without the reason for their wait", "err", err)
-		return
-	}
-	now, lines := fax.At(time.Now()), p.Lines()
-	view := queue.NewView(now, rules, p.afterTakeover(lines))
-	if p.cluster.IsIsland() {
-		view.Alone(p.cluster.Name())
-	}
-	for i := range jobs {
-		jobs[i].Waits = view.Waits(&jobs[i])
-	}
-	if len(jobs) == 1 {
-		p.warnIfLate(now, &jobs[0], lines)
-	}
-}
 
 func (p *parts) Sessions() []presence.Session { return p.cluster.Presence().Sessions("") }
 

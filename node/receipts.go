@@ -11,11 +11,9 @@ import (
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/clientlib/signed"
-	"github.com/faxmesh/faxmesh/cluster/ledger"
 	"github.com/faxmesh/faxmesh/modem"
 	"github.com/faxmesh/faxmesh/node/desk/drawers"
 	"github.com/faxmesh/faxmesh/node/receipt"
-	"github.com/faxmesh/faxmesh/node/settime"
 )
 
 // Receipts configures the receipts that this node issues.
@@ -104,17 +102,4 @@ func (r receipts) readPages(ctx context.Context, f *receipt.Facts) error {
 		f.Sums = append(f.Sums, sum[:])
 	}
 	return nil
-}
-
-// recordProof stores the details of a call in the ledger, for receipts.
-func (p *parts) recordProof(ctx context.Context, c ledger.PutProof) error {
-	c.Proof.From = p.dialling.Sender(c.Proof.Line)
-	_, err := p.cluster.Propose(ctx, c)
-	return err
-}
-
-func (p *parts) clock() fax.Clock {
-	c := p.cluster.Clock()
-	c.Set, c.Within = settime.Now()
-	return c
 }

@@ -189,7 +189,7 @@ func (t *trial) location(ctx context.Context) {
 	if t.Subject == "" || t.Passive || t.unsaved() { // the dial plan reads the settings in force
 		return
 	}
-	n, err := t.parts.TestNumber(ctx, t.Subject)
+	n, err := t.parts.outgoing.TestNumber(ctx, t.Subject)
 	if err == nil && n.Refused+n.Now.Refused != "" {
 		err = errors.New(n.Refused + n.Now.Refused)
 	}

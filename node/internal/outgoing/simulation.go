@@ -1,4 +1,4 @@
-package node
+package outgoing
 
 import (
 	"context"
@@ -8,25 +8,10 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/clientlib/phone"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
-	"github.com/faxmesh/faxmesh/node/agreed"
 	"github.com/faxmesh/faxmesh/node/dialplan"
 	"github.com/faxmesh/faxmesh/node/internal/rpc"
-	"github.com/faxmesh/faxmesh/node/internal/trunks"
 	"github.com/faxmesh/faxmesh/node/queue"
 )
-
-// reserveForReceiving marks some lines as answer-only, to keep them free for incoming faxes. A
-// cluster setting says how many.
-func (p *parts) reserveForReceiving(lines []fax.LineState) []fax.LineState {
-	settings, err := p.cluster.Ledger().Settings()
-	if err != nil {
-		p.log.Warn("cannot read cluster settings; no line is reserved for receiving", "err", err)
-		return lines
-	}
-	name := p.cluster.Ledger().SiteName
-	kept := agreed.ForReceiving.In(agreed.MapSites(settings, name))
-	return queue.ForReceiving(lines, func(site string) int { return kept.Of(name(site)) })
-}
 
 // methodDials asks a node which digits one of its lines would dial. Only that node knows
 // its location and line prefixes.
@@ -44,8 +29,8 @@ type (
 	}
 )
 
-func (p *parts) dials(q dialsRequest) dialsResponse {
-	digits, err := p.dialling.DialString(q.Line, &q.Job)
+func (q *Queue) dials(r dialsRequest) dialsResponse {
+	digits, err := q.Dialling.DialString(r.Line, &r.Job)
 	if err != nil {
 		return dialsResponse{Refused: err.Error()}
 	}
@@ -53,8 +38,8 @@ func (p *parts) dials(q dialsRequest) dialsResponse {
 }
 
 // Planned returns all rules of the dial plan.
-func (p *parts) Planned() ([]fax.PlanRule, error) {
-	plan, err := p.DialPlan()
+func (q *Queue) Planned() ([]fax.PlanRule, error) {
+	plan, err := q.DialPlan()
 	if err != nil {
 		return nil, err
 	}
@@ -66,20 +51,20 @@ func (p *parts) Planned() ([]fax.PlanRule, error) {
 }
 
 // TestNumber simulates the routing of a fax submitted at this node, without calling.
-func (p *parts) TestNumber(ctx context.Context, typed string) (fax.NumberTest, error) {
-	return p.TestNumberFrom(ctx, "", typed)
+func (q *Queue) TestNumber(ctx context.Context, typed string) (fax.NumberTest, error) {
+	return q.TestNumberFrom(ctx, "", typed)
 }
 
 // TestNumberFrom simulates the routing of a fax, without calling. The number is parsed as if
 // typed at the site of originNode.
-func (p *parts) TestNumberFrom(ctx context.Context, originNode, typed string) (fax.NumberTest, error) {
+func (q *Queue) TestNumberFrom(ctx context.Context, originNode, typed string) (fax.NumberTest, error) {
 	t := fax.NumberTest{Typed: phone.Redact(typed)}
 	n, err := phone.Read(typed)
 	if err != nil {
 		t.Refused = err.Error()
 		return t, nil
 	}
-	numbers, place, known := p.dialling.At(originNode)
+	numbers, place, known := q.Dialling.At(originNode)
 	if _, err := numbers.Read(typed); err != nil {
 		t.Refused = err.Error()
 	}
@@ -88,35 +73,36 @@ func (p *parts) TestNumberFrom(ctx context.Context, originNode, typed string) (f
 	}
 	number, after := place.Canonical(n), n.MarkedAfter()
 	job := fax.Job{Number: t.Typed, To: number + after, Site: numbers.SiteOf(number)}
-	job.Home = p.cluster.Name()
-	t.Number, t.Site = phone.Mask(job.To), p.cluster.Ledger().SiteName(job.Site)
+	job.Home = q.Cluster.Name()
+	t.Number, t.Site = phone.Mask(job.To), q.Cluster.Ledger().SiteName(job.Site)
 	if t.Refused == "" {
-		if t.Inside, err = p.dialling.Recipients(job); err != nil || t.Inside != "" {
+		if t.Inside, err = q.Dialling.Recipients(job); err != nil || t.Inside != "" {
 			return t, err
 		}
 	}
-	plan, err := p.DialPlan()
+	plan, err := q.DialPlan()
 	if err != nil {
 		return t, err
 	}
-	now, lines := fax.At(time.Now()), p.Lines()
+	now, lines := fax.At(time.Now()), q.Lines()
 	test := func(lines []fax.LineState) queue.Test {
-		return queue.TestNumber(now, plan, p.afterTakeover(lines), number, job.Site, p.cluster.Name(), p.cluster.IsIsland())
+		return queue.TestNumber(now, plan, q.afterTakeover(lines), number, job.Site, q.Cluster.Name(), q.Cluster.IsIsland())
 	}
 	call := test(lines)
-	if t.Rules = call.Rules; t.Refused != "" {
+	t.Rules = call.Rules
+	if t.Refused != "" {
 		return t, nil
 	}
-	t.Now = p.callTest(ctx, call, job, after)
+	t.Now = q.callTest(ctx, call, job, after)
 	if t.Now.Line == "" {
-		if t.Now.Ahead, err = p.countAhead(now, plan, job.Site, call.Way); err != nil {
+		if t.Now.Ahead, err = q.countAhead(now, plan, job.Site, call.Way); err != nil {
 			return t, err
 		}
 	}
 	if call.Lines == (dialplan.Lines{}) { // any line would do
 		return t, nil
 	}
-	other := p.callTest(ctx, test(queue.Without(lines, call.Lines)), job, after)
+	other := q.callTest(ctx, test(queue.Without(lines, call.Lines)), job, after)
 	if other.Line != "" || other.Waits != t.Now.Waits { // otherwise those lines are already down
 		t.Else = &other
 	}
@@ -125,17 +111,17 @@ func (p *parts) TestNumberFrom(ctx context.Context, originNode, typed string) (f
 
 // callTest completes t.Call, the call simulated by a dial plan test, with the digits that would
 // be dialled. It requests them from the node that has the chosen line.
-func (p *parts) callTest(ctx context.Context, t queue.Test, j fax.Job, postDial string) fax.CallTest {
+func (q *Queue) callTest(ctx context.Context, t queue.Test, j fax.Job, postDial string) fax.CallTest {
 	call := t.Call
 	if call.Line == "" {
 		return call
 	}
 	j.Last = &fax.Attempt{Node: call.Node, Line: call.Line, To: t.Number + postDial}
-	q, answer := dialsRequest{call.Line, j}, dialsResponse{}
+	r, answer := dialsRequest{call.Line, j}, dialsResponse{}
 	var err error
-	if call.Node == p.cluster.Name() {
-		answer = p.dials(q)
-	} else if answer, err = methodDials.Call(ctx, p.cluster.Call, call.Node, q); err != nil {
+	if call.Node == q.Cluster.Name() {
+		answer = q.dials(r)
+	} else if answer, err = methodDials.Call(ctx, q.Cluster.Call, call.Node, r); err != nil {
 		answer.Refused = fmt.Sprintf("cannot ask node %s which digits it would dial: %v", call.Node, err)
 	}
 	call.Dials, call.Refused = answer.Digits, answer.Refused
@@ -147,10 +133,10 @@ const maxAhead = 10_000
 
 // countAhead counts the due jobs that would compete with a new fax for telephone lines: those
 // with the given site and dial plan route (dialplan.Path.Way).
-func (p *parts) countAhead(now fax.Millis, plan *dialplan.Plan, site, planWay string) (count int, err error) {
+func (q *Queue) countAhead(now fax.Millis, plan *dialplan.Plan, site, planWay string) (count int, err error) {
 	var after ledger.Place
 	for seen := 0; seen < maxAhead; {
-		page, err := p.Waiting(after, ledger.MaxList)
+		page, err := q.Waiting(after, ledger.MaxList)
 		if err != nil {
 			return count, err
 		}
@@ -161,18 +147,10 @@ func (p *parts) countAhead(now fax.Millis, plan *dialplan.Plan, site, planWay st
 			}
 			after = ledger.PlaceOf(*j)
 		}
-		if seen += len(page); len(page) < ledger.MaxList {
+		seen += len(page)
+		if len(page) < ledger.MaxList {
 			break
 		}
 	}
 	return count, nil
-}
-
-// DialPlan implements dispatch.Cluster.
-func (p *parts) DialPlan() (*dialplan.Plan, error) { return p.dialling.DialPlan() }
-
-// afterTakeover applies trunks.AfterTakeover to lines.
-func (p *parts) afterTakeover(lines []fax.LineState) []fax.LineState {
-	records, _ := p.cluster.Ledger().Trunks() // sharedTrunks logs the error
-	return trunks.AfterTakeover(records, lines)
 }

@@ -35,6 +35,7 @@ import (
 	"github.com/faxmesh/faxmesh/node/filing"
 	"github.com/faxmesh/faxmesh/node/imaging/source"
 	"github.com/faxmesh/faxmesh/node/internal/alarm"
+	"github.com/faxmesh/faxmesh/node/internal/callbacks"
 	"github.com/faxmesh/faxmesh/node/internal/dialling"
 	"github.com/faxmesh/faxmesh/node/internal/faxstore"
 	"github.com/faxmesh/faxmesh/node/internal/linecontrol"
@@ -46,7 +47,6 @@ import (
 	"github.com/faxmesh/faxmesh/node/internal/trunks"
 	"github.com/faxmesh/faxmesh/node/lines"
 	"github.com/faxmesh/faxmesh/node/metrics"
-	"github.com/faxmesh/faxmesh/node/notify"
 	"github.com/faxmesh/faxmesh/node/numbering"
 	"github.com/faxmesh/faxmesh/node/queue"
 )
@@ -134,7 +134,6 @@ type Node struct {
 	settings     *nodesettings.Store
 	lines        *lines.Lines
 	dispatch     *dispatch.Dispatch
-	notifier     *notify.Notifier
 	desk         *desk.Desk
 	drawer       *drawing.Drawer
 	clientServer *clientconn.Server
@@ -144,6 +143,7 @@ type Node struct {
 	dialling     *dialling.Service
 	control      *linecontrol.Service
 	outgoing     *outgoing.Queue
+	callbacks    *callbacks.Service
 	listener     net.Listener
 	counts       metrics.Since
 	conditions   alarm.Conditions // faults of this node, which become alarms
@@ -342,15 +342,13 @@ func (n *Node) openDispatch(cfg Config, p *parts) (err error) {
 }
 
 func (n *Node) openNotifier(cfg Config, p *parts) {
-	n.notifier = notify.Open(notify.Config{
-		Told: n.counts.Told,
-		Node: n.cluster.Name(), Cluster: n.cluster.Ledger(), Presence: n.cluster.Presence(), Changed: n.cluster.Changed,
-		Hears: p.visibleEvents, Secret: p.secret, MayDial: p.mayDial, HomeAlone: p.onlyHomeReaches, Certificate: n.cluster.Certificate, Relay: p.relay, Word: p.sendAcks, Dial: cfg.ClientNetwork.Dial, Log: n.log,
+	n.callbacks = callbacks.Open(callbacks.Config{
+		Cluster: n.cluster,
+		Network: cfg.ClientNetwork,
+		Counts:  &n.counts,
+		Log:     n.log,
 	})
-	n.cluster.Ledger().Foretell(n.notifier.Foretold)
-	methodRelay.Handle(n.cluster, n.handleRelay)
-	methodAcks.Handle(n.cluster, n.handleAcks)
-	n.closers = append(n.closers, closeFunc(n.notifier.Close))
+	n.closers = append(n.closers, closeFunc(n.callbacks.Notifier.Close))
 }
 
 func (n *Node) openDesk(cfg Config, p *parts) (err error) {
@@ -365,11 +363,11 @@ func (n *Node) openDesk(cfg Config, p *parts) (err error) {
 	}
 	n.desk, err = desk.Open(desk.Config{
 		Node: n.cluster.Name(), ClusterID: n.cluster.ID(), Keys: n.cluster.Keys(), Dir: cfg.Cluster.Dir, Ledger: n.cluster.Ledger(), Cluster: p,
-		Blobs: n.faxes.Blobs, Texts: texts, AddAlarms: n.unstored.addTo, Settings: n.settings, Drawer: n.drawer, Notifier: n.notifier, Tasks: n.tasks, Log: n.log,
+		Blobs: n.faxes.Blobs, Texts: texts, AddAlarms: n.unstored.addTo, Settings: n.settings, Drawer: n.drawer, Notifier: n.callbacks.Notifier, Tasks: n.tasks, Log: n.log,
 		Certificate: n.cluster.Certificate, Seal: n.cluster.Blobs().AtRest, Admit: n.cluster.Blobs().Admit, Numbers: n.dialling, NumbersOf: p.dialling.NumbersOf, Roaming: n.cluster.Roaming(),
 		Sites: siteManager{n, p}, Activator: n,
 		Waits: func(jobs []fax.Job) { n.outgoing.ExplainWaits(n.dispatch, jobs) }, Abandon: n.dispatch.Abandon, LeaderAhead: n.cluster.LeaderAhead, LineNumbers: p.dialling.LineNumbers, HasOwner: p.dialling.HasOwner, Plan: n.outgoing, OwnNumbers: p.dialling.OwnNumbers, Prepare: delivery.Prepare, Receipt: newReceipts(cfg, p).write, Dialogues: n.control.CallLog, Calls: n.control.Calls, Trunks: n.trunks.List, Backups: n.listBackups, Recorders: n.recorders(), Headed: p.faxes.Download, Shipped: clientSettingsReader(cmp.Or(cfg.ShippedDir, cfg.Cluster.Dir), n.log),
-		MakesFax: n.makesFax, Folders: n.shareFolderNames(cfg.OutFolders), Reached: n.openExtraAddrs(), Probe: p.Probe, Directory: n.openSignOn(), Used: n.openPrefetch(cfg), Seating: cfg.Seating, UploadPeers: uploads.Peers{Names: n.cluster.OtherLiveNodes, Call: n.cluster.Call},
+		MakesFax: n.makesFax, Folders: n.shareFolderNames(cfg.OutFolders), Reached: n.openExtraAddrs(), Probe: n.callbacks.Probe, Directory: n.openSignOn(), Used: n.openPrefetch(cfg), Seating: cfg.Seating, UploadPeers: uploads.Peers{Names: n.cluster.OtherLiveNodes, Call: n.cluster.Call},
 	})
 	if err != nil {
 		return fmt.Errorf("open desk: %w", err)
@@ -380,7 +378,6 @@ func (n *Node) openDesk(cfg Config, p *parts) (err error) {
 	n.cluster.Handle(uploads.Method, n.desk.ServeUploads)
 	n.openRoaming()
 	n.openPolicy()
-	n.openProber(p)
 	return nil
 }
 

@@ -1,18 +1,24 @@
-package node
+// Package callbacks connects the notifier to the cluster: it decides which notification ports a node
+// may call, and carries relayed events, acknowledgements and connection tests between nodes.
+package callbacks
 
 import (
 	"context"
 	"fmt"
+	"log/slog"
 	"net"
 	"net/netip"
 	"strconv"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/cluster"
+	"github.com/faxmesh/faxmesh/cluster/peer"
 	"github.com/faxmesh/faxmesh/cluster/presence"
 	"github.com/faxmesh/faxmesh/node/desk"
 	"github.com/faxmesh/faxmesh/node/desk/sight"
 	"github.com/faxmesh/faxmesh/node/desk/tokens"
 	"github.com/faxmesh/faxmesh/node/internal/rpc"
+	"github.com/faxmesh/faxmesh/node/metrics"
 	"github.com/faxmesh/faxmesh/node/notify"
 )
 
@@ -27,43 +33,78 @@ type relayRequest struct {
 	Seqs    []uint64 `json:"seqs"`    // sequence numbers of the account's events
 }
 
-func (p *parts) relay(ctx context.Context, home, session string, seqs []uint64) error {
-	_, err := methodRelay.Call(ctx, p.cluster.Call, home, relayRequest{session, seqs})
+// Config configures Open. All fields are required.
+type Config struct {
+	Cluster *cluster.Cluster
+	Network peer.Network // on which the clients listen
+	Counts  *metrics.Since
+	Log     *slog.Logger
+}
+
+// Service holds a node's notifier.
+type Service struct {
+	Config
+	Notifier *notify.Notifier
+}
+
+// Open starts the Notifier, which the caller must close, and serves the notifiers of the other nodes.
+func Open(cfg Config) *Service {
+	s, c := &Service{Config: cfg}, cfg.Cluster
+	s.Notifier = notify.Open(notify.Config{
+		Node:        c.Name(),
+		Cluster:     c.Ledger(),
+		Presence:    c.Presence(),
+		Changed:     c.Changed,
+		Hears:       s.visibleEvents,
+		Secret:      s.secret,
+		MayDial:     s.mayDial,
+		HomeAlone:   s.onlyHomeReaches,
+		Certificate: c.Certificate,
+		Relay:       s.relay,
+		Word:        s.sendAcks,
+		Dial:        cfg.Network.Dial,
+		Told:        cfg.Counts.Told,
+		Log:         cfg.Log,
+	})
+	c.Ledger().Foretell(s.Notifier.Foretold)
+	methodRelay.Handle(c, func(_ context.Context, _ string, r relayRequest) (rpc.None, error) {
+		return rpc.None{}, s.Notifier.Relayed(r.Session, r.Seqs)
+	})
+	methodAcks.Handle(c, func(_ context.Context, _ string, had []notify.Had) (rpc.None, error) {
+		return rpc.None{}, s.Notifier.Heard(had)
+	})
+	s.serveProbes()
+	return s
+}
+
+func (s *Service) relay(ctx context.Context, home, session string, seqs []uint64) error {
+	_, err := methodRelay.Call(ctx, s.Cluster.Call, home, relayRequest{session, seqs})
 	return err
 }
 
-// handleRelay takes over events that another node could not deliver to a client.
-func (n *Node) handleRelay(_ context.Context, _ string, r relayRequest) (rpc.None, error) {
-	return rpc.None{}, n.notifier.Relayed(r.Session, r.Seqs)
-}
-
-func (p *parts) sendAcks(ctx context.Context, home string, had []notify.Had) error {
-	_, err := methodAcks.Call(ctx, p.cluster.Call, home, had)
+func (s *Service) sendAcks(ctx context.Context, home string, had []notify.Had) error {
+	_, err := methodAcks.Call(ctx, s.Cluster.Call, home, had)
 	return err
 }
 
-func (n *Node) handleAcks(_ context.Context, _ string, had []notify.Had) (rpc.None, error) {
-	return rpc.None{}, n.notifier.Heard(had)
+func (s *Service) visibleEvents(to presence.Session, events []fax.Event) ([]fax.Event, error) {
+	return sight.Hears(s.Cluster.Ledger(), to, events)
 }
 
-func (p *parts) visibleEvents(s presence.Session, events []fax.Event) ([]fax.Event, error) {
-	return sight.Hears(p.cluster.Ledger(), s, events)
-}
-
-func (p *parts) secret(session string) string {
-	_, key := p.cluster.Keys().SessionKey()
+func (s *Service) secret(session string) string {
+	_, key := s.Cluster.Keys().SessionKey()
 	return tokens.Secret(key, session)
 }
 
 // mayDial returns an error if this node must not connect to a client's notification port at
 // addr; see notify.CheckAddress. The cluster's own ports are refused, so that a client cannot
 // make nodes connect to each other.
-func (p *parts) mayDial(addr netip.AddrPort, loginNode string) error {
-	nodes, err := p.cluster.Ledger().Nodes()
+func (s *Service) mayDial(addr netip.AddrPort, loginNode string) error {
+	nodes, err := s.Cluster.Ledger().Nodes()
 	if err != nil {
 		return err
 	}
-	near := loginNode == p.cluster.Name()
+	near := loginNode == s.Cluster.Name()
 	for _, n := range nodes {
 		for _, own := range []string{n.PeerAddr, n.ClientAddr} {
 			if isPort(own, addr) {
@@ -84,11 +125,11 @@ func onLoopback(n fax.Node) bool {
 
 // onlyHomeReaches reports whether a client's address is loopback or link-local, and so
 // reachable only from the node where the client logged in.
-func (p *parts) onlyHomeReaches(addr netip.AddrPort, loginNode string) bool {
+func (s *Service) onlyHomeReaches(addr netip.AddrPort, loginNode string) bool {
 	if notify.CheckAddress(addr, false) == nil || notify.CheckAddress(addr, true) != nil {
 		return false // the common case
 	}
-	n, err := p.cluster.Ledger().Node(loginNode)
+	n, err := s.Cluster.Ledger().Node(loginNode)
 	return err == nil && !onLoopback(n)
 }
 
@@ -119,20 +160,25 @@ type probeResponse struct {
 }
 
 // Probe asks a node to test the connection to a client's notification port.
-func (p *parts) Probe(ctx context.Context, node string, c desk.Call) (fax.Probe, error) {
-	a, err := methodProbe.Call(ctx, p.cluster.Call, node, c)
+func (s *Service) Probe(ctx context.Context, node string, c desk.Call) (fax.Probe, error) {
+	a, err := methodProbe.Call(ctx, s.Cluster.Call, node, c)
 	if rpc.Silent(err) {
-		return fax.Probe{Reach: fax.ReachUnasked, Text: fmt.Sprintf("node %s did not respond to the test request from node %s", node, p.cluster.Name())}, nil
+		return fax.Probe{Reach: fax.ReachUnasked, Text: fmt.Sprintf("node %s did not respond to the test request from node %s", node, s.Cluster.Name())}, nil
 	}
 	a.Probe.Got, a.Probe.Left = a.Got, a.Left
 	return a.Probe, err
 }
 
-// openProber lets other nodes request a test connection from this node to a client.
-func (n *Node) openProber(p *parts) {
-	prober := notify.NewProber(notify.ProberConfig{Node: n.cluster.Name(), MayDial: p.mayDial, Secret: p.secret,
-		Certificate: n.cluster.Certificate, Log: n.log})
-	methodProbe.Handle(n.cluster, func(ctx context.Context, from string, c desk.Call) (probeResponse, error) {
+// serveProbes lets other nodes request a test connection from this node to a client.
+func (s *Service) serveProbes() {
+	prober := notify.NewProber(notify.ProberConfig{
+		Node:        s.Cluster.Name(),
+		MayDial:     s.mayDial,
+		Secret:      s.secret,
+		Certificate: s.Cluster.Certificate,
+		Log:         s.Log,
+	})
+	methodProbe.Handle(s.Cluster, func(ctx context.Context, from string, c desk.Call) (probeResponse, error) {
 		probe, err := prober.Probe(ctx, from, c.Session, c.To, c.Fingerprint)
 		return probeResponse{Probe: probe, Got: probe.Got, Left: probe.Left}, err
 	})

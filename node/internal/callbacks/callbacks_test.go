@@ -1,4 +1,4 @@
-package node
+package callbacks
 
 import (
 	"net/netip"

@@ -1,4 +1,4 @@
-package node
+package clientconfig
 
 import (
 	"log/slog"
@@ -13,7 +13,7 @@ import (
 
 func TestInvalidClientSettingsKeepLocks(t *testing.T) {
 	dir := t.TempDir()
-	read := clientSettingsReader(dir, slog.New(slog.DiscardHandler))
+	read := SettingsReader(dir, slog.New(slog.DiscardHandler))
 	lock := fax.Shipped{Section: "SYSTEM", Key: "SAVEWINDOWSPW", Value: "0", Locked: true}
 	for _, step := range []struct {
 		text string

@@ -1,4 +1,4 @@
-package node
+package clientconfig
 
 import (
 	"bytes"
@@ -16,10 +16,10 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/settings"
 )
 
-// clientSettingsReader returns a function that reads CLIENTSETTINGS.TXT from dir on every call,
+// SettingsReader returns a function that reads CLIENTSETTINGS.TXT from dir on every call,
 // so that edits need no restart. While the file is invalid, the function returns the locked
 // settings of the last valid version, so that a typo does not unlock them.
-func clientSettingsReader(dir string, log *slog.Logger) func() []fax.Shipped {
+func SettingsReader(dir string, log *slog.Logger) func() []fax.Shipped {
 	path := filepath.Join(dir, settings.ShippedFile)
 	var mu sync.Mutex
 	var locks policy.Rules
@@ -35,7 +35,8 @@ func clientSettingsReader(dir string, log *slog.Logger) func() []fax.Shipped {
 		}
 		var f *settings.File
 		var rules policy.Rules
-		if parsed = nil; err == nil {
+		parsed = nil
+		if err == nil {
 			f, err = settings.Parse(path, data)
 		}
 		if err == nil {

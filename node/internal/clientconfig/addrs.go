@@ -1,6 +1,9 @@
-package node
+// Package clientconfig collects the configuration that a client gets at login: the addresses of all
+// nodes, and the settings of CLIENTSETTINGS.TXT.
+package clientconfig
 
 import (
+	"context"
 	"net"
 	"net/netip"
 	"slices"
@@ -8,6 +11,7 @@ import (
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/clientlib/wire"
+	"github.com/faxmesh/faxmesh/cluster"
 	"github.com/faxmesh/faxmesh/node/internal/rpc"
 )
 
@@ -22,12 +26,12 @@ const (
 	extraAddrsPollInterval = 10 * time.Minute
 )
 
-// openExtraAddrs starts polling the nodes for their extra client addresses (see
-// ownExtraAddrs). The returned function adds those addresses to a list of nodes.
-func (n *Node) openExtraAddrs() (addTo func([]fax.Node) []fax.Node) {
-	ways, poll := rpc.Share(n.cluster, methodExtraAddrs, extraAddrsPollInterval, func() []string { return n.ownExtraAddrs(n.cluster.ClientAdvertised()) })
-	n.background(poll)
-	return func(nodes []fax.Node) []fax.Node { return withExtraAddrs(nodes, n.cluster.Presence().Alive(), ways.Of) }
+// ShareAddrs offers the extra addresses of this node's client port to the other nodes. poll collects
+// theirs until its context is done, and addTo adds them to a list of nodes.
+func ShareAddrs(c *cluster.Cluster, listener net.Addr) (addTo func([]fax.Node) []fax.Node, poll func(context.Context)) {
+	own := func() []string { return ownExtraAddrs(c.ClientAdvertised(), listener) }
+	addrs, poll := rpc.Share(c, methodExtraAddrs, extraAddrsPollInterval, own)
+	return func(nodes []fax.Node) []fax.Node { return withExtraAddrs(nodes, c.Presence().Alive(), addrs.Of) }, poll
 }
 
 // withExtraAddrs returns nodes plus one more entry for each extra client address of a node.
@@ -61,8 +65,8 @@ const maxExtraAddrs = 2
 
 // ownExtraAddrs returns the addresses, other than mainAddr, at which clients can reach this
 // node.
-func (n *Node) ownExtraAddrs(mainAddr string) []string {
-	bound, ok := n.listener.Addr().(*net.TCPAddr)
+func ownExtraAddrs(mainAddr string, listener net.Addr) []string {
+	bound, ok := listener.(*net.TCPAddr)
 	if !ok {
 		return nil
 	}

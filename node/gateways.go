@@ -22,6 +22,7 @@ import (
 	"github.com/faxmesh/faxmesh/node/internal/infolder"
 	"github.com/faxmesh/faxmesh/node/internal/ipp"
 	"github.com/faxmesh/faxmesh/node/internal/mailout"
+	"github.com/faxmesh/faxmesh/node/internal/webaddr"
 )
 
 const folderPollInterval = 2 * time.Second
@@ -45,7 +46,7 @@ func (n *Node) openPrinter(cfg Config) {
 }
 
 func (n *Node) servePrinter(cfg Config, ln net.Listener, peers *peerGateways) (stop func() error) {
-	n.printer.Store(&boundAddr{cfg.IPP.Listen, ln.Addr()})
+	n.printer.Store(new(ln.Addr().String()))
 	n.log.Info("accepting print jobs", "addr", ln.Addr().String(), "tls", cfg.IPP.TLS)
 	if cfg.IPP.TLS {
 		// CUPS pins a printer's certificate, so the short-lived node certificate will not do. An
@@ -88,9 +89,9 @@ func (n *Node) printerURL(cfg settings.IPP) func(webHost, secret string) string 
 	return func(webHost, secret string) string {
 		addr := cfg.Listen
 		if bound := n.printer.Load(); bound != nil {
-			addr = bound.String()
+			addr = *bound
 		}
-		return scheme + cmp.Or(cfg.Advertise, withHostOf(addr, net.JoinHostPort(webHost, ""))) + ipp.PrintPath + "/" + secret
+		return scheme + cmp.Or(cfg.Advertise, webaddr.WithHostOf(addr, net.JoinHostPort(webHost, ""))) + ipp.PrintPath + "/" + secret
 	}
 }
 

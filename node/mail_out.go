@@ -115,7 +115,7 @@ func (n *Node) mailKind(relay *mailout.Relay) delivery.Kind {
 		if to := a.Target().Address; n.makesFax(to) {
 			return mailout.Message{}, delivery.Permanent(fmt.Errorf("cannot send mail to %s: it is a mail-to-fax address, which could cause a loop", to))
 		}
-		m, err := n.composeMail(a, n.webURL(cfg.Mail, netip.Addr{}), zone)
+		m, err := n.composeMail(a, n.webURL(netip.Addr{}), zone)
 		m.Date = a.Event.Event.At.Time().In(zone)
 		return m, err
 	})

@@ -46,6 +46,7 @@ import (
 	"github.com/faxmesh/faxmesh/node/internal/rpc"
 	"github.com/faxmesh/faxmesh/node/internal/task"
 	"github.com/faxmesh/faxmesh/node/internal/trunks"
+	"github.com/faxmesh/faxmesh/node/internal/webaddr"
 	"github.com/faxmesh/faxmesh/node/lines"
 	"github.com/faxmesh/faxmesh/node/metrics"
 	"github.com/faxmesh/faxmesh/node/numbering"
@@ -145,6 +146,8 @@ type Node struct {
 	control      *linecontrol.Service
 	outgoing     *outgoing.Queue
 	callbacks    *callbacks.Service
+	webAddr      *webaddr.Service
+	printer      atomic.Pointer[string]
 	listener     net.Listener
 	counts       metrics.Since
 	conditions   alarm.Conditions // faults of this node, which become alarms
@@ -158,8 +161,6 @@ type Node struct {
 	signOn         currentSignOn
 	backups        atomic.Pointer[backupService]
 	reloaded       atomic.Pointer[Reloadable]
-	webAddr        atomic.Pointer[boundAddr] // nil until the web server listens
-	printer        atomic.Pointer[boundAddr] // nil until the IPP server listens
 	webFiles       certificateFiles
 	webExpiry      atomic.Pointer[time.Time] // of the web certificate; nil or zero if it is self-signed
 	configuredSite string                    // [NODE] SITE; Config.Cluster.Site holds the ID in force
@@ -233,6 +234,7 @@ func Open(ctx context.Context, cfg Config) (_ *Node, err error) {
 	}
 	n.scratch = filepath.Join(cfg.Cluster.Dir, "scratch")
 	parts := &parts{n}
+	n.webAddr = &webaddr.Service{Cluster: n.cluster, Settings: n.webSettings}
 	n.dialling = dialling.New(dialling.Config{Cluster: n.cluster, Rules: &n.ruleCache, Settings: n.diallingSettings})
 	if cfg.Covers == nil {
 		if cfg.Covers, err = cover.Open("", nil); err != nil {
@@ -394,7 +396,7 @@ func (n *Node) certificate(hello *tls.ClientHelloInfo) (*tls.Certificate, error)
 func (n *Node) openClientServer(cfg Config) (err error) {
 	n.clientServer, err = clientconn.New(clientconn.Config{
 		Desk: clientDesk{n.desk}, TLS: &tls.Config{GetCertificate: n.certificate},
-		WebURL: n.webURLs(), Logger: n.log, Limits: cfg.ClientLimits, ClientsFrom: n.cluster.Presence().ClientsFrom,
+		WebURL: n.webURL, Logger: n.log, Limits: cfg.ClientLimits, ClientsFrom: n.cluster.Presence().ClientsFrom,
 	})
 	if err != nil {
 		return fmt.Errorf("cannot start the server for client connections: %w", err)

@@ -55,8 +55,8 @@ func (n *Node) openStatus() {
 			s.Faults = append(s.Faults, f.Text)
 		}
 		slices.Sort(s.Faults)
-		if n.webAddr.Load() != nil {
-			s.Web = n.webURL(Mail{}, netip.IPv6Loopback())
+		if n.webAddr.Bound() != "" {
+			s.Web = n.webAddr.URL("", netip.IPv6Loopback())
 		}
 		if at := n.lastBackup(); !at.IsZero() {
 			s.LastBackup = fax.At(at)

@@ -7,6 +7,8 @@ import (
 	"path/filepath"
 	"testing"
 	"time"
+
+	"github.com/faxmesh/faxmesh/node/internal/webaddr"
 )
 
 func TestSelfSignedCertificate(t *testing.T) {
@@ -39,7 +41,7 @@ func TestSelfSignedCertificate(t *testing.T) {
 
 func TestCertificateForAnotherHost(t *testing.T) {
 	for url, warns := range map[string]bool{"": false, "https://fax.example.com:8443": false, "https://fax.example.org": true} {
-		if err := (&Web{URL: url}).hostWarning(&x509.Certificate{DNSNames: []string{"*.example.com"}}); (err != nil) != warns {
+		if err := hostWarning(&webaddr.Settings{URL: url}, &x509.Certificate{DNSNames: []string{"*.example.com"}}); (err != nil) != warns {
 			t.Errorf("%q: %v", url, err)
 		}
 	}

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/faxmesh/faxmesh/node/acme"
+	"github.com/faxmesh/faxmesh/node/internal/webaddr"
 )
 
 // webTLS selects the web server's certificate by the settings in force.
@@ -56,7 +57,7 @@ func (n *Node) givenCertificate() *tls.Certificate {
 // order returns the manager for [WEB] ACME, or nil if that is not set, the node is inactive or HTTPS is not served.
 func (t *webTLS) order() *acmeOrder {
 	w := t.node.webSettings()
-	if w.ACME == "" || t.node.inactive != "" || !t.node.servesHTTPS() {
+	if w.ACME == "" || t.node.inactive != "" || !t.node.webAddr.ServesHTTPS() {
 		return nil
 	}
 	if old := t.acme.Load(); old == nil || old.name != w.ACME || old.authority != w.Authority {
@@ -71,13 +72,13 @@ func (t *webTLS) check() error {
 		return order.Check()
 	}
 	if c := t.node.givenCertificate(); c != nil && c.Leaf != nil && t.node.webSettings().CertificateFile == "" {
-		return cmp.Or(expiryWarning("[WEB] CERTIFICATEPEM", c.Leaf, time.Now()), t.node.webSettings().hostWarning(c.Leaf))
+		return cmp.Or(expiryWarning("[WEB] CERTIFICATEPEM", c.Leaf, time.Now()), hostWarning(t.node.webSettings(), c.Leaf))
 	}
 	return t.node.webFiles.check()
 }
 
 // hostWarning returns an error if leaf does not cover the public URL. A reverse proxy has its own certificate.
-func (w *Web) hostWarning(leaf *x509.Certificate) error {
+func hostWarning(w *webaddr.Settings, leaf *x509.Certificate) error {
 	u, err := url.Parse(w.URL)
 	if err != nil || u.Scheme != "https" || len(w.Proxies) > 0 || leaf.VerifyHostname(u.Hostname()) == nil {
 		return nil

@@ -1,7 +1,8 @@
-package node
+package webaddr
 
 import (
 	"net"
+	"net/netip"
 	"reflect"
 	"testing"
 
@@ -43,8 +44,31 @@ func TestWebAddrFor(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if got := webAddrFor(Web{Listen: c.listen, Advertise: c.advertise}, bound); got != c.want {
+		if got := webAddrFor(Settings{Listen: c.listen, Advertise: c.advertise}, bound); got != c.want {
 			t.Errorf("%+v: %q", c, got)
+		}
+	}
+}
+
+func TestWebURLFor(t *testing.T) {
+	for _, tc := range []struct {
+		web                          *Settings
+		mail, clientAddr, peer, want string
+	}{
+		{nil, "", "north:7488", "10.0.0.9", ""},
+		{nil, "https://fax.example/a", "north:7488", "10.0.0.9", "https://fax.example/a"},
+		{&Settings{Listen: "127.0.0.1:7480"}, "", "north:7488", "10.0.0.9", ""},
+		{&Settings{Listen: "127.0.0.1:7480"}, "", "north:7488", "127.0.0.1", "http://127.0.0.1:7480"},
+		{&Settings{Listen: "10.0.0.1:7480"}, "", "north:7488", "10.0.0.9", "https://10.0.0.1:7480"},
+		{&Settings{Listen: "0.0.0.0:7480"}, "", "north:7488", "10.0.0.9", "https://north:7480"},
+		{&Settings{Listen: ":7480"}, "", "127.0.0.1:7488", "127.0.0.1", "https://127.0.0.1:7480"},
+		{&Settings{Listen: ":7480"}, "", "", "10.0.0.9", ""},
+		{&Settings{Listen: "127.0.0.1:7480", Advertise: "fax.example:443"}, "", "north:7488", "10.0.0.9", "https://fax.example"},
+		{&Settings{Listen: ":7480", ACME: "fax.example"}, "", "north:7488", "10.0.0.9", "https://fax.example"},
+		{&Settings{Listen: ":7480", Advertise: "north.example:443", URL: "https://fax.example"}, "", "north:7488", "10.0.0.9", "https://fax.example"},
+	} {
+		if got := webURLFor(tc.web, tc.mail, tc.clientAddr, netip.MustParseAddr(tc.peer)); got != tc.want {
+			t.Errorf("%+v for %s: got %q, want %q", tc.web, tc.peer, got, tc.want)
 		}
 	}
 }

@@ -10,7 +10,6 @@ import (
 	"net"
 	"net/http"
 	"net/netip"
-	"path/filepath"
 	"slices"
 	"time"
 
@@ -49,15 +48,7 @@ func (n *Node) servePrinter(cfg Config, ln net.Listener, peers *peerGateways) (s
 	n.printer.Store(new(ln.Addr().String()))
 	n.log.Info("accepting print jobs", "addr", ln.Addr().String(), "tls", cfg.IPP.TLS)
 	if cfg.IPP.TLS {
-		// CUPS pins a printer's certificate, so the short-lived node certificate will not do. An
-		// empty hello selects the self-signed one.
-		selfSigned := n.webCertificate(filepath.Join(cfg.Cluster.Dir, "cluster", "ipp.pem"))
-		ln = tls.NewListener(ln, &tls.Config{GetCertificate: func(*tls.ClientHelloInfo) (*tls.Certificate, error) {
-			if configured := n.givenCertificate(); configured != nil {
-				return configured, nil
-			}
-			return selfSigned(&tls.ClientHelloInfo{})
-		}})
+		ln = tls.NewListener(ln, n.certificates.PrinterTLS())
 	}
 	s := &http.Server{ReadHeaderTimeout: 10 * time.Second, IdleTimeout: 2 * time.Minute, MaxHeaderBytes: 32 << 10, ErrorLog: slog.NewLogLogger(n.log.Handler(), slog.LevelDebug),
 		Handler: ipp.Handler(ipp.Config{Desk: printerDesk{n.desk, peers}, Cluster: n.cluster.ID(), MaxSize: cfg.IPP.MaxSize, PerHour: cfg.IPP.PerHour, Letter: cfg.IPP.Letter, Log: n.log})}

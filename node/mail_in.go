@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"net"
 	"net/netip"
-	"path/filepath"
 	"strings"
 	"sync"
 	"time"
@@ -65,7 +64,7 @@ func (n *Node) startMailListener(ctx context.Context, cfg *Config, g *mailin.Gat
 		return &c, err
 	}
 	if m.Certificate == "" {
-		certificate = n.mailCertificate(filepath.Join(cfg.Cluster.Dir, "cluster"))
+		certificate = n.certificates.Store.ForMail()
 	}
 	listen := func() (ln net.Listener, err error) {
 		if m.Certificate != "" {

@@ -10,9 +10,7 @@ import (
 
 func (h health) Metrics(ctx context.Context, w io.Writer) (err error) {
 	s, l := metrics.State{Raft: h.cluster.Position()}, h.cluster.Ledger()
-	if expiry := h.webExpiry.Load(); expiry != nil {
-		s.WebCertificate = *expiry
-	}
+	s.WebCertificate = h.certificates.Expiry()
 	if s.Report, err = h.cluster.Report(ctx); err != nil {
 		return err
 	}

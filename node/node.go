@@ -21,7 +21,6 @@ import (
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/clientlib/settings"
-	"github.com/faxmesh/faxmesh/clientlib/wire"
 	"github.com/faxmesh/faxmesh/cluster"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
 	"github.com/faxmesh/faxmesh/cluster/peer"
@@ -47,6 +46,7 @@ import (
 	"github.com/faxmesh/faxmesh/node/internal/task"
 	"github.com/faxmesh/faxmesh/node/internal/trunks"
 	"github.com/faxmesh/faxmesh/node/internal/webaddr"
+	"github.com/faxmesh/faxmesh/node/internal/webcert"
 	"github.com/faxmesh/faxmesh/node/lines"
 	"github.com/faxmesh/faxmesh/node/metrics"
 	"github.com/faxmesh/faxmesh/node/numbering"
@@ -148,6 +148,8 @@ type Node struct {
 	callbacks    *callbacks.Service
 	webAddr      *webaddr.Service
 	printer      atomic.Pointer[string]
+	certificates *webcert.Web
+	webFiles     webcert.Files
 	listener     net.Listener
 	counts       metrics.Since
 	conditions   alarm.Conditions // faults of this node, which become alarms
@@ -161,9 +163,7 @@ type Node struct {
 	signOn         currentSignOn
 	backups        atomic.Pointer[backupService]
 	reloaded       atomic.Pointer[Reloadable]
-	webFiles       certificateFiles
-	webExpiry      atomic.Pointer[time.Time] // of the web certificate; nil or zero if it is self-signed
-	configuredSite string                    // [NODE] SITE; Config.Cluster.Site holds the ID in force
+	configuredSite string // [NODE] SITE; Config.Cluster.Site holds the ID in force
 
 	stopping atomic.Bool // set by Drain
 
@@ -265,6 +265,7 @@ func Open(ctx context.Context, cfg Config) (_ *Node, err error) {
 		cfg.OpenModems(&cfg)
 		modems = append(modems, ownLines(cfg.Lines[given:])...)
 	}
+	n.openCertificates(cfg)
 	n.openObjectStore()
 	trunks := n.openTrunks()
 	channels := slices.Concat(modems, dialling.Channels(trunks))
@@ -386,16 +387,9 @@ func (n *Node) openDesk(cfg Config, p *parts) (err error) {
 	return nil
 }
 
-// certificate returns the node's current TLS certificate, signed by the CA that the client names
-// in hello. A client that missed a CA rotation can thus still verify the node.
-func (n *Node) certificate(hello *tls.ClientHelloInfo) (*tls.Certificate, error) {
-	shown := n.cluster.Keys().CertificateUnder(wire.AuthorityAsked(hello.ServerName))
-	return &shown, nil
-}
-
 func (n *Node) openClientServer(cfg Config) (err error) {
 	n.clientServer, err = clientconn.New(clientconn.Config{
-		Desk: clientDesk{n.desk}, TLS: &tls.Config{GetCertificate: n.certificate},
+		Desk: clientDesk{n.desk}, TLS: &tls.Config{GetCertificate: n.certificates.Store.Node},
 		WebURL: n.webURL, Logger: n.log, Limits: cfg.ClientLimits, ClientsFrom: n.cluster.Presence().ClientsFrom,
 	})
 	if err != nil {

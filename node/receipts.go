@@ -13,6 +13,7 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/signed"
 	"github.com/faxmesh/faxmesh/modem"
 	"github.com/faxmesh/faxmesh/node/desk/drawers"
+	"github.com/faxmesh/faxmesh/node/internal/webcert"
 	"github.com/faxmesh/faxmesh/node/receipt"
 )
 
@@ -36,7 +37,7 @@ func newReceipts(cfg Config, p *parts) receipts {
 	return receipts{p, func() (*tls.Certificate, error) {
 		mu.Lock()
 		defer mu.Unlock()
-		return selfSignedFor(filepath.Join(cfg.Cluster.Dir, "cluster", "receipts.pem"), p.cluster.Name(), time.Now(), pdfCertificateLifetime)
+		return webcert.SelfSignedFor(filepath.Join(cfg.Cluster.Dir, "cluster", "receipts.pem"), p.cluster.Name(), time.Now(), pdfCertificateLifetime)
 	}}
 }
 

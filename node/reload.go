@@ -26,7 +26,7 @@ func (n *Node) Reload(r Reloadable) error {
 	if old := n.reloaded.Load(); old != nil && r.Config == nil {
 		r.Web.Certificate = old.Web.Certificate
 	}
-	if err := n.webFiles.use(r.Web.CertificateFile, r.Web.KeyFile); err != nil {
+	if err := n.webFiles.Use(r.Web.CertificateFile, r.Web.KeyFile); err != nil {
 		return err
 	}
 	n.reloaded.Store(&r)

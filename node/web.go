@@ -1,6 +1,7 @@
 package node
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"net"
@@ -14,6 +15,7 @@ import (
 	"github.com/faxmesh/faxmesh/cluster/peer"
 	"github.com/faxmesh/faxmesh/node/ids"
 	"github.com/faxmesh/faxmesh/node/internal/webaddr"
+	"github.com/faxmesh/faxmesh/node/internal/webcert"
 	"github.com/faxmesh/faxmesh/node/web"
 )
 
@@ -39,11 +41,13 @@ func (n *Node) openWeb(cfg Config) error {
 	others, poll := n.webAddr.Share()
 	n.background(poll)
 	c.Others = others
-	tlsConfig := n.openWebTLS(filepath.Join(cfg.Cluster.Dir, "cluster"))
+	watching, stop := context.WithCancel(context.Background())
+	n.closers = append(n.closers, closeFunc(stop))
+	go n.certificates.Watch(watching) // Close must not wait for a certificate authority
 	n.whenListening(cfg.ClientNetwork, "WEB", cfg.Web.Listen, func(ln net.Listener) func() error {
 		n.webAddr.SetBound(cfg.Web.Listen, ln.Addr())
 		if n.webAddr.ServesHTTPS() {
-			c.TLS = tlsConfig
+			c.TLS = n.certificates.TLS()
 		}
 		s := web.New(c)
 		n.serving.Go(func() {
@@ -101,5 +105,15 @@ func (n *Node) openRedirect(network peer.Network, addr string) {
 		if err := s.Serve(ln); !errors.Is(err, http.ErrServerClosed) && !errors.Is(err, net.ErrClosed) {
 			n.log.Warn("[WEB] REDIRECTPORT has failed", "err", err)
 		}
+	})
+}
+
+func (n *Node) openCertificates(cfg Config) {
+	n.certificates = webcert.NewWeb(webcert.Config{
+		Store:      webcert.Store{Cluster: n.cluster, Dir: filepath.Join(cfg.Cluster.Dir, "cluster"), Log: n.log},
+		Files:      &n.webFiles,
+		Addr:       n.webAddr,
+		Conditions: &n.conditions,
+		Inactive:   n.inactive != "",
 	})
 }

@@ -1,4 +1,4 @@
-package node
+package webcert
 
 import (
 	"log/slog"
@@ -8,14 +8,15 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"github.com/faxmesh/faxmesh/node/internal/alarm"
 )
 
 // The node follows the certificate file, and raises an alarm while it is unusable or about to
 // expire.
 func TestCertificateFiles(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		n := &Node{log: slog.New(slog.DiscardHandler)}
-		defer n.Close()
+		w := NewWeb(Config{Store: Store{Log: slog.New(slog.DiscardHandler)}, Files: &Files{}, Conditions: &alarm.Conditions{}})
 		path := filepath.Join(t.TempDir(), "web.pem")
 		issue := func(name string, left time.Duration) {
 			os.Remove(path)
@@ -23,20 +24,20 @@ func TestCertificateFiles(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		if err := n.webFiles.use(path, path); err != nil || n.webFiles.check() == nil {
+		if err := w.Files.Use(path, path); err != nil || w.Files.check() == nil {
 			t.Fatalf("a missing file at the start must only fail the check: %v", err)
 		}
 		issue("first", 22*24*time.Hour)
-		n.watchWebCertificate(n.webFiles.check, func() time.Time { return n.webFiles.current.Load().Leaf.NotAfter })
+		go w.watch(t.Context(), w.Files.check, func() time.Time { return w.Files.current.Load().Leaf.NotAfter })
 		expect := func(name, alarm string) {
 			t.Helper()
 			time.Sleep(certificateInterval)
 			synctest.Wait()
 			var raised string
-			for _, c := range n.conditions.Current() {
+			for _, c := range w.Conditions.Current() {
 				raised += c.Text
 			}
-			if got := n.webFiles.current.Load().Leaf.Subject.CommonName; got != name || (raised == "") != (alarm == "") || !strings.Contains(raised, alarm) {
+			if got := w.Files.current.Load().Leaf.Subject.CommonName; got != name || (raised == "") != (alarm == "") || !strings.Contains(raised, alarm) {
 				t.Errorf("certificate %q and alarm %q, want %q and %q", got, raised, name, alarm)
 			}
 		}
@@ -49,7 +50,7 @@ func TestCertificateFiles(t *testing.T) {
 		expect("second", "the previous one stays in use")
 		issue("third", 90*24*time.Hour)
 		expect("third", "")
-		if left := time.Until(*n.webExpiry.Load()).Round(time.Hour); left != 90*24*time.Hour {
+		if left := time.Until(w.Expiry()).Round(time.Hour); left != 90*24*time.Hour {
 			t.Errorf("the metric says that the certificate expires in %v", left)
 		}
 	})

@@ -1,16 +1,12 @@
-package node
+package webcert
 
 import (
-	"context"
 	"crypto/tls"
 	"crypto/x509"
 	"fmt"
 	"sync"
 	"sync/atomic"
 	"time"
-
-	"github.com/faxmesh/faxmesh/clientlib/fax"
-	"github.com/faxmesh/faxmesh/cluster/pause"
 )
 
 const (
@@ -18,20 +14,20 @@ const (
 	certificateWarning  = 21 * 24 * time.Hour // before its expiry, at most a quarter of its lifetime
 )
 
-// certificateFiles holds the web certificate from [WEB] CERTIFICATE and KEY. The zero value
+// Files holds the web certificate from [WEB] CERTIFICATE and KEY. The zero value
 // has no certificate.
-type certificateFiles struct {
+type Files struct {
 	current atomic.Pointer[tls.Certificate]
 
 	mu                sync.Mutex
 	certFile, keyFile string
-	started           bool // use has been called
+	started           bool // Use has been called
 }
 
-// use switches to the certificate in the given files, or to none if certFile is empty. After
+// Use switches to the certificate in the given files, or to none if certFile is empty. After
 // an error the previous certificate stays in use. Only a change of the names can fail: otherwise
 // check reports and retries unusable files, so that they hinder neither a start nor a reload.
-func (f *certificateFiles) use(certFile, keyFile string) error {
+func (f *Files) Use(certFile, keyFile string) error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if !f.started {
@@ -43,7 +39,7 @@ func (f *certificateFiles) use(certFile, keyFile string) error {
 	return nil
 }
 
-func (f *certificateFiles) useLocked(certFile, keyFile string) error {
+func (f *Files) useLocked(certFile, keyFile string) error {
 	var c *tls.Certificate
 	if certFile != "" {
 		loaded, err := tls.LoadX509KeyPair(certFile, keyFile)
@@ -59,7 +55,7 @@ func (f *certificateFiles) useLocked(certFile, keyFile string) error {
 
 // check reads the files again. It returns an error if they are unusable, or if the
 // certificate in use expires soon.
-func (f *certificateFiles) check() error {
+func (f *Files) check() error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if f.certFile == "" {
@@ -83,27 +79,4 @@ func expiryWarning(source string, leaf *x509.Certificate, now time.Time) error {
 		verb = "expired"
 	}
 	return fmt.Errorf("the web certificate %s %s at %s; replace it, which needs no restart", source, verb, leaf.NotAfter.Format(time.RFC3339))
-}
-
-// watchWebCertificate calls check periodically, and logs its error and raises it as an alarm.
-// It also stores the certificate's expiry for the metrics. Close does not wait for a running
-// check, which may be waiting for a certificate authority.
-func (n *Node) watchWebCertificate(check func() error, expiry func() time.Time) {
-	ctx, cancel := context.WithCancel(context.Background())
-	n.closers = append(n.closers, closeFunc(cancel))
-	go func() {
-		for logged := ""; ctx.Err() == nil; _ = pause.For(ctx, certificateInterval) {
-			err := check()
-			n.webExpiry.Store(new(expiry()))
-			switch {
-			case err == nil:
-				logged = ""
-				n.conditions.Clear(fax.AlarmCertificate, "web")
-			case err.Error() != logged && ctx.Err() == nil:
-				logged = err.Error()
-				n.log.Warn(logged)
-				n.conditions.Raise(fax.AlarmCertificate, "web", logged)
-			}
-		}
-	}()
 }

@@ -1,4 +1,4 @@
-package node
+package webcert
 
 import (
 	"crypto/tls"

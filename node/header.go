@@ -1,6 +1,8 @@
 package node
 
 import (
+	"time"
+
 	"github.com/faxmesh/faxmesh/node/header"
 	"github.com/faxmesh/faxmesh/node/internal/dialling"
 )
@@ -20,3 +22,9 @@ func (n *Node) headerWarnings(h *Header) []string {
 
 // Header configures the header line of sent pages. [dialling.Header] describes the fields.
 type Header dialling.Header
+
+// Receipts configures the receipts that this node issues.
+type Receipts struct {
+	Language string         // two-letter code; English if empty
+	Zone     *time.Location // nil means local time
+}

@@ -34,7 +34,9 @@ func (n *Node) openDelivery(cfg Config, p *parts) error {
 	box, recorder := &outbox{parts: p}, access.NewRecorder(n.Name(), n.cluster)
 	kinds := map[string]delivery.Kind{fax.KindMail: p.afterReading(n.openMailOut()), fax.KindFolder: delivery.Folders(cfg.OutFolders)}
 	runner, err := delivery.Open(delivery.Config{
-		Node: n.cluster.Name(), Cluster: box, Network: deliveryNetwork{n.cluster, n}, Faxes: box, Job: n.cluster.Ledger().Job, Text: p.awaitText, Kinds: kinds,
+		Node: n.cluster.Name(), Cluster: box, Network: deliveryNetwork{n.cluster, n}, Faxes: box, Job: n.cluster.Ledger().Job, Text: func(ctx context.Context, id string) fax.FaxText {
+			return n.reading.AwaitText(ctx, id, n.config().Reading.FolderWait)
+		}, Kinds: kinds,
 		Dir: filepath.Join(cfg.Cluster.Dir, "printed"), Scratch: p.scratch, Program: cfg.Printing, Unseal: n.settings.Unseal, Log: n.log,
 		Disclose: func(d ledger.Delivery) error { return discloseDelivery(recorder, d) },
 	})

@@ -42,6 +42,7 @@ import (
 	"github.com/faxmesh/faxmesh/node/internal/nodesettings"
 	"github.com/faxmesh/faxmesh/node/internal/offload"
 	"github.com/faxmesh/faxmesh/node/internal/outgoing"
+	"github.com/faxmesh/faxmesh/node/internal/reading"
 	"github.com/faxmesh/faxmesh/node/internal/receiptissuer"
 	"github.com/faxmesh/faxmesh/node/internal/rpc"
 	"github.com/faxmesh/faxmesh/node/internal/task"
@@ -151,6 +152,7 @@ type Node struct {
 	printer      atomic.Pointer[string]
 	certificates *webcert.Web
 	webFiles     webcert.Files
+	reading      *reading.Service
 	listener     net.Listener
 	counts       metrics.Since
 	conditions   alarm.Conditions // faults of this node, which become alarms
@@ -281,6 +283,7 @@ func Open(ctx context.Context, cfg Config) (_ *Node, err error) {
 		return nil, err
 	}
 	n.repeat(n.dialling.AnnounceTask(n.live.changes()))
+	n.openReading()
 	if err := n.openDelivery(cfg, parts); err != nil {
 		return nil, err
 	}
@@ -288,7 +291,6 @@ func Open(ctx context.Context, cfg Config) (_ *Node, err error) {
 	n.openRetention()
 	n.openAlarms()
 	n.watchOff()
-	n.openReading(parts)
 	n.openNotifier(cfg, parts)
 	if err := n.openDesk(cfg, parts); err != nil {
 		return nil, err

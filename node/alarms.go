@@ -15,6 +15,7 @@ import (
 	"github.com/faxmesh/faxmesh/node/ids"
 	"github.com/faxmesh/faxmesh/node/internal/alarm"
 	"github.com/faxmesh/faxmesh/node/internal/audit"
+	"github.com/faxmesh/faxmesh/node/internal/gateways"
 	"github.com/faxmesh/faxmesh/node/internal/rpc"
 	"github.com/faxmesh/faxmesh/node/internal/task"
 )
@@ -25,7 +26,6 @@ const methodFaults rpc.Method[rpc.None, []alarm.Condition] = "faults"
 // Timing of the alarm monitor.
 const (
 	surveyInterval  = 3 * time.Second
-	surveyTimeout   = 3 * time.Second        // for the response of one node
 	backlogInterval = 30 * time.Second       // between checks of the queues and routing rules, which may be long
 	pulseInterval   = time.Second            // between checks for starvation
 	maxPulseDelay   = 500 * time.Millisecond // a timer that fires later than this indicates starvation
@@ -161,7 +161,7 @@ func (m *alarmMonitor) surveyCluster(ctx context.Context, s *alarm.Survey, setti
 	if err := m.checkBacklog(settings); err != nil {
 		return err
 	}
-	bridges, err := m.bridgeFaults(ctx, m.bridges, agreed.AlarmDeliveryAge.In(settings))
+	bridges, err := gateways.BridgeFaults(ctx, m.cluster, m.bridges, agreed.AlarmDeliveryAge.In(settings))
 	if err != nil {
 		return err
 	}
@@ -199,7 +199,7 @@ func (m *alarmMonitor) surveyCluster(ctx context.Context, s *alarm.Survey, setti
 
 // surveyNodes adds the faults of this node and of the others to s.
 func (n *Node) surveyNodes(ctx context.Context, s *alarm.Survey, others []string) (missing map[string]error) {
-	byNode, missing := methodFaults.All(ctx, n.cluster.Call, others, rpc.None{}, surveyTimeout)
+	byNode, missing := methodFaults.All(ctx, n.cluster.Call, others, rpc.None{}, rpc.SurveyTimeout)
 	byNode[n.Name()] = n.faults()
 	for node, faults := range byNode {
 		addFaults(s, node, faults...)

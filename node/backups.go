@@ -49,7 +49,7 @@ func (n *Node) listBackups(ctx context.Context) (all []fax.NodeBackups) {
 	for _, m := range n.cluster.Members() {
 		nodes = append(nodes, m.Name)
 	}
-	lists, missing := methodBackups.All(ctx, n.cluster.Call, nodes, rpc.None{}, surveyTimeout)
+	lists, missing := methodBackups.All(ctx, n.cluster.Call, nodes, rpc.None{}, rpc.SurveyTimeout)
 	for _, node := range nodes {
 		if err := missing[node]; err != nil {
 			all = append(all, fax.NodeBackups{Node: node, Fault: rpc.Explain(node, err).Error()})

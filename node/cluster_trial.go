@@ -122,11 +122,11 @@ func (s *testSteps) summarize(r fax.SettingsTestResult, result string) {
 // selfTest tries settings that are new to this node, as after a join, and keeps an alarm raised until
 // they work. Otherwise the other nodes would hide the fault, by doing the work, until they are lost.
 func (n *Node) selfTest(ctx context.Context, p *parts, topic string) {
-	defer n.noteWorking(topic)
+	defer n.conditions.TestPassed(topic)
 	if pause.For(ctx, selfTestDelay) != nil || len(n.cluster.OtherNodes()) == 0 || n.config().Off[strings.ToUpper(topic)] != nil { // see watchOff
 		return
 	}
-	raised := func(c alarm.Condition) bool { return c.Subject == selfTestSubject(topic) }
+	raised := func(c alarm.Condition) bool { return c.Subject == alarm.TestSubject(topic) }
 	for wait := 30 * time.Second; ; wait = min(4*wait, selfTestRetry) {
 		t := &trial{trialRequest: trialRequest{SettingsTest: fax.SettingsTest{Topic: topic}, Passive: true}, node: n, parts: p}
 		t.run(ctx)
@@ -134,7 +134,7 @@ func (n *Node) selfTest(ctx context.Context, p *parts, topic string) {
 		if failure == "" || ctx.Err() != nil {
 			return
 		}
-		n.noteFailing(topic, failure)
+		n.conditions.TestFailed(n.Name(), topic, failure)
 		if t.loginRefused { // retries by every node could lock the account
 			<-ctx.Done()
 			return
@@ -143,15 +143,4 @@ func (n *Node) selfTest(ctx context.Context, p *parts, topic string) {
 			return
 		}
 	}
-}
-
-func selfTestSubject(topic string) string { return "test-" + topic }
-
-func (n *Node) noteFailing(topic, failure string) {
-	n.conditions.Raise(fax.AlarmGateway, selfTestSubject(topic), fmt.Sprintf("the settings of [%s] do not work at node %s: %s", strings.ToUpper(topic), n.Name(), failure))
-}
-
-// noteWorking ends the alarm of selfTest, and with it the retries.
-func (n *Node) noteWorking(topic string) {
-	n.conditions.Clear(fax.AlarmGateway, selfTestSubject(topic))
 }

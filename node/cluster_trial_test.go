@@ -60,7 +60,7 @@ func TestRelayThatRefusesOneNode(t *testing.T) {
 		t.Log("a later refusal raises the alarm, and mail to another domain does not end it")
 		server.refused.Store(ip, true)
 		wantSteps(t, admin, test, true, "relay mail from node "+refused)
-		w.nodes[refused].noteMailResult("it@local.example", nil)
+		w.nodes[refused].mailer.NoteResult("it@local.example", nil)
 		awaitAlarm(t, admin, source, true)
 		server.refused.Clear()
 

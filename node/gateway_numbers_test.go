@@ -13,6 +13,7 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/clientlib/settings"
 	"github.com/faxmesh/faxmesh/node/desk"
+	"github.com/faxmesh/faxmesh/node/internal/rpc"
 	"github.com/faxmesh/faxmesh/node/numbering"
 )
 
@@ -89,9 +90,10 @@ func TestLocalNumberAtPrinter(t *testing.T) {
 			want   string
 		}{{"south", false, "until node"}, {"south", true, "several sites"}, {"west", false, "+492215550342"}} {
 			n := w.nodes[c.node]
-			d := printerDesk{n.desk, n.peerGateways(printerAddresses(*n.config()))}
+			d := n.gateways.NewPrinter()
 			if c.polled {
-				d.peers.Poll(t.Context(), n.cluster.Call, n.cluster.OtherNodes())
+				n.background(d.WatchPeers)
+				time.Sleep(2 * rpc.PollTick)
 			}
 			v := must(d.Login(t.Context(), "admin", password, netip.MustParseAddrPort("127.0.0.1:1000")))(t).(*desk.GatewayVisit)
 			if got := fmt.Sprint(v.Numbers.Read("5550342")); !strings.Contains(got, c.want) {

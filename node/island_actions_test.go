@@ -3,6 +3,7 @@ package node
 import (
 	"errors"
 	"net"
+	"net/netip"
 	"os"
 	"path/filepath"
 	"slices"
@@ -13,6 +14,8 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib"
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/clientlib/settings"
+	"github.com/faxmesh/faxmesh/node/desk"
+	"github.com/faxmesh/faxmesh/node/internal/gateways"
 	"github.com/faxmesh/faxmesh/node/internal/rpc"
 	"github.com/faxmesh/faxmesh/test/ground"
 )
@@ -129,10 +132,10 @@ func TestIslandGateways(t *testing.T) {
 			}
 			inVirtualTime(t, as, func(t *testing.T, w *testCluster) {
 				w.addEva(fax.MailAccount{})
-				printer := w.nodes["south"].watchPeerGateways([]string{"ipp:" + map[bool]string{false: "south:8631"}[shared]})
+				printer := w.nodes["south"].printer
 				time.Sleep(2 * rpc.PollTick)
 				heal := w.cutSouth(c)
-				v := printer.admit(w.actAsAdmin("south"))
+				v := must(printer.Login(testContext(t), "admin", password, netip.MustParseAddrPort("127.0.0.1:1000")))(t).(*desk.GatewayVisit)
 				job := fax.PrintJob{Numbers: []string{"0101"}, Direct: true, Uploads: []string{must(v.Store(testContext(t), []byte(text(1))))(t)}}
 				if sent := must(v.Print(testContext(t), job))(t); sent == shared {
 					t.Errorf("the print job is sent directly: %t", sent)
@@ -187,7 +190,7 @@ func TestIslandFolder(t *testing.T) {
 		waitFor(t, "the other is claimed", has("pending/*@south_busy.txt"))
 		heal()
 		waitFor(t, "the claim is released", has("pending/????????????????_busy.txt"))
-		time.Sleep(3 * folderPollInterval)
+		time.Sleep(3 * gateways.FolderPollInterval)
 		if jobs := must(w.actAsAdmin("north").Jobs(testContext(t), fax.JobFilter{}))(t); len(jobs) != 3 {
 			t.Errorf("the cluster has %d faxes", len(jobs))
 		}

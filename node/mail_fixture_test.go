@@ -33,7 +33,7 @@ const (
 func withMail(edit func(name string, m *settings.Mail)) testCluster {
 	return testCluster{alter: func(name string, c *Config) {
 		host, _, _ := net.SplitHostPort(c.ClientListen)
-		c.Mail = Mail{dial: c.ClientNetwork.Dial, Mail: settings.Mail{
+		c.Mail = Mail{Mail: settings.Mail{
 			SMTP: settings.MailServer{Addr: smtpAddr, Security: "none"}, From: "no-reply@example.com", WebURL: "https://fax.example.com",
 			Domain: "fax.example.com", Mailbox: "fax@example.com", Listen: host + ":2525", Trusted: []netip.Prefix{netip.MustParsePrefix("127.0.1.1/32")},
 			MaxSize: 1 << 20, PerHour: 100, PollEvery: 5 * time.Second, Verify: "mx"}}

@@ -11,12 +11,13 @@ import (
 	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/node/internal/gateways"
 	"github.com/faxmesh/faxmesh/node/internal/mailconn"
 	"github.com/faxmesh/faxmesh/node/internal/mailout"
 )
 
 func (t *trial) mail(ctx context.Context) {
-	m := &t.cfg.Mail
+	m := t.cfg.Mail.gateway()
 	sending, cancel := context.WithTimeout(ctx, trialTimeout/2) // leaves time for the mailbox
 	defer cancel()
 	switch invalid := fax.CheckMailAddress(t.Subject); {
@@ -25,13 +26,13 @@ func (t *trial) mail(ctx context.Context) {
 	case m.SMTP.Addr == "":
 		t.add(fax.StepWarning, "no server is set for outgoing mail", "SERVER", "FROM")
 	case t.Passive, t.Subject == "" && t.unsaved():
-		to := cmp.Or(t.Subject, *cmp.Or(t.node.unrelayed.Load(), &m.From))
-		t.checkRelay(sending, to, m.relay().Probe(sending, to), fmt.Sprintf("%s admits this server; no mail was sent", m.SMTP.Addr))
+		to := cmp.Or(t.Subject, *cmp.Or(t.node.mailer.Unrelayed.Load(), &m.From))
+		t.checkRelay(sending, to, m.Probe(sending, to), fmt.Sprintf("%s admits this server; no mail was sent", m.SMTP.Addr))
 	case t.Subject == "":
 		t.add(fax.StepFailed, "specify the address that gets the test mail")
 	case invalid != nil:
 		t.add(fax.StepFailed, invalid.Error())
-	case m.addresses().MakesFax(t.Subject):
+	case m.MakesFax(t.Subject):
 		t.add(fax.StepFailed, t.Subject+" is a mail-to-fax address; specify a person's address")
 	default:
 		reply, err := m.SendTest(sending, t.Subject)
@@ -46,15 +47,15 @@ func (t *trial) mail(ctx context.Context) {
 // checkRelay is check for the SMTP server. It offers a certificate that the administrator could trust.
 func (t *trial) checkRelay(ctx context.Context, to string, err error, success string) {
 	if mailout.RefusesClient(err) {
-		t.add(fax.StepFailed, err.Error()+"; "+admitNode(t.node.Name()))
-		t.node.unrelayed.Store(&to) // for selfTest, if the values are saved anyway
+		t.add(fax.StepFailed, err.Error()+"; "+gateways.RelayAdvice(t.node.Name()))
+		t.node.mailer.Unrelayed.Store(&to) // for selfTest, if the values are saved anyway
 		if !t.unsaved() {
-			t.node.noteMailResult(to, err)
+			t.node.mailer.NoteResult(to, err)
 		}
 		return
 	}
 	if err == nil {
-		t.node.unrelayed.Store(nil)
+		t.node.mailer.Unrelayed.Store(nil)
 	}
 	server, c := t.cfg.Mail.SMTP.Addr, mailconn.Untrusted(err)
 	if c == nil {

@@ -48,7 +48,7 @@ func (a *documentAudit) step(ctx context.Context) error {
 		a.auditor = audit.Auditor{}
 		a.result.Store(&audit.Result{})
 		if leader := c.Leader(); leader != "" && len(misses) > 0 {
-			ctx, cancel := context.WithTimeout(ctx, surveyTimeout)
+			ctx, cancel := context.WithTimeout(ctx, rpc.SurveyTimeout)
 			defer cancel()
 			_, _ = methodMisses.Call(ctx, c.Call, leader, []byte(strings.Join(misses, " "))) // or else the next pass finds them
 		}

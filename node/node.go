@@ -38,6 +38,7 @@ import (
 	"github.com/faxmesh/faxmesh/node/internal/clientconfig"
 	"github.com/faxmesh/faxmesh/node/internal/dialling"
 	"github.com/faxmesh/faxmesh/node/internal/faxstore"
+	"github.com/faxmesh/faxmesh/node/internal/gateways"
 	"github.com/faxmesh/faxmesh/node/internal/linecontrol"
 	"github.com/faxmesh/faxmesh/node/internal/nodesettings"
 	"github.com/faxmesh/faxmesh/node/internal/offload"
@@ -149,10 +150,12 @@ type Node struct {
 	outgoing     *outgoing.Queue
 	callbacks    *callbacks.Service
 	webAddr      *webaddr.Service
-	printer      atomic.Pointer[string]
 	certificates *webcert.Web
 	webFiles     webcert.Files
 	reading      *reading.Service
+	mailer       *gateways.Mailer
+	gateways     *gateways.Service
+	printer      *gateways.Printer
 	listener     net.Listener
 	counts       metrics.Since
 	conditions   alarm.Conditions // faults of this node, which become alarms
@@ -174,8 +177,6 @@ type Node struct {
 	once    sync.Once
 	closers []func() error // in the order of opening
 	err     error
-
-	unrelayed atomic.Pointer[string] // an address for which the mail server has refused this node
 }
 
 // Open starts a server on a data directory that belongs to a cluster.
@@ -295,7 +296,6 @@ func Open(ctx context.Context, cfg Config) (_ *Node, err error) {
 	if err := n.openDesk(cfg, parts); err != nil {
 		return nil, err
 	}
-	n.openBridges()
 	if err := n.openClientServer(cfg); err != nil {
 		return nil, err
 	}
@@ -307,8 +307,8 @@ func Open(ctx context.Context, cfg Config) (_ *Node, err error) {
 	n.openSites()
 	n.openBackupList()
 	n.openSupport()
-	n.openMailIn()
 	n.openGateways(cfg)
+	n.openDraftExpiry(cfg.Cluster.Dir)
 	return n, n.openWeb(cfg)
 }
 
@@ -383,7 +383,7 @@ func (n *Node) openDesk(cfg Config, p *parts) (err error) {
 		Certificate: n.cluster.Certificate, Seal: n.cluster.Blobs().AtRest, Admit: n.cluster.Blobs().Admit, Numbers: n.dialling, NumbersOf: p.dialling.NumbersOf, Roaming: n.cluster.Roaming(),
 		Sites: siteManager{n, p}, Activator: n,
 		Waits: func(jobs []fax.Job) { n.outgoing.ExplainWaits(n.dispatch, jobs) }, Abandon: n.dispatch.Abandon, LeaderAhead: n.cluster.LeaderAhead, LineNumbers: p.dialling.LineNumbers, HasOwner: p.dialling.HasOwner, Plan: n.outgoing, OwnNumbers: p.dialling.OwnNumbers, Prepare: delivery.Prepare, Receipt: receipts.Write, Dialogues: n.control.CallLog, Calls: n.control.Calls, Trunks: n.trunks.List, Backups: n.listBackups, Recorders: n.recorders(), Headed: p.faxes.Download, Shipped: clientconfig.SettingsReader(cmp.Or(cfg.ShippedDir, cfg.Cluster.Dir), n.log),
-		MakesFax: n.makesFax, Folders: n.shareFolderNames(cfg.OutFolders), Reached: addAddrs, Probe: n.callbacks.Probe, Directory: n.openSignOn(), Used: n.openPrefetch(cfg), Seating: cfg.Seating, UploadPeers: uploads.Peers{Names: n.cluster.OtherLiveNodes, Call: n.cluster.Call},
+		MakesFax: func(address string) bool { return n.config().Mail.gateway().MakesFax(address) }, Folders: n.shareFolderNames(cfg.OutFolders), Reached: addAddrs, Probe: n.callbacks.Probe, Directory: n.openSignOn(), Used: n.openPrefetch(cfg), Seating: cfg.Seating, UploadPeers: uploads.Peers{Names: n.cluster.OtherLiveNodes, Call: n.cluster.Call},
 	})
 	if err != nil {
 		return fmt.Errorf("open desk: %w", err)

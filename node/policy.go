@@ -2,7 +2,6 @@ package node
 
 import (
 	"context"
-	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/clientlib/policy"
@@ -15,9 +14,6 @@ import (
 const MethodPolicyWarnings = "policy-warnings"
 
 const methodFileRules rpc.Method[rpc.None, policy.Rules] = cluster.MethodFileRules
-
-// fileRulesTimeout is how long a status report waits for the other nodes' rules.
-const fileRulesTimeout = 2 * time.Second
 
 var filesUnknown = fax.DeclareMessage("settings-files-unknown", "cannot compare the settings files of node %s")
 
@@ -33,7 +29,7 @@ func (n *Node) policyWarnings(ctx context.Context) []string {
 	if err != nil {
 		return []string{"cannot read the policy: " + err.Error()}
 	}
-	byNode, missing := methodFileRules.All(ctx, n.cluster.Call, n.cluster.OtherLiveNodes(), rpc.None{}, fileRulesTimeout)
+	byNode, missing := methodFileRules.All(ctx, n.cluster.Call, n.cluster.OtherLiveNodes(), rpc.None{}, rpc.StatusTimeout)
 	byNode[n.Name()] = n.desk.FileRules()
 	var files []policy.NodeFiles
 	for _, m := range n.cluster.Members() {

@@ -6,11 +6,9 @@ import (
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/members"
+	"github.com/faxmesh/faxmesh/node/internal/gateways"
 	"github.com/faxmesh/faxmesh/node/internal/rpc"
 )
-
-// methodSendsMail reports whether a node has a server for outgoing mail.
-const methodSendsMail rpc.Method[rpc.None, bool] = "sends-mail"
 
 var (
 	oneMailer = fax.DeclareMessage("one-mailer", "only node %s can send mail, so faxes and alarms are not mailed while it is down; store [MAIL] for the whole cluster with faxmesh admin setting set")
@@ -20,7 +18,7 @@ var (
 // settingsGaps returns warnings about settings that every node needs, but only some have.
 func (n *Node) settingsGaps(ctx context.Context) (warnings []string) {
 	all, live := n.cluster.Members(), append(n.cluster.OtherLiveNodes(), n.Name())
-	sendsMail, missing := methodSendsMail.All(ctx, n.cluster.Call, live, rpc.None{}, fileRulesTimeout)
+	sendsMail, missing := gateways.MethodSendsMail.All(ctx, n.cluster.Call, live, rpc.None{}, rpc.StatusTimeout)
 	senders := slices.DeleteFunc(live, func(node string) bool { return !sendsMail[node] })
 	if len(senders) == 1 && len(sendsMail) > 1 && len(missing) == 0 { // a missing node may send mail too; faultWarnings names a silent one
 		warnings = append(warnings, oneMailer.With(senders[0]).String())

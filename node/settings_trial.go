@@ -105,7 +105,7 @@ func (t *trial) run(ctx context.Context) {
 		}
 	}
 	if topic.run(ctx); !t.unsaved() && t.steps.failure() == "" {
-		t.node.noteWorking(t.Topic)
+		t.node.conditions.TestPassed(t.Topic)
 	}
 }
 

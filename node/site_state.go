@@ -9,6 +9,8 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/leave"
 	"github.com/faxmesh/faxmesh/cluster/report"
+	"github.com/faxmesh/faxmesh/node/internal/alarm"
+	"github.com/faxmesh/faxmesh/node/internal/gateways"
 	"github.com/faxmesh/faxmesh/node/internal/rpc"
 	"github.com/faxmesh/faxmesh/node/internal/sitestate"
 )
@@ -23,7 +25,7 @@ func (m siteManager) Sites(ctx context.Context) ([]sitestate.Site, error) {
 	var sendsMail map[string]bool
 	var calls sync.WaitGroup
 	calls.Go(func() { // the report shows which nodes are silent
-		sendsMail, _ = methodSendsMail.All(ctx, m.cluster.Call, append(m.cluster.OtherLiveNodes(), m.Name()), rpc.None{}, fileRulesTimeout)
+		sendsMail, _ = gateways.MethodSendsMail.All(ctx, m.cluster.Call, append(m.cluster.OtherLiveNodes(), m.Name()), rpc.None{}, rpc.StatusTimeout)
 	})
 	r, reportErr := m.cluster.Report(ctx)
 	calls.Wait()
@@ -38,7 +40,7 @@ func (m siteManager) Sites(ctx context.Context) ([]sitestate.Site, error) {
 	c, links := sitestate.Cluster{Sites: sites, Trunks: trunks, Plan: calling.Plan}, m.cluster.Links()
 	for _, n := range nodes {
 		link := links[n.Node.Name]
-		mailFails := indexActive(alarms, fax.AlarmSource{Kind: fax.AlarmGateway, Node: n.Node.Name, Subject: selfTestSubject(fax.TestMail)}) >= 0
+		mailFails := indexActive(alarms, fax.AlarmSource{Kind: fax.AlarmGateway, Node: n.Node.Name, Subject: alarm.TestSubject(fax.TestMail)}) >= 0
 		s := sitestate.Server{NodeStatus: n, RoundTrip: link.RoundTrip, Rate: link.Rate, SendsMail: sendsMail[n.Node.Name] && !mailFails}
 		if i := slices.IndexFunc(r.Members, func(m report.Member) bool { return m.Name == n.Node.Name }); i >= 0 {
 			s.Responded, s.Version, s.Owed = r.Members[i].Answered, r.Members[i].Version, r.Members[i].Owed

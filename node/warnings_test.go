@@ -10,6 +10,7 @@ import (
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
+	"github.com/faxmesh/faxmesh/node/internal/rpc"
 	"github.com/faxmesh/faxmesh/node/lines"
 )
 
@@ -18,7 +19,7 @@ func TestOverviewNamesUncheckedNodes(t *testing.T) {
 		for _, method := range []string{"faults", "file-rules"} {
 			w.nodes["south"].cluster.Handle(method, nil) // as in an older release
 			w.nodes["west"].cluster.Handle(method, func(context.Context, string, []byte) ([]byte, error) {
-				time.Sleep(2 * surveyTimeout)
+				time.Sleep(2 * rpc.SurveyTimeout)
 				return nil, nil
 			})
 		}

@@ -35,7 +35,10 @@ func (n *Node) openWeb(cfg Config) error {
 	}
 	c.CurrentSite = func() string { return n.ownSite().name }
 	c.Warnings = n.overviewWarnings
-	c.Printer, c.CurrentCountry = n.printerURL(cfg.IPP), func() string { return n.config().Place.Country }
+	if n.printer != nil {
+		c.Printer = n.printer.URL
+	}
+	c.CurrentCountry = func() string { return n.config().Place.Country }
 	c.SendDelay, c.ConvertsOffice = cfg.Web.SendDelay, n.drawer.ConvertsOffice
 	c.Health, c.Visitors = health{n}, cfg.Seating.Visitors != nil
 	others, poll := n.webAddr.Share()

@@ -7,8 +7,10 @@
 package alarm
 
 import (
+	"fmt"
 	"maps"
 	"slices"
+	"strings"
 	"sync"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
@@ -67,3 +69,16 @@ func (c *Conditions) Current() (faults []Condition) {
 	}
 	return slices.DeleteFunc(faults, func(f Condition) bool { return f.Text == "" })
 }
+
+// TestSubject returns the subject of the fax.AlarmGateway for settings that fail their test. topic is
+// fax.TestMail or a similar constant.
+func TestSubject(topic string) string { return "test-" + topic }
+
+// TestFailed reports that the settings of a topic do not work at this node, until TestPassed.
+func (c *Conditions) TestFailed(node, topic, failure string) {
+	text := fmt.Sprintf("the settings of [%s] do not work at node %s: %s", strings.ToUpper(topic), node, failure)
+	c.Raise(fax.AlarmGateway, TestSubject(topic), text)
+}
+
+// TestPassed ends the fault of TestFailed.
+func (c *Conditions) TestPassed(topic string) { c.Clear(fax.AlarmGateway, TestSubject(topic)) }

@@ -17,6 +17,12 @@ import (
 // that None is an empty body and a []byte is sent as it is.
 type Method[Q, A any] string
 
+// Timeouts for Method.All.
+const (
+	SurveyTimeout = 3 * time.Second // for the state of each node
+	StatusTimeout = 2 * time.Second // for one of several such calls while a person waits
+)
+
 // None is the request or response of a method that has none.
 type None struct{}
 

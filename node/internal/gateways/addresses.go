@@ -1,13 +1,20 @@
-package node
+package gateways
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"strings"
 	"time"
 
+	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/clientlib/phone"
+	"github.com/faxmesh/faxmesh/clientlib/settings"
+	"github.com/faxmesh/faxmesh/cluster"
 	"github.com/faxmesh/faxmesh/cluster/pause"
 	"github.com/faxmesh/faxmesh/node/desk"
+	"github.com/faxmesh/faxmesh/node/desk/access"
+	"github.com/faxmesh/faxmesh/node/internal/dialling"
 	"github.com/faxmesh/faxmesh/node/internal/rpc"
 )
 
@@ -35,35 +42,23 @@ func mailAddresses(m *Mail) (addresses []string) {
 
 // printerAddresses identifies the node's fax printer. Printers without an advertised address all
 // count as one, because spoolers may know them by one name.
-func printerAddresses(cfg Config) []string {
-	if cfg.IPP.Listen == "" {
+func printerAddresses(cfg settings.IPP) []string {
+	if cfg.Listen == "" {
 		return nil
 	}
-	return []string{"ipp:" + strings.ToLower(cfg.IPP.Advertise)}
+	return []string{"ipp:" + strings.ToLower(cfg.Advertise)}
 }
 
 // peerGateways caches the gateway addresses of the other nodes. It starts empty on purpose: a
 // node that has had no quorum since its start may lack faxes that it accepted before.
 type peerGateways struct {
-	node *Node
-	own  []string // addresses of the local gateway
+	cluster *cluster.Cluster
+	own     []string // addresses of the local gateway
 	*rpc.Poller[[]string]
 }
 
-// shareGatewayAddresses makes this node's gateway addresses available to the other nodes.
-func (n *Node) shareGatewayAddresses(cfg Config) {
-	rpc.Provide(n.cluster, methodGateways, func() []string { return append(mailAddresses(&n.config().Mail), printerAddresses(cfg)...) })
-}
-
-func (n *Node) peerGateways(own []string) *peerGateways {
-	return &peerGateways{node: n, own: own, Poller: rpc.NewPoller(methodGateways, gatewaysRefresh, 0)}
-}
-
-// watchPeerGateways keeps track of whether other nodes have the addresses of a local gateway.
-func (n *Node) watchPeerGateways(own []string) *peerGateways {
-	g := n.peerGateways(own)
-	n.background(g.run)
-	return g
+func (s *Service) peerGateways(own []string) *peerGateways {
+	return &peerGateways{s.Cluster, own, rpc.NewPoller(methodGateways, gatewaysRefresh, 0)}
 }
 
 // run refreshes the addresses until ctx is done. It waits first, because the other nodes may be
@@ -71,8 +66,8 @@ func (n *Node) watchPeerGateways(own []string) *peerGateways {
 func (g *peerGateways) run(ctx context.Context) {
 	for pause.For(ctx, rpc.PollTick) == nil {
 		within, cancel := context.WithTimeout(ctx, rpc.PollTimeout)
-		if due := g.Due(g.node.cluster.OtherLiveNodes()); len(due) > 0 && g.node.cluster.Fresh(within) == nil {
-			g.Poll(within, g.node.cluster.Call, due)
+		if due := g.Due(g.cluster.OtherLiveNodes()); len(due) > 0 && g.cluster.Fresh(within) == nil {
+			g.Poll(within, g.cluster.Call, due)
 		}
 		cancel()
 	}
@@ -86,10 +81,40 @@ func (g *peerGateways) shares(node string) (yes, known bool) {
 
 // admit returns v, made exclusive if every other node is known to have none of g.own.
 func (g *peerGateways) admit(v *desk.GatewayVisit) *desk.GatewayVisit {
-	for _, node := range g.node.cluster.OtherNodes() {
+	for _, node := range g.cluster.OtherNodes() {
 		if yes, known := g.shares(node); yes || !known {
 			return v
 		}
 	}
 	return v.Exclusive()
+}
+
+// gatewayNumbers refuses a local number that another site with the same mail domain, printer address
+// or folder would read differently, because the sender does not choose the node.
+type gatewayNumbers struct {
+	access.Numbers
+	service *Service
+	// serves reports whether another node has the same gateway.
+	serves func(node string) (yes, known bool)
+}
+
+func (g gatewayNumbers) Read(typed string) (string, error) {
+	cfg := g.service.Settings()
+	n, _ := phone.Read(typed) // Numbers reports the error
+	if !dialling.DependsOnArea(cfg.Place, n) {
+		return g.Numbers.Read(typed)
+	}
+	var undecided error
+	for _, m := range g.service.Cluster.Members() {
+		if m.Site == cfg.Site || m.Location.Area != "" && m.Location.Area == cfg.Place.Area && m.Location.Country == cfg.Place.Country {
+			continue
+		}
+		if yes, known := g.serves(m.Name); yes {
+			return "", fax.Errorf(fax.Invalid, "the number %s needs its area code, because several sites serve this address or folder", n.Digits)
+		} else if !known {
+			undecided = fax.Errorf(fax.Busy, "the number %s needs its area code until node %s responds", n.Digits, m.Name)
+		}
+	}
+	to, err := g.Numbers.Read(typed)
+	return to, cmp.Or(err, undecided)
 }

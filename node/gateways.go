@@ -3,9 +3,11 @@ package node
 import (
 	"context"
 	"sync"
+	"time"
 
 	"github.com/faxmesh/faxmesh/node/delivery"
 	"github.com/faxmesh/faxmesh/node/internal/gateways"
+	"github.com/faxmesh/faxmesh/node/internal/outbox"
 )
 
 // Mail configures fax to mail and mail to fax. The zero value turns both off. [gateways.Mail] describes the fields.
@@ -74,4 +76,29 @@ func (n *Node) openGateways(cfg Config) {
 	for _, f := range cfg.InFolders {
 		n.background(func(ctx context.Context) { n.gateways.WatchFolder(ctx, f) })
 	}
+}
+
+func (n *Node) openDelivery(cfg Config) (err error) {
+	if n.inactive != "" {
+		return nil
+	}
+	n.outbox, err = outbox.Open(outbox.Config{
+		Cluster:    n.cluster,
+		Faxes:      n.faxes,
+		Reading:    n.reading,
+		TextWaits:  func() (folder, mail time.Duration) { return n.config().Reading.FolderWait, n.config().Reading.MailWait },
+		Mail:       n.openMailOut(),
+		Folders:    cfg.OutFolders,
+		Printing:   cfg.Printing,
+		Secrets:    n.settings,
+		Dir:        cfg.Cluster.Dir,
+		Conditions: &n.conditions,
+		Log:        n.log,
+	})
+	if err != nil {
+		return err
+	}
+	n.closers = append(n.closers, closeFunc(n.outbox.Close))
+	n.repeat(n.outbox.Tasks()...)
+	return nil
 }

@@ -42,6 +42,7 @@ import (
 	"github.com/faxmesh/faxmesh/node/internal/linecontrol"
 	"github.com/faxmesh/faxmesh/node/internal/nodesettings"
 	"github.com/faxmesh/faxmesh/node/internal/offload"
+	"github.com/faxmesh/faxmesh/node/internal/outbox"
 	"github.com/faxmesh/faxmesh/node/internal/outgoing"
 	"github.com/faxmesh/faxmesh/node/internal/reading"
 	"github.com/faxmesh/faxmesh/node/internal/receiptissuer"
@@ -156,6 +157,7 @@ type Node struct {
 	mailer       *gateways.Mailer
 	gateways     *gateways.Service
 	printer      *gateways.Printer
+	outbox       *outbox.Outbox
 	listener     net.Listener
 	counts       metrics.Since
 	conditions   alarm.Conditions // faults of this node, which become alarms
@@ -285,7 +287,7 @@ func Open(ctx context.Context, cfg Config) (_ *Node, err error) {
 	}
 	n.repeat(n.dialling.AnnounceTask(n.live.changes()))
 	n.openReading()
-	if err := n.openDelivery(cfg, parts); err != nil {
+	if err := n.openDelivery(cfg); err != nil {
 		return nil, err
 	}
 	n.openSupervisors(parts)
@@ -383,7 +385,7 @@ func (n *Node) openDesk(cfg Config, p *parts) (err error) {
 		Certificate: n.cluster.Certificate, Seal: n.cluster.Blobs().AtRest, Admit: n.cluster.Blobs().Admit, Numbers: n.dialling, NumbersOf: p.dialling.NumbersOf, Roaming: n.cluster.Roaming(),
 		Sites: siteManager{n, p}, Activator: n,
 		Waits: func(jobs []fax.Job) { n.outgoing.ExplainWaits(n.dispatch, jobs) }, Abandon: n.dispatch.Abandon, LeaderAhead: n.cluster.LeaderAhead, LineNumbers: p.dialling.LineNumbers, HasOwner: p.dialling.HasOwner, Plan: n.outgoing, OwnNumbers: p.dialling.OwnNumbers, Prepare: delivery.Prepare, Receipt: receipts.Write, Dialogues: n.control.CallLog, Calls: n.control.Calls, Trunks: n.trunks.List, Backups: n.listBackups, Recorders: n.recorders(), Headed: p.faxes.Download, Shipped: clientconfig.SettingsReader(cmp.Or(cfg.ShippedDir, cfg.Cluster.Dir), n.log),
-		MakesFax: func(address string) bool { return n.config().Mail.gateway().MakesFax(address) }, Folders: n.shareFolderNames(cfg.OutFolders), Reached: addAddrs, Probe: n.callbacks.Probe, Directory: n.openSignOn(), Used: n.openPrefetch(cfg), Seating: cfg.Seating, UploadPeers: uploads.Peers{Names: n.cluster.OtherLiveNodes, Call: n.cluster.Call},
+		MakesFax: func(address string) bool { return n.config().Mail.gateway().MakesFax(address) }, Folders: outbox.ShareFolderNames(n.cluster, cfg.OutFolders), Reached: addAddrs, Probe: n.callbacks.Probe, Directory: n.openSignOn(), Used: n.openPrefetch(cfg), Seating: cfg.Seating, UploadPeers: uploads.Peers{Names: n.cluster.OtherLiveNodes, Call: n.cluster.Call},
 	})
 	if err != nil {
 		return fmt.Errorf("open desk: %w", err)

@@ -13,7 +13,6 @@ import (
 	"github.com/faxmesh/faxmesh/cluster/replica"
 	"github.com/faxmesh/faxmesh/cluster/search"
 	"github.com/faxmesh/faxmesh/modem"
-	"github.com/faxmesh/faxmesh/node/delivery"
 	"github.com/faxmesh/faxmesh/node/desk/pages"
 	"github.com/faxmesh/faxmesh/node/filing"
 	"github.com/faxmesh/faxmesh/node/internal/reading"
@@ -46,18 +45,6 @@ func (r Reading) Reader(ctx context.Context, scratch string) (read PageReader, o
 		}
 	}
 	return read, ocr, err
-}
-
-// afterReading makes the mails that carry a received fax wait for its text.
-func (p *parts) afterReading(mail delivery.Kind) delivery.Kind {
-	deliver := mail.Deliver
-	mail.Deliver = func(ctx context.Context, a delivery.Attempt) (string, error) {
-		if kind := a.Event.Event.Kind; (kind == fax.EventReceived || kind == fax.EventAssigned) && !a.Target().Link {
-			_, _, _ = p.reading.Await(ctx, a.Fax(), p.config().Reading.MailWait) // the mail goes without the text, too
-		}
-		return deliver(ctx, a)
-	}
-	return mail
 }
 
 // in returns the settings of a node in the given country.

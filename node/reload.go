@@ -88,6 +88,9 @@ func (n *Node) followSettings(follow func(*Node) error) {
 	})
 }
 
+// catchUpTimeout limits the wait for the cluster while a person waits.
+const catchUpTimeout = 5 * time.Second
+
 // catchUpSettings applies the settings that were committed before the call. An island applies those
 // that it has.
 func (n *Node) catchUpSettings(ctx context.Context) (err error) {

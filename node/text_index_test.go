@@ -82,7 +82,7 @@ func TestTextIsFoundAtEveryNodeUntilDeleted(t *testing.T) {
 			t.Error("the API exports a PDF without its text")
 		}
 		var delivered bytes.Buffer
-		out := outbox{parts: &parts{w.nodes["south"]}}
+		out := w.nodes["south"].outbox
 		if err := out.WritePDF(testContext(t), ledger.Print{Fax: f.ID}, &delivered); err != nil || !bytes.Contains(delivered.Bytes(), []byte("<pdfaid:part>2")) {
 			t.Errorf("a delivered PDF is not PDF/A: %v", err)
 		}

@@ -2,173 +2,25 @@ package node
 
 import (
 	"context"
-	"errors"
-	"fmt"
-	"strings"
 	"sync"
-	"time"
 
-	"github.com/faxmesh/faxmesh/clientlib/fax"
-	"github.com/faxmesh/faxmesh/clientlib/intake"
-	"github.com/faxmesh/faxmesh/cluster/ledger"
-	"github.com/faxmesh/faxmesh/cluster/roaming"
-	"github.com/faxmesh/faxmesh/node/addressbook"
-	"github.com/faxmesh/faxmesh/node/addressbook/record"
-	"github.com/faxmesh/faxmesh/node/internal/task"
-	"github.com/faxmesh/faxmesh/node/numbering"
+	"github.com/faxmesh/faxmesh/node/internal/bookmirror"
 )
 
 // Directory configures an LDAP directory that is mirrored into a shared address book.
-type Directory struct {
-	Source interface {
-		Read(ctx context.Context) (intake.File, error)
-	}
-	Book  string
-	Every time.Duration // refresh interval
-
-	country string // of the node; may be ""
-}
-
-// Limits for mirroring a directory.
-const (
-	directoryTimeout = 10 * time.Minute
-	directoryRetry   = 10 * time.Minute // longest delay before a retry
-	mirrorBatch      = 100              // entries changed per batch
-)
-
-// methodMirror is the RPC of the task.Shared that mirrors the directory.
-const methodMirror = "directory-mirror"
+// [bookmirror.Directory] describes the fields.
+type Directory bookmirror.Directory
 
 // openDirectory copies the directory into a shared address book while that is configured.
 func (n *Node) openDirectory() {
-	mirroring := task.Share(n.cluster, methodMirror)
-	n.follow(func(ctx context.Context, cfg *Config, tasks *sync.WaitGroup) {
-		if mirroring.Offer(cfg.Digests["DIRECTORY"]); cfg.Directory != nil {
-			d := *cfg.Directory
-			d.country = cfg.Place.Country
-			tasks.Go(func() { n.keepMirrored(ctx, &d, mirroring) })
-		}
-	}, "DIRECTORY", "TELEPHONE")
-}
-
-func (n *Node) keepMirrored(ctx context.Context, d *Directory, mirroring *task.Shared) {
-	var wait time.Duration
-	retry := min(d.Every, directoryRetry)
-	n.tasks.Run(ctx, task.Task{Name: "copy-directory-book", First: max(mirroring.FirstDelay(), task.AtOnce), Every: retry,
-		Pace: func(time.Duration) time.Duration { return wait },
-		Step: func(ctx context.Context) error {
-			if wait = retry; mirroring.DoneElsewhere(ctx) {
-				return nil
-			}
-			ctx, cancel := context.WithTimeout(ctx, directoryTimeout)
-			defer cancel()
-			err := n.mirror(ctx, d)
-			if mirroring.SetFailing(err != nil); err == nil {
-				wait = d.Every
-			} else if !n.cluster.HasQuorum() || n.signOn.Load().Problem() != "" {
-				err = fmt.Errorf("%w: %w", task.ErrPostponed, err)
-			}
-			return err
-		}})
-}
-
-// mirroredBook returns the shared address book that mirrors d.
-func (n *Node) mirroredBook(d *Directory) (record.Book, error) {
-	shared, err := n.cluster.Ledger().Book(d.Book)
-	if fax.KindOf(err) == fax.NotFound {
-		err = fmt.Errorf("there is no shared address book %q: create it with faxmesh admin book set %q", d.Book, d.Book)
-	}
-	return record.SharedBook(shared.ID), err
-}
-
-// mirror reads the directory once and applies the differences to the address book.
-func (n *Node) mirror(ctx context.Context, d *Directory) error {
-	book, err := n.mirroredBook(d)
-	if err != nil {
-		return err
-	}
-	file, err := d.Source.Read(ctx)
-	if err == nil {
-		err = file.UseCountries(d.convert)
-	}
-	if err != nil {
-		return err
-	}
-	books := addressbook.New(n.cluster.Roaming(), n.cluster.Roaming().Edit)
-	size, err := books.Size(book)
-	if err != nil {
-		return err
-	}
-	have, err := books.Entries(book, "", size)
-	if err != nil {
-		return err
-	}
-	plan := intake.Mirror(have, &file)
-	done, err := inBatches(ctx, plan.Entries, func(part []fax.EntryChange) error {
-		if err := books.Edit(book, part); err != nil {
-			return err
-		}
-		n.desk.RoamingChanged(keysOf(book, part))
-		return nil
+	n.mirror = bookmirror.New(bookmirror.Config{
+		Cluster: n.cluster,
+		Changed: n.desk.RoamingChanged,
+		Problem: func() string { return n.signOn.Load().Problem() },
+		Tasks:   n.tasks,
+		Log:     n.log,
 	})
-	if len(done) == 0 {
-		return err
-	}
-	added, changed, removed := countChanges(done)
-	detail := fmt.Sprintf("synchronized with the directory: %d added, %d changed, %d removed", added, changed, removed)
-	n.log.Info("address book updated from the directory", "book", d.Book, "added", added, "changed", changed, "removed", removed, "left_out", len(plan.Faults))
-	return errors.Join(err, n.cluster.Keep(ledger.Note{Activity: fax.Activity{At: fax.At(time.Now()), Who: n.cluster.Name(), Node: n.cluster.Name(), What: "edit-book", Object: d.Book, Detail: detail}}))
-}
-
-// convert implements the argument of intake.File.UseCountries. Unlike an import it also converts domestic
-// numbers, so that nodes in different countries write the same entries.
-func (d *Directory) convert(all []intake.NationalNumber) error {
-	for i, n := range all {
-		if number, ok := numbering.FromCountry(n.Number, n.Country); ok {
-			all[i].Number = number
-		} else if d.country != "" && !strings.EqualFold(n.Country, d.country) { // at home it may be an extension
-			all[i].Problem = "it is not a valid number in " + n.Country
-		}
-	}
-	return nil
-}
-
-// inBatches passes changes to edit in batches until one fails. It returns the applied changes.
-func inBatches(ctx context.Context, changes []fax.EntryChange, edit func(part []fax.EntryChange) error) (done []fax.EntryChange, err error) {
-	for len(done) < len(changes) {
-		if ctx.Err() != nil {
-			return done, ctx.Err()
-		}
-		next := min(len(done)+mirrorBatch, len(changes))
-		if err := edit(changes[len(done):next]); err != nil {
-			return done, err
-		}
-		done = changes[:next]
-	}
-	return done, nil
-}
-
-func countChanges(changes []fax.EntryChange) (added, changed, removed int) {
-	for _, c := range changes {
-		switch {
-		case c.Was == nil:
-			added++
-		case c.Now == nil:
-			removed++
-		default:
-			changed++
-		}
-	}
-	return added, changed, removed
-}
-
-func keysOf(book record.Book, changes []fax.EntryChange) (keys []roaming.Key) {
-	for _, c := range changes {
-		e := c.Now
-		if e == nil {
-			e = c.Was
-		}
-		keys = append(keys, book.Entry(e.ID))
-	}
-	return keys
+	n.follow(func(ctx context.Context, cfg *Config, tasks *sync.WaitGroup) {
+		n.mirror.Start(ctx, (*bookmirror.Directory)(cfg.Directory), cfg.Place.Country, cfg.Digests["DIRECTORY"], tasks)
+	}, "DIRECTORY", "TELEPHONE")
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/faxmesh/faxmesh/cluster/ledger"
 	"github.com/faxmesh/faxmesh/node/addressbook"
 	"github.com/faxmesh/faxmesh/node/addressbook/record"
+	"github.com/faxmesh/faxmesh/node/internal/bookmirror"
 )
 
 // staffList is a directory that contains the listed names.
@@ -31,14 +32,14 @@ func (s staffList) Read(context.Context) (f intake.File, err error) {
 // is down.
 func (w *testCluster) directory(t *testing.T) {
 	n := w.nodes["north"]
-	d := &Directory{Source: staffList("anna bert"), Book: "Staff"}
-	if err := n.mirror(testContext(t), d); err == nil || !strings.Contains(err.Error(), "faxmesh admin book set") {
+	d := &bookmirror.Directory{Source: staffList("anna bert"), Book: "Staff"}
+	if err := n.mirror.Copy(testContext(t), d); err == nil || !strings.Contains(err.Error(), "faxmesh admin book set") {
 		t.Errorf("without a book: %v", err)
 	}
 	must(n.Cluster().Propose(testContext(t), ledger.PutBook{ID: "staff1", Name: "Staff", By: "admin", Node: "north"}))(t)
 	for _, c := range []struct{ list, want string }{{"anna bert", "anna bert"}, {"", "anna bert"}, {"bert carl", "bert carl"}} {
 		d.Source = staffList(c.list)
-		if err := n.mirror(testContext(t), d); (err != nil) != (c.list == "") {
+		if err := n.mirror.Copy(testContext(t), d); (err != nil) != (c.list == "") {
 			t.Errorf("%q: %v", c.list, err)
 		}
 		var names []string
@@ -48,40 +49,6 @@ func (w *testCluster) directory(t *testing.T) {
 		slices.Sort(names)
 		if got := strings.Join(names, " "); got != c.want {
 			t.Errorf("after %q the book has %q", c.list, got)
-		}
-	}
-}
-
-// Changes applied before a failure are returned, for the activity record.
-func TestInBatches(t *testing.T) {
-	entry := &fax.Entry{}
-	changes := append(slices.Repeat([]fax.EntryChange{{Now: entry}}, mirrorBatch-2), fax.EntryChange{Was: entry}, fax.EntryChange{Was: entry, Now: entry}, fax.EntryChange{Now: entry})
-	full := errors.New("the disk is full")
-	done, err := inBatches(t.Context(), changes, func(part []fax.EntryChange) error {
-		if len(part) < mirrorBatch {
-			return full
-		}
-		return nil
-	})
-	added, changed, removed := countChanges(done)
-	if !errors.Is(err, full) || added != mirrorBatch-2 || changed != 1 || removed != 1 {
-		t.Errorf("%d added, %d changed, %d removed, %v", added, changed, removed, err)
-	}
-	gone, cancel := context.WithCancel(t.Context())
-	cancel()
-	if done, err := inBatches(gone, changes, func([]fax.EntryChange) error { return nil }); len(done) > 0 || err == nil {
-		t.Errorf("a node that stops makes %d changes, %v", len(done), err)
-	}
-}
-
-func TestMirrorUsesCountries(t *testing.T) {
-	all := []intake.NationalNumber{{Number: "0316 700001", Country: "AT"}, {Number: "030 5550102", Country: "DE"}, {Number: "4711", Country: "DE"}, {Number: "4711", Country: "AT"}}
-	if err := (&Directory{country: "DE"}).convert(all); err != nil {
-		t.Fatal(err)
-	}
-	for i, want := range []string{"+43316700001", "+49305550102", "4711", "4711"} {
-		if all[i].Number != want || (all[i].Problem != "") != (i == 3) {
-			t.Errorf("got %+v, want %s", all[i], want)
 		}
 	}
 }

@@ -34,6 +34,7 @@ import (
 	"github.com/faxmesh/faxmesh/node/filing"
 	"github.com/faxmesh/faxmesh/node/imaging/source"
 	"github.com/faxmesh/faxmesh/node/internal/alarm"
+	"github.com/faxmesh/faxmesh/node/internal/bookmirror"
 	"github.com/faxmesh/faxmesh/node/internal/callbacks"
 	"github.com/faxmesh/faxmesh/node/internal/clientconfig"
 	"github.com/faxmesh/faxmesh/node/internal/dialling"
@@ -158,6 +159,7 @@ type Node struct {
 	gateways     *gateways.Service
 	printer      *gateways.Printer
 	outbox       *outbox.Outbox
+	mirror       *bookmirror.Mirror
 	listener     net.Listener
 	counts       metrics.Since
 	conditions   alarm.Conditions // faults of this node, which become alarms

@@ -15,6 +15,7 @@ import (
 	"github.com/faxmesh/faxmesh/cluster/ledger"
 	"github.com/faxmesh/faxmesh/cluster/peer"
 	"github.com/faxmesh/faxmesh/node/desk/naming"
+	"github.com/faxmesh/faxmesh/node/internal/bookmirror"
 	"github.com/faxmesh/faxmesh/node/internal/mailconn"
 	"github.com/faxmesh/faxmesh/node/internal/nodesettings"
 	"github.com/faxmesh/faxmesh/node/internal/signon"
@@ -223,7 +224,7 @@ func (t *trial) directory(ctx context.Context) {
 	if book != nil && t.Subject == "" {
 		_, err := book.Source.Read(ctx)
 		t.check(err, "read the entries for the address book", "ADDRESS", "ACCOUNT", "PASSWORD")
-		_, err = t.node.mirroredBook(book)
+		_, err = t.node.mirror.Book((*bookmirror.Directory)(book))
 		t.check(err, fmt.Sprintf("the shared address book %q exists", book.Book), "BOOK")
 	}
 }

@@ -34,6 +34,7 @@ import (
 	"github.com/faxmesh/faxmesh/node/filing"
 	"github.com/faxmesh/faxmesh/node/imaging/source"
 	"github.com/faxmesh/faxmesh/node/internal/alarm"
+	"github.com/faxmesh/faxmesh/node/internal/autobackup"
 	"github.com/faxmesh/faxmesh/node/internal/bookmirror"
 	"github.com/faxmesh/faxmesh/node/internal/callbacks"
 	"github.com/faxmesh/faxmesh/node/internal/clientconfig"
@@ -160,6 +161,7 @@ type Node struct {
 	printer      *gateways.Printer
 	outbox       *outbox.Outbox
 	mirror       *bookmirror.Mirror
+	backups      *autobackup.Service
 	listener     net.Listener
 	counts       metrics.Since
 	conditions   alarm.Conditions // faults of this node, which become alarms
@@ -171,7 +173,6 @@ type Node struct {
 	live           liveConfig
 	trunks         *trunks.Set
 	signOn         currentSignOn
-	backups        atomic.Pointer[backupService]
 	reloaded       atomic.Pointer[Reloadable]
 	configuredSite string // [NODE] SITE; Config.Cluster.Site holds the ID in force
 
@@ -243,6 +244,7 @@ func Open(ctx context.Context, cfg Config) (_ *Node, err error) {
 	n.scratch = filepath.Join(cfg.Cluster.Dir, "scratch")
 	parts := &parts{n}
 	n.webAddr = &webaddr.Service{Cluster: n.cluster, Settings: n.webSettings}
+	n.backups = &autobackup.Service{Cluster: n.cluster, Conditions: &n.conditions, Log: n.log}
 	n.dialling = dialling.New(dialling.Config{Cluster: n.cluster, Rules: &n.ruleCache, Settings: n.diallingSettings})
 	if cfg.Covers == nil {
 		if cfg.Covers, err = cover.Open("", nil); err != nil {
@@ -304,12 +306,11 @@ func Open(ctx context.Context, cfg Config) (_ *Node, err error) {
 		return nil, err
 	}
 	n.openDirectory()
-	n.follow(n.startBackups, "BACKUP")
+	n.openBackups()
 	n.openSettingsTests(parts)
 	n.watchLeaves()
 	n.repeat(task.Task{Name: "assign-area-codes", When: n.cluster.Leads, Every: settingsRetry, Step: n.confineSettings})
 	n.openSites()
-	n.openBackupList()
 	n.openSupport()
 	n.openGateways(cfg)
 	n.openDraftExpiry(cfg.Cluster.Dir)
@@ -386,7 +387,7 @@ func (n *Node) openDesk(cfg Config, p *parts) (err error) {
 		Blobs: n.faxes.Blobs, Texts: texts, AddAlarms: n.unstored.addTo, Settings: n.settings, Drawer: n.drawer, Notifier: n.callbacks.Notifier, Tasks: n.tasks, Log: n.log,
 		Certificate: n.cluster.Certificate, Seal: n.cluster.Blobs().AtRest, Admit: n.cluster.Blobs().Admit, Numbers: n.dialling, NumbersOf: p.dialling.NumbersOf, Roaming: n.cluster.Roaming(),
 		Sites: siteManager{n, p}, Activator: n,
-		Waits: func(jobs []fax.Job) { n.outgoing.ExplainWaits(n.dispatch, jobs) }, Abandon: n.dispatch.Abandon, LeaderAhead: n.cluster.LeaderAhead, LineNumbers: p.dialling.LineNumbers, HasOwner: p.dialling.HasOwner, Plan: n.outgoing, OwnNumbers: p.dialling.OwnNumbers, Prepare: delivery.Prepare, Receipt: receipts.Write, Dialogues: n.control.CallLog, Calls: n.control.Calls, Trunks: n.trunks.List, Backups: n.listBackups, Recorders: n.recorders(), Headed: p.faxes.Download, Shipped: clientconfig.SettingsReader(cmp.Or(cfg.ShippedDir, cfg.Cluster.Dir), n.log),
+		Waits: func(jobs []fax.Job) { n.outgoing.ExplainWaits(n.dispatch, jobs) }, Abandon: n.dispatch.Abandon, LeaderAhead: n.cluster.LeaderAhead, LineNumbers: p.dialling.LineNumbers, HasOwner: p.dialling.HasOwner, Plan: n.outgoing, OwnNumbers: p.dialling.OwnNumbers, Prepare: delivery.Prepare, Receipt: receipts.Write, Dialogues: n.control.CallLog, Calls: n.control.Calls, Trunks: n.trunks.List, Backups: n.backups.List, Recorders: n.recorders(), Headed: p.faxes.Download, Shipped: clientconfig.SettingsReader(cmp.Or(cfg.ShippedDir, cfg.Cluster.Dir), n.log),
 		MakesFax: func(address string) bool { return n.config().Mail.gateway().MakesFax(address) }, Folders: outbox.ShareFolderNames(n.cluster, cfg.OutFolders), Reached: addAddrs, Probe: n.callbacks.Probe, Directory: n.openSignOn(), Used: n.openPrefetch(cfg), Seating: cfg.Seating, UploadPeers: uploads.Peers{Names: n.cluster.OtherLiveNodes, Call: n.cluster.Call},
 	})
 	if err != nil {

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"maps"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -15,6 +14,7 @@ import (
 	"github.com/faxmesh/faxmesh/cluster/ledger"
 	"github.com/faxmesh/faxmesh/cluster/peer"
 	"github.com/faxmesh/faxmesh/node/desk/naming"
+	"github.com/faxmesh/faxmesh/node/internal/autobackup"
 	"github.com/faxmesh/faxmesh/node/internal/bookmirror"
 	"github.com/faxmesh/faxmesh/node/internal/mailconn"
 	"github.com/faxmesh/faxmesh/node/internal/nodesettings"
@@ -247,11 +247,15 @@ func (t *trial) backup(ctx context.Context) {
 		return
 	}
 	if t.Passive || t.unsaved() {
-		t.check(t.cfg.Backups.probe(), fmt.Sprintf("the folder %s is writable", t.cfg.Backups.Folder), "FOLDER", "PASSPHRASE")
+		t.check((*autobackup.Settings)(t.cfg.Backups).Probe(), fmt.Sprintf("the folder %s is writable", t.cfg.Backups.Folder), "FOLDER", "PASSPHRASE")
 		return
 	}
-	var s *backupService
-	if !task.Await(ctx, trialTimeout, func() bool { s = t.node.backups.Load(); return s != nil && s.digest == t.cfg.Digests["BACKUP"] }) {
+	var s *autobackup.Scheduler
+	started := func() bool {
+		s = t.node.backups.Scheduler(t.cfg.Digests["BACKUP"])
+		return s != nil
+	}
+	if !task.Await(ctx, trialTimeout, started) {
 		t.add(fax.StepFailed, "a backup with the earlier settings has not stopped; check the disk of its folder")
 		return
 	}
@@ -272,16 +276,4 @@ func (t *trial) backup(ctx context.Context) {
 	if within, err := filepath.Rel(t.cfg.Cluster.Dir, folder); err == nil && filepath.IsLocal(within) {
 		t.add(fax.StepWarning, "the folder is in the node's data directory; copy it to another machine regularly, or choose another disk with faxmeshd backup-folder")
 	}
-}
-
-// probe checks that a backup could be started.
-func (b *Backups) probe() error {
-	if _, _, err := b.Inputs(); err != nil {
-		return err
-	}
-	f, err := os.CreateTemp(b.Folder, ".test-*")
-	if err != nil {
-		return err
-	}
-	return errors.Join(f.Close(), os.Remove(f.Name()))
 }

@@ -58,7 +58,7 @@ func (n *Node) openStatus() {
 		if n.webAddr.Bound() != "" {
 			s.Web = n.webAddr.URL("", netip.IPv6Loopback())
 		}
-		if at := n.lastBackup(); !at.IsZero() {
+		if at := n.backups.Newest(); !at.IsZero() {
 			s.LastBackup = fax.At(at)
 		}
 		return s, nil

@@ -38,6 +38,7 @@ import (
 	"github.com/faxmesh/faxmesh/node/internal/bookmirror"
 	"github.com/faxmesh/faxmesh/node/internal/callbacks"
 	"github.com/faxmesh/faxmesh/node/internal/clientconfig"
+	"github.com/faxmesh/faxmesh/node/internal/deadlines"
 	"github.com/faxmesh/faxmesh/node/internal/dialling"
 	"github.com/faxmesh/faxmesh/node/internal/faxstore"
 	"github.com/faxmesh/faxmesh/node/internal/gateways"
@@ -294,7 +295,7 @@ func Open(ctx context.Context, cfg Config) (_ *Node, err error) {
 	if err := n.openDelivery(cfg); err != nil {
 		return nil, err
 	}
-	n.openSupervisors(parts)
+	n.repeat(deadlines.Config{Cluster: n.cluster}.Tasks()...)
 	n.openRetention()
 	n.openAlarms()
 	n.watchOff()
@@ -308,7 +309,6 @@ func Open(ctx context.Context, cfg Config) (_ *Node, err error) {
 	n.openDirectory()
 	n.openBackups()
 	n.openSettingsTests(parts)
-	n.watchLeaves()
 	n.repeat(task.Task{Name: "assign-area-codes", When: n.cluster.Leads, Every: settingsRetry, Step: n.confineSettings})
 	n.openSites()
 	n.openSupport()

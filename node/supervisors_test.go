@@ -7,6 +7,7 @@ import (
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
+	"github.com/faxmesh/faxmesh/node/internal/deadlines"
 )
 
 // neglected checks that an unread fax is reported to administrators once, whichever node
@@ -22,11 +23,11 @@ func (w *testCluster) neglected(t *testing.T) {
 	}
 	look := func(node string, after time.Duration) (texts []string) {
 		t.Helper()
-		p := &parts{w.nodes[node]}
-		if err := p.notifySupervisors(testContext(t), time.Now().Add(after)); err != nil {
+		p := deadlines.Config{Cluster: w.nodes[node].Cluster()}
+		if err := p.NotifySupervisors(testContext(t), time.Now().Add(after)); err != nil {
 			t.Fatal(err)
 		}
-		for _, e := range must(p.cluster.Ledger().Events("admin", 0, 0))(t) {
+		for _, e := range must(p.Cluster.Ledger().Events("admin", 0, 0))(t) {
 			if e.Kind == fax.EventNeglected {
 				texts = append(texts, e.Text)
 			}

@@ -12,6 +12,7 @@ import (
 	"github.com/faxmesh/faxmesh/cluster/ledger"
 	"github.com/faxmesh/faxmesh/node/desk"
 	"github.com/faxmesh/faxmesh/node/ids"
+	"github.com/faxmesh/faxmesh/node/internal/retention"
 	"github.com/faxmesh/faxmesh/test/ground"
 )
 
@@ -182,7 +183,7 @@ func TestDraftsExpire(t *testing.T) {
 		}
 		must(c.Propose(testContext(t), ledger.PutDraft{Account: admin.Name, Born: admin.Born, Draft: old, Node: "north"}))(t)
 		w.awaitDrafts("south", 2)
-		time.Sleep(draftExpiryInterval)
+		time.Sleep(retention.DraftInterval)
 		if left := w.awaitDrafts("south", 1)[0]; left.ID != fresh.ID {
 			t.Errorf("left %+v, want %+v", left, fresh)
 		}

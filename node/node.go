@@ -296,7 +296,7 @@ func Open(ctx context.Context, cfg Config) (_ *Node, err error) {
 		return nil, err
 	}
 	n.repeat(deadlines.Config{Cluster: n.cluster}.Tasks()...)
-	n.openRetention()
+	n.openRetention(cfg)
 	n.openAlarms()
 	n.watchOff()
 	n.openNotifier(cfg, parts)
@@ -313,7 +313,6 @@ func Open(ctx context.Context, cfg Config) (_ *Node, err error) {
 	n.openSites()
 	n.openSupport()
 	n.openGateways(cfg)
-	n.openDraftExpiry(cfg.Cluster.Dir)
 	return n, n.openWeb(cfg)
 }
 

@@ -1,13 +1,18 @@
 package node
 
 import (
+	"context"
 	"errors"
+	"fmt"
+	"io"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/node/internal/retention"
+	"github.com/faxmesh/faxmesh/node/internal/segments"
+	"github.com/faxmesh/faxmesh/node/internal/task"
 )
 
-func (n *Node) openRetention() {
+func (n *Node) openRetention(cfg Config) {
 	c := retention.Config{
 		Node: n.cluster.Name(), Ledger: n.cluster.Ledger(), Leads: n.cluster.Leads, HasQuorum: n.cluster.HasQuorum, Clock: n.cluster.Clock, Propose: n.cluster.Propose, Log: n.log,
 		NextSegment: n.archiver().Next, Merged: n.cluster.Merged,
@@ -20,5 +25,20 @@ func (n *Node) openRetention() {
 			return errors.Join(n.lines.DropTranscripts(deleted), n.control.History.Drop(deleted))
 		},
 	}
-	n.repeat(e.LedgerTask(), e.FilesTask())
+	n.repeat(e.LedgerTask(), e.FilesTask(), c.DraftTask(cfg.Cluster.Dir))
+}
+
+func (n *Node) archiver() segments.Archiver {
+	c := n.cluster
+	return segments.Archiver{Node: c.Name(), ClusterID: c.ID(), Certificate: c.Certificate, Ledger: c.Ledger(), Put: n.putSegment}
+}
+
+// putSegment stores a segment of the activity record. Unlike a fax, a segment can wait, so it is
+// not accepted with fewer copies or sites than a healthy cluster gives it.
+func (n *Node) putSegment(ctx context.Context, content io.Reader) (fax.Document, error) {
+	doc, _, err := n.cluster.Blobs().Put(ctx, content)
+	if err == nil && !n.cluster.Blobs().Replicated(ctx, doc.Hash) {
+		err = fmt.Errorf("%w: too few nodes or sites can store a copy now", task.ErrPostponed)
+	}
+	return doc, err
 }

@@ -1,15 +1,19 @@
 package retention
 
 import (
+	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"io/fs"
 	"os"
+	"path/filepath"
+	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/durable"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
+	"github.com/faxmesh/faxmesh/node/internal/task"
 )
 
 // DraftClock protects drafts from a wrong date. The ledger's retention clock cannot, because it
@@ -44,4 +48,35 @@ func (c DraftClock) Observe(now fax.Millis) (trusted bool, err error) {
 		return false, fmt.Errorf("cannot record the date: %w", err)
 	}
 	return d.Jumped == 0 || now.Time().Sub(d.Jumped.Time()) > fax.DraftLife, nil
+}
+
+const (
+	DraftInterval       = 10 * time.Minute // between the steps of DraftTask
+	maxDraftClockOffset = time.Hour        // from the other nodes, as for retention
+)
+
+// DraftTask records the date in dir, the node's directory, and on the leader deletes expired drafts.
+func (c Config) DraftTask(dir string) task.Task {
+	clock, first := DraftClock{Path: filepath.Join(dir, "date.json")}, true
+	step := func(ctx context.Context) error {
+		now := fax.At(time.Now())
+		trusted, err := clock.Observe(now)
+		if trusted && !first { // at the start, the clocks have not been compared
+			err = c.expireDrafts(ctx, now)
+		}
+		first = false
+		return err
+	}
+	return task.Task{Name: "delete-expired-drafts", First: task.AtOnce, Every: DraftInterval, Retry: time.Minute, Step: step}
+}
+
+func (c Config) expireDrafts(ctx context.Context, now fax.Millis) error {
+	if off := time.Duration(c.Clock().Off) * time.Millisecond; !c.Leads() || off.Abs() >= maxDraftClockOffset {
+		return nil
+	}
+	drops, err := c.Ledger.ExpiredDrafts(now)
+	for i := 0; err == nil && i < len(drops); i++ {
+		_, err = c.Propose(ctx, drops[i])
+	}
+	return err
 }

@@ -50,6 +50,7 @@ import (
 	"github.com/faxmesh/faxmesh/node/internal/reading"
 	"github.com/faxmesh/faxmesh/node/internal/receiptissuer"
 	"github.com/faxmesh/faxmesh/node/internal/rpc"
+	"github.com/faxmesh/faxmesh/node/internal/siterecords"
 	"github.com/faxmesh/faxmesh/node/internal/task"
 	"github.com/faxmesh/faxmesh/node/internal/trunks"
 	"github.com/faxmesh/faxmesh/node/internal/webaddr"
@@ -309,8 +310,7 @@ func Open(ctx context.Context, cfg Config) (_ *Node, err error) {
 	n.openDirectory()
 	n.openBackups()
 	n.openSettingsTests(parts)
-	n.repeat(task.Task{Name: "assign-area-codes", When: n.cluster.Leads, Every: settingsRetry, Step: n.confineSettings})
-	n.openSites()
+	n.repeat(siterecords.Config{Cluster: n.cluster, Settings: n.settings}.Tasks()...)
 	n.openSupport()
 	n.openGateways(cfg)
 	return n, n.openWeb(cfg)

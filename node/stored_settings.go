@@ -27,15 +27,6 @@ func (n *Node) openSettings(cfg Config) (err error) {
 	return err
 }
 
-// confineSettings gives a cluster-wide area code to the sites that use it.
-func (n *Node) confineSettings(ctx context.Context) error {
-	change, err := n.settings.PlanConfine()
-	if err != nil || len(change.Values) == 0 {
-		return err
-	}
-	return n.cluster.Commit(ctx, change)
-}
-
 // StoredSettings returns the settings that the cluster holds, as this node sees them.
 func (n *Node) StoredSettings() (nodesettings.Snapshot, error) { return n.settings.Snapshot() }
 

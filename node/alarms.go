@@ -1,251 +1,68 @@
 package node
 
 import (
-	"cmp"
 	"context"
-	"slices"
-	"sync/atomic"
+	"fmt"
 	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
-	"github.com/faxmesh/faxmesh/cluster/ledger"
-	"github.com/faxmesh/faxmesh/cluster/position"
-	"github.com/faxmesh/faxmesh/node/agreed"
-	"github.com/faxmesh/faxmesh/node/filing"
-	"github.com/faxmesh/faxmesh/node/ids"
-	"github.com/faxmesh/faxmesh/node/internal/alarm"
-	"github.com/faxmesh/faxmesh/node/internal/audit"
-	"github.com/faxmesh/faxmesh/node/internal/gateways"
-	"github.com/faxmesh/faxmesh/node/internal/rpc"
-	"github.com/faxmesh/faxmesh/node/internal/task"
+	"github.com/faxmesh/faxmesh/cluster/pause"
+	"github.com/faxmesh/faxmesh/node/internal/monitor"
 )
-
-// methodFaults returns the current faults of a node.
-const methodFaults rpc.Method[rpc.None, []alarm.Condition] = "faults"
-
-// Timing of the alarm monitor.
-const (
-	surveyInterval  = 3 * time.Second
-	backlogInterval = 30 * time.Second       // between checks of the queues and routing rules, which may be long
-	pulseInterval   = time.Second            // between checks for starvation
-	maxPulseDelay   = 500 * time.Millisecond // a timer that fires later than this indicates starvation
-)
-
-// alarmMonitor starts and ends alarms, as package alarm describes.
-type alarmMonitor struct {
-	*Node
-	documents *documentAudit
-	lastPulse atomic.Pointer[time.Time]
-	starved   atomic.Bool // a pulse was late since the last survey
-
-	// Owned by the goroutine that calls check:
-	bridges   []fax.APIToken // as of backlogAt
-	tracker   alarm.Tracker
-	backlog   []alarm.Condition // faults of the fax and delivery queues and of the routing rules
-	backlogAt time.Time
-	ways      uint64 // ledger.Ways at backlogAt
-}
-
-// watchDisk registers alarm checks for a slow or stalled disk and for a lack of inodes.
-func watchDisk(conditions *alarm.Conditions, node string, health func() position.Health) {
-	conditions.Watch(fax.AlarmDisk, "latency", func() string { return health().DiskLatency(node) })
-	conditions.Watch(fax.AlarmDisk, "inodes", func() string { return health().Inodes(node) })
-}
 
 func (n *Node) openAlarms() {
-	rpc.Provide(n.cluster, methodFaults, n.faults)
-	watchDisk(&n.conditions, n.cluster.Name(), n.cluster.Health)
-	n.conditions.Watch(fax.AlarmLedger, "", n.cluster.StateFault)
-	n.conditions.Watch(fax.AlarmRelease, "", n.releaseAlarm)
-	n.conditions.Watch(fax.AlarmHistory, "", n.cluster.HistoryFault)
-	m := &alarmMonitor{Node: n, documents: n.openDocumentAudit()}
-	m.lastPulse.Store(new(time.Now()))
-	n.repeat(
-		task.Task{Name: "watch-processor", Every: pulseInterval, Step: m.pulse},
-		task.Task{Name: "watch-disk", Every: surveyInterval, Step: n.noteUnstored},
-		task.Task{Name: "report-alarms", Every: surveyInterval, Step: m.check},
-		task.Task{Name: "find-lost-documents", Every: audit.Interval, Step: m.documents.step})
+	n.monitor = monitor.New(monitor.Config{
+		Cluster:     n.cluster,
+		Conditions:  &n.conditions,
+		Trunks:      n.trunks.List,
+		Undelivered: n.lines.Undelivered,
+		Inactive:    n.inactive != "",
+		Log:         n.log,
+	})
+	n.repeat(n.monitor.Tasks()...)
+	n.watchOff()
 }
 
-// faults returns the current faults of this node. It does not access the disk, which may be the
-// faulty part.
-func (n *Node) faults() []alarm.Condition {
-	c := n.cluster
-	state := alarm.NodeState{Name: c.Name(), Lines: c.Presence().Lines(), Clock: c.Clock(), Certificate: c.Certificate().Leaf.NotAfter}
-	if health := c.Health(); !health.Stalled && !health.NoInodes { // both look like a full disk, and have their own alarms
-		state.Disk, _ = c.Presence().Load(c.Name())
-	}
-	state.NoQuorum = c.IsIsland() && n.releaseAlarm() == "" // which is then the reason why the island cannot merge
-	return append(state.Faults(time.Now()), n.conditions.Current()...)
-}
-
-// pulse detects CPU starvation. It runs periodically and sets m.starved if it runs late.
-func (m *alarmMonitor) pulse(context.Context) error {
-	if m.pulseOverdue() {
-		m.starved.Store(true)
-	}
-	m.lastPulse.Store(new(time.Now()))
-	return nil
-}
-
-func (m *alarmMonitor) pulseOverdue() bool {
-	return time.Since(*m.lastPulse.Load()) > pulseInterval+maxPulseDelay
-}
-
-// check collects the current faults and raises or ends alarms to match. It runs only on the
-// leader or on a node without quorum.
-func (m *alarmMonitor) check(ctx context.Context) error {
-	alone := m.cluster.IsIsland()
-	if !alone && !m.cluster.IsLeader() {
-		m.tracker = alarm.Tracker{}
-		return nil
-	}
-	settings, err := m.cluster.Ledger().Settings()
-	if err != nil {
-		return err
-	}
-	s := alarm.Survey{Faults: map[fax.AlarmSource]string{}}
-	if alone {
-		m.surveySelf(&s)
-	} else if err := m.surveyCluster(ctx, &s, settings); err != nil {
-		return err
-	}
-	covers := s.Covers
-	s.Covers = func(source fax.AlarmSource) bool { // a lost period is no fault that a survey could find
-		return covers(source) && (source != fax.AlarmSource{Kind: fax.AlarmHistory} || m.cluster.HistoryReviewed())
-	}
-	s.At, s.Starved = time.Now(), m.pulseOverdue()
-	s.Starved = m.starved.Swap(false) || s.Starved
-	active, err := m.cluster.Ledger().ActiveAlarms()
-	if err != nil {
-		return err
-	}
-	room := ledger.AlarmsKept - len(active)
-	for _, c := range m.tracker.Changes(s, active, agreed.AlarmDelay.In(settings)) {
-		starts := !slices.ContainsFunc(active, func(a fax.Alarm) bool { return a.AlarmSource == c.Source })
-		if starts {
-			if room--; room < 0 {
-				continue // the ledger would ignore it; it starts once another alarm has ended
+// watchOff keeps an alarm raised for each entry of Config.Off.
+func (n *Node) watchOff() {
+	var raised map[string]error
+	n.live.subscribe(func(cfg *Config) {
+		for section := range raised {
+			if cfg.Off[section] == nil {
+				n.conditions.Clear(fax.AlarmGateway, section)
 			}
 		}
-		if _, err := m.cluster.Propose(ctx, ledger.SetAlarm{Source: c.Source, Text: c.Text, ID: ids.New(s.At), Node: m.Name(), At: fax.At(s.At)}); err != nil {
-			return err
+		for section, why := range cfg.Off {
+			state := "is off"
+			if cfg.Digests[section] != "" {
+				state = "keeps its earlier settings"
+			}
+			if raised[section] == nil {
+				n.log.Error("a part of the node "+state, "section", section, "err", why)
+			}
+			n.conditions.Raise(fax.AlarmGateway, section, fmt.Sprintf("[%s] %s: %v; the node keeps retrying", section, state, why))
 		}
-		if starts {
-			m.log.Warn("alarm", "kind", c.Source.Kind, "of", c.Source.Name(), "text", c.Text)
-		} else if c.Text == "" {
-			m.log.Info("alarm ended", "kind", c.Source.Kind, "of", c.Source.Name())
+		raised = cfg.Off
+	})
+}
+
+// settingsCheckInterval is the time between comparisons of the settings with the machine.
+const settingsCheckInterval = 10 * time.Second
+
+// CheckSettings calls check periodically until ctx is done, and keeps an alarm raised for each
+// finding, which check returns by setting.
+func (n *Node) CheckSettings(ctx context.Context, check func(context.Context) map[string]string) {
+	var last map[string]string
+	for ; ctx.Err() == nil; _ = pause.For(ctx, settingsCheckInterval) {
+		found := check(ctx)
+		for setting := range last {
+			if found[setting] == "" {
+				n.conditions.Clear(fax.AlarmSettings, setting)
+			}
 		}
-	}
-	return nil
-}
-
-// addFaults adds the faults of a node to s. node is "" for faults of the whole cluster.
-func addFaults(s *alarm.Survey, node string, faults ...alarm.Condition) {
-	for _, f := range faults {
-		source, text := ledger.StoredAlarm(fax.AlarmSource{Kind: f.Kind, Node: node, Subject: f.Subject}, f.Text)
-		s.Faults[source] = text
-	}
-}
-
-// surveySelf fills s with this node's faults. It leaves this node's "node down" alarm to the
-// leader.
-func (m *alarmMonitor) surveySelf(s *alarm.Survey) {
-	addFaults(s, m.Name(), m.faults()...)
-	s.Covers = func(source fax.AlarmSource) bool { return source.Node == m.Name() && source.Kind != fax.AlarmNode }
-}
-
-// surveyCluster fills s with the faults of all members and of the queues. A node counts as down
-// only if gossip has lost it and it also fails to respond to a direct request.
-func (m *alarmMonitor) surveyCluster(ctx context.Context, s *alarm.Survey, settings agreed.Stored) error {
-	if err := m.checkBacklog(settings); err != nil {
-		return err
-	}
-	bridges, err := gateways.BridgeFaults(ctx, m.cluster, m.bridges, agreed.AlarmDeliveryAge.In(settings))
-	if err != nil {
-		return err
-	}
-	addFaults(s, "", m.backlog...)
-	silent := m.surveyNodes(ctx, s, m.cluster.OtherNodes())
-	for _, member := range m.cluster.Members() {
-		if silent[member.Name] != nil && !member.Alive {
-			addFaults(s, member.Name, alarm.NodeDown(member.Node))
+		for setting, text := range found {
+			n.conditions.Raise(fax.AlarmSettings, setting, text)
 		}
+		last = found
 	}
-	audited := m.documents.result.Load()
-	addFaults(s, "", audited.Faults...)
-	s.Covers = func(source fax.AlarmSource) bool {
-		if source.Kind == fax.AlarmDocuments {
-			return audited.Conclusive
-		}
-		if _, down := s.Faults[fax.AlarmSource{Kind: fax.AlarmNode, Node: source.Node}]; down && source.Kind == fax.AlarmHousekeeping {
-			return true // its tasks have stopped, or have moved here with the leadership
-		}
-		return silent[source.Node] == nil // includes removed nodes
-	}
-	trunks, err := m.cluster.Ledger().Trunks()
-	if err != nil {
-		return err
-	}
-	for _, t := range trunks {
-		s.MergeTrunk(t)
-	}
-	described, err := m.trunks.List()
-	if m.inactive == "" { // trunks and bridges stay with the original
-		addFaults(s, "", append(bridges, alarm.TrunkFaults(described)...)...)
-	}
-	return cmp.Or(err, ctx.Err())
-}
-
-// surveyNodes adds the faults of this node and of the others to s.
-func (n *Node) surveyNodes(ctx context.Context, s *alarm.Survey, others []string) (missing map[string]error) {
-	byNode, missing := methodFaults.All(ctx, n.cluster.Call, others, rpc.None{}, rpc.SurveyTimeout)
-	byNode[n.Name()] = n.faults()
-	for node, faults := range byNode {
-		addFaults(s, node, faults...)
-	}
-	return missing
-}
-
-// checkBacklog refreshes m.backlog if it is older than backlogInterval, or the routing has changed.
-func (m *alarmMonitor) checkBacklog(settings agreed.Stored) error {
-	now, ways := time.Now(), m.cluster.Ledger().Ways()
-	if now.Sub(m.backlogAt) < backlogInterval && ways == m.ways {
-		return nil
-	}
-	due, err := m.cluster.Ledger().LongestDue(now)
-	if err != nil {
-		return err
-	}
-	queues, err := m.cluster.Ledger().DestinationQueues()
-	if err != nil {
-		return err
-	}
-	undelivered, err := m.cluster.Ledger().Undelivered()
-	if err != nil {
-		return err
-	}
-	if m.bridges, err = m.cluster.Ledger().Bridges(); err != nil {
-		return err
-	}
-	leavers, err := leaverFaults(m.cluster.Ledger())
-	if err != nil {
-		return err
-	}
-	m.backlog = append(alarm.QueueFaults(due, agreed.AlarmQueueAge.In(settings)), alarm.WebhookFaults(queues, now, agreed.AlarmWebhookAge.In(settings))...)
-	m.backlog = append(m.backlog, alarm.DeliveryFaults(undelivered, now, agreed.AlarmDeliveryAge.In(settings))...)
-	m.backlog = append(m.backlog, leavers...)
-	m.backlogAt, m.ways = now, ways
-	return nil
-}
-
-// leaverFaults returns the faults of the rules, routes and webhooks that outlast an account or the
-// members of a department.
-func leaverFaults(l *ledger.Ledger) ([]alarm.Condition, error) {
-	orphans, orphansErr := l.OrphanedRules()
-	webhooks, webhooksErr := l.OrphanedDestinations()
-	list, listErr := l.RoutingRules()
-	rules, err := filing.Rules(l)
-	return slices.Concat(alarm.RuleFaults(orphans), alarm.DestinationFaults(webhooks), alarm.DeadEndFaults(rules.DeadEnds(list))),
-		cmp.Or(orphansErr, webhooksErr, listErr, err)
 }

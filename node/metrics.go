@@ -20,7 +20,7 @@ func (h health) Metrics(ctx context.Context, w io.Writer) (err error) {
 	if s.Alarms, err = l.ActiveAlarms(); err != nil {
 		return err
 	}
-	s.Alarms = h.unstored.addTo(s.Alarms)
+	s.Alarms = h.monitor.AddUnstored(s.Alarms)
 	if s.Destinations, err = l.DestinationQueues(); err != nil {
 		return err
 	}

@@ -43,6 +43,7 @@ import (
 	"github.com/faxmesh/faxmesh/node/internal/faxstore"
 	"github.com/faxmesh/faxmesh/node/internal/gateways"
 	"github.com/faxmesh/faxmesh/node/internal/linecontrol"
+	"github.com/faxmesh/faxmesh/node/internal/monitor"
 	"github.com/faxmesh/faxmesh/node/internal/nodesettings"
 	"github.com/faxmesh/faxmesh/node/internal/offload"
 	"github.com/faxmesh/faxmesh/node/internal/outbox"
@@ -164,10 +165,10 @@ type Node struct {
 	outbox       *outbox.Outbox
 	mirror       *bookmirror.Mirror
 	backups      *autobackup.Service
+	monitor      *monitor.Monitor
 	listener     net.Listener
 	counts       metrics.Since
 	conditions   alarm.Conditions // faults of this node, which become alarms
-	unstored     unstoredAlarms
 	tasks        task.Runner
 
 	inactive       string // cluster.Inactive at the start
@@ -299,7 +300,6 @@ func Open(ctx context.Context, cfg Config) (_ *Node, err error) {
 	n.repeat(deadlines.Config{Cluster: n.cluster}.Tasks()...)
 	n.openRetention(cfg)
 	n.openAlarms()
-	n.watchOff()
 	n.openNotifier(cfg, parts)
 	if err := n.openDesk(cfg, parts); err != nil {
 		return nil, err
@@ -383,7 +383,7 @@ func (n *Node) openDesk(cfg Config, p *parts) (err error) {
 	}
 	n.desk, err = desk.Open(desk.Config{
 		Node: n.cluster.Name(), ClusterID: n.cluster.ID(), Keys: n.cluster.Keys(), Dir: cfg.Cluster.Dir, Ledger: n.cluster.Ledger(), Cluster: p,
-		Blobs: n.faxes.Blobs, Texts: texts, AddAlarms: n.unstored.addTo, Settings: n.settings, Drawer: n.drawer, Notifier: n.callbacks.Notifier, Tasks: n.tasks, Log: n.log,
+		Blobs: n.faxes.Blobs, Texts: texts, AddAlarms: n.monitor.AddUnstored, Settings: n.settings, Drawer: n.drawer, Notifier: n.callbacks.Notifier, Tasks: n.tasks, Log: n.log,
 		Certificate: n.cluster.Certificate, Seal: n.cluster.Blobs().AtRest, Admit: n.cluster.Blobs().Admit, Numbers: n.dialling, NumbersOf: p.dialling.NumbersOf, Roaming: n.cluster.Roaming(),
 		Sites: siteManager{n, p}, Activator: n,
 		Waits: func(jobs []fax.Job) { n.outgoing.ExplainWaits(n.dispatch, jobs) }, Abandon: n.dispatch.Abandon, LeaderAhead: n.cluster.LeaderAhead, LineNumbers: p.dialling.LineNumbers, HasOwner: p.dialling.HasOwner, Plan: n.outgoing, OwnNumbers: p.dialling.OwnNumbers, Prepare: delivery.Prepare, Receipt: receipts.Write, Dialogues: n.control.CallLog, Calls: n.control.Calls, Trunks: n.trunks.List, Backups: n.backups.List, Recorders: n.recorders(), Headed: p.faxes.Download, Shipped: clientconfig.SettingsReader(cmp.Or(cfg.ShippedDir, cfg.Cluster.Dir), n.log),

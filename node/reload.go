@@ -3,10 +3,8 @@ package node
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"time"
 
-	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/node/desk"
 )
 
@@ -103,27 +101,4 @@ func (n *Node) catchUpSettings(ctx context.Context) (err error) {
 		err = cmp.Or(follow(n), err)
 	}
 	return err
-}
-
-// watchOff keeps an alarm raised for each entry of Config.Off.
-func (n *Node) watchOff() {
-	var raised map[string]error
-	n.live.subscribe(func(cfg *Config) {
-		for section := range raised {
-			if cfg.Off[section] == nil {
-				n.conditions.Clear(fax.AlarmGateway, section)
-			}
-		}
-		for section, why := range cfg.Off {
-			state := "is off"
-			if cfg.Digests[section] != "" {
-				state = "keeps its earlier settings"
-			}
-			if raised[section] == nil {
-				n.log.Error("a part of the node "+state, "section", section, "err", why)
-			}
-			n.conditions.Raise(fax.AlarmGateway, section, fmt.Sprintf("[%s] %s: %v; the node keeps retrying", section, state, why))
-		}
-		raised = cfg.Off
-	})
 }

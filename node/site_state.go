@@ -40,7 +40,7 @@ func (m siteManager) Sites(ctx context.Context) ([]sitestate.Site, error) {
 	c, links := sitestate.Cluster{Sites: sites, Trunks: trunks, Plan: calling.Plan}, m.cluster.Links()
 	for _, n := range nodes {
 		link := links[n.Node.Name]
-		mailFails := indexActive(alarms, fax.AlarmSource{Kind: fax.AlarmGateway, Node: n.Node.Name, Subject: alarm.TestSubject(fax.TestMail)}) >= 0
+		mailFails := alarm.IndexActive(alarms, fax.AlarmSource{Kind: fax.AlarmGateway, Node: n.Node.Name, Subject: alarm.TestSubject(fax.TestMail)}) >= 0
 		s := sitestate.Server{NodeStatus: n, RoundTrip: link.RoundTrip, Rate: link.Rate, SendsMail: sendsMail[n.Node.Name] && !mailFails}
 		if i := slices.IndexFunc(r.Members, func(m report.Member) bool { return m.Name == n.Node.Name }); i >= 0 {
 			s.Responded, s.Version, s.Owed = r.Members[i].Answered, r.Members[i].Version, r.Members[i].Owed

@@ -63,7 +63,7 @@ func TestEveryTaskRaisesItsAlarm(t *testing.T) {
 		time.Sleep(15 * time.Second) // until the book has been copied
 		faults.failing.Store(true)
 		time.Sleep(task.Patience - time.Second)
-		if early := n.faults(); len(early) > 0 {
+		if early := n.monitor.Faults(); len(early) > 0 {
 			t.Errorf("brief failures count as faults: %+v", early)
 		}
 		tasks := map[fax.AlarmSource]task.Task{}

@@ -7,10 +7,8 @@ import (
 	"net/netip"
 	"slices"
 	"sync"
-	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
-	"github.com/faxmesh/faxmesh/cluster/pause"
 	"github.com/faxmesh/faxmesh/node/internal/alarm"
 	"github.com/faxmesh/faxmesh/node/internal/rpc"
 )
@@ -31,9 +29,6 @@ type Services struct {
 	LastBackup fax.Millis `json:"last_backup"` // its newest scheduled backup; 0 if none is known
 }
 
-// settingsCheckInterval is the time between comparisons of the settings with the machine.
-const settingsCheckInterval = 10 * time.Second
-
 // reportedKinds are the faults of which the cluster's report warns itself.
 var reportedKinds = []fax.AlarmKind{fax.AlarmNode, fax.AlarmLine, fax.AlarmQuorum, fax.AlarmDisk, fax.AlarmClock}
 
@@ -51,7 +46,7 @@ func (n *Node) openStatus() {
 				s.Warnings = append(s.Warnings, a.Text)
 			}
 		}
-		for _, f := range n.faults() {
+		for _, f := range n.monitor.Faults() {
 			s.Faults = append(s.Faults, f.Text)
 		}
 		slices.Sort(s.Faults)
@@ -71,7 +66,7 @@ func (n *Node) faultWarnings(ctx context.Context, except []fax.Alarm) (warnings 
 	survey := alarm.Survey{Faults: map[fax.AlarmSource]string{}}
 	var calls sync.WaitGroup
 	calls.Go(func() { warnings = n.settingsGaps(ctx) })
-	missing := n.surveyNodes(ctx, &survey, n.cluster.OtherLiveNodes()) // the report names the nodes that are down
+	missing := n.monitor.SurveyNodes(ctx, &survey, n.cluster.OtherLiveNodes()) // the report names the nodes that are down
 	calls.Wait()
 	warnings = append(warnings, missingWarnings(faultsUnknown, missing)...)
 	for _, a := range except {
@@ -105,24 +100,6 @@ func (n *Node) overviewWarnings(ctx context.Context) []string {
 	if calls.Wait(); err != nil {
 		r.Warnings = append(r.Warnings, "cannot check the cluster: "+err.Error())
 	}
-	r.Warnings = slices.DeleteFunc(r.Warnings, func(w string) bool { return indexActive(alarms, r.Sources[w]) >= 0 })
+	r.Warnings = slices.DeleteFunc(r.Warnings, func(w string) bool { return alarm.IndexActive(alarms, r.Sources[w]) >= 0 })
 	return slices.Concat(r.Warnings, differences, faults)
-}
-
-// CheckSettings calls check periodically until ctx is done, and keeps an alarm raised for each
-// finding, which check returns by setting.
-func (n *Node) CheckSettings(ctx context.Context, check func(context.Context) map[string]string) {
-	var last map[string]string
-	for ; ctx.Err() == nil; _ = pause.For(ctx, settingsCheckInterval) {
-		found := check(ctx)
-		for setting := range last {
-			if found[setting] == "" {
-				n.conditions.Clear(fax.AlarmSettings, setting)
-			}
-		}
-		for setting, text := range found {
-			n.conditions.Raise(fax.AlarmSettings, setting, text)
-		}
-		last = found
-	}
 }

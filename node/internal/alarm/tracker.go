@@ -113,3 +113,8 @@ func rewordDelay(old, text string) time.Duration {
 	}
 	return causeDelay
 }
+
+// IndexActive returns the index of the active alarm with the given source, or -1.
+func IndexActive(alarms []fax.Alarm, source fax.AlarmSource) int {
+	return slices.IndexFunc(alarms, func(a fax.Alarm) bool { return a.Active() && a.AlarmSource == source })
+}

@@ -1,4 +1,4 @@
-package node
+package monitor
 
 import (
 	"context"
@@ -8,6 +8,7 @@ import (
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/node/ids"
+	"github.com/faxmesh/faxmesh/node/internal/alarm"
 )
 
 // unstoredAlarms holds the disk alarms of a node whose full or stalled disk keeps them out of its
@@ -18,17 +19,21 @@ type unstoredAlarms struct {
 }
 
 // noteUnstored brings the node's unstored alarms up to date.
-func (n *Node) noteUnstored(context.Context) error {
+func (m *Monitor) noteUnstored(context.Context) error {
 	var current []fax.Alarm
-	if now := time.Now(); n.cluster.Resting(n.Name()) {
-		for _, f := range n.faults() {
+	if now := time.Now(); m.Cluster.Resting(m.Cluster.Name()) {
+		for _, f := range m.Faults() {
 			if f.Kind == fax.AlarmDisk {
-				ref := fax.AlarmRef{ID: ids.New(now), AlarmSource: fax.AlarmSource{Kind: f.Kind, Node: n.Name(), Subject: f.Subject}}
+				ref := fax.AlarmRef{ID: ids.New(now), AlarmSource: fax.AlarmSource{
+					Kind:    f.Kind,
+					Node:    m.Cluster.Name(),
+					Subject: f.Subject,
+				}}
 				current = append(current, fax.Alarm{AlarmRef: ref, Text: f.Text, Started: fax.At(now), Raised: fax.At(now), Count: 1})
 			}
 		}
 	}
-	n.unstored.set(current)
+	m.unstored.set(current)
 	return nil
 }
 
@@ -37,25 +42,22 @@ func (u *unstoredAlarms) set(current []fax.Alarm) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
 	for i, a := range current {
-		if known := indexActive(u.alarms, a.AlarmSource); known >= 0 {
+		if known := alarm.IndexActive(u.alarms, a.AlarmSource); known >= 0 {
 			current[i] = u.alarms[known]
 		}
 	}
 	u.alarms = current
 }
 
-// addTo returns the ledger's alarms, preceded by the unstored ones that they lack.
-func (u *unstoredAlarms) addTo(stored []fax.Alarm) []fax.Alarm {
+// AddUnstored returns the ledger's alarms, preceded by the unstored ones that they lack.
+func (m *Monitor) AddUnstored(stored []fax.Alarm) []fax.Alarm {
+	u := &m.unstored
 	u.mu.Lock()
 	defer u.mu.Unlock()
 	for _, a := range slices.Backward(u.alarms) {
-		if indexActive(stored, a.AlarmSource) < 0 {
+		if alarm.IndexActive(stored, a.AlarmSource) < 0 {
 			stored = slices.Insert(stored, 0, a)
 		}
 	}
 	return stored
-}
-
-func indexActive(alarms []fax.Alarm, source fax.AlarmSource) int {
-	return slices.IndexFunc(alarms, func(a fax.Alarm) bool { return a.Active() && a.AlarmSource == source })
 }

@@ -1,4 +1,4 @@
-package node
+package monitor
 
 import (
 	"context"
@@ -7,6 +7,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/faxmesh/faxmesh/cluster"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
 	"github.com/faxmesh/faxmesh/cluster/replica"
 	"github.com/faxmesh/faxmesh/node/internal/audit"
@@ -19,17 +20,17 @@ const methodMisses rpc.Method[[]byte, rpc.None] = "document-misses"
 
 // documentAudit runs the audit of documents while this node leads.
 type documentAudit struct {
-	*Node
+	cluster  *cluster.Cluster
 	reported chan string // the misses of other nodes
 	auditor  audit.Auditor
 	result   atomic.Pointer[audit.Result]
 }
 
-func (n *Node) openDocumentAudit() *documentAudit {
-	a := &documentAudit{Node: n, reported: make(chan string, audit.MaxTracked)}
+func newDocumentAudit(c *cluster.Cluster) *documentAudit {
+	a := &documentAudit{cluster: c, reported: make(chan string, audit.MaxTracked)}
 	a.result.Store(&audit.Result{})
-	n.cluster.Blobs().HandleAdmin(n.cluster.HandleOwn, n.cluster.Fresh)
-	methodMisses.Handle(n.cluster, func(_ context.Context, _ string, body []byte) (rpc.None, error) {
+	c.Blobs().HandleAdmin(c.HandleOwn, c.Fresh)
+	methodMisses.Handle(c, func(_ context.Context, _ string, body []byte) (rpc.None, error) {
 		for hash := range strings.FieldsSeq(string(body)) {
 			select {
 			case a.reported <- hash:

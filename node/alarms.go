@@ -6,8 +6,10 @@ import (
 	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/clientlib/policy"
 	"github.com/faxmesh/faxmesh/cluster/pause"
 	"github.com/faxmesh/faxmesh/node/internal/monitor"
+	"github.com/faxmesh/faxmesh/node/internal/overview"
 )
 
 func (n *Node) openAlarms() {
@@ -21,6 +23,12 @@ func (n *Node) openAlarms() {
 	})
 	n.repeat(n.monitor.Tasks()...)
 	n.watchOff()
+	n.overview = &overview.Overview{
+		Cluster:   n.cluster,
+		Monitor:   n.monitor,
+		Trunks:    n.trunks.List,
+		FileRules: func() policy.Rules { return n.desk.FileRules() }, // the desk opens later
+	}
 }
 
 // watchOff keeps an alarm raised for each entry of Config.Off.

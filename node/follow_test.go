@@ -131,7 +131,7 @@ func TestSettingsOnOneNodeAreReported(t *testing.T) {
 		for i, want := range [][]string{{"only node north can send mail", "node south has no country", "node west has no country"}, {"node west has no country"}, nil} {
 			reconfigure(t, w.nodes[names[i]], "MAIL", func(c *Config) { c.Place.Country, c.Mail.SMTP.Addr = "DE", smtpAddr })
 			time.Sleep(10 * time.Second)
-			if got := w.nodes["west"].settingsGaps(testContext(t)); !slices.EqualFunc(got, want, strings.HasPrefix) {
+			if got := w.nodes["west"].overview.SettingsGaps(testContext(t)); !slices.EqualFunc(got, want, strings.HasPrefix) {
 				t.Errorf("with %d configured nodes: %q", i+1, got)
 			}
 		}

@@ -48,6 +48,7 @@ import (
 	"github.com/faxmesh/faxmesh/node/internal/offload"
 	"github.com/faxmesh/faxmesh/node/internal/outbox"
 	"github.com/faxmesh/faxmesh/node/internal/outgoing"
+	"github.com/faxmesh/faxmesh/node/internal/overview"
 	"github.com/faxmesh/faxmesh/node/internal/reading"
 	"github.com/faxmesh/faxmesh/node/internal/receiptissuer"
 	"github.com/faxmesh/faxmesh/node/internal/rpc"
@@ -166,6 +167,7 @@ type Node struct {
 	mirror       *bookmirror.Mirror
 	backups      *autobackup.Service
 	monitor      *monitor.Monitor
+	overview     *overview.Overview
 	listener     net.Listener
 	counts       metrics.Since
 	conditions   alarm.Conditions // faults of this node, which become alarms
@@ -385,7 +387,7 @@ func (n *Node) openDesk(cfg Config, p *parts) (err error) {
 		Node: n.cluster.Name(), ClusterID: n.cluster.ID(), Keys: n.cluster.Keys(), Dir: cfg.Cluster.Dir, Ledger: n.cluster.Ledger(), Cluster: p,
 		Blobs: n.faxes.Blobs, Texts: texts, AddAlarms: n.monitor.AddUnstored, Settings: n.settings, Drawer: n.drawer, Notifier: n.callbacks.Notifier, Tasks: n.tasks, Log: n.log,
 		Certificate: n.cluster.Certificate, Seal: n.cluster.Blobs().AtRest, Admit: n.cluster.Blobs().Admit, Numbers: n.dialling, NumbersOf: p.dialling.NumbersOf, Roaming: n.cluster.Roaming(),
-		Sites: siteManager{n, p}, Activator: n,
+		Sites: n.overview, Activator: n,
 		Waits: func(jobs []fax.Job) { n.outgoing.ExplainWaits(n.dispatch, jobs) }, Abandon: n.dispatch.Abandon, LeaderAhead: n.cluster.LeaderAhead, LineNumbers: p.dialling.LineNumbers, HasOwner: p.dialling.HasOwner, Plan: n.outgoing, OwnNumbers: p.dialling.OwnNumbers, Prepare: delivery.Prepare, Receipt: receipts.Write, Dialogues: n.control.CallLog, Calls: n.control.Calls, Trunks: n.trunks.List, Backups: n.backups.List, Recorders: n.recorders(), Headed: p.faxes.Download, Shipped: clientconfig.SettingsReader(cmp.Or(cfg.ShippedDir, cfg.Cluster.Dir), n.log),
 		MakesFax: func(address string) bool { return n.config().Mail.gateway().MakesFax(address) }, Folders: outbox.ShareFolderNames(n.cluster, cfg.OutFolders), Reached: addAddrs, Probe: n.callbacks.Probe, Directory: n.openSignOn(), Used: n.openPrefetch(cfg), Seating: cfg.Seating, UploadPeers: uploads.Peers{Names: n.cluster.OtherLiveNodes, Call: n.cluster.Call},
 	})
@@ -397,7 +399,7 @@ func (n *Node) openDesk(cfg Config, p *parts) (err error) {
 	rpc.Provide(n.cluster, methodActive, n.desk.Actives)
 	n.cluster.Handle(uploads.Method, n.desk.ServeUploads)
 	n.openRoaming()
-	n.openPolicy()
+	rpc.Provide(n.cluster, overview.MethodFileRules, n.desk.FileRules)
 	return nil
 }
 

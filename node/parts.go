@@ -67,29 +67,8 @@ func (p *parts) NewToken(ctx context.Context, by string, uses int, life time.Dur
 	return p.cluster.NewToken(ctx, by, uses, life)
 }
 
-// Status returns the status of all members, including the lines of live members.
-func (p *parts) Status() ([]fax.NodeStatus, error) {
-	all, counts := fax.MergeChannels(p.cluster.Presence().Lines()), p.cluster.Presence().Counts()
-	var status []fax.NodeStatus
-	for _, m := range p.cluster.Members() {
-		count := counts[m.Name]
-		s := fax.NodeStatus{Node: m.Node, Alive: m.Alive, Voter: m.Voter, Leader: m.Leader, Role: string(m.Role()), Sessions: count.Sessions, Calls: count.Calls}
-		for _, l := range all {
-			if l.Node == m.Name {
-				s.Lines = append(s.Lines, l)
-			}
-		}
-		if load, known := p.cluster.Presence().Load(m.Name); known {
-			s.Disk, s.Room = load.Disk, load.Room
-		}
-		if since, alone := p.cluster.Alone(); alone && m.Name == p.cluster.Name() {
-			s.Alone = fax.At(since)
-		}
-		status = append(status, s)
-	}
-	return status, nil
-}
-
 func (p *parts) Drain(ctx context.Context, account string, d fax.Drain) error {
 	return p.control.Drain(ctx, account, d)
 }
+
+func (p *parts) Status() ([]fax.NodeStatus, error) { return p.overview.Status() }

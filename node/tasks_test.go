@@ -167,7 +167,7 @@ func TestUnwritableFileRaisesTaskAlarm(t *testing.T) {
 		if a := awaitAlarm(t, admin, source, true); !strings.Contains(a.Text, "date.json") {
 			t.Errorf("the alarm reads %q", a.Text)
 		}
-		if twice := n.overviewWarnings(t.Context()); len(twice) > 0 {
+		if twice := n.overview.Warnings(t.Context()); len(twice) > 0 {
 			t.Errorf("the overview also warns: %q", twice)
 		}
 		if err := os.Remove(filepath.Join(w.dirs["north"], "date.json")); err != nil {

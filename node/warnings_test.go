@@ -29,7 +29,7 @@ func TestOverviewNamesUncheckedNodes(t *testing.T) {
 			"cannot check node south for faults: node south runs an older release",
 			"cannot check node west for faults: node west does not respond",
 		}
-		if got := w.nodes["north"].overviewWarnings(t.Context()); !slices.EqualFunc(got, want, strings.HasPrefix) {
+		if got := w.nodes["north"].overview.Warnings(t.Context()); !slices.EqualFunc(got, want, strings.HasPrefix) {
 			t.Errorf("the warnings are %q", got)
 		}
 	})
@@ -69,7 +69,7 @@ func TestAlarmReplacesItsWarning(t *testing.T) {
 		}
 		source := fax.AlarmSource{Kind: fax.AlarmLine, Node: "north", Subject: "north-1"}
 		must(n.cluster.Propose(t.Context(), ledger.SetAlarm{Source: source, Text: "another wording", ID: "a1", Node: "north", At: fax.At(time.Now())}))(t)
-		if got := n.overviewWarnings(t.Context()); len(got) != 1 || !strings.HasPrefix(got[0], "line north-2 of node north is down") {
+		if got := n.overview.Warnings(t.Context()); len(got) != 1 || !strings.HasPrefix(got[0], "line north-2 of node north is down") {
 			t.Errorf("the warnings are %q", got)
 		}
 	})

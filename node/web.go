@@ -34,7 +34,7 @@ func (n *Node) openWeb(cfg Config) error {
 		return []string{w.Advertise, strings.TrimPrefix(w.URL, "https://")}
 	}
 	c.CurrentSite = func() string { return n.ownSite().name }
-	c.Warnings = n.overviewWarnings
+	c.Warnings = n.overview.Warnings
 	if n.printer != nil {
 		c.Printer = n.printer.URL
 	}
@@ -65,22 +65,6 @@ func (n *Node) openWeb(cfg Config) error {
 		n.openRedirect(cfg.ClientNetwork, cfg.Web.RedirectListen)
 	}
 	return nil
-}
-
-// health provides the readiness check and the metrics.
-type health struct{ *Node }
-
-func (h health) Ready() error {
-	if err := h.cluster.Err(); err != nil {
-		return err
-	}
-	if h.stopping.Load() {
-		return errors.New("the node is stopping")
-	}
-	if h.cluster.Leader() == "" && !h.cluster.IsIsland() {
-		return errors.New("no cluster leader is known yet")
-	}
-	return nil // an island still accepts faxes
 }
 
 // Web configures the web server. [webaddr.Settings] describes the fields.

@@ -1,0 +1,87 @@
+package overview
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"sync"
+
+	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/cluster/leave"
+	"github.com/faxmesh/faxmesh/cluster/report"
+	"github.com/faxmesh/faxmesh/node/internal/alarm"
+	"github.com/faxmesh/faxmesh/node/internal/gateways"
+	"github.com/faxmesh/faxmesh/node/internal/rpc"
+	"github.com/faxmesh/faxmesh/node/internal/sitestate"
+)
+
+// Status returns the status of all members, including the lines of live members.
+func (o *Overview) Status() ([]fax.NodeStatus, error) {
+	all, counts := fax.MergeChannels(o.Cluster.Presence().Lines()), o.Cluster.Presence().Counts()
+	var status []fax.NodeStatus
+	for _, m := range o.Cluster.Members() {
+		count := counts[m.Name]
+		s := fax.NodeStatus{
+			Node:     m.Node,
+			Alive:    m.Alive,
+			Voter:    m.Voter,
+			Leader:   m.Leader,
+			Role:     string(m.Role()),
+			Sessions: count.Sessions,
+			Calls:    count.Calls,
+		}
+		for _, l := range all {
+			if l.Node == m.Name {
+				s.Lines = append(s.Lines, l)
+			}
+		}
+		if load, known := o.Cluster.Presence().Load(m.Name); known {
+			s.Disk, s.Room = load.Disk, load.Room
+		}
+		if since, alone := o.Cluster.Alone(); alone && m.Name == o.Cluster.Name() {
+			s.Alone = fax.At(since)
+		}
+		status = append(status, s)
+	}
+	return status, nil
+}
+
+// Sites describes each site, and the effect of losing it.
+func (o *Overview) Sites(ctx context.Context) ([]sitestate.Site, error) {
+	var sendsMail map[string]bool
+	var calls sync.WaitGroup
+	calls.Go(func() { // the report shows which nodes are silent
+		sendsMail, _ = gateways.MethodSendsMail.All(ctx, o.Cluster.Call, append(o.Cluster.OtherLiveNodes(), o.Cluster.Name()), rpc.None{}, rpc.StatusTimeout)
+	})
+	r, reportErr := o.Cluster.Report(ctx)
+	calls.Wait()
+	nodes, nodesErr := o.Status()
+	sites, sitesErr := o.Cluster.Ledger().Sites()
+	trunks, trunksErr := o.Trunks()
+	alarms, alarmsErr := o.Cluster.Ledger().ActiveAlarms()
+	calling, err := o.Cluster.Ledger().Calling()
+	if err := cmp.Or(err, reportErr, nodesErr, sitesErr, trunksErr, alarmsErr); err != nil {
+		return nil, err
+	}
+	c, links := sitestate.Cluster{Sites: sites, Trunks: trunks, Plan: calling.Plan}, o.Cluster.Links()
+	for _, n := range nodes {
+		link := links[n.Node.Name]
+		mailFails := alarm.IndexActive(alarms, fax.AlarmSource{
+			Kind:    fax.AlarmGateway,
+			Node:    n.Node.Name,
+			Subject: alarm.TestSubject(fax.TestMail),
+		}) >= 0
+		s := sitestate.Server{NodeStatus: n, RoundTrip: link.RoundTrip, Rate: link.Rate, SendsMail: sendsMail[n.Node.Name] && !mailFails}
+		if i := slices.IndexFunc(r.Members, func(m report.Member) bool { return m.Name == n.Node.Name }); i >= 0 {
+			s.Responded, s.Version, s.Owed = r.Members[i].Answered, r.Members[i].Version, r.Members[i].Owed
+		}
+		c.Servers = append(c.Servers, s)
+	}
+	return c.List(), nil
+}
+
+// RemoveNode removes a lost node on behalf of an administrator.
+func (o *Overview) RemoveNode(ctx context.Context, account, node string, force bool) error {
+	_, err := o.Cluster.Remover().RemoveFor(ctx, account, leave.RemoveOrder{Node: node, Force: force})
+	return err
+}

@@ -2,13 +2,7 @@ package node
 
 import (
 	"context"
-	"encoding/json"
-	"runtime"
-	"runtime/pprof"
-	"strings"
 
-	"github.com/faxmesh/faxmesh/clientlib/fax"
-	"github.com/faxmesh/faxmesh/cluster/ledger"
 	"github.com/faxmesh/faxmesh/node/desk"
 	"github.com/faxmesh/faxmesh/node/internal/rpc"
 	"github.com/faxmesh/faxmesh/node/internal/support"
@@ -21,16 +15,15 @@ const (
 	MethodSupport       = "support"        // returns a map from file name to content, for a support bundle
 )
 
-// supportEntries is the number of recent jobs, and of activity entries, in a support bundle.
-const supportEntries = 1000
-
 func (n *Node) openSupport() {
 	rpc.HandleOwn(n.cluster, MethodResetPassword, n.handleResetPassword)
 	rpc.HandleOwn(n.cluster, MethodSettingsConsole, n.handleSettingsConsole)
 	rpc.HandleOwn(n.cluster, MethodTestOIDC, func(ctx context.Context, _ rpc.None) (SignOnDiagnosis, error) {
 		return diagnosisOf(n.desk.DiagnoseOIDC(ctx)), nil
 	})
-	rpc.HandleOwn(n.cluster, MethodSupport, n.handleSupport)
+	rpc.HandleOwn(n.cluster, MethodSupport, func(ctx context.Context, _ rpc.None) (map[string]string, error) {
+		return support.Files(ctx, n.cluster)
+	})
 }
 
 func (n *Node) handleResetPassword(ctx context.Context, r desk.PasswordReset) (rpc.None, error) {
@@ -47,44 +40,4 @@ func diagnosisOf(steps, warnings []string, err error) SignOnDiagnosis {
 		d.Failure = err.Error()
 	}
 	return d
-}
-
-func (n *Node) handleSupport(ctx context.Context, _ rpc.None) (map[string]string, error) {
-	summary, err := n.summarize(ctx)
-	if err != nil {
-		return nil, err
-	}
-	var memory runtime.MemStats
-	runtime.ReadMemStats(&memory)
-	var stacks strings.Builder
-	if err := pprof.Lookup("goroutine").WriteTo(&stacks, 1); err != nil { // this form omits function arguments
-		return nil, err
-	}
-	files := map[string]string{"goroutines.txt": stacks.String()}
-	for name, content := range map[string]any{"cluster.json": summary, "memory.json": memory} {
-		data, err := json.MarshalIndent(content, "", " ")
-		if err != nil {
-			return nil, err
-		}
-		files[name] = string(data)
-	}
-	return files, nil
-}
-
-func (n *Node) summarize(ctx context.Context) (s support.Summary, err error) {
-	l := n.cluster.Ledger()
-	status, err := n.cluster.Report(ctx)
-	if err != nil {
-		return s, err
-	}
-	usage, err := l.Usage()
-	if err != nil {
-		return s, err
-	}
-	jobs, err := l.Jobs(ledger.JobFilter{Limit: supportEntries})
-	if err != nil {
-		return s, err
-	}
-	activity, _, err := l.FindActivity(fax.ActivityFilter{Newest: true, Limit: supportEntries})
-	return support.Summarize(status, usage, jobs, activity), err
 }

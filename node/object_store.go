@@ -20,11 +20,16 @@ func (n *Node) openObjectStore() {
 		s := offload.New(n.cluster, cfg.ObjectStore, n.log)
 		n.cluster.Blobs().SetArchive(s.Read)
 		n.conditions.Watch(fax.AlarmStorage, "", s.Problem)
-		if n.store.Store(s); n.cluster.Inactive() == "" {
+		n.store.Store(s)
+		if n.cluster.Inactive() == "" {
 			tasks.Go(func() { s.Run(ctx, n.tasks) })
 		}
 	}, "OBJECTSTORE")
-	n.openStoreComparison()
+	var comparer offload.Comparer
+	rpc.HandleOwn(n.cluster, MethodCompareStore, func(ctx context.Context, q CompareRequest) (*StoreComparison, error) {
+		result, err := comparer.Poll(ctx, n.objectStore(), q.Start, q.DeleteFor)
+		return result, storeError(err)
+	})
 	rpc.HandleOwn(n.cluster, MethodVerifyStore, func(ctx context.Context, cursor string) (string, error) {
 		next, err := n.objectStore().Verify(ctx, cursor)
 		return next, storeError(err)
@@ -50,3 +55,16 @@ func (t *trial) storage(ctx context.Context) {
 		s.Test(ctx, t.add)
 	}
 }
+
+// MethodCompareStore is the control RPC for offload.Service.Compare, which may outlast a call. The
+// caller repeats its CompareRequest until the response is a StoreComparison instead of null.
+const MethodCompareStore = "store-compare"
+
+// CompareRequest is the request of MethodCompareStore.
+type CompareRequest struct {
+	Start     bool // in the first call
+	DeleteFor string
+}
+
+// StoreComparison is the response of MethodCompareStore.
+type StoreComparison = offload.Comparison

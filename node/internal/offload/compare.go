@@ -5,10 +5,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"sync/atomic"
 	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
+	"github.com/faxmesh/faxmesh/cluster/peer"
 	"github.com/faxmesh/faxmesh/node/internal/objectstore"
 )
 
@@ -145,4 +147,36 @@ func (s *Service) reconcile(ctx context.Context, f objectstore.Folder, l *object
 		}
 	}
 	return cmp.Or(err, s.move(ctx, f, left, ledger.ObjectUploading))
+}
+
+// Comparer runs a comparison across several calls, because it may outlast one. The zero value is ready to use.
+type Comparer struct{ latest atomic.Pointer[comparisonJob] }
+
+type comparisonJob struct {
+	done   chan struct{}
+	lease  *time.Timer // ends the work once nobody waits for it
+	result *Comparison
+	err    error
+}
+
+// Poll calls s.Compare in the background if start is set or none has run. It returns the result, or
+// nil if that takes more than a second. The comparison is cancelled when the calls stop.
+func (c *Comparer) Poll(ctx context.Context, s *Service, start bool, deleteFor string) (*Comparison, error) {
+	j := c.latest.Load()
+	if start || j == nil {
+		work, cancel := context.WithCancel(context.WithoutCancel(ctx))
+		j = &comparisonJob{done: make(chan struct{}), lease: time.AfterFunc(peer.CallTime, cancel)}
+		c.latest.Store(j)
+		go func() {
+			defer close(j.done)
+			j.result, j.err = s.Compare(work, deleteFor)
+		}()
+	}
+	j.lease.Reset(peer.CallTime / 2)
+	select {
+	case <-j.done:
+		return j.result, j.err
+	case <-time.After(time.Second):
+		return nil, nil
+	}
 }

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"strconv"
 	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
@@ -28,17 +27,6 @@ type ActivationPlan = activation.Plan
 
 // reopenDelay lets the response to an activation leave before the node closes.
 const reopenDelay = time.Second
-
-var (
-	startLine    = fax.DeclareMessage("start-line", "calls on line %s")
-	startMailIn  = fax.DeclareMessage("start-mail-in", "mail to fax at %s")
-	startMailOut = fax.DeclareMessage("start-mail-out", "mail through %s")
-	startPrinter = fax.DeclareMessage("start-printer", "print to fax at %s")
-	startFolder  = fax.DeclareMessage("start-folder", "use of the folder %s")
-	startBackup  = fax.DeclareMessage("start-backup", "backups to %s")
-	startStore   = fax.DeclareMessage("start-store", "writing and deleting in the object store")
-	startQueues  = fax.DeclareMessage("start-queues", "all pending mails, prints and webhooks, and the waiting faxes (%s)")
-)
 
 // inward returns the parts of c that serve signed-in readers. Sign-on and the object store are only read.
 func (c Config) inward() Config {
@@ -135,38 +123,9 @@ func (n *Node) Activate(ctx context.Context, by string) error {
 
 // ActivationPlan returns the effect of Activate.
 func (n *Node) ActivationPlan(ctx context.Context) (ActivationPlan, error) {
-	p, values := ActivationPlan{Inactive: n.inactive, Starts: []string{}}, n.config().Values
-	add := func(code fax.MessageCode, targets ...string) {
-		for _, target := range targets {
-			if target != "" && n.inactive != "" {
-				p.Starts = append(p.Starts, code.With(target).String())
-			}
-		}
-	}
-	for _, l := range values.Server().Lines {
-		add(startLine, l.Name+" ("+cmp.Or(l.Number, l.Type)+")")
-	}
-	add(startMailIn, values.Mail().IMAP.Addr, values.Mail().Listen)
-	add(startMailOut, values.Mail().SMTP.Addr)
-	add(startPrinter, values.IPP().Listen)
-	for _, f := range values.InFolders() {
-		add(startFolder, f.Dir)
-	}
-	for _, f := range values.OutFolders() {
-		add(startFolder, f.Dir)
-	}
-	folder := values.Server().Backup.Folder
-	if passphrase, _ := values.Secret("BACKUP", "PASSPHRASE"); passphrase != "" {
-		folder = cmp.Or(folder, "backups")
-	}
-	add(startBackup, folder)
 	jobs, errJobs := n.cluster.Ledger().Tally()
-	add(startQueues, strconv.Itoa(jobs.Queued))
 	store, errStore := n.cluster.Ledger().ObjectStore()
-	if n.config().ObjectStore.Bucket != nil && (store.Inherited || n.inactive != "") {
-		p.Starts = append(p.Starts, startStore.With().String())
-	}
 	held, err := n.cluster.InDoubt(ctx)
-	p.InDoubt = append([]fax.Job{}, held...)
-	return p, cmp.Or(errJobs, errStore, err)
+	gainsStore := n.config().ObjectStore.Bucket != nil && (store.Inherited || n.inactive != "")
+	return activation.NewPlan(n.inactive, n.config().Values, jobs.Queued, gainsStore, held), cmp.Or(errJobs, errStore, err)
 }

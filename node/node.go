@@ -52,6 +52,7 @@ import (
 	"github.com/faxmesh/faxmesh/node/internal/reading"
 	"github.com/faxmesh/faxmesh/node/internal/receiptissuer"
 	"github.com/faxmesh/faxmesh/node/internal/rpc"
+	"github.com/faxmesh/faxmesh/node/internal/selfcheck"
 	"github.com/faxmesh/faxmesh/node/internal/siterecords"
 	"github.com/faxmesh/faxmesh/node/internal/task"
 	"github.com/faxmesh/faxmesh/node/internal/trunks"
@@ -247,7 +248,7 @@ func Open(ctx context.Context, cfg Config) (_ *Node, err error) {
 		return nil, fmt.Errorf("read the cluster's settings: %w", err)
 	}
 	n.scratch = filepath.Join(cfg.Cluster.Dir, "scratch")
-	parts := &parts{n}
+	parts := &parts{n, selfcheck.Client{Cluster: n.cluster}}
 	n.webAddr = &webaddr.Service{Cluster: n.cluster, Settings: n.webSettings}
 	n.backups = &autobackup.Service{Cluster: n.cluster, Conditions: &n.conditions, Log: n.log}
 	n.dialling = dialling.New(dialling.Config{Cluster: n.cluster, Rules: &n.ruleCache, Settings: n.diallingSettings})
@@ -311,7 +312,7 @@ func Open(ctx context.Context, cfg Config) (_ *Node, err error) {
 	}
 	n.openDirectory()
 	n.openBackups()
-	n.openSettingsTests(parts)
+	n.openSettingsTests(cfg)
 	n.repeat(siterecords.Config{Cluster: n.cluster, Settings: n.settings}.Tasks()...)
 	n.openSupport()
 	n.openGateways(cfg)

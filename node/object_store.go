@@ -48,14 +48,6 @@ func storeError(err error) error {
 	return fax.Errorf(fax.Unavailable, "%v", err)
 }
 
-func (t *trial) storage(ctx context.Context) {
-	if s := offload.New(t.node.cluster, t.cfg.ObjectStore, t.node.log); s.Bucket == nil {
-		t.lacks("object store", "URL")
-	} else {
-		s.Test(ctx, t.add)
-	}
-}
-
 // MethodCompareStore is the control RPC for offload.Service.Compare, which may outlast a call. The
 // caller repeats its CompareRequest until the response is a StoreComparison instead of null.
 const MethodCompareStore = "store-compare"

@@ -10,10 +10,14 @@ import (
 	"github.com/faxmesh/faxmesh/cluster/durable"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
 	"github.com/faxmesh/faxmesh/cluster/presence"
+	"github.com/faxmesh/faxmesh/node/internal/selfcheck"
 )
 
 // parts adapts the cluster to the interfaces that the server's components require.
-type parts struct{ *Node }
+type parts struct {
+	*Node
+	selfcheck.Client
+}
 
 func (p *parts) prepare() error {
 	if err := disk.RemoveAll(p.scratch); err != nil {

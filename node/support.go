@@ -5,6 +5,7 @@ import (
 
 	"github.com/faxmesh/faxmesh/node/desk"
 	"github.com/faxmesh/faxmesh/node/internal/rpc"
+	"github.com/faxmesh/faxmesh/node/internal/signon"
 	"github.com/faxmesh/faxmesh/node/internal/support"
 )
 
@@ -19,7 +20,7 @@ func (n *Node) openSupport() {
 	rpc.HandleOwn(n.cluster, MethodResetPassword, n.handleResetPassword)
 	rpc.HandleOwn(n.cluster, MethodSettingsConsole, n.handleSettingsConsole)
 	rpc.HandleOwn(n.cluster, MethodTestOIDC, func(ctx context.Context, _ rpc.None) (SignOnDiagnosis, error) {
-		return diagnosisOf(n.desk.DiagnoseOIDC(ctx)), nil
+		return signon.DiagnosisOf(n.desk.DiagnoseOIDC(ctx)), nil
 	})
 	rpc.HandleOwn(n.cluster, MethodSupport, func(ctx context.Context, _ rpc.None) (map[string]string, error) {
 		return support.Files(ctx, n.cluster)
@@ -32,12 +33,4 @@ func (n *Node) handleResetPassword(ctx context.Context, r desk.PasswordReset) (r
 	}
 	n.log.Warn("an administrator's password was reset on this machine", "account", r.Account, "user", r.LocalUser)
 	return rpc.None{}, nil
-}
-
-func diagnosisOf(steps, warnings []string, err error) SignOnDiagnosis {
-	d := SignOnDiagnosis{Steps: steps, Warnings: warnings}
-	if err != nil {
-		d.Failure = err.Error()
-	}
-	return d
 }

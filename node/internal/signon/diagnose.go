@@ -135,3 +135,12 @@ func (v *view) diagnoseLogin(d *Diagnosis, login string, password *string) error
 }
 
 func listOrNone(names []string) string { return cmp.Or(strings.Join(names, ", "), "none") }
+
+// DiagnosisOf returns the Diagnosis of a test that has ended with err.
+func DiagnosisOf(steps, warnings []string, err error) Diagnosis {
+	d := Diagnosis{Steps: steps, Warnings: warnings}
+	if err != nil {
+		d.Failure = err.Error()
+	}
+	return d
+}

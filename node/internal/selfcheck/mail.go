@@ -1,4 +1,4 @@
-package node
+package selfcheck
 
 import (
 	"cmp"
@@ -17,7 +17,7 @@ import (
 )
 
 func (t *trial) mail(ctx context.Context) {
-	m := t.cfg.Mail.gateway()
+	m := t.cfg.Mail
 	sending, cancel := context.WithTimeout(ctx, trialTimeout/2) // leaves time for the mailbox
 	defer cancel()
 	switch invalid := fax.CheckMailAddress(t.Subject); {
@@ -26,7 +26,7 @@ func (t *trial) mail(ctx context.Context) {
 	case m.SMTP.Addr == "":
 		t.add(fax.StepWarning, "no server is set for outgoing mail", "SERVER", "FROM")
 	case t.Passive, t.Subject == "" && t.unsaved():
-		to := cmp.Or(t.Subject, *cmp.Or(t.node.mailer.Unrelayed.Load(), &m.From))
+		to := cmp.Or(t.Subject, *cmp.Or(t.Mailer.Unrelayed.Load(), &m.From))
 		t.checkRelay(sending, to, m.Probe(sending, to), fmt.Sprintf("%s admits this server; no mail was sent", m.SMTP.Addr))
 	case t.Subject == "":
 		t.add(fax.StepFailed, "specify the address that gets the test mail")
@@ -47,15 +47,15 @@ func (t *trial) mail(ctx context.Context) {
 // checkRelay is check for the SMTP server. It offers a certificate that the administrator could trust.
 func (t *trial) checkRelay(ctx context.Context, to string, err error, success string) {
 	if mailout.RefusesClient(err) {
-		t.add(fax.StepFailed, err.Error()+"; "+gateways.RelayAdvice(t.node.Name()))
-		t.node.mailer.Unrelayed.Store(&to) // for selfTest, if the values are saved anyway
+		t.add(fax.StepFailed, err.Error()+"; "+gateways.RelayAdvice(t.Cluster.Name()))
+		t.Mailer.Unrelayed.Store(&to) // for Watch, if the values are saved anyway
 		if !t.unsaved() {
-			t.node.mailer.NoteResult(to, err)
+			t.Mailer.NoteResult(to, err)
 		}
 		return
 	}
 	if err == nil {
-		t.node.mailer.Unrelayed.Store(nil)
+		t.Mailer.Unrelayed.Store(nil)
 	}
 	server, c := t.cfg.Mail.SMTP.Addr, mailconn.Untrusted(err)
 	if c == nil {
@@ -63,7 +63,9 @@ func (t *trial) checkRelay(ctx context.Context, to string, err error, success st
 		return
 	}
 	t.steps.add(fax.TestStep{
-		Result: fax.StepFailed, Keys: []string{"SERVER", "AUTHORITYPEM"}, Certificate: string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: c.Raw})),
+		Result:      fax.StepFailed,
+		Keys:        []string{"SERVER", "AUTHORITYPEM"},
+		Certificate: string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: c.Raw})),
 		Text: fmt.Sprintf("the certificate of %s is not trusted for this address; it was issued to %q by %q, expires on %s, and has the SHA-256 fingerprint %s",
 			server, c.Subject.CommonName, c.Issuer.CommonName, c.NotAfter.Format(time.DateOnly), fmt.Sprintf("% X", sha256.Sum256(c.Raw))),
 	})

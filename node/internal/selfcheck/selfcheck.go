@@ -1,0 +1,276 @@
+// Package selfcheck tests settings against the real mail server, trunk, directory or store: when an
+// administrator asks, before a change is saved, and when they are new to a node.
+package selfcheck
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/cluster"
+	"github.com/faxmesh/faxmesh/cluster/ledger"
+	"github.com/faxmesh/faxmesh/cluster/pause"
+	"github.com/faxmesh/faxmesh/cluster/peer"
+	"github.com/faxmesh/faxmesh/node/desk"
+	"github.com/faxmesh/faxmesh/node/desk/rules"
+	"github.com/faxmesh/faxmesh/node/internal/alarm"
+	"github.com/faxmesh/faxmesh/node/internal/autobackup"
+	"github.com/faxmesh/faxmesh/node/internal/bookmirror"
+	"github.com/faxmesh/faxmesh/node/internal/gateways"
+	"github.com/faxmesh/faxmesh/node/internal/mailconn"
+	"github.com/faxmesh/faxmesh/node/internal/nodesettings"
+	"github.com/faxmesh/faxmesh/node/internal/offload"
+	"github.com/faxmesh/faxmesh/node/internal/signon"
+	"github.com/faxmesh/faxmesh/node/internal/trunks"
+	"github.com/faxmesh/faxmesh/node/numbering"
+)
+
+// Config configures New. It lists the components whose settings can be tested.
+type Config struct {
+	Cluster      *cluster.Cluster
+	Source       Source
+	Stored       *nodesettings.Store
+	Planner      rules.Planner
+	Trunks       *trunks.Set
+	Mailer       *gateways.Mailer // nil on an inactive node
+	Mirror       *bookmirror.Mirror
+	Backups      *autobackup.Service
+	SignOn       func() *signon.Service // returns the one in force
+	DiagnoseOIDC func(context.Context) (steps, warnings []string, err error)
+	Conditions   *alarm.Conditions
+	Dir          string // the node's data directory
+	Inactive     string // the reason why this node tests nothing; "" if it is active
+	Log          *slog.Logger
+}
+
+// Source supplies the settings under test.
+type Source interface {
+	// CatchUp puts all committed settings into force.
+	CatchUp(context.Context) error
+	// Current returns the settings in force.
+	Current() Settings
+	// Preview returns the settings that other stored values would result in.
+	Preview(nodesettings.Snapshot) (Settings, error)
+}
+
+// Settings is the part of node.Config that can be tested.
+type Settings struct {
+	Place       numbering.Place
+	Trunks      trunks.Settings
+	Mail        *gateways.Mail
+	Directory   *bookmirror.Directory
+	SignOn      signon.Settings
+	OIDC        *desk.OIDC
+	Backups     *autobackup.Settings
+	ObjectStore offload.Settings
+	Off         map[string]error
+	Digests     map[string]string
+}
+
+// Service runs the tests at one node.
+type Service struct{ Config }
+
+// New returns a Service that serves the requests of each node's Client.
+func New(cfg Config) *Service {
+	s := &Service{cfg}
+	trunks.MethodTest.Handle(cfg.Cluster, cfg.Trunks.ServeTest)
+	MethodTest.Handle(cfg.Cluster, func(ctx context.Context, _ string, t fax.SettingsTest) (fax.SettingsTestResult, error) {
+		return s.runTrial(ctx, trialRequest{SettingsTest: t}), nil
+	})
+	methodTry.Handle(cfg.Cluster, func(ctx context.Context, _ string, q trialRequest) (fax.SettingsTestResult, error) {
+		return s.runTrial(ctx, q), nil
+	})
+	return s
+}
+
+// Timing of Watch.
+const (
+	selfTestDelay = 5 * time.Second
+	selfTestRetry = 30 * time.Minute
+)
+
+// Watch tries settings that are new to this node, as after a join, and keeps an alarm raised until
+// they work. Otherwise the other nodes would hide the fault, by doing the work, until they are lost.
+func (s *Service) Watch(ctx context.Context, topic string) {
+	defer s.Conditions.TestPassed(topic)
+	if pause.For(ctx, selfTestDelay) != nil || len(s.Cluster.OtherNodes()) == 0 {
+		return
+	}
+	if s.Source.Current().Off[strings.ToUpper(topic)] != nil { // that has its own alarm
+		return
+	}
+	raised := func(c alarm.Condition) bool { return c.Subject == alarm.TestSubject(topic) }
+	for wait := 30 * time.Second; ; wait = min(4*wait, selfTestRetry) {
+		t := &trial{trialRequest: trialRequest{SettingsTest: fax.SettingsTest{Topic: topic}, Passive: true}, Config: s.Config}
+		t.run(ctx)
+		failure := t.steps.failure()
+		if failure == "" || ctx.Err() != nil {
+			return
+		}
+		s.Conditions.TestFailed(s.Cluster.Name(), topic, failure)
+		if t.loginRefused { // retries by every node could lock the account
+			<-ctx.Done()
+			return
+		}
+		if pause.For(ctx, wait) != nil || !slices.ContainsFunc(s.Conditions.Current(), raised) {
+			return
+		}
+	}
+}
+
+const trialTimeout = peer.CallTime - 4*time.Second
+
+// trialRequest is a test at one node.
+type trialRequest struct {
+	fax.SettingsTest
+	// Values is an unsaved change. A node that it does not affect returns no steps.
+	Values []ledger.SettingValue `json:"values,omitempty"`
+	// Passive sends no mail, registers no trunk and writes no backup. A node that does not use the
+	// topic returns no steps.
+	Passive bool `json:"passive,omitempty"`
+}
+
+func (q trialRequest) unsaved() bool { return len(q.Values) > 0 }
+
+// trial is a test of the settings in progress.
+type trial struct {
+	trialRequest
+	Config
+	cfg   Settings
+	steps testSteps
+
+	loginRefused bool
+}
+
+func (s *Service) runTrial(ctx context.Context, q trialRequest) fax.SettingsTestResult {
+	t := &trial{trialRequest: q, Config: s.Config}
+	t.run(ctx)
+	return fax.SettingsTestResult{Node: s.Cluster.Name(), Steps: t.steps}
+}
+
+func (t *trial) run(ctx context.Context) {
+	ctx, cancel := context.WithTimeout(ctx, trialTimeout)
+	defer cancel()
+	topic, known := map[string]struct {
+		section string
+		run     func(context.Context)
+	}{
+		fax.TestLocation:  {"TELEPHONE", t.location},
+		fax.TestTrunk:     {"LINE", t.trunks},
+		fax.TestMail:      {"MAIL", t.mail},
+		fax.TestDirectory: {"DIRECTORY", t.directory},
+		fax.TestOIDC:      {"OIDC", t.oidc},
+		fax.TestBackup:    {"BACKUP", t.backup},
+		fax.TestStorage:   {"OBJECTSTORE", t.storage},
+	}[t.Topic]
+	if !known {
+		t.add(fax.StepFailed, fmt.Sprintf("node %s has no test %.40q", t.Cluster.Name(), t.Topic))
+		return
+	}
+	if t.Inactive != "" {
+		t.add(fax.StepFailed, t.Inactive)
+		return
+	}
+	if err := t.Source.CatchUp(ctx); err != nil {
+		t.add(fax.StepWarning, fmt.Sprintf("node %s may lack the latest settings: %v", t.Cluster.Name(), err))
+	}
+	stored, _ := t.Stored.Snapshot() // CatchUp has reported the error
+	stored = stored.With(t.Values)
+	if err := t.load(stored); err != nil {
+		t.add(fax.StepFailed, err.Error())
+		return
+	}
+	concerns := func(section string) bool {
+		otherLine := t.Topic == fax.TestTrunk && t.Subject != "" && !strings.EqualFold(section, t.Subject)
+		return strings.HasPrefix(section, topic.section) && !otherLine
+	}
+	for section, why := range t.cfg.Off {
+		if concerns(section) {
+			t.add(fax.StepFailed, why.Error())
+			return
+		}
+	}
+	if t.unsaved() && maps.Equal(t.cfg.Digests, t.Source.Current().Digests) {
+		t.steps = nil
+		return
+	}
+	resolved, _ := stored.Resolve(t.Stored.Local()) // CatchUp or load has reported the error
+	for _, ignored := range resolved.Ignored {
+		if concerns(ignored.Section) {
+			t.add(fax.StepWarning, ignored.Error())
+		}
+	}
+	topic.run(ctx)
+	if !t.unsaved() && t.steps.failure() == "" {
+		t.Conditions.TestPassed(t.Topic)
+	}
+}
+
+// load sets t.cfg to the settings under test.
+func (t *trial) load(stored nodesettings.Snapshot) (err error) {
+	t.cfg = t.Source.Current()
+	if t.unsaved() {
+		t.cfg, err = t.Source.Preview(stored)
+	}
+	return err
+}
+
+// testSteps is a list of steps within the limits of a fax.SettingsTestResult.
+type testSteps []fax.TestStep
+
+// add records a step. In a full list it replaces the last one, unless that is a failure.
+func (s *testSteps) add(step fax.TestStep) {
+	step.Text = strings.ToValidUTF8(step.Text[:min(len(step.Text), fax.MaxStepText)], "")
+	if last := fax.MaxTestSteps - 1; len(*s) <= last {
+		*s = append(*s, step)
+	} else if (*s)[last].Result != fax.StepFailed {
+		(*s)[last] = step
+	}
+}
+
+// failure returns the text of the first failed step, or "".
+func (s testSteps) failure() string {
+	if i := slices.IndexFunc(s, func(step fax.TestStep) bool { return step.Result == fax.StepFailed }); i >= 0 {
+		return s[i].Text
+	}
+	return ""
+}
+
+func (t *trial) add(result, text string, keys ...string) {
+	t.steps.add(fax.TestStep{Result: result, Text: text, Keys: keys})
+}
+
+// check records err with the settings to review or, if err is nil, success.
+func (t *trial) check(err error, success string, keys ...string) {
+	if err != nil {
+		t.loginRefused = t.loginRefused || errors.Is(err, mailconn.ErrLogin)
+		t.add(fax.StepFailed, err.Error(), keys...)
+	} else {
+		t.add(fax.StepOK, success)
+	}
+}
+
+func (t *trial) addDiagnosis(d signon.Diagnosis, keys ...string) {
+	for _, step := range d.Steps {
+		t.add(fax.StepOK, step)
+	}
+	for _, warning := range d.Warnings {
+		t.add(fax.StepWarning, warning)
+	}
+	if d.Failure != "" {
+		t.add(fax.StepFailed, d.Failure, keys...)
+	}
+}
+
+// lacks records that the topic is not configured.
+func (t *trial) lacks(what string, keys ...string) {
+	if !t.Passive {
+		t.add(fax.StepFailed, fmt.Sprintf("node %s has no %s", t.Cluster.Name(), what), keys...)
+	}
+}

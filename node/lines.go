@@ -41,14 +41,14 @@ func (n *Node) diallingSettings() dialling.Settings {
 	}
 }
 
-func (n *Node) openLines(cfg Config, p *parts) (err error) {
+func (n *Node) openLines(cfg Config) (err error) {
 	n.control, err = linecontrol.Open(linecontrol.Config{
 		Cluster:     n.cluster,
 		Dialling:    n.dialling,
 		Conditions:  &n.conditions,
 		Dir:         cfg.Cluster.Dir,
 		Deliver:     n.fileFax,
-		MayAnswerOn: p.trunks.CheckLimit,
+		MayAnswerOn: n.trunks.CheckLimit,
 		Counts:      &n.counts,
 		DrainLimit:  n.DrainLimit,
 		Log:         n.log,

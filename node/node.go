@@ -19,9 +19,11 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/faxmesh/faxmesh/clientlib/disk"
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/clientlib/settings"
 	"github.com/faxmesh/faxmesh/cluster"
+	"github.com/faxmesh/faxmesh/cluster/durable"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
 	"github.com/faxmesh/faxmesh/cluster/peer"
 	"github.com/faxmesh/faxmesh/node/clientconn"
@@ -248,7 +250,6 @@ func Open(ctx context.Context, cfg Config) (_ *Node, err error) {
 		return nil, fmt.Errorf("read the cluster's settings: %w", err)
 	}
 	n.scratch = filepath.Join(cfg.Cluster.Dir, "scratch")
-	parts := &parts{n, selfcheck.Client{Cluster: n.cluster}}
 	n.webAddr = &webaddr.Service{Cluster: n.cluster, Settings: n.webSettings}
 	n.backups = &autobackup.Service{Cluster: n.cluster, Conditions: &n.conditions, Log: n.log}
 	n.dialling = dialling.New(dialling.Config{Cluster: n.cluster, Rules: &n.ruleCache, Settings: n.diallingSettings})
@@ -262,7 +263,7 @@ func Open(ctx context.Context, cfg Config) (_ *Node, err error) {
 		Scratch: n.scratch,
 		Fonts:   cfg.Covers.Fonts(),
 	}
-	if err := parts.prepare(); err != nil {
+	if err := n.clearScratch(); err != nil {
 		return nil, err
 	}
 	cfg.Mail = n.completeMail(cfg.Mail, &cfg)
@@ -286,13 +287,13 @@ func Open(ctx context.Context, cfg Config) (_ *Node, err error) {
 	trunks := n.openTrunks()
 	channels := slices.Concat(modems, dialling.Channels(trunks))
 	n.dialling.SetLines(append(ownLines(cfg.Lines), trunks...), channels)
-	if err := n.openLines(cfg, parts); err != nil {
+	if err := n.openLines(cfg); err != nil {
 		return nil, err
 	}
 	modems = nil
 	n.trunks.Supervise(n.control)
 	n.background(n.trunks.Run)
-	if err := n.openDispatch(cfg, parts); err != nil {
+	if err := n.openDispatch(cfg); err != nil {
 		return nil, err
 	}
 	n.repeat(n.dialling.AnnounceTask(n.live.changes()))
@@ -303,8 +304,8 @@ func Open(ctx context.Context, cfg Config) (_ *Node, err error) {
 	n.repeat(deadlines.Config{Cluster: n.cluster}.Tasks()...)
 	n.openRetention(cfg)
 	n.openAlarms()
-	n.openNotifier(cfg, parts)
-	if err := n.openDesk(cfg, parts); err != nil {
+	n.openNotifier(cfg)
+	if err := n.openDesk(cfg); err != nil {
 		return nil, err
 	}
 	if err := n.openClientServer(cfg); err != nil {
@@ -335,7 +336,7 @@ func (n *Node) listen(network peer.Network, addr string) (err error) {
 	return nil
 }
 
-func (n *Node) openDispatch(cfg Config, p *parts) (err error) {
+func (n *Node) openDispatch(cfg Config) (err error) {
 	n.outgoing = outgoing.New(outgoing.Config{
 		Cluster:  n.cluster,
 		Dialling: n.dialling,
@@ -344,8 +345,8 @@ func (n *Node) openDispatch(cfg Config, p *parts) (err error) {
 	})
 	n.dispatch, err = dispatch.Open(dispatch.Config{
 		Node: n.cluster.Name(), Cluster: n.outgoing, Journal: n.cluster.Journal(), Changed: n.cluster.StateChanged, MayDial: n.mayDial,
-		Dial: n.control.Dial, Standing: n.control.Standing, Drained: n.lines.Drained, Alive: p.outgoing.Alive, Trunks: p.trunks.Shared, Number: p.dialling.DialString, Head: p.dialling.AddHeader, CallerID: p.dialling.CallerID, Document: n.openDocument, Policy: cfg.Retry, Log: n.log,
-		Redials: p.outgoing.Redials, Again: p.outgoing.ResendIfUnsure, PageSends: p.outgoing.PageSends, Together: p.outgoing.MayBatch, KeepTranscript: n.lines.KeepTranscript, Inside: p.dialling, Prove: p.outgoing.RecordProof, Proofs: n.cluster.Ledger().Proofs, Clock: p.outgoing.Clock,
+		Dial: n.control.Dial, Standing: n.control.Standing, Drained: n.lines.Drained, Alive: n.outgoing.Alive, Trunks: n.trunks.Shared, Number: n.dialling.DialString, Head: n.dialling.AddHeader, CallerID: n.dialling.CallerID, Document: n.openDocument, Policy: cfg.Retry, Log: n.log,
+		Redials: n.outgoing.Redials, Again: n.outgoing.ResendIfUnsure, PageSends: n.outgoing.PageSends, Together: n.outgoing.MayBatch, KeepTranscript: n.lines.KeepTranscript, Inside: n.dialling, Prove: n.outgoing.RecordProof, Proofs: n.cluster.Ledger().Proofs, Clock: n.outgoing.Clock,
 		Memory: n.outgoing, Stations: filepath.Join(cfg.Cluster.Dir, "stations.json"),
 	})
 	if err != nil {
@@ -355,7 +356,7 @@ func (n *Node) openDispatch(cfg Config, p *parts) (err error) {
 	return nil
 }
 
-func (n *Node) openNotifier(cfg Config, p *parts) {
+func (n *Node) openNotifier(cfg Config) {
 	n.callbacks = callbacks.Open(callbacks.Config{
 		Cluster: n.cluster,
 		Network: cfg.ClientNetwork,
@@ -365,12 +366,19 @@ func (n *Node) openNotifier(cfg Config, p *parts) {
 	n.closers = append(n.closers, closeFunc(n.callbacks.Notifier.Close))
 }
 
-func (n *Node) openDesk(cfg Config, p *parts) (err error) {
+func (n *Node) openDesk(cfg Config) (err error) {
 	n.drawer = drawing.Open(drawing.Config{Programs: cfg.Documents.Programs, Workers: cfg.Documents.Workers, Covers: cfg.Covers,
-		Cache: filepath.Join(cfg.Cluster.Dir, "cache", "pdf"), Scratch: p.scratch, Log: n.log})
+		Cache: filepath.Join(cfg.Cluster.Dir, "cache", "pdf"), Scratch: n.scratch, Log: n.log})
 	n.live.subscribe(func(c *Config) { n.drawer.Reload(c.Covers, n.headerWarnings(c.Header)) }, "HEADER")
 	n.closers = append(n.closers, n.drawer.Close)
-	cfg.Seating.Presence = p
+	members := deskCluster{
+		Cluster:  n.cluster,
+		Tries:    n.cluster.Show(),
+		Drainer:  n.control,
+		Client:   selfcheck.Client{Cluster: n.cluster},
+		overview: n.overview,
+	}
+	cfg.Seating.Presence = members
 	texts, err := n.openTextIndex(cfg)
 	if err != nil {
 		return err
@@ -385,11 +393,11 @@ func (n *Node) openDesk(cfg Config, p *parts) (err error) {
 		Log:     n.log,
 	}
 	n.desk, err = desk.Open(desk.Config{
-		Node: n.cluster.Name(), ClusterID: n.cluster.ID(), Keys: n.cluster.Keys(), Dir: cfg.Cluster.Dir, Ledger: n.cluster.Ledger(), Cluster: p,
+		Node: n.cluster.Name(), ClusterID: n.cluster.ID(), Keys: n.cluster.Keys(), Dir: cfg.Cluster.Dir, Ledger: n.cluster.Ledger(), Cluster: members,
 		Blobs: n.faxes.Blobs, Texts: texts, AddAlarms: n.monitor.AddUnstored, Settings: n.settings, Drawer: n.drawer, Notifier: n.callbacks.Notifier, Tasks: n.tasks, Log: n.log,
-		Certificate: n.cluster.Certificate, Seal: n.cluster.Blobs().AtRest, Admit: n.cluster.Blobs().Admit, Numbers: n.dialling, NumbersOf: p.dialling.NumbersOf, Roaming: n.cluster.Roaming(),
+		Certificate: n.cluster.Certificate, Seal: n.cluster.Blobs().AtRest, Admit: n.cluster.Blobs().Admit, Numbers: n.dialling, NumbersOf: n.dialling.NumbersOf, Roaming: n.cluster.Roaming(),
 		Sites: n.overview, Activator: n,
-		Waits: func(jobs []fax.Job) { n.outgoing.ExplainWaits(n.dispatch, jobs) }, Abandon: n.dispatch.Abandon, LeaderAhead: n.cluster.LeaderAhead, LineNumbers: p.dialling.LineNumbers, HasOwner: p.dialling.HasOwner, Plan: n.outgoing, OwnNumbers: p.dialling.OwnNumbers, Prepare: delivery.Prepare, Receipt: receipts.Write, Dialogues: n.control.CallLog, Calls: n.control.Calls, Trunks: n.trunks.List, Backups: n.backups.List, Recorders: n.recorders(), Headed: p.faxes.Download, Shipped: clientconfig.SettingsReader(cmp.Or(cfg.ShippedDir, cfg.Cluster.Dir), n.log),
+		Waits: func(jobs []fax.Job) { n.outgoing.ExplainWaits(n.dispatch, jobs) }, Abandon: n.dispatch.Abandon, LeaderAhead: n.cluster.LeaderAhead, LineNumbers: n.dialling.LineNumbers, HasOwner: n.dialling.HasOwner, Plan: n.outgoing, OwnNumbers: n.dialling.OwnNumbers, Prepare: delivery.Prepare, Receipt: receipts.Write, Dialogues: n.control.CallLog, Calls: n.control.Calls, Trunks: n.trunks.List, Backups: n.backups.List, Recorders: n.recorders(), Headed: n.faxes.Download, Shipped: clientconfig.SettingsReader(cmp.Or(cfg.ShippedDir, cfg.Cluster.Dir), n.log),
 		MakesFax: func(address string) bool { return n.config().Mail.gateway().MakesFax(address) }, Folders: outbox.ShareFolderNames(n.cluster, cfg.OutFolders), Reached: addAddrs, Probe: n.callbacks.Probe, Directory: n.openSignOn(), Used: n.openPrefetch(cfg), Seating: cfg.Seating, UploadPeers: uploads.Peers{Names: n.cluster.OtherLiveNodes, Call: n.cluster.Call},
 	})
 	if err != nil {
@@ -463,3 +471,13 @@ func (n *Node) Failed() <-chan struct{} { return n.cluster.Failed() }
 
 // Err returns the fatal error, if any.
 func (n *Node) Err() error { return n.cluster.Err() }
+
+func (n *Node) clearScratch() error {
+	if err := disk.RemoveAll(n.scratch); err != nil {
+		return fmt.Errorf("cannot clear the directory for temporary files: %w", err)
+	}
+	if err := durable.MkdirAll(n.scratch, 0o700); err != nil {
+		return fmt.Errorf("cannot create the directory for temporary files: %w", err)
+	}
+	return nil
+}

@@ -98,7 +98,7 @@ func (n *Node) openDelivery(cfg Config) (err error) {
 	if err != nil {
 		return err
 	}
-	n.closers = append(n.closers, closeFunc(n.outbox.Close))
+	n.stopOnClose(n.outbox.Close)
 	n.repeat(n.outbox.Tasks()...)
 	return nil
 }

@@ -2,6 +2,8 @@ package node
 
 import (
 	"context"
+	"errors"
+	"slices"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/modem"
@@ -41,7 +43,37 @@ func (n *Node) diallingSettings() dialling.Settings {
 	}
 }
 
+// adoptLines makes Close release the trunks among the given lines, and the modems that are never started.
+func (n *Node) adoptLines(given []Line) {
+	for _, l := range given {
+		if l.Trunk != nil {
+			n.onClose(l.Trunk.Close)
+		}
+	}
+	n.unstarted = dialling.Channels(ownLines(given))
+	n.onClose(func() (err error) {
+		for _, l := range n.unstarted {
+			err = errors.Join(err, l.Modem.Close())
+		}
+		return err
+	})
+}
+
+func (n *Node) openModems(cfg *Config) {
+	if cfg.OpenModems != nil {
+		given := len(cfg.Lines)
+		cfg.OpenModems(cfg)
+		n.unstarted = append(n.unstarted, ownLines(cfg.Lines[given:])...)
+	}
+}
+
+// openLines opens the trunks, and starts their channels and the modems. An inactive node has neither.
 func (n *Node) openLines(cfg Config) (err error) {
+	n.dialling = dialling.New(dialling.Config{Cluster: n.cluster, Rules: &n.ruleCache, Settings: n.diallingSettings})
+	trunks := n.openTrunks()
+	if n.inactive == "" {
+		n.dialling.SetLines(append(ownLines(cfg.Lines), trunks...), slices.Concat(n.unstarted, dialling.Channels(trunks)))
+	}
 	n.control, err = linecontrol.Open(linecontrol.Config{
 		Cluster:     n.cluster,
 		Dialling:    n.dialling,
@@ -57,9 +89,12 @@ func (n *Node) openLines(cfg Config) (err error) {
 		return err
 	}
 	n.lines = n.control.Lines
-	n.closers = append(n.closers, closeFunc(n.control.Recorder.Wait))
+	if n.inactive == "" {
+		n.unstarted = nil
+	}
+	n.stopOnClose(n.control.Recorder.Wait)
 	n.repeat(n.control.Recorder.Task())
-	n.closers = append(n.closers, closeFunc(n.lines.Close))
+	n.stopOnClose(n.lines.Close)
 	n.background(n.control.FollowRelease)
 	n.live.subscribe(func(c *Config) {
 		if location := fax.Location(c.Place); location != cfg.Cluster.Location {
@@ -82,7 +117,7 @@ func (n *Node) fileFax(ctx context.Context, f fax.ReceivedFax, pages modem.Pages
 		Numbers: table.Numbers,
 		Blocks:  table.Blocks,
 		Place:   n.config().Place,
-		Scratch: n.scratch,
+		Scratch: n.faxes.Scratch,
 		Ledger:  n.cluster.Ledger(),
 		Rules:   &n.ruleCache,
 		Put:     n.cluster.Blobs().Put,

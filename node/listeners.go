@@ -33,7 +33,7 @@ func (n *Node) whenListening(network peer.Network, section, addr string, start f
 		}
 	}
 	attempt()
-	n.closers = append(n.closers, func() error { // runs after the retries have ended
+	n.onClose(func() error { // runs after the retries have ended
 		if stop == nil {
 			return nil
 		}

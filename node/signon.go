@@ -8,8 +8,8 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
 	"github.com/faxmesh/faxmesh/cluster/pause"
-	"github.com/faxmesh/faxmesh/node/desk"
 	"github.com/faxmesh/faxmesh/node/desk/naming"
+	"github.com/faxmesh/faxmesh/node/internal/bookmirror"
 	"github.com/faxmesh/faxmesh/node/internal/rpc"
 	"github.com/faxmesh/faxmesh/node/internal/signon"
 	"github.com/faxmesh/faxmesh/node/internal/task"
@@ -35,13 +35,18 @@ type SignOnDiagnosis = signon.Diagnosis
 // methodSync is the RPC of the task.Shared that synchronizes accounts.
 const methodSync = "directory-sync"
 
-// openSignOn starts synchronizing accounts with the LDAP directory. It returns the interface
-// through which logins are checked against that directory.
-func (n *Node) openSignOn() desk.Directory {
+// openSignOn starts synchronizing accounts with the LDAP directory.
+func (n *Node) openSignOn() {
 	syncing := task.Share(n.cluster, methodSync)
 	n.live.subscribe(func(cfg *Config) {
-		n.signOn.Store(&signon.Service{Settings: cfg.SignOn, Cluster: n.cluster, Alive: n.cluster.OtherLiveNodes, Log: n.log,
-			SyncedElsewhere: syncing.DoneElsewhere, Failing: syncing.SetFailing})
+		n.signOn.Store(&signon.Service{
+			Settings:        cfg.SignOn,
+			Cluster:         n.cluster,
+			Alive:           n.cluster.OtherLiveNodes,
+			Log:             n.log,
+			SyncedElsewhere: syncing.DoneElsewhere,
+			Failing:         syncing.SetFailing,
+		})
 	}, "DIRECTORY")
 	n.followInward(func(ctx context.Context, cfg *Config, tasks *sync.WaitGroup) {
 		s := n.signOn.Load()
@@ -58,7 +63,6 @@ func (n *Node) openSignOn() desk.Directory {
 	rpc.HandleOwn(n.cluster, MethodTestSignOn, func(ctx context.Context, t SignOnTest) (SignOnDiagnosis, error) {
 		return n.signOn.Load().Diagnose(ctx, naming.Composed(t.Login), t.Password), nil
 	})
-	return &n.signOn
 }
 
 // currentSignOn implements desk.Directory with the settings in force.
@@ -74,4 +78,18 @@ func (s *currentSignOn) Identify(ctx context.Context, login string) (fax.Externa
 
 func (s *currentSignOn) Lookup(ctx context.Context, login string) (fax.External, error) {
 	return s.Load().Lookup(ctx, login)
+}
+
+// openDirectory copies the directory into a shared address book while that is configured.
+func (n *Node) openDirectory() {
+	n.mirror = bookmirror.New(bookmirror.Config{
+		Cluster: n.cluster,
+		Changed: n.desk.RoamingChanged,
+		Problem: func() string { return n.signOn.Load().Problem() },
+		Tasks:   n.tasks,
+		Log:     n.log,
+	})
+	n.follow(func(ctx context.Context, cfg *Config, tasks *sync.WaitGroup) {
+		n.mirror.Start(ctx, (*bookmirror.Directory)(cfg.Directory), cfg.Place.Country, cfg.Digests["DIRECTORY"], tasks)
+	}, "DIRECTORY", "TELEPHONE")
 }

@@ -13,18 +13,31 @@ import (
 // methodLocalSettings is the RPC that returns a node's nodesettings.Store.Local.
 const methodLocalSettings rpc.Method[rpc.None, settings.Layer] = "local-settings"
 
-func (n *Node) openSettings(cfg Config) (err error) {
+// openSettings puts cfg into force, and from then on the settings that the cluster stores.
+func (n *Node) openSettings(cfg *Config) (err error) {
+	n.applySite(cfg)
 	n.settings, err = nodesettings.New(nodesettings.Config{
-		Dir: cfg.Cluster.Dir, Scope: fax.SettingScope{Node: n.cluster.Name()}, Site: n.cluster.Site,
-		Ledger: n.cluster.Ledger(), Key: n.cluster.Keys().SettingsKey(), Machines: n.machineSettings, Log: n.log,
+		Dir:      cfg.Cluster.Dir,
+		Scope:    fax.SettingScope{Node: n.cluster.Name()},
+		Site:     n.cluster.Site,
+		Ledger:   n.cluster.Ledger(),
+		Key:      n.cluster.Keys().SettingsKey(),
+		Machines: n.machineSettings,
+		Log:      n.log,
 	})
 	if err != nil {
 		return err
 	}
 	n.settings.SetLocal(cfg.LocalSettings)
 	rpc.Provide(n.cluster, methodLocalSettings, n.settings.Local)
-	_, err = n.settings.Snapshot()
-	return err
+	if _, err := n.settings.Snapshot(); err != nil {
+		return err
+	}
+	cfg.Mail = n.completeMail(cfg.Mail, cfg)
+	n.live.current.Store(new(*cfg))
+	n.live.subscribe(func(c *Config) { n.cluster.SetRateLimit(c.Values.Int("NETWORK", "SITERATELIMIT") * (1000 / 8)) })
+	n.followSettings(cfg.Follow)
+	return nil
 }
 
 // StoredSettings returns the settings that the cluster holds, as this node sees them.

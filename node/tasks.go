@@ -24,5 +24,5 @@ func (n *Node) background(run func(context.Context)) {
 	ctx, cancel := context.WithCancel(context.Background())
 	var done sync.WaitGroup
 	done.Go(func() { run(ctx) })
-	n.closers = append(n.closers, closeFunc(func() { cancel(); done.Wait() }))
+	n.stopOnClose(func() { cancel(); done.Wait() })
 }

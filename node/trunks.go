@@ -46,6 +46,11 @@ func (n *Node) openTrunks() (opened []dialling.Line) {
 		Stopping:   n.stopping.Load,
 		Log:        n.log,
 	})
-	n.closers = append(n.closers, n.trunks.Close)
+	n.onClose(n.trunks.Close)
 	return opened
+}
+
+func (n *Node) registerTrunks() {
+	n.trunks.Supervise(n.control)
+	n.background(n.trunks.Run)
 }

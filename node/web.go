@@ -20,32 +20,38 @@ import (
 )
 
 // openWeb starts the web server as soon as its port can be opened.
-func (n *Node) openWeb(cfg Config) error {
-	n.openStatus()
+func (n *Node) openWeb(cfg Config) {
 	if cfg.Web == nil {
-		return nil
+		return
 	}
-	c := web.Config{Desk: browserDesk{n.desk}, Node: n.cluster.Name(), NewID: func() string { return ids.New(time.Now()) },
-		Scratch: filepath.Join(cfg.Cluster.Dir, "scratch"), Log: n.log}
-	c.Inactive = n.inactive != ""
-	c.Proxies = func() []netip.Prefix { return n.webSettings().Proxies }
-	c.PublicHosts = func() []string {
-		w := n.webSettings()
-		return []string{w.Advertise, strings.TrimPrefix(w.URL, "https://")}
+	others, poll := n.webAddr.Share()
+	n.background(poll)
+	c := web.Config{
+		Desk:     browserDesk{n.desk},
+		Node:     n.Name(),
+		NewID:    func() string { return ids.New(time.Now()) },
+		Scratch:  n.faxes.Scratch,
+		Inactive: n.inactive != "",
+		Proxies:  func() []netip.Prefix { return n.webSettings().Proxies },
+		PublicHosts: func() []string {
+			w := n.webSettings()
+			return []string{w.Advertise, strings.TrimPrefix(w.URL, "https://")}
+		},
+		CurrentSite:    func() string { return n.ownSite().name },
+		CurrentCountry: func() string { return n.config().Place.Country },
+		Warnings:       n.overview.Warnings,
+		SendDelay:      cfg.Web.SendDelay,
+		ConvertsOffice: n.drawer.ConvertsOffice,
+		Health:         health{n},
+		Visitors:       cfg.Seating.Visitors != nil,
+		Others:         others,
+		Log:            n.log,
 	}
-	c.CurrentSite = func() string { return n.ownSite().name }
-	c.Warnings = n.overview.Warnings
 	if n.printer != nil {
 		c.Printer = n.printer.URL
 	}
-	c.CurrentCountry = func() string { return n.config().Place.Country }
-	c.SendDelay, c.ConvertsOffice = cfg.Web.SendDelay, n.drawer.ConvertsOffice
-	c.Health, c.Visitors = health{n}, cfg.Seating.Visitors != nil
-	others, poll := n.webAddr.Share()
-	n.background(poll)
-	c.Others = others
 	watching, stop := context.WithCancel(context.Background())
-	n.closers = append(n.closers, closeFunc(stop))
+	n.stopOnClose(stop)
 	go n.certificates.Watch(watching) // Close must not wait for a certificate authority
 	n.whenListening(cfg.ClientNetwork, "WEB", cfg.Web.Listen, func(ln net.Listener) func() error {
 		n.webAddr.SetBound(cfg.Web.Listen, ln.Addr())
@@ -64,11 +70,7 @@ func (n *Node) openWeb(cfg Config) error {
 	if cfg.Web.RedirectListen != "" {
 		n.openRedirect(cfg.ClientNetwork, cfg.Web.RedirectListen)
 	}
-	return nil
 }
-
-// Web configures the web server. [webaddr.Settings] describes the fields.
-type Web webaddr.Settings
 
 // webSettings returns the web settings in force.
 func (n *Node) webSettings() *webaddr.Settings { return (*webaddr.Settings)(n.reloaded.Load().Web) }
@@ -86,8 +88,13 @@ func (n *Node) openRedirect(network peer.Network, addr string) {
 		n.log.Warn("cannot open [WEB] REDIRECTPORT", "err", err)
 		return
 	}
-	s := &http.Server{Handler: http.HandlerFunc(n.webAddr.Redirect), ReadTimeout: 10 * time.Second, WriteTimeout: 10 * time.Second, MaxHeaderBytes: 32 << 10}
-	n.closers = append(n.closers, s.Close)
+	s := &http.Server{
+		Handler:        http.HandlerFunc(n.webAddr.Redirect),
+		ReadTimeout:    10 * time.Second,
+		WriteTimeout:   10 * time.Second,
+		MaxHeaderBytes: 32 << 10,
+	}
+	n.onClose(s.Close)
 	n.serving.Go(func() {
 		if err := s.Serve(ln); !errors.Is(err, http.ErrServerClosed) && !errors.Is(err, net.ErrClosed) {
 			n.log.Warn("[WEB] REDIRECTPORT has failed", "err", err)
@@ -96,6 +103,7 @@ func (n *Node) openRedirect(network peer.Network, addr string) {
 }
 
 func (n *Node) openCertificates(cfg Config) {
+	n.webAddr = &webaddr.Service{Cluster: n.cluster, Settings: n.webSettings}
 	n.certificates = webcert.NewWeb(webcert.Config{
 		Store:      webcert.Store{Cluster: n.cluster, Dir: filepath.Join(cfg.Cluster.Dir, "cluster"), Log: n.log},
 		Files:      &n.webFiles,

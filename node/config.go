@@ -1,0 +1,118 @@
+package node
+
+import (
+	"time"
+
+	"github.com/faxmesh/faxmesh/clientlib/settings"
+	"github.com/faxmesh/faxmesh/cluster"
+	"github.com/faxmesh/faxmesh/cluster/peer"
+	"github.com/faxmesh/faxmesh/node/clientconn"
+	"github.com/faxmesh/faxmesh/node/cover"
+	"github.com/faxmesh/faxmesh/node/delivery"
+	"github.com/faxmesh/faxmesh/node/desk"
+	"github.com/faxmesh/faxmesh/node/imaging/source"
+	"github.com/faxmesh/faxmesh/node/internal/autobackup"
+	"github.com/faxmesh/faxmesh/node/internal/bookmirror"
+	"github.com/faxmesh/faxmesh/node/internal/dialling"
+	"github.com/faxmesh/faxmesh/node/internal/nodesettings"
+	"github.com/faxmesh/faxmesh/node/internal/offload"
+	"github.com/faxmesh/faxmesh/node/internal/task"
+	"github.com/faxmesh/faxmesh/node/internal/webaddr"
+	"github.com/faxmesh/faxmesh/node/numbering"
+	"github.com/faxmesh/faxmesh/node/queue"
+)
+
+// Config configures a server.
+type Config struct {
+	// Cluster configures cluster membership. Its Dir and Logger are also the node's data
+	// directory and logger. Its ClientAddr, the address advertised to clients, defaults to
+	// the address of ClientListen.
+	Cluster      cluster.Options
+	ClientListen string // address of the client port; ":7488" if empty
+	ClientLimits clientconn.Limits
+	Web          *Web            // nil disables the web server
+	Station      string          // station ID, at most 20 characters
+	Lines        []Line          // closed by Close, and by a failed Open
+	Trunks       []TrunkConfig   // further lines
+	Place        numbering.Place // dialling location of the lines
+	Header       *Header         // nil disables page headers
+	Receipts     Receipts
+	Inside       bool // deliver faxes to the cluster's own numbers without a call
+	Retry        queue.Policy
+	Seating      desk.Seating // Open sets its Presence
+	OIDC         *desk.OIDC   // nil: no single sign-on
+	Documents    Documents
+	Reading      Reading
+	Directory    *Directory // may be nil
+	SignOn       SignOn
+	Mail         Mail
+	ShippedDir   string            // folder of CLIENTSETTINGS.TXT; default: the data directory
+	Backups      *Backups          // nil disables scheduled backups
+	ObjectStore  ObjectStore       // for old documents
+	Printing     delivery.Program  // print command for departments; default: CUPS lp
+	OutFolders   []delivery.Folder // to which received faxes can be written
+	InFolders    []settings.InFolder
+	IPP          settings.IPP
+	Covers       *cover.Press // renders cover pages; nil means the built-in template
+
+	// OpenModems, if set, adds modems to Lines and may set Retry. An inactive node does not call it.
+	OpenModems func(*Config)
+
+	// DrainLimit is how long calls may continue during Drain, and by default on a drained line.
+	DrainLimit time.Duration
+
+	// Values holds the effective settings; the default is an empty file. A component reads the keys
+	// that have no field above from here, and follows their section if they are live.
+	Values *settings.Values
+	// LocalSettings lists the settings from the node's file, environment and flags, for display.
+	LocalSettings settings.Layer
+
+	ClientNetwork peer.Network // network for clients, browsers and mail servers; peer.Machine if nil
+
+	// Off says, by section of the settings, why a gateway or trunk was left out. Each raises an alarm.
+	Off map[string]error
+	// Digests identifies the settings in force by section, such as MAIL or LINE1. Reload restarts
+	// the components whose digest has changed.
+	Digests map[string]string
+	// Follow, if set, must pass the effective settings to Reload. It is called before the lines
+	// start, whenever the cluster's settings have changed, and periodically while Off is not empty.
+	Follow func(*Node) error
+	// Preview, if set, returns the configuration that other stored settings would result in.
+	Preview func(nodesettings.Snapshot) (Config, error)
+
+	adjustTask func(*task.Task) // see task.Runner.Adjust
+}
+
+// DefaultClientListen is the default address of the client port.
+const DefaultClientListen = ":7488"
+
+// Line is a telephone line and its modem. [dialling.Line] describes the fields.
+type Line dialling.Line
+
+// Header configures the header line of sent pages. [dialling.Header] describes the fields.
+type Header dialling.Header
+
+// Receipts configures the receipts that this node issues.
+type Receipts struct {
+	Language string         // two-letter code; English if empty
+	Zone     *time.Location // nil means local time
+}
+
+// Web configures the web server. [webaddr.Settings] describes the fields.
+type Web webaddr.Settings
+
+// Backups configures scheduled backups. [autobackup.Settings] describes the fields.
+type Backups autobackup.Settings
+
+// Directory configures an LDAP directory that is mirrored into a shared address book.
+// [bookmirror.Directory] describes the fields.
+type Directory bookmirror.Directory
+
+// ObjectStore configures the use of an object store. The zero value means none.
+type ObjectStore = offload.Settings
+
+// Documents configures the conversion of submitted documents.
+type Documents struct {
+	Programs source.Programs
+	Workers  int // maximum number of PDF rendering processes; 0 means one per core
+}

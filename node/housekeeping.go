@@ -1,0 +1,116 @@
+package node
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"path/filepath"
+	"sync"
+	"time"
+
+	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/cluster/datadir"
+	"github.com/faxmesh/faxmesh/node/internal/autobackup"
+	"github.com/faxmesh/faxmesh/node/internal/deadlines"
+	"github.com/faxmesh/faxmesh/node/internal/prefetch"
+	"github.com/faxmesh/faxmesh/node/internal/retention"
+	"github.com/faxmesh/faxmesh/node/internal/segments"
+	"github.com/faxmesh/faxmesh/node/internal/siterecords"
+	"github.com/faxmesh/faxmesh/node/internal/task"
+)
+
+func (n *Node) openHousekeeping() {
+	n.repeat(n.dialling.AnnounceTask(n.live.changes()))
+	n.repeat(deadlines.Config{Cluster: n.cluster}.Tasks()...)
+	n.repeat(siterecords.Config{Cluster: n.cluster, Settings: n.settings}.Tasks()...)
+}
+
+func (n *Node) openBackups() {
+	n.backups = &autobackup.Service{Cluster: n.cluster, Conditions: &n.conditions, Log: n.log}
+	n.follow(func(ctx context.Context, cfg *Config, tasks *sync.WaitGroup) {
+		n.backups.Start(ctx, (*autobackup.Settings)(cfg.Backups), cfg.Digests["BACKUP"], tasks)
+	}, "BACKUP")
+	n.backups.ServeList()
+}
+
+func (n *Node) openRetention(cfg Config) {
+	c := retention.Config{
+		Node:        n.cluster.Name(),
+		Ledger:      n.cluster.Ledger(),
+		Leads:       n.cluster.Leads,
+		HasQuorum:   n.cluster.HasQuorum,
+		Clock:       n.cluster.Clock,
+		Propose:     n.cluster.Propose,
+		Log:         n.log,
+		NextSegment: n.archiver().Next,
+		Merged:      n.cluster.Merged,
+	}
+	n.conditions.Watch(fax.AlarmClock, "retention", c.Problem)
+	n.repeat(c.Tasks()...)
+	e := retention.Eraser{
+		Ledger:    c.Ledger,
+		Propose:   c.Propose,
+		ExpireLog: n.cluster.ExpireLog,
+		Leads:     n.cluster.Leads,
+		DropCalls: func(deleted func(string) bool) error {
+			return errors.Join(n.lines.DropTranscripts(deleted), n.control.History.Drop(deleted))
+		},
+	}
+	n.repeat(e.LedgerTask(), e.FilesTask(), c.DraftTask(cfg.Cluster.Dir))
+}
+
+func (n *Node) archiver() segments.Archiver {
+	c := n.cluster
+	return segments.Archiver{Node: c.Name(), ClusterID: c.ID(), Certificate: c.Certificate, Ledger: c.Ledger(), Put: n.putSegment}
+}
+
+// putSegment stores a segment of the activity record. Unlike a fax, a segment can wait, so it is
+// not accepted with fewer copies or sites than a healthy cluster gives it.
+func (n *Node) putSegment(ctx context.Context, content io.Reader) (fax.Document, error) {
+	doc, _, err := n.cluster.Blobs().Put(ctx, content)
+	if err == nil && !n.cluster.Blobs().Replicated(ctx, doc.Hash) {
+		err = fmt.Errorf("%w: too few nodes or sites can store a copy now", task.ErrPostponed)
+	}
+	return doc, err
+}
+
+// Interval and timeout of the leader's sweep for the data of deleted accounts and address
+// books.
+const (
+	sweepEvery   = 10 * time.Minute
+	sweepTimeout = 5 * time.Minute
+)
+
+// openRoaming tells the desk about profiles and address books that other nodes change, and
+// starts their housekeeping.
+func (n *Node) openRoaming() {
+	n.cluster.Roaming().Tell(n.desk.RoamingChanged)
+	n.stopOnClose(func() { n.cluster.Roaming().Tell(nil) })
+	n.repeat(
+		task.Task{Name: "index-address-books", First: task.AtOnce, Every: sweepEvery, Step: n.desk.IndexBooks},
+		task.Task{
+			Name:  "erase-deleted-accounts",
+			When:  n.cluster.Leads,
+			Every: sweepEvery,
+			Step: func(ctx context.Context) error {
+				ctx, cancel := context.WithTimeout(ctx, sweepTimeout)
+				defer cancel()
+				return n.desk.SweepOrphans(ctx)
+			},
+		})
+}
+
+// openPrefetch starts caching documents for this node's users. The desk calls the returned
+// function for each account that makes a request.
+func (n *Node) openPrefetch(cfg Config) (used func(fax.Account)) {
+	users := prefetch.OpenUsers(filepath.Join(cfg.Cluster.Dir, datadir.Own, datadir.Users))
+	n.background(prefetch.Config{
+		Ledger:   n.cluster.Ledger(),
+		Users:    users,
+		Changed:  n.cluster.StateChanged,
+		Prefetch: n.cluster.Blobs().Prefetch,
+		Tasks:    n.tasks,
+	}.Run)
+	return users.Note
+}

@@ -127,7 +127,8 @@ func (s *Service) backUp(ctx context.Context, b *Settings, series *backup.Series
 	if saved.Warning != "" {
 		return saved.Warning, nil
 	}
-	if err := series.RotateGenerations(backup.Generations{Last: b.Keep, Daily: b.Daily, Weekly: b.Weekly, Monthly: b.Monthly}, saved.Path); err != nil {
+	keep := backup.Generations{Last: b.Keep, Daily: b.Daily, Weekly: b.Weekly, Monthly: b.Monthly}
+	if err := series.RotateGenerations(keep, saved.Path); err != nil {
 		warning = fmt.Sprintf("cannot delete old backups: %v", err)
 		if err := series.SetWarning(now, warning); err != nil {
 			s.Log.Warn("cannot store a warning with the backup", "warning", warning, "err", err)

@@ -142,7 +142,8 @@ func (m *Mirror) Copy(ctx context.Context, d *Directory) error {
 	}
 	added, changed, removed := countChanges(done)
 	detail := fmt.Sprintf("synchronized with the directory: %d added, %d changed, %d removed", added, changed, removed)
-	m.Log.Info("address book updated from the directory", "book", d.Book, "added", added, "changed", changed, "removed", removed, "left_out", len(plan.Faults))
+	m.Log.Info("address book updated from the directory",
+		"book", d.Book, "added", added, "changed", changed, "removed", removed, "left_out", len(plan.Faults))
 	return errors.Join(err, m.Cluster.Keep(ledger.Note{Activity: fax.Activity{
 		At:     fax.At(time.Now()),
 		Who:    m.Cluster.Name(),
@@ -167,7 +168,7 @@ func (d *Directory) convert(all []intake.NationalNumber) error {
 }
 
 // inBatches passes changes to edit in batches until one fails. It returns the applied changes.
-func inBatches(ctx context.Context, changes []fax.EntryChange, edit func(part []fax.EntryChange) error) (done []fax.EntryChange, err error) {
+func inBatches(ctx context.Context, changes []fax.EntryChange, edit func([]fax.EntryChange) error) (done []fax.EntryChange, err error) {
 	for len(done) < len(changes) {
 		if ctx.Err() != nil {
 			return done, ctx.Err()

@@ -163,7 +163,10 @@ type probeResponse struct {
 func (s *Service) Probe(ctx context.Context, node string, c desk.Call) (fax.Probe, error) {
 	a, err := methodProbe.Call(ctx, s.Cluster.Call, node, c)
 	if rpc.Silent(err) {
-		return fax.Probe{Reach: fax.ReachUnasked, Text: fmt.Sprintf("node %s did not respond to the test request from node %s", node, s.Cluster.Name())}, nil
+		return fax.Probe{
+			Reach: fax.ReachUnasked,
+			Text:  fmt.Sprintf("node %s did not respond to the test request from node %s", node, s.Cluster.Name()),
+		}, nil
 	}
 	a.Probe.Got, a.Probe.Left = a.Got, a.Left
 	return a.Probe, err

@@ -44,7 +44,8 @@ func (t *telephone) Read(typed string) (string, error) {
 	}
 	to, after := t.place.Canonical(n), n.MarkedAfter()
 	if len(phone.Mask(to+after)) > fax.MaxNumber {
-		return "", fax.Errorf(fax.Invalid, "the number %s is too long: at most %d characters are allowed, not counting secret digits such as a PIN", phone.Mask(to+after), fax.MaxNumber)
+		return "", fax.Errorf(fax.Invalid,
+			"the number %s is too long: at most %d characters are allowed, not counting secret digits such as a PIN", phone.Mask(to+after), fax.MaxNumber)
 	}
 	dialled, err := t.place.Dial(to, numbering.Line{})
 	switch {
@@ -61,7 +62,8 @@ func (t *telephone) Read(typed string) (string, error) {
 
 // lacksArea reports whether a canonical number is a local one that the location cannot complete.
 func (t *telephone) lacksArea(canonical string) bool {
-	return (t.place.Country != "" || mayBeLocal(canonical)) && t.place.Area == "" && len(canonical) > max(maxExtension, t.place.Extensions) && !strings.ContainsAny(canonical, "+*#")
+	isNumber := len(canonical) > max(maxExtension, t.place.Extensions) && !strings.ContainsAny(canonical, "+*#")
+	return isNumber && t.place.Area == "" && (t.place.Country != "" || mayBeLocal(canonical))
 }
 
 // DependsOnArea reports whether n could mean another number in another area of the country of place.
@@ -169,7 +171,8 @@ func (t *telephone) withSecret(jobID, maskedNumber string) (string, error) {
 	}
 	_, secret, _ := strings.Cut(marked, ",")
 	if !phone.HasSecret(secret) || phone.Mask(secret) != after {
-		return "", fax.Errorf(fax.NotAllowed, "the secret digits (such as a PIN) of the number %s are not stored; send the fax again with the complete number", maskedNumber)
+		return "", fax.Errorf(fax.NotAllowed,
+			"the secret digits (such as a PIN) of the number %s are not stored; send the fax again with the complete number", maskedNumber)
 	}
 	return number + "," + secret, nil
 }
@@ -223,8 +226,9 @@ type internationalOnly struct{ *telephone }
 
 func (t internationalOnly) Read(typed string) (string, error) {
 	if n, err := phone.Read(typed); err == nil && !n.International() {
-		return "", numbering.SetupError{Err: fax.Errorf(fax.Invalid, "%s has no country code, and this server does not know the location of the server where you first logged in; "+
-			"type the number with + and the country code, or log in again at a server of your site", typed)}
+		return "", numbering.SetupError{Err: fax.Errorf(fax.Invalid,
+			"%s has no country code, and this server does not know the location of the server where you first logged in; "+
+				"type the number with + and the country code, or log in again at a server of your site", typed)}
 	}
 	return t.telephone.Read(typed)
 }

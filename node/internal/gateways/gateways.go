@@ -55,7 +55,9 @@ type Service struct {
 // New returns a Service, and serves the other nodes' questions about its gateways. It starts none.
 func New(cfg Config) *Service {
 	rpc.Provide(cfg.Cluster, methodBridges, cfg.Desk.ConnectedBridges)
-	rpc.Provide(cfg.Cluster, methodGateways, func() []string { return append(mailAddresses(cfg.Settings().Mail), printerAddresses(cfg.IPP)...) })
+	rpc.Provide(cfg.Cluster, methodGateways, func() []string {
+		return append(mailAddresses(cfg.Settings().Mail), printerAddresses(cfg.IPP)...)
+	})
 	return &Service{cfg, task.Share(cfg.Cluster, methodMailbox)}
 }
 

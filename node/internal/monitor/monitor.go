@@ -151,11 +151,13 @@ func (m *Monitor) check(ctx context.Context) error {
 	for _, c := range m.tracker.Changes(s, active, agreed.AlarmDelay.In(settings)) {
 		starts := !slices.ContainsFunc(active, func(a fax.Alarm) bool { return a.AlarmSource == c.Source })
 		if starts {
-			if room--; room < 0 {
+			room--
+			if room < 0 {
 				continue // the ledger would ignore it; it starts once another alarm has ended
 			}
 		}
-		if _, err := m.Cluster.Propose(ctx, ledger.SetAlarm{Source: c.Source, Text: c.Text, ID: ids.New(s.At), Node: m.Cluster.Name(), At: fax.At(s.At)}); err != nil {
+		set := ledger.SetAlarm{Source: c.Source, Text: c.Text, ID: ids.New(s.At), Node: m.Cluster.Name(), At: fax.At(s.At)}
+		if _, err := m.Cluster.Propose(ctx, set); err != nil {
 			return err
 		}
 		if starts {
@@ -261,7 +263,8 @@ func (m *Monitor) checkBacklog(settings agreed.Stored) error {
 	if err != nil {
 		return err
 	}
-	m.backlog = append(alarm.QueueFaults(due, agreed.AlarmQueueAge.In(settings)), alarm.WebhookFaults(queues, now, agreed.AlarmWebhookAge.In(settings))...)
+	m.backlog = alarm.QueueFaults(due, agreed.AlarmQueueAge.In(settings))
+	m.backlog = append(m.backlog, alarm.WebhookFaults(queues, now, agreed.AlarmWebhookAge.In(settings))...)
 	m.backlog = append(m.backlog, alarm.DeliveryFaults(undelivered, now, agreed.AlarmDeliveryAge.In(settings))...)
 	m.backlog = append(m.backlog, leavers...)
 	m.backlogAt, m.ways = now, ways

@@ -117,8 +117,10 @@ func (o *Overview) PolicyWarnings(ctx context.Context) []string {
 }
 
 var (
-	oneMailer = fax.DeclareMessage("one-mailer", "only node %s can send mail, so faxes and alarms are not mailed while it is down; store [MAIL] for the whole cluster with faxmesh admin setting set")
-	noCountry = fax.DeclareMessage("no-country", "node %s has no country, so it reads numbers differently from the others; set one with faxmesh admin setting set TELEPHONE.COUNTRY")
+	oneMailer = fax.DeclareMessage("one-mailer",
+		"only node %s can send mail, so faxes and alarms are not mailed while it is down; store [MAIL] for the whole cluster with faxmesh admin setting set")
+	noCountry = fax.DeclareMessage("no-country",
+		"node %s has no country, so it reads numbers differently from the others; set one with faxmesh admin setting set TELEPHONE.COUNTRY")
 )
 
 // SettingsGaps returns warnings about settings that every node needs, but only some have.

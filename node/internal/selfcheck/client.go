@@ -29,7 +29,9 @@ func (c Client) TestSettings(ctx context.Context, t fax.SettingsTest) (r fax.Set
 
 // TestSettingsAt implements rules.ClusterTester. The first node concerned makes the full test. The
 // others follow passively, and only if it passes, so that a wrong password is tried once.
-func (c Client) TestSettingsAt(ctx context.Context, nodes []string, t fax.SettingsTest, values []ledger.SettingValue, othersFail string) (r fax.SettingsTestResult) {
+func (c Client) TestSettingsAt(
+	ctx context.Context, nodes []string, t fax.SettingsTest, values []ledger.SettingValue, othersFail string,
+) (r fax.SettingsTestResult) {
 	q, steps := trialRequest{SettingsTest: t, Values: values}, testSteps{}
 	untested := func(node string, err error) {
 		steps.add(fax.TestStep{Result: fax.StepWarning, Text: rpc.Explain(node, err).Error()})

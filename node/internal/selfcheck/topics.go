@@ -47,7 +47,9 @@ func (t *trial) location(ctx context.Context) {
 }
 
 func (t *trial) trunks(ctx context.Context) {
-	chosen := slices.DeleteFunc(slices.Clone(t.cfg.Trunks), func(c trunks.Spec) bool { return t.Subject != "" && !strings.EqualFold(t.Subject, c.Name) })
+	chosen := slices.DeleteFunc(slices.Clone(t.cfg.Trunks), func(c trunks.Spec) bool {
+		return t.Subject != "" && !strings.EqualFold(t.Subject, c.Name)
+	})
 	if len(chosen) == 0 {
 		t.lacks(strings.TrimSpace("SIP trunk "+t.Subject), "SERVER")
 	}
@@ -144,7 +146,8 @@ func (t *trial) backup(ctx context.Context) {
 		t.add(fax.StepWarning, "the backup does not include the documents in the object store", "NOARCHIVED", "ARCHIVED")
 	}
 	if within, err := filepath.Rel(t.Dir, folder); err == nil && filepath.IsLocal(within) {
-		t.add(fax.StepWarning, "the folder is in the node's data directory; copy it to another machine regularly, or choose another disk with faxmeshd backup-folder")
+		t.add(fax.StepWarning,
+			"the folder is in the node's data directory; copy it to another machine regularly, or choose another disk with faxmeshd backup-folder")
 	}
 }
 

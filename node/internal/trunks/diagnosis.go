@@ -44,7 +44,10 @@ func (s *Set) diagnoseHere(ctx context.Context, line string) []linekind.Check {
 	d, ok := state.trunk.(linekind.Diagnoser)
 	switch {
 	case !current:
-		return []linekind.Check{{Topic: "settings", Text: "the changed settings take effect when the calls in progress have ended; test again then"}}
+		return []linekind.Check{{
+			Topic: "settings",
+			Text:  "the changed settings take effect when the calls in progress have ended; test again then",
+		}}
 	case state.err != nil:
 		return []linekind.Check{{Topic: "settings", Text: state.err.Error()}}
 	case !ok:
@@ -76,7 +79,8 @@ func (s *Set) Diagnose(ctx context.Context, line string) (checks []linekind.Chec
 			break
 		}
 	}
-	cause := cmp.Or(unreachable, errors.New("no node holds the registration; check that the line is not drained and that the cluster has a quorum"))
+	cause := cmp.Or(unreachable,
+		errors.New("no node holds the registration; check that the line is not drained and that the cluster has a quorum"))
 	return append(checks, linekind.Check{Topic: "registration", Text: cause.Error()})
 }
 

@@ -57,7 +57,8 @@ func (s *Set) addsAccount(r ledger.SettingsRevision, line string) bool {
 	}
 	within := func(limit, name string) bool { return limit == "" || fax.Fold(limit) == fax.Fold(name) }
 	return slices.ContainsFunc(r.Before, func(v ledger.SettingValue) bool {
-		return v.Unset && strings.EqualFold(v.Name, line+".USER") && within(v.Site, s.Dialling.Settings().Site) && within(v.Node, s.Cluster.Name())
+		here := within(v.Site, s.Dialling.Settings().Site) && within(v.Node, s.Cluster.Name())
+		return here && v.Unset && strings.EqualFold(v.Name, line+".USER")
 	})
 }
 

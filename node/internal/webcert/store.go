@@ -118,7 +118,9 @@ func SelfSignedFor(path, node string, now time.Time, lifetime time.Duration, usa
 }
 
 // selfSignedWith is like SelfSignedFor, for any kind of key.
-func selfSignedWith(newKey func() (crypto.Signer, error), path, node string, now time.Time, lifetime time.Duration, usage ...x509.ExtKeyUsage) (*tls.Certificate, error) {
+func selfSignedWith(
+	newKey func() (crypto.Signer, error), path, node string, now time.Time, lifetime time.Duration, usage ...x509.ExtKeyUsage,
+) (*tls.Certificate, error) {
 	if c, err := tls.LoadX509KeyPair(path, path); err == nil && validAt(&c, now) {
 		return &c, nil
 	}
@@ -142,7 +144,8 @@ func selfSignedWith(newKey func() (crypto.Signer, error), path, node string, now
 	if err != nil {
 		return nil, fmt.Errorf("encode key: %w", err)
 	}
-	both := slices.Concat(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: certDER}), pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: keyDER}))
+	both := slices.Concat(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: certDER}),
+		pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: keyDER}))
 	c, err := tls.X509KeyPair(both, both)
 	if err != nil {
 		return nil, fmt.Errorf("parse certificate: %w", err)

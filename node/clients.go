@@ -59,7 +59,7 @@ func (n *Node) openClientServer(cfg Config) error {
 		n.serving.Wait()
 		return err
 	})
-	n.log.Info("serving", "clients", n.listener.Addr().String(), "nodes", n.cluster.PeerAddr().String(), "lines",
-		len(n.dialling.Table().Lines))
+	n.log.Info("serving", "clients", n.listener.Addr().String(), "nodes", n.cluster.PeerAddr().String(),
+		"lines", len(n.dialling.Table().Lines))
 	return nil
 }

@@ -9,15 +9,15 @@
 // every node accepts.
 //
 // A handler is a method of request, with a row in routes. Most files hold the handlers of one subject:
-//   - Core: server, routes, guard, desk, visits, forms, render, views, menu, language, events, failover, health.
-//   - Shared by forms and lists: confirm, idempotency, edit_merge, list_filter, long_list, person_names.
+//   - Core: server, routes, guard, desk, visits, forms, render, menu, language, events, failover, health.
+//   - Shared by forms and lists: idempotency, edit_merge, list_filter, long_list, person_names.
 //   - Signing in and one's own account: auth, sign_in, single_sign_on, totp, recent_sign_in, account_link,
 //     settings, panel_deputy.
 //   - Sending: compose, draft, draft_merge, saved_drafts, handed_drafts, recipients, recipient_list, preview,
-//     quality, sheet_choice, print, orders, reschedule, unsend.
-//   - Lists of faxes: drawers, rows, found, batch, triage, titles, holders, ownership, status_text, conflicts.
+//     quality, sheet_choice, confirm, ownership, orders, reschedule, unsend.
+//   - Lists of faxes: drawers, rows, batch, triage, print, status_text, conflicts.
 //   - One fax: fax_*, viewer, images, document_cache, downloads, pages, history, answers, forward*, reply*,
-//     fill, signature, retention_hold.
+//     fill, signature, titles, holders, found, views, retention_hold.
 //   - Address books: book*.
 //   - People: people*, person, person_form, groups, offboarding, panel_people.
 //   - Administration: admin*, overview, setup, join, panel*, setting_*, policy_labels, trunk_cards, dial_plan,

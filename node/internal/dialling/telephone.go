@@ -45,7 +45,8 @@ func (t *telephone) Read(typed string) (string, error) {
 	to, after := t.place.Canonical(n), n.MarkedAfter()
 	if len(phone.Mask(to+after)) > fax.MaxNumber {
 		return "", fax.Errorf(fax.Invalid,
-			"the number %s is too long: at most %d characters are allowed, not counting secret digits such as a PIN", phone.Mask(to+after), fax.MaxNumber)
+			"the number %s is too long: at most %d characters are allowed, not counting secret digits such as a PIN",
+			phone.Mask(to+after), fax.MaxNumber)
 	}
 	dialled, err := t.place.Dial(to, numbering.Line{})
 	switch {

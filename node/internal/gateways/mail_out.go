@@ -79,8 +79,8 @@ func (s *Mailer) mailKind(relay *mailout.Relay) delivery.Kind {
 		cfg := s.Settings()
 		zone := cmp.Or(cfg.Zone, time.Local)
 		if to := a.Target().Address; cfg.Mail.MakesFax(to) {
-			return mailout.Message{}, delivery.Permanent(fmt.Errorf("cannot send mail to %s: it is a mail-to-fax address, which could cause a loop",
-				to))
+			err := fmt.Errorf("cannot send mail to %s: it is a mail-to-fax address, which could cause a loop", to)
+			return mailout.Message{}, delivery.Permanent(err)
 		}
 		m, err := s.composeMail(a, s.WebURL(netip.Addr{}), zone)
 		m.Date = a.Event.Event.At.Time().In(zone)

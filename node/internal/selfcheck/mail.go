@@ -40,8 +40,8 @@ func (t *trial) mail(ctx context.Context) {
 	}
 	if m.IMAP.Addr != "" {
 		waiting, err := m.CountMailbox(ctx)
-		t.check(explainSilence(ctx, m.IMAP.Addr, err), fmt.Sprintf("logged in to %s as %s; mails in the inbox: %d",
-			m.IMAP.Addr, m.IMAP.User, waiting), "IMAPSERVER", "IMAPSECURITY", "IMAPUSER", "IMAPPASSWORD")
+		success := fmt.Sprintf("logged in to %s as %s; mails in the inbox: %d", m.IMAP.Addr, m.IMAP.User, waiting)
+		t.check(explainSilence(ctx, m.IMAP.Addr, err), success, "IMAPSERVER", "IMAPSECURITY", "IMAPUSER", "IMAPPASSWORD")
 	}
 }
 

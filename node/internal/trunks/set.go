@@ -250,5 +250,6 @@ func (s *Set) setDisplaced(line string, displaced bool) {
 		return
 	}
 	s.Conditions.Raise(fax.AlarmLine, subject,
-		fmt.Sprintf("line %s of node %s sends faxes but receives none, because its registration is refused; a server that is cut off may hold it", line, s.Cluster.Name()))
+		fmt.Sprintf("line %s of node %s sends faxes but receives none, because its registration is refused; a server that is cut off may hold it",
+			line, s.Cluster.Name()))
 }

@@ -13,8 +13,8 @@
 //
 // The definition gives the name, the request and response types, the permissions, and
 // whether the command returns a list or may be retried. The client (clientlib), the server
-// (node/clientconn), docs/develop/protocol.md and the tests all derive from it. See "Add a client
-// command" in docs/develop/architecture.md.
+// (node/clientconn), docs/develop/protocol.md and the tests all derive from it. See "A client
+// command" in docs/develop/recipes.md.
 //
 // All messages are decoded by [CheckThenDecode], which scans the payload before allocating
 // and then validates every field.

@@ -117,11 +117,11 @@ func TestReferencesInSource(t *testing.T) {
 	}
 }
 
-var rewrite = flag.Bool("rewrite", false, "regenerate the package index in docs/develop/architecture.md")
+var rewrite = flag.Bool("rewrite", false, "regenerate the package index in docs/develop/packages.md")
 
 // The package index has the first sentence of each package comment.
 func TestPackageIndex(t *testing.T) {
-	const page, begin, end = "docs/develop/architecture.md", "<!-- generated: go test ./test/manual -rewrite -->\n", "<!-- end -->"
+	const page, begin, end = "docs/develop/packages.md", "<!-- generated: go test ./test/manual -rewrite -->\n", "<!-- end -->"
 	synopses := map[string]string{}
 	for _, name := range files(t) {
 		dir := path.Dir(name)

@@ -47,6 +47,19 @@ func (n *Network) DelayPackets(from netip.Addr, delay time.Duration) {
 	n.delays[from] = delay
 }
 
+// Delay makes all traffic from one host to another take the given time, until Mend.
+func (n *Network) Delay(from, to netip.Addr, delay time.Duration) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	n.latency[oneWay{from, to}] = delay
+}
+
+func (n *Network) latencyOf(from, to netip.Addr) time.Duration {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	return n.latency[oneWay{from, to}]
+}
+
 // SetLinger with 0 makes Close discard unread data, as on a *net.TCPConn.
 func (c *conn) SetLinger(seconds int) error {
 	c.out.mu.Lock()

@@ -156,8 +156,13 @@ func (c *calls) begin(node string) (key callKey, arrived chan fragment, end func
 }
 
 // Echo returns the round-trip time of a packet that is sent to node behind the given bytes of
-// padding. Unlike a request over TCP, it does not depend on congestion control.
+// padding. Unlike a request over TCP, it does not depend on congestion control. It waits until
+// the deadline of ctx, or else for two seconds.
 func (g *Gossip) Echo(ctx context.Context, node string, padding int) (took time.Duration, ok bool) {
+	timeout := echoTimeout
+	if deadline, set := ctx.Deadline(); set {
+		timeout = time.Until(deadline)
+	}
 	key, arrived, end := g.calls.begin(node)
 	defer end()
 	begun, last := time.Now(), padding/fragmentSize
@@ -168,7 +173,7 @@ func (g *Gossip) Echo(ctx context.Context, node string, padding int) (took time.
 	select {
 	case <-arrived:
 		return time.Since(begun), true
-	case <-time.After(echoTimeout):
+	case <-time.After(timeout):
 	case <-ctx.Done():
 	}
 	return 0, false

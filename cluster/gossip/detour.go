@@ -24,6 +24,7 @@ import (
 // Parameters of the UDP probe.
 const (
 	probeInterval   = 8 * time.Second
+	pingInterval    = 900 * time.Millisecond
 	probePings      = 5 // attempts per probe, to tolerate packet loss
 	maxFailedProbes = 3 // consecutive failures before the detour starts: 29 seconds at most, 61 on a thin link
 )
@@ -156,10 +157,18 @@ func (g *Gossip) Ping(node string) bool {
 	return addr != "" && g.ping(node, addr)
 }
 
+// ping accepts a late response to any of its packets. memberlist's own ping allows only for a LAN.
 func (g *Gossip) ping(node, addr string) bool {
+	key, arrived, end := g.calls.begin(node)
+	defer end()
+	to, echo := memberlist.Address{Addr: udpOnly(addr).String(), Name: node}, fragment{kindEcho, key.id, 0, 1, g.cfg.Name, nil}
 	for try := 0; try < probePings && g.ctx.Err() == nil; try++ {
-		if _, err := g.list.Ping(node, udpOnly(addr)); err == nil {
+		_ = g.list.SendToAddress(to, echo.encode()) // like any lost packet
+		select {
+		case <-arrived:
 			return true
+		case <-time.After(pingInterval):
+		case <-g.ctx.Done():
 		}
 	}
 	return false
@@ -171,10 +180,6 @@ func (g *Gossip) probe(node string, to *route) {
 		g.cfg.Logger.Info("UDP traffic to the other node works again", "peer", node, "addr", to.addr)
 	}
 	if !begin || g.ctx.Err() != nil {
-		return
-	}
-	if _, ok := g.Echo(g.ctx, node, 0); ok { // full queues delay a ping beyond memberlist's timeout
-		g.routes.recordProbe(node, to, true)
 		return
 	}
 	ctx, cancel := context.WithTimeout(g.ctx, streamTimeout)
@@ -235,8 +240,7 @@ type udpOnly string
 
 const udpOnlySuffix = "/udp" // follows the port
 
-func (s udpOnly) Network() string { return "udp" }
-func (s udpOnly) String() string  { return string(s) + udpOnlySuffix }
+func (s udpOnly) String() string { return string(s) + udpOnlySuffix }
 
 // acceptDetours accepts TCP connections that carry peers' packets.
 func (t *transport) acceptDetours() {

@@ -33,6 +33,7 @@ import (
 	"github.com/faxmesh/faxmesh/cluster/internal/connectivity"
 	"github.com/faxmesh/faxmesh/cluster/internal/history"
 	"github.com/faxmesh/faxmesh/cluster/internal/pace"
+	"github.com/faxmesh/faxmesh/cluster/internal/reach"
 	"github.com/faxmesh/faxmesh/cluster/island"
 	"github.com/faxmesh/faxmesh/cluster/join"
 	"github.com/faxmesh/faxmesh/cluster/journal"
@@ -157,7 +158,8 @@ type transports struct {
 
 // peerState holds this node's current view of its peers.
 type peerState struct {
-	table     *presence.Table
+	reach     *reach.Table
+	table     *presence.Table // shows the nodes that reach finds to be up
 	positions *position.Exchange
 	seen      report.Contacts
 	clocks    *clock.Clocks
@@ -331,7 +333,12 @@ func (c *Cluster) HandleOwn(method string, f func(ctx context.Context, body []by
 // connection breaks. An error that wraps peer.ErrUnsent or peer.ErrUnanswered means that no
 // response arrived; any other error came from the handler.
 func (c *Cluster) Call(ctx context.Context, node, method string, body []byte) ([]byte, error) {
-	return c.client.Call(ctx, node, method, body)
+	begun := time.Now()
+	response, err := c.client.Call(ctx, node, method, body)
+	if !errors.Is(err, context.Canceled) {
+		c.reach.Requested(node, begun, responded(err))
+	}
+	return response, err
 }
 
 var _ io.Closer = (*Cluster)(nil)

@@ -27,7 +27,15 @@ func (c *Cluster) Members() []members.Status {
 	status := make([]members.Status, 0, len(nodes))
 	for _, n := range nodes {
 		votes, known := voters[n.Name]
-		status = append(status, members.Status{Node: n, Alive: slices.Contains(alive, n.Name), Voter: votes, Standby: known && !votes, Leader: n.Name == leader, Link: c.Links()[n.Name]})
+		status = append(status, members.Status{
+			Node:    n,
+			Alive:   slices.Contains(alive, n.Name),
+			Running: n.Name == c.id.Name || c.reach.Of(n.Name).Gossip,
+			Voter:   votes,
+			Standby: known && !votes,
+			Leader:  n.Name == leader,
+			Link:    c.Links()[n.Name],
+		})
 	}
 	return status
 }
@@ -61,7 +69,7 @@ func (c *Cluster) merge(message []byte) {
 	c.publisher.Hear(message)
 }
 
-// setAlive records that gossip saw a peer go up or down. It does not block.
+// setAlive applies the decision of package reach that a peer is up or down. It does not block.
 func (c *Cluster) setAlive(node string, alive bool) {
 	if c.table.SetAlive(node, alive) {
 		c.seen.Changed(node)
@@ -190,7 +198,7 @@ func (c *Cluster) ping(ctx context.Context, node string) bool {
 	if node == c.id.Name {
 		return true
 	}
-	_, err := c.client.Call(ctx, node, clock.Method, nil)
+	_, err := c.Call(ctx, node, clock.Method, nil)
 	return err == nil
 }
 

@@ -50,6 +50,7 @@ type Config struct {
 	Pace   func(farthest time.Duration) error // receives the round-trip time to the farthest voter
 	Ahead  func(off time.Duration)            // receives how far the peers' clocks are ahead
 	Links  *connectivity.Table                // may be nil
+	Slack  func(node string) time.Duration    // extends the timeout for a distant node; may be nil
 	Logger *slog.Logger
 }
 

@@ -67,8 +67,12 @@ func (c *Clocks) Run(ctx context.Context) {
 // measure returns the shortest of several round trips to node and, if the node reports its
 // time, its clock offset.
 func (c *Clocks) measure(ctx context.Context, node string) (shortest time.Duration, ahead *time.Duration, ok bool) {
+	timeout := probeTimeout
+	if c.cfg.Slack != nil {
+		timeout += c.cfg.Slack(node)
+	}
 	for range probeCount {
-		callCtx, cancel := context.WithTimeout(ctx, probeTimeout)
+		callCtx, cancel := context.WithTimeout(ctx, timeout)
 		begun := time.Now()
 		resp, err := c.cfg.Call(callCtx, node, Method, nil)
 		took := time.Since(begun)

@@ -77,9 +77,10 @@ type Config struct {
 	Ledger *ledger.Ledger
 	After  time.Duration // time without a leader; default DefaultAfter
 
-	Slack   func() time.Duration                        // extends After on slow machines; optional
+	Slack   func() time.Duration                        // extends After on slow machines and links; optional
 	Leader  func() string                               // the known leader, or ""
 	Answers func(ctx context.Context, node string) bool // pings a node; true for this node
+	Lost    func(node string) time.Time                 // since when a node cannot be reached, or zero; default: by Answers
 	Agree   func(ctx context.Context, c ledger.Command) (ledger.Result, error)
 	Fresh   func(ctx context.Context) error // read barrier; optional
 	Failed  func() bool                     // reports whether this node has failed and is shutting down
@@ -95,7 +96,6 @@ type Island struct {
 	backlog *backlog.Backlog // commands accepted as an island
 	queue   *backlog.Backlog // commands queued by Keep
 	wake    chan struct{}
-	contact leaderContact
 
 	gate       gate // held to append to the backlog, and during the final batch
 	mu         sync.Mutex
@@ -116,6 +116,9 @@ func (g gate) Unlock() { <-g }
 func Open(cfg Config) (_ *Island, err error) {
 	if cfg.After <= 0 {
 		cfg.After = DefaultAfter
+	}
+	if cfg.Lost == nil {
+		cfg.judgeByPings()
 	}
 	n := &Island{cfg: cfg, gate: make(gate, 1), wake: make(chan struct{}, 1), unanswered: map[string]bool{}}
 	imported := func(era string) (uint64, error) { return cfg.Ledger.Imported(cfg.Name, era) }
@@ -199,6 +202,7 @@ func (n *Island) enter(why string) error {
 func (n *Island) monitor(ctx context.Context) {
 	lastContact, retryAt := time.Now(), time.Time{}
 	var warned time.Time
+	var reached string // the leader at lastContact
 	for pause.For(ctx, checkInterval) == nil {
 		if n.cfg.Failed() {
 			return
@@ -210,8 +214,8 @@ func (n *Island) monitor(ctx context.Context) {
 		}
 		leader, lost := n.ReachesLeader()
 		if leader {
-			lastContact = now
-		} else if !lost.IsZero() && lost.Before(lastContact) {
+			lastContact, reached = now, n.cfg.Leader()
+		} else if !lost.IsZero() && lost.Before(lastContact) && reached == n.cfg.Leader() { // a new leader may have just returned
 			lastContact = lost
 		}
 		_, alone := n.Alone()

@@ -2,9 +2,9 @@ package island
 
 import (
 	"context"
-	"sync"
 	"time"
 
+	"github.com/faxmesh/faxmesh/cluster/internal/reach"
 	"github.com/faxmesh/faxmesh/cluster/pause"
 )
 
@@ -15,34 +15,16 @@ import (
 // pingInterval is the time between pings to the leader.
 const pingInterval = time.Second
 
-// leaderContact tracks whether the leader responds to this node. It is safe for concurrent
-// use.
-type leaderContact struct {
-	mu     sync.Mutex
-	leader string    // last node pinged
-	lost   time.Time // time of the first of the current run of failed pings, or zero
-}
-
-func (t *leaderContact) record(leader string, at time.Time, answered bool) {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	t.leader = leader
-	if answered {
-		t.lost = time.Time{}
-	} else if t.lost.IsZero() {
-		t.lost = at
+// judgeByPings sets c.Lost for a caller whose only evidence is c.Answers.
+func (c *Config) judgeByPings() {
+	peers, ping := reach.New(c.Name, func(string, bool) {}), c.Answers
+	c.Lost = func(node string) time.Time { return peers.Of(node).Lost(false) }
+	c.Answers = func(ctx context.Context, node string) bool {
+		begun := time.Now()
+		ok := ping(ctx, node)
+		peers.Pinged(node, begun, ok)
+		return ok
 	}
-}
-
-// since returns when pings to leader began to fail, or zero if it responds or has not been
-// pinged yet.
-func (t *leaderContact) since(leader string) time.Time {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	if t.leader != leader {
-		return time.Time{}
-	}
-	return t.lost
 }
 
 func (n *Island) pingLeader(ctx context.Context) {
@@ -54,13 +36,13 @@ func (n *Island) pingLeader(ctx context.Context) {
 		}
 		last, at = leader, time.Now()
 		pingCtx, cancel := context.WithTimeout(ctx, n.After()/2)
-		n.contact.record(leader, at, n.cfg.Answers(pingCtx, leader)) // even if this node is the leader
+		n.cfg.Answers(pingCtx, leader) // Config.Lost has the result
 		cancel()
 	}
 }
 
 // ReachesLeader reports whether a leader responds to this node. If a leader is known but
-// does not respond, lost is the time of the first failed ping.
+// does not respond, lost is the time of the first failure.
 func (n *Island) ReachesLeader() (reaches bool, lost time.Time) {
 	leader := n.cfg.Leader()
 	switch leader {
@@ -69,6 +51,6 @@ func (n *Island) ReachesLeader() (reaches bool, lost time.Time) {
 	case n.cfg.Name:
 		return true, time.Time{}
 	}
-	lost = n.contact.since(leader)
+	lost = n.cfg.Lost(leader)
 	return lost.IsZero(), lost
 }

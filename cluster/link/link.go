@@ -70,6 +70,9 @@ type Config struct {
 	Ping   func(node string) bool // reports whether node responds over UDP
 	Links  *connectivity.Table    // may be nil
 	Logger *slog.Logger
+
+	// Dialled receives the outcome of each routine handshake; see peer.Config. It may be nil.
+	Dialled func(node string, begun time.Time, direct bool, err error)
 }
 
 // Links tracks the state of the routes to peers. It is safe for concurrent use.
@@ -162,7 +165,12 @@ func (l *Links) Run(ctx context.Context) {
 			addr, _, _ := l.cfg.Members.Locate(node)
 			if _, answers := responses[node]; (answers || !slices.Contains(asked, node)) && l.segment(addr) == 0 {
 				probe(func() {
-					if path.Swallowed(l.handshake(ctx, l.cfg.Network, node)) {
+					begun := time.Now()
+					err := l.handshake(ctx, l.cfg.Network, node)
+					if l.cfg.Dialled != nil {
+						l.cfg.Dialled(node, begun, true, err)
+					}
+					if path.Swallowed(err) {
 						l.probeMTU(ctx, node, addr)
 					}
 				})

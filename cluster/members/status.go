@@ -9,7 +9,8 @@ import (
 // Status is a member's record and its state as seen by this node.
 type Status struct {
 	fax.Node
-	Alive   bool
+	Alive   bool // this node can reach it
+	Running bool // gossip shows that it runs, even if this node cannot reach it
 	Voter   bool
 	Standby bool // a Raft non-voter
 	Leader  bool

@@ -48,7 +48,7 @@ func (c *Conn) expectsReplies() bool { return c.proto == Raft || c.proto == Requ
 // response without any traffic.
 func (c *Conn) stalled() bool {
 	waits, moved := c.activity.state()
-	return c.dialled && c.relay == direct && waits && time.Since(moved) >= stallTimeout+c.mux.cfg.Slack()
+	return c.dialled && c.relay == direct && waits && time.Since(moved) >= stallTimeout+c.mux.slack(c.Peer)
 }
 
 // unused reports whether c can be closed without interrupting a request.

@@ -33,7 +33,7 @@ func (m *Mux) dialMember(ctx context.Context, network Network, relay, name strin
 	if !ok {
 		return nil, fmt.Errorf("node %q is not a known cluster member", name)
 	}
-	to := dialTarget{addr, name, fingerprint, func(shown string) bool { return m.cfg.Member(name, shown) }, m.cfg.Slack()}
+	to := dialTarget{addr, name, fingerprint, func(shown string) bool { return m.cfg.Member(name, shown) }, m.slack(name)}
 	var conn *Conn
 	var err error
 	if relay == direct {

@@ -56,7 +56,7 @@ func (m *Mux) dialWithMTUFallback(ctx context.Context, by Network, target dialTa
 	for inFlight := 1; inFlight > 0; {
 		select {
 		case <-opened:
-			long = time.After(smallAfter + m.cfg.Slack())
+			long = time.After(smallAfter + m.slack(target.name))
 		case <-long:
 			inFlight++
 			go try(m.cfg.Narrow.Small(), true)

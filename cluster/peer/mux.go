@@ -30,7 +30,12 @@ type Config struct {
 	Around func(name string) []string
 	// Slack returns the time to add to every timeout, so that a slow machine is not mistaken
 	// for a failed route and loaded with more handshakes. If nil, nothing is added.
-	Slack    func() time.Duration
+	Slack func() time.Duration
+	// PeerSlack returns further time for a distant member, or for the most distant if name is "". It may be nil.
+	PeerSlack func(name string) time.Duration
+	// Dialled receives the outcome of each attempt to connect to a member by any route. It may be nil.
+	Dialled func(name string, begun time.Time, direct bool, err error)
+
 	Narrow   Narrow   // if nil, no path drops large packets
 	Versions Versions // Spoken if zero
 	Network  Network  // Machine if nil
@@ -104,6 +109,14 @@ func Listen(addr string, cfg Config) (*Mux, error) {
 	m.work.Go(m.relay)
 	m.work.Go(m.watchRoutes)
 	return m, nil
+}
+
+// slack returns the time to add to a timeout for the named member, or for any if name is "".
+func (m *Mux) slack(name string) time.Duration {
+	if m.cfg.PeerSlack == nil {
+		return m.cfg.Slack()
+	}
+	return m.cfg.Slack() + m.cfg.PeerSlack(name)
 }
 
 // Addr returns the address the port is bound to.
@@ -189,7 +202,7 @@ func (m *Mux) handleConn(raw net.Conn, addr netip.Addr) {
 // authenticate performs the TLS handshake, reads the byte that selects the stream type and
 // identifies the peer, within HandshakeTime plus Config.Slack.
 func (m *Mux) authenticate(raw net.Conn) (*Conn, Proto, error) {
-	ctx, cancel := context.WithTimeout(m.ctx, HandshakeTime+m.cfg.Slack())
+	ctx, cancel := context.WithTimeout(m.ctx, HandshakeTime+m.slack(""))
 	defer cancel()
 	stop := context.AfterFunc(ctx, func() { raw.Close() })
 	defer stop()

@@ -78,7 +78,7 @@ func (m *Mux) relay() {
 // relayConn serves one relay request until either end closes.
 func (m *Mux) relayConn(from net.Conn) error {
 	defer from.Close()
-	from.SetDeadline(time.Now().Add(HandshakeTime + m.cfg.Slack()))
+	from.SetDeadline(time.Now().Add(HandshakeTime + m.slack("")))
 	name, err := ReadFrame(from, fax.MaxName)
 	if err != nil {
 		return err
@@ -112,7 +112,7 @@ func (m *Mux) dialFor(name string) (net.Conn, error) {
 	if !ok || name == m.cfg.Identity.Name {
 		return nil, fmt.Errorf("cannot relay a connection to %.80q: no other cluster member has that name", name)
 	}
-	ctx, cancel := context.WithTimeout(m.ctx, relayDialTimeout)
+	ctx, cancel := context.WithTimeout(m.ctx, relayDialTimeout+m.slack(name))
 	defer cancel()
 	return m.cfg.Network.Dial(ctx, addr)
 }

@@ -110,14 +110,24 @@ func (m *Mux) activeFirst(nodes []string) []string {
 	return append(first, slices.DeleteFunc(slices.Clone(nodes), func(n string) bool { return active[n] })...)
 }
 
-// dialAnyRoute races the routes to node and returns the first connection. The second route
+// dialAnyRoute is raceRoutes, and reports the outcome to Config.Dialled.
+func (m *Mux) dialAnyRoute(ctx context.Context, node string, p Proto, headStart time.Duration) (*Conn, error) {
+	begun := time.Now()
+	conn, err := m.raceRoutes(ctx, node, p, headStart)
+	if m.cfg.Dialled != nil {
+		m.cfg.Dialled(node, begun, err == nil && conn.relay == direct, err)
+	}
+	return conn, err
+}
+
+// raceRoutes races the routes to node and returns the first connection. The second route
 // starts after headStart, and each further one after relayStagger or as soon as an earlier
 // one fails.
-func (m *Mux) dialAnyRoute(ctx context.Context, node string, p Proto, headStart time.Duration) (*Conn, error) {
+func (m *Mux) raceRoutes(ctx context.Context, node string, p Proto, headStart time.Duration) (*Conn, error) {
 	if _, _, known := m.cfg.Locate(node); !known {
 		return nil, fmt.Errorf("node %q is not a known cluster member", node)
 	}
-	ctx, cancel := context.WithTimeout(ctx, HandshakeTime+m.cfg.Slack())
+	ctx, cancel := context.WithTimeout(ctx, HandshakeTime+m.slack(node))
 	defer cancel()
 	type result struct {
 		over string
@@ -147,7 +157,7 @@ func (m *Mux) dialAnyRoute(ctx context.Context, node string, p Proto, headStart 
 	if !tryNext() {
 		return nil, ctx.Err()
 	}
-	later := time.NewTimer(headStart + m.cfg.Slack())
+	later := time.NewTimer(headStart + m.slack(node))
 	defer later.Stop()
 	var failure error
 	var asked []string // relays that could not reach the node either
@@ -155,7 +165,7 @@ func (m *Mux) dialAnyRoute(ctx context.Context, node string, p Proto, headStart 
 		select {
 		case <-later.C:
 			if tryNext() {
-				later.Reset(relayStagger + m.cfg.Slack())
+				later.Reset(relayStagger + m.slack(node))
 			}
 		case r := <-results:
 			inFlight--
@@ -197,7 +207,7 @@ func (m *Mux) dialAnyRoute(ctx context.Context, node string, p Proto, headStart 
 // if that opens about as fast. A relay also wins the race if the node has just begun to listen, or
 // if a full queue has dropped one packet.
 func (m *Mux) preferDirect(ctx context.Context, relayed *Conn, took time.Duration) *Conn {
-	ctx, cancel := context.WithTimeout(ctx, took+relayStagger+m.cfg.Slack())
+	ctx, cancel := context.WithTimeout(ctx, took+relayStagger+m.slack(relayed.Peer))
 	defer cancel()
 	conn, err := m.dialDirect(ctx, relayed.Peer, relayed.proto)
 	if err != nil {
@@ -310,7 +320,7 @@ func (m *Mux) dueForProbe(unresponsive map[string]bool) (nodes []string) {
 
 // probe tests the direct connection to node.
 func (m *Mux) probe(node string) {
-	ctx, cancel := context.WithTimeout(m.ctx, probeTimeout+m.cfg.Slack())
+	ctx, cancel := context.WithTimeout(m.ctx, probeTimeout+m.slack(node))
 	defer cancel()
 	m.routes.mu.Lock()
 	around := m.routes.of(node).relay != direct

@@ -39,10 +39,12 @@ type Config struct {
 	Astray func(reason string) // stops this node because its ledger has diverged
 	Logger *slog.Logger
 
-	// These three may be nil.
-	Observe    func(node string, p Position) // receives each position of a peer; must not block
-	RolledBack func(context.Context)         // called when a rollback of this node is detected
-	Doubts     func() bool                   // see Position.Doubts
+	// These may be nil.
+	Observe    func(node string, p Position)   // receives each position of a peer; must not block
+	RolledBack func(context.Context)           // called when a rollback of this node is detected
+	Doubts     func() bool                     // see Position.Doubts
+	Routes     func() members.Routes           // see Position.Routes
+	Slack      func(node string) time.Duration // extends the timeout for a distant node
 }
 
 // Exchange exchanges log positions with the other nodes. It is safe for concurrent use.
@@ -60,6 +62,12 @@ func Open(cfg Config) (*Exchange, error) {
 	if err != nil {
 		return nil, err
 	}
+	if cfg.Routes == nil {
+		cfg.Routes = func() members.Routes { return nil }
+	}
+	if cfg.Slack == nil {
+		cfg.Slack = func(string) time.Duration { return 0 }
+	}
 	applied, _ := cfg.Ledger.Applied()
 	return &Exchange{cfg: cfg, history: m, started: fax.At(time.Now()), applied: applied}, nil
 }
@@ -71,7 +79,7 @@ func (x *Exchange) Own() Position {
 	ring, trust := x.cfg.Keys()
 	record, _ := x.cfg.Ledger.ActivityMark(0) // zero after an error, which is not compared
 	return Position{Index: index, Chain: hex.EncodeToString(chain[:]), State: x.stateAt(index), Logged: max(logged, index), Term: term, Leader: x.cfg.Leader(), Run: x.history.run, Ring: ring, Trust: trust,
-		Clock: fax.At(time.Now()), Version: x.cfg.Version, Health: x.cfg.Health(),
+		Clock: fax.At(time.Now()), Version: x.cfg.Version, Health: x.cfg.Health(), Routes: x.cfg.Routes(),
 		Record: record, SoleVoter: x.cfg.Raft().SoleVoter(), Started: x.started, RolledBack: x.history.justRolledBack(), Doubts: x.cfg.Doubts != nil && x.cfg.Doubts()}
 }
 
@@ -91,7 +99,7 @@ func (x *Exchange) Answer(_ context.Context, from string, body []byte) ([]byte, 
 }
 
 // Ask requests the Raft log positions of nodes concurrently. Nodes that do not respond within
-// timeout, which slow machines extend, are omitted.
+// timeout, which slow machines and long round trips extend, are omitted.
 func (x *Exchange) Ask(ctx context.Context, nodes []string, timeout time.Duration) map[string]Position {
 	return x.askInTurn(ctx, nodes, 0, timeout)
 }
@@ -107,7 +115,7 @@ func (x *Exchange) askInTurn(ctx context.Context, nodes []string, gap, timeout t
 			break
 		}
 		asking.Go(func() {
-			ctx, cancel := context.WithTimeout(ctx, timeout)
+			ctx, cancel := context.WithTimeout(ctx, timeout+x.cfg.Slack(name))
 			defer cancel()
 			p, err := x.Of(ctx, name)
 			if err != nil {

@@ -8,6 +8,7 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/consensus"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
+	"github.com/faxmesh/faxmesh/cluster/members"
 )
 
 // Method is the RPC that returns a node's Position. The request is empty or holds the
@@ -46,6 +47,8 @@ type Position struct {
 	Doubts     bool                `json:"doubts,omitempty"`      // the node may be about to hold the queue
 	// Health is the state of the node's machine.
 	Health Health `json:"health,omitzero"`
+	// Routes says how the node reaches the others. It is nil from a release before 0.7.
+	Routes members.Routes `json:"routes,omitzero"`
 
 	Took  time.Duration `json:"-"` // round-trip time
 	Ahead time.Duration `json:"-"` // offset of the node's clock from ours; meaningless without Clock

@@ -49,6 +49,7 @@ type Config struct {
 	Island *island.Island
 	Leader func() string
 	Call   func(ctx context.Context, node, method string, body []byte) ([]byte, error)
+	Slack  func() time.Duration // extends the timeouts for a distant leader; may be nil
 	Logger *slog.Logger
 }
 
@@ -117,8 +118,11 @@ func (p *Proposer) checkDiskFull(cmd ledger.Command) error {
 }
 
 // extended returns timeout plus an allowance for slow machines, on which a command waits for
-// several writes in turn.
+// several writes in turn, and for a distant leader.
 func (p *Proposer) extended(timeout time.Duration) time.Duration {
+	if p.cfg.Slack != nil {
+		timeout += p.cfg.Slack()
+	}
 	return timeout + 2*p.cfg.Raft.Slack()
 }
 

@@ -156,7 +156,7 @@ func (s *replication) run(ctx context.Context) {
 				signal(ended)
 			}()
 		}
-		if len(s.running) == 0 && !now.Before(until) {
+		if len(s.running) == 0 && !now.Before(until) && len(p.willing(s.cfg.Others())) > 0 { // otherwise the node is soon isolated
 			return
 		}
 		select {

@@ -37,13 +37,14 @@ type Node struct {
 	Leader  bool
 	Known   bool // in the Raft configuration
 	Voter   bool
-	Alive   bool          // according to gossip
+	Alive   bool          // the leader can reach it
 	Since   time.Duration // how long it has been up or down
 	Lag     uint64        // entries behind; large if unknown
 
 	Link    connectivity.Link
 	Resting bool // its disk is full or stalled
 	Slow    bool // its disk or processor is too slow for a leader
+	Apart   bool // it is not connected to a majority of the voters, in both directions
 	Stays   bool // a leader that has yielded recently, and must not do so again yet
 }
 
@@ -58,7 +59,7 @@ func (s Node) candidate() bool { return s.eligible() && s.Alive && !s.Voter }
 // promotable reports whether the node is a standby that has been up for minUptime and can
 // become a voter.
 func (s Node) promotable(minUptime time.Duration) bool {
-	return s.candidate() && s.Known && s.Since >= minUptime && s.Lag <= maxLag
+	return s.candidate() && s.Known && !s.Apart && s.Since >= minUptime && s.Lag <= maxLag
 }
 
 // Change is one step towards the desired Raft configuration.
@@ -97,7 +98,7 @@ func wanted(n int) int {
 func Next(nodes []Node) (Change, string) {
 	p := planOf(nodes)
 	for _, step := range []func(plan) (Change, string){
-		plan.withdrawGone, plan.promoteLacking, plan.moveLeader, plan.demoteSurplus, plan.replaceVoter, plan.adjustStandbys,
+		plan.replaceLeader, plan.withdrawGone, plan.promoteLacking, plan.moveLeader, plan.demoteSurplus, plan.replaceVoter, plan.adjustStandbys,
 	} {
 		if what, name := step(p); what != Nothing {
 			return what, name
@@ -190,10 +191,21 @@ func (p plan) promoteLacking() (Change, string) {
 	return Nothing, ""
 }
 
+// replaceLeader passes the leadership on if the leader is Apart. Its heartbeats may still arrive,
+// so no election starts. The successor need not be Alive: it has reported its Lag on an open connection.
+func (p plan) replaceLeader() (Change, string) {
+	fit := p.where(func(n Node) bool { return n.Voter && n.eligible() && !n.Apart && !n.Resting && n.Lag <= maxLag })
+	best, ok := cheapest(fit, func(n Node) []int { return []int{oneIf(n.Slow), n.Link.Grade} })
+	if ok && slices.ContainsFunc(p.nodes, func(n Node) bool { return n.Leader && n.Apart }) {
+		return Lead, best.Name
+	}
+	return Nothing, ""
+}
+
 // moveLeader passes the leadership to a better-connected voter.
 func (p plan) moveLeader() (Change, string) {
 	fit := p.where(func(n Node) bool {
-		return n.Voter && n.eligible() && n.steady() && !n.Resting && !n.Slow && n.Lag <= maxLag
+		return n.Voter && n.eligible() && n.steady() && !n.Apart && !n.Resting && !n.Slow && n.Lag <= maxLag
 	})
 	best, ok := cheapest(fit, func(n Node) []int { return []int{n.Link.Grade} })
 	if ok && slices.ContainsFunc(p.nodes, func(n Node) bool { return n.Leader && n.yieldsTo(best) }) {

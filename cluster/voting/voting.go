@@ -23,6 +23,7 @@ const (
 	recheckInterval = 100 * time.Millisecond // after a change, since more may follow
 	changeTimeout   = 10 * time.Second       // for one Raft configuration change
 	positionTimeout = 500 * time.Millisecond // for a node to report its log position
+	apartAfter      = 3 * time.Second        // before a leader that is not connected to a majority hands over
 	// A node that has yielded to a better-connected one and leads again keeps the leadership for
 	// yieldInterval, since the other may keep failing. After a failed transfer it waits yieldRetry.
 	yieldInterval = 10 * time.Minute
@@ -37,6 +38,7 @@ type Config struct {
 	Others  func() []string // the other live nodes
 	Ask     func(ctx context.Context, nodes []string, wait time.Duration) map[string]position.Position
 	Resting func(node string) bool // reports a full or stalled disk; may be nil
+	Mesh    func() members.Mesh    // nil means that all nodes reach each other
 	Logger  *slog.Logger
 }
 
@@ -93,6 +95,9 @@ func (c Config) apply(ctx context.Context, change voters.Change, name string) er
 // liveness records when this leader saw each node come up or go down.
 type liveness map[string]observation
 
+// ownLinks is the key in liveness for the leader's connection to a majority. It is not a valid node name.
+const ownLinks = ""
+
 type observation struct {
 	alive bool
 	at    time.Time
@@ -109,6 +114,13 @@ func (s liveness) since(name string, alive bool, now time.Time) time.Duration {
 	return now.Sub(before.at)
 }
 
+func (c Config) mesh() members.Mesh {
+	if c.Mesh == nil {
+		return nil
+	}
+	return c.Mesh()
+}
+
 // nodeStates returns the input for voters.Next. It returns nil if the member list lacks the
 // local node, because every node would then look like a non-member.
 func (c Config) nodeStates(ctx context.Context, seen liveness, now, staysUntil time.Time) []voters.Node {
@@ -119,7 +131,11 @@ func (c Config) nodeStates(ctx context.Context, seen liveness, now, staysUntil t
 		return nil
 	}
 	known := map[string]voters.Node{}
+	var voting []string
 	for _, m := range servers {
+		if m.Voter {
+			voting = append(voting, m.Name)
+		}
 		known[m.Name] = voters.Node{Name: m.Name, Known: true, Voter: m.Voter, Leader: m.Name == c.Name, Stays: now.Before(staysUntil)}
 	}
 	var aspirants []string // for a vote or the leadership
@@ -129,12 +145,21 @@ func (c Config) nodeStates(ctx context.Context, seen liveness, now, staysUntil t
 		}
 	}
 	end, _ := c.Raft.Logged()
-	positions := c.Ask(ctx, slices.DeleteFunc(aspirants, func(n string) bool { return !slices.Contains(c.Others(), n) }), positionTimeout)
+	aspirants = slices.DeleteFunc(aspirants, func(n string) bool { return !slices.Contains(c.Others(), n) })
+	if !c.mesh().HasMajority(c.Name, voting) {
+		aspirants = slices.DeleteFunc(slices.Clone(voting), func(n string) bool { return n == c.Name })
+	}
+	positions := c.Ask(ctx, aspirants, positionTimeout)
+	mesh := c.mesh() // with the routes in those positions
 	for _, m := range all {
 		s := known[m.Name]
 		s.Name, s.Site, s.Member, s.Barred, s.Leaving, s.Alive = m.Name, fax.Fold(m.Site), true, m.NoVote, m.Leaving, m.Alive
 		s.Since = seen.since(m.Name, m.Alive, now)
 		s.Link, s.Resting = m.Link, c.Resting != nil && c.Resting(m.Name)
+		s.Apart = !mesh.HasMajority(m.Name, voting)
+		if s.Leader { // just after a start or a partition, the nodes are still finding each other
+			s.Apart = seen.since(ownLinks, !s.Apart, now) >= apartAfter && s.Apart
+		}
 		s.Lag = math.MaxUint64
 		if p, ok := positions[m.Name]; ok {
 			s.Lag = end - min(p.Logged, end)

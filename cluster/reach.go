@@ -1,0 +1,97 @@
+package cluster
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"time"
+
+	"github.com/faxmesh/faxmesh/cluster/clock"
+	"github.com/faxmesh/faxmesh/cluster/members"
+	"github.com/faxmesh/faxmesh/cluster/peer"
+	"github.com/faxmesh/faxmesh/cluster/position"
+)
+
+// Mesh returns how the members reach each other, as far as they have reported it to this node.
+func (c *Cluster) Mesh() members.Mesh { return c.reach.Mesh(c.roster.Others()) }
+
+// LinkFaults returns the links between members that keep failing. It first asks the nodes at their
+// ends, whose last reports may be a minute old.
+func (c *Cluster) LinkFaults(ctx context.Context) []members.LinkFault {
+	var ends []string
+	for _, f := range c.Mesh().Faults(c.Members()) {
+		ends = slices.Concat(ends, f.From, f.To, []string{f.Node})
+	}
+	if ends == nil {
+		return nil
+	}
+	c.positions.Ask(ctx, slices.DeleteFunc(c.table.Others(), func(node string) bool { return !slices.Contains(ends, node) }), position.Wait)
+	return c.Mesh().Faults(c.Members())
+}
+
+// observe receives each position of a peer.
+func (c *Cluster) observe(node string, p position.Position) {
+	c.history.Heard(node, p)
+	c.reach.Reported(node, p.Run, p.Routes)
+}
+
+// responded reports whether the error of a request, if any, came from the peer.
+func responded(err error) bool {
+	return !errors.Is(err, peer.ErrUnsent) && !errors.Is(err, peer.ErrUnanswered)
+}
+
+// dialled implements peer.Config.Dialled.
+func (c *Cluster) dialled(node string, begun time.Time, direct bool, err error) {
+	if !errors.Is(err, context.Canceled) {
+		c.reach.Dialled(node, begun, err == nil, direct)
+	}
+}
+
+// pingLeader implements island.Config.Answers.
+func (c *Cluster) pingLeader(ctx context.Context, leader string) bool {
+	begun := time.Now()
+	ok := c.ping(ctx, leader)
+	c.reach.Pinged(leader, begun, ok)
+	return ok
+}
+
+// leaderLost implements island.Config.Lost. A leader assigns no calls to a node that it cannot reach,
+// so such a node must use its lines as an island. Without lines, it is better off with the cluster's.
+func (c *Cluster) leaderLost(leader string) time.Time {
+	s := c.reach.Of(leader)
+	if s.Lost(true).IsZero() {
+		return time.Time{}
+	}
+	return s.Lost(c.table.Counts()[c.id.Name].Lines > 0)
+}
+
+// leaderSlack returns the time to add to the limit of a request to the leader.
+func (c *Cluster) leaderSlack() time.Duration {
+	if leader := c.Leader(); leader != "" {
+		return c.reach.Slack(leader)
+	}
+	return 0
+}
+
+// peerNetwork implements reach.Network.
+type peerNetwork struct{ cluster *Cluster }
+
+func (n peerNetwork) Peers() []string { return n.cluster.roster.Others() }
+
+func (n peerNetwork) Detours() map[string]string { return n.cluster.port.mux.Detours() }
+
+func (n peerNetwork) Echo(ctx context.Context, node string) (time.Duration, bool) {
+	return n.cluster.gossip.Load().Echo(ctx, node, 0)
+}
+
+func (n peerNetwork) Check(ctx context.Context, node string, dial bool) bool {
+	c := n.cluster
+	ctx, cancel := context.WithTimeout(ctx, peer.HandshakeTime+c.connectSlack()+c.reach.Slack(node))
+	defer cancel()
+	if dial {
+		_, err := c.client.CallOnce(ctx, node, clock.Method, nil)
+		return responded(err)
+	}
+	_, err := c.positions.Of(ctx, node) // which also renews the peer's report
+	return responded(err)
+}

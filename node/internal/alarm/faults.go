@@ -2,11 +2,13 @@ package alarm
 
 import (
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/diskspace"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
+	"github.com/faxmesh/faxmesh/cluster/members"
 	"github.com/faxmesh/faxmesh/cluster/presence"
 )
 
@@ -63,6 +65,38 @@ func (n NodeState) Faults(now time.Time) (faults []Condition) {
 // NodeDown returns the fault of a node that does not respond.
 func NodeDown(node fax.Node) Condition {
 	return Condition{Kind: fax.AlarmNode, Text: fmt.Sprintf("node %s does not respond at %s; check that it is running and reachable", node.Name, node.PeerAddr)}
+}
+
+// NodeClosed returns the fault of a node that is running, but which the node from cannot reach.
+func NodeClosed(from string, node fax.Node) Condition {
+	return Condition{Kind: fax.AlarmNode, Text: nodeClosed.With(from, node.Name, node.PeerAddr).String()}
+}
+
+var (
+	nodeClosed = fax.DeclareMessage("node-closed",
+		"node %s cannot connect to node %s at %s, which is running; allow new TCP connections to that port in the firewalls")
+	failsOneWay   = fax.DeclareMessage("link-one-way", "connections from %s to %s keep failing")
+	failsBothWays = fax.DeclareMessage("link-both-ways", "connections between %s and %s keep failing in both directions")
+	checkNetwork  = fax.DeclareMessage("link-remedy", "check the network and the firewalls between them")
+)
+
+// LinkSubject is the subject of the fax.AlarmNode for the links of a node.
+const LinkSubject = "link"
+
+// LinkFailing returns the fault of the failing links at one node.
+func LinkFailing(f members.LinkFault) Condition {
+	from, to := strings.Join(f.From, ", "), strings.Join(f.To, ", ")
+	var clauses []string
+	if from == to {
+		clauses = append(clauses, failsBothWays.With(f.Node, to).String())
+	}
+	if from != to && from != "" {
+		clauses = append(clauses, failsOneWay.With(from, f.Node).String())
+	}
+	if from != to && to != "" {
+		clauses = append(clauses, failsOneWay.With(f.Node, to).String())
+	}
+	return Condition{fax.AlarmNode, LinkSubject, strings.Join(append(clauses, checkNetwork.With().String()), "; ")}
 }
 
 // QueueFaults returns a fault if a fax has waited too long to be dialled. longestDue is the longest

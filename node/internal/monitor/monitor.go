@@ -186,8 +186,7 @@ func (m *Monitor) surveySelf(s *alarm.Survey) {
 	}
 }
 
-// surveyCluster fills s with the faults of all members and of the queues. A node counts as down
-// only if gossip has lost it and it also fails to respond to a direct request.
+// surveyCluster fills s with the faults of all members and of the queues.
 func (m *Monitor) surveyCluster(ctx context.Context, s *alarm.Survey, settings agreed.Stored) error {
 	if err := m.checkBacklog(settings); err != nil {
 		return err
@@ -199,9 +198,16 @@ func (m *Monitor) surveyCluster(ctx context.Context, s *alarm.Survey, settings a
 	addFaults(s, "", m.backlog...)
 	silent := m.SurveyNodes(ctx, s, m.Cluster.OtherNodes())
 	for _, member := range m.Cluster.Members() {
-		if silent[member.Name] != nil && !member.Alive {
+		switch {
+		case member.Alive:
+		case member.Running:
+			addFaults(s, member.Name, alarm.NodeClosed(m.Cluster.Name(), member.Node))
+		default:
 			addFaults(s, member.Name, alarm.NodeDown(member.Node))
 		}
+	}
+	for _, f := range m.Cluster.LinkFaults(ctx) {
+		addFaults(s, f.Node, alarm.LinkFailing(f))
 	}
 	audited := m.documents.result.Load()
 	addFaults(s, "", audited.Faults...)

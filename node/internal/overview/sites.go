@@ -64,7 +64,8 @@ func (o *Overview) Sites(ctx context.Context) ([]sitestate.Site, error) {
 	if err := cmp.Or(err, reportErr, nodesErr, sitesErr, trunksErr, alarmsErr); err != nil {
 		return nil, err
 	}
-	c, links := sitestate.Cluster{Sites: sites, Trunks: trunks, Plan: calling.Plan}, o.Cluster.Links()
+	c := sitestate.Cluster{Sites: sites, Trunks: trunks, Plan: calling.Plan, Direct: o.Cluster.Mesh().Direct}
+	links := o.Cluster.Links()
 	for _, n := range nodes {
 		link := links[n.Node.Name]
 		mailFails := alarm.IndexActive(alarms, fax.AlarmSource{

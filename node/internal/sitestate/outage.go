@@ -52,15 +52,18 @@ func (c Cluster) Outage(site fax.Site) Outage {
 
 // side predicts the state of the servers here without those beyond.
 func (c Cluster) side(here, beyond []Server) (side Side) {
-	votes := func(s Server) bool { return s.Voter }
 	mails := func(s Server) bool { return s.SendsMail }
 	dials := func(l line) bool { return l.State != "answer-only" }
-	side.NoQuorum = 2*len(filter(here, votes)) <= len(filter(c.Servers, votes))
+	led := c.withQuorum(here)
+	side.NoQuorum = len(led) == 0
 	side.NoMail = slices.ContainsFunc(beyond, mails) && !slices.ContainsFunc(here, mails)
-	near := c.lines(here)
+	near := c.lines(led)
 	for _, s := range here {
-		usable := func(l line) bool { return dials(l) && (!side.NoQuorum || l.Node == s.Node.Name) } // an island has only its own lines
-		if !slices.ContainsFunc(near, usable) {
+		usable := near
+		if !slices.ContainsFunc(led, func(l Server) bool { return l.Node.Name == s.Node.Name }) { // an island has only its own lines
+			usable = c.lines([]Server{s})
+		}
+		if !slices.ContainsFunc(usable, dials) {
 			side.CannotSend = append(side.CannotSend, s.Node.Name)
 		}
 	}
@@ -78,6 +81,24 @@ func (c Cluster) side(here, beyond []Server) (side Side) {
 		}
 	}
 	return side
+}
+
+// withQuorum returns those of the servers that would have a leader, if there were no others. A
+// server reaches its leader directly or through one relay.
+func (c Cluster) withQuorum(servers []Server) (led []Server) {
+	votes := func(s Server) bool { return s.Voter }
+	direct := func(a, b Server) bool {
+		return c.Direct == nil || a.Node.Name == b.Node.Name || c.Direct(a.Node.Name, b.Node.Name)
+	}
+	for _, leader := range filter(servers, votes) {
+		reached := filter(servers, func(s Server) bool {
+			return slices.ContainsFunc(servers, func(relay Server) bool { return direct(leader, relay) && direct(relay, s) })
+		})
+		if 2*len(filter(reached, votes)) > len(filter(c.Servers, votes)) && len(reached) > len(led) {
+			led = reached
+		}
+	}
+	return led
 }
 
 // line is a line with the name of its trunk, if it has one.

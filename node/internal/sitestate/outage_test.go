@@ -2,6 +2,7 @@ package sitestate
 
 import (
 	"reflect"
+	"strings"
 	"testing"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
@@ -27,4 +28,26 @@ func TestOutage(t *testing.T) {
 	c.Servers[1].Alive = false
 	want.Others, want.Numbers = Side{NoQuorum: true, NoMail: true, CannotSend: []string{"c"}}, []string{"a/line1", "20"}
 	check("the standby is down")
+}
+
+func TestOutageUsesExistingLinks(t *testing.T) {
+	var c Cluster
+	for _, name := range []string{"h", "a", "b", "c"} {
+		c.Servers = append(c.Servers, Server{NodeStatus: fax.NodeStatus{Node: fax.Node{Name: name, Site: name}, Alive: true, Voter: name != "c"}})
+	}
+	c.Servers[1].Lines = []fax.LineState{{Node: "a", Name: "line1", State: "free"}}
+	for _, tc := range []struct {
+		links, lost string
+		want        Side
+	}{
+		{"ha hb hc", "b", Side{}},
+		{"ha hb hc", "h", Side{NoQuorum: true, CannotSend: []string{"b", "c"}}},
+		{"ha hb hc ab", "h", Side{CannotSend: []string{"c"}}},
+		{"ha hb hc ac bc", "h", Side{}},
+	} {
+		c.Direct = func(a, b string) bool { return strings.Contains(tc.links, a+b) || strings.Contains(tc.links, b+a) }
+		if got := c.Outage(fax.Site{ID: tc.lost, Name: tc.lost}).Others; !reflect.DeepEqual(got, tc.want) {
+			t.Errorf("with the links %s and without %s: got %+v, want %+v", tc.links, tc.lost, got, tc.want)
+		}
+	}
 }

@@ -15,6 +15,8 @@ type Cluster struct {
 	Servers []Server
 	Trunks  []trunkstate.Trunk
 	Plan    []fax.PlanRule
+	// Direct reports whether two servers reach each other without a relay. Nil means that all do.
+	Direct func(a, b string) bool
 }
 
 // Server is the state of a member.

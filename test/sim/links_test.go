@@ -169,3 +169,26 @@ func TestLinkToLeaderLost(t *testing.T) {
 		}
 	})
 }
+
+func TestDistantNodeVotes(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newSimCluster(t, "a1", "a")
+		defer w.closeAll()
+		w.join("b1", "b", "a1")
+		w.join("far", "c", "a1")
+		for _, name := range []string{"a1", "b1"} {
+			roundTrip(600*time.Millisecond)(w.net, w.hosts["far"], w.hosts[name])
+		}
+		time.Sleep(2 * time.Minute)
+		for name, c := range w.nodes {
+			if r, err := c.Report(t.Context()); err != nil || len(r.Warnings) > 0 {
+				t.Errorf("%s warns of %q, %v", name, r.Warnings, err)
+			}
+		}
+		w.stop("b1")
+		if _, err := w.nodes["far"].NewToken(t.Context(), "admin", 1, time.Hour); err != nil || !w.nodes["a1"].Members()[2].Voter {
+			t.Errorf("the distant node does not complete the quorum: %v", err)
+		}
+	})
+}

@@ -1,23 +1,27 @@
 package node
 
 import (
+	"crypto/tls"
+	"net/netip"
 	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib/settings"
 	"github.com/faxmesh/faxmesh/cluster"
+	"github.com/faxmesh/faxmesh/cluster/backup"
 	"github.com/faxmesh/faxmesh/cluster/peer"
+	"github.com/faxmesh/faxmesh/modem"
 	"github.com/faxmesh/faxmesh/node/clientconn"
 	"github.com/faxmesh/faxmesh/node/cover"
 	"github.com/faxmesh/faxmesh/node/delivery"
 	"github.com/faxmesh/faxmesh/node/desk"
+	"github.com/faxmesh/faxmesh/node/imaging/lettering"
 	"github.com/faxmesh/faxmesh/node/imaging/source"
-	"github.com/faxmesh/faxmesh/node/internal/autobackup"
 	"github.com/faxmesh/faxmesh/node/internal/bookmirror"
-	"github.com/faxmesh/faxmesh/node/internal/dialling"
 	"github.com/faxmesh/faxmesh/node/internal/nodesettings"
 	"github.com/faxmesh/faxmesh/node/internal/offload"
 	"github.com/faxmesh/faxmesh/node/internal/task"
-	"github.com/faxmesh/faxmesh/node/internal/webaddr"
+	"github.com/faxmesh/faxmesh/node/linekind"
+	"github.com/faxmesh/faxmesh/node/lines"
 	"github.com/faxmesh/faxmesh/node/numbering"
 	"github.com/faxmesh/faxmesh/node/queue"
 )
@@ -86,11 +90,29 @@ type Config struct {
 // DefaultClientListen is the default address of the client port.
 const DefaultClientListen = ":7488"
 
-// Line is a telephone line and its modem. [dialling.Line] describes the fields.
-type Line dialling.Line
+// Line is a telephone line and its modem.
+type Line struct {
+	Name   string
+	Number string
+	Kind   string // TYPE in the settings, such as "class1"
+	Prefix string // dialled before every number except extensions, such as 0 or 9W
+	Duty   lines.Duty
+	// Station is the line's station ID. Also lists other numbers that ring the line.
+	Station string
+	Also    []string
+	Modem   modem.Modem
+	// Trunk replaces Modem for a line that carries several calls at once.
+	Trunk linekind.Trunk
+}
 
-// Header configures the header line of sent pages. [dialling.Header] describes the fields.
-type Header dialling.Header
+// Header configures the header line of sent pages. Besides the sender's name, the line
+// shows the time, the fax numbers and the page count.
+type Header struct {
+	Name     string // the sender's name
+	Language string // two-letter code
+	Zone     *time.Location
+	Fonts    *lettering.Fonts
+}
 
 // Receipts configures the receipts that this node issues.
 type Receipts struct {
@@ -98,14 +120,43 @@ type Receipts struct {
 	Zone     *time.Location // nil means local time
 }
 
-// Web configures the web server. [webaddr.Settings] describes the fields.
-type Web webaddr.Settings
+// Web configures the web server.
+type Web struct {
+	Listen    string // host:port
+	Advertise string // host:port at which browsers reach the node, if different
+	URL       string // the public origin, such as https://fax.example; may be empty
+	// RedirectListen, if set, is the host:port that redirects plain HTTP to URL.
+	RedirectListen string
+	// Certificate is used on non-loopback addresses. If nil, browsers get a self-signed
+	// certificate and show a warning.
+	Certificate *tls.Certificate
+	// CertificateFile and KeyFile name PEM files that take the place of Certificate. They are
+	// read again when they change.
+	CertificateFile, KeyFile string
+	// Proxies are the reverse proxies whose X-Forwarded-For header is trusted.
+	Proxies []netip.Prefix
+	// ACME, if set, is the host name to obtain a certificate for, and Authority is the ACME
+	// server; see acme.Config.
+	ACME, Authority string
+	// SendDelay is how long a fax from the web client waits so that its sender can undo it.
+	SendDelay time.Duration
+}
 
-// Backups configures scheduled backups. [autobackup.Settings] describes the fields.
-type Backups autobackup.Settings
+// Backups configures scheduled backups.
+type Backups struct {
+	Folder string
+	Hour   int // local hour of the first backup of each day, 0 to 23
+	Hours  int // time between backups, 1 to 24
+	Keep   int // number of newest backups to keep
+	// Daily, Weekly and Monthly are the numbers of days, weeks and months of which one backup is kept too.
+	Daily, Weekly, Monthly int
+	Archived               bool // include the documents in the object store
+	// Inputs returns the passphrase and the node's settings files. It is called for each backup.
+	Inputs func() (passphrase string, files []backup.File, err error)
+}
 
 // Directory configures an LDAP directory that is mirrored into a shared address book.
-// [bookmirror.Directory] describes the fields.
+// Its field Source reads the entries, Book names the address book, and Every is the refresh interval.
 type Directory bookmirror.Directory
 
 // ObjectStore configures the use of an object store. The zero value means none.

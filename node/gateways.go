@@ -10,7 +10,11 @@ import (
 	"github.com/faxmesh/faxmesh/node/internal/outbox"
 )
 
-// Mail configures fax to mail and mail to fax. The zero value turns both off. [gateways.Mail] describes the fields.
+// Mail configures fax to mail and mail to fax. The zero value turns both off.
+//
+// It embeds a settings.Mail, with passwords and OAuth2 secrets in place of their file names. Roots holds
+// the CAs of the mail servers; nil means the system's. RefreshStore, which may be nil, keeps the OAuth2
+// refresh token when the provider replaces it.
 type Mail gateways.Mail
 
 // SendTest sends a test mail and returns the SMTP server's reply.

@@ -17,17 +17,15 @@ import (
 	"github.com/faxmesh/faxmesh/node/internal/rpc"
 )
 
-// Settings configures scheduled backups.
+// Settings configures scheduled backups. It converts from node.Backups, which describes the fields.
 type Settings struct {
-	Folder string
-	Hour   int // local hour of the first backup of each day, 0 to 23
-	Hours  int // time between backups, 1 to 24
-	Keep   int // number of newest backups to keep
-	// Daily, Weekly and Monthly are the numbers of days, weeks and months of which one backup is kept too.
+	Folder                 string
+	Hour                   int
+	Hours                  int
+	Keep                   int
 	Daily, Weekly, Monthly int
-	Archived               bool // include the documents in the object store
-	// Inputs returns the passphrase and the node's settings files. It is called for each backup.
-	Inputs func() (passphrase string, files []backup.File, err error)
+	Archived               bool
+	Inputs                 func() (passphrase string, files []backup.File, err error)
 }
 
 const methodBackups rpc.Method[rpc.None, []fax.Backup] = "backups"

@@ -21,7 +21,8 @@ import (
 	"github.com/faxmesh/faxmesh/node/numbering"
 )
 
-// Directory configures an LDAP directory that is mirrored into a shared address book.
+// Directory configures an LDAP directory that is mirrored into a shared address book. Its exported
+// fields are public, as those of node.Directory.
 type Directory struct {
 	Source interface {
 		Read(ctx context.Context) (intake.File, error)

@@ -12,19 +12,17 @@ import (
 	"github.com/faxmesh/faxmesh/node/routing"
 )
 
-// Line is a telephone line and its modem.
+// Line is a telephone line and its modem. It converts from node.Line, which describes the fields.
 type Line struct {
-	Name   string
-	Number string
-	Kind   string // TYPE in the settings, such as "class1"
-	Prefix string // dialled before every number except extensions, such as 0 or 9W
-	Duty   lines.Duty
-	// Station is the line's station ID. Also lists other numbers that ring the line.
+	Name    string
+	Number  string
+	Kind    string
+	Prefix  string
+	Duty    lines.Duty
 	Station string
 	Also    []string
 	Modem   modem.Modem
-	// Trunk replaces Modem for a line that carries several calls at once.
-	Trunk linekind.Trunk
+	Trunk   linekind.Trunk
 }
 
 // Channels expands each SIP trunk among the configured lines into one line per channel, named

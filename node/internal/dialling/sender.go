@@ -12,11 +12,10 @@ import (
 	"github.com/faxmesh/faxmesh/node/internal/match"
 )
 
-// Header configures the header line of sent pages. Besides the sender's name, the line
-// shows the time, the fax numbers and the page count.
+// Header configures the header line of sent pages. It converts from node.Header, which describes the fields.
 type Header struct {
-	Name     string // the sender's name
-	Language string // two-letter code
+	Name     string
+	Language string
 	Zone     *time.Location
 	Fonts    *lettering.Fonts
 }

@@ -21,7 +21,8 @@ import (
 	"github.com/faxmesh/faxmesh/node/lines"
 )
 
-// Mail configures fax to mail and mail to fax. The zero value turns both off.
+// Mail configures fax to mail and mail to fax. The zero value turns both off. Its exported
+// fields are public, as those of node.Mail.
 type Mail struct {
 	settings.Mail                // with passwords and OAuth2 secrets in place of their file names
 	Roots         *x509.CertPool // CAs of the mail servers; nil means the system's

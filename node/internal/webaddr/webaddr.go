@@ -21,26 +21,17 @@ import (
 	"github.com/faxmesh/faxmesh/node/web"
 )
 
-// Settings configures the web server.
+// Settings configures the web server. It converts from node.Web, which describes the fields.
 type Settings struct {
-	Listen    string // host:port
-	Advertise string // host:port at which browsers reach the node, if different
-	URL       string // the public origin, such as https://fax.example; may be empty
-	// RedirectListen, if set, is the host:port that redirects plain HTTP to URL.
-	RedirectListen string
-	// Certificate is used on non-loopback addresses. If nil, browsers get a self-signed
-	// certificate and show a warning.
-	Certificate *tls.Certificate
-	// CertificateFile and KeyFile name PEM files that take the place of Certificate. They are
-	// read again when they change.
+	Listen                   string
+	Advertise                string
+	URL                      string
+	RedirectListen           string
+	Certificate              *tls.Certificate
 	CertificateFile, KeyFile string
-	// Proxies are the reverse proxies whose X-Forwarded-For header is trusted.
-	Proxies []netip.Prefix
-	// ACME, if set, is the host name to obtain a certificate for, and Authority is the ACME
-	// server; see acme.Config.
-	ACME, Authority string
-	// SendDelay is how long a fax from the web client waits so that its sender can undo it.
-	SendDelay time.Duration
+	Proxies                  []netip.Prefix
+	ACME, Authority          string
+	SendDelay                time.Duration
 }
 
 // Service knows the web addresses of one node. It is safe for concurrent use.

@@ -12,7 +12,7 @@ import (
 	"github.com/faxmesh/faxmesh/node/internal/overview"
 )
 
-func (n *Node) openAlarms() {
+func (n *Node) openMonitor() {
 	n.monitor = monitor.New(monitor.Config{
 		Cluster:     n.cluster,
 		Conditions:  &n.conditions,
@@ -23,6 +23,9 @@ func (n *Node) openAlarms() {
 	})
 	n.repeat(n.monitor.Tasks()...)
 	n.watchOff()
+}
+
+func (n *Node) openOverview() {
 	n.overview = &overview.Overview{
 		Cluster:   n.cluster,
 		Monitor:   n.monitor,

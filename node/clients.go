@@ -27,7 +27,7 @@ func (n *Node) listen(network peer.Network, addr string) (err error) {
 	return nil
 }
 
-func (n *Node) openNotifier(cfg Config) {
+func (n *Node) openCallbacks(cfg Config) {
 	n.callbacks = callbacks.Open(callbacks.Config{
 		Cluster: n.cluster,
 		Network: cfg.ClientNetwork,

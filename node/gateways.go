@@ -82,7 +82,7 @@ func (n *Node) openGateways(cfg Config) {
 	}
 }
 
-func (n *Node) openDelivery(cfg Config) (err error) {
+func (n *Node) openOutbox(cfg Config) (err error) {
 	if n.inactive != "" {
 		return nil
 	}

@@ -12,7 +12,7 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/datadir"
 	"github.com/faxmesh/faxmesh/node/internal/autobackup"
-	"github.com/faxmesh/faxmesh/node/internal/deadlines"
+	"github.com/faxmesh/faxmesh/node/internal/escalation"
 	"github.com/faxmesh/faxmesh/node/internal/prefetch"
 	"github.com/faxmesh/faxmesh/node/internal/retention"
 	"github.com/faxmesh/faxmesh/node/internal/segments"
@@ -22,7 +22,7 @@ import (
 
 func (n *Node) openHousekeeping() {
 	n.repeat(n.dialling.AnnounceTask(n.live.changes()))
-	n.repeat(deadlines.Config{Cluster: n.cluster}.Tasks()...)
+	n.repeat(escalation.Config{Cluster: n.cluster}.Tasks()...)
 	n.repeat(siterecords.Config{Cluster: n.cluster, Settings: n.settings}.Tasks()...)
 }
 

@@ -24,8 +24,8 @@ type TakeOrder struct {
 	Line string `json:"line"`
 }
 
-// ownLines converts the lines of Config for the components.
-func ownLines(configured []Line) (all []dialling.Line) {
+// convertLines converts the lines of Config for the components.
+func convertLines(configured []Line) (all []dialling.Line) {
 	for _, l := range configured {
 		all = append(all, dialling.Line(l))
 	}
@@ -50,7 +50,7 @@ func (n *Node) adoptLines(given []Line) {
 			n.onClose(l.Trunk.Close)
 		}
 	}
-	n.unstarted = dialling.Channels(ownLines(given))
+	n.unstarted = dialling.Channels(convertLines(given))
 	n.onClose(func() (err error) {
 		for _, l := range n.unstarted {
 			err = errors.Join(err, l.Modem.Close())
@@ -63,7 +63,7 @@ func (n *Node) openModems(cfg *Config) {
 	if cfg.OpenModems != nil {
 		given := len(cfg.Lines)
 		cfg.OpenModems(cfg)
-		n.unstarted = append(n.unstarted, ownLines(cfg.Lines[given:])...)
+		n.unstarted = append(n.unstarted, convertLines(cfg.Lines[given:])...)
 	}
 }
 
@@ -72,7 +72,7 @@ func (n *Node) openLines(cfg Config) (err error) {
 	n.dialling = dialling.New(dialling.Config{Cluster: n.cluster, Rules: &n.ruleCache, Settings: n.diallingSettings})
 	trunks := n.openTrunks()
 	if n.inactive == "" {
-		n.dialling.SetLines(append(ownLines(cfg.Lines), trunks...), slices.Concat(n.unstarted, dialling.Channels(trunks)))
+		n.dialling.SetLines(append(convertLines(cfg.Lines), trunks...), slices.Concat(n.unstarted, dialling.Channels(trunks)))
 	}
 	n.control, err = linecontrol.Open(linecontrol.Config{
 		Cluster:     n.cluster,

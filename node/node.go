@@ -3,8 +3,8 @@
 //
 // [Open] lists the components in the order of their start, and [Node.Close] stops them in reverse
 // order. Besides those two, this package holds only the public types, the configuration in force,
-// and adapters between components. A feature is a package below node/internal, which gets what it
-// uses through its configuration and never sees the Node.
+// the decision to start as an active node, and adapters between components. A feature is a package
+// below node/internal, which gets what it uses through its configuration and never sees the Node.
 package node
 
 import (

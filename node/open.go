@@ -43,7 +43,7 @@ func Open(ctx context.Context, cfg Config) (_ *Node, err error) {
 		return nil, err
 	}
 
-	// The settings. Those in the cluster apply before any component reads them, and nothing acts
+	// The settings. From here on, n.config includes those that the cluster stores. Nothing acts
 	// outside the cluster until the node is known to be active.
 	if err := n.openSettings(&cfg); err != nil {
 		return nil, fmt.Errorf("read the cluster's settings: %w", err)
@@ -56,11 +56,12 @@ func Open(ctx context.Context, cfg Config) (_ *Node, err error) {
 	} else {
 		n.openModems(&cfg)
 	}
+	n.openWebAddr()
 	n.openCertificates(cfg)
 	n.openObjectStore() // before dispatch, which asks it whether a copy of this cluster is dialling
 
-	// Calls. A trunk registers only once its lines can answer. Dispatch stops first, so that it can
-	// end its calls and requeue their jobs.
+	// Calls. A trunk registers only once its lines can answer. Dispatch stops before the lines, so
+	// that it can end its calls and requeue their jobs.
 	if err := n.openLines(cfg); err != nil {
 		return nil, err
 	}
@@ -71,30 +72,31 @@ func Open(ctx context.Context, cfg Config) (_ *Node, err error) {
 
 	// Background work. Deliveries wait for the text of a fax, and alarms cover the lines and trunks.
 	n.openReading()
-	if err := n.openDelivery(cfg); err != nil {
+	if err := n.openOutbox(cfg); err != nil {
 		return nil, err
 	}
 	n.openRetention(cfg)
 	n.openHousekeeping()
 	n.openBackups()
-	n.openAlarms()
+	n.openMonitor()
+	n.openOverview()
 
 	// The desk offers all of the above to those who have the right.
-	n.openNotifier(cfg)
+	n.openCallbacks(cfg)
 	n.openSignOn()
 	n.openConverter(cfg)
 	if err := n.openDesk(cfg); err != nil {
 		return nil, err
 	}
 	n.openRoaming()
-	n.openDirectory()
-	n.openSettingsTests(cfg)
+	n.openBookMirror()
+	n.openSelfCheck(cfg)
 
-	// The front ends come last and stop first, so that no request finds a component missing.
+	// The front ends come last and stop first, so that no user finds a component missing.
 	if err := n.openClientServer(cfg); err != nil {
 		return nil, err
 	}
-	n.openSupport()
+	n.serveConsole()
 	n.openGateways(cfg)
 	n.openStatus()
 	n.openWeb(cfg) // after the printer, whose address it shows

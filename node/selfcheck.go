@@ -15,7 +15,7 @@ import (
 // MethodTestSettings is the RPC that runs a fax.SettingsTest at one node.
 const MethodTestSettings = string(selfcheck.MethodTest)
 
-func (n *Node) openSettingsTests(cfg Config) {
+func (n *Node) openSelfCheck(cfg Config) {
 	tests := selfcheck.New(selfcheck.Config{
 		Cluster:      n.cluster,
 		Source:       testedSettings{n},

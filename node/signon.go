@@ -80,8 +80,8 @@ func (s *currentSignOn) Lookup(ctx context.Context, login string) (fax.External,
 	return s.Load().Lookup(ctx, login)
 }
 
-// openDirectory copies the directory into a shared address book while that is configured.
-func (n *Node) openDirectory() {
+// openBookMirror copies the directory into a shared address book while that is configured.
+func (n *Node) openBookMirror() {
 	n.mirror = bookmirror.New(bookmirror.Config{
 		Cluster: n.cluster,
 		Changed: n.desk.RoamingChanged,

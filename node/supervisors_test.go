@@ -7,7 +7,7 @@ import (
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
-	"github.com/faxmesh/faxmesh/node/internal/deadlines"
+	"github.com/faxmesh/faxmesh/node/internal/escalation"
 )
 
 // neglected checks that an unread fax is reported to administrators once, whichever node
@@ -23,7 +23,7 @@ func (w *testCluster) neglected(t *testing.T) {
 	}
 	look := func(node string, after time.Duration) (texts []string) {
 		t.Helper()
-		p := deadlines.Config{Cluster: w.nodes[node].Cluster()}
+		p := escalation.Config{Cluster: w.nodes[node].Cluster()}
 		if err := p.NotifySupervisors(testContext(t), time.Now().Add(after)); err != nil {
 			t.Fatal(err)
 		}

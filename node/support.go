@@ -16,7 +16,7 @@ const (
 	MethodSupport       = "support"        // returns a map from file name to content, for a support bundle
 )
 
-func (n *Node) openSupport() {
+func (n *Node) serveConsole() {
 	rpc.HandleOwn(n.cluster, MethodResetPassword, n.handleResetPassword)
 	rpc.HandleOwn(n.cluster, MethodSettingsConsole, n.handleSettingsConsole)
 	rpc.HandleOwn(n.cluster, MethodTestOIDC, func(ctx context.Context, _ rpc.None) (SignOnDiagnosis, error) {

@@ -102,8 +102,11 @@ func (n *Node) openRedirect(network peer.Network, addr string) {
 	})
 }
 
-func (n *Node) openCertificates(cfg Config) {
+func (n *Node) openWebAddr() {
 	n.webAddr = &webaddr.Service{Cluster: n.cluster, Settings: n.webSettings}
+}
+
+func (n *Node) openCertificates(cfg Config) {
 	n.certificates = webcert.NewWeb(webcert.Config{
 		Store:      webcert.Store{Cluster: n.cluster, Dir: filepath.Join(cfg.Cluster.Dir, "cluster"), Log: n.log},
 		Files:      &n.webFiles,

@@ -8,8 +8,8 @@
 // Signing in creates a cluster-wide session. The cookie holds the session token, which
 // every node accepts.
 //
-// A handler is a method of request, with a row in routes. Most files hold the handlers of one subject:
-//   - Core: server, routes, guard, desk, visits, forms, render, menu, language, events, failover, health.
+// A handler is a method of request, with a row in Server.Handler. Most files hold the handlers of one subject:
+//   - Core: server, guard, desk, visits, forms, render, menu, language, events, failover, health.
 //   - Shared by forms and lists: idempotency, edit_merge, list_filter, long_list, person_names.
 //   - Signing in and one's own account: auth, sign_in, single_sign_on, totp, recent_sign_in, account_link,
 //     settings, panel_deputy.
@@ -21,7 +21,7 @@
 //   - Address books: book*.
 //   - People: people*, person, person_form, groups, offboarding, panel_people.
 //   - Administration: admin*, overview, setup, join, panel*, setting_*, policy_labels, trunk_cards, dial_plan,
-//     routing_rules, cover_pages, deliveries, webhooks, alarm_mail.
+//     routes, routing_rules, cover_pages, deliveries, webhooks, alarm_mail.
 //   - Records: activity*, disclosures, reports.
 //
 // The directories templates, static and messages hold the HTML, the scripts and styles, and the translations.

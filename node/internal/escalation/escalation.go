@@ -1,6 +1,6 @@
-// Package deadlines acts when a time in the office has passed: it reports neglected faxes to
-// supervisors, and ends absences.
-package deadlines
+// Package escalation reports neglected faxes to supervisors, and takes faxes back from deputies when
+// an absence ends.
+package escalation
 
 import (
 	"context"

@@ -18,8 +18,8 @@ type enqueued struct {
 	data string
 }
 
-// Commands are sent singly until two overlap. They are then batched in order, each with its
-// own result, until the batch window passes.
+// A command is sent at once while Raft is idle. Others are batched in order, each with its own
+// result, until Raft is idle again or batchDelay has passed.
 func TestBatcher(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
@@ -47,13 +47,12 @@ func TestBatcher(t *testing.T) {
 		command("d", 4*time.Millisecond)
 		time.Sleep(2 * time.Millisecond)
 		command("e", 0) // overlaps
-		time.Sleep(5 * time.Millisecond)
 		command("f", 0)
-		time.Sleep(batchWindow / 2)
-		command("g", 0) // no other command joins its batch
-		time.Sleep(batchWindow)
+		time.Sleep(5 * time.Millisecond)
+		command("g", 2*batchDelay)
 		command("h", 0)
-		if want := []string{"a 0s", "b 1ms", "c 2ms", "d 3ms", "e 15ms", "f 15ms", "g 70ms", "h 160ms"}; !slices.Equal(went, want) {
+		time.Sleep(3 * batchDelay)
+		if want := []string{"a 0s", "b 1ms", "c 2ms", "d 3ms", "e 7ms", "f 7ms", "g 10ms", "h 20ms"}; !slices.Equal(went, want) {
 			t.Errorf("they went as %q, want %q", went, want)
 		}
 	})
@@ -64,7 +63,7 @@ func TestBatchTimeout(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		begun := time.Now()
-		g := batcher{timeout: time.Second, lastOverlap: begun, send: func(_ []byte, most time.Duration) raft.ApplyFuture {
+		g := batcher{timeout: time.Second, inFlight: 1, send: func(_ []byte, most time.Duration) raft.ApplyFuture {
 			time.Sleep(most)
 			return nil
 		}}
@@ -88,7 +87,7 @@ func TestFullBatch(t *testing.T) {
 			begun := time.Now()
 			var mu sync.Mutex
 			went := map[time.Duration]int{}
-			g := batcher{timeout: time.Second, lastOverlap: begun, send: func([]byte, time.Duration) raft.ApplyFuture {
+			g := batcher{timeout: time.Second, inFlight: 1, send: func([]byte, time.Duration) raft.ApplyFuture {
 				mu.Lock()
 				defer mu.Unlock()
 				went[time.Since(begun)]++
@@ -104,6 +103,10 @@ func TestFullBatch(t *testing.T) {
 					})
 				}
 				synctest.Wait()
+				if commands == batchFull {
+					g.answered() // the command behind which the first batch formed
+					synctest.Wait()
+				}
 			}
 			all.Wait()
 			if want := map[time.Duration]int{0: batchFull, min(takes, busyDelay): 2}; !maps.Equal(went, want) {

@@ -116,7 +116,7 @@ func (p *Proposer) readIndex(ctx context.Context) (uint64, error) {
 	case leader == "" || leader == p.cfg.Name:
 		return 0, ErrNoLeader
 	}
-	answer, err := p.cfg.Call(ctx, leader, MethodFresh, nil)
+	answer, err := p.callLeader(ctx, leader, MethodFresh, nil)
 	switch {
 	case err != nil:
 		return 0, err

@@ -269,7 +269,7 @@ func (p *Proposer) proposeOnce(ctx context.Context, data []byte, hint string) (r
 	if leader == "" || leader == p.cfg.Name {
 		return res, "", ErrNoLeader
 	}
-	answer, err := p.cfg.Call(ctx, leader, Method, data)
+	answer, err := p.callLeader(ctx, leader, Method, data)
 	switch {
 	case errors.Is(err, peer.ErrUnsent):
 		return res, "", fmt.Errorf("%w: %w", ErrNoLeader, err)

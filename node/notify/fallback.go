@@ -81,8 +81,7 @@ func (n *Notifier) Attach(sessionID, clientID, account string, lastSeq uint64, s
 		}
 		s.fallback = nil
 		if _, there := n.cfg.Presence.Session(key); !there && n.sessions[key] == s {
-			n.stopCaller(s)
-			n.dropLocked(s)
+			n.unlistLocked(s, time.Now())
 		}
 	}
 }
@@ -312,6 +311,9 @@ func (n *Notifier) dueLocked(now time.Time) (pushes []push) {
 			continue
 		}
 		s.wake = time.Time{}
+		if !s.graceEnd.IsZero() {
+			n.unlistLocked(s, now)
+		}
 		if s.fallback == nil {
 			continue
 		}

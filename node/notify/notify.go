@@ -9,7 +9,10 @@
 //     fails or is not acknowledged within another Patience. A client without a notification
 //     port gets the push at once.
 //
-// An event may therefore arrive twice, and the client deduplicates by sequence number. A
+// The first route does not need the home node, and stays in use for Config.Grace after that
+// node has gone down.
+//
+// An event may arrive twice, and the client deduplicates by sequence number. A
 // client that misses an event gets it when it requests the events after the last number it
 // has seen.
 //
@@ -95,6 +98,8 @@ type Config struct {
 	Relay func(ctx context.Context, home, key string, seqs []uint64) error
 	// Word forwards clients' acknowledgements by calling Heard on their home node.
 	Word func(ctx context.Context, home string, had []Had) error
+	// Grace is how long a client is still called after its home node has gone down.
+	Grace time.Duration
 	// Told, if not nil, receives the latency of each delivered event.
 	Told func(after time.Duration)
 	// Dial connects to a notification port. If nil, TCP is used.
@@ -131,6 +136,7 @@ type session struct {
 	called        []uint64  // events after seen that are already queued for a callback
 	fallback      *fallback // nil unless the client is connected to this node
 	wake          time.Time // next deadline; zero if none
+	graceEnd      time.Time // when callbacks end; zero unless the home node is down
 	causes        causes    // why callbacks from this node failed
 }
 
@@ -212,100 +218,6 @@ func (n *Notifier) dirtyAccountsLocked() map[string]bool {
 		}
 	}
 	return dirty
-}
-
-func (n *Notifier) syncSessionsLocked() {
-	keys, last, known := n.cfg.Presence.ChangedSessions(n.upTo.sessions)
-	n.upTo.sessions = last
-	if known {
-		for _, key := range keys {
-			p, there := n.cfg.Presence.Session(key)
-			n.syncSessionLocked(key, p, there)
-		}
-		return
-	}
-	// A session that moved to another node is briefly listed on both.
-	there := make(map[string]presence.Session)
-	for _, p := range n.cfg.Presence.Sessions("") {
-		if known, ok := there[p.Key()]; !ok || p.Since > known.Since {
-			there[p.Key()] = p
-		}
-	}
-	for key, p := range there {
-		n.syncSessionLocked(key, p, true)
-	}
-	for key := range n.sessions {
-		if _, ok := there[key]; !ok {
-			n.syncSessionLocked(key, presence.Session{}, false)
-		}
-	}
-}
-
-// syncSessionLocked adds, updates or removes one session to match the cluster's gossiped
-// session table.
-func (n *Notifier) syncSessionLocked(key string, p presence.Session, inTable bool) {
-	s := n.sessions[key]
-	switch {
-	case !inTable && s == nil:
-	case !inTable:
-		n.stopCaller(s)
-		s.Addr, s.Fingerprint = netip.AddrPort{}, ""
-		if s.fallback == nil {
-			n.dropLocked(s)
-		}
-	case s == nil && p.Node != n.cfg.Node && !p.Addr.IsValid(): // only the client's own node can reach it
-	case s == nil:
-		n.addLocked(&session{Session: p, seen: n.since(p)})
-	default:
-		if s.Addr != p.Addr || s.Fingerprint != p.Fingerprint || s.Node != p.Node {
-			n.stopCaller(s)
-		}
-		s.Session = p
-	}
-}
-
-func (n *Notifier) addLocked(s *session) {
-	account := fax.Fold(s.Account)
-	n.sessions[s.Key()] = s
-	if n.accounts[account] == nil {
-		n.accounts[account] = make(map[*session]bool)
-	}
-	n.accounts[account][s] = true
-	n.dirty[account] = true
-}
-
-func (n *Notifier) dropLocked(s *session) {
-	account := fax.Fold(s.Account)
-	delete(n.sessions, s.Key())
-	if delete(n.accounts[account], s); len(n.accounts[account]) == 0 {
-		delete(n.accounts, account)
-	}
-}
-
-func (n *Notifier) stopCaller(s *session) {
-	if s.caller != nil {
-		s.caller.stop()
-		s.caller = nil
-	}
-}
-
-// since estimates the sequence number of the account's last event before session p began. Clock
-// skew may make it too low; the only effect is that an extra event is delivered.
-func (n *Notifier) since(p presence.Session) uint64 {
-	last, err := n.cfg.Cluster.LastEvent(p.Account)
-	if err != nil {
-		return 0
-	}
-	seen := last
-	for _, count := range [...]int{firstLookBack, lookBack} { // most sessions are newer than all events
-		events, err := n.committedEvents(p.Account, last-min(last, uint64(count)), count)
-		i := slices.IndexFunc(events, func(e fax.Event) bool { return e.At >= p.Since })
-		if err != nil || i < 0 {
-			break
-		}
-		seen = events[i].Seq - 1
-	}
-	return seen
 }
 
 // committedEvents returns an account's events with sequence numbers above afterSeq. It

@@ -180,7 +180,7 @@ func (c *cluster) logIn(p presence.Session) {
 func (c *cluster) open(t *testing.T, node string, mayDial func(netip.AddrPort, string) error) *Notifier {
 	cert := certificate(t)
 	n := Open(Config{Node: node, Cluster: c, Presence: c, Changed: c.changed, Hears: c.Hears, Secret: c.Secret, MayDial: mayDial, HomeAlone: c.homeAlone,
-		Certificate: func() tls.Certificate { return cert }, Relay: c.relay, Word: c.forwardAcks, Dial: c.dial, Log: quiet})
+		Certificate: func() tls.Certificate { return cert }, Relay: c.relay, Word: c.forwardAcks, Dial: c.dial, Grace: grace, Log: quiet})
 	t.Cleanup(n.Close)
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -3,6 +3,8 @@ package notify
 import (
 	"net/netip"
 	"testing"
+	"testing/synctest"
+	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/presence"
@@ -36,5 +38,40 @@ func TestTracksOnlyReachableSessions(t *testing.T) {
 		if got := n.sessions[step.p.Key()] != nil; got != step.tracked {
 			t.Errorf("%+v is tracked: %v, want %v", step.p, got, step.tracked)
 		}
+	}
+}
+
+const grace = time.Minute
+
+func TestCallbacksOutliveHomeNode(t *testing.T) {
+	for name, test := range map[string]struct {
+		then   func(*cluster, presence.Session)
+		after  time.Duration
+		called bool
+	}{
+		"within the grace period": {func(*cluster, presence.Session) {}, grace - time.Second, true},
+		"after the grace period":  {func(*cluster, presence.Session) {}, grace + time.Second, false},
+		"home is back without it": {func(c *cluster, _ presence.Session) { c.change(func() { c.dead = "" }) }, time.Second, false},
+		"logged in elsewhere":     {(*cluster).logIn, 2 * grace, true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			withCluster(t, func(t *testing.T, c *cluster) {
+				cl := c.newClient(t, "s1")
+				c.logIn(cl.session)
+				c.open(t, "south", near)
+				synctest.Wait()
+				c.change(func() { c.dead, c.sessions = "north", nil })
+				synctest.Wait()
+				moved := cl.session
+				moved.Node = "west"
+				test.then(c, moved)
+				time.Sleep(test.after)
+				c.addEvent("south")
+				synctest.Wait()
+				if called := len(cl.delivered) == 1; called != test.called {
+					t.Errorf("called = %t, want %t", called, test.called)
+				}
+			})
+		})
 	}
 }

@@ -62,6 +62,7 @@ func Open(cfg Config) *Service {
 		Certificate: c.Certificate,
 		Relay:       s.relay,
 		Word:        s.sendAcks,
+		Grace:       desk.SessionGrace,
 		Dial:        cfg.Network.Dial,
 		Told:        cfg.Counts.Told,
 		Log:         cfg.Log,
@@ -88,6 +89,12 @@ func (s *Service) sendAcks(ctx context.Context, home string, had []notify.Had) e
 }
 
 func (s *Service) visibleEvents(to presence.Session, events []fax.Event) ([]fax.Event, error) {
+	if !s.Cluster.Presence().Lives(to.Node) {
+		_, err := s.Cluster.Ledger().Node(to.Node)
+		if err != nil && fax.KindOf(err) == fax.NotFound {
+			return nil, nil // the sessions that a removed node announced may be forged
+		}
+	}
 	return sight.Hears(s.Cluster.Ledger(), to, events)
 }
 

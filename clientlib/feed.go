@@ -2,6 +2,7 @@ package clientlib
 
 import (
 	"context"
+	"hash/maphash"
 	"maps"
 	"slices"
 	"sync"
@@ -29,18 +30,18 @@ type Delivery struct {
 }
 
 const (
-	maxWaiting   = 1024                   // buffered events, not counting the next in sequence
-	gapWait      = 300 * time.Millisecond // delay before a missing event is fetched
-	maxCatchUps  = 60                     // catch-up attempts before a missing event is skipped
-	maxTentative = 4096                   // tentative events remembered for deduplication
+	maxWaiting  = 1024                   // buffered events, not counting the next in sequence
+	gapWait     = 300 * time.Millisecond // delay before a missing event is fetched
+	maxCatchUps = 60                     // catch-up attempts before a missing event is skipped
+	maxHistory  = 4096                   // tentative events stored for deduplication, and as many committed ones
 )
 
 // feed sorts and deduplicates an account's events, which can arrive repeatedly and out of
 // order. It delivers each event once, in sequence order. If its buffer is full, it leaves
 // events unacknowledged and fetches them later.
 //
-// Tentative events, sent by a node without quorum, are delivered on arrival. They are not
-// delivered again once they are committed.
+// Tentative events, sent by a node without quorum, are delivered on arrival. Of an event's
+// tentative and committed forms, only the first to arrive is delivered.
 type feed struct {
 	out      chan Delivery
 	wake     chan struct{} // capacity 1; signals a state change
@@ -54,6 +55,7 @@ type feed struct {
 	next      uint64 // sequence number of the next event to deliver
 	known     uint64 // highest sequence number received
 	waiting   map[uint64]Delivery
+	committed history
 	tentative tentativeEvents
 	unacked   []uint64
 	catchUpState
@@ -71,33 +73,53 @@ func newFeed() *feed {
 		caughtUp: make(chan struct{}), waiting: map[uint64]Delivery{}}
 }
 
+// history is a set of the latest events, without regard to their sequence numbers.
+type history struct {
+	seen  map[uint64]bool // by identityHash
+	order []uint64        // keys of seen, oldest first
+}
+
+var identitySeed = maphash.MakeSeed()
+
+func identityHash(e fax.Event) uint64 { return maphash.Comparable(identitySeed, e.Identity()) }
+
+func (y *history) has(e fax.Event) bool { return y.seen[identityHash(e)] }
+
+func (y *history) add(e fax.Event) {
+	if len(y.order) == maxHistory {
+		delete(y.seen, y.order[0])
+		y.order = y.order[1:]
+	}
+	if y.seen == nil {
+		y.seen = map[uint64]bool{}
+	}
+	id := identityHash(e)
+	y.seen[id] = true
+	y.order = append(y.order, id)
+}
+
 type tentativeEvents struct {
+	history
 	newest uint64 // the node's newest at login; events up to it are not delivered
 	queue  []Delivery
-	seen   map[fax.Event]bool // keyed by Event.Identity
-	order  []fax.Event        // keys of seen, oldest first
+}
+
+// queued reports whether the tentative form of e is waiting for delivery.
+func (y *tentativeEvents) queued(e fax.Event) bool {
+	return slices.ContainsFunc(y.queue, func(d Delivery) bool { return d.Event.Identity() == e.Identity() })
 }
 
 // take queues an uncommitted event for delivery, unless it is a duplicate. It returns false if
 // the queue is full and the node must resend the event.
 func (y *tentativeEvents) take(d Delivery) bool {
-	id := d.Event.Identity()
 	old := d.Event.Seq <= y.newest && d.Event.SameTail(y.newest)
 	switch {
-	case y.seen[id]:
+	case y.has(d.Event):
 		return true
 	case len(y.queue) >= maxWaiting && !old:
 		return false
 	}
-	if len(y.order) == maxTentative {
-		delete(y.seen, y.order[0])
-		y.order = y.order[1:]
-	}
-	if y.seen == nil {
-		y.seen = map[fax.Event]bool{}
-	}
-	y.seen[id] = true
-	y.order = append(y.order, id)
+	y.add(d.Event)
 	if !old {
 		y.queue = append(y.queue, d)
 	}
@@ -150,7 +172,7 @@ func (f *feed) offer(events []fax.Event, via Via, node string) []uint64 {
 	taken := make([]uint64, 0, len(events))
 	for _, e := range events {
 		if e.Tentative() {
-			if f.tentative.take(Delivery{Event: e, Via: via, Node: node}) {
+			if f.committed.has(e) || f.tentative.take(Delivery{Event: e, Via: via, Node: node}) {
 				taken = append(taken, e.Seq)
 			} else {
 				f.behind = true
@@ -166,6 +188,7 @@ func (f *feed) offer(events []fax.Event, via Via, node string) []uint64 {
 			continue
 		default:
 			f.waiting[e.Seq] = Delivery{Event: e, Via: via, Node: node}
+			f.committed.add(e)
 		}
 		taken = append(taken, e.Seq)
 	}
@@ -229,7 +252,11 @@ func (f *feed) nextStep() (Delivery, bool, catchUpPlan) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	d, ready := f.waiting[f.next]
-	for ready && f.tentative.seen[d.Event.Identity()] {
+	for ready && f.tentative.has(d.Event) {
+		if f.tentative.queued(d.Event) { // later events must not overtake it
+			d = f.tentative.queue[0]
+			break
+		}
 		delete(f.waiting, f.next)
 		f.next, f.attempts = f.next+1, 0
 		d, ready = f.waiting[f.next]

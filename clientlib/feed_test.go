@@ -230,3 +230,35 @@ func TestTentativeEvents(t *testing.T) {
 		}
 	})
 }
+
+// An event is delivered once and before its successor, whichever form arrives first and however
+// late the application reads.
+func TestTentativeAndCommittedInAnyOrder(t *testing.T) {
+	committed := fax.Event{Seq: 1, Kind: fax.EventPage}
+	tentative := fax.Event{Seq: fax.Tentative + 1, Kind: fax.EventPage}
+	successor := fax.Event{Seq: 2, Kind: fax.EventSent}
+	for _, forms := range [][]fax.Event{{committed, tentative}, {tentative, committed}} {
+		for _, readsAtOnce := range []bool{true, false} {
+			synctest.Test(t, func(t *testing.T) {
+				f := startFeed(t, &ledger{}, 0)
+				f.offer(forms[:1], ViaConnection, "north")
+				if readsAtOnce {
+					take(t, f, forms[0].Seq)
+				}
+				if acked := f.offer([]fax.Event{forms[1], successor}, ViaCallback, "south"); len(acked) != 2 {
+					t.Errorf("acknowledged %v, want both events", acked)
+				}
+				synctest.Wait()
+				if !readsAtOnce {
+					take(t, f, forms[0].Seq)
+				}
+				take(t, f, successor.Seq)
+				select {
+				case d := <-f.out:
+					t.Errorf("%+v was delivered twice", d.Event)
+				case <-time.After(time.Minute):
+				}
+			})
+		}
+	}
+}

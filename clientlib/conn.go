@@ -37,9 +37,13 @@ type conn struct {
 	done     chan struct{} // closed when the reader exits
 
 	users     sync.WaitGroup // Client.do calls in progress
-	uploads   atomic.Int32   // uploads in progress
+	uploads   atomic.Int32   // uploads that are sending data
 	logins    atomic.Int32   // logins in progress
 	requested chan struct{}  // signalled when a request starts
+
+	// silent receives a context when a ping is overdue. The context is cancelled when data
+	// arrives or the connection ends.
+	silent chan context.Context
 
 	features    atomic.Pointer[[]string] // see wire.Features; nil before login
 	submissions atomic.Bool              // see fax.Session
@@ -50,10 +54,9 @@ type conn struct {
 
 	mu       sync.Mutex
 	calls    map[uint32]*call
-	began    time.Time // start of the latest request
-	goaway   error     // reason from the node's GOAWAY
-	abortErr error     // reason passed to abort
-	err      error     // why the connection ended
+	goaway   error // reason from the node's GOAWAY
+	abortErr error // reason passed to abort
+	err      error // why the connection ended
 }
 
 // call is a request in flight.
@@ -90,11 +93,11 @@ func newConn(secure net.Conn, raw *trackedConn, node string, answer wire.Answer,
 		changes:   roamed,
 		done:      make(chan struct{}),
 		requested: make(chan struct{}, 1),
+		silent:    make(chan context.Context),
 		calls:     map[uint32]*call{},
 	}
 	c.link.Trust() // TLS has authenticated the peer as a cluster node
 	go c.read()
-	go c.keepalive()
 	return c
 }
 
@@ -217,7 +220,7 @@ func (c *conn) begin(ctx context.Context, command string, q wire.Message) (*call
 	c.mu.Lock()
 	err = c.err
 	if err == nil {
-		c.calls[cl.id], c.began = cl, time.Now()
+		c.calls[cl.id] = cl
 	}
 	c.mu.Unlock()
 	if err != nil {

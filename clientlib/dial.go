@@ -198,7 +198,9 @@ func (c *Client) connectTo(ctx context.Context, w endpoint, handshakes *atomic.I
 		return nil, err
 	}
 	stop := context.AfterFunc(ctx, func() { _ = secure.NetConn().Close() })
+	sent := time.Now()
 	answer, err := preface(secure)
+	roundTrip := time.Since(sent)
 	var binding []byte
 	if err == nil {
 		binding, err = wire.Binding(secure.ConnectionState())
@@ -217,6 +219,7 @@ func (c *Client) connectTo(ctx context.Context, w endpoint, handshakes *atomic.I
 	name, _ := nodeName(secure.ConnectionState().PeerCertificates[0])
 	cn := newConn(secure, secure.NetConn().(*trackedConn), name, answer, c.feed, c.handleNotice, c.changes)
 	cn.endpoint, cn.binding = w, binding
+	go cn.keepalive(roundTrip)
 	return cn, nil
 }
 

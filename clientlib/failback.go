@@ -63,6 +63,11 @@ func (c *Client) failBack(oldConn *conn) {
 		return
 	}
 	c.options.Logger.Info("reconnected to the preferred server", "node", cn.node)
+	c.retire(oldConn)
+}
+
+// retire closes a replaced connection once its requests have finished.
+func (c *Client) retire(oldConn *conn) {
 	c.wg.Go(func() {
 		stop := context.AfterFunc(c.ctx, func() { oldConn.abort(context.Canceled) })
 		oldConn.users.Wait()

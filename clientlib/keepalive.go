@@ -1,6 +1,7 @@
 package clientlib
 
 import (
+	"context"
 	"errors"
 	"net"
 	"sync/atomic"
@@ -12,12 +13,19 @@ import (
 // Keepalive timing. Pings detect a node that is powered off behind a router, frozen or
 // blocked by a firewall, which TCP alone notices only after many minutes.
 const (
-	pingWhenIdle      = 10 * time.Second // silence before a ping
-	pingWhenWaiting   = 2 * time.Second  // the same while a response is pending
-	pingDuringLogin   = 30 * time.Second // the same during login, when the node does not read and may be slow
-	pingTimeout       = 6 * time.Second  // wait for any data after a ping
-	uploadPingTimeout = 20 * time.Second // the same when the ping is queued behind an upload on a slow link
+	pingWhenIdle    = 4 * time.Second  // silence before a ping
+	pingWhenWaiting = 2 * time.Second  // the same while a response is pending
+	pingDuringLogin = 30 * time.Second // the same during login, when the node does not read and may be slow
+	minPingTimeout  = 4 * time.Second  // wait for any data after a ping
+	maxPingTimeout  = 20 * time.Second // also applies if the ping is queued behind an upload
+	pingTrips       = 16               // round trips that TCP needs to retransmit a segment four times
 )
+
+// pingTimeout returns the time after which the response to a ping is overdue. Both a slow link and
+// a busy node lengthen the round trip.
+func pingTimeout(roundTrip time.Duration) time.Duration {
+	return min(minPingTimeout+pingTrips*roundTrip, maxPingTimeout)
+}
 
 var errKeepalive = errors.New("keepalive timeout")
 
@@ -25,11 +33,12 @@ var errKeepalive = errors.New("keepalive timeout")
 // TLS, because a whole TLS record can take a long time on a slow link.
 type trackedConn struct {
 	net.Conn
-	last atomic.Pointer[time.Time]
+	last     atomic.Pointer[time.Time]
+	received chan struct{} // signalled when last changes
 }
 
 func newTrackedConn(raw net.Conn) *trackedConn {
-	h := &trackedConn{Conn: raw}
+	h := &trackedConn{Conn: raw, received: make(chan struct{}, 1)}
 	h.touch()
 	return h
 }
@@ -37,6 +46,7 @@ func newTrackedConn(raw net.Conn) *trackedConn {
 func (h *trackedConn) touch() {
 	now := time.Now()
 	h.last.Store(&now)
+	signal(h.received)
 }
 
 func (h *trackedConn) Read(p []byte) (int, error) {
@@ -47,61 +57,73 @@ func (h *trackedConn) Read(p []byte) (int, error) {
 	return n, err
 }
 
-// keepalive pings the node whenever it is silent, and aborts the connection if no reply
-// arrives. It returns when the connection ends.
-func (c *conn) keepalive() {
-	for {
-		last, wait := *c.raw.last.Load(), pingWhenIdle
-		if asked, waits := c.pending(); waits {
-			if wait = pingWhenWaiting; c.logins.Load() > 0 {
-				wait = pingDuringLogin
-			}
-			if asked.After(last) {
-				last = asked
-			}
-		}
-		if wait -= time.Since(last); wait > 0 {
-			if !c.sleep(wait, c.requested) {
-				return
-			}
-			continue
-		}
-		asked := time.Now()
-		_ = c.link.TrySend(wire.Frame{Type: wire.PING}) // if the queue is full, the queued frames serve as the ping
-		wait = pingTimeout
-		if c.uploads.Load() > 0 {
-			wait = uploadPingTimeout
-		}
-		if !c.sleep(wait, nil) {
-			return
-		}
-		if c.raw.last.Load().Before(asked) {
-			c.abort(errKeepalive)
-			return
+// keepalive pings the node whenever it is silent, until the connection ends. roundTrip is the
+// first estimate of the node's response time.
+func (c *conn) keepalive(roundTrip time.Duration) {
+	for c.ended() == nil {
+		wait := c.pingInterval() - time.Since(*c.raw.last.Load())
+		switch {
+		case wait > 0:
+			c.await(c.requested, min(wait, pingWhenIdle)) // the end of a login is not signalled
+		case c.uploads.Load() > 0:
+			c.ping(maxPingTimeout)
+		default:
+			sent := time.Now()
+			c.ping(pingTimeout(roundTrip))
+			roundTrip += (time.Since(sent) - roundTrip) / 4
 		}
 	}
 }
 
-// sleep waits for the given time or a signal on wake. It returns false if the connection
-// has ended.
-func (c *conn) sleep(wait time.Duration, wake <-chan struct{}) bool {
-	timer := time.NewTimer(wait)
+// pingInterval returns the silence after which a ping is due.
+func (c *conn) pingInterval() time.Duration {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	switch {
+	case c.logins.Load() > 0:
+		return pingDuringLogin
+	case len(c.calls) > 0:
+		return pingWhenWaiting
+	}
+	return pingWhenIdle
+}
+
+// ping sends a ping and waits for any data. After timeout it reports the silence on c.silent, so
+// that the client can look for another node. After twice that time it aborts the connection.
+func (c *conn) ping(timeout time.Duration) {
+	select {
+	case <-c.raw.received: // earlier data
+	default:
+	}
+	_ = c.link.TrySend(wire.Frame{Type: wire.PING}) // if the queue is full, the queued frames serve as the ping
+	if c.await(c.raw.received, timeout) {
+		return
+	}
+	silence, end := context.WithCancel(context.Background())
+	defer end()
+	go func() {
+		select {
+		case c.silent <- silence:
+		case <-silence.Done():
+		}
+	}()
+	if !c.await(c.raw.received, timeout) {
+		c.abort(errKeepalive)
+		<-c.done
+	}
+}
+
+// await waits for a signal on wake or the end of the connection. It returns false after timeout.
+func (c *conn) await(wake <-chan struct{}, timeout time.Duration) bool {
+	timer := time.NewTimer(timeout)
 	defer timer.Stop()
 	select {
 	case <-timer.C:
+		return false
 	case <-wake:
 	case <-c.done:
-		return false
 	}
 	return true
-}
-
-// pending returns the start time of the latest request and whether any response is
-// outstanding.
-func (c *conn) pending() (since time.Time, waits bool) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	return c.began, len(c.calls) > 0
 }
 
 // abort closes the connection at once, without a TLS shutdown.

@@ -20,6 +20,7 @@ func pair(t *testing.T) (*conn, *node) {
 	here, there := net.Pipe()
 	raw := newTrackedConn(here)
 	c := newConn(raw, raw, "north", wire.Answer{Window: wire.Window}, newFeed(), nil, newChangeNotifier())
+	go c.keepalive(0)
 	n := &node{wire.NewLink(there, time.Time{}), there}
 	t.Cleanup(func() { c.close(); n.link.Close() })
 	return c, n

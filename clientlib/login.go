@@ -129,8 +129,8 @@ func (c *Client) loginAt(ctx context.Context, cn *conn, q wire.Login) (fax.Sessi
 	return answer.Session, nil
 }
 
-// maintainConn reconnects when the connection is lost and returns to the preferred server
-// when it recovers, until the session ends.
+// maintainConn reconnects when the connection is lost or silent, and returns to the preferred
+// server when it recovers, until the session ends.
 func (c *Client) maintainConn() {
 	for {
 		c.mu.Lock()
@@ -140,6 +140,10 @@ func (c *Client) maintainConn() {
 		select {
 		case <-cn.done:
 			stop()
+		case silence := <-cn.silent:
+			stop()
+			c.leaveSilent(silence, cn)
+			continue
 		case <-back:
 			c.failBack(cn)
 			continue
@@ -157,6 +161,34 @@ func (c *Client) maintainConn() {
 			return
 		}
 	}
+}
+
+// leaveSilent moves the session to another node, if one completes a handshake before silence is
+// cancelled. If the client's own link has stalled, none does, and the client stays.
+func (c *Client) leaveSilent(silence context.Context, oldConn *conn) {
+	c.mu.Lock()
+	closing, nodes := c.closing, c.session.Nodes
+	c.mu.Unlock()
+	others := slices.DeleteFunc(c.addresses(oldConn.node), func(addr string) bool {
+		listed := slices.ContainsFunc(nodes, func(n fax.Node) bool { return n.Name == oldConn.node && n.ClientAddr == addr })
+		return listed || addr == oldConn.endpoint.name // handshakes would add to the load of a busy node
+	})
+	if closing || len(others) == 0 {
+		return
+	}
+	cn, err := c.connect(silence, others, reconnectHeadStart)
+	if err == nil {
+		err = c.resumeOn(cn)
+	}
+	if err != nil {
+		c.options.Logger.Info("the node is slow to respond, and no other node took over the session", "node", oldConn.node, "err", err)
+		return
+	}
+	c.options.Logger.Info("moved the session from a node that does not respond", "from", oldConn.node, "node", cn.node)
+	if silence.Err() == nil {
+		oldConn.abort(errKeepalive) // its requests are retried
+	}
+	c.retire(oldConn)
 }
 
 // reconnect tries all nodes with exponential backoff, leaving the node that just

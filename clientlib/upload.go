@@ -74,8 +74,6 @@ func (c *conn) upload(ctx context.Context, s *source, program string, progress f
 	if err != nil {
 		return "", err
 	}
-	c.uploads.Add(1)
-	defer c.uploads.Add(-1)
 	id, err := cl.upload(ctx, s, progress)
 	if err != nil {
 		cl.cancel()
@@ -101,6 +99,8 @@ func (cl *call) upload(ctx context.Context, s *source, progress func(int64)) (st
 	if err := s.seek(done.Offset); err != nil {
 		return "", err
 	}
+	cl.conn.uploads.Add(1)
+	defer cl.conn.uploads.Add(-1)
 	r, sent := s.r, sha256.New()
 	if s.sum == nil {
 		r = io.TeeReader(r, sent)

@@ -1,6 +1,8 @@
 package web
 
 import (
+	"crypto/sha256"
+	"encoding/hex"
 	"encoding/json"
 	"fmt"
 	"net/http"
@@ -17,8 +19,9 @@ const eventsPath = "/news"
 
 // Limits of the event stream.
 const (
-	eventBuffer = 256              // events queued for a slow browser; on overflow it must reconnect
-	heartbeat   = 15 * time.Second // keep-alive interval for browsers and proxies
+	eventBuffer   = 256              // events queued for a slow browser; on overflow it must reconnect
+	heartbeat     = 3 * time.Second  // static/roam.js probes a server that misses one
+	stateInterval = 15 * time.Second // for updates of the failover information and the quorum
 )
 
 // subscriber is a browser tab that receives the event stream.
@@ -123,6 +126,14 @@ type pageEvent struct {
 	Kind fax.EventKind `json:"kind"`
 	Fax  string        `json:"fax,omitempty"`
 	Text string        `json:"text,omitempty"` // notification to display, if any
+	Key  string        `json:"key,omitempty"`  // see eventKey
+}
+
+// eventKey returns a key that is the same at every node, and for an event's tentative and committed
+// forms. A page displays one notification for each key.
+func eventKey(e fax.Event) string {
+	sum := sha256.Sum256(fmt.Append(nil, e.Identity()))
+	return hex.EncodeToString(sum[:8])
 }
 
 // events streams server-sent events to the browser. Each event's ID is its per-account
@@ -154,6 +165,8 @@ func (r *request) events() error {
 	}
 	alive := time.NewTicker(heartbeat)
 	defer alive.Stop()
+	state := time.NewTicker(stateInterval)
+	defer state.Stop()
 	cut := r.visit.CutOff()
 	r.sendFailoverInfo(out)
 	for out.flush(); out.err == nil; out.flush() {
@@ -165,7 +178,8 @@ func (r *request) events() error {
 		case n := <-x.notices:
 			out.message("word", pageEvent{Text: r.Sentence(n.Text)})
 		case <-alive.C:
-			out.printf(": alive\n\n")
+			out.printf("event: alive\ndata:\n\n")
+		case <-state.C:
 			if now := r.visit.CutOff(); now != cut {
 				cut = now
 				out.refresh()
@@ -218,10 +232,11 @@ func (s *stream) event(e fax.Event) {
 		s.last = e.Seq
 		s.printf("id: %d\n", e.Seq)
 	}
+	key := eventKey(e)
 	if author, text, ok := strings.Cut(e.Text, ": "); ok && e.Kind == fax.EventComment {
 		e.Text = s.name(author) + ": " + text
 	}
-	t := pageEvent{Kind: e.Kind, Fax: e.Fax, Text: notificationText(e, s.locale)}
+	t := pageEvent{Kind: e.Kind, Fax: e.Fax, Text: notificationText(e, s.locale), Key: key}
 	if s.muted(e.Kind) {
 		t.Text = ""
 	}

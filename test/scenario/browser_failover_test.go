@@ -103,3 +103,70 @@ func TestBrowserSignsInAgain(t *testing.T) {
 		t.Errorf("after the sign-in the form says %q, want %q", got, want)
 	}
 }
+
+// freezeNode suspends a node, which then closes no connection, as after a power failure.
+func freezeNode(t *testing.T, n *node) {
+	t.Helper()
+	if err := n.proc.cmd.Process.Signal(syscall.SIGSTOP); err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { n.proc.kill() })
+}
+
+// TestBrowserLeavesSilentServer checks that a page stays while every server is slow, and moves
+// when only its own is silent. A link is not followed at the price of unsaved input.
+func TestBrowserLeavesSilentServer(t *testing.T) {
+	t.Parallel()
+	b, north, south := startDraft(t)
+	probes := b.script(`(async () => {
+		const fetch = window.fetch, probes = [], sleep = ms => new Promise(resolve => setTimeout(resolve, ms));
+		window.fetch = (address, options) => {
+			if (!String(address).endsWith("/here")) return fetch(address, options);
+			probes.push(address);
+			return sleep(address === "/here" ? 7000 : 1200).then(() => new Response());
+		};
+		for (; !probes.length; await sleep(100)) document.dispatchEvent(new Event("overdue"));
+		await sleep(8000);
+		window.fetch = fetch;
+		return probes.join(" ");
+	})()`)
+	if !strings.Contains(probes, south) || b.script("location.origin") != b.url {
+		t.Fatalf("on a slow link the page probed %s, and is at %s", probes, b.script("location.origin"))
+	}
+
+	freezeNode(t, north)
+	b.do("write, and click a link", chromedp.KeyEvent("4"), chromedp.Click(chromedp.CSS(`.menu a[href="/sent"]`)))
+	waitUntil(t, "the input is at south", appearTimeout, func() bool {
+		return b.poll(`location.origin + " " + document.querySelector("#message").value`) == south+" We meet in room 4"
+	})
+}
+
+// TestBrowserKeepsUnansweredComment checks that a page takes along a comment that a silent server
+// has not confirmed, and the record of the events that it has displayed.
+func TestBrowserKeepsUnansweredComment(t *testing.T) {
+	t.Parallel()
+	b, north, south := startDraft(t)
+	b.do("send it", chromedp.Click(chromedp.ID("go")), chromedp.WaitVisible(chromedp.ID("rows")))
+	b.open("/sent")
+	b.awaitText("Thursday")
+	b.open("/sent")
+	b.do("write a comment", chromedp.SendKeys(chromedp.ID("comment"), "Room 4 is taken"))
+	const isNew = `import("/static/kept-input.js").then(storage => String(storage.isNewEvent("key")))`
+	if b.script(isNew) != "true" {
+		t.Error("a new event is not displayed")
+	}
+	b.script(`new Promise(resolve => {
+		const { port } = new SharedWorker("/static/stream-worker.js", document.body.dataset.me + " " + document.documentElement.lang);
+		port.onmessage = ({ data }) => { if (data.type === "alive") resolve(""); }; // follows the list of servers
+		port.postMessage({ after: 0 });
+	})`)
+
+	freezeNode(t, north)
+	b.do("add it", chromedp.KeyEvent("\r"))
+	waitUntil(t, "the comment is in its field at south", appearTimeout, func() bool {
+		return b.poll(`location.origin + " " + document.querySelector("#comment").value`) == south+" Room 4 is taken"
+	})
+	if b.script(isNew) != "false" {
+		t.Error("an event is displayed again at south")
+	}
+}

@@ -25,16 +25,35 @@ addEventListener("submit", e => {
 const me = document.body.dataset.me, drafts = () => keptInput("comments")?.drafts ?? {};
 if (me && keptInput("comments")?.me !== me) discardInput("comments");
 
-function storeComment(form, text) {
-  if (form?.matches(".comments form")) keepInput({ me, drafts: { ...drafts(), [form.action]: text || undefined } }, "comments");
+const storeDrafts = more => keepInput({ me, drafts: { ...drafts(), ...more } }, "comments");
+
+export function storeComment(form, text) {
+  if (form?.matches(".comments form")) storeDrafts({ [form.getAttribute("action")]: text || undefined });
 }
 addEventListener("input", e => storeComment(e.target.form, e.target.value));
 addEventListener("submit", e => storeComment(e.target, ""), true);
 
 function restoreComment() {
   const form = document.querySelector(".comments form");
-  if (form) form.text.value ||= drafts()[form.action] ?? "";
+  if (form) form.text.value ||= drafts()[form.getAttribute("action")] ?? "";
 }
 restoreComment();
 const panes = document.querySelector(".panes");
 if (panes) new MutationObserver(restoreComment).observe(panes, { childList: true });
+
+// isNewEvent records the key of an event, and reports whether this tab has yet to display the event.
+// An event from a server without quorum arrives again when it has been committed.
+const maxEvents = 1000, displayed = () => keptInput("events")?.keys ?? [];
+export function isNewEvent(key) {
+  if (key && displayed().includes(key)) return false;
+  keepInput({ keys: [...displayed(), key].slice(-maxEvents) }, "events");
+  return true;
+}
+
+// A tab's storage belongs to one server, so a page that moves takes the content along.
+export const exportStorage = () => ({ drafts: drafts(), events: displayed() });
+export function importStorage(storage) {
+  storeDrafts(storage.drafts);
+  keepInput({ keys: storage.events }, "events");
+  restoreComment();
+}

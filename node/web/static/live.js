@@ -1,4 +1,5 @@
 // Keeps the page up to date: it listens to the server's events and reloads the parts that change.
+import { isNewEvent } from "./kept-input.js";
 import { reload, reloadTop, retryFailed, state, update } from "./list.js";
 import { offerUnsend, one, say, swap, writes } from "./page.js";
 import { roams } from "./roam.js";
@@ -83,8 +84,10 @@ export function listen() {
   stream.addEventListener("fax", e => {
     const event = JSON.parse(e.data);
     document.body.dataset.last = e.lastEventId || document.body.dataset.last;
-    say(event.text);
-    notify(event);
+    if (event.text && isNewEvent(event.key)) {
+      say(event.text);
+      notify(event);
+    }
     refreshTop();
   });
   stream.addEventListener("word", e => say(JSON.parse(e.data).text));
@@ -98,5 +101,5 @@ export function listen() {
 
 // notify shows an event on the desktop, if the user has allowed that and is in another window.
 function notify(event) {
-  if (event.text && !document.hasFocus() && "Notification" in window && Notification.permission === "granted") new Notification("faxmesh", { body: event.text, tag: event.fax });
+  if (!document.hasFocus() && "Notification" in window && Notification.permission === "granted") new Notification("faxmesh", { body: event.text, tag: event.fax });
 }

@@ -58,11 +58,25 @@ export function undo() {
 
 const noResponse = () => t("The server is not responding. Please try again in a moment; your input is kept.");
 
+// A request or navigation that takes overdueAfter ms makes roam.js probe the server.
+const overdueAfter = 1000, reportOverdue = () => document.dispatchEvent(new Event("overdue"));
+addEventListener("beforeunload", () => { setTimeout(reportOverdue, overdueAfter); });
+
+// abortRequests makes all requests fail, including later ones. It resolves when their callers have
+// put unsaved input back into the page.
+const requests = new AbortController();
+export async function abortRequests() {
+  requests.abort(new Error(noResponse()));
+  await writes.settled;
+  await new Promise(resolve => setTimeout(resolve));
+}
+
 // request is fetch for this server, whose errors are then plain text. A proxy's error becomes a 503 with
 // a text for the user: as with the server's own 503, the request may or may not have been executed.
 // Only its refusal of a large body is final.
 export async function request(address, options = {}) {
-  const response = await fetch(address, { ...options, headers: { "X-Requested-With": "fetch", ...options.headers } });
+  const headers = { "X-Requested-With": "fetch", ...options.headers }, timer = setTimeout(reportOverdue, overdueAfter);
+  const response = await fetch(address, { signal: requests.signal, ...options, headers }).finally(() => clearTimeout(timer));
   if (response.ok || response.headers.has("X-Faxmesh")) return response;
   if (response.status === 413) return new Response(t("The upload is too large for the proxy in front of this server. Ask your administrator to raise its size limit."), { status: 413 });
   return new Response(noResponse(), { status: response.status === 401 ? 401 : 503 }); // a proxy can have its own sign-in

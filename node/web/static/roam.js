@@ -1,12 +1,15 @@
 // When the server of this page dies, the page goes on at another one, with all that was
 // typed. The news say where that can be, and bring what opens the session there.
-import { discardInput, keepInput, keptInput } from "./kept-input.js";
-import { all, one, retryKeys, setAddress } from "./page.js";
+import { discardInput, exportStorage, importStorage, keepInput, keptInput } from "./kept-input.js";
+import { abortRequests, all, one, retryKeys, sayFailure, setAddress } from "./page.js";
 import { t } from "./text.js";
 
 const made = (tag, set = {}) => Object.assign(document.createElement(tag), set);
 
-const silence = 40000, patience = 4000; // ms without news; ms in which a server may start again
+const silence = 4000; // ms without a heartbeat (see events.go) before the server is probed
+const patience = 4000; // ms in which the server may respond, or start again
+const slowLinkFactor = 5; // the server gets this many times another server's response time in addition
+const ownTimeout = 15000, otherTimeout = 5000, retryDelay = 2000; // ms, for probes
 const mostFiles = 250 << 20; // octets that go along
 
 // What was typed, by the form, the name and the place among fields of that name.
@@ -35,6 +38,9 @@ function pack() {
 function unpack(kept) {
   if (!kept.reloaded) document.body.dataset.last = kept.last; // what has happened since comes with the news
   kept.retryKeys?.forEach(([path, key]) => retryKeys.set(path, key));
+  if (kept.storage) importStorage(kept.storage);
+  const resubmit = kept.submitted && all("form").find(form => form.getAttribute("action") === kept.submitted.action);
+  if (resubmit?.["form-key"]) resubmit["form-key"].value = kept.submitted.key; // the first attempt may have been executed
   const now = new Map(fields().map(f => [f.key, f.e]));
   for (const { key, value } of kept.fields) {
     const e = now.get(key);
@@ -44,7 +50,7 @@ function unpack(kept) {
     const fold = e.closest("details");
     if (fold && value) fold.open = true;
   }
-  one("#form, #marked")?.dispatchEvent(new CustomEvent("come", { detail: kept }));
+  if (!kept.followedLink) one("#form, #marked")?.dispatchEvent(new CustomEvent("come", { detail: kept }));
   if (kept.dialog) document.getElementById(kept.dialog)?.showModal?.();
   const focus = now.get(kept.focus);
   focus?.focus();
@@ -64,7 +70,30 @@ function signInAgain() {
 }
 document.addEventListener("session-ended", signInAgain);
 
-const answer = origin => fetch(origin + "/here", { cache: "no-store", credentials: "omit", signal: AbortSignal.timeout(3000) });
+const sleep = ms => new Promise(resolve => setTimeout(resolve, ms));
+
+// probe resolves to a server's response, or null. Without credentials it gets a connection of its own,
+// and does not wait behind the page's requests.
+const probe = (origin, timeout) =>
+  fetch(origin + "/here", { cache: "no-store", credentials: "omit", signal: AbortSignal.timeout(timeout) }).catch(() => null);
+
+// firstReady resolves to the first of the servers that can take the page, or null.
+const firstReady = servers => Promise.any(servers.map(async server => {
+  const response = await probe(server.origin, otherTimeout);
+  return response?.ok ? server : Promise.reject();
+})).catch(() => null);
+
+// The navigation that the server has not answered: a link to another page, or a submitted form.
+let pending = {}, edited = came && !kept.followedLink || !!one("#form, #marked");
+addEventListener("input", () => { edited = true; });
+addEventListener("click", e => {
+  const link = e.target.closest("nav a[href^='/'], .row > a");
+  if (link && !e.defaultPrevented && !e.ctrlKey && !e.metaKey && !e.shiftKey) pending = { link: link.pathname + link.search };
+});
+addEventListener("submit", e => {
+  const key = e.target["form-key"]?.value;
+  if (key && !e.defaultPrevented) pending = { submitted: { action: e.target.getAttribute("action"), key } };
+});
 
 async function readable(files) {
   let size = 0;
@@ -79,10 +108,16 @@ async function readable(files) {
 
 // As a form, because only where the browser goes itself it takes the cookie of the session.
 async function leave(origin, passage) {
+  await abortRequests();
   const { typed, files } = pack(), form = made("form", { method: "post", enctype: "multipart/form-data", action: origin + "/go-on", hidden: true });
   const add = (name, value) => form.append(made("input", { type: "hidden", name, value }));
+  const link = !edited && pending.link; // input can be restored only on its own page
+  if (link) Object.assign(typed, { followedLink: true, fields: [], focus: null, dialog: null });
+  typed.storage = exportStorage();
+  typed.submitted = pending.submitted;
+  typed.failures = all(".toast .failure").map(line => line.textContent);
   add("passage", passage);
-  add("place", location.pathname + location.search);
+  add("place", link || location.pathname + location.search);
   add("typed", JSON.stringify(typed));
   form.append(made("input", { type: "file", name: "file", multiple: true, files: await readable(files) }));
   document.head.append(made("meta", { name: "referrer", content: "strict-origin" })); // the other server lets in pages of the cluster alone
@@ -103,28 +138,55 @@ function offer(others) {
 }
 
 export function roams(news, say) {
-  let ways = { others: [] }, heard = Date.now(), down = 0, asking = false, leaving = false;
+  let ways = { others: [] }, down = false, checking = false, watchdog;
   if (came && !kept.reloaded) say(t("Your server stopped responding, so you were moved to another one. Your input was kept."));
-  const look = async () => {
-    if (asking || leaving) return;
-    asking = true;
-    if (await answer("").catch(() => null)) {
-      down = 0;
-      heard = Date.now();
-      one("#elsewhere")?.remove();
-    } else {
-      down ||= Date.now();
-      if (Date.now() - down >= patience) {
-        const next = await Promise.any(ways.others.map(async o => { if (!(await answer(o.origin)).ok) throw o; return o; })).catch(() => null);
-        if (next) { leaving = true; news.close(); await leave(next.origin, ways.passage); } else offer(ways.others);
-      }
-    }
-    asking = false;
+  if (came && kept.failures) {
+    const moved = one(".toast p:last-child");
+    kept.failures.forEach(sayFailure);
+    one(".toast")?.prepend(moved);
+  }
+  const expectHeartbeat = () => {
+    clearTimeout(watchdog);
+    watchdog = setTimeout(check, silence);
   };
-  news.addEventListener("ways", e => { ways = JSON.parse(e.data); heard = Date.now(); });
-  news.addEventListener("error", look);
+  // check probes the server until it responds. The page moves only if another server responds much
+  // sooner, which is not so if the browser's own link is slow.
+  async function check() {
+    if (checking) return;
+    checking = true;
+    let onResponse, answered = false;
+    const responded = new Promise(resolve => { onResponse = resolve; });
+    // Each wait sends another probe, because an earlier one may be stuck on a dead connection.
+    const respondsWithin = ms => {
+      probe("", ownTimeout).then(response => {
+        if (answered) return;
+        answered = !!response;
+        down = !answered;
+        if (answered) onResponse(true);
+      });
+      return Promise.race([responded, sleep(ms)]);
+    };
+    for (let waited = retryDelay; !await respondsWithin(retryDelay); waited += retryDelay) {
+      if (waited < patience) continue;
+      down = true;
+      const begun = performance.now(), next = await firstReady(ways.others);
+      if (next && !await respondsWithin(slowLinkFactor * (performance.now() - begun))) {
+        news.close();
+        return leave(next.origin, ways.passage);
+      }
+      if (answered) break;
+      offer(ways.others);
+    }
+    checking = false;
+    one("#elsewhere")?.remove();
+    expectHeartbeat();
+  }
+  expectHeartbeat();
+  news.addEventListener("alive", expectHeartbeat);
+  news.addEventListener("ways", e => { ways = JSON.parse(e.data); });
+  news.addEventListener("error", check);
   news.addEventListener("over", signInAgain);
-  setInterval(() => { if (down || Date.now() - heard > silence) look(); }, 1000);
+  document.addEventListener("overdue", check);
   // A link or a form would lead to an error of the browser, and what was typed would be gone.
   const hold = e => {
     if (!down) return;

@@ -14,7 +14,7 @@ function connect(after) {
   recent = [];
   failover = null;
   let last = "";
-  for (const type of ["fax", "word", "look", "over", "ways", "open", "error"]) {
+  for (const type of ["fax", "word", "look", "over", "ways", "alive", "open", "error"]) {
     stream.addEventListener(type, ({ data, lastEventId = last }) => {
       const event = { type, data, lastEventId, numbered: type === "fax" && lastEventId !== last }; // an island's events repeat the last number
       last = lastEventId;

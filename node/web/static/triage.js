@@ -1,5 +1,6 @@
 // Actions on the chosen fax or the selected ones. The list responds at once, so that the next key
 // already applies to the next fax; the requests follow in order.
+import { storeComment } from "./kept-input.js";
 import { chosen, close, idOf, listHidden, neighbour, open, remove, returning, rows, selected, selectionLost, stopReading } from "./list.js";
 import { refresh } from "./live.js";
 import { all, expectUnsend, isUndo, newFormKey, one, phone, post, say, sayFailure, setUndo } from "./page.js";
@@ -159,6 +160,7 @@ document.addEventListener("submit", async e => {
     await request;
   } catch (error) {
     form.text.value ||= text;
+    storeComment(form, form.text.value);
     sayFailure(form.isConnected ? error.message : t("The comment “%s” was not saved. %s", text, error.message));
   }
 });

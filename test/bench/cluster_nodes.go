@@ -34,14 +34,16 @@ type nodes struct {
 	env          []string // additional environment
 	exchange     *process
 	all          []*benchNode
-	token        string            // administrator's API token; if empty, the password is used
-	debug        func(line string) // receives all debug log lines; if nil, nodes log only warnings
+	token        string // administrator's API token; if empty, the password is used
+	defaultLog   bool   // nodes log at their default level, instead of only warnings
 }
 
 type benchNode struct {
 	name    string
-	clients string // address of its client port
-	number  string // of its line
+	clients string   // address of its client port
+	number  string   // of its line
+	web     string   // origin of its web client, if the benchmark uses several
+	env     []string // additional environment
 	proc    *process
 }
 
@@ -115,11 +117,15 @@ func (c *nodes) tool(ctx context.Context, args ...string) error {
 
 // up starts a node and waits until it is ready.
 func (c *nodes) up(ctx context.Context, n *benchNode) (err error) {
-	level := "warn"
-	if c.debug != nil {
-		level = "debug"
+	args := []string{"run", "--data", n.name}
+	if !c.defaultLog {
+		args = append(args, "--log-level", "warn")
 	}
-	if n.proc, err = c.run("run", "--data", n.name, "--log-level", level); err != nil {
+	n.proc, err = c.runBy(func(cmd *exec.Cmd) error {
+		cmd.Env = append(cmd.Env, n.env...)
+		return cmd.Start()
+	}, args...)
+	if err != nil {
 		return err
 	}
 	return n.proc.wait(ctx, "ready: ", nodeReady)
@@ -229,7 +235,7 @@ func (c *nodes) close() {
 func (c *nodes) run(args ...string) (*process, error) { return c.runBy((*exec.Cmd).Start, args...) }
 
 func (c *nodes) runBy(start func(*exec.Cmd) error, args ...string) (*process, error) {
-	p := &process{onLine: c.debug, cmd: exec.Command(c.program, args...), ended: make(chan struct{}), more: make(chan struct{})}
+	p := &process{cmd: exec.Command(c.program, args...), ended: make(chan struct{}), more: make(chan struct{})}
 	p.cmd.Dir, p.cmd.Env = c.dir, append(append(os.Environ(), "NCFX_READING_ON=0", "NCFX_TELEPHONE_CALLOWNNUMBERS=1"), c.env...) // make real calls instead of delivering internally
 	out, in, err := os.Pipe()
 	if err != nil {
@@ -246,9 +252,8 @@ func (c *nodes) runBy(start func(*exec.Cmd) error, args ...string) (*process, er
 
 // process is a child process with its timestamped output.
 type process struct {
-	cmd    *exec.Cmd
-	onLine func(line string) // called for each line; may be nil
-	ended  chan struct{}
+	cmd   *exec.Cmd
+	ended chan struct{}
 
 	mu    sync.Mutex
 	lines []outputLine
@@ -266,9 +271,6 @@ const maxLines = 100_000
 func (p *process) listen(out io.ReadCloser) {
 	defer out.Close()
 	for lines := bufio.NewScanner(out); lines.Scan(); {
-		if p.onLine != nil {
-			p.onLine(lines.Text())
-		}
 		p.mu.Lock()
 		if len(p.lines) < maxLines {
 			p.lines = append(p.lines, outputLine{time.Now(), lines.Text()})

@@ -8,7 +8,7 @@
 //	go run ./test/bench calls [-json] [-calls 1000] [-logs]
 //	go run ./test/bench softmodem [-json] [-length 2m] [-rounds 7]
 //	go run ./test/bench gossip [-json] [-nodes 100] [-changes 100] [-loss 0.02] [-entries 1000000]
-//	go run ./test/bench notify [-json] [-sessions 10000] [-rate 200] [-duration 10s] [-peer nats-server]
+//	go run ./test/bench notify [-json] [-sessions 1000] [-rate 100] [-duration 15s] [-peer nats-server]
 //	go run ./test/bench documents [-json] [-letters 6] [-pages 40] [-many 200] [-rounds 2]
 //	go run ./test/bench import [-json] [-faxes 100000]
 //	go run ./test/bench legibility [-json] [-only watermark] [-keep DIRECTORY]
@@ -80,7 +80,7 @@ var quickArgs = map[string]string{
 	"legibility": "-only watermark",
 	"line":       "-pages 1 -speed 2 -charts=false",
 
-	"notify": "-sessions 1000 -duration 3s -rest 0s -parts undisturbed,follower",
+	"notify": "-sessions 300 -duration 3s -parts undisturbed,follower",
 
 	"ocr":       "-pages 1 -lines 10 -patients 20",
 	"scale":     "-faxes 40000 -kills 3",

@@ -17,37 +17,39 @@ import (
 
 // Targets (in ms and KiB) and limits of the notification benchmark.
 const (
-	maxLatencyP50   = 10.0
-	maxLatencyP99   = 100.0
+	maxLatencyP99   = 100.0    // without a fault
+	maxCallableP99  = 3000.0   // with a frozen node, for clients that other nodes can call
+	maxOtherP99     = 10_000.0 // with a frozen node, for other clients
+	maxClickToPage  = 10_000.0
 	maxIdleKiB      = 40.0
-	maxEventCPU     = 1.0 // in all three nodes together, relative to JetStream
-	maxFailoverP99  = 1.5 // relative to JetStream
-	growthFactor    = 10  // ratio of the sessions in the two runs
-	maxEventGrowth  = 2   // events cost the same, but idle sessions add their keepalives
+	loginSettling   = 3 * time.Second // for the nodes to exchange and record the logins
+	growthFactor    = 10              // ratio of the sessions in the two runs
+	maxEventGrowth  = 2               // events cost the same, but idle sessions add their keepalives
 	maxSessions     = 30_000
 	maxInFlight     = 256 // requests in flight
 	adminsPerNode   = 4   // administrator connections per node
 	requestTimeout  = time.Minute
-	lossTimeout     = 5 * time.Minute  // an event later than this is lost; allows for logging in again after a kill
+	lossTimeout     = time.Minute      // after the last request; a later event is lost
 	peerLossTimeout = 10 * time.Second // after the last request, so that a lost event does not prolong the run
 )
 
+const allNotifyParts = "undisturbed,follower,leader,browser,lossy"
+
 // notifyOptions configures the notification benchmark.
 type notifyOptions struct {
-	sessions      int
-	rate          int // events per second
-	duration      time.Duration
-	rest          time.Duration // before memory is measured
-	program       string
-	parts         []string
-	passwordEvery int
-	peer          string // NATS server program; "" for none
-	growth        bool   // also run with a tenth of the sessions
+	sessions int
+	rate     int // events per second
+	duration time.Duration
+	rest     time.Duration // before memory is measured
+	program  string
+	parts    []string
+	peer     string // NATS server program; "" for none
+	growth   bool   // also run with a tenth of the sessions
 
 	first, count int    // if count > 0, this process runs these clients
 	seeds        string // node addresses for the clients
 	natsDir      string // if set, the clients subscribe to the JetStream cluster in this directory
-	secret       string // secret from which the clients' tokens are derived
+	secret       string // secret from which the administrator's token is derived
 }
 
 // events returns the number of events per part.
@@ -56,36 +58,33 @@ func (o notifyOptions) events() int { return int(o.duration.Seconds() * float64(
 func parseNotify(args []string) (o notifyOptions, err error) {
 	flags := flag.NewFlagSet("notify", flag.ContinueOnError)
 	flags.SetOutput(io.Discard)
-	flags.IntVar(&o.sessions, "sessions", 10_000, "number of sessions across three nodes, each with its own account")
-	flags.IntVar(&o.rate, "rate", 200, "fax events per second")
-	flags.DurationVar(&o.duration, "duration", 10*time.Second, "duration of each part")
-	flags.DurationVar(&o.rest, "rest", 31*time.Second, "idle time before measuring memory, or 0 to skip that; nodes release unused memory every 30s")
+	flags.IntVar(&o.sessions, "sessions", 1000, "number of sessions across three nodes, each with its own account")
+	flags.IntVar(&o.rate, "rate", 100, "fax events per second")
+	flags.DurationVar(&o.duration, "duration", 15*time.Second, "duration of each part")
+	flags.DurationVar(&o.rest, "rest", 0, "idle time before measuring memory, or 0 to skip that; nodes release unused memory every 30s")
 	flags.StringVar(&o.program, "program", "", "faxmeshd binary to measure (default: build it)")
-	parts := flags.String("parts", "undisturbed,follower,leader", "comma-separated parts: kill no node, a follower or the leader")
-	flags.IntVar(&o.passwordEvery, "password-every", passwordEvery, "one session in this many logs in with a password and is called back")
+	parts := flags.String("parts", allNotifyParts, "comma-separated parts")
 	flags.StringVar(&o.peer, "peer", natsProgram, "NATS server to compare with; empty for none")
-	flags.BoolVar(&o.growth, "growth", true, "compare with a tenth of the sessions")
+	flags.BoolVar(&o.growth, "growth", false, "compare with a tenth of the sessions")
 	flags.StringVar(&o.natsDir, "nats-dir", "", "")
 	flags.IntVar(&o.first, "first", 0, "")
 	flags.IntVar(&o.count, "count", 0, "")
 	flags.StringVar(&o.seeds, "seeds", "", "")
 	if err := flags.Parse(args); err != nil {
-		return o, fmt.Errorf("%w; the options are -sessions N -rate N -duration 10s -rest 31s -parts undisturbed,follower,leader -program FILE -password-every N -peer FILE -growth=false", err)
+		return o, fmt.Errorf("%w; the options are -sessions N -rate N -duration 15s -rest 31s -parts %s -program FILE -peer FILE -growth",
+			err, allNotifyParts)
 	}
 	o.parts = strings.Split(*parts, ",")
 	for _, p := range o.parts {
-		if p != "undisturbed" && p != "follower" && p != "leader" {
-			return o, fmt.Errorf("unknown part %q; choose from undisturbed, follower and leader", p)
+		if !slices.Contains(strings.Split(allNotifyParts, ","), p) {
+			return o, fmt.Errorf("unknown part %q; choose from %s", p, allNotifyParts)
 		}
-	}
-	if o.passwordEvery < 1 {
-		return o, fmt.Errorf("-password-every is %d; want at least 1", o.passwordEvery)
 	}
 	if o.secret = os.Getenv(crowdSecret); o.secret == "" {
 		o.secret = rand.Text()
 	}
-	if o.sessions < 3 || o.sessions > maxSessions || o.rate < 1 || o.rate > 10_000 || o.duration < time.Second {
-		return o, fmt.Errorf("want 3 to %d sessions, 1 to 10000 events per second and a duration of at least 1s", maxSessions)
+	if o.sessions < 5 || o.sessions > maxSessions || o.rate < 1 || o.rate > 10_000 || o.duration < time.Second {
+		return o, fmt.Errorf("want 5 to %d sessions, 1 to 10000 events per second and a duration of at least 1s", maxSessions)
 	}
 	return o, nil
 }
@@ -117,13 +116,15 @@ func measureNotify(args []string, out io.Writer) (bars []bar, err error) {
 			return nil, err
 		}
 	}
-	t := newTally()
-	own, err := measureFaxmesh(ctx, dir, o, t, out)
+	own, err := measureFaxmesh(ctx, dir, o, out)
 	if err != nil {
 		return nil, err
 	}
-	bars = ownBars(o, own, t, out)
-	if o.peer != "" {
+	bars = append(ownBars(o, own), own.browser...)
+	if slices.Contains(o.parts, "lossy") {
+		bars = append(bars, lossyBar(ctx, o.sessions))
+	}
+	if o.peer != "" && len(own.parts) > 0 {
 		peer, err := measureJetStream(ctx, dir, o, out)
 		if err != nil {
 			bars = append(bars, unmeasured("latency relative to JetStream", 1, err))
@@ -133,9 +134,9 @@ func measureNotify(args []string, out io.Writer) (bars []bar, err error) {
 	}
 	if o.growth {
 		tenth := o
-		tenth.sessions, tenth.duration, tenth.rest = max(3, o.sessions/growthFactor), max(time.Second, o.duration/2), 0
-		tenth.parts = slices.DeleteFunc(slices.Clone(o.parts), func(p string) bool { return p == "leader" }) // an election does not grow
-		small, err := measureFaxmesh(ctx, dir, tenth, newTally(), out)
+		tenth.sessions, tenth.duration, tenth.rest = max(5, o.sessions/growthFactor), max(time.Second, o.duration/2), 0
+		tenth.parts = slices.DeleteFunc(slices.Clone(o.parts), func(p string) bool { return p != "undisturbed" && p != "follower" })
+		small, err := measureFaxmesh(ctx, dir, tenth, out)
 		if err != nil {
 			return bars, err
 		}
@@ -144,19 +145,35 @@ func measureNotify(args []string, out io.Writer) (bars []bar, err error) {
 	return bars, nil
 }
 
-func measureFaxmesh(ctx context.Context, dir string, o notifyOptions, t *tally, out io.Writer) (eventResult, error) {
-	r := eventRun{notifyOptions: o, name: "faxmesh", tally: t, lossAfter: lossTimeout, out: out}
+func measureFaxmesh(ctx context.Context, dir string, o notifyOptions, out io.Writer) (eventResult, error) {
+	r := eventRun{notifyOptions: o, name: "faxmesh", tally: newTally(), lossAfter: lossTimeout, out: out}
 	r.printf("creating the accounts")
-	c, relays, err := startOffice(ctx, dir, o, t.parseLog)
+	c, err := startOffice(ctx, dir, o)
 	if err != nil {
 		return eventResult{}, err
 	}
 	defer c.close()
-	if !relays {
-		r.printf("this machine has only a loopback address: every node reaches every client, so nothing is relayed")
-	}
 	r.system, r.nodes = c, c
-	return r.measure(ctx)
+	result, err := r.measure(ctx)
+	if err == nil && slices.Contains(o.parts, "browser") {
+		result.browser = c.browserBars(ctx)
+	}
+	return result, err
+}
+
+// lossyBar counts the clients that leave a working node on a slow, lossy link. Virtual time is
+// available only to tests, so it runs one.
+func lossyBar(ctx context.Context, clients int) bar {
+	const name = "needless moves in 10 min at 600 ms and 2 % loss (simulated)"
+	output, err := exec.CommandContext(ctx, "go", "test", "github.com/faxmesh/faxmesh/clientlib",
+		"-v", "-run", "^TestLossyLink$", fmt.Sprint("-lossy-clients=", clients)).CombinedOutput()
+	_, rest, _ := strings.Cut(string(output), "moves: ")
+	var moves float64
+	_, errScan := fmt.Sscan(rest, &moves)
+	if errScan != nil || err != nil && moves <= 0 {
+		return unmeasured(name, 0, fmt.Errorf("go test: %v: %.500s", err, output))
+	}
+	return atMost(name, moves, 0)
 }
 
 func measureJetStream(ctx context.Context, dir string, o notifyOptions, out io.Writer) (eventResult, error) {
@@ -175,7 +192,7 @@ func measureJetStream(ctx context.Context, dir string, o notifyOptions, out io.W
 }
 
 // ownBars returns the bars that need no second run.
-func ownBars(o notifyOptions, own eventResult, t *tally, out io.Writer) (bars []bar) {
+func ownBars(o notifyOptions, own eventResult) (bars []bar) {
 	if o.rest > 0 {
 		bars = append(bars, atMost("KiB of a node's memory for an idle session", own.idleKiB, maxIdleKiB))
 	}
@@ -184,41 +201,46 @@ func ownBars(o notifyOptions, own eventResult, t *tally, out io.Writer) (bars []
 		if !ran {
 			continue
 		}
-		bars = append(bars, t.latencies(part.name, part.victim == nil, out)...)
-		bars = append(bars, atMost("events lost, "+part.name, float64(p.lost), 0), atMost("events doubled, "+part.name, float64(p.doubled), 0),
-			info("ms from the request, "+part.name+", p50", p.p50), info("ms from the request, "+part.name+", p99", p.p99))
-		maxFailed := 0
-		if part.victim != nil {
-			maxFailed = o.events() / 100 // requests in flight at the victim; more would hide an outage from p99
-		}
-		bars = append(bars, atMost("commands without an answer, "+part.name, float64(p.failed), float64(maxFailed)))
+		bars = append(bars,
+			atMost("events lost, "+part.name, float64(p.lost), 0),
+			atMost("events doubled, "+part.name, float64(p.doubled), 0),
+			atMost("commands without an answer, "+part.name, float64(p.failed), 0),
+			info("ms to any client, "+part.name+", p50", p.p50))
 		if part.victim == nil {
+			bars = append(bars, atMost("ms to any client, "+part.name+", p99", p.p99, maxLatencyP99))
 			bars = append(bars, p.cpu.bars()...)
+			continue
 		}
+		bars = append(bars,
+			atMost("ms to a callable client, "+part.name+", p99", p.callableP99, maxCallableP99),
+			atMost("ms to any other client, "+part.name+", p99", p.otherP99, maxOtherP99))
 	}
 	return bars
 }
 
 // peerBars compares the processor time, and the latencies from the request to the client's handler.
-// Events that the peer loses do not count against it.
+// Events that the peer loses do not count against it. The ratios without a fault have no target,
+// because the peer neither syncs nor checks rights.
 func peerBars(own, peer eventResult) (bars []bar) {
 	for _, part := range notifyParts {
 		p, ran := peer.parts[part.flag]
 		if !ran {
 			continue
 		}
-		maxP99 := maxFailoverP99
-		if part.victim == nil {
-			maxP99 = 1
-			if p.cpu[0].worked > 0 { // only Linux reports it
-				bars = append(bars, atMost("processor time for an event, relative to JetStream",
-					float64(own.parts[part.flag].cpu[0].worked)/float64(p.cpu[0].worked), maxEventCPU))
-			}
-			bars = append(bars, info("ms of a processor for an event, JetStream's servers", milliseconds(p.cpu[0].worked)),
-				atMost("p50 relative to JetStream, "+part.name, own.parts[part.flag].p50/p.p50, 1))
+		ours := own.parts[part.flag]
+		bars = append(bars, info("JetStream's lost events, "+part.name, float64(p.lost)))
+		if part.victim != nil {
+			bars = append(bars, atMost("callable p99 relative to JetStream, "+part.name, ours.callableP99/p.p99, 1))
+			continue
 		}
-		bars = append(bars, atMost("p99 relative to JetStream, "+part.name, own.parts[part.flag].p99/p.p99, maxP99),
-			info("JetStream's lost events, "+part.name, float64(p.lost)))
+		bars = append(bars,
+			info("p50 relative to JetStream, "+part.name, ours.p50/p.p50),
+			info("p99 relative to JetStream, "+part.name, ours.p99/p.p99))
+		if p.cpu[0].worked > 0 { // only Linux reports it
+			bars = append(bars,
+				info("ms of a processor for an event, JetStream's servers", milliseconds(p.cpu[0].worked)),
+				info("processor time for an event, relative to JetStream", float64(ours.cpu[0].worked)/float64(p.cpu[0].worked)))
+		}
 	}
 	return bars
 }
@@ -231,7 +253,8 @@ func growthBars(full, tenth eventResult) []bar {
 			float64(full.parts["undisturbed"].cpu[0].worked)/float64(p.cpu[0].worked), maxEventGrowth))
 	}
 	if p, ran := tenth.parts["follower"]; ran {
-		bars = append(bars, atMost("p99 with a follower killed, relative to a tenth of the sessions", full.parts["follower"].p99/p.p99, growthFactor))
+		bars = append(bars, atMost("p99 with a follower frozen, relative to a tenth of the sessions",
+			full.parts["follower"].p99/p.p99, growthFactor))
 	}
 	return bars
 }

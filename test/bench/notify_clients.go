@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"net"
 	"os"
 	"os/exec"
 	"strconv"
@@ -15,8 +16,6 @@ import (
 	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib"
-	"github.com/faxmesh/faxmesh/clientlib/settings"
-	"github.com/faxmesh/faxmesh/clientlib/wire"
 )
 
 // Parameters of the client processes.
@@ -28,11 +27,9 @@ const (
 
 // delivery is an event that a session received. Client processes print one per line.
 type delivery struct {
-	Text    string    `json:"text"`
-	Account string    `json:"account"`
-	Way     string    `json:"way"`
-	Given   time.Time `json:"given"` // when a node accepted the command, to the millisecond
-	Came    time.Time `json:"came"`
+	Text string    `json:"text"`
+	Way  string    `json:"way"`
+	Came time.Time `json:"came"`
 }
 
 // listener passes the events of one logged-in session to report until ctx is done.
@@ -103,47 +100,50 @@ func runCrowd(o notifyOptions, in io.Reader, out io.Writer) error {
 	}
 }
 
-// place is the node and network situation of a session.
-type place struct {
-	node     int
-	loopback bool // only its own node can call it back
-	walled   bool // no node can call it back: it advertises a port it does not own
+// homeOf returns the node at which session i logs in.
+func homeOf(i int) int { return i % 3 }
+
+// callable reports whether nodes can call session i back. One session in five refuses their connections.
+func callable(i int) bool { return i%5 != 4 }
+
+// firewalled is a notification port that closes every connection.
+type firewalled struct{ net.Listener }
+
+func (l firewalled) Accept() (net.Conn, error) {
+	for {
+		conn, err := l.Listener.Accept()
+		if err != nil {
+			return nil, err
+		}
+		_ = conn.Close()
+	}
 }
 
-// placeOf spreads sessions over three nodes. Eight in ten are reachable by every node.
-func placeOf(i int) place { return place{i % 3, i/3%10 == 3, i/3%10 == 7} }
-
-// passwordEvery is the default share of sessions that log in with a password: one in 32. The
-// rest use tokens and receive events only on their own connection; ten thousand passwords would
-// measure argon2id instead.
-const passwordEvery = 32
+func notificationPort(i int) (*clientlib.Listener, error) {
+	ln, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		return nil, err
+	}
+	if !callable(i) {
+		ln = firewalled{ln}
+	}
+	return clientlib.ListenOn(ln)
+}
 
 // loginClerk logs clerk i in, with a notification port.
 func loginClerk(ctx context.Context, i int, o notifyOptions) (_ listener, err error) {
-	p := placeOf(i)
-	seed := 2 * p.node
-	if p.loopback {
-		seed++
-	}
 	options := clientlib.Options{Program: "bench", OnFirstUse: func(string) error { return nil }}
-	var port settings.NotifyPort
-	if p.walled {
-		port.Advertise = wire.MinCallbackPort // only system services listen there
-	}
 	for range 20 { // retry while the node is busy
-		if options.Listener, err = clientlib.Listen(port); err != nil {
+		options.Listener, err = notificationPort(i)
+		if err != nil {
 			return nil, err
 		}
 		var c *clientlib.Client
-		if c, err = clientlib.Dial(ctx, []string{strings.Split(o.seeds, ",")[seed]}, options); err != nil {
+		if c, err = clientlib.Dial(ctx, []string{strings.Split(o.seeds, ",")[homeOf(i)]}, options); err != nil {
 			_ = options.Listener.Close()
 			continue
 		}
-		if i%o.passwordEvery == 0 {
-			_, err = c.Login(ctx, clerk(i), benchPassword)
-		} else {
-			_, err = c.LoginByToken(ctx, clerkToken(o.secret, i))
-		}
+		_, err = c.Login(ctx, clerk(i), benchPassword)
 		if err == nil {
 			return func(ctx context.Context, report func(delivery)) { listenTo(ctx, c, report) }, nil
 		}
@@ -161,7 +161,7 @@ func listenTo(ctx context.Context, c *clientlib.Client, report func(delivery)) {
 				return
 			}
 			_, text, _ := strings.Cut(d.Event.Text, ": ") // strip the author
-			report(delivery{text, d.Event.Account, wayOf(d), d.Event.At.Time(), time.Now()})
+			report(delivery{text, wayOf(d), time.Now()})
 		case <-ctx.Done():
 			return
 		}
@@ -207,7 +207,7 @@ func (c *nodes) crowds(ctx context.Context, o notifyOptions, t *tally) (all []*c
 	started := 0
 	for first := 0; first < o.sessions; first += crowdSize {
 		count := min(crowdSize, o.sessions-first)
-		cmd := exec.Command(self, "notify", "-first", strconv.Itoa(first), "-count", strconv.Itoa(count), "-password-every", strconv.Itoa(o.passwordEvery),
+		cmd := exec.Command(self, "notify", "-first", strconv.Itoa(first), "-count", strconv.Itoa(count),
 			"-seeds", c.seedsOf(), "-nats-dir", o.natsDir)
 		// The clients share the CPUs with the nodes, so limit their scheduler and GC
 		// overhead.

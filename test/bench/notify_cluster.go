@@ -16,50 +16,48 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
+	"github.com/faxmesh/faxmesh/node/desk/passwords"
 )
 
-// startOffice starts three nodes that listen on loopback and, if the machine has one, on a
-// non-loopback address. Only its own node calls back a client that connected over loopback,
-// since that address means another machine to other nodes.
-func startOffice(ctx context.Context, dir string, o notifyOptions, debug func(line string)) (_ *nodes, relays bool, err error) {
-	c := &nodes{program: o.program, ip: "127.0.0.1", token: clerkToken(o.secret, adminIndex), debug: debug}
+// startOffice starts three nodes on loopback, at the default log level.
+func startOffice(ctx context.Context, dir string, o notifyOptions) (_ *nodes, err error) {
+	c := &nodes{program: o.program, ip: "127.0.0.1", token: fax.APITokenPrefix + o.secret, defaultLog: true}
 	defer func() {
 		if err != nil {
 			c.close()
 		}
 	}()
-	if ip, ok := externalAddress(); ok {
-		c.ip, relays = ip, true
-	}
 	if c.dir, err = os.MkdirTemp(dir, "office"); err != nil {
-		return nil, false, err
+		return nil, err
 	}
 	if err := os.WriteFile(filepath.Join(c.dir, "admin.pw"), []byte(benchPassword+"\n"), 0o600); err != nil {
-		return nil, false, err
+		return nil, err
 	}
-	ports, err := freePorts(6)
+	ports, err := freePorts(9)
 	if err != nil {
-		return nil, false, err
+		return nil, err
 	}
 	for i, name := range []string{"north", "south", "west"} {
 		peers := fmt.Sprintf("%s:%d", c.ip, ports[2*i])
 		n := &benchNode{name: name, clients: fmt.Sprintf("%s:%d", c.ip, ports[2*i+1])}
+		webHost, webPort := fmt.Sprintf("127.0.0.%d", i+1), ports[6+i] // different hosts share no cookies
+		n.web = fmt.Sprintf("http://%s:%d", webHost, webPort)
+		n.env = []string{"NCFX_WEB_ADDRESS=" + webHost, fmt.Sprint("NCFX_WEB_PORT=", webPort)}
 		c.all = append(c.all, n)
-		args := []string{"--data", name, "--name", name, "--listen", peers,
-			"--client-listen", fmt.Sprintf("0.0.0.0:%d", ports[2*i+1]), "--client-advertise", n.clients}
+		args := []string{"--data", name, "--name", name, "--listen", peers, "--client-listen", n.clients}
 		if i > 0 {
 			err = c.tool(ctx, append(append([]string{"join", "--token-file", "token"}, args...), fmt.Sprintf("%s:%d", c.ip, ports[0]))...)
 		} else if err = c.tool(ctx, append([]string{"init", "--password-file", "admin.pw", "--token-file", "token"}, args...)...); err == nil {
 			err = createClerks(ctx, cluster.Options{Dir: filepath.Join(c.dir, name), PeerListen: peers, ClientAddr: n.clients}, o)
 		}
 		if err != nil {
-			return nil, false, err
+			return nil, err
 		}
 		if err := c.up(ctx, n); err != nil {
-			return nil, false, err
+			return nil, err
 		}
 	}
-	return c, relays, c.settled(ctx)
+	return c, c.settled(ctx)
 }
 
 func (c *nodes) publisher(ctx context.Context, node int) (publisher, error) {
@@ -79,15 +77,10 @@ func (c *nodes) restart(ctx context.Context, node int) error {
 	return c.settled(ctx)
 }
 
-// clerkToken returns the API token of clerk i.
-func clerkToken(secret string, i int) string {
-	return fmt.Sprintf("%s%s-%d", fax.APITokenPrefix, secret, i)
-}
-
 // faxOf returns the ID of clerk i's received fax.
 func faxOf(i int) string { return fmt.Sprintf("fax%d", i) }
 
-// createClerks writes an account, a token and a fax for each session to the ledger of a
+// createClerks writes an account and a fax for each session to the ledger of a
 // stopped node.
 func createClerks(ctx context.Context, at cluster.Options, o notifyOptions) (err error) {
 	c, err := cluster.Open(ctx, at)
@@ -95,11 +88,11 @@ func createClerks(ctx context.Context, at cluster.Options, o notifyOptions) (err
 		return err
 	}
 	defer func() { err = errors.Join(err, c.Close()) }()
-	_, hash, err := c.Ledger().Account("admin")
+	hash, err := cheapHash(benchPassword)
 	if err != nil {
 		return err
 	}
-	if _, err := c.Propose(ctx, tokenOf(adminIndex, o.secret, "admin", fax.ScopeStatus|fax.ScopeAssign)); err != nil {
+	if _, err := c.Propose(ctx, adminToken(o.secret)); err != nil {
 		return err
 	}
 	ctx, cancel := context.WithCancelCause(ctx)
@@ -108,7 +101,7 @@ func createClerks(ctx context.Context, at cluster.Options, o notifyOptions) (err
 	for part := range singleWriters {
 		all.Go(func() {
 			for i := part; i < o.sessions && ctx.Err() == nil; i += singleWriters {
-				for _, command := range clerkCommands(i, o.secret, hash) {
+				for _, command := range clerkCommands(i, hash) {
 					if _, err := c.Propose(ctx, command); err != nil {
 						cancel(fmt.Errorf("create account %d: %w", i, err))
 						return
@@ -122,48 +115,39 @@ func createClerks(ctx context.Context, at cluster.Options, o notifyOptions) (err
 }
 
 // clerkCommands returns the ledger commands that create clerk i.
-func clerkCommands(i int, secret, hash string) []ledger.Command {
+func clerkCommands(i int, hash string) []ledger.Command {
 	at := fax.At(time.Now())
 	return []ledger.Command{
 		ledger.AddAccount{Account: fax.Account{Name: clerk(i), Rights: fax.Individual, Created: at}, Hash: hash, By: "admin", Node: "north"},
-		tokenOf(i, secret, clerk(i), fax.ScopeStatus|fax.ScopeView), // view, to read the comment in an event
 		ledger.Receive{Fax: fax.ReceivedFax{ID: faxOf(i), Node: "north", Line: "line1", Caller: "0401", At: at, Assigned: []string{clerk(i)}}},
 	}
 }
 
-// adminIndex is the clerk number used for the administrator's token.
-const adminIndex = -1
-
-func tokenOf(i int, secret, account string, scopes fax.Scopes) ledger.PutAPIToken {
-	hash := sha256.Sum256([]byte(clerkToken(secret, i)))
+func adminToken(secret string) ledger.PutAPIToken {
+	hash := sha256.Sum256([]byte(fax.APITokenPrefix + secret))
 	return ledger.PutAPIToken{Hash: hex.EncodeToString(hash[:]), By: "admin", Node: "north",
-		Token: fax.APIToken{Name: "bench", Account: account, Scopes: scopes, Created: fax.At(time.Now())}}
+		Token: fax.APIToken{Name: "bench", Account: "admin", Scopes: fax.ScopeStatus | fax.ScopeAssign, Created: fax.At(time.Now())}}
 }
 
-// externalAddress returns a non-loopback IPv4 address of this machine.
-func externalAddress() (string, bool) {
-	addrs, err := net.InterfaceAddrs()
-	if err != nil {
-		return "", false
-	}
-	for _, a := range addrs {
-		if n, ok := a.(*net.IPNet); ok && n.IP.To4() != nil && n.IP.IsGlobalUnicast() {
-			return n.IP.String(), true
-		}
-	}
-	return "", false
+// cheapHash returns a password hash that costs little to check, which shortens the logins before
+// a measurement. Clients fail over with their session tokens.
+func cheapHash(password string) (string, error) {
+	usual := passwords.Cost
+	defer func() { passwords.Cost = usual }()
+	passwords.Cost.Memory, passwords.Cost.Time = 64, 1
+	return passwords.Hash(password)
 }
 
 // freePorts returns ports that are currently unused for both TCP and UDP.
 func freePorts(count int) (ports []int, err error) {
 	for len(ports) < count {
-		l, err := net.Listen("tcp4", "0.0.0.0:0")
+		l, err := net.Listen("tcp4", "127.0.0.1:0")
 		if err != nil {
 			return nil, err
 		}
 		defer l.Close()
 		port := l.Addr().(*net.TCPAddr).Port
-		if u, err := net.ListenPacket("udp4", fmt.Sprintf("0.0.0.0:%d", port)); err == nil {
+		if u, err := net.ListenPacket("udp4", fmt.Sprintf("127.0.0.1:%d", port)); err == nil {
 			defer u.Close()
 			ports = append(ports, port)
 		}
@@ -200,12 +184,11 @@ func (c *nodes) resident() (all float64, err error) {
 	return all, nil
 }
 
-// seedsOf returns each node's external and loopback client addresses.
+// seedsOf returns the nodes' client addresses.
 func (c *nodes) seedsOf() string {
 	var seeds []string
 	for _, n := range c.all {
-		_, port, _ := net.SplitHostPort(n.clients)
-		seeds = append(seeds, n.clients, "127.0.0.1:"+port)
+		seeds = append(seeds, n.clients)
 	}
 	return strings.Join(seeds, ",")
 }

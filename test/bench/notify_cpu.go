@@ -51,7 +51,7 @@ func (s spent) perEvent(before spent, events int) spent {
 }
 
 // bars reports the CPU use per event. It gives context to the latencies, since all processes share
-// this machine's CPUs. The nodes' target is relative to the peer; see peerBars.
+// this machine's CPUs.
 func (s spent) bars() (bars []bar) {
 	for i, who := range spenders {
 		bars = append(bars, info("ms of a processor for an event, "+who, milliseconds(s[i].worked)),

@@ -37,6 +37,8 @@ const natsConfig = `server_name: %[1]s
 listen: %[2]s
 authorization { token: %[3]q, timeout: 10 }
 tls { cert_file: server.pem, key_file: server.pem, timeout: 10 }
+ping_interval: "4s"
+ping_max: 1
 jetstream { store_dir: %[1]s }
 cluster {
 	name: bench
@@ -167,8 +169,12 @@ type natsSubscriber struct {
 // subscribeNATS connects subscriber i to the same node as faxmesh's session i.
 func subscribeNATS(ctx context.Context, i int, o notifyOptions, config *tls.Config) (listener, error) {
 	s := &natsSubscriber{account: clerk(i), tls: config, token: o.secret, live: make(chan natsMsg, 16)}
-	s.servers = slices.Compact(strings.Split(o.seeds, ","))
-	return s.listen, s.connect(ctx, placeOf(i).node)
+	s.servers = strings.Split(o.seeds, ",")
+	if err := s.connect(ctx, homeOf(i)); err != nil {
+		return nil, err
+	}
+	s.catchUp(ctx, func(delivery) {}) // skips the events of earlier parts
+	return s.listen, nil
 }
 
 func (s *natsSubscriber) connect(ctx context.Context, server int) (err error) {
@@ -224,7 +230,7 @@ func (s *natsSubscriber) deliver(m natsMsg, way string, report func(delivery)) b
 		return false
 	}
 	s.last = seq
-	report(delivery{Text: string(m.body), Account: s.account, Way: way, Came: time.Now()})
+	report(delivery{Text: string(m.body), Way: way, Came: time.Now()})
 	return true
 }
 

@@ -20,6 +20,7 @@ import (
 const (
 	natsConnectTimeout = 10 * time.Second // as long as a faxmesh client's
 	natsRequestTimeout = time.Second      // the request is then sent again
+	natsHeartbeat      = 4 * time.Second  // silence before a ping, and the wait for its response, as in a faxmesh client
 	natsRetryDelay     = 250 * time.Millisecond
 )
 
@@ -103,10 +104,13 @@ func dialNATS(ctx context.Context, addr string, config *tls.Config, token, subje
 	go func() {
 		defer close(c.done)
 		defer raw.Close()
-		for {
+		ping := time.AfterFunc(natsHeartbeat, func() { _, _ = io.WriteString(c.conn, "PING\r\n") })
+		defer ping.Stop()
+		for raw.SetReadDeadline(time.Now().Add(2*natsHeartbeat)) == nil {
 			if _, err := c.readOp(in, handle); err != nil {
 				return
 			}
+			ping.Reset(natsHeartbeat)
 		}
 	}()
 	return c, nil

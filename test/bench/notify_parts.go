@@ -13,14 +13,14 @@ import (
 // notifyPart is one scenario of the notification benchmark.
 type notifyPart struct {
 	flag, name string
-	victim     func(leader, nodes int) int // the node to kill halfway through; nil for none
+	victim     func(leader, nodes int) int // the node to freeze; nil for none
 }
 
-// notifyParts lists the values of -parts.
+// notifyParts lists the values of -parts that measure events.
 var notifyParts = []notifyPart{
 	{"undisturbed", "undisturbed", nil},
-	{"follower", "a follower killed", func(leader, nodes int) int { return (leader + 1) % nodes }},
-	{"leader", "the leader killed", func(leader, _ int) int { return leader }},
+	{"follower", "a follower frozen", func(leader, nodes int) int { return (leader + 1) % nodes }},
+	{"leader", "the leader frozen", func(leader, _ int) int { return leader }},
 }
 
 // eventSystem is a running cluster of faxmesh or of its peer. Nodes are identified by their index.
@@ -50,13 +50,15 @@ type eventRun struct {
 
 // eventResult holds the measurements of an eventRun.
 type eventResult struct {
-	idleKiB float64               // of the nodes' memory per session; 0 unless notifyOptions.rest is set
+	idleKiB float64               // of the nodes' memory per session; meaningful if notifyOptions.rest is set
 	memory  float64               // MiB in all nodes after the logins
 	parts   map[string]partResult // by notifyPart.flag
+	browser []bar
 }
 
 type partResult struct {
 	p50, p99, most        float64 // ms from the request to the client's handler
+	callableP99, otherP99 float64 // the same for the sessions that nodes can and cannot call
 	lost, doubled, failed int
 	cpu                   spent // per event
 }
@@ -65,40 +67,30 @@ func (r *eventRun) printf(format string, args ...any) {
 	fmt.Fprintf(r.out, "%s, %d sessions: %s\n", r.name, r.sessions, fmt.Sprintf(format, args...))
 }
 
-// measure logs the sessions in and runs the selected parts.
+// measure runs the selected parts. The sessions log in again for each, so that every node starts
+// with a third of them.
 func (r *eventRun) measure(ctx context.Context) (result eventResult, err error) {
-	before, err := r.nodes.idleMemory(ctx, r.rest)
+	empty, err := r.nodes.idleMemory(ctx, r.rest)
 	if err != nil {
 		return result, err
-	}
-	r.printf("logging in")
-	begun := time.Now()
-	crowds, err := r.nodes.crowds(ctx, r.notifyOptions, r.tally)
-	defer func() {
-		for _, p := range crowds {
-			p.end()
-		}
-	}()
-	if err != nil {
-		return result, err
-	}
-	if result.memory, err = r.nodes.resident(); err != nil {
-		return result, err
-	}
-	r.printf("logged in after %.0f s; the nodes use %.0f MiB", time.Since(begun).Seconds(), result.memory)
-	if r.rest > 0 {
-		after, err := r.nodes.idleMemory(ctx, r.rest)
-		if err != nil {
-			return result, err
-		}
-		result.idleKiB = (after - before) * 1024 / float64(r.sessions)
 	}
 	result.parts = map[string]partResult{}
 	for _, part := range notifyParts {
 		if !slices.Contains(r.parts, part.flag) {
 			continue
 		}
-		if result.parts[part.flag], err = r.measurePart(ctx, part, crowds); err != nil {
+		crowds, err := r.nodes.crowds(ctx, r.notifyOptions, r.tally)
+		if err == nil && len(result.parts) == 0 {
+			result.memory, err = r.nodes.idleMemory(ctx, r.rest)
+			result.idleKiB = (result.memory - empty) * 1024 / float64(r.sessions)
+		}
+		if err == nil {
+			result.parts[part.flag], err = r.measurePart(ctx, part, crowds)
+		}
+		for _, p := range crowds {
+			p.end()
+		}
+		if err != nil {
 			return result, fmt.Errorf("%s, %s: %w", r.name, part.name, err)
 		}
 	}
@@ -106,6 +98,7 @@ func (r *eventRun) measure(ctx context.Context) (result eventResult, err error) 
 }
 
 func (r *eventRun) measurePart(ctx context.Context, part notifyPart, crowds []*crowd) (p partResult, err error) {
+	time.Sleep(loginSettling)
 	victim := -1
 	if part.victim != nil {
 		leader, err := r.system.leader(ctx)
@@ -123,21 +116,26 @@ func (r *eventRun) measurePart(ctx context.Context, part notifyPart, crowds []*c
 		p.cpu = r.nodes.spent(crowds).perEvent(before, r.events())
 	}
 	p.lost, p.doubled = r.tally.judge(part.name)
-	took := r.tally.sinceRequest(part.name)
-	if len(took) == 0 {
-		return p, fmt.Errorf("none of %d events was delivered", r.events())
+	called := r.tally.sinceRequest(part.name, callable)
+	others := r.tally.sinceRequest(part.name, func(session int) bool { return !callable(session) })
+	if len(called) == 0 || len(others) == 0 {
+		return p, fmt.Errorf("too few of %d events were delivered", r.events())
 	}
+	took := slices.Sorted(slices.Values(slices.Concat(called, others)))
+	p.callableP99, p.otherP99 = percentileMs(called, 99), percentileMs(others, 99)
 	p.p50, p.p99, p.most = percentileMs(took, 50), percentileMs(took, 99), percentileMs(took, 100)
 	r.printf("%s: p50 %.1f ms, p99 %.1f ms, most %.1f ms from the request; of %d events, %d failed, %d lost, %d doubled",
 		part.name, p.p50, p.p99, p.most, r.events(), p.failed, p.lost, p.doubled)
+	r.printf("%s: routes %v", part.name, r.tally.routes(part.name))
 	if victim >= 0 {
+		r.nodes.all[victim].proc.kill()
 		err = r.system.restart(ctx, victim)
 	}
 	return p, err
 }
 
-// generateEvents creates events at random live nodes for random sessions, and kills victim, if
-// any, halfway through. It returns the number of failed requests, whose outcome is unknown.
+// generateEvents creates events at random live nodes for random sessions, and freezes victim, if
+// any, after a fifth of them. It returns the number of failed requests, whose outcome is unknown.
 // An event's latency counts from its scheduled time, so a stalled system cannot hide a delay by
 // slowing the requests down.
 func (r *eventRun) generateEvents(ctx context.Context, part string, victim int) (failed int, err error) {
@@ -159,20 +157,23 @@ func (r *eventRun) generateEvents(ctx context.Context, part string, victim int) 
 	slots := make(chan struct{}, maxInFlight)
 	begun := time.Now()
 	for n := 0; n < r.events() && ctx.Err() == nil; n++ {
-		if n == r.events()/2 && victim >= 0 {
-			requests.Go(r.nodes.all[victim].proc.kill)
+		if n == r.events()/5 && victim >= 0 {
+			if err := r.nodes.all[victim].proc.freeze(); err != nil {
+				return 0, err
+			}
 			live = survivors
 		}
 		due := begun.Add(time.Duration(n) * time.Second / time.Duration(r.rate))
 		time.Sleep(time.Until(due))
 		text, p := fmt.Sprintf("%s %d", part, n), live[rand.IntN(len(live))]
-		r.tally.begin(part, text, due)
+		session := rand.IntN(r.sessions)
+		r.tally.begin(part, text, session, due)
 		slots <- struct{}{}
 		requests.Go(func() {
 			defer func() { <-slots }()
 			ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 			defer cancel()
-			err := p.publish(ctx, rand.IntN(r.sessions), text)
+			err := p.publish(ctx, session, text)
 			if err == nil {
 				r.tally.committed(text)
 				return

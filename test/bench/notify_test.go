@@ -3,7 +3,6 @@ package main
 import (
 	"bytes"
 	"fmt"
-	"io"
 	"os"
 	"slices"
 	"strings"
@@ -27,21 +26,17 @@ func TestMain(m *testing.M) {
 }
 
 // TestNotify checks, with few sessions, that every event is delivered once on each route,
-// even while nodes are killed. It does not check latency.
+// even while nodes are frozen. It does not check latency.
 func TestNotify(t *testing.T) {
 	ground.Release(t)
 	var out bytes.Buffer
-	bars, err := measureNotify([]string{"-sessions", "60", "-rate", "20", "-duration", "4s", "-rest", "0s", "-password-every", "1", "-peer", "", "-growth=false"}, &out)
+	bars, err := measureNotify([]string{"-sessions", "60", "-rate", "20", "-duration", "4s", "-peer", "",
+		"-parts", "undisturbed,follower,leader"}, &out)
 	if err != nil {
 		t.Fatalf("%v\n%s", err, out.String())
 	}
-	ways := map[string]bool{}
 	judged := 0
 	for _, b := range bars {
-		if rest, is := strings.CutPrefix(b.Name, "ms to the handler, undisturbed, "); is {
-			way, _, _ := strings.Cut(rest, ",")
-			ways[way] = true
-		}
 		if strings.HasPrefix(b.Name, "events ") {
 			judged++
 			if !b.OK {
@@ -49,10 +44,8 @@ func TestNotify(t *testing.T) {
 			}
 		}
 	}
-	// Few events are relayed, so a part may have none.
-	_, relays := externalAddress()
-	if judged != 6 || !ways["direct"] || !ways["own connection"] || strings.Contains(out.String(), ", relayed: ") != relays {
-		t.Errorf("the ways are %v\n%s", ways, out.String())
+	if judged != 6 || !strings.Contains(out.String(), "direct:") || !strings.Contains(out.String(), "own connection:") {
+		t.Errorf("a part or a route is missing:\n%s", out.String())
 	}
 }
 
@@ -61,39 +54,31 @@ func TestNotify(t *testing.T) {
 func TestTally(t *testing.T) {
 	y, given := newTally(), time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC)
 	for _, text := range []string{"came", "lost", "twice", "never answered", "neither"} {
-		y.begin("now", text, given.Add(-10*time.Millisecond))
+		y.begin("now", text, 0, given.Add(-10*time.Millisecond))
 	}
-	y.begin("before", "lost before", given)
+	y.begin("before", "lost before", 0, given)
 	for _, text := range []string{"came", "lost", "twice", "lost before"} {
 		y.committed(text)
 	}
 	for _, text := range []string{"came", "twice", "twice", "never answered", "of somebody else"} {
-		y.came(delivery{Text: text, Account: "clerk7", Way: "direct", Given: given, Came: given.Add(50 * time.Millisecond)})
+		y.came(delivery{Text: text, Way: "direct", Came: given.Add(50 * time.Millisecond)})
 	}
 	if lost, doubled := y.judge("now"); lost != 1 || doubled != 1 {
 		t.Errorf("%d lost, %d doubled", lost, doubled)
 	}
-	if took := y.sinceRequest("now"); len(took) != 3 || percentileMs(took, 99) != 60 {
-		t.Errorf("times since the request: %v", took)
-	}
-	// Apply times before the command, at two nodes, and after the delivery.
-	for _, at := range []string{"04.999", "05.035", "05.031", "05.060"} {
-		y.parseLog(`time=2026-01-02T03:04:` + at + `Z level=DEBUG msg="applied committed entries" node=north index=7 took=1ms told="[anna clerk7]"`)
-	}
-	var out bytes.Buffer
-	bars := y.latencies("now", true, &out)
-	if len(bars) != 3 || bars[0].Name != "ms to the handler, now, direct, p50" || bars[0].Value != 20 || bars[0].OK || !bars[1].OK {
-		t.Errorf("bars: %+v", bars)
+	want := []time.Duration{60 * time.Millisecond, 60 * time.Millisecond, requestTimeout, requestTimeout}
+	if took := y.sinceRequest("now", callable); !slices.Equal(took, want) {
+		t.Errorf("times since the request: %v, want %v", took, want)
 	}
 }
 
 func TestFailedRequestsMissABar(t *testing.T) {
 	o := notifyOptions{rate: 200, duration: 10 * time.Second}
-	for part, limit := range map[string]int{"undisturbed": 0, "follower": 20, "leader": 20} {
-		for _, failed := range []int{limit, limit + 1} {
-			bars := ownBars(o, eventResult{parts: map[string]partResult{part: {failed: failed}}}, newTally(), io.Discard)
+	for _, part := range []string{"undisturbed", "follower", "leader"} {
+		for failed := range 2 {
+			bars := ownBars(o, eventResult{parts: map[string]partResult{part: {failed: failed}}})
 			missed := slices.ContainsFunc(bars, func(b bar) bool { return strings.HasPrefix(b.Name, "commands without") && !b.OK })
-			if want := failed > limit; missed != want {
+			if want := failed > 0; missed != want {
 				t.Errorf("%s, %d failed requests: missed = %t, want %t", part, failed, missed, want)
 			}
 		}
@@ -101,12 +86,12 @@ func TestFailedRequestsMissABar(t *testing.T) {
 }
 
 func TestParseNotify(t *testing.T) {
-	for _, args := range [][]string{{"-sessions", "2"}, {"-rate", "0"}, {"-duration", "1ms"}, {"-password-every", "0"}, {"-what"}} {
+	for _, args := range [][]string{{"-sessions", "2"}, {"-rate", "0"}, {"-duration", "1ms"}, {"-parts", "none"}, {"-what"}} {
 		if _, err := parseNotify(args); err == nil {
 			t.Errorf("%v are taken", args)
 		}
 	}
-	if o, err := parseNotify(nil); err != nil || o.sessions != 10_000 || o.rate != 200 {
+	if o, err := parseNotify(nil); err != nil || o.sessions != 1000 || o.rate != 100 {
 		t.Errorf("%+v, %v", o, err)
 	}
 }
@@ -132,7 +117,7 @@ func TestProcessorUse(t *testing.T) {
 }
 
 // TestJetStream checks that the peer's subscribers receive the events, also after their server
-// is killed.
+// is frozen.
 func TestJetStream(t *testing.T) {
 	ground.Release(t)
 	ground.Peer(t, natsProgram)
@@ -143,7 +128,7 @@ func TestJetStream(t *testing.T) {
 	var out bytes.Buffer
 	result, err := measureJetStream(t.Context(), t.TempDir(), o, &out)
 	// JetStream may lose an event during the failover. Subscribers that did not resume would
-	// lose a sixth of them.
+	// lose a quarter of them.
 	if p := result.parts["follower"]; err != nil || p.lost > o.events()/20 || p.doubled > 0 || p.p99 <= 0 {
 		t.Errorf("%+v, %v\n%s", p, err, out.String())
 	}
@@ -152,7 +137,7 @@ func TestJetStream(t *testing.T) {
 // TestNotifyComparisons checks which figures the bars compare, and in which direction.
 func TestNotifyComparisons(t *testing.T) {
 	result := func(memory, p50, p99 float64, cpu time.Duration) eventResult {
-		p := partResult{p50: p50, p99: p99, cpu: spent{{worked: cpu}}}
+		p := partResult{p50: p50, p99: p99, callableP99: p99 / 5, cpu: spent{{worked: cpu}}}
 		return eventResult{memory: memory, parts: map[string]partResult{"undisturbed": p, "follower": p}}
 	}
 	own, other := result(500, 4, 75, 3*time.Millisecond), result(100, 2, 60, time.Millisecond)
@@ -162,7 +147,7 @@ func TestNotifyComparisons(t *testing.T) {
 			got = append(got, fmt.Sprint(b.Value, b.OK))
 		}
 	}
-	if want := []string{"3 false", "2 false", "1.25 false", "1.25 true", "5 true", "3 false", "1.25 true"}; !slices.Equal(got, want) {
+	if want := []string{"0.25 true", "5 true", "3 false", "1.25 true"}; !slices.Equal(got, want) {
 		t.Errorf("bars: %q, want %q", got, want)
 	}
 }

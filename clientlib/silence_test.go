@@ -136,13 +136,17 @@ func stall(length time.Duration, addrs ...string) latency {
 }
 
 func TestIdleClientLeavesSilentNode(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		c := newStubCluster(t).login(stall(time.Hour, first))
-		time.Sleep(time.Minute + 9*time.Second)
-		if c.Node() != "south" {
-			t.Errorf("the client is at %q, want south", c.Node())
-		}
-	})
+	for phase := time.Duration(0); phase < pingWhenIdle; phase += time.Second {
+		synctest.Test(t, func(t *testing.T) {
+			network, deadline := stall(time.Hour, first), time.After(time.Minute+9*time.Second)
+			time.Sleep(phase) // shifts the pings
+			c := newStubCluster(t).login(network)
+			<-deadline
+			if c.Node() != "south" {
+				t.Errorf("with pings shifted by %v, the client is at %q, want south", phase, c.Node())
+			}
+		})
+	}
 }
 
 // Requests are retried at another node, and further requests do not postpone that.

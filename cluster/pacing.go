@@ -1,13 +1,11 @@
 package cluster
 
 import (
-	"bytes"
 	"context"
 	"encoding/binary"
 	"io"
 	"net"
 	"slices"
-	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/clock"
@@ -15,8 +13,8 @@ import (
 	"github.com/faxmesh/faxmesh/cluster/peer"
 )
 
-// methodPace is the pacer's probe. The response is two uvarints: the rate at which the caller may send,
-// and the responder's lag in milliseconds.
+// methodPace is the pacer's probe. The response is a uvarint: the rate at which the caller may send.
+// Older nodes append a second one, which is optional.
 const methodPace = "pace"
 
 // outside stands for a destination that is not a node. It is not a valid node name.
@@ -46,32 +44,25 @@ func (c *Cluster) PaceBackground(ctx context.Context, r io.Reader) io.Reader {
 	return c.pacer.Reader(ctx, r, outside)
 }
 
-func (c *Cluster) probeDelay(ctx context.Context, node string) (r pace.Response, err error) {
+func (c *Cluster) probeDelay(ctx context.Context, node string) (allowed int, err error) {
 	if node == outside { // the way to any other site leads through this site's link
 		others := c.table.Others()
 		slices.SortStableFunc(others, func(a, b string) int { return c.grade(a) - c.grade(b) })
 		if i := slices.IndexFunc(others, c.atOtherSite); i >= 0 {
 			_, err = c.client.Probe(ctx, others[i], clock.Method)
 		}
-		return r, err
+		return 0, err
 	}
 	response, err := c.client.Probe(ctx, node, methodPace)
 	if err != nil && fax.KindOf(err) != fax.Unsupported { // an older node's refusal is a round trip too
-		return r, err
+		return 0, err
 	}
-	fields := bytes.NewReader(response)
-	allowed, _ := binary.ReadUvarint(fields) // a missing field is 0
-	lag, _ := binary.ReadUvarint(fields)
-	r = pace.Response{Limit: int(allowed), Lag: c.measured.lag()}
-	if lag > 0 && !c.Links()[c.id.Name].Thin() { // a busy peer must not lengthen the queue for a branch's calls
-		r.Lag += time.Duration(lag) * time.Millisecond
-	}
-	return r, nil
+	limit, _ := binary.Uvarint(response) // 0 if it is missing
+	return int(limit), nil
 }
 
 func (c *Cluster) answerProbe(_ context.Context, from string, _ []byte) ([]byte, error) {
-	allowed := binary.AppendUvarint(nil, uint64(c.pacer.Allow(from)))
-	return binary.AppendUvarint(allowed, uint64(c.measured.lag().Milliseconds())), nil
+	return binary.AppendUvarint(nil, uint64(c.pacer.Allow(from))), nil
 }
 
 // paced wraps a connection of the given type if it leads to another site.

@@ -1,5 +1,5 @@
-// Package pace sends large transfers between sites no faster than the link carries them, so that
-// calls and heartbeats do not queue behind them in a router.
+// Package pace sends background transfers between sites no faster than the link carries them, so that
+// calls and heartbeats do not queue behind them in a router. It also enforces the sites' rate limits.
 package pace
 
 import (
@@ -12,7 +12,7 @@ type Class int
 
 // Classes of transfer.
 const (
-	Foreground Class = iota // a person waits for it
+	Foreground Class = iota // a person waits for it, so only TCP and rate limits slow it down
 	Background              // yields to all other traffic
 	Control                 // like Foreground, but exempt from rate limits, because it has a deadline to meet
 )

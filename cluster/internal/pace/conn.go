@@ -11,10 +11,10 @@ import (
 
 // unpaced holds the size in bytes up to which a write never waits. Such writes are heartbeats,
 // requests and single commands.
-var unpaced = [...]int{Foreground: 4 << 10, Control: 16 << 10, Background: 1 << 10}
+var unpaced = [...]int{Foreground: 4 << 10, Background: 1 << 10}
 
-// Conn is a connection with paced writes. Unless their class is Control, the time for which they are
-// held back extends the connection's deadlines. Only one goroutine may write at a time.
+// Conn is a connection with paced writes. The time for which they are held back extends the
+// connection's deadlines. Only one goroutine may write at a time.
 type Conn struct {
 	net.Conn
 	pacer  *Pacer
@@ -46,22 +46,33 @@ func (c *Conn) SetClass(class Class) {
 func (c *Conn) Write(b []byte) (written int, err error) {
 	for err == nil && written < len(b) {
 		var n int
-		if n, err = c.wait(len(b), len(b)-written); err == nil {
-			n, err = c.Conn.Write(b[written:][:n])
-			written += n
-		}
+		n, err = c.writeChunk(b[written:], len(b))
+		written += n
 	}
 	return written, err
 }
 
-// wait returns how many of the remaining bytes of a write may be sent.
-func (c *Conn) wait(size, remaining int) (int, error) {
+// writeChunk sends the next part of the rest of a write of the given size.
+func (c *Conn) writeChunk(rest []byte, size int) (int, error) {
 	c.mu.Lock()
 	class := c.class
 	c.mu.Unlock()
-	if size <= unpaced[class] {
-		return remaining, nil
+	if class == Control || size <= unpaced[class] {
+		return c.Conn.Write(rest)
 	}
+	if class == Foreground {
+		c.pacer.countUrgent(c.peer, 1)
+		defer c.pacer.countUrgent(c.peer, -1)
+	}
+	n, err := c.wait(class, len(rest))
+	if err != nil {
+		return 0, err
+	}
+	return c.Conn.Write(rest[:n])
+}
+
+// wait returns how many of the remaining bytes of a write may be sent.
+func (c *Conn) wait(class Class, remaining int) (int, error) {
 	begun := time.Now()
 	n, err := c.pacer.wait(c.ctx, c.peer, class, remaining)
 	if err != nil {
@@ -70,7 +81,7 @@ func (c *Conn) wait(size, remaining int) (int, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for _, deadline := range []*time.Time{&c.readBy, &c.writeBy} {
-		if class != Control && !deadline.IsZero() {
+		if !deadline.IsZero() {
 			*deadline = deadline.Add(time.Since(begun))
 		}
 	}

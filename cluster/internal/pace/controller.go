@@ -7,16 +7,20 @@ import (
 
 // Parameters of the controller.
 const (
-	// The delay that transfers may add to a link. The difference makes background work yield to
-	// foreground transfers of any node that shares the link.
-	backgroundDelay = 18 * time.Millisecond
-	foregroundDelay = 32 * time.Millisecond
-	maxJitter       = 20 * time.Millisecond // added to both on a path whose delay varies
+	targetDelay = 18 * time.Millisecond // that transfers may add to a link
+	maxJitter   = 20 * time.Millisecond // added to it on a path whose delay varies
 
 	// Rates in bytes per second.
-	minRate         = 4 << 10 // however long the delay, so that every transfer finishes
-	backgroundStart = 32 << 10
-	foregroundStart = 96 << 10
+	minRate   = 4 << 10  // however long the delay
+	firstRate = 12 << 10 // on a new path, whose first round trip may include a handshake
+	startRate = 32 << 10 // after a pause
+
+	// Yielding helps no call if another program refills the queue. All senders yield for trialTime at
+	// the start of each cycle of the wall clock. If the link stays jammed, they then claim jamWindow.
+	cycle     = 30 * time.Second
+	trialTime = 10 * time.Second
+	jamTrip   = 150 * time.Millisecond
+	jamWindow = 10 * packet // TCP's initial window
 
 	// Senders on a loaded link pause for drainTime at the start of each period of the wall clock.
 	// Otherwise they would come to mistake each other's queue for the length of the path.
@@ -31,7 +35,7 @@ const (
 	timerSlack = 5 * time.Millisecond // a sender that wakes late may catch up by this much
 )
 
-// controller decides when bytes may be sent to one peer. It does no I/O and reads no clock.
+// controller decides when background bytes may be sent to one peer. It does no I/O and reads no clock.
 //
 // It works in rounds, each of which begins with a probe and may carry one window of bytes. The probe
 // waits in the same queues as a call's packets, behind the bytes of the previous round, so its
@@ -41,11 +45,11 @@ type controller struct {
 	window          float64 // bytes per round
 	current, probed round   // probed is the round before the latest probe
 	next            time.Time
-	used, urgent    time.Time     // when any class last sent, and any but Background
+	used            time.Time     // the latest call of take
 	goal            time.Duration // the round trip to steer towards
 	loaded          int           // rounds for which the link still counts as full
+	jammed          time.Duration // for how long the link was jammed at minRate in this cycle's trial
 
-	lag      time.Duration    // see Response.Lag
 	answered time.Time        // the latest response
 	trips    [3]time.Duration // the latest round trips, newest first
 	jitter   time.Duration    // the mean difference between successive ones
@@ -59,20 +63,15 @@ type round struct {
 
 // take returns how many of n bytes may be sent now. If none, the caller must try again after wait, or
 // in the next round if wait is 0.
-func (c *controller) take(now time.Time, class Class, n int) (granted int, wait time.Duration) {
+func (c *controller) take(now time.Time, n int) (granted int, wait time.Duration) {
 	if now.Sub(c.used) > period { // the link may have changed
-		c.window, c.loaded = backgroundStart*(c.base()+backgroundDelay).Seconds(), 0
+		c.window, c.loaded = startRate*(c.base()+targetDelay).Seconds(), 0
 	}
-	if c.used = now; class != Background {
-		if now.Sub(c.urgent) > period {
-			c.window = max(c.window, foregroundStart*(c.base()+foregroundDelay).Seconds())
-		}
-		c.urgent = now
-	}
+	c.used = now
 	switch drain := drainTime - now.Sub(now.Truncate(period)); {
 	case c.current.sent >= c.window:
 		return 0, 0
-	case drain > 0 && c.loaded > 0 && class != Control:
+	case drain > 0 && c.loaded > 0:
 		return 0, drain
 	case now.Before(c.next):
 		return 0, c.next.Sub(now)
@@ -97,15 +96,18 @@ func (c *controller) begin(now time.Time) {
 func (c *controller) observe(now time.Time) {
 	trip := max(now.Sub(c.current.begun), time.Microsecond)
 	rate := c.probed.sent / max(now.Sub(c.answered), trip).Seconds()
-	c.record(now, trip)
-	empty, floor := c.base(), float64(minRate)
-	c.goal = empty + backgroundDelay
-	if !c.urgent.Before(c.probed.begun) {
-		// A person does not wait for the end of a queue that other programs maintain.
-		empty, floor = shortest(c.minima[:2]), 3*minRate
-		c.goal = max(c.base()+foregroundDelay, empty+backgroundDelay) + c.lag
+	if !now.Truncate(cycle).Equal(c.answered.Truncate(cycle)) {
+		if c.competes() && c.window <= jamWindow {
+			c.window = 0
+		}
+		c.jammed = 0
 	}
-	c.goal += min(c.jitter, maxJitter)
+	if c.answered.IsZero() { // take chose the window without knowing the path
+		c.window = max(c.window, firstRate*trip.Seconds())
+	}
+	c.record(now, trip)
+	empty := c.base()
+	c.goal = empty + targetDelay + min(c.jitter, maxJitter)
 	if c.loaded = max(c.loaded-1, 0); c.trip() > (empty+c.goal)/2 {
 		c.loaded = loadedRounds
 	}
@@ -123,8 +125,18 @@ func (c *controller) observe(now time.Time) {
 	default: // other senders see the same room, so take only part of it
 		c.window += (fits(c.goal) - c.window) / 4
 	}
-	c.window = max(c.window, floor*c.trip().Seconds())
+	floor, trial := minRate*c.trip().Seconds(), now.Sub(now.Truncate(cycle)) < trialTime
+	switch {
+	case trial && c.window < 2*floor && c.trip() > c.goal && c.minima[0] > jamTrip: // even after the drain
+		c.jammed += trip
+	case !trial && c.competes():
+		floor = max(floor, jamWindow)
+	}
+	c.window = max(c.window, floor)
 }
+
+// competes reports whether other traffic keeps the link jammed.
+func (c *controller) competes() bool { return c.jammed > trialTime/3 && c.trip() > jamTrip }
 
 func (c *controller) record(now time.Time, trip time.Duration) {
 	for range min(now.Truncate(period).Sub(c.answered.Truncate(period)).Abs()/period, 2) {

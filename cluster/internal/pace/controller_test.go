@@ -12,7 +12,6 @@ const ms = time.Millisecond
 
 // A sender transfers documents over a simulated link, with a controller of its own.
 type sender struct {
-	class    Class
 	start    time.Duration
 	document int // bytes between pauses of two round trips; 0 for an endless transfer
 
@@ -26,6 +25,8 @@ type link struct {
 	kbit, kbitLater int // the rate changes before the measurement
 	trip, jitter    time.Duration
 	foreign         time.Duration // delay that is added from shortly before the measurement on
+	swing           time.Duration // further foreign delay, which builds up and collapses every seven seconds, as TCP's does
+	until           time.Duration // from the start of the foreign delay to its end; 0 for never
 	settle          time.Duration // from these changes to the measurement
 }
 
@@ -39,7 +40,11 @@ func (l link) simulate(senders []sender) (delay time.Duration, shares []float64)
 	enqueue := func(n int) { queue += time.Duration(n) * 8 * ms / time.Duration(l.kbit) }
 	for t := time.Duration(0); t < from+length; t += ms {
 		if t == change {
-			l.kbit, l.trip = cmp.Or(l.kbitLater, l.kbit), l.trip+l.foreign
+			l.kbit = cmp.Or(l.kbitLater, l.kbit)
+		}
+		trip := l.trip
+		if t >= change && (l.until == 0 || t < change+l.until) {
+			trip += l.foreign + l.swing*(t/ms%7000)/7000
 		}
 		now := begun.Add(t)
 		for i := range senders {
@@ -54,11 +59,11 @@ func (l link) simulate(senders []sender) (delay time.Duration, shares []float64)
 			if s.answer.IsZero() && (s.current.sent >= s.window || now.Sub(s.current.begun) >= roundTime) {
 				s.begin(now)
 				enqueue(100)
-				s.answer = now.Add(queue + l.trip + time.Duration(random.Int64N(int64(l.jitter)+1)))
+				s.answer = now.Add(queue + trip + time.Duration(random.Int64N(int64(l.jitter)+1)))
 			}
 			for !now.Before(s.resume) {
 				s.left = cmp.Or(s.left, s.document, 1<<30)
-				n, _ := s.take(now, s.class, s.left)
+				n, _ := s.take(now, s.left)
 				if n == 0 {
 					break
 				}
@@ -66,7 +71,7 @@ func (l link) simulate(senders []sender) (delay time.Duration, shares []float64)
 					s.total += n
 				}
 				if s.left -= n; s.left == 0 {
-					s.resume = now.Add(queue + 2*l.trip)
+					s.resume = now.Add(queue + 2*trip)
 				}
 			}
 		}
@@ -102,45 +107,40 @@ func TestFillsALinkWithoutJammingIt(t *testing.T) {
 		"mobile":            {link{kbit: 5000, trip: 50 * ms, jitter: 60 * ms}, 1, 0},
 		"slows down":        {link{kbit: 20_000, kbitLater: 1000, trip: 40 * ms}, 1, 0},
 		"speeds up":         {link{kbit: 1000, kbitLater: 100_000, trip: 40 * ms}, 1, 0},
+		"after an upload":   {link{kbit: 1000, trip: 40 * ms, foreign: 200 * ms, until: 50 * time.Second, settle: 70 * time.Second}, 3, 0},
 		"longer route":      {link{kbit: 8000, trip: 20 * ms, foreign: 100 * ms, settle: time.Minute}, 1, 0},
 	} {
-		for class, most := range map[Class]time.Duration{Background: 100 * ms, Foreground: 150 * ms} {
-			senders := make([]sender, c.senders)
-			for i := range senders {
-				senders[i] = sender{class: class, start: time.Duration(i) * 1300 * ms, document: c.document}
-			}
-			delay, shares := c.simulate(senders)
-			used := 0.0
-			for _, share := range shares {
-				used += share
-			}
-			if delay > most || used < 0.65 {
-				t.Errorf("%s, class %d: adds %v and uses %.2f of the link", name, class, delay, used)
-			}
+		senders := make([]sender, c.senders)
+		for i := range senders {
+			senders[i] = sender{start: time.Duration(i) * 1300 * ms, document: c.document}
+		}
+		delay, shares := c.simulate(senders)
+		used := 0.0
+		for _, share := range shares {
+			used += share
+		}
+		if delay > 100*ms || used < 0.65 {
+			t.Errorf("%s: adds %v and uses %.2f of the link", name, delay, used)
 		}
 	}
 }
 
-func TestBackgroundYieldsToAnotherNodesForeground(t *testing.T) {
-	_, shares := link{kbit: 2000, trip: 40 * ms}.simulate([]sender{{class: Background}, {class: Foreground, start: 28 * time.Second}})
-	if shares[1] < 0.7 || shares[0] == 0 {
-		t.Errorf("background and foreground use %.2f of the link", shares)
-	}
-}
-
-func TestLinkThatOthersHaveJammed(t *testing.T) {
-	jammed := link{kbit: 1000, trip: 40 * ms, foreign: 200 * ms}
-	if _, shares := jammed.simulate([]sender{{class: Background}}); shares[0] < 0.025 || shares[0] > 0.1 {
+func TestYieldsWhileThatHelpsCalls(t *testing.T) {
+	_, shares := link{kbit: 1000, trip: 40 * ms, foreign: 100 * ms}.simulate([]sender{{}})
+	if shares[0] < 0.025 || shares[0] > 0.1 {
 		t.Errorf("background uses %.3f of the link, want a trickle", shares[0])
 	}
-	if _, shares := jammed.simulate([]sender{{class: Foreground}}); shares[0] < 0.4 {
-		t.Errorf("foreground uses %.3f of the link", shares[0])
-	}
 }
 
-func TestBusyProcessorIsNotAFullLink(t *testing.T) {
-	_, shares := link{kbit: 100_000, trip: 8 * ms, jitter: 200 * ms}.simulate([]sender{{class: Foreground, controller: controller{lag: 100 * ms}}})
-	if shares[0] < 0.2 {
-		t.Errorf("foreground uses %.3f of the link", shares[0])
+func TestProgressBesideAnUpload(t *testing.T) {
+	for _, swing := range []time.Duration{75 * ms, 150 * ms} {
+		for _, settle := range []time.Duration{30 * time.Second, 100 * time.Second, 200 * time.Second} {
+			_, shares := link{kbit: 10_000, trip: 20 * ms, foreign: 300*ms - swing, swing: swing, settle: settle}.simulate([]sender{{}})
+			kB := shares[0] * 1250
+			t.Logf("swing %v, after %v: %.0f kB/s", swing, settle, kB)
+			if kB < 20 || kB > 125 {
+				t.Error("want at least 20 kB/s, and at most a tenth of the link")
+			}
+		}
 	}
 }

@@ -12,23 +12,15 @@ import (
 const (
 	roundTime    = 50 * time.Millisecond // minimum for a round that does not use up its window
 	probeTimeout = 3 * time.Second
-	trickleTime  = time.Second * minChunk / minRate // the longest that a chunk yields to a higher class
+	trickleTime  = time.Second * minChunk / minRate // the longest that a chunk yields to the foreground
 )
 
 // Config connects a Pacer to its node. Rates are in bytes per second, and 0 means no limit.
 type Config struct {
-	// Probe makes one round trip to a peer.
-	Probe func(ctx context.Context, peer string) (Response, error)
+	// Probe makes one round trip to a peer, and returns the result of the peer's Pacer.Allow.
+	Probe func(ctx context.Context, peer string) (allowed int, err error)
 	// Limit returns this node's rate limit for each direction.
 	Limit func() int
-}
-
-// Response is the result of a probe.
-type Response struct {
-	Limit int // from the peer's Pacer.Allow
-	// Lag is how long either end has to wait for a processor. That delays probes too, but is no
-	// reason to keep a person waiting.
-	Lag time.Duration
 }
 
 // Pacer schedules one node's transfers. It is safe for concurrent use.
@@ -48,11 +40,13 @@ type Pacer struct {
 // path holds the state that the transfers to one peer share.
 type path struct {
 	controller
-	limit  *rate.Limiter              // set by the peer
-	turns  [Control + 1]chan struct{} // the writers of a class take turns
-	urgent int                        // waiting writers other than Background
-	spent  chan struct{}              // signals that the window is used up
-	news   chan struct{}              // closed at the next round; nil while no probes run
+	limit  *rate.Limiter                 // set by the peer
+	turns  [Background + 1]chan struct{} // the writers of a class take turns
+	urgent int                           // foreground writes in progress
+	passed int                           // foreground bytes in this round
+	asked  bool                          // a probe has ended since the path was idle, so limit is up to date
+	spent  chan struct{}                 // signals that the window is used up
+	news   chan struct{}                 // closed at the next round; nil while no probes run
 }
 
 // New returns a Pacer, which sends probes only during transfers.
@@ -100,10 +94,7 @@ func (p *Pacer) path(peer string) *path {
 // wait blocks until some of n bytes may be sent to peer, and returns their number.
 func (p *Pacer) wait(ctx context.Context, peer string, class Class, n int) (int, error) {
 	to := p.path(peer)
-	if class != Background {
-		p.countUrgent(to, 1)
-		defer p.countUrgent(to, -1)
-	}
+	setLimit(p.limit, p.cfg.Limit())
 	select {
 	case to.turns[class] <- struct{}{}:
 		defer func() { <-to.turns[class] }()
@@ -112,10 +103,8 @@ func (p *Pacer) wait(ctx context.Context, peer string, class Class, n int) (int,
 	}
 	for since := time.Now(); ctx.Err() == nil; {
 		granted, delay, news := p.take(peer, to, class, n, since)
-		switch now := time.Now(); {
-		case granted > 0 && class == Control:
-			return granted, nil
-		case granted > 0:
+		if granted > 0 {
+			now := time.Now()
 			return granted, pause.For(ctx, max(p.limit.ReserveN(now, granted).Delay(), to.limit.ReserveN(now, granted).Delay()))
 		}
 		select {
@@ -127,7 +116,8 @@ func (p *Pacer) wait(ctx context.Context, peer string, class Class, n int) (int,
 	return 0, ctx.Err()
 }
 
-func (p *Pacer) countUrgent(to *path, n int) {
+func (p *Pacer) countUrgent(peer string, n int) {
+	to := p.path(peer)
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.urgent += n
@@ -144,13 +134,24 @@ func (p *Pacer) take(peer string, to *path, class Class, n int, since time.Time)
 		to.begin(now)
 		p.work.Go(func() { p.probe(peer, to) })
 	}
-	if class == Background && (to.urgent > 0 || p.urgent > 0 && p.limit.Limit() != rate.Inf) {
-		if delay = trickleTime - now.Sub(since); delay > 0 {
-			return 0, delay, to.news
+	// Short chunks let the receiver see progress under a low limit.
+	limit := min(p.limit.Limit(), to.limit.Limit())
+	n = min(n, int(min(maxChunk, max(minChunk, float64(limit)*roundTime.Seconds()))))
+	switch {
+	case class == Foreground:
+		if to.asked || to.passed < maxChunk {
+			granted = n
+			to.passed += n
 		}
-		return min(n, minChunk), 0, nil
+	case to.urgent > 0 || p.urgent > 0 && p.limit.Limit() != rate.Inf:
+		delay = trickleTime - now.Sub(since)
+		if delay <= 0 {
+			granted = min(n, minChunk)
+		}
+	default:
+		granted, delay = to.take(now, n)
 	}
-	if granted, delay = to.take(now, class, n); granted == 0 && delay == 0 {
+	if granted == 0 && delay == 0 {
 		delay = probeTimeout
 		select {
 		case to.spent <- struct{}{}:
@@ -166,13 +167,13 @@ func (p *Pacer) probe(peer string, to *path) {
 	for busy := true; busy && p.ctx.Err() == nil; busy = p.nextRound(to) {
 		over, spent := time.After(roundTime), to.spent
 		ctx, cancel := context.WithTimeout(p.ctx, probeTimeout)
-		response, err := p.cfg.Probe(ctx, peer)
+		allowed, err := p.cfg.Probe(ctx, peer)
 		p.mu.Lock()
 		switch {
 		case err == nil:
-			timeouts, to.lag = 0, response.Lag
+			timeouts = 0
 			to.observe(time.Now())
-			setLimit(to.limit, response.Limit)
+			setLimit(to.limit, allowed)
 		case ctx.Err() == nil:
 			spent = nil // the window stays, and a quick failure must not speed up the rounds
 		case timeouts > 0: // the link is too bad to measure, but transfers must still finish
@@ -182,7 +183,6 @@ func (p *Pacer) probe(peer string, to *path) {
 		}
 		p.mu.Unlock()
 		cancel()
-		setLimit(p.limit, p.cfg.Limit())
 		select {
 		case <-over:
 		case <-spent:
@@ -200,11 +200,13 @@ func (p *Pacer) nextRound(to *path) bool {
 	case <-to.spent:
 	default:
 	}
-	if to.news = nil; to.current.sent > 0 {
+	busy := to.current.sent > 0 || to.passed > 0
+	to.news, to.passed, to.asked = nil, 0, busy
+	if busy {
 		to.news = make(chan struct{})
 		to.begin(time.Now())
 	}
-	return to.news != nil
+	return busy
 }
 
 func setLimit(l *rate.Limiter, perSecond int) {

@@ -30,15 +30,16 @@ type uplink struct {
 func onUplink(t *testing.T, limit, allowed int, test func(*testing.T, *uplink)) {
 	synctest.Test(t, func(t *testing.T) {
 		u := &uplink{t: t, free: time.Now()}
-		u.Pacer = New(Config{Limit: func() int { return limit }, Probe: func(ctx context.Context, peer string) (Response, error) {
+		u.Pacer = New(Config{Limit: func() int { return limit }, Probe: func(ctx context.Context, peer string) (int, error) {
 			if u.probes.Add(1); peer == "dead" {
 				<-ctx.Done()
 			}
 			time.Sleep(u.enqueue(0) + 40*ms)
-			return Response{Limit: allowed}, ctx.Err()
+			return allowed, ctx.Err()
 		}})
 		defer u.Close()
 		test(t, u)
+		time.Sleep(time.Second) // the queue empties
 	})
 }
 
@@ -57,9 +58,25 @@ func (u *uplink) Write(b []byte) (int, error) {
 	return len(b), nil
 }
 
+// greedy sends like TCP without pacing: it keeps a queue of 100 ms.
+func (u *uplink) greedy(from io.Reader) {
+	time.Sleep(ms) // the first probes measure the empty link
+	for b := make([]byte, packet); ; {
+		n, err := from.Read(b)
+		if err != nil {
+			return
+		}
+		time.Sleep(u.enqueue(n) - 100*ms)
+	}
+}
+
 func (u *uplink) dial(peer string, class Class) net.Conn {
 	near, far := net.Pipe()
-	go io.Copy(u, far)
+	if class == Background {
+		go io.Copy(u, far)
+	} else {
+		go u.greedy(far)
+	}
 	u.t.Cleanup(func() { near.Close() })
 	return u.Conn(near, peer, class)
 }
@@ -89,14 +106,15 @@ func TestSharing(t *testing.T) {
 		limit, allowed int
 		transfers      []transfer
 	}{
-		"equals take turns":      {0, 0, []transfer{{"a", Background, 50, 65}, {"a", Background, 50, 65}}},
-		"a person comes first":   {0, 0, []transfer{{"a", Foreground, 105, 125}, {"a", Background, 3, 10}}},
-		"also with another peer": {0, 0, []transfer{{"a", Foreground, 90, 125}, {"b", Background, 3, 30}}},
-		"also under a limit":     {40_000, 0, []transfer{{"a", Foreground, 33, 42}, {"b", Background, 2, 6}}},
-		"own limit":              {40_000, 0, []transfer{{"a", Background, 18, 23}, {"b", Background, 18, 23}}},
-		"peer's limit":           {0, 30_000, []transfer{{"a", Foreground, 28, 33}}},
-		"Raft has no limit":      {10_000, 10_000, []transfer{{"a", Control, 110, 126}}},
-		"probes time out":        {0, 0, []transfer{{"a", Background, 105, 125}, {"dead", Foreground, 2, 5}}},
+		"equals take turns":        {0, 0, []transfer{{"a", Background, 50, 65}, {"a", Background, 50, 65}}},
+		"a person comes first":     {0, 0, []transfer{{"a", Foreground, 105, 125}, {"a", Background, 3, 10}}},
+		"also with another peer":   {0, 0, []transfer{{"a", Foreground, 90, 125}, {"b", Background, 3, 30}}},
+		"also under a limit":       {40_000, 0, []transfer{{"a", Foreground, 33, 42}, {"b", Background, 2, 6}}},
+		"own limit":                {40_000, 0, []transfer{{"a", Background, 18, 23}, {"b", Background, 18, 23}}},
+		"peer's limit":             {0, 30_000, []transfer{{"a", Foreground, 28, 33}}},
+		"Raft has no limit":        {10_000, 10_000, []transfer{{"a", Control, 110, 126}}},
+		"probes time out":          {0, 0, []transfer{{"a", Background, 105, 125}, {"dead", Background, 2, 5}}},
+		"a person needs no probes": {0, 0, []transfer{{"dead", Foreground, 105, 126}}},
 	} {
 		onUplink(t, c.limit, c.allowed, func(t *testing.T, u *uplink) {
 			var conns []net.Conn
@@ -113,7 +131,7 @@ func TestSharing(t *testing.T) {
 }
 
 func TestOnlyControlTimesOut(t *testing.T) {
-	onUplink(t, 0, 0, func(t *testing.T, u *uplink) {
+	onUplink(t, 60_000, 0, func(t *testing.T, u *uplink) {
 		for class, want := range map[Class]error{Background: nil, Foreground: nil, Control: os.ErrDeadlineExceeded} {
 			conn := u.dial("a", Control)
 			Mark(conn, class)
@@ -141,20 +159,32 @@ func TestProbesOnlyDuringTransfers(t *testing.T) {
 	})
 }
 
-func TestBusyPeerDoesNotKeepAPersonWaiting(t *testing.T) {
+func TestDelayDoesNotKeepAPersonWaiting(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		random := rand.New(rand.NewPCG(1, 2))
-		p := New(Config{Limit: func() int { return 0 }, Probe: func(context.Context, string) (Response, error) {
+		p := New(Config{Limit: func() int { return 0 }, Probe: func(context.Context, string) (int, error) {
 			time.Sleep(time.Duration(1+random.IntN(300)) * ms)
-			return Response{Lag: 250 * ms}, nil
+			return 0, nil
 		}})
 		defer p.Close()
 		near, far := net.Pipe()
 		defer near.Close()
 		go io.Copy(io.Discard, far)
 		begun := time.Now()
-		if _, err := p.Conn(near, "a", Foreground).Write(make([]byte, 10e6)); err != nil || time.Since(begun) > 10*time.Second {
+		if _, err := p.Conn(near, "a", Foreground).Write(make([]byte, 10e6)); err != nil || time.Since(begun) > 300*ms {
 			t.Errorf("10 MB took %v: %v", time.Since(begun), err)
+		}
+	})
+}
+
+func TestSteadyProgressUnderALowLimit(t *testing.T) {
+	onUplink(t, 8000, 0, func(t *testing.T, u *uplink) {
+		for range 100 {
+			begun := time.Now()
+			_, err := u.wait(t.Context(), "a", Foreground, 1e6)
+			if err != nil || time.Since(begun) > 200*ms {
+				t.Fatalf("a chunk waited for %v: %v", time.Since(begun), err)
+			}
 		}
 	})
 }

@@ -23,14 +23,6 @@ func (l *lazyRaft) slack() time.Duration {
 	return 0
 }
 
-// lag returns how long this process has recently waited for a processor.
-func (l *lazyRaft) lag() time.Duration {
-	if n := l.Load(); n != nil {
-		return n.Strain().Pause
-	}
-	return 0
-}
-
 // starved reports whether this process is repeatedly starved of CPU time.
 func (l *lazyRaft) starved() bool {
 	n := l.Load()

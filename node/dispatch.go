@@ -32,6 +32,7 @@ func (n *Node) openDispatch(cfg Config) (err error) {
 		Head:           n.dialling.AddHeader,
 		CallerID:       n.dialling.CallerID,
 		Document:       n.openDocument,
+		Unheld:         n.cluster.Blobs().Unheld,
 		Policy:         cfg.Retry,
 		Log:            n.log,
 		Redials:        n.outgoing.Redials,

@@ -192,6 +192,9 @@ func (d *Dispatch) attempt(ctx context.Context, c *call) (end ledger.Finish, our
 	fetching, cancel := context.WithTimeout(ctx, queue.Lease-reportMargin)
 	defer cancel()
 	doc, err := d.cfg.Document(fetching, c.job.Fax)
+	if fax.KindOf(err) == fax.NotFound {
+		return fail(queue.PagesAbsent, err)
+	}
 	if err != nil {
 		return fail("Node "+c.node+" could not open the document.", err)
 	}

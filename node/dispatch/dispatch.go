@@ -111,8 +111,12 @@ type Config struct {
 	// Inside delivers faxes to the cluster's own numbers without a call. If nil, they are
 	// dialled.
 	Inside Inside
-	// Document opens a document, fetching it from another node if necessary.
+	// Document opens a document, fetching it from another node if necessary. An error of kind
+	// NotFound means that only an unreachable node can have it.
 	Document func(ctx context.Context, doc fax.Document) (Document, error)
+	// Unheld returns the documents that no responding node has, and the members that did not respond.
+	// Nil means none.
+	Unheld func(ctx context.Context, hashes []string) (absent, silent []string)
 	// Memory is the cluster-wide record of remote stations. If nil, this node keeps its own
 	// in the file named by Stations.
 	Memory   Memory
@@ -190,6 +194,9 @@ func Open(cfg Config) (*Dispatch, error) {
 	}
 	if cfg.Alive == nil {
 		cfg.Alive = func(string) bool { return true }
+	}
+	if cfg.Unheld == nil {
+		cfg.Unheld = func(context.Context, []string) (_, _ []string) { return nil, nil }
 	}
 	if cfg.Trunks == nil {
 		cfg.Trunks = func() []queue.Trunk { return nil }

@@ -21,6 +21,7 @@ type leaderState struct {
 	absent   queue.Absent
 	trials   queue.Trials
 	suspects suspects
+	search   pageSearch
 }
 
 func (d *Dispatch) newLeaderState() leaderState {
@@ -87,6 +88,7 @@ func (d *Dispatch) leaderRound(ctx context.Context, now fax.Millis) time.Duratio
 	case more:
 		return 0
 	}
+	wait = min(wait, d.searchPages(ctx))
 	if due, ok := d.led.jobs.waiting.Next(); ok {
 		wait = min(due+time.Millisecond, wait)
 	}

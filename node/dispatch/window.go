@@ -21,6 +21,7 @@ const (
 // of a long queue. It is read once and then updated incrementally.
 type queueWindow struct {
 	waiting *queue.Waiting
+	parked  map[string]fax.Job // by ID: jobs that await their pages, and are not in waiting
 	most    int
 	change  uint64       // number of the last change seen
 	from    ledger.Place // start of the window, exclusive
@@ -30,7 +31,25 @@ type queueWindow struct {
 }
 
 func newQueueWindow(most int) queueWindow {
-	return queueWindow{waiting: queue.NewWaiting(), most: most}
+	return queueWindow{waiting: queue.NewWaiting(), parked: map[string]fax.Job{}, most: most}
+}
+
+func (f *queueWindow) len() int { return f.waiting.Len() + len(f.parked) }
+
+// put adds, updates or removes j, according to its state.
+func (f *queueWindow) put(j *fax.Job) {
+	if queue.AwaitsPages(j) {
+		f.waiting.Drop(j.ID)
+		f.parked[j.ID] = *j
+	} else {
+		f.admit(j)
+	}
+}
+
+// admit is like put, but never parks j.
+func (f *queueWindow) admit(j *fax.Job) {
+	delete(f.parked, j.ID)
+	f.waiting.Put(j)
 }
 
 // catchUp applies recent job changes to the in-memory section of the queue, then loads more
@@ -49,7 +68,7 @@ func (f *queueWindow) catchUp(c Cluster, now fax.Millis, elapsed time.Duration) 
 		f.see(&jobs[i])
 	}
 	for range queuePages {
-		if f.end || f.waiting.Len() >= f.most {
+		if f.end || f.len() >= f.most {
 			return false, nil
 		}
 		page, err := c.Waiting(f.to, queuePage)
@@ -57,7 +76,7 @@ func (f *queueWindow) catchUp(c Cluster, now fax.Millis, elapsed time.Duration) 
 			return false, fmt.Errorf("cannot read the send queue: %w", err)
 		}
 		for i := range page {
-			f.waiting.Put(&page[i])
+			f.put(&page[i])
 			f.to = ledger.PlaceOf(page[i])
 		}
 		f.end = len(page) < queuePage
@@ -70,9 +89,9 @@ func (f *queueWindow) see(j *fax.Job) {
 	switch at := ledger.PlaceOf(*j); {
 	case !f.from.Before(at):
 	case !f.to.Before(at):
-		f.waiting.Put(j)
-	case f.end && f.waiting.Len() < f.most:
-		f.waiting.Put(j)
+		f.put(j)
+	case f.end && f.len() < f.most:
+		f.put(j)
 		f.to = at
 	default:
 		f.end = false // it belongs to the next window
@@ -81,6 +100,7 @@ func (f *queueWindow) see(j *fax.Job) {
 
 func (f *queueWindow) begin(from ledger.Place) {
 	f.waiting.Clear()
+	clear(f.parked)
 	f.from, f.to, f.end, f.since = from, from, false, time.Now()
 }
 

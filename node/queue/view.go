@@ -85,6 +85,8 @@ func (v *View) Waits(j *fax.Job) string {
 	switch {
 	case j.State == fax.Queued && len(j.Asked) > 0:
 		return heldReason(j.Asked)
+	case AwaitsPages(j):
+		return "The fax waits until a server that stores its pages is back."
 	case j.State == fax.Queued && j.NotBefore > v.plan.now && j.Last != nil && slices.Contains(v.plan.suspect, Line{j.Last.Node, j.Last.Line}):
 		return "Other calls on the same line have failed too, so the line may be at fault."
 	case j.State != fax.Queued || j.NotBefore > v.plan.now || j.Alone != v.plan.alone || j.To == fax.ToAccount:

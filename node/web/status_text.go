@@ -6,6 +6,7 @@ import (
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/modem/status"
+	"github.com/faxmesh/faxmesh/node/queue"
 	"github.com/faxmesh/faxmesh/node/web/internal/locale"
 )
 
@@ -124,6 +125,8 @@ func waitingBadge(j fax.Job, l *locale.Locale) badge {
 	b := badge{Sign: "clock", Text: l.T("Waiting for a free line"), Head: l.T("Waiting for a free line."), More: l.Sentence(j.Waits)}
 	at := j.NotBefore.Time()
 	switch {
+	case queue.AwaitsPages(&j):
+		b.Text, b.Head = l.T("Waiting for a server"), l.Sentence(j.Reason)
 	case j.Last != nil && j.Last.Ended > 0 && at.After(l.Now):
 		b.Text = l.T("%s, next attempt %s", l.T(shortCause(j.Last.Status)), l.Time(at))
 		b.Head = l.T("%s at %s. Next attempt %s.", l.T(cause(j.Last.Status)), l.ShortTime(j.Last.Ended.Time()), l.Time(at))

@@ -82,9 +82,23 @@ func (c *Cluster) openRoaming(dir string) error {
 	c.life.onClose(store.Close)
 	c.roaming = &Roaming{Store: store, changed: c.changes.notify}
 	c.roaming.courier = courier.Open(courier.Config{
-		Name: c.id.Name, Store: store, Others: c.table.Others, Members: c.roster.Others, Call: c.client.Call, CallUDP: c.gossip.call,
-		Broadcast: c.gossip.broadcast, Changed: c.roaming.remoteChanged, Alarm: c.island.Note, Logger: c.opt.Logger,
+		Name:      c.id.Name,
+		Store:     store,
+		Others:    c.table.Others,
+		Members:   c.roster.Others,
+		Place:     c.siteAndGrade,
+		Call:      c.client.Call,
+		CallUDP:   c.gossip.call,
+		Broadcast: c.gossip.broadcast,
+		Changed:   c.roaming.remoteChanged,
+		Alarm:     c.island.Note,
+		Logger:    c.opt.Logger,
 	})
 	c.life.onClose(c.roaming.courier.Close)
 	return nil
+}
+
+func (c *Cluster) siteAndGrade(node string) (site string, grade int) {
+	n, _ := c.roster.Find(node)
+	return fax.Fold(n.Site), c.grade(node)
 }

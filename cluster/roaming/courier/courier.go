@@ -6,6 +6,8 @@
 // in a hundred. An update that is lost or too large for a packet is only delayed: a node
 // that sees a sequence number it lacks requests the gap, and every node periodically syncs
 // with another (anti-entropy). Islands need no special handling.
+//
+// A large update is fetched through relays, so that it crosses a thin link once; see nextHop.
 package courier
 
 import (
@@ -51,6 +53,9 @@ type Config struct {
 	// are down.
 	Others  func() []string
 	Members func() []string
+	// Place returns the site of a node and the grade of its link, which is 0 for the best ones. If it
+	// is nil, all nodes are at one site.
+	Place func(node string) (site string, grade int)
 	// Call sends a request to a live node.
 	Call func(ctx context.Context, node, method string, body []byte) ([]byte, error)
 	// CallUDP sends a request to a member without TCP, and fails by itself if the member is
@@ -75,6 +80,7 @@ type Courier struct {
 	inbox       chan roaming.Page
 	wake        chan struct{}
 	announce    chan struct{} // signals that a repeat announcement is due
+	fetching    chan struct{} // held while a page of a large update is fetched
 	clockOffset atomic.Int64  // how far the other nodes' clocks are ahead, in nanoseconds
 
 	mu       sync.Mutex
@@ -88,8 +94,20 @@ type Courier struct {
 
 // Open starts a Courier, which runs until Close.
 func Open(cfg Config) *Courier {
-	c := &Courier{cfg: cfg, inbox: make(chan roaming.Page, maxInbox), wake: make(chan struct{}, 1), announce: make(chan struct{}, 1),
-		latest: map[roaming.Origin]uint64{}, wanted: map[string]roaming.Vector{}, seen: map[string]roaming.Vector{}, udpUntil: map[string]time.Time{}}
+	if cfg.Place == nil {
+		cfg.Place = func(string) (string, int) { return "", 0 }
+	}
+	c := &Courier{
+		cfg:      cfg,
+		inbox:    make(chan roaming.Page, maxInbox),
+		wake:     make(chan struct{}, 1),
+		announce: make(chan struct{}, 1),
+		fetching: make(chan struct{}, 1),
+		latest:   map[roaming.Origin]uint64{},
+		wanted:   map[string]roaming.Vector{},
+		seen:     map[string]roaming.Vector{},
+		udpUntil: map[string]time.Time{},
+	}
 	c.ctx, c.cancel = context.WithCancel(context.Background())
 	c.work.Go(c.receiveLoop)
 	c.work.Go(c.announceLoop)

@@ -2,6 +2,7 @@ package courier
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -31,6 +32,8 @@ type testCluster struct {
 	lost float64
 	ring bool            // broadcasts reach only the next node
 	cut  map[string]bool // partitioned nodes
+
+	carried map[string]int // bytes of requests and responses on each thin link, by site
 }
 
 type testNode struct {
@@ -45,6 +48,7 @@ type testNode struct {
 
 func newTestCluster(t *testing.T, lost float64, names ...string) *testCluster {
 	w := &testCluster{t: t, dir: t.TempDir(), names: names, nodes: map[string]*testNode{}, lost: lost, cut: map[string]bool{}}
+	w.carried = map[string]int{}
 	for _, name := range names {
 		store, err := roaming.Open(filepath.Join(w.dir, name), name)
 		if err != nil {
@@ -63,6 +67,7 @@ func newTestCluster(t *testing.T, lost float64, names ...string) *testCluster {
 			return others
 		}
 		n.Courier = Open(Config{Name: name, Store: n.store, Others: others, Members: others, Call: w.from(name), Broadcast: w.broadcaster(name),
+			Place:   placeByName,
 			Changed: func(keys []roaming.Key) { n.mu.Lock(); n.changed += len(keys); n.mu.Unlock() },
 			Alarm:   func(what, _, _ string) { n.mu.Lock(); n.alarms = append(n.alarms, what); n.mu.Unlock() },
 			Logger:  slog.New(slog.DiscardHandler)})
@@ -96,7 +101,13 @@ func (w *testCluster) from(name string) func(ctx context.Context, node, method s
 		if !w.linked(name, node) {
 			return nil, errors.New("nobody there")
 		}
-		return w.nodes[node].answers[method](ctx, name, body)
+		serve := w.nodes[node].answers[method]
+		if serve == nil {
+			return nil, fax.Errorf(fax.Unsupported, "unknown request")
+		}
+		response, err := serve(ctx, name, body)
+		time.Sleep(w.carry(name, node, len(body)+len(response)))
+		return response, cmp.Or(err, ctx.Err())
 	}
 }
 

@@ -29,7 +29,7 @@ func (c *Courier) Flush(ctx context.Context) {
 // serveSync fetches the caller's writes. It bypasses syncLoop, which may be waiting for an
 // unresponsive node.
 func (c *Courier) serveSync(ctx context.Context, from string, _ []byte) ([]byte, error) {
-	return nil, c.syncFrom(from, func(node, method string, body []byte) ([]byte, error) {
+	return nil, c.syncFrom(ctx, from, func(node, method string, body []byte) ([]byte, error) {
 		return c.cfg.Call(ctx, node, method, body)
 	})
 }

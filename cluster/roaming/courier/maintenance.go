@@ -172,11 +172,9 @@ func (c *Courier) repair(node string, which *roaming.Buckets) error {
 		if err != nil {
 			return err
 		}
-		m, err := c.cfg.Store.Merge(time.Now(), p)
-		if err != nil {
+		if err := c.merge(p); err != nil {
 			return err
 		}
-		c.merged(m)
 		if !p.More {
 			return nil
 		}

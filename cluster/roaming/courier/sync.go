@@ -16,6 +16,8 @@ import (
 // RPC methods.
 const (
 	methodAsk     = "roaming-ask"
+	methodPeek    = "roaming-peek"  // like methodAsk, but a large page comes without records, and with More set
+	methodRelay   = "roaming-relay" // a node's name, a zero byte and an Ask; returns a page compressed with DEFLATE
 	methodCopy    = "roaming-copy"
 	methodDigests = "roaming-digests"
 	methodSync    = "roaming-sync"
@@ -26,19 +28,25 @@ var errNoProgress = errors.New("profile and address book sync is stuck: the peer
 // Handle registers the Courier's RPC handlers.
 func (c *Courier) Handle(handle func(method string, f func(ctx context.Context, from string, body []byte) ([]byte, error))) {
 	handle(methodAsk, c.serveAsk)
+	handle(methodPeek, c.servePeek)
+	handle(methodRelay, c.serveRelay)
 	handle(methodCopy, c.serveCopy)
 	handle(methodDigests, c.serveDigests)
 	handle(methodSync, c.serveSync)
 }
 
-func (c *Courier) serveAsk(_ context.Context, from string, body []byte) ([]byte, error) {
+// pageFor returns the response to a node's encoded Ask.
+func (c *Courier) pageFor(node string, body []byte) (roaming.Page, error) {
 	ask, err := roaming.DecodeAsk(body)
 	if err != nil {
-		return nil, fax.Errorf(fax.Invalid, "%v", err)
+		return roaming.Page{}, fax.Errorf(fax.Invalid, "%v", err)
 	}
-	now := time.Now()
-	c.noteVector(from, ask.Vector)
-	p, err := c.cfg.Store.Page(now, ask)
+	c.noteVector(node, ask.Vector)
+	return c.cfg.Store.Page(time.Now(), ask)
+}
+
+func (c *Courier) serveAsk(_ context.Context, from string, body []byte) ([]byte, error) {
+	p, err := c.pageFor(from, body)
 	if err != nil {
 		return nil, err
 	}
@@ -105,7 +113,7 @@ func (c *Courier) syncLoop() {
 // try fetches missing writes from node. failures counts the consecutive failed attempts per
 // node, up to maxAttempts.
 func (c *Courier) try(node string, failures map[string]int) {
-	err := c.syncFrom(node, c.call)
+	err := c.syncFrom(c.ctx, node, c.call)
 	if err == nil || c.ctx.Err() != nil {
 		delete(failures, node)
 		return
@@ -141,7 +149,45 @@ func (c *Courier) due() []string {
 }
 
 // syncFrom fetches all writes that node has and this node lacks.
-func (c *Courier) syncFrom(node string, call caller) error {
+func (c *Courier) syncFrom(ctx context.Context, node string, call caller) error {
+	v, err := c.cfg.Store.Vector()
+	if err != nil {
+		return err
+	}
+	p, err := call.page(node, methodPeek, askFor(v))
+	if fax.KindOf(err) == fax.Unsupported || err == nil && p.Cut {
+		return c.syncDirectly(node, call)
+	}
+	if err != nil {
+		return err
+	}
+	c.noteVector(node, p.Vector)
+	if !p.More {
+		return c.merge(p)
+	}
+	err = c.fetchLarge(ctx, node, func(own roaming.Vector) bool { return !own.Behind(p.Vector) })
+	if err == nil || ctx.Err() != nil {
+		return err
+	}
+	c.cfg.Logger.Debug("cannot fetch profile and address book changes through a relay", "peer", node, "err", err)
+	return c.syncDirectly(node, call)
+}
+
+func askFor(v roaming.Vector) []byte {
+	return roaming.Ask{Wall: fax.At(time.Now()), Vector: v}.Encode()
+}
+
+func (c *Courier) merge(p roaming.Page) error {
+	m, err := c.cfg.Store.Merge(time.Now(), p)
+	if err == nil {
+		c.merged(m)
+	}
+	return err
+}
+
+// syncDirectly is like syncFrom without relays. It also copes with older nodes, purged tombstones and
+// future-dated writes.
+func (c *Courier) syncDirectly(node string, call caller) error {
 	ask := roaming.Ask{Skip: roaming.Vector{}}
 	copied := false
 	for c.ctx.Err() == nil {

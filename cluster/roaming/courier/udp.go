@@ -23,7 +23,7 @@ func (c *Courier) call(node, method string, body []byte) ([]byte, error) {
 	udpFirst := time.Now().Before(c.udpUntil[node])
 	c.mu.Unlock()
 	if udpFirst {
-		answer, err := c.cfg.CallUDP(c.ctx, node, method, body)
+		answer, err := c.callUDP(node, method, body)
 		if err != nil {
 			c.preferUDP(node, 0)
 		}
@@ -36,12 +36,19 @@ func (c *Courier) call(node, method string, body []byte) ([]byte, error) {
 	if err == nil || c.cfg.CallUDP == nil || errors.As(err, &refusal) {
 		return answer, err
 	}
-	answer, udpErr := c.cfg.CallUDP(c.ctx, node, method, body)
+	answer, udpErr := c.callUDP(node, method, body)
 	if udpErr != nil {
 		return nil, errors.Join(err, udpErr)
 	}
 	c.preferUDP(node, preferUDPFor)
 	return answer, nil
+}
+
+func (c *Courier) callUDP(node, method string, body []byte) ([]byte, error) {
+	if method == methodPeek { // errors over UDP have no kind, so an older node's refusal would look like a failure
+		method = methodAsk
+	}
+	return c.cfg.CallUDP(c.ctx, node, method, body)
 }
 
 // preferUDP makes requests to node skip TCP for the given time.
@@ -63,9 +70,7 @@ func (c *Courier) syncUnseenLoop() {
 			continue
 		}
 		node := unseen[turn%len(unseen)]
-		err := c.syncFrom(node, func(node, method string, body []byte) ([]byte, error) {
-			return c.cfg.CallUDP(c.ctx, node, method, body)
-		})
+		err := c.syncDirectly(node, c.callUDP)
 		if err != nil && c.ctx.Err() == nil {
 			c.cfg.Logger.Debug("cannot fetch profile and address book changes over UDP", "peer", node, "err", err)
 		}

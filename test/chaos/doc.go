@@ -43,6 +43,12 @@
 //
 //	go run ./test/chaos -each -faults 'disk-pauses-*,moved*,dns-outage,disk-slow-*,starve-*' -seed 1
 //
+// Four faults leave one node's links half working for a minute or more. Every node must accept each
+// fax within 30 s, and an alarm must name the node, except that a long round trip must raise none.
+// Runs of less than a minute include them only on request:
+//
+//	go run ./test/chaos -each -faults long-trip,lasting-one-way,no-new-connections,lasting-flap
+//
 // With -sites the only fault is the permanent loss of the first site, during calls. Every
 // accepted and every filed fax must then open at every other node; site_loss has the counts:
 //

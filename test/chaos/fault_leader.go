@@ -38,7 +38,7 @@ func halfCut(ctx context.Context, s *injector) (string, error) {
 	taken := 0
 	for time.Since(begun) < lasted {
 		for _, at := range []*node{n, leader} {
-			if s.acceptsFax(ctx, at, "half-cut") {
+			if s.acceptsFax(ctx, at, takenWithin) {
 				taken++
 			}
 		}
@@ -49,7 +49,7 @@ func halfCut(ctx context.Context, s *injector) (string, error) {
 
 // acceptsFax submits a fax to n with retries and reports whether it was accepted. Exceeding
 // the time limit is recorded in the history.
-func (s *injector) acceptsFax(ctx context.Context, n *node, during string) bool {
+func (s *injector) acceptsFax(ctx context.Context, n *node, within time.Duration) bool {
 	p := &user{addrs: []string{n.at(clientPort)}, account: clerkName(s.rng.IntN(clerks)), password: clerkPassword}
 	defer p.logout()
 	o, document, err := s.work.order(p.account, s.rng)
@@ -58,10 +58,10 @@ func (s *injector) acceptsFax(ctx context.Context, n *node, during string) bool 
 	}
 	req, begun := o.first(), s.history.now()
 	for !s.work.submit(ctx, p, o, &req, document) {
-		taking, most := outage{begun, s.history.now()}, takenWithin
+		taking, most := outage{begun, s.history.now()}, within
 		s.history.add(func(h *history) {
 			if most = time.Duration(float64(most) * factor(h.slow, taking)); taking.lasted() > most {
-				h.shut = append(h.shut, submitOutage{n.name, during, taking.lasted(), o.Answer})
+				h.shut = append(h.shut, submitOutage{n.name, s.playing, taking.lasted(), o.Answer})
 			}
 		})
 		if taking.lasted() > most || !pause(ctx, time.Second/2) {

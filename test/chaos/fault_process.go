@@ -118,7 +118,7 @@ func freezeTwo(ctx context.Context, s *injector) (what string, err error) {
 		defer close(thawed)
 		what, err = s.freezeFor(lasted, s.nodes[0], s.nodes[1])
 	}()
-	s.acceptsFax(ctx, s.nodes[2], "freeze-two")
+	s.acceptsFax(ctx, s.nodes[2], takenWithin)
 	<-thawed
 	return what, err
 }

@@ -5,6 +5,7 @@ package main
 import (
 	"cmp"
 	"math/rand/v2"
+	"slices"
 	"time"
 )
 
@@ -18,7 +19,7 @@ type step struct {
 
 // typicalSeconds is the rough duration of a fault and the recovery from it, for the rows in which
 // that is not about ten seconds.
-var typicalSeconds = map[int]int{rowLine: 2, 1: 4, 5: 25, 7: 25, 9: 4, 11: 15, 12: 15, 13: 20, 15: 30, 20: 30}
+var typicalSeconds = map[int]int{rowLine: 2, 1: 4, 5: 25, 7: 25, 9: 4, 11: 15, 12: 15, 13: 20, 15: 30, 20: 30, rowLasting: 80}
 
 // plan returns the steps of a run. They depend on the options alone, not on how long a fault takes.
 func plan(o options, from []fault) (steps []step) {
@@ -33,6 +34,10 @@ func plan(o options, from []fault) (steps []step) {
 			steps = append(steps, step{fault: draw(from, rng), seed: rng.Uint64()})
 		}
 	default:
+		tooLong := func(f fault) bool { return f.row == rowLasting && o.duration < lastingTime }
+		if o.faults == "" {
+			from = slices.DeleteFunc(slices.Clone(from), tooLong)
+		}
 		for left := o.duration; left > 0; {
 			s := step{draw(from, rng), rng.Uint64(), time.Duration(rng.Int64N(int64(calmTime)))}
 			steps = append(steps, s)

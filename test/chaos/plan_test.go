@@ -41,3 +41,15 @@ func TestEachPlansEveryFault(t *testing.T) {
 		t.Error("-each without -faults omits a fault")
 	}
 }
+
+func TestOnlyLongRunsDrawLastingFaults(t *testing.T) {
+	for duration, want := range map[time.Duration]bool{20 * time.Second: false, time.Minute: true} {
+		var steps []step
+		for seed := range uint64(200) {
+			steps = append(steps, plan(options{seed: seed, duration: duration}, allFaults())...)
+		}
+		if slices.ContainsFunc(steps, func(s step) bool { return s.row == rowLasting }) != want {
+			t.Errorf("lasting faults in runs of %v: want %v", duration, want)
+		}
+	}
+}

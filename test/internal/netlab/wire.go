@@ -28,6 +28,7 @@ type Condition struct {
 	Cut    bool
 	NoTCP  bool
 	NoUDP  bool
+	NoSYN  bool    // new TCP connections fail, and open ones work
 	Loss   float64 // fraction of packets dropped
 	Delay  time.Duration
 	Jitter time.Duration // maximum deviation from delay
@@ -121,7 +122,7 @@ func (w *Wire) carry(r route, packet []byte) {
 	if l.Cut || l.NoTCP && r.protocol == protocolTCP || l.NoUDP && r.protocol == protocolUDP || l.Loss > 0 && w.rng.Float64() < l.Loss {
 		return
 	}
-	if w.tooBigFor(l, r.from, packet) {
+	if l.NoSYN && opensConnection(r, packet) || w.tooBigFor(l, r.from, packet) {
 		return
 	}
 	now := time.Now()
@@ -138,6 +139,13 @@ func (w *Wire) carry(r route, packet []byte) {
 	case l.queue <- delayedPacket{at, append([]byte(nil), packet...)}:
 	default:
 	}
+}
+
+// opensConnection reports whether packet is a TCP segment with SYN and without ACK.
+func opensConnection(r route, packet []byte) bool {
+	const flagsOffset, syn, ack = 13, 0x02, 0x10
+	flags := 4*int(packet[0]&0x0f) + flagsOffset
+	return r.protocol == protocolTCP && flags < len(packet) && packet[flags]&(syn|ack) == syn
 }
 
 // arrival returns the arrival time of a packet of the given size sent now. Packets are

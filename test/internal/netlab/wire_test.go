@@ -77,3 +77,14 @@ func TestTooBig(t *testing.T) {
 		t.Error("an answer to a packet that is cut off")
 	}
 }
+
+func TestOpensConnection(t *testing.T) {
+	tcp, udp := route{protocol: protocolTCP}, route{protocol: protocolUDP}
+	for flags, want := range map[byte]bool{0x02: true, 0xc2: true, 0x12: false, 0x10: false} {
+		packet := make([]byte, 40)
+		packet[0], packet[33] = 0x45, flags
+		if opensConnection(tcp, packet) != want || opensConnection(udp, packet) || opensConnection(tcp, packet[:33]) {
+			t.Errorf("flags %#x: want %v, and only for a complete TCP header", flags, want)
+		}
+	}
+}

@@ -87,7 +87,7 @@ func (c *Cluster) openRoaming(dir string) error {
 		Others:    c.table.Others,
 		Members:   c.roster.Others,
 		Place:     c.siteAndGrade,
-		Call:      c.client.Call,
+		Call:      c.Call,
 		CallUDP:   c.gossip.call,
 		Broadcast: c.gossip.broadcast,
 		Changed:   c.roaming.remoteChanged,

@@ -144,7 +144,7 @@ type Config struct {
 	Drained func(line string) bool
 	// MayDial reports whether calls may be assigned and started. It is polled while it is false. Nil means true.
 	MayDial func() bool
-	// Alive reports whether gossip considers a node to be up. Nil means true.
+	// Alive reports whether a node can be reached. Nil means true.
 	Alive func(node string) bool
 	// Trunks returns the SIP trunks whose channel limit several lines share. It may be nil.
 	Trunks func() []queue.Trunk

@@ -125,7 +125,7 @@ func (q *Queue) afterTakeover(lines []fax.LineState) []fax.LineState {
 	return trunks.AfterTakeover(records, lines)
 }
 
-// Alive reports whether gossip considers a node to be up.
+// Alive reports whether a node can be reached.
 func (q *Queue) Alive(node string) bool { return slices.Contains(q.Cluster.Presence().Alive(), node) }
 
 // RecordProof stores the details of a call in the ledger, for receipts.

@@ -61,7 +61,7 @@ func (c *Courier) serveRelay(ctx context.Context, from string, body []byte) ([]b
 	}
 	if slices.Contains(c.cfg.Others(), string(source)) {
 		if err := c.fetchLarge(ctx, string(source), ask.Vector.Behind); err != nil {
-			return nil, fax.Errorf(fax.Unavailable, "cannot fetch from node %s: %v", source, err)
+			return nil, fax.Errorf(fax.Unavailable, "%v", err)
 		}
 	}
 	page, err := c.serveAsk(ctx, from, body)

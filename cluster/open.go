@@ -66,7 +66,16 @@ func open(ctx context.Context, opt Options, id *peer.Identity) (_ *Cluster, err 
 	for _, part := range []func(context.Context){
 		c.former.Run, c.history.Run, c.watch, c.positions.Watch, c.positions.Recall, c.keys.Run, c.leaver.Run, c.remover.Run, c.attendance.Run, c.clocks.Run, c.measureLink,
 		c.documents.Run, c.island.Run, c.repair.Seek, c.repair.Regain, c.links.Run, c.finder.Run, c.watchInodes, c.ledger.PreloadSearch,
-		voting.Config{Name: id.Name, Raft: c.raft, Status: c.Members, Mesh: c.Mesh, Others: c.table.Others, Ask: c.positions.Ask, Resting: c.Resting, Logger: opt.Logger}.Run,
+		voting.Config{
+			Name:    id.Name,
+			Raft:    c.raft,
+			Status:  c.Members,
+			Mesh:    c.Mesh,
+			Others:  c.table.Others,
+			Ask:     c.positions.Ask,
+			Resting: c.Resting,
+			Logger:  opt.Logger,
+		}.Run,
 	} {
 		c.life.work.Go(func() { part(c.life.ctx) })
 	}
@@ -109,25 +118,46 @@ func (c *Cluster) openStores(dir string) (err error) {
 	}
 	c.life.onClose(c.journal.Close)
 	c.island, err = island.Open(island.Config{
-		Name: c.id.Name, Dir: dir, Ledger: c.ledger, After: c.opt.IslandAfter, Leader: c.Leader,
+		Name:    c.id.Name,
+		Dir:     dir,
+		Ledger:  c.ledger,
+		After:   c.opt.IslandAfter,
+		Leader:  c.Leader,
 		Slack:   func() time.Duration { return c.measured.slack() + c.leaderSlack()/2 },
 		Answers: c.pingLeader,
 		Lost:    c.leaderLost,
-		Agree:   c.commit, Fresh: c.Fresh,
-		Failed: c.hasFailed, Resting: func() bool { return c.Resting(c.id.Name) }, Changed: c.changes.notify, Logger: c.opt.Logger,
+		Agree:   c.commit,
+		Fresh:   c.Fresh,
+		Failed:  c.hasFailed,
+		Resting: func() bool { return c.Resting(c.id.Name) },
+		Changed: c.changes.notify,
+		Logger:  c.opt.Logger,
 	})
 	if err != nil {
 		return err
 	}
 	c.life.onClose(c.island.Close)
 	c.positions, err = position.Open(position.Config{
-		ID: c.id, Version: c.opt.Version, Ledger: c.ledger, Members: c.roster, Heard: filepath.Join(dir, datadir.Heard),
-		Raft: func() *consensus.Node { return c.raft }, Leader: c.Leader, Status: c.Members, Call: c.Call, Fresh: c.Fresh, Note: c.island.Note, Logger: c.opt.Logger,
-		Keys: c.keys.Entries, Health: c.Health, Observe: c.observe, RolledBack: c.history.RolledBack,
-		Routes: func() members.Routes { return c.Mesh()[c.id.Name] },
-		Slack:  c.reach.Slack,
-		Doubts: func() bool { return c.history.Doubt().Scope >= history.Reverted },
-		Astray: func(reason string) { c.stop(nil, datadir.Stopped{Reason: reason, Unsound: true}) },
+		ID:         c.id,
+		Version:    c.opt.Version,
+		Ledger:     c.ledger,
+		Members:    c.roster,
+		Heard:      filepath.Join(dir, datadir.Heard),
+		Raft:       func() *consensus.Node { return c.raft },
+		Leader:     c.Leader,
+		Status:     c.Members,
+		Call:       c.Call,
+		Fresh:      c.Fresh,
+		Note:       c.island.Note,
+		Logger:     c.opt.Logger,
+		Keys:       c.keys.Entries,
+		Health:     c.Health,
+		Observe:    c.observe,
+		RolledBack: c.history.RolledBack,
+		Routes:     func() members.Routes { return c.Mesh()[c.id.Name] },
+		Slack:      c.reach.Slack,
+		Doubts:     func() bool { return c.history.Doubt().Scope >= history.Reverted },
+		Astray:     func(reason string) { c.stop(nil, datadir.Stopped{Reason: reason, Unsound: true}) },
 	})
 	return err
 }
@@ -153,7 +183,16 @@ func (c *Cluster) openTransports(dir string) (err error) {
 	}
 	c.life.onClose(c.raft.Close)
 	c.measured.Store(c.raft)
-	c.proposer, err = propose.New(c.life.ctx, propose.Config{Name: c.id.Name, Ledger: c.ledger, Raft: c.raft, Island: c.island, Leader: c.Leader, Call: c.Call, Slack: c.leaderSlack, Logger: c.opt.Logger})
+	c.proposer, err = propose.New(c.life.ctx, propose.Config{
+		Name:   c.id.Name,
+		Ledger: c.ledger,
+		Raft:   c.raft,
+		Island: c.island,
+		Leader: c.Leader,
+		Call:   c.Call,
+		Slack:  c.leaderSlack,
+		Logger: c.opt.Logger,
+	})
 	if err != nil {
 		return err
 	}
@@ -198,9 +237,25 @@ func (c *Cluster) openGossip(string) error {
 	overUDP := map[string]gossip.Handler{}
 	c.roaming.courier.Handle(func(method string, h gossip.Handler) { overUDP[method] = h })
 	g, err := gossip.Open(gossip.Config{
-		Name: c.id.Name, Cluster: c.id.Cluster, Keys: shared, Advertise: advertise, Resolve: c.names.Known, Claim: c.finder.Claim, Handlers: overUDP, Meta: c.learnLink, Links: &c.connectivity,
-		Packets: c.port.udp, Streams: c.port.gossip(peer.Gossip), Detour: c.port.gossip(peer.Packets),
-		Peers: c.roster.Addresses, Member: func(node string) bool { _, ok := c.roster.Find(node); return ok }, State: c.table.Digest, Merge: c.merge, Alive: c.reach.Gossiped, Logger: c.opt.Logger, Warn: peer.NewRefusals(c.opt.Logger).Warn,
+		Name:      c.id.Name,
+		Cluster:   c.id.Cluster,
+		Keys:      shared,
+		Advertise: advertise,
+		Resolve:   c.names.Known,
+		Claim:     c.finder.Claim,
+		Handlers:  overUDP,
+		Meta:      c.learnLink,
+		Links:     &c.connectivity,
+		Packets:   c.port.udp,
+		Streams:   c.port.gossip(peer.Gossip),
+		Detour:    c.port.gossip(peer.Packets),
+		Peers:     c.roster.Addresses,
+		Member:    func(node string) bool { _, ok := c.roster.Find(node); return ok },
+		State:     c.table.Digest,
+		Merge:     c.merge,
+		Alive:     c.reach.Gossiped,
+		Logger:    c.opt.Logger,
+		Warn:      peer.NewRefusals(c.opt.Logger).Warn,
 	})
 	if err != nil {
 		return err
@@ -219,9 +274,15 @@ func (c *Cluster) initServices() {
 	c.repair = repair.Watch{Node: c.opt.Node(), Ledger: c.ledger, Raft: c.raft, Leader: c.Leader, Call: c.Call, Record: c.island.Note}
 	c.repair.Node.Name = c.id.Name
 	c.clocks = clock.New(clock.Config{
-		ID: c.id, Others: c.table.Others, Voters: c.otherVoters, Call: c.Call, Pace: c.raft.Pace, Links: &c.connectivity, Logger: c.opt.Logger,
-		Slack: c.reach.Slack,
-		Ahead: func(off time.Duration) { c.roaming.courier.SetClockOffsets(off, c.clocks.MaxOffset()) },
+		ID:     c.id,
+		Others: c.table.Others,
+		Voters: c.otherVoters,
+		Call:   c.Call,
+		Pace:   c.raft.Pace,
+		Links:  &c.connectivity,
+		Logger: c.opt.Logger,
+		Slack:  c.reach.Slack,
+		Ahead:  func(off time.Duration) { c.roaming.courier.SetClockOffsets(off, c.clocks.MaxOffset()) },
 	})
 	c.attendance = attend.New(attend.Config{
 		Name: c.id.Name, Self: c.self, Ledger: c.ledger, Members: c.roster, Leader: c.Leader, Leads: c.IsLeader, Parts: c.feed.Parts, Learn: c.feed.Learn,

@@ -29,6 +29,9 @@ func (c *Cluster) LinkFaults(ctx context.Context) []members.LinkFault {
 	return c.Mesh().Faults(c.Members())
 }
 
+// Slack returns the time to add to the limit of a request to node, for its round trip.
+func (c *Cluster) Slack(node string) time.Duration { return c.reach.Slack(node) }
+
 // observe receives each position of a peer.
 func (c *Cluster) observe(node string, p position.Position) {
 	c.history.Heard(node, p)

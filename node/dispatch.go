@@ -27,6 +27,7 @@ func (n *Node) openDispatch(cfg Config) (err error) {
 		Standing:       n.control.Standing,
 		Drained:        n.lines.Drained,
 		Alive:          n.outgoing.Alive,
+		Slack:          n.cluster.Slack,
 		Trunks:         n.trunks.Shared,
 		Number:         n.dialling.DialString,
 		Head:           n.dialling.AddHeader,

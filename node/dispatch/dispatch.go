@@ -146,6 +146,8 @@ type Config struct {
 	MayDial func() bool
 	// Alive reports whether a node can be reached. Nil means true.
 	Alive func(node string) bool
+	// Slack returns the further time that a distant node gets to respond. Nil means none.
+	Slack func(node string) time.Duration
 	// Trunks returns the SIP trunks whose channel limit several lines share. It may be nil.
 	Trunks func() []queue.Trunk
 	Log    *slog.Logger
@@ -194,6 +196,9 @@ func Open(cfg Config) (*Dispatch, error) {
 	}
 	if cfg.Alive == nil {
 		cfg.Alive = func(string) bool { return true }
+	}
+	if cfg.Slack == nil {
+		cfg.Slack = func(string) time.Duration { return 0 }
 	}
 	if cfg.Unheld == nil {
 		cfg.Unheld = func(context.Context, []string) (_, _ []string) { return nil, nil }

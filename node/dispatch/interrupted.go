@@ -68,7 +68,7 @@ func (d *Dispatch) Abandon(ctx context.Context, j fax.Job) (now fax.Job, ok bool
 }
 
 func (d *Dispatch) responds(ctx context.Context, node string) bool {
-	ctx, cancel := context.WithTimeout(ctx, pingTimeout)
+	ctx, cancel := context.WithTimeout(ctx, pingTimeout+d.cfg.Slack(node))
 	defer cancel()
 	return d.cfg.Cluster.Answers(ctx, node)
 }

@@ -69,12 +69,10 @@ func (d *Dispatch) revokeUndialled(ctx context.Context, running []fax.Job) time.
 
 // ping pings nodes. Those that do not respond get no jobs for a while.
 func (d *Dispatch) ping(ctx context.Context, nodes []string) {
-	ctx, cancel := context.WithTimeout(ctx, pingTimeout)
-	defer cancel()
 	answers := make([]bool, len(nodes))
 	var asking sync.WaitGroup
 	for i, node := range nodes {
-		asking.Go(func() { answers[i] = d.cfg.Cluster.Answers(ctx, node) })
+		asking.Go(func() { answers[i] = d.responds(ctx, node) })
 	}
 	asking.Wait()
 	for i, node := range nodes {

@@ -96,6 +96,9 @@ func (w *world) impairLinks(s step) {
 			if len(r.calls) == 0 {
 				return errors.New("it has not been dialled")
 			}
+			if f.harmless && w.step == 1 && r.calls[0] != at { // later in a story, rules and busy lines may decide otherwise
+				return fmt.Errorf("it was taken away and dialled by %s", r.calls[0].name)
+			}
 			return nil
 		})
 	}

@@ -253,7 +253,7 @@ func (c *Cluster) openGossip(string) error {
 		Member:    func(node string) bool { _, ok := c.roster.Find(node); return ok },
 		State:     c.table.Digest,
 		Merge:     c.merge,
-		Alive:     c.reach.Gossiped,
+		Alive:     c.gossiped,
 		Logger:    c.opt.Logger,
 		Warn:      peer.NewRefusals(c.opt.Logger).Warn,
 	})

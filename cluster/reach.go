@@ -32,6 +32,14 @@ func (c *Cluster) LinkFaults(ctx context.Context) []members.LinkFault {
 // Slack returns the time to add to the limit of a request to node, for its round trip.
 func (c *Cluster) Slack(node string) time.Duration { return c.reach.Slack(node) }
 
+// gossiped implements gossip.Config.Alive.
+func (c *Cluster) gossiped(node string, alive bool) {
+	if alive {
+		c.port.mux.RetryRelays(node)
+	}
+	c.reach.Gossiped(node, alive)
+}
+
 // observe receives each position of a peer.
 func (c *Cluster) observe(node string, p position.Position) {
 	c.history.Heard(node, p)

@@ -69,6 +69,15 @@ func (m *Mux) Detours() map[string]string {
 	return all
 }
 
+// RetryRelays ends the backoff for relaying to and through node, because it has returned.
+func (m *Mux) RetryRelays(node string) {
+	m.routes.mu.Lock()
+	defer m.routes.mu.Unlock()
+	delete(m.routes.noRelay, node)
+	l := m.routes.of(node)
+	l.backoff, l.until = 0, time.Time{}
+}
+
 // preferredRoutes returns the routes to node to try first: its current relay, if any, then a
 // direct connection.
 func (m *Mux) preferredRoutes(node string) []string {

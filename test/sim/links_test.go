@@ -192,3 +192,29 @@ func TestDistantNodeVotes(t *testing.T) {
 		}
 	})
 }
+
+// The limit is below the alarm delay, so a restart raises no alarm for the link.
+func TestSpokesReconnectAfterRestart(t *testing.T) {
+	ground.Long(t)
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newSimCluster(t, "hub", "a")
+		defer w.closeAll()
+		w.join("east", "b", "hub")
+		w.join("west", "c", "hub")
+		w.net.Break(w.hosts["east"], w.hosts["west"])
+		w.net.Break(w.hosts["west"], w.hosts["east"])
+		for _, name := range []string{"hub", "west"} {
+			time.Sleep(time.Minute)
+			w.stop(name)
+			time.Sleep(2 * time.Minute)
+			w.open(name)
+			time.Sleep(19 * time.Second)
+			for _, spoke := range []string{"east", "west"} {
+				if got := w.nodes[spoke].OtherLiveNodes(); len(got) != 2 {
+					t.Errorf("after the restart of %s, %s reaches only %q", name, spoke, got)
+				}
+			}
+		}
+	})
+}

@@ -54,6 +54,7 @@ func (c *Cluster) Report(ctx context.Context) (report.Report, error) {
 				member.Ledger = c.positions.With(p)
 			}
 		}
+		member.Blocked = !member.Answered && c.hindrance(m.Name).What == link.NoTCP
 		r.Members = append(r.Members, member)
 	}
 	r.Warnings = append(r.Warnings, c.finder.Warnings()...)

@@ -72,6 +72,7 @@ type Member struct {
 	Sessions    int    `json:"sessions"`    // current logins
 	NoVote      bool   `json:"no_vote"`     // configured never to vote
 	Fingerprint string `json:"fingerprint"` // of its key
+	Blocked     bool   `json:"-"`           // it runs behind a closed TCP port, of which NoTCP warns
 }
 
 // Answer is a member's response to a status query: its ledger position and clock offset.
@@ -96,7 +97,7 @@ func (r Report) Advice() (warnings []string) {
 	var away, differ []string
 	voters, up := 0, 0
 	for _, m := range r.Members {
-		if m.State == "away" {
+		if m.State == "away" && !m.Blocked {
 			away = append(away, m.Name)
 		}
 		if m.Ledger == position.Differs {

@@ -10,6 +10,7 @@ const silence = 4000; // ms without a heartbeat (see events.go) before the serve
 const patience = 4000; // ms in which the server may respond, or start again
 const slowLinkFactor = 5; // the server gets this many times another server's response time in addition
 const ownTimeout = 15000, otherTimeout = 5000, retryDelay = 2000; // ms, for probes
+const typingPause = 2000; // ms without input before a move, during which keystrokes reach neither page
 const mostFiles = 250 << 20; // octets that go along
 
 // What was typed, by the form, the name and the place among fields of that name.
@@ -85,7 +86,8 @@ const firstReady = servers => Promise.any(servers.map(async server => {
 
 // The navigation that the server has not answered: a link to another page, or a submitted form.
 let pending = {}, edited = came && !kept.followedLink || !!one("#form, #marked");
-addEventListener("input", () => { edited = true; });
+let lastInput = -Infinity;
+addEventListener("input", () => { edited = true; lastInput = performance.now(); });
 addEventListener("click", e => {
   const link = e.target.closest("nav a[href^='/'], .row > a");
   if (link && !e.defaultPrevented && !e.ctrlKey && !e.metaKey && !e.shiftKey) pending = { link: link.pathname + link.search };
@@ -171,6 +173,7 @@ export function roams(news, say) {
       down = true;
       const begun = performance.now(), next = await firstReady(ways.others);
       if (next && !await respondsWithin(slowLinkFactor * (performance.now() - begun))) {
+        if (performance.now() - lastInput < typingPause) continue;
         news.close();
         return leave(next.origin, ways.passage);
       }

@@ -130,7 +130,7 @@ func (p *user) alarmAbout(ctx context.Context, n *node) (string, error) {
 	alarms, err := c.Alarms(ctx)
 	name := regexp.MustCompile(`\b` + n.name + `\b`)
 	for _, a := range alarms {
-		if a.Active() && (a.Kind == fax.AlarmNode || a.Kind == "link") && name.MatchString(a.Text) {
+		if a.Active() && a.Kind == fax.AlarmNode && name.MatchString(a.Text) {
 			return a.Text, nil
 		}
 	}

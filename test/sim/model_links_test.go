@@ -70,6 +70,23 @@ func TestModelLinks(t *testing.T) {
 	}
 }
 
+// TestModelLinksOfATrunkHolder applies each fault to the node that registers the only trunk.
+func TestModelLinksOfATrunkHolder(t *testing.T) {
+	ground.Long(t)
+	ground.Bulk(t)
+	for how, f := range linkFaults {
+		if f.harmless {
+			continue
+		}
+		t.Run(f.name, func(t *testing.T) {
+			t.Parallel()
+			if r := playWith(t, layouts[4], &pbx{}, []step{{action: &action{do: (*world).impairLinks}, how: how}}); len(r.faults) > 0 {
+				t.Errorf("faults: %v\n%s", r.faults, r)
+			}
+		})
+	}
+}
+
 // impairLinks gives all links of one node a fault for some minutes. Every node must accept and send
 // faxes from the start, the other nodes keep their quorum, and the fault must have an alarm.
 func (w *world) impairLinks(s step) {
@@ -81,6 +98,9 @@ func (w *world) impairLinks(s step) {
 	w.disturb()
 	leader := max(slices.IndexFunc(w.hosts, func(h *host) bool { return h.node.Cluster().IsLeader() }), 0)
 	h, f := pick(w.hosts, leader+s.where), pick(linkFaults, s.how)
+	if w.pbx != nil && s.where == 0 {
+		h = w.pbx.registered()[0]
+	}
 	others := slices.DeleteFunc(slices.Clone(w.hosts), func(other *host) bool { return other == h })
 	w.tell("%s %s", h.name, f.name)
 	mend := w.impair(h, others, f)

@@ -138,7 +138,10 @@ func (m *member) holds(ctx context.Context, t ledger.Trunk) bool {
 		m.standIn, m.watch = false, standby{failed: own == faulty || own == connecting && m.watch.failed}
 		return m.active || !m.shared(t) || m.confirm(ctx)
 	}
-	m.senior, m.theirs = m.poll(ctx, t.Holder)
+	m.senior, m.theirs = "", silent
+	if slices.Contains(m.Cluster.Alive(), t.Holder) { // a half-connected holder may respond, but dials only its own faxes
+		m.senior, m.theirs = m.poll(ctx, t.Holder)
+	}
 	if now := time.Now(); m.watch.takesOver(now, t.Holder, m.theirs, own) &&
 		m.propose(ctx, ledger.HoldTrunk{Trunk: m.info.Name, From: t.Holder, To: m.Node, At: fax.At(now)}) == nil {
 		return true

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"slices"
 	"sync"
 	"time"
 
@@ -236,7 +237,10 @@ type trunkCluster struct{ *cluster.Cluster }
 
 func (c trunkCluster) Trunks() ([]ledger.Trunk, error) { return c.Ledger().Trunks() }
 
-func (c trunkCluster) Alive() []string { return c.Presence().Alive() }
+func (c trunkCluster) Alive() []string {
+	mesh, leader := c.Mesh(), c.Leader()
+	return slices.DeleteFunc(c.Presence().Alive(), func(node string) bool { return !mesh.Connected(node, leader) })
+}
 
 func (s *Set) lastCallRefused(line string) bool {
 	f, _ := s.control.History.Failure(line, calls.Out)

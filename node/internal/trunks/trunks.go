@@ -38,7 +38,7 @@ type Cluster interface {
 	Fresh(ctx context.Context) error
 	// Alone reports whether this node has no quorum.
 	Alone() (since time.Time, alone bool)
-	// Alive returns the nodes that can be reached.
+	// Alive returns the nodes that can be reached, and are connected to the leader if there is one.
 	Alive() []string
 	// Rejected reports whether the other nodes no longer accept this one as a member.
 	Rejected() bool

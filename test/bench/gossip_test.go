@@ -25,7 +25,7 @@ func TestCatchUp(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if r.changed != 30 || r.moved < 30*100 || r.moved > r.whole/10 || r.took <= 0 {
+	if r.changed != 30 || r.moved < 30*10 || r.moved > r.whole/10 || r.took <= 0 { // the records are compressed
 		t.Errorf("%+v", r)
 	}
 }

@@ -71,7 +71,9 @@ func newTestCluster(t *testing.T, lost float64, names ...string) *testCluster {
 			Changed: func(keys []roaming.Key) { n.mu.Lock(); n.changed += len(keys); n.mu.Unlock() },
 			Alarm:   func(what, _, _ string) { n.mu.Lock(); n.alarms = append(n.alarms, what); n.mu.Unlock() },
 			Logger:  slog.New(slog.DiscardHandler)})
+		w.mu.Lock()
 		n.Handle(func(method string, f handler) { n.answers[method] = f })
+		w.mu.Unlock()
 	}
 	return w
 }
@@ -101,7 +103,9 @@ func (w *testCluster) from(name string) func(ctx context.Context, node, method s
 		if !w.linked(name, node) {
 			return nil, errors.New("nobody there")
 		}
+		w.mu.Lock()
 		serve := w.nodes[node].answers[method]
+		w.mu.Unlock()
 		if serve == nil {
 			return nil, fax.Errorf(fax.Unsupported, "unknown request")
 		}

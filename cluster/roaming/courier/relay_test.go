@@ -80,8 +80,10 @@ func TestLargeChangeBesideAnOlderNode(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			w := newTestCluster(t, 0, "branch", "centre", "office")
 			defer w.close()
+			w.mu.Lock()
 			delete(w.nodes[older].answers, methodPeek)
 			delete(w.nodes[older].answers, methodRelay)
+			w.mu.Unlock()
 			w.importBook("branch", 1)
 			w.awaitConverged(3 * time.Second)
 		})

@@ -13,7 +13,8 @@ import (
 // Changes applied before a failure are returned, for the activity record.
 func TestInBatches(t *testing.T) {
 	entry := &fax.Entry{}
-	changes := append(slices.Repeat([]fax.EntryChange{{Now: entry}}, mirrorBatch-2), fax.EntryChange{Was: entry}, fax.EntryChange{Was: entry, Now: entry}, fax.EntryChange{Now: entry})
+	changes := append(slices.Repeat([]fax.EntryChange{{Now: entry}}, mirrorBatch-2),
+		fax.EntryChange{Was: entry}, fax.EntryChange{Was: entry, Now: entry}, fax.EntryChange{Now: entry})
 	full := errors.New("the disk is full")
 	done, err := inBatches(t.Context(), changes, func(part []fax.EntryChange) error {
 		if len(part) < mirrorBatch {

@@ -37,7 +37,8 @@ func TestCertificateFiles(t *testing.T) {
 			for _, c := range w.Conditions.Current() {
 				raised += c.Text
 			}
-			if got := w.Files.current.Load().Leaf.Subject.CommonName; got != name || (raised == "") != (alarm == "") || !strings.Contains(raised, alarm) {
+			got := w.Files.current.Load().Leaf.Subject.CommonName
+			if got != name || (raised == "") != (alarm == "") || !strings.Contains(raised, alarm) {
 				t.Errorf("certificate %q and alarm %q, want %q and %q", got, raised, name, alarm)
 			}
 		}

@@ -82,6 +82,7 @@ func open(ctx context.Context, opt Options, id *peer.Identity) (_ *Cluster, err 
 	c.life.work.Go(func() { c.joins.Serve(c.life.ctx, c.port.mux.Listener(peer.Join)) })
 	c.life.work.Go(func() { c.backups().Serve(c.life.ctx, c.port.mux.Listener(peer.Backup)) })
 	c.life.work.Go(c.proposer.Run)
+	c.life.work.Go(func() { c.paceRaft(c.life.ctx) })
 	c.life.work.Go(func() { c.reach.Run(c.life.ctx, peerNetwork{c}) })
 	return c, ctx.Err()
 }
@@ -274,15 +275,15 @@ func (c *Cluster) initServices() {
 	c.repair = repair.Watch{Node: c.opt.Node(), Ledger: c.ledger, Raft: c.raft, Leader: c.Leader, Call: c.Call, Record: c.island.Note}
 	c.repair.Node.Name = c.id.Name
 	c.clocks = clock.New(clock.Config{
-		ID:     c.id,
-		Others: c.table.Others,
-		Voters: c.otherVoters,
-		Call:   c.Call,
-		Pace:   c.raft.Pace,
-		Links:  &c.connectivity,
-		Logger: c.opt.Logger,
-		Slack:  c.reach.Slack,
-		Ahead:  func(off time.Duration) { c.roaming.courier.SetClockOffsets(off, c.clocks.MaxOffset()) },
+		ID:       c.id,
+		Others:   c.table.Others,
+		Voters:   c.otherVoters,
+		Call:     c.Call,
+		Measured: c.reach.Measured,
+		Links:    &c.connectivity,
+		Logger:   c.opt.Logger,
+		Slack:    c.reach.Slack,
+		Ahead:    func(off time.Duration) { c.roaming.courier.SetClockOffsets(off, c.clocks.MaxOffset()) },
 	})
 	c.attendance = attend.New(attend.Config{
 		Name: c.id.Name, Self: c.self, Ledger: c.ledger, Members: c.roster, Leader: c.Leader, Leads: c.IsLeader, Parts: c.feed.Parts, Learn: c.feed.Learn,
@@ -293,6 +294,7 @@ func (c *Cluster) initServices() {
 	leaving := leave.Config{
 		ID: c.id, Network: c.links.Network(), Ledger: c.ledger, Members: c.roster, Documents: c.documents, Knocks: &c.knocks, Status: c.Members, Others: c.table.Others, Lines: c.table.Lines,
 		CutOff: c.noQuorum, Leads: c.IsLeader, Answers: c.ping, Ask: c.positions.Ask, Agree: c.commit, Unheard: c.unreplicated, End: c.stop, Logger: c.opt.Logger,
+		Slack: c.reach.Slack,
 	}
 	c.leaver, c.remover = leave.NewLeaver(leaving), leave.NewRemover(leaving)
 	c.former = handover.New(handover.Config{

@@ -8,6 +8,7 @@ import (
 
 	"github.com/faxmesh/faxmesh/cluster/clock"
 	"github.com/faxmesh/faxmesh/cluster/members"
+	"github.com/faxmesh/faxmesh/cluster/pause"
 	"github.com/faxmesh/faxmesh/cluster/peer"
 	"github.com/faxmesh/faxmesh/cluster/position"
 )
@@ -82,6 +83,19 @@ func (c *Cluster) leaderSlack() time.Duration {
 		return c.reach.Slack(leader)
 	}
 	return 0
+}
+
+// paceRaft adapts Raft's timeouts to the round trip of the farthest voter, until ctx is done.
+func (c *Cluster) paceRaft(ctx context.Context) {
+	for pause.For(ctx, time.Second) == nil {
+		var farthest time.Duration
+		for _, voter := range c.otherVoters() {
+			farthest = max(farthest, c.reach.Of(voter).RoundTrip)
+		}
+		if err := c.raft.Pace(farthest); err != nil {
+			c.opt.Logger.Warn("cannot adapt the Raft timeouts to the network's round-trip times", "err", err)
+		}
+	}
 }
 
 // peerNetwork implements reach.Network.

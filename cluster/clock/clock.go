@@ -47,11 +47,14 @@ type Config struct {
 	Others func() []string // live peers
 	Voters func() []string // other voters
 	Call   func(ctx context.Context, node, method string, body []byte) ([]byte, error)
-	Pace   func(farthest time.Duration) error // receives the round-trip time to the farthest voter
+	Pace   func(farthest time.Duration) error // receives the round-trip time to the farthest voter; may be nil
 	Ahead  func(off time.Duration)            // receives how far the peers' clocks are ahead
 	Links  *connectivity.Table                // may be nil
 	Slack  func(node string) time.Duration    // extends the timeout for a distant node; may be nil
 	Logger *slog.Logger
+
+	// Measured receives each round-trip time to a voter. It may be nil.
+	Measured func(node string, trip time.Duration)
 }
 
 // Clocks tracks the offset between the local clock and the peers' clocks. It is safe for

@@ -3,7 +3,6 @@ package clock
 
 import (
 	"context"
-	"maps"
 	"slices"
 	"time"
 
@@ -15,7 +14,6 @@ const (
 	probeInterval = 3 * time.Second
 	probeTimeout  = 2 * time.Second // per call
 	probeCount    = 3               // calls per measurement; the first may include a handshake
-	maxSamples    = 8               // measurements kept per node
 )
 
 // Method is the echo RPC, which responds immediately.
@@ -24,23 +22,24 @@ const Method = "echo"
 // Answer handles the clock RPC (Method) by returning the local time.
 func Answer(context.Context, string, []byte) ([]byte, error) { return wallNow(), nil }
 
-// Run measures clock offsets and round-trip times until ctx is done. It adapts the Raft
-// timeouts to the round-trip times.
+// Run measures clock offsets and round-trip times until ctx is done.
 func (c *Clocks) Run(ctx context.Context) {
-	measured := roundTrips{}
 	for round := 0; pause.For(ctx, probeInterval) == nil; round++ {
 		voters := c.cfg.Voters()
 		if self := c.cfg.ID.Name; len(voters) == 0 && c.cfg.Links.Spares(self, self, round) {
 			continue
 		}
-		measured.retain(voters)
+		var trips []time.Duration
 		ahead := map[string]time.Duration{}
 		for _, name := range voters {
 			trip, off, ok := c.measure(ctx, name)
 			if !ok {
 				continue
 			}
-			measured.add(name, trip)
+			trips = append(trips, trip)
+			if c.cfg.Measured != nil {
+				c.cfg.Measured(name, trip)
+			}
 			if off != nil {
 				ahead[name] = *off
 			}
@@ -54,11 +53,10 @@ func (c *Clocks) Run(ctx context.Context) {
 			}
 		}
 		c.report(ahead)
-		longest, ok := measured.longest()
-		if !ok {
+		if c.cfg.Pace == nil || len(trips) == 0 {
 			continue
 		}
-		if err := c.cfg.Pace(longest); err != nil {
+		if err := c.cfg.Pace(slices.Max(trips)); err != nil {
 			c.cfg.Logger.Warn("cannot adapt the Raft timeouts to the network's round-trip times", "err", err)
 		}
 	}
@@ -88,24 +86,4 @@ func (c *Clocks) measure(ctx context.Context, node string) (shortest time.Durati
 		}
 	}
 	return shortest, ahead, ok
-}
-
-type roundTrips map[string][]time.Duration
-
-func (t roundTrips) add(node string, trip time.Duration) {
-	all := append(t[node], trip)
-	t[node] = all[max(0, len(all)-maxSamples):]
-}
-
-func (t roundTrips) retain(nodes []string) {
-	maps.DeleteFunc(t, func(node string, _ []time.Duration) bool { return !slices.Contains(nodes, node) })
-}
-
-// longest returns the round-trip time to the farthest node. For each node it uses the
-// shortest measurement, because the longer ones include jitter.
-func (t roundTrips) longest() (farthest time.Duration, ok bool) {
-	for _, all := range t {
-		farthest, ok = max(farthest, slices.Min(all)), true
-	}
-	return farthest, ok
 }

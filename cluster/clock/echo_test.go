@@ -3,6 +3,7 @@ package clock
 import (
 	"context"
 	"log/slog"
+	"maps"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -10,29 +11,35 @@ import (
 	"github.com/faxmesh/faxmesh/cluster/peer"
 )
 
-func TestTrips(t *testing.T) {
-	measured := roundTrips{}
-	if _, ok := measured.longest(); ok {
-		t.Error("a distance of no node")
+func TestRunReportsRoundTrips(t *testing.T) {
+	id, err := peer.Found("north")
+	if err != nil {
+		t.Fatal(err)
 	}
-	for i := range 2 * maxSamples {
-		measured.add("south", time.Duration(50+i)*time.Millisecond)
-		measured.add("west", time.Duration(40+10*i)*time.Millisecond)
-	}
-	if len(measured["south"]) != maxSamples {
-		t.Errorf("%d measurements are kept", len(measured["south"]))
-	}
-	if got, _ := measured.longest(); got != 120*time.Millisecond {
-		t.Errorf("the farthest node is %v away", got)
-	}
-	measured.add("west", 3*time.Millisecond)
-	if got, _ := measured.longest(); got != 58*time.Millisecond {
-		t.Errorf("the farthest node is %v away after a quick answer of the other", got)
-	}
-	measured.retain([]string{"west"})
-	if got, _ := measured.longest(); got != 3*time.Millisecond {
-		t.Errorf("a node that votes no more counts: %v", got)
-	}
+	synctest.Test(t, func(t *testing.T) {
+		want := map[string]time.Duration{"south": 120 * time.Millisecond, "west": 3 * time.Millisecond}
+		got := map[string]time.Duration{}
+		var farthest time.Duration
+		ctx, cancel := context.WithCancel(t.Context())
+		New(Config{
+			ID:       id,
+			Voters:   func() []string { return []string{"south", "west"} },
+			Logger:   slog.New(slog.DiscardHandler),
+			Measured: func(node string, trip time.Duration) { got[node] = trip },
+			Call: func(_ context.Context, node, _ string, _ []byte) ([]byte, error) {
+				time.Sleep(want[node])
+				return nil, nil
+			},
+			Pace: func(trip time.Duration) error {
+				farthest = trip
+				cancel()
+				return nil
+			},
+		}).Run(ctx)
+		if !maps.Equal(got, want) || farthest != want["south"] {
+			t.Errorf("measured %v, of which the longest is %v; want %v", got, farthest, want)
+		}
+	})
 }
 
 // measure returns the round-trip time, or fails if there is no response.

@@ -72,6 +72,9 @@ type Config struct {
 	Unheard func() string                      // describes unreplicated data, or returns ""
 	End     func(why error, s datadir.Stopped) // stops this node permanently
 	Logger  *slog.Logger
+
+	// Slack extends the timeout for a distant node. It may be nil.
+	Slack func(node string) time.Duration
 }
 
 // Documents is this node's document store.

@@ -118,17 +118,25 @@ func (k *Knocks) isAware(fingerprint string, notified time.Time) bool {
 // pinged returns the members' status, in which node and the voters count as alive only if they answer a
 // ping. Gossip is not enough, because it takes seconds to notice a failure or a reused name.
 func (m *Remover) pinged(ctx context.Context, node string) []members.Status {
-	ctx, cancel := context.WithTimeout(ctx, pingTimeout)
-	defer cancel()
 	status := slices.Clone(m.cfg.Status())
 	var pings sync.WaitGroup
 	for i, s := range status {
 		if s.Alive && (s.Voter || s.Name == node) {
-			pings.Go(func() { status[i].Alive = m.cfg.Answers(ctx, s.Name) })
+			pings.Go(func() { status[i].Alive = m.responds(ctx, s.Name) })
 		}
 	}
 	pings.Wait()
 	return status
+}
+
+func (m *Remover) responds(ctx context.Context, node string) bool {
+	timeout := pingTimeout
+	if m.cfg.Slack != nil {
+		timeout += m.cfg.Slack(node)
+	}
+	ctx, cancel := context.WithTimeout(ctx, timeout)
+	defer cancel()
+	return m.cfg.Answers(ctx, node)
 }
 
 // Remove permanently removes another node from the cluster, on behalf of a local admin

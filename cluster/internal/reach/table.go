@@ -123,6 +123,11 @@ func (t *Table) Pinged(node string, begun time.Time, ok bool) {
 	t.update(node, func(e *entry, now time.Time) { e.checked(now, begun, false, ok) })
 }
 
+// Measured records a round trip.
+func (t *Table) Measured(node string, trip time.Duration) {
+	t.update(node, func(e *entry, _ time.Time) { e.RoundTrip = min(trip, maxRoundTrip) })
+}
+
 // Reported records the routes that a peer has reported. run identifies its process.
 func (t *Table) Reported(node string, run uint64, routes members.Routes) {
 	t.update(node, func(e *entry, now time.Time) { e.reported(now, t.self, run, routes) })
@@ -208,7 +213,7 @@ func (t *Table) measure(ctx context.Context, network Network, node string) {
 		within, cancel := context.WithTimeout(ctx, maxRoundTrip)
 		if took, ok := network.Echo(within, node); ok {
 			shortest = min(shortest, took)
-			t.update(node, func(e *entry, _ time.Time) { e.RoundTrip = shortest })
+			t.Measured(node, shortest)
 		}
 		cancel()
 	}

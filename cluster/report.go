@@ -61,6 +61,7 @@ func (c *Cluster) Report(ctx context.Context) (report.Report, error) {
 	if r.Keys, err = c.keys.Progress(ctx); err != nil {
 		return r, err
 	}
+	r.CheckPort(c.Mesh())
 	if r.Island {
 		r.Warnings = append(r.Warnings, r.CutOff(c.opt.Dir, c.hindrance)...)
 	}

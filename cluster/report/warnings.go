@@ -7,6 +7,7 @@ import (
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/link"
+	"github.com/faxmesh/faxmesh/cluster/members"
 )
 
 // CutOff returns advice for a node without quorum, based on why each other member is
@@ -53,11 +54,28 @@ func (r Report) CutOff(dataDir string, whyUnreachable func(node string) link.Hin
 func (r Report) NoTCP(whyUnreachable func(node string) link.Hindrance) (warnings []string) {
 	for _, m := range r.Members {
 		if !m.Answered && whyUnreachable(m.Name).What == link.NoTCP {
-			warnings = append(warnings, fmt.Sprintf("TCP is blocked between node %s and %s at %s, which is running and responds over UDP: open TCP port %s in both directions in the firewalls between them; until then they exchange no faxes and no cluster changes",
+			warnings = append(warnings, fmt.Sprintf("TCP is blocked between node %s and %s at %s, which is running and responds over UDP: open TCP port %s in both directions in the firewalls between them",
 				r.Node, m.Name, m.PeerAddr, portOf(m.PeerAddr)))
 		}
 	}
 	return warnings
+}
+
+// CheckPort adds a warning if members that respond report that they cannot reach this node.
+func (r *Report) CheckPort(mesh members.Mesh) {
+	var addr string
+	var barred []string
+	for _, m := range r.Members {
+		if m.Name == r.Node {
+			addr = m.PeerAddr
+		} else if m.Answered && mesh[m.Name][r.Node].Down {
+			barred = append(barred, m.Name)
+		}
+	}
+	if len(barred) > 0 {
+		r.warn(fax.AlarmNode, r.Node, "", fmt.Sprintf("node %s reaches %s, but cannot be reached from there at %s: "+
+			"check that the firewalls allow new connections to TCP port %s", r.Node, strings.Join(barred, ", "), addr, portOf(addr)))
+	}
 }
 
 // DeadLines returns the warnings of Report.CheckLines.

@@ -57,3 +57,21 @@ func TestDeadLines(t *testing.T) {
 		t.Errorf("%q, want %q", got, want)
 	}
 }
+
+// Both ends name a closed port, and neither advises the removal of the node behind it.
+func TestClosedPort(t *testing.T) {
+	north := Member{Name: "north", State: "up", Answer: Answer{Answered: true}}
+	west := Member{Name: "west", State: "away", PeerAddr: "10.0.0.3:7487", Blocked: true}
+	outside := Report{Node: "north", Members: []Member{north, west}}
+	got := append(outside.NoTCP(func(string) link.Hindrance { return link.Hindrance{What: link.NoTCP} }), outside.Advice()...)
+	if len(got) != 1 || !strings.Contains(got[0], "open TCP port 7487") {
+		t.Errorf("north warns %q", got)
+	}
+
+	inside := Report{Node: "west", Members: []Member{north, {Name: "south"}, west}}
+	inside.CheckPort(members.Mesh{"north": {"west": {Relayed: true}}})
+	inside.CheckPort(members.Mesh{"north": {"west": {Down: true}}, "south": {"west": {Down: true}}})
+	if len(inside.Warnings) != 1 || !strings.Contains(inside.Warnings[0], "reaches north, but cannot be reached from there at 10.0.0.3:7487") {
+		t.Errorf("west warns %q", inside.Warnings)
+	}
+}

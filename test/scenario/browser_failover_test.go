@@ -141,6 +141,25 @@ func TestBrowserLeavesSilentServer(t *testing.T) {
 	})
 }
 
+// TestBrowserKeepsInputDuringMove types into a page whose navigation to another server has begun.
+func TestBrowserKeepsInputDuringMove(t *testing.T) {
+	t.Parallel()
+	b, north, south := startDraft(t)
+	b.script(`(() => {
+		const { prototype } = HTMLFormElement, { submit } = prototype;
+		prototype.submit = function () {
+			prototype.submit = submit;
+			this.submit();
+			document.execCommand("insertText", false, "4");
+		};
+		return "";
+	})()`)
+	freezeNode(t, north)
+	waitUntil(t, "the input is at south", appearTimeout, func() bool {
+		return b.poll(`location.origin + " " + document.querySelector("#message").value`) == south+" We meet in room 4"
+	})
+}
+
 // TestBrowserKeepsUnansweredComment checks that a page takes along a comment that a silent server
 // has not confirmed, and the record of the events that it has displayed.
 func TestBrowserKeepsUnansweredComment(t *testing.T) {

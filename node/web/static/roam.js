@@ -10,7 +10,7 @@ const silence = 4000; // ms without a heartbeat (see events.go) before the serve
 const patience = 4000; // ms in which the server may respond, or start again
 const slowLinkFactor = 5; // the server gets this many times another server's response time in addition
 const ownTimeout = 15000, otherTimeout = 5000, retryDelay = 2000; // ms, for probes
-const typingPause = 2000; // ms without input before a move, during which keystrokes reach neither page
+const typingPause = 2000; // ms without input before a move
 const mostFiles = 250 << 20; // octets that go along
 
 // What was typed, by the form, the name and the place among fields of that name.
@@ -108,9 +108,23 @@ async function readable(files) {
   return good.files;
 }
 
-// As a form, because only where the browser goes itself it takes the cookie of the session.
+const typing = () => performance.now() - lastInput < typingPause;
+
+// leave moves the page. Input that is typed on the way would stay behind, so it restarts the move.
 async function leave(origin, passage) {
   await abortRequests();
+  for (;;) {
+    const input = new Promise(resolve => addEventListener("input", resolve, { once: true }));
+    const form = await submitPage(origin, passage);
+    await input;
+    window.stop();
+    form.remove();
+    while (typing()) await sleep(100);
+  }
+}
+
+// As a form, because only where the browser goes itself it takes the cookie of the session.
+async function submitPage(origin, passage) {
   const { typed, files } = pack(), form = made("form", { method: "post", enctype: "multipart/form-data", action: origin + "/go-on", hidden: true });
   const add = (name, value) => form.append(made("input", { type: "hidden", name, value }));
   const link = !edited && pending.link; // input can be restored only on its own page
@@ -125,6 +139,7 @@ async function leave(origin, passage) {
   document.head.append(made("meta", { name: "referrer", content: "strict-origin" })); // the other server lets in pages of the cluster alone
   document.body.append(form);
   form.submit();
+  return form;
 }
 
 // Where no other server answers this page, as with a certificate that the browser does not
@@ -173,7 +188,7 @@ export function roams(news, say) {
       down = true;
       const begun = performance.now(), next = await firstReady(ways.others);
       if (next && !await respondsWithin(slowLinkFactor * (performance.now() - begun))) {
-        if (performance.now() - lastInput < typingPause) continue;
+        if (typing()) continue;
         news.close();
         return leave(next.origin, ways.passage);
       }

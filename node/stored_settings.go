@@ -47,7 +47,7 @@ func (n *Node) StoredSettings() (nodesettings.Snapshot, error) { return n.settin
 // them with the members, and a move names the missing nodes. Listing and changing settings must work
 // without those; each node raises its own alarm about a setting that it cannot use.
 func (n *Node) machineSettings(ctx context.Context) map[string]settings.Layer {
-	machines, _ := methodLocalSettings.All(ctx, n.cluster.Call, n.cluster.OtherLiveNodes(), rpc.None{}, rpc.StatusTimeout)
+	machines, _ := methodLocalSettings.All(ctx, n.cluster, n.cluster.OtherLiveNodes(), rpc.None{}, rpc.StatusTimeout)
 	machines[n.Name()] = n.settings.Local()
 	return machines
 }

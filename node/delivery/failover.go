@@ -58,7 +58,7 @@ func (r *Runner) volunteers(ctx context.Context, t fax.Target) []string {
 		return nil
 	}
 	nodes := r.cfg.Network.Others(r.kinds[t.Kind].Local)
-	willing, _ := methodOffer.All(ctx, r.cfg.Network.Call, nodes, t, offerTimeout) // a silent node is no volunteer
+	willing, _ := methodOffer.All(ctx, r.cfg.Network, nodes, t, offerTimeout) // a silent node is no volunteer
 	nodes = slices.DeleteFunc(nodes, func(node string) bool { return !willing[node] })
 	slices.Sort(nodes)
 	i, _ := slices.BinarySearch(nodes, r.cfg.Node)

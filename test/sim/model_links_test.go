@@ -75,9 +75,6 @@ func TestModelLinksOfATrunkHolder(t *testing.T) {
 	ground.Long(t)
 	ground.Bulk(t)
 	for how, f := range linkFaults {
-		if f.harmless {
-			continue
-		}
 		t.Run(f.name, func(t *testing.T) {
 			t.Parallel()
 			if r := playWith(t, layouts[4], &pbx{}, []step{{action: &action{do: (*world).impairLinks}, how: how}}); len(r.faults) > 0 {
@@ -116,13 +113,18 @@ func (w *world) impairLinks(s step) {
 			if len(r.calls) == 0 {
 				return errors.New("it has not been dialled")
 			}
-			if f.harmless && w.step == 1 && r.calls[0] != at { // later in a story, rules and busy lines may decide otherwise
+			if f.harmless && w.step == 1 && w.pbx == nil && r.calls[0] != at { // later in a story, rules and busy lines may decide otherwise
 				return fmt.Errorf("it was taken away and dialled by %s", r.calls[0].name)
 			}
 			return nil
 		})
 	}
-	time.Sleep(time.Until(begun.Add(230 * time.Second)))
+	for ; time.Since(begun) < 230*time.Second; time.Sleep(time.Second) {
+		if f.harmless && w.step == 1 && w.pbx != nil && s.where == 0 && !slices.Equal(w.pbx.registered(), []*host{h}) {
+			w.fault(keepsWorking, "%s %s, and has lost the trunk", h.name, f.name)
+			break
+		}
+	}
 	for _, at := range w.hosts {
 		if at.island() && (f.harmless || at != h && len(w.hosts) > 2) {
 			w.fault(keepsWorking, "%s is an island, because %s %s", at.name, h.name, f.name)

@@ -128,7 +128,7 @@ func (u *Table) askAll(ctx context.Context, q peerRequest) (best peerUpload) {
 	if u.peers.Names == nil {
 		return best
 	}
-	copies, _ := rpc.Method[peerRequest, peerUpload](Method).All(ctx, u.peers.Call, u.peers.Names(), q, askTimeout)
+	copies, _ := rpc.Method[peerRequest, peerUpload](Method).All(ctx, rpc.Transport(u.peers.Call), u.peers.Names(), q, askTimeout)
 	for node, one := range copies {
 		if one.node = node; one.Written > best.Written {
 			best = one

@@ -70,7 +70,7 @@ func (s *Service) List(ctx context.Context) (all []fax.NodeBackups) {
 	for _, m := range s.Cluster.Members() {
 		nodes = append(nodes, m.Name)
 	}
-	lists, missing := methodBackups.All(ctx, s.Cluster.Call, nodes, rpc.None{}, rpc.SurveyTimeout)
+	lists, missing := methodBackups.All(ctx, s.Cluster, nodes, rpc.None{}, rpc.SurveyTimeout)
 	for _, node := range nodes {
 		if err := missing[node]; err != nil {
 			all = append(all, fax.NodeBackups{Node: node, Fault: rpc.Explain(node, err).Error()})

@@ -71,7 +71,7 @@ func BridgeFaults(ctx context.Context, c *cluster.Cluster, bridges []fax.APIToke
 		return nil, nil
 	}
 	// A bridge whose node is silent connects to another before the alarm starts.
-	byNode, _ := methodBridges.All(ctx, c.Call, append(c.OtherLiveNodes(), c.Name()), rpc.None{}, rpc.SurveyTimeout)
+	byNode, _ := methodBridges.All(ctx, c, append(c.OtherLiveNodes(), c.Name()), rpc.None{}, rpc.SurveyTimeout)
 	connected := slices.Concat(slices.Collect(maps.Values(byNode))...)
 	var faults []alarm.Condition
 	for _, b := range bridges {

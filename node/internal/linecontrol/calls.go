@@ -89,7 +89,7 @@ func (s *Service) Calls(ctx context.Context, f calls.Filter) (calls.List, error)
 			return calls.List{}, fax.Errorf(fax.NotFound, "there is no node %q: write the line as NODE or NODE/LINE", only)
 		}
 	}
-	byNode, missing := methodCalls.All(ctx, s.Cluster.Call, others, f, callsTimeout)
+	byNode, missing := methodCalls.All(ctx, s.Cluster, others, f, callsTimeout)
 	lists := []calls.List{{Missing: slices.Sorted(maps.Keys(missing))}}
 	for _, node := range others {
 		lists = append(lists, byNode[node])

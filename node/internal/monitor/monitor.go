@@ -236,7 +236,7 @@ func (m *Monitor) surveyCluster(ctx context.Context, s *alarm.Survey, settings a
 
 // SurveyNodes adds the faults of this node and of the others to s.
 func (m *Monitor) SurveyNodes(ctx context.Context, s *alarm.Survey, others []string) (missing map[string]error) {
-	byNode, missing := methodFaults.All(ctx, m.Cluster.Call, others, rpc.None{}, rpc.SurveyTimeout)
+	byNode, missing := methodFaults.All(ctx, m.Cluster, others, rpc.None{}, rpc.SurveyTimeout)
 	byNode[m.Cluster.Name()] = m.Faults()
 	for node, faults := range byNode {
 		addFaults(s, node, faults...)

@@ -279,7 +279,7 @@ func ShareFolderNames(c *cluster.Cluster, folders []delivery.Folder) func(contex
 	rpc.Provide(c, methodFolders, func() []string { return own })
 	return func(ctx context.Context) map[string][]string {
 		// A rule may name any folder of a missing node. A wrong name raises an alarm at the first delivery.
-		byNode, _ := methodFolders.All(ctx, c.Call, c.OtherLiveNodes(), rpc.None{}, rpc.SurveyTimeout)
+		byNode, _ := methodFolders.All(ctx, c, c.OtherLiveNodes(), rpc.None{}, rpc.SurveyTimeout)
 		byNode[c.Name()] = own
 		return byNode
 	}

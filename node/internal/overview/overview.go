@@ -105,7 +105,7 @@ func (o *Overview) PolicyWarnings(ctx context.Context) []string {
 	if err != nil {
 		return []string{"cannot read the policy: " + err.Error()}
 	}
-	byNode, missing := MethodFileRules.All(ctx, o.Cluster.Call, o.Cluster.OtherLiveNodes(), rpc.None{}, rpc.StatusTimeout)
+	byNode, missing := MethodFileRules.All(ctx, o.Cluster, o.Cluster.OtherLiveNodes(), rpc.None{}, rpc.StatusTimeout)
 	byNode[o.Cluster.Name()] = o.FileRules()
 	var files []policy.NodeFiles
 	for _, m := range o.Cluster.Members() {
@@ -126,7 +126,7 @@ var (
 // SettingsGaps returns warnings about settings that every node needs, but only some have.
 func (o *Overview) SettingsGaps(ctx context.Context) (warnings []string) {
 	all, live := o.Cluster.Members(), append(o.Cluster.OtherLiveNodes(), o.Cluster.Name())
-	sendsMail, missing := gateways.MethodSendsMail.All(ctx, o.Cluster.Call, live, rpc.None{}, rpc.StatusTimeout)
+	sendsMail, missing := gateways.MethodSendsMail.All(ctx, o.Cluster, live, rpc.None{}, rpc.StatusTimeout)
 	senders := slices.DeleteFunc(live, func(node string) bool { return !sendsMail[node] })
 	if len(senders) == 1 && len(sendsMail) > 1 && len(missing) == 0 { // a missing node may send mail too; faultWarnings names a silent one
 		warnings = append(warnings, oneMailer.With(senders[0]).String())

@@ -51,7 +51,7 @@ func (o *Overview) Sites(ctx context.Context) ([]sitestate.Site, error) {
 	var sendsMail map[string]bool
 	var calls sync.WaitGroup
 	calls.Go(func() { // the report shows which nodes are silent
-		sendsMail, _ = gateways.MethodSendsMail.All(ctx, o.Cluster.Call, append(o.Cluster.OtherLiveNodes(), o.Cluster.Name()), rpc.None{},
+		sendsMail, _ = gateways.MethodSendsMail.All(ctx, o.Cluster, append(o.Cluster.OtherLiveNodes(), o.Cluster.Name()), rpc.None{},
 			rpc.StatusTimeout)
 	})
 	r, reportErr := o.Cluster.Report(ctx)

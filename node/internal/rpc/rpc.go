@@ -35,6 +35,25 @@ type Server interface {
 // Transport sends one request; see cluster.Cluster.Call.
 type Transport func(ctx context.Context, node, method string, body []byte) ([]byte, error)
 
+// Call implements Peers.
+func (send Transport) Call(ctx context.Context, node, method string, body []byte) ([]byte, error) {
+	return send(ctx, node, method, body)
+}
+
+// Peers sends requests to the nodes.
+type Peers interface {
+	Call(ctx context.Context, node, method string, body []byte) ([]byte, error)
+}
+
+// Limit extends the timeout of a request by the round trips to node, if peers measures them as
+// cluster.Cluster does. The node "" stands for the farthest one.
+func Limit(peers Peers, node string, timeout time.Duration) time.Duration {
+	if measured, ok := peers.(interface{ Slack(string) time.Duration }); ok {
+		return timeout + measured.Slack(node)
+	}
+	return timeout
+}
+
 // Handle serves m with f, which may run twice for one call if a connection breaks.
 //
 //go:noinline
@@ -83,17 +102,18 @@ func (m Method[Q, A]) Call(ctx context.Context, send Transport, node string, q Q
 	return a, err
 }
 
-// All calls m at the nodes in parallel. Each node is a key of either responses or missing. A result
-// that is built from the responses is incomplete if a node is missing, and should say so.
-func (m Method[Q, A]) All(ctx context.Context, send Transport, nodes []string, q Q, timeout time.Duration) (responses map[string]A, missing map[string]error) {
-	ctx, cancel := context.WithTimeout(ctx, timeout)
-	defer cancel()
+// All calls m at the nodes in parallel, each within its Limit. Each node is a key of either responses or missing.
+// A result that is built from the responses is incomplete if a node is missing, and should say so.
+func (m Method[Q, A]) All(ctx context.Context, peers Peers, nodes []string, q Q, timeout time.Duration) (
+	responses map[string]A, missing map[string]error) {
 	responses, missing = map[string]A{}, map[string]error{}
 	var mu sync.Mutex
 	var calls sync.WaitGroup
 	for _, node := range nodes {
 		calls.Go(func() {
-			a, err := m.Call(ctx, send, node, q)
+			ctx, cancel := context.WithTimeout(ctx, Limit(peers, node, timeout))
+			defer cancel()
+			a, err := m.Call(ctx, peers.Call, node, q)
 			mu.Lock()
 			defer mu.Unlock()
 			if err != nil {

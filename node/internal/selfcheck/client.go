@@ -60,7 +60,7 @@ func (c Client) TestSettingsAt(
 	}
 	if steps.failure() == "" {
 		q.Passive, q.Password = true, ""
-		results, missing := methodTry.All(ctx, call, nodes, q, peer.CallTime)
+		results, missing := methodTry.All(ctx, rpc.Transport(call), nodes, q, peer.CallTime)
 		for _, node := range nodes {
 			if err := missing[node]; err != nil {
 				untested(node, err)

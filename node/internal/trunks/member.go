@@ -11,6 +11,7 @@ import (
 	"github.com/faxmesh/faxmesh/cluster/ledger"
 	"github.com/faxmesh/faxmesh/cluster/pause"
 	"github.com/faxmesh/faxmesh/modem"
+	"github.com/faxmesh/faxmesh/node/internal/rpc"
 	"github.com/faxmesh/faxmesh/node/linekind"
 	"github.com/faxmesh/faxmesh/node/lines"
 )
@@ -171,7 +172,7 @@ func (m *member) holdsAlone(ctx context.Context, t ledger.Trunk) bool {
 // confirm reports whether a quorum names this node as the holder. The ledger of a node that has
 // just started may be out of date.
 func (m *member) confirm(ctx context.Context) bool {
-	ctx, cancel := context.WithTimeout(ctx, askTimeout)
+	ctx, cancel := context.WithTimeout(ctx, rpc.Limit(m.Cluster, "", askTimeout))
 	defer cancel()
 	if m.Cluster.Fresh(ctx) != nil {
 		return false
@@ -183,7 +184,7 @@ func (m *member) confirm(ctx context.Context) bool {
 // poll returns the one of nodes that is best able to take calls. It ignores the name "".
 func (m *member) poll(ctx context.Context, nodes ...string) (string, service) {
 	nodes = slices.DeleteFunc(nodes, func(node string) bool { return node == "" })
-	responses, _ := Method.All(ctx, m.Cluster.Call, nodes, []byte(m.info.Name), askTimeout)
+	responses, _ := Method.All(ctx, m.Cluster, nodes, []byte(m.info.Name), askTimeout)
 	for _, s := range []service{serving, connecting, faulty, resting} {
 		if i := slices.IndexFunc(nodes, func(node string) bool { return service(responses[node]) == s }); i >= 0 {
 			return nodes[i], s

@@ -176,7 +176,7 @@ func lists(stored []ledger.Trunk, c ledger.SetTrunkLines) bool {
 }
 
 func (c *Config) propose(ctx context.Context, command ledger.Command) error {
-	ctx, cancel := context.WithTimeout(ctx, askTimeout)
+	ctx, cancel := context.WithTimeout(ctx, rpc.Limit(c.Cluster, "", askTimeout))
 	defer cancel()
 	r, err := c.Cluster.Propose(ctx, command)
 	if err == nil && r.Err != nil {

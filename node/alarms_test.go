@@ -1,6 +1,7 @@
 package node
 
 import (
+	"net/netip"
 	"slices"
 	"strings"
 	"testing"
@@ -113,6 +114,34 @@ func TestAlarmWithoutQuorum(t *testing.T) {
 			t.Errorf("the ended alarm is %+v, want %s", a, id)
 		}
 		pager.await(t, "alarm", "alarm-ended")
+	})
+}
+
+// An island that the leader can still survey has one alarm, although both of them see the fault.
+func TestAlarmOfHalfConnectedIsland(t *testing.T) {
+	ground.Long(t)
+	inVirtualTime(t, testCluster{}, func(t *testing.T, w *testCluster) {
+		time.Sleep(time.Minute)
+		branch := "west"
+		if w.nodes[branch].cluster.IsLeader() {
+			branch = "south"
+		}
+		inside, outside := w.login(branch, "admin"), w.login("north", "admin")
+		_, from := w.host(branch)
+		for _, name := range names {
+			if _, to := w.host(name); to != from {
+				w.net.Bar(netip.MustParseAddr(from), netip.MustParseAddr(to))
+			}
+		}
+		source := fax.AlarmSource{Kind: fax.AlarmQuorum, Node: branch}
+		local, committed := awaitAlarmEvent(t, inside, fax.EventAlarm, source), awaitAlarmEvent(t, outside, fax.EventAlarm, source)
+		if local.Identity() != committed.Identity() {
+			t.Errorf("the island announces %+v, and the leader %+v", local, committed)
+		}
+		w.net.Mend()
+		if a := awaitAlarm(t, outside, source, false); a.ID != local.Alarm.ID || a.Count != 1 {
+			t.Errorf("the ended alarm is %+v, want %s", a, local.Alarm.ID)
+		}
 	})
 }
 

@@ -32,6 +32,9 @@ import (
 // methodFaults returns the current faults of a node.
 const methodFaults rpc.Method[rpc.None, []alarm.Condition] = "faults"
 
+// methodAlarms returns the active alarms in a node's ledger, including those that it raised as an island.
+const methodAlarms rpc.Method[rpc.None, []fax.Alarm] = "active-alarms"
+
 // Timing of the alarm monitor.
 const (
 	surveyInterval  = 3 * time.Second
@@ -76,6 +79,9 @@ func watchDisk(conditions *alarm.Conditions, node string, health func() position
 func New(cfg Config) *Monitor {
 	m := &Monitor{Config: cfg, documents: newDocumentAudit(cfg.Cluster)}
 	rpc.Provide(m.Cluster, methodFaults, m.Faults)
+	methodAlarms.Handle(m.Cluster, func(context.Context, string, rpc.None) ([]fax.Alarm, error) {
+		return m.Cluster.Ledger().ActiveAlarms()
+	})
 	watchDisk(m.Conditions, m.Cluster.Name(), m.Cluster.Health)
 	m.Conditions.Watch(fax.AlarmLedger, "", m.Cluster.StateFault)
 	m.Conditions.Watch(fax.AlarmRelease, "", m.releaseAlarm)
@@ -157,6 +163,9 @@ func (m *Monitor) check(ctx context.Context) error {
 			}
 		}
 		set := ledger.SetAlarm{Source: c.Source, Text: c.Text, ID: ids.New(s.At), Node: m.Cluster.Name(), At: fax.At(s.At)}
+		if starts && !m.adopt(ctx, &set) {
+			continue
+		}
 		if _, err := m.Cluster.Propose(ctx, set); err != nil {
 			return err
 		}
@@ -167,6 +176,23 @@ func (m *Monitor) check(ctx context.Context) error {
 		}
 	}
 	return nil
+}
+
+// adopt makes set a copy of the alarm that a half-connected island has raised for itself, so that
+// its clients get one event. It returns false if the island has yet to announce its lack of a quorum.
+func (m *Monitor) adopt(ctx context.Context, set *ledger.SetAlarm) bool {
+	node := set.Source.Node
+	if set.Source.Kind != fax.AlarmQuorum || node == m.Cluster.Name() {
+		return true
+	}
+	active, missing := methodAlarms.All(ctx, m.Cluster, []string{node}, rpc.None{}, rpc.SurveyTimeout)
+	i := alarm.IndexActive(active[node], set.Source)
+	if i < 0 {
+		return missing[node] != nil
+	}
+	a := active[node][i]
+	set.ID, set.Node, set.At, set.Text = a.ID, node, a.Raised, a.Text
+	return true
 }
 
 // addFaults adds the faults of a node to s. node is "" for faults of the whole cluster.

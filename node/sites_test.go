@@ -12,7 +12,9 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/configfile"
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/join"
+	"github.com/faxmesh/faxmesh/cluster/ledger"
 	"github.com/faxmesh/faxmesh/node/desk"
+	"github.com/faxmesh/faxmesh/node/internal/alarm"
 	"github.com/faxmesh/faxmesh/node/internal/sitestate"
 	"github.com/faxmesh/faxmesh/test/ground"
 )
@@ -125,7 +127,10 @@ func TestSiteFromNamingToRemoval(t *testing.T) {
 		w.succeeds(admin.RenameSite(ctx, "", "Bonn"))
 		w.net.Cut()
 		waitFor(t, "west is at its site", func() bool {
-			return w.nodes["west"].config().Cluster.Site == "Bonn" && must(l.Node("west"))(t).Location.Area == "228"
+			recorded := slices.ContainsFunc(must(l.SiteRecords())(t), func(r ledger.SiteRecord) bool {
+				return r.Site.Name == "Bonn" && len(r.Servers) == 1 && r.Servers[0].Location.Area == "228"
+			})
+			return w.nodes["west"].config().Cluster.Site == "Bonn" && recorded
 		})
 		if err := admin.RemoveNode(ctx, "west", false); fax.KindOf(err) != fax.Conflict {
 			t.Fatalf("removal of a running server: %v", err)
@@ -136,6 +141,27 @@ func TestSiteFromNamingToRemoval(t *testing.T) {
 			return slices.ContainsFunc(must(admin.StoredSettings(ctx))(t), func(s fax.StoredSetting) bool { return s.Site == "Bonn" && s.Value == "228" })
 		})
 		w.succeeds(admin.RemoveSite(ctx, "Bonn"), admin.RenameSite(ctx, "Ulm", "Bonn"))
+	})
+}
+
+// A server on a congested link is surveyed like any other, and is not mistaken for a lost one.
+func TestDistantServer(t *testing.T) {
+	ground.Long(t)
+	inVirtualTime(t, testCluster{}, func(t *testing.T, w *testCluster) {
+		_, far := w.host("west")
+		for _, name := range []string{"north", "south"} {
+			_, near := w.host(name)
+			w.net.Delay(netip.MustParseAddr(far), netip.MustParseAddr(near), 1500*time.Millisecond)
+			w.net.Delay(netip.MustParseAddr(near), netip.MustParseAddr(far), 1500*time.Millisecond)
+		}
+		time.Sleep(time.Minute)
+		survey := alarm.Survey{Faults: map[fax.AlarmSource]string{}}
+		if missing := w.nodes["north"].monitor.SurveyNodes(t.Context(), &survey, []string{"west"}); len(missing) > 0 {
+			t.Errorf("the survey lacks %v", missing)
+		}
+		if err := w.adminVisit("north").RemoveNode(t.Context(), "west", false); fax.KindOf(err) != fax.Conflict {
+			t.Errorf("removal of a running server: %v", err)
+		}
 	})
 }
 

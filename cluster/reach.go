@@ -77,12 +77,24 @@ func (c *Cluster) leaderLost(leader string) time.Time {
 	return s.Lost(c.table.Counts()[c.id.Name].Lines > 0)
 }
 
-// leaderSlack returns the time to add to the limit of a request to the leader.
+// leaderSlack returns the time to add to the limit of a request to the leader. The leader itself waits
+// for the nearest voters that give it a majority.
 func (c *Cluster) leaderSlack() time.Duration {
-	if leader := c.Leader(); leader != "" {
+	leader := c.Leader()
+	if leader == "" {
+		return 0
+	}
+	if leader != c.id.Name {
 		return c.reach.Slack(leader)
 	}
-	return 0
+	voters, slacks := c.otherVoters(), []time.Duration{0}
+	for _, voter := range voters {
+		if c.reach.Of(voter).Up() {
+			slacks = append(slacks, c.reach.Slack(voter))
+		}
+	}
+	slices.Sort(slacks)
+	return slacks[min((len(voters)+1)/2, len(slacks)-1)]
 }
 
 // paceRaft adapts Raft's timeouts to the round trip of the farthest voter, until ctx is done.

@@ -144,7 +144,7 @@ func TestSiteFromNamingToRemoval(t *testing.T) {
 	})
 }
 
-// A server on a congested link is surveyed like any other, and is not mistaken for a lost one.
+// A server on a congested link is surveyed like any other, is not mistaken for a lost one, and completes a quorum.
 func TestDistantServer(t *testing.T) {
 	ground.Long(t)
 	inVirtualTime(t, testCluster{}, func(t *testing.T, w *testCluster) {
@@ -162,6 +162,10 @@ func TestDistantServer(t *testing.T) {
 		if err := w.adminVisit("north").RemoveNode(t.Context(), "west", false); fax.KindOf(err) != fax.Conflict {
 			t.Errorf("removal of a running server: %v", err)
 		}
+
+		w.stop("south") // each commit now needs west
+		time.Sleep(2 * time.Minute)
+		w.succeeds(w.adminVisit("north").PutPlanRule(t.Context(), fax.PlanRule{Name: "local", Numbers: "+49221*", Node: "north"}))
 	})
 }
 

@@ -120,6 +120,8 @@ const (
 	// transferTimeout caps a transfer when election timeouts are long, so that shutdown
 	// does not wait for distant, silent nodes.
 	transferTimeout = 2 * time.Second
+	// transferTrips covers the commands in flight, a heartbeat, the request and the election.
+	transferTrips = 4
 )
 
 var (
@@ -141,7 +143,7 @@ func (n *Node) TransferTo(name string) error {
 	return nil
 }
 
-// transferLeadership makes another voter the leader, or fails after one election timeout. New
+// transferLeadership makes another voter the leader, or fails after about one election timeout. New
 // commands are rejected meanwhile.
 func (n *Node) transferLeadership(name string) error {
 	if n.soleVoter() {
@@ -152,7 +154,11 @@ func (n *Node) transferLeadership(name string) error {
 	}
 	defer n.transferring.Store(false)
 	r := n.raft()
-	until := time.NewTimer(min(r.ReloadableConfig().ElectionTimeout, transferTimeout))
+	timeout := min(r.ReloadableConfig().ElectionTimeout, transferTimeout)
+	if name != "" { // unlike at a shutdown, the successor is known to respond
+		timeout += transferTrips * time.Duration(n.strain.roundTrip.Load())
+	}
+	until := time.NewTimer(timeout)
 	defer until.Stop()
 	look := time.NewTicker(transferPoll)
 	defer look.Stop()

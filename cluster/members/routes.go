@@ -8,6 +8,7 @@ type Route struct {
 	Relayed bool `json:"relayed,omitempty"` // it is reached through a third node
 	Absent  bool `json:"absent,omitempty"`  // no direct connection has worked since this node started
 	Flaps   bool `json:"flaps,omitempty"`   // the route has failed repeatedly of late
+	Far     bool `json:"far,omitempty"`     // its round trip takes a second or more
 }
 
 // Routes holds the routes of one node, by peer. It omits those that are the zero value.
@@ -26,13 +27,16 @@ func (m Mesh) Direct(a, b string) bool {
 
 // HasMajority reports whether node is connected to a majority of the voters, which may include itself.
 func (m Mesh) HasMajority(node string, voters []string) bool {
-	connected := 0
-	for _, voter := range voters {
-		if m.Connected(node, voter) {
-			connected++
-		}
-	}
-	return 2*connected > len(voters)
+	return majority(voters, func(voter string) bool { return m.Connected(node, voter) })
+}
+
+// NearMajority is like HasMajority, but does not count the voters that are Far.
+func (m Mesh) NearMajority(node string, voters []string) bool {
+	return majority(voters, func(voter string) bool { return m.Connected(node, voter) && !m[node][voter].Far && !m[voter][node].Far })
+}
+
+func majority(voters []string, counts func(voter string) bool) bool {
+	return 2*len(slices.DeleteFunc(slices.Clone(voters), counts)) < len(voters)
 }
 
 // LinkFault lists the failing links that have one node in common.

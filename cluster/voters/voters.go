@@ -45,6 +45,7 @@ type Node struct {
 	Resting bool // its disk is full or stalled
 	Slow    bool // its disk or processor is too slow for a leader
 	Apart   bool // it is not connected to a majority of the voters, in both directions
+	Far     bool // it is Apart, or needs a second or more for a round trip to a majority
 	Stays   bool // a leader that has yielded recently, and must not do so again yet
 }
 
@@ -191,12 +192,12 @@ func (p plan) promoteLacking() (Change, string) {
 	return Nothing, ""
 }
 
-// replaceLeader passes the leadership on if the leader is Apart. Its heartbeats may still arrive,
-// so no election starts. The successor need not be Alive: it has reported its Lag on an open connection.
+// replaceLeader passes the leadership on if the leader is Apart, or Far while another voter is not. Its heartbeats
+// may still arrive, so no election starts. The successor need not be Alive: it has reported its Lag on an open connection.
 func (p plan) replaceLeader() (Change, string) {
 	fit := p.where(func(n Node) bool { return n.Voter && n.eligible() && !n.Apart && !n.Resting && n.Lag <= maxLag })
-	best, ok := cheapest(fit, func(n Node) []int { return []int{oneIf(n.Slow), n.Link.Grade} })
-	if ok && slices.ContainsFunc(p.nodes, func(n Node) bool { return n.Leader && n.Apart }) {
+	best, ok := cheapest(fit, func(n Node) []int { return []int{oneIf(n.Far), oneIf(n.Slow), n.Link.Grade} })
+	if ok && slices.ContainsFunc(p.nodes, func(n Node) bool { return n.Leader && (n.Apart || n.Far && !best.Far) }) {
 		return Lead, best.Name
 	}
 	return Nothing, ""
@@ -205,7 +206,7 @@ func (p plan) replaceLeader() (Change, string) {
 // moveLeader passes the leadership to a better-connected voter.
 func (p plan) moveLeader() (Change, string) {
 	fit := p.where(func(n Node) bool {
-		return n.Voter && n.eligible() && n.steady() && !n.Apart && !n.Resting && !n.Slow && n.Lag <= maxLag
+		return n.Voter && n.eligible() && n.steady() && !n.Far && !n.Resting && !n.Slow && n.Lag <= maxLag
 	})
 	best, ok := cheapest(fit, func(n Node) []int { return []int{n.Link.Grade} })
 	if ok && slices.ContainsFunc(p.nodes, func(n Node) bool { return n.Leader && n.yieldsTo(best) }) {

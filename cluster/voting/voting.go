@@ -23,7 +23,7 @@ const (
 	recheckInterval = 100 * time.Millisecond // after a change, since more may follow
 	changeTimeout   = 10 * time.Second       // for one Raft configuration change
 	positionTimeout = 500 * time.Millisecond // for a node to report its log position
-	apartAfter      = 3 * time.Second        // before a leader that is not connected to a majority hands over
+	apartAfter      = 3 * time.Second        // before a leader that is far from a majority hands over
 	// A node that has yielded to a better-connected one and leads again keeps the leadership for
 	// yieldInterval, since the other may keep failing. After a failed transfer it waits yieldRetry.
 	yieldInterval = 10 * time.Minute
@@ -146,7 +146,7 @@ func (c Config) nodeStates(ctx context.Context, seen liveness, now, staysUntil t
 	}
 	end, _ := c.Raft.Logged()
 	aspirants = slices.DeleteFunc(aspirants, func(n string) bool { return !slices.Contains(c.Others(), n) })
-	if !c.mesh().HasMajority(c.Name, voting) {
+	if !c.mesh().NearMajority(c.Name, voting) {
 		aspirants = slices.DeleteFunc(slices.Clone(voting), func(n string) bool { return n == c.Name })
 	}
 	positions := c.Ask(ctx, aspirants, positionTimeout)
@@ -156,9 +156,9 @@ func (c Config) nodeStates(ctx context.Context, seen liveness, now, staysUntil t
 		s.Name, s.Site, s.Member, s.Barred, s.Leaving, s.Alive = m.Name, fax.Fold(m.Site), true, m.NoVote, m.Leaving, m.Alive
 		s.Since = seen.since(m.Name, m.Alive, now)
 		s.Link, s.Resting = m.Link, c.Resting != nil && c.Resting(m.Name)
-		s.Apart = !mesh.HasMajority(m.Name, voting)
-		if s.Leader { // just after a start or a partition, the nodes are still finding each other
-			s.Apart = seen.since(ownLinks, !s.Apart, now) >= apartAfter && s.Apart
+		s.Apart, s.Far = !mesh.HasMajority(m.Name, voting), !mesh.NearMajority(m.Name, voting)
+		if s.Leader && seen.since(ownLinks, !s.Far, now) < apartAfter { // the nodes may still be finding each other
+			s.Apart, s.Far = false, false
 		}
 		s.Lag = math.MaxUint64
 		if p, ok := positions[m.Name]; ok {

@@ -26,6 +26,7 @@ type linkFault struct {
 	apply    func(n *simnet.Network, here, there netip.Addr)
 	lasts    time.Duration // of each minute; 0 means all the time
 	harmless bool          // the cluster must keep its quorum, and raise no alarm
+	yields   bool          // the node must not lead, although it could
 }
 
 var linkFaults = []linkFault{
@@ -44,7 +45,7 @@ var linkFaults = []linkFault{
 		n.Break(there, here)
 	}},
 	{name: "is 600 ms away", harmless: true, apply: roundTrip(600 * time.Millisecond)},
-	{name: "is 3 s away", harmless: true, apply: roundTrip(3 * time.Second)},
+	{name: "is 3 s away", harmless: true, yields: true, apply: roundTrip(3 * time.Second)},
 }
 
 func roundTrip(d time.Duration) func(*simnet.Network, netip.Addr, netip.Addr) {
@@ -129,6 +130,9 @@ func (w *world) impairLinks(s step) {
 		if at.island() && (f.harmless || at != h && len(w.hosts) > 2) {
 			w.fault(keepsWorking, "%s is an island, because %s %s", at.name, h.name, f.name)
 		}
+	}
+	if f.yields && w.step == 1 && len(w.hosts) > 2 && h.node.Cluster().IsLeader() {
+		w.fault(keepsWorking, "%s %s, and still leads", h.name, f.name)
 	}
 	w.checkLinkAlarm(h, f, begun)
 }

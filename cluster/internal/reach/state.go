@@ -93,6 +93,7 @@ func (s State) route(now time.Time) members.Route {
 		Relayed: s.relayed,
 		Absent:  !s.direct,
 		Flaps:   now.Sub(s.outages[flapCount-1]) < flapWindow,
+		Far:     s.RoundTrip >= time.Second,
 	}
 }
 

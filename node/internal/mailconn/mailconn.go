@@ -48,9 +48,11 @@ type Server struct {
 
 // Connect opens a connection that is closed when ctx is done. If s.Security is StartTLS, the caller
 // must upgrade the connection.
-func (s *Server) Connect(ctx context.Context) (conn net.Conn, err error) {
+func (s *Server) Connect(ctx context.Context) (net.Conn, error) {
 	dialCtx, cancel := context.WithTimeout(ctx, connectTimeout)
 	defer cancel()
+	var conn net.Conn
+	var err error
 	if s.Dial != nil {
 		conn, err = s.Dial(dialCtx, s.Addr)
 	} else {

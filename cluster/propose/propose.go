@@ -152,12 +152,24 @@ func (p *Proposer) commit(ctx context.Context, cmd ledger.Command, allowIsland b
 	}
 	if err := p.waitApplied(ctx, res.Index); err != nil {
 		p.cfg.Island.Remember(cmd)
-		return res, fax.Errorf(fax.Unavailable, "the change was committed, but node %s has not applied it yet", p.cfg.Name)
+		if !sendsFax(cmd) {
+			return res, fax.Errorf(fax.Unavailable, "the change was committed, but node %s has not applied it yet", p.cfg.Name)
+		}
 	}
 	if res.Err != nil {
 		return res, res.Err
 	}
 	return res, nil
+}
+
+// sendsFax reports whether cmd queues a fax. Once committed, it must not look like a failure, or its author
+// would send the fax again. A ledger.SubmitOrder does not count, because its caller reads the jobs locally.
+func sendsFax(cmd ledger.Command) bool {
+	switch cmd.(type) {
+	case ledger.Submit, ledger.SubmitAll, ledger.Resend:
+		return true
+	}
+	return false
 }
 
 type proposal struct {

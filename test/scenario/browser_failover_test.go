@@ -160,6 +160,29 @@ func TestBrowserKeepsInputDuringMove(t *testing.T) {
 	})
 }
 
+// TestBrowserRepeatsUndo checks that a fax is stopped although its server never sees the Undo.
+func TestBrowserRepeatsUndo(t *testing.T) {
+	t.Parallel()
+	b, north, south := startDraft(t, "NCFX_WEB_SENDDELAY=300")
+	b.do("send it", chromedp.Click(chromedp.ID("go")), chromedp.WaitVisible(chromedp.CSS(undoButton)))
+	b.awaitHeartbeat()
+	freezeNode(t, north)
+	b.do("undo it", chromedp.Click(chromedp.CSS(undoButton)))
+	waitUntil(t, "south has stopped the fax", appearTimeout, func() bool {
+		moved := b.poll("location.origin + location.pathname") == south+"/pending"
+		return moved && strings.Contains(b.script(`fetch("/failed").then(a => a.text())`), "Thursday")
+	})
+}
+
+// awaitHeartbeat waits until the page knows the other servers, whose list precedes the first heartbeat.
+func (b *browser) awaitHeartbeat() {
+	b.script(`new Promise(resolve => {
+		const { port } = new SharedWorker("/static/stream-worker.js", document.body.dataset.me + " " + document.documentElement.lang);
+		port.onmessage = ({ data }) => { if (data.type === "alive") resolve(""); };
+		port.postMessage({ after: 0 });
+	})`)
+}
+
 // TestBrowserKeepsUnansweredComment checks that a page takes along a comment that a silent server
 // has not confirmed, and the record of the events that it has displayed.
 func TestBrowserKeepsUnansweredComment(t *testing.T) {
@@ -174,11 +197,7 @@ func TestBrowserKeepsUnansweredComment(t *testing.T) {
 	if b.script(isNew) != "true" {
 		t.Error("a new event is not displayed")
 	}
-	b.script(`new Promise(resolve => {
-		const { port } = new SharedWorker("/static/stream-worker.js", document.body.dataset.me + " " + document.documentElement.lang);
-		port.onmessage = ({ data }) => { if (data.type === "alive") resolve(""); }; // follows the list of servers
-		port.postMessage({ after: 0 });
-	})`)
+	b.awaitHeartbeat()
 
 	freezeNode(t, north)
 	b.do("add it", chromedp.KeyEvent("\r"))

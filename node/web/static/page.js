@@ -153,22 +153,33 @@ export const newFormKey = () => crypto.getRandomValues(new Uint32Array(4)).join(
 const offered = new Set();
 let unsendLatest;
 
+// pendingUnsends maps the address of each unanswered Undo to its fields. A page that moves repeats them.
+export const pendingUnsends = new Map();
+
+export async function requestUnsend(address, fields) {
+  pendingUnsends.set(address, fields);
+  try {
+    const { text, draft } = await post(address, fields);
+    retryKeys.clear(); // sending the fax after this is no retry
+    if (draft) go(draft); else say(text);
+  } catch (e) {
+    if (!(e.cause < 500)) {
+      const retry = () => requestUnsend(address, fields);
+      say(t("Undo failed, so the fax may still be sent. Try again, or stop the fax under Pending."), retry, 60000).classList.add("unsend");
+      return;
+    }
+    sayFailure(e.message);
+  }
+  pendingUnsends.delete(address);
+}
+
 // offerUnsend shows the line with Undo if a page has the form, once for each fax.
 export function offerUnsend(page) {
   const form = one("#unsend", page), address = form?.getAttribute("action");
   form?.remove();
   if (!form || offered.has(address)) return;
   offered.add(address);
-  const unsend = unsendLatest = async () => {
-    try {
-      const { text, draft } = await post(address, new FormData(form));
-      retryKeys.clear(); // sending the fax after this is no retry
-      if (draft) go(draft); else say(text);
-    } catch (e) {
-      if (e.cause < 500) sayFailure(e.message);
-      else say(t("Undo failed, so the fax may still be sent. Try again, or stop the fax under Pending."), unsend, 60000).classList.add("unsend");
-    }
-  };
+  const unsend = unsendLatest = () => requestUnsend(address, [...new FormData(form)]);
   say(one("span", form).textContent, unsend, Number(form.dataset.for))?.classList.add("unsend");
 }
 

@@ -1,7 +1,7 @@
 // When the server of this page dies, the page goes on at another one, with all that was
 // typed. The news say where that can be, and bring what opens the session there.
 import { discardInput, exportStorage, importStorage, keepInput, keptInput } from "./kept-input.js";
-import { abortRequests, all, one, retryKeys, sayFailure, setAddress } from "./page.js";
+import { abortRequests, all, one, pendingUnsends, requestUnsend, retryKeys, sayFailure, setAddress } from "./page.js";
 import { t } from "./text.js";
 
 const made = (tag, set = {}) => Object.assign(document.createElement(tag), set);
@@ -10,7 +10,9 @@ const silence = 4000; // ms without a heartbeat (see events.go) before the serve
 const patience = 4000; // ms in which the server may respond, or start again
 const slowLinkFactor = 5; // the server gets this many times another server's response time in addition
 const ownTimeout = 15000, otherTimeout = 5000, retryDelay = 2000; // ms, for probes
-const typingPause = 2000; // ms without input before a move
+// Keystrokes reach neither page while the new one loads. A page therefore moves at a click, or else after a
+// long pause in typing, and warns if the typing resumes right after that.
+const typingPause = 10000, arrivalTime = 2000; // ms
 const mostFiles = 250 << 20; // octets that go along
 
 // What was typed, by the form, the name and the place among fields of that name.
@@ -88,6 +90,8 @@ const firstReady = servers => Promise.any(servers.map(async server => {
 let pending = {}, edited = came && !kept.followedLink || !!one("#form, #marked");
 let lastInput = -Infinity;
 addEventListener("input", () => { edited = true; lastInput = performance.now(); });
+addEventListener("click", e => { if (e.target.closest("a, button")) lastInput = -Infinity; }, true);
+addEventListener("submit", () => { lastInput = -Infinity; }, true);
 addEventListener("click", e => {
   const link = e.target.closest("nav a[href^='/'], .row > a");
   if (link && !e.defaultPrevented && !e.ctrlKey && !e.metaKey && !e.shiftKey) pending = { link: link.pathname + link.search };
@@ -131,6 +135,8 @@ async function submitPage(origin, passage) {
   if (link) Object.assign(typed, { followedLink: true, fields: [], focus: null, dialog: null });
   typed.storage = exportStorage();
   typed.submitted = pending.submitted;
+  typed.unsends = [...pendingUnsends];
+  typed.unprompted = lastInput > 0;
   typed.failures = all(".toast .failure").map(line => line.textContent);
   add("passage", passage);
   add("place", link || location.pathname + location.search);
@@ -161,6 +167,11 @@ export function roams(news, say) {
     const moved = one(".toast p:last-child");
     kept.failures.forEach(sayFailure);
     one(".toast")?.prepend(moved);
+  }
+  if (came) kept.unsends?.forEach(([address, fields]) => requestUnsend(address, fields));
+  if (came && kept.unprompted) {
+    const warn = () => sayFailure(t("The page was reloading while you typed. Check your text for missing characters."));
+    addEventListener("input", warn, { once: true, signal: AbortSignal.timeout(arrivalTime) });
   }
   const expectHeartbeat = () => {
     clearTimeout(watchdog);

@@ -28,13 +28,14 @@ func (c *Cluster) Members() []members.Status {
 	for _, n := range nodes {
 		votes, known := voters[n.Name]
 		status = append(status, members.Status{
-			Node:    n,
-			Alive:   slices.Contains(alive, n.Name),
-			Running: n.Name == c.id.Name || c.reach.Of(n.Name).Gossip,
-			Voter:   votes,
-			Standby: known && !votes,
-			Leader:  n.Name == leader,
-			Link:    c.Links()[n.Name],
+			Node:      n,
+			Alive:     slices.Contains(alive, n.Name),
+			Running:   n.Name == c.id.Name || c.reach.Of(n.Name).Gossip,
+			Congested: c.reach.Of(n.Name).Congested(),
+			Voter:     votes,
+			Standby:   known && !votes,
+			Leader:    n.Name == leader,
+			Link:      c.Links()[n.Name],
 		})
 	}
 	return status
@@ -186,10 +187,10 @@ func (c *Cluster) AwaitsUpgrade() bool {
 	return !alone && c.ReleaseFault() != ""
 }
 
-// Answers reports whether node responds before ctx is done and is not suspended by a full
-// or stalled disk.
+// Answers reports whether node responds before ctx is done, and is neither Detached nor suspended
+// by a full or stalled disk.
 func (c *Cluster) Answers(ctx context.Context, node string) bool {
-	return !c.Resting(node) && c.ping(ctx, node)
+	return !c.Resting(node) && !c.Detached(node) && c.ping(ctx, node)
 }
 
 // ping reports whether node responds before ctx is done. It returns true for the local

@@ -33,6 +33,10 @@ func (c *Cluster) LinkFaults(ctx context.Context) []members.LinkFault {
 // Slack returns the time to add to the limit of a request to node, for its round trip.
 func (c *Cluster) Slack(node string) time.Duration { return c.reach.Slack(node) }
 
+// Detached reports whether this node leads, and node cannot reach it. Such a node is an island although
+// it responds, and takes no work.
+func (c *Cluster) Detached(node string) bool { return c.reach.Of(node).Barred() && c.IsLeader() }
+
 // gossiped implements gossip.Config.Alive.
 func (c *Cluster) gossiped(node string, alive bool) {
 	if alive {
@@ -44,7 +48,11 @@ func (c *Cluster) gossiped(node string, alive bool) {
 // observe receives each position of a peer.
 func (c *Cluster) observe(node string, p position.Position) {
 	c.history.Heard(node, p)
+	detached := c.Detached(node)
 	c.reach.Reported(node, p.Run, p.Routes)
+	if c.Detached(node) != detached {
+		c.changes.notify()
+	}
 }
 
 // responded reports whether the error of a request, if any, came from the peer.

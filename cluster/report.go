@@ -61,7 +61,12 @@ func (c *Cluster) Report(ctx context.Context) (report.Report, error) {
 	if r.Keys, err = c.keys.Progress(ctx); err != nil {
 		return r, err
 	}
-	r.CheckPort(c.Mesh())
+	r.CheckPort(func(node string) bool { return c.reach.Of(node).Barred() && !c.finder.Wrong(c.id.Name) })
+	alarms, err := c.ledger.ActiveAlarms()
+	if err != nil {
+		return r, err
+	}
+	r.CheckLinks(c.Mesh().Faults(c.Members()), alarms)
 	if r.Island {
 		r.Warnings = append(r.Warnings, r.CutOff(c.opt.Dir, c.hindrance)...)
 	}

@@ -117,7 +117,7 @@ func TestAlarmWithoutQuorum(t *testing.T) {
 	})
 }
 
-// An island that the leader can still survey has one alarm, although both of them see the fault.
+// An island that the leader can still survey gets no faxes, and one alarm for its quorum, although both see that fault.
 func TestAlarmOfHalfConnectedIsland(t *testing.T) {
 	ground.Long(t)
 	inVirtualTime(t, testCluster{}, func(t *testing.T, w *testCluster) {
@@ -137,6 +137,21 @@ func TestAlarmOfHalfConnectedIsland(t *testing.T) {
 		local, committed := awaitAlarmEvent(t, inside, fax.EventAlarm, source), awaitAlarmEvent(t, outside, fax.EventAlarm, source)
 		if local.Identity() != committed.Identity() {
 			t.Errorf("the island announces %+v, and the leader %+v", local, committed)
+		}
+		link := awaitAlarm(t, outside, fax.AlarmSource{Kind: fax.AlarmNode, Node: branch, Subject: "link"}, true)
+		leader := w.nodes[w.nodes["north"].cluster.Leader()]
+		if warnings := must(leader.cluster.Report(t.Context()))(t).Warnings; !slices.Contains(warnings, link.Text) {
+			t.Errorf("status warns %q", warnings)
+		}
+		for _, s := range must(w.adminVisit("north").SurveySites(t.Context()))(t)[0].Servers {
+			if s.Detached != (s.Node.Name == branch) {
+				t.Errorf("%s is an island, and Sites shows %+v", branch, s)
+			}
+		}
+		atBranch := func(l fax.LineState) bool { return l.Node == branch }
+		known, lines := leader.cluster.Presence().Lines(), leader.outgoing.Lines()
+		if !slices.ContainsFunc(known, atBranch) || slices.ContainsFunc(lines, atBranch) {
+			t.Errorf("%s is an island, and the leader assigns faxes to %+v", branch, lines)
 		}
 		w.net.Mend()
 		if a := awaitAlarm(t, outside, source, false); a.ID != local.Alarm.ID || a.Count != 1 {

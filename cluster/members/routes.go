@@ -39,6 +39,9 @@ func majority(voters []string, counts func(voter string) bool) bool {
 	return 2*len(slices.DeleteFunc(slices.Clone(voters), counts)) < len(voters)
 }
 
+// LinkSubject is the subject of the fax.AlarmNode for the links of a node.
+const LinkSubject = "link"
+
 // LinkFault lists the failing links that have one node in common.
 type LinkFault struct {
 	Node string

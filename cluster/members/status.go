@@ -9,12 +9,13 @@ import (
 // Status is a member's record and its state as seen by this node.
 type Status struct {
 	fax.Node
-	Alive   bool // this node can reach it
-	Running bool // gossip shows that it runs, even if this node cannot reach it
-	Voter   bool
-	Standby bool // a Raft non-voter
-	Leader  bool
-	Link    connectivity.Link
+	Alive     bool // this node can reach it
+	Running   bool // gossip shows that it runs, even if this node cannot reach it
+	Congested bool // it is not Alive, because its round trip is too long
+	Voter     bool
+	Standby   bool // a Raft non-voter
+	Leader    bool
+	Link      connectivity.Link
 }
 
 // Role is a node's role in replication.

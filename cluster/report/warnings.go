@@ -62,19 +62,30 @@ func (r Report) NoTCP(whyUnreachable func(node string) link.Hindrance) (warnings
 }
 
 // CheckPort adds a warning if members that respond report that they cannot reach this node.
-func (r *Report) CheckPort(mesh members.Mesh) {
+func (r *Report) CheckPort(isBarred func(node string) bool) {
 	var addr string
 	var barred []string
 	for _, m := range r.Members {
 		if m.Name == r.Node {
 			addr = m.PeerAddr
-		} else if m.Answered && mesh[m.Name][r.Node].Down {
+		} else if m.Answered && isBarred(m.Name) {
 			barred = append(barred, m.Name)
 		}
 	}
 	if len(barred) > 0 {
 		r.warn(fax.AlarmNode, r.Node, "", fmt.Sprintf("node %s reaches %s, but cannot be reached from there at %s: "+
 			"check that the firewalls allow new connections to TCP port %s", r.Node, strings.Join(barred, ", "), addr, portOf(addr)))
+	}
+}
+
+// CheckLinks adds a warning for each fault that has lasted long enough for one of the active alarms.
+func (r *Report) CheckLinks(faults []members.LinkFault, active []fax.Alarm) {
+	for _, f := range faults {
+		for _, a := range active {
+			if a.AlarmSource == (fax.AlarmSource{Kind: fax.AlarmNode, Node: f.Node, Subject: members.LinkSubject}) {
+				r.warn(a.Kind, a.Node, a.Subject, a.Text)
+			}
+		}
 	}
 }
 

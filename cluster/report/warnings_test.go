@@ -69,8 +69,8 @@ func TestClosedPort(t *testing.T) {
 	}
 
 	inside := Report{Node: "west", Members: []Member{north, {Name: "south"}, west}}
-	inside.CheckPort(members.Mesh{"north": {"west": {Relayed: true}}})
-	inside.CheckPort(members.Mesh{"north": {"west": {Down: true}}, "south": {"west": {Down: true}}})
+	inside.CheckPort(func(string) bool { return false })
+	inside.CheckPort(func(string) bool { return true })
 	if len(inside.Warnings) != 1 || !strings.Contains(inside.Warnings[0], "reaches north, but cannot be reached from there at 10.0.0.3:7487") {
 		t.Errorf("west warns %q", inside.Warnings)
 	}

@@ -272,7 +272,7 @@ func (d *Dispatch) loop(ctx context.Context, step func(ctx context.Context, now 
 // propose submits c to the ledger with a timeout. An error such as fax.Conflict means that
 // the ledger rejected c; fax.Internal means that the outcome is unknown.
 func (d *Dispatch) propose(ctx context.Context, c ledger.Command) (ledger.Result, error) {
-	ctx, cancel := context.WithTimeout(ctx, ProposeTimeout)
+	ctx, cancel := context.WithTimeout(ctx, ProposeTimeout+d.cfg.Slack(""))
 	defer cancel()
 	r, err := d.cfg.Cluster.Propose(ctx, c)
 	if err != nil {

@@ -98,6 +98,9 @@ func (r *panelRequest) siteServerRow(s sitestate.Server) tableRow {
 	}
 	release, _, _ := strings.Cut(s.Version, ",") // without the commit and the compiler
 	shown := serverRowOf(s.NodeStatus, r.Locale)
+	if s.Detached && s.Alone == 0 {
+		shown.State.Text = r.T("Running, but cut off from the cluster")
+	}
 	row := tableRow{Cells: []string{s.Node.Name, shown.State.Text, release, link, shown.Disk, owed}, Note: r.T(cmp.Or(roleLabels[s.Role], s.Role)) + " · " + s.Node.PeerAddr}
 	if len(s.Lines) > 1 {
 		row.Button = drainButton(s.Node.Name, "", slices.ContainsFunc(s.Lines, func(l fax.LineState) bool { return l.Drained() }))

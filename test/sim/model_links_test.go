@@ -46,6 +46,7 @@ var linkFaults = []linkFault{
 	}},
 	{name: "is 600 ms away", harmless: true, apply: roundTrip(600 * time.Millisecond)},
 	{name: "is 3 s away", harmless: true, yields: true, apply: roundTrip(3 * time.Second)},
+	{name: "is 5 s away", apply: roundTrip(5 * time.Second)},
 }
 
 func roundTrip(d time.Duration) func(*simnet.Network, netip.Addr, netip.Addr) {

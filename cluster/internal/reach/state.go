@@ -18,6 +18,10 @@ const (
 	// lifeSign is how long a peer that gossip has lost is checked after any contact.
 	lifeSign = 10 * time.Second
 
+	// congestedTrip is the round trip from which a peer is down. The limits of clients and leases do not
+	// grow with it, so the node is better off as an island.
+	congestedTrip = 3500 * time.Millisecond
+
 	// A route flaps while it has had flapCount outages within flapWindow. Failures within outageGap are one outage.
 	flapCount  = 3
 	flapWindow = 10 * time.Minute
@@ -59,6 +63,7 @@ type State struct {
 	requests series
 	dials    series    // new connections
 	inbound  series    // the peer's reports of whether it reaches this node
+	prompt   series    // round trips below congestedTrip
 	vouched  bool      // the peer has responded although gossip has lost it
 	contact  time.Time // of any kind
 
@@ -70,18 +75,28 @@ type State struct {
 	routes members.Routes // as the peer last reported them; nil if it never has
 }
 
-// Up reports whether the peer can be reached: it responds, and accepts new connections.
-func (s State) Up() bool { return (s.Gossip || s.vouched) && !s.requests.broken() && !s.dials.broken() }
+// Up reports whether the peer can be reached: it responds in time, and accepts new connections.
+func (s State) Up() bool {
+	return (s.Gossip || s.vouched) && !s.requests.broken() && !s.dials.broken() && !s.Congested()
+}
+
+// Congested reports whether the peer responds, but too slowly for working together.
+func (s State) Congested() bool { return s.prompt.broken() && !s.requests.broken() }
+
+// Barred reports whether the peer keeps reporting that it cannot reach this node.
+func (s State) Barred() bool { return s.inbound.broken() }
 
 // Lost returns since when attempts to reach the peer have failed, or zero unless a check has failed
 // too. If bothWays is set, the peer's attempts to reach this node count as well.
 func (s State) Lost(bothWays bool) time.Time {
 	switch {
+	case s.Congested():
+		return s.prompt.since
 	case s.dials.failing() && (!s.requests.failing() || s.dials.since.Before(s.requests.since)):
 		return s.dials.since
 	case s.requests.failing():
 		return s.requests.since
-	case bothWays && s.inbound.broken():
+	case bothWays && s.Barred():
 		return s.inbound.since
 	}
 	return time.Time{}
@@ -114,9 +129,21 @@ func (s *State) gossiped(now time.Time, alive bool) {
 	s.vouched = !alive && s.RoundTrip >= distant && now.Sub(s.requests.succeeded) < 4*s.RoundTrip
 }
 
-func (s *State) responded(now time.Time) {
+func (s *State) responded(now, begun time.Time) {
 	s.requests.succeed(now)
 	s.contact = now
+	if now.Sub(begun) < congestedTrip {
+		s.prompt.succeed(now)
+	}
+}
+
+func (s *State) timed(now time.Time, trip time.Duration) {
+	s.RoundTrip = min(trip, maxRoundTrip)
+	if trip < congestedTrip {
+		s.prompt.succeed(now)
+	} else {
+		s.prompt.fail(now.Add(-trip), true)
+	}
 }
 
 func (s *State) connected(now time.Time, direct bool) {
@@ -128,7 +155,7 @@ func (s *State) connected(now time.Time, direct bool) {
 func (s *State) checked(now, begun time.Time, dialled, ok bool) {
 	s.vouched = ok
 	if ok {
-		s.responded(now)
+		s.responded(now, begun)
 		return
 	}
 	s.requests.fail(begun, true)

@@ -98,7 +98,7 @@ func (t *Table) Gossiped(node string, alive bool) {
 func (t *Table) Requested(node string, begun time.Time, ok bool) {
 	t.update(node, func(e *entry, now time.Time) {
 		if ok {
-			e.responded(now)
+			e.responded(now, begun)
 		} else {
 			e.requests.fail(begun, false)
 			e.measured = time.Time{}
@@ -125,7 +125,7 @@ func (t *Table) Pinged(node string, begun time.Time, ok bool) {
 
 // Measured records a round trip.
 func (t *Table) Measured(node string, trip time.Duration) {
-	t.update(node, func(e *entry, _ time.Time) { e.RoundTrip = min(trip, maxRoundTrip) })
+	t.update(node, func(e *entry, now time.Time) { e.timed(now, trip) })
 }
 
 // Reported records the routes that a peer has reported. run identifies its process.
@@ -172,7 +172,7 @@ func (t *Table) Run(ctx context.Context, network Network) {
 					dial := e.doubtful()
 					work.Go(func() { t.check(ctx, network, node, dial) })
 				}
-				due := e.measured.IsZero() || e.RoundTrip >= distant && now.Sub(e.measured) >= measureInterval
+				due := e.measured.IsZero() || e.prompt.doubtful() || e.RoundTrip >= distant && now.Sub(e.measured) >= measureInterval
 				if due && !e.measuring {
 					e.measuring, e.measured = true, now
 					work.Go(func() { t.measure(ctx, network, node) })

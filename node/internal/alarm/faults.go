@@ -72,16 +72,19 @@ func NodeClosed(from string, node fax.Node) Condition {
 	return Condition{Kind: fax.AlarmNode, Text: nodeClosed.With(from, node.Name, node.PeerAddr).String()}
 }
 
+// NodeCongested returns the fault of a node whose responses take too long to reach the node from.
+func NodeCongested(from, node string) Condition {
+	return Condition{Kind: fax.AlarmNode, Text: nodeCongested.With(from, node).String() + "; " + checkNetwork.With().String()}
+}
+
 var (
-	nodeClosed = fax.DeclareMessage("node-closed",
+	nodeCongested = fax.DeclareMessage("node-congested", "a round trip between %s and %s takes more than three seconds")
+	nodeClosed    = fax.DeclareMessage("node-closed",
 		"node %s cannot connect to node %s at %s, which is running; allow new TCP connections to that port in the firewalls")
 	failsOneWay   = fax.DeclareMessage("link-one-way", "connections from %s to %s keep failing")
 	failsBothWays = fax.DeclareMessage("link-both-ways", "connections between %s and %s keep failing in both directions")
 	checkNetwork  = fax.DeclareMessage("link-remedy", "check the network and the firewalls between them")
 )
-
-// LinkSubject is the subject of the fax.AlarmNode for the links of a node.
-const LinkSubject = "link"
 
 // LinkFailing returns the fault of the failing links at one node.
 func LinkFailing(f members.LinkFault) Condition {
@@ -96,7 +99,7 @@ func LinkFailing(f members.LinkFault) Condition {
 	if from != to && to != "" {
 		clauses = append(clauses, failsOneWay.With(f.Node, to).String())
 	}
-	return Condition{fax.AlarmNode, LinkSubject, strings.Join(append(clauses, checkNetwork.With().String()), "; ")}
+	return Condition{fax.AlarmNode, members.LinkSubject, strings.Join(append(clauses, checkNetwork.With().String()), "; ")}
 }
 
 // QueueFaults returns a fault if a fax has waited too long to be dialled. longestDue is the longest

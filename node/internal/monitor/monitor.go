@@ -226,6 +226,8 @@ func (m *Monitor) surveyCluster(ctx context.Context, s *alarm.Survey, settings a
 	for _, member := range m.Cluster.Members() {
 		switch {
 		case member.Alive:
+		case member.Congested:
+			addFaults(s, member.Name, alarm.NodeCongested(m.Cluster.Name(), member.Name))
 		case member.Running:
 			addFaults(s, member.Name, alarm.NodeClosed(m.Cluster.Name(), member.Node))
 		default:

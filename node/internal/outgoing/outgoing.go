@@ -89,14 +89,14 @@ func (q *Queue) Overdue(now fax.Millis) ([]fax.Job, fax.Millis, error) {
 func (q *Queue) DialPlan() (*dialplan.Plan, error) { return q.Dialling.DialPlan() }
 
 // Lines returns the lines of all nodes that accept new work, which excludes nodes that are
-// leaving or have a full disk. Lines reserved for receiving are marked answer-only.
+// leaving, detached or have a full disk. Lines reserved for receiving are marked answer-only.
 func (q *Queue) Lines() (all []fax.LineState) {
 	var node, site string // of the previous line; the lines are sorted by node
 	var accepts bool
 	for _, l := range q.Cluster.Presence().Lines() {
 		if l.Node != node {
 			n, err := q.Cluster.Ledger().Node(l.Node)
-			node, site, accepts = l.Node, n.Site, (err != nil || !n.Leaving) && !q.Cluster.Resting(l.Node)
+			node, site, accepts = l.Node, n.Site, (err != nil || !n.Leaving) && !q.Cluster.Resting(l.Node) && !q.Cluster.Detached(l.Node)
 		}
 		if accepts {
 			l.Site = site

@@ -64,7 +64,8 @@ func (o *Overview) Sites(ctx context.Context) ([]sitestate.Site, error) {
 	if err := cmp.Or(err, reportErr, nodesErr, sitesErr, trunksErr, alarmsErr); err != nil {
 		return nil, err
 	}
-	c := sitestate.Cluster{Sites: sites, Trunks: trunks, Plan: calling.Plan, Direct: o.Cluster.Mesh().Direct}
+	mesh := o.Cluster.Mesh()
+	c := sitestate.Cluster{Sites: sites, Trunks: trunks, Plan: calling.Plan, Direct: mesh.Direct}
 	links := o.Cluster.Links()
 	for _, n := range nodes {
 		link := links[n.Node.Name]
@@ -74,6 +75,7 @@ func (o *Overview) Sites(ctx context.Context) ([]sitestate.Site, error) {
 			Subject: alarm.TestSubject(fax.TestMail),
 		}) >= 0
 		s := sitestate.Server{NodeStatus: n, RoundTrip: link.RoundTrip, Rate: link.Rate, SendsMail: sendsMail[n.Node.Name] && !mailFails}
+		s.Detached = n.Alive && !mesh.Connected(n.Node.Name, r.Leader)
 		if i := slices.IndexFunc(r.Members, func(m report.Member) bool { return m.Name == n.Node.Name }); i >= 0 {
 			s.Responded, s.Version, s.Owed = r.Members[i].Answered, r.Members[i].Version, r.Members[i].Owed
 		}

@@ -24,6 +24,7 @@ type Server struct {
 	fax.NodeStatus
 	RoundTrip time.Duration // to the nearest other site
 	Rate      int64         // estimated upstream in bytes per second; 0 if the link is not measured
+	Detached  bool          // it responds, but is not connected to the leader
 
 	Responded bool // the following fields are valid
 	Version   string

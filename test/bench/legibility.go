@@ -1,6 +1,7 @@
 package main
 
 import (
+	"bytes"
 	"errors"
 	"flag"
 	"fmt"
@@ -30,7 +31,7 @@ type maker struct {
 // measureLegibility generates pages with known text in realistic conditions, converts them
 // with faxmesh, a plain threshold and other programs, and counts the words and codes that tesseract and
 // zbarimg recognize. On each page faxmesh must match the best other program, and at least
-// half of the content must be recognized.
+// half of the content must be recognized. Coarse images and stamps have their own targets.
 func measureLegibility(args []string, out io.Writer) ([]bar, error) {
 	flags := flag.NewFlagSet("legibility", flag.ContinueOnError)
 	flags.SetOutput(io.Discard)
@@ -40,9 +41,6 @@ func measureLegibility(args []string, out io.Writer) ([]bar, error) {
 		return nil, errors.Join(errors.New("usage: bench legibility [-json] [-only PART-OF-NAME] [-keep DIRECTORY]"), err)
 	}
 	pages := slices.DeleteFunc(conditions(), func(c condition) bool { return !strings.Contains(c.name, *only) })
-	if len(pages) == 0 {
-		return nil, fmt.Errorf("no page has %q in its name", *only)
-	}
 	for program, of := range map[string]string{"tesseract": "tesseract-ocr", "zbarimg": "zbar-tools", "convert": "imagemagick"} {
 		if _, err := exec.LookPath(program); err != nil {
 			return nil, fmt.Errorf("install %s: %w", of, err)
@@ -94,6 +92,16 @@ func measureLegibility(args []string, out io.Writer) ([]bar, error) {
 		} else if c.code == "" {
 			bars = append(bars, atMost(c.name+": bytes / those of the first page", float64(sizes[0])/float64(clean), maxSizeRatio))
 		}
+	}
+	for _, measure := range []func(*converter, string, io.Writer) ([]bar, error){measureAmounts, measureStamps} {
+		more, err := measure(ours, *only, out)
+		bars = append(bars, more...)
+		if err != nil {
+			return bars, err
+		}
+	}
+	if len(bars) == 0 {
+		return nil, fmt.Errorf("no page has %q in its name", *only)
 	}
 	return bars, nil
 }
@@ -148,24 +156,25 @@ func withMagick(name, to string) error {
 
 // mmr returns the MMR-encoded size of a page in bytes.
 func mmr(name string) (int, error) {
-	f, err := os.Open(name)
-	if err != nil {
-		return 0, err
-	}
-	defer f.Close()
-	at, err := f.Stat()
-	if err != nil {
-		return 0, err
-	}
-	file, err := tiff.Open(f, at.Size())
-	if err != nil {
-		return 0, err
-	}
-	page, _, err := file.Page(0)
+	page, err := firstPage(name)
 	if err != nil {
 		return 0, err
 	}
 	return len(t4.AppendMMR(nil, page)), nil
+}
+
+// firstPage returns the first page of a TIFF file.
+func firstPage(name string) (*t4.Bitmap, error) {
+	data, err := os.ReadFile(name)
+	if err != nil {
+		return nil, err
+	}
+	file, err := tiff.Open(bytes.NewReader(data), int64(len(data)))
+	if err != nil {
+		return nil, err
+	}
+	page, _, err := file.Page(0)
+	return page, err
 }
 
 // read returns how many of the page's words or codes are recognized in the file, and their
@@ -181,22 +190,37 @@ func (c condition) read(name string) (n, of int, err error) {
 		}
 		name = negative
 	}
-	look := exec.Command("tesseract", name, "stdout", "--psm", "6", "-l", "eng")
-	look.Env = append(os.Environ(), "OMP_THREAD_LIMIT=1")
-	output, err := look.Output()
+	text, err := recognize(name)
 	if err != nil {
-		return 0, 0, fmt.Errorf("tesseract: %w", err)
+		return 0, 0, err
 	}
-	left := map[string]int{}
-	for _, w := range wordsOf(string(output)) {
-		left[w]++
-	}
+	read := wordsOf(text)
 	words := wordsOf(strings.Join(letter, "\n"))
 	if strings.HasPrefix(c.name, "card") {
 		words = wordsOf(strings.Join(cardText, "\n"))
 	}
-	if left[hiddenWord] > 0 {
+	if slices.Contains(read, hiddenWord) {
 		return 0, len(words), nil // a page that reveals a redaction is worthless
+	}
+	return matches(words, read), len(words), nil
+}
+
+// recognize returns the text that tesseract finds in an image file.
+func recognize(name string) (string, error) {
+	look := exec.Command("tesseract", name, "stdout", "--psm", "6", "-l", "eng")
+	look.Env = append(os.Environ(), "OMP_THREAD_LIMIT=1")
+	output, err := look.Output()
+	if err != nil {
+		return "", fmt.Errorf("tesseract: %w", err)
+	}
+	return string(output), nil
+}
+
+// matches returns how many of words are in read, each element of which counts once.
+func matches(words, read []string) (n int) {
+	left := map[string]int{}
+	for _, w := range read {
+		left[w]++
 	}
 	for _, w := range words {
 		if left[w] > 0 {
@@ -204,7 +228,7 @@ func (c condition) read(name string) (n, of int, err error) {
 			n++
 		}
 	}
-	return n, len(words), nil
+	return n
 }
 
 // readCodes returns how many of the codes on a page are recognized, and their total.

@@ -54,7 +54,7 @@ func TestStamps(t *testing.T) {
 		{"watermark", ".8 g" + diagonal, 16, true, ""},
 		{"white watermark", "1 g" + diagonal, 16, false, ""},
 		{"covered watermark", ".8 g" + diagonal + " 1 g 0 0 600 800 re f", 16, false, ""},
-		{"watermark under dense text", ".8 g" + diagonal, 8, false, `watermark on page 1 ("VOID")`},
+		{"watermark under dense text", ".8 g" + diagonal, 8, true, ""},
 		{"stamp above the text", fmt.Sprintf(level, 720), 12, true, ""},
 	} {
 		page := func(content string) []byte {

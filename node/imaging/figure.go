@@ -51,6 +51,7 @@ type figure struct {
 	file          mail.File
 	doc           *document
 	width, height float64 // displayed size in CSS pixels
+	pixels        int     // in the file
 	reduced       bool    // a large image is displayed so small that detail is lost
 	maybeContent  bool    // a large image that is drawn like a banner, but may have been pasted
 }
@@ -73,6 +74,7 @@ func (d *document) figureOf(f mail.File, kind source.Kind, o *Options) *figure {
 		return nil
 	}
 	columns, rows := page.Pixels()
+	fig.pixels = columns * rows
 	w, h := float64(columns), float64(rows)
 	if columns == 0 {
 		w, h = page.Size().Width*cssPixels/25.4, page.Size().Height*cssPixels/25.4
@@ -204,13 +206,16 @@ func (t *typesetter) drawBand(band []placed) error {
 	t.start()
 	gray := threshold.NewGray(t.wide, int(float64(lines)*t.lineRows()))
 	fill(gray.Pix)
+	var images []threshold.Image
 	for _, p := range band {
+		images = append(images, threshold.Image{Box: image.Rect(0, 0, p.w, p.h).Add(image.Pt(int(t.margin)+p.x, 0)), Pixels: p.pixels})
 		if err := p.draw(gray, int(t.margin)+p.x, t.options); err != nil {
 			return fmt.Errorf("image %q: %w", p.file.Name, err)
 		}
 	}
 	last := band[len(band)-1]
-	b, changes := threshold.Render(gray, image.Rect(int(t.margin), 0, int(t.margin)+last.x+last.w, rows), t.dpi, t.options.Kind)
+	area := image.Rect(int(t.margin), 0, int(t.margin)+last.x+last.w, rows)
+	b, changes := threshold.RenderImages(gray, area, images, t.dpi, t.options.Kind)
 	if slices.ContainsFunc(band, func(p placed) bool { return !p.file.Banner || p.maybeContent }) { // a dark logo needs no note
 		t.changes = threshold.Changes{
 			Inverted:     t.changes.Inverted || changes.Inverted,

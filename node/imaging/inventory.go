@@ -42,7 +42,6 @@ var wordings = map[inventory.Kind]wording{
 	inventory.CodedFont:   {lostContent, "font", "the document does not include %s, so the fax may have wrong characters; check the preview, or save it as PDF with embedded fonts"},
 	inventory.MainImage:   {lostContent, "image", "the document links to %s, which will be missing from the fax; open it in a browser and print it as PDF"},
 	inventory.HeaderImage: {lostContent, "image", "the fax lacks %s of the page header or footer; save the workbook as PDF"},
-	inventory.Stamp:       {lostContent, "watermark", "in black and white, %s cannot be told from the text that it crosses; check the preview, or move it to a blank area"},
 
 	inventory.Redaction:  {withdrawn, "redaction mark", "the document has %s that nobody applied; the fax shows black boxes there; apply or remove the marks and save the document"},
 	inventory.Deletion:   {withdrawn, "tracked deletion", "the document has %s, and the deleted text may be legible on the fax; accept or reject the changes and save the document"},

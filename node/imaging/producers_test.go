@@ -43,7 +43,7 @@ var producers = []produced{
 	{"tex", []bool{false}, map[t4.Resolution][]string{t4.Standard: {"7169df1440d4"}, t4.Fine: {"2dbe04e378a3"}}},
 	{"chromium", []bool{false}, map[t4.Resolution][]string{t4.Standard: {"4c2a3b3fa329"}, t4.Fine: {"7737bd839933"}}},
 	{"ghostscript", []bool{false, true}, map[t4.Resolution][]string{t4.Standard: {"bc8b0252565d", "8b85c582d4be"}, t4.Fine: {"62e3a83ba395", "78ed55abb638"}}},
-	{"scanner", []bool{false}, map[t4.Resolution][]string{t4.Standard: {"dee45cc21021"}, t4.Fine: {"6c54449cd3f5"}}},
+	{"scanner", []bool{false}, map[t4.Resolution][]string{t4.Standard: {"e8fe89a117b0"}, t4.Fine: {"89fb66395c54"}}},
 }
 
 // maxDiffering is the number of pixels per 1000 black ones that may differ from pdftoppm's

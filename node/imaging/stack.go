@@ -22,6 +22,7 @@ type stack struct {
 	top  int            // first row of the current sheet
 	done []sheet
 
+	page      source.Page
 	finePrint *fineprint.Meter // a sample of the document page
 }
 
@@ -46,6 +47,7 @@ func newStack(l layout, res t4.Resolution, as threshold.Kind) *stack {
 // draw renders a document page at w x h pixels and returns the resulting fax pages. It renders
 // oversample times as wide and averages adjacent pixels.
 func (s *stack) draw(ctx context.Context, page source.Page, w, h, oversample int) ([]sheet, error) {
+	s.page = page
 	s.finePrint = s.meter(s.res, blurredType, 1, sampledColumns)
 	err := page.Gray(ctx, w*oversample, h, func(y int, rows []uint8) error {
 		for ; len(rows) >= w*oversample; y, rows = y+1, rows[w*oversample:] {
@@ -156,7 +158,22 @@ func (s *stack) next() {
 // render converts g, the rows of the current fax page, to black and white.
 func (s *stack) render(g threshold.Gray) (*t4.Bitmap, threshold.Changes) {
 	area := image.Rect(s.x, s.y-s.top, s.x+s.w, s.y+s.h-s.top)
-	return threshold.Render(g, area, s.res, s.mode)
+	return threshold.RenderImages(g, area, placeImages(s.page, s.turn, area), s.res, s.mode)
+}
+
+// placeImages returns the images of a page that is rotated by clockwise quarter turns and scaled to area.
+func placeImages(page source.Page, turns int, area image.Rectangle) (images []threshold.Image) {
+	place := func(p image.Point) image.Point {
+		for range turns {
+			p = image.Pt(source.MaxSide-p.Y, p.X)
+		}
+		return image.Pt(p.X*area.Dx(), p.Y*area.Dy()).Div(source.MaxSide).Add(area.Min)
+	}
+	for _, img := range source.Images(page) {
+		img.Box = image.Rectangle{place(img.Box.Min), place(img.Box.Max)}.Canon()
+		images = append(images, img)
+	}
+	return images
 }
 
 func (s *stack) add(b *t4.Bitmap, changes threshold.Changes) {

@@ -29,7 +29,7 @@ const (
 	Opened Type = 'o' // worker: page count (4), the document's items (inventory.Encode)
 
 	Measure  Type = 'M' // node: page (4)
-	Measured Type = 'm' // worker: width and height in points as two float64
+	Measured Type = 'm' // worker: width and height in points as two float64; for each image its box and pixel count (4 each)
 
 	Draw  Type = 'D' // node: page, width, height (4 each)
 	Band  Type = 'b' // worker: first row (4), complete rows; rows between bands are white

@@ -12,12 +12,14 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"image"
 	"io"
 	"math"
 	"sync"
 	"time"
 
 	"github.com/faxmesh/faxmesh/node/imaging/internal/inventory"
+	"github.com/faxmesh/faxmesh/node/imaging/threshold"
 )
 
 // Limits on a document.
@@ -95,22 +97,32 @@ func (d *Document) Len() int { return d.pages }
 
 // Size returns the displayed size of page i in points (1/72 inch).
 func (d *Document) Size(ctx context.Context, i int) (width, height float64, err error) {
+	width, height, _, err = d.Measure(ctx, i)
+	return width, height, err
+}
+
+// Measure is like Size, and also returns the page's images as they lie on a page of MaxSide by MaxSide pixels.
+func (d *Document) Measure(ctx context.Context, i int) (width, height float64, images []threshold.Image, err error) {
 	err = d.do(ctx, OpenTime, i, func(p *process) error {
 		b, err := p.roundTrip(d, Measure, Measured, nil, Numbers(i))
 		if err != nil {
 			return err
 		}
-		if len(b) != 16 {
-			return p.protocolError("page size reply has %d bytes, expected 16", len(b))
+		if len(b) < 16 {
+			return p.protocolError("page size reply has %d bytes, expected at least 16", len(b))
 		}
 		width = math.Float64frombits(binary.BigEndian.Uint64(b))
 		height = math.Float64frombits(binary.BigEndian.Uint64(b[8:]))
+		var v [5]int32
+		for list := bytes.NewReader(b[16:]); binary.Read(list, binary.BigEndian, &v) == nil; {
+			images = append(images, threshold.Image{Box: image.Rect(int(v[0]), int(v[1]), int(v[2]), int(v[3])), Pixels: int(v[4])})
+		}
 		return nil
 	})
 	if err == nil && !(width > 0 && height > 0 && width < 1e6 && height < 1e6) {
 		err = fmt.Errorf("%w: page %d has no size", ErrDamaged, i+1)
 	}
-	return width, height, err
+	return width, height, images, err
 }
 
 // Words returns the words of all pages, each with its appearance when the page is rendered.

@@ -4,12 +4,14 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"image"
 	"io"
 	"slices"
 
 	"github.com/faxmesh/faxmesh/modem/t4"
 	"github.com/faxmesh/faxmesh/node/imaging/internal/inventory"
 	"github.com/faxmesh/faxmesh/node/imaging/pdf"
+	"github.com/faxmesh/faxmesh/node/imaging/threshold"
 )
 
 // pdfDocument is a document rendered by a PDF worker.
@@ -95,11 +97,11 @@ func (d *pdfDocument) Page(ctx context.Context, i int) (Page, error) {
 	if i < 0 || i >= d.doc.Len() {
 		return nil, errNoPages
 	}
-	width, height, err := d.doc.Size(ctx, i)
+	width, height, images, err := d.doc.Measure(ctx, i)
 	if err != nil {
 		return nil, pdfError(err)
 	}
-	return &pdfPage{d.doc, i, Size{width * point, height * point}}, nil
+	return &pdfPage{d.doc, i, Size{width * point, height * point}, images}, nil
 }
 
 func (d *pdfDocument) Close() error {
@@ -113,9 +115,19 @@ func (d *pdfDocument) Close() error {
 const point = inch / 72
 
 type pdfPage struct {
-	doc  *pdf.Document
-	i    int
-	size Size
+	doc    *pdf.Document
+	i      int
+	size   Size
+	images []threshold.Image
+}
+
+// Images returns the raster images that page shows, as they lie on a page of MaxSide by MaxSide pixels.
+func Images(page Page) []threshold.Image {
+	if p, is := page.(*pdfPage); is {
+		return p.images
+	}
+	width, height := page.Pixels()
+	return []threshold.Image{{Box: image.Rect(0, 0, MaxSide, MaxSide), Pixels: width * height}}
 }
 
 func (p *pdfPage) Size() Size                  { return p.size }

@@ -1,6 +1,7 @@
 package threshold
 
 import (
+	"image"
 	"math"
 
 	"github.com/faxmesh/faxmesh/modem/t4"
@@ -16,13 +17,16 @@ const unit = 64
 // narrowBar is the width below which bars and gaps need their edges fitted.
 const narrowBar = unit * 9 / 4
 
+// barCodes returns a mask of the cells in and around bar codes.
+func (p *page) barCodes() grid { return p.bars.dilate(1, 0).erode(4, 1).dilate(5, 1) }
+
 // fitBars redraws bar codes with narrow vertical bars in b, so that the bar widths keep their
 // ratios, and reports whether it found any. It skips photographs.
 func (p *page) fitBars(b *t4.Bitmap, photoMask grid) (found bool) {
 	if p.bars.isAll(0) {
 		return false
 	}
-	bars := p.bars.dilate(1, 0).erode(4, 1).dilate(5, 1)
+	bars := p.barCodes()
 	var profile, edges []int
 	for r := range p.dark.h {
 		top, bottom := r*p.blockHeight, min((r+1)*p.blockHeight, p.Height)
@@ -49,11 +53,10 @@ func (p *page) fitBars(b *t4.Bitmap, photoMask grid) (found bool) {
 			found = true
 			fitted := roundEdges(edges)
 			for k := 1; k < len(fitted); k, black = k+1, !black {
-				for x := max(left+fitted[k-1], 0); x < min(left+fitted[k], p.Width); x++ {
-					for y := top; y < bottom; y++ {
-						if b.Pix[y*b.Stride+x/8] &^= 0x80 >> (x % 8); black {
-							b.Pix[y*b.Stride+x/8] |= 0x80 >> (x % 8)
-						}
+				for at := range p.pixels(image.Rect(left+fitted[k-1], top, left+fitted[k], bottom)) {
+					clearInk(b, at)
+					if black {
+						setInk(b, at)
 					}
 				}
 			}

@@ -66,7 +66,7 @@ func (p *page) drawPaleLetters(b *t4.Bitmap, photoMask grid) {
 		}
 		if !t.isTraced(start) && t.paleLetter(start, ground, grey) {
 			for _, at := range t.queue {
-				b.Pix[at.Y*b.Stride+at.X/8] |= 0x80 >> (at.X % 8)
+				setInk(b, at)
 			}
 		}
 	}

@@ -106,7 +106,7 @@ func stipple(b *t4.Bitmap, box image.Rectangle, pitch int) {
 	first := box.Min.Add(image.Pt(pitch-1, pitch-1)).Div(pitch).Mul(pitch)
 	for y := first.Y; y < min(box.Max.Y, b.Height); y += pitch {
 		for x := first.X; x < min(box.Max.X, b.Width); x += pitch {
-			b.Pix[y*b.Stride+x/8] |= 0x80 >> (x % 8)
+			setInk(b, image.Pt(x, y))
 		}
 	}
 }
@@ -146,7 +146,7 @@ func (p *page) drawThinBars(b *t4.Bitmap, photoMask grid) {
 			margin := image.Pt(blockWidth-1, p.blockHeight-1)
 			for at := range p.pixels(image.Rectangle{p.block(k).Min.Sub(margin), p.block(k).Max.Add(margin)}) {
 				if int(p.Row(at.Y)[at.X]) <= int(p.light.v[k])+sameTone {
-					b.Row(at.Y)[at.X/8] |= 0x80 >> (at.X % 8)
+					setInk(b, at)
 				}
 			}
 		}

@@ -72,7 +72,7 @@ func (p *page) drawWhitePlates(b *t4.Bitmap, photoMask grid) bool {
 		level := int(p.ground.v[i]) * 3 / 5
 		for at := range p.pixels(p.block(i)) {
 			if int(p.Row(at.Y)[at.X]) >= level {
-				b.Row(at.Y)[at.X/8] &^= 0x80 >> (at.X % 8)
+				clearInk(b, at)
 			}
 		}
 	}
@@ -158,12 +158,11 @@ func (p *page) drawBlackPlate(b *t4.Bitmap, box image.Rectangle, ground, level i
 	if ground < half { // as without a plate
 		level = inkLevel(ground)
 	}
-	for y := plate.Min.Y; y < plate.Max.Y; y++ {
-		for x := plate.Min.X; x < plate.Max.X; x++ {
-			if i := p.blockAt(x, y); int(p.Pix[y*p.Stride+x]) < level && (int(darkestNearby.v[i]) > ground/2 || image.Pt(x, y).In(outline)) &&
-				(int(p.ground.v[i]) <= ground+sameTone || int(p.dark.v[i]) <= ground+sameTone) {
-				b.Pix[y*b.Stride+x/8] |= 0x80 >> (x % 8)
-			}
+	for at := range p.pixels(plate) {
+		i := p.blockAt(at.X, at.Y)
+		if int(p.Row(at.Y)[at.X]) < level && (int(darkestNearby.v[i]) > ground/2 || at.In(outline)) &&
+			(int(p.ground.v[i]) <= ground+sameTone || int(p.dark.v[i]) <= ground+sameTone) {
+			setInk(b, at)
 		}
 	}
 }

@@ -116,6 +116,6 @@ func drawRule(b *t4.Bitmap, start, along image.Point, minLength, maxGap int, isR
 	before, after := extent(along.Mul(-1)), extent(along)
 	for k := -before; k <= after && before+after >= minLength; k++ {
 		at := start.Add(along.Mul(k))
-		b.Pix[at.Y*b.Stride+at.X/8] |= 0x80 >> (at.X % 8)
+		setInk(b, at)
 	}
 }

@@ -3,14 +3,16 @@
 // The starting point is a plain threshold at 50 %. Two steps apply to a whole image only:
 // a dark screenshot is inverted (screen.go), and tinted or unevenly lit paper is made
 // white (paper.go, surround.go). After that the page departs from the plain threshold in
-// four ways:
+// five ways:
 //
 //   - Thin or faint strokes become black (ink.go, letters.go) except behind dark text (safety_paper.go), and bar codes keep their proportions (bars.go).
+//     Those of enlarged images keep their width (sharpen.go).
+//   - Stamps and watermarks across text get a dense dot pattern (stamps.go).
 //   - Shaded areas get a dot pattern that keeps clear of the text (shading.go), and their white rules become black (rules.go).
 //   - Text that would merge with its background gets a plate behind it (plates.go), or becomes white (dim.go).
 //   - Photographs are dithered (pictures.go, dither.go).
 //
-// None of the four lightens an area that is nearly black on a light page, so redactions
+// None of the five lightens an area that is nearly black on a light page, so redactions
 // stay opaque. All arithmetic is in integers: a page gives the same pixels on every machine.
 package threshold
 
@@ -58,13 +60,17 @@ func (g Gray) pixels(box image.Rectangle) iter.Seq[image.Point] {
 
 func isInk(b *t4.Bitmap, at image.Point) bool { return b.Row(at.Y)[at.X/8]&(0x80>>(at.X%8)) != 0 }
 
+func setInk(b *t4.Bitmap, at image.Point) { b.Row(at.Y)[at.X/8] |= 0x80 >> (at.X % 8) }
+
+func clearInk(b *t4.Bitmap, at image.Point) { b.Row(at.Y)[at.X/8] &^= 0x80 >> (at.X % 8) }
+
 // Kind is a rendering mode.
 type Kind int
 
 // The rendering modes.
 const (
 	Auto    Kind = iota // each region is rendered as text, shading or photograph
-	Text                // no dithering and no dot patterns
+	Text                // no dithering, and dot patterns only for stamps
 	Picture             // everything is dithered
 	Plain               // a threshold at 50 %, without any enhancement
 )
@@ -100,6 +106,11 @@ func Page(g Gray, res t4.Resolution, mode Kind) *t4.Bitmap {
 // Render converts g, which has res.X by res.Y pixels per inch, to black and white. The
 // image lies within area; the rest of g is a white margin. Render may modify g.
 func Render(g Gray, area image.Rectangle, res t4.Resolution, mode Kind) (*t4.Bitmap, Changes) {
+	return RenderImages(g, area, nil, res, mode)
+}
+
+// RenderImages is like Render for a page that shows the given images. It sharpens those that were enlarged.
+func RenderImages(g Gray, area image.Rectangle, images []Image, res t4.Resolution, mode Kind) (*t4.Bitmap, Changes) {
 	b := t4.NewBitmap(g.Width, g.Height)
 	if area = area.Intersect(g.bounds()); area.Empty() {
 		return b, Changes{}
@@ -127,6 +138,7 @@ func Render(g Gray, area image.Rectangle, res t4.Resolution, mode Kind) (*t4.Bit
 		pictures = p.findPictures(e)
 	}
 	p.drawInk(b, pictures, e)
+	enlarged := p.sharpen(b, images)
 	if !e.Inverted && !e.uneven && p.zoom == 1 {
 		p.drawPaleLetters(b, pictures)
 	}
@@ -146,6 +158,7 @@ func Render(g Gray, area image.Rectangle, res t4.Resolution, mode Kind) (*t4.Bit
 		p.drawMarks(b, pictures)
 		p.dither(b, pictures, e)
 	}
+	p.drawStamps(b, pictures, enlarged)
 	if p.hasFills && !e.adjusted {
 		p.drawWhiteRules(b, pictures)
 	}

@@ -37,7 +37,6 @@ const (
 	FadedText        // words that are lost in their background
 	MainImage        // a LinkedImage that is taller than a banner, has no placeholder, or is all of its document
 	HeaderImage      // an image in a worksheet's page header or footer
-	Stamp            // a watermark that cannot be told from the text under it
 	CutList          // a list that continues below the print area of its sheet
 	CodedFont        // a font with its own character codes, which a substitute draws as other letters
 

@@ -46,20 +46,6 @@ func (e *engine) textIn(text references.FPDF_TEXTPAGE, b legend.Box) string {
 	return found.Text
 }
 
-// textOf returns the text of an object of the current page, or "" if it has none.
-func (e *engine) textOf(obj references.FPDF_PAGEOBJECT) string {
-	loaded, err := e.lib.FPDFText_LoadPage(&requests.FPDFText_LoadPage{Page: e.current()})
-	if err != nil {
-		return ""
-	}
-	defer e.lib.FPDFText_ClosePage(&requests.FPDFText_ClosePage{TextPage: loaded.TextPage}) // freed with the document at the latest
-	found, err := e.lib.FPDFTextObj_GetText(&requests.FPDFTextObj_GetText{PageObject: obj, TextPage: loaded.TextPage})
-	if err != nil {
-		return ""
-	}
-	return found.Text
-}
-
 // marks returns the texts and paths of the current page.
 func (e *engine) marks() (marks []legend.Mark) {
 	count, err := e.lib.FPDFPage_CountObjects(&requests.FPDFPage_CountObjects{Page: e.current()})

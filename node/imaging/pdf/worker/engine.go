@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"runtime"
 	"runtime/debug"
 	"slices"
 	"time"
@@ -82,9 +83,10 @@ func newEngineOf(module []byte, dir string) (*engine, error) {
 		module = b[:copy(b, module)]
 		debug.FreeOSMemory() // the garbage of patching
 	}
+	ctx := experimental.WithCompilationWorkers(context.Background(), runtime.GOMAXPROCS(0))
 	var err error
 	e.pool, err = webassembly.Init(webassembly.Config{
-		Context: experimental.WithMemoryAllocator(context.Background(), &e.memory),
+		Context: experimental.WithMemoryAllocator(ctx, &e.memory),
 		MaxIdle: 0, MaxTotal: 1, RuntimeConfig: config, WASM: module,
 		FSConfig: e.fonts.config(), // the default would expose all files
 		Stdout:   io.Discard, Stderr: os.Stderr,
@@ -259,15 +261,6 @@ func (e *engine) drawOnce(i, width, height, from, rows int, done func(p strip, l
 		return err
 	}
 	p := strip{width: width, height: height, from: from, rows: rows}
-	if watermarks := e.watermarks(); watermarks != nil {
-		return e.renderMarked(p, watermarks, done)
-	}
-	return e.render(p, done)
-}
-
-// render draws the rows p of the current page.
-func (e *engine) render(p strip, done func(p strip, l lost) error) error {
-	width, height, rows := p.width, p.height, p.rows
 	bitmap, err := e.whiteBitmap(width, rows, enums.FPDF_BITMAP_FORMAT_GRAY)
 	if err != nil {
 		return err

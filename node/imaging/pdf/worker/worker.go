@@ -57,6 +57,8 @@ func Main() int {
 const gcPercent = 30
 
 func run(in io.Reader, out io.Writer) error {
+	s := &server{frames: make(chan frame), out: bufio.NewWriterSize(out, bandSize)}
+	go s.readFrames(in) // also ends a compilation whose node is gone
 	e, err := newEngine(os.Getenv(pdf.CacheVariable))
 	if err != nil {
 		return err
@@ -66,11 +68,10 @@ func run(in io.Reader, out io.Writer) error {
 	if err := confine(); err != nil {
 		return err
 	}
-	s := &server{frames: make(chan frame), out: bufio.NewWriterSize(out, bandSize), engine: e}
+	s.engine = e
 	if err := s.send(pdf.Hello); err != nil {
 		return err
 	}
-	go s.readFrames(in)
 	for {
 		// Use the idle time between requests.
 		if err := e.prepare(); err != nil {
@@ -164,7 +165,7 @@ func (s *server) handle(f frame) error {
 			return err
 		}
 		b := binary.BigEndian.AppendUint64(nil, math.Float64bits(w))
-		return s.fatal(s.send(pdf.Measured, binary.BigEndian.AppendUint64(b, math.Float64bits(h))))
+		return s.fatal(s.send(pdf.Measured, binary.BigEndian.AppendUint64(b, math.Float64bits(h)), s.engine.listImages()))
 	case f.t == pdf.Draw && pdf.ParseNumbers(f.b, &page, &width, &height) && width > 0 && height > 0 && width <= pdf.MaxSide && height <= pdf.MaxSide:
 		if err := s.draw(page, width, height); err != nil {
 			return err

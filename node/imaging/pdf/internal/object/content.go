@@ -23,7 +23,6 @@ const (
 type content struct {
 	corrupt  bool
 	coloured bool
-	slanted  bool
 	identity bool     // see IsIdentityMap
 	xobjects []string // the operands of Do
 	opening  string   // see opening
@@ -42,7 +41,7 @@ func (in *inspector) inspect(d dict, data *io.LimitedReader) content {
 	filters := Value{v: d["Filter"]}.Items()
 	other := d["Subtype"] != nil && d["Subtype"] != name("Form") || d["Length1"] != nil || d["DecodeParms"] != nil
 	if other || len(filters) != 1 || filters[0].Text() != "FlateDecode" || data.N > maxStream || in.total > maxInspected {
-		return content{coloured: !other, slanted: !other}
+		return content{coloured: !other}
 	}
 	const header, checksum = 2, 4 // bytes around the deflate data (RFC 1950)
 	in.packed.Reset()
@@ -60,9 +59,16 @@ func (in *inspector) inspect(d dict, data *io.LimitedReader) content {
 	}
 	n, err := in.plain.ReadFrom(io.LimitReader(in.inflater, maxStream))
 	in.total += n
-	c := content{err != nil && !(flushed && err == io.ErrUnexpectedEOF), setsColour(in.plain.Bytes()), slants(in.plain.Bytes()), isIdentityMap(in.plain.Bytes()), xobjects(in.plain.Bytes()), opening(in.plain.Bytes())}
+	plain := in.plain.Bytes()
+	c := content{
+		corrupt:  err != nil && !(flushed && err == io.ErrUnexpectedEOF),
+		coloured: setsColour(plain),
+		identity: isIdentityMap(plain),
+		xobjects: xobjects(plain),
+		opening:  opening(plain),
+	}
 	if sum := in.packed.Bytes(); err == nil && n < maxStream && len(sum) >= checksum {
-		c.corrupt = binary.BigEndian.Uint32(sum) != adler32.Checksum(in.plain.Bytes())
+		c.corrupt = binary.BigEndian.Uint32(sum) != adler32.Checksum(plain)
 	}
 	return c
 }
@@ -106,33 +112,6 @@ func setsColour(b []byte) bool {
 	return false
 }
 
-// slants reports whether a content stream may have a matrix (Tm or cm) that rotates by other than a right angle.
-func slants(b []byte) bool {
-	for before := range bytes.SplitSeq(b, []byte("m")) {
-		at := len(before) - 1
-		if at < 0 || before[at] != 'T' && before[at] != 'c' {
-			continue
-		}
-		nonzero := 0 // of the first four of its six operands
-		for operand := 0; operand < 6; operand++ {
-			for at > 0 && before[at-1] <= ' ' {
-				at--
-			}
-			zero := true
-			for ; at > 0 && '-' <= before[at-1] && before[at-1] <= '9'; at-- {
-				zero = zero && before[at-1] <= '0'
-			}
-			if operand >= 2 && !zero {
-				nonzero++
-			}
-		}
-		if nonzero == 4 {
-			return true
-		}
-	}
-	return false
-}
-
 var identityRange = regexp.MustCompile(`beginbfrange\s*<0000>\s*<[Ff]{4}>\s*<0000>\s*endbfrange`)
 
 func isIdentityMap(b []byte) bool {
@@ -142,16 +121,6 @@ func isIdentityMap(b []byte) bool {
 
 // IsIdentityMap reports whether v is a ToUnicode stream with a single range that maps all codes to themselves.
 func (v Value) IsIdentityMap() bool { s, _ := v.v.(stream); return s.identity }
-
-// Slanted reports whether page v may draw something diagonally.
-func (v Value) Slanted() bool {
-	return slices.ContainsFunc(v.Get("Contents").Items(), func(part Value) bool {
-		s, _ := part.v.(stream)
-		return s.slanted || slices.ContainsFunc(s.xobjects, func(key string) bool {
-			return v.Inherited("Resources").Get("XObject", key, "Subtype").Text() == "Form"
-		})
-	})
-}
 
 // Coloured reports whether page v may use colours. It is much faster than asking
 // PDFium about each object.

@@ -27,21 +27,15 @@ var (
 // Reader", in place of its content.
 func (e *engine) listCatalog(pages int) (items []inventory.Item, err error) {
 	defer recovered(&err)
-	form, err := e.lib.FPDF_GetFormType(&requests.FPDF_GetFormType{Document: e.doc})
-	if err != nil {
-		return nil, classify(err)
-	}
-	files, err := e.lib.FPDFDoc_GetAttachmentCount(&requests.FPDFDoc_GetAttachmentCount{Document: e.doc})
-	if err != nil {
-		return nil, classify(err)
-	}
-	dynamic := form.FormType == enums.FPDF_FORMTYPE_XFA_FULL
-	xfa := dynamic || form.FormType == enums.FPDF_FORMTYPE_XFA_FOREGROUND
-	if !xfa && files.AttachmentCount == 0 && !e.src.layers && e.src.size > maxChecked {
+	form := enums.FPDF_FORMTYPE(e.number("FPDF_GetFormType", e.document()))
+	files := e.number("FPDFDoc_GetAttachmentCount", e.document())
+	dynamic := form == enums.FPDF_FORMTYPE_XFA_FULL
+	xfa := dynamic || form == enums.FPDF_FORMTYPE_XFA_FOREGROUND
+	if !xfa && files == 0 && !e.src.layers && e.src.size > maxChecked {
 		return nil, nil
 	}
 	s, err := e.structure()
-	if err != nil && !xfa && files.AttachmentCount == 0 { // the pages may still be readable
+	if err != nil && !xfa && files == 0 { // the pages may still be readable
 		return []inventory.Item{{Kind: inventory.Unchecked}}, nil
 	} else if err != nil {
 		return nil, err
@@ -59,7 +53,7 @@ func (e *engine) listCatalog(pages int) (items []inventory.Item, err error) {
 	case dynamic, xfa && fillable && !s.hasValues() && e.hasXFAData():
 		list.Add(inventory.DynamicForm, "")
 	}
-	if pages == 1 && files.AttachmentCount > 0 && s.catalog.Get("Collection").Exists() {
+	if pages == 1 && files > 0 && s.catalog.Get("Collection").Exists() {
 		return nil, errPortfolio
 	}
 	for _, node := range s.catalog.Get("Names", "EmbeddedFiles").Leaves() {
@@ -121,8 +115,7 @@ var (
 // hasXFAData reports whether the form's XFA data has values. Some programs fill in only these, and
 // leave it to Adobe Reader to copy them to the fields.
 func (e *engine) hasXFAData() bool {
-	packets, err := e.lib.FPDF_GetXFAPacketCount(&requests.FPDF_GetXFAPacketCount{Document: e.doc})
-	for i := 0; err == nil && i < packets.Count; i++ {
+	for i := range e.number("FPDF_GetXFAPacketCount", e.document()) {
 		packet, err := e.lib.FPDF_GetXFAPacketContent(&requests.FPDF_GetXFAPacketContent{Document: e.doc, Index: i})
 		if err == nil && xfaValue.Match(xfaData.Find(xfaConfig.ReplaceAll(packet.Content, nil))) {
 			return true
@@ -139,6 +132,11 @@ func (e *engine) mentions(word string) bool {
 	if e.load(0) != nil {
 		return false
 	}
-	text, err := e.lib.GetPageText(&requests.GetPageText{Page: e.current()})
-	return err == nil && strings.Contains(strings.ToLower(text.Text), word)
+	text := e.loadText()
+	defer text.close()
+	chars := make([]rune, text.len())
+	for i := range chars {
+		chars[i] = text.char(i)
+	}
+	return strings.Contains(strings.ToLower(string(chars)), word)
 }

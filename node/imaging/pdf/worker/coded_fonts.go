@@ -5,8 +5,6 @@ import (
 	"regexp"
 	"strings"
 
-	"github.com/klippa-app/go-pdfium/requests"
-
 	"github.com/faxmesh/faxmesh/node/imaging/internal/inventory"
 )
 
@@ -42,24 +40,19 @@ func (s *structure) findCodedFonts() map[string]uint {
 
 // listCodedFonts adds those of the families that give wrong characters on the current page.
 func (e *engine) listCodedFonts(list *inventory.List, families map[string]uint) {
-	loaded, err := e.lib.FPDFText_LoadPage(&requests.FPDFText_LoadPage{Page: e.current()})
-	if err != nil {
-		return // the page has no text
-	}
-	text, listed := loaded.TextPage, map[string]bool{}
-	defer e.lib.FPDFText_ClosePage(&requests.FPDFText_ClosePage{TextPage: text}) // freed with the document at the latest
-	count, err := e.lib.FPDFText_CountChars(&requests.FPDFText_CountChars{TextPage: text})
-	for i := 0; err == nil && i < min(count.Count, maxChars); i++ {
-		family, visible := e.fontOf(text, i)
+	text := e.loadText()
+	defer text.close()
+	listed := map[string]bool{}
+	for i := range text.len() {
+		family, visible := text.font(i)
 		if !visible || families[family] == 0 || listed[family] {
 			continue
 		}
-		char, err := e.lib.FPDFText_GetUnicode(&requests.FPDFText_GetUnicode{TextPage: text, Index: i}) // the code, if it is unmapped
-		mapping, err2 := e.lib.FPDFText_HasUnicodeMapError(&requests.FPDFText_HasUnicodeMapError{TextPage: text, Index: i})
-		if err != nil || err2 != nil || char.Unicode <= families[family] || char.Unicode == ' ' {
+		char := uint(text.char(i)) // the code, if it is unmapped
+		if char <= families[family] || char == ' ' {
 			continue
 		}
-		if dingbatFont.MatchString(family) || mapping.HasUnicodeMapError {
+		if dingbatFont.MatchString(family) || e.call("FPDFText_HasUnicodeMapError", text.handle, uint64(i)) == 1 {
 			listed[family] = true
 			list.Add(inventory.CodedFont, family)
 		}

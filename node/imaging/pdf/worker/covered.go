@@ -3,11 +3,8 @@ package worker
 import (
 	"bytes"
 	"image"
-	"slices"
 
 	"github.com/klippa-app/go-pdfium/enums"
-	"github.com/klippa-app/go-pdfium/references"
-	"github.com/klippa-app/go-pdfium/requests"
 )
 
 // sketchWithoutText returns a sketch of the current page without its text, if it draws an image after a text. The
@@ -16,7 +13,7 @@ func (e *engine) sketchWithoutText(flags enums.FPDF_RENDER_FLAG) (strip, error) 
 	if !e.src.images {
 		return strip{}, nil
 	}
-	var texts []references.FPDF_PAGEOBJECT
+	var texts []handle
 	mayCover := false
 	for _, obj := range e.objects(maxObjects) {
 		if e.is(obj, enums.FPDF_PAGEOBJ_TEXT, enums.FPDF_PAGEOBJ_FORM) { // a form may hold text
@@ -28,14 +25,7 @@ func (e *engine) sketchWithoutText(flags enums.FPDF_RENDER_FLAG) (strip, error) 
 	if !mayCover {
 		return strip{}, nil
 	}
-	defer func() {
-		for _, obj := range texts {
-			e.show(obj, true)
-		}
-	}()
-	if slices.ContainsFunc(texts, func(obj references.FPDF_PAGEOBJECT) bool { return !e.show(obj, false) }) {
-		return strip{}, nil
-	}
+	defer e.hide(texts)()
 	return e.sketch(flags)
 }
 
@@ -53,7 +43,7 @@ func (p strip) isSameAs(other strip, box image.Rectangle) bool {
 }
 
 // isDarkInk reports whether character k would show on paper. White text beside a line changes no pixel either.
-func (e *engine) isDarkInk(text references.FPDF_TEXTPAGE, k int) bool {
-	fill, err := e.lib.FPDFText_GetFillColor(&requests.FPDFText_GetFillColor{TextPage: text, Index: k})
-	return err == nil && fill.A > 0x40 && (30*fill.R+59*fill.G+11*fill.B)/100 < 255-ampleContrast
+func (t *textPage) isDarkInk(k int) bool {
+	fill, _ := t.fill(k)
+	return fill.A > 0x40 && fill.grey() < 255-ampleContrast
 }

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"reflect"
 	"runtime"
 	"runtime/debug"
 	"slices"
@@ -23,6 +24,7 @@ import (
 	"github.com/tetratelabs/wazero/experimental"
 
 	"github.com/faxmesh/faxmesh/node/imaging/lettering"
+	"github.com/faxmesh/faxmesh/node/imaging/pdf"
 	"github.com/faxmesh/faxmesh/node/imaging/pdf/internal/annot"
 )
 
@@ -40,6 +42,7 @@ type engine struct {
 	cache wazero.CompilationCache // may be nil
 	fonts *fonts
 	memory
+	native
 
 	// Each document gets a new instance, so no data of the previous one stays in memory.
 	lib      pdfium.Pdfium
@@ -47,13 +50,13 @@ type engine struct {
 	src      *remote
 	password string
 	doc      references.FPDF_DOCUMENT
-	page     int // the loaded page, or -1
-	ref      references.FPDF_PAGE
-	lost     lost // missing content of the page being rendered
+	page     int    // the loaded page, or -1
+	handle   handle // of the loaded page
+	lost     lost   // missing content of the page being rendered
 
-	hidden    map[references.FPDF_PAGEOBJECT]bool // see show
-	annotated map[int]*annot.Page                 // the pages whose annotations are prepared
-	glyphs    map[glyphKey]*lettering.Outline     // nil if no font has the character
+	hidden    int                             // the number of objects; see hide
+	annotated map[int]*annot.Page             // the pages whose annotations are prepared
+	glyphs    map[glyphKey]*lettering.Outline // nil if no font has the character
 }
 
 // newEngine compiles PDFium, or loads it from the cache directory dir.
@@ -66,7 +69,7 @@ func newEngine(dir string) (*engine, error) {
 }
 
 func newEngineOf(module []byte, dir string) (*engine, error) {
-	e := &engine{page: -1, hidden: map[references.FPDF_PAGEOBJECT]bool{}, fonts: newFonts(systemFontDirs)}
+	e := &engine{page: -1, fonts: newFonts(systemFontDirs)}
 	config := wazero.NewRuntimeConfig().WithCoreFeatures(api.CoreFeaturesV2 | experimental.CoreFeaturesExceptionHandling)
 	if dir != "" {
 		// Run without a cache if it is unusable.
@@ -117,6 +120,7 @@ func (e *engine) open(r *remote, password string) (pages int, err error) {
 		return 0, err
 	}
 	e.lib, e.next = e.next, nil
+	e.attach(e.lib.GetImplementation())
 	e.src, e.password = r, password
 	e.annotated, e.glyphs = map[int]*annot.Page{}, map[glyphKey]*lettering.Outline{}
 	e.fonts.begin(r)
@@ -132,11 +136,12 @@ func (e *engine) open(r *remote, password string) (pages int, err error) {
 		return 0, classify(err)
 	}
 	e.doc = doc.Document
-	count, err := e.lib.FPDF_GetPageCount(&requests.FPDF_GetPageCount{Document: e.doc})
-	if err != nil {
-		return 0, classify(err)
-	}
-	return count.PageCount, nil
+	return e.number("FPDF_GetPageCount", e.document()), nil
+}
+
+// document returns the address of the open document.
+func (e *engine) document() handle {
+	return e.field("documentRefs").MapIndex(reflect.ValueOf(e.doc)).Elem().FieldByName("handle").Elem().Uint()
 }
 
 // prepare instantiates PDFium for the next document, unless a document is open. Calling it
@@ -169,30 +174,35 @@ func (e *engine) load(i int) error {
 			return err
 		}
 	}
-	e.unload()
-	page, err := e.lib.FPDF_LoadPage(&requests.FPDF_LoadPage{Document: e.doc, Index: i})
-	if err == nil && e.fonts.missed() {
+	e.loadPage(i)
+	if e.page == i && e.fonts.missed() {
 		if _, err := e.open(e.src, e.password); err != nil {
 			return err
 		}
-		page, err = e.lib.FPDF_LoadPage(&requests.FPDF_LoadPage{Document: e.doc, Index: i})
+		e.loadPage(i)
 	}
-	if err != nil {
-		return classify(err)
+	if e.page != i {
+		return errDamaged
 	}
-	e.page, e.ref = i, page.Page
 	return nil
 }
 
-func (e *engine) unload() {
-	if e.page >= 0 {
-		// If this fails, the page is freed with the document.
-		_, _ = e.lib.FPDF_ClosePage(&requests.FPDF_ClosePage{Page: e.ref})
-		e.page = -1
+// loadPage replaces the current page with page i, or with none if that is damaged.
+func (e *engine) loadPage(i int) {
+	e.unload()
+	e.handle = e.call("FPDF_LoadPage", e.document(), uint64(i))
+	if e.handle != 0 {
+		e.page = i
 	}
 }
 
-func (e *engine) current() requests.Page { return requests.Page{ByReference: &e.ref} }
+func (e *engine) unload() {
+	defer recovered(new(error)) // the page is freed with the instance at the latest
+	if e.page >= 0 {
+		e.page = -1
+		e.call("FPDF_ClosePage", e.handle)
+	}
+}
 
 // measure returns a page's size in points.
 func (e *engine) measure(i int) (width, height float64, err error) {
@@ -200,19 +210,29 @@ func (e *engine) measure(i int) (width, height float64, err error) {
 	if err := e.load(i); err != nil {
 		return 0, 0, err
 	}
-	w, err := e.lib.FPDF_GetPageWidth(&requests.FPDF_GetPageWidth{Page: e.current()})
-	if err != nil {
-		return 0, 0, classify(err)
-	}
-	h, err := e.lib.FPDF_GetPageHeight(&requests.FPDF_GetPageHeight{Page: e.current()})
-	if err != nil {
-		return 0, 0, classify(err)
-	}
+	width, height = e.pageSize()
 	unit := 1.0
-	if w.Width < narrow {
+	if width < narrow {
 		unit, err = e.unit(i)
 	}
-	return w.Width * unit, h.Height * unit, err
+	return width * unit, height * unit, err
+}
+
+// pageSize returns the size of the current page in its own units.
+func (e *engine) pageSize() (width, height float64) {
+	return e.real("FPDF_GetPageWidthF", e.handle), e.real("FPDF_GetPageHeightF", e.handle)
+}
+
+// listImages returns the images of the current page, encoded for a pdf.Measured frame.
+func (e *engine) listImages() (payload []byte, err error) {
+	defer recovered(&err)
+	if e.src.images {
+		e.walk(func(obj handle, box annot.Rect, _ bool) {
+			r, pixels := e.toStrip(strip{width: pdf.MaxSide, height: pdf.MaxSide}, box), e.imageSize(obj)
+			payload = append(payload, pdf.Numbers(r.Min.X, r.Min.Y, r.Max.X, r.Max.Y, pixels.X*pixels.Y)...)
+		}, enums.FPDF_PAGEOBJ_IMAGE)
+	}
+	return payload, nil
 }
 
 // draw renders rowCount pixel rows of page i, starting at firstRow, and passes them to emit.
@@ -261,26 +281,20 @@ func (e *engine) drawOnce(i, width, height, from, rows int, done func(p strip, l
 		return err
 	}
 	p := strip{width: width, height: height, from: from, rows: rows}
-	bitmap, err := e.whiteBitmap(width, rows, enums.FPDF_BITMAP_FORMAT_GRAY)
+	bitmap, err := e.whiteBitmap(width, rows)
 	if err != nil {
 		return err
 	}
-	defer e.lib.FPDFBitmap_Destroy(&requests.FPDFBitmap_Destroy{Bitmap: bitmap}) // freed with the document at the latest
+	defer e.call("FPDFBitmap_Destroy", bitmap)
 	if rows == height {
-		for _, obj := range e.drawImages(bitmap, width, height) {
-			defer e.show(obj, true)
-		}
+		defer e.hide(e.drawImages(bitmap, width, height))()
 	}
-	if err := e.paint(p, bitmap, enums.FPDF_RENDER_FLAG_ANNOT|enums.FPDF_RENDER_FLAG_PRINTING); err != nil {
-		return err
-	}
+	e.paint(p, bitmap, enums.FPDF_RENDER_FLAG_ANNOT|enums.FPDF_RENDER_FLAG_PRINTING)
 	missing := e.findLost(p, bitmap)
 	missing.images = e.findBroken(p, bitmap)
 	missing.annotations = e.annotated[e.page]
 	redacted, underlines, red := e.redacted(p), e.underlines(p), e.redPhrases(p)
-	if !p.fetch(e, bitmap) {
-		return errMemory
-	}
+	e.fetch(&p, bitmap)
 	for _, line := range underlines {
 		p.underline(line)
 	}
@@ -291,25 +305,23 @@ func (e *engine) drawOnce(i, width, height, from, rows int, done func(p strip, l
 	return done(p, missing)
 }
 
-func (e *engine) whiteBitmap(width, height int, format enums.FPDF_BITMAP_FORMAT) (references.FPDF_BITMAP, error) {
-	made, err := e.lib.FPDFBitmap_CreateEx(&requests.FPDFBitmap_CreateEx{
-		Width: width, Height: height, Format: format, Pointer: uint64(0),
-	})
-	if err != nil {
-		return "", classify(err)
+// whiteBitmap returns a greyscale bitmap, which the caller must destroy.
+func (e *engine) whiteBitmap(width, height int) (handle, error) {
+	w, h := uint64(width), uint64(height)
+	bitmap := e.call("FPDFBitmap_CreateEx", w, h, uint64(enums.FPDF_BITMAP_FORMAT_GRAY), 0, 0)
+	if e.call("FPDFBitmap_FillRect", bitmap, 0, 0, w, h, 0xFFFFFFFF) == 0 {
+		return 0, errMemory
 	}
-	if _, err := e.lib.FPDFBitmap_FillRect(&requests.FPDFBitmap_FillRect{Bitmap: made.Bitmap, Width: width, Height: height, Color: 0xFFFFFFFF}); err != nil {
-		return "", errMemory // the bitmap was not allocated
-	}
-	return made.Bitmap, nil
+	return bitmap, nil
 }
 
 func (e *engine) closeDocument() {
 	if e.lib == nil {
 		return
 	}
+	e.unload()
 	_ = e.lib.Close() // the instance is discarded regardless
-	e.lib, e.doc, e.page = nil, "", -1
+	e.lib, e.doc = nil, ""
 }
 
 // recovered converts a panic in PDFium to a fatal error. It must be deferred.

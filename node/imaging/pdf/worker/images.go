@@ -8,12 +8,10 @@ import (
 	"slices"
 
 	"github.com/klippa-app/go-pdfium/enums"
-	"github.com/klippa-app/go-pdfium/references"
-	"github.com/klippa-app/go-pdfium/requests"
-	"github.com/klippa-app/go-pdfium/responses"
 
 	"github.com/faxmesh/faxmesh/node/imaging/jpeg"
 	"github.com/faxmesh/faxmesh/node/imaging/pdf"
+	"github.com/faxmesh/faxmesh/node/imaging/pdf/internal/annot"
 	"github.com/faxmesh/faxmesh/node/imaging/scale"
 )
 
@@ -78,18 +76,15 @@ func namePrefixes(b []byte) (names []byte) {
 }
 
 // drawImages draws the current page's simple images, such as scans, on a white bitmap,
-// using Go code instead of PDFium. It returns the images drawn and hides them from PDFium.
-func (e *engine) drawImages(dst references.FPDF_BITMAP, width, height int) (drawn []references.FPDF_PAGEOBJECT) {
-	var below []*responses.FPDFPageObj_GetBounds // objects left to PDFium
+// using Go code instead of PDFium. It returns the images drawn.
+func (e *engine) drawImages(dst handle, width, height int) (drawn []handle) {
+	var below []annot.Rect // objects left to PDFium
 	for _, obj := range e.opaqueObjects() {
-		box, err := e.lib.FPDFPageObj_GetBounds(&requests.FPDFPageObj_GetBounds{PageObject: obj})
-		if err != nil {
-			return drawn
-		}
-		touches := func(b *responses.FPDFPageObj_GetBounds) bool {
+		box := e.bounds(obj)
+		touches := func(b annot.Rect) bool {
 			return b.Left <= box.Right && box.Left <= b.Right && b.Bottom <= box.Top && box.Bottom <= b.Top
 		}
-		if !slices.ContainsFunc(below, touches) && e.isPlain(obj) && e.drawImage(obj, dst, width, height) && e.show(obj, false) {
+		if !slices.ContainsFunc(below, touches) && e.isPlain(obj) && e.drawImage(obj, dst, width, height) {
 			drawn = append(drawn, obj)
 		} else {
 			below = append(below, box)
@@ -101,23 +96,18 @@ func (e *engine) drawImages(dst references.FPDF_BITMAP, width, height int) (draw
 // opaqueObjects returns the current page's objects in drawing order. It returns nil if the
 // page is rotated, has no images, or has transparency or annotations, which PDFium must blend
 // itself.
-func (e *engine) opaqueObjects() (all []references.FPDF_PAGEOBJECT) {
+func (e *engine) opaqueObjects() (all []handle) {
 	if !e.src.images || e.src.masked {
 		return nil
 	}
-	turn, err := e.lib.FPDFPage_GetRotation(&requests.FPDFPage_GetRotation{Page: e.current()})
-	if err != nil || turn.PageRotation != enums.FPDF_PAGE_ROTATION_NONE {
-		return nil
-	}
-	annots, err := e.lib.FPDFPage_GetAnnotCount(&requests.FPDFPage_GetAnnotCount{Page: e.current()})
-	if err != nil || annots.Count != 0 {
+	if e.call("FPDFPage_GetRotation", e.handle) != 0 || e.call("FPDFPage_GetAnnotCount", e.handle) != 0 {
 		return nil
 	}
 	all = e.objects(maxObjects)
 	pictures := false
 	for _, obj := range all {
-		through, err := e.lib.FPDFPageObj_HasTransparency(&requests.FPDFPageObj_HasTransparency{PageObject: obj})
-		if err != nil || through.HasTransparency || !e.is(obj, enums.FPDF_PAGEOBJ_IMAGE, enums.FPDF_PAGEOBJ_TEXT, enums.FPDF_PAGEOBJ_PATH) {
+		transparent := e.call("FPDFPageObj_HasTransparency", obj) != 0
+		if transparent || !e.is(obj, enums.FPDF_PAGEOBJ_IMAGE, enums.FPDF_PAGEOBJ_TEXT, enums.FPDF_PAGEOBJ_PATH) {
 			return nil // a form could contain anything
 		}
 		pictures = pictures || e.is(obj, enums.FPDF_PAGEOBJ_IMAGE)
@@ -128,85 +118,42 @@ func (e *engine) opaqueObjects() (all []references.FPDF_PAGEOBJECT) {
 	return all
 }
 
-// objects returns the current page's objects in drawing order, or nil if there are more than limit.
-func (e *engine) objects(limit int) (all []references.FPDF_PAGEOBJECT) {
-	count, err := e.lib.FPDFPage_CountObjects(&requests.FPDFPage_CountObjects{Page: e.current()})
-	if err != nil || count.Count > limit {
-		return nil
-	}
-	for i := range count.Count {
-		one, err := e.lib.FPDFPage_GetObject(&requests.FPDFPage_GetObject{Page: e.current(), Index: i})
-		if err != nil {
-			return nil
-		}
-		all = append(all, one.PageObject)
-	}
-	return all
-}
-
-// is reports whether obj has one of the given types.
-func (e *engine) is(obj references.FPDF_PAGEOBJECT, types ...enums.FPDF_PAGEOBJ) bool {
-	kind, err := e.lib.FPDFPageObj_GetType(&requests.FPDFPageObj_GetType{PageObject: obj})
-	return err == nil && slices.Contains(types, kind.Type)
-}
-
-// show sets whether PDFium renders obj, and reports success.
-func (e *engine) show(obj references.FPDF_PAGEOBJECT, shown bool) bool {
-	if e.hidden[obj] = true; shown {
-		delete(e.hidden, obj)
-	}
-	_, err := e.lib.FPDFPageObj_SetIsActive(&requests.FPDFPageObj_SetIsActive{PageObject: obj, Active: shown})
-	return err == nil
-}
-
 // isPlain reports whether obj is an image that is neither clipped nor part of optional
 // content.
-func (e *engine) isPlain(obj references.FPDF_PAGEOBJECT) bool {
-	if !e.is(obj, enums.FPDF_PAGEOBJ_IMAGE) {
+func (e *engine) isPlain(obj handle) bool {
+	if !e.is(obj, enums.FPDF_PAGEOBJ_IMAGE) || e.call("FPDFPageObj_CountMarks", obj) != 0 ||
+		e.number("FPDFClipPath_CountPaths", e.call("FPDFPageObj_GetClipPath", obj)) > 0 {
 		return false
 	}
-	marks, err := e.lib.FPDFPageObj_CountMarks(&requests.FPDFPageObj_CountMarks{PageObject: obj})
-	if err != nil || marks.Count != 0 {
-		return false
+	bitsPerPixel, _ := e.imageFormat(obj)
+	return bitsPerPixel >= 8 // a 1-bit image may be a stencil mask
+}
+
+// imageFormat returns two fields of an image's FPDF_IMAGEOBJ_METADATA, or zeros.
+func (e *engine) imageFormat(obj handle) (bitsPerPixel int, space enums.FPDF_COLORSPACE) {
+	if !e.query("FPDFImageObj_GetImageMetadata", 1, obj, e.handle) {
+		return 0, 0
 	}
-	clip, err := e.lib.FPDFPageObj_GetClipPath(&requests.FPDFPageObj_GetClipPath{PageObject: obj})
-	if err != nil {
-		return false
+	return e.integer(4), enums.FPDF_COLORSPACE(e.integer(5))
+}
+
+// imageSize returns the size of an image in its own pixels, or zero.
+func (e *engine) imageSize(obj handle) image.Point {
+	if !e.query("FPDFImageObj_GetImagePixelSize", 2, obj) {
+		return image.Point{}
 	}
-	paths, err := e.lib.FPDFClipPath_CountPaths(&requests.FPDFClipPath_CountPaths{ClipPath: clip.ClipPath})
-	if err == nil && paths.Count > 0 { // PDFium returns an error if there is no clip path
-		return false
-	}
-	// A 1-bit image may be a stencil mask.
-	meta, err := e.lib.FPDFImageObj_GetImageMetadata(&requests.FPDFImageObj_GetImageMetadata{ImageObject: obj, Page: e.current()})
-	return err == nil && meta.ImageMetadata.BitsPerPixel >= 8
+	return image.Pt(e.integer(0), e.integer(1))
 }
 
 // place returns the bounds of image obj on a page of width x height pixels, and the image's
 // unscaled size. The bounds are empty if the image is rotated, off the page, or so coarse that
 // it needs smoothing.
-func (e *engine) place(obj references.FPDF_PAGEOBJECT, width, height int) (box image.Rectangle, size image.Point) {
-	matrix, err := e.lib.FPDFPageObj_GetMatrix(&requests.FPDFPageObj_GetMatrix{PageObject: obj})
-	if err != nil {
+func (e *engine) place(obj handle, width, height int) (box image.Rectangle, size image.Point) {
+	m, size := e.matrix(obj), e.imageSize(obj)
+	if size.X < 1 || size.Y < 1 || size.X > pdf.MaxSide || size.Y > maxStripPixels/size.X || m.rotates() || m.a <= 0 || m.d <= 0 {
 		return
 	}
-	pixels, err := e.lib.FPDFImageObj_GetImagePixelSize(&requests.FPDFImageObj_GetImagePixelSize{ImageObject: obj})
-	if err != nil || pixels.Width < 1 || pixels.Height < 1 || pixels.Width > pdf.MaxSide || pixels.Height > maxStripPixels/pixels.Width {
-		return
-	}
-	m := matrix.Matrix
-	if m.B != 0 || m.C != 0 || m.A <= 0 || m.D <= 0 {
-		return
-	}
-	at := func(x, y float32) image.Point {
-		p, err := e.lib.FPDF_PageToDevice(&requests.FPDF_PageToDevice{Page: e.current(), SizeX: width, SizeY: height, PageX: float64(x), PageY: float64(y)})
-		if err != nil {
-			return image.Point{}
-		}
-		return image.Pt(p.DeviceX, p.DeviceY)
-	}
-	found := image.Rectangle{Min: at(m.E, m.F+m.D), Max: at(m.E+m.A, m.F)}
-	size = image.Pt(int(pixels.Width), int(pixels.Height))
+	found := e.toStrip(strip{width: width, height: height}, e.bounds(obj))
 	if found.Dx() > 2*min(size.X, width) || found.Dy() > 2*min(size.Y, height) || !found.Overlaps(image.Rect(0, 0, width, height)) {
 		return
 	}
@@ -215,7 +162,7 @@ func (e *engine) place(obj references.FPDF_PAGEOBJECT, width, height int) (box i
 
 // drawImage draws image obj on dst, a page of width x height pixels. It returns false if obj
 // must be left to PDFium.
-func (e *engine) drawImage(obj references.FPDF_PAGEOBJECT, dst references.FPDF_BITMAP, width, height int) bool {
+func (e *engine) drawImage(obj handle, dst handle, width, height int) bool {
 	box, size := e.place(obj, width, height)
 	if box.Empty() || size.X*size.Y < minImagePixels {
 		return false
@@ -238,7 +185,7 @@ func (e *engine) drawImage(obj references.FPDF_PAGEOBJECT, dst references.FPDF_B
 
 // decode decodes image obj to greyscale and passes each row to the function that newSink
 // returns. It calls newSink again if decoding restarts.
-func (e *engine) decode(obj references.FPDF_PAGEOBJECT, size image.Point, newSink func() func(row []uint8) error) error {
+func (e *engine) decode(obj handle, size image.Point, newSink func() func(row []uint8) error) error {
 	if data := e.plainJPEG(obj, size); data != nil {
 		err := jpeg.Decode(bytes.NewReader(data), jpeg.Options{}, newSink())
 		if err == nil {
@@ -248,12 +195,9 @@ func (e *engine) decode(obj references.FPDF_PAGEOBJECT, size image.Point, newSin
 			e.lost.images++ // PDFium draws the intact part
 		}
 	}
-	decoded, err := e.lib.FPDFImageObj_GetBitmap(&requests.FPDFImageObj_GetBitmap{ImageObject: obj})
-	if err != nil {
-		return err
-	}
-	defer e.lib.FPDFBitmap_Destroy(&requests.FPDFBitmap_Destroy{Bitmap: decoded.Bitmap})
-	grey, pix, stride := e.greyOf(decoded.Bitmap, size)
+	decoded := e.call("FPDFImageObj_GetBitmap", obj)
+	defer e.call("FPDFBitmap_Destroy", decoded)
+	grey, pix, stride := e.greyOf(decoded, size)
 	if grey == nil {
 		return errDamaged
 	}
@@ -268,22 +212,19 @@ func (e *engine) decode(obj references.FPDF_PAGEOBJECT, size image.Point, newSin
 
 // greyOf returns a bitmap's pixels and a function that converts one of its rows to
 // greyscale. It returns nil for an unknown format.
-func (e *engine) greyOf(b references.FPDF_BITMAP, size image.Point) (grey func([]byte) []byte, pix []byte, stride int) {
-	format, err := e.lib.FPDFBitmap_GetFormat(&requests.FPDFBitmap_GetFormat{Bitmap: b})
-	if err != nil {
-		return
-	}
-	bytesPerPixel := map[enums.FPDF_BITMAP_FORMAT]int{enums.FPDF_BITMAP_FORMAT_GRAY: 1, enums.FPDF_BITMAP_FORMAT_BGR: 3, enums.FPDF_BITMAP_FORMAT_BGRX: 4}[format.Format]
-	wide, err := e.lib.FPDFBitmap_GetStride(&requests.FPDFBitmap_GetStride{Bitmap: b})
-	if err != nil {
-		return
-	}
-	buffer, err := e.lib.FPDFBitmap_GetBuffer(&requests.FPDFBitmap_GetBuffer{Bitmap: b})
-	if err != nil || bytesPerPixel == 0 || wide.Stride < size.X*bytesPerPixel || len(buffer.Buffer) < wide.Stride*size.Y {
+func (e *engine) greyOf(b handle, size image.Point) (grey func([]byte) []byte, pix []byte, stride int) {
+	bytesPerPixel := map[enums.FPDF_BITMAP_FORMAT]int{
+		enums.FPDF_BITMAP_FORMAT_GRAY: 1,
+		enums.FPDF_BITMAP_FORMAT_BGR:  3,
+		enums.FPDF_BITMAP_FORMAT_BGRX: 4,
+	}[enums.FPDF_BITMAP_FORMAT(e.call("FPDFBitmap_GetFormat", b))]
+	var p strip
+	e.fetch(&p, b)
+	if bytesPerPixel == 0 || p.stride < size.X*bytesPerPixel || len(p.pix) < p.stride*size.Y {
 		return
 	}
 	if bytesPerPixel == 1 {
-		return func(row []byte) []byte { return row[:size.X] }, buffer.Buffer, wide.Stride
+		return func(row []byte) []byte { return row[:size.X] }, p.pix, p.stride
 	}
 	out := make([]byte, size.X)
 	return func(row []byte) []byte {
@@ -292,35 +233,25 @@ func (e *engine) greyOf(b references.FPDF_BITMAP, size image.Point) (grey func([
 			out[x] = uint8((7471*uint32(c[0]) + 38470*uint32(c[1]) + 19595*uint32(c[2]) + 1<<15) >> 16)
 		}
 		return out
-	}, buffer.Buffer, wide.Stride
+	}, p.pix, p.stride
 }
 
 // plainJPEG returns the data of an image that is a JPEG needing no further PDF colour
 // processing, or nil for any other image.
-func (e *engine) plainJPEG(obj references.FPDF_PAGEOBJECT, size image.Point) []byte {
+func (e *engine) plainJPEG(obj handle, size image.Point) []byte {
 	if e.src.remapped {
 		return nil
 	}
-	meta, err := e.lib.FPDFImageObj_GetImageMetadata(&requests.FPDFImageObj_GetImageMetadata{ImageObject: obj, Page: e.current()})
-	if err != nil {
+	_, space := e.imageFormat(obj)
+	components := map[enums.FPDF_COLORSPACE]int{enums.FPDF_COLORSPACE_DEVICEGRAY: 1, enums.FPDF_COLORSPACE_DEVICERGB: 3}[space]
+	if components == 0 || e.call("FPDFImageObj_GetImageFilterCount", obj) != 1 ||
+		string(e.data("FPDFImageObj_GetImageFilter", obj, 0)) != "DCTDecode\x00" {
 		return nil
 	}
-	components := map[enums.FPDF_COLORSPACE]int{enums.FPDF_COLORSPACE_DEVICEGRAY: 1, enums.FPDF_COLORSPACE_DEVICERGB: 3}[meta.ImageMetadata.Colorspace]
-	filters, err := e.lib.FPDFImageObj_GetImageFilterCount(&requests.FPDFImageObj_GetImageFilterCount{ImageObject: obj})
-	if err != nil || filters.Count != 1 || components == 0 {
-		return nil
-	}
-	filter, err := e.lib.FPDFImageObj_GetImageFilter(&requests.FPDFImageObj_GetImageFilter{ImageObject: obj})
-	if err != nil || filter.ImageFilter != "DCTDecode" {
-		return nil
-	}
-	raw, err := e.lib.FPDFImageObj_GetImageDataRaw(&requests.FPDFImageObj_GetImageDataRaw{ImageObject: obj})
-	if err != nil {
-		return nil
-	}
-	info, err := jpeg.ReadInfo(bytes.NewReader(raw.Data))
+	raw := e.data("FPDFImageObj_GetImageDataRaw", obj)
+	info, err := jpeg.ReadInfo(bytes.NewReader(raw))
 	if err != nil || info.Components != components || info.Width != size.X || info.Height != size.Y {
 		return nil
 	}
-	return raw.Data
+	return raw
 }

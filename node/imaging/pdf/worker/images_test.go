@@ -9,9 +9,6 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/klippa-app/go-pdfium/enums"
-	"github.com/klippa-app/go-pdfium/requests"
-
 	"github.com/faxmesh/faxmesh/node/imaging/pdf/pdftest"
 	"github.com/faxmesh/faxmesh/test/ground"
 )
@@ -113,16 +110,13 @@ func TestImages(t *testing.T) {
 		}
 		for _, size := range sizes {
 			width, height := size[0], size[1]
-			made, err := e.lib.FPDFBitmap_CreateEx(&requests.FPDFBitmap_CreateEx{Width: width, Height: height, Format: enums.FPDF_BITMAP_FORMAT_GRAY, Pointer: uint64(0)})
+			made, err := e.whiteBitmap(width, height)
 			if err != nil {
 				t.Fatal(err)
 			}
-			hidden := e.drawImages(made.Bitmap, width, height)
+			hidden := e.drawImages(made, width, height)
 			if len(hidden) != c.drawn {
 				t.Errorf("%s: %d pictures are drawn here, want %d", c.name, len(hidden), c.drawn)
-			}
-			for _, obj := range hidden {
-				e.show(obj, true)
 			}
 			ours := drawn(t, e, width, height)
 			r.features = features{masked: true} // makes PDFium draw everything
@@ -212,11 +206,7 @@ func TestPlainJPEG(t *testing.T) {
 		if err := e.load(0); err != nil {
 			t.Fatal(c.name, err)
 		}
-		one, err := e.lib.FPDFPage_GetObject(&requests.FPDFPage_GetObject{Page: e.current()})
-		if err != nil {
-			t.Fatal(c.name, err)
-		}
-		obj := one.PageObject
+		obj := e.objects(1)[0]
 		if got := e.plainJPEG(obj, image.Pt(60, 90)) != nil; got != c.is {
 			t.Errorf("%s: it is decoded here: %v", c.name, got)
 		}

@@ -1,8 +1,6 @@
 package worker
 
 import (
-	"image"
-
 	"github.com/klippa-app/go-pdfium/enums"
 
 	"github.com/faxmesh/faxmesh/node/imaging/pdf/internal/annot"
@@ -23,10 +21,7 @@ func (e *engine) uncovers(omitted []annot.Rect) (bool, error) {
 	if err != nil {
 		return false, err
 	}
-	for _, r := range omitted {
-		area := image.Rect(e.toStrip(screen, float32(r.Left), float32(r.Top), float32(r.Right), float32(r.Bottom)))
-		screen.blacken([]image.Rectangle{area.Intersect(image.Rect(0, 0, screen.width, screen.rows))})
-	}
+	screen.blacken(e.areasOf(screen, omitted...))
 	slope := func(p strip, x, y int) int {
 		a, b := p.pix[y*p.stride+x-1], p.pix[y*p.stride+x]
 		return int(max(a, b) - min(a, b))

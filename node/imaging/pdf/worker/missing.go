@@ -2,13 +2,12 @@ package worker
 
 import (
 	"image"
+	"math"
 	"slices"
 	"strings"
 	"unicode"
 
 	"github.com/klippa-app/go-pdfium/enums"
-	"github.com/klippa-app/go-pdfium/references"
-	"github.com/klippa-app/go-pdfium/requests"
 
 	"github.com/faxmesh/faxmesh/node/imaging/pdf/internal/annot"
 )
@@ -35,9 +34,9 @@ type lost struct {
 
 // charBox is a character of a page and its bounds in the current strip.
 type charBox struct {
-	i              int
-	r              rune
-	x0, y0, x1, y1 int
+	i int
+	r rune
+	image.Rectangle
 }
 
 func (l *lost) add(other lost) {
@@ -59,50 +58,45 @@ type strip struct {
 
 // findLost returns the characters that PDFium failed to draw in p, a band of the current
 // page's rendered rows, and draws a box in place of each.
-func (e *engine) findLost(p strip, bitmap references.FPDF_BITMAP) (l lost) {
+func (e *engine) findLost(p strip, bitmap handle) (l lost) {
 	if !e.fonts.listed || !e.src.features.extraFonts {
 		return l // all fonts are embedded or built in
 	}
-	text, err := e.lib.FPDFText_LoadPage(&requests.FPDFText_LoadPage{Page: e.current()})
-	if err != nil {
-		return l // the page has no text
-	}
-	defer e.lib.FPDFText_ClosePage(&requests.FPDFText_ClosePage{TextPage: text.TextPage}) // freed with the document at the latest
-	count, err := e.lib.FPDFText_CountChars(&requests.FPDFText_CountChars{TextPage: text.TextPage})
-	if err != nil {
-		return l
-	}
+	text := e.loadText()
+	defer text.close()
 	var chars []charBox
-	for i := range min(count.Count, maxChars) {
-		char, err := e.lib.FPDFText_GetUnicode(&requests.FPDFText_GetUnicode{TextPage: text.TextPage, Index: i})
-		if err != nil || char.Unicode < western || char.Unicode > unicode.MaxRune || char.Unicode >= 0xFFFD && char.Unicode <= 0xFFFF {
+	for i := range text.len() {
+		r := text.char(i)
+		if r < western || r > unicode.MaxRune || r >= 0xFFFD && r <= 0xFFFF {
 			continue
 		}
-		r := rune(char.Unicode)
 		if unicode.In(r, unicode.Z, unicode.Cf, unicode.Mn) {
 			continue // invisible or combining
 		}
-		if x0, y0, x1, y1, ok := e.charBounds(text.TextPage, i, p); ok {
-			chars = append(chars, charBox{i, r, x0, y0, x1, y1})
+		box := e.toStrip(p, text.looseBox(i))
+		if box.In(p.bounds()) && min(box.Dx(), box.Dy()) >= 2 {
+			chars = append(chars, charBox{i, r, box})
 		}
 	}
-	if len(chars) == 0 || !p.fetch(e, bitmap) {
+	if len(chars) == 0 {
 		return l
 	}
+	e.fetch(&p, bitmap)
 	chars = slices.DeleteFunc(chars, func(c charBox) bool { return !p.lacks(c) })
 	l.fonts = map[string]bool{}
 	chars = slices.DeleteFunc(chars, func(c charBox) bool {
-		font, visible := e.fontOf(text.TextPage, c.i)
+		font, visible := text.font(c.i)
 		if visible {
 			l.fonts[font] = true
 		}
 		return !visible
 	})
-	if len(chars) == 0 || !p.fetch(e, bitmap) {
+	if len(chars) == 0 {
 		return l
 	}
+	e.fetch(&p, bitmap)
 	for _, c := range chars {
-		p.box(c.x0, c.y0, c.x1, c.y1)
+		p.box(c.Rectangle)
 	}
 	l.count, l.first, l.chars = len(chars), chars[0].r, chars
 	return l
@@ -113,33 +107,28 @@ func (e *engine) findLost(p strip, bitmap references.FPDF_BITMAP) (l lost) {
 func (p strip) lacks(c charBox) bool {
 	const firstSign, firstRule, lastRule = 0x2100, 0x2300, 0x259F // parts of frames may miss the middle
 	if c.r >= firstSign && (c.r < firstRule || c.r > lastRule) && unicode.IsSymbol(c.r) {
-		margin := (c.y1 - c.y0) * 3 / 10
-		darkest, lightest := p.extremes(image.Rect(c.x0+1, c.y0+margin, c.x1-1, c.y1-margin))
+		margin := c.Dy() * 3 / 10
+		darkest, lightest := p.extremes(image.Rect(c.Min.X+1, c.Min.Y+margin, c.Max.X-1, c.Max.Y-margin))
 		if darkest == lightest && darkest >= 0x80 {
 			return true
 		}
 	}
-	return p.isWhite(c.x0, c.y0, c.x1, c.y1)
+	return p.isWhite(c.Rectangle)
 }
 
-// fetch loads p's pixels from bitmap and reports whether it succeeded.
-func (p *strip) fetch(e *engine, bitmap references.FPDF_BITMAP) bool {
-	stride, err := e.lib.FPDFBitmap_GetStride(&requests.FPDFBitmap_GetStride{Bitmap: bitmap})
-	if err != nil {
-		return false
-	}
-	pix, err := e.lib.FPDFBitmap_GetBuffer(&requests.FPDFBitmap_GetBuffer{Bitmap: bitmap})
-	if err != nil {
-		return false
-	}
-	p.pix, p.stride = pix.Buffer, stride.Stride
-	return p.stride >= p.width && len(p.pix) >= p.stride*(p.rows-1)+p.width
+func (p strip) bounds() image.Rectangle { return image.Rect(0, 0, p.width, p.rows) }
+
+// fetch loads p's pixels from bitmap and returns them.
+func (e *engine) fetch(p *strip, bitmap handle) []byte {
+	p.stride = e.number("FPDFBitmap_GetStride", bitmap)
+	p.pix = e.view(e.call("FPDFBitmap_GetBuffer", bitmap), p.stride*e.number("FPDFBitmap_GetHeight", bitmap))
+	return p.pix
 }
 
 // is reports whether c and other are the same character at overlapping positions. It does
 // not compare exact bounds or text indexes, which vary with the font.
 func (c charBox) is(other charBox) bool {
-	return c.r == other.r && max(c.x0, other.x0) < min(c.x1, other.x1) && max(c.y0, other.y0) < min(c.y1, other.y1)
+	return c.r == other.r && c.Overlaps(other.Rectangle)
 }
 
 // patch repairs the characters chars, which p lacks, by copying their pixels from fallback: the
@@ -147,8 +136,8 @@ func (c charBox) is(other charBox) bool {
 // lacks too; patch returns those of chars that are among them.
 func (p strip) patch(chars []charBox, fallback strip, notInFallback lost) (remaining lost) {
 	for _, c := range chars {
-		for y := c.y0; y < c.y1; y++ {
-			copy(p.pix[y*p.stride+c.x0:y*p.stride+c.x1], fallback.pix[y*fallback.stride+c.x0:])
+		for y := c.Min.Y; y < c.Max.Y; y++ {
+			copy(p.pix[y*p.stride+c.Min.X:][:c.Dx()], fallback.pix[y*fallback.stride+c.Min.X:])
 		}
 		if slices.ContainsFunc(notInFallback.chars, c.is) {
 			remaining.add(lost{count: 1, first: c.r})
@@ -157,69 +146,39 @@ func (p strip) patch(chars []charBox, fallback strip, notInFallback lost) (remai
 	return remaining
 }
 
-// charBounds returns the pixel bounds of character i within the rendered rows p. ok is
-// false unless the character lies entirely within those rows.
-func (e *engine) charBounds(text references.FPDF_TEXTPAGE, i int, p strip) (x0, y0, x1, y1 int, ok bool) {
-	box, err := e.lib.FPDFText_GetLooseCharBox(&requests.FPDFText_GetLooseCharBox{TextPage: text, Index: i})
-	if err != nil {
-		return 0, 0, 0, 0, false
-	}
-	x0, y0, x1, y1 = e.toStrip(p, box.Rect.Left, box.Rect.Top, box.Rect.Right, box.Rect.Bottom)
-	return x0, y0, x1, y1, x0 >= 0 && y0 >= 0 && x1 <= p.width && y1 <= p.rows && x1-x0 >= 2 && y1-y0 >= 2
+// toPixel converts a point of the current page to a pixel of the rendered rows p.
+func (e *engine) toPixel(p strip, x, y float64) image.Point {
+	e.query("FPDF_PageToDevice", 2, e.handle, 0, 0, uint64(p.width), uint64(p.height), 0, math.Float64bits(x), math.Float64bits(y))
+	return image.Pt(e.integer(0), e.integer(1)-p.from)
 }
 
-// toStrip converts a rectangle from PDF page coordinates to pixel coordinates within the
-// rendered rows p.
-func (e *engine) toStrip(p strip, left, top, right, bottom float32) (x0, y0, x1, y1 int) {
-	at := func(x, y float32) (int, int) {
-		to, err := e.lib.FPDF_PageToDevice(&requests.FPDF_PageToDevice{
-			Page: e.current(), StartY: -p.from, SizeX: p.width, SizeY: p.height, PageX: float64(x), PageY: float64(y),
-		})
-		if err != nil {
-			return -1, -1
-		}
-		return to.DeviceX, to.DeviceY
-	}
-	ax, ay := at(left, top)
-	bx, by := at(right, bottom)
-	return min(ax, bx), min(ay, by), max(ax, bx), max(ay, by)
+// toStrip is like toPixel for a rectangle.
+func (e *engine) toStrip(p strip, r annot.Rect) image.Rectangle {
+	return image.Rectangle{Min: e.toPixel(p, r.Left, r.Top), Max: e.toPixel(p, r.Right, r.Bottom)}.Canon()
 }
 
-// fontOf returns the font family of character i, and whether drawing it needs a system font.
+// font returns the font family of character i, and whether drawing it needs a system font.
 // needsFont is false if the font is embedded or the character is invisible, as in a scan's OCR
 // layer.
-func (e *engine) fontOf(text references.FPDF_TEXTPAGE, i int) (name string, needsFont bool) {
-	obj, err := e.lib.FPDFText_GetTextObject(&requests.FPDFText_GetTextObject{TextPage: text, Index: i})
-	if err != nil {
+func (t *textPage) font(i int) (name string, needsFont bool) {
+	obj := t.call("FPDFText_GetTextObject", t.handle, uint64(i))
+	mode := enums.FPDF_TEXT_RENDERMODE(t.number("FPDFTextObj_GetTextRenderMode", obj))
+	if obj == 0 || mode == enums.FPDF_TEXTRENDERMODE_INVISIBLE || mode == enums.FPDF_TEXTRENDERMODE_CLIP {
 		return "", false
 	}
-	mode, err := e.lib.FPDFTextObj_GetTextRenderMode(&requests.FPDFTextObj_GetTextRenderMode{PageObject: obj.TextObject})
-	if err != nil || mode.TextRenderMode == enums.FPDF_TEXTRENDERMODE_INVISIBLE || mode.TextRenderMode == enums.FPDF_TEXTRENDERMODE_CLIP {
+	fill, ok := t.colour("FPDFPageObj_GetFillColor", obj)
+	font := t.call("FPDFTextObj_GetFont", obj)
+	if ok && (fill.A == 0 || fill.grey() == 255) || t.call("FPDFFont_GetIsEmbedded", font) != 0 {
 		return "", false
 	}
-	fill, err := e.lib.FPDFPageObj_GetFillColor(&requests.FPDFPageObj_GetFillColor{PageObject: obj.TextObject})
-	if err == nil && (fill.FillColor.A == 0 || min(fill.FillColor.R, fill.FillColor.G, fill.FillColor.B) == 255) {
-		return "", false
-	}
-	font, err := e.lib.FPDFTextObj_GetFont(&requests.FPDFTextObj_GetFont{PageObject: obj.TextObject})
-	if err != nil {
-		return "", false
-	}
-	held, err := e.lib.FPDFFont_GetIsEmbedded(&requests.FPDFFont_GetIsEmbedded{Font: font.Font})
-	if err != nil || held.IsEmbedded {
-		return "", false
-	}
-	base, err := e.lib.FPDFFont_GetBaseFontName(&requests.FPDFFont_GetBaseFontName{Font: font.Font})
-	if err != nil {
-		return "", true
-	}
-	family, _, _ := strings.Cut(base.BaseFontName, ",") // drop the style
+	name = strings.TrimSuffix(string(t.data("FPDFFont_GetBaseFontName", font)), "\x00")
+	family, _, _ := strings.Cut(name, ",") // drop the style
 	return family, true
 }
 
-func (p strip) isWhite(x0, y0, x1, y1 int) bool {
-	for y := y0; y < y1; y++ {
-		if !isWhite(p.pix[y*p.stride+x0 : y*p.stride+x1]) {
+func (p strip) isWhite(r image.Rectangle) bool {
+	for y := r.Min.Y; y < r.Max.Y; y++ {
+		if !isWhite(p.pix[y*p.stride+r.Min.X:][:r.Dx()]) {
 			return false
 		}
 	}
@@ -227,9 +186,9 @@ func (p strip) isWhite(x0, y0, x1, y1 int) bool {
 }
 
 // box draws a rectangular outline slightly inside the given bounds.
-func (p strip) box(x0, y0, x1, y1 int) {
-	thick := max(1, (y1-y0)/16)
-	x0, x1, y0, y1 = x0+(x1-x0)/10, x1-(x1-x0)/10, y0+(y1-y0)/8, y1-(y1-y0)/5
+func (p strip) box(r image.Rectangle) {
+	thick := max(1, r.Dy()/16)
+	x0, x1, y0, y1 := r.Min.X+r.Dx()/10, r.Max.X-r.Dx()/10, r.Min.Y+r.Dy()/8, r.Max.Y-r.Dy()/5
 	for y := y0; y < y1; y++ {
 		for x := x0; x < x1; x++ {
 			if min(x-x0, x1-1-x, y-y0, y1-1-y) < thick {
@@ -244,7 +203,7 @@ func (p strip) box(x0, y0, x1, y1 int) {
 
 // findBroken outlines each undecodable image on the current page and returns their number.
 // Images nested in other objects are not checked.
-func (e *engine) findBroken(p strip, bitmap references.FPDF_BITMAP) (n int) {
+func (e *engine) findBroken(p strip, bitmap handle) (n int) {
 	if !e.src.images {
 		return 0
 	}
@@ -252,24 +211,19 @@ func (e *engine) findBroken(p strip, bitmap references.FPDF_BITMAP) (n int) {
 		if !e.is(obj, enums.FPDF_PAGEOBJ_IMAGE) {
 			continue
 		}
-		box, err := e.lib.FPDFPageObj_GetBounds(&requests.FPDFPageObj_GetBounds{PageObject: obj})
-		if err != nil {
+		box := e.areasOf(p, e.bounds(obj))[0]
+		e.fetch(&p, bitmap)
+		if min(box.Dx(), box.Dy()) < 2 || !p.isWhite(box) {
 			continue
 		}
-		x0, y0, x1, y1 := e.toStrip(p, box.Left, box.Top, box.Right, box.Bottom)
-		x0, y0, x1, y1 = max(x0, 0), max(y0, 0), min(x1, p.width), min(y1, p.rows)
-		if x1-x0 < 2 || y1-y0 < 2 || !p.fetch(e, bitmap) || !p.isWhite(x0, y0, x1, y1) {
+		decoded := e.call("FPDFImageObj_GetBitmap", obj)
+		if decoded != 0 { // the image is simply white
+			e.call("FPDFBitmap_Destroy", decoded)
 			continue
 		}
-		decoded, err := e.lib.FPDFImageObj_GetBitmap(&requests.FPDFImageObj_GetBitmap{ImageObject: obj})
-		if err == nil { // the image is simply white
-			_, _ = e.lib.FPDFBitmap_Destroy(&requests.FPDFBitmap_Destroy{Bitmap: decoded.Bitmap}) // freed with the document at the latest
-			continue
-		}
-		if p.fetch(e, bitmap) {
-			p.box(x0, y0, x1, y1)
-			n++
-		}
+		e.fetch(&p, bitmap)
+		p.box(box)
+		n++
 	}
 	return n
 }

@@ -7,7 +7,7 @@ import (
 	"sync"
 
 	"github.com/klippa-app/go-pdfium/enums"
-	"github.com/klippa-app/go-pdfium/requests"
+	"github.com/tetratelabs/wazero/api"
 
 	"github.com/faxmesh/faxmesh/node/imaging/lettering"
 	"github.com/faxmesh/faxmesh/node/imaging/pdf"
@@ -60,40 +60,25 @@ func (e *engine) glyph(font string, r rune) (lettering.Outline, bool) {
 
 // standardGlyph returns PDFium's outline of r, or nil if it has none, as for a space.
 func (e *engine) standardGlyph(name string, r rune) *lettering.Outline {
-	font, err := e.lib.FPDFText_LoadStandardFont(&requests.FPDFText_LoadStandardFont{Document: e.doc, Font: name})
-	if err != nil {
+	font := e.callWith("FPDFText_LoadStandardFont", []uint64{e.document()}, name)
+	defer e.call("FPDFFont_Close", font)
+	if !e.query("FPDFFont_GetGlyphWidth", 1, font, uint64(r), api.EncodeF32(lettering.Em)) {
 		return nil
 	}
-	defer e.lib.FPDFFont_Close(&requests.FPDFFont_Close{Font: font.Font}) // freed with the document at the latest
-	width, err := e.lib.FPDFFont_GetGlyphWidth(&requests.FPDFFont_GetGlyphWidth{Font: font.Font, Glyph: uint32(r), FontSize: lettering.Em})
-	if err != nil {
-		return nil
-	}
-	o := &lettering.Outline{Advance: float64(width.GlyphWidth)}
+	o := &lettering.Outline{Advance: e.float(0)}
 	if r == ' ' {
 		return o
 	}
-	path, err := e.lib.FPDFFont_GetGlyphPath(&requests.FPDFFont_GetGlyphPath{Font: font.Font, Glyph: uint32(r), FontSize: 1})
-	if err != nil {
-		return nil
-	}
-	segments, err := e.lib.FPDFGlyphPath_CountGlyphSegments(&requests.FPDFGlyphPath_CountGlyphSegments{GlyphPath: path.GlyphPath})
-	if err != nil {
+	path := e.call("FPDFFont_GetGlyphPath", font, uint64(r), api.EncodeF32(1))
+	if path == 0 {
 		return nil
 	}
 	controls := 0 // points of Bézier curves so far; each curve has three
-	for i := range segments.Count {
-		segment, err := e.lib.FPDFGlyphPath_GetGlyphPathSegment(&requests.FPDFGlyphPath_GetGlyphPathSegment{GlyphPath: path.GlyphPath, Index: i})
-		if err != nil {
-			return nil
-		}
-		at, err := e.lib.FPDFPathSegment_GetPoint(&requests.FPDFPathSegment_GetPoint{PathSegment: segment.GlyphPathSegment})
-		kind, err2 := e.lib.FPDFPathSegment_GetType(&requests.FPDFPathSegment_GetType{PathSegment: segment.GlyphPathSegment})
-		if err != nil || err2 != nil {
-			return nil
-		}
-		o.Path = fmt.Appendf(o.Path, "%.0f %.0f ", at.X*lettering.Em, at.Y*lettering.Em)
-		switch kind.Type {
+	for i := range e.number("FPDFGlyphPath_CountGlyphSegments", path) {
+		segment := e.call("FPDFGlyphPath_GetGlyphPathSegment", path, uint64(i))
+		e.query("FPDFPathSegment_GetPoint", 2, segment)
+		o.Path = fmt.Appendf(o.Path, "%.0f %.0f ", e.float(0)*lettering.Em, e.float(1)*lettering.Em)
+		switch enums.FPDF_SEGMENT(e.number("FPDFPathSegment_GetType", segment)) {
 		case enums.FPDF_SEGMENT_MOVETO:
 			o.Path = append(o.Path, "m\n"...)
 		case enums.FPDF_SEGMENT_LINETO:

@@ -6,9 +6,6 @@ import (
 	"strings"
 	"unicode"
 
-	"github.com/klippa-app/go-pdfium/references"
-	"github.com/klippa-app/go-pdfium/requests"
-
 	"github.com/faxmesh/faxmesh/node/imaging/internal/legend"
 	"github.com/faxmesh/faxmesh/node/imaging/pdf/internal/annot"
 )
@@ -57,15 +54,19 @@ type redPhrase struct {
 
 // hasLevelWord reports whether b has upright letters or digits. Dashes would make a lone + into ±, and
 // beside a turned number they could pass for a 1.
-func (e *engine) hasLevelWord(text references.FPDF_TEXTPAGE, b legend.Box) bool {
-	at, err := e.lib.FPDFText_GetCharIndexAtPos(&requests.FPDFText_GetCharIndexAtPos{TextPage: text, X: b.Left + 1, Y: (b.Bottom + b.Top) / 2, XTolerance: 8, YTolerance: 4})
-	if err != nil || at.CharIndex < 0 {
+func (t *textPage) hasLevelWord(b legend.Box) bool {
+	const maxUnits, inset = 4096, 0.5 // of UTF-16; points, because a neighbour may touch b
+	f := math.Float64bits
+	first := t.number("FPDFText_GetCharIndexAtPos", t.handle, f(b.Left+1), f((b.Bottom+b.Top)/2), f(8), f(4))
+	angle := t.real("FPDFText_GetCharAngle", t.handle, uint64(first))
+	if first < 0 || math.Cos(angle) <= 0.9 { // italics may be slanted
 		return false
 	}
-	angle, err := e.lib.FPDFText_GetCharAngle(&requests.FPDFText_GetCharAngle{TextPage: text, Index: at.CharIndex})
-	b.Left, b.Right = b.Left+0.5, b.Right-0.5                        // a neighbour may touch it
-	return err == nil && math.Cos(float64(angle.CharAngle)) > 0.9 && // italics may be slanted
-		strings.ContainsFunc(e.textIn(text, b), func(r rune) bool { return unicode.In(r, unicode.Letter, unicode.Digit) })
+	buffer := t.allocate(2 * maxUnits)
+	defer t.call("free", buffer)
+	n := t.call("FPDFText_GetBoundedText", t.handle, f(b.Left+inset), f(b.Top), f(b.Right-inset), f(b.Bottom), buffer, maxUnits)
+	inWord := func(r rune) bool { return unicode.In(r, unicode.Letter, unicode.Digit) }
+	return strings.ContainsFunc(fromWide(t.view(buffer, 2*int(n))), inWord)
 }
 
 // redPhrases returns the red texts in the rendered rows p.
@@ -99,8 +100,7 @@ func (p strip) markRed(phrase redPhrase) {
 // areasOf converts places on the current page to pixels within p.
 func (e *engine) areasOf(p strip, places ...annot.Rect) (areas []image.Rectangle) {
 	for _, r := range places {
-		area := image.Rect(e.toStrip(p, float32(r.Left), float32(r.Top), float32(r.Right), float32(r.Bottom)))
-		areas = append(areas, area.Intersect(image.Rect(0, 0, p.width, p.rows)))
+		areas = append(areas, e.toStrip(p, r).Intersect(p.bounds()))
 	}
 	return areas
 }

@@ -10,7 +10,6 @@ import (
 	"unicode/utf8"
 
 	"github.com/klippa-app/go-pdfium/enums"
-	"github.com/klippa-app/go-pdfium/requests"
 
 	"github.com/faxmesh/faxmesh/node/imaging/internal/inventory"
 	"github.com/faxmesh/faxmesh/node/imaging/pdf"
@@ -40,14 +39,9 @@ func (e *engine) words(i int) (lines []byte, err error) {
 	if err != nil {
 		return nil, err
 	}
-	loaded, err := e.lib.FPDFText_LoadPage(&requests.FPDFText_LoadPage{Page: e.current()})
-	if err != nil {
-		return nil, classify(err)
-	}
-	defer e.lib.FPDFText_ClosePage(&requests.FPDFText_ClosePage{TextPage: loaded.TextPage}) // freed with the document at the latest
-	text := e.newTextPage(loaded.TextPage)
+	text := e.loadText()
 	defer text.close()
-	count := min(text.len(), maxChars)
+	count := text.len()
 	var word []byte
 	legible := 0 // letters of the word
 	grid, place := make(letterGrid, count), e.placement(p)
@@ -94,25 +88,17 @@ const sketchScale = 1.5
 
 // sketch renders the current page just finely enough to find its letters.
 func (e *engine) sketch(flags enums.FPDF_RENDER_FLAG) (strip, error) {
-	size, err := e.lib.GetPageSize(&requests.GetPageSize{Page: e.current()})
-	if err != nil {
-		return strip{}, classify(err)
-	}
-	scale := min(sketchScale, math.Sqrt(maxStripPixels/(size.Width*size.Height)))
-	p := strip{width: max(1, int(size.Width*scale)), height: max(1, int(size.Height*scale))}
+	width, height := e.pageSize()
+	scale := min(sketchScale, math.Sqrt(maxStripPixels/(width*height)))
+	p := strip{width: max(1, int(width*scale)), height: max(1, int(height*scale))}
 	p.rows = p.height
-	bitmap, err := e.whiteBitmap(p.width, p.rows, enums.FPDF_BITMAP_FORMAT_GRAY)
+	bitmap, err := e.whiteBitmap(p.width, p.rows)
 	if err != nil {
 		return p, err
 	}
-	defer e.lib.FPDFBitmap_Destroy(&requests.FPDFBitmap_Destroy{Bitmap: bitmap}) // freed with the document at the latest
-	if err := e.paint(p, bitmap, flags); err != nil {
-		return p, err
-	}
-	if !p.fetch(e, bitmap) {
-		return p, errMemory
-	}
-	p.pix = slices.Clone(p.pix)
+	defer e.call("FPDFBitmap_Destroy", bitmap)
+	e.paint(p, bitmap, flags)
+	p.pix = slices.Clone(e.fetch(&p, bitmap))
 	return p, nil
 }
 
@@ -121,11 +107,8 @@ func (e *engine) sketch(flags enums.FPDF_RENDER_FLAG) (strip, error) {
 func (e *engine) placement(p strip) func(x, y float64) image.Point {
 	const span, precision = 1024, 1024 // points; steps per pixel
 	at := func(x, y float64) (float64, float64) {
-		to, err := e.lib.FPDF_PageToDevice(&requests.FPDF_PageToDevice{Page: e.current(), SizeX: p.width * precision, SizeY: p.height * precision, PageX: x, PageY: y})
-		if err != nil {
-			return -1, -1
-		}
-		return float64(int32(to.DeviceX)) / precision, float64(int32(to.DeviceY)) / precision
+		to := e.toPixel(strip{width: p.width * precision, height: p.height * precision}, x, y)
+		return float64(to.X) / precision, float64(to.Y) / precision
 	}
 	x0, y0 := at(0, 0)
 	x1, y1 := at(span, 0)
@@ -144,19 +127,19 @@ func (e *engine) inkOf(text *textPage, k int, r rune, p, bare strip, place func(
 	}
 	whole := image.Rectangle{Min: place(box.Left, box.Top), Max: place(box.Right, box.Bottom)}.Canon()
 	whole = whole.Inset(-1) // a stem may fill its box
-	on := whole.Intersect(image.Rect(0, 0, p.width, p.rows))
+	on := whole.Intersect(p.bounds())
 	if float64(on.Dx()*on.Dy()) < minVisible*float64(whole.Dx()*whole.Dy()) {
 		return inventory.Cut
 	}
 	darkest, lightest := p.extremes(on)
-	if core := image.Rect(on.Min.X-1, on.Min.Y+1, on.Max.X+1, on.Max.Y-2).Intersect(image.Rect(0, 0, p.width, p.rows)); core.Dy() >= 4 {
+	if core := image.Rect(on.Min.X-1, on.Min.Y+1, on.Max.X+1, on.Max.Y-2).Intersect(p.bounds()); core.Dy() >= 4 {
 		if d, l := p.extremes(core); !threshold.Legible(0, int(l)) { // the letter is at the edge of a nearly black fill
 			darkest, lightest = d, l
 		}
 	}
 	inked, dark := lightest-darkest >= minContrast, lightest < 0x80
 	switch {
-	case lightest-darkest >= ampleContrast && p.isSameAs(bare, on) && e.isDarkInk(text.ref, k):
+	case lightest-darkest >= ampleContrast && p.isSameAs(bare, on) && text.isDarkInk(k):
 		return inventory.Cut
 	case inked && (unicode.IsUpper(r) || unicode.IsDigit(r)) && max(box.Top-box.Bottom, box.Right-box.Left) < minCapital:
 		return inventory.Tiny
@@ -165,12 +148,12 @@ func (e *engine) inkOf(text *textPage, k int, r rune, p, bare strip, place func(
 	case lightest-darkest >= ampleContrast && !dark:
 		return inventory.Legible
 	}
-	fill, err := e.lib.FPDFText_GetFillColor(&requests.FPDFText_GetFillColor{TextPage: text.ref, Index: k})
-	if err != nil {
+	fill, ok := text.fill(k)
+	if !ok {
 		return inventory.Cut
 	}
 	coloured := max(fill.R, fill.G, fill.B)-min(fill.R, fill.G, fill.B) >= 0x80
-	grey := int(30*fill.R+59*fill.G+11*fill.B) / 100
+	grey := fill.grey()
 	if inked && p.isFilled(on.Inset(1), grey) { // the contrast is that of a line beside a hidden letter
 		inked, darkest = false, uint8(grey)
 	}

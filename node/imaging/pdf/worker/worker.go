@@ -125,7 +125,7 @@ func (s *server) serve(f frame) error {
 	switch {
 	case err == nil:
 		return nil
-	case errors.As(err, &end):
+	case errors.As(err, &end) && !s.engine.refused: // PDFium traps when it runs out of memory
 		return end.error
 	}
 	why := pdf.Damaged
@@ -164,8 +164,12 @@ func (s *server) handle(f frame) error {
 		if err != nil {
 			return err
 		}
+		images, err := s.engine.listImages()
+		if err != nil {
+			return err
+		}
 		b := binary.BigEndian.AppendUint64(nil, math.Float64bits(w))
-		return s.fatal(s.send(pdf.Measured, binary.BigEndian.AppendUint64(b, math.Float64bits(h)), s.engine.listImages()))
+		return s.fatal(s.send(pdf.Measured, binary.BigEndian.AppendUint64(b, math.Float64bits(h)), images))
 	case f.t == pdf.Draw && pdf.ParseNumbers(f.b, &page, &width, &height) && width > 0 && height > 0 && width <= pdf.MaxSide && height <= pdf.MaxSide:
 		if err := s.draw(page, width, height); err != nil {
 			return err

@@ -39,6 +39,13 @@ func confine() error {
 	})
 }
 
+// input returns standard input, which it switches to the runtime's poller. In Go 1.26, a garbage collection
+// that starts just as a goroutine enters a blocking read can stop the process until that read returns.
+func input() *os.File {
+	_ = syscall.SetNonblock(0, true) // a blocking pipe works too
+	return os.NewFile(0, "stdin")
+}
+
 // growPipe enlarges a pipe's buffer to hold a whole worker message, so that the reader
 // wakes once per message.
 func growPipe(pipe *os.File) {

@@ -13,6 +13,8 @@ import (
 // confine does nothing. Only the WebAssembly memory limit applies.
 func confine() error { return nil }
 
+func input() *os.File { return os.Stdin }
+
 func growPipe(*os.File) {}
 
 // runOnTmpfs is not supported on this system.

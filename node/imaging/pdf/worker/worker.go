@@ -45,7 +45,7 @@ func Main() int {
 		return runOnTmpfs(os.Args[2], os.Args[3], os.Args[4], os.Args[5:])
 	}
 	growPipe(os.Stdout)
-	if err := run(os.Stdin, os.Stdout); err != nil {
+	if err := run(input(), os.Stdout); err != nil {
 		fmt.Fprintln(os.Stderr, err)
 		return 1
 	}

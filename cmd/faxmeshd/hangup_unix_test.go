@@ -44,7 +44,7 @@ func TestNodeOutlivesItsTerminal(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer systemd.Close()
-	node.Env = append(os.Environ(), "NOTIFY_SOCKET="+systemd.LocalAddr().String())
+	node.Env = append(os.Environ(), noPrepareVariable+"=1", "NOTIFY_SOCKET="+systemd.LocalAddr().String())
 	log, err := node.StderrPipe()
 	if err != nil {
 		t.Fatal(err)

@@ -33,6 +33,14 @@ const catchUpTimeout = 15 * time.Second
 // Go runtime otherwise retains about twice the live heap, or all of a past peak.
 const freeMemoryInterval = 30 * time.Second
 
+// prepareDelay is how long a ready node waits before it compiles the PDF renderer, so that its returning
+// clients come first, and a node that is stopped at once does not compile at all.
+const prepareDelay = 3 * time.Second
+
+// noPrepareVariable names an environment variable that leaves compiling to the first PDF. Tests that run
+// many nodes on one machine set it.
+const noPrepareVariable = "FAXMESH_PDF_ON_DEMAND"
+
 type runFlags struct {
 	dir   string
 	ready string
@@ -231,6 +239,9 @@ func (a *app) serve(ctx context.Context, n *node.Node, r runFlags, log *slog.Log
 	}
 	notifySystemd(log, "READY=1\nSTATUS="+text)
 	gcpace.Start()
+	if os.Getenv(noPrepareVariable) == "" {
+		defer time.AfterFunc(prepareDelay, n.PrepareRenderer).Stop()
+	}
 	unused := time.NewTicker(freeMemoryInterval)
 	defer unused.Stop()
 	for {

@@ -46,7 +46,8 @@ func TestScripts(t *testing.T) {
 		RequireExplicitExec: true,
 		Condition:           ground.ScriptCondition,
 		Setup: func(env *testscript.Env) error {
-			env.Setenv("NCFX_WEB_PORT", "0")          // many nodes share this machine
+			env.Setenv("NCFX_WEB_PORT", "0") // many nodes share this machine
+			env.Setenv(noPrepareVariable, "1")
 			env.Setenv("NCFX_READING_ON", "0")        // a page takes seconds
 			env.Setenv("GOGC", "400")                 // most commands exit before the first GC
 			env.Setenv("GORACE", "atexit_sleep_ms=0") // saves a second per command under the race detector

@@ -53,6 +53,9 @@ func (d *Drawer) Reload(covers *cover.Press, warnings []string) {
 	d.warnings.Store(new(fitNotes(warnings)))
 }
 
+// Prepare compiles the PDF renderer ahead of the first document. See pdf.Workers.Prepare.
+func (d *Drawer) Prepare() { d.workers.Prepare() }
+
 // Close stops the worker processes.
 func (d *Drawer) Close() error { return d.workers.Close() }
 

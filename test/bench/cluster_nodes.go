@@ -237,6 +237,7 @@ func (c *nodes) run(args ...string) (*process, error) { return c.runBy((*exec.Cm
 func (c *nodes) runBy(start func(*exec.Cmd) error, args ...string) (*process, error) {
 	p := &process{cmd: exec.Command(c.program, args...), ended: make(chan struct{}), more: make(chan struct{})}
 	p.cmd.Dir, p.cmd.Env = c.dir, append(append(os.Environ(), "NCFX_READING_ON=0", "NCFX_TELEPHONE_CALLOWNNUMBERS=1"), c.env...) // make real calls instead of delivering internally
+	p.cmd.Env = append(p.cmd.Env, "FAXMESH_PDF_ON_DEMAND=1")
 	out, in, err := os.Pipe()
 	if err != nil {
 		return nil, err

@@ -51,6 +51,7 @@ func runWalkThrough(t *testing.T, script, want string) (dir string) {
 	defer cancel()
 	shell := exec.CommandContext(ctx, "sh", "-eu")
 	shell.Dir = dir
+	shell.Env = append(shell.Environ(), "FAXMESH_PDF_ON_DEMAND=1") // or each node would compile PDFium
 	shell.Stdin = strings.NewReader(script)
 	shell.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
 	log, err := os.Create(filepath.Join(dir, "log"))

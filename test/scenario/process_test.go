@@ -44,6 +44,7 @@ func startCommand(t *testing.T, dir string, env []string, cmd *exec.Cmd) *proces
 	p.cmd.Dir = dir
 	p.cmd.Env = append(p.cmd.Environ(), "NCFX_TELEPHONE_CALLOWNNUMBERS=1") // the tests need real calls, not internal delivery
 	p.cmd.Env = append(p.cmd.Env, "NCFX_READING_ON=0")                     // a page takes seconds
+	p.cmd.Env = append(p.cmd.Env, "FAXMESH_PDF_ON_DEMAND=1")               // or each node would compile PDFium
 	if slices.Contains(cmd.Args, "run") {
 		p.cmd.Env = append(p.cmd.Env, "NCFX_HEADER_ON=0", "NCFX_WEB_PORT=0") // pages are compared pixel by pixel
 		p.cmd.Env = append(p.cmd.Env, "NCFX_WEB_SENDDELAY=0")

@@ -38,7 +38,8 @@ type process struct {
 	idle   *time.Timer
 }
 
-func (ws *Workers) start(ctx context.Context) (*process, error) {
+// start starts a worker with launch, and waits until it is ready.
+func (ws *Workers) start(ctx context.Context, launch func(*exec.Cmd) error) (*process, error) {
 	if os.Getenv(WorkerVariable) != "" {
 		return nil, fmt.Errorf("%w: this process is itself a PDF worker and must not start another", ErrWorker)
 	}
@@ -57,7 +58,7 @@ func (ws *Workers) start(ctx context.Context) (*process, error) {
 		return nil, fmt.Errorf("%w: %w", ErrWorker, err)
 	}
 	p.in, p.out = in, bufio.NewReaderSize(out, 64<<10)
-	if err := p.cmd.Start(); err != nil {
+	if err := launch(p.cmd); err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrWorker, err)
 	}
 	err = p.withTimeout(ctx, startTime, func() error {

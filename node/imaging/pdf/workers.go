@@ -36,12 +36,14 @@ type Config struct {
 	Command []string
 	// Fonts names font files for annotations and form fields, in addition to the system's.
 	Fonts []string
-	// Cache is an optional directory for PDFium's compiled code (20 MB), which saves two
+	// Cache is an optional directory for PDFium's compiled code (20 MB), which saves several
 	// seconds per worker start. It is created if missing, and ignored if other users can
 	// access it.
 	Cache string
 	// Limit is the maximum number of workers. The default is the CPU count.
 	Limit int
+	// OnCompile is called when a document has to wait for PDFium to be compiled. It may be nil.
+	OnCompile func()
 	// Log receives worker events. It may be nil.
 	Log *slog.Logger
 }
@@ -71,6 +73,10 @@ type Workers struct {
 	config Config
 	slots  chan struct{} // semaphore of busy workers
 
+	unused    context.Context // ends when a document needs a worker, or the pool is closed
+	use       context.CancelFunc
+	preparing sync.Mutex // held by Prepare
+
 	mu     sync.Mutex
 	idle   []*process // most recently used last
 	closed bool
@@ -96,7 +102,9 @@ func NewWorkers(c Config) *Workers {
 		c.Log.Warn("PDF renderer cache disabled because its directory cannot be used", "directory", c.Cache, "error", err)
 		c.Cache = ""
 	}
-	return &Workers{config: c, slots: make(chan struct{}, min(c.Limit, MaxWorkers))}
+	ws := &Workers{config: c, slots: make(chan struct{}, min(c.Limit, MaxWorkers))}
+	ws.unused, ws.use = context.WithCancel(context.Background())
+	return ws
 }
 
 // executable returns the path of the running executable. On Linux it stays valid after an
@@ -142,7 +150,7 @@ func (ws *Workers) acquire(ctx context.Context, d *Document, page int) (*process
 	}
 	p, err := ws.pick(d, page)
 	if p == nil && err == nil {
-		p, err = ws.start(ctx)
+		p, err = ws.startNow(ctx)
 	}
 	if err != nil {
 		<-ws.slots
@@ -249,6 +257,9 @@ func (ws *Workers) holder(d *Document) *process {
 
 // Close stops the workers, waiting for busy ones to finish their page.
 func (ws *Workers) Close() error {
+	ws.use()
+	ws.preparing.Lock()
+	defer ws.preparing.Unlock()
 	ws.mu.Lock()
 	ws.closed = true
 	idle := ws.idle

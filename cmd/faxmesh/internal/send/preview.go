@@ -5,7 +5,6 @@ import (
 	"context"
 	"fmt"
 	"io"
-	"log/slog"
 	"os"
 	"path/filepath"
 	"strconv"
@@ -158,7 +157,12 @@ func (a *app) preview(ctx context.Context, p previewOptions) (err error) {
 // convert renders p's files as fax pages, as a node would, with cover page c if not nil. Call
 // done to release the pages.
 func (a *app) convert(ctx context.Context, p previewOptions, c *fax.Cover) (_ cli.FaxPages, done func(), err error) {
-	workers := pdf.NewWorkers(pdf.Config{Cache: cacheDir(), Limit: 1, Fonts: p.fonts, Log: slog.New(slog.DiscardHandler)})
+	workers := pdf.NewWorkers(pdf.Config{
+		Cache:     cacheDir(),
+		Limit:     1,
+		Fonts:     p.fonts,
+		OnCompile: func() { fmt.Fprintln(a.Err, "preparing the PDF renderer for its first use; this takes a few seconds") },
+	})
 	defer workers.Close()
 	press, err := cover.Open(p.template, p.fonts)
 	if err != nil {

@@ -1,0 +1,14 @@
+package pdf
+
+import (
+	"os/exec"
+	"syscall"
+
+	"golang.org/x/sys/windows"
+)
+
+// startIdle starts cmd at the lowest priority.
+func startIdle(cmd *exec.Cmd) error {
+	cmd.SysProcAttr = &syscall.SysProcAttr{CreationFlags: windows.IDLE_PRIORITY_CLASS}
+	return cmd.Start()
+}

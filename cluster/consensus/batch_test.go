@@ -52,6 +52,7 @@ func TestBatcher(t *testing.T) {
 		command("g", 2*batchDelay)
 		command("h", 0)
 		time.Sleep(3 * batchDelay)
+		synctest.Wait()
 		if want := []string{"a 0s", "b 1ms", "c 2ms", "d 3ms", "e 7ms", "f 7ms", "g 10ms", "h 20ms"}; !slices.Equal(went, want) {
 			t.Errorf("they went as %q, want %q", went, want)
 		}

@@ -24,7 +24,7 @@ type shape struct {
 	blocks   []int
 	grey     int  // the median
 	width    int  // of its strokes in pixels, too low by up to a block
-	length   int  // of its strokes, in multiples of their width
+	length   int  // of its strokes, in multiples of their width; 0 if they may be cells
 	crossed  int  // blocks with darker ink
 	reversed bool // it may be the fill behind white text, and is never lightened
 	letter   bool // it is bent or slanted, unlike highlighter and shaded cells
@@ -99,7 +99,8 @@ func (p *page) measureShape(blocks []int, behind, open grid) (shape, bool) {
 	low, median, _ := p.dark.deciles(flat)
 	s, ink := shape{blocks: blocks, grey: median}, uint8(low*3/4)
 	var box image.Rectangle
-	area, outline := 0, 0   // in blocks and their sides
+	area, outline := 0, 0 // in blocks and their sides
+	slanted := 0
 	ruled, enclosed := 0, 0 // the parts of the outline along ink, and along thin light strokes
 	for _, i := range blocks {
 		edge := uint8((s.grey + int(behind.v[i])) / 2)
@@ -110,6 +111,9 @@ func (p *page) measureShape(blocks []int, behind, open grid) (shape, bool) {
 		box = box.Union(p.block(i))
 		if p.dark.v[i] < ink {
 			s.crossed++
+		}
+		if p.isSlantedEdge(i, s.grey, int(behind.v[i])) {
+			slanted++
 		}
 		for _, k := range [...]int{i - 1, i + 1, i - behind.w, i + behind.w} {
 			if k >= 0 && k < len(behind.v) && p.light.v[k] > edge {
@@ -123,15 +127,42 @@ func (p *page) measureShape(blocks []int, behind, open grid) (shape, bool) {
 		}
 	}
 	// The mean width of a shape is twice its area over its outline. That of a rectangle is at least half its side.
-	s.width = 2 * blockWidth * area / max(outline, 1)
+	s.width = 2 * blockWidth * area / max(outline-ruled/3, 1) // text frays the outline
 	s.length = outline * outline / max(4*area, 1)
+	// Adjacent table cells are bent too, but have no slanted edges, and are wider or longer than the strokes of an E.
+	if 50*slanted < outline && (s.width > broadStroke/2 || s.length > 20) {
+		s.length = 0
+	}
 	side := min(box.Dx()/blockWidth, box.Dy()/p.blockHeight)
 	isBent := side >= minSide && 5*area <= outline*side
-	isFill := 8*ruled >= 7*outline || s.width >= broadStroke && low < half // the cells of a table, or a dark figure
+	isFill := s.width >= broadStroke && low < half // a dark figure
 	isGround := slices.ContainsFunc(flat, func(i int) bool { return p.ground.v[i] <= p.light.v[i]+sameTone })
 	s.reversed = isGround && 5*enclosed > outline-ruled || isBent && p.isLabel(box, s.grey)
 	s.letter = isBent && !isFill && !s.reversed && 2*enclosed <= outline-ruled && 6*len(flat) >= len(blocks)
 	return s, s.grey >= nearlyBlack
+}
+
+// isSlantedEdge reports whether block i is a step in the sharp outline of a tint, away from ink. The corner
+// of a rectangle is none.
+func (p *page) isSlantedEdge(i, grey, ground int) bool {
+	const maxRun = 3 // blocks to the next step
+	w, quarter := p.dark.w, (ground-grey)/4
+	if i <= maxRun*w || i+maxRun*w+1 >= len(p.dark.v) {
+		return false
+	}
+	inside := func(k int) bool { return int(p.light.v[k]) <= grey+2*quarter }
+	ends := func(d int) bool {
+		return !inside(i+d) && int(min(p.dark.v[i], p.dark.v[i+d], p.dark.v[i+2*d])) >= grey-quarter-sameTone &&
+			int(max(p.light.v[i+d], p.light.v[i+2*d]))-int(p.dark.v[i]) >= 3*quarter
+	}
+	for _, d := range [...]image.Point{{-1, -w}, {1, -w}, {-1, w}, {1, w}} {
+		for run := 1; run <= maxRun && ends(d.X) && ends(d.Y); run++ {
+			if inside(i+d.X-run*d.Y) || inside(i+d.Y-run*d.X) {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 // isLabel reports whether box is larger than a small letter, and has the given grey or ink in almost every block.
@@ -180,7 +211,7 @@ func (p *page) findStamps(tinted, behind grid) (found []shape) {
 		length, crossed, widths := 0, 0, 0
 		for _, i := range word {
 			s := shapes[i]
-			if s.letter && s.crossed > 0 {
+			if s.letter && min(s.length, s.crossed) > 0 {
 				length += min(s.length, s.crossed) // a heading may just touch a line
 				crossed += s.crossed
 				greys = append(greys, s.grey)
@@ -268,9 +299,33 @@ func (p page) drawStamps(b *t4.Bitmap, photoMask, enlarged grid) {
 		// A wide, pale watermark can spare the spaces between words, which helps OCR.
 		dots[k] = p.clearOfText(b, dots[k], s.width*s.width/(288-s.grey))
 	}
+	spared := p.aroundPunctuation(b, tint)
 	for _, at := range slices.Concat(dots...) {
-		setInk(b, at)
+		if !isInk(spared, at) {
+			setInk(b, at)
+		}
 	}
+}
+
+// aroundPunctuation returns the surroundings of the points, commas and dashes in b, which a pattern would hide.
+func (p *page) aroundPunctuation(b *t4.Bitmap, tint grid) *t4.Bitmap {
+	ink, around := newGrid(p.Width, p.Height, 0), t4.NewBitmap(p.Width, p.Height)
+	for at := range p.pixels(p.bounds()) {
+		if isInk(b, at) && int(p.Row(at.Y)[at.X])+faintStroke < int(tint.row(at.Y)[at.X]) {
+			ink.row(at.Y)[at.X] = 255
+		}
+	}
+	margin := image.Pt(blockWidth, 2*p.blockHeight)
+	for _, region := range ink.regions(nil) {
+		var box image.Rectangle
+		for _, i := range region {
+			box = box.Union(image.Rect(0, 0, 1, 1).Add(image.Pt(i%ink.w, i/ink.w)))
+		}
+		if len(region) > p.blockHeight && box.Dy() <= margin.Y && box.Dx() <= 5*blockWidth {
+			stipple(around, image.Rectangle{box.Min.Sub(margin), box.Max.Add(margin)}.Intersect(p.bounds()), 1)
+		}
+	}
+	return around
 }
 
 // clearOfText returns the dots that are over margin pixels beside the ink of b. In dense text it narrows the

@@ -133,3 +133,53 @@ func TestCellsWithWhiteTextAreNoStamp(t *testing.T) {
 		t.Errorf("the fill behind the text is only %.2f black", share)
 	}
 }
+
+func TestDecimalPointUnderStamp(t *testing.T) {
+	g := paragraph(0)
+	g.fill(120, 180, 160, 220, 255)
+	g.fill(135, 198, 138, 201, 0)
+	g.overprint(200, inRings)
+	b := Page(g, t4.Fine, Auto)
+	for at := range g.pixels(image.Rect(132, 192, 141, 207)) {
+		if isInk(b, at) != at.In(image.Rect(135, 198, 138, 201)) {
+			t.Fatalf("the pixel at %v is wrong", at)
+		}
+	}
+}
+
+// Flagged cells form bent shapes with text on them, but have no slanted edges.
+func TestAdjacentCellsAreNoStamp(t *testing.T) {
+	text, g := paragraph(0), paragraph(0)
+	g.overprint(205, func(at image.Point) bool {
+		left := 30 + 170*((at.Y+22)/36%2)
+		return at.In(image.Rect(left, 50, left+200, 338))
+	})
+	b := Page(g, t4.Fine, Text)
+	for at := range g.pixels(g.bounds()) {
+		if text.Row(at.Y)[at.X] == 255 && isInk(b, at) {
+			t.Fatalf("there is a dot at %v", at)
+		}
+	}
+}
+
+func TestStampWithoutCurves(t *testing.T) {
+	text, g := paragraph(0), paragraph(0)
+	inLetterE := func(at image.Point) bool {
+		x, y := at.X%70, at.Y-150
+		return at.In(image.Rect(140, 150, 420, 226)) && (x < 14 || x < 54 && y%31 < 14)
+	}
+	g.overprint(190, inLetterE)
+	b := Page(g, t4.Fine, Text)
+	free, dots := 0, 0
+	for at := range g.pixels(g.bounds()) {
+		if inLetterE(at) && text.Row(at.Y)[at.X] == 255 {
+			free++
+			if isInk(b, at) {
+				dots++
+			}
+		}
+	}
+	if 100*dots < 15*free {
+		t.Errorf("%d of the stamp's %d pixels are black", dots, free)
+	}
+}

@@ -89,13 +89,14 @@ func TestBackup(t *testing.T) {
 	if err := os.Rename(l.path("lost-west"), l.path("west")); err != nil {
 		t.Fatal(err)
 	}
-	mark := south.proc.output.mark()
 	west := start(t, l.dir, "faxmeshd", "run", "--data", "west")
-	south.proc.output.await(t, mark, `msg="cluster connection rejected"`, readyTimeout)
+	west.output.await(t, 0, `the certificate for node \"south\" does not belong to a cluster member`, readyTimeout) // they have met
 	if members := l.mustRun(t, "faxmeshd", "status", "--data", "south"); strings.Contains(members, "west") {
 		t.Errorf("a node of before is a member again:\n%s", members)
 	}
 	west.kill()
+	ctx, cancel = requestContext(t)
+	defer cancel()
 	token, err := s.client.NewToken(ctx, 1, 1)
 	if err != nil {
 		t.Fatal(err)

@@ -54,7 +54,8 @@ func (r Report) CutOff(dataDir string, whyUnreachable func(node string) link.Hin
 func (r Report) NoTCP(whyUnreachable func(node string) link.Hindrance) (warnings []string) {
 	for _, m := range r.Members {
 		if !m.Answered && whyUnreachable(m.Name).What == link.NoTCP {
-			warnings = append(warnings, fmt.Sprintf("TCP is blocked between node %s and %s at %s, which is running and responds over UDP: open TCP port %s in both directions in the firewalls between them",
+			warnings = append(warnings, fmt.Sprintf("TCP is blocked between node %s and %s at %s, which is running and responds over UDP: "+
+				"open TCP port %s in both directions in the firewalls between them",
 				r.Node, m.Name, m.PeerAddr, portOf(m.PeerAddr)))
 		}
 	}

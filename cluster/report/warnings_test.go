@@ -71,7 +71,8 @@ func TestClosedPort(t *testing.T) {
 	inside := Report{Node: "west", Members: []Member{north, {Name: "south"}, west}}
 	inside.CheckPort(func(string) bool { return false })
 	inside.CheckPort(func(string) bool { return true })
-	if len(inside.Warnings) != 1 || !strings.Contains(inside.Warnings[0], "reaches north, but cannot be reached from there at 10.0.0.3:7487") {
+	const want = "reaches north, but cannot be reached from there at 10.0.0.3:7487"
+	if len(inside.Warnings) != 1 || !strings.Contains(inside.Warnings[0], want) {
 		t.Errorf("west warns %q", inside.Warnings)
 	}
 }

@@ -11,6 +11,7 @@ import (
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/datadir"
+	"github.com/faxmesh/faxmesh/cluster/ledger"
 	"github.com/faxmesh/faxmesh/node/internal/autobackup"
 	"github.com/faxmesh/faxmesh/node/internal/escalation"
 	"github.com/faxmesh/faxmesh/node/internal/prefetch"
@@ -24,6 +25,16 @@ func (n *Node) openHousekeeping() {
 	n.repeat(n.dialling.AnnounceTask(n.live.changes()))
 	n.repeat(escalation.Config{Cluster: n.cluster}.Tasks()...)
 	n.repeat(siterecords.Config{Cluster: n.cluster, Settings: n.settings}.Tasks()...)
+	n.repeat(task.Task{Name: "finish-upgrade", When: n.cluster.Leads, Every: time.Second, Step: n.finishUpgrade})
+}
+
+// finishUpgrade puts the rules of this release into force once all members have it.
+func (n *Node) finishUpgrade(ctx context.Context) error {
+	upgraded, err := n.cluster.Ledger().Upgraded()
+	if err != nil || upgraded || !n.cluster.Ledger().SupportsCommand(ledger.FinishUpgrade{}) {
+		return err
+	}
+	return n.cluster.Commit(ctx, ledger.FinishUpgrade{})
 }
 
 func (n *Node) openBackups() {

@@ -125,9 +125,7 @@ func applyOne(st state, e Entry) (r Result, needs int, err error) {
 // means that the state is corrupt and is fatal for this node.
 func execute(d *draft, c Command) (r Result, err error) {
 	r.Index = d.index
-	if !d.usesRevision6() && neededFor(c) > Revision5 {
-		d.mark(inMeta, keyRevision6)
-	}
+	d.noteLevel(neededFor(c))
 	r.Job, err = c.apply(d)
 	if d.fault != nil {
 		return r, d.fault

@@ -181,6 +181,9 @@ var commandTable = [...]*commandType{
 	362: row[DropSite](quorumOnly, changingSettings, MaxCommand),
 	365: row[SetActivation](quorumOnly, otherChange, MaxCommand),
 	366: row[MarkArrived](quorumOnly, otherChange, MaxCommand),
+
+	// Release 0.7
+	400: row[FinishUpgrade](quorumOnly, otherChange, MaxCommand),
 }
 
 // commandType is a row of commandTable.

@@ -108,10 +108,6 @@ func NotUpgraded(nodes []fax.Node, level int, kind fax.Kind) error {
 	return fax.Errorf(kind, "this operation is available only after all nodes have been upgraded; not yet upgraded: %s", strings.Join(older, ", "))
 }
 
-// usesRevision6 reports whether a command of Revision6 has been applied, after which no older node
-// can follow the log. Released commands may then have effects that an older node would omit.
-func (d *draft) usesRevision6() bool { return d.has(inMeta, keyRevision6) }
-
 // Needs returns the highest command number that a node must support to apply an encoded
 // command, counting nested commands and newer fields. An older node must not receive the
 // command.

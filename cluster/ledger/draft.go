@@ -124,7 +124,8 @@ var buckets = [...]bucket{inMeta, inAccounts, inNodes, inSites, inTokens, inRule
 const (
 	keyFormat        = "format"   // u16: formatNumber
 	keyApplied       = "applied"  // u64: index of the last applied entry; package storage writes it, and "chain"
-	keyRevision6     = "rev6"     // nothing: see usesRevision6
+	keyRevision6     = "rev6"     // nothing: see noteLevel
+	keyRevision7     = "rev7"     // likewise
 	keyNeeds         = "needs"    // u64: highest command number in any applied entry
 	keySummarized    = "summary1" // u64: the log index that the search summaries reflect
 	keyActivity      = "activity" // see activityHead

@@ -144,6 +144,11 @@ func (c *Client) AddPerson(ctx context.Context, a fax.NewAccount) error {
 	return do(ctx, c, wire.AskAddPerson, &wire.AddPerson{Account: a})
 }
 
+// AccountsWithoutDefault lists the accounts in several departments that have no fax.DepartmentSetting.
+func (c *Client) AccountsWithoutDefault(ctx context.Context) ([]string, error) {
+	return collect(ctx, c, wire.AskWithoutDefault, &wire.Done{})
+}
+
 // SetHelpdesk lets an account manage the people of departments, or of none.
 func (c *Client) SetHelpdesk(ctx context.Context, account string, departments []string) error {
 	return do(ctx, c, wire.AskSetHelpdesk, &wire.SetHelpdesk{Name: account, Departments: departments})

@@ -74,6 +74,7 @@ func (x *Writer) Add(a fax.Activity) error {
 		return fmt.Errorf("the node's activity record is corrupt: entry %d breaks the hash chain after entry %d; run faxmeshd status on the node", a.Seq, x.seq)
 	}
 	x.seq, x.chain = a.Seq, a.Chain
+	a.Values, a.Former = nil, false // the hash does not cover them
 	return x.write(a)
 }
 
@@ -129,6 +130,8 @@ func (v *verifier) entries(head fax.ActivityHead, visit func(fax.Activity)) erro
 // prevHash.
 func checkEntry(head fax.ActivityHead, prevSeq uint64, prevHash string, a fax.Activity) error {
 	switch {
+	case a.Values != nil || a.Former:
+		return fmt.Errorf("entry %d has been changed: it has a field that exports do not have", a.Seq)
 	case a.Seq > head.Last:
 		return fmt.Errorf("entry %d was inserted after signing: the signature covers entries only up to %d", a.Seq, head.Last)
 	case a.Seq > prevSeq+1:

@@ -53,6 +53,9 @@ func Forwards(a fax.Activity, id string) bool {
 	if !IsForward(a) {
 		return false
 	}
+	if a.Values != nil {
+		return a.Object == ForwardID(id, a.Values.Number)
+	}
 	number, _, _ := strings.Cut(strings.TrimPrefix(a.Detail, "to "), ", ")
 	return a.Object == ForwardID(id, number)
 }

@@ -143,6 +143,8 @@ type NewAccount struct {
 	MustChange  bool     `msgpack:"m,omitempty"` // the password must be changed at the first login
 	Rights      Rights   `msgpack:"r"`
 	Departments []string `msgpack:"d,omitempty"`
+	// Mail is an address that gets a link to each received or failed fax.
+	Mail string `msgpack:"ml,omitempty" needs:"mail addresses of new accounts"`
 }
 
 // Roams returns the storage key of the account's profile and personal address book. A temporary

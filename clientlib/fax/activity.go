@@ -15,6 +15,44 @@ type Activity struct {
 	Vouched string `msgpack:"u,omitempty" json:"vouched,omitempty"`
 	// DetailCode is Detail as a code with values, or nil. It is not hashed, exported or archived.
 	DetailCode *Message `msgpack:"m,omitempty" json:"-"`
+	// Former is set if the account that acted has been removed. It is not stored.
+	Former bool `msgpack:"fo,omitempty" json:"former,omitempty"`
+	// Values holds the people and particulars of an entry since release 0.7. It is archived, but not
+	// hashed or exported.
+	Values *ActivityValues `msgpack:"v,omitempty" json:"values,omitempty"`
+}
+
+// Person identifies the holder of an account, also after its name has been reused.
+type Person struct {
+	Account  string `msgpack:"a" json:"account"`                       // the sign-in name
+	ID       uint64 `msgpack:"i" json:"id"`                            // tells apart the accounts that have had this name
+	FullName string `msgpack:"n,omitempty" json:"full_name,omitempty"` // at the time of the entry
+}
+
+// ActivityValues holds the content of an activity entry for programs and reports.
+type ActivityValues struct {
+	Actor  Person   `msgpack:"w,omitempty" json:"actor,omitzero"`   // omitted for an automatic action
+	People []Person `msgpack:"p,omitempty" json:"people,omitempty"` // those whom the action concerns; of a call, the sender
+	Number string   `msgpack:"n,omitempty" json:"number,omitempty"` // the other party of a new fax or a call
+	Pages  int      `msgpack:"g,omitempty" json:"pages,omitempty"`  // the pages that the other party has after a call
+	Copy   string   `msgpack:"c,omitempty" json:"copy,omitempty"`   // the ID of the fax that was made from the object
+	Target string   `msgpack:"t,omitempty" json:"target,omitempty"` // the address to which a received fax is delivered
+}
+
+// Actor returns the person who acted. It is zero for an automatic action, and for an entry without values.
+func (a Activity) Actor() Person {
+	if a.Values == nil {
+		return Person{}
+	}
+	return a.Values.Actor
+}
+
+// People returns those whom the action concerns, apart from its actor.
+func (a Activity) People() []Person {
+	if a.Values == nil {
+		return nil
+	}
+	return a.Values.People
 }
 
 // ActivityFilter selects entries of the activity record. The zero value selects all

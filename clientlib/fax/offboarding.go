@@ -19,6 +19,10 @@ const (
 	RefBooks       ReferenceKind = "books"       // shared address books that name the account
 	RefTokens      ReferenceKind = "tokens"      // API tokens and the printer address
 	RefMail        ReferenceKind = "mail"        // the mail address and the sender addresses
+
+	// RefDeputies lists the people whose deputy the account is. It has no disposal, and is not among
+	// ReferenceKinds: each of them needs a deputy who is chosen for them.
+	RefDeputies ReferenceKind = "deputies"
 )
 
 // ReferenceKinds returns all kinds of reference, in display order.
@@ -89,7 +93,7 @@ const (
 
 // ReferenceList holds the references of one kind to an account.
 type ReferenceList struct {
-	// Kind is received, scheduled, routes, rules, webhooks, departments, books, tokens or mail.
+	// Kind is received, scheduled, routes, rules, webhooks, departments, books, tokens, mail or deputies.
 	Kind  ReferenceKind `msgpack:"k" json:"kind"`
 	Count int           `msgpack:"c" json:"count"` // the number of references
 	Items []Reference   `msgpack:"i" json:"items"` // the first 50 of them
@@ -99,4 +103,7 @@ type ReferenceList struct {
 type Reference struct {
 	Name   string `msgpack:"n" json:"name"`                       // a fax ID, called number, name or address
 	Detail string `msgpack:"d,omitempty" json:"detail,omitempty"` // such as a rule's actions or a webhook's URL
+	// Departments names those that have a fax, with commas. A received one returns there. A pending one goes to a
+	// successor who is a member, and is otherwise held.
+	Departments string `msgpack:"dp,omitempty" json:"departments,omitempty"`
 }

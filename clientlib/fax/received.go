@@ -30,7 +30,8 @@ type ReceivedFax struct {
 	// Unseen is set if the requesting account has not viewed the fax. It is not stored with
 	// the fax.
 	Unseen bool `msgpack:"us,omitempty" json:"unseen,omitempty"`
-	// Unread is set if no account has viewed the fax. It is not stored with the fax.
+	// Unread is set if no account has viewed the fax, or none of those to whom it was passed on. It is
+	// not stored with the fax.
 	Unread bool `msgpack:"ur,omitempty" json:"unread,omitempty"`
 	// Tray is the fax's tray in the cabinet that was listed. It is not stored with the fax.
 	Tray Tray `msgpack:"tray,omitempty" json:"tray,omitempty"`

@@ -65,6 +65,10 @@ type ExpiredFax struct {
 	At       Millis `msgpack:"t" json:"at"`                 // the time from which its age counts
 	Bytes    int64  `msgpack:"s" json:"bytes"`              // size of its documents, which other faxes may share
 	Held     bool   `msgpack:"h,omitempty" json:"held"`     // a RetentionHold prevents its deletion
+
+	Owners string `msgpack:"o,omitempty" json:"owners,omitempty"` // the fax's @departments, or else its accounts, with commas
+	Days   int    `msgpack:"n,omitempty" json:"days,omitempty"`   // the period that it has outlived
+	Rule   string `msgpack:"d,omitempty" json:"rule,omitempty"`   // the department that has this period; "" for the cluster
 }
 
 // RetentionPreview is the result of a dry run.

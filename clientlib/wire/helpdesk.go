@@ -33,6 +33,7 @@ func (m *AddPerson) Check() error {
 	var f validator
 	f.text("the account", m.Account.Name, fax.MaxName)
 	f.text("the full name", m.Account.FullName, fax.MaxExternalText)
+	f.text("the mail address", m.Account.Mail, fax.MaxExternalText)
 	f.text("the password", m.Account.Password, MaxPassword)
 	f.names("the departments", m.Account.Departments, fax.MaxDepartmentsOf)
 	return f.err

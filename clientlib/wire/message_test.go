@@ -192,6 +192,7 @@ func explicitExamples() []Message {
 		&PreviewRetention{Change: &fax.RetentionChange{Department: "records", Remove: true}},
 		&RetentionPreview{Preview: fax.RetentionPreview{Received: 1, Bytes: 9, Held: 2, Faxes: []fax.ExpiredFax{{ID: "a", Received: true, At: 1700000000000, Bytes: 9}}}},
 		&RetentionHoldList{Holds: []fax.RetentionHold{{Fax: "a", Why: "case 2291", By: "admin", At: 1700000000000}}},
+		&NameList{Accounts: []string{"reception"}},
 		&PutRetentionHold{Fax: "a", Why: "case 2291"},
 		&RoutingRuleList{Rules: []fax.RoutingRule{{Name: "adverts", Place: 1, Stations: []string{"TONER*"}, Junk: true}}},
 		&PutRoutingRule{Rule: fax.RoutingRule{Name: "ward", Called: []string{"0300..0399"}, Accounts: []string{"ana"}, Continue: true}},

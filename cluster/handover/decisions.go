@@ -119,6 +119,9 @@ func noteOf(a fax.Activity) ledger.Command {
 	}
 	if a.Seq, a.Chain, a.DetailCode = 0, "", nil; !activity.IsDisclosure(a.What) {
 		a.What, a.Detail = "lost-entry", strings.TrimSuffix(a.What+": "+a.Detail, ": ")
+		if a.Values != nil {
+			a.Values = &fax.ActivityValues{Actor: a.Actor(), People: a.People()}
+		}
 	}
 	if activity.IsListing(a.What) {
 		return ledger.NoteListing{Activity: a}

@@ -4,8 +4,8 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 )
 
-// BlockAccount blocks or unblocks an account. Blocking revokes its sessions and API tokens, and
-// holds its pending faxes. Nothing that an identity provider reports lifts a block.
+// BlockAccount blocks or unblocks an account. Blocking revokes its sessions and API tokens, holds its
+// pending faxes, and returns its departments' faxes. Nothing that an identity provider reports lifts a block.
 type BlockAccount struct {
 	Name    string     `msgpack:"n"`
 	Blocked bool       `msgpack:"k"`
@@ -16,6 +16,9 @@ type BlockAccount struct {
 
 func (c BlockAccount) apply(d *draft) (*fax.Job, error) {
 	r, err := d.account(c.Name)
+	if err == nil && c.Blocked { // also if it was blocked before Revision7
+		d.returnOpenFaxes(r.owner(), stamp{c.By, c.Node, c.At})
+	}
 	if err != nil || r.Account.Blocked == c.Blocked {
 		return nil, err
 	}

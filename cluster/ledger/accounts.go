@@ -109,7 +109,7 @@ func (c SetPassword) apply(d *draft) (*fax.Job, error) {
 	d.setPassword(r, c.Hash, c.Must, c.At)
 	if c.By != r.Account.Name {
 		d.removeSignature(r.owner(), c.By, c.Node, c.At)
-		if old := load[leaveRecord](d, inLeaves, r.owner().prefix()); old != nil { // an intruder may have named the deputy
+		if old := load[leaveRecord](d, inLeaves, r.owner().prefix()); old != nil && !old.Arranged { // an intruder may have named the deputy
 			d.endLeave(old.Who, stamp{c.By, c.Node, c.At})
 		}
 	}
@@ -171,13 +171,13 @@ func (c DropAccount) apply(d *draft) (*fax.Job, error) {
 	if r.Account.Visitor {
 		d.eraseVisitor(r, c.At)
 	}
-	d.dropLogin(r)
-	d.record(fax.Activity{At: c.At, Who: who(c.By, c.Node), Node: c.Node, What: "drop-account", Object: r.Account.Name})
+	d.dropLogin(r, stamp{c.By, c.Node, c.At}, "")
 	return nil, nil
 }
 
-// dropLogin deletes an account and all references to it, but keeps its faxes.
-func (d *draft) dropLogin(r *accountRecord) {
+// dropLogin deletes an account and all references to it, but keeps its personal faxes. detail is
+// for the activity record.
+func (d *draft) dropLogin(r *accountRecord, s stamp, detail string) {
 	name := r.Account.Name
 	// A leftover route would deliver faxes to the next account with this name.
 	d.removeFromRoutes(name)
@@ -186,7 +186,13 @@ func (d *draft) dropLogin(r *accountRecord) {
 	for _, s := range d.seats(name) {
 		d.dropSeat(s)
 	}
-	d.leaveDepartments(r.owner())
+	d.returnOpenFaxes(r.owner(), s)
+	for _, department := range d.departmentsOf(r.owner()) {
+		d.leaveDepartment(department, r.owner())
+		if d.usesRevision7() {
+			d.left(department, r.owner(), s)
+		}
+	}
 	d.dropAPITokens(r.owner())
 	d.dropDraftsAndPrinter(r.owner())
 	d.dropEvents(name)
@@ -196,6 +202,7 @@ func (d *draft) dropLogin(r *accountRecord) {
 	if e := r.Account.External; e != nil {
 		d.delete(inExternal, externalKey(e.Source, e.ID))
 	}
+	d.record(s.entry("drop-account", name, detail))
 	d.delete(inAccounts, fax.Fold(name))
 }
 

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"iter"
+	"slices"
 	"strings"
 	"unicode/utf8"
 
@@ -40,8 +41,9 @@ func (d *draft) activityHead() (h activityHead) {
 }
 
 // record appends an entry to the activity record. Overlong texts are truncated rather than
-// rejected, so that every action is recorded.
-func (d *draft) record(a fax.Activity) { d.recordUpTo(a, maxDetail) }
+// rejected, so that every action is recorded. people are those whom the entry concerns, besides its
+// actor and its object.
+func (d *draft) record(a fax.Activity, people ...owner) { d.recordUpTo(a, maxDetail, people...) }
 
 // NoteListing is Note for an activity.List or activity.Search, whose detail may be longer.
 type NoteListing struct {
@@ -53,10 +55,11 @@ func (c NoteListing) apply(d *draft) (*fax.Job, error) {
 	return nil, nil
 }
 
-func (d *draft) recordUpTo(a fax.Activity, detailLimit int) {
+func (d *draft) recordUpTo(a fax.Activity, detailLimit int, people ...owner) {
 	if d.tentative != 0 { // island commands are recorded when they are imported
 		return
 	}
+	a.Values, a.Former = d.identify(a, people), false
 	a.Who = clip(a.Who, fax.MaxName)
 	a.Node = clip(a.Node, fax.MaxName)
 	a.What = clip(a.What, fax.MaxName)
@@ -244,8 +247,10 @@ func within(f fax.ActivityFilter, key []byte) bool {
 
 // MatchesActivity reports whether a passes f, apart from the range of entry numbers.
 func MatchesActivity(f fax.ActivityFilter, a fax.Activity) bool {
+	selected := func(p fax.Person) bool { return fax.Fold(p.Account) == fax.Fold(f.Account) }
 	switch {
-	case f.Account != "" && !actedAs(a.Who, f.Account) && fax.Fold(a.Object) != fax.Fold(f.Account):
+	case f.Account != "" && !actedAs(a.Who, f.Account) && fax.Fold(a.Object) != fax.Fold(f.Account) &&
+		!slices.ContainsFunc(a.People(), selected):
 		return false
 	case f.What != "" && a.What != f.What, !strings.HasPrefix(a.Object, f.Object) && !activity.Concerns(a, f.Object):
 		return false
@@ -261,7 +266,8 @@ func actedAs(actor, account string) bool {
 
 // entryPreview holds the fields of an activity entry that filters test.
 type entryPreview struct {
-	at fax.Millis
+	at     fax.Millis
+	values []byte // encoded
 	activity.Preview
 }
 
@@ -289,6 +295,9 @@ func peek(entry []byte) (g entryPreview, ok bool) {
 			g.What, left, ok = peekText(left)
 		case 'o':
 			g.Object, left, ok = peekText(left)
+		case 'v': // the last field
+			g.values = left
+			return g, true
 		case 't':
 			g.at, left, ok = peekTime(left)
 		default:
@@ -348,7 +357,20 @@ func mayMatch(f fax.ActivityFilter, account string, entry []byte) bool {
 	case f.Object != "" && !hasPrefix(g.Object, f.Object) && !g.IsForward() && !(activity.IsListing(string(g.What)) && bytes.Contains(g.Detail, []byte(f.Object))):
 		return false
 	}
-	return account == "" || hasFoldedPrefix(g.Who, account) || hasFoldedPrefix(g.Object, account)
+	return account == "" || hasFoldedPrefix(g.Who, account) || hasFoldedPrefix(g.Object, account) || mayName(g.values, account)
+}
+
+// mayName reports whether any string in the msgpack data starts with a folded name.
+func mayName(data []byte, folded string) bool {
+	for len(data) > 0 {
+		text, _, _ := peekText(data)
+		skip, _, ok := header(data)
+		if !ok || skip > len(data) || hasFoldedPrefix(text, folded) {
+			return true
+		}
+		data = data[skip:]
+	}
+	return false
 }
 
 func hasFoldedPrefix(text []byte, folded string) bool {

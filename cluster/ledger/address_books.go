@@ -68,8 +68,8 @@ func (c PutBook) apply(d *draft) (*fax.Job, error) {
 	if b.Limited {
 		readers = list(b.Readers)
 	}
-	d.record(fax.Activity{At: c.At, Who: who(c.By, c.Node), Node: c.Node, What: what, Object: b.Name,
-		Detail: "read by " + readers + "; edited by " + list(b.Editors)})
+	detail := "read by " + readers + "; edited by " + list(b.Editors)
+	d.record(stamp{c.By, c.Node, c.At}.entry(what, b.Name, detail), d.accountsNamed(slices.Concat(b.Readers, b.Editors)...)...)
 	return nil, nil
 }
 

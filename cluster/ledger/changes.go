@@ -94,6 +94,8 @@ func (t *touched) note(in bucket, key, value []byte) {
 		t.logins = append(t.logins, loginAccount+string(name))
 	case in == inRules || in == inPlan || in == inBlocked || in == inPolicy:
 		t.rules = true
+	case in == inLeaves:
+		t.routing = true
 	case in == inNodes || in == inSites || in == inNodeSettings:
 		t.rules, t.routing = true, true
 	case in == inExternal || in == inOffices || in == inDepartments || in == inRoutes || in == inRouting || in == inMeta && string(key) == keyRuleOrder || in == inSettings:

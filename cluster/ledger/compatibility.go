@@ -148,6 +148,11 @@ func neededFor(c Command) int {
 		need(Revision6, len(c.Filter) > 0)
 	case Note:
 		need(Revision6, c.Activity.DetailCode != nil)
+		need(Revision7, c.Activity.Values != nil || c.Activity.Former)
+	case NoteListing:
+		needs = max(needs, neededFor(Note(c)))
+	case SetDeputy:
+		need(Revision7, c.By != "")
 	case MoveObjects:
 		need(Revision6, c.Again)
 	case ImportFax:

@@ -156,6 +156,7 @@ func (c DeleteFax) remove(d *draft) (loc location, notice deletionNotice, err er
 
 func (d *draft) uncount(from location) {
 	d.delete(inCounts, needKey(from.ref))
+	d.delete(inCounts, passedKey(from.ref))
 	for _, viewer := range d.viewers(from.ref) {
 		d.setSeen(from, viewer, false)
 	}
@@ -218,8 +219,15 @@ func (c Finish) recordAfterDeletion(d *draft, err error) error {
 	if i := slices.Index(was.Lost, lostAttempt{c.Attempt, c.Node}); i >= 0 && !c.Lost {
 		was.Lost = slices.Delete(was.Lost, i, i+1)
 		d.store(inDeleted, refJob+c.Job, *was)
-		d.record(fax.Activity{At: c.At, Who: c.Node, Node: c.Node, What: "end-learned", Object: c.Job,
-			Detail: clip(fmt.Sprintf("deleted before; attempt %d, given up before, %s, status %d, %d pages confirmed: %s", c.Attempt, c.State, c.Status, c.Confirmed, c.Reason), maxDetail)})
+		d.record(fax.Activity{
+			At:     c.At,
+			Who:    c.Node,
+			Node:   c.Node,
+			What:   "end-learned",
+			Object: c.Job,
+			Detail: fmt.Sprintf("deleted before; attempt %d, given up before, %s, status %d, %d pages confirmed: %s", c.Attempt, c.State, c.Status, c.Confirmed, c.Reason),
+			Values: &fax.ActivityValues{Pages: c.Confirmed},
+		}, was.Owner)
 	}
 	return nil
 }

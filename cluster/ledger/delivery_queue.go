@@ -185,8 +185,19 @@ func (d *draft) endDelivery(e fax.Delivery, o Outcome) {
 	if o.Failed {
 		what = t.Kind + "-failed"
 	}
-	d.record(fax.Activity{At: o.At, Who: o.Node, Node: o.Node, What: clip(what, fax.MaxName), Object: cmp.Or(e.Event.Fax, e.Event.Alarm.ID),
-		Detail: clip(fmt.Sprintf("%s, to %s: %s", e.Event.Kind, t.Place(), o.Text), maxDetail)})
+	var values *fax.ActivityValues
+	if e.Event.Kind == fax.EventReceived || e.Event.Kind == fax.EventAssigned {
+		values = &fax.ActivityValues{Target: t.Address}
+	}
+	d.record(fax.Activity{
+		At:     o.At,
+		Who:    o.Node,
+		Node:   o.Node,
+		What:   clip(what, fax.MaxName),
+		Object: cmp.Or(e.Event.Fax, e.Event.Alarm.ID),
+		Detail: fmt.Sprintf("%s, to %s: %s", e.Event.Kind, t.Place(), o.Text),
+		Values: values,
+	})
 }
 
 // retainDelivery adds e to the history of failed or of other ended deliveries, dropping the

@@ -121,7 +121,12 @@ func (c PutDepartment) apply(d *draft) (*fax.Job, error) {
 	d.record(fax.Activity{At: c.At, Who: who(c.By, c.Node), Node: c.Node, What: what, Object: r.Department.Name, Detail: clip(after, maxDetail)})
 	for _, m := range former {
 		if r.indexOf(m.Account) < 0 {
-			d.endWork(r, m.Account, stamp{c.By, c.Node, c.At})
+			d.left(r, m.Account, stamp{c.By, c.Node, c.At})
+		}
+	}
+	for _, m := range r.People {
+		if !slices.ContainsFunc(former, func(old departmentMember) bool { return old.Account == m.Account }) {
+			d.joined(r, m.Account, stamp{c.By, c.Node, c.At})
 		}
 	}
 	return nil, nil
@@ -229,7 +234,7 @@ func (c DropDepartment) apply(d *draft) (*fax.Job, error) {
 	d.delete(inDepartments, fax.Fold(c.Name))
 	for _, m := range r.People {
 		d.delete(inMembers, memberKey(m.Account, r.Department.Name))
-		d.endWork(r, m.Account, stamp{c.By, c.Node, c.At})
+		d.left(r, m.Account, stamp{c.By, c.Node, c.At})
 	}
 	d.removeFromRules("", r.Department.Name)
 	for _, t := range all[destinationRecord](d, inDestinations) {
@@ -258,12 +263,6 @@ func (d *draft) departmentsOf(o owner) (in []*departmentRecord) {
 		}
 	}
 	return in
-}
-
-func (d *draft) leaveDepartments(o owner) {
-	for _, r := range d.departmentsOf(o) {
-		d.leaveDepartment(r, o)
-	}
 }
 
 func (d *draft) leaveDepartment(r *departmentRecord, member owner) {

@@ -1,6 +1,7 @@
 package ledger
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
@@ -19,34 +20,83 @@ type leaveRecord struct {
 	Who   deputation `msgpack:"w"`
 	From  fax.Millis `msgpack:"f"`
 	Until fax.Millis `msgpack:"u"`
+
+	Arranged bool `msgpack:"a,omitempty"` // by an administrator or helpdesk
 }
 
-// SetDeputy replaces the deputy of an account. An empty Deputy.Account ends the leave.
+// SetDeputy replaces the deputy of an account. An empty Deputy.Account ends the leave. A deputy whose
+// leave has begun also gets the open faxes that have arrived since then.
 type SetDeputy struct {
 	Account string     `msgpack:"a"`
 	Deputy  fax.Deputy `msgpack:"p"`
 	Node    string     `msgpack:"d"`
+	By      string     `msgpack:"b,omitempty"` // the administrator or helpdesk that acts for Account, if any
 	At      fax.Millis `msgpack:"t"`
 }
 
-var deputyNamed = fax.DeclareMessage("deputy-named", "%s has named you as deputy. You also get the faxes that reach them while they are away.")
+var (
+	deputyNamed = fax.DeclareMessage("deputy-named",
+		"%s has named you as deputy. You also get the faxes that reach them while they are away.")
+	deputyArranged = fax.DeclareMessage("deputy-arranged",
+		"%s is now the deputy of %s, and also gets the faxes that arrive during the absence.")
+)
 
 func (c SetDeputy) apply(d *draft) (*fax.Job, error) {
 	a, err := d.account(c.Account)
 	if err != nil {
 		return nil, err
 	}
-	s, key := stamp{c.Account, c.Node, c.At}, a.owner().prefix()
-	next := leaveRecord{deputation{a.owner(), d.owner(c.Deputy.Account)}, c.Deputy.From, c.Deputy.Until}
-	if old := load[leaveRecord](d, inLeaves, key); old != nil && (old.Who != next.Who || next.From > c.At) {
+	person, deputy := a.owner(), d.owner(c.Deputy.Account)
+	s := stamp{cmp.Or(c.By, c.Account), c.Node, c.At}
+	next := leaveRecord{Who: deputation{person, deputy}, From: c.Deputy.From, Until: c.Deputy.Until, Arranged: c.By != ""}
+	if old := load[leaveRecord](d, inLeaves, person.prefix()); old != nil && (old.Who != next.Who || next.From > c.At) {
 		d.endLeave(old.Who, s)
 	}
-	if c.Deputy.Account != "" {
-		d.store(inLeaves, key, next)
-		d.record(s.entry("set-deputy", c.Account, next.Who.Deputy.Name+", "+formatTime(next.From)+" – "+formatTime(next.Until)))
-		d.alert(next.Who.Deputy, deputyNamed.With(c.Account), c.Account, c.Node, c.At)
+	if c.Deputy.Account == "" {
+		return nil, nil
+	}
+	d.store(inLeaves, person.prefix(), next)
+	d.record(s.entry("set-deputy", c.Account, deputy.Name+", "+formatTime(next.From)+" – "+formatTime(next.Until)), deputy)
+	if next.Arranged {
+		d.alert(person, deputyArranged.With(deputy.Name, person.Name), c.By, c.Node, c.At)
+		d.alert(deputy, deputyArranged.With(deputy.Name, person.Name), c.By, c.Node, c.At)
+	} else {
+		d.alert(deputy, deputyNamed.With(c.Account), c.Account, c.Node, c.At)
+	}
+	if d.usesRevision7() {
+		d.coverOpenFaxes(next, s)
 	}
 	return nil, nil
+}
+
+// coverOpenFaxes gives a deputy the open faxes that have reached the absent person since the leave began.
+func (d *draft) coverOpenFaxes(r leaveRecord, s stamp) {
+	d.editFaxesOf(r.Who.For, []fax.Tray{fax.TrayOpen}, func(f *receivedRecord) bool {
+		if f.At >= r.From && !f.isDeputy(r.Who.For.Name) && !slices.Contains(f.Deputies, r.Who) {
+			d.assignDeputies(f, []owner{r.Who.For}, s)
+		}
+		return false // assignDeputies has stored it
+	})
+}
+
+// Uncovered returns, by absent person, the deputies who cannot act: their accounts are disabled or
+// removed, or they are away themselves now.
+func (l *Ledger) Uncovered(now fax.Millis) (map[string]fax.Deputy, error) {
+	return query(l.view, func(d *draft) map[string]fax.Deputy {
+		found, a := map[string]fax.Deputy{}, d.attendance()
+		for _, r := range all[leaveRecord](d, inLeaves) {
+			own := load[leaveRecord](d, inLeaves, r.Who.Deputy.prefix())
+			bothAway := own != nil && own.public().Covers(now) && r.public().Covers(now)
+			if r.Until > now && !a.absent(r.Who.For) && (bothAway || a.absent(r.Who.Deputy)) {
+				found[r.Who.For.Name] = r.public()
+			}
+		}
+		return found
+	})
+}
+
+func (r *leaveRecord) public() fax.Deputy {
+	return fax.Deputy{Account: r.Who.Deputy.Name, From: r.From, Until: r.Until}
 }
 
 // EndLeaves ends the leaves that are over at the time At.
@@ -80,13 +130,13 @@ func (d *draft) deputyOf(o owner) fax.Deputy {
 	if r == nil || d.attendance().absent(r.Who.Deputy) {
 		return fax.Deputy{}
 	}
-	return fax.Deputy{Account: r.Who.Deputy.Name, From: r.From, Until: r.Until}
+	return r.public()
 }
 
 func (d *draft) endLeave(who deputation, s stamp) {
 	d.delete(inLeaves, who.For.prefix())
-	d.record(s.entry("end-deputy", who.For.Name, who.Deputy.Name))
-	d.editFaxesOf(who.Deputy, func(f *receivedRecord) bool {
+	d.record(s.entry("end-deputy", who.For.Name, who.Deputy.Name), who.Deputy)
+	d.editFaxesOf(who.Deputy, trays[:], func(f *receivedRecord) bool {
 		covered := slices.Contains(f.Deputies, who)
 		d.dismissDeputy(f, who)
 		return covered
@@ -114,7 +164,7 @@ func (d *draft) assignDeputies(f *receivedRecord, assignees []owner, s stamp) (a
 		}
 		f.Deputies = append(f.Deputies, deputation{o, deputy})
 		d.storeMoved(f, before)
-		d.record(s.entry("deputize", f.ID, o.Name+" -> "+deputy.Name))
+		d.record(s.entry("deputize", f.ID, o.Name+" -> "+deputy.Name), o, deputy)
 	}
 	return added
 }

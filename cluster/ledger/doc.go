@@ -5,8 +5,9 @@
 // A command is a struct with an apply method, which writes to a draft, and a row in commandTable.
 // Most files hold the commands, records and queries of one subject:
 //   - Core: ledger, apply, command*, codec, draft (the buckets), state, changes, deduplication.
-//   - Releases: compatibility, format, frozen_errors, state_digest.
-//   - People: accounts, account_*, groups, departments, sessions, seats, visitors, external_*, offboarding*.
+//   - Releases: compatibility, upgrade, format, frozen_errors, state_digest.
+//   - People: accounts, account_*, groups, departments, sessions, seats, visitors, external_*, deputies,
+//     departures, offboarding*.
 //   - Sending: jobs, job_*, orders, resend, failover, dial_plan, stations, trunks, fax_drafts,
 //     draft_handover, replies.
 //   - Receiving: received*, routing_rules, assignment, trays, cabinet, readings, answers, search.

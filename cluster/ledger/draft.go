@@ -74,6 +74,7 @@ const (
 	inGroups      bucket = "groups"      // folded name -> groupRecord
 	inDepartments bucket = "departments" // folded name -> departmentRecord
 	inMembers     bucket = "members"     // memberKey -> nothing: the departments of each account
+	inPastMembers bucket = "exmembers"   // owner prefix, u64 creation index of the department -> pastMembership
 	inHolders     bucket = "holders"     // rightPrefix or groupPrefix, folded name -> nothing: accounts by source of rights
 	inBooks       bucket = "books"       // folded name of a shared address book -> fax.AddressBook
 
@@ -115,7 +116,7 @@ const (
 var buckets = [...]bucket{inMeta, inAccounts, inNodes, inSites, inTokens, inRules, inRoutes, inRouting, inForwards, inEnded,
 	inEndings, inJobs, inQueue, inReceived, inDrawers, inEvents, inEventSeq, inActivity, inDocs, inImports, inAlone, inAsked, inDue, inRemoved, inProposers, inOnce,
 	inObjects, inStaged, inUnread, inTexts, inSeats, inVisitors, inVisitorIndex, inFormer,
-	inGroups, inDepartments, inMembers, inAPITokens, inTokenNames, inHolders, inBooks, inExternal, inSignatures, inLeaves,
+	inGroups, inDepartments, inMembers, inPastMembers, inAPITokens, inTokenNames, inHolders, inBooks, inExternal, inSignatures, inLeaves,
 	inSeen, inViewers, inCounts, inComments, inDeleted, inPrints, inBlocked, inSettings, inNodeSettings, inPolicy, inPlan,
 	inProofs, inStations, inStationAges, inOffices, inTrunks, inTrunkLessons, inDestinations, inDeliveries, inDelivered, inDeliveryIndex, inAlarms,
 	inMailAccounts, inMailSenders, inRetention, inHolds, inDrafts, inPrinters, inAnswers, inCovers, inConflicts, inSegments, inConfirmed}

@@ -50,6 +50,10 @@ func (n Neglected) ref() string {
 // needKey returns the key that records why a fax was reported to a supervisor.
 func needKey(ref string) string { return "\x02\x00n" + ref }
 
+// passedKey returns the key of the time at which a fax was last given to a department. Its reminder counts
+// from then.
+func passedKey(ref string) string { return "\x02\x00p" + ref }
+
 // escalation is the message to one supervisor about one department's faxes.
 type escalation struct {
 	to    owner
@@ -121,7 +125,7 @@ func (l *escalation) text() string {
 func (d *draft) neglected(n Neglected) (line string, recipients []escalation) {
 	if n.Need == NeedReader {
 		f := load[receivedRecord](d, inReceived, n.Fax)
-		if f == nil || d.number(inCounts, viewerCountKey(n.ref())) > 0 {
+		if f == nil || !d.awaitsReader(f) {
 			return "", nil
 		}
 		return fmt.Sprintf("%s from %s is unread", f.ID, sender(f.ReceivedFax)),
@@ -181,7 +185,7 @@ func (d *draft) supervisors(departments []string, createdAt []uint64, viewRight 
 			continue
 		}
 		for _, p := range r.People {
-			if p.Supervisor {
+			if p.Supervisor && !(d.usesRevision7() && d.attendance().absent(p.Account)) {
 				add(p.Account, r.Department.Name)
 			}
 		}
@@ -246,13 +250,29 @@ func (l *Ledger) Neglected(cutoff, horizon fax.Millis) (found []Neglected, err e
 			if f.At < horizon {
 				break
 			}
-			if n := (Neglected{f.ID, NeedReader}); open(n) && f.Imported == "" {
+			if n := (Neglected{f.ID, NeedReader}); open(n) && f.Imported == "" && !d.has(inCounts, passedKey(n.ref())) {
 				found = append(found, n)
 			}
 		}
+		found = d.appendPassedUnread(found, cutoff, horizon)
 		return d.fault
 	})
 	return found, err
+}
+
+// appendPassedUnread adds to the result of Neglected the faxes that were given to a department.
+func (d *draft) appendPassedUnread(found []Neglected, cutoff, horizon fax.Millis) []Neglected {
+	prefix, c := passedKey(refReceived), d.state.cursor(inCounts)
+	for k, v := c.Seek([]byte(prefix)); hasPrefix(k, prefix) && len(found) < MaxNeglected; k, v = c.Next() {
+		n, at := Neglected{string(k[len(prefix):]), NeedReader}, fax.Millis(numberOr0(v))
+		if at < horizon || at >= cutoff || d.has(inCounts, needKey(n.ref())) {
+			continue
+		}
+		if f := load[receivedRecord](d, inReceived, n.Fax); f != nil && f.stateIn(owner{}) == (trayState{}) && d.awaitsReader(f) {
+			found = append(found, n)
+		}
+	}
+	return found
 }
 
 // sentAgain reports whether the owner of a failed job has since sent or queued the same

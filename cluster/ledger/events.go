@@ -165,7 +165,6 @@ func (c Message) apply(d *draft) (*fax.Job, error) {
 	for _, o := range to {
 		d.notify(o, e)
 	}
-	d.record(fax.Activity{At: c.At, Who: who(c.By, c.Node), Node: c.Node, What: "message", Object: to[0].Name,
-		Detail: clip("to "+list(namesOf(to))+": "+c.Text, maxDetail)})
+	d.record(stamp{c.By, c.Node, c.At}.entry("message", to[0].Name, "to "+list(namesOf(to))+": "+c.Text), to...)
 	return nil, nil
 }

@@ -103,6 +103,7 @@ func (c PutExternalAccount) apply(d *draft) (*fax.Job, error) {
 	if p.Disabled && !old.Disabled {
 		what = "disable-account"
 		d.revokeLogins(r)
+		d.returnOpenFaxes(r.owner(), stamp{"", c.Node, c.At})
 	}
 	if p.Disabled || c.PasswordVersion != oldState.PasswordVersion {
 		r.Hash, r.Password, r.Sync.PasswordVersion = "", password{}, c.PasswordVersion
@@ -240,6 +241,7 @@ func (d *draft) grantDepartments(r *accountRecord, g fax.Grants, s stamp) {
 	old, count := granted.Departments, len(d.departmentsOf(me))
 	granted.Departments, granted.Supervises = nil, nil
 	departments, _ := d.lookupDepartments(slices.Concat(old, wanted)) // unknown names are skipped
+	var former []*departmentRecord
 	for _, dep := range departments {
 		name, i := dep.Department.Name, dep.indexOf(me)
 		m, before := departmentMember{me, fax.Names(g.Supervises, name)}, slices.Clone(dep.People)
@@ -249,6 +251,7 @@ func (d *draft) grantDepartments(r *accountRecord, g fax.Grants, s stamp) {
 		case i >= 0 && !fax.Names(wanted, name):
 			dep.People, count = slices.Delete(dep.People, i, i+1), count-1
 			d.delete(inMembers, memberKey(me, name))
+			former = append(former, dep)
 		case i >= 0:
 			dep.People[i] = m
 		case fax.Names(wanted, name) && count < fax.MaxDepartmentsOf && len(dep.People) < fax.MaxMembers:
@@ -260,13 +263,16 @@ func (d *draft) grantDepartments(r *accountRecord, g fax.Grants, s stamp) {
 				granted.Supervises = append(granted.Supervises, name)
 			}
 		}
+		if i < 0 && dep.indexOf(me) >= 0 {
+			d.joined(dep, me, s)
+		}
 		if !slices.Equal(before, dep.People) {
 			d.store(inDepartments, fax.Fold(name), *dep)
 		}
 	}
 	for _, dep := range departments { // last, because a new department may have the same faxes
-		if fax.Names(old, dep.Department.Name) && dep.indexOf(me) < 0 {
-			d.endWork(dep, me, s)
+		if fax.Names(old, dep.Department.Name) && dep.indexOf(me) < 0 && (slices.Contains(former, dep) || !d.usesRevision7()) {
+			d.left(dep, me, s)
 		}
 	}
 }

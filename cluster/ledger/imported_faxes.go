@@ -36,11 +36,12 @@ func (c ImportFax) apply(d *draft) (*fax.Job, error) {
 		return nil, err
 	}
 	d.queueReading(u, pages) // before storeJob chooses a more urgent lane
-	var detail string
+	var detail, number string
+	var people []owner
 	if u.Received {
-		detail = c.storeReceived(d)
+		detail, number, people = c.storeReceived(d), sender(*c.Received), d.accountsNamed(c.Received.Assigned...)
 	} else {
-		detail = c.storeJob(d)
+		detail, number, people = c.storeJob(d), c.Job.Number, []owner{{c.Job.Owner, c.Born}}
 	}
 	for n, rest := uint64(1), clip(c.Note, fax.MaxImportNote); rest != ""; n++ {
 		part := fax.Comment{ID: fmt.Sprint("import-", n), By: "(import)", At: c.At, Text: clip(rest, fax.MaxComment)}
@@ -48,7 +49,15 @@ func (c ImportFax) apply(d *draft) (*fax.Job, error) {
 		rest = rest[len(part.Text):]
 	}
 	// The record omits the origin and the note, which must not outlive the fax.
-	d.record(fax.Activity{At: c.At, Who: who(c.By, c.Node), Node: c.Node, What: "import-fax", Object: u.Fax, Detail: describeDocument(pages) + ", " + detail})
+	d.record(fax.Activity{
+		At:     c.At,
+		Who:    who(c.By, c.Node),
+		Node:   c.Node,
+		What:   "import-fax",
+		Object: u.Fax,
+		Detail: describeDocument(pages) + ", " + detail,
+		Values: &fax.ActivityValues{Number: number},
+	}, people...)
 	return nil, nil
 }
 
@@ -104,12 +113,18 @@ func (d *draft) earlierImport(id string) fax.ImportOutcome {
 	return fax.ImportNew
 }
 
-// ImportOutcome returns what becomes of an imported fax with the given ID, age and departments.
+// ImportOutcome is ImportOutcomeFor a fax that belongs to no account.
 func (l *Ledger) ImportOutcome(id string, age fax.Millis, departments []string) (fax.ImportOutcome, error) {
+	return l.ImportOutcomeFor(id, 0, age, departments, nil)
+}
+
+// ImportOutcomeFor returns what becomes of an imported fax with the given ID, time and owners.
+func (l *Ledger) ImportOutcomeFor(id string, at, now fax.Millis, departments, accounts []string) (fax.ImportOutcome, error) {
 	return query(l.view, func(d *draft) fax.ImportOutcome {
+		d.noteLevel(Revision7) // see Expired
 		found, _ := d.lookupDepartments(departments)
-		outcome, days := d.earlierImport(id), d.periods().of(creationIndexes(found))
-		if outcome == fax.ImportNew && days > 0 && age >= fax.Millis(days)*retentionDay {
+		outcome, days := d.earlierImport(id), d.ruleFor(d.periods(), creationIndexes(found), at, d.accountsNamed(accounts...)).Days
+		if outcome == fax.ImportNew && days > 0 && now-at >= fax.Millis(days)*retentionDay {
 			return fax.ImportExpired
 		}
 		return outcome

@@ -95,8 +95,8 @@ func (c Deliver) apply(d *draft) (*fax.Job, error) {
 		return &old.Job, err
 	}
 	d.storeJob(old, &j)
-	d.record(fax.Activity{At: c.At, Who: c.Node, Node: c.Node, What: endings[fax.Done].what, Object: j.ID,
-		Detail: clip(fmt.Sprintf("%s, %s, as received fax %s, %d pages", j.Number, inside, f.ID, j.Confirmed), maxDetail)})
+	d.recordCall(&j, stamp{"", c.Node, c.At}, endings[fax.Done].what,
+		fmt.Sprintf("%s, %s, as received fax %s, %d pages", j.Number, inside, f.ID, j.Confirmed))
 	d.notifyOwner(&j, fax.EventSent, c.Node, "delivered "+inside)
 	return &j.Job, nil
 }

@@ -57,8 +57,8 @@ func (d *draft) resolveLost(old *jobRecord, i int, c Finish) (*fax.Job, error) {
 	if tell {
 		what = ending.what
 	}
-	d.record(fax.Activity{At: c.At, Who: c.Node, Node: c.Node, What: what, Object: j.ID,
-		Detail: clip(fmt.Sprintf("%s, attempt %d, given up before, status %d, %d pages confirmed: %s", j.Number, c.Attempt, c.Status, j.Confirmed, c.Reason), maxDetail)})
+	d.recordCall(&j, stamp{"", c.Node, c.At}, what,
+		fmt.Sprintf("%s, attempt %d, given up before, status %d, %d pages confirmed: %s", j.Number, c.Attempt, c.Status, j.Confirmed, c.Reason))
 	if j.Confirmed > old.Confirmed {
 		d.notifyOwner(&j, fax.EventPage, c.Node, "")
 	}

@@ -33,6 +33,8 @@ type jobRecord struct {
 	HoldNext departure `msgpack:"hnd,omitempty"` // what became of the owner during the call or partition; see holdJobsOf
 	Formers  []owner   `msgpack:"fmo,omitempty"` // earlier owners; see Offboard
 
+	Forwarded bool `msgpack:"fwd,omitempty"` // a user has sent on the pages of a received fax
+
 	Doubt string `msgpack:"dbt,omitempty"` // why the job must not be dialled unasked; see HoldInDoubt
 
 	Chain   []chainLink `msgpack:"ch,omitempty"` // empty unless it is a resend or has one
@@ -116,8 +118,15 @@ func (c Submit) apply(d *draft) (*fax.Job, error) {
 	}
 	d.storeJob(nil, &j)
 	d.refDocuments(documentsOf(j.Job), 1)
-	d.record(fax.Activity{At: j.Submitted, Who: who(c.By, j.Owner), Node: j.Home, What: "submit", Object: j.ID,
-		Detail: fmt.Sprintf("to %s, %d pages", j.Number, j.Fax.Pages)})
+	d.record(fax.Activity{
+		At:     j.Submitted,
+		Who:    who(c.By, j.Owner),
+		Node:   j.Home,
+		What:   "submit",
+		Object: j.ID,
+		Detail: fmt.Sprintf("to %s, %d pages", j.Number, j.Fax.Pages),
+		Values: &fax.ActivityValues{Number: j.Number},
+	}, submitter)
 	d.recordMarks(&j, c.By)
 	d.listCopy(&j)
 	if j.Unmade() {
@@ -286,8 +295,8 @@ func (c Finish) apply(d *draft) (*fax.Job, error) {
 	}
 	j.Stranger = c.strangerIf(state)
 	d.storeJob(old, &j)
-	d.record(fax.Activity{At: c.At, Who: c.Node, Node: c.Node, What: ending.what, Object: j.ID,
-		Detail: clip(fmt.Sprintf("%s, attempt %d, status %d, %d pages confirmed: %s", j.Number, c.Attempt, c.Status, j.Confirmed, j.Reason), maxDetail)})
+	d.recordCall(&j, stamp{"", c.Node, c.At}, ending.what,
+		fmt.Sprintf("%s, attempt %d, status %d, %d pages confirmed: %s", j.Number, c.Attempt, c.Status, j.Confirmed, j.Reason))
 	if j.Confirmed > old.Confirmed { // the last page was reported together with the end
 		d.notifyOwner(&j, fax.EventPage, c.Node, "")
 	}

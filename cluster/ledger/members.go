@@ -156,7 +156,7 @@ func (c PutRoute) apply(d *draft) (*fax.Job, error) {
 	default:
 		d.store(inRoutes, routeKey(route), route)
 	}
-	d.record(fax.Activity{At: c.At, Who: who(c.By, c.Node), Node: c.Node, What: what, Object: route.Number, Detail: ofCaller(route) + list(accounts)})
+	d.record(stamp{c.By, c.Node, c.At}.entry(what, route.Number, ofCaller(route)+list(accounts)), found...)
 	return nil, nil
 }
 

@@ -12,7 +12,7 @@ import (
 
 // Offboard blocks an account, and hands the references to it to a successor or ends them. If the
 // account has been removed, it disposes of the references that are left. It moves at most
-// maxOffboardFaxes received faxes, and must be repeated while there are more.
+// maxOffboardFaxes personal faxes, and must be repeated while there are more.
 type Offboard struct {
 	Name string          `msgpack:"n"`
 	Plan fax.Offboarding `msgpack:"p"`
@@ -84,6 +84,8 @@ func (l *leaver) references(kind fax.ReferenceKind) []reference {
 		return l.books()
 	case fax.RefTokens:
 		return l.tokens()
+	case fax.RefDeputies:
+		return l.deputations()
 	}
 	return l.mailAddresses()
 }
@@ -107,7 +109,14 @@ func (c Offboard) apply(d *draft) (*fax.Job, error) {
 			to, outcome = nil, "ended"
 		}
 		if kind == fax.RefReceived {
+			for _, o := range l.owners {
+				d.returnOpenFaxes(o, l.stamp())
+			}
+			found = slices.DeleteFunc(found, func(ref reference) bool { return ref.Departments != "" })
 			found = found[:min(len(found), maxOffboardFaxes)]
+		}
+		if kind == fax.RefScheduled && to != nil {
+			found = slices.DeleteFunc(found, func(ref reference) bool { return !l.mayInherit(ref.Name) })
 		}
 		for _, ref := range found {
 			if err := ref.dispose(to); err != nil {
@@ -160,8 +169,10 @@ func (l *leaver) checkSuccessor(to *accountRecord, right fax.Rights, kind fax.Re
 }
 
 func (l *leaver) record(what, object, detail string) {
-	l.d.record(fax.Activity{At: l.At, Who: who(l.By, l.Node), Node: l.Node, What: what, Object: object, Detail: clip(detail, maxDetail)})
+	l.d.record(l.stamp().entry(what, object, detail), append(slices.Clone(l.owners), l.d.owner(l.Plan.Successor))...)
 }
+
+func (l *leaver) stamp() stamp { return stamp{l.By, l.Node, l.At} }
 
 // References lists, by kind, what refers to the named account, or to removed accounts of that
 // name. It omits kinds without references. The error is NotFound if there is neither an account nor
@@ -173,11 +184,12 @@ func (l *Ledger) References(account string) (lists []fax.ReferenceList, err erro
 	err = l.view(func(st state) error {
 		d := newDraft(st, 0)
 		x := d.leaver(Offboard{Name: account})
-		for _, kind := range fax.ReferenceKinds() {
+		for _, kind := range append(fax.ReferenceKinds(), fax.RefDeputies) {
 			found := x.references(kind)
 			list := fax.ReferenceList{Kind: kind, Count: len(found)}
 			for _, ref := range found[:min(len(found), fax.MaxReferencesListed)] {
-				list.Items = append(list.Items, fax.Reference{Name: ref.Name, Detail: clip(ref.Detail, fax.MaxReferenceDetail)})
+				ref.Detail = clip(ref.Detail, fax.MaxReferenceDetail)
+				list.Items = append(list.Items, ref.Reference)
 			}
 			lists = append(lists, list)
 		}

@@ -2,6 +2,7 @@ package ledger
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 )
@@ -11,14 +12,17 @@ func (l *leaver) receivedFaxes() (found []reference) {
 	for _, o := range l.owners {
 		prefix := drawerPrefix(o)
 		for _, key := range l.d.keys(inDrawers, prefix) {
-			id := key[len(prefix)+8:]
-			found = append(found, reference{fax.Reference{Name: id}, func(to *accountRecord) error { return l.passOn(id, to) }})
+			ref := fax.Reference{Name: key[len(prefix)+8:]}
+			if f := load[receivedRecord](l.d, inReceived, ref.Name); f != nil {
+				ref.Departments = strings.Join(namesOfDepartments(l.d.returnsTo(f, o)), ", ")
+			}
+			found = append(found, reference{ref, func(to *accountRecord) error { return l.passOn(ref.Name, to) }})
 		}
 	}
 	return found
 }
 
-// passOn takes a received fax from the leaver and gives it to a successor. Without one, the fax
+// passOn takes a personal fax from the leaver and gives it to a successor. Without one, the fax
 // must not end unnoticed: it becomes unassigned, or open again for its other recipients.
 func (l *leaver) passOn(id string, to *accountRecord) error {
 	d := l.d
@@ -53,7 +57,9 @@ func (l *leaver) passOn(id string, to *accountRecord) error {
 func (l *leaver) pendingJobs() (found []reference) {
 	for _, o := range l.owners {
 		for _, j := range l.d.pendingJobsOf(o) {
-			found = append(found, reference{fax.Reference{Name: j.ID, Detail: j.Number}, func(to *accountRecord) error {
+			ref := fax.Reference{Name: j.ID, Detail: j.Number}
+			ref.Departments = strings.Join(namesOfDepartments(l.d.existingDepartments(j.owners())), ", ")
+			found = append(found, reference{ref, func(to *accountRecord) error {
 				if to != nil {
 					return l.transferJob(j.ID, to)
 				}
@@ -63,6 +69,17 @@ func (l *leaver) pendingJobs() (found []reference) {
 		}
 	}
 	return found
+}
+
+// mayInherit reports whether the successor may take over a job: it is personal, or of the successor's department.
+func (l *leaver) mayInherit(id string) bool {
+	j := load[jobRecord](l.d, inJobs, id)
+	if j == nil || !l.d.usesRevision7() {
+		return true
+	}
+	departments := l.d.existingDepartments(j.owners())
+	isMember := func(r *departmentRecord) bool { return r.indexOf(l.successor.owner()) >= 0 }
+	return len(departments) == 0 || slices.ContainsFunc(departments, isMember)
 }
 
 // transferJob makes to the owner of a job. A fax to several recipients has one owner, so its ended
@@ -75,11 +92,7 @@ func (l *leaver) transferJob(id string, to *accountRecord) error {
 	if err != nil || !l.is(j.owner()) { // transferred with an earlier job of its order
 		return err
 	}
-	jobs := []*jobRecord{j}
-	if j.Order != nil {
-		jobs = l.d.jobsOf(j.Order.Order)
-	}
-	for _, j := range jobs {
+	for _, j := range l.d.wholeFax(j) {
 		l.d.setOwner(j, to.owner())
 		l.record("assign", j.ID, "to "+to.Account.Name)
 	}

@@ -131,7 +131,7 @@ func (l *leaver) departments() (found []reference) {
 		if name := r.Department.Name; l.account.Sync == nil || !fax.Names(l.account.Sync.Granted.Departments, name) {
 			found = append(found, ending(name, "", func() {
 				l.d.leaveDepartment(r, me)
-				l.d.endWork(r, me, stamp{l.By, l.Node, l.At})
+				l.d.left(r, me, l.stamp())
 			}))
 		}
 	}
@@ -170,6 +170,16 @@ func (l *leaver) mailAddresses() (found []reference) {
 	}
 	for _, address := range replaced(append([]string{m.Address}, m.Senders...), func(a string) bool { return a == m.Address }, m.Address) {
 		found = append(found, ending(address, "", func() { l.d.retireMailAccount(l.Name) }))
+	}
+	return found
+}
+
+// deputations returns the people whose deputy the leaver is. They have no disposal; see fax.RefDeputies.
+func (l *leaver) deputations() (found []reference) {
+	for _, r := range all[leaveRecord](l.d, inLeaves) {
+		if l.is(r.Who.Deputy) && !l.d.attendance().absent(r.Who.For) {
+			found = append(found, reference{Reference: fax.Reference{Name: r.Who.For.Name}})
+		}
 	}
 	return found
 }

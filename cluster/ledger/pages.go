@@ -100,6 +100,7 @@ func (c SplitFax) apply(d *draft) (*fax.Job, error) {
 		}
 	}
 	part := &receivedRecord{ReceivedFax: c.partOf(whole.ReceivedFax), Since: whole.Since, Claimant: whole.Claimant, CoClaimants: whole.CoClaimants}
+	part.KeptFor = d.keptFor(whole)
 	if d.usesRevision6() {
 		part.Deputies = whole.Deputies
 		part.Workers = namesOf(slices.DeleteFunc(slices.Clone(accounts), func(o owner) bool { return !whole.isWorker(o) }))
@@ -126,7 +127,9 @@ func (c SplitFax) apply(d *draft) (*fax.Job, error) {
 	d.mark(inDrawers, drawerKey(part.list(), part.At, part.ID))
 	d.moved(nil, part.location())
 	entry := fax.Activity{At: c.At, Who: who(c.By, c.Node), Node: c.Node, What: "split", Object: c.Fax, Detail: clip(fmt.Sprintf("into %s: pages %v", c.Part, c.Pages), maxDetail)}
+	entry.Values = &fax.ActivityValues{Copy: c.Part}
 	d.record(entry)
+	entry.Values = nil
 	entry.What, entry.Object, entry.Detail = "split-from", c.Part, clip(fmt.Sprintf("from %s: pages %v", c.Fax, c.Pages), maxDetail)
 	d.record(entry)
 	if len(c.Accounts)+len(c.Departments) == 0 {

@@ -59,8 +59,15 @@ func (d *draft) recordPrint(p Print, failed bool, text string, at fax.Millis) {
 	if failed {
 		what = "print-failed"
 	}
-	d.record(fax.Activity{At: at, Who: p.Node, Node: p.Node, What: what, Object: p.Fax,
-		Detail: clip(fmt.Sprintf("on %s for %s: %s", p.Queue, p.Department, text), maxDetail)})
+	d.record(fax.Activity{
+		At:     at,
+		Who:    p.Node,
+		Node:   p.Node,
+		What:   what,
+		Object: p.Fax,
+		Detail: fmt.Sprintf("on %s for %s: %s", p.Queue, p.Department, text),
+		Values: &fax.ActivityValues{Target: p.Queue},
+	})
 	if !failed {
 		return
 	}

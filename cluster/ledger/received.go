@@ -13,7 +13,10 @@ type receivedRecord struct {
 	Born            []uint64 `msgpack:"ab"`           // creation index of each of Assigned
 	DepBorn         []uint64 `msgpack:"db,omitempty"` // creation index of each of Departments
 
-	Since fax.Millis `msgpack:"rsn,omitempty"` // retention counts from this time if it is after At
+	Since   fax.Millis `msgpack:"rsn,omitempty"` // retention counts from this time if it is after At
+	KeptFor []uint64   `msgpack:"kpf,omitempty"` // see keptFor
+
+	Onward *onward `msgpack:"onw,omitempty"`
 
 	Marks  []trayMark  `msgpack:"tms,omitempty"`
 	Passed *Assignment `msgpack:"pas,omitempty"` // the last PassFax
@@ -120,7 +123,8 @@ func (d *draft) distribute(f *receivedRecord, before *location, entry fax.Activi
 	if len(f.Rules) > 0 {
 		entry.Detail = clip(entry.Detail+"; by rule "+list(f.Rules), maxDetail)
 	}
-	d.record(entry)
+	entry.Values = &fax.ActivityValues{Number: sender(f.ReceivedFax)}
+	d.record(entry, assigned...)
 	if f.Junk || f.RouteBy != 0 {
 		return
 	}
@@ -166,6 +170,8 @@ func (c AssignFax) apply(d *draft) (*fax.Job, error) {
 		f.CoClaimants = append(f.CoClaimants, namesOf(added)...)
 	}
 	d.unjunk(f)
+	f.KeptFor = d.keptFor(f)
+	d.arrive(f, departments, stamp{c.By, c.Node, c.At})
 	members := d.file(f, departments, added)
 	d.restartAge(f, former, c.At)
 	d.assign(f, added)
@@ -177,7 +183,8 @@ func (c AssignFax) apply(d *draft) (*fax.Job, error) {
 	if len(f.Assigned) > fax.MaxAssign {
 		return nil, fax.Errorf(fax.TooLarge, "the fax would be assigned to %d accounts; at most %d are allowed", len(f.Assigned), fax.MaxAssign)
 	}
-	d.record(fax.Activity{At: c.At, Who: who(c.By, c.Node), Node: c.Node, What: "assign", Object: f.ID, Detail: "to " + list(namesOf(added)) + ofDepartments(namesOfDepartments(departments))})
+	detail := "to " + list(namesOf(added)) + ofDepartments(namesOfDepartments(departments))
+	d.record(stamp{c.By, c.Node, c.At}.entry("assign", f.ID, detail), added...)
 	members = union(members, d.assignDeputies(f, added, stamp{"", c.Node, c.At}))
 	d.notifyNewDepartments(f, former, c.Node, c.At)
 	e := f.event(fax.EventAssigned, c.Node, c.At)

@@ -173,7 +173,8 @@ func receivedAmong(st state, nextID idSource, lists []owner, p Page) (faxes []fa
 		if id == last { // in more than one drawer
 			continue
 		}
-		if last = id; p.Unseen && !unseen(refReceived+id) || p.Unread && st.has(inCounts, viewerCountKey(refReceived+id)) {
+		last = id
+		if p.Unseen && !unseen(refReceived+id) {
 			continue
 		}
 		r, err := readIn[receivedRecord](st, inReceived, id)
@@ -183,9 +184,12 @@ func receivedAmong(st state, nextID idSource, lists []owner, p Page) (faxes []fa
 		if r.At < p.Since {
 			break
 		}
+		if p.Unread && !present.d.awaitsReader(&r) {
+			continue
+		}
 		r.Tray = r.trayAmong(lists)
 		r.Unseen = r.Tray == fax.TrayOpen && unseen(refReceived+id)
-		r.Unread = p.Viewer != "" && r.Unseen && !st.has(inCounts, viewerCountKey(refReceived+id))
+		r.Unread = p.Viewer != "" && r.Tray == fax.TrayOpen && present.d.awaitsReader(&r)
 		faxes = append(faxes, present.public(&r))
 	}
 	return faxes, present.d.fault

@@ -77,9 +77,18 @@ func (c Resend) apply(d *draft) (*fax.Job, error) {
 	if err != nil || was != nil {
 		return j, err // failed, or a repeated command
 	}
-	d.record(fax.Activity{At: j.Submitted, Who: who(c.Submit.By, j.Owner), Node: j.Home, What: "resend", Object: c.Of, Detail: clip(fmt.Sprintf("as %s to %s", j.ID, j.Number), maxDetail)})
+	d.record(fax.Activity{
+		At:     j.Submitted,
+		Who:    who(c.Submit.By, j.Owner),
+		Node:   j.Home,
+		What:   "resend",
+		Object: c.Of,
+		Detail: fmt.Sprintf("as %s to %s", j.ID, j.Number),
+		Values: &fax.ActivityValues{Copy: j.ID},
+	})
 	partial := from != nil && from.State != fax.Done && from.Confirmed > 0 && from.Confirmed < j.Fax.Pages
-	if !partial && chain == nil {
+	forwarded := d.usesRevision7() && (old == nil || old.isCopy())
+	if !partial && chain == nil && !forwarded {
 		return j, nil
 	}
 	made, err := d.job(j.ID)
@@ -87,6 +96,7 @@ func (c Resend) apply(d *draft) (*fax.Job, error) {
 		return nil, err
 	}
 	next := *made
+	next.Forwarded = forwarded
 	if chain != nil {
 		next.ResendOf, next.Chain = old.ID, extendChain(chain, linkTo(j))
 	}

@@ -137,8 +137,8 @@ func (c Purge) apply(d *draft) (*fax.Job, error) {
 	}
 	p := d.periods()
 	for i, id := range slices.Concat(c.Received, c.Jobs) {
-		f, days := d.expired(p, id, i < len(c.Received), c.At)
-		if days == 0 || f.Held {
+		f, due := d.expired(p, id, i < len(c.Received), c.At)
+		if !due || f.Held {
 			continue
 		}
 		at, _, err := DeleteFax{ID: id, Received: f.Received, At: c.At}.remove(d)
@@ -149,7 +149,7 @@ func (c Purge) apply(d *draft) (*fax.Job, error) {
 			d.delete(inComments, key)
 		}
 		d.uncount(at)
-		d.record(fax.Activity{At: c.At, Who: c.Node, Node: c.Node, What: "purge", Object: id, Detail: "older than " + fax.RetentionRule{Days: days}.Period()})
+		d.record(stamp{"", c.Node, c.At}.entry("purge", id, "older than "+fax.RetentionRule{Days: f.Days}.Period()))
 	}
 	return nil, nil
 }

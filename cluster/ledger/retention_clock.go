@@ -32,7 +32,7 @@ func (d *draft) ageFloor(at fax.Millis) fax.Millis {
 // creation indexes.
 func (d *draft) restartAge(f *receivedRecord, former []uint64, at fax.Millis) {
 	p := d.periods()
-	if before, after := p.of(former), p.of(f.DepBorn); after != 0 && (before == 0 || after < before) {
+	if outlasts(p.of(former, f.KeptFor), p.of(f.DepBorn, f.KeptFor)) {
 		f.Since = max(f.Since, at, d.retentionClock())
 	}
 }

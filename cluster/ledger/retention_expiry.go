@@ -2,71 +2,39 @@ package ledger
 
 import (
 	"iter"
+	"strings"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 )
 
-const retentionDay = fax.Millis(24 * 60 * 60 * 1000)
-
-// periods maps a department's creation index to its retention period in days. The key 0 stands
-// for the cluster, and the value 0 for forever.
-type periods map[uint64]int
-
-func (d *draft) periods() periods {
-	p := periods{}
-	for _, r := range all[retentionRecord](d, inRetention) {
-		p[r.Born] = r.Rule.Days
-	}
-	return p
-}
-
-// of returns the retention period of a fax that belongs to the given departments: the longest
-// of their periods. A department without a rule has the cluster's period.
-func (p periods) of(departments []uint64) (days int) {
-	if len(departments) == 0 {
-		return p[0]
-	}
-	for _, born := range departments {
-		own, ok := p[born]
-		if !ok {
-			own = p[0]
-		}
-		if own == 0 {
-			return 0
-		}
-		days = max(days, own)
-	}
-	return days
-}
-
-// shortest returns the shortest finite period, or 0 if there is none.
-func (p periods) shortest() (days int) {
-	for _, n := range p {
-		if n > 0 && (days == 0 || n < days) {
-			days = n
-		}
-	}
-	return days
-}
-
-// expired describes a fax and returns the retention period that it has outlived at the time
-// now. days is 0 if the fax has not expired or does not exist. A pending job never expires.
-func (d *draft) expired(p periods, id string, received bool, now fax.Millis) (f fax.ExpiredFax, days int) {
+// expired describes a fax, and reports whether it has outlived its retention period at the time now.
+// A pending job never expires.
+func (d *draft) expired(p periods, id string, received bool, now fax.Millis) (f fax.ExpiredFax, due bool) {
 	f = fax.ExpiredFax{ID: id, Received: received}
+	var rule fax.RetentionRule
 	if received {
 		if r := load[receivedRecord](d, inReceived, id); r != nil {
-			f.At, f.Bytes, f.Held, days = max(r.At, r.Since), r.Fax.Size, d.has(inHolds, id), p.of(r.DepBorn)
+			f.At, f.Bytes, f.Held = max(r.At, r.Since), r.Fax.Size, d.has(inHolds, id)
+			f.Owners, rule = ownerLabels(r.Departments, r.people()), p.of(r.DepBorn, d.keptFor(r))
 		}
 	} else if j := load[jobRecord](d, inJobs, id); j != nil && j.State.Ended() {
-		f.At, f.Held, days = max(j.Updated, j.Submitted, j.Since), d.onHold(j), p.of(j.DepBorn)
+		people := append(j.Formers, j.owner())
+		f.At, f.Held = max(j.Updated, j.Submitted, j.Since), d.onHold(j)
+		f.Owners, rule = ownerLabels(j.Departments, people), d.ruleFor(p, j.DepBorn, j.Submitted, people)
 		for _, doc := range documentsOf(j.Job) {
 			f.Bytes += doc.Size
 		}
 	}
-	if now-f.At < fax.Millis(days)*retentionDay {
-		return f, 0
+	f.Days, f.Rule = rule.Days, rule.Department
+	return f, f.Days > 0 && now-f.At >= fax.Millis(f.Days)*retentionDay
+}
+
+// ownerLabels returns the value of fax.ExpiredFax.Owners.
+func ownerLabels(departments []string, people []owner) string {
+	if len(departments) > 0 {
+		return "@" + strings.Join(departments, ", @")
 	}
-	return f, days
+	return clip(strings.Join(namesOf(people), ", "), fax.MaxReason)
 }
 
 // Expired iterates over the faxes that have outlived their retention period at the time now,
@@ -93,6 +61,7 @@ func (l *Ledger) Expired(now fax.Millis, change *fax.RetentionChange) iter.Seq2[
 				var page []fax.ExpiredFax
 				err := l.view(func(st state) error {
 					d, c := newDraft(st, 0), st.cursor(in)
+					d.noteLevel(Revision7) // protects personal faxes during an upgrade too; Purge only gets a shorter list
 					k, _ := c.Seek([]byte(from))
 					from = ""
 					for n := 0; k != nil && string(k) < end; k, _ = c.Next() {
@@ -100,7 +69,7 @@ func (l *Ledger) Expired(now fax.Millis, change *fax.RetentionChange) iter.Seq2[
 							from = string(k)
 							break
 						}
-						if f, days := d.expired(p, string(k[len(end):]), in == inDrawers, now); days > 0 {
+						if f, due := d.expired(p, string(k[len(end):]), in == inDrawers, now); due {
 							page = append(page, f)
 						}
 					}
@@ -132,7 +101,8 @@ func (l *Ledger) periodsAfter(change *fax.RetentionChange) (p periods, err error
 		if err != nil {
 			return err
 		}
-		if p[r.Born] = change.Days; change.Remove {
+		p[r.Born] = r.Rule
+		if change.Remove {
 			delete(p, r.Born)
 		}
 		return d.fault

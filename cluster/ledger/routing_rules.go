@@ -123,8 +123,8 @@ func (c PutRoutingRule) apply(d *draft) (*fax.Job, error) {
 	r.Place = 0
 	author, _, _ := strings.Cut(c.By, "/") // without the name of an API token
 	d.store(inRouting, key, routingRecord{r, d.owner(author)})
-	d.record(fax.Activity{At: c.At, Who: who(c.By, c.Node), Node: c.Node, What: "set-routing-rule", Object: r.Name,
-		Detail: clip(r.Conditions()+": "+r.Actions(), maxDetail)})
+	detail := r.Conditions() + ": " + r.Actions()
+	d.record(stamp{c.By, c.Node, c.At}.entry("set-routing-rule", r.Name, detail), d.accountsNamed(r.Accounts...)...)
 	return nil, nil
 }
 

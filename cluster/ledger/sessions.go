@@ -55,7 +55,8 @@ func (c EndSession) apply(d *draft) (*fax.Job, error) {
 	if c.By != "" || c.Why != "" {
 		what = "end-session"
 	}
-	d.record(fax.Activity{At: c.At, Who: cmp.Or(c.By, c.Account), Node: c.Node, What: what, Object: c.ID, Detail: endDetail(c)})
+	d.record(fax.Activity{At: c.At, Who: cmp.Or(c.By, c.Account), Node: c.Node, What: what, Object: c.ID, Detail: endDetail(c)},
+		d.owner(c.Account))
 	d.leave(c.Account, c.ID, c.At, c.By, c.Node, cmp.Or(c.Why, "logout"))
 	return nil, nil
 }

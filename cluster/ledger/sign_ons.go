@@ -50,6 +50,7 @@ func (c EndAccess) apply(d *draft) (*fax.Job, error) {
 	}
 	if c.Source == fax.SourceOIDC {
 		r.Account.External.Disabled = true
+		d.returnOpenFaxes(r.owner(), stamp{"", c.Node, c.At})
 		d.state.seen.note(inExternal, nil, nil) // see Ledger.Absence
 	}
 	d.revokeLogins(r)

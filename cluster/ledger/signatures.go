@@ -66,10 +66,11 @@ func (d *draft) recordMarks(j *jobRecord, by string) {
 	entry := fax.Activity{At: j.Submitted, Who: who(by, j.Owner), Node: j.Home}
 	if j.Original != "" {
 		entry.What, entry.Object, entry.Detail = "mark", j.Original, j.ID
+		entry.Values = &fax.ActivityValues{Copy: j.ID}
 		d.record(entry)
 	}
 	if j.Signed {
-		entry.What, entry.Object, entry.Detail = "sign", j.ID, ""
+		entry.What, entry.Object, entry.Detail, entry.Values = "sign", j.ID, "", nil
 		if j.Request != nil && j.Request.Signer != "" {
 			entry.Who = j.Request.Signer
 		}

@@ -43,3 +43,32 @@ func (l *Ledger) ChangedTexts(cursor uint64) (used map[string]bool, next uint64,
 	})
 	return used, next, ok, err
 }
+
+// CountTextless returns the number of received and sent faxes that a search of their pages cannot find,
+// because their text has not been read. It examines every fax.
+func (l *Ledger) CountTextless() (n int, err error) {
+	textless := func(d *draft, in bucket, id string) bool {
+		if in == inReceived {
+			f := load[receivedRecord](d, in, id)
+			return f != nil && f.Fax.Pages > 0 && (f.Reading == nil || f.CodesOnly)
+		}
+		j := load[jobRecord](d, in, id)
+		return j != nil && j.Confirmed > 0 && (j.Reading == nil || j.CodesOnly)
+	}
+	for _, in := range []bucket{inReceived, inJobs} {
+		for next := "\x00"; next != "" && err == nil; {
+			err = inspect(l.view, func(d *draft) {
+				c := d.state.cursor(in)
+				id, _ := c.Seek([]byte(next))
+				for i := 0; id != nil && i < MaxList; i++ {
+					if textless(d, in, string(id)) {
+						n++
+					}
+					id, _ = c.Next()
+				}
+				next = string(id)
+			})
+		}
+	}
+	return n, err
+}

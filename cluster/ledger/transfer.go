@@ -2,6 +2,7 @@ package ledger
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 )
@@ -38,6 +39,7 @@ func (c TransferFax) apply(d *draft) (*fax.Job, error) {
 	before, former := f.location(), slices.Clone(f.DepBorn)
 	d.unfile(f, slices.Index(f.DepBorn, from.Born))
 	var told []owner
+	d.arrive(f, both[1:], stamp{c.By, c.Node, c.At})
 	if !f.isIn(to) {
 		told = d.file(f, both[1:], nil)
 	}
@@ -46,10 +48,57 @@ func (c TransferFax) apply(d *draft) (*fax.Job, error) {
 	f.Passed = nil // undoing an earlier assignment to c.To would leave the fax with nobody
 	d.restartAge(f, former, c.At)
 	d.storeMoved(f, before)
-	d.record(stamp{c.By, c.Node, c.At}.entry("pass-on", f.ID, from.Department.Name+" -> "+to.Department.Name))
+	d.record(stamp{c.By, c.Node, c.At}.entry("pass-on", f.ID, from.Department.Name+" -> "+to.Department.Name), gone...)
 	d.notifyRecipients(&receivedRecord{ReceivedFax: f.ReceivedFax, DepBorn: former}, gone, fax.EventWithdrawn, c.Node, c.At)
 	d.notifyNewDepartments(f, former, c.Node, c.At)
 	d.notifyRecipients(f, told, fax.EventAssigned, c.Node, c.At)
 	d.announceAnswer(f)
 	return nil, nil
+}
+
+// onward describes how a fax was last given to departments, after its reception.
+type onward struct {
+	Departments []uint64 `msgpack:"d"` // creation indexes
+	By          string   `msgpack:"b"`
+}
+
+// arrive lets f reach departments as a received fax does: their printers get it, and it is unread until
+// they have read it. The caller must then file and store f.
+func (d *draft) arrive(f *receivedRecord, departments []*departmentRecord, s stamp) {
+	if !d.usesRevision7() || len(departments) == 0 {
+		return
+	}
+	by, _, _ := strings.Cut(s.by, "/")
+	f.Onward = &onward{creationIndexes(departments), by}
+	d.put(inCounts, passedKey(refReceived+f.ID), []byte(number64(uint64(s.at))))
+	d.delete(inCounts, needKey(refReceived+f.ID))
+	arrival := *f
+	arrival.At = s.at
+	if !d.has(inNodes, f.Node) {
+		arrival.Node = s.node
+	}
+	d.queuePrints(&arrival, slices.DeleteFunc(slices.Clone(departments), f.isIn))
+}
+
+// awaitsReader reports whether nobody has read f. Once it has been given to departments, only their
+// members count, and the assignees other than the person who gave it.
+func (d *draft) awaitsReader(f *receivedRecord) bool {
+	ref := refReceived + f.ID
+	var departments []*departmentRecord
+	if f.Onward != nil {
+		departments = slices.DeleteFunc(d.existingDepartments(f.owners()), func(r *departmentRecord) bool {
+			return !slices.Contains(f.Onward.Departments, r.Born)
+		})
+	}
+	if len(departments) == 0 {
+		return !d.has(inCounts, viewerCountKey(ref))
+	}
+	readers := slices.DeleteFunc(f.recipients(), func(o owner) bool { return o.Name == f.Onward.By })
+	for _, r := range departments {
+		for _, m := range r.People {
+			readers = append(readers, m.Account)
+		}
+	}
+	viewers := d.viewers(ref)
+	return !slices.ContainsFunc(readers, func(o owner) bool { return slices.Contains(viewers, o.prefix()) })
 }

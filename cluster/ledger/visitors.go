@@ -99,8 +99,7 @@ func (d *draft) dropVisitor(name string, at fax.Millis, actor, node, reason stri
 		return
 	}
 	d.eraseVisitor(r, at)
-	d.dropLogin(r)
-	d.record(fax.Activity{At: at, Who: who(actor, node), Node: node, What: "drop-account", Object: r.Account.Name, Detail: clip("visitor: "+reason, maxDetail)})
+	d.dropLogin(r, stamp{actor, node, at}, "visitor: "+reason)
 }
 
 // eraseVisitor moves a visitor to the list of departed visitors, whose data is to be

@@ -51,8 +51,7 @@ func (c WithdrawFax) apply(d *draft) (*fax.Job, error) {
 	d.reopenAbandoned(f, c.Reopen)
 	d.restartAge(f, former, c.At)
 	d.storeMoved(f, before)
-	d.record(fax.Activity{At: c.At, Who: who(c.By, c.Node), Node: c.Node, What: "withdraw", Object: f.ID,
-		Detail: clip("from "+list(c.Accounts)+ofDepartments(c.Departments), maxDetail)})
+	d.record(stamp{c.By, c.Node, c.At}.entry("withdraw", f.ID, "from "+list(c.Accounts)+ofDepartments(c.Departments)), gone...)
 	d.notifyRecipients(f, gone, fax.EventWithdrawn, c.Node, c.At)
 	return nil, nil
 }
@@ -72,6 +71,7 @@ func (f *receivedRecord) departmentIndex(name string, newest bool) int {
 // unassign takes f from accounts and their deputies, and returns all that lost it. The caller must
 // store f.
 func (d *draft) unassign(f *receivedRecord, accounts ...owner) (gone []owner) {
+	f.KeptFor = d.keptFor(f)
 	for _, o := range accounts {
 		if !f.isFor(o) {
 			continue

@@ -88,27 +88,10 @@ func (c AssignFax) admit(d *draft, f *receivedRecord, accounts []owner) (added [
 	return added, nil
 }
 
-// endWork takes from an account the faxes that it had as a member of the department r, which must
-// have been stored without it. An unfinished fax is open again for the department.
-func (d *draft) endWork(r *departmentRecord, member owner, s stamp) {
-	if !d.usesRevision6() {
-		return
-	}
-	d.editFaxesOf(member, func(f *receivedRecord) bool {
-		if !f.isIn(r) || !f.isWorker(member) || d.inTeam(f, member) {
-			return false
-		}
-		if f.stateIn(member) == (trayState{}) {
-			d.setTray(f, r.owner(), f.stateIn(r.owner()).after(fax.ActionReopen))
-		}
-		d.record(s.entry("end-work", f.ID, list(namesOf(d.unassign(f, member)))))
-		return true
-	})
-}
-
-// editFaxesOf calls edit for each received fax of an account, and stores those for which it returns true.
-func (d *draft) editFaxesOf(account owner, edit func(*receivedRecord) bool) {
-	for _, t := range trays {
+// editFaxesOf calls edit for each received fax in some trays of an account, and stores those for which
+// it returns true.
+func (d *draft) editFaxesOf(account owner, in []fax.Tray, edit func(*receivedRecord) bool) {
+	for _, t := range in {
 		prefix := drawerPrefix(account.tray(t))
 		for _, key := range d.keys(inDrawers, prefix) {
 			if f := load[receivedRecord](d, inReceived, key[len(prefix)+8:]); f != nil {

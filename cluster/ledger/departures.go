@@ -1,0 +1,120 @@
+package ledger
+
+import (
+	"slices"
+
+	"github.com/faxmesh/faxmesh/clientlib/fax"
+)
+
+// Whether a person moves, leaves or is blocked, a department's fax returns to the department.
+
+// pastMembership is a membership that has ended. It outlives the account and the department, because
+// the retention of the person's faxes depends on it.
+type pastMembership struct {
+	Department uint64     `msgpack:"d"` // creation index
+	Until      fax.Millis `msgpack:"u"`
+}
+
+// joined records that an account has become a member of r.
+func (d *draft) joined(r *departmentRecord, member owner, s stamp) {
+	if d.usesRevision7() {
+		d.record(s.entry("join-department", member.Name, r.Department.Name), member)
+	}
+}
+
+// left records that an account is no longer a member of r, which must have been stored without it,
+// and takes from the account the faxes that it had as a member.
+func (d *draft) left(r *departmentRecord, member owner, s stamp) {
+	if d.usesRevision7() {
+		d.store(inPastMembers, member.prefix()+number64(r.Born), pastMembership{r.Born, max(s.at, d.retentionClock())})
+		d.record(s.entry("leave-department", member.Name, r.Department.Name))
+		d.disownCopies(r, member)
+	}
+	if !d.usesRevision6() {
+		return
+	}
+	d.editFaxesOf(member, trays[:], func(f *receivedRecord) bool {
+		ends := f.isIn(r) && f.isWorker(member) && !d.inTeam(f, member)
+		if ends {
+			d.returnFax(f, member, []*departmentRecord{r}, s)
+		}
+		return ends
+	})
+}
+
+// returnOpenFaxes returns to their departments the open faxes of an account that can no longer act.
+func (d *draft) returnOpenFaxes(person owner, s stamp) {
+	d.editFaxesOf(person, []fax.Tray{fax.TrayOpen}, func(f *receivedRecord) bool {
+		departments := d.returnsTo(f, person)
+		if len(departments) > 0 {
+			d.returnFax(f, person, departments, s)
+		}
+		return len(departments) > 0
+	})
+}
+
+// returnsTo returns the departments that take f back from a person: those of the person, if they have
+// the fax, and otherwise all that have it. It returns nil for a personal fax.
+func (d *draft) returnsTo(f *receivedRecord, person owner) []*departmentRecord {
+	if !d.usesRevision7() {
+		return nil
+	}
+	departments := d.existingDepartments(f.owners())
+	if d.inTeam(f, person) {
+		return slices.DeleteFunc(departments, func(r *departmentRecord) bool { return r.indexOf(person) < 0 })
+	}
+	return departments
+}
+
+// returnFax takes f from a person. If that person had not finished it, it is open again for the
+// departments. The caller must store f.
+func (d *draft) returnFax(f *receivedRecord, person owner, departments []*departmentRecord, s stamp) {
+	for _, r := range departments {
+		switch {
+		case f.stateIn(person) != trayState{}:
+		case d.usesRevision7():
+			d.setTray(f, r.owner(), trayState{})
+		default:
+			d.setTray(f, r.owner(), f.stateIn(r.owner()).after(fax.ActionReopen))
+		}
+	}
+	gone := d.unassign(f, person)
+	d.record(s.entry("end-work", f.ID, list(namesOf(gone))), gone...)
+}
+
+// disownCopies takes from a former member the copies of the department's faxes that it has sent on. They
+// keep the sender's name. A copy that is pending, or has failed and is open, still needs its sender.
+func (d *draft) disownCopies(r *departmentRecord, member owner) {
+	unfinished := func(j *jobRecord) bool {
+		return !j.State.Ended() || j.State == fax.Undone && j.Tray == fax.TrayOpen && !j.Resolved()
+	}
+	for _, list := range traysOf([]owner{member}, trays[:]) {
+		for _, state := range []fax.State{fax.Done, fax.Undone, fax.Cancelled} {
+			prefix := queuePrefix(list, state)
+			for _, key := range d.keys(inQueue, prefix) {
+				j := load[jobRecord](d, inJobs, key[len(prefix)+8:])
+				if j == nil || !j.isCopy() || !slices.Contains(j.DepBorn, r.Born) || j.Order != nil && j.ID != fax.JobID(j.Order.Order, 0) {
+					continue
+				}
+				jobs := d.wholeFax(j)
+				if slices.ContainsFunc(jobs, unfinished) {
+					continue
+				}
+				for _, j := range jobs {
+					d.setOwner(j, owner{Name: member.Name})
+				}
+			}
+		}
+	}
+}
+
+// isCopy reports whether j has the pages of a received fax.
+func (j *jobRecord) isCopy() bool { return j.Forwarded || j.Original != "" || len(j.Trail) > 0 }
+
+// wholeFax returns the jobs of the fax to several recipients that j is part of, or else j.
+func (d *draft) wholeFax(j *jobRecord) []*jobRecord {
+	if j.Order != nil {
+		return d.jobsOf(j.Order.Order)
+	}
+	return []*jobRecord{j}
+}

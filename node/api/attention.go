@@ -18,8 +18,8 @@ const (
 
 // Matter is a node, line or fax that needs attention.
 type Matter struct {
-	What  string     `json:"what"`  // node, line, failing, failed, stuck, held, asked, unassigned, unread, undelivered, conflict or alarm
-	Name  string     `json:"name"`  // name of the node or line, or ID of the fax or alarm
+	What  string     `json:"what"`  // node, line, failing, failed, stuck, held, asked, unassigned, unread, undelivered, conflict, no-default or alarm
+	Name  string     `json:"name"`  // name of the node, line or account, or ID of the fax or alarm
 	Who   string     `json:"who"`   // the fax's owner or assignees, or the account that acknowledged the alarm
 	Since fax.Millis `json:"since"` // when the condition began, or when the fax was submitted
 	Text  string     `json:"text"`  // human-readable explanation
@@ -76,13 +76,18 @@ func Survey(ctx context.Context, visit Visit, now time.Time) (s Situation, err e
 		return s, err
 	}
 	var pending []fax.Delivery
+	var undecided []string
 	if v.Session().Rights.Has(fax.MayAdminister) {
 		pending, err = v.FindDeliveries(ctx, fax.DeliveryFilter{State: fax.DeliveryPending})
+		if err == nil {
+			undecided, err = v.AccountsWithoutDefault(ctx)
+		}
 		if kind := fax.KindOf(err); err != nil && kind != fax.Unsupported && kind != fax.NotAllowed {
 			return s, err
 		}
 	}
-	for _, m := range slices.Concat(attention.Alarms(s.Alarms), attention.Conflicts(s.Conflicts), attention.Deliveries(s.Nodes, pending), attention.List(fax.At(now), s.Nodes, slices.Concat(s.Pending, failed, sent), faxes, readWithin)) {
+	for _, m := range slices.Concat(attention.Alarms(s.Alarms), attention.Conflicts(s.Conflicts), attention.Deliveries(s.Nodes, pending),
+		attention.List(fax.At(now), s.Nodes, slices.Concat(s.Pending, failed, sent), faxes, readWithin), attention.WithoutDefault(undecided)) {
 		s.Matters = append(s.Matters, Matter(m))
 	}
 	return s, nil

@@ -59,6 +59,7 @@ var accountCommands = []entry{
 	action(wire.AskAddPerson, func(ctx context.Context, v fullVisit, q *wire.AddPerson) error {
 		return v.AddPerson(ctx, q.Account)
 	}),
+	listAll(wire.AskWithoutDefault, fullVisit.AccountsWithoutDefault),
 	action(wire.AskSetHelpdesk, func(ctx context.Context, v fullVisit, q *wire.SetHelpdesk) error {
 		return v.SetHelpdesk(ctx, q.Name, q.Departments)
 	}),

@@ -32,7 +32,15 @@ func TestLongListIsOneEntry(t *testing.T) {
 
 // The fax is forwarded by a rule, arrives inside the cluster, is split, sent on, and marked.
 func TestReportFollowsEveryKindOfCopy(t *testing.T) {
+	t.Run("by texts", func(t *testing.T) { testCopies(t, false) })
+	t.Run("by values", func(t *testing.T) { testCopies(t, true) })
+}
+
+func testCopies(t *testing.T, upgraded bool) {
 	d, w := setUp(t)
+	if upgraded {
+		w.must(ledger.FinishUpgrade{})
+	}
 	ctx, admin := t.Context(), d.VisitOf(login(t, d, "admin"))
 	doc, forward := fax.Document{Hash: strings.Repeat("0", 64), Size: 1, Pages: 2}, export.ForwardID("letter", "0302")
 	submit := func(id, original string) ledger.Submit {

@@ -35,13 +35,13 @@ func TestHelpdeskRefusals(t *testing.T) {
 		} {
 			wantKind(t, "reset "+name, v.ResetPassword(ctx, name, "a temporary secret", false, false), want)
 			wantKind(t, "block "+name, v.BlockAccount(ctx, name, true), want)
+			wantKind(t, "the deputy of "+name, v.SetDeputyOf(ctx, name, fax.Deputy{}), want)
 			wantKind(t, "unlock "+name, v.Unlock(ctx, name), want)
 			wantKind(t, "offboard "+name, errorOf(v.Offboard(ctx, name, fax.Offboarding{})), want)
 		}
-		w.must(ledger.Receive{Fax: fax.ReceivedFax{ID: "stray", Node: "north", At: 1, Assigned: []string{"mate"}, Departments: []string{"pharmacy"}}})
-		wantKind(t, "another department's fax", errorOf(v.Offboard(ctx, "mate", fax.Offboarding{Successor: "nurse"})), fax.Conflict)
 		for _, successor := range []string{"CLERK", "chemist"} {
 			wantKind(t, "the successor "+successor, errorOf(v.Offboard(ctx, "nurse", fax.Offboarding{Successor: successor})), fax.Conflict)
+			wantKind(t, "the deputy "+successor, v.SetDeputyOf(ctx, "nurse", fax.Deputy{Account: successor, Until: now() + 1000}), fax.Conflict)
 		}
 		for what, err := range map[string]error{
 			"a right that it lacks": v.AddAccount(ctx, "new", password, fax.MaySeeAll),
@@ -65,13 +65,20 @@ func TestHelpdeskManagesItsPeople(t *testing.T) {
 		v, d, _ := withHelpdesk(t)
 		ctx := t.Context()
 		for _, err := range []error{
-			v.AddAccount(ctx, "new", "a temporary secret", fax.MaySend),
+			v.AddPerson(ctx, fax.NewAccount{Name: "new", FullName: "New Nurse", Password: "a temporary secret", Mail: "new@example.org"}),
+			v.SetDeputyOf(ctx, "nurse", fax.Deputy{Account: "new nurse", Until: now() + 1000}),
 			v.ResetPassword(ctx, "nurse", "a temporary secret", false, false),
 			errorOf(v.Offboard(ctx, "mate", fax.Offboarding{Successor: "head"})),
 		} {
 			if err != nil {
 				t.Fatal(err)
 			}
+		}
+		if deputy, covers, err := v.DeputyOf(ctx, "nurse"); deputy.Account != "new" || !covers {
+			t.Errorf("after a password reset, the deputy is %+v, %v", deputy, err)
+		}
+		if m, err := d.office.Ledger.MailAccount("new"); m.Address != "new@example.org" || !m.Link {
+			t.Errorf("the new person's mail settings are %+v, %v", m, err)
 		}
 		accounts, err := v.AccountsAfter(ctx, "head", 2)
 		if err != nil || len(accounts) != 2 || accounts[0].Name != "new" || !accounts[0].MustChange || !accounts[1].MustChange {
@@ -83,5 +90,20 @@ func TestHelpdeskManagesItsPeople(t *testing.T) {
 				t.Errorf("%s was notified of %v, %v", name, events, err)
 			}
 		}
+	})
+}
+
+func TestAuditorHoldsFaxes(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		v, _, w := withHelpdesk(t)
+		w.must(ledger.Receive{Fax: fax.ReceivedFax{ID: "case", Node: "north", At: 1}})
+		w.must(ledger.SetRights{Name: "clerk", Rights: fax.MayAudit})
+		wantKind(t, "holding a hidden fax", v.PutRetentionHold(t.Context(), "case", ""), fax.NotFound)
+		w.must(ledger.SetRights{Name: "clerk", Rights: fax.MayAudit | fax.MaySeeAll})
+		err := v.PutRetentionHold(t.Context(), "case", "")
+		if holds, listErr := v.RetentionHolds(t.Context()); len(holds) != 1 {
+			t.Errorf("holds: %v, %v, %v", holds, err, listErr)
+		}
+		wantKind(t, "releasing", v.DropRetentionHold(t.Context(), "case"), fax.NotAllowed)
 	})
 }

@@ -396,6 +396,7 @@ func (o *fixture) administration() map[string]request {
 		wire.CmdPutPlanRule:                 func(s fax.Session) error { return d.VisitOf(s).PutPlanRule(ctx, fax.PlanRule{}) },
 		wire.CmdMovePlanRule:                func(s fax.Session) error { return d.VisitOf(s).MovePlanRule(ctx, "none", 1) },
 		wire.CmdDropPlanRule:                func(s fax.Session) error { return d.VisitOf(s).DropPlanRule(ctx, "none") },
+		wire.AskWithoutDefault.Name:         func(s fax.Session) error { return errorOf(d.VisitOf(s).AccountsWithoutDefault(ctx)) },
 		wire.AskOwnNumbers.Name:             func(s fax.Session) error { return errorOf(d.VisitOf(s).OwnNumbers(ctx)) },
 		wire.CmdTestNumber:                  func(s fax.Session) error { return errorOf(d.VisitOf(s).TestNumber(ctx, "1")) },
 		wire.CmdDialogue:                    func(s fax.Session) error { _, _, err := d.VisitOf(s).Dialogue(ctx, "f1"); return err },

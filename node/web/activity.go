@@ -86,7 +86,7 @@ func (r *request) activityRow(e fax.Activity) activityRow {
 	row := activityRow{Activity: e, Time: r.when(e.At), Name: e.Object}
 	row.What, row.Detail = r.actionLabel(e.What), r.activityDetail(e)
 	if e.Who != e.Node {
-		row.Who = r.fullName(e.Who)
+		row.Who = r.actorName(e, r.fullName)
 	}
 	if describedByDetail[e.What] {
 		row.Name = ""

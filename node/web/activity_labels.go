@@ -224,7 +224,12 @@ var actionLabels = map[string]string{
 	"pass-on":             msg("Passed on#history"),
 	"end-work":            msg("Returned to the department#history"),
 	"deputize":            msg("Given to the deputy#history"),
-	"set-deputy":          msg("Deputy named#history"),
-	"end-deputy":          msg("Deputy removed#history"),
-	"withdraw":            msg("Withdrawn#history"),
+
+	"join-department":        msg("Joined a department#history"),
+	"leave-department":       msg("Left a department#history"),
+	"set-default-department": msg("Default department set#history"),
+
+	"set-deputy": msg("Deputy named#history"),
+	"end-deputy": msg("Deputy removed#history"),
+	"withdraw":   msg("Withdrawn#history"),
 }

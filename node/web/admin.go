@@ -131,6 +131,9 @@ func attentionRows(matters []api.Matter, l *locale.Locale) (all []attentionRow) 
 		if m.What != attention.Node && m.What != attention.Line && m.What != attention.Failing {
 			c.Address = "/fax/" + cmp.Or(m.Order, m.Name)
 		}
+		if m.What == attention.NoDefault {
+			c.Address = personAddress(m.Name)
+		}
 		if m.Since != 0 {
 			c.Time = l.ShortTime(m.Since.Time())
 		}
@@ -143,6 +146,7 @@ var attentionTitles = map[string]string{
 	attention.Node: msg("Server not responding"), attention.Line: msg("Line down"), attention.Failing: msg("Line fails often"), attention.Failed: msg("Fax not sent"), attention.Stuck: msg("Fax stuck in the queue"),
 	attention.Held: msg("Fax on hold"), attention.Asked: msg("Unexpected fax machine answered"), attention.Unassigned: msg("Fax not assigned"), attention.Unread: msg("Fax not read"),
 	attention.Undelivered: msg("Fax not delivered"),
+	attention.NoDefault:   msg("No default department"),
 }
 
 func serverRowOf(n fax.NodeStatus, l *locale.Locale) serverRow {

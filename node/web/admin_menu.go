@@ -28,7 +28,13 @@ type adminGroup struct {
 }
 
 // limitedPages lists the pages of the administration area that a lesser right opens too.
-var limitedPages = map[string]fax.Rights{reportsPath: fax.MayAudit, activityPath: fax.MayAudit, disclosuresPath: fax.MayAudit, peoplePath: fax.MayHelpdesk}
+var limitedPages = map[string]fax.Rights{
+	reportsPath:     fax.MayAudit,
+	activityPath:    fax.MayAudit,
+	disclosuresPath: fax.MayAudit,
+	retentionPath:   fax.MayAudit,
+	peoplePath:      fax.MayHelpdesk,
+}
 
 // Opens reports whether the user's administration menu has the page at address.
 func (s pageData) Opens(address string) bool {
@@ -40,9 +46,15 @@ func (s pageData) AdminMenu() (menu []adminGroup) {
 	for _, group := range wholeAdminMenu() {
 		var entries []adminEntry
 		for _, e := range group.Entries {
-			if e.Pages = slices.DeleteFunc(e.Pages, func(p link) bool { return !s.Opens(p.Address) }); len(e.Pages) > 0 {
-				entries = append(entries, e)
+			first := e.Pages[0]
+			e.Pages = slices.DeleteFunc(e.Pages, func(p link) bool { return !s.Opens(p.Address) })
+			if len(e.Pages) == 0 {
+				continue
 			}
+			if e.Pages[0] != first {
+				e.Name = e.Pages[0].Name
+			}
+			entries = append(entries, e)
 		}
 		if entries != nil {
 			menu = append(menu, adminGroup{group.Name, entries})

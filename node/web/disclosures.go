@@ -44,28 +44,49 @@ func (r *request) disclosureReport() (rows []disclosure.Row, warnings []string, 
 	}
 	q := disclosure.Query{Faxes: splitList(strings.Join(strings.Fields(r.term("fax")), ",")), Number: r.term("number"), Account: r.term("who"), From: r.dayStart("first", 0), Until: r.dayStart("last", 1)}
 	if words := r.term("search"); words != "" && r.session().Rights&(fax.MayAdminister|fax.MayAudit) != 0 { // others are refused below
-		found, err := r.visit.SearchFaxes(r.Context(), fax.Query{Words: words, All: true, NoSnippets: true, Trays: []fax.Tray{fax.TrayOpen, fax.TrayDone, fax.TrayTrash}, Limit: maxFoundFaxes})
+		exact, near, err := r.faxesWith(words)
 		if err != nil {
 			return nil, nil, err
 		}
-		for _, item := range found {
-			q.Faxes = append(q.Faxes, item.Place().ID)
-		}
-		if len(found) == maxFoundFaxes {
-			return nil, nil, fax.Errorf(fax.Invalid, "the search finds too many faxes; add more words")
-		}
+		q.Faxes, q.Searched = append(q.Faxes, exact...), true
+		near = slices.DeleteFunc(near, func(id string) bool { return slices.Contains(q.Faxes, id) })
 		incomplete, _ := r.visit.TextIndexIncomplete(r.Context()) // the search has checked the rights
 		warn(incomplete, r.T("This server has not indexed the text of all faxes yet, so the search may miss some. Search again later."))
-		if warn(len(found) == 0, r.T("Nothing is on record for: %s. Check the spelling.", words)); !q.ByFax() {
-			return nil, warnings, nil // a query without faxes would select all of them
-		}
+		warn(!r.session().Rights.Has(fax.MaySeeAll), r.T("The search covers only the faxes that you may see."))
+		warn(len(near) > 0, r.T("These faxes have similar words, and are left out unless you add their IDs: %s", strings.Join(near, " ")))
+		warn(len(exact) == 0, r.T("Nothing is on record for: %s. Check the spelling.", words))
 	}
 	report, err := r.visit.Disclosures(r.Context(), q)
 	warn(len(report.Unknown) > 0, r.T("Nothing is on record for: %s. Check the spelling.", strings.Join(report.Unknown, ", ")))
 	warn(len(report.Away) > 0, r.T("The latest entries of disconnected servers are missing: %s.", strings.Join(report.Away, ", ")))
 	warn(report.Expired != 0, r.T("Entries up to %s have expired.", report.Expired.Time().In(r.Zone).Format(time.DateOnly)))
+	warn(report.Textless > 0,
+		r.T("The search misses %d fax whose text has not been read.|The search misses %d faxes whose text has not been read.", report.Textless))
 	warn(report.Lost, r.T("Some archived entries are lost."))
 	return report.Rows, warnings, err
+}
+
+// faxesWith returns the IDs of the faxes that a search finds, and of its near matches.
+func (r *request) faxesWith(words string) (exact, near []string, err error) {
+	found, err := r.visit.SearchFaxes(r.Context(), fax.Query{
+		Words:      words,
+		All:        true,
+		NoSnippets: true,
+		AddNear:    true,
+		Trays:      []fax.Tray{fax.TrayOpen, fax.TrayDone, fax.TrayTrash},
+		Limit:      maxFoundFaxes,
+	})
+	for _, item := range found {
+		if item.Near {
+			near = append(near, item.Place().ID)
+		} else {
+			exact = append(exact, item.Place().ID)
+		}
+	}
+	if len(exact) == maxFoundFaxes {
+		err = fax.Errorf(fax.Invalid, "the search finds too many faxes; add more words")
+	}
+	return exact, near, err
 }
 
 func (r *request) disclosures() error {
@@ -80,7 +101,11 @@ func (r *request) disclosures() error {
 		p.CSV = disclosuresPath + ".csv?" + p.Query.Encode()
 	}
 	for _, row := range slices.Backward(rows[max(0, len(rows)-maxShownRows):]) {
-		p.Rows = append(p.Rows, disclosureRow{r.activityRow(row.Activity), row.CopyOf, row.Deleted, row.Unconfirmed})
+		shown := r.activityRow(row.Activity)
+		if row.What == disclosure.PasswordReset {
+			shown.Detail = r.T("for %s, whose later rows may be this person's", row.Detail)
+		}
+		p.Rows = append(p.Rows, disclosureRow{shown, row.CopyOf, row.Deleted, row.Unconfirmed})
 	}
 	return r.render(code, "disclosures", r.T("Disclosures"), disclosuresPath, p)
 }
@@ -90,12 +115,29 @@ func (r *request) exportDisclosures() error {
 	if err != nil {
 		return err
 	}
-	cells := [][]string{{"time", "who", "action", "detail", "fax", "copy_of", "deleted", "node", "entry", "unconfirmed"}}
+	header := strings.Fields("time who action detail fax copy_of deleted node entry unconfirmed person person_id account_deleted")
+	cells := [][]string{header}
 	for _, text := range warnings {
-		cells = append(cells, []string{"", "", "warning", text, "", "", "", "", "", ""})
+		row := make([]string, len(header))
+		row[2], row[3] = "warning", text
+		cells = append(cells, row)
 	}
 	for _, x := range rows {
-		cells = append(cells, []string{x.At.Time().In(r.Zone).Format(time.RFC3339), x.Who, x.What, x.Detail, x.Object, x.CopyOf, strconv.FormatBool(x.Deleted), x.Node, strconv.FormatUint(x.Seq, 10), strconv.FormatBool(x.Unconfirmed)})
+		cells = append(cells, []string{
+			x.At.Time().In(r.Zone).Format(time.RFC3339),
+			x.Who,
+			x.What,
+			x.Detail,
+			x.Object,
+			x.CopyOf,
+			strconv.FormatBool(x.Deleted),
+			x.Node,
+			strconv.FormatUint(x.Seq, 10),
+			strconv.FormatBool(x.Unconfirmed),
+			x.Actor().FullName,
+			strconv.FormatUint(x.Actor().ID, 10),
+			strconv.FormatBool(x.Former),
+		})
 	}
 	r.w.Header().Set("Content-Type", "text/csv; charset=utf-8")
 	r.w.Header().Set("Content-Disposition", `attachment; filename="disclosures.csv"`)

@@ -64,3 +64,35 @@ func TestOpenSessionGetsNewRights(t *testing.T) {
 		equal(t, strings.Contains(b.get(disclosuresPath).Body.String(), "Words in the fax"), rights.Has(fax.MaySeeAll))
 	}
 }
+
+func TestDisclosuresNamePeople(t *testing.T) {
+	c := newCluster(t)
+	hire := func(fullName string) {
+		c.Apply(ledger.AddAccount{Account: fax.Account{Name: "locum", FullName: fullName}, Hash: "none"})
+	}
+	hire("First Locum")
+	c.Apply(ledger.SetPassword{Name: "locum", Hash: "reset", By: "admin"})
+	c.Apply(ledger.SetPassword{Name: "locum", Hash: "own", By: "locum"})
+	c.PutActivity("locum", "view", "first")
+	c.Apply(ledger.DropAccount{Name: "locum"})
+	hire("Second Locum")
+	c.PutActivity("locum", "view", "second")
+	b := c.browser(fax.MayAudit)
+	for id, want := range map[string]string{"first": "First Locum (deleted account locum)", "second": "Second Locum (locum)"} {
+		page := b.get(disclosuresPath + "?fax=" + id).Body.String()
+		if !strings.Contains(page, want) || strings.Count(page, "whose later rows") != strings.Count(id, "first") {
+			t.Errorf("the report of the %s fax lacks %q, or has the wrong password resets:\n%s", id, want, page)
+		}
+	}
+}
+
+func TestDisclosuresByWordsWarn(t *testing.T) {
+	c := newCluster(t)
+	c.Apply(ledger.Receive{Fax: fax.ReceivedFax{ID: "f", Node: "north", Fax: fax.Document{Hash: strings.Repeat("0", 64), Size: 1, Pages: 1}}})
+	report := c.browser(fax.MayAudit | fax.MaySeeReceived).get(disclosuresPath + ".csv?search=patient").Body.String()
+	for _, want := range []string{"only the faxes that you may see", "misses 1 fax whose text"} {
+		if !strings.Contains(report, want) {
+			t.Errorf("the report lacks %q:\n%s", want, report)
+		}
+	}
+}

@@ -23,7 +23,8 @@ func (r *request) history() error {
 		return err
 	}
 	for i, e := range page.Entries {
-		page.Entries[i].Who, page.Entries[i].What, page.Entries[i].Detail = r.personName(e.Who), r.actionLabel(e.What), r.activityDetail(r.withPersonNames(e))
+		page.Entries[i].Who = r.actorName(e, r.personName)
+		page.Entries[i].What, page.Entries[i].Detail = r.actionLabel(e.What), r.activityDetail(r.withPersonNames(e))
 		if e.What == "withdraw" && strings.EqualFold(e.Detail, "from "+e.Who) { // as by emptying one's own trash
 			page.Entries[i].What, page.Entries[i].Detail = r.T("Removed from own faxes#history"), ""
 		}

@@ -21,6 +21,7 @@ var referenceTexts = map[fax.ReferenceKind]struct{ heading, end string }{
 	fax.RefDepartments: {msg("Departments#offboarding"), msg("Take the account out")},
 	fax.RefBooks:       {msg("Shared address books#offboarding"), msg("Take the account out")},
 	fax.RefTokens:      {msg("API tokens and printer address"), msg("Remove them")},
+	fax.RefDeputies:    {heading: msg("People who need another deputy")},
 	fax.RefMail:        {msg("Mail addresses#offboarding"), msg("Remove them")},
 }
 
@@ -37,7 +38,7 @@ type referenceSection struct {
 	fax.ReferenceList
 	Heading string
 	More    int // references that are not listed
-	Faxes   bool
+	Rows    []tableRow
 	Choices []option
 	Chosen  string
 }
@@ -70,8 +71,15 @@ func (r *request) renderOffboarding(code int, p offboardingPage) error {
 	p.FullName, p.Accounts = r.fullName(p.Name), r.accountOptions()
 	for _, list := range lists {
 		texts := referenceTexts[list.Kind]
-		s := referenceSection{ReferenceList: list, Heading: r.T(texts.heading), More: list.Count - len(list.Items),
-			Faxes: list.Kind == fax.RefReceived || list.Kind == fax.RefScheduled}
+		s := referenceSection{ReferenceList: list, Heading: r.T(texts.heading), More: list.Count - len(list.Items)}
+		for _, item := range list.Items {
+			s.Rows = append(s.Rows, r.referenceRow(list.Kind, item))
+		}
+		personal := func(item fax.Reference) bool { return item.Departments == "" }
+		if list.Kind == fax.RefDeputies || list.Kind == fax.RefReceived && s.More == 0 && !slices.ContainsFunc(list.Items, personal) {
+			p.Sections = append(p.Sections, s) // there is nothing to choose
+			continue
+		}
 		if list.Kind.Transferable() {
 			s.Choices = append(s.Choices, option{string(fax.DisposalHandOver), r.T("Hand over to the successor")})
 		}
@@ -83,6 +91,24 @@ func (r *request) renderOffboarding(code int, p offboardingPage) error {
 		p.Sections = append(p.Sections, s)
 	}
 	return r.render(code, "offboarding", r.T("Offboard %s", p.Name), "/admin/people", p)
+}
+
+func (r *request) referenceRow(kind fax.ReferenceKind, item fax.Reference) tableRow {
+	row := tableRow{Cells: []string{item.Name}, Note: item.Detail}
+	switch kind {
+	case fax.RefDeputies:
+		row.Cells[0], row.Link = r.fullName(item.Name), personAddress(item.Name)
+	case fax.RefReceived, fax.RefScheduled:
+		row.Cells[0], row.Link = cmp.Or(r.faxName(item.Name), item.Name), "/fax/"+item.Name
+	}
+	switch {
+	case item.Departments == "":
+	case kind == fax.RefReceived:
+		row.Note = r.T("Returns to %s.", item.Departments)
+	default:
+		row.Note = r.T("Only a member of %s can take it over. Otherwise it is put on hold.", item.Departments)
+	}
+	return row
 }
 
 func (r *request) offboard() (err error) {

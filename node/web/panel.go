@@ -176,11 +176,11 @@ func (r *panelRequest) mergePanelEdit(p panel, action string) error {
 	return errRemoved
 }
 
-// admit wraps handle so that it rejects non-administrators, unless p is a personal page. The
-// authorization layer checks each operation as well.
+// admit wraps handle so that it rejects non-administrators, unless p is personal or in limitedPages.
+// The authorization layer checks each operation as well.
 func (p panel) admit(handle func(*panelRequest) error) handler {
 	return func(r *request) error {
-		if !p.personal && !r.session().Rights.Has(fax.MayAdminister) {
+		if !p.personal && r.session().Rights&(fax.MayAdminister|limitedPages[p.Path]) == 0 {
 			return fax.Errorf(fax.NotAllowed, "This page is for administrators.")
 		}
 		return handle(&panelRequest{request: r})

@@ -18,29 +18,49 @@ var deputyPanel = panel{
 }
 
 func (r *panelRequest) deputySections() ([]section, error) {
-	day := func(at fax.Millis) string { return at.Time().In(r.Zone).Format(time.DateOnly) }
-	who := input{Name: "deputy", Label: msg("Deputy"), Type: "text", Required: true}
+	var suggested []option
 	colleagues, _ := r.visit.Colleagues(r.Context()) // only suggestions
 	for _, c := range colleagues {
-		who.Options = append(who.Options, option{c.Account, cmp.Or(c.FullName, c.Account)})
+		suggested = append(suggested, option{c.Account, cmp.Or(c.FullName, c.Account)})
 	}
-	s := section{Columns: []string{msg("Deputy"), msg("First day"), msg("Last day")}, Empty: msg("You have no deputy."),
-		Form: &panelForm{Action: "set", Button: msg("Save"), Values: url.Values{"first": {day(fax.At(r.Now))}}, Inputs: []input{who,
-			{Name: "first", Label: msg("First day"), Type: "date", Required: true},
-			{Name: "last", Label: msg("Last day"), Type: "date", Required: true}}}}
 	d, err := r.visit.Deputy(r.Context())
-	if d.Account != "" {
-		s.Rows = []tableRow{{Cells: []string{r.personName(d.Account), r.Date(d.From.Time()), r.Date((d.Until - 1).Time())}, Button: &button{Label: msg("End now"), Action: "end"}}}
-		s.Form.Values = url.Values{"deputy": {d.Account}, "first": {day(d.From)}, "last": {day(d.Until - 1)}}
-	}
+	s := r.deputySection(d, suggested, "set", button{Action: "end"})
+	s.Empty = msg("You have no deputy.")
 	return []section{s}, err
 }
 
-func (r *panelRequest) setDeputy() error {
+// deputySection shows a deputy with the button end, and a form that posts another to action.
+func (r *request) deputySection(d fax.Deputy, suggested []option, action string, end button) section {
+	day := func(at fax.Millis) string { return at.Time().In(r.Zone).Format(time.DateOnly) }
+	s := section{
+		Columns: []string{msg("Deputy"), msg("First day"), msg("Last day")},
+		Form: &panelForm{Action: action, Button: msg("Save"), Values: url.Values{"first": {day(fax.At(r.Now))}}, Inputs: []input{
+			{Name: "deputy", Label: msg("Deputy"), Type: "text", Required: true, Options: suggested},
+			{Name: "first", Label: msg("First day"), Type: "date", Required: true},
+			{Name: "last", Label: msg("Last day"), Type: "date", Required: true},
+		}},
+	}
+	if d.Account != "" {
+		end.Label = msg("End now")
+		s.Rows = []tableRow{{Cells: []string{r.personName(d.Account), r.Date(d.From.Time()), r.Date((d.Until - 1).Time())}, Button: &end}}
+		s.Form.Values = url.Values{"deputy": {d.Account}, "first": {day(d.From)}, "last": {day(d.Until - 1)}}
+	}
+	return s
+}
+
+func (r *request) postedDeputy() (fax.Deputy, error) {
 	first, errFirst := time.ParseInLocation(time.DateOnly, r.field("first"), r.Zone)
 	last, errLast := time.ParseInLocation(time.DateOnly, r.field("last"), r.Zone)
 	if err := cmp.Or(errFirst, errLast); err != nil {
-		return formError(err)
+		return fax.Deputy{}, formError(err)
 	}
-	return r.visit.SetDeputy(r.Context(), fax.Deputy{Account: r.field("deputy"), From: fax.At(first), Until: fax.At(last.AddDate(0, 0, 1))})
+	return fax.Deputy{Account: r.field("deputy"), From: fax.At(first), Until: fax.At(last.AddDate(0, 0, 1))}, nil
+}
+
+func (r *panelRequest) setDeputy() error {
+	d, err := r.postedDeputy()
+	if err != nil {
+		return err
+	}
+	return r.visit.SetDeputy(r.Context(), d)
 }

@@ -9,8 +9,10 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 )
 
+const retentionPath = "/admin/retention"
+
 var retentionPanel = panel{
-	Path: "/admin/retention", Title: msg("Retention"),
+	Path: retentionPath, Title: msg("Retention"),
 	about:    msg("Faxes are deleted permanently when their period ends. The rule of a department replaces the rule of the cluster."),
 	sections: (*panelRequest).retentionSections,
 	actions: map[string]panelAction{
@@ -32,8 +34,11 @@ var retentionPanel = panel{
 }
 
 func (r *panelRequest) retentionSections() ([]section, error) {
+	protected, holdsErr := r.holdsSection()
+	if !r.administers() {
+		return []section{protected}, holdsErr
+	}
 	rules, rulesErr := r.visit.RetentionRules(r.Context())
-	holds, holdsErr := r.visit.RetentionHolds(r.Context())
 	departments, departmentsErr := r.visit.Departments(r.Context())
 	if err := cmp.Or(rulesErr, holdsErr, departmentsErr); err != nil {
 		return nil, err
@@ -43,6 +48,7 @@ func (r *panelRequest) retentionSections() ([]section, error) {
 		scopes = append(scopes, option{d.Name, d.Name})
 	}
 	periods := section{
+		Hint:    msg("A personal fax is kept for the longest period of its people's departments and of the cluster."),
 		Columns: []string{msg("Applies to"), msg("Kept for"), msg("Set by"), msg("Time")}, Empty: msg("There are no rules, so all faxes are kept forever."),
 		Form: &panelForm{Action: "preview", Button: msg("Preview the change"), Inputs: []input{
 			{Name: "department", Label: msg("Applies to"), Type: "select", Options: scopes},
@@ -55,6 +61,11 @@ func (r *panelRequest) retentionSections() ([]section, error) {
 			Button: &button{Label: msg("Remove"), Action: "preview", Values: url.Values{"department": {x.Department}, "remove": {"on"}}},
 		})
 	}
+	return []section{periods, protected}, nil
+}
+
+func (r *panelRequest) holdsSection() (section, error) {
+	holds, err := r.visit.RetentionHolds(r.Context())
 	protected := section{
 		Title: msg("Retention holds"), Hint: msg("A hold protects a fax from retention and from deletion by users."),
 		Columns: []string{msg("Fax"), msg("Reason"), msg("Set by"), msg("Time")},
@@ -64,13 +75,18 @@ func (r *panelRequest) retentionSections() ([]section, error) {
 		}},
 	}
 	for _, h := range holds {
-		name := r.faxName(h.Fax)
-		protected.Rows = append(protected.Rows, tableRow{
-			Cells: []string{cmp.Or(name, h.Fax), h.Why, r.fullName(h.By), r.when(h.At)}, Link: "/fax/" + h.Fax,
-			Button: &button{Label: msg("Remove"), Action: "release", Values: url.Values{"fax": {h.Fax}}, Warning: msg("The fax will be deleted if its period has ended.")},
-		})
+		row := tableRow{Cells: []string{cmp.Or(r.faxName(h.Fax), h.Fax), h.Why, r.fullName(h.By), r.when(h.At)}, Link: "/fax/" + h.Fax}
+		if r.administers() {
+			row.Button = &button{
+				Label:   msg("Remove"),
+				Action:  "release",
+				Values:  url.Values{"fax": {h.Fax}},
+				Warning: msg("The fax will be deleted if its period has ended."),
+			}
+		}
+		protected.Rows = append(protected.Rows, row)
 	}
-	return []section{periods, protected}, nil
+	return protected, err
 }
 
 func (r *panelRequest) period(days int) string {
@@ -109,9 +125,11 @@ func (r *panelRequest) previewRetention() error {
 		Title: msg("Preview: nothing has changed yet"), Columns: []string{msg("Applies to"), msg("Kept for"), msg("Faxes to delete"), msg("Protected by holds")},
 		Rows: []tableRow{{Cells: []string{cmp.Or(change.Department, r.T("Whole cluster")), period, strconv.Itoa(p.Received + p.Outgoing), strconv.Itoa(p.Held)}, Button: apply}},
 	}}
-	due := section{Title: msg("First faxes to delete"), Columns: []string{msg("Fax"), msg("Time")}}
+	due := section{Title: msg("First faxes to delete"), Columns: []string{msg("Fax"), msg("Time"), msg("Owner"), msg("Kept for")}}
 	for _, f := range p.Faxes[:min(len(p.Faxes), pageSize)] {
-		due.Rows = append(due.Rows, tableRow{Cells: []string{cmp.Or(r.faxName(f.ID), f.ID), r.when(f.At)}, Link: "/fax/" + f.ID})
+		rule := r.period(f.Days) + " (" + cmp.Or(f.Rule, r.T("Whole cluster")) + ")"
+		cells := []string{cmp.Or(r.faxName(f.ID), f.ID), r.when(f.At), f.Owners, rule}
+		due.Rows = append(due.Rows, tableRow{Cells: cells, Link: "/fax/" + f.ID})
 	}
 	if len(due.Rows) > 0 {
 		r.result = append(r.result, due)

@@ -30,6 +30,7 @@ type peoplePage struct {
 
 type personRow struct {
 	Name, Address string
+	Departments   []string
 	Numbers       []string
 	Mail          string
 	May           string
@@ -105,10 +106,11 @@ func describeRights(has fax.Rights, l *locale.Locale) string {
 
 // peopleFacts holds what only administrators learn about people. The maps have account names as keys.
 type peopleFacts struct {
-	online  []fax.Online
-	numbers map[string][]string
-	mail    map[string]string
-	last    logins
+	online      []fax.Online
+	numbers     map[string][]string
+	departments map[string][]string
+	mail        map[string]string
+	last        logins
 }
 
 func (r *request) administers() bool { return r.session().Rights.Has(fax.MayAdminister) }
@@ -125,6 +127,16 @@ func (r *request) aboutPeople(account string) (f peopleFacts, err error) {
 	f.numbers, err = r.numbersByAccount()
 	if err = cmp.Or(err, mailErr); err != nil && fax.KindOf(err) != fax.Unsupported {
 		return f, err
+	}
+	departments, err := r.visit.Departments(r.Context())
+	if err != nil {
+		return f, err
+	}
+	f.departments = map[string][]string{}
+	for _, d := range departments {
+		for _, member := range d.Members {
+			f.departments[member] = append(f.departments[member], d.Name)
+		}
 	}
 	f.mail = map[string]string{}
 	for _, m := range mailAccounts {
@@ -155,7 +167,16 @@ func (r *request) people() error {
 		p.More = "/admin/people?" + url.Values{"search": {p.Search}, "from": {strconv.Itoa(max(0, from) + peoplePageSize)}}.Encode()
 	}
 	for _, a := range accounts {
-		p.People = append(p.People, personRow{r.fullName(a.Name), personAddress(a.Name), numbers[a.Name], mail[a.Name], describeRights(a.Rights, r.Locale), accountBadge(a, online, r.Locale), last.of(a.Name, r.Locale)})
+		p.People = append(p.People, personRow{
+			Name:        r.fullName(a.Name),
+			Address:     personAddress(a.Name),
+			Departments: about.departments[a.Name],
+			Numbers:     numbers[a.Name],
+			Mail:        mail[a.Name],
+			May:         describeRights(a.Rights, r.Locale),
+			State:       accountBadge(a, online, r.Locale),
+			Last:        last.of(a.Name, r.Locale),
+		})
 	}
 	return r.render(http.StatusOK, "people", r.T("People"), "/admin/people", p)
 }

@@ -17,6 +17,7 @@ type personPage struct {
 	Last     string // sign-in
 	Made     string
 	Edit     personForm
+	Sections []section
 	Sessions []sessionRow
 	Visitor  bool
 	External *fax.External // nil for a local account
@@ -67,10 +68,15 @@ func (r *request) renderPerson(code int, name string, f form) error {
 			beyond = r.ErrorText(err)
 		}
 	}
+	var sections []section
+	if beyond == "" && !a.Visitor && !a.Disabled() {
+		sections = r.personSections(edit, f)
+	}
 	theirs := slices.DeleteFunc(slices.Clone(online), func(o fax.Online) bool { return fax.Fold(o.Account) != fax.Fold(a.Name) })
 	return r.render(code, "person", a.Name, "/admin/people", personPage{
 		Name: a.Name, FullName: r.fullName(a.Name), State: accountBadge(a, online, r.Locale), Last: last.of(a.Name, r.Locale), Made: r.Date(a.Created.Time()), Edit: edit, Beyond: beyond,
 		Sessions: r.sessionRows(theirs, personAddress(a.Name)), Visitor: a.Visitor, External: a.External, TOTP: a.TOTP, Blocked: a.Blocked, Self: r.self(a.Name),
+		Sections: sections,
 	})
 }
 
@@ -94,6 +100,9 @@ var personActions = map[string]struct {
 	"prepare":   {(*request).link, msg("Saved.")},
 	"unprepare": {(*request).unlink, msg("Saved.")},
 	"unlink":    {(*request).unlink, msg("The account is now local. Set a password for it.")},
+	"send-for":  {(*request).setDefaultDepartment, msg("Saved.")},
+	"deputy":    {(*request).setDeputyOf, msg("Saved.")},
+	"no-deputy": {(*request).endDeputyOf, msg("Removed.")},
 	"delete":    {(*request).deletePerson, ""},
 }
 
@@ -110,8 +119,8 @@ func (r *request) personAction() error {
 	}
 	err := action.run(r, name)
 	switch kind := fax.KindOf(err); {
-	case err != nil && (kind == fax.Invalid || kind == fax.Conflict):
-		return r.renderPerson(httpStatus(err), name, form{Wrong: r.ErrorText(err)})
+	case err != nil && (kind == fax.Invalid || kind == fax.Conflict || kind == fax.NotFound):
+		return r.renderPerson(httpStatus(err), name, form{Name: what, Wrong: r.ErrorText(err)})
 	case err != nil:
 		return err
 	}

@@ -119,7 +119,14 @@ func (r *request) addPerson() error {
 func (r *request) createAccount(p personForm) (field string, err error) {
 	switch name, password, rights := p.Account.Name, r.PostFormValue("password"), p.Account.Own; {
 	case p.Limited:
-		err = r.visit.AddPerson(r.Context(), fax.NewAccount{Name: name, FullName: r.field("full-name"), Password: password, Rights: rights, Departments: r.PostForm["department"]})
+		err = r.visit.AddPerson(r.Context(), fax.NewAccount{
+			Name:        name,
+			FullName:    r.field("full-name"),
+			Password:    password,
+			Rights:      rights,
+			Departments: r.PostForm["department"],
+			Mail:        r.field("mail"),
+		})
 	case r.PostForm.Has("must"):
 		err = r.visit.AddAccountWithTemporaryPassword(r.Context(), name, password, rights)
 	default:

@@ -2,6 +2,7 @@ package web
 
 import (
 	"cmp"
+	"slices"
 	"strings"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
@@ -12,8 +13,17 @@ func (r *request) personName(account string) string {
 	return cmp.Or(r.visit.PersonName(r.Context(), account), account)
 }
 
+// actorName names the actor of an entry. current does so unless the account has been removed, because
+// its name may be somebody else's then.
+func (r *request) actorName(e fax.Activity, current func(account string) string) string {
+	if !e.Former {
+		return current(e.Who)
+	}
+	return strings.TrimSpace(e.Actor().FullName + " " + r.T("(deleted account %s)", e.Who))
+}
+
 // withPersonNames replaces the accounts in the detail of an assignment or withdrawal, such as
-// "to anna, ben; department records".
+// "to anna, ben; department records", with the names that their people had then.
 func (r *request) withPersonNames(e fax.Activity) fax.Activity {
 	if e.What != "assign" && e.What != "withdraw" {
 		return e
@@ -22,7 +32,9 @@ func (r *request) withPersonNames(e fax.Activity) fax.Activity {
 	accounts, _, _ := strings.Cut(rest, ";")
 	names := strings.Split(accounts, ", ")
 	for i, account := range names {
-		names[i] = r.personName(account)
+		if k := slices.IndexFunc(e.People(), func(p fax.Person) bool { return fax.Fold(p.Account) == fax.Fold(account) }); k >= 0 {
+			names[i] = cmp.Or(e.People()[k].FullName, account)
+		}
 	}
 	e.Detail = preposition + " " + strings.Join(names, ", ") + rest[len(accounts):]
 	return e

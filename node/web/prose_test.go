@@ -12,19 +12,20 @@ import (
 // proseReaders counts, by file, the places that may match English text.
 var proseReaders = map[string]int{
 	// Texts that released commands store without a code.
-	"clientlib/activity/subjects.go":       1,
-	"clientlib/fax/split_activity.go":      1,
-	"cluster/former/former.go":             1,
-	"cluster/ledger/doubt.go":              2,
-	"cluster/ledger/resend.go":             1,
-	"node/desk/oidc_diagnose.go":           1,
-	"node/internal/disclosure/entries.go":  6,
-	"node/internal/disclosure/trace.go":    2,
-	"node/internal/forwarded/forwarded.go": 2,
-	"node/web/activity.go":                 17,
-	"node/web/history.go":                  1,
-	"node/web/person_names.go":             1,
-	"node/web/status_text.go":              1,
+	"clientlib/activity/subjects.go":          1,
+	"clientlib/fax/split_activity.go":         1,
+	"cluster/former/former.go":                1,
+	"cluster/ledger/doubt.go":                 2,
+	"cluster/ledger/resend.go":                1,
+	"node/desk/oidc_diagnose.go":              1,
+	"node/internal/disclosure/entries.go":     2,
+	"node/internal/disclosure/old_entries.go": 1,
+	"node/internal/disclosure/trace.go":       2,
+	"node/internal/forwarded/forwarded.go":    2,
+	"node/web/activity.go":                    17,
+	"node/web/history.go":                     1,
+	"node/web/person_names.go":                1,
+	"node/web/status_text.go":                 1,
 
 	// Errors of libraries and other servers that have no type.
 	"clientlib/callback.go":                        1,

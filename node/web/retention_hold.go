@@ -3,11 +3,11 @@ package web
 import "github.com/faxmesh/faxmesh/clientlib/fax"
 
 // loadRetentionHold adds to f the fax's retention hold (its protection from deletion), if the user
-// may change holds.
+// may list holds.
 func (r *request) loadRetentionHold(f *faxView) {
-	if r.session().Rights.Has(fax.MayAdminister) {
-		hold, err := r.visit.RetentionHold(r.Context(), f.ID)
-		f.RetentionHold, f.May.Protect = hold, err == nil // after an error, the fax is shown without the button
+	if r.session().Rights&(fax.MayAdminister|fax.MayAudit) != 0 {
+		hold, err := r.visit.RetentionHold(r.Context(), f.ID) // after an error, the fax is shown without the button
+		f.RetentionHold, f.May.Protect = hold, err == nil && (hold == nil || r.administers())
 	}
 }
 

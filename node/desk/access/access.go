@@ -94,7 +94,7 @@ func New(o Office) *Office {
 		}
 	}
 	o.stale, o.refused = budget.New(StaleBurst, StaleEvery), budget.New(RefusedBurst, RefusedEvery)
-	o.disclosures = NewRecorder(o.Node, o.Cluster)
+	o.disclosures = NewRecorder(o.Node, o.Cluster, o.Ledger)
 	return &o
 }
 
@@ -133,7 +133,7 @@ func (o *Office) Note(a fax.Activity) {
 	if a.DetailCode != nil {
 		a.Detail = a.DetailCode.String()
 	}
-	if err := o.Cluster.Keep(ledger.Note{Activity: a}); err != nil {
+	if err := o.Cluster.Keep(ledger.Note{Activity: o.Ledger.Identify(a)}); err != nil {
 		o.Log.Error("cannot add an entry to the activity record", "what", a.What, "account", a.Who, "fax", a.Object, "detail", a.Detail, "err", err)
 	}
 }

@@ -17,8 +17,9 @@ type committer interface {
 
 // NewRecorder returns a recorder that queues its entries on the node's disk. If that is full, the
 // other nodes may still commit them.
-func NewRecorder(node string, c committer) *disclosure.Recorder {
+func NewRecorder(node string, c committer, l *ledger.Ledger) *disclosure.Recorder {
 	return &disclosure.Recorder{Node: node, Store: func(a fax.Activity) error {
+		a = l.Identify(a)
 		var note ledger.Command = ledger.Note{Activity: a}
 		if activity.IsListing(a.What) && len(a.Detail) > fax.MaxReason {
 			note = ledger.NoteListing{Activity: a}
@@ -38,12 +39,12 @@ func NewRecorder(node string, c committer) *disclosure.Recorder {
 // Disclose records that an account gets content of the fax id. Call it before the content leaves the
 // desk, and withhold the content after an error.
 func (o *Office) Disclose(a fax.Account, how disclosure.Way, id string) error {
-	return o.disclosures.Record(a.By(), how, id)
+	return o.disclosures.Record(a, how, id)
 }
 
 // DiscloseListing is like Disclose, with one entry for many faxes. It covers only the first n.
 func (o *Office) DiscloseListing(a fax.Account, how disclosure.Way, ids []string) (n int, err error) {
-	return o.disclosures.RecordListing(a.By(), how, ids, activity.MaxListing)
+	return o.disclosures.RecordListing(a, how, ids, activity.MaxListing)
 }
 
 // DiscloseItems records the items that have a snippet, or all if they are shown with thumbnails. It

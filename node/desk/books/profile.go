@@ -28,6 +28,10 @@ func (l Library) SetProfile(_ context.Context, settings []fax.Setting) error {
 	if err != nil {
 		return err
 	}
+	return l.setProfile(a, settings)
+}
+
+func (l Library) setProfile(a fax.Account, settings []fax.Setting) error {
 	p, err := l.all.Under(l.Person).ProfileOf(a)
 	if err != nil {
 		return err

@@ -6,7 +6,6 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
 	"github.com/faxmesh/faxmesh/node/desk/access"
-	"github.com/faxmesh/faxmesh/node/desk/naming"
 )
 
 // Deputy returns the caller's deputy, which is zero if there is none.
@@ -24,15 +23,9 @@ func (d Drawers) SetDeputy(ctx context.Context, deputy fax.Deputy) error {
 	if err != nil {
 		return err
 	}
-	if deputy.Account = naming.Composed(deputy.Account); deputy != (fax.Deputy{}) {
-		switch to, _, err := d.Ledger.Account(deputy.Account); {
-		case err != nil:
-			return err
-		case to.Name == a.Name || to.Visitor || to.Disabled():
-			return fax.Errorf(fax.Invalid, "the account %s cannot be your deputy; choose another colleague", to.Name)
-		case deputy.Until <= max(deputy.From, access.Now()):
-			return fax.Errorf(fax.Invalid, "the last day must not be in the past or before the first day")
-		}
+	deputy, err = d.CheckDeputy(a.Name, deputy)
+	if err != nil {
+		return err
 	}
 	_, err = d.Propose(ctx, ledger.SetDeputy{Account: a.Name, Deputy: deputy, Node: d.Node, At: access.Now()})
 	return err

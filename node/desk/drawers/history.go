@@ -49,10 +49,14 @@ func (d Drawers) History(ctx context.Context, id string) (history []fax.Activity
 		if !first && !detailed && !slices.Contains(plainActions, e.What) && !disclosure.IsRecorded(e.What) {
 			continue
 		}
-		if !detailed {
-			e.Detail, e.DetailCode = "", nil
+		shown := fax.Activity{At: e.At, Who: e.Who, What: e.What, Former: d.Ledger.ByFormer(e)}
+		if detailed {
+			shown.Detail, shown.DetailCode, shown.Values = e.Detail, e.DetailCode, e.Values
+		} else if e.Actor().ID != 0 {
+			shown.Values = &fax.ActivityValues{Actor: e.Actor()}
 		}
-		if history = append(history, fax.Activity{At: e.At, Who: e.Who, What: e.What, Detail: e.Detail, DetailCode: e.DetailCode}); first || len(history) == maxHistory {
+		history = append(history, shown)
+		if first || len(history) == maxHistory {
 			break
 		}
 	}

@@ -106,33 +106,23 @@ func (p People) managerOf(ctx context.Context, name string) (manager, error) {
 	return m, err
 }
 
-// checkSuccessor returns an error unless the helpdesk m may give a leaver's work to the successor: another
-// person in each of the leaver's departments, so that no fax leaves them.
-func (p People) checkSuccessor(ctx context.Context, m manager, leaver string, plan fax.Offboarding) error {
-	successor := plan.Successor
-	in, err := p.Ledger.Memberships(leaver)
+// checkStandIn returns an error unless m may make standIn, if not "", a person's successor or deputy. A
+// helpdesk must choose another member of each of the person's departments.
+func (p People) checkStandIn(m manager, person, standIn string) error {
+	if !m.isHelpdesk() || standIn == "" {
+		return nil
+	}
+	in, err := p.Ledger.Memberships(person)
 	for _, membership := range in {
 		d, err := p.Ledger.Department(membership.Department)
 		if err != nil {
 			return err
 		}
-		if !fax.Names(d.Members, successor) || fax.Fold(successor) == fax.Fold(m.Name) {
-			return fax.Errorf(fax.Conflict, "the successor must be a member of %s, and not you", d.Name)
+		if !fax.Names(d.Members, standIn) || fax.Fold(standIn) == fax.Fold(m.Name) {
+			return fax.Errorf(fax.Conflict, "choose a member of %s other than yourself", d.Name)
 		}
 	}
-	page := ledger.Page{Viewer: leaver, Trays: []fax.Tray{fax.TrayOpen}, Limit: ledger.MaxList}
-	for more := plan.Disposal(fax.RefReceived) == fax.DisposalHandOver; more && err == nil; {
-		var faxes []fax.ReceivedFax
-		faxes, err = p.Ledger.ReceivedInCabinets(ctx, []ledger.Cabinet{{}}, page, nil)
-		for _, f := range faxes {
-			if len(f.Departments) > 0 && !slices.ContainsFunc(in, func(m fax.Membership) bool { return fax.Names(f.Departments, m.Department) }) {
-				return fax.Errorf(fax.Conflict, "%s has a fax of another department; do not hand over the received faxes, or ask an administrator", leaver)
-			}
-			page.After = *f.Place()
-		}
-		more = len(faxes) == page.Limit
-	}
-	return err
+	return cmp.Or(err, p.Ledger.Require(ledger.Revision7, fax.Unavailable)) // older nodes also hand over other departments' faxes
 }
 
 // managedAccounts returns the members of the helpdesk m's departments that sort after a name.

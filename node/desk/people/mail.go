@@ -1,6 +1,7 @@
 package people
 
 import (
+	"cmp"
 	"context"
 	"strings"
 
@@ -21,25 +22,36 @@ func (p People) MailAccounts(ctx context.Context) ([]fax.MailAccount, error) {
 // settings allow reading and sending faxes, so an API token needs those scopes, too.
 func (p People) PutMailAccount(ctx context.Context, m fax.MailAccount) error {
 	m.Account = naming.Composed(m.Account)
-	err := p.AdministerIf(ctx, func(a fax.Account) error {
-		const needed = fax.ScopeView | fax.ScopeSend
-		if a.Key != "" && m.Address != "" && !a.Scopes.Has(needed) {
-			return fax.Errorf(fax.NotAllowed, "the API token %s may not change mail addresses; it needs the scopes admin, view and send", a.Token)
-		}
-		for i, address := range append([]string{m.Address}, m.Senders...) {
-			rest, isDomain := strings.CutPrefix(address, "*@")
-			if strings.Contains(rest, "*") || isDomain && i == 0 {
-				return fax.Errorf(fax.Invalid, "%.80q has a wildcard, which would match no sender; list each address, or a domain as the sender *@example.com", address)
-			}
-		}
-		return p.CheckMailReceivers(m.Address)
-	}, func(by string, at fax.Millis) ledger.Command {
+	err := p.AdministerIf(ctx, func(a fax.Account) error { return p.checkMail(a, m) }, func(by string, at fax.Millis) ledger.Command {
 		return ledger.PutMailAccount{Mail: m, By: by, Node: p.Node, At: at}
 	})
 	if err == nil {
 		p.mergeMail(ctx)
 	}
 	return err
+}
+
+// checkMail returns an error unless the account a may store the mail settings m.
+func (p People) checkMail(a fax.Account, m fax.MailAccount) error {
+	const needed = fax.ScopeView | fax.ScopeSend
+	if a.Key != "" && m.Address != "" && !a.Scopes.Has(needed) {
+		return fax.Errorf(fax.NotAllowed, "the API token %s may not change mail addresses; it needs the scopes admin, view and send", a.Token)
+	}
+	for i, address := range append([]string{m.Address}, m.Senders...) {
+		rest, isDomain := strings.CutPrefix(address, "*@")
+		if strings.Contains(rest, "*") || isDomain && i == 0 {
+			return fax.Errorf(fax.Invalid, "%.80q has a wildcard, which would match no sender; list each address, or a domain as the sender *@example.com", address)
+		}
+	}
+	return p.CheckMailReceivers(m.Address)
+}
+
+// checkNewMail is checkMail for an account that is about to be added.
+func (p People) checkNewMail(a fax.Account, m fax.MailAccount) error {
+	if _, err := p.Ledger.MailSender(m.Address); err == nil {
+		return fax.Errorf(fax.Conflict, "another account has the mail address %s", m.Address)
+	}
+	return cmp.Or(m.Check(), p.checkMail(a, m))
 }
 
 // mergeMail proposes ledger.MergeMail if it is due, so that it applies to the first fax for a

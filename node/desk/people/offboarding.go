@@ -63,8 +63,8 @@ func listsFaxes(l fax.ReferenceList) bool {
 func (p People) Offboard(ctx context.Context, name string, plan fax.Offboarding) ([]fax.ReferenceList, error) {
 	name, plan.Successor = naming.Composed(name), naming.Composed(plan.Successor)
 	m, err := p.managerOf(ctx, name)
-	if err == nil && m.isHelpdesk() && plan.Successor != "" {
-		err = p.checkSuccessor(ctx, m, name, plan)
+	if err == nil {
+		err = p.checkStandIn(m, name, plan.Successor)
 	}
 	if err != nil {
 		return nil, err

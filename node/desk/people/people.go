@@ -48,8 +48,8 @@ func (p People) AddAccountWithTemporaryPassword(ctx context.Context, name, passw
 	return p.AddPerson(ctx, fax.NewAccount{Name: name, Password: password, Rights: rights, MustChange: true})
 }
 
-// AddPerson is like AddAccount, and also sets the full name and the departments. A helpdesk must
-// name some of its departments, unless it has only one.
+// AddPerson is like AddAccount, and also sets the full name, departments and mail address. A helpdesk
+// must name some of its departments, unless it has only one.
 func (p People) AddPerson(ctx context.Context, a fax.NewAccount) error {
 	a.Name, a.FullName, a.Departments = naming.Composed(a.Name), naming.Composed(strings.TrimSpace(a.FullName)), naming.All(a.Departments)
 	m, err := p.currentManager(ctx)
@@ -58,6 +58,12 @@ func (p People) AddPerson(ctx context.Context, a fax.NewAccount) error {
 	}
 	if err := cmp.Or(err, naming.CheckNew("account", a.Name), fax.CheckFullName(a.FullName), checkGrant(m.Account, 0, a.Rights)); err != nil {
 		return err
+	}
+	mail := fax.MailAccount{Account: a.Name, Address: a.Mail, Notify: []string{fax.MailReceived, fax.MailFailed}, Link: true}
+	if a.Mail != "" {
+		if err := p.checkNewMail(m.Account, mail); err != nil {
+			return fax.InField("mail", err)
+		}
 	}
 	hash := passwords.None()
 	if m.Key == "" {
@@ -71,6 +77,9 @@ func (p People) AddPerson(ctx context.Context, a fax.NewAccount) error {
 		_, err = p.Propose(ctx, ledger.AddMember{Add: add, Departments: a.Departments})
 	} else {
 		_, err = p.Propose(ctx, add)
+	}
+	if err == nil && a.Mail != "" {
+		_, err = p.Propose(ctx, ledger.PutMailAccount{Mail: mail, By: m.By(), Node: p.Node, At: added.Created})
 	}
 	return err
 }

@@ -35,27 +35,35 @@ func (r Reports) Disclosures(ctx context.Context, q disclosure.Query) (report di
 	if _, _, err := r.Ledger.Account(q.Account); err != nil && q.Account != "" && len(report.Rows) == 0 {
 		report.Unknown = append(report.Unknown, q.Account)
 	}
+	resets := disclosure.NewResets(report.Rows)
+	if err := r.Record.Scan(ctx, resets); err != nil {
+		return report, err
+	}
+	report.Rows = resets.Insert(report.Rows)
 	r.Note(fax.Activity{At: access.Now(), Who: a.By(), Node: r.Node, What: "report-disclosures", Object: q.Account, Detail: strings.TrimSpace(q.Number + " " + strings.Join(q.Faxes[:min(len(q.Faxes), maxNoted)], " "))})
-	return r.annotate(report, q.From)
+	return r.annotate(report, q)
 }
 
 // maxNoted is the number of faxes that the entry about a report names.
 const maxNoted = 50
 
-// annotate adds what the record does not tell to a report whose period starts at from.
-func (r Reports) annotate(report disclosure.Report, from fax.Millis) (disclosure.Report, error) {
+// annotate adds what the record does not tell to the report for q.
+func (r Reports) annotate(report disclosure.Report, q disclosure.Query) (disclosure.Report, error) {
 	for i, row := range report.Rows {
 		exists, err := r.Ledger.HasFax(row.Object)
 		if err != nil {
 			return report, err
 		}
-		report.Rows[i].Deleted = !exists
+		report.Rows[i].Deleted, report.Rows[i].Former = row.Object != "" && !exists, r.Ledger.ByFormer(row.Activity)
 	}
 	parts, err := r.Ledger.ActivityParts()
+	if err == nil && q.Searched {
+		report.Textless, err = r.Ledger.CountTextless()
+	}
 	if err != nil {
 		return report, err
 	}
-	if parts.Checkpoint.Latest >= from {
+	if parts.Checkpoint.Latest >= q.From {
 		report.Expired = parts.Checkpoint.Latest
 	}
 	nodes, err := r.Cluster.Status()

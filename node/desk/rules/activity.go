@@ -25,6 +25,7 @@ func (r Rules) Activity(ctx context.Context, f fax.ActivityFilter) (entries []fa
 		return nil, 0, err
 	}
 	for i, a := range entries {
+		entries[i].Former = !f.Vouched && r.Ledger.ByFormer(a)
 		if !export.Withheld(a) {
 			continue
 		}

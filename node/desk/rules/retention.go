@@ -48,7 +48,7 @@ func (r Rules) PreviewRetention(ctx context.Context, change *fax.RetentionChange
 
 // RetentionHolds lists the faxes that are protected from deletion.
 func (r Rules) RetentionHolds(_ context.Context) ([]fax.RetentionHold, error) {
-	if _, err := r.Who(fax.MayAdminister); err != nil {
+	if _, err := r.Auditor(); err != nil {
 		return nil, err
 	}
 	return r.Ledger.RetentionHolds()
@@ -57,7 +57,7 @@ func (r Rules) RetentionHolds(_ context.Context) ([]fax.RetentionHold, error) {
 // RetentionHold returns the hold that protects a fax from deletion, or nil if there is none. id
 // is the full ID of a fax or of a fax to several numbers.
 func (r Rules) RetentionHold(_ context.Context, id string) (*fax.RetentionHold, error) {
-	if _, err := r.Who(fax.MayAdminister); err != nil {
+	if _, err := r.Auditor(); err != nil {
 		return nil, err
 	}
 	h, err := r.Ledger.RetentionHold(id)
@@ -68,35 +68,41 @@ func (r Rules) RetentionHold(_ context.Context, id string) (*fax.RetentionHold, 
 }
 
 // PutRetentionHold protects a fax, or all jobs of a fax to several numbers, from deletion. id may
-// be abbreviated if the caller may see the fax.
+// be abbreviated if the caller may see the fax. An auditor may protect only the faxes that it sees.
 func (r Rules) PutRetentionHold(ctx context.Context, id, why string) error {
 	return r.hold(ctx, ledger.HoldFax{Hold: fax.RetentionHold{Fax: id, Why: why}})
 }
 
-// DropRetentionHold releases a hold that PutRetentionHold has placed.
+// DropRetentionHold releases a hold that PutRetentionHold has placed. Only an administrator may.
 func (r Rules) DropRetentionHold(ctx context.Context, id string) error {
 	return r.hold(ctx, ledger.HoldFax{Hold: fax.RetentionHold{Fax: id}, Release: true})
 }
 
 func (r Rules) hold(ctx context.Context, c ledger.HoldFax) error {
-	resolve := func(a fax.Account) error {
-		visible := sight.Of(r.Office, a)
-		f, err := visible.Received(c.Hold.Fax)
-		id := f.ID
-		if err != nil && fax.KindOf(err) == fax.NotFound {
-			var j fax.Job // may summarize an order, which Find would replace by its first job
-			j, err = visible.Job(c.Hold.Fax)
-			id = j.ID
-		}
-		if err == nil {
-			c.Hold.Fax = id
-		} else if fax.KindOf(err) != fax.NotFound { // the ledger looks up the full ID of any fax
-			return err
-		}
-		return nil
+	if _, err := r.Freshen(ctx, "administration"); err != nil {
+		return err
 	}
-	return r.AdministerIf(ctx, resolve, func(by string, at fax.Millis) ledger.Command {
-		c.Hold.By, c.Hold.At, c.Node = by, at, r.Node
-		return c
-	})
+	a, err := r.Auditor()
+	if err == nil && c.Release {
+		_, err = r.Who(fax.MayAdminister)
+	}
+	if err != nil {
+		return err
+	}
+	visible := sight.Of(r.Office, a)
+	f, err := visible.Received(c.Hold.Fax)
+	id := f.ID
+	if err != nil && fax.KindOf(err) == fax.NotFound {
+		var j fax.Job // may summarize an order, which Find would replace by its first job
+		j, err = visible.Job(c.Hold.Fax)
+		id = j.ID
+	}
+	if err == nil {
+		c.Hold.Fax = id
+	} else if fax.KindOf(err) != fax.NotFound || !a.Rights.Has(fax.MayAdminister) { // the ledger looks up the full ID of any fax
+		return err
+	}
+	c.Hold.By, c.Hold.At, c.Node = a.By(), access.Now(), r.Node
+	_, err = r.Propose(ctx, c)
+	return err
 }

@@ -31,7 +31,7 @@ func (s Sending) ImportFax(ctx context.Context, m fax.Import, uploadIDs []string
 	}
 	id = idempotency.Digest("imported fax", m.Key, m.Drawer == fax.Received)
 	sender, unknown := s.resolveOwners(&m)
-	outcome, err = s.Ledger.ImportOutcome(id, access.Now()-m.At, m.Departments)
+	outcome, err = s.Ledger.ImportOutcomeFor(id, m.At, access.Now(), m.Departments, m.Accounts)
 	switch {
 	case err != nil, outcome == fax.ImportPresent, outcome == fax.ImportDeleted:
 		return id, outcome, err

@@ -41,6 +41,17 @@ func DeadEndFaults(ends map[string][]string) (faults []Condition) {
 	return faults
 }
 
+var noCover = fax.DeclareMessage("no-cover",
+	"nobody covers the absence of %s, because the deputy %s is disabled, removed or away too; name another on that person's page")
+
+// CoverFaults returns a fault for each absent person whose deputy cannot act.
+func CoverFaults(uncovered map[string]fax.Deputy) (faults []Condition) {
+	for _, person := range slices.Sorted(maps.Keys(uncovered)) {
+		faults = append(faults, Condition{fax.AlarmRule, "deputy/" + person, noCover.With(person, uncovered[person].Account).String()})
+	}
+	return faults
+}
+
 func someOf(names []string) string {
 	if len(names) > maxRulesNamed {
 		return strings.Join(names[:maxRulesNamed], ", ") + ", …"

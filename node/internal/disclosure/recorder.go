@@ -20,18 +20,18 @@ type Recorder struct {
 }
 
 // Record records that who gets content of the fax id. After an error, the content must be withheld.
-func (r *Recorder) Record(who string, how Way, id string) error {
+func (r *Recorder) Record(who fax.Account, how Way, id string) error {
 	seen := r.lock(who)
 	defer seen.Unlock()
 	if seen.has(who, how, id) {
 		return nil
 	}
-	return r.store(seen, fax.Activity{Who: who, Object: id, Detail: how.detail}, how, id)
+	return r.store(seen, who, fax.Activity{Object: id, Detail: how.detail}, how, id)
 }
 
 // RecordListing is Record for the ways Listed and Found. It adds at most one entry, whose detail has
 // at most limit bytes. Only the first n faxes fit, and the content of the others must be withheld.
-func (r *Recorder) RecordListing(who string, how Way, ids []string, limit int) (n int, err error) {
+func (r *Recorder) RecordListing(who fax.Account, how Way, ids []string, limit int) (n int, err error) {
 	seen := r.lock(who)
 	defer seen.Unlock()
 	var fresh []string
@@ -47,27 +47,28 @@ func (r *Recorder) RecordListing(who string, how Way, ids []string, limit int) (
 	if len(fresh) == 0 {
 		return n, nil
 	}
-	if err := r.store(seen, fax.Activity{Who: who, Detail: strings.Join(fresh, " ")}, how, fresh...); err != nil {
+	if err := r.store(seen, who, fax.Activity{Detail: strings.Join(fresh, " ")}, how, fresh...); err != nil {
 		return 0, err
 	}
 	return n, nil
 }
 
 // lock returns the locked shard of who. A repeat thus waits until the first entry is durable.
-func (r *Recorder) lock(who string) *repeats {
-	s := &r.shards[maphash.String(seed, who)%uint64(len(r.shards))]
+func (r *Recorder) lock(who fax.Account) *repeats {
+	s := &r.shards[maphash.String(seed, who.Name)%uint64(len(r.shards))]
 	s.Lock()
 	return s
 }
 
-func (r *Recorder) store(seen *repeats, a fax.Activity, how Way, ids ...string) error {
-	a.At, a.Node, a.What = fax.At(time.Now()), r.Node, how.action
+func (r *Recorder) store(seen *repeats, who fax.Account, a fax.Activity, how Way, ids ...string) error {
+	a.At, a.Who, a.Node, a.What = fax.At(time.Now()), who.By(), r.Node, how.action
+	a.Values = &fax.ActivityValues{Target: how.target}
 	if err := r.Store(a); err != nil {
 		return fmt.Errorf("%w (%v)", fax.Errorf(fax.Unavailable, "node %s cannot record the access to this fax; try again later, or log in at another node", r.Node), err)
 	}
 	for _, id := range ids {
-		seen.add(a.Who, how, id)
-		seen.add(a.Who, Listed, id) // a thumbnail reveals nothing more
+		seen.add(who, how, id)
+		seen.add(who, Listed, id) // a thumbnail reveals nothing more
 	}
 	return nil
 }
@@ -83,16 +84,16 @@ type repeats struct {
 	current, previous map[uint64]time.Time
 }
 
-func repeatKey(who string, how Way, id string) uint64 {
-	return maphash.Comparable(seed, [...]string{who, how.action, how.detail, how.instance, id})
+func repeatKey(who fax.Account, how Way, id string) uint64 {
+	return maphash.Comparable(seed, [...]string{who.By(), how.action, how.detail, how.instance, id}) ^ who.Born
 }
 
-func (r *repeats) has(who string, how Way, id string) bool {
+func (r *repeats) has(who fax.Account, how Way, id string) bool {
 	key, now := repeatKey(who, how, id), time.Now()
 	return now.Before(r.current[key]) || now.Before(r.previous[key])
 }
 
-func (r *repeats) add(who string, how Way, id string) {
+func (r *repeats) add(who fax.Account, how Way, id string) {
 	if r.current == nil || len(r.current) == generationSize {
 		r.previous, r.current = r.current, map[uint64]time.Time{}
 	}

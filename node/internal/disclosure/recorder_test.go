@@ -42,9 +42,9 @@ func TestRepeatsAreOneEntry(t *testing.T) {
 			time.Sleep(c.after)
 			var err error
 			if got = nil; c.how == Listed || c.how == Found {
-				_, err = r.RecordListing(c.who, c.how, strings.Fields(c.faxes), 100)
+				_, err = r.RecordListing(fax.Account{Name: c.who}, c.how, strings.Fields(c.faxes), 100)
 			} else {
-				err = r.Record(c.who, c.how, c.faxes)
+				err = r.Record(fax.Account{Name: c.who}, c.how, c.faxes)
 			}
 			if err != nil || strings.Join(got, "; ") != c.want {
 				t.Errorf("step %d records %q, %v; want %q", i, got, err, c.want)
@@ -65,7 +65,7 @@ func TestNoViewProceedsUnrecorded(t *testing.T) {
 	results := make([]error, 8)
 	var pages sync.WaitGroup
 	for i := range results {
-		pages.Go(func() { results[i] = r.Record("ann", Viewed, "a") })
+		pages.Go(func() { results[i] = r.Record(fax.Account{Name: "ann"}, Viewed, "a") })
 	}
 	pages.Wait()
 	if refused := slices.DeleteFunc(results, func(err error) bool { return err == nil }); len(refused) != 3 || calls != 4 {

@@ -17,12 +17,13 @@ const MaxRows = 200_000
 type Query struct {
 	Faxes       []string // unabbreviated IDs; their copies are included
 	Number      string   // adds the faxes that came from this number or went to it
+	Searched    bool     // Faxes includes the results of a search, which may be none
 	Account     string
 	From, Until fax.Millis // the period of the disclosures; Until is exclusive, and 0 for no end
 }
 
 // ByFax reports whether q selects particular faxes.
-func (q Query) ByFax() bool { return len(q.Faxes) > 0 || q.Number != "" }
+func (q Query) ByFax() bool { return len(q.Faxes) > 0 || q.Number != "" || q.Searched }
 
 // A Row is the disclosure of one fax, which is the entry's Object.
 type Row struct {
@@ -34,11 +35,12 @@ type Row struct {
 
 // A Report lists disclosures, and what it may lack.
 type Report struct {
-	Rows    []Row      // oldest first
-	Unknown []string   // faxes, a number or an account of the query that are not on record
-	Lost    bool       // archived entries that may matter are on no node
-	Expired fax.Millis // if not 0, entries up to this time have been deleted
-	Away    []string   // unreachable nodes, whose recent entries are missing
+	Rows     []Row      // oldest first
+	Unknown  []string   // faxes, a number or an account of the query that are not on record
+	Lost     bool       // archived entries that may matter are on no node
+	Expired  fax.Millis // if not 0, entries up to this time have been deleted
+	Textless int        // for a search, the stored faxes whose text has not been read
+	Away     []string   // unreachable nodes, whose recent entries are missing
 
 	// Deprecated: Older is never set.
 	Older bool
@@ -51,6 +53,7 @@ type Trace struct {
 	address string            // the mail address of Account
 	origins map[string]string // the traced faxes by activity.OrderID, with their Row.CopyOf
 	seen    map[string]bool   // those of origins that have an entry
+	senders map[string]string // by job; only from entries that identify nobody
 	matched bool              // a fax was exchanged with Number
 	latest  string            // the traced fax that was routed last; its forwards follow at once
 	report  Report
@@ -58,7 +61,7 @@ type Trace struct {
 
 // NewTrace starts the report for q. address is the mail address of q.Account, or "".
 func NewTrace(q Query, address string) *Trace {
-	t := &Trace{Query: q, address: address, origins: map[string]string{}, seen: map[string]bool{}}
+	t := &Trace{Query: q, address: address, origins: map[string]string{}, seen: map[string]bool{}, senders: map[string]string{}}
 	for _, id := range q.Faxes {
 		t.origins[activity.OrderID(id)] = ""
 	}
@@ -82,7 +85,8 @@ func (t *Trace) WantsSegment(earliest, latest fax.Millis, mayConcern func(string
 func (t *Trace) Wants(p activity.Preview) bool {
 	switch {
 	case !t.ByFax():
-		return t.isPerson(string(p.Who)) || string(p.What) == handOut || bytes.HasPrefix(p.What, []byte(fax.KindMail))
+		return t.isPerson(string(p.Who)) || string(p.What) == handOut || endsCall(string(p.What)) ||
+			bytes.HasPrefix(p.What, []byte(fax.KindMail))
 	case activity.IsListing(string(p.What)):
 		for id := range bytes.SplitSeq(p.Detail, []byte(" ")) {
 			if t.traces(string(id)) {
@@ -99,9 +103,21 @@ func (t *Trace) traces(id string) bool {
 }
 
 // isPerson reports whether who is the selected account or one of its API tokens.
-func (t *Trace) isPerson(who string) bool {
-	account, _, _ := strings.Cut(who, "/")
-	return fax.Fold(account) == fax.Fold(t.Account)
+func (t *Trace) isPerson(who string) bool { return fax.Fold(accountOf(who)) == fax.Fold(t.Account) }
+
+// withValues returns a with its values. A call becomes the action of the fax's sender.
+func (t *Trace) withValues(a fax.Activity) fax.Activity {
+	v := valuesOf(a)
+	switch {
+	case a.What == "submit" && a.Values == nil:
+		t.senders[a.Object] = a.Who
+	case endsCall(a.What) && len(v.People) > 0:
+		a.Who, v.Actor = v.People[0].Account, v.People[0]
+	case endsCall(a.What):
+		a.Who = cmp.Or(t.senders[a.Object], a.Who)
+	}
+	a.Values = &v
+	return a
 }
 
 // Add implements segments.Collector.
@@ -110,6 +126,7 @@ func (t *Trace) Add(a fax.Activity) {
 	if activity.Forwards(a, t.latest) {
 		t.Add(AsResend(a, t.latest))
 	}
+	a = t.withValues(a)
 	if t.Number != "" && exchangedWith(a, t.Number) {
 		if t.matched = true; !t.traces(a.Object) {
 			t.origins[activity.OrderID(a.Object)] = ""
@@ -121,7 +138,7 @@ func (t *Trace) Add(a fax.Activity) {
 		} else if t.ByFax() {
 			continue
 		}
-		if t.Account != "" && !t.isPerson(a.Who) && (t.address == "" || !strings.EqualFold(targetOf(a), t.address)) || !discloses(a) {
+		if t.Account != "" && !t.isPerson(a.Who) && (t.address == "" || !strings.EqualFold(a.Values.Target, t.address)) || !discloses(a) {
 			continue
 		}
 		if a.At >= t.From && (t.Until == 0 || a.At < t.Until) && len(t.report.Rows) <= MaxRows {
@@ -137,6 +154,7 @@ func (t *Trace) Add(a fax.Activity) {
 // AsResend converts the entry with which a rule has forwarded the fax id into an entry about that fax.
 func AsResend(a fax.Activity, id string) fax.Activity {
 	to, _, _ := strings.Cut(a.Detail, ", ")
+	a.Values = &fax.ActivityValues{Copy: a.Object}
 	a.What, a.Object, a.Detail = "resend", id, "as "+a.Object+" "+to
 	return a
 }
@@ -147,7 +165,7 @@ func (t *Trace) follow(a fax.Activity, id string) {
 	if t.seen[order] = true; a.What == "receive" || a.What == "route" || a.What == "restore" {
 		t.latest = id
 	}
-	if made := copyIn(a); made != "" {
+	if made := a.Values.Copy; made != "" {
 		t.origins[activity.OrderID(made)] = cmp.Or(t.origins[order], id)
 	}
 }
@@ -157,20 +175,20 @@ func (t *Trace) follow(a fax.Activity, id string) {
 func (t *Trace) matchOutcomes(rows []Row) []Row {
 	handedOut, ended := map[[2]string]bool{}, map[[2]string]bool{}
 	for _, x := range rows {
-		if target := targetOf(x.Activity); x.What != handOut && target != "" {
+		if target := x.Values.Target; x.What != handOut && target != "" {
 			ended[[2]string{x.Object, target}] = true
 		}
 	}
 	for i, x := range rows {
 		if x.What == handOut {
-			key := [2]string{x.Object, targetOf(x.Activity)}
+			key := [2]string{x.Object, x.Values.Target}
 			// The outcomes for a webhook, and for a person's former address, are never among the rows.
 			traced := !strings.HasPrefix(x.Detail, fax.KindWebhook) && (t.Account == "" || strings.EqualFold(key[1], t.address))
 			handedOut[key], rows[i].Unconfirmed = true, traced && !ended[key]
 		}
 	}
 	return slices.DeleteFunc(rows, func(x Row) bool {
-		target := targetOf(x.Activity)
+		target := x.Values.Target
 		if x.What == handOut || target == "" {
 			return false
 		}
@@ -178,7 +196,7 @@ func (t *Trace) matchOutcomes(rows []Row) []Row {
 	})
 }
 
-// Report returns the result. It leaves Row.Deleted, Expired and Away to the caller.
+// Report returns the result. It leaves Row.Deleted, Expired, Textless and Away to the caller.
 func (t *Trace) Report() (Report, error) {
 	r := t.report
 	if len(r.Rows) > MaxRows {
@@ -189,6 +207,10 @@ func (t *Trace) Report() (Report, error) {
 	if t.Number != "" && !t.matched {
 		r.Unknown = append(r.Unknown, t.Number)
 	}
-	slices.SortStableFunc(r.Rows, func(a, b Row) int { return cmp.Compare(a.At, b.At) }) // a cut-off site's entries come late
+	sortByTime(r.Rows) // a cut-off site's entries come late
 	return r, nil
+}
+
+func sortByTime(rows []Row) {
+	slices.SortStableFunc(rows, func(a, b Row) int { return cmp.Compare(a.At, b.At) })
 }

@@ -32,6 +32,9 @@ func TestTrace(t *testing.T) {
 		17: {"north", "hand-out", "h", "mail lost@example.org"},
 		18: {"north", "hand-out", "h", "webhook archive"},
 		19: {"north", "mail-delivered", "h", "assigned, to mover@example.org: " + NotSent},
+		20: {"north", "mail-delivered", "f", "assigned, to ann@example.org: " + NotSent},
+		21: {"dee", "submit", "j", "to 0309, 1 pages"},
+		22: {"north", "sent", "j", "0309, attempt 1, status 0, 1 pages confirmed: "},
 	}
 	for _, c := range []struct {
 		Query
@@ -44,6 +47,7 @@ func TestTrace(t *testing.T) {
 		{Query{Faxes: []string{"h"}}, "17? 18"},
 		{Query{Number: "0100"}, "0100"},
 		{Query{Account: "Ann"}, "1 4 15"},
+		{Query{Account: "dee"}, "22"},
 		{Query{Account: "bob"}, "2 2 10"},
 	} {
 		trace := NewTrace(c.Query, c.Account+"@example.org")

@@ -32,6 +32,7 @@ const (
 // A Way is a kind of disclosure.
 type Way struct {
 	action, detail string
+	target         string        // see fax.ActivityValues
 	period         time.Duration // 0 if every disclosure is an entry
 	instance       string        // tells apart disclosures that are no repeats of each other
 }
@@ -57,7 +58,7 @@ func Recording(callID string) Way { return Way{action: recording, detail: callID
 
 // Delivered is the way of a delivery to a target. The attempts with the same deliveryID are one entry.
 func Delivered(kind, place, deliveryID string) Way {
-	return Way{action: handOut, detail: kind + " " + place, period: deliveryPeriod, instance: deliveryID}
+	return Way{action: handOut, detail: kind + " " + place, target: place, period: deliveryPeriod, instance: deliveryID}
 }
 
 // SignaturePreviewed is the way of the user's signature on the pages with the given hash.

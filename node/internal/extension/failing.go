@@ -101,7 +101,14 @@ func (Unsupported) OpenPDF(ctx, string) (fax.Document, io.ReadCloser, error) {
 }
 func (Unsupported) AddPerson(ctx, fax.NewAccount) error     { return errMissing }
 func (Unsupported) SetHelpdesk(ctx, string, []string) error { return errMissing }
-func (Unsupported) SetFullName(ctx, string, string) error   { return errMissing }
+func (Unsupported) DeputyOf(ctx, string) (fax.Deputy, bool, error) {
+	return *new(fax.Deputy), *new(bool), errMissing
+}
+func (Unsupported) SetDeputyOf(ctx, string, fax.Deputy) error      { return errMissing }
+func (Unsupported) AccountsWithoutDefault(ctx) ([]string, error)   { return *new([]string), errMissing }
+func (Unsupported) DefaultDepartment(ctx, string) (string, error)  { return *new(string), errMissing }
+func (Unsupported) SetDefaultDepartment(ctx, string, string) error { return errMissing }
+func (Unsupported) SetFullName(ctx, string, string) error          { return errMissing }
 func (Unsupported) AddAccountWithTemporaryPassword(ctx, string, string, fax.Rights) error {
 	return errMissing
 }

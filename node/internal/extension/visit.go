@@ -109,6 +109,11 @@ type Visit interface {
 	OpenPDF(ctx context.Context, id string) (fax.Document, io.ReadCloser, error)
 	AddPerson(ctx context.Context, a fax.NewAccount) error
 	SetHelpdesk(ctx context.Context, account string, departments []string) error
+	DeputyOf(ctx context.Context, account string) (d fax.Deputy, covers bool, err error)
+	SetDeputyOf(ctx context.Context, account string, d fax.Deputy) error
+	AccountsWithoutDefault(ctx context.Context) ([]string, error)
+	DefaultDepartment(ctx context.Context, account string) (string, error)
+	SetDefaultDepartment(ctx context.Context, account, department string) error
 	SetFullName(ctx context.Context, account, fullName string) error
 	AddAccountWithTemporaryPassword(ctx context.Context, name, password string, rights fax.Rights) error
 	Unlock(ctx context.Context, name string) error

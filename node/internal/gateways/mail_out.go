@@ -91,7 +91,7 @@ func (s *Mailer) mailKind(relay *mailout.Relay) delivery.Kind {
 // composeMail returns the content of the mail for a delivery.
 func (s *Mailer) composeMail(a delivery.Attempt, webURL string, zone *time.Location) (m mailout.Message, err error) {
 	e, link := a.Event.Event, ""
-	if err := s.checkEnabled(e.Account, a.Target().Address); err != nil {
+	if err := s.checkEnabled(e, a.Target().Address); err != nil {
 		return m, err
 	}
 	e.Fax = cmp.Or(e.AnswerTo, e.Fax) // the mail about an answer shows only the account's own fax
@@ -164,18 +164,22 @@ func (s *Mailer) composeNotice(e fax.Event, link string, zone *time.Location) (m
 	return m, nil
 }
 
-// checkEnabled returns a permanent error if the named account, for which a mail was queued, has
-// been disabled or removed since. A routing rule's mail has no account, so its address decides.
-func (s *Mailer) checkEnabled(account, address string) error {
-	if account == "" {
+// checkEnabled returns a permanent error if the account for which a mail was queued has been disabled
+// or removed since. A routing rule's mail has no account, so its address decides. The notice of a held fax is
+// dropped instead, because the administrators learn of a leaver's held faxes.
+func (s *Mailer) checkEnabled(e fax.Event, address string) error {
+	if e.Account == "" {
 		left, err := s.Cluster.Ledger().LeaversAddress(address)
 		if left {
 			return delivery.Permanent(errors.New("the address belongs to a disabled account"))
 		}
 		return err
 	}
-	a, _, err := s.Cluster.Ledger().Account(account)
+	a, _, err := s.Cluster.Ledger().Account(e.Account)
 	if err == nil && a.Disabled() || err != nil && fax.KindOf(err) == fax.NotFound {
+		if e.Kind == fax.EventHeld {
+			return mailout.ErrLeaver
+		}
 		return delivery.Permanent(errors.New("the account has been disabled or removed"))
 	}
 	return err

@@ -13,6 +13,7 @@ import (
 // These errors of composing a mail end its delivery without a mail or an alarm.
 var (
 	ErrWithdrawn = errors.New(disclosure.NotSent + ", because the account may no longer see the fax")
+	ErrLeaver    = errors.New(disclosure.NotSent + ", because the account has been disabled or removed")
 	ErrTaken     = errors.New(disclosure.NotSent + ", because the account has taken the fax itself")
 )
 
@@ -27,7 +28,7 @@ func (r *Relay) Kind(compose func(delivery.Attempt) (Message, error)) delivery.K
 		Serves:   func(fax.Target) bool { return r.Server.Addr != "" },
 		Deliver: func(ctx context.Context, a delivery.Attempt) (string, error) {
 			m, err := compose(a)
-			if errors.Is(err, ErrWithdrawn) || errors.Is(err, ErrTaken) {
+			if errors.Is(err, ErrWithdrawn) || errors.Is(err, ErrLeaver) || errors.Is(err, ErrTaken) {
 				return err.Error(), nil
 			} else if err != nil {
 				return "", err

@@ -305,15 +305,16 @@ func (m *Monitor) checkBacklog(settings agreed.Stored) error {
 	return nil
 }
 
-// leaverFaults returns the faults of the rules, routes and webhooks that outlast an account or the
-// members of a department.
+// leaverFaults returns the faults of the rules, routes, webhooks and absences that outlast an account or
+// the members of a department.
 func leaverFaults(l *ledger.Ledger) ([]alarm.Condition, error) {
 	orphans, orphansErr := l.OrphanedRules()
 	webhooks, webhooksErr := l.OrphanedDestinations()
 	list, listErr := l.RoutingRules()
+	uncovered, coverErr := l.Uncovered(fax.At(time.Now()))
 	rules, err := filing.Rules(l)
-	return slices.Concat(alarm.RuleFaults(orphans), alarm.DestinationFaults(webhooks), alarm.DeadEndFaults(rules.DeadEnds(list))),
-		cmp.Or(orphansErr, webhooksErr, listErr, err)
+	faults := slices.Concat(alarm.RuleFaults(orphans), alarm.DestinationFaults(webhooks), alarm.DeadEndFaults(rules.DeadEnds(list)))
+	return append(faults, alarm.CoverFaults(uncovered)...), cmp.Or(orphansErr, webhooksErr, listErr, coverErr, err)
 }
 
 // releaseAlarm returns the text of fax.AlarmRelease, or "". Without a leader, the releases on record

@@ -65,7 +65,7 @@ type Outbox struct {
 func Open(cfg Config) (_ *Outbox, err error) {
 	c := cfg.Cluster
 	o := &Outbox{Config: cfg, spooler: delivery.Spooler{Node: c.Name()}, lastUp: map[string]time.Time{}}
-	recorder := access.NewRecorder(c.Name(), c)
+	recorder := access.NewRecorder(c.Name(), c, c.Ledger())
 	o.runner, err = delivery.Open(delivery.Config{
 		Node:     c.Name(),
 		Cluster:  o,
@@ -244,7 +244,7 @@ func discloseDelivery(r *disclosure.Recorder, d ledger.Delivery) error {
 	case d.Kind == fax.KindMail && account != "" && d.Event.Repeats == 0: // otherwise it may have been redirected
 		who = account
 	}
-	return r.Record(who, disclosure.Delivered(d.Kind, d.To(), id), d.Fax())
+	return r.Record(fax.Account{Name: who}, disclosure.Delivered(d.Kind, d.To(), id), d.Fax())
 }
 
 // afterReading makes the mails that carry a received fax wait for its text.

@@ -3,13 +3,17 @@
 //
 // A segment is a signed export of consecutive entries (package activity), compressed with gzip. The
 // ledger references it like a fax's pages, so it is replicated, repaired and backed up with them.
+// The values of an entry follow it on its line, after a tab.
 package segments
 
 import (
+	"bufio"
 	"bytes"
+	"cmp"
 	"compress/gzip"
 	"context"
 	"crypto/tls"
+	"encoding/json"
 	"fmt"
 	"io"
 	"time"
@@ -21,6 +25,9 @@ import (
 
 // maxStep is the longest time that old entries wait for a segment to fill.
 const maxStep = 7 * 24 * time.Hour
+
+// maxLine limits a line of a segment. It has room for the values of an entry about fax.MaxAssign people.
+const maxLine = 1 << 20
 
 // An Archiver writes segments.
 type Archiver struct {
@@ -87,8 +94,8 @@ func (w Archiver) due(now fax.Millis, age time.Duration) (entries []fax.Activity
 
 // encode writes a segment. It fails if the entries break the hash chain.
 func encode(w io.Writer, head fax.ActivityHead, entries []fax.Activity) error {
-	z := gzip.NewWriter(w)
-	export, err := activity.NewWriter(z, head)
+	var lines bytes.Buffer
+	export, err := activity.NewWriter(&lines, head)
 	if err != nil {
 		return err
 	}
@@ -96,8 +103,26 @@ func encode(w io.Writer, head fax.ActivityHead, entries []fax.Activity) error {
 		if err := export.Add(a); err != nil {
 			return err
 		}
+		if a.Values == nil {
+			continue
+		}
+		lines.Bytes()[lines.Len()-1] = '\t' // in place of the line feed
+		if err := json.NewEncoder(&lines).Encode(a.Values); err != nil {
+			return err
+		}
 	}
-	return z.Close()
+	z := gzip.NewWriter(w)
+	_, err = lines.WriteTo(z)
+	return cmp.Or(err, z.Close())
+}
+
+// cutValues splits a line of a segment into the line of an export and the entry's values, if any.
+func cutValues(line []byte) (exported []byte, values *fax.ActivityValues, err error) {
+	exported, rest, found := bytes.Cut(line, []byte("\t"))
+	if found {
+		err = json.Unmarshal(rest, &values)
+	}
+	return exported, values, err
 }
 
 // decode reads the segment s, and verifies its signature, its hash chain and its place in the record.
@@ -106,8 +131,23 @@ func decode(r io.Reader, s ledger.Segment) (entries []fax.Activity, err error) {
 	if err != nil {
 		return nil, err
 	}
-	head, err := activity.Verify(z, func(a fax.Activity) { entries = append(entries, a) })
-	if err != nil {
+	var export bytes.Buffer
+	var values []*fax.ActivityValues // by line, including the header
+	lines := bufio.NewScanner(z)
+	lines.Buffer(nil, maxLine)
+	for lines.Scan() {
+		line, v, err := cutValues(lines.Bytes())
+		if err != nil {
+			return nil, err
+		}
+		fmt.Fprintf(&export, "%s\n", line)
+		values = append(values, v)
+	}
+	head, err := activity.Verify(&export, func(a fax.Activity) {
+		a.Values = values[1+len(entries)]
+		entries = append(entries, a)
+	})
+	if err := cmp.Or(lines.Err(), err); err != nil {
 		return nil, err
 	}
 	if head.First != s.First || head.Last != s.Last || head.End != s.End {

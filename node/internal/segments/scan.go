@@ -66,13 +66,15 @@ func scanSegment(data []byte, afterSeq uint64, c Collector) error {
 		return err
 	}
 	lines := bufio.NewScanner(z)
+	lines.Buffer(nil, maxLine)
 	lines.Scan() // the header
 	for lines.Scan() {
 		if p, ok := preview(lines.Bytes()); ok && !c.Wants(p) {
 			continue
 		}
-		var a fax.Activity
-		if err := json.Unmarshal(lines.Bytes(), &a); err != nil {
+		line, values, err := cutValues(lines.Bytes())
+		a := fax.Activity{Values: values}
+		if err := cmp.Or(err, json.Unmarshal(line, &a)); err != nil {
 			return err
 		}
 		if a.Seq > afterSeq {

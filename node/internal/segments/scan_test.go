@@ -66,6 +66,22 @@ func TestScanReadsOnlyTheSegmentsOfAFax(t *testing.T) {
 	}
 }
 
+func TestSegmentKeepsValues(t *testing.T) {
+	r := newRecord(t)
+	actor := fax.Person{Account: "ann", ID: 7, FullName: "Ward\tClerk"}
+	for _, values := range []*fax.ActivityValues{nil, {Actor: actor}, nil} { // the first as from release 0.6
+		r.do(ledger.Note{Activity: fax.Activity{At: r.start, Who: "ann", Node: "north", What: "view", Object: "f", Values: values}})
+	}
+	r.archive(9)
+	found, _, err := r.reader().Find(t.Context(), fax.ActivityFilter{})
+	if err != nil || len(r.store.Documents) != 1 || found[0].Values != nil || found[1].Actor() != actor {
+		t.Fatalf("found %+v in %d segments, %v", found, len(r.store.Documents), err)
+	}
+	if rows := report(t, r.reader(), "f"); len(rows) != 3 || rows[1].Actor() != actor {
+		t.Errorf("the report has %+v", rows)
+	}
+}
+
 // BenchmarkDisclosureReport reports on 20 faxes that are spread over 1,000,000 entries. The target is 2 s.
 func BenchmarkDisclosureReport(b *testing.B) {
 	const faxes, perFax = 100_000, 10

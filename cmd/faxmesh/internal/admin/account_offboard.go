@@ -64,10 +64,14 @@ func (a *app) accountOffboard() *cobra.Command {
 		Long: `List everything that refers to an account. With --to or --end all, also block the
 account and dispose of what is listed, after a confirmation.
 
-A successor takes over the kinds received (open faxes), scheduled (pending
+A successor takes over the kinds received (personal faxes), scheduled (pending
 outgoing faxes), routes, rules and webhooks. The kinds departments, books, tokens
 and mail can only end. Ending cancels scheduled faxes and makes received ones
-unassigned; no fax is deleted.`,
+unassigned; no fax is deleted.
+
+A department's received fax always returns to the department. Its pending fax goes
+only to a successor who is a member, and is otherwise held. The kind deputies lists
+the people who will need another deputy.`,
 		Example: `  faxmesh admin account offboard jsmith
   faxmesh admin account offboard jsmith --to mmiller --end webhooks
   faxmesh admin account offboard jsmith --end all --keep rules`,
@@ -138,12 +142,28 @@ func (a *app) printReferences(lists []fax.ReferenceList, plan *fax.Offboarding) 
 			list.Items = append(list.Items, fax.Reference{Name: fmt.Sprintf("and %d more", more)})
 		}
 		for _, r := range list.Items {
-			row := []string{string(list.Kind), r.Name, r.Detail}
-			if plan != nil {
+			row := []string{string(list.Kind), r.Name, referenceDetail(list.Kind, r)}
+			switch {
+			case plan == nil:
+			case list.Kind == fax.RefReceived && r.Departments != "":
+				row = slices.Insert(row, 0, "return")
+			default:
 				row = slices.Insert(row, 0, string(plan.Disposal(list.Kind)))
 			}
 			rows = append(rows, row)
 		}
 	}
 	return a.Table("Nothing refers to this account.", header, rows)
+}
+
+func referenceDetail(kind fax.ReferenceKind, r fax.Reference) string {
+	switch {
+	case kind == fax.RefDeputies:
+		return "needs another deputy"
+	case r.Departments == "":
+		return r.Detail
+	case kind == fax.RefReceived:
+		return "returns to " + r.Departments
+	}
+	return r.Detail + " (only a member of " + r.Departments + " takes it over)"
 }

@@ -42,7 +42,8 @@ func (a *app) attentionCommand() *cobra.Command {
     were taken (your own; for administrators, everybody's)
   - nodes and lines that are down, and lines that fail more often than others
   - for administrators, other active alarms, such as a full disk or a failing webhook,
-    and deliveries that wait for a node that is down
+    deliveries that wait for a node that is down, and accounts in several departments
+    that have no default for sending
 
 Supervisors see their department's faxes; the see-all and see-received rights
 show all faxes. The exit status is 0 even if there are problems, so scripts
@@ -108,9 +109,13 @@ func attentionMatters(ctx context.Context, c *clientlib.Client, now time.Time, d
 	}
 	var alarms []fax.Alarm
 	var pending []fax.Delivery
+	var undecided []string
 	if c.Session().Rights.Has(fax.MayAdminister) {
 		if alarms, err = c.Alarms(ctx); err == nil {
 			pending, err = c.FindDeliveries(ctx, fax.DeliveryFilter{State: fax.DeliveryPending})
+		}
+		if err == nil {
+			undecided, err = c.AccountsWithoutDefault(ctx)
 		}
 		if kind := fax.KindOf(err); err != nil && kind != fax.Unsupported && kind != fax.NotAllowed {
 			return nil, err
@@ -120,7 +125,8 @@ func attentionMatters(ctx context.Context, c *clientlib.Client, now time.Time, d
 	if err != nil {
 		return nil, err
 	}
-	return slices.Concat(attention.Alarms(alarms), conflicts, attention.Deliveries(nodes, pending), attention.List(fax.At(now), nodes, append(jobs, ended...), faxes, unreadFor)), nil
+	return slices.Concat(attention.Alarms(alarms), conflicts, attention.Deliveries(nodes, pending),
+		attention.List(fax.At(now), nodes, append(jobs, ended...), faxes, unreadFor), attention.WithoutDefault(undecided)), nil
 }
 
 func attentionItems(matters []attention.Matter) (list []attentionItem) {

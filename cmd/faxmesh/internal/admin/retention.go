@@ -1,6 +1,7 @@
 package admin
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"strconv"
@@ -138,15 +139,30 @@ func (a *app) printExpired(p fax.RetentionPreview) error {
 		if f.Received {
 			direction = "received"
 		}
-		rows = append(rows, []string{f.ID, direction, cli.FormatTime(f.At)})
+		owner, reason := cmp.Or(f.Owners, "nobody"), expiryReason(f)
+		if !a.Lively() && reason != "" { // scripts take the rest of a line as the time
+			a.Warn(fmt.Errorf("%s belongs to %s: %s", f.ID, owner, reason))
+		}
+		if !a.Lively() || reason == "" {
+			owner, reason = "", ""
+		}
+		rows = append(rows, []string{f.ID, direction, cli.FormatTime(f.At), owner, reason})
 	}
-	if err := a.Table("No fax is due for deletion.", "FAX DIRECTION ENDED", rows); err != nil {
+	if err := a.TableWithOptional("No fax is due for deletion.", "FAX DIRECTION ENDED", "OWNER REASON", rows); err != nil {
 		return err
 	}
 	if more := p.Received + p.Outgoing - len(rows); more > 0 {
 		a.PrintLine("and %d more", more)
 	}
 	return nil
+}
+
+// expiryReason names the rule that f has outlived. It returns "" if the node is too old to tell.
+func expiryReason(f fax.ExpiredFax) string {
+	if f.Days == 0 {
+		return ""
+	}
+	return fmt.Sprintf("%s keeps faxes for %s", cmp.Or(f.Rule, "the cluster"), fax.RetentionRule{Days: f.Days}.Period())
 }
 
 func (a *app) retentionHoldCommand() *cobra.Command {

@@ -47,6 +47,8 @@ func Remedy(m *attention.Matter) string {
 		return "; to send it elsewhere, use faxmesh admin delivery redirect"
 	case attention.Conflict:
 		return "; when it is settled, run faxmesh dismiss " + m.Conflict
+	case attention.NoDefault:
+		return "; choose one on the person's page, or set send.department in the account's profile"
 	case attention.Held:
 		return fmt.Sprintf("; release the fax with faxmesh resume %s", m.Name)
 	case attention.Unassigned:

@@ -87,6 +87,10 @@ func (o *sights) setDeputy(name, deputy string) {
 		if f.deputies[name] != deputy {
 			delete(f.deputies, name)
 		}
+		_, waits := f.holders[name] // every absence starts before the first fax
+		if _, holds := f.holders[deputy]; waits && !holds {
+			f.deputies[name] = deputy
+		}
 	}
 }
 

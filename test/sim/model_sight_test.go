@@ -266,7 +266,7 @@ func (c *clinic) nameDeputy(s step) {
 func (c *clinic) outlastLeave() {
 	now := time.Now()
 	_, err := c.hosts[0].node.Cluster().Propose(c.within(), ledger.SetDeputy{Account: "nurse", At: fax.At(now),
-		Deputy: fax.Deputy{Account: "locum", From: fax.At(now), Until: fax.At(now.Add(30 * time.Second))}})
+		Deputy: fax.Deputy{Account: "locum", Until: fax.At(now.Add(30 * time.Second))}})
 	c.must("name a deputy", err)
 	c.agreed.setDeputy("nurse", "locum")
 	c.arrive(step{which: 2})

@@ -7,10 +7,10 @@ import (
 	"fmt"
 	"net"
 	"net/http"
+	"slices"
 	"strings"
 
 	"github.com/minio/minio-go/v7"
-	"github.com/minio/minio-go/v7/pkg/lifecycle"
 )
 
 // A ruleError is a setting of the bucket that endangers documents, with its remedy.
@@ -36,6 +36,12 @@ func outage(err error) bool {
 	return status >= 500 && status != http.StatusNotImplemented || status == http.StatusTooManyRequests || errors.As(err, new(net.Error))
 }
 
+// absent reports whether the store lacks the requested object, setting or feature.
+func absent(err error) bool {
+	status := minio.ToErrorResponse(err).StatusCode
+	return status == http.StatusNotFound || status == http.StatusNotImplemented
+}
+
 // Versioned is exported for programs of release 0.5, which can reach it by a type assertion.
 func (b s3Bucket) Versioned(ctx context.Context) (bool, error) {
 	versioning, err := b.client.GetBucketVersioning(ctx, b.name)
@@ -44,7 +50,7 @@ func (b s3Bucket) Versioned(ctx context.Context) (bool, error) {
 
 func (b s3Bucket) Inspect(ctx context.Context, name string) (warnings []string, hazard error) {
 	answered := func(action string, err error, required bool) bool {
-		if status := minio.ToErrorResponse(err).StatusCode; err != nil && status != http.StatusNotFound && status != http.StatusNotImplemented {
+		if err != nil && !absent(err) {
 			if unknown := fmt.Errorf("cannot check the bucket with %s: %w", action, err); required || outage(err) {
 				hazard = cmp.Or(hazard, unknown)
 			} else {
@@ -62,9 +68,12 @@ func (b s3Bucket) Inspect(ctx context.Context, name string) (warnings []string, 
 		return nil, hazard
 	}
 	_, err = b.Versioned(ctx)
-	answered("s3:GetBucketVersioning", err, object.VersionID != "" && object.VersionID != "null")
-	if rules, err := b.client.GetBucketLifecycle(ctx, b.name); answered("s3:GetLifecycleConfiguration", err, false) {
-		for _, rule := range rules.Rules {
+	if err != nil && !absent(err) {
+		versioned, unsure := b.markersVersioned(ctx, name)
+		answered("s3:GetBucketVersioning", err, versioned || unsure != nil || hasVersion(object))
+	}
+	if rules, err := b.lifecycleRules(ctx); answered("s3:GetLifecycleConfiguration", err, false) {
+		for _, rule := range rules {
 			hazard = cmp.Or(hazard, hazardOf(rule, name[:strings.Index(name, "/")+1]))
 		}
 	}
@@ -79,13 +88,13 @@ func (b s3Bucket) Inspect(ctx context.Context, name string) (warnings []string, 
 }
 
 // hazardOf judges a lifecycle rule for the current objects of a folder, which have no tags.
-func hazardOf(r lifecycle.Rule, folder string) error {
+func hazardOf(r lifecycleRule, folder string) error {
 	switch prefix := cmp.Or(r.Prefix, r.RuleFilter.Prefix, r.RuleFilter.And.Prefix); {
 	case r.Status != "Enabled", !r.RuleFilter.Tag.IsEmpty(), len(r.RuleFilter.And.Tags) > 0:
 	case !strings.HasPrefix(folder, prefix) && !strings.HasPrefix(prefix, folder):
 	case !r.Expiration.IsDaysNull(), !r.Expiration.IsDateNull(), !r.AllVersionsExpiration.IsNull():
 		return expires(r.ID)
-	case cold(r.Transition.StorageClass):
+	case slices.ContainsFunc(r.classes, cold):
 		return ruleError(fmt.Sprintf("the lifecycle rule %q moves objects to cold storage; remove it, or choose a class with instant access", r.ID))
 	}
 	return nil

@@ -42,7 +42,7 @@ func (s S3) Open() (Bucket, error) {
 	if err != nil {
 		return nil, err
 	}
-	client, err := minio.NewCore(u.Host, &minio.Options{
+	return newS3Bucket(u.Host, s.Bucket, minio.Options{
 		Creds: credentials.NewStaticV4(s.AccessKey, strings.TrimSpace(s.Secret), ""), Secure: u.Scheme == "https", Region: s.Region, MaxRetries: attempts,
 		Transport: &http.Transport{
 			Proxy: http.ProxyFromEnvironment, DialContext: (&net.Dialer{Timeout: connectTimeout}).DialContext,
@@ -50,7 +50,12 @@ func (s S3) Open() (Bucket, error) {
 			ResponseHeaderTimeout: responseTimeout, MaxIdleConnsPerHost: 16, IdleConnTimeout: time.Minute, DisableCompression: true,
 		},
 	})
-	return s3Bucket{client, s.Bucket}, err
+}
+
+func newS3Bucket(host, name string, options minio.Options) (Bucket, error) {
+	options.Transport = bodyCopier{options.Transport}
+	client, err := minio.NewCore(host, &options)
+	return s3Bucket{client, name}, err
 }
 
 type s3Bucket struct {
@@ -111,7 +116,7 @@ func (d download) Close() error {
 }
 
 func (b s3Bucket) Delete(ctx context.Context, name string) error {
-	versioned, err := b.versioned(ctx)
+	versioned, err := b.versioned(ctx, name)
 	if versioned {
 		return explain("delete the versions of", b.deleteVersions(ctx, name, true))
 	} else if err == nil {
@@ -137,17 +142,38 @@ func (b s3Bucket) remove(ctx context.Context, name, version string) error {
 	return err
 }
 
-// versioned reports whether the bucket may have versions. Suspending versioning keeps them.
-func (b s3Bucket) versioned(ctx context.Context) (bool, error) {
+// versioned reports whether the folder of name may have versions. Suspending versioning keeps them.
+func (b s3Bucket) versioned(ctx context.Context, name string) (bool, error) {
 	versioning, err := b.client.GetBucketVersioning(ctx, b.name)
-	if err != nil && !outage(err) { // Inspect reports the refusal
+	switch {
+	case absent(err):
 		return false, nil
+	case err != nil && !outage(err): // Inspect reports the refusal
+		return b.markersVersioned(ctx, name)
 	}
 	return versioning.Enabled() || versioning.Suspended(), err
 }
 
+// markersVersioned reports whether a marker in the folder of name has a version ID. The counter is
+// rewritten every few seconds, so it also reveals versioning that began after the folder was made.
+func (b s3Bucket) markersVersioned(ctx context.Context, name string) (bool, error) {
+	folder, _, _ := strings.Cut(name, "/")
+	for _, marker := range []string{counterName, markerName} {
+		object, err := b.client.StatObject(ctx, b.name, folder+marker, minio.StatObjectOptions{})
+		if outage(err) {
+			return false, err
+		}
+		if hasVersion(object) {
+			return true, nil
+		}
+	}
+	return false, nil
+}
+
+func hasVersion(o minio.ObjectInfo) bool { return o.VersionID != "" && o.VersionID != "null" }
+
 func (b s3Bucket) List(ctx context.Context, prefix string, visit func(string, bool) error) error {
-	versioned, err := b.versioned(ctx)
+	versioned, err := b.versioned(ctx, prefix)
 	if err != nil {
 		return explain("list", err)
 	}

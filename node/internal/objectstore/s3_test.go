@@ -29,11 +29,11 @@ type transport func(*http.Request) (*http.Response, error)
 func (f transport) RoundTrip(r *http.Request) (*http.Response, error) { return f(r) }
 
 func over(t *testing.T, f transport) Bucket {
-	client, err := minio.NewCore("127.0.0.1", &minio.Options{Transport: f, Region: "here", MaxRetries: 1})
+	b, err := newS3Bucket("127.0.0.1", "faxes", minio.Options{Transport: f, Region: "here", MaxRetries: 1})
 	if err != nil {
 		t.Fatal(err)
 	}
-	return s3Bucket{client, "faxes"}
+	return b
 }
 
 // respond parses a status with optional headers.
@@ -47,6 +47,9 @@ func TestHazards(t *testing.T) {
 	rule := func(xml string) responses {
 		return responses{"lifecycle=": {"200", "<LifecycleConfiguration><Rule><ID>r</ID><Status>Enabled</Status>" + xml + "</Rule></LifecycleConfiguration>"}}
 	}
+	moves := func(class string) string {
+		return "<Transition><StorageClass>" + class + "</StorageClass></Transition>"
+	}
 	const expiry = "<Expiration><Days>9</Days></Expiration>"
 	for _, c := range []struct {
 		responses
@@ -59,6 +62,10 @@ func TestHazards(t *testing.T) {
 		{rule(expiry + "<Filter><Tag><Key>k</Key></Tag></Filter>"), "[] <nil>"},
 		{rule("<Expiration><ExpiredObjectDeleteMarker>true</ExpiredObjectDeleteMarker></Expiration>"), "[] <nil>"},
 		{rule("<Transition><StorageClass>GLACIER</StorageClass></Transition>"), "to cold storage"},
+		{rule(moves("GLACIER") + moves("STANDARD_IA")), "to cold storage"},
+		{rule(moves("STANDARD_IA") + moves("DEEP_ARCHIVE") + moves("GLACIER_IR")), "to cold storage"},
+		{rule(moves("STANDARD_IA") + moves("GLACIER_IR")), "[] <nil>"},
+		{rule(moves("STANDARD_IA") + "</Rule><Rule><Status>Disabled</Status>" + moves("GLACIER")), "[] <nil>"},
 		{rule("<Transition><StorageClass>GLACIER_IR</StorageClass></Transition>"), "[] <nil>"},
 		{responses{"": {"200\n" + `x-amz-expiration: expiry-date="Mon, 02 Jan 2006 15:04:05 GMT", rule-id="h"`}}, `"h" deletes`},
 		{responses{"": {"403", "<Error><Code>InvalidObjectState</Code></Error>"}}, "are in cold storage"},
@@ -72,6 +79,47 @@ func TestHazards(t *testing.T) {
 		})}
 		if got := fmt.Sprintln(f.Inspect(t.Context(), "hash")); !strings.Contains(got, c.want) {
 			t.Errorf("%v: %s", c.responses, got)
+		}
+	}
+}
+
+// The access key may not ask about versioning, which begins after the marker was written.
+func TestVersioningBeginsLater(t *testing.T) {
+	for _, c := range []struct {
+		counter, listing string // the heads of the responses
+		hazard, fails    bool
+		deleted          []string // version IDs
+	}{
+		{counter: "200", deleted: []string{""}},
+		{counter: "200\nx-amz-version-id: null", deleted: []string{""}},
+		{counter: "404", deleted: []string{""}},
+		{counter: "500", hazard: true, fails: true},
+		{counter: "200\nx-amz-version-id: 7", listing: "200", hazard: true, deleted: []string{"v1"}},
+		{counter: "200\nx-amz-version-id: 7", listing: "403", hazard: true, fails: true},
+	} {
+		var deleted []string
+		f := Folder{Name: "f"}
+		versions := "<ListVersionsResult><Version><Key>" + f.path("hash") + "</Key><VersionId>v1</VersionId></Version></ListVersionsResult>"
+		f.Bucket = over(t, func(r *http.Request) (*http.Response, error) {
+			switch query := r.URL.Query(); {
+			case query.Has("versioning"):
+				return respond(r, "403", "")
+			case query.Has("versions"):
+				return respond(r, c.listing, versions)
+			case r.Method == http.MethodDelete:
+				deleted = append(deleted, query.Get("versionId"))
+				return respond(r, "204", "")
+			case r.URL.Path == "/faxes/f/COUNTER":
+				return respond(r, c.counter, "")
+			case r.URL.Path == "/faxes/f/README":
+				return respond(r, "200", "")
+			}
+			return respond(r, "404", "")
+		})
+		_, hazard := f.Inspect(t.Context())
+		err := f.Delete(t.Context(), "hash")
+		if (hazard != nil) != c.hazard || (err != nil) != c.fails || !slices.Equal(deleted, c.deleted) {
+			t.Errorf("%q, %q: hazard %v; deleted the versions %q: %v", c.counter, c.listing, hazard, deleted, err)
 		}
 	}
 }

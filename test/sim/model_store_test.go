@@ -162,6 +162,10 @@ func (s storeStory) outage() {
 	for problem, settings := range map[string]node.ObjectStore{"not available": s.store, "lacks the folder": {Bucket: &storetest.Bucket{}}, "no longer set up": {}} {
 		s.useStore(settings, 0)
 		s.awaitProblem(problem)
+		alarms, err := s.adminAt(0).Alarms(s.within())
+		s.must("list the alarms", err)
+		alarms = slices.DeleteFunc(alarms, func(a fax.Alarm) bool { return !a.Active() || !strings.Contains(a.Text, problem) })
+		s.must("raise one alarm for all nodes", s.check(len(alarms) == 1 && alarms[0].Node == ""))
 		if err := s.read(1); fax.KindOf(err) != fax.Unavailable || !strings.Contains(err.Error(), "object store") || s.alarmed(fax.AlarmDocuments, "") {
 			s.fault(keepsWorking, "%s: a reader gets %v, or a loss is reported", problem, err)
 		}

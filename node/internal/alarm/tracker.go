@@ -34,7 +34,7 @@ type Survey struct {
 	// Starved is set if the observing node recently lacked processor time.
 	Starved bool
 
-	spreading []fax.AlarmSource // faults whose alarms wait spreadDelay longer; see MergeTrunk
+	spreading []fax.AlarmSource // faults whose alarms wait spreadDelay longer; see merge
 }
 
 // Change starts an alarm or replaces its text. If Text is "", it ends the alarm.

@@ -2,17 +2,12 @@ package alarm
 
 import (
 	"fmt"
-	"slices"
-	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib/calls"
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
 	"github.com/faxmesh/faxmesh/node/internal/trunkstate"
 )
-
-// spreadDelay is the time within which all nodes notice that a SIP server has failed or returned.
-const spreadDelay = 45 * time.Second
 
 // TrunkFaults returns a fault for each stored trunk that no node runs.
 func TrunkFaults(all []trunkstate.Trunk) (faults []Condition) {
@@ -49,26 +44,11 @@ func (s *Survey) MergeTrunk(t ledger.Trunk) {
 	if t.Holder != "" { // the holder of a registration reports for all lines
 		return
 	}
-	var down []fax.AlarmSource
-	works := false
+	var lines []fax.AlarmSource
 	for _, l := range t.Lines {
-		source := fax.AlarmSource{Kind: fax.AlarmLine, Node: l.Node, Subject: l.Line}
-		if s.Faults[source] != "" {
-			down = append(down, source)
-		} else if s.Covers(source) {
-			works = true
-		}
+		lines = append(lines, fax.AlarmSource{Kind: fax.AlarmLine, Node: l.Node, Subject: l.Line})
 	}
-	if works || len(down) == 0 {
-		s.spreading = append(s.spreading, down...)
-		return
-	}
-	whole, text := ledger.StoredAlarm(fax.AlarmSource{Kind: fax.AlarmLine, Subject: t.Name},
-		fmt.Sprintf("SIP trunk %s is down on all its nodes; %s", t.Name, s.Faults[down[0]]))
-	s.Faults[whole] = text
-	for _, source := range down {
-		delete(s.Faults, source)
-	}
-	covers := s.Covers
-	s.Covers = func(source fax.AlarmSource) bool { return covers(source) && !slices.Contains(down, source) }
+	s.merge(lines, fax.AlarmSource{Kind: fax.AlarmLine, Subject: t.Name}, func(text string) string {
+		return fmt.Sprintf("SIP trunk %s is down on all its nodes; %s", t.Name, text)
+	})
 }

@@ -248,6 +248,7 @@ func (m *Monitor) surveyCluster(ctx context.Context, s *alarm.Survey, settings a
 		}
 		return silent[source.Node] == nil // includes removed nodes
 	}
+	s.MergeStorage(append(m.Cluster.OtherNodes(), m.Cluster.Name()))
 	trunks, err := m.Cluster.Ledger().Trunks()
 	if err != nil {
 		return err

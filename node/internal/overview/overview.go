@@ -36,7 +36,8 @@ func (o *Overview) StatusWarnings(ctx context.Context) ([]string, error) {
 	}
 	warnings := o.faultWarnings(ctx, nil)
 	for _, a := range alarms {
-		if a.Node == "" && !slices.Contains(reportedKinds, a.Kind) { // only the leader checks for these
+		// Only the leader checks for these. The nodes have reported a fault of the object store themselves.
+		if a.Node == "" && !slices.Contains(reportedKinds, a.Kind) && a.AlarmSource != alarm.SharedStorage {
 			warnings = append(warnings, a.Text)
 		}
 	}
@@ -60,8 +61,10 @@ func (o *Overview) faultWarnings(ctx context.Context, except []fax.Alarm) (warni
 	for _, a := range except {
 		delete(survey.Faults, a.AlarmSource)
 	}
+	storageAlarmed := alarm.IndexActive(except, alarm.SharedStorage) >= 0
 	for source, text := range survey.Faults {
-		if !slices.Contains(reportedKinds, source.Kind) {
+		merged := storageAlarmed && source.Kind == fax.AlarmStorage && source.Subject == ""
+		if !merged && !slices.Contains(reportedKinds, source.Kind) {
 			warnings = append(warnings, "node "+source.Node+": "+text)
 		}
 	}

@@ -66,7 +66,8 @@ func (a *app) adoptStoreCommand() *cobra.Command {
 		Example: "  faxmeshd adopt-store",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			return a.activate(cmd.Context(), dir, "this cluster now owns its folder in the object store; check it with faxmeshd missing --archived")
+			return a.activate(cmd.Context(), dir,
+				"the cluster is active; if it has an object store, check that with faxmeshd missing --archived")
 		},
 	}
 	dataFlag(cmd, &dir)

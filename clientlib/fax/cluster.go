@@ -119,6 +119,8 @@ type NodeStatus struct {
 	// Alone is when the node lost its quorum, or 0 if it has one. Only the node itself
 	// reports it.
 	Alone Millis `msgpack:"al,omitempty" json:"alone,omitempty"`
+	// FormerSiteNames lists the earlier names of the node's site, which are still accepted.
+	FormerSiteNames []string `msgpack:"fs,omitempty" json:"former_site_names,omitempty"`
 }
 
 // MaxShipped is the maximum number of settings that a node distributes to its clients.

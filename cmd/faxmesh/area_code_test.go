@@ -37,7 +37,8 @@ func TestAreaCodeForSeveralSites(t *testing.T) {
 		root := newRoot(term)
 		root.SetArgs(strings.Fields(command))
 		got := term.Execute(t.Context(), root)
-		if got != status || !strings.Contains(out.String(), want) || strings.Contains(out.String(), "overridden") {
+		noted := strings.Contains(out.String(), "overridden") || strings.Contains(out.String(), "has no site")
+		if got != status || !strings.Contains(out.String(), want) || noted {
 			t.Errorf("%s: status %d and %q, want %d and %q without a note", command, got, &out, status, want)
 		}
 	}
@@ -52,4 +53,7 @@ func TestAreaCodeForSeveralSites(t *testing.T) {
 	expect("admin setting set --site Lab TELEPHONE.AREA=89", 0, "40 -> 89")
 	expect("admin setting set TELEPHONE.AREA=40", 0, "note: TELEPHONE.AREA stays 89 in ")
 	expect("admin setting reset TELEPHONE.AREA", 0, "note: TELEPHONE.AREA stays 40 in ")
+
+	cluster.Desk.Apply(ledger.RenameSite{Site: "Lab", Name: "Pathology"})
+	expect("admin setting list --site lab TELEPHONE.AREA", 0, "89")
 }

@@ -89,8 +89,10 @@ func (v *Visit) Cluster(_ context.Context) ([]fax.NodeStatus, error) {
 		return nil, err
 	}
 	nodes, err := v.desk.office.Cluster.Status()
+	sites, _ := v.person.Ledger.Sites() // after an error, each site is named by its ID
 	for i, n := range nodes {
-		nodes[i].Node.Site = v.person.Ledger.SiteName(n.Node.Site)
+		site, _ := sites.Find(n.Node.Site)
+		nodes[i].Node.Site, nodes[i].FormerSiteNames = site.Name, site.Former
 	}
 	if err != nil || a.Rights.Has(fax.MayAdminister) {
 		return nodes, err

@@ -81,7 +81,8 @@ func (c settingsClient) noteAbsent(ctx context.Context, scope fax.SettingScope) 
 	}
 	nodes, err := c.Cluster(ctx)
 	for _, n := range nodes {
-		if fax.Fold(n.Node.Name) == fax.Fold(scope.Node) || scope.Site != "" && fax.Fold(n.Node.Site) == fax.Fold(scope.Site) {
+		site := fax.Site{Name: n.Node.Site, Former: n.FormerSiteNames}
+		if fax.Fold(n.Node.Name) == fax.Fold(scope.Node) || scope.Site != "" && site.HasName(scope.Site) {
 			return
 		}
 	}

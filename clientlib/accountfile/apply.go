@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 )
@@ -53,15 +54,30 @@ func Load(ctx context.Context, a Admin, checkPassword func(account, password str
 	return s, err
 }
 
-// Apply makes the changes in order, and calls progress with the number that are complete.
-// It stops at the first failure. A cluster that cannot store full names yet gets the other changes.
+// Apply is like Run, but returns the warnings as an error after it has made all other changes.
 func (p Plan) Apply(ctx context.Context, a Admin, progress func(done int)) error {
+	warnings, err := p.Run(ctx, a, progress)
+	if err == nil && len(warnings) > 0 {
+		return fax.Errorf(fax.Invalid, "%v", strings.Join(warnings, "; "))
+	}
+	return err
+}
+
+// Run makes the changes in order, and calls progress with the number that are complete.
+// It stops at the first failure. A cluster that cannot store full names yet gets the other changes.
+// A fax number that the server refuses causes only a warning.
+func (p Plan) Run(ctx context.Context, a Admin, progress func(done int)) (warnings []string, _ error) {
 	if len(p.Problems) > 0 {
-		return fax.Errorf(fax.Invalid, "nothing was imported; correct the file and import it again")
+		return nil, fax.Errorf(fax.Invalid, "nothing was imported; correct the file and import it again")
 	}
 	var unnamed error
 	for i, c := range p.Changes {
 		err := c.apply(ctx, a)
+		if err == nil {
+			var refused []string
+			refused, err = c.giveNumbers(ctx, a)
+			warnings = append(warnings, refused...)
+		}
 		if n, ok := a.(namer); ok && err == nil && unnamed == nil && c.FullName != "" {
 			if err = n.SetFullName(ctx, c.Account, c.FullName); fax.KindOf(err) == fax.Unsupported {
 				unnamed, err = fmt.Errorf("everything but the full names was imported: %w", err), nil
@@ -71,11 +87,12 @@ func (p Plan) Apply(ctx context.Context, a Admin, progress func(done int)) error
 			if errors.Is(err, context.Canceled) {
 				err = errors.New("interrupted") // callers shorten a cancellation to this word, which would drop the rest
 			}
-			return fmt.Errorf("%s: %w; the import stopped after %d of %d accounts; import the file again to continue", c.place, err, i, len(p.Changes))
+			return warnings, fmt.Errorf("%s: %w; the import stopped after %d of %d accounts; import the file again to continue",
+				c.place, err, i, len(p.Changes))
 		}
 		progress(i + 1)
 	}
-	return unnamed
+	return warnings, unnamed
 }
 
 func (c Change) apply(ctx context.Context, a Admin) (err error) {
@@ -99,8 +116,5 @@ func (c Change) apply(ctx context.Context, a Admin) (err error) {
 	if err == nil && c.Mail != "" {
 		err = a.PutMailAccount(ctx, c.mail)
 	}
-	if err != nil {
-		return err
-	}
-	return c.giveNumbers(ctx, a)
+	return err
 }

@@ -28,6 +28,8 @@ type Plan struct {
 	Unchanged int      `json:"unchanged"`
 	// Problems names the rows that cannot be imported. If there are any, nothing is applied.
 	Problems []string `json:"problems"`
+	// Warnings names the fax numbers that are left out. The rest of their rows is imported.
+	Warnings []string `json:"warnings,omitempty"`
 }
 
 // Change describes the creation or update of one account. Empty fields change nothing.
@@ -87,7 +89,7 @@ func newPlanner(s State) planner {
 func MakePlan(f *File, s State, seed string) Plan {
 	plan := Plan{Changes: []Change{}, Problems: append([]string{}, f.problems...)}
 	known, places := newPlanner(s), map[string]string{}
-	numbers := newNumberList(s.Numbers)
+	numbers := newNumberPlanner(s.Numbers, f.rows)
 	for _, r := range f.rows {
 		c, err := known.change(r)
 		key := fax.Fold(c.Account)
@@ -97,7 +99,9 @@ func MakePlan(f *File, s State, seed string) Plan {
 			places[key] = r.place
 		}
 		if err == nil {
-			c.Numbers, err = numbers.claim(r.cells[faxNumber], c.Account)
+			var warnings []string
+			c.Numbers, warnings = numbers.plan(r)
+			plan.Warnings = append(plan.Warnings, warnings...)
 		}
 		if c.New && seed != "" && err == nil {
 			if c.password = r.cells[password]; c.password == "" {

@@ -138,7 +138,7 @@ var sections = []*section{
 		},
 		drop: func(ctx context.Context, c Cluster, r fax.RoutingRule) error { return c.DropRoutingRule(ctx, r.Name) },
 	}),
-	define(section{name: "routes", required: []string{"number", "accounts"}}, kind[fax.Route]{
+	define(section{name: "routes", required: []string{"number", "accounts"}, omit: []string{"unconfirmed", "first_call"}}, kind[fax.Route]{
 		id:   func(r fax.Route, n Names) string { return qualified(n.Called(r.Number), " from ", n.Called(r.Caller)) },
 		list: Cluster.Routes,
 		put: func(ctx context.Context, c Cluster, old *fax.Route, r fax.Route, _ int) error {

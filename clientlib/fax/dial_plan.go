@@ -174,4 +174,9 @@ type Route struct {
 	// Owned makes the number the fax number of the only account: it is also the account's caller ID,
 	// is reached without a call, and is exempt from a rule that assigns its block.
 	Owned bool `msgpack:"o,omitempty" json:"owned,omitempty" needs:"owned numbers"`
+	// Unconfirmed marks an owned number that may belong to an outside machine, such as an imported one. It is
+	// dialled and is no caller ID, until a fax arrives for it by telephone or the route is stored without this mark.
+	Unconfirmed bool `msgpack:"u,omitempty" json:"unconfirmed,omitempty" needs:"unconfirmed numbers"`
+	// FirstCall is the time of the call that has confirmed the number, or 0. It is ignored in a request.
+	FirstCall Millis `msgpack:"f,omitempty" json:"first_call,omitempty"`
 }

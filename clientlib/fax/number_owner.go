@@ -8,12 +8,17 @@ import (
 
 // NumberOwner is an entry of the list of numbers. Either Account or Department is set.
 type NumberOwner struct {
-	Number     string // as stored; it may be a prefix and, in a rule, a range
-	Account    string
-	Department string
-	Rule       string // the rule that stores the entry; see RoutingRule.IsPersonal
-	Owned      bool   // the entry has the effects of Route.Owned
+	Number      string // as stored; it may be a prefix and, in a rule, a range
+	Account     string
+	Department  string
+	Rule        string // the rule that stores the entry; see RoutingRule.IsPersonal
+	Owned       bool   // the entry has the effects of Route.Owned
+	Unconfirmed bool   // see Route.Unconfirmed
+	FirstCall   Millis // see Route.FirstCall
 }
+
+// Confirmed reports whether the number is known to reach its owner.
+func (o NumberOwner) Confirmed() bool { return o.Owned && !o.Unconfirmed }
 
 // Name returns the account, or @ and the department.
 func (o NumberOwner) Name() string {
@@ -38,7 +43,13 @@ func NumberOwners(routes []Route, departments []Department, rules []RoutingRule)
 	for _, r := range routes {
 		if r.Number != "" && r.Caller == "" {
 			for _, account := range r.Accounts {
-				all = append(all, NumberOwner{Number: r.Number, Account: account, Owned: r.Owned})
+				all = append(all, NumberOwner{
+					Number:      r.Number,
+					Account:     account,
+					Owned:       r.Owned,
+					Unconfirmed: r.Unconfirmed,
+					FirstCall:   r.FirstCall,
+				})
 			}
 		}
 	}

@@ -5,13 +5,13 @@ import "strings"
 // OwnNumber is a number of a line, department, route or routing rule.
 type OwnNumber struct {
 	Number string `msgpack:"n" json:"number"` // in canonical form
-	// LastCall is when the newest fax arrived by telephone, or 0 if none of the recent stored faxes did.
+	// LastCall is when the newest fax arrived by telephone, or 0. Only recent stored faxes and Route.FirstCall count.
 	LastCall Millis `msgpack:"l,omitempty" json:"last_call"`
 	// Inside names the recipients of the cluster's own faxes to the number. It is "" if those are dialled.
 	Inside string `msgpack:"i,omitempty" json:"inside,omitempty"`
 	// Owner names the accounts and @departments that have the number.
 	Owner string `msgpack:"o,omitempty" json:"owner,omitempty"`
-	// Unconfirmed is set if the only owner has the number by a plain route, or from before release 0.6.
+	// Unconfirmed is set if the only owner has the number by a plain or unconfirmed route, or from before release 0.6.
 	Unconfirmed bool `msgpack:"u,omitempty" json:"unconfirmed,omitempty"`
 	// Rules names the routing rules that apply to a fax to the number from an unknown sender.
 	Rules string `msgpack:"r,omitempty" json:"rules,omitempty"`

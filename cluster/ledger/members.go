@@ -151,7 +151,9 @@ func (c PutRoute) apply(d *draft) (*fax.Job, error) {
 		d.delete(inRoutes, routeKey(route))
 	case old == nil && d.size(inRoutes, "") >= MaxRules:
 		return nil, fax.Errorf(fax.Busy, "the limit of %d routes is reached; remove some", MaxRules)
-	case old != nil && slices.Equal(old.Accounts, accounts) && old.Owned == route.Owned:
+	case old != nil && route.Unconfirmed && !old.Unconfirmed: // an import never undoes a confirmation
+		return nil, nil
+	case old != nil && slices.Equal(old.Accounts, accounts) && old.Owned == route.Owned && old.Unconfirmed == route.Unconfirmed:
 		return nil, nil
 	default:
 		d.store(inRoutes, routeKey(route), route)

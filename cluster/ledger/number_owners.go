@@ -24,6 +24,25 @@ func (l *Ledger) NumberOwners() (owners []fax.NumberOwner, err error) {
 	return owners, err
 }
 
+// ConfirmNumber clears fax.Route.Unconfirmed, because a call to the route's number has reached Node.
+// It has no effect if the route has been removed or confirmed since.
+type ConfirmNumber struct {
+	Number string     `msgpack:"n"` // as stored
+	Node   string     `msgpack:"d"`
+	At     fax.Millis `msgpack:"t"`
+}
+
+func (c ConfirmNumber) apply(d *draft) (*fax.Job, error) {
+	route := load[fax.Route](d, inRoutes, ruleKey(c.Number))
+	if route == nil || !route.Unconfirmed {
+		return nil, nil
+	}
+	route.Unconfirmed, route.FirstCall = false, c.At
+	d.store(inRoutes, routeKey(*route), *route)
+	d.record(fax.Activity{At: c.At, Who: c.Node, Node: c.Node, What: "confirm-number", Object: route.Number})
+	return nil, nil
+}
+
 // editOwned updates r.Owned after c has changed the department's numbers.
 func (r *departmentRecord) editOwned(c PutDepartment) (changed bool) {
 	before := r.Owned

@@ -16,7 +16,7 @@ func (c configured) expectOwners(change error, want string) {
 	owners, err := c.visit.NumberOwners(c.t.Context())
 	var got []string
 	for _, o := range owners {
-		got = append(got, fmt.Sprint(o.Number, "=", o.Name(), map[bool]string{false: "?"}[o.Owned]))
+		got = append(got, fmt.Sprint(o.Number, "=", o.Name(), map[bool]string{false: "?"}[o.Confirmed()]))
 	}
 	if change != nil || err != nil || strings.Join(got, " ") != want {
 		c.t.Fatalf("got %q (%v, %v), want %s", got, change, err, want)
@@ -52,6 +52,32 @@ func TestNumberHasOneOwner(t *testing.T) {
 	_, err := c.visit.Offboard(ctx, "reception", fax.Offboarding{Successor: "admin"})
 	c.expectOwners(err, "0895550101=admin")
 	c.expectOwners(c.visit.ReleaseNumber(ctx, "+49895550101", ""), "")
+}
+
+func TestImportedNumber(t *testing.T) {
+	c, ctx := newConfigured(t), t.Context()
+	c.addSite()
+	imported := func(number, account string) error {
+		return c.visit.PutRoute(ctx, fax.Route{Number: number, Accounts: []string{account}, Owned: true, Unconfirmed: true})
+	}
+	c.expectOwners(imported("0895550101", "reception"), "0895550101=reception?")
+	if found, err := c.visit.FindOwnNumbers(ctx, "reception", 5); err != nil || len(found) > 0 {
+		t.Errorf("colleagues are offered %v (%v)", found, err)
+	}
+	c.apply(`routes: [{number: "0895550101", accounts: reception, owned: true}]`, false) // as exported
+	_, err := c.visit.Offboard(ctx, "reception", fax.Offboarding{Successor: "admin"})
+	c.expectOwners(err, "0895550101=admin?")
+	c.expectOwners(c.visit.GiveNumber(ctx, fax.NumberOwner{Number: "0895550101", Account: "admin"}), "0895550101=admin")
+	c.expectOwners(imported("+49895550101", "admin"), "0895550101=admin")
+}
+
+func TestImportedNumberBesideOlderNode(t *testing.T) {
+	c := newConfigured(t)
+	c.must(ledger.PutNode{Node: fax.Node{Name: "old", Fingerprint: strings.Repeat("b", 64), Knows: ledger.Revision6}})
+	err := c.visit.GiveNumber(t.Context(), fax.NumberOwner{Number: "+49305550101", Account: "reception", Unconfirmed: true})
+	if fax.KindOf(err) != fax.Unsupported {
+		t.Errorf("got %v, which would stop an import", err)
+	}
 }
 
 // Releases before 0.6 stored numbers without an owner. Giving such a number replaces its entry.

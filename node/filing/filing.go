@@ -53,11 +53,25 @@ func (c Config) File(ctx context.Context, f fax.ReceivedFax, pages modem.Pages) 
 	if err != nil {
 		return err
 	}
-	if d := rules.Route(&f, routing.Call{Line: c.Numbers[f.Line], Blocks: c.Blocks[f.Line], Place: f.Node + "/" + f.Line, Site: c.Place, At: f.At.Time(), Filed: time.Now()}); d.Truncated {
+	call := routing.Call{
+		Line:   c.Numbers[f.Line],
+		Blocks: c.Blocks[f.Line],
+		Called: f.Called,
+		Place:  f.Node + "/" + f.Line,
+		Site:   c.Place,
+		At:     f.At.Time(),
+		Filed:  time.Now(),
+	}
+	if rules.Route(&f, call).Truncated {
 		c.Logger.Warn("the routing rules have more actions than one fax may have; the last ones are left out", "fax", f.ID, "rules", f.Rules)
 	}
 	if _, err := c.Propose(ctx, ledger.Receive{Fax: f}); err != nil {
 		return err
+	}
+	if number := rules.Confirms(call); number != "" {
+		if _, err := c.Propose(ctx, ledger.ConfirmNumber{Number: number, Node: f.Node, At: f.At}); err != nil {
+			c.Logger.Warn("cannot confirm the called number; it is dialled until its next call", "number", number, "err", err)
+		}
 	}
 	c.Logger.Info("received", "fax", f.ID, "line", f.Line, "pages", doc.Pages, "from", f.Remote, "for", f.Assigned, "departments", f.Departments, "rules", f.Rules)
 	return nil

@@ -80,6 +80,51 @@ func TestFile(t *testing.T) {
 	}
 }
 
+// The first fax to an imported number reaches its owner, and confirms that number only.
+func TestCallConfirmsNumber(t *testing.T) {
+	l, agree := ledgertest.Open(t)
+	commit := func(c ledger.Command) {
+		t.Helper()
+		if r, err := agree(t.Context(), c); err != nil || r.Err != nil {
+			t.Fatal(err, r.Err)
+		}
+	}
+	importNumbers := func() {
+		for _, number := range []string{"+49305550100", "+49305550101", "+493315550101"} {
+			commit(ledger.PutRoute{Route: fax.Route{Number: number, Accounts: []string{"anna"}, Owned: true, Unconfirmed: true}})
+		}
+	}
+	for _, name := range []string{"anna", "desk"} {
+		commit(ledger.AddAccount{Account: fax.Account{Name: name, Rights: fax.Individual}, Hash: "$argon2id$x"})
+	}
+	commit(ledger.PutRoutingRule{Rule: fax.RoutingRule{Name: "block", Called: []string{"+4930555*"}, Accounts: []string{"desk"}}})
+	importNumbers()
+	files := Config{
+		Numbers: map[string]string{"1": "0305550100"},
+		Place:   numbering.Place{Country: "DE", Area: "30"},
+		Scratch: t.TempDir(),
+		Ledger:  l,
+		Propose: agree,
+		Logger:  slog.New(slog.DiscardHandler),
+		Put: func(context.Context, io.Reader) (fax.Document, int, error) {
+			return fax.Document{Hash: strings.Repeat("a", 64), Size: 1}, 2, nil
+		},
+	}
+	call := fax.ReceivedFax{ID: "a", Node: "north", Line: "1", Called: "0305550101", Caller: "+493315550101", At: 1}
+	if err := files.File(t.Context(), call, faxed{{Image: t4.NewBitmap(1728, 1), Resolution: t4.Fine}}); err != nil {
+		t.Fatal(err)
+	}
+	if got, err := l.Received("a"); err != nil || !slices.Equal(got.Assigned, []string{"anna"}) {
+		t.Errorf("the fax is for %v (%v)", got.Assigned, err)
+	}
+	importNumbers()
+	owners, err := l.NumberOwners()
+	if err != nil || len(owners) != 3 || owners[0].Confirmed() || !owners[1].Confirmed() ||
+		owners[1].FirstCall != 1 || owners[2].Confirmed() {
+		t.Errorf("the numbers are %+v (%v)", owners, err)
+	}
+}
+
 // A rule without an area code must not depend on the site that holds a shared trunk.
 func TestSharedTrunkIsReadInItsOwnArea(t *testing.T) {
 	l, agree := ledgertest.Open(t)

@@ -76,8 +76,10 @@ func (d *Directory) describe(number string, lastCall fax.Millis) fax.OwnNumber {
 	owners := d.owners[number]
 	for _, o := range owners {
 		names = append(names, o.Name())
+		lastCall = max(lastCall, o.FirstCall) // its fax may have been deleted
 	}
-	n := fax.OwnNumber{Number: number, LastCall: lastCall, Owner: strings.Join(slices.Compact(names), ", "), Unconfirmed: len(owners) == 1 && !owners[0].Owned}
+	n := fax.OwnNumber{Number: number, LastCall: lastCall, Owner: strings.Join(slices.Compact(names), ", ")}
+	n.Unconfirmed = len(owners) == 1 && !owners[0].Confirmed()
 	called, _, _ := strings.Cut(strings.TrimSuffix(number, "*"), match.RangeMark) // a block's start stands for it
 	n.Rules = strings.Join(d.Rules.Decide(routing.Call{Called: called, Site: d.Place, At: time.Now()}).Rules, ", ")
 	return n

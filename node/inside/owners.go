@@ -31,16 +31,17 @@ func (d *Directory) indexOwners() {
 	d.owners, d.byOwner = map[string][]fax.NumberOwner{}, map[string][]string{}
 	for _, o := range d.Rules.Owners {
 		to, name := d.listed(o.Number), fax.Fold(o.Name())
-		if d.owners[to] = append(d.owners[to], o); o.Owned && isSingle(to) {
+		d.owners[to] = append(d.owners[to], o)
+		if o.Confirmed() && isSingle(to) {
 			d.byOwner[name] = append(d.byOwner[name], to)
 		}
 	}
 }
 
-// addOwners indexes the owners' numbers that no line has. Those of plain routes are dialled.
+// addOwners indexes the owners' numbers that no line has. Those of plain and unconfirmed routes are dialled.
 func (d *Directory) addOwners() {
 	for to, owners := range d.owners {
-		internal := slices.ContainsFunc(owners, func(o fax.NumberOwner) bool { return o.Owned || o.Rule != "" })
+		internal := slices.ContainsFunc(owners, func(o fax.NumberOwner) bool { return o.Confirmed() || o.Rule != "" })
 		if internal && isSingle(to) && len(d.numbers[to]) == 0 && (d.oneSite || to[0] == '+') {
 			d.numbers[to] = []owner{{Answerer: ledger.Answerer{Number: owners[0].Number, To: to}}}
 		}

@@ -13,10 +13,11 @@ import (
 
 func twoSites(secondCountry string) *Directory {
 	r := routing.Rules{Routes: []fax.Route{
-		{Number: "0305550101", Accounts: []string{"ida"}, Owned: true},
+		{Number: "0305550101", Accounts: []string{"ida"}, Owned: true, FirstCall: 5},
 		{Number: "+49895550102", Accounts: []string{"jon"}, Owned: true},
 		{Number: "5550103", Accounts: []string{"kim"}, Owned: true},
 		{Number: "+49305550104", Accounts: []string{"leo"}},
+		{Number: "+49305550106", Accounts: []string{"ned"}, Owned: true, Unconfirmed: true},
 	}}
 	rules := []fax.RoutingRule{{Name: "mia", Called: []string{"0305550105"}, Accounts: []string{"mia"}}}
 	r.List, r.Owners = routing.NewList(rules), append(fax.NumberOwners(r.Routes, nil, rules),
@@ -29,6 +30,7 @@ func twoSites(secondCountry string) *Directory {
 func TestPeopleAreReachedWithoutACall(t *testing.T) {
 	for _, c := range [][3]string{ // the second site's country, the number, and its recipient
 		{"DE", "+49305550101", "ida"}, {"AT", "+49305550101", ""}, {"DE", "+49305550103", ""}, {"DE", "+49305550104", ""}, {"DE", "+49305550105", "mia"},
+		{"DE", "+49305550106", ""},
 	} {
 		f, ok := twoSites(c[0]).Arrival(&fax.Job{Owner: "jon", Home: "north", To: c[1]}, func(string) time.Time { return time.Time{} })
 		if ok != (c[2] != "") || strings.Join(f.Assigned, "") != c[2] || ok && f.Caller != "+49895550102" {
@@ -46,6 +48,7 @@ func TestCallerID(t *testing.T) {
 		{Owner: "jon", Departments: both[:1]}:                      "+49305550110",
 		{Owner: "jon", Departments: both}:                          "",
 		{Owner: "leo"}:                                             "",
+		{Owner: "ned"}:                                             "",
 		{Owner: "mia"}:                                             "",
 	} {
 		if got := twoSites("DE").CallerID(j, func(n string) bool { return strings.HasPrefix(n, "+4930") }); got != want {
@@ -59,6 +62,12 @@ func TestRulesOfABlock(t *testing.T) {
 	d.Rules.List = routing.NewList([]fax.RoutingRule{{Name: "every", Continue: true}, {Name: "one", Called: []string{"+49305550120"}}, {Name: "block", Called: []string{"+4930555*"}}})
 	if got := d.describe("+4930555012*", 0).Rules; got != "every, block" {
 		t.Errorf("the rules are %q", got)
+	}
+}
+
+func TestFirstCallOutlastsItsFax(t *testing.T) {
+	if got := twoSites("DE").describe("+49305550101", 0); got.LastCall != 5 || got.Unconfirmed {
+		t.Errorf("the number is listed as %+v", got)
 	}
 }
 

@@ -21,6 +21,31 @@ func (r Rules) ownedNumbers() *List {
 	return NewList(rules)
 }
 
+// unconfirmedNumbers returns an index of the numbers that await their first call.
+func (r Rules) unconfirmedNumbers() *List {
+	var rules []fax.RoutingRule
+	for _, o := range r.Owners {
+		if o.Unconfirmed {
+			rules = append(rules, fax.RoutingRule{Called: []string{o.Number}})
+		}
+	}
+	return NewList(rules)
+}
+
+// Confirms returns the unconfirmed number, as it is stored, that a call from outside has reached, or "".
+// A single number precedes its block. r must be Indexed.
+func (r Rules) Confirms(c Call) (number string) {
+	x := r.unconfirmed.at(r.SiteOf(c))
+	call, least := factsOf(c, x.read(c)), anyNumber
+	for _, i := range x.candidates(&call) {
+		width := x.rules[i].width(&call)
+		if width < least {
+			number, least = x.rules[i].Called[0], width
+		}
+	}
+	return number
+}
+
 // width returns how many digits of the called number the rule leaves open: 0 if it names that number.
 func (r *compiledRule) width(call *facts) int {
 	width := anyNumber

@@ -34,7 +34,7 @@ func (r Rules) Indexed() Rules {
 			rules = append(rules, fax.RoutingRule{Lines: d.Lines, Departments: []string{d.Name}})
 		}
 	}
-	r.translated, r.owned = NewList(rules), r.ownedNumbers()
+	r.translated, r.owned, r.unconfirmed = NewList(rules), r.ownedNumbers(), r.unconfirmedNumbers()
 	return r
 }
 

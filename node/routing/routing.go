@@ -74,7 +74,7 @@ type Rules struct {
 	// SharedTrunks are the numbers of the trunks that are stored for the whole cluster.
 	SharedTrunks []string
 
-	translated, owned *List // see Indexed
+	translated, owned, unconfirmed *List // see Indexed
 }
 
 // SiteOf returns the location for interpreting c's telephone numbers. A shared trunk moves between

@@ -69,6 +69,9 @@ func (r *panelRequest) numberRow(n fax.OwnNumber) tableRow {
 	}
 	if n.Unconfirmed {
 		row.Note = r.T("Not yet used as the caller ID")
+		if n.Inside == "" {
+			row.Note = r.T("Dialled through the carrier, and not yet used as the caller ID")
+		}
 		row.Button = &button{Label: msg("Confirm the owner"), Action: "add", Values: values}
 	} else if n.Owner != "" {
 		row.Button = &button{Label: msg("Remove"), Action: "remove", Values: values}

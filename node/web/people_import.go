@@ -23,6 +23,7 @@ const maxImportedPeople = 300
 type peopleImportPage struct {
 	Wrong   string
 	Preview *peoplePreview
+	Refused []string // the warnings of a finished import
 }
 
 // peoplePreview shows what an import would change. Its form posts the file and the seed of the
@@ -71,12 +72,16 @@ func (r *panelRequest) postPeople(name string, data []byte) error {
 		r.abortIf(p.WritePasswords(r.w))
 		return nil
 	}
-	if err := p.Apply(r.Context(), r.visit, func(int) {}); err != nil {
+	refused, err := p.Run(r.Context(), r.visit, func(int) {})
+	if err != nil {
 		// The rest is offered with the same seed, so the downloaded passwords stay valid.
 		ctx, cancel := context.WithTimeout(r.ctx, formTimeout) // the request may have timed out
 		defer cancel()
 		rest, _ := r.planPeople(ctx, name, data) // err is the more useful error
 		return r.renderPeopleImport(cmp.Or(rest, p), err)
+	}
+	if len(refused) > 0 {
+		return r.render(http.StatusOK, "people-import", r.T("Import accounts"), peoplePath, peopleImportPage{Refused: refused})
 	}
 	http.Redirect(r.w, r.Request, peoplePath, http.StatusSeeOther)
 	return nil

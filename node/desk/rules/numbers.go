@@ -81,7 +81,7 @@ func (r Rules) checkFree(o fax.NumberOwner) error {
 }
 
 // GiveNumber gives a free number, prefix or range to an account or a department. It replaces the
-// owner's earlier entries for it.
+// owner's earlier entries for it, unless o is unconfirmed: those entries then stay as they are.
 func (r Rules) GiveNumber(ctx context.Context, o fax.NumberOwner) error {
 	o.Account, o.Department = naming.Composed(o.Account), naming.Composed(o.Department)
 	numbers, err := r.FreeNumbers(ctx, o)
@@ -95,13 +95,23 @@ func (r Rules) GiveNumber(ctx context.Context, o fax.NumberOwner) error {
 	if err != nil {
 		return err
 	}
+	if o.Unconfirmed {
+		if len(earlier) > 0 {
+			return nil
+		}
+		// Unlike the Unavailable of a refused command, this kind lets an import continue.
+		if err := r.Ledger.Require(ledger.Revision7, fax.Unsupported); err != nil {
+			return err
+		}
+	}
 	for _, number := range numbers {
 		if err := r.Administer(ctx, func(by string, at fax.Millis) ledger.Command {
 			if o.Department != "" {
 				edit := fax.DepartmentEdit{Numbers: []string{number}}
 				return ledger.PutDepartment{Name: o.Department, Edit: edit, Own: true, By: by, Node: r.Node, At: at}
 			}
-			return ledger.PutRoute{Route: fax.Route{Number: number, Accounts: []string{o.Account}, Owned: true}, By: by, Node: r.Node, At: at}
+			route := fax.Route{Number: number, Accounts: []string{o.Account}, Owned: true, Unconfirmed: o.Unconfirmed}
+			return ledger.PutRoute{Route: route, By: by, Node: r.Node, At: at}
 		}); err != nil {
 			return err
 		}

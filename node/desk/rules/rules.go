@@ -102,14 +102,15 @@ func (r Rules) Routes(_ context.Context) ([]fax.Route, error) {
 func (r Rules) PutRoute(ctx context.Context, route fax.Route) error {
 	switch {
 	case !route.Owned:
+		route.Unconfirmed, route.FirstCall = false, 0 // a plain route has nothing to confirm
 	case len(route.Accounts) == 0:
 		return r.releaseFromSoleOwner(ctx, route.Number)
 	case route.Number == "" || route.Caller != "" || len(route.Accounts) > 1:
 		return fax.Errorf(fax.Invalid, "an owned route needs a number and one account, and cannot have a caller")
-	case strings.HasPrefix(route.Accounts[0], "@"):
+	case strings.HasPrefix(route.Accounts[0], "@") && !route.Unconfirmed: // only a person's number can be unconfirmed
 		return r.GiveNumber(ctx, fax.NumberOwner{Number: route.Number, Department: route.Accounts[0][1:]})
 	default:
-		return r.GiveNumber(ctx, fax.NumberOwner{Number: route.Number, Account: route.Accounts[0]})
+		return r.GiveNumber(ctx, fax.NumberOwner{Number: route.Number, Account: route.Accounts[0], Unconfirmed: route.Unconfirmed})
 	}
 	check := func(fax.Account) (err error) {
 		route, err = r.checkRoute(route)

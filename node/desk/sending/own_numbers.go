@@ -17,7 +17,7 @@ func (s Sending) FindOwnNumbers(_ context.Context, text string, limit int) (foun
 	}
 	owners, err := s.Ledger.NumberOwners()
 	for _, o := range owners {
-		if !o.Owned || strings.HasSuffix(o.Number, "*") || len(found) == limit {
+		if !o.Confirmed() || strings.HasSuffix(o.Number, "*") || len(found) == limit {
 			continue
 		}
 		name := o.Department

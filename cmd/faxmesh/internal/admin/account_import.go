@@ -38,6 +38,10 @@ The header row names the columns: Account, and optionally Name, Password, Rights
 Groups, Departments, Mail and Fax. If any row has a problem, nothing is imported.
 Nothing is removed, and accounts keep their passwords, so an import can be repeated.
 
+A shared or invalid fax number is left out, with a warning. Faxes to an imported
+number are dialled until one has reached the cluster by telephone, or you confirm
+the number with "faxmesh admin numbers add NUMBER ACCOUNT".
+
 New accounts must change their password at the first login. If the file has no
 password for an account, one is generated and saved with --passwords. After an
 interruption, repeat the same command: the saved passwords stay valid.`,
@@ -108,22 +112,26 @@ func (a *app) importAccounts(ctx context.Context, c *clientlib.Client, file *acc
 			return err
 		}
 	}
-	return plan.Apply(ctx, c, func(done int) {
+	warnings, err := plan.Run(ctx, c, func(done int) {
 		if done%100 == 0 || done == len(plan.Changes) {
 			fmt.Fprintf(a.Err, "imported %d of %d accounts\n", done, len(plan.Changes))
 		}
 	})
+	a.printImportNotes(warnings)
+	return err
+}
+
+func (a *app) printImportNotes(texts []string) {
+	for _, text := range texts {
+		fmt.Fprintf(a.Err, "%s: %s\n", home.Program, terminal.Clean(text))
+	}
 }
 
 func (a *app) showAccountPlan(file *accountfile.File, plan accountfile.Plan, asJSON bool) error {
 	if len(file.Unused) > 0 {
 		fmt.Fprintf(a.Err, "%s: columns that are not imported: %s\n", home.Program, terminal.Clean(strings.Join(file.Unused, ", ")))
 	}
-	for _, texts := range [][]string{file.Warnings, plan.Problems} {
-		for _, text := range texts {
-			fmt.Fprintf(a.Err, "%s: %s\n", home.Program, terminal.Clean(text))
-		}
-	}
+	a.printImportNotes(slices.Concat(file.Warnings, plan.Warnings, plan.Problems))
 	if asJSON {
 		return a.JSON(plan)
 	}

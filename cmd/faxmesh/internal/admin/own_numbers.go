@@ -19,7 +19,8 @@ func (a *app) ownNumbersCommand() *cobra.Command {
 		Use: "numbers", Short: "List the cluster's own numbers, and when each last received a call", Args: cobra.NoArgs,
 		Long: `List the numbers of people, departments, lines and rules, with the last fax that arrived
 by telephone, and where the cluster's own faxes to each number go. Only recent faxes
-that are still stored count. See docs/setup/switching.md.`,
+that are still stored count, and the call that confirmed an imported number.
+See docs/setup/switching.md.`,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			return a.WithClient(cmd.Context(), func(c *clientlib.Client) error {
 				numbers, err := c.OwnNumbers(cmd.Context())
@@ -43,7 +44,7 @@ that are still stored count. See docs/setup/switching.md.`,
 	}
 	cmd.Flags().BoolVar(&asJSON, "json", false, "print JSON")
 	cmd.AddCommand(&cobra.Command{
-		Use: "add NUMBER ACCOUNT", Short: "Give a fax number to a person, or to @DEPARTMENT", Args: cobra.ExactArgs(2),
+		Use: "add NUMBER ACCOUNT", Short: "Give a fax number to a person, or to @DEPARTMENT, or confirm it", Args: cobra.ExactArgs(2),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return a.putRoute(cmd, fax.Route{Number: args[0], Accounts: args[1:], Owned: true}, fmt.Sprintf("%q belongs to %q", args[0], args[1]))
 		},

@@ -184,6 +184,7 @@ var commandTable = [...]*commandType{
 
 	// Release 0.7
 	400: row[FinishUpgrade](quorumOnly, otherChange, MaxCommand),
+	415: row[ConfirmNumber](anywhere, otherChange, MaxCommand),
 }
 
 // commandType is a row of commandTable.

@@ -207,6 +207,7 @@ func neededFor(c Command) int {
 		need(Revision6, c.Group.Rights&rightsOfRevision6 != 0)
 	case PutRoute:
 		need(Revision6, c.Route.Owned)
+		need(Revision7, c.Route.Unconfirmed || c.Route.FirstCall != 0)
 	case PutDepartment:
 		need(Revision6, c.Own)
 	case HandDraft:

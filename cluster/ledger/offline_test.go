@@ -396,7 +396,9 @@ func TestOfflineNeedsImport(t *testing.T) {
 
 // A command that becomes importable must be described by actionOf, or be listed here.
 func TestEveryImportableCommandHasAnAction(t *testing.T) {
-	bookkeeping := []Command{Assign{}, Progress{}, Finish{}, Expire{}, PutProof{}, Learn{}, LearnTrunk{}, EndLeaves{}, Note{}, NoteListing{}, EndSession{}, LeaveSeat{}, UseAPIToken{}, Printed{}, SetAlarm{}, Enqueue{}, SettleDelivery{}, NoteSignOn{}, EndAccess{}, HoldInDoubt{}}
+	bookkeeping := []Command{Assign{}, Progress{}, Finish{}, Expire{}, PutProof{}, Learn{}, LearnTrunk{}, EndLeaves{}, Note{},
+		NoteListing{}, EndSession{}, LeaveSeat{}, UseAPIToken{}, Printed{}, SetAlarm{}, Enqueue{}, SettleDelivery{}, NoteSignOn{},
+		EndAccess{}, HoldInDoubt{}, ConfirmNumber{}}
 	namedByField := []Command{Direct{}, MoveFaxes{}, DirectOrder{}}
 	for _, c := range emptyCommands() {
 		listed := slices.ContainsFunc(slices.Concat(bookkeeping, namedByField), func(b Command) bool { return commandNumber(b) == commandNumber(c) })

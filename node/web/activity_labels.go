@@ -194,6 +194,7 @@ var actionLabels = map[string]string{
 	"expire-activity":     msg("Older entries expired#history"),
 	"set-retention":       msg("Retention changed#history"),
 	"set-rights":          msg("Rights changed#history"),
+	"confirm-number":      msg("Number confirmed by a call#history"),
 	"set-route":           msg("Route saved#history"),
 	"set-routing-rule":    msg("Routing rule saved#history"),
 	"set-totp":            msg("Second factor set up#history"),

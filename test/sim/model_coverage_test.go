@@ -43,6 +43,8 @@ var exempt = map[string]string{
 
 	"only a list of more than 60 faxes uses it; see TestLongListIsOneEntry in package desk": `NoteListing`,
 
+	"the model imports no accounts; see TestIslandConfirmsNumber in package ledger": `ConfirmNumber`,
+
 	"an archive is imported once; see TestModelImport": `ImportFax`,
 
 	"random stories seldom commit it; see TestModelCopies": `SetActivation MarkArrived`,

@@ -187,6 +187,9 @@ func (d *draft) dropLogin(r *accountRecord, s stamp, detail string) {
 		d.dropSeat(s)
 	}
 	d.returnOpenFaxes(r.owner(), s)
+	if leave := load[leaveRecord](d, inLeaves, r.owner().prefix()); leave != nil && d.usesRevision7() {
+		d.endLeave(leave.Who, s)
+	}
 	for _, department := range d.departmentsOf(r.owner()) {
 		d.leaveDepartment(department, r.owner())
 		if d.usesRevision7() {

@@ -87,7 +87,8 @@ func (l *Ledger) Uncovered(now fax.Millis) (map[string]fax.Deputy, error) {
 		for _, r := range all[leaveRecord](d, inLeaves) {
 			own := load[leaveRecord](d, inLeaves, r.Who.Deputy.prefix())
 			bothAway := own != nil && own.public().Covers(now) && r.public().Covers(now)
-			if r.Until > now && !a.absent(r.Who.For) && (bothAway || a.absent(r.Who.Deputy)) {
+			gone := a.absent(r.Who.Deputy) && !a.absent(r.Who.For) // if both are, the faxes count as unassigned
+			if r.Until > now && (bothAway || gone) && d.owner(r.Who.For.Name).is(r.Who.For) {
 				found[r.Who.For.Name] = r.public()
 			}
 		}

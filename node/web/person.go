@@ -69,7 +69,7 @@ func (r *request) renderPerson(code int, name string, f form) error {
 		}
 	}
 	var sections []section
-	if beyond == "" && !a.Visitor && !a.Disabled() {
+	if beyond == "" && !a.Visitor {
 		sections = r.personSections(edit, f)
 	}
 	theirs := slices.DeleteFunc(slices.Clone(online), func(o fax.Online) bool { return fax.Fold(o.Account) != fax.Fold(a.Name) })

@@ -10,6 +10,8 @@ type Holder struct {
 	// Absent is set if nobody works in the holder's cabinet: the holder was removed or disabled, or
 	// is a department with neither an enabled member nor a printer.
 	Absent bool `msgpack:"ab,omitempty" json:"absent,omitempty"`
+	// Handed is set while the fax is with a colleague to whom the holder has handed it over.
+	Handed bool `msgpack:"hd,omitempty" json:"handed,omitempty"`
 }
 
 // Label returns the holder's name, after @ for a department.
@@ -37,6 +39,11 @@ func (f ReceivedFax) AllHolders() (all []Holder) {
 // Handlers returns the accounts that have f, except those that are absent or have deleted it.
 func (f ReceivedFax) Handlers() []Holder {
 	return slices.DeleteFunc(f.AllHolders(), func(h Holder) bool { return h.Department || h.Absent || h.Tray == TrayTrash })
+}
+
+// With returns the accounts whose turn it is to deal with f, oldest assignment first.
+func (f ReceivedFax) With() []Holder {
+	return slices.DeleteFunc(f.Handlers(), func(h Holder) bool { return h.Handed || h.Tray != TrayOpen })
 }
 
 // Unassigned reports whether f needs a recipient, because it has none or is abandoned.

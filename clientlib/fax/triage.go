@@ -11,9 +11,10 @@ const (
 	TrayOpen  Tray = ""
 	TrayDone  Tray = "done"
 	TrayTrash Tray = "trash"
+	TrayJunk  Tray = "junk" // in the list of everybody's faxes, it includes those that a rule has filed as junk
 )
 
-// TraysNamed converts a filter name ("open", "done" or "trash") to a value for Query.Trays. It
+// TraysNamed converts a filter name ("open", "done", "trash" or "junk") to a value for Query.Trays. It
 // returns nil for "".
 func TraysNamed(name string) []Tray {
 	switch name {
@@ -31,7 +32,8 @@ type Action string
 // The triage actions. Each one but ActionErase is undone by another.
 const (
 	ActionDone    Action = "done"    // move to TrayDone in a List
-	ActionReopen  Action = "reopen"  // undo ActionDone
+	ActionReopen  Action = "reopen"  // undo ActionDone or ActionJunk
+	ActionJunk    Action = "junk"    // like ActionDone, but move a received fax to TrayJunk
 	ActionTrash   Action = "trash"   // move to TrayTrash in a List
 	ActionDiscard Action = "discard" // move to TrayTrash for everybody
 	ActionRestore Action = "restore" // undo ActionTrash or ActionDiscard
@@ -43,8 +45,13 @@ const (
 	ActionUnread  Action = "unread"
 )
 
-// Actions lists all triage actions.
+// Actions lists the triage actions except ActionJunk.
+//
+// Deprecated: Use TriageActions.
 var Actions = [...]Action{ActionDone, ActionReopen, ActionTrash, ActionDiscard, ActionRestore, ActionErase, ActionTake, ActionRelease, ActionRecall, ActionRead, ActionUnread}
+
+// TriageActions lists all triage actions.
+var TriageActions = append(Actions[:], ActionJunk)
 
 // List names the list in which a triage action is applied: one of the constants, or the result of
 // DepartmentList. Without a list, ActionDone and ActionReopen apply to all lists that the caller
@@ -90,11 +97,18 @@ type Triaged struct {
 
 // Query selects received and outgoing faxes together.
 type Query struct {
-	Words  string `msgpack:"w,omitempty"`  // as in Search
-	Drawer Drawer `msgpack:"d,omitempty"`  // "" for all drawers
-	Trays  []Tray `msgpack:"t,omitempty"`  // empty for all but TrayTrash
-	Unseen bool   `msgpack:"u,omitempty"`  // only faxes that the caller has not read; excludes Words
-	ToDo   bool   `msgpack:"td,omitempty"` // the faxes that wait for the caller; only Label, Owner, After and Limit apply
+	Words  string `msgpack:"w,omitempty"` // as in Search
+	Drawer Drawer `msgpack:"d,omitempty"` // "" for all drawers
+	Trays  []Tray `msgpack:"t,omitempty"` // empty for TrayOpen and TrayDone
+	Unseen bool   `msgpack:"u,omitempty"` // only faxes that the caller has not read; excludes Words
+
+	// ToDo selects the inbox: the faxes that wait for the caller or its departments. Their order, After
+	// and Since refer to Turn.At. Words, Trays, Own and All do not apply.
+	ToDo bool `msgpack:"td,omitempty"`
+	// Oldest reverses the order of the inbox, so that After selects later faxes. It needs ToDo.
+	Oldest bool `msgpack:"ol,omitempty" needs:"inbox order"`
+	// Details sets Item.Details.
+	Details bool `msgpack:"-"`
 
 	Unassigned bool   `msgpack:"ua,omitempty"` // as in Search
 	Locale     Locale `msgpack:"-"`            // as in Search; a client transmits only the zone
@@ -134,14 +148,26 @@ type Item struct {
 	Received *ReceivedFax `msgpack:"r,omitempty" json:"received,omitempty"` // set for an incoming fax
 	Job      *Job         `msgpack:"j,omitempty" json:"outgoing,omitempty"` // set for an outgoing fax
 	Near     bool         `msgpack:"n,omitempty" json:"near,omitempty"`     // a word on the pages is only similar to the search word
+	Turn     *Turn        `msgpack:"t,omitempty" json:"turn,omitempty"`     // set in the inbox
+
+	Details *ItemDetails `msgpack:"-" json:"-"` // see Query.Details
 }
 
 // Place returns the item's pagination cursor.
 func (i Item) Place() *Place {
-	if i.Received != nil {
-		return i.Received.Place()
+	var p *Place
+	switch {
+	case i.Received != nil:
+		p = i.Received.Place()
+	case i.Job != nil:
+		p = i.Job.Place()
+	default:
+		p = &Place{ID: i.Details.Draft.ID}
 	}
-	return i.Job.Place()
+	if i.Turn != nil {
+		p.At = i.Turn.At
+	}
+	return p
 }
 
 // Items returns items that point to the elements of faxes and of jobs.

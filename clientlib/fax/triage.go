@@ -103,10 +103,12 @@ type Query struct {
 	Unseen bool   `msgpack:"u,omitempty"` // only faxes that the caller has not read; excludes Words
 
 	// ToDo selects the inbox: the faxes that wait for the caller or its departments. Their order, After
-	// and Since refer to Turn.At. Words, Trays, Own and All do not apply.
+	// and Since refer to Turn.At. Words, Trays and All do not apply.
 	ToDo bool `msgpack:"td,omitempty"`
 	// Oldest reverses the order of the inbox, so that After selects later faxes. It needs ToDo.
 	Oldest bool `msgpack:"ol,omitempty" needs:"inbox order"`
+	// Outgoing omits the received faxes.
+	Outgoing bool `msgpack:"-"`
 	// Details sets Item.Details.
 	Details bool `msgpack:"-"`
 

@@ -30,11 +30,11 @@ func (n *Node) openHousekeeping() {
 
 // finishUpgrade puts the rules of this release into force once all members have it.
 func (n *Node) finishUpgrade(ctx context.Context) error {
-	upgraded, err := n.cluster.Ledger().Upgraded()
+	upgraded, err := n.cluster.Ledger().UpgradeFinished()
 	if err != nil || upgraded || !n.cluster.Ledger().SupportsCommand(ledger.FinishUpgrade{}) {
 		return err
 	}
-	return n.cluster.Commit(ctx, ledger.FinishUpgrade{})
+	return n.cluster.Commit(ctx, ledger.FinishUpgrade{At: fax.At(time.Now())})
 }
 
 func (n *Node) openBackups() {

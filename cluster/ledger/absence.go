@@ -67,12 +67,12 @@ func (a attendance) abandoned(f *receivedRecord) bool {
 func (a attendance) public(f *receivedRecord) fax.ReceivedFax {
 	var holders []fax.Holder
 	for _, o := range f.recipients() {
-		h := fax.Holder{Tray: f.stateIn(o).tray(), Absent: a.absent(o)}
+		h := fax.Holder{Tray: f.stateIn(o).tray(), Absent: a.absent(o), Handed: a.handedOver(f, o)}
 		h.Name, h.Department = o.departmentName()
 		holders = append(holders, h)
 	}
 	public := f.ReceivedFax
-	if slices.ContainsFunc(holders, func(h fax.Holder) bool { return h.Absent || h.Tray != fax.TrayOpen }) {
+	if slices.ContainsFunc(holders, func(h fax.Holder) bool { return h.Absent || h.Handed || h.Tray != fax.TrayOpen }) {
 		public.Holders, public.Abandoned = holders, a.abandoned(f)
 	}
 	return public

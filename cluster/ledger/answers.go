@@ -99,8 +99,11 @@ func (d *draft) sharingCode(ref, kind string) (ids []string) {
 	return slices.Compact(ids)
 }
 
-// dropAnswerCodes removes the links of a fax that is being deleted.
+// dropAnswerCodes removes the links of a fax that is being deleted, and its key under awake.
 func (d *draft) dropAnswerCodes(ref string) {
+	if d.has(inAnswers, awake+ref) {
+		d.delete(inAnswers, awake+ref)
+	}
 	if id, isJob := strings.CutPrefix(ref, refJob); isJob {
 		for _, answer := range d.sharingCode(ref, refReceived) {
 			d.delete(inAnswers, announcedOf+refReceived+answer+"\x00"+id)
@@ -237,6 +240,9 @@ func (l *Ledger) AnswersTo(id string) (answers []fax.Answer, err error) {
 // sender is its name.
 func (l *Ledger) Answered(id string) (answers []fax.Answer, sender string, err error) {
 	err = inspect(l.view, func(d *draft) {
+		if len(d.sharingCode(refReceived+id, refJob)) == 0 { // the common case needs no record
+			return
+		}
 		f := load[receivedRecord](d, inReceived, id)
 		if f == nil {
 			return

@@ -35,8 +35,10 @@ func (c PassFax) apply(d *draft) (*fax.Job, error) {
 	f.Passed = &Assignment{who(c.By, c.Node), c.At, added(f.Assigned, old.Assigned), added(f.Departments, old.Departments)}
 
 	before := f.location()
-	named, _ := d.lookupAccounts(c.Accounts)
+	accounts, _ := d.lookupAccounts(c.Accounts)
 	departments, _ := d.lookupDepartments(c.Departments) // AssignFax has checked the names
+	c.startTurns(d, f, accounts, departments)
+	named := slices.Clone(accounts)
 	for _, r := range departments {
 		named = append(named, r.owner())
 	}
@@ -45,6 +47,9 @@ func (c PassFax) apply(d *draft) (*fax.Job, error) {
 	}
 	d.store(inReceived, f.ID, *f)
 	d.moved(&before, f.location())
+	if c.Hand {
+		c.handOver(d, f, old, accounts)
+	}
 	return nil, nil
 }
 

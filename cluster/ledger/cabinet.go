@@ -98,6 +98,9 @@ func (c MarkFax) apply(d *draft) (*fax.Job, error) {
 		if c.Seen && d.number(inCounts, viewerCountKey(p.ref)) >= maxViewers {
 			return nil, fax.RewordedErrorf(fax.TooLarge, "cannot mark fax %[2]s as read: the limit of %[1]d readers is reached", maxViewers, id)
 		}
+		if !c.Seen || !d.has(inCounts, viewerCountKey(p.ref)) {
+			d.keepAwake(p.ref)
+		}
 		d.setSeen(p, viewer.prefix(), c.Seen)
 	}
 	return nil, nil

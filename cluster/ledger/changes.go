@@ -31,6 +31,7 @@ type observers struct {
 
 	tombstones changeLog // keys in inDeleted
 	rewinds    rewindIndex
+	inboxes    inboxIndex
 }
 
 // touched lists what a batch of commands has changed, for updating caches and subscribers.
@@ -48,6 +49,8 @@ type touched struct {
 
 	allLogins  bool     // any account may now need a second factor
 	tombstones []string // keys in inDeleted
+	turns      []string // see inboxIndex.changes
+	allTurns   bool     // the turns of any fax may have changed
 }
 
 // isHistory reports whether a write is one that WatchState ignores. Besides the history itself,
@@ -68,6 +71,7 @@ func (t *touched) note(in bucket, key, value []byte) {
 		return
 	}
 	t.state = t.state || !isHistory(in, key, value)
+	t.noteTurns(in, key, value)
 	if in == inGroups || in == inSettings && string(key) == TOTPGroupsSetting {
 		t.allLogins = true
 	}
@@ -115,6 +119,10 @@ func (l *Ledger) noteChanges(t touched) {
 	for _, key := range t.filed {
 		l.searchIndex.Changed(splitKey(key))
 	}
+	l.inboxes.changes.note(t.turns)
+	if t.allTurns {
+		l.inboxes.changes.reset()
+	}
 	l.jobChanges.note(t.jobs)
 	l.eventChanges.note(t.accounts)
 	l.cabinets.note(t.cabinets)
@@ -135,6 +143,7 @@ func (l *Ledger) noteChanges(t touched) {
 // resetChanges notifies all observers that anything may have changed.
 func (l *Ledger) resetChanges() {
 	l.searchIndex.Forget()
+	l.inboxes.changes.reset()
 	l.jobChanges.reset()
 	l.eventChanges.reset()
 	l.cabinets.reset()

@@ -185,6 +185,7 @@ var commandTable = [...]*commandType{
 	// Release 0.7
 	400: row[FinishUpgrade](quorumOnly, otherChange, MaxCommand),
 	415: row[ConfirmNumber](anywhere, otherChange, MaxCommand),
+	420: row[RecallFax](anywhere, otherChange, MaxCommand),
 }
 
 // commandType is a row of commandTable.

@@ -344,6 +344,8 @@ type (
 		// Outsiders lists the assignees that do not prevent a TakeFax, because they are outside the
 		// departments for which the fax is taken.
 		Outsiders []string `msgpack:"out,omitempty"`
+		// Hand makes a PassFax a handover from its author to Accounts.
+		Hand bool `msgpack:"hd,omitempty"`
 	}
 	// Note adds an activity entry for an action that changes no other state, such as a
 	// login, a failed login or viewing a fax.

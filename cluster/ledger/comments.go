@@ -76,6 +76,7 @@ func (c CommentFax) put(d *draft, detail string, hasAccess func(owner) bool) err
 	d.reindex(p.ref)
 	d.noteDepartments(p)
 	d.record(fax.Activity{At: c.Comment.At, Who: who(c.Comment.By, c.Node), Node: c.Node, What: "comment", Object: c.Fax, Detail: detail})
+	d.bringBack(c.Fax, author, fax.TurnAnswered, stamp{c.Comment.By, c.Node, c.Comment.At})
 	e := fax.Event{Kind: fax.EventComment, Fax: c.Fax, Node: c.Node, At: c.Comment.At, Text: clip(c.Comment.By+": "+text, fax.MaxReason)}
 	d.notifyDestinations(e, d.departmentsOfFax(c.Fax))
 	for _, o := range d.concerned(c.Fax, told) {
@@ -142,11 +143,29 @@ func (l *Ledger) Comments(id string) (comments []fax.Comment, err error) {
 		if !ok {
 			return errNotFound("fax", id)
 		}
-		records, err := scan[commentRecord](st, inComments, p.ref+"\x00", fax.MaxComments)
-		for _, r := range records {
-			comments = append(comments, r.Comment)
-		}
+		comments, err = commentsOn(st, p.ref)
 		return err
 	})
+	return comments, err
+}
+
+// CommentsOn is Comments for a fax that has been listed. It does not read the fax again.
+func (l *Ledger) CommentsOn(item fax.Item) (comments []fax.Comment, err error) {
+	kind := refJob
+	if item.Received != nil {
+		kind = refReceived
+	}
+	err = l.view(func(st state) error {
+		comments, err = commentsOn(st, kind+item.Place().ID)
+		return err
+	})
+	return comments, err
+}
+
+func commentsOn(st state, ref string) (comments []fax.Comment, err error) {
+	records, err := scan[commentRecord](st, inComments, ref+"\x00", fax.MaxComments)
+	for _, r := range records {
+		comments = append(comments, r.Comment)
+	}
 	return comments, err
 }

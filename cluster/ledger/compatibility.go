@@ -136,6 +136,8 @@ func neededFor(c Command) int {
 	}
 	r, ok := c.(revisable)
 	need(Revision4, ok && r.revised())
+	h, ok := c.(interface{ handsOver() bool })
+	need(Revision7, ok && h.handsOver())
 	switch c := c.(type) {
 	case Import:
 		for _, data := range c.Commands {
@@ -210,6 +212,8 @@ func neededFor(c Command) int {
 		need(Revision7, c.Route.Unconfirmed || c.Route.FirstCall != 0)
 	case PutDepartment:
 		need(Revision6, c.Own)
+	case MoveFaxes:
+		need(Revision7, c.Action == fax.ActionJunk)
 	case HandDraft:
 		need(Revision6, len(c.Draft.Preparers) > 0)
 	case PutDraft:
@@ -301,6 +305,9 @@ func (c Receive) revised() bool     { return c.Fax.RouteBy != 0 }
 func (c RestoreFax) revised() bool  { return c.Awaited }
 func (c EraseFax) revised() bool    { return c.Trashed }
 func (c AddAccount) revised() bool  { return c.Account.Distinct }
+
+func (c AssignFax) handsOver() bool { return c.Hand }
+func (c SplitFax) handsOver() bool  { return c.Hand }
 
 func (c PutRoutingRule) revised() bool { return c.Rule.NeedsReading() }
 

@@ -93,7 +93,7 @@ const (
 
 	inLeaves bucket = "leaves" // owner prefix -> leaveRecord
 
-	inAnswers bucket = "answers" // see codesOf and draftsOf
+	inAnswers bucket = "answers" // see codesOf, draftsOf and awake
 	inCovers  bucket = "covers"  // folded name -> coverRecord
 
 	inConflicts bucket = "conflicts" // owner prefix of the author, id -> conflictRecord
@@ -127,6 +127,7 @@ const (
 	keyApplied       = "applied"  // u64: index of the last applied entry; package storage writes it, and "chain"
 	keyRevision6     = "rev6"     // nothing: see noteLevel
 	keyRevision7     = "rev7"     // likewise
+	keyUpgraded      = "upgraded" // u64: the time of FinishUpgrade
 	keyNeeds         = "needs"    // u64: highest command number in any applied entry
 	keySummarized    = "summary1" // u64: the log index that the search summaries reflect
 	keyActivity      = "activity" // see activityHead

@@ -11,7 +11,14 @@ import (
 
 // ungated lists the new fields that an older node may ignore, each with the reason. A key is a path
 // from the command, such as "Submit.Job.Title".
-var ungated = map[string]string{}
+var ungated = map[string]string{
+	"Receive.Fax.Holders.Handed":        derivedField,
+	"Deliver.Fax.Holders.Handed":        derivedField,
+	"RestoreFax.Fax.Holders.Handed":     derivedField,
+	"ImportFax.Received.Holders.Handed": derivedField,
+}
+
+const derivedField = "it is set on reading, and never stored"
 
 // commandField is a field within a command.
 type commandField struct {

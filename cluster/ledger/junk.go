@@ -18,6 +18,15 @@ func (f *receivedRecord) list() owner {
 	return owner{}
 }
 
+// receivedLists is traysOf for reading received faxes. Everybody's junk includes that of routing rules.
+func receivedLists(owners []owner, wanted []fax.Tray) []owner {
+	lists := traysOf(owners, wanted)
+	if containsOwner(lists, owner{}.tray(fax.TrayJunk)) {
+		lists = append(lists, junkOwner)
+	}
+	return lists
+}
+
 // Junk returns the received faxes that routing rules have filed as junk, newest first.
 func (l *Ledger) Junk(p Page) (faxes []fax.ReceivedFax, err error) {
 	err = l.view(func(st state) error {
@@ -53,6 +62,7 @@ func (c RestoreFax) apply(d *draft) (*fax.Job, error) {
 	d.unjunk(f)
 	f.Rules, f.Assigned, f.Departments, f.Targets, f.Forwards = c.Fax.Rules, c.Fax.Assigned, c.Fax.Departments, c.Fax.Targets, c.Fax.Forwards
 	d.distribute(f, &before, fax.Activity{At: c.At, Who: who(c.By, c.Node), Node: c.Node, What: "restore", Detail: "from junk"})
+	d.startTurn(f, fax.Turn{At: c.At}, f.owners()...)
 	d.restartAge(f, nil, c.At)
 	d.store(inReceived, f.ID, *f)
 	return nil, nil

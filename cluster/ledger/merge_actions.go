@@ -59,6 +59,8 @@ func actionOf(c Command) action {
 		return action{"assign", c.ID, c.By, c.At}
 	case WithdrawFax:
 		return action{"withdraw", c.ID, c.By, c.At}
+	case RecallFax:
+		return actionOf(c.WithdrawFax)
 	case MoveFaxes:
 		return action{string(c.Action), firstOf(c.Faxes), c.By, c.At}
 	case MarkFax:

@@ -22,11 +22,11 @@ func (d *draft) sawIn(f *receivedRecord, o owner) bool {
 // select a cabinet now. A merge leaves out those that got or reopened the fax since the author saw
 // it. The fax then also stays in the list of everybody's faxes, where an unread fax is noticed.
 func (c MoveFaxes) seenCabinets(d *draft, f *receivedRecord, selected func(owner) bool) (in []owner) {
-	hides, unseen := c.Action == fax.ActionDone || c.Action == fax.ActionTrash, false
+	hides, unseen := c.Action == fax.ActionDone || c.Action == fax.ActionTrash || c.Action == fax.ActionJunk, false
 	for _, o := range f.owners() {
 		switch s := f.stateIn(o); {
 		case !selected(o) && !(d.merging() && d.sawIn(f, o)):
-		case d.sawIn(f, o) && (!hides || s != trayState{} || d.saw("open", f.ID, o.prefix())):
+		case d.sawIn(f, o) && (!hides || s != trayState{} || d.saw("open", f.ID, o.prefix()) && d.sawTurn(f, o)):
 			in = append(in, o)
 		case s.after(c.Action) != s:
 			unseen = true

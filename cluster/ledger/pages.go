@@ -67,10 +67,11 @@ type SplitFax struct {
 	// Accounts and Departments also get the new fax, as by PassFax. If that fails, no fax is made.
 	Accounts    []string `msgpack:"a,omitempty"`
 	Departments []string `msgpack:"dp,omitempty"`
-	// Track and Claim are as in AssignFax. With Track, a fax that is made for further recipients
+	// Track, Claim and Hand are as in AssignFax. With Track, a fax that is made for further recipients
 	// starts as done for those of the original.
 	Track bool `msgpack:"tr,omitempty"`
 	Claim bool `msgpack:"cl,omitempty"`
+	Hand  bool `msgpack:"hd,omitempty"`
 }
 
 func (c SplitFax) apply(d *draft) (*fax.Job, error) {
@@ -135,7 +136,9 @@ func (c SplitFax) apply(d *draft) (*fax.Job, error) {
 	if len(c.Accounts)+len(c.Departments) == 0 {
 		return nil, nil
 	}
-	return PassFax{AssignFax: AssignFax{ID: c.Part, Accounts: c.Accounts, Departments: c.Departments, By: c.By, Node: c.Node, At: c.At, Track: c.Track, Claim: c.Claim}}.apply(d)
+	pass := AssignFax{ID: c.Part, Accounts: c.Accounts, Departments: c.Departments, By: c.By, Node: c.Node, At: c.At}
+	pass.Track, pass.Claim, pass.Hand = c.Track, c.Claim, c.Hand
+	return PassFax{pass}.apply(d)
 }
 
 // partOf returns the fax that c splits off from the original, without recipients. It keeps the

@@ -31,6 +31,9 @@ type receivedRecord struct {
 	Workers  []string     `msgpack:"wrk,omitempty"` // see isWorker
 	Deputies []deputation `msgpack:"dty,omitempty"` // the assignees that have the fax only as deputies
 
+	Turns     []turnMark `msgpack:"trn,omitempty"` // oldest first
+	Handovers []handover `msgpack:"hnd,omitempty"` // oldest first
+
 	CodesOnly bool   `msgpack:"cdo,omitempty"` // Reading was made without OCR
 	Chosen    []byte `msgpack:"cho,omitempty"` // for each page, 1 if a user has set its rotation
 }
@@ -172,6 +175,7 @@ func (c AssignFax) apply(d *draft) (*fax.Job, error) {
 	d.unjunk(f)
 	f.KeptFor = d.keptFor(f)
 	d.arrive(f, departments, stamp{c.By, c.Node, c.At})
+	c.startTurns(d, f, added, departments)
 	members := d.file(f, departments, added)
 	d.restartAge(f, former, c.At)
 	d.assign(f, added)

@@ -47,7 +47,7 @@ type Page struct {
 	Viewer string     // account for which Unseen is computed; "" for none
 	Limit  int        // 0 for MaxList
 
-	Trays  []fax.Tray // empty for all but the trash
+	Trays  []fax.Tray // empty for open and done
 	Unseen bool       // only faxes that Viewer has not read; not for searches
 	Unread bool       // only faxes that nobody has read; not for searches
 }
@@ -150,7 +150,7 @@ func visibleOwners(st state, account string) ([]owner, error) {
 // the size of the result.
 func receivedOf(st state, owners []owner, p Page) ([]fax.ReceivedFax, error) {
 	var w walk
-	lists := traysOf(owners, p.Trays)
+	lists := receivedLists(owners, p.Trays)
 	for _, o := range lists {
 		w.down(st, inDrawers, drawerPrefix(o), Place{p.After.At, p.After.ID}.at())
 	}

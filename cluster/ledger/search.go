@@ -111,7 +111,7 @@ func (l *Ledger) receivedIn(ctx context.Context, p Page, q *search.Query, readOw
 	var lists []owner
 	prefixes := func(st state) (names []string, err error) {
 		owners, err := readOwners(st)
-		lists = traysOf(owners, p.Trays)
+		lists = receivedLists(owners, p.Trays)
 		for _, o := range lists {
 			names = append(names, drawerPrefix(o))
 		}

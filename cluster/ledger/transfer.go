@@ -45,6 +45,7 @@ func (c TransferFax) apply(d *draft) (*fax.Job, error) {
 	}
 	d.setTray(f, to.owner(), trayState{})
 	gone := d.unassign(f, slices.DeleteFunc(f.recipients(), func(o owner) bool { return from.indexOf(o) < 0 || d.inTeam(f, o) })...)
+	d.startTurn(f, fax.Turn{At: c.At}, to.owner())
 	f.Passed = nil // undoing an earlier assignment to c.To would leave the fax with nobody
 	d.restartAge(f, former, c.At)
 	d.storeMoved(f, before)

@@ -10,7 +10,7 @@ import (
 // tray's number in the top byte of Born. So listing the open faxes never reads the others.
 
 // trays lists the trays by number. The numbers are stored.
-var trays = [...]fax.Tray{fax.TrayOpen, fax.TrayDone, fax.TrayTrash}
+var trays = [...]fax.Tray{fax.TrayOpen, fax.TrayDone, fax.TrayTrash, fax.TrayJunk}
 
 // notTrash holds the trays that lists include by default.
 var notTrash = trays[:2]
@@ -24,7 +24,7 @@ func (o owner) tray(t fax.Tray) owner {
 }
 
 // traysOf returns an index key for each combination of an owner and a wanted tray (open, done
-// or trash). If wanted is empty, it selects all trays except the trash.
+// or trash). If wanted is empty, it selects the open and done faxes.
 func traysOf(owners []owner, wanted []fax.Tray) (lists []owner) {
 	if len(wanted) == 0 {
 		wanted = notTrash
@@ -39,16 +39,19 @@ func traysOf(owners []owner, wanted []fax.Tray) (lists []owner) {
 	return lists
 }
 
-// trayState has two flags so that a fax returns from the trash to the tray that it came from.
+// trayState has several flags so that a fax returns from the trash to the tray that it came from.
 type trayState struct {
 	Done  bool `msgpack:"d,omitempty"`
 	Trash bool `msgpack:"t,omitempty"`
+	Junk  bool `msgpack:"j,omitempty"` // implies Done
 }
 
 func (s trayState) tray() fax.Tray {
 	switch {
 	case s.Trash:
 		return fax.TrayTrash
+	case s.Junk:
+		return fax.TrayJunk
 	case s.Done:
 		return fax.TrayDone
 	}
@@ -60,7 +63,8 @@ func (s trayState) after(a fax.Action) trayState {
 	case a == fax.ActionTrash, a == fax.ActionRestore:
 		s.Trash = a == fax.ActionTrash
 	case !s.Trash:
-		s.Done = a == fax.ActionDone
+		s.Done = a == fax.ActionDone || a == fax.ActionJunk
+		s.Junk = s.Done && (s.Junk || a == fax.ActionJunk)
 	}
 	return s
 }
@@ -87,6 +91,9 @@ func (f *receivedRecord) indexedAs(o owner) owner { return o.tray(f.stateIn(o).t
 // trayAmong returns whether f is open, done or in the trash, according to the first of the
 // given fax lists that contains it.
 func (f *receivedRecord) trayAmong(lists []owner) fax.Tray {
+	if f.Junk && len(lists) > 1 { // Ledger.Junk, which reads only the junk list, reports no tray
+		return fax.TrayJunk
+	}
 	if len(f.Marks) > 0 {
 		in := f.location().in
 		for _, o := range lists {
@@ -127,7 +134,7 @@ func (j *jobRecord) lists() []owner { return traysOf(j.owners(), []fax.Tray{j.Tr
 // select, and a job in all. It skips pending jobs and faxes that do not exist, and never fails.
 type MoveFaxes struct {
 	Faxes  []string   `msgpack:"f"` // ids of received faxes or jobs; at most fax.MaxTriage
-	Action fax.Action `msgpack:"x"` // done, reopen, trash or restore
+	Action fax.Action `msgpack:"x"` // done, junk, reopen, trash or restore
 
 	Account     string `msgpack:"a"`            // selects this account's cabinet
 	Departments bool   `msgpack:"dp,omitempty"` // also the account's departments
@@ -171,12 +178,15 @@ func (c MoveFaxes) move(d *draft, id string) (changed bool) {
 	case !d.sawState(old):
 		d.conflict(fax.ConflictChanged, id)
 		return false
-	case old == nil || !old.State.Ended():
+	case old == nil || !old.State.Ended() || c.Action == fax.ActionJunk:
 		return false
 	}
-	j, s := *old, trayState{old.Done, old.Tray == fax.TrayTrash}.after(c.Action)
+	j, s := *old, trayState{Done: old.Done, Trash: old.Tray == fax.TrayTrash}.after(c.Action)
 	if j.Done, j.Tray = s.Done, s.tray(); j.Tray == old.Tray {
 		return false
+	}
+	if j.Tray == fax.TrayOpen {
+		d.keepAwake(refJob + id)
 	}
 	d.storeJob(old, &j)
 	return true
@@ -196,12 +206,15 @@ func (c MoveFaxes) moveReceived(d *draft, f *receivedRecord) (changed bool) {
 		d.store(inReceived, f.ID, *f)
 		d.moved(&before, f.location())
 	}
+	if changed && (c.Action == fax.ActionReopen || c.Action == fax.ActionRestore) {
+		d.keepAwake(before.ref)
+	}
 	return changed
 }
 
 // cabinets returns the cabinets that the fields of c, other than Everybody, select for f.
 func (c MoveFaxes) cabinets(d *draft, f *receivedRecord) (selected []owner) {
-	own, closes := d.actor(c.Account), c.Action == fax.ActionDone || c.Action == fax.ActionReopen
+	own, closes := d.actor(c.Account), c.Action == fax.ActionDone || c.Action == fax.ActionReopen || c.Action == fax.ActionJunk
 	if !c.NotOwn || closes && f.Taker != "" && fax.Fold(f.Taker) == fax.Fold(c.Account) {
 		selected = append(selected, own)
 	}
@@ -218,7 +231,9 @@ func (c MoveFaxes) cabinets(d *draft, f *receivedRecord) (selected []owner) {
 	if c.Cluster {
 		selected = append(selected, owner{})
 	}
-	if a := d.attendance(); c.Absent && (c.Action != fax.ActionDone || a.abandoned(f)) {
+	a := d.attendance()
+	selected = c.withGivers(a, f, own, selected)
+	if c.Absent && (c.Action != fax.ActionDone && c.Action != fax.ActionJunk || a.abandoned(f)) {
 		selected = append(selected, slices.DeleteFunc(f.recipients(), func(o owner) bool { return !a.absent(o) })...)
 	}
 	return selected

@@ -2,10 +2,18 @@ package ledger
 
 import "github.com/faxmesh/faxmesh/clientlib/fax"
 
-// FinishUpgrade puts the rules of Revision7 into force, as every command of that level does.
-type FinishUpgrade struct{}
+// FinishUpgrade puts the rules of Revision7 into force, as every command of that level does. It also
+// stores the time of the upgrade; see dormantBefore.
+type FinishUpgrade struct {
+	At fax.Millis `msgpack:"t"`
+}
 
-func (FinishUpgrade) apply(*draft) (*fax.Job, error) { return nil, nil }
+func (c FinishUpgrade) apply(d *draft) (*fax.Job, error) {
+	if !d.has(inMeta, keyUpgraded) {
+		d.put(inMeta, keyUpgraded, []byte(number64(uint64(c.At))))
+	}
+	return nil, nil
+}
 
 // noteLevel records that a command of the given level is applied, after which no older node can follow
 // the log. Released commands may then have effects that an older node would omit.
@@ -23,3 +31,8 @@ func (d *draft) usesRevision7() bool { return d.has(inMeta, keyRevision7) }
 
 // Upgraded reports whether the rules of Revision7 are in force.
 func (l *Ledger) Upgraded() (bool, error) { return query(l.view, (*draft).usesRevision7) }
+
+// UpgradeFinished reports whether FinishUpgrade has been applied.
+func (l *Ledger) UpgradeFinished() (bool, error) {
+	return query(l.view, func(d *draft) bool { return d.has(inMeta, keyUpgraded) })
+}

@@ -47,7 +47,7 @@ var drawerOperations = []operation{
 	{Method: http.MethodPost, Path: "/faxes/{id}/unseen", ID: "unseen", Says: "Mark a fax as unread.", handle: noContent(func(c *call) error {
 		return c.visit.Mark(c.Context(), []string{c.PathValue("id")}, false)
 	})},
-	{Method: http.MethodPost, Path: "/faxes/{id}/assign", ID: "assign", Says: "Assign a received fax to accounts and departments.", Body: Hands{}, handle: withBody(func(c *call, h Hands) error {
+	{Method: http.MethodPost, Path: "/faxes/{id}/assign", ID: "assign", Says: "Assign a received fax to accounts and departments. To accounts it is handed over: it leaves the caller's inbox until one of them answers.", Body: Hands{}, handle: withBody(func(c *call, h Hands) error {
 		return c.visit.AssignTo(c.Context(), c.PathValue("id"), h.Accounts, h.Departments)
 	})},
 	{Method: http.MethodPost, Path: "/faxes/{id}/pass-on", ID: "passOn", Says: "Move a misdirected fax to another department.", Body: Transfer{}, handle: withBody(func(c *call, t Transfer) error {

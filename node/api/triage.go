@@ -16,7 +16,7 @@ type Triage interface {
 
 // TriageRequest applies one action to several faxes.
 type TriageRequest struct {
-	Action fax.Action `json:"action"` // done, reopen, trash, discard, restore, erase, take, release, recall, read or unread
+	Action fax.Action `json:"action"` // done, junk, reopen, trash, discard, restore, erase, take, release, recall, read or unread
 	IDs    []string   `json:"ids"`    // at most 256
 	// List is the list in which the action applies: own, all, visible, or @ and a department's name.
 	// Without it, done and reopen apply to all lists that the account sees, and trash to its own.
@@ -24,8 +24,8 @@ type TriageRequest struct {
 }
 
 var triageOperations = []operation{
-	{Method: http.MethodGet, Path: "/search", ID: "searchFaxes", Says: "List received and outgoing faxes together, newest first. By default it covers every fax that the account may see, except the trash. Dates in search are read in the account's time zone (web.zone in its profile), or else in the node's.", Query: append([]parameter{{"drawer", "received, pending, sent or failed; default: all"}, {"label", "only faxes with exactly this label, such as mrn=771"}, {"owner", "only faxes that this account has sent, or that are assigned to it"}, {"tray", "open, done or trash"}, {"unread", "set to 1 to list only faxes that the account has not read"}, {"todo", "set to 1 to list the account's To do list instead"}}, paging...), Answer: Page[fax.Item]{}, handle: jsonResult((*call).searchFaxes)},
-	{Method: http.MethodPost, Path: "/triage", ID: "triage", Says: "Apply an action to up to 256 faxes: done, reopen, trash, discard (trash for everybody), restore, erase (from the trash), take, release, recall (undo an assignment), read or unread. The response has a result for each fax.", Body: TriageRequest{}, Answer: Page[fax.Triaged]{}, handle: fullList(func(c *call) ([]fax.Triaged, error) {
+	{Method: http.MethodGet, Path: "/search", ID: "searchFaxes", Says: "List received and outgoing faxes together, newest first. By default it covers every fax that the account may see, except the trash and junk. Dates in search are read in the account's time zone (web.zone in its profile), or else in the node's.", Query: append([]parameter{{"drawer", "received, pending, sent or failed; default: all"}, {"label", "only faxes with exactly this label, such as mrn=771"}, {"owner", "only faxes that this account has sent, or that are assigned to it"}, {"tray", "open, done, trash or junk"}, {"unread", "set to 1 to list only faxes that the account has not read"}, {"todo", "set to 1 to list the account's inbox instead, ordered by turn.at"}, {"oldest", "with todo, set to 1 to list the oldest first"}}, paging...), Answer: Page[fax.Item]{}, handle: jsonResult((*call).searchFaxes)},
+	{Method: http.MethodPost, Path: "/triage", ID: "triage", Says: "Apply an action to up to 256 faxes: done, junk, reopen, trash, discard (trash for everybody), restore, erase (from the trash), take, release, recall (undo an assignment), read or unread. The response has a result for each fax.", Body: TriageRequest{}, Answer: Page[fax.Triaged]{}, handle: fullList(func(c *call) ([]fax.Triaged, error) {
 		var q TriageRequest
 		if err := c.read(&q); err != nil {
 			return nil, err
@@ -42,6 +42,7 @@ func (c *call) searchFaxes() (p Page[fax.Item], err error) {
 	p.Incomplete, p.AwaitingReading = c.searchGaps()
 	q := fax.Query{Words: c.query("search"), Drawer: fax.Drawer(c.query("drawer")), Trays: fax.TraysNamed(c.query("tray")), Unseen: c.flag("unread"), ToDo: c.flag("todo"),
 		Label: c.query("label"), Owner: c.query("owner"), Department: f.Department, All: c.flag("all"), After: f.After, Since: f.Since, Limit: f.Limit, AddNear: true}
+	q.Oldest = c.flag("oldest")
 	if until, _ := c.number("until", 0); until > 0 { // listFilter has checked it
 		q.NearAfter = &fax.Place{At: fax.Millis(until)}
 	}

@@ -183,6 +183,7 @@ func TestToDo(t *testing.T) {
 				t.Errorf("%s has to do %q, want %q", account, got, ids)
 			}
 		}
+		w.must(ledger.FinishUpgrade{At: now()})
 		want("reader", "stray")
 		want("clerk", "mine ours")
 		w.apply("clerk", fax.ActionRead, "mine")
@@ -196,7 +197,7 @@ func TestToDo(t *testing.T) {
 		want("clerk", "")
 		want("reader", "")
 		time.Sleep(31 * 24 * time.Hour)
-		want("other", "")
+		want("other", "ours")
 	})
 }
 
@@ -206,7 +207,7 @@ func TestCountsAgreeWithLists(t *testing.T) {
 	w, random := newWard(t), rand.New(rand.NewPCG(1, 2))
 	accounts, ids := []string{"admin", "clerk", "other", "reader"}, []string{"mine", "ours", "stray", "letter"}
 	for range 150 {
-		who, id, action := accounts[random.IntN(4)], ids[random.IntN(4)], fax.Actions[random.IntN(len(fax.Actions))]
+		who, id, action := accounts[random.IntN(4)], ids[random.IntN(4)], fax.TriageActions[random.IntN(len(fax.TriageActions))]
 		if action == fax.ActionErase {
 			_ = w.visits[who].AssignTo(t.Context(), id, []string{accounts[random.IntN(4)]}, nil) // may be refused
 		} else {
@@ -273,7 +274,7 @@ func TestToDoReadsPastALargeOrder(t *testing.T) {
 			}
 		}
 		time.Sleep(2 * time.Hour)
-		if got := w.find("clerk", fax.Query{ToDo: true}); len(got) != 22 || !slices.Contains(got, "single") {
+		if got := w.find("clerk", fax.Query{ToDo: true}); len(got) != 4 || !slices.Contains(got, "single") {
 			t.Errorf("To do has %q", got)
 		}
 	})

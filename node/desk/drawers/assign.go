@@ -32,7 +32,9 @@ func (d Drawers) assignableDepartments(a fax.Account) ([]string, error) {
 
 // AssignTo gives accounts and departments access to a received fax. With the assign right, or as one
 // who was given the fax, the caller may name anybody. Otherwise a member of the fax's department may
-// name other members, or one department, to which the fax is then passed on (see PassOn).
+// name any colleagues, or one department, to which the fax is then passed on (see PassOn).
+//
+// To accounts the fax is handed over: it leaves the caller's inbox until one of them answers.
 func (d Drawers) AssignTo(ctx context.Context, id string, accounts, departments []string) error {
 	if d.passesOn(ctx, id, accounts, departments) {
 		return d.PassOn(ctx, id, "", departments[0])
@@ -115,6 +117,7 @@ func (d Drawers) takeCommand(ctx context.Context, id string) (take ledger.TakeFa
 			return take, false, err
 		}
 		take.Outsiders = slices.DeleteFunc(slices.Clone(f.Assigned), func(name string) bool { return fax.Names(append(s.colleagues, taker), name) })
+		take.Outsiders = append(take.Outsiders, s.finished()...)
 	}
 	return take, claim, take.Free(f)
 }
@@ -131,6 +134,7 @@ func (d Drawers) passCommand(ctx context.Context, id string, accounts, departmen
 		c.Claim = fax.Names(accounts, s.account.Name) // like taking, this adds no rights
 	case len(departments) == 0 && within(accounts, s.colleagues):
 		c.Claim = true
+	case len(departments) == 0 && len(s.teams) > 0 && !fax.Names(accounts, s.account.Name) && !slices.ContainsFunc(accounts, d.isVisitor):
 	default:
 		err = s.refusal()
 	}
@@ -142,7 +146,15 @@ func (d Drawers) passCommand(ctx context.Context, id string, accounts, departmen
 			return c, fax.Errorf(fax.Conflict, "the account %s is disabled, so nobody would read the fax; choose another recipient", to.Name)
 		}
 	}
+	// A program that distributes other people's faxes waits for no answer.
+	waits := s.account.Key == "" || s.own || len(s.teams) > 0
+	c.Hand = waits && len(accounts) > 0 && d.Ledger.Supports(ledger.Revision7)
 	return c, nil
+}
+
+func (d Drawers) isVisitor(name string) bool {
+	a, _, err := d.Ledger.Account(name)
+	return err == nil && a.Visitor
 }
 
 // standingFor is standing for a request that names recipients.

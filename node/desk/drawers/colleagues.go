@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/node/desk/access"
 )
 
 // Assignees returns up to limit names that contain text and to which the caller may assign a
@@ -37,4 +38,17 @@ func (d Drawers) Assignees(ctx context.Context, id, text string, limit int) (nam
 		offer(a.Name, a.PersonName(), []string{a.Name}, nil)
 	}
 	return names, nil
+}
+
+// Leave returns the current leave of a colleague, which is zero if the colleague is not away.
+func (d Drawers) Leave(_ context.Context, colleague string) (fax.Deputy, error) {
+	a, err := d.WhoFor(fax.ScopeAssign, 0)
+	if err != nil || a.Visitor {
+		return fax.Deputy{}, err
+	}
+	leave, err := d.Ledger.Deputy(colleague)
+	if !leave.Covers(access.Now()) {
+		return fax.Deputy{}, err
+	}
+	return leave, err
 }

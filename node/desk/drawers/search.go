@@ -6,22 +6,14 @@ import (
 	"slices"
 	"time"
 
-	"github.com/faxmesh/faxmesh/clientlib/attention"
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
 	"github.com/faxmesh/faxmesh/cluster/search"
 	"github.com/faxmesh/faxmesh/node/cabinet"
-	"github.com/faxmesh/faxmesh/node/desk/access"
 	"github.com/faxmesh/faxmesh/node/desk/naming"
 	"github.com/faxmesh/faxmesh/node/desk/pages"
 	"github.com/faxmesh/faxmesh/node/desk/sight"
 	"github.com/faxmesh/faxmesh/node/internal/disclosure"
-)
-
-// Limits of the To do list.
-const (
-	toDoPeriod = 30 * 24 * time.Hour // older received and failed faxes are not listed
-	maxToDo    = 100
 )
 
 // SearchFaxes lists the received and outgoing faxes that match q and that the caller may see,
@@ -29,7 +21,7 @@ const (
 // time zone, dates are read in the zone of the account's profile, or else in the node's.
 func (d Drawers) SearchFaxes(ctx context.Context, q fax.Query) ([]fax.Item, error) {
 	if q.ToDo {
-		q = fax.Query{ToDo: true, Label: q.Label, Owner: q.Owner, After: q.After, Limit: q.Limit, Preview: q.Preview}
+		q.Words, q.Trays, q.All = "", nil, false
 	}
 	if err := checkQuery(q); err != nil {
 		return nil, err
@@ -51,30 +43,31 @@ func (d Drawers) SearchFaxes(ctx context.Context, q fax.Query) ([]fax.Item, erro
 		near, err = d.search(ctx, a, q)
 		items = append(items, near...)
 	}
-	how, previews := disclosure.Listed, q.Preview && (a.Key == "" || a.Scopes.Has(fax.ScopeView))
+	views := a.Key == "" || a.Scopes.Has(fax.ScopeView)
+	if err == nil && q.Details && views {
+		err = sight.Of(d.Office, a).AddDetails(items)
+	}
+	faxes := slices.DeleteFunc(slices.Clone(items), func(i fax.Item) bool { return i.Received == nil && i.Job == nil })
+	how, previews := disclosure.Listed, q.Preview && views
 	if previews {
-		pages.AddPreviews(d.cfg.Books.Texts, items)
+		pages.AddPreviews(d.cfg.Books.Texts, faxes)
 	}
 	if q.Words != "" {
 		how = disclosure.Found
 	}
-	d.DiscloseItems(a, how, items, previews)
+	d.DiscloseItems(a, how, faxes, previews)
 	return items, err
 }
 
 func listsOutgoing(q fax.Query) bool { return q.Drawer != fax.Received && !q.Unassigned }
 
 func (d Drawers) search(ctx context.Context, a fax.Account, q fax.Query) ([]fax.Item, error) {
-	if q.ToDo {
-		items, err := d.toDo(ctx, a, access.Now())
-		items = slices.DeleteFunc(items, func(i fax.Item) bool {
-			return !matchesExactly(q, i) || q.After != nil && search.Compare(*i.Place(), *q.After) >= 0
-		})
-		return items[:min(len(items), q.Limit)], err
-	}
 	cabinets, err := d.selectCabinets(a, q)
 	if err != nil {
 		return nil, err
+	}
+	if q.ToDo {
+		return d.listInbox(ctx, a, q)
 	}
 	var words *search.Query
 	if q.Words != "" || q.Unassigned {
@@ -126,7 +119,7 @@ func (d Drawers) find(ctx context.Context, a fax.Account, cabinets []cabinet.Cab
 func (d Drawers) listPage(ctx context.Context, a fax.Account, cabinets []cabinet.Cabinet, q fax.Query, words *search.Query) (_ []fax.Item, err error) {
 	var faxes []fax.ReceivedFax
 	var jobs []fax.Job
-	if q.Drawer == "" || q.Drawer == fax.Received {
+	if !q.Outgoing && (q.Drawer == "" || q.Drawer == fax.Received) {
 		p := ledger.Page{After: q.After.Or0(), Since: q.Since, Viewer: a.Name, Limit: q.Limit, Trays: q.Trays, Unseen: q.Unseen}
 		if faxes, err = d.Ledger.ReceivedInCabinets(ctx, inLedger(cabinets), p, words); err != nil {
 			return nil, err
@@ -158,9 +151,11 @@ func checkQuery(q fax.Query) error {
 	switch {
 	case q.Drawer != "" && !slices.Contains(fax.Drawers[:], q.Drawer):
 		return fax.Errorf(fax.Invalid, "unknown drawer %.40q; use received, pending, sent or failed", q.Drawer)
-	case slices.ContainsFunc(q.Trays, func(t fax.Tray) bool { return t != fax.TrayOpen && t != fax.TrayDone && t != fax.TrayTrash }):
-		return fax.Errorf(fax.Invalid, "unknown tray; use open, done or trash")
-	case q.Unseen && (q.Words != "" || q.Unassigned):
+	case slices.ContainsFunc(q.Trays, func(t fax.Tray) bool { return !slices.Contains(sight.AllTrays, t) }):
+		return fax.Errorf(fax.Invalid, "unknown tray; use open, done, trash or junk")
+	case q.Oldest && !q.ToDo:
+		return fax.Errorf(fax.Invalid, "only the inbox can be listed oldest first")
+	case q.Unseen && !q.ToDo && (q.Words != "" || q.Unassigned):
 		return fax.Errorf(fax.Invalid, "the unread filter cannot be combined with a search")
 	case q.Own && q.All, (q.Own || q.All) && q.Department != "":
 		return fax.Errorf(fax.Invalid, "select your own faxes, a department's or everybody's, but only one of these")
@@ -227,78 +222,6 @@ func jobFilter(a fax.Account, cabinets []cabinet.Cabinet, q fax.Query) (f ledger
 		visible = true
 	}
 	return f, visible
-}
-
-// toDo lists the faxes that wait for the account until they are done: its own received, failed and
-// late faxes, those of its departments that no colleague has taken, and the unassigned ones that it
-// may see.
-func (d Drawers) toDo(ctx context.Context, a fax.Account, now fax.Millis) ([]fax.Item, error) {
-	in, err := d.Ledger.Memberships(a.Name)
-	if err != nil {
-		return nil, err
-	}
-	p := ledger.Page{Since: max(now-fax.Millis(toDoPeriod.Milliseconds()), 1), Viewer: a.Name, Limit: maxToDo, Trays: []fax.Tray{fax.TrayOpen}}
-	faxes, err := d.untaken(ctx, a, in, p)
-	if err != nil {
-		return nil, err
-	}
-	if cabinet.SeesAllReceived(a.Rights) {
-		q, err := search.Parse(fax.Search{Unassigned: true}, search.Asker{})
-		if err != nil {
-			return nil, err
-		}
-		unassigned, err := d.Ledger.ReceivedInCabinets(ctx, []ledger.Cabinet{{All: true}}, p, &q)
-		if err != nil {
-			return nil, err
-		}
-		faxes = append(faxes, unassigned...)
-	}
-	pending := []fax.State{fax.Queued, fax.Held}
-	failed, failedErr := d.newestJobs(now, ledger.JobFilter{Owner: a.Name, States: []fax.State{fax.Undone}, Since: p.Since, Trays: p.Trays, Viewer: a.Name, Limit: ledger.MaxList})
-	oldest, oldestErr := d.Ledger.Jobs(ledger.JobFilter{Owner: a.Name, States: pending, Oldest: true, Limit: maxToDo})
-	newest, newestErr := d.newestJobs(now, ledger.JobFilter{Owner: a.Name, States: pending, Limit: maxToDo})
-	jobs, overdue := slices.Concat(failed, oldest, newest), map[string]bool{}
-	problems, _ := attention.Abridge(attention.List(now, nil, jobs, nil, 0)) // the others move up as these are done
-	for _, m := range problems {
-		overdue[m.Name] = m.What != attention.Held // a hold is deliberate
-	}
-	jobs = slices.DeleteFunc(jobs, func(j fax.Job) bool {
-		defer delete(overdue, j.ID) // a job may be among both the oldest and the newest
-		return !overdue[j.ID]
-	})
-	d.Waits(jobs)
-	return newestFirst(faxes, jobs, maxToDo), cmp.Or(failedErr, oldestErr, newestErr)
-}
-
-// untaken returns the received faxes of the account and its departments that p selects, except those
-// that only colleagues handle. It reads at most ledger.MaxList faxes.
-func (d Drawers) untaken(ctx context.Context, a fax.Account, in []fax.Membership, p ledger.Page) (faxes []fax.ReceivedFax, err error) {
-	mine := inLedger(slices.DeleteFunc(cabinet.Of(a.Rights, in), func(c cabinet.Cabinet) bool { return c.All }))
-	isOpenHere := func(h fax.Holder) bool { return h.Tray == fax.TrayOpen && fax.Fold(h.Name) == fax.Fold(a.Name) }
-	for read := 0; read < ledger.MaxList && len(faxes) < p.Limit; read += p.Limit {
-		page, err := d.Ledger.ReceivedInCabinets(ctx, mine, p, nil)
-		if err != nil {
-			return nil, err
-		}
-		for _, f := range page {
-			if handlers := f.Handlers(); len(handlers) == 0 || slices.ContainsFunc(handlers, isOpenHere) {
-				faxes = append(faxes, f)
-			}
-			p.After = fax.Place{At: f.At, ID: f.ID}
-		}
-		if len(page) < p.Limit {
-			break
-		}
-	}
-	return faxes, nil
-}
-
-// newestJobs returns the newest jobs that match f, including those behind large orders.
-func (d Drawers) newestJobs(now fax.Millis, f ledger.JobFilter) ([]fax.Job, error) {
-	return attention.Jobs(now, f.Limit, func(after *fax.Place) ([]fax.Job, error) {
-		f.After = ledger.Place{Submitted: after.Or0().At, ID: after.Or0().ID}
-		return d.Ledger.Jobs(f)
-	})
 }
 
 func newestFirst(faxes []fax.ReceivedFax, jobs []fax.Job, limit int) []fax.Item {

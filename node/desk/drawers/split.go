@@ -63,7 +63,7 @@ func (d Drawers) split(ctx context.Context, id, partID string, numbers []int, pa
 		return fax.Errorf(fax.Invalid, "choose some of the pages, but not all")
 	}
 	c := ledger.SplitFax{Fax: f.ID, Pages: numbers, Part: partID, By: a.By(), Node: d.Node, At: access.Now(),
-		Accounts: pass.Accounts, Departments: pass.Departments, Track: pass.Track, Claim: pass.Claim}
+		Accounts: pass.Accounts, Departments: pass.Departments, Track: pass.Track, Claim: pass.Claim, Hand: pass.Hand}
 	if c.Document, err = d.storePages(ctx, f, numbers); err != nil {
 		return err
 	}
@@ -86,4 +86,15 @@ func (d Drawers) storePages(ctx context.Context, f sight.Fax, numbers []int) (do
 	doc, _, err = d.cfg.Blobs.Put(ctx, part.Reader())
 	doc.Pages = len(numbers)
 	return doc, err
+}
+
+// BatchComments returns the number of comments on the fax from which the received fax id was split. The
+// caller need not see that fax. The texts are withheld, because they may concern other people's pages.
+func (d Drawers) BatchComments(ctx context.Context, id string) (int, error) {
+	part, err := d.ReceivedFax(ctx, id)
+	if err != nil || part.PartOf == "" {
+		return 0, err
+	}
+	comments, err := d.Ledger.Comments(part.PartOf)
+	return len(comments), err
 }

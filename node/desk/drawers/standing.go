@@ -26,6 +26,19 @@ type standing struct {
 func (s standing) assigns() bool     { return s.account.Rights.Has(fax.MayAssign) }
 func (s standing) givesFreely() bool { return s.assigns() || s.own }
 
+// finished returns the assignees that have finished a fax which is still open in one of the caller's departments.
+func (s standing) finished() (names []string) {
+	open := slices.ContainsFunc(s.fax.AllHolders(), func(h fax.Holder) bool {
+		return h.Department && h.Tray == fax.TrayOpen && fax.Names(s.teams, h.Name)
+	})
+	for _, h := range s.fax.Handlers() {
+		if open && h.Tray != fax.TrayOpen {
+			names = append(names, h.Name)
+		}
+	}
+	return names
+}
+
 func (s standing) refusal() error {
 	return fax.Errorf(fax.NotAllowed, "the account %s may not assign this fax; it needs the right %s", s.account.Name, fax.MayAssign)
 }

@@ -39,7 +39,7 @@ func (d Drawers) planMove(a fax.Account, list fax.List, action fax.Action, id st
 	}
 	var c ledger.MoveFaxes
 	switch action {
-	case fax.ActionDone, fax.ActionReopen:
+	case fax.ActionDone, fax.ActionJunk, fax.ActionReopen:
 		c, err = m.done(list)
 	case fax.ActionTrash:
 		c, err = m.trash(list)
@@ -69,6 +69,9 @@ func (m mover) step(c ledger.MoveFaxes, id string) (step, error) {
 // planJob is planMove for an outgoing fax, which has one tray for all lists.
 func (m mover) planJob(list fax.List, id string) (s step, err error) {
 	c, action := m.base, m.base.Action
+	if action == fax.ActionJunk {
+		return s, fax.Errorf(fax.Invalid, "only a received fax can be marked as junk")
+	}
 	if action == fax.ActionDone || action == fax.ActionReopen {
 		return m.step(c, id)
 	}
@@ -158,13 +161,12 @@ func errSeveralLists(id string, departments []string) error {
 	return fax.Errorf(fax.Conflict, "fax %s is in several of your departments (%s); do this in the list of one of them", id, strings.Join(departments, ", "))
 }
 
-// done returns the command for ActionDone or ActionReopen.
+// done returns the command for ActionDone, ActionJunk or ActionReopen.
 func (m mover) done(list fax.List) (ledger.MoveFaxes, error) {
-	c, from := m.base, fax.TrayOpen
+	c, affected := m.base, m.departments(fax.TrayOpen)
 	if c.Action == fax.ActionReopen {
-		from = fax.TrayDone
+		affected = m.departments(fax.TrayDone, fax.TrayJunk)
 	}
-	affected := m.departments(from)
 	switch name, isDepartment := list.Department(); {
 	case list == fax.ListOwn:
 	case list == fax.ListAll:
@@ -177,6 +179,9 @@ func (m mover) done(list fax.List) (ledger.MoveFaxes, error) {
 		c.Departments, c.Cluster = true, cabinet.SeesAllReceived(m.account.Rights)
 	}
 	c.Absent = c.Cluster
+	if c.Action == fax.ActionJunk {
+		return c, m.Ledger.RequireCommand(c, fax.Unavailable)
+	}
 	return c, nil
 }
 
@@ -186,7 +191,7 @@ func (m mover) trash(list fax.List) (c ledger.MoveFaxes, err error) {
 	c.Action = fax.ActionTrash
 	if list == fax.ListVisible {
 		tray, assigned := m.own()
-		switch in := m.departments(fax.TrayOpen, fax.TrayDone); {
+		switch in := m.departments(fax.TrayOpen, fax.TrayDone, fax.TrayJunk); {
 		case assigned && tray != fax.TrayTrash, assigned && len(in) == 0:
 			list = fax.ListOwn
 		case len(in) > 1:

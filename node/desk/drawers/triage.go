@@ -50,8 +50,8 @@ func (d Drawers) TriageIn(ctx context.Context, list fax.List, action fax.Action,
 	switch {
 	case err != nil:
 		return nil, err
-	case !slices.Contains(fax.Actions[:], action):
-		return nil, fax.Errorf(fax.Invalid, "unknown action %.40q; use one of %v", action, fax.Actions)
+	case !slices.Contains(fax.TriageActions, action):
+		return nil, fax.Errorf(fax.Invalid, "unknown action %.40q; use one of %v", action, fax.TriageActions)
 	case list.Check() != nil:
 		return nil, list.Check()
 	case len(ids) == 0 || len(ids) > fax.MaxTriage:
@@ -114,7 +114,7 @@ func (d Drawers) Offered(ctx context.Context, id string) []fax.Action {
 // OfferedIn returns the triage actions that the caller may apply to a fax in a list and that would
 // change it. It adds "destroy" if fax.ActionErase would delete the fax for everybody.
 func (d Drawers) OfferedIn(ctx context.Context, list fax.List, id string) (actions []fax.Action) {
-	for _, action := range fax.Actions {
+	for _, action := range fax.TriageActions {
 		if a, err := d.WhoFor(actionScope(action), 0); err == nil {
 			if s, err := d.plan(ctx, a, list, action, id); err == nil && s.changes() {
 				if actions = append(actions, action); action == fax.ActionErase && s.forAll {
@@ -180,6 +180,11 @@ func (d Drawers) planAssignment(ctx context.Context, a fax.Account, action fax.A
 			return nil, fax.Errorf(fax.Conflict, "only the last assignment of a fax can be undone, by its author and within %d minutes", int(recallWithin.Minutes()))
 		}
 		withdraw.Accounts, withdraw.Departments = last.Accounts, last.Departments
+		colleagues, err := d.Ledger.LastHandover(f.ID)
+		if err != nil || len(colleagues) > 0 {
+			c := ledger.RecallFax{WithdrawFax: withdraw, Colleagues: colleagues}
+			return func(ctx context.Context) error { return d.recall(ctx, a, c, last.At) }, err
+		}
 	}
 	if len(withdraw.Accounts)+len(withdraw.Departments) == 0 {
 		return nil, nil

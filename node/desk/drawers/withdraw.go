@@ -54,3 +54,17 @@ func within(names, all []string) bool {
 func (d Drawers) withdrawal(a fax.Account, f fax.ReceivedFax, accounts, departments []string) ledger.WithdrawFax {
 	return ledger.WithdrawFax{ID: f.ID, Accounts: accounts, Departments: departments, By: a.By(), Node: d.Node, At: access.Now(), Reopen: true}
 }
+
+// recall undoes the handover of a fax, and of the replies to it that a has handed over at or after since.
+func (d Drawers) recall(ctx context.Context, a fax.Account, c ledger.RecallFax, since fax.Millis) error {
+	drafts, err := d.Ledger.Drafts(a)
+	for _, draft := range drafts {
+		if err == nil && draft.Original == c.ID && draft.Handover.Is(fax.HandoverGiven) && draft.Handover.At >= since {
+			_, err = d.Propose(ctx, ledger.RecallDraft{Account: a.Name, Born: a.Born, ID: draft.ID, Node: d.Node, At: c.At})
+		}
+	}
+	if err == nil {
+		_, err = d.Propose(ctx, c)
+	}
+	return err
+}

@@ -17,6 +17,12 @@ import (
 // It grants no access to a fax: if the draft is a copy of one that the colleague may not see, the
 // error is NotAllowed. The caller's signatures stay on the draft until the colleague changes it.
 func (s Sending) HandDraft(ctx context.Context, id, colleague, note string) error {
+	return HandWithOriginal(ctx, s, id, colleague, note, nil)
+}
+
+// HandWithOriginal is HandDraft if give is nil. Otherwise it first calls give for the received fax to which
+// the draft is a reply, and hands the draft to the deputy of a colleague who is away.
+func HandWithOriginal(ctx context.Context, s Sending, id, colleague, note string, give func(original string, to fax.Account) error) error {
 	a, err := s.Who(fax.MaySend)
 	if err != nil {
 		return err
@@ -37,18 +43,19 @@ func (s Sending) HandDraft(ctx context.Context, id, colleague, note string) erro
 	case !canSend(to):
 		return fax.Errorf(fax.Invalid, "the account %s is disabled or may not send faxes; choose another colleague", to.Name)
 	}
-	if original := d.Field("original"); original != "" {
+	original := d.Field("original")
+	if original != "" {
 		if _, err := sight.Of(s.Office, a).Find(original); err != nil {
 			return err
 		}
-		if sees, err := sight.Of(s.Office, to).Sees(original); err != nil || !sees {
-			return cmp.Or(err, fax.Errorf(fax.NotAllowed, "the account %s may not see the original fax; forward it to them first", to.Name))
-		}
+	}
+	named := to
+	if give != nil {
+		to = s.standIn(named, a)
 	}
 	if d, err = s.passSignatures(d, a, to); err != nil {
 		return err
 	}
-	d.Updated = max(access.Now(), d.Updated+1)
 	if me := (fax.Preparer{Account: a.Name, Born: a.Born}); !slices.Contains(d.Preparers, me) {
 		d.Preparers = append(d.Preparers, me)
 	}
@@ -56,8 +63,33 @@ func (s Sending) HandDraft(ctx context.Context, id, colleague, note string) erro
 	if _, err := ledger.Encode(c); err != nil {
 		return errDraftTooLarge()
 	}
+	var refusal error
+	if give != nil && d.Original != "" {
+		refusal = give(d.Original, named)
+		if refusal != nil && fax.KindOf(refusal) != fax.NotAllowed { // the colleague may see the fax anyway
+			return refusal
+		}
+	}
+	if sees, err := sight.Of(s.Office, to).Sees(original); original != "" && !sees {
+		return cmp.Or(err, refusal, fax.Errorf(fax.NotAllowed, "the account %s may not see the original fax", to.Name))
+	}
+	c.Draft.Updated = max(access.Now(), d.Updated+1)
 	_, err = s.Propose(ctx, c)
 	return err
+}
+
+// standIn returns the deputy of a colleague who is away, unless that is the giver or cannot send faxes.
+// Otherwise it returns the colleague.
+func (s Sending) standIn(colleague, giver fax.Account) fax.Account {
+	leave, err := s.Ledger.Deputy(colleague.Name)
+	if err != nil || !leave.Covers(access.Now()) {
+		return colleague
+	}
+	deputy, _, err := s.Ledger.Account(leave.Account)
+	if err != nil || deputy.Name == giver.Name || !canSend(deputy) {
+		return colleague
+	}
+	return deputy
 }
 
 // linkReply records the received fax that r answers, and the preparers of the draft that r sends. After
@@ -104,19 +136,7 @@ func (s Sending) allDrafts() ([]fax.Draft, error) {
 	if err != nil {
 		return nil, err
 	}
-	all, err := s.Ledger.Drafts(a)
-	for _, d := range all {
-		if h := d.Handover; h != nil {
-			colleague, _, err := s.Ledger.Account(h.Colleague)
-			if h.FullName, h.Absent = h.Colleague, true; err == nil && colleague.Born == h.Born {
-				h.FullName, h.Absent = cmp.Or(colleague.PersonName(), h.Colleague), !canSend(colleague)
-				if leave, _ := s.Ledger.Deputy(colleague.Name); leave.Covers(access.Now()) { // only a hint
-					h.Leave = leave
-				}
-			}
-		}
-	}
-	return all, err
+	return sight.Of(s.Office, a).Drafts(access.Now())
 }
 
 // maxColleagues limits the suggestions for HandDraft.
@@ -156,31 +176,5 @@ func (s Sending) Replies(_ context.Context, id string) (replies []fax.Reply, err
 	if sees, err := v.Sees(id); err != nil || !sees {
 		return nil, cmp.Or(err, sight.NotThere("fax", id))
 	}
-	stored, err := s.Ledger.Replies(id)
-	for _, one := range stored {
-		r := fax.Reply{By: s.personName(one.By), At: one.At, Back: one.Back, State: fax.Done}
-		if d := one.Draft; d != nil {
-			if r.State = ""; one.By == a.Name {
-				r.ID = d.ID
-			}
-			if d.Handover.Is(fax.HandoverReceived) {
-				r.From = s.personName(d.Handover.Colleague)
-			}
-		} else if j := one.Job; j != nil {
-			if r.State = j.State; j.State.Drawer() == fax.Failed && j.Resent != nil {
-				r.State = j.Resent.State
-			}
-			if answers, err := v.Answers(j.ID); err == nil { // the caller sees the job
-				r.ID, r.Answers = j.ID, answers
-			}
-		}
-		replies = append(replies, r)
-	}
-	return replies, err
-}
-
-// personName returns the full name of an account's person, or else the account name.
-func (s Sending) personName(account string) string {
-	a, _, _ := s.Ledger.Account(account) // a removed account has no full name
-	return cmp.Or(a.PersonName(), account)
+	return v.Replies(id)
 }

@@ -12,11 +12,7 @@ import (
 func (v Sight) Answers(id string) ([]fax.Answer, error) {
 	f, err := v.ReceivedNotJob(id)
 	if err == nil {
-		links, _, err := v.ledger.Answered(f.ID)
-		if err != nil {
-			return nil, err
-		}
-		return visible(links, func(a fax.Answer) error { _, err := v.jobByID(a.Job); return err })
+		return v.answered(f.ID)
 	} else if fax.KindOf(err) != fax.NotFound {
 		return nil, err
 	}
@@ -40,6 +36,15 @@ func (v Sight) Answers(id string) ([]fax.Answer, error) {
 	}
 	slices.SortStableFunc(all, func(a, b fax.Answer) int { return cmp.Compare(a.Received, b.Received) })
 	return all[:min(len(all), fax.MaxAnswers)], nil
+}
+
+// answered returns the links of a received fax to the jobs that it answers and that the account sees.
+func (v Sight) answered(id string) ([]fax.Answer, error) {
+	links, _, err := v.ledger.Answered(id)
+	if err != nil {
+		return nil, err
+	}
+	return visible(links, func(a fax.Answer) error { _, err := v.jobByID(a.Job); return err })
 }
 
 // prepared reports whether the account prepared a job as the reply to a fax that it still sees.

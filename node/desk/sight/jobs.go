@@ -12,8 +12,8 @@ import (
 // minPrefix is the minimum length of an id prefix.
 const minPrefix = 4
 
-// allTrays includes the trash, so that a prefix also finds a fax to restore.
-var allTrays = []fax.Tray{fax.TrayOpen, fax.TrayDone, fax.TrayTrash}
+// AllTrays includes the trash and junk, so that a prefix also finds a fax to restore.
+var AllTrays = []fax.Tray{fax.TrayOpen, fax.TrayDone, fax.TrayTrash, fax.TrayJunk}
 
 // Job returns a job by id, or by a prefix that is unique among the MaxList newest jobs that
 // the account may see. For the id of an order (a fax to several numbers) it returns a summary
@@ -31,7 +31,7 @@ func (v Sight) Job(id string) (fax.Job, error) {
 	if _, err := v.receivedByID(id); err == nil { // a received fax's full id is never treated as a prefix
 		return fax.Job{}, NotThere("job", id)
 	}
-	visible := ledger.JobFilter{Trays: allTrays}
+	visible := ledger.JobFilter{Trays: AllTrays}
 	if !v.account.Rights.Has(fax.MaySeeAll) {
 		in, err := v.sentDepartments()
 		if err != nil {

@@ -22,7 +22,7 @@ func (v Sight) Received(id string) (fax.ReceivedFax, error) {
 	if _, err := v.jobByID(id); err == nil { // a job's full id is never treated as a prefix
 		return fax.ReceivedFax{}, NotThere("received fax", id)
 	}
-	faxes, err := v.Inbox(ledger.Page{Trays: allTrays})
+	faxes, err := v.Inbox(ledger.Page{Trays: AllTrays})
 	if err != nil {
 		return fax.ReceivedFax{}, err
 	}

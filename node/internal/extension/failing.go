@@ -30,15 +30,15 @@ func (Unsupported) ReleaseUpload(ctx, string) error { return errMissing }
 func (Unsupported) SubmitReply(ctx, string, fax.Order) (fax.Job, error) {
 	return *new(fax.Job), errMissing
 }
-func (Unsupported) SendsFor(ctx, string) ([]string, error)      { return *new([]string), errMissing }
-func (Unsupported) SendAnyway(ctx, string) (fax.Job, error)     { return *new(fax.Job), errMissing }
-func (Unsupported) Unsend(ctx, string, *fax.Draft) error        { return errMissing }
-func (Unsupported) Draft(ctx, string) (fax.Draft, error)        { return *new(fax.Draft), errMissing }
-func (Unsupported) SaveDraft(ctx, fax.Draft) error              { return errMissing }
-func (Unsupported) AutosaveDraft(ctx, fax.Draft) error          { return errMissing }
-func (Unsupported) HandDraft(ctx, string, string, string) error { return errMissing }
-func (Unsupported) RecallDraft(ctx, string) error               { return errMissing }
-func (Unsupported) Colleagues(ctx) ([]fax.Colleague, error)     { return *new([]fax.Colleague), errMissing }
+func (Unsupported) SendsFor(ctx, string) ([]string, error)     { return *new([]string), errMissing }
+func (Unsupported) SendAnyway(ctx, string) (fax.Job, error)    { return *new(fax.Job), errMissing }
+func (Unsupported) Unsend(ctx, string, *fax.Draft) error       { return errMissing }
+func (Unsupported) Draft(ctx, string) (fax.Draft, error)       { return *new(fax.Draft), errMissing }
+func (Unsupported) SaveDraft(ctx, fax.Draft) error             { return errMissing }
+func (Unsupported) AutosaveDraft(ctx, fax.Draft) error         { return errMissing }
+func (Unsupported) HandOver(ctx, string, string, string) error { return errMissing }
+func (Unsupported) RecallDraft(ctx, string) error              { return errMissing }
+func (Unsupported) Colleagues(ctx) ([]fax.Colleague, error)    { return *new([]fax.Colleague), errMissing }
 func (Unsupported) FindOwnNumbers(ctx, string, int) ([]fax.Recipient, error) {
 	return *new([]fax.Recipient), errMissing
 }
@@ -53,9 +53,11 @@ func (Unsupported) PreviewMarks(ctx, fax.Order) (fax.Preview, error) {
 func (Unsupported) Signature(ctx) ([]byte, error)           { return *new([]byte), errMissing }
 func (Unsupported) SetSignature(ctx, string) error          { return errMissing }
 func (Unsupported) PrinterSecret(ctx, bool) (string, error) { return *new(string), errMissing }
+func (Unsupported) BatchComments(ctx, string) (int, error)  { return *new(int), errMissing }
 func (Unsupported) TriageIn(ctx, fax.List, fax.Action, []string) ([]fax.Triaged, error) {
 	return *new([]fax.Triaged), errMissing
 }
+func (Unsupported) Leave(ctx, string) (fax.Deputy, error)    { return *new(fax.Deputy), errMissing }
 func (Unsupported) PassOn(ctx, string, string, string) error { return errMissing }
 func (Unsupported) Deputy(ctx) (fax.Deputy, error)           { return *new(fax.Deputy), errMissing }
 func (Unsupported) SetDeputy(ctx, fax.Deputy) error          { return errMissing }

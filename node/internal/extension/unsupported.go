@@ -74,6 +74,7 @@ func (Unsupported) Listed(ctx, []string) error                                { 
 func (Unsupported) RoutingRules(ctx) ([]fax.RoutingRule, error)               { return nil, nil }
 func (Unsupported) Drafts(ctx) ([]fax.Draft, error)                           { return nil, nil }
 func (Unsupported) HandedDrafts(ctx) ([]fax.Draft, error)                     { return nil, nil }
+func (Unsupported) CountInbox(ctx) (fax.InboxCount, error)                    { return fax.InboxCount{}, nil }
 func (Unsupported) Replies(ctx, string) ([]fax.Reply, error)                  { return nil, nil }
 func (Unsupported) DiscardDraft(ctx, string) error                            { return nil }
 func (Unsupported) LookUpFax(ctx, string) (*fax.ReceivedFax, *fax.Job, error) { return nil, nil, nil }

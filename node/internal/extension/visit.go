@@ -46,7 +46,7 @@ type Visit interface {
 	SaveDraft(ctx context.Context, d fax.Draft) error
 	AutosaveDraft(ctx context.Context, d fax.Draft) error
 	DiscardDraft(ctx context.Context, id string) error
-	HandDraft(ctx context.Context, id, colleague, note string) error
+	HandOver(ctx context.Context, draft, colleague, note string) error
 	RecallDraft(ctx context.Context, id string) error
 	HandedDrafts(ctx context.Context) ([]fax.Draft, error)
 	Colleagues(ctx context.Context) ([]fax.Colleague, error)
@@ -66,10 +66,13 @@ type Visit interface {
 	// Stored faxes
 	Await(ctx context.Context, seq uint64)
 	LookUpFax(ctx context.Context, id string) (*fax.ReceivedFax, *fax.Job, error)
+	CountInbox(ctx context.Context) (fax.InboxCount, error)
+	BatchComments(ctx context.Context, id string) (int, error)
 	TriageIn(ctx context.Context, list fax.List, action fax.Action, ids []string) ([]fax.Triaged, error)
 	OfferedIn(ctx context.Context, list fax.List, id string) []fax.Action
 	MayWithdraw(ctx context.Context, id string, accounts, departments []string) bool
 	Assignees(ctx context.Context, id, text string, limit int) ([]string, error)
+	Leave(ctx context.Context, colleague string) (fax.Deputy, error)
 	AssigneeName(ctx context.Context, id, name string) (string, error)
 	PassOn(ctx context.Context, id, from, to string) error
 	PassesFrom(ctx context.Context, id string) (from []string, only bool)

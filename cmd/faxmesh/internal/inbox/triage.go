@@ -28,7 +28,7 @@ func (a *app) searchCommand() *cobra.Command {
 		Long: `List the faxes that match all words, newest first, from every drawer that you may
 see. A word matches part of a name, number, title or comment, or a date in this
 computer's time zone. It also matches labels, and the start of a word on the pages;
-the column TEXT then shows the passage. The trash is searched only with --tray trash.
+the column TEXT then shows the passage. Trash and junk are searched only with --tray.
 
 Near matches, such as a misread letter, may concern somebody else. They follow,
 labelled, in a table at a terminal. A pipe, a file and --json get them with --near.`,
@@ -105,12 +105,13 @@ labelled, in a table at a terminal. A pipe, a file and --json get them with --ne
 	part.Flags(cmd, "only faxes")
 	cli.LimitFlag(cmd, &q.Limit)
 	cmd.Flags().StringVar(&drawer, "drawer", "", "only this drawer: received, pending, sent or failed")
-	cmd.Flags().StringVar(&tray, "tray", "", "only faxes in this tray (triage state): open, done or trash")
+	cmd.Flags().StringVar(&tray, "tray", "", "only faxes in this tray (triage state): open, done, trash or junk")
 	cmd.Flags().StringVar(&q.Department, "department", "", "only faxes of this department")
 	cmd.Flags().StringVar(&q.Label, "label", "", "only faxes with exactly this label")
 	cmd.Flags().StringVar(&q.Owner, "owner", "", "only faxes that this `account` has sent, or that are assigned to it")
 	cmd.Flags().BoolVar(&q.Unseen, "unread", false, "only faxes that you have not read")
 	cmd.Flags().BoolVar(&q.ToDo, "todo", false, "list the faxes that wait for you, and your merge conflicts")
+	cmd.Flags().BoolVar(&q.Oldest, "oldest", false, "with --todo, start with the fax that has waited longest")
 	cmd.Flags().BoolVar(&withNear, "near", false, "also list near matches; --near=false omits them at a terminal")
 	cmd.Flags().BoolVar(&asJSON, "json", false, "print JSON")
 	return cmd
@@ -132,14 +133,15 @@ func (a *app) triageCommand() *cobra.Command {
 can be undone. To list the faxes in a tray, use "faxmesh search --tray".
 
 Your own list, each department's and everybody's have their own trays. --list
-names the one in which done, reopen, trash, restore and erase apply. Without it,
-trash applies to your own list, and the others to all of your lists.`,
+names the one in which done, junk, reopen, trash, restore and erase apply. Without
+it, trash applies to your own list, and the others to all of your lists.`,
 	},
 		a.actionCommand(fax.ActionTake, "Assign faxes of your department to yourself", "is yours"),
 		a.actionCommand(fax.ActionRelease, "Give back faxes that you have taken", "is given back"),
 		a.actionCommand(fax.ActionRecall, "Undo your last assignment of faxes", "is recalled"),
 		a.actionCommand(fax.ActionDone, "Mark faxes as done", "is done"),
-		a.actionCommand(fax.ActionReopen, "Mark faxes as not done", "is open"),
+		a.actionCommand(fax.ActionJunk, "Mark received faxes as junk", "is junk"),
+		a.actionCommand(fax.ActionReopen, "Mark faxes as not done, or not junk", "is open"),
 		a.actionCommand(fax.ActionTrash, "Move faxes to the trash", "is in the trash"),
 		a.actionCommand(fax.ActionDiscard, "Move faxes to the trash for everybody", "is in everybody's trash"),
 		a.actionCommand(fax.ActionRestore, "Take faxes out of the trash", "is restored"),
@@ -178,7 +180,7 @@ func (a *app) actionCommand(action fax.Action, short, outcome string) *cobra.Com
 		},
 	}
 	switch action {
-	case fax.ActionDone, fax.ActionReopen, fax.ActionTrash, fax.ActionRestore, fax.ActionErase:
+	case fax.ActionDone, fax.ActionJunk, fax.ActionReopen, fax.ActionTrash, fax.ActionRestore, fax.ActionErase:
 		cmd.Flags().StringVar((*string)(&list), "list", "", "apply only in this `list`: own, all or @DEPARTMENT")
 	}
 	return cmd

@@ -1,0 +1,198 @@
+package ledger
+
+import (
+	"cmp"
+	"context"
+	"math"
+	"slices"
+	"sync"
+
+	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/cluster/search"
+)
+
+// inboxIndex caches the turns of the cabinets whose inbox has been requested. Like the search index it is
+// not stored, and so it also covers the changes of an island and the records of an earlier release.
+type inboxIndex struct {
+	changes changeLog // location.ref of the faxes whose turns or readers may have changed
+
+	mu            sync.Mutex
+	cursor        uint64 // in changes
+	absent        []owner
+	dormantBefore fax.Millis
+	lists         map[inboxList][]*inboxEntry // oldest first
+	byRef         map[string][]*inboxEntry
+}
+
+// inboxList identifies the received or the outgoing faxes that are a cabinet's turn.
+type inboxList struct {
+	cabinet string // owner.prefix
+	kind    string // refReceived or refJob
+}
+
+// inboxEntry is a fax in an inboxList. It is never modified.
+type inboxEntry struct {
+	list        inboxList
+	ref         string // "" for a draft that is no reply
+	place       fax.Place
+	turn        fax.Turn
+	drawer      fax.Drawer
+	departments []uint64 // their creation indexes
+	viewers     []string // see draft.viewers
+	group       string   // an inbox has only the newest entry of a group; "" if there can be no other
+	draft       *fax.Draft
+}
+
+func compareEntries(a, b *inboxEntry) int {
+	if a.place != b.place {
+		return search.Compare(a.place, b.place)
+	}
+	return cmp.Compare(a.ref, b.ref)
+}
+
+// inboxEntries returns an entry for each cabinet whose turn the fax ref is.
+func (a attendance) inboxEntries(ref string, dormantBefore fax.Millis) (entries []*inboxEntry) {
+	var turns []turnMark
+	common := inboxEntry{ref: ref, viewers: a.d.viewers(ref)}
+	switch f, j := a.d.recordOf(ref); {
+	case f != nil && !a.d.dormant(ref, f.At, dormantBefore):
+		turns, common.drawer, common.departments = a.receivedTurns(f), fax.Received, f.DepBorn
+	case j != nil && !a.d.dormant(ref, j.Submitted, dormantBefore):
+		turns, common.drawer, common.departments = a.jobTurns(j), j.State.Drawer(), j.DepBorn
+		if j.State == fax.Queued && j.Order.Large() { // the order is late, not each of its faxes
+			common.group = refJob + j.Order.Order
+		}
+	}
+	if len(turns) > 1 {
+		common.group = cmp.Or(common.group, ref)
+	}
+	for _, m := range turns {
+		e := common
+		e.list, e.turn = inboxList{m.Owner.prefix(), ref[:1]}, m.Turn
+		e.place = fax.Place{At: m.Turn.At, ID: ref[1:]}
+		entries = append(entries, &e)
+	}
+	return entries
+}
+
+// entriesIn returns the current entries of the lists.
+func (l *Ledger) entriesIn(ctx context.Context, lists []inboxList, dormantBefore fax.Millis) (entries []*inboxEntry, err error) {
+	x := &l.inboxes
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	refs, cursor, complete := x.changes.since(x.cursor)
+	absence, err := l.Absence()
+	if err != nil {
+		return nil, err
+	}
+	if !complete || x.lists == nil || x.dormantBefore != dormantBefore || !slices.Equal(x.absent, absence.cabinets) {
+		x.lists, x.byRef, refs = map[inboxList][]*inboxEntry{}, map[string][]*inboxEntry{}, nil
+		x.absent, x.dormantBefore = absence.cabinets, dormantBefore
+	}
+	missing := slices.DeleteFunc(slices.Clone(lists), func(list inboxList) bool { return x.lists[list] != nil })
+	for _, list := range missing {
+		candidates, err := l.inboxCandidates(ctx, list, x.absent, dormantBefore)
+		if err != nil {
+			return nil, err
+		}
+		refs = append(refs, candidates...)
+	}
+	slices.Sort(refs)
+	refs = slices.Compact(refs)
+	var current []*inboxEntry
+	for batch := range slices.Chunk(refs, MaxList) {
+		err := inspect(l.view, func(d *draft) {
+			a := d.attendance()
+			for _, ref := range batch {
+				current = append(current, a.inboxEntries(ref, dormantBefore)...)
+			}
+		})
+		if err != nil {
+			return nil, err
+		}
+	}
+	for _, list := range missing {
+		x.lists[list] = []*inboxEntry{}
+	}
+	x.replace(refs, current)
+	x.cursor = cursor
+	for _, list := range lists {
+		entries = append(entries, x.lists[list]...)
+	}
+	return entries, nil
+}
+
+// replace makes current the entries of the faxes refs, in the lists that are loaded.
+func (x *inboxIndex) replace(refs []string, current []*inboxEntry) {
+	for _, ref := range refs {
+		for _, e := range x.byRef[ref] {
+			i, _ := slices.BinarySearchFunc(x.lists[e.list], e, compareEntries)
+			x.lists[e.list] = slices.Delete(x.lists[e.list], i, i+1)
+		}
+		delete(x.byRef, ref)
+	}
+	slices.SortFunc(current, compareEntries) // so that a new list is filled by appending
+	for _, e := range current {
+		if list, loaded := x.lists[e.list]; loaded {
+			i, _ := slices.BinarySearchFunc(list, e, compareEntries)
+			x.lists[e.list], x.byRef[e.ref] = slices.Insert(list, i, e), append(x.byRef[e.ref], e)
+		}
+	}
+}
+
+// inboxCandidates returns the location.ref of the faxes that may be in a list. It reads no records.
+func (l *Ledger) inboxCandidates(ctx context.Context, list inboxList, absent []owner, dormantBefore fax.Millis) (refs []string, err error) {
+	var prefixes []string
+	var unassigned []fax.Place
+	switch {
+	case list.kind == refJob:
+		for _, s := range []fax.State{fax.Queued, fax.Held, fax.Undone} {
+			prefixes = append(prefixes, list.cabinet+string(s)+"\x00") // as in queuePrefix
+		}
+	case list.cabinet != owner{}.prefix():
+		prefixes = []string{list.cabinet + "\x00"} // as in drawerPrefix
+	default: // nearly every fax stays open in everybody's list, so that list is searched and not read
+		q, err := search.Parse(fax.Search{Unassigned: true}, search.Asker{})
+		if err == nil {
+			unassigned, err = l.searchIndex.Find(ctx, []string{drawerPrefix(owner{})}, q, search.Span{Before: search.End}, math.MaxInt)
+		}
+		if err != nil {
+			return nil, err
+		}
+		for _, o := range absent {
+			prefixes = append(prefixes, drawerPrefix(o))
+		}
+	}
+	err = inspect(l.view, func(d *draft) {
+		add := func(at fax.Place) {
+			if !d.dormant(list.kind+at.ID, at.At, dormantBefore) {
+				refs = append(refs, list.kind+at.ID)
+			}
+		}
+		for _, at := range unassigned {
+			add(at)
+		}
+		for _, prefix := range prefixes {
+			c := d.state.cursor(bucketOf(prefix))
+			for k, _ := c.Seek([]byte(prefix)); hasPrefix(k, prefix); k, _ = c.Next() {
+				_, at := splitKey(string(k))
+				add(at)
+			}
+		}
+	})
+	return refs, err
+}
+
+// noteTurns records the effect of a write on the inboxIndex.
+func (t *touched) noteTurns(in bucket, key, value []byte) {
+	switch {
+	case in == inReceived:
+		t.turns = append(t.turns, refReceived+string(key))
+	case in == inJobs:
+		t.turns = append(t.turns, refJob+string(key))
+	case in == inViewers:
+		t.turns = append(t.turns, string(key[:slices.Index(key, 0)]))
+	case in == inMembers, in == inAccounts && value == nil:
+		t.allTurns = true
+	}
+}

@@ -1,0 +1,187 @@
+package ledger
+
+import (
+	"slices"
+
+	"github.com/faxmesh/faxmesh/clientlib/fax"
+)
+
+// Whose turn it is follows from a fax's record and from who is absent. The record stores only the order
+// in which the cabinets got the fax and handed it over. So no command has to return a fax when a colleague
+// leaves, is blocked or loses it, and no merge can leave an open fax with nobody.
+
+const (
+	lateAfter    = fax.Millis(60 * 60 * 1000) // a due job that has waited this long is its owner's turn
+	dormantAfter = 30 * retentionDay          // see dormantBefore
+)
+
+// awake is a key prefix in inAnswers: location.ref -> nothing. It exempts a fax from dormantBefore.
+const awake = "t"
+
+// turnMark is the latest occasion on which a cabinet got a fax.
+type turnMark struct {
+	Owner owner    `msgpack:"o"`
+	Turn  fax.Turn `msgpack:"t"`
+	Step  int      `msgpack:"s"` // orders the marks and handovers of one fax, which the nodes' clocks cannot
+}
+
+// markOf returns the mark of a cabinet. A deputy also has those of the accounts that it covers.
+func (f *receivedRecord) markOf(o owner) turnMark {
+	latest := turnMark{Owner: o, Turn: fax.Turn{At: f.At, Reason: fax.TurnReceived}}
+	for _, m := range f.Turns {
+		if m.Step > latest.Step && f.actsFor(o, m.Owner) {
+			latest.Turn, latest.Step = m.Turn, m.Step
+		}
+	}
+	return latest
+}
+
+// actsFor reports whether o is holder, or has f as its deputy.
+func (f *receivedRecord) actsFor(o, holder owner) bool {
+	return o.is(holder) || slices.ContainsFunc(f.Deputies, func(x deputation) bool { return x.Deputy.is(o) && x.For.is(holder) })
+}
+
+// lastMark returns the newest mark of any cabinet.
+func (f *receivedRecord) lastMark() turnMark {
+	if len(f.Turns) == 0 {
+		return f.markOf(owner{})
+	}
+	return f.Turns[len(f.Turns)-1]
+}
+
+// startTurn notes that the cabinets have got f. The caller must store f.
+func (d *draft) startTurn(f *receivedRecord, turn fax.Turn, cabinets ...owner) {
+	if !d.usesRevision7() {
+		return
+	}
+	if turn.Reason == "" {
+		turn.Reason = fax.TurnReceived
+	}
+	step := f.lastMark().Step + 1
+	f.Turns = slices.DeleteFunc(f.Turns, func(m turnMark) bool { return containsOwner(cabinets, m.Owner) })
+	for _, o := range cabinets {
+		f.Turns = append(f.Turns, turnMark{Owner: o, Turn: turn, Step: step})
+	}
+	d.mark(inAnswers, awake+refReceived+f.ID)
+}
+
+// startTurns is startTurn for the recipients of c. A fax that its author takes keeps its place in the inbox.
+func (c AssignFax) startTurns(d *draft, f *receivedRecord, accounts []owner, departments []*departmentRecord) {
+	at, cabinets := c.At, slices.Clone(accounts)
+	for _, r := range departments {
+		cabinets = append(cabinets, r.owner())
+	}
+	if len(cabinets) == 1 && cabinets[0].is(d.actor(actionOf(c).account())) {
+		at = f.markOf(owner{}).Turn.At
+		for _, r := range d.departmentsOf(cabinets[0]) {
+			at = max(at, f.markOf(r.owner()).Turn.At)
+		}
+	}
+	d.startTurn(f, fax.Turn{At: at}, cabinets...)
+}
+
+// sawTurn reports whether the author saw the handover or answer by which the cabinet o has f.
+func (d *draft) sawTurn(f *receivedRecord, o owner) bool {
+	t := f.markOf(o).Turn
+	return t.By == "" || d.saw("turn", f.ID, o.prefix(), t.By, number64(uint64(t.At)))
+}
+
+// canAct reports whether f is open in a cabinet in which somebody works.
+func (a attendance) canAct(f *receivedRecord, o owner) bool {
+	return f.stateIn(o) == trayState{} && containsOwner(f.recipients(), o) && !a.absent(o)
+}
+
+// receivedTurns returns the cabinets in whose inbox f is. The zero owner stands for the accounts that see
+// all received faxes.
+func (a attendance) receivedTurns(f *receivedRecord) (turns []turnMark) {
+	recipients := f.recipients()
+	switch {
+	case f.Junk || f.RouteBy != 0:
+		return nil
+	case len(recipients) == 0 && f.stateIn(owner{}) == trayState{}, a.abandoned(f):
+		return []turnMark{f.markOf(owner{})}
+	}
+	for _, o := range recipients {
+		if !a.canAct(f, o) || a.handedOver(f, o) || a.taken(f, o) {
+			continue
+		}
+		mark := f.markOf(o)
+		for _, h := range f.Handovers {
+			if h.suspends(f, o) {
+				mark.Turn.Reason, mark.Turn.By = fax.TurnReturned, h.To.Name
+			}
+		}
+		turns = append(turns, mark)
+	}
+	return turns
+}
+
+// taken reports whether o is a department for which a person is dealing with f.
+func (a attendance) taken(f *receivedRecord, o owner) bool {
+	if len(f.Assigned) == 0 {
+		return false
+	}
+	departments := a.d.existingDepartments([]owner{o})
+	return len(departments) == 1 && slices.ContainsFunc(f.recipients()[:len(f.Assigned)], func(person owner) bool {
+		works := departments[0].indexOf(person) >= 0 || fax.Fold(f.Taker) == fax.Fold(person.Name) && !a.d.inTeam(f, person)
+		return works && a.canAct(f, person) && f.markOf(person).Step >= f.markOf(o).Step
+	})
+}
+
+// jobTurns returns the cabinets in whose inbox j is: its owner's or, if the owner is absent, all others
+// that have it. The turn of a queued job may be in the future.
+func (a attendance) jobTurns(j *jobRecord) (turns []turnMark) {
+	turn := fax.Turn{At: max(j.Updated, j.Submitted), Reason: fax.TurnFailed}
+	switch {
+	case j.Tray != fax.TrayOpen || j.Resolved():
+		return nil
+	case j.State == fax.Queued:
+		turn = fax.Turn{At: max(j.Submitted, j.NotBefore) + lateAfter, Reason: fax.TurnLate}
+	case j.State != fax.Undone && (j.State != fax.Held || j.Stranger == nil): // any other hold is deliberate
+		return nil
+	}
+	for _, o := range j.owners() {
+		if o.is(j.owner()) != a.absent(j.owner()) {
+			turns = append(turns, turnMark{Owner: o, Turn: turn})
+		}
+	}
+	return turns
+}
+
+// dormantBefore returns the time before which a fax that has been read is in no inbox. Earlier releases
+// dropped a fax from the list after 30 days, so their users had no need to mark it as done. The limit stops
+// moving at the end of the upgrade.
+func (d *draft) dormantBefore(now fax.Millis) fax.Millis {
+	upgraded := fax.Millis(d.number(inMeta, keyUpgraded))
+	if upgraded == 0 {
+		return now - now%retentionDay - dormantAfter // whole days, because a change discards the inboxIndex
+	}
+	return upgraded - dormantAfter
+}
+
+// dormant reports whether the fax ref, received or submitted at the given time, falls under dormantBefore.
+func (d *draft) dormant(ref string, at, before fax.Millis) bool {
+	return at < before && d.has(inCounts, viewerCountKey(ref)) && !d.has(inAnswers, awake+ref)
+}
+
+// keepAwake keeps an old fax in the inbox when it is first read or reopened after the upgrade.
+func (d *draft) keepAwake(ref string) {
+	var at fax.Millis
+	switch f, j := d.recordOf(ref); {
+	case f != nil:
+		at = f.At
+	case j != nil:
+		at = j.Submitted
+	}
+	if d.has(inMeta, keyUpgraded) && at < d.dormantBefore(0) {
+		d.mark(inAnswers, awake+ref)
+	}
+}
+
+// recordOf returns the received fax or the job with the given location.ref, if it exists.
+func (d *draft) recordOf(ref string) (*receivedRecord, *jobRecord) {
+	if ref[:1] == refReceived {
+		return load[receivedRecord](d, inReceived, ref[1:]), nil
+	}
+	return nil, load[jobRecord](d, inJobs, ref[1:])
+}

@@ -120,6 +120,7 @@ var actionLabels = map[string]string{
 	"forget-station":      msg("Fax machine forgotten#history"),
 	"forward-failed":      msg("Forwarding failed#history"),
 	"lost-entry":          msg("From before a recovery or restore"),
+	"junk":                msg("Marked as junk#history"),
 	"hand-over":           msg("Data handed over#history"),
 	"hold":                msg("Put on hold#history"),
 	"import-fax":          msg("Imported"),

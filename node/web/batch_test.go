@@ -59,9 +59,7 @@ func TestPartCountsCommentsOfOriginal(t *testing.T) {
 		f, _, err := d.LookUpFax(ctx, id)
 		return *f, err
 	}
-	d.on.Comments = func(_ context.Context, id string) ([]fax.Comment, error) {
-		return map[string][]fax.Comment{"batch": {{}, {}}}[id], nil
-	}
+	d.on.BatchComments = func(context.Context, string) (int, error) { return 2, nil }
 	page := signedInAt(t, fakeLogin{d}).get("/fax/in1").Body.String()
-	equal(t, strings.Contains(page, "(2 comments)"), true)
+	equal(t, strings.Contains(page, "The original has 2 comments"), true)
 }

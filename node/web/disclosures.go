@@ -73,7 +73,7 @@ func (r *request) faxesWith(words string) (exact, near []string, err error) {
 		All:        true,
 		NoSnippets: true,
 		AddNear:    true,
-		Trays:      []fax.Tray{fax.TrayOpen, fax.TrayDone, fax.TrayTrash},
+		Trays:      []fax.Tray{fax.TrayOpen, fax.TrayDone, fax.TrayTrash, fax.TrayJunk},
 		Limit:      maxFoundFaxes,
 	})
 	for _, item := range found {

@@ -30,6 +30,7 @@ type overrides struct {
 	ClusterSettings     func(ctx context.Context) ([]fax.ClusterSetting, error)
 	Colleagues          func(ctx context.Context) ([]fax.Colleague, error)
 	Comment             func(ctx context.Context, faxID, id, text string) error
+	BatchComments       func(ctx context.Context, id string) (int, error)
 	Comments            func(ctx context.Context, id string) ([]fax.Comment, error)
 	Conflicts           func(ctx context.Context) ([]fax.MergeConflict, error)
 	Counts              func(ctx context.Context) ([]fax.Count, error)
@@ -47,7 +48,7 @@ type overrides struct {
 	Find                func(ctx context.Context, words, book string, all bool, least fax.Likeness, limit int) ([]fax.Found, error)
 	FindJobs            func(ctx context.Context, f fax.JobFilter, words string) ([]fax.Job, error)
 	FullName            func(ctx context.Context, account string) (string, error)
-	HandDraft           func(ctx context.Context, id, colleague, note string) error
+	HandOver            func(ctx context.Context, id, colleague, note string) error
 	HandedDrafts        func(ctx context.Context) ([]fax.Draft, error)
 	History             func(ctx context.Context, id string) ([]fax.Activity, error)
 	Job                 func(ctx context.Context, id string) (fax.Job, error)
@@ -180,6 +181,13 @@ func (o *fakeDesk) Comment(ctx context.Context, faxID, id, text string) error {
 	return nil
 }
 
+func (o *fakeDesk) BatchComments(ctx context.Context, id string) (int, error) {
+	if o.on.BatchComments != nil {
+		return o.on.BatchComments(ctx, id)
+	}
+	return o.absent.BatchComments(ctx, id)
+}
+
 func (o *fakeDesk) Comments(ctx context.Context, id string) ([]fax.Comment, error) {
 	if o.on.Comments != nil {
 		return o.on.Comments(ctx, id)
@@ -305,11 +313,11 @@ func (o *fakeDesk) FullName(ctx context.Context, account string) (string, error)
 	return o.absent.FullName(ctx, account)
 }
 
-func (o *fakeDesk) HandDraft(ctx context.Context, id, colleague, note string) error {
-	if o.on.HandDraft != nil {
-		return o.on.HandDraft(ctx, id, colleague, note)
+func (o *fakeDesk) HandOver(ctx context.Context, id, colleague, note string) error {
+	if o.on.HandOver != nil {
+		return o.on.HandOver(ctx, id, colleague, note)
 	}
-	return o.absent.HandDraft(ctx, id, colleague, note)
+	return o.absent.HandOver(ctx, id, colleague, note)
 }
 
 func (o *fakeDesk) HandedDrafts(ctx context.Context) ([]fax.Draft, error) {

@@ -56,11 +56,16 @@ func (r *request) back() string {
 }
 
 func (r *request) comment(id string) error {
-	text := strings.TrimSpace(strings.ReplaceAll(r.PostFormValue("text"), "\r\n", "\n"))
-	if text == "" {
+	text := r.postedComment()
+	if text == "" || id == "" {
 		return nil
 	}
 	return r.visit.Comment(r.Context(), id, r.idFrom("who", "page", "text"), text)
+}
+
+// postedComment returns the comment of a form, which the dialog of a draft calls a note.
+func (r *request) postedComment() string {
+	return strings.TrimSpace(strings.ReplaceAll(r.PostFormValue("text")+r.PostFormValue("note"), "\r\n", "\n"))
 }
 
 func (r *request) take(id string) error { return r.visit.Take(r.Context(), id) }

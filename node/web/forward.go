@@ -1,6 +1,7 @@
 package web
 
 import (
+	"cmp"
 	"errors"
 	"net/http"
 	"strings"
@@ -15,6 +16,7 @@ type forwardResponse struct {
 	Assigned bool   `json:"assigned"` // to accounts or departments, which can be undone
 	Fax      string `json:"fax"`      // the fax that the recipients got: the original or a part of it
 	Partly   bool   `json:"partly"`   // some pages were left out
+	Left     bool   `json:"left"`     // the fax has left the user's inbox
 }
 
 // forward handles the Forward form. It passes the fax, or its selected pages, to the recipients
@@ -44,25 +46,44 @@ func (r *request) forward() error {
 	if err != nil {
 		return r.afterAction(err)
 	}
-	assigned := to.number == ""
 	text := r.T(outcomes[actionAssign].text, 1)
 	if f.Total > 1 {
 		text = r.T("%s forwarded.", r.forwardedPages)
 	}
-	if pages != nil && assigned {
+	if pages != nil && to.number == "" {
 		id = r.faxID()
 	}
-	if err = r.comment(id); err != nil { // the fax has gone all the same
-		text += " " + r.T("The comment “%s” was not saved. %s", r.PostFormValue("text"), r.errorText(r.Request, r.Locale, err))
+	return r.confirmForward(id, to, pages != nil, text)
+}
+
+// confirmForward saves the posted comment on the fax that a receiver has got, and responds. text is the
+// confirmation, unless the whole fax was handed to one colleague.
+func (r *request) confirmForward(id string, to receiver, partly bool, text string) error {
+	handed := len(to.accounts) > 0 && !partly && !fax.Names(to.accounts, r.session().Account)
+	if handed && len(to.accounts)+len(to.departments) == 1 {
+		text = r.T("Handed over to %s.", r.personName(to.accounts[0]))
+	}
+	text = strings.TrimSpace(text + " " + r.away(to.accounts...))
+	err := r.comment(id)
+	if err != nil { // the fax has gone all the same
+		text += " " + r.T("The comment “%s” was not saved. %s", r.postedComment(), r.errorText(r.Request, r.Locale, err))
 	}
 	switch {
 	case fromScript(r.Request):
-		return r.json(forwardResponse{text, assigned, id, pages != nil})
+		return r.json(forwardResponse{Text: text, Assigned: to.number == "", Fax: id, Partly: partly, Left: handed})
 	case err != nil:
 		r.renderPublic(r.w, r.Locale, http.StatusOK, "problem", text)
 		return nil
 	}
 	return r.afterAction(nil)
+}
+
+// OwnReply returns the ID of the user's draft of a reply to the fax, or "".
+func (p viewerPage) OwnReply() (id string) {
+	for _, n := range p.Replies {
+		id = cmp.Or(id, n.draft)
+	}
+	return id
 }
 
 // partialPages returns the page numbers of f that are selected in the posted form, or nil if
@@ -80,7 +101,13 @@ func (r *request) partialPages(f *faxView) (numbers []int, err error) {
 // assign assigns fax id to accounts and departments. If pages is not nil, it assigns a new fax made
 // of only those pages instead; that fax's ID is r.faxID().
 func (r *request) assign(id string, pages []int, to receiver) error {
-	if pages == nil {
+	switch draft := r.PostFormValue("draft"); {
+	case draft != "" && (pages != nil || len(to.accounts) != 1 || len(to.departments) > 0):
+		return fax.Errorf(fax.Invalid, "A prepared reply goes with the whole fax, to one colleague.")
+	case draft != "":
+		_, err := r.handOver(draft, to.accounts[0])
+		return err
+	case pages == nil:
 		return r.visit.AssignTo(r.Context(), id, to.accounts, to.departments)
 	}
 	return r.visit.AssignPages(r.Context(), id, r.faxID(), pages, to.accounts, to.departments)

@@ -57,6 +57,7 @@ type suggestion struct {
 	Value  string `json:"value"` // the text that it puts into the field
 	Name   string `json:"name"`
 	Number string `json:"number,omitempty"`
+	Away   string `json:"away,omitempty"` // see request.away
 }
 
 // forwardOffer is a receiver that a text in the Forward dialog stands for.
@@ -64,7 +65,7 @@ type forwardOffer struct {
 	suggestion
 	Label  string `json:"label,omitempty"` // pages of earlier releases show it beside Value
 	Token  string `json:"token"`
-	Action string `json:"action"`          // for the button, as "Give to anna"
+	Action string `json:"action"`          // for the button, as "Hand over to anna"
 	Dials  bool   `json:"dials,omitempty"` // the fax leaves the cluster
 	Typed  bool   `json:"typed,omitempty"` // Value is the typed text, not a completion
 
@@ -90,7 +91,10 @@ func (r *request) offerAssignees(id, text string) ([]forwardOffer, error) {
 	if shown != text {
 		offer.Label = shown
 	}
-	if r.mustPassOn(id, to) {
+	offer.Away = r.away(to.accounts...)
+	if len(to.departments) == 0 {
+		offer.Action = r.T("Hand over to %s", shown)
+	} else if r.mustPassOn(id, to) {
 		offer.Action = r.T("Pass on to %s and give up access", shown)
 	}
 	return []forwardOffer{offer}, nil
@@ -110,7 +114,7 @@ func (r *request) offerNumber(text string, to receiver) forwardOffer {
 	if n, _ := phone.Read(to.number); international != "" {
 		shown = r.InlinePhone(international) + phone.Mask(n.MarkedAfter())
 	}
-	offer := forwardOffer{suggestion: suggestion{text, text, r.Phone(phone.Redact(to.number))}, Token: to.token(), Action: r.T("Fax to %s#action", shown), Dials: true, receiver: to}
+	offer := forwardOffer{suggestion: suggestion{Value: text, Name: text, Number: r.Phone(phone.Redact(to.number))}, Token: to.token(), Action: r.T("Fax to %s#action", shown), Dials: true, receiver: to}
 	offer.Label = offer.Number
 	if to.name != "" {
 		offer.Action = r.T("Fax to %s#action", to.name+", "+shown)

@@ -18,20 +18,33 @@ type handoverForm struct {
 	State     badge  // where the draft came from, and the note
 	Colleague string // the account that the dialog suggests
 	FullName  string // of that account
+	Away      string // see request.away
 }
 
 // handoverForm suggests handing d back to its giver, or else to the colleague who got the last draft.
 func (r *request) handoverForm(d fax.Draft) handoverForm {
-	if d.Handover != nil {
-		return handoverForm{r.handoverBadge(d.Handover), d.Handover.Colleague, d.Handover.FullName}
-	}
+	h := d.Handover
 	all, _ := r.visit.HandedDrafts(r.Context()) // the suggestion is optional
-	for _, other := range slices.Backward(all) {
-		if other.Handover.Is(fax.HandoverGiven) {
-			return handoverForm{Colleague: other.Handover.Colleague, FullName: other.Handover.FullName}
+	for _, other := range all {
+		if d.Handover == nil && other.Handover.Is(fax.HandoverGiven) {
+			h = other.Handover
 		}
 	}
-	return handoverForm{}
+	if h == nil {
+		return handoverForm{}
+	}
+	return handoverForm{r.handoverBadge(d.Handover), h.Colleague, h.FullName, r.away(h.Colleague)}
+}
+
+// away returns a notice for each of the accounts that is on leave.
+func (r *request) away(accounts ...string) (text string) {
+	for _, account := range accounts {
+		if leave, _ := r.visit.Leave(r.Context(), account); leave.Account != "" { // the deputy gets the fax even without the notice
+			lastDay := r.Date((leave.Until - 1).Time())
+			text += " " + r.T("%s is away until %s. Deputy: %s.", r.personName(account), lastDay, r.personName(leave.Account))
+		}
+	}
+	return strings.TrimSpace(text)
 }
 
 func (r *request) handoverBadge(h *fax.Handover) badge {
@@ -45,7 +58,7 @@ func (r *request) handoverBadge(h *fax.Handover) badge {
 	case h.Absent:
 		return badge{Colour: "warn", Sign: "alarm", Head: r.T("%s can no longer send this draft. Take it back.", h.FullName)}
 	case h.Leave.Account != "":
-		return badge{Colour: "warn", Sign: "alarm", Head: r.T("%s is away until %s. Deputy: %s.", h.FullName, r.Date((h.Leave.Until - 1).Time()), r.personName(h.Leave.Account))}
+		return badge{Colour: "warn", Sign: "alarm", Head: r.away(h.Colleague)}
 	}
 	return badge{Sign: "clock", Text: r.T("Waiting for %s#person", h.FullName), Head: r.T("With %s.", h.FullName), More: h.Note}
 }
@@ -64,7 +77,7 @@ func hasDraftOf(drafts []fax.Draft, id string) bool {
 }
 
 // finishOriginal marks the original of a handed draft as done in the user's own list, so that it
-// does not take the draft's place in To do.
+// does not take the draft's place in the inbox.
 func (r *request) finishOriginal(id string) {
 	if id == "" {
 		return
@@ -79,7 +92,7 @@ func afterHanded(h *fax.Handover) string {
 	return "/drafts/next?after=" + strconv.FormatInt(int64(h.At), 10)
 }
 
-// nextHanded redirects to the next draft that the user was handed, or to To do.
+// nextHanded redirects to the next draft that the user was handed, or to the inbox.
 func (r *request) nextHanded() error {
 	all, err := r.visit.HandedDrafts(r.Context())
 	if err != nil {
@@ -94,41 +107,37 @@ func (r *request) nextHanded() error {
 	return nil
 }
 
-// handDraft hands a saved draft to a colleague, given by account or full name. One who may not see its
-// original is first forwarded that fax, as the dialog announces.
+// handDraft handles the dialog of an open draft. It takes the colleague's account or full name.
 func (r *request) handDraft() error {
-	ctx, id, colleague := r.Context(), r.field("draft"), r.field("colleague")
-	note := strings.ReplaceAll(r.field("note"), "\r\n", "\n")
-	d, err := r.visit.Draft(ctx, id)
-	if err == nil {
-		err = r.pinRecipients(d)
+	colleague := r.field("colleague")
+	original, err := r.handOver(r.field("draft"), colleague)
+	if fax.KindOf(err) == fax.NotFound {
+		switch named, similar := r.colleaguesNamed(original, colleague); {
+		case len(named) > 1:
+			return fax.Errorf(fax.Invalid, "Several colleagues have this name. Choose one from the list.")
+		case len(named) == 1:
+			colleague = named[0]
+			_, err = r.handOver(r.field("draft"), colleague)
+		case len(similar) > 0:
+			return fax.Errorf(fax.NotFound, "No colleague has exactly this name. Did you mean %s?", strings.Join(similar, "; "))
+		}
 	}
 	if err != nil {
 		return err
 	}
-	original := d.Field("original")
-	if err = r.visit.HandDraft(ctx, id, colleague, note); fax.KindOf(err) == fax.NotFound {
-		if named, similar := r.colleaguesNamed(original, colleague); len(named) > 1 {
-			return fax.Errorf(fax.Invalid, "Several colleagues have this name. Choose one from the list.")
-		} else if len(named) == 1 {
-			colleague = named[0]
-			err = r.visit.HandDraft(ctx, id, colleague, note)
-		} else if len(similar) > 0 {
-			return fax.Errorf(fax.NotFound, "No colleague has exactly this name. Did you mean %s?", strings.Join(similar, "; "))
-		}
+	return r.confirmForward(original, receiver{accounts: []string{colleague}}, false, "")
+}
+
+// handOver hands a saved draft to a colleague, along with its original, whose ID it returns.
+func (r *request) handOver(draft, colleague string) (original string, err error) {
+	d, err := r.visit.Draft(r.Context(), draft)
+	if err == nil {
+		err = r.pinRecipients(d)
 	}
-	if fax.KindOf(err) == fax.NotAllowed && original != "" && r.visit.AssignTo(ctx, original, []string{colleague}, nil) == nil {
-		err = r.visit.HandDraft(ctx, id, colleague, note)
+	if err == nil {
+		err = r.visit.HandOver(r.Context(), draft, colleague, r.postedComment())
 	}
-	if err == nil && original != "" && note != "" {
-		if err := r.visit.Comment(ctx, original, r.cfg.NewID(), note); err != nil { // the draft still has the note
-			r.cfg.Log.Warn("cannot add the note of a handover as a comment", "fax", original, "err", err)
-		}
-	}
-	if err == nil && d.Handover.Is(fax.HandoverReceived) {
-		r.finishOriginal(original)
-	}
-	return r.afterAction(err)
+	return d.Field("original"), err
 }
 
 // pinRecipients replaces the names and groups in a draft by their numbers, because a colleague has
@@ -148,8 +157,8 @@ func (r *request) pinRecipients(saved fax.Draft) error {
 	return r.visit.SaveDraft(r.Context(), saved)
 }
 
-// recallDraft takes a draft back. The colleague may have its original for another reason than the
-// handover, so the next page leaves the withdrawal of that fax to the user.
+// recallDraft takes a draft back. Undo also recalls its original. Later, the colleague may have that fax
+// for another reason, so the next page leaves its withdrawal to the user.
 func (r *request) recallDraft() error {
 	id := r.field("draft")
 	all, err := r.visit.HandedDrafts(r.Context())
@@ -157,6 +166,9 @@ func (r *request) recallDraft() error {
 		err = r.visit.RecallDraft(r.Context(), id)
 	}
 	i := slices.IndexFunc(all, func(d fax.Draft) bool { return d.ID == id && d.Field("original") != "" })
+	if err == nil && i >= 0 && r.PostForm.Has("undo") {
+		_, err = r.visit.Triage(r.Context(), fax.ActionRecall, []string{all[i].Field("original")})
+	}
 	if err != nil || i < 0 || fromScript(r.Request) {
 		return r.afterAction(err)
 	}
@@ -199,7 +211,7 @@ func (r *request) colleagues() error {
 		return r.json(names)
 	}
 	for _, account := range slices.Sorted(maps.Keys(names)) {
-		offer := suggestion{Value: account, Name: names[account]}
+		offer := suggestion{Value: account, Name: names[account], Away: r.away(account)}
 		if offer.Name != account { // full names are not unique
 			offer.Name += " (" + account + ")"
 		}

@@ -6,6 +6,7 @@ import (
 	"net/url"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 )
@@ -19,7 +20,7 @@ func handoverDesk(assigned []string, mayWithdraw bool) *fakeDesk {
 		return []fax.Draft{{ID: "d1", Fields: []fax.DraftField{{Name: "original", Value: in.ID}},
 			Handover: &fax.Handover{State: fax.HandoverGiven, Colleague: "helen"}}}, nil
 	}
-	d.on.HandDraft = func(_ context.Context, _, colleague, _ string) error {
+	d.on.HandOver = func(_ context.Context, _, colleague, _ string) error {
 		if colleague != "helen" {
 			return fax.Errorf(fax.NotFound, "there is no account %q", colleague)
 		}
@@ -84,6 +85,30 @@ func TestHandoverToColleagueOnLeave(t *testing.T) {
 		c.setUp(c.admin.SetDeputy(t.Context(), leave))
 		equal(t, strings.Contains(b.get("/todo").Body.String(), "Deputy: dora."), leave.From == 1)
 	}
+}
+
+func TestForwardHandsOverThePreparedReply(t *testing.T) {
+	c := newCluster(t)
+	c.AddPerson("dora", testPassword, fax.Individual)
+	b := c.browser(fax.Individual | fax.MayAssign | fax.MaySeeReceived)
+	c.PutReceived(fax.ReceivedFax{ID: "form", Node: "north", At: fax.At(time.Now())}, nil)
+	c.setUp(c.admin.SetDeputy(t.Context(), fax.Deputy{Account: "dora", From: 1, Until: 4e12}))
+	b.postMultipart("/draft", fields("draft=d1&original=form&to=0301234567"))
+	shows := func(address, text string) bool { return strings.Contains(b.get(address).Body.String(), text) }
+	equal(t, shows("/fax/form", `name="draft" value="d1" checked`), true)
+	equal(t, shows("/fax/form/recipients?words=ana", "Deputy: dora."), true)
+	equal(t, shows("/colleagues?offers=1&original=form&words=ana", "Deputy: dora."), true)
+
+	equal(t, b.post("/fax/form/forward", fields("who=ana,dora&draft=d1")).Code, http.StatusBadRequest)
+	b.post("/fax/form/forward", fields("who=ana&draft=d1&text=Please+sign"))
+	equal(t, shows("/fax/form", "The reply is waiting for dora"), true)
+	equal(t, shows("/todo", `id="row-form"`), false)
+
+	b.post("/drafts/recall", fields("draft=d1&undo=1"))
+	equal(t, shows("/fax/form", "You are preparing a reply"), true)
+	f, err := c.admin.ReceivedFax(t.Context(), "form")
+	c.setUp(err)
+	equal(t, len(f.Assigned), 0)
 }
 
 func TestStaleFormAfterHandover(t *testing.T) {

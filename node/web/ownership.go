@@ -74,7 +74,7 @@ func (r *request) passOn(id string, to receiver, pages []int) error {
 	case err != nil:
 		return r.afterAction(err)
 	case fromScript(r.Request):
-		return r.json(forwardResponse{Text: r.T("Passed on to %s.", to.departments[0]), Fax: id})
+		return r.json(forwardResponse{Text: r.T("Passed on to %s.", to.departments[0]), Fax: id, Left: true})
 	}
 	http.Redirect(r.w, r.Request, "/", http.StatusSeeOther)
 	return nil

@@ -44,9 +44,9 @@ func (r *request) describePart(f *faxView) *partNote {
 		return nil
 	}
 	note := &partNote{}
+	note.Comments, _ = r.visit.BatchComments(r.Context(), f.ID) // the original may have been deleted
 	if r.faxName(f.partOf) != "" {
-		comments, _ := r.visit.Comments(r.Context(), f.partOf) // the link works without their number
-		note.Original, note.Comments = "/fax/"+f.partOf, len(comments)
+		note.Original = "/fax/" + f.partOf
 	}
 	entries, _ := r.visit.History(r.Context(), f.ID) // after an error, the note omits the page numbers
 	for _, e := range entries {

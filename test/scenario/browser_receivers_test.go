@@ -42,7 +42,7 @@ func TestBrowserNamesReceivers(t *testing.T) {
 	click(".actions > [commandfor=forward]")
 	b.write("#forward-to", "nurse")
 	w.awaitScript(b, `document.querySelectorAll("#forward-choices input").length`, "2")
-	b.expect(button, "Give to nurse")
+	b.expect(button, "Hand over to nurse")
 	b.expect(message, "false")
 	click("#forward-choices :last-child input")
 	b.expect(button, "Fax to nurse, 0202")

@@ -1,5 +1,6 @@
 // @ts-check
 // Saves a form as a draft a moment after each change, and hands that draft to a colleague.
+import { keepInput } from "./kept-input.js";
 import { go, post, request, writes } from "./page.js";
 import { t } from "./text.js";
 
@@ -105,7 +106,7 @@ function offerHandover(form, save) {
       const fields = new FormData(dialog);
       fields.set("draft", form.draft.value);
       if (dialog.colleague.value === dialog.colleague.defaultValue) fields.set("colleague", dialog.colleague.dataset.account); // full names are not unique
-      await post("/drafts/hand", fields);
+      keepInput({ ...await post("/drafts/hand", fields), draft: form.draft.value, address: location.href }, "handed"); // see dialogs.js
       form.inert = true;
       go(form.next?.value ?? "/drafts");
     } catch (error) {

@@ -1,6 +1,7 @@
 // Dialogs that change or forward a fax are submitted in the background, so that an error stays beside the input.
+import { discardInput, keptInput } from "./kept-input.js";
 import { chosen } from "./list.js";
-import { all, newFormKey, one, post, retryKeys, say } from "./page.js";
+import { all, go, newFormKey, one, post, retryKeys, say, sayFailure } from "./page.js";
 import { t } from "./text.js";
 
 const retryPeriod = 8000, retryDelay = 1000;
@@ -111,7 +112,20 @@ function describeReceiver(form) {
   const offer = chosenReceiver(form);
   one(".main", form).textContent = offer?.action ?? t("Forward");
   form.classList.toggle("dials", !!offer?.dials);
+  form.draft?.parentElement.toggleAttribute("hidden", !!offer?.dials);
+  showAway(form, offer);
 }
+
+const showAway = (form, offer) => one("[data-away]", form).replaceChildren(offer?.away ?? "");
+for (const type of ["picked", "offered"]) document.addEventListener(type, ({ target: field, detail }) => {
+  const offers = [detail].flat();
+  if (field.id === "colleague") showAway(field.form, offers.find(o => offers.length === 1 || o.value === field.value));
+});
+
+// Handing over an open draft leaves its page, so the next page confirms it.
+const handed = keptInput("handed");
+discardInput("handed");
+if (handed) say(handed.text, () => post("/drafts/recall", { draft: handed.draft, undo: 1 }).then(() => go(handed.address), e => sayFailure(e.message)));
 
 // showChoices lists the receivers that the text stands for. A choice survives newer offers for the same
 // text. Otherwise a colleague is preselected, and a number only if the text has no other meaning.

@@ -219,7 +219,7 @@ func (o *fixture) operations() []operation {
 		{"`search --drawer received`", map[string]request{wire.AskSearchFaxes.Name: func(s fax.Session) error {
 			return errorOf(d.VisitOf(s).SearchFaxes(ctx, fax.Query{Drawer: fax.Received}))
 		}}},
-		{"`triage done`, `triage reopen`, `triage take`, `triage release`, `triage recall`", map[string]request{wire.AskTriage.Name: func(s fax.Session) error {
+		{"`triage done`, `triage junk`, `triage reopen`, `triage take`, `triage release`, `triage recall`", map[string]request{wire.AskTriage.Name: func(s fax.Session) error {
 			return errorOf(d.VisitOf(s).Triage(ctx, fax.ActionReopen, []string{own}))
 		}}},
 		{"`triage trash`, `triage discard`, `triage restore`, `triage erase`: as `delete`", map[string]request{wire.AskTriage.Name + " of the trash": func(s fax.Session) error {
@@ -313,7 +313,7 @@ func (o *fixture) operations() []operation {
 		{"`cancel`, `hold`, `resume`: another's fax", map[string]request{wire.CmdDirect + " of others": o.directs(otherJob)}},
 		{"`assign`: what was assigned to yourself", map[string]request{wire.CmdAssign + " own": func(s fax.Session) error { return on(d.VisitOf(s).AssignTo(ctx, own, []string{"other"}, nil)) }}},
 		{"`assign`, `unassign`", o.assigns("mate", others)},
-		{"`assign`: to members of the department", map[string]request{wire.CmdAssign: toMate[wire.CmdAssign]}},
+		{"`assign`: a fax of the department, to colleagues", map[string]request{wire.CmdAssign: toMate[wire.CmdAssign]}},
 		{"`unassign`: a fax of the department", map[string]request{wire.CmdWithdraw: toMate[wire.CmdWithdraw]}},
 		{"`assign --from`", map[string]request{wire.AskPassOn.Name: func(s fax.Session) error {
 			name := o.id("unit")

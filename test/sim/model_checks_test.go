@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -115,6 +116,7 @@ func (w *world) finish() {
 		}
 	}
 	a.checkArrivals()
+	w.checkTurns(a.admin.host, slices.Collect(maps.Keys(a.shown)))
 	a.checkDeliveries()
 	a.checkWebhook()
 	a.checkStaffMail()

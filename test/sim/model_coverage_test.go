@@ -39,6 +39,8 @@ var exempt = map[string]string{
 
 	"it needs an exact oracle; see TestModelSight": `TransferFax SetDeputy EndLeaves`,
 
+	"it needs two people who work in turn; see TestModelTurns": `RecallFax`,
+
 	"it needs a limited administrator; see TestModelHelpdesk": `SetHelpdesk AddMember`,
 
 	"only a list of more than 60 faxes uses it; see TestLongListIsOneEntry in package desk": `NoteListing`,

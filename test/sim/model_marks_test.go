@@ -55,6 +55,7 @@ func (w *world) sendMarked(s step) {
 	doc, what, files := &h.document, "faxes a marked copy of "+h.name, []clientlib.Document(nil)
 	if s.how%2 == 0 && !h.rotated && h.fax.Status == 0 && h.fax.Header == nil {
 		o.Original = h.fax.ID
+		h.bringBack(w.newWrite(u.person, u.host, "the failure of the copy"))
 	} else {
 		doc, what = w.newDocument(1), "sends a redacted file"
 		bar := bits.TrailingZeros(uint(doc.pages[0]))

@@ -196,6 +196,7 @@ type arrival struct {
 	rotated      bool
 	closed       bool // a person has closed it, or tried to
 	given        []gift
+	handovers    []gift // to accounts; unlike given, also those that may have failed
 }
 
 // A gift is an assignment of a fax.

@@ -57,6 +57,16 @@ func (o *sights) give(id, name string, work bool) {
 	}
 }
 
+// handOver is give, and also reaches the deputy of somebody who had the fax before.
+func (o *sights) handOver(id, name string, work bool) {
+	o.give(id, name, work)
+	f := o.find(id)
+	_, holds := f.holders[name]
+	if _, deputyHolds := f.holders[o.deputies[name]]; holds && !deputyHolds {
+		f.deputies[name] = o.deputies[name]
+	}
+}
+
 func (o *sights) passOn(by, id, from, to string) {
 	f := o.find(id)
 	if f.department != from || !o.isMember(by, from) {

@@ -213,13 +213,13 @@ func (c *clinic) takeWork(s step) {
 	}
 }
 
-// give lets a member hand a fax to another, or else the administrator assign it.
+// give lets a member hand a fax to a colleague, or else the administrator assign it.
 func (c *clinic) give(s step) {
 	u, o, f := c.choose(s)
 	to := pick(clinicStaff, s.how)
 	work := o.isMember(u.person.name, f.department) && o.isMember(to, f.department)
 	_, holds := f.holders[u.person.name]
-	allowed := work
+	allowed := o.isMember(u.person.name, f.department)
 	if to == u.person.name || holds && !work {
 		var err error
 		u, err = c.login(admin, u.host)
@@ -227,7 +227,7 @@ func (c *clinic) give(s step) {
 		work, allowed = o.isMember(to, f.department), true
 	}
 	c.try(u, fmt.Sprintf("gives %s to %s", f.id, to), allowed, func(ctx context.Context) error { return u.Assign(ctx, f.id, []string{to}) },
-		func(o *sights) { o.give(f.id, to, work) })
+		func(o *sights) { o.handOver(f.id, to, work) })
 }
 
 func (c *clinic) passOn(s step) {

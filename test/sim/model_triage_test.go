@@ -168,6 +168,9 @@ func (h *handle) changeFor(c *write, action fax.Action, people ...*person) {
 	for _, p := range people {
 		same := c.informed && after != nil && after.holders[p.name] == p
 		h.in(p).change(c, action, !same)
+		if action == "give" && !p.department {
+			h.handovers = append(h.handovers, gift{c, p})
+		}
 		if same && c.sure && action == "give" {
 			h.given = append(h.given, gift{c, p})
 		}
@@ -245,8 +248,11 @@ func (w *world) putAway(s step) {
 		h.in(admin).change(c, "give", true)
 		h.deleted.change(c, "add", true) // if nobody else has it
 	case fax.ActionDone, fax.ActionReopen:
-		h.move(c, action, func(in *person) bool { return in == p || w.wasMember[membership{in, p}] },
-			func(in *person) bool { return in == p || c.shared != 0 && slices.Contains(h.view.departmentsOf(p), in) })
+		waiting := h.waitingFor(p, true)
+		h.move(c, action, func(in *person) bool { return in == p || w.wasMember[membership{in, p}] || waiting[in] },
+			func(in *person) bool {
+				return in == p || c.shared != 0 && slices.Contains(h.view.departmentsOf(p), in) && !waiting[in]
+			})
 	default:
 		only := func(in *person) bool { return in == p }
 		h.move(c, action, func(in *person) bool { return in == p || in == admin && action == fax.ActionRestore }, only)
@@ -350,7 +356,9 @@ func (w *world) comment(s step) {
 	if h := w.findFax(s); h != nil {
 		text := fmt.Sprintf("Comment%s%04d-on-%s", textMarker, w.tick, strings.ReplaceAll(h.name, " ", "-"))
 		h.comments[text] = &fact{}
-		h.comments[text].change(h.user.act("comments on "+h.name, func(ctx context.Context) error { return h.user.Comment(ctx, h.fax.ID, text) }), "add", false)
+		c := h.user.act("comments on "+h.name, func(ctx context.Context) error { return h.user.Comment(ctx, h.fax.ID, text) })
+		h.comments[text].change(c, "add", false)
+		h.bringBack(c)
 	}
 }
 

@@ -162,14 +162,25 @@ func (d *draft) readmit(f *receivedRecord, giver owner, s stamp) []owner {
 	return []owner{giver}
 }
 
-// reportFailedReply brings back the fax to which j is a reply, if j has just failed. old may be nil.
-func (d *draft) reportFailedReply(old, j *jobRecord) {
-	id := j.repliesTo()
-	if id == "" || j.State != fax.Undone || old != nil && old.State == fax.Undone {
+// followReply reopens the handed fax to which j is a reply, if j has just ended without arriving. A failure
+// is the giver's turn. A prepared reply that was stopped is the colleague's turn again. old may be nil.
+func (d *draft) followReply(old, j *jobRecord) {
+	if j.repliesTo() == "" || j.State.Drawer() != fax.Failed || old != nil && old.State == j.State {
 		return
 	}
-	for _, o := range d.bringBack(id, j.owner(), fax.TurnReplyFailed, stamp{"", j.Home, j.Updated}) {
-		d.notify(o, load[receivedRecord](d, inReceived, id).event(fax.EventAssigned, j.Home, j.Updated))
+	switch f := load[receivedRecord](d, inReceived, j.repliesTo()); {
+	case f == nil || len(f.Handovers) == 0:
+	case j.State == fax.Undone:
+		for _, o := range d.bringBack(f.ID, j.owner(), fax.TurnReplyFailed, stamp{"", j.Home, j.Updated}) {
+			d.notify(o, f.event(fax.EventAssigned, j.Home, j.Updated))
+		}
+	case j.Request != nil && len(j.Request.Preparers) > 0:
+		before := f.location()
+		reopened := MoveFaxes{Action: fax.ActionReopen}.withGivers(d.attendance(), f, j.owner(), []owner{j.owner()})
+		for _, o := range reopened {
+			d.setTray(f, o, f.stateIn(o).after(fax.ActionReopen))
+		}
+		d.storeMoved(f, before)
 	}
 }
 

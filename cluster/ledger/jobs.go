@@ -403,7 +403,7 @@ func (d *draft) storeJob(old, j *jobRecord) {
 	d.store(inJobs, j.ID, j)
 	d.countOrder(old, j)
 	d.indexAnswerCode(old, j)
-	d.reportFailedReply(old, j)
+	d.followReply(old, j)
 }
 
 // notifyOwner sends a job's owner an event. For a job in a multi-recipient order it sends only

@@ -1,6 +1,7 @@
 package desk
 
 import (
+	"errors"
 	"fmt"
 	"math/rand/v2"
 	"slices"
@@ -24,7 +25,7 @@ func newClinic(t *testing.T) ward {
 	d := w.visits["admin"].desk
 	for _, name := range []string{"doctor", "locum"} {
 		_, hash, err := w.ledger.Account("clerk")
-		w.check(err)
+		w.succeed(err)
 		w.must(ledger.AddAccount{Account: fax.Account{Name: name, Rights: fax.Individual}, Hash: hash, Node: "north"})
 		w.visits[name] = d.VisitOf(login(t, d, name))
 	}
@@ -32,20 +33,13 @@ func newClinic(t *testing.T) ward {
 	return w
 }
 
-func (w ward) check(err error) {
-	w.t.Helper()
-	if err != nil {
-		w.t.Fatal(err)
-	}
-}
-
 // inbox returns the inbox of an account, and checks its count.
 func (w ward) inbox(account string) []fax.Item {
 	w.t.Helper()
 	items, err := w.visits[account].SearchFaxes(w.t.Context(), fax.Query{ToDo: true, Details: true})
-	w.check(err)
+	w.succeed(err)
 	n, err := w.visits[account].CountInbox(w.t.Context())
-	w.check(err)
+	w.succeed(err)
 	unseen := len(w.find(account, fax.Query{ToDo: true, Unseen: true}))
 	if n.Total != len(items) || n.Unseen != unseen {
 		w.t.Errorf("%s has the count %+v, but %d items, %d of them unread", account, n, len(items), unseen)
@@ -87,7 +81,7 @@ func (w ward) play(id, step string) error {
 	case "hand":
 		return v.AssignTo(ctx, id, words[2:], nil)
 	case "prepare":
-		w.check(v.SaveDraft(ctx, fax.Draft{ID: "form", Fields: []fax.DraftField{{Name: "original", Value: id}}}))
+		w.succeed(v.SaveDraft(ctx, fax.Draft{ID: "form", Fields: []fax.DraftField{{Name: "original", Value: id}}}))
 		return v.HandOver(ctx, "form", words[2], "")
 	case "comment":
 		return v.Comment(ctx, id, fmt.Sprint("c", int64(now())), "Call her today")
@@ -98,11 +92,15 @@ func (w ward) play(id, step string) error {
 	case "blocked":
 		return w.visits["admin"].BlockAccount(ctx, words[0], true)
 	case "reply":
-		_, err := v.SubmitTold(ctx, fax.Order{ID: "reply", Number: "0305550199", InReplyTo: id, Upload: upload(w.t, v.desk, v.Session(), "PAGE")}, nil)
+		page := upload(w.t, v.desk, v.Session(), "PAGE")
+		_, err := v.SubmitTold(ctx, fax.Order{ID: "form", Number: "0305550199", InReplyTo: id, Upload: page}, nil)
+		return errors.Join(err, v.DiscardDraft(ctx, "form"))
+	case "stops":
+		_, err := v.Direct(ctx, "form", fax.Cancelled)
 		return err
 	case "fails":
-		w.must(ledger.Assign{Job: "reply", Attempt: 1, Node: "north", Line: "1", At: now(), Until: now() + 100})
-		w.must(ledger.Finish{Job: "reply", Attempt: 1, Node: "north", State: fax.Undone, Reason: "The number is busy.", At: now()})
+		w.must(ledger.Assign{Job: "form", Attempt: 1, Node: "north", Line: "1", At: now(), Until: now() + 100})
+		w.must(ledger.Finish{Job: "form", Attempt: 1, Node: "north", State: fax.Undone, Reason: "The number is busy.", At: now()})
 		return nil
 	}
 	results, err := v.TriageIn(ctx, fax.ListVisible, fax.Action(words[1]), []string{id})
@@ -144,6 +142,8 @@ func TestWhoseTurn(t *testing.T) {
 		{"ours", "clerk prepare doctor, clerk recall", "clerk:received other:received*"},
 		{"ours", "doctor away locum, clerk prepare doctor", "doctor:handed* locum:handed*+"},
 		{"ours", "doctor away locum, clerk prepare doctor, doctor back", "clerk:returned+ doctor:handed*"},
+		{"ours", "clerk prepare doctor, doctor reply, doctor done", ""},
+		{"ours", "clerk prepare doctor, doctor reply, doctor done, doctor stops", "doctor:handed*"},
 		{"ours", "clerk junk", ""},
 		{"ours", "clerk junk, other reopen", "clerk:received other:received*"},
 	} {
@@ -152,7 +152,7 @@ func TestWhoseTurn(t *testing.T) {
 				w := newClinic(t)
 				for step := range strings.SplitSeq("clerk read, "+c.story, ", ") {
 					w.turns(c.id) // so that the index has to follow the change
-					w.check(w.play(c.id, step))
+					w.succeed(w.play(c.id, step))
 				}
 				if got := w.turns(c.id); got != c.want {
 					t.Errorf("the turns of %s are %q, want %q", c.id, got, c.want)
@@ -174,7 +174,7 @@ func TestOpenFaxIsAlwaysSomebodysTurn(t *testing.T) {
 			}
 			story = append(story, step)
 			f, err := w.ledger.Received("ours")
-			w.check(err)
+			w.succeed(err)
 			open := slices.ContainsFunc(f.AllHolders(), func(h fax.Holder) bool { return h.Tray == fax.TrayOpen })
 			if turns := w.turns("ours"); open != (turns != "") {
 				t.Fatalf("after %q the holders are %+v, and the turns %q", story, f.AllHolders(), turns)
@@ -192,15 +192,15 @@ func TestInboxHasNoCapAndFollowsTheTurn(t *testing.T) {
 			at := now() - fax.Millis(150-i)*oneDay
 			w.must(ledger.Receive{Fax: fax.ReceivedFax{ID: want[i], Node: "north", At: at, Departments: []string{"ward"}}})
 		}
-		w.check(w.play("f0", "clerk hand other"))
-		w.check(w.play("f7", "other take"))
+		w.succeed(w.play("f0", "clerk hand other"))
+		w.succeed(w.play("f7", "other take"))
 		want = append(want[1:], "ours", "f0")
 		for _, oldest := range []bool{true, false} {
 			var got []string
 			q := fax.Query{ToDo: true, Oldest: oldest, Department: "ward", Limit: 40}
 			for range 5 {
 				page, err := w.visits["other"].SearchFaxes(t.Context(), q)
-				w.check(err)
+				w.succeed(err)
 				for _, item := range page {
 					got, q.After = append(got, item.Received.ID), item.Place()
 				}
@@ -233,7 +233,7 @@ func TestInboxAtTheUpgrade(t *testing.T) {
 		w.apply("other", fax.ActionRead, "old-unread")
 		time.Sleep(5 * 24 * time.Hour)
 		want("old-unread ours recent")
-		w.check(w.play("old", "clerk hand other"))
+		w.succeed(w.play("old", "clerk hand other"))
 		want("old old-unread ours recent")
 	})
 }
@@ -253,7 +253,7 @@ func TestDetailsAndFailedFaxInTheInbox(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newClinic(t)
 		for _, step := range []string{"clerk hand doctor", "doctor comment", "doctor reply", "doctor fails"} {
-			w.check(w.play("ours", step))
+			w.succeed(w.play("ours", step))
 		}
 		d := w.inbox("clerk")[0].Details
 		if d.Comment == nil || d.Comment.By != "doctor" || len(d.Replies) != 1 || d.Replies[0].State != fax.Undone || d.Replies[0].ID != "" {
@@ -263,7 +263,7 @@ func TestDetailsAndFailedFaxInTheInbox(t *testing.T) {
 			t.Errorf("the doctor's inbox starts with %+v", first)
 		}
 		before := w.find("admin", fax.Query{ToDo: true, Outgoing: true})
-		w.check(w.play("ours", "doctor blocked"))
+		w.succeed(w.play("ours", "doctor blocked"))
 		if after := w.find("admin", fax.Query{ToDo: true, Outgoing: true}); len(before) != 0 || len(after) != 1 {
 			t.Errorf("the administrator has %q, and %q once the sender is blocked", before, after)
 		}
@@ -273,7 +273,7 @@ func TestDetailsAndFailedFaxInTheInbox(t *testing.T) {
 func TestPartCountsTheCommentsOfItsBatch(t *testing.T) {
 	w := newClinic(t)
 	w.must(ledger.Receive{Fax: fax.ReceivedFax{ID: "part", Node: "north", At: now(), PartOf: "ours", Assigned: []string{"doctor"}}})
-	w.check(w.visits["clerk"].Comment(t.Context(), "ours", "c1", "Potassium on page 4 is critical"))
+	w.succeed(w.visits["clerk"].Comment(t.Context(), "ours", "c1", "Potassium on page 4 is critical"))
 	for account, want := range map[string]int{"doctor": 1, "locum": 0} {
 		if n, err := w.visits[account].BatchComments(t.Context(), "part"); n != want {
 			t.Errorf("%s learns of %d comments (%v), want %d", account, n, err, want)

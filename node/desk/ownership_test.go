@@ -57,7 +57,7 @@ func TestSupervisorTakesAndWithdraws(t *testing.T) {
 	w.must(ledger.PutDepartment{Name: "ward", Edit: fax.DepartmentEdit{Supervisors: []string{"clerk"}}})
 	chief, outsider := w.visits["clerk"], []string{"reader"}
 	w.succeed(chief.Take(ctx, "ours"))
-	wantKind(t, "giving a taken fax to an outsider", chief.Assign(ctx, "ours", outsider), fax.NotAllowed)
+	wantKind(t, "sharing a taken fax with a department", chief.AssignTo(ctx, "ours", outsider, []string{"ward"}), fax.NotAllowed)
 	w.succeed(w.visits["admin"].Assign(ctx, "ours", outsider))
 	w.succeed(chief.Withdraw(ctx, "ours", outsider, nil))
 

@@ -119,12 +119,12 @@ func TestDepartmentRights(t *testing.T) {
 		}
 		no, gone := fax.NotAllowed, fax.NotFound
 		for who, want := range map[string]map[string]fax.Kind{
-			"member":   {"drawer": none, "fax": none, "sent": no, "job": gone, "assign": none, "assign outside": no, "pass on": no, "cancel": gone},
-			"seeing":   {"drawer": none, "fax": none, "sent": none, "job": none, "assign": none, "assign outside": no, "pass on": no, "cancel": no},
-			"chief":    {"drawer": none, "fax": none, "sent": none, "job": none, "assign": none, "assign outside": no, "pass on": no, "cancel": no},
+			"member":   {"drawer": none, "fax": none, "sent": no, "job": gone, "assign": none, "assign outside": none, "pass on": no, "cancel": gone},
+			"seeing":   {"drawer": none, "fax": none, "sent": none, "job": none, "assign": none, "assign outside": none, "pass on": no, "cancel": no},
+			"chief":    {"drawer": none, "fax": none, "sent": none, "job": none, "assign": none, "assign outside": none, "pass on": no, "cancel": no},
 			"stranger": {"drawer": gone, "fax": gone, "sent": gone, "job": gone, "assign": gone, "assign outside": gone, "pass on": gone, "cancel": gone},
 			"clerk":    {"drawer": gone, "fax": gone, "sent": gone, "job": gone, "assign": no, "assign outside": no, "pass on": no, "cancel": gone},
-			"sender":   {"drawer": none, "fax": none, "sent": no, "job": none, "assign": none, "assign outside": no, "pass on": no, "cancel": none},
+			"sender":   {"drawer": none, "fax": none, "sent": no, "job": none, "assign": none, "assign outside": none, "pass on": no, "cancel": none},
 			"reader":   {"drawer": none, "fax": none, "sent": gone, "job": gone, "assign": none, "assign outside": none, "pass on": none, "cancel": gone},
 			"admin":    {"drawer": none, "fax": none, "sent": none, "job": none, "assign": none, "assign outside": none, "pass on": none, "cancel": none},
 		} {

@@ -116,7 +116,7 @@ func TestTriage(t *testing.T) {
 	}
 }
 
-// A member may pass on a fax that somebody assigned, but the department's faxes stay among its members.
+// A member may share a fax that somebody assigned with departments, but a department's fax only with people.
 func TestTakenFaxCannotBePassedOn(t *testing.T) {
 	w, ctx := newWard(t), t.Context()
 	clerk := w.visits["clerk"]
@@ -125,11 +125,11 @@ func TestTakenFaxCannotBePassedOn(t *testing.T) {
 	}
 	w.must(ledger.SplitFax{Fax: "ours", Pages: []int{1}, Part: "part", Document: fax.Document{Hash: strings.Repeat("a", 64), Size: 1, Pages: 1}})
 	for _, id := range []string{"ours", "part"} {
-		wantKind(t, id+" to an outsider", clerk.AssignTo(ctx, id, []string{"reader"}, nil), fax.NotAllowed)
+		wantKind(t, id+" to a department", clerk.AssignTo(ctx, id, []string{"reader"}, []string{"ward"}), fax.NotAllowed)
 		if err := clerk.AssignTo(ctx, id, []string{"other"}, nil); err != nil {
 			t.Errorf("%s to a member: %v", id, err)
 		}
-		wantKind(t, id+" from that member to an outsider", w.visits["other"].AssignTo(ctx, id, []string{"reader"}, nil), fax.NotAllowed)
+		wantKind(t, id+" from that member", w.visits["other"].AssignTo(ctx, id, []string{"reader"}, []string{"ward"}), fax.NotAllowed)
 	}
 	w.apply("clerk", fax.ActionRelease, "ours")
 	if err := w.visits["admin"].AssignTo(ctx, "ours", []string{"clerk"}, nil); err != nil {
@@ -138,7 +138,7 @@ func TestTakenFaxCannotBePassedOn(t *testing.T) {
 	if err := clerk.Take(ctx, "ours"); err != nil {
 		t.Fatal(err)
 	}
-	if err := clerk.AssignTo(ctx, "ours", []string{"reader"}, nil); err != nil {
+	if err := clerk.AssignTo(ctx, "ours", []string{"reader"}, []string{"ward"}); err != nil {
 		t.Errorf("an assigned fax cannot be passed on: %v", err)
 	}
 }
@@ -164,8 +164,8 @@ func TestRecall(t *testing.T) {
 		if got := w.trays("other", fax.Query{}); got != "mine ours||" {
 			t.Errorf("a fax that is forwarded again stays in the trash: %q", got)
 		}
-		if r := w.apply("clerk", fax.ActionRecall, "mine"); r.Changed {
-			t.Error("an assignment that added nobody was recalled")
+		if r := w.apply("clerk", fax.ActionRecall, "mine"); !r.Changed || w.trays("other", fax.Query{}) != "ours||mine" {
+			t.Error("the recall did not leave the fax as the colleague had it before")
 		}
 		time.Sleep(11 * time.Minute)
 		if r := w.apply("clerk", fax.ActionRecall, "mine"); r.Refused == "" {

@@ -39,7 +39,7 @@ func (r *request) handoverForm(d fax.Draft) handoverForm {
 // away returns a notice for each of the accounts that is on leave.
 func (r *request) away(accounts ...string) (text string) {
 	for _, account := range accounts {
-		if leave, _ := r.visit.Leave(r.Context(), account); leave.Account != "" { // the deputy gets the fax even without the notice
+		if leave, _ := r.visit.LeaveOf(r.Context(), account); leave.Account != "" { // the deputy gets the fax even without the notice
 			lastDay := r.Date((leave.Until - 1).Time())
 			text += " " + r.T("%s is away until %s. Deputy: %s.", r.personName(account), lastDay, r.personName(leave.Account))
 		}

@@ -99,7 +99,7 @@ func TestForwardHandsOverThePreparedReply(t *testing.T) {
 	equal(t, shows("/fax/form/recipients?words=ana", "Deputy: dora."), true)
 	equal(t, shows("/colleagues?offers=1&original=form&words=ana", "Deputy: dora."), true)
 
-	equal(t, b.post("/fax/form/forward", fields("who=ana,dora&draft=d1")).Code, http.StatusBadRequest)
+	equal(t, b.post("/fax/form/forward", fields("who=ana,dora&draft=d1")).Code, http.StatusUnprocessableEntity)
 	b.post("/fax/form/forward", fields("who=ana&draft=d1&text=Please+sign"))
 	equal(t, shows("/fax/form", "The reply is waiting for dora"), true)
 	equal(t, shows("/todo", `id="row-form"`), false)

@@ -40,8 +40,8 @@ func (d Drawers) Assignees(ctx context.Context, id, text string, limit int) (nam
 	return names, nil
 }
 
-// Leave returns the current leave of a colleague, which is zero if the colleague is not away.
-func (d Drawers) Leave(_ context.Context, colleague string) (fax.Deputy, error) {
+// LeaveOf returns the current leave of a colleague, which is zero if the colleague is not away.
+func (d Drawers) LeaveOf(_ context.Context, colleague string) (fax.Deputy, error) {
 	a, err := d.WhoFor(fax.ScopeAssign, 0)
 	if err != nil || a.Visitor {
 		return fax.Deputy{}, err

@@ -57,7 +57,7 @@ func (Unsupported) BatchComments(ctx, string) (int, error)  { return *new(int), 
 func (Unsupported) TriageIn(ctx, fax.List, fax.Action, []string) ([]fax.Triaged, error) {
 	return *new([]fax.Triaged), errMissing
 }
-func (Unsupported) Leave(ctx, string) (fax.Deputy, error)    { return *new(fax.Deputy), errMissing }
+func (Unsupported) LeaveOf(ctx, string) (fax.Deputy, error)  { return *new(fax.Deputy), errMissing }
 func (Unsupported) PassOn(ctx, string, string, string) error { return errMissing }
 func (Unsupported) Deputy(ctx) (fax.Deputy, error)           { return *new(fax.Deputy), errMissing }
 func (Unsupported) SetDeputy(ctx, fax.Deputy) error          { return errMissing }

@@ -72,7 +72,7 @@ type Visit interface {
 	OfferedIn(ctx context.Context, list fax.List, id string) []fax.Action
 	MayWithdraw(ctx context.Context, id string, accounts, departments []string) bool
 	Assignees(ctx context.Context, id, text string, limit int) ([]string, error)
-	Leave(ctx context.Context, colleague string) (fax.Deputy, error)
+	LeaveOf(ctx context.Context, colleague string) (fax.Deputy, error)
 	AssigneeName(ctx context.Context, id, name string) (string, error)
 	PassOn(ctx context.Context, id, from, to string) error
 	PassesFrom(ctx context.Context, id string) (from []string, only bool)

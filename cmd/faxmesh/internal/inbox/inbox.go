@@ -237,8 +237,11 @@ func (a *app) assignCommand() *cobra.Command {
 		Short:             "Assign a received fax to accounts or departments",
 		Long: `Assign a received fax to accounts or departments, which are notified and can then
 read it. You can give away any fax that was given to you, and a department's fax
-to its members. Anything else requires the assign right, which does not let you
+to any colleague. Anything else requires the assign right, which does not let you
 read the fax. FAX may be "latest", the newest received fax.
+
+A fax that you give to colleagues leaves "faxmesh search --todo". Their comment or
+failed reply brings it back. "faxmesh triage recall" undoes the handover.
 
 With --from, a misdirected fax moves: that department loses it. For a member who
 may not give the fax away, --department alone does the same.`,

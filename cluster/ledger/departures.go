@@ -72,10 +72,10 @@ func (d *draft) returnFax(f *receivedRecord, person owner, departments []*depart
 	for _, r := range departments {
 		switch {
 		case f.stateIn(person) != trayState{}:
-		case d.usesRevision7():
-			d.setTray(f, r.owner(), trayState{})
-		default:
+		case !d.usesRevision7():
 			d.setTray(f, r.owner(), f.stateIn(r.owner()).after(fax.ActionReopen))
+		case d.setTray(f, r.owner(), trayState{}):
+			d.startTurn(f, fax.Turn{At: s.at, Reason: fax.TurnReturned, By: person.Name}, r.owner())
 		}
 	}
 	gone := d.unassign(f, person)

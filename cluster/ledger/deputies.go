@@ -72,7 +72,7 @@ func (c SetDeputy) apply(d *draft) (*fax.Job, error) {
 // coverOpenFaxes gives a deputy the open faxes that have reached the absent person since the leave began.
 func (d *draft) coverOpenFaxes(r leaveRecord, s stamp) {
 	d.editFaxesOf(r.Who.For, []fax.Tray{fax.TrayOpen}, func(f *receivedRecord) bool {
-		if f.At >= r.From && !f.isDeputy(r.Who.For.Name) && !slices.Contains(f.Deputies, r.Who) {
+		if f.markOf(r.Who.For).Turn.At >= r.From && !f.isDeputy(r.Who.For.Name) && !slices.Contains(f.Deputies, r.Who) {
 			d.assignDeputies(f, []owner{r.Who.For}, s)
 		}
 		return false // assignDeputies has stored it

@@ -61,7 +61,7 @@ func (c HandDraft) apply(d *draft) (*fax.Job, error) {
 	copied.Draft.Handover = &fax.Handover{State: fax.HandoverReceived, Colleague: from.Name, Born: from.Born, Note: note, At: at}
 	d.storeFaxDraft(*own)
 	d.storeFaxDraft(copied)
-	d.record(fax.Activity{At: at, Who: c.Account, Node: c.Node, What: "hand-draft", Object: cmp.Or(c.Draft.Original, id), Detail: "to " + c.To})
+	d.record(stamp{c.Account, c.Node, at}.entry("hand-draft", cmp.Or(c.Draft.Original, id), "to "+c.To), to)
 	d.notify(to, fax.Event{Kind: fax.EventHanded, Fax: id, Node: c.Node, At: at, By: c.Account})
 	return nil, nil
 }
@@ -78,7 +78,8 @@ func (c RecallDraft) apply(d *draft) (*fax.Job, error) {
 	if copied := d.counterpart(own); copied != nil {
 		d.dropFaxDraft(copied.key())
 	}
-	d.record(fax.Activity{At: c.At, Who: c.Account, Node: c.Node, What: "recall-draft", Object: cmp.Or(own.Draft.Original, c.ID), Detail: own.Draft.Handover.Colleague})
+	colleague := owner{own.Draft.Handover.Colleague, own.Draft.Handover.Born}
+	d.record(stamp{c.Account, c.Node, c.At}.entry("recall-draft", cmp.Or(own.Draft.Original, c.ID), colleague.Name), colleague)
 	own.Draft.Handover, own.Draft.Updated = nil, c.At
 	d.storeFaxDraft(*own)
 	return nil, nil

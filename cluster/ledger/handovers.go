@@ -55,7 +55,7 @@ func (c PassFax) handOver(d *draft, f, old *receivedRecord, colleagues []owner) 
 	}
 	again := slices.DeleteFunc(colleagues, isNew)
 	if len(again) > 0 {
-		d.record(s.entry("assign", f.ID, "to "+list(namesOf(again))))
+		d.record(s.entry("assign", f.ID, "to "+list(namesOf(again))), again...)
 	}
 }
 
@@ -158,7 +158,7 @@ func (d *draft) readmit(f *receivedRecord, giver owner, s stamp) []owner {
 	}
 	f.CoClaimants = append(f.CoClaimants, giver.Name)
 	d.assign(f, []owner{giver})
-	d.record(s.entry("assign", f.ID, "to "+giver.Name))
+	d.record(s.entry("assign", f.ID, "to "+giver.Name), giver)
 	return []owner{giver}
 }
 
@@ -242,7 +242,7 @@ func (c RecallFax) apply(d *draft) (*fax.Job, error) {
 	if len(c.Accounts)+len(c.Departments) > 0 {
 		return c.WithdrawFax.apply(d)
 	}
-	d.record(stamp{c.By, c.Node, c.At}.entry("recall", f.ID, clip(list(c.Colleagues), maxDetail)))
+	d.record(stamp{c.By, c.Node, c.At}.entry("recall", f.ID, list(c.Colleagues)), d.accountsNamed(c.Colleagues...)...)
 	return nil, nil
 }
 

@@ -159,7 +159,7 @@ func (b *openInbox) item(a attendance, e *inboxEntry) (item fax.Item, ok bool) {
 	var cabinets []owner
 	switch f, j := a.d.recordOf(e.ref); {
 	case f != nil:
-		f.Unseen, f.Unread = b.unseen(e), len(e.viewers) == 0
+		f.Unseen, f.Unread = b.unseen(e), a.d.awaitsReader(f)
 		item.Received, cabinets = new(a.public(f)), f.owners()
 	case j != nil:
 		j.Unseen = b.unseen(e)

@@ -29,9 +29,6 @@ func (d *draft) noteLevel(level int) {
 func (d *draft) usesRevision6() bool { return d.has(inMeta, keyRevision6) }
 func (d *draft) usesRevision7() bool { return d.has(inMeta, keyRevision7) }
 
-// Upgraded reports whether the rules of Revision7 are in force.
-func (l *Ledger) Upgraded() (bool, error) { return query(l.view, (*draft).usesRevision7) }
-
 // UpgradeFinished reports whether FinishUpgrade has been applied.
 func (l *Ledger) UpgradeFinished() (bool, error) {
 	return query(l.view, func(d *draft) bool { return d.has(inMeta, keyUpgraded) })

@@ -74,8 +74,8 @@ func TestTakenOnBothSides(t *testing.T) {
 			if len(got) != 1 || got[0].Reason != fax.ConflictTaken || strings.Join(got[0].Names, " ") != other {
 				t.Fatalf("%s sees %+v", account, got)
 			}
-			if err := c.Assign(ctx, "referral", []string{"admin"}); fax.KindOf(err) != fax.NotAllowed {
-				t.Errorf("%s passes the fax to an outsider: %v", account, err)
+			if err := c.AssignTo(ctx, "referral", []string{"admin"}, []string{"ward"}); fax.KindOf(err) != fax.NotAllowed {
+				t.Errorf("%s shares the fax with a department: %v", account, err)
 			}
 			if err := c.DismissConflict(ctx, got[0].ID); err != nil {
 				t.Error(err)

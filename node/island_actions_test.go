@@ -108,8 +108,8 @@ func TestIslandTakeAndRotate(t *testing.T) {
 			f := must(w.nodes["north"].Cluster().Ledger().Received(in[0].ID))(t)
 			return slices.Equal(f.Assigned, []string{"nurse"}) && f.Rotation.Of(1) == 180
 		})
-		if err := nurse.AssignTo(testContext(t), in[0].ID, []string{"admin"}, nil); fax.KindOf(err) != fax.NotAllowed {
-			t.Errorf("the member passes the fax on: %v", err)
+		if err := nurse.AssignTo(testContext(t), in[0].ID, []string{"admin"}, []string{"ward"}); fax.KindOf(err) != fax.NotAllowed {
+			t.Errorf("the member shares the fax with a department: %v", err)
 		}
 	})
 }

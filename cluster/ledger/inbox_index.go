@@ -91,7 +91,7 @@ func (l *Ledger) entriesIn(ctx context.Context, lists []inboxList, dormantBefore
 	}
 	missing := slices.DeleteFunc(slices.Clone(lists), func(list inboxList) bool { return x.lists[list] != nil })
 	for _, list := range missing {
-		candidates, err := l.inboxCandidates(ctx, list, x.absent, dormantBefore)
+		candidates, err := l.inboxCandidates(ctx, list)
 		if err != nil {
 			return nil, err
 		}
@@ -141,7 +141,8 @@ func (x *inboxIndex) replace(refs []string, current []*inboxEntry) {
 }
 
 // inboxCandidates returns the location.ref of the faxes that may be in a list. It reads no records.
-func (l *Ledger) inboxCandidates(ctx context.Context, list inboxList, absent []owner, dormantBefore fax.Millis) (refs []string, err error) {
+// The caller must hold l.inboxes.mu.
+func (l *Ledger) inboxCandidates(ctx context.Context, list inboxList) (refs []string, err error) {
 	var prefixes []string
 	var unassigned []fax.Place
 	switch {
@@ -159,13 +160,13 @@ func (l *Ledger) inboxCandidates(ctx context.Context, list inboxList, absent []o
 		if err != nil {
 			return nil, err
 		}
-		for _, o := range absent {
+		for _, o := range l.inboxes.absent {
 			prefixes = append(prefixes, drawerPrefix(o))
 		}
 	}
 	err = inspect(l.view, func(d *draft) {
 		add := func(at fax.Place) {
-			if !d.dormant(list.kind+at.ID, at.At, dormantBefore) {
+			if !d.dormant(list.kind+at.ID, at.At, l.inboxes.dormantBefore) {
 				refs = append(refs, list.kind+at.ID)
 			}
 		}

@@ -125,7 +125,8 @@ for (const type of ["picked", "offered"]) document.addEventListener(type, ({ tar
 // Handing over an open draft leaves its page, so the next page confirms it.
 const handed = keptInput("handed");
 discardInput("handed");
-if (handed) say(handed.text, () => post("/drafts/recall", { draft: handed.draft, undo: 1 }).then(() => go(handed.address), e => sayFailure(e.message)));
+const recall = () => post("/drafts/recall", { draft: handed.draft, undo: 1 }).then(() => go(handed.address), e => sayFailure(e.message));
+if (handed) say(handed.text, recall);
 
 // showChoices lists the receivers that the text stands for. A choice survives newer offers for the same
 // text. Otherwise a colleague is preselected, and a number only if the text has no other meaning.

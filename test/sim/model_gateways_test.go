@@ -293,7 +293,9 @@ func (a audit) checkStaffMail() {
 		}
 	}
 	for r, machines := range a.gateways.mailed {
-		sent := slices.ContainsFunc(a.shown[r.owner].Jobs, func(j fax.Job) bool { return j.State == fax.Done && a.requestTo(j.Number) == r })
+		sent := slices.ContainsFunc(a.shown[r.owner].Jobs, func(j fax.Job) bool {
+			return j.State == fax.Done && j.ResendOf == "" && a.requestTo(j.Number) == r // a resend is not the mail's fax
+		})
 		told := slices.ContainsFunc(a.mailsTo(r.owner), func(mail string) bool { return strings.Contains(mail, "Final-Recipient: rfc822;"+r.number+"@") })
 		if sent && machines == a.machines && !told {
 			a.fault(takesEffect, "the fax to %s was sent, but %v got no delivery notification", r.number, r.owner)

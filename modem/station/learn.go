@@ -32,6 +32,11 @@ func (k Known) Learn(end status.Code, seen t30.Seen, now time.Time) Known {
 	if seen.Confirmed != line.V21 {
 		k.Rate = seen.Confirmed
 	}
+	if end == status.OK {
+		for _, t := range []*Trouble{&k.Slow, &k.V17, &k.ECM, &k.MMR, &k.MR, &k.RTN, &k.One, &k.JBIG} {
+			t.Trial = t.Trial && !t.active(now)
+		}
+	}
 	return k
 }
 

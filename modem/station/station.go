@@ -5,7 +5,8 @@
 // value that can be stored anywhere; the current time is passed in.
 //
 // A recorded problem expires, because the machine may be repaired or the line may have been
-// bad only briefly. Each recurrence doubles the time until it expires.
+// bad only briefly. A failed call only changes what the retries try. Once one of them succeeds, the
+// problem is confirmed, and each confirmed recurrence doubles the time until it expires.
 package station
 
 import (
@@ -19,6 +20,7 @@ import (
 
 // How long a recorded problem stays active.
 const (
+	trialTime     = 8 * time.Hour // outlasts the longest wait for a retry
 	FirstBelief   = 24 * time.Hour
 	LongestBelief = 60 * 24 * time.Hour
 	// Forget is the age after which an old problem no longer counts as a recurrence.
@@ -58,6 +60,7 @@ type Known struct {
 type Trouble struct {
 	Count int       `json:"count,omitzero"` // episodes: occurrences while the problem was not active
 	Last  time.Time `json:"last,omitzero"`  // UTC, in whole seconds
+	Trial bool      `json:"trial,omitzero"` // no call has succeeded in this episode
 }
 
 // active reports whether the problem is recent enough that calls should still work around it.
@@ -67,6 +70,9 @@ func (t Trouble) active(now time.Time) bool {
 }
 
 func (t Trouble) lifetime() time.Duration {
+	if t.Trial {
+		return trialTime
+	}
 	d := FirstBelief
 	for n := 1; n < t.Count && d < LongestBelief; n++ {
 		d *= 2
@@ -81,9 +87,10 @@ func (t Trouble) recur(now time.Time) Trouble {
 	switch {
 	case t.active(now):
 	case now.Sub(t.Last).Abs() > Forget:
-		t.Count = 1
+		t.Count, t.Trial = 1, true
+	case t.Trial && t.Count > 0: // the last episode proved nothing
 	default:
-		t.Count = min(max(t.Count, 0)+1, maxCount)
+		t.Count, t.Trial = min(max(t.Count, 0)+1, maxCount), true
 	}
 	t.Last = now.UTC().Truncate(time.Second)
 	return t

@@ -161,7 +161,15 @@ func TestBelief(t *testing.T) {
 
 	want := FirstBelief
 	for bout := 1; bout <= 12; bout++ {
+		for range 3 { // failures alone affect only the retries
+			learn()
+			if !believed(trialTime-minute) || believed(trialTime) {
+				t.Fatalf("bout %d: %+v without a success", bout, k.V17)
+			}
+			now = now.Add(trialTime)
+		}
 		learn()
+		k = k.Learn(status.OK, t30.Seen{Session: mmrs, Began: line.V29x9600, Trained: line.V29x9600, Confirmed: line.V29x9600}, now)
 		if k.V17.Count != bout || !believed(want-minute) || believed(want+minute) {
 			t.Fatalf("bout %d: %+v is not believed for %v", bout, k.V17, want)
 		}
@@ -204,7 +212,7 @@ func TestBelief(t *testing.T) {
 
 // The advised limit always leaves a rate that the station supports.
 func TestAdviceLeavesARate(t *testing.T) {
-	k := Known{Slow: Trouble{1, noon}, Start: line.V27ter2400}
+	k := Known{Slow: Trouble{Count: 1, Last: noon}, Start: line.V27ter2400}
 	for rate, want := range map[uint8]line.Rate{
 		dis.V29:            line.V29x7200,
 		dis.V27ter:         line.V27ter2400,
@@ -225,7 +233,7 @@ func TestJSON(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	const want = `{"can":"00ae8044","slow":{"count":1,"last":"2026-11-23T12:00:00Z"},"start":7}`
+	const want = `{"can":"00ae8044","slow":{"count":1,"last":"2026-11-23T12:00:00Z","trial":true},"start":7}`
 	var back Known
 	if err := json.Unmarshal(data, &back); err != nil || back != k || string(data) != want {
 		t.Errorf("%s is read back as %+v, %v", data, back, err)

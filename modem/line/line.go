@@ -113,6 +113,8 @@ type Heard struct {
 	Missed bool
 	// Lossy reports that the transport is known to have lost packets of this call.
 	Lossy bool
+	// MaxBitRate, if not 0, is the highest rate that the transport of this Frame carries.
+	MaxBitRate int
 	// Restarted is the line time at which the call last gave up one transport for another, as
 	// from T.38 to audio, or first carried a fax signal, or 0. The stations may not have reached
 	// each other before.

@@ -29,6 +29,7 @@ type call struct {
 	media   *media.Session
 	calling bool
 	mode    Mode
+	from    FromForm // of an outgoing call
 
 	// ctx ends with the call, with the reason as its cause.
 	ctx    context.Context
@@ -50,8 +51,9 @@ type call struct {
 	offering chan struct{}
 	// acks receives the SDP, if any, of the ACK for each unacknowledged 2xx, by CSeq.
 	acks       map[uint32]chan []byte
-	peerOffers bool // the peer has sent an offer of T.38
-	askedT38   bool // this side has sent one in a re-INVITE
+	peerOffers bool        // the peer has sent an offer of T.38
+	askedT38   bool        // this side has sent one in a re-INVITE
+	removal    *time.Timer // runs while the peer has removed all streams
 	timer      sessionTimer
 	response   int // the final response to the first INVITE
 	// Of an outgoing call: whether the called telephone may have rung, and the SDP of

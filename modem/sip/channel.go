@@ -32,6 +32,8 @@ type CallOptions struct {
 	Mode Mode
 	// CallerID, if it is a telephone number, replaces Config.CallerID.
 	CallerID string
+	// From, if set, is the only form that the call tries, whatever the Config. The call teaches nothing about it.
+	From FromForm
 }
 
 // CallInfo describes a call.
@@ -46,6 +48,8 @@ type CallInfo struct {
 	Trained bool
 	// Response is the final SIP response to the first INVITE, or 0 if there was none.
 	Response int
+	// From is the form that an outgoing call tried last.
+	From FromForm
 	// The numbers of media packets in both modes. Lost excludes Recovered.
 	Sent, Received, Lost, Recovered int
 	// Jitter is the highest interarrival jitter of the audio.
@@ -177,7 +181,7 @@ func (ch *Channel) LastCall() CallInfo {
 	defer c.mu.Unlock()
 	return CallInfo{
 		T38: s.FaxInT38, T38Failed: !s.FaxInT38 && (s.LeftT38 || c.askedT38 && !s.Trained()),
-		Trained: s.Trained(), Response: c.response, Jitter: s.Audio.Jitter, Recovered: s.Image.Recovered,
+		Trained: s.Trained(), Response: c.response, From: c.from, Jitter: s.Audio.Jitter, Recovered: s.Image.Recovered,
 		Sent: s.Audio.Sent + s.Image.Sent, Received: s.Audio.Received + s.Image.Received, Lost: s.Audio.Lost + s.Image.Lost,
 	}
 }
@@ -194,10 +198,10 @@ func (ch *Channel) Explain(r modem.Report) modem.Report {
 	s, reason := c.media.Status(), context.Cause(c.ctx)
 	if r.Status == status.LineDropped && reason != nil && reason != errHungUp && reason != errPeerHungUp {
 		r.Err = reason
-	} else if code := refine(r.Status, s); code != r.Status {
+	} else if code := refine(r.Status, s, !c.calling && mayBeVoice(s, r.Duration)); code != r.Status {
 		r.Status, r.Err = code, errors.New(s.Problem)
 		if code == status.NoMedia {
-			r.Err = fmt.Errorf("%w; open the media ports in the firewall and, behind NAT, advertise the public address", r.Err)
+			r.Err = fmt.Errorf("%w; %s", r.Err, ch.trunk.mediaRemedy())
 		}
 	} else if s.Stalled() {
 		stall := fmt.Errorf("no audio arrived for the last %.0f seconds; check the network and the firewall", s.Idle.Seconds())

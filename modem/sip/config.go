@@ -70,9 +70,11 @@ const (
 // Config configures a Trunk. Only Server is required.
 type Config struct {
 	// Server is the SIP domain or the address of the carrier or PBX, as host or host:port.
-	// A name without a port is looked up as RFC 3263 describes.
+	// A name without a port is looked up as RFC 3263 describes. Several servers are separated by
+	// commas, in order of preference.
 	Server string
 	// Proxy, if set, is the host or host:port to which requests are sent in place of Server.
+	// It may be a list too; only the first Server is then used.
 	Proxy string
 	// Transport is the transport to the server. If empty, the NAPTR and SRV records decide,
 	// and UDP is used if there are none.
@@ -173,15 +175,21 @@ type Config struct {
 
 	// simulatedUDP, if not nil, opens the sockets for SIP and media in place of the network.
 	simulatedUDP func(netip.AddrPort) (media.Conn, error)
+	// simulatedHosts replaces DNS for the names in routes if simulatedUDP is set.
+	simulatedHosts map[string][]hop
 }
 
 // Validate returns an error that names the first invalid field.
 func (c *Config) Validate() error {
-	if _, _, err := splitHost(c.Server); err != nil {
-		return fmt.Errorf("the SIP server %w", err)
+	for _, server := range entries(c.Server) {
+		if _, _, err := splitHost(server); err != nil {
+			return fmt.Errorf("the SIP server %w", err)
+		}
 	}
-	if _, _, err := splitHost(cmp.Or(c.Proxy, c.Server)); err != nil {
-		return fmt.Errorf("the outbound proxy %w", err)
+	for _, proxy := range c.destinations() {
+		if _, _, err := splitHost(proxy); err != nil {
+			return fmt.Errorf("the outbound proxy %w", err)
+		}
 	}
 	for _, name := range []string{c.User, c.AuthUser, c.FromUser} {
 		if name != printable(name) {
@@ -235,6 +243,17 @@ func (c Config) withDefaults() Config {
 func (c *Config) allowsT38(mode Mode) bool { return mode != G711 && c.SRTP != SRTPRequire }
 
 func oneOf[T comparable](v T, values ...T) bool { return slices.Contains(values, v) }
+
+// entries splits a list of servers. The result is never empty.
+func entries(list string) (all []string) {
+	for entry := range strings.SplitSeq(list, ",") {
+		all = append(all, strings.TrimSpace(entry))
+	}
+	return all
+}
+
+// destinations returns the configured hosts to which requests are sent.
+func (c *Config) destinations() []string { return entries(cmp.Or(c.Proxy, c.Server)) }
 
 // splitHost parses host or host:port. The port is 0 if there is none.
 func splitHost(s string) (host string, port uint16, err error) {

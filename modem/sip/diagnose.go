@@ -20,7 +20,12 @@ type Finding struct {
 	OK    bool
 	// Text describes the result and, unless OK, what to change.
 	Text string
+	// Warning marks a check that has passed, but found something that may keep calls from working.
+	Warning bool
 }
+
+func passed(topic, text string) Finding { return Finding{Topic: topic, OK: true, Text: text} }
+func failed(topic, text string) Finding { return Finding{Topic: topic, Text: text} }
 
 // Diagnose checks a configuration against its server and stops at the first failure that makes
 // further checks pointless. It places no call. If cfg.Register is set and cfg.Standby is not, it
@@ -28,7 +33,7 @@ type Finding struct {
 func Diagnose(ctx context.Context, cfg Config) []Finding {
 	t, err := open(cfg)
 	if err != nil {
-		return []Finding{{"settings", false, err.Error()}}
+		return []Finding{failed("settings", err.Error())}
 	}
 	defer t.Close()
 	r := t.newRegistration()
@@ -69,13 +74,14 @@ func (t *Trunk) onStandby() bool {
 // checks the account.
 func (t *Trunk) diagnose(ctx context.Context, r *registration) (findings []Finding) {
 	report := func(topic string, err error, format string, args ...any) bool {
-		f := Finding{topic, err == nil, fmt.Sprintf(format, args...)}
+		f := Finding{Topic: topic, OK: err == nil, Text: fmt.Sprintf(format, args...)}
 		if err != nil {
 			f.Text = err.Error()
 		}
 		findings = append(findings, f)
 		return f.OK
 	}
+	defer func() { findings = append(findings, t.checkDowngrade()...) }()
 	cfg := &t.cfg
 	report("settings", nil, "valid")
 	session, err := t.ports.Open(true)
@@ -118,25 +124,35 @@ func (t *Trunk) diagnose(ctx context.Context, r *registration) (findings []Findi
 		}
 	}
 	if local, err := t.endpoint.localAddr(ctx, server); err == nil && last != nil {
-		findings = append(findings, checkNAT(local.Addr(), last, cfg.learnsAddress()))
+		findings = append(findings, checkNAT(local, server, last, cfg))
 	}
 	if cfg.SRTP == SRTPRequire && server.transport != TLS {
-		findings = append(findings, Finding{"encryption", false, keysInClear + "; use TLS as the transport"})
+		findings = append(findings, failed("encryption", keysInClear+"; use TLS as the transport"))
 	}
 	return append(findings, checkCodecs(offered))
 }
 
 // checkNAT compares the address that the trunk announces with the source address that the server
-// reports in res. A mismatch fails the check, unless the trunk learns its address.
-func checkNAT(announced netip.Addr, res *sipgo.Response, learns bool) Finding {
-	seen := reportedSource(res).Addr()
+// reports in res. A mismatch fails the check, unless the trunk learns its address or has to leave the
+// NAT to the server.
+func checkNAT(local netip.AddrPort, server hop, res *sipgo.Response, cfg *Config) Finding {
+	source := reportedSource(res)
+	announced, seen := local.Addr(), source.Addr()
+	behindNAT := cfg.Register && translates(announced, seen)
+	changesPorts := behindNAT && source.Port() != 0 && source.Port() != local.Port()
 	switch {
 	case !seen.IsValid() || seen == announced:
-		return Finding{"NAT", true, fmt.Sprintf("the server sees this machine at %v, as announced", announced)}
-	case learns && translates(announced, seen):
-		return Finding{"NAT", true, fmt.Sprintf("this machine (%v) is behind NAT, and announces the public address %v", announced, seen)}
+		return passed("NAT", fmt.Sprintf("the server sees this machine at %v, as announced", announced))
+	case changesPorts && cfg.learnsAddress():
+		text := fmt.Sprintf("the server sees %v as %v; if calls have no audio, %s", local, source, portRemedy(announced))
+		return Finding{Topic: "NAT", OK: true, Warning: true, Text: text}
+	case changesPorts && announced == cfg.ownAddr(server):
+		return passed("NAT", fmt.Sprintf("the router changes ports, and the trunk announces %v so that the server handles the NAT", announced))
+	case behindNAT && cfg.learnsAddress():
+		return passed("NAT", fmt.Sprintf("this machine (%v) is behind NAT, and announces the public address %v", announced, seen))
 	}
-	return Finding{"NAT", false, fmt.Sprintf("the trunk announces %v, but the server sees %v; advertise %[2]v and forward the SIP and media ports to this machine", announced, seen)}
+	return failed("NAT", fmt.Sprintf("the trunk announces %v, but the server sees %v; "+
+		"advertise %[2]v and forward the SIP and media ports to this machine", announced, seen))
 }
 
 // checkCodecs checks that the SDP, if any, in the server's response to OPTIONS lists G.711 and
@@ -144,11 +160,11 @@ func checkNAT(announced netip.Addr, res *sipgo.Response, learns bool) Finding {
 func checkCodecs(offered []byte) Finding {
 	switch g711, t38 := sdp.Capabilities(offered); {
 	case offered == nil:
-		return Finding{"codecs", true, "the server does not list its codecs; it must allow G.711 (PCMA or PCMU) and should allow T.38"}
+		return passed("codecs", "the server does not list its codecs; it must allow G.711 (PCMA or PCMU) and should allow T.38")
 	case !g711:
-		return Finding{"codecs", false, "the server does not list G.711; enable PCMA or PCMU for this trunk"}
+		return failed("codecs", "the server does not list G.711; enable PCMA or PCMU for this trunk")
 	case !t38:
-		return Finding{"codecs", true, "the server lists G.711 but not T.38, which tolerates packet loss better"}
+		return passed("codecs", "the server lists G.711 but not T.38, which tolerates packet loss better")
 	}
-	return Finding{"codecs", true, "the server lists G.711 and T.38"}
+	return passed("codecs", "the server lists G.711 and T.38")
 }

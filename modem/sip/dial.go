@@ -18,12 +18,14 @@ var errRingTimeout = errors.New("the call was not answered in time")
 // dialer sends the first INVITE of a call.
 type dialer struct {
 	*call
-	target     string // the Request-URI before any redirection
+	called     string
+	cfg        *Config // for the current server
 	callerID   string
 	identity   []sipgo.Header
 	registered bool // the trunk was registered when the call began
 
 	proceeding bool // the current server has responded
+	routed     bool // a server has sent a provisional response, so it may have passed the call on
 	t38        bool // the offer is of T.38
 	triedSRTP  bool // both plain RTP and SRTP have been offered to the current server
 	trial      fromTrial
@@ -41,14 +43,13 @@ func (t *Trunk) newOutgoing(number string, opt CallOptions) (*dialer, error) {
 	if !ok {
 		callerID, _ = dialString(t.cfg.CallerID)
 	}
-	from, identity := t.cfg.identity(callerID, false)
-	target := t.cfg.numberURI(called)
-	c, err := t.newCall(newDialog(from, "<"+target+">", target), true, opt.Mode)
+	c, err := t.newCall(newDialog("", "", ""), true, opt.Mode) // invite addresses the dialog
 	if err != nil {
 		return nil, &status.Error{Code: status.TrunkUnavailable, Cause: err}
 	}
 	c.media.Dial(keys, t.cfg.DialTimeout)
-	return &dialer{call: c, target: target, callerID: callerID, identity: identity, registered: t.State().Registered}, nil
+	c.from = opt.From
+	return &dialer{call: c, called: called, callerID: callerID, registered: t.State().Registered}, nil
 }
 
 // dial returns when the call is answered or has failed. Errors are *status.Error.
@@ -61,14 +62,22 @@ func (d *dialer) dial(ctx context.Context) error {
 	defer time.AfterFunc(d.trunk.cfg.RingTimeout, func() { cancel(errRingTimeout) }).Stop()
 
 	d.beginOffer(func() []byte { return []byte{} }) // makes the peer's requests wait for establish
+	congested := false
 	res, _, err := d.trunk.failover(ringing, func(to hop, patience time.Duration) (*sipgo.Response, error) {
 		res, err := d.invite(ringing, to, patience)
 		if d.hasRung() || err != nil && d.proceeding { // another server would ring a second time
 			return res, finalError{err}
 		}
+		if congested && err == nil && outcome(res, false) == status.TrunkRefused {
+			return nil, errors.New(statusLine(res)) // the trunk may be unknown there, so the 503 is the result
+		}
+		congested = congested || err == nil && res.StatusCode == sipgo.StatusServiceUnavailable
+		if congested && d.registered {
+			d.trial.automatic = false
+		}
 		return res, err
 	})
-	d.trunk.recordResponse(d.target, res, d.hasRung())
+	d.trunk.recordResponse(d.called, res, d.hasRung())
 	if err = d.establish(res, err); err != nil {
 		if ctx.Err() != nil {
 			err = &status.Error{Code: status.Aborted, Cause: ctx.Err(), Dialled: d.proceeding || d.hasRung()}
@@ -95,9 +104,12 @@ func (d *dialer) invite(ctx context.Context, to hop, patience time.Duration) (*s
 		return nil, err
 	}
 	d.startTap(ctx, local)
+	d.cfg = d.trunk.configFor(to)
+	target, route := d.cfg.numberURI(d.called), d.trunk.routeVia(to)
 	d.mu.Lock()
 	d.dialog.via(to)
-	d.dialog.Target = d.target
+	d.dialog.Target, d.dialog.Remote, d.dialog.Route = target, "<"+target+">", route
+	d.identify()
 	d.negotiator = d.newNegotiator(local.Addr())
 	d.t38 = d.mode == T38First && d.allowedModes().T38
 	d.mu.Unlock()
@@ -106,13 +118,12 @@ func (d *dialer) invite(ctx context.Context, to hop, patience time.Duration) (*s
 		if d.t38 {
 			offer = d.negotiator.OfferT38
 		}
-		authenticated := false
 		res, err := d.do(ctx, request{
 			method: sipgo.INVITE, headers: append(d.sessionHeaders(), d.identity...), body: offer(),
-			patience: patience, authenticating: func() { authenticated = true },
-			provisional: func() {
-				d.proceeding = true
-				d.learnFrom(nil)
+			patience: patience,
+			provisional: func(res *sipgo.Response) {
+				d.proceeding, d.routed = true, true
+				d.learnFrom(res)
 			},
 		})
 		if err != nil && ctx.Err() == nil {
@@ -127,17 +138,21 @@ func (d *dialer) invite(ctx context.Context, to hop, patience time.Duration) (*s
 		case again || res.IsSuccess():
 		case refusesMedia(res):
 			again = d.fallBack()
-		case outcome(res, d.rang) == status.TrunkRefused && (challenged(res) || !d.proceeding): // nobody is called twice
-			again = d.retryFrom(res, authenticated)
+		default:
+			again = d.retryFrom(res)
 		}
 		d.mu.Unlock()
-		if !again {
-			d.learnFrom(res)
-		}
 		if !again || attempt == maxOffers {
-			return res, nil
+			d.learnFrom(res)
+			return d.trial.explains(res), nil
 		}
 	}
+}
+
+// identify sets the headers that name the caller. d.mu must be held.
+func (d *dialer) identify() {
+	from, headers := d.cfg.identity(d.callerID, d.from)
+	d.dialog.Local, d.identity = from+";tag="+d.dialog.ID(), headers
 }
 
 // fallBack gives up T.38 for the next offer, or else changes between SRTP and plain RTP. It reports
@@ -169,12 +184,12 @@ func (d *dialer) redirect(res *sipgo.Response) bool {
 	}
 	for _, contact := range values(res, "Contact") {
 		uri, err := addressURI(contact)
-		if err != nil || numberIn(contact) != numberIn(d.target) {
+		if err != nil || numberIn(contact) != d.called {
 			continue
 		}
 		if to, ok := d.trunk.trustedHop(uri, d.dialog.Transport); ok {
 			d.dialog.via(to)
-		} else if !strings.EqualFold(uri.Host, d.trunk.cfg.host()) {
+		} else if !strings.EqualFold(uri.Host, d.cfg.host()) {
 			continue
 		}
 		uri.Headers = nil // not allowed in a Request-URI

@@ -100,16 +100,37 @@ func (t *Trunk) nextHop(d Dialog) hop {
 	if !d.established() || t.endpoint.connection(peer) != nil {
 		return peer
 	}
-	address := "<" + d.Target + ">"
 	if len(d.Route) > 0 {
-		address = d.Route[0]
-	}
-	if uri, err := addressURI(address); err == nil {
+		hops := t.trustedHops(d.Route[0], d.Transport)
+		if len(hops) > 0 && !slices.Contains(hops, peer) {
+			return hops[0]
+		}
+	} else if uri, err := addressURI("<" + d.Target + ">"); err == nil {
 		if to, ok := t.trustedHop(uri, d.Transport); ok {
 			return to
 		}
 	}
 	return peer
+}
+
+// trustedHops is like trustedHop for the value of an address header, which may have a host name.
+func (t *Trunk) trustedHops(address string, transport Transport) []hop {
+	uri, err := addressURI(address)
+	if err != nil {
+		return nil
+	}
+	if to, ok := t.trustedHop(uri, transport); ok {
+		return []hop{to}
+	}
+	if !hasTransport(uri, transport) {
+		return nil
+	}
+	hops := slices.Clone(t.resolveRoute(uri.Host, uri.Port, transport))
+	return slices.DeleteFunc(hops, func(h hop) bool { return !t.Trusts(h.addr.Addr()) })
+}
+
+func hasTransport(uri sipgo.Uri, transport Transport) bool {
+	return strings.EqualFold(uri.UriParams.GetOr("transport", string(UDP)), string(transport))
 }
 
 // addressURI returns the URI in the value of an address header.
@@ -122,8 +143,7 @@ func addressURI(address string) (uri sipgo.Uri, err error) {
 // trunk's IP addresses and the given transport.
 func (t *Trunk) trustedHop(uri sipgo.Uri, transport Transport) (hop, bool) {
 	addr, err := netip.ParseAddr(strings.Trim(uri.Host, "[]"))
-	sameTransport := strings.EqualFold(uri.UriParams.GetOr("transport", string(UDP)), string(transport))
-	if err != nil || !sameTransport || !t.trusts(addr) || uri.Port < 0 || uri.Port > 0xffff {
+	if err != nil || !hasTransport(uri, transport) || !t.Trusts(addr) || uri.Port < 0 || uri.Port > 0xffff {
 		return hop{}, false
 	}
 	return hop{transport, netip.AddrPortFrom(addr, cmp.Or(uint16(uri.Port), transport.defaultPort()))}, true

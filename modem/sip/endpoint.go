@@ -8,6 +8,7 @@ import (
 	"log/slog"
 	"net"
 	"net/netip"
+	"slices"
 	"sync"
 	"time"
 
@@ -47,15 +48,15 @@ type endpoint struct {
 	closed bool
 }
 
-// listen binds the sockets that cfg needs. Only addresses that pass admit can reach them.
-func listen(cfg *Config, admit func(netip.Addr) bool) (e *endpoint, err error) {
+// listen binds the sockets that cfg needs. Only addresses that g trusts can reach them.
+func listen(cfg *Config, g gate) (e *endpoint, err error) {
 	addr, anyPort := cfg.Listen, netip.AddrPortFrom(cfg.Listen.Addr(), 0)
-	if cfg.AnyPort && cfg.takesServerPort() {
+	if cfg.AnyPort && slices.ContainsFunc(cfg.destinations(), cfg.takesServerPort) {
 		addr = anyPort
 	}
 	for range 10 { // the system may choose a UDP port that is taken for TCP
 		e = &endpoint{cfg: cfg, addr: addr}
-		if err = e.bind(admit); err == nil {
+		if err = e.bind(g); err == nil {
 			return e, nil
 		}
 		if e.closeSockets(); addr != anyPort && !cfg.AnyPort {
@@ -67,8 +68,8 @@ func listen(cfg *Config, admit func(netip.Addr) bool) (e *endpoint, err error) {
 }
 
 // takesServerPort reports whether Listen would keep a server on this machine from starting.
-func (c *Config) takesServerPort() bool {
-	host, port, _ := splitHost(cmp.Or(c.Proxy, c.Server))
+func (c *Config) takesServerPort(entry string) bool {
+	host, port, _ := splitHost(entry)
 	server, _ := netip.ParseAddr(host)
 	if cmp.Or(port, c.Transport.defaultPort()) != c.Listen.Port() {
 		return false
@@ -81,11 +82,11 @@ func (c *Config) takesServerPort() bool {
 	return server.IsLoopback() || local == server
 }
 
-func (e *endpoint) bind(admit func(netip.Addr) bool) error {
+func (e *endpoint) bind(g gate) error {
 	if e.cfg.simulatedUDP != nil {
 		conn, err := e.cfg.simulatedUDP(e.addr)
 		if err == nil {
-			e.udp = &guardedPacketConn{conn: conn, local: e.addr, admit: admit, reading: make(chan struct{})}
+			e.udp = &guardedPacketConn{conn: conn, local: e.addr, gate: g, reading: make(chan struct{})}
 		}
 		return err
 	}
@@ -96,7 +97,7 @@ func (e *endpoint) bind(admit func(netip.Addr) bool) error {
 		}
 		conn.SetReadBuffer(2 << 20) // for bursts of calls; the system may grant less
 		e.addr = addrPort(conn.LocalAddr().String())
-		e.udp = &guardedPacketConn{conn: conn, local: e.addr, admit: admit, reading: make(chan struct{})}
+		e.udp = &guardedPacketConn{conn: conn, local: e.addr, gate: g, reading: make(chan struct{})}
 	}
 	if c := e.cfg.TLS; e.cfg.Transport == TLS && (c == nil || len(c.Certificates) == 0 && c.GetCertificate == nil) {
 		return nil
@@ -107,18 +108,14 @@ func (e *endpoint) bind(admit func(netip.Addr) bool) error {
 		return err
 	}
 	e.addr = addrPort(l.Addr().String())
-	e.listener = netutil.LimitListener(guardedListener{l, admit}, maxConnections)
+	e.listener = netutil.LimitListener(guardedListener{l, g}, maxConnections)
 	return nil
 }
 
 // serve starts to receive. onMessage sees each message in order of arrival and must not block.
 // onRequest is then called in a new goroutine for each request that starts a transaction.
 func (e *endpoint) serve(onMessage sipgo.MessageHandler, onRequest sipgo.TransactionRequestHandler) {
-	client := cmp.Or(e.cfg.TLS.Clone(), &tls.Config{})
-	if client.ServerName == "" { // the configured name, not that of an SRV target (RFC 5922)
-		client.ServerName, _, _ = splitHost(cmp.Or(e.cfg.Proxy, e.cfg.Server))
-	}
-	e.transports = sipgo.NewTransportLayer(net.DefaultResolver, newParser(), client,
+	e.transports = sipgo.NewTransportLayer(net.DefaultResolver, newParser(), e.cfg.clientTLS(),
 		sipgo.WithTransportLayerLogger(newParseErrorLog(e.cfg.Log)),
 		sipgo.WithTransportLayerTransports(sipgo.TransportsConfig{
 			TCP: &sipgo.TransportTCP{WriteTimeout: streamTimeout},

@@ -135,6 +135,53 @@ func TestExplain(t *testing.T) {
 	}
 }
 
+func TestVoiceCallIsNoFaultOfT38(t *testing.T) {
+	const noSignal, cng = "\x00\x00\x01\x00\x00\x00", "\x00\x00\x01\x02\x00\x00"
+	for name, call := range map[string]struct {
+		packet  string
+		hangsUp bool
+		want    status.Code
+	}{
+		"a person hangs up": {"", true, status.NoCarrier},
+		"a person waits":    {noSignal, false, status.NoCarrier},
+		"a fax machine":     {cng, true, status.T38Silent},
+		"T.38 is blocked":   {"", false, status.T38Silent},
+	} {
+		simulate(t, name, func(t *testing.T, n *network) {
+			ch, c := setUp(t, n, Config{})
+			received := receive(t.Context(), ch)
+			c.send("INVITE", 1, audioSDP)
+			c.expect("200")
+			c.send("ACK", 1)
+			c.reply(c.expect("INVITE"), "200 OK", imageSDP)
+			c.socket.WriteToUDPAddrPort([]byte(call.packet), netip.AddrPortFrom(trunkAddr.Addr(), 10000))
+			time.Sleep(5 * time.Second)
+			if call.hangsUp {
+				c.send("BYE", 2)
+			}
+			if got := ch.Explain((<-received).Report); got.Status != call.want {
+				t.Errorf("got %v\n%s", got.Status, got.Transcript)
+			}
+		})
+	}
+}
+
+func TestPeerRemovesAllMedia(t *testing.T) {
+	simulate(t, "", func(t *testing.T, n *network) {
+		const none = sdpHead + "m=image 0 udptl t38\r\n"
+		_, c := answered(t, n, Config{})
+		for i, offer := range []string{imageSDP, none, audioSDP, none} {
+			c.send("INVITE", 2+i, offer)
+			c.expect("200")
+			c.send("ACK", 2+i)
+			if offer == audioSDP {
+				c.quiet(2 * removalGrace)
+			}
+		}
+		c.after(removalGrace, removalGrace, "BYE")
+	})
+}
+
 func TestLateT38IsRefused(t *testing.T) {
 	simulate(t, "", func(t *testing.T, n *network) {
 		ch, c := outgoing(t, n, Config{})

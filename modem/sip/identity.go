@@ -23,11 +23,11 @@ const maxAddresses = 16
 var separators = strings.NewReplacer(" ", "", "-", "", ".", "", "(", "", ")", "", "/", "")
 
 // dialString returns number without visual separators, and whether the rest consists of
-// digits, * and #, after an optional +.
+// digits, * and #, with at most one +. A carrier's account prefix may precede the +.
 func dialString(number string) (string, bool) {
 	number = separators.Replace(number)
-	keys := strings.TrimPrefix(number, "+")
-	return number, keys != "" && len(number) <= maxNumber && strings.Trim(keys, digits+"*#") == ""
+	keys := strings.Replace(number, "+", "", 1)
+	return number, keys != "" && !strings.HasSuffix(number, "+") && len(number) <= maxNumber && strings.Trim(keys, digits+"*#") == ""
 }
 
 // escapeUser escapes the user part of a SIP URI.
@@ -45,7 +45,7 @@ func escapeUser(user string) string {
 
 // host returns the host of the server as it appears in a URI.
 func (c *Config) host() string {
-	host, _, _ := splitHost(c.Server)
+	host, _, _ := splitHost(entries(c.Server)[0])
 	if strings.Contains(host, ":") {
 		return "[" + host + "]"
 	}
@@ -54,7 +54,7 @@ func (c *Config) host() string {
 
 // domain returns the host and port of the server as they appear in a URI.
 func (c *Config) domain() string {
-	if _, port, _ := splitHost(c.Server); port != 0 {
+	if _, port, _ := splitHost(entries(c.Server)[0]); port != 0 {
 		return fmt.Sprint(c.host(), ":", port)
 	}
 	return c.host()
@@ -72,18 +72,18 @@ func (c *Config) numberURI(number string) string {
 }
 
 // identity returns the From address of an outgoing call and the header, if any, that carries the
-// caller ID. An empty callerID sends only the account's address. With accountInFrom, a caller ID
+// caller ID. An empty callerID sends only the account's address. With AccountInFrom, a caller ID
 // that would be in From goes into P-Preferred-Identity and, for Asterisk, P-Asserted-Identity.
-func (c *Config) identity(callerID string, accountInFrom bool) (from string, headers []sipgo.Header) {
+func (c *Config) identity(callerID string, form FromForm) (from string, headers []sipgo.Header) {
 	account := "<" + c.userURI(cmp.Or(c.FromUser, c.User, callerID, "anonymous")) + ">"
 	shown := "<" + c.numberURI(callerID) + ">"
 	switch {
 	case callerID == "":
 		return account, nil
-	case c.CallerIDHeader == From && accountInFrom:
-		return account, []sipgo.Header{sipgo.NewHeader(string(Preferred), shown), sipgo.NewHeader(string(Asserted), shown)}
-	case c.CallerIDHeader == From:
+	case form == NumberInFrom:
 		return shown, nil
+	case c.CallerIDHeader == From:
+		return account, []sipgo.Header{sipgo.NewHeader(string(Preferred), shown), sipgo.NewHeader(string(Asserted), shown)}
 	case c.CallerIDHeader == RemoteParty:
 		shown += ";party=calling;screen=yes;privacy=off"
 	}
@@ -131,6 +131,14 @@ func (c *Config) describe(invite *sipgo.Request) modem.Ring {
 // listElement matches one element of a comma-separated header value.
 var listElement = regexp.MustCompile(`(?:"(?:[^"\\]|\\.)*"|<[^>]*>|[^,])+`)
 
+// elements returns the elements of a header that may be repeated.
+func elements(values []string) (all []string) {
+	for _, element := range listElement.FindAllString(strings.Join(values, ","), -1) {
+		all = append(all, strings.TrimSpace(element))
+	}
+	return all
+}
+
 // numbersAt returns the telephone numbers at one place of an INVITE. A header may be repeated, may
 // list several addresses, and may hold a bare number in place of an address.
 func numbersAt(invite *sipgo.Request, place Header) (numbers []string) {
@@ -138,8 +146,7 @@ func numbersAt(invite *sipgo.Request, place Header) (numbers []string) {
 	if strings.EqualFold(string(place), string(RequestURI)) {
 		all = []string{invite.Recipient.String()}
 	}
-	for _, element := range listElement.FindAllString(strings.Join(all, ","), -1) {
-		element = strings.TrimSpace(element)
+	for _, element := range elements(all) {
 		bare, _, _ := strings.Cut(element, ";")
 		if n := numberIn(element); n != "" {
 			numbers = append(numbers, n)
@@ -150,13 +157,14 @@ func numbersAt(invite *sipgo.Request, place Header) (numbers []string) {
 	return numbers[:min(len(numbers), maxAddresses)]
 }
 
+func passes(test func(string) bool, number string) bool { return test != nil && test(number) }
+
 // calledNumber returns the number that an INVITE is for, or "". It prefers a known number other than
 // the main one, also in Diversion; then the main number, any other number, and last the SIP user name.
 // A configured header overrides the standard places; if it holds no number, only a known number is
 // taken from them.
 func (c *Config) calledNumber(invite *sipgo.Request) string {
-	is := func(test func(string) bool, n string) bool { return test != nil && test(n) }
-	own := func(n string) bool { return is(c.OwnNumber, n) }
+	own := func(n string) bool { return passes(c.OwnNumber, n) }
 	numbers := numbersAt(invite, c.CalledHeader)
 	named := len(numbers) > 0
 	if !named {
@@ -167,13 +175,13 @@ func (c *Config) calledNumber(invite *sipgo.Request) string {
 		candidates = slices.Concat(numbers, numbersAt(invite, "Diversion"))
 	}
 	for _, n := range candidates {
-		if n != c.User && !is(c.MainNumber, n) && (own(n) || is(c.Listed, n)) {
+		if n != c.User && !passes(c.MainNumber, n) && (own(n) || passes(c.Listed, n)) {
 			return n
 		}
 	}
 	if slices.Contains(numbers, c.User) {
 		numbers = slices.DeleteFunc(numbers, func(n string) bool { return n == c.User })
-		if c.MainNumber == nil || own(c.User) || is(c.Listed, c.User) {
+		if c.MainNumber == nil || own(c.User) || passes(c.Listed, c.User) {
 			numbers = append(numbers, c.User)
 		}
 	}

@@ -25,8 +25,8 @@ const (
 
 const (
 	registrationMemory = 48 * time.Hour // half of it outlasts any registration
-	fromMemory         = 7 * 24 * time.Hour
-	initialFromMemory  = 365 * 24 * time.Hour
+	callerIDMemory     = 7 * 24 * time.Hour
+	fromMemory         = 365 * 24 * time.Hour
 )
 
 // privateMemory is the default Memory. Its lessons last as long as the Trunk.

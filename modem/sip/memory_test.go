@@ -13,6 +13,8 @@ import (
 	"testing/synctest"
 	"time"
 
+	sipgo "github.com/emiago/sipgo/sip"
+
 	"github.com/faxmesh/faxmesh/modem/status"
 )
 
@@ -209,17 +211,62 @@ func TestOneCallTriesFrom(t *testing.T) {
 }
 
 func TestNewTrunkStartsWithTheAccount(t *testing.T) {
-	simulate(t, "", func(t *testing.T, n *network) {
-		ch, c := setUp(t, n, Config{User: "acct", Password: "secret", CallerID: "222"})
-		for _, call := range []string{"acct:486", "acct:403 222:403", "acct:403 222:486", "222:486"} {
-			PreferAccountInFrom(ch.trunk.cfg.Memory)
-			result := dial(t.Context(), ch)
-			for _, attempt := range strings.Fields(call) {
-				user, code, _ := strings.Cut(attempt, ":")
-				c.reply(c.expect("INVITE", "From: <sip:"+user+"@"), code+" No")
-				c.expect("ACK")
+	// A call lists its INVITEs, each with the user in From and the responses.
+	for name, calls := range map[string][]string{
+		"only ringing confirms":    {"acct:486", "acct:403 222:403", "acct:403 222:486", "acct:403 222:183,403", "acct:403 222:180,486", "222:486"},
+		"100 before the refusal":   {"acct:100,400 222:486", "acct:100,403 222:180,486", "222:100,403"},
+		"the account is confirmed": {"acct:404", "acct:180,486", "acct:100,403"},
+		"one failed login":         {"acct:100,403 222:401", "acct:100,403"},
+	} {
+		simulate(t, name, func(t *testing.T, n *network) {
+			ch, c := setUp(t, n, Config{User: "acct", Password: "secret", CallerID: "222"})
+			for _, call := range calls {
+				PreferAccountInFrom(ch.trunk.cfg.Memory)
+				result := dial(t.Context(), ch)
+				for _, attempt := range strings.Fields(call) {
+					user, codes, _ := strings.Cut(attempt, ":")
+					invite := c.expect("INVITE", "From: <sip:"+user+"@")
+					for code := range strings.SplitSeq(codes, ",") {
+						c.reply(invite, code+" No")
+					}
+					c.expect("ACK")
+				}
+				c.quiet(time.Second)
+				if err := result(); strings.Contains(err.Error(), "401") {
+					t.Errorf("the second form hides the refusal: %v", err)
+				}
 			}
-			result()
-		}
+		})
+	}
+}
+
+func TestChosenFromAndPrefix(t *testing.T) {
+	simulate(t, "", func(t *testing.T, n *network) {
+		ch, c := setUp(t, n, Config{User: "acct", CallerID: "222", CallerIDHeader: Asserted})
+		ch.SetOptions(CallOptions{From: NumberInFrom})
+		go ch.Dial(t.Context(), "1234*+4930111")
+		c.reply(c.expect("INVITE sip:1234*+4930111@", "From: <sip:222@"), "403 Forbidden")
+		c.expect("ACK")
+		c.quiet(time.Minute)
 	})
+}
+
+func TestRouterChangesPorts(t *testing.T) {
+	for _, c := range []struct {
+		advertise   netip.Addr
+		port        string
+		ok, warning bool
+	}{
+		{netip.Addr{}, "5060", true, false},
+		{netip.Addr{}, "7000", true, true},
+		{trunkAddr.Addr(), "7000", true, false},
+		{trunkAddr.Addr(), "5060", false, false},
+	} {
+		res := sipgo.NewResponse(200, "OK")
+		res.AppendHeader(header("Via", "SIP/2.0/UDP %v;received=198.51.100.7;rport=%s", trunkAddr, c.port))
+		f := checkNAT(trunkAddr, hop{UDP, carrierAddr}, res, &Config{Register: true, Listen: trunkAddr, Advertise: c.advertise})
+		if f.OK != c.ok || f.Warning != c.warning || strings.Contains(f.Text, "ADVERTISE=192.0.2.1") != c.warning {
+			t.Errorf("%+v: %+v", c, f)
+		}
+	}
 }

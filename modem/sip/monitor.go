@@ -218,26 +218,29 @@ func (t *Trunk) findServer(ctx context.Context) (hop, error) {
 	} else if t.cfg.NoPing {
 		return servers[0], nil
 	}
-	res, server, err := t.failover(ctx, func(to hop, patience time.Duration) (*sipgo.Response, error) {
+	ping := func(to hop, patience time.Duration) (*sipgo.Response, error) {
 		return t.check(ctx, t.ping(to, cmp.Or(patience, pingTimeout)), to)
-	})
+	}
+	inService := func(res *sipgo.Response) bool { return res.StatusCode != sipgo.StatusServiceUnavailable }
+	res, server, err := t.contactServers(ctx, ping, inService)
 	switch {
 	case errors.Is(err, errNoResponse):
 		return server, fmt.Errorf("%w; if the server ignores OPTIONS requests, turn them off", err)
 	case err != nil:
 		return server, err
-	case res.StatusCode == sipgo.StatusServiceUnavailable:
+	case !inService(res):
 		return server, fmt.Errorf("the SIP server %v is out of service (%s); %s", server, statusLine(res), remedy(res.StatusCode))
 	}
-	t.prefer(server)
+	t.prefer(server, nil)
 	t.learnAddress(ctx, server, res)
 	return server, nil
 }
 
 // ping returns an OPTIONS request to a server.
 func (t *Trunk) ping(to hop, patience time.Duration) request {
-	from, _ := t.cfg.identity("", false)
-	d := newDialog(from, "<sip:"+t.cfg.domain()+">", "sip:"+t.cfg.domain())
+	cfg := t.configFor(to)
+	from, _ := cfg.identity("", AccountInFrom)
+	d := newDialog(from, "<sip:"+cfg.domain()+">", "sip:"+cfg.domain())
 	d.via(to)
 	return request{method: sipgo.OPTIONS, next: d.next, patience: patience, headers: []sipgo.Header{header("Accept", "application/sdp")}}
 }

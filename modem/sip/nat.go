@@ -3,6 +3,7 @@ package sip
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"net/netip"
 	"strconv"
 	"strings"
@@ -37,6 +38,37 @@ func (t *Trunk) publicAddr(local netip.AddrPort) netip.AddrPort {
 func (t *Trunk) announcedAddr(ctx context.Context, to hop) (netip.AddrPort, error) {
 	local, err := t.endpoint.localAddr(ctx, to)
 	return t.publicAddr(local), err
+}
+
+// ownAddr returns the address of this machine from which a server is reached, or the zero value.
+func (c *Config) ownAddr(server hop) netip.Addr {
+	if addr, ok := c.mediaAddr(server.addr.Addr()); ok {
+		return addr
+	}
+	return c.Listen.Addr()
+}
+
+// PrivateAddr returns the local address and true if the Trunk announces a public address that it
+// has learned, and the router has changed the SIP port. It may change the media ports too, so that the
+// announced ones are closed. Many routers change only a port that another machine uses.
+func (t *Trunk) PrivateAddr() (netip.Addr, bool) {
+	m := t.nat.Load()
+	if m == nil || m.local.Port() == m.public.Port() {
+		return netip.Addr{}, false
+	}
+	return m.local.Addr(), true
+}
+
+func portRemedy(private netip.Addr) string {
+	return fmt.Sprintf("make the router keep source ports, or set ADVERTISE=%v so that the server recognizes the NAT", private)
+}
+
+// mediaRemedy returns advice for a call in which no media has arrived.
+func (t *Trunk) mediaRemedy() string {
+	if private, changesPorts := t.PrivateAddr(); changesPorts {
+		return portRemedy(private)
+	}
+	return "open the media ports in the firewall and, behind NAT, advertise the public address"
 }
 
 // translates reports whether a NAT on this side can explain that the server sees local as seen. If

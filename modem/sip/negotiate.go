@@ -18,6 +18,9 @@ const (
 	calledSwitchDelay = time.Second
 	// maxOffers limits how often an INVITE is sent again in a changed form, or after 491.
 	maxOffers = 6
+	// removalGrace is how long a call without streams waits for new ones. Asterisk's gateway removes
+	// them when its caller has hung up.
+	removalGrace = 3 * time.Second
 )
 
 // errNoAgreement marks an offer that the peer accepted with an unusable answer, which leaves
@@ -34,11 +37,15 @@ func (c *call) allowedModes() sdp.Modes {
 // the exchange. After an error the call is unchanged. c.mu must be held.
 func (c *call) setStreams(streams media.Streams, negotiator *sdp.Negotiator) error {
 	old := c.streams
-	streams.Trusted = c.trunk.trusts
+	streams.Trusted = c.trunk.Trusts
 	if err := c.media.Set(streams); err != nil {
 		return err
 	}
 	c.streams, *c.negotiator = streams, *negotiator
+	if c.removal != nil {
+		c.removal.Stop()
+		c.removal = nil
+	}
 	if old.Encrypted() && streams.Audio == nil {
 		c.media.Remarkf("SIP: T.38 is not encrypted, unlike the audio before it")
 	} else if !old.Encrypted() && streams.Encrypted() && c.dialog.Transport != TLS {
@@ -51,6 +58,13 @@ func (c *call) setStreams(streams media.Streams, negotiator *sdp.Negotiator) err
 func (c *call) answerOffer(offer []byte) ([]byte, error) {
 	if _, t38 := sdp.Capabilities(offer); t38 && c.answered && !c.media.Status().Dialling {
 		c.peerOffers = true
+	}
+	if answer := c.negotiator.AnswerRemoval(offer); answer != nil {
+		c.media.Remarkf("SIP: the peer has removed all media")
+		if c.removal == nil {
+			c.removal = time.AfterFunc(removalGrace, func() { c.hangUp(errPeerHungUp) })
+		}
+		return answer, nil
 	}
 	trial := *c.negotiator
 	answer, streams, err := trial.Answer(offer, c.allowedModes())

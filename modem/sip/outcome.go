@@ -3,6 +3,7 @@ package sip
 import (
 	"cmp"
 	"fmt"
+	"time"
 
 	sipgo "github.com/emiago/sipgo/sip"
 
@@ -52,7 +53,7 @@ func (d *dialer) refusal(res *sipgo.Response) *status.Error {
 	case e.Code == status.TrunkRefused:
 		e.Cause = fmt.Errorf("%w; %s", e.Cause, callRemedy(res, &d.trunk.cfg, d.registered))
 		// Asterisk also responds 403 if it has routed the call and the called party rejects it.
-		e.Dialled = d.proceeding && res.StatusCode == sipgo.StatusForbidden
+		e.Dialled = d.routed && res.StatusCode == sipgo.StatusForbidden
 	case e.Code == status.NoCodec && d.trunk.cfg.SRTP == SRTPRequire:
 		e.Cause = fmt.Errorf("%w; only SRTP was offered, because it is required", e.Cause)
 	case oneOf(res.StatusCode, redirections...):
@@ -74,18 +75,30 @@ func callRemedy(res *sipgo.Response, cfg *Config, registered bool) string {
 		if cfg.Password != "" && !registered {
 			advice += " or its password wrong"
 		}
+		if cfg.User != "" {
+			advice += "; if all calls fail, try another CALLERIDHEADER"
+		}
 		return advice
 	}
 	return remedy(res.StatusCode)
 }
 
+// mayBeVoice reports whether an incoming call of the given length may have come from a person: it
+// had no fax signal, and either was short or T.38 packets got through.
+func mayBeVoice(s media.Status, length time.Duration) bool {
+	const patience = 20 * time.Second // a fax machine waits for at least 30 seconds (T1)
+	return !s.Fax && !s.CNG && (length < patience || s.Image.Received > 0)
+}
+
 // refine replaces a generic failure status with a more exact one if the media statistics s show
 // that no fax signal arrived in the mode in which the fax was attempted. The T.30 engine cannot
 // tell such a media failure from a silent fax machine.
-func refine(code status.Code, s media.Status) status.Code {
+func refine(code status.Code, s media.Status, voice bool) status.Code {
 	switch {
 	case s.Problem == "" || !oneOf(code, status.NoIdentification, status.NoCommand, status.LineDropped):
 		return code
+	case s.FaxInT38 && voice:
+		return status.NoCarrier // every caller is asked for T.38, even a person who has misdialled
 	case s.FaxInT38:
 		return status.T38Silent
 	case s.Audio.Received == 0 && code != status.LineDropped:

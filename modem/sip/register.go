@@ -36,14 +36,35 @@ type registration struct {
 }
 
 func (t *Trunk) newRegistration() *registration {
-	account := "<" + t.cfg.userURI(t.cfg.User) + ">"
-	return &registration{trunk: t, expiry: t.cfg.Expiry, dialog: newDialog(account, account, "sip:"+t.cfg.domain())}
+	return &registration{trunk: t, expiry: t.cfg.Expiry, dialog: newDialog("", "", "")}
+}
+
+// at returns a sender that addresses r to a server and calls send. It follows one redirection, but
+// only to an address of the trunk, because the next request carries the credentials.
+func (r *registration) at(send sender) sender {
+	return func(to hop, patience time.Duration) (*sipgo.Response, error) {
+		cfg, d := r.trunk.configFor(to), &r.dialog
+		account := "<" + cfg.userURI(cfg.User) + ">"
+		d.Local, d.Remote, d.Target = account+";tag="+d.ID(), account, "sip:"+cfg.domain()
+		d.via(to)
+		res, err := send(to, patience)
+		if err != nil || !res.IsRedirection() {
+			return res, err
+		}
+		for _, contact := range values(res, "Contact") {
+			if hops := r.trunk.trustedHops(contact, to.transport); len(hops) > 0 {
+				d.via(hops[0])
+				return send(hops[0], patience)
+			}
+		}
+		return res, nil
+	}
 }
 
 // renew registers with the first server that responds. It returns the final response, if there
 // is one, even with an error.
 func (r *registration) renew(ctx context.Context) (*sipgo.Response, error) {
-	res, server, err := r.trunk.failover(ctx, func(to hop, patience time.Duration) (*sipgo.Response, error) {
+	register := r.at(func(to hop, patience time.Duration) (*sipgo.Response, error) {
 		res, err := r.bind(ctx, to, patience)
 		if err == nil && res.StatusCode == sipgo.StatusIntervalToBrief && seconds(value(res, "Min-Expires")) > r.expiry {
 			r.expiry = seconds(value(res, "Min-Expires"))
@@ -57,14 +78,16 @@ func (r *registration) renew(ctx context.Context) (*sipgo.Response, error) {
 		}
 		return res, err
 	})
+	res, server, err := r.trunk.contactServers(ctx, register, (*sipgo.Response).IsSuccess)
 	if err != nil {
 		return nil, err
 	}
 	if r.server = server; !res.IsSuccess() {
-		return res, r.refusal(res, remedy(res.StatusCode))
+		return res, r.refusal(res, registrarRemedy(res))
 	}
 	r.granted, r.noQuery = max(grantedExpiry(res, r.contact, r.expiry), minExpiry), false
-	r.trunk.prefer(server)
+	r.server = hop{r.dialog.Transport, r.dialog.Peer} // differs after a redirection
+	r.trunk.prefer(r.server, elements(values(res, "Service-Route")))
 	return res, nil
 }
 
@@ -94,7 +117,6 @@ func (r *registration) bind(ctx context.Context, to hop, patience time.Duration)
 	for _, contact := range earlier {
 		combined.headers = append(combined.headers, header("Contact", "<%s>;expires=0", contact))
 	}
-	r.dialog.via(to)
 	res, err := r.trunk.check(ctx, combined, to)
 	if err != nil || !res.IsSuccess() {
 		return res, err
@@ -191,6 +213,14 @@ func grantedExpiry(res *sipgo.Response, contact string, requested time.Duration)
 		shortest = min(shortest, cmp.Or(expiry, shortest))
 	}
 	return shortest
+}
+
+// registrarRemedy returns advice for a response to REGISTER.
+func registrarRemedy(res *sipgo.Response) string {
+	if res.IsRedirection() {
+		return fmt.Sprintf("it redirects to %s; make that the server, or allow its address", printable(value(res, "Contact")))
+	}
+	return remedy(res.StatusCode)
 }
 
 // remedy returns advice for a server's refusal of the account.

@@ -76,10 +76,9 @@ func TestRegister(t *testing.T) {
 		second := netip.MustParseAddrPort("192.0.2.3:5060")
 		cfg := account
 		cfg.Standby, cfg.NoPing, cfg.Expiry = true, false, time.Hour
+		cfg.Server = twoServers
 		a, b, trunk := n.carrier(t, carrierAddr), n.carrier(t, second), n.open(t, cfg)
 		a.reply(a.expect("OPTIONS"), "200 OK")
-		trunk.trust(second.Addr())
-		trunk.servers = []hop{{UDP, carrierAddr}, {UDP, second}}
 		trunk.SetStandby(false)
 		a.reply(a.expect("REGISTER"), "200 OK")
 		a.reply(a.expect("OPTIONS"), "405 No")
@@ -224,12 +223,13 @@ func TestResolve(t *testing.T) {
 		{"srv.test", TLS, "[192.0.2.1:5061 (TLS)]"},
 		{"srv.test", "", "[192.0.2.1:5060 (UDP) 192.0.2.2:5070 (UDP) 192.0.2.1:5061 (TLS)]"},
 		{"naptr.test", "", "[192.0.2.1:5061 (TLS) 192.0.2.1:5060 (UDP) 192.0.2.2:5070 (UDP)]"},
+		{"b.test:7000, gone.test.:1, a.test, 192.0.2.1", UDP, "[192.0.2.2:7000 (UDP) 192.0.2.1:5060 (UDP)]"},
 		{"a.test", TLS, "[192.0.2.1:5061 (TLS)]"},
 		{"b.test:7000", "", "[192.0.2.2:7000 (UDP)]"},
 		{"[2001:db8::1]:7000", TCP, "[[2001:db8::1]:7000 (TCP)]"},
 		{"srv.test:5060", UDP, "[]"},
 	} {
-		hops, err := resolve(t.Context(), &Config{Server: test.server, Transport: test.transport, DNS: servers})
+		hops, _, err := resolve(t.Context(), &Config{Server: test.server, Transport: test.transport, DNS: servers})
 		if got := fmt.Sprint(hops); got != test.want || (err != nil) != (got == "[]") {
 			t.Errorf("%s over %q: got %s, %v", test.server, test.transport, got, err)
 		}

@@ -30,9 +30,7 @@ type request struct {
 	// patience, if not 0, shortens the wait for the first response.
 	patience time.Duration
 	// provisional, if not nil, is called after a provisional response, before do returns.
-	provisional func()
-	// authenticating, if not nil, is called before the request is repeated with credentials.
-	authenticating func()
+	provisional func(*sipgo.Response)
 	// logf, if not nil, records the messages in the call log.
 	logf func(format string, args ...any)
 }
@@ -52,8 +50,6 @@ func (t *Trunk) do(ctx context.Context, r request) (*sipgo.Response, error) {
 		res, err := x.wait(ctx)
 		if err != nil || t.cfg.Password == "" || r.method == sipgo.OPTIONS || round == maxChallenges || !asked.update(res) {
 			return res, err
-		} else if r.authenticating != nil {
-			r.authenticating()
 		}
 	}
 }
@@ -155,7 +151,7 @@ func (x *exchange) wait(ctx context.Context) (final *sipgo.Response, err error) 
 			x.proceeding, impatient = true, nil
 			x.acknowledgeProvisional(res)
 			if x.provisional != nil {
-				x.provisional()
+				x.provisional(res)
 			}
 		case <-impatient:
 			return nil, x.unanswered()

@@ -19,6 +19,7 @@ const (
 	maxServers   = 64
 	dnsTimeout   = 20 * time.Second
 	naptrTimeout = 2 * time.Second
+	routeTimeout = time.Second // a call waits for this lookup
 )
 
 // hop is the address and transport of a SIP server.
@@ -49,42 +50,107 @@ var (
 	naptrServices = map[string]Transport{"SIP+D2U": UDP, "SIP+D2T": TCP, "SIPS+D2T": TLS}
 )
 
-// resolve returns the addresses of the server in the order in which to try them (RFC 3263).
-func resolve(ctx context.Context, cfg *Config) ([]hop, error) {
-	host, port, _ := splitHost(cmp.Or(cfg.Proxy, cfg.Server))
-	transport := cmp.Or(cfg.Transport, UDP)
-	if addr, err := netip.ParseAddr(host); err == nil {
-		return []hop{{transport, netip.AddrPortFrom(addr.Unmap(), cmp.Or(port, transport.defaultPort()))}}, nil
-	}
+// origin is the place of a server address in the configuration and in DNS.
+type origin struct {
+	entry string // of Config.destinations
+	rank  int    // 0 for the primary servers; servers of one rank share the load
+}
+
+// resolve returns the addresses of the servers in the order in which to try them. It fails if there is none.
+func resolve(ctx context.Context, cfg *Config) (hops []hop, origins map[hop]origin, err error) {
 	ctx, cancel := context.WithTimeout(ctx, dnsTimeout)
 	defer cancel()
+	origins = map[hop]origin{}
+	for _, entry := range cfg.destinations() {
+		groups, failure := resolveEntry(ctx, cfg, entry)
+		err = cmp.Or(err, failure)
+		for _, group := range groups {
+			rank := len(hops)
+			for _, h := range group {
+				if len(hops) < maxServers && !slices.Contains(hops, h) {
+					hops, origins[h] = append(hops, h), origin{entry, rank}
+				}
+			}
+		}
+	}
+	if len(hops) > 0 {
+		err = nil
+	}
+	return hops, origins, err
+}
+
+// resolveEntry returns the addresses of one server, grouped and sorted by priority (RFC 3263).
+func resolveEntry(ctx context.Context, cfg *Config, entry string) ([][]hop, error) {
+	host, port, _ := splitHost(entry)
+	transport := cmp.Or(cfg.Transport, UDP)
+	if addr, err := netip.ParseAddr(host); err == nil {
+		return [][]hop{{{transport, netip.AddrPortFrom(addr.Unmap(), cmp.Or(port, transport.defaultPort()))}}}, nil
+	}
 	var (
 		resolver = newResolver(cfg.DNS)
-		hops     []hop
+		groups   [][]hop
 		lastErr  error
 	)
-	add := func(transport Transport, host string, port uint16) {
+	find := func(transport Transport, host string, port uint16) (hops []hop) {
 		addrs, err := resolver.LookupNetIP(ctx, ipNetwork(cfg.Listen.Addr()), host)
 		lastErr = err
 		for _, addr := range addrs {
 			hops = append(hops, hop{transport, netip.AddrPortFrom(addr.Unmap(), port)})
 		}
+		return hops
 	}
 	if port == 0 {
 		for _, s := range services(ctx, cfg, host) {
 			_, records, _ := resolver.LookupSRV(ctx, "", "", s.name) // sorted by priority and weight
-			for _, r := range records[:min(len(records), maxServers)] {
-				add(s.transport, r.Target, r.Port)
+			for i, r := range records[:min(len(records), maxServers)] {
+				if i == 0 || r.Priority != records[i-1].Priority {
+					groups = append(groups, nil)
+				}
+				groups[len(groups)-1] = append(groups[len(groups)-1], find(s.transport, r.Target, r.Port)...)
 			}
 		}
 	}
-	if len(hops) == 0 {
-		add(transport, host, cmp.Or(port, transport.defaultPort()))
+	if len(slices.Concat(groups...)) > 0 {
+		return groups, nil
 	}
+	hops := find(transport, host, cmp.Or(port, transport.defaultPort()))
 	if len(hops) == 0 {
 		return nil, fmt.Errorf("the SIP server %s was not found in DNS (%w); check its name and this machine's name servers", host, lastErr)
 	}
-	return hops[:min(len(hops), maxServers)], nil
+	return [][]hop{hops}, nil
+}
+
+// routeHost is the cached result of resolveRoute.
+type routeHost struct {
+	hops []hop
+	at   time.Time
+}
+
+// resolveRoute returns the addresses of a route that has a host name, or none if DNS is slow.
+func (t *Trunk) resolveRoute(host string, port int, transport Transport) []hop {
+	if port != 0 {
+		host = fmt.Sprint(host, ":", port)
+	}
+	if t.cfg.simulatedUDP != nil {
+		return t.cfg.simulatedHosts[host]
+	}
+	key := host + ";" + string(transport)
+	t.mu.Lock()
+	cached := t.routeHosts[key]
+	t.mu.Unlock()
+	if time.Since(cached.at) < lookupInterval {
+		return cached.hops
+	}
+	ctx, cancel := context.WithTimeout(t.ctx, routeTimeout)
+	defer cancel()
+	hops, _, _ := resolve(ctx, &Config{Server: host, Transport: transport, DNS: t.cfg.DNS, Listen: t.cfg.Listen})
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if len(t.routeHosts) == maxServers {
+		clear(t.routeHosts)
+	}
+	t.routeHosts[key] = routeHost{hops, time.Now()}
+	return hops
 }
 
 // ipNetwork returns the address family that a socket bound to local can reach.

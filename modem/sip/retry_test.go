@@ -99,8 +99,9 @@ func TestAccountInFrom(t *testing.T) {
 			t.Errorf("got %v", err)
 		}
 	})
-	simulate(t, "a call that was routed is not repeated", func(t *testing.T, n *network) {
+	simulate(t, "a call that was routed is not repeated once the form is confirmed", func(t *testing.T, n *network) {
 		ch, c := setUp(t, n, cfg)
+		ch.trunk.cfg.Memory.Learn(topicFrom, "", fromNumber, time.Hour)
 		result := dial(t.Context(), ch)
 		invite := c.expect("INVITE")
 		c.reply(invite, "100 Trying")

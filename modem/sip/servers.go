@@ -1,6 +1,7 @@
 package sip
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"errors"
@@ -12,8 +13,11 @@ import (
 )
 
 const (
-	// lookupInterval is how long the result of a DNS lookup is used.
-	lookupInterval = 5 * time.Minute
+	// lookupInterval is how long the result of a DNS lookup is used. It is shorter than the usual
+	// lifetimes of records, which the name server's cache applies.
+	lookupInterval = 20 * time.Second
+	// primaryInterval is how often a trunk that uses a backup server tries the primary one.
+	primaryInterval = 5 * time.Minute
 	// failoverTimeout is how long a silent server is waited for if there is another.
 	failoverTimeout = 6 * time.Second
 )
@@ -27,7 +31,7 @@ func (t *Trunk) lookup(ctx context.Context, refresh bool) ([]hop, error) {
 	if len(known) > 0 && (fresh || !refresh) {
 		return known, nil
 	}
-	found, err := resolve(ctx, &t.cfg)
+	found, origins, err := resolve(ctx, &t.cfg)
 	if err != nil && len(known) > 0 {
 		return known, nil
 	} else if err != nil {
@@ -38,10 +42,11 @@ func (t *Trunk) lookup(ctx context.Context, refresh bool) ([]hop, error) {
 	}
 	t.mu.Lock()
 	defer t.mu.Unlock()
+	t.tls.expected = t.tls.expected || found[0].transport == TLS
 	if len(t.servers) > 0 {
 		found = moveToFront(found, t.servers[0])
 	}
-	t.servers, t.resolved = found, time.Now()
+	t.servers, t.origins, t.resolved = found, origins, time.Now()
 	return found, nil
 }
 
@@ -54,17 +59,71 @@ func moveToFront(servers []hop, h hop) []hop {
 	return slices.Concat(servers[i:i+1], servers[:i], servers[i+1:])
 }
 
-// prefer makes h the first server to try from now on.
-func (t *Trunk) prefer(h hop) {
+// prefer makes h the first server to try from now on. route is the Service-Route of its registrar.
+func (t *Trunk) prefer(h hop, route []string) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	t.servers = moveToFront(t.servers, h)
+	if !slices.Contains(t.servers, h) { // the target of a redirection
+		t.servers = append(slices.Clip(t.servers), h)
+	}
+	if t.servers[0] != h {
+		t.primaryTried = time.Now()
+	}
+	t.servers, t.serviceRoute = moveToFront(t.servers, h), route
+}
+
+// routeVia returns the Route headers of a new call through a server.
+func (t *Trunk) routeVia(to hop) []string {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if to != t.servers[0] {
+		return nil
+	}
+	return t.serviceRoute
+}
+
+// configFor returns the Config with only the Server to which an address belongs, for the URIs of a request to it.
+func (t *Trunk) configFor(to hop) *Config {
+	cfg := t.cfg
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if cfg.Proxy == "" {
+		cfg.Server = cmp.Or(t.origins[to].entry, cfg.Server)
+	}
+	return &cfg
+}
+
+// sender sends a request to one server. See request.patience.
+type sender func(to hop, patience time.Duration) (*sipgo.Response, error)
+
+// contactServers is like failover, but first returns to a primary server if that is due and its response
+// is good. Calls do not use it, so none waits for a server that is still down.
+func (t *Trunk) contactServers(ctx context.Context, send sender, good func(*sipgo.Response) bool) (*sipgo.Response, hop, error) {
+	if primary, due := t.duePrimary(); due {
+		res, err := send(primary, failoverTimeout)
+		t.noteTransport(primary, err)
+		if err == nil && good(res) {
+			return res, primary, nil
+		}
+	}
+	return t.failover(ctx, send)
+}
+
+func (t *Trunk) duePrimary() (primary hop, due bool) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	i := slices.IndexFunc(t.servers, func(h hop) bool { return t.origins[h].rank == 0 })
+	if i <= 0 || time.Since(t.primaryTried) < primaryInterval {
+		return hop{}, false
+	}
+	t.primaryTried = time.Now()
+	return t.servers[i], true
 }
 
 // failover calls send for each server in turn, until one gives a response other than 503 or send
 // returns a finalError. It returns that result and server. If there is none, it returns the
 // first 503 response, or else the first error.
-func (t *Trunk) failover(ctx context.Context, send func(to hop, patience time.Duration) (*sipgo.Response, error)) (*sipgo.Response, hop, error) {
+func (t *Trunk) failover(ctx context.Context, send sender) (*sipgo.Response, hop, error) {
 	servers, err := t.lookup(ctx, false)
 	if err != nil {
 		return nil, hop{}, err
@@ -81,8 +140,10 @@ func (t *Trunk) failover(ctx context.Context, send func(to hop, patience time.Du
 		}
 		res, err := send(to, patience)
 		if final, ok := errors.AsType[finalError](err); ok {
+			t.noteTransport(to, nil)
 			return res, to, final.error
 		}
+		t.noteTransport(to, err)
 		switch {
 		case err == nil && res.StatusCode != sipgo.StatusServiceUnavailable:
 			return res, to, nil

@@ -10,14 +10,14 @@ import (
 	"github.com/faxmesh/faxmesh/modem/sip/internal/media"
 )
 
-// guardedPacketConn is the UDP socket as sipgo sees it. It drops datagrams from addresses that
-// are not admitted, before they cost any memory, and it hides errors that concern a single
+// guardedPacketConn is the UDP socket as sipgo sees it. It diverts datagrams from addresses that
+// are not admitted, before they start a transaction, and it hides errors that concern a single
 // datagram, after which sipgo would stop reading.
 type guardedPacketConn struct {
 	net.PacketConn // nil: sipgo sets no deadlines
 	conn           media.Conn
 	local          netip.AddrPort
-	admit          func(netip.Addr) bool
+	gate           gate
 
 	once    sync.Once
 	reading chan struct{} // closed by the first read, when sipgo has taken the socket over
@@ -30,8 +30,13 @@ func (c *guardedPacketConn) ReadFrom(b []byte) (int, net.Addr, error) {
 		if errors.Is(err, net.ErrClosed) {
 			return 0, nil, err
 		}
-		if from = unmap(from); err == nil && c.admit(from.Addr()) {
+		from = unmap(from)
+		switch {
+		case err != nil:
+		case c.gate.Trusts(from.Addr()):
 			return n, net.UDPAddrFromAddrPort(from), nil
+		default:
+			c.gate.refuseDatagram(from.Addr(), b[:n])
 		}
 	}
 }
@@ -47,7 +52,7 @@ func (c *guardedPacketConn) Close() error        { return c.conn.Close() }
 // as a lack of file descriptors.
 type guardedListener struct {
 	net.Listener
-	admit func(netip.Addr) bool
+	gate gate
 }
 
 func (l guardedListener) Accept() (net.Conn, error) {
@@ -58,10 +63,10 @@ func (l guardedListener) Accept() (net.Conn, error) {
 			return nil, err
 		case err != nil:
 			time.Sleep(100 * time.Millisecond)
-		case l.admit(addrPort(conn.RemoteAddr().String()).Addr()):
+		case l.gate.Trusts(addrPort(conn.RemoteAddr().String()).Addr()):
 			return conn, nil
 		default:
-			conn.Close()
+			l.gate.refuseConn(conn)
 		}
 	}
 }

@@ -34,6 +34,7 @@ func TestLibspandsp(t *testing.T) {
 		"dynamic G.711": {"m=audio 4000 RTP/AVP 97\r\na=rtpmap:97 PCMA/8000", 97, 14400},
 		"T.38":          {"m=image 4000 udptl t38\r\na=T38FaxVersion:1", 0, 14400},
 		"T.38 at 9600":  {"m=image 4000 udptl t38\r\na=T38MaxBitRate:9600", 0, 9600},
+		"T.38 at 7200":  {"m=image 4000 udptl t38\r\na=T38MaxBitRate:7200", 0, 7200},
 		"T.38 at 4800":  {"m=image 4000 udptl t38\r\na=T38MaxBitRate:4800", 0, 4800},
 	} {
 		for i := range ground.Size(2, 4) {
@@ -53,7 +54,11 @@ func TestLibspandsp(t *testing.T) {
 				if !sending {
 					got = o.Received
 				}
-				if err != nil || o.Status != status.OK || !got.Equal(page) || o.ECM != ecm || o.Rate.BitsPerSecond() != remote.bitRate || !strings.Contains(o.Transcript, "SIP > BYE") {
+				want := remote.bitRate
+				if want == 7200 && !sending { // DIS cannot offer it without 9600
+					want = 4800
+				}
+				if err != nil || o.Status != status.OK || !got.Equal(page) || o.ECM != ecm || o.Rate.BitsPerSecond() != want || !strings.Contains(o.Transcript, "SIP > BYE") {
 					t.Errorf("peer: %v; here: %v at %v; page intact: %v\n%s", err, o.Status, o.Rate, got.Equal(page), o.Transcript)
 				}
 			})

@@ -49,8 +49,11 @@ type Trunk struct {
 	warnings rate.Sometimes
 	refusals refusalLog
 
-	tryingFrom chan struct{}           // holds a token during a fromTrial
-	nat        atomic.Pointer[mapping] // nil until the server has responded
+	tryingFrom  chan struct{}             // holds a token during a fromTrial
+	failedLogin atomic.Pointer[time.Time] // when NumberInFrom last caused one
+	nat         atomic.Pointer[mapping]   // nil until the server has responded
+
+	strangeDatagrams, strangeConns chan struct{} // hold a token for each that is being examined
 
 	// closing ends when Close is called, and ctx when the last requests have had their time.
 	closing, ctx   context.Context
@@ -61,14 +64,20 @@ type Trunk struct {
 
 	trusted atomic.Pointer[[]netip.Addr] // the server's recent addresses, oldest first
 
-	mu        sync.Mutex
-	calls     map[string]*call // by Dialog.ID; nil while an incoming call rings
-	servers   []hop            // the one that responded last comes first
-	resolved  time.Time
-	state     State
-	standby   bool
-	interrupt context.CancelFunc // ends the monitor's current round; see monitor
-	recheck   chan struct{}      // asks the monitor to check the server now
+	mu           sync.Mutex
+	calls        map[string]*call // by Dialog.ID; nil while an incoming call rings
+	servers      []hop            // the one that responded last comes first
+	origins      map[hop]origin   // of the servers
+	resolved     time.Time
+	primaryTried time.Time // see Trunk.contactServers
+	serviceRoute []string  // from the registrar (RFC 3608)
+	routeHosts   map[string]routeHost
+	tls          tlsUse
+	strangers    []Stranger
+	state        State
+	standby      bool
+	interrupt    context.CancelFunc // ends the monitor's current round; see monitor
+	recheck      chan struct{}      // asks the monitor to check the server now
 }
 
 // Open binds the SIP port and returns. Registration proceeds in the background; see State.
@@ -90,12 +99,23 @@ func open(cfg Config) (*Trunk, error) {
 		return nil, err
 	}
 	t := &Trunk{
-		cfg: cfg.withDefaults(), secret: rand.Text(), rings: make(chan *ring), calls: map[string]*call{},
-		warnings: rate.Sometimes{Interval: 10 * time.Minute}, recheck: make(chan struct{}, 1),
-		standby: cfg.Standby, state: State{Err: ErrStarting}, interrupt: func() {}, tryingFrom: make(chan struct{}, 1),
+		cfg:              cfg.withDefaults(),
+		secret:           rand.Text(),
+		rings:            make(chan *ring),
+		calls:            map[string]*call{},
+		warnings:         rate.Sometimes{Interval: 10 * time.Minute},
+		recheck:          make(chan struct{}, 1),
+		standby:          cfg.Standby,
+		state:            State{Err: ErrStarting},
+		interrupt:        func() {},
+		tryingFrom:       make(chan struct{}, 1),
+		strangeDatagrams: make(chan struct{}, maxExamined),
+		strangeConns:     make(chan struct{}, maxExamined),
+		routeHosts:       map[string]routeHost{},
 	}
 	t.trusted.Store(new([]netip.Addr))
-	if host, _, _ := splitHost(cfg.Server); cfg.Proxy == "" {
+	for _, entry := range cfg.destinations() {
+		host, _, _ := splitHost(entry)
 		if addr, err := netip.ParseAddr(host); err == nil {
 			t.trust(addr.Unmap())
 		}
@@ -105,7 +125,7 @@ func open(cfg Config) (*Trunk, error) {
 	if err != nil {
 		return nil, err
 	}
-	if t.endpoint, err = listen(&t.cfg, t.admit); err != nil {
+	if t.endpoint, err = listen(&t.cfg, t); err != nil {
 		return nil, err
 	}
 	t.ctx, t.stop = context.WithCancelCause(context.Background())
@@ -189,8 +209,8 @@ func (g *tasks) wait() {
 	<-g.idle
 }
 
-// trusts reports whether addr belongs to the trunk.
-func (t *Trunk) trusts(addr netip.Addr) bool {
+// Trusts reports whether addr belongs to the trunk.
+func (t *Trunk) Trusts(addr netip.Addr) bool {
 	return slices.Contains(*t.trusted.Load(), addr) ||
 		slices.ContainsFunc(t.cfg.Allow, func(p netip.Prefix) bool { return p.Contains(addr) })
 }
@@ -203,17 +223,6 @@ func (t *Trunk) trust(addr netip.Addr) {
 	list := append(slices.DeleteFunc(slices.Clone(*t.trusted.Load()), func(a netip.Addr) bool { return a == addr }), addr)
 	list = list[max(0, len(list)-2*maxServers):]
 	t.trusted.Store(&list)
-}
-
-// admit is like trusts, and occasionally logs an address that is refused.
-func (t *Trunk) admit(addr netip.Addr) bool {
-	if t.trusts(addr) {
-		return true
-	}
-	t.warnings.Do(func() {
-		t.cfg.Log.Warn("ignoring SIP from an address outside the trunk; if it is the carrier's, add it to the allowed networks", "address", addr)
-	})
-	return false
 }
 
 // sleep waits for d and reports whether ctx is still active.

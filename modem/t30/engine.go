@@ -136,11 +136,12 @@ type role interface {
 
 // Engine is the T.30 state machine for one end of a call.
 type Engine struct {
-	role      role
-	next      stepFn
-	lastOrder OrderKind
-	now       time.Duration
-	restarted time.Duration // see line.Heard
+	role       role
+	next       stepFn
+	lastOrder  OrderKind
+	now        time.Duration
+	restarted  time.Duration // see line.Heard
+	maxBitRate int           // likewise
 	teardown
 	page       int
 	offer      int // index of the polled document
@@ -166,6 +167,9 @@ type teardown struct {
 func (e *Engine) Step(result Event) Order {
 	e.now, e.aborted = result.Now, result.Abort
 	e.restarted = max(e.restarted, result.Heard.Restarted)
+	if result.Heard.Kind == line.Frame && result.Heard.Good {
+		e.maxBitRate = result.Heard.MaxBitRate
+	}
 	e.report.Seen.Lossy = e.report.Seen.Lossy || result.Heard.Lossy
 	if e.keeps.held != nil {
 		return e.afterKeep(result.Err)

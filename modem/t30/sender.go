@@ -200,10 +200,18 @@ func (s *sender) chooseCoding() Order {
 	return Order{Kind: Compare, Remote: s.remote, Format: s.format}
 }
 
+// commonRates returns the rates that both stations and the transport support, the best first.
+func (s *sender) commonRates() []line.Rate {
+	return slices.DeleteFunc(dis.CommonRates(s.remote, s.cfg.Own), func(r line.Rate) bool {
+		// A gateway with a limit of 9600 or less may lack V.17 altogether.
+		return s.maxBitRate != 0 && (r.BitsPerSecond() > s.maxBitRate || r.V17() && s.maxBitRate <= 9600)
+	})
+}
+
 // supported returns the best rate that both stations support, capped by MaxRate and by
 // ceiling (V21 means no cap). It returns V21 if there is no such rate.
 func (s *sender) supported(ceiling line.Rate) line.Rate {
-	for _, r := range dis.CommonRates(s.remote, s.cfg.Own) {
+	for _, r := range s.commonRates() {
 		if (ceiling == line.V21 || r <= ceiling) && (s.cfg.MaxRate == line.V21 || r <= s.cfg.MaxRate) {
 			return r
 		}
@@ -213,7 +221,7 @@ func (s *sender) supported(ceiling line.Rate) line.Rate {
 
 // slower returns the next common rate to try, or false if there is none.
 func (s *sender) slower(r line.Rate) (line.Rate, bool) {
-	common := dis.CommonRates(s.remote, s.cfg.Own)
+	common := s.commonRates()
 	for {
 		var ok bool
 		if r, ok = lower[r]; !ok || slices.Contains(common, r) {

@@ -68,7 +68,7 @@ func (s *Session) Hear(ctx context.Context, listen line.Listen) (heard line.Hear
 	})
 	if heard.Kind == line.Frame && heard.Good {
 		s.noteFrames(heard.Data)
-		heard.Data = limitRates(heard.Data, s.maxBitRate())
+		heard.MaxBitRate = s.maxBitRate()
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -88,8 +88,8 @@ func (s *Session) maxBitRate() int {
 }
 
 // limitRates removes the modulations that can exceed bitRate from a capabilities frame (DIS or
-// DTC), as a T.38 gateway does. The T.30 engine cannot apply this limit, because it starts
-// before T.38 is negotiated. Other frames are returned unchanged. A bitRate of 0 means no limit.
+// DTC), as a T.38 gateway does. The frame cannot offer a part of a modulation's rates, so a limit of
+// 7200 leaves 4800. Other frames are returned unchanged. A bitRate of 0 means no limit.
 func limitRates(frame []byte, bitRate int) []byte {
 	const (
 		rateByte         = 4                // bits 9 to 16 of the FIF

@@ -57,6 +57,7 @@ type Session struct {
 
 	handover handover
 	fax      bool // CED or T.30 was received on an earlier line
+	cng      bool // see Status.CNG
 	progress Progress
 	// leftT38 is set once the call has returned from T.38 to audio, and leftAt and t38Problem
 	// are the line time and Status.Problem of that moment.
@@ -154,6 +155,7 @@ func (s *Session) selectLine() {
 // useT38 switches to T.38. A tone that has served its purpose in audio is not repeated, because
 // gateways play it in full and delay the next signal.
 func (s *Session) useT38() {
+	s.cng = s.cng || s.audio != nil && s.audio.Detected().CNG
 	s.retireLine()
 	s.handover.at = s.now
 	announced := s.progress.framed || s.fax
@@ -347,6 +349,7 @@ func (s *Session) receiveImage(b []byte, from netip.AddrPort) {
 		if !s.progress.Committed() && !s.handover.cng {
 			kind, _ := t38.Peek(b, s.streams.Image.Version)
 			s.handover.cng = kind == t38.CNG
+			s.cng = s.cng || s.handover.cng
 		}
 	} else {
 		s.log.dropped.invalid++

@@ -150,6 +150,7 @@ func (s *Session) status() Status {
 		}
 	}
 	st.Fax, st.FaxInT38 = s.fax || heard, st.T38 || s.leftT38 && !heard
+	st.CNG = s.cng
 	return st
 }
 

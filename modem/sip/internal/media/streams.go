@@ -84,6 +84,8 @@ type Status struct {
 	Dialling bool
 	// Fax reports whether CED or a T.30 signal was received in either mode.
 	Fax bool
+	// CNG reports whether the calling tone was received in T.38, or in the audio before it.
+	CNG bool
 	// LeftT38 reports whether the call returned from T.38 to audio before the fax was over.
 	LeftT38 bool
 	// FaxInT38 reports whether the fax was last attempted in T.38. That includes a call that has

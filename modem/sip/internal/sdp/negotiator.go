@@ -163,6 +163,22 @@ func (n *Negotiator) Answer(offer []byte, allow Modes) ([]byte, media.Streams, e
 	return n.write(answer), streams, nil
 }
 
+// AnswerRemoval returns the answer to an offer that removes all streams of an established session
+// (RFC 3264 section 8.2), or nil for any other offer. The next exchange starts from the earlier streams.
+func (n *Negotiator) AnswerRemoval(offer []byte) []byte {
+	sections, err := parse(offer)
+	if err != nil || n.agreed == nil || len(sections) == 0 {
+		return nil
+	}
+	for i, s := range sections {
+		if s.port != 0 {
+			return nil
+		}
+		sections[i] = s.disabled()
+	}
+	return n.write(sections)
+}
+
 // localAddr returns the local address in the family of remote, or false if there is none.
 func (n *Negotiator) localAddr(remote netip.Addr) (netip.Addr, bool) {
 	switch {

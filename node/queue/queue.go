@@ -141,6 +141,9 @@ func (p *Plan) Assign(w *Waiting, rules *dialplan.Plan) (out []Assignment) {
 		if x.tries == 0 && x.turn >= x.submitted { // a trial delays no fax twice, and no urgent one
 			c = p.trial(c)
 		}
+		if x.failedOn != (Line{}) {
+			c.line = p.lineAfter(x.failedOn, c.step)
+		}
 		if x.order != nil {
 			x.order.served, x.order.calls = p.now, x.order.calls+1
 		}

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/modem/status"
 	"github.com/faxmesh/faxmesh/node/dialplan"
 )
 
@@ -82,6 +83,33 @@ func (p *Plan) preferSound(all pool) (pool, bool) {
 		return all, false
 	}
 	return sound, true
+}
+
+// faultyLine returns the line of j's last attempt if the trunk may have caused that to fail, or the zero Line.
+func faultyLine(j *fax.Job) Line {
+	if j.Last == nil {
+		return Line{}
+	}
+	if code := status.Code(j.Last.Status); code.TrunkFault() || code == status.NetworkFailure || code == status.NoMedia {
+		return Line{j.Last.Node, j.Last.Line}.whole()
+	}
+	return Line{}
+}
+
+// lineAfter returns the free line of step that follows failed in a cycle of all, so that a job's
+// attempts reach each of them. The step must have a free line.
+func (p *Plan) lineAfter(failed Line, step dialplan.Step) Line {
+	free, _ := p.preferSound(p.own.callers(step.Number, p.free(step)))
+	var lines []Line
+	for node, names := range free {
+		for _, name := range names {
+			lines = append(lines, Line{node, name})
+		}
+	}
+	compare := func(a, b Line) int { return cmp.Or(cmp.Compare(a.Node, b.Node), cmp.Compare(a.Name, b.Name)) }
+	slices.SortFunc(lines, compare)
+	next := slices.IndexFunc(lines, func(l Line) bool { return compare(l.whole(), failed) > 0 })
+	return lines[max(next, 0)]
 }
 
 // trial replaces c with a suspect line that it has passed over, if that is due for a trial call.

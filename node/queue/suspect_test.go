@@ -84,3 +84,26 @@ func TestSuspectLineKeepsRetries(t *testing.T) {
 		}
 	}
 }
+
+func TestFaultOfTheTrunkMovesTheNextAttempt(t *testing.T) {
+	lines := []Line{{"east", "line1.1"}, {"north", "line1.1"}, {"north", "line1.2"}, {"south", "line1.1"}}
+	for _, c := range []struct {
+		code  status.Code
+		lines []Line
+		want  string
+	}{
+		{status.TrunkRefused, lines, "north,south,east,north,"},
+		{status.TrunkRefused, lines[1:3], "north,north,north,north,"},
+		{status.Busy, lines, "north,north,north,north,"},
+	} {
+		j, got := queued("a", "+49401", 1), ""
+		for range 4 {
+			a := NewPlan(now, nil, c.lines).Assign(waiting(now, 0, j), legacyPlan())[0]
+			j.Tries, j.Last = a.Attempt, &fax.Attempt{Node: a.Node, Line: a.Name, Status: int(c.code)}
+			got += a.Node + ","
+		}
+		if got != c.want {
+			t.Errorf("%v: %s, want %s", c.code, got, c.want)
+		}
+	}
+}

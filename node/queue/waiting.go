@@ -33,6 +33,7 @@ type Waiting struct {
 // waiter holds the scheduling fields of a queued job.
 type waiter struct {
 	id, home             string
+	failedOn             Line       // see faultyLine
 	turn, notBefore      fax.Millis // see turnOf
 	submitted            fax.Millis
 	tries                int
@@ -162,6 +163,7 @@ func (w *Waiting) Put(j *fax.Job) {
 	if j.Tries > 0 && j.Last != nil && j.Updated <= j.Last.Ended { // otherwise a user may have chosen the time
 		x.ended = j.Last.Ended
 	}
+	x.failedOn = faultyLine(j)
 	x.after, x.subaddress, x.senderID, x.callerID = afterAnswer(j), j.Subaddress, j.SenderID, j.CallerID
 	if old != nil && old.tries == x.tries {
 		x.skewed, x.due = old.skewed, old.due

@@ -72,8 +72,9 @@ func (s *Service) callFault(l dialling.Line, direction string) string {
 	case !failing || !slices.ContainsFunc(s.Lines.States(), inUse):
 		return ""
 	case f.Status == status.TrunkRefused && l.Trunk != nil:
-		return fmt.Sprintf("SIP trunk %s refuses all outgoing calls, most recently with %s; "+
-			"ask the carrier whether the account is suspended or out of credit, and check the password and the caller ID", l.Trunk.Info().Name, f.Outcome)
+		return fmt.Sprintf("SIP trunk %s refuses the outgoing calls of node %s, most recently with %s; "+
+			"ask the carrier whether the account is suspended or out of credit and whether it accepts that node's address, "+
+			"and check the password and the caller ID", l.Trunk.Info().Name, s.Cluster.Name(), f.Outcome)
 	case direction == calls.In:
 		return fmt.Sprintf("%d incoming calls in a row have failed on line %s of node %s, the last with %s; faxmesh admin calls --failed lists them", f.Calls, l.Name, s.Cluster.Name(), f.Outcome)
 	}

@@ -31,7 +31,7 @@ func (n *Node) openDispatch(cfg Config) (err error) {
 		Trunks:         n.trunks.Shared,
 		Number:         n.dialling.DialString,
 		Head:           n.dialling.AddHeader,
-		CallerID:       n.dialling.CallerID,
+		CallerID:       n.dialling.SignalledID,
 		Document:       n.openDocument,
 		Unheld:         n.cluster.Blobs().Unheld,
 		Policy:         cfg.Retry,

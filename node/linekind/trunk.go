@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"log/slog"
+	"strings"
 	"time"
 
 	"github.com/faxmesh/faxmesh/modem"
@@ -72,9 +73,24 @@ type TrunkInfo struct {
 	// Blocks are all numbers that ring the line: single numbers and ranges, FIRST..LAST.
 	Blocks []string
 	// International, if not empty, replaces the + of every number with a country code, also in
-	// domestic calls. It is "+" or "00".
+	// domestic calls. It is "+", "00" or NoPrefix.
 	International string
 	FixedCallerID bool // a setting names the caller ID, so the senders' own numbers are not shown
+}
+
+// NoPrefix is the TrunkInfo.International of a trunk that dials the country code first.
+const NoPrefix = "none"
+
+// International returns a number that starts with + in the given form of TrunkInfo.International.
+func International(form, number string) string {
+	return strings.TrimPrefix(form, NoPrefix) + strings.TrimPrefix(number, "+")
+}
+
+// TrunkName returns the default TrunkInfo.Name of an account. Only the first of several servers is
+// part of it, so that a trunk stays the same when it gets another.
+func TrunkName(user, servers string) string {
+	first, _, _ := strings.Cut(servers, ",")
+	return strings.TrimPrefix(user+"@"+strings.ToLower(strings.TrimSpace(first)), "@")
 }
 
 // TrunkOpening holds the options for opening a Trunk.
@@ -89,6 +105,8 @@ type Check struct {
 	Topic string `json:"topic"` // such as "registration"
 	OK    bool   `json:"ok"`
 	Text  string `json:"text"` // the observation and, unless OK, what to change
-	// Settings lists the keys to review after a failure.
+	// Warning marks a check that has passed, but found something that may keep calls from working.
+	Warning bool `json:"warning,omitempty"`
+	// Settings lists the keys to review after a failure or warning.
 	Settings []string `json:"settings,omitempty"`
 }

@@ -65,3 +65,14 @@ func (s *Service) CallerID(channel string, j *fax.Job) string {
 	line := match.Announced(s.Settings().Place, l.Number)
 	return line.Spell(d.CallerID(j, func(number string) bool { return match.Blocks(l.Trunk.Info().Blocks).Covers(number, line) }))
 }
+
+// SignalledID is like CallerID, but follows the dial format of a trunk that has no fixed caller ID.
+func (s *Service) SignalledID(channel string, j *fax.Job) string {
+	id := s.CallerID(channel, j)
+	name, _ := fax.SplitChannel(channel)
+	l, _ := s.Table().Line(name)
+	if l.Trunk == nil || l.Trunk.Info().FixedCallerID {
+		return id
+	}
+	return cmp.Or(s.telephone().signalled(channel, cmp.Or(id, l.Number)), id)
+}

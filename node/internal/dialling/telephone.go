@@ -9,6 +9,7 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/phone"
 	"github.com/faxmesh/faxmesh/cluster/members"
 	"github.com/faxmesh/faxmesh/node/desk/access"
+	"github.com/faxmesh/faxmesh/node/linekind"
 	"github.com/faxmesh/faxmesh/node/numbering"
 )
 
@@ -152,10 +153,20 @@ func (t *telephone) dialString(line string, j *fax.Job) (string, error) {
 		return "", err
 	}
 	err = t.mayDial(number, after, prefix) // checks the local form, which the block list knows best
-	if digits, ok := strings.CutPrefix(t.place.Canonical(n), "+"); ok && international != "" {
-		number = prefix + international + digits
+	if canonical := t.place.Canonical(n); strings.HasPrefix(canonical, "+") && international != "" {
+		number = prefix + linekind.International(international, canonical)
 	}
 	return number + after, err
+}
+
+// signalled returns a caller ID in the form in which a line dials, or "" if it stays as entered.
+// So it does with the form 00, which carriers need only for the called number.
+func (t *telephone) signalled(line, callerID string) string {
+	form, canonical := t.international[line], t.canonicalLine(callerID)
+	if form != "+" && form != linekind.NoPrefix || !strings.HasPrefix(canonical, "+") {
+		return ""
+	}
+	return linekind.International(form, canonical)
 }
 
 // withSecret returns maskedNumber with the job's secret post-dial digits, such as a PIN,

@@ -7,6 +7,7 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/members"
 	"github.com/faxmesh/faxmesh/node/desk/access"
+	"github.com/faxmesh/faxmesh/node/linekind"
 	"github.com/faxmesh/faxmesh/node/numbering"
 )
 
@@ -165,6 +166,25 @@ func TestTrunkDialFormat(t *testing.T) {
 	} {
 		if got, err := tel.dialString(c.line, &fax.Job{To: c.to}); (err != nil) != (c.want == "") || err == nil && got != c.want {
 			t.Errorf("%s dials %s as %q, %v; want %q", c.line, c.to, got, err, c.want)
+		}
+	}
+}
+
+func TestAccountPrefixAndCallerID(t *testing.T) {
+	for form, want := range map[string][2]string{
+		"":                {"0401234567", ""},
+		"00":              {"0049401234567", ""},
+		"+":               {"+49401234567", "+49305550100"},
+		linekind.NoPrefix: {"49401234567", "49305550100"},
+	} {
+		tel := telephone{
+			place:         numbering.Place{Country: "DE", Area: "30"},
+			international: map[string]string{"line": form},
+			prefixes:      map[string]string{"line": "12345678*"},
+		}
+		got, err := tel.dialString("line", &fax.Job{To: "+49401234567"})
+		if id := tel.signalled("line", "030 5550100"); err != nil || got != "{12345678}*"+want[0] || id != want[1] {
+			t.Errorf("%q dials %s as %q, %v; want %q", form, got, id, err, want)
 		}
 	}
 }

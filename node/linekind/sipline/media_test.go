@@ -1,12 +1,14 @@
 package sipline
 
 import (
+	"maps"
 	"net"
 	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
 
+	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/modem/sip"
 	"github.com/faxmesh/faxmesh/modem/status"
 	"github.com/faxmesh/faxmesh/node/internal/lessons"
@@ -31,32 +33,36 @@ func TestMediaChooser(t *testing.T) {
 	}
 	// A story is the setting, followed by calls and pauses. Its value lists the numbers that then use G.711.
 	for story, want := range map[string]string{
-		"auto a:t38 b:aborted c:noisy":                  "",
-		"auto a:silent a:audio":                         "a",
-		"auto a:silent 59m a:audio 1m":                  "",
-		"auto a:silent a:noisy b:silent b:no-codec":     "",
-		"auto a:left":                                   "a",
-		"auto :silent":                                  "",
-		"auto a:dropped b:dropped c:dropped a:audio":    "abc",
-		"auto a:untrained b:untrained c:untrained":      "abc",
-		"auto a:silent b:silent d:t38 c:silent c:audio": "abc",
-		"auto a:silent b:silent c:silent":               "abcd",
-		"auto a:silent b:silent c:silent 1h":            "",
-		"auto a:silent b:silent c:silent 1h a:silent":   "abcd",
-		"auto a:silent b:silent c:silent c:noisy":       "abd",
-		"auto a:silent b:silent c:silent c:noisy c:t38": "ab",
-		"auto a:silent b:silent a:audio 23h":            "abcd",
-		"auto a:silent b:silent a:audio 23h b:audio 1h": "",
-		"auto a:left b:left":                            "abcd",
-		"first a:silent b:silent c:silent":              "abc",
-		"on a:silent b:silent c:silent":                 "",
+		"auto a:t38 b:aborted c:noisy":              "",
+		"auto a:silent a:audio":                     "a",
+		"auto a:silent 59m a:audio 59m a:audio 1m":  "",
+		"auto a:silent a:noisy b:silent b:no-codec": "",
+		"auto a:left":                                  "a",
+		"auto :silent :audio a:left":                   "a",
+		"auto a:dropped b:dropped a:audio b:audio":     "ab",
+		"auto a:untrained b:untrained c:untrained":     "abc",
+		"auto a:silent a:audio d:t38 c:silent c:audio": "ac",
+		"auto a:silent b:silent c:silent":              "abc",
+		"auto a:silent b:silent c:silent 1h":           "",
+		"auto a:silent b:silent a:audio":               "ab",
+		"auto a:silent b:silent a:audio b:audio 23h":   "abcd",
+		"auto a:left b:left 23h b:audio 1h":            "",
+		"auto a:left b:left":                           "abcd",
+		"auto a:left b:left c:noisy":                   "abd",
+		"auto a:left b:left c:noisy c:t38":             "ab",
+		"first a:left b:left":                          "ab",
+		"on a:silent b:left c:left":                    "",
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			steps := strings.Fields(story)
-			m := mediaChooser{lessons: new(lessons.Cache), setting: steps[0], silent: map[string]bool{}}
+			m := newMediaChooser(new(lessons.Cache), steps[0])
 			for _, step := range steps[1:] {
 				if number, result, ok := strings.Cut(step, ":"); ok {
-					m.record(m.choose(number), results[result].call, results[result].end, suspicionMemory)
+					before := m.lessons.Recall(fax.LessonMedia)
+					m.record(m.choose(number), results[result].call, results[result].end, callerMemory)
+					if results[result].end != status.OK && !maps.Equal(before, m.lessons.Recall(fax.LessonMedia)) {
+						t.Errorf("%s: the failure %s has changed the lessons", story, step)
+					}
 				} else {
 					pause, _ := time.ParseDuration(step)
 					time.Sleep(pause)

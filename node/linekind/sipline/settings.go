@@ -57,7 +57,8 @@ func shared(name string) settings.Key {
 const automatic = "auto"
 
 var keys = []settings.Key{
-	text("SERVER", "domain or address of the carrier or PBX, as HOST or HOST:PORT. A name without a port is looked up by NAPTR and SRV."),
+	text("SERVER", "domain or address of the carrier or PBX, as HOST or HOST:PORT, or several separated by commas, the preferred one first. "+
+		"A name without a port is looked up by NAPTR and SRV."),
 	text("USER", "account name; empty if the server knows this machine by its address."),
 	{Section: "LINE#", Name: "PASSWORD", Kind: settings.Text, High: 255, Secret: true, FileKey: "PASSWORDFILE", SentTo: []string{"SERVER", "PROXY"}, Scope: settings.OfSite, Widens: true, Help: "SIP: password of USER."},
 	file("PASSWORDFILE", "file that contains the password, in place of PASSWORD. A bare file name is relative to this settings file."),
@@ -74,7 +75,8 @@ var keys = []settings.Key{
 	file("CERTIFICATE", "PEM file with this machine's certificate and private key, for servers that connect to it by TLS or ask for a client certificate."),
 	flag("PING", "1", "send OPTIONS requests to check the server and keep NAT bindings open."),
 	scoped(settings.OfMachine, text("SIPADDRESS", "local IP address for SIP and media; empty: all addresses.")),
-	scoped(settings.OfMachine, number("SIPPORT", 0, 0, 65535, "local port; 0: 5060, or 5061 with TLS, or a free port if that is taken and the trunk registers. Each trunk of a machine needs its own.")),
+	number("SIPPORT", 0, 0, 65535, "local port; 0: 5060, or 5061 with TLS, or a free port if that is taken and the trunk registers. "+
+		"Each trunk of a machine needs its own."),
 	{Section: "LINE#", Name: "MEDIAPORTS", Kind: settings.Text, High: 11, Default: "20100-22199", Help: "SIP: UDP ports for RTP and T.38. Each call takes one even port."},
 	number("DSCP", 46, 0, 63, "DSCP mark of media packets: 46 is expedited forwarding, and 0 is none."),
 	scoped(settings.OfNode, text("ADVERTISE", "public IP address to announce from behind NAT; empty: the address that the registrar reports, or else the local one.")),
@@ -83,7 +85,8 @@ var keys = []settings.Key{
 	word("CALLERIDHEADER", "header that carries CALLERID.", string(sip.From), string(sip.Asserted), string(sip.Preferred), string(sip.RemoteParty)),
 	text("FROMUSER", "user in the From header, for carriers that want the account there; CALLERID then goes into P-Preferred-Identity."),
 	{Section: "LINE#", Name: "CALLEDHEADER", Kind: settings.Text, High: 64, Default: automatic, Scope: settings.OfSite, Widens: true, Help: "SIP: Request-URI, or the name of any header that carries the called number, such as To or Diversion; auto takes the first of P-Called-Party-ID, Request-URI, To and Diversion that has an owner or a rule, or is in NUMBERS."},
-	word("DIALFORMAT", "form of dialled numbers: local (030123, as from a telephone), plus (+4930123) or 00 (004930123).", "local", "plus", "00"),
+	word("DIALFORMAT", "form of dialled numbers: local (030123, as from a telephone), plus (+4930123), 00 (004930123) or digits (4930123).",
+		"local", "plus", "00", "digits"),
 	flag("USERPHONE", "0", "add user=phone to URIs that hold a telephone number."),
 	word("T38", "auto switches from G.711 to T.38 if the peer agrees, unless it has failed recently; on does so always; first offers T.38 in the first INVITE; off uses G.711 only.", automatic, "on", "first", "off"),
 	number("T38VERSION", 0, 0, 3, "T.38 version to offer. All are accepted."),

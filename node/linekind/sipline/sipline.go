@@ -88,8 +88,8 @@ func (t *trunk) Diagnose(ctx context.Context) []linekind.Check { return checksOf
 
 func checksOf(findings []sip.Finding) (checks []linekind.Check) {
 	for _, f := range findings {
-		c := linekind.Check{Topic: f.Topic, OK: f.OK, Text: f.Text}
-		if !f.OK {
+		c := linekind.Check{Topic: f.Topic, OK: f.OK, Warning: f.Warning, Text: f.Text}
+		if !f.OK || f.Warning {
 			c.Settings = topicKeys[f.Topic]
 		}
 		checks = append(checks, c)
@@ -105,7 +105,7 @@ var topicKeys = map[string][]string{
 	"server":       {"SERVER", "PROXY", "TRANSPORT", "AUTHORITY", "PING"},
 	"registration": {"USER", "AUTHUSER", "PASSWORD", "REGISTER"},
 	"NAT":          {"ADVERTISE", "SIPPORT", "MEDIAPORTS"},
-	"encryption":   {"TRANSPORT", "SRTP"},
+	"encryption":   {"TRANSPORT", "AUTHORITYPEM", "SRTP"},
 }
 
 // trunk implements linekind.Trunk.
@@ -132,12 +132,12 @@ func open(l settings.Line, o linekind.TrunkOpening) (linekind.Trunk, error) {
 	v := values(l.Own)
 	options := modem.Options{MaxRate: modem.Ceiling(cfg.MaxBitRate), NoECM: !v.flag("ECM") || v.flag("NOECM"), NoJBIG: v.flag("NOJBIG"), ShortBlocks: true, Log: o.Log}
 	t := &trunk{station: l.StationID, options: options, info: linekind.TrunkInfo{
-		Name:     cmp.Or(v["TRUNK"], strings.TrimPrefix(cfg.User+"@"+strings.ToLower(cfg.Server), "@")),
+		Name:     cmp.Or(v["TRUNK"], linekind.TrunkName(cfg.User, cfg.Server)),
 		Channels: v.number("CHANNELS"), Registers: cfg.Register, Numbers: own.expand(), Blocks: own.with(l.Number),
-		International: map[string]string{"plus": "+", "00": "00"}[v["DIALFORMAT"]],
+		International: map[string]string{"plus": "+", "00": "00", "digits": linekind.NoPrefix}[v["DIALFORMAT"]],
 		FixedCallerID: v["CALLERID"] != "",
 	}}
-	t.media = mediaChooser{lessons: &lessons.Cache{Overridden: overriddenLessons(l)}, setting: v["T38"], silent: map[string]bool{}}
+	t.media = newMediaChooser(&lessons.Cache{Overridden: overriddenLessons(l)}, v["T38"])
 	cfg.Standby, cfg.Memory = cfg.Register, t.Lessons()
 	cfg.Listed = t.lists
 	cfg.NoChannel = func() sip.Refusal { return refusals[modem.Refusal(t.overflow.Load())] }
@@ -233,7 +233,7 @@ func (c *channel) Receive(ctx context.Context, in modem.Incoming) modem.Report {
 	choice := c.media.choose(c.caller)
 	c.phone.SetOptions(sip.CallOptions{Mode: choice.mode})
 	rep := c.phone.Explain(c.Modem.Receive(ctx, in))
-	c.media.record(choice, c.phone.LastCall(), rep.Status, suspicionMemory)
+	c.media.record(choice, c.phone.LastCall(), rep.Status, callerMemory)
 	return rep
 }
 

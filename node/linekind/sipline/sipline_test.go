@@ -13,7 +13,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/clientlib/settings"
 	"github.com/faxmesh/faxmesh/modem"
 	"github.com/faxmesh/faxmesh/modem/line"
@@ -177,7 +176,7 @@ func TestCalls(t *testing.T) {
 			if limit := rep.Known.Advise(time.Now()).MaxRate; c.known == "" && limit != line.V21 {
 				t.Errorf("the first failure also limited the rate to %v", limit)
 			}
-			next := station.Media(media.lessons.Recall(fax.LessonMedia)["0301"])
+			next := media.choose("0301").trial.media
 			if t38 := caller.(*channel).phone.LastCall().T38; t38 != c.t38 || next != c.want {
 				t.Errorf("T.38 %v, ended %v, next call in %q; want %v and %q\n%s", t38, rep.Status, next, c.t38, c.want, rep.Transcript)
 			}

@@ -39,6 +39,9 @@ func (s *Store) List(ctx context.Context, scope fax.SettingScope) (list []fax.No
 		row := describe(k, given)
 		if i := slices.IndexFunc(stored, func(v ledger.SettingValue) bool { return v.Name == row.Name }); i >= 0 && given.Stored {
 			row.Source, row.By, row.At = stored[i].Scope().Source(), stored[i].By, stored[i].At
+			if k.Name == "DIALPREFIX" { // a stored one is no PIN
+				row.Value = stored[i].Value
+			}
 		}
 		row.Overrides = overrides[row.Name]
 		if v := p.meant(row.Name, scope); !v.Unset && !snap.applies(v) {

@@ -9,6 +9,7 @@ import (
 	"slices"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/clientlib/phone"
 	"github.com/faxmesh/faxmesh/clientlib/settings"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
 	"github.com/faxmesh/faxmesh/node/linekind/sipline"
@@ -19,11 +20,10 @@ import (
 func Movable(v *settings.Values, read func(name string) (string, error)) (sections []settings.Layer, err error) {
 	for _, s := range v.All() {
 		_, k, _ := Lookup(s.Name())
-		_, invalid := canonical(k, s.Value)
 		switch {
 		case !k.Shared, isLine(s.Section) && v.Text(s.Section, "TYPE") != sipline.Kind.Type:
 			continue
-		case k.Name == "DIALPREFIX" && invalid != nil: // a PIN
+		case k.Name == "SIPPORT", k.Name == "DIALPREFIX" && phone.HasSecret(phone.MarkPrefix(s.Value)): // chosen for this machine; a PIN
 			continue
 		case k.FileKey != "":
 			var file string

@@ -185,7 +185,7 @@ func TestRefusalsNameTheirField(t *testing.T) {
 		"mail.from=nobody": "", "MAIL.NOSUCH=1": "", "MAIL.MAXSIZE=0": "", "MAIL.AUTHORITYPEM=ca.pem": "", "MAIL.USER=a\x00b": "",
 		"TELEPHONE.COUNTRY=XX": "", "HEADER.TIMEZONE=Mars": "", "DIRECTORY.SIGNON=dc1": "", "BACKUP.PASSPHRASE=hunter4": "", "WEB.URL=ftp://x": "",
 		"LINE1.NUMBERS=abc": "", "LINE1.CALLERID=abc": "", "LINE2.SERVER=a/b": "", "LINE3.SERVER=pbx": "", "LINE1.TYPE=class1": "", "LINE1.DIALPREFIX=9{4711}": "",
-		"PRINTING.COMMAND=sh": "", "READING.TESSERACT=sh": "", "MAIL.PASSWORDFILE=x": "", "BACKUP.FOLDER=/b": "", "LINE1.DEVICE=x": "", "LINE1.SIPPORT=1": "", "WEB.ADDRESS=a": "",
+		"PRINTING.COMMAND=sh": "", "READING.TESSERACT=sh": "", "MAIL.PASSWORDFILE=x": "", "BACKUP.FOLDER=/b": "", "LINE1.DEVICE=x": "", "LINE1.SIPADDRESS=::1": "", "WEB.ADDRESS=a": "",
 	} {
 		if field == "" {
 			field, _, _ = strings.Cut(strings.ToUpper(change), "=")

@@ -80,7 +80,8 @@ func canonical(k settings.Key, value string) (string, error) {
 			err = fmt.Errorf("must be sip; a modem belongs in its node's %s", settings.ServerFile)
 		}
 	case "LINE#.DIALPREFIX":
-		if phone.HasSecret(phone.MarkPrefix(value)) {
+		// Digits and a final * are a carrier's account prefix, unless braces mark them as secret.
+		if phone.HasSecret(phone.MarkPrefix(strings.TrimSuffix(value, "*"))) {
 			err = fmt.Errorf("contains a PIN, which every administrator would see; set it in the node's %s", settings.ServerFile)
 		}
 	}

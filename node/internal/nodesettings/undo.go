@@ -65,6 +65,7 @@ func (p *plan) undo(r ledger.SettingsRevision) (undo ledger.SettingsRevision, er
 			return undo, fax.InField(v.Name, err)
 		}
 	}
+	p.storePorts(nil)
 	undo, err = p.finish(nil) // no node's file may stand in the way of ending a lockout
 	undo.Change.Undoes = r.ID()
 	return undo, err

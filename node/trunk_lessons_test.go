@@ -1,14 +1,17 @@
 package node
 
 import (
+	"errors"
 	"net/netip"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
+	"github.com/faxmesh/faxmesh/modem/sip"
 	"github.com/faxmesh/faxmesh/node/internal/dialling"
 	"github.com/faxmesh/faxmesh/node/internal/lessons"
 	"github.com/faxmesh/faxmesh/node/internal/trunks"
@@ -60,6 +63,55 @@ func TestTrunkLessons(t *testing.T) {
 		w.net.Mend()
 		want("account", "account", "account")
 		want("", "", "")
+	})
+}
+
+// guardedTrunk refuses an address and lacks TLS until it is repaired.
+type guardedTrunk struct {
+	learningTrunk
+	repaired atomic.Bool
+}
+
+func (t *guardedTrunk) Trusts(netip.Addr) bool { return t.repaired.Load() }
+
+func (t *guardedTrunk) Strangers() []sip.Stranger {
+	if t.repaired.Load() {
+		return nil
+	}
+	return []sip.Stranger{{Addr: netip.MustParseAddr("192.0.2.13"), Called: "030222", Last: time.Now()}}
+}
+
+func (t *guardedTrunk) Downgrade() error {
+	if t.repaired.Load() {
+		return nil
+	}
+	return errors.New("untrusted certificate")
+}
+
+func TestRefusedAddressAndClearTextAreReported(t *testing.T) {
+	ground.Long(t)
+	shared, trunk := new(fakeTrunks).share(false), new(guardedTrunk)
+	inVirtualTime(t, testCluster{alter: func(name string, c *Config) {
+		shared.alter(name, c)
+		if name == "south" {
+			trunk.Trunk, c.Lines[0].Trunk = c.Lines[0].Trunk, trunk
+		}
+	}}, func(t *testing.T, w *testCluster) {
+		north := w.nodes["north"]
+		for _, want := range []int{1, 0} {
+			time.Sleep(2 * time.Minute)
+			active := ""
+			for _, a := range must(north.Cluster().Ledger().Alarms())(t) {
+				if a.Active() {
+					active += a.Text
+				}
+			}
+			refused := must(north.trunks.List())(t)[0].Refused
+			if len(refused) != want || strings.Count(active, "192.0.2.13") != want || strings.Count(active, "unencrypted") != want {
+				t.Errorf("want %d of each; refused: %v; alarms: %s", want, refused, active)
+			}
+			trunk.repaired.Store(true)
+		}
 	})
 }
 

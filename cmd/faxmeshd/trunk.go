@@ -77,6 +77,8 @@ func (a *app) printChecks(line string, checks []linekind.Check, ok, asJSON bool)
 		result := "ok"
 		if !c.OK {
 			result = "FAILED"
+		} else if c.Warning {
+			c.Text = "warning: " + c.Text
 		}
 		if len(c.Settings) > 0 {
 			c.Text += " (settings: " + strings.Join(c.Settings, ", ") + ")"

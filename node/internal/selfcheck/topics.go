@@ -66,7 +66,9 @@ func (t *trial) trunks(ctx context.Context) {
 	for i, checks := range results {
 		for _, c := range checks {
 			result := fax.StepFailed
-			if c.OK {
+			if c.Warning {
+				result = fax.StepWarning
+			} else if c.OK {
 				result = fax.StepOK
 			}
 			t.add(result, fmt.Sprintf("%s: %s: %s", chosen[i].Name, c.Topic, c.Text), c.Settings...)

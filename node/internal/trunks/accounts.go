@@ -8,6 +8,7 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
 	"github.com/faxmesh/faxmesh/node/internal/trunkstate"
+	"github.com/faxmesh/faxmesh/node/linekind"
 )
 
 // account identifies a stored trunk. Each scope that sets a line's SERVER or USER has its own.
@@ -39,7 +40,7 @@ func (inv Inventory) unused(seen map[account]bool) (all []trunkstate.Trunk) {
 			return inv.narrowest(fax.SettingScope{Node: n.Name}, v.Name).Scope() == a.scope && inv.accountOf(n.Name, section) != a
 		})
 		if server != "" && !inherited {
-			all = append(all, trunkstate.Trunk{Name: strings.TrimPrefix(user+"@"+strings.ToLower(server), "@"), Section: section, Scope: a.scope, State: trunkstate.Unused})
+			all = append(all, trunkstate.Trunk{Name: linekind.TrunkName(user, server), Section: section, Scope: a.scope, State: trunkstate.Unused})
 		}
 	}
 	return all

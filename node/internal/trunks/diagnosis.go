@@ -59,6 +59,7 @@ func (s *Set) diagnoseHere(ctx context.Context, line string) []linekind.Check {
 // Diagnose checks the trunk of a line, and has the registration checked by the node that holds it. A
 // second registration would divert incoming calls.
 func (s *Set) Diagnose(ctx context.Context, line string) (checks []linekind.Check) {
+	defer func() { checks = append(checks, s.checkRefused(line)...) }()
 	conclusive := func(c linekind.Check) bool { return !c.OK || c.Topic == "registration" }
 	var unreachable error
 	for end := time.Now().Add(2 * settleTime); ; {

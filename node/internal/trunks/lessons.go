@@ -76,6 +76,9 @@ func (s *Set) shareLessons(ctx context.Context) {
 func (s *Set) syncLessons(ctx context.Context, t Learner) {
 	ctx, cancel := context.WithTimeout(ctx, lessonTimeout)
 	defer cancel()
+	if g, ok := t.(Guarded); ok {
+		noteRefused(g, s.Cluster.Name(), t.Lessons())
+	}
 	for _, l := range s.LoadLessons(t) {
 		// During an election, the lesson applies here and is stored later.
 		if r, err := s.Cluster.Propose(ctx, ledger.LearnTrunk{Lesson: l}); err != nil || r.Err != nil {

@@ -182,6 +182,7 @@ func (s *Set) closeOutdated(cfg Settings) (done bool) {
 		case s.control.Lines.Retire(line):
 			s.supervisor.Remove(line)
 			s.control.Remove(line)
+			s.unwatchGuard(line)
 			s.Log.Info("closed a SIP trunk whose settings have changed", "line", line, "err", state.trunk.Close())
 			s.setState(line, openState{})
 		default:
@@ -222,6 +223,9 @@ func (s *Set) attach(l dialling.Line) error {
 func (s *Set) supervise(l dialling.Line) {
 	if t, ok := l.Trunk.(linekind.OverflowReporter); ok {
 		t.OnOverflow(func(ring modem.Ring) { s.control.Lines.Overflow(l.Name, ring) })
+	}
+	if t, ok := l.Trunk.(Guarded); ok {
+		s.watchGuard(l.Name, l.Trunk.Info().Name, t)
 	}
 	if t, ok := l.Trunk.(Learner); ok {
 		s.LoadLessons(t) // before the trunk registers

@@ -21,7 +21,11 @@ func (s *Set) List() ([]trunkstate.Trunk, error) {
 	nodes, nodesErr := s.Cluster.Ledger().Nodes()
 	records, err := s.Cluster.Ledger().Trunks()
 	c := Inventory{Settings: stored.Values, Nodes: nodes, Trunks: records, Lines: s.Cluster.Presence().Lines()}
-	return c.List(), cmp.Or(storedErr, nodesErr, err)
+	all := c.List()
+	for i := range all {
+		all[i].Refused = s.Refused(all[i].Name)
+	}
+	return all, cmp.Or(storedErr, nodesErr, err)
 }
 
 // Shared returns the trunks that have more than one line.
@@ -63,7 +67,7 @@ func (s *Set) CheckLimit(channel string) error {
 const acquitInterval = 10 * time.Second
 
 // acquit ends the suspicion of a shared trunk that has refused this node's calls, once it
-// connects another node's. Calls that connect and then fail may do so at one site only.
+// has recovered for another node. Calls that connect and then fail may do so at one site only.
 func (s *Set) acquit(ctx context.Context) {
 	for pause.For(ctx, acquitInterval) == nil {
 		all, _ := s.Cluster.Ledger().Trunks() // Shared logs the error
@@ -72,13 +76,26 @@ func (s *Set) acquit(ctx context.Context) {
 			if i < 0 || len(t.Lines) == 1 {
 				continue
 			}
-			if f, suspect := s.control.History.Failure(t.Lines[i].Line, calls.Out); !suspect || f.Status.OfLine() == status.LineSuspect {
+			f, suspect := s.control.History.Failure(t.Lines[i].Line, calls.Out)
+			if !suspect || f.Status.OfLine() == status.LineSuspect {
 				continue
 			}
 			recent, _ := s.control.Calls(ctx, calls.Filter{Direction: calls.Out, Limit: 20}) // fails only for an unknown line
-			if good := slices.IndexFunc(recent.Calls, func(c calls.Call) bool { return c.Pages > 0 && t.Has(c.Node, c.Line) }); good >= 0 {
+			if good := recovery(t, recent.Calls, f.Status); good >= 0 {
 				s.control.History.Acquit(t.Lines[i].Line, recent.Calls[good])
 			}
 		}
 	}
+}
+
+// recovery returns the index of a good call on t by a node whose earlier call had the given failure, or -1.
+// recent is sorted newest first. A node that never failed proves nothing: the carrier may know only its address.
+func recovery(t ledger.Trunk, recent []calls.Call, failure status.Code) int {
+	for i, good := range recent {
+		failed := func(c calls.Call) bool { return c.Node == good.Node && c.Line == good.Line && c.Status == int(failure) }
+		if good.Pages > 0 && t.Has(good.Node, good.Line) && slices.ContainsFunc(recent[i+1:], failed) {
+			return i
+		}
+	}
+	return -1
 }

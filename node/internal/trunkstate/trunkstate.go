@@ -30,6 +30,13 @@ type Trunk struct {
 	Fault   string // the cause of Down, if it is known
 	Holder  string // the node that registers, as last committed; "" without registration
 	Servers []Server
+	Refused []Refused // sorted by address
+}
+
+// Refused is a call to one of a trunk's numbers that a node has ignored, because it came from an unknown address.
+type Refused struct {
+	Node, Address, Number string
+	At                    fax.Millis // later calls update it only every few days
 }
 
 // Server is a node with a line on a trunk.

@@ -23,6 +23,8 @@ func (r *panelRequest) saveTopic() error {
 		change, err = r.undoChange()
 	case "remove":
 		change, err = r.visit.ChangeSettings(r.Context(), []fax.SettingEdit{{Name: p.Section, Site: p.scope.Site, Node: p.scope.Node, Reset: true}})
+	case "allow":
+		change, err = r.allowAddress(p)
 	case "alarms":
 		if err = r.acceptAlarmMail(p.AlarmMail); err == nil {
 			p.AlarmMail, p.Form.Done = nil, msg("Saved.")

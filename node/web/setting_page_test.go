@@ -43,6 +43,19 @@ func TestTrunkCardShowsOnlyItsOwn(t *testing.T) {
 	}
 }
 
+func TestAllowAddress(t *testing.T) {
+	c := newCluster(t)
+	edits := []fax.SettingEdit{{Name: "LINE1.SERVER", Value: "192.0.2.1"}, {Name: "LINE1.ALLOW", Value: "192.0.2.2"}}
+	must(c.admin.ChangeSettings(t.Context(), edits))(t)
+	b := c.browser(fax.Administrator)
+	for _, address := range []string{"192.0.2.3", "192.0.2.3", "0.0.0.0/0"} {
+		b.post(trunkTopic.Path+"?line=LINE1", url.Values{"do": {"allow"}, "address": {address}})
+	}
+	if !strings.Contains(b.get(trunkTopic.Path+"?line=LINE1").Body.String(), `value="192.0.2.2,192.0.2.3"`) {
+		t.Errorf("stored: %+v", must(c.admin.StoredSettings(t.Context()))(t))
+	}
+}
+
 func TestLockedSettingsAreChosen(t *testing.T) {
 	b := newCluster(t).browser(fax.Administrator)
 	for query, want := range map[string]string{"": `name="key"><option`, "?key=send.cover": `name="value"><option value="on"`, "?key=send.margin": `name="value" type="number"`} {

@@ -23,6 +23,7 @@ type trunkCard struct {
 	Where, Address string // the scope and the form of a stored trunk
 	Badge          badge
 	Lines          []lineRow // one for each server
+	Strangers      []refusedRow
 	Failures       []link
 	Lessons        []string
 }
@@ -59,7 +60,7 @@ func (r *request) trunkCards(trunks []trunkstate.Trunk) (cards []trunkCard, err 
 }
 
 func (r *request) trunkCard(t trunkstate.Trunk, failed []calls.Call, lessons []fax.TrunkLesson) trunkCard {
-	card := trunkCard{Trunk: t, Badge: r.trunkBadge(t.State)}
+	card := trunkCard{Trunk: t, Badge: r.trunkBadge(t.State), Strangers: r.refusedRows(t)}
 	if t.Section != "" {
 		card.Where = r.scopeName(t.Scope.Site, t.Scope.Node)
 		card.Address = "?" + url.Values{"line": {t.Section}, "scope": {scopeParam(t.Scope.Site, t.Scope.Node)}}.Encode() + "#form"

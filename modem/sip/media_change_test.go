@@ -331,7 +331,7 @@ func TestFailedT38(t *testing.T) {
 	bothWays(t, "back to audio before BYE", Config{}, func(g *gateway) {
 		g.block(everything)
 		g.switchTo(true)
-		time.Sleep(8 * time.Second)
+		time.Sleep(21 * time.Second) // longer than a person who has misdialled
 		g.switchTo(false)
 		if o := hangUp(g); o.Status != status.T38Silent || !strings.Contains(o.Err.Error(), "no fax signal in T.38") || !g.ch.LastCall().T38 {
 			g.t.Errorf("%v, %v, %+v", o.Status, o.Err, g.ch.LastCall())

@@ -42,6 +42,10 @@ func (t *Trunk) lookup(ctx context.Context, refresh bool) ([]hop, error) {
 	}
 	t.mu.Lock()
 	defer t.mu.Unlock()
+	// One lost DNS response must not end the use of a TLS server that works.
+	if len(known) > 0 && known[0].transport == TLS && found[0].transport != TLS && t.tls.expected && t.tls.failure == nil {
+		return known, nil
+	}
 	t.tls.expected = t.tls.expected || found[0].transport == TLS
 	if len(t.servers) > 0 {
 		found = moveToFront(found, t.servers[0])

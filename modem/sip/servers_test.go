@@ -98,6 +98,22 @@ func TestFallbackFromTLSIsReported(t *testing.T) {
 	}
 }
 
+func TestWorkingTLSOutlastsItsRecords(t *testing.T) {
+	trunk, err := open(Config{Server: "127.0.0.1:9", Listen: anyLoopbackPort})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer trunk.Close()
+	secure := hop{TLS, carrierAddr}
+	trunk.servers, trunk.tls.expected = []hop{secure}, true
+	for _, want := range []Transport{TLS, UDP} {
+		if got, _ := trunk.lookup(t.Context(), true); got[0].transport != want {
+			t.Errorf("got %v, want %s", got, want)
+		}
+		trunk.noteTransport(secure, errNoResponse)
+	}
+}
+
 func TestCertificateOfALaterServer(t *testing.T) {
 	valid, misnamed := selfSigned(t, "127.0.0.1"), selfSigned(t, "127.0.0.3")
 	for name, c := range map[string]struct{ server, client Config }{

@@ -29,7 +29,7 @@ var modemKeys = []Key{
 	{Section: "LINE#", Name: "SPEED", Kind: Number, Default: "115200", Low: 1200, High: 921600, Help: "Speed of the serial port in bit/s."},
 	{Section: "LINE#", Name: "FLOWCONTROL", Kind: Word, Default: "RTSCTS", Words: []string{"RTSCTS", "XONXOFF", "NONE"}, Help: "Flow control of the serial port."},
 	{Section: "LINE#", Name: "LOCKDIR", Kind: Text, High: 255, Default: "/var/lock", Help: "Directory for UUCP lock files, which stop two programs from using one serial port; empty: no locking."},
-	{Section: "LINE#", Name: "CLASS", Kind: Text, Low: 1, High: 3, Default: "1", Help: "Fax service class of the modem. Prefer 1 or 1.0, where the node runs the fax protocol itself; use 2, 2.0 or 2.1 for modems without Class 1."},
+	{Section: "LINE#", Name: "CLASS", Kind: Text, Low: 1, High: 3, Default: "1", Help: "Fax service class of the modem. Use 2.1 if the modem has it, because only that gives V.34. Otherwise prefer 1 or 1.0, where the node runs the fax protocol itself; use 2 or 2.0 for modems without Class 1."},
 	{Section: "LINE#", Name: "MODEM", Kind: Text, High: 60, Help: "Make of the modem, such as US Robotics, which selects workarounds for its known bugs; empty: detect the make; NONE: treat the modem as generic (docs/setup/lines.md)."},
 	{Section: "LINE#", Name: "ANSWERAFTER", Kind: Word, Default: "AUTO", Words: answerAfter(), Help: "Number of rings before answering, which leaves time to pick up a telephone on the same line. AUTO: 2, or 1 if the modem reports the called number."},
 	{Section: "LINE#", Name: "DIALTIME", Kind: Number, Default: "60", Low: 30, High: 250, Scope: OfSite, Widens: true, Help: "Seconds to wait for a fax tone after dialling. Raise it for fax machines that answer late."},

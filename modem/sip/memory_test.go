@@ -213,7 +213,8 @@ func TestOneCallTriesFrom(t *testing.T) {
 func TestNewTrunkStartsWithTheAccount(t *testing.T) {
 	// A call lists its INVITEs, each with the user in From and the responses.
 	for name, calls := range map[string][]string{
-		"only ringing confirms":    {"acct:486", "acct:403 222:403", "acct:403 222:486", "acct:403 222:183,403", "acct:403 222:180,486", "222:486"},
+		"only ringing confirms": {"acct:486", "acct:403 222:403", "acct:403 222:486", "acct:403 222:183,403",
+			"acct:403 222:180,486", "222:486"},
 		"100 before the refusal":   {"acct:100,400 222:486", "acct:100,403 222:180,486", "222:100,403"},
 		"the account is confirmed": {"acct:404", "acct:180,486", "acct:100,403"},
 		"one failed login":         {"acct:100,403 222:401", "acct:100,403"},

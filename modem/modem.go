@@ -73,6 +73,22 @@ type Outgoing struct {
 	Poll *Poll
 	// Known is the history of earlier calls to the remote station.
 	Known station.Known
+	// Trial is set for a call that tests the line. The line learns nothing about the remote station from it.
+	Trial *Trial
+}
+
+// Trial overrides the settings of a SIP trunk for one test call. The zero value overrides none.
+type Trial struct {
+	From string // a sip.FromForm
+	G711 bool   // do not use T.38
+}
+
+// SIPCall describes a call on a SIP trunk.
+type SIPCall struct {
+	CallID   string
+	From     string // the sip.FromForm of the last INVITE
+	Response int    // the final response to the INVITE; 0: none
+	T38      bool
 }
 
 // Poll selects a document to poll and says where to store it.
@@ -147,6 +163,7 @@ type Report struct {
 	Dialled    bool          // no answer was detected, but the remote telephone may have rung
 	Transcript string        // the call log
 	Converted  []Conversion  // pages converted for the remote station, in ascending order
+	SIP        SIPCall       // zero on other lines
 	// Known is Outgoing.Known updated by this call; zero if nothing was learned.
 	Known station.Known
 }

@@ -189,10 +189,17 @@ func (ch *Channel) LastCall() CallInfo {
 // Explain adds the SIP or media cause of a failure to r, the report of the last call, and to its
 // transcript. If no fax signal arrived, the status becomes status.T38Silent, status.NoMedia or
 // status.NoCarrier, and the error gives the packet counts. If a SIP failure ended the call or
-// the audio stopped, only the error changes.
+// the audio stopped, only the error changes. Explain also sets r.SIP.
 func (ch *Channel) Explain(r modem.Report) modem.Report {
 	c := ch.call
-	if c == nil || r.Duration == 0 || r.Status == status.OK {
+	if c == nil {
+		return r
+	}
+	info := ch.LastCall()
+	c.mu.Lock()
+	r.SIP = modem.SIPCall{CallID: c.dialog.CallID, From: string(info.From), Response: info.Response, T38: info.T38}
+	c.mu.Unlock()
+	if r.Duration == 0 || r.Status == status.OK {
 		return r
 	}
 	s, reason := c.media.Status(), context.Cause(c.ctx)

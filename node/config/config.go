@@ -16,6 +16,7 @@ import (
 	"github.com/faxmesh/faxmesh/cluster"
 	"github.com/faxmesh/faxmesh/cluster/backup"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
+	"github.com/faxmesh/faxmesh/modem/sip"
 	"github.com/faxmesh/faxmesh/node"
 	"github.com/faxmesh/faxmesh/node/cover"
 	"github.com/faxmesh/faxmesh/node/delivery"
@@ -45,6 +46,8 @@ type Machine struct {
 	BackupInputs func(*settings.Values) (passphrase string, files []backup.File, err error)
 	// Adjust, if set, edits each configuration that has been loaded, for example to add simulated parts.
 	Adjust func(*node.Config)
+	// SIPNetwork, if set, carries the trunks in place of the machine's network.
+	SIPNetwork sip.Network
 }
 
 // Stored returns the node's last copy of the cluster's settings. After an error it is empty.

@@ -223,6 +223,7 @@ const trunkFolder = "sip"
 // trunkConfig returns the configuration of a line that is a trunk, and checks the files that it names.
 func (m Machine) trunkConfig(l settings.Line, log *slog.Logger) (t node.TrunkConfig, err error) {
 	kind, o := Kinds.Of(l), linekind.TrunkOpening{Settings: m.Folder, State: filepath.Join(m.Dir, trunkFolder), Log: log.With("line", l.Name)}
+	o.Network = m.SIPNetwork
 	if kind.CheckFiles != nil {
 		err = kind.CheckFiles(l, o)
 	}

@@ -81,6 +81,11 @@ type TrunkInfo struct {
 // NoPrefix is the TrunkInfo.International of a trunk that dials the country code first.
 const NoPrefix = "none"
 
+// InternationalOf returns the TrunkInfo.International for a value of DIALFORMAT.
+func InternationalOf(format string) string {
+	return map[string]string{"plus": "+", "00": "00", "digits": NoPrefix}[format]
+}
+
 // International returns a number that starts with + in the given form of TrunkInfo.International.
 func International(form, number string) string {
 	return strings.TrimPrefix(form, NoPrefix) + strings.TrimPrefix(number, "+")
@@ -98,6 +103,7 @@ type TrunkOpening struct {
 	Settings string // directory to which file names in the settings are relative
 	State    string // directory for the records of calls in progress; "" keeps none
 	Log      *slog.Logger
+	Network  sip.Network // nil: the machine's
 }
 
 // Check is the result of one step of a trunk's diagnosis.

@@ -38,6 +38,10 @@ var trunkGroups = []keyGroup{
 		{"RINGTIME", msg("Wait for an answer")},
 		{"DIALTIME", msg("Wait for the fax tone")},
 	}},
+	{msg("Daily test"), []keyLabel{
+		{"DAILYPROOF", msg("Send a test fax every day")},
+		{"PROOFNUMBER", msg("Number for the daily test")},
+	}},
 	{msg("Registration"), []keyLabel{
 		{"REGISTER", msg("Register with the server")},
 		{"AUTHUSER", msg("Authentication name")},

@@ -68,11 +68,15 @@ func (s *Service) CallerID(channel string, j *fax.Job) string {
 
 // SignalledID is like CallerID, but follows the dial format of a trunk that has no fixed caller ID.
 func (s *Service) SignalledID(channel string, j *fax.Job) string {
+	return s.signalledID(s.telephone(), channel, j)
+}
+
+func (s *Service) signalledID(t *telephone, channel string, j *fax.Job) string {
 	id := s.CallerID(channel, j)
 	name, _ := fax.SplitChannel(channel)
 	l, _ := s.Table().Line(name)
 	if l.Trunk == nil || l.Trunk.Info().FixedCallerID {
 		return id
 	}
-	return cmp.Or(s.telephone().signalled(channel, cmp.Or(id, l.Number)), id)
+	return cmp.Or(t.signalled(channel, cmp.Or(id, l.Number)), id)
 }

@@ -102,6 +102,8 @@ var keys = []settings.Key{
 	number("RINGTIME", 60, 10, 300, "seconds to wait for an answer."),
 	shared("DIALTIME"),
 	number("SESSIONTIME", 1800, 90, 86400, "session timer in seconds, after which the carrier ends a call whose node has died."),
+	flag("DAILYPROOF", "0", "every server faxes a test page to NUMBER once a day, and a failure raises an alarm. The calls may cost money."),
+	text("PROOFNUMBER", "outside number that DAILYPROOF calls in place of NUMBER. It must forward calls to the trunk."),
 }
 
 // values holds the validated values of keys.

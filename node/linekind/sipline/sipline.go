@@ -70,6 +70,9 @@ func configure(l settings.Line, o linekind.TrunkOpening) (cfg sip.Config, own bl
 		err = loadFiles(l.Own, o.Settings, &cfg)
 	}
 	cfg.Log = o.Log
+	if o.Network != nil {
+		cfg.UseNetwork(o.Network)
+	}
 	return cfg, own, inSection(l, err)
 }
 
@@ -115,6 +118,7 @@ type trunk struct {
 	info    linekind.TrunkInfo
 	station string // the line's station ID; empty means the node's
 	options modem.Options
+	values  values
 
 	active   atomic.Bool   // not on standby
 	overflow atomic.Uint32 // a modem.Refusal
@@ -131,10 +135,10 @@ func open(l settings.Line, o linekind.TrunkOpening) (linekind.Trunk, error) {
 	}
 	v := values(l.Own)
 	options := modem.Options{MaxRate: modem.Ceiling(cfg.MaxBitRate), NoECM: !v.flag("ECM") || v.flag("NOECM"), NoJBIG: v.flag("NOJBIG"), ShortBlocks: true, Log: o.Log}
-	t := &trunk{station: l.StationID, options: options, info: linekind.TrunkInfo{
+	t := &trunk{station: l.StationID, options: options, values: v, info: linekind.TrunkInfo{
 		Name:     cmp.Or(v["TRUNK"], linekind.TrunkName(cfg.User, cfg.Server)),
 		Channels: v.number("CHANNELS"), Registers: cfg.Register, Numbers: own.expand(), Blocks: own.with(l.Number),
-		International: map[string]string{"plus": "+", "00": "00", "digits": linekind.NoPrefix}[v["DIALFORMAT"]],
+		International: linekind.InternationalOf(v["DIALFORMAT"]),
 		FixedCallerID: v["CALLERID"] != "",
 	}}
 	t.media = newMediaChooser(&lessons.Cache{Overridden: overriddenLessons(l)}, v["T38"])
@@ -208,6 +212,9 @@ type channel struct {
 }
 
 func (c *channel) Send(ctx context.Context, out modem.Outgoing) modem.Report {
+	if out.Trial != nil {
+		return c.sendTrial(ctx, out)
+	}
 	out.Station = cmp.Or(out.Station, c.station)
 	number, _, _ := strings.Cut(out.Number, ",") // the digits after a pause may be secret
 	choice := c.media.choose(number)

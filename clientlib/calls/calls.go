@@ -40,6 +40,7 @@ type Call struct {
 	Pages     int        `msgpack:"p,omitempty" json:"pages"`             // pages confirmed
 	Status    int        `msgpack:"u,omitempty" json:"status"`            // result code; 0 is success
 	Outcome   string     `msgpack:"o" json:"outcome"`                     // name of Status, such as "busy"
+	Proof     bool       `msgpack:"x,omitempty" json:"proof,omitempty"`   // the call was for a test page, which is no fax
 }
 
 // Filter selects calls. The zero Filter selects the newest MaxList calls.

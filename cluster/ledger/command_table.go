@@ -186,6 +186,7 @@ var commandTable = [...]*commandType{
 	400: row[FinishUpgrade](quorumOnly, otherChange, MaxCommand),
 	415: row[ConfirmNumber](anywhere, otherChange, MaxCommand),
 	420: row[RecallFax](anywhere, otherChange, MaxCommand),
+	455: row[PutLineProof](quorumOnly, otherChange, MaxCommand),
 }
 
 // commandType is a row of commandTable.

@@ -31,6 +31,7 @@ const (
 	inOffices      bucket = "offices"  // node -> Office
 	inTrunks       bucket = "trunks"   // name -> Trunk
 	inTrunkLessons bucket = "learned"  // trunk name -> []fax.TrunkLesson
+	inLineProofs   bucket = "proven"   // "p" name -> LineProof; "r" name 0 node/line -> calls.ProofRow
 	inRoutes       bucket = "routes"   // "=" number -> fax.Route
 	inRouting      bucket = "routing"  // folded name -> routingRecord
 	inForwards     bucket = "forwards" // number -> forwardHistory
@@ -118,7 +119,8 @@ var buckets = [...]bucket{inMeta, inAccounts, inNodes, inSites, inTokens, inRule
 	inObjects, inStaged, inUnread, inTexts, inSeats, inVisitors, inVisitorIndex, inFormer,
 	inGroups, inDepartments, inMembers, inPastMembers, inAPITokens, inTokenNames, inHolders, inBooks, inExternal, inSignatures, inLeaves,
 	inSeen, inViewers, inCounts, inComments, inDeleted, inPrints, inBlocked, inSettings, inNodeSettings, inPolicy, inPlan,
-	inProofs, inStations, inStationAges, inOffices, inTrunks, inTrunkLessons, inDestinations, inDeliveries, inDelivered, inDeliveryIndex, inAlarms,
+	inProofs, inStations, inStationAges, inOffices, inTrunks, inTrunkLessons, inLineProofs,
+	inDestinations, inDeliveries, inDelivered, inDeliveryIndex, inAlarms,
 	inMailAccounts, inMailSenders, inRetention, inHolds, inDrafts, inPrinters, inAnswers, inCovers, inConflicts, inSegments, inConfirmed}
 
 // Keys of the meta bucket.

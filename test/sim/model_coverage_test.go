@@ -37,6 +37,8 @@ var exempt = map[string]string{
 
 	"the model closes no site; see TestSiteFromNamingToRemoval": `DropSite`,
 
+	"it needs a quorum and a carrier, and touches no fax; see TestProofSurvives in package node": `PutLineProof`,
+
 	"it needs an exact oracle; see TestModelSight": `TransferFax SetDeputy EndLeaves`,
 
 	"it needs two people who work in turn; see TestModelTurns": `RecallFax`,

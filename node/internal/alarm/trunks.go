@@ -26,13 +26,13 @@ func TrunkFaults(all []trunkstate.Trunk) (faults []Condition) {
 // some lines are down, their alarms are delayed in case the others fail too.
 //
 // Faults for a series of failed calls are always merged, because a node without calls cannot
-// observe them.
+// observe them. So are those of a daily proof, which every node reports.
 func (s *Survey) MergeTrunk(t ledger.Trunk) {
 	if len(t.Lines) < 2 {
 		return
 	}
 	for _, l := range t.Lines {
-		for _, prefix := range []string{calls.IncomingPrefix, fax.OutgoingPrefix} {
+		for _, prefix := range []string{calls.IncomingPrefix, fax.OutgoingPrefix, calls.ProofPrefix} {
 			source := fax.AlarmSource{Kind: fax.AlarmLine, Node: l.Node, Subject: prefix + l.Line}
 			if text := s.Faults[source]; text != "" {
 				delete(s.Faults, source)

@@ -73,7 +73,7 @@ func (s *series) add(c calls.Call, order string) {
 		return
 	}
 	limit, remote := weight(c)
-	if limit == 0 {
+	if limit == 0 || c.Proof { // a proof tries forms that are bound to fail, and reports its own result
 		return
 	}
 	reachable, known := s.reachable[c.Number]

@@ -11,7 +11,6 @@ import (
 	"github.com/faxmesh/faxmesh/cluster/ledger"
 	"github.com/faxmesh/faxmesh/cluster/pause"
 	"github.com/faxmesh/faxmesh/node/internal/rpc"
-	"github.com/faxmesh/faxmesh/node/internal/task"
 	"github.com/faxmesh/faxmesh/node/linekind"
 )
 
@@ -35,21 +34,11 @@ func (s *Set) ServeTest(ctx context.Context, from, line string) ([]linekind.Chec
 
 // diagnoseHere checks the trunk of a line, once it is open with the settings in force.
 func (s *Set) diagnoseHere(ctx context.Context, line string) []linekind.Check {
-	var state openState
-	current := task.Await(ctx, settleTime, func() bool {
-		digest, _ := s.Settings().digest(line)
-		state = s.state(line)
-		return state.digest == digest && !state.retiring
-	})
+	state, err := s.awaitSettings(ctx, line)
 	d, ok := state.trunk.(linekind.Diagnoser)
 	switch {
-	case !current:
-		return []linekind.Check{{
-			Topic: "settings",
-			Text:  "the changed settings take effect when the calls in progress have ended; test again then",
-		}}
-	case state.err != nil:
-		return []linekind.Check{{Topic: "settings", Text: state.err.Error()}}
+	case err != nil:
+		return []linekind.Check{{Topic: "settings", Text: err.Error()}}
 	case !ok:
 		return []linekind.Check{{Topic: "settings", Text: "the running node has no such SIP trunk"}}
 	}

@@ -50,6 +50,7 @@ func (n *Node) openDesk(cfg Config) error {
 		Cluster:  n.cluster,
 		Tries:    n.cluster.Show(),
 		Drainer:  n.control,
+		Prover:   n.proofs,
 		Client:   selfcheck.Client{Cluster: n.cluster},
 		overview: n.overview,
 	}

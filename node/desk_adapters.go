@@ -50,6 +50,7 @@ type deskCluster struct {
 	*cluster.Cluster
 	guesses.Tries
 	rules.Drainer
+	rules.Prover
 	selfcheck.Client
 	overview *overview.Overview
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/faxmesh/faxmesh/node/filing"
 	"github.com/faxmesh/faxmesh/node/internal/dialling"
 	"github.com/faxmesh/faxmesh/node/internal/linecontrol"
+	"github.com/faxmesh/faxmesh/node/internal/lineproof"
 	"github.com/faxmesh/faxmesh/node/internal/recording"
 	"github.com/faxmesh/faxmesh/node/internal/rpc"
 )
@@ -74,12 +75,14 @@ func (n *Node) openLines(cfg Config) (err error) {
 	if n.inactive == "" {
 		n.dialling.SetLines(append(convertLines(cfg.Lines), trunks...), slices.Concat(n.unstarted, dialling.Channels(trunks)))
 	}
+	n.arrivals = lineproof.NewArrivals(n.cluster.ID(), n.log)
 	n.control, err = linecontrol.Open(linecontrol.Config{
 		Cluster:     n.cluster,
 		Dialling:    n.dialling,
 		Conditions:  &n.conditions,
 		Dir:         cfg.Cluster.Dir,
-		Deliver:     n.fileFax,
+		Deliver:     n.arrivals.Intercept(n.fileFax),
+		Incoming:    n.arrivals.Incoming,
 		MayAnswerOn: n.trunks.CheckLimit,
 		Counts:      &n.counts,
 		DrainLimit:  n.DrainLimit,
@@ -108,6 +111,21 @@ func (n *Node) openLines(cfg Config) (err error) {
 	})
 	n.serveDrain()
 	return nil
+}
+
+// openProofs lets administrators, and the setting DAILYPROOF, test the lines by real calls.
+func (n *Node) openProofs() {
+	n.proofs = lineproof.Open(lineproof.Config{
+		Cluster:    n.cluster,
+		Dialling:   n.dialling,
+		Lines:      n.lines,
+		Trunks:     n.trunks,
+		Arrivals:   n.arrivals,
+		Conditions: &n.conditions,
+		Log:        n.log,
+	})
+	n.stopOnClose(n.proofs.Close)
+	n.repeat(n.proofs.Task())
 }
 
 // fileFax stores and routes a received fax, with the lines and the location in force.

@@ -27,6 +27,7 @@ import (
 	"github.com/faxmesh/faxmesh/node/internal/faxstore"
 	"github.com/faxmesh/faxmesh/node/internal/gateways"
 	"github.com/faxmesh/faxmesh/node/internal/linecontrol"
+	"github.com/faxmesh/faxmesh/node/internal/lineproof"
 	"github.com/faxmesh/faxmesh/node/internal/monitor"
 	"github.com/faxmesh/faxmesh/node/internal/nodesettings"
 	"github.com/faxmesh/faxmesh/node/internal/offload"
@@ -68,6 +69,8 @@ type Node struct {
 	dialling     *dialling.Service
 	trunks       *trunks.Set
 	control      *linecontrol.Service
+	arrivals     *lineproof.Arrivals
+	proofs       *lineproof.Service
 	lines        *lines.Lines
 	outgoing     *outgoing.Queue
 	dispatch     *dispatch.Dispatch

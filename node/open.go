@@ -66,6 +66,7 @@ func Open(ctx context.Context, cfg Config) (_ *Node, err error) {
 		return nil, err
 	}
 	n.registerTrunks()
+	n.openProofs()
 	if err := n.openDispatch(cfg); err != nil {
 		return nil, err
 	}

@@ -27,6 +27,8 @@ var withoutOperation = map[string]string{
 	"SetHelpdesk": "a helpdesk can set passwords, which tokens may not", "AddPerson": "AddAccount", "OpenPDF": "OpenFax, with format=pdf",
 	"Push": "a client's method", "Changed": "likewise", "End": "likewise", "Warn": "likewise",
 	"TrunkLessons": "a diagnosis for a person",
+	"LineProofs":   "a diagnosis for a person",
+	"ProveLine":    "programs set DAILYPROOF and watch the alarms",
 	"TestSettings": "its result is prose for a person; programs watch the alarms",
 	"Accounts":     "AccountsAfter", "Events": "EventsAfter",
 	"Triage":  "TriageIn",

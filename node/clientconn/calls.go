@@ -11,6 +11,14 @@ var callCommands = []entry{
 		a.List, err = v.Calls(ctx, q.Filter)
 		return a, err
 	}),
+	unary(wire.AskProveLine, func(ctx context.Context, v fullVisit, q *wire.ProveLine) (a wire.ByID, err error) {
+		a.ID, err = v.ProveLine(ctx, q.Name, q.Outside)
+		return a, err
+	}),
+	unary(wire.AskLineProofs, func(ctx context.Context, v fullVisit, _ *wire.Done) (a wire.LineProofs, err error) {
+		a.Proofs, err = v.LineProofs(ctx)
+		return a, err
+	}),
 	unary(wire.AskRecordCalls, func(ctx context.Context, v fullVisit, q *wire.RecordCalls) (a wire.RecordingList, err error) {
 		a.List, err = v.RecordCalls(ctx, q.Plan)
 		return a, err

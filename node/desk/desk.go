@@ -201,6 +201,7 @@ func Open(cfg Config) (*Desk, error) {
 	d.rules.Sites, d.rules.Activator = cfg.Sites, cfg.Activator
 	d.rules.Drainer, _ = cfg.Cluster.(rules.Drainer)
 	d.rules.Tester, _ = cfg.Cluster.(rules.SettingsTester)
+	d.rules.Prover, _ = cfg.Cluster.(rules.Prover)
 	if cfg.Seating.Presence != nil {
 		d.enforcePolicy(cfg.Seating)
 	}

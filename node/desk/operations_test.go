@@ -416,6 +416,8 @@ func (o *fixture) administration() map[string]request {
 		wire.AskMailAccounts.Name:           func(s fax.Session) error { return errorOf(d.VisitOf(s).MailAccounts(ctx)) },
 		wire.AskPutMailAccount.Name:         func(s fax.Session) error { return d.VisitOf(s).PutMailAccount(ctx, fax.MailAccount{Account: "none"}) },
 		wire.AskCalls.Name:                  func(s fax.Session) error { return errorOf(d.VisitOf(s).Calls(ctx, calls.Filter{})) },
+		wire.AskProveLine.Name:              func(s fax.Session) error { return errorOf(d.VisitOf(s).ProveLine(ctx, "none", "")) },
+		wire.AskLineProofs.Name:             func(s fax.Session) error { return errorOf(d.VisitOf(s).LineProofs(ctx)) },
 		wire.AskAlarms.Name:                 func(s fax.Session) error { return errorOf(d.VisitOf(s).Alarms(ctx)) },
 		wire.AskTestSettings.Name:           func(s fax.Session) error { return errorOf(d.VisitOf(s).TestSettings(ctx, fax.SettingsTest{})) },
 		wire.AskDrain.Name:                  func(s fax.Session) error { return d.VisitOf(s).Drain(ctx, fax.Drain{Node: "none"}) },

@@ -51,7 +51,7 @@ func (l *line) enterIdle(now time.Time) {
 // offDuty rejects the dial request d and returns true if the line may not dial now. Such a
 // request can arrive just after the line's sending hours end.
 func (l *line) offDuty(d dialRequest) bool {
-	if l.Duty.sends(time.Now()) {
+	if l.Duty.sends(time.Now()) || d.out.Trial != nil {
 		return false
 	}
 	d.report <- modem.Report{Status: status.Glare, Err: errOffDuty}

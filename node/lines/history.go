@@ -43,7 +43,9 @@ func (l *line) decline(ring modem.Ring, refusal modem.Refusal, reason error) {
 }
 
 func (l *line) reportUnanswered(ring modem.Ring, reason error) {
-	l.report(calls.Call{Direction: calls.In, At: fax.At(time.Now()), Number: ring.Caller, Called: ring.Called}, modem.Report{Status: status.NoAnswer, Err: reason})
+	rep := modem.Report{Status: status.NoAnswer, Err: reason}
+	l.owner.cfg.Incoming("", ring, rep)
+	l.report(calls.Call{Direction: calls.In, At: fax.At(time.Now()), Number: ring.Caller, Called: ring.Called}, rep)
 }
 
 // Overflow reports a call that the named trunk has refused because no channel was idle.

@@ -166,7 +166,7 @@ func (l *line) call(ctx context.Context, d dialRequest) error {
 	calling, cancel := context.WithCancel(calling)
 	defer cancel()
 	defer context.AfterFunc(ctx, cancel)()
-	call := calls.Call{Direction: calls.Out, At: fax.At(time.Now()), Number: phone.Mask(d.out.Number), Fax: d.job}
+	call := calls.Call{Direction: calls.Out, At: fax.At(time.Now()), Number: phone.Mask(d.out.Number), Fax: d.job, Proof: d.out.Trial != nil}
 	calling, endRecording := l.record(calling, &call)
 	if endRecording != nil { // no other fax may join, since the recording is deleted with this one
 		d.out.Pages = struct{ modem.Pages }{d.out.Pages}
@@ -175,9 +175,11 @@ func (l *line) call(ctx context.Context, d dialRequest) error {
 	if call = l.report(call, rep); endRecording != nil {
 		endRecording(call, []string{d.job})
 	}
-	if rep.Duration == 0 { // keep the log of an earlier answered call, which is more useful
+	switch {
+	case call.Proof: // the list of calls has its log
+	case rep.Duration == 0: // keep the log of an earlier answered call, which is more useful
 		l.owner.transcripts.add(d.job, rep.Transcript, l.log)
-	} else {
+	default:
 		l.owner.transcripts.write(d.job, rep.Transcript, l.log)
 	}
 	l.countCall("out", phone.Mask(d.out.Number), rep)
@@ -256,8 +258,9 @@ func (l *line) receive(ctx context.Context, ring modem.Ring) error {
 		},
 		Stage: func(s modem.Stage) { log.Debug("stage", "stage", s.Name, "detail", s.Detail) },
 	})
+	call.Proof = l.owner.cfg.Incoming(f.ID, ring, rep)
 	for _, one := range in.all {
-		if one.pages > 0 { // other calls must not displace the logs of faxes
+		if one.pages > 0 && !call.Proof { // other calls must not displace the logs of faxes
 			call.Fax = f.ID
 			l.owner.transcripts.write(one.fax.ID, rep.Transcript, log)
 		}

@@ -72,7 +72,7 @@ type Line struct {
 type Heard interface{ Heard() time.Time }
 
 // Config configures Open. All fields are required except Alarm, MayAnswer, MayAnswerOn, Called, Ended,
-// Record and Seal.
+// Incoming, Record and Seal.
 type Config struct {
 	Node    string
 	Station string // local station ID (TSI, CSI)
@@ -99,6 +99,9 @@ type Config struct {
 	// Ended is called after each call, answered or not, with its log. The call may lack
 	// an ID. May be nil.
 	Ended func(c calls.Call, log string)
+	// Incoming is called after each incoming call, before Ended and Deliver, with the ID of its first fax
+	// or "" if it was not answered. It reports whether the call was for a test page. May be nil.
+	Incoming func(id string, ring modem.Ring, rep modem.Report) (test bool)
 	// Record is called before each call on a trunk, and returns nil functions unless the call is to
 	// be recorded. end gets the finished call and the IDs of its faxes. May be nil.
 	Record func(calls.Call) (tap func(modem.Packet), end func(calls.Call, []string))
@@ -149,6 +152,9 @@ func Open(cfg Config) (*Lines, error) {
 	}
 	if s.cfg.MayAnswer == nil {
 		s.cfg.MayAnswer = func() error { return nil }
+	}
+	if s.cfg.Incoming == nil {
+		s.cfg.Incoming = func(string, modem.Ring, modem.Report) bool { return false }
 	}
 	if s.cfg.MayAnswerOn == nil {
 		s.cfg.MayAnswerOn = func(string) error { return nil }
@@ -202,7 +208,8 @@ func (s *Lines) States() []fax.LineState {
 
 // Dial makes a call for job on the named line. If the line does not become free within
 // Patience, the status is status.Glare: a call came in first. Cancelling ctx or calling
-// Close ends the call with status.Aborted.
+// Close ends the call with status.Aborted. A call with a modem.Trial has no job, and is made
+// even on standby and outside the hours for sending.
 func (s *Lines) Dial(ctx context.Context, name, job string, out modem.Outgoing) modem.Report {
 	l := s.lines()[name]
 	if l == nil {

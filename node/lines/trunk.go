@@ -100,6 +100,7 @@ func (l *line) trunkState() TrunkState {
 // standby. Such a request can arrive just after the state changes.
 func (l *line) trunkRefuses(d dialRequest) bool {
 	t := l.trunkState()
+	t.Standby = t.Standby && d.out.Trial == nil
 	switch {
 	case t.Fault != "":
 		d.report <- modem.Report{Status: status.TrunkUnavailable, Err: errors.New(t.Fault)}

@@ -223,6 +223,7 @@ var requests = map[string]request{
 	wire.AskReport.Name:           {always(&wire.ReportQuery{ReportFilter: fax.ReportFilter{By: fax.ByLine}}), answered},
 	wire.AskPutMailAccount.Name:   {always(&wire.PutMailAccount{Mail: fax.MailAccount{Account: "none"}}), fax.NotFound},
 	wire.AskTestSettings.Name:     {always(&wire.TestSettings{Test: fax.SettingsTest{Topic: fax.TestMail, Node: "none"}}), fax.NotFound},
+	wire.AskProveLine.Name:        {always(&wire.ProveLine{Name: "none"}), fax.NotFound},
 	wire.AskDrain.Name:            {always(&wire.DrainLines{Drain: fax.Drain{Node: "none"}}), fax.NotFound},
 	wire.AskFindDeliveries.Name:   {always(&wire.FindDeliveries{}), answered},
 	wire.AskRepeatDelivery.Name:   {always(&wire.RepeatDelivery{ID: "none"}), fax.NotFound},

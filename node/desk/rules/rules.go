@@ -25,6 +25,7 @@ type Config struct {
 	Sites    SiteManager    // nil: nodes cannot be surveyed or removed
 	Settings SettingsStore  // nil: no node settings, and no history of changes
 	Tester   SettingsTester // nil: settings cannot be tested
+	Prover   Prover         // nil: there are no lines
 	// Activator is nil if the cluster is always active.
 	Activator Activator
 	// Folders returns the names of the delivery folders of each node that responds. If it is nil,

@@ -135,6 +135,8 @@ func (Unsupported) Calls(ctx, calls.Filter) (calls.List, error)   { return *new(
 func (Unsupported) Trunks(ctx) ([]trunkstate.Trunk, error) {
 	return *new([]trunkstate.Trunk), errMissing
 }
+func (Unsupported) ProveLine(ctx, string, string) (string, error) { return *new(string), errMissing }
+func (Unsupported) LineProofs(ctx) ([]calls.Proof, error)         { return *new([]calls.Proof), errMissing }
 func (Unsupported) Backups(ctx) ([]fax.NodeBackups, error) {
 	return *new([]fax.NodeBackups), errMissing
 }

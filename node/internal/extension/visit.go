@@ -132,6 +132,8 @@ type Visit interface {
 	// Lines and configuration
 	Calls(ctx context.Context, f calls.Filter) (calls.List, error)
 	Trunks(ctx context.Context) ([]trunkstate.Trunk, error)
+	ProveLine(ctx context.Context, name, outside string) (string, error)
+	LineProofs(ctx context.Context) ([]calls.Proof, error)
 	Backups(ctx context.Context) ([]fax.NodeBackups, error)
 	ActivationPlan(ctx context.Context) (activation.Plan, error)
 	Activate(ctx context.Context) error

@@ -41,6 +41,8 @@ type Config struct {
 	Dir        string // the node's data directory
 	// Deliver stores a received fax in the cluster.
 	Deliver func(context.Context, fax.ReceivedFax, modem.Pages) error
+	// Incoming implements lines.Config.Incoming.
+	Incoming func(id string, ring modem.Ring, rep modem.Report) (test bool)
 	// MayAnswerOn returns an error if a channel must refuse an incoming call.
 	MayAnswerOn func(channel string) error
 	Counts      *metrics.Since
@@ -93,6 +95,7 @@ func Open(cfg Config) (_ *Service, err error) {
 		MayAnswerOn: cfg.MayAnswerOn,
 		Called:      cfg.Counts.Called,
 		Ended:       s.recordCall,
+		Incoming:    cfg.Incoming,
 		Record:      s.Recorder.Begin,
 		Seal:        c.Blobs().AtRest,
 		Log:         cfg.Log,

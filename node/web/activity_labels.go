@@ -128,6 +128,7 @@ var actionLabels = map[string]string{
 	"leave":               msg("Session ended#history"),
 	"line-down":           msg("Line down#history"),
 	"test-settings":       msg("Settings tested#history"),
+	"prove-line":          msg("Test calls started"),
 	"line-drain":          msg("Line drained#history"),
 	"line-resume":         msg("Line back in service#history"),
 	"line-up":             msg("Line back in service#history"),

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/faxmesh/faxmesh/clientlib/calls"
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 )
 
@@ -31,7 +32,7 @@ type checklist []setupStep
 var setupSteps = checklist{
 	{ID: "location", link: locationTopic.link(), About: msg("The country and area code, so that numbers are dialled correctly.")},
 	{ID: "line", link: link{msg("Line"), trunkTopic.Path}, About: msg("A SIP trunk from your carrier or PBX, or a modem.")},
-	{ID: "fax", link: link{msg("Test fax"), testFaxPath}, About: msg("One page to a fax machine that you can check.")},
+	{ID: "fax", link: link{msg("Test fax"), testFaxPath}, About: msg("Real calls that prove the line. They may cost money.")},
 	{ID: "people", link: link{msg("People"), newPersonPath}, About: msg("Accounts for those who send and receive faxes.")},
 	{ID: "mail", link: mailTopic.link(), About: msg("Received faxes, receipts and alarms by mail."), Optional: true},
 	{ID: "backup", link: backupTopic.link(), About: msg("An encrypted copy of everything, every night.")},
@@ -59,6 +60,10 @@ func (r *request) checklist() (checklist, error) {
 	accounts, accountsErr := r.visit.AccountsAfter(r.Context(), "", 2)
 	sent, sentErr := r.visit.FindJobs(r.Context(), fax.JobFilter{Drawer: fax.Sent, All: r.session().Rights.Has(fax.MaySeeAll), Limit: 100}, "")
 	stored, storedErr := r.visit.StoredSettings(r.Context()) // includes the trunks of single sites
+	proofs, proofsErr := r.visit.LineProofs(r.Context())
+	proven := slices.ContainsFunc(proofs, func(p calls.Proof) bool { return p.Verdict.Transmitted() })
+	// An internal or imported fax tests no line.
+	inUse := slices.ContainsFunc(sent, func(j fax.Job) bool { return j.ReceivedAs+j.Imported == "" })
 	isSet := func(name string) bool {
 		return slices.ContainsFunc(settings, func(s fax.NodeSetting) bool {
 			return s.Name == name && (s.Value != "" || s.Secret && s.IsSet || len(s.Overrides) > 0)
@@ -69,7 +74,7 @@ func (r *request) checklist() (checklist, error) {
 	done := map[string]bool{
 		"location": isSet("TELEPHONE.COUNTRY"),
 		"line":     lines > down,
-		"fax":      slices.ContainsFunc(sent, func(j fax.Job) bool { return j.ReceivedAs+j.Imported == "" }), // an internal or imported fax tests no line
+		"fax":      proven || inUse,
 		"people":   len(accounts) > 1,
 		"mail":     isSet("MAIL.SERVER"),
 		"backup":   isSet(passphraseKey) || backup != nil && backup.At != 0,
@@ -81,6 +86,7 @@ func (r *request) checklist() (checklist, error) {
 			section, isServer := strings.CutSuffix(s.Name, ".SERVER")
 			return isServer && strings.HasPrefix(section, "LINE") && r.testFailed(section)
 		}),
+		"fax":    slices.ContainsFunc(proofs, proofFailed),
 		"mail":   done["mail"] && r.testFailed("MAIL"),
 		"backup": isSet(passphraseKey) && r.testFailed("BACKUP"),
 	}
@@ -88,7 +94,7 @@ func (r *request) checklist() (checklist, error) {
 	for i, s := range steps {
 		steps[i].Done, steps[i].Failed = done[s.ID] && !failed[s.ID], failed[s.ID]
 	}
-	return steps, cmp.Or(nodesErr, accountsErr, sentErr, storedErr)
+	return steps, cmp.Or(nodesErr, accountsErr, sentErr, storedErr, proofsErr)
 }
 
 func (s *Server) testFailed(section string) bool {
@@ -123,44 +129,4 @@ func (r *request) nextStep(address string) *link {
 		return nil
 	}
 	return &link{setupSteps[i+1].Name, setupSteps[i+1].Address + "?" + guidedParam}
-}
-
-// testFaxPage is the data of the page "Test fax".
-type testFaxPage struct {
-	Form  form
-	Fax   *fax.Job // once it is submitted
-	State badge
-	Next  *link
-}
-
-func (r *panelRequest) testFax() error {
-	p := testFaxPage{Next: r.nextStep(testFaxPath)}
-	if id := r.URL.Query().Get("fax"); id != "" {
-		job, err := r.visit.Job(r.Context(), id)
-		if err != nil {
-			return err
-		}
-		p.Fax, p.State = &job, jobBadge(job, r.Locale)
-		if job.ReceivedAs != "" { // no line was tested
-			p.State.Colour, p.State.Sign = "warn", "ask"
-		}
-	}
-	return r.render(http.StatusOK, "test-fax", r.T("Test fax"), testFaxPath, p)
-}
-
-// sendTestFax submits a cover page. It gets one attempt, so that a failure shows at once.
-func (r *panelRequest) sendTestFax() error {
-	_, east := r.Now.Zone()
-	job, err := r.visit.SubmitTold(r.Context(), fax.Order{
-		ID: cmp.Or(r.formID, r.cfg.NewID()), Number: r.field("number"), Confirm: splitList(r.field("confirm")), Title: r.T("Test fax"),
-		Effort: &fax.Effort{Tries: 1}, CoverOnly: true,
-		Cover: &fax.Cover{Subject: "TEST", Zone: east / 60}, // untranslated: the built-in fonts lack some scripts
-	}, nil)
-	if err != nil {
-		return r.render(httpStatus(err), "test-fax", r.T("Test fax"), testFaxPath, testFaxPage{Form: r.rejected("number", err), Next: r.nextStep(testFaxPath)})
-	}
-	query := r.URL.Query()
-	query.Set("fax", job.ID)
-	http.Redirect(r.w, r.Request, testFaxPath+"?"+query.Encode(), http.StatusSeeOther)
-	return nil
 }

@@ -24,6 +24,7 @@ type trunkCard struct {
 	Badge          badge
 	Lines          []lineRow // one for each server
 	Strangers      []refusedRow
+	Proof          *proofView // nil if no server runs the trunk
 	Failures       []link
 	Lessons        []string
 }
@@ -53,10 +54,13 @@ func (r *request) trunkCards(trunks []trunkstate.Trunk) (cards []trunkCard, err 
 		l, _ := r.visit.Calls(r.Context(), calls.Filter{Failed: true}) // the page Calls reports errors and missing servers
 		return l.Calls
 	})
+	proofs, proofsErr := r.visit.LineProofs(r.Context())
 	for _, t := range trunks {
-		cards = append(cards, r.trunkCard(t, failed, lessons))
+		card := r.trunkCard(t, failed, lessons)
+		card.Proof = r.viewProof(proofs, t.Name)
+		cards = append(cards, card)
 	}
-	return cards, err
+	return cards, cmp.Or(err, proofsErr)
 }
 
 func (r *request) trunkCard(t trunkstate.Trunk, failed []calls.Call, lessons []fax.TrunkLesson) trunkCard {

@@ -32,6 +32,7 @@ type fakeDesk struct {
 	absent
 
 	on     overrides
+	proofs fakeProofs
 	rights fax.Rights  // in addition to the default rights
 	found  []fax.Found // address book search results
 

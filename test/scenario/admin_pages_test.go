@@ -54,6 +54,7 @@ var adminPages = []struct{ page, group, commands string }{
 	{"/admin/settings", "setting", "list set reset"},
 	{"/admin/changes", "setting", "history undo"},
 	{"/admin/setup/mail", "", "test"},
+	{"/admin/setup/fax", "", "prove"},
 	{"/admin/stations", "", "station"},
 	{"/admin/webhooks", "webhook", "list add deliveries test rotate header remove"},
 	{"", "", "export apply"},   // for scripts and version control

@@ -120,7 +120,8 @@ func TestSettingForms(t *testing.T) {
 	admin.expect(line, "", `<input value="0305550100"`)
 
 	admin.expect("/admin/setup/fax", "number=nobody", faultAt("number"))
-	admin.expect("/admin/setup/fax?guided", "number=0405550199", `id="test-result"`, "Next: People")
+	admin.expect("/admin/setup/fax?guided", "number=0405550199", "no trunk or modem yet", "may cost money", "Next: People")
+	o.mustRun(t, "faxmesh", "--home", "admin", "send", "0405550199", o.file(t, "letter.txt", []byte("Dear colleagues")))
 	admin.expect("/", "", "!checklist")
 	admin.expect("/admin", "", `Queue</span><strong>1<`, "Continue the setup")
 	admin.expect("/admin/join/token", "site=St Mary's", `write "St Marys"`, "!--token")

@@ -61,6 +61,35 @@ func TestAsterisk(t *testing.T) {
 	}
 }
 
+// TestProofBehindAsterisk has a node fax to its own number through the PBX and the carrier.
+func TestProofBehindAsterisk(t *testing.T) {
+	ground.Peer(t, "chroot", "ip", "nft", "unshare")
+	ground.Long(t)
+	t.Parallel()
+	const routesBack = "[from-carrier]\nexten => " + clinicNumber + ",1,Dial(PJSIP/${EXTEN}@carrier)\n"
+	for _, layout := range []pbxLayout{{name: "direct"}, {name: "NAT", nat: true, everyRun: true}} {
+		t.Run(layout.name, func(t *testing.T) {
+			if !layout.everyRun {
+				ground.Release(t)
+			}
+			t.Parallel()
+			if !inPrivateNetwork(t) {
+				return
+			}
+			pbx, _ := layout.start(t, routesBack)
+			n := layout.connect(t, pbx)
+			table := n.lab.mustRun(t, "faxmesh", "admin", "prove")
+			t.Log(table)
+			if !regexp.MustCompile(`north\s+passed\s+\d+\s+north(\s+` + clinicNumber + `){2}\s+T.38\s+14400\s+identical`).MatchString(table) {
+				t.Error("the table lacks a complete row")
+			}
+			if inbox := must(n.login(t, "admin", adminPassword).Inbox(t.Context(), 0))(t); len(inbox) > 0 {
+				t.Errorf("the test page was filed: %+v", inbox)
+			}
+		})
+	}
+}
+
 func (layout pbxLayout) faxBothWays(t *testing.T) {
 	pbx, carrier := layout.start(t, remoteMachine)
 	n := layout.connect(t, pbx)

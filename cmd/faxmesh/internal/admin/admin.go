@@ -29,7 +29,8 @@ func (a *app) adminCommand() *cobra.Command {
 		a.adminBookCommand(), send.AdminCoverCommand(a.App), a.mailCommand(), a.sessionsCommand(), a.logOutCommand(), a.messageCommand())
 	terminal.HelpSection(admin, "Numbers and routing", a.ownNumbersCommand(), a.routingRuleCommand(), a.dialPlanCommand(), a.blockedCommand(), a.stationCommand())
 	admin.AddCommand(a.routeCommand(), a.dialRuleCommand())
-	terminal.HelpSection(admin, "Cluster", a.nodesCommand(), a.drainCommand(), a.resumeLinesCommand(), a.joinTokenCommand(), a.joinTokensCommand(), a.settingCommand(), a.testSettingsCommand(), a.retentionCommand(), a.readingCommand(), a.policyCommand(), a.webhookCommand(),
+	terminal.HelpSection(admin, "Cluster", a.nodesCommand(), a.drainCommand(), a.resumeLinesCommand(), a.joinTokenCommand(), a.joinTokensCommand(), a.settingCommand(),
+		a.testSettingsCommand(), a.proveCommand(), a.retentionCommand(), a.readingCommand(), a.policyCommand(), a.webhookCommand(),
 		a.exportConfigurationCommand(), a.applyConfigurationCommand(), a.faxImportCommand())
 	terminal.HelpSection(admin, "Monitoring", a.alarmCommand(), a.deliveryCommand(), a.attentionCommand(), a.activityCommand(), a.reportCommand(), a.callsCommand(), a.callLogCommand(), a.recordingCommand())
 	a.AddJSON(admin)

@@ -21,7 +21,8 @@ func (a *app) testSettingsCommand() *cobra.Command {
 		Short: "Try the location, a trunk, mail, sign-on, backups or storage",
 		Long: `Make a node try the settings in force, and show each step. The exit status is 1
 if a step fails. Without --node, the other nodes then check the same settings,
-and their failures are shown as warnings.
+and their failures are shown as warnings. No test places a call; for that, see
+"faxmesh admin prove".
 
   location [NUMBER]   show how a number is read and dialled
   trunk [LINE]        contact the SIP server and register; calls continue

@@ -1,0 +1,128 @@
+package web
+
+import (
+	"net/http"
+	"net/url"
+	"slices"
+
+	"github.com/faxmesh/faxmesh/clientlib/calls"
+	"github.com/faxmesh/faxmesh/clientlib/fax"
+)
+
+var proofBadges = map[calls.Verdict]badge{
+	calls.Running:  {Sign: "clock", Text: msg("Test in progress")},
+	calls.Passed:   goodBadge(msg("Test passed")),
+	calls.Partial:  warnBadge(msg("Test passed in part")),
+	calls.Failed:   badBadge(msg("Test failed")),
+	calls.Untested: warnBadge(msg("Not tested by a call")),
+}
+
+// proofView shows the latest proof of a line. Its texts are translated.
+type proofView struct {
+	calls.Proof
+	Badge   badge
+	When    string
+	Address string
+	Servers []proofRowView
+	Changes []string // the remedy
+}
+
+type proofRowView struct {
+	calls.ProofRow
+	Badge  badge
+	Pixels string
+}
+
+func (r *request) proofBadge(v calls.Verdict) badge {
+	b := proofBadges[v]
+	b.Text = r.T(b.Text)
+	return b
+}
+
+// viewProof returns the view of the named line's proof, or nil.
+func (r *request) viewProof(all []calls.Proof, name string) *proofView {
+	i := slices.IndexFunc(all, func(p calls.Proof) bool { return p.Name == name })
+	if i < 0 {
+		return nil
+	}
+	v := &proofView{Proof: all[i], Badge: r.proofBadge(all[i].Verdict), Address: testFaxPath + "?line=" + url.QueryEscape(name)}
+	if v.ID != "" {
+		v.When = r.when(v.Started)
+	}
+	for _, row := range v.Rows {
+		server := proofRowView{ProofRow: row, Badge: r.proofBadge(row.Verdict)}
+		if row.Identical != nil {
+			server.Pixels = r.T("Different")
+			if *row.Identical {
+				server.Pixels = r.T("Identical")
+			}
+		}
+		v.Servers = append(v.Servers, server)
+	}
+	for _, e := range v.Remedy() {
+		v.Changes = append(v.Changes, e.Name+"="+e.Value+" ("+r.scopeName(e.Site, e.Node)+")")
+	}
+	return v
+}
+
+// testFaxPage is the data of the page "Test fax".
+type testFaxPage struct {
+	Form  form
+	Lines []calls.Proof
+	Proof *proofView // of the chosen line; nil if there is no line
+	Next  *link
+}
+
+// loadTestFax chooses the line in the URL. The default is the first whose proof has failed, or else the first.
+func (r *request) loadTestFax() (p testFaxPage, err error) {
+	p.Next = r.nextStep(testFaxPath)
+	p.Lines, err = r.visit.LineProofs(r.Context())
+	p.Proof = r.viewProof(p.Lines, r.URL.Query().Get("line"))
+	if p.Proof == nil && len(p.Lines) > 0 {
+		p.Proof = r.viewProof(p.Lines, p.Lines[max(0, slices.IndexFunc(p.Lines, proofFailed))].Name)
+	}
+	return p, err
+}
+
+func proofFailed(p calls.Proof) bool { return p.Verdict == calls.Failed }
+
+func (r *panelRequest) testFax() error {
+	p, err := r.loadTestFax()
+	if err != nil {
+		return err
+	}
+	if r.URL.Query().Has("saved") {
+		p.Form.Done = msg("Saved. Send another test fax to check the new settings.")
+	}
+	return r.render(http.StatusOK, "test-fax", r.T("Test fax"), testFaxPath, p)
+}
+
+// sendTestFax starts a proof, or saves the remedy that one has found.
+func (r *panelRequest) sendTestFax() error {
+	p, err := r.loadTestFax()
+	if err != nil {
+		return err
+	}
+	query := r.URL.Query()
+	query.Set("line", r.field("line"))
+	query.Del("saved")
+	shown := r.viewProof(p.Lines, r.field("line"))
+	switch {
+	case r.field("save") == "":
+		_, err = r.visit.ProveLine(r.Context(), r.field("line"), r.field("number"))
+	case shown == nil || shown.ID != r.field("save"):
+		err = fax.Errorf(fax.Conflict, "There is a newer test. Check its result first.")
+	default:
+		_, err = r.visit.ChangeSettings(r.Context(), shown.Remedy())
+		query.Set("saved", "")
+	}
+	if err != nil {
+		p.Form = r.rejected("", err)
+		if fax.FieldOf(err) == "number" {
+			p.Form.Field = "number"
+		}
+		return r.render(httpStatus(err), "test-fax", r.T("Test fax"), testFaxPath, p)
+	}
+	http.Redirect(r.w, r.Request, testFaxPath+"?"+query.Encode(), http.StatusSeeOther)
+	return nil
+}

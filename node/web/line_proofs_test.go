@@ -1,0 +1,68 @@
+package web
+
+import (
+	"context"
+	"net/url"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/faxmesh/faxmesh/clientlib/calls"
+	"github.com/faxmesh/faxmesh/clientlib/fax"
+)
+
+// fakeProofs holds the proofs of a fakeDesk, and the requests that it has received.
+type fakeProofs struct {
+	list    []calls.Proof
+	started []string
+	saved   []fax.SettingEdit
+}
+
+func (o *fakeDesk) LineProofs(context.Context) ([]calls.Proof, error) { return o.proofs.list, nil }
+
+func (o *fakeDesk) ProveLine(_ context.Context, name, outside string) (string, error) {
+	o.proofs.started = append(o.proofs.started, name+" "+outside)
+	return "p2", nil
+}
+
+func (o *fakeDesk) ChangeSettings(_ context.Context, edits []fax.SettingEdit) (fax.SettingsChange, error) {
+	o.proofs.saved = append(o.proofs.saved, edits...)
+	return fax.SettingsChange{}, nil
+}
+
+func TestProofPage(t *testing.T) {
+	row := calls.ProofRow{
+		Node:      "north",
+		Verdict:   calls.Failed,
+		Dialled:   "+14155550100",
+		WentOut:   true,
+		CameInAt:  "south",
+		Called:    "4155550100",
+		Caller:    "+14155550100",
+		Media:     "T.38",
+		Rate:      14400,
+		Identical: new(true),
+		Text:      "The call failed with the present settings, and succeeded with DIALFORMAT=plus.",
+		Detail:    hostile,
+		Setting:   "LINE1.DIALFORMAT",
+		Remedy:    []fax.SettingEdit{{Name: "LINE1.DIALFORMAT", Value: "plus"}},
+	}
+	d := &fakeDesk{rights: fax.MayAdminister}
+	d.proofs.list = []calls.Proof{
+		{Name: "annex/line2", Verdict: calls.Untested},
+		{Name: "fax@pbx", ID: "p1", Started: 1e12, Verdict: calls.Failed, Rows: []calls.ProofRow{row}},
+	}
+	b := signedInAt(t, fakeLogin{d})
+	page := b.get(testFaxPath).Body.String()
+	for _, want := range []string{"may cost money", "Test failed", ">south<", "14400 bit/s", "Identical", row.Text, "LINE1.DIALFORMAT=plus"} {
+		if !strings.Contains(page, want) || strings.Contains(page, hostile) {
+			t.Errorf("the page lacks %q, or has a script", want)
+		}
+	}
+	b.post(testFaxPath, url.Values{"line": {"fax@pbx"}, "save": {"an earlier proof"}})
+	b.post(testFaxPath, url.Values{"line": {"fax@pbx"}, "save": {"p1"}})
+	b.post(testFaxPath, url.Values{"line": {"annex/line2"}, "number": {"0405550199"}})
+	if !slices.Equal(d.proofs.saved, row.Remedy) || !slices.Equal(d.proofs.started, []string{"annex/line2 0405550199"}) {
+		t.Errorf("saved %+v and started %q", d.proofs.saved, d.proofs.started)
+	}
+}

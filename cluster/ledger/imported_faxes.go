@@ -121,7 +121,6 @@ func (l *Ledger) ImportOutcome(id string, age fax.Millis, departments []string) 
 // ImportOutcomeFor returns what becomes of an imported fax with the given ID, time and owners.
 func (l *Ledger) ImportOutcomeFor(id string, at, now fax.Millis, departments, accounts []string) (fax.ImportOutcome, error) {
 	return query(l.view, func(d *draft) fax.ImportOutcome {
-		d.noteLevel(Revision7) // see Expired
 		found, _ := d.lookupDepartments(departments)
 		outcome, days := d.earlierImport(id), d.ruleFor(d.periods(), creationIndexes(found), at, d.accountsNamed(accounts...)).Days
 		if outcome == fax.ImportNew && days > 0 && now-at >= fax.Millis(days)*retentionDay {

@@ -61,7 +61,6 @@ func (l *Ledger) Expired(now fax.Millis, change *fax.RetentionChange) iter.Seq2[
 				var page []fax.ExpiredFax
 				err := l.view(func(st state) error {
 					d, c := newDraft(st, 0), st.cursor(in)
-					d.noteLevel(Revision7) // protects personal faxes during an upgrade too; Purge only gets a shorter list
 					k, _ := c.Seek([]byte(from))
 					from = ""
 					for n := 0; k != nil && string(k) < end; k, _ = c.Next() {

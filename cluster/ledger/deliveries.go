@@ -77,7 +77,8 @@ func (d Delivery) UniqueID() string {
 
 // Key returns a key that uniquely identifies the delivery.
 func (d Delivery) Key() string {
-	if d.Print.Department != "" && d.Event.Repeats == 0 { // must match the marker names of the first release
+	// The print at a fax's reception must match the marker names of the first release.
+	if d.Print.Department != "" && d.Event.Repeats == 0 && d.Event.Event.By == "" {
 		return d.Print.Fax + "\x00" + fax.Fold(d.Print.Department)
 	}
 	return d.Receiver() + "\x00" + d.UniqueID()

@@ -187,6 +187,25 @@ func TestPassedOnFaxArrives(t *testing.T) {
 	}
 }
 
+func TestFaxPassedBackArrivesAgain(t *testing.T) {
+	l := hospital(t)
+	must(t, l, MergeQueues{})
+	must(t, l, PutDepartment{Name: "surgery", Edit: fax.DepartmentEdit{Printer: new("theatre")}})
+	must(t, l, receivedOn(1, "f", "surgery"))
+	surgeon, _, _ := l.Account("surgeon")
+	must(t, l, MarkFax{Faxes: []string{"f"}, Account: "surgeon", Born: surgeon.Born, Seen: true})
+	must(t, l, TransferFax{ID: "f", From: "surgery", To: "psychiatry", By: "surgeon", Node: "north", At: 2 * retentionDay})
+	must(t, l, TransferFax{ID: "f", From: "psychiatry", To: "surgery", By: "nurse", Node: "north", At: 3 * retentionDay})
+	prints, err := l.Deliveries("north", 0)
+	if len(prints) != 2 || prints[0].Key() == prints[1].Key() {
+		t.Errorf("the prints are %v, %v; want two with different keys", prints, err)
+	}
+	unread, err := l.Neglected(4*retentionDay, 0)
+	if len(unread) != 1 {
+		t.Errorf("the neglected faxes are %v, %v; want one", unread, err)
+	}
+}
+
 func TestNextDeputyGetsWaitingFaxes(t *testing.T) {
 	l := hospital(t)
 	name := func(person, deputy string) {
@@ -215,6 +234,10 @@ func TestNextDeputyGetsWaitingFaxes(t *testing.T) {
 	}
 	name("porter", "surgeon")
 	wantUncovered("porter")
+	must(t, l, Offboard{Name: "porter", Plan: fax.Offboarding{Successor: "surgeon"}, By: "admin"})
+	if got := openFor(t, l, "waiting"); strings.Contains(got, "surgeon") {
+		t.Errorf("the deputy's successor has the fax: it is open for %s", got)
+	}
 }
 
 func TestEntriesIdentifyPeople(t *testing.T) {

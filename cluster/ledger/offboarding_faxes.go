@@ -15,6 +15,9 @@ func (l *leaver) receivedFaxes() (found []reference) {
 			ref := fax.Reference{Name: key[len(prefix)+8:]}
 			if f := load[receivedRecord](l.d, inReceived, ref.Name); f != nil {
 				ref.Departments = strings.Join(namesOfDepartments(l.d.returnsTo(f, o)), ", ")
+				if ref.Departments == "" && f.isDeputy(o.Name) && l.d.usesRevision7() {
+					continue // it is the absent colleague's, and no successor may get it
+				}
 			}
 			found = append(found, reference{ref, func(to *accountRecord) error { return l.passOn(ref.Name, to) }})
 		}

@@ -100,7 +100,11 @@ func (d *draft) queuePrints(f *receivedRecord, departments []*departmentRecord) 
 		}
 		p := Print{node, f.ID, r.Department.Name, queue, f.Fax, f.At, f.Header}
 		if d.merged() {
-			d.enqueueReceived(f, []fax.Target{d.printerOf(p, f.Node)})
+			e := f.event(fax.EventReceived, f.Node, f.At)
+			if f.Onward != nil {
+				e.By = f.Onward.By
+			}
+			d.enqueue(d.printerOf(p, f.Node), e)
 		} else {
 			d.store(inPrints, p.key(), p)
 		}

@@ -172,9 +172,9 @@ func (c AssignFax) apply(d *draft) (*fax.Job, error) {
 	if c.Claim {
 		f.CoClaimants = append(f.CoClaimants, namesOf(added)...)
 	}
+	d.arrive(f, departments, stamp{c.By, c.Node, c.At})
 	d.unjunk(f)
 	f.KeptFor = d.keptFor(f)
-	d.arrive(f, departments, stamp{c.By, c.Node, c.At})
 	c.startTurns(d, f, added, departments)
 	members := d.file(f, departments, added)
 	d.restartAge(f, former, c.At)

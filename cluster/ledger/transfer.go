@@ -37,11 +37,14 @@ func (c TransferFax) apply(d *draft) (*fax.Job, error) {
 	}
 	d.trackAssignment(f, nil, both[1:])
 	before, former := f.location(), slices.Clone(f.DepBorn)
+	d.arrive(f, both[1:], stamp{c.By, c.Node, c.At})
 	d.unfile(f, slices.Index(f.DepBorn, from.Born))
 	var told []owner
-	d.arrive(f, both[1:], stamp{c.By, c.Node, c.At})
 	if !f.isIn(to) {
 		told = d.file(f, both[1:], nil)
+	}
+	if d.usesRevision7() { // a member of both departments has been told already
+		told = slices.DeleteFunc(told, func(o owner) bool { return from.indexOf(o) >= 0 })
 	}
 	d.setTray(f, to.owner(), trayState{})
 	gone := d.unassign(f, slices.DeleteFunc(f.recipients(), func(o owner) bool { return from.indexOf(o) < 0 || d.inTeam(f, o) })...)
@@ -64,7 +67,7 @@ type onward struct {
 }
 
 // arrive lets f reach departments as a received fax does: their printers get it, and it is unread until
-// they have read it. The caller must then file and store f.
+// they have read it. The caller must then move and store f.
 func (d *draft) arrive(f *receivedRecord, departments []*departmentRecord, s stamp) {
 	if !d.usesRevision7() || len(departments) == 0 {
 		return
@@ -73,6 +76,11 @@ func (d *draft) arrive(f *receivedRecord, departments []*departmentRecord, s sta
 	f.Onward = &onward{creationIndexes(departments), by}
 	d.put(inCounts, passedKey(refReceived+f.ID), []byte(number64(uint64(s.at))))
 	d.delete(inCounts, needKey(refReceived+f.ID))
+	for _, r := range departments {
+		for _, m := range r.People {
+			d.markUnread(f, []owner{m.Account})
+		}
+	}
 	arrival := *f
 	arrival.At = s.at
 	if !d.has(inNodes, f.Node) {

@@ -127,6 +127,7 @@ func (w *world) replaceAccount(s step) {
 	}
 	if p := w.employed[name]; p != nil {
 		w.removed[p] = u.administer(fmt.Sprint("remove the account ", p), func(ctx context.Context) error { return u.DropAccount(ctx, name) })
+		w.noteReturned(w.removed[p], p)
 		if delete(w.employed, name); s.how%3 == 0 {
 			return
 		}
@@ -173,7 +174,13 @@ func (w *world) noteLeft(c *write, d, p *person) {
 	for _, a := range w.arrivals {
 		if w.wasMember[membership{d, p}] && a.cabinets[d] != nil && a.cabinets[p] != nil && a.in(p).states() != absent {
 			a.in(p).change(c, "remove", true)
+			a.in(d).change(c, fax.ActionRestore, true)
 			a.in(d).change(c, fax.ActionReopen, true)
+		}
+		for _, r := range w.requests {
+			if w.wasMember[membership{d, p}] && r.owner == p && r.doc == &a.document {
+				r.disowned = true
+			}
 		}
 	}
 }
@@ -190,6 +197,7 @@ func (w *world) disable(s step) {
 		_, err := u.host.node.Cluster().Propose(ctx, ledger.LinkAccount{Link: fax.AccountLink{Account: p.name, Person: left}, Node: u.host.name, At: fax.At(time.Now())})
 		return err
 	})
+	w.noteReturned(w.removed[p], p)
 }
 
 func ruleName(d *person) string    { return fmt.Sprint(d.name, "-", d.serial) }

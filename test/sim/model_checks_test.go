@@ -190,7 +190,7 @@ func present(is bool) states {
 
 func (a audit) checkRequest(r *request) {
 	lister := r.owner
-	if !a.works(lister) {
+	if !a.works(lister) || r.disowned {
 		lister = admin
 	}
 	var jobs []fax.Job

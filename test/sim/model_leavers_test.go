@@ -20,6 +20,23 @@ func (w *world) block(s step) {
 	}
 	w.disabled[p] = true
 	w.removed[p] = u.administer(fmt.Sprint("block the account ", p), func(ctx context.Context) error { return u.BlockAccount(ctx, p.name) })
+	w.noteReturned(w.removed[p], p)
+}
+
+// noteReturned records that departments may have got back the open faxes of p. TestModelCare checks which.
+func (w *world) noteReturned(c *write, p *person) {
+	for _, a := range w.arrivals {
+		if a.cabinets[p] == nil || a.in(p).states()&open == 0 {
+			continue
+		}
+		for _, d := range w.departments() {
+			if a.cabinets[d] != nil {
+				a.in(p).change(c, "remove", true)
+				a.in(d).change(c, fax.ActionRestore, true)
+				a.in(d).change(c, fax.ActionReopen, true)
+			}
+		}
+	}
 }
 
 // offboard gives the faxes of a person to a successor, or ends them. It prefers a person who has
@@ -52,6 +69,7 @@ func (w *world) offboard(s step) {
 	if !w.disabled[p] {
 		w.disabled[p], w.removed[p] = true, c
 	}
+	w.noteReturned(c, p)
 	for _, d := range w.departments() {
 		delete(w.members, membership{d, p})
 		w.noteLeft(c, d, p)
@@ -78,6 +96,9 @@ func (w *world) offboard(s step) {
 	left, err := u.References(w.within(), p.name)
 	w.must("list the references", err)
 	for _, list := range left {
+		if list.Kind == fax.RefScheduled && !slices.ContainsFunc(list.Items, func(ref fax.Reference) bool { return ref.Departments == "" }) {
+			continue // only a member inherits a department's fax
+		}
 		if list.Kind != fax.RefReceived && (list.Kind != fax.RefScheduled || plan.Successor != "") { // calls may be in progress
 			w.fault(takesEffect, "after offboarding, %v still has %v", p, list)
 		}

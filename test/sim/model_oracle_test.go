@@ -170,6 +170,7 @@ type request struct {
 	jobs    int  // including resends
 	partial bool // the job resends one that may lack the first pages
 
+	disowned        bool // it copies a received fax, and the owner has since left a department
 	held, cancelled bool // the owner has asked for that
 
 	// These fields are guarded by world.mu.

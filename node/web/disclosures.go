@@ -103,7 +103,7 @@ func (r *request) disclosures() error {
 	for _, row := range slices.Backward(rows[max(0, len(rows)-maxShownRows):]) {
 		shown := r.activityRow(row.Activity)
 		if row.What == disclosure.PasswordReset {
-			shown.Detail = r.T("for %s, whose later rows may be this person's", row.Detail)
+			shown.Detail = r.T("for %s; this person could then have signed in to that account", row.Detail)
 		}
 		p.Rows = append(p.Rows, disclosureRow{shown, row.CopyOf, row.Deleted, row.Unconfirmed})
 	}
@@ -123,6 +123,10 @@ func (r *request) exportDisclosures() error {
 		cells = append(cells, row)
 	}
 	for _, x := range rows {
+		personID := ""
+		if x.Actor().ID != 0 {
+			personID = strconv.FormatUint(x.Actor().ID, 10)
+		}
 		cells = append(cells, []string{
 			x.At.Time().In(r.Zone).Format(time.RFC3339),
 			x.Who,
@@ -135,7 +139,7 @@ func (r *request) exportDisclosures() error {
 			strconv.FormatUint(x.Seq, 10),
 			strconv.FormatBool(x.Unconfirmed),
 			x.Actor().FullName,
-			strconv.FormatUint(x.Actor().ID, 10),
+			personID,
 			strconv.FormatBool(x.Former),
 		})
 	}

@@ -80,7 +80,7 @@ func TestDisclosuresNamePeople(t *testing.T) {
 	b := c.browser(fax.MayAudit)
 	for id, want := range map[string]string{"first": "First Locum (deleted account locum)", "second": "Second Locum (locum)"} {
 		page := b.get(disclosuresPath + "?fax=" + id).Body.String()
-		if !strings.Contains(page, want) || strings.Count(page, "whose later rows") != strings.Count(id, "first") {
+		if !strings.Contains(page, want) || strings.Count(page, "could then have") != strings.Count(id, "first") {
 			t.Errorf("the report of the %s fax lacks %q, or has the wrong password resets:\n%s", id, want, page)
 		}
 	}

@@ -1,7 +1,7 @@
 package web
 
 import (
-	"cmp"
+	"fmt"
 	"net/http"
 	"net/url"
 	"slices"
@@ -99,7 +99,7 @@ func (r *request) referenceRow(kind fax.ReferenceKind, item fax.Reference) table
 	case fax.RefDeputies:
 		row.Cells[0], row.Link = r.fullName(item.Name), personAddress(item.Name)
 	case fax.RefReceived, fax.RefScheduled:
-		row.Cells[0], row.Link = cmp.Or(r.faxName(item.Name), item.Name), "/fax/"+item.Name
+		row.Cells[0], row.Link = fmt.Sprintf("%s (%.8s)", r.faxName(item.Name), item.Name), "/fax/"+item.Name
 	}
 	switch {
 	case item.Departments == "":

@@ -69,6 +69,7 @@ type tableRow struct {
 	Link   string     // target of the first cell
 	Edit   url.Values // fills the section's form when the user chooses to edit the row
 	Button *button
+	Other  *button // shown after Button
 }
 
 // NameParts splits the first cell where a narrow screen may wrap it: after each dot of a long name,

@@ -73,8 +73,9 @@ func (r *panelRequest) numberRow(n fax.OwnNumber) tableRow {
 			row.Note = r.T("Dialled through the carrier, and not yet used as the caller ID")
 		}
 		row.Button = &button{Label: msg("Confirm the owner"), Action: "add", Values: values}
-	} else if n.Owner != "" {
-		row.Button = &button{Label: msg("Remove"), Action: "remove", Values: values}
+	}
+	if n.Owner != "" {
+		row.Other = &button{Label: msg("Remove"), Action: "remove", Values: values}
 	}
 	return row
 }

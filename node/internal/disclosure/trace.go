@@ -111,6 +111,8 @@ func (t *Trace) withValues(a fax.Activity) fax.Activity {
 	switch {
 	case a.What == "submit" && a.Values == nil:
 		t.senders[a.Object] = a.Who
+	case v.Copy != "" && a.Values == nil:
+		t.senders[v.Copy] = a.Who
 	case endsCall(a.What) && len(v.People) > 0:
 		a.Who, v.Actor = v.People[0].Account, v.People[0]
 	case endsCall(a.What):

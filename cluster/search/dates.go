@@ -7,7 +7,7 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 )
 
-// period is a day or a month.
+// period is a day, a week or a month.
 type period struct{ from, until fax.Millis }
 
 // Accepted date formats. 3/4/2026 matches both day-first and month-first. A date without a
@@ -36,6 +36,15 @@ func parseDate(tokens []string, now time.Time, language string) (days []period, 
 }
 
 func periodsOf(text string, now time.Time) (all []period) {
+	if weeks, ok := weeksAgo[text]; ok { // a week begins on Monday, as in ISO 8601
+		monday := time.Date(now.Year(), now.Month(), now.Day()-int(now.Weekday()+6)%7-7*weeks, 0, 0, 0, 0, now.Location())
+		return []period{{fax.At(monday), fax.At(monday.AddDate(0, 0, 7))}}
+	}
+	for ago := range 7 {
+		if day := now.AddDate(0, 0, -ago); strings.EqualFold(text, day.Weekday().String()) {
+			text = day.Format(time.DateOnly)
+		}
+	}
 	switch text {
 	case "today":
 		text = now.Format(time.DateOnly)

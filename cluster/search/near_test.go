@@ -160,6 +160,10 @@ func TestPreview(t *testing.T) {
 		{"Please call back, tel. 12 \n", "Please call back, tel. 12"},
 		{"a text of release four has no line ends and so is cut after twelve words \n", "a text of release four has no line ends and so is"},
 		{"\n", ""},
+		{"Patient: Ida Berg \nSodium \nPatient name: Eva Novak \n", ""},
+		{"Re: Mr Hartley \nRe: Mr Novak \nRe: Ms Berg \n", ""},
+		{"Patient: Ida Maria Berg \nPatient: Berq, Ida \n", "Patient: Ida Maria Berg"},
+		{"Re: your urgent request \nRe: Ida Berg \n", "Re: your urgent request"},
 	}
 	for i, c := range cases {
 		check(t, x.AddTexts(map[TextKey]Text{TextKey(i + 1): Text(c[0])}))

@@ -19,10 +19,12 @@ const (
 // previewCues match the lines that say whom or what a fax is about, the most telling first.
 var previewCues = []*regexp.Regexp{
 	regexp.MustCompile(`(?i)^\W*(patient(in|e)?( name)?|paciente|client|mandant(in)?|insured|versicherter?|患者(氏?名)?) ?[:：]`),
-	regexp.MustCompile(`(?i)^\W*(re|subject|regarding|betreff|betr\.?|objet|asunto|件名|case|aktenzeichen|name|nom|nombre) ?[:：]`),
+	subjectCue,
 	// The label of a form's field often has no colon. A heading may look the same, so this cue is last.
 	regexp.MustCompile(`^\W*(?i:patient(in|e)?( name)?|paciente|client|mandant(in)?|case|name) \p{Lu}\S+ \pL`),
 }
+
+var subjectCue = regexp.MustCompile(`(?i)^\W*(re|subject|regarding|betreff|betr\.?|objet|asunto|件名|case|aktenzeichen|name|nom|nombre) ?[:：]`)
 
 // contactLine matches the line of a letterhead that has the sender's telephone or fax number.
 var contactLine = regexp.MustCompile(`(?i)(fax|\bt[eé]l|phone)\pL*\W+\d`)
@@ -31,18 +33,24 @@ var contactLine = regexp.MustCompile(`(?i)(fax|\bt[eé]l|phone)\pL*\W+\d`)
 var headerLine = regexp.MustCompile(`(?i)\d:\d\d|\b(p\.?|page|seite|s\.) ?\d+ ?(/|of|von) ?\d`)
 
 // Preview returns a line that tells the text from others of the same sender: one that names a
-// person or a subject, or else the first lines of prose below the letterhead. It returns "" if there is none.
+// person or a subject, or else the first lines of prose below the letterhead. It returns "" if there is none,
+// or if the pages name different people, because the first name would hide the others.
 func (t Text) Preview() string {
 	var lines []string
-	pages := strings.SplitN(string(t), "\n", previewPages+1)
+	pages := strings.Split(string(t), "\n")
 	for _, page := range pages[:min(len(pages), previewPages)] {
 		lines = append(lines, strings.Split(page, string(lineEnd))...)
 	}
 	from := -1
 	for _, cue := range previewCues {
+		from = slices.IndexFunc(lines, cue.MatchString)
 		if from < 0 {
-			from = slices.IndexFunc(lines, cue.MatchString)
+			continue
 		}
+		if isBatch(pages, cue) {
+			return ""
+		}
+		break
 	}
 	if from < 0 {
 		if last := slices.IndexFunc(lines[:min(len(lines), letterheadLines)], contactLine.MatchString); slices.ContainsFunc(lines[last+1:], isProse) {
@@ -57,6 +65,34 @@ func (t Text) Preview() string {
 		}
 	}
 	return strings.Join(words[:min(len(words), previewWords)], " ")
+}
+
+// isBatch reports whether the lines that match cue name different people on different pages. Two
+// names that share a word count as one, because a name may be misread or reordered.
+func isBatch(pages []string, cue *regexp.Regexp) bool {
+	var first []string
+	others := 0
+	for _, page := range pages {
+		name := nameAfter(strings.Split(page, string(lineEnd)), cue)
+		if len(first) == 0 {
+			first = name
+		} else if len(name) > 0 && !slices.ContainsFunc(name, func(word string) bool { return slices.Contains(first, word) }) {
+			others++
+		}
+	}
+	return others > 1 || others == 1 && cue != subjectCue // a cover page may word the subject differently
+}
+
+// nameAfter returns the two words that follow the label in the first line that matches cue.
+func nameAfter(lines []string, cue *regexp.Regexp) []string {
+	i := slices.IndexFunc(lines, cue.MatchString)
+	if i < 0 {
+		return nil
+	}
+	text := normalize(strings.Join(lines[i:min(i+2, len(lines))], " "))
+	words := strings.FieldsFunc(text, func(r rune) bool { return !unicode.IsLetter(r) })
+	words = slices.DeleteFunc(words[min(len(words), 1):], func(word string) bool { return len(word) < 3 || word == "name" })
+	return words[:min(len(words), 2)]
 }
 
 // isProse reports whether a line has a few letters and little else, unlike a misread logo.

@@ -64,6 +64,7 @@ type Visit interface {
 	PrinterSecret(ctx context.Context, replace bool) (string, error)
 
 	// Stored faxes
+	PreviewLine(ctx context.Context, id string) string
 	Await(ctx context.Context, seq uint64)
 	LookUpFax(ctx context.Context, id string) (*fax.ReceivedFax, *fax.Job, error)
 	CountInbox(ctx context.Context) (fax.InboxCount, error)

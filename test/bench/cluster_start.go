@@ -46,7 +46,7 @@ func (b *clusterBench) start(ctx context.Context) ([]bar, error) {
 		return nil, err
 	}
 	begun := time.Now()
-	if err := fillLedger(ctx, filepath.Join(c.dir, n.name), c.ip, b.records); err != nil {
+	if err := fillLedger(ctx, filepath.Join(c.dir, n.name), c.ip, b.records, recordOf); err != nil {
 		return nil, fmt.Errorf("create %d records: %w", b.records, err)
 	}
 	fmt.Fprintf(b.out, "created %d records in %.0f s\n", b.records, time.Since(begun).Seconds())
@@ -103,28 +103,28 @@ func residentMiB(pid int, field string) (float64, error) {
 
 // fillLedger writes records to the ledger of a stopped node with ordinary client commands.
 // Most are batched; the last are proposed one by one, as clients would.
-func fillLedger(ctx context.Context, dir, ip string, records int) (err error) {
+func fillLedger(ctx context.Context, dir, ip string, records int, record func(int) []ledger.Command) (err error) {
 	c, err := cluster.Open(ctx, cluster.Options{Dir: dir, PeerListen: ip + ":7487", ClientAddr: ip + ":7488"})
 	if err != nil {
 		return err
 	}
 	defer func() { err = errors.Join(err, c.Close()) }()
 	batched := max(0, records-recordsSingly)
-	if err := fillSpan(ctx, c, batchWriters, 0, batched, false); err != nil {
+	if err := fillSpan(ctx, c, record, batchWriters, 0, batched, false); err != nil {
 		return err
 	}
-	return fillSpan(ctx, c, singleWriters, batched, records, true)
+	return fillSpan(ctx, c, record, singleWriters, batched, records, true)
 }
 
 // fillSpan writes the records from begin to end with count writers.
-func fillSpan(ctx context.Context, c *cluster.Cluster, count, begin, end int, singly bool) error {
+func fillSpan(ctx context.Context, c *cluster.Cluster, record func(int) []ledger.Command, count, begin, end int, singly bool) error {
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
 	work := make(chan [2]int)
 	var writers sync.WaitGroup
 	for writer := range count {
 		writers.Go(func() {
-			f := filler{cluster: c, era: fmt.Sprintf("bench-%v-%d", singly, writer), singly: singly}
+			f := filler{cluster: c, record: record, era: fmt.Sprintf("bench-%v-%d", singly, writer), singly: singly}
 			for span := range work {
 				if err := f.file(ctx, span[0], span[1]); err != nil {
 					cancel(fmt.Errorf("records %d to %d: %w", span[0], span[1], err))
@@ -149,6 +149,7 @@ func fillSpan(ctx context.Context, c *cluster.Cluster, count, begin, end int, si
 // filler writes records under its own import era, which makes retries idempotent.
 type filler struct {
 	cluster *cluster.Cluster
+	record  func(int) []ledger.Command
 	era     string
 	filed   uint64 // commands committed so far
 	singly  bool
@@ -159,7 +160,7 @@ func (f *filler) file(ctx context.Context, first, end int) error {
 	batch := ledger.Import{Node: "north", Era: f.era, At: fax.At(time.Unix(1_700_000_000, 0))}
 	size := 0
 	for i := first; i < end; i++ {
-		for _, command := range recordOf(i) {
+		for _, command := range f.record(i) {
 			data, err := ledger.Encode(command)
 			if err != nil {
 				return err

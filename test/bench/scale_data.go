@@ -55,7 +55,7 @@ func applyFaxes(dir, node string, documents []fax.Document) (err error) {
 	for first, end := 0, len(documents)*perDocument; first < end; first += faxesPerBatch {
 		var batch []ledger.Entry
 		for i := first; i < min(first+faxesPerBatch, end); i++ {
-			for _, c := range scaleRecord(i, documents[i/perDocument]) {
+			for _, c := range recordWith(recordIndex(i), documents[i/perDocument]) {
 				data, err := ledger.Encode(c)
 				if err != nil {
 					return err
@@ -77,9 +77,9 @@ func applyFaxes(dir, node string, documents []fax.Document) (err error) {
 	return consensus.Recover(consensus.Config{Name: node, Dir: filepath.Join(dir, datadir.Log), Machine: consensus.OverLedger(l), Logger: log})
 }
 
-// scaleRecord returns the commands that create fax i, which has the given document.
-func scaleRecord(i int, doc fax.Document) []ledger.Command {
-	commands := recordOf(recordIndex(i))
+// recordWith is recordOf for a fax that has the given document.
+func recordWith(i int, doc fax.Document) []ledger.Command {
+	commands := recordOf(i)
 	switch c := commands[0].(type) {
 	case ledger.Receive:
 		c.Fax.Fax = doc

@@ -41,7 +41,7 @@ func TestClonedFaxes(t *testing.T) {
 	must(err)
 	commands := []ledger.Command{ledger.AddAccount{Account: fax.Account{Name: "admin", Rights: fax.Administrator}, Hash: "$argon2id$x"}}
 	for i := 1; i < jobEvery; i++ {
-		commands = append(commands, scaleRecord(i, madeUpDocument("page"))...)
+		commands = append(commands, recordWith(recordIndex(i), madeUpDocument("page"))...)
 	}
 	for i, c := range commands {
 		data, err := ledger.Encode(c)

@@ -33,10 +33,10 @@ const (
 // webBench is a node with many faxes, and the options of the benchmark.
 type webBench struct {
 	*nodes
-	faxes, browsers, requests int
-	chromium                  string
-	tenth                     drawerCost // with a tenth of the faxes
-	out                       io.Writer
+	faxes, inbox, browsers, requests int
+	chromium                         string
+	tenth                            drawerCost // with a tenth of the faxes
+	out                              io.Writer
 }
 
 // measureWeb benchmarks the web client of a node with a large cabinet.
@@ -44,14 +44,15 @@ func measureWeb(args []string, out io.Writer) (bars []bar, err error) {
 	flags := flag.NewFlagSet("web", flag.ContinueOnError)
 	b := &webBench{out: out}
 	flags.IntVar(&b.faxes, "faxes", 1_000_000, "faxes in the cabinet")
+	flags.IntVar(&b.inbox, "inbox", 10_000, "open faxes among them, each with its own document")
 	flags.IntVar(&b.browsers, "browsers", 200, "browsers listening for events")
 	flags.IntVar(&b.requests, "requests", 300, "requests of each kind")
 	program := flags.String("program", "", "faxmeshd binary to measure (default: build it)")
 	if err := flags.Parse(args); err != nil {
 		return nil, err
 	}
-	if flags.NArg() > 0 || b.faxes < 10_000 || b.browsers < 1 || b.requests < 100 {
-		return nil, errors.New("want no arguments, at least 10000 faxes, a browser and 100 requests")
+	if flags.NArg() > 0 || b.inbox < 10 || receivedBefore(b.faxes) < b.inbox+2*b.requests || b.browsers < 1 || b.requests < 100 {
+		return nil, errors.New("want no arguments, an inbox of at least 10, a browser, 100 requests, and two more received faxes a request")
 	}
 	if b.chromium, err = findChromium(); err != nil {
 		return nil, err
@@ -68,7 +69,7 @@ func measureWeb(args []string, out io.Writer) (bars []bar, err error) {
 		}
 	}
 	ctx := context.Background()
-	small := &webBench{faxes: b.faxes / 10, requests: b.requests, out: out}
+	small := &webBench{faxes: b.faxes / 10, inbox: b.inbox / 10, requests: b.requests, out: out}
 	if err := small.open(ctx, dir, *program); err != nil {
 		return nil, err
 	}
@@ -81,7 +82,7 @@ func measureWeb(args []string, out io.Writer) (bars []bar, err error) {
 		return nil, err
 	}
 	defer b.close()
-	for _, part := range []func(context.Context) ([]bar, error){b.drawers, b.pictures, b.clerks, b.tab} {
+	for _, part := range []func(context.Context) ([]bar, error){b.drawers, b.inboxPages, b.pictures, b.clerks, b.tab} {
 		more, err := part(ctx)
 		if err != nil {
 			return bars, err
@@ -104,7 +105,7 @@ func (b *webBench) open(ctx context.Context, parent, program string) error {
 	n := b.all[0]
 	fmt.Fprintf(b.out, "creating %d faxes\n", b.faxes)
 	begun := time.Now()
-	if err := fillLedger(ctx, filepath.Join(dir, n.name), b.ip, b.faxes); err != nil {
+	if err := b.fill(ctx, filepath.Join(dir, n.name)); err != nil {
 		return fmt.Errorf("create %d faxes: %w", b.faxes, err)
 	}
 	fmt.Fprintf(b.out, "created %d faxes in %.0f s\n", b.faxes, time.Since(begun).Seconds())
@@ -199,14 +200,14 @@ func (b *webBench) drawers(ctx context.Context) ([]bar, error) {
 	}, nil
 }
 
-// measureDrawer lists and searches the received faxes of a node that has just started. Then it
+// measureDrawer lists and searches all faxes of a node that has just started. Then it
 // restarts the node and searches at once.
 func (b *webBench) measureDrawer(ctx context.Context) (cost drawerCost, err error) {
 	c, err := b.signIn("admin")
 	if err != nil {
 		return cost, err
 	}
-	if cost.page, err = b.timed(c, "record0", func(int) string { return "/received" }); err != nil {
+	if cost.page, err = b.timed(c, "record0", func(int) string { return "/all/faxes" }); err != nil {
 		return cost, err
 	}
 	// Each search matches the oldest fax and few others, so it scans the whole drawer.
@@ -216,7 +217,7 @@ func (b *webBench) measureDrawer(ctx context.Context) (cost drawerCost, err erro
 		return cost, err
 	}
 	searches := []string{"+49 30 " + number, number[2:], nameOf(oldest) + " " + number, "friday answer", "November 2023 due"}
-	search := func(i int) string { return "/received?search=" + url.QueryEscape(searches[i%len(searches)]) }
+	search := func(i int) string { return "/todo?everywhere=1&search=" + url.QueryEscape(searches[i%len(searches)]) }
 	_, first, err := b.get(c, search(0))
 	if err != nil {
 		return cost, err

@@ -14,6 +14,8 @@ import (
 	"time"
 
 	"github.com/chromedp/chromedp"
+
+	"github.com/faxmesh/faxmesh/clientlib/fax"
 )
 
 // tabTime is the timeout of one browser action.
@@ -71,7 +73,7 @@ func (b *webBench) firstLoad(ctx context.Context) ([]bar, error) {
 		const all = [...performance.getEntriesByType("navigation"), ...performance.getEntriesByType("resource")].filter(e => !e.name.includes("/news"));
 		return JSON.stringify({requests: all.length, octets: all.reduce((n, e) => n + (e.transferSize || e.encodedBodySize), 0)});
 	})()`
-	if err := chromedp.Do(ctx, chromedp.Navigate(b.address("/received")), chromedp.WaitVisible(chromedp.ID("rows"))); err != nil {
+	if err := chromedp.Do(ctx, chromedp.Navigate(b.address("/todo")), chromedp.WaitVisible(chromedp.ID("rows"))); err != nil {
 		return nil, err
 	}
 	output, err := chromedp.Run(ctx, chromedp.Evaluate[string](sum, chromedp.EvalAwaitPromise))
@@ -98,7 +100,7 @@ func (b *webBench) listen(ctx context.Context, c *http.Client) {
 	defer answer.Body.Close()
 	for lines := bufio.NewScanner(answer.Body); lines.Scan(); {
 		if strings.HasPrefix(lines.Text(), "event: fax") {
-			if _, _, err := b.get(c, "/received"); err != nil && ctx.Err() == nil {
+			if _, _, err := b.get(c, "/todo"); err != nil && ctx.Err() == nil {
 				fmt.Fprintln(b.out, "a browser failed to reload its list:", err)
 			}
 		}
@@ -106,19 +108,25 @@ func (b *webBench) listen(ctx context.Context, c *http.Client) {
 }
 
 // liveUpdates alternately assigns faxes to random clerks and to the tab's user, and
-// measures when the latter appear on the page.
+// measures when the latter appear on the page. That user has the full inbox.
 func (b *webBench) liveUpdates(ctx context.Context, page context.Context) ([]bar, error) {
 	const watch = `window.came = {}; new MutationObserver(() => {
 		for (const r of document.querySelectorAll("#rows .row")) came[r.id] ??= Date.now();
 	}).observe(document.body, {childList: true, subtree: true}); ""`
-	if _, err := chromedp.Run(page, chromedp.Evaluate[string](watch)); err != nil {
-		return nil, err
-	}
 	admin, err := b.login(ctx, 0)
 	if err != nil {
 		return nil, err
 	}
 	defer admin.Close()
+	if err := admin.EditDepartment(ctx, inboxDepartment, fax.DepartmentEdit{Members: []string{clerk(0)}}); err != nil {
+		return nil, err
+	}
+	if err := chromedp.Do(page, chromedp.Navigate(b.address("/todo"))); err != nil {
+		return nil, err
+	}
+	if _, err := chromedp.Run(page, chromedp.Evaluate[string](watch)); err != nil {
+		return nil, err
+	}
 	var all []time.Duration
 	rng := rand.New(rand.NewPCG(1, 2))
 	for i := range b.requests {

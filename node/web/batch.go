@@ -2,7 +2,6 @@ package web
 
 import (
 	"net/http"
-	"net/url"
 	"slices"
 	"strconv"
 
@@ -54,10 +53,9 @@ func (r *request) splitBatch() error {
 		return err
 	}
 	next := "/fax/" + ids[0]
-	if from, err := url.Parse(r.back()); err == nil {
-		if at, kind, ok := listAt(from); ok {
-			next = listPlace{at: at, kind: kind}.faxAddress(ids[0])
-		}
+	if place, err := r.listAt(r.back()); err == nil {
+		place.filter = listFilter{Oldest: place.filter.Oldest}
+		next = place.faxAddress(ids[0])
 	}
 	http.Redirect(r.w, r.Request, next, http.StatusSeeOther)
 	return nil

@@ -98,7 +98,11 @@ func (r *request) newComposePage() (composePage, error) {
 		return p, err
 	}
 	p.Draft, p.Defaults = newDraft(profile), formDefaultsOf(profile)
+	p.Draft.set("next", r.FormValue("next"))
 	p.Draft.set("reply", r.FormValue("reply"))
+	if p.Draft.InReplyTo != "" && !p.Defaults.Locked("send.cover") {
+		p.Draft.set("cover", "on") // for the message
+	}
 	err = r.openDraft(&p)
 	return p, err
 }
@@ -180,7 +184,7 @@ func (r *request) send() error {
 		r.w.WriteHeader(http.StatusNoContent)
 		return nil
 	}
-	http.Redirect(r.w, r.Request, cmp.Or(d.Next, "/pending"), http.StatusSeeOther)
+	http.Redirect(r.w, r.Request, cmp.Or(d.Next, "/outgoing"), http.StatusSeeOther)
 	return nil
 }
 
@@ -191,7 +195,7 @@ func adaptError(err error) error {
 		return fax.Errorf(fax.Locked, "A file needs a password. Enter the correct one under More options.")
 	}
 	if fax.KindOf(err) == fax.Conflict {
-		return fax.Errorf(fax.Conflict, "Nothing was sent, because this form was already submitted with different contents. Look for the earlier fax under Pending and Sent, or press Send again to send this as a new fax.")
+		return fax.Errorf(fax.Conflict, "Nothing was sent, because this form was already submitted with different contents. Look for the earlier fax under Sent, or press Send again to send this as a new fax.")
 	}
 	return err
 }

@@ -11,7 +11,7 @@ import (
 	"github.com/faxmesh/faxmesh/node/web/internal/locale"
 )
 
-// maxConflictsShown is the number of merge conflicts above the To do list.
+// maxConflictsShown is the number of merge conflicts above the inbox.
 const maxConflictsShown = 3
 
 // conflictList is the data of the template "conflicts".

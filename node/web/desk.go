@@ -76,15 +76,15 @@ func complete(v Visit) fullVisit {
 }
 
 // SearchFaxes lists the faxes that match q. If the session does not implement api.Triage, it
-// supports only queries that set q.Drawer, and finds nothing for others such as the Trash list.
+// lists either received or outgoing faxes, and has only the open tray.
 func (p partialVisit) SearchFaxes(ctx context.Context, q fax.Query) (items []fax.Item, err error) {
 	if v, ok := p.Visit.(api.Triage); ok {
 		return v.SearchFaxes(ctx, q)
 	}
-	switch q.Drawer {
-	case "":
+	switch {
+	case len(q.Trays) > 0 && q.Trays[0] != fax.TrayOpen:
 		return nil, nil
-	case fax.Received:
+	case !q.Outgoing:
 		faxes, err := p.FindReceived(ctx, fax.InboxFilter{Own: q.Own, Department: q.Department, After: q.After, Since: q.Since, Limit: q.Limit}, fax.Search{Words: q.Words, Unassigned: q.Unassigned})
 		for i := range faxes {
 			items = append(items, fax.Item{Received: &faxes[i]})

@@ -15,7 +15,7 @@
 //     settings, panel_deputy.
 //   - Sending: compose, draft, draft_merge, saved_drafts, handed_drafts, recipients, recipient_list, preview,
 //     quality, sheet_choice, confirm, ownership, orders, reschedule, unsend.
-//   - Lists of faxes: drawers, rows, batch, triage, print, status_text, conflicts.
+//   - Lists of faxes: drawers, list_place, rows, batch, triage, junk, print, status_text, conflicts.
 //   - One fax: fax_*, viewer, images, document_cache, downloads, pages, history, answers, forward*, reply*,
 //     fill, signature, titles, holders, found, views, retention_hold.
 //   - Address books: book*.

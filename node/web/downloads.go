@@ -21,10 +21,10 @@ var (
 	windowsDevice     = regexp.MustCompile(`(?i)^(con|prn|aux|nul|com\d|lpt\d)(\.|$)`)
 )
 
-// FileName returns the name of a download without an extension: the title, or else the sender or
+// FileName returns the name of a download without an extension: the subject, or else the sender or
 // recipient and the ID.
 func (p *faxView) FileName() string {
-	title := documentExtension.ReplaceAllString(cmp.Or(p.Title, p.jobTitle), "")
+	title := documentExtension.ReplaceAllString(cmp.Or(p.Title, p.preview), "")
 	switch name := strings.Trim(fileName(strings.ReplaceAll(title, "/", "-")), ".- "); {
 	case name == "":
 		return fileName("fax " + p.Name + " " + p.ID[:min(len(p.ID), 8)])
@@ -98,5 +98,5 @@ func (r *request) useFax(id string, use func(*tiff.File) error) error {
 
 // newPDF starts the PDF file of f, with its warning and its recognized text.
 func (r *request) newPDF(w io.Writer, f *faxView) *pdf.Writer {
-	return faxfile.NewPDF(w, pdf.Info{Title: cmp.Or(f.Title, f.Name), Subject: "Fax " + f.ID, Notice: f.Warning}, r.reading(f.ID))
+	return faxfile.NewPDF(w, pdf.Info{Title: f.Subject(), Subject: "Fax " + f.ID, Notice: f.Warning}, r.reading(f.ID))
 }

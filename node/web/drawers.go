@@ -1,8 +1,8 @@
 package web
 
 import (
+	"cmp"
 	"net/http"
-	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -26,21 +26,19 @@ type day struct {
 // drawerPage is the data of a list of faxes and the chosen fax.
 type drawerPage struct {
 	Name, Address string
-	Cabinet       string // names the department, or all users; "" for the user's own lists
-	Kind          string // listKind.path, or "search" for results from all lists
+	Kind          string // listKind.path
+	Outgoing      bool
+	Filters       filterMenu
 	Days          []day
 	Older         string // URL of the next page, if any
 	Choice        listFilter
 	Incomplete    bool     // the search may miss faxes whose text is not indexed yet
 	Unread        int      // faxes that the search may miss because they have not been read yet
 	Here          string   // URL of this list, including the filter
-	Own           bool     // the list belongs to the user's own cabinet
-	Everybody     bool     // the list shows the faxes of all users
 	Leaves        string   // the actions that remove a fax from the list, separated by spaces
 	List          fax.List // in which the actions apply
 	MayDelete     bool
-	Conflicts     conflictList // for the To do list only
-	Drafts        []draftRow   // likewise
+	Conflicts     conflictList // for the inbox only
 
 	Open  bool // the user chose Fax; it is not just the first in the list
 	Large bool // the list and the menu are hidden
@@ -48,45 +46,54 @@ type drawerPage struct {
 	Gone  string // id of a chosen fax that does not exist or is hidden from the user
 }
 
-// drawer shows a list, such as Sent or Trash, and its chosen fax, by default the first.
+// drawer shows a list and its chosen fax, by default the first.
 func (r *request) drawer() error {
-	at := cabinet{department: r.PathValue("department"), all: strings.HasPrefix(r.URL.Path, "/all/")}
-	i := slices.IndexFunc(listKinds, func(k listKind) bool { return k.path == r.PathValue("drawer") && (at.own() || k.path != toDoPath) })
-	if i < 0 {
-		return fax.Errorf(fax.NotFound, "Page not found. Check the address.")
-	}
-	filter, err := parseListFilter(r.URL.Query(), r.Zone)
+	place, err := r.listAt(r.URL.RequestURI())
 	if err != nil {
 		return err
 	}
-	return r.showList(listPlace{at, listKinds[i], filter}, false)
+	return r.showList(place, false)
 }
 
-func (r *request) showList(place listPlace, large bool) error {
-	at, kind, c, q := place.at, place.kind, place.filter, place.query(r.Locale)
-	p := drawerPage{Name: place.name(r.Locale), Address: at.address(kind.path), Kind: kind.path, Choice: c, Own: at.own(), Everybody: at.all, Large: large}
-	if c.everywhere {
-		p.Kind = "search"
+func (r *request) showList(place listPlace, large bool) (err error) {
+	kind, q := place.shown().kind, r.listQuery(place)
+	p := drawerPage{
+		Name:     r.T(place.name()),
+		Address:  place.path(),
+		Kind:     kind.path,
+		Outgoing: q.Outgoing,
+		Choice:   place.filter,
+		Here:     place.address(),
+		Leaves:   "trash junk " + kind.leaves,
+		List:     listOf(q),
+		Large:    large,
 	}
-	p.Here, p.Leaves, p.List = place.address(), leavingActions(q), listOf(q)
-	var drafts []fax.Draft
-	if p.Kind == toDoPath {
+	if q.Unassigned {
+		p.Leaves += " take assign"
+	} else if q.Own {
+		p.Leaves += " release"
+	} else if q.ToDo || q.Department != "" || !r.seesAllReceived() {
+		p.Leaves += " pass-on"
+	}
+	if p.Filters, err = r.filterMenu(place); err != nil {
+		return err
+	}
+	if q.ToDo {
 		conflicts, err := r.ownConflicts()
 		if err != nil {
 			return err
 		}
 		p.Conflicts = r.listConflicts(conflicts, maxConflictsShown, p.Address)
-		if drafts, err = r.waitingDrafts(); err != nil {
-			return err
-		}
 	}
 	size := pageSize
 	if n, err := strconv.Atoi(r.FormValue("rows")); err == nil {
 		size = min(max(n, 1), maxPageSize)
 	}
-	q.Limit, q.Preview, q.AddNear, q.NearAfter = size+1, true, true, c.until
+	q.Limit, q.Preview, q.Details, q.AddNear, q.NearAfter = size+1, true, true, true, place.filter.until
 	rows := r.rows
-	if q.Drawer == fax.Pending && q.Words == "" {
+	if kind.path == "awaiting" {
+		rows = r.unansweredRows
+	} else if (kind.path == "outgoing" || kind.path == "pending") && q.Words == "" {
 		rows = r.pendingRows
 	}
 	if q.Words != "" {
@@ -99,10 +106,10 @@ func (r *request) showList(place listPlace, large bool) error {
 	}
 	if len(list) > size && list[size].nearRank == 0 {
 		list = list[:size]
-		p.Older = p.Address + c.query(formatCursor(list[size-1].At, list[size-1].ID))
+		next, last := place, list[size-1]
+		next.filter.page = formatCursor(last.At, cmp.Or(last.ID, last.Draft))
+		p.Older = next.address()
 	}
-	p.Drafts = r.draftRows(drafts, list)
-	list = slices.DeleteFunc(list, func(x row) bool { return hasDraftOf(drafts, x.ID) })
 	chosen := r.PathValue("id")
 	if p.Open = chosen != ""; !p.Open && len(list) > 0 {
 		chosen = list[0].ID
@@ -111,7 +118,8 @@ func (r *request) showList(place listPlace, large bool) error {
 		place.filter.page = ""
 	}
 	for i := range list {
-		list[i].Address, list[i].Chosen = place.faxAddress(list[i].ID), list[i].ID == chosen
+		x := &list[i]
+		x.Pane, x.Chosen = place.faxAddress(x.ID), x.ID == chosen && chosen != ""
 	}
 	p.Days = byDay(list, r.Locale)
 	code := http.StatusOK
@@ -130,32 +138,12 @@ func (r *request) showList(place listPlace, large bool) error {
 			p.Fax, p.Gone, code = nil, chosen, http.StatusNotFound
 		}
 	}
-	p.MayDelete = at.own() || c.everywhere || r.session().Rights.Has(fax.MayDelete) || p.Fax != nil && p.Fax.Can[string(fax.ActionTrash)]
-	title := p.Name
-	if !at.own() && !c.everywhere {
-		p.Cabinet = at.name(r.Locale)
-		title += ", " + p.Cabinet
-	}
-	if large && p.Fax != nil {
+	p.MayDelete = q.Department == "" && !q.All || r.session().Rights.Has(fax.MayDelete) || p.Fax != nil && p.Fax.Can[string(fax.ActionTrash)]
+	title := strings.Join(append([]string{p.Name}, p.Filters.Active...), ", ")
+	if large && p.Fax != nil { // the browser's history keeps the title, so it has no patient's name
 		title = p.Fax.Name + ", " + r.T("%d page|%d pages", p.Fax.Total)
 	}
-	return r.render(code, "drawer", title, activeEntry(at, kind), p)
-}
-
-// leavingActions returns the actions, separated by spaces, that remove a fax from the list that q
-// selects.
-func leavingActions(q fax.Query) string {
-	switch {
-	case len(q.Trays) == 0:
-		return "trash"
-	case q.Trays[0] == fax.TrayTrash:
-		return "restore erase"
-	case q.Trays[0] == fax.TrayDone:
-		return "reopen trash"
-	case q.Unassigned:
-		return "done trash take"
-	}
-	return "done trash"
+	return r.render(code, "drawer", title, place.kind.entry.Address, p)
 }
 
 func byDay(rows []row, l *locale.Locale) (all []day) {

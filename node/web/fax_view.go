@@ -1,6 +1,7 @@
 package web
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 
@@ -11,7 +12,7 @@ import (
 // faxView is a fax prepared for display.
 type faxView struct {
 	ID, Name, Line string // Line is the subtitle: a list of facts, not a sentence
-	Title          string // of a received fax
+	Title          string
 	Received       bool
 	Pages          []sheet
 	State          badge
@@ -31,7 +32,7 @@ type faxView struct {
 	OrderID        string             // of the order to which the fax belongs
 	FoundAt        string             // query and fragment that open the viewer at a search hit
 	partOf         string
-	jobTitle       string
+	preview        string          // see row
 	received       fax.ReceivedFax // zero for an outgoing fax
 	hadCall        bool
 	callFacts      []fact     // the line and modem settings, for administrators
@@ -39,6 +40,9 @@ type faxView struct {
 	at             fax.Millis // the time by which lists are sorted
 	original       string     // see fax.Job
 }
+
+// Subject returns the heading of the fax, which is the first line of its row.
+func (p *faxView) Subject() string { return cmp.Or(p.Title, p.preview, p.Name) }
 
 // LabelList returns the labels of a received fax as the title form shows them.
 func (p *faxView) LabelList() string { return strings.Join(p.received.Labels, ", ") }
@@ -94,6 +98,9 @@ func (r *request) viewFax(id string, selected bool) (*faxView, error) {
 	if name := r.lookUpNames([]string{p.Number})[p.Number]; name != "" && p.Number != "" && name != p.Name {
 		p.Name, p.Line = name, appendNumber(p.Line, r.InlinePhone(p.Number))
 	}
+	if p.Received && p.Title == "" {
+		p.preview = r.visit.PreviewLine(r.Context(), p.ID)
+	}
 	if p.Comments, err = r.commentRows(p.ID); err != nil {
 		return nil, err
 	}
@@ -133,7 +140,7 @@ func (r *request) loadFax(id string) (*faxView, error) {
 		return nil, err
 	}
 	p := jobView(j, r.Locale)
-	p.jobTitle, p.Name = r.describeJob(j)
+	p.Title, p.Name = r.describeJob(j)
 	if j.Tally != nil {
 		if p, err = r.viewOrder(j); err != nil {
 			return nil, err
@@ -154,10 +161,7 @@ func (p *faxView) printable() *faxView {
 
 func receivedView(f fax.ReceivedFax, l *locale.Locale) *faxView {
 	p := &faxView{ID: f.ID, Name: senderOf(f, l), Received: true, Pages: rotated(sheets("/fax/"+f.ID, f.Fax.Pages), f.Rotation), Total: f.Fax.Pages, Number: f.Caller, Title: f.Title, at: f.At, partOf: f.PartOf, received: f}
-	p.Line = locale.Capitalize(l.Time(f.At.Time()))
-	if caller := l.Phone(f.Caller); caller != "" && caller != p.Name {
-		p.Line += ", " + l.InlinePhone(f.Caller)
-	}
+	p.Line = appendNumber(locale.Capitalize(l.Time(f.At.Time())), otherNumber(p.Name, l.InlinePhone(f.Caller)))
 	if p.Warning = l.Phrase(f.Warning()); p.Warning != "" {
 		p.State = badge{Colour: "warn", Sign: "alarm", Head: p.Warning, More: l.T("If you need the missing or damaged part, ask the sender to resend the fax.")}
 	}
@@ -186,7 +190,7 @@ func receivedView(f fax.ReceivedFax, l *locale.Locale) *faxView {
 
 func jobView(j fax.Job, l *locale.Locale) *faxView {
 	p := &faxView{ID: j.ID, Name: l.Phone(j.Number), Number: j.Number, State: jobBadge(j, l), Pages: sheets("/fax/"+j.ID, j.Fax.Pages), Total: j.Fax.Pages, at: j.Submitted, original: j.Original, owner: j.Owner}
-	p.Line = j.Title
+	p.Title = j.Title
 	p.May = allowedActions{Stop: !j.State.Ended(), Hold: j.State == fax.Queued, Change: (j.State == fax.Queued || j.State == fax.Held) && j.Confirmed == 0, Again: j.State.Ended() && j.Fax.Hash != "", Prove: j.State == fax.Done || j.State == fax.Undone && j.Fax.Hash != ""}
 	p.May.Prove = p.May.Prove && j.Imported == ""
 	if j.CutOff != "" {

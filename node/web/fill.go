@@ -47,7 +47,8 @@ func (r *request) fillIn(place listPlace) error {
 	if d.Handed {
 		r.countHanded(p.Marking)
 	} else {
-		d.Next = r.faxAfter(p.faxView, place)
+		place.filter.advance = true
+		d.Next = place.faxAddress(p.ID)
 	}
 	return r.render(http.StatusOK, "drawer", r.T("Fill in and sign")+", "+p.Name, "", drawerPage{Open: true, Large: true, Fax: p})
 }
@@ -60,20 +61,8 @@ func (r *request) countHanded(form *markForm) {
 	all, _ := r.visit.HandedDrafts(r.Context()) // the position is optional
 	all = slices.DeleteFunc(all, func(d fax.Draft) bool { return !d.Handover.Is(fax.HandoverReceived) })
 	done, _ := strconv.Atoi(r.FormValue("done"))
-	if i := slices.IndexFunc(all, func(d fax.Draft) bool { return d.ID == form.Draft.ID }); i >= 0 {
-		form.Position = r.T("Form %d of %d", done+i+1, done+len(all))
-	}
-	form.Draft.Next += "&done=" + strconv.Itoa(done+1)
-}
-
-// faxAfter returns the URL of the fax that follows f in a list, or that of the list.
-func (r *request) faxAfter(f *faxView, place listPlace) string {
-	q := place.query(r.Locale)
-	q.After, q.Limit = &fax.Place{At: f.at, ID: f.ID}, 1
-	if next, _ := r.visit.SearchFaxes(r.Context(), q); len(next) > 0 { // after an error, the list will do
-		return place.faxAddress(next[0].Place().ID)
-	}
-	return place.address()
+	form.Position = r.T("Form %d of %d", done+1, done+max(len(all), 1))
+	form.Draft.Next += "?done=" + strconv.Itoa(done+1)
 }
 
 func (r *request) markForm(f *faxView) (*markForm, error) {
@@ -153,13 +142,8 @@ var labelledNumber = regexp.MustCompile(`(?i)(?:fax|télécopie|ファックス|
 // namedNumbers returns up to two fax numbers in the text of a page, other than the known ones. OCR
 // makes mistakes, so the user must choose them.
 func namedNumbers(text string, known ...string) (numbers []string) {
-	const compared = 7 // final digits, which do not depend on the notation
-	ending := func(number string) string {
-		digits := fax.Digits(number)
-		return digits[max(0, len(digits)-compared):]
-	}
 	for _, match := range labelledNumber.FindAllStringSubmatch(text, -1) {
-		same := func(other string) bool { return ending(other) == ending(match[1]) }
+		same := func(other string) bool { return numberEnding(other) == numberEnding(match[1]) }
 		if len(numbers) < 2 && !slices.ContainsFunc(slices.Concat(known, numbers), same) && !writtenDate.MatchString(match[1]) {
 			numbers = append(numbers, match[1])
 		}

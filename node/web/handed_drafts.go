@@ -7,7 +7,6 @@ import (
 	"net/http"
 	"net/url"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
@@ -52,7 +51,7 @@ func (r *request) handoverBadge(h *fax.Handover) badge {
 	case h == nil:
 		return badge{}
 	case h.State == fax.HandoverReceived:
-		return badge{Colour: "work", Sign: "pen", Text: r.T("Waiting for you"), Head: r.T("From %s.", h.FullName), More: h.Note}
+		return badge{Colour: "work", Sign: "pen", Text: r.T("Prepared by %s", h.FullName), Head: r.T("From %s.", h.FullName), More: h.Note}
 	case h.State == fax.HandoverReturned:
 		return badge{Colour: "warn", Sign: "alarm", Head: r.T("%s did not send this draft.", h.FullName)}
 	case h.Absent:
@@ -61,19 +60,6 @@ func (r *request) handoverBadge(h *fax.Handover) badge {
 		return badge{Colour: "warn", Sign: "alarm", Head: r.away(h.Colleague)}
 	}
 	return badge{Sign: "clock", Text: r.T("Waiting for %s#person", h.FullName), Head: r.T("With %s.", h.FullName), More: h.Note}
-}
-
-// waitingDrafts returns the drafts that belong in the user's To do, oldest first.
-func (r *request) waitingDrafts() ([]fax.Draft, error) {
-	all, err := r.visit.HandedDrafts(r.Context())
-	return slices.DeleteFunc(all, func(d fax.Draft) bool {
-		return d.Handover.Is(fax.HandoverGiven) && !d.Handover.Absent && d.Handover.Leave.Account == ""
-	}), err
-}
-
-// hasDraftOf reports whether one of drafts is a copy of the fax id. To do then lists only the draft.
-func hasDraftOf(drafts []fax.Draft, id string) bool {
-	return slices.ContainsFunc(drafts, func(d fax.Draft) bool { return d.Field("original") == id })
 }
 
 // finishOriginal marks the original of a handed draft as done in the user's own list, so that it
@@ -87,20 +73,14 @@ func (r *request) finishOriginal(id string) {
 	}
 }
 
-// afterHanded returns the URL to which a page goes when the user has dealt with a handed draft.
-func afterHanded(h *fax.Handover) string {
-	return "/drafts/next?after=" + strconv.FormatInt(int64(h.At), 10)
-}
-
-// nextHanded redirects to the next draft that the user was handed, or to the inbox.
+// nextHanded redirects to the oldest draft that the user was handed, or to the inbox.
 func (r *request) nextHanded() error {
 	all, err := r.visit.HandedDrafts(r.Context())
 	if err != nil {
 		return err
 	}
-	after, _ := strconv.ParseInt(r.FormValue("after"), 10, 64) // by default, the first
 	next := "/" + toDoPath
-	if i := slices.IndexFunc(all, func(d fax.Draft) bool { return d.Handover.Is(fax.HandoverReceived) && int64(d.Handover.At) >= after }); i >= 0 {
+	if i := slices.IndexFunc(all, func(d fax.Draft) bool { return d.Handover.Is(fax.HandoverReceived) }); i >= 0 {
 		next = draftAddress(all[i]) + "&done=" + url.QueryEscape(r.FormValue("done"))
 	}
 	http.Redirect(r.w, r.Request, next, http.StatusSeeOther)

@@ -41,12 +41,12 @@ func TestLocaleOfRequest(t *testing.T) {
 func TestStatusInLanguageAndZone(t *testing.T) {
 	now := time.Date(2026, 12, 15, 16, 0, 0, 0, time.UTC).In(loadZone("Asia/Tokyo"))
 	later := fax.Job{State: fax.Queued, NotBefore: fax.At(now.Add(55 * time.Hour))}
-	failed := fax.Job{State: fax.Undone, Fax: fax.Document{Hash: "x", Pages: 1}, Last: &fax.Attempt{Status: int(status.Busy)}, Reason: "The number is busy."}
+	failed := fax.Job{State: fax.Undone, Fax: fax.Document{Hash: "x", Pages: 1}, Last: &fax.Attempt{Status: int(status.Busy)}, Reason: "The number is busy. Nobody answered."}
 	for code, want := range map[string]string{
-		"en": "Will be sent on Friday 18 December at 08:00. Not sent: the line was busy. The number is busy.",
-		"de": "Wird am Freitag, 18. Dezember um 08:00 gesendet. Nicht gesendet: Die Leitung war besetzt. Die Nummer ist besetzt.",
-		"es": "Se enviará el viernes 18 de diciembre a las 08:00. No enviado: la línea estaba ocupada. El número está ocupado.",
-		"ja": "12月18日（金） 08:00に送信予定。未送信：話し中でした。話し中です。",
+		"en": "Will be sent on Friday 18 December at 08:00. Not sent: the line was busy. Nobody answered.",
+		"de": "Wird am Freitag, 18. Dezember um 08:00 gesendet. Nicht gesendet: Die Leitung war besetzt. Niemand hat abgenommen.",
+		"es": "Se enviará el viernes 18 de diciembre a las 08:00. No enviado: la línea estaba ocupada. Nadie respondió.",
+		"ja": "12月18日（金） 08:00に送信予定。未送信：話し中でした。応答がありませんでした。",
 	} {
 		l := catalog().Locale(locale.Match(code), now)
 		if got := l.Join(jobBadge(later, l).Head, jobBadge(failed, l).Head, jobBadge(failed, l).More); got != want {

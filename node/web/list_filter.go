@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
-	"github.com/faxmesh/faxmesh/node/web/internal/locale"
 )
 
 // listFilter selects the faxes listed in a drawer. It is parsed from the URL query.
@@ -15,17 +14,24 @@ type listFilter struct {
 	fax.Search
 	From, Until string // first and last day, as 2026-12-14; "" for no limit
 	Unread      bool
+	Oldest      bool // the order of the inbox
 
 	everywhere bool // search all lists, not only the one in the URL
+	advance    bool // static/list.js opens the next fax if the chosen one has left the list; never parsed
 	since      fax.Millis
 	after      *fax.Place
 	until      *fax.Place // the end of the date range
 	page       string     // cursor; see formatCursor
 }
 
-func parseListFilter(q url.Values, zone *time.Location) (c listFilter, err error) {
+func parseListFilter(q url.Values, zone *time.Location, inbox bool) (c listFilter, err error) {
 	c = listFilter{Search: fax.Search{Words: strings.TrimSpace(q.Get("search")), Unassigned: q.Has("unassigned")}, From: q.Get("from"), Until: q.Get("until"), page: q.Get("after")}
 	c.everywhere = q.Has("everywhere") && c.Words != ""
+	c.Unassigned = c.Unassigned && !c.everywhere
+	c.Oldest = q.Has("oldest")
+	if inbox && !c.everywhere { // the dates are left from a search
+		c.From, c.Until = "", ""
+	}
 	c.Unread = q.Has("unread") && c.Search == fax.Search{}
 	if c.Until != "" && c.Until < c.From {
 		c.From, c.Until = c.Until, c.From
@@ -59,68 +65,24 @@ func startOfDay(day string, offset int, zone *time.Location) (fax.Millis, error)
 	return fax.At(t.AddDate(0, 0, offset)), nil
 }
 
-// faxQuery returns the query for a fax list with filter c applied. at says whose faxes to list (the
-// user's, a department's or everyone's), and kind which list, such as Sent or Trash. The user's
-// Trash merges the trash of all cabinets.
-func (c listFilter) faxQuery(at cabinet, kind listKind) fax.Query {
-	if c.everywhere {
-		return fax.Query{Words: c.Words, After: c.after, Since: c.since}
-	}
-	return fax.Query{Words: c.Words, Drawer: kind.drawer, Trays: []fax.Tray{kind.tray}, Unseen: c.Unread, ToDo: kind.path == toDoPath, Unassigned: c.Unassigned,
-		Own: at.own() && kind.tray != fax.TrayTrash, Department: at.department, All: at.all, After: c.after, Since: c.since}
-}
-
-// listPlace identifies a list of faxes: whose, which and how filtered.
-type listPlace struct {
-	at     cabinet
-	kind   listKind
-	filter listFilter
-}
-
-func (p listPlace) name(l *locale.Locale) string {
-	if p.filter.everywhere {
-		return l.T("Search results")
-	}
-	return l.T(p.kind.name)
-}
-
-func (p listPlace) address() string { return p.at.address(p.kind.path) + p.filter.query(p.filter.page) }
-
-func (p listPlace) faxAddress(id string) string {
-	return p.at.address(p.kind.path) + "/" + id + p.filter.query(p.filter.page)
-}
-
-func (p listPlace) query(l *locale.Locale) fax.Query {
-	q := p.filter.faxQuery(p.at, p.kind)
-	q.Locale = fax.Locale{Language: l.Language.Code, Zone: l.Zone}
-	return q
-}
-
-// listOf returns the list in which actions apply to the results of q.
-func listOf(q fax.Query) fax.List {
-	switch {
-	case q.Department != "":
-		return fax.DepartmentList(q.Department)
-	case q.All:
-		return fax.ListAll
-	case q.Own && !q.ToDo:
-		return fax.ListOwn
-	}
-	return fax.ListVisible
-}
-
 // Narrow reports whether any filter is set.
-func (c listFilter) Narrow() bool { return c.query("") != "" }
+func (c listFilter) Narrow() bool { return c.Words+c.From+c.Until != "" || c.Unread || c.Unassigned }
 
-// query returns the URL query string for this filter. page is the pagination cursor, or "".
-func (c listFilter) query(page string) string {
+// query returns the URL query string for this filter.
+func (c listFilter) query() string {
 	q := url.Values{}
-	for name, value := range map[string]string{"search": c.Words, "from": c.From, "until": c.Until, "after": page} {
+	for name, value := range map[string]string{"search": c.Words, "from": c.From, "until": c.Until, "after": c.page} {
 		if value != "" {
 			q.Set(name, value)
 		}
 	}
-	for name, set := range map[string]bool{"unassigned": c.Unassigned, "unread": c.Unread, "everywhere": c.everywhere} {
+	for name, set := range map[string]bool{
+		"unassigned": c.Unassigned,
+		"unread":     c.Unread,
+		"everywhere": c.everywhere,
+		"oldest":     c.Oldest,
+		"advance":    c.advance,
+	} {
 		if set {
 			q.Set(name, "1")
 		}

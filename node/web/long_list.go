@@ -50,7 +50,7 @@ func withoutLists(d fax.Draft) fax.Draft {
 // formLimit returns the size limit of the form that is posted to path, in bytes.
 func formLimit(path string) int64 {
 	switch path {
-	case "/new/to-list":
+	case "/new/to-list", "/triage":
 		return maxForm + maxListToken
 	case coversPath + "/save":
 		return maxCoverForm

@@ -63,7 +63,7 @@ func orderBadge(j fax.Job, l *locale.Locale) badge {
 	return b
 }
 
-// pendingRows is like rows, but has one row for each large order, so that other faxes stay in sight.
+// pendingRows is like rows, but has one row for each large order in progress, so that other faxes stay in sight.
 func (r *request) pendingRows(q fax.Query) (all []row, err error) {
 	for {
 		rows, err := r.rows(q)
@@ -80,7 +80,7 @@ func (r *request) pendingRows(q fax.Query) (all []row, err error) {
 		if err != nil {
 			return nil, err
 		}
-		x := r.jobRow(j)
+		x := r.itemRow(fax.Item{Job: &j}, q)
 		x.Name, x.Number, x.shownNumber, x.New, x.State = r.T("%d recipient|%d recipients", j.Order.Of), "", "", false, orderBadge(j, r.Locale)
 		all, q.Limit = append(all, x), q.Limit-1
 		if q.Limit == 0 {

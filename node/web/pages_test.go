@@ -90,7 +90,7 @@ func TestSplitOnceAndOpenThePart(t *testing.T) {
 func TestListMarksParts(t *testing.T) {
 	r := &request{Locale: catalog().Locale(locale.Match("en"), time.Time{}), visit: &visit{fullVisit: complete(&fakeDesk{})}, Request: httptest.NewRequest(http.MethodGet, "/", nil)}
 	for original, want := range map[string]string{"": "2 pages", "in1": "Excerpt, 2 pages"} {
-		if got := r.receivedRow(fax.ReceivedFax{Fax: fax.Document{Pages: 2}, PartOf: original}, fax.Query{}).More; got != want {
+		if got := r.receivedRow(fax.ReceivedFax{Fax: fax.Document{Pages: 2}, PartOf: original}).More; got != want {
 			t.Errorf("a part of %q is listed as %q, want %q", original, got, want)
 		}
 	}

@@ -148,14 +148,14 @@ func (r *request) previewPage() error {
 }
 
 // downloadCopy serves a marked copy of a fax. The file lacks the text of the original, and a redacted
-// copy is not named after its title: either could repeat a redacted word.
+// copy is not named after its subject: either could repeat a redacted word.
 func (r *request) downloadCopy(p preview) error {
 	original, err := r.viewFax(p.original, false)
 	if err != nil {
 		return err
 	}
 	if p.redacted {
-		original.Title, original.jobTitle = "", ""
+		original.Title, original.preview = "", ""
 	}
 	pages, err := inRanges(original.Pages, p.only)
 	if err != nil {

@@ -109,9 +109,6 @@ type pageData struct {
 // Administers reports whether the user is an administrator.
 func (s pageData) Administers() bool { return s.Me.Rights.Has(fax.MayAdminister) }
 
-// SeesJunk reports whether the user may list the faxes that rules have filed as junk.
-func (s pageData) SeesJunk() bool { return s.Me.Rights&(fax.MaySeeReceived|fax.MaySeeAll) != 0 }
-
 // SeesAll reports whether the user may see all faxes, and therefore the reports.
 func (s pageData) SeesAll() bool { return s.Me.Rights.Has(fax.MaySeeAll) }
 

@@ -1,6 +1,7 @@
 package web
 
 import (
+	"cmp"
 	"net/url"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
@@ -14,14 +15,24 @@ type replyNote struct {
 	Address            string // URL of the draft or fax; "" if the user may not open it
 	Sent               bool   // Address is that of a fax which has arrived
 	draft              string // ID of the user's own draft
+	handed             bool   // a colleague has prepared that draft
 }
 
 // Replied reports whether the newest reply has arrived.
 func (p viewerPage) Replied() bool { return len(p.Replies) > 0 && p.Replies[0].Colour == "good" }
 
+// Prepared returns the URL of the reply that a colleague has handed to the user, or "".
+func (p viewerPage) Prepared() string {
+	for _, n := range p.Replies {
+		if n.handed {
+			return n.Address
+		}
+	}
+	return ""
+}
+
 // replyNotes returns the notes for a received fax, newest first.
-func (r *request) replyNotes(id string) (notes []replyNote) {
-	replies, _ := r.visit.Replies(r.Context(), id) // after an error, the fax is shown without them
+func (r *request) replyNotes(id string, replies []fax.Reply) (notes []replyNote) {
 	for _, reply := range replies {
 		for _, a := range reply.Answers {
 			notes = append(notes, replyNote{Colour: "good", Sign: "in", Text: r.T("The reply was answered"), Time: r.ShortTime(a.Received.Time()), Address: "/fax/" + a.Fax})
@@ -46,7 +57,7 @@ func (r *request) describeReply(reply fax.Reply) (n replyNote) {
 		n = replyNote{Colour: "work", Sign: "pen", Text: r.T("%s is preparing a reply", reply.By)}
 		switch {
 		case own && reply.From != "":
-			n.Text, n.status = r.T("%s prepared a reply for you", reply.From), r.T("Waiting for you")
+			n.Text, n.handed = r.T("%s prepared a reply for you", reply.From), true
 		case own:
 			n.Text = r.T("You are preparing a reply")
 		case reply.From != "":
@@ -78,16 +89,13 @@ func (r *request) describeReply(reply fax.Reply) (n replyNote) {
 
 // rowReply returns the one note that the row of a fax has room for: that of its latest reply, or else its
 // link to an answer.
-func (r *request) rowReply(item fax.Item) (n replyNote) {
-	if f := item.Received; f != nil {
-		if notes := r.replyNotes(f.ID); len(notes) > 0 {
-			return notes[0]
-		}
-	} else if item.Job.AnswerCode == "" || item.Job.Tally != nil {
-		return n
+func (r *request) rowReply(id string, d *fax.ItemDetails) badge {
+	if notes := r.replyNotes(id, d.Replies); len(notes) > 0 {
+		n := notes[0]
+		return badge{Colour: n.Colour, Sign: n.Sign, Text: cmp.Or(n.status, n.Text)}
 	}
-	if links, _ := r.answerLinks(item.Place().ID); len(links) > 0 {
-		n.Colour, n.Sign, n.Text = "good", "forward", links[0].Text
+	if links := r.answerLinks(id, d.Answers); len(links) > 0 {
+		return badge{Colour: "good", Sign: "forward", Text: links[0].Text}
 	}
-	return n
+	return badge{}
 }

@@ -1,7 +1,6 @@
 package web
 
 import (
-	"net/http"
 	"net/url"
 	"slices"
 	"strconv"
@@ -12,9 +11,7 @@ import (
 )
 
 const (
-	junkPath     = "/junk"
 	rulesPerPage = 100
-	junkPerPage  = 100
 )
 
 // rulesSection is the part of the page "Routing" that lists, edits and tests the routing rules.
@@ -171,37 +168,4 @@ func (r *request) moveRoutingRule() error {
 
 func (r *request) dropRoutingRule() error {
 	return r.visit.DropRoutingRule(r.Context(), r.field("name"))
-}
-
-// junkPage is the data of the page "Junk".
-type junkPage struct {
-	Faxes []fax.ReceivedFax
-	Older *fax.Place // where the next page starts, or nil
-	Form  form
-}
-
-var junkActions = map[string]formAction{
-	"restore": {func(r *request) error { return r.visit.RestoreJunk(r.Context(), r.field("id")) }, msg("Fax restored and routed again.")},
-}
-
-func (r *request) junk() error {
-	return r.renderJunk(http.StatusOK, form{Done: junkActions[r.URL.Query().Get("done")].done})
-}
-
-func (r *request) junkAction() error { return r.runAction(junkActions, junkPath, r.renderJunk) }
-
-func (r *request) renderJunk(code int, f form) error {
-	filter := fax.InboxFilter{Junk: true, Limit: junkPerPage}
-	if at, err := strconv.ParseInt(r.URL.Query().Get("at"), 10, 64); err == nil {
-		filter.After = &fax.Place{At: fax.Millis(at), ID: r.URL.Query().Get("id")}
-	}
-	faxes, err := r.visit.FindReceived(r.Context(), filter, fax.Search{})
-	if err != nil {
-		return err
-	}
-	p := junkPage{Faxes: faxes, Form: f}
-	if len(faxes) == junkPerPage {
-		p.Older = faxes[junkPerPage-1].Place()
-	}
-	return r.render(code, "junk", r.T("Junk"), junkPath, p)
 }

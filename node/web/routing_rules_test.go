@@ -32,7 +32,6 @@ func TestRoutingRulePages(t *testing.T) {
 		"/admin/routes?rule=ward":    {"Edit ward", `value="0300..0399; 04*"`, `name="link-only" checked`},
 		"/admin/routes?test=0301":    {"Result for a fax to 0301", "filed as junk", markupName + " applies"},
 		"/admin/routes?test=&at=now": {"is not a date and time"},
-		"/junk":                      {"Rules have filed these faxes"},
 	} {
 		w := b.get(path)
 		if unescaped(w.Body.String()) {

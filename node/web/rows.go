@@ -12,50 +12,71 @@ import (
 
 // row is a fax or a draft in a list.
 type row struct {
-	ID, Name, Address string
-	Title             string
-	Preview           string // words from the first page of a received fax without a title
-	Number            string // of the sender or recipient
-	shownNumber       string // formatted
-	At                fax.Millis
-	Time              string
-	More, Said        string
-	Labels            []string
-	Snippet           *fax.Snippet // a search hit
-	New, Chosen       bool
-	State             badge
-	Sent, Pages       int    // progress while sending
-	Drawer            string // set in a list that mixes drawers
-	Selectable        bool
-	Degrees           int    // rotation of the first page
-	order             string // ID of the large order to which the fax belongs
-	nearRank          int    // position among the near matches, from 1; 0 for other rows
+	ID, Name       string // for a draft, ID is that of the fax of which it is a copy, if any
+	Pane           string // URL of the fax beside the list
+	Draft, Address string // ID and URL of a draft
+	Given          bool   // the draft is with a colleague
+	Title          string
+	Preview        string // words from the first page of a received fax without a title
+	Number         string // of the sender or recipient
+	shownNumber    string // formatted
+	At             fax.Millis
+	Time           string
+	More, Said     string
+	Labels         []string
+	Snippet        *fax.Snippet // a search hit
+	New, Chosen    bool
+	State          badge
+	Sent, Pages    int    // progress while sending
+	Direction      string // marks an outgoing fax among received ones
+	Selectable     bool
+	Degrees        int    // rotation of the first page
+	order          string // ID of the large order to which a pending fax belongs
+	ascending      bool   // the list begins with the oldest fax
+	nearRank       int    // position among the near matches, from 1; 0 for other rows
 }
 
 // Subject returns the first line of the row.
 func (x row) Subject() string { return cmp.Or(x.Title, x.Preview, x.Name) }
 
-// Origin returns the second line of the row.
+// Origin returns the second line of the row, which repeats nothing of the first.
 func (x row) Origin() string {
-	more := x.More
-	if x.shownNumber != x.Name && (x.Subject() == x.Name || x.NameIsNumber()) { // there is no room beside a name
-		more = appendNumber(more, x.shownNumber)
+	if !strings.HasSuffix(x.Subject(), x.Name) {
+		return appendNumber(x.Name, x.More)
 	}
-	if x.Subject() == x.Name {
-		return more
+	return appendNumber(x.More, otherNumber(x.Name, x.shownNumber))
+}
+
+// otherNumber returns number, unless name is that number in some notation.
+func otherNumber(name, number string) string {
+	if numberEnding(name) == numberEnding(number) {
+		return ""
 	}
-	return appendNumber(x.Name, more)
+	return number
+}
+
+// numberEnding returns the final digits of a number, which do not depend on its notation.
+func numberEnding(number string) string {
+	digits := fax.Digits(number)
+	return digits[max(0, len(digits)-7):]
 }
 
 // NameIsNumber reports whether the row shows a fax number because no name is known.
 func (x row) NameIsNumber() bool { return !strings.ContainsFunc(x.Name, unicode.IsLetter) }
 
-// Place returns a sort key for the row's position in a fax list.
+// Place returns a sort key, which descends from the top of the list.
 func (x row) Place() string {
 	if x.nearRank > 0 { // after the oldest fax
 		return fmt.Sprintf("%015d-%s", fax.MaxNear-x.nearRank, x.ID)
 	}
-	return fmt.Sprintf("%015d-%s", x.At, x.ID)
+	key := fmt.Appendf(nil, "%015d-%s", x.At, x.ID)
+	if !x.ascending {
+		return string(key)
+	}
+	for i := range key {
+		key[i] = ^key[i]
+	}
+	return fmt.Sprintf("%x", key)
 }
 
 // rows returns the rows for the faxes that match q.
@@ -63,59 +84,100 @@ func (r *request) rows(q fax.Query) (rows []row, err error) {
 	items, err := r.visit.SearchFaxes(r.Context(), q)
 	near := 0
 	for _, item := range items {
-		var x row
-		drawer, tray := fax.Received, fax.TrayOpen
-		if f := item.Received; f != nil {
-			x, tray = r.receivedRow(*f, q), f.Tray
-		} else {
-			x, drawer, tray = r.jobRow(*item.Job), item.Job.State.Drawer(), item.Job.Tray
-			if o := item.Job.Order; o.Large() {
-				x.order = o.Order
-			}
-		}
-		for _, kind := range listKinds {
-			if q.Drawer == "" && kind.drawer == drawer {
-				x.Drawer = r.T(kind.name)
-			} else if len(q.Trays) == 0 && tray != fax.TrayOpen && kind.tray == tray {
-				x.Drawer += ", " + r.T(kind.name)
-			}
-		}
+		x := r.itemRow(item, q)
 		if item.Near {
 			near++
 			x.nearRank = near
-		}
-		x.Selectable = drawer != fax.Pending
-		if s := item.Snippet(); s != nil && s.Match != "" {
-			x.Snippet = s
-		} else if s != nil && item.Received != nil && x.Title == "" {
-			x.Preview = s.Before + s.After
-		}
-		reply := r.rowReply(item)
-		if warns := x.State.Colour == "warn" || x.State.Colour == "bad"; reply.Text != "" && (!warns || reply.Colour == "bad") {
-			x.State = badge{Colour: reply.Colour, Sign: reply.Sign, Text: cmp.Or(reply.status, reply.Text)}
 		}
 		rows = append(rows, x)
 	}
 	return r.withNames(rows), err
 }
 
-func (r *request) receivedRow(f fax.ReceivedFax, q fax.Query) row {
-	x := row{ID: f.ID, Title: f.Title, Number: f.Caller, shownNumber: r.Phone(f.Caller), Name: senderOf(f, r.Locale), At: f.At, Time: r.Clock(f.At.Time()), More: r.T("%d page|%d pages", f.Fax.Pages), New: f.Unseen, Degrees: f.Rotation.Of(1), Labels: f.Labels, Said: r.lastComment(f.ID)}
+// itemRow returns the row of an item in the list q.
+func (r *request) itemRow(item fax.Item, q fax.Query) (x row) {
+	details, turn := cmp.Or(item.Details, &fax.ItemDetails{}), cmp.Or(item.Turn, &fax.Turn{})
+	var snippet *fax.Snippet
+	switch f, j := item.Received, item.Job; {
+	case f != nil:
+		x, snippet = r.receivedRow(*f), f.Snippet
+		x.State = cmp.Or(x.State, r.holderBadge(*f, q, *turn))
+	case j != nil:
+		x, snippet = r.jobRow(*j), j.Snippet
+		if q.Drawer == fax.Sent { // they have all arrived
+			x.State = badge{}
+		} else if !q.Outgoing {
+			x.Direction = r.T("Outgoing#row")
+		}
+	default:
+		x = r.draftSubject(*details.Draft)
+	}
+	if snippet != nil && snippet.Match != "" {
+		x.Snippet = snippet
+	} else if snippet != nil && item.Received != nil && x.Title == "" {
+		x.Preview = snippet.Before + snippet.After
+	}
+
+	// The third line has room for one of these: a problem, a colleague's answer, a reply, the holder, a comment.
+	reply := r.rowReply(x.ID, details)
+	urgent := x.State.Colour == "warn" || x.State.Colour == "bad" || turn.Reason == fax.TurnAnswered
+	if reply.Text != "" && !urgent || reply.Colour == "bad" {
+		x.State = reply
+	}
+	if c := details.Comment; c != nil {
+		x.Said = r.personName(c.By) + ": " + c.Text
+		if x.State.Colour == "soft" {
+			x.State = badge{}
+		}
+	}
+	if details.Draft != nil {
+		x = r.draftRow(x, *details.Draft)
+	}
+	x.At, x.ascending = item.Place().At, q.Oldest
+	x.Time = r.Clock(x.At.Time())
+	return x
+}
+
+func (r *request) receivedRow(f fax.ReceivedFax) row {
+	x := row{
+		ID:          f.ID,
+		Title:       f.Title,
+		Number:      f.Caller,
+		shownNumber: r.Phone(f.Caller),
+		Name:        senderOf(f, r.Locale),
+		More:        r.T("%d page|%d pages", f.Fax.Pages),
+		New:         f.Unseen,
+		Degrees:     f.Rotation.Of(1),
+		Labels:      f.Labels,
+		Selectable:  true,
+	}
 	if f.PartOf != "" { // it has the sender and time of its original
 		x.More = r.T("Excerpt, %d page|Excerpt, %d pages", f.Fax.Pages)
 	}
 	if condition := f.Condition(); condition != "" {
-		x.State = badge{Colour: "warn", Sign: "alarm", Text: locale.Capitalize(r.Phrase(condition))}
-	} else if x.State = r.holderBadge(f, q); x.State.Colour == "soft" && x.Said != "" {
-		x.State = badge{} // the comment says more
+		x.State = warnBadge(locale.Capitalize(r.Phrase(condition)))
 	}
 	return x
 }
 
 func (r *request) jobRow(j fax.Job) row {
-	title, name := r.describeJob(j)
-	return row{ID: j.ID, Number: j.Number, Title: title, Name: name, At: j.Submitted, Time: r.Clock(j.Submitted.Time()), More: r.T("%d page|%d pages", j.Fax.Pages), shownNumber: r.Phone(cmp.Or(j.InternationalNumber(), j.Number)), New: j.Unseen && j.State.Drawer() != fax.Sent, Said: r.lastComment(j.ID),
-		Labels: j.Labels, State: jobBadge(j, r.Locale), Sent: j.Confirmed, Pages: j.Fax.Pages}
+	x := row{
+		ID:          j.ID,
+		Number:      j.Number,
+		shownNumber: r.Phone(cmp.Or(j.InternationalNumber(), j.Number)),
+		More:        r.T("%d page|%d pages", j.Fax.Pages),
+		New:         j.Unseen && j.State.Drawer() != fax.Sent,
+		Labels:      j.Labels,
+		State:       jobBadge(j, r.Locale),
+		Sent:        j.Confirmed,
+		Pages:       j.Fax.Pages,
+		Selectable:  j.State.Ended() && j.Tally == nil,
+	}
+	x.Title, x.Name = r.describeJob(j)
+	if j.Order.Large() && !j.State.Ended() {
+		x.order = j.Order.Order
+	}
+	return x
 }
 
 // describeJob returns the title and the recipient of an outgoing fax. A marked or forwarded copy is
@@ -139,14 +201,4 @@ func (r *request) describeJob(j fax.Job) (title, recipient string) {
 		title = cmp.Or(f.Title, untitled)
 	}
 	return title, recipient
-}
-
-// lastComment returns the newest comment on a fax, with its author.
-func (r *request) lastComment(id string) string {
-	all, err := r.visit.Comments(r.Context(), id)
-	if err != nil || len(all) == 0 { // on error, show the list without comments
-		return ""
-	}
-	last := all[len(all)-1]
-	return r.personName(last.By) + ": " + last.Text
 }

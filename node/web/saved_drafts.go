@@ -43,7 +43,7 @@ func (d *draft) load(saved fax.Draft) {
 	}
 	d.Version = saved.Updated
 	if d.ID, d.Handed = saved.ID, saved.Handover.Is(fax.HandoverReceived); d.Handed {
-		d.Next = afterHanded(saved.Handover)
+		d.Next = "/drafts/next"
 	}
 }
 
@@ -164,9 +164,8 @@ func (r *request) openDraft(p *composePage) error {
 	}
 	// The profile's defaults apply until the form has been saved. A print job sets only its page ranges.
 	if slices.ContainsFunc(saved.Fields, func(f fax.DraftField) bool { return f.Name != "only" }) {
-		p.Draft = draft{}
+		p.Draft = draft{Next: p.Draft.Next}
 	}
-	p.Draft.set("next", r.FormValue("next"))
 	p.Draft.load(saved)
 	p.Handover = r.handoverForm(saved)
 	p.showRecipients(saved.To)
@@ -183,21 +182,8 @@ func (r *request) discardSent(id string) {
 	}
 }
 
-// countDrafts returns the number of the user's drafts.
-func (r *request) countDrafts() (int, error) {
-	all, err := r.visit.Drafts(r.Context())
-	return len(all), err
-}
-
-// draftRow is a draft on the page "Drafts" or in To do.
-type draftRow struct {
-	row   // its ID is that of the fax of which the draft is a copy, if any
-	Draft string
-	Given bool // the draft is with a colleague
-}
-
 type draftsPage struct {
-	Rows []draftRow
+	Rows []row
 	Held *heldOriginal // set after recallDraft
 }
 
@@ -211,33 +197,16 @@ func (r *request) drafts() error {
 		return err
 	}
 	given := slices.DeleteFunc(handed, func(d fax.Draft) bool { return !d.Handover.Is(fax.HandoverGiven) })
-	p := draftsPage{r.draftRows(append(all, given...), nil), r.heldOriginal(r.FormValue("original"), r.FormValue("colleague"))}
+	p := draftsPage{r.draftRows(append(all, given...)), r.heldOriginal(r.FormValue("original"), r.FormValue("colleague"))}
 	return r.render(http.StatusOK, "drafts", r.T("Drafts"), "/drafts", p)
 }
 
-// draftRows returns the rows of drafts. The copy of a received fax looks like its original, whose
-// row may be among listed.
-func (r *request) draftRows(all []fax.Draft, listed []row) (rows []draftRow) {
+func (r *request) draftRows(all []fax.Draft) (rows []row) {
 	var thumbnails []string
 	for _, d := range all {
-		x, given := r.draftSubject(d, listed), d.Handover.Is(fax.HandoverGiven)
-		x.Address, x.At, x.Time, x.Drawer, x.Snippet = draftAddress(d), d.Updated, r.ShortTime(d.Updated.Time()), "", nil
-		if r.DaysFromNow(d.Updated.Time()) == 0 {
-			x.Time = r.Clock(d.Updated.Time())
-		}
-		switch h := d.Handover; {
-		case d.Note != "":
-			x.State = badge{Colour: "warn", Sign: "alarm", Text: r.Sentence(d.Note)}
-		case h == nil:
-			x.State = badge{Colour: "soft", Sign: "pen", Text: r.T("Not sent yet")}
-		default:
-			x.State, x.Said = r.handoverBadge(h), cmp.Or(x.Said, h.Note)
-			x.State.Text = cmp.Or(x.State.Text, x.State.Head)
-		}
-		if given {
-			x.Address = "/drafts"
-		}
-		rows = append(rows, draftRow{x, d.ID, given})
+		x := r.draftRow(r.draftSubject(d), d)
+		x.At, x.Time = d.Updated, r.ShortTime(d.Updated.Time())
+		rows = append(rows, x)
 		if x.ID != "" {
 			thumbnails = append(thumbnails, x.ID)
 		}
@@ -248,15 +217,27 @@ func (r *request) draftRows(all []fax.Draft, listed []row) (rows []draftRow) {
 	return rows
 }
 
-// draftSubject returns a row with the first two lines for d.
-func (r *request) draftSubject(d fax.Draft, listed []row) (x row) {
-	original := d.Field("original")
-	if i := slices.IndexFunc(listed, func(x row) bool { return x.ID == original }); i >= 0 {
-		return listed[i]
+// draftRow adds the link and the status of d to x.
+func (r *request) draftRow(x row, d fax.Draft) row {
+	x.Draft, x.Address, x.Given, x.State = d.ID, draftAddress(d), d.Handover.Is(fax.HandoverGiven), r.handoverBadge(d.Handover)
+	x.Said, x.State.Text = cmp.Or(x.Said, x.State.More), cmp.Or(x.State.Text, x.State.Head)
+	if d.Note != "" {
+		x.State = warnBadge(r.Sentence(d.Note))
 	}
+	if x.Given {
+		x.Address = "/drafts"
+	}
+	return x
+}
+
+// draftSubject returns a row with the first two lines for d. The copy of a received fax looks like its original.
+func (r *request) draftSubject(d fax.Draft) (x row) {
+	original := d.Field("original")
 	if original != "" {
 		if f, _, _ := r.visit.LookUpFax(r.Context(), original); f != nil { // otherwise the draft describes itself
-			return r.withNames([]row{r.receivedRow(*f, fax.Query{})})[0]
+			x = r.receivedRow(*f)
+			x.Preview = r.visit.PreviewLine(r.Context(), f.ID)
+			return r.withNames([]row{x})[0]
 		}
 	}
 	if x.Title = r.faxName(original); x.Title == "" && len(d.Documents) > 0 {

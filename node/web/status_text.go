@@ -234,8 +234,9 @@ func rejectedPages(j fax.Job, l *locale.Locale) string {
 // withoutCause removes the first sentence of a failure reason if it only repeats cause(code), the
 // standard description of the call status code.
 func withoutCause(reason string, code int) string {
-	if first, rest, _ := strings.Cut(reason, ". "); strings.EqualFold(strings.TrimSuffix(first, "."), cause(code)) {
-		return rest
+	switch c := status.Code(code); c {
+	case status.Busy, status.NoAnswer, status.NoCarrier, status.UnknownNo, status.Forbidden, status.LineDropped, status.Declined:
+		return strings.TrimSpace(strings.TrimPrefix(reason, c.Sentence()))
 	}
 	return reason
 }
@@ -326,7 +327,7 @@ func notificationText(e fax.Event, l *locale.Locale) string {
 	case fax.EventAnswered:
 		return l.T("One of your faxes has been answered.")
 	case fax.EventHanded:
-		return l.T("A colleague has handed you a draft. See To do.")
+		return l.T("A colleague has handed you a draft. See your inbox.")
 	case fax.EventSent:
 		return l.T("Your fax to %s has arrived.", to)
 	case fax.EventFailed:
@@ -334,7 +335,7 @@ func notificationText(e fax.Event, l *locale.Locale) string {
 	case fax.EventComment:
 		return l.T("New comment by %s", e.Text) // Text begins with the author's name
 	case fax.EventConflict:
-		return l.T("Something done while %s was disconnected needs your attention. See To do.", e.Node)
+		return l.T("Something done while %s was disconnected needs your attention. See your inbox.", e.Node)
 	case fax.EventAlarm:
 		return l.T("Alarm: %s", l.Phrase(e.Text))
 	case fax.EventAlarmEnded:

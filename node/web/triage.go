@@ -3,6 +3,8 @@ package web
 import (
 	"context"
 	"net/http"
+	"slices"
+	"strings"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 )
@@ -30,6 +32,8 @@ var outcomes = map[fax.Action]struct {
 }{
 	fax.ActionDone:    {msg("%d fax marked as done.|%d faxes marked as done."), fax.ActionReopen},
 	fax.ActionReopen:  {msg("%d fax reopened.|%d faxes reopened."), fax.ActionDone},
+	fax.ActionJunk:    {msg("%d fax marked as junk.|%d faxes marked as junk."), fax.ActionReopen},
+	actionNotJunk:     {msg("%d fax restored.|%d faxes restored."), ""},
 	fax.ActionTrash:   {msg("%d fax moved to the trash.|%d faxes moved to the trash."), fax.ActionRestore},
 	fax.ActionDiscard: {msg("%d fax moved to everybody's trash.|%d faxes moved to everybody's trash."), fax.ActionRestore},
 	fax.ActionRestore: {msg("%d fax restored.|%d faxes restored."), fax.ActionTrash},
@@ -50,12 +54,17 @@ type triageResponse struct {
 	Faxes []string   `json:"faxes,omitempty"` // the faxes that changed
 }
 
-// triage applies the posted action, such as done or trash, to the selected faxes.
+// triage applies the posted action, such as done or trash, to the selected faxes. The script joins
+// their IDs with spaces, because the number of form fields is limited.
 func (r *request) triage() error {
-	action, ids := fax.Action(r.PostFormValue("do")), r.PostForm["fax"]
-	results, err := r.applyAction(action, ids)
-	if err != nil {
-		return err
+	action, ids := fax.Action(r.PostFormValue("do")), strings.Fields(strings.Join(r.PostForm["fax"], " "))
+	var results []fax.Triaged
+	for some := range slices.Chunk(ids, fax.MaxTriage) {
+		more, err := r.applyAction(action, some)
+		if err != nil {
+			return err
+		}
+		results = append(results, more...)
 	}
 	var response triageResponse
 	var refusals []string
@@ -106,8 +115,8 @@ func (r *request) outcome(action fax.Action, n, forAll int) (text string, undo f
 
 func (r *request) applyAction(action fax.Action, ids []string) (results []fax.Triaged, err error) {
 	switch {
-	case len(ids) == 0 || len(ids) > fax.MaxTriage:
-		return nil, fax.Errorf(fax.Invalid, "specify 1 to %d faxes", fax.MaxTriage)
+	case action == actionNotJunk:
+		return r.notJunk(ids)
 	case action == fax.ActionUnread:
 		for _, id := range ids {
 			r.visit.forget("read", id)

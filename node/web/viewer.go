@@ -3,8 +3,6 @@ package web
 import (
 	"cmp"
 	"net/url"
-	"slices"
-	"strings"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 )
@@ -29,21 +27,12 @@ type viewerPage struct {
 }
 
 // viewer serves /fax/ID, the page of a list with only the fax visible. The parameter "in" holds the
-// URL of the list, by default To do.
+// URL of the list, by default the inbox.
 func (r *request) viewer() error {
-	from, err := url.Parse(localURL(cmp.Or(r.FormValue("in"), "/"+toDoPath)))
-	if err != nil {
-		return formError(err)
-	}
-	at, kind, ok := listAt(from)
-	if !ok {
-		return fax.Errorf(fax.NotFound, "Page not found. Check the address.")
-	}
-	filter, err := parseListFilter(from.Query(), r.Zone)
+	place, err := r.listAt(cmp.Or(r.FormValue("in"), inboxEntry.Address))
 	if err != nil {
 		return err
 	}
-	place := listPlace{at, kind, filter}
 	if r.FormValue("fill") != "" {
 		return r.fillIn(place)
 	}
@@ -56,7 +45,7 @@ func (r *request) newViewer(id string, selected bool, place listPlace) (*viewerP
 	if err != nil {
 		return nil, err
 	}
-	p := &viewerPage{faxView: f, place: place, From: place.address(), ListName: place.name(r.Locale), List: listOf(place.query(r.Locale)), Holders: r.holderRows(f.received, place.at)}
+	p := &viewerPage{faxView: f, place: place, From: place.address(), ListName: r.T(place.name()), List: listOf(r.listQuery(place)), Holders: r.holderRows(f.received, place.at)}
 	if f.received.ID != "" {
 		p.PassOn.From, p.PassOn.Only = r.visit.PassesFrom(r.Context(), f.ID)
 	}
@@ -67,12 +56,17 @@ func (r *request) newViewer(id string, selected bool, place listPlace) (*viewerP
 			p.Original, p.Comments = "/fax/"+f.original, append(earlier, p.Comments...)
 		}
 	}
-	p.Answers, _ = r.answerLinks(f.ID) // after an error, the fax is shown without them
+	answers, _ := r.visit.Answers(r.Context(), f.ID) // after an error, the fax is shown without them
+	p.Answers = r.answerLinks(f.ID, answers)
 	if f.Received {
-		p.Replies = r.replyNotes(f.ID)
+		replies, _ := r.visit.Replies(r.Context(), f.ID) // likewise
+		p.Replies = r.replyNotes(f.ID, replies)
 	}
 	return p, nil
 }
+
+// Junk reports whether the fax is shown as junk.
+func (p *viewerPage) Junk() bool { return p.received.Junk || p.place.kind.tray == "junk" }
 
 // InList returns the URL of a fax beside the same list.
 func (p *viewerPage) InList(id string) string { return p.place.faxAddress(id) }
@@ -84,18 +78,4 @@ func (p *viewerPage) Large() string {
 	query.Set("in", p.From)
 	address.RawQuery = query.Encode()
 	return address.String()
-}
-
-// listAt is the inverse of cabinet.address.
-func listAt(address *url.URL) (at cabinet, kind listKind, ok bool) {
-	for _, kind := range listKinds {
-		prefix, found := strings.CutSuffix(address.Path, "/"+kind.path)
-		department, named := strings.CutPrefix(prefix, "/d/")
-		if found && named {
-			return cabinet{department: department}, kind, true
-		} else if found && slices.Contains([]string{"", "/all"}, prefix) {
-			return cabinet{all: prefix != ""}, kind, true
-		}
-	}
-	return at, kind, false
 }

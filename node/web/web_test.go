@@ -260,7 +260,7 @@ func TestDrawer(t *testing.T) {
 	b.signIn()
 	w := b.get("/received")
 	page := w.Body.String()
-	for _, want := range []string{"&lt;script&gt;alert", `href="/received/in1"`, "/d/Ward%20%3C4%3E/received", "Ward &lt;4&gt;", `<span class="count">1<span class="heard"> new`} {
+	for _, want := range []string{"&lt;script&gt;alert", `href="/received/in1"`, "/d/Ward%20%3C4%3E/received", "Ward &lt;4&gt;"} {
 		if !strings.Contains(page, want) {
 			t.Errorf("the page lacks %q", want)
 		}

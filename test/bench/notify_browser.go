@@ -64,8 +64,8 @@ func (c *nodes) clickToPage(ctx context.Context, part notifyPart) (time.Duration
 		return 0, err
 	}
 	clicked := time.Now()
-	const loaded = `location.pathname === "/sent" && document.readyState === "complete" && !!document.querySelector("#rows")`
-	err = chromedp.Do(tab, chromedp.Click(chromedp.CSS(`.menu a[href="/sent"]`)))
+	const loaded = `location.pathname === "/outgoing" && document.readyState === "complete" && !!document.querySelector("#rows")`
+	err = chromedp.Do(tab, chromedp.Click(chromedp.CSS(`.menu a[href="/outgoing"]`)))
 	for done := false; !done && err == nil; err = tab.Err() {
 		time.Sleep(50 * time.Millisecond)                            // poll interval
 		done, _ = chromedp.Run(tab, chromedp.Evaluate[bool](loaded)) // fails while the page is being replaced

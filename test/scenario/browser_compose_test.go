@@ -154,7 +154,7 @@ func TestBrowserCompose(t *testing.T) {
 	// The sender goes into the address book, and gets a cover page as a reply.
 	caller := w.list(fax.TrayOpen)[0].Caller
 	b.open("/received")
-	b.press(".drop summary", "[href^='/book/new-entry']")
+	b.press("#pane .drop summary", "[href^='/book/new-entry']")
 	b.press("[href^='/book/new-entry']", "#name")
 	b.script(`document.querySelector("#name").value = "Front desk"; ""`)
 	b.press(".entry .main", ".pane-head .main")
@@ -163,7 +163,6 @@ func TestBrowserCompose(t *testing.T) {
 	b.press(".actions [href^='/new?']", ".pill")
 	w.arriveAt(b, "#cover")
 	b.expect(`document.querySelector("[name=receiver]").value`, caller+"\nFront desk")
-	b.press("#cover", "#message")
 	b.press("#go", "#wrong")
 	b.write("#message", "Page 2 is missing.")
 	b.awaitText("Cover page only")

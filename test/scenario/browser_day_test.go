@@ -16,6 +16,13 @@ func (b *browser) write(selector, text string) {
 	b.do("write "+text, chromedp.SendKeys(chromedp.CSS(selector), text))
 }
 
+// writeComment unfolds the comment field and types into it.
+func (b *browser) writeComment(text string) {
+	b.t.Helper()
+	b.press(".page-tools .to-comment", "#comment:focus")
+	b.write("#comment", text)
+}
+
 // compose fills in a new fax and waits for its preview.
 func (b *browser) compose(to, file string) {
 	b.t.Helper()
@@ -74,9 +81,9 @@ func TestBrowserDay(t *testing.T) {
 	b.auditPath("/all/received?unassigned=1")
 	b.press("#take", ".nothing")
 	b.open("/received")
-	b.write(".comments input", "For Dr Müller")
+	b.writeComment("For Dr Müller")
 	b.press(".comments button", ".comments li")
-	b.write(".comments input", "Done")
+	b.writeComment("Done")
 	b.press(".comments button", ".comments li + li")
 	b.write("#search", "muller court")
 	b.awaitText("No matching faxes")
@@ -105,10 +112,10 @@ func TestBrowserDay(t *testing.T) {
 	b.auditPage()
 
 	b.open("/received")
-	b.press(".drop summary", "#pane [value=trash]")
+	b.press("#pane .drop summary", "#pane [value=trash]")
 	b.press("#pane [value=trash]", ".nothing")
 	b.open("/trash")
-	b.press(".drop summary", "[commandfor=erase]")
+	b.press("#pane .drop summary", "[commandfor=erase]")
 	b.press("[commandfor=erase]", "#erase .delete")
 	b.checkAccessibility("the question before a fax is deleted")
 	b.press("#erase .delete", ".nothing")

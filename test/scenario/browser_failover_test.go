@@ -80,7 +80,7 @@ func TestBrowserSendsOnce(t *testing.T) {
 	}
 	b.do("send it", chromedp.Click(chromedp.ID("go")))
 	north.proc.kill()
-	waitUntil(t, "the fax is sent from south", readyTimeout, func() bool { return b.poll("location.href") == south+"/pending" })
+	waitUntil(t, "the fax is sent from south", readyTimeout, func() bool { return b.poll("location.href") == south+"/outgoing" })
 	b.url = south
 	b.open("/sent")
 	b.awaitText("Thursday")
@@ -135,7 +135,7 @@ func TestBrowserLeavesSilentServer(t *testing.T) {
 	}
 
 	freezeNode(t, north)
-	b.do("write, and click a link", chromedp.KeyEvent("4"), chromedp.Click(chromedp.CSS(`.menu a[href="/sent"]`)))
+	b.do("write, and click a link", chromedp.KeyEvent("4"), chromedp.Click(chromedp.CSS(`.menu a[href="/outgoing"]`)))
 	waitUntil(t, "the input is at south", appearTimeout, func() bool {
 		return b.poll(`location.origin + " " + document.querySelector("#message").value`) == south+" We meet in room 4"
 	})
@@ -169,7 +169,7 @@ func TestBrowserRepeatsUndo(t *testing.T) {
 	freezeNode(t, north)
 	b.do("undo it", chromedp.Click(chromedp.CSS(undoButton)))
 	waitUntil(t, "south has stopped the fax", appearTimeout, func() bool {
-		moved := b.poll("location.origin + location.pathname") == south+"/pending"
+		moved := b.poll("location.origin + location.pathname") == south+"/outgoing"
 		return moved && strings.Contains(b.script(`fetch("/failed").then(a => a.text())`), "Thursday")
 	})
 }

@@ -162,7 +162,7 @@ func TestBrowserForms(t *testing.T) {
 	// After a comment on the first fax, the pane stays on that fax.
 	b.open("/sent")
 	top := b.script(`document.querySelector("#pane").dataset.fax`)
-	b.write(".comments input", "Checked")
+	b.writeComment("Checked")
 	b.press(".comments button", ".comments li")
 	b.expect(`document.querySelector("#pane").dataset.fax`, top)
 
@@ -170,7 +170,7 @@ func TestBrowserForms(t *testing.T) {
 	const comment = `document.querySelector(".comments input").value`
 	b.open("/fax/" + top)
 	b.expect(comment, "")
-	b.write(".comments input", "Call back")
+	b.writeComment("Call back")
 	b.open("/sent/" + first)
 	b.expect(comment, "")
 	b.press("#row-"+top+" a", "#pane[data-fax='"+top+"']")

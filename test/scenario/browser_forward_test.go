@@ -108,13 +108,13 @@ func TestBrowserForwardsPages(t *testing.T) {
 	b.press("[action='/triage'] button", "main:not(:has([action='/triage']))")
 	b.open("/fax/" + whole.ID)
 	for _, want := range []string{"case 7", "undefined"} {
-		click(".drop summary")
+		click("#pane .drop summary")
 		click("[commandfor=protect]")
 		if want != "undefined" {
 			b.keys(want)
 		}
 		b.script(`document.body.dataset.old = "1"`)
-		b.press("#protect .tools :first-child", "body:not([data-old]) .drop summary")
+		b.press("#protect .tools :first-child", "body:not([data-old]) #pane .drop summary")
 		w.awaitScript(b, `document.querySelector("#protect dd:last-child")?.textContent`, want)
 	}
 }
@@ -228,7 +228,9 @@ func TestBrowserTickedPages(t *testing.T) {
 
 	b.recordMessages()
 	click(".actions > [commandfor=forward]")
-	forward("All 5 pages")
+	w.awaitScript(b, named, "All 5 pages")
+	b.write("#forward-to", "nurse\r")
+	w.awaitMessage(b, "Handed over to nurse.")
 	b.open(path + "/history")
 	for _, pages := range []string{"Page 5", "Page 2", "Page 4", "Pages 2 and 5", "Pages 4 and 5"} {
 		b.awaitText(pages + " copied to fax ")

@@ -69,7 +69,7 @@ func TestBrowserHandsOver(t *testing.T) {
 	look := func(b *browser, name string) { t.Helper(); b.checkAccessibility(name); b.illustrate(name) }
 	const rowNotes = `[...document.querySelectorAll(".row")].map(row => row.querySelector(".state")?.textContent).join("|")`
 
-	clerk.open("/received")
+	clerk.open("/todo")
 	for i, form := range forms {
 		w.awaitScript(clerk, `document.readyState + " " + `+shownFax, "complete "+form.ID) // each form leads to the next
 		clerk.press("#fill", "#mark-tools")
@@ -85,7 +85,7 @@ func TestBrowserHandsOver(t *testing.T) {
 			clerk.do("undo", chromedp.KeyEvent("z", chromedp.KeyModifiers(chromedp.ModifierCtrl)))
 			w.awaitMarks(clerk, 2)
 			awaitSaved(`/Refill/.test(page) && !/stamp&#34;/.test(page)`)
-			clerk.open("/fax/" + form.ID + "?fill=1&in=/received")
+			clerk.open("/fax/" + form.ID + "?fill=1&in=/todo")
 			shows(clerk, form, 2)
 			w.awaitScript(clerk, `getComputedStyle(document.querySelector(".sheet.drawn img")).opacity`, "1")
 			look(clerk, "prepared")
@@ -99,10 +99,13 @@ func TestBrowserHandsOver(t *testing.T) {
 		clerk.write("#hand-note", fmt.Sprint("Please sign, ", i+1, " of 3"))
 		click(clerk, "#hand-over .main")
 	}
+	clerk.awaitText("Handed over to Dr Berg.")
+	w.awaitScript(clerk, `location.pathname + " " + `+rowCount, "/todo 0")
+	clerk.open("/all/faxes")
 	w.awaitScript(clerk, rowNotes, strings.Repeat("|Waiting for Dr Berg", 3)[1:])
 
 	doctor.awaitText("Please sign, 3 of 3") // without a reload
-	const toDo = `location.pathname + " " + document.querySelectorAll(".handed a").length + " " + document.querySelectorAll(".row").length`
+	const toDo = `location.pathname + " " + document.querySelectorAll(".handed a").length + " " + document.querySelectorAll(".row:not(.handed)").length`
 	w.awaitScript(doctor, toDo, "/todo 3 0") // the originals are not listed again
 	look(doctor, "to-do-phone")
 	const signature = "Dr Berg\n"
@@ -110,8 +113,8 @@ func TestBrowserHandsOver(t *testing.T) {
 	if err := berg.SetSignature(t.Context(), strings.NewReader(signature), int64(len(signature))); err != nil {
 		t.Fatal(err)
 	}
-	click(doctor, ".handed a")
-	for i, form := range forms[:2] {
+	click(doctor, "#row-"+forms[1].ID+" a") // the others follow, oldest first
+	for i, form := range []fax.ReceivedFax{forms[1], forms[0]} {
 		shows(doctor, form, 2)
 		doctor.awaitText(fmt.Sprint("Form ", i+1, " of 3"))
 		doctor.expect(`document.querySelector(".comments li").textContent.includes("Please sign") && !document.querySelector(".mark:enabled")`, "true")
@@ -125,7 +128,10 @@ func TestBrowserHandsOver(t *testing.T) {
 		click(doctor, "#fax-back") // action 2
 	}
 	shows(doctor, forms[2], 2)
+	doctor.do("use a laptop", chromedp.EmulateViewport(1366, 768))
+	doctor.script(`window.sign = document.querySelector("[data-edit=sign]").getBoundingClientRect(); ""`)
 	doctor.press("[data-edit=sign]", "#fax-back")
+	doctor.expect(`document.elementFromPoint(sign.x + sign.width / 2, sign.y + sign.height / 2).closest("button")?.id`, "fax-back")
 	doctor.press("[commandfor=hand-over][command=show-modal]", "#colleague")
 	doctor.write("#hand-note", "Please add the report")
 	click(doctor, "#hand-over .main")
@@ -163,8 +169,8 @@ func TestBrowserHandsOver(t *testing.T) {
 		}
 		return fmt.Sprint(signed)
 	})
-	clerk.open("/received/" + forms[0].ID)
-	w.awaitScript(clerk, rowNotes+`.endsWith("Faxed back by Dr Berg: arrived|Faxed back by Dr Berg: arrived|Waiting for you")`, "true")
+	clerk.open("/all/faxes/" + forms[0].ID)
+	w.awaitScript(clerk, rowNotes+`.endsWith("Faxed back by Dr Berg: arrived|Faxed back by Dr Berg: arrived|Dr Berg prepared a reply for you")`, "true")
 	w.awaitScript(clerk, `document.querySelector(".notes .reply a").textContent`, "Faxed back by Dr Berg: arrived")
 	look(clerk, "faxed-back")
 }

@@ -132,7 +132,7 @@ func TestBrowserSignsForm(t *testing.T) {
 	b.illustrate("marks")
 	click("#fax-back") // action 8
 
-	w.awaitScript(b, "location.pathname", "/received") // there is no next fax
+	w.awaitScript(b, "location.pathname", "/received/"+form.ID) // the original is still in the list
 	reply := w.outgoing(1)[0]
 	w.await(string(fax.Done), func() string { return string(must(w.clerk.Job(t.Context(), reply.ID))(t).State) })
 	if reply.Original != form.ID || !reply.Signed || reply.Source.Hash != reply.Fax.Hash {
@@ -191,7 +191,7 @@ func TestBrowserSignsForm(t *testing.T) {
 	b.write("#only", "1\t")
 	b.press("[data-edit=confirm]", "[data-edit=remove]")
 	click("#go")
-	w.awaitScript(b, "location.pathname", "/pending")
+	w.awaitScript(b, "location.pathname", "/outgoing")
 	for _, j := range w.outgoing(2) {
 		if j.Source.Hash != j.Fax.Hash || j.Fax.Pages != 1 {
 			t.Errorf("fax %s has the source %v and the pages %v", j.ID, j.Source, j.Fax)
@@ -261,7 +261,7 @@ func TestBrowserWorksInViewer(t *testing.T) {
 	w.await("...", w.states)
 	b.keys("j")
 	shows(1)
-	b.press(".drop summary", "#pane [value=trash]")
+	b.press("#pane .drop summary", "#pane [value=trash]")
 	b.do("delete", chromedp.Click(chromedp.CSS("#pane [value=trash]")))
 	shows(2)
 	w.await(".#.", w.states)
@@ -301,7 +301,7 @@ func TestBrowserPageFillsPhone(t *testing.T) {
 	}
 }
 
-// TestBrowserKeepsMarks scrolls over a redaction, corrects a text, signs a page that was not shown, and
+// TestBrowserKeepsMarks scrolls over a redaction, corrects a text, signs two places, and
 // goes on in an older window.
 func TestBrowserKeepsMarks(t *testing.T) {
 	t.Parallel()
@@ -319,7 +319,7 @@ func TestBrowserKeepsMarks(t *testing.T) {
 	saveElsewhere := func(more string) {
 		t.Helper()
 		marks := `[{"kind":"redact","page":1,"x":20,"y":20,"width":90,"height":30},{"kind":"text","page":1,"x":20,"y":80,"height":9,"text":"5 mg"},
-			{"kind":"sign-here","page":3,"x":20,"y":99,"height":15}` + more + "]"
+			{"kind":"sign-here","page":3,"x":20,"y":99,"height":15},{"kind":"sign-here","page":2,"x":20,"y":99,"height":15}` + more + "]"
 		w.await("204", func() string {
 			return b.poll(fmt.Sprintf(`{ const body = new FormData(); Object.entries({ draft: "d1", original: %q, marks: %q }).forEach(field => body.set(...field));
 				fetch("/draft", { method: "POST", body }).then(r => String(r.status)) }`, id, marks))
@@ -329,7 +329,7 @@ func TestBrowserKeepsMarks(t *testing.T) {
 	saveElsewhere("")
 	b.do("use a phone", chromedp.EmulateViewport(390, 844, chromedp.EmulateTouch))
 	b.open("/fax/" + id + "?fill=1&draft=d1")
-	w.awaitScript(b, shown, "5 mg,redact,sign-here")
+	w.awaitScript(b, shown, "5 mg,redact,sign-here,sign-here")
 	b.dragOver(finger, ".mark", [2]float64{.5, .5}, [2]float64{.6, .5}, [2]float64{.9, .5})
 	b.expect(`["x", "width"].map(name => document.querySelector(".mark").mark[name])`, "20,90")
 
@@ -339,20 +339,15 @@ func TestBrowserKeepsMarks(t *testing.T) {
 	b.awaitText("changed in another window")
 	release := b.holdRequests("*/3.png*")
 	b.script(`document.querySelector("#marked").requestSubmit(); ""`)
-	w.awaitScript(b, shown, "5 mg once,redact,sign-here,tick")
+	w.awaitScript(b, shown, "5 mg once,redact,sign-here,sign-here,tick")
 
 	b.do("sign", chromedp.Click(chromedp.CSS("[data-edit=sign]")))
-	b.awaitText("Page 3 is not signed yet")
-	// A new preview replaces the image for which the second press waits.
-	b.script(`new MutationObserver(([{ target }], observer) => {
-		if (!target.textContent.startsWith("Preparing")) return;
-		observer.disconnect();
-		setTimeout(() => { window.replaced = document.querySelector("#page-3 img").src += "?again"; });
-	}).observe(document.querySelector("#mark-hint"), { childList: true }); ""`)
+	w.awaitScript(b, shown, "5 mg once,redact,sign-here,signature,tick")
+	b.expect(`document.querySelector("#page-2 .mark").mark.kind`, "signature")
+	w.awaitScript(b, `document.querySelector("#page-3 .mark").getBoundingClientRect().bottom < innerHeight`, "true")
 	b.do("sign again", chromedp.Click(chromedp.CSS("[data-edit=sign]")))
-	w.awaitScript(b, `"replaced" in window`, "true")
+	w.awaitScript(b, shown, "5 mg once,redact,signature,signature,tick") // although page 3 has no image
 	release()
-	w.awaitScript(b, shown, "5 mg once,redact,signature,tick")
 	w.awaitScript(b, `document.querySelector("#fax-back").checkVisibility()`, "true")
 }
 

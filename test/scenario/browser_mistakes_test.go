@@ -35,7 +35,7 @@ func TestBrowserMistakes(t *testing.T) {
 	b.script(`document.forms.form.dispatchEvent(new Event("input")); ""`) // ends the old page's wait
 	b.script(`document.forms.form.dispatchEvent(new CustomEvent("come", { detail })); ""`)
 	b.release()
-	w.awaitScript(b, "location.pathname + document.readyState", "/pendingcomplete")
+	w.awaitScript(b, "location.pathname + document.readyState", "/outgoingcomplete")
 
 	b.open("/fax/" + w.outgoing(1)[0].ID)
 	b.script(`document.querySelector("[commandfor=correct]").click(); ""`)

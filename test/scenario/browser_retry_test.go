@@ -65,7 +65,7 @@ func TestBrowserRetries(t *testing.T) {
 	b.open("/fax/" + id)
 	b.recordMessages()
 	proxy.lose.Store(new("/comment"))
-	b.write(".comments input", "only once\r")
+	b.writeComment("only once\r")
 	w.awaitMessage(b, noResponse)
 	b.script(`new Promise(resolve => { document.addEventListener("written", () => resolve("")); document.querySelector(".comments button").click(); })`)
 	b.open("/fax/" + id)
@@ -128,8 +128,8 @@ func TestBrowserRetries(t *testing.T) {
 	const kept = `sessionStorage.getItem("typed")`
 
 	// The stream reports the end of the session. The comment stays with its fax, although a newer one arrives.
-	b.open("/")
-	b.write(".comments input", "unsent")
+	b.open("/received")
+	b.writeComment("unsent")
 	w.arrive(1)
 	w.awaitScript(b, rowCount, "2")
 	endSession()
@@ -151,14 +151,14 @@ func TestBrowserRetries(t *testing.T) {
 
 	// Another account does not get the text.
 	b.open("/fax/" + id)
-	b.write(".comments input", "private")
+	b.writeComment("private")
 	endSession()
 	signInAgain("admin")
 	b.expect(kept, "null")
 
 	// Signing out leaves no text in any tab.
 	b.open("/fax/" + id)
-	b.write(".comments input", "private")
+	b.writeComment("private")
 	other := b.newTab()
 	other.open("/me")
 	other.press("[action='/sign-out'] button", "#pass")

@@ -190,7 +190,7 @@ func TestBrowserMorning(t *testing.T) {
 	w.await(want, w.states)
 	w.awaitScript(b, shownFax, faxes[50].ID)
 	w.awaitScript(b, `document.activeElement.closest(".row")?.id`, "row-"+faxes[50].ID)
-	w.awaitScript(b, rowCount, "28")
+	w.awaitScript(b, rowCount, "18")
 	w.awaitMessage(b, "1 fax moved to the trash.")
 
 	// Undo works before the response has arrived, and after forwarding. It returns to the fax even
@@ -216,29 +216,29 @@ func TestBrowserMorning(t *testing.T) {
 	want = strings.TrimSuffix(want, ".....") + "e...."
 	w.await(want, w.states)
 
-	// Twenty faxes are deleted with three clicks, and restored with one key.
+	// Ten faxes are deleted with three clicks, and restored with one key.
 	b.script(`{
 		const boxes = document.querySelectorAll(".row > input");
 		boxes[3].click();
-		boxes[22].dispatchEvent(new MouseEvent("click", { bubbles: true, shiftKey: true }));
+		boxes[12].dispatchEvent(new MouseEvent("click", { bubbles: true, shiftKey: true }));
 	} ""`)
-	b.awaitText("20 selected")
+	b.awaitText("10 selected")
 	b.checkAccessibility("a selection")
 	b.do("delete", chromedp.Click(chromedp.CSS("#selection [value=trash]")))
-	w.awaitMessage(b, "20 faxes moved to the trash.")
+	w.awaitMessage(b, "10 faxes moved to the trash.")
 	b.keys("z")
-	w.awaitMessage(b, "20 faxes restored.")
+	w.awaitMessage(b, "10 faxes restored.")
 	w.await(want, w.states)
-	w.awaitScript(b, rowCount, "27")
+	w.awaitScript(b, rowCount, "17")
 
 	// A fax that is withdrawn while it is open leaves a note, and the list goes on.
-	w.awaitScript(b, shownFax, faxes[1].ID)
-	if err := w.admin.Withdraw(t.Context(), faxes[1].ID, []string{"clerk"}, nil); err != nil {
+	w.awaitScript(b, shownFax, faxes[2].ID)
+	if err := w.admin.Withdraw(t.Context(), faxes[2].ID, []string{"clerk"}, nil); err != nil {
 		t.Fatal(err)
 	}
 	b.awaitText("This fax is no longer here")
 	b.keys("j")
-	w.awaitScript(b, shownFax, faxes[2].ID)
+	w.awaitScript(b, shownFax, faxes[7].ID)
 
 	// The result of the next action does not hide a failure.
 	b.failOnce("/triage")

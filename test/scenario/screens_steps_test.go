@@ -44,7 +44,7 @@ func (b *browser) visitFormResults(visit func(name string)) {
 func (b *browser) visitMenus(visit func(name string)) {
 	b.open("/received")
 	b.open("/received/" + b.script(shownFax))
-	b.press(".drop summary", ".list-of")
+	b.press("#pane .drop summary", "#pane .list-of")
 	visit("menu_more")
 	b.open("/me#menu")
 	visit("menu_main")

@@ -171,15 +171,19 @@ func (b *browser) addExamples(n *node) {
 // idPattern matches the IDs by which the addresses of one screen differ.
 var idPattern = regexp.MustCompile(`[0-9a-z-]{16,}`)
 
+// filterPattern matches the name of a list that differs from another only by its cabinet.
+var filterPattern = regexp.MustCompile(`^(all|d_[^_]+)_((outgoing|pending|sent|failed|awaiting|faxes|done|junk|trash).*)`)
+
 // visitScreens opens one example of each screen that links lead to, and each of its dialogs.
 func (b *browser) visitScreens(visit func(name string)) {
 	seen, dialogs := map[string]bool{}, map[string]bool{}
-	for queue := []string{"/received", "/no-such-page"}; len(queue) > 0; queue = queue[1:] {
+	for queue := []string{"/todo", "/no-such-page"}; len(queue) > 0; queue = queue[1:] {
 		address, err := url.Parse(queue[0])
 		if err != nil {
 			b.t.Fatal(err)
 		}
 		name := strings.ReplaceAll(idPattern.ReplaceAllString(strings.TrimPrefix(address.Path, "/"), "id"), "/", "_")
+		name = filterPattern.ReplaceAllString(name, "$2")
 		if name == "" || seen[name] || strings.Contains(name, ".") || name == "print" { // the last two are files
 			continue
 		}

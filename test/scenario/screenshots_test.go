@@ -40,12 +40,14 @@ func TestBrowserDemo(t *testing.T) {
 	}
 	await("/todo", ".row", "7") // the papers, and the referral of the timeline
 	await("/received?search=Greta+24.03.1961", ".row", "2")
-	if *pictures != "" {
-		await("/received", ".row .preview", "7")
-	}
-	b.open("/received")
+	await("/todo", ".row .preview", "7")
+	b.open("/todo")
 	b.press(".row a", ".row:not(.new) > [aria-current]") // the pane has been reloaded, and the fax is marked as read
 	b.screenshot("received")
+	subject := b.script(`document.querySelector(".row .preview").title`)
+	b.expect(`document.querySelector("#fax-h").textContent`, subject)
+	const fileName = `(await fetch(document.querySelector("[data-download]").href)).headers.get("Content-Disposition")`
+	b.expect(fileName, `attachment; filename="`+subject+`.pdf"`)
 
 	b.press("#pane .drop summary", "[data-text]")
 	b.press("[data-text]", "#fax-text .code")
@@ -68,16 +70,22 @@ func TestBrowserDemo(t *testing.T) {
 	b.awaitText("Draft saved")
 	b.screenshot("sign")
 
-	b.open("/received")
-	letter := filepath.Join(dir, "reply.txt")
-	if err := os.WriteFile(letter, []byte("Dear colleagues,\n\nthe prescription for Greta Mueller follows today.\n"), 0o600); err != nil {
-		t.Fatal(err)
-	}
-	b.press(".actions a[href^='/new']", "#form")
-	b.do("write a fax", chromedp.SetUploadFiles(chromedp.ID("file"), []string{letter}), chromedp.WaitVisible(chromedp.CSS("#preview img")))
+	b.open("/todo")
+	b.press(".actions a[href^='/new']", "#message:focus")
+	b.keys("The prescription for Greta Mueller follows today.")
+	b.awaitText("Cover page only")
+	b.awaitText("Draft saved")
 	b.screenshot("new")
 	b.press("#go", "#rows")
 	await("/sent", ".row", "1")
+	for name, number := range map[string]string{"Wexmoor County Court": "01632 960402", "Marrowby Laboratory": "0117 496 0311"} {
+		b.open("/book/new-entry")
+		b.write("#name", name)
+		b.write("[name=number]", number)
+		b.press(".entry .main", ".pane-head .main")
+	}
+	b.open("/book")
+	b.screenshot("book")
 	demo.stop(t)
 }
 

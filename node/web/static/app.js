@@ -50,8 +50,9 @@ document.addEventListener("click", e => {
   if (!b || e.defaultPrevented) return;
   const plain = !e.ctrlKey && !e.metaKey && !e.shiftKey && e.button === 0;
   const instead = run => { e.preventDefault(); run(); };
-  if (plain && b.matches(".row > a") && !phone.matches) instead(() => open(b.parentElement));
+  if (plain && b.matches(".row:not(.handed) > a") && !phone.matches) instead(() => open(b.parentElement));
   else if (plain && b.matches("[data-here] .end a")) instead(addOlder);
+  else if (b.hash === "#comment") instead(() => one(b.hash).focus());
   else if (b.hash === "#menu" && location.hash === "#menu") instead(() => history.back());
   else if (plain && b.href && writes.pending) instead(() => b.target ? writes.settled.then(() => b.click()) : go(b.href));
   else if (b.hasAttribute("commandfor") && !("command" in b)) { // newer browsers do it themselves

@@ -6,6 +6,9 @@ import { t } from "./text.js";
 
 const retryPeriod = 8000, retryDelay = 1000;
 
+// signal reports the progress of a dialog, so that keys.js holds the keys that are typed ahead.
+const signal = (form, type, detail) => (form.isConnected ? form : document).dispatchEvent(new CustomEvent(type, { bubbles: true, detail }));
+
 // submit posts a dialog's fields, and repeats them unchanged while the outcome is unknown. The user
 // might otherwise change the number, not knowing that a fax to the first one is on its way.
 async function submit(form, fields) {
@@ -41,6 +44,7 @@ document.addEventListener("submit", async e => {
   if (form.ariaBusy) return;
   form.ariaBusy = "true";
   one(".error", form).textContent = "";
+  signal(form, "sending");
   try {
     await submit(form, new FormData(form, e.submitter));
     form["form-key"].value = newFormKey();
@@ -48,7 +52,9 @@ document.addEventListener("submit", async e => {
     if (e.submitter?.matches("[data-then-download]")) Object.assign(document.createElement("a"), { href: e.submitter.value, download: "" }).click();
     document.activeElement.blur(); // the part of the pane that has the focus is not updated
     chosen()?.firstElementChild.focus({ preventScroll: true });
+    signal(form, "sent");
   } catch (error) {
+    signal(form, "refused");
     if (error.cause === 428) form.submit(); // nothing was sent; the page that follows asks for confirmation
     else one(".error", form).textContent = error.message;
   } finally {
@@ -181,9 +187,8 @@ document.addEventListener("submit", async e => {
   if (e.defaultPrevented || !form.matches("#forward form") || e.submitter?.formMethod === "dialog") return;
   e.preventDefault();
   if (form.ariaBusy) return;
-  const signal = (type, detail) => (form.isConnected ? form : document).dispatchEvent(new CustomEvent(type, { bubbles: true, detail })); // see keys.js
   form.ariaBusy = "true";
-  signal("sending");
+  signal(form, "sending");
   try {
     if (awaitsTicks()) throw new Error(t("Tick the pages to forward, or close the list of pages to forward them all."));
     form["form-key"].value = newFormKey(); // post restores the key for a retry
@@ -191,9 +196,9 @@ document.addEventListener("submit", async e => {
     form.closest("dialog").close();
     form.reset();
     clearTicks();
-    signal("sent", outcome);
+    signal(form, "sent", outcome);
   } catch (error) {
-    signal("refused");
+    signal(form, "refused");
     if (error.cause === 428) form.submit(); // nothing was sent; the page that follows asks for confirmation
     else one(".error", form).textContent = error.message;
   } finally {

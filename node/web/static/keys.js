@@ -27,8 +27,8 @@ function replay(key) {
   if (!target.dispatchEvent(new KeyboardEvent("keydown", { key, bubbles: true, cancelable: true }))) return;
   if (key === "Escape") one("dialog[open]")?.close();
   if (!isField(target)) return;
-  if (key === "Enter" && target.matches(".comments input, #assign input")) return one("button:not([type])", target.closest("dialog, form")).click();
-  if (key === "Backspace") target.value = target.value.slice(0, -1); else if ([...key].length === 1) target.value += key; else return;
+  if (key === "Enter" && target.matches(".comments input, #assign input, #rename input")) return one("button:not([type])", target.closest("dialog, form")).click();
+  if (key === "Backspace") target.value = target.value.slice(0, -1); else if ([...key].length === 1) target.setRangeText(key, target.selectionStart, target.selectionEnd, "end"); else return;
   target.dispatchEvent(new Event("input", { bubbles: true }));
 }
 
@@ -88,7 +88,8 @@ const shortcuts = {
   "+": viewing("in"), "-": viewing("out"), 0: viewing("fit"), r: unmarked(viewing("turn")), i: viewing("invert"),
   j: () => step(1), k: () => step(-1), J: () => step(1, true), K: () => step(-1, true), x: () => chosen() && select(chosen()),
   e: action("e"), t: action("t"), u: action("u"), "#": deleteFaxes, z: undo,
-  f: ifSelected("[command=show-modal][commandfor=assign]", inPane(() => one("#forward")?.showModal())), p: ifSelected("[formaction]", inPane(printPages)),
+  f: ifSelected("[command=show-modal][commandfor=assign]", inPane(() => one(".actions > [commandfor=forward], #marked [commandfor=hand-over]")?.click())), p: ifSelected("[formaction]", inPane(printPages)),
+  l: inPane(() => one(".rename")?.click()), s: inPane(() => one("#fill")?.click()),
   c: inPane(() => one(".comments input")?.focus()), "/": () => one("#search")?.focus(), n: unmarked(() => go("/new")), "?": () => one("#keys")?.showModal(),
 };
 
@@ -108,7 +109,7 @@ function listKey({ key, shiftKey, target }) {
   const row = target.closest(".row") ?? chosen();
   return {
     ArrowDown: () => step(1, shiftKey), ArrowUp: () => step(-1, shiftKey), Delete: deleteFaxes,
-    Enter: row && one("#selection") && (() => row === chosen() ? go(largeAddress(row)) : open(row)),
+    Enter: row && one("#selection") && (() => row === chosen() ? go(row.dataset.pane ? row.firstElementChild.href : largeAddress(row)) : open(row)),
   }[key];
 }
 

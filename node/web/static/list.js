@@ -17,7 +17,7 @@ export function largeAddress(row) {
   const here = list.dataset.here, search = new URL(here, location).searchParams.get("search");
   return `/fax/${idOf(row)}?${new URLSearchParams({ in: here, ...search && { search } })}`;
 }
-const addressOf = row => one(".split.large") ? largeAddress(row) : row.firstElementChild.href;
+const addressOf = row => one(".split.large") ? largeAddress(row) : row.dataset.pane ?? row.firstElementChild.href;
 
 // selectionLost is true from the update that removes the last selected row until the user chooses again.
 export let selectionLost = false;
@@ -107,23 +107,21 @@ export function remove(row) {
 }
 
 // Older rows are added when the end of the list comes near.
-let adding = false;
+let adding;
 const nearEnd = new IntersectionObserver(entries => { if (entries.some(e => e.isIntersecting)) addOlder(); }, { root: phone.matches ? null : list, rootMargin: "1500px" });
 function watchEnd() {
   nearEnd.disconnect();
   if (one(".end", list)) nearEnd.observe(one(".end", list));
 }
 
-export async function addOlder() {
+// addOlder loads more rows, and resolves to whether it did.
+export function addOlder(size = pageSize) {
   const link = one(".end a", list);
-  if (adding || !link) return;
-  adding = true;
-  try {
-    const page = await load(link.href);
+  return adding ??= link && load(withQuery(link.href, { rows: size })).then(page => {
     if (one(".end a", list)?.href === link.href) append(list, one("#rows", page));
     watchEnd();
-  } catch (e) { say(e.message); }
-  adding = false;
+    return true;
+  }).catch(e => { say(e.message); }).finally(() => { adding = null; });
 }
 
 // append adds the next page of rows to a list.
@@ -144,7 +142,7 @@ function append(to, next) {
 // state identifies what the page shows. A page from reload is of no use once the state has changed.
 export const state = () => `${list?.dataset.here} ${writes.started} ${rows().length}`;
 
-const pageSize = 50, maxPageSize = 500; // as in drawers.go
+export const pageSize = 50, maxPageSize = 500; // as in drawers.go
 const spareRows = 10; // room for new rows, which would otherwise push the oldest into a second request
 const listSize = () => Math.max(rows().length + (one(".end", list) ? 0 : spareRows), pageSize);
 
@@ -154,7 +152,7 @@ export async function reload(headers, oldest = rows().at(-1)?.dataset.place, siz
   if (!list) return load(location.href, headers);
   const page = await load(withQuery(current?.href ?? list.dataset.here, { glance: 1, rows: size }), headers), next = one("#rows", page);
   for (let link; all(".row", next).at(-1)?.dataset.place > oldest && (link = one(".end a", next));) {
-    append(next, one("#rows", await load(link.getAttribute("href"), headers)));
+    append(next, one("#rows", await load(withQuery(link.getAttribute("href"), { rows: size }), headers)));
   }
   return page;
 }
@@ -208,6 +206,8 @@ function updateRows(next) {
   for (const fresh of all(".row", next)) {
     const row = document.getElementById(fresh.id);
     if (!row || row.hidden) continue;
+    if (row.dataset.pane !== fresh.dataset.pane) row.remove(); // its link changes
+    row.dataset.place = fresh.dataset.place;
     row.classList.toggle("new", fresh.classList.contains("new"));
     if (row.firstElementChild.innerHTML !== fresh.firstElementChild.innerHTML) row.firstElementChild.replaceChildren(...fresh.firstElementChild.childNodes);
   }
@@ -223,7 +223,6 @@ function updateRows(next) {
 
 // keep adds the chosen row to a filtered list that it no longer matches, such as that of unread faxes.
 function keep(row, next) {
-  if (one(`[data-original="${CSS.escape(idOf(row))}"]`, next)) return; // a handed draft has taken its place
   const copy = row.cloneNode(true), heading = row.parentElement.previousElementSibling;
   const older = where => all(".row", where).find(other => other.dataset.place < row.dataset.place);
   let day = all("h2", next).find(h => h.textContent === heading.textContent)?.nextElementSibling;
@@ -293,12 +292,12 @@ export function retryFailed() {
 // hidden, the place from before is kept.
 function remember() {
   if (listHidden()) {
-    sessionStorage.setItem("list", JSON.stringify({ ...JSON.parse(sessionStorage.getItem("list")), fromFax: true }));
+    sessionStorage.setItem("list", JSON.stringify({ ...JSON.parse(sessionStorage.getItem("list")), fromFax: true, current }));
     return;
   }
   const top = scrolled() && rows().find(row => row.getBoundingClientRect().bottom > listTop());
   const anchor = top && { place: top.dataset.place, top: top.getBoundingClientRect().top };
-  sessionStorage.setItem("list", JSON.stringify({ here: list.dataset.here, oldest: rows().at(-1)?.dataset.place, size: rows().length, anchor }));
+  sessionStorage.setItem("list", JSON.stringify({ here: list.dataset.here, oldest: rows().at(-1)?.dataset.place, size: rows().length, anchor, current }));
 }
 
 // extend loads more rows; see reload for the arguments.
@@ -320,6 +319,11 @@ async function resume() {
     if (row) scroller().scrollTop += row.getBoundingClientRect().top - saved.anchor.top;
   }
   if (opened && !chosen() && one("#pane:not(.gone)") && one(".end", list)) await extend(undefined, maxPageSize);
+  if (new URLSearchParams(location.search).has("advance") && !chosen()) { // after a form that took the fax off the list
+    if (saved?.current?.id === current.id) current = saved.current;
+    const next = neighbour(1) ?? rows().at(-1);
+    return next ? open(next) : close();
+  }
   if (opened && !phone.matches && document.activeElement === document.body) chosen()?.firstElementChild.focus();
 }
 

@@ -47,7 +47,7 @@ if (one("[data-live]")) setInterval(() => { if (!document.hidden) refresh(); }, 
 
 function show(page) {
   document.title = page.title;
-  for (const part of [".menu", ".tabs", ".cabinets"]) {
+  for (const part of [".menu", ".tabs"]) {
     const now = one(part), next = one(part, page);
     if (!now || !next) continue;
     if (now.innerHTML !== next.innerHTML) now.replaceChildren(...next.childNodes);

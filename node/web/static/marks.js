@@ -35,11 +35,7 @@ function hint() {
   if (shifted()) return t("The pages have changed. Check that every mark is still in the right place.");
   if (notice) return notice;
   if (marks.some(mark => mark.by)) return t("Signed by a colleague. Changing the pages, recipients or cover text removes the signature.");
-  if (selected?.blank) return t("This black box covers nothing.");
-  if (tool === "redact") return t("Drag over the area to black out.");
-  if (tool) return t("Click or tap the place on the page.");
-  if (selected && hasText(selected)) return t("Type to change the text, or drag it to move it.");
-  return selected ? t("Drag the mark or use the arrow keys to move it.") : "";
+  return selected?.blank ? t("This black box covers nothing.") : "";
 }
 
 // show brings the tools, the bar and the handles up to date.
@@ -237,37 +233,17 @@ async function choose(e) {
   if (!canvas) commit(); else if (byKeyboard) addInView();
 }
 
-// A page has been shown once its image has filled a third of the window, or half of it was visible.
-const shownPages = new Set();
-const imageOf = layer => one("img", layer.parentElement);
-const layersInView = () => all(".mark-layer").filter(layer => {
-  const { top, bottom, height } = layer.getBoundingClientRect();
-  return Math.min(bottom, innerHeight) - Math.max(top, 0) >= Math.min(innerHeight / 3, height / 2);
-});
-const noteShown = () => layersInView().filter(layer => imageOf(layer).complete && imageOf(layer).naturalWidth).forEach(layer => shownPages.add(Number(layer.dataset.page)));
-// loaded waits until an image has loaded or failed. Unlike decode, it goes on waiting when a new preview replaces the source.
-const loaded = img => img.complete || new Promise(resolve => ["load", "error"].forEach(type => img.addEventListener(type, resolve, { once: true })));
-
-// sign signs the places on the pages that have been shown, and scrolls to the page of the next place.
+// sign signs the first open place, and scrolls to the next.
 async function sign() {
   if (!await ensureSignature()) return;
   if (!canvas) await new Promise(resolve => form.addEventListener("previewed", resolve, { once: true }));
-  one("#mark-hint").textContent = t("Preparing the preview…");
-  bar.hidden = false;
-  await Promise.all(layersInView().map(imageOf).map(loaded));
-  noteShown();
-  const signed = shifted() ? [] : places().filter(mark => shownPages.has(mark.page));
-  signed.forEach(mark => { mark.kind = "signature"; });
+  const [place, next] = places().sort((a, b) => a.page - b.page || a.y - b.y);
+  if (!place || shifted()) return;
+  place.kind = "signature";
   tool = selected = null;
   commit();
-  const [next] = places().sort((a, b) => a.page - b.page);
-  if (next) {
-    layerOf(next)?.closest(".sheet").scrollIntoView();
-    notice = t("Page %s is not signed yet. Read it, then press Sign.", String(next.page));
-  } else {
-    handles.get(signed.at(-1))?.scrollIntoView({ block: "center" });
-    one("#fax-back, #go").focus({ preventScroll: true });
-  }
+  handles.get(next ?? place)?.scrollIntoView({ block: "center" });
+  if (!next) one("#fax-back, #go").focus({ preventScroll: true });
 }
 
 const scale = by => () => resize(selected, selected.width * by, selected.height * by);
@@ -319,7 +295,6 @@ function previewed({ detail: { figures = [], canvas: next, error = "", sent } })
   tools.hidden = !figures.length && !active;
   failure = active ? error : "";
   if (!next || !active) return show();
-  if (canvas?.basis !== next.basis) shownPages.clear();
   canvas = next;
   if (!form.marks.value || !form.basis.value) form.basis.value = canvas.basis;
   if (sent === form.marks.value && !one(".mark-layer:active")) adopt(canvas.marks);
@@ -347,12 +322,12 @@ function load(text) {
 if (tools) {
   tools.addEventListener("click", choose);
   document.addEventListener("click", async e => {
+    if (e.detail > 1 && e.target.closest("#fax-back, #go")) e.preventDefault(); // the button has just taken the place of Sign
     const run = edits[e.target.closest("[data-edit]")?.dataset.edit];
     if (run) { await run(); commit(); }
   });
   input.addEventListener("input", () => { selected.text = input.value.replace(/[\n\t]/g, " "); commit(selected); });
   all("#stamps button").forEach(button => { button.onclick = () => { input.value = selected.text = button.textContent; commit(); }; });
-  for (const type of ["scroll", "load"]) document.addEventListener(type, noteShown, { capture: true, passive: true });
   addEventListener("keydown", key, true);
   form.addEventListener("previewed", previewed);
   form.addEventListener("leave", ({ detail }) => Object.assign(detail, { marks: form.marks.value, basis: form.basis.value, original: form.original.value })); // see roam.js

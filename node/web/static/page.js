@@ -105,7 +105,7 @@ export function post(address, fields) {
   if (retryKeys.has(path)) body.set("form-key", retryKeys.get(path));
   const key = body.get("form-key");
   const result = writes.settled.then(async () => {
-    const response = await request(address, { method: "POST", body, keepalive: true });
+    const response = await request(address, { method: "POST", body, keepalive: String(body).length < 60000 }); // the limit is 64 KiB
     if (!response.ok) throw new Error(await response.text(), { cause: response.status });
     const outcome = response.status === 204 ? null : await response.json();
     if (retryKeys.get(path) === key) retryKeys.delete(path);
@@ -165,7 +165,7 @@ export async function requestUnsend(address, fields) {
   } catch (e) {
     if (!(e.cause < 500)) {
       const retry = () => requestUnsend(address, fields);
-      say(t("Undo failed, so the fax may still be sent. Try again, or stop the fax under Pending."), retry, 60000).classList.add("unsend");
+      say(t("Undo failed, so the fax may still be sent. Try again, or stop the fax under Sent."), retry, 60000).classList.add("unsend");
       return;
     }
     sayFailure(e.message);

@@ -47,7 +47,7 @@ if (form) {
         data.delete("tell");
         answer = await request("/new", { method: "POST", body: data }).catch(() => null);
       }
-      if (answer?.ok) { leaving = true; location.assign(form.next?.value ?? "/pending"); return; }
+      if (answer?.ok) { leaving = true; location.assign(form.next?.value ?? "/outgoing"); return; }
       if (answer?.status === 412) { leaving = true; location.replace(answer.headers.get("Location")); return; } // another window has changed the draft
       const unsure = answer?.status === 503; // no quorum, or a proxy's error: the fax may have been accepted
       if (!answer || unsure && Date.now() < end) { await new Promise(then => setTimeout(then, 1000)); continue; }
@@ -58,7 +58,7 @@ if (form) {
       // the draft, so that a second tab cannot send the draft again.
       if (again || unsure || asked.length || answer.status === 409) order.value = `${own}-${++tries}`;
       asked = [];
-      wrong((await answer.text()).trim() + (unsure ? " " + t("Check Pending before you send this fax again: it may already be there.") : ""));
+      wrong((await answer.text()).trim() + (unsure ? " " + t("Check Sent before you send this fax again: it may already be there.") : ""));
     }
   };
   // Send waits until all chosen files are uploaded and checked. A failed file, a warning or any change to the form ends the wait.

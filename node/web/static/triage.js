@@ -1,44 +1,48 @@
 // Actions on the chosen fax or the selected ones. The list responds at once, so that the next key
 // already applies to the next fax; the requests follow in order.
 import { storeComment } from "./kept-input.js";
-import { chosen, close, idOf, listHidden, neighbour, open, remove, returning, rows, selected, selectionLost, stopReading } from "./list.js";
+import { addOlder, chosen, close, idOf, listHidden, maxPageSize, neighbour, open, remove, returning, rows, selected, selectionLost, stopReading } from "./list.js";
 import { refresh } from "./live.js";
 import { all, expectUnsend, isUndo, newFormKey, one, phone, post, say, sayFailure, setUndo } from "./page.js";
 import { t } from "./text.js";
 
-const maxFaxes = 256; // per request; see fax.MaxTriage
+const maxFaxes = 256; // to print or download; see fax.MaxTriage
 
 const sayLost = () => sayFailure(t("Nothing was changed, because the faxes that you selected have left this list. Choose a fax."));
 
 // targets returns the ids of the faxes to which a key applies. A key that was meant for a selection
 // must not reach the open fax because a colleague has just handled the selected ones.
 export function targets() {
+  if (actionBar()?.inert) return [];
   if (selected().length) return selected().map(idOf);
   if (selectionLost) {
     sayLost();
     return [];
   }
-  return [chosen() ? idOf(chosen()) : one("#pane:not(.gone)")?.dataset.fax].filter(Boolean);
+  return [openFax()].filter(Boolean);
 }
+
+const openFax = () => chosen() ? idOf(chosen()) : one("#pane:not(.gone)")?.dataset.fax;
+const actionBar = () => one("#selection [data-leaves]");
 
 // listField names the list on the screen, to which Done and Delete apply.
 const listField = () => ["list", one("#selection [name=list]")?.value ?? ""];
 
-async function send(action, ids, fields) {
-  if (ids.length > maxFaxes) throw new Error(t("Select at most %d faxes.", maxFaxes));
-  return post("/triage", [["do", action], ...ids.map(id => ["fax", id]), ...fields]);
-}
+const send = (action, ids, fields) => post("/triage", [["do", action], ["fax", ids.join(" ")], ...fields]);
 
 const showsPane = () => !phone.matches || one(".split.open");
 
-// advance chooses the fax after the rows that were handled. With leave, it removes those rows.
-function advance(handled, leave) {
-  const shown = rows(), rest = shown.filter(row => !handled.includes(row));
-  const next = handled.length ? shown[shown.indexOf(handled.at(-1)) + 1] ?? (leave && rest.at(-1)) : neighbour(1, null);
-  stopReading();
+// advance removes the rows that an action takes off the list. If the open fax is among them, it opens the next one.
+function advance(action, ids) {
+  const leaving = new Set(actionBar().dataset.leaves.split(" ").includes(action) ? ids : []), moves = leaving.has(openFax());
+  const listed = chosen();
   selectAll(false);
-  if (leave) handled.forEach(remove);
-  if (next && showsPane()) open(next); else if (leave) close(); else chosen()?.firstElementChild.focus();
+  rows().filter(row => leaving.has(idOf(row))).forEach(remove);
+  if (action === "unread") stopReading();
+  document.activeElement.blur(); // the part of the pane that has the focus is not updated
+  if (!moves) return chosen()?.firstElementChild.focus({ preventScroll: true });
+  const next = neighbour(1, null) ?? (listed && rows().at(-1));
+  if (next && showsPane()) open(next); else close();
 }
 
 let actions = 0; // counts the calls of report
@@ -70,8 +74,7 @@ async function report(request) {
 export function act(action, ids) {
   if (!ids.length) return;
   report(send(action, ids, [listField()]));
-  const leave = one("#selection [data-leaves]").dataset.leaves.split(" ").includes(action);
-  if (ids.length <= maxFaxes) advance(rows().filter(row => ids.includes(idOf(row))), leave);
+  advance(action, ids);
 }
 
 const box = row => one("input", row);
@@ -82,9 +85,16 @@ function showCount() {
   if (count) count.textContent = t("%d selected", selected().length);
 }
 
-export function selectAll(on) {
-  all(".row > input").forEach(input => { input.checked = on; });
-  showCount();
+// selectAll selects every fax of the list, or none. No action is possible until the last rows have loaded.
+export async function selectAll(on) {
+  const bar = actionBar();
+  bar.inert = on;
+  do {
+    all(".row > input").forEach(input => { input.checked = on; });
+    showCount();
+  } while (on && await addOlder(maxPageSize) && bar.inert);
+  if (bar.inert && one(".rows .end")) selectAll(false); // loading failed
+  bar.inert = false;
 }
 
 export function select(row, on = !box(row)?.checked) {
@@ -99,6 +109,10 @@ document.addEventListener("click", e => {
   const row = e.target.closest(".row"), button = e.target.closest("button");
   if (button?.dataset.select) selectAll(button.dataset.select === "all");
   if (button?.name === "do" && e.detail > 1) e.preventDefault(); // the second click would hit the next fax
+  if (button?.matches("#selection [formaction]") && selected().length > maxFaxes) {
+    e.preventDefault();
+    sayFailure(t("Select at most %d faxes.", maxFaxes));
+  }
   if (!row || !box(row)) return;
   if (e.shiftKey) {
     const shown = rows(), on = e.target !== box(row) || e.target.checked;
@@ -119,7 +133,7 @@ document.addEventListener("submit", e => {
 });
 
 async function forwardSelected(form, dialog, ids) {
-  const handled = selected(), request = send("assign", ids, [["who", form.who.value]]);
+  const request = send("assign", ids, [["who", form.who.value]]);
   const signal = type => form.dispatchEvent(new Event(type, { bubbles: true })); // see keys.js
   signal("sending");
   try {
@@ -128,14 +142,15 @@ async function forwardSelected(form, dialog, ids) {
     one(".error", dialog).textContent = error.message;
     return signal("refused");
   }
+  const toColleague = /(^|[,;])\s*[^@\s,;]/.test(form.who.value); // a department only gets a copy
   dialog.close();
   form.who.value = one(".error", dialog).textContent = "";
   report(request);
-  advance(handled, false);
+  advance(toColleague && "assign", ids);
   signal("sent");
 }
 
-// The dialog "Forward" has sent the fax in the pane. If pages remain to be handled, the fax stays open.
+// The dialog "Forward" has sent the fax in the pane.
 document.addEventListener("sent", ({ detail }) => {
   if (!detail) return;
   const refreshed = refresh();
@@ -144,7 +159,7 @@ document.addEventListener("sent", ({ detail }) => {
     expectUnsend(refreshed);
     say(detail.text);
   }
-  if (one("#selection") && !detail.partly) advance([chosen()].filter(Boolean), false);
+  if (actionBar()) advance(detail.left && (detail.assigned ? "assign" : "pass-on"), [detail.fax]);
 });
 
 // A comment is added without leaving the page.

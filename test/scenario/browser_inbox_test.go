@@ -51,7 +51,9 @@ func TestBrowserInbox(t *testing.T) {
 	b.press("#pane [value=junk]", "#pane[data-fax='"+faxes[2].ID+"']")
 	w.awaitScript(b, count, "148")
 
-	// An action on other faxes leaves the pane alone.
+	// A refused action, or one on other faxes, leaves the pane alone.
+	b.keys("#")
+	w.awaitMessage(b, "unless you supervise it")
 	b.press("#row-"+faxes[4].ID+" > input", "#selection")
 	b.keys("e")
 	w.awaitScript(b, count, "147")

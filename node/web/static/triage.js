@@ -74,7 +74,8 @@ async function report(request) {
 export function act(action, ids) {
   if (!ids.length) return;
   report(send(action, ids, [listField()]));
-  advance(action, ids);
+  const refused = !selected().length && one(".panes:not([inert]) .viewer") && !one(`#pane [value=${action}]`); // the response says why
+  advance(!refused && action, ids);
 }
 
 const box = row => one("input", row);

@@ -72,7 +72,8 @@ func TestBrowserHandsOver(t *testing.T) {
 	clerk.open("/todo")
 	for i, form := range forms {
 		w.awaitScript(clerk, `document.readyState + " " + `+shownFax, "complete "+form.ID) // each form leads to the next
-		clerk.press("#fill", "#mark-tools")
+		clerk.keys("s")
+		w.awaitScript(clerk, `"tool" in document.body.dataset && document.readyState`, "complete")
 		w.watchPreviews(clerk)
 		place("sign-here", .44, .177)
 		place("text", .1, .3)
@@ -90,7 +91,8 @@ func TestBrowserHandsOver(t *testing.T) {
 			w.awaitScript(clerk, `getComputedStyle(document.querySelector(".sheet.drawn img")).opacity`, "1")
 			look(clerk, "prepared")
 		}
-		clerk.press("[commandfor=hand-over][command=show-modal]", "#colleague")
+		clerk.script(`document.querySelector(".mark").focus(); ""`)
+		clerk.keys("f")
 		if i == 0 { // later, the dialog suggests the same colleague
 			clerk.write("#colleague", "dr berg")
 			w.awaitScript(clerk, `document.querySelector("#colleagues").innerHTML`, `<option value="berg">Dr Berg (berg)</option>`)

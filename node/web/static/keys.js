@@ -138,7 +138,7 @@ addEventListener("keydown", e => {
 addEventListener("keydown", e => {
   if (e.ctrlKey || e.metaKey || e.altKey || e.defaultPrevented || one("dialog[open]")) return;
   if (e.key === "Escape") return escape(e.target);
-  if (isField(e.target) || e.target.matches(".mark")) return;
+  if (isField(e.target) || e.target.mark && (e.key !== "f" || "text" in e.target.mark)) return;
   const run = listKey(e) || pageKey(e) || (letters?.checked ?? true) && shortcutOf(e);
   if (!run) return;
   e.preventDefault();

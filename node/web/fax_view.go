@@ -183,7 +183,15 @@ func receivedView(f fax.ReceivedFax, l *locale.Locale) *faxView {
 	if p.hadCall = f.SentAs+f.Imported == ""; f.SentAs != "" {
 		line = l.T("none (internal fax)")
 	}
-	p.Facts = facts(l.T("Called number"), l.Phone(f.Called), l.T("Sub-address"), f.Subaddress, l.T("Station ID"), f.Remote, l.T("Line"), line, l.T("Imported"), f.Imported)
+	p.Facts = facts(
+		l.T("Received"), l.ShortTime(f.At.Time()),
+		l.T("From"), l.Phone(f.Caller),
+		l.T("Called number"), l.Phone(f.Called),
+		l.T("Sub-address"), f.Subaddress,
+		l.T("Station ID"), f.Remote,
+		l.T("Line"), line,
+		l.T("Imported"), f.Imported,
+	)
 	p.callFacts = facts(l.T("Line"), f.Node+", "+f.Line, l.T("Call"), f.Details)
 	return p
 }

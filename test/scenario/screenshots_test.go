@@ -78,12 +78,6 @@ func TestBrowserDemo(t *testing.T) {
 	b.screenshot("new")
 	b.press("#go", "#rows")
 	await("/sent", ".row", "1")
-	for name, number := range map[string]string{"Wexmoor County Court": "01632 960402", "Marrowby Laboratory": "0117 496 0311"} {
-		b.open("/book/new-entry")
-		b.write("#name", name)
-		b.write("[name=number]", number)
-		b.press(".entry .main", ".pane-head .main")
-	}
 	b.open("/book")
 	b.screenshot("book")
 	demo.stop(t)

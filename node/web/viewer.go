@@ -45,7 +45,14 @@ func (r *request) newViewer(id string, selected bool, place listPlace) (*viewerP
 	if err != nil {
 		return nil, err
 	}
-	p := &viewerPage{faxView: f, place: place, From: place.address(), ListName: r.T(place.name()), List: listOf(r.listQuery(place)), Holders: r.holderRows(f.received, place.at)}
+	p := &viewerPage{
+		faxView:  f,
+		place:    place,
+		From:     place.address(),
+		ListName: r.T(place.name()),
+		List:     listOf(r.listQuery(place)),
+		Holders:  r.holderRows(f.received, place.at),
+	}
 	if f.received.ID != "" {
 		p.PassOn.From, p.PassOn.Only = r.visit.PassesFrom(r.Context(), f.ID)
 	}

@@ -2,7 +2,6 @@
 import "./dialogs.js";
 import "./keys.js";
 import "./kept-input.js";
-import "./fax-text.js";
 import "./picker.js";
 import { addOlder, open, search } from "./list.js";
 import { listen } from "./live.js";

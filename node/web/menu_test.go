@@ -113,6 +113,7 @@ func TestJunkFilter(t *testing.T) {
 			ids = append(ids, "advert")
 		}
 		equal(t, b.listed("/junk"), ids)
+		equal(t, strings.Contains(b.get("/fax/f000/history").Body.String(), "Marked as junk"), true)
 		b.submit("/triage", "do=not-junk&fax="+strings.Join(ids, "+")+list)
 		equal(t, len(b.listed("/junk")), 0)
 		equal(t, len(b.listed("/todo")), len(ids))

@@ -79,6 +79,7 @@ func TestBrowserFilingClicks(t *testing.T) {
 	click("#forward .main")
 	w.await("[clerk nurse]", func() string { return fmt.Sprint(w.list(fax.TrayOpen)[2].Assigned) })
 	took("forwarding", 3)
+	w.awaitScript(b, shownFax, parts[1].ID) // the last part has left the inbox
 
 	b.open("/fax/" + whole)
 	b.expect(`[...document.querySelectorAll(".parts a")].map(a => a.textContent).join("|")`, "Pages 1–3|Pages 4–8|Pages 9–12")

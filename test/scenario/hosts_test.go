@@ -28,7 +28,7 @@ const lanIP, gatewayIP = "10.9.0.1", "10.9.0.254"
 // empty /run. If not, it runs the test again there. All processes in it end with the test.
 func inPrivateNetwork(t *testing.T) bool {
 	t.Helper()
-	if os.Getenv(parentBinaries) != "" {
+	if os.Getenv(parentBinaries) != "" && os.Getpid() == 1 { // the variable alone does not prove that unshare has run
 		sh(t, "ip link set lo up; ip link add lan address 02:00:00:00:00:01 type bridge; ip address add "+lanIP+"/24 dev lan; ip link set lan up; mount -t tmpfs -o mode=755 none /run")
 		return true
 	}

@@ -1,5 +1,5 @@
-// The pages of the viewer: paging, zoom, rotation and text. Without this file they are a list of images.
-import { all, load, one, post, request, say, sayFailure, writes } from "./page.js";
+// The pages of the viewer: paging, zoom and rotation. Without this file they are a list of images.
+import { all, one, post, request, say, sayFailure, writes } from "./page.js";
 import { t } from "./text.js";
 
 const pageOf = sheet => sheet.id.slice("page-".length);
@@ -102,29 +102,19 @@ customElements.define("fax-viewer", class extends HTMLElement {
   }
 });
 
-// The text and bar codes are loaded on request, because that is recorded as a view.
 document.addEventListener("toggle", async ({ target: fold }) => {
   if (!fold.matches(".fax-text[open]")) return;
   try {
-    const page = await load(`/fax/${fold.closest("article")?.dataset.fax}/text`);
-    fold.lastElementChild?.replaceWith(page.getElementById("fax-text") ?? "");
-    fold.scrollIntoView();
+    const { showText } = await import("./fax-text.js");
+    await showText(fold);
   } catch (error) {
     fold.open = false;
     say(error.message);
   }
 }, true);
 
-// copy selects an element's text and copies it. Unlike navigator.clipboard, this works over plain HTTP.
-function copy(element) {
-  getSelection()?.selectAllChildren(element);
-  if (document.execCommand("copy")) say(t("Copied."));
-}
-
 document.addEventListener("click", event => {
-  const target = event.target, value = target.closest(".copyable button")?.nextElementSibling;
-  if (value) copy(value);
-  const fold = target.closest("[data-text]") && document.querySelector(".fax-text");
+  const fold = event.target.closest("[data-text]") && document.querySelector(".fax-text");
   if (!fold) return;
   event.preventDefault();
   fold.toggleAttribute("open", true);

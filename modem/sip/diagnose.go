@@ -117,6 +117,11 @@ func (t *Trunk) diagnose(ctx context.Context, r *registration) (findings []Findi
 		return findings
 	}
 
+	if t.isBackup(server) {
+		text := fmt.Sprintf("%v is a backup server; the primary one has failed", server)
+		findings = append(findings, Finding{Topic: "server", OK: true, Warning: true, Text: text})
+	}
+
 	var offered []byte
 	if !cfg.NoPing {
 		if res, err := t.do(ctx, t.ping(server, failoverTimeout)); err == nil {

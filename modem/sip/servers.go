@@ -113,6 +113,12 @@ func (t *Trunk) contactServers(ctx context.Context, send sender, good func(*sipg
 	return t.failover(ctx, send)
 }
 
+func (t *Trunk) isBackup(h hop) bool {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return t.origins[h].rank > 0
+}
+
 func (t *Trunk) duePrimary() (primary hop, due bool) {
 	t.mu.Lock()
 	defer t.mu.Unlock()

@@ -28,6 +28,21 @@ func TestSeveralServers(t *testing.T) {
 			wantStatus(t, result(), want)
 		})
 	}
+	simulate(t, "a test warns of the backup", func(t *testing.T, n *network) {
+		cfg := account
+		cfg.Server = twoServers
+		backup := n.carrier(t, backupAddr)
+		ch, primary := setUp(t, n, cfg)
+		primary.reply(primary.expect("REGISTER"), "503 Down")
+		backup.reply(backup.expect("REGISTER"), "200 OK")
+		wantState(t, ch.trunk, true, true, "")
+		findings := make(chan []Finding, 1)
+		go func() { findings <- ch.trunk.Diagnose(t.Context()) }()
+		backup.reply(backup.expect("REGISTER"), "200 OK")
+		if got := fmt.Sprint(<-findings); !strings.Contains(got, "is a backup server") {
+			t.Error(got)
+		}
+	})
 	simulate(t, "the registration returns to the primary", func(t *testing.T, n *network) {
 		cfg := account
 		cfg.Server, cfg.Expiry = twoServers, 2*primaryInterval

@@ -33,6 +33,13 @@ func onlyFromCustomer(c *carrier, m sipMessage) int {
 	return 0
 }
 
+func congestedOnce(c *carrier, _ sipMessage) int {
+	if c.invites == 1 {
+		return 503
+	}
+	return 0
+}
+
 func slowT38(body string, _, _ bool) string {
 	body = regexp.MustCompile(`T38MaxBitRate:\d+`).ReplaceAllString(body, "T38MaxBitRate:7200")
 	return regexp.MustCompile(`T38FaxMaxDatagram:\d+`).ReplaceAllString(body, "T38FaxMaxDatagram:180")
@@ -107,12 +114,17 @@ func TestProofAtCarriers(t *testing.T) {
 		"Cisco CUCM":           {officePlan{habits: habits{holdsFirst: true}}, []step{{want: proven}}},
 		"Cisco CUBE":           {officePlan{habits: habits{editSDP: slowT38}}, []step{{want: "passed T.38 4800"}}}, // DIS cannot offer 7200
 		"dead T.38": {
-			officePlan{habits: habits{dropsT38: true}, settings: "T38=on"},
+			officePlan{habits: habits{dropsT38: true}},
 			[]step{{want: "failed other-form T38", offer: "T38=off"}, {want: "passed G.711 14400"}},
 		},
 		"own number barred": {
 			officePlan{habits: habits{screen: demands("0123$", 482, "")}},
-			[]step{{want: "untested loop-refused"}, {outside: partnerNumber, want: "passed sent-outside"}},
+			[]step{{want: "untested loop-refused"}, {outside: partnerNumber, want: "partial sent-outside"}},
+		},
+		"passing congestion": {officePlan{habits: habits{screen: congestedOnce}}, []step{{want: "partial passed-later"}}},
+		"a forwarder that does not forward": {
+			officePlan{settings: "PROOFNUMBER=" + partnerNumber},
+			[]step{{want: "failed other-machine PROOFNUMBER"}},
 		},
 		"looped back":     {officePlan{habits: habits{loopsBack: true}}, []step{{want: "partial looped-back"}}},
 		"other caller ID": {officePlan{habits: habits{callerID: "+13125550144"}}, []step{{want: "partial other-caller CALLERIDHEADER"}}},
@@ -177,7 +189,7 @@ func TestProofBesideRealFaxes(t *testing.T) {
 		o.wantFiled(2)
 
 		t.Log("a page with a header arrives after a restart, without its station ID")
-		o.expect(o.start(partnerNumber), "passed sent-outside")
+		o.expect(o.start(partnerNumber), "partial sent-outside")
 		o.stop("north")
 		o.open("north")
 		waitFor(t, "north leads", o.nodes["north"].cluster.Leads)
@@ -262,7 +274,7 @@ func TestDailyProofRaisesOneAlarm(t *testing.T) {
 				t.Errorf("%d calls were placed, want two for each server", o.carrier.invites)
 			}
 		})
-		o.expect(o.start(partnerNumber), "passed sent-outside")
+		o.expect(o.start(partnerNumber), "partial sent-outside")
 		time.Sleep(time.Minute)
 		awaitAlarm(t, o.admin, source, true) // an outside number does not show that calls come in
 		o.carrier.locked(func() { o.carrier.screen = nil })

@@ -12,9 +12,8 @@ type LineProof struct {
 	Proof calls.Proof `msgpack:"p"`
 	Until fax.Millis  `msgpack:"u,omitempty"` // when a running proof counts as interrupted
 	// Each proof takes these over from the one before.
-	DailyAt      fax.Millis `msgpack:"y,omitempty"` // the start of the last daily proof that has ended
-	DailyOutside string     `msgpack:"o,omitempty"` // its outside number
-	Fault        string     `msgpack:"f,omitempty"` // its failure, until a proof with the same number passes
+	DailyAt fax.Millis `msgpack:"y,omitempty"` // the start of the last daily proof that has ended
+	Fault   string     `msgpack:"f,omitempty"` // its failure, until a proof with the same number passes
 }
 
 // PutLineProof stores a proof, and adds its rows to those that are stored under the same ID. A new

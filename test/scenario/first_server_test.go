@@ -61,7 +61,7 @@ func TestThreeHosts(t *testing.T) {
 	b = tab(southURL, 1280, 900)
 	b.signIn("admin", adminPassword)
 	b.open("/admin/setup/fax")
-	b.sendTestFax("box warn") // south and west send a page each, and north is untested
+	b.sendTestFax() // south and west send a page each, and north is untested
 	out.faxToClinic(t)
 
 	// A script sets up a new cluster from the exported file, which has no accounts or secrets.
@@ -153,7 +153,7 @@ func (b *browser) followChecklist(server, user, password string) {
 	b.submit(testAndSave, "The test failed", "LINE1.SERVER", server, "LINE1.USER", user, "LINE1.PASSWORD", "a mistake", "LINE1.NUMBER", clinicNumber)
 	b.submit(testAndSave, testPassed, "LINE1.PASSWORD", password)
 	b.submit("Next: Test fax", "Send a test fax")
-	b.sendTestFax("box good")
+	b.sendTestFax()
 	b.submit("Next: People", "Add a person")
 	b.submit("Add", "Next: Mail", "name", "desk", "full-name", "Front Desk", "password", clerkPassword, "mail", "desk@example.com", "number", "5550100") // a local number, which must survive the takeover
 	b.submit("Next: Mail", "SMTP server")
@@ -163,12 +163,13 @@ func (b *browser) followChecklist(server, user, password string) {
 }
 
 // sendTestFax also works with release 0.6, whose page submits an ordinary fax.
-func (b *browser) sendTestFax(want string) {
+func (b *browser) sendTestFax() {
 	b.t.Helper()
 	b.submit("Send a test fax", "Test fax", "number", partnerNumber)
 	const outcome = `document.querySelector("#test-result:is(.good, .warn, .bad)")?.className ?? ""`
 	waitUntil(b.t, "the test fax ends", realCallTimeout, func() bool { return strings.HasPrefix(b.poll(outcome), "box") })
-	if b.poll(outcome) != want {
+	confirmed := b.poll(outcome) == "box warn" && strings.Contains(b.poll("document.body.innerText"), "confirmed the page")
+	if b.poll(outcome) != "box good" && !confirmed {
 		b.t.Fatalf("the test fax failed:\n%s", b.poll("document.body.innerText"))
 	}
 }

@@ -22,6 +22,7 @@ const (
 // arrival is an incoming call that has ended.
 type arrival struct {
 	Node     string            `json:"node"`
+	Line     string            `json:"line"` // set with HasPage
 	Called   string            `json:"called"`
 	Caller   string            `json:"caller"`
 	CallID   string            `json:"call_id"`
@@ -102,7 +103,7 @@ func (all *Arrivals) Intercept(file Deliver) Deliver {
 		for i := range all.recent {
 			a := &all.recent[i]
 			if a.faxID == f.ID {
-				a.token, a.HasPage, a.Sum = token, true, last.Image.Sum()
+				a.token, a.Line, a.HasPage, a.Sum = token, f.Line, true, last.Image.Sum()
 			}
 		}
 		return nil

@@ -11,6 +11,7 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/calls"
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/clientlib/phone"
+	"github.com/faxmesh/faxmesh/cluster/ledger"
 	"github.com/faxmesh/faxmesh/cluster/pause"
 	"github.com/faxmesh/faxmesh/modem"
 	"github.com/faxmesh/faxmesh/modem/status"
@@ -79,13 +80,16 @@ func (s *Service) proveHere(ctx context.Context, q request) calls.ProofRow {
 	switch {
 	case err != nil:
 		return finding{calls.Untested, notMade.With(), ""}.fill(row, err.Error())
-	case q.Outside != "" && !q.Daily:
+	case q.Outside != "":
 	case line.Trunk == nil || line.Trunk.Info().Channels < 2:
 		return finding{calls.Untested, oneChannel.With(), ""}.fill(row, "")
-	case line.Number == "" && q.Outside == "":
+	case line.Number == "" && settingOf(line, "PROOFNUMBER") == "":
 		return finding{calls.Untested, noNumber.With(), "NUMBER"}.fill(row, "")
 	}
-	c := s.newCaller(q, line)
+	c, err := s.newCaller(q, line)
+	if err != nil {
+		return finding{calls.Untested, notMade.With(), "PROOFNUMBER"}.fill(row, err.Error())
+	}
 	result := c.prove(ctx, row)
 	if q.Daily && result.Verdict == calls.Failed && pause.For(ctx, dailyRetry) == nil {
 		result = c.prove(ctx, row)
@@ -94,7 +98,15 @@ func (s *Service) proveHere(ctx context.Context, q request) calls.ProofRow {
 	return result
 }
 
-func (s *Service) newCaller(q request, line dialling.Line) *caller {
+func (s *Service) newCaller(q request, line dialling.Line) (*caller, error) {
+	mustArrive, forwarder := q.Outside == "", settingOf(line, "PROOFNUMBER")
+	if mustArrive && forwarder != "" {
+		read, err := s.Dialling.Read(forwarder)
+		if err != nil {
+			return nil, err
+		}
+		q.Outside, q.Site = read, s.Dialling.SiteOf(read)
+	}
 	number := cmp.Or(q.Outside, s.Dialling.Canonical(line.Number))
 	return &caller{
 		Service: s,
@@ -106,9 +118,9 @@ func (s *Service) newCaller(q request, line dialling.Line) *caller {
 			same:       s.sameNumber,
 			number:     number,
 			outside:    q.Outside != "",
-			mustArrive: q.Outside == "" || q.Daily,
+			mustArrive: mustArrive,
 		},
-	}
+	}, nil
 }
 
 func (c *caller) prove(ctx context.Context, row calls.ProofRow) calls.ProofRow {
@@ -215,10 +227,17 @@ func (c *caller) call(ctx context.Context, f form) observation {
 	defer cancel()
 	o.Report = c.Lines.Dial(calling, channel.Name, "", out)
 	o.arrival = c.awaitArrival(ctx, o, token, begun)
+	o.otherLine = o.hasPage() && !c.sameTrunk(channel.Name, o.arrival)
 	if c.mustArrive && o.arrival == nil && !o.answered() {
 		o.strangers = c.strangers(o, begun)
 	}
 	return o
+}
+
+// sameTrunk reports whether a call came in on the trunk of a local channel.
+func (c *caller) sameTrunk(channel string, a *arrival) bool {
+	all, _ := c.Cluster.Ledger().Trunks() // an unreadable ledger fails the commit of the result
+	return slices.ContainsFunc(all, func(t ledger.Trunk) bool { return t.Has(c.Cluster.Name(), channel) && t.Has(a.Node, a.Line) })
 }
 
 // awaitArrival asks all nodes for the other end of a call that has ended.

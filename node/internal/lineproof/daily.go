@@ -3,7 +3,6 @@ package lineproof
 import (
 	"context"
 	"errors"
-	"fmt"
 	"slices"
 	"time"
 
@@ -55,16 +54,8 @@ func isDue(last ledger.LineProof, now time.Time) bool {
 	return !isRunning(last, now) && !recent && now.Sub(last.DailyAt.Time()).Abs() >= 24*time.Hour
 }
 
-func (s *Service) startDaily(ctx context.Context, l dialling.Line, stored map[string]ledger.LineProof) (err error) {
-	q := request{Daily: true, Outside: settingOf(l, "PROOFNUMBER")}
-	if q.Outside != "" {
-		q.Outside, err = s.Dialling.Read(q.Outside)
-		if err != nil {
-			return fmt.Errorf("%s: %w", settingName(l.Name, "PROOFNUMBER"), err)
-		}
-		q.Site = s.Dialling.SiteOf(q.Outside)
-	}
-	_, err = s.start(ctx, l.Trunk.Info().Name, stored, q)
+func (s *Service) startDaily(ctx context.Context, l dialling.Line, stored map[string]ledger.LineProof) error {
+	_, err := s.start(ctx, l.Trunk.Info().Name, stored, request{Daily: true})
 	if fax.KindOf(err) == fax.Conflict { // another node was first
 		return nil
 	}

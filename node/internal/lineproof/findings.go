@@ -20,6 +20,8 @@ var (
 		"The carrier looped the call back, so it did not pass the telephone network. Test with an outside number too.")
 	otherCalled = fax.DeclareMessage("proof-other-called", "The page arrived, but for the number %s, so faxes may be routed wrongly.")
 	otherCaller = fax.DeclareMessage("proof-other-caller", "The page arrived, but without the caller ID %s.")
+	otherLine   = fax.DeclareMessage("proof-other-line", "The page came in on %s instead, so it does not show that this line receives.")
+	passedLater = fax.DeclareMessage("proof-passed-later", "The first call failed, and a later one with the same settings succeeded.")
 
 	otherForm    = fax.DeclareMessage("proof-other-form", "The call failed with the present settings, and succeeded with %s.")
 	pageDamaged  = fax.DeclareMessage("proof-damaged", "The page arrived, but not with the pixels that were sent.")

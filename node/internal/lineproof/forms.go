@@ -33,23 +33,49 @@ func (s setup) changes(f form) (all []string) {
 }
 
 // search places a call as configured. If that fails in a way that another form may avoid, it tries
-// those, and returns the call that got furthest. At most two of the calls are answered. formats lists
-// the values of DIALFORMAT that give other digits.
+// those, and returns the call that got furthest. A fault may pass by itself, so another form counts only
+// if the present one fails again after it. At most four of the calls are answered. formats lists the
+// values of DIALFORMAT that give other digits.
 func (s setup) search(formats []string, call func(form) observation) observation {
-	o := call(form{})
+	first := call(form{})
+	o := first
 	if o.formRefused() && (!s.standby || o.Status != status.TrunkRefused) {
 		o = s.searchSignalling(o, formats, call)
 	}
-	if o.SIP.T38 && o.Status != status.Aborted && (o.Status != status.OK || o.hasPage() && !o.identical()) {
-		audio := o.form
-		audio.G711 = true
-		retry := call(audio)
-		if s.judge(retry).verdict.Transmitted() || retry.Status == status.NoMedia {
-			retry.G711 = retry.Status == status.OK // without any media, T.38 was not the cause
-			return retry
+	if o.form != first.form {
+		again := call(first.form)
+		if !again.formRefused() {
+			o = again
 		}
 	}
+	if o.failedInT38() {
+		o = s.searchMedia(o, call)
+	}
+	o.firstFailure = first.failure()
 	return o
+}
+
+// searchMedia tries G.711 after a call has failed in T.38.
+func (s setup) searchMedia(failed observation, call func(form) observation) observation {
+	audio := failed.form
+	audio.G711 = true
+	o := call(audio)
+	switch {
+	case o.Status == status.NoMedia: // T.38 was not the cause
+		o.G711 = false
+		return o
+	case !s.judge(o).verdict.Transmitted():
+		return failed
+	}
+	again := call(failed.form)
+	if again.failedInT38() {
+		return o
+	}
+	return again
+}
+
+func (o observation) failedInT38() bool {
+	return o.SIP.T38 && o.Status != status.Aborted && o.failure() != ""
 }
 
 // searchSignalling tries the dial formats, and then the other form of From with each format that the

@@ -59,6 +59,7 @@ func TestRecognize(t *testing.T) {
 		"a fragment after the test page":       {"", true, pixels{page, ink(20)}, false},
 		"a letter before the test page":        {"", false, pixels{letter, page}, false},
 		"the test page with a note below":      {"", false, pixels{slices.Concat(page, ink(1))}, false},
+		"the test page with a note above":      {"", false, pixels{slices.Concat(ink(30), make([]byte, 200*stride), page)}, false},
 		"a letter that includes the test page": {"", true, pixels{slices.Concat(letter, page)}, false},
 		"the test page of another cluster":     {foreign, false, pixels{drawPage(foreign).Pix}, false},
 	} {

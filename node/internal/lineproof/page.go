@@ -158,5 +158,5 @@ func hasOtherContent(got *t4.Bitmap, want testPage, codeAt int, damaged bool) bo
 	if damaged {
 		return above+below > want.Height
 	}
-	return above > headerRows || below > 0
+	return above > 0 && codeAt > headerRows || below > 0
 }

@@ -151,8 +151,8 @@ func (r *run) complete(ctx context.Context, rows []calls.ProofRow) (err error) {
 	compareServers(rows)
 	r.record.Proof.Verdict = overall(rows)
 	if r.Daily {
-		r.record.DailyAt, r.record.DailyOutside, r.record.Fault = r.record.Proof.Started, r.record.Proof.Outside, fault(rows)
-	} else if fault(rows) == "" && (r.Outside == "" || r.record.Proof.Outside == r.record.DailyOutside) {
+		r.record.DailyAt, r.record.Fault = r.record.Proof.Started, fault(rows)
+	} else if fault(rows) == "" && r.Outside == "" {
 		r.record.Fault = ""
 	}
 	return r.store(ctx)

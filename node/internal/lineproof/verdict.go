@@ -35,6 +35,22 @@ type observation struct {
 	sum       [sha256.Size]byte // of the page that was sent
 	arrival   *arrival
 	strangers []string // refused addresses that may have tried to deliver the call
+
+	otherLine    bool   // the page came in on another line than the one under test
+	firstFailure string // of the first call of the search
+}
+
+// failure describes what went wrong in the call, or returns "".
+func (o observation) failure() string {
+	switch {
+	case o.Status != status.OK && o.Err != nil:
+		return o.Err.Error()
+	case o.Status != status.OK:
+		return o.Status.Sentence()
+	case o.hasPage() && !o.identical():
+		return pageDamaged.With().String()
+	}
+	return ""
 }
 
 func (o observation) answered() bool { return o.Duration > 0 }
@@ -72,12 +88,16 @@ func (s setup) judge(o observation) finding {
 func (s setup) judgeArrived(o observation) finding {
 	a := o.arrival
 	switch {
+	case s.mustArrive && o.otherLine:
+		return finding{calls.Partial, otherLine.With(a.Node + "/" + a.Line), s.numberKey()}
 	case !s.outside && a.Called != "" && !s.same(a.Called, s.number):
 		return finding{calls.Partial, otherCalled.With(a.Called), "CALLEDHEADER"}
 	case !s.outside && !s.same(a.Caller, o.callerID):
 		return finding{calls.Partial, otherCaller.With(o.callerID), "CALLERIDHEADER"}
 	case a.CallID != "" && a.CallID == o.SIP.CallID:
 		return finding{calls.Partial, loopedBack.With(), ""}
+	case o.firstFailure != "":
+		return finding{calls.Partial, passedLater.With(), ""}
 	}
 	return finding{verdict: calls.Passed}
 }
@@ -94,7 +114,7 @@ func (s setup) judgeAnswered(o observation) finding {
 	case o.hasPage() && !o.identical():
 		return finding{calls.Failed, pageDamaged.With(), quality}
 	case o.Status == status.OK && !s.mustArrive:
-		return finding{calls.Passed, sentOutside.With(cmp.Or(o.Remote, o.dialled)), ""}
+		return finding{calls.Partial, sentOutside.With(cmp.Or(o.Remote, o.dialled)), ""}
 	case s.privateAddr != "" && (mute || o.Status == status.T38Silent):
 		return finding{calls.Failed, portsChange.With(s.privateAddr), "ADVERTISE"}
 	case mute:
@@ -155,12 +175,7 @@ func (s setup) describe(row calls.ProofRow, o observation) calls.ProofRow {
 	if o.Coding != "" {
 		row.Rate = o.Rate.BitsPerSecond()
 	}
-	detail := ""
-	if o.Err != nil {
-		detail = o.Err.Error()
-	} else if o.Status != status.OK {
-		detail = o.Status.Sentence()
-	}
+	detail := cmp.Or(o.failure(), o.firstFailure)
 	if o.arrival != nil {
 		row.CameInAt, row.Called, row.Caller = o.arrival.Node, o.arrival.Called, o.arrival.Caller
 		detail = cmp.Or(o.arrival.Declined, detail)

@@ -103,7 +103,7 @@ var keys = []settings.Key{
 	shared("DIALTIME"),
 	number("SESSIONTIME", 1800, 90, 86400, "session timer in seconds, after which the carrier ends a call whose node has died."),
 	flag("DAILYPROOF", "0", "every server faxes a test page to NUMBER once a day, and a failure raises an alarm. The calls may cost money."),
-	text("PROOFNUMBER", "outside number that DAILYPROOF calls in place of NUMBER. It must forward calls to the trunk."),
+	text("PROOFNUMBER", "outside number that a proof calls in place of NUMBER. It must forward calls to the trunk."),
 }
 
 // values holds the validated values of keys.
@@ -134,6 +134,8 @@ func check(v *settings.Values, section string) error {
 		return v.Refuse(section, "PASSWORDFILE", "cannot be combined with PASSWORD; remove one of them")
 	case strings.Trim(v.Text(section, "DIALPREFIX"), "0123456789*#{}") != "":
 		return v.Refuse(section, "DIALPREFIX", "may contain only digits, * and # on a SIP trunk")
+	case v.Text(section, "PROOFNUMBER") != "" && fax.Digits(v.Text(section, "PROOFNUMBER")) == "":
+		return v.Refuse(section, "PROOFNUMBER", "must be a fax number")
 	}
 	return nil
 }

@@ -16,6 +16,7 @@ import (
 	"github.com/faxmesh/faxmesh/modem"
 	"github.com/faxmesh/faxmesh/modem/sip"
 	"github.com/faxmesh/faxmesh/node/internal/lessons"
+	"github.com/faxmesh/faxmesh/node/internal/match"
 	"github.com/faxmesh/faxmesh/node/linekind"
 )
 
@@ -114,11 +115,12 @@ var topicKeys = map[string][]string{
 // trunk implements linekind.Trunk.
 type trunk struct {
 	numberList
-	sip     *sip.Trunk
-	info    linekind.TrunkInfo
-	station string // the line's station ID; empty means the node's
-	options modem.Options
-	values  values
+	sip      *sip.Trunk
+	info     linekind.TrunkInfo
+	station  string // the line's station ID; empty means the node's
+	options  modem.Options
+	values   values
+	callerID match.Blocks // the number that the trunk's own calls show
 
 	active   atomic.Bool   // not on standby
 	overflow atomic.Uint32 // a modem.Refusal
@@ -141,6 +143,7 @@ func open(l settings.Line, o linekind.TrunkOpening) (linekind.Trunk, error) {
 		International: linekind.InternationalOf(v["DIALFORMAT"]),
 		FixedCallerID: v["CALLERID"] != "",
 	}}
+	t.callerID = blocks{}.with(cfg.CallerID)
 	t.media = newMediaChooser(&lessons.Cache{Overridden: overriddenLessons(l)}, v["T38"])
 	cfg.Standby, cfg.Memory = cfg.Register, t.Lessons()
 	cfg.Listed = t.lists
@@ -199,16 +202,17 @@ func (t *trunk) Close() error {
 
 func (t *trunk) Channel() modem.Modem {
 	phone := t.sip.Channel()
-	return &channel{Modem: modem.New(phone, t.options), phone: phone, station: t.station, media: &t.media}
+	return &channel{Modem: modem.New(phone, t.options), phone: phone, station: t.station, media: &t.media, callerID: t.callerID}
 }
 
 // channel runs T.30 on one channel of a trunk, and chooses between T.38 and G.711.
 type channel struct {
 	modem.Modem
-	phone   *sip.Channel
-	station string
-	media   *mediaChooser
-	caller  string // of the last incoming call
+	phone    *sip.Channel
+	station  string
+	media    *mediaChooser
+	callerID match.Blocks
+	caller   string // of the last incoming call
 }
 
 func (c *channel) Send(ctx context.Context, out modem.Outgoing) modem.Report {
@@ -240,7 +244,9 @@ func (c *channel) Receive(ctx context.Context, in modem.Incoming) modem.Report {
 	choice := c.media.choose(c.caller)
 	c.phone.SetOptions(sip.CallOptions{Mode: choice.mode})
 	rep := c.phone.Explain(c.Modem.Receive(ctx, in))
-	c.media.record(choice, c.phone.LastCall(), rep.Status, callerMemory)
+	if !c.callerID.Contain(c.caller) { // a lesson from one test call would hide the fault from the next
+		c.media.record(choice, c.phone.LastCall(), rep.Status, callerMemory)
+	}
 	return rep
 }
 

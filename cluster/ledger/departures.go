@@ -45,6 +45,7 @@ func (d *draft) left(r *departmentRecord, member owner, s stamp) {
 // returnOpenFaxes returns to their departments the open faxes of an account that can no longer act.
 func (d *draft) returnOpenFaxes(person owner, s stamp) {
 	d.editFaxesOf(person, []fax.Tray{fax.TrayOpen}, func(f *receivedRecord) bool {
+		d.giveBack(f, person, fax.TurnReturned, s.at)
 		departments := d.returnsTo(f, person)
 		if len(departments) > 0 {
 			d.returnFax(f, person, departments, s)

@@ -140,6 +140,36 @@ func (d *draft) bringBack(id string, colleague owner, reason fax.TurnReason, s s
 	return told
 }
 
+// giveBack ends the wait of those who handed f to colleague, or to an account that colleague covers, so that
+// it is new in their inboxes. Unlike bringBack, it opens no cabinet. f must be as stored.
+func (d *draft) giveBack(f *receivedRecord, colleague owner, reason fax.TurnReason, at fax.Millis) {
+	for _, h := range f.Handovers {
+		waiting := slices.DeleteFunc(slices.Clone(h.Cabinets), func(o owner) bool { return !h.suspends(f, o) })
+		if len(waiting) == 0 || h.From.is(colleague) || !f.actsFor(colleague, h.To) {
+			continue
+		}
+		d.startTurn(f, fax.Turn{At: at, Reason: reason, By: colleague.Name}, waiting...)
+		d.storeTurns(f, f.location())
+		d.markUnread(f, []owner{h.From})
+	}
+}
+
+// returnUnfinished gives back a handed fax that the author of c discards, or finishes with the answer of a
+// further colleague.
+func (c MoveFaxes) returnUnfinished(d *draft, f *receivedRecord) {
+	if len(f.Handovers) == 0 || c.NotOwn {
+		return
+	}
+	own := d.actor(c.Account)
+	switch {
+	case !d.attendance().canAct(f, own):
+	case c.Action == fax.ActionTrash, c.Action == fax.ActionJunk:
+		d.giveBack(f, own, fax.TurnReturned, c.At)
+	case c.Action == fax.ActionDone && f.markOf(own).Turn.Reason == fax.TurnAnswered:
+		d.giveBack(f, own, fax.TurnAnswered, c.At)
+	}
+}
+
 // readmit assigns f to the account that handed it over, and returns that account. It returns nil if the
 // account is absent or no longer sees the fax. Like taking, this adds no rights.
 func (d *draft) readmit(f *receivedRecord, giver owner, s stamp) []owner {

@@ -196,6 +196,7 @@ func (c MoveFaxes) moveReceived(d *draft, f *receivedRecord) (changed bool) {
 	if f.Junk || f.RouteBy != 0 {
 		return false
 	}
+	c.returnUnfinished(d, f)
 	selected, before := c.cabinets(d, f), f.location()
 	for _, o := range c.seenCabinets(d, f, func(o owner) bool { return c.Everybody || containsOwner(selected, o) }) {
 		if d.setTray(f, o, f.stateIn(o).after(c.Action)) {

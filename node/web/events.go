@@ -233,8 +233,8 @@ func (s *stream) event(e fax.Event) {
 		s.printf("id: %d\n", e.Seq)
 	}
 	key := eventKey(e)
-	if author, text, ok := strings.Cut(e.Text, ": "); ok && e.Kind == fax.EventComment {
-		e.Text = s.name(author) + ": " + text
+	if author, _, ok := strings.Cut(e.Text, ": "); ok && e.Kind == fax.EventComment {
+		e.Text = s.name(author) // the comment itself would appear over another patient's fax
 	}
 	t := pageEvent{Kind: e.Kind, Fax: e.Fax, Text: notificationText(e, s.locale), Key: key}
 	if s.muted(e.Kind) {

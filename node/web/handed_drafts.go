@@ -152,6 +152,10 @@ func (r *request) recallDraft() error {
 	if err != nil || i < 0 || fromScript(r.Request) {
 		return r.afterAction(err)
 	}
+	if r.PostForm.Has("edit") {
+		http.Redirect(r.w, r.Request, draftAddress(all[i]), http.StatusSeeOther)
+		return nil
+	}
 	query := url.Values{"original": {all[i].Field("original")}, "colleague": {all[i].Handover.Colleague}}
 	http.Redirect(r.w, r.Request, "/drafts?"+query.Encode(), http.StatusSeeOther)
 	return nil

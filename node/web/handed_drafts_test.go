@@ -111,6 +111,20 @@ func TestForwardHandsOverThePreparedReply(t *testing.T) {
 	equal(t, len(f.Assigned), 0)
 }
 
+func TestCorrectedReplyReplacesTheFirst(t *testing.T) {
+	c := newCluster(t)
+	b := c.browser(fax.Individual | fax.MayAssign | fax.MaySeeReceived)
+	c.PutReceived(fax.ReceivedFax{ID: "form", Node: "north", At: fax.At(time.Now())}, nil)
+	b.postMultipart("/draft", fields("draft=d1&original=form&to=0301234567"))
+	b.post("/fax/form/forward", fields("who=ana&draft=d1"))
+	equal(t, strings.Contains(b.get("/fax/form").Body.String(), "Take back and edit"), true)
+
+	b.postMultipart("/draft", fields("draft=d2&original=form&to=0301234567"))
+	equal(t, strings.Contains(b.post("/fax/form/forward", fields("who=ana&draft=d2")).Body.String(), "your earlier reply"), true)
+	equal(t, b.post("/drafts/recall", fields("draft=d1&edit=1")).Header().Get("Location"), fillURL("form", "d1"))
+	equal(t, b.post("/fax/form/forward", fields("who=ana&draft=d2")).Code, http.StatusSeeOther)
+}
+
 func TestStaleFormAfterHandover(t *testing.T) {
 	c := newCluster(t)
 	b, form := c.browser(fax.Individual), fields("draft=d1&to=0301234567")

@@ -31,6 +31,20 @@ func (p viewerPage) Prepared() string {
 	return ""
 }
 
+// givenReply returns the ID of the user's reply to the fax that is with a colleague, unless the user has another draft.
+func (r *request) givenReply(p *viewerPage) string {
+	if len(p.Replies) == 0 || p.OwnReply() != "" {
+		return ""
+	}
+	all, _ := r.visit.HandedDrafts(r.Context()) // the desk refuses a second reply in any case
+	for _, d := range all {
+		if d.Handover.Is(fax.HandoverGiven) && d.Field("original") == p.ID {
+			return d.ID
+		}
+	}
+	return ""
+}
+
 // replyNotes returns the notes for a received fax, newest first.
 func (r *request) replyNotes(id string, replies []fax.Reply) (notes []replyNote) {
 	for _, reply := range replies {
@@ -81,7 +95,9 @@ func (r *request) describeReply(reply fax.Reply) (n replyNote) {
 	if n.Text = r.T("Copy faxed by %s: %s", reply.By, result); reply.Back {
 		n.Text = r.T("Faxed back by %s: %s", reply.By, result)
 	}
-	if own && reply.Back {
+	if reply.State == fax.Undone {
+		n.status = r.T("The reply failed")
+	} else if own && reply.Back {
 		n.status = r.T("You faxed it back: %s", result)
 	}
 	return n

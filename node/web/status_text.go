@@ -333,7 +333,7 @@ func notificationText(e fax.Event, l *locale.Locale) string {
 	case fax.EventFailed:
 		return l.T("Your fax to %s was not sent.", to)
 	case fax.EventComment:
-		return l.T("New comment by %s", e.Text) // Text begins with the author's name
+		return l.T("New comment by %s", e.Text) // Text is the author's name
 	case fax.EventConflict:
 		return l.T("Something done while %s was disconnected needs your attention. See your inbox.", e.Node)
 	case fax.EventAlarm:

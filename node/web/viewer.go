@@ -10,18 +10,19 @@ import (
 // viewerPage is the data of the viewer, which shows one fax: beside its list, alone, or for marking.
 type viewerPage struct {
 	*faxView
-	place    listPlace
-	From     string // URL of the list from which the fax was opened
-	ListName string
-	List     fax.List // in which the actions apply
-	Can      map[string]bool
-	MayFill  bool
-	Holders  []holderRow
-	PassOn   passOnForm
-	Parts    []answerLink
-	Answers  []answerLink
-	Replies  []replyNote
-	Original string // URL of the fax of which this one is a marked copy, if the user can see it
+	place      listPlace
+	From       string // URL of the list from which the fax was opened
+	ListName   string
+	List       fax.List // in which the actions apply
+	Can        map[string]bool
+	MayFill    bool
+	Holders    []holderRow
+	PassOn     passOnForm
+	Parts      []answerLink
+	Answers    []answerLink
+	GivenReply string // see request.givenReply
+	Replies    []replyNote
+	Original   string // URL of the fax of which this one is a marked copy, if the user can see it
 
 	Marking *markForm // only for "Fill in and sign"
 }
@@ -68,6 +69,7 @@ func (r *request) newViewer(id string, selected bool, place listPlace) (*viewerP
 	if f.Received {
 		replies, _ := r.visit.Replies(r.Context(), f.ID) // likewise
 		p.Replies = r.replyNotes(f.ID, replies)
+		p.GivenReply = r.givenReply(p)
 	}
 	return p, nil
 }

@@ -40,6 +40,9 @@ func (s standing) finished() (names []string) {
 }
 
 func (s standing) refusal() error {
+	if len(s.teams) == 0 && !s.own && fax.Names(s.fax.Assigned, s.account.Name) { // a deputy
+		return fax.Errorf(fax.NotAllowed, "You may not give this fax to others. To answer a colleague, write a comment.")
+	}
 	return fax.Errorf(fax.NotAllowed, "the account %s may not assign this fax; it needs the right %s", s.account.Name, fax.MayAssign)
 }
 

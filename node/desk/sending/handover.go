@@ -65,6 +65,9 @@ func HandWithOriginal(ctx context.Context, s Sending, id, colleague, note string
 	}
 	var refusal error
 	if give != nil && d.Original != "" {
+		if err := s.checkFirstReply(d, to); err != nil {
+			return err
+		}
 		refusal = give(d.Original, named)
 		if refusal != nil && fax.KindOf(refusal) != fax.NotAllowed { // the colleague may see the fax anyway
 			return refusal
@@ -75,6 +78,18 @@ func HandWithOriginal(ctx context.Context, s Sending, id, colleague, note string
 	}
 	c.Draft.Updated = max(access.Now(), d.Updated+1)
 	_, err = s.Propose(ctx, c)
+	return err
+}
+
+// checkFirstReply refuses d if the colleague still has an earlier reply of the caller's to the same fax, and
+// might send both.
+func (s Sending) checkFirstReply(d fax.Draft, to fax.Account) error {
+	all, err := s.allDrafts()
+	for _, other := range all {
+		if other.Original == d.Original && other.Handover.Is(fax.HandoverGiven) && other.Handover.Colleague == to.Name {
+			return fax.Errorf(fax.Invalid, "%s still has your earlier reply to this fax. Take it back under Drafts first.", to.PersonName())
+		}
+	}
 	return err
 }
 

@@ -70,9 +70,16 @@ async function report(request) {
   } catch (e) { sayFailure(e.message); }
 }
 
+// addTypedComment posts what the user has typed for the open fax, so that finishing the fax does not drop an answer.
+function addTypedComment() {
+  const form = one("#pane .comments form");
+  if (form?.text.value.trim()) form.requestSubmit();
+}
+
 // act applies an action to the faxes with the given ids.
 export function act(action, ids) {
   if (!ids.length) return;
+  if (action === "done" && ids.includes(one("#pane")?.dataset.fax)) addTypedComment();
   report(send(action, ids, [listField()]));
   const refused = !selected().length && one(".panes:not([inert]) .viewer") && !one(`#pane [value=${action}]`); // the response says why
   advance(!refused && action, ids);
@@ -108,6 +115,7 @@ export function select(row, on = !box(row)?.checked) {
 document.addEventListener("change", showCount);
 document.addEventListener("click", e => {
   const row = e.target.closest(".row"), button = e.target.closest("button");
+  if (button?.id === "fax-back") addTypedComment();
   if (button?.dataset.select) selectAll(button.dataset.select === "all");
   if (button?.name === "do" && e.detail > 1) e.preventDefault(); // the second click would hit the next fax
   if (button?.matches("#selection [formaction]") && selected().length > maxFaxes) {

@@ -22,8 +22,8 @@ type Activity struct {
 	Values *ActivityValues `msgpack:"v,omitempty" json:"values,omitempty"`
 }
 
-// Person identifies the holder of an account, also after its name has been reused.
-type Person struct {
+// Participant identifies the holder of an account, also after its name has been reused.
+type Participant struct {
 	Account  string `msgpack:"a" json:"account"`                       // the sign-in name
 	ID       uint64 `msgpack:"i" json:"id"`                            // tells apart the accounts that have had this name
 	FullName string `msgpack:"n,omitempty" json:"full_name,omitempty"` // at the time of the entry
@@ -31,24 +31,24 @@ type Person struct {
 
 // ActivityValues holds the content of an activity entry for programs and reports.
 type ActivityValues struct {
-	Actor  Person   `msgpack:"w,omitempty" json:"actor,omitzero"`   // omitted for an automatic action
-	People []Person `msgpack:"p,omitempty" json:"people,omitempty"` // those whom the action concerns; of a call, the sender
-	Number string   `msgpack:"n,omitempty" json:"number,omitempty"` // the other party of a new fax or a call
-	Pages  int      `msgpack:"g,omitempty" json:"pages,omitempty"`  // the pages that the other party has after a call
-	Copy   string   `msgpack:"c,omitempty" json:"copy,omitempty"`   // the ID of the fax that was made from the object
-	Target string   `msgpack:"t,omitempty" json:"target,omitempty"` // the address to which a received fax is delivered
+	Actor  Participant   `msgpack:"w,omitempty" json:"actor,omitzero"`   // omitted for an automatic action
+	People []Participant `msgpack:"p,omitempty" json:"people,omitempty"` // those whom the action concerns; of a call, the sender
+	Number string        `msgpack:"n,omitempty" json:"number,omitempty"` // the other party of a new fax or a call
+	Pages  int           `msgpack:"g,omitempty" json:"pages,omitempty"`  // the pages that the other party has after a call
+	Copy   string        `msgpack:"c,omitempty" json:"copy,omitempty"`   // the ID of the fax that was made from the object
+	Target string        `msgpack:"t,omitempty" json:"target,omitempty"` // the address to which a received fax is delivered
 }
 
 // Actor returns the person who acted. It is zero for an automatic action, and for an entry without values.
-func (a Activity) Actor() Person {
+func (a Activity) Actor() Participant {
 	if a.Values == nil {
-		return Person{}
+		return Participant{}
 	}
 	return a.Values.Actor
 }
 
 // People returns those whom the action concerns, apart from its actor.
-func (a Activity) People() []Person {
+func (a Activity) People() []Participant {
 	if a.Values == nil {
 		return nil
 	}

@@ -247,7 +247,7 @@ func within(f fax.ActivityFilter, key []byte) bool {
 
 // MatchesActivity reports whether a passes f, apart from the range of entry numbers.
 func MatchesActivity(f fax.ActivityFilter, a fax.Activity) bool {
-	selected := func(p fax.Person) bool { return fax.Fold(p.Account) == fax.Fold(f.Account) }
+	selected := func(p fax.Participant) bool { return fax.Fold(p.Account) == fax.Fold(f.Account) }
 	switch {
 	case f.Account != "" && !actedAs(a.Who, f.Account) && fax.Fold(a.Object) != fax.Fold(f.Account) &&
 		!slices.ContainsFunc(a.People(), selected):

@@ -17,8 +17,8 @@ var accountActions = strings.Fields(`
 	join-department leave-department set-default-department set-deputy end-deputy report-disclosures`)
 
 // person returns the identity of an account for the activity record.
-func (d *draft) person(o owner) fax.Person {
-	p := fax.Person{Account: o.Name, ID: o.Born}
+func (d *draft) person(o owner) fax.Participant {
+	p := fax.Participant{Account: o.Name, ID: o.Born}
 	if r := load[accountRecord](d, inAccounts, fax.Fold(o.Name)); r != nil && r.Born == o.Born {
 		p.FullName = r.Account.PersonName()
 	}

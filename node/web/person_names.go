@@ -32,7 +32,7 @@ func (r *request) withPersonNames(e fax.Activity) fax.Activity {
 	accounts, _, _ := strings.Cut(rest, ";")
 	names := strings.Split(accounts, ", ")
 	for i, account := range names {
-		if k := slices.IndexFunc(e.People(), func(p fax.Person) bool { return fax.Fold(p.Account) == fax.Fold(account) }); k >= 0 {
+		if k := slices.IndexFunc(e.People(), func(p fax.Participant) bool { return fax.Fold(p.Account) == fax.Fold(account) }); k >= 0 {
 			names[i] = cmp.Or(e.People()[k].FullName, account)
 		}
 	}

@@ -35,7 +35,7 @@ func namedWard(rights fax.Rights) *fakeDesk {
 		return []fax.Comment{{By: "aberg", Text: "Filed"}}, nil
 	}
 	d.on.History = func(context.Context, string) ([]fax.Activity, error) {
-		values := &fax.ActivityValues{People: []fax.Person{{Account: "aberg", FullName: "Anna Berg"}}}
+		values := &fax.ActivityValues{People: []fax.Participant{{Account: "aberg", FullName: "Anna Berg"}}}
 		return []fax.Activity{{Who: "aberg", What: "assign", Detail: "to ben, aberg; department ward", Values: values}}, nil
 	}
 	d.on.OpenReading = func(context.Context, string) (fax.ReadingState, *fax.Reading, error) {

@@ -94,7 +94,7 @@ func New(o Office) *Office {
 		}
 	}
 	o.stale, o.refused = budget.New(StaleBurst, StaleEvery), budget.New(RefusedBurst, RefusedEvery)
-	o.disclosures = NewRecorder(o.Node, o.Cluster, o.Ledger)
+	o.disclosures = NewRecorder(o.Node, o.Cluster).Identifying(o.Ledger.Identify)
 	return &o
 }
 

@@ -17,9 +17,8 @@ type committer interface {
 
 // NewRecorder returns a recorder that queues its entries on the node's disk. If that is full, the
 // other nodes may still commit them.
-func NewRecorder(node string, c committer, l *ledger.Ledger) *disclosure.Recorder {
+func NewRecorder(node string, c committer) *disclosure.Recorder {
 	return &disclosure.Recorder{Node: node, Store: func(a fax.Activity) error {
-		a = l.Identify(a)
 		var note ledger.Command = ledger.Note{Activity: a}
 		if activity.IsListing(a.What) && len(a.Detail) > fax.MaxReason {
 			note = ledger.NoteListing{Activity: a}

@@ -99,3 +99,8 @@ func (r *repeats) add(who fax.Account, how Way, id string) {
 	}
 	r.current[repeatKey(who, how, id)] = time.Now().Add(how.period)
 }
+
+// Identifying returns a recorder like r that has identify add the people to each entry.
+func (r *Recorder) Identifying(identify func(fax.Activity) fax.Activity) *Recorder {
+	return &Recorder{Node: r.Node, Store: func(a fax.Activity) error { return r.Store(identify(a)) }}
+}

@@ -53,7 +53,7 @@ func (r Resets) Insert(rows []Row) []Row {
 	added := map[uint64]bool{}
 	for _, row := range rows {
 		for _, reset := range slices.Backward(r[accountOf(row.Who)]) {
-			namesake := func(p fax.Person) bool { return p.ID != row.Actor().ID }
+			namesake := func(p fax.Participant) bool { return p.ID != row.Actor().ID }
 			if !row.needsLogin() || reset.At > row.At || slices.ContainsFunc(reset.People(), namesake) {
 				continue
 			}

@@ -65,7 +65,7 @@ type Outbox struct {
 func Open(cfg Config) (_ *Outbox, err error) {
 	c := cfg.Cluster
 	o := &Outbox{Config: cfg, spooler: delivery.Spooler{Node: c.Name()}, lastUp: map[string]time.Time{}}
-	recorder := access.NewRecorder(c.Name(), c, c.Ledger())
+	recorder := access.NewRecorder(c.Name(), c).Identifying(c.Ledger().Identify)
 	o.runner, err = delivery.Open(delivery.Config{
 		Node:     c.Name(),
 		Cluster:  o,

@@ -68,7 +68,7 @@ func TestScanReadsOnlyTheSegmentsOfAFax(t *testing.T) {
 
 func TestSegmentKeepsValues(t *testing.T) {
 	r := newRecord(t)
-	actor := fax.Person{Account: "ann", ID: 7, FullName: "Ward\tClerk"}
+	actor := fax.Participant{Account: "ann", ID: 7, FullName: "Ward\tClerk"}
 	for _, values := range []*fax.ActivityValues{nil, {Actor: actor}, nil} { // the first as from release 0.6
 		r.do(ledger.Note{Activity: fax.Activity{At: r.start, Who: "ann", Node: "north", What: "view", Object: "f", Values: values}})
 	}

@@ -23,7 +23,9 @@ func Movable(v *settings.Values, read func(name string) (string, error)) (sectio
 		switch {
 		case !k.Shared, isLine(s.Section) && v.Text(s.Section, "TYPE") != sipline.Kind.Type:
 			continue
-		case k.Name == "SIPPORT", k.Name == "DIALPREFIX" && phone.HasSecret(phone.MarkPrefix(s.Value)): // chosen for this machine; a PIN
+		case k.Name == "SIPPORT" && s.Origin != settings.DefaultOrigin: // chosen for this machine; the default must outrank a stored port
+			continue
+		case k.Name == "DIALPREFIX" && phone.HasSecret(phone.MarkPrefix(s.Value)): // a PIN
 			continue
 		case k.FileKey != "":
 			var file string

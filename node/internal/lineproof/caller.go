@@ -163,7 +163,8 @@ func (c *caller) awaitChannel(ctx context.Context) (channel fax.LineState, free 
 		if (channel.State == lines.Free || channel.State == lines.AnswerOnly) && c.trunkReady(channel.Name) {
 			return channel, true
 		}
-		down := channel.State == lines.Down && channel.Fault != lines.FaultConnecting
+		opening := c.line.Trunk != nil && (channel.Fault == "" || channel.Fault == lines.FaultConnecting)
+		down := channel.State == lines.Down && !opening
 		if down || time.Now().After(end) || pause.For(ctx, pollInterval) != nil {
 			return channel, false
 		}

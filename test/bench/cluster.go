@@ -28,7 +28,7 @@ const (
 const maxSubmitters = 128
 
 // clusterParts lists the values of -parts.
-var clusterParts = []string{"submit", "growth", "leader", "takeover", "start"}
+var clusterParts = []string{"submit", "cost", "growth", "leader", "takeover", "start"}
 
 // clusterBench holds the options of the cluster benchmark.
 type clusterBench struct {
@@ -37,6 +37,7 @@ type clusterBench struct {
 	nodes   []int         // cluster sizes for submissions
 	clients []int         // numbers of submitting clients
 	peers   []string      // viaSendfax, viaHfaxd
+	rate    int           // submissions a second, for the cost part
 	jobs    int           // for the growth part
 	kills   int
 	records int
@@ -53,6 +54,7 @@ func measureCluster(args []string, out io.Writer) (bars []bar, err error) {
 	flags.Func("nodes", "cluster sizes for submissions (default 3,1)", numbersUpTo(&b.nodes, len(nodeNames)))
 	flags.Func("clients", "numbers of submitting clients (default 1,16,64)", numbersUpTo(&b.clients, maxSubmitters))
 	peers := flags.String("peers", viaSendfax+","+viaHfaxd, "comma-separated ways of submitting to HylaFAX; empty for none")
+	flags.IntVar(&b.rate, "rate", 100, "submissions a second at which processor time is compared with HylaFAX")
 	flags.IntVar(&b.jobs, "jobs", 20_000, "number of submissions for the growth benchmark")
 	flags.IntVar(&b.kills, "kills", 20, "how many times to kill the leader")
 	flags.IntVar(&b.records, "records", 1_000_000, "number of fax records for the start benchmark")
@@ -73,8 +75,8 @@ func measureCluster(args []string, out io.Writer) (bars []bar, err error) {
 			return nil, fmt.Errorf("unknown peer %q; choose from %s, %s", p, viaSendfax, viaHfaxd)
 		}
 	}
-	if flags.NArg() > 0 || b.slice <= 0 || b.kills < 1 || b.records < 1 || b.jobs < 10 {
-		return nil, errors.New("want no arguments, at least 10 jobs, and a slice, kills and records above 0")
+	if flags.NArg() > 0 || b.slice <= 0 || b.rate < 1 || b.kills < 1 || b.records < 1 || b.jobs < 10 {
+		return nil, errors.New("want no arguments, at least 10 jobs, and a slice, rate, kills and records above 0")
 	}
 	if b.dir, err = os.MkdirTemp("", "bench-cluster-"); err != nil {
 		return nil, err
@@ -116,6 +118,8 @@ func (b *clusterBench) barsOf(part string) (bars []bar) {
 	switch part {
 	case "submit":
 		bars = b.submitBars()
+	case "cost":
+		bars = []bar{{Name: costName, Bar: maxCost}}
 	case "growth":
 		bars = []bar{{Name: timeGrowthName, Bar: maxTimeGrowth}, {Name: memoryGrowthName, Bar: maxMemoryGrowth}}
 	case "leader":
@@ -146,6 +150,8 @@ func (b *clusterBench) measure(ctx context.Context, part string) ([]bar, error) 
 	switch part {
 	case "submit":
 		return b.submit(ctx)
+	case "cost":
+		return b.cost(ctx)
 	case "growth":
 		return b.growth(ctx)
 	case "start":

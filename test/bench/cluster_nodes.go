@@ -57,13 +57,19 @@ func buildNode(dir string) (string, error) {
 	return program, nil
 }
 
-// nodeNames lists the nodes of the largest cluster.
+// nodeNames lists the nodes that startCluster can start.
 var nodeNames = [...]string{"north", "south", "west"}
 
 // startCluster creates and starts a cluster of size nodes in the directory dir/part. Each node
 // has one simulated line.
-func startCluster(ctx context.Context, dir, part, program string, size int) (_ *nodes, err error) {
+func startCluster(ctx context.Context, dir, part, program string, size int) (*nodes, error) {
 	c := &nodes{dir: filepath.Join(dir, part), program: program}
+	return c.create(ctx, nodeNames[:size], 30, nil)
+}
+
+// create sets up and starts the named nodes, and returns c. Their lines run speed times faster than real
+// ones. prepare, if not nil, is called before a node's first start.
+func (c *nodes) create(ctx context.Context, names []string, speed int, prepare func(*benchNode) error) (_ *nodes, err error) {
 	c.ip = fmt.Sprintf("127.%d.%d.1", 64+os.Getpid()>>8&63, os.Getpid()&255)
 	defer func() {
 		if err != nil {
@@ -76,14 +82,14 @@ func startCluster(ctx context.Context, dir, part, program string, size int) (_ *
 	if err := os.WriteFile(filepath.Join(c.dir, "admin.pw"), []byte(benchPassword+"\n"), 0o600); err != nil {
 		return nil, err
 	}
-	exchange := c.ip + ":7499"
-	if c.exchange, err = c.run("exchange", "--listen", exchange, "--speed", "30"); err != nil {
+	exchange := c.exchangeAddress()
+	if c.exchange, err = c.run("exchange", "--listen", exchange, "--speed", fmt.Sprint(speed)); err != nil {
 		return nil, err
 	}
 	if err := c.exchange.wait(ctx, "simulated telephone exchange on", nodeReady); err != nil {
 		return nil, err
 	}
-	for i, name := range nodeNames[:size] {
+	for i, name := range names {
 		n := &benchNode{name: name, clients: fmt.Sprintf("%s:%d", c.ip, 7488+100*i), number: fmt.Sprintf("030%d", i+1)}
 		c.all = append(c.all, n)
 		args := []string{"--data", name, "--name", name, "--listen", fmt.Sprintf("%s:%d", c.ip, 7487+100*i),
@@ -96,12 +102,19 @@ func startCluster(ctx context.Context, dir, part, program string, size int) (_ *
 		if err := c.tool(ctx, args...); err != nil {
 			return nil, err
 		}
+		if prepare != nil {
+			if err := prepare(n); err != nil {
+				return nil, err
+			}
+		}
 		if err := c.up(ctx, n); err != nil {
 			return nil, err
 		}
 	}
 	return c, c.settled(ctx)
 }
+
+func (c *nodes) exchangeAddress() string { return c.ip + ":7499" }
 
 // tool runs a faxmeshd command and waits for it.
 func (c *nodes) tool(ctx context.Context, args ...string) error {
@@ -131,7 +144,9 @@ func (c *nodes) up(ctx context.Context, n *benchNode) (err error) {
 	return n.proc.wait(ctx, "ready: ", nodeReady)
 }
 
-// settled waits until all nodes are alive and voters.
+const maxVoters = 5
+
+// settled waits until all nodes, or maxVoters of them, are alive and voters.
 func (c *nodes) settled(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, nodeReady)
 	defer cancel()
@@ -146,7 +161,7 @@ func (c *nodes) settled(ctx context.Context) error {
 				}
 			}
 		}
-		if votes == len(c.all) {
+		if votes == min(len(c.all), maxVoters) {
 			return nil
 		}
 		select {

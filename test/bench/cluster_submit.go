@@ -42,10 +42,9 @@ func loadName(nodes, clients int) string {
 	return fmt.Sprintf("submits/s, %d-node cluster, %d clients", nodes, clients)
 }
 
-// minRatio holds the targets. The other comparisons are reported for information.
+// minRatio holds the targets. The other comparisons are reported for information: several nodes
+// share this machine's cores, so the cost part compares their processor time instead.
 var minRatio = map[comparison]float64{
-	{3, 16, viaSendfax}: 1, {3, 64, viaSendfax}: 3,
-	{3, 16, viaHfaxd}: 0.8, {3, 64, viaHfaxd}: 0.8,
 	{1, 16, viaHfaxd}: 1.2, {1, 64, viaHfaxd}: 1.2,
 }
 

@@ -32,6 +32,30 @@ func TestDensePage(t *testing.T) {
 	}
 }
 
+func TestParseStat(t *testing.T) {
+	pid, parent, got := parseStat("71 (a) b) S 70 1 1 0 -1 0 9 9 0 0 100 20 300 4 20 0")
+	if pid != 71 || parent != 70 || got != (processTime{1200 * time.Millisecond, 3040 * time.Millisecond}) {
+		t.Errorf("process %d of %d has used %+v", pid, parent, got)
+	}
+	if pid, _, _ := parseStat(""); pid != 0 {
+		t.Errorf("an empty file describes process %d", pid)
+	}
+}
+
+func TestRateMustBeSustained(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		for took, sustained := range map[time.Duration]bool{100 * time.Millisecond: true, 200 * time.Millisecond: false} {
+			err := atRate(t.Context(), 400, 100, func(context.Context, int) error {
+				time.Sleep(took)
+				return nil
+			})
+			if (err == nil) != sustained {
+				t.Errorf("with submissions of %v: %v", took, err)
+			}
+		}
+	})
+}
+
 func TestPercentile(t *testing.T) {
 	var times []time.Duration
 	for n := range 20 {

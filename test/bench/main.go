@@ -2,6 +2,7 @@
 // the results with the project's targets, called bars.
 //
 //	go run ./test/bench book [-json] [-entries 223000]
+//	go run ./test/bench capacity [-json] [-parts office,no-ocr,webhook] [-nodes 1,3,6] [-faxes 20] [-program faxmeshd]
 //	go run ./test/bench codec [-json] [-rounds 5] [-slice 20ms]
 //	go run ./test/bench line [-json]
 //	go run ./test/bench t38 [-json] [-calls 10] [-rounds 5]
@@ -19,7 +20,7 @@
 //	go run ./test/bench search [-json] [-pages 1000000] [-searches 60] [-rounds 3]
 //	go run ./test/bench sites [-json] [-rows 1,2,3,4,5,6] [-tcp bbr,reno] [-program faxmeshd]
 //	go run ./test/bench web [-json] [-faxes 1000000] [-browsers 200] [-requests 300]
-//	go run ./test/bench cluster [-json] [-parts submit,growth,leader,takeover,start] [-nodes 3,1] [-clients 1,16,64]
+//	go run ./test/bench cluster [-json] [-parts submit,cost,growth,leader,takeover,start] [-nodes 3,1] [-clients 1,16,64]
 //
 // With -quick, a benchmark runs at a size that takes less than a minute.
 //
@@ -46,6 +47,7 @@ func benches() map[string]bench {
 	return map[string]bench{
 		"book":       measureBook,
 		"calls":      measureCalls,
+		"capacity":   measureCapacity,
 		"cluster":    measureCluster,
 		"codec":      codecAndPhotograph,
 		"documents":  measureDocuments,
@@ -69,6 +71,8 @@ func benches() map[string]bench {
 // quickArgs holds the options that -quick stands for. The benchmarks without an entry
 // take less than a minute at their default size.
 var quickArgs = map[string]string{
+	"capacity": "-parts no-ocr -nodes 1,6 -faxes 5",
+
 	"cluster": "-parts submit -slice 1s -clients 16,64 -peers hfaxd",
 
 	"documents": "-letters 6 -letter-rounds 1 -pages 20 -many 100 -rounds 1",

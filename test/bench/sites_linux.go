@@ -59,7 +59,7 @@ func measureSites(args []string, out io.Writer) (bars []bar, err error) {
 		return nil, errors.New("-branches must be from 2 to 99")
 	}
 	if dir := os.Getenv(sitesDir); dir != "" {
-		return nil, o.runInside(dir, out)
+		return nil, o.runInside(dir, out, (*wan).measure)
 	}
 	dir, err := os.MkdirTemp("", "bench-sites-")
 	if err != nil {
@@ -104,12 +104,12 @@ func sitesInSandbox(parent string, args []string) ([]bar, error) {
 }
 
 // runInside writes the result to dir. The nodes end with the sandbox.
-func (o sitesOptions) runInside(dir string, out io.Writer) error {
+func (o sitesOptions) runInside(dir string, out io.Writer, measure func(*wan, context.Context) error) error {
 	ctx, cancel := context.WithTimeout(context.Background(), sitesTimeout)
 	defer cancel()
 	w := &wan{sitesOptions: o, cluster: nodes{dir: dir, program: o.program}, wire: netlab.NewWire(1), out: out, begun: time.Now()}
 	var r result
-	if err := errors.Join(w.measure(ctx), w.saveLogs()); err != nil {
+	if err := errors.Join(measure(w, ctx), w.saveLogs()); err != nil {
 		r.Error = err.Error()
 	}
 	r.Bars = w.bars

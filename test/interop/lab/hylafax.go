@@ -94,6 +94,16 @@ func StartHylaFAX(ctx context.Context, dir string) (_ *HylaFAX, err error) {
 	return h, err
 }
 
+// PIDs returns the process IDs of the daemons.
+func (h *HylaFAX) PIDs() (pids []int) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	for _, p := range h.daemons {
+		pids = append(pids, p.cmd.Process.Pid)
+	}
+	return pids
+}
+
 // SchedulerListens reports whether faxq has opened its FIFO. Until then, clients fail.
 func (h *HylaFAX) SchedulerListens() bool {
 	f, err := os.OpenFile(h.spool.path("FIFO"), os.O_WRONLY|syscall.O_NONBLOCK, 0)

@@ -22,5 +22,13 @@ func (c *Cluster) learnLink(node string, published []byte) {
 func (c *Cluster) measureLink(ctx context.Context) {
 	g := c.gossip.Load()
 	c.connectivity.SetMembers(c.sites())
-	connectivity.Meter{Name: c.id.Name, Table: &c.connectivity, Sites: c.sites, Others: c.table.Others, Echo: g.Echo, Publish: g.SetMeta}.Run(ctx)
+	connectivity.Meter{
+		Name:    c.id.Name,
+		Table:   &c.connectivity,
+		Sites:   c.sites,
+		Others:  c.table.Others,
+		Echo:    g.Echo,
+		Publish: g.SetMeta,
+		Limit:   c.rateLimit.Load,
+	}.Run(ctx)
 }

@@ -8,7 +8,8 @@ import (
 
 // traits describes a member for the placement of copies.
 func (c *Cluster) traits(node string) replica.Traits {
-	t := replica.Traits{Grade: c.grade(node), OwnSite: c.table.OwnSite(node)}
+	link := c.Links()[node]
+	t := replica.Traits{Grade: link.BulkGrade(), Distant: link.Grade > 0, OwnSite: c.table.OwnSite(node)}
 	load, _ := c.table.Load(node)
 	for level := range diskspace.Full + 1 {
 		if load.Room == level.String() || load.Room == presence.NoRoom {

@@ -72,7 +72,10 @@ func (r *Replica) follow(ctx context.Context, t *transfer) bool {
 // connected nodes come last.
 func (r *Replica) nearestFirst(hash string, nodes []string) []string {
 	p, ranked := r.placement(), rank(hash, nodes)
-	slices.SortStableFunc(ranked, func(a, b string) int { return cmp.Compare(p.traits[a].Grade, p.traits[b].Grade) })
+	slices.SortStableFunc(ranked, func(a, b string) int {
+		t, u := p.traits[a], p.traits[b]
+		return cmp.Or(cmp.Compare(t.Grade, u.Grade), cmp.Compare(b2i(t.Distant), b2i(u.Distant)))
+	})
 	near := slices.DeleteFunc(slices.Clone(ranked), func(n string) bool { return p.site(n) != p.home })
 	return append(near, except(ranked, near...)...)
 }

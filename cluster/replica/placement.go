@@ -10,7 +10,8 @@ import (
 
 // Traits describes how well a node suits as the place for a copy. The zero value is the best.
 type Traits struct {
-	Grade   int // of its link: 0 for the best connected nodes, and higher for slower ones
+	Grade   int  // of its link: 0 for broad links and the best ones, and higher for slower ones
+	Distant bool // other nodes respond sooner, which matters only for fetching
 	Room    diskspace.Level
 	OwnSite bool // it keeps no copies for other sites
 }

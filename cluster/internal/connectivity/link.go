@@ -18,6 +18,12 @@ const (
 	thinRate = 5e6 / 8
 )
 
+// Limits of a broad link. The round trip is limited because a submission waits for its second copy.
+const (
+	broadRate      = 10e6 / 8 // bytes a second
+	broadRoundTrip = 150 * time.Millisecond
+)
+
 // Parameters of grading.
 const (
 	pageSize  = 32_000                // bytes; weighs the rate against the round trip
@@ -30,6 +36,9 @@ type Link struct {
 	Rate      int64         `json:"rate"` // towards that site, in bytes a second
 	Second    time.Duration `json:"rtt2"` // round trip to the next site, which a quorum of five needs
 	Grade     int           `json:"-"`    // 0 for the best-connected nodes; higher is worse
+
+	// Broad means that the link can carry documents for other sites, whatever its grade. Release 0.6 never sets it.
+	Broad bool `json:"broad,omitempty"`
 }
 
 // Measured reports whether the node has published its figures. Release 0.5 does not.
@@ -37,6 +46,19 @@ func (l Link) Measured() bool { return l.Rate > 0 }
 
 // Thin reports whether the link is poor, by comparison or absolutely, and should be spared.
 func (l Link) Thin() bool { return l.Grade > 0 || l.Measured() && l.Rate < thinRate }
+
+// BulkGrade is the grade for storing and reading documents, which needs bandwidth more than a short round trip.
+func (l Link) BulkGrade() int {
+	if l.Broad {
+		return 0
+	}
+	return l.Grade
+}
+
+// isBroad returns the value of Broad under a site's rate limit, which is 0 if there is none.
+func (l Link) isBroad(limit int64) bool {
+	return min(l.Rate, cmp.Or(limit, l.Rate)) >= broadRate && l.Second <= broadRoundTrip
+}
 
 // delays returns the time to send a page to the best site and to the next one.
 func (l Link) delays() [2]time.Duration {

@@ -34,6 +34,7 @@ type Meter struct {
 	Others  func() []string          // live peers
 	Echo    func(ctx context.Context, node string, padding int) (time.Duration, bool)
 	Publish func([]byte) // leads to Table.Learn on every node
+	Limit   func() int64 // the site's rate limit in bytes a second, or 0
 }
 
 // path holds the measurements to one peer.
@@ -60,12 +61,16 @@ func (m Meter) Run(ctx context.Context) {
 			}
 		}
 		m.probe(ctx, live)
+		before := published
 		switch l := estimate(paths); {
 		case !l.Measured() || published.Measured() && !l.beats(published) && !published.beats(l):
 			upheld = time.Now()
 		case !published.Measured() || l.beats(published) || time.Since(upheld) > confirmTime:
 			published, upheld = l, time.Now()
-			encoded, _ := json.Marshal(l) // cannot fail
+		}
+		published.Broad = published.isBroad(m.Limit())
+		if published != before {
+			encoded, _ := json.Marshal(published) // cannot fail
 			m.Publish(encoded)
 		}
 	}

@@ -17,10 +17,11 @@ import (
 type access struct{ up, down, delay float64 }
 
 var kinds = map[byte]access{
-	'F': {100, 100, 2},  // fast
-	'D': {100, 100, 50}, // distant
-	'B': {1, 8, 20},     // branch
-	'N': {2, 2, 1},      // near but thin
+	'F': {100, 100, 2},   // fast
+	'D': {100, 100, 50},  // distant
+	'S': {100, 100, 300}, // satellite
+	'B': {1, 8, 20},      // branch
+	'N': {2, 2, 1},       // near but thin
 }
 
 // network runs a Meter for each word of a layout. The word is the node's site, and its first letter
@@ -28,6 +29,7 @@ var kinds = map[byte]access{
 type network struct {
 	Table
 	queue atomic.Int64 // time.Duration; on the line of the first node
+	limit atomic.Int64 // of every site
 }
 
 func start(t *testing.T, layout string, jitter time.Duration) *network {
@@ -41,6 +43,7 @@ func start(t *testing.T, layout string, jitter time.Duration) *network {
 		var echoes atomic.Uint64
 		go Meter{
 			Name: name, Table: &n.Table, Sites: func() map[string]string { return sites }, Others: func() []string { return others },
+			Limit:   n.limit.Load,
 			Publish: func(b []byte) { n.Learn(name, b) },
 			Echo: func(_ context.Context, to string, padding int) (time.Duration, bool) {
 				took := time.Duration(rand.New(rand.NewPCG(echoes.Add(1), 0)).Float64() * float64(jitter))
@@ -87,6 +90,32 @@ func TestLayouts(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestBroadLinks(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n := start(t, "F1 F2 F3 D1 B1 N1 S1", time.Millisecond)
+		want := func(when, want string) {
+			t.Helper()
+			got := ""
+			for _, node := range slices.Sorted(maps.Keys(n.Links())) {
+				got += fmt.Sprint(min(n.Links()[node].BulkGrade(), 1))
+			}
+			if got != want {
+				t.Errorf("%s: got %s, want %s: %v", when, got, want, n.Links())
+			}
+		}
+		time.Sleep(5 * time.Minute)
+		want("without a limit", "0000111")
+		n.limit.Store(600_000 / 8)
+		time.Sleep(time.Minute)
+		want("with a rate limit", "0001111")
+		n.limit.Store(0)
+		time.Sleep(time.Minute)
+		want("after the limit", "0000111")
+		n.Learn("d", []byte(`{"rate":12500000,"rtt":104000000,"rtt2":104000000}`))
+		want("with release 0.6 at the distant site", "0001111")
+	})
 }
 
 func TestOnlyLastingDelayCounts(t *testing.T) {

@@ -8,6 +8,7 @@ import (
 	"io"
 	"os"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
@@ -24,23 +25,47 @@ type result struct {
 	receiver receiver
 }
 
-func (r *Runner) attempt(ctx context.Context, k Kind, c choice, t retryState, to receiver) result {
-	log := r.cfg.Log.With("kind", c.Kind, "to", c.To(), "fax", c.Fax())
-	var o ledger.Outcome
-	var fault error
-	started := time.Now()
-	switch {
-	case t.response != "":
-		o.Text = t.response
-	case !k.serves(c.Target()):
-		fault = Permanent(fmt.Errorf("node %s is not configured to deliver to %s %s", r.cfg.Node, c.Kind, c.To()))
-	case c.giveUp:
-		fault = to.fault
-	case c.Destination.Name != "":
-		o.Text, fault = r.forward(ctx, k, c.Delivery)
-	default:
-		o.Text, fault = r.deliverOnce(ctx, k, c.Delivery)
+// seriesTime is how long a series may start deliveries. It bounds the time until a change of the
+// queue, such as a cancellation, takes effect.
+const seriesTime = 200 * time.Millisecond
+
+// attemptSeries makes deliveries to one receiver, one after the other, until one fails. Their outcomes are
+// recorded meanwhile, so that they share commits. It returns a result for each attempt, and at least one.
+func (r *Runner) attemptSeries(ctx context.Context, k Kind, series []choice, to receiver) []result {
+	results := make([]result, len(series))
+	var recording sync.WaitGroup
+	defer recording.Wait()
+	begun := time.Now()
+	for i, c := range series {
+		started := time.Now()
+		response, fault := r.attempt(ctx, k, c, to)
+		recording.Go(func() { results[i] = r.conclude(ctx, k, c, to, started, response, fault) })
+		deposed := r.cfg.Leads != nil && !r.cfg.Leads()
+		if fault != nil || ctx.Err() != nil || deposed || time.Since(begun) >= seriesTime {
+			return results[:i+1]
+		}
 	}
+	return results
+}
+
+func (r *Runner) attempt(ctx context.Context, k Kind, c choice, to receiver) (response string, fault error) {
+	switch {
+	case c.try.response != "":
+		return c.try.response, nil
+	case !k.serves(c.Target()):
+		return "", Permanent(fmt.Errorf("node %s is not configured to deliver to %s %s", r.cfg.Node, c.Kind, c.To()))
+	case c.giveUp:
+		return "", to.fault
+	case c.Destination.Name != "":
+		return r.forward(ctx, k, c.Delivery)
+	}
+	return r.deliverOnce(ctx, k, c.Delivery)
+}
+
+// conclude records the outcome of an attempt, and offers a failed delivery to other nodes.
+func (r *Runner) conclude(ctx context.Context, k Kind, c choice, to receiver, started time.Time, response string, fault error) result {
+	log := r.cfg.Log.With("kind", c.Kind, "to", c.To(), "fax", c.Fax())
+	o, t := ledger.Outcome{Text: response}, c.try
 	if ctx.Err() != nil {
 		return result{c.Delivery, t, to}
 	}

@@ -68,6 +68,8 @@ type Config struct {
 	Kinds map[string]Kind // by name, in addition to printers and webhooks
 	// Disclose, if set, records that a delivery hands out content of its fax. An error fails the attempt.
 	Disclose func(ledger.Delivery) error
+	// Leads, if set, reports whether this node still delivers events to destinations. It is checked between the events of a series.
+	Leads func() bool
 }
 
 // Runner processes the delivery queue until it is closed.
@@ -76,7 +78,7 @@ type Runner struct {
 	kinds    map[string]Kind
 	cancel   context.CancelFunc
 	done     sync.WaitGroup
-	results  chan result
+	results  chan []result
 	failures sync.Map // until when this node declines a target, by fax.Target.String
 
 	// Owned by the run goroutine:
@@ -98,7 +100,15 @@ func Open(cfg Config) (*Runner, error) {
 	kinds := map[string]Kind{fax.KindPrinter: printers(cfg.Program, cfg.Scratch), fax.KindWebhook: webhooks}
 	maps.Copy(kinds, cfg.Kinds)
 	ctx, cancel := context.WithCancel(context.Background())
-	r := &Runner{cfg: cfg, kinds: kinds, cancel: cancel, results: make(chan result), tries: map[string]retryState{}, receivers: map[string]receiver{}, running: map[string]int{}}
+	r := &Runner{
+		cfg:       cfg,
+		kinds:     kinds,
+		cancel:    cancel,
+		results:   make(chan []result),
+		tries:     map[string]retryState{},
+		receivers: map[string]receiver{},
+		running:   map[string]int{},
+	}
 	if cfg.Network != nil {
 		r.serve()
 	}
@@ -127,12 +137,12 @@ func (r *Runner) run(ctx context.Context, changed <-chan struct{}) {
 			select {
 			case <-again.C:
 			case got := <-r.results:
-				r.handleResult(got)
+				r.handleResults(got)
 			case <-ctx.Done():
 			}
 		case <-again.C:
 		case got := <-r.results:
-			r.handleResult(got)
+			r.handleResults(got)
 		case <-ctx.Done():
 		}
 		if again.Stop(); ctx.Err() != nil {
@@ -172,19 +182,21 @@ func (r *Runner) round(ctx context.Context) (wait time.Duration) {
 				r.tries[d.Key()] = restoreState(to, d)
 			}
 		}
-		c := k.choose(list, r.tries, state, time.Now())
-		if !c.deliver {
-			wait = min(wait, c.wait)
+		series, next := k.choose(list, r.tries, state, time.Now())
+		if len(series) == 0 {
+			wait = min(wait, next)
 			continue
 		}
 		state.busy = true
-		r.running[c.Kind]++
+		r.running[series[0].Kind]++
 		r.receivers[to] = state
-		before := r.tries[c.Key()]
-		c.unsent = slices.DeleteFunc(list, func(d ledger.Delivery) bool { return r.tries[d.Key()].response != "" })
+		unsent := slices.DeleteFunc(list, func(d ledger.Delivery) bool { return r.tries[d.Key()].response != "" })
+		for i := range series {
+			series[i].unsent = unsent
+		}
 		r.done.Go(func() {
 			select {
-			case r.results <- r.attempt(ctx, k, c, before, state):
+			case r.results <- r.attemptSeries(ctx, k, series, state):
 			case <-ctx.Done():
 			}
 		})
@@ -218,11 +230,14 @@ func (r *Runner) forget(waiting []ledger.Delivery) {
 	}
 }
 
-func (r *Runner) handleResult(got result) {
+func (r *Runner) handleResults(series []result) {
+	for _, got := range series {
+		r.tries[got.Key()] = got.try
+	}
+	got := series[len(series)-1]
 	to := got.Receiver()
 	before := r.receivers[to]
 	r.running[got.Kind]--
-	r.tries[got.Key()] = got.try
 	if got.receiver.failed > 0 {
 		got.receiver.busy = false
 		r.receivers[to] = got.receiver

@@ -66,12 +66,11 @@ func restoreState(destination string, d ledger.Delivery) retryState {
 	return t
 }
 
-// choice is the next action for a receiver: deliver, give up or wait.
+// choice is a delivery that is due.
 type choice struct {
-	deliver bool
-	giveUp  bool // fail without another attempt
 	ledger.Delivery
-	wait   time.Duration     // if deliver is false: time until a delivery may be due
+	try    retryState
+	giveUp bool              // fail without another attempt
 	unsent []ledger.Delivery // the receiver's deliveries that it has not accepted
 }
 
@@ -79,11 +78,14 @@ func (c choice) test() bool { return isTest(c.Delivery) }
 
 func isTest(d ledger.Delivery) bool { return d.Event.Event.Kind == fax.EventTest }
 
-// choose picks the next pending delivery for a receiver. If the receiver is
-// unavailable, its oldest delivery is retried after a backoff. An administrator's test
+// choose returns the next deliveries for a receiver or, if none is due, the time until one may be. If the
+// receiver is unavailable, its oldest delivery is retried after a backoff. An administrator's test
 // delivery skips that backoff.
-func (k Kind) choose(waiting []ledger.Delivery, tries map[string]retryState, r receiver, now time.Time) choice {
-	c := choice{wait: idle}
+//
+// Only a destination gets a series of several. It holds one event of each fax, so that the next leader,
+// which repeats the unrecorded events, never sends one after a later event of the same fax.
+func (k Kind) choose(waiting []ledger.Delivery, tries map[string]retryState, r receiver, now time.Time) (due []choice, wait time.Duration) {
+	wait = idle
 	held := map[string]bool{} // faxes with an earlier pending delivery
 	for _, d := range waiting {
 		t := tries[d.Key()]
@@ -93,15 +95,19 @@ func (k Kind) choose(waiting []ledger.Delivery, tries map[string]retryState, r r
 		held[d.Fax()] = true
 		next := t.next
 		if late := k.MaxAge > 0 && now.Sub(d.Since()) > k.MaxAge; late && r.failed > 0 && !next.After(now) {
-			return choice{deliver: true, giveUp: true, Delivery: d}
+			return []choice{{Delivery: d, try: t, giveUp: true}}, 0
 		}
 		if r.next.After(next) && !isTest(d) && t.response == "" { // an accepted delivery only needs to be recorded
 			next = r.next
 		}
-		if !next.After(now) {
-			return choice{deliver: true, Delivery: d}
+		if next.After(now) {
+			wait = min(wait, next.Sub(now))
+			continue
 		}
-		c.wait = min(c.wait, next.Sub(now))
+		due = append(due, choice{Delivery: d, try: t})
+		if d.Destination.Name == "" || r.failed > 0 {
+			break
+		}
 	}
-	return c
+	return due, wait
 }

@@ -103,6 +103,7 @@ func TestRecordedWhileUnavailable(t *testing.T) {
 		h := newHook(t)
 		defer h.ledger.Close()
 		h.answer = func(fax string) error {
+			synctest.Wait() // for the outcome of the previous event
 			if h.dropOutcomes = fax == "a"; h.dropOutcomes {
 				return nil
 			}
@@ -174,7 +175,12 @@ func TestTestAtOnce(t *testing.T) {
 		time.AfterFunc(10*time.Minute, func() { h.must(ledger.TestDestination{Name: "archive", ID: "first", At: fax.At(time.Now())}) })
 		time.AfterFunc(20*time.Minute, func() { h.must(ledger.TestDestination{Name: "archive", ID: "second", At: fax.At(time.Now())}) })
 		got := h.during(25 * time.Minute)
-		for _, want := range []string{"5h10m0s refuses test of first", "5h20m0s takes test of second\n5h20m0s takes received of a\n5h20m0s takes deleted of a"} {
+		for _, want := range []string{
+			"5h10m0s refuses test of first",
+			"5h20m0s takes test of second\n5h20m0s takes received of a\n",
+			"5h20m0s takes deleted of a",
+			"5h20m0s takes deleted of f",
+		} {
 			if strings.Count(got, want) != 1 || strings.Count(got, "first") != 1 {
 				t.Errorf("%s\nwant %s", got, want)
 			}

@@ -79,6 +79,7 @@ func Open(cfg Config) (_ *Outbox, err error) {
 		Program:  cfg.Printing,
 		Unseal:   cfg.Secrets.Unseal,
 		Disclose: func(d ledger.Delivery) error { return discloseDelivery(recorder, d) },
+		Leads:    func() bool { return c.IsLeader() || c.IsIsland() },
 		Log:      cfg.Log,
 	})
 	return o, err

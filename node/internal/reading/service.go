@@ -73,15 +73,10 @@ func (s *Service) readFaxes(ctx context.Context, settings Settings) {
 		Tasks:   s.Tasks,
 		OnRead:  s.linkAnswer,
 		Settled: s.Filing.Settled,
+		Suited:  s.suited,
 		Ready: func() bool {
 			return !c.IsIsland() && c.Leader() != "" && !c.Resting(c.Name()) && !c.Leaver().Now()
 		},
-	}
-	w.Outclassed = func(nodes []string) bool {
-		links := c.Links()
-		return slices.ContainsFunc(c.Presence().Alive(), func(other string) bool {
-			return links[other].Grade < links[c.Name()].Grade && slices.Contains(nodes, other) && !c.Resting(other)
-		})
 	}
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
@@ -101,6 +96,23 @@ func (s *Service) readFaxes(ctx context.Context, settings Settings) {
 	}
 	w.Run(ctx)
 	checking.Wait()
+}
+
+// suited implements Worker.Suited.
+func (s *Service) suited(nodes []string) (best []string, outclassed bool) {
+	c := s.Cluster
+	links := c.Links()
+	grade := links[c.Name()].BulkGrade()
+	for _, node := range c.Presence().Alive() {
+		switch g := links[node].BulkGrade(); {
+		case g > grade || !slices.Contains(nodes, node) || c.Resting(node):
+		case g < grade:
+			best, grade, outclassed = []string{node}, g, true
+		default:
+			best = append(best, node)
+		}
+	}
+	return best, outclassed
 }
 
 // shownPages opens the pages of a fax, with the header line if a received fax has one.

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"log/slog"
+	"runtime"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/modem"
@@ -44,9 +45,7 @@ func (s Settings) Reader(ctx context.Context, scratch string, log *slog.Logger) 
 	if t != nil {
 		t.Scratch, recognize = scratch, t.Recognize
 	}
-	return func(ctx context.Context, p modem.Page, o Options) (fax.PageReading, error) {
-		return Page(ctx, log, p, recognize, o)
-	}, t != nil, err
+	return newThrottle(runtime.GOMAXPROCS(0)).reader(log, recognize), t != nil, err
 }
 
 func (s Settings) simulate(ctx context.Context, page modem.Page, o Options) (fax.PageReading, error) {

@@ -7,6 +7,7 @@ import (
 	"io"
 	"log/slog"
 	"maps"
+	"runtime"
 	"slices"
 	"sync"
 	"time"
@@ -52,8 +53,9 @@ type Worker struct {
 	// Settled reports whether a partial reading is enough to route a fax.
 	Settled func(fax.ReceivedFax, *fax.Reading) bool
 
-	// Outclassed reports whether one of nodes is up and better connected than this node.
-	Outclassed func(nodes []string) bool
+	// Suited returns those of nodes that are up and have the best links for documents. outclassed
+	// reports whether this node's link is worse than theirs.
+	Suited func(nodes []string) (best []string, outclassed bool)
 
 	Ledger  *ledger.Ledger
 	Ready   func() bool // reports whether this node has a quorum and accepts work
@@ -73,22 +75,25 @@ type Worker struct {
 func (w *Worker) Run(ctx context.Context) {
 	var running sync.WaitGroup
 	defer running.Wait()
-	repeat := func(name string, step func(context.Context) error) {
-		running.Go(func() {
-			w.Tasks.Run(ctx, task.Task{Name: name, First: task.AtOnce, Every: MaxPause, Wake: w.Changed, Step: step})
-		})
+	repeat := func(t task.Task) {
+		t.First, t.Every, t.Wake = task.AtOnce, MaxPause, w.Changed
+		running.Go(func() { w.Tasks.Run(ctx, t) })
 	}
-	repeat("offer-reading", w.offer)
+	repeat(task.Task{Name: "offer-reading", Step: w.offer})
 	if w.Read == nil {
 		return
 	}
 	for name, r := range map[string]*runner{
 		"read-codes":        {lanes: []ledger.Lane{ledger.LaneRouting}},
 		"read-awaited-text": {lanes: []ledger.Lane{ledger.LaneNew}, onlyAwaited: true},
-		"read-text":         {lanes: []ledger.Lane{ledger.LaneNew, ledger.LaneExisting}},
+		"read-text":         {lanes: []ledger.Lane{ledger.LaneNew, ledger.LaneExisting}, shared: w.OCR},
 	} {
 		r.Worker, r.failed, r.recent = w, map[string]time.Time{}, map[fax.Document]fax.Document{}
-		repeat(name, r.step)
+		r.running, r.slots = &running, make(chan struct{}, 1)
+		if r.shared {
+			r.slots = make(chan struct{}, parallelFaxes(runtime.GOMAXPROCS(0), runtime.NumCPU()))
+		}
+		repeat(task.Task{Name: name, Step: r.step, Pace: func(time.Duration) time.Duration { return r.pause }})
 	}
 }
 
@@ -102,34 +107,65 @@ func (w *Worker) offer(ctx context.Context) error {
 	return err
 }
 
-// runner reads the faxes of some lanes, one at a time.
+// runner reads the faxes of some lanes.
 type runner struct {
 	*Worker
 	lanes       []ledger.Lane
-	onlyAwaited bool                          // take only faxes whose routing waits
-	failed      map[string]time.Time          // fax ID -> time of the next attempt
-	recent      map[fax.Document]fax.Document // pages -> their reading, for the jobs of one order
+	onlyAwaited bool          // take only faxes whose routing waits
+	shared      bool          // divide the faxes among cores and nodes, instead of taking the first at once
+	slots       chan struct{} // holds a value for each fax in progress
+	running     *sync.WaitGroup
+	pause       time.Duration // until the next step, unless the ledger changes
+
+	mu     sync.Mutex
+	failed map[string]time.Time          // fax ID -> time of the next attempt
+	recent map[fax.Document]fax.Document // pages -> their reading, for the jobs of one order
 }
 
-// step reads faxes until none is due. A fax that fails is put aside, so that it delays no other.
+// step starts reading a fax whenever a slot is free, until none is due.
 func (r *runner) step(ctx context.Context) error {
+	r.pause = MaxPause
+	for {
+		r.slots <- struct{}{} // readings end with ctx
+		u, err := r.take(ctx)
+		if u == nil {
+			<-r.slots
+			return err
+		}
+		r.running.Go(func() {
+			if err := r.process(ctx, *u); err != nil && ctx.Err() == nil {
+				r.putAside(u.Fax, err)
+			}
+			r.busy.Delete(u.Fax)
+			<-r.slots
+		})
+	}
+}
+
+// take marks the next fax as busy and returns it, or nil.
+func (r *runner) take(ctx context.Context) (*ledger.Unread, error) {
 	for ctx.Err() == nil && r.Ready() {
 		u, err := r.next(ctx)
 		if u == nil {
-			return err
+			return nil, err
 		}
-		if _, taken := r.busy.LoadOrStore(u.Fax, nil); taken {
-			continue
-		}
-		err = r.process(ctx, *u)
-		if r.busy.Delete(u.Fax); fax.KindOf(err) == fax.Conflict { // another node was faster
-			r.failed[u.Fax] = time.Now().Add(MaxPause)
-		} else if err != nil && ctx.Err() == nil {
-			r.Log.Info("cannot read a fax; will retry unless it was deleted", "fax", u.Fax, "err", err)
-			r.failed[u.Fax] = time.Now().Add(retryDelay)
+		if _, taken := r.busy.LoadOrStore(u.Fax, nil); !taken {
+			return u, nil
 		}
 	}
-	return nil
+	return nil, nil
+}
+
+// putAside postpones a fax that has failed, so that it delays no other.
+func (r *runner) putAside(id string, err error) {
+	delay := MaxPause
+	if fax.KindOf(err) != fax.Conflict { // otherwise another node was faster
+		r.Log.Info("cannot read a fax; will retry unless it was deleted", "fax", id, "err", err)
+		delay = retryDelay
+	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.failed[id] = time.Now().Add(delay)
 }
 
 // next returns the most urgent fax that this node may read, or nil.
@@ -139,14 +175,21 @@ func (r *runner) next(ctx context.Context) (*ledger.Unread, error) {
 		return nil, err
 	}
 	now := time.Now()
+	r.mu.Lock()
 	maps.DeleteFunc(r.failed, func(_ string, at time.Time) bool { return now.After(at) })
+	failed := maps.Clone(r.failed)
+	r.mu.Unlock()
 	var awaited []fax.ReceivedFax
 	if r.onlyAwaited {
 		if awaited, err = r.Ledger.AwaitingRouting(); len(awaited) == 0 {
 			return nil, err
 		}
 	}
-	outclassed := r.Outclassed(ocrNodes)
+	peers, outclassed := r.Suited(ocrNodes)
+	window := shareWindow
+	if !r.shared {
+		peers, window = nil, 1
+	}
 	mine := func(u *ledger.Unread) bool {
 		if _, taken := r.busy.Load(u.Fax); taken || r.onlyAwaited && !slices.ContainsFunc(awaited, func(f fax.ReceivedFax) bool { return f.ID == u.Fax }) {
 			return false
@@ -154,16 +197,21 @@ func (r *runner) next(ctx context.Context) (*ledger.Unread, error) {
 		if outclassed && !overdue(u, now) && !(r.onlyAwaited && now.Sub(u.Since.Time()) > routingPatience) {
 			return false // its pages and text would cross a thin link
 		}
-		return r.failed[u.Fax].IsZero() && !u.Leased(r.Node, fax.At(now)) && (r.OCR || codesDue(u, len(ocrNodes) > 0, now))
+		return failed[u.Fax].IsZero() && !u.Leased(r.Node, fax.At(now)) && (r.OCR || codesDue(u, len(ocrNodes) > 0, now))
 	}
 	for _, lane := range r.lanes {
 		if lane == ledger.LaneExisting && (outclassed || !r.OCR && len(ocrNodes) > 0) {
 			continue // none is ever overdue, and an import makes this lane long
 		}
-		if found, err := r.Ledger.Unread(lane, 1, mine); err != nil {
+		found, err := r.Ledger.Unread(lane, window, mine)
+		if err != nil {
 			return nil, err
-		} else if len(found) > 0 {
-			return &found[0], nil
+		}
+		if u := choose(found, r.Node, peers, now); u != nil {
+			return u, nil
+		}
+		if len(found) > 0 {
+			r.pause = headStart
 		}
 	}
 	if !slices.Contains(r.lanes, ledger.LaneExisting) {
@@ -220,6 +268,8 @@ func (r *runner) process(ctx context.Context, u ledger.Unread) error {
 	}
 	c = withFindings(c, u, reading, time.Now())
 	if _, err = r.Propose(ctx, c); err == nil && !u.Received && !hasFailed(reading) {
+		r.mu.Lock()
+		defer r.mu.Unlock()
 		if len(r.recent) == recentReadings {
 			clear(r.recent)
 		}
@@ -283,7 +333,9 @@ func (r *runner) item(u ledger.Unread) (_ fax.Item, pages fax.Document, err erro
 // known returns the reading of a fax if its pages have been read before: as part of the fax from
 // which it was split, or for another job. Otherwise it returns nil.
 func (r *runner) known(ctx context.Context, u ledger.Unread, item fax.Item, pages fax.Document) *fax.Reading {
+	r.mu.Lock()
 	doc, ok := r.recent[pages]
+	r.mu.Unlock()
 	if u.Received {
 		whole, err := r.Ledger.Received(item.Received.PartOf)
 		if ok = err == nil && whole.Reading != nil && len(u.Pages) > 0 && slices.Max(u.Pages) <= fax.MaxReadPages; ok {

@@ -59,6 +59,19 @@ func (l *Ledger) IslandEvents(limit int) (found []Delivery, err error) {
 	return found, err
 }
 
+// IsCurrent reports whether an event for a destination is still pending, with the address and secrets that it
+// was listed with. It returns false if the ledger cannot be read.
+func (l *Ledger) IsCurrent(event Delivery) bool {
+	current, err := query(l.view, func(d *draft) bool {
+		return slices.ContainsFunc(d.activeDestinations(), func(r destinationRecord) bool {
+			now := r.address(event)
+			return now.Receiver() == event.Receiver() && now.Secret == event.Secret && slices.Equal(now.SealedHeader, event.SealedHeader) &&
+				d.has(inDeliveries, deliveriesOf(r.Name)+number64(event.number))
+		})
+	})
+	return current && err == nil
+}
+
 // DeliveryNodes returns the names of the nodes that are responsible for pending deliveries. It
 // includes "" if some deliveries have no node.
 func (l *Ledger) DeliveryNodes() (nodes []string, err error) {

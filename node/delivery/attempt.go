@@ -25,8 +25,8 @@ type result struct {
 	receiver receiver
 }
 
-// seriesTime is how long a series may start deliveries. It bounds the time until a change of the
-// queue, such as a cancellation, takes effect.
+// seriesTime is how long a series may start deliveries. It bounds the wait of an event that is not
+// in the series, such as a test or the next event of a fax.
 const seriesTime = 200 * time.Millisecond
 
 // attemptSeries makes deliveries to one receiver, one after the other, until one fails. Their outcomes are
@@ -37,11 +37,13 @@ func (r *Runner) attemptSeries(ctx context.Context, k Kind, series []choice, to 
 	defer recording.Wait()
 	begun := time.Now()
 	for i, c := range series {
+		if i > 0 && r.cfg.Current != nil && !r.cfg.Current(c.Delivery) {
+			return results[:i]
+		}
 		started := time.Now()
 		response, fault := r.attempt(ctx, k, c, to)
 		recording.Go(func() { results[i] = r.conclude(ctx, k, c, to, started, response, fault) })
-		deposed := r.cfg.Leads != nil && !r.cfg.Leads()
-		if fault != nil || ctx.Err() != nil || deposed || time.Since(begun) >= seriesTime {
+		if fault != nil || ctx.Err() != nil || time.Since(begun) >= seriesTime {
 			return results[:i+1]
 		}
 	}

@@ -68,8 +68,9 @@ type Config struct {
 	Kinds map[string]Kind // by name, in addition to printers and webhooks
 	// Disclose, if set, records that a delivery hands out content of its fax. An error fails the attempt.
 	Disclose func(ledger.Delivery) error
-	// Leads, if set, reports whether this node still delivers events to destinations. It is checked between the events of a series.
-	Leads func() bool
+	// Current, if set, reports whether this node should still deliver an event as it was listed. It is checked
+	// between the events of a series.
+	Current func(ledger.Delivery) bool
 }
 
 // Runner processes the delivery queue until it is closed.

@@ -75,7 +75,7 @@ func (h *busyHook) lead(lifetime, request time.Duration) {
 		Dir:     h.dirs[0],
 		Log:     slog.New(slog.DiscardHandler),
 		Kinds:   map[string]Kind{fax.KindWebhook: k},
-		Leads:   func() bool { return !h.deposed.Load() },
+		Current: func(d ledger.Delivery) bool { return !h.deposed.Load() && h.ledger.IsCurrent(d) },
 	})
 	if err != nil {
 		h.t.Fatal(err)
@@ -118,18 +118,15 @@ func TestOrderSurvivesDyingLeaders(t *testing.T) {
 
 func TestSeriesEndsEarly(t *testing.T) {
 	const request = 10 * time.Millisecond
-	for name, c := range map[string]struct {
-		change func(*busyHook)
-		most   int32
-	}{
-		"another leader":  {func(h *busyHook) { h.deposed.Store(true) }, 1},
-		"webhook removed": {func(h *busyHook) { h.must(ledger.DropDestination{Name: "archive"}) }, int32(seriesTime / request)},
+	for name, change := range map[string]func(*busyHook){
+		"another leader":  func(h *busyHook) { h.deposed.Store(true) },
+		"webhook removed": func(h *busyHook) { h.must(ledger.DropDestination{Name: "archive"}) },
 	} {
 		withBusyHook(t, func(t *testing.T, h *busyHook) {
-			time.AfterFunc(request/2, func() { c.change(h) })
+			time.AfterFunc(request/2, func() { change(h) })
 			h.lead(time.Minute, request)
-			if n := h.requests.Load(); n == 0 || n > c.most {
-				t.Errorf("%s: %d requests, want at most %d", name, n, c.most)
+			if n := h.requests.Load(); n != 1 {
+				t.Errorf("%s: %d requests, want 1", name, n)
 			}
 		})
 	}

@@ -79,7 +79,7 @@ func Open(cfg Config) (_ *Outbox, err error) {
 		Program:  cfg.Printing,
 		Unseal:   cfg.Secrets.Unseal,
 		Disclose: func(d ledger.Delivery) error { return discloseDelivery(recorder, d) },
-		Leads:    func() bool { return c.IsLeader() || c.IsIsland() },
+		Current:  func(d ledger.Delivery) bool { return (c.IsLeader() || c.IsIsland()) && c.Ledger().IsCurrent(d) },
 		Log:      cfg.Log,
 	})
 	return o, err

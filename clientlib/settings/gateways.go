@@ -15,13 +15,13 @@ var printerKeys = []Key{
 	{Section: "IPP", Name: "SECURITY", Kind: Word, Default: "tls", Words: []string{"tls", "none"}, Help: "Encryption of print jobs. tls uses [WEB] CERTIFICATE, or else a self-signed certificate."},
 	{Section: "IPP", Name: "PAPER", Kind: Word, Default: "A4", Words: []string{"A4", "Letter"}, Help: "Default paper size in print dialogs."},
 	{Section: "IPP", Name: "MAXSIZE", Kind: Number, Default: "64", Low: 1, High: 256, Help: "Maximum size of a print job, in MiB."},
-	{Section: "IPP", Name: "PERHOUR", Kind: Number, Default: "200", Low: 1, High: 10_000, Help: "Print jobs that an account may create per hour at this node. Further jobs wait in the spooler."},
+	{Section: "IPP", Name: "PERHOUR", Kind: Number, Default: "200", Low: 1, High: 10_000, Help: "Print jobs that an account may create per hour at this server. Further jobs wait in the spooler."},
 }
 
 // inFolderKeys are the keys of [FOLDERn] for sending faxes.
 var inFolderKeys = []Key{
 	{Section: "FOLDER#", Name: "IN", Kind: Text, High: 1000, Help: "Absolute path of an existing folder whose documents are sent as faxes (docs/setup/print-to-fax.md); empty: none."},
-	{Section: "FOLDER#", Name: "ACCOUNT", Kind: Text, High: 255, Help: "Account that sends the documents in IN. Nodes that watch the same folder must use the same account."},
+	{Section: "FOLDER#", Name: "ACCOUNT", Kind: Text, High: 255, Help: "Account that sends the documents in IN. Servers that watch the same folder must use the same account."},
 	{Section: "FOLDER#", Name: "SETTLE", Kind: Number, Default: "10", Low: 2, High: 3600, Help: "Seconds for which a file in IN must stay unchanged before it is sent."},
 }
 

@@ -18,7 +18,7 @@ var oauthServers = []string{"OAUTHURL", "SERVER", "SECURITY", "IMAPSERVER", "IMA
 
 // mailKeys are the keys of [MAIL].
 var mailKeys = []Key{
-	{Section: "MAIL", Name: "SERVER", Kind: HostPort, PortOptional: true, Scope: OfCluster, Live: true, Help: "SMTP server for outgoing mail, as HOST or HOST:PORT (docs/setup/mail.md). The default port is 465 for tls, 587 with a USER, and otherwise 25; empty: this node sends no mail."},
+	{Section: "MAIL", Name: "SERVER", Kind: HostPort, PortOptional: true, Scope: OfCluster, Live: true, Help: "SMTP server for outgoing mail, as HOST or HOST:PORT (docs/setup/mail.md). The default port is 465 for tls, 587 with a USER, and otherwise 25; empty: this fax server sends no mail."},
 	{Section: "MAIL", Name: "SECURITY", Kind: Word, Default: "starttls", Words: mailSecurity, Scope: OfCluster, Live: true, Help: "Encryption of the connection to SERVER: starttls (ports 25 and 587), tls (port 465) or none."},
 	{Section: "MAIL", Name: "FROM", Kind: Text, High: fax.MaxMailAddress, Scope: OfCluster, Live: true, Help: "Sender of outgoing mail, as ADDRESS or NAME <ADDRESS>. It may be MAILBOX, which then receives the bounces, but no other fax address."},
 	{Section: "MAIL", Name: "USER", Kind: Text, High: 255, Scope: OfCluster, Live: true, Help: "User name at SERVER; empty: no login."},
@@ -40,7 +40,7 @@ var mailKeys = []Key{
 	{Section: "MAIL", Name: "IMAPVERIFY", Kind: Text, High: 253, Scope: OfCluster, Live: true, Help: "Who verifies the senders in the mailbox: the server name that starts Authentication-Results, microsoft, or mailbox if the mailbox accepts only authenticated senders."},
 	{Section: "MAIL", Name: "IMAPSECONDS", Kind: Number, Default: "30", Low: 1, High: 3600, Scope: OfCluster, Live: true, Help: "Seconds between two polls of the mailbox."},
 	{Section: "MAIL", Name: "MAXSIZE", Kind: Number, Default: "25", Low: 1, High: 64, Scope: OfCluster, Live: true, Help: "Maximum size of a mail to be faxed, in MiB."},
-	{Section: "MAIL", Name: "PERHOUR", Kind: Number, Default: "200", Low: 1, High: 100_000, Scope: OfCluster, Live: true, Help: "Faxes that an account may submit by mail per hour at this node. Further mails wait."},
+	{Section: "MAIL", Name: "PERHOUR", Kind: Number, Default: "200", Low: 1, High: 100_000, Scope: OfCluster, Live: true, Help: "Faxes that an account may submit by mail per hour at this server. Further mails wait."},
 	{Section: "MAIL", Name: "AUTHORITYPEM", Kind: PEM, FileKey: "AUTHORITY", Scope: OfCluster, Live: true, Help: "CA certificates that signed the server's certificate, as PEM text; empty: the system's trusted CAs."},
 	{Section: "MAIL", Name: "AUTHORITY", Kind: Text, File: true, High: 1000, Live: true, Help: "PEM file with the CA certificates of SERVER and IMAPSERVER; empty: the system's trusted CAs."},
 	{Section: "MAIL", Name: "OAUTHURL", Kind: Text, High: 1000, Scope: OfCluster, Live: true, Help: "OAuth2 token endpoint, for SERVER and IMAPSERVER without a password."},

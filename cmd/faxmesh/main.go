@@ -39,7 +39,7 @@ func newRoot(t terminal.Terminal) *cobra.Command {
 		Short: "Send and receive faxes, and administer the cluster",
 		Long: `Send and receive faxes, and administer the cluster.
 
-Log in once at any node. Later commands use that node, or another node of the
+Log in once at any server. Later commands use that server, or another server of the
 cluster if it is down.
 
 Exit status: 0 success; 1 failure; 2 usage error; 3 not logged in; 4 fax not

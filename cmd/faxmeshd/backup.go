@@ -38,21 +38,21 @@ func (a *app) backupCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "backup FILE",
 		Short: "Back up the cluster to an encrypted file",
-		Long: `Back up the cluster to an encrypted file. The node must be running, and keeps
+		Long: `Back up the cluster to an encrypted file. The server must be running, and keeps
 working during the backup. The file contains a consistent snapshot of the
-cluster's state and all its documents, fetched from other nodes if necessary.
+cluster's state and all its documents, fetched from other servers if necessary.
 That includes those in an object store, unless [BACKUP] NOARCHIVED is set.
 
 "faxmeshd restore" rebuilds the cluster from it on new machines. It includes
 accounts and password hashes, rights, rules, jobs, received faxes, the activity
 record, every page, the CA key (so that clients still trust the cluster), and
-this node's NCFXSERVER.DAT and CLIENTSETTINGS.TXT with the password files,
+this server's NCFXSERVER.DAT and CLIENTSETTINGS.TXT with the password files,
 certificates, templates and fonts that they name. The file and its passphrase
 together give full control of the cluster, so store them separately. The file
 cannot be read without the passphrase.
 
-The backup does not include calls in progress, unsynchronized changes on nodes
-without quorum, or the settings and keys of other nodes. Adding a node does not
+The backup does not include calls in progress, unsynchronized changes on servers
+without quorum, or the settings and keys of other servers. Adding a server does not
 require a backup. For regular backups, see docs/operate/backup.md.`,
 		Example: `  faxmeshd backup --data /var/lib/faxmesh /mnt/backup/faxmesh-2026-11-23
   faxmeshd backup --data north --passphrase-file phrase --no-documents state.backup`,

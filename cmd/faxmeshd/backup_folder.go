@@ -25,7 +25,7 @@ func (a *app) backupFolderCommand() *cobra.Command {
 	var dir string
 	cmd := &cobra.Command{
 		Use:   "backup-folder DISK",
-		Short: "Write this node's scheduled backups to another disk",
+		Short: "Write this server's scheduled backups to another disk",
 		Long: `Create the folder DISK/faxmesh, set it as [BACKUP] FOLDER, and write and verify
 a first backup there. Earlier backups stay where they are. A systemd service gets
 access to the folder, and restarts once its calls have ended.`,

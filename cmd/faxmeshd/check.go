@@ -52,8 +52,8 @@ func (a *app) checkCommand() *cobra.Command {
 		Use:   "check",
 		Short: "Check the settings against this machine",
 		Long: `Check the settings, and the files, folders, programs and ports that they name.
-With sudo, the checks run as the owner of the data directory, as the node does.
-Unusable folders, settings without effect and a running node's faults are warnings.`,
+With sudo, the checks run as the owner of the data directory, as the server does.
+Unusable folders, settings without effect and a running server's faults are warnings.`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if err := requireData(dir); err != nil {

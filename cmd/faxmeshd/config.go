@@ -91,8 +91,8 @@ func (a *app) configCommand() *cobra.Command {
 	show := &cobra.Command{
 		Use:   "show",
 		Short: "Show each setting's effective value and origin",
-		Long: `Show the settings in force in the running node, with a warning for each one that
-has since changed in the settings file. If the node is not running, show the
+		Long: `Show the settings in force in the running server, with a warning for each one that
+has since changed in the settings file. If the server is not running, show the
 settings that a start would use.`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -108,7 +108,7 @@ settings that a start would use.`,
 	}
 	show.Flags().BoolVar(&asJSON, "json", false, "print JSON")
 	dataFlag(show, &dir)
-	cmd := group("config", "Check and show a node's settings, and change the cluster's",
+	cmd := group("config", "Check and show a server's settings, and change the cluster's",
 		"  faxmeshd config check --data /var/lib/faxmesh\n  faxmeshd config show --data /var/lib/faxmesh\n  faxmeshd config undo --data /var/lib/faxmesh", check, show)
 	cmd.AddCommand(a.clusterSettingCommands()...)
 	return cmd

@@ -56,14 +56,14 @@ func (c *console) UndoSettings(ctx context.Context, id uint64) (fax.SettingsChan
 func (c *console) moveCommand() *cobra.Command {
 	var dryRun bool
 	cmd := &cobra.Command{
-		Use: "move", Short: "Move this node's settings into the cluster", Args: cobra.NoArgs,
-		Long: `Store this node's location, trunks, mail, sign-on and similar settings in the
-cluster, with their passwords, and remove them from its file. No node's effective
-settings change. Run the command on each node in turn.
+		Use: "move", Short: "Move this server's settings into the cluster", Args: cobra.NoArgs,
+		Long: `Store this server's location, trunks, mail, sign-on and similar settings in the
+cluster, with their passwords, and remove them from its file. No server's effective
+settings change. Run the command on each server in turn.
 
-A section is stored for the cluster or the site if all nodes there respond and
-already use its values, and otherwise for this node. The command lists every value
-in which the nodes differ.`,
+A section is stored for the cluster or the site if all servers there respond and
+already use its values, and otherwise for this server. The command lists every value
+in which the servers differ.`,
 		RunE: func(cmd *cobra.Command, _ []string) error { return c.move(cmd.Context(), dryRun) },
 	}
 	cmd.Flags().BoolVar(&dryRun, "dry-run", false, "show the differences and the plan, and change nothing")

@@ -25,7 +25,7 @@ func (a *app) decodeCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "decode FILE", Short: "Show the fax calls in a pcap, pcapng or WAV file", Args: cobra.ExactArgs(1),
 		Long: `Print the transcript and a diagnosis of each fax call in a packet capture or an
-audio recording, also one made by other software. No node is needed.
+audio recording, also one made by other software. No server is needed.
 
 > marks the signals of the fax's sender, < those of its receiver, | the network,
 and = decoded pages. Times are in seconds from the start of the call.

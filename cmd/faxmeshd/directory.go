@@ -21,7 +21,7 @@ func (a *app) directoryCommand() *cobra.Command {
 		Long: `Perform the steps of a login with the directory login name NAME, and show the result
 of each: connection, certificate, search account, search, password, groups and
 account. Without NAME, preview a synchronization and list the people and groups
-that it skips. Nothing is changed. The node must be running.
+that it skips. Nothing is changed. The server must be running.
 
 The password is checked only if it is given with --password-file or
 --password-stdin. A wrong password counts towards the directory's lockout.

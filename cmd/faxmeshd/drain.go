@@ -24,13 +24,13 @@ func (a *app) drainCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "drain [LINE...]",
 		Short: "Take lines out of service once their calls have ended",
-		Long: `Take the named lines, or all lines of the running node, out of service. They
+		Long: `Take the named lines, or all lines of the running server, out of service. They
 start and answer no new calls, and waiting faxes move to other lines. Calls in
 progress continue until the time limit and are then hung up. The command waits
 for them; interrupting it does not end the drain.
 
-The node keeps serving clients. Its lines stay drained, also after a restart,
-until you run faxmeshd resume. Stopping a node drains it without this command.`,
+The server keeps serving clients. Its lines stay drained, also after a restart,
+until you run faxmeshd resume. Stopping a server drains it without this command.`,
 		Example: `  faxmeshd drain --data /var/lib/faxmesh
   faxmeshd drain line2 --limit 30m --data /var/lib/faxmesh`,
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -82,7 +82,7 @@ func (a *app) resumeCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "resume [LINE...]",
 		Short: "Return drained lines to service",
-		Long:  `Return the named lines, or all lines of the running node, to service after a drain.`,
+		Long:  `Return the named lines, or all lines of the running server, to service after a drain.`,
 		Example: `  faxmeshd resume --data /var/lib/faxmesh
   faxmeshd resume line2 --data /var/lib/faxmesh`,
 		RunE: func(cmd *cobra.Command, args []string) error {

@@ -33,7 +33,7 @@ func (a *app) exchangeCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "exchange",
 		Short: "Run a simulated telephone exchange",
-		Long: `Run a simulated telephone exchange. Nodes connect simulated modems to it with
+		Long: `Run a simulated telephone exchange. Servers connect simulated modems to it with
 DEVICE=exchange:HOST:PORT and TYPE=simulated, and can then call each other. No
 call reaches the real telephone network.
 

@@ -35,13 +35,13 @@ func (a *app) initCommand() *cobra.Command {
 	var f initFlags
 	cmd := &cobra.Command{
 		Use:   "init",
-		Short: "Create a new cluster with this machine as its first node",
-		Long: `Create a new cluster with this machine as its first node. This creates the
-cluster's certificate authority, the first administrator account and the node's
-settings, and prints a join token for adding more nodes.
+		Short: "Create a new cluster with this machine as its first server",
+		Long: `Create a new cluster with this machine as its first server. This creates the
+cluster's certificate authority, the first administrator account and the server's
+settings, and prints a join token for adding more servers.
 
 At a terminal, init asks for the site, country, web address and password. It then
-prints the command that starts the node, and the address to open in a browser.
+prints the command that starts the server, and the address to open in a browser.
 
 With --password-file or --password-stdin, or without a terminal, nothing is asked.
 If no password is given, a random one is printed once. If such a command has --name,

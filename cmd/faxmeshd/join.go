@@ -43,18 +43,18 @@ func (a *app) joinCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "join HOST[:PORT]",
 		Short: "Add this machine to an existing cluster",
-		Long: `Add this machine to an existing cluster. HOST is any running node, and PORT its
+		Long: `Add this machine to an existing cluster. HOST is any running server, and PORT its
 cluster port (default 7487). The web client shows the whole command under
 Administration; "faxmesh admin token" creates a token too.
 
-At a terminal, join asks for the node's name, and lists the sites to choose from.
+At a terminal, join asks for the server's name, and lists the sites to choose from.
 The other settings come from the cluster and the site. With --name nothing is asked;
 then add --web-listen :7480 to serve browsers on other machines.
 
 HOST first connects back to this machine's cluster port. If it cannot, the join
 fails with the reason and can be repeated with the same token.
 
-To reuse the data directory of a former node, add --fresh (docs/operate/cluster.md).`,
+To reuse the data directory of a former server, add --fresh (docs/operate/cluster.md).`,
 		Example: `  faxmeshd join --token fxm1-... north.example
   faxmeshd join --data south --name south --token-file token 127.0.0.1:7487`,
 		Args: cobra.ExactArgs(1),
@@ -65,7 +65,7 @@ To reuse the data directory of a former node, add --fresh (docs/operate/cluster.
 	j.setup.flags(cmd)
 	cmd.Flags().StringVar(&j.token, "token", "", "join token")
 	cmd.Flags().StringVar(&j.tokenFile, "token-file", "", "read the join token from this file (- for standard input)")
-	cmd.Flags().BoolVar(&j.fresh, "fresh", false, "reuse a former node's data directory; its contents move to its subfolder \"former\"")
+	cmd.Flags().BoolVar(&j.fresh, "fresh", false, "reuse a former server's data directory; its contents move to its subfolder \"former\"")
 	cmd.Flags().BoolVar(&j.noProbe, "no-probe", false, "join even if the cluster cannot connect back to this machine yet")
 	cmd.MarkFlagsMutuallyExclusive("token", "token-file")
 	return cmd

@@ -24,16 +24,16 @@ func (a *app) leaveCommand() *cobra.Command {
 	var order leave.Order
 	cmd := &cobra.Command{
 		Use:   "leave",
-		Short: "Remove this node from its cluster gracefully",
-		Long: `Remove this running node from its cluster. The node stops accepting work, copies
-its documents to other nodes, transfers its vote and leadership, and exits.
-Queued jobs are sent by the other nodes. Dial rules that name the node are
+		Short: "Remove this server from its cluster gracefully",
+		Long: `Remove this running server from its cluster. The server stops accepting work, copies
+its documents to other servers, transfers its vote and leadership, and exits.
+Queued jobs are sent by the other servers. Dial rules that name the server are
 deleted.
 
-The node refuses to leave while calls are in progress, or if it has the only
-copy of a document and no other node can store it.
+The server refuses to leave while calls are in progress, or if it has the only
+copy of a document and no other server can store it.
 
-Leaving revokes the node's certificate. To use the machine again, run
+Leaving revokes the server's certificate. To use the machine again, run
 "faxmeshd join --fresh", which also imports anything that --force left behind.`,
 		Example: `  faxmeshd leave --data /var/lib/faxmesh
   faxmeshd leave --data south --when-done`,

@@ -29,7 +29,7 @@ func (a *app) linesCommand() *cobra.Command {
 		Long: `List this machine's serial ports and the lines configured in --data. Each port
 is probed for a fax modem, its service classes and its speeds, and settings are
 suggested for modems that are not configured yet. With DEVICE arguments, only
-those are examined. Stop the node first, or use --probe=false. A port in use by
+those are examined. Stop the server first, or use --probe=false. A port in use by
 another program is shown as busy, with advice.
 
 Many modem models are recognized, and their workarounds are applied

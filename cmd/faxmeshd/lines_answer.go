@@ -16,7 +16,7 @@ func (a *app) linesAnswerCommand() *cobra.Command {
 		Short:   "Make the modem take over a call that you answered by telephone",
 		Long: `Make a line's modem answer the call in progress. Use this on a line shared with
 a telephone, when you pick up and hear a fax tone. Hang up the handset once the
-modem answers. The node must be running.`,
+modem answers. The server must be running.`,
 		Example: `  faxmeshd lines answer line1 --data /var/lib/faxmesh`,
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {

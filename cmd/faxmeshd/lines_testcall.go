@@ -67,12 +67,12 @@ func (a *app) linesTestCommand() *cobra.Command {
 		Short: "Check a SIP trunk, or send a test page from one line to another",
 		Long: `Send a test page from one line of this machine to another, and report the bit
 rate, whether error correction (ECM) was used, and whether the page arrived
-intact. FROM and TO are line names from the node's settings, such as line1, or
-serial devices. Stop the node first. The exit status is 0 if the page arrived
+intact. FROM and TO are line names from the server's settings, such as line1, or
+serial devices. Stop the server first. The exit status is 0 if the page arrived
 intact.
 
 With one line name, check that SIP trunk without placing a call: look up its
-server, register, and report what to change (password, DNS, firewall, NAT,
+SIP server, register, and report what to change (password, DNS, firewall, NAT,
 codec). Without a name, check every trunk.`,
 		Example: `  faxmeshd lines test line1 line2 --data /var/lib/faxmesh
   faxmeshd lines test /dev/ttyACM0 /dev/ttyACM1 --dial 0302

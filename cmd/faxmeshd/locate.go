@@ -20,13 +20,13 @@ func (a *app) locateCommand() *cobra.Command {
 	var dir string
 	cmd := &cobra.Command{
 		Use:   "locate HOST[:PORT]...",
-		Short: "Reconnect the cluster after all nodes have changed their addresses",
-		Long: `Give this running node the new addresses of the other nodes. A node that has moved
-rejoins by itself as long as it reaches one other node; use this command when
+		Short: "Reconnect the cluster after all servers have changed their addresses",
+		Long: `Give this running server the new addresses of the other servers. A server that has moved
+rejoins by itself as long as it reaches one other server; use this command when
 none of the recorded addresses works any more.
 
-Start all nodes, then run the command on one of them. The order of the addresses
-does not matter, and the port defaults to 7487. Each node is identified by its
+Start all servers, then run the command on one of them. The order of the addresses
+does not matter, and the port defaults to 7487. Each server is identified by its
 key. The cluster records the new addresses as soon as it has a quorum again.`,
 		Example: "  faxmeshd locate --data /var/lib/faxmesh 10.20.0.12 10.20.0.13",
 		Args:    cobra.MinimumNArgs(1),

@@ -18,8 +18,8 @@ func (a *app) mailCommand() *cobra.Command {
 	var dir string
 	test := &cobra.Command{
 		Use: "test [ADDRESS]", Short: "Send a test mail and log in to the mailbox", Args: cobra.MaximumNArgs(1),
-		Long: `Test the [MAIL] settings: send a mail to ADDRESS and show the server's reply, and log
-in to the IMAP mailbox, if one is set. The node need not be running.`,
+		Long: `Test the [MAIL] settings: send a mail to ADDRESS and show the SMTP reply, and log
+in to the IMAP mailbox, if one is set. The fax server need not be running.`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if err := requireData(dir); err != nil {
 				return err

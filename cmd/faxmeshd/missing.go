@@ -34,7 +34,7 @@ func (a *app) missingCommand() *cobra.Command {
 		Use:   "missing",
 		Short: "List faxes whose pages are lost, and restore them from a backup",
 		Long: `List the faxes, drafts, signatures and archived activity entries whose documents
-no node has. Run this on any running node.
+no server has. Run this on any running server.
 
 --restore puts those documents back from a backup while the cluster runs. It
 changes nothing else, so deleted faxes stay deleted. If no backup has them,

@@ -13,12 +13,12 @@ func (a *app) recordsCommand() *cobra.Command {
 	var dir string
 	cmd := &cobra.Command{
 		Use:   "records",
-		Short: "Print the changes on a stopped node that have not reached the cluster",
-		Long: `Print the changes that a node made without quorum and that the cluster has not
+		Short: "Print the changes on a stopped server that have not reached the cluster",
+		Long: `Print the changes that a server made without quorum and that the cluster has not
 received, as JSON lines: faxes submitted, sent and received, assignments and
-logouts. The node must be stopped. This command changes nothing.
+logouts. The server must be stopped. This command changes nothing.
 
-A node sends these changes to the cluster automatically when it reconnects. If
+A server sends these changes to the cluster automatically when it reconnects. If
 it was removed in the meantime, it sends them after "faxmeshd join --fresh".`,
 		Example: `  faxmeshd records --data /var/lib/faxmesh > alone.jsonl
   faxmeshd records --data /var/lib/faxmesh | jq -r 'select(.command == "Submit") | .content.Job.number'`,

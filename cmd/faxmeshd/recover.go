@@ -19,20 +19,20 @@ func (a *app) recoverCommand() *cobra.Command {
 	var yes bool
 	cmd := &cobra.Command{
 		Use:   "recover",
-		Short: "Restart the cluster from this node after losing quorum permanently",
-		Long: `Restart the cluster from this node after a majority of the voters has been lost
-permanently, for example in a fire. This node must be stopped, and all other
-surviving nodes running. Choose the one with the highest log entry. Without --yes
+		Short: "Restart the cluster from this server after losing quorum permanently",
+		Long: `Restart the cluster from this server after a majority of the voters has been lost
+permanently, for example in a fire. This server must be stopped, and all other
+surviving servers running. Choose the one with the highest log entry. Without --yes
 this is a dry run.
 
-Committed changes that had not reached this node are lost, as are documents
-stored only on the lost nodes. Every entry in this node's log is treated as
-committed. Waiting faxes are held, because the lost nodes may have sent them;
+Committed changes that had not reached this server are lost, as are documents
+stored only on the lost servers. Every entry in this server's log is treated as
+committed. Waiting faxes are held, because the lost servers may have sent them;
 see "faxmeshd review".
 
-Nodes that respond remain members and follow this node once it runs. All others
+Servers that respond remain members and follow this server once it runs. All others
 are removed and their certificates revoked. Keep them switched off: they would
-send their queue again until this node reaches and stops them. Add them again with
+send their queue again until this server reaches and stops them. Add them again with
 "faxmeshd join --fresh", which imports the faxes that only they know of.`,
 		Example: `  faxmeshd recover --data /var/lib/faxmesh
   faxmeshd recover --data /var/lib/faxmesh --yes`,

@@ -100,8 +100,8 @@ func (a *app) reloadCommand() *cobra.Command {
 	var asJSON bool
 	cmd := &cobra.Command{
 		Use:   "reload",
-		Short: "Apply changed settings to the running node",
-		Long: `Make the running node read its settings file again, as SIGHUP does. No call is
+		Short: "Apply changed settings to the running server",
+		Long: `Make the running server read its settings file again, as SIGHUP does. No call is
 interrupted. If the file has an error, nothing changes. Settings that are stored
 in the cluster need no reload.
 

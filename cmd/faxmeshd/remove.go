@@ -12,20 +12,20 @@ func (a *app) removeCommand() *cobra.Command {
 	var order leave.RemoveOrder
 	cmd := &cobra.Command{
 		Use:   "remove NODE",
-		Short: "Remove a permanently lost node from the cluster",
-		Long: `Remove a node that will not return. Run this on any other running node. The
-removed node's certificate is revoked, and the node is notified if it reappears.
+		Short: "Remove a permanently lost server from the cluster",
+		Long: `Remove a server that will not return. Run this on any other running server. The
+removed server's certificate is revoked, and the server is notified if it reappears.
 
 Its jobs move to other lines; a job that it was sending fails as "may have
 arrived" once that call must have ended. Dial rules that name it are deleted,
-and its documents are replicated again from other nodes. If it has the only copy
+and its documents are replicated again from other servers. If it has the only copy
 of a document, that document is lost and --force is required. Documents that
-were already written off, for example by a recovery, do not count. A node that
+were already written off, for example by a recovery, do not count. A server that
 the quorum needs cannot be removed, even with --force.
 
-A partitioned node keeps accepting, sending and receiving faxes that the cluster
+A partitioned server keeps accepting, sending and receiving faxes that the cluster
 does not know of. They stay on its disk and are imported when the machine runs
-"faxmeshd join --fresh". Do not remove a node that will reconnect: it
+"faxmeshd join --fresh". Do not remove a server that will reconnect: it
 synchronizes automatically.`,
 		Example: `  faxmeshd remove --data /var/lib/faxmesh south`,
 		Args:    cobra.ExactArgs(1),
@@ -57,6 +57,6 @@ to DATA/former/%[1]s on any node and restart that node.`, r.Node)
 		},
 	}
 	dataFlag(cmd, &dir)
-	cmd.Flags().BoolVar(&order.Force, "force", false, "remove the node even if it is up or has the only copy of documents")
+	cmd.Flags().BoolVar(&order.Force, "force", false, "remove the server even if it is up or has the only copy of documents")
 	return cmd
 }

@@ -13,12 +13,12 @@ func (a *app) renewCommand() *cobra.Command {
 	var asJSON bool
 	cmd := &cobra.Command{
 		Use:   "renew",
-		Short: "Replace this node's key and certificate",
-		Long: `Replace the running node's private key and certificate, for example if the key
+		Short: "Replace this server's key and certificate",
+		Long: `Replace the running server's private key and certificate, for example if the key
 may be compromised. The old key is revoked.
 
 Routine renewal is automatic: a certificate is valid for a year and is renewed
-after two thirds of that time. A node whose certificate expired while it was off
+after two thirds of that time. A server whose certificate expired while it was off
 issues itself a new one for its existing key.`,
 		Example: `  faxmeshd renew --data /var/lib/faxmesh
   faxmeshd renew --data north --json`,

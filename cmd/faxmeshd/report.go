@@ -28,14 +28,14 @@ func (a *app) reportCommand() *cobra.Command {
 		Long: `Write a ZIP file of plain-text files for a support request:
 
   program.txt     release and platform
-  settings.txt    this node's settings; texts and addresses appear only as "(set)"
-  cluster.json    nodes, lines, disk space, and the times and result codes of
+  settings.txt    this server's settings; texts and addresses appear only as "(set)"
+  cluster.json    servers, lines, disk space, and the times and result codes of
                   the last 1000 jobs and activity entries
-  goroutines.txt  stack traces of the running node
+  goroutines.txt  stack traces of the running server
   memory.json     its memory statistics
 
-The bundle contains no pages, fax numbers, addresses, keys, logs or names. Nodes
-appear as node-1, node-2 and so on, in the order of faxmeshd status. If the node
+The bundle contains no pages, fax numbers, addresses, keys, logs or names. Servers
+appear as node-1, node-2 and so on, in the order of faxmeshd status. If the server
 does not respond, the bundle has only the first two files. Nothing is sent anywhere.`,
 		Example: `  faxmeshd report --data /var/lib/faxmesh /tmp/faxmesh-report.zip
   faxmeshd report --data north report.zip && unzip -p report.zip cluster.json`,

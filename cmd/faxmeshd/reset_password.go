@@ -19,7 +19,7 @@ func (a *app) resetPasswordCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "reset-password ACCOUNT",
 		Short: "Replace an administrator's lost password",
-		Long: `Replace an administrator's lost password. The node must be running and have a
+		Long: `Replace an administrator's lost password. The server must be running and have a
 quorum. The command needs access to the data directory instead of a login.
 
 The account's sessions end and its failed logins are cleared; its API tokens stay

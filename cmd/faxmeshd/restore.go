@@ -47,7 +47,7 @@ func (a *app) restoreCommand() *cobra.Command {
 		Use:   "restore FILE",
 		Short: "Restore a backup as a new single-node cluster",
 		Long: `Restore a backup into an empty directory as a single-node cluster. Use this when
-all nodes are lost. The whole backup is verified before anything is written;
+all servers are lost. The whole backup is verified before anything is written;
 with --check it is only verified, and its settings are loaded as "run" would. A
 scheduled backup needs the folder "documents" that was written beside it.
 
@@ -58,7 +58,7 @@ finds the original running at its first start is inactive in any case.
 
 Accounts, rights, rules, faxes, the activity record and the certificate
 authority are restored, so clients still trust the cluster, but all users must
-log in again. The former nodes are no longer members. Add them again with
+log in again. The former servers are no longer members. Add them again with
 "faxmeshd join --fresh", which imports their faxes since the backup. Dial rules
 that name them are deleted and printed, so that you can add them again.
 
@@ -70,7 +70,7 @@ Jobs that were queued at the time of the backup may have been sent since, so the
 are put on hold. Release or cancel them with "faxmeshd review". --resume-jobs
 releases them all, at the risk of sending some twice.
 
-The node's settings come from the backup or from --settings. If ports or lines
+The server's settings come from the backup or from --settings. If ports or lines
 have changed, edit DATA/NCFXSERVER.DAT before the first start.`,
 		Example: `  faxmeshd restore --check /mnt/backup/faxmesh-2026-11-23
   faxmeshd restore --data /var/lib/faxmesh /mnt/backup/faxmesh-2026-11-23
@@ -89,7 +89,7 @@ have changed, edit DATA/NCFXSERVER.DAT before the first start.`,
 	f.BoolVar(&r.trial, "trial", false, "rehearse: leave the restored cluster inactive")
 	f.BoolVar(&r.resume, "resume-jobs", false, "send the backup's queued faxes instead of putting them on hold; some may be sent twice")
 	f.BoolVar(&r.revokeTokens, "revoke-tokens", false, "revoke all API tokens and personal printer addresses, which may have been revoked since the backup")
-	f.BoolVar(&r.check, "check", false, "verify the backup, and that the node would start, without restoring it")
+	f.BoolVar(&r.check, "check", false, "verify the backup, and that the server would start, without restoring it")
 	f.BoolVar(&r.asJSON, "json", false, "print JSON")
 	return cmd
 }

@@ -21,15 +21,15 @@ func newRoot(t terminal.Terminal) *cobra.Command {
 	a := &app{t}
 	root := terminal.Group(&cobra.Command{
 		Use:   program,
-		Short: "Run and maintain a faxmesh node",
-		Long: `faxmeshd runs one node of a faxmesh cluster. A node drives the fax lines of its
+		Short: "Run and maintain a faxmesh server",
+		Long: `faxmeshd runs one server of a faxmesh cluster. A server drives the fax lines of its
 machine and serves clients.
 
 Exit status:
-  0  success, or the node was stopped by a signal
+  0  success, or the server was stopped by a signal
   1  the operation failed
   2  invalid command line
-  4  the node has left its cluster and cannot be started
+  4  the server has left its cluster and cannot be started
 
 Environment:
   NCFX_SECTION_KEY overrides KEY in [SECTION] of NCFXSERVER.DAT, for example
@@ -39,8 +39,8 @@ Environment:
 		Example: `  faxmeshd init --data /var/lib/faxmesh --name north --line 0301@/dev/ttyACM0
   faxmeshd run --data /var/lib/faxmesh`,
 	})
-	terminal.HelpSection(root, "Set up and run a node", a.initCommand(), a.runCommand(), a.serviceCommand(), a.statusCommand(), a.configCommand(), a.reloadCommand(), a.linesCommand(), a.decodeCommand(), a.mailCommand(), a.directoryCommand(), a.reportCommand(), a.drainCommand(), a.resumeCommand())
-	terminal.HelpSection(root, "Add and remove nodes", a.tokenCommand(), a.joinCommand(), a.leaveCommand(), a.removeCommand(), a.locateCommand())
+	terminal.HelpSection(root, "Set up and run a server", a.initCommand(), a.runCommand(), a.serviceCommand(), a.statusCommand(), a.configCommand(), a.reloadCommand(), a.linesCommand(), a.decodeCommand(), a.mailCommand(), a.directoryCommand(), a.reportCommand(), a.drainCommand(), a.resumeCommand())
+	terminal.HelpSection(root, "Add and remove servers", a.tokenCommand(), a.joinCommand(), a.leaveCommand(), a.removeCommand(), a.locateCommand())
 	terminal.HelpSection(root, "Back up and recover", a.backupCommand(), a.backupFolderCommand(), a.restoreCommand(), a.missingCommand(), a.activateCommand(), a.adoptStoreCommand(), a.resetPasswordCommand(), a.recoverCommand(), a.reviewCommand(), a.recordsCommand())
 	terminal.HelpSection(root, "Manage keys and certificates", a.renewCommand(), a.rotateCommand())
 	terminal.HelpSection(root, "Experiment without a modem", a.demoCommand(), a.exchangeCommand())
@@ -71,7 +71,7 @@ func (a *app) logger(format, level string) (*slog.Logger, error) {
 // dataFlag adds --data. Its only default is the service's directory, so that a node's data
 // never ends up in the current directory by accident.
 func dataFlag(cmd *cobra.Command, dir *string) {
-	cmd.Flags().StringVar(dir, "data", defaultDataDir(), "the node's data directory")
+	cmd.Flags().StringVar(dir, "data", defaultDataDir(), "the server's data directory")
 	_ = cmd.MarkFlagDirname("data") // fails only for an unknown flag
 }
 

@@ -21,16 +21,16 @@ func (a *app) rotateCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "rotate-keys",
 		Short: "Rotate the cluster's shared keys",
-		Long: `Rotate the key that encrypts gossip (UDP) between nodes, without downtime. The
+		Long: `Rotate the key that encrypts gossip (UDP) between servers, without downtime. The
 new key is distributed, then activated, and then the old key is deleted. Each
-step waits for all nodes that are up. Offline nodes get the new key when they
+step waits for all servers that are up. Offline servers get the new key when they
 return.
 
 --all also rotates the session signing key and the cluster's certificate
 authority (CA). Logged-in clients switch automatically, without a password.
 Offline clients accept the new CA if they connect within 90 days.
 
-The cluster rotates all keys automatically when a node leaves or is removed.`,
+The cluster rotates all keys automatically when a server leaves or is removed.`,
 		Example: `  faxmeshd rotate-keys --data /var/lib/faxmesh
   faxmeshd rotate-keys --data /var/lib/faxmesh --all
   faxmeshd rotate-keys --data north --status --json`,

@@ -54,16 +54,16 @@ func (a *app) runCommand() *cobra.Command {
 	var r runFlags
 	cmd := &cobra.Command{
 		Use:   "run",
-		Short: "Run a node",
-		Long: `Run a node until it receives SIGINT or SIGTERM. It then starts no new calls, lets
+		Short: "Run a server",
+		Long: `Run a server until it receives SIGINT or SIGTERM. It then starts no new calls, lets
 calls in progress end for up to [NODE] DRAINLIMIT seconds, and notifies the other
-nodes. A second signal hangs up at once. Once ready, the node prints its
+servers. A second signal hangs up at once. Once ready, the server prints its
 addresses on standard output and notifies systemd. The log goes to standard error.
 
 With an empty data directory and the settings of [SETUP], run first creates or
 joins a cluster; see docs/setup/containers.md.
 
-SIGHUP reloads the settings, as faxmeshd reload does. The node keeps running if
+SIGHUP reloads the settings, as faxmeshd reload does. The server keeps running if
 its terminal is closed.`,
 		Example: `  faxmeshd run --data /var/lib/faxmesh
   faxmeshd run --data north --log json --ready north.ready`,
@@ -72,9 +72,9 @@ its terminal is closed.`,
 	}
 	dataFlag(cmd, &r.dir)
 	f := cmd.Flags()
-	f.StringVar(&r.ready, "ready", "", "create this file when the node is ready, and remove it on exit")
+	f.StringVar(&r.ready, "ready", "", "create this file when the server is ready, and remove it on exit")
 	f.BoolVar(&r.hold, "hold-queue", false, "hold the waiting faxes for faxmeshd review; use it after reverting to a snapshot")
-	f.BoolVar(&r.trial, "trial", false, "make this clone of a node inactive until faxmeshd activate")
+	f.BoolVar(&r.trial, "trial", false, "make this clone of a server inactive until faxmeshd activate")
 	f.StringVar(&r.log, "log", "text", "log format: text or json")
 	f.StringVar(&r.level, "log-level", "info", "minimum log level: debug, info, warn or error")
 	return cmd

@@ -9,8 +9,8 @@ func (a *app) serviceCommand() *cobra.Command {
 	var noStart bool
 	install := &cobra.Command{
 		Use:   "install",
-		Short: "Install the node as a Windows service and start it",
-		Long: `Install the node as the Windows service "faxmesh", and start it. Run this in an
+		Short: "Install the server as a Windows service and start it",
+		Long: `Install the server as the Windows service "faxmesh", and start it. Run this in an
 administrator's prompt, after init or join, with faxmeshd.exe in its final place.
 
 The service starts with the machine and restarts after a failure. It runs as
@@ -31,10 +31,10 @@ may end first, for up to [NODE] DRAINLIMIT seconds.`,
 	remove := &cobra.Command{
 		Use:     "remove",
 		Short:   "Stop and remove the Windows service",
-		Long:    "Stop the Windows service, letting its calls end, and remove it. The data directory is\nkept, and the node remains a member of its cluster.",
+		Long:    "Stop the Windows service, letting its calls end, and remove it. The data directory is\nkept, and the server remains a member of its cluster.",
 		Example: "  faxmeshd service remove",
 		Args:    cobra.NoArgs,
 		RunE:    func(cmd *cobra.Command, _ []string) error { return a.removeService(cmd.Context()) },
 	}
-	return group("service", "Run a node as a Windows service", install.Example+"\n"+remove.Example, install, remove)
+	return group("service", "Run a server as a Windows service", install.Example+"\n"+remove.Example, install, remove)
 }

@@ -59,7 +59,7 @@ func documentTables(s *settings.Schema) string {
 		if k.Default != "" {
 			standard = "`" + k.Default + "`"
 		}
-		mark := map[settings.Scope]string{settings.OfNode: " ◆ node", settings.OfSite: " ◆ site", settings.OfCluster: " ◆"}[k.Scope]
+		mark := map[settings.Scope]string{settings.OfNode: " ◆ server", settings.OfSite: " ◆ site", settings.OfCluster: " ◆"}[k.Scope]
 		if k.Shared && k.Scope < settings.OfCluster && !k.Widens {
 			mark += " only"
 		}

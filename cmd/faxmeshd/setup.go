@@ -46,12 +46,12 @@ type setup struct {
 func (s *setup) flags(cmd *cobra.Command) {
 	dataFlag(cmd, &s.dir)
 	f := cmd.Flags()
-	f.StringVar(&s.name, "name", "", "name of this node, unique in the cluster (default: the host name)")
-	f.StringVar(&s.site, "site", "", "this node's site, such as the town or building; an unknown name adds a site")
-	f.StringVar(&s.listen, "listen", ":7487", "listen address for other nodes (UDP and TCP)")
-	f.StringVar(&s.advertise, "advertise", "", "HOST:PORT at which other nodes reach this node (default: discovered at each start)")
+	f.StringVar(&s.name, "name", "", "name of this server, unique in the cluster (default: the host name)")
+	f.StringVar(&s.site, "site", "", "this server's site, such as the town or building; an unknown name adds a site")
+	f.StringVar(&s.listen, "listen", ":7487", "listen address for other servers (UDP and TCP)")
+	f.StringVar(&s.advertise, "advertise", "", "HOST:PORT at which other servers reach this server (default: discovered at each start)")
 	f.StringVar(&s.clientListen, "client-listen", ":7488", "listen address for clients (TCP)")
-	f.StringVar(&s.clientAdvertise, "client-advertise", "", "HOST:PORT at which clients reach this node (default: discovered at each start)")
+	f.StringVar(&s.clientAdvertise, "client-advertise", "", "HOST:PORT at which clients reach this server (default: discovered at each start)")
 	f.StringVar(&s.webListen, "web-listen", "", "listen address for browsers, such as :7480 or :443")
 	f.StringArrayVar(&s.lines, "line", nil, "add a line, as NUMBER@DEVICE; DEVICE is a serial port or exchange:HOST:PORT (repeatable)")
 }

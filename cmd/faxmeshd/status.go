@@ -33,9 +33,9 @@ func (a *app) statusCommand() *cobra.Command {
 	var asJSON bool
 	cmd := &cobra.Command{
 		Use:   "status",
-		Short: "Show the state of the cluster, its nodes and lines",
-		Long: `Show the cluster as this running node sees it: each node's role, state and
-version, how far its ledger lags and whether it matches this node's, the lines,
+		Short: "Show the state of the cluster, its servers and lines",
+		Long: `Show the cluster as this running server sees it: each server's role, state and
+version, how far its ledger lags and whether it matches this server's, the lines,
 the job queue, disk space, the web address and the last backup. Every current fault
 is printed as a warning. It works without quorum, and needs read access to
 the data directory instead of a login.

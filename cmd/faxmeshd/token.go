@@ -32,7 +32,7 @@ const (
 type tokenTerms struct{ uses, hours int }
 
 func (t *tokenTerms) flags(cmd *cobra.Command) {
-	cmd.Flags().IntVar(&t.uses, "uses", 10, "number of nodes that may join with the token")
+	cmd.Flags().IntVar(&t.uses, "uses", 10, "number of servers that may join with the token")
 	cmd.Flags().IntVar(&t.hours, "hours", 24, "lifetime of the token, in hours")
 }
 
@@ -79,8 +79,8 @@ func (a *app) tokenCommand() *cobra.Command {
 	var terms tokenTerms
 	cmd := &cobra.Command{
 		Use:   "token",
-		Short: "Create, list and revoke join tokens on a stopped node",
-		Long: `Create a join token on a stopped node, or list and revoke tokens. While the
+		Short: "Create, list and revoke join tokens on a stopped server",
+		Long: `Create a join token on a stopped server, or list and revoke tokens. While the
 cluster is running, use "faxmesh admin token" and "faxmesh admin tokens" from any
 machine instead.`,
 		Example: `  faxmeshd token --data /var/lib/faxmesh --uses 1
@@ -112,7 +112,7 @@ func (a *app) tokenList() *cobra.Command {
 	var asJSON bool
 	cmd := &cobra.Command{
 		Use:     "list",
-		Short:   "List join tokens and the nodes that used them",
+		Short:   "List join tokens and the servers that used them",
 		Example: "  faxmeshd token list --data /var/lib/faxmesh",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -158,7 +158,7 @@ func (a *app) tokenRevoke() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "revoke TOKEN...",
 		Short: "Revoke join tokens",
-		Long: `Revoke join tokens permanently, on all nodes. Nodes that already joined with them
+		Long: `Revoke join tokens permanently, on all servers. Servers that already joined with them
 remain members; use "faxmeshd remove" to remove one.`,
 		Example: "  faxmeshd token revoke --data /var/lib/faxmesh 3f9a01c7",
 		Args:    cobra.MinimumNArgs(1),

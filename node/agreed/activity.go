@@ -6,7 +6,7 @@ const maxActivityAge = 36_500 * 24 * time.Hour
 
 // ActivityArchiveAfter is the age at which activity entries move from the ledger into segments.
 var ActivityArchiveAfter = span("activity-archive-after",
-	"The age at which entries of the activity record move from the ledger on every node into documents. A disconnected site may be unable to read older entries.",
+	"The age at which entries of the activity record move from the ledger on every server into documents. A disconnected site may be unable to read older entries.",
 	"30d", time.Hour, maxActivityAge)
 
 // ActivityRetention is the age at which activity entries are deleted, or 0 if they are kept.

@@ -9,7 +9,7 @@ var TOTPGroups = setting("totp-groups",
 
 // TOTPWithoutQuorum lets a node without quorum accept one-time codes.
 var TOTPWithoutQuorum = onOff("totp-without-quorum",
-	"Whether a node without quorum accepts one-time codes. It cannot tell whether another node has just accepted the same code.",
+	"Whether a server without quorum accepts one-time codes. It cannot tell whether another server has just accepted the same code.",
 	false)
 
 func readGroups(value string) (groups []string, err error) {

@@ -35,7 +35,7 @@ type Commands struct {
 // ScopeFlags adds --site and --node to cmd.
 func ScopeFlags(cmd *cobra.Command, scope *fax.SettingScope) *cobra.Command {
 	cmd.Flags().StringVar(&scope.Site, "site", "", "for this site only")
-	cmd.Flags().StringVar(&scope.Node, "node", "", "for this node only")
+	cmd.Flags().StringVar(&scope.Node, "node", "", "for this server only")
 	cmd.MarkFlagsMutuallyExclusive("site", "node")
 	cmd.PreRunE = func(*cobra.Command, []string) error {
 		if (cmd.Flags().Changed("site") || cmd.Flags().Changed("node")) && strings.TrimSpace(scope.Site+scope.Node) == "" {
@@ -51,7 +51,7 @@ func (c Commands) Set() *cobra.Command {
 	var scope fax.SettingScope
 	var files []string
 	cmd := &cobra.Command{
-		Use: "set NAME=VALUE...", Short: "Change settings for the cluster, a site or a node",
+		Use: "set NAME=VALUE...", Short: "Change settings for the cluster, a site or a server",
 		Long: `Change settings: all of them or, if one is invalid, none. A single setting may also
 be written as NAME VALUE.
 

@@ -65,7 +65,7 @@ var keys = []settings.Key{
 	text("AUTHUSER", "name for digest authentication; empty: USER."),
 	flag("REGISTER", "1", "register USER with the server. Without USER there is no registration."),
 	number("EXPIRY", 120, 30, 86400, "lifetime of a registration in seconds."),
-	number("CHANNELS", 2, 1, 1000, "simultaneous calls that the carrier allows, counted over all nodes that use the trunk."),
+	number("CHANNELS", 2, 1, 1000, "simultaneous calls that the carrier allows, counted over all servers that use the trunk."),
 	text("TRUNK", "lines with the same name share the registration and CHANNELS, cluster-wide; empty: USER@SERVER."),
 	{Section: "LINE#", Name: "NUMBERS", Kind: settings.Text, Scope: settings.OfSite, Widens: true, Help: "SIP: further numbers of the trunk, separated by commas. A block is written +49301234XX or +4930123400..+4930123449."},
 	word("TRANSPORT", "transport to the server; auto follows DNS, and otherwise uses UDP.", automatic, string(sip.UDP), string(sip.TCP), string(sip.TLS)),
@@ -101,7 +101,7 @@ var keys = []settings.Key{
 	shared("MAXRATE"),
 	number("RINGTIME", 60, 10, 300, "seconds to wait for an answer."),
 	shared("DIALTIME"),
-	number("SESSIONTIME", 1800, 90, 86400, "session timer in seconds, after which the carrier ends a call whose node has died."),
+	number("SESSIONTIME", 1800, 90, 86400, "session timer in seconds, after which the carrier ends a call whose server has died."),
 	flag("DAILYPROOF", "0", "every server faxes a test page to NUMBER once a day, and a failure raises an alarm. The calls may cost money."),
 	text("PROOFNUMBER", "outside number that a proof calls in place of NUMBER. It must forward calls to the trunk."),
 }

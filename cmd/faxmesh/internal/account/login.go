@@ -36,7 +36,7 @@ func (a *app) loginCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "login [ACCOUNT@]HOST[:PORT]",
 		Short: "Log in to the cluster",
-		Long: `Log in at a node. The session is valid at every node of the cluster.
+		Long: `Log in at a server. The session is valid at every server of the cluster.
 
 The first login shows and saves the cluster's fingerprint. After that, a server
 with a different fingerprint is refused as a possible impostor. Use --fingerprint
@@ -49,7 +49,7 @@ SAVEWINDOWSPW=1 the password is saved, in the system keyring if there is one.
 
 --notify-port and --advertise-port are saved in your settings for watch and doctor.
 
-The node's client defaults (CLIENTSETTINGS.TXT) are merged into your settings,
+The server's client defaults (CLIENTSETTINGS.TXT) are merged into your settings,
 without overwriting values that you set yourself.`,
 		Example: `  faxmesh login reception@fax.example
   faxmesh login jsmith@example.org@fax.example
@@ -234,7 +234,7 @@ func (a *app) logoutCommand() *cobra.Command {
 	return &cobra.Command{
 		Use:   "logout",
 		Short: "Log out",
-		Long:  "Log out. If no node is reachable, the session is deleted locally and expires on the\ncluster later.",
+		Long:  "Log out. If no server is reachable, the session is deleted locally and expires on the\ncluster later.",
 		Args:  cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			p, err := a.Profile()

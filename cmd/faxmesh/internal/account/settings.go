@@ -39,7 +39,7 @@ func (a *app) settingsCommand() *cobra.Command {
 		Use:   "settings",
 		Short: "Show and change this client's settings",
 		Long: `Show this client's settings and the origin of each: the default, NCFAXCLIENT.DAT in
-the --home directory (possibly merged from the node's CLIENTSETTINGS.TXT at login),
+the --home directory (possibly merged from the server's CLIENTSETTINGS.TXT at login),
 or the environment, which takes precedence. A setting that your administrator has
 locked cannot be changed by any of these. Log out before changing settings,
 because a session is bound to its notification port.`,

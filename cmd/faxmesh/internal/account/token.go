@@ -26,7 +26,7 @@ A token is limited to its scopes and to your own rights:
 
   send    upload documents; submit, hold, resume and cancel faxes; read your
           profile and address books as needed for sending
-  status  list faxes, events and nodes
+  status  list faxes, events and servers
   inbox   list received faxes
   view    download pages
   assign  assign received faxes and comment on faxes
@@ -35,7 +35,7 @@ A token is limited to its scopes and to your own rights:
   books   read and change address books and your profile
 
 A token sends from the site where it was created: local numbers get the area code
-of the node you are logged in at, whichever node the script uses.
+of the server you are logged in at, whichever server the script uses.
 
 Without an earlier login or settings, also set FAXMESH_SERVER (HOST or HOST:PORT)
 and FAXMESH_FINGERPRINT.`,

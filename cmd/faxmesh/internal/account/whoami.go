@@ -16,8 +16,8 @@ func (a *app) whoamiCommand() *cobra.Command {
 	var asJSON bool
 	cmd := &cobra.Command{
 		Use:   "whoami",
-		Short: "Show your account, node and rights",
-		Long: `Show your account, node, rights, groups and password expiry date. The exit status
+		Short: "Show your account, server and rights",
+		Long: `Show your account, server, rights, groups and password expiry date. The exit status
 is 3 if you are not logged in.`,
 		Example: `  faxmesh whoami
   faxmesh whoami --json | jq -r .account`,

@@ -35,7 +35,7 @@ func (a *app) activityCommand() *cobra.Command {
 		Long: `Search the activity record, the cluster's audit log. Entries are hash-chained,
 so changing or removing one can be detected.
 
---export writes the record to a file as JSON lines, signed by the node. Check it
+--export writes the record to a file as JSON lines, signed by the server. Check it
 offline with: faxmesh admin activity verify FILE
 
 --from and --until take a date, a date and time, or an age such as 90m, 48h or 30d.`,
@@ -169,7 +169,7 @@ func (a *app) verifyCommand() *cobra.Command {
 		Use:   "verify FILE [NEWER-FILE]",
 		Short: "Verify an exported activity record offline",
 		Long: `Verify an exported activity record offline: no entry is missing, changed, inserted
-or reordered, and a node of the cluster signed the export. Given a second, newer
+or reordered, and a server of the cluster signed the export. Given a second, newer
 export, also verify that it continues the first without changing it.
 
 Anyone can sign with their own CA. To prove that the export comes from your

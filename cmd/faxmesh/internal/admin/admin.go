@@ -62,7 +62,7 @@ func (a *app) dialRuleCommand() *cobra.Command {
 	return terminal.Group(&cobra.Command{
 		Use:   "dialrule",
 		Short: "Older form of dialplan",
-		Long: `Older form of "faxmesh admin dialplan". A dial rule chooses the sending node by
+		Long: `Older form of "faxmesh admin dialplan". A dial rule chooses the sending server by
 number prefix, after the plan. The longest prefix wins; "" matches every number.`,
 		Hidden: true,
 	}, list,

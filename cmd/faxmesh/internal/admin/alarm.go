@@ -18,7 +18,7 @@ func (a *app) alarmCommand() *cobra.Command {
 	return terminal.Group(&cobra.Command{
 		Use:   "alarm",
 		Short: "List and acknowledge alarms",
-		Long: `List and acknowledge alarms. An alarm reports a fault of the cluster, such as a node
+		Long: `List and acknowledge alarms. An alarm reports a fault of the cluster, such as a server
 or line that is down, and ends by itself when the fault is gone. Administrators are
 notified in "faxmesh watch" and in the browser, and webhooks can subscribe to the
 events alarm and alarm-ended.`,

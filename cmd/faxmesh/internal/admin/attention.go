@@ -38,11 +38,11 @@ func (a *app) attentionCommand() *cobra.Command {
   - outgoing faxes that failed and were not resent, are held, or have waited
     for more than an hour
   - received faxes that are unassigned, or unread for some hours
-  - merge conflicts: actions at a cut-off node that could not be applied as they
+  - merge conflicts: actions at a cut-off server that could not be applied as they
     were taken (your own; for administrators, everybody's)
-  - nodes and lines that are down, and lines that fail more often than others
+  - servers and lines that are down, and lines that fail more often than others
   - for administrators, other active alarms, such as a full disk or a failing webhook,
-    deliveries that wait for a node that is down, and accounts in several departments
+    deliveries that wait for a server that is down, and accounts in several departments
     that have no default for sending
 
 Supervisors see their department's faxes; the see-all and see-received rights

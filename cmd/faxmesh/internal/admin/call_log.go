@@ -14,7 +14,7 @@ func (a *app) callLogCommand() *cobra.Command {
 	return &cobra.Command{
 		Use: "call-log FAX|CALL", Short: "Show the protocol log of a call", Args: cobra.ExactArgs(1),
 		Long: `Show the protocol log of a fax's last call, or of a call that "faxmesh admin calls"
-lists. > marks signals sent, < signals received, and | traffic between the node
+lists. > marks signals sent, < signals received, and | traffic between the server
 and its modem. Times are in seconds since the call connected.`,
 		Example: "  faxmesh admin call-log 06ha174a",
 		RunE: func(cmd *cobra.Command, args []string) error {

@@ -20,9 +20,9 @@ func (a *app) callsCommand() *cobra.Command {
 	var limit int
 	var asJSON bool
 	cmd := &cobra.Command{
-		Use: "calls", Short: "List the recent calls of all nodes, failed ones included", Args: cobra.NoArgs,
-		Long: `List the recent calls of all nodes, newest first. This includes incoming calls that
-brought no page. "faxmesh admin call-log CALL" shows the log of a call. Nodes that
+		Use: "calls", Short: "List the recent calls of all servers, failed ones included", Args: cobra.NoArgs,
+		Long: `List the recent calls of all servers, newest first. This includes incoming calls that
+brought no page. "faxmesh admin call-log CALL" shows the log of a call. Servers that
 do not respond are named in a warning, and in JSON under missing_nodes.`,
 		Example: `  faxmesh admin calls --failed --direction in
   faxmesh admin calls --line north/line1 --limit 500 --json`,
@@ -44,7 +44,7 @@ do not respond are named in a warning, and in JSON under missing_nodes.`,
 	}
 	cmd.Flags().BoolVar(&f.Failed, "failed", false, "list only calls that failed")
 	cmd.Flags().StringVar(&f.Direction, "direction", "", "list only calls in this direction: in or out")
-	cmd.Flags().StringVar(&f.Line, "line", "", "list only calls of this node or line: NODE or NODE/LINE")
+	cmd.Flags().StringVar(&f.Line, "line", "", "list only calls of this server or line: NODE or NODE/LINE")
 	cmd.Flags().IntVar(&limit, "limit", 50, "maximum number of calls")
 	cmd.Flags().BoolVar(&asJSON, "json", false, "print JSON")
 	return cmd

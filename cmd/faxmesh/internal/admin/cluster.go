@@ -17,7 +17,7 @@ func (a *app) nodesCommand() *cobra.Command {
 	var asJSON bool
 	cmd := &cobra.Command{
 		Use:   "nodes",
-		Short: "List nodes and their lines",
+		Short: "List servers and their lines",
 		Args:  cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			return a.WithClient(cmd.Context(), func(c *clientlib.Client) error {
@@ -101,7 +101,7 @@ func (a *app) joinTokenCommand() *cobra.Command {
 	var uses, hours int
 	cmd := &cobra.Command{
 		Use:     "token",
-		Short:   "Create a join token for adding nodes",
+		Short:   "Create a join token for adding servers",
 		Example: "  faxmesh admin token --uses 2 --hours 1",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -127,7 +127,7 @@ func (a *app) joinTokenCommand() *cobra.Command {
 			})
 		},
 	}
-	cmd.Flags().IntVar(&uses, "uses", 1, "number of nodes that can join with the token")
+	cmd.Flags().IntVar(&uses, "uses", 1, "number of servers that can join with the token")
 	cmd.Flags().IntVar(&hours, "hours", 24, "hours until the token expires")
 	return cmd
 }
@@ -137,7 +137,7 @@ func (a *app) joinTokensCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "tokens",
 		Short: "List and revoke join tokens",
-		Long: `List unexpired join tokens with their remaining uses, their creator, and the nodes
+		Long: `List unexpired join tokens with their remaining uses, their creator, and the servers
 that joined with them. Secrets are not shown; tokens have the same IDs as in the
 activity record.`,
 		Example: `  faxmesh admin tokens
@@ -162,7 +162,7 @@ activity record.`,
 	cmd.AddCommand(a.ForEachArg(&cobra.Command{
 		Use:   "revoke TOKEN...",
 		Short: "Revoke join tokens",
-		Long: `Revoke join tokens permanently, on all nodes. Nodes that have already joined stay
+		Long: `Revoke join tokens permanently, on all servers. Servers that have already joined stay
 in the cluster; use faxmeshd remove to remove one.`,
 		Example: "  faxmesh admin tokens revoke 3f9a01c7",
 	}, "revoked join token %s", (*clientlib.Client).RevokeToken))

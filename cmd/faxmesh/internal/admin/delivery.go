@@ -108,7 +108,7 @@ func (a *app) deliveryRedirect() *cobra.Command {
 	return &cobra.Command{
 		Use: "redirect DELIVERY KIND ADDRESS", Short: "Send a delivery to another printer, folder, mail address or webhook", Args: cobra.ExactArgs(3),
 		Long: `Send a delivery to another target. KIND is printer, folder, mail or webhook. The address
-of a printer or folder may start with a node's name, as in south/hall. An event for a
+of a printer or folder may start with a server's name, as in south/hall. An event for a
 webhook can go only to another webhook.`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			target, err := fax.ParseTarget(args[1], args[2])

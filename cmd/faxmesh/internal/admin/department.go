@@ -20,7 +20,7 @@ func (a *app) departmentCommand() *cobra.Command {
 drawer, and every member is notified and can read them. Supervisors also see the
 faxes that members send, and can assign received faxes to members.
 
-With --printer, each received fax is printed once: on QUEUE at the node that
+With --printer, each received fax is printed once: on QUEUE at the server that
 received it, or on NODE/QUEUE. Supervisors are notified if printing fails.`,
 		Example: `  faxmesh admin department add records --number 0301 --supervisor chief --member reception,clerk
   faxmesh admin department set records --line south/line2 --remove clerk

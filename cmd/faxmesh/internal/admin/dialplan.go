@@ -128,7 +128,7 @@ A rule with neither allows any line and ends the evaluation.`,
 	}
 	f := add.Flags()
 	f.StringVar(&r.Site, "site", "", "send on the telephone lines of this site")
-	f.StringVar(&r.Node, "node", "", "send on the telephone lines of this node")
+	f.StringVar(&r.Node, "node", "", "send on the telephone lines of this server")
 	f.StringSliceVar(&r.Lines, "lines", nil, "send on these telephone lines, e.g. north/line1,north/line2")
 	f.StringVar(&r.Rewrite, "rewrite", "", "number to dial instead; a * in it stands for the digits after the fixed prefix of NUMBERS")
 	f.StringVar(&r.Inside, "inside", "", "treat NUMBERS as extensions of this site's PBX")

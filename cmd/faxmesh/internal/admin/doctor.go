@@ -34,14 +34,14 @@ func (a *app) doctorCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "doctor [HOST[:PORT]...]",
 		Short: "Diagnose network problems and suggest firewall rules",
-		Long: `Test connectivity to and from every node, and suggest missing firewall rules.
+		Long: `Test connectivity to and from every server, and suggest missing firewall rules.
 
 The checks cover DNS, TCP port 7488, TLS and the certificate, the protocol
-version, the clocks and the notification port. If you are logged in, each node
+version, the clocks and the notification port. If you are logged in, each server
 also connects back to the notification port and authenticates, as it does to
 deliver an event. Missing rules are printed as firewall commands.
 
-Exit status: 0 no problems; 1 usable, with problems; 2 no usable node, or a
+Exit status: 0 no problems; 1 usable, with problems; 2 no usable server, or a
 usage error.`,
 		Example: `  faxmesh doctor
   faxmesh doctor fax.example 10.0.0.7:7488

@@ -16,8 +16,8 @@ func (a *app) drainCommand() *cobra.Command {
 	var limit time.Duration
 	cmd := &cobra.Command{
 		Use:   "drain NODE [LINE...]",
-		Short: "Take a node's lines out of service once their calls have ended",
-		Long: `Take the named lines, or all lines of a node, out of service until they are
+		Short: "Take a server's lines out of service once their calls have ended",
+		Long: `Take the named lines, or all lines of a server, out of service until they are
 resumed. They start and answer no new calls, and waiting faxes move to other
 lines. Calls in progress continue until the time limit and are then hung up.`,
 		Example: `  faxmesh admin drain north
@@ -31,14 +31,14 @@ lines. Calls in progress continue until the time limit and are then hung up.`,
 				"draining; faxmesh admin nodes shows when the calls have ended")
 		},
 	}
-	cmd.Flags().DurationVar(&limit, "limit", 0, "hang up calls after this time, such as 10m (default: the node's setting DRAINLIMIT)")
+	cmd.Flags().DurationVar(&limit, "limit", 0, "hang up calls after this time, such as 10m (default: the server's setting DRAINLIMIT)")
 	return cmd
 }
 
 func (a *app) resumeLinesCommand() *cobra.Command {
 	return &cobra.Command{
 		Use:     "resume NODE [LINE...]",
-		Short:   "Return a node's drained lines to service",
+		Short:   "Return a server's drained lines to service",
 		Example: `  faxmesh admin resume north`,
 		Args:    cobra.MinimumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {

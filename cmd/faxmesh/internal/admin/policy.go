@@ -22,7 +22,7 @@ func (a *app) policyCommand() *cobra.Command {
 rules: visitors, concurrent logins and session limits.
 
 A lock takes precedence over a default, a site's rule over the cluster's, and the
-policy over a node's own files. A user's site is that of the node at which the
+policy over a server's own files. A user's site is that of the server at which the
 user logged in. Changes need no restart.`,
 		Example: `  faxmesh admin policy lock SAVEWINDOWSPW=0 send.cover=on
   faxmesh admin policy lock --site Berlin LOWTCPDYNAMICPORT=4000 HIGHTCPDYNAMICPORT=4100

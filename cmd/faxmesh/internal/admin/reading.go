@@ -16,7 +16,7 @@ import (
 func (a *app) readingCommand() *cobra.Command {
 	var wait, asJSON bool
 	status := &cobra.Command{
-		Use: "status", Short: "Show which nodes read faxes, and how many faxes remain", Args: cobra.NoArgs,
+		Use: "status", Short: "Show which servers read faxes, and how many faxes remain", Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			return a.WithClient(cmd.Context(), func(c *clientlib.Client) error {
 				p, err := c.ReadingProgress(cmd.Context())
@@ -40,7 +40,7 @@ func (a *app) readingCommand() *cobra.Command {
 	start := &cobra.Command{
 		Use: "start", Short: "Read the existing faxes that have no text", Args: cobra.NoArgs,
 		Long: `Read the received and sent faxes that have no text, such as those from before
-tesseract was installed. The nodes do so in the background, after new faxes, and
+tesseract was installed. The servers do so in the background, after new faxes, and
 continue after a restart.`,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			return a.WithClient(cmd.Context(), func(c *clientlib.Client) error {

@@ -23,7 +23,7 @@ func (a *app) recordingCommand() *cobra.Command {
 	})
 	start.Flags().StringVar(&plan.Line, "line", "", "record only on this trunk: NODE/LINE, NODE or LINE")
 	start.Flags().StringVar(&plan.Number, "number", "", "record only calls from or to this number, or prefix followed by *")
-	start.Flags().IntVar(&plan.Calls, "calls", calls.DefaultPlanCalls, "number of calls that each node records")
+	start.Flags().IntVar(&plan.Calls, "calls", calls.DefaultPlanCalls, "number of calls that each server records")
 	start.Flags().IntVar(&plan.Hours, "hours", calls.DefaultPlanHours, "hours after which recording ends anyway")
 	start.PreRunE = func(*cobra.Command, []string) error {
 		if plan.Calls < 1 || plan.Hours < 1 {

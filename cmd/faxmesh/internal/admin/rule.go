@@ -194,7 +194,7 @@ NUMBER. Nothing is changed or sent.`,
 		},
 	}
 	f := test.Flags()
-	f.StringVar(&call.Line, "line", "", "receiving line as NODE/LINE (default: the line with NUMBER, or else the node's first)")
+	f.StringVar(&call.Line, "line", "", "receiving line as NODE/LINE (default: the line with NUMBER, or else the server's first)")
 	f.StringVar(&call.Caller, "caller", "", "caller ID")
 	f.StringVar(&call.Station, "station", "", "the sender's station ID")
 	f.StringVar(&call.Subaddress, "subaddress", "", "sub-address")

@@ -18,8 +18,8 @@ func (a *app) sessionsCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "sessions",
 		Short: "List login sessions",
-		Long: `List login sessions with their node, client address and program, start time and,
-if the node responds, idle time.`,
+		Long: `List login sessions with their server, client address and program, start time and,
+if the server responds, idle time.`,
 		Example: `  faxmesh admin sessions
   faxmesh admin sessions --json`,
 		Args: cobra.NoArgs,
@@ -62,7 +62,7 @@ func (a *app) logOutCommand() *cobra.Command {
 		Use:   "logout ACCOUNT|SESSION",
 		Short: "End an account's sessions, or a single session",
 		Long: `End an account's sessions, or a single session by ID. The user is shown the reason.
-The session tokens are revoked on every node at once. Naming an account also logs
+The session tokens are revoked on every server at once. Naming an account also logs
 out its disconnected clients. The account is kept unless it is a visitor's.`,
 		Example: `  faxmesh admin logout reception --reason "server maintenance"
   faxmesh admin logout 06fnm2jv1p3c0g9s`,

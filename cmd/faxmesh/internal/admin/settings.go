@@ -26,7 +26,7 @@ func (a *app) settingCommand() *cobra.Command {
 		Short: "Show and change the cluster's settings",
 		Long: `Show and change the cluster's settings. Changes apply without a restart.
 
-A setting named SECTION.KEY can differ by site or node, and a node's NCFXSERVER.DAT
+A setting named SECTION.KEY can differ by site or server, and a server's NCFXSERVER.DAT
 overrides it. See docs/setup/configuration.md.`,
 		Example: `  faxmesh admin setting list mail
   faxmesh admin setting set MAIL.SERVER=smtp.example.com:587 MAIL.FROM=fax@example.com
@@ -137,7 +137,7 @@ func (a *app) listSettingsCommand() *cobra.Command {
 	var all, asJSON bool
 	cmd := &cobra.Command{
 		Use: "list [PREFIX]", Short: "List settings with their values and sources", Args: cobra.MaximumNArgs(1),
-		Long: `List settings with their values and sources, each followed by the sites and nodes
+		Long: `List settings with their values and sources, each followed by the sites and servers
 that have a value of their own. Without PREFIX or --all, settings named SECTION.KEY
 are listed only if they are set somewhere.`,
 		RunE: func(cmd *cobra.Command, args []string) error {

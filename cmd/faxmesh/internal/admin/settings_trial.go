@@ -19,8 +19,8 @@ func (a *app) testSettingsCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "test TOPIC [SUBJECT]",
 		Short: "Try the location, a trunk, mail, sign-on, backups or storage",
-		Long: `Make a node try the settings in force, and show each step. The exit status is 1
-if a step fails. Without --node, the other nodes then check the same settings,
+		Long: `Make a server try the settings in force, and show each step. The exit status is 1
+if a step fails. Without --node, the other servers then check the same settings,
 and their failures are shown as warnings. No test places a call; for that, see
 "faxmesh admin prove".
 
@@ -57,7 +57,7 @@ and their failures are shown as warnings. No test places a call; for that, see
 			})
 		},
 	}
-	cmd.Flags().StringVar(&t.Node, "node", "", "test at this node (default: the one you are connected to)")
+	cmd.Flags().StringVar(&t.Node, "node", "", "test at this server (default: the one you are connected to)")
 	cmd.Flags().BoolVar(&asJSON, "json", false, "print JSON")
 	password.Flags(cmd)
 	return cmd

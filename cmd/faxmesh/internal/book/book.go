@@ -26,7 +26,7 @@ func (a *app) bookCommand() *cobra.Command {
 	return terminal.Group(&cobra.Command{
 		Use:   "book",
 		Short: "Manage your own and shared address books",
-		Long: `Manage address books: your own, which is available at every node, and shared ones.
+		Long: `Manage address books: your own, which is available at every server, and shared ones.
 
 Concurrent edits of an entry are merged field by field, even across a network
 partition. Refer to an entry by name or ID; if a name is ambiguous, the matches

@@ -18,7 +18,7 @@ func (a *app) dismissCommand() *cobra.Command {
 		Use:   "dismiss CONFLICT...",
 		Short: "Dismiss merge conflicts",
 		Long: `Remove merge conflicts from "faxmesh search --todo" and "faxmesh admin attention",
-which show their IDs. A merge conflict is an action at a cut-off node that could
+which show their IDs. A merge conflict is an action at a cut-off server that could
 not be applied as it was taken. If an administrator dismisses another account's,
 that account still sees it.`,
 		Example: `  faxmesh dismiss 3f9c01d2a4b85e7760c1`,

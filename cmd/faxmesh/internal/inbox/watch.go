@@ -46,10 +46,10 @@ func (a *app) watchCommand() *cobra.Command {
 		Short: "Print fax events as they happen",
 		Long: `Print fax events as they happen, starting with any that you missed.
 
-watch listens on a notification port (see faxmesh settings), and the node that
-handles a fax connects to it. Each line shows the node and the route: callback,
+watch listens on a notification port (see faxmesh settings), and the server that
+handles a fax connects to it. Each line shows the server and the route: callback,
 the client's own connection (if the port is unreachable or none is free), or
-catch-up. --verbose also shows whether another node relayed the event. Behind a
+catch-up. --verbose also shows whether another server relayed the event. Behind a
 router that forwards a port, give both ports; see docs/setup/network.md.
 
 watch also prints changes that other clients make to your profile or address

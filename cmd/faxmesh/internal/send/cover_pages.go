@@ -33,7 +33,7 @@ func (a *app) adminCoverCommand() *cobra.Command {
 		Use:   "cover",
 		Short: "Store cover pages in the cluster",
 		Long: `Store up to 100 cover pages in the cluster. A sender who chooses none gets the
-default of their department, else the cluster's, else the node's [COVER] TEMPLATE
+default of their department, else the cluster's, else the server's [COVER] TEMPLATE
 or the built-in one. docs/setup/cover-pages.md describes templates.`,
 		Example: `  faxmesh admin cover set house --logo logo.png --language de --default
   faxmesh admin cover set radiology --template radiology.cover --department Radiology

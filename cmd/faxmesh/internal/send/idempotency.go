@@ -22,7 +22,7 @@ func (f *keyFlags) add(cmd *cobra.Command) {
 // addAllowDuplicate adds --allow-duplicate, which permits sending without a quorum. The
 // resend command lacks it, because a node without quorum resends only faxes that no other node has.
 func (f *keyFlags) addAllowDuplicate(cmd *cobra.Command) {
-	cmd.Flags().BoolVar(&f.allowDuplicate, "allow-duplicate", false, "with --idempotency-key: send even if the node has no quorum (cannot reach a majority of nodes), at the risk of a duplicate")
+	cmd.Flags().BoolVar(&f.allowDuplicate, "allow-duplicate", false, "with --idempotency-key: send even if the server has no quorum (cannot reach a majority of servers), at the risk of a duplicate")
 }
 
 // check validates the idempotency flags for a command that makes faxCount submissions.

@@ -192,13 +192,13 @@ A fax is also held when an unexpected machine answers; "faxmesh status FAX" show
 its station ID. Resuming the fax accepts that machine for all future faxes to the
 number.
 
-If converting a document timed out or needed a program that the node lacks, the
+If converting a document timed out or needed a program that the server lacks, the
 fax fails but the document is kept. Once the cause is fixed, resume converts and
 sends it.
 
-If a node does not respond to a submission, the client submits the fax to another
-node. The fax then waits until the first node is back, because that node may have
-sent it. A fax also waits if its node stops responding during the call. "faxmesh
+If a server does not respond to a submission, the client submits the fax to another
+server. The fax then waits until the first server is back, because that server may have
+sent it. A fax also waits if its server stops responding during the call. "faxmesh
 status FAX" shows both. --anyway sends the fax immediately, at the risk of a
 duplicate.`
 	cmd.Example += "\n  faxmesh resume --anyway 01hq2v"
@@ -210,7 +210,7 @@ duplicate.`
 			return c.Direct(cmd.Context(), id, fax.Queued)
 		})
 	}
-	cmd.Flags().BoolVar(&anyway, "anyway", false, "resume even if an unreachable node may already be sending the fax; it may arrive twice")
+	cmd.Flags().BoolVar(&anyway, "anyway", false, "resume even if an unreachable server may already be sending the fax; it may arrive twice")
 	return cmd
 }
 

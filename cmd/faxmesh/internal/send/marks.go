@@ -58,7 +58,7 @@ func (a *app) signatureCommand() *cobra.Command {
 		Use:   "signature",
 		Short: "Store, save or remove your handwritten signature",
 		Long: `Manage the signature that "faxmesh send --mark signature:..." and the web client
-place on a page. It is available at every node, and only to you.`,
+place on a page. It is available at every server, and only to you.`,
 	}, &cobra.Command{
 		Use:     "set FILE",
 		Short:   "Store an image or PDF with dark ink on white as your signature",

@@ -46,7 +46,7 @@ func (a *app) previewCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "preview FILE...",
 		Short: "Convert documents to fax pages without sending them",
-		Long: `Convert documents as a node would, and print the pages, their size in bytes in each
+		Long: `Convert documents as a server would, and print the pages, their size in bytes in each
 fax coding, and the estimated call time. This works offline and sends nothing. All
 files form one fax, as with send --join.
 

@@ -26,7 +26,7 @@ func (a *app) verifyReceiptCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "verify FILE",
 		Short: "Verify a receipt offline",
-		Long: `Verify a PDF or text receipt offline: a node of the cluster it names signed it, and
+		Long: `Verify a PDF or text receipt offline: a server of the cluster it names signed it, and
 it has not changed since. Any changes are listed.
 
 Anyone can set up a cluster and sign with it, so the check also identifies the

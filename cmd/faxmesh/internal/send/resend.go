@@ -74,7 +74,7 @@ func (a *app) resendCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "resend FAX...",
 		Short: "Resend faxes, or forward them to another number",
-		Long: `Resend sent or failed faxes, or forward received ones, from any node and without
+		Long: `Resend sent or failed faxes, or forward received ones, from any server and without
 the original file. --to sends to another number; without it, a failed fax skips the
 pages that already arrived. If an earlier resend has arrived or is still pending,
 you are asked to confirm; scripts must pass --again.`,

@@ -88,7 +88,7 @@ corner of the page; SIZE is a height, or WIDTHxHEIGHT for redact. --original sen
 marked copy of a stored fax instead of a file. A fax can have 200 marks. They are
 placed on the converted pages, whose layout and numbers can differ from the file's.
 
---preview FILE saves the pages as the node draws them, with their marks, prints the
+--preview FILE saves the pages as the server draws them, with their marks, prints the
 recipients and any warnings, and sends nothing. With a cover page, each further
 recipient gets a numbered file.
 

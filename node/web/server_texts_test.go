@@ -144,3 +144,18 @@ func TestErrorValuesAreNotGuessed(t *testing.T) {
 		}
 	}
 }
+
+func TestEnglishSaysServer(t *testing.T) {
+	for text, want := range map[string]string{
+		"line l1 of node node-1 is down":                         "line l1 of server node-1 is down",
+		"node north is stopping; use another node":               "server north is stopping; use another server",
+		`no node is at the site "Ulm"; see: faxmesh admin nodes`: `no server is at the site "Ulm"; see: faxmesh admin nodes`,
+		`there is no node "node"`:                                `there is no server "node"`,
+		"to lymph node clinic":                                   "to lymph node clinic",
+		"Biopsy: lymph node, approx. two cm.":                    "Biopsy: lymph node, approx. two cm.",
+	} {
+		if got := english(time.Time{}).Fragment(text); got != want {
+			t.Errorf("%q is shown as %q, want %q", text, got, want)
+		}
+	}
+}

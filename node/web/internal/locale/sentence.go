@@ -82,7 +82,7 @@ func (l *Locale) Phrase(english string) string { return l.phrase(english, false)
 func (l *Locale) Fragment(english string) string {
 	english = emptyList.ReplaceAllString(english, "$1 –;")
 	if l.index == 0 {
-		return storedEnglish.Replace(english)
+		english = storedEnglish.Replace(english)
 	}
 	return l.phrase(english, true)
 }
@@ -94,7 +94,7 @@ var emptyList = regexp.MustCompile(`\b(members|supervisors|numbers|lines) nobody
 var storedEnglish = strings.NewReplacer(" nobody; department ", " department ", ", 1 pages", ", 1 page")
 
 func (l *Locale) phrase(english string, fragment bool) string {
-	if l.index == 0 || len(english) > maxRecognized {
+	if l.index == 0 && !nodeWord.MatchString(english) || len(english) > maxRecognized {
 		return english
 	}
 	if text, ok := l.recognize(english, fragment); ok {
@@ -111,9 +111,30 @@ func (l *Locale) phrase(english string, fragment bool) string {
 	return english
 }
 
+// nodeWord matches the word "node", and the command and the flag that contain it.
+var nodeWord = regexp.MustCompile(`(admin |--)?\b[Nn]odes?\b`)
+
+var serverWords = map[string]string{"node": "server", "nodes": "servers", "Node": "Server", "Nodes": "Servers"}
+
+// sayServer rewords an English format for the web client, which calls a node a server in every
+// language. It must not get formatted text, whose values may contain the word.
+func sayServer(format string) string {
+	return nodeWord.ReplaceAllStringFunc(format, func(word string) string { return cmp.Or(serverWords[word], word) })
+}
+
+// wording returns the format of b in the locale's language.
+func (l *Locale) wording(b Block) string {
+	if l.index == 0 {
+		return sayServer(strings.TrimSuffix(b.Texts[0], "#fragment"))
+	}
+	return b.Texts[l.index]
+}
+
 // joinClauses joins two clauses that sep separates in English.
 func (l *Locale) joinClauses(head, sep, rest string, headTranslated bool) string {
 	switch {
+	case l.index == 0:
+		return head + sep + rest
 	case headTranslated && l.Language.Code == "ja" && sep != ": ":
 		sep = "。"
 	case sep == ". ":
@@ -132,7 +153,7 @@ func (l *Locale) recognize(english string, fragment bool) (string, bool) {
 	}
 	for _, key := range []string{english, bare, bare + ".", strings.ToLower(bare[:1]) + bare[1:]} {
 		if block, ok := l.catalog.messages[key]; ok {
-			return block.Texts[l.index], true
+			return l.wording(block), true
 		}
 	}
 	lower := strings.ToLower(bare)
@@ -141,7 +162,7 @@ func (l *Locale) recognize(english string, fragment bool) (string, bool) {
 			continue
 		}
 		if values := p.match().FindStringSubmatch(bare); values != nil {
-			forms := strings.Split(p.block.Texts[l.index], "|")
+			forms := strings.Split(l.wording(p.block), "|")
 			return ReplaceVerbs(forms[min(p.form, len(forms)-1)], func(arg int, letter string) string {
 				if arg+1 >= len(values) {
 					return ""

@@ -15,6 +15,9 @@ func (l *Locale) Coded(m *fax.Message, english string) string {
 	if m.String() != english {
 		return ""
 	}
+	if l.index == 0 {
+		return m.Render(func(format string, args ...any) string { return l.T(sayServer(format), args...) })
+	}
 	return m.Render(l.T)
 }
 

@@ -1,7 +1,6 @@
 package admin
 
 import (
-	"cmp"
 	"fmt"
 	"strings"
 
@@ -27,7 +26,7 @@ func (a *app) readingCommand() *cobra.Command {
 					return a.JSON(p)
 				}
 				a.PrintFields([][2]string{
-					{"Text and codes", cmp.Or(strings.Join(p.OCRNodes, ", "), "no node; install tesseract-ocr and restart")},
+					{"Text and codes", describeReaders(p)},
 					{"Codes only", strings.Join(p.CodeNodes, ", ")},
 					{"New faxes", fmt.Sprintf("%d pending", p.Pending)},
 					{"Existing faxes", describeProgress(p)},
@@ -52,11 +51,11 @@ continue after a restart.`,
 					if err != nil {
 						return err
 					}
-					if line := describeProgress(p); line != shown {
+					if line := describeRemaining(p); line != shown {
 						a.PrintLine("%s", line)
 						shown = line
 					}
-					if !wait || !p.Running || !cli.NextPoll(cmd.Context()) {
+					if !wait || !p.Running && p.Pending == 0 || !cli.NextPoll(cmd.Context()) {
 						return cmd.Context().Err()
 					}
 				}
@@ -66,6 +65,27 @@ continue after a restart.`,
 	start.Flags().BoolVar(&wait, "wait", false, "print the progress until all are read")
 	return terminal.Group(&cobra.Command{Use: "reading", Short: "Recognize the text and bar codes of existing faxes",
 		Example: "  faxmesh admin reading start --wait\n  faxmesh admin reading status"}, status, start)
+}
+
+// describeReaders names the nodes that recognize text, or the remedy if there are none. A node with
+// reading turned on reads bar codes even without tesseract.
+func describeReaders(p fax.ReadingProgress) string {
+	switch {
+	case len(p.OCRNodes) > 0:
+		return strings.Join(p.OCRNodes, ", ")
+	case len(p.CodeNodes) > 0:
+		return "no node; install tesseract-ocr, check READING.TESSERACT and restart"
+	}
+	return "no node; reading is off, so set READING.ON=1"
+}
+
+// describeRemaining is like describeProgress, but allows for new faxes. The pass over the existing
+// faxes counts those as done, because they are already queued.
+func describeRemaining(p fax.ReadingProgress) string {
+	p.Existing = max(p.Existing, p.Pending)
+	p.Done = max(p.Done-p.Pending, 0)
+	p.Running = p.Running || p.Pending > 0
+	return describeProgress(p)
 }
 
 func describeProgress(p fax.ReadingProgress) string {

@@ -65,6 +65,16 @@ type Key struct {
 	FileKey string
 }
 
+// Superseded reports whether a key, a SECTION.KEY or a cluster setting has a successor. Such a setting
+// keeps working, but forms and lists for people show it only while it is set.
+func Superseded(name string) bool {
+	switch name[strings.LastIndex(name, ".")+1:] {
+	case "ARCHIVED", "CALLOWNNUMBERS", "ECM", "WEBURL", "separate-calls":
+		return true
+	}
+	return false
+}
+
 // Schema lists the keys that a settings file may contain.
 type Schema struct {
 	File string // file name

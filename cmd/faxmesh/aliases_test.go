@@ -57,3 +57,11 @@ func TestHelpSections(t *testing.T) {
 		}
 	}
 }
+
+func TestSupersededCommandsAreHidden(t *testing.T) {
+	for _, path := range []string{"admin account rights", "admin webhook deliveries"} {
+		if !mustFind(newRoot(terminal.Terminal{}), path).Hidden {
+			t.Errorf("help lists %s", path)
+		}
+	}
+}

@@ -380,7 +380,8 @@ func (a *app) printRestoreResult(r restoreFlags, done create.Restored, server se
 		a.printLine("held jobs may have been sent since the backup; once the node runs, release or cancel them with faxmeshd review")
 	}
 	for _, rule := range done.Rules {
-		a.printLine("deleted a dial rule; after its node has joined again, run: faxmesh admin dialrule add %q %s", rule.Prefix, rule.Node)
+		a.printLine("deleted a dial rule; after its node has joined again, run: faxmesh admin dialplan add NAME %q --node %s",
+			rule.Prefix+"*", rule.Node)
 	}
 	if server.Backup.Folder != "" {
 		a.printLine("scheduled backups start in a new directory in %s; the former node's stay there until you delete them", server.Backup.Folder)

@@ -48,6 +48,9 @@ func documentTables(s *settings.Schema) string {
 	fmt.Fprintf(&b, "\n## %s\n\n", s.File)
 	section := ""
 	for _, k := range s.Keys {
+		if settings.Superseded(k.Name) {
+			continue
+		}
 		if k.Section != section {
 			if section != "" {
 				b.WriteString("\n")

@@ -30,6 +30,9 @@ func TestDocument(t *testing.T) {
 	}
 	want := "\n| setting | default | meaning |\n|---|---|---|\n"
 	for _, s := range List(nil) {
+		if s.Name == Apart.name { // superseded by shared-calls
+			continue
+		}
 		want += fmt.Sprintf("| `%s` | `%s` | %s |\n", s.Name, s.Default, strings.ReplaceAll(s.Meaning, "|", `\|`))
 	}
 	want += "\n"

@@ -16,7 +16,7 @@ import (
 var referenceTexts = map[fax.ReferenceKind]struct{ heading, end string }{
 	fax.RefReceived:    {msg("Open received faxes"), msg("Make them unassigned")},
 	fax.RefScheduled:   {msg("Pending outgoing faxes"), msg("Stop them")},
-	fax.RefRoutes:      {msg("Routes#offboarding"), msg("Take the account out")},
+	fax.RefRoutes:      {msg("Fax numbers#offboarding"), msg("Take the account out")},
 	fax.RefRules:       {msg("Routing rules#offboarding"), msg("Remove the actions that depend on the account")},
 	fax.RefWebhooks:    {msg("Webhooks#offboarding"), msg("Remove them")},
 	fax.RefDepartments: {msg("Departments#offboarding"), msg("Take the account out")},

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/clientlib/settings"
 )
 
 // settingLabels holds the display names of the cluster settings.
@@ -132,8 +133,11 @@ func (r *panelRequest) settingSections() (all []section, err error) {
 	for _, g := range settingGroups {
 		all = append(all, section{Title: g.title, Columns: []string{msg("Setting"), msg("Value"), msg("Set by")}})
 	}
-	settings, err := r.visit.ClusterSettings(r.Context())
-	for _, x := range settings {
+	list, err := r.visit.ClusterSettings(r.Context())
+	for _, x := range list {
+		if settings.Superseded(x.Name) && x.By == "" && x.Value == x.Default {
+			continue
+		}
 		s := &all[settingGroupOf(x.Name)]
 		row := tableRow{
 			Cells: []string{r.T(cmp.Or(settingLabels[x.Name], x.Name)), r.settingValue(x), cmp.Or(r.fullName(x.By), r.T("Default#setting"))},

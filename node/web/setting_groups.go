@@ -2,6 +2,7 @@ package web
 
 import (
 	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/clientlib/settings"
 )
 
 // keyGroup names some of a topic's less common keys. Keys in no group, such as the names of files on
@@ -13,10 +14,10 @@ type keyGroup struct {
 
 type keyLabel struct{ key, label string }
 
-// isHidden reports whether forms omit a setting. A stored line is always a trunk, and ECM and WEBURL
-// have successors: they appear only while they are set, so that they can be reset.
+// isHidden reports whether forms omit a setting. A stored line is always a trunk, and superseded
+// settings appear only while they are set, so that they can be reset.
 func isHidden(key string, s fax.NodeSetting) bool {
-	return key == "TYPE" || (key == "ECM" || key == "WEBURL" || key == "ARCHIVED") && s.Source == fax.SourceDefault
+	return key == "TYPE" || settings.Superseded(key) && s.Source == fax.SourceDefault && len(s.Overrides) == 0
 }
 
 var trunkGroups = []keyGroup{

@@ -108,3 +108,20 @@ func TestMailFormOffersAlarms(t *testing.T) {
 		t.Errorf("the mail settings are %+v", got)
 	}
 }
+
+func TestSupersededSettingsAppearWhileSet(t *testing.T) {
+	c := newCluster(t)
+	b := c.browser(fax.Administrator)
+	for name, path := range map[string]string{"TELEPHONE.CALLOWNNUMBERS": locationTopic.Path, "separate-calls": "/admin/settings"} {
+		shown := func() bool {
+			return strings.Contains(b.get(path).Body.String(), strings.TrimPrefix(name, "TELEPHONE."))
+		}
+		if shown() {
+			t.Errorf("%s offers %s", path, name)
+		}
+		c.setUp(c.admin.SetClusterSetting(t.Context(), name, "1"))
+		if !shown() {
+			t.Errorf("%s hides the value of %s", path, name)
+		}
+	}
+}

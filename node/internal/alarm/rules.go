@@ -36,7 +36,7 @@ func DestinationFaults(orphans []fax.Destination) (faults []Condition) {
 func DeadEndFaults(ends map[string][]string) (faults []Condition) {
 	for _, recipient := range slices.Sorted(maps.Keys(ends)) {
 		faults = append(faults, Condition{fax.AlarmRule, "to/" + recipient, fmt.Sprintf(
-			"%s is disabled or has no members, but still has routes, numbers or rules: %s; their faxes go to the next route or stay unassigned, so give them another recipient", recipient, someOf(ends[recipient]))})
+			"%s is disabled or has no members, but still has numbers or rules: %s; their faxes go to the next match or stay unassigned, so give them another recipient", recipient, someOf(ends[recipient]))})
 	}
 	return faults
 }

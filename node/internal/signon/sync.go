@@ -98,7 +98,8 @@ func (s *Service) Sync(ctx context.Context) error {
 	for _, w := range warnings {
 		if _, old := slices.BinarySearch(s.warnings, w); !old && logged < maxLogged {
 			logged++
-			s.Log.Warn("directory synchronization skipped an account or group; list all such problems with: faxmeshd directory test", "problem", w)
+			s.Log.Warn("directory synchronization skipped an account or group; list all such problems with: faxmesh admin test directory",
+				"problem", w)
 		}
 	}
 	s.warnings = warnings

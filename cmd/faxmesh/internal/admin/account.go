@@ -28,7 +28,7 @@ send-for-others. The name of a built-in group (faxmesh admin group list) is
 shorthand for its rights. An account has its own rights plus those of its
 groups.`,
 		Example: `  faxmesh admin account add records --rights send,see-received,assign
-  faxmesh admin account rights records individual
+  faxmesh admin account set records --rights individual
   faxmesh admin account remove records`,
 	}, a.accountAdd(), a.accountImport(), a.accountExport(), a.accountRemove(), a.accountList(), a.accountSet(), a.accountRights(), a.accountPassword(), a.accountUnlock(), a.accountResetTOTP(), a.accountLink(), a.accountUnlink(),
 		a.accountBlock(), a.accountUnblock(), a.accountOffboard(), a.accountHelpdesk())
@@ -178,10 +178,10 @@ func (a *app) accountList() *cobra.Command {
 
 func (a *app) accountRights() *cobra.Command {
 	return &cobra.Command{
-		Use:     "rights ACCOUNT RIGHTS",
-		Short:   "Set the rights granted directly to an account, leaving its groups unchanged",
-		Example: "  faxmesh admin account rights records send,see-received,assign",
-		Args:    cobra.ExactArgs(2),
+		Use:    "rights ACCOUNT RIGHTS",
+		Short:  "Older form of account set --rights",
+		Hidden: true,
+		Args:   cobra.ExactArgs(2),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			granted, err := fax.ParseRights(args[1])
 			if err != nil {

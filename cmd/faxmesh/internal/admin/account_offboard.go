@@ -61,13 +61,13 @@ func (a *app) accountOffboard() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "offboard ACCOUNT",
 		Short: "List what refers to a leaver, and hand it to a successor or end it",
-		Long: `List everything that refers to an account. With --to or --end all, also block the
+		Long: `List the references to an account. With --to or --end all, also block the
 account and dispose of what is listed, after a confirmation.
 
 A successor takes over the kinds received (personal faxes), scheduled (pending
-outgoing faxes), routes, rules and webhooks. The kinds departments, books, tokens
-and mail can only end. Ending cancels scheduled faxes and makes received ones
-unassigned; no fax is deleted.
+outgoing faxes), routes (fax numbers), rules and webhooks. The kinds departments,
+books, tokens and mail can only end. Ending cancels scheduled faxes and makes
+received ones unassigned; no fax is deleted.
 
 A department's received fax always returns to the department. Its pending fax goes
 only to a successor who is a member, and is otherwise held. The kind deputies lists

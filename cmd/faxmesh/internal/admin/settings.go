@@ -148,10 +148,14 @@ are listed only if they are set somewhere.`,
 				}
 				settingsClient{c, a}.noteAbsent(cmd.Context(), scope)
 				list = slices.DeleteFunc(list, func(s fax.NodeSetting) bool {
+					unset := s.Origin == settings.DefaultOrigin && len(s.Overrides) == 0
+					if unset && settings.Superseded(s.Name) && a.Lively() && !asJSON && !all {
+						return true
+					}
 					if len(args) > 0 {
 						return !strings.HasPrefix(fax.Fold(s.Name), fax.Fold(args[0]))
 					}
-					return !all && strings.Contains(s.Name, ".") && s.Origin == settings.DefaultOrigin && len(s.Overrides) == 0
+					return !all && strings.Contains(s.Name, ".") && unset
 				})
 				if asJSON {
 					return a.JSON(cli.OrEmpty(list))

@@ -150,7 +150,7 @@ func (a *app) webhookList() *cobra.Command {
 func (a *app) webhookDeliveries() *cobra.Command {
 	var asJSON bool
 	cmd := &cobra.Command{
-		Use: "deliveries NAME", Short: "List a webhook's past and pending deliveries", Args: cobra.ExactArgs(1),
+		Use: "deliveries NAME", Short: "Older form of delivery list, for one webhook", Hidden: true, Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return a.WithClient(cmd.Context(), func(c *clientlib.Client) error {
 				all, err := c.Deliveries(cmd.Context(), args[0])
@@ -229,7 +229,8 @@ func awaitWebhookTest(ctx context.Context, c *clientlib.Client, name, id string)
 		select {
 		case <-time.After(webhookTestInterval):
 		case <-ctx.Done():
-			return fax.Delivery{}, fmt.Errorf("the test timed out after %v; see its result with: faxmesh admin webhook deliveries %s", webhookTestTimeout, terminal.Clean(name))
+			return fax.Delivery{}, fmt.Errorf("the test timed out after %v; see its result with: faxmesh admin delivery list --kind webhook",
+				webhookTestTimeout)
 		}
 	}
 }

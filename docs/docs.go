@@ -3,7 +3,7 @@ package docs
 
 import "embed"
 
-// Files holds the manual's Markdown pages and the files that they link to.
+// Files holds the manual's Markdown pages and the files that they link to, without the developers' pages.
 //
-//go:embed README.md */*.md */*.png */*.json
+//go:embed README.md operate pictures reference setup start use
 var Files embed.FS

@@ -25,17 +25,24 @@ import (
 // Root is the URL path of the index. A page's URL path is its path in the source tree.
 const Root = "/docs/"
 
+const contents = "README.md"
+
 //go:embed page.html
 var pageHTML string
 
 var (
-	layout = template.Must(template.New("").Parse(pageHTML))
-	cache  sync.Map // file name to response body; requests need no login, so each page is rendered once
+	layout   = template.Must(template.New("").Parse(pageHTML))
+	markdown = goldmark.New(goldmark.WithExtensions(extension.Table), goldmark.WithParserOptions(parser.WithAutoHeadingID()))
+	cache    sync.Map // file name to response body; requests need no login, so each page is rendered once
 )
 
-// Serve responds with the page or file that the path below Root names.
+// Serve responds with the page or file that the path below Root names, or with search results.
 func Serve(w http.ResponseWriter, r *http.Request) {
-	name := cmp.Or(strings.TrimPrefix(r.URL.Path, Root), "README.md")
+	name := cmp.Or(strings.TrimPrefix(r.URL.Path, Root), contents)
+	if name == "search" {
+		serveSearch(w, r)
+		return
+	}
 	isPage := path.Ext(name) == ".md"
 	body, cached := cache.Load(name)
 	if !cached {
@@ -60,7 +67,9 @@ func Serve(w http.ResponseWriter, r *http.Request) {
 
 // render converts a Markdown page, whose first line is its title, to an HTML document.
 func render(name string, source []byte) ([]byte, error) {
-	markdown := goldmark.New(goldmark.WithExtensions(extension.Table), goldmark.WithParserOptions(parser.WithAutoHeadingID()))
+	if name == contents {
+		source = withoutDevelopSection(source)
+	}
 	tree := markdown.Parser().Parse(text.NewReader(source))
 	unlinkSourceFiles(tree, path.Dir(name))
 	var body, page bytes.Buffer
@@ -72,8 +81,17 @@ func render(name string, source []byte) ([]byte, error) {
 	return page.Bytes(), err
 }
 
-// unlinkSourceFiles replaces each link to a file outside the manual, which a node does not have,
-// with its text and the file's path. dir is the directory of the page.
+// withoutDevelopSection removes the last section of the contents if it lists the developers' pages.
+func withoutDevelopSection(source []byte) []byte {
+	last := bytes.LastIndex(source, []byte("\n## "))
+	if last >= 0 && bytes.Contains(source[last:], []byte("](develop/")) {
+		return source[:last]
+	}
+	return source
+}
+
+// unlinkSourceFiles replaces each link to a developers' page or a source file, which a node does not
+// have, with its text and the file's path. dir is the directory of the page.
 func unlinkSourceFiles(parent ast.Node, dir string) {
 	for n := parent.FirstChild(); n != nil; n = n.NextSibling() {
 		link, ok := n.(*ast.Link)
@@ -83,7 +101,9 @@ func unlinkSourceFiles(parent ast.Node, dir string) {
 		}
 		file, _, _ := strings.Cut(path.Join(dir, string(link.Destination)), "#")
 		file, outside := strings.CutPrefix(file, "../")
-		if !outside {
+		if strings.HasPrefix(file, "develop/") {
+			file = "docs/" + file
+		} else if !outside {
 			continue
 		}
 		for link.HasChildren() {

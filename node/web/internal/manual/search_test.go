@@ -1,0 +1,102 @@
+package manual
+
+import (
+	"net/http"
+	"net/http/httptest"
+	"net/url"
+	"strings"
+	"testing"
+)
+
+func get(path string) *httptest.ResponseRecorder {
+	w := httptest.NewRecorder()
+	Serve(w, httptest.NewRequest(http.MethodGet, Root+path, nil))
+	return w
+}
+
+const samplePage = `# Guide
+
+Cut the page, and switch off the deputy. Raise QUOTA to 38.
+
+## Deputies
+
+A colleague gets your faxes.
+
+## Outages
+
+A site that is **cut
+off** still uses [T.38](hidden.md).
+
+    restore <file> & wait
+
+## Keys
+
+| key | meaning |
+|---|---|
+| QUOTA | disk space |
+`
+
+func TestRanking(t *testing.T) {
+	all := split("p", []byte(samplePage))
+	for typed, want := range map[string]string{
+		"deputy":           "p#deputies p",
+		"DEPUTIES":         "p#deputies p",
+		"cut off":          "p#outages p",
+		"T.38":             "p#outages",
+		"t38":              "p#outages",
+		"how do I restore": "p#outages",
+		"quota":            "p#keys p",
+		"deputy disk":      "",
+		"hidden":           "",
+		"(*":               "",
+	} {
+		results, _ := search(all, typed)
+		var got []string
+		for _, r := range results {
+			got = append(got, strings.TrimPrefix(r.URL, Root))
+		}
+		if strings.Join(got, " ") != want {
+			t.Errorf("%q finds %q, want %q", typed, got, want)
+		}
+	}
+	results, _ := search(all, "files")
+	if len(results) != 1 || results[0].Excerpt != "restore &lt;<mark>file</mark>&gt; &amp; wait" {
+		t.Errorf("the excerpt is wrong: %+v", results)
+	}
+}
+
+func TestSearchPage(t *testing.T) {
+	for typed, want := range map[string]string{
+		"DRAINLIMIT":                 `href="/docs/reference/settings.md#node"`,
+		"fax":                        "Results not shown",
+		"":                           "Nothing was found",
+		`"><script>`:                 `value="&#34;&gt;&lt;script&gt;"`,
+		strings.Repeat("語", 100_000): `value="` + strings.Repeat("語", maxQuery/3) + `"`,
+	} {
+		if page := get("search?q=" + url.QueryEscape(typed)).Body.String(); !strings.Contains(page, want) {
+			t.Errorf("the page for %.20q lacks %s:\n%s", typed, want, page)
+		}
+	}
+}
+
+func TestResultsLeadToAnchors(t *testing.T) {
+	for _, s := range sections() {
+		name, anchor, ok := strings.Cut(strings.TrimPrefix(s.URL, Root), "#")
+		if ok && !strings.Contains(get(name).Body.String(), ` id="`+anchor+`"`) {
+			t.Errorf("%s does not exist", s.URL)
+		}
+	}
+}
+
+func TestDevelopersPagesAreOmitted(t *testing.T) {
+	if code := get("develop/design.md").Code; code != http.StatusNotFound {
+		t.Errorf("a developers' page has status %d", code)
+	}
+	if page := get("").Body.String(); strings.Contains(page, "develop/") || !strings.Contains(page, "reference/limits.md") {
+		t.Errorf("the contents are wrong:\n%s", page)
+	}
+	page, err := render("use/p.md", []byte("# P\n\n[format](../develop/formats.md#x)"))
+	if err != nil || !strings.Contains(string(page), "<p>format (docs/develop/formats.md in the source)</p>") {
+		t.Errorf("the link remains: %s, %v", page, err)
+	}
+}

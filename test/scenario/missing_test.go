@@ -33,7 +33,7 @@ func TestBrowserExplainsLostPages(t *testing.T) {
 	w.lab.deleteDocuments(t)
 	b := tab(w.url, 1440, 900)
 	b.signIn("clerk", adminPassword)
-	b.awaitText("are lost: no node has an intact copy")
+	b.awaitText("are lost: no server has an intact copy")
 	b.checkAccessibility("a fax without pages")
 }
 

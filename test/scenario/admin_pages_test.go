@@ -42,7 +42,7 @@ var adminPages = []struct{ page, group, commands string }{
 	{"/admin/people", "", "sessions"},
 	{"/admin/people", "account", "list add"},
 	{"/admin/people/import", "account", "import"},
-	{"/admin/person?name=clerk", "account", "set rights passwd unlock reset-totp link unlink remove block unblock helpdesk"},
+	{"/admin/person?name=clerk", "account", "set passwd unlock reset-totp link unlink remove block unblock helpdesk"},
 	{"/admin/person/offboard?name=clerk", "account", "offboard"},
 	{"/admin/policy", "policy", "list lock set unset"},
 	{"/admin/recordings", "recording", "start stop list download"},
@@ -56,7 +56,7 @@ var adminPages = []struct{ page, group, commands string }{
 	{"/admin/setup/mail", "", "test"},
 	{"/admin/setup/fax", "", "prove"},
 	{"/admin/stations", "", "station"},
-	{"/admin/webhooks", "webhook", "list add deliveries test rotate header remove"},
+	{"/admin/webhooks", "webhook", "list add test rotate header remove"},
 	{"", "", "export apply"},   // for scripts and version control
 	{"", "account", "export"},  // likewise
 	{"", "", "import"},         // reads the directories of another server

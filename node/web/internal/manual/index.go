@@ -58,7 +58,7 @@ func split(name string, source []byte) (all []*section) {
 			all = append(all, s)
 		case *ast.Paragraph, *ast.TextBlock, *ast.CodeBlock, *ast.FencedCodeBlock, *extast.TableRow:
 			if s != nil {
-				s.passages = append(s.passages, s.index(plainText(n, source)))
+				s.passages = append(s.passages, s.index(strings.TrimPrefix(plainText(n, source), cellSeparator)))
 			}
 		}
 		return ast.WalkContinue, nil
@@ -76,6 +76,8 @@ func (s *section) index(text string) passage {
 	return passage{text, phrase(words...)}
 }
 
+const cellSeparator = " · "
+
 // plainText returns the text of n without markup.
 func plainText(n ast.Node, source []byte) (plain string) {
 	switch n := n.(type) {
@@ -91,7 +93,7 @@ func plainText(n ast.Node, source []byte) (plain string) {
 		}
 	case *extast.TableCell:
 		if n.PreviousSibling() != nil && n.HasChildren() {
-			plain = " · "
+			plain = cellSeparator
 		}
 	}
 	for child := n.FirstChild(); child != nil; child = child.NextSibling() {

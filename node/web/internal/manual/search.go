@@ -65,7 +65,11 @@ func search(all []*section, typed string) (results []result, more int) {
 func (q query) rank(s *section) result {
 	r := result{section: s}
 	for _, p := range s.passages {
-		if score := q.match(p); score > r.score || r.best == "" {
+		score := q.match(p)
+		if len(q.terms) == 2 && s.heading.stems == phrase(q.terms[0]) && strings.HasPrefix(p.stems, phrase(q.terms[1])) {
+			score = 5 // the definition of SECTION.KEY
+		}
+		if score > r.score || r.best == "" {
 			r.best, r.score = p.text, score
 		}
 	}

@@ -65,6 +65,13 @@ func TestRanking(t *testing.T) {
 	}
 }
 
+func TestSettingNameFindsDefinition(t *testing.T) {
+	results, _ := search(sections(), "MAIL.SERVER")
+	if len(results) == 0 || results[0].URL != Root+"reference/settings.md#mail" || !strings.HasPrefix(results[0].best, "SERVER") {
+		t.Errorf("the definition is not the first of %d results", len(results))
+	}
+}
+
 func TestSearchPage(t *testing.T) {
 	for typed, want := range map[string]string{
 		"DRAINLIMIT":                 `href="/docs/reference/settings.md#node"`,

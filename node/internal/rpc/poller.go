@@ -68,7 +68,11 @@ func (p *Poller[T]) Due(nodes []string) []string {
 func (p *Poller[T]) Poll(ctx context.Context, send Transport, nodes []string) {
 	responses, missing := p.method.All(ctx, send, p.Due(nodes), None{}, PollTimeout)
 	for node := range missing {
-		p.next[node] = time.Now().Add(p.retry)
+		retry := p.retry
+		if p.next[node].IsZero() { // a node is alive a moment before it serves its methods
+			retry = min(retry, PollTick)
+		}
+		p.next[node] = time.Now().Add(retry)
 	}
 	p.mu.Lock()
 	defer p.mu.Unlock()

@@ -9,7 +9,7 @@ import (
 )
 
 // Each node is polled at the interval, even after an error, and its response is cached
-// until replaced.
+// until replaced. Only a first poll that fails is repeated sooner.
 func TestPoller(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		a := NewPoller[string]("word", 10*time.Second, 10*time.Second)
@@ -24,7 +24,7 @@ func TestPoller(t *testing.T) {
 			a.Poll(t.Context(), fails, []string{"older"})
 			time.Sleep(PollTick)
 		}
-		if asked != 2 || a.Of("north") != "first" || a.Of("older") != "" {
+		if asked != 3 || a.Of("north") != "first" || a.Of("older") != "" {
 			t.Errorf("%d questions, north says %q, older %q", asked, a.Of("north"), a.Of("older"))
 		}
 		time.Sleep(10 * time.Second)

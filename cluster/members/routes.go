@@ -25,6 +25,9 @@ func (m Mesh) Direct(a, b string) bool {
 	return m.Connected(a, b) && !m[a][b].Relayed && !m[b][a].Relayed
 }
 
+// Far reports whether either of two nodes finds the other Far.
+func (m Mesh) Far(a, b string) bool { return m[a][b].Far || m[b][a].Far }
+
 // HasMajority reports whether node is connected to a majority of the voters, which may include itself.
 func (m Mesh) HasMajority(node string, voters []string) bool {
 	return majority(voters, func(voter string) bool { return m.Connected(node, voter) })
@@ -32,7 +35,7 @@ func (m Mesh) HasMajority(node string, voters []string) bool {
 
 // NearMajority is like HasMajority, but does not count the voters that are Far.
 func (m Mesh) NearMajority(node string, voters []string) bool {
-	return majority(voters, func(voter string) bool { return m.Connected(node, voter) && !m[node][voter].Far && !m[voter][node].Far })
+	return majority(voters, func(voter string) bool { return m.Connected(node, voter) && !m.Far(node, voter) })
 }
 
 func majority(voters []string, counts func(voter string) bool) bool {
@@ -82,4 +85,20 @@ func (m Mesh) Faults(all []Status) (faults []LinkFault) {
 		faults = append(faults, worst)
 		rest = slices.DeleteFunc(rest, func(s Status) bool { return s.Name == worst.Node })
 	}
+}
+
+// FailingPeers returns the other ends of the failing links of a node. A fault of several links belongs to
+// their common end, and a fault of one link to both ends.
+func FailingPeers(node string, faults []LinkFault) (peers []string) {
+	for _, f := range faults {
+		ends := slices.Concat(f.From, f.To)
+		slices.Sort(ends)
+		ends = slices.Compact(ends)
+		if f.Node == node {
+			peers = append(peers, ends...)
+		} else if slices.Equal(ends, []string{node}) {
+			peers = append(peers, f.Node)
+		}
+	}
+	return peers
 }

@@ -8,6 +8,8 @@ import (
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/leave"
+	"github.com/faxmesh/faxmesh/cluster/ledger"
+	"github.com/faxmesh/faxmesh/cluster/members"
 	"github.com/faxmesh/faxmesh/cluster/report"
 	"github.com/faxmesh/faxmesh/node/internal/alarm"
 	"github.com/faxmesh/faxmesh/node/internal/gateways"
@@ -60,13 +62,19 @@ func (o *Overview) Sites(ctx context.Context) ([]sitestate.Site, error) {
 	sites, sitesErr := o.Cluster.Ledger().Sites()
 	trunks, trunksErr := o.Trunks()
 	alarms, alarmsErr := o.Cluster.Ledger().ActiveAlarms()
+	running, runningErr := o.Cluster.Ledger().Jobs(ledger.JobFilter{States: []fax.State{fax.Dialing, fax.Sending}})
 	calling, err := o.Cluster.Ledger().Calling()
-	if err := cmp.Or(err, reportErr, nodesErr, sitesErr, trunksErr, alarmsErr); err != nil {
+	if err := cmp.Or(err, reportErr, nodesErr, sitesErr, trunksErr, alarmsErr, runningErr); err != nil {
 		return nil, err
 	}
 	mesh := o.Cluster.Mesh()
-	c := sitestate.Cluster{Sites: sites, Trunks: trunks, Plan: calling.Plan, Direct: mesh.Direct}
-	links := o.Cluster.Links()
+	c := sitestate.Cluster{Sites: sites, Trunks: trunks, Plan: calling.Plan, Direct: mesh.Direct, Far: mesh.Far}
+	for _, j := range running {
+		if j.Last != nil && slices.Contains(o.Cluster.Presence().Alive(), j.Last.Node) {
+			c.Calls = append(c.Calls, sitestate.Call{Accepted: j.Home, Sending: j.Last.Node})
+		}
+	}
+	links, faults := o.Cluster.Links(), mesh.Faults(o.Cluster.Members())
 	for _, n := range nodes {
 		link := links[n.Node.Name]
 		mailFails := alarm.IndexActive(alarms, fax.AlarmSource{
@@ -76,6 +84,7 @@ func (o *Overview) Sites(ctx context.Context) ([]sitestate.Site, error) {
 		}) >= 0
 		s := sitestate.Server{NodeStatus: n, RoundTrip: link.RoundTrip, Rate: link.Rate, SendsMail: sendsMail[n.Node.Name] && !mailFails}
 		s.Detached = n.Alive && !mesh.Connected(n.Node.Name, r.Leader)
+		s.Failing = members.FailingPeers(n.Node.Name, faults)
 		if i := slices.IndexFunc(r.Members, func(m report.Member) bool { return m.Name == n.Node.Name }); i >= 0 {
 			s.Responded, s.Version, s.Owed = r.Members[i].Answered, r.Members[i].Version, r.Members[i].Owed
 		}

@@ -15,8 +15,11 @@ type Cluster struct {
 	Servers []Server
 	Trunks  []trunkstate.Trunk
 	Plan    []fax.PlanRule
+	Calls   []Call
 	// Direct reports whether two servers reach each other without a relay. Nil means that all do.
 	Direct func(a, b string) bool
+	// Far reports whether the round trip between two servers is very long. Nil means that none is.
+	Far func(a, b string) bool
 }
 
 // Server is the state of a member.
@@ -25,6 +28,7 @@ type Server struct {
 	RoundTrip time.Duration // to the nearest other site
 	Rate      int64         // estimated upstream in bytes per second; 0 if the link is not measured
 	Detached  bool          // it responds, but is not connected to the leader
+	Failing   []string      // the servers to or from which its connections keep failing
 
 	Responded bool // the following fields are valid
 	Version   string
@@ -32,10 +36,14 @@ type Server struct {
 	SendsMail bool
 }
 
+// Apart reports whether the server runs without the cluster.
+func (s Server) Apart() bool { return s.Detached || s.Alone != 0 }
+
 // Site is the state of a site.
 type Site struct {
 	Name    string // "" for the servers without a site
 	Servers []Server
+	Link    Link
 	Outage  Outage
 }
 
@@ -44,7 +52,7 @@ func (c Cluster) List() (list []Site) {
 	for _, site := range append(slices.Clone(c.Sites), fax.Site{}) {
 		servers := filter(c.Servers, func(s Server) bool { return site.HasName(s.Node.Site) })
 		if site.ID != "" || len(servers) > 0 {
-			list = append(list, Site{site.Name, servers, c.Outage(site)})
+			list = append(list, Site{site.Name, servers, c.link(servers), c.Outage(site)})
 		}
 	}
 	return list

@@ -3,6 +3,9 @@ package web
 import (
 	"cmp"
 	"net/http"
+	"slices"
+
+	"github.com/faxmesh/faxmesh/clientlib/fax"
 )
 
 // toDoPath names the inbox in URLs.
@@ -43,7 +46,8 @@ func (r *request) menu() (menu, error) {
 	return menu{entries, count.Unseen}, cmp.Or(err, draftsErr, conflictsErr)
 }
 
-// home redirects to the inbox. The administrator of a new cluster gets the checklist.
+// home redirects to the inbox. An administrator without faxes gets the overview, or in a new cluster
+// the checklist.
 func (r *request) home() error {
 	counts, err := r.visit.Counts(r.Context())
 	if err != nil {
@@ -52,7 +56,16 @@ func (r *request) home() error {
 	address := inboxEntry.Address
 	if r.needsSetup(counts) {
 		address = setupPath
+	} else if r.session().Rights.Has(fax.MayAdminister) && !r.hasFaxes(counts) {
+		address = "/admin"
 	}
 	http.Redirect(r.w, r.Request, address, http.StatusSeeOther)
 	return nil
+}
+
+// hasFaxes reports whether the user may have a fax or a draft. counts are those of the user's lists.
+func (r *request) hasFaxes(counts []fax.Count) bool {
+	m, err := r.menu()
+	waits := slices.ContainsFunc(m.Entries, func(e menuEntry) bool { return e.Count > 0 })
+	return err != nil || waits || slices.ContainsFunc(counts, func(c fax.Count) bool { return !c.All && c.Total > 0 })
 }

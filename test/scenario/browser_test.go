@@ -118,9 +118,13 @@ func (b *browser) awaitText(words string) {
 func (b *browser) signIn(account, password string) {
 	b.t.Helper()
 	b.open("/")
-	b.do("sign in", chromedp.SendKeys(chromedp.ID("who"), account), chromedp.SendKeys(chromedp.ID("pass"), password+"\r"), chromedp.WaitVisible(chromedp.CSS("#rows, .checklist")))
-	if b.script("location.pathname") == "/admin/setup" { // a new cluster
+	b.do("sign in", chromedp.SendKeys(chromedp.ID("who"), account), chromedp.SendKeys(chromedp.ID("pass"), password+"\r"),
+		chromedp.WaitVisible(chromedp.CSS("#rows, .checklist, .tiles")))
+	switch b.script("location.pathname") {
+	case "/admin/setup": // a new cluster
 		b.open("/received")
+	case "/admin": // an administrator without faxes
+		b.open("/todo")
 	}
 }
 

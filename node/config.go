@@ -24,6 +24,7 @@ import (
 	"github.com/faxmesh/faxmesh/node/lines"
 	"github.com/faxmesh/faxmesh/node/numbering"
 	"github.com/faxmesh/faxmesh/node/queue"
+	"github.com/faxmesh/faxmesh/node/web"
 )
 
 // Config configures a server.
@@ -83,6 +84,8 @@ type Config struct {
 	Follow func(*Node) error
 	// Preview, if set, returns the configuration that other stored settings would result in.
 	Preview func(nodesettings.Snapshot) (Config, error)
+	// Demo is set only by faxmeshd demo.
+	Demo web.Demo
 
 	adjustTask func(*task.Task) // see task.Runner.Adjust
 }

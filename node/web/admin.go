@@ -173,7 +173,15 @@ func lineRowOf(line fax.LineState, l *locale.Locale) lineRow {
 	if line.Job != "" {
 		t.Fax = "/fax/" + line.Job
 	}
-	switch line.State {
+	state := line.State
+	if line.Channels != nil && state != "down" { // a trunk counts as free while one channel is
+		if line.Channels.Out > 0 {
+			state = "sending"
+		} else if line.Channels.In > 0 {
+			state = "receiving"
+		}
+	}
+	switch state {
 	case "free":
 	case "down":
 		t.Class, t.State = "dead", badge{Colour: "bad", Sign: "alarm", Text: l.T("Modem down since %s", l.ShortTime(line.Since.Time()))}

@@ -42,6 +42,8 @@ type panelRequest struct {
 	*request
 	// result is set by an action whose outcome is shown only once, such as a secret.
 	result []section
+	// picture may be set along with the sections, and is shown above them.
+	picture *networkPicture
 }
 
 // section is a part of a panel. All of its fields are optional, and its texts are translated by
@@ -122,6 +124,7 @@ func (f *panelForm) Has(name, value string) bool { return slices.Contains(f.Valu
 // panelPage is the data of the template "panel".
 type panelPage struct {
 	Path, About string
+	Picture     *networkPicture
 	Live        []section
 	Sections    []section // those that are not live
 	Form        form
@@ -193,7 +196,7 @@ func (r *panelRequest) renderPanel(p panel, code int, f form) error {
 	if err != nil {
 		return err
 	}
-	page := panelPage{Path: p.Path, About: p.about, Sections: r.result, Form: f}
+	page := panelPage{Path: p.Path, About: p.about, Picture: r.picture, Sections: r.result, Form: f}
 	for _, s := range sections {
 		if s.fillForm(r.URL.Query().Get("edit"), f); s.Live {
 			page.Live = append(page.Live, s)

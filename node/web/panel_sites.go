@@ -44,6 +44,10 @@ var roleLabels = map[string]string{"leader": msg("leader#role"), "voter": msg("v
 
 func (r *panelRequest) siteSections() (sections []section, err error) {
 	sites, err := r.visit.SurveySites(r.Context())
+	r.picture = r.drawNetwork(sites, r.URL.Query().Get("site"))
+	if err == nil && r.cfg.Demo != nil {
+		r.picture.Demo, err = r.cfg.Demo.Panel(r.cfg.Node)
+	}
 	vacant := section{Title: msg("Sites without a server"), Hint: msg("A server that joins such a site takes over its trunk and location."), Columns: []string{msg("Site")}}
 	var names, removable []option
 	for _, site := range sites {
@@ -55,7 +59,7 @@ func (r *panelRequest) siteSections() (sections []section, err error) {
 			continue
 		}
 		servers := section{Live: true, Name: name, Columns: []string{msg("Server"), msg("Status"), msg("Version"), msg("Link#network"), msg("Storage"), msg("Copies owed")}}
-		lines := section{Live: true, Columns: []string{msg("Line"), msg("Number"), msg("Status")}, Empty: msg("No telephone line"), Notes: r.outageNotes(site)}
+		lines := section{Live: true, Columns: []string{msg("Line"), msg("Number"), msg("Status")}, Empty: msg("No telephone line")}
 		for _, s := range site.Servers {
 			servers.Rows = append(servers.Rows, r.siteServerRow(s))
 			if !s.Alive {
@@ -90,8 +94,11 @@ func (r *panelRequest) siteSections() (sections []section, err error) {
 
 func (r *panelRequest) siteServerRow(s sitestate.Server) tableRow {
 	var link, owed string
-	if s.Rate > 0 {
-		link = r.T("%d ms, about %d Mbit/s", s.RoundTrip.Milliseconds(), max(1, (s.Rate*8+500_000)/1_000_000))
+	if s.Alive && s.Rate > 0 {
+		link = r.T("%d ms, about %d Mbit/s", max(1, s.RoundTrip.Milliseconds()), max(1, (s.Rate*8+500_000)/1_000_000))
+	}
+	if s.Alive && len(s.Failing) > 0 {
+		link = r.T("Unreliable link") + ": " + strings.Join(s.Failing, ", ")
 	}
 	if s.Responded {
 		owed = strconv.Itoa(s.Owed)
@@ -121,7 +128,7 @@ func drainButton(node, line string, drained bool) *button {
 func (r *panelRequest) outageNotes(site sitestate.Site) []sectionNote {
 	o, ifLost := site.Outage, r.T("If this site is lost")
 	if !slices.ContainsFunc(site.Servers, func(s sitestate.Server) bool { return s.Alive }) {
-		return nil // the outage has happened, and the site's lines are unknown
+		return []sectionNote{{r.T("Not responding"), []string{r.T("The lines of a server that is down are not shown.")}}}
 	} else if o.Total {
 		return []sectionNote{{ifLost, []string{r.T("Everything stops: no other site has a server online.")}}}
 	}

@@ -70,6 +70,7 @@ type Config struct {
 	// Warnings returns the warnings of faxmeshd status that have no alarm. They are for
 	// administrators only. It may be nil.
 	Warnings func(context.Context) []string
+	Demo     Demo // may be nil
 	Log      *slog.Logger
 }
 
@@ -218,6 +219,7 @@ func (s *Server) Handler() http.Handler {
 		"POST /book/{book}/{entry}/delete":  (*request).deleteEntry,
 		"GET /admin":                        (*request).admin,
 		"POST /admin/alarms/acknowledge":    (*request).acknowledgeAlarm,
+		"POST /admin/demo":                  panel{}.admit((*panelRequest).controlDemo),
 		"GET /admin/setup":                  panel{}.admit((*panelRequest).setup),
 		"GET /admin/setup/fax":              panel{}.admit((*panelRequest).testFax),
 		"POST /admin/setup/fax":             panel{}.admit((*panelRequest).sendTestFax),

@@ -1,7 +1,7 @@
 // Keeps the page up to date: it listens to the server's events and reloads the parts that change.
 import { isNewEvent } from "./kept-input.js";
 import { reload, reloadTop, retryFailed, state, update } from "./list.js";
-import { offerUnsend, one, say, swap, writes } from "./page.js";
+import { all, offerUnsend, one, say, swap, writes } from "./page.js";
 import { roams } from "./roam.js";
 import { t } from "./text.js";
 
@@ -52,7 +52,7 @@ function show(page) {
     if (!now || !next) continue;
     if (now.innerHTML !== next.innerHTML) now.replaceChildren(...next.childNodes);
   }
-  swap(one("[data-live]"), one("[data-live]", page));
+  for (const part of all("[data-live]")) swap(part, one(`[data-live="${part.dataset.live}"]`, page));
   const cut = one("#cut", page);
   if (!cut) one("#cut")?.remove(); else if (!one("#cut")) one(".content")?.prepend(cut);
   if (!one("#search")?.value) swap(one("#rows:not([data-here])"), one("#rows", page));

@@ -1,0 +1,57 @@
+package web
+
+import (
+	"fmt"
+	"net/http/httptest"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/node/internal/sitestate"
+	"github.com/faxmesh/faxmesh/node/web/internal/locale"
+)
+
+// sampleSites returns sites of all states. The first has two servers, one of them with a busy trunk.
+func sampleSites(count int) (sites []sitestate.Site) {
+	for i := range count {
+		link := sitestate.Link{State: sitestate.LinkState(i % 10 % 6), RoundTrip: 12 * time.Millisecond}
+		server := sitestate.Server{NodeStatus: fax.NodeStatus{Node: fax.Node{Name: fmt.Sprint("fax", i)}, Alive: true, Leader: i == 0}}
+		for range i % 5 {
+			server.Lines = append(server.Lines, fax.LineState{State: "free"})
+		}
+		sites = append(sites, sitestate.Site{Name: fmt.Sprintf("A&E <%d>", i), Link: link, Servers: []sitestate.Server{server}})
+	}
+	trunk := fax.LineState{State: "free", Channels: &fax.ChannelCounts{Total: 4, Out: 1}}
+	second := fax.NodeStatus{Node: fax.Node{Name: "second"}, Alive: true, Lines: []fax.LineState{trunk}}
+	sites[0].Servers = append(sites[0].Servers, sitestate.Server{NodeStatus: second})
+	return append(sites, sitestate.Site{Name: "without a server"})
+}
+
+func TestNetworkPicture(t *testing.T) {
+	r := &panelRequest{request: &request{Locale: catalog().Locale(locale.Match("en"), time.Now())}}
+	for count, wants := range map[int]map[string]int{
+		1:  {`<svg class="site`: 1, "wire": 0, "<mark>": 1, "passing out": 1, "If this site is lost": 1},
+		30: {`<svg class="site`: 30, "wire": 30, "site bad": 9, "state warn": 12, "If this site is lost": 1, "A&E": 0, "?site=A%26E": 29},
+	} {
+		var out strings.Builder
+		err := pageTemplates(r.Locale)["panel"].ExecuteTemplate(&out, "network", r.drawNetwork(sampleSites(count), "A&E <0>"))
+		if err != nil {
+			t.Fatal(err)
+		}
+		for text, want := range wants {
+			got := strings.Count(out.String(), text)
+			if got != want {
+				t.Errorf("%d sites: %q occurs %d times, want %d", count, text, got, want)
+			}
+		}
+	}
+}
+
+func TestControlsExistOnlyInTheDemo(t *testing.T) {
+	q := httptest.NewRequest("POST", "/admin/demo?do=off&server=north", nil)
+	r := &panelRequest{request: &request{Server: &Server{}, Request: q}}
+	if err := r.controlDemo(); fax.KindOf(err) != fax.NotFound {
+		t.Errorf("got %v, want NotFound", err)
+	}
+}

@@ -52,7 +52,7 @@ build:           ## build static binaries for all supported platforms
 dist:            ## build release packages and archives into dist/
 	./packaging/build
 
-demo:            ## three nodes, simulated lines, one fax; ARGS=--once exits afterwards
+demo:            ## three sites to cut off in the browser; ARGS=--once checks that by script
 	$(GO) run ./cmd/faxmeshd demo $(ARGS)
 
 goflags:         ## print the flags, for export GOFLAGS="$(make -s goflags)"

@@ -14,14 +14,15 @@ func (a *app) demoCommand() *cobra.Command {
 	var level string
 	cmd := &cobra.Command{
 		Use:   "demo",
-		Short: "Run a three-node demo cluster and send a fax through it",
-		Long: `Run three nodes in this process, on loopback, with simulated telephone lines,
-and send a fax through them. A second fax goes from node to node over SIP, in
-real time. Each step is printed and verified. The nodes then keep running until
-Ctrl-C. No configuration, root access or hardware is needed.
+		Short: "Run a demo with three sites that you can cut off",
+		Long: `Run three sites in this process, on loopback, with simulated links and
+telephone lines, until Ctrl-C. In the browser, you can cut off a site, switch
+off a server and watch the faxes arrive. No configuration, root access or
+hardware is needed.
 
-With --once the demo exits after the last step, with status 0 if all steps
-succeeded.`,
+With --once or --json, a script takes your place. It sends faxes by modem and
+over SIP, stops a server and cuts off a site. Each step is printed and checked.
+With --once the demo then exits, with status 0 if all steps succeeded.`,
 		Example: `  faxmeshd demo
   faxmeshd demo --once --json
   faxmeshd demo --speed 1 --data demo`,
@@ -40,11 +41,11 @@ succeeded.`,
 		},
 	}
 	f := cmd.Flags()
-	f.BoolVar(&opt.Once, "once", false, "exit after the last step")
-	f.BoolVar(&opt.JSON, "json", false, "print the timeline as JSON lines")
+	f.BoolVar(&opt.Once, "once", false, "run the script, and exit after its last step")
+	f.BoolVar(&opt.JSON, "json", false, "run the script, and print its steps as JSON lines")
 	f.Float64Var(&opt.Speed, "speed", demo.DefaultSpeed, "speed of the simulated lines, as a multiple of real time")
-	f.StringVar(&opt.Data, "data", "", "directory for the nodes' data (default: a temporary directory)")
-	f.StringVar(&level, "log-level", "", "print the nodes' logs at this level: debug, info, warn or error (default: off)")
+	f.StringVar(&opt.Data, "data", "", "directory for the servers' data (default: a temporary directory)")
+	f.StringVar(&level, "log-level", "", "print the servers' logs at this level: debug, info, warn or error (default: off)")
 	_ = cmd.MarkFlagDirname("data") // fails only for an unknown flag
 	return cmd
 }

@@ -58,7 +58,10 @@ func checkTimeline(t *testing.T, out []byte) {
 		}
 		seen[last.Event+" "+last.Node+" "+last.Via+" "+last.By]++
 	}
-	for _, want := range []string{"sent south callback south", "received west callback west", "ringing west  ", "failover south  ", "viewed south  ", "sip-received west  "} {
+	for _, want := range []string{
+		"sent south callback south", "received west callback west", "ringing west  ", "failover south  ", "viewed south  ",
+		"sip-received west  ", "cut-off west  ", "sent-alone west  ", "merged north  ",
+	} {
 		// The reception client may fail over to either remaining node.
 		if seen[want] != 1 && want != "failover south  " || seen["failover south  "]+seen["failover west  "] != 1 {
 			t.Errorf("%q stands on the timeline %d times, want once", want, seen[want])

@@ -7,7 +7,6 @@ import (
 	"flag"
 	"os"
 	"path/filepath"
-	"regexp"
 	"testing"
 	"time"
 
@@ -25,12 +24,8 @@ func TestBrowserDemo(t *testing.T) {
 		ground.Release(t) // the demo uses fixed ports and real time
 	}
 	withMouse := chromedp.Flag("blink-settings", "primaryHoverType=2,availableHoverTypes=2,primaryPointerType=4,availablePointerTypes=4")
-	tab, dir := startChromium(t, withMouse), t.TempDir()
-	demo := start(t, dir, "faxmeshd", "demo", "--speed", "5", "--data", dir)
-	demo.output.await(t, 0, "Press Ctrl-C", 5*time.Minute)
-	address := regexp.MustCompile(`with a browser: (http://[\d.:]+)`).FindStringSubmatch(demo.output.String())[1]
-
-	b := tab(address, 1280, 800)
+	tab := startChromium(t, withMouse)
+	b := tab(startDemo(t), 1280, 800)
 	b.signIn("records", "records of the demo")
 	await := func(path, selector, count string) {
 		t.Helper()
@@ -38,9 +33,9 @@ func TestBrowserDemo(t *testing.T) {
 			return b.poll(`fetch("`+path+`").then(r => r.text()).then(html => "" + new DOMParser().parseFromString(html, "text/html").querySelectorAll("`+selector+`").length)`) == count
 		})
 	}
-	await("/todo", ".row", "7") // the papers, and the referral of the timeline
+	await("/todo", ".row", "6")
 	await("/received?search=Greta+24.03.1961", ".row", "2")
-	await("/todo", ".row .preview", "7")
+	await("/todo", ".row .preview", "6")
 	b.open("/todo")
 	b.press(".row a", ".row:not(.new) > [aria-current]") // the pane has been reloaded, and the fax is marked as read
 	b.screenshot("received")
@@ -80,7 +75,6 @@ func TestBrowserDemo(t *testing.T) {
 	await("/sent", ".row", "1")
 	b.open("/book")
 	b.screenshot("book")
-	demo.stop(t)
 }
 
 // screenshot saves a screenshot of the tab once all its images have loaded, if -pictures is set.

@@ -1,5 +1,5 @@
-// Package demo sends faxes through an in-process cluster of three nodes with simulated
-// telephone lines, a SIP trunk and three users, printing and checking each step.
+// Package demo runs three sites in one process, with simulated links and telephone lines.
+// A visitor causes faults in the browser, or a script does and checks each step.
 package demo
 
 import (
@@ -22,7 +22,7 @@ const DefaultSpeed = 20
 // with the speed.
 const (
 	callTimeout = 4 * time.Minute
-	baseTimeout = 30 * time.Second
+	baseTimeout = 90 * time.Second
 )
 
 // ErrUntrue means that a check of the demo failed.
@@ -41,8 +41,11 @@ type Options struct {
 	Log   *slog.Logger
 }
 
-// Run starts a demo cluster and sends a fax through it. Unless opt.Once is set, the nodes then
-// run until ctx is done. The error wraps ErrUntrue if a check failed.
+// scripted reports whether the scenario runs, instead of a visitor's controls.
+func (o Options) scripted() bool { return o.Once || o.JSON }
+
+// Run starts a demo cluster. With opt.Once or opt.JSON, it runs a scenario of faxes and faults. Unless
+// opt.Once is set, the nodes then run until ctx is done. The error wraps ErrUntrue if a check failed.
 func Run(ctx context.Context, opt Options) (err error) {
 	opt.Speed = cmp.Or(opt.Speed, DefaultSpeed)
 	if opt.Log == nil {
@@ -56,6 +59,9 @@ func Run(ctx context.Context, opt Options) (err error) {
 		defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
 	}
 	timeline := NewTimeline(opt.Out, opt.JSON)
+	if !opt.scripted() {
+		timeline = NewTimeline(io.Discard, false)
+	}
 	limit, cancel := context.WithTimeout(ctx, baseTimeout+sipTimeout+time.Duration(float64(callTimeout)*max(1/opt.Speed, 0.15)))
 	defer cancel()
 
@@ -63,6 +69,13 @@ func Run(ctx context.Context, opt Options) (err error) {
 	defer func() { err = errors.Join(err, s.close()) }()
 	if err := s.setUp(limit); err != nil {
 		return fmt.Errorf("cannot start the demo cluster: %w", err)
+	}
+	if !opt.scripted() {
+		if err := s.openForVisitor(limit); err != nil {
+			return fmt.Errorf("cannot set up the demo's organisation: %w", err)
+		}
+		<-ctx.Done()
+		return nil
 	}
 	if err := runScenario(limit, s); err != nil {
 		if ctx.Err() != nil {
@@ -73,18 +86,9 @@ func Run(ctx context.Context, opt Options) (err error) {
 	if failed := timeline.Done(); len(failed) > 0 {
 		return fmt.Errorf("%w: %s", ErrUntrue, strings.Join(failed, "; "))
 	}
-	if opt.Once {
-		return nil
+	if !opt.Once {
+		<-ctx.Done()
+		timeline.print("demo", "stopping", "stopping the nodes", nil)
 	}
-	s.printInstructions(opt.Out, opt.JSON)
-	if !opt.JSON { // a script that reads JSON sends its own faxes
-		timeline.quiet.Store(true) // keep the instructions on the screen
-		if err := s.runOffices(ctx); err != nil && ctx.Err() == nil {
-			return fmt.Errorf("cannot send the demo's papers: %w", err)
-		}
-		timeline.quiet.Store(false)
-	}
-	<-ctx.Done()
-	timeline.print("demo", "stopping", "stopping the nodes", nil)
 	return nil
 }

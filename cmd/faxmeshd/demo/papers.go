@@ -3,9 +3,10 @@ package demo
 import (
 	"bytes"
 	"context"
+	"crypto/sha256"
 	_ "embed"
 	"fmt"
-	"sync"
+	"slices"
 	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib"
@@ -24,7 +25,11 @@ type office struct {
 	pages        []int // of papers.tif; each is sent as a fax of its own
 }
 
+// hospice sends no papers, so it answers from the start.
+var hospice = office{"Thornleigh Hospice", "01214960233", nil}
+
 var offices = []office{
+	hospice,
 	{"Ashcombe Insurance", "02079460142", []int{0}},
 	{"Wexmoor County Court", "01632960402", []int{1}},
 	{"Eastfield Surgery", "01134960528", []int{2}},
@@ -32,50 +37,47 @@ var offices = []office{
 	{"Larkbridge Pharmacy", "01314960670", []int{5}},
 }
 
+func isOffice(number string) bool {
+	return slices.ContainsFunc(offices, func(o office) bool { return o.number == number })
+}
+
 // shareAddressBook gives the demo's users an address book of the offices.
-func shareAddressBook(ctx context.Context, admin *clientlib.Client) error {
+func shareAddressBook(ctx context.Context, client *clientlib.Client) error {
 	const book = "Partners"
-	users := []string{"reception", "records", "doctor"}
-	if err := admin.PutBook(ctx, book, users, users); err != nil {
+	users := []string{admin, scheduler, "reception", "records", "doctor"}
+	if err := client.PutBook(ctx, book, users, users); err != nil {
 		return err
 	}
 	var entries []fax.EntryChange
 	for _, o := range offices {
 		entries = append(entries, fax.EntryChange{Now: &fax.Entry{ID: o.number, Name: o.name, Numbers: []fax.Reachable{{Kind: fax.FaxNumber, Number: o.number}}}})
 	}
-	_, err := admin.EditBook(ctx, book, entries...)
+	_, err := client.EditBook(ctx, book, entries...)
 	return err
 }
 
 const (
-	maxDials    = 10
-	redialDelay = time.Second
+	maxDials    = 60
+	redialDelay = 2 * time.Second
+	ringTime    = 18 * time.Second // of line time: an office answers at the fourth ring
 )
 
-// runOffices has the offices fax their papers to faxNumber, one after the other. They then answer
-// calls until ctx is done, so that a form can be faxed back.
-func (s *env) runOffices(ctx context.Context) error {
+// openOffice has an office fax its papers to faxNumber. It then answers calls until the demo ends.
+func (s *env) openOffice(o office) error {
 	file, err := tiff.Open(bytes.NewReader(papers), int64(len(papers)))
 	if err != nil {
 		return err
 	}
-	var answering sync.WaitGroup
-	defer answering.Wait()
-	ctx, cancel := context.WithCancel(ctx)
-	defer cancel()
-	for _, o := range offices {
-		m, err := s.plug(ctx, o.number)
-		if err != nil {
-			return err
-		}
-		for _, page := range o.pages {
-			if err := o.send(ctx, m, onePage{file, page}); err != nil && ctx.Err() == nil { // the user may have blocked the number
-				s.opt.Log.Warn("a paper of the demo was not delivered", "err", err)
-			}
-		}
-		answering.Go(func() { o.answer(ctx, m) })
+	m, _, err := s.plug(s.ctx, o.number)
+	if err != nil {
+		return err
 	}
-	<-ctx.Done()
+	for _, page := range o.pages {
+		if err := o.send(s.ctx, m, onePage{file, page}); err != nil && s.ctx.Err() == nil { // the user may have blocked the number
+			s.opt.Log.Warn("a paper of the demo was not delivered", "err", err)
+		}
+	}
+	s.work.Go(func() { s.answer(o, m) })
 	return nil
 }
 
@@ -93,14 +95,21 @@ func (o office) send(ctx context.Context, m modem.Modem, pages modem.Pages) erro
 	}
 }
 
-// answer confirms and discards the faxes that m receives, and closes m when ctx is done.
-func (o office) answer(ctx context.Context, m modem.Modem) {
+// answer records the pages that an office receives, and closes its modem when the demo ends.
+func (s *env) answer(o office, m modem.Modem) {
 	defer m.Close()
+	store := func(_ context.Context, p modem.ReceivedPage) error {
+		s.mu.Lock()
+		defer s.mu.Unlock()
+		s.received[sheet{o.number, sha256.Sum256(p.Image.Pix)}]++
+		return nil
+	}
 	for {
-		if _, err := m.WaitRing(ctx); err != nil {
+		_, err := m.WaitRing(s.ctx)
+		if err != nil || pause.For(s.ctx, s.realTime(ringTime)) != nil {
 			return
 		}
-		m.Receive(ctx, modem.Incoming{Station: o.name, Store: func(context.Context, modem.ReceivedPage) error { return nil }})
+		m.Receive(s.ctx, modem.Incoming{Station: o.name, Store: store})
 	}
 }
 

@@ -7,15 +7,18 @@ import (
 	"fmt"
 	"net"
 	"strings"
+	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib"
 	"github.com/faxmesh/faxmesh/clientlib/fax"
-	"github.com/faxmesh/faxmesh/modem/tiff"
 )
 
 // faxNumber is the number that reception faxes. The dial rule sends the call out from
 // south, and it rings a line at west.
 const faxNumber = "0401"
+
+// pollInterval is the time between the checks of a step that has no event.
+const pollInterval = 100 * time.Millisecond
 
 // runScenario runs the demo's steps. It returns an error if a step cannot run; failed
 // checks are recorded in the timeline.
@@ -62,6 +65,9 @@ func runScenario(ctx context.Context, s *env) (err error) {
 	}
 	s.checkNotified(reception, sent, "south") // still exactly once after the failover
 	if err := s.checkSIP(ctx, adminClerk, sipJob); err != nil {
+		return err
+	}
+	if err := s.checkCutOff(ctx); err != nil {
 		return err
 	}
 	s.checkCalls()
@@ -149,29 +155,18 @@ func (s *env) checkPages(ctx context.Context, c *clerk, id string) error {
 
 // samePages counts the pages that have identical pixels in two TIFF files.
 func samePages(a, b []byte) (same int, err error) {
-	first, err := tiff.Open(bytes.NewReader(a), int64(len(a)))
-	if err != nil {
+	first, firstErr := readSheets("", a)
+	second, err := readSheets("", b)
+	if err := errors.Join(firstErr, err); err != nil {
 		return 0, err
 	}
-	second, err := tiff.Open(bytes.NewReader(b), int64(len(b)))
-	if err != nil {
-		return 0, err
+	if len(first) != len(second) {
+		return 0, fmt.Errorf("the received fax has %d pages, but the sent fax has %d", len(first), len(second))
 	}
-	for i := range min(first.Len(), second.Len()) {
-		p, _, err := first.Page(i)
-		if err != nil {
-			return same, err
-		}
-		q, _, err := second.Page(i)
-		if err != nil {
-			return same, err
-		}
-		if p.Width == q.Width && p.Height == q.Height && bytes.Equal(p.Pix, q.Pix) {
+	for i := range first {
+		if first[i] == second[i] {
 			same++
 		}
-	}
-	if first.Len() != second.Len() {
-		return 0, fmt.Errorf("the received fax has %d pages, but the sent fax has %d", first.Len(), second.Len())
 	}
 	return same, nil
 }
@@ -180,7 +175,7 @@ func samePages(a, b []byte) (same int, err error) {
 // session resumes at another node.
 func (s *env) failOver(ctx context.Context, c *clerk, job fax.Job) error {
 	s.timeline.print("north", "stopping", "stopping north while reception is logged in there", nil)
-	if err := s.stop("north"); err != nil {
+	if err := s.site("north").stop(); err != nil {
 		return fmt.Errorf("stop north: %w", err)
 	}
 	again, err := c.client.Job(ctx, job.ID)

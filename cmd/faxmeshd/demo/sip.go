@@ -14,20 +14,19 @@ import (
 	"github.com/faxmesh/faxmesh/node/linekind/sipline"
 )
 
-// South and west each have a SIP trunk whose server is the other node.
+// In the scripted demo, south and west each have a SIP trunk whose server is the other node.
 const (
 	sipLine   = "LINE3"
 	sipNumber = "0501" // of west's trunk
 	sipText   = "This fax travelled over SIP.\n"
 	// sipTimeout is in real time, because SIP calls cannot be sped up.
 	sipTimeout = 90 * time.Second
-	sipPoll    = 100 * time.Millisecond
 )
 
 // openTrunk returns the SIP line of a node, if it has one.
 func (s *env) openTrunk(name string) ([]node.Line, error) {
 	peer, ok := map[string]string{"south": "west", "west": "south"}[name]
-	if !ok {
+	if !ok || !s.opt.scripted() {
 		return nil, nil
 	}
 	t, err := sipline.Open(linekind.TrunkOpening{Log: s.opt.Log},
@@ -60,7 +59,7 @@ func (s *env) checkSIP(ctx context.Context, c *clerk, job fax.Job) (err error) {
 		if job.State == fax.Undone || job.Tries > 1 {
 			return fmt.Errorf("the SIP fax failed: %s", job.Reason)
 		}
-		if err := pause.For(ctx, sipPoll); err != nil {
+		if err := pause.For(ctx, pollInterval); err != nil {
 			return fmt.Errorf("the SIP fax is still %s: %w", job.State, err)
 		}
 		if job, err = c.client.Job(ctx, job.ID); err != nil {

@@ -6,13 +6,11 @@ import (
 	"io"
 	"maps"
 	"sync"
-	"sync/atomic"
 	"time"
 )
 
 // Timeline prints the demo's progress: one line per step, with the node involved.
 type Timeline struct {
-	quiet atomic.Bool // suppresses output
 	began time.Time
 	json  bool
 
@@ -30,9 +28,6 @@ func NewTimeline(out io.Writer, asJSON bool) *Timeline {
 type fields map[string]any
 
 func (t *Timeline) print(node, event, text string, more fields) {
-	if t.quiet.Load() {
-		return
-	}
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	elapsed := time.Since(t.began)

@@ -14,6 +14,8 @@ import (
 const (
 	linkHeight   = 72
 	titleHeight  = 40
+	titleLine    = 22 // added for a name of more than titleBytes, which may wrap
+	titleBytes   = 18
 	serverHeight = 54 // without its lines
 	lineWidth    = 58
 	lineHeight   = 34
@@ -75,6 +77,9 @@ func (r *panelRequest) drawNetwork(sites []sitestate.Site, chosen string) *netwo
 		}
 		if p.Linked {
 			d.Top = linkHeight
+		}
+		if len(d.Name) > titleBytes {
+			d.Height += titleLine
 		}
 		if d.Name == chosen {
 			d.Effects = r.outageNotes(site)

@@ -97,22 +97,20 @@ type failoverInfo struct {
 }
 
 // sendFailoverInfo sends the browser the live nodes and a fresh handover token, which resumes
-// the session at another node.
+// the session at another node. A node that reaches no other sends them all, because the browser may reach one.
 func (r *request) sendFailoverInfo(out *stream) {
-	faxErr := failoverInfo{Others: []Place{}}
-	for _, p := range r.others() {
-		if p.Alive {
-			faxErr.Others = append(faxErr.Others, p)
-		}
+	info := failoverInfo{Others: append([]Place{}, r.others()...)}
+	if slices.ContainsFunc(info.Others, func(p Place) bool { return p.Alive }) {
+		info.Others = slices.DeleteFunc(info.Others, func(p Place) bool { return !p.Alive })
 	}
-	if len(faxErr.Others) > 0 {
+	if len(info.Others) > 0 {
 		var err error
-		if faxErr.Passage, err = r.visit.Passage(); err != nil {
+		if info.Passage, err = r.visit.Passage(); err != nil {
 			r.cfg.Log.Warn("cannot create the token that keeps a browser signed in at another node; the web page cannot fail over", "err", err)
 			return
 		}
 	}
-	data, err := json.Marshal(faxErr)
+	data, err := json.Marshal(info)
 	if err != nil {
 		r.cfg.Log.Warn("cannot encode the list of failover nodes", "err", err)
 		return

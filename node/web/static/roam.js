@@ -64,8 +64,13 @@ const kept = keptInput(), came = kept?.place === location.pathname + location.se
 if (came) unpack(kept);
 if (came || kept && kept.me !== document.body.dataset.me) discardInput(); // it is for nobody else
 
+// Signing out ends the session too. A reload would overtake it, and take the next person to this page.
+let signingOut = false;
+addEventListener("submit", e => { signingOut = !e.defaultPrevented && e.target.matches("[action='/sign-out']"); });
+
 // signInAgain reloads a page whose session has ended. Its input returns when the same account signs in.
 function signInAgain() {
+  if (signingOut) return;
   const chosen = one(".row > [aria-current]");
   if (chosen && (one(".comments input")?.value || one("dialog[open]"))) setAddress(chosen.href); // otherwise the list opens its newest fax
   keepInput({ ...pack().typed, place: location.pathname + location.search, files: [], reloaded: true });

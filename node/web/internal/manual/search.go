@@ -81,6 +81,8 @@ func (q query) rank(s *section) result {
 	}
 	if strings.HasPrefix(s.URL, Root+"reference/") {
 		r.score *= 0.9 // instructions precede exact rules
+	} else if strings.HasPrefix(s.URL, Root+"use/") {
+		r.score *= 1.5 // most readers are clerks
 	}
 	return r
 }

@@ -57,8 +57,9 @@ var linkBadges = map[sitestate.LinkState]badge{
 	sitestate.Slow:       {Colour: "warn", Sign: "clock", Text: msg("Slow#link")},
 	sitestate.Unreliable: {Colour: "warn", Sign: "alarm", Text: msg("Unreliable link")},
 	sitestate.CutOff:     {Colour: "bad", Sign: "cut", Text: msg("Cut off")},
+	sitestate.Isolated:   {Colour: "bad", Sign: "cut", Text: msg("Sees no other site")},
 	sitestate.Silent:     {Colour: "bad", Sign: "cut", Text: msg("Cut off or down")},
-	sitestate.Unknown:    {Colour: "unknown", Sign: "ask", Text: msg("Not visible from here")},
+	sitestate.Unknown:    {Colour: "unknown", Sign: "ask", Text: msg("Not visible here")},
 }
 
 // drawNetwork lays out the sites that have a server. chosen is the name of a site, or "".

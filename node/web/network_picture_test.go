@@ -15,7 +15,7 @@ import (
 // sampleSites returns sites of all states. The first has two servers, one of them with a busy trunk.
 func sampleSites(count int) (sites []sitestate.Site) {
 	for i := range count {
-		link := sitestate.Link{State: sitestate.LinkState(i % 10 % 6), RoundTrip: 12 * time.Millisecond}
+		link := sitestate.Link{State: sitestate.LinkState(i % 10 % 7), RoundTrip: 12 * time.Millisecond}
 		server := sitestate.Server{NodeStatus: fax.NodeStatus{Node: fax.Node{Name: fmt.Sprint("fax", i)}, Alive: true, Leader: i == 0}}
 		for range i % 5 {
 			server.Lines = append(server.Lines, fax.LineState{State: "free"})

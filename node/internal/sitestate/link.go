@@ -14,8 +14,9 @@ const (
 	Slow                 // no server of the site responds promptly
 	Unreliable           // connections fail in one direction, to some servers, or again and again
 	CutOff               // the site's servers run without the cluster
+	Isolated             // the observer reaches no other site: it is cut off, or they are down
 	Silent               // no server can be reached: the site is either cut off or down
-	Unknown              // the observer is cut off itself
+	Unknown              // the observer works alone
 )
 
 // Link describes a site's connection to the other sites.
@@ -54,6 +55,9 @@ func (c Cluster) link(servers []Server) (l Link) {
 	case len(live) == 0:
 		return Link{State: Silent}
 	case !slices.ContainsFunc(live, func(s Server) bool { return !s.Apart() }):
+		if len(beyond) == 0 {
+			return Link{State: Isolated}
+		}
 		return Link{State: CutOff}
 	case len(l.Failing) > 0:
 		l.State = Unreliable

@@ -27,7 +27,7 @@ func TestLinks(t *testing.T) {
 				c.Servers[0].Alive, c.Servers[1].Alive, c.Servers[3].Alive = false, false, false
 				c.Servers[2].Alone = 1
 			},
-			[3]Link{{State: Unknown}, {State: Unknown}, {State: CutOff}},
+			[3]Link{{State: Unknown}, {State: Unknown}, {State: Isolated}},
 		},
 		"relayed pair": {
 			func(*Cluster) { mesh["b"] = members.Routes{"c": {Relayed: true}} },

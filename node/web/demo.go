@@ -11,6 +11,8 @@ import (
 type Demo interface {
 	// Panel returns the markup beside the picture of the network, for a page of the named server.
 	Panel(server string) (template.HTML, error)
+	// SignInHint returns the markup below the sign-in form.
+	SignInHint() (template.HTML, error)
 	// Control handles the fields of a form that the panel has posted to /admin/demo.
 	Control(action, server string) error
 }

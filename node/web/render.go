@@ -103,7 +103,7 @@ type pageData struct {
 	Script   bool
 	CutOff   bool
 	Inactive bool
-	Demo     bool
+	Demo     Demo
 	Visitors bool // visitors may sign in
 }
 
@@ -122,7 +122,7 @@ func (s *Server) renderPublic(w http.ResponseWriter, l *locale.Locale, code int,
 }
 
 func (s *Server) write(w http.ResponseWriter, code int, screen string, page pageData) {
-	page.Inactive, page.Demo = s.cfg.Inactive, s.cfg.Demo != nil
+	page.Inactive, page.Demo = s.cfg.Inactive, s.cfg.Demo
 	var b bytes.Buffer
 	if err := pageTemplates(page.Locale)[screen].ExecuteTemplate(&b, "page", page); err != nil {
 		s.cfg.Log.Error("cannot render web page", "page", screen, "err", err)

@@ -82,9 +82,18 @@ func TestBrowserDemoFaults(t *testing.T) {
 	await(rows("/sent"), "1")
 	await(tally+".slice(2).concat("+tally+"[1] - "+rows("/all/sent")+")", "0,0,0,0")
 
+	click("#demo-north [value=cut]")
+	await(links, "bad,unknown,unknown")
+	b.open("/admin/nodes") // this page learns of no live server
+	b.awaitHeartbeat()
 	click("#demo-north [value=off]")
 	await(links, "bad,good,good")
+	click("#demo-north [value=reconnect]")
 	click("#demo-north [value=on]")
 	await(links, "good,good,good")
 	await(tally+".slice(2, 4)", "0,0") // a call that the switch interrupts may repeat a page
+
+	click(".demo-steps button")
+	b.awaitText("records of the demo")
+	b.expect("location.search", "") // the next person does not return to the administration
 }

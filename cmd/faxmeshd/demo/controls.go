@@ -56,6 +56,13 @@ func (s *env) Panel(server string) (template.HTML, error) {
 	return template.HTML(out.String()), err
 }
 
+// SignInHint implements web.Demo.
+func (*env) SignInHint() (template.HTML, error) {
+	var out strings.Builder
+	err := panelTemplate().ExecuteTemplate(&out, "accounts", nil)
+	return template.HTML(out.String()), err
+}
+
 // Control implements web.Demo. A server starts or stops in the background, because it may be the caller's.
 func (s *env) Control(action, server string) error {
 	s.mu.Lock()

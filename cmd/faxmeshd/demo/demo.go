@@ -75,6 +75,7 @@ func Run(ctx context.Context, opt Options) (err error) {
 			return fmt.Errorf("cannot set up the demo's organisation: %w", err)
 		}
 		<-ctx.Done()
+		fmt.Fprintln(opt.Out, "Stopping the servers.")
 		return nil
 	}
 	if err := runScenario(limit, s); err != nil {

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -46,6 +45,9 @@ type env struct {
 	cancel context.CancelFunc
 	work   sync.WaitGroup
 
+	prepared   chan struct{} // closed when the organisation is ready for a visitor
+	papersSent chan struct{} // closed when all offices answer calls
+
 	mu       sync.Mutex
 	answered []call
 	pinned   string        // fingerprint of the cluster's CA
@@ -54,7 +56,7 @@ type env struct {
 }
 
 func newEnv(dir string, opt Options, timeline *Timeline) *env {
-	s := &env{opt: opt, timeline: timeline, received: map[sheet]int{}}
+	s := &env{opt: opt, timeline: timeline, received: map[sheet]int{}, prepared: make(chan struct{})}
 	s.ctx, s.cancel = context.WithCancel(context.Background())
 	titles := []string{"Head office", "Data centre", "Branch"}
 	delays := []time.Duration{time.Millisecond / 2, time.Millisecond / 2, 9 * time.Millisecond}
@@ -85,6 +87,9 @@ func (s *env) setUp(ctx context.Context) error {
 			return err
 		}
 	}
+	if err := s.openOffices(); err != nil {
+		return err
+	}
 	for i, site := range s.sites {
 		if err := s.initOrJoin(ctx, i, site); err != nil {
 			return err
@@ -96,13 +101,13 @@ func (s *env) setUp(ctx context.Context) error {
 			fields{"client_port": port(site.clientAddr), "cluster_port": port(site.peerAddr), "lines": site.lines})
 	}
 	s.work.Go(s.audit)
-	return s.openOffice(hospice)
+	return nil
 }
 
 // initOrJoin creates the cluster at site if i is 0, and otherwise joins site to the cluster.
 func (s *env) initOrJoin(ctx context.Context, i int, site *site) error {
-	if _, err := os.Stat(filepath.Join(site.dir, "cluster")); err == nil {
-		return nil // left by an earlier demo
+	if site.hasData() {
+		return nil
 	}
 	options := s.options(site)
 	if i == 0 {

@@ -82,21 +82,18 @@ func (s *env) openForVisitor(ctx context.Context) error {
 		return err
 	}
 	s.printInstructions()
-	s.work.Go(func() {
-		for _, o := range offices[1:] {
-			if err := s.openOffice(o); err != nil {
-				s.opt.Log.Warn("an office of the demo has no fax machine", "err", err)
-			}
-		}
-		for i, site := range s.sites {
-			s.work.Go(func() { s.sendReminders(site, i) })
-		}
-	})
+	close(s.prepared)
+	for i, site := range s.sites {
+		s.work.Go(func() { s.sendReminders(site, i) })
+	}
 	return nil
 }
 
 // sendReminders submits a site's share of the reminders, starting with the one numbered first.
 func (s *env) sendReminders(x *site, first int) {
+	if !s.waitFor(s.papersSent) {
+		return
+	}
 	interval := s.realTime(reminderInterval)
 	wait := time.Duration(first) * interval
 	for n := first; n < maxReminders && pause.For(s.ctx, wait) == nil; n += len(s.sites) {
@@ -125,7 +122,7 @@ func (s *env) remind(ctx context.Context, x *site, to office, number int) (fax.J
 		return fax.Job{}, err
 	}
 	title := fmt.Sprintf("Reminder %d (%s)", number, x.title)
-	text := fmt.Sprintf("%s\n\nTo %s: please confirm next week's appointments.\n", title, to.name)
+	text := fmt.Sprintf("%s\n%s\n\nTo %s: please confirm next week's appointments.\n", title, time.Now().Format(time.DateTime), to.name)
 	job, err := client.Submit(ctx, fax.Order{Number: to.number, Title: title}, strings.NewReader(text), int64(len(text)), nil)
 	return job, errors.Join(err, client.Logout(ctx))
 }

@@ -62,23 +62,49 @@ const (
 	ringTime    = 18 * time.Second // of line time: an office answers at the fourth ring
 )
 
-// openOffice has an office fax its papers to faxNumber. It then answers calls until the demo ends.
-func (s *env) openOffice(o office) error {
+// openOffices connects the offices' fax machines. It precedes the nodes' start, because a fax of an
+// earlier run may be due. In a visitor's new demo, the offices first send their papers, one after the other.
+func (s *env) openOffices() error {
 	file, err := tiff.Open(bytes.NewReader(papers), int64(len(papers)))
 	if err != nil {
 		return err
 	}
-	m, _, err := s.plug(s.ctx, o.number)
-	if err != nil {
-		return err
+	withPapers := !s.opt.scripted() && !s.sites[0].hasData()
+	s.papersSent = s.prepared
+	for _, o := range offices {
+		m, _, err := s.plug(s.ctx, o.number)
+		if err != nil {
+			return err
+		}
+		turn, next := s.papersSent, make(chan struct{})
+		s.papersSent = next
+		s.work.Go(func() {
+			if withPapers && s.waitFor(turn) {
+				s.sendPapers(o, m, file)
+			}
+			close(next)
+			s.answer(o, m)
+		})
 	}
+	return nil
+}
+
+func (s *env) sendPapers(o office, m modem.Modem, file *tiff.File) {
 	for _, page := range o.pages {
 		if err := o.send(s.ctx, m, onePage{file, page}); err != nil && s.ctx.Err() == nil { // the user may have blocked the number
 			s.opt.Log.Warn("a paper of the demo was not delivered", "err", err)
 		}
 	}
-	s.work.Go(func() { s.answer(o, m) })
-	return nil
+}
+
+// waitFor reports whether done is closed before the demo ends.
+func (s *env) waitFor(done <-chan struct{}) bool {
+	select {
+	case <-done:
+		return true
+	case <-s.ctx.Done():
+		return false
+	}
 }
 
 // send faxes pages, and redials while the line is busy.

@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"io"
 	"net"
+	"os"
+	"path/filepath"
 	"sync"
 
 	"github.com/faxmesh/faxmesh/cluster"
@@ -34,6 +36,12 @@ type site struct {
 }
 
 func (x *site) url() string { return "http://" + x.webAddr }
+
+// hasData reports whether the node has been created, as by an earlier demo.
+func (x *site) hasData() bool {
+	_, err := os.Stat(filepath.Join(x.dir, "cluster"))
+	return err == nil
+}
 
 // use calls f, during which the node does not stop. It fails if the node is stopped.
 func (x *site) use(f func(*cluster.Cluster) error) error {

@@ -228,7 +228,7 @@ func (o *organisation) cutHeadOffice(t *testing.T) {
 }
 
 func (o *organisation) cutDataCentre(t *testing.T) {
-	o.cutAndRepair(t, &o.dataCentre, pbxUnreachable, "^storage north: .*does not respond", "^storage south: .*does not respond")
+	o.cutAndRepair(t, &o.dataCentre, pbxUnreachable, "^storage : .*does not respond") // one alarm for both other servers
 }
 
 func (o *organisation) cutBranch(t *testing.T) {

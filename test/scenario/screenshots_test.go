@@ -34,7 +34,7 @@ func TestBrowserDemo(t *testing.T) {
 		})
 	}
 	await("/todo", ".row", "6")
-	await("/received?search=Greta+24.03.1961", ".row", "2")
+	await("/all/faxes?search=Greta+24.03.1961", ".row", "2")
 	await("/todo", ".row .preview", "6")
 	b.open("/todo")
 	b.press(".row a", ".row:not(.new) > [aria-current]") // the pane has been reloaded, and the fax is marked as read

@@ -22,6 +22,7 @@ type switches struct {
 	Cut, Off bool
 	Changing bool  // the server is starting or stopping
 	Err      error // of the last start or stop
+	stopped  bool  // the value of Off that was last applied
 }
 
 // siteControls is a row of the panel.
@@ -68,44 +69,56 @@ func (s *env) Control(action, server string) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	x := s.site(server)
-	if x == nil || s.ctx.Err() != nil {
+	if x == nil {
 		return fax.Errorf(fax.NotFound, "The demo has no such server.")
 	}
 	switch action {
 	case "cut", "reconnect":
 		x.Cut = action == "cut"
 	case "off", "on":
-		off := action == "off"
-		switch {
-		case x.Off == off:
-			return nil
-		case x.Changing:
-			return fax.Errorf(fax.Conflict, "The server is still starting or stopping.")
-		case off && !slices.ContainsFunc(s.sites, func(other *site) bool { return other != x && !other.Off && !other.Changing }):
+		serves := func(other *site) bool { return other != x && !other.Off && !other.Changing }
+		if action == "off" && !slices.ContainsFunc(s.sites, serves) {
 			return fax.Errorf(fax.Conflict, "The last server stays on, because it serves these controls.")
 		}
-		x.Off, x.Changing = off, true
-		defer s.work.Go(func() { s.switchPower(x, off) }) // after the uplink has changed
+		x.Off = action == "off"
 	default:
 		return fax.Errorf(fax.NotFound, "Unknown action.")
 	}
-	x.uplink.set(!x.Cut && !x.Off)
+	s.applyLocked(x)
 	return nil
+}
+
+// applyLocked makes a site follow its switches. A start or stop in progress ends first.
+func (s *env) applyLocked(x *site) {
+	off := x.Off
+	change := off != x.stopped && !x.Changing && s.ctx.Err() == nil
+	if change {
+		x.stopped, x.Changing = off, true
+	}
+	x.uplink.set(!x.Cut && !x.stopped)
+	if !change {
+		return
+	}
+	s.work.Go(func() {
+		err := s.switchPower(x, off)
+		s.mu.Lock()
+		defer s.mu.Unlock()
+		x.Changing, x.Err = false, err
+		if err != nil {
+			x.Off, x.stopped = true, true
+		}
+		s.applyLocked(x)
+	})
 }
 
 // switchPower starts or stops a server. It loses its link and its telephone lines before it stops, so
 // it can neither finish a call nor hand anything over.
-func (s *env) switchPower(x *site, off bool) {
-	var err error
-	if off {
-		for _, socket := range x.sockets {
-			socket.Close()
-		}
-		err = x.stop()
-	} else {
-		err = s.open(s.ctx, x)
+func (s *env) switchPower(x *site, off bool) error {
+	if !off {
+		return s.open(s.ctx, x)
 	}
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	x.Off, x.Changing, x.Err = off || err != nil, false, err
+	for _, socket := range x.sockets {
+		socket.Close()
+	}
+	return x.stop()
 }

@@ -64,10 +64,11 @@ func TestBrowserDemoFaults(t *testing.T) {
 	await(links, "unknown,unknown,bad")
 	click(".demo-steps [href*='/new']")
 	await(`location.pathname + " " + document.readyState`, "/new complete")
-	b.press("#message", "#message:focus")
+	b.script(`document.querySelector("#message").focus(); ""`) // the notice of an alarm may cover it
 	b.keys("Sent while the branch is cut off.")
 	b.awaitText("Cover page only")
-	b.press("#go", "#rows")
+	click("#go")
+	await(`!!document.querySelector("#rows")`, "true")
 	await(rows("/sent"), "1")
 
 	b.open("/admin/nodes") // at the head office

@@ -17,20 +17,19 @@ import (
 
 // Targets (in ms and KiB) and limits of the notification benchmark.
 const (
-	maxLatencyP99   = 100.0    // without a fault
-	maxCallableP99  = 3000.0   // with a frozen node, for clients that other nodes can call
-	maxOtherP99     = 10_000.0 // with a frozen node, for other clients
-	maxClickToPage  = 10_000.0
-	maxIdleKiB      = 40.0
-	loginSettling   = 3 * time.Second // for the nodes to exchange and record the logins
-	growthFactor    = 10              // ratio of the sessions in the two runs
-	maxEventGrowth  = 2               // events cost the same, but idle sessions add their keepalives
-	maxSessions     = 30_000
-	maxInFlight     = 256 // requests in flight
-	adminsPerNode   = 4   // administrator connections per node
-	requestTimeout  = time.Minute
-	lossTimeout     = time.Minute      // after the last request; a later event is lost
-	peerLossTimeout = 10 * time.Second // after the last request, so that a lost event does not prolong the run
+	maxLatencyP99  = 100.0    // without a fault
+	maxCallableP99 = 3000.0   // with a frozen node, for clients that other nodes can call
+	maxOtherP99    = 10_000.0 // with a frozen node, for other clients
+	maxClickToPage = 10_000.0
+	maxIdleKiB     = 40.0
+	loginSettling  = 3 * time.Second // for the nodes to exchange and record the logins
+	growthFactor   = 10              // ratio of the sessions in the two runs
+	maxEventGrowth = 2               // events cost the same, but idle sessions add their keepalives
+	maxSessions    = 30_000
+	maxInFlight    = 256 // requests in flight
+	adminsPerNode  = 4   // administrator connections per node
+	requestTimeout = time.Minute
+	lossTimeout    = time.Minute // after the last request; a later event is lost
 )
 
 const allNotifyParts = "undisturbed,follower,leader,browser,lossy"
@@ -146,7 +145,7 @@ func measureNotify(args []string, out io.Writer) (bars []bar, err error) {
 }
 
 func measureFaxmesh(ctx context.Context, dir string, o notifyOptions, out io.Writer) (eventResult, error) {
-	r := eventRun{notifyOptions: o, name: "faxmesh", tally: newTally(), lossAfter: lossTimeout, out: out}
+	r := eventRun{notifyOptions: o, name: "faxmesh", tally: newTally(), out: out}
 	r.printf("creating the accounts")
 	c, err := startOffice(ctx, dir, o)
 	if err != nil {
@@ -187,7 +186,7 @@ func measureJetStream(ctx context.Context, dir string, o notifyOptions, out io.W
 	}
 	defer j.close()
 	o.rest, o.natsDir = 0, j.dir
-	r := eventRun{notifyOptions: o, name: "JetStream", system: j, nodes: j.nodes, tally: newTally(), lossAfter: peerLossTimeout, out: out}
+	r := eventRun{notifyOptions: o, name: "JetStream", system: j, nodes: j.nodes, tally: newTally(), out: out}
 	return r.measure(ctx)
 }
 

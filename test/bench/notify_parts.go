@@ -40,12 +40,11 @@ type publisher struct {
 // eventRun measures one system with one number of sessions.
 type eventRun struct {
 	notifyOptions
-	name      string
-	system    eventSystem
-	nodes     *nodes // the system's processes
-	tally     *tally
-	lossAfter time.Duration // an event later than this is lost
-	out       io.Writer
+	name   string
+	system eventSystem
+	nodes  *nodes // the system's processes
+	tally  *tally
+	out    io.Writer
 }
 
 // eventResult holds the measurements of an eventRun.
@@ -111,7 +110,7 @@ func (r *eventRun) measurePart(ctx context.Context, part notifyPart, crowds []*c
 	if p.failed, err = r.generateEvents(ctx, part.name, victim); err != nil {
 		return p, err
 	}
-	r.tally.settle(ctx, part.name, r.lossAfter)
+	r.tally.settle(ctx, part.name, lossTimeout)
 	if victim < 0 {
 		p.cpu = r.nodes.spent(crowds).perEvent(before, r.events())
 	}

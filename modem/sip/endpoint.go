@@ -123,7 +123,17 @@ func (e *endpoint) serve(onMessage sipgo.MessageHandler, onRequest sipgo.Transac
 		}))
 	e.transports.OnMessage(onMessage)
 	e.transactions = sipgo.NewTransactionLayer(e.transports)
-	e.transactions.OnRequest(onRequest)
+	e.transactions.OnRequest(func(req *sipgo.Request, tx *sipgo.ServerTx) {
+		e.open.RLock()
+		closed := e.closed
+		e.open.RUnlock()
+		if closed { // sipgo may have opened a new socket for the response
+			tx.Terminate()
+			e.transports.Close()
+			return
+		}
+		onRequest(req, tx)
+	})
 	if e.udp != nil {
 		e.serving.Go(func() { e.transports.ServeUDP(e.udp) })
 		<-e.udp.reading

@@ -72,6 +72,27 @@ func TestFax(t *testing.T) {
 	}
 }
 
+// A request that is handled just after Close must leave no socket behind. That would be a real socket, which stops virtual time.
+func TestRequestDuringClose(t *testing.T) {
+	simulate(t, "", func(t *testing.T, n *network) {
+		a, b := n.pair(t, Config{}, Config{})
+		received := receive(t.Context(), b.Channel())
+		send(t.Context(), a.Channel(), "1")
+		<-received
+		time.Sleep(transactionTimeout)
+		e := b.endpoint // is closed, except that requests still arrive
+		e.open.Lock()
+		e.closed = true
+		e.open.Unlock()
+		e.transports.Close()
+		sent := send(t.Context(), a.Channel(), "1")
+		conn, _ := e.transports.GetConnection("udp", trunkAddr.String())
+		if sent.Status == status.OK || conn != nil {
+			t.Errorf("the call ends with %v, and leaves the connection %v", sent.Status, conn)
+		}
+	})
+}
+
 // Signalling survives the loss of every fifth message, in many calls at once.
 func TestLossySignalling(t *testing.T) {
 	simulate(t, "", func(t *testing.T, n *network) {

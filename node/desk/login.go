@@ -360,7 +360,7 @@ func (d *Desk) clientGone(sessionID, clientID string, wasLastClient bool) {
 		return
 	}
 	d.uploads.Drop(sessionID)
-	g, known := d.sessions.find(sessionID)
+	g, known := d.sessions.markGone(sessionID)
 	if !known {
 		return
 	}
@@ -370,9 +370,7 @@ func (d *Desk) clientGone(sessionID, clientID string, wasLastClient bool) {
 		return
 	}
 	d.office.Log.Info("session ended without logout", "session", sessionID)
-	if d.sessions.limits().of(&g).Idle > 0 && !g.account.Visitor {
-		d.sessions.edit(sessionID, func(g *localSession) { g.gone = true }) // its tokens are revoked at the idle timeout
-	} else {
+	if d.sessions.limits().of(&g).Idle <= 0 || g.account.Visitor { // otherwise its tokens are revoked at the idle timeout
 		d.sessions.remove(sessionID)
 	}
 	d.releaseSlot(g)

@@ -194,7 +194,10 @@ func (d *Desk) claimSlots(ctx context.Context) {
 		taken, err := d.takeSlot(ctx, g, true)
 		switch kind := fax.KindOf(err); {
 		case err == nil && taken != 0:
-			d.sessions.edit(g.id, func(g *localSession) { g.slot = taken })
+			g.slot = taken
+			if !d.sessions.setSlot(g.id, taken) && !d.elsewhere(g.id) { // the session ended during the claim
+				d.releaseSlot(g)
+			}
 		case err != nil && kind == fax.Conflict:
 			if err := d.endSession(ctx, g.id, g.account.Name, "", err.Error()); err != nil {
 				d.office.Log.Warn("cannot end a duplicate session of an account that allows only one; will retry", "session", g.id, "err", err)

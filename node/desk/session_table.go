@@ -186,6 +186,21 @@ func (s *sessionTable) edit(id string, change func(*localSession)) {
 	}
 }
 
+// setSlot records the slot of a session. It returns false if the session has left this node.
+func (s *sessionTable) setSlot(id string, slot uint64) (present bool) {
+	s.edit(id, func(g *localSession) { g.slot, present = slot, !g.gone })
+	return present
+}
+
+// markGone records that a session has left this node, and returns it with its latest slot.
+func (s *sessionTable) markGone(id string) (last localSession, known bool) {
+	s.edit(id, func(g *localSession) {
+		g.gone = true
+		last, known = *g, true
+	})
+	return last, known
+}
+
 func (s *sessionTable) find(id string) (localSession, bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -230,6 +230,32 @@ func TestRefuseSecondLogin(t *testing.T) {
 	})
 }
 
+// A session that ends while its node is claiming a slot for it does not keep the account in use.
+func TestLeaveDuringClaim(t *testing.T) {
+	for name, idle := range map[string]time.Duration{"no idle timeout": 0, "idle timeout": time.Hour} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				north, south, w, _ := setUpWithPolicy(t, Seating{InUse: ledger.InUseRefuse, Idle: idle})
+				first := login(t, north, "clerk")
+				synctest.Wait()
+				claimed := false
+				w.before = func(c ledger.Command) {
+					if claim, ok := c.(ledger.TakeSeat); ok && claim.Late {
+						claimed = true
+						north.clientGone(first.ID, first.Run, true)
+					}
+				}
+				g, _ := north.sessions.find(first.ID)
+				north.releaseSlot(g) // as the leader does during a partition
+				north.claimSlots(t.Context())
+				if _, err := enter(t, south, "clerk"); err != nil || !claimed {
+					t.Errorf("the next login: %v; the slot was claimed: %t", err, claimed)
+				}
+			})
+		})
+	}
+}
+
 // The slot of a session whose node died is released after the grace period, not before.
 func TestDeadNode(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {

@@ -45,6 +45,10 @@ func TestBrowserHandsOver(t *testing.T) {
 	}
 	doctor.open("/todo")
 	w.awaitScript(doctor, chosenFax, forms[0].ID)
+	// The draft's row then replaces that of the original. A later update would hide a blank row.
+	doctor.script(`window.hadBlankRow = false;
+		new MutationObserver(() => { hadBlankRow ||= !!document.querySelector(".row > a:empty"); })
+			.observe(document.querySelector("#rows"), { childList: true, subtree: true }); ""`)
 
 	click := func(b *browser, selector string) {
 		t.Helper()
@@ -109,6 +113,7 @@ func TestBrowserHandsOver(t *testing.T) {
 	doctor.awaitText("Please sign, 3 of 3") // without a reload
 	const toDo = `location.pathname + " " + document.querySelectorAll(".handed a").length + " " + document.querySelectorAll(".row:not(.handed)").length`
 	w.awaitScript(doctor, toDo, "/todo 3 0") // the originals are not listed again
+	doctor.expect("hadBlankRow", "false")
 	look(doctor, "to-do-phone")
 	const signature = "Dr Berg\n"
 	berg := south.login(t, "berg", adminPassword)

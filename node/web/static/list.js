@@ -206,7 +206,10 @@ function updateRows(next) {
   for (const fresh of all(".row", next)) {
     const row = document.getElementById(fresh.id);
     if (!row || row.hidden) continue;
-    if (row.dataset.pane !== fresh.dataset.pane) row.remove(); // its link changes
+    if (row.dataset.pane !== fresh.dataset.pane) { // its link changes, so merge inserts the whole new row
+      row.remove();
+      continue;
+    }
     row.dataset.place = fresh.dataset.place;
     row.classList.toggle("new", fresh.classList.contains("new"));
     if (row.firstElementChild.innerHTML !== fresh.firstElementChild.innerHTML) row.firstElementChild.replaceChildren(...fresh.firstElementChild.childNodes);

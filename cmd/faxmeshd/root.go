@@ -39,9 +39,37 @@ Environment:
 		Example: `  faxmeshd init --data /var/lib/faxmesh --name north --line 0301@/dev/ttyACM0
   faxmeshd run --data /var/lib/faxmesh`,
 	})
-	terminal.HelpSection(root, "Set up and run a server", a.initCommand(), a.runCommand(), a.serviceCommand(), a.statusCommand(), a.configCommand(), a.reloadCommand(), a.linesCommand(), a.decodeCommand(), a.reportCommand(), a.drainCommand(), a.resumeCommand())
-	terminal.HelpSection(root, "Add and remove servers", a.tokenCommand(), a.joinCommand(), a.leaveCommand(), a.removeCommand(), a.locateCommand())
-	terminal.HelpSection(root, "Back up and recover", a.backupCommand(), a.backupFolderCommand(), a.restoreCommand(), a.missingCommand(), a.activateCommand(), a.resetPasswordCommand(), a.recoverCommand(), a.reviewCommand(), a.recordsCommand())
+	terminal.HelpSection(root, "Set up and run a server",
+		a.initCommand(),
+		a.runCommand(),
+		a.serviceCommand(),
+		a.statusCommand(),
+		a.configCommand(),
+		a.reloadCommand(),
+		a.linesCommand(),
+		a.decodeCommand(),
+		a.reportCommand(),
+		a.drainCommand(),
+		a.resumeCommand(),
+	)
+	terminal.HelpSection(root, "Add and remove servers",
+		a.tokenCommand(),
+		a.joinCommand(),
+		a.leaveCommand(),
+		a.removeCommand(),
+		a.locateCommand(),
+	)
+	terminal.HelpSection(root, "Back up and recover",
+		a.backupCommand(),
+		a.backupFolderCommand(),
+		a.restoreCommand(),
+		a.missingCommand(),
+		a.activateCommand(),
+		a.resetPasswordCommand(),
+		a.recoverCommand(),
+		a.reviewCommand(),
+		a.recordsCommand(),
+	)
 	terminal.HelpSection(root, "Manage keys and certificates", a.renewCommand(), a.rotateCommand())
 	terminal.HelpSection(root, "Experiment without a modem", a.demoCommand(), a.exchangeCommand())
 	// "activate" and "faxmesh admin test" supersede these commands.

@@ -107,10 +107,18 @@ func (s *Lines) choose(names []string) (map[string]*line, error) {
 			}
 		}
 		if !found {
-			return nil, fax.Errorf(fax.NotFound, "node %s has no line %q; its lines are: %s", s.cfg.Node, name, strings.Join(slices.Sorted(maps.Keys(s.lines())), ", "))
+			return nil, s.unknownLine(name)
 		}
 	}
 	return chosen, nil
+}
+
+func (s *Lines) unknownLine(name string) error {
+	known := slices.Sorted(maps.Keys(s.lines()))
+	if len(known) == 0 {
+		return fax.Errorf(fax.NotFound, "node %s has no line %q", s.cfg.Node, name)
+	}
+	return fax.Errorf(fax.NotFound, "node %s has no line %q; its lines are: %s", s.cfg.Node, name, strings.Join(known, ", "))
 }
 
 // restoreDrained marks those of the new lines that were drained when they last ran, or all

@@ -78,6 +78,20 @@ func TestDrainLimit(t *testing.T) {
 	}
 }
 
+func TestDrainWithoutLines(t *testing.T) {
+	cfg := config(t.TempDir(), nil, newDelivered(), &states{})
+	cfg.Lines = nil
+	l, err := Open(cfg)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer l.Close()
+	const want = `node west has no line "w1"`
+	if err := l.Drain(0, "w1"); err == nil || err.Error() != want {
+		t.Errorf("Drain returned %v, want %s", err, want)
+	}
+}
+
 func TestDrainLastsUntilResume(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		dir := t.TempDir()

@@ -35,6 +35,7 @@ function hint() {
   if (shifted()) return t("The pages have changed. Check that every mark is still in the right place.");
   if (notice) return notice;
   if (marks.some(mark => mark.by)) return t("Signed by a colleague. Changing the pages, recipients or cover text removes the signature.");
+  if (reading() && !places().length && !marks.some(mark => mark.kind === "signature")) return t("No signature has been added. To sign, choose Fill in.");
   return selected?.blank ? t("This black box covers nothing.") : "";
 }
 

@@ -53,7 +53,7 @@ func (s *Server) requireSignIn(handle handler) http.Handler {
 			return
 		}
 		s.visits.renew(q.Context(), v, false)
-		if now := v.Session().Token; now != tokenOf(q) {
+		if now := v.Session().Token; now != tokenOf(q) && now != v.withheld {
 			s.setSessionCookie(w, q, now)
 		}
 		w.Header().Set("Cache-Control", "no-store") // pages are private and change often

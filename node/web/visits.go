@@ -29,6 +29,11 @@ type visit struct {
 	fullVisit
 	renew func(*visit) // renews the token immediately
 
+	// withheld is a token that must not replace the browser's cookie, or "". Every login issues a
+	// token, and an unknown token causes a login, so nodes that share a cookie would never stop
+	// replacing it. Only a session's first visit at a node does so before it is renewed.
+	withheld string
+
 	responses responseCache
 	undoable  undoList
 	overview  overviewCache
@@ -89,12 +94,13 @@ type visits struct {
 
 	mu     sync.Mutex
 	all    map[[32]byte]*visit
+	counts map[string]int // number of visits, by session ID
 	closed bool
 	sweep  *time.Timer
 }
 
 func newVisits(desk Desk, log *slog.Logger) *visits {
-	return &visits{desk: desk, log: log, all: map[[32]byte]*visit{}}
+	return &visits{desk: desk, log: log, all: map[[32]byte]*visit{}, counts: map[string]int{}}
 }
 
 // open signs a browser in with a password or its cookie's token. Concurrent requests with the
@@ -117,6 +123,10 @@ func (a *visits) open(ctx context.Context, l fax.Login) (*visit, error) {
 	case len(a.all) >= maxVisits:
 		return nil, fax.Errorf(fax.Busy, "this server has too many sessions; use another server")
 	}
+	if a.counts[s.ID] > 0 {
+		v.withheld = s.Token
+	}
+	a.counts[s.ID]++
 	v.Stay(v)
 	a.all[keyOf(s.Token)] = v
 	if l.Token != "" {
@@ -186,6 +196,13 @@ func (a *visits) expire() {
 			delete(a.all, key)
 		}
 		v.mu.Unlock()
+	}
+	for v := range gone {
+		id := v.Session().ID
+		a.counts[id]--
+		if a.counts[id] <= 0 {
+			delete(a.counts, id)
+		}
 	}
 	a.sweep = nil
 	if len(a.all) > 0 && !a.closed {

@@ -25,7 +25,7 @@ func TestManual(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if to.Host != "" || to.Path == "/" {
+		if to.Host != "" || to.Path == "/todo" { // My faxes needs a sign-in
 			return
 		}
 		w := b.get(to.Path)

@@ -95,6 +95,7 @@ func (w *world) impairLinks(s step) {
 	}
 	w.settle()
 	time.Sleep(time.Minute) // until the best-connected node leads
+	repeated := time.Since(w.lastFault) < 10*time.Minute
 	w.disturb()
 	leader := max(slices.IndexFunc(w.hosts, func(h *host) bool { return h.node.Cluster().IsLeader() }), 0)
 	h, f := pick(w.hosts, leader+s.where), pick(linkFaults, s.how)
@@ -136,7 +137,7 @@ func (w *world) impairLinks(s step) {
 	if f.yields && w.step == 1 && len(w.hosts) > 2 && h.node.Cluster().IsLeader() {
 		w.fault(keepsWorking, "%s %s, and still leads", h.name, f.name)
 	}
-	w.checkLinkAlarm(h, f, begun)
+	w.checkLinkAlarm(h, f, begun, repeated)
 }
 
 // impair applies f to the links between h and the others until mend is called.
@@ -187,8 +188,10 @@ func (w *world) mustAccept(h *host, mayTimeOut bool) *request {
 }
 
 // checkLinkAlarm checks that the leader has one alarm that names h, or none for a harmless fault.
-func (w *world) checkLinkAlarm(h *host, f linkFault, begun time.Time) {
+// A repeated fault may be the link's third in ten minutes, which has an alarm beside that of the node.
+func (w *world) checkLinkAlarm(h *host, f linkFault, begun time.Time, repeated bool) {
 	var all, recent []string
+	subjects := map[string]bool{} // of the recent alarms
 	for _, at := range w.hosts {
 		alarms, err := at.node.Cluster().Ledger().ActiveAlarms()
 		w.must("list the alarms", err)
@@ -199,12 +202,17 @@ func (w *world) checkLinkAlarm(h *host, f linkFault, begun time.Time) {
 			all = append(all, a.Text)
 			if a.Raised >= fax.At(begun) {
 				recent = append(recent, a.Text)
+				subjects[a.Subject] = true
 			}
 		}
 	}
 	named := slices.ContainsFunc(all, func(text string) bool { return strings.Contains(text, h.name) })
 	named = named || len(w.hosts) == 2 && len(all) > 0 // a leader cannot tell which end of its only link is at fault
-	if f.harmless && len(recent) > 0 || !f.harmless && (!named || len(recent) > 1) {
+	limit := 1
+	if repeated {
+		limit = len(subjects)
+	}
+	if f.harmless && len(recent) > 0 || !f.harmless && (!named || len(recent) > limit) {
 		w.fault(keepsWorking, "%s %s, and the alarms are %q", h.name, f.name, all)
 	}
 }

@@ -9,7 +9,7 @@ import (
 )
 
 // Newest is the highest command number that this release supports.
-const Newest = max(len(commandTable)-1, Revision7)
+const Newest = max(len(commandTable)-1, Revision8)
 
 // Floor is the level of the previous release, the only one beside which this release works. Callers
 // may assume that every member supports it, because members.MayCommit refuses their commands otherwise.
@@ -34,6 +34,8 @@ const (
 	Revision6 = 399
 	// Revision7 is the level of release 0.7, whose commands have the numbers from 400 up to it.
 	Revision7 = 479
+	// Revision8 is the level of release 0.8, whose commands have the numbers from 480 up to it.
+	Revision8 = 559
 )
 
 // Releases 0.2 and 0.3 gave some fields a level of their own. The ledger stores the highest level
@@ -62,12 +64,12 @@ func KnownTo(nodes []fax.Node, c Command) bool {
 	return Supported(nodes, neededFor(c))
 }
 
-// Supported reports whether all nodes support a level, such as Revision7.
+// Supported reports whether all nodes support a level, such as Revision8.
 func Supported(nodes []fax.Node, level int) bool {
 	return !slices.ContainsFunc(nodes, func(n fax.Node) bool { return max(n.Knows, Baseline) < level })
 }
 
-// Supports reports whether all members support a level, such as Revision7. It returns false if the
+// Supports reports whether all members support a level, such as Revision8. It returns false if the
 // members cannot be read.
 func (l *Ledger) Supports(level int) bool {
 	nodes, err := l.cachedNodes()
@@ -139,6 +141,8 @@ func neededFor(c Command) int {
 	h, ok := c.(interface{ handsOver() bool })
 	need(Revision7, ok && h.handsOver())
 	switch c := c.(type) {
+	case FinishUpgrade:
+		need(max(Revision8, c.Level), c.Level != 0)
 	case Import:
 		for _, data := range c.Commands {
 			needs = max(needs, neededForImport(data))

@@ -11,14 +11,7 @@ import (
 
 // ungated lists the new fields that an older node may ignore, each with the reason. A key is a path
 // from the command, such as "Submit.Job.Title".
-var ungated = map[string]string{
-	"Receive.Fax.Holders.Handed":        derivedField,
-	"Deliver.Fax.Holders.Handed":        derivedField,
-	"RestoreFax.Fax.Holders.Handed":     derivedField,
-	"ImportFax.Received.Holders.Handed": derivedField,
-}
-
-const derivedField = "it is set on reading, and never stored"
+var ungated = map[string]string{}
 
 // commandField is a field within a command.
 type commandField struct {
@@ -93,7 +86,7 @@ func TestFieldsAreGated(t *testing.T) {
 }
 
 // lastRelease is the level of the release whose fields are listed.
-const lastRelease = Revision6
+const lastRelease = Revision7
 
 // checkNesting returns the level of c, and checks that no command needs less than one within it.
 func checkNesting(t *testing.T, c Command, f commandField) int {

@@ -2,10 +2,11 @@ package ledger
 
 import "github.com/faxmesh/faxmesh/clientlib/fax"
 
-// FinishUpgrade puts the rules of Revision7 into force, as every command of that level does. It also
-// stores the time of the upgrade; see dormantBefore.
+// FinishUpgrade puts the rules of a release into force, as every command of its level does. The first
+// one also stores its time; see dormantBefore.
 type FinishUpgrade struct {
-	At fax.Millis `msgpack:"t"`
+	At    fax.Millis `msgpack:"t"`
+	Level int        `msgpack:"l,omitempty"` // 0 stands for Revision7
 }
 
 func (c FinishUpgrade) apply(d *draft) (*fax.Job, error) {
@@ -24,12 +25,16 @@ func (d *draft) noteLevel(level int) {
 	if level > Revision6 && !d.usesRevision7() {
 		d.mark(inMeta, keyRevision7)
 	}
+	if level > Revision7 && !d.usesRevision8() {
+		d.mark(inMeta, keyRevision8)
+	}
 }
 
 func (d *draft) usesRevision6() bool { return d.has(inMeta, keyRevision6) }
 func (d *draft) usesRevision7() bool { return d.has(inMeta, keyRevision7) }
+func (d *draft) usesRevision8() bool { return d.has(inMeta, keyRevision8) }
 
-// UpgradeFinished reports whether FinishUpgrade has been applied.
+// UpgradeFinished reports whether FinishUpgrade has been applied, and the rules of this release are in force.
 func (l *Ledger) UpgradeFinished() (bool, error) {
-	return query(l.view, func(d *draft) bool { return d.has(inMeta, keyUpgraded) })
+	return query(l.view, func(d *draft) bool { return d.has(inMeta, keyUpgraded) && d.usesRevision8() })
 }

@@ -29,7 +29,7 @@ func newClinic(t *testing.T) ward {
 		w.must(ledger.AddAccount{Account: fax.Account{Name: name, Rights: fax.Individual}, Hash: hash, Node: "north"})
 		w.visits[name] = d.VisitOf(login(t, d, name))
 	}
-	w.must(ledger.FinishUpgrade{At: now()})
+	w.must(ledger.FinishUpgrade{At: now(), Level: ledger.Revision8})
 	return w
 }
 
@@ -230,7 +230,7 @@ func TestInboxAtTheUpgrade(t *testing.T) {
 			}
 		}
 		want("old-unread ours recent")
-		w.must(ledger.FinishUpgrade{At: now()})
+		w.must(ledger.FinishUpgrade{At: now(), Level: ledger.Revision8})
 		w.apply("other", fax.ActionRead, "old")
 		w.apply("other", fax.ActionRead, "old-unread")
 		time.Sleep(5 * 24 * time.Hour)

@@ -183,7 +183,7 @@ func TestToDo(t *testing.T) {
 				t.Errorf("%s has to do %q, want %q", account, got, ids)
 			}
 		}
-		w.must(ledger.FinishUpgrade{At: now()})
+		w.must(ledger.FinishUpgrade{At: now(), Level: ledger.Revision8})
 		want("reader", "stray")
 		want("clerk", "mine ours")
 		w.apply("clerk", fax.ActionRead, "mine")

@@ -13,7 +13,7 @@ const Newest = max(len(commandTable)-1, Revision8)
 
 // Floor is the level of the previous release, the only one beside which this release works. Callers
 // may assume that every member supports it, because members.MayCommit refuses their commands otherwise.
-const Floor = Revision6
+const Floor = Revision7
 
 // Release levels. A node reports the highest level that it supports in fax.Node.Knows. A command
 // has its number as its level. A field that is added to a command, or a changed rule, takes the

@@ -71,15 +71,6 @@ func TestImportedNumber(t *testing.T) {
 	c.expectOwners(imported("+49895550101", "admin"), "0895550101=admin")
 }
 
-func TestImportedNumberBesideOlderNode(t *testing.T) {
-	c := newConfigured(t)
-	c.must(ledger.PutNode{Node: fax.Node{Name: "old", Fingerprint: strings.Repeat("b", 64), Knows: ledger.Revision6}})
-	err := c.visit.GiveNumber(t.Context(), fax.NumberOwner{Number: "+49305550101", Account: "reception", Unconfirmed: true})
-	if fax.KindOf(err) != fax.Unsupported {
-		t.Errorf("got %v, which would stop an import", err)
-	}
-}
-
 // Releases before 0.6 stored numbers without an owner. Giving such a number replaces its entry.
 func TestNumbersStoredWithoutOwner(t *testing.T) {
 	c, ctx := newConfigured(t), t.Context()

@@ -162,7 +162,6 @@ func (b *browser) followChecklist(server, user, password string) {
 	b.submit(testAndSave, testPassed, "BACKUP.PASSPHRASE", backupSecret, "repeat", backupSecret)
 }
 
-// sendTestFax also works with release 0.6, whose page submits an ordinary fax.
 func (b *browser) sendTestFax() {
 	b.t.Helper()
 	b.submit("Send a test fax", "Test fax", "number", partnerNumber)

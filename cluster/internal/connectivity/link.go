@@ -37,7 +37,7 @@ type Link struct {
 	Second    time.Duration `json:"rtt2"` // round trip to the next site, which a quorum of five needs
 	Grade     int           `json:"-"`    // 0 for the best-connected nodes; higher is worse
 
-	// Broad means that the link can carry documents for other sites, whatever its grade. Release 0.6 never sets it.
+	// Broad means that the link can carry documents for other sites, whatever its grade.
 	Broad bool `json:"broad,omitempty"`
 }
 

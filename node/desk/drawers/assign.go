@@ -148,7 +148,7 @@ func (d Drawers) passCommand(ctx context.Context, id string, accounts, departmen
 	}
 	// A program that distributes other people's faxes waits for no answer.
 	waits := s.account.Key == "" || s.own || len(s.teams) > 0
-	c.Hand = waits && len(accounts) > 0 && d.Ledger.Supports(ledger.Revision7)
+	c.Hand = waits && len(accounts) > 0
 	return c, nil
 }
 

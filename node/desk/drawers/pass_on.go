@@ -58,12 +58,6 @@ func (d Drawers) transferCommand(ctx context.Context, id, from, to string) (c le
 		return c, fax.Errorf(fax.Invalid, "fax %s is in several departments (%s); specify the wrong one", s.fax.ID, strings.Join(sources, ", "))
 	case absent.Departments[fax.Fold(target.Name)]:
 		return c, fax.Errorf(fax.Invalid, "nobody works in the department %s; choose another recipient", target.Name)
-	case !slices.ContainsFunc(target.Members, func(name string) bool { return !absent.Accounts[fax.Fold(name)] }):
-		// The department has only a printer, which gets no passed-on fax during an upgrade.
-		err = d.Ledger.Require(ledger.Revision7, fax.Unavailable)
-	}
-	if err != nil {
-		return c, err
 	}
 	c = ledger.TransferFax{ID: s.fax.ID, From: sources[0], To: target.Name, By: s.account.By(), Node: d.Node, At: access.Now()}
 	return c, d.checkGainsNoSight(s, nil, []string{to})

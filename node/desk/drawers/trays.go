@@ -179,9 +179,6 @@ func (m mover) done(list fax.List) (ledger.MoveFaxes, error) {
 		c.Departments, c.Cluster = true, cabinet.SeesAllReceived(m.account.Rights)
 	}
 	c.Absent = c.Cluster
-	if c.Action == fax.ActionJunk {
-		return c, m.Ledger.RequireCommand(c, fax.Unavailable)
-	}
 	return c, nil
 }
 

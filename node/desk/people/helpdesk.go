@@ -122,7 +122,7 @@ func (p People) checkStandIn(m manager, person, standIn string) error {
 			return fax.Errorf(fax.Conflict, "choose a member of %s other than yourself", d.Name)
 		}
 	}
-	return cmp.Or(err, p.Ledger.Require(ledger.Revision7, fax.Unavailable)) // older nodes also hand over other departments' faxes
+	return err
 }
 
 // managedAccounts returns the members of the helpdesk m's departments that sort after a name.

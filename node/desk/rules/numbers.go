@@ -95,14 +95,8 @@ func (r Rules) GiveNumber(ctx context.Context, o fax.NumberOwner) error {
 	if err != nil {
 		return err
 	}
-	if o.Unconfirmed {
-		if len(earlier) > 0 {
-			return nil
-		}
-		// Unlike the Unavailable of a refused command, this kind lets an import continue.
-		if err := r.Ledger.Require(ledger.Revision7, fax.Unsupported); err != nil {
-			return err
-		}
+	if o.Unconfirmed && len(earlier) > 0 {
+		return nil
 	}
 	for _, number := range numbers {
 		if err := r.Administer(ctx, func(by string, at fax.Millis) ledger.Command {

@@ -34,7 +34,7 @@ func (s *Service) repeatDaily(ctx context.Context) error {
 			s.Conditions.Raise(fax.AlarmLine, calls.ProofPrefix+l.Name, dailyFailed.With(last.Proof.Name).String()+": "+last.Fault)
 			alarmed = append(alarmed, l.Name)
 		}
-		if isDue(last, time.Now()) && s.Cluster.HasQuorum() && s.Cluster.Ledger().SupportsCommand(ledger.PutLineProof{}) {
+		if isDue(last, time.Now()) && s.Cluster.HasQuorum() {
 			err = errors.Join(err, s.startDaily(ctx, l, stored))
 		}
 	}

@@ -81,8 +81,7 @@ func (s *Service) Prove(ctx context.Context, name, outside, site string) (calls.
 	return s.start(ctx, name, stored, request{Outside: outside, Site: site})
 }
 
-// start fails unless stored still has the latest proof of the line. Like any new command, its commit also
-// fails beside an older node, which would file the test page.
+// start fails unless stored still has the latest proof of the line.
 func (s *Service) start(ctx context.Context, name string, stored map[string]ledger.LineProof, q request) (none calls.Proof, err error) {
 	all, err := s.targets()
 	if err == nil {

@@ -19,12 +19,11 @@ func (*Store) Owns(name string) bool {
 
 // plan is a change in the making.
 type plan struct {
-	before   Snapshot
-	members  []fax.Node
-	upgraded bool                           // no member runs release 0.6
-	current  map[string]ledger.SettingValue // by Key; includes the settings of ledger.PutSetting and the policy
-	wanted   map[string]ledger.SettingValue // by Key
-	area     *ledger.SettingValue           // for shareArea, which depends on all other edits
+	before  Snapshot
+	members []fax.Node
+	current map[string]ledger.SettingValue // by Key; includes the settings of ledger.PutSetting and the policy
+	wanted  map[string]ledger.SettingValue // by Key
+	area    *ledger.SettingValue           // for shareArea, which depends on all other edits
 }
 
 func (s *Store) newPlan(l *ledger.Ledger) (p *plan, err error) {
@@ -35,7 +34,6 @@ func (s *Store) newPlan(l *ledger.Ledger) (p *plan, err error) {
 	if p.members, err = l.Nodes(); err != nil {
 		return nil, err
 	}
-	p.upgraded = ledger.Supported(p.members, ledger.Revision7)
 	if self := p.before.Scope; self.Node != "" { // the ledger learns a new node's site only after its start
 		i := slices.IndexFunc(p.members, func(n fax.Node) bool { return n.Name == self.Node })
 		if i < 0 {
@@ -237,9 +235,6 @@ func (p *plan) finish(machines map[string]settings.Layer) (ledger.SettingsRevisi
 	}
 	if !slices.ContainsFunc(r.Change.Values, ledger.SettingValue.OfNodes) {
 		return r, nil
-	}
-	if !p.upgraded && slices.ContainsFunc(r.Change.Values, needsUpgrade) {
-		return r, ledger.NotUpgraded(p.members, ledger.Revision7, fax.Invalid)
 	}
 	return r, p.check(machines)
 }

@@ -74,7 +74,7 @@ func (p *plan) storePort(section string, scope fax.SettingScope, local settings.
 		wanted = freePort(section, before, after)
 	}
 	// LINE1 is never behind another stored trunk, so its standard port needs no record.
-	record := !existed && i < 0 && p.upgraded && (section != "LINE1" || wanted != 0)
+	record := !existed && i < 0 && (section != "LINE1" || wanted != 0)
 	if wanted != port || record {
 		v.Value, v.By = strconv.Itoa(wanted), automatic
 		p.wanted[v.Key()] = v
@@ -138,17 +138,5 @@ func (p *plan) dropUnusedPorts() {
 		if isSet(there, section, "SIPPORT") && !isSet(there, section, "SERVER") {
 			p.reset(v)
 		}
-	}
-}
-
-// needsUpgrade reports whether a node of release 0.6 would ignore v, or its whole trunk.
-func needsUpgrade(v ledger.SettingValue) bool {
-	switch s := settingOf(v); {
-	case v.Unset || !isLine(s.Section):
-		return false
-	case s.Key == "SERVER" || s.Key == "PROXY":
-		return strings.Contains(s.Value, ",")
-	default:
-		return s.Key == "SIPPORT" || s.Key == "DIALFORMAT" && s.Value == "digits"
 	}
 }

@@ -5,12 +5,21 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
 )
 
-func (f *fixture) setRelease(level int) {
-	f.must(f.commit(ledger.PutNode{Node: fax.Node{Name: "south", Site: "Munich", Fingerprint: fmt.Sprintf("%064x", "south"), Knows: level}}))
+// forgetPorts leaves the trunks as release 0.6 stored them: without a port.
+func (f *fixture) forgetPorts() {
+	values, version, err := f.cfg.Ledger.NodeSettings()
+	f.must(err)
+	c := ledger.ChangeSettings{Basis: version}
+	for _, v := range values {
+		if strings.HasSuffix(v.Name, ".SIPPORT") {
+			v.Value, v.Unset = "", true
+			c.Values = append(c.Values, v)
+		}
+	}
+	f.must(f.commit(c))
 }
 
 func TestTrunkKeepsItsPort(t *testing.T) {
@@ -29,9 +38,10 @@ func TestTrunkKeepsItsPort(t *testing.T) {
 		for _, madeBy := range []int{ledger.Revision6, ledger.Newest} {
 			t.Run(fmt.Sprint(c.name, madeBy), func(t *testing.T) {
 				f := newFixture(t)
-				f.setRelease(madeBy)
 				f.must(f.change(c.stored))
-				f.setRelease(ledger.Newest)
+				if madeBy == ledger.Revision6 {
+					f.forgetPorts()
+				}
 				delete(f.machines, "south") // cut off
 				before := f.resolve("south", nil).Text("LINE2", "SIPPORT")
 				f.must(f.change(c.change))
@@ -57,18 +67,5 @@ func TestPortsOfOneMachine(t *testing.T) {
 	f.must(f.change("LINE1"))
 	if left, _, _ := f.cfg.Ledger.NodeSettings(); len(left) > 0 {
 		t.Errorf("left behind: %v", left)
-	}
-}
-
-func TestNewTrunkSettingsAwaitTheUpgrade(t *testing.T) {
-	for _, change := range []string{"LINE1", "LINE2.SERVER=a,b", "LINE2.DIALFORMAT=digits LINE2.DIALPREFIX=12345678*"} {
-		f := newFixture(t)
-		f.setRelease(ledger.Revision6)
-		f.must(f.change(trunk + "LINE2.SERVER=pbx"))
-		if err := f.change(change); err == nil || !strings.Contains(err.Error(), "south") {
-			t.Errorf("%s: %v", change, err)
-		}
-		f.setRelease(ledger.Newest)
-		f.must(f.change(change))
 	}
 }

@@ -70,9 +70,10 @@ func (d *draft) returnsTo(f *receivedRecord, person owner) []*departmentRecord {
 // returnFax takes f from a person. If that person had not finished it, it is open again for the
 // departments. The caller must store f.
 func (d *draft) returnFax(f *receivedRecord, person owner, departments []*departmentRecord, s stamp) {
+	open := f.stateIn(person) == trayState{}
 	for _, r := range departments {
 		switch {
-		case f.stateIn(person) != trayState{}:
+		case !open:
 		case !d.usesRevision7():
 			d.setTray(f, r.owner(), f.stateIn(r.owner()).after(fax.ActionReopen))
 		case d.setTray(f, r.owner(), trayState{}):
@@ -81,6 +82,9 @@ func (d *draft) returnFax(f *receivedRecord, person owner, departments []*depart
 	}
 	gone := d.unassign(f, person)
 	d.record(s.entry("end-work", f.ID, list(namesOf(gone))), gone...)
+	if open && d.usesRevision8() {
+		d.notifyRecipients(f, gone, fax.EventWithdrawn, s.node, s.at)
+	}
 }
 
 // disownCopies takes from a former member the copies of the department's faxes that it has sent on. They

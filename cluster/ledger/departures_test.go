@@ -45,10 +45,10 @@ func openFor(t *testing.T, l *Ledger, id string) string {
 }
 
 var departures = map[string]Command{
-	"move":     PutDepartment{Name: "psychiatry", Edit: fax.DepartmentEdit{Out: []string{"doctor"}}, At: 5 * retentionDay},
-	"block":    BlockAccount{Name: "doctor", Blocked: true, At: 5 * retentionDay},
-	"offboard": Offboard{Name: "doctor", Plan: fax.Offboarding{Successor: "surgeon"}, At: 5 * retentionDay},
-	"remove":   DropAccount{Name: "doctor", Hold: true, At: 5 * retentionDay},
+	"move":     PutDepartment{Name: "psychiatry", Edit: fax.DepartmentEdit{Out: []string{"doctor"}}, Node: "north", At: 5 * retentionDay},
+	"block":    BlockAccount{Name: "doctor", Blocked: true, Node: "north", At: 5 * retentionDay},
+	"offboard": Offboard{Name: "doctor", Plan: fax.Offboarding{Successor: "surgeon"}, Node: "north", At: 5 * retentionDay},
+	"remove":   DropAccount{Name: "doctor", Hold: true, Node: "north", At: 5 * retentionDay},
 }
 
 func TestDepartmentsFaxReturns(t *testing.T) {
@@ -257,5 +257,26 @@ func TestEntriesIdentifyPeople(t *testing.T) {
 	}
 	if want := []string{`receive "" false 1`, `view "Night Porter" true 0`, `view "" false 0`}; !slices.Equal(got, want) {
 		t.Errorf("got %q, %v; want %q", got, err, want)
+	}
+}
+
+// Log entries from before the upgrade must queue no event, as on a node of release 0.7.
+func TestReturnedFaxIsWithdrawn(t *testing.T) {
+	for name, departure := range departures {
+		for level, want := range map[int]string{0: "", Revision8: "tracker: withdrawn of open"} {
+			l := hospital(t)
+			must(t, l, FinishUpgrade{Level: level})
+			must(t, l, account("admin", fax.Administrator))
+			must(t, l, webhook("tracker", fax.EventWithdrawn))
+			for _, id := range []string{"open", "done"} {
+				must(t, l, receivedOn(1, id, "psychiatry"))
+				must(t, l, TakeFax{AssignFax{ID: id, Accounts: []string{"doctor"}, By: "doctor", Track: true}})
+			}
+			must(t, l, MoveFaxes{Faxes: []string{"done"}, Action: fax.ActionDone, Account: "doctor", Departments: true})
+			must(t, l, departure)
+			if got := waits(t, l); got != want {
+				t.Errorf("%s at level %d queues %q, want %q", name, level, got, want)
+			}
+		}
 	}
 }

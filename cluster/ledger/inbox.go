@@ -114,6 +114,9 @@ func (l *Ledger) ListInbox(ctx context.Context, in Inbox, q fax.Query) (items []
 			department, err = departmentIn(st, q.Department)
 		}
 		a := newDraft(st, 0).attendance()
+		if q.After != nil && !q.Oldest && !q.Details { // release 0.6 has neither option
+			q.After = new(b.turnCursor(a.d, *q.After))
+		}
 		for _, e := range b.selected(q, department.Born) {
 			if item, ok := b.item(a, e); ok {
 				items = append(items, item)

@@ -111,7 +111,8 @@ func (l *Ledger) Absence() (Absence, error) {
 func (x *Absence) read(st state) error {
 	a, exists := newDraft(st, 0).attendance(), map[string]bool{owner{}.prefix(): true, junkOwner.prefix(): true, awaitingOwner.prefix(): true}
 	add := func(o owner, name string, absent map[string]bool) {
-		if exists[o.prefix()] = true; a.absent(o) {
+		exists[o.prefix()] = true
+		if a.absent(o) {
 			absent[fax.Fold(name)], x.cabinets = true, append(x.cabinets, o)
 		}
 	}
@@ -156,7 +157,8 @@ func (l *Ledger) withAbandoned(ctx context.Context, faxes []fax.ReceivedFax, p P
 			return nil, err
 		}
 		for _, f := range page {
-			if p.After = *f.Place(); f.Abandoned {
+			p.After = *f.Place()
+			if f.Abandoned {
 				faxes, found = append(faxes, f), found+1
 			}
 		}

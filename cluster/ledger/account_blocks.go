@@ -41,7 +41,8 @@ func (c BlockAccount) apply(d *draft) (*fax.Job, error) {
 
 // setBlocked changes whether an account is blocked. The caller stores r.
 func (d *draft) setBlocked(r *accountRecord, blocked bool) {
-	if r.Account.Blocked = blocked; blocked {
+	r.Account.Blocked = blocked
+	if blocked {
 		d.revokeLogins(r)
 		if r.Account.External != nil {
 			r.Hash, r.Password = "", password{} // the cached password

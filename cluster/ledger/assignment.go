@@ -59,7 +59,8 @@ func (d *draft) trackAssignment(f *receivedRecord, accounts []owner, departments
 	if len(accounts)+len(departments) == 0 { // a merge has skipped them all
 		return
 	}
-	if f.Successors = nil; d.attendance().waitsForAbsent(f) {
+	f.Successors = nil
+	if d.attendance().waitsForAbsent(f) {
 		f.Successors = slices.Clone(accounts)
 		for _, r := range departments {
 			f.Successors = append(f.Successors, r.owner())

@@ -64,7 +64,8 @@ func (c CommentFax) put(d *draft, detail string, hasAccess func(owner) bool) err
 		if r.ID == c.Comment.ID {
 			return nil
 		}
-		if n++; hasAccess(r.Account) {
+		n++
+		if hasAccess(r.Account) {
 			told = append(told, r.Account)
 		}
 	}

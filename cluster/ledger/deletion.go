@@ -185,7 +185,8 @@ func (d *draft) refDocuments(documents []fax.Document, delta int) {
 			continue
 		}
 		named[doc.Hash] = true
-		if d.count(refCountKey(doc.Hash), delta); delta > 0 {
+		d.count(refCountKey(doc.Hash), delta)
+		if delta > 0 {
 			d.mark(inDocs, doc.Hash)
 			d.followReferences(doc.Hash, ObjectWanted)
 		} else if d.number(inCounts, refCountKey(doc.Hash)) == 0 {

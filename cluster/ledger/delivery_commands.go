@@ -90,7 +90,8 @@ func (c MoveDeliveries) apply(d *draft) (*fax.Job, error) {
 			continue
 		}
 		d.takeDelivery(s)
-		if s.Node, s.Next = c.To, 0; c.From != "" && c.To != "" && !c.Unsent {
+		s.Node, s.Next = c.To, 0
+		if c.From != "" && c.To != "" && !c.Unsent {
 			s.TakenFrom = c.From
 		}
 		d.queueDelivery(s.Delivery)
@@ -105,7 +106,8 @@ func (c RepeatDelivery) apply(d *draft) (*fax.Job, error) {
 	}
 	e, destination := s.Delivery, s.destination()
 	what, from := "repeat-delivery", d.targetOf(s)
-	if e.Target = from; !c.To.IsZero() {
+	e.Target = from
+	if !c.To.IsZero() {
 		if err := d.checkRedirect(s, c.To); err != nil {
 			return nil, err
 		}

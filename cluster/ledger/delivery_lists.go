@@ -155,7 +155,8 @@ func (l *Ledger) FindDeliveries(filter fax.DeliveryFilter, limit int) (found []f
 					continue
 				}
 				if s := d.deliveryAt(in, string(k)); s != nil {
-					if s.Target = d.targetOf(s); filter.Matches(s.Delivery) {
+					s.Target = d.targetOf(s)
+					if filter.Matches(s.Delivery) {
 						found, most = append(found, s.Delivery), most-1
 					}
 				}

@@ -143,7 +143,8 @@ func (d *draft) enqueue(t fax.Target, e fax.Event) {
 	if t.Kind == KindPrinter { // the name of a queue refers to the receiving node
 		one.Node = cmp.Or(t.Node, e.Node)
 	}
-	switch one = d.mergeMail(one); {
+	one = d.mergeMail(one)
+	switch {
 	case d.has(inDeliveryIndex, byDeliveryID+one.ID):
 	case t.Check() != nil:
 		d.endDelivery(one, Outcome{Node: e.Node, At: e.At, Failed: true, Text: "the address is invalid"})

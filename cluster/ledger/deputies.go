@@ -176,7 +176,8 @@ func (d *draft) dismissDeputy(f *receivedRecord, who deputation) []owner {
 	if i < 0 {
 		return nil
 	}
-	if f.Deputies = slices.Delete(f.Deputies, i, i+1); f.isDeputy(who.Deputy.Name) {
+	f.Deputies = slices.Delete(f.Deputies, i, i+1)
+	if f.isDeputy(who.Deputy.Name) {
 		return nil
 	}
 	return d.unassign(f, who.Deputy)

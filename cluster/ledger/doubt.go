@@ -133,7 +133,8 @@ type ActivityMark struct {
 func (l *Ledger) ActivityMark(seq uint64) (m ActivityMark, err error) {
 	err = l.viewCommitted(func(st state) error {
 		d := newDraft(st, 0)
-		if m.Seq = seq; seq == 0 {
+		m.Seq = seq
+		if seq == 0 {
 			m.Seq = d.activityHead().seq
 		}
 		if a := load[fax.Activity](d, inActivity, number64(m.Seq)); a != nil {

@@ -295,7 +295,8 @@ func damaged(in bucket, key string, err error) error {
 
 func (d *draft) commit() error {
 	d.indexRights()
-	if d.indexVisitors(); d.fault != nil {
+	d.indexVisitors()
+	if d.fault != nil {
 		return d.fault
 	}
 	for _, w := range d.writes {

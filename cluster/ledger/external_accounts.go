@@ -259,7 +259,8 @@ func (d *draft) grantDepartments(r *accountRecord, g fax.Grants, s stamp) {
 			d.mark(inMembers, memberKey(me, name))
 		}
 		if dep.indexOf(me) >= 0 {
-			if granted.Departments = append(granted.Departments, name); m.Supervisor {
+			granted.Departments = append(granted.Departments, name)
+			if m.Supervisor {
 				granted.Supervises = append(granted.Supervises, name)
 			}
 		}
@@ -343,7 +344,8 @@ func (l *Ledger) PreviewExternal(c PutExternalAccount) (p ExternalPreview, err e
 			return cmp.Or(d.fault, err)
 		}
 		r := d.externalAccount(c.Person.Source, c.Person.ID)
-		if p.Changes = len(d.writes) > 0; r == nil {
+		p.Changes = len(d.writes) > 0
+		if r == nil {
 			return d.fault
 		}
 		p.Account = d.publicAccount(r)

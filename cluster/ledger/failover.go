@@ -48,7 +48,8 @@ func (c Answer) apply(d *draft) (*fax.Job, error) {
 func (d *draft) answered(old *jobRecord, node string, at fax.Millis, detail string) {
 	j := *old
 	j.Asked = slices.DeleteFunc(slices.Clone(old.Asked), func(name string) bool { return name == node })
-	if j.Updated = max(at, old.Updated); len(j.Asked) == 0 {
+	j.Updated = max(at, old.Updated)
+	if len(j.Asked) == 0 {
 		j.Asked = nil
 	}
 	d.storeJob(old, &j)

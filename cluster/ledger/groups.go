@@ -249,7 +249,8 @@ func noAdministrator(name string) error {
 func (d *draft) publicAccount(r *accountRecord) fax.Account {
 	a := r.account()
 	a.PasswordSet, a.MustChange = r.Password.Set, r.Password.Must
-	if a.Own, a.Rights = r.Account.Rights, d.rights(r); a.Disabled() {
+	a.Own, a.Rights = r.Account.Rights, d.rights(r)
+	if a.Disabled() {
 		a.Rights = 0
 	}
 	for _, g := range d.groupsOf(r) {

@@ -88,7 +88,8 @@ func (c ImportFax) storeJob(d *draft) string {
 	open.setTo(open.To)
 	d.storeJob(nil, &open) // a new job is always open, and its age starts now
 	j := open
-	if j.Since = 0; c.Job.Tray != fax.TrayOpen {
+	j.Since = 0
+	if c.Job.Tray != fax.TrayOpen {
 		j.Tray, j.Done = fax.TrayDone, true
 	}
 	d.storeJob(&open, &j)

@@ -131,7 +131,8 @@ func (f JobFilter) among(st state, nextID idSource) (jobs []fax.Job, err error) 
 		if id == last { // indexed under more than one owner
 			continue
 		}
-		if last = id; f.Unseen && !unseen(refJob+id) {
+		last = id
+		if f.Unseen && !unseen(refJob+id) {
 			continue
 		}
 		r, err := readIn[jobRecord](st, inJobs, id)

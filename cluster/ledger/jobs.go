@@ -104,8 +104,11 @@ func (c Submit) apply(d *draft) (*fax.Job, error) {
 	reason := collision
 	if j.Unmade() {
 		reason = clip(j.Reason, fax.MaxReason)
-	} else if j.Cover = nil; j.State != fax.Held {
-		j.State = fax.Queued
+	} else {
+		j.Cover = nil
+		if j.State != fax.Held {
+			j.State = fax.Queued
+		}
 	}
 	j.Asked = d.askedOf(c.Job.Asked)
 	j.Confirmed, j.Tries, j.Last, j.Calls, j.Reason, j.Waits, j.Updated = 0, 0, nil, nil, reason, "", j.Submitted
@@ -326,7 +329,8 @@ func (c Direct) apply(d *draft) (*fax.Job, error) {
 		return &old.Job, fax.Errorf(fax.Conflict, "job %s is %s already", c.Job, old.State)
 	case c.State == fax.Cancelled:
 		reason := fax.CancelledBy.With(clip(who(c.By, c.Node), fax.MaxName))
-		if j.Reason = reason.String(); c.Coded {
+		j.Reason = reason.String()
+		if c.Coded {
 			j.ReasonCode = reason
 		}
 		if !old.State.Running() {

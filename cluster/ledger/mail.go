@@ -29,7 +29,8 @@ func (c PutMailAccount) apply(d *draft) (*fax.Job, error) {
 		return nil, errVisitor(r.Account.Name)
 	}
 	m.Account = r.Account.Name
-	if d.dropMailAccount(m.Account); m.Address != "" {
+	d.dropMailAccount(m.Account)
+	if m.Address != "" {
 		if err := d.addMailAccount(m); err != nil {
 			return nil, err
 		}

@@ -286,7 +286,8 @@ func (d *draft) revoke(n fax.Node, actor string, at fax.Millis, recovery uint64,
 	r := Removed{Name: n.Name, PeerAddr: n.PeerAddr, At: at, By: actor, Era: recovery, Merged: d.takeConfirmation(n.Name)}
 	revoked := []Removed{}
 	for _, fingerprint := range []string{n.Fingerprint, n.Next, n.Was} {
-		if r.Fingerprint = fingerprint; fingerprint == n.Was {
+		r.Fingerprint = fingerprint
+		if fingerprint == n.Was {
 			r.PeerAddr = "" // the node no longer presents its previous certificate
 		}
 		if fingerprint != "" {

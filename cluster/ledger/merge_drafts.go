@@ -61,7 +61,8 @@ func (d *draft) retargetDiscard(c DropDraft) DropDraft {
 	if !d.merging() || meant == id {
 		return c
 	}
-	if c.ID = meant; meant != "" {
+	c.ID = meant
+	if meant != "" {
 		d.dropConflictsAbout(o, meant) // the copy is discarded
 	}
 	switch other := load[draftRecord](d, inDrafts, o.prefix()+id); {

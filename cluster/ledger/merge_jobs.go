@@ -27,7 +27,8 @@ func renamedJob(node, id string) string {
 // Renamed returns j, which node accepted without quorum, with the ID that it gets if another fax
 // has its own.
 func Renamed(j fax.Job, node string) fax.Job {
-	if j.ID = renamedJob(node, j.ID); j.Order != nil {
+	j.ID = renamedJob(node, j.ID)
+	if j.Order != nil {
 		order := *j.Order
 		order.Order = renamedOrder(node, order.Order)
 		j.Order = &order

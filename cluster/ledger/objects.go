@@ -146,7 +146,8 @@ func (d *draft) moveObject(o Object, to ObjectState) {
 		d.count(o.State.countKey(), -1)
 		d.delete(inObjects, o.State.prefix()+o.Hash)
 	}
-	if o.State, o.Index = to, d.index; to == NoObject {
+	o.State, o.Index = to, d.index
+	if to == NoObject {
 		d.delete(inObjects, objectByHash+o.Hash)
 		return
 	}

@@ -151,7 +151,8 @@ func (l *leaver) findSuccessor() (err error) {
 	if l.Plan.Successor == "" {
 		return nil
 	}
-	switch l.successor, err = l.d.account(l.Plan.Successor); {
+	l.successor, err = l.d.account(l.Plan.Successor)
+	switch {
 	case err != nil:
 		return err
 	case l.is(l.successor.owner()), l.successor.Account.Disabled(), l.successor.Account.Visitor:

@@ -79,14 +79,16 @@ func (l *leaver) rewriteRule(r routingRecord, isAddress func(string) bool, to *a
 	case to == nil:
 		r.Mail, r.Forward = nil, nil
 	default:
-		if r.Author = to.owner(); r.ForwardAs == "" && len(r.Forward) > 0 { // the account was removed
+		r.Author = to.owner()
+		if r.ForwardAs == "" && len(r.Forward) > 0 { // the account was removed
 			if err := l.checkSuccessor(to, fax.MaySend, fax.RefRules); err != nil {
 				return err
 			}
 			r.ForwardAs = to.name()
 		}
 	}
-	if r.LinkOnly = r.LinkOnly && len(r.Mail) > 0; len(r.Forward) == 0 {
+	r.LinkOnly = r.LinkOnly && len(r.Mail) > 0
+	if len(r.Forward) == 0 {
 		r.ForwardAs = ""
 	}
 	if len(r.Accounts)+len(r.Departments)+len(r.Mail)+len(r.Printers)+len(r.Folders)+len(r.Forward) == 0 && !r.ToSender {

@@ -34,7 +34,8 @@ func (c RotatePages) apply(d *draft) (*fax.Job, error) {
 	d.chooseRotation(f, c.Pages)
 	rotation := make(fax.Rotation, f.Fax.Pages)
 	for i := range rotation {
-		if rotation[i] = f.Rotation.Of(i + 1); len(c.Pages) == 0 || slices.Contains(c.Pages, i+1) {
+		rotation[i] = f.Rotation.Of(i + 1)
+		if len(c.Pages) == 0 || slices.Contains(c.Pages, i+1) {
 			rotation[i] = c.Degrees
 		}
 	}

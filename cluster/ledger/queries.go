@@ -34,7 +34,8 @@ func (l *Ledger) Account(name string) (fax.Account, string, error) {
 func (l *Ledger) Accounts() (accounts []fax.Account, err error) {
 	for last := ""; ; last = accounts[len(accounts)-1].Name {
 		page, err := l.AccountsAfter(last, MaxList)
-		if accounts = append(accounts, page...); err != nil || len(page) < MaxList {
+		accounts = append(accounts, page...)
+		if err != nil || len(page) < MaxList {
 			return accounts, err
 		}
 	}

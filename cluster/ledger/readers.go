@@ -31,7 +31,8 @@ func (c OfferReading) apply(d *draft) (*fax.Job, error) {
 	}
 	p := d.readingProgress()
 	update := func(nodes []string, include bool) []string {
-		if nodes = slices.DeleteFunc(nodes, func(n string) bool { return n == c.Node }); include {
+		nodes = slices.DeleteFunc(nodes, func(n string) bool { return n == c.Node })
+		if include {
 			nodes = append(nodes, c.Node)
 		}
 		slices.Sort(nodes)
@@ -118,11 +119,13 @@ func (c ReadExisting) apply(d *draft) (*fax.Job, error) {
 			in = inJobs
 		}
 		key, _ := d.state.cursor(in).Seek([]byte(b.After + "\x00"))
-		if b.After = string(key); key == nil {
+		b.After = string(key)
+		if key == nil {
 			b.Ended, b.InJobs = b.InJobs, true
 			continue
 		}
-		if b.Examined++; !b.InJobs {
+		b.Examined++
+		if !b.InJobs {
 			if f := load[receivedRecord](d, in, b.After); f != nil {
 				queue(f.ID, f.Fax, f.Reading, f.CodesOnly)
 			}
@@ -150,7 +153,8 @@ func (l *Ledger) ReadingProgress() (p fax.ReadingProgress, err error) {
 		p.Pending = d.size(inUnread, string(LaneRouting)) + d.size(inUnread, string(LaneNew))
 		queued := d.size(inUnread, string(LaneExisting))
 		if b := load[backfillRecord](d, inMeta, keyBackfill); b != nil {
-			if p.Existing = max(b.Total, b.Examined); b.Ended { // faxes arrive and expire during the pass
+			p.Existing = max(b.Total, b.Examined)
+			if b.Ended { // faxes arrive and expire during the pass
 				p.Existing = b.Examined
 			}
 			p.Running, p.Done = !b.Ended, max(b.Examined-queued, 0)

@@ -60,7 +60,8 @@ func (d *draft) rereadTurned(f *receivedRecord, at fax.Millis) {
 		}
 		u = &Unread{Fax: f.ID, Received: true, Lane: LaneNew, Since: at, HasCodes: true}
 	}
-	if u.Turns, u.Tries = u.Turns+1, 0; u.Node == "" {
+	u.Turns, u.Tries = u.Turns+1, 0
+	if u.Node == "" {
 		u.Until = 0
 	}
 	d.store(inUnread, u.key(), *u)

@@ -91,7 +91,8 @@ func (c Rebuild) jobs(d *draft) (jobs []*jobRecord) {
 // settle ends a job's reservation and its attempt.
 func (c Rebuild) settle(d *draft, old *jobRecord) {
 	j := *old
-	if j.Alone = ""; !old.State.Running() {
+	j.Alone = ""
+	if !old.State.Running() {
 		d.storeJob(old, &j)
 		return
 	}
@@ -102,7 +103,8 @@ func (c Rebuild) settle(d *draft, old *jobRecord) {
 	if c.Resume {
 		j.NotBefore = max(j.NotBefore, c.Made+maxCallDuration)
 	}
-	if d.storeJob(old, &j); c.Resume {
+	d.storeJob(old, &j)
+	if c.Resume {
 		d.record(fax.Activity{At: c.At, Who: c.Node.Name, Node: c.Node.Name, What: "retry", Object: j.ID, Detail: j.Reason})
 		d.notifyOwner(&j, fax.EventRetry, c.Node.Name, j.Reason)
 	}

@@ -194,7 +194,8 @@ func (c AssignFax) apply(d *draft) (*fax.Job, error) {
 	e := f.event(fax.EventAssigned, c.Node, c.At)
 	d.notifyDestinations(e, f.DepBorn)
 	for _, o := range append(added, members...) {
-		if e.By = ""; c.Track && fax.Fold(actionOf(c).account()) == fax.Fold(o.Name) {
+		e.By = ""
+		if c.Track && fax.Fold(actionOf(c).account()) == fax.Fold(o.Name) {
 			e.By = o.Name
 		}
 		d.notify(o, e)

@@ -311,7 +311,8 @@ func (d *draft) updateChain(old, j *jobRecord) {
 	}
 	chain, members := slices.Clone(j.Chain), make([]*jobRecord, len(j.Chain))
 	for i, l := range chain {
-		if members[i] = j; l.ID != j.ID {
+		members[i] = j
+		if l.ID != j.ID {
 			members[i] = load[jobRecord](d, inJobs, l.ID)
 		}
 		if members[i] != nil {

@@ -93,7 +93,8 @@ func (l *Ledger) Expired(now fax.Millis, change *fax.RetentionChange) iter.Seq2[
 func (l *Ledger) periodsAfter(change *fax.RetentionChange) (p periods, err error) {
 	err = l.view(func(st state) error {
 		d := newDraft(st, 0)
-		if p = d.periods(); change == nil {
+		p = d.periods()
+		if change == nil {
 			return d.fault
 		}
 		r, err := d.retentionTarget(*change)

@@ -71,7 +71,8 @@ func (d *draft) accountsUnder(prefixes []string) iter.Seq[string] {
 	return func(yield func(string) bool) {
 		var places []*place
 		stand := func(p *place, key []byte) {
-			if p.name = ""; hasPrefix(key, p.prefix) {
+			p.name = ""
+			if hasPrefix(key, p.prefix) {
 				p.name = string(key[len(p.prefix):])
 				places = append(places, p)
 			}

@@ -44,7 +44,8 @@ func (j *jobRecord) identify(departments []*departmentRecord) {
 			return chosen == "" || chosen != fax.Digits(id.callerID) && chosen != fax.Digits(id.stationID)
 		})
 	}
-	if j.CallerID = ""; len(all) == 1 {
+	j.CallerID = ""
+	if len(all) == 1 {
 		j.CallerID, j.SenderID = all[0].callerID, cmp.Or(j.SenderID, all[0].stationID)
 	}
 }

@@ -146,7 +146,8 @@ func (l *Ledger) ExpiredTombstones() iter.Seq2[ExpireTombstones, error] {
 					if err := unmarshal(v, &was); err != nil {
 						return damaged(inDeleted, string(k), err)
 					}
-					if n++; was.At < cutoff && !was.Imported {
+					n++
+					if was.At < cutoff && !was.Imported {
 						found.Refs = append(found.Refs, string(k))
 					}
 				}

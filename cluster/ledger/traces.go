@@ -113,7 +113,8 @@ func (d *draft) eraseDelivery(in bucket, key string) {
 		return
 	}
 	before := e.Event
-	if e.Event.Text = ""; e.Ended != 0 {
+	e.Event.Text = ""
+	if e.Ended != 0 {
 		e.Event.Number = ""
 	}
 	if e.Event != before {
@@ -155,7 +156,8 @@ func (was *deletedRecord) hadOtherKey(key string) bool {
 // addIfErased adds a record to c if erasing it in d changes it.
 func (c *EraseTraces) addIfErased(d *draft, in bucket, key []byte) {
 	writes := len(d.writes)
-	if d.eraseTrace(in, string(key)); len(d.writes) > writes {
+	d.eraseTrace(in, string(key))
+	if len(d.writes) > writes {
 		c.Records = append(c.Records, trace{in, bytes.Clone(key)})
 	}
 }

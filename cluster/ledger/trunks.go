@@ -94,7 +94,8 @@ func (d *draft) setTrunkLines(node string, lines []TrunkLine) {
 		t.Lines = slices.DeleteFunc(t.Lines, func(l TrunkLine) bool { return l.Node == node })
 		others := len(t.Lines)
 		for _, l := range lines {
-			if l.Node = node; l.Trunk == t.Name {
+			l.Node = node
+			if l.Trunk == t.Name {
 				t.Lines = append(t.Lines, l)
 			}
 		}

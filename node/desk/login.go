@@ -225,7 +225,8 @@ func (d *Desk) refuseRemovedKey(l fax.Login, t tokens.Token) error {
 func (d *Desk) newSession(l fax.Login, id string) localSession {
 	g := localSession{id: id, remote: l.Remote.String(), client: naming.Clip(l.Client, maxClient), active: time.Now()}
 	born, ok := ids.Born(id)
-	if g.started = born; !ok || born.After(g.active) {
+	g.started = born
+	if !ok || born.After(g.active) {
 		g.started = g.active
 	}
 	return g

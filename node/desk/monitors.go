@@ -77,7 +77,8 @@ func (d *Desk) revoked(g localSession) error {
 	case err != nil:
 		return nil
 	}
-	switch a, err = d.withTokenScopes(a, g.account.Key); {
+	a, err = d.withTokenScopes(a, g.account.Key)
+	switch {
 	case fax.KindOf(err) == fax.BadLogin: // the API token is revoked or has expired
 		return err
 	case err == nil && lacksFactor(a):

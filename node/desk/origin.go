@@ -37,7 +37,8 @@ func (d *Desk) originOf(l fax.Login, oldToken *tokens.Token) (string, error) {
 // copy uses that node's site policy and parses telephone numbers for its location.
 func (d *Desk) officeFor(origin string) *access.Office {
 	o := *d.office
-	if o.Origin = origin; origin == "" || origin == d.office.Node || d.cfg.NumbersOf == nil {
+	o.Origin = origin
+	if origin == "" || origin == d.office.Node || d.cfg.NumbersOf == nil {
 		return &o
 	}
 	o.Numbers = originNumbers{func() access.Numbers {

@@ -209,7 +209,8 @@ func (v *Visit) RemoveTOTP(ctx context.Context, name, code string) error {
 	if err != nil {
 		return err
 	}
-	switch name = naming.Composed(name); {
+	name = naming.Composed(name)
+	switch {
 	case fax.Fold(name) != fax.Fold(a.Name):
 		_, err = v.person.Who(fax.MayAdminister)
 	case a.TOTPRequired:

@@ -89,7 +89,8 @@ func New(o Office) *Office {
 	}
 	explain := o.Waits
 	o.Waits = func(jobs []fax.Job) {
-		if explain(jobs); o.Alone() {
+		explain(jobs)
+		if o.Alone() {
 			markCutOff(o.Node, jobs)
 		}
 	}

@@ -50,7 +50,8 @@ func (o *Office) Number(j *fax.Job, typed string) error {
 	if err != nil {
 		return err
 	}
-	if j.Number = typed; fax.CheckNumber(typed) != nil {
+	j.Number = typed
+	if fax.CheckNumber(typed) != nil {
 		j.Number = n.Digits
 	}
 	j.To, j.Site = to, o.Numbers.SiteOf(to)

@@ -29,7 +29,8 @@ func (d Drawers) findAssignee(name string) (shown string, accounts, departments 
 		return "@" + department.Name, nil, []string{name}, err
 	}
 	a, _, err := d.Ledger.Account(name)
-	if shown = a.Name; a.PersonName() != "" {
+	shown = a.Name
+	if a.PersonName() != "" {
 		shown = a.PersonName() + " (" + a.Name + ")"
 	}
 	return shown, []string{name}, nil, err

@@ -95,7 +95,8 @@ func (d Drawers) visibleEvents(a fax.Account, afterSeq uint64, limit int) (visib
 			return visible, next, err
 		}
 		for _, e := range events {
-			if afterSeq = e.Seq; !e.Tentative() {
+			afterSeq = e.Seq
+			if !e.Tentative() {
 				next = e.Seq
 			}
 		}

@@ -23,7 +23,8 @@ func filterExactly(q fax.Query, list func(fax.Query) ([]fax.Item, error)) (found
 	for begun := time.Now(); time.Since(begun) < filterTimeout; {
 		page, err := list(q)
 		for _, item := range page {
-			if q.After = item.Place(); len(found) < limit && matchesExactly(q, item) {
+			q.After = item.Place()
+			if len(found) < limit && matchesExactly(q, item) {
 				found = append(found, item)
 			}
 		}

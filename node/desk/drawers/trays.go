@@ -28,7 +28,8 @@ func (d Drawers) planMove(a fax.Account, list fax.List, action fax.Action, id st
 	if m.memberships, err = d.Ledger.Memberships(a.Name); err != nil {
 		return s, err
 	}
-	switch m.fax, err = sight.Of(d.Office, a).Received(id); {
+	m.fax, err = sight.Of(d.Office, a).Received(id)
+	switch {
 	case err == nil:
 		err = m.checkListed(list)
 	case fax.KindOf(err) == fax.NotFound:
@@ -80,7 +81,8 @@ func (m mover) planJob(list fax.List, id string) (s step, err error) {
 	if _, err := m.deleteCommand(m.account, id, c.Everybody, c.At); err != nil {
 		return s, err
 	}
-	if c.Action = fax.ActionTrash; action == fax.ActionRestore || action == fax.ActionErase {
+	c.Action = fax.ActionTrash
+	if action == fax.ActionRestore || action == fax.ActionErase {
 		c.Action = fax.ActionRestore
 	}
 	if s, err = m.step(c, id); err != nil || action != fax.ActionErase {

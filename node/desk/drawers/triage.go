@@ -117,7 +117,8 @@ func (d Drawers) OfferedIn(ctx context.Context, list fax.List, id string) (actio
 	for _, action := range fax.TriageActions {
 		if a, err := d.WhoFor(actionScope(action), 0); err == nil {
 			if s, err := d.plan(ctx, a, list, action, id); err == nil && s.changes() {
-				if actions = append(actions, action); action == fax.ActionErase && s.forAll {
+				actions = append(actions, action)
+				if action == fax.ActionErase && s.forAll {
 					actions = append(actions, actionDestroy)
 				}
 			}

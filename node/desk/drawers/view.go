@@ -123,7 +123,8 @@ func (d Drawers) viewable(ctx context.Context, id string) (fax.Account, sight.Fa
 // openPages opens the pages of a fax. A fax that was delivered within the cluster, without
 // a call, is stored without page headers, so openPages adds them.
 func (d Drawers) openPages(ctx context.Context, f sight.Fax) (doc fax.Document, r io.ReadCloser, err error) {
-	if doc = f.Pages; f.Header != nil && d.cfg.Headed != nil {
+	doc = f.Pages
+	if f.Header != nil && d.cfg.Headed != nil {
 		doc, r, err = d.cfg.Headed(ctx, f.Pages, *f.Header)
 	} else {
 		r, err = d.cfg.Blobs.Open(ctx, f.Pages.Hash)

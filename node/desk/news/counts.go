@@ -51,7 +51,8 @@ func (c *countWatcher) close() {
 // only.
 func (f *News) watchLocked(x *follower, names []string) {
 	for _, name := range x.watched {
-		if delete(f.byCabinet[name], x); len(f.byCabinet[name]) == 0 {
+		delete(f.byCabinet[name], x)
+		if len(f.byCabinet[name]) == 0 {
 			delete(f.byCabinet, name)
 		}
 	}

@@ -92,7 +92,8 @@ func (f *News) dropLocked(x *follower) {
 	if x.timer != nil {
 		x.timer.Stop()
 	}
-	if delete(f.byOwner[x.Owner], x); len(f.byOwner[x.Owner]) == 0 {
+	delete(f.byOwner[x.Owner], x)
+	if len(f.byOwner[x.Owner]) == 0 {
 		delete(f.byOwner, x.Owner)
 	}
 }

@@ -70,7 +70,8 @@ func (p *Maker) AddSnippets(ctx context.Context, q search.Query, items []fax.Ite
 	defer loading.Wait()
 	slots := make(chan struct{}, snippetLoaders)
 	for hash, snippets := range targets {
-		if slots <- struct{}{}; ctx.Err() != nil {
+		slots <- struct{}{}
+		if ctx.Err() != nil {
 			return
 		}
 		loading.Go(func() {

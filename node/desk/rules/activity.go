@@ -29,7 +29,8 @@ func (r Rules) Activity(ctx context.Context, f fax.ActivityFilter) (entries []fa
 		if !export.Withheld(a) {
 			continue
 		}
-		if entries[i].Detail = ""; !f.Vouched {
+		entries[i].Detail = ""
+		if !f.Vouched {
 			continue
 		}
 		before, err := r.Record.ChainAt(ctx, a.Seq-1)

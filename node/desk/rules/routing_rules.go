@@ -121,7 +121,8 @@ func (r Rules) TestRouting(ctx context.Context, call fax.RoutingCall) (t fax.Rou
 	}
 	call.Called, call.At = cmp.Or(call.Called, c.Line), cmp.Or(call.At, access.Now())
 	c.Called, c.Caller, c.Station, c.Subaddress, c.At = call.Called, call.Caller, call.Station, call.Subaddress, call.At.Time()
-	if c.Reading = routing.ReadingOf(call); call.AnswerFor != "" {
+	c.Reading = routing.ReadingOf(call)
+	if call.AnswerFor != "" {
 		sender, _, err := r.Ledger.Account(call.AnswerFor)
 		if err != nil {
 			return t, err
@@ -147,7 +148,8 @@ func (r Rules) likelyLine(nodes []fax.NodeStatus, called string) string {
 			if match.Announced(numbering.Place(n.Node.Location), called).Score(l.Number) >= match.SameNumber {
 				return name
 			}
-			if first = cmp.Or(first, name); n.Node.Name == r.Node {
+			first = cmp.Or(first, name)
+			if n.Node.Name == r.Node {
 				own = cmp.Or(own, name)
 			}
 		}

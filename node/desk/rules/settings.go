@@ -39,7 +39,8 @@ func (r Rules) checkAgreed(a fax.Account, e fax.SettingEdit) (_ fax.SettingEdit,
 	} else {
 		e.Name, e.Value, err = agreed.Check(e.Name, e.Value)
 	}
-	switch err = cmp.Or(err, checkTokenMayChange(a, e.Name)); {
+	err = cmp.Or(err, checkTokenMayChange(a, e.Name))
+	switch {
 	case err != nil:
 		return e, err
 	case e.Site != "" || e.Node != "":

@@ -114,7 +114,8 @@ func (r Rules) beginTest(ctx context.Context, t *fax.SettingsTest) (fax.Account,
 	if r.cfg.Tester == nil {
 		return a, errNoTester
 	}
-	if t.Node = node.Name; t.Topic == fax.TestMail && t.Subject == "" {
+	t.Node = node.Name
+	if t.Topic == fax.TestMail && t.Subject == "" {
 		own, err := r.Ledger.MailAccount(a.Name)
 		if err != nil {
 			return a, err

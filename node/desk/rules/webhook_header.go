@@ -28,7 +28,8 @@ func (r Rules) SetDestinationHeader(ctx context.Context, name, header string) er
 
 // sealHeader sets t.HeaderName and returns the header's encrypted value, or nil if header is "".
 func (r Rules) sealHeader(t *fax.Destination, header string) (sealed []byte, err error) {
-	if t.HeaderName = ""; header == "" {
+	t.HeaderName = ""
+	if header == "" {
 		return nil, nil
 	}
 	var value string

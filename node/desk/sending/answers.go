@@ -48,7 +48,8 @@ func (s Sending) awaitingJobs(ctx context.Context, a fax.Account, words string, 
 			} else if awaits {
 				found = append(found, j)
 			}
-			if f.After = ledger.PlaceOf(j); len(found) == limit {
+			f.After = ledger.PlaceOf(j)
+			if len(found) == limit {
 				return found, nil
 			}
 		}

@@ -20,7 +20,8 @@ import (
 func pagesDigest(original, basis, ranges string, documents []string, marks []fax.Mark) string {
 	marks = slices.Clone(marks)
 	for i, m := range marks { // without the results of a preview
-		if marks[i].Lines, marks[i].Blank = 0, false; m.Kind != fax.MarkRedact {
+		marks[i].Lines, marks[i].Blank = 0, false
+		if m.Kind != fax.MarkRedact {
 			marks[i].Width = 0
 		}
 	}

@@ -142,7 +142,8 @@ func (s Sending) canWaitForQuorum(ctx context.Context, r *request) bool {
 //   - a request that allows duplicates, to which submitNew gives the id idempotency.IDs.Island
 func (s Sending) createAs(ctx context.Context, r *request, id string, create creator) (fax.Job, error) {
 	prepared, deferred := *r, r.record.Fallback != nil
-	if prepared.ID = id; r.Key != "" {
+	prepared.ID = id
+	if r.Key != "" {
 		alone := s.Exclusive || r.source != "" || r.AllowDuplicate && id == idempotency.For(r.account, r.Key).Island
 		prepared.Tell, prepared.Asked = !alone && !deferred, nil
 	}

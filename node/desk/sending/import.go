@@ -83,7 +83,8 @@ func (s Sending) resolveOwners(m *fax.Import) (sender fax.Account, err error) {
 	for _, name := range m.Accounts {
 		account, _, err := s.Ledger.Account(name)
 		check(err)
-		if sender = account; err != nil && fax.CheckName("account", name) == nil {
+		sender = account
+		if err != nil && fax.CheckName("account", name) == nil {
 			sender = fax.Account{Name: name}
 		}
 	}

@@ -52,7 +52,8 @@ func (s Sending) directEach(ctx context.Context, orderID string, commandFor func
 			continue
 		}
 		if _, refused := s.Propose(ctx, commandFor(j.ID)); refused != nil {
-			if err = refused; fax.KindOf(refused) == fax.Unavailable {
+			err = refused
+			if fax.KindOf(refused) == fax.Unavailable {
 				shared = refused
 			}
 		} else {

@@ -53,7 +53,8 @@ func (s Sending) createOrder(ctx context.Context, r *request, progress func(done
 		c.Submit.Job.NotBefore = sendTime(r.Order, s.dispatchTime())
 		err = s.proposeOrder(ctx, c)
 	}
-	if s.finishUploads(r, err); err != nil {
+	s.finishUploads(r, err)
+	if err != nil {
 		return fax.Job{}, err
 	}
 	jobs, err := sight.Of(s.Office, a).OwnOrder(r.ID)
@@ -103,7 +104,8 @@ func (s Sending) legs(recipients []fax.Recipient) (unique []fax.Recipient, legs 
 func (s Sending) storeOrder(ctx context.Context, docs []*uploads.Document, o fax.Order, recipients []fax.Recipient, c *ledger.SubmitOrder, progress func(done, of int)) error {
 	covered := func(i int) fax.Order {
 		one := o
-		if one.ID, one.Number = fax.JobID(o.ID, i), recipients[i].Number; o.Cover != nil {
+		one.ID, one.Number = fax.JobID(o.ID, i), recipients[i].Number
+		if o.Cover != nil {
 			cover := *o.Cover
 			if cover.ToName == "" && cover.ToCompany == "" {
 				cover.ToName, cover.ToCompany = recipients[i].Name, recipients[i].Company
@@ -131,7 +133,8 @@ func (s Sending) storeOrder(ctx context.Context, docs []*uploads.Document, o fax
 		defer func() {
 			mu.Lock()
 			defer mu.Unlock()
-			if made++; progress != nil && j.Order.Large() {
+			made++
+			if progress != nil && j.Order.Large() {
 				progress(made, len(recipients))
 			}
 		}()

@@ -31,7 +31,8 @@ func (s Sending) unstoppable(j fax.Job) ([]string, error) {
 		if err != nil {
 			return nil, err
 		}
-		if callers = append(callers, unknown...); one.State.Running() && one.Last != nil {
+		callers = append(callers, unknown...)
+		if one.State.Running() && one.Last != nil {
 			callers = append(callers, one.Last.Node)
 		}
 	}

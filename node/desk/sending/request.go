@@ -65,7 +65,8 @@ func (r *request) identity() *ledger.Request {
 	}
 	var to []string
 	for _, one := range recipients {
-		if to = append(to, strings.Join(strings.Fields(one.Number), "")); r.Cover != nil {
+		to = append(to, strings.Join(strings.Fields(one.Number), ""))
+		if r.Cover != nil {
 			to = append(to, one.Name, one.Company)
 		}
 	}

@@ -74,7 +74,8 @@ func (s Sending) stopUndialled(ctx context.Context, j fax.Job) (err error) {
 			return fax.Errorf(fax.Conflict, "this fax may still go out: it was first submitted to the server %s, which cannot be reached. It is on hold under Pending, and moves to Sent if that server has sent it", strings.Join(nodes, ", "))
 		}
 	}
-	switch j, err = stop(fax.Cancelled); {
+	j, err = stop(fax.Cancelled)
+	switch {
 	case err != nil:
 		return err
 	case j.State == fax.Done:

@@ -130,7 +130,8 @@ func (u *Table) askAll(ctx context.Context, q peerRequest) (best peerUpload) {
 	}
 	copies, _ := rpc.Method[peerRequest, peerUpload](Method).All(ctx, rpc.Transport(u.peers.Call), u.peers.Names(), q, askTimeout)
 	for node, one := range copies {
-		if one.node = node; one.Written > best.Written {
+		one.node = node
+		if one.Written > best.Written {
 			best = one
 		}
 	}

@@ -225,7 +225,8 @@ func (h *Upload) Commit(_ context.Context, sha256Hex string) error {
 		u.Finish(up.id)
 		return err
 	}
-	if up.syncLocked(); up.failed == nil {
+	up.syncLocked()
+	if up.failed == nil {
 		up.failed = up.store.finish()
 	}
 	if up.failed != nil {

@@ -156,7 +156,8 @@ func (d *DB) Begin() (*Batch, error) {
 	d.applying.Lock()
 	d.file.RLock()
 	b := &Batch{db: d, writes: d.recent.Load().edit()}
-	if b.writes.flushing = d.background != nil; d.bolt == nil {
+	b.writes.flushing = d.background != nil
+	if d.bolt == nil {
 		b.End()
 		return nil, ErrClosed
 	}

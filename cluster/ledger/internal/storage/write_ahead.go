@@ -42,7 +42,8 @@ func (d *DB) openWAL(tx *bbolt.Tx) (st Tx, err error) {
 	if err != nil {
 		return st, err
 	}
-	if d.wal = log; len(records) > 0 {
+	d.wal = log
+	if len(records) > 0 {
 		st.recent = st.recent.edit()
 	}
 	for _, record := range records {

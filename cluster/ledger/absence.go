@@ -24,11 +24,11 @@ func (o owner) departmentName() (name string, ok bool) {
 
 // attendance determines which accounts and departments are absent, and caches the results.
 type attendance struct {
-	d     *draft
+	d     *delta
 	known map[owner]bool
 }
 
-func (d *draft) attendance() attendance { return attendance{d, map[owner]bool{}} }
+func (d *delta) attendance() attendance { return attendance{d, map[owner]bool{}} }
 
 func (a attendance) absent(o owner) bool {
 	absent, ok := a.known[o]
@@ -109,7 +109,7 @@ func (l *Ledger) Absence() (Absence, error) {
 }
 
 func (x *Absence) read(st state) error {
-	a, exists := newDraft(st, 0).attendance(), map[string]bool{owner{}.prefix(): true, junkOwner.prefix(): true, awaitingOwner.prefix(): true}
+	a, exists := newDelta(st, 0).attendance(), map[string]bool{owner{}.prefix(): true, junkOwner.prefix(): true, awaitingOwner.prefix(): true}
 	add := func(o owner, name string, absent map[string]bool) {
 		exists[o.prefix()] = true
 		if a.absent(o) {

@@ -14,7 +14,7 @@ type BlockAccount struct {
 	At      fax.Millis `msgpack:"t"`
 }
 
-func (c BlockAccount) apply(d *draft) (*fax.Job, error) {
+func (c BlockAccount) apply(d *delta) (*fax.Job, error) {
 	r, err := d.account(c.Name)
 	if err == nil && c.Blocked { // also if it was blocked before Revision7
 		d.returnOpenFaxes(r.owner(), stamp{c.By, c.Node, c.At})
@@ -40,7 +40,7 @@ func (c BlockAccount) apply(d *draft) (*fax.Job, error) {
 }
 
 // setBlocked changes whether an account is blocked. The caller stores r.
-func (d *draft) setBlocked(r *accountRecord, blocked bool) {
+func (d *delta) setBlocked(r *accountRecord, blocked bool) {
 	r.Account.Blocked = blocked
 	if blocked {
 		d.revokeLogins(r)
@@ -59,7 +59,7 @@ func blockedPersonKey(e *fax.External) string { return externalKey("blocked/"+e.
 
 // bequeathBlock keeps the block of an external account that is being removed, because the
 // identity provider would create the account again.
-func (d *draft) bequeathBlock(r *accountRecord) {
+func (d *delta) bequeathBlock(r *accountRecord) {
 	if r.Account.Blocked && r.Account.External != nil {
 		d.mark(inExternal, blockedPersonKey(r.Account.External))
 	}
@@ -67,7 +67,7 @@ func (d *draft) bequeathBlock(r *accountRecord) {
 
 // inheritBlock blocks an external account if its person's previous account was removed while it
 // was blocked. The caller stores r.
-func (d *draft) inheritBlock(r *accountRecord) {
+func (d *delta) inheritBlock(r *accountRecord) {
 	if key := blockedPersonKey(r.Account.External); d.has(inExternal, key) {
 		d.delete(inExternal, key)
 		d.setBlocked(r, true)

@@ -29,7 +29,7 @@ type (
 	}
 )
 
-func (c LinkAccount) apply(d *draft) (*fax.Job, error) {
+func (c LinkAccount) apply(d *delta) (*fax.Job, error) {
 	p := c.Link.Person
 	r, err := d.linkableAccount(c.Link.Account)
 	if err = cmp.Or(err, p.Check()); err != nil {
@@ -65,7 +65,7 @@ func (c LinkAccount) apply(d *draft) (*fax.Job, error) {
 }
 
 // linkableAccount returns the named account, unless it is a visitor or the last local administrator.
-func (d *draft) linkableAccount(name string) (*accountRecord, error) {
+func (d *delta) linkableAccount(name string) (*accountRecord, error) {
 	r, err := d.account(name)
 	if err != nil {
 		return nil, err
@@ -79,7 +79,7 @@ func (d *draft) linkableAccount(name string) (*accountRecord, error) {
 	return r, nil
 }
 
-func (c UnlinkAccount) apply(d *draft) (*fax.Job, error) {
+func (c UnlinkAccount) apply(d *delta) (*fax.Job, error) {
 	r, err := d.account(c.Name)
 	if err != nil {
 		return nil, err
@@ -99,7 +99,7 @@ func (c UnlinkAccount) apply(d *draft) (*fax.Job, error) {
 
 // unlink detaches an account from its identity provider and revokes the logins and memberships
 // of the person who was linked to it. The caller must store r.
-func (d *draft) unlink(r *accountRecord, s stamp) {
+func (d *delta) unlink(r *accountRecord, s stamp) {
 	e := r.Account.External
 	d.revokeLogins(r)
 	d.dropPrinterSecret(r.Account.Name)
@@ -117,7 +117,7 @@ func (d *draft) unlink(r *accountRecord, s stamp) {
 // the account cannot be linked.
 func (l *Ledger) PreviewLink(account string, person fax.External) (link fax.AccountLink, err error) {
 	err = l.view(func(st state) error {
-		d := newDraft(st, 0)
+		d := newDelta(st, 0)
 		r, err := d.linkableAccount(account)
 		if err != nil {
 			return cmp.Or(d.fault, err)

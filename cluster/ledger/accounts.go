@@ -50,14 +50,14 @@ func (o owner) is(p owner) bool { return o.Born == p.Born && fax.Fold(o.Name) ==
 
 // owner returns the named account's name and Born, the log index at which it was created. Born
 // is 0 if there is no such account.
-func (d *draft) owner(name string) owner {
+func (d *delta) owner(name string) owner {
 	if r := load[accountRecord](d, inAccounts, fax.Fold(name)); r != nil {
 		return r.owner()
 	}
 	return owner{Name: name}
 }
 
-func (c AddAccount) apply(d *draft) (*fax.Job, error) {
+func (c AddAccount) apply(d *delta) (*fax.Job, error) {
 	a := c.Account
 	if err := fax.CheckName("account", a.Name); err != nil {
 		return nil, err
@@ -92,7 +92,7 @@ func (c AddAccount) apply(d *draft) (*fax.Job, error) {
 	return nil, nil
 }
 
-func (c SetPassword) apply(d *draft) (*fax.Job, error) {
+func (c SetPassword) apply(d *delta) (*fax.Job, error) {
 	if err := checkHash(c.Hash); err != nil {
 		return nil, err
 	}
@@ -131,7 +131,7 @@ func (c SetPassword) apply(d *draft) (*fax.Job, error) {
 	return nil, nil
 }
 
-func (c SetRights) apply(d *draft) (*fax.Job, error) {
+func (c SetRights) apply(d *delta) (*fax.Job, error) {
 	r, err := d.account(c.Name)
 	if err != nil {
 		return nil, err
@@ -154,7 +154,7 @@ func (c SetRights) apply(d *draft) (*fax.Job, error) {
 	return nil, nil
 }
 
-func (c DropAccount) apply(d *draft) (*fax.Job, error) {
+func (c DropAccount) apply(d *delta) (*fax.Job, error) {
 	r, err := d.account(c.Name)
 	if err != nil {
 		return nil, err
@@ -177,7 +177,7 @@ func (c DropAccount) apply(d *draft) (*fax.Job, error) {
 
 // dropLogin deletes an account and all references to it, but keeps its personal faxes. detail is
 // for the activity record.
-func (d *draft) dropLogin(r *accountRecord, s stamp, detail string) {
+func (d *delta) dropLogin(r *accountRecord, s stamp, detail string) {
 	name := r.Account.Name
 	// A leftover route would deliver faxes to the next account with this name.
 	d.removeFromRoutes(name)
@@ -211,7 +211,7 @@ func (d *draft) dropLogin(r *accountRecord, s stamp, detail string) {
 
 // removeFromRoutes removes an account from all routes. name must be spelled exactly as in the
 // account, because for speed only routes whose bytes contain it are decoded.
-func (d *draft) removeFromRoutes(name string) {
+func (d *delta) removeFromRoutes(name string) {
 	c := d.state.cursor(inRoutes)
 	for k, value := c.Seek(nil); k != nil; k, value = c.Next() {
 		if !bytes.Contains(value, []byte(name)) {
@@ -226,7 +226,7 @@ func (d *draft) removeFromRoutes(name string) {
 	}
 }
 
-func (d *draft) withoutAccount(route fax.Route, name string) {
+func (d *delta) withoutAccount(route fax.Route, name string) {
 	kept := slices.DeleteFunc(slices.Clone(route.Accounts), func(a string) bool { return fax.Fold(a) == fax.Fold(name) })
 	switch len(kept) {
 	case len(route.Accounts):
@@ -238,7 +238,7 @@ func (d *draft) withoutAccount(route fax.Route, name string) {
 	}
 }
 
-func (d *draft) account(name string) (*accountRecord, error) {
+func (d *delta) account(name string) (*accountRecord, error) {
 	r := load[accountRecord](d, inAccounts, fax.Fold(name))
 	if r == nil {
 		return nil, fax.Errorf(fax.NotFound, "there is no account %q", name)
@@ -248,7 +248,7 @@ func (d *draft) account(name string) (*accountRecord, error) {
 
 // lookupAccounts returns the named accounts in the given order, without duplicates. missing
 // is the last name that has no account. A merge skips the accounts that the author did not see.
-func (d *draft) lookupAccounts(names []string) (found []owner, missing string) {
+func (d *delta) lookupAccounts(names []string) (found []owner, missing string) {
 	for _, name := range names {
 		r := load[accountRecord](d, inAccounts, fax.Fold(name))
 		switch {

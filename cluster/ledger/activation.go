@@ -26,7 +26,7 @@ type SetActivation struct {
 	Node string     `msgpack:"d"`
 }
 
-func (c SetActivation) apply(d *draft) (*fax.Job, error) {
+func (c SetActivation) apply(d *delta) (*fax.Job, error) {
 	if c.To.Inactive != "" {
 		d.record(fax.Activity{At: c.To.Since, Who: c.By, Node: c.Node, What: "deactivate", Object: c.Node, Detail: c.To.Inactive})
 	} else if d.activation().Inactive != "" {
@@ -36,9 +36,9 @@ func (c SetActivation) apply(d *draft) (*fax.Job, error) {
 	return nil, nil
 }
 
-func (d *draft) activation() Activation {
+func (d *delta) activation() Activation {
 	return *cmp.Or(load[Activation](d, inMeta, keyActivation), &Activation{})
 }
 
 // Activation returns the cluster's Activation.
-func (l *Ledger) Activation() (Activation, error) { return query(l.view, (*draft).activation) }
+func (l *Ledger) Activation() (Activation, error) { return query(l.view, (*delta).activation) }

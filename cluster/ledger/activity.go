@@ -26,7 +26,7 @@ type activityHead struct {
 	chain [32]byte
 }
 
-func (d *draft) activityHead() (h activityHead) {
+func (d *delta) activityHead() (h activityHead) {
 	value := d.get(inMeta, keyActivity)
 	if value == nil {
 		return h
@@ -43,19 +43,19 @@ func (d *draft) activityHead() (h activityHead) {
 // record appends an entry to the activity record. Overlong texts are truncated rather than
 // rejected, so that every action is recorded. people are those whom the entry concerns, besides its
 // actor and its object.
-func (d *draft) record(a fax.Activity, people ...owner) { d.recordUpTo(a, maxDetail, people...) }
+func (d *delta) record(a fax.Activity, people ...owner) { d.recordUpTo(a, maxDetail, people...) }
 
 // NoteListing is Note for an activity.List or activity.Search, whose detail may be longer.
 type NoteListing struct {
 	Activity fax.Activity `msgpack:"a"`
 }
 
-func (c NoteListing) apply(d *draft) (*fax.Job, error) {
+func (c NoteListing) apply(d *delta) (*fax.Job, error) {
 	d.recordUpTo(c.Activity, activity.MaxListing)
 	return nil, nil
 }
 
-func (d *draft) recordUpTo(a fax.Activity, detailLimit int, people ...owner) {
+func (d *delta) recordUpTo(a fax.Activity, detailLimit int, people ...owner) {
 	if d.tentative != 0 { // island commands are recorded when they are imported
 		return
 	}
@@ -149,7 +149,7 @@ func (l *Ledger) WholeActivity() iter.Seq2[fax.Activity, error] {
 // ActivityEnd returns the number and chain hash (64 hex digits) of the last activity entry,
 // or 0 and activity.Start if there is none.
 func (l *Ledger) ActivityEnd() (seq uint64, chain string, err error) {
-	err = inspect(l.view, func(d *draft) {
+	err = inspect(l.view, func(d *delta) {
 		head := d.activityHead()
 		seq, chain = head.seq, hex.EncodeToString(head.chain[:])
 	})

@@ -17,7 +17,7 @@ var accountActions = strings.Fields(`
 	join-department leave-department set-default-department set-deputy end-deputy report-disclosures`)
 
 // person returns the identity of an account for the activity record.
-func (d *draft) person(o owner) fax.Participant {
+func (d *delta) person(o owner) fax.Participant {
 	p := fax.Participant{Account: o.Name, ID: o.Born}
 	if r := load[accountRecord](d, inAccounts, fax.Fold(o.Name)); r != nil && r.Born == o.Born {
 		p.FullName = r.Account.PersonName()
@@ -27,7 +27,7 @@ func (d *draft) person(o owner) fax.Participant {
 
 // identify returns the values of a, completed with its actor, the account that is its object, and
 // the other people whom it concerns. It returns nil if there are none, or before Revision7.
-func (d *draft) identify(a fax.Activity, people []owner) *fax.ActivityValues {
+func (d *delta) identify(a fax.Activity, people []owner) *fax.ActivityValues {
 	if !d.usesRevision7() {
 		return nil
 	}
@@ -55,7 +55,7 @@ func (d *draft) identify(a fax.Activity, people []owner) *fax.ActivityValues {
 // Identify returns a with the people whom its names mean at this node now. Call it for an entry that is
 // committed later, when a name may be somebody else's.
 func (l *Ledger) Identify(a fax.Activity) fax.Activity {
-	a.Values, _ = query(l.view, func(d *draft) *fax.ActivityValues { return d.identify(a, nil) }) // otherwise the commit does it
+	a.Values, _ = query(l.view, func(d *delta) *fax.ActivityValues { return d.identify(a, nil) }) // otherwise the commit does it
 	return a
 }
 
@@ -71,7 +71,7 @@ func (l *Ledger) ByFormer(a fax.Activity) bool {
 }
 
 // accountsNamed returns the accounts that have the names now.
-func (d *draft) accountsNamed(names ...string) (accounts []owner) {
+func (d *delta) accountsNamed(names ...string) (accounts []owner) {
 	for _, name := range names {
 		accounts = append(accounts, d.owner(name))
 	}
@@ -87,7 +87,7 @@ func (j *jobRecord) sender() owner {
 }
 
 // recordCall records the end of a call or internal delivery of j, which concerns its sender.
-func (d *draft) recordCall(j *jobRecord, s stamp, what, detail string) {
+func (d *delta) recordCall(j *jobRecord, s stamp, what, detail string) {
 	entry := s.entry(what, j.ID, detail)
 	entry.Values = &fax.ActivityValues{Number: j.Number, Pages: j.Confirmed, Copy: j.ReceivedAs}
 	d.record(entry, j.sender())

@@ -52,7 +52,7 @@ func (l *Ledger) NextRewind(reader string) (seq uint64, err error) {
 // LacksActivity reports whether a, an entry of another copy of the record, is lost here. Among
 // archived entries it recognizes only the first lost one, whose number a rewind has taken.
 func (l *Ledger) LacksActivity(a fax.Activity) (bool, error) {
-	return query(l.view, func(d *draft) bool {
+	return query(l.view, func(d *delta) bool {
 		if a.Seq > lastArchived(d.state) {
 			own := load[fax.Activity](d, inActivity, number64(a.Seq))
 			return own == nil || own.Chain != a.Chain
@@ -81,7 +81,7 @@ func (x *rewindIndex) scan(st state) (more bool, err error) {
 		}
 		x.scanned = archived
 	}
-	d := newDraft(st, 0)
+	d := newDelta(st, 0)
 	expired := d.checkpoint().Last
 	x.rewinds = slices.DeleteFunc(x.rewinds, func(seq uint64) bool { return seq <= expired })
 	c := st.cursor(inActivity)

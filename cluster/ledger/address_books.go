@@ -29,7 +29,7 @@ type (
 	}
 )
 
-func (c PutBook) apply(d *draft) (*fax.Job, error) {
+func (c PutBook) apply(d *delta) (*fax.Job, error) {
 	if err := fax.CheckName("address book", c.Name); err != nil {
 		return nil, err
 	}
@@ -73,7 +73,7 @@ func (c PutBook) apply(d *draft) (*fax.Job, error) {
 	return nil, nil
 }
 
-func (c DropBook) apply(d *draft) (*fax.Job, error) {
+func (c DropBook) apply(d *delta) (*fax.Job, error) {
 	b := load[fax.AddressBook](d, inBooks, fax.Fold(c.Name))
 	if b == nil {
 		return nil, noBook(c.Name)
@@ -90,7 +90,7 @@ func noBook(name string) error {
 // removeFromBooks removes a deleted account from all shared books, so that a later account
 // with the same name gets no access. A book that loses its last reader does not become
 // public.
-func (d *draft) removeFromBooks(name string) {
+func (d *delta) removeFromBooks(name string) {
 	other := func(a string) bool { return fax.Fold(a) != fax.Fold(name) }
 	for _, b := range all[fax.AddressBook](d, inBooks) {
 		readers, editors := filter(b.Readers, other), filter(b.Editors, other)

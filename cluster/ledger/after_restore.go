@@ -22,7 +22,7 @@ type (
 
 // apply derives the new numbers from the time, because the same backup may have been restored
 // before. They stay below 2^53, which JavaScript can represent, until the year 2255.
-func (c SkipEventNumbers) apply(d *draft) (*fax.Job, error) {
+func (c SkipEventNumbers) apply(d *delta) (*fax.Job, error) {
 	const perMilli, minStep = 1000, 1_000_000_000
 	if c.At < 0 || uint64(c.At) >= fax.Tentative/perMilli/2 {
 		return nil, fax.Errorf(fax.Invalid, "the time %d is out of range", c.At)
@@ -31,7 +31,7 @@ func (c SkipEventNumbers) apply(d *draft) (*fax.Job, error) {
 	return nil, nil
 }
 
-func (c RevokeTokens) apply(d *draft) (*fax.Job, error) {
+func (c RevokeTokens) apply(d *delta) (*fax.Job, error) {
 	if err := fax.CheckName("node", c.Node); err != nil {
 		return nil, err
 	}

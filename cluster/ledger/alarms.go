@@ -59,7 +59,7 @@ func StoredAlarm(source fax.AlarmSource, text string) (fax.AlarmSource, string) 
 		Subject: clip(source.Subject, fax.MaxName)}, clip(text, fax.MaxReason)
 }
 
-func (c SetAlarm) apply(d *draft) (*fax.Job, error) {
+func (c SetAlarm) apply(d *delta) (*fax.Job, error) {
 	c.Source, c.Text = StoredAlarm(c.Source, c.Text)
 	c.ID, c.Node, c.At = clip(c.ID, fax.MaxName), clip(c.Node, fax.MaxName), max(c.At, 1)
 	switch a := load[fax.Alarm](d, inAlarms, activeAlarmKey(c.Source)); {
@@ -74,7 +74,7 @@ func (c SetAlarm) apply(d *draft) (*fax.Job, error) {
 	return nil, nil
 }
 
-func (c SetAlarm) raise(d *draft) {
+func (c SetAlarm) raise(d *delta) {
 	a := fax.Alarm{AlarmRef: fax.AlarmRef{ID: c.ID, AlarmSource: c.Source}, Text: c.Text, Started: c.At, Raised: c.At, Count: 1}
 	earlier := d.findAlarm(func(old *fax.Alarm) bool { return old.AlarmSource == c.Source && c.At-old.Ended < reopenWithin })
 	if earlier != nil {
@@ -85,7 +85,7 @@ func (c SetAlarm) raise(d *draft) {
 	d.announceAlarm(alarmEvent(a, c.Node))
 }
 
-func (c SetAlarm) end(d *draft, a *fax.Alarm) {
+func (c SetAlarm) end(d *delta, a *fax.Alarm) {
 	d.delete(inAlarms, alarmKey(a))
 	a.Ended = max(c.At, a.Raised) // the clocks of two reporting nodes may differ
 	d.store(inAlarms, alarmKey(a), a)
@@ -105,14 +105,14 @@ func alarmEvent(a fax.Alarm, node string) fax.Event {
 	return e
 }
 
-func (d *draft) announceAlarm(e fax.Event) {
+func (d *delta) announceAlarm(e fax.Event) {
 	d.notifyHolders(fax.MayAdminister, nil, e)
 	d.notifyDestinations(e, nil)
 	d.record(fax.Activity{At: e.At, Who: e.Node, Node: e.Node, What: string(e.Kind), Object: e.Alarm.ID, Detail: clip(e.Text, maxDetail)})
 }
 
 // findAlarm returns an active or ended alarm for which match returns true, or nil.
-func (d *draft) findAlarm(match func(*fax.Alarm) bool) *fax.Alarm {
+func (d *delta) findAlarm(match func(*fax.Alarm) bool) *fax.Alarm {
 	for _, key := range d.keys(inAlarms, "") {
 		if a := load[fax.Alarm](d, inAlarms, key); a != nil && match(a) {
 			return a
@@ -121,7 +121,7 @@ func (d *draft) findAlarm(match func(*fax.Alarm) bool) *fax.Alarm {
 	return nil
 }
 
-func (c AcknowledgeAlarm) apply(d *draft) (*fax.Job, error) {
+func (c AcknowledgeAlarm) apply(d *delta) (*fax.Job, error) {
 	a := d.findAlarm(func(a *fax.Alarm) bool { return a.ID == c.ID })
 	if a == nil {
 		return nil, errNotFound("alarm", c.ID)

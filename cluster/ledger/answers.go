@@ -33,7 +33,7 @@ type LinkAnswer struct {
 	Hashes [][]byte `msgpack:"h"`
 }
 
-func (c LinkAnswer) apply(d *draft) (*fax.Job, error) {
+func (c LinkAnswer) apply(d *delta) (*fax.Job, error) {
 	if len(c.Hashes) > fax.MaxAnswerCodes || slices.ContainsFunc(c.Hashes, func(h []byte) bool { return len(h) != len(HashAnswerCode("")) }) {
 		return nil, fax.Errorf(fax.Invalid, "the answer codes of fax %.80q are malformed or too many", c.Fax)
 	}
@@ -56,7 +56,7 @@ func (c Submit) revised() bool {
 // forwardsCode reports whether f was forwarded within the cluster, with or without marks, from a
 // received fax with the same code. It is then no new answer, and must reach the colleague for whom
 // it is meant.
-func (d *draft) forwardsCode(f *receivedRecord, hash string) bool {
+func (d *delta) forwardsCode(f *receivedRecord, hash string) bool {
 	j := load[jobRecord](d, inJobs, f.SentAs)
 	if j == nil || j.Request != nil && len(j.Request.Uploads) > 0 {
 		return false
@@ -67,21 +67,21 @@ func (d *draft) forwardsCode(f *receivedRecord, hash string) bool {
 	})
 }
 
-func (d *draft) registerCode(ref, hash string) {
+func (d *delta) registerCode(ref, hash string) {
 	d.mark(inAnswers, codesOf+ref+"\x00"+hash)
 	d.mark(inAnswers, faxesWith+hash+ref)
 }
 
 // registerJobCode registers a job's answer code, which may be "". A job that was submitted on both
 // sides of a partition has two.
-func (d *draft) registerJobCode(id, code string) {
+func (d *delta) registerJobCode(id, code string) {
 	if code != "" {
 		d.registerCode(refJob+id, string(HashAnswerCode(code)))
 	}
 }
 
 // suffixes returns the rest of each key in inAnswers that begins with prefix.
-func (d *draft) suffixes(prefix string) []string {
+func (d *delta) suffixes(prefix string) []string {
 	keys := d.keys(inAnswers, prefix)
 	for i := range keys {
 		keys[i] = keys[i][len(prefix):]
@@ -91,7 +91,7 @@ func (d *draft) suffixes(prefix string) []string {
 
 // sharingCode returns the ids of the jobs (refJob) or received faxes (refReceived) that have one of
 // the codes of the fax ref.
-func (d *draft) sharingCode(ref, kind string) (ids []string) {
+func (d *delta) sharingCode(ref, kind string) (ids []string) {
 	for _, hash := range d.suffixes(codesOf + ref + "\x00") {
 		ids = append(ids, d.suffixes(faxesWith+hash+kind)...)
 	}
@@ -100,7 +100,7 @@ func (d *draft) sharingCode(ref, kind string) (ids []string) {
 }
 
 // dropAnswerCodes removes the links of a fax that is being deleted, and its key under awake.
-func (d *draft) dropAnswerCodes(ref string) {
+func (d *delta) dropAnswerCodes(ref string) {
 	if d.has(inAnswers, awake+ref) {
 		d.delete(inAnswers, awake+ref)
 	}
@@ -132,7 +132,7 @@ func (j *jobRecord) expectingKeys() (keys []string) {
 
 // indexAnswerCode updates inAnswers after a job has been stored. old is nil for a new job, and j
 // for a deleted one.
-func (d *draft) indexAnswerCode(old, j *jobRecord) {
+func (d *delta) indexAnswerCode(old, j *jobRecord) {
 	for _, key := range old.expectingKeys() {
 		d.delete(inAnswers, key)
 	}
@@ -166,7 +166,7 @@ func (j *jobRecord) answeredBy(f *receivedRecord) bool {
 	return f.At > j.Last.Ended+margin
 }
 
-func (d *draft) answersTo(j *jobRecord) (answers []*receivedRecord) {
+func (d *delta) answersTo(j *jobRecord) (answers []*receivedRecord) {
 	for _, id := range d.sharingCode(refJob+j.ID, refReceived) {
 		if f := load[receivedRecord](d, inReceived, id); f != nil && j.answeredBy(f) {
 			answers = append(answers, f)
@@ -175,7 +175,7 @@ func (d *draft) answersTo(j *jobRecord) (answers []*receivedRecord) {
 	return answers
 }
 
-func (d *draft) jobsAnswered(f *receivedRecord) (jobs []*jobRecord) {
+func (d *delta) jobsAnswered(f *receivedRecord) (jobs []*jobRecord) {
 	for _, id := range d.sharingCode(refReceived+f.ID, refJob) {
 		if j := load[jobRecord](d, inJobs, id); j != nil && j.answeredBy(f) {
 			jobs = append(jobs, j)
@@ -185,7 +185,7 @@ func (d *draft) jobsAnswered(f *receivedRecord) (jobs []*jobRecord) {
 }
 
 // activeOwner returns the account that owns j, or nil if it is disabled or removed.
-func (d *draft) activeOwner(j *jobRecord) *accountRecord {
+func (d *delta) activeOwner(j *jobRecord) *accountRecord {
 	if r := load[accountRecord](d, inAccounts, fax.Fold(j.Owner)); r != nil && r.Born == j.Born && !r.Account.Disabled() {
 		return r
 	}
@@ -193,7 +193,7 @@ func (d *draft) activeOwner(j *jobRecord) *accountRecord {
 }
 
 // announceAnswer notifies the senders whom the stored fax f answers and who may see it, each once.
-func (d *draft) announceAnswer(f *receivedRecord) {
+func (d *delta) announceAnswer(f *receivedRecord) {
 	if f.Junk || f.RouteBy != 0 || f.Imported != "" {
 		return
 	}
@@ -222,7 +222,7 @@ const maxResends = 16
 // AnswersTo returns the answers to a job, except junk. They include the answers to the jobs that it
 // resends to the same number, because the recipient has pages with either code.
 func (l *Ledger) AnswersTo(id string) (answers []fax.Answer, err error) {
-	err = inspect(l.view, func(d *draft) {
+	err = inspect(l.view, func(d *delta) {
 		job := load[jobRecord](d, inJobs, id)
 		for j, n := job, 0; j != nil && n <= maxResends && j.Called() == job.Called() && j.owner().is(job.owner()); n++ {
 			for _, f := range d.answersTo(j) {
@@ -239,7 +239,7 @@ func (l *Ledger) AnswersTo(id string) (answers []fax.Answer, err error) {
 // Answered returns the jobs that a received fax answers. If one active account owns them all,
 // sender is its name.
 func (l *Ledger) Answered(id string) (answers []fax.Answer, sender string, err error) {
-	err = inspect(l.view, func(d *draft) {
+	err = inspect(l.view, func(d *delta) {
 		if len(d.sharingCode(refReceived+id, refJob)) == 0 { // the common case needs no record
 			return
 		}

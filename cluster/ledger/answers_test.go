@@ -126,7 +126,7 @@ func TestDeletionLeavesNoAnswerKeys(t *testing.T) {
 		}
 		p.commit(deletions...)
 		_ = p.Ledger.view(func(st state) error {
-			if keys := newDraft(st, 0).keys(inAnswers, ""); len(keys) > 0 {
+			if keys := newDelta(st, 0).keys(inAnswers, ""); len(keys) > 0 {
 				t.Errorf("left over: %q", keys)
 			}
 			return nil

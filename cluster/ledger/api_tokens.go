@@ -41,7 +41,7 @@ type apiTokenRecord struct {
 
 func tokenKey(o owner, name string) string { return o.prefix() + fax.Fold(name) }
 
-func (c PutAPIToken) apply(d *draft) (*fax.Job, error) {
+func (c PutAPIToken) apply(d *delta) (*fax.Job, error) {
 	t := c.Token
 	if err := checkDigest("token", c.Hash); err != nil {
 		return nil, err
@@ -106,7 +106,7 @@ func untilText(at fax.Millis) string {
 	return "until " + at.Time().Format("2006-01-02 15:04 MST")
 }
 
-func (c DropAPIToken) apply(d *draft) (*fax.Job, error) {
+func (c DropAPIToken) apply(d *delta) (*fax.Job, error) {
 	r, err := d.account(c.Account)
 	if err != nil {
 		return nil, err
@@ -120,7 +120,7 @@ func (c DropAPIToken) apply(d *draft) (*fax.Job, error) {
 	return nil, nil
 }
 
-func (c UseAPIToken) apply(d *draft) (*fax.Job, error) {
+func (c UseAPIToken) apply(d *delta) (*fax.Job, error) {
 	if r := load[apiTokenRecord](d, inAPITokens, c.Hash); r != nil && c.At > r.Token.Used {
 		r.Token.Used = c.At
 		d.store(inAPITokens, c.Hash, *r)
@@ -129,8 +129,8 @@ func (c UseAPIToken) apply(d *draft) (*fax.Job, error) {
 }
 
 // apiTokens iterates over the case-folded names and hashes of an account's tokens. It
-// ignores the draft's own writes.
-func (d *draft) apiTokens(o owner) func(yield func(name, hash string) bool) {
+// ignores the delta's own writes.
+func (d *delta) apiTokens(o owner) func(yield func(name, hash string) bool) {
 	return func(yield func(name, hash string) bool) {
 		prefix := o.prefix()
 		c := d.state.cursor(inTokenNames)
@@ -142,12 +142,12 @@ func (d *draft) apiTokens(o owner) func(yield func(name, hash string) bool) {
 	}
 }
 
-func (d *draft) dropAPIToken(o owner, name, hash string) {
+func (d *delta) dropAPIToken(o owner, name, hash string) {
 	d.delete(inAPITokens, hash)
 	d.delete(inTokenNames, tokenKey(o, name))
 }
 
-func (d *draft) dropAPITokens(o owner) (dropped int) {
+func (d *delta) dropAPITokens(o owner) (dropped int) {
 	for name, hash := range d.apiTokens(o) {
 		d.dropAPIToken(o, name, hash)
 		dropped++
@@ -175,7 +175,7 @@ func (l *Ledger) APIToken(hash string) (t fax.APIToken, err error) {
 
 // APITokens returns an account's tokens, sorted by name.
 func (l *Ledger) APITokens(account string) (tokens []fax.APIToken, err error) {
-	err = inspect(l.view, func(d *draft) {
+	err = inspect(l.view, func(d *delta) {
 		for _, hash := range d.apiTokens(d.owner(account)) {
 			if r := load[apiTokenRecord](d, inAPITokens, hash); r != nil {
 				tokens = append(tokens, r.Token)

@@ -113,7 +113,7 @@ func applyOne(st state, e Entry) (r Result, needs int, err error) {
 		r, err = once.execute(st, e.Index)
 		return r, needs, err
 	}
-	d := newDraft(st, e.Index)
+	d := newDelta(st, e.Index)
 	r, err = execute(d, c)
 	if err == nil && r.Err == nil {
 		err = d.commit()
@@ -123,7 +123,7 @@ func applyOne(st state, e Entry) (r Result, needs int, err error) {
 
 // execute applies c to the write buffer d. A rejection is returned in the Result; an error
 // means that the state is corrupt and is fatal for this node.
-func execute(d *draft, c Command) (r Result, err error) {
+func execute(d *delta, c Command) (r Result, err error) {
 	r.Index = d.index
 	d.noteLevel(neededFor(c))
 	r.Job, err = c.apply(d)

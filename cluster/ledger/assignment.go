@@ -20,7 +20,7 @@ type PassFax struct {
 	AssignFax `msgpack:",inline"`
 }
 
-func (c PassFax) apply(d *draft) (*fax.Job, error) {
+func (c PassFax) apply(d *delta) (*fax.Job, error) {
 	old := load[receivedRecord](d, inReceived, c.ID)
 	if _, err := c.AssignFax.apply(d); err != nil {
 		return nil, err
@@ -55,7 +55,7 @@ func (c PassFax) apply(d *draft) (*fax.Job, error) {
 
 // trackAssignment prepares f for being given to accounts and departments, and stores it. They
 // succeed any absent recipient, and the fax leaves everybody's trash.
-func (d *draft) trackAssignment(f *receivedRecord, accounts []owner, departments []*departmentRecord) {
+func (d *delta) trackAssignment(f *receivedRecord, accounts []owner, departments []*departmentRecord) {
 	if len(accounts)+len(departments) == 0 { // a merge has skipped them all
 		return
 	}

@@ -39,7 +39,7 @@ const (
 
 // locate returns the folder (drawer) and mailboxes (cabinets) that hold a fax, and whether the
 // fax exists. id is looked up among received faxes first, then among jobs.
-func (d *draft) locate(id string) (location, bool) {
+func (d *delta) locate(id string) (location, bool) {
 	if f := load[receivedRecord](d, inReceived, id); f != nil {
 		return f.location(), true
 	}
@@ -73,7 +73,7 @@ func (f *receivedRecord) owners() []owner {
 	return in
 }
 
-func (c MarkFax) apply(d *draft) (*fax.Job, error) {
+func (c MarkFax) apply(d *delta) (*fax.Job, error) {
 	if n := len(c.Faxes); n == 0 || n > MaxMark {
 		return nil, fax.RewordedErrorf(fax.Invalid, "1 to %d faxes can be marked as read or unread at once, not %d", MaxMark, n)
 	}
@@ -108,7 +108,7 @@ func (c MarkFax) apply(d *draft) (*fax.Job, error) {
 
 // setSeen marks a fax as read or unread by one account and updates the read counts. viewer is
 // the account's key, from owner.prefix.
-func (d *draft) setSeen(p location, viewer string, seen bool) {
+func (d *delta) setSeen(p location, viewer string, seen bool) {
 	by := -1
 	if seen {
 		by = 1
@@ -125,7 +125,7 @@ func (d *draft) setSeen(p location, viewer string, seen bool) {
 }
 
 // viewers returns the accounts that have seen a fax, each encoded by owner.prefix.
-func (d *draft) viewers(ref string) (viewers []string) {
+func (d *delta) viewers(ref string) (viewers []string) {
 	if d.number(inCounts, viewerCountKey(ref)) == 0 {
 		return nil // the common case when a fax moves
 	}
@@ -138,7 +138,7 @@ func (d *draft) viewers(ref string) (viewers []string) {
 
 // moved updates the counts of the fax folders (drawers) after a fax has moved from src (nil if
 // new) to dst. A fax that changes folders becomes unread for everybody.
-func (d *draft) moved(src *location, dst location) {
+func (d *delta) moved(src *location, dst location) {
 	if src != nil && src.drawer != dst.drawer {
 		for _, viewer := range d.viewers(src.ref) {
 			d.setSeen(*src, viewer, false)
@@ -165,7 +165,7 @@ func (d *draft) moved(src *location, dst location) {
 // noteDepartments marks the departments that hold a received fax as changed (see
 // ChangedCabinets), although their counts stay the same. It is needed because a department's
 // fax list also shows assignees and comments.
-func (d *draft) noteDepartments(l location) {
+func (d *delta) noteDepartments(l location) {
 	for _, o := range l.in {
 		if l.drawer == fax.Received && strings.HasPrefix(o.Name, departmentOwner("", 0).Name) {
 			d.state.seen.note(inCounts, []byte(countKey(o, l.drawer)), nil)
@@ -173,7 +173,7 @@ func (d *draft) noteDepartments(l location) {
 	}
 }
 
-func (d *draft) countIn(key string, viewers []string, by int) {
+func (d *delta) countIn(key string, viewers []string, by int) {
 	d.count(key, by)
 	for _, viewer := range viewers {
 		d.count(key+viewer, by)
@@ -182,9 +182,9 @@ func (d *draft) countIn(key string, viewers []string, by int) {
 
 func containsOwner(in []owner, o owner) bool { return slices.ContainsFunc(in, o.is) }
 
-// count adds delta to a stored counter, and deletes the counter at zero.
-func (d *draft) count(key string, delta int) {
-	if n := d.number(inCounts, key) + uint64(delta); n == 0 {
+// count adds change to a stored counter, and deletes the counter at zero.
+func (d *delta) count(key string, change int) {
+	if n := d.number(inCounts, key) + uint64(change); n == 0 {
 		d.delete(inCounts, key)
 	} else {
 		d.put(inCounts, key, []byte(number64(n)))
@@ -225,7 +225,7 @@ type Cabinet struct {
 // made without quorum may be counted twice between its commit and the next Rebase.
 func (l *Ledger) Counts(account string, cabinets []Cabinet) (counts []fax.Count, err error) {
 	err = l.view(func(st state) error {
-		d := newDraft(st, 0)
+		d := newDelta(st, 0)
 		viewer := d.owner(account)
 		for _, c := range cabinets {
 			o := viewer

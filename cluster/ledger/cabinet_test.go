@@ -16,7 +16,7 @@ import (
 // scanned computes the result of Counts by scanning every fax in a cabinet.
 func scanned(l *Ledger, account string, c Cabinet) (counts []fax.Count, err error) {
 	err = l.view(func(st state) error {
-		d := newDraft(st, 0)
+		d := newDelta(st, 0)
 		viewer := d.owner(account)
 		o := viewer
 		if c.All {

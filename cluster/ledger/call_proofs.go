@@ -17,7 +17,7 @@ type PutProof struct {
 	Proof fax.Proof `msgpack:"p"`
 }
 
-func (c PutProof) apply(d *draft) (*fax.Job, error) {
+func (c PutProof) apply(d *delta) (*fax.Job, error) {
 	j := load[jobRecord](d, inJobs, c.Job)
 	if j == nil {
 		return nil, nil
@@ -46,7 +46,7 @@ func (c PutProof) apply(d *draft) (*fax.Job, error) {
 
 func proofKey(job string) string { return job + "\x00" }
 
-func (d *draft) dropProofs(job string) {
+func (d *delta) dropProofs(job string) {
 	for _, key := range d.keys(inProofs, proofKey(job)) {
 		d.delete(inProofs, key)
 	}
@@ -54,7 +54,7 @@ func (d *draft) dropProofs(job string) {
 
 // inheritProofs copies the records of confirmed pages from srcJob to its resend, dstJob, as
 // attempt 0.
-func (d *draft) inheritProofs(srcJob, dstJob string) {
+func (d *delta) inheritProofs(srcJob, dstJob string) {
 	for _, key := range d.keys(inProofs, proofKey(srcJob)) {
 		if p := load[fax.Proof](d, inProofs, key); p != nil && len(p.Pages) > 0 {
 			p.Attempt = 0

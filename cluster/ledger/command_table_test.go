@@ -32,7 +32,7 @@ func properties(t *testing.T, l *Ledger, c Command) string {
 		t.Errorf("number %d is read as %T, %v; it is %T", n, decoded, err, c)
 	}
 	var imports bool
-	if err := inspect(l.viewCommitted, func(d *draft) {
+	if err := inspect(l.viewCommitted, func(d *delta) {
 		imports = !strings.Contains(fmt.Sprint(d.importCommand("north", c)), "is not one that a node takes alone")
 	}); err != nil {
 		t.Fatal(err)
@@ -66,7 +66,7 @@ func TestEveryCommandHasARow(t *testing.T) {
 	for _, c := range emptyCommands() {
 		listed = append(listed, reflect.TypeOf(c).Name())
 	}
-	method, found := regexp.MustCompile(`(\w+)\) apply\(\w* ?\*draft\)`), 0
+	method, found := regexp.MustCompile(`(\w+)\) apply\(\w* ?\*delta\)`), 0
 	paths, _ := filepath.Glob("*.go")
 	for _, path := range paths {
 		for _, m := range method.FindAllSubmatch(readFile(t, path), -1) {

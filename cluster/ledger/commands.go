@@ -5,10 +5,10 @@ import "github.com/faxmesh/faxmesh/clientlib/fax"
 // Command is a change to the state. Each type has a row in commandTable, which gives it its number.
 // A node stops at an unknown number.
 type Command interface {
-	// apply validates the command and writes its effects to the draft. It rejects the
+	// apply validates the command and writes its effects to the delta. It rejects the
 	// command by returning a *fax.Error, which discards the writes. It returns the affected
 	// job, if any.
-	apply(d *draft) (*fax.Job, error)
+	apply(d *delta) (*fax.Job, error)
 }
 
 // Commands for accounts and sessions. Names are compared after fax.Fold.

@@ -24,7 +24,7 @@ type PutComment struct {
 	Still      []string `msgpack:"s,omitempty"` // accounts that may still see the fax
 }
 
-func (c PutComment) apply(d *draft) (*fax.Job, error) {
+func (c PutComment) apply(d *delta) (*fax.Job, error) {
 	return nil, c.put(d, "", func(o owner) bool { return fax.Names(c.Still, o.Name) })
 }
 
@@ -36,13 +36,13 @@ type commentRecord struct {
 
 func commentKey(ref string, n uint64) string { return ref + "\x00" + number64(n) }
 
-func (c CommentFax) apply(d *draft) (*fax.Job, error) {
+func (c CommentFax) apply(d *delta) (*fax.Job, error) {
 	return nil, c.put(d, clip(c.Comment.Text, maxDetail), func(owner) bool { return true })
 }
 
 // put stores the comment. Of the earlier commenters, it notifies only those that pass
 // hasAccess.
-func (c CommentFax) put(d *draft, detail string, hasAccess func(owner) bool) error {
+func (c CommentFax) put(d *delta, detail string, hasAccess func(owner) bool) error {
 	if err := checkID("comment", c.Comment.ID); err != nil {
 		return err
 	}
@@ -90,7 +90,7 @@ func (c CommentFax) put(d *draft, detail string, hasAccess func(owner) bool) err
 
 // concerned returns the distinct accounts to notify about a fax: its recipients or owner, plus
 // extra.
-func (d *draft) concerned(id string, extra []owner) (all []owner) {
+func (d *delta) concerned(id string, extra []owner) (all []owner) {
 	add := func(o owner) {
 		if !slices.ContainsFunc(all, o.is) {
 			all = append(all, o)
@@ -120,7 +120,7 @@ func (d *draft) concerned(id string, extra []owner) (all []owner) {
 // Commenters returns the distinct existing accounts that have commented on a fax.
 func (l *Ledger) Commenters(id string) (accounts []string, err error) {
 	err = l.view(func(st state) error {
-		d := newDraft(st, 0)
+		d := newDelta(st, 0)
 		p, ok := d.locate(id)
 		if !ok {
 			return errNotFound("fax", id)
@@ -139,7 +139,7 @@ func (l *Ledger) Commenters(id string) (accounts []string, err error) {
 // Comments returns the comments on a fax, oldest first.
 func (l *Ledger) Comments(id string) (comments []fax.Comment, err error) {
 	err = l.view(func(st state) error {
-		d := newDraft(st, 0)
+		d := newDelta(st, 0)
 		p, ok := d.locate(id)
 		if !ok {
 			return errNotFound("fax", id)

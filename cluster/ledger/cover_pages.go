@@ -30,7 +30,7 @@ type PutCoverPage struct {
 	At   fax.Millis    `msgpack:"t"`
 }
 
-func (c PutCoverPage) apply(d *draft) (*fax.Job, error) {
+func (c PutCoverPage) apply(d *delta) (*fax.Job, error) {
 	if err := c.Page.Check(); err != nil {
 		return nil, err
 	}
@@ -72,7 +72,7 @@ type DropCoverPage struct {
 	At   fax.Millis `msgpack:"t"`
 }
 
-func (c DropCoverPage) apply(d *draft) (*fax.Job, error) {
+func (c DropCoverPage) apply(d *delta) (*fax.Job, error) {
 	r := load[coverRecord](d, inCovers, fax.Fold(c.Name))
 	if r == nil {
 		return nil, fax.Errorf(fax.NotFound, "there is no cover page %.80q", c.Name)
@@ -85,7 +85,7 @@ func (c DropCoverPage) apply(d *draft) (*fax.Job, error) {
 // CoverPages returns the stored cover pages by name, without the departments that have been removed.
 func (l *Ledger) CoverPages() (pages []fax.CoverPage, err error) {
 	err = l.view(func(st state) error {
-		d := newDraft(st, 0)
+		d := newDelta(st, 0)
 		for _, r := range all[coverRecord](d, inCovers) {
 			r.keepDepartments(func(name string, born uint64) bool {
 				department := load[departmentRecord](d, inDepartments, fax.Fold(name))

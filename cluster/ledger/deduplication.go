@@ -71,14 +71,14 @@ func WithinOnce(c Command) Command {
 
 // apply always fails: it is reached only if this deduplication wrapper is nested in another
 // command. Valid wrappers go through execute or importOnce.
-func (c Once) apply(*draft) (*fax.Job, error) {
+func (c Once) apply(*delta) (*fax.Job, error) {
 	return nil, fax.Errorf(fax.Invalid, "a Once command cannot be nested in another command")
 }
 
 // execute applies the wrapped command unless it was applied before. The result is stored until
 // the proposing node has received it.
 func (c Once) execute(st state, index uint64) (Result, error) {
-	d := newDraft(st, index)
+	d := newDelta(st, index)
 	void := Result{Index: index}
 	if err := c.check(); err != nil {
 		return void, refusal(&void, err)
@@ -104,7 +104,7 @@ func (c Once) execute(st state, index uint64) (Result, error) {
 	case d.fault != nil || err != nil:
 		return r, errors.Join(d.fault, err)
 	case r.Err != nil:
-		d = newDraft(st, index) // discard the rejected command's writes
+		d = newDelta(st, index) // discard the rejected command's writes
 	}
 	c.storeResult(d, p, r)
 	if d.fault != nil {
@@ -135,7 +135,7 @@ func (c Once) check() error {
 }
 
 // storeResult stores r and deletes results that can no longer be requested.
-func (c Once) storeResult(d *draft, p *proposer, r Result) {
+func (c Once) storeResult(d *delta, p *proposer, r Result) {
 	next := proposer{Run: c.Run, Low: c.Open, Index: d.index}
 	switch {
 	case p == nil:
@@ -158,7 +158,7 @@ func (c Once) storeResult(d *draft, p *proposer, r Result) {
 // maxSeq is greater than every sequence number.
 const maxSeq = 1<<64 - 1
 
-func (d *draft) dropResults(node string, below uint64) {
+func (d *delta) dropResults(node string, below uint64) {
 	prefix := node + "\x00"
 	c := d.state.cursor(inOnce)
 	for k, _ := c.Seek([]byte(prefix)); hasPrefix(k, prefix) && string(k) < prefix+number64(below); k, _ = c.Next() {
@@ -168,7 +168,7 @@ func (d *draft) dropResults(node string, below uint64) {
 
 // addProposer makes room for another node's deduplication state. At MaxProposers it evicts
 // the least recently active node.
-func (d *draft) addProposer() {
+func (d *delta) addProposer() {
 	if n := d.number(inMeta, keyProposers); n < MaxProposers {
 		d.put(inMeta, keyProposers, []byte(number64(n+1)))
 		return
@@ -195,7 +195,7 @@ func (c Once) key(seq uint64) string { return c.Node + "\x00" + number64(seq) }
 // RunOf returns a counter that increases with each start of a node, or 0 if none of its
 // commands was applied. See [Once].
 func (l *Ledger) RunOf(node string) (run uint64, err error) {
-	err = inspect(l.viewCommitted, func(d *draft) {
+	err = inspect(l.viewCommitted, func(d *delta) {
 		if p := load[proposer](d, inProposers, node); p != nil {
 			run = p.Run
 		}

@@ -31,14 +31,14 @@ type EraseFax struct {
 	Trashed bool `msgpack:"tr,omitempty"`
 }
 
-func (c EraseFax) apply(d *draft) (*fax.Job, error) {
+func (c EraseFax) apply(d *delta) (*fax.Job, error) {
 	if c.Trashed && c.outsideTrash(d) {
 		return nil, fax.Errorf(fax.Conflict, "fax %s is not in the trash", c.ID)
 	}
 	return nil, c.erase(d, func(o owner) bool { return fax.Names(c.Still, o.Name) })
 }
 
-func (c EraseFax) outsideTrash(d *draft) bool {
+func (c EraseFax) outsideTrash(d *delta) bool {
 	if !c.Received {
 		j := load[jobRecord](d, inJobs, c.ID)
 		return j != nil && j.Tray != fax.TrayTrash
@@ -61,13 +61,13 @@ type deletedRecord struct {
 	Imported bool `msgpack:"im,omitempty"` // the tombstone never expires, because an import can be repeated at any time
 }
 
-func (c DeleteFax) apply(d *draft) (*fax.Job, error) {
+func (c DeleteFax) apply(d *delta) (*fax.Job, error) {
 	return nil, c.erase(d, func(owner) bool { return true })
 }
 
 // erase deletes the fax and its comments. Of the commenters, it notifies only those that pass
 // hasAccess.
-func (c DeleteFax) erase(d *draft, hasAccess func(owner) bool) error {
+func (c DeleteFax) erase(d *delta, hasAccess func(owner) bool) error {
 	at, told, err := c.remove(d)
 	if err != nil {
 		return err
@@ -98,7 +98,7 @@ type deletionNotice struct {
 
 // remove deletes the fax's record and index entries. It returns the fax's former location and
 // the notification to send.
-func (c DeleteFax) remove(d *draft) (loc location, notice deletionNotice, err error) {
+func (c DeleteFax) remove(d *delta) (loc location, notice deletionNotice, err error) {
 	if c.Received {
 		f := load[receivedRecord](d, inReceived, c.ID)
 		if f == nil {
@@ -154,7 +154,7 @@ func (c DeleteFax) remove(d *draft) (loc location, notice deletionNotice, err er
 	return loc, notice, nil
 }
 
-func (d *draft) uncount(from location) {
+func (d *delta) uncount(from location) {
 	d.delete(inCounts, needKey(from.ref))
 	d.delete(inCounts, passedKey(from.ref))
 	for _, viewer := range d.viewers(from.ref) {
@@ -176,17 +176,17 @@ func describeDocument(doc fax.Document) string {
 
 func documentsOf(j fax.Job) []fax.Document { return append(j.Sources(), j.Fax) }
 
-// refDocuments adds delta (1 or -1) to the documents' reference counts. At 0, DocumentHashes
+// refDocuments adds change (1 or -1) to the documents' reference counts. At 0, DocumentHashes
 // no longer lists a document.
-func (d *draft) refDocuments(documents []fax.Document, delta int) {
+func (d *delta) refDocuments(documents []fax.Document, change int) {
 	named := map[string]bool{"": true}
 	for _, doc := range documents {
 		if named[doc.Hash] {
 			continue
 		}
 		named[doc.Hash] = true
-		d.count(refCountKey(doc.Hash), delta)
-		if delta > 0 {
+		d.count(refCountKey(doc.Hash), change)
+		if change > 0 {
 			d.mark(inDocs, doc.Hash)
 			d.followReferences(doc.Hash, ObjectWanted)
 		} else if d.number(inCounts, refCountKey(doc.Hash)) == 0 {
@@ -199,7 +199,7 @@ func (d *draft) refDocuments(documents []fax.Document, delta int) {
 func refCountKey(hash string) string { return "\x02\x00d" + hash }
 
 // resubmitted returns an error if id belongs to a deleted job.
-func (d *draft) resubmitted(id string, submitter owner) error {
+func (d *delta) resubmitted(id string, submitter owner) error {
 	was := load[deletedRecord](d, inDeleted, refJob+id)
 	switch {
 	case was == nil:
@@ -212,7 +212,7 @@ func (d *draft) resubmitted(id string, submitter owner) error {
 
 // recordAfterDeletion records the outcome of a call whose job was deleted. If the job never
 // existed, it returns err, the failed lookup's error.
-func (c Finish) recordAfterDeletion(d *draft, err error) error {
+func (c Finish) recordAfterDeletion(d *delta, err error) error {
 	was := load[deletedRecord](d, inDeleted, refJob+c.Job)
 	if was == nil {
 		return err
@@ -236,7 +236,7 @@ func (c Finish) recordAfterDeletion(d *draft, err error) error {
 // buildRefCounts computes the documents' reference counts for an older ledger file that
 // lacks them.
 func buildRefCounts(st state) error {
-	d := newDraft(st, 0)
+	d := newDelta(st, 0)
 	err := each(d.state, inJobs, "", func(j jobRecord) bool {
 		d.refDocuments(withReading(documentsOf(j.Job), j.Reading), 1)
 		return true

@@ -132,7 +132,7 @@ const (
 	alertInterval = day
 )
 
-func (c NoteDelivery) apply(d *draft) (*fax.Job, error) {
+func (c NoteDelivery) apply(d *delta) (*fax.Job, error) {
 	if s := d.deliveryAt(inDeliveries, deliveryKey(c.Destination, c.Number)); s != nil {
 		d.noteEvent(s, c.Outcome)
 	}
@@ -141,7 +141,7 @@ func (c NoteDelivery) apply(d *draft) (*fax.Job, error) {
 
 // retainEvent adds an ended delivery to a destination's history, which keeps the newest
 // DeliveriesKept entries.
-func (d *draft) retainEvent(destination string, e fax.Delivery) {
+func (d *delta) retainEvent(destination string, e fax.Delivery) {
 	d.putDelivery(inDelivered, deliveryKey(destination, d.nextDelivery()), e)
 	ended := d.keys(inDelivered, deliveriesOf(destination))
 	for _, old := range ended[:max(len(ended)-DeliveriesKept, 0)] {
@@ -150,7 +150,7 @@ func (d *draft) retainEvent(destination string, e fax.Delivery) {
 }
 
 // noteEvent stores the outcome of an attempt to deliver an event to its destination.
-func (d *draft) noteEvent(e *storedDelivery, c Outcome) {
+func (d *delta) noteEvent(e *storedDelivery, c Outcome) {
 	r := load[destinationRecord](d, inDestinations, e.destination())
 	if r == nil {
 		return

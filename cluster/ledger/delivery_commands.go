@@ -55,7 +55,7 @@ type (
 // MaxMoved is the maximum number of IDs in a MoveDeliveries.
 const MaxMoved = 200
 
-func (c Enqueue) apply(d *draft) (*fax.Job, error) {
+func (c Enqueue) apply(d *delta) (*fax.Job, error) {
 	if d.merging() && (d.has(inDeleted, refJob+c.Event.Fax) || d.has(inDeleted, refReceived+c.Event.Fax)) {
 		return nil, nil // deleting a fax also deletes its deliveries
 	}
@@ -63,7 +63,7 @@ func (c Enqueue) apply(d *draft) (*fax.Job, error) {
 	return nil, nil
 }
 
-func (c SettleDelivery) apply(d *draft) (*fax.Job, error) {
+func (c SettleDelivery) apply(d *delta) (*fax.Job, error) {
 	s := d.indexedDelivery(c.ID)
 	switch succeeded := c.Next == 0 && !c.Failed; {
 	case s == nil || s.Repeats != c.Repeats || s.Ended != 0:
@@ -80,7 +80,7 @@ func (c SettleDelivery) apply(d *draft) (*fax.Job, error) {
 	return nil, nil
 }
 
-func (c MoveDeliveries) apply(d *draft) (*fax.Job, error) {
+func (c MoveDeliveries) apply(d *delta) (*fax.Job, error) {
 	if c.To != "" && !d.has(inNodes, c.To) {
 		return nil, errNotFound("node", c.To)
 	}
@@ -99,7 +99,7 @@ func (c MoveDeliveries) apply(d *draft) (*fax.Job, error) {
 	return nil, nil
 }
 
-func (c RepeatDelivery) apply(d *draft) (*fax.Job, error) {
+func (c RepeatDelivery) apply(d *delta) (*fax.Job, error) {
 	s, err := d.delivery(c.ID)
 	if err != nil {
 		return nil, err
@@ -140,7 +140,7 @@ func (c RepeatDelivery) apply(d *draft) (*fax.Job, error) {
 }
 
 // targetOf returns the target of a delivery, which older records do not include.
-func (d *draft) targetOf(s *storedDelivery) fax.Target {
+func (d *delta) targetOf(s *storedDelivery) fax.Target {
 	if name := s.destination(); name != "" {
 		if r := load[destinationRecord](d, inDestinations, name); r != nil {
 			return r.target()
@@ -150,7 +150,7 @@ func (d *draft) targetOf(s *storedDelivery) fax.Target {
 }
 
 // checkRedirect returns an error unless the target can accept the delivery.
-func (d *draft) checkRedirect(s *storedDelivery, to fax.Target) error {
+func (d *delta) checkRedirect(s *storedDelivery, to fax.Target) error {
 	if err := to.Check(); err != nil {
 		return err
 	}
@@ -173,7 +173,7 @@ func (d *draft) checkRedirect(s *storedDelivery, to fax.Target) error {
 	return nil
 }
 
-func (c CancelDelivery) apply(d *draft) (*fax.Job, error) {
+func (c CancelDelivery) apply(d *delta) (*fax.Job, error) {
 	s, err := d.delivery(c.ID)
 	if err != nil {
 		return nil, err
@@ -193,7 +193,7 @@ func (c CancelDelivery) apply(d *draft) (*fax.Job, error) {
 	return nil, nil
 }
 
-func (MergeQueues) apply(d *draft) (*fax.Job, error) {
+func (MergeQueues) apply(d *delta) (*fax.Job, error) {
 	d.put(inMeta, keyMerged, []byte{1})
 	for _, p := range all[Print](d, inPrints) {
 		d.delete(inPrints, p.key())
@@ -206,13 +206,13 @@ func (MergeQueues) apply(d *draft) (*fax.Job, error) {
 
 // merged reports whether the legacy print queue has been merged into the delivery queue; see
 // [MergeQueues].
-func (d *draft) merged() bool { return d.has(inMeta, keyMerged) }
+func (d *delta) merged() bool { return d.has(inMeta, keyMerged) }
 
 // NeedsMerge reports whether the migration command [MergeQueues] is due: it has not been
 // applied, and the cluster has pending print jobs or event destinations.
 func (l *Ledger) NeedsMerge() (needed bool, err error) {
 	err = l.view(func(st state) error {
-		d := newDraft(st, 0)
+		d := newDelta(st, 0)
 		needed = !d.merged() && d.size(inPrints, "")+d.size(inDestinations, "") > 0
 		return nil
 	})

@@ -25,7 +25,7 @@ const nodeWindow = 200
 // exceeds maxOverscan*limit.
 func (l *Ledger) Deliveries(node string, limit int) (found []Delivery, err error) {
 	err = l.view(func(st state) error {
-		d := newDraft(st, 0)
+		d := newDelta(st, 0)
 		prints, err := scan[Print](st, inPrints, node+"\x00", MaxList)
 		if err != nil {
 			return err
@@ -49,7 +49,7 @@ func (l *Ledger) Deliveries(node string, limit int) (found []Delivery, err error
 // IslandEvents returns the events that this node raised without quorum and that are still to be
 // delivered to destinations, such as webhooks. limit applies as in [Ledger.Deliveries].
 func (l *Ledger) IslandEvents(limit int) (found []Delivery, err error) {
-	err = inspect(l.view, func(d *draft) {
+	err = inspect(l.view, func(d *delta) {
 		for _, r := range d.activeDestinations() {
 			for _, one := range d.readFrom(deliveriesOf(r.Name), afterTests|onIsland, limit) {
 				found = append(found, r.address(one))
@@ -62,7 +62,7 @@ func (l *Ledger) IslandEvents(limit int) (found []Delivery, err error) {
 // IsCurrent reports whether an event for a destination is still pending, with the address and secrets that it
 // was listed with. It returns false if the ledger cannot be read.
 func (l *Ledger) IsCurrent(event Delivery) bool {
-	current, err := query(l.view, func(d *draft) bool {
+	current, err := query(l.view, func(d *delta) bool {
 		return slices.ContainsFunc(d.activeDestinations(), func(r destinationRecord) bool {
 			now := r.address(event)
 			return now.Receiver() == event.Receiver() && now.Secret == event.Secret && slices.Equal(now.SealedHeader, event.SealedHeader) &&
@@ -76,7 +76,7 @@ func (l *Ledger) IsCurrent(event Delivery) bool {
 // includes "" if some deliveries have no node.
 func (l *Ledger) DeliveryNodes() (nodes []string, err error) {
 	err = l.view(func(st state) error {
-		for _, lane := range newDraft(st, 0).lanes(nodeLanes) {
+		for _, lane := range newDelta(st, 0).lanes(nodeLanes) {
 			node, _, _ := strings.Cut(lane[len(nodeLanes):], "\x00")
 			nodes = append(nodes, node)
 		}
@@ -87,7 +87,7 @@ func (l *Ledger) DeliveryNodes() (nodes []string, err error) {
 
 // lanes returns the key prefixes of the non-empty per-receiver delivery queues (lanes). It
 // returns only those that start with prefix.
-func (d *draft) lanes(prefix string) (lanes []string) {
+func (d *delta) lanes(prefix string) (lanes []string) {
 	c := d.state.cursor(inDeliveries)
 	for k, _ := c.Seek([]byte(prefix)); k != nil && hasPrefix(k, prefix); {
 		lane := string(k[:len(k)-8])
@@ -97,11 +97,11 @@ func (d *draft) lanes(prefix string) (lanes []string) {
 	return lanes
 }
 
-func (d *draft) readLane(lane string, limit int) []Delivery { return d.readFrom(lane, 0, limit) }
+func (d *delta) readLane(lane string, limit int) []Delivery { return d.readFrom(lane, 0, limit) }
 
 // readFrom returns the deliveries in one receiver's queue (lane), starting at the given
 // sequence number. limit applies as in [Ledger.Deliveries].
-func (d *draft) readFrom(lane string, first uint64, limit int) (found []Delivery) {
+func (d *delta) readFrom(lane string, first uint64, limit int) (found []Delivery) {
 	c := d.state.cursor(inDeliveries)
 	refused := map[string]bool{} // by fax id
 	k, v := c.Seek([]byte(lane + number64(first)))
@@ -147,7 +147,7 @@ func (l *Ledger) DeliveriesTo(destination string, limit int) (found []fax.Delive
 // ones, then pending ones, then the rest, newest first within each group. If a receiver has
 // more than limit pending matches, only the oldest are considered.
 func (l *Ledger) FindDeliveries(filter fax.DeliveryFilter, limit int) (found []fax.Delivery, err error) {
-	err = inspect(l.view, func(d *draft) {
+	err = inspect(l.view, func(d *delta) {
 		read := func(in bucket, prefix string, most int) {
 			c := d.state.cursor(in)
 			for k, v := c.Seek([]byte(prefix)); k != nil && hasPrefix(k, prefix) && most != 0; k, v = c.Next() {
@@ -184,7 +184,7 @@ func (l *Ledger) FindDeliveries(filter fax.DeliveryFilter, limit int) (found []f
 // destinations, such as webhooks.
 func (l *Ledger) Undelivered() (found []fax.Delivery, err error) {
 	err = l.view(func(st state) error {
-		d := newDraft(st, 0)
+		d := newDelta(st, 0)
 		if found, err = scan[fax.Delivery](st, inDelivered, failedLane, 0); err != nil {
 			return err
 		}

@@ -65,7 +65,7 @@ func lanesOf(node string) string { return nodeLanes + node + "\x00" }
 
 func faxIndexKey(e fax.Delivery) string { return byDeliveryFax + e.Event.Fax + "\x00" + e.ID }
 
-func (d *draft) putDelivery(in bucket, key string, e fax.Delivery) {
+func (d *delta) putDelivery(in bucket, key string, e fax.Delivery) {
 	d.store(in, key, e)
 	if e.Target.IsZero() {
 		return
@@ -77,7 +77,7 @@ func (d *draft) putDelivery(in bucket, key string, e fax.Delivery) {
 }
 
 // takeDelivery deletes a delivery and its index entries. It does nothing if s is nil.
-func (d *draft) takeDelivery(s *storedDelivery) {
+func (d *delta) takeDelivery(s *storedDelivery) {
 	if s == nil {
 		return
 	}
@@ -88,7 +88,7 @@ func (d *draft) takeDelivery(s *storedDelivery) {
 	}
 }
 
-func (d *draft) deliveryAt(in bucket, key string) *storedDelivery {
+func (d *delta) deliveryAt(in bucket, key string) *storedDelivery {
 	if e := load[fax.Delivery](d, in, key); e != nil {
 		return &storedDelivery{*e, in, key}
 	}
@@ -96,7 +96,7 @@ func (d *draft) deliveryAt(in bucket, key string) *storedDelivery {
 }
 
 // indexedDelivery returns the indexed delivery with the given id, or nil.
-func (d *draft) indexedDelivery(id string) *storedDelivery {
+func (d *delta) indexedDelivery(id string) *storedDelivery {
 	if p := load[deliveryPlace](d, inDeliveryIndex, byDeliveryID+id); p != nil {
 		return d.deliveryAt(p.In, string(p.Key))
 	}
@@ -105,7 +105,7 @@ func (d *draft) indexedDelivery(id string) *storedDelivery {
 
 // delivery returns the delivery with the given id. If the index lacks the id, it scans the
 // pending and ended deliveries of all destinations.
-func (d *draft) delivery(id string) (*storedDelivery, error) {
+func (d *delta) delivery(id string) (*storedDelivery, error) {
 	if s := d.indexedDelivery(id); s != nil {
 		return s, nil
 	}
@@ -138,7 +138,7 @@ func hashedID(content string) string {
 
 // enqueue queues the delivery of e to t, unless the ledger already has that delivery. The node
 // that raised the event is responsible at first. A malformed target fails only its own delivery.
-func (d *draft) enqueue(t fax.Target, e fax.Event) {
+func (d *delta) enqueue(t fax.Target, e fax.Event) {
 	one := fax.Delivery{ID: deliveryID(t, e), Event: e, Target: t, Node: cmp.Or(t.Node, d.island, e.Node)}
 	if t.Kind == KindPrinter { // the name of a queue refers to the receiving node
 		one.Node = cmp.Or(t.Node, e.Node)
@@ -155,7 +155,7 @@ func (d *draft) enqueue(t fax.Target, e fax.Event) {
 
 // queueDelivery appends e to the queue that e.Node has for e.Target. The delivery fails at once
 // if the target names an unknown node.
-func (d *draft) queueDelivery(e fax.Delivery) {
+func (d *delta) queueDelivery(e fax.Delivery) {
 	if e.Target.Node != "" && !d.has(inNodes, e.Target.Node) {
 		d.endDelivery(e, Outcome{Node: e.Event.Node, At: e.Since(), Failed: true, Text: "the cluster has no node " + e.Target.Node})
 		return
@@ -164,7 +164,7 @@ func (d *draft) queueDelivery(e fax.Delivery) {
 }
 
 // enqueueReceived queues a received fax for its targets.
-func (d *draft) enqueueReceived(f *receivedRecord, targets []fax.Target) {
+func (d *delta) enqueueReceived(f *receivedRecord, targets []fax.Target) {
 	for _, t := range targets {
 		if f.Fax.Pages > 0 || !t.NeedsPages() {
 			d.enqueue(t, f.event(fax.EventReceived, f.Node, f.At))
@@ -174,7 +174,7 @@ func (d *draft) enqueueReceived(f *receivedRecord, targets []fax.Target) {
 
 // endDelivery stores the final outcome of e and adds it to the activity record. e must not be
 // queued, and must not be an event for a configured destination (see noteEvent).
-func (d *draft) endDelivery(e fax.Delivery, o Outcome) {
+func (d *delta) endDelivery(e fax.Delivery, o Outcome) {
 	e.Tries, e.Next, e.Ended, e.Failed, e.Text = o.Tries, 0, max(o.At, 1), o.Failed, clip(o.Text, fax.MaxReason)
 	d.retainDelivery(e)
 	t := e.Target
@@ -204,7 +204,7 @@ func (d *draft) endDelivery(e fax.Delivery, o Outcome) {
 // retainDelivery adds e to the history of failed or of other ended deliveries, dropping the
 // oldest entry if that history is full. Events for configured destinations use retainEvent
 // instead.
-func (d *draft) retainDelivery(e fax.Delivery) {
+func (d *delta) retainDelivery(e fax.Delivery) {
 	lane, kept := doneLane, uint64(doneKept)
 	if e.State() == fax.DeliveryFailed {
 		lane, kept = failedLane, failedKept
@@ -219,7 +219,7 @@ func (d *draft) retainDelivery(e fax.Delivery) {
 
 // dropDeliveries deletes the deliveries of a fax, except its events for configured
 // destinations, such as webhooks.
-func (d *draft) dropDeliveries(faxID string) {
+func (d *delta) dropDeliveries(faxID string) {
 	prefix := byDeliveryFax + faxID + "\x00"
 	for _, key := range d.keys(inDeliveryIndex, prefix) {
 		d.takeDelivery(d.indexedDelivery(key[len(prefix):]))
@@ -228,7 +228,7 @@ func (d *draft) dropDeliveries(faxID string) {
 
 // releaseDeliveries offers the pending deliveries of a removed node to the other nodes. Prints
 // fail instead, because a queue of the same name at another site is another printer.
-func (d *draft) releaseDeliveries(node string, at fax.Millis) {
+func (d *delta) releaseDeliveries(node string, at fax.Millis) {
 	for _, key := range d.keys(inDeliveries, lanesOf(node)) {
 		s := d.deliveryAt(inDeliveries, key)
 		if s == nil {

@@ -133,7 +133,7 @@ func TestMoveDeliveries(t *testing.T) {
 func TestEndedDeliveriesAreBounded(t *testing.T) {
 	l := fresh(t)
 	err := l.view(func(st state) error {
-		d := newDraft(st, 0)
+		d := newDelta(st, 0)
 		for i := range doneKept + 5 {
 			d.retainDelivery(fax.Delivery{ID: fmt.Sprint(i), Target: toMail, Ended: 1})
 		}

@@ -72,7 +72,7 @@ func (r *departmentRecord) public() fax.Department {
 
 func memberKey(o owner, department string) string { return o.prefix() + fax.Fold(department) }
 
-func (c PutDepartment) apply(d *draft) (*fax.Job, error) {
+func (c PutDepartment) apply(d *delta) (*fax.Job, error) {
 	if err := fax.CheckName("department", c.Name); err != nil {
 		return nil, err
 	}
@@ -145,7 +145,7 @@ func (r *departmentRecord) describe() string {
 		list(dep.Members), list(dep.Supervisors), list(dep.Numbers), list(dep.Lines), dep.Printer)
 }
 
-func (d *draft) editMembers(r *departmentRecord, e fax.DepartmentEdit) error {
+func (d *delta) editMembers(r *departmentRecord, e fax.DepartmentEdit) error {
 	for _, name := range e.Out {
 		if i := r.indexOf(d.owner(name)); i >= 0 {
 			d.delete(inMembers, memberKey(r.People[i].Account, r.Department.Name))
@@ -178,7 +178,7 @@ func (d *draft) editMembers(r *departmentRecord, e fax.DepartmentEdit) error {
 }
 
 // editInbound changes the numbers and lines on which the department receives faxes.
-func (d *draft) editInbound(r *departmentRecord, e fax.DepartmentEdit) error {
+func (d *delta) editInbound(r *departmentRecord, e fax.DepartmentEdit) error {
 	numbers, lines := map[string]bool{}, map[string]bool{} // used by other departments
 	if len(e.Numbers)+len(e.Lines) > 0 {
 		for _, other := range all[departmentRecord](d, inDepartments) {
@@ -226,7 +226,7 @@ func (d *draft) editInbound(r *departmentRecord, e fax.DepartmentEdit) error {
 	return nil
 }
 
-func (c DropDepartment) apply(d *draft) (*fax.Job, error) {
+func (c DropDepartment) apply(d *delta) (*fax.Job, error) {
 	r := load[departmentRecord](d, inDepartments, fax.Fold(c.Name))
 	if r == nil {
 		return nil, fax.Errorf(fax.NotFound, "there is no department %.80q", c.Name)
@@ -248,7 +248,7 @@ func (c DropDepartment) apply(d *draft) (*fax.Job, error) {
 	return nil, nil
 }
 
-func (d *draft) departmentsOf(o owner) (in []*departmentRecord) {
+func (d *delta) departmentsOf(o owner) (in []*departmentRecord) {
 	if o.Born == 0 {
 		return nil
 	}
@@ -256,7 +256,7 @@ func (d *draft) departmentsOf(o owner) (in []*departmentRecord) {
 	c := d.state.cursor(inMembers)
 	for k, _ := c.Seek([]byte(prefix)); hasPrefix(k, prefix) && len(in) < fax.MaxDepartmentsOf; k, _ = c.Next() {
 		if !d.has(inMembers, string(k)) {
-			continue // deleted by this draft
+			continue // deleted by this delta
 		}
 		if r := load[departmentRecord](d, inDepartments, string(k[len(prefix):])); r != nil && r.indexOf(o) >= 0 {
 			in = append(in, r)
@@ -265,7 +265,7 @@ func (d *draft) departmentsOf(o owner) (in []*departmentRecord) {
 	return in
 }
 
-func (d *draft) leaveDepartment(r *departmentRecord, member owner) {
+func (d *delta) leaveDepartment(r *departmentRecord, member owner) {
 	i := r.indexOf(member)
 	r.People = slices.Delete(r.People, i, i+1)
 	d.delete(inMembers, memberKey(member, r.Department.Name))
@@ -275,7 +275,7 @@ func (d *draft) leaveDepartment(r *departmentRecord, member owner) {
 // lookupDepartments returns the named departments in the given order, without duplicates.
 // missing is the error for the last unknown name. A merge skips the departments that the author
 // did not see.
-func (d *draft) lookupDepartments(names []string) (found []*departmentRecord, missing error) {
+func (d *delta) lookupDepartments(names []string) (found []*departmentRecord, missing error) {
 	for _, name := range names {
 		r := load[departmentRecord](d, inDepartments, fax.Fold(name))
 		var born uint64

@@ -16,7 +16,7 @@ type pastMembership struct {
 }
 
 // joined records that an account has become a member of r.
-func (d *draft) joined(r *departmentRecord, member owner, s stamp) {
+func (d *delta) joined(r *departmentRecord, member owner, s stamp) {
 	if d.usesRevision7() {
 		d.record(s.entry("join-department", member.Name, r.Department.Name), member)
 	}
@@ -24,7 +24,7 @@ func (d *draft) joined(r *departmentRecord, member owner, s stamp) {
 
 // left records that an account is no longer a member of r, which must have been stored without it,
 // and takes from the account the faxes that it had as a member.
-func (d *draft) left(r *departmentRecord, member owner, s stamp) {
+func (d *delta) left(r *departmentRecord, member owner, s stamp) {
 	if d.usesRevision7() {
 		d.store(inPastMembers, member.prefix()+number64(r.Born), pastMembership{r.Born, max(s.at, d.retentionClock())})
 		d.record(s.entry("leave-department", member.Name, r.Department.Name))
@@ -43,7 +43,7 @@ func (d *draft) left(r *departmentRecord, member owner, s stamp) {
 }
 
 // returnOpenFaxes returns to their departments the open faxes of an account that can no longer act.
-func (d *draft) returnOpenFaxes(person owner, s stamp) {
+func (d *delta) returnOpenFaxes(person owner, s stamp) {
 	d.editFaxesOf(person, []fax.Tray{fax.TrayOpen}, func(f *receivedRecord) bool {
 		d.giveBack(f, person, fax.TurnReturned, s.at)
 		departments := d.returnsTo(f, person)
@@ -56,7 +56,7 @@ func (d *draft) returnOpenFaxes(person owner, s stamp) {
 
 // returnsTo returns the departments that take f back from a person: those of the person, if they have
 // the fax, and otherwise all that have it. It returns nil for a personal fax.
-func (d *draft) returnsTo(f *receivedRecord, person owner) []*departmentRecord {
+func (d *delta) returnsTo(f *receivedRecord, person owner) []*departmentRecord {
 	if !d.usesRevision7() {
 		return nil
 	}
@@ -69,7 +69,7 @@ func (d *draft) returnsTo(f *receivedRecord, person owner) []*departmentRecord {
 
 // returnFax takes f from a person. If that person had not finished it, it is open again for the
 // departments. The caller must store f.
-func (d *draft) returnFax(f *receivedRecord, person owner, departments []*departmentRecord, s stamp) {
+func (d *delta) returnFax(f *receivedRecord, person owner, departments []*departmentRecord, s stamp) {
 	open := f.stateIn(person) == trayState{}
 	for _, r := range departments {
 		switch {
@@ -89,7 +89,7 @@ func (d *draft) returnFax(f *receivedRecord, person owner, departments []*depart
 
 // disownCopies takes from a former member the copies of the department's faxes that it has sent on. They
 // keep the sender's name. A copy that is pending, or has failed and is open, still needs its sender.
-func (d *draft) disownCopies(r *departmentRecord, member owner) {
+func (d *delta) disownCopies(r *departmentRecord, member owner) {
 	unfinished := func(j *jobRecord) bool {
 		return !j.State.Ended() || j.State == fax.Undone && j.Tray == fax.TrayOpen && !j.Resolved()
 	}
@@ -117,7 +117,7 @@ func (d *draft) disownCopies(r *departmentRecord, member owner) {
 func (j *jobRecord) isCopy() bool { return j.Forwarded || j.Original != "" || len(j.Trail) > 0 }
 
 // wholeFax returns the jobs of the fax to several recipients that j is part of, or else j.
-func (d *draft) wholeFax(j *jobRecord) []*jobRecord {
+func (d *delta) wholeFax(j *jobRecord) []*jobRecord {
 	if j.Order != nil {
 		return d.jobsOf(j.Order.Order)
 	}

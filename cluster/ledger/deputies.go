@@ -41,7 +41,7 @@ var (
 		"%s is now the deputy of %s, and also gets the faxes that arrive during the absence.")
 )
 
-func (c SetDeputy) apply(d *draft) (*fax.Job, error) {
+func (c SetDeputy) apply(d *delta) (*fax.Job, error) {
 	a, err := d.account(c.Account)
 	if err != nil {
 		return nil, err
@@ -70,7 +70,7 @@ func (c SetDeputy) apply(d *draft) (*fax.Job, error) {
 }
 
 // coverOpenFaxes gives a deputy the open faxes that have reached the absent person since the leave began.
-func (d *draft) coverOpenFaxes(r leaveRecord, s stamp) {
+func (d *delta) coverOpenFaxes(r leaveRecord, s stamp) {
 	d.editFaxesOf(r.Who.For, []fax.Tray{fax.TrayOpen}, func(f *receivedRecord) bool {
 		if f.markOf(r.Who.For).Turn.At >= r.From && !f.isDeputy(r.Who.For.Name) && !slices.Contains(f.Deputies, r.Who) {
 			d.assignDeputies(f, []owner{r.Who.For}, s)
@@ -82,7 +82,7 @@ func (d *draft) coverOpenFaxes(r leaveRecord, s stamp) {
 // Uncovered returns, by absent person, the deputies who cannot act: their accounts are disabled or
 // removed, or they are away themselves now.
 func (l *Ledger) Uncovered(now fax.Millis) (map[string]fax.Deputy, error) {
-	return query(l.view, func(d *draft) map[string]fax.Deputy {
+	return query(l.view, func(d *delta) map[string]fax.Deputy {
 		found, a := map[string]fax.Deputy{}, d.attendance()
 		for _, r := range all[leaveRecord](d, inLeaves) {
 			own := load[leaveRecord](d, inLeaves, r.Who.Deputy.prefix())
@@ -106,7 +106,7 @@ type EndLeaves struct {
 	At   fax.Millis `msgpack:"t"`
 }
 
-func (c EndLeaves) apply(d *draft) (*fax.Job, error) {
+func (c EndLeaves) apply(d *delta) (*fax.Job, error) {
 	for _, key := range d.keys(inLeaves, "") {
 		if r := load[leaveRecord](d, inLeaves, key); r != nil && r.Until <= c.At {
 			d.endLeave(r.Who, stamp{"", c.Node, c.At})
@@ -123,10 +123,10 @@ func (l *Ledger) LeaveOver(now fax.Millis) (bool, error) {
 
 // Deputy returns the deputy of an account. It is zero if there is none, or if that account is closed.
 func (l *Ledger) Deputy(account string) (fax.Deputy, error) {
-	return query(l.view, func(d *draft) fax.Deputy { return d.deputyOf(d.owner(account)) })
+	return query(l.view, func(d *delta) fax.Deputy { return d.deputyOf(d.owner(account)) })
 }
 
-func (d *draft) deputyOf(o owner) fax.Deputy {
+func (d *delta) deputyOf(o owner) fax.Deputy {
 	r := load[leaveRecord](d, inLeaves, o.prefix())
 	if r == nil || d.attendance().absent(r.Who.Deputy) {
 		return fax.Deputy{}
@@ -134,7 +134,7 @@ func (d *draft) deputyOf(o owner) fax.Deputy {
 	return r.public()
 }
 
-func (d *draft) endLeave(who deputation, s stamp) {
+func (d *delta) endLeave(who deputation, s stamp) {
 	d.delete(inLeaves, who.For.prefix())
 	d.record(s.entry("end-deputy", who.For.Name, who.Deputy.Name), who.Deputy)
 	d.editFaxesOf(who.Deputy, trays[:], func(f *receivedRecord) bool {
@@ -150,7 +150,7 @@ func (f *receivedRecord) isDeputy(name string) bool {
 
 // assignDeputies gives f to the deputies of those new assignees who are on leave, and stores it. It
 // returns the deputies that did not have the fax.
-func (d *draft) assignDeputies(f *receivedRecord, assignees []owner, s stamp) (added []owner) {
+func (d *delta) assignDeputies(f *receivedRecord, assignees []owner, s stamp) (added []owner) {
 	for _, o := range assignees {
 		named := d.deputyOf(o)
 		if !named.Covers(s.at) || len(f.Assigned) >= fax.MaxAssign {
@@ -171,7 +171,7 @@ func (d *draft) assignDeputies(f *receivedRecord, assignees []owner, s stamp) (a
 }
 
 // dismissDeputy ends one deputation for f. It returns the deputy if that takes the fax from it.
-func (d *draft) dismissDeputy(f *receivedRecord, who deputation) []owner {
+func (d *delta) dismissDeputy(f *receivedRecord, who deputation) []owner {
 	i := slices.Index(f.Deputies, who)
 	if i < 0 {
 		return nil

@@ -18,7 +18,7 @@ func (r destinationRecord) author() string {
 }
 
 // suspended reports whether the author of a destination is no longer an enabled administrator.
-func (d *draft) suspended(r destinationRecord) bool {
+func (d *delta) suspended(r destinationRecord) bool {
 	if r.author() == "" {
 		return false
 	}
@@ -30,14 +30,14 @@ func (d *draft) suspended(r destinationRecord) bool {
 }
 
 // activeDestinations returns the destinations that are not suspended.
-func (d *draft) activeDestinations() []destinationRecord {
+func (d *delta) activeDestinations() []destinationRecord {
 	return slices.DeleteFunc(all[destinationRecord](d, inDestinations), d.suspended)
 }
 
 // OrphanedDestinations returns the suspended destinations, such as webhooks: those whose account is
 // disabled, removed or no longer an administrator.
 func (l *Ledger) OrphanedDestinations() (orphans []fax.Destination, err error) {
-	err = inspect(l.view, func(d *draft) {
+	err = inspect(l.view, func(d *delta) {
 		for _, r := range all[destinationRecord](d, inDestinations) {
 			if d.suspended(r) {
 				r.By = r.author()

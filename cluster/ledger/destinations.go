@@ -59,7 +59,7 @@ func (r destinationRecord) covers(departments []uint64) bool {
 }
 
 // departmentsOfFax returns the creation indexes of a stored fax's departments.
-func (d *draft) departmentsOfFax(id string) []uint64 {
+func (d *delta) departmentsOfFax(id string) []uint64 {
 	if f := load[receivedRecord](d, inReceived, id); f != nil {
 		return f.DepBorn
 	}
@@ -84,7 +84,7 @@ func (r destinationRecord) address(d Delivery) Delivery {
 	return d
 }
 
-func (c PutDestination) apply(d *draft) (*fax.Job, error) {
+func (c PutDestination) apply(d *delta) (*fax.Job, error) {
 	t := c.Destination
 	if err := fax.CheckName("destination", t.Name); err != nil {
 		return nil, err
@@ -129,14 +129,14 @@ func eventList(events []fax.EventKind) string {
 	return strings.Join(names, ", ")
 }
 
-func (d *draft) destination(name string) (*destinationRecord, error) {
+func (d *delta) destination(name string) (*destinationRecord, error) {
 	if r := load[destinationRecord](d, inDestinations, fax.Fold(name)); r != nil {
 		return r, nil
 	}
 	return nil, errNotFound("destination", name)
 }
 
-func (c DropDestination) apply(d *draft) (*fax.Job, error) {
+func (c DropDestination) apply(d *delta) (*fax.Job, error) {
 	r, err := d.destination(c.Name)
 	if err != nil {
 		return nil, err
@@ -151,7 +151,7 @@ func (c DropDestination) apply(d *draft) (*fax.Job, error) {
 	return nil, nil
 }
 
-func (c TestDestination) apply(d *draft) (*fax.Job, error) {
+func (c TestDestination) apply(d *delta) (*fax.Job, error) {
 	if err := checkID("test", c.ID); err != nil {
 		return nil, err
 	}
@@ -169,19 +169,19 @@ func (c TestDestination) apply(d *draft) (*fax.Job, error) {
 //
 // departments holds the creation indexes of the fax's departments. Those that the command takes it
 // from learn only of its withdrawal or deletion.
-func (d *draft) notifyDestinations(e fax.Event, departments []uint64) {
+func (d *delta) notifyDestinations(e fax.Event, departments []uint64) {
 	gone := e.Kind == fax.EventWithdrawn || e.Kind == fax.EventDeleted
 	d.notifySelected(e, func(r destinationRecord) bool {
-		return r.covers(departments) || gone && r.covers(newDraft(d.state, d.index).departmentsOfFax(e.Fax))
+		return r.covers(departments) || gone && r.covers(newDelta(d.state, d.index).departmentsOfFax(e.Fax))
 	})
 }
 
 // notifyNewDepartments reports f as received to the destinations of its departments that are not among former.
-func (d *draft) notifyNewDepartments(f *receivedRecord, former []uint64, node string, at fax.Millis) {
+func (d *delta) notifyNewDepartments(f *receivedRecord, former []uint64, node string, at fax.Millis) {
 	d.notifySelected(f.event(fax.EventReceived, node, at), func(r destinationRecord) bool { return r.covers(f.DepBorn) && !r.covers(former) })
 }
 
-func (d *draft) notifySelected(e fax.Event, selected func(destinationRecord) bool) {
+func (d *delta) notifySelected(e fax.Event, selected func(destinationRecord) bool) {
 	if d.tentative != 0 && !d.merged() {
 		return
 	}
@@ -201,7 +201,7 @@ const (
 	onIsland = 1 << 62
 )
 
-func (d *draft) deliver(r *destinationRecord, e fax.Event) {
+func (d *delta) deliver(r *destinationRecord, e fax.Event) {
 	n := d.nextDelivery()
 	if e.Kind != fax.EventTest {
 		n |= afterTests
@@ -223,7 +223,7 @@ func (d *draft) deliver(r *destinationRecord, e fax.Event) {
 	d.putDelivery(inDeliveries, key, one)
 }
 
-func (d *draft) nextDelivery() uint64 {
+func (d *delta) nextDelivery() uint64 {
 	n := d.number(inMeta, keyDeliveries) + 1
 	d.put(inMeta, keyDeliveries, []byte(number64(n)))
 	return n
@@ -235,7 +235,7 @@ func deliveryKey(destination string, n uint64) string { return deliveriesOf(dest
 
 // Destinations returns all destinations, sorted by name.
 func (l *Ledger) Destinations() (found []fax.Destination, err error) {
-	err = inspect(l.view, func(d *draft) {
+	err = inspect(l.view, func(d *delta) {
 		for _, r := range all[destinationRecord](d, inDestinations) {
 			r.Waiting, r.Suspended = d.size(inDeliveries, deliveriesOf(r.Name)), d.suspended(r)
 			found = append(found, r.Destination)

@@ -39,7 +39,7 @@ type (
 	}
 )
 
-func (c PutPlanRule) apply(d *draft) (*fax.Job, error) {
+func (c PutPlanRule) apply(d *delta) (*fax.Job, error) {
 	r := c.Rule
 	r.Older, r.Gone = false, false
 	if err := r.Check(); err != nil {
@@ -66,7 +66,7 @@ func (c PutPlanRule) apply(d *draft) (*fax.Job, error) {
 	return nil, nil
 }
 
-func (c DropPlanRule) apply(d *draft) (*fax.Job, error) {
+func (c DropPlanRule) apply(d *delta) (*fax.Job, error) {
 	rules := d.planRules()
 	at, there := findRule(rules, c.Name)
 	if !there {
@@ -78,7 +78,7 @@ func (c DropPlanRule) apply(d *draft) (*fax.Job, error) {
 	return nil, nil
 }
 
-func (c MovePlanRule) apply(d *draft) (*fax.Job, error) {
+func (c MovePlanRule) apply(d *delta) (*fax.Job, error) {
 	rules := d.planRules()
 	at, there := findRule(rules, c.Name)
 	switch {
@@ -99,7 +99,7 @@ func (c MovePlanRule) apply(d *draft) (*fax.Job, error) {
 }
 
 // checkRuleTargets returns an error if a rule names an unknown site or node.
-func (d *draft) checkRuleTargets(r *fax.PlanRule) error {
+func (d *delta) checkRuleTargets(r *fax.PlanRule) error {
 	nodes := all[fax.Node](d, inNodes)
 	for _, site := range []string{r.Site, r.Inside} {
 		if site != "" && !slices.ContainsFunc(nodes, func(n fax.Node) bool { return n.Site == site }) {
@@ -122,7 +122,7 @@ func (d *draft) checkRuleTargets(r *fax.PlanRule) error {
 	return nil
 }
 
-func (d *draft) planRules() []fax.PlanRule {
+func (d *delta) planRules() []fax.PlanRule {
 	rules := all[fax.PlanRule](d, inPlan)
 	sortPlan(rules)
 	return rules
@@ -139,7 +139,7 @@ func findRule(rules []fax.PlanRule, name string) (at int, there bool) {
 
 // storePlan renumbers the dial plan and writes the rules that moved, plus the one named
 // editedRule.
-func (d *draft) storePlan(rules []fax.PlanRule, editedRule string) {
+func (d *delta) storePlan(rules []fax.PlanRule, editedRule string) {
 	for i, r := range rules {
 		if r.Place != i+1 || r.Name == editedRule {
 			r.Place = i + 1
@@ -177,7 +177,7 @@ func (l *Ledger) BlockedNumbers() ([]fax.BlockedNumber, error) {
 	return slices.Clone(c.Blocked), nil
 }
 
-func (c BlockNumber) apply(d *draft) (*fax.Job, error) {
+func (c BlockNumber) apply(d *delta) (*fax.Job, error) {
 	b := c.Number
 	if digits := strings.TrimSuffix(b.Number, "*"); !dialable(digits) {
 		return nil, fax.Errorf(fax.Invalid, "%.80q is not a telephone number", b.Number)
@@ -197,7 +197,7 @@ func (c BlockNumber) apply(d *draft) (*fax.Job, error) {
 	return nil, nil
 }
 
-func (c UnblockNumber) apply(d *draft) (*fax.Job, error) {
+func (c UnblockNumber) apply(d *delta) (*fax.Job, error) {
 	if load[fax.BlockedNumber](d, inBlocked, c.Number) == nil {
 		return nil, fax.Errorf(fax.NotFound, "%.80q is not on the list of blocked numbers", c.Number)
 	}

@@ -13,7 +13,7 @@ type SetDirectoryNode struct {
 // provider name, so it cannot collide with the key of an account.
 func directoryNodeKey(node string) string { return externalKey("", node) }
 
-func (c SetDirectoryNode) apply(d *draft) (*fax.Job, error) {
+func (c SetDirectoryNode) apply(d *delta) (*fax.Job, error) {
 	if err := fax.CheckName("node", c.Node); err != nil {
 		return nil, err
 	}
@@ -33,7 +33,7 @@ func (c SetDirectoryNode) apply(d *draft) (*fax.Job, error) {
 func (l *Ledger) DirectoryNodes() (names []string, err error) {
 	err = l.view(func(st state) error {
 		prefix := directoryNodeKey("")
-		for _, key := range newDraft(st, 0).keys(inExternal, prefix) {
+		for _, key := range newDelta(st, 0).keys(inExternal, prefix) {
 			if name := key[len(prefix):]; st.has(inNodes, name) {
 				names = append(names, name)
 			}

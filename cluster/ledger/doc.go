@@ -2,9 +2,9 @@
 // rules, members, jobs, received faxes, events and the activity record. Package consensus
 // delivers commands to it through Raft, and package internal/storage keeps the state on disk.
 //
-// A command is a struct with an apply method, which writes to a draft, and a row in commandTable.
+// A command is a struct with an apply method, which writes to a delta, and a row in commandTable.
 // Most files hold the commands, records and queries of one subject:
-//   - Core: ledger, apply, command*, codec, draft (the buckets), state, changes, deduplication.
+//   - Core: ledger, apply, command*, codec, delta (the buckets), state, changes, deduplication.
 //   - Releases: compatibility, upgrade, format, frozen_errors, state_digest.
 //   - People: accounts, account_*, groups, departments, sessions, seats, visitors, external_*, deputies,
 //     departures, offboarding*.

@@ -43,7 +43,7 @@ const doubtPrefix = "held because it may have been sent or cancelled since "
 // Its sender finds it among the failed faxes.
 const cancelledInDoubt = "; it may have arrived earlier, so ask the recipient before you send it again"
 
-func (c HoldInDoubt) apply(d *draft) (*fax.Job, error) {
+func (c HoldInDoubt) apply(d *delta) (*fax.Job, error) {
 	reason := fmt.Sprintf("%s%s, and the record of that may be lost; resume it if it was not", doubtPrefix, c.Since.Time().UTC().Format("2006-01-02 15:04 MST"))
 	for _, id := range c.Jobs {
 		old := load[jobRecord](d, inJobs, id)
@@ -54,7 +54,7 @@ func (c HoldInDoubt) apply(d *draft) (*fax.Job, error) {
 	return nil, nil
 }
 
-func (c HoldInDoubt) hold(d *draft, old *jobRecord, reason string) {
+func (c HoldInDoubt) hold(d *delta, old *jobRecord, reason string) {
 	j := *old
 	j.Doubt, j.Updated = reason, max(c.At, old.Updated)
 	switch {
@@ -92,7 +92,7 @@ func (j *jobRecord) holdIfInDoubt(old *jobRecord) {
 	}
 }
 
-func (c MarkArrived) apply(d *draft) (*fax.Job, error) {
+func (c MarkArrived) apply(d *delta) (*fax.Job, error) {
 	old, err := d.job(c.Job)
 	if err != nil {
 		return nil, err
@@ -108,7 +108,7 @@ func (c MarkArrived) apply(d *draft) (*fax.Job, error) {
 	return &j.Job, nil
 }
 
-func (c NoteRollback) apply(d *draft) (*fax.Job, error) {
+func (c NoteRollback) apply(d *delta) (*fax.Job, error) {
 	d.put(inMeta, keyEra, []byte(number64(d.number(inMeta, keyEra)+1)))
 	d.record(fax.Activity{At: c.At, Who: c.Node, Node: c.Node, What: "recover", Object: c.Node, Detail: c.Cause})
 	return SkipEventNumbers{At: c.At}.apply(d)
@@ -132,7 +132,7 @@ type ActivityMark struct {
 // if the entry is archived or does not exist.
 func (l *Ledger) ActivityMark(seq uint64) (m ActivityMark, err error) {
 	err = l.viewCommitted(func(st state) error {
-		d := newDraft(st, 0)
+		d := newDelta(st, 0)
 		m.Seq = seq
 		if seq == 0 {
 			m.Seq = d.activityHead().seq

@@ -32,7 +32,7 @@ type (
 	}
 )
 
-func (c HandDraft) apply(d *draft) (*fax.Job, error) {
+func (c HandDraft) apply(d *delta) (*fax.Job, error) {
 	from, to, at := owner{c.Account, c.Born}, owner{c.To, c.ToBorn}, c.Draft.Updated
 	id := d.meantDraft(from, c.Draft.ID)
 	own := load[draftRecord](d, inDrafts, from.prefix()+id)
@@ -70,7 +70,7 @@ func errDraftGone() error {
 	return fax.Errorf(fax.Conflict, "the draft has been sent, discarded, handed over or taken back")
 }
 
-func (c RecallDraft) apply(d *draft) (*fax.Job, error) {
+func (c RecallDraft) apply(d *delta) (*fax.Job, error) {
 	own := load[draftRecord](d, inDrafts, owner{c.Account, c.Born}.prefix()+c.ID)
 	if own == nil || !own.Draft.Handover.Is(fax.HandoverGiven) || d.wasSent(c.ID) {
 		return nil, errDraftGone()
@@ -86,7 +86,7 @@ func (c RecallDraft) apply(d *draft) (*fax.Job, error) {
 }
 
 // counterpart returns the other version of a handed draft, or nil.
-func (d *draft) counterpart(r *draftRecord) *draftRecord {
+func (d *delta) counterpart(r *draftRecord) *draftRecord {
 	h, want := r.Draft.Handover, fax.HandoverGiven
 	if h.Is(fax.HandoverGiven) {
 		want = fax.HandoverReceived
@@ -102,7 +102,7 @@ func (d *draft) counterpart(r *draftRecord) *draftRecord {
 
 // discardFaxDraft deletes a draft. If it was handed over and has been sent, the other version is
 // deleted too. An unsent copy returns to its giver.
-func (d *draft) discardFaxDraft(key string) {
+func (d *delta) discardFaxDraft(key string) {
 	r := load[draftRecord](d, inDrafts, key)
 	if r == nil {
 		return
@@ -120,7 +120,7 @@ func (d *draft) discardFaxDraft(key string) {
 
 // sentBy reports whether a fax was submitted from the draft r. After a submission with an unknown
 // outcome, the web client appends a hyphen and a number to the ID.
-func (d *draft) sentBy(r *draftRecord) bool {
+func (d *delta) sentBy(r *draftRecord) bool {
 	return d.wasSent(r.Draft.ID) || slices.ContainsFunc(d.keys(inJobs, r.Draft.ID+"-"), func(id string) bool {
 		j := load[jobRecord](d, inJobs, id)
 		return j != nil && j.belongedTo(r.Owner)

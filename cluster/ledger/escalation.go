@@ -62,7 +62,7 @@ type escalation struct {
 	lines []string
 }
 
-func (c TellSupervisors) apply(d *draft) (*fax.Job, error) {
+func (c TellSupervisors) apply(d *delta) (*fax.Job, error) {
 	if len(c.Faxes) == 0 || len(c.Faxes) > MaxNeglected {
 		return nil, fax.Errorf(fax.Invalid, "1 to %d faxes can be escalated at once, not %d", MaxNeglected, len(c.Faxes))
 	}
@@ -122,7 +122,7 @@ func (l *escalation) text() string {
 
 // neglected returns a one-line description of a fax's problem, and an empty message for each
 // user to notify. The description is "" if the problem is resolved.
-func (d *draft) neglected(n Neglected) (line string, recipients []escalation) {
+func (d *delta) neglected(n Neglected) (line string, recipients []escalation) {
 	if n.Need == NeedReader {
 		f := load[receivedRecord](d, inReceived, n.Fax)
 		if f == nil || !d.awaitsReader(f) {
@@ -170,7 +170,7 @@ func needsSince(j *fax.Job) fax.Millis {
 // supervisors returns an empty message for each supervisor of the departments. createdAt[i] is
 // the log index at which departments[i] was created. If there are no supervisors, the messages
 // go to the administrators who have viewRight or may see all faxes.
-func (d *draft) supervisors(departments []string, createdAt []uint64, viewRight fax.Rights) (recipients []escalation) {
+func (d *delta) supervisors(departments []string, createdAt []uint64, viewRight fax.Rights) (recipients []escalation) {
 	add := func(o owner, about string) {
 		for _, l := range recipients {
 			if l.to.is(o) {
@@ -206,7 +206,7 @@ func (d *draft) supervisors(departments []string, createdAt []uint64, viewRight 
 // than horizon.
 func (l *Ledger) Neglected(cutoff, horizon fax.Millis) (found []Neglected, err error) {
 	err = l.view(func(st state) error {
-		d := newDraft(st, 0)
+		d := newDelta(st, 0)
 		open := func(n Neglected) bool {
 			return Need(d.number(inCounts, needKey(n.ref()))) != n.Need && d.number(inCounts, viewerCountKey(n.ref())) == 0
 		}
@@ -261,7 +261,7 @@ func (l *Ledger) Neglected(cutoff, horizon fax.Millis) (found []Neglected, err e
 }
 
 // appendPassedUnread adds to the result of Neglected the faxes that were given to a department.
-func (d *draft) appendPassedUnread(found []Neglected, cutoff, horizon fax.Millis) []Neglected {
+func (d *delta) appendPassedUnread(found []Neglected, cutoff, horizon fax.Millis) []Neglected {
 	prefix, c := passedKey(refReceived), d.state.cursor(inCounts)
 	for k, v := c.Seek([]byte(prefix)); hasPrefix(k, prefix) && len(found) < MaxNeglected; k, v = c.Next() {
 		n, at := Neglected{string(k[len(prefix):]), NeedReader}, fax.Millis(numberOr0(v))

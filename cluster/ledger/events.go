@@ -12,7 +12,7 @@ const EventsKept = fax.EventsKept
 
 // notify appends an event to an account's stream. It does nothing if the account no longer
 // exists.
-func (d *draft) notify(o owner, e fax.Event) {
+func (d *delta) notify(o owner, e fax.Event) {
 	key := fax.Fold(o.Name)
 	r := load[accountRecord](d, inAccounts, key)
 	if r == nil || r.Born != o.Born {
@@ -42,7 +42,7 @@ func (d *draft) notify(o owner, e fax.Event) {
 }
 
 // dropEventsUpTo deletes the events of a folded account name that are numbered up to seq.
-func (d *draft) dropEventsUpTo(key string, seq uint64) {
+func (d *delta) dropEventsUpTo(key string, seq uint64) {
 	for _, k := range d.keys(inEvents, key+"\x00") {
 		if k <= eventKey(key, seq) {
 			d.delete(inEvents, k)
@@ -50,11 +50,11 @@ func (d *draft) dropEventsUpTo(key string, seq uint64) {
 	}
 }
 
-func (d *draft) lastEvent(key string) uint64 { return d.number(inEventSeq, key) }
+func (d *delta) lastEvent(key string) uint64 { return d.number(inEventSeq, key) }
 
 // dropEvents deletes an account's events. It keeps the sequence counter, so that a later
 // account with the same name reuses no number.
-func (d *draft) dropEvents(account string) {
+func (d *delta) dropEvents(account string) {
 	key := fax.Fold(account)
 	d.dropEventsUpTo(key, d.lastEvent(key))
 }
@@ -147,7 +147,7 @@ type Message struct {
 	At   fax.Millis `msgpack:"t"`
 }
 
-func (c Message) apply(d *draft) (*fax.Job, error) {
+func (c Message) apply(d *delta) (*fax.Job, error) {
 	switch {
 	case len(c.To) > MaxTold:
 		return nil, fax.Errorf(fax.TooLarge, "a message cannot be sent to %d accounts at once; at most %d are allowed", len(c.To), MaxTold)

@@ -64,14 +64,14 @@ func externalKey(source, id string) string { return source + "\x00" + id }
 
 // externalAccount returns the account linked to the user with the given id at the identity
 // provider named by source, or nil.
-func (d *draft) externalAccount(source, id string) *accountRecord {
+func (d *delta) externalAccount(source, id string) *accountRecord {
 	if name := load[string](d, inExternal, externalKey(source, id)); name != nil {
 		return load[accountRecord](d, inAccounts, fax.Fold(*name))
 	}
 	return nil
 }
 
-func (c PutExternalAccount) apply(d *draft) (*fax.Job, error) {
+func (c PutExternalAccount) apply(d *delta) (*fax.Job, error) {
 	p := c.Person
 	if err := p.Check(); err != nil {
 		return nil, err
@@ -141,7 +141,7 @@ func (c PutExternalAccount) apply(d *draft) (*fax.Job, error) {
 
 // freeName returns the name for a new external account: base, with a numeric suffix if another
 // external account has that name.
-func (d *draft) freeName(base string) (string, error) {
+func (d *delta) freeName(base string) (string, error) {
 	for n, name := 2, base; n <= maxNamesakes+1; n, name = n+1, fmt.Sprintf("%s-%d", base, n) {
 		if err := fax.CheckName("account", name); err != nil {
 			return "", err
@@ -158,13 +158,13 @@ func (d *draft) freeName(base string) (string, error) {
 }
 
 // revokeLogins invalidates the sessions and API tokens of an account. The caller stores r.
-func (d *draft) revokeLogins(r *accountRecord) {
+func (d *delta) revokeLogins(r *accountRecord) {
 	d.dropAPITokens(r.owner())
 	d.endSessions(r)
 }
 
 // endSessions invalidates the sessions of an account. The caller stores r.
-func (d *draft) endSessions(r *accountRecord) {
+func (d *delta) endSessions(r *accountRecord) {
 	r.Account.Epoch = d.index
 	for _, s := range d.seats(r.Account.Name) {
 		d.dropSeat(s)
@@ -177,7 +177,7 @@ func (d *draft) endSessions(r *accountRecord) {
 // oldAddress is given up regardless, because it may now be another person's. The caller stores r.
 // New settings get the value undecided; see fax.MailAccount. The reasons go into the activity record
 // and must never change.
-func (d *draft) followMailAddress(r *accountRecord, oldAddress, newAddress string, undecided bool) (reason string) {
+func (d *delta) followMailAddress(r *accountRecord, oldAddress, newAddress string, undecided bool) (reason string) {
 	name := r.Account.Name
 	m := *cmp.Or(load[fax.MailAccount](d, inMailAccounts, fax.Fold(name)), r.Sync.SuspendedMail, &fax.MailAccount{Account: name, Address: oldAddress, Undecided: undecided})
 	if m.Address != oldAddress {
@@ -201,7 +201,7 @@ func (d *draft) followMailAddress(r *accountRecord, oldAddress, newAddress strin
 
 // releaseMailAddress suspends the mail settings of the leaver, if any, whose account has the
 // address of c.Person, and reports whether it did. taker is the account of c.Person.
-func (d *draft) releaseMailAddress(c PutExternalAccount, taker string) bool {
+func (d *delta) releaseMailAddress(c PutExternalAccount, taker string) bool {
 	name := load[string](d, inMailSenders, strings.ToLower(c.Person.Mail))
 	if name == nil {
 		return false
@@ -218,7 +218,7 @@ func (d *draft) releaseMailAddress(c PutExternalAccount, taker string) bool {
 }
 
 // grantGroups replaces the groups that the identity provider has added to r.
-func (d *draft) grantGroups(r *accountRecord, granted []string) {
+func (d *delta) grantGroups(r *accountRecord, granted []string) {
 	var names []string
 	for _, g := range d.groupsOf(r) {
 		if !fax.Names(r.Sync.Granted.Groups, g.Name) {
@@ -236,7 +236,7 @@ func (d *draft) grantGroups(r *accountRecord, granted []string) {
 
 // grantDepartments replaces the department memberships that the identity provider has added
 // to r.
-func (d *draft) grantDepartments(r *accountRecord, g fax.Grants, s stamp) {
+func (d *delta) grantDepartments(r *accountRecord, g fax.Grants, s stamp) {
 	me, granted, wanted := r.owner(), &r.Sync.Granted, slices.Concat(g.Supervises, g.Departments)
 	old, count := granted.Departments, len(d.departmentsOf(me))
 	granted.Departments, granted.Supervises = nil, nil
@@ -278,7 +278,7 @@ func (d *draft) grantDepartments(r *accountRecord, g fax.Grants, s stamp) {
 	}
 }
 
-func (c CachePassword) apply(d *draft) (*fax.Job, error) {
+func (c CachePassword) apply(d *delta) (*fax.Job, error) {
 	r := d.externalAccount(c.Source, c.ID)
 	if r == nil || r.Account.Disabled() {
 		return nil, errNotFound("account", c.ID)
@@ -296,7 +296,7 @@ func (c CachePassword) apply(d *draft) (*fax.Job, error) {
 
 // isLocal reports whether the named account exists, is not blocked, and no identity provider
 // manages it.
-func (d *draft) isLocal(name string) bool {
+func (d *delta) isLocal(name string) bool {
 	r := load[accountRecord](d, inAccounts, fax.Fold(name))
 	return r != nil && r.Account.External == nil && !r.Account.Blocked
 }
@@ -305,7 +305,7 @@ func (d *draft) isLocal(name string) bool {
 // provider named by source, or a NotFound error.
 func (l *Ledger) ExternalAccount(source, id string) (a fax.Account, err error) {
 	err = l.view(func(st state) error {
-		d := newDraft(st, 0)
+		d := newDelta(st, 0)
 		r := d.externalAccount(source, id)
 		if r == nil {
 			return cmp.Or(d.fault, errNotFound("account", id))
@@ -319,7 +319,7 @@ func (l *Ledger) ExternalAccount(source, id string) (a fax.Account, err error) {
 // ExternalGroups returns the provider's groups that a person was in at the last update of the
 // account's memberships, or nil if the person has no account.
 func (l *Ledger) ExternalGroups(source, id string) (groups []string, err error) {
-	err = inspect(l.view, func(d *draft) {
+	err = inspect(l.view, func(d *delta) {
 		if r := d.externalAccount(source, id); r != nil {
 			groups = r.Sync.MemberOf
 		}
@@ -339,7 +339,7 @@ type ExternalPreview struct {
 // which c would be rejected. It changes nothing.
 func (l *Ledger) PreviewExternal(c PutExternalAccount) (p ExternalPreview, err error) {
 	err = l.view(func(st state) error {
-		d := newDraft(st, ^uint64(0)) // an index that no existing account was created at
+		d := newDelta(st, ^uint64(0)) // an index that no existing account was created at
 		if _, err := c.apply(d); err != nil || d.fault != nil {
 			return cmp.Or(d.fault, err)
 		}

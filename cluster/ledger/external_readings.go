@@ -42,13 +42,13 @@ func skippedKey(source, id string) string  { return skippedPrefix + externalKey(
 
 const skippedPrefix = "\x02"
 
-func (d *draft) readings(source, id string) Readings {
+func (d *delta) readings(source, id string) Readings {
 	return *cmp.Or(load[Readings](d, inExternal, readingsKey(source, id)), &Readings{})
 }
 
 // putReadings stores the readings of p. It fails if the stored ones have changed since the
 // proposer compared them with the directory.
-func (d *draft) putReadings(p fax.External, next Readings) error {
+func (d *delta) putReadings(p fax.External, next Readings) error {
 	old := d.readings(p.Source, p.ID)
 	if next.Serial != old.Serial {
 		return fax.Errorf(fax.Conflict, "the account of %q has just been changed; retry", p.Login)
@@ -60,7 +60,7 @@ func (d *draft) putReadings(p fax.External, next Readings) error {
 	return nil
 }
 
-func (d *draft) externalPerson(source, id string) ExternalPerson {
+func (d *delta) externalPerson(source, id string) ExternalPerson {
 	p := ExternalPerson{Readings: d.readings(source, id)}
 	if r := d.externalAccount(source, id); r != nil {
 		p.Account, p.Person, p.PasswordVersion, p.MemberOf = r.Account.Name, *r.Account.External, r.Sync.PasswordVersion, r.Sync.MemberOf
@@ -72,13 +72,13 @@ func (d *draft) externalPerson(source, id string) ExternalPerson {
 // ExternalPerson returns the data about the person with the given id at the identity provider
 // named by source. It is zero for an unknown person.
 func (l *Ledger) ExternalPerson(source, id string) (p ExternalPerson, err error) {
-	return query(l.view, func(d *draft) ExternalPerson { return d.externalPerson(source, id) })
+	return query(l.view, func(d *delta) ExternalPerson { return d.externalPerson(source, id) })
 }
 
 // ExternalPeople returns, by ID, the people from source who have an account or readings.
 func (l *Ledger) ExternalPeople(source string) (people map[string]ExternalPerson, err error) {
 	people = map[string]ExternalPerson{}
-	err = inspect(l.view, func(d *draft) {
+	err = inspect(l.view, func(d *delta) {
 		for _, prefix := range []string{externalKey(source, ""), readingsKey(source, "")} {
 			for _, key := range d.keys(inExternal, prefix) {
 				id := key[len(prefix):]
@@ -99,7 +99,7 @@ type SkippedMember struct {
 }
 
 // missingGrants returns the groups and departments in g that r is not a member of.
-func (d *draft) missingGrants(r *accountRecord, g fax.Grants) (missing fax.Grants) {
+func (d *delta) missingGrants(r *accountRecord, g fax.Grants) (missing fax.Grants) {
 	groups := d.groupsOf(r)
 	for _, name := range g.Groups {
 		if !slices.ContainsFunc(groups, func(in fax.Group) bool { return fax.Fold(in.Name) == fax.Fold(name) }) {
@@ -115,7 +115,7 @@ func (d *draft) missingGrants(r *accountRecord, g fax.Grants) (missing fax.Grant
 }
 
 // noteSkipped records which of the memberships in g the account lacks.
-func (d *draft) noteSkipped(r *accountRecord, g fax.Grants) {
+func (d *delta) noteSkipped(r *accountRecord, g fax.Grants) {
 	key := skippedKey(r.Account.External.Source, r.Account.External.ID)
 	old, next := cmp.Or(load[SkippedMember](d, inExternal, key), &SkippedMember{}), d.missingGrants(r, g)
 	switch {
@@ -129,7 +129,7 @@ func (d *draft) noteSkipped(r *accountRecord, g fax.Grants) {
 
 // SkippedMembers returns the enabled external accounts that lack a granted membership.
 func (l *Ledger) SkippedMembers() (skipped []SkippedMember, err error) {
-	err = inspect(l.view, func(d *draft) {
+	err = inspect(l.view, func(d *delta) {
 		for _, key := range d.keys(inExternal, skippedPrefix) {
 			s := cmp.Or(load[SkippedMember](d, inExternal, key), &SkippedMember{})
 			r := load[accountRecord](d, inAccounts, fax.Fold(s.Account))

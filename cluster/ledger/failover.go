@@ -28,7 +28,7 @@ type Answer struct {
 	At   fax.Millis `msgpack:"t"`
 }
 
-func (c Answer) apply(d *draft) (*fax.Job, error) {
+func (c Answer) apply(d *delta) (*fax.Job, error) {
 	if err := fax.CheckName("node", c.Node); err != nil {
 		return nil, err
 	}
@@ -45,7 +45,7 @@ func (c Answer) apply(d *draft) (*fax.Job, error) {
 
 // answered records that node has reported whether it sent the job's fax, so the job no longer
 // waits for that node.
-func (d *draft) answered(old *jobRecord, node string, at fax.Millis, detail string) {
+func (d *delta) answered(old *jobRecord, node string, at fax.Millis, detail string) {
 	j := *old
 	j.Asked = slices.DeleteFunc(slices.Clone(old.Asked), func(name string) bool { return name == node })
 	j.Updated = max(at, old.Updated)
@@ -68,7 +68,7 @@ func askedText(asked []string) string {
 }
 
 // askedOf filters a list of node names, dropping duplicates and non-members.
-func (d *draft) askedOf(names []string) (members []string) {
+func (d *delta) askedOf(names []string) (members []string) {
 	for _, name := range names {
 		if !slices.Contains(members, name) && d.has(inNodes, name) {
 			members = append(members, name)
@@ -80,7 +80,7 @@ func (d *draft) askedOf(names []string) (members []string) {
 // adopt handles a fax that a client submitted both to a node without quorum and to the rest of
 // the cluster. It reserves the cluster's waiting job for that node, so that the node's
 // commands for the job take effect when imported.
-func (d *draft) adopt(old *jobRecord, c Submit) *jobRecord {
+func (d *delta) adopt(old *jobRecord, c Submit) *jobRecord {
 	mine := d.island != "" && c.Job.Alone == d.island && slices.Contains(old.Asked, d.island)
 	if !mine || old.Alone != "" || old.Tries > 0 || old.State != fax.Queued && old.State != fax.Held {
 		return old
@@ -93,12 +93,12 @@ func (d *draft) adopt(old *jobRecord, c Submit) *jobRecord {
 
 // adopted reports whether j is reserved for the node whose commands are being imported,
 // because a client had also submitted the fax there.
-func (d *draft) adopted(j *jobRecord) bool {
+func (d *delta) adopted(j *jobRecord) bool {
 	return d.island != "" && j.Alone == d.island && slices.Contains(j.Asked, d.island)
 }
 
 // checkDialable returns an error if j must wait because another node may have sent it.
-func (d *draft) checkDialable(j *jobRecord) error {
+func (d *delta) checkDialable(j *jobRecord) error {
 	if len(j.Asked) == 0 || d.adopted(j) {
 		return nil
 	}
@@ -106,7 +106,7 @@ func (d *draft) checkDialable(j *jobRecord) error {
 }
 
 // anyway queues a job even though another node may be sending it.
-func (c Direct) anyway(d *draft, old *jobRecord) (*fax.Job, error) {
+func (c Direct) anyway(d *delta, old *jobRecord) (*fax.Job, error) {
 	switch {
 	case c.State != fax.Queued:
 		return &old.Job, fax.RewordedErrorf(fax.Invalid, "the option \"anyway\" can be used only to resume a job, not to change its state to %.20q", c.State)
@@ -130,7 +130,7 @@ func (c Direct) anyway(d *draft, old *jobRecord) (*fax.Job, error) {
 
 // indexAsked updates the index of jobs that wait for another node to report whether it sent
 // them.
-func (d *draft) indexAsked(old, j *jobRecord) {
+func (d *delta) indexAsked(old, j *jobRecord) {
 	if old != nil {
 		for _, node := range old.Asked {
 			if !slices.Contains(j.Asked, node) {
@@ -145,7 +145,7 @@ func (d *draft) indexAsked(old, j *jobRecord) {
 
 // stopWaitingFor makes all jobs stop waiting for a removed node to report whether it sent
 // them.
-func (d *draft) stopWaitingFor(node string, at fax.Millis) {
+func (d *delta) stopWaitingFor(node string, at fax.Millis) {
 	c := d.state.cursor(inAsked)
 	prefix := aloneKey(node, "")
 	for k, _ := c.Seek([]byte(prefix)); hasPrefix(k, prefix); k, _ = c.Next() {
@@ -173,7 +173,7 @@ func (l *Ledger) Asked(node string) (jobs []string, err error) {
 // holdPossiblySent puts on hold the jobs that a removed node may have sent without
 // reporting it, so that they are not sent twice. These are the jobs reserved for the node
 // or first submitted to it.
-func (d *draft) holdPossiblySent(node, by string, at fax.Millis) {
+func (d *delta) holdPossiblySent(node, by string, at fax.Millis) {
 	for _, in := range []bucket{inAlone, inAsked} {
 		c := d.state.cursor(in)
 		prefix := aloneKey(node, "")

@@ -56,7 +56,7 @@ func (r *draftRecord) documents() (all []fax.Document) {
 	return all
 }
 
-func (c PutDraft) apply(d *draft) (*fax.Job, error) {
+func (c PutDraft) apply(d *delta) (*fax.Job, error) {
 	account, err := d.account(c.Account)
 	if err != nil || account.Born != c.Born {
 		return nil, errNotFound("account", c.Account)
@@ -93,13 +93,13 @@ func ErrDraftChanged() error {
 	return fax.Errorf(fax.Conflict, "the draft was changed in another window")
 }
 
-func (c DropDraft) apply(d *draft) (*fax.Job, error) {
+func (c DropDraft) apply(d *delta) (*fax.Job, error) {
 	d.discardFaxDraft(owner{Name: c.Account, Born: c.Born}.prefix() + c.ID)
 	return nil, nil
 }
 
 // storeFaxDraft creates or replaces a draft.
-func (d *draft) storeFaxDraft(r draftRecord) {
+func (d *delta) storeFaxDraft(r draftRecord) {
 	d.refDocuments(r.documents(), 1)
 	d.dropFaxDraft(r.key())
 	d.store(inDrafts, r.key(), r)
@@ -108,7 +108,7 @@ func (d *draft) storeFaxDraft(r draftRecord) {
 	}
 }
 
-func (d *draft) dropFaxDraft(key string) {
+func (d *delta) dropFaxDraft(key string) {
 	if r := load[draftRecord](d, inDrafts, key); r != nil {
 		d.refDocuments(r.documents(), -1)
 		d.delete(inDrafts, key)
@@ -119,7 +119,7 @@ func (d *draft) dropFaxDraft(key string) {
 }
 
 // dropDraftsAndPrinter deletes the drafts, the printer secret and the signature of an account.
-func (d *draft) dropDraftsAndPrinter(o owner) {
+func (d *delta) dropDraftsAndPrinter(o owner) {
 	for _, key := range d.keys(inDrafts, o.prefix()) {
 		d.discardFaxDraft(key)
 	}
@@ -160,7 +160,7 @@ func printerSecretKey(secret string) string {
 	return "s" + string(sum[:])
 }
 
-func (c SetPrinterSecret) apply(d *draft) (*fax.Job, error) {
+func (c SetPrinterSecret) apply(d *delta) (*fax.Job, error) {
 	r, err := d.account(c.Account)
 	switch {
 	case err != nil:
@@ -180,7 +180,7 @@ func (c SetPrinterSecret) apply(d *draft) (*fax.Job, error) {
 	return nil, nil
 }
 
-func (d *draft) dropPrinterSecret(account string) {
+func (d *delta) dropPrinterSecret(account string) {
 	if secret := load[string](d, inPrinters, printerOwnerKey(account)); secret != nil {
 		d.delete(inPrinters, printerSecretKey(*secret))
 		d.delete(inPrinters, printerOwnerKey(account))

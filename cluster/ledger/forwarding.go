@@ -32,7 +32,7 @@ type pastForward struct {
 }
 
 // forwarder returns the stored name of an account, if the account may send forwarded faxes.
-func (d *draft) forwarder(account string) (string, error) {
+func (d *delta) forwarder(account string) (string, error) {
 	r := load[accountRecord](d, inAccounts, fax.Fold(account))
 	switch {
 	case r == nil:
@@ -45,7 +45,7 @@ func (d *draft) forwarder(account string) (string, error) {
 
 // forward submits one job with the pages of f for each request. A request that fails is recorded
 // and does not affect the received fax.
-func (d *draft) forward(f *receivedRecord, requests []fax.Forward, node string, at fax.Millis) {
+func (d *delta) forward(f *receivedRecord, requests []fax.Forward, node string, at fax.Millis) {
 	if f.Fax.Pages == 0 {
 		return
 	}
@@ -57,7 +57,7 @@ func (d *draft) forward(f *receivedRecord, requests []fax.Forward, node string, 
 	}
 }
 
-func (d *draft) submitForward(f *receivedRecord, w fax.Forward, node string, at fax.Millis) error {
+func (d *delta) submitForward(f *receivedRecord, w fax.Forward, node string, at fax.Millis) error {
 	account, err := d.forwarder(w.Account)
 	if !d.saw("forwarder", d.owner(w.Account).prefix(), account) {
 		d.conflict(fax.ConflictAccount, f.ID, w.Account).Action = "forward"
@@ -111,7 +111,7 @@ func (d *draft) submitForward(f *receivedRecord, w fax.Forward, node string, at 
 
 // countSimilar adds f to the history of forwards to number, and returns how many similar faxes
 // were forwarded there recently.
-func (d *draft) countSimilar(f *receivedRecord, number string, at fax.Millis) (similar int) {
+func (d *delta) countSimilar(f *receivedRecord, number string, at fax.Millis) (similar int) {
 	var h forwardHistory
 	if stored := load[forwardHistory](d, inForwards, number); stored != nil {
 		h = *stored

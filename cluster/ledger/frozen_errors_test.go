@@ -24,7 +24,7 @@ import (
 // Every error format that an import of release 0.3 can reach is stored as it was released. The test reads
 // the source, so it also finds errors that no test provokes.
 func TestFrozenFormats(t *testing.T) {
-	roots := []string{"draft.importEncoded"}
+	roots := []string{"delta.importEncoded"}
 	for _, c := range emptyCommands() {
 		if islandRuleOf(c) >= anywhere && commandNumber(c) <= lastOfRevision3 {
 			roots = append(roots, reflect.TypeOf(c).Name()+".apply")
@@ -38,7 +38,7 @@ func TestFrozenFormats(t *testing.T) {
 
 // Only the places that TestFrozenFormats covers may turn an error into a stored text.
 func TestNoOtherErrorIsStored(t *testing.T) {
-	allowed := []string{"draft.forward", "importRefusal", "storedText", "applyOne"} // applyOne only returns the text
+	allowed := []string{"delta.forward", "importRefusal", "storedText", "applyOne"} // applyOne only returns the text
 	paths, _ := filepath.Glob("*.go")
 	for _, path := range paths {
 		f, err := parser.ParseFile(token.NewFileSet(), path, nil, 0)
@@ -50,7 +50,7 @@ func TestNoOtherErrorIsStored(t *testing.T) {
 			if !ok || strings.HasSuffix(path, "_test.go") || slices.Contains(allowed, nameOf(fn)) {
 				continue
 			}
-			applies := strings.Contains(types.ExprString(fn.Type), "*draft") || strings.HasPrefix(nameOf(fn), "draft.")
+			applies := strings.Contains(types.ExprString(fn.Type), "*delta") || strings.HasPrefix(nameOf(fn), "delta.")
 			ast.Inspect(fn, func(n ast.Node) bool {
 				if call, ok := n.(*ast.CallExpr); ok && applies {
 					if name := types.ExprString(call.Fun); name == "storedText" || strings.HasSuffix(name, ".Error") {

@@ -103,7 +103,7 @@ func textsOfCommands(t *testing.T) (texts []string) {
 						}
 					}
 				case *ast.FuncDecl:
-					if n.Name.Name == "apply" && strings.Contains(types.ExprString(n.Type), "*draft") {
+					if n.Name.Name == "apply" && strings.Contains(types.ExprString(n.Type), "*delta") {
 						queue = append(queue, n)
 					} else if n.Name.Name != "damaged" && n.Name.Name != "storedText" { // these format errors
 						unvisited[n.Name.Pos()] = n

@@ -11,7 +11,7 @@ type SetFullName struct {
 	At       fax.Millis `msgpack:"t"`
 }
 
-func (c SetFullName) apply(d *draft) (*fax.Job, error) {
+func (c SetFullName) apply(d *delta) (*fax.Job, error) {
 	if err := fax.CheckFullName(c.FullName); err != nil {
 		return nil, err
 	}

@@ -53,7 +53,7 @@ type groupRef struct {
 	Born uint64 `msgpack:"b"` // 0 for a built-in group
 }
 
-func (c PutGroup) apply(d *draft) (*fax.Job, error) {
+func (c PutGroup) apply(d *delta) (*fax.Job, error) {
 	g := c.Group
 	if err := fax.CheckName("group", g.Name); err != nil {
 		return nil, err
@@ -101,7 +101,7 @@ func (c PutGroup) apply(d *draft) (*fax.Job, error) {
 	return nil, nil
 }
 
-func (c DropGroup) apply(d *draft) (*fax.Job, error) {
+func (c DropGroup) apply(d *delta) (*fax.Job, error) {
 	if _, ok := fax.StandingGroup(c.Name); ok {
 		return nil, fax.Errorf(fax.Conflict, "group %q is built in and cannot be removed", c.Name)
 	}
@@ -117,7 +117,7 @@ func (c DropGroup) apply(d *draft) (*fax.Job, error) {
 	return nil, nil
 }
 
-func (c SetGroups) apply(d *draft) (*fax.Job, error) {
+func (c SetGroups) apply(d *delta) (*fax.Job, error) {
 	r, err := d.account(c.Name)
 	if err != nil {
 		return nil, err
@@ -143,7 +143,7 @@ func (c SetGroups) apply(d *draft) (*fax.Job, error) {
 	return nil, nil
 }
 
-func (d *draft) groupRefs(names []string) (refs []groupRef, err error) {
+func (d *delta) groupRefs(names []string) (refs []groupRef, err error) {
 	if len(names) > fax.MaxGroupsOf {
 		return nil, fax.Errorf(fax.TooLarge, "an account cannot be in %d groups; at most %d are allowed", len(names), fax.MaxGroupsOf)
 	}
@@ -163,7 +163,7 @@ func (d *draft) groupRefs(names []string) (refs []groupRef, err error) {
 }
 
 // group returns the referenced group, or nil if it was deleted.
-func (d *draft) group(ref groupRef) *groupRecord {
+func (d *delta) group(ref groupRef) *groupRecord {
 	if ref.Born == 0 {
 		if g, ok := fax.StandingGroup(ref.Name); ok {
 			return &groupRecord{Group: g}
@@ -176,7 +176,7 @@ func (d *draft) group(ref groupRef) *groupRecord {
 	return nil
 }
 
-func (d *draft) groupsOf(r *accountRecord) (groups []fax.Group) {
+func (d *delta) groupsOf(r *accountRecord) (groups []fax.Group) {
 	for _, ref := range r.Groups {
 		if g := d.group(ref); g != nil {
 			groups = append(groups, g.Group)
@@ -197,7 +197,7 @@ func listOfGroups(groups []fax.Group) string {
 }
 
 // rights returns the union of an account's own rights and those of its groups.
-func (d *draft) rights(r *accountRecord) fax.Rights {
+func (d *delta) rights(r *accountRecord) fax.Rights {
 	rights := r.Account.Rights
 	for _, g := range d.groupsOf(r) {
 		rights |= g.Rights
@@ -207,7 +207,7 @@ func (d *draft) rights(r *accountRecord) fax.Rights {
 
 // keepAdministrator returns an error if giving the named account newRights would demote the
 // last local administrator, who must be able to log in while an identity provider is down.
-func (d *draft) keepAdministrator(oldRights, newRights fax.Rights, name string) error {
+func (d *delta) keepAdministrator(oldRights, newRights fax.Rights, name string) error {
 	if !oldRights.Has(fax.MayAdminister) || newRights.Has(fax.MayAdminister) || !d.isLocal(name) {
 		return nil
 	}
@@ -221,7 +221,7 @@ func (d *draft) keepAdministrator(oldRights, newRights fax.Rights, name string) 
 
 // keepAdministratorWithout returns an error if giving a group newRights would leave no
 // local administrator. An empty group can always be changed.
-func (d *draft) keepAdministratorWithout(old groupRecord, newRights fax.Rights, name string) error {
+func (d *delta) keepAdministratorWithout(old groupRecord, newRights fax.Rights, name string) error {
 	if !old.Group.Rights.Has(fax.MayAdminister) || newRights.Has(fax.MayAdminister) {
 		return nil
 	}
@@ -246,7 +246,7 @@ func noAdministrator(name string) error {
 
 // publicAccount returns the account with its groups, effective rights and password status
 // filled in.
-func (d *draft) publicAccount(r *accountRecord) fax.Account {
+func (d *delta) publicAccount(r *accountRecord) fax.Account {
 	a := r.account()
 	a.PasswordSet, a.MustChange = r.Password.Set, r.Password.Must
 	a.Own, a.Rights = r.Account.Rights, d.rights(r)

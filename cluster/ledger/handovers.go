@@ -28,7 +28,7 @@ func (a attendance) handedOver(f *receivedRecord, o owner) bool {
 }
 
 // handOver makes f, which c has just assigned, the turn of colleagues. old is the record before c.
-func (c PassFax) handOver(d *draft, f, old *receivedRecord, colleagues []owner) {
+func (c PassFax) handOver(d *delta, f, old *receivedRecord, colleagues []owner) {
 	giver, s := d.actor(actionOf(c).account()), stamp{c.By, c.Node, c.At}
 	colleagues = slices.DeleteFunc(colleagues, func(o owner) bool { return o.is(giver) || !f.isFor(o) })
 	if len(colleagues) == 0 {
@@ -61,7 +61,7 @@ func (c PassFax) handOver(d *draft, f, old *receivedRecord, colleagues []owner) 
 
 // cabinetsToHand returns those of the giver's cabinets that have f open and do not already wait because
 // of somebody else's handover.
-func (d *draft) cabinetsToHand(f *receivedRecord, giver owner) []owner {
+func (d *delta) cabinetsToHand(f *receivedRecord, giver owner) []owner {
 	a, cabinets := d.attendance(), []owner{giver}
 	for _, r := range d.departmentsOf(giver) {
 		cabinets = append(cabinets, r.owner())
@@ -74,7 +74,7 @@ func (d *draft) cabinetsToHand(f *receivedRecord, giver owner) []owner {
 }
 
 // present makes f open and unread for assignees and their deputies, stores it, and returns all of them.
-func (d *draft) present(f *receivedRecord, assignees []owner, s stamp) (all []owner) {
+func (d *delta) present(f *receivedRecord, assignees []owner, s stamp) (all []owner) {
 	uncovered := slices.DeleteFunc(slices.Clone(assignees), func(o owner) bool {
 		return slices.ContainsFunc(f.Deputies, func(x deputation) bool { return x.For.is(o) })
 	})
@@ -92,14 +92,14 @@ func (d *draft) present(f *receivedRecord, assignees []owner, s stamp) (all []ow
 }
 
 // storeTurns is storeMoved for a change of turns, which the lists of all recipients show.
-func (d *draft) storeTurns(f *receivedRecord, before location) {
+func (d *delta) storeTurns(f *receivedRecord, before location) {
 	d.storeMoved(f, before)
 	for _, o := range f.recipients() {
 		d.state.seen.note(inCounts, []byte(countKey(o, fax.Received)), nil)
 	}
 }
 
-func (d *draft) markUnread(f *receivedRecord, accounts []owner) {
+func (d *delta) markUnread(f *receivedRecord, accounts []owner) {
 	for _, o := range accounts {
 		if d.has(inSeen, seenKey(o.prefix(), refReceived+f.ID)) {
 			d.setSeen(f.location(), o.prefix(), false)
@@ -109,7 +109,7 @@ func (d *draft) markUnread(f *receivedRecord, accounts []owner) {
 
 // bringBack returns the fax id to those who handed it to colleague, or to an account that colleague covers.
 // It returns the accounts that have got the fax.
-func (d *draft) bringBack(id string, colleague owner, reason fax.TurnReason, s stamp) (told []owner) {
+func (d *delta) bringBack(id string, colleague owner, reason fax.TurnReason, s stamp) (told []owner) {
 	f := load[receivedRecord](d, inReceived, id)
 	if f == nil || f.stateIn(owner{}).Trash {
 		return nil
@@ -142,7 +142,7 @@ func (d *draft) bringBack(id string, colleague owner, reason fax.TurnReason, s s
 
 // giveBack ends the wait of those who handed f to colleague, or to an account that colleague covers, so that
 // it is new in their inboxes. Unlike bringBack, it opens no cabinet. f must be as stored.
-func (d *draft) giveBack(f *receivedRecord, colleague owner, reason fax.TurnReason, at fax.Millis) {
+func (d *delta) giveBack(f *receivedRecord, colleague owner, reason fax.TurnReason, at fax.Millis) {
 	for _, h := range f.Handovers {
 		waiting := slices.DeleteFunc(slices.Clone(h.Cabinets), func(o owner) bool { return !h.suspends(f, o) })
 		if len(waiting) == 0 || h.From.is(colleague) || !f.actsFor(colleague, h.To) {
@@ -156,7 +156,7 @@ func (d *draft) giveBack(f *receivedRecord, colleague owner, reason fax.TurnReas
 
 // returnUnfinished gives back a handed fax that the author of c discards, or finishes with the answer of a
 // further colleague.
-func (c MoveFaxes) returnUnfinished(d *draft, f *receivedRecord) {
+func (c MoveFaxes) returnUnfinished(d *delta, f *receivedRecord) {
 	if len(f.Handovers) == 0 || c.NotOwn {
 		return
 	}
@@ -172,7 +172,7 @@ func (c MoveFaxes) returnUnfinished(d *draft, f *receivedRecord) {
 
 // readmit assigns f to the account that handed it over, and returns that account. It returns nil if the
 // account is absent or no longer sees the fax. Like taking, this adds no rights.
-func (d *draft) readmit(f *receivedRecord, giver owner, s stamp) []owner {
+func (d *delta) readmit(f *receivedRecord, giver owner, s stamp) []owner {
 	r := load[accountRecord](d, inAccounts, fax.Fold(giver.Name))
 	switch {
 	case d.attendance().absent(giver):
@@ -194,7 +194,7 @@ func (d *draft) readmit(f *receivedRecord, giver owner, s stamp) []owner {
 
 // followReply reopens the handed fax to which j is a reply, if j has just ended without arriving. A failure
 // is the giver's turn. A prepared reply that was stopped is the colleague's turn again. old may be nil.
-func (d *draft) followReply(old, j *jobRecord) {
+func (d *delta) followReply(old, j *jobRecord) {
 	if j.repliesTo() == "" || j.State.Drawer() != fax.Failed || old != nil && old.State == j.State {
 		return
 	}
@@ -245,7 +245,7 @@ type RecallFax struct {
 	Colleagues  []string `msgpack:"c"`
 }
 
-func (c RecallFax) apply(d *draft) (*fax.Job, error) {
+func (c RecallFax) apply(d *delta) (*fax.Job, error) {
 	f := load[receivedRecord](d, inReceived, c.ID)
 	if f == nil {
 		return nil, fax.Errorf(fax.NotFound, "there is no received fax %.80q", c.ID)

@@ -29,7 +29,7 @@ var (
 	passwordReset = fax.DeclareMessage("password-reset", "The password of your account %s was reset. If you did not ask for that, contact your administrator.")
 )
 
-func (c SetHelpdesk) apply(d *draft) (*fax.Job, error) {
+func (c SetHelpdesk) apply(d *delta) (*fax.Job, error) {
 	r, err := d.account(c.Name)
 	if err != nil {
 		return nil, err
@@ -55,7 +55,7 @@ func (c SetHelpdesk) apply(d *draft) (*fax.Job, error) {
 }
 
 // managedDepartments returns the names of the departments in r.Manages that still exist.
-func (d *draft) managedDepartments(r *accountRecord) (names []string) {
+func (d *delta) managedDepartments(r *accountRecord) (names []string) {
 	for _, ref := range r.Manages {
 		if dep := load[departmentRecord](d, inDepartments, fax.Fold(ref.Name)); dep != nil && dep.Born == ref.Born {
 			names = append(names, dep.Department.Name)
@@ -64,7 +64,7 @@ func (d *draft) managedDepartments(r *accountRecord) (names []string) {
 	return names
 }
 
-func (c AddMember) apply(d *draft) (*fax.Job, error) {
+func (c AddMember) apply(d *delta) (*fax.Job, error) {
 	departments, err := d.lookupDepartments(c.Departments)
 	if err != nil {
 		return nil, err
@@ -88,7 +88,7 @@ func (c AddMember) apply(d *draft) (*fax.Job, error) {
 }
 
 // overseers returns the supervisors of a department, or the administrators if it has none.
-func (d *draft) overseers(dep *departmentRecord) []owner {
+func (d *delta) overseers(dep *departmentRecord) []owner {
 	if supervisors, _ := d.lookupAccounts(dep.public().Supervisors); len(supervisors) > 0 {
 		return supervisors
 	}
@@ -97,7 +97,7 @@ func (d *draft) overseers(dep *departmentRecord) []owner {
 
 // alert sends a message about access to an account's person. It is also mailed, whatever topics the
 // person has subscribed to.
-func (d *draft) alert(to owner, text *fax.Message, by, node string, at fax.Millis) {
+func (d *delta) alert(to owner, text *fax.Message, by, node string, at fax.Millis) {
 	e := fax.Event{Kind: fax.EventMessage, Account: to.Name, Node: node, At: at, By: clip(by, fax.MaxName), Text: text.String()}
 	d.notify(to, e)
 	r, m := load[accountRecord](d, inAccounts, fax.Fold(to.Name)), load[fax.MailAccount](d, inMailAccounts, fax.Fold(to.Name))

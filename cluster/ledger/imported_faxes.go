@@ -22,7 +22,7 @@ type ImportFax struct {
 	At       fax.Millis       `msgpack:"t"`
 }
 
-func (c ImportFax) apply(d *draft) (*fax.Job, error) {
+func (c ImportFax) apply(d *delta) (*fax.Job, error) {
 	u, pages := Unread{Lane: LaneExisting, Since: c.At}, fax.Document{}
 	switch f, j := c.Received, c.Job; {
 	case f != nil && f.Imported != "" && f.At > 0:
@@ -62,7 +62,7 @@ func (c ImportFax) apply(d *draft) (*fax.Job, error) {
 }
 
 // storeReceived stores c.Received and returns its description for the activity record.
-func (c ImportFax) storeReceived(d *draft) string {
+func (c ImportFax) storeReceived(d *delta) string {
 	f := &receivedRecord{ReceivedFax: *c.Received}
 	accounts, _ := d.lookupAccounts(f.Assigned)
 	departments, _ := d.lookupDepartments(f.Departments)
@@ -80,7 +80,7 @@ func (c ImportFax) storeReceived(d *draft) string {
 }
 
 // storeJob stores c.Job and returns its description for the activity record.
-func (c ImportFax) storeJob(d *draft) string {
+func (c ImportFax) storeJob(d *delta) string {
 	open := jobRecord{Job: *c.Job, Born: c.Born}
 	departments, _ := d.lookupDepartments(open.Departments)
 	open.Departments, open.DepBorn = namesOfDepartments(departments), creationIndexes(departments)
@@ -104,7 +104,7 @@ func creationIndexes(departments []*departmentRecord) (born []uint64) {
 	return born
 }
 
-func (d *draft) earlierImport(id string) fax.ImportOutcome {
+func (d *delta) earlierImport(id string) fax.ImportOutcome {
 	switch {
 	case d.has(inReceived, id), d.has(inJobs, id):
 		return fax.ImportPresent
@@ -121,7 +121,7 @@ func (l *Ledger) ImportOutcome(id string, age fax.Millis, departments []string) 
 
 // ImportOutcomeFor returns what becomes of an imported fax with the given ID, time and owners.
 func (l *Ledger) ImportOutcomeFor(id string, at, now fax.Millis, departments, accounts []string) (fax.ImportOutcome, error) {
-	return query(l.view, func(d *draft) fax.ImportOutcome {
+	return query(l.view, func(d *delta) fax.ImportOutcome {
 		found, _ := d.lookupDepartments(departments)
 		outcome, days := d.earlierImport(id), d.ruleFor(d.periods(), creationIndexes(found), at, d.accountsNamed(accounts...)).Days
 		if outcome == fax.ImportNew && days > 0 && now-at >= fax.Millis(days)*retentionDay {

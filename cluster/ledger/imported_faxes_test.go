@@ -35,7 +35,7 @@ func TestImportedFaxesAreSilent(t *testing.T) {
 		}
 		must(t, l, RecordReading{Fax: "f", Received: true, OCR: true, Document: fax.Document{Hash: hashOf(2)}})
 		neglected, _ := l.Neglected(2*retentionDay, 0)
-		deliveries, _ := query(l.view, func(d *draft) int { return d.size(inDeliveries, "") })
+		deliveries, _ := query(l.view, func(d *delta) int { return d.size(inDeliveries, "") })
 		if events := kinds(t, l, "clerk"); events != "" || len(neglected)+deliveries > 0 {
 			t.Errorf("events %q, %d deliveries, escalations %v", events, deliveries, neglected)
 		}

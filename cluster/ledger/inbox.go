@@ -37,7 +37,7 @@ func (b *openInbox) unseen(e *inboxEntry) bool {
 }
 
 // open selects the lists of in, and returns the entries of its drafts.
-func (b *openInbox) open(d *draft, in Inbox) (drafts []*inboxEntry, err error) {
+func (b *openInbox) open(d *delta, in Inbox) (drafts []*inboxEntry, err error) {
 	b.viewer = d.owner(in.Account).prefix()
 	owners, err := ownersOf(d.state, slices.Concat(in.Received, in.Outgoing), in.Account)
 	for i, o := range owners {
@@ -63,7 +63,7 @@ func (l *Ledger) readInbox(ctx context.Context, in Inbox) (b openInbox, err erro
 	var drafts []*inboxEntry
 	var dormantBefore fax.Millis
 	err = l.view(func(st state) (err error) {
-		d := newDraft(st, 0)
+		d := newDelta(st, 0)
 		dormantBefore = d.dormantBefore(in.Now)
 		drafts, err = b.open(d, in)
 		return cmp.Or(err, d.fault)
@@ -113,7 +113,7 @@ func (l *Ledger) ListInbox(ctx context.Context, in Inbox, q fax.Query) (items []
 		if q.Department != "" {
 			department, err = departmentIn(st, q.Department)
 		}
-		a := newDraft(st, 0).attendance()
+		a := newDelta(st, 0).attendance()
 		if q.After != nil && !q.Oldest && !q.Details { // release 0.6 has neither option
 			q.After = new(b.turnCursor(a.d, *q.After))
 		}

@@ -8,7 +8,7 @@ import (
 
 // turnCursor moves a cursor with the time of its fax's reception or submission, as clients of release 0.6
 // send it, to the time of the fax's turn. It returns any other cursor unchanged.
-func (b *openInbox) turnCursor(d *draft, cursor fax.Place) fax.Place {
+func (b *openInbox) turnCursor(d *delta, cursor fax.Place) fax.Place {
 	// The record has the last turn of a fax that the client has finished since the previous page.
 	switch f, j := load[receivedRecord](d, inReceived, cursor.ID), load[jobRecord](d, inJobs, cursor.ID); {
 	case f != nil && f.At == cursor.At:

@@ -38,7 +38,7 @@ type inboxEntry struct {
 	turn        fax.Turn
 	drawer      fax.Drawer
 	departments []uint64 // their creation indexes
-	viewers     []string // see draft.viewers
+	viewers     []string // see delta.viewers
 	group       string   // an inbox has only the newest entry of a group; "" if there can be no other
 	draft       *fax.Draft
 }
@@ -101,7 +101,7 @@ func (l *Ledger) entriesIn(ctx context.Context, lists []inboxList, dormantBefore
 	refs = slices.Compact(refs)
 	var current []*inboxEntry
 	for batch := range slices.Chunk(refs, MaxList) {
-		err := inspect(l.view, func(d *draft) {
+		err := inspect(l.view, func(d *delta) {
 			a := d.attendance()
 			for _, ref := range batch {
 				current = append(current, a.inboxEntries(ref, dormantBefore)...)
@@ -164,7 +164,7 @@ func (l *Ledger) inboxCandidates(ctx context.Context, list inboxList) (refs []st
 			prefixes = append(prefixes, drawerPrefix(o))
 		}
 	}
-	err = inspect(l.view, func(d *draft) {
+	err = inspect(l.view, func(d *delta) {
 		add := func(at fax.Place) {
 			if !d.dormant(list.kind+at.ID, at.At, l.inboxes.dormantBefore) {
 				refs = append(refs, list.kind+at.ID)

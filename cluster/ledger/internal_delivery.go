@@ -69,7 +69,7 @@ const (
 	inside = "inside the cluster, without a telephone call"
 )
 
-func (c Deliver) apply(d *draft) (*fax.Job, error) {
+func (c Deliver) apply(d *delta) (*fax.Job, error) {
 	old, err := d.job(c.Job)
 	if err != nil {
 		return nil, err
@@ -108,7 +108,7 @@ func (c Deliver) received(j *jobRecord) fax.ReceivedFax {
 	return f
 }
 
-func (c PutOffice) apply(d *draft) (*fax.Job, error) {
+func (c PutOffice) apply(d *delta) (*fax.Job, error) {
 	s := c.Office
 	if !d.has(inNodes, s.Node) {
 		return nil, fax.Errorf(fax.NotFound, "there is no node %.80q to register lines for", s.Node)

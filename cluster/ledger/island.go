@@ -41,7 +41,7 @@ func (c Import) checkKnown() error {
 // apply applies each command that has not been imported yet. A rejection is written to the
 // activity record and does not stop the import: the action has already happened, and no
 // caller is waiting for the error.
-func (c Import) apply(d *draft) (*fax.Job, error) {
+func (c Import) apply(d *delta) (*fax.Job, error) {
 	if err := checkEra(c.Node, c.Era); err != nil {
 		return nil, err
 	}
@@ -70,7 +70,7 @@ func (c Import) apply(d *draft) (*fax.Job, error) {
 	return nil, nil
 }
 
-func (d *draft) importEncoded(node string, data []byte) error {
+func (d *delta) importEncoded(node string, data []byte) error {
 	c, err := Decode(data)
 	if err != nil {
 		return err
@@ -85,7 +85,7 @@ func (d *draft) importEncoded(node string, data []byte) error {
 // response, and then executed it locally. Only the first committed copy takes effect. A
 // duplicate goes undetected if the node has restarted in between, because a restart deletes the
 // node's deduplication records.
-func (d *draft) importOnce(node string, c Once) error {
+func (d *delta) importOnce(node string, c Once) error {
 	if err := c.check(); err != nil {
 		return err
 	}
@@ -109,7 +109,7 @@ func (d *draft) importOnce(node string, c Once) error {
 }
 
 // importCommand applies one imported command atomically.
-func (d *draft) importCommand(node string, c Command) error {
+func (d *delta) importCommand(node string, c Command) error {
 	if islandRuleOf(c) != handedOver && !Importable(Within(c)) {
 		return fax.Errorf(fax.NotAllowed, "command %d is not one that a node takes alone", commandNumber(c))
 	}
@@ -117,8 +117,8 @@ func (d *draft) importCommand(node string, c Command) error {
 }
 
 // attemptAs applies c atomically as a command of an island: if c is refused, d is unchanged.
-func (d *draft) attemptAs(island string, c Command) error {
-	sub := newDraft(d.state, d.index)
+func (d *delta) attemptAs(island string, c Command) error {
+	sub := newDelta(d.state, d.index)
 	sub.parent, sub.island, sub.tentative, sub.basis = d, island, d.tentative, d.basis
 	_, err := c.apply(sub)
 	if sub.fault != nil {
@@ -136,7 +136,7 @@ func (d *draft) attemptAs(island string, c Command) error {
 
 // apply lets all nodes dial up to maxReleased jobs that were reserved for a node while it had
 // no quorum.
-func (c Ashore) apply(d *draft) (*fax.Job, error) {
+func (c Ashore) apply(d *delta) (*fax.Job, error) {
 	if err := checkEra(c.Node, c.Era); err != nil {
 		return nil, err
 	}
@@ -157,7 +157,7 @@ func (c Ashore) apply(d *draft) (*fax.Job, error) {
 
 // release makes up to limit jobs (0 for all) reserved for node available to all nodes, and
 // returns their number.
-func (d *draft) release(node string, limit int) (freed int) {
+func (d *delta) release(node string, limit int) (freed int) {
 	c := d.state.cursor(inAlone)
 	prefix := aloneKey(node, "")
 	for k, _ := c.Seek([]byte(prefix)); hasPrefix(k, prefix) && (limit == 0 || freed < limit); k, _ = c.Next() {

@@ -42,7 +42,7 @@ func Happened(c Command) bool { return islandRuleOf(c) == pastEvent }
 // checkIsland returns an error if a node without quorum must not execute c. If a job is not
 // reserved for this node, the rest of the cluster may dial it, so this node may only continue
 // or end a call that it has already started.
-func checkIsland(d *draft, c Command) error {
+func checkIsland(d *delta, c Command) error {
 	if !Importable(c) {
 		return errNeedsQuorum(d.island, c)
 	}
@@ -89,7 +89,7 @@ func checkIsland(d *draft, c Command) error {
 	return nil
 }
 
-func checkIslandSubmit(d *draft, c Submit) error {
+func checkIslandSubmit(d *delta, c Submit) error {
 	if c.Job.Home != d.island || c.Job.Alone != "" && c.Job.Alone != d.island {
 		return fax.Errorf(fax.Invalid, "node %s is cut off from the cluster and accepts only faxes submitted to it", d.island)
 	}
@@ -106,7 +106,7 @@ func checkIslandSubmit(d *draft, c Submit) error {
 
 // checkIslandControl is checkIslandJob for a user's command. It lets a command for an ended job
 // through if no other node has the job, so that the user learns how the job has ended.
-func checkIslandControl(d *draft, c Command, job string, allowRunning bool) error {
+func checkIslandControl(d *delta, c Command, job string, allowRunning bool) error {
 	if d.knownOnlyHere(job) {
 		return nil
 	}
@@ -115,7 +115,7 @@ func checkIslandControl(d *draft, c Command, job string, allowRunning bool) erro
 
 // checkIslandJob returns an error unless the job that c refers to is reserved for this node,
 // which has no quorum. With allowRunning, it also accepts a job that the node is now sending.
-func checkIslandJob(d *draft, c Command, job string, allowRunning bool) error {
+func checkIslandJob(d *delta, c Command, job string, allowRunning bool) error {
 	j, err := d.job(job)
 	if err != nil || j.Alone == d.island {
 		return err
@@ -129,7 +129,7 @@ func checkIslandJob(d *draft, c Command, job string, allowRunning bool) error {
 // knownOnlyHere reports whether this island has submitted or received a fax, and no other node
 // can act on it yet. A pending job that is not reserved for the island may have been submitted
 // elsewhere too.
-func (d *draft) knownOnlyHere(id string) bool {
+func (d *delta) knownOnlyHere(id string) bool {
 	if j := load[jobRecord](d, inJobs, id); j != nil {
 		return j.Alone == d.island || j.State.Ended() && d.state.committed(inJobs, []byte(id)) == nil
 	}
@@ -138,7 +138,7 @@ func (d *draft) knownOnlyHere(id string) bool {
 
 // leaseRenewal returns the job that c refers to if c only extends the job's lease, and nil
 // otherwise.
-func leaseRenewal(d *draft, c Command) *jobRecord {
+func leaseRenewal(d *delta, c Command) *jobRecord {
 	p, ok := c.(Progress)
 	if !ok || p.Begin {
 		return nil

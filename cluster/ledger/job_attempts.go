@@ -11,7 +11,7 @@ import (
 // unknown. If the attempt sent the fax, the job becomes Done and any newer call is hung up. If
 // it failed permanently, the job is not retried. If the job had already failed and the fax did
 // not arrive, the sender is notified.
-func (d *draft) resolveLost(old *jobRecord, i int, c Finish) (*fax.Job, error) {
+func (d *delta) resolveLost(old *jobRecord, i int, c Finish) (*fax.Job, error) {
 	if err := checkPagesSent(old, c.Confirmed, c.Rejected); err != nil {
 		return &old.Job, err
 	}
@@ -71,7 +71,7 @@ func (d *draft) resolveLost(old *jobRecord, i int, c Finish) (*fax.Job, error) {
 // apply revokes an attempt that has not started dialling. This is safe without a clock: a
 // node dials only after its Progress command is committed, and that command is rejected
 // after TakeBack.
-func (c TakeBack) apply(d *draft) (*fax.Job, error) {
+func (c TakeBack) apply(d *delta) (*fax.Job, error) {
 	old, err := d.job(c.Job)
 	if err != nil {
 		return nil, err
@@ -110,7 +110,7 @@ type Expire struct {
 	At     fax.Millis `msgpack:"t"`
 }
 
-func (c Expire) apply(d *draft) (*fax.Job, error) {
+func (c Expire) apply(d *delta) (*fax.Job, error) {
 	old, err := d.job(c.Job)
 	if err != nil {
 		return nil, err
@@ -141,7 +141,7 @@ func (j *jobRecord) dueKey() string {
 	return number64(uint64(j.Effort.Deadline())) + j.ID
 }
 
-func (d *draft) indexDue(old, j *jobRecord) {
+func (d *delta) indexDue(old, j *jobRecord) {
 	from, to := old.dueKey(), j.dueKey()
 	if from != "" && from != to {
 		d.delete(inDue, from)

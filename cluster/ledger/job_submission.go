@@ -135,7 +135,7 @@ type Fallback struct {
 // already taken: it returns c with a new id from Request.Fallback. If the job's idempotency key
 // was also used for a different request, the job is put on hold, and reason is the explanation
 // for the sender.
-func (c Submit) resolveCollision(d *draft, submitter owner) (_ Submit, reason string) {
+func (c Submit) resolveCollision(d *delta, submitter owner) (_ Submit, reason string) {
 	if d.island == "" || c.Request == nil || c.Request.Fallback == nil {
 		return c, ""
 	}
@@ -176,7 +176,7 @@ func otherKey(recorded *string, key string) bool { return recorded != nil && *re
 
 // checkRequest rejects a submission that reuses the id of a different request, whether a
 // single job or a multi-recipient order.
-func (c Submit) checkRequest(d *draft, submitter owner) error {
+func (c Submit) checkRequest(d *delta, submitter owner) error {
 	if c.Request == nil {
 		return nil
 	}
@@ -283,14 +283,14 @@ func checkPages(j fax.Job) error {
 
 // recordUnrendered records and reports that a new job's document could not be converted to
 // pages.
-func (c Submit) recordUnrendered(d *draft, j *jobRecord) {
+func (c Submit) recordUnrendered(d *delta, j *jobRecord) {
 	d.record(fax.Activity{At: j.Submitted, Who: j.Home, Node: j.Home, What: "failed", Object: j.ID,
 		Detail: clip(fmt.Sprintf("%s, no pages were made: %s", j.Number, j.Reason), maxDetail)})
 	d.notifyOwner(j, fax.EventFailed, j.Home, j.Reason)
 }
 
 // attachPages adds rendered pages to a job that had none, and queues it.
-func (c Submit) attachPages(d *draft, old *jobRecord) *jobRecord {
+func (c Submit) attachPages(d *delta, old *jobRecord) *jobRecord {
 	j := *old
 	j.Fax, j.Notes, j.Copies, j.Home = c.Job.Fax, c.Job.Notes, c.Job.Copies, c.Job.Home
 	j.State, j.Reason, j.Cover, j.Updated = fax.Queued, "", nil, max(c.Job.Updated, old.Updated)
@@ -308,7 +308,7 @@ func (c Submit) attachPages(d *draft, old *jobRecord) *jobRecord {
 
 // checkRerender returns an error if c resubmits a job whose conversion failed. A node without
 // quorum must not accept that, because other nodes may also retry the job.
-func (c Submit) checkRerender(d *draft) error {
+func (c Submit) checkRerender(d *delta) error {
 	if old := load[jobRecord](d, inJobs, c.Job.ID); old != nil && old.Unmade() && !c.Job.Unmade() {
 		return fax.Errorf(fax.Unavailable, "%s; node %s is cut off from the majority of the nodes, which may be sending job %.80s; retry after the node reconnects, or submit the document again", needsQuorum(c), d.island, c.Job.ID)
 	}

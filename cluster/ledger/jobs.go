@@ -64,7 +64,7 @@ func (j *jobRecord) owners() []owner {
 	return owners
 }
 
-func (c Submit) apply(d *draft) (*fax.Job, error) {
+func (c Submit) apply(d *delta) (*fax.Job, error) {
 	if err := checkJob(c.Job); err != nil {
 		return nil, err
 	}
@@ -148,7 +148,7 @@ func (c Submit) apply(d *draft) (*fax.Job, error) {
 	return &j.Job, nil
 }
 
-func (c Assign) apply(d *draft) (*fax.Job, error) {
+func (c Assign) apply(d *delta) (*fax.Job, error) {
 	old, err := d.job(c.Job)
 	if err != nil {
 		return nil, err
@@ -181,7 +181,7 @@ func (c Assign) apply(d *draft) (*fax.Job, error) {
 	return &j.Job, nil
 }
 
-func (c Progress) apply(d *draft) (*fax.Job, error) {
+func (c Progress) apply(d *delta) (*fax.Job, error) {
 	old, err := d.job(c.Job)
 	if err != nil {
 		return nil, err
@@ -237,7 +237,7 @@ var endings = map[fax.State]struct {
 	fax.Held:      {"stranger", fax.EventHeld},
 }
 
-func (c Finish) apply(d *draft) (*fax.Job, error) {
+func (c Finish) apply(d *delta) (*fax.Job, error) {
 	old, err := d.job(c.Job)
 	if err != nil {
 		return nil, c.recordAfterDeletion(d, err)
@@ -307,7 +307,7 @@ func (c Finish) apply(d *draft) (*fax.Job, error) {
 	return &j.Job, nil
 }
 
-func (c Direct) apply(d *draft) (*fax.Job, error) {
+func (c Direct) apply(d *delta) (*fax.Job, error) {
 	old, err := d.job(c.Job)
 	if err != nil {
 		return nil, err
@@ -355,7 +355,7 @@ func (c Direct) apply(d *draft) (*fax.Job, error) {
 	return &j.Job, nil
 }
 
-func (d *draft) job(id string) (*jobRecord, error) {
+func (d *delta) job(id string) (*jobRecord, error) {
 	j := load[jobRecord](d, inJobs, id)
 	if j == nil {
 		return nil, fax.Errorf(fax.NotFound, "there is no job %.80q", id)
@@ -364,7 +364,7 @@ func (d *draft) job(id string) (*jobRecord, error) {
 }
 
 // storeJob writes a job and updates all indexes. old is its previous version, or nil.
-func (d *draft) storeJob(old, j *jobRecord) {
+func (d *delta) storeJob(old, j *jobRecord) {
 	j.holdIfInDoubt(old)
 	j.holdIfOwnerRemoved()
 	if j.ReasonCode.String() != j.Reason { // the reason was replaced, or has gained a warning
@@ -412,7 +412,7 @@ func (d *draft) storeJob(old, j *jobRecord) {
 
 // notifyOwner sends a job's owner an event. For a job in a multi-recipient order it sends only
 // EventHeld and one final summary, unless Order.Each is set.
-func (d *draft) notifyOwner(j *jobRecord, kind fax.EventKind, node, text string) {
+func (d *delta) notifyOwner(j *jobRecord, kind fax.EventKind, node, text string) {
 	e := fax.Event{Kind: kind, Account: j.Owner, Fax: j.ID, Node: node, At: j.Updated, Number: j.Number,
 		Page: j.Confirmed, Pages: j.Fax.Pages, Text: text}
 	if kind == fax.EventPage && (len(j.Rejected) > 0 || j.FirstSubmitted != 0) { // with skipped pages, e.Page is not a page number

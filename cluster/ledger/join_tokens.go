@@ -30,7 +30,7 @@ type tokenRecord struct {
 	Token fax.JoinToken `msgpack:"k"`
 }
 
-func (c PutToken) apply(d *draft) (*fax.Job, error) {
+func (c PutToken) apply(d *delta) (*fax.Job, error) {
 	if err := checkDigest("token", c.Hash); err != nil {
 		return nil, err
 	}
@@ -72,7 +72,7 @@ func (c PutToken) apply(d *draft) (*fax.Job, error) {
 	return nil, nil
 }
 
-func (c SpendToken) apply(d *draft) (*fax.Job, error) {
+func (c SpendToken) apply(d *delta) (*fax.Job, error) {
 	if err := fax.CheckName("node", c.Node); err != nil {
 		return nil, err
 	}
@@ -109,7 +109,7 @@ func (c SpendToken) apply(d *draft) (*fax.Job, error) {
 	return nil, nil
 }
 
-func (c RevokeToken) apply(d *draft) (*fax.Job, error) {
+func (c RevokeToken) apply(d *delta) (*fax.Job, error) {
 	for _, r := range all[tokenRecord](d, inTokens) {
 		switch {
 		case r.Token.ID != c.ID:
@@ -125,14 +125,14 @@ func (c RevokeToken) apply(d *draft) (*fax.Job, error) {
 	return nil, fax.Errorf(fax.NotFound, "there is no join token %.80q; list them with: faxmesh admin tokens", c.ID)
 }
 
-func (d *draft) revokeToken(r tokenRecord, by string, at fax.Millis) {
+func (d *delta) revokeToken(r tokenRecord, by string, at fax.Millis) {
 	r.Token.Revoked, r.Token.RevokedBy = max(at, 1), by
 	d.store(inTokens, r.Hash, r)
 }
 
 // revokeTokensOf revokes the join tokens that a removed node created, because that node
 // knows their secrets.
-func (d *draft) revokeTokensOf(node, by string, at fax.Millis) {
+func (d *delta) revokeTokensOf(node, by string, at fax.Millis) {
 	for _, r := range all[tokenRecord](d, inTokens) {
 		if r.Token.Node == node && r.Token.Revoked == 0 {
 			d.revokeToken(r, by, at)

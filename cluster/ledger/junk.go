@@ -48,7 +48,7 @@ type RestoreFax struct {
 	Awaited bool `msgpack:"aw,omitempty"`
 }
 
-func (c RestoreFax) apply(d *draft) (*fax.Job, error) {
+func (c RestoreFax) apply(d *delta) (*fax.Job, error) {
 	f := load[receivedRecord](d, inReceived, c.Fax.ID)
 	switch {
 	case f == nil:
@@ -69,7 +69,7 @@ func (c RestoreFax) apply(d *draft) (*fax.Job, error) {
 }
 
 // unjunk moves a junk or unrouted fax to the cluster-wide list. The caller must store f and update the counts.
-func (d *draft) unjunk(f *receivedRecord) {
+func (d *delta) unjunk(f *receivedRecord) {
 	if f.Junk || f.RouteBy != 0 {
 		d.delete(inDrawers, drawerKey(f.list(), f.At, f.ID))
 		d.mark(inDrawers, drawerKey(owner{}, f.At, f.ID))

@@ -50,7 +50,7 @@ func (r Ring) indexOf(serial uint64) int {
 	return slices.IndexFunc(r.Keys, func(k GossipKey) bool { return k.Serial == serial })
 }
 
-func (c TurnKeys) apply(d *draft) (*fax.Job, error) {
+func (c TurnKeys) apply(d *delta) (*fax.Job, error) {
 	r := d.ring()
 	at, last := r.indexOf(c.Serial), r.Keys[len(r.Keys)-1].Serial
 	var what string
@@ -84,7 +84,7 @@ func (c TurnKeys) apply(d *draft) (*fax.Job, error) {
 	return nil, nil
 }
 
-func (d *draft) ring() Ring {
+func (d *delta) ring() Ring {
 	r := load[Ring](d, inMeta, keyRing)
 	if r == nil {
 		r = &Ring{}
@@ -92,13 +92,13 @@ func (d *draft) ring() Ring {
 	return r.Whole()
 }
 
-func (d *draft) storeRing(r Ring) {
+func (d *delta) storeRing(r Ring) {
 	r.Index = d.index
 	d.store(inMeta, keyRing, r)
 }
 
 // requestRotation requests a new gossip key, because a removed node knows the current ones.
-func (d *draft) requestRotation() {
+func (d *delta) requestRotation() {
 	if r := d.ring(); !r.Asked {
 		r.Asked = true
 		d.storeRing(r)
@@ -107,7 +107,7 @@ func (d *draft) requestRotation() {
 
 // Ring returns the gossip keyring.
 func (l *Ledger) Ring() (r Ring, err error) {
-	return query(l.view, (*draft).ring)
+	return query(l.view, (*delta).ring)
 }
 
 // Limits on Trust.
@@ -161,7 +161,7 @@ func (t Trust) Find(serial uint64) (Generation, bool) {
 	return all[at], true
 }
 
-func (c TurnTrust) apply(d *draft) (*fax.Job, error) {
+func (c TurnTrust) apply(d *delta) (*fax.Job, error) {
 	t := d.trust()
 	newest := t.Newest().Serial
 	var what string
@@ -200,7 +200,7 @@ func (c TurnTrust) apply(d *draft) (*fax.Job, error) {
 	return nil, nil
 }
 
-func (d *draft) trust() Trust {
+func (d *delta) trust() Trust {
 	t := load[Trust](d, inMeta, keyTrust)
 	if t == nil {
 		t = &Trust{}
@@ -208,14 +208,14 @@ func (d *draft) trust() Trust {
 	return t.Whole()
 }
 
-func (d *draft) storeTrust(t Trust) {
+func (d *delta) storeTrust(t Trust) {
 	t.Index = d.index
 	d.store(inMeta, keyTrust, t)
 }
 
 // voidTrust marks all session and CA keys as compromised after a node was removed, and
 // requests new ones.
-func (d *draft) voidTrust(at fax.Millis) {
+func (d *delta) voidTrust(at fax.Millis) {
 	t := d.trust()
 	t.Asked = true
 	for i := range t.Generations {
@@ -228,5 +228,5 @@ func (d *draft) voidTrust(at fax.Millis) {
 
 // Trust returns the valid versions of the session key and CA.
 func (l *Ledger) Trust() (t Trust, err error) {
-	return query(l.view, (*draft).trust)
+	return query(l.view, (*delta).trust)
 }

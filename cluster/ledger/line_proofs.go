@@ -28,7 +28,7 @@ const lineProofPrefix = "p"
 
 func proofRowPrefix(name string) string { return "r" + name + "\x00" }
 
-func (c PutLineProof) apply(d *draft) (*fax.Job, error) {
+func (c PutLineProof) apply(d *delta) (*fax.Job, error) {
 	p, storedID := c.Record.Proof, ""
 	if stored := load[LineProof](d, inLineProofs, lineProofPrefix+p.Name); stored != nil {
 		storedID = stored.Proof.ID
@@ -50,13 +50,13 @@ func (c PutLineProof) apply(d *draft) (*fax.Job, error) {
 }
 
 // hasLine reports whether name is that of a trunk, or NODE/LINE with the name of a member.
-func (d *draft) hasLine(name string) bool {
+func (d *delta) hasLine(name string) bool {
 	node, _, isModem := strings.Cut(name, "/")
 	return d.has(inTrunks, name) || isModem && d.has(inNodes, node)
 }
 
 // dropLineProofs deletes the proof of one line, and those of the lines that no longer exist.
-func (d *draft) dropLineProofs(replaced string) {
+func (d *delta) dropLineProofs(replaced string) {
 	for _, key := range d.keys(inLineProofs, "") {
 		name, _, _ := strings.Cut(key[1:], "\x00")
 		if name == replaced || !d.hasLine(name) {

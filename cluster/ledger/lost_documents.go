@@ -22,7 +22,7 @@ type GiveUp struct {
 	At        fax.Millis `msgpack:"t"`
 }
 
-func (c GiveUp) apply(d *draft) (*fax.Job, error) {
+func (c GiveUp) apply(d *delta) (*fax.Job, error) {
 	if len(c.Documents) == 0 || len(c.Documents) > MaxGivenUp {
 		return nil, fax.Errorf(fax.Invalid, "1 to %d documents can be marked as lost at once, not %d", MaxGivenUp, len(c.Documents))
 	}
@@ -58,7 +58,7 @@ type RegainDocuments struct {
 	Documents []string `msgpack:"h"` // hashes
 }
 
-func (c RegainDocuments) apply(d *draft) (*fax.Job, error) {
+func (c RegainDocuments) apply(d *delta) (*fax.Job, error) {
 	for _, hash := range c.Documents {
 		if len(d.get(inDocs, hash)) > 0 {
 			d.mark(inDocs, hash)

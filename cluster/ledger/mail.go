@@ -19,7 +19,7 @@ type PutMailAccount struct {
 
 func (c PutMailAccount) revised() bool { return c.Mail.Undecided }
 
-func (c PutMailAccount) apply(d *draft) (*fax.Job, error) {
+func (c PutMailAccount) apply(d *delta) (*fax.Job, error) {
 	m, detail := c.Mail, "removed"
 	r, err := d.account(m.Account)
 	switch {
@@ -44,7 +44,7 @@ func (c PutMailAccount) apply(d *draft) (*fax.Job, error) {
 	return nil, nil
 }
 
-func (d *draft) addMailAccount(m fax.MailAccount) error {
+func (d *delta) addMailAccount(m fax.MailAccount) error {
 	if err := m.Check(); err != nil {
 		return err
 	}
@@ -56,7 +56,7 @@ func (d *draft) addMailAccount(m fax.MailAccount) error {
 }
 
 // takenSender returns a sender address of m that another account uses, and that account.
-func (d *draft) takenSender(m fax.MailAccount) (address, account string) {
+func (d *delta) takenSender(m fax.MailAccount) (address, account string) {
 	for _, address := range m.SenderAddresses() {
 		if other := load[string](d, inMailSenders, address); other != nil && *other != m.Account {
 			return address, *other
@@ -65,14 +65,14 @@ func (d *draft) takenSender(m fax.MailAccount) (address, account string) {
 	return "", ""
 }
 
-func (d *draft) storeMailAccount(m fax.MailAccount) {
+func (d *delta) storeMailAccount(m fax.MailAccount) {
 	for _, address := range m.SenderAddresses() {
 		d.store(inMailSenders, address, m.Account)
 	}
 	d.store(inMailAccounts, fax.Fold(m.Account), m)
 }
 
-func (d *draft) dropMailAccount(name string) {
+func (d *delta) dropMailAccount(name string) {
 	if m := load[fax.MailAccount](d, inMailAccounts, fax.Fold(name)); m != nil {
 		for _, address := range m.SenderAddresses() {
 			d.delete(inMailSenders, address)
@@ -91,7 +91,7 @@ var mailTopics = map[fax.EventKind]string{
 // mailEvent queues a mail about an event of the named account, if the account has subscribed to the
 // topic, or the event is the outcome of a fax that was submitted by mail. A delivery status
 // notification replaces that mail if it has the same address, or reports a success.
-func (d *draft) mailEvent(account string, e fax.Event) {
+func (d *delta) mailEvent(account string, e fax.Event) {
 	topic, mailable := mailTopics[e.Kind]
 	if !mailable {
 		return
@@ -130,7 +130,7 @@ func (j *jobRecord) mailedAs() (messageID string, byMail bool) {
 // names a multi-recipient fax, it returns the first job. The job is zero if it has been
 // deleted.
 func (l *Ledger) JobForMail(id string) (j fax.Job, messageID string, err error) {
-	err = inspect(l.view, func(d *draft) {
+	err = inspect(l.view, func(d *delta) {
 		if r := cmp.Or(load[jobRecord](d, inJobs, id), load[jobRecord](d, inJobs, fax.JobID(id, 0))); r != nil {
 			j = r.Job
 			messageID, _ = r.mailedAs()
@@ -141,7 +141,7 @@ func (l *Ledger) JobForMail(id string) (j fax.Job, messageID string, err error) 
 
 // MailAccount returns the mail settings of an account. Their Address is "" if it has none.
 func (l *Ledger) MailAccount(name string) (m fax.MailAccount, err error) {
-	return query(l.view, func(d *draft) fax.MailAccount {
+	return query(l.view, func(d *delta) fax.MailAccount {
 		return *cmp.Or(load[fax.MailAccount](d, inMailAccounts, fax.Fold(name)), &fax.MailAccount{Account: name})
 	})
 }

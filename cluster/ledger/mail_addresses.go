@@ -12,7 +12,7 @@ import (
 // rule does not keep mailing faxes to a leaver.
 
 // addressesOf returns all mail addresses that are known to be an account's.
-func (d *draft) addressesOf(r *accountRecord) []string {
+func (d *delta) addressesOf(r *accountRecord) []string {
 	addresses := slices.Clone(r.FormerMail)
 	if m := load[fax.MailAccount](d, inMailAccounts, fax.Fold(r.Account.Name)); m != nil {
 		addresses = append(append(addresses, m.Address), m.Senders...)
@@ -24,7 +24,7 @@ func (d *draft) addressesOf(r *accountRecord) []string {
 }
 
 // accountsWith returns the accounts that have a mail address, possibly more than once.
-func (d *draft) accountsWith(address string) (found []*accountRecord) {
+func (d *delta) accountsWith(address string) (found []*accountRecord) {
 	lower := []byte(strings.ToLower(address))
 	for _, in := range []bucket{inAccounts, inMailAccounts} {
 		c := d.state.cursor(in)
@@ -41,7 +41,7 @@ func (d *draft) accountsWith(address string) (found []*accountRecord) {
 }
 
 // ownAddresses returns the mail addresses of r, which may be nil, that no other enabled account has.
-func (d *draft) ownAddresses(r *accountRecord) []string {
+func (d *delta) ownAddresses(r *accountRecord) []string {
 	if r == nil {
 		return nil
 	}
@@ -51,7 +51,7 @@ func (d *draft) ownAddresses(r *accountRecord) []string {
 }
 
 // receivingAddress returns the address at which r, which may be nil, gets mail, or "".
-func (d *draft) receivingAddress(r *accountRecord) string {
+func (d *delta) receivingAddress(r *accountRecord) string {
 	if m := load[fax.MailAccount](d, inMailAccounts, fax.Fold(r.name())); m != nil {
 		return m.Address
 	}
@@ -65,7 +65,7 @@ func (d *draft) receivingAddress(r *accountRecord) string {
 }
 
 // retireMailAccount removes an account's mail settings, but keeps its addresses in FormerMail.
-func (d *draft) retireMailAccount(name string) {
+func (d *delta) retireMailAccount(name string) {
 	if r := load[accountRecord](d, inAccounts, fax.Fold(name)); r != nil {
 		r.FormerMail = slices.Compact(slices.Sorted(slices.Values(d.addressesOf(r))))
 		d.store(inAccounts, fax.Fold(name), *r)
@@ -75,7 +75,7 @@ func (d *draft) retireMailAccount(name string) {
 
 // removeAddressesFromRules removes the own addresses of a disabled account from all routing rules.
 // Mail to them would resume once the account is gone.
-func (d *draft) removeAddressesFromRules(leaver *accountRecord) {
+func (d *delta) removeAddressesFromRules(leaver *accountRecord) {
 	addresses := d.ownAddresses(leaver)
 	for _, r := range all[routingRecord](d, inRouting) {
 		if rest := replaced(r.Mail, func(address string) bool { return fax.Names(addresses, address) }, ""); len(rest) < len(r.Mail) {
@@ -87,7 +87,7 @@ func (d *draft) removeAddressesFromRules(leaver *accountRecord) {
 
 // LeaversAddress reports whether a mail address belongs to a disabled account and to no enabled one.
 func (l *Ledger) LeaversAddress(address string) (left bool, err error) {
-	err = inspect(l.view, func(d *draft) {
+	err = inspect(l.view, func(d *delta) {
 		accounts := d.accountsWith(address)
 		left = len(accounts) > 0 && !slices.ContainsFunc(accounts, func(r *accountRecord) bool { return !r.Account.Disabled() })
 	})

@@ -26,7 +26,7 @@ type (
 // keyMailMerged is present in inMeta once MergeMail has been applied.
 const keyMailMerged = "mailmerged"
 
-func (c BounceMail) apply(d *draft) (*fax.Job, error) {
+func (c BounceMail) apply(d *delta) (*fax.Job, error) {
 	s := d.indexedDelivery(c.ID)
 	if s == nil || s.Target.Kind != fax.KindMail {
 		return nil, errNotFound("delivery", c.ID)
@@ -39,7 +39,7 @@ func (c BounceMail) apply(d *draft) (*fax.Job, error) {
 	return nil, nil
 }
 
-func (MergeMail) apply(d *draft) (*fax.Job, error) {
+func (MergeMail) apply(d *delta) (*fax.Job, error) {
 	d.put(inMeta, keyMailMerged, []byte{1})
 	return nil, nil
 }
@@ -58,7 +58,7 @@ func (l *Ledger) NeedsMailMerge() (needed bool, err error) {
 // mergeMail returns the delivery to queue in place of one. If one is a mail about a received fax, its
 // ID ignores the case of the address, and it is merged with the same mail in the other form: with
 // pages or with a link only. The result may be a delivery that the ledger already has.
-func (d *draft) mergeMail(one fax.Delivery) fax.Delivery {
+func (d *delta) mergeMail(one fax.Delivery) fax.Delivery {
 	if one.Target.Kind != fax.KindMail || mailTopics[one.Event.Kind] != fax.MailReceived || !d.has(inMeta, keyMailMerged) {
 		return one
 	}

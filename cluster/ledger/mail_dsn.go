@@ -18,7 +18,7 @@ func (j *jobRecord) dsn() *fax.DSN {
 
 // enqueueDSN queues the notification that the sender of j has requested for e, and returns its
 // address, or "" if there is none.
-func (d *draft) enqueueDSN(j *jobRecord, e fax.Event) (address string) {
+func (d *delta) enqueueDSN(j *jobRecord, e fax.Event) (address string) {
 	request := j.dsn()
 	if e.Kind = dsnKinds[e.Kind]; len(request.For(e.Kind)) == 0 {
 		return ""
@@ -30,5 +30,5 @@ func (d *draft) enqueueDSN(j *jobRecord, e fax.Event) (address string) {
 // DSN returns a job's request for a delivery status notification. It is nil if there is none, or the
 // job has been deleted.
 func (l *Ledger) DSN(job string) (*fax.DSN, error) {
-	return query(l.view, func(d *draft) *fax.DSN { return load[jobRecord](d, inJobs, job).dsn() })
+	return query(l.view, func(d *delta) *fax.DSN { return load[jobRecord](d, inJobs, job).dsn() })
 }

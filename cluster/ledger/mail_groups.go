@@ -12,7 +12,7 @@ import (
 const MailGroupsSetting = "mail-groups"
 
 // mailedByGroup reports whether MailGroupsSetting subscribes the named account to topic.
-func (d *draft) mailedByGroup(account, topic string) bool {
+func (d *delta) mailedByGroup(account, topic string) bool {
 	s := load[fax.ClusterSetting](d, inSettings, MailGroupsSetting)
 	if s == nil || topic != fax.MailReceived && topic != fax.MailFailed {
 		return false

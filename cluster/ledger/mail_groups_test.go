@@ -22,7 +22,7 @@ func TestMailGroups(t *testing.T) {
 		for _, name := range []string{"nurse", "clerk", "porter"} {
 			for kind, mailable := range map[fax.EventKind]bool{fax.EventReceived: true, fax.EventFailed: true, fax.EventSent: false} {
 				err := l.view(func(st state) error {
-					d := newDraft(st, 100)
+					d := newDelta(st, 100)
 					if d.mailEvent(name, fax.Event{Kind: kind, Fax: "f"}); (len(d.writes) > 0) != (mailable && fax.Names(want, name)) {
 						t.Errorf("with %s, the event %v of %s causes %d writes", value, kind, name, len(d.writes))
 					}

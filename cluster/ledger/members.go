@@ -17,7 +17,7 @@ const (
 	MaxRules = 10_000 // applies separately to dial rules and routes
 )
 
-func (c PutNode) apply(d *draft) (*fax.Job, error) {
+func (c PutNode) apply(d *delta) (*fax.Job, error) {
 	n := c.Node
 	if err := fax.CheckName("node", n.Name); err != nil {
 		return nil, err
@@ -78,7 +78,7 @@ func (c PutNode) apply(d *draft) (*fax.Job, error) {
 
 // checkIdentity returns an error if old, the member registered under name, has a different
 // key, or if either fingerprint was revoked.
-func (d *draft) checkIdentity(old *fax.Node, name, fingerprint, nextFingerprint string) error {
+func (d *delta) checkIdentity(old *fax.Node, name, fingerprint, nextFingerprint string) error {
 	if old != nil && fingerprint != old.Fingerprint && fingerprint != old.Next {
 		return fax.Errorf(fax.Conflict, "the name %q belongs to another node; choose another name, or remove that node first", name)
 	}
@@ -88,7 +88,7 @@ func (d *draft) checkIdentity(old *fax.Node, name, fingerprint, nextFingerprint 
 	return nil
 }
 
-func (c PutDialRule) apply(d *draft) (*fax.Job, error) {
+func (c PutDialRule) apply(d *delta) (*fax.Job, error) {
 	rule := c.Rule
 	if rule.Prefix != "" {
 		if err := fax.CheckNumber(rule.Prefix); err != nil {
@@ -111,7 +111,7 @@ func (c PutDialRule) apply(d *draft) (*fax.Job, error) {
 	return nil, nil
 }
 
-func (c DropDialRule) apply(d *draft) (*fax.Job, error) {
+func (c DropDialRule) apply(d *delta) (*fax.Job, error) {
 	prefix := fax.Digits(c.Prefix)
 	if load[fax.DialRule](d, inRules, ruleKey(prefix)) == nil {
 		return nil, fax.Errorf(fax.NotFound, "there is no dial rule for %.80q", c.Prefix)
@@ -121,7 +121,7 @@ func (c DropDialRule) apply(d *draft) (*fax.Job, error) {
 	return nil, nil
 }
 
-func (c PutRoute) apply(d *draft) (*fax.Job, error) {
+func (c PutRoute) apply(d *delta) (*fax.Job, error) {
 	route := c.Route
 	for _, number := range []string{route.Number, route.Caller} {
 		if number == "" {
@@ -206,7 +206,7 @@ type Removed struct {
 	Merged fax.Millis `msgpack:"m,omitempty" json:"-"`
 }
 
-func (c DropNode) apply(d *draft) (*fax.Job, error) {
+func (c DropNode) apply(d *delta) (*fax.Job, error) {
 	old := load[fax.Node](d, inNodes, c.Name)
 	if old == nil {
 		return nil, fax.Errorf(fax.NotFound, "there is no node %q", c.Name)
@@ -229,9 +229,9 @@ type RecoverWith struct {
 	Keep    []string `msgpack:"k"`
 }
 
-func (c Recover) apply(d *draft) (*fax.Job, error) { return RecoverWith{Recover: c}.apply(d) }
+func (c Recover) apply(d *delta) (*fax.Job, error) { return RecoverWith{Recover: c}.apply(d) }
 
-func (c RecoverWith) apply(d *draft) (*fax.Job, error) {
+func (c RecoverWith) apply(d *delta) (*fax.Job, error) {
 	if load[fax.Node](d, inNodes, c.Survivor) == nil {
 		return nil, fax.Errorf(fax.NotFound, "there is no node %q to recover the cluster on", c.Survivor)
 	}
@@ -255,13 +255,13 @@ func (c RecoverWith) apply(d *draft) (*fax.Job, error) {
 // dropNode removes a member, revokes its certificate, releases its reserved jobs and deletes
 // the dial rules that route calls to it. recovery is 0 for a normal removal. During a recovery
 // from lost quorum, it is the sequence number of that recovery.
-func (d *draft) dropNode(n fax.Node, actor string, at fax.Millis, recovery uint64) (deletedRules int) {
+func (d *delta) dropNode(n fax.Node, actor string, at fax.Millis, recovery uint64) (deletedRules int) {
 	return d.revoke(n, actor, at, recovery, true)
 }
 
 // revoke removes a member and revokes its certificate. Unless deleteRules is set, its dial
 // rules remain for a new node with the same name.
-func (d *draft) revoke(n fax.Node, actor string, at fax.Millis, recovery uint64, deleteRules bool) (deletedRules int) {
+func (d *delta) revoke(n fax.Node, actor string, at fax.Millis, recovery uint64, deleteRules bool) (deletedRules int) {
 	for _, rule := range all[fax.DialRule](d, inRules) {
 		if deleteRules && rule.Node == n.Name {
 			d.delete(inRules, ruleKey(rule.Prefix))

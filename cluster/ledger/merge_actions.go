@@ -93,7 +93,7 @@ func firstOf(ids []string) string {
 
 // retarget returns c with the IDs under which the jobs and drafts that its author meant are stored
 // now. On an island it records their identities and returns c unchanged.
-func (d *draft) retarget(c Command) Command {
+func (d *delta) retarget(c Command) Command {
 	switch c := c.(type) {
 	case Submit:
 		return d.retargetSubmit(c)
@@ -150,7 +150,7 @@ func (d *draft) retarget(c Command) Command {
 	return c
 }
 
-func (d *draft) meantJobs(ids []string) []string {
+func (d *delta) meantJobs(ids []string) []string {
 	ids = slices.Clone(ids)
 	for i, id := range ids {
 		ids[i] = d.meantJob(id)

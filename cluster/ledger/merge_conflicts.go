@@ -23,7 +23,7 @@ func (r *conflictRecord) key() string { return r.Author.prefix() + r.ID }
 
 // conflict notes that a part of the command being merged was not applied, and returns the note.
 // faxID may be "" for the command's only fax. Call it only during a merge.
-func (d *draft) conflict(reason fax.ConflictReason, faxID string, names ...string) *conflictRecord {
+func (d *delta) conflict(reason fax.ConflictReason, faxID string, names ...string) *conflictRecord {
 	b := d.basis
 	i := slices.IndexFunc(b.conflicts, func(r conflictRecord) bool { return r.Reason == reason && r.Fax == faxID && r.Action == "" })
 	if i < 0 {
@@ -39,7 +39,7 @@ func (d *draft) conflict(reason fax.ConflictReason, faxID string, names ...strin
 }
 
 // keptBoth notes that a fax or draft is now stored as id, because both sides used formerID.
-func (d *draft) keptBoth(id, formerID string) *conflictRecord {
+func (d *delta) keptBoth(id, formerID string) *conflictRecord {
 	r := d.conflict(fax.ConflictKeptBoth, id)
 	r.FormerID = formerID
 	return r
@@ -47,7 +47,7 @@ func (d *draft) keptBoth(id, formerID string) *conflictRecord {
 
 // report stores a conflict, records it and notifies its author. Unless r names an action and its
 // author, it concerns a, the action being merged.
-func (d *draft) report(r conflictRecord, a action) {
+func (d *delta) report(r conflictRecord, a action) {
 	if d.tentative != 0 { // an island reports nothing before the import
 		return
 	}
@@ -71,7 +71,7 @@ func (d *draft) report(r conflictRecord, a action) {
 }
 
 // dropConflictsAbout deletes an account's conflicts about one fax or draft.
-func (d *draft) dropConflictsAbout(o owner, faxID string) {
+func (d *delta) dropConflictsAbout(o owner, faxID string) {
 	for _, key := range d.keys(inConflicts, o.prefix()) {
 		if r := load[conflictRecord](d, inConflicts, key); r != nil && r.Fax == faxID {
 			d.delete(inConflicts, key)
@@ -90,7 +90,7 @@ type DismissConflict struct {
 	At      fax.Millis `msgpack:"t"`
 }
 
-func (c DismissConflict) apply(d *draft) (*fax.Job, error) {
+func (c DismissConflict) apply(d *delta) (*fax.Job, error) {
 	r := load[conflictRecord](d, inConflicts, d.owner(c.Account).prefix()+c.ID)
 	own := r != nil
 	if !own && c.Anybody {

@@ -14,7 +14,7 @@ func versionOf(f fax.Draft) string {
 
 // meantDraft returns the present ID of the version that the author saw as the draft id, or "" if
 // the account o no longer has that version.
-func (d *draft) meantDraft(o owner, id string) string {
+func (d *delta) meantDraft(o owner, id string) string {
 	keys := []string{o.prefix() + id}
 	if d.merging() {
 		keys = append(keys, d.keys(inDrafts, o.prefix())...)
@@ -28,7 +28,7 @@ func (d *draft) meantDraft(o owner, id string) string {
 }
 
 // wasSent reports whether a fax has the ID of a draft, which then can be neither saved nor sent.
-func (d *draft) wasSent(id string) bool {
+func (d *delta) wasSent(id string) bool {
 	for _, job := range []string{id, fax.JobID(id, 0)} {
 		if d.has(inJobs, job) || d.has(inDeleted, refJob+job) {
 			return true
@@ -38,7 +38,7 @@ func (d *draft) wasSent(id string) bool {
 }
 
 // retargetSave makes c save a copy if the draft was edited, sent or taken back elsewhere.
-func (d *draft) retargetSave(c PutDraft) PutDraft {
+func (d *delta) retargetSave(c PutDraft) PutDraft {
 	o, id := owner{c.Account, c.Born}, c.Draft.ID
 	meant, other := d.meantDraft(o, id), load[draftRecord](d, inDrafts, o.prefix()+id)
 	switch {
@@ -55,7 +55,7 @@ func (d *draft) retargetSave(c PutDraft) PutDraft {
 
 // retargetDiscard makes c spare a version of the draft that was saved elsewhere. If the island has
 // sent the draft, that version moves to a new ID.
-func (d *draft) retargetDiscard(c DropDraft) DropDraft {
+func (d *delta) retargetDiscard(c DropDraft) DropDraft {
 	o, id := owner{c.Account, c.Born}, c.ID
 	meant := d.meantDraft(o, id)
 	if !d.merging() || meant == id {

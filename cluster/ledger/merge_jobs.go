@@ -58,7 +58,7 @@ func (j *jobRecord) request() string {
 }
 
 // formerID returns the ID under which the command's author knew a job.
-func (d *draft) formerID(id string) string {
+func (d *delta) formerID(id string) string {
 	if d.basis == nil {
 		return id
 	}
@@ -66,18 +66,18 @@ func (d *draft) formerID(id string) string {
 }
 
 // sawJob reports whether j is the very job that the author saw under id.
-func (d *draft) sawJob(id string, j *jobRecord) bool {
+func (d *delta) sawJob(id string, j *jobRecord) bool {
 	return j != nil && d.saw("job", id, j.identity())
 }
 
 // sawState reports whether the author saw j in its present state. j may be nil.
-func (d *draft) sawState(j *jobRecord) bool {
+func (d *delta) sawState(j *jobRecord) bool {
 	return j == nil || d.saw("state", d.formerID(j.ID), string(j.State))
 }
 
 // meantJob returns the present ID of the fax that the author knew as id. It never returns the ID
 // of a different request.
-func (d *draft) meantJob(id string) string {
+func (d *delta) meantJob(id string) string {
 	j := load[jobRecord](d, inJobs, id)
 	same, twin := d.sawJob(id, j), j != nil && d.saw("request", id, j.request())
 	if same || !d.merging() || d.has(inReceived, id) {
@@ -92,7 +92,7 @@ func (d *draft) meantJob(id string) string {
 }
 
 // meantOrder is like meantJob for an order.
-func (d *draft) meantOrder(id string) string {
+func (d *delta) meantOrder(id string) string {
 	if first := fax.JobID(id, 0); d.meantJob(first) != first {
 		return renamedOrder(d.island, id)
 	}
@@ -100,7 +100,7 @@ func (d *draft) meantOrder(id string) string {
 }
 
 // retargetSubmit gives the job of c a new ID if another request has taken its own.
-func (d *draft) retargetSubmit(c Submit) Submit {
+func (d *delta) retargetSubmit(c Submit) Submit {
 	id := c.Job.ID
 	created := (d.merging() || !d.has(inJobs, id)) && d.saw("new job", id)
 	if !created && d.meantJob(id) != id { // a retry on the island
@@ -129,7 +129,7 @@ func (d *draft) retargetSubmit(c Submit) Submit {
 // collides reports whether the ID of c belongs to a job other than its twin. If the island may
 // have dialled the job, a twin does not count once it is deleted or goes to another number, because
 // it cannot take the island's calls.
-func (c Submit) collides(d *draft, submitter owner) bool {
+func (c Submit) collides(d *delta, submitter owner) bool {
 	reserved := c.Job.Alone != ""
 	if was := load[deletedRecord](d, inDeleted, refJob+c.Job.ID); was != nil {
 		return reserved || !was.Owner.is(submitter)
@@ -144,7 +144,7 @@ func (c Submit) collides(d *draft, submitter owner) bool {
 // reportUnrecordedSending reports whether the island has sent a job whose record does not show it,
 // because the job's twin has a history of its own or the job is gone. If so, it notifies the
 // owner, and holds a twin that would be sent again. refusal is the result of the island's command.
-func (d *draft) reportUnrecordedSending(id string, at fax.Millis, refusal error) bool {
+func (d *delta) reportUnrecordedSending(id string, at fax.Millis, refusal error) bool {
 	old := load[jobRecord](d, inJobs, id)
 	switch {
 	case refusal == nil && (old == nil || d.sawJob(d.formerID(id), old)):
@@ -167,7 +167,7 @@ func (d *draft) reportUnrecordedSending(id string, at fax.Millis, refusal error)
 }
 
 // keepDelivered stores the received fax of a refused Deliver, because its recipients have had it.
-func (d *draft) keepDelivered(c Deliver) error {
+func (d *delta) keepDelivered(c Deliver) error {
 	j, err := d.job(c.Job)
 	if err != nil {
 		return err
@@ -183,7 +183,7 @@ func (l *Ledger) CallCollides() (collides bool, err error) {
 		if st.Overlay() == nil {
 			return nil
 		}
-		local, committed := newDraft(st, 0), newDraft(state{Tx: st.Committed()}, 0)
+		local, committed := newDelta(st, 0), newDelta(state{Tx: st.Committed()}, 0)
 		var running []*jobRecord
 		for _, s := range []fax.State{fax.Assigned, fax.Dialing, fax.Sending} {
 			prefix := queuePrefix(owner{}, s)

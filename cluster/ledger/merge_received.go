@@ -7,7 +7,7 @@ import (
 )
 
 // sawIn reports whether the author saw the assignment by which the cabinet o holds f.
-func (d *draft) sawIn(f *receivedRecord, o owner) bool {
+func (d *delta) sawIn(f *receivedRecord, o owner) bool {
 	if p := f.Passed; p != nil {
 		department, isDepartment := o.departmentName()
 		passed := fax.Names(p.Accounts, o.Name) || isDepartment && fax.Names(p.Departments, department)
@@ -21,7 +21,7 @@ func (d *draft) sawIn(f *receivedRecord, o owner) bool {
 // seenCabinets returns the cabinets in which c moves f; selected reports whether the fields of c
 // select a cabinet now. A merge leaves out those that got or reopened the fax since the author saw
 // it. The fax then also stays in the list of everybody's faxes, where an unread fax is noticed.
-func (c MoveFaxes) seenCabinets(d *draft, f *receivedRecord, selected func(owner) bool) (in []owner) {
+func (c MoveFaxes) seenCabinets(d *delta, f *receivedRecord, selected func(owner) bool) (in []owner) {
 	hides, unseen := c.Action == fax.ActionDone || c.Action == fax.ActionTrash || c.Action == fax.ActionJunk, false
 	for _, o := range f.owners() {
 		switch s := f.stateIn(o); {
@@ -40,7 +40,7 @@ func (c MoveFaxes) seenCabinets(d *draft, f *receivedRecord, selected func(owner
 
 // seenAssignments returns c without the assignments that have been withdrawn or renewed since the
 // author saw f.
-func (c WithdrawFax) seenAssignments(d *draft, f *receivedRecord) WithdrawFax {
+func (c WithdrawFax) seenAssignments(d *delta, f *receivedRecord) WithdrawFax {
 	if d.basis == nil {
 		return c
 	}
@@ -61,7 +61,7 @@ func (c WithdrawFax) seenAssignments(d *draft, f *receivedRecord) WithdrawFax {
 // reopenAbandoned reopens f in the list of everybody's faxes if a withdrawal has left it with
 // nobody, and either always is set or its author saw other recipients. There it is listed as
 // unassigned.
-func (d *draft) reopenAbandoned(f *receivedRecord, always bool) {
+func (d *delta) reopenAbandoned(f *receivedRecord, always bool) {
 	if len(f.Assigned)+len(f.Departments) == 0 && !f.Junk && (always || !d.saw("abandoned", f.ID)) {
 		d.setTray(f, owner{}, trayState{})
 	}
@@ -69,7 +69,7 @@ func (d *draft) reopenAbandoned(f *receivedRecord, always bool) {
 
 // shareWith lets c take a fax that others got during a partition. Each of them may have acted on
 // it, so all keep it and all are notified.
-func (c TakeFax) shareWith(d *draft, others []owner) error {
+func (c TakeFax) shareWith(d *delta, others []owner) error {
 	if _, err := c.AssignFax.apply(d); err != nil || d.authorRemoved() {
 		return err
 	}

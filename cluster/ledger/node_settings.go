@@ -97,7 +97,7 @@ func (r SettingsRevision) Summary() fax.SettingsChange {
 	return c
 }
 
-func (c ChangeSettings) apply(d *draft) (*fax.Job, error) {
+func (c ChangeSettings) apply(d *delta) (*fax.Job, error) {
 	if d.number(inNodeSettings, keySettingsVersion) != c.Basis {
 		return nil, fax.Errorf(fax.Conflict, "the settings were changed at the same time by somebody else; try again")
 	}
@@ -127,7 +127,7 @@ func (c ChangeSettings) apply(d *draft) (*fax.Job, error) {
 }
 
 // settingValue returns the current value for the name and scope of v.
-func (d *draft) settingValue(v SettingValue) SettingValue {
+func (d *delta) settingValue(v SettingValue) SettingValue {
 	if v.Policy {
 		return PolicyValue(*cmp.Or(load[fax.PolicyRule](d, inPolicy, policyKey(v.Rule())), &fax.PolicyRule{Key: v.Name, Site: v.Site}))
 	}
@@ -140,7 +140,7 @@ func (d *draft) settingValue(v SettingValue) SettingValue {
 	return SettingValue{StoredSetting: fax.StoredSetting{Name: v.Name, Site: v.Site, Node: v.Node}, Unset: true}
 }
 
-func (d *draft) putSettingValue(v SettingValue, node string) error {
+func (d *delta) putSettingValue(v SettingValue, node string) error {
 	if v.Policy {
 		_, err := PutPolicy{Rules: []fax.PolicyRule{v.Rule()}, By: v.By, Node: node, At: v.At}.apply(d)
 		return err

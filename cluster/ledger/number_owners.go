@@ -9,7 +9,7 @@ import (
 // NumberOwners returns the list of numbers. Each is stored with its route or department, where
 // older nodes find it too.
 func (l *Ledger) NumberOwners() (owners []fax.NumberOwner, err error) {
-	err = inspect(l.view, func(d *draft) {
+	err = inspect(l.view, func(d *delta) {
 		var rules []fax.RoutingRule
 		for _, r := range all[routingRecord](d, inRouting) {
 			rules = append(rules, r.RoutingRule)
@@ -32,7 +32,7 @@ type ConfirmNumber struct {
 	At     fax.Millis `msgpack:"t"`
 }
 
-func (c ConfirmNumber) apply(d *draft) (*fax.Job, error) {
+func (c ConfirmNumber) apply(d *delta) (*fax.Job, error) {
 	route := load[fax.Route](d, inRoutes, ruleKey(c.Number))
 	if route == nil || !route.Unconfirmed {
 		return nil, nil

@@ -24,7 +24,7 @@ func (s ObjectStore) Archived() int { return s.Counts[ObjectStored] + s.Counts[O
 // Undeleted returns the number of objects that await deletion.
 func (s ObjectStore) Undeleted() int { return s.Counts[ObjectReleased] + s.Counts[ObjectDeleting] }
 
-func (d *draft) objectStore() (s ObjectStore) {
+func (d *delta) objectStore() (s ObjectStore) {
 	if f := load[objectFolder](d, inObjects, keyObjectFolder); f != nil {
 		s.Folder, s.Inherited = f.Name, f.Era != d.number(inMeta, keyEra)
 		for state := range ObjectDeleted {
@@ -36,25 +36,25 @@ func (d *draft) objectStore() (s ObjectStore) {
 
 // ObjectStore returns the committed summary.
 func (l *Ledger) ObjectStore() (ObjectStore, error) {
-	return query(l.viewCommitted, (*draft).objectStore)
+	return query(l.viewCommitted, (*delta).objectStore)
 }
 
 // Archived is ObjectState.Archived for a document. It returns false if the ledger cannot be read.
 func (l *Ledger) Archived(hash string) bool {
-	is, err := query(l.viewCommitted, func(d *draft) bool { return d.object(hash).State.Archived() })
+	is, err := query(l.viewCommitted, func(d *delta) bool { return d.object(hash).State.Archived() })
 	return is && err == nil
 }
 
 // ObjectUnchanged reports whether o is still the committed record of its document.
 func (l *Ledger) ObjectUnchanged(o Object) bool {
-	same, err := query(l.viewCommitted, func(d *draft) bool { return d.object(o.Hash) == o })
+	same, err := query(l.viewCommitted, func(d *delta) bool { return d.object(o.Hash) == o })
 	return same && err == nil
 }
 
 // ObjectsOf returns the objects of documents, as of one moment. It omits unreferenced documents
 // and recognized texts, which stay on the nodes for searches.
 func (l *Ledger) ObjectsOf(hashes []string) ([]Object, error) {
-	return query(l.viewCommitted, func(d *draft) (objects []Object) {
+	return query(l.viewCommitted, func(d *delta) (objects []Object) {
 		for _, hash := range hashes {
 			if d.has(inDocs, hash) && !d.has(inTexts, hash) {
 				objects = append(objects, d.object(hash))
@@ -73,7 +73,7 @@ func (l *Ledger) ObjectsIn(s ObjectState, after string) ([]Object, error) {
 	if s == ObjectStored || s == AnyObject {
 		prefix = objectByHash
 	}
-	return query(l.viewCommitted, func(d *draft) (objects []Object) {
+	return query(l.viewCommitted, func(d *delta) (objects []Object) {
 		c, limit := d.state.cursor(inObjects), int(min(MaxObjects, d.number(inCounts, s.countKey())))
 		if s == AnyObject {
 			limit = MaxObjects
@@ -96,7 +96,7 @@ func (l *Ledger) WorkingDocuments() (map[string]bool, error) {
 			hashes[doc.Hash] = true
 		}
 	}
-	return hashes, inspect(l.view, func(d *draft) {
+	return hashes, inspect(l.view, func(d *delta) {
 		addFax := func(id string) {
 			if j := load[jobRecord](d, inJobs, id); j != nil {
 				add(documentsOf(j.Job)...)
@@ -131,10 +131,10 @@ func (l *Ledger) WorkingDocuments() (map[string]bool, error) {
 
 // StoredObjects returns the number of documents that UnarchivedHashes omits.
 func (s *Snapshot) StoredObjects() (int, error) {
-	return query(s.view, func(d *draft) int { return d.objectStore().Counts[ObjectStored] })
+	return query(s.view, func(d *delta) int { return d.objectStore().Counts[ObjectStored] })
 }
 
 // UnarchivedHashes is DocumentHashes without the documents whose state is ObjectStored.
 func (s *Snapshot) UnarchivedHashes() (iter.Seq[string], error) {
-	return s.documentHashes(func(d *draft, hash string) bool { return d.object(hash).State != ObjectStored })
+	return s.documentHashes(func(d *delta, hash string) bool { return d.object(hash).State != ObjectStored })
 }

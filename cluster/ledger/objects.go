@@ -75,7 +75,7 @@ type ClaimObjects struct {
 	At     fax.Millis `msgpack:"t"`
 }
 
-func (c ClaimObjects) apply(d *draft) (*fax.Job, error) {
+func (c ClaimObjects) apply(d *delta) (*fax.Job, error) {
 	if s := d.objectStore(); c.Folder == "" || c.Folder != s.Folder && !s.Empty() {
 		return nil, fax.Errorf(fax.Conflict, "the cluster's objects are in the folder %q", s.Folder)
 	}
@@ -99,7 +99,7 @@ type MoveObjects struct {
 	Again bool `msgpack:"a,omitempty"`
 }
 
-func (c MoveObjects) apply(d *draft) (*fax.Job, error) {
+func (c MoveObjects) apply(d *delta) (*fax.Job, error) {
 	if s := d.objectStore(); c.Folder == "" || c.Folder != s.Folder || s.Inherited && c.To == ObjectUploading {
 		return nil, fax.Errorf(fax.Conflict, "the cluster does not own the folder %q of the object store", c.Folder)
 	}
@@ -126,14 +126,14 @@ func (c MoveObjects) apply(d *draft) (*fax.Job, error) {
 }
 
 // followReferences updates a document's object after a new reference, or the loss of the last one.
-func (d *draft) followReferences(hash string, to ObjectState) {
+func (d *delta) followReferences(hash string, to ObjectState) {
 	if o := d.object(hash); o.State != NoObject && o.State != ObjectDeleting && o.State != ObjectDeleted {
 		o.Delayed = 0
 		d.moveObject(o, to)
 	}
 }
 
-func (d *draft) object(hash string) (o Object) {
+func (d *delta) object(hash string) (o Object) {
 	if found := load[Object](d, inObjects, objectByHash+hash); found != nil {
 		o = *found
 	}
@@ -141,7 +141,7 @@ func (d *draft) object(hash string) (o Object) {
 	return o
 }
 
-func (d *draft) moveObject(o Object, to ObjectState) {
+func (d *delta) moveObject(o Object, to ObjectState) {
 	if o.State != NoObject {
 		d.count(o.State.countKey(), -1)
 		d.delete(inObjects, o.State.prefix()+o.Hash)

@@ -9,7 +9,7 @@ import (
 func TestObjectStates(t *testing.T) {
 	l, hash := fresh(t), hashOf(1)
 	current := func() Object {
-		o, _ := query(l.view, func(d *draft) Object { return d.object(hash) })
+		o, _ := query(l.view, func(d *delta) Object { return d.object(hash) })
 		return o
 	}
 	move := func(to ObjectState) Command {

@@ -28,7 +28,7 @@ const maxOffboardFaxes = 200
 // command use it, so they cannot disagree.
 type leaver struct {
 	Offboard
-	d         *draft
+	d         *delta
 	account   *accountRecord // nil if the account has been removed
 	owners    []owner        // the account, or else the removed ones of that name that have faxes
 	successor *accountRecord // nil if there is none
@@ -41,7 +41,7 @@ type reference struct {
 	dispose func(to *accountRecord) error
 }
 
-func (d *draft) leaver(c Offboard) *leaver {
+func (d *delta) leaver(c Offboard) *leaver {
 	l := &leaver{Offboard: c, d: d, account: load[accountRecord](d, inAccounts, fax.Fold(c.Name))}
 	if l.account != nil {
 		l.Name, l.owners = l.account.Account.Name, []owner{l.account.owner()}
@@ -90,7 +90,7 @@ func (l *leaver) references(kind fax.ReferenceKind) []reference {
 	return l.mailAddresses()
 }
 
-func (c Offboard) apply(d *draft) (*fax.Job, error) {
+func (c Offboard) apply(d *delta) (*fax.Job, error) {
 	if err := cmp.Or(fax.CheckName("account", c.Name), c.Plan.Check()); err != nil {
 		return nil, err
 	}
@@ -141,7 +141,7 @@ func (c Offboard) apply(d *draft) (*fax.Job, error) {
 // CheckOffboard returns the error with which c would fail now.
 func (l *Ledger) CheckOffboard(c Offboard) error {
 	return l.view(func(st state) error {
-		d := newDraft(st, ^uint64(0))
+		d := newDelta(st, ^uint64(0))
 		_, err := c.apply(d)
 		return cmp.Or(d.fault, err)
 	})
@@ -183,7 +183,7 @@ func (l *Ledger) References(account string) (lists []fax.ReferenceList, err erro
 		return nil, err
 	}
 	err = l.view(func(st state) error {
-		d := newDraft(st, 0)
+		d := newDelta(st, 0)
 		x := d.leaver(Offboard{Name: account})
 		for _, kind := range append(fax.ReferenceKinds(), fax.RefDeputies) {
 			found := x.references(kind)

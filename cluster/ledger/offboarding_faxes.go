@@ -106,7 +106,7 @@ func (l *leaver) transferJob(id string, to *accountRecord) error {
 }
 
 // setOwner moves a job to another account's list. The job stays in its departments.
-func (d *draft) setOwner(j *jobRecord, to owner) {
+func (d *delta) setOwner(j *jobRecord, to owner) {
 	before, former, old := j.location(), j.owner(), *j
 	d.delete(inQueue, queueKey(former.tray(j.Tray), j.State, j.Submitted, j.ID))
 	d.mark(inQueue, queueKey(to.tray(j.Tray), j.State, j.Submitted, j.ID))

@@ -17,7 +17,7 @@ import (
 // any remainder is reported as a fax.MergeConflict.
 //
 // The state is a set of facts, such as "this name is the account created at index 17". A command
-// states the facts that it relies on by calling draft.saw, so the code that records a fact on the
+// states the facts that it relies on by calling delta.saw, so the code that records a fact on the
 // island is the code that checks it at the merge.
 type Offline struct {
 	Command []byte `msgpack:"c"`           // output of Encode; must be Importable
@@ -61,7 +61,7 @@ func derivedID(parts ...string) string { return hex.EncodeToString(digestOf(part
 
 // saw reports whether the command's author saw a fact that holds now. That is always so, except
 // at a merge. On an island, saw also records the fact.
-func (d *draft) saw(fact ...string) bool {
+func (d *delta) saw(fact ...string) bool {
 	if d.basis == nil {
 		return true
 	}
@@ -74,10 +74,10 @@ func (d *draft) saw(fact ...string) bool {
 
 // merging reports whether d applies an Offline command, to a state that its author may not have
 // seen.
-func (d *draft) merging() bool { return d.basis != nil && !d.basis.recording }
+func (d *delta) merging() bool { return d.basis != nil && !d.basis.recording }
 
 // recordBasis applies c on an island and returns c wrapped with the facts that it relied on.
-func (d *draft) recordBasis(c Command) (wrapped Offline, j *fax.Job, err error) {
+func (d *delta) recordBasis(c Command) (wrapped Offline, j *fax.Job, err error) {
 	if wrapped.Command, err = Encode(c); err != nil {
 		return wrapped, nil, err
 	}
@@ -118,7 +118,7 @@ func (c Offline) decodeInner() (Command, error) {
 
 // apply merges the wrapped command. It reports the refusal of a user's action as a conflict, and
 // returns any other refusal.
-func (c Offline) apply(d *draft) (*fax.Job, error) {
+func (c Offline) apply(d *delta) (*fax.Job, error) {
 	if d.island == "" || !Importable(c.inner) {
 		return nil, fax.Errorf(fax.Invalid, "an offline command must be imported, and must wrap a command that a node takes alone")
 	}
@@ -157,7 +157,7 @@ func (c Offline) apply(d *draft) (*fax.Job, error) {
 }
 
 // reasonFor returns the reason code for the refusal of a merged command.
-func (d *draft) reasonFor(refusal error) fax.ConflictReason {
+func (d *delta) reasonFor(refusal error) fax.ConflictReason {
 	switch kind := fax.KindOf(refusal); {
 	case d.authorRemoved():
 		return fax.ConflictAccount
@@ -169,14 +169,14 @@ func (d *draft) reasonFor(refusal error) fax.ConflictReason {
 	return fax.ConflictRefused
 }
 
-func (d *draft) authorRemoved() bool {
+func (d *delta) authorRemoved() bool {
 	author := d.basis.author
 	return author.Born != 0 && !d.owner(author.Name).is(author)
 }
 
 // actor returns the account that acts under name: at a merge, the one that had the name on the
 // island.
-func (d *draft) actor(name string) owner {
+func (d *delta) actor(name string) owner {
 	if d.merging() && fax.Fold(name) == fax.Fold(d.basis.author.Name) {
 		return d.basis.author
 	}
@@ -186,7 +186,7 @@ func (d *draft) actor(name string) owner {
 // sawRecipient reports whether a name still means the account or department that the author
 // saw. born is its creation index, or 0 if there is none. label is the name, after @ for a
 // department. A recipient that has been removed or replaced is reported.
-func (d *draft) sawRecipient(label string, born uint64) bool {
+func (d *delta) sawRecipient(label string, born uint64) bool {
 	const fact = "recipient"
 	if d.saw(fact, fax.Fold(label), number64(born)) {
 		return true

@@ -291,7 +291,7 @@ func TestWithdrawFromNamesakeDepartment(t *testing.T) {
 	p.commit(toWard, DropDepartment{Name: "ward"}, wardOf("cora"), toWard)
 	isListed := func() (listed bool) {
 		err := p.Ledger.view(func(st state) error {
-			d := newDraft(st, 0)
+			d := newDelta(st, 0)
 			listed = load[receivedRecord](d, inReceived, "in").isIn(load[departmentRecord](d, inDepartments, "ward"))
 			return d.fault
 		})

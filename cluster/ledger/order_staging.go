@@ -47,7 +47,7 @@ func (c SubmitOrder) Split(id string, at fax.Millis) (parts []StageOrder, last S
 	return parts, c
 }
 
-func (c StageOrder) apply(d *draft) (*fax.Job, error) {
+func (c StageOrder) apply(d *delta) (*fax.Job, error) {
 	if err := checkID("order", c.Stage.ID); err != nil {
 		return nil, err
 	}
@@ -59,7 +59,7 @@ func (c StageOrder) apply(d *draft) (*fax.Job, error) {
 }
 
 // unstage returns c with its staged recipients, and deletes their parts.
-func (c SubmitOrder) unstage(d *draft) (SubmitOrder, error) {
+func (c SubmitOrder) unstage(d *delta) (SubmitOrder, error) {
 	for i := range c.Staged.Parts {
 		part := load[StageOrder](d, inStaged, c.Staged.key(i))
 		if part == nil {
@@ -72,7 +72,7 @@ func (c SubmitOrder) unstage(d *draft) (SubmitOrder, error) {
 }
 
 // dropAbandonedStages deletes the parts that a rejected order or a failed node has left behind.
-func (d *draft) dropAbandonedStages(now fax.Millis) {
+func (d *delta) dropAbandonedStages(now fax.Millis) {
 	before := number64(uint64(max(now-stageLifetime, 0)))
 	c := d.state.cursor(inStaged)
 	for k, _ := c.Seek(nil); k != nil && string(k) < before && d.has(inStaged, string(k)); k, _ = c.Next() {

@@ -59,7 +59,7 @@ func (c SubmitOrder) Alone(i int) (Submit, error) {
 	return s, nil
 }
 
-func (c SubmitOrder) apply(d *draft) (first *fax.Job, err error) {
+func (c SubmitOrder) apply(d *delta) (first *fax.Job, err error) {
 	if c.Staged != nil {
 		if c, err = c.unstage(d); err != nil {
 			return nil, err
@@ -90,7 +90,7 @@ func (c SubmitOrder) apply(d *draft) (first *fax.Job, err error) {
 	return first, nil
 }
 
-func (c DirectOrder) apply(d *draft) (done *fax.Job, err error) {
+func (c DirectOrder) apply(d *delta) (done *fax.Job, err error) {
 	jobs := d.jobsOf(c.Order)
 	switch {
 	case len(jobs) == 0:
@@ -142,9 +142,9 @@ func checkOrder(j fax.Job) error {
 	return nil
 }
 
-// jobsOf returns the jobs of an order (a multi-recipient fax), including the draft's own
+// jobsOf returns the jobs of an order (a multi-recipient fax), including the delta's own
 // writes.
-func (d *draft) jobsOf(order string) (jobs []*jobRecord) {
+func (d *delta) jobsOf(order string) (jobs []*jobRecord) {
 	for _, id := range d.keys(inJobs, fax.JobIDs(order)) {
 		if j := load[jobRecord](d, inJobs, id); j != nil && j.Order != nil && j.Order.Order == order {
 			jobs = append(jobs, j)
@@ -158,7 +158,7 @@ func orderKey(order string) string { return "\x02\x00o" + order }
 
 // countOrder counts the ended jobs of a multi-recipient fax and notifies the sender when all
 // have ended, and again if an outcome changes later.
-func (d *draft) countOrder(old, j *jobRecord) {
+func (d *delta) countOrder(old, j *jobRecord) {
 	if j.Order == nil {
 		return
 	}
@@ -183,25 +183,25 @@ func (d *draft) countOrder(old, j *jobRecord) {
 }
 
 // uncountOrder deletes a multi-recipient fax's counter if j is its last remaining job.
-func (d *draft) uncountOrder(j *jobRecord) {
+func (d *delta) uncountOrder(j *jobRecord) {
 	if j.Order != nil && !d.hasOrder(j.Order.Order) {
 		d.delete(inCounts, orderKey(j.Order.Order))
 	}
 }
 
 // hasOrder reports whether an order has a job. It reads only one, unless there is none.
-func (d *draft) hasOrder(order string) bool {
+func (d *delta) hasOrder(order string) bool {
 	prefix, c := fax.JobIDs(order), d.state.cursor(inJobs)
 	for k, _ := c.Seek([]byte(prefix)); k != nil && hasPrefix(k, prefix); k, _ = c.Next() {
 		if j := load[jobRecord](d, inJobs, string(k)); j != nil && j.Order != nil && j.Order.Order == order {
 			return true
 		}
 	}
-	return len(d.jobsOf(order)) > 0 // the draft may have added one
+	return len(d.jobsOf(order)) > 0 // the delta may have added one
 }
 
 // notifyOrderEnd reports the outcome of a multi-recipient fax to its sender.
-func (d *draft) notifyOrderEnd(lastEnded *jobRecord) {
+func (d *delta) notifyOrderEnd(lastEnded *jobRecord) {
 	var jobs []fax.Job
 	for _, j := range d.jobsOf(lastEnded.Order.Order) {
 		jobs = append(jobs, j.Job)

@@ -61,7 +61,7 @@ func (l *Ledger) Try(seq uint64, c Command, persist func() error) (r Result, per
 func (l *Ledger) TryOffline(seq uint64, c Command, persist func(Command) error) (r Result, persisted bool, err error) {
 	var seen touched
 	err = l.db.UpdateOverlay(func(tx storage.Tx) error {
-		d := islandDraft(tx, seq, &seen)
+		d := islandDelta(tx, seq, &seen)
 		if err := checkIsland(d, c); err != nil {
 			return refusal(&r, err)
 		}
@@ -117,7 +117,7 @@ func (l *Ledger) Rebase(firstSeq uint64, commands [][]byte, releaseSeq uint64) e
 			if err != nil {
 				return err
 			}
-			d := islandDraft(tx, firstSeq+uint64(i), nil)
+			d := islandDelta(tx, firstSeq+uint64(i), nil)
 			if _, err := WithinOnce(c).apply(d); err != nil && d.fault == nil {
 				continue
 			}
@@ -144,13 +144,13 @@ func (l *Ledger) Rebase(firstSeq uint64, commands [][]byte, releaseSeq uint64) e
 // offerReserved makes the jobs reserved for this node appear to local readers as available to all
 // nodes. The committed state is unchanged.
 func offerReserved(tx storage.Tx) error {
-	d := islandDraft(tx, 0, nil)
+	d := islandDelta(tx, 0, nil)
 	d.release(d.island, 0)
 	return d.commit()
 }
 
-func islandDraft(tx storage.Tx, number uint64, seen *touched) *draft {
-	d := newDraft(state{Tx: tx, seen: seen}, 0)
+func islandDelta(tx storage.Tx, number uint64, seen *touched) *delta {
+	d := newDelta(state{Tx: tx, seen: seen}, 0)
 	d.island, d.tentative = tx.Overlay().Node, tentative(tx.Overlay().Era, number)
 	return d
 }

@@ -20,7 +20,7 @@ type RotatePages struct {
 	Reread  bool       `msgpack:"r,omitempty"` // queue the fax for reading in its new orientation
 }
 
-func (c RotatePages) apply(d *draft) (*fax.Job, error) {
+func (c RotatePages) apply(d *delta) (*fax.Job, error) {
 	f := load[receivedRecord](d, inReceived, c.Fax)
 	if f == nil {
 		return nil, fax.Errorf(fax.NotFound, "there is no received fax %.80q", c.Fax)
@@ -75,7 +75,7 @@ type SplitFax struct {
 	Hand  bool `msgpack:"hd,omitempty"`
 }
 
-func (c SplitFax) apply(d *draft) (*fax.Job, error) {
+func (c SplitFax) apply(d *delta) (*fax.Job, error) {
 	if err := cmp.Or(checkID("received fax", c.Part), checkDocument(c.Document)); err != nil {
 		return nil, err
 	}

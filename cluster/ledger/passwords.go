@@ -15,7 +15,7 @@ type SetPasswordRules struct {
 	At    fax.Millis        `msgpack:"t"`
 }
 
-func (c SetPasswordRules) apply(d *draft) (*fax.Job, error) {
+func (c SetPasswordRules) apply(d *delta) (*fax.Job, error) {
 	if err := c.Rules.Check(); err != nil {
 		return nil, err
 	}
@@ -33,7 +33,7 @@ func describeRules(r fax.PasswordRules) string {
 	return fmt.Sprintf("at least %d characters, %d days, %d previous", max(r.MinLength, fax.MinPassword), r.MaxAge, r.Previous)
 }
 
-func (d *draft) passwordRules() (r fax.PasswordRules) {
+func (d *delta) passwordRules() (r fax.PasswordRules) {
 	if stored := load[fax.PasswordRules](d, inMeta, keyPasswordRules); stored != nil {
 		r = *stored
 	}
@@ -49,7 +49,7 @@ type password struct {
 
 // setPassword replaces an account's password and keeps up to fax.MaxPrevious earlier
 // hashes.
-func (d *draft) setPassword(r *accountRecord, hash string, mustChange bool, at fax.Millis) {
+func (d *delta) setPassword(r *accountRecord, hash string, mustChange bool, at fax.Millis) {
 	r.Password.Previous = append([]string{r.Hash}, r.Password.Previous...)
 	r.Password.Previous = r.Password.Previous[:min(len(r.Password.Previous), fax.MaxPrevious)]
 	r.Password.Set, r.Password.Must = at, mustChange
@@ -58,7 +58,7 @@ func (d *draft) setPassword(r *accountRecord, hash string, mustChange bool, at f
 
 // PasswordRules returns the password policy.
 func (l *Ledger) PasswordRules() (r fax.PasswordRules, err error) {
-	return query(l.view, (*draft).passwordRules)
+	return query(l.view, (*delta).passwordRules)
 }
 
 // PreviousPasswords returns the hashes (PHC strings) of an account's current password and

@@ -20,7 +20,7 @@ func (l *Ledger) Policy() ([]fax.PolicyRule, error) { return readAll[fax.PolicyR
 
 func policyKey(r fax.PolicyRule) string { return r.Key + "\x00" + fax.Fold(r.Site) }
 
-func (c PutPolicy) apply(d *draft) (*fax.Job, error) {
+func (c PutPolicy) apply(d *delta) (*fax.Job, error) {
 	if len(c.Rules) > fax.MaxPolicyEdits {
 		return nil, fax.Errorf(fax.TooLarge, "at most %d policy rules can be changed at once", fax.MaxPolicyEdits)
 	}

@@ -33,7 +33,7 @@ func preparedKey(login string) string {
 	return externalKey("prepared/"+fax.SourceOIDC, fax.Fold(login))
 }
 
-func (c PrepareLink) apply(d *draft) (*fax.Job, error) {
+func (c PrepareLink) apply(d *delta) (*fax.Job, error) {
 	r, err := d.account(c.Link.Account)
 	if err != nil {
 		return nil, err
@@ -53,7 +53,7 @@ func (c PrepareLink) apply(d *draft) (*fax.Job, error) {
 }
 
 // cancelPreparedLink undoes PrepareLink. The caller stores r.
-func (d *draft) cancelPreparedLink(r *accountRecord) {
+func (d *delta) cancelPreparedLink(r *accountRecord) {
 	if r.SignOnLogin != "" {
 		d.delete(inExternal, preparedKey(r.SignOnLogin))
 		r.SignOnLogin = ""
@@ -62,7 +62,7 @@ func (d *draft) cancelPreparedLink(r *accountRecord) {
 
 // link returns the command that c stands for, or nil if no account is prepared for the person.
 // Somebody who has an account gets no other by changing the login name at the provider.
-func (c CompleteLink) link(d *draft) *LinkAccount {
+func (c CompleteLink) link(d *delta) *LinkAccount {
 	p := load[preparedLink](d, inExternal, preparedKey(c.Login))
 	own := d.externalAccount(c.Person.Source, c.Person.ID)
 	if p == nil || own != nil && !own.owner().is(p.Replaces) && own.Account.Name != p.Account {
@@ -71,7 +71,7 @@ func (c CompleteLink) link(d *draft) *LinkAccount {
 	return &LinkAccount{Link: fax.AccountLink{Account: p.Account, Person: c.Person, Replaces: p.Replaces.Name}, By: p.By, Node: c.Node, At: c.At}
 }
 
-func (c CompleteLink) apply(d *draft) (*fax.Job, error) {
+func (c CompleteLink) apply(d *delta) (*fax.Job, error) {
 	if link := c.link(d); link != nil {
 		return link.apply(d)
 	}
@@ -80,5 +80,5 @@ func (c CompleteLink) apply(d *draft) (*fax.Job, error) {
 
 // AwaitsLink reports whether c would link an account.
 func (l *Ledger) AwaitsLink(c CompleteLink) (bool, error) {
-	return query(l.view, func(d *draft) bool { return c.link(d) != nil })
+	return query(l.view, func(d *delta) bool { return c.link(d) != nil })
 }

@@ -34,7 +34,7 @@ type Printed struct {
 	At         fax.Millis `msgpack:"t"`
 }
 
-func (c Printed) apply(d *draft) (*fax.Job, error) {
+func (c Printed) apply(d *delta) (*fax.Job, error) {
 	if p := load[Print](d, inPrints, Print{Node: c.Node, Fax: c.Fax, Department: c.Department}.key()); p != nil {
 		d.printed(*p, c.Failed, c.Text, c.At)
 		return nil, nil
@@ -49,12 +49,12 @@ func (c Printed) apply(d *draft) (*fax.Job, error) {
 	return nil, nil
 }
 
-func (d *draft) printed(p Print, failed bool, text string, at fax.Millis) {
+func (d *delta) printed(p Print, failed bool, text string, at fax.Millis) {
 	d.delete(inPrints, p.key())
 	d.recordPrint(p, failed, text, at)
 }
 
-func (d *draft) recordPrint(p Print, failed bool, text string, at fax.Millis) {
+func (d *delta) recordPrint(p Print, failed bool, text string, at fax.Millis) {
 	what := "print"
 	if failed {
 		what = "print-failed"
@@ -89,7 +89,7 @@ func (d *draft) recordPrint(p Print, failed bool, text string, at fax.Millis) {
 
 // queuePrints queues a received fax for each department that has a printer. The node named
 // in the printer setting prints it, or else the receiving node.
-func (d *draft) queuePrints(f *receivedRecord, departments []*departmentRecord) {
+func (d *delta) queuePrints(f *receivedRecord, departments []*departmentRecord) {
 	for _, r := range departments {
 		node, queue, err := fax.CutPrinter(r.Department.Printer)
 		if r.Department.Printer == "" || err != nil || f.Fax.Hash == "" || f.Fax.Pages == 0 {
@@ -113,7 +113,7 @@ func (d *draft) queuePrints(f *receivedRecord, departments []*departmentRecord) 
 
 // printerOf returns the delivery target for a department's print job. The target's Node is set
 // only if the department's printer setting names a node.
-func (d *draft) printerOf(p Print, receivingNode string) fax.Target {
+func (d *delta) printerOf(p Print, receivingNode string) fax.Target {
 	t := fax.Target{Kind: KindPrinter, Address: p.Queue, Department: p.Department, Node: p.Node}
 	if r := load[departmentRecord](d, inDepartments, fax.Fold(p.Department)); r != nil && r.Department.Printer != t.Place() && p.Node == receivingNode {
 		t.Node = ""
@@ -129,7 +129,7 @@ func printOf(e fax.Delivery, node string) Print {
 
 // unmergedPrints returns the jobs in the legacy print queue, converted to the deliveries that
 // [MergeQueues] will make of them.
-func (d *draft) unmergedPrints() (found []fax.Delivery) {
+func (d *delta) unmergedPrints() (found []fax.Delivery) {
 	for _, p := range all[Print](d, inPrints) {
 		if f := load[receivedRecord](d, inReceived, p.Fax); f != nil {
 			t, e := d.printerOf(p, f.Node), f.event(fax.EventReceived, f.Node, f.At)
@@ -139,7 +139,7 @@ func (d *draft) unmergedPrints() (found []fax.Delivery) {
 	return found
 }
 
-func (d *draft) failPrints(node string, at fax.Millis) {
+func (d *delta) failPrints(node string, at fax.Millis) {
 	for _, key := range d.keys(inPrints, node+"\x00") {
 		if p := load[Print](d, inPrints, key); p != nil {
 			d.printed(*p, true, "the server "+node+" was removed before it had printed it", at)
@@ -147,7 +147,7 @@ func (d *draft) failPrints(node string, at fax.Millis) {
 	}
 }
 
-func (d *draft) dropPrints(id string) {
+func (d *delta) dropPrints(id string) {
 	for _, key := range d.keys(inPrints, "") { // a short scan: every print ends within an hour
 		if _, rest, _ := strings.Cut(key, "\x00"); strings.HasPrefix(rest, id+"\x00") {
 			d.delete(inPrints, key)

@@ -22,7 +22,7 @@ func (l *Ledger) Account(name string) (fax.Account, string, error) {
 		if err != nil {
 			return err
 		}
-		d := newDraft(st, 0)
+		d := newDelta(st, 0)
 		a, hash = d.publicAccount(&r), r.Hash
 		return d.fault
 	})
@@ -46,7 +46,7 @@ func (l *Ledger) Accounts() (accounts []fax.Account, err error) {
 func (l *Ledger) AccountsAfter(name string, limit int) ([]fax.Account, error) {
 	var accounts []fax.Account
 	err := l.view(func(st state) error {
-		d := newDraft(st, 0)
+		d := newDelta(st, 0)
 		from := []byte(nil)
 		if name != "" {
 			from = []byte(fax.Fold(name) + "\x00")
@@ -156,7 +156,7 @@ func (l *Ledger) Received(id string) (f fax.ReceivedFax, err error) {
 		if err != nil {
 			return err
 		}
-		d := newDraft(st, 0)
+		d := newDelta(st, 0)
 		f = d.attendance().public(&r)
 		return d.fault
 	})

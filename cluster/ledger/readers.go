@@ -25,7 +25,7 @@ type OfferReading struct {
 	OCR   bool   `msgpack:"o,omitempty"` // text as well as bar codes
 }
 
-func (c OfferReading) apply(d *draft) (*fax.Job, error) {
+func (c OfferReading) apply(d *delta) (*fax.Job, error) {
 	if !d.has(inNodes, c.Node) {
 		return nil, fax.Errorf(fax.NotFound, "there is no node %.80q", c.Node)
 	}
@@ -43,7 +43,7 @@ func (c OfferReading) apply(d *draft) (*fax.Job, error) {
 }
 
 // readingProgress returns a fax.ReadingProgress in which only the nodes are set.
-func (d *draft) readingProgress() (p fax.ReadingProgress) {
+func (d *delta) readingProgress() (p fax.ReadingProgress) {
 	if r := load[readersRecord](d, inMeta, keyReaders); r != nil {
 		removed := func(node string) bool { return !d.has(inNodes, node) }
 		p.OCRNodes, p.CodeNodes = slices.DeleteFunc(r.OCR, removed), slices.DeleteFunc(r.Codes, removed)
@@ -53,7 +53,7 @@ func (d *draft) readingProgress() (p fax.ReadingProgress) {
 
 // Readers returns the nodes that read text and bar codes, and those that read only bar codes.
 func (l *Ledger) Readers() (ocr, codes []string, err error) {
-	err = inspect(l.view, func(d *draft) {
+	err = inspect(l.view, func(d *delta) {
 		p := d.readingProgress()
 		ocr, codes = p.OCRNodes, p.CodeNodes
 	})
@@ -65,7 +65,7 @@ func (l *Ledger) Readers() (ocr, codes []string, err error) {
 // from before a page was turned. A retry of failed pages does not count.
 func (l *Ledger) ReadingOf(id string) (reading *fax.Document, queued bool, err error) {
 	waits := func(u *Unread) bool { return u != nil && !u.Retrying() }
-	err = inspect(l.view, func(d *draft) {
+	err = inspect(l.view, func(d *delta) {
 		if f := load[receivedRecord](d, inReceived, id); f != nil {
 			reading, queued = f.Reading, waits(d.unread(id, true))
 		} else if j := load[jobRecord](d, inJobs, id); j != nil {
@@ -96,7 +96,7 @@ type ReadExisting struct {
 	At       fax.Millis `msgpack:"t"`
 }
 
-func (c ReadExisting) apply(d *draft) (*fax.Job, error) {
+func (c ReadExisting) apply(d *delta) (*fax.Job, error) {
 	readers, b := d.readingProgress(), load[backfillRecord](d, inMeta, keyBackfill)
 	switch {
 	case len(readers.OCRNodes)+len(readers.CodeNodes) == 0:
@@ -139,7 +139,7 @@ func (c ReadExisting) apply(d *draft) (*fax.Job, error) {
 
 // BackfillDue reports whether a pass over the existing faxes has more batches, and room for one.
 func (l *Ledger) BackfillDue() (due bool, err error) {
-	err = inspect(l.view, func(d *draft) {
+	err = inspect(l.view, func(d *delta) {
 		b := load[backfillRecord](d, inMeta, keyBackfill)
 		due = b != nil && !b.Ended && d.size(inUnread, string(LaneExisting)) < backfillBatch
 	})
@@ -148,7 +148,7 @@ func (l *Ledger) BackfillDue() (due bool, err error) {
 
 // ReadingProgress returns the state of the reading queue.
 func (l *Ledger) ReadingProgress() (p fax.ReadingProgress, err error) {
-	err = inspect(l.view, func(d *draft) {
+	err = inspect(l.view, func(d *delta) {
 		p = d.readingProgress()
 		p.Pending = d.size(inUnread, string(LaneRouting)) + d.size(inUnread, string(LaneNew))
 		queued := d.size(inUnread, string(LaneExisting))

@@ -52,7 +52,7 @@ func (u *Unread) Leased(node string, at fax.Millis) bool { return u.Node != node
 func (u *Unread) Retrying() bool { return u.Tries > 0 }
 
 // rereadTurned queues a received fax whose pages a user has turned.
-func (d *draft) rereadTurned(f *receivedRecord, at fax.Millis) {
+func (d *delta) rereadTurned(f *receivedRecord, at fax.Millis) {
 	u := d.unread(f.ID, true)
 	if u == nil {
 		if f.Reading == nil || len(d.readingProgress().OCRNodes) == 0 {
@@ -68,7 +68,7 @@ func (d *draft) rereadTurned(f *receivedRecord, at fax.Millis) {
 }
 
 // announceText sends fax.EventText, unless the fax itself has not been announced.
-func (d *draft) announceText(f *receivedRecord, node string, at fax.Millis) {
+func (d *delta) announceText(f *receivedRecord, node string, at fax.Millis) {
 	if f.Reading != nil && !f.CodesOnly && f.RouteBy == 0 && !f.Junk && f.Imported == "" {
 		e := f.event(fax.EventText, node, at)
 		e.Text = ""
@@ -77,14 +77,14 @@ func (d *draft) announceText(f *receivedRecord, node string, at fax.Millis) {
 }
 
 // queueReading adds a fax with the given pages to the reading queue, if reading is in use.
-func (d *draft) queueReading(u Unread, pages fax.Document) {
+func (d *delta) queueReading(u Unread, pages fax.Document) {
 	if pages.Pages > 0 && d.has(inMeta, keyReaders) && d.unread(u.Fax, u.Received) == nil {
 		d.store(inUnread, u.key(), u)
 	}
 }
 
 // unread returns a fax's entry in the reading queue, or nil.
-func (d *draft) unread(id string, received bool) *Unread {
+func (d *delta) unread(id string, received bool) *Unread {
 	for _, lane := range lanes {
 		if u := load[Unread](d, inUnread, string(lane)+refOf(id, received)); u != nil {
 			return u
@@ -94,7 +94,7 @@ func (d *draft) unread(id string, received bool) *Unread {
 }
 
 // dropReading removes a fax from the reading queue and releases its reading, which may be nil.
-func (d *draft) dropReading(id string, received bool, reading *fax.Document) {
+func (d *delta) dropReading(id string, received bool, reading *fax.Document) {
 	if u := d.unread(id, received); u != nil {
 		d.delete(inUnread, u.key())
 	}
@@ -119,7 +119,7 @@ type ClaimReading struct {
 	Until    fax.Millis `msgpack:"u"`
 }
 
-func (c ClaimReading) apply(d *draft) (*fax.Job, error) {
+func (c ClaimReading) apply(d *delta) (*fax.Job, error) {
 	u := d.unread(c.Fax, c.Received)
 	switch {
 	case u == nil:
@@ -155,7 +155,7 @@ type RecordReading struct {
 	RetryAt fax.Millis `msgpack:"y,omitempty"`
 }
 
-func (c RecordReading) apply(d *draft) (*fax.Job, error) {
+func (c RecordReading) apply(d *delta) (*fax.Job, error) {
 	u := d.unread(c.Fax, c.Received)
 	if u == nil {
 		return nil, errNotQueued(c.Fax)
@@ -199,7 +199,7 @@ func (c RecordReading) apply(d *draft) (*fax.Job, error) {
 	return nil, nil
 }
 
-func (c RecordReading) turnInverted(d *draft, f *receivedRecord) {
+func (c RecordReading) turnInverted(d *delta, f *receivedRecord) {
 	rotation := make(fax.Rotation, f.Fax.Pages)
 	copy(rotation, f.Rotation)
 	turn := func(page, degrees int) {
@@ -226,7 +226,7 @@ func (f *receivedRecord) rotationChosen(page int) bool {
 }
 
 // chooseRotation records that a user has set the rotation of pages, or of all if there are none.
-func (d *draft) chooseRotation(f *receivedRecord, pages []int) {
+func (d *delta) chooseRotation(f *receivedRecord, pages []int) {
 	if !d.has(inMeta, keyReaders) {
 		return
 	}
@@ -259,7 +259,7 @@ var awaitingOwner = owner{Name: "\x03awaiting"}
 
 // AwaitingRouting returns the received faxes whose routing waits for their reading.
 func (l *Ledger) AwaitingRouting() (faxes []fax.ReceivedFax, err error) {
-	err = inspect(l.view, func(d *draft) {
+	err = inspect(l.view, func(d *delta) {
 		for _, key := range d.keys(inDrawers, drawerPrefix(awaitingOwner)) {
 			_, at := splitKey(key)
 			if f := load[receivedRecord](d, inReceived, at.ID); f != nil {
@@ -273,7 +273,7 @@ func (l *Ledger) AwaitingRouting() (faxes []fax.ReceivedFax, err error) {
 // admitReading queues a new fax for reading. If its routing is to wait, admitReading discards
 // the recipients, which were chosen without the reading. Nothing waits on an island or in a
 // cluster without readers.
-func (d *draft) admitReading(f *receivedRecord) {
+func (d *delta) admitReading(f *receivedRecord) {
 	f.Reading = nil
 	if f.RouteBy != 0 {
 		if p := d.readingProgress(); d.island != "" || f.Fax.Pages == 0 || len(p.OCRNodes)+len(p.CodeNodes) == 0 {
@@ -290,7 +290,7 @@ func (d *draft) admitReading(f *receivedRecord) {
 
 // routeAwaited distributes a fax whose routing has waited for its reading. At a merge, the
 // cluster's routing takes precedence over an island's.
-func (c RestoreFax) routeAwaited(d *draft, f *receivedRecord) error {
+func (c RestoreFax) routeAwaited(d *delta, f *receivedRecord) error {
 	if f.RouteBy == 0 && d.island != "" {
 		return nil
 	} else if f.RouteBy == 0 {

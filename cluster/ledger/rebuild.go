@@ -16,7 +16,7 @@ const maxCallDuration = fax.Millis(4 * 60 * 60 * 1000)
 
 // apply makes a restored backup usable. The first Rebuild makes c.Node the only member, and
 // each Rebuild frees a batch of jobs from the former nodes.
-func (c Rebuild) apply(d *draft) (*fax.Job, error) {
+func (c Rebuild) apply(d *delta) (*fax.Job, error) {
 	if old := load[fax.Node](d, inNodes, c.Node.Name); old == nil || old.Fingerprint != c.Node.Fingerprint {
 		if err := c.startEra(d); err != nil {
 			return nil, err
@@ -30,7 +30,7 @@ func (c Rebuild) apply(d *draft) (*fax.Job, error) {
 
 // startEra makes c.Node the only member and increments the cluster's recovery counter
 // (era).
-func (c Rebuild) startEra(d *draft) error {
+func (c Rebuild) startEra(d *delta) error {
 	era := d.number(inMeta, keyEra) + 1
 	d.put(inMeta, keyEra, []byte(number64(era)))
 	var gone []string
@@ -58,7 +58,7 @@ func (c Rebuild) startEra(d *draft) error {
 }
 
 // jobs returns the next batch of running or reserved jobs.
-func (c Rebuild) jobs(d *draft) (jobs []*jobRecord) {
+func (c Rebuild) jobs(d *delta) (jobs []*jobRecord) {
 	seen := map[string]bool{}
 	take := func(id string, wanted func(*jobRecord) bool) bool {
 		if !seen[id] {
@@ -89,7 +89,7 @@ func (c Rebuild) jobs(d *draft) (jobs []*jobRecord) {
 }
 
 // settle ends a job's reservation and its attempt.
-func (c Rebuild) settle(d *draft, old *jobRecord) {
+func (c Rebuild) settle(d *delta, old *jobRecord) {
 	j := *old
 	j.Alone = ""
 	if !old.State.Running() {
@@ -113,5 +113,5 @@ func (c Rebuild) settle(d *draft, old *jobRecord) {
 // Unsettled reports whether c must be applied again, because restored jobs are still running
 // or reserved.
 func (l *Ledger) Unsettled(c Rebuild) (left bool, err error) {
-	return query(l.view, func(d *draft) bool { return len(c.jobs(d)) > 0 })
+	return query(l.view, func(d *delta) bool { return len(c.jobs(d)) > 0 })
 }

@@ -53,12 +53,12 @@ func (f *receivedRecord) indexOf(name string) int {
 // apply stores a received fax. Confirmed pages must not be lost, so it rejects only an
 // invalid id, node name or document. It truncates overlong texts from the remote station
 // and skips deleted accounts.
-func (c Receive) apply(d *draft) (*fax.Job, error) {
+func (c Receive) apply(d *delta) (*fax.Job, error) {
 	return nil, d.receive(&receivedRecord{ReceivedFax: c.Fax})
 }
 
 // receive stores a received fax, unless its id is already known.
-func (d *draft) receive(f *receivedRecord) error {
+func (d *delta) receive(f *receivedRecord) error {
 	if err := checkID("received fax", f.ID); err != nil {
 		return err
 	}
@@ -99,7 +99,7 @@ func (d *draft) receive(f *receivedRecord) error {
 // distribute stores f and passes it to the accounts, departments, delivery targets and fax
 // numbers that it names. It then adds the given activity entry, with the recipients filled in,
 // to the activity record. The argument before is the fax's previous location, or nil.
-func (d *draft) distribute(f *receivedRecord, before *location, entry fax.Activity) {
+func (d *delta) distribute(f *receivedRecord, before *location, entry fax.Activity) {
 	assigned, _ := d.lookupAccounts(f.Assigned)
 	assigned = assigned[:min(len(assigned), fax.MaxAssign)]
 	departments, _ := d.lookupDepartments(f.Departments)
@@ -142,7 +142,7 @@ func (d *draft) distribute(f *receivedRecord, before *location, entry fax.Activi
 	d.forward(f, forwards, entry.Node, entry.At) // an island dials only the forwards reserved for it
 }
 
-func (c AssignFax) apply(d *draft) (*fax.Job, error) {
+func (c AssignFax) apply(d *delta) (*fax.Job, error) {
 	f := load[receivedRecord](d, inReceived, c.ID)
 	if f == nil {
 		return nil, fax.Errorf(fax.NotFound, "there is no received fax %.80q", c.ID)
@@ -206,7 +206,7 @@ func (c AssignFax) apply(d *draft) (*fax.Job, error) {
 
 // assign adds a received fax to the accounts' inboxes and stores it. An account replaces a
 // deleted assignee of the same name.
-func (d *draft) assign(f *receivedRecord, accounts []owner) {
+func (d *delta) assign(f *receivedRecord, accounts []owner) {
 	for _, o := range accounts {
 		if i := f.indexOf(o.Name); i >= 0 {
 			d.unlist(f, owner{f.Assigned[i], f.Born[i]})
@@ -223,7 +223,7 @@ func (f *receivedRecord) isIn(r *departmentRecord) bool { return slices.Contains
 
 // file adds a received fax to the departments' inboxes; the caller must store the fax. It
 // returns the members to notify, omitting skipAccounts and the fax's personal assignees.
-func (d *draft) file(f *receivedRecord, departments []*departmentRecord, skipAccounts []owner) (members []owner) {
+func (d *delta) file(f *receivedRecord, departments []*departmentRecord, skipAccounts []owner) (members []owner) {
 	for _, r := range departments {
 		f.Departments, f.DepBorn = append(f.Departments, r.Department.Name), append(f.DepBorn, r.Born)
 		d.mark(inDrawers, drawerKey(r.owner(), f.At, f.ID))
@@ -257,7 +257,7 @@ func namesOfDepartments(departments []*departmentRecord) (names []string) {
 
 // notifyRecipients sends an event about a received fax to the accounts and to subscribed
 // destinations.
-func (d *draft) notifyRecipients(f *receivedRecord, accounts []owner, kind fax.EventKind, node string, at fax.Millis) {
+func (d *delta) notifyRecipients(f *receivedRecord, accounts []owner, kind fax.EventKind, node string, at fax.Millis) {
 	e := f.event(kind, node, at)
 	d.notifyDestinations(e, f.DepBorn)
 	for _, o := range accounts {
@@ -279,7 +279,7 @@ func sender(f fax.ReceivedFax) string {
 	return ""
 }
 
-func (c Note) apply(d *draft) (*fax.Job, error) {
+func (c Note) apply(d *delta) (*fax.Job, error) {
 	d.record(c.Activity)
 	return nil, nil
 }
@@ -297,7 +297,7 @@ type TakeFax struct {
 	AssignFax `msgpack:",inline"`
 }
 
-func (c TakeFax) apply(d *draft) (*fax.Job, error) {
+func (c TakeFax) apply(d *delta) (*fax.Job, error) {
 	if f := load[receivedRecord](d, inReceived, c.ID); f != nil {
 		public := f.ReceivedFax
 		if c.Track && len(c.Accounts) == 1 {
@@ -339,7 +339,7 @@ type ClaimFax struct {
 	TakeFax `msgpack:",inline"`
 }
 
-func (c ClaimFax) apply(d *draft) (*fax.Job, error) {
+func (c ClaimFax) apply(d *delta) (*fax.Job, error) {
 	if f := load[receivedRecord](d, inReceived, c.ID); f != nil && len(c.Accounts) == 1 && !fax.Names(f.Assigned, c.Accounts[0]) {
 		if len(f.Assigned) == 0 {
 			f.Claimant = c.Accounts[0]

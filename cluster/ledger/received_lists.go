@@ -17,7 +17,7 @@ func (l *Ledger) Departments() (departments []fax.Department, err error) {
 
 // Memberships returns the departments that an account belongs to.
 func (l *Ledger) Memberships(account string) (in []fax.Membership, err error) {
-	err = inspect(l.view, func(d *draft) {
+	err = inspect(l.view, func(d *delta) {
 		o := d.owner(account)
 		for _, r := range d.departmentsOf(o) {
 			in = append(in, fax.Membership{Department: r.Department.Name, Supervisor: r.People[r.indexOf(o)].Supervisor})
@@ -126,7 +126,7 @@ func filedWith(st state, owners []owner, id string) (fax.ReceivedFax, error) {
 	case !slices.ContainsFunc(owners, func(o owner) bool { return st.has(inDrawers, drawerKey(r.indexedAs(o), r.At, r.ID)) }):
 		return fax.ReceivedFax{}, errNotFound("received fax", id)
 	}
-	d := newDraft(st, 0)
+	d := newDelta(st, 0)
 	f := d.attendance().public(&r)
 	return f, d.fault
 }
@@ -137,7 +137,7 @@ func visibleOwners(st state, account string) ([]owner, error) {
 	if account == "" {
 		return nil, nil
 	}
-	d := newDraft(st, 0)
+	d := newDelta(st, 0)
 	o := d.owner(account)
 	owners := []owner{o}
 	for _, r := range d.departmentsOf(o) {
@@ -164,7 +164,7 @@ func receivedAmong(st state, nextID idSource, lists []owner, p Page) (faxes []fa
 	if err != nil {
 		return nil, err
 	}
-	present := newDraft(st, 0).attendance()
+	present := newDelta(st, 0).attendance()
 	for last := ""; len(faxes) < listLimit(p.Limit); {
 		id, ok := nextID()
 		if !ok {

@@ -23,7 +23,7 @@ func (why departure) reason() string { return "held, because its sender's accoun
 
 // pendingJobsOf returns the jobs of an account that have not ended, except for the forwards of
 // routing rules and the jobs that an island has reserved.
-func (d *draft) pendingJobsOf(o owner) (jobs []*jobRecord) {
+func (d *delta) pendingJobsOf(o owner) (jobs []*jobRecord) {
 	for _, s := range []fax.State{fax.Held, fax.Queued, fax.Assigned, fax.Dialing, fax.Sending} {
 		prefix := queuePrefix(o, s)
 		for _, key := range d.keys(inQueue, prefix) {
@@ -37,7 +37,7 @@ func (d *draft) pendingJobsOf(o owner) (jobs []*jobRecord) {
 
 // holdJobsOf holds the queued jobs of an account, and notifies the administrators. A job with a
 // call in progress is held instead of being retried.
-func (d *draft) holdJobsOf(o owner, why departure, by, node string, at fax.Millis) {
+func (d *delta) holdJobsOf(o owner, why departure, by, node string, at fax.Millis) {
 	pending := d.pendingJobsOf(o)
 	for _, old := range pending {
 		switch j := *old; {
@@ -59,7 +59,7 @@ func (d *draft) holdJobsOf(o owner, why departure, by, node string, at fax.Milli
 
 // authorDeparture returns the reason to hold the jobs that the author of a merged command submitted
 // at an island, or "".
-func (d *draft) authorDeparture() departure {
+func (d *delta) authorDeparture() departure {
 	switch r, err := d.account(d.basis.author.Name); {
 	case d.authorRemoved() && !d.basis.visitor:
 		return ownerRemoved

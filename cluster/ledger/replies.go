@@ -40,7 +40,7 @@ func (j *jobRecord) repliesTo() string {
 }
 
 // listCopy adds the new job j to the replies of its original, if its request asks for that.
-func (d *draft) listCopy(j *jobRecord) {
+func (d *delta) listCopy(j *jobRecord) {
 	if j.Request == nil || !j.Request.Listed {
 		return
 	}
@@ -56,7 +56,7 @@ func (d *draft) listCopy(j *jobRecord) {
 
 // unlistCopy is called for a job that is being deleted. A copy that has arrived stays listed, or
 // its original would look unanswered again.
-func (d *draft) unlistCopy(j *jobRecord) {
+func (d *delta) unlistCopy(j *jobRecord) {
 	if key := copiesPrefix(j.repliesTo()) + j.ID; j.State != fax.Done && !j.Resolved() && d.has(inAnswers, key) {
 		d.delete(inAnswers, key)
 	}
@@ -64,7 +64,7 @@ func (d *draft) unlistCopy(j *jobRecord) {
 
 // dropReplies deletes the list of the copies of a fax that is being deleted, and the drafts of such
 // copies, whose marks and notes may quote it.
-func (d *draft) dropReplies(id string) {
+func (d *delta) dropReplies(id string) {
 	for _, key := range d.suffixes(draftsPrefix(id)) {
 		d.dropFaxDraft(key)
 	}
@@ -75,7 +75,7 @@ func (d *draft) dropReplies(id string) {
 
 // Replies returns the drafts and the latest submitted copies of a received fax, newest first.
 func (l *Ledger) Replies(id string) (replies []Reply, err error) {
-	err = inspect(l.view, func(d *draft) {
+	err = inspect(l.view, func(d *delta) {
 		for _, key := range d.suffixes(draftsPrefix(id)) {
 			if r := load[draftRecord](d, inDrafts, key); r != nil && !r.Draft.Handover.Is(fax.HandoverGiven) {
 				replies = append(replies, Reply{By: r.Owner.Name, At: r.Draft.Updated, Draft: &r.Draft})
@@ -98,7 +98,7 @@ func (l *Ledger) Replies(id string) (replies []Reply, err error) {
 // Preparers returns the accounts that prepared a job or order, or the failed job that it repeats, and
 // the fax to which that is a reply.
 func (l *Ledger) Preparers(id string) (all []fax.Preparer, original string, err error) {
-	err = inspect(l.view, func(d *draft) {
+	err = inspect(l.view, func(d *delta) {
 		j := cmp.Or(load[jobRecord](d, inJobs, id), load[jobRecord](d, inJobs, fax.JobID(id, 0)))
 		for n := 0; j != nil && j.ResendOf != "" && n < maxReplies; n++ {
 			j = load[jobRecord](d, inJobs, j.ResendOf)

@@ -46,7 +46,7 @@ type (
 	}
 )
 
-func (c Resend) apply(d *draft) (*fax.Job, error) {
+func (c Resend) apply(d *delta) (*fax.Job, error) {
 	was := load[jobRecord](d, inJobs, c.Submit.Job.ID)
 	old := load[jobRecord](d, inJobs, c.Of)
 	if old != nil && old.Secret != "" && c.Submit.Job.To == old.To { // the masked number stands for the same secret
@@ -117,7 +117,7 @@ func (c Resend) apply(d *draft) (*fax.Job, error) {
 // resend history to which the new job is added, or nil if there is none, as when forwarding a
 // fax that has not failed. resumeFrom, if not nil, is the earlier job whose confirmed pages can
 // be skipped.
-func (c Resend) track(d *draft, source *jobRecord) (history []chainLink, resumeFrom *jobRecord, err error) {
+func (c Resend) track(d *delta, source *jobRecord) (history []chainLink, resumeFrom *jobRecord, err error) {
 	next := &c.Submit.Job
 	history = d.chainOf(source)
 	earlier := duplicated(history, source, next)
@@ -154,7 +154,7 @@ func sameGoal(earlier, j *fax.Job) bool {
 	return phone.Unmark(earlier.Called()) == phone.Unmark(j.Called()) && earlier.Site == j.Site || earlier.To == "" && earlier.Called() == fax.Digits(j.Number)
 }
 
-func (c ChangeJob) apply(d *draft) (*fax.Job, error) {
+func (c ChangeJob) apply(d *delta) (*fax.Job, error) {
 	old, err := d.job(c.Job)
 	if err != nil {
 		return nil, err
@@ -245,7 +245,7 @@ func (l chainLink) reaches(j *fax.Job) bool {
 // chainOf returns a job's resend history. Every job in the history stores a copy. The
 // original job's copy is preferred, because jobs dropped from a full history are no longer
 // updated.
-func (d *draft) chainOf(j *jobRecord) []chainLink {
+func (d *delta) chainOf(j *jobRecord) []chainLink {
 	if len(j.Chain) == 0 {
 		return []chainLink{linkTo(&j.Job)}
 	}
@@ -294,7 +294,7 @@ func duplicated(history []chainLink, source *jobRecord, newJob *fax.Job) *fax.Re
 
 // lastAttempt returns the newest job in a resend history that went to newJob's number, or nil.
 // Its confirmed pages include those of earlier jobs.
-func (d *draft) lastAttempt(chain []chainLink, newJob *fax.Job) *jobRecord {
+func (d *delta) lastAttempt(chain []chainLink, newJob *fax.Job) *jobRecord {
 	for _, l := range slices.Backward(chain) {
 		if j := load[jobRecord](d, inJobs, l.ID); j != nil && sameGoal(j.marked(), newJob) {
 			return j
@@ -305,7 +305,7 @@ func (d *draft) lastAttempt(chain []chainLink, newJob *fax.Job) *jobRecord {
 
 // updateChain copies a change of j to all jobs in its resend history. storeJob calls it
 // before it stores j.
-func (d *draft) updateChain(old, j *jobRecord) {
+func (d *delta) updateChain(old, j *jobRecord) {
 	if len(j.Chain) == 0 || old != nil && len(old.Chain) > 0 && linkTo(&old.Job) == linkTo(&j.Job) {
 		return
 	}

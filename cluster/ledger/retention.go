@@ -47,7 +47,7 @@ type retentionRecord struct {
 
 func (r retentionRecord) key() string { return owner{r.Rule.Department, r.Born}.prefix() }
 
-func (c SetRetention) apply(d *draft) (*fax.Job, error) {
+func (c SetRetention) apply(d *delta) (*fax.Job, error) {
 	r, err := d.retentionTarget(c.Change)
 	if err != nil {
 		return nil, err
@@ -76,7 +76,7 @@ func (c SetRetention) apply(d *draft) (*fax.Job, error) {
 
 // retentionTarget validates a change and returns the rule that it stores or removes. Of several
 // departments that have had the same name, a removal selects the newest one with a rule.
-func (d *draft) retentionTarget(c fax.RetentionChange) (retentionRecord, error) {
+func (d *delta) retentionTarget(c fax.RetentionChange) (retentionRecord, error) {
 	r := retentionRecord{Rule: fax.RetentionRule{Days: c.Days}}
 	if err := c.Check(); err != nil || c.Department == "" {
 		return r, err
@@ -97,7 +97,7 @@ func (d *draft) retentionTarget(c fax.RetentionChange) (retentionRecord, error) 
 	return r, nil
 }
 
-func (c HoldFax) apply(d *draft) (*fax.Job, error) {
+func (c HoldFax) apply(d *delta) (*fax.Job, error) {
 	h, what := c.Hold, "retention-hold"
 	h.Why = clip(h.Why, fax.MaxWhy)
 	held := d.has(inHolds, h.Fax)
@@ -120,7 +120,7 @@ func (c HoldFax) apply(d *draft) (*fax.Job, error) {
 
 // onHold reports whether a retention hold protects the job, or the multi-recipient fax that it
 // is part of.
-func (d *draft) onHold(j *jobRecord) bool {
+func (d *delta) onHold(j *jobRecord) bool {
 	return d.has(inHolds, j.ID) || j.Order != nil && d.has(inHolds, j.Order.Order)
 }
 
@@ -128,7 +128,7 @@ func errOnHold(id string) error {
 	return fax.Errorf(fax.Conflict, "fax %s is under a retention hold and cannot be deleted; ask an administrator to release the hold", id)
 }
 
-func (c Purge) apply(d *draft) (*fax.Job, error) {
+func (c Purge) apply(d *delta) (*fax.Job, error) {
 	if n := len(c.Received) + len(c.Jobs); n > MaxPurge {
 		return nil, fax.Errorf(fax.TooLarge, "cannot purge %d faxes at once; the limit is %d", n, MaxPurge)
 	}
@@ -157,7 +157,7 @@ func (c Purge) apply(d *draft) (*fax.Job, error) {
 // RetentionRules returns the cluster's retention rule, if any, and then the departments' rules
 // sorted by name.
 func (l *Ledger) RetentionRules() (rules []fax.RetentionRule, err error) {
-	err = inspect(l.view, func(d *draft) {
+	err = inspect(l.view, func(d *delta) {
 		for _, r := range all[retentionRecord](d, inRetention) {
 			if r.Born != 0 {
 				current := load[departmentRecord](d, inDepartments, fax.Fold(r.Rule.Department))

@@ -11,16 +11,16 @@ const keyRetentionClock = "retention-clock" // in inMeta; u64
 // MaxRetentionJump is the largest difference from the retention clock at which a date is trusted.
 const MaxRetentionJump = 3 * retentionDay
 
-func (d *draft) retentionClock() fax.Millis { return fax.Millis(d.number(inMeta, keyRetentionClock)) }
+func (d *delta) retentionClock() fax.Millis { return fax.Millis(d.number(inMeta, keyRetentionClock)) }
 
-func (d *draft) setRetentionClock(at fax.Millis) {
+func (d *delta) setRetentionClock(at fax.Millis) {
 	d.put(inMeta, keyRetentionClock, []byte(number64(uint64(max(at, 0)))))
 }
 
 // ageFloor returns the time from which retention counts the age of a fax with the given
 // timestamp, or 0 to use the timestamp itself. A new fax dated before the last purge or rule
 // change counts from then, so that a wrong date cannot make it expire early.
-func (d *draft) ageFloor(at fax.Millis) fax.Millis {
+func (d *delta) ageFloor(at fax.Millis) fax.Millis {
 	if clock := d.retentionClock(); at < clock {
 		return clock
 	}
@@ -30,7 +30,7 @@ func (d *draft) ageFloor(at fax.Millis) fax.Millis {
 // restartAge resets a received fax's age if a change of departments has shortened its retention
 // period. Otherwise moving an old fax would delete it. former holds the previous departments'
 // creation indexes.
-func (d *draft) restartAge(f *receivedRecord, former []uint64, at fax.Millis) {
+func (d *delta) restartAge(f *receivedRecord, former []uint64, at fax.Millis) {
 	p := d.periods()
 	if outlasts(p.of(former, f.KeptFor), p.of(f.DepBorn, f.KeptFor)) {
 		f.Since = max(f.Since, at, d.retentionClock())
@@ -52,5 +52,5 @@ func (c RetentionClock) Trusts(now fax.Millis) bool {
 // RetentionClock returns whether any retention rule can expire faxes, and the time of the last
 // purge or rule change.
 func (l *Ledger) RetentionClock() (c RetentionClock, err error) {
-	return query(l.view, func(d *draft) RetentionClock { return RetentionClock{d.periods().shortest() > 0, d.retentionClock()} })
+	return query(l.view, func(d *delta) RetentionClock { return RetentionClock{d.periods().shortest() > 0, d.retentionClock()} })
 }

@@ -9,7 +9,7 @@ import (
 
 // expired describes a fax, and reports whether it has outlived its retention period at the time now.
 // A pending job never expires.
-func (d *draft) expired(p periods, id string, received bool, now fax.Millis) (f fax.ExpiredFax, due bool) {
+func (d *delta) expired(p periods, id string, received bool, now fax.Millis) (f fax.ExpiredFax, due bool) {
 	f = fax.ExpiredFax{ID: id, Received: received}
 	var rule fax.RetentionRule
 	if received {
@@ -60,7 +60,7 @@ func (l *Ledger) Expired(now fax.Millis, change *fax.RetentionChange) iter.Seq2[
 			for from := prefix; from != ""; {
 				var page []fax.ExpiredFax
 				err := l.view(func(st state) error {
-					d, c := newDraft(st, 0), st.cursor(in)
+					d, c := newDelta(st, 0), st.cursor(in)
 					k, _ := c.Seek([]byte(from))
 					from = ""
 					for n := 0; k != nil && string(k) < end; k, _ = c.Next() {
@@ -92,7 +92,7 @@ func (l *Ledger) Expired(now fax.Millis, change *fax.RetentionChange) iter.Seq2[
 // nil.
 func (l *Ledger) periodsAfter(change *fax.RetentionChange) (p periods, err error) {
 	err = l.view(func(st state) error {
-		d := newDraft(st, 0)
+		d := newDelta(st, 0)
 		p = d.periods()
 		if change == nil {
 			return d.fault

@@ -11,7 +11,7 @@ const retentionDay = fax.Millis(24 * 60 * 60 * 1000)
 // periods maps a department's creation index to its retention rule. The key 0 stands for the cluster.
 type periods map[uint64]fax.RetentionRule
 
-func (d *draft) periods() periods {
+func (d *delta) periods() periods {
 	p := periods{}
 	for _, r := range all[retentionRecord](d, inRetention) {
 		p[r.Born] = r.Rule
@@ -55,7 +55,7 @@ func (p periods) shortest() (days int) {
 
 // departmentsSince returns the creation indexes of the departments that any of the people has belonged
 // to at or after a time.
-func (d *draft) departmentsSince(at fax.Millis, people ...owner) (born []uint64) {
+func (d *delta) departmentsSince(at fax.Millis, people ...owner) (born []uint64) {
 	if !d.usesRevision7() {
 		return nil
 	}
@@ -77,7 +77,7 @@ func (f *receivedRecord) people() []owner {
 
 // keptFor returns the departments whose periods protect f because of the people who had it while it
 // was in no department. Store the result in f.KeptFor before f loses a person or gains a department.
-func (d *draft) keptFor(f *receivedRecord) []uint64 {
+func (d *delta) keptFor(f *receivedRecord) []uint64 {
 	if len(f.DepBorn) > 0 {
 		return f.KeptFor
 	}
@@ -87,7 +87,7 @@ func (d *draft) keptFor(f *receivedRecord) []uint64 {
 }
 
 // ruleFor returns the rule for a fax of the given departments, time and people.
-func (d *draft) ruleFor(p periods, departments []uint64, at fax.Millis, people []owner) fax.RetentionRule {
+func (d *delta) ruleFor(p periods, departments []uint64, at fax.Millis, people []owner) fax.RetentionRule {
 	if len(departments) > 0 {
 		return p.of(departments, nil)
 	}

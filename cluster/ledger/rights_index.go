@@ -44,8 +44,8 @@ func prefixesOf(r *accountRecord) (prefixes []string) {
 }
 
 // prefixesFor returns the index prefixes that list the accounts with a right. It ignores
-// the draft's own writes.
-func (d *draft) prefixesFor(right fax.Rights) (prefixes []string) {
+// the delta's own writes.
+func (d *delta) prefixesFor(right fax.Rights) (prefixes []string) {
 	prefixes = append(prefixes, rightPrefix(right))
 	for _, g := range fax.StandingGroups() {
 		if g.Rights.Has(right) {
@@ -61,8 +61,8 @@ func (d *draft) prefixesFor(right fax.Rights) (prefixes []string) {
 }
 
 // accountsUnder iterates in order over the distinct case-folded account names under the
-// index prefixes. It ignores the draft's own writes.
-func (d *draft) accountsUnder(prefixes []string) iter.Seq[string] {
+// index prefixes. It ignores the delta's own writes.
+func (d *delta) accountsUnder(prefixes []string) iter.Seq[string] {
 	type place struct {
 		cursor *storage.Cursor
 		prefix string
@@ -104,9 +104,9 @@ func (d *draft) accountsUnder(prefixes []string) iter.Seq[string] {
 	}
 }
 
-// holders returns the enabled accounts that hold a right. It ignores the draft's own changes to
+// holders returns the enabled accounts that hold a right. It ignores the delta's own changes to
 // rights.
-func (d *draft) holders(right fax.Rights) (owners []owner) {
+func (d *delta) holders(right fax.Rights) (owners []owner) {
 	for name := range d.accountsUnder(d.prefixesFor(right)) {
 		if r := load[accountRecord](d, inAccounts, name); r != nil && !r.Account.Disabled() {
 			owners = append(owners, r.owner())
@@ -119,7 +119,7 @@ func (d *draft) holders(right fax.Rights) (owners []owner) {
 }
 
 // notifyHolders sends an event to the accounts that hold a right, except those in notified.
-func (d *draft) notifyHolders(right fax.Rights, notified []owner, e fax.Event) {
+func (d *delta) notifyHolders(right fax.Rights, notified []owner, e fax.Event) {
 	for _, o := range d.holders(right) {
 		is := false
 		for _, t := range notified {
@@ -131,7 +131,7 @@ func (d *draft) notifyHolders(right fax.Rights, notified []owner, e fax.Event) {
 	}
 }
 
-func (d *draft) indexRights() {
+func (d *delta) indexRights() {
 	var accounts []string
 	for _, w := range d.writes {
 		if w.in == inAccounts {
@@ -143,7 +143,7 @@ func (d *draft) indexRights() {
 	}
 }
 
-func (d *draft) indexAccountRights(account string) {
+func (d *delta) indexAccountRights(account string) {
 	var before accountRecord
 	if value := d.state.get(inAccounts, []byte(account)); value != nil {
 		if err := unmarshal(value, &before); err != nil {

@@ -154,7 +154,7 @@ func holders(t *rapid.T, l *Ledger, right fax.Rights) (names []string) {
 
 func watching(t *rapid.T, l *Ledger, right fax.Rights) (names []string) {
 	if err := l.view(func(st state) error {
-		d := newDraft(st, 0)
+		d := newDelta(st, 0)
 		for _, o := range d.holders(right) {
 			names = append(names, fax.Fold(o.Name))
 		}
@@ -208,7 +208,7 @@ func TestRightsIndexAgainstScan(t *testing.T) {
 			stop := errors.New("only to see")
 			if err := l.update(func(st state) error {
 				for _, c := range []Command{AddAccount{Account: fax.Account{Name: "zoe", Rights: fax.Administrator}, Hash: "$argon2id$x"}, c} {
-					d := newDraft(st, index+1)
+					d := newDelta(st, index+1)
 					if _, err := c.apply(d); err != nil {
 						invalid = true
 						return stop
@@ -218,7 +218,7 @@ func TestRightsIndexAgainstScan(t *testing.T) {
 					}
 				}
 				left = -1 // excludes the extra administrator
-				d := newDraft(st, 0)
+				d := newDelta(st, 0)
 				err := each(d.state, inAccounts, "", func(r accountRecord) bool {
 					if d.rights(&r).Has(fax.MayAdminister) {
 						left++
@@ -279,7 +279,7 @@ func TestLargeGroupCostsNothing(t *testing.T) {
 			DropGroup{Name: "staff", Node: "north", At: 1},
 		} {
 			if err := l.view(func(st state) error {
-				d := newDraft(st, 1<<40)
+				d := newDelta(st, 1<<40)
 				if _, err := c.apply(d); err != nil {
 					return err
 				}
@@ -319,7 +319,7 @@ func TestIndexOfTheFirstRelease(t *testing.T) {
 		}
 		l = openAt(t, l.path)
 		if err := l.view(func(st state) error {
-			d := newDraft(st, 0)
+			d := newDelta(st, 0)
 			if w := d.holders(fax.MayAdminister); len(w) != 1 || w[0].Name != "chief" {
 				t.Errorf("administrators: %v", w)
 			}

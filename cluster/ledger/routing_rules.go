@@ -55,7 +55,7 @@ type ruleOrder struct {
 // RoutingRules returns the routing rules in evaluation order.
 func (l *Ledger) RoutingRules() (rules []fax.RoutingRule, err error) {
 	err = l.view(func(st state) error {
-		d := newDraft(st, 0)
+		d := newDelta(st, 0)
 		for i, key := range d.ruleOrder() {
 			r, err := readIn[routingRecord](st, inRouting, key)
 			if err != nil {
@@ -73,7 +73,7 @@ func (l *Ledger) RoutingRules() (rules []fax.RoutingRule, err error) {
 // disabled or removed account, keyed by that account: the rule's author, or else its ForwardAs.
 func (l *Ledger) OrphanedRules() (map[string][]string, error) {
 	orphans := map[string][]string{}
-	err := inspect(l.view, func(d *draft) {
+	err := inspect(l.view, func(d *delta) {
 		hasLeft := d.attendance().absent
 		for _, r := range all[routingRecord](d, inRouting) {
 			switch {
@@ -88,7 +88,7 @@ func (l *Ledger) OrphanedRules() (map[string][]string, error) {
 	return orphans, err
 }
 
-func (d *draft) ruleOrder() []string {
+func (d *delta) ruleOrder() []string {
 	if order := load[ruleOrder](d, inMeta, keyRuleOrder); order != nil {
 		return order.Names
 	}
@@ -96,12 +96,12 @@ func (d *draft) ruleOrder() []string {
 }
 
 // placeRule inserts or moves the rule with the given key to a position, counted from 1.
-func (d *draft) placeRule(key string, place int) {
+func (d *delta) placeRule(key string, place int) {
 	order := slices.DeleteFunc(d.ruleOrder(), func(k string) bool { return k == key })
 	d.store(inMeta, keyRuleOrder, ruleOrder{slices.Insert(order, min(place-1, len(order)), key)})
 }
 
-func (c PutRoutingRule) apply(d *draft) (*fax.Job, error) {
+func (c PutRoutingRule) apply(d *delta) (*fax.Job, error) {
 	r, key := c.Rule, fax.Fold(c.Rule.Name)
 	if err := r.Check(); err != nil {
 		return nil, err
@@ -130,7 +130,7 @@ func (c PutRoutingRule) apply(d *draft) (*fax.Job, error) {
 
 // resolveRuleNames checks that the accounts, departments and nodes in r exist, and replaces the
 // names of accounts and departments with their stored spelling.
-func (d *draft) resolveRuleNames(r *fax.RoutingRule) error {
+func (d *delta) resolveRuleNames(r *fax.RoutingRule) error {
 	accounts, missing := d.lookupAccounts(r.Accounts)
 	if missing != "" || slices.Contains(r.Accounts, "") {
 		return fax.Errorf(fax.NotFound, "there is no account %.80q to assign faxes to", missing)
@@ -168,7 +168,7 @@ func errNoRoutingRule(name string) error {
 	return fax.Errorf(fax.NotFound, "there is no routing rule %.80q", name)
 }
 
-func (c MoveRoutingRule) apply(d *draft) (*fax.Job, error) {
+func (c MoveRoutingRule) apply(d *delta) (*fax.Job, error) {
 	switch {
 	case !d.has(inRouting, fax.Fold(c.Name)):
 		return nil, errNoRoutingRule(c.Name)
@@ -180,7 +180,7 @@ func (c MoveRoutingRule) apply(d *draft) (*fax.Job, error) {
 	return nil, nil
 }
 
-func (c DropRoutingRule) apply(d *draft) (*fax.Job, error) {
+func (c DropRoutingRule) apply(d *delta) (*fax.Job, error) {
 	key := fax.Fold(c.Name)
 	if !d.has(inRouting, key) {
 		return nil, errNoRoutingRule(c.Name)
@@ -194,7 +194,7 @@ func (c DropRoutingRule) apply(d *draft) (*fax.Job, error) {
 // removeFromRules removes a deleted account or department from all routing rules, so that a
 // later one with the same name gets no faxes by them. Exactly one of the names is set, in its
 // stored spelling.
-func (d *draft) removeFromRules(account, department string) {
+func (d *delta) removeFromRules(account, department string) {
 	c := d.state.cursor(inRouting)
 	for key, value := c.Seek(nil); key != nil; key, value = c.Next() {
 		if !bytes.Contains(value, []byte(account+department)) { // avoids decoding every rule

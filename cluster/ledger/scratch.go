@@ -40,7 +40,7 @@ func (l *Ledger) NewScratch() (*Scratch, error) {
 func (s *Scratch) Execute(c Command) (r Result, err error) {
 	s.index++
 	err = s.View.db.UpdateOverlay(func(tx storage.Tx) error {
-		d := newDraft(state{Tx: tx}, s.index)
+		d := newDelta(state{Tx: tx}, s.index)
 		if r, err = execute(d, c); err != nil || r.Err != nil {
 			return err
 		}

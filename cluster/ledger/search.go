@@ -208,7 +208,7 @@ func splitKey(key string) (list string, at fax.Place) {
 }
 
 // reindex marks a fax's searchable text as changed in all lists that contain it.
-func (d *draft) reindex(ref string) {
+func (d *delta) reindex(ref string) {
 	id := ref[1:]
 	if strings.HasPrefix(ref, refJob) {
 		if j := load[jobRecord](d, inJobs, id); j != nil {

@@ -36,7 +36,7 @@ type Seat struct {
 
 func seatKey(account, id string) string { return fax.Fold(account) + "\x00" + id }
 
-func (c TakeSeat) apply(d *draft) (*fax.Job, error) {
+func (c TakeSeat) apply(d *delta) (*fax.Job, error) {
 	if err := checkID("session", c.ID); err != nil {
 		return nil, err
 	}
@@ -75,7 +75,7 @@ func (c TakeSeat) apply(d *draft) (*fax.Job, error) {
 }
 
 // putSeat stores a session slot. If isNew is set, the slot counts against MaxSeats.
-func (d *draft) putSeat(s Seat, isNew bool) error {
+func (d *delta) putSeat(s Seat, isNew bool) error {
 	if n := d.number(inMeta, keySeats); isNew {
 		if n >= MaxSeats {
 			return fax.Errorf(fax.Busy, "the limit of %d logged-in users is reached; try again later", n)
@@ -96,7 +96,7 @@ func inUse(account string, s Seat) error {
 }
 
 // displace ends the session s because a new login has taken over its account.
-func (d *draft) displace(s Seat, login TakeSeat) {
+func (d *delta) displace(s Seat, login TakeSeat) {
 	d.dropSeat(s)
 	why := fmt.Sprintf("the account was taken over by a login at node %s from %s", login.Node, login.Remote)
 	r := endedRecord{s.Account, login.At + MaxSessionLife, clip(why, fax.MaxReason)}
@@ -108,15 +108,15 @@ func (d *draft) displace(s Seat, login TakeSeat) {
 		Detail: fmt.Sprintf("session at node %s from %s, by %s from %s", s.Node, s.Remote, login.ID, login.Remote)})
 }
 
-func (d *draft) dropSeat(s Seat) {
+func (d *delta) dropSeat(s Seat) {
 	d.delete(inSeats, seatKey(s.Account, s.ID))
 	if n := d.number(inMeta, keySeats); n > 0 {
 		d.put(inMeta, keySeats, []byte(number64(n-1)))
 	}
 }
 
-// seats returns an account's session slots, sorted by id, including the draft's own writes.
-func (d *draft) seats(account string) (seats []Seat) {
+// seats returns an account's session slots, sorted by id, including the delta's own writes.
+func (d *delta) seats(account string) (seats []Seat) {
 	prefix := seatKey(account, "")
 	for _, key := range d.keys(inSeats, prefix) {
 		if s := load[Seat](d, inSeats, key); s != nil {
@@ -127,7 +127,7 @@ func (d *draft) seats(account string) (seats []Seat) {
 }
 
 // leave releases a session slot. A visitor's account is deleted with its last slot.
-func (d *draft) leave(account, id string, at fax.Millis, actor, node, reason string) {
+func (d *delta) leave(account, id string, at fax.Millis, actor, node, reason string) {
 	s := load[Seat](d, inSeats, seatKey(account, id))
 	if s == nil {
 		return
@@ -139,7 +139,7 @@ func (d *draft) leave(account, id string, at fax.Millis, actor, node, reason str
 }
 
 // apply releases a session slot, unless the session has since reconnected to any node.
-func (c LeaveSeat) apply(d *draft) (*fax.Job, error) {
+func (c LeaveSeat) apply(d *delta) (*fax.Job, error) {
 	s := load[Seat](d, inSeats, seatKey(c.Account, c.ID))
 	if s == nil {
 		return nil, nil
@@ -178,5 +178,5 @@ func (l *Ledger) Seat(account, id string) (Seat, error) {
 // ended. Nodes of the first release recheck their sessions when it changes, so newer nodes
 // must still maintain it.
 func (l *Ledger) Voidings() (n uint64, err error) {
-	return query(l.view, func(d *draft) uint64 { return d.number(inMeta, keyVoidings) })
+	return query(l.view, func(d *delta) uint64 { return d.number(inMeta, keyVoidings) })
 }

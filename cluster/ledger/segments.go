@@ -77,14 +77,14 @@ func lastArchived(st state) uint64 {
 	return max(numberOr0(k), 1) - 1
 }
 
-func (d *draft) checkpoint() Segment {
+func (d *delta) checkpoint() Segment {
 	if s := load[Segment](d, inMeta, keyCheckpoint); s != nil {
 		return *s
 	}
 	return Segment{End: activity.Start}
 }
 
-func (c ArchiveActivity) apply(d *draft) (*fax.Job, error) {
+func (c ArchiveActivity) apply(d *delta) (*fax.Job, error) {
 	if err := checkDocument(c.Document); err != nil {
 		return nil, err
 	}
@@ -122,15 +122,15 @@ func (c ArchiveActivity) apply(d *draft) (*fax.Job, error) {
 
 // HasFax reports whether a job or received fax has exactly the given ID.
 func (l *Ledger) HasFax(id string) (bool, error) {
-	return query(l.view, func(d *draft) bool { return d.hasFax(id) })
+	return query(l.view, func(d *delta) bool { return d.hasFax(id) })
 }
 
-func (d *draft) hasFax(id string) bool {
+func (d *delta) hasFax(id string) bool {
 	return id != "" && (d.has(inJobs, id) || d.has(inReceived, id))
 }
 
 // unindexSegments deletes the list of segments of a deleted fax.
-func (d *draft) unindexSegments(id string) {
+func (d *delta) unindexSegments(id string) {
 	for _, key := range d.keys(inSegments, segmentsOfKey(id)) {
 		if !d.hasFax(id) { // a job and a received fax may share an id
 			d.delete(inSegments, key)
@@ -139,7 +139,7 @@ func (d *draft) unindexSegments(id string) {
 }
 
 // due returns the segments that c deletes.
-func (c ExpireActivity) due(d *draft) (due []Segment) {
+func (c ExpireActivity) due(d *delta) (due []Segment) {
 	if s := load[fax.ClusterSetting](d, inSettings, ActivityRetentionSetting); s == nil || s.Value != c.Period {
 		return nil
 	}
@@ -159,7 +159,7 @@ func (c ExpireActivity) due(d *draft) (due []Segment) {
 }
 
 // heldSince returns the time of the first activity entry about a held fax or order.
-func (d *draft) heldSince(h fax.RetentionHold) fax.Millis {
+func (d *delta) heldSince(h fax.RetentionHold) fax.Millis {
 	since := h.At
 	if f := load[receivedRecord](d, inReceived, h.Fax); f != nil {
 		since = min(since, f.At)
@@ -172,7 +172,7 @@ func (d *draft) heldSince(h fax.RetentionHold) fax.Millis {
 	return since
 }
 
-func (c ExpireActivity) apply(d *draft) (*fax.Job, error) {
+func (c ExpireActivity) apply(d *delta) (*fax.Job, error) {
 	due := c.due(d)
 	if len(due) == 0 {
 		return nil, nil
@@ -197,7 +197,7 @@ func (c ExpireActivity) apply(d *draft) (*fax.Job, error) {
 
 // ExpiresActivity reports whether c would delete a segment.
 func (l *Ledger) ExpiresActivity(c ExpireActivity) (expires bool, err error) {
-	return query(l.view, func(d *draft) bool { return len(c.due(d)) > 0 })
+	return query(l.view, func(d *delta) bool { return len(c.due(d)) > 0 })
 }
 
 // ActivityParts gives the boundaries between the parts of the activity record.
@@ -211,7 +211,7 @@ type ActivityParts struct {
 // ActivityParts returns the current boundaries. Activity, WholeActivity, ActivityUpTo and
 // FindActivity read only the entries after Archived.
 func (l *Ledger) ActivityParts() (p ActivityParts, err error) {
-	return query(l.view, func(d *draft) ActivityParts { return ActivityParts{d.checkpoint(), lastArchived(d.state)} })
+	return query(l.view, func(d *delta) ActivityParts { return ActivityParts{d.checkpoint(), lastArchived(d.state)} })
 }
 
 // SegmentAt returns the segment that holds entry seq, or NotFound.
@@ -232,14 +232,14 @@ func (l *Ledger) SegmentAt(seq uint64) (s Segment, err error) {
 
 // SegmentFilter returns the ArchiveActivity.Filter of s, or nil.
 func (l *Ledger) SegmentFilter(s Segment) ([]byte, error) {
-	return query(l.view, func(d *draft) []byte { return slices.Clone(d.get(inSegments, filterByLast+number64(s.Last))) })
+	return query(l.view, func(d *delta) []byte { return slices.Clone(d.get(inSegments, filterByLast+number64(s.Last))) })
 }
 
 // SegmentsAbout returns, in ascending order, Segment.Last of each segment with an entry whose object
 // is the stored fax id. The segments may have expired.
 func (l *Ledger) SegmentsAbout(id string) (lasts []uint64, err error) {
 	err = l.view(func(st state) error {
-		for _, key := range newDraft(st, 0).keys(inSegments, segmentsOfKey(id)) {
+		for _, key := range newDelta(st, 0).keys(inSegments, segmentsOfKey(id)) {
 			lasts = append(lasts, binary.BigEndian.Uint64([]byte(key[len(key)-8:])))
 		}
 		return nil

@@ -12,7 +12,7 @@ type senderIdentity struct{ callerID, stationID string }
 
 // setDepartments gives a new job its departments, and their caller ID and station ID. If its department
 // has been removed since the job was accepted, the job is personal.
-func (c Submit) setDepartments(d *draft, j *jobRecord) {
+func (c Submit) setDepartments(d *delta, j *jobRecord) {
 	departments := d.departmentsOf(j.owner())
 	identities := departments
 	if c.Chosen {

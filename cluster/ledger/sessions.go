@@ -28,7 +28,7 @@ func (r *endedRecord) refusal() error {
 	return fax.Errorf(fax.BadLogin, "the session was ended: %s; log in again", r.Why)
 }
 
-func (c EndSession) apply(d *draft) (*fax.Job, error) {
+func (c EndSession) apply(d *delta) (*fax.Job, error) {
 	if err := checkID("session", c.ID); err != nil {
 		return nil, err
 	}
@@ -61,7 +61,7 @@ func (c EndSession) apply(d *draft) (*fax.Job, error) {
 	return nil, nil
 }
 
-func (c EndTokens) apply(d *draft) (*fax.Job, error) {
+func (c EndTokens) apply(d *delta) (*fax.Job, error) {
 	r, err := d.account(c.Account)
 	if err != nil {
 		return nil, err
@@ -87,7 +87,7 @@ func endDetail(c EndSession) string {
 	return clip(c.Account+": "+c.Why, maxDetail)
 }
 
-func (d *draft) end(id string, r endedRecord) {
+func (d *delta) end(id string, r endedRecord) {
 	if d.has(inEnded, id) {
 		return
 	}
@@ -98,7 +98,7 @@ func (d *draft) end(id string, r endedRecord) {
 
 // dropEnded deletes the records of ended sessions that have expired by cutoff, oldest first,
 // and returns their number.
-func (d *draft) dropEnded(cutoff fax.Millis) (dropped uint64) {
+func (d *delta) dropEnded(cutoff fax.Millis) (dropped uint64) {
 	c := d.state.cursor(inEndings)
 	past := endingKey(cutoff+1, "")
 	for k, _ := c.Seek(nil); k != nil && string(k) < past && dropped < maxDropped; k, _ = c.Next() {

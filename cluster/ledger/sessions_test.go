@@ -84,7 +84,7 @@ func TestEndedSessionsAreBounded(t *testing.T) {
 		}
 	}
 	if err := l.viewFile(func(st state) error {
-		if left := newDraft(st, 0).number(inMeta, keyEnded); left != MaxEnded-maxDropped+1 {
+		if left := newDelta(st, 0).number(inMeta, keyEnded); left != MaxEnded-maxDropped+1 {
 			t.Errorf("%d are kept, it says", left)
 		}
 		return nil

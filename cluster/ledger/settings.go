@@ -29,7 +29,7 @@ func (l *Ledger) Settings() ([]fax.ClusterSetting, error) {
 	return readAll[fax.ClusterSetting](l, inSettings)
 }
 
-func (c PutSetting) apply(d *draft) (*fax.Job, error) {
+func (c PutSetting) apply(d *delta) (*fax.Job, error) {
 	s := fax.ClusterSetting{Name: c.Setting.Name, Value: c.Setting.Value, By: c.Setting.By, At: c.Setting.At}
 	if err := fax.CheckName("setting", s.Name); err != nil {
 		return nil, err

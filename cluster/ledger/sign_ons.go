@@ -33,7 +33,7 @@ type (
 // openedKey returns the key in inExternal of NoteSignOn.Directory. See readingsKey.
 func openedKey(id string) string { return "\x03" + id }
 
-func (c NoteSignOn) apply(d *draft) (*fax.Job, error) {
+func (c NoteSignOn) apply(d *delta) (*fax.Job, error) {
 	if c.Directory != "" {
 		d.store(inExternal, openedKey(c.ID), c.Directory)
 	} else if r := d.externalAccount(fax.SourceOIDC, c.ID); r != nil && r.SignedOn < c.At {
@@ -43,7 +43,7 @@ func (c NoteSignOn) apply(d *draft) (*fax.Job, error) {
 	return nil, nil
 }
 
-func (c EndAccess) apply(d *draft) (*fax.Job, error) {
+func (c EndAccess) apply(d *delta) (*fax.Job, error) {
 	r := d.externalAccount(c.Source, c.ID)
 	if r == nil || r.Account.External.Disabled || r.SignedOn > c.Since {
 		return nil, nil
@@ -66,7 +66,7 @@ func (c EndAccess) apply(d *draft) (*fax.Job, error) {
 // OpenedBy returns the account of the given source that a person from OpenID Connect last signed on
 // to, and the time of that sign-on if it is recorded. The account is nil if there is none.
 func (l *Ledger) OpenedBy(id, source string) (a *fax.Account, at fax.Millis, err error) {
-	err = inspect(l.view, func(d *draft) {
+	err = inspect(l.view, func(d *delta) {
 		if source == fax.SourceDirectory {
 			id = *cmp.Or(load[string](d, inExternal, openedKey(id)), new(string))
 		}
@@ -81,7 +81,7 @@ func (l *Ledger) OpenedBy(id, source string) (a *fax.Account, at fax.Millis, err
 // after since. Earlier releases did not record sign-ons; unrecorded stands in for those.
 func (l *Ledger) NotSignedOnSince(since, unrecorded fax.Millis) (ids []string, err error) {
 	err = l.view(func(st state) error {
-		d := newDraft(st, 0)
+		d := newDelta(st, 0)
 		err := each(st, inExternal, externalKey(fax.SourceOIDC, ""), func(name string) bool {
 			r := load[accountRecord](d, inAccounts, fax.Fold(name))
 			if r != nil && !r.Account.External.Disabled && r.SignedOn <= since && (r.SignedOn != 0 || max(unrecorded, r.Account.Created) <= since) {

@@ -13,7 +13,7 @@ type SetSignature struct {
 	At      fax.Millis   `msgpack:"t"`
 }
 
-func (c SetSignature) apply(d *draft) (*fax.Job, error) {
+func (c SetSignature) apply(d *delta) (*fax.Job, error) {
 	r, err := d.account(c.Account)
 	switch {
 	case err != nil || r.Born != c.Born:
@@ -35,7 +35,7 @@ func (c SetSignature) apply(d *draft) (*fax.Job, error) {
 }
 
 // dropSignature deletes the signature of an account, and reports whether it had one.
-func (d *draft) dropSignature(o owner) bool {
+func (d *delta) dropSignature(o owner) bool {
 	image := load[fax.Document](d, inSignatures, o.prefix())
 	if image != nil {
 		d.refDocuments([]fax.Document{*image}, -1)
@@ -46,7 +46,7 @@ func (d *draft) dropSignature(o owner) bool {
 
 // removeSignature is dropSignature with an entry in the activity record. Commands that can give
 // another person access to an account call it, so that this person cannot sign.
-func (d *draft) removeSignature(o owner, by, node string, at fax.Millis) {
+func (d *delta) removeSignature(o owner, by, node string, at fax.Millis) {
 	if d.dropSignature(o) {
 		d.record(fax.Activity{At: at, Who: who(by, node), Node: node, What: "remove-signature", Object: o.Name})
 	}
@@ -62,7 +62,7 @@ func (l *Ledger) Signature(a fax.Account) (image fax.Document, err error) {
 }
 
 // recordMarks adds the original of the new job j, and its use of a signature, to the activity record.
-func (d *draft) recordMarks(j *jobRecord, by string) {
+func (d *delta) recordMarks(j *jobRecord, by string) {
 	entry := fax.Activity{At: j.Submitted, Who: who(by, j.Owner), Node: j.Home}
 	if j.Original != "" {
 		entry.What, entry.Object, entry.Detail = "mark", j.Original, j.ID

@@ -46,14 +46,14 @@ type (
 	}
 )
 
-func (c RecordSite) apply(d *draft) (*fax.Job, error) {
+func (c RecordSite) apply(d *delta) (*fax.Job, error) {
 	if s, found := d.sites().Find(c.ID); found {
 		d.store(inSites, fax.Fold(s.ID), SiteRecord{s, c.Servers})
 	}
 	return nil, nil
 }
 
-func (c RenameSite) apply(d *draft) (*fax.Job, error) {
+func (c RenameSite) apply(d *delta) (*fax.Job, error) {
 	if err := fax.CheckName("site", c.Name); err != nil {
 		return nil, err
 	}
@@ -84,7 +84,7 @@ func (c RenameSite) apply(d *draft) (*fax.Job, error) {
 }
 
 // adoptNodes moves the nodes without a site to one, and reports whether there were any.
-func (d *draft) adoptNodes(site string) (moved bool) {
+func (d *delta) adoptNodes(site string) (moved bool) {
 	for _, n := range all[fax.Node](d, inNodes) {
 		if n.Site == "" {
 			n.Site, moved = site, true
@@ -94,7 +94,7 @@ func (d *draft) adoptNodes(site string) (moved bool) {
 	return moved
 }
 
-func (c DropSite) apply(d *draft) (*fax.Job, error) {
+func (c DropSite) apply(d *delta) (*fax.Job, error) {
 	s, _ := d.sites().Find(c.Site)
 	if len(s.Nodes)+s.Settings+s.Rules > 0 {
 		return nil, fax.Errorf(fax.Conflict, "the site %s is in use; first remove its servers, and its rules in the dial plan and the locked settings", s.Name)
@@ -106,7 +106,7 @@ func (c DropSite) apply(d *draft) (*fax.Job, error) {
 	return nil, nil
 }
 
-func (d *draft) sites() fax.Sites {
+func (d *delta) sites() fax.Sites {
 	sites, err := readSites(d.state)
 	if err != nil {
 		d.fail(inSites, "", err)
@@ -115,7 +115,7 @@ func (d *draft) sites() fax.Sites {
 }
 
 // siteName returns the name of a site for the activity record. Beside an older node it is the ID.
-func (d *draft) siteName(id string) string {
+func (d *delta) siteName(id string) string {
 	if r := load[SiteRecord](d, inSites, fax.Fold(id)); r != nil {
 		return r.Site.Name
 	}

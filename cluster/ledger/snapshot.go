@@ -53,7 +53,7 @@ func eraseAll(f storage.File) error {
 	for c, err := range tracesIn(view, tracedBuckets) {
 		if err == nil && len(c.Records) > 0 {
 			err = f.Update(func(tx storage.Tx) error {
-				d := newDraft(state{Tx: tx}, 0)
+				d := newDelta(state{Tx: tx}, 0)
 				_, err := c.apply(d)
 				return errors.Join(err, d.commit())
 			})
@@ -99,7 +99,7 @@ type SnapshotMark struct {
 // after Release.
 func (s *Snapshot) Mark() (m SnapshotMark, err error) {
 	err = s.view(func(st state) error {
-		d := newDraft(st, 0)
+		d := newDelta(st, 0)
 		head := d.activityHead()
 		m = SnapshotMark{s.at.Index, head.seq, hex.EncodeToString(head.chain[:])}
 		return d.fault
@@ -110,13 +110,13 @@ func (s *Snapshot) Mark() (m SnapshotMark, err error) {
 // DocumentHashes returns the hashes of the documents that the snapshot references, in order. It
 // must not be called after Release, but its result stays valid and takes 32 bytes per document.
 func (s *Snapshot) DocumentHashes() (iter.Seq[string], error) {
-	return s.documentHashes(func(*draft, string) bool { return true })
+	return s.documentHashes(func(*delta, string) bool { return true })
 }
 
-func (s *Snapshot) documentHashes(keep func(d *draft, hash string) bool) (iter.Seq[string], error) {
+func (s *Snapshot) documentHashes(keep func(d *delta, hash string) bool) (iter.Seq[string], error) {
 	var packed []byte
 	err := s.view(func(st state) (err error) {
-		d, c := newDraft(st, 0), st.cursor(inDocs)
+		d, c := newDelta(st, 0), st.cursor(inDocs)
 		for k, _ := c.Seek(nil); k != nil && err == nil; k, _ = c.Next() {
 			if keep(d, string(k)) {
 				packed, err = hex.AppendDecode(packed, k)

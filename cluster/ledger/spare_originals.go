@@ -17,7 +17,7 @@ func (l *Ledger) SplitSpare(ctx context.Context, hashes []string) (spare, rest [
 	for _, hash := range hashes {
 		undecided[hash] = nil
 	}
-	examine := func(d *draft, j jobRecord) {
+	examine := func(d *delta, j jobRecord) {
 		delete(undecided, j.Fax.Hash)
 		for _, doc := range j.Sources() {
 			jobs, open := undecided[doc.Hash]
@@ -34,7 +34,7 @@ func (l *Ledger) SplitSpare(ctx context.Context, hashes []string) (spare, rest [
 	}
 	for before := "\xff"; before != "" && len(undecided) > 0 && err == nil; {
 		err = l.view(func(st state) error {
-			d, c := newDraft(st, 0), st.cursor(inJobs)
+			d, c := newDelta(st, 0), st.cursor(inJobs)
 			k, v := c.Before([]byte(before))
 			before = ""
 			for n := 0; k != nil && n < iterateBatch; k, v = c.Prev() {

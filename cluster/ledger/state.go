@@ -39,19 +39,19 @@ func (l *Ledger) viewCommitted(read func(state) error) error {
 	return l.db.ViewCommitted(withState(read))
 }
 
-// inspect runs read on an empty draft within view, and returns the first fault that the draft met.
+// inspect runs read on an empty delta within view, and returns the first fault that the delta met.
 //
 //go:noinline
-func inspect(view func(func(state) error) error, read func(*draft)) error {
+func inspect(view func(func(state) error) error, read func(*delta)) error {
 	return view(func(st state) error {
-		d := newDraft(st, 0)
+		d := newDelta(st, 0)
 		read(d)
 		return d.fault
 	})
 }
 
 // query is inspect for a read that returns a value.
-func query[T any](view func(func(state) error) error, read func(*draft) T) (value T, err error) {
-	err = inspect(view, func(d *draft) { value = read(d) })
+func query[T any](view func(func(state) error) error, read func(*delta) T) (value T, err error) {
+	err = inspect(view, func(d *delta) { value = read(d) })
 	return value, err
 }

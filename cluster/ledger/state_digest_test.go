@@ -23,13 +23,13 @@ func TestStateDigest(t *testing.T) {
 	history := []Command{account("admin", fax.MayAdminister), account("ida", fax.MaySend), job("a", "ida", 1), job("b", "ida", 1), assign("a", 1),
 		Direct{Job: "b", State: fax.Held, At: 5}, Direct{Job: "none", State: fax.Held}, Direct{Job: "b", State: fax.Cancelled, At: 6}, DropAccount{Name: "ida"}}
 	for name, c := range map[string]struct {
-		edit func(*draft) // the deviation of the older release
+		edit func(*delta) // the deviation of the older release
 		same bool
 	}{
-		"same effect":      {func(*draft) {}, true},
-		"another encoding": {func(d *draft) { j, _ := d.job("b"); j.Copies = 2; d.storeJob(j, j) }, true},
-		"another state":    {func(d *draft) { old, _ := d.job("a"); j := *old; j.State = fax.Sending; d.storeJob(old, &j) }, false},
-		"another activity": {func(d *draft) { d.record(fax.Activity{What: "look"}) }, false},
+		"same effect":      {func(*delta) {}, true},
+		"another encoding": {func(d *delta) { j, _ := d.job("b"); j.Copies = 2; d.storeJob(j, j) }, true},
+		"another state":    {func(d *delta) { old, _ := d.job("a"); j := *old; j.State = fax.Sending; d.storeJob(old, &j) }, false},
+		"another activity": {func(d *delta) { d.record(fax.Activity{What: "look"}) }, false},
 	} {
 		t.Run(name, func(t *testing.T) {
 			path := filepath.Join(t.TempDir(), "ledger")
@@ -42,7 +42,7 @@ func TestStateDigest(t *testing.T) {
 				do(t, upgraded, command)
 				if i == 5 {
 					if err := upgraded.update(func(st state) error {
-						d := newDraft(st, 0)
+						d := newDelta(st, 0)
 						c.edit(d)
 						return d.commit()
 					}); err != nil {

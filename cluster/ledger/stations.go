@@ -135,7 +135,7 @@ func (s Station) check() error {
 	return nil
 }
 
-func (c Learn) apply(d *draft) (*fax.Job, error) {
+func (c Learn) apply(d *delta) (*fax.Job, error) {
 	if len(c.Stations) > MaxLessons {
 		return nil, fax.RewordedErrorf(fax.TooLarge, "cannot update the stored details of %d fax machines at once; at most %d are allowed", len(c.Stations), MaxLessons)
 	}
@@ -151,7 +151,7 @@ func (c Learn) apply(d *draft) (*fax.Job, error) {
 	return nil, nil
 }
 
-func (d *draft) learn(s Station) {
+func (d *delta) learn(s Station) {
 	var old Station
 	if o := load[Station](d, inStations, s.Number); o != nil {
 		old = *o
@@ -171,7 +171,7 @@ func (d *draft) learn(s Station) {
 	d.mark(inStationAges, stationAgeKey(next))
 }
 
-func (d *draft) evictStation() {
+func (d *delta) evictStation() {
 	c := d.state.cursor(inStationAges)
 	for k, _ := c.Seek(nil); k != nil; k, _ = c.Next() {
 		if key := string(k); d.has(inStationAges, key) && len(key) > 8 {
@@ -195,7 +195,7 @@ func (c Finish) strangerIf(s fax.State) *fax.Stranger {
 
 // acceptStation records the unexpected station that answered j's call as a valid recipient
 // for that number.
-func (d *draft) acceptStation(j *jobRecord, c Direct) {
+func (d *delta) acceptStation(j *jobRecord, c Direct) {
 	if j.Stranger == nil {
 		return
 	}
@@ -214,7 +214,7 @@ func (d *draft) acceptStation(j *jobRecord, c Direct) {
 
 // restart resets a job to its first page, because a different machine confirmed the earlier
 // pages. The earlier calls stay on the receipt, but no longer count as proof for any page.
-func (d *draft) restart(j *jobRecord, c Direct) {
+func (d *delta) restart(j *jobRecord, c Direct) {
 	d.record(fax.Activity{At: c.At, Who: who(c.By, c.Node), Node: c.Node, What: "restart", Object: j.ID,
 		Detail: fmt.Sprintf("another machine had confirmed %d of %d pages; all pages are sent again", j.Confirmed, j.Fax.Pages)})
 	j.Confirmed, j.Lost = 0, nil
@@ -229,7 +229,7 @@ func (d *draft) restart(j *jobRecord, c Direct) {
 // Station returns the record of the fax machines at a number, or the zero Station if there
 // is none.
 func (l *Ledger) Station(number string) (s Station, err error) {
-	err = inspect(l.view, func(d *draft) {
+	err = inspect(l.view, func(d *delta) {
 		if found := load[Station](d, inStations, number); found != nil {
 			s = *found
 		}
@@ -240,7 +240,7 @@ func (l *Ledger) Station(number string) (s Station, err error) {
 // Past returns the progress of the scan that collects station IDs from old faxes; see
 // Learn.
 func (l *Ledger) Past() (p Past, err error) {
-	err = inspect(l.view, func(d *draft) {
+	err = inspect(l.view, func(d *delta) {
 		if found := load[Past](d, inMeta, keyPast); found != nil {
 			p = *found
 		}
@@ -251,7 +251,7 @@ func (l *Ledger) Past() (p Past, err error) {
 // Reached returns the subset of numbers that have ever accepted a fax. Numbers are in the
 // form of StationOf.
 func (l *Ledger) Reached(numbers []string) (reached []string, err error) {
-	err = inspect(l.view, func(d *draft) {
+	err = inspect(l.view, func(d *delta) {
 		for _, n := range numbers {
 			if s := load[Station](d, inStations, n); s != nil && len(s.Known()) > 0 {
 				reached = append(reached, n)

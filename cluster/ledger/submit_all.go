@@ -8,7 +8,7 @@ type SubmitAll struct {
 	Each []Submit `msgpack:"e"`
 }
 
-func (c SubmitAll) apply(d *draft) (*fax.Job, error) {
+func (c SubmitAll) apply(d *delta) (*fax.Job, error) {
 	for _, s := range c.Each {
 		if _, err := s.apply(d); err != nil {
 			return nil, err

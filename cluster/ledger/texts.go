@@ -4,11 +4,11 @@ import "github.com/faxmesh/faxmesh/clientlib/fax"
 
 // refText changes the number of faxes that have the given reading, which may be nil. Each node
 // indexes the readings that are in use.
-func (d *draft) refText(reading *fax.Document, delta int) {
+func (d *delta) refText(reading *fax.Document, change int) {
 	if reading == nil {
 		return
 	}
-	if n := int(d.number(inTexts, reading.Hash)) + delta; n > 0 {
+	if n := int(d.number(inTexts, reading.Hash)) + change; n > 0 {
 		d.put(inTexts, reading.Hash, []byte(number64(uint64(n))))
 	} else {
 		d.delete(inTexts, reading.Hash)
@@ -47,7 +47,7 @@ func (l *Ledger) ChangedTexts(cursor uint64) (used map[string]bool, next uint64,
 // CountTextless returns the number of received and sent faxes that a search of their pages cannot find,
 // because their text has not been read. It examines every fax.
 func (l *Ledger) CountTextless() (n int, err error) {
-	textless := func(d *draft, in bucket, id string) bool {
+	textless := func(d *delta, in bucket, id string) bool {
 		if in == inReceived {
 			f := load[receivedRecord](d, in, id)
 			return f != nil && f.Fax.Pages > 0 && (f.Reading == nil || f.CodesOnly)
@@ -57,7 +57,7 @@ func (l *Ledger) CountTextless() (n int, err error) {
 	}
 	for _, in := range []bucket{inReceived, inJobs} {
 		for next := "\x00"; next != "" && err == nil; {
-			err = inspect(l.view, func(d *draft) {
+			err = inspect(l.view, func(d *delta) {
 				c := d.state.cursor(in)
 				id, _ := c.Seek([]byte(next))
 				for i := 0; id != nil && i < MaxList; i++ {

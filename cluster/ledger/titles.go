@@ -15,7 +15,7 @@ type TitleFax struct {
 	At    fax.Millis `msgpack:"t"`
 }
 
-func (c TitleFax) apply(d *draft) (*fax.Job, error) {
+func (c TitleFax) apply(d *delta) (*fax.Job, error) {
 	f := load[receivedRecord](d, inReceived, c.Fax)
 	if f == nil {
 		return nil, fax.Errorf(fax.NotFound, "there is no received fax %.80q", c.Fax)
@@ -41,7 +41,7 @@ type LabelFax struct {
 	At     fax.Millis `msgpack:"t"`
 }
 
-func (c LabelFax) apply(d *draft) (*fax.Job, error) {
+func (c LabelFax) apply(d *delta) (*fax.Job, error) {
 	f := load[receivedRecord](d, inReceived, c.Fax)
 	if f == nil {
 		return nil, fax.Errorf(fax.NotFound, "there is no received fax %.80q", c.Fax)

@@ -51,7 +51,7 @@ type (
 
 // confirmation returns the last confirmation of a member. A new member has no changes from before
 // it joined.
-func (d *draft) confirmation(n fax.Node) confirmation {
+func (d *delta) confirmation(n fax.Node) confirmation {
 	if c := load[confirmation](d, inConfirmed, confirmedByNode+n.Name); c != nil {
 		return *c
 	}
@@ -60,7 +60,7 @@ func (d *draft) confirmation(n fax.Node) confirmation {
 
 // takeConfirmation deletes the confirmation of a member that is being removed. It returns the
 // confirmed time, or 0 if the member has never confirmed.
-func (d *draft) takeConfirmation(node string) fax.Millis {
+func (d *delta) takeConfirmation(node string) fax.Millis {
 	c := load[confirmation](d, inConfirmed, confirmedByNode+node)
 	if c == nil {
 		return 0
@@ -70,7 +70,7 @@ func (d *draft) takeConfirmation(node string) fax.Millis {
 }
 
 // tombstoneCutoff returns the time before which tombstones have expired.
-func (d *draft) tombstoneCutoff() fax.Millis {
+func (d *delta) tombstoneCutoff() fax.Millis {
 	members := fax.Millis(math.MaxInt64)
 	for _, n := range all[fax.Node](d, inNodes) {
 		members = min(members, d.confirmation(n).Until)
@@ -90,7 +90,7 @@ func (d *draft) tombstoneCutoff() fax.Millis {
 // due reports whether a day has passed since the confirmation, or the clock was set back by a day.
 func (c confirmation) due(now fax.Millis) bool { return max(now-c.At, c.At-now) >= retentionDay }
 
-func (c ConfirmMerged) apply(d *draft) (*fax.Job, error) {
+func (c ConfirmMerged) apply(d *delta) (*fax.Job, error) {
 	n := load[fax.Node](d, inNodes, c.Node)
 	if n == nil {
 		return nil, errNotFound("node", c.Node)
@@ -115,7 +115,7 @@ func (c ConfirmMerged) apply(d *draft) (*fax.Job, error) {
 	return nil, nil
 }
 
-func (c ExpireTombstones) apply(d *draft) (*fax.Job, error) {
+func (c ExpireTombstones) apply(d *delta) (*fax.Job, error) {
 	cutoff := d.tombstoneCutoff()
 	for _, ref := range c.Refs {
 		if was := load[deletedRecord](d, inDeleted, ref); was != nil && was.At < cutoff && !was.Imported {
@@ -128,7 +128,7 @@ func (c ExpireTombstones) apply(d *draft) (*fax.Job, error) {
 
 // ConfirmationDue reports whether node should propose ConfirmMerged at the time now.
 func (l *Ledger) ConfirmationDue(node string, now fax.Millis) (due bool, err error) {
-	return query(l.view, func(d *draft) bool { return d.confirmation(fax.Node{Name: node}).due(now) })
+	return query(l.view, func(d *delta) bool { return d.confirmation(fax.Node{Name: node}).due(now) })
 }
 
 // ExpiredTombstones yields the commands that delete the expired tombstones. It holds no transaction
@@ -138,7 +138,7 @@ func (l *Ledger) ExpiredTombstones() iter.Seq2[ExpireTombstones, error] {
 		var found ExpireTombstones
 		for from, more := "", true; more; {
 			err := l.view(func(st state) error {
-				d, c := newDraft(st, 0), st.cursor(inDeleted)
+				d, c := newDelta(st, 0), st.cursor(inDeleted)
 				cutoff := d.tombstoneCutoff()
 				k, v := c.Seek([]byte(from))
 				for n := 0; k != nil && n < MaxSearch && len(found.Refs) < maxExpired; k, v = c.Next() {

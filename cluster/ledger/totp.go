@@ -91,7 +91,7 @@ func (f *TOTP) Use(step int64) error {
 
 var errAccountChanged = fax.Errorf(fax.Conflict, "the account was changed during the login; log in again")
 
-func (c SetTOTP) apply(d *draft) (*fax.Job, error) {
+func (c SetTOTP) apply(d *delta) (*fax.Job, error) {
 	r, err := d.account(c.Name)
 	switch {
 	case err != nil:
@@ -106,7 +106,7 @@ func (c SetTOTP) apply(d *draft) (*fax.Job, error) {
 	return nil, nil
 }
 
-func (c DropTOTP) apply(d *draft) (*fax.Job, error) {
+func (c DropTOTP) apply(d *delta) (*fax.Job, error) {
 	r, err := d.accountWithTOTP(c.Name)
 	if err != nil {
 		return nil, err
@@ -118,7 +118,7 @@ func (c DropTOTP) apply(d *draft) (*fax.Job, error) {
 
 // replaceTOTP stores a second factor and ends the account's sessions. Every valid session of an
 // account with a second factor has therefore presented that factor.
-func (d *draft) replaceTOTP(r *accountRecord, f *TOTP) {
+func (d *delta) replaceTOTP(r *accountRecord, f *TOTP) {
 	r.TOTP, r.Account.Epoch = f, d.index
 	for _, s := range d.seats(r.Account.Name) {
 		d.dropSeat(s)
@@ -126,7 +126,7 @@ func (d *draft) replaceTOTP(r *accountRecord, f *TOTP) {
 	d.store(inAccounts, fax.Fold(r.Account.Name), *r)
 }
 
-func (c TryCode) apply(d *draft) (*fax.Job, error) {
+func (c TryCode) apply(d *delta) (*fax.Job, error) {
 	r, err := d.accountWithTOTP(c.Name)
 	if err != nil {
 		return nil, err
@@ -138,7 +138,7 @@ func (c TryCode) apply(d *draft) (*fax.Job, error) {
 	return nil, nil
 }
 
-func (c UseCode) apply(d *draft) (*fax.Job, error) {
+func (c UseCode) apply(d *delta) (*fax.Job, error) {
 	r, err := d.accountWithTOTP(c.Name)
 	if err != nil {
 		return nil, err
@@ -160,7 +160,7 @@ func (c UseCode) apply(d *draft) (*fax.Job, error) {
 	return nil, nil
 }
 
-func (d *draft) accountWithTOTP(name string) (*accountRecord, error) {
+func (d *delta) accountWithTOTP(name string) (*accountRecord, error) {
 	r, err := d.account(name)
 	if err == nil && r.TOTP == nil {
 		return nil, fax.Errorf(fax.Conflict, "the account %s has no second factor", r.Account.Name)
@@ -170,14 +170,14 @@ func (d *draft) accountWithTOTP(name string) (*accountRecord, error) {
 
 // describeTOTP fills in the fields of a that describe the second factor. The groups and rights of a
 // must already be set.
-func (d *draft) describeTOTP(a *fax.Account, r *accountRecord) {
+func (d *delta) describeTOTP(a *fax.Account, r *accountRecord) {
 	if r.TOTP != nil {
 		a.TOTP, a.RecoveryCodes = true, len(r.TOTP.Recovery)
 	}
 	a.TOTPRequired = d.requiresTOTP(*a)
 }
 
-func (d *draft) requiresTOTP(a fax.Account) bool {
+func (d *delta) requiresTOTP(a fax.Account) bool {
 	s := load[fax.ClusterSetting](d, inSettings, TOTPGroupsSetting)
 	return s != nil && !a.Visitor && !a.From(fax.SourceOIDC) &&
 		slices.ContainsFunc(strings.Split(s.Value, ","), func(group string) bool { return countsAsMember(a, group) })
@@ -195,7 +195,7 @@ func countsAsMember(a fax.Account, group string) bool {
 // TOTP returns an account's second factor. The error is Conflict if the account has none.
 func (l *Ledger) TOTP(account string) (f TOTP, err error) {
 	err = l.view(func(st state) error {
-		d := newDraft(st, 0)
+		d := newDelta(st, 0)
 		r, err := d.accountWithTOTP(account)
 		if d.fault != nil {
 			return d.fault
@@ -212,7 +212,7 @@ func (l *Ledger) TOTP(account string) (f TOTP, err error) {
 // there is none. Losing the right to administer does not count as an exemption. Nothing is changed.
 func (l *Ledger) ExemptedFromTOTP(c Command) (account string, err error) {
 	err = l.view(func(st state) error {
-		before, after := newDraft(st, 0), newDraft(st, ^uint64(0))
+		before, after := newDelta(st, 0), newDelta(st, ^uint64(0))
 		names := before.regrouped(c)
 		if len(names) == 0 || !before.has(inSettings, TOTPGroupsSetting) {
 			return before.fault
@@ -238,14 +238,14 @@ func (l *Ledger) ExemptedFromTOTP(c Command) (account string, err error) {
 }
 
 // enabledAccount is like publicAccount, but a disabled account has the rights that it would regain.
-func (d *draft) enabledAccount(r *accountRecord) fax.Account {
+func (d *delta) enabledAccount(r *accountRecord) fax.Account {
 	a := d.publicAccount(r)
 	a.Rights = d.rights(r)
 	return a
 }
 
 // regrouped returns the folded names of the accounts whose groups or rights c may change.
-func (d *draft) regrouped(c Command) []string {
+func (d *delta) regrouped(c Command) []string {
 	var group string
 	switch c := c.(type) {
 	case SetGroups:

@@ -37,7 +37,7 @@ const (
 // tracedBuckets lists the buckets that eraseTrace handles. The tombstones come last.
 var tracedBuckets = []bucket{inEvents, inDeliveries, inDelivered, inOnce, inDeleted}
 
-func (c EraseTraces) apply(d *draft) (*fax.Job, error) {
+func (c EraseTraces) apply(d *delta) (*fax.Job, error) {
 	d.state.seen = nil // a rewritten event is not announced again
 	for _, t := range c.Records {
 		d.eraseTrace(t.In, string(t.Key))
@@ -46,7 +46,7 @@ func (c EraseTraces) apply(d *draft) (*fax.Job, error) {
 }
 
 // eraseTrace removes the text of deleted faxes from one record. It writes nothing if there is none.
-func (d *draft) eraseTrace(in bucket, key string) {
+func (d *delta) eraseTrace(in bucket, key string) {
 	switch in {
 	case inEvents:
 		d.eraseEvent(key)
@@ -60,7 +60,7 @@ func (d *draft) eraseTrace(in bucket, key string) {
 }
 
 // tombstoneOf returns the tombstone of the fax or whole order that e is about, or nil.
-func (d *draft) tombstoneOf(e fax.Event) *deletedRecord {
+func (d *delta) tombstoneOf(e fax.Event) *deletedRecord {
 	if e.Fax == "" {
 		return nil
 	}
@@ -78,7 +78,7 @@ func (d *draft) tombstoneOf(e fax.Event) *deletedRecord {
 
 // eraseEvent deletes an event about a deleted fax. A recent event stays without its number and
 // text, because a client may still wait for the outcome. The notice of the deletion stays whole.
-func (d *draft) eraseEvent(key string) {
+func (d *delta) eraseEvent(key string) {
 	e := load[fax.Event](d, inEvents, key)
 	if e == nil || e.Kind == fax.EventDeleted {
 		return
@@ -94,7 +94,7 @@ func (d *draft) eraseEvent(key string) {
 
 // announcesFormerDraft reports whether e is a PutDraft.Message whose draft has been sent or
 // discarded. Such a message has no ID, and quotes the name that became the fax's title.
-func (d *draft) announcesFormerDraft(e fax.Event) bool {
+func (d *delta) announcesFormerDraft(e fax.Event) bool {
 	if e.Kind != fax.EventMessage || e.By != printerName {
 		return false
 	}
@@ -107,7 +107,7 @@ func (d *draft) announcesFormerDraft(e fax.Event) bool {
 
 // eraseDelivery removes the text from the delivery of an event about a deleted fax, and the number
 // once the delivery has ended.
-func (d *draft) eraseDelivery(in bucket, key string) {
+func (d *delta) eraseDelivery(in bucket, key string) {
 	e := load[fax.Delivery](d, in, key)
 	if e == nil || d.tombstoneOf(e.Event) == nil {
 		return
@@ -123,7 +123,7 @@ func (d *draft) eraseDelivery(in bucket, key string) {
 }
 
 // eraseResult removes the sender's text from the copy of a deleted job in a stored Result.
-func (d *draft) eraseResult(key string) {
+func (d *delta) eraseResult(key string) {
 	r := load[Result](d, inOnce, key)
 	if r == nil || r.Job == nil || !d.has(inDeleted, refJob+r.Job.ID) {
 		return
@@ -136,7 +136,7 @@ func (d *draft) eraseResult(key string) {
 }
 
 // hashKey replaces the idempotency key in a tombstone with its hash.
-func (d *draft) hashKey(ref string) {
+func (d *delta) hashKey(ref string) {
 	if was := load[deletedRecord](d, inDeleted, ref); was != nil && was.Key != nil && *was.Key != "" {
 		was.Key, was.KeyHash = nil, was.hash(*was.Key)
 		d.store(inDeleted, ref, was)
@@ -154,7 +154,7 @@ func (was *deletedRecord) hadOtherKey(key string) bool {
 }
 
 // addIfErased adds a record to c if erasing it in d changes it.
-func (c *EraseTraces) addIfErased(d *draft, in bucket, key []byte) {
+func (c *EraseTraces) addIfErased(d *delta, in bucket, key []byte) {
 	writes := len(d.writes)
 	d.eraseTrace(in, string(key))
 	if len(d.writes) > writes {
@@ -165,7 +165,7 @@ func (c *EraseTraces) addIfErased(d *draft, in bucket, key []byte) {
 // findTraces examines some records of a bucket, starting at the key from. It returns the key at
 // which to continue, or nil at the end of the bucket.
 func findTraces(st state, in bucket, from []byte) (found EraseTraces, next []byte, err error) {
-	d, c := newDraft(st, 0), st.cursor(in)
+	d, c := newDelta(st, 0), st.cursor(in)
 	k, _ := c.Seek(from)
 	for n := 0; k != nil && n < tracesStep && len(found.Records) < maxTraces; k, _ = c.Next() {
 		found.addIfErased(d, in, k)
@@ -210,7 +210,7 @@ func (l *Ledger) TracesSince(version uint64) iter.Seq2[EraseTraces, error] {
 		for part := range slices.Chunk(refs, maxTraces) {
 			var found EraseTraces
 			err := l.viewCommitted(func(st state) error {
-				d := newDraft(st, 0)
+				d := newDelta(st, 0)
 				for _, ref := range part {
 					found.addIfErased(d, inDeleted, []byte(ref))
 				}

@@ -18,7 +18,7 @@ type TransferFax struct {
 	At   fax.Millis `msgpack:"t"`
 }
 
-func (c TransferFax) apply(d *draft) (*fax.Job, error) {
+func (c TransferFax) apply(d *delta) (*fax.Job, error) {
 	f := load[receivedRecord](d, inReceived, c.ID)
 	if f == nil {
 		return nil, fax.Errorf(fax.NotFound, "there is no received fax %.80q", c.ID)
@@ -68,7 +68,7 @@ type onward struct {
 
 // arrive lets f reach departments as a received fax does: their printers get it, and it is unread until
 // they have read it. The caller must then move and store f.
-func (d *draft) arrive(f *receivedRecord, departments []*departmentRecord, s stamp) {
+func (d *delta) arrive(f *receivedRecord, departments []*departmentRecord, s stamp) {
 	if !d.usesRevision7() || len(departments) == 0 {
 		return
 	}
@@ -91,7 +91,7 @@ func (d *draft) arrive(f *receivedRecord, departments []*departmentRecord, s sta
 
 // awaitsReader reports whether nobody has read f. Once it has been given to departments, only their
 // members count, and the assignees other than the person who gave it.
-func (d *draft) awaitsReader(f *receivedRecord) bool {
+func (d *delta) awaitsReader(f *receivedRecord) bool {
 	ref := refReceived + f.ID
 	var departments []*departmentRecord
 	if f.Onward != nil {

@@ -107,7 +107,7 @@ func (f *receivedRecord) trayAmong(lists []owner) fax.Tray {
 
 // setTray marks f as open, done or trashed in the mailbox o, which must hold it. The caller
 // must store f and update the counts.
-func (d *draft) setTray(f *receivedRecord, o owner, s trayState) (changed bool) {
+func (d *delta) setTray(f *receivedRecord, o owner, s trayState) (changed bool) {
 	if f.stateIn(o) == s {
 		return false
 	}
@@ -122,7 +122,7 @@ func (d *draft) setTray(f *receivedRecord, o owner, s trayState) (changed bool) 
 
 // unlist removes f from the index of the mailbox o, whether f is open, done or in the trash
 // there.
-func (d *draft) unlist(f *receivedRecord, o owner) {
+func (d *delta) unlist(f *receivedRecord, o owner) {
 	d.setTray(f, o, trayState{})
 	d.delete(inDrawers, drawerKey(o, f.At, f.ID))
 }
@@ -153,7 +153,7 @@ type MoveFaxes struct {
 	At   fax.Millis `msgpack:"t"`
 }
 
-func (c MoveFaxes) apply(d *draft) (*fax.Job, error) {
+func (c MoveFaxes) apply(d *delta) (*fax.Job, error) {
 	detail := ""
 	if c.Everybody {
 		detail = "for everybody"
@@ -166,7 +166,7 @@ func (c MoveFaxes) apply(d *draft) (*fax.Job, error) {
 	return nil, nil
 }
 
-func (c MoveFaxes) move(d *draft, id string) (changed bool) {
+func (c MoveFaxes) move(d *delta, id string) (changed bool) {
 	if f := load[receivedRecord](d, inReceived, id); f != nil {
 		return c.moveReceived(d, f)
 	}
@@ -192,7 +192,7 @@ func (c MoveFaxes) move(d *draft, id string) (changed bool) {
 	return true
 }
 
-func (c MoveFaxes) moveReceived(d *draft, f *receivedRecord) (changed bool) {
+func (c MoveFaxes) moveReceived(d *delta, f *receivedRecord) (changed bool) {
 	if f.Junk || f.RouteBy != 0 {
 		return false
 	}
@@ -214,7 +214,7 @@ func (c MoveFaxes) moveReceived(d *draft, f *receivedRecord) (changed bool) {
 }
 
 // cabinets returns the cabinets that the fields of c, other than Everybody, select for f.
-func (c MoveFaxes) cabinets(d *draft, f *receivedRecord) (selected []owner) {
+func (c MoveFaxes) cabinets(d *delta, f *receivedRecord) (selected []owner) {
 	own, closes := d.actor(c.Account), c.Action == fax.ActionDone || c.Action == fax.ActionReopen || c.Action == fax.ActionJunk
 	if !c.NotOwn || closes && f.Taker != "" && fax.Fold(f.Taker) == fax.Fold(c.Account) {
 		selected = append(selected, own)
@@ -243,7 +243,7 @@ func (c MoveFaxes) cabinets(d *draft, f *receivedRecord) (selected []owner) {
 // WouldMove reports whether c would move the fax with the given id. It ignores c.Faxes.
 func (l *Ledger) WouldMove(c MoveFaxes, id string) (moves bool, err error) {
 	err = l.view(func(st state) error {
-		d := newDraft(st, 0) // never committed
+		d := newDelta(st, 0) // never committed
 		moves = c.move(d, id)
 		return d.fault
 	})

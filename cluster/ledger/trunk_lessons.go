@@ -17,7 +17,7 @@ type LearnTrunk struct {
 	Lesson fax.TrunkLesson `msgpack:"l"`
 }
 
-func (c LearnTrunk) apply(d *draft) (*fax.Job, error) {
+func (c LearnTrunk) apply(d *delta) (*fax.Job, error) {
 	if c.Lesson.Trunk == "" || len(c.Lesson.Trunk) > MaxTrunkName { // SetTrunkLines has refused the trunk
 		return nil, nil
 	}
@@ -43,7 +43,7 @@ func compareLessonRanks(a, b fax.TrunkLesson) int {
 	return cmp.Or(cmp.Compare(a.At, b.At), cmp.Compare(a.Value, b.Value), cmp.Compare(a.Until, b.Until))
 }
 
-func (d *draft) lessonsOf(trunk string) []fax.TrunkLesson {
+func (d *delta) lessonsOf(trunk string) []fax.TrunkLesson {
 	if found := load[[]fax.TrunkLesson](d, inTrunkLessons, trunk); found != nil {
 		return *found
 	}
@@ -52,7 +52,7 @@ func (d *draft) lessonsOf(trunk string) []fax.TrunkLesson {
 
 // LessonsOf returns the lessons of one trunk, including revoked and expired ones.
 func (l *Ledger) LessonsOf(trunk string) (lessons []fax.TrunkLesson, err error) {
-	err = inspect(l.view, func(d *draft) { lessons = d.lessonsOf(trunk) })
+	err = inspect(l.view, func(d *delta) { lessons = d.lessonsOf(trunk) })
 	return lessons, err
 }
 

@@ -64,7 +64,7 @@ type (
 // Trunks returns all trunks, sorted by name.
 func (l *Ledger) Trunks() ([]Trunk, error) { return readAll[Trunk](l, inTrunks) }
 
-func (c SetTrunkLines) apply(d *draft) (*fax.Job, error) {
+func (c SetTrunkLines) apply(d *delta) (*fax.Job, error) {
 	if !d.has(inNodes, c.Node) {
 		return nil, fax.Errorf(fax.NotFound, "there is no node %.80q to register SIP trunks for", c.Node)
 	}
@@ -83,7 +83,7 @@ func (c SetTrunkLines) apply(d *draft) (*fax.Job, error) {
 	return nil, nil
 }
 
-func (d *draft) setTrunkLines(node string, lines []TrunkLine) {
+func (d *delta) setTrunkLines(node string, lines []TrunkLine) {
 	trunks := all[Trunk](d, inTrunks)
 	for _, l := range lines {
 		if !slices.ContainsFunc(trunks, func(t Trunk) bool { return t.Name == l.Trunk }) {
@@ -113,7 +113,7 @@ func (d *draft) setTrunkLines(node string, lines []TrunkLine) {
 	}
 }
 
-func (c HoldTrunk) apply(d *draft) (*fax.Job, error) {
+func (c HoldTrunk) apply(d *delta) (*fax.Job, error) {
 	t := load[Trunk](d, inTrunks, c.Trunk)
 	switch {
 	case t == nil || c.To != "" && !slices.ContainsFunc(t.Lines, func(l TrunkLine) bool { return l.Node == c.To }):

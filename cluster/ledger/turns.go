@@ -50,7 +50,7 @@ func (f *receivedRecord) lastMark() turnMark {
 }
 
 // startTurn notes that the cabinets have got f. The caller must store f.
-func (d *draft) startTurn(f *receivedRecord, turn fax.Turn, cabinets ...owner) {
+func (d *delta) startTurn(f *receivedRecord, turn fax.Turn, cabinets ...owner) {
 	if !d.usesRevision7() {
 		return
 	}
@@ -66,7 +66,7 @@ func (d *draft) startTurn(f *receivedRecord, turn fax.Turn, cabinets ...owner) {
 }
 
 // startTurns is startTurn for the recipients of c. A fax that its author takes keeps its place in the inbox.
-func (c AssignFax) startTurns(d *draft, f *receivedRecord, accounts []owner, departments []*departmentRecord) {
+func (c AssignFax) startTurns(d *delta, f *receivedRecord, accounts []owner, departments []*departmentRecord) {
 	at, cabinets := c.At, slices.Clone(accounts)
 	for _, r := range departments {
 		cabinets = append(cabinets, r.owner())
@@ -81,7 +81,7 @@ func (c AssignFax) startTurns(d *draft, f *receivedRecord, accounts []owner, dep
 }
 
 // sawTurn reports whether the author saw the handover or answer by which the cabinet o has f.
-func (d *draft) sawTurn(f *receivedRecord, o owner) bool {
+func (d *delta) sawTurn(f *receivedRecord, o owner) bool {
 	t := f.markOf(o).Turn
 	return t.By == "" || d.saw("turn", f.ID, o.prefix(), t.By, number64(uint64(t.At)))
 }
@@ -151,7 +151,7 @@ func (a attendance) jobTurns(j *jobRecord) (turns []turnMark) {
 // dormantBefore returns the time before which a fax that has been read is in no inbox. Earlier releases
 // dropped a fax from the list after 30 days, so their users had no need to mark it as done. The limit stops
 // moving at the end of the upgrade.
-func (d *draft) dormantBefore(now fax.Millis) fax.Millis {
+func (d *delta) dormantBefore(now fax.Millis) fax.Millis {
 	upgraded := fax.Millis(d.number(inMeta, keyUpgraded))
 	if upgraded == 0 {
 		return now - now%retentionDay - dormantAfter // whole days, because a change discards the inboxIndex
@@ -160,12 +160,12 @@ func (d *draft) dormantBefore(now fax.Millis) fax.Millis {
 }
 
 // dormant reports whether the fax ref, received or submitted at the given time, falls under dormantBefore.
-func (d *draft) dormant(ref string, at, before fax.Millis) bool {
+func (d *delta) dormant(ref string, at, before fax.Millis) bool {
 	return at < before && d.has(inCounts, viewerCountKey(ref)) && !d.has(inAnswers, awake+ref)
 }
 
 // keepAwake keeps an old fax in the inbox when it is first read or reopened after the upgrade.
-func (d *draft) keepAwake(ref string) {
+func (d *delta) keepAwake(ref string) {
 	var at fax.Millis
 	switch f, j := d.recordOf(ref); {
 	case f != nil:
@@ -179,7 +179,7 @@ func (d *draft) keepAwake(ref string) {
 }
 
 // recordOf returns the received fax or the job with the given location.ref, if it exists.
-func (d *draft) recordOf(ref string) (*receivedRecord, *jobRecord) {
+func (d *delta) recordOf(ref string) (*receivedRecord, *jobRecord) {
 	if ref[:1] == refReceived {
 		return load[receivedRecord](d, inReceived, ref[1:]), nil
 	}

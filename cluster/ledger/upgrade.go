@@ -9,7 +9,7 @@ type FinishUpgrade struct {
 	Level int        `msgpack:"l,omitempty"` // 0 stands for Revision7
 }
 
-func (c FinishUpgrade) apply(d *draft) (*fax.Job, error) {
+func (c FinishUpgrade) apply(d *delta) (*fax.Job, error) {
 	if !d.has(inMeta, keyUpgraded) {
 		d.put(inMeta, keyUpgraded, []byte(number64(uint64(c.At))))
 	}
@@ -18,7 +18,7 @@ func (c FinishUpgrade) apply(d *draft) (*fax.Job, error) {
 
 // noteLevel records that a command of the given level is applied, after which no older node can follow
 // the log. Released commands may then have effects that an older node would omit.
-func (d *draft) noteLevel(level int) {
+func (d *delta) noteLevel(level int) {
 	if level > Revision5 && !d.usesRevision6() {
 		d.mark(inMeta, keyRevision6)
 	}
@@ -30,11 +30,11 @@ func (d *draft) noteLevel(level int) {
 	}
 }
 
-func (d *draft) usesRevision6() bool { return d.has(inMeta, keyRevision6) }
-func (d *draft) usesRevision7() bool { return d.has(inMeta, keyRevision7) }
-func (d *draft) usesRevision8() bool { return d.has(inMeta, keyRevision8) }
+func (d *delta) usesRevision6() bool { return d.has(inMeta, keyRevision6) }
+func (d *delta) usesRevision7() bool { return d.has(inMeta, keyRevision7) }
+func (d *delta) usesRevision8() bool { return d.has(inMeta, keyRevision8) }
 
 // UpgradeFinished reports whether FinishUpgrade has been applied, and the rules of this release are in force.
 func (l *Ledger) UpgradeFinished() (bool, error) {
-	return query(l.view, func(d *draft) bool { return d.has(inMeta, keyUpgraded) && d.usesRevision8() })
+	return query(l.view, func(d *delta) bool { return d.has(inMeta, keyUpgraded) && d.usesRevision8() })
 }

@@ -38,7 +38,7 @@ type formerRecord struct {
 
 // apply creates a visitor's account and session slot atomically, so that a visitor never
 // exists without a session.
-func (c Visit) apply(d *draft) (*fax.Job, error) {
+func (c Visit) apply(d *delta) (*fax.Job, error) {
 	name := c.Seat.Account
 	if err := fax.CheckName("account", name); err != nil {
 		return nil, err
@@ -68,7 +68,7 @@ func (c Visit) apply(d *draft) (*fax.Job, error) {
 // maxAlike limits a normalized name, in which one character may expand to several.
 const maxAlike = 4 * fax.MaxName
 
-func (c Visit) admit(d *draft) error {
+func (c Visit) admit(d *delta) error {
 	if d.hasLookalike(c.Alike) {
 		return fax.Errorf(fax.Exists, "the name %q looks like the name of another visitor; choose another name", c.Seat.Account)
 	}
@@ -93,7 +93,7 @@ func (c Visit) admit(d *draft) error {
 
 // dropVisitor deletes a visitor's account and schedules its profile and address book for
 // erasure. Its faxes remain without an owner.
-func (d *draft) dropVisitor(name string, at fax.Millis, actor, node, reason string) {
+func (d *delta) dropVisitor(name string, at fax.Millis, actor, node, reason string) {
 	r := load[accountRecord](d, inAccounts, fax.Fold(name))
 	if r == nil || !r.Account.Visitor {
 		return
@@ -104,7 +104,7 @@ func (d *draft) dropVisitor(name string, at fax.Millis, actor, node, reason stri
 
 // eraseVisitor moves a visitor to the list of departed visitors, whose data is to be
 // erased.
-func (d *draft) eraseVisitor(r *accountRecord, at fax.Millis) {
+func (d *delta) eraseVisitor(r *accountRecord, at fax.Millis) {
 	key := fax.Fold(r.Account.Name)
 	if d.has(inVisitors, key) {
 		d.delete(inVisitors, key)
@@ -117,7 +117,7 @@ func (d *draft) eraseVisitor(r *accountRecord, at fax.Millis) {
 
 // dropFormer deletes the records of departed visitors that are older than FormerLife or
 // exceed MaxFormer.
-func (d *draft) dropFormer(now fax.Millis) {
+func (d *delta) dropFormer(now fax.Millis) {
 	last, dropped := d.number(inMeta, keyFormer), 0
 	c := d.state.cursor(inFormer)
 	for k, v := c.Seek(nil); len(k) == 8 && dropped < maxFormer; k, v = c.Next() {
@@ -169,7 +169,7 @@ func (l *Ledger) Former(afterSeq uint64) (visitors []Former, err error) {
 func alikePrefix(form string) string  { return "a" + form + "\x00" }
 func originPrefix(from string) string { return "f" + from + "\x00" }
 
-func (d *draft) hasLookalike(form string) bool {
+func (d *delta) hasLookalike(form string) bool {
 	prefix := alikePrefix(form)
 	c := d.state.cursor(inVisitorIndex)
 	for k, _ := c.Seek([]byte(prefix)); hasPrefix(k, prefix); k, _ = c.Next() {
@@ -180,7 +180,7 @@ func (d *draft) hasLookalike(form string) bool {
 	return false
 }
 
-func (d *draft) indexVisitors() {
+func (d *delta) indexVisitors() {
 	var visitors []string
 	for _, w := range d.writes {
 		if w.in == inVisitors {

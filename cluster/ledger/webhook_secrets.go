@@ -19,7 +19,7 @@ type RotateSecret struct {
 	At     fax.Millis `msgpack:"t"`
 }
 
-func (c RotateSecret) apply(d *draft) (*fax.Job, error) {
+func (c RotateSecret) apply(d *delta) (*fax.Job, error) {
 	r, err := d.destination(c.Name)
 	switch {
 	case err != nil:
@@ -47,7 +47,7 @@ type SetDestinationHeader struct {
 	At           fax.Millis `msgpack:"t"`
 }
 
-func (c SetDestinationHeader) apply(d *draft) (*fax.Job, error) {
+func (c SetDestinationHeader) apply(d *delta) (*fax.Job, error) {
 	r, err := d.destination(c.Name)
 	if err != nil {
 		return nil, err
@@ -67,7 +67,7 @@ func SealedFor(t fax.Destination) string { return t.Kind + "\x00" + t.Address + 
 
 // notifyCallback queues a job's event for delivery to the job's callback URL. It does nothing
 // unless a configured destination allows that URL and subscribes to the event.
-func (d *draft) notifyCallback(url string, e fax.Event) {
+func (d *delta) notifyCallback(url string, e fax.Event) {
 	if url == "" || d.tentative != 0 && !d.merged() {
 		return
 	}

@@ -20,7 +20,7 @@ type WithdrawFax struct {
 	Reopen bool `msgpack:"ro,omitempty"`
 }
 
-func (c WithdrawFax) apply(d *draft) (*fax.Job, error) {
+func (c WithdrawFax) apply(d *delta) (*fax.Job, error) {
 	f := load[receivedRecord](d, inReceived, c.ID)
 	if f == nil {
 		return nil, fax.Errorf(fax.NotFound, "there is no received fax %.80q", c.ID)
@@ -70,7 +70,7 @@ func (f *receivedRecord) departmentIndex(name string, newest bool) int {
 
 // unassign takes f from accounts and their deputies, and returns all that lost it. The caller must
 // store f.
-func (d *draft) unassign(f *receivedRecord, accounts ...owner) (gone []owner) {
+func (d *delta) unassign(f *receivedRecord, accounts ...owner) (gone []owner) {
 	f.KeptFor = d.keptFor(f)
 	for _, o := range accounts {
 		if !f.isFor(o) {
@@ -101,13 +101,13 @@ func (f *receivedRecord) forget(o owner) {
 }
 
 // unfile takes f from the department at index i of f.Departments. The caller must store f.
-func (d *draft) unfile(f *receivedRecord, i int) {
+func (d *delta) unfile(f *receivedRecord, i int) {
 	d.unlist(f, departmentOwner(f.Departments[i], f.DepBorn[i]))
 	f.Departments, f.DepBorn = slices.Delete(f.Departments, i, i+1), slices.Delete(f.DepBorn, i, i+1)
 }
 
 // storeMoved stores f after its recipients have changed, and updates the counts and the search index.
-func (d *draft) storeMoved(f *receivedRecord, before location) {
+func (d *delta) storeMoved(f *receivedRecord, before location) {
 	d.store(inReceived, f.ID, *f)
 	d.moved(&before, f.location())
 	d.reindex(before.ref)

@@ -30,7 +30,7 @@ func (f *receivedRecord) isClaimant(name string) bool {
 }
 
 // existingDepartments returns the departments among cabinets that have not been removed.
-func (d *draft) existingDepartments(cabinets []owner) (found []*departmentRecord) {
+func (d *delta) existingDepartments(cabinets []owner) (found []*departmentRecord) {
 	for _, o := range cabinets {
 		if name, ok := o.departmentName(); ok {
 			if r := load[departmentRecord](d, inDepartments, fax.Fold(name)); r != nil && r.Born == o.Born {
@@ -43,7 +43,7 @@ func (d *draft) existingDepartments(cabinets []owner) (found []*departmentRecord
 
 // DepartmentsOfFax returns the departments of a received or outgoing fax that still exist.
 func (l *Ledger) DepartmentsOfFax(id string) ([]string, error) {
-	return query(l.view, func(d *draft) []string {
+	return query(l.view, func(d *delta) []string {
 		var cabinets []owner
 		if f := load[receivedRecord](d, inReceived, id); f != nil {
 			cabinets = f.owners()
@@ -55,13 +55,13 @@ func (l *Ledger) DepartmentsOfFax(id string) ([]string, error) {
 }
 
 // inTeam reports whether an account is a member of one of the departments of f.
-func (d *draft) inTeam(f *receivedRecord, o owner) bool {
+func (d *delta) inTeam(f *receivedRecord, o owner) bool {
 	return slices.ContainsFunc(d.existingDepartments(f.owners()), func(r *departmentRecord) bool { return r.indexOf(o) >= 0 })
 }
 
 // admit returns those of the accounts that c adds to f, and notes the workers among them. A worker
 // must still be in one of the fax's departments; a merge skips and reports one who is not.
-func (c AssignFax) admit(d *draft, f *receivedRecord, accounts []owner) (added []owner, err error) {
+func (c AssignFax) admit(d *delta, f *receivedRecord, accounts []owner) (added []owner, err error) {
 	author := d.actor(actionOf(c).account())
 	for _, o := range accounts {
 		// At a merge, the memberships that the author saw decide.
@@ -90,7 +90,7 @@ func (c AssignFax) admit(d *draft, f *receivedRecord, accounts []owner) (added [
 
 // editFaxesOf calls edit for each received fax in some trays of an account, and stores those for which
 // it returns true.
-func (d *draft) editFaxesOf(account owner, in []fax.Tray, edit func(*receivedRecord) bool) {
+func (d *delta) editFaxesOf(account owner, in []fax.Tray, edit func(*receivedRecord) bool) {
 	for _, t := range in {
 		prefix := drawerPrefix(account.tray(t))
 		for _, key := range d.keys(inDrawers, prefix) {

@@ -146,7 +146,7 @@ func TestReadersDuringFlushes(t *testing.T) {
 			shown, _ := l.Applied()
 			if err := l.view(func(st state) error {
 				p, err := st.Position()
-				if n := newDraft(st, 0).size(inAccounts, ""); p.Index < shown || uint64(n) != p.Index {
+				if n := newDelta(st, 0).size(inAccounts, ""); p.Index < shown || uint64(n) != p.Index {
 					t.Errorf("after index %d a reader finds index %d and %d accounts", shown, p.Index, n)
 				}
 				return err

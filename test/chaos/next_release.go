@@ -95,7 +95,7 @@ type OfNextRelease struct {
 	Activity fax.Activity ` + "`msgpack:\"a\"`" + `
 }
 
-func (c OfNextRelease) apply(d *draft) (*fax.Job, error) {
+func (c OfNextRelease) apply(d *delta) (*fax.Job, error) {
 	d.record(c.Activity)
 	return nil, nil
 }

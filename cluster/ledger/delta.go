@@ -153,9 +153,9 @@ const (
 	keyProposers = "proposers" // u64: number of stored proposers
 )
 
-// draft buffers the writes of one command. Nothing reaches the transaction before commit,
+// delta buffers the writes of one command. Nothing reaches the transaction before commit,
 // so a rejected command leaves no trace.
-type draft struct {
+type delta struct {
 	state        state
 	index        uint64 // log index of the command
 	writes       []write
@@ -164,7 +164,7 @@ type draft struct {
 	fault        error            // set if the state is corrupt, which stops the node
 	voidsSession bool             // a write may invalidate a session
 
-	parent      *draft            // draft of the enclosing Import, if any
+	parent      *delta            // delta of the enclosing Import, if any
 	island      string            // the node that executed the command without quorum, if any
 	basis       *basis            // the state that the author saw on that node, if it is recorded
 	run         uint64            // Once.Run, or 0 outside a Once
@@ -179,11 +179,11 @@ type write struct {
 	value []byte // nil deletes
 }
 
-func newDraft(st state, index uint64) *draft {
-	return &draft{state: st, index: index, latest: make(map[string]int), byBucket: make(map[bucket][]int)}
+func newDelta(st state, index uint64) *delta {
+	return &delta{state: st, index: index, latest: make(map[string]int), byBucket: make(map[bucket][]int)}
 }
 
-func (d *draft) get(in bucket, key string) []byte {
+func (d *delta) get(in bucket, key string) []byte {
 	if i, ok := d.latest[string(in)+"\x00"+key]; ok {
 		return d.writes[i].value
 	}
@@ -193,9 +193,9 @@ func (d *draft) get(in bucket, key string) []byte {
 	return d.state.get(in, []byte(key))
 }
 
-func (d *draft) has(in bucket, key string) bool { return d.get(in, key) != nil }
+func (d *delta) has(in bucket, key string) bool { return d.get(in, key) != nil }
 
-func (d *draft) put(in bucket, key string, value []byte) {
+func (d *delta) put(in bucket, key string, value []byte) {
 	if (in == inAccounts || in == inEnded || in == inAPITokens && value == nil) && !d.voidsSession {
 		d.voidsSession = true
 		d.put(inMeta, keyVoidings, []byte(number64(d.number(inMeta, keyVoidings)+1)))
@@ -205,12 +205,12 @@ func (d *draft) put(in bucket, key string, value []byte) {
 	d.writes = append(d.writes, write{in, []byte(key), value})
 }
 
-func (d *draft) delete(in bucket, key string) { d.put(in, key, nil) }
+func (d *delta) delete(in bucket, key string) { d.put(in, key, nil) }
 
 // mark writes a key with an empty value.
-func (d *draft) mark(in bucket, key string) { d.put(in, key, []byte{}) }
+func (d *delta) mark(in bucket, key string) { d.put(in, key, []byte{}) }
 
-func (d *draft) store(in bucket, key string, record any) {
+func (d *delta) store(in bucket, key string, record any) {
 	value, err := marshal(record)
 	if err != nil {
 		d.fail(in, key, err)
@@ -220,7 +220,7 @@ func (d *draft) store(in bucket, key string, record any) {
 }
 
 // load returns the decoded record, or nil if there is none.
-func load[T any](d *draft, in bucket, key string) *T {
+func load[T any](d *delta, in bucket, key string) *T {
 	value := d.get(in, key)
 	if value == nil {
 		return nil
@@ -234,7 +234,7 @@ func load[T any](d *draft, in bucket, key string) *T {
 }
 
 // number reads a stored 8-byte integer. It returns 0 if the key does not exist.
-func (d *draft) number(in bucket, key string) uint64 {
+func (d *delta) number(in bucket, key string) uint64 {
 	value := d.get(in, key)
 	if value == nil {
 		return 0
@@ -246,8 +246,8 @@ func (d *draft) number(in bucket, key string) uint64 {
 	return binary.BigEndian.Uint64(value)
 }
 
-// all returns the records of a bucket in key order. It ignores the draft's own writes.
-func all[T any](d *draft, in bucket) []T {
+// all returns the records of a bucket in key order. It ignores the delta's own writes.
+func all[T any](d *delta, in bucket) []T {
 	records, err := scan[T](d.state, in, "", 0)
 	if err != nil {
 		d.fail(in, "", err)
@@ -256,8 +256,8 @@ func all[T any](d *draft, in bucket) []T {
 }
 
 // size counts the keys with the given prefix without decoding their records. It ignores the
-// draft's own writes.
-func (d *draft) size(in bucket, prefix string) (n int) {
+// delta's own writes.
+func (d *delta) size(in bucket, prefix string) (n int) {
 	c := d.state.cursor(in)
 	for k, _ := c.Seek([]byte(prefix)); k != nil && hasPrefix(k, prefix); k, _ = c.Next() {
 		n++
@@ -265,8 +265,8 @@ func (d *draft) size(in bucket, prefix string) (n int) {
 	return n
 }
 
-// keys returns the sorted keys with the given prefix, including the draft's own writes.
-func (d *draft) keys(in bucket, prefix string) []string {
+// keys returns the sorted keys with the given prefix, including the delta's own writes.
+func (d *delta) keys(in bucket, prefix string) []string {
 	found := map[string]bool{}
 	c := d.state.cursor(in)
 	for k, _ := c.Seek([]byte(prefix)); k != nil && hasPrefix(k, prefix); k, _ = c.Next() {
@@ -283,7 +283,7 @@ func (d *draft) keys(in bucket, prefix string) []string {
 	return slices.Sorted(maps.Keys(found))
 }
 
-func (d *draft) fail(in bucket, key string, err error) {
+func (d *delta) fail(in bucket, key string, err error) {
 	if d.fault == nil {
 		d.fault = damaged(in, key, err)
 	}
@@ -293,7 +293,7 @@ func damaged(in bucket, key string, err error) error {
 	return fmt.Errorf("ledger record %q in bucket %s is damaged: %w", key, in, err)
 }
 
-func (d *draft) commit() error {
+func (d *delta) commit() error {
 	d.indexRights()
 	d.indexVisitors()
 	if d.fault != nil {

@@ -22,7 +22,7 @@ import (
 
 const (
 	probePath    = "/here"
-	handoverPath = "/go-on"
+	failoverPath = "/go-on"
 )
 
 // Limits of failover.
@@ -70,7 +70,7 @@ func (s *Server) isClusterOrigin(origin string) bool {
 
 func (s *Server) registerFailover(mux *http.ServeMux) {
 	mux.HandleFunc("GET "+probePath, s.serveProbe)
-	mux.HandleFunc("POST "+handoverPath, s.serveHandover)
+	mux.HandleFunc("POST "+failoverPath, s.serveFailover)
 }
 
 // serveProbe tells a browser that is looking for a failover node whether this node is
@@ -118,16 +118,16 @@ func (r *request) sendFailoverInfo(out *stream) {
 	out.printf("event: ways\ndata: %s\n\n", data)
 }
 
-// handover is the state of a web page that has failed over from another node.
-type handover struct {
+// pageState is the state of a web page that has failed over from another node.
+type pageState struct {
 	Place string // URL path of the page
 	Typed string // form input, as encoded by the script
 	Files string // files uploaded to this node, as JSON
 }
 
-// serveHandover restores a browser's session and current page after failover from another
+// serveFailover restores a browser's session and current page after failover from another
 // node.
-func (s *Server) serveHandover(w http.ResponseWriter, q *http.Request) {
+func (s *Server) serveFailover(w http.ResponseWriter, q *http.Request) {
 	if !s.isClusterOrigin(q.Header.Get("Origin")) {
 		http.Error(w, "Request rejected: it came from a page on another server.", http.StatusForbidden)
 		return
@@ -140,7 +140,7 @@ func (s *Server) serveHandover(w http.ResponseWriter, q *http.Request) {
 		return
 	}
 	r := &request{Server: s, Request: q, Locale: localeOf(q, nil), w: w}
-	state, err := r.readHandover(parts)
+	state, err := r.readPageState(parts)
 	if err != nil {
 		s.writeError(w, q, localeOf(q, nil), err)
 		return
@@ -148,13 +148,13 @@ func (s *Server) serveHandover(w http.ResponseWriter, q *http.Request) {
 	if r.visit != nil {
 		s.setSessionCookie(w, q, r.visit.Session().Token)
 	}
-	s.renderPublic(w, r.Locale, http.StatusOK, "handover", state)
+	s.renderPublic(w, r.Locale, http.StatusOK, "failover", state)
 }
 
-// readHandover parses the form that a browser posts on failover. If the form's token is
+// readPageState parses the form that a browser posts on failover. If the form's token is
 // invalid, the user must sign in again but keeps the typed input. Files that fail to upload
 // must be chosen again.
-func (r *request) readHandover(parts *multipart.Reader) (state handover, err error) {
+func (r *request) readPageState(parts *multipart.Reader) (state pageState, err error) {
 	files := []file{}
 	for {
 		part, err := parts.NextPart()
@@ -198,8 +198,8 @@ func (r *request) readHandover(parts *multipart.Reader) (state handover, err err
 
 // resumeSession returns the browser session for a token issued before a failover, or nil if
 // the token is rejected.
-func (r *request) resumeSession(handoverToken string) *visit {
-	token, err := r.cfg.Desk.Pass(handoverToken)
+func (r *request) resumeSession(passage string) *visit {
+	token, err := r.cfg.Desk.Pass(passage)
 	if err == nil {
 		var v *visit
 		if v, err = r.visits.get(r.Context(), token, remoteOf(r.Request)); err == nil {

@@ -26,8 +26,8 @@ func (fakeLogin) Pass(passage string) (string, error) {
 // otherNodes are the other nodes in these tests. North is down.
 var otherNodes = []Place{{Node: "north", Origin: "https://fax1.example"}, {Node: "west", Origin: "https://fax3.example:7480", Alive: true}}
 
-// handoverRequest returns the request of a page that fails over from origin.
-func handoverRequest(t *testing.T, origin string, fields ...string) *http.Request {
+// failoverRequest returns the request of a page that fails over from origin.
+func failoverRequest(t *testing.T, origin string, fields ...string) *http.Request {
 	t.Helper()
 	var body bytes.Buffer
 	form := multipart.NewWriter(&body)
@@ -49,7 +49,7 @@ func handoverRequest(t *testing.T, origin string, fields ...string) *http.Reques
 	if err := form.Close(); err != nil {
 		t.Fatal(err)
 	}
-	q := httptest.NewRequest(http.MethodPost, handoverPath, &body)
+	q := httptest.NewRequest(http.MethodPost, failoverPath, &body)
 	q.Header.Set("Content-Type", form.FormDataContentType())
 	q.Header.Set("Sec-Fetch-Site", "cross-site")
 	if origin != "" {
@@ -59,7 +59,7 @@ func handoverRequest(t *testing.T, origin string, fields ...string) *http.Reques
 }
 
 // A page that fails over keeps its session, form input and files.
-func TestHandover(t *testing.T) {
+func TestFailover(t *testing.T) {
 	const typed = `{"fields":[{"key":"/new subject 0","value":"</p><script>alert(1)</script>"}]}`
 	for _, c := range []struct {
 		what, origin, passage, place string
@@ -76,7 +76,7 @@ func TestHandover(t *testing.T) {
 		{"a program", "", "sealed good", "/new", http.StatusForbidden, false, ""},
 	} {
 		b, o := openWith(t, Config{Others: func() []Place { return otherNodes }})
-		w := b.do(handoverRequest(t, c.origin, "passage", c.passage, "place", c.place, "typed", typed, "file", "Dear all"))
+		w := b.do(failoverRequest(t, c.origin, "passage", c.passage, "place", c.place, "typed", typed, "file", "Dear all"))
 		page := html.UnescapeString(w.Body.String())
 		if w.Code != c.code || len(b.cookies) == 1 != c.in || slices.Equal(o.files, []string{"Dear all"}) != c.in {
 			t.Errorf("%s: %d, cookies %v, files %q\n%s", c.what, w.Code, b.cookies, o.files, page)
@@ -152,7 +152,7 @@ func TestSendAgain(t *testing.T) {
 	_, rest, _ := strings.Cut(page, `id="order" value="`)
 	id, _, _ := strings.Cut(rest, `"`)
 	for _, again := range []string{"", "1"} {
-		q := handoverRequest(t, "", "to", "0301", "order", id, "again", again, "file", "Dear all")
+		q := failoverRequest(t, "", "to", "0301", "order", id, "again", again, "file", "Dear all")
 		q.URL.Path = "/new"
 		q.Header.Set("Sec-Fetch-Site", "same-origin")
 		q.Header.Set("Sec-Fetch-Dest", "empty")

@@ -135,7 +135,7 @@ func (s *Server) write(w http.ResponseWriter, code int, screen string, page page
 }
 
 // titles holds the default titles of pages.
-var titles = map[string]string{"sign-in": msg("Sign in"), "problem": msg("Error"), "new": msg("New fax"), "me": msg("My settings"), "handover": msg("Switching server")}
+var titles = map[string]string{"sign-in": msg("Sign in"), "problem": msg("Error"), "new": msg("New fax"), "me": msg("My settings"), "failover": msg("Switching server")}
 
 // render renders a page with the menu, highlighting the menu entry that links to activeURL.
 func (r *request) render(code int, screen, title, activeURL string, body any) error {

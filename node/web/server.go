@@ -278,7 +278,7 @@ func (s *Server) Handler() http.Handler {
 	guard.SetDenyHandler(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		http.Error(w, "Request rejected: it came from a page on another server.", http.StatusForbidden)
 	}))
-	guard.AddInsecureBypassPattern("POST " + handoverPath) // serveHandover checks the origin itself
+	guard.AddInsecureBypassPattern("POST " + failoverPath) // serveFailover checks the origin itself
 	return s.protect(s.admit(guard.Handler(mux)))
 }
 

@@ -55,10 +55,10 @@ type Session struct {
 	faxDue  time.Duration // the end of the wait for a fax machine; 0: T.30 decides
 	faxAt   time.Duration // when it was first heard; 0: not yet
 
-	handover handover
-	fax      bool // CED or T.30 was received on an earlier line
-	cng      bool // see Status.CNG
-	progress Progress
+	t38Switch t38Switch
+	fax       bool // CED or T.30 was received on an earlier line
+	cng       bool // see Status.CNG
+	progress  Progress
 	// leftT38 is set once the call has returned from T.38 to audio, and leftAt and t38Problem
 	// are the line time and Status.Problem of that moment.
 	leftT38    bool
@@ -157,7 +157,7 @@ func (s *Session) selectLine() {
 func (s *Session) useT38() {
 	s.cng = s.cng || s.audio != nil && s.audio.Detected().CNG
 	s.retireLine()
-	s.handover.at = s.now
+	s.t38Switch.at = s.now
 	announced := s.progress.framed || s.fax
 	if !s.calling {
 		announced = s.now >= enoughCED
@@ -231,8 +231,8 @@ func (s *Session) tick() {
 	}
 	if detected := s.audio.Detected(); !s.dialling() {
 		s.noteFax(detected.CED || detected.V21)
-		if detected.CED && !s.handover.patient {
-			s.handover.offerNow()
+		if detected.CED && !s.t38Switch.patient {
+			s.t38Switch.offerNow()
 		}
 	}
 }
@@ -288,7 +288,7 @@ func (s *Session) receive(b []byte, from netip.AddrPort) {
 		s.log.dropped.from = from
 	case s.rtp.owns(b) && s.image != nil: // audio that is still in transit after the switch
 		s.log.dropped.audio++
-		s.handover.lastAudio = s.now
+		s.t38Switch.lastAudio = s.now
 	case s.image != nil:
 		if forImage {
 			s.receiveImage(b, from)
@@ -346,10 +346,10 @@ func (s *Session) receiveImage(b []byte, from netip.AddrPort) {
 	if s.image.Receive(b) {
 		s.imageSeq = binary.BigEndian.Uint16(b)
 		s.accept(&s.imageSource, from)
-		if !s.progress.Committed() && !s.handover.cng {
+		if !s.progress.Committed() && !s.t38Switch.cng {
 			kind, _ := t38.Peek(b, s.streams.Image.Version)
-			s.handover.cng = kind == t38.CNG
-			s.cng = s.cng || s.handover.cng
+			s.t38Switch.cng = kind == t38.CNG
+			s.cng = s.cng || s.t38Switch.cng
 		}
 	} else {
 		s.log.dropped.invalid++
@@ -366,7 +366,7 @@ func (s *Session) receiveAudio(b []byte, from netip.AddrPort) {
 		s.tap.incoming = s.rtp.plain
 	}
 	s.accept(&s.audioSource, from)
-	s.handover.lastAudio = s.now
+	s.t38Switch.lastAudio = s.now
 	if !s.rtp.play(p, time.Since(s.opened), s.audio) {
 		s.log.dropped.otherPayload++
 		s.log.dropped.payloadType = p.payloadType

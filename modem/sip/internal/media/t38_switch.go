@@ -28,8 +28,8 @@ const (
 	repeatedDCS = 6*time.Second + t30.T4
 )
 
-// handover is the state of the switch from audio to T.38.
-type handover struct {
+// t38Switch is the state of the switch from audio to T.38.
+type t38Switch struct {
 	planned bool          // this end will offer T.38, or awaits the answer
 	patient bool          // a calling end makes no offer before DIS
 	moment  chan struct{} // closed and set to nil when a calling end should make the offer
@@ -45,11 +45,11 @@ type handover struct {
 func (s *Session) PlanSwitch() (moment <-chan struct{}, done func()) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.handover.planned, s.handover.moment = true, make(chan struct{})
-	return s.handover.moment, func() {
+	s.t38Switch.planned, s.t38Switch.moment = true, make(chan struct{})
+	return s.t38Switch.moment, func() {
 		s.mu.Lock()
 		defer s.mu.Unlock()
-		s.handover.planned = false
+		s.t38Switch.planned = false
 	}
 }
 
@@ -58,23 +58,23 @@ func (s *Session) PlanSwitch() (moment <-chan struct{}, done func()) {
 func (s *Session) YieldSwitch() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.handover.patient = true
+	s.t38Switch.patient = true
 }
 
-func (h *handover) offerNow() {
-	if h.moment != nil {
-		close(h.moment)
-		h.moment = nil
+func (sw *t38Switch) offerNow() {
+	if sw.moment != nil {
+		close(sw.moment)
+		sw.moment = nil
 	}
 }
 
 // switching reports whether a signal that is sent now may be lost in a switch.
 func (s *Session) switching() bool {
-	h := &s.handover
+	sw := &s.t38Switch
 	if s.image == nil {
-		return h.planned && !s.leftT38 && s.now-s.faxAt < maxPause
+		return sw.planned && !s.leftT38 && s.now-s.faxAt < maxPause
 	}
-	return h.lastAudio > 0 && s.now-h.lastAudio < audioEnd && s.now-h.at < maxLag && s.image.Stats().Received == 0
+	return sw.lastAudio > 0 && s.now-sw.lastAudio < audioEnd && s.now-sw.at < maxLag && s.image.Stats().Received == 0
 }
 
 // awaitSwitch blocks while a switch is under way.
@@ -92,10 +92,10 @@ func (s *Session) mayAnswerDIS(ctx context.Context) bool {
 	if !s.calling || s.progress.Committed() || !s.switching() {
 		return true
 	}
-	s.handover.offerNow()
+	s.t38Switch.offerNow()
 	expiry := s.now + disLifetime
 	s.waitWhile(ctx, func() bool { return s.switching() && s.now < expiry })
-	s.waitWhile(ctx, func() bool { return s.image != nil && s.now < s.handover.at+restartTime })
+	s.waitWhile(ctx, func() bool { return s.image != nil && s.now < s.t38Switch.at+restartTime })
 	if s.switching() || s.image != nil && s.image.Stats().Fax {
 		s.remarkf("media: DIS came during the switch to T.38; waiting for the next")
 		return false
@@ -108,8 +108,8 @@ func (s *Session) mayAnswerDIS(ctx context.Context) bool {
 func (s *Session) untilRepeatedDCS(began time.Duration) time.Duration {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if h := s.handover; !s.calling && s.progress.framed && h.at >= began && !h.cng {
-		return h.at + repeatedDCS - s.now
+	if sw := s.t38Switch; !s.calling && s.progress.framed && sw.at >= began && !sw.cng {
+		return sw.at + repeatedDCS - s.now
 	}
 	return 0
 }

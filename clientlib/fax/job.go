@@ -125,6 +125,8 @@ type Job struct {
 	Stranger *Stranger `msgpack:"sr,omitempty" json:"stranger,omitempty"`
 	// Cover is the cover page of a job that has not been converted yet; see Unmade.
 	Cover *Cover `msgpack:"cv,omitempty" json:"cover,omitempty"`
+	// BodyPages is set inside a node that has just drawn a cover page: the page count without it.
+	BodyPages int `msgpack:"-" json:"-"`
 	// Order identifies the multi-recipient order that the job belongs to, if any.
 	Order *Joined `msgpack:"or,omitempty" json:"order,omitempty"`
 	// Tally is set only in the summary of a whole order; see OrderOf. It is not stored.

@@ -166,6 +166,7 @@ func neededFor(c Command) int {
 	case AddMember:
 		needs = max(needs, neededFor(c.Add))
 	case DirectOrder:
+		need(Revision8, c.Change != nil && c.Change.Pages != nil)
 		if c.Direct != nil {
 			needs = max(needs, neededFor(*c.Direct))
 		}
@@ -247,6 +248,7 @@ func neededFor(c Command) int {
 		need(revision3Deliveries, len(c.Fax.Targets) > 0)
 		need(revision3Routing, routed(c.Fax))
 	case ChangeJob:
+		need(Revision8, c.Pages != nil)
 		need(revision2Limits, c.Effort.Deadline() != 0)
 	case Resend:
 		needs = max(needs, neededFor(c.Submit))
@@ -269,6 +271,7 @@ func neededFor(c Command) int {
 		need(revision2Limits, j.Effort.Deadline() != 0)
 		need(revision2Orders, j.Order != nil)
 		need(Revision3, c.Request != nil)
+		need(Revision8, c.Request.cover() != nil)
 		need(Revision6, c.Request != nil && (c.Request.InReplyTo != "" || len(c.Request.Preparers) > 0))
 		need(Revision6, c.Request != nil && c.Request.Agent != 0)
 		need(Revision5, c.Request != nil && (c.Request.Listed || c.Request.Signer != "" || c.Request.DSN != nil))

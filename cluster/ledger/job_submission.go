@@ -120,6 +120,9 @@ type Request struct {
 	// Agent is the creation index of the account that submitted the job for its owner. It needs Revision6.
 	Agent uint64 `msgpack:"ag,omitempty"`
 
+	// Cover is nil if the cover page is unknown or cannot be drawn again. It needs Revision8.
+	Cover *JobCover `msgpack:"cv,omitempty"`
+
 	// Fallback is set for a job that an island accepts without dialling it.
 	Fallback *Fallback `msgpack:"f,omitempty"`
 }

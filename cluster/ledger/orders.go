@@ -47,6 +47,7 @@ type (
 func (c SubmitOrder) Alone(i int) (Submit, error) {
 	s, leg := c.Submit, c.To[i]
 	s.Job.ID, s.Job.Number, s.Job.To, s.Job.Site = fax.JobID(c.Submit.Job.ID, i), leg.Number, leg.To, leg.Site
+	s.Request = s.Request.forLeg(i)
 	if s.Job.AnswerCode != "" {
 		s.Job.AnswerCode = fax.AnswerCode(s.Job.AnswerCode, i)
 	}

@@ -37,6 +37,8 @@ type (
 		By        string      `msgpack:"b"`
 		Node      string      `msgpack:"d"`
 		At        fax.Millis  `msgpack:"a"`
+		// Pages replace those of the job if its number changes; see JobCover. They need Revision8.
+		Pages *fax.Document `msgpack:"p,omitempty"`
 	}
 	// Goal is a job's destination: fax.Job.Number, To and Site.
 	Goal struct {
@@ -52,6 +54,7 @@ func (c Resend) apply(d *delta) (*fax.Job, error) {
 	if old != nil && old.Secret != "" && c.Submit.Job.To == old.To { // the masked number stands for the same secret
 		c.Submit.Job.To = old.Secret
 	}
+	c.Submit.inheritCover(old)
 	same := old != nil && old.Fax.Hash == c.Submit.Job.Fax.Hash && sameGoal(old.marked(), &c.Submit.Job)
 	switch {
 	case was == nil && old == nil && load[receivedRecord](d, inReceived, c.Of) == nil: // deleting a fax also deletes its pages
@@ -180,6 +183,7 @@ func (c ChangeJob) apply(d *delta) (*fax.Job, error) {
 			if j.Stranger != nil { // the wrong number has been corrected
 				j.State, j.Reason, j.Stranger = fax.Queued, "", nil
 			}
+			j.Fax = *cmp.Or(c.Pages, &old.Fax)
 			j.Rejected = nil
 			j.Lost = nil // late outcomes of calls to the old number no longer apply
 			if old.Calls != nil {
@@ -212,6 +216,10 @@ func (c ChangeJob) apply(d *delta) (*fax.Job, error) {
 	}
 	j.Updated = c.At
 	d.storeJob(old, &j)
+	if j.Fax != old.Fax {
+		d.refDocuments(documentsOf(j.Job), 1)
+		d.refDocuments(documentsOf(old.Job), -1)
+	}
 	d.record(fax.Activity{At: c.At, Who: who(c.By, c.Node), Node: c.Node, What: "change", Object: j.ID, Detail: what[:len(what)-2]})
 	return &j.Job, nil
 }

@@ -17,7 +17,31 @@ func (m *Maker) AddCover(ctx context.Context, o fax.Order, j *fax.Job) error {
 		return err
 	}
 	defer body.Close()
+	j.BodyPages = j.Fax.Pages
 	return m.storeCovered(ctx, m.put, body, body.Size, o, j)
+}
+
+// ReplaceCover is like AddCover, but keeps only the last bodyPages pages of j.
+func (m *Maker) ReplaceCover(ctx context.Context, o fax.Order, bodyPages int, j *fax.Job) error {
+	if bodyPages == 0 {
+		o.CoverOnly = true
+		return m.Make(ctx, nil, o, j, nil)
+	}
+	src, err := m.Blobs.Open(ctx, j.Fax.Hash)
+	if err != nil {
+		return err
+	}
+	defer src.Close()
+	var numbers []int
+	for i := range bodyPages {
+		numbers = append(numbers, j.Fax.Pages-i)
+	}
+	body, err := Excerpt(m.Dir, src, numbers, nil)
+	if err != nil {
+		return err
+	}
+	defer body.Close()
+	return m.storeCovered(ctx, m.put, body, body.Size(), o, j)
 }
 
 // storeCovered stores the cover page of o followed by body, a TIFF-F file of size bytes, as the

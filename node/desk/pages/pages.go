@@ -222,7 +222,7 @@ func (m *Maker) make(ctx context.Context, put PutFunc, docs []*uploads.Document,
 		return refusal
 	}
 	if o.Cover != nil {
-		j.Notes = done.Notes
+		j.Notes, j.BodyPages = done.Notes, done.Pages
 		return m.storeCovered(ctx, put, out, out.Size(), o, j)
 	}
 	if j.Fax, j.Copies, err = put(ctx, out.Reader()); err != nil {

@@ -91,7 +91,7 @@ func (s Sending) resend(ctx context.Context, r *request, id string) (fax.Job, er
 	}
 	j.Notes = append(forwarded.Inherited(old.Notes), j.Notes...)
 	j.Notes = j.Notes[:min(len(j.Notes), fax.MaxJobNotes)]
-	if err := s.addCover(ctx, r, old, &j); err != nil {
+	if err := s.coverResend(ctx, r, old, &j); err != nil {
 		return fax.Job{}, err
 	}
 	j.AnswerCode = newAnswerCode(o.ExpectAnswer || old.AnswerCode != "" && !forwards(old, j))
@@ -167,12 +167,19 @@ func (s Sending) ChangeJob(ctx context.Context, id string, c fax.JobChange) (fax
 	}
 	change := ledger.ChangeJob{Job: j.ID, NotBefore: c.NotBefore, Effort: c.Effort, By: a.By(), Node: s.Node, At: access.Now()}
 	if c.Number != "" {
-		var next fax.Job
+		next := fax.Job{Fax: j.Fax}
 		if err := s.Number(&next, c.Number); err != nil {
 			return fax.Job{}, err
 		}
 		if change.Notes, err = s.checkRecipients(ctx, a, []fax.Job{next}, c.Confirm); err != nil {
 			return fax.Job{}, err
+		}
+		if j.Tally == nil && !sameNumber(j, next) {
+			s.correctCover(ctx, j, &next)
+			change.Notes = append(change.Notes, next.Notes...)
+		}
+		if next.Fax != j.Fax {
+			change.Pages = &next.Fax
 		}
 		change.Number = &ledger.Goal{Number: next.Number, To: next.To, Site: next.Site}
 	}

@@ -87,6 +87,8 @@ type Comment struct {
 	By   string `msgpack:"b" json:"by"`   // the author's account
 	At   Millis `msgpack:"t" json:"at"`   // when the comment was added
 	Text string `msgpack:"x" json:"text"` // plain text of up to 2000 bytes
+	// Withdrawn is set if the author has withdrawn the comment. Text then only says so.
+	Withdrawn bool `msgpack:"w,omitempty" json:"withdrawn,omitempty"`
 }
 
 // Search is a query on a list of faxes.

@@ -27,6 +27,9 @@ type Handover struct {
 	Born      uint64        `msgpack:"o"` // creation index of Colleague
 	Note      string        `msgpack:"n,omitempty"`
 	At        Millis        `msgpack:"t"`
+	// Shared is set for a reply that was handed over with the task of its original. It follows that task,
+	// and whoever holds the task may claim it.
+	Shared bool `msgpack:"sh,omitempty"`
 
 	FullName string `msgpack:"-"` // of Colleague, or else the account name
 	Absent   bool   `msgpack:"-"` // Colleague is disabled

@@ -40,6 +40,9 @@ type Order struct {
 	Confirm []string `msgpack:"cn,omitempty"`
 	// Duplicate confirms a resend although an earlier one has arrived or is pending.
 	Duplicate bool `msgpack:"du,omitempty"`
+	// Version, unless empty, is the Work.Version of the fax that is resent, copied or answered; see
+	// TaskRequest.Version. Sending a received fax on to the same number again then needs Duplicate.
+	Version string `msgpack:"-" json:"-"`
 	// Names holds the file names of Upload and More, for use in messages.
 	Names []string `msgpack:"fn,omitempty"`
 	// Defaults makes the node fill empty options from the sender's profile. If nil, the

@@ -107,6 +107,15 @@ type Query struct {
 	ToDo bool `msgpack:"td,omitempty"`
 	// Oldest reverses the order of the inbox, so that After selects later faxes. It needs ToDo.
 	Oldest bool `msgpack:"ol,omitempty" needs:"inbox order"`
+	// Tasks lists the inbox as the web client shows it: urgent faxes come first, and a failed reply is one
+	// item with its original. It needs ToDo, as do the next three fields.
+	Tasks bool `msgpack:"-"`
+	// Waiting selects, instead of the inbox, the other open work of the caller and its departments.
+	Waiting bool `msgpack:"-"`
+	// Holder selects, with Waiting, the faxes that this account holds.
+	Holder string `msgpack:"-"`
+	// Before, unless 0, selects the faxes whose Turn.At is earlier.
+	Before Millis `msgpack:"-"`
 	// Outgoing omits the received faxes.
 	Outgoing bool `msgpack:"-"`
 	// Details sets Item.Details.

@@ -27,11 +27,20 @@ type InboxCount struct {
 	Unseen int // faxes that the account has not read
 }
 
+// TaskFilters holds the values by which an account can filter its inbox or its Waiting list.
+type TaskFilters struct {
+	Holders []string // accounts, sorted
+	Labels  []string // sorted
+}
+
 // ItemDetails holds the facts that a list shows beside a fax.
 type ItemDetails struct {
 	Comment *Comment // the newest comment, if any
 	Replies []Reply  // to a received fax, newest first
 	Answers []Answer // the links between this fax and those that it answers or that answer it
+
+	Tasks   []Task // as in Work
+	Version string // as in Work
 
 	// Draft is set in the inbox if a handed draft waits for the caller. Unless the draft is a reply to
 	// a received fax, the item has neither Received nor Job.

@@ -101,8 +101,9 @@ func (d *delta) removeFromBooks(name string) {
 	}
 }
 
-func filter(names []string, keep func(string) bool) []string {
-	return slices.DeleteFunc(slices.Clone(names), func(a string) bool { return !keep(a) })
+// filter returns the elements of s for which keep returns true, in a new slice.
+func filter[T any](s []T, keep func(T) bool) []T {
+	return slices.DeleteFunc(slices.Clone(s), func(v T) bool { return !keep(v) })
 }
 
 // Book returns a shared address book, or a NotFound error.

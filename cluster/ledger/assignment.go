@@ -47,6 +47,7 @@ func (c PassFax) apply(d *delta) (*fax.Job, error) {
 	}
 	d.store(inReceived, f.ID, *f)
 	d.moved(&before, f.location())
+	d.log(before.ref, timelineEntry{Action: fax.ActionSend, By: c.By, At: c.At, To: labelsOf(named)})
 	if c.Hand {
 		c.handOver(d, f, old, accounts)
 	}

@@ -187,6 +187,10 @@ var commandTable = [...]*commandType{
 	415: row[ConfirmNumber](anywhere, otherChange, MaxCommand),
 	420: row[RecallFax](anywhere, otherChange, MaxCommand),
 	455: row[PutLineProof](quorumOnly, otherChange, MaxCommand),
+
+	// Release 0.8
+	480: row[ActOnTask](anywhere, otherChange, MaxCommand),
+	481: row[SplitTask](quorumOnly, splittingFax, MaxImport),
 }
 
 // commandType is a row of commandTable.

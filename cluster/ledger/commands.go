@@ -226,6 +226,8 @@ type (
 		Request *Request `msgpack:"q,omitempty"`
 		// Chosen keeps Job.Departments. Without it, the job gets all departments of its owner.
 		Chosen bool `msgpack:"ch,omitempty"`
+		// Saw, if set, is the fax that the job resends, copies or answers; see fax.Order.Version.
+		Saw *FaxVersion `msgpack:"sw,omitempty"`
 	}
 	// Assign leases the next attempt of a job to a node and line. It fails with Conflict
 	// unless the job is queued and Attempt is Tries+1.

@@ -15,6 +15,8 @@ type CommentFax struct {
 	Comment fax.Comment `msgpack:"c"`
 	Account string      `msgpack:"a"` // the author; Comment.By may name one of its API tokens
 	Node    string      `msgpack:"d"`
+
+	inTask bool // the comment belongs to an ActOnTask, which decides where the fax goes
 }
 
 // PutComment is like CommentFax, but keeps the text out of the activity record. It notifies
@@ -77,7 +79,9 @@ func (c CommentFax) put(d *delta, detail string, hasAccess func(owner) bool) err
 	d.reindex(p.ref)
 	d.noteDepartments(p)
 	d.record(fax.Activity{At: c.Comment.At, Who: who(c.Comment.By, c.Node), Node: c.Node, What: "comment", Object: c.Fax, Detail: detail})
-	d.bringBack(c.Fax, author, fax.TurnAnswered, stamp{c.Comment.By, c.Node, c.Comment.At})
+	if !c.inTask {
+		c.moveFax(d, p.ref, author)
+	}
 	e := fax.Event{Kind: fax.EventComment, Fax: c.Fax, Node: c.Node, At: c.Comment.At, Text: clip(c.Comment.By+": "+text, fax.MaxReason)}
 	d.notifyDestinations(e, d.departmentsOfFax(c.Fax))
 	for _, o := range d.concerned(c.Fax, told) {
@@ -86,6 +90,27 @@ func (c CommentFax) put(d *delta, detail string, hasAccess func(owner) bool) err
 		}
 	}
 	return nil
+}
+
+// moveFax applies a plain comment to the tasks. It is a reply only from somebody who was asked.
+func (c CommentFax) moveFax(d *delta, ref string, author owner) {
+	e := timelineEntry{ID: c.Comment.ID, Action: fax.ActionNote, By: c.Comment.By, At: c.Comment.At}
+	if givers := d.bringBack(c.Fax, author, fax.TurnAnswered, stamp{e.By, c.Node, e.At}); len(givers) > 0 {
+		e.Action, e.Asked = fax.ActionReply, true
+	}
+	if d.usesRevision8() {
+		t := d.timelineOf(ref)
+		d.wake(t, e.At)
+		d.extend(t, e, nil)
+	}
+}
+
+// commentsOf returns the comments on the fax ref, oldest first.
+func (d *delta) commentsOf(ref string) (comments []commentRecord) {
+	for _, key := range d.keys(inComments, ref+"\x00") {
+		comments = append(comments, orZero(load[commentRecord](d, inComments, key)))
+	}
+	return comments
 }
 
 // concerned returns the distinct accounts to notify about a fax: its recipients or owner, plus

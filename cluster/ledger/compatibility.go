@@ -219,9 +219,15 @@ func neededFor(c Command) int {
 		need(Revision6, c.Own)
 	case MoveFaxes:
 		need(Revision7, c.Action == fax.ActionJunk)
+	case CommentFax:
+		need(Revision8, c.Comment.Withdrawn)
+	case PutComment:
+		need(Revision8, c.Comment.Withdrawn)
 	case HandDraft:
+		need(Revision8, c.Shared || orZero(c.Draft.Handover).Shared)
 		need(Revision6, len(c.Draft.Preparers) > 0)
 	case PutDraft:
+		need(Revision8, orZero(c.Draft.Handover).Shared)
 		need(Revision6, len(c.Draft.Preparers) > 0 || c.Replaces != 0)
 		need(Revision5, c.Draft.Original+c.Draft.Signature != "" || c.Draft.Handover != nil)
 	case PutCoverPage:
@@ -266,6 +272,7 @@ func neededFor(c Command) int {
 		j := &c.Job
 		need(Revision6, j.ReasonCode != nil)
 		need(Revision6, c.Chosen)
+		need(Revision8, c.Saw != nil)
 		need(Revision5, j.Imported != "")
 		need(revision2Canonical, j.To != "") // an older node would drop To and dial the number as typed
 		need(revision2Limits, j.Effort.Deadline() != 0)

@@ -113,11 +113,11 @@ func (c Once) execute(st state, index uint64) (Result, error) {
 	return r, d.commit()
 }
 
-func orZero(r *Result) Result {
-	if r == nil {
-		return Result{}
+func orZero[T any](p *T) (v T) {
+	if p != nil {
+		v = *p
 	}
-	return *r
+	return v
 }
 
 // check validates a Once's sequence numbers and wrapped command. Retrying cannot fix its

@@ -157,6 +157,7 @@ func (c DeleteFax) remove(d *delta) (loc location, notice deletionNotice, err er
 func (d *delta) uncount(from location) {
 	d.delete(inCounts, needKey(from.ref))
 	d.delete(inCounts, passedKey(from.ref))
+	d.delete(inAnswers, timelines+from.ref)
 	for _, viewer := range d.viewers(from.ref) {
 		d.setSeen(from, viewer, false)
 	}

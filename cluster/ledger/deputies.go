@@ -7,7 +7,7 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 )
 
-// A deputy is assigned the faxes that an account gets during its leave, and loses them when the leave
+// A deputy is assigned the open faxes of an account during its leave, and loses them when the leave
 // ends or the account loses them. It gets nothing else of the account.
 
 // deputation is an account and its deputy.
@@ -22,10 +22,12 @@ type leaveRecord struct {
 	Until fax.Millis `msgpack:"u"`
 
 	Arranged bool `msgpack:"a,omitempty"` // by an administrator or helpdesk
+	AllTasks bool `msgpack:"l,omitempty"` // the deputy also gets the faxes from before the leave; set since Revision8
+	Begun    bool `msgpack:"b,omitempty"` // From has passed; set since Revision8, so that turns do not depend on a clock
 }
 
 // SetDeputy replaces the deputy of an account. An empty Deputy.Account ends the leave. A deputy whose
-// leave has begun also gets the open faxes that have arrived since then.
+// leave has begun also gets the open faxes.
 type SetDeputy struct {
 	Account string     `msgpack:"a"`
 	Deputy  fax.Deputy `msgpack:"p"`
@@ -55,6 +57,9 @@ func (c SetDeputy) apply(d *delta) (*fax.Job, error) {
 	if c.Deputy.Account == "" {
 		return nil, nil
 	}
+	if d.usesRevision8() {
+		next.AllTasks, next.Begun = true, next.From <= c.At
+	}
 	d.store(inLeaves, person.prefix(), next)
 	d.record(s.entry("set-deputy", c.Account, deputy.Name+", "+formatTime(next.From)+" – "+formatTime(next.Until)), deputy)
 	if next.Arranged {
@@ -69,14 +74,46 @@ func (c SetDeputy) apply(d *delta) (*fax.Job, error) {
 	return nil, nil
 }
 
-// coverOpenFaxes gives a deputy the open faxes that have reached the absent person since the leave began.
+// coverOpenFaxes gives a deputy the open faxes of the absent person. Without r.AllTasks, it gives those that
+// have arrived since the leave began.
 func (d *delta) coverOpenFaxes(r leaveRecord, s stamp) {
-	d.editFaxesOf(r.Who.For, []fax.Tray{fax.TrayOpen}, func(f *receivedRecord) bool {
-		if f.markOf(r.Who.For).Turn.At >= r.From && !f.isDeputy(r.Who.For.Name) && !slices.Contains(f.Deputies, r.Who) {
-			d.assignDeputies(f, []owner{r.Who.For}, s)
+	person := r.Who.For
+	d.editFaxesOf(person, []fax.Tray{fax.TrayOpen}, func(f *receivedRecord) bool {
+		covered := f.markOf(person).Turn.At >= r.From || r.AllTasks && !d.dormant(refReceived+f.ID, f.At, d.dormantBefore(s.at))
+		if !covered || f.isDeputy(person.Name) || slices.Contains(f.Deputies, r.Who) {
+			return false
 		}
+		for i, h := range f.Handovers {
+			if r.AllTasks && containsOwner(h.Cabinets, person) { // the deputy waits too
+				f.Handovers[i].Cabinets = union(h.Cabinets, []owner{r.Who.Deputy})
+			}
+		}
+		d.assignDeputies(f, []owner{person}, s)
 		return false // assignDeputies has stored it
 	})
+}
+
+// leaveOf returns the leave of a person who is away, or nil.
+func (a attendance) leaveOf(person owner) *leaveRecord {
+	if r := load[leaveRecord](a.d, inLeaves, person.prefix()); r != nil && r.Begun {
+		return r
+	}
+	return nil
+}
+
+// stranded reports whether a person is away, and the deputy cannot act either.
+func (a attendance) stranded(person owner) bool {
+	r := a.leaveOf(person)
+	return r != nil && (a.absent(r.Who.Deputy) || a.leaveOf(r.Who.Deputy) != nil)
+}
+
+// standIn returns the deputy who works on f for a person who is away, or zero. The deputy may also have
+// the fax in its own right.
+func (a attendance) standIn(f *receivedRecord, person owner) owner {
+	if r := a.leaveOf(person); r != nil && f.isFor(r.Who.Deputy) && !f.isDeputy(person.Name) && !a.stranded(person) {
+		return r.Who.Deputy
+	}
+	return owner{}
 }
 
 // Uncovered returns, by absent person, the deputies who cannot act: their accounts are disabled or
@@ -100,7 +137,7 @@ func (r *leaveRecord) public() fax.Deputy {
 	return fax.Deputy{Account: r.Who.Deputy.Name, From: r.From, Until: r.Until}
 }
 
-// EndLeaves ends the leaves that are over at the time At.
+// EndLeaves ends the leaves that are over at the time At, and begins those that are due.
 type EndLeaves struct {
 	Node string     `msgpack:"d"`
 	At   fax.Millis `msgpack:"t"`
@@ -108,17 +145,28 @@ type EndLeaves struct {
 
 func (c EndLeaves) apply(d *delta) (*fax.Job, error) {
 	for _, key := range d.keys(inLeaves, "") {
-		if r := load[leaveRecord](d, inLeaves, key); r != nil && r.Until <= c.At {
-			d.endLeave(r.Who, stamp{"", c.Node, c.At})
+		switch r, s := load[leaveRecord](d, inLeaves, key), (stamp{"", c.Node, c.At}); {
+		case r == nil:
+		case r.Until <= c.At:
+			d.endLeave(r.Who, s)
+		case d.begins(*r, c.At):
+			r.Begun = true
+			d.store(inLeaves, key, r)
+			d.coverOpenFaxes(*r, s)
 		}
 	}
 	return nil, nil
 }
 
-// LeaveOver reports whether EndLeaves would end a leave.
+func (d *delta) begins(r leaveRecord, now fax.Millis) bool {
+	return !r.Begun && r.From <= now && d.usesRevision8()
+}
+
+// LeaveOver reports whether EndLeaves would end or begin a leave.
 func (l *Ledger) LeaveOver(now fax.Millis) (bool, error) {
-	leaves, err := readAll[leaveRecord](l, inLeaves)
-	return slices.ContainsFunc(leaves, func(r leaveRecord) bool { return r.Until <= now }), err
+	return query(l.view, func(d *delta) bool {
+		return slices.ContainsFunc(all[leaveRecord](d, inLeaves), func(r leaveRecord) bool { return r.Until <= now || d.begins(r, now) })
+	})
 }
 
 // Deputy returns the deputy of an account. It is zero if there is none, or if that account is closed.

@@ -21,6 +21,7 @@ type (
 		Draft   fax.Draft `msgpack:"f"`
 		Note    string    `msgpack:"n,omitempty"`
 		Node    string    `msgpack:"d"`
+		Shared  bool      `msgpack:"s,omitempty"` // see fax.Handover
 	}
 	// RecallDraft takes back a draft that the account has handed over.
 	RecallDraft struct {
@@ -57,8 +58,8 @@ func (c HandDraft) apply(d *delta) (*fax.Job, error) {
 	}
 	note, copied := clip(c.Note, fax.MaxHandoverNote), draftRecord{to, c.Draft}
 	own.Draft.Updated, copied.Draft.ID = at, id
-	own.Draft.Handover = &fax.Handover{State: fax.HandoverGiven, Colleague: to.Name, Born: to.Born, Note: note, At: at}
-	copied.Draft.Handover = &fax.Handover{State: fax.HandoverReceived, Colleague: from.Name, Born: from.Born, Note: note, At: at}
+	own.Draft.Handover = &fax.Handover{State: fax.HandoverGiven, Colleague: to.Name, Born: to.Born, Note: note, At: at, Shared: c.Shared}
+	copied.Draft.Handover = &fax.Handover{State: fax.HandoverReceived, Colleague: from.Name, Born: from.Born, Note: note, At: at, Shared: c.Shared}
 	d.storeFaxDraft(*own)
 	d.storeFaxDraft(copied)
 	d.record(stamp{c.Account, c.Node, at}.entry("hand-draft", cmp.Or(c.Draft.Original, id), "to "+c.To), to)
@@ -75,14 +76,19 @@ func (c RecallDraft) apply(d *delta) (*fax.Job, error) {
 	if own == nil || !own.Draft.Handover.Is(fax.HandoverGiven) || d.wasSent(c.ID) {
 		return nil, errDraftGone()
 	}
+	d.recallDraft(own, stamp{c.Account, c.Node, c.At})
+	return nil, nil
+}
+
+// recallDraft ends the handover of the giver's version own, and deletes the colleague's copy.
+func (d *delta) recallDraft(own *draftRecord, s stamp) {
 	if copied := d.counterpart(own); copied != nil {
 		d.dropFaxDraft(copied.key())
 	}
 	colleague := owner{own.Draft.Handover.Colleague, own.Draft.Handover.Born}
-	d.record(stamp{c.Account, c.Node, c.At}.entry("recall-draft", cmp.Or(own.Draft.Original, c.ID), colleague.Name), colleague)
-	own.Draft.Handover, own.Draft.Updated = nil, c.At
+	d.record(s.entry("recall-draft", cmp.Or(own.Draft.Original, own.Draft.ID), colleague.Name), colleague)
+	own.Draft.Handover, own.Draft.Updated = nil, s.at
 	d.storeFaxDraft(*own)
-	return nil, nil
 }
 
 // counterpart returns the other version of a handed draft, or nil.

@@ -199,10 +199,17 @@ func (d *delta) followReply(old, j *jobRecord) {
 		return
 	}
 	switch f := load[receivedRecord](d, inReceived, j.repliesTo()); {
-	case f == nil || len(f.Handovers) == 0:
+	case f == nil:
+	case j.InTask && !f.stateIn(owner{}).Trash:
+		d.reopenOriginal(f, j)
+	case len(f.Handovers) == 0:
 	case j.State == fax.Undone:
-		for _, o := range d.bringBack(f.ID, j.owner(), fax.TurnReplyFailed, stamp{"", j.Home, j.Updated}) {
+		givers := d.bringBack(f.ID, j.owner(), fax.TurnReplyFailed, stamp{"", j.Home, j.Updated})
+		for _, o := range givers {
 			d.notify(o, f.event(fax.EventAssigned, j.Home, j.Updated))
+		}
+		if len(givers) > 0 {
+			d.logFailure(j)
 		}
 	case j.Request != nil && len(j.Request.Preparers) > 0:
 		before := f.location()
@@ -272,6 +279,7 @@ func (c RecallFax) apply(d *delta) (*fax.Job, error) {
 	if len(c.Accounts)+len(c.Departments) > 0 {
 		return c.WithdrawFax.apply(d)
 	}
+	d.log(before.ref, timelineEntry{Action: fax.ActionRecall, By: c.By, At: c.At})
 	d.record(stamp{c.By, c.Node, c.At}.entry("recall", f.ID, list(c.Colleagues)), d.accountsNamed(c.Colleagues...)...)
 	return nil, nil
 }

@@ -3,6 +3,7 @@ package ledger
 import (
 	"cmp"
 	"context"
+	"maps"
 	"slices"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
@@ -30,6 +31,7 @@ type openInbox struct {
 	viewer  string // owner.prefix of the account
 	lists   []inboxList
 	entries []*inboxEntry
+	replies map[string]*fax.Draft // by the ref of their original: the drafts that follow its tasks
 }
 
 func (b *openInbox) unseen(e *inboxEntry) bool {
@@ -37,47 +39,69 @@ func (b *openInbox) unseen(e *inboxEntry) bool {
 }
 
 // open selects the lists of in, and returns the entries of its drafts.
-func (b *openInbox) open(d *delta, in Inbox) (drafts []*inboxEntry, err error) {
+func (b *openInbox) open(d *delta, in Inbox, waiting bool) (drafts []*inboxEntry, err error) {
 	b.viewer = d.owner(in.Account).prefix()
 	owners, err := ownersOf(d.state, slices.Concat(in.Received, in.Outgoing), in.Account)
 	for i, o := range owners {
-		kind := refReceived
+		cabinet := o.prefix()
 		if i >= len(in.Received) {
-			kind = refJob
+			b.lists = append(b.lists, inboxList{cabinet, refJob, dueSection})
+			continue
 		}
-		b.lists = append(b.lists, inboxList{o.prefix(), kind})
+		b.lists = append(b.lists, inboxList{cabinet, refReceived, dueSection})
+		if waiting {
+			b.lists = append(b.lists, inboxList{cabinet, refReceived, waitingSection})
+		}
+		if o.isDepartment() {
+			b.lists = append(b.lists, inboxList{cabinet, refJob, teamSection})
+		}
+		if o.isDepartment() && waiting {
+			b.lists = append(b.lists, inboxList{cabinet, refJob, waitingSection})
+		}
 	}
+	b.replies = map[string]*fax.Draft{}
 	for _, w := range in.Drafts {
 		e := &inboxEntry{list: inboxList{cabinet: b.viewer}, place: fax.Place{At: w.Turn.At, ID: w.Draft.ID}, turn: w.Turn, draft: &w.Draft}
 		if f := load[receivedRecord](d, inReceived, w.Fax); f != nil {
 			e.ref, e.place.ID, e.drawer, e.departments = refReceived+f.ID, f.ID, fax.Received, f.DepBorn
-			e.group, e.viewers = e.ref, d.viewers(e.ref)
+			e.group, e.viewers, e.labels, e.urgent = e.ref, d.viewers(e.ref), f.Labels, fax.IsUrgent(f.Labels)
+			if orZero(w.Draft.Handover).Shared && len(d.attendance().receivedTurns(f)) > 0 {
+				b.replies[e.ref] = e.draft
+				continue
+			}
 		}
 		drafts = append(drafts, e)
 	}
 	return drafts, err
 }
 
-// readInbox returns one entry for each fax or draft in an inbox, in no particular order.
-func (l *Ledger) readInbox(ctx context.Context, in Inbox) (b openInbox, err error) {
+// readInbox returns one entry for each fax or draft in an inbox, in no particular order. It applies q.Tasks,
+// q.Waiting and q.Holder.
+func (l *Ledger) readInbox(ctx context.Context, in Inbox, q fax.Query) (b openInbox, err error) {
 	var drafts []*inboxEntry
 	var dormantBefore fax.Millis
 	err = l.view(func(st state) (err error) {
 		d := newDelta(st, 0)
 		dormantBefore = d.dormantBefore(in.Now)
-		drafts, err = b.open(d, in)
+		drafts, err = b.open(d, in, q.Waiting)
 		return cmp.Or(err, d.fault)
 	})
 	if err != nil {
 		return b, err
 	}
-	entries, err := l.entriesIn(ctx, b.lists, dormantBefore)
+	entries, err := l.entriesIn(ctx, b.lists, dormantBefore, q.Tasks)
+	if q.Waiting {
+		drafts = nil
+	}
 	drafted := map[string]bool{}
 	for _, e := range drafts {
 		drafted[e.ref] = true
 	}
 	entries = slices.DeleteFunc(entries, func(e *inboxEntry) bool {
-		return drafted[e.ref] || e.turn.Reason == fax.TurnLate && e.turn.At >= in.Now
+		early := e.turn.Reason == fax.TurnLate && e.turn.At >= in.Now && !e.aside
+		waits := e.list.section == waitingSection || e.aside && e.turn.At > in.Now || e.answerer == b.viewer
+		own := e.list.section == waitingSection && len(e.holders) == 1 && e.holders[0] == in.Account
+		return drafted[e.ref] || early || own || waits != q.Waiting || q.Holder != "" && !fax.Names(e.holders, q.Holder)
 	})
 	entries = append(entries, drafts...)
 	newest := map[string]*inboxEntry{}
@@ -92,7 +116,7 @@ func (l *Ledger) readInbox(ctx context.Context, in Inbox) (b openInbox, err erro
 
 // CountInbox returns the size of an inbox. After the first call it reads only the faxes that have changed.
 func (l *Ledger) CountInbox(ctx context.Context, in Inbox) (fax.InboxCount, error) {
-	b, err := l.readInbox(ctx, in)
+	b, err := l.readInbox(ctx, in, fax.Query{Tasks: true})
 	n := fax.InboxCount{Total: len(b.entries)}
 	for _, e := range b.entries {
 		if b.unseen(e) {
@@ -102,9 +126,24 @@ func (l *Ledger) CountInbox(ctx context.Context, in Inbox) (fax.InboxCount, erro
 	return n, err
 }
 
+// TaskFilters returns the holders and the labels that occur in an inbox, or in its Waiting list.
+func (l *Ledger) TaskFilters(ctx context.Context, in Inbox, waiting bool) (fax.TaskFilters, error) {
+	b, err := l.readInbox(ctx, in, fax.Query{Tasks: true, Waiting: waiting})
+	holders, labels := map[string]bool{}, map[string]bool{}
+	for _, e := range b.entries {
+		for _, name := range e.holders {
+			holders[name] = true
+		}
+		for _, label := range e.labels {
+			labels[label] = true
+		}
+	}
+	return fax.TaskFilters{Holders: slices.Sorted(maps.Keys(holders)), Labels: slices.Sorted(maps.Keys(labels))}, err
+}
+
 // ListInbox returns a page of an inbox. It applies the fields of q that fax.Query.ToDo allows, except Label and Owner.
 func (l *Ledger) ListInbox(ctx context.Context, in Inbox, q fax.Query) (items []fax.Item, err error) {
-	b, err := l.readInbox(ctx, in)
+	b, err := l.readInbox(ctx, in, q)
 	if err != nil {
 		return nil, err
 	}
@@ -117,7 +156,7 @@ func (l *Ledger) ListInbox(ctx context.Context, in Inbox, q fax.Query) (items []
 		if q.After != nil && !q.Oldest && !q.Details { // release 0.6 has neither option
 			q.After = new(b.turnCursor(a.d, *q.After))
 		}
-		for _, e := range b.selected(q, department.Born) {
+		for _, e := range b.selected(a.d, q, department.Born) {
 			if item, ok := b.item(a, e); ok {
 				items = append(items, item)
 			}
@@ -131,14 +170,23 @@ func (l *Ledger) ListInbox(ctx context.Context, in Inbox, q fax.Query) (items []
 }
 
 // selected returns the entries that q selects, in its order. department is the creation index of q.Department.
-func (b *openInbox) selected(q fax.Query, department uint64) []*inboxEntry {
-	direction, unassigned := -1, inboxList{owner{}.prefix(), refReceived}
+func (b *openInbox) selected(d *delta, q fax.Query, department uint64) []*inboxEntry {
+	direction, unassigned := -1, inboxList{owner{}.prefix(), refReceived, dueSection}
 	if q.Oldest {
 		direction = 1
 	}
+	rank := func(urgent bool) int {
+		if urgent && q.Tasks {
+			return 0
+		}
+		return 1
+	}
+	cursorRank := rank(q.After != nil && d.isUrgent(q.After.ID))
 	entries := slices.DeleteFunc(b.entries, func(e *inboxEntry) bool {
 		return e.place.At < q.Since ||
-			q.After != nil && direction*search.Compare(e.place, *q.After) <= 0 ||
+			q.Before != 0 && e.place.At >= q.Before ||
+			q.Label != "" && len(e.labels) == 0 ||
+			q.After != nil && cmp.Or(rank(e.urgent)-cursorRank, direction*search.Compare(e.place, *q.After)) <= 0 ||
 			q.Drawer != "" && e.drawer != q.Drawer ||
 			q.Department != "" && !slices.Contains(e.departments, department) ||
 			q.Own && e.list.cabinet != b.viewer ||
@@ -146,15 +194,23 @@ func (b *openInbox) selected(q fax.Query, department uint64) []*inboxEntry {
 			q.Unassigned && e.list != unassigned ||
 			q.Unseen && !b.unseen(e)
 	})
-	slices.SortFunc(entries, func(x, y *inboxEntry) int { return direction * compareEntries(x, y) })
+	slices.SortFunc(entries, func(x, y *inboxEntry) int {
+		return cmp.Or(rank(x.urgent)-rank(y.urgent), direction*compareEntries(x, y))
+	})
 	return entries
+}
+
+// isUrgent reports whether the received fax or job id has fax.UrgentLabel.
+func (d *delta) isUrgent(id string) bool {
+	f, j := d.recordOf(refOf(id, d.has(inReceived, id)))
+	return f != nil && fax.IsUrgent(f.Labels) || j != nil && fax.IsUrgent(j.Labels)
 }
 
 // item loads the fax of an entry. ok is false if the fax has left the entry's cabinet in the meantime.
 func (b *openInbox) item(a attendance, e *inboxEntry) (item fax.Item, ok bool) {
 	item.Turn = new(e.turn)
-	if e.draft != nil {
-		item.Details = &fax.ItemDetails{Draft: e.draft}
+	if draft := cmp.Or(e.draft, b.replies[e.ref]); draft != nil {
+		item.Details = &fax.ItemDetails{Draft: draft}
 	}
 	if e.ref == "" {
 		return item, true
@@ -168,5 +224,5 @@ func (b *openInbox) item(a attendance, e *inboxEntry) (item fax.Item, ok bool) {
 		j.Unseen = b.unseen(e)
 		item.Job, cabinets = &j.Job, j.owners()
 	}
-	return item, slices.ContainsFunc(cabinets, func(o owner) bool { return e.draft != nil || o.prefix() == e.list.cabinet })
+	return item, slices.ContainsFunc(cabinets, func(o owner) bool { return e.draft != nil || e.borrowed || o.prefix() == e.list.cabinet })
 }

@@ -13,7 +13,7 @@ func (b *openInbox) turnCursor(d *delta, cursor fax.Place) fax.Place {
 	switch f, j := load[receivedRecord](d, inReceived, cursor.ID), load[jobRecord](d, inJobs, cursor.ID); {
 	case f != nil && f.At == cursor.At:
 		for _, o := range f.owners() {
-			if slices.Contains(b.lists, inboxList{o.prefix(), refReceived}) {
+			if slices.Contains(b.lists, inboxList{o.prefix(), refReceived, dueSection}) {
 				cursor.At = max(cursor.At, f.markOf(o).Turn.At)
 			}
 		}

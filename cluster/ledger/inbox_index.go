@@ -1,10 +1,10 @@
 package ledger
 
 import (
-	"cmp"
 	"context"
 	"math"
 	"slices"
+	"strings"
 	"sync"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
@@ -20,63 +20,14 @@ type inboxIndex struct {
 	cursor        uint64 // in changes
 	absent        []owner
 	dormantBefore fax.Millis
+	loaded        map[inboxList]bool          // by inboxList.whole
 	lists         map[inboxList][]*inboxEntry // oldest first
 	byRef         map[string][]*inboxEntry
 }
 
-// inboxList identifies the received or the outgoing faxes that are a cabinet's turn.
-type inboxList struct {
-	cabinet string // owner.prefix
-	kind    string // refReceived or refJob
-}
-
-// inboxEntry is a fax in an inboxList. It is never modified.
-type inboxEntry struct {
-	list        inboxList
-	ref         string // "" for a draft that is no reply
-	place       fax.Place
-	turn        fax.Turn
-	drawer      fax.Drawer
-	departments []uint64 // their creation indexes
-	viewers     []string // see delta.viewers
-	group       string   // an inbox has only the newest entry of a group; "" if there can be no other
-	draft       *fax.Draft
-}
-
-func compareEntries(a, b *inboxEntry) int {
-	if a.place != b.place {
-		return search.Compare(a.place, b.place)
-	}
-	return cmp.Compare(a.ref, b.ref)
-}
-
-// inboxEntries returns an entry for each cabinet whose turn the fax ref is.
-func (a attendance) inboxEntries(ref string, dormantBefore fax.Millis) (entries []*inboxEntry) {
-	var turns []turnMark
-	common := inboxEntry{ref: ref, viewers: a.d.viewers(ref)}
-	switch f, j := a.d.recordOf(ref); {
-	case f != nil && !a.d.dormant(ref, f.At, dormantBefore):
-		turns, common.drawer, common.departments = a.receivedTurns(f), fax.Received, f.DepBorn
-	case j != nil && !a.d.dormant(ref, j.Submitted, dormantBefore):
-		turns, common.drawer, common.departments = a.jobTurns(j), j.State.Drawer(), j.DepBorn
-		if j.State == fax.Queued && j.Order.Large() { // the order is late, not each of its faxes
-			common.group = refJob + j.Order.Order
-		}
-	}
-	if len(turns) > 1 {
-		common.group = cmp.Or(common.group, ref)
-	}
-	for _, m := range turns {
-		e := common
-		e.list, e.turn = inboxList{m.Owner.prefix(), ref[:1]}, m.Turn
-		e.place = fax.Place{At: m.Turn.At, ID: ref[1:]}
-		entries = append(entries, &e)
-	}
-	return entries
-}
-
-// entriesIn returns the current entries of the lists.
-func (l *Ledger) entriesIn(ctx context.Context, lists []inboxList, dormantBefore fax.Millis) (entries []*inboxEntry, err error) {
+// entriesIn returns the current entries of the lists, without the failed replies for which their originals
+// stand. Unless foldOwn is set, their senders keep those.
+func (l *Ledger) entriesIn(ctx context.Context, lists []inboxList, dormantBefore fax.Millis, foldOwn bool) (entries []*inboxEntry, err error) {
 	x := &l.inboxes
 	x.mu.Lock()
 	defer x.mu.Unlock()
@@ -87,9 +38,9 @@ func (l *Ledger) entriesIn(ctx context.Context, lists []inboxList, dormantBefore
 	}
 	if !complete || x.lists == nil || x.dormantBefore != dormantBefore || !slices.Equal(x.absent, absence.cabinets) {
 		x.lists, x.byRef, refs = map[inboxList][]*inboxEntry{}, map[string][]*inboxEntry{}, nil
-		x.absent, x.dormantBefore = absence.cabinets, dormantBefore
+		x.loaded, x.absent, x.dormantBefore = map[inboxList]bool{}, absence.cabinets, dormantBefore
 	}
-	missing := slices.DeleteFunc(slices.Clone(lists), func(list inboxList) bool { return x.lists[list] != nil })
+	missing := slices.DeleteFunc(slices.Clone(lists), func(list inboxList) bool { return x.loaded[list.whole()] })
 	for _, list := range missing {
 		candidates, err := l.inboxCandidates(ctx, list)
 		if err != nil {
@@ -112,12 +63,20 @@ func (l *Ledger) entriesIn(ctx context.Context, lists []inboxList, dormantBefore
 		}
 	}
 	for _, list := range missing {
-		x.lists[list] = []*inboxEntry{}
+		x.loaded[list.whole()] = true
 	}
 	x.replace(refs, current)
 	x.cursor = cursor
+	listed := func(e *inboxEntry) bool {
+		return slices.ContainsFunc(lists, func(list inboxList) bool { return list.whole() == e.list.whole() })
+	}
 	for _, list := range lists {
-		entries = append(entries, x.lists[list]...)
+		for _, e := range x.lists[list] {
+			folds := e.original != "" && (foldOwn || list.section != dueSection)
+			if !folds || !slices.ContainsFunc(x.byRef[e.original], listed) {
+				entries = append(entries, e)
+			}
+		}
 	}
 	return entries, nil
 }
@@ -133,7 +92,7 @@ func (x *inboxIndex) replace(refs []string, current []*inboxEntry) {
 	}
 	slices.SortFunc(current, compareEntries) // so that a new list is filled by appending
 	for _, e := range current {
-		if list, loaded := x.lists[e.list]; loaded {
+		if list := x.lists[e.list]; x.loaded[e.list.whole()] || e.borrowed {
 			i, _ := slices.BinarySearchFunc(list, e, compareEntries)
 			x.lists[e.list], x.byRef[e.ref] = slices.Insert(list, i, e), append(x.byRef[e.ref], e)
 		}
@@ -173,6 +132,16 @@ func (l *Ledger) inboxCandidates(ctx context.Context, list inboxList) (refs []st
 		for _, at := range unassigned {
 			add(at)
 		}
+		for _, r := range all[leaveRecord](d, inLeaves) {
+			if r.Who.Deputy.prefix() != list.cabinet {
+				continue
+			}
+			for _, prefix := range prefixes {
+				if rest, own := strings.CutPrefix(prefix, list.cabinet); own {
+					prefixes = append(prefixes, r.Who.For.prefix()+rest)
+				}
+			}
+		}
 		for _, prefix := range prefixes {
 			c := d.state.cursor(bucketOf(prefix))
 			for k, _ := c.Seek([]byte(prefix)); hasPrefix(k, prefix); k, _ = c.Next() {
@@ -193,7 +162,9 @@ func (t *touched) noteTurns(in bucket, key, value []byte) {
 		t.turns = append(t.turns, refJob+string(key))
 	case in == inViewers:
 		t.turns = append(t.turns, string(key[:slices.Index(key, 0)]))
-	case in == inMembers, in == inAccounts && value == nil:
+	case in == inAnswers && hasPrefix(key, timelines):
+		t.turns = append(t.turns, string(key[len(timelines):]))
+	case in == inMembers, in == inLeaves, in == inAccounts && value == nil:
 		t.allTurns = true
 	}
 }

@@ -35,6 +35,9 @@ type jobRecord struct {
 
 	Forwarded bool `msgpack:"fwd,omitempty"` // a user has sent on the pages of a received fax
 
+	Sharing jobSharing `msgpack:"shr,omitempty"`
+	InTask  bool       `msgpack:"itk,omitempty"` // submitted with Submit.Saw
+
 	Doubt string `msgpack:"dbt,omitempty"` // why the job must not be dialled unasked; see HoldInDoubt
 
 	Chain   []chainLink `msgpack:"ch,omitempty"` // empty unless it is a resend or has one
@@ -95,7 +98,13 @@ func (c Submit) apply(d *delta) (*fax.Job, error) {
 	if err := d.resubmitted(c.Job.ID, submitter); err != nil {
 		return nil, err
 	}
-	j := jobRecord{Job: c.Job, Born: submitter.Born, Request: c.Request}
+	if err := c.Saw.check(d, who(c.By, c.Job.Owner)); err != nil {
+		return nil, err
+	}
+	j := jobRecord{Job: c.Job, Born: submitter.Born, Request: c.Request, InTask: c.Saw != nil}
+	if d.usesRevision8() {
+		j.Sharing = sharedIfTask
+	}
 	j.setTo(c.Job.To)
 	c.setDepartments(d, &j)
 	if j.Alone != d.island {
@@ -404,6 +413,7 @@ func (d *delta) storeJob(old, j *jobRecord) {
 		d.delete(inAlone, aloneKey(old.Alone, j.ID))
 	}
 	d.updateChain(old, j)
+	d.share(old, j)
 	d.store(inJobs, j.ID, j)
 	d.countOrder(old, j)
 	d.indexAnswerCode(old, j)

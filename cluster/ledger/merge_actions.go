@@ -1,6 +1,7 @@
 package ledger
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -22,6 +23,20 @@ func (a action) account() string {
 
 // directions names the action of a Direct command by the state that it requests.
 var directions = map[fax.State]string{fax.Held: "hold", fax.Queued: "resume", fax.Cancelled: "cancel"}
+
+// taskActionNames names the actions of ActOnTask as the commands with the same purpose are named.
+var taskActionNames = map[fax.Action]string{
+	fax.ActionTake:    "take",
+	fax.ActionSend:    "assign",
+	fax.ActionPassOn:  "assign",
+	fax.ActionRelease: "withdraw",
+	fax.ActionReply:   "comment",
+	fax.ActionNote:    "comment",
+	fax.ActionDone:    "done",
+	fax.ActionReopen:  "reopen",
+	fax.ActionJunk:    "junk",
+	fax.ActionTrash:   "trash",
+}
 
 // actionOf describes c. The names are stored.
 func actionOf(c Command) action {
@@ -72,6 +87,8 @@ func actionOf(c Command) action {
 		return action{"comment", c.Fax, c.Account, c.Comment.At}
 	case PutComment:
 		return actionOf(c.CommentFax)
+	case ActOnTask:
+		return action{cmp.Or(taskActionNames[c.Action], "change"), c.Fax, c.By, c.At}
 	case RotatePages:
 		return action{"rotate", c.Fax, c.By, c.At}
 	case PutDraft:
@@ -137,6 +154,9 @@ func (d *delta) retarget(c Command) Command {
 		c.Fax = d.meantJob(c.Fax)
 		return c
 	case PutComment:
+		c.Fax = d.meantJob(c.Fax)
+		return c
+	case ActOnTask:
 		c.Fax = d.meantJob(c.Fax)
 		return c
 	case Enqueue:

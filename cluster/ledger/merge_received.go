@@ -76,12 +76,17 @@ func (c TakeFax) shareWith(d *delta, others []owner) error {
 	if f := load[receivedRecord](d, inReceived, c.ID); d.usesRevision6() && f != nil && !f.isFor(d.basis.author) {
 		return nil // see AssignFax.admit
 	}
-	d.conflict(fax.ConflictTaken, c.ID, namesOf(others)...)
+	d.reportTaken(c.ID, c.Accounts, others)
+	return nil
+}
+
+// reportTaken notifies the takers of a fax, and the others who got it during the partition, of each other.
+func (d *delta) reportTaken(id string, takers []string, others []owner) {
+	d.conflict(fax.ConflictTaken, id, namesOf(others)...)
 	for _, o := range others {
 		d.basis.conflicts = append(d.basis.conflicts, conflictRecord{Author: o,
-			MergeConflict: fax.MergeConflict{Fax: c.ID, Action: "take", Reason: fax.ConflictTaken, Names: c.Accounts}})
+			MergeConflict: fax.MergeConflict{Fax: id, Action: "take", Reason: fax.ConflictTaken, Names: takers}})
 	}
-	return nil
 }
 
 // Claimed reports whether an account holds a received fax through ClaimFax, or as a deputy.

@@ -131,6 +131,7 @@ func (c SplitFax) apply(d *delta) (*fax.Job, error) {
 	entry := fax.Activity{At: c.At, Who: who(c.By, c.Node), Node: c.Node, What: "split", Object: c.Fax, Detail: clip(fmt.Sprintf("into %s: pages %v", c.Part, c.Pages), maxDetail)}
 	entry.Values = &fax.ActivityValues{Copy: c.Part}
 	d.record(entry)
+	d.log(refReceived+c.Fax, timelineEntry{Action: fax.ActionCopyPages, By: c.By, At: c.At, Parts: []string{c.Part}})
 	entry.Values = nil
 	entry.What, entry.Object, entry.Detail = "split-from", c.Part, clip(fmt.Sprintf("from %s: pages %v", c.Fax, c.Pages), maxDetail)
 	d.record(entry)

@@ -308,6 +308,7 @@ func (c TakeFax) apply(d *delta) (*fax.Job, error) {
 			}
 			d.store(inReceived, f.ID, *f)
 		}
+		d.log(refReceived+f.ID, timelineEntry{Action: fax.ActionTake, By: c.By, At: c.At})
 		if err := c.Free(public); err != nil && d.merging() {
 			return nil, c.shareWith(d, f.owners()[1:1+len(f.Assigned)])
 		} else if err != nil {

@@ -51,6 +51,9 @@ func (d *delta) listCopy(j *jobRecord) {
 		}
 		back := called(f.Caller) || called(f.Remote) || j.Account != "" && j.Account == f.ReplyTo
 		d.store(inAnswers, copiesPrefix(f.ID)+j.ID, Reply{By: j.Owner, At: j.Submitted, Back: back})
+		if j.Order == nil || j.ID == fax.JobID(j.Order.Order, 0) {
+			d.log(refReceived+f.ID, timelineEntry{Action: fax.ActionFaxReply, By: j.Owner, At: j.Submitted, Job: j.ID})
+		}
 	}
 }
 

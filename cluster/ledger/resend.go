@@ -80,6 +80,10 @@ func (c Resend) apply(d *delta) (*fax.Job, error) {
 	if err != nil || was != nil {
 		return j, err // failed, or a repeated command
 	}
+	if err := d.checkNotSentOn(c.Of, j); err != nil && c.Submit.Saw != nil && !c.Duplicate && !d.merging() {
+		return nil, err
+	}
+	d.log(refOf(c.Of, old == nil), timelineEntry{Action: fax.ActionFaxOn, By: who(c.Submit.By, j.Owner), At: j.Submitted, Job: j.ID})
 	d.record(fax.Activity{
 		At:     j.Submitted,
 		Who:    who(c.Submit.By, j.Owner),

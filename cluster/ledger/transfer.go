@@ -53,6 +53,7 @@ func (c TransferFax) apply(d *delta) (*fax.Job, error) {
 	d.restartAge(f, former, c.At)
 	d.storeMoved(f, before)
 	d.record(stamp{c.By, c.Node, c.At}.entry("pass-on", f.ID, from.Department.Name+" -> "+to.Department.Name), gone...)
+	d.log(before.ref, timelineEntry{Action: fax.ActionPassOn, By: c.By, At: c.At, To: []string{to.owner().label()}})
 	d.notifyRecipients(&receivedRecord{ReceivedFax: f.ReceivedFax, DepBorn: former}, gone, fax.EventWithdrawn, c.Node, c.At)
 	d.notifyNewDepartments(f, former, c.Node, c.At)
 	d.notifyRecipients(f, told, fax.EventAssigned, c.Node, c.At)

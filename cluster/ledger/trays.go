@@ -160,6 +160,7 @@ func (c MoveFaxes) apply(d *delta) (*fax.Job, error) {
 	}
 	for _, id := range c.Faxes[:min(len(c.Faxes), fax.MaxTriage)] {
 		if c.move(d, id) {
+			d.log(refOf(id, d.has(inReceived, id)), timelineEntry{Action: c.Action, By: c.By, At: c.At})
 			d.record(fax.Activity{At: c.At, Who: who(c.By, c.Node), Node: c.Node, What: string(c.Action), Object: id, Detail: detail})
 		}
 	}
@@ -248,4 +249,9 @@ func (l *Ledger) WouldMove(c MoveFaxes, id string) (moves bool, err error) {
 		return d.fault
 	})
 	return moves, err
+}
+
+// ErrSeveralLists returns the refusal of an action that would close a fax in several of its author's departments.
+func ErrSeveralLists(id string, departments []string) error {
+	return fax.Errorf(fax.Conflict, "fax %s is in several of your departments (%s); do this in the list of one of them", id, list(departments))
 }

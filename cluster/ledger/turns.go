@@ -23,6 +23,25 @@ type turnMark struct {
 	Owner owner    `msgpack:"o"`
 	Turn  fax.Turn `msgpack:"t"`
 	Step  int      `msgpack:"s"` // orders the marks and handovers of one fax, which the nodes' clocks cannot
+
+	// Only a taskGraph stores the remaining fields.
+	For   string  `msgpack:"f,omitempty"` // see fax.Task
+	Took  []owner `msgpack:"k,omitempty"` // the departments whose task the person has taken
+	Aside bool    `msgpack:"a,omitempty"` // the task is put aside until Turn.At
+}
+
+// asideUntil returns the time until which the task is put aside, or 0.
+func (m turnMark) asideUntil(now fax.Millis) fax.Millis {
+	if m.Aside && m.Turn.At > now {
+		return m.Turn.At
+	}
+	return 0
+}
+
+func (m *turnMark) resume(now fax.Millis) {
+	if m.Aside {
+		m.Aside, m.Turn.At = false, min(m.Turn.At, now)
+	}
 }
 
 // markOf returns the mark of a cabinet. A deputy also has those of the accounts that it covers.
@@ -30,9 +49,10 @@ func (f *receivedRecord) markOf(o owner) turnMark {
 	latest := turnMark{Owner: o, Turn: fax.Turn{At: f.At, Reason: fax.TurnReceived}}
 	for _, m := range f.Turns {
 		if m.Step > latest.Step && f.actsFor(o, m.Owner) {
-			latest.Turn, latest.Step = m.Turn, m.Step
+			latest = m
 		}
 	}
+	latest.Owner = o
 	return latest
 }
 
@@ -102,13 +122,13 @@ func (a attendance) receivedTurns(f *receivedRecord) (turns []turnMark) {
 		return []turnMark{f.markOf(owner{})}
 	}
 	for _, o := range recipients {
-		if !a.canAct(f, o) || a.handedOver(f, o) || a.taken(f, o) {
+		if !a.canAct(f, o) || a.waits(f, o) {
 			continue
 		}
 		mark := f.markOf(o)
 		for _, h := range f.Handovers {
-			if h.suspends(f, o) {
-				mark.Turn.Reason, mark.Turn.By = fax.TurnReturned, h.To.Name
+			if h.suspends(f, o) && (!a.canAct(f, h.To) || a.stranded(h.To)) {
+				mark.Turn.Reason, mark.Turn.By, mark.For = fax.TurnReturned, h.To.Name, h.From.Name
 			}
 		}
 		turns = append(turns, mark)
@@ -116,36 +136,63 @@ func (a attendance) receivedTurns(f *receivedRecord) (turns []turnMark) {
 	return turns
 }
 
-// taken reports whether o is a department for which a person is dealing with f.
-func (a attendance) taken(f *receivedRecord, o owner) bool {
+// waits reports whether the cabinet o has left f to people who are dealing with it.
+func (a attendance) waits(f *receivedRecord, o owner) bool {
 	if len(f.Assigned) == 0 {
 		return false
 	}
+	stuck := func(holder owner) bool { return a.canAct(f, holder) && a.stranded(holder) && !a.handedOver(f, holder) }
+	dropped := func(m turnMark) bool {
+		return containsOwner(m.Took, o) && m.Step > f.markOf(o).Step && (!a.canAct(f, m.Owner) || stuck(m.Owner))
+	}
+	unanswerable := func(h handover) bool { return h.suspends(f, o) && stuck(h.To) }
+	if slices.ContainsFunc(f.Turns, dropped) || slices.ContainsFunc(f.Handovers, unanswerable) {
+		return false
+	}
+	return a.handedOver(f, o) || slices.ContainsFunc(f.recipients()[:len(f.Assigned)], func(person owner) bool { return a.worksFor(f, person, o) })
+}
+
+// worksFor reports whether o is a department for which a person is dealing with f.
+func (a attendance) worksFor(f *receivedRecord, person, o owner) bool {
+	if !o.isDepartment() || !a.canAct(f, person) || f.markOf(person).Step < f.markOf(o).Step || f.cameBack(person, o) || a.stranded(person) {
+		return false
+	}
+	if containsOwner(f.markOf(person).Took, o) {
+		return true
+	}
 	departments := a.d.existingDepartments([]owner{o})
-	return len(departments) == 1 && slices.ContainsFunc(f.recipients()[:len(f.Assigned)], func(person owner) bool {
-		works := departments[0].indexOf(person) >= 0 || fax.Fold(f.Taker) == fax.Fold(person.Name) && !a.d.inTeam(f, person)
-		return works && a.canAct(f, person) && f.markOf(person).Step >= f.markOf(o).Step
+	return len(departments) == 1 && (departments[0].indexOf(person) >= 0 || fax.Fold(f.Taker) == fax.Fold(person.Name) && !a.d.inTeam(f, person))
+}
+
+// cameBack reports whether a person has f only because a question for the department has come back. The
+// commands of Revision7 return it to both, but it is the department's task.
+func (f *receivedRecord) cameBack(person, department owner) bool {
+	own := f.markOf(person)
+	together := own.Turn.Reason != fax.TurnReceived && own.Turn == f.markOf(department).Turn
+	return len(own.Took) == 0 && slices.ContainsFunc(f.Handovers, func(h handover) bool {
+		return f.actsFor(person, h.From) && containsOwner(h.Cabinets, department) && (together || h.suspends(f, person))
 	})
 }
 
-// jobTurns returns the cabinets in whose inbox j is: its owner's or, if the owner is absent, all others
-// that have it. The turn of a queued job may be in the future.
-func (a attendance) jobTurns(j *jobRecord) (turns []turnMark) {
-	turn := fax.Turn{At: max(j.Updated, j.Submitted), Reason: fax.TurnFailed}
+// turn returns why j needs a person, or zero. The turn of a queued job may be in the future.
+func (j *jobRecord) turn() fax.Turn {
 	switch {
 	case j.Tray != fax.TrayOpen || j.Resolved():
-		return nil
 	case j.State == fax.Queued:
-		turn = fax.Turn{At: max(j.Submitted, j.NotBefore) + lateAfter, Reason: fax.TurnLate}
-	case j.State != fax.Undone && (j.State != fax.Held || j.Stranger == nil): // any other hold is deliberate
-		return nil
+		return fax.Turn{At: max(j.Submitted, j.NotBefore) + lateAfter, Reason: fax.TurnLate}
+	case j.State == fax.Undone, j.State == fax.Held && j.Stranger != nil: // any other hold is deliberate
+		return fax.Turn{At: max(j.Updated, j.Submitted), Reason: fax.TurnFailed}
 	}
-	for _, o := range j.owners() {
-		if o.is(j.owner()) != a.absent(j.owner()) {
-			turns = append(turns, turnMark{Owner: o, Turn: turn})
-		}
+	return fax.Turn{}
+}
+
+// mark is turn for a job that may have been put aside.
+func (j *jobRecord) mark(t *timeline) turnMark {
+	m := turnMark{Turn: j.turn()}
+	if until := orZero(t.Job).Until; until > m.Turn.At {
+		m.Aside, m.Turn.At = true, until
 	}
-	return turns
+	return m
 }
 
 // dormantBefore returns the time before which a fax that has been read is in no inbox. Earlier releases

@@ -52,6 +52,7 @@ func (c WithdrawFax) apply(d *delta) (*fax.Job, error) {
 	d.restartAge(f, former, c.At)
 	d.storeMoved(f, before)
 	d.record(stamp{c.By, c.Node, c.At}.entry("withdraw", f.ID, "from "+list(c.Accounts)+ofDepartments(c.Departments)), gone...)
+	d.log(before.ref, timelineEntry{Action: fax.ActionWithdraw, By: c.By, At: c.At, To: recipientLabels(c.Accounts, c.Departments)})
 	d.notifyRecipients(f, gone, fax.EventWithdrawn, c.Node, c.At)
 	return nil, nil
 }

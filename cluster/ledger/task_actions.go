@@ -1,0 +1,250 @@
+package ledger
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/faxmesh/faxmesh/clientlib/fax"
+)
+
+// receivedAction is a taskAction on a received fax.
+type receivedAction struct {
+	*taskAction
+	v taskView
+}
+
+func (x receivedAction) act() error {
+	x.entry.Asked = len(x.v.questionsTo(x.v.people...)) > 0
+	if len(x.parts) > 0 {
+		return x.split()
+	}
+	switch x.Action {
+	case fax.ActionNote:
+		return nil
+	case fax.ActionTake:
+		return x.take()
+	case fax.ActionSend, fax.ActionReply:
+		return x.send(x.Assign, x.seenTasks())
+	case fax.ActionDone:
+		return x.done()
+	case fax.ActionRelease:
+		return x.giveBack()
+	case fax.ActionJunk, fax.ActionTrash:
+		return x.discard()
+	case fax.ActionReopen:
+		return x.moveTrays(x.Move)
+	case fax.ActionPassOn:
+		return x.passOn()
+	case fax.ActionPutAside, fax.ActionResume:
+		return x.putAside()
+	case fax.ActionUrgent, fax.ActionNotUrgent:
+		return x.setUrgent(x.v.f, x.Action == fax.ActionUrgent)
+	case fax.ActionRetract:
+		return x.retract()
+	}
+	return errNotPossible()
+}
+
+// seenTasks returns the worker's tasks, except at a merge those that have started since.
+func (x receivedAction) seenTasks() []owner {
+	return filter(x.v.mine, func(o owner) bool {
+		t := x.v.turn(o).Turn
+		return x.d.saw("task", x.Fax, o.prefix(), t.By, number64(uint64(t.At)))
+	})
+}
+
+// checkMayEnd returns an error unless the worker has a task, and has seen all that concerns it.
+func (x receivedAction) checkMayEnd() error {
+	if len(x.v.mine) == 0 || x.unseen || len(x.seenTasks()) < len(x.v.mine) {
+		return errNoTask(x.v.tasks(x.At))
+	}
+	return nil
+}
+
+// include applies a command that changes who has the fax. Storing the graph replaces its effect on the turns.
+func (x receivedAction) include(c Command) error {
+	_, err := c.apply(x.d)
+	x.v.f = cmp.Or(load[receivedRecord](x.d, inReceived, x.Fax), x.v.f)
+	return err
+}
+
+// turn returns a Turn that starts with this action. A deputy acts in the name of the absent person, who
+// must get any reply.
+func (x receivedAction) turn(reason fax.TurnReason) fax.Turn {
+	by := x.v.self
+	if questions := x.v.questions(); len(questions) > 0 {
+		by = questions[0].to
+	}
+	return fax.Turn{At: x.At, Reason: reason, By: by.Name}
+}
+
+// returnAlong starts the tasks of those who wait at the start of links.
+func (x receivedAction) returnAlong(links []taskLink, reason fax.TurnReason) {
+	for _, t := range x.v.returnsOf(links) {
+		t.Turn = x.turn(reason)
+		for _, o := range x.v.bring(t, x.stamp()) {
+			if x.Text == "" { // a comment has its own event
+				x.d.notify(o, x.v.f.event(fax.EventAssigned, x.Node, x.At))
+			}
+		}
+	}
+}
+
+// bring starts the task t, and makes the fax unread for those who can act on it. It returns them, except
+// the author.
+func (g *taskGraph) bring(t turnMark, s stamp) (people []owner) {
+	if t.Owner.isPerson() {
+		before := g.f.location()
+		admitted := g.d.readmit(g.f, t.Owner, s)
+		g.d.storeMoved(g.f, before)
+		people = g.d.present(g.f, admitted, s)
+	}
+	for _, r := range g.d.existingDepartments([]owner{t.Owner}) {
+		for _, m := range r.People {
+			people = append(people, m.Account)
+		}
+	}
+	people = filter(people, func(o owner) bool { return o.Name != s.by })
+	g.d.markUnread(g.f, people)
+	g.give(t)
+	return people
+}
+
+// finishMove stores the graph after a move. Any of the former homes that has lost its task gets it back.
+func (x receivedAction) finishMove(homes []owner) {
+	for _, o := range homes {
+		if x.v.has(o) && !x.v.isOpen(o) {
+			x.v.bring(turnMark{Owner: o, Turn: x.turn(fax.TurnReturned)}, x.stamp())
+		}
+	}
+	if x.Action != fax.ActionTake {
+		x.entry.To = labelsOf(x.v.given)
+	}
+	x.v.store()
+}
+
+func (x receivedAction) done() error {
+	v := x.v
+	overview := &MoveFaxes{Action: fax.ActionDone, Cluster: true, Absent: true, NotOwn: true}
+	if !x.unseen && (containsOwner(v.mine, owner{}) || v.oversees()) {
+		return x.moveTrays(overview)
+	}
+	if x.d.merging() && x.Text != "" && x.checkMayEnd() != nil {
+		x.returnAlong(v.questionsTo(v.people...), fax.TurnAnswered) // the answer counts, though Done does not
+		x.finishMove(nil)
+	}
+	if x.d.merging() && len(v.turns) == 0 { // both sides have finished the fax
+		return nil
+	}
+	if err := x.checkMayEnd(); err != nil {
+		return err
+	}
+	if len(filter(v.mine, owner.isDepartment)) > 1 {
+		return ErrSeveralLists(x.Fax, namesOfDepartments(x.d.existingDepartments(v.mine)))
+	}
+	questions, reason := v.questionsTo(v.mine...), v.doneReturns(x.timeline)
+	if len(questions) > 0 && x.Text != "" {
+		reason = fax.TurnAnswered
+	}
+	v.release(v.mine...)
+	if reason != "" {
+		x.returnAlong(questions, reason)
+	}
+	x.finishMove(nil)
+	x.record("")
+	if len(questions) == 0 {
+		x.closeFailedReplies()
+	}
+	if len(v.turns) == 0 {
+		x.d.recallReplies(x.Fax, x.stamp())
+	}
+	if v.SeesAll && v.Department == "" && reason == "" {
+		overview.move(x.d, x.Fax)
+	}
+	return nil
+}
+
+func (x receivedAction) giveBack() error {
+	v, homes := x.v, x.v.homes()
+	mine := x.seenTasks()
+	if len(mine) == 0 || !v.work(x.timeline, x.At).Can(fax.ActionRelease) {
+		return errNoTask(v.tasks(x.At))
+	}
+	for _, l := range v.linksTo(mine...) {
+		if l.taken() && v.has(l.from) && v.turn(l.from) == nil { // it is again as it was before
+			t := *v.turn(l.to)
+			t.Owner = l.from
+			v.give(t)
+		}
+	}
+	questions := v.questionsTo(mine...)
+	v.release(mine...)
+	x.returnAlong(questions, fax.TurnReturned)
+	x.finishMove(filter(homes, owner.isDepartment))
+	if len(v.returnsOf(questions)) > 0 || !containsOwner(mine, v.self) {
+		x.record("")
+		return nil
+	}
+	return x.include(WithdrawFax{ID: x.Fax, Accounts: []string{v.self.Name}, Reopen: true, By: x.By, Node: x.Node, At: x.At})
+}
+
+// discard marks the fax as junk or deletes it. Somebody who was asked does so only for the own cabinet.
+func (x receivedAction) discard() error {
+	v := x.v
+	questions := v.questionsTo(v.mine...)
+	switch {
+	case x.unseen, len(v.mine) == 0 && x.Action == fax.ActionJunk && slices.ContainsFunc(v.teams, v.isOpen):
+		return errNoTask(v.tasks(x.At))
+	case len(questions) == 0 || x.Move != nil && x.Move.Everybody:
+		return x.moveTrays(x.Move)
+	}
+	v.release(v.mine...)
+	x.returnAlong(questions, fax.TurnReturned)
+	x.finishMove(nil)
+	return x.moveTrays(&MoveFaxes{Action: x.Action, Account: v.self.Name})
+}
+
+func (x receivedAction) putAside() error {
+	if err := x.checkMayEnd(); err != nil {
+		return err
+	}
+	for _, o := range x.v.mine {
+		t := x.v.turn(o)
+		t.resume(x.At)
+		if x.Action == fax.ActionPutAside {
+			t.Aside, t.Turn.At, x.entry.Until = true, x.Until, x.Until
+		}
+	}
+	x.v.store()
+	x.record("")
+	return nil
+}
+
+func (x *taskAction) setUrgent(f *receivedRecord, urgent bool) error {
+	labels := filter(f.Labels, func(label string) bool { return !fax.IsUrgent([]string{label}) })
+	if urgent {
+		labels = append(labels, fax.UrgentLabel)
+	}
+	_, err := LabelFax{Fax: f.ID, Labels: labels, By: x.By, Node: x.Node, At: x.At}.apply(x.d)
+	return err
+}
+
+// retract withdraws a comment. Whoever got it as an answer may have acted on it, and so gets a task.
+func (x receivedAction) retract() error {
+	if err := x.withdrawComment(x.Comment); err != nil {
+		return err
+	}
+	e := x.timeline.entryOf(x.Comment)
+	questions := x.v.questionsTo(x.v.people...)
+	switch {
+	case e.Action == fax.ActionReply && len(e.To) == 1 && x.v.has(x.d.owner(e.To[0])):
+		return x.send(&AssignFax{Accounts: e.To, Track: true, Hand: true, By: x.By, Node: x.Node, At: x.At}, nil)
+	case e.Action == fax.ActionReply && len(questions) == 0: // its author has taken the fax since
+		questions = []taskLink{{}}
+	case len(x.v.questionsTo(x.v.mine...)) > 0 && e.Action != fax.ActionReply && e.Action != fax.ActionDone:
+		return nil // the task has not yet returned with the comment
+	}
+	x.returnAlong(questions, fax.TurnAnswered)
+	x.finishMove(nil)
+	return nil
+}

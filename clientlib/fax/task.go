@@ -67,7 +67,7 @@ const (
 
 // TaskRequest is an action on the caller's tasks of a fax: those that it holds, or else the unclaimed one.
 type TaskRequest struct {
-	// ID is chosen by the client, and makes a retry harmless. It is also the ID of the comment.
+	// ID, unless empty, makes a retry harmless. It is also the ID of the comment.
 	ID     string
 	Fax    string
 	Action Action

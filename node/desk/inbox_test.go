@@ -20,7 +20,10 @@ const oneDay = fax.Millis(24 * time.Hour / time.Millisecond)
 var staff = []string{"clerk", "other", "doctor", "locum", "reader"}
 
 // newClinic is newWard with the accounts doctor and locum, which have the default rights.
-func newClinic(t *testing.T) ward {
+func newClinic(t *testing.T) ward { return newClinicAt(t, ledger.Revision8) }
+
+// newClinicAt is newClinic with the rules of a release.
+func newClinicAt(t *testing.T, level int) ward {
 	w := newWard(t)
 	d := w.visits["admin"].desk
 	for _, name := range []string{"doctor", "locum"} {
@@ -29,18 +32,18 @@ func newClinic(t *testing.T) ward {
 		w.must(ledger.AddAccount{Account: fax.Account{Name: name, Rights: fax.Individual}, Hash: hash, Node: "north"})
 		w.visits[name] = d.VisitOf(login(t, d, name))
 	}
-	w.must(ledger.FinishUpgrade{At: now(), Level: ledger.Revision8})
+	w.must(ledger.FinishUpgrade{At: now(), Level: level})
 	return w
 }
 
 // inbox returns the inbox of an account, and checks its count.
 func (w ward) inbox(account string) []fax.Item {
 	w.t.Helper()
-	items, err := w.visits[account].SearchFaxes(w.t.Context(), fax.Query{ToDo: true, Details: true})
+	items, err := w.visits[account].SearchFaxes(w.t.Context(), fax.Query{ToDo: true, Tasks: true, Details: true})
 	w.succeed(err)
 	n, err := w.visits[account].CountInbox(w.t.Context())
 	w.succeed(err)
-	unseen := len(w.find(account, fax.Query{ToDo: true, Unseen: true}))
+	unseen := len(w.find(account, fax.Query{ToDo: true, Tasks: true, Unseen: true}))
 	if n.Total != len(items) || n.Unseen != unseen {
 		w.t.Errorf("%s has the count %+v, but %d items, %d of them unread", account, n, len(items), unseen)
 	}
@@ -116,13 +119,13 @@ func TestWhoseTurn(t *testing.T) {
 		{"mine", "clerk hand doctor", "doctor:handed*"},
 		{"ours", "clerk hand doctor, doctor done", ""},
 		{"ours", "clerk hand doctor, doctor done, doctor reopen, doctor trash", "clerk:returned* other:returned*"},
-		{"ours", "clerk hand doctor, doctor comment, doctor done", "clerk:answered*"},
+		{"ours", "clerk hand doctor, doctor comment, doctor done", "clerk:answered* other:answered*"},
 		{"ours", "clerk hand other, other comment, other done", "clerk:answered*"},
 		{"ours", "clerk hand other, other comment, other done, clerk done", ""},
 		{"ours", "clerk hand other, other comment, other done, clerk release, other done", ""},
-		{"ours", "clerk hand doctor, clerk done, doctor done, doctor comment", "clerk:answered*"},
+		{"ours", "clerk hand doctor, clerk done, doctor done, doctor comment", "clerk:answered* other:answered*"},
 		{"ours", "clerk hand doctor, clerk comment, other comment", "doctor:handed*"},
-		{"ours", "clerk hand doctor, doctor reply, doctor done, doctor fails", "clerk:reply-failed*"},
+		{"ours", "clerk hand doctor, doctor reply, doctor done, doctor fails", "clerk:reply-failed* other:reply-failed*"},
 		{"ours", "clerk hand doctor, clerk recall", "clerk:received other:received*"},
 		{"ours", "clerk hand doctor, doctor done, clerk recall", "clerk:received other:received*"},
 		{"mine", "clerk hand doctor, doctor read, doctor comment, doctor done, clerk hand doctor", "doctor:handed*"},
@@ -138,12 +141,12 @@ func TestWhoseTurn(t *testing.T) {
 		{"mine", "clerk hand doctor, doctor blocked", "clerk:returned*"},
 		{"ours", "other read, clerk hand doctor, clerk blocked, doctor comment, doctor done", "other:answered*"},
 		{"ours", "doctor away locum, clerk hand doctor", "doctor:handed* locum:handed*"},
-		{"ours", "doctor away locum, clerk hand doctor, locum comment, locum done", "clerk:answered* doctor:handed*"},
-		{"ours", "clerk away locum, clerk hand doctor, doctor comment, doctor done", "clerk:answered* locum:answered*"},
+		{"ours", "doctor away locum, clerk hand doctor, locum comment, locum done", "clerk:answered* other:answered* doctor:handed*"},
+		{"ours", "clerk away locum, clerk hand doctor, doctor comment, doctor done", "clerk:answered* other:answered* locum:answered*"},
 		{"ours", "clerk prepare doctor", "doctor:handed*+"},
 		{"ours", "clerk prepare doctor, clerk recall", "clerk:received other:received*"},
 		{"ours", "doctor away locum, clerk prepare doctor", "doctor:handed* locum:handed*+"},
-		{"ours", "doctor away locum, clerk prepare doctor, doctor back", "clerk:returned+ doctor:handed*"},
+		{"ours", "doctor away locum, clerk prepare doctor, doctor back", "doctor:handed*"},
 		{"ours", "clerk prepare doctor, doctor reply, doctor done", ""},
 		{"ours", "clerk prepare doctor, doctor reply, doctor done, doctor stops", "doctor:handed*"},
 		{"ours", "clerk junk", ""},
@@ -254,11 +257,11 @@ func TestJunkIsListedApart(t *testing.T) {
 func TestDetailsAndFailedFaxInTheInbox(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newClinic(t)
-		for _, step := range []string{"clerk hand doctor", "doctor comment", "doctor reply", "doctor fails"} {
+		for _, step := range []string{"clerk hand doctor", "doctor comment", "doctor reply", "doctor done", "doctor fails"} {
 			w.succeed(w.play("ours", step))
 		}
 		d := w.inbox("clerk")[0].Details
-		if d.Comment == nil || d.Comment.By != "doctor" || len(d.Replies) != 1 || d.Replies[0].State != fax.Undone || d.Replies[0].ID != "" {
+		if d.Comment == nil || d.Comment.By != "doctor" || len(d.Replies) != 1 || d.Replies[0].State != fax.Undone || d.Replies[0].ID != "form" {
 			t.Errorf("the clerk gets the details %+v", d)
 		}
 		if first := w.inbox("doctor")[0]; first.Job == nil || first.Turn.Reason != fax.TurnFailed {

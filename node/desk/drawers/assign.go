@@ -62,7 +62,7 @@ func (d Drawers) checkRecipient(ctx context.Context, id string, accounts, depart
 		from, _ := d.PassesFrom(ctx, id)
 		_, err = d.transferCommand(ctx, id, from[0], departments[0])
 	} else {
-		_, err = d.passCommand(ctx, id, accounts, departments)
+		_, err = d.sendCommand(ctx, id, accounts, departments)
 	}
 	return err
 }
@@ -125,16 +125,23 @@ func (d Drawers) takeCommand(ctx context.Context, id string) (take ledger.TakeFa
 // passCommand checks that the caller may add the recipients to a fax, and returns the command.
 func (d Drawers) passCommand(ctx context.Context, id string, accounts, departments []string) (ledger.AssignFax, error) {
 	s, err := d.standingFor(ctx, id, accounts, departments)
+	if err != nil {
+		return ledger.AssignFax{}, err
+	}
+	return d.passAs(s, accounts, departments)
+}
+
+// passAs is passCommand for a caller with the standing s.
+func (d Drawers) passAs(s standing, accounts, departments []string) (_ ledger.AssignFax, err error) {
 	c := ledger.AssignFax{ID: s.fax.ID, Accounts: accounts, Departments: departments, By: s.account.By(), Node: d.Node, At: access.Now(), Track: true}
 	switch {
-	case err != nil:
 	case s.givesFreely():
 		err = d.checkGainsNoSight(s, accounts, departments)
 	case len(departments) == 0 && within(accounts, s.staff):
 		c.Claim = fax.Names(accounts, s.account.Name) // like taking, this adds no rights
 	case len(departments) == 0 && within(accounts, s.colleagues):
 		c.Claim = true
-	case len(departments) == 0 && len(s.teams) > 0 && !fax.Names(accounts, s.account.Name) && !slices.ContainsFunc(accounts, d.isVisitor):
+	case len(departments) == 0 && (len(s.teams) > 0 || s.asks) && !fax.Names(accounts, s.account.Name) && !slices.ContainsFunc(accounts, d.isVisitor):
 	default:
 		err = s.refusal()
 	}

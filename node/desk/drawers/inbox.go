@@ -12,7 +12,7 @@ import (
 	"github.com/faxmesh/faxmesh/node/desk/sight"
 )
 
-// CountInbox returns the number of items that SearchFaxes lists for a query with ToDo and Details.
+// CountInbox returns the number of items that SearchFaxes lists for a query with ToDo, Tasks and Details.
 func (d Drawers) CountInbox(ctx context.Context) (fax.InboxCount, error) {
 	a, err := d.WhoFor(fax.ScopeStatus, 0)
 	if err != nil {
@@ -23,6 +23,19 @@ func (d Drawers) CountInbox(ctx context.Context) (fax.InboxCount, error) {
 		return fax.InboxCount{}, err
 	}
 	return d.Ledger.CountInbox(ctx, in)
+}
+
+// TaskFilters returns the values by which the caller can filter the inbox, or the Waiting list.
+func (d Drawers) TaskFilters(ctx context.Context, waiting bool) (fax.TaskFilters, error) {
+	a, err := d.WhoFor(access.NoScope, 0)
+	if err != nil {
+		return fax.TaskFilters{}, err
+	}
+	in, err := d.inboxOf(a)
+	if err != nil {
+		return fax.TaskFilters{}, err
+	}
+	return d.Ledger.TaskFilters(ctx, in, waiting)
 }
 
 // listInbox is search for a query with ToDo.

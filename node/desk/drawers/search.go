@@ -10,6 +10,7 @@ import (
 	"github.com/faxmesh/faxmesh/cluster/ledger"
 	"github.com/faxmesh/faxmesh/cluster/search"
 	"github.com/faxmesh/faxmesh/node/cabinet"
+	"github.com/faxmesh/faxmesh/node/desk/access"
 	"github.com/faxmesh/faxmesh/node/desk/naming"
 	"github.com/faxmesh/faxmesh/node/desk/pages"
 	"github.com/faxmesh/faxmesh/node/desk/sight"
@@ -46,6 +47,9 @@ func (d Drawers) SearchFaxes(ctx context.Context, q fax.Query) ([]fax.Item, erro
 	views := a.Key == "" || a.Scopes.Has(fax.ScopeView)
 	if err == nil && q.Details && views {
 		err = sight.Of(d.Office, a).AddDetails(items)
+	}
+	if err == nil && q.Details && views {
+		err = d.Ledger.AddTasks(items, workerOf(a, q.Department), access.Now())
 	}
 	faxes := slices.DeleteFunc(slices.Clone(items), func(i fax.Item) bool { return i.Received == nil && i.Job == nil })
 	how, previews := disclosure.Listed, q.Preview && views

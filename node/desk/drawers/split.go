@@ -43,32 +43,43 @@ func (d Drawers) AssignPages(ctx context.Context, id, partID string, numbers []i
 }
 
 func (d Drawers) split(ctx context.Context, id, partID string, numbers []int, pass ledger.AssignFax) error {
-	if _, err := d.WhoFor(fax.ScopeAssign, 0); err != nil {
-		return err
-	}
-	a, f, err := d.viewable(ctx, id)
+	a, err := d.WhoFor(fax.ScopeAssign, 0)
 	if err != nil {
 		return err
 	}
-	if _, err := sight.Of(d.Office, a).Received(f.ID); err != nil {
+	id, part, err := d.storePart(ctx, id, fax.Part{ID: partID, Pages: numbers})
+	if err != nil {
 		return err
 	}
-	if len(partID) < minPartID || strings.Trim(partID, "abcdefghijklmnopqrstuvwxyz0123456789") != "" {
-		return fax.Errorf(fax.Invalid, "the id of the new fax must be at least %d lowercase letters and digits", minPartID)
-	}
-	if numbers, err = pages.Choose(numbers, f.Pages.Pages); err != nil {
-		return err
-	}
-	if len(numbers) == 0 || len(numbers) == f.Pages.Pages {
-		return fax.Errorf(fax.Invalid, "choose some of the pages, but not all")
-	}
-	c := ledger.SplitFax{Fax: f.ID, Pages: numbers, Part: partID, By: a.By(), Node: d.Node, At: access.Now(),
+	c := ledger.SplitFax{Fax: id, Pages: part.Pages, Part: partID, Document: part.Document, By: a.By(), Node: d.Node, At: access.Now(),
 		Accounts: pass.Accounts, Departments: pass.Departments, Track: pass.Track, Claim: pass.Claim, Hand: pass.Hand}
-	if c.Document, err = d.storePages(ctx, f, numbers); err != nil {
-		return err
-	}
 	_, err = d.Propose(ctx, c)
 	return err
+}
+
+// storePart checks a part of the received fax id, and stores its pages.
+func (d Drawers) storePart(ctx context.Context, id string, p fax.Part) (fullID string, stored ledger.StoredPart, err error) {
+	a, f, err := d.viewable(ctx, id)
+	if err != nil {
+		return "", stored, err
+	}
+	if _, err := sight.Of(d.Office, a).Received(f.ID); err != nil {
+		return "", stored, err
+	}
+	if len(p.ID) < minPartID || strings.Trim(p.ID, "abcdefghijklmnopqrstuvwxyz0123456789") != "" {
+		return "", stored, fax.Errorf(fax.Invalid, "the id of the new fax must be at least %d lowercase letters and digits", minPartID)
+	}
+	if p.Pages, err = pages.Choose(p.Pages, f.Pages.Pages); err != nil {
+		return "", stored, err
+	}
+	if len(p.Pages) == 0 || len(p.Pages) == f.Pages.Pages {
+		return "", stored, fax.Errorf(fax.Invalid, "choose some of the pages, but not all")
+	}
+	if p.Title, err = cleanTitle(p.Title); err != nil {
+		return "", stored, err
+	}
+	doc, err := d.storePages(ctx, f, p.Pages)
+	return f.ID, ledger.StoredPart{Part: p, Document: doc}, err
 }
 
 // storePages stores the pages of f that have the given numbers as a document of their own.

@@ -15,6 +15,7 @@ type standing struct {
 	account fax.Account
 	fax     fax.ReceivedFax
 	own     bool // the fax was given to the caller, who neither took it nor has it as a deputy
+	asks    bool // the caller may ask colleagues without being a member; see sendCommand
 
 	departments []string // that have the fax
 	teams       []string // those of them that the caller is a member of

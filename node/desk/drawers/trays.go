@@ -159,10 +159,6 @@ func (m mover) keepers() (labels []string) {
 	return labels
 }
 
-func errSeveralLists(id string, departments []string) error {
-	return fax.Errorf(fax.Conflict, "fax %s is in several of your departments (%s); do this in the list of one of them", id, strings.Join(departments, ", "))
-}
-
 // done returns the command for ActionDone, ActionJunk or ActionReopen.
 func (m mover) done(list fax.List) (ledger.MoveFaxes, error) {
 	c, affected := m.base, m.departments(fax.TrayOpen)
@@ -176,7 +172,7 @@ func (m mover) done(list fax.List) (ledger.MoveFaxes, error) {
 	case isDepartment:
 		c.In, c.NotOwn = []string{name}, true
 	case list == fax.ListVisible && len(affected) > 1:
-		return c, errSeveralLists(m.fax.ID, affected)
+		return c, ledger.ErrSeveralLists(m.fax.ID, affected)
 	default:
 		c.Departments, c.Cluster = true, cabinet.SeesAllReceived(m.account.Rights)
 	}
@@ -194,7 +190,7 @@ func (m mover) trash(list fax.List) (c ledger.MoveFaxes, err error) {
 		case assigned && tray != fax.TrayTrash, assigned && len(in) == 0:
 			list = fax.ListOwn
 		case len(in) > 1:
-			return c, errSeveralLists(m.fax.ID, in)
+			return c, ledger.ErrSeveralLists(m.fax.ID, in)
 		case len(in) == 1:
 			list = fax.DepartmentList(in[0])
 		default:

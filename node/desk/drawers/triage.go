@@ -9,7 +9,6 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
 	"github.com/faxmesh/faxmesh/node/cabinet"
-	"github.com/faxmesh/faxmesh/node/desk/access"
 	"github.com/faxmesh/faxmesh/node/desk/naming"
 	"github.com/faxmesh/faxmesh/node/desk/sight"
 )
@@ -57,10 +56,7 @@ func (d Drawers) TriageIn(ctx context.Context, list fax.List, action fax.Action,
 	case len(ids) == 0 || len(ids) > fax.MaxTriage:
 		return nil, fax.Errorf(fax.Invalid, "specify 1 to %d faxes", fax.MaxTriage)
 	}
-	// An undo may arrive at a node that has not yet applied the action.
-	fresh, cancel := context.WithTimeout(ctx, access.Staleness)
-	_ = d.Cluster.Fresh(fresh) // without a quorum, use the local state
-	cancel()
+	d.catchUp(ctx) // an undo may arrive at a node that has not yet applied the action
 
 	results := make([]fax.Triaged, len(ids))
 	var moves []ledger.MoveFaxes

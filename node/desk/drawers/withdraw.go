@@ -57,14 +57,20 @@ func (d Drawers) withdrawal(a fax.Account, f fax.ReceivedFax, accounts, departme
 
 // recall undoes the handover of a fax, and of the replies to it that a has handed over at or after since.
 func (d Drawers) recall(ctx context.Context, a fax.Account, c ledger.RecallFax, since fax.Millis) error {
-	drafts, err := d.Ledger.Drafts(a)
-	for _, draft := range drafts {
-		if err == nil && draft.Original == c.ID && draft.Handover.Is(fax.HandoverGiven) && draft.Handover.At >= since {
-			_, err = d.Propose(ctx, ledger.RecallDraft{Account: a.Name, Born: a.Born, ID: draft.ID, Node: d.Node, At: c.At})
-		}
-	}
+	err := d.recallReplies(ctx, a, c.ID, since)
 	if err == nil {
 		_, err = d.Propose(ctx, c)
+	}
+	return err
+}
+
+// recallReplies takes back the replies to a fax that a has handed over at or after since.
+func (d Drawers) recallReplies(ctx context.Context, a fax.Account, id string, since fax.Millis) error {
+	drafts, err := d.Ledger.Drafts(a)
+	for _, draft := range drafts {
+		if err == nil && draft.Original == id && draft.Handover.Is(fax.HandoverGiven) && draft.Handover.At >= since {
+			_, err = d.Propose(ctx, ledger.RecallDraft{Account: a.Name, Born: a.Born, ID: draft.ID, Node: d.Node, At: access.Now()})
+		}
 	}
 	return err
 }

@@ -185,7 +185,9 @@ func (s Sending) controllableJob(ctx context.Context, a fax.Account, id string) 
 	if err != nil {
 		return fax.Job{}, err
 	}
-	if _, err := s.Ledger.JobOf(a.Name, sight.Of(s.Office, a).OneOf(j)); err != nil && !a.Rights.Has(fax.MayAdminister) && !s.Ledger.IsAgent(a, j.ID) {
+	v := sight.Of(s.Office, a)
+	controls := a.Rights.Has(fax.MayAdminister) || s.Ledger.IsAgent(a, j.ID) || v.SharesJob(j.ID)
+	if _, err := s.Ledger.JobOf(a.Name, v.OneOf(j)); err != nil && !controls {
 		return fax.Job{}, fax.Errorf(fax.NotAllowed, "the job belongs to %s; only its owner or an administrator may change it", j.Owner)
 	}
 	return j, nil

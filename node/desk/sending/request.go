@@ -1,6 +1,7 @@
 package sending
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"strings"
@@ -125,7 +126,11 @@ func (r *request) command(j fax.Job) ledger.Submit {
 	if r.Department != "" && r.Department != fax.Personally {
 		j.Departments = []string{r.Department}
 	}
-	return ledger.Submit{Job: j, Chosen: r.Department != "", Again: r.Again, Tell: r.Tell, Born: r.account.Born, By: r.caller().By(), Request: r.record}
+	c := ledger.Submit{Job: j, Chosen: r.Department != "", Again: r.Again, Tell: r.Tell, Born: r.account.Born, By: r.caller().By(), Request: r.record}
+	if r.Version != "" {
+		c.Saw = &ledger.FaxVersion{Fax: cmp.Or(r.Original, r.InReplyTo), Version: r.Version}
+	}
+	return c
 }
 
 // failoverDelay is how long a client may have spent on an earlier try at another node.
@@ -133,6 +138,9 @@ const failoverDelay = 15 * time.Minute
 
 // prepare applies the sender's profile and checks the resulting times and priority.
 func (s Sending) prepare(ctx context.Context, r *request) (err error) {
+	if !s.Ledger.Supports(ledger.Revision8) {
+		r.Version = ""
+	}
 	now := submission.InZone(r.at.Time().Local(), r.Defaults)
 	limited := r.Defaults != nil || r.source != "" // without Defaults, the protocol has always accepted any later date
 	if r.Order, err = s.withProfile(ctx, r.account, r.Order, now); err != nil {

@@ -97,7 +97,7 @@ func (s Sending) resend(ctx context.Context, r *request, id string) (fax.Job, er
 	j.AnswerCode = newAnswerCode(o.ExpectAnswer || old.AnswerCode != "" && !forwards(old, j))
 	j.NotBefore = sendTime(o, s.dispatchTime())
 	track := !partial // some pages do not replace a failed fax
-	return s.proposeJob(ctx, ledger.Resend{Of: old.ID, Submit: r.command(j), Track: track, Duplicate: track && o.Duplicate})
+	return s.proposeJob(ctx, ledger.Resend{Of: old.ID, Submit: r.command(j), Track: track, Duplicate: o.Duplicate})
 }
 
 // toResend returns the failed jobs that have not been resent yet. If every failed job was

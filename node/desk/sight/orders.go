@@ -61,7 +61,7 @@ func (v Sight) order(id string, visibleJobs []fax.Job) (fax.Job, error) {
 func (v Sight) JobsOf(id string) ([]fax.Job, error) {
 	jobs, err := v.ledger.OrderJobs(id, v.account.Name)
 	if err == nil && len(jobs) > 0 {
-		_, err = v.jobByID(jobs[0].ID)
+		_, err = v.jobByRight(jobs[0].ID)
 	}
 	if err != nil || len(jobs) == 0 {
 		return nil, NotThere("order", id)

@@ -27,6 +27,21 @@ func (v Sight) receivedByID(id string) (fax.ReceivedFax, error) {
 }
 
 func (v Sight) jobByID(id string) (fax.Job, error) {
+	j, err := v.jobByRight(id)
+	if fax.KindOf(err) == fax.NotFound && v.SharesJob(id) {
+		return v.ledger.Job(id)
+	}
+	return j, err
+}
+
+// SharesJob reports whether a job has needed a person, and the account works on it as a colleague or deputy.
+func (v Sight) SharesJob(id string) bool {
+	shared, err := v.ledger.SharedWith(v.account.Name, id, access.Now())
+	return shared && err == nil
+}
+
+// jobByRight is jobByID without SharesJob, which does not extend to the other jobs of an order.
+func (v Sight) jobByRight(id string) (fax.Job, error) {
 	if v.account.Rights.Has(fax.MaySeeAll) || v.ledger.IsAgent(v.account, id) {
 		return v.ledger.Job(id)
 	}

@@ -53,7 +53,15 @@ func (Unsupported) PreviewMarks(ctx, fax.Order) (fax.Preview, error) {
 func (Unsupported) Signature(ctx) ([]byte, error)           { return *new([]byte), errMissing }
 func (Unsupported) SetSignature(ctx, string) error          { return errMissing }
 func (Unsupported) PrinterSecret(ctx, bool) (string, error) { return *new(string), errMissing }
-func (Unsupported) BatchComments(ctx, string) (int, error)  { return *new(int), errMissing }
+func (Unsupported) TaskFilters(ctx, bool) (fax.TaskFilters, error) {
+	return *new(fax.TaskFilters), errMissing
+}
+func (Unsupported) Work(ctx, fax.List, string, string) (fax.Work, error) {
+	return *new(fax.Work), errMissing
+}
+func (Unsupported) Act(ctx, fax.TaskRequest) error         { return errMissing }
+func (Unsupported) CheckVersion(ctx, string, string) error { return errMissing }
+func (Unsupported) BatchComments(ctx, string) (int, error) { return *new(int), errMissing }
 func (Unsupported) TriageIn(ctx, fax.List, fax.Action, []string) ([]fax.Triaged, error) {
 	return *new([]fax.Triaged), errMissing
 }

@@ -68,6 +68,10 @@ type Visit interface {
 	Await(ctx context.Context, seq uint64)
 	LookUpFax(ctx context.Context, id string) (*fax.ReceivedFax, *fax.Job, error)
 	CountInbox(ctx context.Context) (fax.InboxCount, error)
+	TaskFilters(ctx context.Context, waiting bool) (fax.TaskFilters, error)
+	Work(ctx context.Context, list fax.List, id, since string) (fax.Work, error)
+	Act(ctx context.Context, r fax.TaskRequest) error
+	CheckVersion(ctx context.Context, id, version string) error
 	BatchComments(ctx context.Context, id string) (int, error)
 	TriageIn(ctx context.Context, list fax.List, action fax.Action, ids []string) ([]fax.Triaged, error)
 	OfferedIn(ctx context.Context, list fax.List, id string) []fax.Action

@@ -1,0 +1,402 @@
+package desk
+
+import (
+	"bytes"
+	"cmp"
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/cluster/ledger"
+	"github.com/faxmesh/faxmesh/modem/t4"
+	"github.com/faxmesh/faxmesh/modem/tiff"
+	"github.com/faxmesh/faxmesh/test/ground"
+)
+
+// team is a clinic whose people act as in the web client. It adds the account expert, the department lab
+// with the member tech, the fax "both" of both departments, and the ward's fax "batch" of three pages.
+type team struct {
+	ward
+	open  string            // the fax on which people act
+	pages map[string]string // by account: the version of a page that stays open
+}
+
+var teamStaff = []string{"clerk", "other", "doctor", "locum", "expert", "tech", "reader"}
+
+func newTeam(t *testing.T) *team {
+	w := newClinicAt(t, 0)
+	d := w.visits["admin"].desk
+	for _, name := range []string{"expert", "tech"} {
+		_, hash, err := w.ledger.Account("clerk")
+		w.succeed(err)
+		w.must(ledger.AddAccount{Account: fax.Account{Name: name, Rights: fax.Individual}, Hash: hash, Node: "north"})
+		w.visits[name] = d.VisitOf(login(t, d, name))
+	}
+	w.succeed(w.visits["admin"].PutDepartment(t.Context(), "lab", true, fax.DepartmentEdit{Members: []string{"tech"}}))
+	var file bytes.Buffer
+	out := tiff.NewWriter(&file, tiff.Options{})
+	for page := range 3 {
+		w.succeed(out.WritePage(t4.NewBitmap(1728, 10+page), t4.Fine))
+	}
+	w.succeed(out.Close())
+	doc, _, err := w.Put(t.Context(), &file)
+	w.succeed(err)
+	doc.Pages = 3
+	w.must(ledger.Receive{Fax: fax.ReceivedFax{ID: "batch", Node: "north", At: now(), Fax: doc, Departments: []string{"ward"}}})
+	w.must(ledger.Receive{Fax: fax.ReceivedFax{ID: "both", Node: "north", At: now(), Departments: []string{"ward", "lab"}}})
+	return &team{ward: w, open: "ours", pages: map[string]string{}}
+}
+
+func (w *team) work(account string) fax.Work {
+	work, _ := w.visits[account].Work(w.t.Context(), "", w.open, "") // the account may not see the fax
+	return work
+}
+
+// step plays a step such as "clerk send doctor". A plus after the action adds a comment. The steps of
+// ward.play follow the word "cli".
+func (w *team) step(step string) error {
+	time.Sleep(time.Second)
+	words, ctx := strings.Fields(step), w.t.Context()
+	switch words[0] {
+	case "open":
+		w.open = words[1]
+		return nil
+	case "cli":
+		return w.play(w.open, strings.Join(words[1:], " "))
+	case "upgrade":
+		w.must(ledger.FinishUpgrade{At: now(), Level: ledger.Revision8})
+		return nil
+	case "later":
+		time.Sleep(2 * time.Hour)
+		w.must(ledger.EndLeaves{Node: "north", At: now()})
+		return nil
+	}
+	const hour = oneDay / 24
+	who, v := words[0], w.visits[words[0]]
+	verb, comments := strings.CutSuffix(words[1], "+")
+	r := fax.TaskRequest{Fax: w.open, Action: fax.Action(verb), List: fax.ListVisible, Version: cmp.Or(w.pages[who], w.work(who).Version)}
+	if comments {
+		r.Text = "Call her today"
+	}
+	r.Confirm = slices.Contains(words, "anyway")
+	switch verb {
+	case "looks":
+		w.pages[who] = r.Version
+		return nil
+	case "away", "back", "blocked", "prepare", "fails", "stops":
+		return w.play(w.open, step)
+	case "away-soon":
+		return v.SetDeputy(ctx, fax.Deputy{Account: words[2], From: now() + hour, Until: now() + oneDay})
+	case "leaves":
+		return w.visits["admin"].PutDepartment(ctx, "ward", false, fax.DepartmentEdit{Out: []string{who}})
+	case "fax-on":
+		o := fax.Order{ID: fmt.Sprint("on", int64(now())), Number: words[2], Version: r.Version, Duplicate: r.Confirm}
+		_, err := v.Resend(ctx, w.open, o)
+		return err
+	case "faxes", "fax-reply":
+		o := fax.Order{ID: "form", Number: "0305550199", Upload: upload(w.t, v.desk, v.Session(), "PAGE")}
+		if verb == "fax-reply" {
+			o.InReplyTo, o.Version = w.open, r.Version
+		}
+		_, err := v.SubmitTold(ctx, o, nil)
+		return errors.Join(err, v.DiscardDraft(ctx, "form"))
+	case "send":
+		r.Accounts = words[2:]
+	case "send-page":
+		r.Action, r.Accounts, r.Parts = fax.ActionSend, words[2:], []fax.Part{{ID: "part1ofthebatchx", Pages: []int{1}}}
+	case "pass-on":
+		r.Departments = words[2:]
+	case "put-aside":
+		r.Until = now() + hour
+	case "split":
+		r.Parts = []fax.Part{{ID: "part1ofthebatchx", Pages: []int{2}}, {ID: "part2ofthebatchx", Pages: []int{3}}}
+	case "retract":
+		for _, e := range w.work(who).Timeline {
+			if e.Comment != nil {
+				r.Comment = e.Comment.ID
+			}
+		}
+	}
+	return v.Act(ctx, r)
+}
+
+// tell plays the steps of a story. A step that must be refused ends with " !" and the kind of the error.
+func (w *team) tell(story string) {
+	w.t.Helper()
+	for step := range strings.SplitSeq(story, ", ") {
+		w.lists() // so that the index has to follow the change
+		step, refusal, _ := strings.Cut(step, " !")
+		err := w.step(step)
+		if (err != nil) != (refusal != "") || err != nil && fax.KindOf(err).String() != refusal {
+			w.t.Fatalf("%q returns %v, want the refusal %q", step, err, refusal)
+		}
+	}
+}
+
+// lists names those who have the open fax in their inbox, and in parentheses those who have it under Waiting.
+func (w *team) lists() string {
+	var names []string
+	for _, format := range []string{"%s", "(%s)"} {
+		for _, account := range teamStaff {
+			q := fax.Query{ToDo: true, Tasks: true, Details: true, Waiting: format != "%s"}
+			items, _ := w.visits[account].SearchFaxes(w.t.Context(), q) // the account may be blocked
+			if slices.ContainsFunc(items, func(item fax.Item) bool { return item.Place().ID == w.open }) {
+				names = append(names, fmt.Sprintf(format, account))
+			}
+		}
+	}
+	return strings.Join(names, " ")
+}
+
+func TestTeamStories(t *testing.T) {
+	ground.Long(t)
+	const (
+		unclaimed = "clerk other"
+		asked     = "doctor (clerk) (other)"
+		answered  = "clerk send+ doctor, doctor reply+"
+		failed    = "clerk prepare doctor, doctor fax-reply, doctor done, doctor fails"
+	)
+	for _, c := range []struct{ story, want string }{
+		// Questions and answers
+		{"clerk send+ doctor", asked},
+		{answered, unclaimed},
+		{"clerk take, " + answered, unclaimed},
+		{answered + ", other reply+", asked},
+		{answered + ", other take, other reply+", asked},
+		{answered + ", clerk reply+, doctor done", unclaimed},
+		{answered + ", other done", ""},
+		{"clerk send doctor, doctor note+", asked},
+		{"clerk send doctor, doctor note+, doctor done", unclaimed},
+		{"clerk send doctor, doctor done+", unclaimed},
+		{"clerk send+ doctor, doctor done", ""},
+		{"clerk send doctor, doctor done, doctor reply+", unclaimed},
+		{"clerk send other, other reply+, other done !conflict", "clerk (other)"},
+		{"clerk send other, other reply+, other take, other done", ""},
+		{"clerk send other, other reply+, clerk blocked", "other"},
+		{"clerk send doctor, clerk done !conflict, other junk !conflict", asked},
+		{"clerk send doctor, doctor send clerk", unclaimed},
+		{"clerk send doctor, doctor release", unclaimed},
+		{"clerk send other, other junk", unclaimed},
+		{"clerk send doctor, doctor trash", unclaimed},
+		{"clerk send doctor, doctor send expert", "expert (clerk) (other) (doctor)"},
+		{"clerk send doctor, doctor send expert, expert reply+", asked},
+		{"clerk send doctor, doctor send expert, expert reply+, doctor done", unclaimed},
+		{"clerk send doctor, doctor send expert, expert send+ clerk", unclaimed},
+		{"clerk send doctor expert, doctor reply+, expert done", unclaimed},
+		{"clerk send expert doctor, expert reply+, other done", asked},
+		{"open both, tech done", unclaimed},
+		{"open both, tech send doctor, clerk send doctor, doctor reply+", "clerk other tech"},
+		{"open mine, clerk send doctor", "doctor (clerk)"},
+		{"open mine, " + answered, "clerk"},
+		{"open mine, " + answered + ", clerk reply+, doctor done, clerk done", ""},
+		{"open stray, admin take, admin release", "reader"},
+		{"open stray, admin send doctor, doctor reply+, admin reply+", "doctor"},
+		{"open stray, reader done", ""},
+		{"clerk take, clerk pass-on lab", "tech"},
+		{"clerk send doctor, clerk pass-on lab, tech done, doctor reply+", "tech"},
+
+		// Taking
+		{"clerk take", "clerk (other)"},
+		{"clerk take, clerk release", unclaimed},
+		{"clerk take, other take !duplicate, other take anyway", "other (clerk)"},
+		{"clerk send doctor, other take anyway, other done+", ""},
+		{"clerk send doctor, other take anyway, other done, doctor reply+", unclaimed},
+		{"open mine, clerk send doctor, clerk take anyway", "clerk"},
+		{"clerk take, clerk done, other reopen", unclaimed},
+
+		// Two clerks at once
+		{"other looks, clerk send doctor, other send expert !outdated, other note+", asked},
+		{"other looks, clerk note+, other done !outdated", unclaimed},
+		{"other looks, cli clerk comment, other done !outdated", unclaimed},
+		{"other looks, other note+, other take, other done", ""},
+		{"other looks, clerk fax-reply, other done !outdated", unclaimed},
+		{"other looks, clerk done, other fax-reply !outdated", ""},
+		{"open batch, other looks, clerk fax-on 0305550102, other fax-on 0305550102 !outdated", unclaimed},
+		{"open batch, clerk fax-on 0305550102, other fax-on 0305550102 !duplicate, other fax-on 0305550102 anyway", unclaimed},
+		{"open batch, clerk fax-on 0305550102, other fax-on 0305550103", unclaimed},
+		{"open batch, other looks, clerk split, other split !outdated, clerk split !duplicate", ""},
+
+		// Parts
+		{"open batch, clerk take, clerk split, open part2ofthebatchx", "clerk (other)"},
+		{"open batch, clerk send doctor, clerk split", asked},
+		{"open batch, clerk send doctor, clerk split, open part1ofthebatchx", unclaimed},
+		{"open batch, clerk send doctor, doctor split, open part1ofthebatchx, doctor reply+", unclaimed},
+		{"open batch, clerk send-page+ doctor", unclaimed},
+		{"open batch, clerk send-page+ doctor, open part1ofthebatchx", asked},
+
+		// Leavers and deputies
+		{"clerk take, clerk leaves", "other"},
+		{"clerk send doctor, doctor blocked", unclaimed},
+		{"clerk send doctor, clerk blocked, doctor reply+", "other"},
+		{"clerk send doctor expert, expert reply+, clerk take, clerk blocked", "other doctor (other)"},
+		{"clerk send doctor, doctor send expert, doctor blocked, clerk done, expert reply+", unclaimed},
+		{"clerk send doctor, doctor away-soon locum", asked},
+		{"clerk send doctor, doctor away-soon locum, later", "doctor locum (clerk) (other)"},
+		{"clerk send doctor, doctor away-soon locum, later, locum done", ""},
+		{"clerk send doctor, doctor away locum, locum send expert, expert reply+, locum done", unclaimed},
+		{"clerk send doctor, doctor away locum, locum reply+, other reply+, doctor back", asked},
+		{"clerk send locum, locum release, clerk send doctor, doctor away locum", "doctor locum (clerk) (other)"},
+		{"clerk send doctor, doctor send expert, doctor away locum", "expert (clerk) (other) (doctor) (locum)"},
+		{"clerk send doctor, doctor away locum, locum away expert", unclaimed},
+		{"clerk send doctor, doctor away locum, locum away expert, other take, locum back", "other (clerk)"},
+
+		// Outgoing faxes
+		{"clerk faxes, open form, other note+ !not-found", ""},
+		{"clerk faxes, open form, later", unclaimed},
+		{"clerk faxes, clerk fails, open form", unclaimed},
+		{"clerk faxes, clerk fails, open form, other take, clerk done !conflict", "other (clerk)"},
+		{"clerk faxes, clerk fails, open form, other take, other leaves", "clerk"},
+		{"clerk faxes, clerk fails, open form, other done, other undo", unclaimed},
+		{"clerk faxes, clerk fails, open form, other put-aside", "(clerk) (other)"},
+		{"doctor faxes, doctor fails, open form, doctor away locum", "doctor locum"},
+		{"clerk prepare doctor, doctor done", unclaimed},
+		{"clerk prepare doctor, doctor done, other done", ""},
+		{"clerk prepare doctor, doctor fax-reply, doctor done", ""},
+		{"clerk prepare doctor, doctor fax-reply, doctor done, doctor stops", asked},
+		{"clerk prepare doctor, doctor note+, doctor fax-reply, doctor done, doctor stops", asked},
+		{failed, unclaimed},
+		{failed + ", open form, other fax-on 0305550102", "doctor"},
+		{failed + ", other done, open form", ""},
+		{failed + ", open form, other done, open ours", ""},
+		{"clerk take, clerk fax-reply, clerk fails", unclaimed},
+
+		// Putting aside, withdrawing and undoing
+		{"clerk put-aside+", "(clerk) (other)"},
+		{"clerk put-aside, later", unclaimed},
+		{"clerk put-aside, other note+", unclaimed},
+		{"clerk put-aside, cli other comment", unclaimed},
+		{"clerk take, clerk put-aside, clerk resume", "clerk (other)"},
+		{answered + ", other done, doctor retract", unclaimed},
+		{answered + ", clerk retract !conflict", unclaimed},
+		{answered + ", clerk reply+, doctor done, other done, clerk retract", asked},
+		{"clerk note+, clerk done, clerk retract", ""},
+		{"clerk take, clerk send+ doctor, clerk undo, doctor note+ !not-found", "clerk (other)"},
+		{"clerk take, clerk release, clerk undo", "clerk (other)"},
+		{"clerk prepare doctor, clerk undo", unclaimed},
+		{answered + ", doctor undo, doctor done", ""},
+		{"clerk done, other undo !conflict, later, clerk undo !conflict", ""},
+		{"open batch, clerk split, clerk undo", unclaimed},
+		{"open batch, clerk split, clerk undo, open part1ofthebatchx", ""},
+		{"open batch, clerk split, open part1ofthebatchx, other take, open batch, clerk undo !conflict", ""},
+
+		// Beside the released commands
+		{"cli clerk take, cli clerk hand doctor, doctor reply+", unclaimed},
+		{"cli clerk take, clerk done", ""},
+		{"clerk send doctor, cli doctor comment, cli doctor done", unclaimed},
+		{"clerk send doctor, cli doctor comment, cli doctor done, other done", ""},
+		{"clerk send doctor, cli doctor done", ""},
+		{"clerk send doctor, cli clerk recall", unclaimed},
+	} {
+		t.Run(c.story, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				w := newTeam(t)
+				w.tell("upgrade, " + c.story)
+				if got := w.lists(); got != c.want {
+					t.Errorf("%s is listed for %q, want %q; its tasks are %+v", w.open, got, c.want, w.work("admin").Tasks)
+				}
+			})
+		})
+	}
+}
+
+func TestUpgradeWidensNobodysSight(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := newTeam(t)
+		w.tell("cli clerk hand doctor, doctor away-soon locum, clerk faxes, upgrade, later, clerk fails, locum note+ !not-found")
+		if got, want := w.lists(), "doctor (clerk) (other)"; got != want {
+			t.Errorf("the open handover is listed for %q, want %q", got, want)
+		}
+		w.tell("open form, other note+ !not-found, clerk note+")
+	})
+}
+
+func TestWorkShowsWhatHasChanged(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := newTeam(t)
+		w.tell("upgrade, other note+, other retract, clerk send+ doctor, other looks, doctor reply+")
+		work, err := w.visits["other"].Work(t.Context(), "", "ours", w.pages["other"])
+		w.succeed(err)
+		var got []string
+		for _, e := range work.Timeline {
+			got = append(got, fmt.Sprintf("%s %s %v %q %t", e.By, e.Action, e.To, cmp.Or(e.Comment, &fax.Comment{}).Text, e.New))
+		}
+		want := []string{
+			`other note [] "(withdrawn)" false`,
+			`other retract [] "" false`,
+			`Clerk send [doctor] "Call her today" false`,
+			`doctor reply [@ward] "Call her today" true`,
+		}
+		if !slices.Equal(got, want) {
+			t.Errorf("the timeline is %q, want %q", got, want)
+		}
+		if len(work.Tasks) != 1 || work.Tasks[0].For != "Clerk" || work.Tasks[0].Holder != "" || work.ReplyTo != "doctor" {
+			t.Errorf("the tasks are %+v and a reply goes to %q, want an unclaimed one for clerk from doctor", work.Tasks, work.ReplyTo)
+		}
+	})
+}
+
+func TestUrgentFaxesComeFirstOnlyOnRequest(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := newTeam(t)
+		w.tell("upgrade, clerk urgent")
+		for tasks, want := range map[bool]string{true: "ours both batch", false: "both batch ours"} {
+			var got []string
+			q := fax.Query{ToDo: true, Tasks: tasks, Details: true, Limit: 1}
+			for range 5 {
+				page, err := w.visits["other"].SearchFaxes(t.Context(), q)
+				w.succeed(err)
+				for _, item := range page {
+					got, q.After = append(got, item.Received.ID), item.Place()
+				}
+			}
+			if strings.Join(got, " ") != want {
+				t.Errorf("with Tasks = %t the pages have %q, want %q", tasks, got, want)
+			}
+		}
+	})
+}
+
+// Whatever the commands of both releases do, a fax leaves the last inbox only by an action that is meant
+// to end work, and everybody who has it in the inbox can act on it.
+func TestNoMoveLosesATask(t *testing.T) {
+	verbs := strings.Split("send,send+,send,reply+,reply+,note+,take,take,release,done,done+,retract,undo,reopen,trash,away,back", ",")
+	for seed := range uint64(ground.Size(1, 8)) {
+		synctest.Test(t, func(t *testing.T) {
+			w, random := newTeam(t), rand.New(rand.NewPCG(seed, 8))
+			pick := func(from ...string) string { return from[random.IntN(len(from))] }
+			story := []string{"upgrade", "open " + pick("ours", "both", "mine")}
+			w.tell(strings.Join(story, ", "))
+			for range 120 {
+				verb, object, before := pick(verbs...), pick(teamStaff[:6]...), w.lists()
+				if verb == "take" {
+					object = "anyway"
+				}
+				step := pick(teamStaff[:6]...) + " " + verb + " " + object
+				if random.IntN(5) == 0 {
+					verb = pick("hand", "comment", "take", "done")
+					step = "cli " + pick(teamStaff[:6]...) + " " + verb + " " + object
+				}
+				if w.step(step) != nil { // many steps are refused
+					continue
+				}
+				story = append(story, step)
+				after, ends := w.lists(), strings.Contains("done+ undo trash back", verb)
+				if strings.HasPrefix(after, "(") || after == "" && before != "" && !ends {
+					t.Fatalf("after %q the fax is listed for %q, want an inbox", strings.Join(story, ", "), after)
+				}
+				inboxes, _, _ := strings.Cut(after, "(")
+				for account := range strings.FieldsSeq(inboxes) {
+					if !w.work(account).Can(fax.ActionDone) {
+						t.Fatalf("after %q, %s has the fax and cannot finish it: %+v", strings.Join(story, ", "), account, w.work(account).Tasks)
+					}
+				}
+			}
+		})
+	}
+}

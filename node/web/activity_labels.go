@@ -79,7 +79,7 @@ var actionLabels = map[string]string{
 	"store-cleaned":       msg("Unknown objects deleted#history"),
 	"activate":            msg("Cluster activated"),
 	"deactivate":          msg("Cluster made inactive"),
-	"mark-arrived":        msg("Marked as arrived"),
+	"mark-arrived":        msg("Marked as sent"),
 	"store-claimed":       msg("Object storage taken into use#history"),
 	"documents-given-up":  msg("Lost documents given up#history"),
 	"documents-removed":   msg("Documents removed#history"),

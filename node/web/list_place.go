@@ -25,7 +25,7 @@ var listKinds = []listKind{
 	{toDoPath, inboxEntry, "", "", "", "done assign"},
 	{"outgoing", sentEntry, "", "", "", ""},
 	{"pending", sentEntry, msg("Pending"), fax.Pending, "open", ""},
-	{"sent", sentEntry, msg("Arrived#filter"), fax.Sent, "open", "done"},
+	{"sent", sentEntry, msg("Sent"), fax.Sent, "open", "done"},
 	{"failed", sentEntry, msg("Failed"), fax.Failed, "open", "done"},
 	{"awaiting", sentEntry, msg("Unanswered"), fax.Sent, "open", "done"},
 	allFaxes,

@@ -21,7 +21,7 @@ type menuEntry struct {
 // The places that list faxes. Every other list is a filter of one of them.
 var (
 	inboxEntry = menuEntry{Name: msg("Inbox"), Address: "/" + toDoPath, Sign: "in", Tab: true}
-	sentEntry  = menuEntry{Name: msg("Sent"), Address: "/outgoing", Sign: "out", Tab: true}
+	sentEntry  = menuEntry{Name: msg("Outgoing#place"), Address: "/outgoing", Sign: "out", Tab: true}
 	allEntry   = menuEntry{Name: msg("All faxes"), Address: "/all/faxes", Sign: "list", Tab: true}
 )
 

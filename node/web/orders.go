@@ -49,7 +49,7 @@ func orderBadge(j fax.Job, l *locale.Locale) badge {
 	b := badge{Sign: "clock", Text: l.T("%d of %d sent", t.Sent+t.Resolved, j.Order.Of), More: l.Sentence(j.Waits)}
 	b.Head = l.T("Sent: %d. Failed: %d. Stopped: %d. Waiting: %d.", t.Sent, t.Failed, t.Cancelled, t.Waiting)
 	if t.Resolved > 0 {
-		b.More = l.Join(l.T("Arrived after resending: %d.", t.Resolved), b.More)
+		b.More = l.Join(l.T("Sent after a failure: %d.", t.Resolved), b.More)
 	}
 	switch {
 	case j.State == fax.Held:

@@ -71,7 +71,7 @@ func TestClerksPages(t *testing.T) {
 }
 
 func TestOrderNotification(t *testing.T) {
-	for n, want := range map[int]string{1: "Your fax has arrived.", 3: "Your fax to 3 recipients has arrived."} {
+	for n, want := range map[int]string{1: "Your fax was sent.", 3: "Your fax to 3 recipients was sent."} {
 		if got := notificationText(fax.Event{Kind: fax.EventSent, Of: n, Number: fax.Numbers(n)}, english(time.Now())); got != want {
 			t.Errorf("got %q, want %q", got, want)
 		}

@@ -82,7 +82,7 @@ func (r *request) describeReply(reply fax.Reply) (n replyNote) {
 		}
 		return n
 	case fax.Done:
-		n.Colour, n.Sign, result = "good", "done", r.T("arrived#reply")
+		n.Colour, n.Sign, result = "good", "done", r.T("sent#reply")
 	case fax.Undone:
 		n.Colour, n.Sign, result = "bad", "alarm", r.T("failed#reply")
 	case fax.Cancelled:

@@ -64,7 +64,7 @@ func TestMutedEvents(t *testing.T) {
 	s := &stream{locale: english(time.Now()), w: w, muted: func(k fax.EventKind) bool { return k == fax.EventSent }}
 	s.event(fax.Event{Seq: 1, Kind: fax.EventSent, Fax: "j1"})
 	s.event(fax.Event{Seq: 2, Kind: fax.EventFailed, Fax: "j2"})
-	if got := w.Body.String(); strings.Contains(got, "has arrived") || !strings.Contains(got, `"fax":"j1"`) || !strings.Contains(got, "was not sent") {
+	if got := w.Body.String(); strings.Contains(got, "was sent") || !strings.Contains(got, `"fax":"j1"`) || !strings.Contains(got, "was not sent") {
 		t.Errorf("said %s", got)
 	}
 }

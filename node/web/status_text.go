@@ -32,7 +32,7 @@ func jobBadge(j fax.Job, l *locale.Locale) badge {
 	}
 	switch {
 	case r.State == fax.Done:
-		b = badge{Colour: "good", Sign: "done", Text: l.T("Sent again, arrived"), Head: l.T("Sent again to %s and delivered.", l.InlinePhone(r.Number)), More: l.T("First attempt: %s.", b.Text)}
+		b = badge{Colour: "good", Sign: "done", Text: l.T("Sent at a later attempt"), Head: l.T("Sent to %s at a later attempt.", l.InlinePhone(r.Number)), More: l.T("First attempt: %s.", b.Text)}
 	case r.Active():
 		b = badge{Sign: "clock", Text: l.T("Being sent again"), Head: l.T("Being sent again to %s.", l.InlinePhone(r.Number)), More: l.T("First attempt: %s.", b.Text)}
 	default:
@@ -150,9 +150,9 @@ func sentBadge(j fax.Job, l *locale.Locale) badge {
 		b.More = l.T("The receiving machine confirmed all %d pages.", n)
 	}
 	if j.ReceivedAs != "" {
-		b.Head, b.More = l.T("Delivered %s.", l.Time(at.Time())), l.T("No call was needed: the number belongs to this fax system.")
+		b.More = l.T("No call was needed: the number belongs to this fax system.")
 	} else if j.ReasonCode.Is(fax.MarkedArrived) {
-		b.Head, b.More = l.Stop(l.T("Marked as arrived")), l.Message(j.ReasonCode, j.Reason)
+		b.Head, b.More = l.Stop(l.T("Marked as sent")), l.Message(j.ReasonCode, j.Reason)
 	} else if j.Imported != "" {
 		b.More = l.Join(l.T("Imported from another fax server."), l.Message(j.ReasonCode, j.Reason))
 	}
@@ -296,7 +296,7 @@ func senderOf(f fax.ReceivedFax, l *locale.Locale) string {
 // withoutNumber holds the notifications for events that lack the remote number.
 var withoutNumber = map[fax.EventKind]string{
 	fax.EventReceived: msg("Fax received from an unknown number."),
-	fax.EventSent:     msg("Your fax has arrived."),
+	fax.EventSent:     msg("Your fax was sent."),
 	fax.EventFailed:   msg("Your fax was not sent."),
 }
 
@@ -329,7 +329,7 @@ func notificationText(e fax.Event, l *locale.Locale) string {
 	case fax.EventHanded:
 		return l.T("A colleague has handed you a draft. See your inbox.")
 	case fax.EventSent:
-		return l.T("Your fax to %s has arrived.", to)
+		return l.T("Your fax to %s was sent.", to)
 	case fax.EventFailed:
 		return l.T("Your fax to %s was not sent.", to)
 	case fax.EventComment:

@@ -24,7 +24,7 @@ func TestStatusText(t *testing.T) {
 		text, head, button string
 	}{
 		{fax.Job{State: fax.Done, Fax: five, Last: ended(0, 10, 58)}, "Sent", "Sent today at 10:58.", ""},
-		{fax.Job{State: fax.Done, Fax: five, Last: ended(0, 10, 58), ReceivedAs: "r"}, "Sent", "Delivered today at 10:58.", ""},
+		{fax.Job{State: fax.Done, Fax: five, Last: ended(0, 10, 58), ReceivedAs: "r"}, "Sent", "Sent today at 10:58.", ""},
 		{fax.Job{State: fax.Queued, Fax: five}, "Waiting for a free line", "Waiting for a free line.", ""},
 		{fax.Job{State: fax.Queued, Fax: five, NotBefore: at(8, 0) + 24*3600*1000}, "Will be sent tomorrow at 08:00", "Will be sent tomorrow at 08:00.", ""},
 		{fax.Job{State: fax.Queued, Fax: five, Last: ended(status.Busy, 11, 14), NotBefore: at(11, 22)},

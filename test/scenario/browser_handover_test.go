@@ -177,7 +177,7 @@ func TestBrowserHandsOver(t *testing.T) {
 		return fmt.Sprint(signed)
 	})
 	clerk.open("/all/faxes/" + forms[0].ID)
-	w.awaitScript(clerk, rowNotes+`.endsWith("Faxed back by Dr Berg: arrived|Faxed back by Dr Berg: arrived|Dr Berg prepared a reply for you")`, "true")
-	w.awaitScript(clerk, `document.querySelector(".notes .reply a").textContent`, "Faxed back by Dr Berg: arrived")
+	w.awaitScript(clerk, rowNotes+`.endsWith("Faxed back by Dr Berg: sent|Faxed back by Dr Berg: sent|Dr Berg prepared a reply for you")`, "true")
+	w.awaitScript(clerk, `document.querySelector(".notes .reply a").textContent`, "Faxed back by Dr Berg: sent")
 	look(clerk, "faxed-back")
 }

@@ -116,24 +116,35 @@ func previewPrefix(key TextKey) string {
 
 // Preview returns the result of Text.Preview for an indexed text, or else "". x may be nil.
 func (x *TextIndex) Preview(key TextKey) string {
+	preview, _ := x.Describe(key)
+	return preview
+}
+
+// Describe is like Preview, and also returns the caption. A text that release 0.7 has indexed has none.
+func (x *TextIndex) Describe(key TextKey) (preview string, caption Caption) {
 	if x == nil {
-		return ""
+		return "", caption
 	}
 	x.load()
 	x.mu.RLock()
 	defer x.mu.RUnlock()
 	n, ok := x.ordinals[key]
 	if !ok {
-		return ""
+		return "", caption
 	}
 	c, err := x.homes[n].openCursor()
 	if err != nil {
-		return "" // a damaged file is indexed again
+		return "", caption // a damaged file is indexed again
 	}
 	defer c.file.Close()
 	c.seek(previewPrefix(key))
-	if preview, ok := strings.CutPrefix(string(c.term), previewPrefix(key)); ok {
-		return preview
+	preview, ok = strings.CutPrefix(string(c.term), previewPrefix(key))
+	if !ok {
+		return "", caption
 	}
-	return ""
+	c.next()
+	if both, ok := strings.CutPrefix(string(c.term), captionPrefix(key)); ok {
+		caption.Heading, caption.Person, _ = strings.Cut(both, "\n")
+	}
+	return preview, caption
 }

@@ -147,6 +147,9 @@ func (x *TextIndex) AddTexts(texts map[TextKey]Text) error {
 	postings := map[string]*[]uint32{}
 	for i, key := range keys {
 		postings[previewPrefix(key)+texts[key].Preview()] = &[]uint32{uint32(i)}
+		if c := texts[key].Caption(); c.Heading != "" {
+			postings[captionPrefix(key)+c.Heading+"\n"+c.Person] = &[]uint32{uint32(i)}
+		}
 		eachTerm(texts[key].Words(), func(term []byte, _ []int) {
 			if list := postings[string(term)]; list == nil {
 				postings[string(term)] = &[]uint32{uint32(i)}

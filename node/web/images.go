@@ -21,7 +21,7 @@ import (
 	"github.com/faxmesh/faxmesh/node/imaging"
 )
 
-// Sizes in pixels of page thumbnails and of the letterhead images in lists. They exceed the
+// Sizes in pixels of page thumbnails and of letterhead images. They exceed the
 // displayed size, for high-density screens.
 const (
 	smallWidth, smallHeight = 272, 400

@@ -12,28 +12,28 @@ import (
 
 // row is a fax or a draft in a list.
 type row struct {
-	ID, Name       string // for a draft, ID is that of the fax of which it is a copy, if any
-	Pane           string // URL of the fax beside the list
-	Draft, Address string // ID and URL of a draft
-	Given          bool   // the draft is with a colleague
-	Title          string
-	Preview        string // words from the first page of a received fax without a title
-	Number         string // of the sender or recipient
-	shownNumber    string // formatted
-	At             fax.Millis
-	Time           string
-	More, Said     string
-	Labels         []string
-	Snippet        *fax.Snippet // a search hit
-	New, Chosen    bool
-	State          badge
-	Sent, Pages    int    // progress while sending
-	Direction      string // marks an outgoing fax among received ones
-	Selectable     bool
-	Degrees        int    // rotation of the first page
-	order          string // ID of the large order to which a pending fax belongs
-	ascending      bool   // the list begins with the oldest fax
-	nearRank       int    // position among the near matches, from 1; 0 for other rows
+	ID, Name        string // for a draft, ID is that of the fax of which it is a copy, if any
+	Pane            string // URL of the fax beside the list
+	Draft, Address  string // ID and URL of a draft
+	Given           bool   // the draft is with a colleague
+	Title           string
+	Preview         string // words from the first page of a received fax without a title
+	Heading, Person string // shown instead of Preview; see fax.Snippet
+	Number          string // of the sender or recipient
+	shownNumber     string // formatted
+	At              fax.Millis
+	Time            string
+	More, Said      string
+	Labels          []string
+	Snippet         *fax.Snippet // a search hit
+	New, Chosen     bool
+	State           badge
+	Sent, Pages     int    // progress while sending
+	Direction       string // marks an outgoing fax among received ones
+	Selectable      bool
+	order           string // ID of the large order to which a pending fax belongs
+	ascending       bool   // the list begins with the oldest fax
+	nearRank        int    // position among the near matches, from 1; 0 for other rows
 }
 
 // Subject returns the first line of the row.
@@ -115,7 +115,7 @@ func (r *request) itemRow(item fax.Item, q fax.Query) (x row) {
 	if snippet != nil && snippet.Match != "" {
 		x.Snippet = snippet
 	} else if snippet != nil && item.Received != nil && x.Title == "" {
-		x.Preview = snippet.Before + snippet.After
+		x.Preview, x.Heading, x.Person = snippet.Before+snippet.After, snippet.Heading, snippet.Person
 	}
 
 	// The third line has room for one of these: a problem, a colleague's answer, a reply, the holder, a comment.
@@ -147,7 +147,6 @@ func (r *request) receivedRow(f fax.ReceivedFax) row {
 		Name:        senderOf(f, r.Locale),
 		More:        r.T("%d page|%d pages", f.Fax.Pages),
 		New:         f.Unseen,
-		Degrees:     f.Rotation.Of(1),
 		Labels:      f.Labels,
 		Selectable:  true,
 	}

@@ -46,8 +46,8 @@ func readingAndSnippet(item fax.Item) (*fax.Document, **fax.Snippet) {
 func AddPreviews(index *search.TextIndex, items []fax.Item) {
 	for _, item := range items {
 		if reading, snippet := readingAndSnippet(item); reading != nil && *snippet == nil {
-			if line := index.Preview(search.TextKeyOf(reading.Hash)); line != "" {
-				*snippet = &fax.Snippet{Before: line}
+			if line, caption := index.Describe(search.TextKeyOf(reading.Hash)); line != "" {
+				*snippet = &fax.Snippet{Before: line, Heading: caption.Heading, Person: caption.Person}
 			}
 		}
 	}

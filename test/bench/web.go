@@ -36,6 +36,7 @@ type webBench struct {
 	faxes, inbox, browsers, requests int
 	chromium                         string
 	tenth                            drawerCost // with a tenth of the faxes
+	inboxMedian                      float64    // milliseconds
 	out                              io.Writer
 }
 
@@ -48,6 +49,7 @@ func measureWeb(args []string, out io.Writer) (bars []bar, err error) {
 	flags.IntVar(&b.browsers, "browsers", 200, "browsers listening for events")
 	flags.IntVar(&b.requests, "requests", 300, "requests of each kind")
 	program := flags.String("program", "", "faxmeshd binary to measure (default: build it)")
+	previous := flags.String("previous", "", "faxmeshd binary of the previous release, to compare with")
 	if err := flags.Parse(args); err != nil {
 		return nil, err
 	}
@@ -68,9 +70,24 @@ func measureWeb(args []string, out io.Writer) (bars []bar, err error) {
 			return nil, err
 		}
 	}
+	var before []bar
+	if *previous != "" {
+		fmt.Fprintln(out, "measuring the previous release first")
+		if before, err = b.measure(dir, *previous); err != nil {
+			return nil, fmt.Errorf("previous release: %w", err)
+		}
+	}
+	bars, err = b.measure(dir, *program, b.waitingPages)
+	return append(bars, relativeTo(before, bars)...), err
+}
+
+type webPart func(context.Context) ([]bar, error)
+
+// measure runs the parts that every release supports, and then the extra ones, on a new node of program.
+func (b *webBench) measure(dir, program string, extra ...webPart) (bars []bar, err error) {
 	ctx := context.Background()
 	small := &webBench{faxes: b.faxes / 10, inbox: b.inbox / 10, requests: b.requests, out: out}
-	if err := small.open(ctx, dir, *program); err != nil {
+	if err := small.open(ctx, dir, program); err != nil {
 		return nil, err
 	}
 	b.tenth, err = small.measureDrawer(ctx)
@@ -78,11 +95,11 @@ func measureWeb(args []string, out io.Writer) (bars []bar, err error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := b.open(ctx, dir, *program); err != nil {
+	if err := b.open(ctx, dir, program); err != nil {
 		return nil, err
 	}
 	defer b.close()
-	for _, part := range []func(context.Context) ([]bar, error){b.drawers, b.inboxPages, b.pictures, b.clerks, b.tab} {
+	for _, part := range append([]webPart{b.drawers, b.inboxPages, b.pictures, b.clerks, b.tab}, extra...) {
 		more, err := part(ctx)
 		if err != nil {
 			return bars, err

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"regexp"
+	"slices"
 	"strconv"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
@@ -96,8 +97,42 @@ func (b *webBench) inboxPages(context.Context) (bars []bar, err error) {
 		if err != nil {
 			return nil, err
 		}
+		b.inboxMedian = took.median
 		name := fmt.Sprintf("ms for an inbox of %d faxes, %s first", b.inbox, order.name)
 		bars = append(bars, info(name+", median", took.median), atMost(name+", p99", took.p99, maxPage))
 	}
 	return bars, nil
+}
+
+// waitingPages has a clerk take all faxes of the inbox, and measures the Waiting list of a colleague.
+func (b *webBench) waitingPages(ctx context.Context) ([]bar, error) {
+	holder, err := b.loginAs(ctx, 0, clerk(0))
+	if err != nil {
+		return nil, err
+	}
+	defer holder.Close()
+	var ids []string
+	for i := range b.inbox {
+		ids = append(ids, recordID(received(receivedBefore(b.faxes)-b.inbox+i)))
+	}
+	for batch := range slices.Chunk(ids, fax.MaxTriage) {
+		results, err := holder.Triage(ctx, fax.ActionTake, batch)
+		if err != nil {
+			return nil, err
+		}
+		if i := slices.IndexFunc(results, func(r fax.Triaged) bool { return !r.Changed }); i >= 0 {
+			return nil, fmt.Errorf("fax %s was not taken: %s", results[i].ID, results[i].Refused)
+		}
+	}
+	c, err := b.signIn("admin")
+	if err != nil {
+		return nil, err
+	}
+	took, err := b.timed(c, ids[0], func(int) string { return "/waiting?oldest=1" })
+	name := fmt.Sprintf("ms for Waiting with %d faxes", b.inbox)
+	return []bar{
+		info(name+", median", took.median),
+		atMost("that relative to the inbox", took.median/b.inboxMedian, maxSlowdown),
+		atMost(name+", p99", took.p99, maxPage),
+	}, err
 }

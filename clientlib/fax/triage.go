@@ -116,6 +116,8 @@ type Query struct {
 	Holder string `msgpack:"-"`
 	// Before, unless 0, selects the faxes whose Turn.At is earlier.
 	Before Millis `msgpack:"-"`
+	// AfterUrgent is set, with Tasks, if After is the place of an urgent fax.
+	AfterUrgent bool `msgpack:"-"`
 	// Outgoing omits the received faxes.
 	Outgoing bool `msgpack:"-"`
 	// Details sets Item.Details.

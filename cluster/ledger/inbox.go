@@ -7,7 +7,6 @@ import (
 	"slices"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
-	"github.com/faxmesh/faxmesh/cluster/search"
 )
 
 // Inbox describes the inbox of an account: the faxes that are the turn of the cabinets which it sees.
@@ -26,12 +25,16 @@ type WaitingDraft struct {
 	Fax   string // ID of the received fax under which the draft is listed, if any; the account must see it
 }
 
-// openInbox is the content of an Inbox.
+// openInbox is an Inbox whose lists are selected.
 type openInbox struct {
-	viewer  string // owner.prefix of the account
-	lists   []inboxList
-	entries []*inboxEntry
-	replies map[string]*fax.Draft // by the ref of their original: the drafts that follow its tasks
+	Inbox
+	query         fax.Query
+	viewer        string // owner.prefix of the account
+	lists         []inboxList
+	drafts        []*inboxEntry
+	drafted       map[string]bool // their refs
+	dormantBefore fax.Millis
+	replies       map[string]*fax.Draft // by the ref of their original: the drafts that follow its tasks
 }
 
 func (b *openInbox) unseen(e *inboxEntry) bool {
@@ -75,135 +78,103 @@ func (b *openInbox) open(d *delta, in Inbox, waiting bool) (drafts []*inboxEntry
 	return drafts, err
 }
 
-// readInbox returns one entry for each fax or draft in an inbox, in no particular order. It applies q.Tasks,
-// q.Waiting and q.Holder.
-func (l *Ledger) readInbox(ctx context.Context, in Inbox, q fax.Query) (b openInbox, err error) {
-	var drafts []*inboxEntry
-	var dormantBefore fax.Millis
-	err = l.view(func(st state) (err error) {
+func (l *Ledger) openInbox(in Inbox, q fax.Query) (*openInbox, error) {
+	b := &openInbox{Inbox: in, query: q, drafted: map[string]bool{}}
+	return b, l.view(func(st state) (err error) {
 		d := newDelta(st, 0)
-		dormantBefore = d.dormantBefore(in.Now)
-		drafts, err = b.open(d, in, q.Waiting)
+		b.dormantBefore = d.dormantBefore(in.Now)
+		b.drafts, err = b.open(d, in, q.Waiting)
+		if q.Waiting {
+			b.drafts = nil
+		}
+		for _, e := range b.drafts {
+			b.drafted[e.ref] = true
+		}
 		return cmp.Or(err, d.fault)
 	})
-	if err != nil {
-		return b, err
-	}
-	entries, err := l.entriesIn(ctx, b.lists, dormantBefore, q.Tasks)
-	if q.Waiting {
-		drafts = nil
-	}
-	drafted := map[string]bool{}
-	for _, e := range drafts {
-		drafted[e.ref] = true
-	}
-	entries = slices.DeleteFunc(entries, func(e *inboxEntry) bool {
-		early := e.turn.Reason == fax.TurnLate && e.turn.At >= in.Now && !e.aside
-		waits := e.list.section == waitingSection || e.aside && e.turn.At > in.Now || e.answerer == b.viewer
-		own := e.list.section == waitingSection && len(e.holders) == 1 && e.holders[0] == in.Account
-		return drafted[e.ref] || early || own || waits != q.Waiting || q.Holder != "" && !fax.Names(e.holders, q.Holder)
-	})
-	entries = append(entries, drafts...)
-	newest := map[string]*inboxEntry{}
-	for _, e := range entries {
-		if e.group != "" && (newest[e.group] == nil || compareEntries(e, newest[e.group]) > 0) {
-			newest[e.group] = e
-		}
-	}
-	b.entries = slices.DeleteFunc(entries, func(e *inboxEntry) bool { return e.group != "" && newest[e.group] != e })
-	return b, err
 }
 
 // CountInbox returns the size of an inbox. After the first call it reads only the faxes that have changed.
-func (l *Ledger) CountInbox(ctx context.Context, in Inbox) (fax.InboxCount, error) {
-	b, err := l.readInbox(ctx, in, fax.Query{Tasks: true})
-	n := fax.InboxCount{Total: len(b.entries)}
-	for _, e := range b.entries {
+func (l *Ledger) CountInbox(ctx context.Context, in Inbox) (n fax.InboxCount, err error) {
+	b, err := l.openInbox(in, fax.Query{Tasks: true})
+	if err != nil {
+		return n, err
+	}
+	err = l.walkInbox(ctx, b, func(e *inboxEntry) {
+		n.Total++
 		if b.unseen(e) {
 			n.Unseen++
 		}
-	}
+	})
 	return n, err
+}
+
+// InboxVersion returns a number that changes with an inbox or its Waiting list, also if a task merely becomes
+// due. It ignores drafts, and is valid only at this node. Its cost does not depend on the size of the lists.
+func (l *Ledger) InboxVersion(ctx context.Context, in Inbox) (uint64, error) {
+	b, err := l.openInbox(in, fax.Query{Waiting: true})
+	if err != nil {
+		return 0, err
+	}
+	var edited, notDue uint64
+	err = l.withIndex(ctx, b.lists, b.dormantBefore, func(x *inboxIndex) {
+		for _, list := range b.lists {
+			due, _ := slices.BinarySearchFunc(x.lists[list], &inboxEntry{place: fax.Place{At: in.Now}}, compareEntries)
+			edited, notDue = max(edited, x.edited[list]), notDue+uint64(len(x.lists[list])-due)
+		}
+	})
+	return edited<<24 + notDue, err
 }
 
 // TaskFilters returns the holders and the labels that occur in an inbox, or in its Waiting list.
 func (l *Ledger) TaskFilters(ctx context.Context, in Inbox, waiting bool) (fax.TaskFilters, error) {
-	b, err := l.readInbox(ctx, in, fax.Query{Tasks: true, Waiting: waiting})
+	b, err := l.openInbox(in, fax.Query{Tasks: true, Waiting: waiting})
+	if err != nil {
+		return fax.TaskFilters{}, err
+	}
 	holders, labels := map[string]bool{}, map[string]bool{}
-	for _, e := range b.entries {
+	err = l.walkInbox(ctx, b, func(e *inboxEntry) {
 		for _, name := range e.holders {
 			holders[name] = true
 		}
 		for _, label := range e.labels {
 			labels[label] = true
 		}
-	}
+	})
 	return fax.TaskFilters{Holders: slices.Sorted(maps.Keys(holders)), Labels: slices.Sorted(maps.Keys(labels))}, err
 }
 
 // ListInbox returns a page of an inbox. It applies the fields of q that fax.Query.ToDo allows, except Label and Owner.
 func (l *Ledger) ListInbox(ctx context.Context, in Inbox, q fax.Query) (items []fax.Item, err error) {
-	b, err := l.readInbox(ctx, in, q)
+	b, err := l.openInbox(in, q)
 	if err != nil {
 		return nil, err
 	}
-	err = l.view(func(st state) (err error) {
-		var department owner
-		if q.Department != "" {
-			department, err = departmentIn(st, q.Department)
+	if q.After != nil && !q.Oldest && !q.Details { // release 0.6 has neither option
+		if err := l.moveCursor(ctx, b); err != nil {
+			return nil, err
 		}
-		a := newDelta(st, 0).attendance()
-		if q.After != nil && !q.Oldest && !q.Details { // release 0.6 has neither option
-			q.After = new(b.turnCursor(a.d, *q.After))
-		}
-		for _, e := range b.selected(a.d, q, department.Born) {
-			if item, ok := b.item(a, e); ok {
-				items = append(items, item)
-			}
-			if len(items) == listLimit(q.Limit) {
-				break
-			}
-		}
-		return cmp.Or(err, a.d.fault)
-	})
-	return items, err
-}
-
-// selected returns the entries that q selects, in its order. department is the creation index of q.Department.
-func (b *openInbox) selected(d *delta, q fax.Query, department uint64) []*inboxEntry {
-	direction, unassigned := -1, inboxList{owner{}.prefix(), refReceived, dueSection}
-	if q.Oldest {
-		direction = 1
 	}
-	rank := func(urgent bool) int {
-		if urgent && q.Tasks {
-			return 0
+	for limit := listLimit(q.Limit); len(items) < limit; { // repeats if a fax has left in the meantime
+		wanted := limit - len(items)
+		entries, err := l.nextEntries(ctx, b, wanted)
+		if err != nil {
+			return nil, err
 		}
-		return 1
+		err = inspect(l.view, func(d *delta) {
+			a := d.attendance()
+			for _, e := range entries {
+				b.query.After, b.query.AfterUrgent = &e.place, e.urgent
+				if item, ok := b.item(a, e); ok {
+					items = append(items, item)
+				}
+			}
+		})
+		if err != nil || len(entries) < wanted {
+			return items, err
+		}
 	}
-	cursorRank := rank(q.After != nil && d.isUrgent(q.After.ID))
-	entries := slices.DeleteFunc(b.entries, func(e *inboxEntry) bool {
-		return e.place.At < q.Since ||
-			q.Before != 0 && e.place.At >= q.Before ||
-			q.Label != "" && len(e.labels) == 0 ||
-			q.After != nil && cmp.Or(rank(e.urgent)-cursorRank, direction*search.Compare(e.place, *q.After)) <= 0 ||
-			q.Drawer != "" && e.drawer != q.Drawer ||
-			q.Department != "" && !slices.Contains(e.departments, department) ||
-			q.Own && e.list.cabinet != b.viewer ||
-			q.Outgoing && e.list.kind != refJob ||
-			q.Unassigned && e.list != unassigned ||
-			q.Unseen && !b.unseen(e)
-	})
-	slices.SortFunc(entries, func(x, y *inboxEntry) int {
-		return cmp.Or(rank(x.urgent)-rank(y.urgent), direction*compareEntries(x, y))
-	})
-	return entries
-}
-
-// isUrgent reports whether the received fax or job id has fax.UrgentLabel.
-func (d *delta) isUrgent(id string) bool {
-	f, j := d.recordOf(refOf(id, d.has(inReceived, id)))
-	return f != nil && fax.IsUrgent(f.Labels) || j != nil && fax.IsUrgent(j.Labels)
+	return items, nil
 }
 
 // item loads the fax of an entry. ok is false if the fax has left the entry's cabinet in the meantime.

@@ -1,14 +1,16 @@
 package ledger
 
 import (
+	"cmp"
+	"context"
 	"slices"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 )
 
 // turnCursor moves a cursor with the time of its fax's reception or submission, as clients of release 0.6
-// send it, to the time of the fax's turn. It returns any other cursor unchanged.
-func (b *openInbox) turnCursor(d *delta, cursor fax.Place) fax.Place {
+// send it, to the time of the fax's turn, which is listed unless that is zero. It returns any other cursor unchanged.
+func (b *openInbox) turnCursor(d *delta, cursor, listed fax.Place) fax.Place {
 	// The record has the last turn of a fax that the client has finished since the previous page.
 	switch f, j := load[receivedRecord](d, inReceived, cursor.ID), load[jobRecord](d, inJobs, cursor.ID); {
 	case f != nil && f.At == cursor.At:
@@ -22,10 +24,16 @@ func (b *openInbox) turnCursor(d *delta, cursor fax.Place) fax.Place {
 	default:
 		return cursor
 	}
-	for _, e := range b.entries {
+	return cmp.Or(listed, cursor)
+}
+
+// moveCursor applies turnCursor to the query of b.
+func (l *Ledger) moveCursor(ctx context.Context, b *openInbox) error {
+	cursor, listed := *b.query.After, fax.Place{}
+	err := l.walkInbox(ctx, b, func(e *inboxEntry) {
 		if e.place.ID == cursor.ID {
-			return e.place
+			listed = e.place
 		}
-	}
-	return cursor
+	})
+	return cmp.Or(err, inspect(l.view, func(d *delta) { b.query.After = new(b.turnCursor(d, cursor, listed)) }))
 }

@@ -22,29 +22,31 @@ type inboxIndex struct {
 	dormantBefore fax.Millis
 	loaded        map[inboxList]bool          // by inboxList.whole
 	lists         map[inboxList][]*inboxEntry // oldest first
+	edits         uint64                      // counts the calls of replace
+	edited        map[inboxList]uint64        // the value of edits when a list was last changed
 	byRef         map[string][]*inboxEntry
 }
 
-// entriesIn returns the current entries of the lists, without the failed replies for which their originals
-// stand. Unless foldOwn is set, their senders keep those.
-func (l *Ledger) entriesIn(ctx context.Context, lists []inboxList, dormantBefore fax.Millis, foldOwn bool) (entries []*inboxEntry, err error) {
+// withIndex brings the lists up to date, and calls read while the index is locked.
+func (l *Ledger) withIndex(ctx context.Context, lists []inboxList, dormantBefore fax.Millis, read func(*inboxIndex)) error {
 	x := &l.inboxes
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	refs, cursor, complete := x.changes.since(x.cursor)
 	absence, err := l.Absence()
 	if err != nil {
-		return nil, err
+		return err
 	}
 	if !complete || x.lists == nil || x.dormantBefore != dormantBefore || !slices.Equal(x.absent, absence.cabinets) {
 		x.lists, x.byRef, refs = map[inboxList][]*inboxEntry{}, map[string][]*inboxEntry{}, nil
+		x.edited = map[inboxList]uint64{}
 		x.loaded, x.absent, x.dormantBefore = map[inboxList]bool{}, absence.cabinets, dormantBefore
 	}
 	missing := slices.DeleteFunc(slices.Clone(lists), func(list inboxList) bool { return x.loaded[list.whole()] })
 	for _, list := range missing {
 		candidates, err := l.inboxCandidates(ctx, list)
 		if err != nil {
-			return nil, err
+			return err
 		}
 		refs = append(refs, candidates...)
 	}
@@ -59,7 +61,7 @@ func (l *Ledger) entriesIn(ctx context.Context, lists []inboxList, dormantBefore
 			}
 		})
 		if err != nil {
-			return nil, err
+			return err
 		}
 	}
 	for _, list := range missing {
@@ -67,26 +69,18 @@ func (l *Ledger) entriesIn(ctx context.Context, lists []inboxList, dormantBefore
 	}
 	x.replace(refs, current)
 	x.cursor = cursor
-	listed := func(e *inboxEntry) bool {
-		return slices.ContainsFunc(lists, func(list inboxList) bool { return list.whole() == e.list.whole() })
-	}
-	for _, list := range lists {
-		for _, e := range x.lists[list] {
-			folds := e.original != "" && (foldOwn || list.section != dueSection)
-			if !folds || !slices.ContainsFunc(x.byRef[e.original], listed) {
-				entries = append(entries, e)
-			}
-		}
-	}
-	return entries, nil
+	read(x)
+	return nil
 }
 
 // replace makes current the entries of the faxes refs, in the lists that are loaded.
 func (x *inboxIndex) replace(refs []string, current []*inboxEntry) {
+	x.edits++
 	for _, ref := range refs {
 		for _, e := range x.byRef[ref] {
 			i, _ := slices.BinarySearchFunc(x.lists[e.list], e, compareEntries)
 			x.lists[e.list] = slices.Delete(x.lists[e.list], i, i+1)
+			x.edited[e.list] = x.edits
 		}
 		delete(x.byRef, ref)
 	}
@@ -95,6 +89,7 @@ func (x *inboxIndex) replace(refs []string, current []*inboxEntry) {
 		if list := x.lists[e.list]; x.loaded[e.list.whole()] || e.borrowed {
 			i, _ := slices.BinarySearchFunc(list, e, compareEntries)
 			x.lists[e.list], x.byRef[e.ref] = slices.Insert(list, i, e), append(x.byRef[e.ref], e)
+			x.edited[e.list] = x.edits
 		}
 	}
 }

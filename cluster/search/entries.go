@@ -37,7 +37,12 @@ func Summarize(f Fax) string {
 }
 
 // Compare orders positions in a fax list from oldest to newest.
-func Compare(a, b fax.Place) int { return cmp.Or(cmp.Compare(a.At, b.At), cmp.Compare(a.ID, b.ID)) }
+func Compare(a, b fax.Place) int {
+	if a.At != b.At {
+		return cmp.Compare(a.At, b.At)
+	}
+	return cmp.Compare(a.ID, b.ID)
+}
 
 // bigrams is a Bloom filter of the byte pairs in a text. An entry that lacks one of a
 // word's bits cannot contain the word, so its text need not be scanned.

@@ -23,7 +23,7 @@ func filterExactly(q fax.Query, list func(fax.Query) ([]fax.Item, error)) (found
 	for begun := time.Now(); time.Since(begun) < filterTimeout; {
 		page, err := list(q)
 		for _, item := range page {
-			q.After = item.Place()
+			q.After, q.AfterUrgent = item.Place(), fax.IsUrgent(labelsOf(item))
 			if len(found) < limit && matchesExactly(q, item) {
 				found = append(found, item)
 			}
@@ -35,12 +35,20 @@ func filterExactly(q fax.Query, list func(fax.Query) ([]fax.Item, error)) (found
 	return nil, fax.Errorf(fax.Busy, "search timed out: too many faxes; narrow the date range")
 }
 
+func labelsOf(item fax.Item) []string {
+	if item.Received != nil {
+		return item.Received.Labels
+	}
+	return item.Job.Labels
+}
+
 func matchesExactly(q fax.Query, item fax.Item) bool {
-	var labels, owners []string
+	labels := labelsOf(item)
+	var owners []string
 	if f := item.Received; f != nil {
-		labels, owners = f.Labels, f.Assigned
+		owners = f.Assigned
 	} else {
-		labels, owners = item.Job.Labels, []string{item.Job.Owner}
+		owners = []string{item.Job.Owner}
 	}
 	return (q.Label == "" || slices.Contains(naming.All(labels), naming.Composed(q.Label))) && (q.Owner == "" || fax.Names(owners, naming.Composed(q.Owner)))
 }

@@ -67,7 +67,20 @@ func (d Drawers) addWaits(items []fax.Item) {
 	d.Waits(jobs)
 }
 
-func (d Drawers) inboxOf(a fax.Account) (ledger.Inbox, error) {
+// InboxVersion returns a number that changes with the caller's inbox or Waiting list. It is cheap enough to poll.
+func (d Drawers) InboxVersion(ctx context.Context) (uint64, error) {
+	a, err := d.WhoFor(access.NoScope, 0)
+	if err != nil {
+		return 0, err
+	}
+	in, err := d.inboxWithoutDrafts(a)
+	if err != nil {
+		return 0, err
+	}
+	return d.Ledger.InboxVersion(ctx, in)
+}
+
+func (d Drawers) inboxWithoutDrafts(a fax.Account) (ledger.Inbox, error) {
 	in := ledger.Inbox{Account: a.Name, Now: access.Now()}
 	memberships, err := d.Ledger.Memberships(a.Name)
 	if err != nil {
@@ -76,6 +89,14 @@ func (d Drawers) inboxOf(a fax.Account) (ledger.Inbox, error) {
 	cabinets := cabinet.Of(a.Rights, memberships)
 	in.Received = inLedger(cabinets)
 	in.Outgoing = inLedger(slices.DeleteFunc(cabinets, func(c cabinet.Cabinet) bool { return !c.Sees(fax.Failed) }))
+	return in, nil
+}
+
+func (d Drawers) inboxOf(a fax.Account) (ledger.Inbox, error) {
+	in, err := d.inboxWithoutDrafts(a)
+	if err != nil {
+		return in, err
+	}
 	v := sight.Of(d.Office, a)
 	drafts, err := v.Drafts(in.Now)
 	for _, draft := range drafts {

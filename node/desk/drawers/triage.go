@@ -9,6 +9,7 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
 	"github.com/faxmesh/faxmesh/node/cabinet"
+	"github.com/faxmesh/faxmesh/node/desk/access"
 	"github.com/faxmesh/faxmesh/node/desk/naming"
 	"github.com/faxmesh/faxmesh/node/desk/sight"
 )
@@ -110,9 +111,17 @@ func (d Drawers) Offered(ctx context.Context, id string) []fax.Action {
 // OfferedIn returns the triage actions that the caller may apply to a fax in a list and that would
 // change it. It adds "destroy" if fax.ActionErase would delete the fax for everybody.
 func (d Drawers) OfferedIn(ctx context.Context, list fax.List, id string) (actions []fax.Action) {
+	a, err := d.WhoFor(access.AnyScope, 0)
+	if err != nil {
+		return nil
+	}
+	target, err := d.targetOf(a, id)
+	if err != nil {
+		return nil
+	}
 	for _, action := range fax.TriageActions {
-		if a, err := d.WhoFor(actionScope(action), 0); err == nil {
-			if s, err := d.plan(ctx, a, list, action, id); err == nil && s.changes() {
+		if a.Key == "" || a.Scopes&actionScope(action) != 0 {
+			if s, err := d.planFor(ctx, a, list, action, target); err == nil && s.changes() {
 				actions = append(actions, action)
 				if action == fax.ActionErase && s.forAll {
 					actions = append(actions, actionDestroy)
@@ -125,11 +134,32 @@ func (d Drawers) OfferedIn(ctx context.Context, list fax.List, id string) (actio
 
 // plan checks that the account may apply an action to a fax, and returns the change to make.
 func (d Drawers) plan(ctx context.Context, a fax.Account, list fax.List, action fax.Action, id string) (step, error) {
-	v := sight.Of(d.Office, a)
-	found, err := v.Find(id)
+	target, err := d.targetOf(a, id)
 	if err != nil {
 		return step{}, err
 	}
+	return d.planFor(ctx, a, list, action, target)
+}
+
+// triageTarget is a fax that the account may see.
+type triageTarget struct {
+	sight.Fax
+	job *fax.Job // nil for a received fax
+}
+
+func (d Drawers) targetOf(a fax.Account, id string) (t triageTarget, err error) {
+	v := sight.Of(d.Office, a)
+	if t.Fax, err = v.Find(id); err != nil {
+		return t, err
+	}
+	if j, err := v.Job(id); err == nil {
+		t.job = &j
+	}
+	return t, nil
+}
+
+func (d Drawers) planFor(ctx context.Context, a fax.Account, list fax.List, action fax.Action, found triageTarget) (step, error) {
+	v := sight.Of(d.Office, a)
 	s := step{id: found.ID}
 	switch action {
 	case fax.ActionRead, fax.ActionUnread:
@@ -145,9 +175,9 @@ func (d Drawers) plan(ctx context.Context, a fax.Account, list fax.List, action 
 		}
 		return s, err
 	}
-	if j, err := v.Job(id); err == nil && j.Tally != nil {
+	if j := found.job; j != nil && j.Tally != nil {
 		return s, fax.Errorf(fax.Invalid, "%s is an order with a fax for each number; specify those faxes", j.ID)
-	} else if err == nil && !j.State.Ended() {
+	} else if j != nil && !j.State.Ended() {
 		return s, fax.Errorf(fax.Conflict, "fax %s is still pending; stop it first", j.ID)
 	}
 	return d.planMove(a, list, action, s.id)

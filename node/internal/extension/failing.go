@@ -53,9 +53,7 @@ func (Unsupported) PreviewMarks(ctx, fax.Order) (fax.Preview, error) {
 func (Unsupported) Signature(ctx) ([]byte, error)           { return *new([]byte), errMissing }
 func (Unsupported) SetSignature(ctx, string) error          { return errMissing }
 func (Unsupported) PrinterSecret(ctx, bool) (string, error) { return *new(string), errMissing }
-func (Unsupported) TaskFilters(ctx, bool) (fax.TaskFilters, error) {
-	return *new(fax.TaskFilters), errMissing
-}
+func (Unsupported) InboxVersion(ctx) (uint64, error)        { return *new(uint64), errMissing }
 func (Unsupported) Work(ctx, fax.List, string, string) (fax.Work, error) {
 	return *new(fax.Work), errMissing
 }

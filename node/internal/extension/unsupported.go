@@ -74,6 +74,7 @@ func (Unsupported) Listed(ctx, []string) error                                { 
 func (Unsupported) RoutingRules(ctx) ([]fax.RoutingRule, error)               { return nil, nil }
 func (Unsupported) Drafts(ctx) ([]fax.Draft, error)                           { return nil, nil }
 func (Unsupported) HandedDrafts(ctx) ([]fax.Draft, error)                     { return nil, nil }
+func (Unsupported) TaskFilters(ctx, bool) (fax.TaskFilters, error)            { return fax.TaskFilters{}, nil }
 func (Unsupported) CountInbox(ctx) (fax.InboxCount, error)                    { return fax.InboxCount{}, nil }
 func (Unsupported) Replies(ctx, string) ([]fax.Reply, error)                  { return nil, nil }
 func (Unsupported) DiscardDraft(ctx, string) error                            { return nil }

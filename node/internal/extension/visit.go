@@ -68,6 +68,7 @@ type Visit interface {
 	Await(ctx context.Context, seq uint64)
 	LookUpFax(ctx context.Context, id string) (*fax.ReceivedFax, *fax.Job, error)
 	CountInbox(ctx context.Context) (fax.InboxCount, error)
+	InboxVersion(ctx context.Context) (uint64, error)
 	TaskFilters(ctx context.Context, waiting bool) (fax.TaskFilters, error)
 	Work(ctx context.Context, list fax.List, id, since string) (fax.Work, error)
 	Act(ctx context.Context, r fax.TaskRequest) error

@@ -17,6 +17,9 @@ const (
 	maxPageSize = 500
 )
 
+// listOnlyHeader is set by static/live.js when a fax has arrived, which changes nothing in the open one.
+const listOnlyHeader = "X-List-Only"
+
 // day is a group of list rows under one date heading.
 type day struct {
 	Name string
@@ -75,10 +78,13 @@ func (r *request) showList(place listPlace, large bool) (err error) {
 	} else if q.ToDo || q.Department != "" || !r.seesAllReceived() {
 		p.Leaves += " pass-on"
 	}
+	if q.ToDo && !fromScript(r.Request) {
+		r.visit.listed.Store(new(r.inboxVersion()))
+	}
 	if p.Filters, err = r.filterMenu(place); err != nil {
 		return err
 	}
-	if q.ToDo {
+	if q.ToDo && !q.Waiting {
 		conflicts, err := r.ownConflicts()
 		if err != nil {
 			return err
@@ -108,6 +114,9 @@ func (r *request) showList(place listPlace, large bool) (err error) {
 		list = list[:size]
 		next, last := place, list[size-1]
 		next.filter.page = formatCursor(last.At, cmp.Or(last.ID, last.Draft))
+		if last.pinned {
+			next.filter.page = pinnedPrefix + next.filter.page
+		}
 		p.Older = next.address()
 	}
 	chosen := r.PathValue("id")
@@ -123,7 +132,7 @@ func (r *request) showList(place listPlace, large bool) (err error) {
 	}
 	p.Days = byDay(list, r.Locale)
 	code := http.StatusOK
-	if chosen != "" {
+	if chosen != "" && (large || r.Header.Get(listOnlyHeader) == "") {
 		switch p.Fax, err = r.newViewer(chosen, p.Open && r.FormValue("glance") == "", place); {
 		case err == nil: // another fax may be first by the time a form is posted
 			if p.Fax.Address = place.faxAddress(p.Fax.ID); large {
@@ -159,6 +168,12 @@ func byDay(rows []row, l *locale.Locale) (all []day) {
 		}
 		if x.nearRank > 0 {
 			name, x.Time = l.T("Near matches"), at.In(l.Zone).Format(time.DateOnly) // a long date leaves no room for the name
+		}
+		if x.pinned {
+			name = l.T("Urgent#row")
+			if l.DaysFromNow(at) != 0 {
+				x.Time = at.In(l.Zone).Format(time.DateOnly)
+			}
 		}
 		if len(all) == 0 || all[len(all)-1].Name != name {
 			all = append(all, day{Name: name})

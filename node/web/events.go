@@ -1,6 +1,7 @@
 package web
 
 import (
+	"cmp"
 	"crypto/sha256"
 	"encoding/hex"
 	"encoding/json"
@@ -168,17 +169,23 @@ func (r *request) events() error {
 	state := time.NewTicker(stateInterval)
 	defer state.Stop()
 	cut := r.visit.CutOff()
+	version := *cmp.Or(r.visit.listed.Swap(nil), new(r.inboxVersion()))
 	r.sendFailoverInfo(out)
 	for out.flush(); out.err == nil; out.flush() {
 		select {
 		case e := <-x.events:
 			out.event(e)
 		case <-x.refresh:
+			version = r.inboxVersion()
 			out.refresh()
 		case n := <-x.notices:
 			out.message("word", pageEvent{Text: r.Sentence(n.Text)})
 		case <-alive.C:
 			out.printf("event: alive\ndata:\n\n")
+			if now := r.inboxVersion(); now != version { // a colleague's action or a due task may cause no event
+				version = now
+				out.refresh()
+			}
 		case <-state.C:
 			if now := r.visit.CutOff(); now != cut {
 				cut = now
@@ -196,6 +203,11 @@ func (r *request) events() error {
 		}
 	}
 	return nil // the page disconnected
+}
+
+func (r *request) inboxVersion() uint64 {
+	version, _ := r.visit.InboxVersion(r.Context()) // the list reports the error
+	return version
 }
 
 type stream struct {

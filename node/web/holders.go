@@ -2,7 +2,6 @@ package web
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 )
@@ -53,36 +52,4 @@ func (r *request) holderText(h fax.Holder) string {
 		return r.T("%s (in the trash)", name)
 	}
 	return name
-}
-
-// holderBadge returns the status of f in the list q: from whom it came, who has it, or who has
-// finished it. It omits whatever is true of every fax in that list.
-func (r *request) holderBadge(f fax.ReceivedFax, q fax.Query, turn fax.Turn) badge {
-	isUser := func(h fax.Holder) bool { return fax.Fold(h.Name) == fax.Fold(r.session().Account) }
-	newest := func(all []fax.Holder) string { return r.personName(all[len(all)-1].Name) }
-	mine, others := slices.ContainsFunc(f.With(), isUser), slices.DeleteFunc(f.With(), isUser)
-	finished := slices.DeleteFunc(f.Handlers(), func(h fax.Holder) bool { return h.Tray != fax.TrayDone || isUser(h) })
-	switch {
-	case f.Junk:
-		return badge{Sign: "block", Text: r.T("Filed as junk by the rule %s", strings.Join(f.Rules, ", "))}
-	case f.Abandoned:
-		return warnBadge(r.T("Unassigned: its recipient is gone"))
-	case turn.Reason == fax.TurnReturned && turn.By != "":
-		return warnBadge(r.T("Back from %s", r.personName(turn.By)))
-	case turn.Reason != fax.TurnReceived && turn.By != "":
-		return badge{Colour: "soft", Sign: "forward", Text: r.T("From %s#colleague", r.personName(turn.By))}
-	case mine && len(others) > 0:
-		return badge{Sign: "people", Text: r.T("With you and %s", newest(others))}
-	case len(others) > 0:
-		return badge{Sign: "clock", Text: r.T("Waiting for %s#person", newest(others))}
-	case mine && len(f.Departments) > 0 && !q.Own:
-		return badge{Colour: "soft", Sign: "me", Text: r.T("With you")}
-	case !mine && len(finished) > 0:
-		return badge{Sign: "done", Text: r.T("Done by %s", newest(finished))}
-	case f.Tray == fax.TrayDone && q.Trays == nil && !q.ToDo:
-		return badge{Colour: "soft", Sign: "done", Text: r.T("Done#tray")}
-	case len(f.Departments) > 1:
-		return badge{Colour: "soft", Sign: "people", Text: "@" + strings.Join(f.Departments, ", @")}
-	}
-	return badge{}
 }

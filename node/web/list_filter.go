@@ -13,6 +13,8 @@ import (
 type listFilter struct {
 	fax.Search
 	From, Until string // first and last day, as 2026-12-14; "" for no limit
+	Label       string
+	Holder      string // an account; only for Waiting
 	Unread      bool
 	Oldest      bool // the order of the inbox
 
@@ -29,8 +31,9 @@ func parseListFilter(q url.Values, zone *time.Location, inbox bool) (c listFilte
 	c.everywhere = q.Has("everywhere") && c.Words != ""
 	c.Unassigned = c.Unassigned && !c.everywhere
 	c.Oldest = q.Has("oldest")
-	if inbox && !c.everywhere { // the dates are left from a search
-		c.From, c.Until = "", ""
+	c.Label, c.Holder = strings.TrimSpace(q.Get("label")), q.Get("holder")
+	if inbox && q.Has("searched") && !c.everywhere { // the filters of a search must not hide new work
+		c.From, c.Until, c.Label = "", "", ""
 	}
 	c.Unread = q.Has("unread") && c.Search == fax.Search{}
 	if c.Until != "" && c.Until < c.From {
@@ -46,9 +49,7 @@ func parseListFilter(q url.Values, zone *time.Location, inbox bool) (c listFilte
 	if end != 0 {
 		c.until = &fax.Place{At: end}
 	}
-	if c.after, err = parseCursor(c.page); c.after == nil {
-		c.after = c.until
-	}
+	c.after, err = parseCursor(strings.TrimPrefix(c.page, pinnedPrefix))
 	return c, err
 }
 
@@ -66,12 +67,21 @@ func startOfDay(day string, offset int, zone *time.Location) (fax.Millis, error)
 }
 
 // Narrow reports whether any filter is set.
-func (c listFilter) Narrow() bool { return c.Words+c.From+c.Until != "" || c.Unread || c.Unassigned }
+func (c listFilter) Narrow() bool {
+	return c.Words+c.From+c.Until+c.Label+c.Holder != "" || c.Unread || c.Unassigned
+}
 
 // query returns the URL query string for this filter.
 func (c listFilter) query() string {
 	q := url.Values{}
-	for name, value := range map[string]string{"search": c.Words, "from": c.From, "until": c.Until, "after": c.page} {
+	for name, value := range map[string]string{
+		"search": c.Words,
+		"from":   c.From,
+		"until":  c.Until,
+		"label":  c.Label,
+		"holder": c.Holder,
+		"after":  c.page,
+	} {
 		if value != "" {
 			q.Set(name, value)
 		}

@@ -5,6 +5,7 @@ import (
 	"net/url"
 	"regexp"
 	"slices"
+	"strings"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 )
@@ -23,6 +24,7 @@ var allFaxes = listKind{path: "faxes", entry: allEntry}
 
 var listKinds = []listKind{
 	{toDoPath, inboxEntry, "", "", "", "done assign"},
+	{"waiting", waitingEntry, "", "", "", ""},
 	{"outgoing", sentEntry, "", "", "", ""},
 	{"pending", sentEntry, msg("Pending"), fax.Pending, "open", ""},
 	{"sent", sentEntry, msg("Sent"), fax.Sent, "open", "done"},
@@ -35,9 +37,11 @@ var listKinds = []listKind{
 	{"trash", allEntry, msg("Trash"), "", "trash", "restore erase"},
 }
 
+func (k listKind) listsTasks() bool { return k.entry == inboxEntry || k.entry == waitingEntry }
+
 // mergesOwn reports whether the list without a cabinet in its URL also has the faxes of other cabinets.
 func (k listKind) mergesOwn() bool {
-	return k.entry == inboxEntry || k.tray == "junk" || k.tray == "trash"
+	return k.listsTasks() || k.tray == "junk" || k.tray == "trash"
 }
 
 // cabinet selects the faxes of the user, of a department, or all that the user may see.
@@ -67,7 +71,7 @@ func (r *request) listAt(address string) (listPlace, error) {
 		return listPlace{}, fax.Errorf(fax.NotFound, "Page not found. Check the address.")
 	}
 	department, _ := url.PathUnescape(parts[2])
-	filter, err := parseListFilter(u.Query(), r.Zone, listKinds[i].entry == inboxEntry)
+	filter, err := parseListFilter(u.Query(), r.Zone, listKinds[i].listsTasks())
 	return listPlace{cabinet{department, parts[1] == "/all"}, listKinds[i], filter}, err
 }
 
@@ -109,8 +113,7 @@ func (r *request) listQuery(p listPlace) fax.Query {
 	kind, c := p.kind, p.filter
 	// A query without a cabinet selects all that the user may see.
 	everybody := kind.entry == sentEntry || kind != allFaxes && !kind.mergesOwn() && r.seesAllReceived()
-	return fax.Query{
-		ToDo:       kind.entry == inboxEntry,
+	q := fax.Query{
 		Outgoing:   kind.entry == sentEntry,
 		Drawer:     kind.drawer,
 		Trays:      fax.TraysNamed(kind.tray),
@@ -120,11 +123,19 @@ func (r *request) listQuery(p listPlace) fax.Query {
 		Words:      c.Words,
 		Unseen:     c.Unread,
 		Unassigned: c.Unassigned,
-		Oldest:     c.Oldest && kind.entry == inboxEntry,
-		After:      c.after,
+		Label:      c.Label,
+		After:      cmp.Or(c.after, c.until),
 		Since:      c.since,
 		Locale:     fax.Locale{Language: r.Language.Code, Zone: r.Zone},
 	}
+	if kind.listsTasks() {
+		q.ToDo, q.Tasks, q.Oldest, q.Before = true, true, c.Oldest, c.until.Or0().At
+		q.After, q.AfterUrgent = c.after, strings.HasPrefix(c.page, pinnedPrefix)
+	}
+	if kind.entry == waitingEntry {
+		q.Waiting, q.Holder = true, c.Holder
+	}
+	return q
 }
 
 // listOf returns the list in which actions apply to the results of q.
@@ -143,6 +154,7 @@ func listOf(q fax.Query) fax.List {
 // filterMenu holds the links that change the filters of a list.
 type filterMenu struct {
 	States, Cabinets, Switches []filterLink
+	Holders, Labels            []filterLink
 	Active                     []string // the names of the filters that narrow or reorder the list
 }
 
@@ -154,6 +166,9 @@ type filterLink struct {
 func (r *request) filterMenu(p listPlace) (m filterMenu, err error) {
 	if c := p.filter; c.From+c.Until != "" {
 		m.Active = []string{c.From + " – " + c.Until}
+	}
+	if p.filter.Label != "" {
+		m.Active = append(m.Active, p.filter.Label)
 	}
 	if p.filter.everywhere {
 		return m, nil
@@ -167,9 +182,9 @@ func (r *request) filterMenu(p listPlace) (m filterMenu, err error) {
 	}
 	entry := p.kind.entry
 	for _, k := range listKinds {
-		if k.entry == entry && entry != inboxEntry {
-			dates := listFilter{From: p.filter.From, Until: p.filter.Until}
-			add(&m.States, r.T(cmp.Or(k.state, msg("All#filter"))), listPlace{p.at, k, dates}, k == p.kind, k.state != "")
+		if k.entry == entry && !k.listsTasks() {
+			kept := listFilter{From: p.filter.From, Until: p.filter.Until, Label: p.filter.Label}
+			add(&m.States, r.T(cmp.Or(k.state, msg("All#filter"))), listPlace{p.at, k, kept}, k == p.kind, k.state != "")
 		}
 	}
 
@@ -208,8 +223,41 @@ func (r *request) filterMenu(p listPlace) (m filterMenu, err error) {
 			toggle(r.T("Unassigned"), &p.filter.Unassigned)
 		}
 	}
-	if entry == inboxEntry {
+	if p.kind.listsTasks() {
 		toggle(r.T("Oldest first"), &p.filter.Oldest)
 	}
+	if err != nil || entry == sentEntry {
+		return m, err
+	}
+
+	// All faxes offers the labels of the inbox. Any other label can be typed.
+	offered, err := r.visit.TaskFilters(r.Context(), entry == waitingEntry)
+	labels := offered.Labels[:min(len(offered.Labels), maxLabelLinks)]
+	m.Labels = valueLinks(&p, &p.filter.Label, labels, func(label string) string { return label })
+	if entry == waitingEntry {
+		m.Holders = valueLinks(&p, &p.filter.Holder, offered.Holders, r.personName)
+		if p.filter.Holder != "" {
+			m.Active = append(m.Active, r.personName(p.filter.Holder))
+		}
+	}
 	return m, err
+}
+
+const maxLabelLinks = 20
+
+// valueLinks returns links that set a field of p to each of the values. The link of its current value clears it.
+func valueLinks(p *listPlace, field *string, values []string, name func(string) string) (links []filterLink) {
+	current := *field
+	if current != "" && !slices.Contains(values, current) {
+		values = append([]string{current}, values...)
+	}
+	for _, value := range values {
+		*field = value
+		if value == current {
+			*field = ""
+		}
+		links = append(links, filterLink{name(value), p.address(), value == current})
+	}
+	*field = current
+	return links
 }

@@ -11,7 +11,7 @@ import (
 // toDoPath names the inbox in URLs.
 const toDoPath = "todo"
 
-// menuEntry is one of the five places of the menu.
+// menuEntry is one of the places of the menu.
 type menuEntry struct {
 	Name, Address, Sign string
 	Count               int
@@ -20,9 +20,10 @@ type menuEntry struct {
 
 // The places that list faxes. Every other list is a filter of one of them.
 var (
-	inboxEntry = menuEntry{Name: msg("Inbox"), Address: "/" + toDoPath, Sign: "in", Tab: true}
-	sentEntry  = menuEntry{Name: msg("Outgoing#place"), Address: "/outgoing", Sign: "out", Tab: true}
-	allEntry   = menuEntry{Name: msg("All faxes"), Address: "/all/faxes", Sign: "list", Tab: true}
+	inboxEntry   = menuEntry{Name: msg("Inbox"), Address: "/" + toDoPath, Sign: "in", Tab: true}
+	waitingEntry = menuEntry{Name: msg("Waiting"), Address: "/waiting", Sign: "clock"}
+	sentEntry    = menuEntry{Name: msg("Outgoing#place"), Address: "/outgoing", Sign: "out", Tab: true}
+	allEntry     = menuEntry{Name: msg("All faxes"), Address: "/all/faxes", Sign: "list", Tab: true}
 )
 
 type menu struct {
@@ -38,6 +39,7 @@ func (r *request) menu() (menu, error) {
 	inbox.Count = count.Total + len(conflicts)
 	entries := []menuEntry{
 		inbox,
+		waitingEntry,
 		sentEntry,
 		{Name: msg("Drafts"), Address: "/drafts", Sign: "file", Count: len(drafts)},
 		allEntry,

@@ -57,12 +57,13 @@ func TestEveryListBelongsToAPlace(t *testing.T) {
 	_, b, _ := withInbox(t, fax.Administrator, 1)
 	for place, paths := range map[string]string{
 		"/todo":      "/todo /d/ward/todo /todo?oldest=1",
+		"/waiting":   "/waiting /d/ward/waiting /waiting?holder=ana /waiting?label=x",
 		"/outgoing":  "/outgoing /pending /sent /failed /awaiting /all/failed /d/ward/sent",
 		"/all/faxes": "/all/faxes /received /done /trash /junk /all/received?unassigned=1 /d/ward/received/f000",
 	} {
 		for path := range strings.FieldsSeq(paths) {
 			menu, list, _ := strings.Cut(b.get(path).Body.String(), `<ul class="who">`)
-			equal(t, matches(menu, `<li><a class="go" href="(.*?)"`), []string{"/todo", "/outgoing", "/drafts", "/all/faxes", "/book"})
+			equal(t, matches(menu, `<li><a class="go" href="(.*?)"`), []string{"/todo", "/waiting", "/outgoing", "/drafts", "/all/faxes", "/book"})
 			equal(t, matches(menu, `href="([^"]*)" aria-current`), []string{place})
 			equal(t, strings.Contains(list, `<summary class="chip" aria-current`), path != place)
 		}
@@ -74,7 +75,7 @@ func TestFiltersOfAClerk(t *testing.T) {
 	c, b, ids := withInbox(t, fax.MaySend, 1)
 	c.PutReceived(fax.ReceivedFax{ID: "hidden", At: 1e12, Fax: fax.Document{Pages: 1}}, []byte("pages"))
 	equal(t, b.listed("/all/faxes"), ids)
-	paths := []string{"/todo", "/outgoing", "/all/faxes"}
+	paths := []string{"/todo", "/waiting", "/outgoing", "/all/faxes"}
 	for i := 0; i < len(paths); i++ {
 		equal(t, slices.Contains(b.listed(paths[i]), "hidden"), false)
 		for _, link := range matches(b.get(paths[i]).Body.String(), `<a class="chip" href="(.*?)"`) {

@@ -29,7 +29,8 @@ func namedWard(rights fax.Rights) *fakeDesk {
 	}
 	d.on.SearchFaxes = func(ctx context.Context, _ fax.Query) ([]fax.Item, error) {
 		f, err := d.ReceivedFax(ctx, "")
-		return []fax.Item{{Received: &f, Details: &fax.ItemDetails{Comment: &fax.Comment{By: "aberg", Text: "Filed"}}}}, err
+		details := &fax.ItemDetails{Comment: &fax.Comment{By: "aberg", Text: "Filed"}, Tasks: []fax.Task{{Holder: "aberg"}}}
+		return []fax.Item{{Received: &f, Details: details}}, err
 	}
 	d.on.Comments = func(context.Context, string) ([]fax.Comment, error) {
 		return []fax.Comment{{By: "aberg", Text: "Filed"}}, nil

@@ -3,6 +3,7 @@ package web
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 	"unicode"
 
@@ -31,6 +32,9 @@ type row struct {
 	Sent, Pages     int    // progress while sending
 	Direction       string // marks an outgoing fax among received ones
 	Selectable      bool
+	Version         string // see fax.ItemDetails
+	Urgent          bool
+	pinned          bool   // listed before the faxes that are not urgent
 	order           string // ID of the large order to which a pending fax belongs
 	ascending       bool   // the list begins with the oldest fax
 	nearRank        int    // position among the near matches, from 1; 0 for other rows
@@ -64,8 +68,15 @@ func numberEnding(number string) string {
 // NameIsNumber reports whether the row shows a fax number because no name is known.
 func (x row) NameIsNumber() bool { return !strings.ContainsFunc(x.Name, unicode.IsLetter) }
 
+// pinnedPrefix starts the sort key and the cursor of a pinned row. static/list.js has it too.
+const pinnedPrefix = "u"
+
 // Place returns a sort key, which descends from the top of the list.
 func (x row) Place() string {
+	if x.pinned {
+		x.pinned = false
+		return pinnedPrefix + x.Place()
+	}
 	if x.nearRank > 0 { // after the oldest fax
 		return fmt.Sprintf("%015d-%s", fax.MaxNear-x.nearRank, x.ID)
 	}
@@ -96,16 +107,17 @@ func (r *request) rows(q fax.Query) (rows []row, err error) {
 
 // itemRow returns the row of an item in the list q.
 func (r *request) itemRow(item fax.Item, q fax.Query) (x row) {
-	details, turn := cmp.Or(item.Details, &fax.ItemDetails{}), cmp.Or(item.Turn, &fax.Turn{})
+	details := cmp.Or(item.Details, &fax.ItemDetails{})
 	var snippet *fax.Snippet
 	switch f, j := item.Received, item.Job; {
 	case f != nil:
 		x, snippet = r.receivedRow(*f), f.Snippet
-		x.State = cmp.Or(x.State, r.holderBadge(*f, q, *turn))
 	case j != nil:
 		x, snippet = r.jobRow(*j), j.Snippet
-		if q.Drawer == fax.Sent { // they have all arrived
+		if q.Drawer == fax.Sent { // they were all sent
 			x.State = badge{}
+		} else if len(details.Tasks) > 0 && !r.isUser(j.Owner) {
+			x.Direction = r.T("Outgoing, from %s#row", r.personName(j.Owner))
 		} else if !q.Outgoing {
 			x.Direction = r.T("Outgoing#row")
 		}
@@ -118,22 +130,17 @@ func (r *request) itemRow(item fax.Item, q fax.Query) (x row) {
 		x.Preview, x.Heading, x.Person = snippet.Before+snippet.After, snippet.Heading, snippet.Person
 	}
 
-	// The third line has room for one of these: a problem, a colleague's answer, a reply, the holder, a comment.
-	reply := r.rowReply(x.ID, details)
-	urgent := x.State.Colour == "warn" || x.State.Colour == "bad" || turn.Reason == fax.TurnAnswered
-	if reply.Text != "" && !urgent || reply.Colour == "bad" {
-		x.State = reply
-	}
+	x.State, x.Version = r.rowStatus(item, details, q, x.State), details.Version
 	if c := details.Comment; c != nil {
 		x.Said = r.personName(c.By) + ": " + c.Text
-		if x.State.Colour == "soft" {
-			x.State = badge{}
-		}
 	}
 	if details.Draft != nil {
 		x = r.draftRow(x, *details.Draft)
 	}
 	x.At, x.ascending = item.Place().At, q.Oldest
+	x.Urgent = fax.IsUrgent(x.Labels)
+	x.pinned = x.Urgent && q.Tasks
+	x.Labels = slices.DeleteFunc(slices.Clone(x.Labels), func(label string) bool { return fax.Fold(label) == fax.UrgentLabel })
 	x.Time = r.Clock(x.At.Time())
 	return x
 }

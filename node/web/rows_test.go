@@ -24,26 +24,27 @@ func rowDesk(item fax.Item) *fakeDesk {
 }
 
 func TestRows(t *testing.T) {
-	held := func(holders ...fax.Holder) fax.Item {
-		return fax.Item{Received: &fax.ReceivedFax{ID: "f", Unseen: true, Holders: holders}}
+	with := func(tasks ...fax.Task) fax.Item {
+		return fax.Item{Received: &fax.ReceivedFax{ID: "f", Departments: []string{"ward"}}, Details: &fax.ItemDetails{Tasks: tasks}}
 	}
-	user, anna := fax.Holder{Name: "clerk"}, fax.Holder{Name: "anna"}
-	done := func(h fax.Holder) fax.Holder { h.Tray = fax.TrayDone; return h }
+	user, anna := fax.Task{Holder: "clerk", Mine: true}, fax.Task{Holder: "anna"}
+	answered := with(fax.Task{For: "ben", Turn: fax.Turn{Reason: fax.TurnAnswered, By: "anna"}})
+	answered.Details.Comment = &fax.Comment{By: "anna", Text: "Call her"}
 	for want, item := range map[string]fax.Item{
-		">From anna<": {Received: held(user).Received, Turn: &fax.Turn{Reason: fax.TurnHanded, By: "anna"}},
-		">With you<":  {Received: &fax.ReceivedFax{ID: "f", Assigned: []string{"clerk"}, Departments: []string{"ward"}}},
-		">anna: Call her<": {
-			Received: held(user, done(anna)).Received,
-			Turn:     &fax.Turn{Reason: fax.TurnAnswered, By: "anna"},
-			Details:  &fax.ItemDetails{Comment: &fax.Comment{By: "anna", Text: "Call her"}},
-		},
-		">With you and anna<": held(user, anna),
-		">Waiting for anna<":  held(anna, done(user)),
-		">Done by anna<":      held(done(anna)),
-		">Reply to Pharmacy<": {Job: &fax.Job{ID: "j", Number: "0301", Original: "form"}},
-		"Reply to Pharmacy<":  {Job: &fax.Job{ID: "j", Account: "pia", Original: "form"}},
-		">Fax from Pharmacy<": {Job: &fax.Job{ID: "j", Number: "0302", Title: "received form"}},
-		">received goods<":    {Job: &fax.Job{ID: "j", Number: "0301", Title: "received goods"}},
+		">Answer from anna for ben: Call her<": answered,
+		">Waiting for ben (deputy of anna)<":   with(fax.Task{Holder: "anna", Deputy: "ben"}),
+
+		">From anna<":             with(fax.Task{Holder: "clerk", Mine: true, Turn: fax.Turn{Reason: fax.TurnHanded, By: "anna"}}),
+		">With you<":              with(user),
+		">With you and anna<":     with(user, anna),
+		">Waiting for anna, ben<": with(anna, fax.Task{Holder: "ben"}),
+		">Put aside until ":       with(fax.Task{Until: 2e12}),
+		">Done by anna<":          {Received: &fax.ReceivedFax{ID: "f", Holders: []fax.Holder{{Name: "anna", Tray: fax.TrayDone}}}},
+		">Outgoing, from anna<":   {Job: &fax.Job{ID: "j", Owner: "anna", State: fax.Undone}, Details: with(fax.Task{}).Details},
+		">Reply to Pharmacy<":     {Job: &fax.Job{ID: "j", Number: "0301", Original: "form"}},
+		"Reply to Pharmacy<":      {Job: &fax.Job{ID: "j", Account: "pia", Original: "form"}},
+		">Fax from Pharmacy<":     {Job: &fax.Job{ID: "j", Number: "0302", Title: "received form"}},
+		">received goods<":        {Job: &fax.Job{ID: "j", Number: "0301", Title: "received goods"}},
 	} {
 		page := signedInAt(t, fakeLogin{rowDesk(item)}).get("/todo").Body.String()
 		if !strings.Contains(page, want) || strings.Count(page, `class="state`) != 1 {

@@ -105,7 +105,7 @@ type unsendResponse struct {
 func (r *request) unsend() error {
 	id := r.PathValue("id")
 	u, _ := r.visit.undoable.latest(func(u undoable) bool { return u.job.ID == id })
-	gone := fax.Errorf(fax.NotFound, "This fax can no longer be undone here. Look for it under Sent or Drafts.")
+	gone := fax.Errorf(fax.NotFound, "This fax can no longer be undone here. Look for it under Outgoing or Drafts.")
 	err := r.visit.Unsend(r.Context(), id, u.draft)
 	if u.draft == nil && fax.KindOf(err) == fax.NotFound { // for example, another tab has undone it
 		return gone

@@ -7,6 +7,7 @@ import (
 	"log/slog"
 	"net/netip"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
@@ -37,6 +38,7 @@ type visit struct {
 	responses responseCache
 	undoable  undoList
 	overview  overviewCache
+	listed    atomic.Pointer[uint64] // the InboxVersion of a page whose event stream has not begun
 
 	mu           sync.Mutex
 	seen         time.Time // time of the last request

@@ -72,6 +72,6 @@ func TestBrowserInbox(t *testing.T) {
 	doctor.keys("cStop the tablets")
 	doctor.press("#pane [value=done]", ".nothing")
 	doctor.awaitText("No faxes here")
-	w.awaitScript(b, `document.querySelector(".row.new .state")?.textContent`, "doctor: Stop the tablets")
+	w.awaitScript(b, `document.querySelector(".row.new .state")?.textContent`, "Answer from doctor: Stop the tablets")
 	w.awaitScript(b, count, "1")
 }

@@ -83,7 +83,7 @@ func (s Sending) stopUndialled(ctx context.Context, j fax.Job) (err error) {
 	case j.Tries > 0 || j.Tally != nil && j.Tally.Sent > 0:
 		return fax.Errorf(fax.Conflict, "it is too late to undo this fax: sending had begun, so some or all pages may arrive. It will not be dialled again; check Sent and Failed")
 	case !j.State.Ended(): // an island can cancel only the jobs that it accepted itself
-		return fax.Errorf(fax.Unavailable, "Undo failed, so the fax may still be sent. Try again, or stop the fax under Sent.")
+		return fax.Errorf(fax.Unavailable, "Undo failed, so the fax may still be sent. Try again, or stop the fax under Outgoing.")
 	}
 	return nil
 }

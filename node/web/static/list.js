@@ -7,6 +7,8 @@ const list = one("#rows[data-here]"); // null on other pages; the address book h
 
 export const rows = () => all(".row:not([hidden])");
 export const idOf = row => row.id.slice("row-".length);
+const dayOf = row => row.parentElement.previousElementSibling.textContent;
+const pinned = row => row.dataset.place.startsWith("u"); // urgent; see rows.go
 export const chosen = () => one(".row > a[aria-current]")?.parentElement;
 export const selected = () => rows().filter(row => one("input:checked", row));
 
@@ -25,8 +27,10 @@ export let selectionLost = false;
 // current is the chosen fax's id, address and sort key. It outlives the fax's row.
 let current;
 function mark(row) {
-  unmark(document);
-  row?.firstElementChild.setAttribute("aria-current", "true");
+  if (row !== chosen()) {
+    unmark(document);
+    row?.firstElementChild.setAttribute("aria-current", "true");
+  }
   if (row) current = { id: idOf(row), href: addressOf(row), place: row.dataset.place };
 }
 const unmark = where => all(".row > a[aria-current]", where).forEach(a => a.removeAttribute("aria-current"));
@@ -161,11 +165,10 @@ export async function reload(headers, oldest = rows().at(-1)?.dataset.place, siz
 // result's list then has the attribute data-partial, and update leaves the rows below it as they are.
 export async function reloadTop(headers) {
   const shown = list ? rows() : [], edge = shown.findIndex(row => row.getBoundingClientRect().top > innerHeight);
-  if (shown.length <= pageSize || edge < 0) return reload(headers);
+  if (shown.length < pageSize || edge < 0) return reload(headers);
   const page = await reload(headers, shown[edge].dataset.place, edge + spareRows), next = one("#rows", page);
   if (!one(".end", next)) return page;
   const last = all(".row", next).at(-1), old = last && document.getElementById(last.id);
-  const dayOf = row => row.parentElement.previousElementSibling.textContent;
   if (!old || dayOf(old) !== dayOf(last)) return reload(headers); // the two parts do not fit together
   one(".end", next).remove();
   next.toggleAttribute("data-partial", true);
@@ -176,6 +179,7 @@ export async function reloadTop(headers) {
 export function update(page) {
   if (!list) return [".summary", ".comment-list"].forEach(part => swap(one(part), one(part, page))); // beside a draft
   updateRows(one("#rows", page));
+  swap(one("#filter:not([open]) .list-of"), one("#filter .list-of", page));
   const pane = one("#pane"), next = one("#pane", page);
   if (loading || !next || pane && pane.dataset.fax !== next.dataset.fax) return;
   if (pane && pane.className === next.className && all(".sheet", pane).length === all(".sheet", next).length) {
@@ -190,10 +194,11 @@ export function update(page) {
 export const returning = new Set();
 
 function updateRows(next) {
-  const counterpart = row => one("#" + CSS.escape(row.id), next), newest = rows()[0]?.dataset.place, hadSelection = selected().length > 0;
-  const added = all(".row", next).filter(row => row.dataset.place > newest && !returning.has(idOf(row)));
-  const top = listTop(), focused = document.activeElement;
-  const anchor = scrolled() && rows().find(row => row.getBoundingClientRect().bottom > top && counterpart(row));
+  const counterpart = row => one("#" + CSS.escape(row.id), next), hadSelection = selected().length > 0;
+  const shown = rows(), firstOrdinary = shown.find(row => !pinned(row));
+  const added = all(".row", next).filter(row => row.dataset.place > (pinned(row) ? shown[0] : firstOrdinary)?.dataset.place && !returning.has(idOf(row)));
+  const top = listTop(), down = scrolled(), focused = document.activeElement;
+  const anchor = down && rows().find(row => row.getBoundingClientRect().bottom > top && counterpart(row)?.dataset.place === row.dataset.place);
   const anchorTop = anchor && anchor.getBoundingClientRect().top;
   const last = "partial" in next.dataset && document.getElementById(all(".row", next).at(-1).id);
   const below = e => last && last.compareDocumentPosition(e) === Node.DOCUMENT_POSITION_FOLLOWING;
@@ -210,15 +215,19 @@ function updateRows(next) {
       row.remove();
       continue;
     }
-    row.dataset.place = fresh.dataset.place;
+    for (const name of ["place", "version"]) if (row.dataset[name] !== fresh.dataset[name]) row.dataset[name] = fresh.dataset[name];
     row.classList.toggle("new", fresh.classList.contains("new"));
     if (row.firstElementChild.innerHTML !== fresh.firstElementChild.innerHTML) row.firstElementChild.replaceChildren(...fresh.firstElementChild.childNodes);
+    if (dayOf(row) !== dayOf(fresh)) { // it moves under another heading, with its check mark
+      remove(row);
+      fresh.replaceWith(row);
+    }
   }
   merge(list, next, below);
   mark(current && document.getElementById("row-" + current.id));
   if (focused.isConnected && focused !== document.activeElement) focused.focus({ preventScroll: true });
   if (anchor) scroller().scrollTop += anchor.getBoundingClientRect().top - anchorTop;
-  announce(added.length);
+  announce(added.length, down);
   selectionLost ||= hadSelection && !selected().length;
   list.dispatchEvent(new Event("change", { bubbles: true })); // selected rows may be gone
   watchEnd();
@@ -240,7 +249,7 @@ function keep(row, next) {
   day.insertBefore(copy, older(day) ?? null);
 }
 
-// merge gives a list the children of another. Rows that are in both stay, with their images and check marks.
+// merge gives a list the children of another. Rows that are in both stay, with their check marks.
 // So do the elements for which stays returns true.
 function merge(now, next, stays) {
   const key = e => e.matches("ul") ? "rows of " + e.previousElementSibling?.textContent : e.id || e.innerHTML;
@@ -257,8 +266,8 @@ function merge(now, next, stays) {
 
 // announce counts the faxes that have arrived above the visible rows.
 let arrived = 0;
-function announce(count) {
-  arrived = scrolled() ? arrived + count : 0;
+function announce(count, down = scrolled()) {
+  arrived = down ? arrived + count : 0;
   Object.assign(one(".fresh"), { hidden: !arrived, textContent: t("%d new fax|%d new faxes", arrived) });
 }
 

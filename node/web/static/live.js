@@ -7,7 +7,7 @@ import { t } from "./text.js";
 
 // refresh reloads the page's content, and returns a promise for that.
 export function refresh() {
-  wholeList = true;
+  wholeList = paneStale = true;
   return refreshTop();
 }
 
@@ -15,23 +15,25 @@ export function refresh() {
 // rows below the window follow after a second without events. Events that arrive during a reload
 // are shown together; if that happens again, only after a pause as long as the reload took.
 // A reload that fails is retried at growing intervals.
-let running, stale = false, wholeList = false, failures = 0, restUntil = 0, catchUp, recount;
+let running, stale = false, wholeList = false, paneStale = false, failures = 0, restUntil = 0, catchUp, recount;
 function refreshTop() {
   stale = true;
   return running ??= (async () => {
     for (let round = 0; stale; round++) {
-      await new Promise(resolve => setTimeout(resolve, Math.max(0, restUntil - performance.now())));
+      const rest = restUntil - performance.now();
+      if (rest > 0 || wholeList) await new Promise(resolve => setTimeout(resolve, rest));
       while (writes.pending) await writes.settled;
-      const begun = performance.now(), before = state(), whole = wholeList;
-      stale = wholeList = false;
+      const begun = performance.now(), before = state(), whole = wholeList, withPane = paneStale;
+      stale = wholeList = paneStale = false;
       clearTimeout(recount);
-      const page = await (whole ? reload : reloadTop)({ "X-Unasked": "1" }).catch(() => null);
+      const page = await (whole ? reload : reloadTop)({ "X-Unasked": "1", ...!withPane && { "X-List-Only": "1" } }).catch(() => null);
       if (!page) {
         clearTimeout(catchUp);
         catchUp = setTimeout(refresh, Math.min(2000 * ++failures, 60000));
       } else if (before !== state()) {
         stale = true;
         wholeList ||= whole;
+        paneStale ||= withPane;
       } else {
         restUntil = performance.now() + (document.hidden ? 2000 : stale && round ? Math.min(2000, performance.now() - begun) : 0);
         clearTimeout(catchUp);
@@ -50,7 +52,9 @@ function show(page) {
   for (const part of [".menu", ".tabs"]) {
     const now = one(part), next = one(part, page);
     if (!now || !next) continue;
-    if (now.innerHTML !== next.innerHTML) now.replaceChildren(...next.childNodes);
+    const links = all("a", now), fresh = all("a", next);
+    if (links.length !== fresh.length) now.replaceChildren(...next.childNodes);
+    else links.forEach((link, i) => { if (!link.isEqualNode(fresh[i])) link.replaceWith(fresh[i]); });
   }
   for (const part of all("[data-live]")) swap(part, one(`[data-live="${part.dataset.live}"]`, page));
   const cut = one("#cut", page);
@@ -88,10 +92,15 @@ export function listen() {
       say(event.text);
       notify(event);
     }
+    const open = one("#pane")?.dataset.fax;
+    paneStale ||= !open || open === event.fax || !["received", "assigned"].includes(event.kind);
     refreshTop();
   });
   stream.addEventListener("word", e => say(JSON.parse(e.data).text));
-  stream.addEventListener("look", () => { recount = setTimeout(refreshTop, 250); }); // in a burst, the reload for the next fax covers it
+  stream.addEventListener("look", () => {
+    paneStale = true;
+    recount = setTimeout(refreshTop, 250); // in a burst, the reload for the next fax covers it
+  });
   stream.addEventListener("over", () => stream.close()); // roam.js reloads the page
   stream.addEventListener("open", () => { if (lost) { lost = false; say(t("Reconnected to the server.")); refresh().then(retryFailed); } });
   stream.addEventListener("error", () => { if (!lost) { lost = true; say(t("The server is not responding. Reconnecting; your input is kept.")); } });

@@ -165,7 +165,7 @@ export async function requestUnsend(address, fields) {
   } catch (e) {
     if (!(e.cause < 500)) {
       const retry = () => requestUnsend(address, fields);
-      say(t("Undo failed, so the fax may still be sent. Try again, or stop the fax under Sent."), retry, 60000).classList.add("unsend");
+      say(t("Undo failed, so the fax may still be sent. Try again, or stop the fax under Outgoing."), retry, 60000).classList.add("unsend");
       return;
     }
     sayFailure(e.message);

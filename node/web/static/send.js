@@ -58,7 +58,7 @@ if (form) {
       // the draft, so that a second tab cannot send the draft again.
       if (again || unsure || asked.length || answer.status === 409) order.value = `${own}-${++tries}`;
       asked = [];
-      wrong((await answer.text()).trim() + (unsure ? " " + t("Check Sent before you send this fax again: it may already be there.") : ""));
+      wrong((await answer.text()).trim() + (unsure ? " " + t("Check Outgoing before you send this fax again: it may already be there.") : ""));
     }
   };
   // Send waits until all chosen files are uploaded and checked. A failed file, a warning or any change to the form ends the wait.

@@ -1,0 +1,114 @@
+package web
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/faxmesh/faxmesh/clientlib/fax"
+)
+
+// rowStatus returns the third line of a row. It begins with the colleagues who have the fax. The rest has room for
+// one of these: a problem, a colleague's answer, a reply, a comment. state is that of the fax itself.
+func (r *request) rowStatus(item fax.Item, d *fax.ItemDetails, q fax.Query, state badge) badge {
+	holders, reply := r.holdersBadge(d.Tasks), r.rowReply(item.Place().ID, d)
+	if state.Text == "" && item.Received != nil {
+		state = r.receivedBadge(*item.Received, d, q)
+	}
+	pressing := state.Colour == "warn" || state.Colour == "bad" || state.Sign == "reply"
+	if reply.Text != "" && !pressing || reply.Colour == "bad" {
+		state = reply
+	}
+	if state.Colour == "soft" && (d.Comment != nil || holders.Text != "") {
+		state = badge{}
+	}
+	switch {
+	case strings.Contains(holders.Text, state.Text):
+		return holders
+	case holders.Text != "":
+		state.Text = holders.Text + " · " + state.Text
+	}
+	return state
+}
+
+func (r *request) isUser(account string) bool {
+	return fax.Fold(account) == fax.Fold(r.session().Account)
+}
+
+// holdersBadge names all colleagues who hold one of the tasks, and says until when one is put aside.
+func (r *request) holdersBadge(tasks []fax.Task) badge {
+	var names, parts []string
+	for _, t := range tasks {
+		if t.Holder != "" && !r.isUser(t.Holder) {
+			name := r.personName(t.Holder)
+			if t.Deputy != "" {
+				name = r.T("%s (deputy of %s)#row", r.personName(t.Deputy), name)
+			}
+			names = append(names, name)
+		}
+	}
+	slices.Sort(names)
+	switch all := strings.Join(slices.Compact(names), ", "); {
+	case all == "":
+	case slices.ContainsFunc(tasks, func(t fax.Task) bool { return r.isUser(t.Holder) }):
+		parts = append(parts, r.T("With you and %s", all))
+	default:
+		parts = append(parts, r.T("Waiting for %s#person", all))
+	}
+	if i := slices.IndexFunc(tasks, func(t fax.Task) bool { return t.Until != 0 }); i >= 0 {
+		parts = append(parts, r.T("Put aside until %s#row", r.Date(tasks[i].Until.Time())))
+	}
+	if parts == nil {
+		return badge{}
+	}
+	return badge{Sign: "clock", Text: strings.Join(parts, " · ")}
+}
+
+// receivedBadge says from whom f came, or who has finished it. It omits whatever is true of every fax in the list q.
+func (r *request) receivedBadge(f fax.ReceivedFax, d *fax.ItemDetails, q fax.Query) badge {
+	var task fax.Task // the newest that no colleague holds
+	for _, t := range d.Tasks {
+		if (t.Mine || t.Holder == "") && t.Until == 0 && t.Turn.At >= task.Turn.At {
+			task = t
+		}
+	}
+	finished := slices.DeleteFunc(f.Handlers(), func(h fax.Holder) bool { return h.Tray != fax.TrayDone || r.isUser(h.Name) })
+	switch {
+	case f.Junk:
+		return badge{Sign: "block", Text: r.T("Filed as junk by the rule %s", strings.Join(f.Rules, ", "))}
+	case f.Abandoned:
+		return warnBadge(r.T("Unassigned: its recipient is gone"))
+	case task.Turn.By != "" && task.Turn.Reason != fax.TurnReceived:
+		return r.turnBadge(task, d.Comment)
+	case r.isUser(task.Holder) && len(f.Departments) > 0 && !q.Own:
+		return badge{Colour: "soft", Sign: "me", Text: r.T("With you")}
+	case len(d.Tasks) == 0 && len(finished) > 0:
+		return badge{Sign: "done", Text: r.T("Done by %s", r.personName(finished[len(finished)-1].Name))}
+	case f.Tray == fax.TrayDone && q.Trays == nil && !q.ToDo:
+		return badge{Colour: "soft", Sign: "done", Text: r.T("Done#tray")}
+	case len(f.Departments) > 1:
+		return badge{Colour: "soft", Sign: "people", Text: "@" + strings.Join(f.Departments, ", @")}
+	}
+	return badge{}
+}
+
+// turnBadge describes a task that came from a colleague. newest is the last comment on its fax, or nil.
+func (r *request) turnBadge(t fax.Task, newest *fax.Comment) badge {
+	from, forColleague := r.personName(t.Turn.By), !r.isUser(cmp.Or(t.For, r.session().Account))
+	switch {
+	case t.Turn.Reason == fax.TurnReturned && forColleague:
+		return warnBadge(r.T("Back from %s for %s#row", from, r.personName(t.For)))
+	case t.Turn.Reason == fax.TurnReturned:
+		return warnBadge(r.T("Back from %s", from))
+	case t.Turn.Reason != fax.TurnAnswered:
+		return badge{Colour: "soft", Sign: "forward", Text: r.T("From %s#colleague", from)}
+	}
+	text := r.T("Answer from %s#row", from)
+	if forColleague {
+		text = r.T("Answer from %s for %s#row", from, r.personName(t.For))
+	}
+	if newest != nil && newest.By == t.Turn.By && !newest.Withdrawn {
+		text += ": " + newest.Text
+	}
+	return badge{Sign: "reply", Text: text}
+}

@@ -81,7 +81,7 @@ func TestRead(t *testing.T) {
 func TestLong(t *testing.T) {
 	text := strings.Repeat("plain words in a line of a log\n", 5000) + texts[0].text
 	if got := Read(encode(t, text, "cp850")); got.Text != text || !got.Sure {
-		t.Errorf("it is taken for %s", got.Code)
+		t.Errorf("the text is taken for %s, want cp850 for sure", got.Code)
 	}
 }
 
@@ -94,11 +94,51 @@ func TestAmbiguous(t *testing.T) {
 	}
 }
 
-// Every listed encoding round-trips.
+// letters has characters beyond ASCII for each encoding. The bytes are those of Python's codecs.
+var letters = map[string]struct{ raw, text string }{
+	"windows-1252":   {"\xf0\x80", "ð€"},
+	"iso-8859-15":    {"\xbd", "œ"},
+	"cp850":          {"\xd5", "ı"},
+	"cp437":          {"\x82\x9d", "é¥"},
+	"cp858":          {"\x9b\xd5", "ø€"},
+	"windows-1250":   {"\xb9", "ą"},
+	"iso-8859-2":     {"\xb1", "ą"},
+	"cp852":          {"\x88", "ł"},
+	"windows-1251":   {"\xe6", "ж"},
+	"koi8-r":         {"\xd6\xa4", "ж╓"},
+	"koi8-u":         {"\xa4", "є"},
+	"cp866":          {"\xa6", "ж"},
+	"iso-8859-5":     {"\xd6", "ж"},
+	"windows-1253":   {"\xa2", "Ά"},
+	"iso-8859-7":     {"\xb6", "Ά"},
+	"windows-1254":   {"\xf0\x80", "ğ€"},
+	"windows-1257":   {"\xeb\x80", "ė€"},
+	"macintosh":      {"\x9f", "ü"},
+	"shift-jis":      {"\x82\xa0", "あ"},
+	"gb18030":        {"\xc7\xeb", "请"},
+	"big5":           {"\xbd\xd0", "請"},
+	"euc-kr":         {"\xc7\xd1", "한"},
+	"iso-8859-1":     {"\xf0", "ð"},
+	"iso-8859-9":     {"\xf0", "ğ"},
+	"iso-8859-13":    {"\xeb\xa5", "ė„"},
+	"iso-8859-16":    {"\xba", "ș"},
+	"cp855":          {"\xe9", "ж"},
+	"cp865":          {"\x9b\xaf", "ø¤"},
+	"x-mac-cyrillic": {"\x86", "Ж"},
+	"euc-jp":         {"\xa4\xa2", "あ"},
+	"utf-8":          {"\xc3\xbc", "ü"},
+}
+
 func TestDecode(t *testing.T) {
 	for _, name := range Names() {
-		if got, known := Decode(encode(t, "Fax 12", name), name); !known || got != "Fax 12" {
-			t.Errorf("%s: %q, %v", name, got, known)
+		sample, ok := letters[name]
+		if !ok {
+			t.Errorf("letters lacks the encoding %s", name)
+		}
+		want := "Fax " + sample.text
+		got, known := Decode([]byte("Fax "+sample.raw), name)
+		if !known || got != want {
+			t.Errorf("%s: got %q, %v; want %q, true", name, got, known, want)
 		}
 	}
 	if got, known := Decode([]byte{'a', 0x81}, "windows-1252"); !known || got != "a\ufffd" {
@@ -123,6 +163,6 @@ func TestReadMixed(t *testing.T) {
 
 func TestUmlautIsNoQuotationMark(t *testing.T) {
 	if got := Read([]byte("File,Time,Direction,To\n\xdcberweisung.tif,2024-01-01,in,\n")).Text; !strings.Contains(got, "Überweisung") {
-		t.Errorf("got %q", got)
+		t.Errorf("got %q, want it to contain Überweisung", got)
 	}
 }

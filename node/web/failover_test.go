@@ -157,7 +157,7 @@ func TestSendAgain(t *testing.T) {
 		q.Header.Set("Sec-Fetch-Site", "same-origin")
 		q.Header.Set("Sec-Fetch-Dest", "empty")
 		if w := b.do(q); w.Code != http.StatusNoContent {
-			t.Fatalf("%d %s", w.Code, w.Body)
+			t.Fatalf("got %d %s, want 204", w.Code, w.Body)
 		}
 	}
 	if len(o.ordered) != 2 || id == "" || o.ordered[0].ID != id || o.ordered[1].ID != id || o.ordered[0].Again || !o.ordered[1].Again {

@@ -166,7 +166,7 @@ func TestIs(t *testing.T) {
 		"":                                                      false,
 	} {
 		if got := Is([]byte(text)); got != want {
-			t.Errorf("%.40q: %v", text, got)
+			t.Errorf("Is(%.40q) = %v, want %v", text, got, want)
 		}
 	}
 	two := "From a Tue Dec 22 10:00:00 2026\nSubject: a\n\ntext\n\nFrom b Tue Dec 22 10:01:00 2026\nSubject: b\n\n"
@@ -179,15 +179,19 @@ func TestIs(t *testing.T) {
 // parsing would take minutes.
 func TestReadInTime(t *testing.T) {
 	const page = "Content-Type: text/html\n\n"
-	for name, raw := range map[string]string{
-		"a folded line":         "Subject: a" + strings.Repeat("\n b", 1<<18),
-		"elements without end":  page + strings.Repeat("<script>", 1<<17),
-		"signs that are no tag": page + strings.Repeat("< ", 1<<19),
+	for name, c := range map[string]struct{ raw, want string }{
+		"a folded line":         {"Subject: a" + strings.Repeat("\n b", 1<<18) + "\n\nlast", "last"},
+		"elements without end":  {page + "first" + strings.Repeat("<script>", 1<<17), "first"},
+		"signs that are no tag": {page + strings.Repeat("< ", 1<<19) + "last", "last"},
 	} {
 		begun := time.Now()
-		Read([]byte(raw))
-		if took := time.Since(begun); took > 10*time.Second {
-			t.Errorf("%s: %v", name, took)
+		m := Read([]byte(c.raw))
+		took := time.Since(begun)
+		if took > 10*time.Second {
+			t.Errorf("%s: reading takes %v, want at most 10s", name, took)
+		}
+		if m.Err != nil || !strings.Contains(m.Text, c.want) {
+			t.Errorf("%s: got %.40q, %v; want a text with %q", name, m.Text, m.Err, c.want)
 		}
 	}
 }

@@ -51,7 +51,10 @@ func TestSharpenTinyPages(t *testing.T) {
 		for height := 1; height < 6; height++ {
 			g := paper(width, height, 255)
 			g.fill(0.5, 0, 3.5, 3.5, 110)
-			sharpened(g, 150) // must not panic
+			b := sharpened(g, 150)
+			if b.Width != width || b.Height != height {
+				t.Errorf("the page has %d×%d pixels, want %d×%d", b.Width, b.Height, width, height)
+			}
 		}
 	}
 }

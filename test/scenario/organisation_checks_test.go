@@ -15,7 +15,6 @@ import (
 
 	"github.com/faxmesh/faxmesh/clientlib"
 	"github.com/faxmesh/faxmesh/clientlib/fax"
-	"github.com/faxmesh/faxmesh/cluster/members"
 )
 
 const (
@@ -271,8 +270,8 @@ func (in *inspection) checkAlarms(patterns []string) {
 	for _, s := range in.running() {
 		in.as("admin", s, func(ctx context.Context, c *clientlib.Client) error {
 			alarms, err := c.Alarms(ctx)
-			for _, a := range alarms {
-				if !a.Active() || in.isThirdOutage(a) {
+			for _, a := range in.withoutThirdOutages(alarms) {
+				if !a.Active() {
 					continue
 				}
 				text := fmt.Sprintf("%s %s: %s", a.Kind, a.Name(), a.Text)
@@ -290,11 +289,4 @@ func (in *inspection) checkAlarms(patterns []string) {
 			in.differs("no server has the alarm %s", pattern)
 		}
 	}
-}
-
-// isThirdOutage reports whether an alarm is about the links of a lost server. The cuts have broken each
-// link twice, so the loss may be its third outage in ten minutes.
-func (in *inspection) isThirdOutage(a fax.Alarm) bool {
-	named := func(server string) bool { return strings.Contains(a.Text, server) }
-	return a.Kind == fax.AlarmNode && a.Subject == members.LinkSubject && slices.ContainsFunc(in.lost, named)
 }

@@ -87,8 +87,9 @@ type organisation struct {
 	owners       map[string]string   // the account or department of each number
 	departments  map[string][]string // their members
 	formerAlarms []string            // all that have been expected
-	lost         []string            // servers that are off, but still members
-	atRest       bool                // no fax may wait for a redial any more
+	outages      []outage
+	flapping     []string // lost members whose loss was the third outage of a link
+	atRest       bool     // no fax may wait for a redial any more
 
 	deb          string                 // the package of this release
 	hosts        map[string]*debianHost // by name, including spare machines
@@ -258,6 +259,7 @@ func (o *organisation) cutAndRepair(t *testing.T, s *site, alarms ...string) {
 
 	sh(t, "nft delete table bridge cut")
 	o.cut = nil
+	o.noteOutage(s)
 	o.startFaxes(t)
 	o.expect(t, s.name+" reconnected")
 }
@@ -272,7 +274,7 @@ func (o *organisation) replaceServer(t *testing.T) {
 	o.expect(t, "server lost", "^node north:")
 
 	core.run(t, manualCommand(t, "operate/replace-a-server.md", "sudo faxmeshd remove NAME", "NAME", north.name))
-	o.lost = nil
+	o.flapping = nil
 	o.joinHeadOffice(t, core, o.hosts["east"])
 	o.settleDoubts(t, core)
 	o.startFaxes(t)
@@ -281,7 +283,9 @@ func (o *organisation) replaceServer(t *testing.T) {
 
 func (o *organisation) lose(t *testing.T, s *site) {
 	s.server.powerOff(t)
-	o.lost = append(o.lost, s.server.name)
+	if o.recentOutages(s.server) >= 2 {
+		o.flapping = append(o.flapping, s.server.name)
+	}
 	s.server = nil
 	o.interrupt()
 }
@@ -366,7 +370,7 @@ func (o *organisation) recoverQuorum(t *testing.T) {
 	for _, command := range []string{"sudo systemctl stop faxmeshd", "sudo faxmeshd recover", "sudo faxmeshd recover --yes", "sudo systemctl start faxmeshd"} {
 		south.run(t, manualCommand(t, page, command))
 	}
-	o.recovered, o.lost = true, nil
+	o.recovered, o.flapping = true, nil
 	o.expect(t, "quorum recovered", "^history", "^storage south: .*run faxmeshd activate")
 
 	south.run(t, manualCommand(t, page, "sudo faxmeshd missing --restore FILE", "FILE", "first --passphrase-file phrase"))

@@ -126,8 +126,7 @@ func (w *world) replaceAccount(s step) {
 		return
 	}
 	if p := w.employed[name]; p != nil {
-		w.removed[p] = u.administer(fmt.Sprint("remove the account ", p), func(ctx context.Context) error { return u.DropAccount(ctx, name) })
-		w.noteReturned(w.removed[p], p)
+		w.removed[p] = u.dismiss(p, fmt.Sprint("remove the account ", p), func(ctx context.Context) error { return u.DropAccount(ctx, name) })
 		if delete(w.employed, name); s.how%3 == 0 {
 			return
 		}
@@ -173,9 +172,7 @@ func (w *world) editMembers(s step) {
 func (w *world) noteLeft(c *write, d, p *person) {
 	for _, a := range w.arrivals {
 		if w.wasMember[membership{d, p}] && a.cabinets[d] != nil && a.cabinets[p] != nil && a.in(p).states() != absent {
-			a.in(p).change(c, "remove", true)
-			a.in(d).change(c, fax.ActionRestore, true)
-			a.in(d).change(c, fax.ActionReopen, true)
+			a.noteReturn(c, p, d, true)
 		}
 		for _, r := range w.requests {
 			if w.wasMember[membership{d, p}] && r.owner == p && r.doc == &a.document {
@@ -192,12 +189,11 @@ func (w *world) disable(s step) {
 		return
 	}
 	w.disabled[p] = true
-	w.removed[p] = u.administer(fmt.Sprint("disable the account ", p), func(ctx context.Context) error {
+	w.removed[p] = u.dismiss(p, fmt.Sprint("disable the account ", p), func(ctx context.Context) error {
 		left := fax.External{Source: fax.SourceDirectory, ID: p.number, Login: p.name, Disabled: true}
 		_, err := u.host.node.Cluster().Propose(ctx, ledger.LinkAccount{Link: fax.AccountLink{Account: p.name, Person: left}, Node: u.host.name, At: fax.At(time.Now())})
 		return err
 	})
-	w.noteReturned(w.removed[p], p)
 }
 
 func ruleName(d *person) string    { return fmt.Sprint(d.name, "-", d.serial) }

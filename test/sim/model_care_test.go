@@ -43,16 +43,17 @@ func TestModelCare(t *testing.T) {
 	ground.Long(t)
 	ground.Bulk(t)
 	actions := []func(*care, step){(*care).arrive, (*care).arrive, (*care).move, (*care).move, (*care).work, (*care).depart, (*care).fallIll}
-	for seed := range uint64(2) {
+	for i, l := range []layout{layouts[1], layouts[3]} {
+		seed := storySeed() + uint64(i)
 		synctest.Test(t, func(t *testing.T) {
-			w := newWorld(t, layouts[1], nil)
+			w := newWorld(t, l, nil)
 			defer func() {
 				w.close()
 				if p := recover(); p != nil && p != (abandoned{}) {
 					panic(p)
 				}
 				if len(w.faults) > 0 {
-					t.Errorf("seed %d: faults: %v\n%s", seed, w.faults, w.result)
+					t.Errorf("layout %v, seed %d: faults: %v\n%s", l, seed, w.faults, w.result)
 				}
 			}()
 			c, r := newCare(w), rand.New(rand.NewPCG(seed, 0))

@@ -267,6 +267,7 @@ func (a audit) checkArrival(in *arrival, f fax.ReceivedFax, cabinets map[*person
 	if pages, err := a.admin.pages(f.ID); !in.lost && (err != nil || !slices.Equal(pages, in.pages)) {
 		a.fault(staysOpen, "%s opens as %v instead of %v: %v", in.name, pages, in.pages, err)
 	}
+	a.checkDescription(in, f)
 	hasReader := false
 	for p, list := range cabinets {
 		is := a.stateIn(list, in)

@@ -17,7 +17,7 @@ import (
 
 // exempt lists, by reason, the ledger commands that the fixed stories need not commit.
 var exempt = map[string]string{
-	"only clusters with an older node use it": `AssignFax CommentFax DeleteFax Printed Answer MergeQueues NoteDelivery PutSetting`,
+	"only clusters with an older node use it": `AssignFax CommentFax DeleteFax Printed Answer NoteDelivery PutSetting`,
 	"it is written while the node is stopped": `Recover RecoverWith RevokeTokens`,
 	"it concerns logins, needs a quorum and touches no fax": `SetPassword
 		SetPasswordRules PutPolicy Visit TakeSeat EndTokens RevokeToken
@@ -26,7 +26,6 @@ var exempt = map[string]string{
 	"random stories seldom commit it; see TestModelDeadline":            `Expire`,
 	"it needs two people who work in turn; see TestModelHandover":       `HandDraft RecallDraft`,
 	"it needs an object store; see TestModelObjectStore":                `ClaimObjects MoveObjects`,
-	"it needs a quorum, and changes only a text of one fax":             `TitleFax LabelFax`,
 
 	"it needs a quorum and an identity provider; see TestPreparedLink in node/desk": `PrepareLink CompleteLink`,
 	"it needs a quorum, and changes only how later cover pages look":                `PutCoverPage DropCoverPage SetFullName`,
@@ -57,11 +56,10 @@ var exempt = map[string]string{
 	"it needs an OpenID Connect provider": `NoteSignOn EndAccess`,
 	"the model has no dial plan, blocked numbers or junk": `PutDialRule DropDialRule PutPlanRule DropPlanRule MovePlanRule
 		BlockNumber UnblockNumber MoveRoutingRule RestoreFax`,
-	"the model has no bounces":                                   `MergeMail BounceMail`,
+	"the model has no bounces":                                   `BounceMail`,
 	"the model's deliveries succeed, and only rules create them": `Enqueue RepeatDelivery CancelDelivery`,
 	"the model stops no whole order":                             `DirectOrder`,
-	"whether a story commits it depends on goroutine scheduling": `GiveUp TakeBack MoveDeliveries TellSupervisors SetAlarm TurnKeys TurnTrust
-		Learn PutProof RegainDocuments`,
+	"whether a story commits it depends on goroutine scheduling": `GiveUp TakeBack TellSupervisors TurnKeys TurnTrust RegainDocuments`,
 }
 
 // noteCommands records the types of the commands in the Raft log of a stopped node.
@@ -123,6 +121,8 @@ func checkCoverage(t *testing.T, stories map[string]int) {
 	}
 	for _, name := range ledgerCommands() {
 		switch n := stories[name]; {
+		case excused[name] && n > 2:
+			t.Logf("%d of the stories commit the ledger command %s, which may need no exemption", n, name)
 		case excused[name]:
 		case n == 0:
 			t.Errorf("no story commits the ledger command %s; add an action that does, or list it in exempt with the reason", name)

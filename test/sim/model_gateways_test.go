@@ -15,6 +15,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"testing"
 	"time"
 
 	"github.com/OpenPrinting/goipp"
@@ -23,6 +24,7 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/clientlib/settings"
 	"github.com/faxmesh/faxmesh/node"
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 // The nodes at folderSite watch one share for folderAccount, whose holder may leave.
@@ -300,6 +302,32 @@ func (a audit) checkStaffMail() {
 		if sent && machines == a.machines && !told {
 			a.fault(takesEffect, "the fax to %s was sent, but %v got no delivery notification", r.number, r.owner)
 		}
+	}
+	a.checkResendsUnreported()
+}
+
+// checkResendsUnreported checks that no delivery notification is about a resend.
+func (a audit) checkResendsUnreported() {
+	for p := range a.gateways.addressed {
+		mails := strings.Join(a.mailsTo(p), "")
+		for _, j := range a.shown[admin].Jobs {
+			if j.ResendOf != "" && strings.Contains(mails, "Final-Log-ID: "+j.ID) {
+				a.fault(keepsWorking, "%v got a delivery notification for the resend to %s", p, j.Number)
+			}
+		}
+	}
+}
+
+// TestModelResendOfMail resends a fax that came by mail, which random stories seldom do.
+func TestModelResendOfMail(t *testing.T) {
+	ground.Long(t)
+	ground.Bulk(t)
+	r := play(t, layouts[2], []step{
+		{action: &action{do: (*world).sendByMail}, which: 1, pause: time.Minute},
+		{action: &action{do: (*world).resend}},
+	})
+	if len(r.faults) > 0 || !strings.Contains(r.String(), "resends the fax") {
+		t.Errorf("faults: %v; want none, and a resend\n%s", r.faults, r)
 	}
 }
 

@@ -19,24 +19,7 @@ func (w *world) block(s step) {
 		return
 	}
 	w.disabled[p] = true
-	w.removed[p] = u.administer(fmt.Sprint("block the account ", p), func(ctx context.Context) error { return u.BlockAccount(ctx, p.name) })
-	w.noteReturned(w.removed[p], p)
-}
-
-// noteReturned records that departments may have got back the open faxes of p. TestModelCare checks which.
-func (w *world) noteReturned(c *write, p *person) {
-	for _, a := range w.arrivals {
-		if a.cabinets[p] == nil || a.in(p).states()&open == 0 {
-			continue
-		}
-		for _, d := range w.departments() {
-			if a.cabinets[d] != nil {
-				a.in(p).change(c, "remove", true)
-				a.in(d).change(c, fax.ActionRestore, true)
-				a.in(d).change(c, fax.ActionReopen, true)
-			}
-		}
-	}
+	w.removed[p] = u.dismiss(p, fmt.Sprint("block the account ", p), func(ctx context.Context) error { return u.BlockAccount(ctx, p.name) })
 }
 
 // offboard gives the faxes of a person to a successor, or ends them. It prefers a person who has
@@ -62,14 +45,13 @@ func (w *world) offboard(s step) {
 		p.heirs = append(p.heirs, heir)
 	}
 	var before []fax.ReferenceList
-	c := u.administer(what, func(ctx context.Context) (err error) {
+	c := u.dismiss(p, what, func(ctx context.Context) (err error) {
 		before, err = u.Offboard(ctx, p.name, plan)
 		return err
 	})
 	if !w.disabled[p] {
 		w.disabled[p], w.removed[p] = true, c
 	}
-	w.noteReturned(c, p)
 	for _, d := range w.departments() {
 		delete(w.members, membership{d, p})
 		w.noteLeft(c, d, p)

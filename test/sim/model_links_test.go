@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/cluster/members"
 	"github.com/faxmesh/faxmesh/cluster/pause"
 	"github.com/faxmesh/faxmesh/cluster/simnet"
 	"github.com/faxmesh/faxmesh/test/ground"
@@ -87,6 +88,19 @@ func TestModelLinksOfATrunkHolder(t *testing.T) {
 	}
 }
 
+// TestModelThirdOutage cuts a site off twice, and then closes a port.
+func TestModelThirdOutage(t *testing.T) {
+	ground.Long(t)
+	ground.Bulk(t)
+	cut := step{action: &action{do: (*world).cutSite}, where: 1, how: 1, pause: 20 * time.Second}
+	mend := step{action: &action{do: (*world).mend}, how: 1, pause: 20 * time.Second}
+	closePort := step{action: &action{do: (*world).impairLinks}, where: 1, how: 1}
+	r := play(t, layouts[1], []step{cut, mend, cut, mend, closePort})
+	if len(r.faults) > 0 {
+		t.Errorf("faults: %v\n%s", r.faults, r)
+	}
+}
+
 // impairLinks gives all links of one node a fault for some minutes. Every node must accept and send
 // faxes from the start, the other nodes keep their quorum, and the fault must have an alarm.
 func (w *world) impairLinks(s step) {
@@ -95,7 +109,6 @@ func (w *world) impairLinks(s step) {
 	}
 	w.settle()
 	time.Sleep(time.Minute) // until the best-connected node leads
-	repeated := time.Since(w.lastFault) < 10*time.Minute
 	w.disturb()
 	leader := max(slices.IndexFunc(w.hosts, func(h *host) bool { return h.node.Cluster().IsLeader() }), 0)
 	h, f := pick(w.hosts, leader+s.where), pick(linkFaults, s.how)
@@ -104,6 +117,7 @@ func (w *world) impairLinks(s step) {
 	}
 	others := slices.DeleteFunc(slices.Clone(w.hosts), func(other *host) bool { return other == h })
 	w.tell("%s %s", h.name, f.name)
+	earlier := w.outages.recent(h)
 	mend := w.impair(h, others, f)
 	defer mend()
 	begun := time.Now()
@@ -137,7 +151,7 @@ func (w *world) impairLinks(s step) {
 	if f.yields && w.step == 1 && len(w.hosts) > 2 && h.node.Cluster().IsLeader() {
 		w.fault(keepsWorking, "%s %s, and still leads", h.name, f.name)
 	}
-	w.checkLinkAlarm(h, f, begun, repeated)
+	w.checkLinkAlarm(h, f, begun, earlier >= 2 || earlier == 1 && f.lasts > 0)
 }
 
 // impair applies f to the links between h and the others until mend is called.
@@ -148,6 +162,10 @@ func (w *world) impair(h *host, others []*host, f linkFault) (mend func()) {
 		for {
 			for _, other := range others {
 				f.apply(w.net, h.addr, other.addr)
+				if !f.harmless {
+					w.outages.add(link{h, other})
+					w.outages.add(link{other, h})
+				}
 			}
 			_ = pause.For(ctx, cmp.Or(f.lasts, time.Hour)) // the network is mended in either case
 			w.net.Mend()
@@ -188,10 +206,10 @@ func (w *world) mustAccept(h *host, mayTimeOut bool) *request {
 }
 
 // checkLinkAlarm checks that the leader has one alarm that names h, or none for a harmless fault.
-// A repeated fault may be the link's third in ten minutes, which has an alarm beside that of the node.
-func (w *world) checkLinkAlarm(h *host, f linkFault, begun time.Time, repeated bool) {
+// If f and earlier faults make three outages of a link, that link may have a second alarm.
+func (w *world) checkLinkAlarm(h *host, f linkFault, begun time.Time, thirdOutage bool) {
 	var all, recent []string
-	subjects := map[string]bool{} // of the recent alarms
+	aboutLinks := 0 // of the recent alarms
 	for _, at := range w.hosts {
 		alarms, err := at.node.Cluster().Ledger().ActiveAlarms()
 		w.must("list the alarms", err)
@@ -202,15 +220,17 @@ func (w *world) checkLinkAlarm(h *host, f linkFault, begun time.Time, repeated b
 			all = append(all, a.Text)
 			if a.Raised >= fax.At(begun) {
 				recent = append(recent, a.Text)
-				subjects[a.Subject] = true
+				if a.Subject == members.LinkSubject {
+					aboutLinks++
+				}
 			}
 		}
 	}
 	named := slices.ContainsFunc(all, func(text string) bool { return strings.Contains(text, h.name) })
 	named = named || len(w.hosts) == 2 && len(all) > 0 // a leader cannot tell which end of its only link is at fault
 	limit := 1
-	if repeated {
-		limit = len(subjects)
+	if thirdOutage && aboutLinks == 1 {
+		limit = 2
 	}
 	if f.harmless && len(recent) > 0 || !f.harmless && (!named || len(recent) > limit) {
 		w.fault(keepsWorking, "%s %s, and the alarms are %q", h.name, f.name, all)

@@ -194,6 +194,7 @@ type arrival struct {
 	cabinets     map[*person]*fact
 	comments     map[string]*fact // by text
 	deleted      fact             // open if it was deleted for everybody
+	described    *description
 	rotated      bool
 	closed       bool // a person has closed it, or tried to
 	given        []gift

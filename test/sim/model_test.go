@@ -109,6 +109,12 @@ func newStory(seed, length int) []step {
 	}).Example(seed)
 }
 
+// storySeed returns FAXMESH_SEED, which each full gate draws anew, or else 1.
+func storySeed() uint64 {
+	seed, _ := strconv.ParseUint(os.Getenv("FAXMESH_SEED"), 10, 31) // 0 if it is not set
+	return max(seed, 1)
+}
+
 // TestModel lets a dozen people work at random on one to four real nodes, while sites are cut off
 // and lost, nodes crash and are reverted, files are damaged and backups are restored.
 // The people use the client protocol
@@ -117,7 +123,8 @@ func TestModel(t *testing.T) {
 	ground.Bulk(t)
 	first, last := 1, ground.Size(1, 12)
 	fixed := *seedsFlag == ""
-	if seed, err := strconv.Atoi(os.Getenv("FAXMESH_SEED")); err == nil && seed > 1 {
+	seed := int(storySeed())
+	if seed > 1 {
 		first, last, fixed = seed, seed+last-1, false
 	}
 	if *seedsFlag != "" {
@@ -234,6 +241,9 @@ func playWith(t *testing.T, l layout, p *pbx, story []step) (r result) {
 			s.action.do(w, s)
 			if w.step%settingsEvery == 1 {
 				w.editSettings(s)
+			}
+			if w.step%describeEvery == 0 {
+				w.describe(s)
 			}
 			time.Sleep(s.pause)
 		}

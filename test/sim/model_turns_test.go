@@ -98,7 +98,7 @@ func TestModelTurns(t *testing.T) {
 				t.Errorf("faults: %v; commands: %v\n%s", w.faults, w.commands, w.result)
 			}
 		}()
-		c, r := newClinic(w), rand.New(rand.NewPCG(1, 0))
+		c, r := newClinic(w), rand.New(rand.NewPCG(storySeed(), 0))
 		w.must("block an account", w.office(step{}).BlockAccount(w.within(), "porter"))
 		c.answerAcrossPartition()
 		actions := []func(*clinic, step){(*clinic).arrive, (*clinic).transfer, (*clinic).nameDeputy}

@@ -90,6 +90,7 @@ type world struct {
 	folder     string    // shared by all nodes, for received faxes
 	erases     bool      // the story ends with checkErased
 
+	outages  outageLog
 	gateways gateways
 	store    node.ObjectStore
 	settings settingsOracle
@@ -282,6 +283,7 @@ func (w *world) partition(isolated ...*host) {
 		all = append(all, g)
 	}
 	w.net.Cut(all...)
+	w.outages.notePartition(w.hosts, all)
 	if w.pbx != nil {
 		w.pbx.connect(w.hosts, w.reachesPBX)
 	}

@@ -36,6 +36,9 @@ func (c BlockAccount) apply(d *delta) (*fax.Job, error) {
 	d.setBlocked(r, c.Blocked)
 	d.store(inAccounts, fax.Fold(r.Account.Name), *r)
 	d.record(fax.Activity{At: c.At, Who: who(c.By, c.Node), Node: c.Node, What: what, Object: r.Account.Name})
+	if !c.Blocked {
+		d.resumeCover(r.owner(), stamp{c.By, c.Node, c.At})
+	}
 	return nil, nil
 }
 

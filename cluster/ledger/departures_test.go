@@ -240,6 +240,34 @@ func TestNextDeputyGetsWaitingFaxes(t *testing.T) {
 	}
 }
 
+func TestReturningDeputyGetsMissedFaxes(t *testing.T) {
+	const now = 3 * retentionDay
+	block := func(off bool) Command { return BlockAccount{Name: "locum", Blocked: off, At: now} }
+	disable := func(off bool) Command {
+		person := fax.External{Source: fax.SourceDirectory, ID: "1", Login: "locum", Disabled: off}
+		return PutExternalAccount{Person: person, At: now}
+	}
+	for _, suspend := range []func(bool) Command{block, disable} {
+		for _, upgraded := range []bool{false, true} {
+			l, want := hospital(t), "nurse"
+			if upgraded {
+				must(t, l, FinishUpgrade{Level: Revision8})
+				want = "nurse locum"
+			}
+			must(t, l, disable(false))
+			leave := fax.Deputy{Account: "locum", From: 2 * retentionDay, Until: 9 * retentionDay}
+			must(t, l, SetDeputy{Account: "nurse", Deputy: leave, At: now})
+			must(t, l, suspend(true))
+			must(t, l, personalOn(3, "missed", "nurse"))
+			must(t, l, suspend(false))
+			got := openFor(t, l, "missed")
+			if got != want {
+				t.Errorf("after %T, the fax is open for %q, want %q", suspend(false), got, want)
+			}
+		}
+	}
+}
+
 func TestEntriesIdentifyPeople(t *testing.T) {
 	l := hospital(t)
 	must(t, l, SetFullName{Name: "porter", FullName: "Night Porter"})

@@ -93,6 +93,15 @@ func (d *delta) coverOpenFaxes(r leaveRecord, s stamp) {
 	})
 }
 
+// resumeCover gives a deputy who can act again the faxes that it has missed, because the alarm about them ends.
+func (d *delta) resumeCover(deputy owner, s stamp) {
+	for _, r := range all[leaveRecord](d, inLeaves) {
+		if r.Who.Deputy.is(deputy) && d.usesRevision8() {
+			d.coverOpenFaxes(r, s)
+		}
+	}
+}
+
 // leaveOf returns the leave of a person who is away, or nil.
 func (a attendance) leaveOf(person owner) *leaveRecord {
 	if r := load[leaveRecord](a.d, inLeaves, person.prefix()); r != nil && r.Begun {

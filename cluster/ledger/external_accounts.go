@@ -124,6 +124,9 @@ func (c PutExternalAccount) apply(d *delta) (*fax.Job, error) {
 	if changed || r.Sync.PasswordVersion != oldState.PasswordVersion || !slices.Equal(r.Sync.MemberOf, oldState.MemberOf) {
 		d.store(inAccounts, fax.Fold(r.Account.Name), *r)
 	}
+	if old.Disabled && !p.Disabled {
+		d.resumeCover(r.owner(), stamp{"", c.Node, c.At})
+	}
 	if c.Track && c.Grants != nil {
 		d.noteSkipped(r, *c.Grants)
 	}

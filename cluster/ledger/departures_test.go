@@ -240,6 +240,20 @@ func TestNextDeputyGetsWaitingFaxes(t *testing.T) {
 	}
 }
 
+// A cut-off site may give a fax to a member who has been blocked meanwhile.
+func TestBlockedMemberLeavesFaxToDepartment(t *testing.T) {
+	l := hospital(t)
+	must(t, l, departures["block"])
+	c := receivedOn(6, "late", "psychiatry")
+	c.Fax.Assigned = []string{"doctor"}
+	must(t, l, c)
+	inbox := Inbox{Account: "nurse", Received: []Cabinet{{Department: "psychiatry"}}, Now: 7 * retentionDay}
+	n, err := l.CountInbox(t.Context(), inbox)
+	if err != nil || n.Total != 1 {
+		t.Errorf("the department's inbox has %d faxes, %v; want 1", n.Total, err)
+	}
+}
+
 func TestReturningDeputyGetsMissedFaxes(t *testing.T) {
 	const now = 3 * retentionDay
 	block := func(off bool) Command { return BlockAccount{Name: "locum", Blocked: off, At: now} }

@@ -311,7 +311,9 @@ func (a audit) checkResendsUnreported() {
 	for p := range a.gateways.addressed {
 		mails := strings.Join(a.mailsTo(p), "")
 		for _, j := range a.shown[admin].Jobs {
-			if j.ResendOf != "" && strings.Contains(mails, "Final-Log-ID: "+j.ID) {
+			r := a.requestTo(j.Number)
+			isResend := j.ResendOf != "" || r != nil && r.resend
+			if isResend && strings.Contains(mails, "Final-Log-ID: "+j.ID) {
 				a.fault(keepsWorking, "%v got a delivery notification for the resend to %s", p, j.Number)
 			}
 		}

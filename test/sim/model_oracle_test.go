@@ -168,6 +168,7 @@ type request struct {
 	machine machine
 	job     fact // whether the owner has a job for the number
 	jobs    int  // including resends
+	resend  bool // it repeats the fax of another request
 	partial bool // the job resends one that may lack the first pages
 
 	disowned        bool // it copies a received fax, and the owner has since left a department

@@ -207,6 +207,7 @@ func (w *world) resend(s step) {
 	}
 	if j.State == fax.Done || s.how%2 == 0 {
 		r := w.newRequest(u.person, old.doc, answers)
+		r.resend = true
 		r.partial = old.jobs > 1 || old.partial
 		u.submit(r, "resends the fax for "+old.number, resend(r.number))
 		return

@@ -57,6 +57,8 @@ type Reply struct {
 	From  string // full name of the person who handed the draft to By, if any
 	// ID is that of the draft or job. It is empty unless the caller may open it.
 	ID string
+	// Claimable is set for a colleague's draft that the caller can take over, because the caller has the task.
+	Claimable bool
 	// Answers lists the answers to the job that the caller may see.
 	Answers []Answer
 }

@@ -61,6 +61,7 @@ const (
 const (
 	ActionFaxOn       Action = "fax-on"       // the pages were sent on, or sent again, as Job
 	ActionFaxReply    Action = "fax-reply"    // a reply was submitted as Job
+	ActionClaimReply  Action = "claim-reply"  // a prepared reply was taken over
 	ActionReplyFailed Action = "reply-failed" // the reply Job has failed
 	ActionWithdraw    Action = "withdraw"     // the fax was taken from the recipients in To
 )

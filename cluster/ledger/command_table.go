@@ -191,6 +191,7 @@ var commandTable = [...]*commandType{
 	// Release 0.8
 	480: row[ActOnTask](anywhere, otherChange, MaxCommand),
 	481: row[SplitTask](quorumOnly, splittingFax, MaxImport),
+	490: row[ClaimReply](quorumOnly, otherChange, MaxImport),
 }
 
 // commandType is a row of commandTable.

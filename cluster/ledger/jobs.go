@@ -102,6 +102,9 @@ func (c Submit) apply(d *delta) (*fax.Job, error) {
 		return nil, err
 	}
 	j := jobRecord{Job: c.Job, Born: submitter.Born, Request: c.Request, InTask: c.Saw != nil}
+	if err := d.checkNotClaimed(&j); err != nil {
+		return nil, err
+	}
 	if d.usesRevision8() {
 		j.Sharing = sharedIfTask
 	}

@@ -37,6 +37,7 @@ type timelineEntry struct {
 	Until  fax.Millis `msgpack:"u,omitempty"`
 	Parts  []string   `msgpack:"p,omitempty"`
 	Job    string     `msgpack:"j,omitempty"`
+	Draft  string     `msgpack:"d,omitempty"` // the ID of a claimed reply
 	Asked  bool       `msgpack:"q,omitempty"` // the author had been asked
 	Undone bool       `msgpack:"z,omitempty"`
 }

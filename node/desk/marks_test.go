@@ -7,19 +7,11 @@ import (
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
-	"github.com/faxmesh/faxmesh/node/cover"
-	"github.com/faxmesh/faxmesh/node/drawing"
 )
 
 func withMarks(t *testing.T) (*Desk, *testCluster) {
 	d, w := setUp(t)
-	covers, err := cover.Open("", nil)
-	if err != nil {
-		t.Fatal(err)
-	}
-	drawer := drawing.Open(drawing.Config{Cache: t.TempDir(), Scratch: t.TempDir(), Covers: covers, Log: quiet})
-	t.Cleanup(func() { drawer.Close() })
-	d.pages.Drawer = drawer
+	drawRealPages(t, d)
 	return d, w
 }
 

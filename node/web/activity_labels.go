@@ -34,6 +34,7 @@ func (r *request) actionOptions(chosen string) (all []option) {
 var actionLabels = map[string]string{
 	"mark":                msg("Marked copy sent#history"),
 	"hand-draft":          msg("Draft handed over#history"),
+	"claim-reply":         msg("Prepared reply taken over#history"),
 	"recall-draft":        msg("Draft taken back#history"),
 	"preview-signature":   msg("Signature previewed#history"),
 	"remove-signature":    msg("Signature removed#history"),

@@ -27,6 +27,7 @@ var exempt = map[string]string{
 	"it needs two people who work in turn; see TestModelHandover":       `HandDraft RecallDraft`,
 	"it needs an object store; see TestModelObjectStore":                `ClaimObjects MoveObjects`,
 
+	"it needs a quorum and three people; see TestClaimReply in node/desk":           `ClaimReply`,
 	"it needs a quorum and an identity provider; see TestPreparedLink in node/desk": `PrepareLink CompleteLink`,
 	"it needs a quorum, and changes only how later cover pages look":                `PutCoverPage DropCoverPage SetFullName`,
 

@@ -49,7 +49,7 @@ func (d Drawers) SearchFaxes(ctx context.Context, q fax.Query) ([]fax.Item, erro
 		err = sight.Of(d.Office, a).AddDetails(items)
 	}
 	if err == nil && q.Details && views {
-		err = d.Ledger.AddTasks(items, workerOf(a, q.Department), access.Now())
+		err = d.Ledger.AddTasks(items, sight.WorkerOf(a, q.Department), access.Now())
 	}
 	faxes := slices.DeleteFunc(slices.Clone(items), func(i fax.Item) bool { return i.Received == nil && i.Job == nil })
 	how, previews := disclosure.Listed, q.Preview && views

@@ -10,7 +10,6 @@ import (
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
-	"github.com/faxmesh/faxmesh/node/cabinet"
 	"github.com/faxmesh/faxmesh/node/desk/access"
 	"github.com/faxmesh/faxmesh/node/desk/naming"
 	"github.com/faxmesh/faxmesh/node/desk/sight"
@@ -20,15 +19,6 @@ const (
 	maxAsideDays = 366
 	maxParts     = 200 // with titles of ordinary length, they fit one command
 )
-
-func workerOf(a fax.Account, department string) ledger.Worker {
-	return ledger.Worker{
-		Account:    a.Name,
-		Department: naming.Composed(department),
-		SeesAll:    cabinet.SeesAllReceived(a.Rights),
-		Assigns:    a.Rights.Has(fax.MayAssign),
-	}
-}
 
 // workplace is a fax that the caller sees, in one of the caller's lists.
 type workplace struct {
@@ -43,9 +33,9 @@ func (d Drawers) workplace(ctx context.Context, scope fax.Scopes, list fax.List,
 		return w, err
 	}
 	f, err := access.Found(ctx, d.Office, func() (sight.Fax, error) { return sight.Of(d.Office, a).Find(id) })
-	w = workplace{a, f.ID, workerOf(a, "")}
+	w = workplace{a, f.ID, sight.WorkerOf(a, "")}
 	if name, ok := list.Department(); ok && err == nil {
-		w.worker = workerOf(a, name)
+		w.worker = sight.WorkerOf(a, name)
 		err = d.checkMayListReceived(a, w.worker.Department)
 	}
 	return w, cmp.Or(list.Check(), err)
@@ -183,7 +173,7 @@ func (d Drawers) sendCommand(ctx context.Context, id string, accounts, departmen
 		return ledger.AssignFax{}, err
 	}
 	if !s.givesFreely() && len(s.teams) == 0 {
-		w, err := d.Ledger.Work(s.fax.ID, workerOf(s.account, ""), "", access.Now())
+		w, err := d.Ledger.Work(s.fax.ID, sight.WorkerOf(s.account, ""), "", access.Now())
 		s.asks = err == nil && slices.ContainsFunc(w.Tasks, func(t fax.Task) bool { return t.Deputy == s.account.Name })
 	}
 	return d.passAs(s, accounts, departments)

@@ -50,6 +50,7 @@ func (v Sight) Replies(id string) (replies []fax.Reply, err error) {
 			if d.Handover.Is(fax.HandoverReceived) {
 				r.From = v.personName(d.Handover.Colleague)
 			}
+			r.Claimable, err = v.mayClaim(d)
 		} else if j := one.Job; j != nil {
 			r.State = j.State
 			if j.State.Drawer() == fax.Failed && j.Resent != nil {

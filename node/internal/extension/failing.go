@@ -37,6 +37,7 @@ func (Unsupported) Draft(ctx, string) (fax.Draft, error)       { return *new(fax
 func (Unsupported) SaveDraft(ctx, fax.Draft) error             { return errMissing }
 func (Unsupported) AutosaveDraft(ctx, fax.Draft) error         { return errMissing }
 func (Unsupported) HandOver(ctx, string, string, string) error { return errMissing }
+func (Unsupported) ClaimReply(ctx, string) (string, error)     { return *new(string), errMissing }
 func (Unsupported) RecallDraft(ctx, string) error              { return errMissing }
 func (Unsupported) Colleagues(ctx) ([]fax.Colleague, error)    { return *new([]fax.Colleague), errMissing }
 func (Unsupported) FindOwnNumbers(ctx, string, int) ([]fax.Recipient, error) {

@@ -47,6 +47,7 @@ type Visit interface {
 	AutosaveDraft(ctx context.Context, d fax.Draft) error
 	DiscardDraft(ctx context.Context, id string) error
 	HandOver(ctx context.Context, draft, colleague, note string) error
+	ClaimReply(ctx context.Context, faxID string) (draftID string, err error)
 	RecallDraft(ctx context.Context, id string) error
 	HandedDrafts(ctx context.Context) ([]fax.Draft, error)
 	Colleagues(ctx context.Context) ([]fax.Colleague, error)

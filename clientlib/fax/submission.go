@@ -110,12 +110,20 @@ type Order struct {
 	// Pages is set by front ends inside a node, to forward only the pages of a received fax that
 	// have these numbers, counted from 1.
 	Pages []int `msgpack:"-"`
+	// Joined is set by the web client: further received faxes whose pages follow those of a resent one.
+	Joined []Versioned `msgpack:"-" json:"-"`
+	// Colleague is set by the web client instead of Number, to resend an outgoing fax to that account as
+	// an internal fax.
+	Colleague string `msgpack:"-" json:"-"`
 	// Country is set inside a node: the ISO 3166 code of the sender's site. It selects the default
 	// date and number formats of office documents.
 	Country string `msgpack:"-" json:"-"`
 	// Lookup is set by front ends inside a node that took recipients from the address books.
 	Lookup *Lookup `msgpack:"-"`
 }
+
+// Versioned is the ID of a fax, and the Work.Version that the user saw or "".
+type Versioned struct{ ID, Version string }
 
 // Lookup holds the parts of a submission that an address book lookup replaces, as the client gave
 // them. A retry is recognized by these, because the address books may change between tries.

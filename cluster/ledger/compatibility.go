@@ -257,6 +257,7 @@ func neededFor(c Command) int {
 		need(Revision8, c.Pages != nil)
 		need(revision2Limits, c.Effort.Deadline() != 0)
 	case Resend:
+		need(Revision8, len(c.Joined) > 0)
 		needs = max(needs, neededFor(c.Submit))
 		need(Revision3, c.Track)
 	case Assign:

@@ -1,6 +1,8 @@
 package ledger
 
 import (
+	"slices"
+
 	"reflect"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
@@ -50,7 +52,7 @@ func checkIsland(d *delta, c Command) error {
 	case Submit:
 		return checkIslandSubmit(d, c)
 	case Resend:
-		if !d.knownOnlyHere(c.Of) {
+		if !d.knownOnlyHere(c.Of) || slices.ContainsFunc(c.Joined, func(f FaxVersion) bool { return !d.knownOnlyHere(f.Fax) }) {
 			return fax.Errorf(fax.Unavailable, "%s; node %s is cut off from the majority of the nodes, which may be processing the fax; retry after the node reconnects, or send the file as a new fax now", needsQuorum(c), d.island)
 		}
 		return checkIslandSubmit(d, c.Submit)

@@ -24,6 +24,8 @@ type (
 		Track bool `msgpack:"k,omitempty"`
 		// Duplicate confirms that the user wants a duplicate. All pages are then sent.
 		Duplicate bool `msgpack:"u,omitempty"`
+		// Joined lists further received faxes whose pages the job has. It needs Revision8.
+		Joined []FaxVersion `msgpack:"j,omitempty"`
 	}
 	// ChangeJob changes the number, time or retry and priority options of a waiting job.
 	// Nil fields are left unchanged. Notes replace the warnings about the old number. It
@@ -80,19 +82,9 @@ func (c Resend) apply(d *delta) (*fax.Job, error) {
 	if err != nil || was != nil {
 		return j, err // failed, or a repeated command
 	}
-	if err := d.checkNotSentOn(c.Of, j); err != nil && c.Submit.Saw != nil && !c.Duplicate && !d.merging() {
+	if err := cmp.Or(c.noteSent(d, c.Of, j), c.noteJoined(d, j)); err != nil {
 		return nil, err
 	}
-	d.log(refOf(c.Of, old == nil), timelineEntry{Action: fax.ActionFaxOn, By: who(c.Submit.By, j.Owner), At: j.Submitted, Job: j.ID})
-	d.record(fax.Activity{
-		At:     j.Submitted,
-		Who:    who(c.Submit.By, j.Owner),
-		Node:   j.Home,
-		What:   "resend",
-		Object: c.Of,
-		Detail: fmt.Sprintf("as %s to %s", j.ID, j.Number),
-		Values: &fax.ActivityValues{Copy: j.ID},
-	})
 	partial := from != nil && from.State != fax.Done && from.Confirmed > 0 && from.Confirmed < j.Fax.Pages
 	forwarded := d.usesRevision7() && (old == nil || old.isCopy())
 	if !partial && chain == nil && !forwarded {
@@ -118,6 +110,38 @@ func (c Resend) apply(d *delta) (*fax.Job, error) {
 		d.inheritProofs(from.ID, next.ID)
 	}
 	return &next.Job, nil
+}
+
+// noteSent records that the new job j has pages of the fax id. It rejects an unconfirmed duplicate.
+func (c Resend) noteSent(d *delta, id string, j *fax.Job) error {
+	asks := c.Submit.Saw != nil || len(c.Joined) > 0
+	if err := d.checkNotSentOn(id, j); err != nil && asks && !c.Duplicate && !d.merging() {
+		return err
+	}
+	d.log(refOf(id, !d.has(inJobs, id)), timelineEntry{Action: fax.ActionFaxOn, By: who(c.Submit.By, j.Owner), At: j.Submitted, Job: j.ID})
+	d.record(fax.Activity{
+		At:     j.Submitted,
+		Who:    who(c.Submit.By, j.Owner),
+		Node:   j.Home,
+		What:   "resend",
+		Object: id,
+		Detail: fmt.Sprintf("as %s to %s", j.ID, j.Number),
+		Values: &fax.ActivityValues{Copy: j.ID},
+	})
+	return nil
+}
+
+// noteJoined is noteSent for c.Joined, whose versions it checks.
+func (c Resend) noteJoined(d *delta, j *fax.Job) error {
+	for _, f := range c.Joined {
+		if !d.has(inReceived, f.Fax) {
+			return fax.Errorf(fax.NotFound, "fax %.80q no longer exists", f.Fax)
+		}
+		if err := cmp.Or(f.check(d, who(c.Submit.By, j.Owner)), c.noteSent(d, f.Fax, j)); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // track prepares to resend a job, source, and rejects an unconfirmed duplicate. It returns the

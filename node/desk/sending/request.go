@@ -96,6 +96,12 @@ func (r *request) identity() *ledger.Request {
 	if r.Lookup != nil {
 		id.Digest = idempotency.Digest(id.Digest, "names", r.Lookup.Names)
 	}
+	for _, f := range r.Joined {
+		id.Digest = idempotency.Digest(id.Digest, "joined", f.ID)
+	}
+	if r.Colleague != "" {
+		id.Digest = idempotency.Digest(id.Digest, "colleague", r.Colleague)
+	}
 	if r.ExpectAnswer {
 		id.Digest = idempotency.Digest(id.Digest, "answer code")
 	}

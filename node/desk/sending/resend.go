@@ -40,7 +40,7 @@ func (s Sending) resend(ctx context.Context, r *request, id string) (fax.Job, er
 		return fax.Job{}, err
 	}
 	if old.Tally != nil {
-		if len(o.Pages) > 0 {
+		if len(o.Pages)+len(o.Joined) > 0 || o.Colleague != "" {
 			return fax.Job{}, fax.Errorf(fax.Invalid, "order %s is a group of faxes; to send some of its pages, give the id of one fax, such as %s", old.ID, fax.JobID(old.ID, 0))
 		}
 		return s.resendOrder(ctx, r, old.ID)
@@ -55,37 +55,15 @@ func (s Sending) resend(ctx context.Context, r *request, id string) (fax.Job, er
 		j.Title = o.Title
 	}
 	inheritJobOptions(&j, old)
-	number := o.Number
-	switch {
-	case number == "" && old.Number == "":
-		return fax.Job{}, fax.Errorf(fax.Invalid, "fax %s is a received fax; specify the number to send it to", old.ID)
-	case number == "":
-		if number = old.Called(); old.Site != "" && old.Site != s.Numbers.SiteOf(number) {
-			return fax.Job{}, fax.Errorf(fax.Invalid, "fax %s went to %s, a number local to site %s; specify the number to send it to", old.ID, old.Number, s.Ledger.SiteName(old.Site))
-		}
-	}
-	if o.Number == "" && strings.Contains(number, phone.Masked) {
-		if number, err = s.Ledger.MarkedNumber(old.ID); err != nil {
-			return fax.Job{}, err
-		}
-	}
-	if o.Number == "" && old.To == fax.ToAccount {
-		j.AddressTo(old.Account)
-		err = s.checkStillThere(old.Account, old.Submitted)
-	} else {
-		err = s.Number(&j, number)
-	}
-	if err != nil {
+	if err := s.addressResend(ctx, a, o, old, &j); err != nil {
 		return fax.Job{}, err
 	}
-	if o.Number == "" {
-		j.Number, j.Subaddress = old.Number, old.Subaddress
+	c, partial := ledger.Resend{Of: old.ID, Duplicate: o.Duplicate}, false
+	if len(o.Joined) > 0 {
+		c.Joined, err = s.joinPages(ctx, r, old.ID, &j)
 	} else {
-		if j.Notes, err = s.checkRecipients(ctx, a, []fax.Job{j}, o.Confirm); err != nil {
-			return fax.Job{}, err
-		}
+		partial, err = s.usePagesAsShown(ctx, r, old, &j)
 	}
-	partial, err := s.usePagesAsShown(ctx, r, old, &j)
 	if err != nil {
 		return fax.Job{}, err
 	}
@@ -96,8 +74,49 @@ func (s Sending) resend(ctx context.Context, r *request, id string) (fax.Job, er
 	}
 	j.AnswerCode = newAnswerCode(o.ExpectAnswer || old.AnswerCode != "" && !forwards(old, j))
 	j.NotBefore = sendTime(o, s.dispatchTime())
-	track := !partial // some pages do not replace a failed fax
-	return s.proposeJob(ctx, ledger.Resend{Of: old.ID, Submit: r.command(j), Track: track, Duplicate: o.Duplicate})
+	c.Submit, c.Track = r.command(j), !partial && o.Colleague == "" // neither of them replaces a failed fax
+	return s.proposeJob(ctx, c)
+}
+
+// addressResend sets the recipient of job j, a resend of old, and the warnings about its number.
+func (s Sending) addressResend(ctx context.Context, a fax.Account, o fax.Order, old fax.Job, j *fax.Job) (err error) {
+	if o.Colleague != "" {
+		to, err := s.InternalRecipient(ctx, old.ID, o.Colleague)
+		j.AddressTo(to.Account)
+		j.Callback = "" // its program would take the copy for the fax itself
+		return err
+	}
+	number := o.Number
+	switch {
+	case number == "" && old.Number == "":
+		return fax.Errorf(fax.Invalid, "fax %s is a received fax; specify the number to send it to", old.ID)
+	case number == "":
+		if number = old.Called(); old.Site != "" && old.Site != s.Numbers.SiteOf(number) {
+			return fax.Errorf(fax.Invalid, "fax %s went to %s, a number local to site %s; specify the number to send it to", old.ID, old.Number, s.Ledger.SiteName(old.Site))
+		}
+	}
+	if o.Number == "" && strings.Contains(number, phone.Masked) {
+		if number, err = s.Ledger.MarkedNumber(old.ID); err != nil {
+			return err
+		}
+	}
+	if o.Number == "" && old.To == fax.ToAccount {
+		j.AddressTo(old.Account)
+		err = s.checkStillThere(old.Account, old.Submitted)
+	} else {
+		err = s.Number(j, number)
+	}
+	if err != nil {
+		return err
+	}
+	if o.Number == "" {
+		j.Number, j.Subaddress = old.Number, old.Subaddress
+	} else {
+		if j.Notes, err = s.checkRecipients(ctx, a, []fax.Job{*j}, o.Confirm); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // toResend returns the failed jobs that have not been resent yet. If every failed job was

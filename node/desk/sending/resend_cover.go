@@ -102,3 +102,13 @@ func (s Sending) correctCover(ctx context.Context, old fax.Job, j *fax.Job) *led
 	j.Notes = append(j.Notes[:min(len(j.Notes), fax.MaxJobNotes-1)], coverUncorrected.With(j.Number).String())
 	return nil
 }
+
+// CanCorrectCover reports whether a job either has no cover page, or one on which a corrected number would appear.
+func (s Sending) CanCorrectCover(ctx context.Context, id string) (bool, error) {
+	j, err := s.Job(ctx, id)
+	if err != nil {
+		return false, err
+	}
+	c, err := s.Ledger.JobCover(j.ID)
+	return c != nil || j.Fax.Hash == j.Source.Hash, err
+}

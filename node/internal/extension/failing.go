@@ -39,7 +39,11 @@ func (Unsupported) AutosaveDraft(ctx, fax.Draft) error         { return errMissi
 func (Unsupported) HandOver(ctx, string, string, string) error { return errMissing }
 func (Unsupported) ClaimReply(ctx, string) (string, error)     { return *new(string), errMissing }
 func (Unsupported) RecallDraft(ctx, string) error              { return errMissing }
-func (Unsupported) Colleagues(ctx) ([]fax.Colleague, error)    { return *new([]fax.Colleague), errMissing }
+func (Unsupported) InternalRecipient(ctx, string, string) (fax.Colleague, error) {
+	return *new(fax.Colleague), errMissing
+}
+func (Unsupported) CanCorrectCover(ctx, string) (bool, error) { return *new(bool), errMissing }
+func (Unsupported) Colleagues(ctx) ([]fax.Colleague, error)   { return *new([]fax.Colleague), errMissing }
 func (Unsupported) FindOwnNumbers(ctx, string, int) ([]fax.Recipient, error) {
 	return *new([]fax.Recipient), errMissing
 }

@@ -50,6 +50,8 @@ type Visit interface {
 	ClaimReply(ctx context.Context, faxID string) (draftID string, err error)
 	RecallDraft(ctx context.Context, id string) error
 	HandedDrafts(ctx context.Context) ([]fax.Draft, error)
+	InternalRecipient(ctx context.Context, id, name string) (fax.Colleague, error)
+	CanCorrectCover(ctx context.Context, id string) (bool, error)
 	Colleagues(ctx context.Context) ([]fax.Colleague, error)
 	FindOwnNumbers(ctx context.Context, text string, limit int) ([]fax.Recipient, error)
 	Replies(ctx context.Context, id string) ([]fax.Reply, error)

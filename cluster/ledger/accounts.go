@@ -198,6 +198,7 @@ func (d *delta) dropLogin(r *accountRecord, s stamp, detail string) {
 	}
 	d.dropAPITokens(r.owner())
 	d.dropDraftsAndPrinter(r.owner())
+	d.delete(inAnswers, reminders+r.owner().prefix())
 	d.dropEvents(name)
 	d.dropMailAccount(name)
 	d.bequeathBlock(r)

@@ -192,6 +192,8 @@ var commandTable = [...]*commandType{
 	480: row[ActOnTask](anywhere, otherChange, MaxCommand),
 	481: row[SplitTask](quorumOnly, splittingFax, MaxImport),
 	490: row[ClaimReply](quorumOnly, otherChange, MaxImport),
+	491: row[Remind](quorumOnly, otherChange, MaxCommand),
+	492: row[DismissReminder](anywhere, otherChange, MaxCommand),
 }
 
 // commandType is a row of commandTable.

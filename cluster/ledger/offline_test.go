@@ -398,7 +398,7 @@ func TestOfflineNeedsImport(t *testing.T) {
 func TestEveryImportableCommandHasAnAction(t *testing.T) {
 	bookkeeping := []Command{Assign{}, Progress{}, Finish{}, Expire{}, PutProof{}, Learn{}, LearnTrunk{}, EndLeaves{}, Note{},
 		NoteListing{}, EndSession{}, LeaveSeat{}, UseAPIToken{}, Printed{}, SetAlarm{}, Enqueue{}, SettleDelivery{}, NoteSignOn{},
-		EndAccess{}, HoldInDoubt{}, ConfirmNumber{}}
+		EndAccess{}, HoldInDoubt{}, ConfirmNumber{}, DismissReminder{}}
 	namedByField := []Command{Direct{}, MoveFaxes{}, DirectOrder{}}
 	for _, c := range emptyCommands() {
 		listed := slices.ContainsFunc(slices.Concat(bookkeeping, namedByField), func(b Command) bool { return commandNumber(b) == commandNumber(c) })

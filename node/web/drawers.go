@@ -42,6 +42,7 @@ type drawerPage struct {
 	List          fax.List // in which the actions apply
 	MayDelete     bool
 	Conflicts     conflictList // for the inbox only
+	Reminder      fax.Reminder // likewise
 
 	Open  bool // the user chose Fax; it is not just the first in the list
 	Large bool // the list and the menu are hidden
@@ -90,6 +91,7 @@ func (r *request) showList(place listPlace, large bool) (err error) {
 			return err
 		}
 		p.Conflicts = r.listConflicts(conflicts, maxConflictsShown, p.Address)
+		p.Reminder, _ = r.visit.Reminder(r.Context()) // the inbox is usable without it
 	}
 	size := pageSize
 	if n, err := strconv.Atoi(r.FormValue("rows")); err == nil {

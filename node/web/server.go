@@ -180,6 +180,7 @@ func (s *Server) Handler() http.Handler {
 		"GET /download":                     (*request).downloadFaxes,
 		"POST /fax/{id}/split-batch":        (*request).splitBatch,
 		"POST /fax/{id}/split":              (*request).split,
+		"POST /reminder/dismiss":            (*request).dismissReminder,
 		"POST /conflicts/dismiss":           (*request).dismissConflict,
 		"POST /triage":                      (*request).triage,
 		"GET /print":                        (*request).printFaxes,

@@ -28,6 +28,7 @@ var exempt = map[string]string{
 	"it needs an object store; see TestModelObjectStore":                `ClaimObjects MoveObjects`,
 
 	"it needs a quorum and three people; see TestClaimReply in node/desk":           `ClaimReply`,
+	"it takes hours, and changes no fax; see TestWhoIsReminded in node/desk":        `Remind DismissReminder`,
 	"it needs a quorum and an identity provider; see TestPreparedLink in node/desk": `PrepareLink CompleteLink`,
 	"it needs a quorum, and changes only how later cover pages look":                `PutCoverPage DropCoverPage SetFullName`,
 

@@ -1,9 +1,11 @@
-// Package escalation reports neglected faxes to supervisors, and takes faxes back from deputies when
-// an absence ends.
+// Package escalation reports neglected faxes to supervisors, reminds people of their tasks, and takes
+// faxes back from deputies when an absence ends.
 package escalation
 
 import (
 	"context"
+	"errors"
+	"slices"
 	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
@@ -31,7 +33,9 @@ func (c Config) Tasks() []task.Task {
 		When:  c.Cluster.Leads,
 		Every: neglectedEvery,
 		Retry: time.Minute,
-		Step:  func(ctx context.Context) error { return c.NotifySupervisors(ctx, time.Now()) },
+		Step: func(ctx context.Context) error {
+			return errors.Join(c.NotifySupervisors(ctx, time.Now()), c.Remind(ctx, time.Now()))
+		},
 	}, {
 		Name:  "end-absences",
 		When:  func() bool { return c.Cluster.IsIsland() || c.Cluster.Leads() },
@@ -55,6 +59,26 @@ func (c Config) NotifySupervisors(ctx context.Context, now time.Time) error {
 		more = len(found) == ledger.MaxNeglected
 		if err == nil && len(found) > 0 {
 			_, err = c.Cluster.Propose(ctx, ledger.TellSupervisors{Faxes: found, Node: c.Cluster.Name(), At: fax.At(now)})
+		}
+	}
+	return err
+}
+
+// Remind updates everybody's reminder of the tasks that have not moved; see fax.Reminder.
+func (c Config) Remind(ctx context.Context, now time.Time) error {
+	l := c.Cluster.Ledger()
+	stored, err := l.Settings()
+	if err != nil || !l.SupportsCommand(ledger.Remind{}) {
+		return err
+	}
+	var cutoff fax.Millis
+	if after := agreed.ToSupervisors.In(stored); after != 0 {
+		cutoff = fax.At(now.Add(-after))
+	}
+	due, err := l.DueReminders(ctx, cutoff, fax.At(now))
+	for batch := range slices.Chunk(due, ledger.MaxReminded) {
+		if err == nil {
+			_, err = c.Cluster.Propose(ctx, ledger.Remind{Accounts: batch, Node: c.Cluster.Name(), At: fax.At(now)})
 		}
 	}
 	return err

@@ -95,7 +95,9 @@ func (Unsupported) Disclosures(ctx, disclosure.Query) (disclosure.Report, error)
 func (Unsupported) RetentionHold(ctx, string) (*fax.RetentionHold, error) {
 	return *new(*fax.RetentionHold), errMissing
 }
-func (Unsupported) DismissConflict(ctx, string) error { return errMissing }
+func (Unsupported) Reminder(ctx) (fax.Reminder, error) { return *new(fax.Reminder), errMissing }
+func (Unsupported) DismissReminder(ctx) error          { return errMissing }
+func (Unsupported) DismissConflict(ctx, string) error  { return errMissing }
 func (Unsupported) Resolve(ctx, string) ([]fax.Recipient, error) {
 	return *new([]fax.Recipient), errMissing
 }

@@ -102,6 +102,8 @@ type Visit interface {
 	PrintedInBrowser(ctx context.Context, id string, pages []int) error
 	Disclosures(ctx context.Context, q disclosure.Query) (disclosure.Report, error)
 	RetentionHold(ctx context.Context, id string) (*fax.RetentionHold, error)
+	Reminder(ctx context.Context) (fax.Reminder, error)
+	DismissReminder(ctx context.Context) error
 	Conflicts(ctx context.Context) ([]fax.MergeConflict, error)
 	DismissConflict(ctx context.Context, id string) error
 

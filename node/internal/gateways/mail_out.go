@@ -99,6 +99,8 @@ func (s *Mailer) composeMail(a delivery.Attempt, webURL string, zone *time.Locat
 		link = webURL + "/fax/" + e.Fax
 	} else if webURL != "" && e.Kind == fax.EventAlarm {
 		link = webURL + "/" + e.Alarm.Kind.Remedy()
+	} else if e.Kind == fax.EventReminder {
+		link = webURL
 	}
 	if e.Kind != fax.EventReceived && e.Kind != fax.EventAssigned {
 		return s.composeNotice(e, link, zone)

@@ -59,6 +59,8 @@ func Notice(e fax.Event, j fax.Job, link string, zone *time.Location) Message {
 		return Message{Subject: "Fax alarm ended: " + e.Text, Text: paragraphs("This fault has ended: "+e.Text, when+row("Alarm", e.Alarm.ID))}
 	case fax.EventMessage:
 		return Message{Subject: "A change of access to faxes", Text: paragraphs(e.Text, when+row("By", e.By))}
+	case fax.EventReminder:
+		return Message{Subject: "Faxes are waiting", Text: paragraphs("Some faxes under Inbox or Waiting are overdue.", e.Text, when, link)}
 	case fax.EventMailRefused:
 		return Message{Subject: "Your mail was NOT faxed", Text: paragraphs(e.Text, when), Refusal: true}
 	case EventFileChanged:

@@ -1,0 +1,3 @@
+package web
+
+func (r *request) dismissReminder() error { return r.afterAction(r.visit.DismissReminder(r.Context())) }

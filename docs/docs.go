@@ -3,7 +3,7 @@ package docs
 
 import "embed"
 
-// Files holds the manual's Markdown pages and the files that they link to, without the developers' pages.
+// Files holds the manual's Markdown pages and the files that they link to.
 //
-//go:embed README.md operate pictures reference setup start use
+//go:embed README.md develop operate pictures reference setup start use
 var Files embed.FS

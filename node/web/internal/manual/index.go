@@ -29,10 +29,13 @@ type passage struct {
 	stems string // see phrase
 }
 
-// sections returns the sections of all pages except the contents.
+// sections returns the sections of all pages except the contents and the developers' pages.
 var sections = sync.OnceValue(func() (all []*section) {
 	names, _ := fs.Glob(docs.Files, "*/*.md") // the pattern is valid, and the files are embedded
 	for _, name := range names {
+		if strings.HasPrefix(name, "develop/") {
+			continue
+		}
 		source, _ := docs.Files.ReadFile(name)
 		all = append(all, split(name, source)...)
 	}

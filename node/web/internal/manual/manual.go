@@ -27,6 +27,12 @@ const Root = "/docs/"
 
 const contents = "README.md"
 
+// successors maps the released pages that no longer exist to the sections that replace them.
+var successors = map[string]string{
+	"operate/leavers.md": "setup/people.md#when-somebody-leaves",
+	"setup/helpdesk.md":  "setup/people.md#let-a-helpdesk-manage-people",
+}
+
 //go:embed page.html
 var pageHTML string
 
@@ -41,6 +47,10 @@ func Serve(w http.ResponseWriter, r *http.Request) {
 	name := cmp.Or(strings.TrimPrefix(r.URL.Path, Root), contents)
 	if name == "search" {
 		serveSearch(w, r)
+		return
+	}
+	if successors[name] != "" {
+		http.Redirect(w, r, Root+successors[name], http.StatusFound)
 		return
 	}
 	isPage := path.Ext(name) == ".md"
@@ -90,7 +100,7 @@ func withoutDevelopSection(source []byte) []byte {
 	return source
 }
 
-// unlinkSourceFiles replaces each link to a developers' page or a source file, which a node does not
+// unlinkSourceFiles replaces each link to a source file, which a node does not
 // have, with its text and the file's path. dir is the directory of the page.
 func unlinkSourceFiles(parent ast.Node, dir string) {
 	for n := parent.FirstChild(); n != nil; n = n.NextSibling() {
@@ -101,9 +111,7 @@ func unlinkSourceFiles(parent ast.Node, dir string) {
 		}
 		file, _, _ := strings.Cut(path.Join(dir, string(link.Destination)), "#")
 		file, outside := strings.CutPrefix(file, "../")
-		if strings.HasPrefix(file, "develop/") {
-			file = "docs/" + file
-		} else if !outside {
+		if !outside {
 			continue
 		}
 		for link.HasChildren() {

@@ -95,15 +95,29 @@ func TestResultsLeadToAnchors(t *testing.T) {
 	}
 }
 
-func TestDevelopersPagesAreOmitted(t *testing.T) {
-	if code := get("develop/design.md").Code; code != http.StatusNotFound {
+func TestReleasedAddresses(t *testing.T) {
+	for _, former := range []string{"operate/leavers.md", "setup/helpdesk.md"} {
+		name, anchor, _ := strings.Cut(strings.TrimPrefix(get(former).Header().Get("Location"), Root), "#")
+		if !strings.Contains(get(name).Body.String(), ` id="`+anchor+`"`) {
+			t.Errorf("%s leads to %s#%s, which does not exist", former, name, anchor)
+		}
+	}
+	if code := get("develop/protocol.md").Code; code != http.StatusOK {
 		t.Errorf("a developers' page has status %d", code)
+	}
+}
+
+func TestDevelopersPagesAreUnlisted(t *testing.T) {
+	for _, s := range sections() {
+		if strings.Contains(s.URL, "develop/") {
+			t.Errorf("the search covers %s", s.URL)
+		}
 	}
 	if page := get("").Body.String(); strings.Contains(page, "develop/") || !strings.Contains(page, "reference/limits.md") {
 		t.Errorf("the contents are wrong:\n%s", page)
 	}
-	page, err := render("use/p.md", []byte("# P\n\n[format](../develop/formats.md#x)"))
-	if err != nil || !strings.Contains(string(page), "<p>format (docs/develop/formats.md in the source)</p>") {
+	page, err := render("use/p.md", []byte("# P\n\n[steps](../../CONTRIBUTING.md#x)"))
+	if err != nil || !strings.Contains(string(page), "<p>steps (CONTRIBUTING.md in the source)</p>") {
 		t.Errorf("the link remains: %s, %v", page, err)
 	}
 }

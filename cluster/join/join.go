@@ -48,11 +48,10 @@ type joinRequest struct {
 
 // joinResponse holds either an error or the new member's credentials and the member list.
 type joinResponse struct {
-	Error  *fax.Error      `json:"error,omitempty"`
-	As     peer.Membership `json:"as"`
-	Roll   members.List    `json:"roll"`
-	Probed bool            `json:"probed,omitempty"` // a node of release 0.6 warns if it is false
-	Rules  json.RawMessage `json:"rules,omitempty"`  // from Server.FileRules; earlier releases send none
+	Error *fax.Error      `json:"error,omitempty"`
+	As    peer.Membership `json:"as"`
+	Roll  members.List    `json:"roll"`
+	Rules json.RawMessage `json:"rules,omitempty"` // from Server.FileRules; earlier releases send none
 
 	TokenHash string    `json:"token_hash,omitempty"`
 	Sites     fax.Sites `json:"sites,omitempty"`
@@ -306,7 +305,7 @@ func (s *Server) admit(ctx context.Context, q joinRequest, addr string) (resp jo
 	if err := members.RecentEnough(s.Ledger, q.Node); err != nil {
 		return resp, err
 	}
-	if resp.Probed = len(q.Probe) > 0; resp.Probed {
+	if len(q.Probe) > 0 {
 		if err := s.probe(ctx, q, addr); err != nil {
 			return resp, err
 		}

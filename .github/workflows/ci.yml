@@ -46,3 +46,34 @@ jobs:
           check-latest: true
       - run: git config --global --add safe.directory "$PWD"
       - run: .ci/run ${{ env.FULL == 'true' && 'full' || '' }}
+
+  release:
+    if: github.event_name == 'push' && github.ref_type == 'tag'
+    needs: [test, gate]
+    runs-on: ubuntu-latest
+    timeout-minutes: 60
+    permissions:
+      contents: write
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-go@v6
+        with:
+          go-version: "1.26"
+          check-latest: true
+          cache: false
+      - name: Check that the tag names this version
+        run: |
+          version=$(packaging/version)
+          [[ $GITHUB_REF_NAME == "v$version" || $GITHUB_REF_NAME == "v$version.0" ]]
+      - run: packaging/build
+      - name: Attach the packages and their checksums
+        env:
+          GH_TOKEN: ${{ github.token }}
+        run: |
+          if gh release view "$GITHUB_REF_NAME" >/dev/null 2>&1; then
+            gh release upload "$GITHUB_REF_NAME" dist/* --clobber
+          else
+            gh release create "$GITHUB_REF_NAME" dist/* --verify-tag --notes "Before an upgrade, read docs/operate/upgrades.md."
+          fi

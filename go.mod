@@ -9,6 +9,7 @@ ignore (
 	./test/chaos
 	./test/interop
 	./test/platforms
+	./test/releases
 	./test/scenario
 	./test/sim
 )

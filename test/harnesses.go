@@ -8,6 +8,7 @@ import (
 	_ "github.com/faxmesh/faxmesh/test/chaos"
 	_ "github.com/faxmesh/faxmesh/test/interop"
 	_ "github.com/faxmesh/faxmesh/test/platforms"
+	_ "github.com/faxmesh/faxmesh/test/releases"
 	_ "github.com/faxmesh/faxmesh/test/scenario"
 	_ "github.com/faxmesh/faxmesh/test/sim"
 )

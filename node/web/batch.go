@@ -22,43 +22,52 @@ func cutBefore(starts []int, total int) (runs [][]int) {
 	return runs
 }
 
-// splitBatch divides a received fax into several, and redirects to the first. The original is marked as
-// done only when all parts exist. Repeating the form after a failure makes the missing ones.
+// splitBatch divides a received fax into several, and redirects to the first. Pages in the field "omit"
+// stay only in the original.
 func (r *request) splitBatch() error {
 	ctx := r.Context()
 	f, err := r.visit.ReceivedFax(ctx, r.PathValue("id"))
 	if err != nil {
 		return err
 	}
-	runs := cutBefore(r.formPages(), f.Fax.Pages)
-	if len(runs) < 2 {
-		return fax.Errorf(fax.Invalid, "Choose each page that starts a new fax.")
+	request := r.taskRequest(f.ID, fax.ActionSplit)
+	var ids []string
+	for i, pages := range cutBefore(r.formPages(), f.Fax.Pages) {
+		title := r.field("title-" + strconv.Itoa(pages[0]))
+		pages = slices.DeleteFunc(pages, func(page int) bool { return slices.Contains(r.PostForm["omit"], strconv.Itoa(page)) })
+		if len(pages) > 0 && len(pages) < f.Fax.Pages {
+			request.Parts = append(request.Parts, fax.Part{Pages: pages, Title: title})
+			ids = append(ids, formID(request.ID, strconv.Itoa(i), nil))
+		}
 	}
-	ids := make([]string, len(runs))
-	for i := range ids {
-		ids[i] = formID(r.faxID(), strconv.Itoa(i), nil)
+	if len(ids) == 0 {
+		return fax.Errorf(fax.Invalid, "Choose each page that starts a new fax.")
 	}
 	slices.Sort(ids)
 	slices.Reverse(ids) // the order in which lists show faxes of the same time
-	for i, pages := range runs {
-		err := r.visit.Split(ctx, f.ID, ids[i], pages)
-		if title := r.field("title-" + strconv.Itoa(pages[0])); err == nil && title != f.Title { // the original's may name another patient
-			err = r.visit.SetTitle(ctx, ids[i], title)
-		}
-		if err != nil {
-			return err
-		}
+	for i, id := range ids {
+		request.Parts[i].ID = id
 	}
-	if _, err := r.applyAction(fax.ActionDone, []string{f.ID}); err != nil {
-		return err
+	if err := r.visit.Act(ctx, request); err != nil {
+		return r.refuseSplit(err)
 	}
 	next := "/fax/" + ids[0]
 	if place, err := r.listAt(r.back()); err == nil {
 		place.filter = listFilter{Oldest: place.filter.Oldest}
 		next = place.faxAddress(ids[0])
 	}
+	if fromScript(r.Request) {
+		return r.json(map[string]string{"next": next, "text": r.T("“%s”: %s", r.subjectOf(f.ID), r.T("Split into separate faxes"))})
+	}
 	http.Redirect(r.w, r.Request, next, http.StatusSeeOther)
 	return nil
+}
+
+func (r *request) refuseSplit(err error) error {
+	if fax.KindOf(err) == fax.Duplicate {
+		return r.askDuplicate(err, r.T("Split this fax again?"), r.T("Split"))
+	}
+	return r.afterAction(err)
 }
 
 // partLinks returns a link to each fax that was made of pages of f and that the user may see.

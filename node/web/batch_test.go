@@ -3,9 +3,6 @@ package web
 import (
 	"context"
 	"fmt"
-	"maps"
-	"net/http"
-	"slices"
 	"strings"
 	"testing"
 
@@ -13,38 +10,28 @@ import (
 )
 
 func TestSplitBatchLosesNoPage(t *testing.T) {
-	room := 0 // the number of parts that fit on the disk
-	parts, done := map[string][]int{}, false
+	parts := ""
 	d := &fakeDesk{}
 	d.on.ReceivedFax = func(_ context.Context, id string) (fax.ReceivedFax, error) {
 		return fax.ReceivedFax{ID: id, Fax: fax.Document{Pages: 5}}, nil
 	}
-	d.on.Split = func(_ context.Context, _, part string, pages []int) error {
-		if parts[part] == nil && len(parts) == room {
-			return fax.Errorf(fax.Full, "the disk is full")
+	d.on.Act = func(_ context.Context, r fax.TaskRequest) error {
+		for _, part := range r.Parts {
+			parts += fmt.Sprint(part.Pages, part.Title)
 		}
-		parts[part] = pages
 		return nil
 	}
-	d.on.TriageIn = func(context.Context, fax.List, fax.Action, []string) ([]fax.Triaged, error) {
-		done = true
-		return nil, nil
-	}
 	b := signedInAt(t, fakeLogin{d})
-	for _, step := range []struct {
-		form         string
-		room, status int
-		want         string
-	}{
-		{"page=1&page=6&page=x", 9, http.StatusUnprocessableEntity, "[] false"},
-		{"page=5&page=2&page=2", 2, http.StatusInsufficientStorage, "[[1] [2 3 4]] false"},
-		{"page=5&page=2&page=2", 9, http.StatusSeeOther, "[[1] [2 3 4] [5]] true"},
+	for form, want := range map[string]string{
+		"page=1&page=6&page=x":               "",
+		"omit=1&omit=2&omit=3&omit=4&omit=5": "",
+		"page=5&page=2&page=2":               "[1][2 3 4][5]",
+		"omit=1&title-1=Berg":                "[2 3 4 5]Berg",
+		"omit=1&page=2&page=4&title-4=Berg":  "[2 3][4 5]Berg",
 	} {
-		room = step.room
-		w := b.post("/fax/in1/split-batch", fields("form-key=k&"+step.form))
-		if got := fmt.Sprint(slices.SortedFunc(maps.Values(parts), slices.Compare), done); w.Code != step.status || got != step.want {
-			t.Errorf("%+v: status %d, %s", step, w.Code, got)
-		}
+		parts = ""
+		b.post("/fax/in1/split-batch", fields(form))
+		equal(t, parts, want)
 	}
 }
 

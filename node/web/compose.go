@@ -39,10 +39,10 @@ type composePage struct {
 	Entered   string      // text of the To field
 	Chosen    []recipient // recipients from the address book
 	Defaults  formDefaults
-	Handover  handoverForm
+	Handover  forwardForm
 	SentFor   departmentForm
 	Merged    badge
-	Comments  []commentRow // on the original
+	Work      workView // of the answered fax
 	Covers    []fax.CoverPage
 	Quality   string
 	Qualities []option
@@ -72,9 +72,11 @@ func (r *request) renderCompose(code int, p composePage) error {
 	p.Quality, p.Qualities = r.qualityChoice(p.Draft, p.Defaults)
 	p.Office = r.cfg.ConvertsOffice != nil && r.cfg.ConvertsOffice()
 	p.Draft.Window, p.Merged = cmp.Or(p.Draft.Window, rand.Text()), r.mergeNote()
-	if id := cmp.Or(p.Draft.Original, p.Draft.InReplyTo); id != "" {
-		p.Comments, _ = r.commentRows(id) // the user may not see that fax
-		p.Draft.Comments = byColleagues(p.Comments)
+	if id := p.Draft.answered(); id != "" {
+		p.Work, _ = r.viewWork("", id) // the user may not see that fax
+		if len(p.Draft.Seen) == 0 {
+			p.Draft.Seen = versions{id: p.Work.Version}
+		}
 	}
 	return r.render(code, "new", "", "/new", p)
 }
@@ -146,6 +148,9 @@ func (r *request) send() error {
 	if err == nil {
 		err = detached.submit(d)
 	}
+	if fax.KindOf(err) == fax.Outdated && d.ID != "" {
+		return r.showAgain(d, "comment")
+	}
 	// The uploads remain on the server, and the redisplayed form refers to them by ID.
 	again := composePage{Order: r.cfg.NewID(), Draft: d, Day: d.Day}
 	if d.Handed { // a corrected form must not send the draft under a second ID
@@ -178,7 +183,7 @@ func (r *request) send() error {
 	}
 	r.discardSent(d.ID)
 	if d.Handed {
-		r.finishOriginal(d.Original)
+		r.finishOriginal(d)
 	}
 	if r.Header.Get("Sec-Fetch-Dest") == "empty" {
 		r.w.WriteHeader(http.StatusNoContent)

@@ -62,6 +62,8 @@ type confirmPage struct {
 	Duplicate    string         // why the fax would be a duplicate, if it would
 	Receivers    []forwardOffer // those that the text in a Forward form may stand for
 	Pages        string         // names the pages that would be forwarded
+	Changes      []faxChange
+	Proceed      string // the label of the button, unless it sends a fax
 	Action, Back string
 	Form         url.Values
 }
@@ -71,10 +73,10 @@ func (r *request) ask(q questions) error {
 	return r.confirmation(r.T("Is the number correct?"), confirmPage{Questions: q})
 }
 
-// askDuplicate asks the user whether to send a fax that was refused as a duplicate.
-func (r *request) askDuplicate(refusal error) error {
+// askDuplicate asks the user whether to repeat an action that was refused as a duplicate.
+func (r *request) askDuplicate(refusal error, title, proceed string) error {
 	r.PostForm.Set("duplicate", "1")
-	return r.confirmation(r.T("Send this fax again?"), confirmPage{Duplicate: r.ErrorText(refusal)})
+	return r.confirmation(title, confirmPage{Duplicate: r.ErrorText(refusal), Proceed: proceed})
 }
 
 // confirmation shows a confirmation page whose form posts the original request again.

@@ -105,3 +105,34 @@ func (p partialVisit) Downloaded(ctx context.Context, id string, _ []int) error 
 func (p partialVisit) PrintedInBrowser(ctx context.Context, id string, _ []int) error {
 	return p.Viewed(ctx, id)
 }
+
+// Work has only the comments and the actions of a fax, because the session has no tasks.
+func (p partialVisit) Work(ctx context.Context, list fax.List, id, _ string) (fax.Work, error) {
+	work := fax.Work{Actions: p.OfferedIn(ctx, list, id)}
+	comments, err := p.Comments(ctx, id)
+	for _, c := range comments {
+		work.Timeline = append(work.Timeline, fax.TimelineEntry{Action: fax.ActionNote, By: c.By, At: c.At, Comment: &c})
+	}
+	return work, err
+}
+
+// Act carries out a request in steps, as far as the session has methods for it.
+func (p partialVisit) Act(ctx context.Context, r fax.TaskRequest) (err error) {
+	switch {
+	case r.Action == fax.ActionNote:
+	case r.Action == fax.ActionSend && len(r.Parts) == 0:
+		err = p.AssignTo(ctx, r.Fax, r.Accounts, r.Departments)
+	case r.Action == fax.ActionCopyPages:
+		err = p.Split(ctx, r.Fax, r.Parts[0].ID, r.Parts[0].Pages)
+	default:
+		var results []fax.Triaged
+		results, err = p.TriageIn(ctx, r.List, r.Action, []string{r.Fax})
+		if len(results) > 0 && results[0].Refused != "" {
+			err = fax.Errorf(fax.Conflict, "%s", results[0].Refused)
+		}
+	}
+	if err != nil || r.Text == "" {
+		return err
+	}
+	return p.Comment(ctx, r.Fax, r.ID, r.Text)
+}

@@ -1,6 +1,7 @@
 package web
 
 import (
+	"cmp"
 	"crypto/sha256"
 	"encoding/json"
 	"fmt"
@@ -18,7 +19,7 @@ type draft struct {
 	Version  fax.Millis       // of the stored draft when the page was loaded
 	Window   string           // identifies the loaded page
 	Base     string           // the fields as last loaded or saved, as JSON pairs
-	Comments int              // by colleagues on the original, when the page was loaded
+	Seen     versions         // of the answered fax, when the page was loaded
 	Handed   bool             // the draft came from a colleague, who may take it back
 	Next     string           // URL of the page that follows sending
 	Fields   []fax.DraftField // the values of fax.DraftFieldNames
@@ -84,8 +85,8 @@ func (d *draft) set(name, value string) {
 	case "version":
 		n, _ := strconv.ParseInt(value, 10, 64) // 0 is older than any version
 		d.Version = fax.Millis(n)
-	case "comments":
-		d.Comments, _ = strconv.Atoi(value) // otherwise all count as new
+	case seenField:
+		d.Seen = parseVersions(value)
 	case "window":
 		d.Window = value
 	case "base":
@@ -186,6 +187,9 @@ func (d *draft) set(name, value string) {
 	}
 }
 
+// answered returns the ID of the fax that d copies or replies to, or "".
+func (d draft) answered() string { return cmp.Or(d.Original, d.InReplyTo) }
+
 type file struct{ ID, Name string }
 
 // Files returns the uploaded files, for redisplaying the form.
@@ -217,7 +221,7 @@ func (d draft) order() (o fax.Order, err error) {
 		return o, fax.Errorf(fax.Invalid, "choose a file to send")
 	}
 	o.Names, o.ExpectAnswer, o.Original = d.Titles, d.ExpectAnswer, d.Original
-	o.Department, o.InReplyTo = d.Department, d.InReplyTo
+	o.Department, o.InReplyTo, o.Version = d.Department, d.InReplyTo, d.Seen[d.answered()]
 	if d.Marks != "" {
 		if err := json.Unmarshal([]byte(d.Marks), &o.Marks); err != nil {
 			return o, formError(err)

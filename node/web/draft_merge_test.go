@@ -1,7 +1,6 @@
 package web
 
 import (
-	"context"
 	"encoding/json"
 	"fmt"
 	"net/http"
@@ -71,22 +70,4 @@ func TestStaleWindowCatchesUp(t *testing.T) {
 
 	first.Replaces = first.Updated
 	equal(t, fax.KindOf(clerk.SaveDraft(t.Context(), *first)), fax.Conflict)
-}
-
-func TestNewCommentStopsReply(t *testing.T) {
-	var saved []fax.Draft
-	d := &fakeDesk{}
-	d.on.Comments = func(context.Context, string) ([]fax.Comment, error) {
-		return []fax.Comment{{By: "clerk"}, {By: "anna", Text: "Wrong dose"}}, nil
-	}
-	d.on.AutosaveDraft = func(_ context.Context, draft fax.Draft) error {
-		saved = append(saved, draft)
-		return nil
-	}
-	b := signedInAt(t, fakeLogin{d})
-	const form = "draft=d1&window=w&original=in1&comments="
-	equal(t, b.postMultipart("/new", fields(form+"0")).Header().Get("Location"), fillURL("in1", "d1")+"&merged=comment")
-	equal(t, len(saved), 1)
-	page := b.postMultipart("/new", fields(form+"1")).Body.String()
-	equal(t, strings.Contains(page, "Enter a recipient") && strings.Contains(page, `name="comments" value="1"`), true)
 }

@@ -41,6 +41,7 @@ type drawerPage struct {
 	Leaves        string   // the actions that remove a fax from the list, separated by spaces
 	List          fax.List // in which the actions apply
 	MayDelete     bool
+	Seen          versions     // of the rows, for a browser without scripts
 	Conflicts     conflictList // for the inbox only
 	Reminder      fax.Reminder // likewise
 
@@ -127,6 +128,11 @@ func (r *request) showList(place listPlace, large bool) (err error) {
 	}
 	if fromScript(r.Request) { // the script shows all pages as one list
 		place.filter.page = ""
+	} else {
+		p.Seen = versions{}
+		for _, x := range list {
+			p.Seen[x.ID] = x.Version
+		}
 	}
 	for i := range list {
 		x := &list[i]

@@ -7,6 +7,7 @@ import (
 
 	"github.com/faxmesh/faxmesh/clientlib/calls"
 	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/node/internal/extension"
 )
 
 // openFunc opens a document.
@@ -16,7 +17,7 @@ type openFunc = func(context.Context) (io.ReadCloser, error)
 // a default panics if its field is nil.
 type overrides struct {
 	Accounts            func(ctx context.Context) ([]fax.Account, error)
-	AssignPages         func(ctx context.Context, id, partID string, pages []int, accounts, departments []string) error
+	Act                 func(ctx context.Context, r fax.TaskRequest) error
 	AssignTo            func(ctx context.Context, id string, accounts, departments []string) error
 	AssigneeName        func(ctx context.Context, id, name string) (string, error)
 	Assignees           func(ctx context.Context, id, text string, limit int) ([]string, error)
@@ -81,7 +82,6 @@ type overrides struct {
 	Split               func(ctx context.Context, id, partID string, pages []int) error
 	SubmitTold          func(ctx context.Context, order fax.Order, told func(done, of int)) (fax.Job, error)
 	TextIndexIncomplete func(ctx context.Context) (bool, error)
-	TriageIn            func(ctx context.Context, list fax.List, action fax.Action, ids []string) ([]fax.Triaged, error)
 	Unsend              func(ctx context.Context, id string, restore *fax.Draft) error
 }
 
@@ -89,11 +89,15 @@ func (o *fakeDesk) Accounts(ctx context.Context) ([]fax.Account, error) {
 	return o.on.Accounts(ctx)
 }
 
-func (o *fakeDesk) AssignPages(ctx context.Context, id, partID string, pages []int, accounts, departments []string) error {
-	if o.on.AssignPages != nil {
-		return o.on.AssignPages(ctx, id, partID, pages, accounts, departments)
+func (o *fakeDesk) Act(ctx context.Context, r fax.TaskRequest) error {
+	if o.on.Act != nil {
+		return o.on.Act(ctx, r)
 	}
-	return o.absent.AssignPages(ctx, id, partID, pages, accounts, departments)
+	return partialVisit{o, extension.FallbackFor(o)}.Act(ctx, r)
+}
+
+func (o *fakeDesk) Work(ctx context.Context, list fax.List, id, since string) (fax.Work, error) {
+	return o.released().Work(ctx, list, id, since)
 }
 
 func (o *fakeDesk) AssignTo(ctx context.Context, id string, accounts, departments []string) error {
@@ -536,13 +540,6 @@ func (o *fakeDesk) TextIndexIncomplete(ctx context.Context) (bool, error) {
 		return o.on.TextIndexIncomplete(ctx)
 	}
 	return o.absent.TextIndexIncomplete(ctx)
-}
-
-func (o *fakeDesk) TriageIn(ctx context.Context, list fax.List, action fax.Action, ids []string) ([]fax.Triaged, error) {
-	if o.on.TriageIn != nil {
-		return o.on.TriageIn(ctx, list, action, ids)
-	}
-	return o.absent.TriageIn(ctx, list, action, ids)
 }
 
 func (o *fakeDesk) Unsend(ctx context.Context, id string, restore *fax.Draft) error {

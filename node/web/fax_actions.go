@@ -15,11 +15,14 @@ func (r *request) faxAction() error {
 		return formError(err)
 	}
 	action, ok := map[string]func(id string) error{
-		"comment": r.comment, "rotate": r.rotate, "title": r.setTitle, "protect": r.protect, "take": r.take, "delete": r.delete, "seen": r.seen, "unseen": r.unseen, "printed": r.printed,
+		"rotate": r.rotate, "title": r.setTitle, "protect": r.protect, "take": r.take, "delete": r.delete, "seen": r.seen, "unseen": r.unseen, "printed": r.printed,
 		"stop": r.setState(fax.Cancelled), "hold": r.setState(fax.Held), "resume": r.setState(fax.Queued), "resend": r.resend, "number": r.changeNumber, "time": r.reschedule,
 	}[r.PathValue("action")]
 	if !ok {
 		return fax.Errorf(fax.NotFound, "Unknown action for a fax.")
+	}
+	if err := r.checkVersions(r.seenVersions()); err != nil {
+		return r.afterAction(err)
 	}
 	return r.afterAction(action(r.PathValue("id")))
 }
@@ -31,7 +34,10 @@ func (r *request) afterAction(err error) error {
 			return r.ask(q)
 		}
 		if fax.KindOf(err) == fax.Duplicate {
-			return r.askDuplicate(err)
+			return r.askDuplicate(err, r.T("Send this fax again?"), "")
+		}
+		if fax.KindOf(err) == fax.Outdated {
+			return r.askOutdated()
 		}
 		return err
 	}
@@ -53,19 +59,6 @@ func (r *request) back() string {
 		return "/"
 	}
 	return localURL(from.RequestURI())
-}
-
-func (r *request) comment(id string) error {
-	text := r.postedComment()
-	if text == "" || id == "" {
-		return nil
-	}
-	return r.visit.Comment(r.Context(), id, r.idFrom("who", "page", "text"), text)
-}
-
-// postedComment returns the comment of a form, which the dialog of a draft calls a note.
-func (r *request) postedComment() string {
-	return strings.TrimSpace(strings.ReplaceAll(r.PostFormValue("text")+r.PostFormValue("note"), "\r\n", "\n"))
 }
 
 func (r *request) take(id string) error { return r.visit.Take(r.Context(), id) }
@@ -105,6 +98,7 @@ func (r *request) sendTo(id string, o fax.Order) (err error) {
 		return err
 	}
 	o.ID, o.Duplicate, o.Delay = r.faxID(), r.PostForm.Has("duplicate"), r.sendDelay()
+	o.Version = r.seenVersions()[id]
 	j, err := r.visit.Resend(r.Context(), id, o)
 	if err == nil {
 		r.allowUndo(j, nil)

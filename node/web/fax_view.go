@@ -20,7 +20,6 @@ type faxView struct {
 	Sent, Total    int    // pages, while it is being sent
 	Facts          []fact
 	Call           string // URL of the call log, for administrators
-	Comments       []commentRow
 	May            allowedActions
 	RetentionHold  *fax.RetentionHold // nil if there is none, or the user may not see it
 	Sender         senderLinks        // of a received fax
@@ -46,6 +45,9 @@ func (p *faxView) Subject() string { return cmp.Or(p.Title, p.preview, p.Name) }
 
 // LabelList returns the labels of a received fax as the title form shows them.
 func (p *faxView) LabelList() string { return strings.Join(p.received.Labels, ", ") }
+
+// Urgent reports whether the fax comes first in the inbox.
+func (p *faxView) Urgent() bool { return fax.IsUrgent(p.received.Labels) }
 
 // allowedActions lists the actions currently available for a fax.
 type allowedActions struct{ Stop, Hold, Change, Again, Prove, Protect bool }
@@ -73,22 +75,7 @@ const bandMargin = 4
 
 type fact struct{ Name, Value string }
 
-type commentRow struct {
-	By, At, Text string
-	own          bool
-}
-
-// byColleagues counts the comments that the user did not write.
-func byColleagues(comments []commentRow) (n int) {
-	for _, c := range comments {
-		if !c.own {
-			n++
-		}
-	}
-	return n
-}
-
-// viewFax returns a fax with its comments, for display. It marks the fax as read only if the
+// viewFax returns a fax for display. It marks the fax as read only if the
 // user selected it, not if it is merely first in the list.
 func (r *request) viewFax(id string, selected bool) (*faxView, error) {
 	p, err := r.loadFax(id)
@@ -100,9 +87,6 @@ func (r *request) viewFax(id string, selected bool) (*faxView, error) {
 	}
 	if p.Received && p.Title == "" {
 		p.preview = r.visit.PreviewLine(r.Context(), p.ID)
-	}
-	if p.Comments, err = r.commentRows(p.ID); err != nil {
-		return nil, err
 	}
 	p.Facts = append(facts(r.T("Sent by"), r.personName(p.owner)), p.Facts...)
 	if p.hadCall && r.session().Rights.Has(fax.MayAdminister) {
@@ -116,15 +100,7 @@ func (r *request) viewFax(id string, selected bool) (*faxView, error) {
 	return p, err
 }
 
-func (r *request) commentRows(id string) (rows []commentRow, err error) {
-	comments, err := r.visit.Comments(r.Context(), id)
-	for _, c := range comments {
-		rows = append(rows, commentRow{r.personName(c.By), r.ShortTime(c.At.Time()), c.Text, c.By == r.session().Account})
-	}
-	return rows, err
-}
-
-// loadFax returns the view of a received or outgoing fax, without comments.
+// loadFax returns the view of a received or outgoing fax.
 func (r *request) loadFax(id string) (*faxView, error) {
 	f, err := r.visit.ReceivedFax(r.Context(), id)
 	if err == nil {

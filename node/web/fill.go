@@ -20,7 +20,7 @@ type markForm struct {
 	Wrong    string   // why the requested draft is not shown
 	Send     string   // label of the button that sends the copy; "" if it has no recipient
 	Named    []string // fax numbers on the first page that may be better recipients than the sender
-	Handover handoverForm
+	Handover forwardForm
 	Merged   badge
 	Position string // of a handed form, as in "3 of 10"
 }
@@ -40,8 +40,12 @@ func (r *request) fillIn(place listPlace) error {
 		return err
 	}
 	d := &p.Marking.Draft
+	if slices.ContainsFunc(p.Work.Older, timelineRow.hasText) { // whoever signs must see every comment
+		p.Work.Older, p.Work.Latest = nil, slices.Concat(p.Work.Older, p.Work.Latest)
+	}
+	d.Seen = versions{p.ID: p.Work.Version}
 	p.Replies = slices.DeleteFunc(p.Replies, func(n replyNote) bool { return n.draft == d.ID })
-	if h := &p.Marking.Handover.State; d.Handed && (h.More == "" || slices.ContainsFunc(p.Comments, func(c commentRow) bool { return c.Text == h.More })) {
+	if h := &p.Marking.Handover.State; d.Handed && (h.More == "" || slices.ContainsFunc(p.Work.Latest, func(c timelineRow) bool { return c.Text == h.More })) {
 		p.Line, *h = r.T("From %s#colleague", p.Marking.Handover.FullName), badge{}
 	}
 	if d.Handed {
@@ -66,7 +70,7 @@ func (r *request) countHanded(form *markForm) {
 }
 
 func (r *request) markForm(f *faxView) (*markForm, error) {
-	form, sender := &markForm{Draft: draft{Window: rand.Text(), Comments: byColleagues(f.Comments)}, Merged: r.mergeNote()}, url.Values{}
+	form, sender := &markForm{Draft: draft{Window: rand.Text()}, Merged: r.mergeNote()}, url.Values{}
 	if reply, err := url.Parse(f.Sender.Reply); err == nil {
 		sender = reply.Query()
 	}

@@ -12,11 +12,12 @@ import (
 
 // forwardResponse tells static/dialogs.js what happened.
 type forwardResponse struct {
-	Text     string `json:"text"`
-	Assigned bool   `json:"assigned"` // to accounts or departments, which can be undone
-	Fax      string `json:"fax"`      // the fax that the recipients got: the original or a part of it
-	Partly   bool   `json:"partly"`   // some pages were left out
-	Left     bool   `json:"left"`     // the fax has left the user's inbox
+	Text     string     `json:"text"`
+	Assigned bool       `json:"assigned"` // to accounts or departments, which can be undone
+	Fax      string     `json:"fax"`      // to which Undo applies
+	Undo     fax.Action `json:"undo,omitempty"`
+	Partly   bool       `json:"partly"` // some pages were left out
+	Left     bool       `json:"left"`   // the fax has left the user's inbox
 }
 
 // forward handles the Forward form. It passes the fax, or its selected pages, to the recipients
@@ -50,33 +51,50 @@ func (r *request) forward() error {
 	if f.Total > 1 {
 		text = r.T("%s forwarded.", r.forwardedPages)
 	}
-	if pages != nil && to.number == "" {
-		id = r.faxID()
-	}
 	return r.confirmForward(id, to, pages != nil, text)
 }
 
-// confirmForward saves the posted comment on the fax that a receiver has got, and responds. text is the
-// confirmation, unless the whole fax was handed to one colleague.
+// confirmForward responds to a forward, and saves the comment of one to a number. text is the confirmation,
+// unless the whole fax was handed to one colleague.
 func (r *request) confirmForward(id string, to receiver, partly bool, text string) error {
 	handed := len(to.accounts) > 0 && !partly && !fax.Names(to.accounts, r.session().Account)
 	if handed && len(to.accounts)+len(to.departments) == 1 {
 		text = r.T("Handed over to %s.", r.personName(to.accounts[0]))
 	}
 	text = strings.TrimSpace(text + " " + r.away(to.accounts...))
-	err := r.comment(id)
+	var err error
+	if to.number != "" && r.postedComment() != "" {
+		err = r.visit.Act(r.Context(), r.taskRequest(id, fax.ActionNote))
+	}
 	if err != nil { // the fax has gone all the same
 		text += " " + r.T("The comment “%s” was not saved. %s", r.postedComment(), r.errorText(r.Request, r.Locale, err))
 	}
 	switch {
 	case fromScript(r.Request):
-		return r.json(forwardResponse{Text: text, Assigned: to.number == "", Fax: id, Partly: partly, Left: handed})
+		response := forwardResponse{Text: text, Assigned: to.number == "", Fax: id, Undo: r.undoOf(id, actionAssign), Partly: partly, Left: handed}
+		if partly && response.Undo == fax.ActionRecall {
+			response.Fax = r.faxID()
+		}
+		return r.json(response)
 	case err != nil:
 		r.renderPublic(r.w, r.Locale, http.StatusOK, "problem", text)
 		return nil
 	}
 	return r.afterAction(nil)
 }
+
+// forwardForm is the data of the dialog that gives a fax, or an open draft, to somebody else.
+type forwardForm struct {
+	Fax *viewerPage // nil for a draft
+
+	State     badge  // where the draft came from, and the note
+	Colleague string // the account that the dialog suggests for the draft
+	FullName  string // of that account
+	Away      string // see request.away
+}
+
+// Forward returns the dialog for the fax.
+func (p *viewerPage) Forward() forwardForm { return forwardForm{Fax: p} }
 
 // OwnReply returns the ID of the user's draft of a reply to the fax, or "".
 func (p viewerPage) OwnReply() (id string) {
@@ -107,10 +125,13 @@ func (r *request) assign(id string, pages []int, to receiver) error {
 	case draft != "":
 		_, err := r.handOver(draft, to.accounts[0])
 		return err
-	case pages == nil:
-		return r.visit.AssignTo(r.Context(), id, to.accounts, to.departments)
 	}
-	return r.visit.AssignPages(r.Context(), id, r.faxID(), pages, to.accounts, to.departments)
+	request := r.taskRequest(id, fax.ActionSend)
+	request.Accounts, request.Departments = to.accounts, to.departments
+	if pages != nil {
+		request.Parts = []fax.Part{{ID: r.faxID(), Pages: pages}}
+	}
+	return r.visit.Act(r.Context(), request)
 }
 
 // unchosenReceiver is an error with the receivers among which the user must choose.

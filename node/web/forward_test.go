@@ -37,10 +37,10 @@ func forwardDesk(entries ...fax.Entry) *fakeDesk {
 func TestForwardWithRefusedComment(t *testing.T) {
 	b := signedInAt(t, fakeLogin{forwardDesk()})
 	for _, script := range []string{"", "fetch"} {
-		r := httptest.NewRequest(http.MethodPost, "/fax/in1/forward", strings.NewReader("who=nurse&text=urgent"))
+		r := httptest.NewRequest(http.MethodPost, "/fax/in1/forward", strings.NewReader("who=0302&text=urgent"))
 		r.Header.Set("Content-Type", "application/x-www-form-urlencoded")
 		r.Header.Set(scriptHeader, script)
-		if w := b.do(r); w.Code != http.StatusOK || !strings.Contains(w.Body.String(), "Handed over to nurse. The comment “urgent” was not saved. Too many comments.") {
+		if w := b.do(r); w.Code != http.StatusOK || !strings.Contains(w.Body.String(), "1 fax forwarded. The comment “urgent” was not saved. Too many comments.") {
 			t.Errorf("script %q: %d %s", script, w.Code, w.Body)
 		}
 	}
@@ -108,8 +108,8 @@ func TestForwardPagesAgainAfterError(t *testing.T) {
 	parts := map[string]bool{}
 	d := &fakeDesk{}
 	d.on.ReceivedFax = threePageFax
-	d.on.AssignPages = func(_ context.Context, _, partID string, _ []int, _, _ []string) error {
-		parts[partID] = true
+	d.on.Act = func(_ context.Context, r fax.TaskRequest) error {
+		parts[r.Parts[0].ID] = true
 		return fax.Errorf(fax.Unavailable, "no quorum")
 	}
 	b := signedInAt(t, fakeLogin{d})
@@ -134,9 +134,6 @@ func TestForwardConfirmationNamesPages(t *testing.T) {
 	ward := fax.Entry{ID: "e1", Name: "Ward Seven", Numbers: []fax.Reachable{{Kind: fax.FaxNumber, Number: "0302"}}}
 	d := forwardDesk(ward)
 	d.on.ReceivedFax = threePageFax
-	d.on.AssignPages = func(ctx context.Context, id, _ string, _ []int, accounts, departments []string) error {
-		return d.AssignTo(ctx, id, accounts, departments)
-	}
 	b := signedInAt(t, fakeLogin{d})
 	for want, pages := range map[string][]string{"All 3 pages": nil, "Page 2 of 3": {"2"}, "Pages 1 and 3 of 3": {"3", "1"}} {
 		if page := b.post("/fax/in1/forward", url.Values{"who": {"Ward Seven"}, "page": pages}).Body.String(); !strings.Contains(page, "<strong>"+want) {

@@ -12,16 +12,8 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 )
 
-// handoverForm is the data of the templates "handover-note" and "handover-dialog".
-type handoverForm struct {
-	State     badge  // where the draft came from, and the note
-	Colleague string // the account that the dialog suggests
-	FullName  string // of that account
-	Away      string // see request.away
-}
-
 // handoverForm suggests handing d back to its giver, or else to the colleague who got the last draft.
-func (r *request) handoverForm(d fax.Draft) handoverForm {
+func (r *request) handoverForm(d fax.Draft) forwardForm {
 	h := d.Handover
 	all, _ := r.visit.HandedDrafts(r.Context()) // the suggestion is optional
 	for _, other := range all {
@@ -30,9 +22,9 @@ func (r *request) handoverForm(d fax.Draft) handoverForm {
 		}
 	}
 	if h == nil {
-		return handoverForm{}
+		return forwardForm{}
 	}
-	return handoverForm{r.handoverBadge(d.Handover), h.Colleague, h.FullName, r.away(h.Colleague)}
+	return forwardForm{State: r.handoverBadge(d.Handover), Colleague: h.Colleague, FullName: h.FullName, Away: r.away(h.Colleague)}
 }
 
 // away returns a notice for each of the accounts that is on leave.
@@ -40,7 +32,11 @@ func (r *request) away(accounts ...string) (text string) {
 	for _, account := range accounts {
 		if leave, _ := r.visit.LeaveOf(r.Context(), account); leave.Account != "" { // the deputy gets the fax even without the notice
 			lastDay := r.Date((leave.Until - 1).Time())
-			text += " " + r.T("%s is away until %s. Deputy: %s.", r.personName(account), lastDay, r.personName(leave.Account))
+			notice := msg("%s is away until %s. Deputy: %s.")
+			if second, _ := r.visit.LeaveOf(r.Context(), leave.Account); second.Account != "" {
+				notice = msg("%s is away until %s, and the deputy %s is away too. Choose somebody else.")
+			}
+			text += " " + r.T(notice, r.personName(account), lastDay, r.personName(leave.Account))
 		}
 	}
 	return strings.TrimSpace(text)
@@ -62,15 +58,28 @@ func (r *request) handoverBadge(h *fax.Handover) badge {
 	return badge{Sign: "clock", Text: r.T("Waiting for %s#person", h.FullName), Head: r.T("With %s.", h.FullName), More: h.Note}
 }
 
-// finishOriginal marks the original of a handed draft as done in the user's own list, so that it
-// does not take the draft's place in the inbox.
-func (r *request) finishOriginal(id string) {
+// finishOriginal ends the user's task on the original of a handed draft that has been sent.
+func (r *request) finishOriginal(d draft) {
+	id := d.answered()
 	if id == "" {
 		return
 	}
-	if _, err := r.visit.TriageIn(context.WithoutCancel(r.Context()), fax.ListOwn, fax.ActionDone, []string{id}); err != nil {
+	done := fax.TaskRequest{ID: formID(d.Order, id, nil), Fax: id, Action: fax.ActionDone, Version: d.Seen[id]}
+	if err := r.visit.Act(context.WithoutCancel(r.Context()), done); err != nil {
 		r.cfg.Log.Debug("cannot mark the original of a handed draft as done", "fax", id, "err", err)
 	}
+}
+
+// claimReply opens the reply that a colleague has prepared for a fax which the user now has.
+func (r *request) claimReply() error {
+	if err := r.checkVersions(r.seenVersions()); err != nil {
+		return r.afterAction(err)
+	}
+	draft, err := r.visit.ClaimReply(r.Context(), r.PathValue("id"))
+	if err == nil {
+		http.Redirect(r.w, r.Request, fillURL(r.PathValue("id"), draft), http.StatusSeeOther)
+	}
+	return err
 }
 
 // nextHanded redirects to the oldest draft that the user was handed, or to the inbox.
@@ -89,7 +98,10 @@ func (r *request) nextHanded() error {
 
 // handDraft handles the dialog of an open draft. It takes the colleague's account or full name.
 func (r *request) handDraft() error {
-	colleague := r.field("colleague")
+	colleague := cmp.Or(r.field("colleague"), r.field("who"))
+	if to, _ := parseReceiver(r.field("receiver")); len(to.accounts) == 1 {
+		colleague = to.accounts[0]
+	}
 	original, err := r.handOver(r.field("draft"), colleague)
 	if fax.KindOf(err) == fax.NotFound {
 		switch named, similar := r.colleaguesNamed(original, colleague); {
@@ -103,7 +115,7 @@ func (r *request) handDraft() error {
 		}
 	}
 	if err != nil {
-		return err
+		return r.afterAction(err)
 	}
 	return r.confirmForward(original, receiver{accounts: []string{colleague}}, false, "")
 }
@@ -111,6 +123,9 @@ func (r *request) handDraft() error {
 // handOver hands a saved draft to a colleague, along with its original, whose ID it returns.
 func (r *request) handOver(draft, colleague string) (original string, err error) {
 	d, err := r.visit.Draft(r.Context(), draft)
+	if err == nil {
+		err = r.checkVersions(r.seenVersions())
+	}
 	if err == nil {
 		err = r.pinRecipients(d)
 	}
@@ -140,14 +155,19 @@ func (r *request) pinRecipients(saved fax.Draft) error {
 // recallDraft takes a draft back. Undo also recalls its original. Later, the colleague may have that fax
 // for another reason, so the next page leaves its withdrawal to the user.
 func (r *request) recallDraft() error {
+	if err := r.checkVersions(r.seenVersions()); err != nil {
+		return r.afterAction(err)
+	}
 	id := r.field("draft")
 	all, err := r.visit.HandedDrafts(r.Context())
+	i := slices.IndexFunc(all, func(d fax.Draft) bool { return d.ID == id && d.Field("original") != "" })
+	if i >= 0 && r.PostForm.Has("undo") {
+		if f, _, _ := r.visit.LookUpFax(r.Context(), all[i].Field("original")); f != nil {
+			return r.triageFaxes(r.undoOf(f.ID, actionAssign), []string{f.ID})
+		}
+	}
 	if err == nil {
 		err = r.visit.RecallDraft(r.Context(), id)
-	}
-	i := slices.IndexFunc(all, func(d fax.Draft) bool { return d.ID == id && d.Field("original") != "" })
-	if err == nil && i >= 0 && r.PostForm.Has("undo") {
-		_, err = r.visit.Triage(r.Context(), fax.ActionRecall, []string{all[i].Field("original")})
 	}
 	if err != nil || i < 0 || fromScript(r.Request) {
 		return r.afterAction(err)
@@ -186,7 +206,7 @@ func (r *request) heldOriginal(id, colleague string) *heldOriginal {
 
 // colleagues serves the suggestions for handDraft.
 func (r *request) colleagues() error {
-	words, offers := strings.TrimSpace(r.FormValue("words")), []suggestion{}
+	words, offers := strings.TrimSpace(r.FormValue("words")), []forwardOffer{}
 	names, err := r.findColleagues(r.FormValue("original"), words)
 	if err != nil {
 		return err
@@ -200,7 +220,14 @@ func (r *request) colleagues() error {
 			offer.Name += " (" + account + ")"
 		}
 		if strings.Contains(fax.Fold(offer.Name), fax.Fold(words)) {
-			offers = append(offers, offer)
+			token := receiver{accounts: []string{account}}.token()
+			offers = append(offers, forwardOffer{suggestion: offer, Token: token, Action: r.T("Hand over to %s", offer.Name)})
+		}
+	}
+	for _, o := range offers {
+		o.Typed = o.Value == words || len(offers) == 1 && fax.Fold(names[o.Value]) == fax.Fold(words)
+		if o.Typed {
+			return r.json(append(offers, o))
 		}
 	}
 	return r.json(offers)

@@ -79,6 +79,9 @@ func (r *request) servePage(name string, doc fax.Document, open func(context.Con
 		}
 		return imaging.PNG(&out, b, res, 0)
 	})
+	if fax.KindOf(err) == fax.Unavailable {
+		return fax.Errorf(fax.Unavailable, "This page is stored on a server that cannot be reached now. It appears when the connection is back.")
+	}
 	if err == nil && record != nil {
 		err = record()
 	}

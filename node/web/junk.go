@@ -7,7 +7,7 @@ const actionNotJunk fax.Action = "not-junk"
 
 // notJunk reopens faxes. One that a rule has filed has no recipient yet, so it is routed again.
 func (r *request) notJunk(ids []string) ([]fax.Triaged, error) {
-	results, err := r.applyAction(fax.ActionReopen, ids)
+	results, err := r.triageIn(fax.ActionReopen, ids)
 	for i, result := range results {
 		if f, _, _ := r.visit.LookUpFax(r.Context(), result.ID); f != nil && f.Junk && err == nil {
 			results[i], err = fax.Triaged{ID: f.ID, Changed: true}, r.visit.RestoreJunk(r.Context(), f.ID)

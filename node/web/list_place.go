@@ -23,7 +23,7 @@ type listKind struct {
 var allFaxes = listKind{path: "faxes", entry: allEntry}
 
 var listKinds = []listKind{
-	{toDoPath, inboxEntry, "", "", "", "done assign"},
+	{toDoPath, inboxEntry, "", "", "", "done assign put-aside"},
 	{"waiting", waitingEntry, "", "", "", ""},
 	{"outgoing", sentEntry, "", "", "", ""},
 	{"pending", sentEntry, msg("Pending"), fax.Pending, "open", ""},

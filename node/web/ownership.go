@@ -2,7 +2,6 @@ package web
 
 import (
 	"cmp"
-	"context"
 	"net/http"
 	"slices"
 
@@ -53,24 +52,14 @@ func (r *request) mustPassOn(id string, to receiver) bool {
 	return only && len(from) > 0
 }
 
-// assignSelected assigns a fax that is selected in a list. That form promises an Undo, which passing on lacks.
-func (r *request) assignSelected(ctx context.Context, id string, accounts, departments []string) error {
-	if r.mustPassOn(id, receiver{departments: departments}) {
-		return fax.Errorf(fax.NotAllowed, "to pass a fax on to another department, open it and forward it")
-	}
-	return r.visit.AssignTo(ctx, id, accounts, departments)
-}
-
 // passOn handles the Forward form for a misdirected fax.
 func (r *request) passOn(id string, to receiver, pages []int) error {
 	if len(to.departments) != 1 || len(to.accounts) > 0 || pages != nil {
 		return r.afterAction(fax.Errorf(fax.Invalid, "A misdirected fax is passed on whole, to one department. To pass on some pages, split it first."))
 	}
-	err := r.comment(id) // first, because the user may lose the fax
-	if err == nil {
-		err = r.visit.PassOn(r.Context(), id, r.PostFormValue("wrong"), to.departments[0])
-	}
-	switch {
+	request := r.taskRequest(id, fax.ActionPassOn)
+	request.From, request.Departments = r.PostFormValue("wrong"), to.departments
+	switch err := r.visit.Act(r.Context(), request); {
 	case err != nil:
 		return r.afterAction(err)
 	case fromScript(r.Request):

@@ -22,9 +22,10 @@ func (r *request) rotate(id string) error {
 
 // split creates a new fax from the pages selected in the posted form, and redirects to it.
 func (r *request) split() error {
-	part := r.newID()
-	if err := r.visit.Split(r.Context(), r.PathValue("id"), part, r.formPages()); err != nil {
-		return err
+	part, request := r.newID(), r.taskRequest(r.PathValue("id"), fax.ActionCopyPages)
+	request.Parts = []fax.Part{{ID: part, Pages: r.formPages()}}
+	if err := r.visit.Act(r.Context(), request); err != nil {
+		return r.refuseSplit(err)
 	}
 	http.Redirect(r.w, r.Request, "/fax/"+part, http.StatusSeeOther)
 	return nil

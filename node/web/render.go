@@ -202,7 +202,7 @@ func httpStatus(err error) int {
 		return http.StatusForbidden
 	case fax.BadLogin, fax.Expired, fax.CodeRequired, fax.SetupRequired:
 		return http.StatusUnauthorized
-	case fax.Exists, fax.Conflict, fax.Duplicate:
+	case fax.Exists, fax.Conflict, fax.Duplicate, fax.Outdated:
 		return http.StatusConflict
 	case fax.Busy:
 		return http.StatusTooManyRequests

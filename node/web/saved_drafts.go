@@ -99,8 +99,8 @@ func (r *request) storedDraft(id string) (fax.Draft, error) {
 	return fax.Draft{}, err
 }
 
-// showIfBehind reports whether a form must not be sent because it is behind its draft or the comments
-// on its original. It then saves the form's changes and leads to the result.
+// showIfBehind reports whether a form must not be sent because it is behind its draft or the timeline
+// of its original. It then saves the form's changes and leads to the result.
 func (r *request) showIfBehind(d draft) (bool, error) {
 	if d.Window == "" {
 		return false, nil
@@ -111,29 +111,30 @@ func (r *request) showIfBehind(d draft) (bool, error) {
 	case err != nil:
 		return false, err
 	case d.behind(stored):
-	case r.missesComment(d):
+	case d.ID != "" && !d.Again && r.checkVersions(d.Seen) != nil: // a first try may have sent the draft
 		reason = "comment"
 	default:
 		return false, nil
 	}
+	err = r.showAgain(d, reason)
+	return err == nil, err
+}
+
+// showAgain saves a form that was not sent, and redirects to it. See mergeNote for the reasons.
+func (r *request) showAgain(d draft, reason string) error {
 	if _, err := r.storeDraft(d); err != nil {
-		return false, err
+		return err
 	}
 	status := http.StatusSeeOther
 	if fromScript(r.Request) {
 		status = http.StatusPreconditionFailed
 	}
-	http.Redirect(r.w, r.Request, draftAddress(d.stored(d.ID))+"&merged="+reason, status)
-	return true, nil
-}
-
-// missesComment reports whether a colleague has commented on the original since the form d was loaded.
-func (r *request) missesComment(d draft) bool {
-	if d.ID == "" || d.Original == "" || d.Again { // the first try may have sent the draft
-		return false
+	address := draftAddress(d.stored(d.ID)) + "&merged=" + reason
+	if version := d.Seen[d.answered()]; version != "" {
+		address += "&since=" + url.QueryEscape(version)
 	}
-	comments, _ := r.commentRows(d.Original) // sending reports an original that is gone
-	return byColleagues(comments) > d.Comments
+	http.Redirect(r.w, r.Request, address, status)
+	return nil
 }
 
 // mergeNote returns the notice of a page that has caught up with another window or a comment.
@@ -142,7 +143,7 @@ func (r *request) mergeNote() badge {
 	case "":
 		return badge{}
 	case "comment":
-		return badge{Colour: "warn", Sign: "comment", Head: r.T("Nothing was sent yet. Read the new comment first.")}
+		return badge{Colour: "warn", Sign: "comment", Head: r.T("Nothing was sent yet. A colleague has acted in the meantime: read the marked entries first.")}
 	}
 	return badge{Colour: "warn", Sign: "alarm", Head: r.T("This draft was changed in another window."), More: r.T("It now has the changes of both, and has not been sent. Please check it.")}
 }

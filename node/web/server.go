@@ -172,6 +172,8 @@ func (s *Server) Handler() http.Handler {
 		"GET /fax/{id}":                     (*request).viewer,
 		"GET /fax/{id}/{picture}":           (*request).faxFile,
 		"POST /fax/{id}/{action}":           (*request).faxAction,
+		"POST /fax/{id}/claim":              (*request).claimReply,
+		"POST /fax/{id}/comment":            (*request).comment,
 		"POST /fax/{id}/forward":            (*request).forward,
 		"GET /fax/{id}/recipients":          (*request).suggestForward,
 		"GET /fax/{id}/text":                (*request).faxText,

@@ -1,7 +1,6 @@
 package web
 
 import (
-	"context"
 	"net/http"
 	"slices"
 	"strings"
@@ -11,9 +10,12 @@ import (
 
 // offered returns the names of the actions, such as trash or restore, that apply to fax id in a
 // list, in its current state.
-func (r *request) offered(list fax.List, id string) map[string]bool {
+func (r *request) offered(list fax.List, id string, work fax.Work) map[string]bool {
 	set := map[string]bool{}
 	for _, action := range r.visit.OfferedIn(r.Context(), list, id) {
+		set[string(action)] = action != fax.ActionTake && action != fax.ActionDone && action != fax.ActionRelease
+	}
+	for _, action := range work.Actions {
 		set[string(action)] = true
 	}
 	return set
@@ -25,7 +27,7 @@ const (
 	actionWithdraw fax.Action = "withdraw" // takes the faxes back from them
 )
 
-// outcomes holds, for each action, the line that reports it and the action that undoes it.
+// outcomes holds, for each action, the line that reports it and its opposite; see undoOf.
 var outcomes = map[fax.Action]struct {
 	text string
 	undo fax.Action
@@ -43,6 +45,7 @@ var outcomes = map[fax.Action]struct {
 	fax.ActionRelease: {msg("%d fax given back.|%d faxes given back."), fax.ActionTake},
 	actionAssign:      {msg("%d fax forwarded.|%d faxes forwarded."), fax.ActionRecall},
 	fax.ActionRecall:  {msg("%d fax recalled.|%d faxes recalled."), ""},
+	fax.ActionUndo:    {msg("%d fax restored.|%d faxes restored."), ""},
 	fax.ActionRead:    {msg("%d fax marked as read.|%d faxes marked as read."), fax.ActionUnread},
 	fax.ActionUnread:  {msg("%d fax marked as unread.|%d faxes marked as unread."), fax.ActionRead},
 }
@@ -57,14 +60,19 @@ type triageResponse struct {
 // triage applies the posted action, such as done or trash, to the selected faxes. The script joins
 // their IDs with spaces, because the number of form fields is limited.
 func (r *request) triage() error {
-	action, ids := fax.Action(r.PostFormValue("do")), strings.Fields(strings.Join(r.PostForm["fax"], " "))
-	var results []fax.Triaged
-	for some := range slices.Chunk(ids, fax.MaxTriage) {
-		more, err := r.applyAction(action, some)
-		if err != nil {
-			return err
-		}
-		results = append(results, more...)
+	return r.triageFaxes(fax.Action(r.PostFormValue("do")), strings.Fields(strings.Join(r.PostForm["fax"], " ")))
+}
+
+func (r *request) triageFaxes(action fax.Action, ids []string) error {
+	subject := ""
+	if len(ids) == 1 && fromScript(r.Request) {
+		subject = r.subjectOf(ids[0]) // first, because the user may lose the fax
+	}
+	results, err := r.applyAction(action, ids)
+	if fax.KindOf(err) == fax.Duplicate {
+		return r.askDuplicate(err, r.T("Take over from a colleague?"), r.T("Take over"))
+	} else if err != nil {
+		return r.afterAction(err)
 	}
 	var response triageResponse
 	var refusals []string
@@ -87,6 +95,15 @@ func (r *request) triage() error {
 		return nil
 	}
 	response.Text, response.Undo = r.outcome(action, len(response.Faxes), forAll)
+	if len(response.Faxes) > 0 && slices.Contains(taskActions, action) {
+		response.Undo = r.undoOf(response.Faxes[0], action)
+	}
+	if subject != "" {
+		if slices.Contains(taskActions, action) {
+			response.Text = r.describeAction(ids[0], action)
+		}
+		response.Text = r.T("“%s”: %s", subject, response.Text)
+	}
 	if len(refusals) > 0 {
 		response.Text = r.Join(response.Text, r.T("%d fax was left as it is: %s|%d faxes were left as they are: %s", len(refusals), r.Sentence(refusals[0])))
 	}
@@ -96,7 +113,7 @@ func (r *request) triage() error {
 // outcome returns the line that reports an action, and the action that undoes it. The action has
 // changed n faxes, forAll of them for everybody.
 func (r *request) outcome(action fax.Action, n, forAll int) (text string, undo fax.Action) {
-	o := outcomes[action]
+	o, listed := outcomes[action]
 	switch {
 	case n == 0:
 		return r.T("Nothing needed to change."), ""
@@ -105,8 +122,8 @@ func (r *request) outcome(action fax.Action, n, forAll int) (text string, undo f
 			text = r.Join(text, r.T(o.text, n-forAll))
 		}
 		return text, ""
-	case action == fax.ActionTrash && forAll == n:
-		o = outcomes[fax.ActionDiscard]
+	case !listed:
+		return r.T("%d fax changed.|%d faxes changed.", n), ""
 	case action == fax.ActionRestore && forAll == n:
 		o.undo = fax.ActionDiscard
 	}
@@ -121,20 +138,35 @@ func (r *request) applyAction(action fax.Action, ids []string) (results []fax.Tr
 		for _, id := range ids {
 			r.visit.forget("read", id)
 		}
-	case action == actionAssign:
-		return r.changeHolders(ids, r.assignSelected), nil
+	case slices.Contains(taskActions, action):
+		return r.actOnEach(action, ids)
 	case action == actionWithdraw:
-		return r.changeHolders(ids, r.visit.Withdraw), nil
+		if err := r.checkVersions(r.seenVersions()); err != nil {
+			return nil, err
+		}
+		return r.withdraw(ids), nil
 	}
-	return r.visit.TriageIn(r.Context(), fax.List(r.PostFormValue("list")), action, ids)
+	return r.triageIn(action, ids)
 }
 
-// changeHolders calls change for each fax, with the accounts and @departments in the field "who".
-func (r *request) changeHolders(ids []string, change func(ctx context.Context, id string, accounts, departments []string) error) (results []fax.Triaged) {
+// triageIn applies one of fax.TriageActions to any number of faxes.
+func (r *request) triageIn(action fax.Action, ids []string) (results []fax.Triaged, _ error) {
+	for some := range slices.Chunk(ids, fax.MaxTriage) {
+		more, err := r.visit.TriageIn(r.Context(), fax.List(r.PostFormValue("list")), action, some)
+		if err != nil {
+			return nil, err
+		}
+		results = append(results, more...)
+	}
+	return results, nil
+}
+
+// withdraw takes faxes back from the accounts and @departments in the field "who".
+func (r *request) withdraw(ids []string) (results []fax.Triaged) {
 	accounts, departments := splitAssignees(splitList(r.PostFormValue("who")))
 	for _, id := range ids {
 		result := fax.Triaged{ID: id, Changed: true}
-		if err := change(r.Context(), id, accounts, departments); err != nil {
+		if err := r.visit.Withdraw(r.Context(), id, accounts, departments); err != nil {
 			result = fax.Triaged{ID: id, Refused: err.Error()}
 		}
 		results = append(results, result)

@@ -3,6 +3,8 @@ package web
 import (
 	"cmp"
 	"net/url"
+	"slices"
+	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 )
@@ -10,19 +12,23 @@ import (
 // viewerPage is the data of the viewer, which shows one fax: beside its list, alone, or for marking.
 type viewerPage struct {
 	*faxView
-	place      listPlace
-	From       string // URL of the list from which the fax was opened
-	ListName   string
-	List       fax.List // in which the actions apply
-	Can        map[string]bool
-	MayFill    bool
-	Holders    []holderRow
-	PassOn     passOnForm
-	Parts      []answerLink
-	Answers    []answerLink
-	GivenReply string // see request.givenReply
-	Replies    []replyNote
-	Original   string // URL of the fax of which this one is a marked copy, if the user can see it
+	place       listPlace
+	From        string // URL of the list from which the fax was opened
+	ListName    string
+	List        fax.List // in which the actions apply
+	Can         map[string]bool
+	Work        workView
+	Tomorrow    string
+	FailedReply *faxView // the newest reply, if it has failed
+	MayFill     bool
+	Holders     []holderRow
+	PassOn      passOnForm
+	Parts       []answerLink
+	Answers     []answerLink
+	GivenReply  string // see request.givenReply
+	MayClaim    bool   // see fax.Reply.Claimable
+	Replies     []replyNote
+	Original    string // URL of the fax of which this one is a marked copy, if the user can see it
 
 	Marking *markForm // only for "Fill in and sign"
 }
@@ -53,15 +59,20 @@ func (r *request) newViewer(id string, selected bool, place listPlace) (*viewerP
 		ListName: r.T(place.name()),
 		List:     listOf(r.listQuery(place)),
 		Holders:  r.holderRows(f.received, place.at),
+		Tomorrow: r.Now.In(r.Zone).AddDate(0, 0, 1).Format(time.DateOnly),
+	}
+	p.Work, err = r.viewWork(p.List, f.ID)
+	if err != nil {
+		return nil, err
 	}
 	if f.received.ID != "" {
 		p.PassOn.From, p.PassOn.Only = r.visit.PassesFrom(r.Context(), f.ID)
 	}
-	p.Part, p.Parts, p.Can = r.describePart(f), r.partLinks(f), r.offered(p.List, f.ID)
+	p.Part, p.Parts, p.Can = r.describePart(f), r.partLinks(f), r.offered(p.List, f.ID, p.Work.Work)
 	p.MayFill = f.Total > 0 && f.Order == nil && r.session().Rights.Has(fax.MaySend)
 	if f.original != "" {
-		if earlier, err := r.commentRows(f.original); err == nil { // the user sees the original
-			p.Original, p.Comments = "/fax/"+f.original, append(earlier, p.Comments...)
+		if earlier, err := r.viewWork("", f.original); err == nil { // the user sees the original
+			p.Original, p.Work.Latest = "/fax/"+f.original, append(earlier.Comments(), p.Work.Latest...)
 		}
 	}
 	answers, _ := r.visit.Answers(r.Context(), f.ID) // after an error, the fax is shown without them
@@ -70,8 +81,20 @@ func (r *request) newViewer(id string, selected bool, place listPlace) (*viewerP
 		replies, _ := r.visit.Replies(r.Context(), f.ID) // likewise
 		p.Replies = r.replyNotes(f.ID, replies)
 		p.GivenReply = r.givenReply(p)
+		p.MayClaim = slices.ContainsFunc(replies, func(reply fax.Reply) bool { return reply.Claimable })
+		if len(replies) > 0 && replies[0].State == fax.Undone && replies[0].ID != "" {
+			p.FailedReply, _ = r.loadFax(replies[0].ID) // likewise
+		}
 	}
 	return p, nil
+}
+
+// Correctable returns the outgoing fax whose number the viewer can correct, or nil.
+func (p *viewerPage) Correctable() *faxView {
+	if p.Received {
+		return p.FailedReply
+	}
+	return p.faxView
 }
 
 // Junk reports whether the fax is shown as junk.

@@ -43,7 +43,7 @@ func TestBrowserFilingClicks(t *testing.T) {
 	click("#row-" + whole + " > a")
 	click(".page-tools [commandfor=batch]")
 	click("#batch li:nth-child(4) img")
-	b.keys("\tBerg")
+	b.keys("\t\tBerg")
 	click("#batch li:nth-child(9) img")
 	b.checkAccessibility("splitting a batch")
 	click("#batch .main")

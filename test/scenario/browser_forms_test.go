@@ -163,7 +163,7 @@ func TestBrowserForms(t *testing.T) {
 	b.open("/sent")
 	top := b.script(`document.querySelector("#pane").dataset.fax`)
 	b.writeComment("Checked")
-	b.press(".comments button", ".comments li")
+	b.press("#comment-form button", ".comments li")
 	b.expect(`document.querySelector("#pane").dataset.fax`, top)
 
 	// An unsent comment stays with its fax, and a sent one does not return.

@@ -98,12 +98,12 @@ func TestBrowserHandsOver(t *testing.T) {
 		clerk.script(`document.querySelector(".mark").focus(); ""`)
 		clerk.keys("f")
 		if i == 0 { // later, the dialog suggests the same colleague
-			clerk.write("#colleague", "dr berg")
-			w.awaitScript(clerk, `document.querySelector("#colleagues").innerHTML`, `<option value="berg">Dr Berg (berg)</option>`)
+			clerk.write("#forward-to", "dr berg")
+			w.awaitScript(clerk, `document.querySelector("#forward-offers").innerHTML`, `<option value="berg">Dr Berg (berg)</option>`)
 			look(clerk, "hand-over")
 		}
-		clerk.write("#hand-note", fmt.Sprint("Please sign, ", i+1, " of 3"))
-		click(clerk, "#hand-over .main")
+		clerk.write("#forward-say", fmt.Sprint("Please sign, ", i+1, " of 3"))
+		click(clerk, "#forward .main")
 	}
 	clerk.awaitText("Handed over to Dr Berg.")
 	w.awaitScript(clerk, `location.pathname + " " + `+rowCount, "/todo 0")
@@ -124,7 +124,7 @@ func TestBrowserHandsOver(t *testing.T) {
 	for i, form := range []fax.ReceivedFax{forms[1], forms[0]} {
 		shows(doctor, form, 2)
 		doctor.awaitText(fmt.Sprint("Form ", i+1, " of 3"))
-		doctor.expect(`document.querySelector(".comments li").textContent.includes("Please sign") && !document.querySelector(".mark:enabled")`, "true")
+		doctor.expect(`document.querySelector("#work").innerText.includes("Please sign") && !document.querySelector(".mark:enabled")`, "true")
 		if i == 0 {
 			look(doctor, "unsigned-phone")
 		}
@@ -139,9 +139,9 @@ func TestBrowserHandsOver(t *testing.T) {
 	doctor.script(`window.sign = document.querySelector("[data-edit=sign]").getBoundingClientRect(); ""`)
 	doctor.press("[data-edit=sign]", "#fax-back")
 	doctor.expect(`document.elementFromPoint(sign.x + sign.width / 2, sign.y + sign.height / 2).closest("button")?.id`, "fax-back")
-	doctor.press("[commandfor=hand-over][command=show-modal]", "#colleague")
-	doctor.write("#hand-note", "Please add the report")
-	click(doctor, "#hand-over .main")
+	doctor.press(".hand-over", "#forward-to")
+	doctor.write("#forward-say", "Please add the report")
+	click(doctor, "#forward .main")
 	w.awaitScript(doctor, toDo, "/todo 0 0")
 
 	// Opening the form as a new fax leaves the doctor's signature on it, but another recipient does not.

@@ -56,6 +56,8 @@ func TestBrowserInbox(t *testing.T) {
 	w.awaitMessage(b, "unless you supervise it")
 	b.press("#row-"+faxes[4].ID+" > input", "#selection")
 	b.keys("e")
+	w.awaitMessage(b, "is selected, but another fax is open")
+	b.keys("\r")
 	w.awaitScript(b, count, "147")
 	b.expect(shownFax, faxes[2].ID)
 

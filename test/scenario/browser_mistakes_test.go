@@ -47,9 +47,9 @@ func TestBrowserMistakes(t *testing.T) {
 	assignees := func() string { return fmt.Sprint(must(w.clerk.Inbox(t.Context(), 1))(t)[0].Assigned) }
 	b.open("/fax/" + original + "?fill=1")
 	b.script(`document.querySelector("#comment").value = "Allergic to latex"`) // without Add
-	b.script(`document.querySelector("[commandfor=hand-over][command=show-modal]").click(); ""`)
-	b.write("#colleague", "nurse\r")
-	w.awaitScript(b, `!document.querySelector("#hand-over[open]") && document.readyState`, "complete")
+	b.script(`document.querySelector(".hand-over").click(); ""`)
+	b.write("#forward-to", "nurse\r")
+	w.awaitScript(b, `!document.querySelector("#forward[open]") && document.readyState`, "complete")
 	w.await("[clerk nurse]", assignees)
 	b.open("/fax/" + original)
 	b.awaitText("Allergic to latex")

@@ -67,7 +67,7 @@ func TestBrowserRetries(t *testing.T) {
 	proxy.lose.Store(new("/comment"))
 	b.writeComment("only once\r")
 	w.awaitMessage(b, noResponse)
-	b.script(`new Promise(resolve => { document.addEventListener("written", () => resolve("")); document.querySelector(".comments button").click(); })`)
+	b.script(`new Promise(resolve => { document.addEventListener("written", () => resolve("")); document.querySelector("#comment-form button").click(); })`)
 	b.open("/fax/" + id)
 	b.expect(`document.querySelectorAll(".comments li").length`, "1")
 

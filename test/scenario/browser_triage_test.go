@@ -191,20 +191,21 @@ func TestBrowserMorning(t *testing.T) {
 	w.awaitScript(b, shownFax, faxes[50].ID)
 	w.awaitScript(b, `document.activeElement.closest(".row")?.id`, "row-"+faxes[50].ID)
 	w.awaitScript(b, rowCount, "18")
-	w.awaitMessage(b, "1 fax moved to the trash.")
+	w.awaitMessage(b, "”: Moved to the trash")
 
 	// Undo works before the response has arrived, and after forwarding. It returns to the fax even
 	// if the list is so slow that the next fax counts as read meanwhile.
 	b.hold("rows=50")
 	b.keys("ez")
-	w.awaitMessage(b, "1 fax reopened.")
+	w.awaitMessage(b, "”: Undone")
 	waitUntil(t, "the next fax is read", appearTimeout, func() bool {
 		return slices.ContainsFunc(w.list(fax.TrayOpen), func(f fax.ReceivedFax) bool { return f.ID == faxes[51].ID && !f.Unseen })
 	})
 	b.release()
 	w.awaitScript(b, shownFax, faxes[50].ID)
+	b.script(`messages.length = 0; ""`)
 	b.keys("fnurse\rz")
-	w.awaitMessage(b, "1 fax recalled.")
+	w.awaitMessage(b, "”: Undone")
 	w.await(want, w.states)
 	w.awaitScript(b, shownFax, faxes[50].ID)
 

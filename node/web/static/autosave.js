@@ -1,10 +1,10 @@
 // @ts-check
 // Saves a form as a draft a moment after each change, and hands that draft to a colleague.
-import { keepInput } from "./kept-input.js";
-import { go, post, request, writes } from "./page.js";
+import { leaveWithUndo } from "./dialogs.js";
+import { request } from "./page.js";
 import { t } from "./text.js";
 
-const versionFields = ["version", "window", "base"]; // see draft_merge.go
+const versionFields = ["version", "window", "base", "seen"]; // see draft_merge.go and outdated.go
 const unsaved = ["password", "file", "confirm", "consent", "order", "next", ...versionFields];
 
 /**
@@ -78,40 +78,23 @@ export function autosave(form, onSaved) {
   return { changed, save, idle: () => queue, unchanged() { stored = snapshot(); form.base.value ||= stored; } };
 }
 
-/** addComment submits a comment that is still in its field, where the colleague would not see it. */
-async function addComment() {
-  const field = /** @type {HTMLInputElement | null} */ (document.querySelector(".comments #comment"));
-  if (!field?.value.trim()) return;
-  field.form?.requestSubmit();
-  await writes.settled;
-  if (field.value) throw new Error(t("The comment “%s” was not saved. %s", field.value, "")); // triage.js has put it back
-}
-
 /**
- * offerHandover runs the dialog "Hand to a colleague".
+ * offerHandover makes the dialog "Forward" hand over the draft; see dialogs.js.
  * @param {HTMLFormElement} form
  * @param {() => Promise<void>} save
  */
 function offerHandover(form, save) {
-  const dialog = /** @type {HTMLFormElement} */ (document.querySelector("#hand-over form"));
-  dialog.colleague.dataset.find = "/colleagues?" + new URLSearchParams({ original: form.original.value, offers: "1" });
-  dialog.addEventListener("submit", async e => {
-    e.preventDefault();
-    if (dialog.ariaBusy) return;
-    dialog.ariaBusy = "true";
-    try {
-      if (form.querySelector(".files :is([aria-busy], .error)")) throw new Error(t("Wait until all files are uploaded, and remove those that failed."));
-      await addComment();
-      await save();
-      const fields = new FormData(dialog);
-      fields.set("draft", form.draft.value);
-      if (dialog.colleague.value === dialog.colleague.defaultValue) fields.set("colleague", dialog.colleague.dataset.account); // full names are not unique
-      keepInput({ ...await post("/drafts/hand", fields), draft: form.draft.value, address: location.href }, "handed"); // see dialogs.js
-      form.inert = true;
-      go(form.next?.value ?? "/drafts");
-    } catch (error) {
-      dialog.querySelector(".error")?.replaceChildren(/** @type {Error} */ (error).message);
-      dialog.ariaBusy = null;
-    }
+  const dialog = /** @type {HTMLFormElement} */ (document.querySelector("#forward form"));
+  dialog.who.dataset.find = "/colleagues?" + new URLSearchParams({ original: form.original.value, offers: "1" });
+  dialog.prepare = async (/** @type {FormData} */ fields) => {
+    if (form.querySelector(".files :is([aria-busy], .error)")) throw new Error(t("Wait until all files are uploaded, and remove those that failed."));
+    await save();
+    for (const name of ["draft", "seen"]) fields.set(name, form[name].value);
+    if (dialog.who.value === dialog.who.defaultValue) fields.set("colleague", dialog.who.dataset.account); // full names are not unique
+  };
+  dialog.addEventListener("sent", e => {
+    e.stopPropagation();
+    form.inert = true;
+    leaveWithUndo(form.next?.value ?? "/drafts", /** @type {CustomEvent} */ (e).detail.text, "/drafts/recall", { draft: form.draft.value, undo: 1 });
   });
 }

@@ -1,17 +1,20 @@
 // Dialogs that change or forward a fax are submitted in the background, so that an error stays beside the input.
-import { discardInput, keptInput } from "./kept-input.js";
+import { discardInput, keepInput, keptInput, storeComment } from "./kept-input.js";
 import { chosen } from "./list.js";
 import { all, go, newFormKey, one, post, retryKeys, say, sayFailure } from "./page.js";
 import { t } from "./text.js";
+import { asking } from "./work.js";
 
 const retryPeriod = 8000, retryDelay = 1000;
 
 // signal reports the progress of a dialog, so that keys.js holds the keys that are typed ahead.
 const signal = (form, type, detail) => (form.isConnected ? form : document).dispatchEvent(new CustomEvent(type, { bubbles: true, detail }));
 
-// submit posts a dialog's fields, and repeats them unchanged while the outcome is unknown. The user
+const submit = (form, fields) => asking(confirmed => postUntilKnown(form, confirmed), fields);
+
+// postUntilKnown posts a dialog's fields, and repeats them unchanged while the outcome is unknown. The user
 // might otherwise change the number, not knowing that a fax to the first one is on its way.
-async function submit(form, fields) {
+async function postUntilKnown(form, fields) {
   for (const end = performance.now() + retryPeriod; ;) {
     try {
       return await post(form.action, fields);
@@ -29,10 +32,21 @@ document.addEventListener("click", e => {
   const id = e.target.closest("[command=show-modal]")?.getAttribute("commandfor");
   const field = id ? one(`#${id} [data-select]`) : null;
   field?.addEventListener("focus", () => field.select(), { once: true });
+  const text = id ? one(`#${id} [name=text]`) : null; // a comment that is still in its field would reach nobody
+  if (text && !text.value.includes(one("#comment")?.value ?? "")) text.value = `${text.value} ${one("#comment").value}`.trim();
+});
+
+// A dialog that has been sent is reset. Its comment began with the text of the comment field.
+document.addEventListener("reset", ({ target: form }) => {
+  const field = one("#comment");
+  if (!field || !form.text?.value) return;
+  field.value = "";
+  storeComment(field.form, "");
 });
 
 // What the user submits after closing a dialog is no retry: the first fax may have been stopped since.
 document.addEventListener("close", ({ target: dialog }) => {
+  all(".actions .drop").forEach(menu => { menu.open = false; }); // an open menu is not updated
   const form = one("form", dialog);
   if (form && retryKeys.delete(form.getAttribute("action"))) form["form-key"].value = newFormKey();
 }, true);
@@ -46,7 +60,8 @@ document.addEventListener("submit", async e => {
   one(".error", form).textContent = "";
   signal(form, "sending");
   try {
-    await submit(form, new FormData(form, e.submitter));
+    const outcome = await submit(form, new FormData(form, e.submitter));
+    if (outcome?.next) return leaveWithUndo(outcome.next, outcome.text, "/triage", { do: "undo", fax: form.closest("#pane").dataset.fax });
     form["form-key"].value = newFormKey();
     form.closest("dialog").close();
     if (e.submitter?.matches("[data-then-download]")) Object.assign(document.createElement("a"), { href: e.submitter.value, download: "" }).click();
@@ -119,20 +134,17 @@ function describeReceiver(form) {
   one(".main", form).textContent = offer?.action ?? t("Forward");
   form.classList.toggle("dials", !!offer?.dials);
   form.draft?.parentElement.toggleAttribute("hidden", !!offer?.dials);
-  showAway(form, offer);
+  one("[data-away]", form).replaceChildren(offer?.away ?? "");
 }
 
-const showAway = (form, offer) => one("[data-away]", form).replaceChildren(offer?.away ?? "");
-for (const type of ["picked", "offered"]) document.addEventListener(type, ({ target: field, detail }) => {
-  const offers = [detail].flat();
-  if (field.id === "colleague") showAway(field.form, offers.find(o => offers.length === 1 || o.value === field.value));
-});
-
-// Handing over an open draft leaves its page, so the next page confirms it.
-const handed = keptInput("handed");
-discardInput("handed");
-const recall = () => post("/drafts/recall", { draft: handed.draft, undo: 1 }).then(() => go(handed.address), e => sayFailure(e.message));
-if (handed) say(handed.text, recall);
+// leaveWithUndo goes to the page next, which shows text. Its Undo posts fields to action, and comes back.
+export function leaveWithUndo(next, text, action, fields) {
+  keepInput({ text, action, fields, address: location.href }, "undo");
+  go(next);
+}
+const left = keptInput("undo");
+discardInput("undo");
+if (left) say(left.text, () => post(left.action, left.fields).then(() => go(left.address), e => sayFailure(e.message)));
 
 // showChoices lists the receivers that the text stands for. A choice survives newer offers for the same
 // text. Otherwise a colleague is preselected, and a number only if the text has no other meaning.
@@ -192,7 +204,10 @@ document.addEventListener("submit", async e => {
   try {
     if (awaitsTicks()) throw new Error(t("Tick the pages to forward, or close the list of pages to forward them all."));
     form["form-key"].value = newFormKey(); // post restores the key for a retry
-    const outcome = await submit(form, [...new FormData(form), ...byEnter ? [["enter", "1"]] : []]);
+    const fields = new FormData(form);
+    if (byEnter) fields.set("enter", "1");
+    await form.prepare?.(fields); // see autosave.js
+    const outcome = await submit(form, fields);
     form.closest("dialog").close();
     form.reset();
     clearTicks();

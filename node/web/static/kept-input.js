@@ -31,7 +31,6 @@ export function storeComment(form, text) {
   if (form?.matches(".comments form")) storeDrafts({ [form.getAttribute("action")]: text || undefined });
 }
 addEventListener("input", e => storeComment(e.target.form, e.target.value));
-addEventListener("submit", e => storeComment(e.target, ""), true);
 
 function restoreComment() {
   const form = document.querySelector(".comments form");

@@ -1,6 +1,7 @@
 // Keyboard shortcuts. Letters can be switched off (WCAG 2.1.4), and never apply while the user types.
 import { chosen, largeAddress, listHidden, loading, neighbour, open, selected, selectionLost } from "./list.js";
-import { all, go, one, sayFailure, undo } from "./page.js";
+import { all, go, one, say, sayFailure, undo } from "./page.js";
+import { t } from "./text.js";
 import { act, select, selectAll, targets } from "./triage.js";
 import { view } from "./viewer.js";
 
@@ -27,7 +28,7 @@ function replay(key) {
   if (!target.dispatchEvent(new KeyboardEvent("keydown", { key, bubbles: true, cancelable: true }))) return;
   if (key === "Escape") one("dialog[open]")?.close();
   if (!isField(target)) return;
-  if (key === "Enter" && target.matches(".comments input, #assign input, #rename input")) return one("button:not([type])", target.closest("dialog, form")).click();
+  if (key === "Enter" && target.matches(".comments input, #assign input, #rename input, #put-aside input")) return one("button:not([type])", target.closest("dialog, form")).click();
   if (key === "Backspace") target.value = target.value.slice(0, -1); else if ([...key].length === 1) target.setRangeText(key, target.selectionStart, target.selectionEnd, "end"); else return;
   target.dispatchEvent(new Event("input", { bubbles: true }));
 }
@@ -59,11 +60,23 @@ function step(by, extend) {
   open(next);
 }
 
-// The buttons of the selection bar define which actions a list has.
-const action = key => () => {
-  const button = one(`#selection [data-key="${key}"]`);
-  if (button) act(button.value, targets());
+// press returns a shortcut for a button of the open fax.
+const press = selector => inPane(() => one(`#pane :is(${selector})`)?.click());
+
+// The buttons of the selection bar define which actions a list has. With one fax selected and another
+// one open, a key could mean either.
+const action = (key, otherwise) => () => {
+  const button = one(`#selection [data-key="${key}"]`), [first, second] = selected();
+  if (!button) return first || otherwise?.();
+  if (!first || second || first === chosen() || !one(".viewer")?.offsetParent) return act(button.value, targets());
+  button.focus();
+  say(t("“%s” is selected, but another fax is open. Press Enter for the selected one, or Esc to clear the selection.", one(".name", first).title));
 };
+
+function showTimeline() {
+  one("#work details")?.toggleAttribute("open", true);
+  (all("#work [name=retract]").at(-1) ?? one("#work"))?.focus();
+}
 
 // deleteFaxes deletes the targets, or shows why the user may not. A supervisor's right depends on
 // the fax, so the pane may offer the action although the selection bar does not.
@@ -87,8 +100,10 @@ const printPages = () => one("[data-print]")?.click();
 const shortcuts = {
   "+": viewing("in"), "-": viewing("out"), 0: viewing("fit"), r: unmarked(viewing("turn")), i: viewing("invert"),
   j: () => step(1), k: () => step(-1), J: () => step(1, true), K: () => step(-1, true), x: () => chosen() && select(chosen()),
-  e: action("e"), t: action("t"), u: action("u"), "#": deleteFaxes, z: undo,
-  f: ifSelected("[command=show-modal][commandfor=assign]", inPane(() => one(".actions > [commandfor=forward], #marked [commandfor=hand-over]")?.click())), p: ifSelected("[formaction]", inPane(printPages)),
+  g: press("[value=release]"), w: press("[value=resume], [commandfor=put-aside]"), "!": press("button[value$=urgent]"), h: inPane(showTimeline),
+  b: press("[commandfor=batch]"), o: press("[commandfor=correct]"), m: ifSelected("[value=junk]", press("button[value=junk]")),
+  e: action("e", press("button[value=done]")), t: action("t", press("#take")), u: action("u"), "#": deleteFaxes, z: undo,
+  f: ifSelected("[command=show-modal][commandfor=assign]", inPane(() => one(".actions > [commandfor=forward], #marked .hand-over")?.click())), p: ifSelected("[formaction]", inPane(printPages)),
   l: inPane(() => one(".rename")?.click()), s: inPane(() => one("#fill")?.click()),
   c: inPane(() => one(".comments input")?.focus()), "/": () => one("#search")?.focus(), n: unmarked(() => go("/new")), "?": () => one("#keys")?.showModal(),
 };

@@ -2,6 +2,7 @@
 // updating the rows without moving them.
 import { all, load, one, phone, post, say, setAddress, swap, writes } from "./page.js";
 import { t } from "./text.js";
+import { updatePane } from "./work.js";
 
 const list = one("#rows[data-here]"); // null on other pages; the address book has a plain list
 
@@ -177,15 +178,11 @@ export async function reloadTop(headers) {
 
 // update makes the list and the pane match a page from reload.
 export function update(page) {
-  if (!list) return [".summary", ".comment-list"].forEach(part => swap(one(part), one(part, page))); // beside a draft
-  updateRows(one("#rows", page));
+  if (list) updateRows(one("#rows", page)); else swap(one("#form #work"), one("#work", page));
   swap(one("#filter:not([open]) .list-of"), one("#filter .list-of", page));
   const pane = one("#pane"), next = one("#pane", page);
   if (loading || !next || pane && pane.dataset.fax !== next.dataset.fax) return;
-  if (pane && pane.className === next.className && all(".sheet", pane).length === all(".sheet", next).length) {
-    for (const part of [".pane-title", ".actions", ".notes", ".details", ".comments ul"]) swap(one(part, pane), one(part, next));
-    return;
-  }
+  if (pane && updatePane(pane, next)) return;
   one(".panes").replaceChildren(next);
   mark(document.getElementById("row-" + next.dataset.fax));
 }

@@ -1,7 +1,9 @@
 // Helpers for all pages: element lookup, requests, and the status line with Undo.
 import { t } from "./text.js";
 
+/** @type {(selector: string, where?: ParentNode) => any[]} */
 export const all = (selector, where = document) => [...where.querySelectorAll(selector)];
+/** @type {(selector: string, where?: ParentNode) => any} */
 export const one = (selector, where = document) => where.querySelector(selector);
 export const phone = matchMedia("(max-width: 47.5rem), (max-width: 62rem) and (max-height: 30rem)");
 

@@ -33,6 +33,7 @@ function pack() {
   const { files, ...more } = own, active = document.activeElement;
   return { files, typed: {
     ...more, me: document.body.dataset.me, last: document.body.dataset.last, dialog: one("dialog[open]")?.id, retryKeys: [...retryKeys],
+    seen: one("#pane")?.dataset.seen,
     fields: now.filter(f => changed(f.e)).map(({ e, key }) => ({ key, value: choice(e) ? e.checked : e.value })),
     focus: now.find(f => f.e === active)?.key, at: active?.matches("textarea, [type=text]") ? active.selectionStart : null,
   } };
@@ -41,6 +42,8 @@ function pack() {
 function unpack(kept) {
   if (!kept.reloaded) document.body.dataset.last = kept.last; // what has happened since comes with the news
   kept.retryKeys?.forEach(([path, key]) => retryKeys.set(path, key));
+  const pane = one("#pane"); // restored input belongs to the version on which it was typed
+  if (!kept.followedLink && kept.seen?.startsWith(pane?.dataset.fax + ":")) Object.assign(pane.dataset, { shown: pane.dataset.seen, seen: kept.seen });
   if (kept.storage) importStorage(kept.storage);
   const resubmit = kept.submitted && all("form").find(form => form.getAttribute("action") === kept.submitted.action);
   if (resubmit?.["form-key"]) resubmit["form-key"].value = kept.submitted.key; // the first attempt may have been executed

@@ -5,6 +5,7 @@ import { addOlder, chosen, close, idOf, listHidden, maxPageSize, neighbour, open
 import { refresh } from "./live.js";
 import { all, expectUnsend, isUndo, newFormKey, one, phone, post, say, sayFailure, setUndo } from "./page.js";
 import { t } from "./text.js";
+import { asking } from "./work.js";
 
 const maxFaxes = 256; // to print or download; see fax.MaxTriage
 
@@ -28,7 +29,18 @@ const actionBar = () => one("#selection [data-leaves]");
 // listField names the list on the screen, to which Done and Delete apply.
 const listField = () => ["list", one("#selection [name=list]")?.value ?? ""];
 
-const send = (action, ids, fields) => post("/triage", [["do", action], ["fax", ids.join(" ")], ...fields]);
+// ticked holds the version that each selected fax had when it was selected.
+let ticked = new Map();
+
+function seenVersion(id) {
+  const pane = one(".panes:not([inert]) .viewer");
+  return pane?.dataset.fax === id ? pane.dataset.seen : `${id}:${ticked.get(id) ?? document.getElementById("row-" + id)?.dataset.version ?? ""}`;
+}
+
+function send(action, ids, fields, address = "/triage") {
+  const seen = action === "undo" ? "" : ids.map(seenVersion).join(" "); // the server undoes only what is unchanged
+  return asking(body => post(address, body), [["do", action], ["fax", ids.join(" ")], ["seen", seen], ["form-key", newFormKey()], ...fields]);
+}
 
 const showsPane = () => !phone.matches || one(".split.open");
 
@@ -70,25 +82,54 @@ async function report(request) {
   } catch (e) { sayFailure(e.message); }
 }
 
-// addTypedComment posts what the user has typed for the open fax, so that finishing the fax does not drop an answer.
-function addTypedComment() {
-  const form = one("#pane .comments form");
-  if (form?.text.value.trim()) form.requestSubmit();
+// sendWithComment applies an action to the open fax, with the typed comment. After a failure, the field has it again.
+async function sendWithComment(action) {
+  const form = one("#comment-form"), text = form.text.value, id = one("#pane").dataset.fax;
+  form.text.value = "";
+  storeComment(form, "");
+  try {
+    return await send(action, [id], [listField(), ["text", text]], form.action);
+  } catch (error) {
+    const shown = one("#comment-form")?.action === form.action ? one("#comment-form") : form;
+    shown.text.value = `${text} ${shown.text.value}`.trim();
+    storeComment(shown, shown.text.value);
+    throw shown.isConnected ? error : new Error(t("The comment “%s” was not saved. %s", text, error.message));
+  }
 }
+
+const hasComment = () => !!one("#comment")?.value.trim();
 
 // act applies an action to the faxes with the given ids.
 export function act(action, ids) {
   if (!ids.length) return;
-  if (action === "done" && ids.includes(one("#pane")?.dataset.fax)) addTypedComment();
+  const comments = ["done", "release"].includes(action) && ids.includes(one("#pane")?.dataset.fax) && hasComment();
+  if (comments && ids.length > 1) report(sendWithComment("note"));
+  if (comments && ids.length === 1) return awaitAction(action, ids, sendWithComment(action), e => sayFailure(e.message));
   report(send(action, ids, [listField()]));
   const refused = !selected().length && one(".panes:not([inert]) .viewer") && !one(`#pane [value=${action}]`); // the response says why
   advance(!refused && action, ids);
+}
+
+// awaitAction moves on only when a request has succeeded, so that its input stays in sight otherwise.
+async function awaitAction(action, ids, request, onFailure) {
+  const signal = type => document.dispatchEvent(new Event(type)); // see keys.js
+  signal("sending");
+  try {
+    await request;
+  } catch (error) {
+    onFailure(error);
+    return signal("refused");
+  }
+  report(request);
+  advance(action, ids);
+  signal("sent");
 }
 
 const box = row => one("input", row);
 let anchor; // where a range that is selected with Shift begins
 
 function showCount() {
+  ticked = new Map(selected().map(row => [idOf(row), ticked.get(idOf(row)) ?? row.dataset.version]));
   const count = one("#selection output");
   if (count) count.textContent = t("%d selected", selected().length);
 }
@@ -115,7 +156,7 @@ export function select(row, on = !box(row)?.checked) {
 document.addEventListener("change", showCount);
 document.addEventListener("click", e => {
   const row = e.target.closest(".row"), button = e.target.closest("button");
-  if (button?.id === "fax-back") addTypedComment();
+  if (button?.id === "fax-back" && hasComment()) report(sendWithComment("note"));
   if (button?.dataset.select) selectAll(button.dataset.select === "all");
   if (button?.name === "do" && e.detail > 1) e.preventDefault(); // the second click would hit the next fax
   if (button?.matches("#selection [formaction]") && selected().length > maxFaxes) {
@@ -136,34 +177,27 @@ document.addEventListener("submit", e => {
   if (e.defaultPrevented || !form.matches("[action='/triage']") || button?.name !== "do") return;
   e.preventDefault();
   const dialog = button.closest("dialog"), ids = new FormData(form).getAll("fax");
-  if (ids.length && button.value === "assign") return forwardSelected(form, dialog, ids);
+  if (ids.length && ["assign", "put-aside"].includes(button.value)) return submitDialog(button.value, form, dialog, ids);
   dialog?.close();
   if (ids.length) act(button.value, ids); else sayLost();
 });
 
-async function forwardSelected(form, dialog, ids) {
-  const request = send("assign", ids, [["who", form.who.value]]);
-  const signal = type => form.dispatchEvent(new Event(type, { bubbles: true })); // see keys.js
-  signal("sending");
-  try {
-    await request;
-  } catch (error) {
-    one(".error", dialog).textContent = error.message;
-    return signal("refused");
-  }
-  const toColleague = /(^|[,;])\s*[^@\s,;]/.test(form.who.value); // a department only gets a copy
-  dialog.close();
-  form.who.value = one(".error", dialog).textContent = "";
-  report(request);
-  advance(toColleague && "assign", ids);
-  signal("sent");
+function submitDialog(action, form, dialog, ids) {
+  const leaves = action !== "assign" || /(^|[,;])\s*[^@\s,;]/.test(form.who.value); // a department only gets a copy
+  const request = send(action, ids, [listField(), ...all(".field input", dialog).map(input => [input.name, input.value])]).then(outcome => {
+    dialog.close();
+    form.reset();
+    return outcome;
+  });
+  one(".error", dialog).textContent = "";
+  awaitAction(leaves && action, ids, request, error => { one(".error", dialog).textContent = error.message; });
 }
 
 // The dialog "Forward" has sent the fax in the pane.
 document.addEventListener("sent", ({ detail }) => {
   if (!detail) return;
   const refreshed = refresh();
-  if (detail.assigned) report(Promise.resolve({ text: detail.text, undo: "recall", faxes: [detail.fax] }));
+  if (detail.assigned) report(Promise.resolve({ text: detail.text, undo: detail.undo, faxes: [detail.fax] }));
   else {
     expectUnsend(refreshed);
     say(detail.text);
@@ -171,20 +205,21 @@ document.addEventListener("sent", ({ detail }) => {
   if (actionBar()) advance(detail.left && (detail.assigned ? "assign" : "pass-on"), [detail.fax]);
 });
 
-// A comment is added without leaving the page.
-document.addEventListener("submit", async e => {
+// The fax stays open after a reply, because a Done that follows from habit would hit the next one.
+document.addEventListener("submit", e => {
   const form = e.target;
-  if (e.defaultPrevented || !form.matches(".comments form")) return;
+  if (e.defaultPrevented || form.id !== "comment-form") return;
   e.preventDefault();
-  const text = form.text.value, request = post(form.action, new FormData(form));
-  form.text.value = "";
-  form["form-key"].value = newFormKey();
-  if (!phone.matches) chosen()?.firstElementChild.focus();
-  try {
-    await request;
-  } catch (error) {
-    form.text.value ||= text;
-    storeComment(form, form.text.value);
-    sayFailure(form.isConnected ? error.message : t("The comment “%s” was not saved. %s", text, error.message));
-  }
+  const { name, value } = e.submitter?.matches("button") ? e.submitter : one("button", form), ids = [one("#pane").dataset.fax];
+  if (name === "retract") return report(send(name, ids, [[name, value]]));
+  if (value !== "reply" && value !== "note") return act(value, ids);
+  if (!hasComment()) return form.text.focus();
+  report(sendWithComment(value));
+  if (!phone.matches) (chosen()?.firstElementChild ?? one("#pane .desk")).focus({ preventScroll: true });
+});
+
+document.addEventListener("keydown", e => {
+  if (e.key !== "Enter" || e.isComposing || e.target.id !== "comment" || !(e.shiftKey || e.ctrlKey || e.metaKey)) return;
+  e.preventDefault();
+  one(e.shiftKey ? "#pane button[value=note]" : "#pane [value=done]")?.click();
 });

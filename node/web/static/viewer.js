@@ -89,6 +89,7 @@ async function explain(img) {
 }
 document.addEventListener("error", e => { if (e.target.matches?.(".sheet img")) explain(e.target); }, true);
 document.addEventListener("load", e => e.target.closest?.(".sheet")?.querySelector(".error")?.remove(), true);
+for (const type of ["error", "load"]) document.addEventListener(type, e => e.target.classList?.toggle("broken", type === "error"), true);
 
 // Only the browser's menu prints the page itself instead of the PDF file.
 addEventListener("beforeprint", () => {
@@ -98,7 +99,8 @@ addEventListener("beforeprint", () => {
 customElements.define("fax-viewer", class extends HTMLElement {
   connectedCallback() {
     if (one(".thumbs", this)) markThumb();
-    all(".sheet img", this).filter(img => img.complete && img.currentSrc && !img.naturalWidth).forEach(explain);
+    all("img").filter(img => img.complete && img.currentSrc && !img.naturalWidth).forEach(img => img.dispatchEvent(new Event("error")));
+    one("#work").scrollTop = one("#work").scrollHeight;
   }
 });
 

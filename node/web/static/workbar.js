@@ -1,6 +1,6 @@
 // The viewer while it shows a draft: the preview of the marks, and saving, sending or downloading the marked copy.
 import { autosave } from "./autosave.js";
-import { all, go, one, post, request, sayFailure, setAddress } from "./page.js";
+import { all, go, one, post, request, sayFailure, setAddress, writes } from "./page.js";
 import { t } from "./text.js";
 
 const form = one("#marked"), boxes = all(".chosen-pages [name=page]");
@@ -69,7 +69,7 @@ async function preview() {
 
 const draft = autosave(form, () => {
   const address = new URL(location);
-  address.searchParams.delete("merged");
+  for (const name of ["merged", "since"]) address.searchParams.delete(name);
   address.searchParams.set("draft", form.draft.value);
   setAddress(address);
 });
@@ -91,6 +91,7 @@ form.addEventListener("submit", async e => {
   e.preventDefault();
   clearTimeout(soon);
   form.inert = true;
+  await writes.settled; // a typed comment decides whether the fax returns
   if (shown === stateOf(previewFields()) || await preview()) form.submit(); else form.inert = false;
 });
 

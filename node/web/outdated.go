@@ -1,0 +1,86 @@
+package web
+
+import (
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/faxmesh/faxmesh/clientlib/fax"
+)
+
+// seenField is the form field with the versions of the faxes that the user saw, as "ID:VERSION ID:VERSION".
+const seenField = "seen"
+
+// versions holds fax.Work.Version by fax ID.
+type versions map[string]string
+
+func parseVersions(field string) versions {
+	all := versions{}
+	for pair := range strings.FieldsSeq(field) {
+		id, version, _ := strings.Cut(pair, ":")
+		if version != "" {
+			all[id] = version
+		}
+	}
+	return all
+}
+
+func (v versions) String() string {
+	var pairs []string
+	for id, version := range v {
+		pairs = append(pairs, id+":"+version)
+	}
+	return strings.Join(pairs, " ")
+}
+
+func (r *request) seenVersions() versions { return parseVersions(r.PostFormValue(seenField)) }
+
+// checkVersions fails if a colleague has acted on one of the faxes. The action itself reports other errors.
+func (r *request) checkVersions(seen versions) error {
+	for id, version := range seen {
+		if err := r.visit.CheckVersion(r.Context(), id, version); fax.KindOf(err) == fax.Outdated {
+			return err
+		}
+	}
+	return nil
+}
+
+// faxChange lists the entries of a timeline that the user has not seen.
+type faxChange struct {
+	Subject string
+	Entries []timelineRow
+}
+
+// changesSince returns what colleagues have done since the versions in seen, and the present versions.
+func (r *request) changesSince(seen versions) (changes []faxChange, present versions) {
+	present = maps.Clone(seen)
+	for _, id := range slices.Sorted(maps.Keys(seen)) {
+		work, err := r.visit.Work(r.Context(), "", id, seen[id])
+		if err != nil { // the action reports it
+			continue
+		}
+		added := slices.DeleteFunc(work.Timeline, func(e fax.TimelineEntry) bool { return !e.New })
+		if len(added) > 0 {
+			changes = append(changes, faxChange{r.subjectOf(id), r.timelineRows(added)})
+		}
+		present[id] = work.Version
+	}
+	return changes, present
+}
+
+// askOutdated shows the changes since the posted form was loaded, and offers to post it again.
+func (r *request) askOutdated() error {
+	changes, present := r.changesSince(r.seenVersions())
+	r.PostForm.Set(seenField, present.String())
+	r.PostForm.Del("duplicate") // that consent was for the earlier state
+	return r.confirmation(r.T("A colleague has acted in the meantime"), confirmPage{Changes: changes, Proceed: r.T("Continue anyway")})
+}
+
+// subjectOf returns the heading of a fax, or "" if the user cannot see it.
+func (r *request) subjectOf(id string) string {
+	f, err := r.viewFax(id, false)
+	if err != nil {
+		return ""
+	}
+	return f.Subject()
+}

@@ -1,0 +1,169 @@
+package web
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/faxmesh/faxmesh/clientlib/fax"
+)
+
+// latestEntries is the number of timeline entries that are never folded.
+const latestEntries = 3
+
+// workView is the shared state of a fax, which stands above its first page.
+type workView struct {
+	fax.Work
+	Seen          string // the value of seenField
+	Holders       []badge
+	Older, Latest []timelineRow
+	ReplyName     string
+	Asked         bool // a colleague waits for the user
+}
+
+type timelineRow struct {
+	By, At, What, Text string
+	Own, New           bool
+	Retract            string // the ID of a comment that the user may withdraw
+}
+
+// viewWork loads the holders and the timeline of a fax. The URL's parameter "since" may hold an earlier version.
+func (r *request) viewWork(list fax.List, id string) (workView, error) {
+	work, err := r.visit.Work(r.Context(), list, id, r.URL.Query().Get("since"))
+	if err != nil {
+		return workView{}, err
+	}
+	v := workView{Work: work, Seen: versions{id: work.Version}.String()}
+	if work.Can(fax.ActionReply) {
+		v.ReplyName = r.personName(work.ReplyTo)
+	}
+	for _, task := range work.Tasks {
+		v.Asked = v.Asked || task.Mine && len(task.Askers) > 0
+		if len(work.Timeline) > 0 || len(work.Tasks) > 1 || !task.Mine || task.Deputy+task.For != "" { // a new fax needs no bar
+			v.Holders = append(v.Holders, r.describeHolder(task))
+		}
+	}
+	rows := r.timelineRows(work.Timeline)
+	fold := max(len(rows)-latestEntries, 0)
+	for i, row := range slices.Backward(rows) { // the newest comment stays in sight, as do all new entries
+		if i < fold && (row.New || row.hasText() && !slices.ContainsFunc(rows[fold:], timelineRow.hasText)) {
+			fold = i
+		}
+	}
+	v.Older, v.Latest = rows[:fold], rows[fold:]
+	return v, nil
+}
+
+func (row timelineRow) hasText() bool { return row.Text != "" }
+
+// Comments returns the entries that have a comment, for reading only.
+func (v workView) Comments() (rows []timelineRow) {
+	for _, row := range slices.Concat(v.Older, v.Latest) {
+		if row.hasText() {
+			row.Retract = ""
+			rows = append(rows, row)
+		}
+	}
+	return rows
+}
+
+func (r *request) describeHolder(task fax.Task) badge {
+	b := badge{Sign: "people", Head: r.T("Unclaimed")}
+	if fax.Fold(task.Holder) == fax.Fold(r.session().Account) {
+		b = badge{Sign: "me", Head: r.T("With you")}
+	} else if task.Holder != "" {
+		b = badge{Sign: "me", Head: r.T("With %s", r.personName(task.Holder))}
+	}
+	facts := slices.Clone(task.Homes)
+	if task.Deputy != "" {
+		facts = append(facts, r.T("deputy: %s", r.personName(task.Deputy)))
+	}
+	if len(task.Askers) > 0 {
+		facts = append(facts, r.T("asked by %s", r.partyNames(task.Askers)))
+	}
+	if task.For != "" {
+		facts = append(facts, r.T("for %s#colleague", r.personName(task.For)))
+	}
+	if task.Until != 0 {
+		facts = append(facts, r.T("Put aside until %s", r.Date(task.Until.Time())))
+	}
+	b.More = strings.Join(facts, " · ")
+	return b
+}
+
+// partyNames lists accounts and @departments.
+func (r *request) partyNames(parties []string) string {
+	names := make([]string, len(parties))
+	for i, party := range parties {
+		names[i] = r.personName(party)
+	}
+	return strings.Join(names, ", ")
+}
+
+func (r *request) timelineRows(entries []fax.TimelineEntry) (rows []timelineRow) {
+	for _, e := range entries {
+		row := timelineRow{
+			By:   r.personName(e.By),
+			At:   r.ShortTime(e.At.Time()),
+			What: r.describeEntry(e),
+			Own:  e.By == r.session().Account,
+			New:  e.New,
+		}
+		switch {
+		case e.Action == fax.ActionUndo && !e.New: // the entry before it says so
+			continue
+		case e.Undone:
+			row.What = r.T("%s (undone)", row.What)
+		case e.Comment == nil:
+		case e.Comment.Withdrawn:
+			row.What = r.T("%s (comment withdrawn)", row.What)
+		case row.Own:
+			row.Text, row.Retract = e.Comment.Text, e.Comment.ID
+		default:
+			row.Text = e.Comment.Text
+		}
+		rows = append(rows, row)
+	}
+	return rows
+}
+
+// entryTexts names each action, without and with its object.
+var entryTexts = map[fax.Action][2]string{
+	fax.ActionTake:        {msg("Taken#timeline"), msg("Taken over from %s")},
+	fax.ActionDone:        {msg("Done#tray"), msg("Done, and returned to %s")},
+	fax.ActionRelease:     {msg("Given back"), msg("Given back to %s")},
+	fax.ActionReopen:      {msg("Reopened")},
+	fax.ActionJunk:        {msg("Marked as junk"), msg("Given back to %s")},
+	fax.ActionTrash:       {msg("Moved to the trash"), msg("Given back to %s")},
+	fax.ActionRestore:     {msg("Restored")},
+	fax.ActionRecall:      {msg("Taken back")},
+	fax.ActionWithdraw:    {msg("Taken back"), msg("Taken back from %s")},
+	fax.ActionSend:        {msg("Forwarded"), msg("Handed over to %s")},
+	fax.ActionPassOn:      {msg("Forwarded"), msg("Passed on to %s")},
+	fax.ActionReply:       {msg("Replied"), msg("Replied to %s")},
+	fax.ActionNote:        {msg("Note#handover")},
+	fax.ActionRetract:     {msg("Comment withdrawn")},
+	fax.ActionPutAside:    {msg("Put aside"), msg("Put aside until %s")},
+	fax.ActionResume:      {msg("Back in the inbox")},
+	fax.ActionUrgent:      {msg("Marked as urgent")},
+	fax.ActionNotUrgent:   {msg("No longer urgent")},
+	fax.ActionSplit:       {msg("Split into separate faxes")},
+	fax.ActionCopyPages:   {msg("Pages copied to a separate fax")},
+	fax.ActionUndo:        {msg("Undone#timeline")},
+	fax.ActionFaxOn:       {msg("Forwarded"), msg("Faxed to %s")},
+	fax.ActionFaxReply:    {msg("Replied by fax")},
+	fax.ActionClaimReply:  {msg("Took over the prepared reply")},
+	fax.ActionReplyFailed: {msg("The reply failed")},
+}
+
+func (r *request) describeEntry(e fax.TimelineEntry) string {
+	texts, object := entryTexts[e.Action], r.partyNames(e.To)
+	if e.Until != 0 {
+		object = r.Date(e.Until.Time())
+	} else if e.Number != "" {
+		object = r.InlinePhone(e.Number)
+	}
+	if object == "" || texts[1] == "" {
+		return r.T(texts[0])
+	}
+	return r.T(texts[1], object)
+}

@@ -13,6 +13,8 @@ var (
 	topicLabel = regexp.MustCompile(`(?i)^\W*(re|subject|regarding|betreff|betr\.?|objet|asunto|件名) ?[:：]`)
 	// fieldLabel matches the label in a line that one of previewCues matches.
 	fieldLabel = regexp.MustCompile(`(?i)^[^\pL]*\pL+( name\b)? ?[:： ]`)
+	// longWord is missing in the short runs of capitals as which a bar code is read.
+	longWord = regexp.MustCompile(`\p{Ll}{4}|\pL{6}|\p{Lo}{3}`)
 	// notHeading matches a field, a date, an address, a salutation or a part of a sentence.
 	notHeading = regexp.MustCompile(`[:：@]|\d{3}|\d[./]\d|^\d| \d+$|^\p{Ll}|[.,;。、]$|^(Dear|Dr|Mrs?|Ms|To|From)\b`)
 )
@@ -49,7 +51,7 @@ func headingAbove(lines []string, person int) string {
 		if i < letterheadLines && contactLine.MatchString(line) {
 			break
 		}
-		if isProse(line) && len(strings.Fields(line)) <= maxHeadingWords && !notHeading.MatchString(line) {
+		if longWord.MatchString(line) && len(strings.Fields(line)) <= maxHeadingWords && !notHeading.MatchString(line) {
 			return line
 		}
 	}

@@ -6,7 +6,7 @@ func TestCaption(t *testing.T) {
 	const letterhead = "North Clinic\r2 Mill Lane, Fax 0113 496 0528\r"
 	x, key := openTexts(t, t.TempDir()), TextKey(0)
 	for text, want := range map[Text]Caption{
-		letterhead + "Laboratory report\rPatient Ida Berg\rBorn 24.03.1961 \n":      {"Laboratory report", "Ida Berg"},
+		letterhead + "Laboratory report\rVOUT UMN AT\rPatient Ida Berg \n":          {"Laboratory report", "Ida Berg"},
 		letterhead + "Prescription\rDate 02.01.2027\rPatient name:\rIda Berg \n":    {"Prescription", "Ida Berg"},
 		"Cover sheet \nÜberweisung\rSehr geehrte Kollegin,\rPatientin: Ida Berg \n": {"Überweisung", "Ida Berg"},
 		"Patient: Ida Berg\rSubject: Discharge letter \n":                           {"Discharge letter", "Ida Berg"},

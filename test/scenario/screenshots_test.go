@@ -39,8 +39,8 @@ func TestBrowserDemo(t *testing.T) {
 	b.open("/todo")
 	b.press(".row a", ".row:not(.new) > [aria-current]") // the pane has been reloaded, and the fax is marked as read
 	b.screenshot("received")
-	b.awaitText("Repeat prescription request · Greta Mueller")
-	b.awaitText("Laboratory report · Greta Mueller")
+	b.awaitText("Greta Mueller · Repeat prescription request")
+	b.awaitText("Greta Mueller · Laboratory report")
 	subject := b.script(`document.querySelector(".row .preview").title`)
 	b.expect(`document.querySelector("#fax-h").textContent`, subject)
 	const fileName = `(await fetch(document.querySelector("[data-download]").href)).headers.get("Content-Disposition")`

@@ -86,7 +86,7 @@ type webPart func(context.Context) ([]bar, error)
 // measure runs the parts that every release supports, and then the extra ones, on a new node of program.
 func (b *webBench) measure(dir, program string, extra ...webPart) (bars []bar, err error) {
 	ctx := context.Background()
-	small := &webBench{faxes: b.faxes / 10, inbox: b.inbox / 10, requests: b.requests, out: out}
+	small := &webBench{faxes: b.faxes / 10, inbox: b.inbox / 10, requests: b.requests, out: b.out}
 	if err := small.open(ctx, dir, program); err != nil {
 		return nil, err
 	}

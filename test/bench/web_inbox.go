@@ -132,7 +132,7 @@ func (b *webBench) waitingPages(ctx context.Context) ([]bar, error) {
 	name := fmt.Sprintf("ms for Waiting with %d faxes", b.inbox)
 	return []bar{
 		info(name+", median", took.median),
-		atMost("that relative to the inbox", took.median/b.inboxMedian, maxSlowdown),
+		atMost("that relative to the inbox", took.median/b.inboxMedian, maxWebSlowdown),
 		atMost(name+", p99", took.p99, maxPage),
 	}, err
 }

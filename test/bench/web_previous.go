@@ -5,8 +5,8 @@ import (
 	"strings"
 )
 
-// maxSlowdown is the highest ratio of two medians that counts as equally fast. It allows for the noise between runs.
-const maxSlowdown = 1.15
+// maxWebSlowdown is the highest ratio of two medians that counts as equally fast. It allows for the noise between runs.
+const maxWebSlowdown = 1.15
 
 // relativeTo compares the medians and the p99 among bars with those of the previous release. A p99 is one of the
 // few slowest requests, and varies too much for a target.
@@ -19,7 +19,7 @@ func relativeTo(previous, bars []bar) (ratios []bar) {
 		case strings.HasSuffix(name, "p99"):
 			ratios = append(ratios, info(name, now.Value/previous[i].Value))
 		case strings.HasSuffix(name, "median"):
-			ratios = append(ratios, atMost(name, now.Value/previous[i].Value, maxSlowdown))
+			ratios = append(ratios, atMost(name, now.Value/previous[i].Value, maxWebSlowdown))
 		}
 	}
 	return ratios

@@ -8,6 +8,7 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
 	"github.com/faxmesh/faxmesh/node/internal/escalation"
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 // neglected checks that an unread fax is reported to administrators once, whichever node
@@ -52,4 +53,18 @@ func (w *testCluster) neglected(t *testing.T) {
 	if seen := look("north", 5*time.Hour); len(seen) != 2 || strings.Contains(seen[1], "unread1") {
 		t.Errorf("for the next fax, reported %q", seen)
 	}
+}
+
+func TestSummaryIsMailedOnce(t *testing.T) {
+	ground.Long(t)
+	inVirtualTime(t, withMail(nil), func(t *testing.T, w *testCluster) {
+		w.addEva(fax.MailAccount{Notify: []string{fax.MailFailed}})
+		server := w.startMailServer(&mailServer{})
+		old := fax.ReceivedFax{ID: "old", Node: "north", At: fax.At(time.Now().Add(-25 * time.Hour)), Assigned: []string{"eva"}}
+		must(w.nodes["north"].Cluster().Propose(testContext(t), ledger.Receive{Fax: old}))(t)
+		time.Sleep(31 * time.Minute) // two checks
+		if mails := server.with("Faxes are waiting"); len(mails) != 1 || !strings.Contains(mails[0], "more than a day: 1") {
+			t.Errorf("got the mails %q, want one summary", mails)
+		}
+	})
 }

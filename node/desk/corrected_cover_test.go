@@ -5,11 +5,13 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
 	"github.com/faxmesh/faxmesh/node/cover"
 	"github.com/faxmesh/faxmesh/node/drawing"
+	"github.com/faxmesh/faxmesh/test/ground"
 )
 
 // drawRealPages replaces the fake renderer of d.
@@ -100,4 +102,19 @@ func TestCorrectedNumberIsOnTheCover(t *testing.T) {
 	if j := correct("older"); j.Fax != reply.Fax || !told(j) {
 		t.Errorf("a fax of an earlier release became %+v", j)
 	}
+}
+
+func TestMemberCorrectsSignedReply(t *testing.T) {
+	ground.Long(t)
+	synctest.Test(t, func(t *testing.T) {
+		w, ctx, job := newPreparedForm(t), t.Context(), jobOrFatal(t)
+		w.succeed(w.visits["clerk"].HandOver(ctx, "form", "doctor", ""))
+		w.order.Cover = &fax.Cover{Subject: "Dose"}
+		before := storedPages(t, w.testCluster, job(w.visits["doctor"].Submit(ctx, w.order)).Fax)
+		w.tell("doctor fails")
+		after := storedPages(t, w.testCluster, job(w.visits["other"].Resend(ctx, "form", fax.Order{ID: "again", Number: "0307654321"})).Fax)
+		if reflect.DeepEqual(before[0], after[0]) || !reflect.DeepEqual(before[1:], after[1:]) {
+			t.Error("the cover page must change, and no other")
+		}
+	})
 }

@@ -38,11 +38,14 @@ func (r *request) forward() error {
 		r.PostForm.Del("enter")
 		return r.confirmation(r.T("Forward this fax"), confirmPage{Receivers: unchosen.offers})
 	}
+	if err == nil && !f.Received && to.number == "" {
+		return r.forwardInternally(id, to, pages)
+	}
 	if err == nil && (r.PostFormValue("wrong") != "" || r.mustPassOn(id, to)) {
 		return r.passOn(id, to, pages)
 	}
 	if err == nil {
-		err = r.forwardTo(id, to, pages)
+		err = r.forwardTo(id, to, fax.Order{Pages: pages})
 	}
 	if err != nil {
 		return r.afterAction(err)
@@ -173,20 +176,20 @@ func (r *request) chosenReceiver(id string) (receiver, error) {
 	return assigneesNamed(text), nil // the desk explains why it refuses them
 }
 
-// forwardTo gives or sends pages of fax id to a receiver.
-func (r *request) forwardTo(id string, to receiver, pages []int) error {
+// forwardTo gives or sends o.Pages of fax id to a receiver.
+func (r *request) forwardTo(id string, to receiver, o fax.Order) error {
 	message := strings.TrimSpace(strings.ReplaceAll(r.PostFormValue("message"), "\r\n", "\n"))
-	if to.number == "" {
+	if to.number+o.Colleague == "" {
 		if message != "" {
 			return fax.Errorf(fax.Invalid, "A message is only sent to a fax number. For colleagues, write a comment instead.")
 		}
-		return r.assign(id, pages, to)
+		return r.assign(id, o.Pages, to)
 	}
 	profile, err := r.visit.Profile(r.Context())
 	if err != nil {
 		return err
 	}
-	o := fax.Order{Number: to.number, Pages: pages}
+	o.Number = to.number
 	if message != "" || fax.Profile(profile).On("send.cover") {
 		_, east := r.Now.Zone()
 		o.Cover = &fax.Cover{ToName: to.name, Comments: message, Zone: east / 60}

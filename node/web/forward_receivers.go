@@ -82,7 +82,7 @@ func (r *request) offerAssignees(id, text string) ([]forwardOffer, error) {
 	for i, name := range names {
 		shown, err := r.visit.AssigneeName(r.Context(), id, name)
 		if err != nil {
-			return nil, unlessRefused(err)
+			return r.offerInternal(id, text), unlessRefused(err)
 		}
 		names[i] = shown
 	}
@@ -195,7 +195,7 @@ func (r *request) completeAssignees(id, typed string) (offers []forwardOffer, er
 	}
 	names, err := r.visit.Assignees(r.Context(), id, last, maxSuggestions)
 	if err != nil {
-		return nil, unlessRefused(err) // an outgoing fax cannot be assigned
+		return r.completeInternal(id, typed), unlessRefused(err) // an outgoing fax cannot be assigned
 	}
 	for _, name := range names {
 		offer, err := r.offerAssignees(id, strings.TrimSpace(typed[:strings.LastIndex(typed, last)]+name))

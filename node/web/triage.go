@@ -60,7 +60,11 @@ type triageResponse struct {
 // triage applies the posted action, such as done or trash, to the selected faxes. The script joins
 // their IDs with spaces, because the number of form fields is limited.
 func (r *request) triage() error {
-	return r.triageFaxes(fax.Action(r.PostFormValue("do")), strings.Fields(strings.Join(r.PostForm["fax"], " ")))
+	action, ids := fax.Action(r.PostFormValue("do")), strings.Fields(strings.Join(r.PostForm["fax"], " "))
+	if action == actionAssign && len(ids) > 0 {
+		return r.forwardSelected(ids)
+	}
+	return r.triageFaxes(action, ids)
 }
 
 func (r *request) triageFaxes(action fax.Action, ids []string) error {

@@ -20,6 +20,7 @@ type viewerPage struct {
 	Work        workView
 	Tomorrow    string
 	FailedReply *faxView // the newest reply, if it has failed
+	KeepsCover  bool     // a corrected number would not appear on the cover page
 	MayFill     bool
 	Holders     []holderRow
 	PassOn      passOnForm
@@ -85,6 +86,10 @@ func (r *request) newViewer(id string, selected bool, place listPlace) (*viewerP
 		if len(replies) > 0 && replies[0].State == fax.Undone && replies[0].ID != "" {
 			p.FailedReply, _ = r.loadFax(replies[0].ID) // likewise
 		}
+	}
+	if j := p.Correctable(); j != nil {
+		can, err := r.visit.CanCorrectCover(r.Context(), j.ID)
+		p.KeepsCover = err == nil && !can
 	}
 	return p, nil
 }

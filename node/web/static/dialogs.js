@@ -171,8 +171,8 @@ document.addEventListener("offered", ({ target: field, detail }) => {
   const kept = chosenReceiver(field.form); // a picked entry stays, although its name may also stand for another
   showChoices(field.form, [...new Map([...detail.filter(o => o.typed), ...kept ? [kept] : []].map(o => [o.token, o])).values()], kept);
 });
-document.addEventListener("focusin", ({ target: field }) => { // selected faxes are never dialled
-  if (field.id === "assign-to") field.dataset.find = `/fax/${new FormData(field.form).get("fax")}/recipients?colleagues=1`;
+document.addEventListener("focusin", ({ target: field }) => {
+  if (field.id === "assign-to") field.dataset.find = `/fax/${new FormData(field.form).get("fax")}/recipients`;
 });
 
 document.addEventListener("reset", ({ target: form }) => { if (form.matches("#forward form")) showChoices(form, []); });

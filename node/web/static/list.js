@@ -179,6 +179,7 @@ export async function reloadTop(headers) {
 // update makes the list and the pane match a page from reload.
 export function update(page) {
   if (list) updateRows(one("#rows", page)); else swap(one("#form #work"), one("#work", page));
+  swap(one("#reminder"), one("#reminder", page));
   swap(one("#filter:not([open]) .list-of"), one("#filter .list-of", page));
   const pane = one("#pane"), next = one("#pane", page);
   if (loading || !next || pane && pane.dataset.fax !== next.dataset.fax) return;

@@ -115,7 +115,8 @@ async function awaitAction(action, ids, request, onFailure) {
   const signal = type => document.dispatchEvent(new Event(type)); // see keys.js
   signal("sending");
   try {
-    await request;
+    const detail = await request;
+    if (detail?.assigned === false) return document.dispatchEvent(new CustomEvent("sent", { detail })); // faxed to a number
   } catch (error) {
     onFailure(error);
     return signal("refused");

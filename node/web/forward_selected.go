@@ -1,0 +1,54 @@
+package web
+
+import (
+	"errors"
+
+	"github.com/faxmesh/faxmesh/clientlib/fax"
+)
+
+// forwardSelected handles the Forward form of a list. If its text names no colleagues but a number, it
+// joins the faxes into one. It asks first, because Enter submits that form.
+func (r *request) forwardSelected(ids []string) error {
+	if r.PostForm.Has("receiver") {
+		return r.sendJoined(ids)
+	}
+	offers, err := r.readReceivers(ids[0], r.field("who"))
+	switch {
+	case err != nil:
+		return err
+	case len(offers) == 0 || offers[0].receiver.number == "":
+		return r.triageFaxes(actionAssign, ids)
+	case len(offers) > 1:
+		return fax.Errorf(fax.Invalid, "A fax can be forwarded to only one fax number at a time.")
+	}
+	_, err = r.confirmNumbers(nil, offers[0].receiver.number) // sending reports any error but a question
+	doubts, _ := errors.AsType[questions](err)
+	return r.askToJoin(len(ids), offers[0].receiver, doubts)
+}
+
+func (r *request) askToJoin(count int, to receiver, doubts questions) error {
+	r.PostForm.Set("receiver", to.token())
+	r.PostForm.Del("confirm")
+	page := confirmPage{Questions: doubts, Proceed: r.offerNumber("", to).Action}
+	return r.confirmation(r.T("Send %d fax?|Send %d faxes as one fax?", count), page)
+}
+
+func (r *request) sendJoined(ids []string) error {
+	to, err := parseReceiver(r.PostFormValue("receiver"))
+	if err != nil || to.number == "" {
+		return fax.Errorf(fax.Invalid, "Enter a fax number.")
+	}
+	var joined []fax.Versioned
+	seen := r.seenVersions()
+	for _, id := range ids[1:] {
+		joined = append(joined, fax.Versioned{ID: id, Version: seen[id]})
+	}
+	err = r.forwardTo(ids[0], to, fax.Order{Joined: joined})
+	if doubts, ok := errors.AsType[questions](err); ok {
+		return r.askToJoin(len(ids), to, doubts)
+	}
+	if err != nil || !fromScript(r.Request) {
+		return r.afterAction(err)
+	}
+	return r.json(forwardResponse{Text: r.T(outcomes[actionAssign].text, len(ids))})
+}

@@ -12,7 +12,7 @@ import (
 	"github.com/faxmesh/faxmesh/node/internal/rpc"
 )
 
-// Tests at the called node. Release 0.5 has only the first, and would ignore the second one's fields.
+// Tests at the called node.
 const (
 	MethodTest rpc.Method[fax.SettingsTest, fax.SettingsTestResult] = "test-settings"
 	methodTry  rpc.Method[trialRequest, fax.SettingsTestResult]     = "try-settings"
@@ -44,9 +44,6 @@ func (c Client) TestSettingsAt(
 	}
 	for ; r.Node == "" && len(nodes) > 0; nodes = nodes[1:] {
 		got, err := methodTry.Call(ctx, call, nodes[0], q)
-		if rpc.Older(err) && !q.unsaved() {
-			got, err = MethodTest.Call(ctx, call, nodes[0], t)
-		}
 		if err != nil {
 			untested(nodes[0], err)
 		}

@@ -14,7 +14,7 @@ import (
 type forwardResponse struct {
 	Text     string     `json:"text"`
 	Assigned bool       `json:"assigned"` // to accounts or departments, which can be undone
-	Fax      string     `json:"fax"`      // to which Undo applies
+	Fax      string     `json:"fax"`      // the fax that the recipients got: the original or a part of it
 	Undo     fax.Action `json:"undo,omitempty"`
 	Partly   bool       `json:"partly"` // some pages were left out
 	Left     bool       `json:"left"`   // the fax has left the user's inbox
@@ -54,6 +54,9 @@ func (r *request) forward() error {
 	if f.Total > 1 {
 		text = r.T("%s forwarded.", r.forwardedPages)
 	}
+	if pages != nil && to.number == "" {
+		id = r.faxID()
+	}
 	return r.confirmForward(id, to, pages != nil, text)
 }
 
@@ -74,11 +77,8 @@ func (r *request) confirmForward(id string, to receiver, partly bool, text strin
 	}
 	switch {
 	case fromScript(r.Request):
-		response := forwardResponse{Text: text, Assigned: to.number == "", Fax: id, Undo: r.undoOf(id, actionAssign), Partly: partly, Left: handed}
-		if partly && response.Undo == fax.ActionRecall {
-			response.Fax = r.faxID()
-		}
-		return r.json(response)
+		undo := r.undoOf(id, actionAssign)
+		return r.json(forwardResponse{Text: text, Assigned: to.number == "", Fax: id, Undo: undo, Partly: partly, Left: handed})
 	case err != nil:
 		r.renderPublic(r.w, r.Locale, http.StatusOK, "problem", text)
 		return nil

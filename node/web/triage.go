@@ -73,9 +73,13 @@ func (r *request) triageFaxes(action fax.Action, ids []string) error {
 		subject = r.subjectOf(ids[0]) // first, because the user may lose the fax
 	}
 	results, err := r.applyAction(action, ids)
-	if fax.KindOf(err) == fax.Duplicate {
+	switch kind := fax.KindOf(err); {
+	case kind == fax.Duplicate:
 		return r.askDuplicate(err, r.T("Take over from a colleague?"), r.T("Take over"))
-	} else if err != nil {
+	case kind == fax.Conflict && subject != "": // the page may already show the next fax
+		http.Error(r.w, r.T("“%s”: %s", subject, r.ErrorText(err)), http.StatusConflict)
+		return nil
+	case err != nil:
 		return r.afterAction(err)
 	}
 	var response triageResponse

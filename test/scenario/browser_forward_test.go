@@ -59,28 +59,23 @@ func TestBrowserForwardsPages(t *testing.T) {
 	w.awaitScript(b, ticked, "2")
 	b.keys("nurse\r")
 	w.awaitMessage(b, "Page 2 of 3 forwarded.")
-	// The excerpt does not wait for the clerk who forwarded it. It has the original's time, so either may be listed first.
-	w.await("map[1:true 3:false]", func() string {
-		done := map[int]bool{} // by number of pages
-		for _, f := range w.list(fax.TrayOpen, fax.TrayDone) {
-			done[f.Fax.Pages] = f.Tray == fax.TrayDone
-		}
-		return fmt.Sprint(done)
-	})
-	for _, f := range slices.Concat(w.list(fax.TrayOpen), w.list(fax.TrayDone)) {
+	// The excerpt is under Waiting for the clerk who forwarded it, until Undo takes it from the colleague.
+	b.expect(`(await fetch("/waiting").then(r => r.text())).match(/id="row-/g).length`, "1")
+	for _, f := range w.list(fax.TrayOpen) {
 		if isPart := f.PartOf == whole.ID && f.Fax.Pages == 1; fax.Names(f.Assigned, "nurse") != isPart {
 			t.Errorf("fax %s of %d pages is assigned to %v", f.ID, f.Fax.Pages, f.Assigned)
 		}
 	}
 	b.keys("z")
-	w.await("[clerk]", func() string { return fmt.Sprint(w.list(fax.TrayDone)[0].Assigned) }) // recalled
+	w.await("..", w.states)
 
+	b.open("/fax/" + whole.ID)
 	click(".chosen-pages [value='2']")
 	click(".chosen-pages [value='3']")
 	click(".chosen-pages [commandfor=forward]")
 	b.keys(ownNumber)
 	b.confirmForward()
-	w.await("[2 3]", func() string {
+	w.await("[1 2 3]", func() string {
 		var pages []int
 		for _, f := range w.list(fax.TrayOpen) {
 			pages = append(pages, f.Fax.Pages)
@@ -192,7 +187,7 @@ func TestBrowserTickedPages(t *testing.T) {
 	forward("Pages 2 and 5 of 5")
 
 	var sizes []int
-	for _, f := range w.list(fax.TrayDone) { // an excerpt does not wait for the clerk who forwarded it
+	for _, f := range w.list(fax.TrayOpen) {
 		if fax.Names(f.Assigned, "nurse") {
 			sizes = append(sizes, f.Fax.Pages)
 		}

@@ -74,33 +74,35 @@ func TestBrowserRetries(t *testing.T) {
 	b.recordMessages()
 	proxy.lose.Store(new("/forward"))
 	click(".actions > [commandfor=forward]")
-	b.write("#forward-to", "0202")
+	b.write("#forward-to", "0771")
 	b.confirmForward()
 	w.awaitMessage(b, "1 fax forwarded.")
 	jobs := func() string { return fmt.Sprint(len(must(w.clerk.Jobs(t.Context(), fax.JobFilter{}))(t))) }
 	w.await("1", jobs)
 
-	// If the outage lasts, the dialog warns. A retry there acts once, but one after closing it sends a new fax.
-	forwardInOutage := func() {
+	// If the outage lasts, the dialog warns. A retry there acts once, but one after closing it asks, and sends a new fax.
+	forwardInOutage := func(number string) {
 		t.Helper()
 		b.open("/fax/" + id)
 		b.recordMessages()
 		proxy.lose.Store(new("/forward"))
 		proxy.refuse.Store(new("/fax/" + id + "/forward"))
 		click(".actions > [commandfor=forward]")
-		b.write("#forward-to", "0202")
+		b.write("#forward-to", number)
 		b.confirmForward()
 		b.awaitText("It may have worked nevertheless.")
 		proxy.refuse.Store(nil)
 	}
-	forwardInOutage()
+	forwardInOutage("0993")
 	b.confirmForward()
 	w.awaitMessage(b, "1 fax forwarded.")
 	w.await("2", jobs)
-	forwardInOutage()
+	forwardInOutage("0202")
 	b.script(`new Promise(resolve => { const d = document.querySelector("#forward"); d.onclose = () => resolve(""); d.close(); })`)
 	click(".actions > [commandfor=forward]")
 	b.confirmForward()
+	b.awaitText("has already sent this fax on")
+	click("#question .main")
 	w.awaitMessage(b, "1 fax forwarded.")
 	w.await("4", jobs)
 

@@ -122,6 +122,7 @@ func TestBrowserTeam(t *testing.T) {
 
 	// One clerk's reply fails, and the other corrects its number from the original.
 	clerk.open("/new?number=0999&reply=" + id)
+	clerk.write("#message", "Thank you")
 	clerk.press("#go", "#rows")
 	reads(nurse, "The reply failed")
 	nurse.expect(rowCount, "1")

@@ -281,7 +281,7 @@ func TestBrowserTabs(t *testing.T) {
 	tabs[7].keys("e")
 	w.await(".e.", w.states)
 	stale.script(`document.querySelector("#pane [value=done]").click(); ""`)
-	w.awaitMessage(stale, "Nothing needed to change.")
+	w.awaitMessage(stale, "”: This action does not apply")
 	stale.release()
 	for _, b := range tabs {
 		w.awaitScript(b, rowCount, "2")

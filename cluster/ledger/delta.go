@@ -171,6 +171,9 @@ type delta struct {
 	tentative   uint64            // on an island, Seq of the command's first event for each account; otherwise 0
 	eventCounts map[string]uint64 // folded account -> number of tentative events
 	orderEnd    *jobRecord        // job that completed an order; the order's event is sent after the job's
+
+	// cached holds the results of load for some buckets. Only a query that modifies none of them may set it.
+	cached map[bucket]map[string]any
 }
 
 type write struct {
@@ -221,6 +224,18 @@ func (d *delta) store(in bucket, key string, record any) {
 
 // load returns the decoded record, or nil if there is none.
 func load[T any](d *delta, in bucket, key string) *T {
+	cache := d.cached[in]
+	record, ok := cache[key].(*T)
+	if !ok {
+		record = loadUncached[T](d, in, key)
+	}
+	if cache != nil {
+		cache[key] = record
+	}
+	return record
+}
+
+func loadUncached[T any](d *delta, in bucket, key string) *T {
 	value := d.get(in, key)
 	if value == nil {
 		return nil

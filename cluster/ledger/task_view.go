@@ -250,6 +250,7 @@ func (l *Ledger) Work(id string, worker Worker, since string, now fax.Millis) (f
 // AddTasks sets Tasks and Version in the Details of items, which must not be nil.
 func (l *Ledger) AddTasks(items []fax.Item, worker Worker, now fax.Millis) error {
 	return inspect(l.view, func(d *delta) {
+		d.cached = map[bucket]map[string]any{inAccounts: {}, inDepartments: {}, inLeaves: {}} // the same for most items
 		for _, item := range items {
 			t := d.timelineOf(refOf(item.Place().ID, item.Received != nil))
 			switch f, j := d.recordOf(t.ref); {

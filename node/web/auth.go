@@ -33,6 +33,8 @@ type request struct {
 
 	lastEvent uint64 // visit.lastSeq before the handler has read any data
 
+	personNames map[string]string // by account; a cache that only a list of faxes has
+
 	formID string // identifies a form and its repeats; empty without a form key
 
 	forwardedPages string // names the pages of a Forward form, for its confirmation page

@@ -61,6 +61,7 @@ func (r *request) drawer() error {
 }
 
 func (r *request) showList(place listPlace, large bool) (err error) {
+	r.personNames = map[string]string{}
 	kind, q := place.shown().kind, r.listQuery(place)
 	p := drawerPage{
 		Name:     r.T(place.name()),

@@ -10,7 +10,14 @@ import (
 
 // personName returns the name by which colleagues know an account. Administration pages use fullName.
 func (r *request) personName(account string) string {
-	return cmp.Or(r.visit.PersonName(r.Context(), account), account)
+	name, ok := r.personNames[account]
+	if !ok {
+		name = cmp.Or(r.visit.PersonName(r.Context(), account), account)
+	}
+	if r.personNames != nil {
+		r.personNames[account] = name
+	}
+	return name
 }
 
 // actorName names the actor of an entry. current does so unless the account has been removed, because

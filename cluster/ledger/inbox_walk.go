@@ -56,7 +56,12 @@ func (l *Ledger) walkInbox(ctx context.Context, b *openInbox, visit func(*inboxE
 }
 
 // prefers reports whether e rather than rival stands for their group: the newer entry, or else that of the earlier list.
+// An answer for a department does not replace the viewer's own task.
 func (b *openInbox) prefers(e, rival *inboxEntry) bool {
+	forTeam := func(e *inboxEntry) bool { return e.list.cabinet != b.viewer && e.turn.Reason == fax.TurnAnswered }
+	if forTeam(e) != forTeam(rival) {
+		return forTeam(rival)
+	}
 	order := compareEntries(e, rival)
 	return order > 0 || order == 0 && slices.Index(b.lists, e.list) < slices.Index(b.lists, rival.list)
 }

@@ -4,7 +4,6 @@ import (
 	"context"
 	"math"
 	"slices"
-	"strings"
 	"sync"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
@@ -43,7 +42,11 @@ func (l *Ledger) withIndex(ctx context.Context, lists []inboxList, dormantBefore
 		x.loaded, x.absent, x.dormantBefore = map[inboxList]bool{}, absence.cabinets, dormantBefore
 	}
 	missing := slices.DeleteFunc(slices.Clone(lists), func(list inboxList) bool { return x.loaded[list.whole()] })
-	for _, list := range missing {
+	covered, err := l.coveredBy(missing)
+	if err != nil {
+		return err
+	}
+	for _, list := range slices.Concat(missing, covered) {
 		candidates, err := l.inboxCandidates(ctx, list)
 		if err != nil {
 			return err
@@ -94,6 +97,22 @@ func (x *inboxIndex) replace(refs []string, current []*inboxEntry) {
 	}
 }
 
+// coveredBy returns the lists of the people whose deputies have the given ones.
+func (l *Ledger) coveredBy(lists []inboxList) (covered []inboxList, err error) {
+	if len(lists) == 0 {
+		return nil, nil
+	}
+	leaves, err := readAll[leaveRecord](l, inLeaves)
+	for _, r := range leaves {
+		for _, list := range lists {
+			if list.cabinet == r.Who.Deputy.prefix() {
+				covered = append(covered, inboxList{cabinet: r.Who.For.prefix(), kind: list.kind})
+			}
+		}
+	}
+	return covered, err
+}
+
 // inboxCandidates returns the location.ref of the faxes that may be in a list. It reads no records.
 // The caller must hold l.inboxes.mu.
 func (l *Ledger) inboxCandidates(ctx context.Context, list inboxList) (refs []string, err error) {
@@ -126,16 +145,6 @@ func (l *Ledger) inboxCandidates(ctx context.Context, list inboxList) (refs []st
 		}
 		for _, at := range unassigned {
 			add(at)
-		}
-		for _, r := range all[leaveRecord](d, inLeaves) {
-			if r.Who.Deputy.prefix() != list.cabinet {
-				continue
-			}
-			for _, prefix := range prefixes {
-				if rest, own := strings.CutPrefix(prefix, list.cabinet); own {
-					prefixes = append(prefixes, r.Who.For.prefix()+rest)
-				}
-			}
 		}
 		for _, prefix := range prefixes {
 			c := d.state.cursor(bucketOf(prefix))

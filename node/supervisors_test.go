@@ -62,6 +62,9 @@ func TestSummaryIsMailedOnce(t *testing.T) {
 		server := w.startMailServer(&mailServer{})
 		old := fax.ReceivedFax{ID: "old", Node: "north", At: fax.At(time.Now().Add(-25 * time.Hour)), Assigned: []string{"eva"}}
 		must(w.nodes["north"].Cluster().Propose(testContext(t), ledger.Receive{Fax: old}))(t)
+		note := ledger.ActOnTask{FaxVersion: ledger.FaxVersion{Fax: "old"}, ID: "note", Action: fax.ActionNote, Text: "Tomorrow", By: "eva"}
+		note.Worker.Account = "eva"
+		must(w.nodes["north"].Cluster().Propose(testContext(t), note))(t)
 		time.Sleep(31 * time.Minute) // two checks
 		if mails := server.with("Faxes are waiting"); len(mails) != 1 || !strings.Contains(mails[0], "more than a day: 1") {
 			t.Errorf("got the mails %q, want one summary", mails)

@@ -37,6 +37,7 @@ type reminderRecord struct {
 	Last       Overdue    `msgpack:"l"`
 	Summarized fax.Millis `msgpack:"s,omitempty"` // the hour of the last summary
 	Dismissed  bool       `msgpack:"x,omitempty"`
+	UsesTasks  bool       `msgpack:"u,omitempty"` // see noteTaskUser
 }
 
 func (r reminderRecord) summaryDue(o Overdue, now fax.Millis) bool {
@@ -46,6 +47,15 @@ func (r reminderRecord) summaryDue(o Overdue, now fax.Millis) bool {
 func (d *delta) reminderOf(account string) (r reminderRecord, key string) {
 	key = reminders + d.owner(account).prefix()
 	return orZero(load[reminderRecord](d, inAnswers, key)), key
+}
+
+// noteTaskUser records that an account has acted on a task. Others get no reminders by mail: a program, or a
+// person who reads faxes only by mail, never marks one as done.
+func (d *delta) noteTaskUser(account string) {
+	if r, key := d.reminderOf(account); !r.UsesTasks && d.has(inAccounts, fax.Fold(account)) {
+		r.UsesTasks = true
+		d.store(inAnswers, key, r)
+	}
 }
 
 func (c Remind) apply(d *delta) (*fax.Job, error) {
@@ -60,7 +70,9 @@ func (c Remind) apply(d *delta) (*fax.Job, error) {
 		}
 		if due || o.Newest > r.Last.Newest || o.Counts.Pressing > r.Last.Counts.Pressing {
 			r.Dismissed = false
-			c.mail(d, o)
+			if r.UsesTasks {
+				c.mail(d, o)
+			}
 		}
 		r.Last = o
 		d.store(inAnswers, key, r)

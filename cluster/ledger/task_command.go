@@ -83,6 +83,7 @@ func (c ActOnTask) run(d *delta, parts []StoredPart) error {
 		x.undo.After = d.workStateOf(t).digest()
 	}
 	d.extend(t, x.entry, x.undo)
+	d.noteTaskUser(c.Worker.Account)
 	return nil
 }
 

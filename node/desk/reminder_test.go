@@ -65,7 +65,9 @@ func TestSummaryComesOnceADay(t *testing.T) {
 		w.succeed(w.visits["admin"].PutDepartment(ctx, "ward", false, fax.DepartmentEdit{Supervisors: []string{"other"}}))
 		mail := fax.MailAccount{Account: "other", Address: "other@example.com", Notify: []string{fax.MailFailed}}
 		w.must(ledger.PutMailAccount{Mail: mail, Node: "north"})
-		w.remindAfter(25, "other 1/1") // it is unread
+		w.remindAfter(25, "other 1/1") // it is unread, and not mailed to somebody who has never acted on a task
+		w.tell("other note+")
+		w.remindAfter(24, "other 1/1")
 		w.succeed(w.visits["other"].DismissReminder(ctx))
 		w.remindAfter(22, "")
 		w.remindAfter(2, "other 1/1")

@@ -150,10 +150,11 @@ func (l *Ledger) ListInbox(ctx context.Context, in Inbox, q fax.Query) (items []
 	if err != nil {
 		return nil, err
 	}
-	if q.After != nil && !q.Oldest && !q.Details { // release 0.6 has neither option
+	if !q.Oldest && !q.Details { // release 0.6 has neither option
 		if err := l.moveCursor(ctx, b); err != nil {
 			return nil, err
 		}
+		defer func() { l.inboxes.pageEnds.Store(b.viewer, b.query.After.Or0()) }()
 	}
 	for limit := listLimit(q.Limit); len(items) < limit; { // repeats if a fax has left in the meantime
 		wanted := limit - len(items)

@@ -27,8 +27,12 @@ func (b *openInbox) turnCursor(d *delta, cursor, listed fax.Place) fax.Place {
 	return cmp.Or(listed, cursor)
 }
 
-// moveCursor applies turnCursor to the query of b.
+// moveCursor applies turnCursor to the query of b. The first turn of a fax has the time of its reception too,
+// so a cursor that is known to end a page stays, even if its fax has got a new turn since.
 func (l *Ledger) moveCursor(ctx context.Context, b *openInbox) error {
+	if end, _ := l.inboxes.pageEnds.Load(b.viewer); b.query.After == nil || end == *b.query.After {
+		return nil
+	}
 	cursor, listed := *b.query.After, fax.Place{}
 	err := l.walkInbox(ctx, b, func(e *inboxEntry) {
 		if e.place.ID == cursor.ID {

@@ -49,3 +49,20 @@ func TestInboxCursors(t *testing.T) {
 		}
 	}
 }
+
+func TestCursorOutlastsANewTurn(t *testing.T) {
+	l := hospital(t)
+	must(t, l, personalOn(1, "oldest", "nurse"))
+	must(t, l, personalOn(2, "middle", "nurse"))
+	must(t, l, personalOn(3, "newest", "nurse"))
+	in := Inbox{Account: "nurse", Received: []Cabinet{{}}, Now: 6 * retentionDay}
+	first, err := l.ListInbox(t.Context(), in, fax.Query{ToDo: true, Limit: 2})
+	if err != nil {
+		t.Fatal(err)
+	}
+	must(t, l, PassFax{AssignFax{ID: "middle", Accounts: []string{"nurse"}, By: "doctor", Track: true, Hand: true, At: 5 * retentionDay}})
+	rest, err := l.ListInbox(t.Context(), in, fax.Query{ToDo: true, After: first[1].Place()})
+	if err != nil || len(rest) != 1 || rest[0].Received.ID != "oldest" {
+		t.Errorf("the second page has %d faxes (%v), want only the oldest", len(rest), err)
+	}
+}

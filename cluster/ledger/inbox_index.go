@@ -13,7 +13,8 @@ import (
 // inboxIndex caches the turns of the cabinets whose inbox has been requested. Like the search index it is
 // not stored, and so it also covers the changes of an island and the records of an earlier release.
 type inboxIndex struct {
-	changes changeLog // location.ref of the faxes whose turns or readers may have changed
+	changes  changeLog // location.ref of the faxes whose turns or readers may have changed
+	pageEnds sync.Map  // owner.prefix of an account -> the fax.Place at which its last page ended; see moveCursor
 
 	mu            sync.Mutex
 	cursor        uint64 // in changes

@@ -66,7 +66,7 @@ jobs:
       - name: Check that the tag names this version
         run: |
           version=$(packaging/version)
-          [[ $GITHUB_REF_NAME == "v$version" || $GITHUB_REF_NAME == "v$version.0" ]]
+          [[ $GITHUB_REF_NAME == "v$version" || $GITHUB_REF_NAME == "v$version.0" ]] || { echo "the source has the version $version"; exit 1; }
       - run: packaging/build
       - name: Attach the packages and their checksums
         env:

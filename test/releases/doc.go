@@ -14,5 +14,12 @@
 //
 // WHO is a person, or a variable with an API token. "NAME = " before WHO stores the result's secret or ID
 // in $NAME, and "! " marks a step that the previous release refuses. Single quotes group words.
-// A story ends with a look. Its faxes are then deleted, so that a difference does not spread.
+// An API path omits /api/v1, and the fields of a form are separate words.
+//
+// Further variables are $busy (a number), $webhook (a URL), $manual (a path), $today and $nextweek (dates),
+// $later (a time), and $NAME_sent, the job behind a received fax.
+//
+// The stories run in the order of their names, and share accounts and settings. A look is added to each. Its
+// faxes are then deleted, so that a difference does not spread. Times and the wording of errors are not
+// compared. With -from, testdata/corrections.txt does not apply.
 package releases

@@ -177,7 +177,9 @@ func TestBrowserHandsOver(t *testing.T) {
 		return fmt.Sprint(signed)
 	})
 	clerk.open("/all/faxes/" + forms[0].ID)
-	w.awaitScript(clerk, rowNotes+`.endsWith("Faxed back by Dr Berg: sent|Faxed back by Dr Berg: sent|Dr Berg prepared a reply for you")`, "true")
+	// The first form returns, because the administrator had asked the clerk, who has commented.
+	const notes = "With you and admin · Answer from Dr Berg|Faxed back by Dr Berg: sent|Answer from Dr Berg: Please add the report"
+	w.awaitScript(clerk, rowNotes, notes)
 	w.awaitScript(clerk, `document.querySelector(".notes .reply a").textContent`, "Faxed back by Dr Berg: sent")
 	look(clerk, "faxed-back")
 }

@@ -45,8 +45,14 @@ func (d *delta) left(r *departmentRecord, member owner, s stamp) {
 // returnOpenFaxes returns to their departments the open faxes of an account that can no longer act.
 func (d *delta) returnOpenFaxes(person owner, s stamp) {
 	d.editFaxesOf(person, []fax.Tray{fax.TrayOpen}, func(f *receivedRecord) bool {
-		d.giveBack(f, person, fax.TurnReturned, s.at)
 		departments := d.returnsTo(f, person)
+		if d.usesRevision8() && f.isDeputy(person.Name) { // the task returns only while its holder is stranded
+			if len(departments) > 0 {
+				d.returnFax(f, person, nil, s)
+			}
+			return len(departments) > 0
+		}
+		d.giveBack(f, person, fax.TurnReturned, s.at)
 		if len(departments) > 0 {
 			d.returnFax(f, person, departments, s)
 		}
@@ -68,9 +74,15 @@ func (d *delta) returnsTo(f *receivedRecord, person owner) []*departmentRecord {
 }
 
 // returnFax takes f from a person. If that person had not finished it, it is open again for the
-// departments. The caller must store f.
+// askers of the task, or else for the departments. The caller must store f.
 func (d *delta) returnFax(f *receivedRecord, person owner, departments []*departmentRecord, s stamp) {
 	open := f.stateIn(person) == trayState{}
+	askers := d.attendance().askersOf(f, person)
+	if open && len(askers) > 0 && !f.isDeputy(person.Name) {
+		d.startTurn(f, fax.Turn{At: s.at, Reason: fax.TurnReturned, By: person.Name}, askers...)
+		d.markUnread(f, askers)
+		departments = nil
+	}
 	for _, r := range departments {
 		switch {
 		case !open:

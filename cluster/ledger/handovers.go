@@ -14,6 +14,7 @@ type handover struct {
 	Cabinets []owner   `msgpack:"c,omitempty"` // the giver's own and its departments, as far as they had the fax open
 	Step     int       `msgpack:"s"`           // of the turnMark that To got
 	Before   trayState `msgpack:"b"`           // in the cabinet of To, for RecallFax
+	Link     bool      `msgpack:"l,omitempty"` // a taskGraph has stored it, so Cabinets are exactly those that wait
 }
 
 // suspends reports whether h took f from the cabinet o, which has not got it again since. The steps grow
@@ -42,7 +43,7 @@ func (c PassFax) handOver(d *delta, f, old *receivedRecord, colleagues []owner) 
 	})
 	d.startTurn(f, fax.Turn{At: c.At, Reason: fax.TurnHanded, By: giver.Name}, colleagues...)
 	for _, to := range colleagues {
-		f.Handovers = append(f.Handovers, handover{giver, to, cabinets, f.lastMark().Step, old.stateIn(to)})
+		f.Handovers = append(f.Handovers, handover{From: giver, To: to, Cabinets: cabinets, Step: f.lastMark().Step, Before: old.stateIn(to)})
 	}
 	f.Handovers = f.Handovers[max(len(f.Handovers)-fax.MaxAssign, 0):]
 	// AssignFax has recorded and announced only the new recipients.

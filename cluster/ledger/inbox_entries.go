@@ -86,22 +86,26 @@ func (a attendance) receivedEntries(f *receivedRecord, common inboxEntry) (entri
 	common.drawer, common.departments, common.labels = fax.Received, f.DepBorn, f.Labels
 	g := a.graphOf(f)
 	turns := filter(a.receivedTurns(f), func(t turnMark) bool { return !containsOwner(g.away, t.Owner) })
-	due := cabinetsOf(turns)
+	due := slices.Clip(turns)
 	for _, t := range turns {
 		e := common.in(t.Owner, dueSection, t)
 		if member := a.answerer(t); member.isPerson() {
 			e.answerer = member.prefix()
 		}
 		entries = append(entries, e)
-		if deputy := a.standIn(f, t.Owner); deputy.isPerson() && !f.isDeputy(deputy.Name) && !containsOwner(due, deputy) {
-			entries, due = append(entries, common.in(deputy, dueSection, t)), append(due, deputy)
+		deputy := a.standIn(f, t.Owner)
+		listed := func(m turnMark) bool { return m.Owner.is(deputy) && m.Aside == t.Aside }
+		if deputy.isPerson() && !f.isDeputy(deputy.Name) && !slices.ContainsFunc(due, listed) {
+			entries, due = append(entries, common.in(deputy, dueSection, t)), append(due, turnMark{Owner: deputy, Aside: t.Aside})
 		}
 	}
 	if len(f.Assigned) == 0 {
 		return entries
 	}
-	for _, o := range filter(f.recipients(), func(o owner) bool { return a.canAct(f, o) }) {
-		own := filter(f.recipients(), func(person owner) bool { return f.actsFor(o, person) })
+	for _, o := range f.recipients() {
+		own := filter(f.recipients(), func(person owner) bool {
+			return f.actsFor(o, person) && a.canAct(f, o) || a.standIn(f, person).is(o) && a.canAct(f, person)
+		})
 		tasks := filter(g.tasksBelow(own...), func(t turnMark) bool { return !containsOwner(own, t.Owner) })
 		if len(tasks) > 0 {
 			e := common.in(o, waitingSection, tasks[0])

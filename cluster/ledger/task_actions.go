@@ -129,7 +129,9 @@ func (x receivedAction) done() error {
 	if !x.unseen && (containsOwner(v.mine, owner{}) || v.oversees()) {
 		return x.moveTrays(overview)
 	}
-	if x.d.merging() && x.Text != "" && x.checkMayEnd() != nil {
+	// An island records whether Done has returned an answer there, which may be an earlier note.
+	x.answers = x.Text != "" || (x.d.merging() || v.doneReturns(x.timeline) == fax.TurnAnswered) && x.d.saw("answer", x.Fax)
+	if x.d.merging() && x.answers && x.checkMayEnd() != nil {
 		x.returnAlong(v.questionsTo(v.people...), fax.TurnAnswered) // the answer counts, though Done does not
 		x.finishMove(nil)
 	}
@@ -174,6 +176,7 @@ func (x receivedAction) giveBack() error {
 		if l.taken() && v.has(l.from) && v.turn(l.from) == nil { // it is again as it was before
 			t := *v.turn(l.to)
 			t.Owner = l.from
+			t.resume(x.At)
 			v.give(t)
 		}
 	}

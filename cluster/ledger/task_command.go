@@ -43,6 +43,7 @@ type taskAction struct {
 	entry    timelineEntry
 	undo     *undoRecord
 	unseen   bool // this is a merge, and the author has not seen all of the timeline
+	answers  bool // the action is Done, and returns a comment to the askers
 }
 
 func (c ActOnTask) apply(d *delta) (*fax.Job, error) { return nil, c.run(d, nil) }
@@ -72,7 +73,7 @@ func (c ActOnTask) run(d *delta, parts []StoredPart) error {
 		return err
 	}
 	err := x.act()
-	if err != nil && d.merging() && c.Text != "" { // the comment must not be lost with the action
+	if err != nil && d.merging() && (c.Text != "" || x.answers) { // the comment must not be lost with the action
 		d.conflict(d.reasonFor(err), c.Fax)
 		x.entry.Action, err = fax.ActionNote, nil
 	}

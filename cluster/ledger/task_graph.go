@@ -18,6 +18,7 @@ type taskGraph struct {
 	links []taskLink // oldest first, and without a cycle; they outlast their tasks, for late replies
 	given []owner    // the cabinets that have got a turn since the graph was read
 	away  []owner    // the stranded holders whose tasks have returned, and their deputies
+	isNew bool       // f is a new part, and so is still open for all recipients, even absent ones
 }
 
 // taskLink is the move of a task from a cabinet to a person.
@@ -53,6 +54,7 @@ func (a attendance) graphOf(f *receivedRecord) *taskGraph {
 			g.link(taskLink{from: from, to: h.To, asker: h.From, before: h.Before})
 		}
 	}
+	g.bypassAskers()
 	var copies []owner // the cabinets whose turn is the task of another
 	for _, department := range filter(f.recipients(), owner.isDepartment) {
 		unasked := a.canAct(f, department) && !a.handedOver(f, department)
@@ -76,6 +78,19 @@ func (a attendance) graphOf(f *receivedRecord) *taskGraph {
 	}
 	g.release(append(copies, g.away...)...)
 	return g
+}
+
+// bypassAskers passes the questions of people who have lost or discarded the fax to their own askers, so
+// that the tasks keep their homes.
+func (g *taskGraph) bypassAskers() {
+	orphaned := func(l taskLink) bool { return l.from.isPerson() && !g.keeps(l.from) && len(g.linksTo(l.from)) > 0 }
+	for i := slices.IndexFunc(g.links, orphaned); i >= 0; i = slices.IndexFunc(g.links, orphaned) {
+		l := g.links[i]
+		g.links = slices.Delete(g.links, i, i+1)
+		for _, up := range g.linksTo(l.from) {
+			g.link(taskLink{from: up.from, to: l.to, asker: up.asker, before: l.before})
+		}
+	}
 }
 
 // sourcesOf returns the cabinets whose task h has moved. A member asks for the department.
@@ -218,7 +233,8 @@ func (g *taskGraph) store() {
 	var marks []turnMark
 	for _, o := range f.recipients() {
 		open := slices.ContainsFunc(f.recipients(), func(holder owner) bool { return f.actsFor(o, holder) && g.isOpen(holder) })
-		if g.keeps(o) || g.turn(o) != nil {
+		returned := slices.ContainsFunc(g.questionsTo(o), func(l taskLink) bool { return g.has(l.from) })
+		if g.keeps(o) || g.turn(o) != nil || g.absent(o) && f.stateIn(o) == (trayState{}) && (returned || g.isNew) {
 			g.d.setTray(f, o, trayState{Done: !open})
 		}
 		marks = append(marks, g.markFor(o))
@@ -229,7 +245,7 @@ func (g *taskGraph) store() {
 	}
 	f.Turns, f.Handovers = marks, nil
 	for _, l := range g.questionsTo(f.recipients()...) {
-		h := handover{From: l.asker, To: l.to, Step: stepHeld, Before: l.before}
+		h := handover{From: l.asker, To: l.to, Step: stepHeld, Before: l.before, Link: true}
 		if l.from != (owner{}) {
 			h.Cabinets = union([]owner{l.from}, filter(f.recipients(), func(o owner) bool { return f.actsFor(o, l.from) }))
 		}
@@ -242,6 +258,9 @@ func (g *taskGraph) store() {
 // markFor returns the turnMark to store for a recipient.
 func (g *taskGraph) markFor(o owner) turnMark {
 	m := turnMark{Owner: o, Turn: g.f.markOf(o).Turn, Step: stepWaiting}
+	if g.absent(o) && !g.handedOver(g.f, o) { // its task is not in the graph, and stays until somebody works there
+		m.Step = stepUnclaimed
+	}
 	if t := g.turn(o); t != nil {
 		m = turnMark{Owner: o, Turn: t.Turn, Step: stepHeld, For: t.For, Aside: t.Aside}
 		if o.isDepartment() {

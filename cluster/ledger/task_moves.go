@@ -83,7 +83,10 @@ func (x receivedAction) linksBack(to string) []taskLink {
 	if x.Action != fax.ActionSend && len(questions) == 0 && !x.answeredBy(to) {
 		questions = x.v.questionsTo(x.v.people...)
 	}
-	isAsker := func(l taskLink) bool { return fax.Names([]string{l.asker.Name, l.from.Name}, to) }
+	isAsker := func(l taskLink) bool {
+		formerDeputy := x.Action == fax.ActionSend && l.from.isPerson() && !x.v.standIn(x.v.f, l.from).is(l.asker)
+		return fax.Fold(l.from.Name) == fax.Fold(to) || fax.Fold(l.asker.Name) == fax.Fold(to) && !formerDeputy
+	}
 	if slices.ContainsFunc(questions, isAsker) {
 		return questions
 	}

@@ -72,7 +72,7 @@ func (x receivedAction) makePart(p StoredPart, tasks []turnMark) error {
 	}
 	part := load[receivedRecord](x.d, inReceived, p.ID)
 	if part != nil && len(tasks) > 0 {
-		g := taskGraph{attendance: x.v.attendance, f: part, turns: tasks, links: x.v.linksAbove(cabinetsOf(tasks)...)}
+		g := taskGraph{attendance: x.v.attendance, f: part, isNew: true, turns: tasks, links: x.v.linksAbove(cabinetsOf(tasks)...)}
 		slices.Reverse(g.links)
 		g.store()
 	}

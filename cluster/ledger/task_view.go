@@ -114,6 +114,9 @@ func (g *taskGraph) returnsOf(links []taskLink) (tasks []turnMark) {
 		case l.from == owner{} && g.seesAll(l.asker):
 			tasks = append(tasks, turnMark{Owner: l.asker})
 		default:
+			if containsOwner(g.f.recipients(), l.from) { // the home gets the answer once somebody works there
+				tasks = append(tasks, turnMark{Owner: l.from})
+			}
 			for _, o := range filter(g.f.recipients(), func(o owner) bool { return o.isDepartment() && g.has(o) }) {
 				tasks = append(tasks, turnMark{Owner: o})
 			}

@@ -157,11 +157,25 @@ func (a attendance) worksFor(f *receivedRecord, person, o owner) bool {
 	if !o.isDepartment() || !a.canAct(f, person) || f.markOf(person).Step < f.markOf(o).Step || f.cameBack(person, o) || a.stranded(person) {
 		return false
 	}
-	if containsOwner(f.markOf(person).Took, o) {
-		return true
+	took := f.markOf(person).Took
+	if len(took) > 0 {
+		return containsOwner(took, o)
+	}
+	if len(a.askersOf(f, person)) > 0 { // a member who was asked works for the askers, maybe of another department
+		return false
 	}
 	departments := a.d.existingDepartments([]owner{o})
 	return len(departments) == 1 && (departments[0].indexOf(person) >= 0 || fax.Fold(f.Taker) == fax.Fold(person.Name) && !a.d.inTeam(f, person))
+}
+
+// askersOf returns the open cabinets that wait for a person by the links of a taskGraph.
+func (a attendance) askersOf(f *receivedRecord, person owner) (cabinets []owner) {
+	for _, h := range f.Handovers {
+		if h.Link && f.actsFor(person, h.To) && f.markOf(person).Turn.Reason != fax.TurnReceived {
+			cabinets = union(cabinets, filter(h.Cabinets, func(o owner) bool { return a.canAct(f, o) }))
+		}
+	}
+	return cabinets
 }
 
 // cameBack reports whether a person has f only because a question for the department has come back. The

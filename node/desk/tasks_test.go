@@ -93,6 +93,10 @@ func (w *team) step(step string) error {
 		return w.play(w.open, step)
 	case "away-soon":
 		return v.SetDeputy(ctx, fax.Deputy{Account: words[2], From: now() + hour, Until: now() + oneDay})
+	case "unblocked":
+		err := w.visits["admin"].BlockAccount(ctx, who, false)
+		w.visits[who] = v.desk.VisitOf(login(w.t, v.desk, who))
+		return err
 	case "leaves":
 		return w.visits["admin"].PutDepartment(ctx, "ward", false, fax.DepartmentEdit{Out: []string{who}})
 	case "fax-on":
@@ -204,6 +208,8 @@ func TestTeamStories(t *testing.T) {
 		// Taking
 		{"clerk take", "clerk (other)"},
 		{"clerk take, clerk release", unclaimed},
+		{"clerk take, clerk put-aside, clerk release", unclaimed},
+		{"open both, tech send other, clerk take, clerk done, other reply+", "tech"},
 		{"clerk take, other take !duplicate, other take anyway", "other (clerk)"},
 		{"clerk send doctor, other take anyway, other done+", ""},
 		{"clerk send doctor, other take anyway, other done, doctor reply+", unclaimed},
@@ -245,6 +251,19 @@ func TestTeamStories(t *testing.T) {
 		{"clerk send doctor, doctor send expert, doctor away locum", "expert (clerk) (other) (doctor) (locum)"},
 		{"clerk send doctor, doctor away locum, locum away expert", unclaimed},
 		{"clerk send doctor, doctor away locum, locum away expert, other take, locum back", "other (clerk)"},
+		{"clerk send doctor, doctor away locum, locum blocked", unclaimed},
+		{"clerk send doctor, doctor away locum, locum blocked, doctor back", asked},
+		{"clerk send doctor, doctor away locum, locum send expert, doctor back, expert send locum", "locum (clerk) (other) (doctor) (expert)"},
+		{"clerk send doctor locum, locum done, doctor send expert, doctor away locum", "expert (clerk) (other) (doctor) (locum)"},
+		{"clerk send doctor, doctor send expert, doctor blocked, clerk done", "expert (clerk) (other)"},
+		{"clerk send doctor, doctor send other expert, other leaves", "doctor expert (clerk) (doctor)"},
+		{"open both, tech done, clerk send doctor, doctor blocked", unclaimed},
+		{"open both, clerk done, tech send other doctor, other leaves", "doctor tech (tech)"},
+		{"open batch, clerk send doctor, doctor release, doctor blocked, clerk split, open part1ofthebatchx, doctor unblocked", unclaimed},
+		{"open mine, clerk send doctor, doctor blocked, clerk done", ""},
+		{"clerk send doctor expert, clerk leaves, other blocked, doctor done+, expert put-aside, other unblocked", "other (other) (expert)"},
+		{"open both, clerk take, clerk away tech, clerk put-aside", "tech (clerk) (other) (tech)"},
+		{"clerk send doctor locum, locum put-aside, doctor away locum", "doctor locum (clerk) (other) (locum)"},
 
 		// Outgoing faxes
 		{"clerk faxes, open form, other note+ !not-found", ""},

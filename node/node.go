@@ -119,6 +119,9 @@ func (n *Node) Name() string { return n.cluster.Name() }
 // Cluster returns the node's handle to the cluster.
 func (n *Node) Cluster() *cluster.Cluster { return n.cluster }
 
+// Desk returns the authorization layer that serves all front ends of the node.
+func (n *Node) Desk() *desk.Desk { return n.desk }
+
 // ClientAddr returns the bound address of the client port.
 func (n *Node) ClientAddr() net.Addr { return n.listener.Addr() }
 

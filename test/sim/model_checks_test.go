@@ -6,7 +6,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -116,7 +115,7 @@ func (w *world) finish() {
 		}
 	}
 	a.checkArrivals()
-	w.checkTurns(a.admin.host, slices.Collect(maps.Keys(a.shown)))
+	a.checkInboxes()
 	a.checkDeliveries()
 	a.checkWebhook()
 	a.checkStaffMail()

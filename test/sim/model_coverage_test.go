@@ -44,6 +44,8 @@ var exempt = map[string]string{
 
 	"it needs two people who work in turn; see TestModelTurns": `RecallFax`,
 
+	"it needs an exact oracle; see TestModelTasks": `ActOnTask SplitTask`,
+
 	"it needs a limited administrator; see TestModelHelpdesk": `SetHelpdesk AddMember`,
 
 	"only a list of more than 60 faxes uses it; see TestLongListIsOneEntry in package desk": `NoteListing`,

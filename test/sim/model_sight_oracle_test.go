@@ -41,6 +41,11 @@ func (o *sights) maySee(name string, f *chart) bool {
 	return holds || o.isMember(name, f.department) || f.hasDeputy(name)
 }
 
+// mayOpenTask is maySee for a sent fax that has failed or is late.
+func (o *sights) mayOpenTask(name string, f *chart) bool {
+	return o.maySee(name, f) || o.isMember(name, f.department) || f.department == "" && o.deputies[f.sender] == name
+}
+
 func (o *sights) find(id string) *chart {
 	return o.charts[slices.IndexFunc(o.charts, func(f *chart) bool { return f.id == id })]
 }
@@ -97,7 +102,7 @@ func (o *sights) setDeputy(name, deputy string) {
 		if f.deputies[name] != deputy {
 			delete(f.deputies, name)
 		}
-		_, waits := f.holders[name] // every absence starts before the first fax
+		_, waits := f.holders[name] // also if the fax is older than the absence
 		if _, holds := f.holders[deputy]; waits && !holds {
 			f.deputies[name] = deputy
 		}

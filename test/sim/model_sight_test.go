@@ -62,6 +62,7 @@ func TestModelSight(t *testing.T) {
 			}
 			c.outlastLeave()
 			c.readWhileCutOff()
+			c.shareFailures()
 			c.prepareReply()
 		})
 	}
@@ -263,10 +264,14 @@ func (c *clinic) nameDeputy(s step) {
 }
 
 // outlastLeave lets a leave end during a partition. The browser's shortest, a day, would take too long.
+// The deputy also gets a fax from before the leave.
 func (c *clinic) outlastLeave() {
+	c.nameDeputy(step{})
+	c.arrive(step{which: 2})
+	time.Sleep(time.Second)
 	now := time.Now()
 	_, err := c.hosts[0].node.Cluster().Propose(c.within(), ledger.SetDeputy{Account: "nurse", At: fax.At(now),
-		Deputy: fax.Deputy{Account: "locum", Until: fax.At(now.Add(30 * time.Second))}})
+		Deputy: fax.Deputy{Account: "locum", From: fax.At(now), Until: fax.At(now.Add(30 * time.Second))}})
 	c.must("name a deputy", err)
 	c.agreed.setDeputy("nurse", "locum")
 	c.arrive(step{which: 2})
@@ -325,5 +330,39 @@ func (c *clinic) prepareReply() {
 			c.must("follow the manual", fmt.Errorf("the preparer is a member: %v; opening the reply: %v", member, err))
 		}
 		c.transfer(step{who: 1})
+	}
+}
+
+// shareFailures lets the nurse's faxes fail or be late, while the locum joins and leaves the department and
+// becomes the nurse's deputy. Nobody gains sight of the faxes that only wait.
+func (c *clinic) shareFailures() {
+	if !c.agreed.isMember("nurse", clinicUnits[0]) {
+		c.transfer(step{})
+	}
+	var tasks []*chart
+	for _, department := range []string{clinicUnits[0], ""} {
+		named := cmp.Or(department, fax.Personally)
+		c.submit(c.sessionOf("nurse", c.hosts[0]), fax.Order{Department: named}, department, true)
+		late, err := c.sessionOf("nurse", c.hosts[0]).Job(c.within(), recent(c.agreed.charts, 0).id)
+		c.must("read a job", err)
+		late.ID, late.NotBefore, late.Submitted = clientlib.NewID(), 0, fax.At(time.Now().Add(-61*time.Minute))
+		late.Number = "+49" + c.newRequest(c.employed["nurse"], c.newDocument(1), unreachable).number[1:]
+		late.To = late.Number
+		c.must("submit a fax an hour ago", c.hosts[0].node.Cluster().Commit(c.within(), ledger.Submit{Job: late, Chosen: true}))
+		for _, id := range []string{late.ID, c.failToSend("nurse", named).ID} {
+			tasks = append(tasks, &chart{id: id, sender: "nurse", department: department})
+		}
+	}
+	for round := range 4 {
+		c.transfer(step{who: 3})
+		c.nameDeputy(step{how: pick([]int{0, 3, 3, 0}, round)})
+		for _, f := range slices.Concat(c.agreed.charts, tasks) {
+			for _, name := range clinicStaff {
+				want := c.agreed.maySee(name, f) || slices.Contains(tasks, f) && c.agreed.mayOpenTask(name, f)
+				if _, err := c.sessionOf(name, c.hosts[0]).Comments(c.within(), f.id); (err == nil) != want {
+					c.must("follow the manual", fmt.Errorf("%s may open %+v: %t, but gets %v", name, *f, want, err))
+				}
+			}
+		}
 	}
 }

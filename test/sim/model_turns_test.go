@@ -3,6 +3,7 @@ package sim
 import (
 	"context"
 	"fmt"
+	"maps"
 	"math/rand/v2"
 	"slices"
 	"testing"
@@ -12,7 +13,10 @@ import (
 	"github.com/faxmesh/faxmesh/test/ground"
 )
 
-const somebodysTurn rule = "every open fax is in the inbox of somebody who can act"
+const (
+	somebodysTurn rule = "every open fax is in the inbox of somebody who can act"
+	holdersAgree  rule = "a fax is in an inbox exactly if the API shows it as open for somebody who can act"
+)
 
 // waitingFor returns the cabinets that may wait for p because of a handover: those of the givers and of their
 // departments. With chain, it adds those that wait for the givers.
@@ -59,15 +63,31 @@ func (w *world) inbox(p *person, h *host) map[string]fax.Item {
 	return byID
 }
 
-// checkTurns checks somebodysTurn at a node, and that no finished fax is in an inbox. people are all who can
-// act, including the administrator.
-func (w *world) checkTurns(h *host, people []*person) {
+// inboxes returns the IDs of the received faxes that any of the people has in the inbox.
+func (w *world) inboxes(h *host, people []*person) map[string]bool {
 	listed := map[string]bool{}
 	for _, p := range people {
 		for id := range w.inbox(p, h) {
 			listed[id] = true
 		}
 	}
+	return listed
+}
+
+// checkInboxes checks somebodysTurn for the faxes that, by the oracle, nobody has closed.
+func (a audit) checkInboxes() {
+	listed := a.inboxes(a.admin.host, slices.Collect(maps.Keys(a.shown)))
+	for _, f := range a.shown[admin].Received {
+		in := a.arrivalOf(&f)
+		if in != nil && !in.closed && !listed[f.ID] {
+			a.fault(somebodysTurn, "nobody has closed %s, but it is in no inbox", in.name)
+		}
+	}
+	a.checkHolders(a.admin.host, listed)
+}
+
+// checkHolders checks holdersAgree at a node. TestModelTasks checks that the right people have each fax.
+func (w *world) checkHolders(h *host, listed map[string]bool) {
 	u, err := w.login(admin, h)
 	w.must("log in", err)
 	items, err := u.SearchFaxes(w.within(), fax.Query{All: true, Drawer: fax.Received, Trays: allTrays})
@@ -77,13 +97,13 @@ func (w *world) checkTurns(h *host, people []*person) {
 		isOpen := f.Abandoned || len(holders) == 0 && f.Tray == fax.TrayOpen ||
 			slices.ContainsFunc(holders, func(h fax.Holder) bool { return h.Tray == fax.TrayOpen && !h.Absent })
 		if isOpen != listed[f.ID] {
-			w.fault(somebodysTurn, "at %s, fax %s has the holders %+v; it is in an inbox: %t", h.name, f.ID, holders, listed[f.ID])
+			w.fault(holdersAgree, "at %s, fax %s has the holders %+v; it is in an inbox: %t", h.name, f.ID, holders, listed[f.ID])
 		}
 	}
 }
 
 // TestModelTurns lets people hand over, answer and finish faxes, go on leave, change departments and get
-// blocked, on both sides of a partition. It checks somebodysTurn at each node after each step.
+// blocked, on both sides of a partition. They use the client protocol. It checks holdersAgree after each step.
 func TestModelTurns(t *testing.T) {
 	ground.Long(t)
 	ground.Bulk(t)
@@ -125,7 +145,7 @@ func (c *clinic) checkInboxes(names []string) {
 	}
 	for _, h := range c.hosts {
 		c.probe(h)
-		c.checkTurns(h, people)
+		c.checkHolders(h, c.inboxes(h, people))
 	}
 }
 

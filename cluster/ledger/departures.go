@@ -40,6 +40,7 @@ func (d *delta) left(r *departmentRecord, member owner, s stamp) {
 		}
 		return ends
 	})
+	d.resumeCover(member, s) // a deputy may have had an absent person's fax as a member
 }
 
 // returnOpenFaxes returns to their departments the open faxes of an account that can no longer act.

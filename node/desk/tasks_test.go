@@ -264,6 +264,7 @@ func TestTeamStories(t *testing.T) {
 		{"clerk send doctor expert, clerk leaves, other blocked, doctor done+, expert put-aside, other unblocked", "other (other) (expert)"},
 		{"open both, clerk take, clerk away tech, clerk put-aside", "tech (clerk) (other) (tech)"},
 		{"clerk send doctor locum, locum put-aside, doctor away locum", "doctor locum (clerk) (other) (locum)"},
+		{"other take, other send doctor, doctor away other, other leaves", "other doctor (clerk)"},
 
 		// Outgoing faxes
 		{"clerk faxes, open form, other note+ !not-found", ""},

@@ -94,6 +94,11 @@ func (o *sights) setMember(name, department string, member bool) {
 			f.takeFrom(name)
 		}
 	}
+	for absent, deputy := range o.deputies {
+		if deputy == name && !member { // a deputy keeps the absent person's faxes
+			o.setDeputy(absent, deputy)
+		}
+	}
 }
 
 func (o *sights) setDeputy(name, deputy string) {

@@ -322,7 +322,8 @@ func (p *dossier) take(who string) bool {
 func (p *dossier) passOn(from, to string) {
 	p.homes = []string{to}
 	for _, name := range p.members(from) {
-		p.lose(name)
+		p.remove(name, func(_ string, t task) bool { return t.holder == name })
+		p.bypass(name)
 	}
 	for i := range p.tasks {
 		p.tasks[i].home = to

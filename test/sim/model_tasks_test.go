@@ -213,7 +213,8 @@ func (s *shift) moves(f *tracked, who string) (moves []move) {
 	if len(own) == 0 {
 		_, wasAsked := f.asked[who]
 		offer(wasAsked, "reply+")
-		offer(home != "" && f.sender == "" && !f.busy(who) && !slices.Contains(f.wasAsked, who) && s.oneIn(2), s.oneOf("done", "note+", send+free[0]))
+		bystander := home != "" && !f.busy(who) && !slices.Contains(f.wasAsked, who)
+		offer(bystander && f.sender == "" && s.oneIn(2), s.oneOf("done", "note+", send+free[0]))
 		return moves
 	}
 	t := own[0]

@@ -91,6 +91,9 @@ func (c Deliver) apply(d *delta) (*fax.Job, error) {
 	j.Rejected = nil
 	j.Last = &fax.Attempt{Number: j.Tries, Node: c.Node, Line: noLine, Begun: c.At, Until: c.At, Ended: c.At, Details: inside}
 	f := receivedRecord{ReceivedFax: c.received(old)}
+	if old.InTask && old.Account != "" && old.repliesTo() == "" { // a sent fax that is forwarded to a colleague
+		f.Title = old.Title
+	}
 	if err := d.receive(&f); err != nil {
 		return &old.Job, err
 	}

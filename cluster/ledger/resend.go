@@ -98,6 +98,7 @@ func (c Resend) apply(d *delta) (*fax.Job, error) {
 	next.Forwarded = forwarded
 	if chain != nil {
 		next.ResendOf, next.Chain = old.ID, extendChain(chain, linkTo(j))
+		d.shareResend(old, &next)
 	}
 	if partial {
 		next.Confirmed, next.Rejected = from.Confirmed, pendingAgain(from.Rejected)

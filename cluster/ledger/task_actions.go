@@ -20,6 +20,7 @@ func (x receivedAction) act() error {
 	}
 	switch x.Action {
 	case fax.ActionNote:
+		x.reopenForNote()
 		return nil
 	case fax.ActionTake:
 		return x.take()
@@ -37,8 +38,14 @@ func (x receivedAction) act() error {
 		return x.passOn()
 	case fax.ActionPutAside, fax.ActionResume:
 		return x.putAside()
-	case fax.ActionUrgent, fax.ActionNotUrgent:
-		return x.setUrgent(x.v.f, x.Action == fax.ActionUrgent)
+	case fax.ActionNotUrgent:
+		return x.setUrgent(x.v.f, false)
+	case fax.ActionUrgent:
+		if err := x.setUrgent(x.v.f, true); err != nil {
+			return err
+		}
+		x.d.wake(x.timeline, x.At)
+		return nil
 	case fax.ActionRetract:
 		return x.retract()
 	}
@@ -121,6 +128,25 @@ func (x receivedAction) finishMove(homes []owner) {
 		x.entry.To = labelsOf(x.v.given)
 	}
 	x.v.store()
+}
+
+// reopenForNote gives the author's homes a task if a colleague has closed the fax while the note was being
+// written. Otherwise nobody would read the note.
+func (x receivedAction) reopenForNote() {
+	first, _ := x.timeline.unseenFrom(x.By, x.Version)
+	closes := func(e timelineEntry) bool {
+		return !e.isBy(x.By) && (e.Action == fax.ActionDone || e.Action == fax.ActionSplit)
+	}
+	if len(x.v.turns) > 0 || !slices.ContainsFunc(x.timeline.Entries[first:], closes) {
+		return
+	}
+	for _, o := range filter(x.origins(), x.v.keeps) {
+		x.v.bring(turnMark{Owner: o, Turn: fax.Turn{At: x.At, Reason: fax.TurnReceived}}, x.stamp())
+		x.entry.Action = fax.ActionReopen
+	}
+	if x.entry.Action == fax.ActionReopen {
+		x.v.store()
+	}
 }
 
 func (x receivedAction) done() error {

@@ -161,18 +161,29 @@ func (x *taskAction) moveTrays(c *MoveFaxes) error {
 	return err
 }
 
-var takenOver = fax.DeclareMessage("fax-taken-over", "%s has taken over fax %s from you.")
+var takenOver = fax.DeclareMessage("fax-taken-over", "I have taken over one of your faxes (%s).")
 
-// takeOver notifies the former holders of a task, or fails unless the user has confirmed the action.
-func (x *taskAction) takeOver(holders []owner) error {
+// takeOver notifies the former holders of a task, or fails unless the user has confirmed the action. number is
+// that of the other party.
+func (x *taskAction) takeOver(holders []owner, number string) error {
 	if len(holders) > 0 && !x.Confirm {
-		return fax.Errorf(fax.Duplicate, "this fax is with %s; taking it over needs a confirmation", list(namesOf(holders)))
+		return fax.Errorf(fax.Duplicate, "this fax is with %s; taking it over needs a confirmation", x.d.personNames(namesOf(holders)...))
 	}
 	for _, o := range holders {
-		x.d.alert(o, takenOver.With(x.Worker.Account, x.Fax), x.By, x.Node, x.At)
+		text := takenOver.With(number).String()
+		x.d.notify(o, fax.Event{Kind: fax.EventMessage, Fax: x.Fax, Node: x.Node, At: x.At, By: x.By, Text: text})
 	}
 	x.entry.To = namesOf(holders)
 	return nil
+}
+
+// personNames lists the full names of accounts, as far as they have one.
+func (d *delta) personNames(accounts ...string) string {
+	var names []string
+	for _, name := range accounts {
+		names = append(names, cmp.Or(orZero(load[accountRecord](d, inAccounts, fax.Fold(name))).Account.PersonName(), name))
+	}
+	return list(names)
 }
 
 func errNotPossible() error {

@@ -45,6 +45,17 @@ func (d *delta) share(old, j *jobRecord) {
 	}
 }
 
+// shareResend lets those who work on the failed job old follow its resend j, and shows j on the fax that old has reopened.
+func (d *delta) shareResend(old, j *jobRecord) {
+	if old.Sharing != shared || !j.InTask {
+		return
+	}
+	j.Sharing = shared
+	if d.hasReopened(old) {
+		d.log(refReceived+old.repliesTo(), timelineEntry{Action: fax.ActionFaxReply, By: j.Owner, At: j.Submitted, Job: j.ID})
+	}
+}
+
 // teamsOfJob returns the departments whose task j can be.
 func (a attendance) teamsOfJob(j *jobRecord) []owner {
 	return filter(j.owners(), func(o owner) bool { return j.Sharing != neverShared && o.isDepartment() && !a.absent(o) })
@@ -75,11 +86,19 @@ func (a attendance) holderOfJob(j *jobRecord, t *timeline) owner {
 }
 
 // SharedWith reports whether an account may see and correct a job because it is, or has been, a task of
-// the account's department or of somebody whose deputy it is.
+// the account's department or of somebody whose deputy it is. That includes a colleague's resend of its own fax.
 func (l *Ledger) SharedWith(account, id string, now fax.Millis) (bool, error) {
 	return query(l.view, func(d *delta) bool {
 		j := load[jobRecord](d, inJobs, id)
-		return j != nil && (j.Sharing == shared || j.needsPerson(now)) && d.attendance().worksOn(j, d.owner(account))
+		if j == nil || j.Sharing != shared && !j.needsPerson(now) {
+			return false
+		}
+		person := d.owner(account)
+		sentIt := func(l chainLink) bool {
+			failed := load[jobRecord](d, inJobs, l.ID)
+			return failed != nil && failed.Sharing == shared && failed.owner().is(person)
+		}
+		return d.attendance().worksOn(j, person) || j.InTask && slices.ContainsFunc(j.Chain, sentIt)
 	})
 }
 
@@ -131,7 +150,7 @@ func (x *taskAction) actOnJob(j *jobRecord) error {
 		x.closeOriginal(j)
 		return x.moveTrays(&MoveFaxes{Action: fax.ActionDone})
 	case fax.ActionTake:
-		if err := x.takeOver(filter([]owner{holder}, owner.isPerson)); err != nil {
+		if err := x.takeOver(filter([]owner{holder}, owner.isPerson), j.Number); err != nil {
 			return err
 		}
 		t.Job = &jobClaim{Holder: self}

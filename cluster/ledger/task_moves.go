@@ -33,7 +33,7 @@ func (x receivedAction) take() error {
 	if x.unseen && len(holders) > 0 { // each side may have worked on the fax
 		x.d.reportTaken(x.Fax, []string{v.self.Name}, holders)
 		tasks = nil
-	} else if err := x.takeOver(holders); err != nil {
+	} else if err := x.takeOver(holders, sender(v.f.ReceivedFax)); err != nil {
 		return err
 	}
 	t.Owner = v.self

@@ -38,9 +38,13 @@ func (d *delta) reopenOriginal(f *receivedRecord, j *jobRecord) {
 		}
 		return
 	}
+	member := j.Owner
+	if len(questions) > 0 {
+		member = questions[0].asker.Name
+	}
 	var tasks []turnMark
 	for _, o := range filter(v.teamsOfJob(j), v.has) {
-		tasks = append(tasks, turnMark{Owner: o, For: j.Owner})
+		tasks = append(tasks, turnMark{Owner: o, For: member})
 	}
 	if len(tasks) == 0 {
 		tasks = v.returnsOf(questions)

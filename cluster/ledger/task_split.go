@@ -36,7 +36,7 @@ func (c SplitTask) apply(d *delta) (*fax.Job, error) {
 func (x receivedAction) split() error {
 	for _, e := range x.timeline.Entries {
 		if x.Action == fax.ActionSplit && e.Action == fax.ActionSplit && !e.Undone && !x.Confirm {
-			return fax.Errorf(fax.Duplicate, "%s has already split this fax", e.By)
+			return fax.Errorf(fax.Duplicate, "%s has already split this fax", x.d.personNames(e.By))
 		}
 	}
 	tasks := filter(x.v.turns, func(t turnMark) bool { return containsOwner(x.v.mine, t.Owner) })

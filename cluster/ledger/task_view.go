@@ -134,7 +134,7 @@ func (a attendance) seesAll(person owner) bool {
 func (v taskView) doneReturns(t *timeline) fax.TurnReason {
 	wasAsked := func(c commentRecord) bool {
 		asked := func(l taskLink) bool { return !l.taken() && v.f.actsFor(c.Account, l.to) }
-		return !c.Withdrawn && (slices.ContainsFunc(v.links, asked) || t.entryOf(c.ID).Asked)
+		return !c.Withdrawn && !v.hasReturned(c) && (slices.ContainsFunc(v.links, asked) || t.entryOf(c.ID).Asked)
 	}
 	switch {
 	case len(v.returnsOf(v.questionsTo(v.mine...))) == 0:
@@ -144,6 +144,16 @@ func (v taskView) doneReturns(t *timeline) fax.TurnReason {
 		return fax.TurnReturned
 	}
 	return ""
+}
+
+// hasReturned reports whether the worker's own answer has brought c to all askers. After a command of
+// Revision7, the worker still has the task then.
+func (v taskView) hasReturned(c commentRecord) bool {
+	return !slices.ContainsFunc(v.questionsTo(v.mine...), func(l taskLink) bool {
+		back := v.f.markOf(l.from).Turn
+		own := back.Reason == fax.TurnAnswered && v.f.actsFor(v.d.owner(back.By), l.to)
+		return !own || back.At <= v.turn(l.to).Turn.At || back.At < c.At
+	})
 }
 
 // takeable returns the cabinets for which the worker can take a task, and those tasks: the unclaimed

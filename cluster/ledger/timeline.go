@@ -197,7 +197,7 @@ func (d *delta) checkNotSentOn(id string, next *fax.Job) error {
 			continue
 		}
 		if slices.ContainsFunc(d.chainOf(j), func(l chainLink) bool { return l.State.Drawer() != fax.Failed && l.reaches(next) }) {
-			return fax.Errorf(fax.Duplicate, "%s has already sent this fax on to %s", e.By, next.Number)
+			return fax.Errorf(fax.Duplicate, "%s has already sent this fax on to %s", d.personNames(e.By), next.Number)
 		}
 	}
 	return nil

@@ -218,6 +218,8 @@ func TestTeamStories(t *testing.T) {
 
 		// Two clerks at once
 		{"other looks, clerk send doctor, other send expert !outdated, other note+", asked},
+		{"other looks, clerk done, other note+", unclaimed},
+		{"clerk done, other note+", ""},
 		{"other looks, clerk note+, other done !outdated", unclaimed},
 		{"other looks, cli clerk comment, other done !outdated", unclaimed},
 		{"other looks, other note+, other take, other done", ""},
@@ -288,6 +290,7 @@ func TestTeamStories(t *testing.T) {
 
 		// Putting aside, withdrawing and undoing
 		{"clerk put-aside+", "(clerk) (other)"},
+		{"clerk put-aside, other urgent", unclaimed},
 		{"clerk put-aside, later", unclaimed},
 		{"clerk put-aside, other note+", unclaimed},
 		{"clerk put-aside, cli other comment", unclaimed},
@@ -307,6 +310,8 @@ func TestTeamStories(t *testing.T) {
 
 		// Beside the released commands
 		{"cli clerk take, cli clerk hand doctor, doctor reply+", unclaimed},
+		{"cli clerk hand doctor, cli doctor comment, other done, doctor done", ""},
+		{"cli clerk hand doctor, cli doctor comment, other done, doctor note+, doctor done", unclaimed},
 		{"cli clerk take, clerk done", ""},
 		{"clerk send doctor, cli doctor comment, cli doctor done", unclaimed},
 		{"clerk send doctor, cli doctor comment, cli doctor done, other done", ""},
@@ -323,6 +328,21 @@ func TestTeamStories(t *testing.T) {
 			})
 		})
 	}
+}
+
+func TestTeamFollowsAColleaguesResend(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := newTeam(t)
+		w.tell("upgrade, clerk prepare doctor, doctor fax-reply, doctor done, doctor fails, clerk looks")
+		w.tell("open form, other fax-on 0305550102, open ours, clerk done !outdated")
+		timeline := w.work("clerk").Timeline
+		resend := timeline[len(timeline)-1].Job
+		for account, want := range map[string]bool{"clerk": true, "doctor": true, "tech": false} {
+			if j, err := w.visits[account].Job(t.Context(), resend); (err == nil && j.ResendOf == "form") != want {
+				t.Errorf("%s opens the resend %q: %v, want access %t", account, resend, err, want)
+			}
+		}
+	})
 }
 
 func TestUpgradeWidensNobodysSight(t *testing.T) {

@@ -81,6 +81,10 @@ type TaskRequest struct {
 	List    List   // the list in which the user acts, which selects among the user's departments
 	Text    string // a comment, which any action but ActionUndo and ActionRetract can have
 
+	// ReplyTo, unless empty, is the Work.ReplyTo that the user saw. ActionReply goes to that account even if
+	// another has answered since, and then leaves that answer open.
+	ReplyTo string
+
 	Accounts    []string
 	Departments []string
 	From        string // may be empty if only one department fits

@@ -24,7 +24,12 @@ func (x receivedAction) act() error {
 		return nil
 	case fax.ActionTake:
 		return x.take()
-	case fax.ActionSend, fax.ActionReply:
+	case fax.ActionSend:
+		return x.send(x.Assign, x.seenTasks())
+	case fax.ActionReply:
+		if !fax.Names(orZero(x.Assign).Accounts, x.v.replyTo().Name) { // the task has come from somebody else since
+			return x.send(x.Assign, nil)
+		}
 		return x.send(x.Assign, x.seenTasks())
 	case fax.ActionDone:
 		return x.done()

@@ -76,6 +76,11 @@ func (x receivedAction) makePart(p StoredPart, tasks []turnMark) error {
 		slices.Reverse(g.links)
 		g.store()
 	}
+	if x.v.hasAnswer(x.timeline) {
+		t := x.d.timelineOf(refReceived + p.ID)
+		t.Answered = true
+		x.d.store(inAnswers, timelines+t.ref, t)
+	}
 	if p.Title == "" && x.Action != fax.ActionSplit {
 		return nil
 	}

@@ -130,15 +130,19 @@ func (a attendance) seesAll(person owner) bool {
 	return r != nil && !a.absent(person) && a.d.rights(r)&(fax.MaySeeReceived|fax.MaySeeAll) != 0
 }
 
-// doneReturns returns the reason with which Done returns the worker's tasks, or "" if it ends them.
-func (v taskView) doneReturns(t *timeline) fax.TurnReason {
-	wasAsked := func(c commentRecord) bool {
+// hasAnswer reports whether anybody who was asked has commented on the fax, or on the one that it is a part of.
+func (v taskView) hasAnswer(t *timeline) bool {
+	return t.Answered || slices.ContainsFunc(v.d.commentsOf(t.ref), func(c commentRecord) bool {
 		asked := func(l taskLink) bool { return !l.taken() && v.f.actsFor(c.Account, l.to) }
 		return !c.Withdrawn && !v.hasReturned(c) && (slices.ContainsFunc(v.links, asked) || t.entryOf(c.ID).Asked)
-	}
+	})
+}
+
+// doneReturns returns the reason with which Done returns the worker's tasks, or "" if it ends them.
+func (v taskView) doneReturns(t *timeline) fax.TurnReason {
 	switch {
 	case len(v.returnsOf(v.questionsTo(v.mine...))) == 0:
-	case slices.ContainsFunc(v.d.commentsOf(refReceived+v.f.ID), wasAsked):
+	case v.hasAnswer(t):
 		return fax.TurnAnswered
 	case len(v.d.unsentReplies(v.f.ID)) > 0:
 		return fax.TurnReturned
@@ -149,7 +153,8 @@ func (v taskView) doneReturns(t *timeline) fax.TurnReason {
 // hasReturned reports whether the worker's own answer has brought c to all askers. After a command of
 // Revision7, the worker still has the task then.
 func (v taskView) hasReturned(c commentRecord) bool {
-	return !slices.ContainsFunc(v.questionsTo(v.mine...), func(l taskLink) bool {
+	questions := v.questionsTo(v.mine...)
+	return len(questions) > 0 && !slices.ContainsFunc(questions, func(l taskLink) bool {
 		back := v.f.markOf(l.from).Turn
 		own := back.Reason == fax.TurnAnswered && v.f.actsFor(v.d.owner(back.By), l.to)
 		return !own || back.At <= v.turn(l.to).Turn.At || back.At < c.At

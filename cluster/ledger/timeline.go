@@ -23,6 +23,8 @@ type timeline struct {
 	Dropped int             `msgpack:"n,omitempty"` // entries beyond maxTimeline
 	Undo    *undoRecord     `msgpack:"u,omitempty"` // for the last entry
 	Job     *jobClaim       `msgpack:"j,omitempty"`
+	// Answered is set for a part of a fax that had an answer, which may concern these pages.
+	Answered bool `msgpack:"a,omitempty"`
 
 	ref string
 }

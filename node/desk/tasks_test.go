@@ -112,6 +112,8 @@ func (w *team) step(step string) error {
 		return errors.Join(err, v.DiscardDraft(ctx, "form"))
 	case "send":
 		r.Accounts = words[2:]
+	case "reply-to":
+		r.Action, r.ReplyTo = fax.ActionReply, words[2]
 	case "send-page":
 		r.Action, r.Accounts, r.Parts = fax.ActionSend, words[2:], []fax.Part{{ID: "part1ofthebatchx", Pages: []int{1}}}
 	case "pass-on":
@@ -194,6 +196,8 @@ func TestTeamStories(t *testing.T) {
 		{"clerk send doctor, doctor send expert, expert send+ clerk", unclaimed},
 		{"clerk send doctor expert, doctor reply+, expert done", unclaimed},
 		{"clerk send expert doctor, expert reply+, other done", asked},
+		{"clerk send doctor expert, doctor reply+, expert reply+, clerk reply-to+ doctor", "clerk other doctor (clerk) (other)"},
+		{answered + ", clerk reply-to+ tech !conflict, clerk reply-to+ doctor", asked},
 		{"open both, tech done", unclaimed},
 		{"open both, tech send doctor, clerk send doctor, doctor reply+", "clerk other tech"},
 		{"open mine, clerk send doctor", "doctor (clerk)"},
@@ -235,6 +239,8 @@ func TestTeamStories(t *testing.T) {
 		{"open batch, clerk send doctor, clerk split", asked},
 		{"open batch, clerk send doctor, clerk split, open part1ofthebatchx", unclaimed},
 		{"open batch, clerk send doctor, doctor split, open part1ofthebatchx, doctor reply+", unclaimed},
+		{"open batch, " + answered + ", other split, open part1ofthebatchx, other reply+, doctor done", unclaimed},
+		{"open batch, clerk send doctor, doctor note+, doctor split, open part1ofthebatchx, doctor done", unclaimed},
 		{"open batch, clerk send-page+ doctor", unclaimed},
 		{"open batch, clerk send-page+ doctor, open part1ofthebatchx", asked},
 
@@ -392,7 +398,7 @@ func TestUrgentFaxesComeFirstOnlyOnRequest(t *testing.T) {
 				page, err := w.visits["other"].SearchFaxes(t.Context(), q)
 				w.succeed(err)
 				for _, item := range page {
-					got, q.After = append(got, item.Received.ID), item.Place()
+					got, q.After, q.AfterUrgent = append(got, item.Received.ID), item.Place(), fax.IsUrgent(item.Received.Labels)
 				}
 			}
 			if strings.Join(got, " ") != want {

@@ -31,6 +31,7 @@ func (r *request) taskRequest(id string, action fax.Action) fax.TaskRequest {
 		Confirm: r.PostForm.Has("duplicate"),
 		List:    fax.List(r.PostFormValue("list")),
 		Text:    r.postedComment(),
+		ReplyTo: r.field("reply-to"),
 	}
 }
 

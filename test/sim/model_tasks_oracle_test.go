@@ -370,7 +370,10 @@ func (p *dossier) bypass(name string) {
 // part returns the state of a part that somebody splits off.
 func (p dossier) part(who string) dossier {
 	p = p.clone()
-	part := dossier{roster: p.roster, asked: map[string]task{}, homes: p.homes, outsiders: p.outsiders}
+	part := dossier{roster: p.roster, asked: map[string]task{}, homes: p.homes, outsiders: p.outsiders, answered: p.answered}
+	if p.mayBeAnswered() {
+		part.wasAsked, part.authors = p.wasAsked, slices.Clone(p.wasAsked)
+	}
 	for _, t := range p.removeOwn(who) {
 		part.add(t)
 		if len(t.askers) > 0 {

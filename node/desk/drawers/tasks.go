@@ -89,6 +89,7 @@ func (d Drawers) Act(ctx context.Context, r fax.TaskRequest) error {
 		return err
 	}
 	w, err := d.Ledger.Work(at.id, at.worker, "", access.Now())
+	w.ReplyTo = cmp.Or(r.ReplyTo, w.ReplyTo)
 	switch {
 	case err != nil:
 		return err
@@ -147,7 +148,7 @@ func (d Drawers) taskCommand(ctx context.Context, at workplace, r fax.TaskReques
 		*c.Assign, err = d.sendCommand(ctx, at.id, r.Accounts, r.Departments)
 		c.Assign.At = c.At
 	case fax.ActionReply:
-		if w.ReplyTo != "" { // that account already has the fax, or is only named
+		if w.ReplyTo != "" { // the ledger checks that this gives nobody sight of the fax
 			c.Assign = &ledger.AssignFax{Accounts: []string{w.ReplyTo}, Track: true, Hand: true, By: c.By, Node: c.Node, At: c.At}
 		}
 	case fax.ActionPassOn:

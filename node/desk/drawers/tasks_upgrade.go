@@ -42,7 +42,10 @@ func (d Drawers) actBeforeUpgrade(ctx context.Context, r fax.TaskRequest, w fax.
 		return d.PassOn(ctx, r.Fax, r.From, r.Departments[0])
 	case fax.ActionNote:
 	case fax.ActionReply: // the comment of somebody who was asked returns the fax by itself
-		if slices.ContainsFunc(w.Tasks, func(t fax.Task) bool { return t.Mine && t.Turn.Reason != fax.TurnHanded && t.Turn.By == w.ReplyTo }) {
+		answered := func(t fax.Task) bool {
+			return t.Mine && t.Turn.Reason != fax.TurnHanded && t.Turn.By != "" && !fax.Names(t.Askers, w.ReplyTo)
+		}
+		if w.ReplyTo != "" && slices.ContainsFunc(w.Tasks, answered) {
 			err = d.AssignTo(ctx, r.Fax, []string{w.ReplyTo}, nil)
 		}
 	case fax.ActionSend:

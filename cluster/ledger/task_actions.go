@@ -135,8 +135,8 @@ func (x receivedAction) finishMove(homes []owner) {
 	x.v.store()
 }
 
-// reopenForNote gives the author's homes a task if a colleague has closed the fax while the note was being
-// written. Otherwise nobody would read the note.
+// reopenForNote gives the author's askers, or else homes, a task if a colleague has closed the fax while the
+// note was being written. Otherwise nobody would read the note.
 func (x receivedAction) reopenForNote() {
 	first, _ := x.timeline.unseenFrom(x.By, x.Version)
 	closes := func(e timelineEntry) bool {
@@ -145,11 +145,14 @@ func (x receivedAction) reopenForNote() {
 	if len(x.v.turns) > 0 || !slices.ContainsFunc(x.timeline.Entries[first:], closes) {
 		return
 	}
-	for _, o := range filter(x.origins(), x.v.keeps) {
-		x.v.bring(turnMark{Owner: o, Turn: fax.Turn{At: x.At, Reason: fax.TurnReceived}}, x.stamp())
-		x.entry.Action = fax.ActionReopen
+	x.returnAlong(x.v.questions(), fax.TurnAnswered)
+	if len(x.v.turns) == 0 {
+		for _, o := range filter(x.origins(), x.v.keeps) {
+			x.v.bring(turnMark{Owner: o, Turn: fax.Turn{At: x.At, Reason: fax.TurnReceived}}, x.stamp())
+		}
 	}
-	if x.entry.Action == fax.ActionReopen {
+	if len(x.v.turns) > 0 {
+		x.entry.Action = fax.ActionReopen
 		x.v.store()
 	}
 }

@@ -75,7 +75,7 @@ func TestSettingNameFindsDefinition(t *testing.T) {
 func TestSearchPage(t *testing.T) {
 	for typed, want := range map[string]string{
 		"DRAINLIMIT":                 `href="/docs/reference/settings.md#node"`,
-		"send a fax by email":        `href="/docs/use/send.md#send-a-fax-by-email`,
+		"send a fax by email":        `href="/docs/use/send.md#send-a-fax-by-email-or-from-another-program"`,
 		"fax":                        "Results not shown",
 		"":                           "Nothing was found",
 		`"><script>`:                 `value="&#34;&gt;&lt;script&gt;"`,

@@ -238,6 +238,10 @@ func (x receivedAction) discard() error {
 	v.release(v.mine...)
 	x.returnAlong(questions, fax.TurnReturned)
 	x.finishMove(nil)
+	if v.f.isDeputy(v.self.Name) && slices.ContainsFunc(v.people, v.isOpen) { // the deputy still needs the fax
+		x.record("")
+		return nil
+	}
 	return x.moveTrays(&MoveFaxes{Action: x.Action, Account: v.self.Name})
 }
 

@@ -164,6 +164,7 @@ func (x receivedAction) passOn() error {
 			v.release(l.to)
 		}
 	}
+	v.bypassAskers()
 	v.turns = filter(v.turns, func(t turnMark) bool { return v.has(t.Owner) })
 	v.give(v.f.markOf(both[1].owner()))
 	x.undo = nil // its author may no longer see the fax

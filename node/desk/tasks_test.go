@@ -208,6 +208,7 @@ func TestTeamStories(t *testing.T) {
 		{"open stray, reader done", ""},
 		{"clerk take, clerk pass-on lab", "tech"},
 		{"clerk send doctor, clerk pass-on lab, tech done, doctor reply+", "tech"},
+		{"clerk send other, other send doctor, clerk pass-on lab, tech done", "doctor (tech)"},
 
 		// Taking
 		{"clerk take", "clerk (other)"},
@@ -273,6 +274,7 @@ func TestTeamStories(t *testing.T) {
 		{"open both, clerk take, clerk away tech, clerk put-aside", "tech (clerk) (other) (tech)"},
 		{"clerk send doctor locum, locum put-aside, doctor away locum", "doctor locum (clerk) (other) (locum)"},
 		{"other take, other send doctor, doctor away other, other leaves", "other doctor (clerk)"},
+		{"clerk send doctor, doctor send expert, doctor away locum, expert away locum, locum trash", "doctor locum (clerk) (other)"},
 
 		// Outgoing faxes
 		{"clerk faxes, open form, other note+ !not-found", ""},

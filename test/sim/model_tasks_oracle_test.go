@@ -87,6 +87,14 @@ func (p *dossier) current(t task) task {
 	return t
 }
 
+// combined returns the tasks, except those that an absence has returned to a place that has one already.
+func (p *dossier) combined() []task {
+	return slices.DeleteFunc(slices.Clone(p.tasks), func(t task) bool {
+		now := p.current(t).holder
+		return now != t.holder && slices.ContainsFunc(p.tasks, func(o task) bool { return o.home == t.home && o.holder == now })
+	})
+}
+
 func (p *dossier) holds(who string, t task) bool {
 	holder := p.current(t).holder
 	return p.worksFor(who, holder) && !p.blocked[holder]
@@ -122,7 +130,7 @@ func (t task) involves(name string) bool {
 // lists reports whether somebody must have the fax in the inbox, and under Waiting.
 func (p *dossier) lists(who string) (inbox, waiting bool) {
 	unassigned := len(p.tasks) > 0
-	for _, t := range p.tasks {
+	for _, t := range p.combined() {
 		t = p.current(t)
 		if !p.staffed(cmp.Or(t.holder, t.home)) {
 			continue
@@ -197,8 +205,8 @@ func (p *dossier) forward(who string, t task, to string, comments bool) {
 		return
 	}
 	asker := who
-	if t.holder != "" {
-		asker = t.holder // also if the deputy asks
+	if len(t.askers) > 0 || !isDepartment(t.home) {
+		asker = cmp.Or(t.holder, who) // also if the deputy asks
 	}
 	question := task{home: t.home, holder: to, askers: append(slices.Clone(t.askers), asker), from: who}
 	p.add(question)
@@ -233,6 +241,7 @@ func (p *dossier) apply(m move) bool {
 	if m.verb == "note" {
 		return true
 	}
+	p.tasks = p.combined()
 	for _, t := range p.remove(who, func(_ string, t task) bool { return t.holder != p.current(t).holder || p.blocked[t.holder] }) {
 		if !p.blocked[t.holder] || t.holder == t.home { // a return for the time of an absence becomes final
 			p.add(t)

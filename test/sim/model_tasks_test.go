@@ -195,6 +195,7 @@ func (s *shift) moves(f *tracked, who string) (moves []move) {
 		}
 	}
 	rest := f.clone()
+	rest.tasks = rest.combined()
 	own, home := rest.removeOwn(who), f.homeOf(who)
 	holds := len(own) > 0 && own[0].holder != ""
 	asks := func(name string) bool {
@@ -212,7 +213,8 @@ func (s *shift) moves(f *tracked, who string) (moves []move) {
 	offer(home != "" && !holds && len(f.tasks) > 0 && (home == who || !f.busy(who)), "take")
 	if len(own) == 0 {
 		_, wasAsked := f.asked[who]
-		offer(wasAsked, "reply+")
+		twoRoles := slices.ContainsFunc(f.wasAsked, func(name string) bool { return s.deputy[name] == who })
+		offer(wasAsked && !twoRoles, "reply+")
 		bystander := home != "" && !f.busy(who) && !slices.Contains(f.wasAsked, who)
 		offer(bystander && f.sender == "" && s.oneIn(2), s.oneOf("done", "note+", send+free[0]))
 		return moves

@@ -35,12 +35,13 @@ type TaskFilters struct {
 
 // ItemDetails holds the facts that a list shows beside a fax.
 type ItemDetails struct {
-	Comment *Comment // the newest comment, if any
+	Comment *Comment // the newest comment that is not withdrawn, if any
 	Replies []Reply  // to a received fax, newest first
 	Answers []Answer // the links between this fax and those that it answers or that answer it
 
 	Tasks   []Task // as in Work
 	Version string // as in Work
+	DoneBy  string // who has finished the fax, if the timeline says so
 
 	// Draft is set in the inbox if a handed draft waits for the caller. Unless the draft is a reply to
 	// a received fax, the item has neither Received nor Job.

@@ -265,7 +265,7 @@ func (l *Ledger) Work(id string, worker Worker, since string, now fax.Millis) (f
 	})
 }
 
-// AddTasks sets Tasks and Version in the Details of items, which must not be nil.
+// AddTasks sets Tasks, Version and DoneBy in the Details of items, which must not be nil.
 func (l *Ledger) AddTasks(items []fax.Item, worker Worker, now fax.Millis) error {
 	return inspect(l.view, func(d *delta) {
 		d.cached = map[bucket]map[string]any{inAccounts: {}, inDepartments: {}, inLeaves: {}} // the same for most items
@@ -278,6 +278,11 @@ func (l *Ledger) AddTasks(items []fax.Item, worker Worker, now fax.Millis) error
 				item.Details.Tasks = d.attendance().jobWork(j, t, d.owner(worker.Account), now).Tasks
 			}
 			item.Details.Version = t.version(worker.Account)
+			for _, e := range t.Entries {
+				if e.Action == fax.ActionDone && len(e.To) == 0 && !e.Undone {
+					item.Details.DoneBy = e.By
+				}
+			}
 		}
 	})
 }

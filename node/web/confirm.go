@@ -1,9 +1,11 @@
 package web
 
 import (
+	"cmp"
 	"net/http"
 	"net/url"
 	"slices"
+	"strings"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/clientlib/phone"
@@ -77,6 +79,27 @@ func (r *request) ask(q questions) error {
 func (r *request) askDuplicate(refusal error, title, proceed string) error {
 	r.PostForm.Set("duplicate", "1")
 	return r.confirmation(title, confirmPage{Duplicate: r.ErrorText(refusal), Proceed: proceed})
+}
+
+// askToResend is askDuplicate for sending. It names the faxes, for which refusal has only IDs.
+func (r *request) askToResend(refusal error) error {
+	ids := strings.Fields(cmp.Or(r.PathValue("id"), strings.Join(r.PostForm["fax"], " ")))
+	page := confirmPage{Duplicate: r.ErrorText(refusal), Changes: r.earlierForwards(ids)}
+	if slices.ContainsFunc(page.Changes, func(c faxChange) bool { return len(c.Entries) > 0 }) {
+		page.Duplicate = r.T("Already sent, or on its way.")
+	}
+	r.PostForm.Set("duplicate", "1")
+	return r.confirmation(r.T("Send this fax again?"), page)
+}
+
+// earlierForwards lists faxes, each with the entries that have sent it to a number.
+func (r *request) earlierForwards(ids []string) (all []faxChange) {
+	for _, id := range ids {
+		work, _ := r.visit.Work(r.Context(), "", id, "") // the action reports the error
+		sent := slices.DeleteFunc(work.Timeline, func(e fax.TimelineEntry) bool { return e.Action != fax.ActionFaxOn })
+		all = append(all, faxChange{r.subjectOf(id), r.timelineRows(sent)})
+	}
+	return all
 }
 
 // confirmation shows a confirmation page whose form posts the original request again.

@@ -34,7 +34,7 @@ func (r *request) afterAction(err error) error {
 			return r.ask(q)
 		}
 		if fax.KindOf(err) == fax.Duplicate {
-			return r.askDuplicate(err, r.T("Send this fax again?"), "")
+			return r.askToResend(err)
 		}
 		if fax.KindOf(err) == fax.Outdated {
 			return r.askOutdated()
@@ -126,3 +126,5 @@ func (r *request) changeNumber(id string) error {
 	}
 	return err
 }
+
+func (r *request) dismissReminder() error { return r.afterAction(r.visit.DismissReminder(r.Context())) }

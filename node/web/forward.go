@@ -61,8 +61,8 @@ func (r *request) forward() error {
 }
 
 // confirmForward responds to a forward, and saves the comment of one to a number. text is the confirmation,
-// unless the whole fax was handed to one colleague.
-func (r *request) confirmForward(id string, to receiver, partly bool, text string) error {
+// unless the whole fax was handed to one colleague. joined lists the other faxes that went with it.
+func (r *request) confirmForward(id string, to receiver, partly bool, text string, joined ...string) error {
 	handed := len(to.accounts) > 0 && !partly && !fax.Names(to.accounts, r.session().Account)
 	if handed && len(to.accounts)+len(to.departments) == 1 {
 		text = r.T("Handed over to %s.", r.personName(to.accounts[0]))
@@ -70,7 +70,11 @@ func (r *request) confirmForward(id string, to receiver, partly bool, text strin
 	text = strings.TrimSpace(text + " " + r.away(to.accounts...))
 	var err error
 	if to.number != "" && r.postedComment() != "" {
-		err = r.visit.Act(r.Context(), r.taskRequest(id, fax.ActionNote))
+		for _, one := range append(joined, id) {
+			note := r.taskRequest(one, fax.ActionNote)
+			note.ID = formID(note.ID, one, nil)
+			err = cmp.Or(err, r.visit.Act(r.Context(), note))
+		}
 	}
 	if err != nil { // the fax has gone all the same
 		text += " " + r.T("The comment “%s” was not saved. %s", r.postedComment(), r.errorText(r.Request, r.Locale, err))

@@ -23,14 +23,14 @@ func (r *request) forwardSelected(ids []string) error {
 	}
 	_, err = r.confirmNumbers(nil, offers[0].receiver.number) // sending reports any error but a question
 	doubts, _ := errors.AsType[questions](err)
-	return r.askToJoin(len(ids), offers[0].receiver, doubts)
+	return r.askToJoin(ids, offers[0].receiver, doubts)
 }
 
-func (r *request) askToJoin(count int, to receiver, doubts questions) error {
+func (r *request) askToJoin(ids []string, to receiver, doubts questions) error {
 	r.PostForm.Set("receiver", to.token())
 	r.PostForm.Del("confirm")
-	page := confirmPage{Questions: doubts, Proceed: r.offerNumber("", to).Action}
-	return r.confirmation(r.T("Send %d fax?|Send %d faxes as one fax?", count), page)
+	page := confirmPage{Questions: doubts, Changes: r.earlierForwards(ids), Proceed: r.offerNumber("", to).Action}
+	return r.confirmation(r.T("Send %d fax?|Send %d faxes as one fax?", len(ids)), page)
 }
 
 func (r *request) sendJoined(ids []string) error {
@@ -45,10 +45,10 @@ func (r *request) sendJoined(ids []string) error {
 	}
 	err = r.forwardTo(ids[0], to, fax.Order{Joined: joined})
 	if doubts, ok := errors.AsType[questions](err); ok {
-		return r.askToJoin(len(ids), to, doubts)
+		return r.askToJoin(ids, to, doubts)
 	}
-	if err != nil || !fromScript(r.Request) {
+	if err != nil {
 		return r.afterAction(err)
 	}
-	return r.json(forwardResponse{Text: r.T(outcomes[actionAssign].text, len(ids))})
+	return r.confirmForward(ids[0], to, false, r.T(outcomes[actionAssign].text, len(ids)), ids[1:]...)
 }

@@ -45,7 +45,7 @@ func (r *request) checkVersions(seen versions) error {
 	return nil
 }
 
-// faxChange lists the entries of a timeline that the user has not seen.
+// faxChange lists the entries of a timeline that a question concerns.
 type faxChange struct {
 	Subject string
 	Entries []timelineRow

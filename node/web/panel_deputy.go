@@ -10,7 +10,7 @@ import (
 
 var deputyPanel = panel{
 	Path: "/me/deputy", Title: msg("Deputy"), personal: true, sections: (*panelRequest).deputySections,
-	about: msg("Your deputy also gets the faxes that reach you while you are away, until the last day ends. Your earlier faxes, drafts and signature stay yours alone."),
+	about: msg("While you are away, your deputy gets all your open faxes, also earlier and personal ones, but never your signature."),
 	actions: map[string]panelAction{
 		"set": {(*panelRequest).setDeputy, msg("Saved.")},
 		"end": {func(r *panelRequest) error { return r.visit.SetDeputy(r.Context(), fax.Deputy{}) }, msg("Removed.")},

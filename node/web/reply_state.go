@@ -78,6 +78,8 @@ func (r *request) describeReply(reply fax.Reply) (n replyNote) {
 			n.Text, n.status = r.T("The reply is waiting for %s", reply.By), r.T("Waiting for %s#person", reply.By)
 			if reply.From == user {
 				n.Address = "/drafts" // has the button Take back
+			} else if reply.Claimable {
+				n.status = r.T("Prepared by %s", reply.From)
 			}
 		}
 		return n

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/node/web/internal/locale"
 )
 
 // rowStatus returns the third line of a row. It begins with the colleagues who have the fax. The rest has room for
@@ -39,7 +40,9 @@ func (r *request) isUser(account string) bool {
 func (r *request) holdersBadge(tasks []fax.Task) badge {
 	var names, parts []string
 	for _, t := range tasks {
-		if t.Holder != "" && !r.isUser(t.Holder) {
+		if r.isUser(t.Deputy) {
+			parts = append(parts, locale.Capitalize(r.T("for %s#colleague", r.personName(t.Holder))))
+		} else if t.Holder != "" && !r.isUser(t.Holder) {
 			name := r.personName(t.Holder)
 			if t.Deputy != "" {
 				name = r.T("%s (deputy of %s)#row", r.personName(t.Deputy), name)
@@ -72,18 +75,17 @@ func (r *request) receivedBadge(f fax.ReceivedFax, d *fax.ItemDetails, q fax.Que
 			task = t
 		}
 	}
-	finished := slices.DeleteFunc(f.Handlers(), func(h fax.Holder) bool { return h.Tray != fax.TrayDone || r.isUser(h.Name) })
 	switch {
 	case f.Junk:
 		return badge{Sign: "block", Text: r.T("Filed as junk by the rule %s", strings.Join(f.Rules, ", "))}
 	case f.Abandoned:
 		return warnBadge(r.T("Unassigned: its recipient is gone"))
 	case task.Turn.By != "" && task.Turn.Reason != fax.TurnReceived:
-		return r.turnBadge(task, d.Comment)
+		return r.turnBadge(task, d)
 	case r.isUser(task.Holder) && len(f.Departments) > 0 && !q.Own:
 		return badge{Colour: "soft", Sign: "me", Text: r.T("With you")}
-	case len(d.Tasks) == 0 && len(finished) > 0:
-		return badge{Sign: "done", Text: r.T("Done by %s", r.personName(finished[len(finished)-1].Name))}
+	case len(d.Tasks) == 0 && d.DoneBy != "" && !r.isUser(d.DoneBy):
+		return badge{Sign: "done", Text: r.T("Done by %s", r.personName(d.DoneBy))}
 	case f.Tray == fax.TrayDone && q.Trays == nil && !q.ToDo:
 		return badge{Colour: "soft", Sign: "done", Text: r.T("Done#tray")}
 	case len(f.Departments) > 1:
@@ -92,22 +94,24 @@ func (r *request) receivedBadge(f fax.ReceivedFax, d *fax.ItemDetails, q fax.Que
 	return badge{}
 }
 
-// turnBadge describes a task that came from a colleague. newest is the last comment on its fax, or nil.
-func (r *request) turnBadge(t fax.Task, newest *fax.Comment) badge {
+// turnBadge describes a task that came from a colleague.
+func (r *request) turnBadge(t fax.Task, d *fax.ItemDetails) badge {
+	newest := cmp.Or(d.Comment, &fax.Comment{})
+	withdrawn := len(d.Replies) == 0 && newest.By != t.Turn.By && newest.At < t.Turn.At
 	from, forColleague := r.personName(t.Turn.By), !r.isUser(cmp.Or(t.For, r.session().Account))
 	switch {
 	case t.Turn.Reason == fax.TurnReturned && forColleague:
 		return warnBadge(r.T("Back from %s for %s#row", from, r.personName(t.For)))
 	case t.Turn.Reason == fax.TurnReturned:
 		return warnBadge(r.T("Back from %s", from))
-	case t.Turn.Reason != fax.TurnAnswered:
+	case t.Turn.Reason != fax.TurnAnswered, withdrawn:
 		return badge{Colour: "soft", Sign: "forward", Text: r.T("From %s#colleague", from)}
 	}
 	text := r.T("Answer from %s#row", from)
 	if forColleague {
 		text = r.T("Answer from %s for %s#row", from, r.personName(t.For))
 	}
-	if newest != nil && newest.By == t.Turn.By && !newest.Withdrawn {
+	if newest.By == t.Turn.By {
 		text += ": " + newest.Text
 	}
 	return badge{Sign: "reply", Text: text}

@@ -39,7 +39,7 @@ func TestRows(t *testing.T) {
 		">With you and anna<":     with(user, anna),
 		">Waiting for anna, ben<": with(anna, fax.Task{Holder: "ben"}),
 		">Put aside until ":       with(fax.Task{Until: 2e12}),
-		">Done by anna<":          {Received: &fax.ReceivedFax{ID: "f", Holders: []fax.Holder{{Name: "anna", Tray: fax.TrayDone}}}},
+		">For anna<":              with(fax.Task{Holder: "anna", Deputy: "clerk"}),
 		">Outgoing, from anna<":   {Job: &fax.Job{ID: "j", Owner: "anna", State: fax.Undone}, Details: with(fax.Task{}).Details},
 		">Reply to Pharmacy<":     {Job: &fax.Job{ID: "j", Number: "0301", Original: "form"}},
 		"Reply to Pharmacy<":      {Job: &fax.Job{ID: "j", Account: "pia", Original: "form"}},

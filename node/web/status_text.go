@@ -321,9 +321,9 @@ func notificationText(e fax.Event, l *locale.Locale) string {
 		return l.T("Fax received from %s.", to)
 	case fax.EventAssigned:
 		if e.By != "" && e.By == e.Account {
-			return l.T("You have taken a fax.")
+			return "" // Take has its own confirmation
 		}
-		return l.T("A fax was forwarded to you.")
+		return l.T("A fax needs your attention. See your inbox.")
 	case fax.EventAnswered:
 		return l.T("One of your faxes has been answered.")
 	case fax.EventHanded:

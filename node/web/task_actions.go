@@ -24,7 +24,7 @@ const parallelActions = 64
 // taskRequest returns the request that the posted form makes for a fax.
 func (r *request) taskRequest(id string, action fax.Action) fax.TaskRequest {
 	return fax.TaskRequest{
-		ID:      r.idFrom("do", "who", "page", "omit", "text", "retract", "until"),
+		ID:      r.idFrom("do", "who", "page", "omit", "text", "note", "retract", "until"),
 		Fax:     id,
 		Action:  action,
 		Version: r.seenVersions()[id],
@@ -143,7 +143,7 @@ func (r *request) comment() error {
 	return r.triageFaxes(action, []string{id})
 }
 
-// postedComment returns the comment of a form, which the pages of earlier releases may call a note.
+// postedComment returns the comment of a form, which a selection and the pages of earlier releases call a note.
 func (r *request) postedComment() string {
 	return strings.TrimSpace(strings.ReplaceAll(r.PostFormValue("text")+r.PostFormValue("note"), "\r\n", "\n"))
 }

@@ -144,3 +144,22 @@ func TestHolderClaimsPreparedReply(t *testing.T) {
 	equal(t, offered(), true)
 	equal(t, b.post("/fax/one/claim", nil).Header().Get("Location"), fillURL("one", "d1"))
 }
+
+func TestLabelsKeepWhatColleagueAdded(t *testing.T) {
+	c, b := newTeam(t)
+	b.submit("/fax/one/title", "labels=old")
+	c.act(fax.TaskRequest{Fax: "one", Action: fax.ActionUrgent})
+	b.submit("/fax/one/title", "was-labels=old&labels=recall")
+	equal(t, matches(b.get("/fax/one").Body.String(), `name="was-labels" value="(.*?)"`), []string{"recall, urgent"})
+}
+
+func TestRowNamesOnlyWhoFinished(t *testing.T) {
+	c, b := newTeam(t)
+	b.submit("/fax/one/forward", "who=ana")
+	c.act(fax.TaskRequest{Fax: "one", Action: fax.ActionDone, Text: "Call her"})
+	c.act(fax.TaskRequest{Fax: "one", Action: fax.ActionRetract, Comment: c.lastEntry("one").Comment.ID})
+	equal(t, regexp.MustCompile(`\(withdrawn\)|Answer from`).FindString(b.get("/todo").Body.String()), "")
+	b.submit("/triage", "do=done&fax=one")
+	c.act(fax.TaskRequest{Fax: "two", Action: fax.ActionDone})
+	equal(t, matches(b.get("/all/faxes").Body.String(), `>Done by (.*?)<`), []string{"ana"})
+}

@@ -24,5 +24,16 @@ func (r *request) setTitle(id string) error {
 	if err != nil || r.PostFormValue("labels") == r.PostFormValue("was-labels") { // a label from the API may contain a comma
 		return err
 	}
+	f, _, err := r.visit.LookUpFax(r.Context(), id)
+	if err != nil {
+		return err
+	}
+	if f != nil && r.PostForm.Has("was-labels") {
+		for _, label := range f.Labels { // keep those that a colleague has added since the form was loaded
+			if !strings.Contains(", "+r.PostFormValue("was-labels")+", ", ", "+label+", ") && !fax.Names(labels, label) {
+				labels = append(labels, label)
+			}
+		}
+	}
 	return r.visit.SetLabels(r.Context(), id, labels)
 }

@@ -39,7 +39,7 @@ func TestBrowserForwardsPages(t *testing.T) {
 
 	click(".actions > [commandfor=forward]")
 	click(".some-pages summary")
-	b.write("#forward-to", "nurse\r")
+	b.write("#forward-to", "nurse\r\r")
 	b.awaitText("Tick the pages to forward") // instead of forwarding them all
 	click(".some-pages [value='1']")
 	click("#forward [formmethod=dialog]")
@@ -57,7 +57,7 @@ func TestBrowserForwardsPages(t *testing.T) {
 	b.script(`new Promise(resolve => { onhashchange = () => resolve(""); location.hash = "main"; })`)
 	click(".chosen-pages [commandfor=forward]")
 	w.awaitScript(b, ticked, "2")
-	b.keys("nurse\r")
+	b.keys("nurse\r\r")
 	w.awaitMessage(b, "Page 2 of 3 forwarded.")
 	// The excerpt is under Waiting for the clerk who forwarded it, until Undo takes it from the colleague.
 	b.expect(`(await fetch("/waiting").then(r => r.text())).match(/id="row-/g).length`, "1")
@@ -143,7 +143,7 @@ func TestBrowserTickedPages(t *testing.T) {
 	forward := func(pages string) {
 		t.Helper()
 		w.awaitScript(b, named, pages)
-		b.write("#forward-to", "nurse\r")
+		b.write("#forward-to", "nurse\r\r")
 		w.awaitMessage(b, pages+" forwarded.")
 		b.expect(ticks, "0")
 	}
@@ -224,7 +224,7 @@ func TestBrowserTickedPages(t *testing.T) {
 	b.recordMessages()
 	click(".actions > [commandfor=forward]")
 	w.awaitScript(b, named, "All 5 pages")
-	b.write("#forward-to", "nurse\r")
+	b.write("#forward-to", "nurse\r\r")
 	w.awaitMessage(b, "Handed over to nurse.")
 	b.open(path + "/history")
 	for _, pages := range []string{"Page 5", "Page 2", "Page 4", "Pages 2 and 5", "Pages 4 and 5"} {

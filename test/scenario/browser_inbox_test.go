@@ -43,7 +43,7 @@ func TestBrowserInbox(t *testing.T) {
 	b.expect(shownFax, faxes[0].ID)
 	b.keys("lHartley\r")
 	w.awaitScript(b, `document.querySelector("#fax-h").textContent`, "Hartley")
-	b.keys("fdoctor\r")
+	b.keys("fdoctor\r\r")
 	w.awaitScript(b, shownFax, faxes[1].ID)
 	w.awaitScript(b, count, "149")
 

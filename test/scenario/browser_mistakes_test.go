@@ -48,7 +48,7 @@ func TestBrowserMistakes(t *testing.T) {
 	b.open("/fax/" + original + "?fill=1")
 	b.script(`document.querySelector("#comment").value = "Allergic to latex"`) // without Add
 	b.script(`document.querySelector(".hand-over").click(); ""`)
-	b.write("#forward-to", "nurse\r")
+	b.write("#forward-to", "nurse\r\r")
 	w.awaitScript(b, `!document.querySelector("#forward[open]") && document.readyState`, "complete")
 	w.await("[clerk nurse]", assignees)
 	b.open("/fax/" + original)

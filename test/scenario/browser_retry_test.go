@@ -101,7 +101,7 @@ func TestBrowserRetries(t *testing.T) {
 	b.script(`new Promise(resolve => { const d = document.querySelector("#forward"); d.onclose = () => resolve(""); d.close(); })`)
 	click(".actions > [commandfor=forward]")
 	b.confirmForward()
-	b.awaitText("has already sent this fax on")
+	b.awaitText("Already sent, or on its way.")
 	click("#question .main")
 	w.awaitMessage(b, "1 fax forwarded.")
 	w.await("4", jobs)

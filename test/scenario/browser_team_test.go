@@ -51,9 +51,11 @@ func TestBrowserTeam(t *testing.T) {
 
 	// Both clerks ask the doctor. The second one's dialog stays outdated for as long as the first takes to read a note.
 	nurse.keys("fberg")
-	clerk.keys("cWhat should she do?")
+	clerk.keys("cWhat sh")
 	clerk.press(".actions > [commandfor=forward]", "#forward-to")
 	clerk.keys("berg\r")
+	clerk.expect("document.activeElement.id", "forward-say")
+	clerk.keys("\tould she do?\r") // typed on the button
 	w.awaitMessage(clerk, "Handed over to Dr Berg.")
 	shows(nurse, ".holder", "With Dr Berg")
 	clerk.open("/waiting/" + id)
@@ -61,7 +63,7 @@ func TestBrowserTeam(t *testing.T) {
 	doctor.keys("cLooking")
 	doctor.do("add a note", chromedp.KeyEvent("\r", chromedp.KeyModifiers(chromedp.ModifierShift)))
 	reads(clerk, "Note: Looking")
-	nurse.keys("\r")
+	nurse.keys("\r\r")
 	shows(nurse, "#question", "Handed over to Dr Berg: What should she do?")
 	look(nurse, "outdated")
 	click(nurse, "#question .quiet")
@@ -107,6 +109,11 @@ func TestBrowserTeam(t *testing.T) {
 	w.awaitMessage(clerk, "Put aside until")
 	clerk.keys("z")
 	shows(clerk, "#work", "(undone)")
+	clerk.keys("cCall her")
+	click(clerk, "#pane [value=done]")
+	w.awaitMessage(clerk, "”: Done")
+	clerk.keys("z")
+	w.awaitScript(clerk, `document.querySelector(".panes:not([inert]) #comment")?.value`, "Call her")
 	clerk.keys("g")
 	shows(clerk, ".holder", "Unclaimed")
 
@@ -123,6 +130,12 @@ func TestBrowserTeam(t *testing.T) {
 	// One clerk's reply fails, and the other corrects its number from the original.
 	clerk.open("/new?number=0999&reply=" + id)
 	clerk.write("#message", "Thank you")
+	nurse.keys("cI have phoned")
+	click(nurse, "#pane button[value=note]")
+	shows(nurse, "#work", "I have phoned")
+	clerk.press("#go", "#work .unseen")
+	w.awaitScript(clerk, `document.readyState + document.activeElement.innerText.includes("Nothing was sent yet")`, "completetrue")
+	look(clerk, "outdated-reply")
 	clerk.press("#go", "#rows")
 	reads(nurse, "The reply failed")
 	nurse.expect(rowCount, "1")

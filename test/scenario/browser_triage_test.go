@@ -175,8 +175,8 @@ func TestBrowserMorning(t *testing.T) {
 	b.addLatency()
 	b.recordMessages()
 
-	// One key passes or archives a fax. Forwarding takes two, and the name.
-	const round, outcome = "efnurse\rje#", "ef.e#"
+	// One key passes or archives a fax. Forwarding takes three, and the name.
+	const round, outcome = "efnurse\r\rje#", "ef.e#"
 	want := ""
 	for i := range 10 {
 		w.awaitScript(b, `!!document.getElementById("row-`+faxes[5*i+5].ID+`")`, "true") // older rows load on demand
@@ -204,7 +204,7 @@ func TestBrowserMorning(t *testing.T) {
 	b.release()
 	w.awaitScript(b, shownFax, faxes[50].ID)
 	b.script(`messages.length = 0; ""`)
-	b.keys("fnurse\rz")
+	b.keys("fnurse\r\rz")
 	w.awaitMessage(b, "”: Undone")
 	w.await(want, w.states)
 	w.awaitScript(b, shownFax, faxes[50].ID)

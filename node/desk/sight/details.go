@@ -2,6 +2,7 @@ package sight
 
 import (
 	"cmp"
+	"slices"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 )
@@ -18,6 +19,7 @@ func (v Sight) AddDetails(items []fax.Item) error {
 		if err != nil {
 			return err
 		}
+		comments = slices.DeleteFunc(comments, func(c fax.Comment) bool { return c.Withdrawn })
 		if len(comments) > 0 {
 			item.Details.Comment = &comments[len(comments)-1]
 		}
@@ -59,6 +61,11 @@ func (v Sight) Replies(id string) (replies []fax.Reply, err error) {
 			if _, hidden := v.jobByID(j.ID); hidden == nil {
 				r.ID = j.ID
 				r.Answers, err = v.answersTo(*j)
+			}
+			if r.State == fax.Done && j.State != fax.Done { // link to the resend that has arrived
+				if _, hidden := v.jobByID(j.Resent.ID); hidden == nil {
+					r.ID = j.Resent.ID
+				}
 			}
 		}
 		if err != nil {

@@ -3,12 +3,18 @@ import { discardInput, keepInput, keptInput, storeComment } from "./kept-input.j
 import { chosen } from "./list.js";
 import { all, go, newFormKey, one, post, retryKeys, say, sayFailure } from "./page.js";
 import { t } from "./text.js";
-import { asking } from "./work.js";
 
 const retryPeriod = 8000, retryDelay = 1000;
 
 // signal reports the progress of a dialog, so that keys.js holds the keys that are typed ahead.
 const signal = (form, type, detail) => (form.isConnected ? form : document).dispatchEvent(new CustomEvent(type, { bubbles: true, detail }));
+
+// asking calls send, and calls it again after each question of the server to which the user says yes.
+export const asking = (send, fields) => send(fields).catch(async error => {
+  if (error.cause !== 428) throw error;
+  const { confirmedFields } = await import("./work.js");
+  return asking(send, await confirmedFields(error));
+});
 
 const submit = (form, fields) => asking(confirmed => postUntilKnown(form, confirmed), fields);
 
@@ -47,6 +53,7 @@ document.addEventListener("reset", ({ target: form }) => {
 // What the user submits after closing a dialog is no retry: the first fax may have been stopped since.
 document.addEventListener("close", ({ target: dialog }) => {
   all(".actions .drop").forEach(menu => { menu.open = false; }); // an open menu is not updated
+  if (dialog.id === "assign") one("#assign-say").value = ""; // the next selection has other patients
   const form = one("form", dialog);
   if (form && retryKeys.delete(form.getAttribute("action"))) form["form-key"].value = newFormKey();
 }, true);
@@ -177,13 +184,23 @@ document.addEventListener("focusin", ({ target: field }) => {
 
 document.addEventListener("reset", ({ target: form }) => { if (form.matches("#forward form")) showChoices(form, []); });
 
-// Enter forwards a fax to colleagues, but never dials. Text with a digit may be a fax number, which
+// Enter on a name leads to the comment. So does text that is typed outside the fields: its first space would
+// press a button, and the rest would be shortcuts for the next fax.
+const focusComment = () => one("[open] :is(#forward-say, #assign-say)")?.focus();
+document.addEventListener("picked", ({ detail }) => { if (!detail.dials) focusComment(); });
+
+// Enter in the comment forwards a fax to colleagues, but never dials. Text with a digit may be a fax number, which
 // needs the button unless a colleague is chosen. The server refuses to dial other text.
 let byEnter = false;
 document.addEventListener("keydown", e => {
-  if (e.key !== "Enter" || e.isComposing || e.target.id !== "forward-to") return;
+  if (/^\S$/u.test(e.key) && !e.ctrlKey && !e.metaKey && !e.target.matches(":read-write, select")) focusComment();
+  if (e.key !== "Enter" || e.isComposing || !e.target.matches("#forward-to, #forward-say, #assign-to, #assign-say")) return;
+  if (e.target.name === "who" && one("#forward-say, #assign-say", e.target.form) || e.repeat) {
+    e.preventDefault();
+    return focusComment();
+  }
   const receiver = chosenReceiver(e.target.form);
-  if (receiver ? receiver.dials : /\p{N}/u.test(e.target.value)) return;
+  if (e.target.id === "assign-say" || (receiver ? receiver.dials : /\p{N}/u.test(e.target.form.who.value))) return;
   e.preventDefault();
   byEnter = true;
   one(".main", e.target.form).click();
@@ -211,7 +228,7 @@ document.addEventListener("submit", async e => {
     form.closest("dialog").close();
     form.reset();
     clearTicks();
-    signal(form, "sent", outcome);
+    signal(form, "sent", outcome && { ...outcome, comment: fields.get("text") });
   } catch (error) {
     signal(form, "refused");
     if (error.cause === 428) form.submit(); // nothing was sent; the page that follows asks for confirmation

@@ -32,6 +32,15 @@ export function storeComment(form, text) {
 }
 addEventListener("input", e => storeComment(e.target.form, e.target.value));
 
+// returnComment puts text back into the comment field of a fax, and reports whether that is on the page.
+export function returnComment(id, text) {
+  const address = `/fax/${id}/comment`, field = document.querySelector(`[action="${address}"] #comment`);
+  const joined = `${text} ${field?.value ?? drafts()[address] ?? ""}`.trim();
+  storeDrafts({ [address]: joined });
+  if (field) field.value = joined;
+  return !!field;
+}
+
 function restoreComment() {
   const form = document.querySelector(".comments form");
   if (form) form.text.value ||= drafts()[form.getAttribute("action")] ?? "";

@@ -2,7 +2,6 @@
 // updating the rows without moving them.
 import { all, load, one, phone, post, say, setAddress, swap, writes } from "./page.js";
 import { t } from "./text.js";
-import { updatePane } from "./work.js";
 
 const list = one("#rows[data-here]"); // null on other pages; the address book has a plain list
 
@@ -151,11 +150,15 @@ export const pageSize = 50, maxPageSize = 500; // as in drawers.go
 const spareRows = 10; // room for new rows, which would otherwise push the oldest into a second request
 const listSize = () => Math.max(rows().length + (one(".end", list) ? 0 : spareRows), pageSize);
 
+let work; // work.js, which the first page does not need
+
 // reload fetches the current page with the chosen fax, down to the row with the sort key oldest.
 // size is the number of rows in the first request.
 export async function reload(headers, oldest = rows().at(-1)?.dataset.place, size = list && listSize()) {
-  if (!list) return load(location.href, headers);
-  const page = await load(withQuery(current?.href ?? list.dataset.here, { glance: 1, rows: size }), headers), next = one("#rows", page);
+  const address = list ? withQuery(current?.href ?? list.dataset.here, { glance: 1, rows: size }) : location.href;
+  const page = await load(address, headers), next = one("#rows", page);
+  work ??= await import("./work.js"); // only after a response, because browsers do not repeat a failed import
+  if (!list) return page;
   for (let link; all(".row", next).at(-1)?.dataset.place > oldest && (link = one(".end a", next));) {
     append(next, one("#rows", await load(withQuery(link.getAttribute("href"), { rows: size }), headers)));
   }
@@ -183,7 +186,7 @@ export function update(page) {
   swap(one("#filter:not([open]) .list-of"), one("#filter .list-of", page));
   const pane = one("#pane"), next = one("#pane", page);
   if (loading || !next || pane && pane.dataset.fax !== next.dataset.fax) return;
-  if (pane && updatePane(pane, next)) return;
+  if (pane && work.updatePane(pane, next)) return;
   one(".panes").replaceChildren(next);
   mark(document.getElementById("row-" + next.dataset.fax));
 }

@@ -1,11 +1,11 @@
 // Actions on the chosen fax or the selected ones. The list responds at once, so that the next key
 // already applies to the next fax; the requests follow in order.
-import { storeComment } from "./kept-input.js";
+import { asking } from "./dialogs.js";
+import { returnComment, storeComment } from "./kept-input.js";
 import { addOlder, chosen, close, idOf, listHidden, maxPageSize, neighbour, open, remove, returning, rows, selected, selectionLost, stopReading } from "./list.js";
 import { refresh } from "./live.js";
 import { all, expectUnsend, isUndo, newFormKey, one, phone, post, say, sayFailure, setUndo } from "./page.js";
 import { t } from "./text.js";
-import { asking } from "./work.js";
 
 const maxFaxes = 256; // to print or download; see fax.MaxTriage
 
@@ -39,7 +39,8 @@ function seenVersion(id) {
 
 function send(action, ids, fields, address = "/triage") {
   const seen = action === "undo" ? "" : ids.map(seenVersion).join(" "); // the server undoes only what is unchanged
-  return asking(body => post(address, body), [["do", action], ["fax", ids.join(" ")], ["seen", seen], ["form-key", newFormKey()], ...fields]);
+  return asking(body => post(address, body), [["do", action], ["fax", ids.join(" ")], ["seen", seen], ["form-key", newFormKey()], ...fields])
+    .then(outcome => outcome && { ...outcome, comment: new Map(fields).get("text") });
 }
 
 const showsPane = () => !phone.matches || one(".split.open");
@@ -65,10 +66,11 @@ async function report(request) {
   const revert = async () => {
     const before = chosen()?.id;
     try {
-      const { undo, faxes } = await request;
+      const { undo, faxes, comment } = await request;
       if (!undo) return;
       faxes.forEach(id => returning.add(id));
       say((await send(undo, faxes, [list])).text);
+      if (comment && undo === "undo") returnComment(faxes[0], comment);
       await refresh();
       const row = document.getElementById("row-" + faxes[0]);
       const movedOn = mine !== actions || before && before !== chosen()?.id || one("dialog[open], .comments input:focus, #search:focus");
@@ -90,10 +92,7 @@ async function sendWithComment(action) {
   try {
     return await send(action, [id], [listField(), ["text", text]], form.action);
   } catch (error) {
-    const shown = one("#comment-form")?.action === form.action ? one("#comment-form") : form;
-    shown.text.value = `${text} ${shown.text.value}`.trim();
-    storeComment(shown, shown.text.value);
-    throw shown.isConnected ? error : new Error(t("The comment “%s” was not saved. %s", text, error.message));
+    throw returnComment(id, text) ? error : new Error(t("The comment “%s” was not saved. %s", text, error.message));
   }
 }
 
@@ -198,7 +197,7 @@ function submitDialog(action, form, dialog, ids) {
 document.addEventListener("sent", ({ detail }) => {
   if (!detail) return;
   const refreshed = refresh();
-  if (detail.assigned) report(Promise.resolve({ text: detail.text, undo: detail.undo, faxes: [detail.fax] }));
+  if (detail.assigned) report(Promise.resolve({ ...detail, faxes: [detail.fax] }));
   else {
     expectUnsend(refreshed);
     say(detail.text);

@@ -114,19 +114,14 @@ function ask(page) {
 }
 
 /**
- * asking calls send, and calls it again after each question of the server to which the user says yes.
- * @template T
- * @param {(fields: Iterable<[string, FormDataEntryValue]>) => Promise<T>} send
- * @param {Iterable<[string, FormDataEntryValue]>} fields
- * @returns {Promise<T>}
+ * confirmedFields asks the server's question, and returns the fields to post again. It throws after Cancel.
+ * @param {Error} error
  */
-export function asking(send, fields) {
-  return send(fields).catch(async error => {
-    const page = error.cause === 428 && new DOMParser().parseFromString(error.message, "text/html");
-    if (!page || !one("#question", page)) throw error;
-    const answer = await ask(page), pane = one("#pane");
-    if (!answer) throw new Error(t("Nothing was changed."), { cause: 409 });
-    if (pane && pane.dataset.shown === answer.get("seen")) pane.dataset.seen = pane.dataset.shown;
-    return asking(send, answer);
-  });
+export async function confirmedFields(error) {
+  const page = new DOMParser().parseFromString(error.message, "text/html");
+  if (!one("#question", page)) throw error;
+  const answer = await ask(page), pane = one("#pane");
+  if (!answer) throw new Error(t("Nothing was changed."), { cause: 409 });
+  if (pane && pane.dataset.shown === answer.get("seen")) pane.dataset.seen = pane.dataset.shown;
+  return answer;
 }

@@ -197,6 +197,10 @@ func (d *delta) endLeave(who deputation, s stamp) {
 	d.editFaxesOf(who.Deputy, trays[:], func(f *receivedRecord) bool {
 		covered := slices.Contains(f.Deputies, who)
 		d.dismissDeputy(f, who)
+		needed := func(x deputation) bool { return x.Deputy.is(who.Deputy) && f.stateIn(x.For) == trayState{} }
+		if covered && d.usesRevision8() && f.isDeputy(who.Deputy.Name) && !slices.ContainsFunc(f.Deputies, needed) {
+			d.setTray(f, who.Deputy, f.stateIn(who.Deputy).after(fax.ActionDone)) // the others whom it covers have finished
+		}
 		return covered
 	})
 }

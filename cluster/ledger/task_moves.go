@@ -83,8 +83,11 @@ func (x receivedAction) linksBack(to string) []taskLink {
 	if x.Action != fax.ActionSend && len(questions) == 0 && !x.answeredBy(to) {
 		questions = x.v.questionsTo(x.v.people...)
 	}
+	asksBack := slices.ContainsFunc(x.v.mine, func(o owner) bool {
+		return x.v.turn(o).Turn.By == to && x.v.turn(o).Turn.Reason != fax.TurnHanded
+	})
 	isAsker := func(l taskLink) bool {
-		formerDeputy := x.Action == fax.ActionSend && l.from.isPerson() && !x.v.standIn(x.v.f, l.from).is(l.asker)
+		formerDeputy := (x.Action == fax.ActionSend || asksBack) && l.from.isPerson() && !x.v.standIn(x.v.f, l.from).is(l.asker)
 		return fax.Fold(l.from.Name) == fax.Fold(to) || fax.Fold(l.asker.Name) == fax.Fold(to) && !formerDeputy
 	}
 	if slices.ContainsFunc(questions, isAsker) {

@@ -275,6 +275,8 @@ func TestTeamStories(t *testing.T) {
 		{"clerk send doctor locum, locum put-aside, doctor away locum", "doctor locum (clerk) (other) (locum)"},
 		{"other take, other send doctor, doctor away other, other leaves", "other doctor (clerk)"},
 		{"clerk send doctor, doctor send expert, doctor away locum, expert away locum, locum trash", "doctor locum (clerk) (other)"},
+		{"doctor away locum, expert away locum, clerk send expert doctor, expert done, doctor back", asked},
+		{"open mine, clerk away locum, locum send doctor, clerk back, doctor send locum, locum done+, doctor reply+", "locum (clerk) (doctor)"},
 
 		// Outgoing faxes
 		{"clerk faxes, open form, other note+ !not-found", ""},

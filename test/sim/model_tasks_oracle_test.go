@@ -82,7 +82,11 @@ func (p *dossier) current(t task) task {
 		t.holder = ""
 	}
 	for t.holder != "" && t.holder != t.home && !p.blocked[t.holder] && !p.covered(t.holder) {
-		t = p.returned(t)
+		back := p.returned(t)
+		if !p.staffed(cmp.Or(back.holder, back.home)) {
+			break
+		}
+		t = back
 	}
 	return t
 }
@@ -98,6 +102,10 @@ func (p *dossier) combined() []task {
 func (p *dossier) holds(who string, t task) bool {
 	holder := p.current(t).holder
 	return p.worksFor(who, holder) && !p.blocked[holder]
+}
+
+func (p *dossier) hasUnclaimed(home string) bool {
+	return slices.ContainsFunc(p.tasks, func(t task) bool { return t.home == home && t.holder == "" })
 }
 
 func (p *dossier) unclaimedFor(who string, t task) bool {
@@ -284,8 +292,8 @@ func (p *dossier) apply(m move) bool {
 		case "release":
 			if wasAsked {
 				p.giveBack(t, false)
-			} else if !slices.ContainsFunc(p.tasks, func(o task) bool { return o.home == t.home && o.holder == "" }) {
-				t.holder, t.aside = "", false
+			} else if !p.hasUnclaimed(t.home) {
+				t.holder, t.aside, t.back = "", false, t.back && t.from != who
 				p.add(t)
 			}
 		case "trash":
@@ -347,7 +355,7 @@ func (p *dossier) lose(name string) {
 		return
 	}
 	for _, t := range slices.Clone(p.tasks) {
-		if !t.involves(name) {
+		if !t.involves(name) || len(t.askers) == 0 && p.hasUnclaimed(t.home) {
 			continue
 		}
 		if t.holder != name {

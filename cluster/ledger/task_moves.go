@@ -45,7 +45,7 @@ func (x receivedAction) take() error {
 	} else if err := x.include(x.claim(v.f)); err != nil || !v.f.isFor(v.self) {
 		return err
 	}
-	if t.Turn.Reason == fax.TurnHanded {
+	if t.Turn.Reason == fax.TurnHanded || len(holders) > 1 {
 		t.Turn = fax.Turn{At: x.At, Reason: fax.TurnReceived}
 	}
 	t.resume(x.At)
@@ -68,7 +68,8 @@ func (x receivedAction) origins() (from []owner) {
 			from = append(from, l.from)
 		}
 	}
-	for _, cabinets := range [][]owner{from, filter(v.people, v.isOpen), v.teams, v.people} {
+	own := filter(v.people, func(o owner) bool { return o.is(v.self) && !v.f.isDeputy(o.Name) })
+	for _, cabinets := range [][]owner{from, filter(v.people, v.isOpen), v.teams, own, v.people} {
 		if len(cabinets) > 0 {
 			return cabinets
 		}

@@ -277,6 +277,8 @@ func TestTeamStories(t *testing.T) {
 		{"clerk send doctor, doctor send expert, doctor away locum, expert away locum, locum trash", "doctor locum (clerk) (other)"},
 		{"doctor away locum, expert away locum, clerk send expert doctor, expert done, doctor back", asked},
 		{"open mine, clerk away locum, locum send doctor, clerk back, doctor send locum, locum done+, doctor reply+", "locum (clerk) (doctor)"},
+		{"open mine, clerk send doctor, doctor done, doctor away clerk, clerk send expert", "expert (clerk)"},
+		{"open mine, clerk send doctor expert, doctor done+, expert blocked, clerk put-aside, clerk send doctor, doctor done", "clerk"},
 
 		// Outgoing faxes
 		{"clerk faxes, open form, other note+ !not-found", ""},

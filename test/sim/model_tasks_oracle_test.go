@@ -7,8 +7,7 @@ import (
 	"strings"
 )
 
-// This file is the oracle of who must have each fax. It follows docs/reference/inbox.md, and takes nothing
-// from the product.
+// This file is the oracle of who must have each fax. It follows docs/reference/inbox.md.
 
 // A roster has the state of the staff. The name of a department starts with @.
 type roster struct {
@@ -100,8 +99,7 @@ func (p *dossier) combined() []task {
 }
 
 func (p *dossier) holds(who string, t task) bool {
-	holder := p.current(t).holder
-	return p.worksFor(who, holder) && !p.blocked[holder]
+	return p.worksFor(who, p.current(t).holder) && !p.blocked[p.current(t).holder]
 }
 
 func (p *dossier) hasUnclaimed(home string) bool {

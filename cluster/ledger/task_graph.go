@@ -258,6 +258,9 @@ func (g *taskGraph) store() {
 // markFor returns the turnMark to store for a recipient.
 func (g *taskGraph) markFor(o owner) turnMark {
 	m := turnMark{Owner: o, Turn: g.f.markOf(o).Turn, Step: stepWaiting}
+	if g.f.markOf(o).Aside { // its time is in the future, and would count as later than any question
+		m.Turn.At = g.f.At
+	}
 	if g.absent(o) && !g.handedOver(g.f, o) { // its task is not in the graph, and stays until somebody works there
 		m.Step = stepUnclaimed
 	}

@@ -234,7 +234,7 @@ func (g *taskGraph) store() {
 	for _, o := range f.recipients() {
 		open := slices.ContainsFunc(f.recipients(), func(holder owner) bool { return f.actsFor(o, holder) && g.isOpen(holder) })
 		returned := slices.ContainsFunc(g.questionsTo(o), func(l taskLink) bool { return g.has(l.from) })
-		if g.keeps(o) || g.turn(o) != nil || g.absent(o) && f.stateIn(o) == (trayState{}) && (returned || g.isNew) {
+		if g.keeps(o) || g.turn(o) != nil || g.absent(o) && f.stateIn(o) == (trayState{}) && (returned || g.isNew || f.isDeputy(o.Name)) {
 			g.d.setTray(f, o, trayState{Done: !open})
 		}
 		marks = append(marks, g.markFor(o))

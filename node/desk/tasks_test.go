@@ -270,6 +270,7 @@ func TestTeamStories(t *testing.T) {
 		{"open both, clerk done, tech send other doctor, other leaves", "doctor tech (tech)"},
 		{"open batch, clerk send doctor, doctor release, doctor blocked, clerk split, open part1ofthebatchx, doctor unblocked", unclaimed},
 		{"open mine, clerk send doctor, doctor blocked, clerk done", ""},
+		{"open mine, clerk send doctor, doctor away locum, locum blocked, clerk done", ""},
 		{"clerk send doctor expert, clerk leaves, other blocked, doctor done+, expert put-aside, other unblocked", "other (other) (expert)"},
 		{"open both, clerk take, clerk away tech, clerk put-aside", "tech (clerk) (other) (tech)"},
 		{"clerk send doctor locum, locum put-aside, doctor away locum", "doctor locum (clerk) (other) (locum)"},

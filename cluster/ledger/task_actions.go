@@ -20,8 +20,7 @@ func (x receivedAction) act() error {
 	}
 	switch x.Action {
 	case fax.ActionNote:
-		x.reopenForNote()
-		return nil
+		return x.reopenForNote()
 	case fax.ActionTake:
 		return x.take()
 	case fax.ActionSend:
@@ -137,13 +136,19 @@ func (x receivedAction) finishMove(homes []owner) {
 
 // reopenForNote gives the author's askers, or else homes, a task if a colleague has closed the fax while the
 // note was being written. Otherwise nobody would read the note.
-func (x receivedAction) reopenForNote() {
+// The author is asked instead if the fax was discarded, which a note must not reverse.
+func (x receivedAction) reopenForNote() error {
 	first, _ := x.timeline.unseenFrom(x.By, x.Version)
-	closes := func(e timelineEntry) bool {
-		return !e.isBy(x.By) && (e.Action == fax.ActionDone || e.Action == fax.ActionSplit)
+	missed := func(actions ...fax.Action) bool {
+		return len(x.v.turns) == 0 && slices.ContainsFunc(x.timeline.Entries[first:], func(e timelineEntry) bool {
+			return !e.isBy(x.By) && slices.Contains(actions, e.Action)
+		})
 	}
-	if len(x.v.turns) > 0 || !slices.ContainsFunc(x.timeline.Entries[first:], closes) {
-		return
+	switch {
+	case missed(fax.ActionJunk, fax.ActionTrash):
+		return cmp.Or(x.check(x.d, x.By), errNotPossible()) // a merge keeps the note, and reports a conflict
+	case !missed(fax.ActionDone, fax.ActionSplit):
+		return nil
 	}
 	x.returnAlong(x.v.questions(), fax.TurnAnswered)
 	if len(x.v.turns) == 0 {
@@ -155,6 +160,7 @@ func (x receivedAction) reopenForNote() {
 		x.entry.Action = fax.ActionReopen
 		x.v.store()
 	}
+	return nil
 }
 
 func (x receivedAction) done() error {

@@ -225,6 +225,7 @@ func TestTeamStories(t *testing.T) {
 		{"other looks, clerk send doctor, other send expert !outdated, other note+", asked},
 		{"other looks, clerk done, other note+", unclaimed},
 		{"clerk done, other note+", ""},
+		{"other looks, clerk junk, other note+ !outdated", ""},
 		{"other looks, clerk note+, other done !outdated", unclaimed},
 		{"other looks, cli clerk comment, other done !outdated", unclaimed},
 		{"other looks, other note+, other take, other done", ""},

@@ -98,7 +98,12 @@ func (r *request) sendTo(id string, o fax.Order) (err error) {
 		return err
 	}
 	o.ID, o.Duplicate, o.Delay = r.faxID(), r.PostForm.Has("duplicate"), r.sendDelay()
-	o.Version = r.seenVersions()[id]
+	seen := r.seenVersions()
+	o.Version = seen[id]
+	if len(seen) == 1 && o.Version == "" { // a failed reply is corrected on its original, whose version faxAction has checked
+		work, _ := r.visit.Work(r.Context(), "", id, "") // Resend reports any error
+		o.Version = work.Version
+	}
 	j, err := r.visit.Resend(r.Context(), id, o)
 	if err == nil {
 		r.allowUndo(j, nil)

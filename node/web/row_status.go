@@ -100,6 +100,8 @@ func (r *request) turnBadge(t fax.Task, d *fax.ItemDetails) badge {
 	withdrawn := len(d.Replies) == 0 && newest.By != t.Turn.By && newest.At < t.Turn.At
 	from, forColleague := r.personName(t.Turn.By), !r.isUser(cmp.Or(t.For, r.session().Account))
 	switch {
+	case t.Turn.Reason == fax.TurnReturned && r.away(t.Turn.By) != "":
+		return warnBadge(r.T("Back from %s", from) + " · " + r.away(t.Turn.By))
 	case t.Turn.Reason == fax.TurnReturned && forColleague:
 		return warnBadge(r.T("Back from %s for %s#row", from, r.personName(t.For)))
 	case t.Turn.Reason == fax.TurnReturned:

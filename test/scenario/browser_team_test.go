@@ -89,6 +89,7 @@ func TestBrowserTeam(t *testing.T) {
 	shows(doctor, "#work", "comment withdrawn")
 	click(doctor, "#pane [value=done]")
 	shows(doctor, "#question", "Comment withdrawn")
+	doctor.expect(`document.querySelector("#question [name=reply-to]").value`, "nurse")
 	look(doctor, "outdated-phone")
 	click(doctor, "#question .main")
 	shows(doctor, ".toast", "Done, and returned to")
@@ -142,6 +143,7 @@ func TestBrowserTeam(t *testing.T) {
 	look(nurse, "failed")
 	nurse.keys("o0202\r")
 	w.awaitScript(nurse, `!document.querySelector("#correct, .reply.bad") || document.body.innerText`, "true")
+	w.awaitScript(nurse, `/nurse\s+Replied by fax/.test(document.querySelector("#work").textContent)`, "true")
 	nurse.keys("?")
 	look(nurse, "keys")
 }

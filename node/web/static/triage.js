@@ -90,7 +90,7 @@ async function sendWithComment(action) {
   form.text.value = "";
   storeComment(form, "");
   try {
-    return await send(action, [id], [listField(), ["text", text]], form.action);
+    return await send(action, [id], [listField(), ["text", text], ["reply-to", form["reply-to"]?.value ?? ""]], form.action);
   } catch (error) {
     throw returnComment(id, text) ? error : new Error(t("The comment “%s” was not saved. %s", text, error.message));
   }
@@ -101,7 +101,7 @@ const hasComment = () => !!one("#comment")?.value.trim();
 // act applies an action to the faxes with the given ids.
 export function act(action, ids) {
   if (!ids.length) return;
-  const comments = ["done", "release"].includes(action) && ids.includes(one("#pane")?.dataset.fax) && hasComment();
+  const comments = ["done", "release", "junk", "trash"].includes(action) && ids.includes(one("#pane")?.dataset.fax) && hasComment();
   if (comments && ids.length > 1) report(sendWithComment("note"));
   if (comments && ids.length === 1) return awaitAction(action, ids, sendWithComment(action), e => sayFailure(e.message));
   report(send(action, ids, [listField()]));

@@ -154,7 +154,7 @@ func (l *Ledger) ListInbox(ctx context.Context, in Inbox, q fax.Query) (items []
 		if err := l.moveCursor(ctx, b); err != nil {
 			return nil, err
 		}
-		defer func() { l.inboxes.pageEnds.Store(b.viewer, b.query.After.Or0()) }()
+		defer l.inboxes.notePageEnd(b)
 	}
 	for limit := listLimit(q.Limit); len(items) < limit; { // repeats if a fax has left in the meantime
 		wanted := limit - len(items)

@@ -30,7 +30,7 @@ func (b *openInbox) turnCursor(d *delta, cursor, listed fax.Place) fax.Place {
 // moveCursor applies turnCursor to the query of b. The first turn of a fax has the time of its reception too,
 // so a cursor that is known to end a page stays, even if its fax has got a new turn since.
 func (l *Ledger) moveCursor(ctx context.Context, b *openInbox) error {
-	if end, _ := l.inboxes.pageEnds.Load(b.viewer); b.query.After == nil || end == *b.query.After {
+	if b.query.After == nil || slices.Contains(l.inboxes.pageEndsOf(b), *b.query.After) {
 		return nil
 	}
 	cursor, listed := *b.query.After, fax.Place{}
@@ -40,4 +40,22 @@ func (l *Ledger) moveCursor(ctx context.Context, b *openInbox) error {
 		}
 	})
 	return cmp.Or(err, inspect(l.view, func(d *delta) { b.query.After = new(b.turnCursor(d, cursor, listed)) }))
+}
+
+// maxPageEnds allows for retries, and for several programs that use one account.
+const maxPageEnds = 32
+
+func (x *inboxIndex) pageEndsOf(b *openInbox) []fax.Place {
+	stored, _ := x.pageEnds.Load(b.viewer)
+	ends, _ := stored.([]fax.Place)
+	return ends
+}
+
+// notePageEnd records the place up to which b has been listed. It replaces an earlier place of the same fax.
+func (x *inboxIndex) notePageEnd(b *openInbox) {
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	end := b.query.After.Or0()
+	ends := append(filter(x.pageEndsOf(b), func(p fax.Place) bool { return p.ID != end.ID }), end)
+	x.pageEnds.Store(b.viewer, ends[max(len(ends)-maxPageEnds, 0):])
 }

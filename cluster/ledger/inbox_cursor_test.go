@@ -61,8 +61,10 @@ func TestCursorOutlastsANewTurn(t *testing.T) {
 		t.Fatal(err)
 	}
 	must(t, l, PassFax{AssignFax{ID: "middle", Accounts: []string{"nurse"}, By: "doctor", Track: true, Hand: true, At: 5 * retentionDay}})
-	rest, err := l.ListInbox(t.Context(), in, fax.Query{ToDo: true, After: first[1].Place()})
-	if err != nil || len(rest) != 1 || rest[0].Received.ID != "oldest" {
-		t.Errorf("the second page has %d faxes (%v), want only the oldest", len(rest), err)
+	for range 2 { // a retry
+		rest, err := l.ListInbox(t.Context(), in, fax.Query{ToDo: true, After: first[1].Place()})
+		if err != nil || len(rest) != 1 || rest[0].Received.ID != "oldest" {
+			t.Errorf("the second page has %d faxes (%v), want only the oldest", len(rest), err)
+		}
 	}
 }

@@ -14,7 +14,7 @@ import (
 // not stored, and so it also covers the changes of an island and the records of an earlier release.
 type inboxIndex struct {
 	changes  changeLog // location.ref of the faxes whose turns or readers may have changed
-	pageEnds sync.Map  // owner.prefix of an account -> the fax.Place at which its last page ended; see moveCursor
+	pageEnds sync.Map  // owner.prefix of an account -> []fax.Place at which its last pages ended; see moveCursor
 
 	mu            sync.Mutex
 	cursor        uint64 // in changes

@@ -75,7 +75,7 @@ func (r *request) renderCompose(code int, p composePage) error {
 	if id := p.Draft.answered(); id != "" {
 		p.Work, _ = r.viewWork("", id) // the user may not see that fax
 		if len(p.Draft.Seen) == 0 {
-			p.Draft.Seen = versions{id: p.Work.Version}
+			p.Draft.Seen = r.seenByDraft(p.Draft, id, p.Work.Work)
 		}
 	}
 	return r.render(code, "new", "", "/new", p)

@@ -43,7 +43,7 @@ func (r *request) fillIn(place listPlace) error {
 	if slices.ContainsFunc(p.Work.Older, timelineRow.hasText) { // whoever signs must see every comment
 		p.Work.Older, p.Work.Latest = nil, slices.Concat(p.Work.Older, p.Work.Latest)
 	}
-	d.Seen = versions{p.ID: p.Work.Version}
+	d.Seen = r.seenByDraft(*d, p.ID, p.Work.Work)
 	p.Replies = slices.DeleteFunc(p.Replies, func(n replyNote) bool { return n.draft == d.ID })
 	if h := &p.Marking.Handover.State; d.Handed && (h.More == "" || slices.ContainsFunc(p.Work.Latest, func(c timelineRow) bool { return c.Text == h.More })) {
 		p.Line, *h = r.T("From %s#colleague", p.Marking.Handover.FullName), badge{}

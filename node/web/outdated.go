@@ -45,6 +45,18 @@ func (r *request) checkVersions(seen versions) error {
 	return nil
 }
 
+// seenByDraft returns the version of the fax id for the form of a reply. If a colleague has replied since d was
+// saved, the form is outdated from the start, unless the page already warns of that.
+func (r *request) seenByDraft(d draft, id string, work fax.Work) versions {
+	overtook := func(e fax.TimelineEntry) bool {
+		return e.Action == fax.ActionFaxReply && e.At >= d.Version && !r.isUser(e.By)
+	}
+	if d.Version != 0 && !r.URL.Query().Has("since") && slices.ContainsFunc(work.Timeline, overtook) {
+		return versions{id: "unseen"}
+	}
+	return versions{id: work.Version}
+}
+
 // faxChange lists the entries of a timeline that a question concerns.
 type faxChange struct {
 	Subject string

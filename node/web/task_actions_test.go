@@ -122,6 +122,17 @@ func TestNewCommentStopsReply(t *testing.T) {
 	}
 }
 
+func TestColleaguesReplyStopsSavedDraft(t *testing.T) {
+	c, b := newTeam(t)
+	clerk := must(c.login(fax.Login{Account: "clerk", Password: testPassword}))(t)
+	c.setUp(clerk.SaveDraft(t.Context(), fax.Draft{ID: "d1", Fields: []fax.DraftField{{Name: "reply", Value: "one"}}}))
+	reply := fax.Order{ID: "first", Number: "0305550102", InReplyTo: "one", CoverOnly: true, Cover: &fax.Cover{Comments: "Thank you"}}
+	must(c.admin.SubmitTold(t.Context(), reply, nil))(t)
+	w := b.get(b.postMultipart("/new", formIn(b.get("/new?draft=d1"), "form")).Header().Get("Location"))
+	equal(t, regexp.MustCompile(`(?s)Nothing was sent yet.*class="unseen".*Replied by fax`).Match(w.Body.Bytes()), true)
+	equal(t, b.postMultipart("/new", formIn(w, "form")).Header().Get("Location"), "") // no second warning
+}
+
 func TestDeputyIsAwayToo(t *testing.T) {
 	c, b := newTeam(t)
 	c.AddPerson("dora", testPassword, fax.Individual)

@@ -104,9 +104,24 @@ export function act(action, ids) {
   const comments = ["done", "release", "junk", "trash"].includes(action) && ids.includes(one("#pane")?.dataset.fax) && hasComment();
   if (comments && ids.length > 1) report(sendWithComment("note"));
   if (comments && ids.length === 1) return awaitAction(action, ids, sendWithComment(action), e => sayFailure(e.message));
-  report(send(action, ids, [listField()]));
+  const request = send(action, ids, [listField()]), was = openFax();
+  report(request);
   const refused = !selected().length && one(".panes:not([inert]) .viewer") && !one(`#pane [value=${action}]`); // the response says why
   advance(!refused && action, ids);
+  if (ids.includes(was) && was !== openFax()) returnIfRefused(request, was);
+}
+
+// returnIfRefused leaves the next fax if an action is refused or cancelled, because further keys are not meant for it.
+function returnIfRefused(request, id) {
+  const mine = actions, next = openFax();
+  request.catch(async error => {
+    if (error.cause !== 409) return;
+    returning.add(id);
+    await refresh();
+    if (mine !== actions || next !== openFax() || one("dialog[open], input:focus") || !showsPane()) return;
+    const row = document.getElementById("row-" + id);
+    if (row) open(row); else close();
+  });
 }
 
 // awaitAction moves on only when a request has succeeded, so that its input stays in sight otherwise.

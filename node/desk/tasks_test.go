@@ -206,6 +206,7 @@ func TestTeamStories(t *testing.T) {
 		{"open stray, admin take, admin release", "reader"},
 		{"open stray, admin send doctor, doctor reply+, admin reply+", "doctor"},
 		{"open stray, reader done", ""},
+		{"clerk send doctor, doctor away other, clerk pass-on lab, tech done", "other doctor (tech)"},
 		{"clerk take, clerk pass-on lab", "tech"},
 		{"clerk send doctor, clerk pass-on lab, tech done, doctor reply+", "tech"},
 		{"clerk send other, other send doctor, clerk pass-on lab, tech done", "doctor (tech)"},

@@ -237,8 +237,7 @@ func (s *shift) moves(f *tracked, who string) (moves []move) {
 	offer(true, send+free[0], send+free[1], send+free[0]+" "+free[1])
 	offer(t.back && slices.Contains(free, t.from) && s.covered(t.from), "reply+ "+t.from, "reply+ "+t.from)
 	offer(len(s.cut) == 0 && !f.isPart && s.oneIn(4), "split")
-	coveredByLab := func(name string) bool { return s.department[s.deputy[name]] == "@lab" } // that deputy would lose the fax
-	offer(home == "@lab" && !slices.ContainsFunc(teamStaff, coveredByLab) && len(f.homes) == 1 && s.staffed("@ward"), "pass-on @ward")
+	offer(home == "@lab" && len(f.homes) == 1 && s.staffed("@ward"), "pass-on @ward")
 	return moves
 }
 

@@ -149,7 +149,8 @@ func (a attendance) waits(f *receivedRecord, o owner) bool {
 	if slices.ContainsFunc(f.Turns, dropped) || slices.ContainsFunc(f.Handovers, unanswerable) {
 		return false
 	}
-	return a.handedOver(f, o) || slices.ContainsFunc(f.recipients()[:len(f.Assigned)], func(person owner) bool { return a.worksFor(f, person, o) })
+	works := func(person owner) bool { return a.worksFor(f, person, o) }
+	return a.handedOver(f, o) || o.isDepartment() && slices.ContainsFunc(f.recipients()[:len(f.Assigned)], works)
 }
 
 // worksFor reports whether o is a department for which a person is dealing with f.
@@ -165,7 +166,8 @@ func (a attendance) worksFor(f *receivedRecord, person, o owner) bool {
 		return false
 	}
 	departments := a.d.existingDepartments([]owner{o})
-	return len(departments) == 1 && (departments[0].indexOf(person) >= 0 || fax.Fold(f.Taker) == fax.Fold(person.Name) && !a.d.inTeam(f, person))
+	isTaker := fax.Fold(f.Taker) == fax.Fold(person.Name)
+	return len(departments) == 1 && (departments[0].indexOf(person) >= 0 || isTaker && !a.d.inTeam(f, person))
 }
 
 // askersOf returns the open cabinets that wait for a person by the links of a taskGraph.

@@ -132,7 +132,15 @@ func (r *request) command(j fax.Job) ledger.Submit {
 	if r.Department != "" && r.Department != fax.Personally {
 		j.Departments = []string{r.Department}
 	}
-	c := ledger.Submit{Job: j, Chosen: r.Department != "", Again: r.Again, Tell: r.Tell, Born: r.account.Born, By: r.caller().By(), Request: r.record}
+	c := ledger.Submit{
+		Job:     j,
+		Chosen:  r.Department != "",
+		Again:   r.Again,
+		Tell:    r.Tell,
+		Born:    r.account.Born,
+		By:      r.caller().By(),
+		Request: r.record,
+	}
 	if r.Version != "" {
 		c.Saw = &ledger.FaxVersion{Fax: cmp.Or(r.Original, r.InReplyTo), Version: r.Version}
 	}

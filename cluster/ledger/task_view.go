@@ -59,6 +59,9 @@ func (a attendance) answerer(t turnMark) owner {
 		return !m.Account.is(author) && !a.absent(m.Account) && a.leaveOf(m.Account) == nil
 	}
 	for _, r := range a.d.existingDepartments([]owner{t.Owner}) {
+		if leave := a.leaveOf(author); leave != nil && r.indexOf(leave.Who.Deputy) >= 0 { // a deputy answers in that name
+			author = leave.Who.Deputy
+		}
 		if r.indexOf(author) >= 0 && slices.ContainsFunc(r.People, other) {
 			return author
 		}

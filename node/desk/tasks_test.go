@@ -183,6 +183,7 @@ func TestTeamStories(t *testing.T) {
 		{"clerk send+ doctor, doctor done", ""},
 		{"clerk send doctor, doctor done, doctor reply+", unclaimed},
 		{"clerk send other, other reply+, other done !conflict", "clerk (other)"},
+		{"clerk send doctor, doctor away other, other reply+, other done !conflict", "clerk (other)"},
 		{"clerk send other, other reply+, other take, other done", ""},
 		{"clerk send other, other reply+, clerk blocked", "other"},
 		{"clerk send doctor, clerk done !conflict, other junk !conflict", asked},

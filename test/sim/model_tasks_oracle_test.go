@@ -113,7 +113,11 @@ func (p *dossier) unclaimedFor(who string, t task) bool {
 // offered reports whether a member can act on an unclaimed task without taking it.
 func (p *dossier) offered(who string, t task) bool {
 	colleague := func(name string) bool { return name != who && p.present(name) }
-	return p.unclaimedFor(who, t) && !(t.answer && t.from == who && slices.ContainsFunc(p.members(t.home), colleague))
+	author := t.from
+	if p.department[p.deputy[author]] == t.home {
+		author = p.deputy[author]
+	}
+	return p.unclaimedFor(who, t) && !(t.answer && author == who && slices.ContainsFunc(p.members(t.home), colleague))
 }
 
 // staffed reports whether anybody works in a home.

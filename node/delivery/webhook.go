@@ -41,7 +41,7 @@ const (
 	SecretPrefix  = "whsec_"
 	secretLen     = 24 // in bytes
 	maxRetryAfter = 24 * time.Hour
-	maxResponse   = 64 << 10 // bytes read from a response; the body is ignored
+	maxResponse   = 64 << 10 // bytes read from a response
 )
 
 func prepareWebhook(address string) (secret string, err error) {
@@ -91,44 +91,68 @@ func post(ctx context.Context, a Attempt) (response string, err error) {
 			address = j.Callback
 		}
 	}
-	u, err := webhookAddress(address)
+	body, err := json.Marshal(m)
 	if err != nil {
 		return "", err
+	}
+	status, _, err := postJSON(ctx, a, address, body)
+	if err != nil {
+		return "", err
+	}
+	return statusText(status), nil
+}
+
+// postJSON sends body to address, with the ID, signature and authorization header of a. It returns the status and
+// the first maxResponse bytes of the response, also with an error. The status is 0 if there was no response.
+// The error is nil only for a 2xx status, and its type tells the queue how to retry.
+func postJSON(ctx context.Context, a Attempt, address string, body []byte) (status int, response []byte, err error) {
+	u, err := webhookAddress(address)
+	if err != nil {
+		return 0, nil, err
 	}
 	ctx, cancel := context.WithTimeout(ctx, PostTime)
 	defer cancel()
 	var connected atomic.Bool
 	ctx = httptrace.WithClientTrace(ctx, &httptrace.ClientTrace{GotConn: func(httptrace.GotConnInfo) { connected.Store(true) }})
-	request, err := signedRequest(ctx, u, a.Delivery, m, time.Now())
+	request, err := signedRequest(ctx, u, a.Delivery, body, time.Now())
 	if err != nil {
-		return "", err
+		return 0, nil, err
 	}
 	if err := authorize(request, a); err != nil {
-		return "", unavailable{err}
+		return 0, nil, unavailable{err}
 	}
 	answer, err := httpClient(u.Scheme == "http").Do(request)
 	if err != nil && !connected.Load() {
-		return "", unavailable{excluded{transportError(ctx, err)}}
+		return 0, nil, unavailable{excluded{transportError(ctx, err)}}
 	} else if err != nil {
-		return "", unavailable{transportError(ctx, err)}
+		return 0, nil, unavailable{transportError(ctx, err)}
 	}
 	defer answer.Body.Close()
-	_, _ = io.CopyN(io.Discard, answer.Body, maxResponse) // only the status matters
-	response = strings.TrimSpace(fmt.Sprintf("%d %s", answer.StatusCode, http.StatusText(answer.StatusCode)))
-	refusal := postponed{fmt.Errorf("the receiver returned %s", response), retryAfter(answer.Header.Get("Retry-After"), time.Now())}
+	response, _ = io.ReadAll(io.LimitReader(answer.Body, maxResponse)) // the status counts even if the body is cut short
+	return answer.StatusCode, response, statusError(answer)
+}
+
+func statusText(status int) string {
+	return strings.TrimSpace(fmt.Sprintf("%d %s", status, http.StatusText(status)))
+}
+
+// statusError classifies the status of a response. It returns nil for 2xx.
+func statusError(answer *http.Response) error {
+	status := statusText(answer.StatusCode)
+	refusal := postponed{fmt.Errorf("the receiver returned %s", status), retryAfter(answer.Header.Get("Retry-After"), time.Now())}
 	switch code := answer.StatusCode; {
 	case code/100 == 2:
-		return response, nil
+		return nil
 	case code/100 == 3:
-		return "", fmt.Errorf("the receiver returned %s: redirects are not followed; configure the final URL", response)
+		return fmt.Errorf("the receiver returned %s: redirects are not followed; configure the final URL", status)
 	case code == http.StatusForbidden:
-		return "", excluded{refusal}
+		return excluded{refusal}
 	case code == http.StatusGone:
-		return "", Permanent(refusal)
+		return Permanent(refusal)
 	case code == http.StatusTooManyRequests || code >= http.StatusBadGateway && code <= http.StatusGatewayTimeout:
-		return "", unavailable{refusal}
+		return unavailable{refusal}
 	}
-	return "", refusal
+	return refusal
 }
 
 // authorize adds the webhook's authorization header to request, if it has one.
@@ -176,11 +200,7 @@ func onThisMachine(address string) error {
 	return nil
 }
 
-func signedRequest(ctx context.Context, u *url.URL, d ledger.Delivery, m fax.WebhookMessage, now time.Time) (*http.Request, error) {
-	body, err := json.Marshal(m)
-	if err != nil {
-		return nil, err
-	}
+func signedRequest(ctx context.Context, u *url.URL, d ledger.Delivery, body []byte, now time.Time) (*http.Request, error) {
 	request, err := http.NewRequestWithContext(ctx, http.MethodPost, u.String(), bytes.NewReader(body))
 	if err != nil {
 		return nil, err

@@ -4,12 +4,12 @@ import (
 	"crypto/hmac"
 	"crypto/sha256"
 	"encoding/base64"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
 	"net/http"
 	"net/http/httptest"
-	"net/url"
 	"strings"
 	"testing"
 	"time"
@@ -96,11 +96,11 @@ func TestTimestamp(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	r, err := signedRequest(t.Context(), u, ledger.Delivery{Secret: "whsec_AAAA"}, fax.WebhookMessage{}, time.Unix(1_700_000_000, 0))
+	r, err := signedRequest(t.Context(), u, ledger.Delivery{Secret: "whsec_AAAA"}, nil, time.Unix(1_700_000_000, 0))
 	if err != nil || r.Header.Get("webhook-timestamp") != "1700000000" {
 		t.Errorf("%v, %v", r, err)
 	}
-	if _, err := signedRequest(t.Context(), u, ledger.Delivery{Secret: "whsec_?"}, fax.WebhookMessage{}, time.Now()); err == nil {
+	if _, err := signedRequest(t.Context(), u, ledger.Delivery{Secret: "whsec_?"}, nil, time.Now()); err == nil {
 		t.Error("a damaged secret signs")
 	}
 }
@@ -138,11 +138,10 @@ func TestWebhookMarksDamagedFax(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		r, err := signedRequest(t.Context(), &url.URL{Scheme: "http", Host: "127.0.0.1"}, d, m, time.Now())
+		body, err := json.Marshal(m)
 		if err != nil {
 			t.Fatal(err)
 		}
-		body, _ := io.ReadAll(r.Body)
 		if strings.Contains(string(body), `"damaged":true`) != c.damaged || !strings.Contains(string(body), c.event.Text) {
 			t.Errorf("%s", body)
 		}

@@ -14,7 +14,9 @@ const (
 )
 
 // DeliveryKinds returns all kinds of delivery targets.
-func DeliveryKinds() []string { return []string{KindPrinter, KindFolder, KindMail, KindWebhook} }
+func DeliveryKinds() []string {
+	return []string{KindPrinter, KindFolder, KindMail, KindWebhook, KindFiling}
+}
 
 // Limits on delivery targets.
 const (
@@ -24,8 +26,8 @@ const (
 
 // Target is the place outside the cluster to which a fax or an event is delivered.
 type Target struct {
-	Kind string `msgpack:"k" json:"kind"` // "printer", "folder", "mail" or "webhook"
-	// Address is a print queue, a mail address, or the name of a folder or webhook.
+	Kind string `msgpack:"k" json:"kind"` // "printer", "folder", "mail", "webhook" or "filing"
+	// Address is a print queue, a mail address, or the name of a folder, webhook or destination.
 	Address string `msgpack:"a" json:"address"`
 	// Node is the only node that may make the delivery, or "" for any node that is able to.
 	Node string `msgpack:"d,omitempty" json:"node,omitempty"`

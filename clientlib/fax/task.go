@@ -18,6 +18,9 @@ type Task struct {
 	For    string   // the member whose question or outgoing fax an unclaimed task concerns, if any
 	Until  Millis   // the end of the time for which the task is put aside, or 0
 	Mine   bool     // the caller's actions apply to this task
+
+	// Destination is the records system that has yet to confirm the fax, if any. The task then has no Holder.
+	Destination string `json:"destination,omitempty"`
 }
 
 // Work is the shared state of a fax, as one account sees it.
@@ -26,8 +29,8 @@ type Work struct {
 	Timeline []TimelineEntry // oldest first
 	// Version identifies what other people have done; see TaskRequest.Version.
 	Version string
-	// Actions lists those of ActionTake, ActionDone, ActionRelease, ActionReply, ActionPutAside and
-	// ActionResume that the caller can apply.
+	// Actions lists those of ActionTake, ActionDone, ActionRelease, ActionReply, ActionPutAside,
+	// ActionResume and ActionCancelFiling that the caller can apply.
 	Actions []Action
 	// ReplyTo is the account that ActionReply addresses, if that action is possible.
 	ReplyTo string
@@ -116,4 +119,8 @@ type TimelineEntry struct {
 	Number  string   // the receiver of ActionFaxOn, as long as Job exists
 	Undone  bool     // by ActionUndo
 	New     bool     // somebody else has added the entry since the version that the caller gave
+
+	// Filings holds the present state of the filing that the action concerns, or of those of its Parts. The
+	// latter lack their fields and reasons.
+	Filings []Filing `json:"filings,omitempty"`
 }

@@ -194,6 +194,10 @@ var commandTable = [...]*commandType{
 	490: row[ClaimReply](quorumOnly, otherChange, MaxImport),
 	491: row[Remind](quorumOnly, otherChange, MaxCommand),
 	492: row[DismissReminder](anywhere, otherChange, MaxCommand),
+
+	500: row[PutFilingDestination](quorumOnly, changingDestination, MaxCommand),
+	501: row[DropFilingDestination](quorumOnly, changingDestination, MaxCommand),
+	502: row[FileFax](quorumOnly, filingFax, MaxImport),
 }
 
 // commandType is a row of commandTable.

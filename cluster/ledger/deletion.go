@@ -107,6 +107,9 @@ func (c DeleteFax) remove(d *delta) (loc location, notice deletionNotice, err er
 		if d.has(inHolds, f.ID) {
 			return loc, notice, errOnHold(f.ID)
 		}
+		if pending := f.pendingFilings(); len(pending) > 0 {
+			return loc, notice, errBeingFiled(pending[0].Destination)
+		}
 		loc, notice.to = f.location(), d.concerned(c.ID, nil)
 		for _, o := range loc.in {
 			d.delete(inDrawers, drawerKey(o, f.At, f.ID))

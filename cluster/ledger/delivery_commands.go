@@ -66,6 +66,10 @@ func (c Enqueue) apply(d *delta) (*fax.Job, error) {
 func (c SettleDelivery) apply(d *delta) (*fax.Job, error) {
 	s := d.indexedDelivery(c.ID)
 	switch succeeded := c.Next == 0 && !c.Failed; {
+	case s != nil && succeeded && d.isCancelledFiling(s.Delivery): // the cancellation came too late
+		d.takeDelivery(s)
+		s.Cancelled = false
+		d.endDelivery(s.Delivery, c.Outcome)
 	case s == nil || s.Repeats != c.Repeats || s.Ended != 0:
 	case s.destination() != "":
 		d.noteEvent(s, c.Outcome)
@@ -103,6 +107,9 @@ func (c RepeatDelivery) apply(d *delta) (*fax.Job, error) {
 	s, err := d.delivery(c.ID)
 	if err != nil {
 		return nil, err
+	}
+	if c.To.Kind == fax.KindFiling && d.usesRevision8() || s.Target.Kind == fax.KindFiling && (s.Ended != 0 || !c.To.IsZero()) {
+		return nil, fax.Errorf(fax.Conflict, "a filing cannot be repeated or redirected here; open the fax and file it again")
 	}
 	e, destination := s.Delivery, s.destination()
 	what, from := "repeat-delivery", d.targetOf(s)
@@ -190,6 +197,7 @@ func (c CancelDelivery) apply(d *delta) (*fax.Job, error) {
 	}
 	d.record(fax.Activity{At: c.At, Who: who(c.By, c.Node), Node: c.Node, What: "cancel-delivery", Object: s.Event.Fax,
 		Detail: clip(fmt.Sprintf("%s, to %s", s.ID, d.targetOf(s)), maxDetail)})
+	d.endFiling(s.Delivery, stamp{c.By, c.Node, c.At})
 	return nil, nil
 }
 

@@ -186,6 +186,9 @@ func (d *delta) endDelivery(e fax.Delivery, o Outcome) {
 	if o.Failed {
 		what = t.Kind + "-failed"
 	}
+	if t.Kind == fax.KindFiling {
+		o.Text = e.ID // a receiver's words may name a patient, and must not outlive the fax
+	}
 	var values *fax.ActivityValues
 	if e.Event.Kind == fax.EventReceived || e.Event.Kind == fax.EventAssigned {
 		values = &fax.ActivityValues{Target: t.Address}
@@ -199,6 +202,7 @@ func (d *delta) endDelivery(e fax.Delivery, o Outcome) {
 		Detail: fmt.Sprintf("%s, to %s: %s", e.Event.Kind, t.Place(), o.Text),
 		Values: values,
 	})
+	d.endFiling(e, stamp{"", o.Node, o.At})
 }
 
 // retainDelivery adds e to the history of failed or of other ended deliveries, dropping the
@@ -206,7 +210,7 @@ func (d *delta) endDelivery(e fax.Delivery, o Outcome) {
 // instead.
 func (d *delta) retainDelivery(e fax.Delivery) {
 	lane, kept := doneLane, uint64(doneKept)
-	if e.State() == fax.DeliveryFailed {
+	if e.State() == fax.DeliveryFailed && e.Target.Kind != fax.KindFiling { // a failed filing is the task of a team
 		lane, kept = failedLane, failedKept
 	}
 	n := d.number(inMeta, keyDeliveries+lane) + 1

@@ -72,6 +72,8 @@ const (
 	inDeliveryIndex bucket = "deliveryindex" // see byDeliveryID
 	inAlarms        bucket = "alarms"        // alarmKey -> fax.Alarm
 
+	inFilingDestinations bucket = "filing" // folded name -> filingDestinationRecord
+
 	inGroups      bucket = "groups"      // folded name -> groupRecord
 	inDepartments bucket = "departments" // folded name -> departmentRecord
 	inMembers     bucket = "members"     // memberKey -> nothing: the departments of each account
@@ -120,7 +122,7 @@ var buckets = [...]bucket{inMeta, inAccounts, inNodes, inSites, inTokens, inRule
 	inGroups, inDepartments, inMembers, inPastMembers, inAPITokens, inTokenNames, inHolders, inBooks, inExternal, inSignatures, inLeaves,
 	inSeen, inViewers, inCounts, inComments, inDeleted, inPrints, inBlocked, inSettings, inNodeSettings, inPolicy, inPlan,
 	inProofs, inStations, inStationAges, inOffices, inTrunks, inTrunkLessons, inLineProofs,
-	inDestinations, inDeliveries, inDelivered, inDeliveryIndex, inAlarms,
+	inDestinations, inDeliveries, inDelivered, inDeliveryIndex, inFilingDestinations, inAlarms,
 	inMailAccounts, inMailSenders, inRetention, inHolds, inDrafts, inPrinters, inAnswers, inCovers, inConflicts, inSegments, inConfirmed}
 
 // Keys of the meta bucket.

@@ -41,6 +41,7 @@ type inboxEntry struct {
 	labels   []string
 	urgent   bool
 	aside    bool     // until turn.At
+	filing   bool     // the task is with a destination
 	holders  []string // account names
 	answerer string   // owner.prefix of the member for whom the entry is waiting; see attendance.answerer
 	original string   // ref of the fax that this failed reply has reopened
@@ -58,8 +59,8 @@ func compareEntries(a, b *inboxEntry) int {
 func (e inboxEntry) in(o owner, section inboxSection, t turnMark) *inboxEntry {
 	e.list = inboxList{o.prefix(), e.ref[:1], section}
 	e.turn, e.aside, e.place = t.Turn, t.Aside, fax.Place{At: t.Turn.At, ID: e.ref[1:]}
-	e.urgent = fax.IsUrgent(e.labels)
-	if t.Owner.isPerson() {
+	e.urgent, e.filing = fax.IsUrgent(e.labels), t.Filing != ""
+	if t.Owner.isPerson() && !e.filing {
 		e.holders = []string{t.Owner.Name}
 	}
 	return &e
@@ -94,9 +95,10 @@ func (a attendance) receivedEntries(f *receivedRecord, common inboxEntry) (entri
 		}
 		entries = append(entries, e)
 		deputy := a.standIn(f, t.Owner)
-		listed := func(m turnMark) bool { return m.Owner.is(deputy) && m.Aside == t.Aside }
+		listed := func(m turnMark) bool { return m.Owner.is(deputy) && m.Aside == t.Aside && m.Filing == t.Filing }
 		if deputy.isPerson() && !f.isDeputy(deputy.Name) && !slices.ContainsFunc(due, listed) {
-			entries, due = append(entries, common.in(deputy, dueSection, t)), append(due, turnMark{Owner: deputy, Aside: t.Aside})
+			entries = append(entries, common.in(deputy, dueSection, t))
+			due = append(due, turnMark{Owner: deputy, Aside: t.Aside, Filing: t.Filing})
 		}
 	}
 	if len(f.Assigned) == 0 {

@@ -70,7 +70,7 @@ func (b *openInbox) prefers(e, rival *inboxEntry) bool {
 func (b *openInbox) shows(x *inboxIndex, e *inboxEntry) bool {
 	q := &b.query
 	early := e.turn.Reason == fax.TurnLate && e.turn.At >= b.Now && !e.aside
-	waits := e.list.section == waitingSection || e.aside && e.turn.At > b.Now || e.answerer == b.viewer
+	waits := e.list.section == waitingSection || e.filing || e.aside && e.turn.At > b.Now || e.answerer == b.viewer
 	own := e.list.section == waitingSection && len(e.holders) == 1 && e.holders[0] == b.Account
 	if b.drafted[e.ref] || early || own || waits != q.Waiting || q.Holder != "" && !fax.Names(e.holders, q.Holder) {
 		return false

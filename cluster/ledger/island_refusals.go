@@ -26,6 +26,8 @@ const (
 	takingFax           quorumClause = "taking a fax needs a quorum"
 	savingRotation      quorumClause = "saving a rotation needs a quorum"
 	splittingFax        quorumClause = "splitting a fax needs a quorum"
+	filingFax           quorumClause = "filing a fax needs a quorum"
+	changingDestination quorumClause = "changing a destination needs a quorum"
 	restoringJunk       quorumClause = "restoring a junk fax needs a quorum"
 	placingHold         quorumClause = "placing or lifting a retention hold needs a quorum"
 	changingRetention   quorumClause = "changing retention needs a quorum"

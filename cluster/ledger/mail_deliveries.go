@@ -28,7 +28,7 @@ const keyMailMerged = "mailmerged"
 
 func (c BounceMail) apply(d *delta) (*fax.Job, error) {
 	s := d.indexedDelivery(c.ID)
-	if s == nil || s.Target.Kind != fax.KindMail {
+	if s == nil || !d.isMail(s.Target) {
 		return nil, errNotFound("delivery", c.ID)
 	}
 	if s.Repeats == c.Repeats && !s.Failed {
@@ -37,6 +37,11 @@ func (c BounceMail) apply(d *delta) (*fax.Job, error) {
 			Text: "the mail bounced with the status " + cmp.Or(clip(c.Status, len("5.123.123")), "unknown")})
 	}
 	return nil, nil
+}
+
+func (d *delta) isMail(t fax.Target) bool {
+	r, _ := d.filingDestination(t.Address)
+	return t.Kind == fax.KindMail || t.Kind == fax.KindFiling && orZero(r).Kind == fax.KindMail
 }
 
 func (MergeMail) apply(d *delta) (*fax.Job, error) {

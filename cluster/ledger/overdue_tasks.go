@@ -90,7 +90,7 @@ func (x overdueTally) add(a attendance, ref string) {
 	}
 	older, pressing := map[string]bool{}, map[string]fax.Millis{}
 	for _, t := range filter(tasks, func(t fax.Task) bool { return t.Until == 0 }) {
-		routine := !urgent && (t.Turn.Reason == fax.TurnReceived || t.Turn.Reason == fax.TurnHanded)
+		routine := !urgent && (t.Destination != "" || t.Turn.Reason == fax.TurnReceived || t.Turn.Reason == fax.TurnHanded)
 		supervisors, others := a.remindedOf(t, viewRight)
 		for i, name := range slices.Concat(supervisors, others) {
 			older[name] = older[name] || t.Turn.At < x.now-retentionDay
@@ -116,6 +116,9 @@ func (x overdueTally) add(a attendance, ref string) {
 // of a home whose supervisors are all away. Administrators with viewRight supervise unassigned work.
 func (a attendance) remindedOf(t fax.Task, viewRight fax.Rights) (supervisors, others []string) {
 	others = filter([]string{t.Holder, t.Deputy}, func(name string) bool { return name != "" })
+	if t.Destination != "" && len(t.Homes) == 0 {
+		others = append(others, t.For)
+	}
 	homes, _ := a.d.lookupDepartments(t.Homes) // a task names only existing ones
 	for _, r := range homes {
 		present := filter(r.People, func(m departmentMember) bool { return !a.absent(m.Account) })

@@ -107,6 +107,9 @@ func (c SplitFax) apply(d *delta) (*fax.Job, error) {
 		part.Deputies = whole.Deputies
 		part.Workers = namesOf(slices.DeleteFunc(slices.Clone(accounts), func(o owner) bool { return !whole.isWorker(o) }))
 	}
+	if d.usesRevision8() {
+		part.Batch, part.BatchPages, part.Labels = cmp.Or(whole.Batch, whole.ID), whole.inBatch(c.Pages), whole.labelsWithoutFields()
+	}
 	d.refDocuments([]fax.Document{part.Fax}, 1)
 	for i, page := range c.Pages {
 		if page >= 1 && whole.rotationChosen(page) {

@@ -34,6 +34,11 @@ type receivedRecord struct {
 	Turns     []turnMark `msgpack:"trn,omitempty"` // oldest first
 	Handovers []handover `msgpack:"hnd,omitempty"` // oldest first
 
+	Filings    []filingRecord `msgpack:"fln,omitempty"` // oldest first
+	Filed      []filedPages   `msgpack:"fld,omitempty"`
+	Batch      string         `msgpack:"bat,omitempty"` // for a part, the fax in which its pages arrived
+	BatchPages []int          `msgpack:"bpg,omitempty"` // their numbers there
+
 	CodesOnly bool   `msgpack:"cdo,omitempty"` // Reading was made without OCR
 	Chosen    []byte `msgpack:"cho,omitempty"` // for each page, 1 if a user has set its rotation
 }

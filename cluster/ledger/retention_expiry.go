@@ -13,7 +13,7 @@ func (d *delta) expired(p periods, id string, received bool, now fax.Millis) (f 
 	f = fax.ExpiredFax{ID: id, Received: received}
 	var rule fax.RetentionRule
 	if received {
-		if r := load[receivedRecord](d, inReceived, id); r != nil {
+		if r := load[receivedRecord](d, inReceived, id); r != nil && len(r.pendingFilings()) == 0 {
 			f.At, f.Bytes, f.Held = max(r.At, r.Since), r.Fax.Size, d.has(inHolds, id)
 			f.Owners, rule = ownerLabels(r.Departments, r.people()), p.of(r.DepBorn, d.keptFor(r))
 		}

@@ -52,6 +52,8 @@ func (x receivedAction) act() error {
 		return nil
 	case fax.ActionRetract:
 		return x.retract()
+	case fax.ActionCancelFiling:
+		return x.cancelFilings()
 	}
 	return errNotPossible()
 }
@@ -147,12 +149,12 @@ func (x receivedAction) reopenForNote() error {
 	switch {
 	case missed(fax.ActionJunk, fax.ActionTrash):
 		return cmp.Or(x.check(x.d, x.By), errNotPossible()) // a merge keeps the note, and reports a conflict
-	case !missed(fax.ActionDone, fax.ActionSplit):
+	case !missed(fax.ActionDone, fax.ActionSplit, fax.ActionFiled):
 		return nil
 	}
 	x.returnAlong(x.v.questions(), fax.TurnAnswered)
 	if len(x.v.turns) == 0 {
-		for _, o := range filter(x.origins(), x.v.keeps) {
+		for _, o := range filter(x.v.origins(), x.v.keeps) {
 			x.v.bring(turnMark{Owner: o, Turn: fax.Turn{At: x.At, Reason: fax.TurnReceived}}, x.stamp())
 		}
 	}
@@ -163,11 +165,16 @@ func (x receivedAction) reopenForNote() error {
 	return nil
 }
 
+// doneInOverview closes a fax in the list of everybody's faxes.
+var doneInOverview = MoveFaxes{Action: fax.ActionDone, Cluster: true, Absent: true, NotOwn: true}
+
 func (x receivedAction) done() error {
 	v := x.v
-	overview := &MoveFaxes{Action: fax.ActionDone, Cluster: true, Absent: true, NotOwn: true}
 	if !x.unseen && (containsOwner(v.mine, owner{}) || v.oversees()) {
-		return x.moveTrays(overview)
+		if v.awaitFiling() {
+			return nil
+		}
+		return x.moveTrays(&doneInOverview)
 	}
 	// An island records whether Done has returned an answer there, which may be an earlier note.
 	x.answers = x.Text != "" || (x.d.merging() || v.doneReturns(x.timeline) == fax.TurnAnswered) && x.d.saw("answer", x.Fax)
@@ -188,22 +195,31 @@ func (x receivedAction) done() error {
 	if len(questions) > 0 && x.Text != "" {
 		reason = fax.TurnAnswered
 	}
+	if reason != "" || !v.awaitFiling() {
+		x.endTasks(reason)
+	}
+	if len(questions) == 0 {
+		x.closeFailedReplies()
+	}
+	return nil
+}
+
+// endTasks ends the worker's tasks. With a reason, they return to their askers.
+func (x receivedAction) endTasks(reason fax.TurnReason) {
+	v := x.v
+	questions := v.questionsTo(v.mine...)
 	v.release(v.mine...)
 	if reason != "" {
 		x.returnAlong(questions, reason)
 	}
 	x.finishMove(nil)
 	x.record("")
-	if len(questions) == 0 {
-		x.closeFailedReplies()
-	}
 	if len(v.turns) == 0 {
 		x.d.recallReplies(x.Fax, x.stamp())
 	}
 	if v.SeesAll && v.Department == "" && reason == "" {
-		overview.move(x.d, x.Fax)
+		doneInOverview.move(x.d, x.Fax)
 	}
-	return nil
 }
 
 func (x receivedAction) giveBack() error {

@@ -123,13 +123,13 @@ func (x *taskAction) addComment() error {
 	return nil
 }
 
-// wake returns to the inbox the tasks of a fax that are put aside. The caller must store t.
+// wake returns to the inbox the tasks of a fax that are put aside, or wait for a destination. The caller must store t.
 func (d *delta) wake(t *timeline, now fax.Millis) {
 	if t.Job != nil {
 		t.Job = &jobClaim{Holder: t.Job.Holder}
 	}
 	f, _ := d.recordOf(t.ref)
-	if f == nil || !slices.ContainsFunc(f.Turns, func(m turnMark) bool { return m.Aside }) {
+	if f == nil || !slices.ContainsFunc(f.Turns, func(m turnMark) bool { return m.Aside || m.Filing != "" }) {
 		return
 	}
 	for i := range f.Turns {
@@ -194,6 +194,9 @@ func errNotPossible() error {
 func errNoTask(tasks []fax.Task) error {
 	var holders []string
 	for _, t := range tasks {
+		if t.Destination != "" {
+			return errBeingFiled(t.Destination)
+		}
 		if t.Holder != "" || len(t.Homes) > 0 {
 			holders = append(holders, cmp.Or(t.Holder, list(t.Homes)))
 		}

@@ -138,6 +138,9 @@ func (g *taskGraph) turn(o owner) *turnMark {
 	return nil
 }
 
+// isDue reports whether the cabinet o has a task that is not with a destination.
+func (g *taskGraph) isDue(o owner) bool { return g.turn(o) != nil && g.turn(o).Filing == "" }
+
 // release ends the tasks of the cabinets.
 func (g *taskGraph) release(cabinets ...owner) {
 	g.turns = filter(g.turns, func(t turnMark) bool { return !containsOwner(cabinets, t.Owner) })
@@ -241,7 +244,7 @@ func (g *taskGraph) store() {
 	}
 	slices.SortStableFunc(marks, func(a, b turnMark) int { return a.Step - b.Step })
 	if t := g.turn(owner{}); t != nil {
-		marks = append(marks, turnMark{Turn: t.Turn, Aside: t.Aside, Step: stepUnclaimed})
+		marks = append(marks, turnMark{Turn: t.Turn, Aside: t.Aside, Filing: t.Filing, Step: stepUnclaimed})
 	}
 	f.Turns, f.Handovers = marks, nil
 	for _, l := range g.questionsTo(f.recipients()...) {
@@ -265,7 +268,7 @@ func (g *taskGraph) markFor(o owner) turnMark {
 		m.Step = stepUnclaimed
 	}
 	if t := g.turn(o); t != nil {
-		m = turnMark{Owner: o, Turn: t.Turn, Step: stepHeld, For: t.For, Aside: t.Aside}
+		m = turnMark{Owner: o, Turn: t.Turn, Step: stepHeld, For: t.For, Aside: t.Aside, Filing: t.Filing}
 		if o.isDepartment() {
 			m.Step = stepUnclaimed
 		}

@@ -56,8 +56,7 @@ func (x receivedAction) take() error {
 }
 
 // origins returns the cabinets that wait if the worker asks somebody.
-func (x receivedAction) origins() (from []owner) {
-	v := x.v
+func (v taskView) origins() (from []owner) {
 	for _, o := range v.mine {
 		links := v.linksTo(o)
 		if len(links) == 0 || len(v.questionsTo(o)) > 0 {
@@ -94,7 +93,7 @@ func (x receivedAction) linksBack(to string) []taskLink {
 	if slices.ContainsFunc(questions, isAsker) {
 		return questions
 	}
-	return filter(x.v.linksAbove(x.origins()...), isAsker)
+	return filter(x.v.linksAbove(x.v.origins()...), isAsker)
 }
 
 // answeredBy reports whether one of the worker's tasks has come from the account.
@@ -107,7 +106,7 @@ func (x receivedAction) send(c *AssignFax, moved []owner) error {
 	if c == nil {
 		return errNotPossible()
 	}
-	v, homes, from, pass := x.v, x.v.homes(), x.origins(), *c
+	v, homes, from, pass := x.v, x.v.homes(), x.v.origins(), *c
 	pass.ID, pass.Accounts = x.Fax, nil
 	var back []taskLink
 	for _, name := range c.Accounts {

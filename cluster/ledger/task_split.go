@@ -41,7 +41,7 @@ func (x receivedAction) split() error {
 	}
 	tasks := filter(x.v.turns, func(t turnMark) bool { return containsOwner(x.v.mine, t.Owner) })
 	if len(tasks) == 0 {
-		for _, o := range filter(x.origins(), x.v.has) {
+		for _, o := range filter(x.v.origins(), x.v.has) {
 			tasks = append(tasks, turnMark{Owner: o, Turn: fax.Turn{At: x.At, Reason: fax.TurnReceived}})
 		}
 	}
@@ -59,7 +59,7 @@ func (x receivedAction) split() error {
 		x.v.store()
 	}
 	if x.v.SeesAll {
-		MoveFaxes{Action: fax.ActionDone, Cluster: true, Absent: true, NotOwn: true}.move(x.d, x.Fax)
+		doneInOverview.move(x.d, x.Fax)
 	}
 	return nil
 }

@@ -33,16 +33,16 @@ func (d *delta) viewOf(f *receivedRecord, w Worker) taskView {
 	if w.Department != "" {
 		v.teams = filter(f.recipients(), func(o owner) bool { return v.has(o) && fax.Fold(o.label()) == fax.Fold("@"+w.Department) })
 	}
-	v.mine = filter(v.people, func(o owner) bool { return v.turn(o) != nil })
+	v.mine = filter(v.people, v.isDue)
 	if len(v.mine) == 0 {
-		v.mine = filter(v.teams, func(o owner) bool { return v.turn(o) != nil && !v.answerer(*v.turn(o)).is(v.self) })
+		v.mine = filter(v.teams, func(o owner) bool { return v.isDue(o) && !v.answerer(*v.turn(o)).is(v.self) })
 	}
 	if len(v.mine) == 0 && w.Department == "" { // the deputy of a member, or a former one
-		v.mine = filter(cabinetsOf(v.turns), func(o owner) bool {
+		v.mine = filter(filter(cabinetsOf(v.turns), v.isDue), func(o owner) bool {
 			return o.isDepartment() && slices.ContainsFunc(v.people, func(p owner) bool { return v.canAct(f, p) && f.cameBack(p, o) })
 		})
 	}
-	if w.SeesAll && v.turn(owner{}) != nil {
+	if w.SeesAll && v.isDue(owner{}) {
 		v.mine = []owner{{}}
 	}
 	return v
@@ -171,12 +171,12 @@ func (v taskView) takeable() (homes []owner, tasks []turnMark) {
 	if len(homes) == 0 && v.Assigns && len(v.people) == 0 {
 		homes = append(filter(v.f.recipients(), owner.isDepartment), owner{})
 	}
-	tasks = filter(v.turns, func(t turnMark) bool { return containsOwner(homes, t.Owner) })
+	tasks = filter(v.turns, func(t turnMark) bool { return containsOwner(homes, t.Owner) && t.Filing == "" })
 	if len(tasks) > 0 || len(v.mine) > 0 {
 		return cabinetsOf(tasks), tasks
 	}
 	homes = filter(slices.Concat(homes, v.people), v.isOpen)
-	return homes, v.tasksBelow(homes...)
+	return homes, filter(v.tasksBelow(homes...), func(t turnMark) bool { return t.Filing == "" })
 }
 
 func cabinetsOf(tasks []turnMark) (cabinets []owner) {
@@ -188,7 +188,8 @@ func cabinetsOf(tasks []turnMark) (cabinets []owner) {
 
 // oversees reports whether the worker has the fax open in the list of everybody's faxes, and nowhere else.
 func (v taskView) oversees() bool {
-	return v.SeesAll && len(v.people)+len(v.teams) == 0 && v.f.list() == owner{} && v.f.stateIn(owner{}) == trayState{}
+	open := v.f.list() == owner{} && v.f.stateIn(owner{}) == trayState{} && v.f.markOf(owner{}).Filing == ""
+	return v.SeesAll && len(v.people)+len(v.teams) == 0 && open
 }
 
 // tasks describes all tasks of the fax.
@@ -203,7 +204,10 @@ func (v taskView) tasks(now fax.Millis) (tasks []fax.Task) {
 
 func (g *taskGraph) describe(t turnMark, now fax.Millis) fax.Task {
 	task, homes := fax.Task{Turn: t.Turn, For: t.For, Until: t.asideUntil(now)}, []owner{t.Owner}
-	if t.Owner.isPerson() {
+	switch r := g.f.filing(t.Filing); {
+	case r != nil:
+		task.Destination, task.For = r.Destination, r.Filer.Name
+	case t.Owner.isPerson():
 		task.Holder, task.Deputy, task.For = t.Owner.Name, g.standIn(g.f, t.Owner).Name, ""
 	}
 	for _, l := range slices.Backward(g.linksAbove(t.Owner)) {
@@ -233,6 +237,7 @@ func (v taskView) work(t *timeline, now fax.Millis) fax.Work {
 	offer(&w, fax.ActionDone, len(v.mine) > 0 || v.oversees())
 	offer(&w, fax.ActionRelease, len(v.returnsOf(v.linksTo(v.mine...))) > 0 || v.SeesAll && containsOwner(v.mine, v.self))
 	offer(&w, fax.ActionReply, w.ReplyTo != "")
+	offer(&w, fax.ActionCancelFiling, len(v.cancellable()) > 0)
 	offerAside(&w)
 	return w
 }
@@ -282,7 +287,7 @@ func (l *Ledger) AddTasks(items []fax.Item, worker Worker, now fax.Millis) error
 			}
 			item.Details.Version = t.version(worker.Account)
 			for _, e := range t.Entries {
-				if e.Action == fax.ActionDone && len(e.To) == 0 && !e.Undone {
+				if (e.Action == fax.ActionDone || e.Action == fax.ActionFiled) && len(e.To) == 0 && !e.Undone {
 					item.Details.DoneBy = e.By
 				}
 			}

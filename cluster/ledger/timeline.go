@@ -40,6 +40,8 @@ type timelineEntry struct {
 	Parts  []string   `msgpack:"p,omitempty"`
 	Job    string     `msgpack:"j,omitempty"`
 	Draft  string     `msgpack:"d,omitempty"` // the ID of a claimed reply
+	Filing string     `msgpack:"f,omitempty"` // the ID of a filing of this fax
+	Digest string     `msgpack:"g,omitempty"` // see FileFax
 	Asked  bool       `msgpack:"q,omitempty"` // the author had been asked
 	Undone bool       `msgpack:"z,omitempty"`
 }
@@ -177,6 +179,12 @@ func (d *delta) describeTimeline(t *timeline, viewer, since string) (entries []f
 		}
 		if j := d.sentOn(e); j != nil {
 			entry.Number = j.Number
+		}
+		for _, filing := range d.filingsOf(t.ref[1:], e) {
+			if filing.ID != e.Filing { // the viewer may not see the part
+				filing.Fields, filing.Reason = nil, ""
+			}
+			entry.Filings = append(entry.Filings, filing)
 		}
 		entries = append(entries, entry)
 	}

@@ -28,6 +28,8 @@ type turnMark struct {
 	For   string  `msgpack:"f,omitempty"` // see fax.Task
 	Took  []owner `msgpack:"k,omitempty"` // the departments whose task the person has taken
 	Aside bool    `msgpack:"a,omitempty"` // the task is put aside until Turn.At
+	// Filing is the ID of the filing for whose confirmation the task waits.
+	Filing string `msgpack:"g,omitempty"`
 }
 
 // asideUntil returns the time until which the task is put aside, or 0.
@@ -38,7 +40,9 @@ func (m turnMark) asideUntil(now fax.Millis) fax.Millis {
 	return 0
 }
 
+// resume returns the task to the inbox.
 func (m *turnMark) resume(now fax.Millis) {
+	m.Filing = ""
 	if m.Aside {
 		m.Aside, m.Turn.At = false, min(m.Turn.At, now)
 	}
@@ -53,6 +57,9 @@ func (f *receivedRecord) markOf(o owner) turnMark {
 		}
 	}
 	latest.Owner = o
+	if latest.Filing != "" && !orZero(f.filing(latest.Filing)).pending() {
+		latest.Filing = ""
+	}
 	return latest
 }
 

@@ -1,0 +1,111 @@
+package fax
+
+import (
+	"fmt"
+	"strings"
+	"time"
+)
+
+// KindFiling is the Kind of a Target whose address is the name of a FilingDestination.
+const KindFiling = "filing"
+
+// Actions that concern a Filing. Only ActionCancelFiling is for a TaskRequest. The values are stored.
+const (
+	ActionFile         Action = "file"          // the fax was sent to a destination
+	ActionFiled        Action = "filed"         // the destination has confirmed it
+	ActionFilingFailed Action = "filing-failed" // the destination has refused it, or it has expired or was cancelled
+	ActionCancelFiling Action = "cancel-filing" // give up the pending filings of the fax
+)
+
+// FilingRequest sends the papers in a received fax to destinations, all of them or none.
+type FilingRequest struct {
+	Fax string `msgpack:"f" json:"-"`
+	// Key, unless empty, is an idempotency key. Each account has its own keys for each fax.
+	Key    string  `msgpack:"k,omitempty" json:"-"`
+	Papers []Paper `msgpack:"p" json:"papers"` // the whole fax, or the parts to make of it
+	// LeftOut lists the pages that need no filing, such as a cover page. The fax stays open while a page is in
+	// no paper, was not filed before, and is not left out.
+	LeftOut []int `msgpack:"o,omitempty" json:"left_out,omitempty"`
+	// Version, unless empty, makes the request fail as outdated if somebody else has acted on the fax since.
+	Version string `msgpack:"v,omitempty" json:"version,omitempty"`
+	// Confirm allows filing pages that the destination already has. The task then stays open.
+	Confirm bool `msgpack:"c,omitempty" json:"confirm,omitempty"`
+	List    List `msgpack:"l,omitempty" json:"list,omitempty"` // selects among the caller's departments
+}
+
+// Paper is one document in a received fax.
+type Paper struct {
+	Pages []int `msgpack:"p,omitempty" json:"pages,omitempty"` // counted from 1; none for the whole fax
+	// Destination is the name of a destination. Without one, the pages become a fax in the inbox.
+	Destination string            `msgpack:"d,omitempty" json:"destination,omitempty"`
+	Fields      map[string]string `msgpack:"f,omitempty" json:"fields,omitempty"` // the values, by the name of their field
+	Title       string            `msgpack:"t,omitempty" json:"title,omitempty"`  // a new title for the fax or part
+}
+
+// FieldValue is the value of a FilingField.
+type FieldValue struct {
+	Name  string `msgpack:"n" json:"name"`  // of the field
+	Value string `msgpack:"v" json:"value"` // empty only if the field is optional
+}
+
+// Filing is the delivery of a fax to a destination.
+type Filing struct {
+	ID string `msgpack:"i" json:"id"` // of the delivery; the same for all attempts
+	// Document identifies the pages and values. It stays the same if they are filed again after a failure or a restore.
+	Document    string        `msgpack:"c" json:"document"`
+	Fax         string        `msgpack:"f" json:"fax"`                        // the ID of the fax, or of the part that was made
+	Destination string        `msgpack:"d" json:"destination"`                // its name
+	Fields      []FieldValue  `msgpack:"v,omitempty" json:"fields,omitempty"` // as the user confirmed them
+	By          string        `msgpack:"b" json:"by"`                         // an account, or "account/token"
+	At          Millis        `msgpack:"t" json:"at"`                         // when the user filed the fax
+	State       DeliveryState `msgpack:"s" json:"state"`                      // pending, delivered, failed or cancelled
+	Reason      string        `msgpack:"r,omitempty" json:"reason,omitempty"` // why the fax is not delivered
+}
+
+// FiledPaper is the sidecar of a filed PDF, and the data that a webhook gets with it.
+type FiledPaper struct {
+	ID          string            `json:"id"`                // of the delivery; the same for all attempts
+	Document    string            `json:"document"`          // also the same if the paper is filed again after a failure
+	Destination string            `json:"destination"`       // its name
+	Fields      map[string]string `json:"fields"`            // the values, by the name of their field
+	File        string            `json:"file"`              // the name of the PDF
+	Fax         string            `json:"fax"`               // the ID of the fax or part
+	Title       string            `json:"title,omitempty"`   // of the fax or part
+	Pages       int               `json:"pages"`             // the number of pages
+	Warning     string            `json:"warning,omitempty"` // set if the fax may lack content
+	Caller      string            `json:"caller"`            // the sender's number
+	Received    time.Time         `json:"received"`          // when the fax arrived
+	Filed       time.Time         `json:"filed"`             // when the user filed it
+	By          string            `json:"by"`                // the user's account
+	Test        bool              `json:"test,omitempty"`    // the paper is made up
+	PDF         []byte            `json:"pdf,omitempty"`     // in Base64; only for a webhook
+}
+
+// FieldSuggestion is text on a page that fits a field. It may be misread.
+type FieldSuggestion struct {
+	Field string `json:"field"` // the name of the field
+	Value string `json:"value"` // the recognized text, or the choice that equals it
+	Page  int    `json:"page"`  // counted from 1
+	Box   Box    `json:"box"`   // the place on the page as stored, before any rotation
+}
+
+// FieldError is the refusal of a field's value.
+type FieldError struct {
+	Paper int // the index in FilingRequest.Papers
+	Field string
+	Err   error
+}
+
+// FieldErrors is an error of the kind Invalid that lists all refused values of a request.
+type FieldErrors []FieldError
+
+func (errs FieldErrors) Error() string {
+	var texts []string
+	for _, e := range errs[:min(len(errs), MaxFilingFields)] {
+		texts = append(texts, fmt.Sprintf("paper %d, field %.60q: %v", e.Paper+1, e.Field, e.Err))
+	}
+	return strings.Join(texts, "; ")
+}
+
+// Unwrap returns an *Error with the text of errs.
+func (errs FieldErrors) Unwrap() error { return &Error{Kind: Invalid, Text: errs.Error()} }

@@ -1,0 +1,188 @@
+package fax
+
+import (
+	"cmp"
+	"maps"
+	"regexp"
+	"slices"
+	"strings"
+	"unicode"
+	"unicode/utf8"
+)
+
+// KindHL7 is the Kind of a FilingDestination that receives HL7 v2 messages over MLLP.
+const KindHL7 = "hl7"
+
+// FilingDestination is a records system into which people file received faxes.
+type FilingDestination struct {
+	Name string `msgpack:"n" json:"name"`           // unique among the destinations
+	Kind string `msgpack:"k" json:"kind,omitempty"` // "folder", "mail", "webhook" or "hl7"
+	// Address is the name of a folder, a mail address, a URL, or the host and port of an HL7 receiver.
+	Address     string        `msgpack:"a" json:"address,omitempty"`
+	Departments []string      `msgpack:"d,omitempty" json:"departments,omitempty"` // their members may file here
+	Everybody   bool          `msgpack:"e,omitempty" json:"everybody,omitempty"`   // every account but a visitor may file here
+	Fields      []FilingField `msgpack:"f,omitempty" json:"fields,omitempty"`      // what is entered for each paper
+
+	// FileName is the name of the PDF without its extension. It may contain {date}, {id} and the names of fields in
+	// braces. {id} is appended if it is missing. The default has all fields, joined by underscores.
+	FileName string `msgpack:"fn,omitempty" json:"file_name,omitempty"`
+	Sidecar  bool   `msgpack:"s,omitempty" json:"sidecar,omitempty"` // a folder also gets a JSON file
+	TLS      bool   `msgpack:"t,omitempty" json:"tls,omitempty"`     // an HL7 receiver is reached over TLS
+	// Authority holds the PEM certificates of a private CA, for a webhook or an HL7 receiver.
+	Authority string `msgpack:"ca,omitempty" json:"authority,omitempty"`
+	// Constants are values of every HL7 message, such as "MSH-5=ARCHIVE".
+	Constants []string `msgpack:"c,omitempty" json:"constants,omitempty"`
+	// HeaderName names the HTTP header that authorizes the requests to a webhook, if there is one; read-only.
+	HeaderName string `msgpack:"h,omitempty" json:"header_name,omitempty"`
+}
+
+// FilingField is a value that a destination needs with each paper, such as a patient number.
+type FilingField struct {
+	Name     string   `msgpack:"n" json:"name"`                         // shown to the user
+	Pattern  string   `msgpack:"p,omitempty" json:"pattern,omitempty"`  // a regular expression (RE2) for the whole value
+	Example  string   `msgpack:"x,omitempty" json:"example,omitempty"`  // explains the pattern to the user
+	Choices  []string `msgpack:"c,omitempty" json:"choices,omitempty"`  // the possible values, instead of a pattern
+	Optional bool     `msgpack:"o,omitempty" json:"optional,omitempty"` // the value may be empty
+	HL7      string   `msgpack:"h,omitempty" json:"hl7,omitempty"`      // the position in an HL7 message, such as PID-3 or PID-5.2
+}
+
+// FilingDestinationChange adds or replaces a destination.
+type FilingDestinationChange struct {
+	FilingDestination `msgpack:",inline"`
+	// Replace allows a destination of this name to exist.
+	Replace bool `msgpack:"re,omitempty" json:"-"`
+	// Header authorizes the requests to a webhook, as "Name: value". The empty text removes it. If it is absent,
+	// the header stays, which requires the same host.
+	Header *string `msgpack:"hd,omitempty" json:"header,omitempty"`
+	// NewSecret replaces the secret that signs the requests to a webhook.
+	NewSecret bool `msgpack:"ns,omitempty" json:"new_secret,omitempty"`
+}
+
+// Limits on the fields of a destination.
+const (
+	MaxFilingFields = 8
+	MaxFieldName    = 40  // bytes
+	MaxFieldValue   = 200 // bytes, also of a pattern and a file name
+	MaxFieldChoices = 200
+)
+
+var placeholder = regexp.MustCompile(`\{[^{}]*\}`)
+
+// ExpandFileName returns t.FileName or its default, with value(name) in place of each name in braces.
+func (t FilingDestination) ExpandFileName(value func(name string) string) string {
+	var parts []string
+	for _, f := range t.Fields {
+		parts = append(parts, "{"+f.Name+"}")
+	}
+	name := strings.TrimSuffix(cmp.Or(t.FileName, strings.Join(parts, "_"), "{date}"), ".pdf")
+	if !strings.Contains(Fold(name), "{id}") {
+		name += "_{id}"
+	}
+	return placeholder.ReplaceAllStringFunc(name, func(p string) string { return value(Fold(p[1 : len(p)-1])) })
+}
+
+// CheckFields validates the definitions of t's fields, and their use in its file name.
+func (t FilingDestination) CheckFields() (err error) {
+	if len(t.Fields) > MaxFilingFields {
+		return Errorf(Invalid, "a destination can have at most %d fields", MaxFilingFields)
+	}
+	names := []string{"id", "date"}
+	for _, f := range t.Fields {
+		if Names(names, f.Name) {
+			return Errorf(Invalid, "the field name %q is used twice, or reserved for file names", f.Name)
+		}
+		names, err = append(names, f.Name), cmp.Or(err, f.check())
+	}
+	if err != nil {
+		return err
+	}
+	literal := t.ExpandFileName(func(name string) string {
+		if !Names(names, name) {
+			err = Errorf(Invalid, "the file name contains {%s}, which is no field", name)
+		}
+		return "x"
+	})
+	if !isLine(literal, MaxFieldValue/2) || strings.ContainsAny(literal, `{}<>:"/\|?*`) || literal[0] == '.' {
+		return Errorf(Invalid, "the file name is too long, starts with a dot, or contains one of %s", `{}<>:"/\|?*`)
+	}
+	return err
+}
+
+func isLine(text string, limit int) bool {
+	return text != "" && len(text) <= limit && utf8.ValidString(text) && !strings.ContainsFunc(text, unicode.IsControl)
+}
+
+func (f FilingField) check() error {
+	_, err := regexp.Compile(f.Pattern)
+	switch {
+	case !isLine(f.Name, MaxFieldName) || strings.ContainsAny(f.Name, "={}"):
+		return Errorf(Invalid, "the field name %.60q is invalid; use 1 to %d bytes without = and braces", f.Name, MaxFieldName)
+	case err != nil || len(f.Pattern) > MaxFieldValue:
+		return Errorf(Invalid, "%s: the pattern must be a regular expression of at most %d bytes, such as [0-9]{7}", f.Name, MaxFieldValue)
+	case f.Pattern != "" && len(f.Choices) > 0:
+		return Errorf(Invalid, "%s: give either a pattern or choices", f.Name)
+	case len(f.Choices) > MaxFieldChoices || slices.ContainsFunc(f.Choices, func(c string) bool { return !isLine(c, MaxFieldValue) }):
+		return Errorf(Invalid, "%s: give at most %d choices of 1 to %d bytes", f.Name, MaxFieldChoices, MaxFieldValue)
+	case f.Example != "" && f.Matcher()(f.Example) == "":
+		return Errorf(Invalid, "%s: the example is not a valid value", f.Name)
+	}
+	return nil
+}
+
+// Matcher returns a function that returns text as a value of f, or "" if it does not fit. Choices ignore case.
+func (f FilingField) Matcher() func(text string) string {
+	pattern, err := regexp.Compile(`^(?:` + cmp.Or(f.Pattern, ".*") + `)$`)
+	choices := map[string]string{}
+	for _, c := range f.Choices {
+		choices[Fold(c)] = c
+	}
+	return func(text string) string {
+		switch {
+		case len(choices) > 0:
+			return choices[Fold(text)]
+		case err == nil && pattern.MatchString(text):
+			return text
+		}
+		return ""
+	}
+}
+
+// value returns the value for which the user has typed text.
+func (f FilingField) value(text string) (string, error) {
+	switch {
+	case text == "" && f.Optional:
+		return "", nil
+	case text == "":
+		return "", Errorf(Invalid, "enter a value")
+	case !isLine(text, MaxFieldValue):
+		return "", Errorf(Invalid, "use one line of at most %d bytes", MaxFieldValue)
+	}
+	value := f.Matcher()(text)
+	switch {
+	case value != "":
+		return value, nil
+	case len(f.Choices) > 0:
+		return "", Errorf(Invalid, "choose one of: %s", strings.Join(f.Choices, ", "))
+	}
+	return "", Errorf(Invalid, "the value must have the form %s", cmp.Or(f.Example, f.Pattern))
+}
+
+// Values validates the texts that were entered for t's fields. It returns the values in the order of the fields.
+func (t FilingDestination) Values(entered map[string]string) (values []FieldValue, errs FieldErrors) {
+	texts := map[string]string{}
+	for _, name := range slices.Sorted(maps.Keys(entered)) {
+		_, twice := texts[Fold(name)]
+		if twice || !slices.ContainsFunc(t.Fields, func(f FilingField) bool { return Fold(f.Name) == Fold(name) }) {
+			errs = append(errs, FieldError{Field: name, Err: Errorf(Invalid, "%s has no such field, or it is given twice", t.Name)})
+		}
+		texts[Fold(name)] = strings.TrimSpace(entered[name])
+	}
+	for _, f := range t.Fields {
+		value, err := f.value(texts[Fold(f.Name)])
+		if err != nil {
+			errs = append(errs, FieldError{Field: f.Name, Err: err})
+		}
+		values = append(values, FieldValue{f.Name, value})
+	}
+	return values, errs
+}

@@ -1,0 +1,168 @@
+package ledger
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/faxmesh/faxmesh/clientlib/fax"
+)
+
+// filingRecord is the stored form of a fax.Filing. It is part of the record of its fax, so that no value
+// outlives that.
+type filingRecord struct {
+	fax.Filing `msgpack:",inline"`
+	Worker     Worker  `msgpack:"w"`
+	Filer      owner   `msgpack:"a"`
+	From       []owner `msgpack:"o"`           // the cabinets to which a failure returns
+	EndsTask   bool    `msgpack:"e,omitempty"` // the filer had a task, which may have to return to an asker
+}
+
+func (r filingRecord) pending() bool { return r.State == fax.DeliveryPending }
+
+// counts reports whether the destination has the pages, or is about to get them.
+func (r filingRecord) counts() bool { return r.pending() || r.State == fax.DeliveryDone }
+
+// filedPages notes that a filing of a batch, or of one of its parts, counts for some pages of the batch.
+type filedPages struct {
+	Filing      string `msgpack:"i"`
+	Destination string `msgpack:"d"`
+	By          string `msgpack:"b"`
+	Pages       []int  `msgpack:"p"`
+}
+
+// filing returns the filing of f with the given ID, or nil.
+func (f *receivedRecord) filing(id string) *filingRecord {
+	for i := range f.Filings {
+		if f.Filings[i].ID == id {
+			return &f.Filings[i]
+		}
+	}
+	return nil
+}
+
+func (f *receivedRecord) pendingFilings() []filingRecord {
+	return filter(f.Filings, filingRecord.pending)
+}
+
+func (d *delta) isCancelledFiling(e fax.Delivery) bool {
+	if !e.Cancelled {
+		return false
+	}
+	f := orZero(load[receivedRecord](d, inReceived, e.Event.Fax))
+	return orZero(f.filing(e.ID)).State == fax.DeliveryCancelled
+}
+
+func errBeingFiled(destination string) error {
+	return fax.Errorf(fax.Conflict, "this fax is being delivered to %s; wait for that, or cancel the delivery", destination)
+}
+
+func (f *receivedRecord) pageNumbers() (pages []int) {
+	for i := range f.Fax.Pages {
+		pages = append(pages, i+1)
+	}
+	return pages
+}
+
+// batchOf returns the fax in which the pages of f arrived, or f if that is deleted.
+func (d *delta) batchOf(f *receivedRecord) *receivedRecord {
+	if f.Batch == "" {
+		return f
+	}
+	return cmp.Or(load[receivedRecord](d, inReceived, f.Batch), f)
+}
+
+// inBatch returns the numbers that pages of f have in its batch.
+func (f *receivedRecord) inBatch(pages []int) (numbers []int) {
+	for _, page := range pages {
+		if page >= 1 && page <= len(f.BatchPages) {
+			page = f.BatchPages[page-1]
+		}
+		numbers = append(numbers, page)
+	}
+	return numbers
+}
+
+// filedAmong returns the filings that count for any of the pages, which must be sorted.
+func (f *receivedRecord) filedAmong(pages []int) []filedPages {
+	return filter(f.Filed, func(x filedPages) bool {
+		return slices.ContainsFunc(x.Pages, func(page int) bool {
+			_, found := slices.BinarySearch(pages, page)
+			return found
+		})
+	})
+}
+
+// labelsWithoutFields returns the labels of f, except those that show values of its filings.
+func (f *receivedRecord) labelsWithoutFields() []string {
+	labels := f.Labels
+	for _, r := range f.Filings {
+		for _, v := range r.Fields {
+			labels = filter(labels, func(label string) bool { return !strings.HasPrefix(label, v.Name+"=") })
+		}
+	}
+	return labels
+}
+
+// updateFiled stores f after a change of its filing r. The batch learns whether r counts, and the labels show
+// the newest values that each destination has, as far as there is room.
+func (d *delta) updateFiled(f *receivedRecord, r filingRecord, s stamp) {
+	for _, x := range []*receivedRecord{f, d.batchOf(f)} {
+		x.Filed = filter(x.Filed, func(old filedPages) bool { return old.Filing != r.ID })
+		if r.counts() {
+			x.Filed = append(x.Filed, filedPages{r.ID, r.Destination, r.By, f.inBatch(f.pageNumbers())})
+		}
+		d.store(inReceived, x.ID, *x)
+	}
+	labels, shown := f.labelsWithoutFields(), map[string]bool{}
+	for _, newest := range slices.Backward(filter(f.Filings, filingRecord.counts)) {
+		for _, v := range newest.Fields {
+			label := clip(v.Name+"="+v.Value, fax.MaxLabel)
+			if v.Value != "" && !shown[newest.Destination] && !slices.Contains(labels, label) && len(labels) < fax.MaxLabels {
+				labels = append(labels, label)
+			}
+		}
+		shown[newest.Destination] = true
+	}
+	_, _ = LabelFax{Fax: f.ID, Labels: labels, By: s.by, Node: s.node, At: s.at}.apply(d) // a filing does not depend on its labels
+}
+
+var awaitsText = fax.DeclareMessage("filing-awaits-text", "the text of the fax is being read")
+
+// describeFiling returns r, with the reason for a delay.
+func (d *delta) describeFiling(r filingRecord) fax.Filing {
+	if r.pending() {
+		r.Reason = orZero(d.indexedDelivery(r.ID)).Result()
+	}
+	if r.pending() && r.Reason == "" && d.unread(r.Fax, true) != nil {
+		r.Reason = awaitsText.With().String()
+	}
+	return r.Filing
+}
+
+// filingsOf returns the filings that an entry in the timeline of the fax id concerns.
+func (d *delta) filingsOf(id string, e timelineEntry) (filings []fax.Filing) {
+	add := func(faxID, filingID string) {
+		f := orZero(load[receivedRecord](d, inReceived, faxID))
+		if r := f.filing(filingID); r != nil {
+			filings = append(filings, d.describeFiling(*r))
+		}
+	}
+	if e.Filing != "" {
+		add(id, e.Filing)
+	}
+	for _, part := range e.Parts {
+		add(part, hashedID(e.ID+part))
+	}
+	return filings
+}
+
+// Filings returns the filings of a received fax, oldest first.
+func (l *Ledger) Filings(id string) ([]fax.Filing, error) {
+	return query(l.view, func(d *delta) (filings []fax.Filing) {
+		for _, r := range orZero(load[receivedRecord](d, inReceived, id)).Filings {
+			filings = append(filings, d.describeFiling(r))
+		}
+		return filings
+	})
+}

@@ -1,0 +1,168 @@
+package ledger
+
+import (
+	"slices"
+
+	"github.com/faxmesh/faxmesh/clientlib/fax"
+)
+
+// A task that is with a destination stays in its cabinet, marked with the ID of the filing. Whatever gives the
+// cabinet new work, such as an answer or a note, removes the mark. So a confirmation ends only the work that the
+// filer saw, while a failure always makes a task.
+
+// handToDestination gives the worker's tasks to the filing r, and stores the graph. If the destination has got the
+// pages before, the tasks stay open instead.
+func (v taskView) handToDestination(r filingRecord, again bool) {
+	if again && len(v.mine) > 0 {
+		return
+	}
+	for _, o := range filter(r.From, func(o owner) bool { return v.has(o) || v.isUnassigned(o) }) {
+		t := turnMark{Owner: o, Turn: fax.Turn{At: r.At, Reason: fax.TurnReceived}}
+		switch old := v.turn(o); {
+		case old != nil && old.Filing == "" && !containsOwner(v.mine, o): // it is other work
+			continue
+		case old != nil:
+			t = *old
+			t.resume(r.At)
+		}
+		if !again {
+			t.Filing = r.ID
+		}
+		v.give(t)
+	}
+	v.release(filter(v.mine, func(o owner) bool { return !containsOwner(r.From, o) })...)
+	v.storeReopened()
+}
+
+// isUnassigned reports whether o stands for the accounts that see all faxes, and the fax is their work.
+func (g *taskGraph) isUnassigned(o owner) bool {
+	return o == owner{} && (g.turn(o) != nil || len(g.f.recipients()) == 0)
+}
+
+// storeReopened stores the graph. If it has got a task, the fax also leaves the trash of the list of everybody's
+// faxes, and an unassigned fax is open there.
+func (g *taskGraph) storeReopened() {
+	if len(g.given) > 0 {
+		before := g.f.location()
+		g.d.setTray(g.f, owner{}, trayState{Done: g.f.stateIn(owner{}).Done && g.turn(owner{}) == nil})
+		g.d.storeMoved(g.f, before)
+	}
+	g.store()
+}
+
+// awaitFiling passes the worker's tasks to a pending filing if they are the last of the fax, which must not be
+// done before its confirmation. It reports whether it did.
+func (v taskView) awaitFiling() bool {
+	pending := v.f.pendingFilings()
+	if len(pending) == 0 || len(v.mine) == 0 || len(v.mine) < len(v.turns) {
+		return false
+	}
+	for i := range v.turns {
+		v.turns[i].resume(pending[0].At)
+		v.turns[i].Filing = pending[0].ID
+	}
+	v.store()
+	return true
+}
+
+var filingCancelled = fax.DeclareMessage("filing-cancelled", "the delivery was cancelled")
+
+// endFiling applies the outcome of the ended delivery e to its fax, if e is a filing.
+func (d *delta) endFiling(e fax.Delivery, s stamp) {
+	if e.Target.Kind != fax.KindFiling {
+		return
+	}
+	f := load[receivedRecord](d, inReceived, e.Event.Fax)
+	if f == nil || f.filing(e.ID) == nil || e.Failed && !f.filing(e.ID).counts() {
+		return
+	}
+	r := f.filing(e.ID)
+	v, wasPending := d.viewOf(f, r.Worker), r.pending()
+	v.mine = cabinetsOf(filter(v.turns, func(t turnMark) bool { return t.Filing == r.ID }))
+	entry := timelineEntry{Action: fax.ActionFilingFailed, By: s.by, At: s.at, Filing: r.ID}
+	r.State, r.Reason = e.State(), e.Text
+	switch {
+	case !e.Failed:
+		r.Reason, entry.Action, entry.By = "", fax.ActionFiled, r.By
+	case e.Text == "":
+		r.Reason = filingCancelled.With().String()
+	}
+	d.updateFiled(f, *r, s)
+	v.f = load[receivedRecord](d, inReceived, f.ID)
+	if wasPending && !e.Failed {
+		v.confirmFiling(*r, s)
+	} else { // a paper that has arrived despite its cancellation needs a person too
+		v.returnFiling(*r, s)
+	}
+	d.log(refReceived+f.ID, entry)
+}
+
+// confirmFiling is the filer's Done for the tasks in v.mine.
+func (v taskView) confirmFiling(r filingRecord, s stamp) {
+	if v.awaitFiling() {
+		return
+	}
+	done := ActOnTask{FaxVersion: FaxVersion{Fax: v.f.ID}, Action: fax.ActionDone, Worker: r.Worker, By: r.By, Node: s.node, At: s.at}
+	x := receivedAction{&taskAction{ActOnTask: done, d: v.d, timeline: v.d.timelineOf(refReceived + v.f.ID)}, v}
+	reason := v.doneReturns(x.timeline)
+	if !r.EndsTask {
+		reason = ""
+	}
+	switch {
+	case containsOwner(v.mine, owner{}), v.oversees() && v.turn(owner{}) == nil:
+		doneInOverview.move(v.d, v.f.ID)
+	case len(v.mine) > 0:
+		x.endTasks(reason)
+	}
+}
+
+// returnFiling gives a task to those who wait for r, or else to whoever has the fax now.
+func (v taskView) returnFiling(r filingRecord, s stamp) {
+	var links []taskLink
+	for _, o := range r.From {
+		links = append(links, taskLink{from: o, asker: r.Filer})
+	}
+	tasks := v.returnsOf(links)
+	if len(tasks) == 0 {
+		for _, o := range v.f.recipients() {
+			tasks = append(tasks, turnMark{Owner: o})
+		}
+	}
+	if v.isUnassigned(owner{}) {
+		tasks = []turnMark{{}}
+	}
+	v.release(v.mine...)
+	for _, t := range tasks {
+		t.Turn = fax.Turn{At: s.at, Reason: fax.TurnReturned}
+		for _, o := range v.bring(t, s) {
+			v.d.notify(o, v.f.event(fax.EventAssigned, s.node, s.at))
+		}
+	}
+	v.storeReopened()
+	if r.By != s.by {
+		v.d.markUnread(v.f, []owner{r.Filer})
+	}
+}
+
+// cancellable returns the pending filings of the worker, and of its teams and those whose deputy it is.
+func (v taskView) cancellable() []filingRecord {
+	own := func(o owner) bool {
+		return containsOwner(v.teams, o) || containsOwner(v.people, o) || o == owner{} && v.SeesAll
+	}
+	return filter(v.f.pendingFilings(), func(r filingRecord) bool { return r.Filer.is(v.self) || slices.ContainsFunc(r.From, own) })
+}
+
+func (x receivedAction) cancelFilings() error {
+	filings := filter(x.v.cancellable(), func(r filingRecord) bool { return x.d.saw("filing", r.ID) })
+	if len(filings) == 0 {
+		return errNotPossible()
+	}
+	for _, r := range filings {
+		if _, err := (CancelDelivery{ID: r.ID, By: x.By, Node: x.Node, At: x.At}).apply(x.d); err != nil {
+			return err
+		}
+		x.entry.Filing = r.ID
+	}
+	x.undo = nil
+	return nil
+}

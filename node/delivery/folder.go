@@ -11,6 +11,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -23,6 +24,8 @@ type Folder struct {
 	Name string // the address of the folder in a fax.Target
 	Dir  string // must exist, so that a share that is not mounted is noticed
 	TIFF bool   // write TIFF-F instead of PDF
+
+	NoSidecar bool // write a received fax without its JSON file
 }
 
 // A fax reaches a folder in two steps. First its files are written to a new directory below
@@ -112,14 +115,37 @@ func (w *folderWriter) index(t fax.Target) int {
 	return slices.IndexFunc(w.folders, func(f Folder) bool { return fax.Fold(f.Name) == fax.Fold(t.Address) })
 }
 
-// deliver writes a fax in a goroutine of its own, because calls to a hung share cannot be
-// interrupted. A folder has at most one such goroutine.
 func (w *folderWriter) deliver(ctx context.Context, a Attempt) (string, error) {
 	folder := w.folders[w.index(a.Target())]
 	f, err := a.Received()
 	if err != nil {
 		return "", err
 	}
+	about := folder.describe(f, a.Target())
+	files := folderFiles{id: a.UniqueID(), name: about.File, document: a.WritePDF}
+	files.sidecar = func() any {
+		if a.Text != nil {
+			about.addText(a.Text())
+		}
+		return about
+	}
+	if folder.TIFF {
+		files.document = a.WriteTIFF
+	}
+	return filepath.Join(folder.Dir, files.name), w.put(ctx, folder, files)
+}
+
+// folderFiles is a document and its sidecar.
+type folderFiles struct {
+	id       string // files with the same id are written once
+	name     string // of the document
+	document func(io.Writer) error
+	sidecar  func() any // called before document, which a wait for the text makes searchable
+}
+
+// put writes files in a goroutine of its own, because calls to a hung share cannot be
+// interrupted. A folder has at most one such goroutine.
+func (w *folderWriter) put(ctx context.Context, folder Folder, files folderFiles) error {
 	hung := Unavailable(fmt.Errorf("the folder %s does not respond; check its network share", folder.Dir))
 	w.mu.Lock()
 	busy, prune := w.writing[folder.Name], time.Since(w.pruned[folder.Name]) > 24*time.Hour
@@ -128,11 +154,11 @@ func (w *folderWriter) deliver(ctx context.Context, a Attempt) (string, error) {
 	}
 	w.mu.Unlock()
 	if busy {
-		return "", hung
+		return hung
 	}
-	about, result := folder.describe(f, a.Target()), make(chan error, 1)
+	result := make(chan error, 1)
 	go func() {
-		err := w.write(folder, a, about)
+		err := w.write(folder, files)
 		if err == nil && prune {
 			pruneStaging(filepath.Join(folder.Dir, stagingDir))
 		}
@@ -143,11 +169,11 @@ func (w *folderWriter) deliver(ctx context.Context, a Attempt) (string, error) {
 	}()
 	select {
 	case err := <-result:
-		return filepath.Join(folder.Dir, about.File), err
+		return err
 	case <-ctx.Done():
-		return "", ctx.Err()
+		return ctx.Err()
 	case <-time.After(folderTime):
-		return "", Uncertain(hung)
+		return Uncertain(hung)
 	}
 }
 
@@ -169,24 +195,27 @@ func (folder Folder) describe(f fax.ReceivedFax, t fax.Target) sidecar {
 // write writes a fax to a staging directory, unless an earlier attempt did, and moves the files
 // that are still there into the folder. The JSON metadata file is moved first, so that a program
 // that waits for the document finds both.
-func (w *folderWriter) write(folder Folder, a Attempt, about sidecar) error {
-	if !filepath.IsLocal(about.File) || filepath.Base(about.File) != about.File {
-		return Permanent(fmt.Errorf("the fax id %q cannot be used as a file name", about.ID))
+func (w *folderWriter) write(folder Folder, files folderFiles) error {
+	if !filepath.IsLocal(files.name) || filepath.Base(files.name) != files.name {
+		return Permanent(errors.New("the ID or the fields of the fax cannot be used as a file name"))
 	}
 	staging := filepath.Join(folder.Dir, stagingDir)
 	if err := os.Mkdir(staging, 0o770); err != nil && !errors.Is(err, fs.ErrExist) {
 		return Unavailable(fmt.Errorf("cannot write to the folder %s; check that it is mounted and writable: %w", folder.Dir, err))
 	}
-	staged := filepath.Join(staging, a.UniqueID())
+	staged := filepath.Join(staging, files.id)
 	if _, err := os.Stat(staged); err != nil {
-		if err := w.stage(folder, a, about, staged); err != nil {
+		if err := w.stage(folder, files, staged); err != nil {
 			return err
 		}
 	}
-	base := about.File[:len(about.File)-len(filepath.Ext(about.File))]
-	for _, file := range [][2]string{{stagedSidecar, base + ".json"}, {stagedDocument, about.File}} {
+	base := strings.TrimSuffix(files.name, filepath.Ext(files.name))
+	for _, file := range [][2]string{{stagedSidecar, base + ".json"}, {stagedDocument, files.name}} {
 		from := filepath.Join(staged, file[0])
 		if err := w.rename(from, filepath.Join(folder.Dir, file[1])); err != nil && !alreadyMoved(from) {
+			if link, ok := errors.AsType[*os.LinkError](err); ok {
+				err = link.Err // the name may hold the number of a patient
+			}
 			return Unavailable(Uncertain(fmt.Errorf("cannot move the fax into the folder %s: %w", folder.Dir, err)))
 		}
 	}
@@ -204,24 +233,21 @@ func alreadyMoved(path string) bool {
 
 // stage atomically creates a staging directory that holds the files of a fax. staged is the
 // directory's path.
-func (w *folderWriter) stage(folder Folder, a Attempt, about sidecar, staged string) error {
-	if a.Text != nil { // before the document, which the wait makes searchable
-		about.addText(a.Text())
-	}
+func (w *folderWriter) stage(folder Folder, files folderFiles, staged string) error {
+	about := files.sidecar()
 	temporary := staged + "." + rand.Text()
 	if err := os.Mkdir(temporary, 0o770); err != nil {
 		return Unavailable(fmt.Errorf("cannot write to the folder %s: %w", folder.Dir, err))
 	}
 	defer os.RemoveAll(temporary)
-	document := a.WritePDF
-	if folder.TIFF {
-		document = a.WriteTIFF
-	}
 	for name, write := range map[string]func(io.Writer) error{
-		stagedDocument: document,
+		stagedDocument: files.document,
 		stagedSidecar:  func(out io.Writer) error { return json.NewEncoder(out).Encode(about) },
 		stagedMarker:   func(io.Writer) error { return nil },
 	} {
+		if name == stagedSidecar && folder.NoSidecar {
+			continue // it then counts as already moved
+		}
 		if err := writeSynced(filepath.Join(temporary, name), write); err != nil {
 			return fmt.Errorf("cannot write the fax to the folder %s: %w", folder.Dir, err)
 		}

@@ -29,6 +29,8 @@ type Kind struct {
 	// Serves reports whether this node is configured to deliver to a target. If it is not, the
 	// delivery is offered to the other nodes. A nil Serves accepts every target.
 	Serves func(fax.Target) bool
+	// NotBefore, if set, returns the time before which a delivery is not attempted. It is asked again when the ledger changes.
+	NotBefore func(ledger.Delivery) time.Time
 	// Deliver makes one attempt and returns the receiver's response. An error is temporary and
 	// concerns only this delivery, unless it is wrapped by Permanent or Unavailable.
 	Deliver func(ctx context.Context, a Attempt) (response string, err error)
@@ -52,6 +54,8 @@ type Attempt struct {
 	WriteTIFF func(w io.Writer) error
 	// Text, if set, returns the text of the received fax. It may wait for the fax to be read.
 	Text func() fax.FaxText
+	// Paper is set for a mail that files the fax.
+	Paper *fax.FiledPaper
 }
 
 // Faxes gives access to received faxes.

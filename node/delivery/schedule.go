@@ -94,6 +94,9 @@ func (k Kind) choose(waiting []ledger.Delivery, tries map[string]retryState, r r
 		}
 		held[d.Fax()] = true
 		next := t.next
+		if k.NotBefore != nil && next.IsZero() {
+			next = k.NotBefore(d)
+		}
 		if late := k.MaxAge > 0 && now.Sub(d.Since()) > k.MaxAge; late && r.failed > 0 && !next.After(now) {
 			return []choice{{Delivery: d, try: t, giveUp: true}}, 0
 		}

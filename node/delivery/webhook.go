@@ -95,7 +95,7 @@ func post(ctx context.Context, a Attempt) (response string, err error) {
 	if err != nil {
 		return "", err
 	}
-	status, _, err := postJSON(ctx, a, address, body)
+	status, _, err := postJSON(ctx, a, address, body, PostTime)
 	if err != nil {
 		return "", err
 	}
@@ -105,12 +105,12 @@ func post(ctx context.Context, a Attempt) (response string, err error) {
 // postJSON sends body to address, with the ID, signature and authorization header of a. It returns the status and
 // the first maxResponse bytes of the response, also with an error. The status is 0 if there was no response.
 // The error is nil only for a 2xx status, and its type tells the queue how to retry.
-func postJSON(ctx context.Context, a Attempt, address string, body []byte) (status int, response []byte, err error) {
+func postJSON(ctx context.Context, a Attempt, address string, body []byte, timeout time.Duration) (status int, response []byte, err error) {
 	u, err := webhookAddress(address)
 	if err != nil {
 		return 0, nil, err
 	}
-	ctx, cancel := context.WithTimeout(ctx, PostTime)
+	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	var connected atomic.Bool
 	ctx = httptrace.WithClientTrace(ctx, &httptrace.ClientTrace{GotConn: func(httptrace.GotConnInfo) { connected.Store(true) }})
@@ -123,9 +123,9 @@ func postJSON(ctx context.Context, a Attempt, address string, body []byte) (stat
 	}
 	answer, err := httpClient(u.Scheme == "http").Do(request)
 	if err != nil && !connected.Load() {
-		return 0, nil, unavailable{excluded{transportError(ctx, err)}}
+		return 0, nil, unavailable{excluded{transportError(ctx, err, timeout)}}
 	} else if err != nil {
-		return 0, nil, unavailable{transportError(ctx, err)}
+		return 0, nil, unavailable{transportError(ctx, err, timeout)}
 	}
 	defer answer.Body.Close()
 	response, _ = io.ReadAll(io.LimitReader(answer.Body, maxResponse)) // the status counts even if the body is cut short
@@ -171,9 +171,9 @@ func authorize(request *http.Request, a Attempt) error {
 }
 
 // transportError describes err without the URL, which may contain a secret.
-func transportError(ctx context.Context, err error) error {
+func transportError(ctx context.Context, err error, timeout time.Duration) error {
 	if errors.Is(ctx.Err(), context.DeadlineExceeded) {
-		return fmt.Errorf("the receiver timed out after %v", PostTime)
+		return fmt.Errorf("the receiver timed out after %v", timeout)
 	}
 	if inner := (*url.Error)(nil); errors.As(err, &inner) {
 		err = inner.Err

@@ -26,11 +26,12 @@ type Message struct {
 	Date      time.Time
 	Subject   string
 	Text      string
-	FileName  string // ASCII
+	FileName  string
 	PDF       []byte // nil for no attachment
 	Refusal   bool   // the mail answers a refused mail
 
-	report *report // set for a delivery status notification
+	needsPDF bool    // the mail fails if it is too large
+	report   *report // set for a delivery status notification
 }
 
 // Bytes encodes m. The header asks mail servers not to reply automatically (RFC 3834), and has the

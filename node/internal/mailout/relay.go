@@ -30,7 +30,7 @@ func (r *Relay) domain() string { return r.From[strings.LastIndex(r.From, "@")+1
 
 // Send sends m and returns the server's reply. id must be unique; it forms the Message-ID. Errors
 // are marked so that the delivery queue can decide whether to retry. If m is too large for the
-// server, it is sent without its attachment.
+// server, it is sent without its attachment, unless it files a paper.
 func (r *Relay) Send(ctx context.Context, id string, m Message) (reply string, err error) {
 	if m.report != nil {
 		// A notification has an empty envelope sender (RFC 3461, 6.1), but some servers accept only the
@@ -40,7 +40,7 @@ func (r *Relay) Send(ctx context.Context, id string, m Message) (reply string, e
 			return reply, err
 		}
 	}
-	if reply, err = r.send(ctx, id, r.From, m); m.PDF == nil || !isTooLarge(err) {
+	if reply, err = r.send(ctx, id, r.From, m); m.PDF == nil || m.needsPDF || !isTooLarge(err) {
 		return reply, err
 	}
 	if reply, err = r.send(ctx, id, r.From, m.withoutPages()); err != nil {

@@ -3,6 +3,8 @@ package mailout
 import (
 	"cmp"
 	"fmt"
+	"maps"
+	"slices"
 	"strings"
 	"time"
 
@@ -33,6 +35,22 @@ func Received(f fax.ReceivedFax, link string, linkOnly bool, zone *time.Location
 	}
 	m.Text = paragraphs("A fax has arrived.", f.Warning(), details+row("Received", at.Format(timeLayout))+row("ID", f.ID), open)
 	return m
+}
+
+// Filed returns the mail that brings a paper to a destination.
+func Filed(p fax.FiledPaper, zone *time.Location) Message {
+	fields := ""
+	for _, name := range slices.Sorted(maps.Keys(p.Fields)) {
+		fields += row(name, p.Fields[name])
+	}
+	about := row("Title", p.Title) + row("From", p.Caller) + row("Received", p.Received.In(zone).Format(timeLayout))
+	return Message{
+		Subject:  strings.TrimSuffix(p.File, ".pdf"),
+		Text:     paragraphs(fields, p.Warning, about+row("Filed by", p.By)+row("Document", p.Document)),
+		FileName: p.File,
+		PDF:      p.PDF,
+		needsPDF: true,
+	}
 }
 
 // withoutPages returns m for a fax that is too large to attach. The text of Received has the link.

@@ -66,6 +66,11 @@ func Open(cfg Config) (_ *Outbox, err error) {
 	c := cfg.Cluster
 	o := &Outbox{Config: cfg, spooler: delivery.Spooler{Node: c.Name()}, lastUp: map[string]time.Time{}}
 	recorder := access.NewRecorder(c.Name(), c).Identifying(c.Ledger().Identify)
+	kinds := map[string]delivery.Kind{
+		fax.KindMail:   o.afterReading(cfg.Mail),
+		fax.KindFolder: delivery.Folders(cfg.Folders),
+		fax.KindFiling: delivery.Filings(c.Ledger(), c.Name(), cfg.Folders, cfg.Mail),
+	}
 	o.runner, err = delivery.Open(delivery.Config{
 		Node:     c.Name(),
 		Cluster:  o,
@@ -73,7 +78,7 @@ func Open(cfg Config) (_ *Outbox, err error) {
 		Faxes:    o,
 		Job:      c.Ledger().Job,
 		Text:     o.awaitText,
-		Kinds:    map[string]delivery.Kind{fax.KindMail: o.afterReading(cfg.Mail), fax.KindFolder: delivery.Folders(cfg.Folders)},
+		Kinds:    kinds,
 		Dir:      filepath.Join(cfg.Dir, "printed"),
 		Scratch:  cfg.Faxes.Scratch,
 		Program:  cfg.Printing,

@@ -41,3 +41,12 @@ func Clip(s string, limit int) string {
 	}
 	return s
 }
+
+// ComposedMap returns a copy of m with Composed applied to its keys and values.
+func ComposedMap(m map[string]string) map[string]string {
+	composed := map[string]string{}
+	for key, value := range m {
+		composed[Composed(key)] = Composed(value)
+	}
+	return composed
+}

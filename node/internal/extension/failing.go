@@ -62,7 +62,17 @@ func (Unsupported) InboxVersion(ctx) (uint64, error)        { return *new(uint64
 func (Unsupported) Work(ctx, fax.List, string, string) (fax.Work, error) {
 	return *new(fax.Work), errMissing
 }
-func (Unsupported) Act(ctx, fax.TaskRequest) error         { return errMissing }
+func (Unsupported) Act(ctx, fax.TaskRequest) error { return errMissing }
+func (Unsupported) File(ctx, fax.FilingRequest) ([]fax.Filing, error) {
+	return *new([]fax.Filing), errMissing
+}
+func (Unsupported) Filings(ctx, string) ([]fax.Filing, error) { return *new([]fax.Filing), errMissing }
+func (Unsupported) UsableDestinations(ctx) ([]fax.FilingDestination, error) {
+	return *new([]fax.FilingDestination), errMissing
+}
+func (Unsupported) SuggestFields(ctx, string, string) ([]fax.FieldSuggestion, fax.ReadingState, error) {
+	return *new([]fax.FieldSuggestion), *new(fax.ReadingState), errMissing
+}
 func (Unsupported) CheckVersion(ctx, string, string) error { return errMissing }
 func (Unsupported) BatchComments(ctx, string) (int, error) { return *new(int), errMissing }
 func (Unsupported) TriageIn(ctx, fax.List, fax.Action, []string) ([]fax.Triaged, error) {
@@ -176,11 +186,21 @@ func (Unsupported) Sites(ctx) (fax.Sites, error) { return *new(fax.Sites), errMi
 func (Unsupported) SurveySites(ctx) ([]sitestate.Site, error) {
 	return *new([]sitestate.Site), errMissing
 }
-func (Unsupported) RenameSite(ctx, string, string) error           { return errMissing }
-func (Unsupported) RemoveSite(ctx, string) error                   { return errMissing }
-func (Unsupported) RemoveNode(ctx, string, bool) error             { return errMissing }
-func (Unsupported) MovePlanRule(ctx, string, int) error            { return errMissing }
-func (Unsupported) Station(ctx, string, bool) ([]string, error)    { return *new([]string), errMissing }
+func (Unsupported) RenameSite(ctx, string, string) error        { return errMissing }
+func (Unsupported) RemoveSite(ctx, string) error                { return errMissing }
+func (Unsupported) RemoveNode(ctx, string, bool) error          { return errMissing }
+func (Unsupported) MovePlanRule(ctx, string, int) error         { return errMissing }
+func (Unsupported) Station(ctx, string, bool) ([]string, error) { return *new([]string), errMissing }
+func (Unsupported) FilingDestinations(ctx) ([]fax.FilingDestination, error) {
+	return *new([]fax.FilingDestination), errMissing
+}
+func (Unsupported) PutFilingDestination(ctx, fax.FilingDestinationChange) (string, error) {
+	return *new(string), errMissing
+}
+func (Unsupported) DropFilingDestination(ctx, string) error { return errMissing }
+func (Unsupported) TestFilingDestination(ctx, string, map[string]string) (fax.Delivery, error) {
+	return *new(fax.Delivery), errMissing
+}
 func (Unsupported) SetDestinationHeader(ctx, string, string) error { return errMissing }
 func (Unsupported) RotateSecret(ctx, string) (string, error)       { return *new(string), errMissing }
 func (Unsupported) ActivityHeadBetween(ctx, uint64, uint64) (fax.ActivityHead, error) {

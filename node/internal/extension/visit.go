@@ -75,6 +75,10 @@ type Visit interface {
 	TaskFilters(ctx context.Context, waiting bool) (fax.TaskFilters, error)
 	Work(ctx context.Context, list fax.List, id, since string) (fax.Work, error)
 	Act(ctx context.Context, r fax.TaskRequest) error
+	File(ctx context.Context, r fax.FilingRequest) ([]fax.Filing, error)
+	Filings(ctx context.Context, id string) ([]fax.Filing, error)
+	UsableDestinations(ctx context.Context) ([]fax.FilingDestination, error)
+	SuggestFields(ctx context.Context, id, destination string) ([]fax.FieldSuggestion, fax.ReadingState, error)
 	CheckVersion(ctx context.Context, id, version string) error
 	BatchComments(ctx context.Context, id string) (int, error)
 	TriageIn(ctx context.Context, list fax.List, action fax.Action, ids []string) ([]fax.Triaged, error)
@@ -160,6 +164,10 @@ type Visit interface {
 	RemoveNode(ctx context.Context, node string, force bool) error
 	MovePlanRule(ctx context.Context, name string, place int) error
 	Station(ctx context.Context, number string, forget bool) ([]string, error)
+	FilingDestinations(ctx context.Context) ([]fax.FilingDestination, error)
+	PutFilingDestination(ctx context.Context, c fax.FilingDestinationChange) (secret string, err error)
+	DropFilingDestination(ctx context.Context, name string) error
+	TestFilingDestination(ctx context.Context, name string, fields map[string]string) (fax.Delivery, error)
 	SetDestinationHeader(ctx context.Context, name, header string) error
 	RotateSecret(ctx context.Context, name string) (secret string, err error)
 	ActivityHeadBetween(ctx context.Context, after, before uint64) (fax.ActivityHead, error)

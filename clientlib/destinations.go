@@ -15,8 +15,22 @@ func (c *Client) Destinations(ctx context.Context) ([]fax.Destination, error) {
 // AddDestination adds a receiver of events, such as a webhook. It returns the secret with
 // which the events are signed, which cannot be retrieved later.
 func (c *Client) AddDestination(ctx context.Context, t fax.Destination) (secret string, err error) {
-	answer, err := ask(ctx, c, wire.AskAddDestination, &wire.AddDestination{Name: t.Name, Kind: t.Kind, Address: t.Address, Events: t.Events, Callbacks: t.Callbacks, Department: t.Department, Header: t.Header})
+	answer, err := ask(ctx, c, wire.AskAddDestination, &wire.AddDestination{
+		Name:       t.Name,
+		Kind:       t.Kind,
+		Address:    t.Address,
+		Events:     t.Events,
+		Callbacks:  t.Callbacks,
+		Department: t.Department,
+		Header:     t.Header,
+		CA:         t.CA,
+	})
 	return answer.Token, err
+}
+
+// EditDestination changes a destination, which keeps its secret and its pending events.
+func (c *Client) EditDestination(ctx context.Context, name string, e fax.DestinationEdit) error {
+	return do(ctx, c, wire.AskEditDestination, &wire.EditDestination{Name: name, Edit: e})
 }
 
 // RotateSecret replaces the secret of a destination and returns the new one. For 24 hours,

@@ -12,6 +12,7 @@ import (
 	"github.com/faxmesh/faxmesh/cluster/members"
 	"github.com/faxmesh/faxmesh/cluster/position"
 	"github.com/faxmesh/faxmesh/cluster/report"
+	"github.com/faxmesh/faxmesh/node/internal/trunkstate"
 	"github.com/faxmesh/faxmesh/node/metrics"
 )
 
@@ -28,11 +29,15 @@ func TestMetrics(t *testing.T) {
 		Node: `no"rth`, Leader: "south", Jobs: ledger.Tally{Queued: 7, Held: 1}, Certificate: 1_800_000_000_000, DiskFree: 5,
 		Lines: []fax.LineState{{Node: "south", State: "free"}, {Node: "south", State: "free"}, {Node: "south", State: "down"},
 			{Node: "south", State: "down", Fault: fax.FaultDrained}, {Node: "south", State: "\xff"}},
-		Members: []report.Member{{Name: "south", Role: members.Leader, State: "up", Answer: report.Answer{Answered: true, Lag: 3}}, {Name: "west", Role: members.Voter, State: "away"}},
+		Members: []report.Member{{Name: "south", Site: "Munich", Role: members.Leader, State: "up", Answer: report.Answer{Answered: true, Lag: 3}}, {Name: "west", Role: members.Voter, State: "away"}},
 	},
 		Raft: position.Position{Term: 4, Logged: 12, Index: 11}, LongestDue: 90 * time.Second, WebCertificate: time.Unix(1_900_000_000, 0),
 		Alarms:       []fax.Alarm{{AlarmRef: fax.AlarmRef{AlarmSource: fax.AlarmSource{Kind: fax.AlarmNode}}}},
-		Destinations: []ledger.DestinationQueue{{Destination: fax.Destination{Name: "archive", Kind: fax.KindWebhook, Waiting: 2}, Oldest: &fax.Delivery{Event: fax.Event{At: 40_000}}}},
+		Destinations: []ledger.DestinationQueue{{Destination: fax.Destination{Name: "archive", Kind: fax.KindWebhook, Waiting: 2}, Failed: 3, Oldest: &fax.Delivery{Event: fax.Event{At: 40_000}}}},
+		Trunks:       []trunkstate.Trunk{{Name: "pbx", State: trunkstate.Down, Servers: []trunkstate.Server{{Node: "south", State: trunkstate.Down}}}},
+		Reading:      fax.ReadingProgress{Pending: 4},
+
+		FailedDeliveries: map[string]int{fax.KindMail: 1},
 	}.Write(&b, &since)
 	if err != nil {
 		t.Fatal(err)
@@ -47,13 +52,16 @@ func TestMetrics(t *testing.T) {
 		`faxmesh_calls_total{direction="out",outcome="no-answer"} 0`, `faxmesh_lines{node="south",state="drained"} 1`, `faxmesh_alarms{kind="node"} 1`, `faxmesh_alarms{kind="disk"} 0`,
 		`faxmesh_webhook_pending{webhook="archive"} 2`, `faxmesh_webhook_oldest_pending_seconds{webhook="archive"} 60`,
 		`faxmesh_raft_leader{node="no\"rth"} 0`, `faxmesh_raft_term{node="no\"rth"} 4`, `faxmesh_raft_last_index{node="no\"rth"} 12`, `faxmesh_raft_applied_index{node="no\"rth"} 11`,
+		`faxmesh_node_info{node="south",site="Munich"} 1`, `faxmesh_site_members_up{site="Munich"} 1`, `faxmesh_reading_pending 4`,
+		`faxmesh_trunk_up{trunk="pbx"} 0`, `faxmesh_trunk_lines{site="Munich",state="down",trunk="pbx"} 1`,
+		`faxmesh_webhook_failed{webhook="archive"} 3`, `faxmesh_deliveries{kind="mail",state="failed"} 1`,
 		"# TYPE go_goroutines gauge", `faxmesh_web_certificate_expiry_seconds{node="no\"rth"} 1.9e+09`,
 	} {
 		if !strings.Contains(b.String(), want+"\n") {
 			t.Errorf("there is no line %s in\n%s", want, b.String())
 		}
 	}
-	for _, file := range []string{"operate/grafana.json", "operate/monitoring.md"} { // the dashboard and alerts use only existing metrics
+	for _, file := range []string{"operate/grafana.json", "operate/alerts.yaml", "operate/monitoring.md"} { // the dashboard and alerts use only existing metrics
 		text, err := os.ReadFile("../docs/" + file)
 		if err != nil {
 			t.Fatal(err)

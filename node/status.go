@@ -89,6 +89,15 @@ func (h health) Metrics(ctx context.Context, w io.Writer) (err error) {
 	if s.Destinations, err = l.DestinationQueues(); err != nil {
 		return err
 	}
+	if s.PendingDeliveries, s.FailedDeliveries, err = l.DeliveryCounts(); err != nil {
+		return err
+	}
+	if s.Reading, err = l.ReadingProgress(); err != nil {
+		return err
+	}
+	if s.Trunks, err = n.trunks.List(); err != nil {
+		return err
+	}
 	return s.Write(w, &n.counts)
 }
 

@@ -16,9 +16,15 @@ import (
 const maxKept = 100
 
 // Read returns the configuration of c, in the stable order in which the cluster lists it.
-func Read(ctx context.Context, c Cluster) (f File, err error) {
+func Read(ctx context.Context, c Cluster) (f File, err error) { return readFor(ctx, c, nil) }
+
+// readFor is like Read, but includes the webhooks if wanted has that section.
+func readFor(ctx context.Context, c Cluster, wanted File) (f File, err error) {
 	f = File{}
 	for _, s := range sections {
+		if _, present := wanted[s.name]; s.name == webhooks && !present {
+			continue
+		}
 		if f[s.name], err = s.list(ctx, c); s.name == NodeSettings && fax.KindOf(err) == fax.Unsupported {
 			delete(f, s.name) // an older node
 		} else if err != nil {
@@ -35,7 +41,7 @@ func Rehearse(ctx context.Context, scratch Cluster, f File, n Names, prune bool)
 	if n.Site != nil {
 		f.renameSites(n.Site)
 	}
-	before, err := Read(ctx, scratch)
+	before, err := readFor(ctx, scratch, f)
 	if err != nil {
 		return nil, err
 	}
@@ -53,7 +59,7 @@ func Rehearse(ctx context.Context, scratch Cluster, f File, n Names, prune bool)
 		if _, err := Apply(ctx, scratch, rest); err != nil {
 			return nil, err
 		}
-		if after, err = Read(ctx, scratch); err != nil {
+		if after, err = readFor(ctx, scratch, f); err != nil {
 			return nil, err
 		}
 	}

@@ -23,7 +23,8 @@ func example(t *testing.T) string {
 func TestExampleHasEveryField(t *testing.T) {
 	// Secrets do not survive an export; the script node_settings of cmd/faxmesh applies this section.
 	const ofNodes = "node_settings: [{name: MAIL.USER, site: Berlin, value: ''}, {name: MAIL.PASSWORD, node: north, secret: stored}]\n"
-	f, err := Parse([]byte(example(t) + ofNodes))
+	const hooks = "webhooks: [{name: a, address: b, events: sent, owner: c, ca: d}]\n" // not exported; see the script webhooks
+	f, err := Parse([]byte(example(t) + ofNodes + hooks))
 	if err != nil {
 		t.Fatal(err)
 	}

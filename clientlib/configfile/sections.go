@@ -209,6 +209,7 @@ var sections = []*section{
 			return c.PutPolicy(ctx, fax.PolicyRule{Key: r.Key, Site: r.Site})
 		},
 	}),
+	webhookSection,
 	define(section{name: "passwords"}, kind[fax.PasswordRules]{
 		id: func(fax.PasswordRules, Names) string { return "" },
 		list: func(c Cluster, ctx context.Context) ([]fax.PasswordRules, error) {

@@ -157,9 +157,14 @@ type DeliveryFilter struct {
 	State DeliveryState `msgpack:"s,omitempty" json:"state,omitempty"`
 	Kind  string        `msgpack:"k,omitempty" json:"kind,omitempty"`
 	Fax   string        `msgpack:"f,omitempty" json:"fax,omitempty"`
+
+	To    string `msgpack:"a,omitempty" json:"to,omitempty" needs:"delivery filters"`    // Target.Address
+	From  Millis `msgpack:"b,omitempty" json:"from,omitempty" needs:"delivery filters"`  // the event is not older
+	Until Millis `msgpack:"u,omitempty" json:"until,omitempty" needs:"delivery filters"` // the event is older
 }
 
 // Matches reports whether f selects d.
 func (f DeliveryFilter) Matches(d Delivery) bool {
-	return (f.State == "" || f.State == d.State()) && (f.Kind == "" || f.Kind == d.Target.Kind) && (f.Fax == "" || f.Fax == d.Event.Fax)
+	return (f.State == "" || f.State == d.State()) && (f.Kind == "" || f.Kind == d.Target.Kind) && (f.Fax == "" || f.Fax == d.Event.Fax) &&
+		(f.To == "" || Fold(f.To) == Fold(d.Target.Address)) && (f.From == 0 || d.Event.At >= f.From) && (f.Until == 0 || d.Event.At < f.Until)
 }

@@ -73,6 +73,9 @@ type ReceivedFax struct {
 	PartOf string `msgpack:"pof,omitempty" json:"part_of,omitempty"`
 	// Reading is the document with the recognized text and bar codes, once the fax has been read.
 	Reading *Document `msgpack:"rdg,omitempty" json:"reading,omitempty"`
+	// TextPending is set while the fax waits for recognition, so that its PDF and text are not final. Only the HTTP API and
+	// webhooks report it.
+	TextPending bool `msgpack:"-" json:"text_pending,omitempty"`
 	// RouteBy is set while a routing rule waits for Reading, and is the end of that wait. Until it is
 	// routed, the fax is in no list.
 	RouteBy Millis `msgpack:"rby,omitempty" json:"-"`

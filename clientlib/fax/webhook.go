@@ -23,6 +23,8 @@ type WebhookData struct {
 
 	AnswerTo string `json:"answer_to,omitempty"` // for the event "answered", the ID of the outgoing fax that Fax answers
 
+	Reason ChangeReason `json:"reason,omitempty"` // for the event "changed", unless the fax has been deleted
+
 	Alarm AlarmRef `json:"alarm,omitzero"` // set if an alarm was raised or has ended
 
 	// Error names the cause of a failure, such as "busy" or "no-carrier". It is "other" if the
@@ -33,3 +35,23 @@ type WebhookData struct {
 	// Received is the received fax at the time of the request, unless it has been deleted.
 	Received *ReceivedFax `json:"received,omitempty"`
 }
+
+// EventChanged goes only to destinations. Its Text is a ChangeReason.
+const EventChanged EventKind = "changed"
+
+// ChangeReason names the part of a fax that has changed.
+type ChangeReason string
+
+// The reasons for EventChanged.
+const (
+	ChangedTitle    ChangeReason = "title"
+	ChangedLabels   ChangeReason = "labels"
+	ChangedRotation ChangeReason = "rotation"
+	ChangedSplit    ChangeReason = "split" // the fax is a new part of another
+	ChangedText     ChangeReason = "text"  // ReceivedFax.TextPending has ended
+	ChangedDone     ChangeReason = "done"
+	ChangedJunk     ChangeReason = "junk"
+	ChangedTrash    ChangeReason = "trash"
+	ChangedReopened ChangeReason = "reopened"
+	ChangedResend   ChangeReason = "resend" // Job.Resent
+)

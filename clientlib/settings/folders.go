@@ -11,6 +11,8 @@ var outFolderKeys = []Key{
 	{Section: "FOLDER#", Name: "NAME", Kind: Text, High: fax.MaxName, Help: "Name by which routing rules refer to the folder OUT. Servers that use the same name take over from each other."},
 	{Section: "FOLDER#", Name: "OUT", Kind: Text, High: 1000, Help: "Absolute path of an existing folder to which received faxes are written (docs/setup/routing.md); empty: none."},
 	{Section: "FOLDER#", Name: "FORMAT", Kind: Word, Default: "PDF", Words: []string{"PDF", "TIFF"}, Help: "Format of the faxes written to OUT."},
+	{Section: "FOLDER#", Name: "SIDECAR", Kind: Word, Default: "JSON", Words: []string{"JSON", "NONE"},
+		Help: "File with the details and text of each fax that a routing rule writes to OUT."},
 }
 
 // OutFolder is a folder to which received faxes are written.
@@ -18,6 +20,8 @@ type OutFolder struct {
 	Name string
 	Dir  string
 	TIFF bool // false means PDF
+
+	NoSidecar bool
 }
 
 // OutFolders returns the folders to which received faxes can be delivered: the [FOLDERn] sections
@@ -25,7 +29,12 @@ type OutFolder struct {
 func (v *Values) OutFolders() (folders []OutFolder) {
 	for _, section := range v.Numbered("FOLDER") {
 		if dir := v.Text(section, "OUT"); dir != "" {
-			folders = append(folders, OutFolder{Name: v.Text(section, "NAME"), Dir: dir, TIFF: v.Text(section, "FORMAT") == "TIFF"})
+			folders = append(folders, OutFolder{
+				Name:      v.Text(section, "NAME"),
+				Dir:       dir,
+				TIFF:      v.Text(section, "FORMAT") == "TIFF",
+				NoSidecar: v.Text(section, "SIDECAR") == "NONE",
+			})
 		}
 	}
 	return folders

@@ -15,11 +15,11 @@ func TestOutFolders(t *testing.T) {
 		v, _, err := ServerSchema.Resolve(EnvLayer(variables))
 		return v, err
 	}
-	v, err := resolve("1_NAME=lab", "1_OUT="+dir, "2_NAME=ward", "2_OUT="+dir, "2_FORMAT=tiff")
+	v, err := resolve("1_NAME=lab", "1_OUT="+dir, "2_NAME=ward", "2_OUT="+dir, "2_FORMAT=tiff", "2_SIDECAR=none")
 	if err != nil {
 		t.Fatal(err)
 	}
-	if got := v.OutFolders(); !slices.Equal(got, []OutFolder{{"lab", dir, false}, {"ward", dir, true}}) {
+	if got := v.OutFolders(); !slices.Equal(got, []OutFolder{{"lab", dir, false, false}, {"ward", dir, true, true}}) {
 		t.Errorf("%+v", got)
 	}
 	for want, variables := range map[string][]string{

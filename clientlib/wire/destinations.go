@@ -7,6 +7,7 @@ var (
 	AskDestinations      = list[Done]("destinations", func(a *DestinationList) *[]fax.Destination { return &a.Destinations }, administrators, "lists the external receivers of events, such as webhooks")
 	AskAddDestination    = once[AddDestination, Token]("add-destination", administrators, "returns the secret with which events are signed")
 	AskDropDestination   = once[DestinationByName, Done]("drop-destination", administrators)
+	AskEditDestination   = safe[EditDestination, Done]("edit-destination", administrators, "keeps the secret and the pending events")
 	AskRotateSecret      = once[DestinationByName, Token]("rotate-secret", administrators, "returns the destination's new secret; events also carry a signature with the old one for 24 hours")
 	AskDestinationHeader = safe[DestinationHeader, Done]("destination-header", administrators, "replaces or removes the header that authorizes the destination's requests")
 	AskTestDestination   = once[DestinationByName, ByID]("test-destination", administrators, "sends a test event and returns the fax ID that the event carries")
@@ -23,16 +24,26 @@ type AddDestination struct {
 	Callbacks  bool   `msgpack:"cb,omitempty" needs:"callback URLs"` // see fax.Destination
 	Header     string `msgpack:"h,omitempty" needs:"webhook headers"`
 	Department string `msgpack:"dp,omitempty" needs:"webhooks of departments"`
+	CA         string `msgpack:"ca,omitempty" needs:"private CAs for webhooks"`
 }
 
 // Check implements Message.
 func (a *AddDestination) Check() error {
 	var f validator
-	f.destination(&fax.Destination{Name: a.Name, Kind: a.Kind, Address: a.Address, Events: a.Events})
+	f.destination(&fax.Destination{Name: a.Name, Kind: a.Kind, Address: a.Address, Events: a.Events, CA: a.CA})
 	f.text("the department", a.Department, fax.MaxName)
 	f.size("the header", len(a.Header), fax.MaxHeader)
 	return f.err
 }
+
+// EditDestination changes a destination.
+type EditDestination struct {
+	Name string              `msgpack:"n"`
+	Edit fax.DestinationEdit `msgpack:"e"`
+}
+
+// Check implements Message. The desk checks the values.
+func (e *EditDestination) Check() error { return fax.CheckName("destination", e.Name) }
 
 // DestinationHeader sets the authorization header of a destination.
 type DestinationHeader struct {
@@ -95,6 +106,7 @@ func (f *validator) destination(t *fax.Destination) {
 	f.text("the destination's kind", t.Kind, fax.MaxName)
 	f.text("the address", t.Address, fax.MaxAddress)
 	f.text("the header's name", t.HeaderName, fax.MaxName)
+	f.size("the CA", len(t.CA), fax.MaxCA)
 	f.text("the account", t.By, fax.MaxName)
 	f.count("the events", len(t.Events), MaxList)
 	for _, e := range t.Events {

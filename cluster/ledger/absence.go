@@ -63,7 +63,7 @@ func (a attendance) abandoned(f *receivedRecord) bool {
 	})
 }
 
-// public returns f with the derived fields Holders and Abandoned.
+// public returns f with the derived fields TextPending, Holders and Abandoned.
 func (a attendance) public(f *receivedRecord) fax.ReceivedFax {
 	var holders []fax.Holder
 	for _, o := range f.recipients() {
@@ -72,6 +72,7 @@ func (a attendance) public(f *receivedRecord) fax.ReceivedFax {
 		holders = append(holders, h)
 	}
 	public := f.ReceivedFax
+	public.TextPending = a.d.textPending(f.ID)
 	if slices.ContainsFunc(holders, func(h fax.Holder) bool { return h.Absent || h.Handed || h.Tray != fax.TrayOpen }) {
 		public.Holders, public.Abandoned = holders, a.abandoned(f)
 	}

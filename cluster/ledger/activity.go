@@ -56,6 +56,7 @@ func (c NoteListing) apply(d *delta) (*fax.Job, error) {
 }
 
 func (d *delta) recordUpTo(a fax.Activity, detailLimit int, people ...owner) {
+	d.noteCause(a.Node, a.At)
 	if d.tentative != 0 { // island commands are recorded when they are imported
 		return
 	}

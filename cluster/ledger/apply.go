@@ -126,7 +126,7 @@ func applyOne(st state, e Entry) (r Result, needs int, err error) {
 func execute(d *delta, c Command) (r Result, err error) {
 	r.Index = d.index
 	d.noteLevel(neededFor(c))
-	r.Job, err = c.apply(d)
+	r.Job, err = d.applyWhole(c)
 	if d.fault != nil {
 		return r, d.fault
 	}

@@ -198,6 +198,7 @@ var commandTable = [...]*commandType{
 	500: row[PutFilingDestination](quorumOnly, changingDestination, MaxCommand),
 	501: row[DropFilingDestination](quorumOnly, changingDestination, MaxCommand),
 	502: row[FileFax](quorumOnly, filingFax, MaxImport),
+	510: row[EditDestination](quorumOnly, changingWebhooks, MaxCommand),
 }
 
 // commandType is a row of commandTable.

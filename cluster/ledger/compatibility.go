@@ -191,6 +191,7 @@ func neededFor(c Command) int {
 		need(Revision4, c.HostOnly || slices.Contains(c.Destination.Events, fax.EventAnswered))
 		need(Revision5, c.Destination.HeaderName != "" || len(c.SealedHeader) > 0)
 		need(Revision5, slices.Contains(c.Destination.Events, fax.EventText))
+		need(Revision8, slices.Contains(c.Destination.Events, fax.EventChanged) || c.Destination.CA != "")
 	case RotatePages:
 		need(Revision5, c.Reread)
 	case RecordReading:

@@ -139,11 +139,19 @@ func (c NoteDelivery) apply(d *delta) (*fax.Job, error) {
 	return nil, nil
 }
 
+// historyLane and givenUpLane divide a destination's keys in inDelivered. The zero is the first byte of a sequence number.
+func historyLane(destination string) string { return deliveriesOf(destination) + "\x00" }
+func givenUpLane(destination string) string { return deliveriesOf(destination) + "failed" }
+
 // retainEvent adds an ended delivery to a destination's history, which keeps the newest
-// DeliveriesKept entries.
+// DeliveriesKept entries. An event that was given up stays until an administrator repeats or cancels it.
 func (d *delta) retainEvent(destination string, e fax.Delivery) {
+	if e.State() == fax.DeliveryFailed && e.Event.Kind != fax.EventTest && d.usesRevision8() {
+		d.retainIn(givenUpLane(destination), failedKept, e)
+		return
+	}
 	d.putDelivery(inDelivered, deliveryKey(destination, d.nextDelivery()), e)
-	ended := d.keys(inDelivered, deliveriesOf(destination))
+	ended := d.keys(inDelivered, historyLane(destination))
 	for _, old := range ended[:max(len(ended)-DeliveriesKept, 0)] {
 		d.takeDelivery(d.deliveryAt(inDelivered, old))
 	}

@@ -66,6 +66,7 @@ func (l *Ledger) IsCurrent(event Delivery) bool {
 		return slices.ContainsFunc(d.activeDestinations(), func(r destinationRecord) bool {
 			now := r.address(event)
 			return now.Receiver() == event.Receiver() && now.Secret == event.Secret && slices.Equal(now.SealedHeader, event.SealedHeader) &&
+				r.Address == event.Destination.Address && r.CA == event.Destination.CA &&
 				d.has(inDeliveries, deliveriesOf(r.Name)+number64(event.number))
 		})
 	})
@@ -125,16 +126,24 @@ func (d *delta) readFrom(lane string, first uint64, limit int) (found []Delivery
 	return found
 }
 
-// DeliveriesTo returns a destination's recently ended deliveries, followed by at most limit
+// DeliveriesTo returns a destination's recently ended deliveries and at most limit given-up ones, followed by at most limit
 // pending ones. The error is NotFound for an unknown destination.
 func (l *Ledger) DeliveriesTo(destination string, limit int) (found []fax.Delivery, err error) {
 	err = l.view(func(st state) error {
 		if !st.has(inDestinations, fax.Fold(destination)) {
 			return errNotFound("destination", destination)
 		}
-		ended, err := scan[fax.Delivery](st, inDelivered, deliveriesOf(destination), 0)
+		ended, err := scan[fax.Delivery](st, inDelivered, historyLane(destination), 0)
 		if err != nil {
 			return err
+		}
+		givenUp, err := scan[fax.Delivery](st, inDelivered, givenUpLane(destination), limit)
+		if err != nil {
+			return err
+		}
+		if len(givenUp) > 0 {
+			ended = append(ended, givenUp...)
+			slices.SortStableFunc(ended, func(a, b fax.Delivery) int { return cmp.Compare(a.Ended, b.Ended) })
 		}
 		waiting, err := scan[fax.Delivery](st, inDeliveries, deliveriesOf(destination), limit)
 		found = slices.Concat(ended, waiting)

@@ -17,7 +17,7 @@ import (
 //	destination name, 0                  events for a destination, which the leader delivers
 //	nodeLanes, node, 0, kind, 0, address, 0   all others; node is "" while none is responsible
 //
-// Ended deliveries move to inDelivered: to their destination's lane, or to doneLane or failedLane.
+// Ended deliveries move to inDelivered: to their destination's lane or givenUpLane, or to doneLane or failedLane.
 // No destination's name starts with a control character, so the prefixes cannot collide.
 const (
 	nodeLanes        = "\x01"
@@ -26,7 +26,7 @@ const (
 	destinationLanes = "\x02" // sorts before every destination's lane and after all others
 )
 
-// Number of ended deliveries retained, not counting those to destinations.
+// Number of ended deliveries retained. Each destination retains failedKept events of its own.
 const (
 	doneKept   = 1000
 	failedKept = 10_000
@@ -126,9 +126,12 @@ func (d *delta) delivery(id string) (*storedDelivery, error) {
 // deliveryID returns the id of the delivery of e to t. A node without quorum must derive the same
 // id as the cluster does later, so the id depends on neither the queue nor the routing rule.
 func deliveryID(t fax.Target, e fax.Event) string {
-	alarm := e.Alarm.AlarmSource
+	alarm, kind := e.Alarm.AlarmSource, string(e.Kind)
+	if e.Kind == fax.EventChanged { // one command may have several reasons
+		kind += " " + e.Text
+	}
 	return hashedID(fmt.Sprintf("%q %v %d %d", []string{t.Kind, t.Address, fax.Fold(t.Department), t.Node,
-		string(e.Kind), e.Fax, e.By, string(alarm.Kind), alarm.Node, alarm.Subject}, t.Link, e.At, e.Page))
+		kind, e.Fax, e.By, string(alarm.Kind), alarm.Node, alarm.Subject}, t.Link, e.At, e.Page))
 }
 
 func hashedID(content string) string {
@@ -209,10 +212,15 @@ func (d *delta) endDelivery(e fax.Delivery, o Outcome) {
 // oldest entry if that history is full. Events for configured destinations use retainEvent
 // instead.
 func (d *delta) retainDelivery(e fax.Delivery) {
-	lane, kept := doneLane, uint64(doneKept)
 	if e.State() == fax.DeliveryFailed && e.Target.Kind != fax.KindFiling { // a failed filing is the task of a team
-		lane, kept = failedLane, failedKept
+		d.retainIn(failedLane, failedKept, e)
+	} else {
+		d.retainIn(doneLane, doneKept, e)
 	}
+}
+
+// retainIn appends e to a lane of inDelivered, and drops the entry that is kept places before it.
+func (d *delta) retainIn(lane string, kept uint64, e fax.Delivery) {
 	n := d.number(inMeta, keyDeliveries+lane) + 1
 	d.put(inMeta, keyDeliveries+lane, []byte(number64(n)))
 	d.putDelivery(inDelivered, lane+number64(n), e)

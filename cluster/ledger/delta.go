@@ -149,7 +149,7 @@ const (
 	keyPast          = "past"     // Past: progress of collecting station IDs from old faxes
 	keyPasswordRules = "words"    // fax.PasswordRules
 
-	keyDeliveries = "deliveries" // u64: last delivery number; with doneLane or failedLane appended, the last in that lane
+	keyDeliveries = "deliveries" // u64: last delivery number; with a lane of retainIn appended, the last in that lane
 	keyMerged     = "merged"     // present once MergeQueues has been applied
 
 	keyProposers = "proposers" // u64: number of stored proposers
@@ -173,6 +173,8 @@ type delta struct {
 	tentative   uint64            // on an island, Seq of the command's first event for each account; otherwise 0
 	eventCounts map[string]uint64 // folded account -> number of tentative events
 	orderEnd    *jobRecord        // job that completed an order; the order's event is sent after the job's
+	storedFaxes []string          // IDs of the received faxes that the command has stored; see applyWhole
+	cause       stamp             // see noteCause
 
 	// cached holds the results of load for some buckets. Only a query that modifies none of them may set it.
 	cached map[bucket]map[string]any
@@ -216,6 +218,9 @@ func (d *delta) delete(in bucket, key string) { d.put(in, key, nil) }
 func (d *delta) mark(in bucket, key string) { d.put(in, key, []byte{}) }
 
 func (d *delta) store(in bucket, key string, record any) {
+	if in == inReceived {
+		d.storedFaxes = append(d.storedFaxes, key)
+	}
 	value, err := marshal(record)
 	if err != nil {
 		d.fail(in, key, err)

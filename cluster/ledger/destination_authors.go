@@ -2,7 +2,6 @@ package ledger
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 )
@@ -11,18 +10,12 @@ import (
 // right is checked for each delivery. While it is missing the events stay queued, so that a
 // successor loses none.
 
-// author returns the name of the account that is responsible for the destination, or "".
-func (r destinationRecord) author() string {
-	name, _, _ := strings.Cut(r.By, "/") // without the name of an API token
-	return name
-}
-
 // suspended reports whether the author of a destination is no longer an enabled administrator.
 func (d *delta) suspended(r destinationRecord) bool {
-	if r.author() == "" {
+	if r.Owner() == "" {
 		return false
 	}
-	a := load[accountRecord](d, inAccounts, fax.Fold(r.author()))
+	a := load[accountRecord](d, inAccounts, fax.Fold(r.Owner()))
 	if a == nil || a.Born != r.Born && (r.Born != 0 || a.Account.Created > r.At) { // removed, or a namesake
 		return true
 	}
@@ -40,7 +33,7 @@ func (l *Ledger) OrphanedDestinations() (orphans []fax.Destination, err error) {
 	err = inspect(l.view, func(d *delta) {
 		for _, r := range all[destinationRecord](d, inDestinations) {
 			if d.suspended(r) {
-				r.By = r.author()
+				r.By = r.Owner()
 				orphans = append(orphans, r.Destination)
 			}
 		}

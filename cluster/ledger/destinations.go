@@ -51,6 +51,7 @@ type destinationRecord struct {
 	HostOnly        bool       `msgpack:"ho,omitempty"` // see PutDestination
 	SealedHeader    []byte     `msgpack:"sh,omitempty"` // see PutDestination
 	DepBorn         uint64     `msgpack:"db,omitempty"` // creation index of Department
+	FormerAddresses []string   `msgpack:"fa,omitempty"` // below which earlier faxes have their callback URLs; newest last
 }
 
 // covers reports whether the destination may learn of a fax in the departments with these creation indexes.
@@ -147,6 +148,9 @@ func (c DropDestination) apply(d *delta) (*fax.Job, error) {
 		}
 	}
 	d.delete(inDestinations, fax.Fold(r.Name))
+	if counter := keyDeliveries + givenUpLane(r.Name); d.has(inMeta, counter) {
+		d.delete(inMeta, counter)
+	}
 	d.record(fax.Activity{At: c.At, Who: who(c.By, c.Node), Node: c.Node, What: "remove-" + r.Kind, Object: r.Name, Detail: clip(r.recordedAddress(), maxDetail)})
 	return nil, nil
 }

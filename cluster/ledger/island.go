@@ -120,7 +120,7 @@ func (d *delta) importCommand(node string, c Command) error {
 func (d *delta) attemptAs(island string, c Command) error {
 	sub := newDelta(d.state, d.index)
 	sub.parent, sub.island, sub.tentative, sub.basis = d, island, d.tentative, d.basis
-	_, err := c.apply(sub)
+	_, err := sub.applyWhole(c)
 	if sub.fault != nil {
 		d.fault = sub.fault
 		return nil

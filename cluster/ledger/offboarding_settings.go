@@ -102,7 +102,7 @@ func (l *leaver) rewriteRule(r routingRecord, isAddress func(string) bool, to *a
 
 func (l *leaver) webhooks() (found []reference) {
 	for _, r := range all[destinationRecord](l.d, inDestinations) {
-		if !l.isName(r.author()) {
+		if !l.isName(r.Owner()) {
 			continue
 		}
 		found = append(found, reference{fax.Reference{Name: r.Name, Detail: r.Address}, func(to *accountRecord) error {

@@ -88,7 +88,7 @@ func (d *delta) recordBasis(c Command) (wrapped Offline, j *fax.Job, err error) 
 		}
 	}
 	d.basis = &basis{recording: true, facts: map[string]bool{}}
-	if j, err = d.retarget(c).apply(d); err != nil {
+	if j, err = d.applyWhole(d.retarget(c)); err != nil {
 		return wrapped, j, err
 	}
 	for _, digest := range slices.Sorted(maps.Keys(d.basis.facts)) {

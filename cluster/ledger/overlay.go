@@ -118,7 +118,7 @@ func (l *Ledger) Rebase(firstSeq uint64, commands [][]byte, releaseSeq uint64) e
 				return err
 			}
 			d := islandDelta(tx, firstSeq+uint64(i), nil)
-			if _, err := WithinOnce(c).apply(d); err != nil && d.fault == nil {
+			if _, err := d.applyWhole(WithinOnce(c)); err != nil && d.fault == nil {
 				continue
 			}
 			if d.fault != nil {

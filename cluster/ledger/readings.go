@@ -69,7 +69,7 @@ func (d *delta) rereadTurned(f *receivedRecord, at fax.Millis) {
 
 // announceText sends fax.EventText, unless the fax itself has not been announced.
 func (d *delta) announceText(f *receivedRecord, node string, at fax.Millis) {
-	if f.Reading != nil && !f.CodesOnly && f.RouteBy == 0 && !f.Junk && f.Imported == "" {
+	if f.Reading != nil && !f.CodesOnly && f.announced() && f.Imported == "" {
 		e := f.event(fax.EventText, node, at)
 		e.Text = ""
 		d.notifyDestinations(e, f.DepBorn)
@@ -91,6 +91,15 @@ func (d *delta) unread(id string, received bool) *Unread {
 		}
 	}
 	return nil
+}
+
+// textPending reports whether a received fax waits for a reading that some node offers.
+func (d *delta) textPending(id string) bool {
+	if u := d.unread(id, true); u == nil || u.Retrying() {
+		return false
+	}
+	p := d.readingProgress()
+	return len(p.OCRNodes)+len(p.CodeNodes) > 0
 }
 
 // dropReading removes a fax from the reading queue and releases its reading, which may be nil.
@@ -170,6 +179,7 @@ func (c RecordReading) apply(d *delta) (*fax.Job, error) {
 			return nil, errNotQueued(c.Fax)
 		}
 		former, f.Reading, f.CodesOnly = f.Reading, &c.Document, !c.OCR
+		d.noteCause(c.Node, c.At)
 		c.turnInverted(d, f)
 		d.store(inReceived, f.ID, *f)
 		if former == nil || former.Hash != c.Document.Hash {

@@ -363,12 +363,15 @@ func (d *delta) updateChain(old, j *jobRecord) {
 		if m == nil {
 			continue
 		}
-		resolved := m.Resolved()
+		resolved, former := m.Resolved(), orZero(m.Resent)
 		m.Chain, m.Resent = chain, bestResend(chain[i+1:])
 		if m == j {
 			continue
 		}
 		d.store(inJobs, m.ID, m)
+		if orZero(m.Resent) != former {
+			d.announceResend(m, j)
+		}
 		if viewer, p := m.owner().prefix(), m.location(); m.Resolved() && !resolved && !d.has(inSeen, seenKey(viewer, p.ref)) {
 			d.setSeen(p, viewer, true) // the sender no longer needs to look at the failure
 		}

@@ -66,16 +66,20 @@ func (c SetDestinationHeader) apply(d *delta) (*fax.Job, error) {
 func SealedFor(t fax.Destination) string { return t.Kind + "\x00" + t.Address + "\x00" + t.HeaderName }
 
 // notifyCallback queues a job's event for delivery to the job's callback URL. It does nothing
-// unless a configured destination allows that URL and subscribes to the event.
+// unless a configured destination allows that URL, or did before it moved, and subscribes to the event.
 func (d *delta) notifyCallback(url string, e fax.Event) {
 	if url == "" || d.tentative != 0 && !d.merged() {
 		return
 	}
-	var destinations []fax.Destination
+	var destinations, moved []fax.Destination
 	for _, r := range all[destinationRecord](d, inDestinations) {
 		destinations = append(destinations, r.Destination)
+		for _, address := range r.FormerAddresses {
+			r.Address = address
+			moved = append(moved, r.Destination)
+		}
 	}
-	if to, ok := fax.CallbackDestination(destinations, url); ok && slices.Contains(to.Events, e.Kind) {
+	if to, ok := fax.CallbackDestination(append(destinations, moved...), url); ok && slices.Contains(to.Events, e.Kind) {
 		if r, err := d.destination(to.Name); err == nil {
 			d.deliver(r, e)
 		}

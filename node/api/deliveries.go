@@ -1,6 +1,7 @@
 package api
 
 import (
+	"cmp"
 	"context"
 	"net/http"
 
@@ -26,11 +27,15 @@ type Redirection struct {
 
 var deliveryOperations = []operation{
 	{Method: http.MethodGet, Path: "/deliveries", ID: "findDeliveries", Says: "List up to 1000 deliveries of all kinds: the failed ones, the pending ones, then the rest.",
-		Query:  []parameter{{"state", "pending, failed, delivered or cancelled"}, {"kind", "printer, folder, mail or webhook"}, {"fax", "the ID of a fax"}},
-		Answer: Page[fax.Delivery]{}, handle: fullList(func(c *call) ([]fax.Delivery, error) {
-			q := c.URL.Query()
-			return c.visit.FindDeliveries(c.Context(), fax.DeliveryFilter{State: fax.DeliveryState(q.Get("state")), Kind: q.Get("kind"), Fax: q.Get("fax")})
-		})},
+		Query: []parameter{
+			{"state", "pending, failed, delivered or cancelled"},
+			{"kind", "printer, folder, mail or webhook"},
+			{"fax", "the ID of a fax"},
+			{"to", "the name of a webhook, folder or printer, or a mail address"},
+			{"from", "earliest time of the event, in milliseconds since 1970 UTC"},
+			{"until", "time before which the event occurred"},
+		},
+		Answer: Page[fax.Delivery]{}, handle: fullList((*call).findDeliveries)},
 	{Method: http.MethodPost, Path: "/deliveries/{id}/repeat", ID: "repeatDelivery", Says: "Queue an ended delivery again, or attempt a pending one now.", handle: noContent(func(c *call) error {
 		return c.visit.RepeatDelivery(c.Context(), c.PathValue("id"), fax.Target{})
 	})},
@@ -48,4 +53,21 @@ var deliveryOperations = []operation{
 	{Method: http.MethodPost, Path: "/deliveries/{id}/cancel", ID: "cancelDelivery", Says: "Give up a pending or failed delivery.", handle: noContent(func(c *call) error {
 		return c.visit.CancelDelivery(c.Context(), c.PathValue("id"))
 	})},
+}
+
+func (c *call) findDeliveries() ([]fax.Delivery, error) {
+	from, errFrom := c.number("from", 0)
+	until, errUntil := c.number("until", 0)
+	if err := cmp.Or(errFrom, errUntil); err != nil {
+		return nil, err
+	}
+	q := c.URL.Query()
+	return c.visit.FindDeliveries(c.Context(), fax.DeliveryFilter{
+		State: fax.DeliveryState(q.Get("state")),
+		Kind:  q.Get("kind"),
+		Fax:   q.Get("fax"),
+		To:    q.Get("to"),
+		From:  fax.Millis(from),
+		Until: fax.Millis(until),
+	})
 }

@@ -28,7 +28,7 @@ func TestDeliveryQueue(t *testing.T) {
 		code               int
 		said               []string
 	}{
-		{"GET", "/deliveries?state=failed&kind=mail&fax=f1", "", http.StatusOK, []string{"find {failed mail f1}"}},
+		{"GET", "/deliveries?state=failed&kind=mail&fax=f1&to=crm&from=5&until=9", "", http.StatusOK, []string{"find {failed mail f1 crm 5 9}"}},
 		{"POST", "/deliveries/d1/repeat", "", http.StatusNoContent, []string{"repeat d1:  "}},
 		{"POST", "/deliveries/d1/redirect", `{"kind":"printer","address":"south/hall"}`, http.StatusNoContent, []string{"repeat d1: printer south/hall"}},
 		{"POST", "/deliveries/d1/redirect", `{}`, http.StatusUnprocessableEntity, nil},

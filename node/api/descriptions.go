@@ -37,7 +37,7 @@ var fieldEnums = map[string]any{
 	"fax.Layout.Resolution": fax.Resolutions(), "fax.Layout.Paper": fax.Papers(), "fax.Layout.Fit": fax.Fits(),
 	"fax.Layout.Turn": fax.Turns(), "fax.Layout.Image": fax.Images(), "fax.Layout.Charset": fax.Charsets(),
 	"api.Sending.Priority": fax.Priorities(), "api.Again.Priority": fax.Priorities(), "api.Change.Priority": fax.Priorities(),
-	"api.Hook.Events": fax.ToldOutside, "fax.Destination.Events": fax.ToldOutside,
+	"api.Hook.Events": fax.ToldOutside, "fax.Destination.Events": fax.ToldOutside, "fax.DestinationEdit.Events": fax.ToldOutside,
 }
 
 // examples holds sample values for the OpenAPI document.

@@ -20,13 +20,15 @@ type Webhooks interface {
 // Hook is a request to add a webhook.
 type Hook struct {
 	Address string          `json:"address"` // the URL to which events are posted
-	Events  []fax.EventKind `json:"events"`  // null means received, sent and failed
+	Events  []fax.EventKind `json:"events"`  // null means received, sent and failed; with callbacks also held, cancelled and changed
 	// Department limits the webhook to the faxes of one department.
 	Department string `json:"department,omitempty"`
 	// Callbacks allows faxes to name a callback URL at or below the address, and limits the webhook to those faxes.
 	Callbacks bool `json:"callbacks,omitempty"`
 	// Header authorizes each request, as in "Authorization: Bearer TOKEN". It cannot be read back.
 	Header string `json:"header,omitempty"`
+	// CA holds the certificates, as PEM, to trust instead of the system's.
+	CA string `json:"ca,omitempty"`
 }
 
 // HookHeader is a request to replace the authorization header of a webhook.
@@ -49,10 +51,19 @@ var webhookOperations = []operation{
 		if err := c.read(&q); err != nil {
 			return Secret{}, err
 		}
-		if q.Events == nil {
-			q.Events = []fax.EventKind{fax.EventReceived, fax.EventSent, fax.EventFailed}
+		if q.Events == nil && !q.Callbacks { // the default for callbacks depends on the releases of the nodes
+			q.Events = fax.DefaultEvents(false)
 		}
-		secret, err := c.visit.AddDestination(c.Context(), fax.Destination{Name: c.PathValue("name"), Kind: fax.KindWebhook, Address: q.Address, Events: q.Events, Callbacks: q.Callbacks, Department: q.Department, Header: q.Header})
+		secret, err := c.visit.AddDestination(c.Context(), fax.Destination{
+			Name:       c.PathValue("name"),
+			Kind:       fax.KindWebhook,
+			Address:    q.Address,
+			Events:     q.Events,
+			Callbacks:  q.Callbacks,
+			Department: q.Department,
+			Header:     q.Header,
+			CA:         q.CA,
+		})
 		return Secret{secret}, err
 	})},
 	{Method: http.MethodPost, Path: "/webhooks/{name}/rotate", ID: "rotateWebhookSecret", Says: "Replace a webhook's secret and return the new one. For 24 hours, requests are signed with both.", Answer: Secret{}, handle: jsonResult(func(c *call) (Secret, error) {
@@ -62,6 +73,16 @@ var webhookOperations = []operation{
 	{Method: http.MethodPut, Path: "/webhooks/{name}/header", ID: "setWebhookHeader", Says: "Replace or remove the header that authorizes a webhook's requests. Pending deliveries are kept.", Body: HookHeader{}, handle: withBody(func(c *call, q HookHeader) error {
 		return c.visit.SetDestinationHeader(c.Context(), c.PathValue("name"), q.Header)
 	})},
+	{
+		Method: http.MethodPatch,
+		Path:   "/webhooks/{name}",
+		ID:     "changeWebhook",
+		Says:   "Change a webhook. It keeps its secret and its pending events; a successful test sends those at once.",
+		Body:   fax.DestinationEdit{},
+		handle: withBody(func(c *call, e fax.DestinationEdit) error {
+			return c.visit.EditDestination(c.Context(), c.PathValue("name"), e)
+		}),
+	},
 	{Method: http.MethodDelete, Path: "/webhooks/{name}", ID: "deleteWebhook", Says: "Delete a webhook and its pending deliveries.", handle: noContent(func(c *call) error {
 		return c.visit.DropDestination(c.Context(), c.PathValue("name"))
 	})},

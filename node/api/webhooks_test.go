@@ -18,6 +18,9 @@ func TestWebhooks(t *testing.T) {
 	}
 	c.call(c.clerk, "GET /webhooks", "", 403)
 	c.shows("/webhooks", `{"items":[{"kind":"webhook","name":"archive","address":"https://example.org","events":["received"]}]}`)
+	c.call(c.clerk, "PATCH /webhooks/archive", `{"events":["changed"]}`, 403)
+	c.administer("PATCH /webhooks/archive", `{"events":["changed"]}`, 204)
+	c.shows("/webhooks", `{"items":[{"address":"https://example.org","events":["changed"]}]}`)
 	test := c.administer("POST /webhooks/archive/test", "", 200)
 	c.shows("/webhooks/archive/deliveries", fmt.Sprintf(`{"items":[{"event":{"fax":%q}}]}`, test["fax"]))
 }

@@ -22,7 +22,16 @@ type Destinations interface {
 var destinationCommands = []entry{
 	listAll(wire.AskDestinations, fullVisit.Destinations),
 	unary(wire.AskAddDestination, func(ctx context.Context, v fullVisit, q *wire.AddDestination) (a wire.Token, err error) {
-		a.Token, err = v.AddDestination(ctx, fax.Destination{Name: q.Name, Kind: q.Kind, Address: q.Address, Events: q.Events, Callbacks: q.Callbacks, Department: q.Department, Header: q.Header})
+		a.Token, err = v.AddDestination(ctx, fax.Destination{
+			Name:       q.Name,
+			Kind:       q.Kind,
+			Address:    q.Address,
+			Events:     q.Events,
+			Callbacks:  q.Callbacks,
+			Department: q.Department,
+			Header:     q.Header,
+			CA:         q.CA,
+		})
 		return a, err
 	}),
 	unary(wire.AskRotateSecret, func(ctx context.Context, v fullVisit, q *wire.DestinationByName) (a wire.Token, err error) {
@@ -31,6 +40,9 @@ var destinationCommands = []entry{
 	}),
 	action(wire.AskDestinationHeader, func(ctx context.Context, v fullVisit, q *wire.DestinationHeader) error {
 		return v.SetDestinationHeader(ctx, q.Name, q.Header)
+	}),
+	action(wire.AskEditDestination, func(ctx context.Context, v fullVisit, q *wire.EditDestination) error {
+		return v.EditDestination(ctx, q.Name, q.Edit)
 	}),
 	action(wire.AskDropDestination, func(ctx context.Context, v fullVisit, q *wire.DestinationByName) error {
 		return v.DropDestination(ctx, q.Name)

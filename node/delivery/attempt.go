@@ -71,7 +71,8 @@ func (r *Runner) conclude(ctx context.Context, k Kind, c choice, to receiver, st
 	if ctx.Err() != nil {
 		return result{c.Delivery, t, to}
 	}
-	after := k.receiverAfter(to, fault, time.Now())
+	t.alone = t.alone && !concernsAll(fault)
+	after := k.receiverAfter(to, t, fault, time.Now())
 	if c.giveUp || t.response != "" || fault != nil && to.failed > 0 && c.test() { // no new information about the receiver
 		after = to
 	}

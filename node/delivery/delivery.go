@@ -234,6 +234,9 @@ func (r *Runner) forget(waiting []ledger.Delivery) {
 func (r *Runner) handleResults(series []result) {
 	for _, got := range series {
 		r.tries[got.Key()] = got.try
+		if isTest(got.Delivery) && got.try.response != "" {
+			r.release(got.Delivery)
+		}
 	}
 	got := series[len(series)-1]
 	to := got.Receiver()
@@ -245,12 +248,18 @@ func (r *Runner) handleResults(series []result) {
 		return
 	}
 	delete(r.receivers, to)
-	if before.failed > 0 { // the receiver has recovered, so its deliveries are due now
-		for key, t := range r.tries {
-			if t.to == to && t.response == "" {
-				t.next = time.Time{}
-				r.tries[key] = t
-			}
+	if before.failed > 0 { // the receiver has recovered
+		r.release(got.Delivery)
+	}
+}
+
+// release makes the other deliveries to the receiver of answered due. Only a test releases an event a second time.
+func (r *Runner) release(answered ledger.Delivery) {
+	to, own := answered.Receiver(), answered.Key()
+	for key, t := range r.tries {
+		if t.to == to && key != own && t.response == "" && (!t.alone || isTest(answered)) {
+			t.next, t.alone = time.Time{}, t.failed > 0 && answered.Destination.Name != ""
+			r.tries[key] = t
 		}
 	}
 }

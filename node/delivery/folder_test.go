@@ -154,3 +154,11 @@ func TestFolderUnavailable(t *testing.T) {
 		}
 	})
 }
+
+func TestFolderWithoutSidecar(t *testing.T) {
+	dir := t.TempDir()
+	_, err := Folders([]Folder{{Name: "records", Dir: dir, NoSidecar: true}}).Deliver(t.Context(), folderAttempt(fax.ReceivedFax{ID: "f1"}))
+	if files := takeFiles(t, dir); err != nil || len(files) != 1 || files["19700101T000000Z-f1.pdf"] != "PDF" {
+		t.Errorf("the folder has %q, %v", files, err)
+	}
+}

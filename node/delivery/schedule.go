@@ -3,6 +3,7 @@ package delivery
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
@@ -17,6 +18,7 @@ type retryState struct {
 	response string     // the receiver's response on success; "" until then
 	requeued fax.Millis // the delivery's Requeued time when this state was created
 	recorded bool       // the final outcome is in the ledger
+	alone    bool       // the receiver has responded to another event since this one failed, so the event itself may be at fault
 }
 
 // receiver is the state of a target or destination, which gets one delivery at a time.
@@ -25,14 +27,46 @@ type receiver struct {
 	failed int       // consecutive unavailable errors
 	next   time.Time // time of the next attempt
 	fault  error     // the last unavailable error
+
+	// One event can make a working destination look unavailable, so untried events have a backoff of their own.
+	probes    int // the failures that were first attempts
+	nextProbe time.Time
 }
 
-// receiverAfter returns the backoff state of a receiver after a delivery attempt.
-func (k Kind) receiverAfter(r receiver, attemptErr error, now time.Time) receiver {
-	if gone := (unavailable{}); !errors.As(attemptErr, &gone) {
+// concernsAll reports whether an error cannot be the fault of one event: there was no connection, or the receiver asks for a pause.
+func concernsAll(err error) bool { return errors.As(err, &excluded{}) || requestedDelay(err) > 0 }
+
+// receiverAfter returns the backoff state of a receiver after an attempt of the delivery with the state t.
+func (k Kind) receiverAfter(r receiver, t retryState, attemptErr error, now time.Time) receiver {
+	if !errors.As(attemptErr, &unavailable{}) {
 		return receiver{}
 	}
-	return receiver{failed: r.failed + 1, next: now.Add(max(k.delay(r.failed+1), requestedDelay(attemptErr))), fault: attemptErr}
+	if t.alone {
+		return r
+	}
+	r.failed++
+	r.next, r.fault = now.Add(max(k.delay(r.failed), requestedDelay(attemptErr))), attemptErr
+	switch {
+	case concernsAll(attemptErr):
+		r.nextProbe = r.next
+	case t.failed == 0:
+		if r.probes > 0 {
+			r.nextProbe = now.Add(k.delay(r.probes))
+		}
+		r.probes++
+	}
+	return r
+}
+
+// admits returns the time from which the receiver's backoff allows an attempt of d.
+func (r receiver) admits(d ledger.Delivery, t retryState) time.Time {
+	switch {
+	case isTest(d), t.response != "": // an accepted delivery only needs to be recorded
+		return time.Time{}
+	case d.Destination.Name != "" && t.failed == 0 && r.nextProbe.Before(r.next):
+		return r.nextProbe
+	}
+	return r.next
 }
 
 // failed decides whether to retry a failed delivery or give up. It returns the outcome to
@@ -79,8 +113,8 @@ func (c choice) test() bool { return isTest(c.Delivery) }
 func isTest(d ledger.Delivery) bool { return d.Event.Event.Kind == fax.EventTest }
 
 // choose returns the next deliveries for a receiver or, if none is due, the time until one may be. If the
-// receiver is unavailable, its oldest delivery is retried after a backoff. An administrator's test
-// delivery skips that backoff.
+// receiver is unavailable, its oldest delivery is retried after a backoff; for a destination, its least-tried event.
+// An administrator's test delivery skips that backoff.
 //
 // Only a destination gets a series of several. It holds one event of each fax, so that the next leader,
 // which repeats the unrecorded events, never sends one after a later event of the same fax.
@@ -100,17 +134,20 @@ func (k Kind) choose(waiting []ledger.Delivery, tries map[string]retryState, r r
 		if late := k.MaxAge > 0 && now.Sub(d.Since()) > k.MaxAge; late && r.failed > 0 && !next.After(now) {
 			return []choice{{Delivery: d, try: t, giveUp: true}}, 0
 		}
-		if r.next.After(next) && !isTest(d) && t.response == "" { // an accepted delivery only needs to be recorded
-			next = r.next
+		if admitted := r.admits(d, t); admitted.After(next) {
+			next = admitted
 		}
 		if next.After(now) {
 			wait = min(wait, next.Sub(now))
 			continue
 		}
 		due = append(due, choice{Delivery: d, try: t})
-		if d.Destination.Name == "" || r.failed > 0 {
+		if d.Destination.Name == "" {
 			break
 		}
+	}
+	if r.failed > 0 && len(due) > 1 {
+		due = []choice{slices.MinFunc(due, func(a, b choice) int { return a.try.failed - b.try.failed })}
 	}
 	return due, wait
 }

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"net/http"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -131,7 +132,7 @@ func TestUnavailableReceiver(t *testing.T) {
 		h.happens("b")
 		h.during(2 * day)
 		h.happens("c")
-		tries := strings.Count(h.during(day-time.Hour), "refuses received of a")
+		tries := strings.Count(h.during(day-time.Hour), "refuses received of ")
 		if tries < 20 || tries > 30 {
 			t.Errorf("in a day it was tried %d times", tries)
 		}
@@ -229,6 +230,63 @@ func TestManyRejections(t *testing.T) {
 		time.AfterFunc(5*time.Hour, func() { h.happens("wanted") })
 		if got := h.during(5*time.Hour + time.Second); !strings.HasSuffix(got, "5h0m0s takes received of wanted\n5h0m0s takes deleted of wanted") {
 			t.Errorf("it hears\n%s", got)
+		}
+	})
+}
+
+// Events that make the receiver look unavailable delay no other fax, and keep their own backoff.
+func TestStuckEventsWaitAlone(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		h := newHook(t)
+		defer h.ledger.Close()
+		h.answer = func(id string) error {
+			if strings.HasPrefix(id, "stuck") {
+				return statusError(&http.Response{StatusCode: http.StatusBadGateway})
+			}
+			return nil
+		}
+		h.happens("stuck1")
+		h.happens("stuck2")
+		for i := range 20 {
+			time.AfterFunc(5*time.Hour+time.Duration(i)*time.Minute, func() { h.happens(fmt.Sprint("f", i)) })
+		}
+		got := h.during(5*time.Hour + 20*time.Minute)
+		for i := range 20 {
+			if want := fmt.Sprintf("5h%dm0s takes deleted of f%d", i, i); !strings.Contains(got, want) {
+				t.Fatalf("%s\nwant %s", got, want)
+			}
+		}
+		if _, later, _ := strings.Cut(got, "takes"); strings.Count(later, "refuses") != 2 || strings.Contains(got, "deleted of stuck") {
+			t.Errorf("want one more attempt of each stuck event:\n%s", got)
+		}
+	})
+}
+
+func TestTooManyRequestsDelaysAll(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		h := newHook(t)
+		defer h.ledger.Close()
+		h.answer = func(string) error { return statusError(&http.Response{StatusCode: http.StatusTooManyRequests}) }
+		h.happens("a")
+		h.happens("b")
+		h.expect("during the backoff", h.during(4*time.Second), "0s refuses received of a")
+	})
+}
+
+func TestTestReleasesRejectedEvents(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		h := newHook(t)
+		defer h.ledger.Close()
+		h.answer = func(string) error {
+			if time.Since(h.begun) < time.Hour {
+				return errors.New("401")
+			}
+			return nil
+		}
+		h.happens("a")
+		time.AfterFunc(time.Hour, func() { h.must(ledger.TestDestination{Name: "archive", ID: "t", At: fax.At(time.Now())}) })
+		if got := h.during(time.Hour + time.Second); !strings.HasSuffix(got, "takes deleted of a") {
+			t.Error(got)
 		}
 	})
 }

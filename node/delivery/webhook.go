@@ -6,6 +6,8 @@ import (
 	"crypto/hmac"
 	"crypto/rand"
 	"crypto/sha256"
+	"crypto/tls"
+	"crypto/x509"
 	"encoding/base64"
 	"encoding/json"
 	"errors"
@@ -121,7 +123,7 @@ func postJSON(ctx context.Context, a Attempt, address string, body []byte, timeo
 	if err := authorize(request, a); err != nil {
 		return 0, nil, unavailable{err}
 	}
-	answer, err := httpClient(u.Scheme == "http").Do(request)
+	answer, err := httpClient(u.Scheme == "http", a.Destination.CA).Do(request)
 	if err != nil && !connected.Load() {
 		return 0, nil, unavailable{excluded{transportError(ctx, err, timeout)}}
 	} else if err != nil {
@@ -149,7 +151,10 @@ func statusError(answer *http.Response) error {
 		return excluded{refusal}
 	case code == http.StatusGone:
 		return Permanent(refusal)
-	case code == http.StatusTooManyRequests || code >= http.StatusBadGateway && code <= http.StatusGatewayTimeout:
+	case code == http.StatusTooManyRequests:
+		refusal.delay = max(refusal.delay, time.Second) // see concernsAll
+		return unavailable{refusal}
+	case code >= http.StatusBadGateway && code <= http.StatusGatewayTimeout:
 		return unavailable{refusal}
 	}
 	return refusal
@@ -183,9 +188,14 @@ func transportError(ctx context.Context, err error, timeout time.Duration) error
 
 // httpClient returns a client that neither reuses connections nor follows redirects. If
 // loopbackOnly is set, it refuses hosts that resolve to other addresses.
-func httpClient(loopbackOnly bool) *http.Client {
+// ca is fax.Destination.CA.
+func httpClient(loopbackOnly bool, ca string) *http.Client {
 	dialer := &net.Dialer{}
 	t := &http.Transport{Proxy: http.ProxyFromEnvironment, DialContext: dialer.DialContext, DisableKeepAlives: true, ForceAttemptHTTP2: true, MaxResponseHeaderBytes: maxResponse}
+	if ca != "" {
+		t.TLSClientConfig = &tls.Config{RootCAs: x509.NewCertPool()}
+		t.TLSClientConfig.RootCAs.AppendCertsFromPEM([]byte(ca)) // an empty pool trusts nobody
+	}
 	if loopbackOnly {
 		t.Proxy = nil
 		dialer.Control = func(_, address string, _ syscall.RawConn) error { return onThisMachine(address) }

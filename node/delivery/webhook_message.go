@@ -11,6 +11,9 @@ import (
 func messageOf(a Attempt) (fax.WebhookMessage, error) {
 	e := a.Event.Event
 	data := fax.WebhookData{Fax: e.Fax, Account: e.Account, Node: e.Node, Number: e.Number, Page: e.Page, Pages: e.Pages, Text: e.Text, By: e.By, Damaged: e.Damaged(), AnswerTo: e.AnswerTo, Alarm: e.Alarm}
+	if e.Kind == fax.EventChanged {
+		data.Reason, data.Text = fax.ChangeReason(e.Text), ""
+	}
 	var err error
 	if a.Job != nil && e.Fax != "" {
 		if data.Outgoing, err = unlessDeleted(a.Job()); data.Outgoing == nil && err == nil {

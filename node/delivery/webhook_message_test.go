@@ -40,7 +40,7 @@ func TestCallbackRequest(t *testing.T) {
 		t.Errorf("%s got %+v with the signatures %q", path, got, signatures)
 	}
 	_, state := webhooks.failed(choice{Delivery: a.Delivery}, retryState{}, err, now)
-	if r := webhooks.receiverAfter(receiver{}, err, now); r.next.Sub(now) != 2*time.Minute || state.next != r.next {
+	if r := webhooks.receiverAfter(receiver{}, retryState{}, err, now); r.next.Sub(now) != 2*time.Minute || state.next != r.next {
 		t.Errorf("after %v: the receiver waits %v and the event %v", err, r.next.Sub(now), state.next.Sub(now))
 	}
 

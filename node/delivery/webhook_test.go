@@ -5,6 +5,7 @@ import (
 	"crypto/sha256"
 	"encoding/base64"
 	"encoding/json"
+	"encoding/pem"
 	"errors"
 	"fmt"
 	"io"
@@ -155,5 +156,18 @@ func TestPostNeedsItsHeader(t *testing.T) {
 	d := ledger.Delivery{Destination: fax.Destination{Address: server.URL, HeaderName: "X-Key"}, SealedHeader: []byte{1}}
 	if _, err := Post(t.Context(), d); err == nil || !strings.Contains(err.Error(), "enter it again") {
 		t.Errorf("got %v", err)
+	}
+}
+
+func TestPrivateCA(t *testing.T) {
+	server := httptest.NewTLSServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}))
+	defer server.Close()
+	d := ledger.Delivery{Destination: fax.Destination{Address: server.URL}}
+	if _, err := Post(t.Context(), d); err == nil {
+		t.Error("an unknown CA is trusted")
+	}
+	d.Destination.CA = string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: server.Certificate().Raw}))
+	if _, err := Post(t.Context(), d); err != nil {
+		t.Error(err)
 	}
 }

@@ -407,6 +407,7 @@ func (o *fixture) administration() map[string]request {
 		wire.AskDestinations.Name:           func(s fax.Session) error { return errorOf(d.VisitOf(s).Destinations(ctx)) },
 		wire.AskAddDestination.Name:         func(s fax.Session) error { return errorOf(d.VisitOf(s).AddDestination(ctx, fax.Destination{})) },
 		wire.AskDestinationHeader.Name:      func(s fax.Session) error { return d.VisitOf(s).SetDestinationHeader(ctx, "none", "") },
+		wire.AskEditDestination.Name:        func(s fax.Session) error { return d.VisitOf(s).EditDestination(ctx, "none", fax.DestinationEdit{}) },
 		wire.AskRotateSecret.Name:           func(s fax.Session) error { return errorOf(d.VisitOf(s).RotateSecret(ctx, "none")) },
 		wire.AskDropDestination.Name:        func(s fax.Session) error { return d.VisitOf(s).DropDestination(ctx, "none") },
 		wire.AskTestDestination.Name:        func(s fax.Session) error { return errorOf(d.VisitOf(s).TestDestination(ctx, "none")) },

@@ -15,6 +15,7 @@ import (
 	"github.com/faxmesh/faxmesh/cluster/ledger"
 	"github.com/faxmesh/faxmesh/cluster/position"
 	"github.com/faxmesh/faxmesh/cluster/report"
+	"github.com/faxmesh/faxmesh/node/internal/trunkstate"
 )
 
 // ContentType is the media type of the output.
@@ -29,6 +30,11 @@ type State struct {
 	Destinations []ledger.DestinationQueue
 	// WebCertificate is when the web certificate from a file or from ACME expires, if there is one.
 	WebCertificate time.Time
+
+	Trunks  []trunkstate.Trunk
+	Reading fax.ReadingProgress
+	// PendingDeliveries and FailedDeliveries are counts by kind, without Destinations.
+	PendingDeliveries, FailedDeliveries map[string]int
 }
 
 // Write writes the metrics for a status report and the node's counters. maxQueueWait is the
@@ -47,6 +53,9 @@ func (s State) Write(w io.Writer, counters *Since) error {
 	r.addNode(s)
 	r.addCluster(s.Report)
 	r.addAlarms(s.Alarms)
+	r.addSites(s)
+	r.addDeliveries(s)
+	r.gauge("faxmesh_reading_pending", "New faxes in the cluster that wait for text recognition.")(float64(s.Reading.Pending))
 	r.addWebhooks(s.Destinations, s.Report.At.Time())
 	families, err := r.Gather()
 	if err != nil {
@@ -133,6 +142,43 @@ func (r registry) addCluster(status report.Report) {
 	}
 }
 
+func (r registry) addSites(s State) {
+	info := r.gauge("faxmesh_node_info", "Always 1. Names the site of each cluster member, for joins.", "node", "site")
+	up := r.gauge("faxmesh_site_members_up", "Members of each site that are reachable from this node.", "site")
+	sites := map[string]string{}
+	for _, m := range s.Report.Members {
+		sites[m.Name] = m.Site
+		info(1, m.Name, m.Site)
+		up(boolValue(m.State == "up"), m.Site)
+	}
+	trunkUp := r.gauge("faxmesh_trunk_up", "1 if the trunk works; 0 if it is down or its calls keep failing.", "trunk")
+	lines := r.gauge("faxmesh_trunk_lines", "Lines on each trunk, by site and state.", "trunk", "site", "state")
+	for _, t := range s.Trunks {
+		if t.State != trunkstate.Unused {
+			trunkUp(boolValue(t.State == trunkstate.Working), t.Name)
+		}
+		for _, server := range t.Servers {
+			lines(1, t.Name, sites[server.Node], string(server.State))
+		}
+	}
+}
+
+func (r registry) addDeliveries(s State) {
+	deliveries := r.gauge("faxmesh_deliveries", "Pending and failed deliveries in the cluster, by kind.", "kind", "state")
+	for state, counts := range map[string]map[string]int{"pending": s.PendingDeliveries, "failed": s.FailedDeliveries} {
+		for _, kind := range fax.DeliveryKinds() {
+			deliveries(0, kind, state)
+		}
+		for kind, n := range counts {
+			deliveries(float64(n), kind, state)
+		}
+	}
+	for _, q := range s.Destinations {
+		deliveries(float64(q.Waiting), q.Kind, "pending")
+		deliveries(float64(q.Failed), q.Kind, "failed")
+	}
+}
+
 func (r registry) addAlarms(active []fax.Alarm) {
 	alarms := r.gauge("faxmesh_alarms", "Active alarms in the cluster, by kind.", "kind")
 	for _, kind := range fax.AlarmKinds {
@@ -146,9 +192,11 @@ func (r registry) addAlarms(active []fax.Alarm) {
 func (r registry) addWebhooks(queues []ledger.DestinationQueue, now time.Time) {
 	pending := r.gauge("faxmesh_webhook_pending", "Events that wait for delivery to each webhook.", "webhook")
 	age := r.gauge("faxmesh_webhook_oldest_pending_seconds", "Age of the oldest event that waits for each webhook; 0 if none waits.", "webhook")
+	failed := r.gauge("faxmesh_webhook_failed", "Given-up events of each webhook that nobody has repeated or cancelled.", "webhook")
 	for _, q := range queues {
 		if q.Kind == fax.KindWebhook {
 			pending(float64(q.Waiting), q.Name)
+			failed(float64(q.Failed), q.Name)
 			age(q.Age(now).Seconds(), q.Name)
 		}
 	}

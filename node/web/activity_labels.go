@@ -187,6 +187,7 @@ var actionLabels = map[string]string{
 	"route":               msg("Routed#history"),
 	"read-existing":       msg("Reading of existing faxes started#history"),
 	"set-webhook-header":  msg("Webhook header changed#history"),
+	"set-webhook":         msg("Webhook changed#history"),
 	"rotate-webhook":      msg("Webhook secret replaced#history"),
 	"sent":                msg("Sent#history"),
 	"set-book":            msg("Address book edited#history"),

@@ -22,6 +22,7 @@ type webhooksPage struct {
 	Events      []eventChoice
 	Departments []fax.Department
 	Form        form
+	Edit        form // the settings of Of
 }
 
 type hookRow struct {
@@ -56,8 +57,14 @@ func (r *request) renderWebhooks(code int, f form, secret string) error {
 	}
 	for _, d := range all {
 		p.Hooks = append(p.Hooks, hookRow{d, r.eventLabels(d.Events), webhooksPath + "?" + url.Values{"of": {d.Name}}.Encode()})
+		if fax.Fold(d.Name) == fax.Fold(p.Of) {
+			p.Edit = webhookForm(d)
+		}
 	}
-	chosen := []fax.EventKind{fax.EventReceived, fax.EventSent, fax.EventFailed}
+	if f.Name == "set" {
+		p.Edit = f
+	}
+	chosen := fax.DefaultEvents(false)
 	if f.Name == "add" {
 		chosen = parseKinds(f.Typed["event"])
 	}
@@ -74,6 +81,27 @@ func (r *request) renderWebhooks(code int, f form, secret string) error {
 		}
 	}
 	return r.render(code, "webhooks", r.T("Webhooks"), webhooksPath, p)
+}
+
+func webhookForm(d fax.Destination) form {
+	values := url.Values{"address": {d.Address}, "owner": {d.Owner()}, "ca": {d.CA}}
+	for _, kind := range d.Events {
+		values.Add("event", string(kind))
+	}
+	return form{Name: "set", Typed: values}
+}
+
+func (r *request) editWebhook() error {
+	e := fax.DestinationEdit{
+		Address: new(r.field("address")),
+		Events:  append([]fax.EventKind{}, parseKinds(r.PostForm["event"])...), // nil would keep the events
+		Owner:   new(r.field("owner")),
+		CA:      new(r.field("ca")),
+	}
+	if header := r.field("header"); header != "" {
+		e.Header = &header
+	}
+	return r.visit.EditDestination(r.Context(), r.field("name"), e)
 }
 
 // deliveryRow describes a delivery. A fax that is deleted or hidden from the user is shown by its ID.
@@ -112,6 +140,7 @@ var eventNames = map[fax.EventKind]string{
 	fax.EventAssigned:    msg("assigned#event"),
 	fax.EventAnswered:    msg("answered#event"),
 	fax.EventText:        msg("text#event"),
+	fax.EventChanged:     msg("changed#event"),
 	fax.EventWithdrawn:   msg("withdrawn#event"),
 	fax.EventComment:     msg("comment#event"),
 	fax.EventDeleted:     msg("deleted#event"),
@@ -153,6 +182,7 @@ var webhookActions = map[string]formAction{
 		_, err := r.visit.TestDestination(r.Context(), r.field("name"))
 		return err
 	}, msg("Test event queued. Select the webhook to see the result under its deliveries.")},
+	"set": {(*request).editWebhook, msg("Webhook changed. A successful test sends its pending events at once.")},
 	"header": {func(r *request) error {
 		return r.visit.SetDestinationHeader(r.Context(), r.field("name"), r.field("header"))
 	}, msg("Authorization header changed.")},
@@ -165,7 +195,21 @@ func (r *request) webhookAction() error {
 	secret := ""
 	actions := maps.Clone(webhookActions)
 	actions["add"] = formAction{run: func(r *request) (err error) {
-		secret, err = r.visit.AddDestination(r.Context(), fax.Destination{Name: r.field("name"), Kind: fax.KindWebhook, Address: r.field("address"), Events: parseKinds(r.PostForm["event"]), Department: r.field("department"), Callbacks: r.field("callbacks") != "", Header: r.field("header")})
+		events := parseKinds(r.PostForm["event"])
+		preselected := slices.Equal(slices.Sorted(slices.Values(events)), slices.Sorted(slices.Values(fax.DefaultEvents(false))))
+		if preselected && r.field("callbacks") != "" {
+			events = nil // the default for callbacks
+		}
+		secret, err = r.visit.AddDestination(r.Context(), fax.Destination{
+			Name:       r.field("name"),
+			Kind:       fax.KindWebhook,
+			Address:    r.field("address"),
+			Events:     events,
+			Department: r.field("department"),
+			Callbacks:  r.field("callbacks") != "",
+			Header:     r.field("header"),
+			CA:         r.field("ca"),
+		})
 		return err
 	}}
 	actions["rotate"] = formAction{run: func(r *request) (err error) {

@@ -41,6 +41,11 @@ func TestWebhooks(t *testing.T) {
 	if strings.Contains(b.get("/admin/webhooks").Body.String(), "whsec_c2VjcmV0") {
 		t.Error("the secret is shown again")
 	}
+	b.submit("/admin/webhooks/set", "name=archive&address=https://b.example/&owner=clerk&event=changed")
+	page = b.get("/admin/webhooks?of=archive").Body.String()
+	if !strings.Contains(page, `value="https://b.example/"`) || !strings.Contains(page, `value="changed" checked`) {
+		t.Errorf("the form lacks the change:\n%s", page)
+	}
 	b.submit("/admin/webhooks/test", "name=archive")
 	equal(t, must(c.admin.Deliveries(ctx, "archive"))(t)[0].Event.Kind, fax.EventTest)
 	b.submit("/admin/webhooks/remove", "name=archive")
@@ -50,4 +55,11 @@ func TestWebhooks(t *testing.T) {
 	if w := b.post("/admin/webhooks/add", fields("name=x/y&address=http://a.example/&event=sent")); w.Code != http.StatusUnprocessableEntity || !strings.Contains(w.Body.String(), `value="http://a.example/"`) || strings.Contains(w.Body.String(), "whsec") {
 		t.Errorf("a refused webhook: %d\n%s", w.Code, w.Body)
 	}
+}
+
+func TestWebhookForCallbacks(t *testing.T) {
+	c := newCluster(t)
+	typed := "name=crm&address=https://a.example/&callbacks=on&event=sent&event=failed&event=received"
+	c.browser(fax.Administrator).post("/admin/webhooks/add", fields(typed))
+	equal(t, fmt.Sprint(must(c.admin.Destinations(t.Context()))(t)[0].Events), "[received sent failed held cancelled changed]")
 }

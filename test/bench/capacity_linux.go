@@ -32,6 +32,7 @@ type capacityBench struct {
 	sizes        []int
 	faxes        int // for each server
 	speed        int
+	stuck        bool
 	dir, program string
 	out          io.Writer
 }
@@ -46,6 +47,7 @@ func measureCapacity(args []string, out io.Writer) (bars []bar, err error) {
 	flags.IntVar(&b.faxes, "faxes", 20, "letters submitted at each server")
 	flags.IntVar(&b.speed, "speed", 10, "speed of the simulated lines, relative to real ones; lower it if calls fail")
 	flags.StringVar(&b.program, "program", "", "faxmeshd binary to measure (default: build it)")
+	flags.BoolVar(&b.stuck, "stuck", false, "in the part webhook, respond with 502 to every event of the first fax")
 	if err := flags.Parse(args); err != nil {
 		return nil, err
 	}
@@ -57,7 +59,8 @@ func measureCapacity(args []string, out io.Writer) (bars []bar, err error) {
 		return nil, errors.New("want no arguments, faxes and a speed above 0, and 1, 3, 5 or 6 nodes")
 	}
 	if dir := os.Getenv(sitesDir); dir != "" {
-		return nil, sitesOptions{program: b.program, tcp: "reno"}.runInside(dir, out, (*wan).measureWebhook)
+		measure := func(w *wan, ctx context.Context) error { return w.measureWebhook(ctx, b.stuck) }
+		return nil, sitesOptions{program: b.program, tcp: "reno"}.runInside(dir, out, measure)
 	}
 	b.dir, err = os.MkdirTemp("", "bench-capacity-")
 	if err != nil {
@@ -86,7 +89,7 @@ func measureCapacity(args []string, out io.Writer) (bars []bar, err error) {
 
 func (b *capacityBench) measure(ctx context.Context, part string) (bars []bar, err error) {
 	if part == "webhook" {
-		return sitesInSandbox(b.dir, []string{"capacity", "-program", b.program})
+		return sitesInSandbox(b.dir, []string{"capacity", "-program", b.program, fmt.Sprint("-stuck=", b.stuck)})
 	}
 	ocr, most := part == "office", maxShareNoOCR
 	if ocr {

@@ -36,16 +36,19 @@ type nodeEvent struct {
 // eventCounter is a webhook that responds at once.
 type eventCounter struct {
 	unavailable atomic.Bool
+	refusesOne  bool // every event of the first fax gets 502
+	refusals    atomic.Int64
 
 	mu          sync.Mutex
 	events      map[string]nodeEvent // by Webhook-Id
 	first, last time.Time
+	firstFax    string
 }
 
 func (c *eventCounter) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	var m struct {
 		Type fax.EventKind
-		Data struct{ Node string }
+		Data struct{ Node, Fax string }
 	}
 	if json.NewDecoder(r.Body).Decode(&m) != nil || c.unavailable.Load() {
 		w.WriteHeader(http.StatusServiceUnavailable)
@@ -53,6 +56,14 @@ func (c *eventCounter) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
+	if c.refusesOne && m.Type != fax.EventTest && m.Data.Fax != "" {
+		c.firstFax = cmp.Or(c.firstFax, m.Data.Fax)
+		if m.Data.Fax == c.firstFax {
+			c.refusals.Add(1)
+			w.WriteHeader(http.StatusBadGateway)
+			return
+		}
+	}
 	if c.events == nil {
 		c.events = map[string]nodeEvent{}
 	}
@@ -95,14 +106,17 @@ func addWebhook(ctx context.Context, admin *clientlib.Client, url string) error 
 }
 
 // measureWebhook measures how fast three sites deliver the events that have queued up for a webhook.
-func (w *wan) measureWebhook(ctx context.Context) error {
+func (w *wan) measureWebhook(ctx context.Context, stuck bool) error {
 	if err := netlab.SetUpSandbox(w.wire); err != nil {
 		return err
 	}
 	if err := os.WriteFile(filepath.Join(w.cluster.dir, "admin.pw"), []byte(benchPassword+"\n"), 0o600); err != nil {
 		return err
 	}
-	var hook eventCounter
+	hook, faxes := eventCounter{refusesOne: stuck}, webhookFaxes
+	if stuck {
+		faxes--
+	}
 	hook.unavailable.Store(true)
 	for i, name := range nodeNames {
 		if err := w.add(ctx, name, name, siteLink(fastRate, fastRate, webhookRoundTrip/4)); err != nil {
@@ -134,10 +148,13 @@ func (w *wan) measureWebhook(ctx context.Context) error {
 		return err
 	}
 	err := pollUntil(ctx, func() (bool, error) {
-		return hook.count(fax.EventQueued)+hook.count(fax.EventComment) == webhookFaxes*eventsPerFax, nil
+		return hook.count(fax.EventQueued)+hook.count(fax.EventComment) == faxes*eventsPerFax, nil
 	})
 	if err == nil {
 		w.bars = append(w.bars, atLeast("events/s to one webhook, 15 ms between servers", hook.perSecond(), minEventRate))
+	}
+	if stuck {
+		w.bars = append(w.bars, atLeast("refusals of the stuck event", float64(hook.refusals.Load()), 1))
 	}
 	return err
 }

@@ -46,6 +46,8 @@ func (a audit) checkDescription(in *arrival, f fax.ReceivedFax) {
 	if want == nil || want.undone {
 		return
 	}
+	a.checkChanged(f.ID, fax.ChangedTitle)
+	a.checkChanged(f.ID, fax.ChangedLabels)
 	if f.Title != want.text || !slices.Equal(f.Labels, []string{want.text}) {
 		a.fault(takesEffect, "%s has the title %q and the labels %q, want %q", in.name, f.Title, f.Labels, want.text)
 	}

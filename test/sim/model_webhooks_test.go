@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
+	"fmt"
 	"net/http"
 	"slices"
 	"sync"
@@ -22,10 +23,14 @@ type webhook struct {
 	mu      sync.Mutex
 	refuses bool     // the next request
 	numbers []string // of the faxes reported as sent
+	changes []string // fax ID and reason
 }
 
 func (k *webhook) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	var event struct{ Data struct{ Number string } }
+	var event struct {
+		Type fax.EventKind
+		Data struct{ Number, Fax, Reason string }
+	}
 	err := json.NewDecoder(r.Body).Decode(&event)
 	k.mu.Lock()
 	defer k.mu.Unlock()
@@ -38,7 +43,20 @@ func (k *webhook) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		w.WriteHeader(http.StatusUnauthorized)
 		return
 	}
+	if event.Type == fax.EventChanged {
+		k.changes = append(k.changes, event.Data.Fax+" "+event.Data.Reason)
+		return
+	}
 	k.numbers = append(k.numbers, event.Data.Number)
+}
+
+// checkChanged checks that the receiver knows of a change to a fax.
+func (a audit) checkChanged(id string, reason fax.ChangeReason) {
+	a.webhook.mu.Lock()
+	defer a.webhook.mu.Unlock()
+	if !slices.Contains(a.webhook.changes, id+" "+string(reason)) {
+		a.fault(takesEffect, "the %s of fax %s was not reported to the webhook", reason, id)
+	}
 }
 
 func (k *webhook) has(number string) bool {
@@ -48,11 +66,11 @@ func (k *webhook) has(number string) bool {
 }
 
 func (s *session) addWebhook(ctx context.Context, name string) error {
-	_, err := s.AddDestination(ctx, fax.Destination{Name: name, Kind: fax.KindWebhook, Address: s.w.webhook.url, Events: []fax.EventKind{fax.EventSent}, Header: webhookHeader})
+	_, err := s.AddDestination(ctx, fax.Destination{Name: name, Kind: fax.KindWebhook, Address: s.w.webhook.url, Events: []fax.EventKind{fax.EventSent, fax.EventChanged}, Header: webhookHeader})
 	return err
 }
 
-// editWebhook makes the receiver fail once, while the administrator replaces its secret or tries another.
+// editWebhook makes the receiver fail once, while the administrator replaces its secret and URL or tries another.
 func (w *world) editWebhook(s step) {
 	w.webhook.mu.Lock()
 	w.webhook.refuses = true
@@ -61,9 +79,10 @@ func (w *world) editWebhook(s step) {
 		u.administer("maintain the webhooks", func(ctx context.Context) error {
 			_, errRotate := u.RotateSecret(ctx, "billing")
 			errHeader := u.SetDestinationHeader(ctx, "billing", webhookHeader)
+			errEdit := u.EditDestination(ctx, "billing", fax.DestinationEdit{Address: new(fmt.Sprint(w.webhook.url, "/", s.which))})
 			errAdd := u.addWebhook(ctx, "trial")
 			_, errTest := u.TestDestination(ctx, "trial")
-			return cmp.Or(errRotate, errHeader, errAdd, errTest, u.DropDestination(ctx, "trial"))
+			return cmp.Or(errRotate, errHeader, errEdit, errAdd, errTest, u.DropDestination(ctx, "trial"))
 		})
 	}
 }
@@ -71,6 +90,9 @@ func (w *world) editWebhook(s step) {
 // checkWebhook checks that the receiver knows of every sent fax, and of none that never got a page through.
 func (a audit) checkWebhook() {
 	for _, j := range a.shown[admin].Jobs {
+		if j.Tally == nil && j.Resent != nil {
+			a.checkChanged(j.ID, fax.ChangedResend)
+		}
 		r := a.requestTo(j.Number)
 		if told := a.webhook.has(j.Number); j.Tally == nil && r != nil && (j.State == fax.Done && !told || told && len(r.arrived) == 0) {
 			a.fault(takesEffect, "the fax to %s is %v; reported to the webhook as sent: %v", j.Number, j.State, told)

@@ -1,8 +1,10 @@
 package rules
 
 import (
+	"cmp"
 	"context"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
@@ -23,12 +25,17 @@ func (r Rules) Destinations(_ context.Context) ([]fax.Destination, error) {
 }
 
 // AddDestination adds a destination and returns its secret, which is never shown again.
+// One for callback URLs may omit its events.
 func (r Rules) AddDestination(ctx context.Context, t fax.Destination) (secret string, err error) {
 	header := t.Header
 	t.Name, t.Department, t.Header = naming.Composed(t.Name), naming.Composed(t.Department), ""
+	t.CA = strings.TrimSpace(t.CA)
+	if t.Callbacks && t.Events == nil {
+		t.Events = slices.DeleteFunc(fax.DefaultEvents(true), func(k fax.EventKind) bool { return r.checkEvents(k) != nil })
+	}
 	var sealed []byte
 	err = r.AdministerIf(ctx, func(fax.Account) error {
-		if err := fax.CheckEvents(t.Events); err != nil {
+		if err := cmp.Or(r.checkEvents(t.Events...), checkCA(t.CA)); err != nil {
 			return err
 		}
 		if t.Callbacks && t.Department != "" {
@@ -52,6 +59,14 @@ func (r Rules) AddDestination(ctx context.Context, t fax.Destination) (secret st
 		return "", err
 	}
 	return secret, nil
+}
+
+// checkEvents returns an Unsupported error for events that an older node lacks, so that clients can fall back.
+func (r Rules) checkEvents(events ...fax.EventKind) error {
+	if err := fax.CheckEvents(events); err != nil || !slices.Contains(events, fax.EventChanged) {
+		return err
+	}
+	return r.Ledger.Require(ledger.Revision8, fax.Unsupported)
 }
 
 // secretOverlap is how long a replaced secret still signs events.

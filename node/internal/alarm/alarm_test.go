@@ -126,3 +126,10 @@ func TestConditions(t *testing.T) {
 		t.Errorf("after Clear: %v", got)
 	}
 }
+
+func TestGivenUpEventsNeedNoLimit(t *testing.T) {
+	queues := []ledger.DestinationQueue{{Destination: fax.Destination{Name: "crm"}, Failed: 1}, {}}
+	if faults := WebhookFaults(queues, time.Now(), 0); len(faults) != 1 || faults[0].Subject != "crm/failed" {
+		t.Errorf("got %v", faults)
+	}
+}

@@ -111,10 +111,15 @@ func QueueFaults(longestDue, limit time.Duration) []Condition {
 	return []Condition{{Kind: fax.AlarmQueue, Text: fmt.Sprintf("a fax has been due for more than %v without being dialled; faxmesh status --all shows why faxes wait", limit)}}
 }
 
+var eventsGivenUp = fax.DeclareMessage("events-given-up", "events for the webhook %s were given up and must be repeated or cancelled")
+
 // WebhookFaults returns a fault for each destination whose oldest pending event has waited for
-// limit. A limit of 0 turns the check off.
+// limit, unless that is 0, and one for each with events that were given up.
 func WebhookFaults(queues []ledger.DestinationQueue, now time.Time, limit time.Duration) (faults []Condition) {
 	for _, q := range queues {
+		if q.Failed > 0 {
+			faults = append(faults, Condition{fax.AlarmWebhook, q.Name + "/failed", eventsGivenUp.With(q.Name).String()})
+		}
 		if limit == 0 || q.Age(now) < limit {
 			continue
 		}

@@ -201,8 +201,9 @@ func (Unsupported) DropFilingDestination(ctx, string) error { return errMissing 
 func (Unsupported) TestFilingDestination(ctx, string, map[string]string) (fax.Delivery, error) {
 	return *new(fax.Delivery), errMissing
 }
-func (Unsupported) SetDestinationHeader(ctx, string, string) error { return errMissing }
-func (Unsupported) RotateSecret(ctx, string) (string, error)       { return *new(string), errMissing }
+func (Unsupported) SetDestinationHeader(ctx, string, string) error         { return errMissing }
+func (Unsupported) EditDestination(ctx, string, fax.DestinationEdit) error { return errMissing }
+func (Unsupported) RotateSecret(ctx, string) (string, error)               { return *new(string), errMissing }
 func (Unsupported) ActivityHeadBetween(ctx, uint64, uint64) (fax.ActivityHead, error) {
 	return *new(fax.ActivityHead), errMissing
 }

@@ -169,6 +169,7 @@ type Visit interface {
 	DropFilingDestination(ctx context.Context, name string) error
 	TestFilingDestination(ctx context.Context, name string, fields map[string]string) (fax.Delivery, error)
 	SetDestinationHeader(ctx context.Context, name, header string) error
+	EditDestination(ctx context.Context, name string, e fax.DestinationEdit) error
 	RotateSecret(ctx context.Context, name string) (secret string, err error)
 	ActivityHeadBetween(ctx context.Context, after, before uint64) (fax.ActivityHead, error)
 	ReplaceDepartment(ctx context.Context, name string, e fax.DepartmentEdit) error

@@ -13,7 +13,7 @@ var withoutHistory = []string{
 	"set-route", "drop-route", "set-routing-rule", "move-routing-rule", "drop-routing-rule",
 	"set-dial-rule", "drop-dial-rule", "set-plan-rule", "move-plan-rule", "drop-plan-rule",
 	"add-group", "set-group", "drop-group", "add-department", "set-department", "drop-department",
-	"set-cover", "remove-cover", "add-webhook", "set-webhook-header", "remove-webhook",
+	"set-cover", "remove-cover", "add-webhook", "set-webhook", "set-webhook-header", "remove-webhook",
 }
 
 // PlanUndo returns the change that takes back the one with the given ID. With 0, it is the latest

@@ -1,9 +1,12 @@
 package admin
 
 import (
+	"cmp"
 	"context"
 	"fmt"
+	"slices"
 	"strconv"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -27,7 +30,7 @@ func (a *app) deliveryCommand() *cobra.Command {
 A fax that could not be delivered raises an alarm until its delivery is repeated,
 redirected or cancelled.`,
 		Example: `  faxmesh admin delivery list --state failed
-  faxmesh admin delivery repeat --failed
+  faxmesh admin delivery repeat --failed --to archive --from 7d
   faxmesh admin delivery redirect DELIVERY printer north/hall`,
 	}, a.deliveryList(), repeat, a.deliveryRedirect(), cancel)
 }
@@ -61,28 +64,51 @@ func (a *app) deliveryList() *cobra.Command {
 	cmd.Flags().StringVar((*string)(&filter.State), "state", "", "list only pending, failed, delivered or cancelled deliveries")
 	cmd.Flags().StringVar(&filter.Kind, "kind", "", "list only one kind, such as printer, folder, mail or webhook")
 	cmd.Flags().StringVar(&filter.Fax, "fax", "", "list only the deliveries of the fax with this ID")
+	deliveryFilterFlags(cmd, &filter)
 	cmd.Flags().BoolVar(&asJSON, "json", false, "print JSON")
 	return cmd
+}
+
+// deliveryFilterFlags adds the flags that select a receiver and a period.
+func deliveryFilterFlags(cmd *cobra.Command, filter *fax.DeliveryFilter) {
+	past := func(at *fax.Millis) func(string) error {
+		return func(text string) (err error) {
+			*at, err = parsePast(text, time.Now())
+			return err
+		}
+	}
+	cmd.Flags().StringVar(&filter.To, "to", "", "only deliveries to this webhook, folder, printer or mail address")
+	cmd.Flags().Func("from", "only events from this `time` on: a date, a date and time, or an age such as 7d", past(&filter.From))
+	cmd.Flags().Func("until", "only events before this `time`", past(&filter.Until))
 }
 
 // deliveryAction returns a command that calls act for each delivery ID in its arguments, or with
 // --failed for all failed deliveries. After each success it prints the ID with successFormat.
 func (a *app) deliveryAction(name, short, successFormat string, act func(context.Context, *clientlib.Client, string) error) *cobra.Command {
 	var failed bool
+	var filter fax.DeliveryFilter
 	cmd := &cobra.Command{
 		Use: name + " [DELIVERY...]", Short: short,
 		RunE: func(cmd *cobra.Command, ids []string) error {
+			if !failed && filter != (fax.DeliveryFilter{}) {
+				return terminal.Usagef("--to, --from and --until need --failed")
+			}
+			filter.State = fax.DeliveryFailed
 			if failed == (len(ids) > 0) {
 				return terminal.Usagef("specify either the IDs of deliveries or --failed; see: faxmesh admin delivery list")
 			}
 			return a.WithClient(cmd.Context(), func(c *clientlib.Client) error {
 				if failed {
-					found, err := c.FindDeliveries(cmd.Context(), fax.DeliveryFilter{State: fax.DeliveryFailed})
+					found, err := c.FindDeliveries(cmd.Context(), filter)
 					if err != nil {
 						return err
 					}
+					if len(found) == fax.MaxDeliveriesListed {
+						fmt.Fprintf(a.Err, "only %d deliveries are selected; run the command again for the others\n", len(found))
+					}
+					slices.SortStableFunc(found, func(a, b fax.Delivery) int { return cmp.Compare(a.Event.At, b.Event.At) })
 					for _, d := range found {
-						if d.Event.Kind != fax.EventTest {
+						if d.Event.Kind != fax.EventTest && d.Target.Kind != fax.KindFiling { // a failed filing is back with its team
 							ids = append(ids, d.ID)
 						}
 					}
@@ -100,6 +126,7 @@ func (a *app) deliveryAction(name, short, successFormat string, act func(context
 			})
 		},
 	}
+	deliveryFilterFlags(cmd, &filter)
 	cmd.Flags().BoolVar(&failed, "failed", false, fmt.Sprintf("%s all failed deliveries, up to %d", name, fax.MaxDeliveriesListed))
 	return cmd
 }

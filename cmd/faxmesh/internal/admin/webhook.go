@@ -24,42 +24,43 @@ func (a *app) webhookCommand() *cobra.Command {
 for each event. Failed deliveries are retried for three days (docs/reference/api.md).`,
 		Example: `  faxmesh admin webhook add archive https://archive.example.org/faxes --events received
   faxmesh admin webhook test archive`,
-	}, a.webhookAdd(), a.webhookList(), a.webhookDeliveries(), a.webhookTest(), a.webhookRotate(), a.webhookHeader(),
+	}, a.webhookAdd(), a.webhookSet(), a.webhookList(), a.webhookDeliveries(), a.webhookTest(), a.webhookRotate(), a.webhookHeader(),
 		a.RemoveCommand("NAME", "Remove webhooks and their pending deliveries", "", "removed webhook %s", (*clientlib.Client).DropDestination))
 }
 
 func (a *app) webhookAdd() *cobra.Command {
 	var events []string
 	var asJSON, callbacks bool
-	var headerFile, department string
+	var headerFile, caFile, department string
 	cmd := &cobra.Command{
 		Use: "add NAME ADDRESS", Short: "Add a webhook and print its secret once", Args: cobra.ExactArgs(2),
 		Long: `Add a webhook. ADDRESS is an https:// URL, or http:// if the receiver is on the same
 machine. Only the secret is printed to standard output. The receiver uses it to
-verify that requests come from this cluster.`,
+verify that requests come from this cluster. With --callbacks, the default events
+also include held, cancelled and changed.`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			t := fax.Destination{Name: args[0], Kind: fax.KindWebhook, Address: args[1], Callbacks: callbacks, Department: department}
-			for _, e := range events {
-				t.Events = append(t.Events, fax.EventKind(strings.TrimSpace(e)))
-			}
-			all := len(events) == 1 && events[0] == "all"
-			if all {
-				t.Events = fax.ToldOutside
-			}
-			if err := fax.CheckEvents(t.Events); err != nil {
-				return &terminal.Error{Status: terminal.Usage, Err: err}
-			}
 			var err error
+			if t.Events, err = parseEvents(events); err != nil {
+				return err
+			}
+			implied := slices.Equal(events, []string{"all"}) // the user has not named the events, so older nodes may get fewer
+			if callbacks && !cmd.Flags().Changed("events") {
+				t.Events, implied = fax.DefaultEvents(true), true
+			}
+			if t.CA, err = readCA(caFile); err != nil {
+				return err
+			}
 			if t.Header, err = a.readHeader(headerFile); err != nil {
 				return err
 			}
 			return a.WithClient(cmd.Context(), func(c *clientlib.Client) error {
 				secret, err := c.AddDestination(cmd.Context(), t)
 				for _, newer := range newerEvents {
-					if kind := fax.KindOf(err); all && err != nil && (kind == fax.Invalid || kind == fax.Unsupported) {
+					if kind := fax.KindOf(err); implied && err != nil && (kind == fax.Invalid || kind == fax.Unsupported) {
 						t.Events = slices.DeleteFunc(slices.Clone(t.Events), newer.is)
 						if secret, err = c.AddDestination(cmd.Context(), t); err == nil {
-							a.Warn(fmt.Errorf("the webhook will not receive %s, because a node runs an older release; add it again after the upgrade", newer.lost))
+							a.Warn(fmt.Errorf("the webhook will not receive %s, because a node runs an older release; add them with webhook set after the upgrade", newer.lost))
 						}
 					}
 				}
@@ -78,8 +79,9 @@ verify that requests come from this cluster.`,
 			})
 		},
 	}
-	cmd.Flags().StringSliceVar(&events, "events", []string{string(fax.EventReceived), string(fax.EventSent), string(fax.EventFailed)}, "events to deliver, comma-separated: "+eventList(fax.ToldOutside)+", or all")
+	cmd.Flags().StringSliceVar(&events, "events", strings.Split(eventList(fax.DefaultEvents(false)), ", "), eventsUsage)
 	cmd.Flags().StringVar(&headerFile, "header-file", "", headerFileUsage)
+	cmd.Flags().StringVar(&caFile, "ca-file", "", caFileUsage)
 	cmd.Flags().StringVar(&department, "department", "", "deliver only the events of this department's faxes")
 	cmd.Flags().BoolVar(&callbacks, "callbacks", false, "let senders give a fax its own callback URL at or below ADDRESS; only the events of such faxes are delivered")
 	cmd.Flags().BoolVar(&asJSON, "json", false, "print the webhook and its secret as JSON")
@@ -240,7 +242,8 @@ var newerEvents = []struct {
 	is   func(fax.EventKind) bool
 	lost string // these events and the newer ones
 }{
-	{func(k fax.EventKind) bool { return k == fax.EventText }, "text events"},
-	{func(k fax.EventKind) bool { return k == fax.EventAnswered }, "answers and text events"},
-	{fax.EventKind.AboutAlarm, "alarms, answers and text events"},
+	{func(k fax.EventKind) bool { return k == fax.EventChanged }, "changes"},
+	{func(k fax.EventKind) bool { return k == fax.EventText }, "changes and text events"},
+	{func(k fax.EventKind) bool { return k == fax.EventAnswered }, "answers, changes and text events"},
+	{fax.EventKind.AboutAlarm, "alarms, answers, changes and text events"},
 }

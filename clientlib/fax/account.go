@@ -118,6 +118,8 @@ type Account struct {
 	MustChange  bool   `msgpack:"mc,omitempty" json:"must_change,omitempty"`
 	// External is set if an identity provider, such as an LDAP directory, manages the account.
 	External *External `msgpack:"x,omitempty" json:"external,omitempty"`
+	// Program is set for the account of an Application, which can log in only with an API token.
+	Program bool `msgpack:"pg,omitempty" json:"program,omitempty"`
 	// Blocked is set while an administrator has blocked the account. No identity provider changes it.
 	Blocked bool `msgpack:"bl,omitempty" json:"blocked,omitempty"`
 	// TOTP is set if the account has a second factor, and TOTPRequired if a group requires one.

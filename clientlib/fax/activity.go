@@ -31,12 +31,13 @@ type Participant struct {
 
 // ActivityValues holds the content of an activity entry for programs and reports.
 type ActivityValues struct {
-	Actor  Participant   `msgpack:"w,omitempty" json:"actor,omitzero"`   // omitted for an automatic action
-	People []Participant `msgpack:"p,omitempty" json:"people,omitempty"` // those whom the action concerns; of a call, the sender
-	Number string        `msgpack:"n,omitempty" json:"number,omitempty"` // the other party of a new fax or a call
-	Pages  int           `msgpack:"g,omitempty" json:"pages,omitempty"`  // the pages that the other party has after a call
-	Copy   string        `msgpack:"c,omitempty" json:"copy,omitempty"`   // the ID of the fax that was made from the object
-	Target string        `msgpack:"t,omitempty" json:"target,omitempty"` // the address to which a received fax is delivered
+	Actor  Participant   `msgpack:"w,omitempty" json:"actor,omitzero"`    // omitted for an automatic action
+	People []Participant `msgpack:"p,omitempty" json:"people,omitempty"`  // those whom the action concerns; of a call, the sender
+	Number string        `msgpack:"n,omitempty" json:"number,omitempty"`  // the other party of a new fax or a call
+	Pages  int           `msgpack:"g,omitempty" json:"pages,omitempty"`   // the pages that the other party has after a call
+	Copy   string        `msgpack:"c,omitempty" json:"copy,omitempty"`    // the ID of the fax that was made from the object
+	Target string        `msgpack:"t,omitempty" json:"target,omitempty"`  // the address to which a received fax is delivered
+	Client string        `msgpack:"ip,omitempty" json:"client,omitempty"` // the IP address from which a login was made or refused
 }
 
 // Actor returns the person who acted. It is zero for an automatic action, and for an entry without values.

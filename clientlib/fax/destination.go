@@ -14,7 +14,7 @@ type Destination struct {
 	By      string      `msgpack:"b,omitempty" json:"by,omitempty"` // the account that added the destination or took it over
 	At      Millis      `msgpack:"t,omitempty" json:"at,omitempty"` // when the destination was added
 	Waiting int         `msgpack:"w,omitempty" json:"waiting"`      // number of pending deliveries
-	// Suspended is set while the account in By is not an enabled administrator. Events then wait.
+	// Suspended is set while the account in By is not an enabled administrator or application. Events then wait.
 	Suspended bool `msgpack:"su,omitempty" json:"suspended,omitempty"`
 	// Callbacks allows faxes to name a callback URL at or below Address. The destination then
 	// receives only the events of those faxes, each at its own URL.

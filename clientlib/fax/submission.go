@@ -73,6 +73,8 @@ type Order struct {
 	// For makes that account the sender, if it exists. The caller needs MaySendForOthers, and can
 	// still follow and change the fax by its ID.
 	For string `msgpack:"for,omitempty" needs:"sending for others"`
+	// ForMustExist is set by front ends inside a node. It refuses the fax if For names nobody.
+	ForMustExist bool `msgpack:"-" json:"-"`
 	// InReplyTo is the ID of the fax that this one answers.
 	InReplyTo string `msgpack:"irt,omitempty" needs:"sending for one department"`
 	// ExpectAnswer gives the fax an answer code; see Job.AnswerCode. Each recipient gets another.
@@ -110,9 +112,9 @@ type Order struct {
 	// Pages is set by front ends inside a node, to forward only the pages of a received fax that
 	// have these numbers, counted from 1.
 	Pages []int `msgpack:"-"`
-	// Joined is set by the web client: further received faxes whose pages follow those of a resent one.
+	// Joined is set inside a node: further received faxes whose pages follow those of a resent one.
 	Joined []Versioned `msgpack:"-" json:"-"`
-	// Colleague is set by the web client instead of Number, to resend an outgoing fax to that account as
+	// Colleague is set inside a node instead of Number, to resend an outgoing fax to that account as
 	// an internal fax.
 	Colleague string `msgpack:"-" json:"-"`
 	// Country is set inside a node: the ISO 3166 code of the sender's site. It selects the default
@@ -123,7 +125,10 @@ type Order struct {
 }
 
 // Versioned is the ID of a fax, and the Work.Version that the user saw or "".
-type Versioned struct{ ID, Version string }
+type Versioned struct {
+	ID      string `json:"id"`                // of the fax
+	Version string `json:"version,omitempty"` // if given, the request fails if somebody else has acted on the fax since
+}
 
 // Lookup holds the parts of a submission that an address book lookup replaces, as the client gave
 // them. A retry is recognized by these, because the address books may change between tries.

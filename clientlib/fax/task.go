@@ -10,14 +10,14 @@ func IsUrgent(labels []string) bool { return Names(labels, UrgentLabel) }
 
 // Task is open work on a fax. A fax has several if several departments or colleagues got it.
 type Task struct {
-	Homes  []string // the departments whose work this is; none for a personal or unassigned fax
-	Holder string   // the account that has the task; "" if it is unclaimed
-	Deputy string   // the account that works for Holder during an absence, if any
-	Askers []string // the accounts that wait for Holder, the first one first
-	Turn   Turn     // from whom the task last came, when and why
-	For    string   // the member whose question or outgoing fax an unclaimed task concerns, if any
-	Until  Millis   // the end of the time for which the task is put aside, or 0
-	Mine   bool     // the caller's actions apply to this task
+	Homes  []string `json:"departments,omitempty"` // the departments whose work this is; none for a personal or unassigned fax
+	Holder string   `json:"holder,omitempty"`      // the account that has the task, unless it is unclaimed
+	Deputy string   `json:"deputy,omitempty"`      // the account that works for the holder during an absence, if any
+	Askers []string `json:"askers,omitempty"`      // the accounts that wait for the holder, the first one first
+	Turn   Turn     `json:"turn,omitzero"`         // from whom the task last came, when and why
+	For    string   `json:"for,omitempty"`         // the member whose question or outgoing fax an unclaimed task concerns, if any
+	Until  Millis   `json:"until,omitempty"`       // the end of the time for which the task is put aside, or 0
+	Mine   bool     `json:"mine"`                  // the caller's actions apply to this task
 
 	// Destination is the records system that has yet to confirm the fax, if any. The task then has no Holder.
 	Destination string `json:"destination,omitempty"`
@@ -25,19 +25,18 @@ type Task struct {
 
 // Work is the shared state of a fax, as one account sees it.
 type Work struct {
-	Tasks    []Task
-	Timeline []TimelineEntry // oldest first
-	// Version identifies what other people have done; see TaskRequest.Version.
-	Version string
-	// Actions lists those of ActionTake, ActionDone, ActionRelease, ActionReply, ActionPutAside,
-	// ActionResume and ActionCancelFiling that the caller can apply.
-	Actions []Action
-	// ReplyTo is the account that ActionReply addresses, if that action is possible.
-	ReplyTo string
-	// DoneReturns is set if ActionDone would return the task to its asker, even without a comment.
-	DoneReturns bool
-	// TakesFrom lists the holders from whom ActionTake would take the fax.
-	TakesFrom []string
+	Tasks    []Task          `json:"tasks"`    // empty if the fax needs no more work
+	Timeline []TimelineEntry `json:"timeline"` // oldest first
+	// Version identifies what other people have done. A TaskRequest may depend on it.
+	Version string `json:"version"`
+	// Actions lists those of take, done, release, reply, put-aside, resume and cancel-filing that the caller can apply.
+	Actions []Action `json:"actions"`
+	// ReplyTo is the account that reply addresses, if that action is possible.
+	ReplyTo string `json:"reply_to,omitempty"`
+	// DoneReturns is set if done would return the task to its asker, even without a comment.
+	DoneReturns bool `json:"done_returns,omitempty"`
+	// TakesFrom lists the holders from whom take would take the fax.
+	TakesFrom []string `json:"takes_from,omitempty"`
 }
 
 // Can reports whether w.Actions has an action.
@@ -72,53 +71,53 @@ const (
 // TaskRequest is an action on the caller's tasks of a fax: those that it holds, or else the unclaimed one.
 type TaskRequest struct {
 	// ID, unless empty, makes a retry harmless. It is also the ID of the comment.
-	ID     string
-	Fax    string
-	Action Action
+	ID     string `json:"-"`
+	Fax    string `json:"-"`
+	Action Action `json:"action"` // what to do
 	// Version, unless empty, is the Work.Version that the user saw. If somebody else has acted since,
 	// anything but a note fails with Outdated.
-	Version string
+	Version string `json:"version,omitempty"`
 	// Confirm allows taking a fax from its holder, and splitting a fax again. Without it, both fail with
 	// Duplicate.
-	Confirm bool
-	List    List   // the list in which the user acts, which selects among the user's departments
-	Text    string // a comment, which any action but ActionUndo and ActionRetract can have
+	Confirm bool   `json:"confirm,omitempty"`
+	List    List   `json:"list,omitempty"` // own, all, visible or @DEPARTMENT; it selects among the user's departments
+	Text    string `json:"text,omitempty"` // a comment, which any action but undo and retract can have
 
-	// ReplyTo, unless empty, is the Work.ReplyTo that the user saw. ActionReply goes to that account even if
+	// ReplyTo, unless empty, is the Work.ReplyTo that the user saw. A reply goes to that account even if
 	// another has answered since, and then leaves that answer open.
-	ReplyTo string
+	ReplyTo string `json:"reply_to,omitempty"`
 
-	Accounts    []string
-	Departments []string
-	From        string // may be empty if only one department fits
-	Until       Millis
-	Comment     string // the ID of a comment
-	// Parts are new faxes. With ActionSend, there may be one, which is sent instead of the whole fax.
-	Parts []Part
+	Accounts    []string `json:"accounts,omitempty"`    // for send, the colleagues who get the task
+	Departments []string `json:"departments,omitempty"` // for send, those that get the fax too; for pass-on, the one that gets it instead
+	From        string   `json:"from,omitempty"`        // for pass-on, the department that loses the fax, if several fit
+	Until       Millis   `json:"until,omitempty"`       // for put-aside, when the task returns
+	Comment     string   `json:"comment,omitempty"`     // for retract, the ID of the comment
+	// Parts are the new faxes of split and copy-pages. With send, there may be one, which is sent instead of the whole fax.
+	Parts []Part `json:"parts,omitempty"`
 }
 
 // Part describes a fax to be made of some pages of a received one.
 type Part struct {
-	ID    string `msgpack:"i"` // at least 16 lowercase letters and digits
-	Pages []int  `msgpack:"p"` // counted from 1
-	Title string `msgpack:"t,omitempty"`
+	ID    string `msgpack:"i" json:"id"`                        // at least 16 lowercase letters and digits
+	Pages []int  `msgpack:"p" json:"pages"`                     // counted from 1
+	Title string `msgpack:"t,omitempty" json:"title,omitempty"` // of the new fax
 }
 
 // TimelineEntry is a comment on a fax, an action, or both.
 type TimelineEntry struct {
-	Action Action // also ActionRestore and ActionRecall
-	By     string // an account, "account/token", or "" for the cluster
-	At     Millis
-	// To lists the accounts and @departments that got the task, also by ActionDone or ActionRelease.
-	// For ActionTake and ActionWithdraw, it lists those that lost it.
-	To      []string
-	Comment *Comment
-	Until   Millis   // of ActionPutAside
-	Parts   []string // the IDs of the faxes that the action made
-	Job     string   // the ID of an outgoing fax, which the caller may be unable to see
-	Number  string   // the receiver of ActionFaxOn, as long as Job exists
-	Undone  bool     // by ActionUndo
-	New     bool     // somebody else has added the entry since the version that the caller gave
+	Action Action `json:"action"` // what was done; note for a comment alone
+	By     string `json:"by"`     // an account, "account/token", or "" for the cluster
+	At     Millis `json:"at"`     // time of the entry
+	// To lists the accounts and @departments that got the task, also by done or release.
+	// For take and withdraw, it lists those that lost it.
+	To      []string `json:"to,omitempty"`
+	Comment *Comment `json:"comment,omitempty"` // the comment that came with the action
+	Until   Millis   `json:"until,omitempty"`   // of put-aside
+	Parts   []string `json:"parts,omitempty"`   // the IDs of the faxes that the action made
+	Job     string   `json:"job,omitempty"`     // the ID of an outgoing fax, which the caller may be unable to see
+	Number  string   `json:"number,omitempty"`  // the receiver of fax-on, as long as that outgoing fax exists
+	Undone  bool     `json:"undone,omitempty"`  // its author has undone the action
+	New     bool     `json:"new,omitempty"`     // somebody else has added the entry since the version that the caller gave
 
 	// Filings holds the present state of the filing that the action concerns, or of those of its Parts. The
 	// latter lack their fields and reasons.

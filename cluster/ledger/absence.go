@@ -38,13 +38,18 @@ func (a attendance) absent(o owner) bool {
 	if name, isDepartment := o.departmentName(); isDepartment {
 		r := load[departmentRecord](a.d, inDepartments, fax.Fold(name))
 		absent = r == nil || r.Born != o.Born ||
-			r.Department.Printer == "" && !slices.ContainsFunc(r.People, func(m departmentMember) bool { return !a.absent(m.Account) })
+			r.Department.Printer == "" && !slices.ContainsFunc(r.People, a.staffs)
 	} else {
 		r := load[accountRecord](a.d, inAccounts, fax.Fold(o.Name))
 		absent = r == nil || r.Born != o.Born || r.Account.Disabled()
 	}
 	a.known[o] = absent
 	return absent
+}
+
+// staffs reports whether a member is a person who can act. A program would not notice a neglected fax.
+func (a attendance) staffs(m departmentMember) bool {
+	return !m.Program && !a.absent(m.Account)
 }
 
 // recipients returns the accounts and then the departments that have f.

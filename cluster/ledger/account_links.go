@@ -73,6 +73,9 @@ func (d *delta) linkableAccount(name string) (*accountRecord, error) {
 	if r.Account.Visitor {
 		return nil, errVisitor(r.Account.Name)
 	}
+	if r.Account.Program {
+		return nil, errProgram(r.Account.Name)
+	}
 	if d.keepAdministrator(d.rights(r), 0, name) != nil {
 		return nil, fax.Errorf(fax.Conflict, "%q is the last local administrator, who must be able to log in without the directory; make another local administrator first", r.Account.Name)
 	}

@@ -23,6 +23,7 @@ type accountRecord struct {
 	SignedOn fax.Millis  `msgpack:"so,omitempty"` // see NoteSignOn
 
 	Manages     []owner `msgpack:"hd,omitempty"` // departments; see SetHelpdesk
+	SendsFor    []owner `msgpack:"sf,omitempty"` // departments that limit fax.MaySendForOthers; deleted ones stay listed
 	SignOnLogin string  `msgpack:"sl,omitempty"` // see PrepareLink
 
 	FormerMail []string `msgpack:"fm,omitempty"` // mail addresses that offboarding has ended, while the account is blocked
@@ -103,6 +104,9 @@ func (c SetPassword) apply(d *delta) (*fax.Job, error) {
 	if r.Account.Visitor {
 		return nil, errVisitor(r.Account.Name)
 	}
+	if r.Account.Program {
+		return nil, errProgram(r.Account.Name)
+	}
 	if err := r.Account.CheckOwnsPassword(); err != nil {
 		return nil, err
 	}
@@ -139,6 +143,9 @@ func (c SetRights) apply(d *delta) (*fax.Job, error) {
 	if r.Account.Visitor {
 		return nil, errVisitor(r.Account.Name)
 	}
+	if r.Account.Program && !fax.ApplicationRights.Has(c.Rights) {
+		return nil, errProgram(r.Account.Name)
+	}
 	if r.Account.Rights == c.Rights {
 		return nil, nil
 	}
@@ -167,6 +174,9 @@ func (c DropAccount) apply(d *delta) (*fax.Job, error) {
 		if r.Account.Disabled() {
 			d.removeAddressesFromRules(r)
 		}
+	}
+	if err := d.dropWebhooksOfProgram(r, stamp{c.By, c.Node, c.At}); err != nil {
+		return nil, err
 	}
 	if r.Account.Visitor {
 		d.eraseVisitor(r, c.At)

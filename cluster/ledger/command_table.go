@@ -199,6 +199,8 @@ var commandTable = [...]*commandType{
 	501: row[DropFilingDestination](quorumOnly, changingDestination, MaxCommand),
 	502: row[FileFax](quorumOnly, filingFax, MaxImport),
 	510: row[EditDestination](quorumOnly, changingWebhooks, MaxCommand),
+	520: row[PutApplication](quorumOnly, changingAccounts, MaxCommand),
+	521: row[PutApplicationToken](quorumOnly, changingAccounts, MaxCommand),
 }
 
 // commandType is a row of commandTable.

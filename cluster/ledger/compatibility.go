@@ -153,11 +153,13 @@ func neededFor(c Command) int {
 	case ArchiveActivity:
 		need(Revision6, len(c.Filter) > 0)
 	case Note:
+		need(Revision8, orZero(c.Activity.Values).Client != "")
 		need(Revision6, c.Activity.DetailCode != nil)
 		need(Revision7, c.Activity.Values != nil || c.Activity.Former)
 	case NoteListing:
 		needs = max(needs, neededFor(Note(c)))
 	case SetDeputy:
+		need(Revision8, c.Token != "")
 		need(Revision7, c.By != "")
 	case MoveObjects:
 		need(Revision6, c.Again)
@@ -205,6 +207,7 @@ func neededFor(c Command) int {
 	case PutNode:
 		need(Revision3, !c.Node.Location.IsZero())
 	case AddAccount:
+		need(Revision8, c.Account.Program)
 		need(Revision5, c.Account.FullName != "")
 		need(Revision6, c.Account.Rights&rightsOfRevision6 != 0 || len(c.Account.Helpdesk) > 0 || c.Account.SignOnLogin != "")
 	case SetPassword:

@@ -21,6 +21,7 @@ type Delivery struct {
 	OldSecret    string // also signs the event, until OldUntil
 	OldUntil     fax.Millis
 	SealedHeader []byte // see PutDestination
+	Hidden       bool   // the destination's owner no longer sees the fax, so the event must not describe it
 	number       uint64
 }
 

@@ -37,9 +37,7 @@ func (l *Ledger) Deliveries(node string, limit int) (found []Delivery, err error
 			found = append(found, d.readLane(lane, nodeWindow)...)
 		}
 		for _, r := range d.activeDestinations() {
-			for _, one := range d.readLane(deliveriesOf(r.Name), limit) {
-				found = append(found, r.address(one))
-			}
+			found = append(found, d.addressAll(r, d.readLane(deliveriesOf(r.Name), limit))...)
 		}
 		return d.fault
 	})
@@ -51,9 +49,7 @@ func (l *Ledger) Deliveries(node string, limit int) (found []Delivery, err error
 func (l *Ledger) IslandEvents(limit int) (found []Delivery, err error) {
 	err = inspect(l.view, func(d *delta) {
 		for _, r := range d.activeDestinations() {
-			for _, one := range d.readFrom(deliveriesOf(r.Name), afterTests|onIsland, limit) {
-				found = append(found, r.address(one))
-			}
+			found = append(found, d.addressAll(r, d.readFrom(deliveriesOf(r.Name), afterTests|onIsland, limit))...)
 		}
 	})
 	return found, err

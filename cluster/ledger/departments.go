@@ -47,6 +47,7 @@ type departmentRecord struct {
 type departmentMember struct {
 	Account    owner `msgpack:"a"`
 	Supervisor bool  `msgpack:"s"`
+	Program    bool  `msgpack:"p,omitempty"` // as in the account, where it never changes
 }
 
 // owner returns the key under which the department's faxes are indexed. It cannot collide with
@@ -157,7 +158,10 @@ func (d *delta) editMembers(r *departmentRecord, e fax.DepartmentEdit) error {
 		if err != nil {
 			return err
 		}
-		m := departmentMember{account.owner(), i >= len(e.Members)}
+		m := departmentMember{Account: account.owner(), Supervisor: i >= len(e.Members), Program: account.Account.Program}
+		if m.Supervisor && account.Account.Program {
+			return errProgram(account.Account.Name)
+		}
 		if k := r.indexOf(m.Account); k >= 0 {
 			r.People[k] = m
 			continue

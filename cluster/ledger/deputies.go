@@ -33,6 +33,7 @@ type SetDeputy struct {
 	Deputy  fax.Deputy `msgpack:"p"`
 	Node    string     `msgpack:"d"`
 	By      string     `msgpack:"b,omitempty"` // the administrator or helpdesk that acts for Account, if any
+	Token   string     `msgpack:"k,omitempty"` // the API token with which Account acts, if any
 	At      fax.Millis `msgpack:"t"`
 }
 
@@ -49,7 +50,7 @@ func (c SetDeputy) apply(d *delta) (*fax.Job, error) {
 		return nil, err
 	}
 	person, deputy := a.owner(), d.owner(c.Deputy.Account)
-	s := stamp{cmp.Or(c.By, c.Account), c.Node, c.At}
+	s := stamp{cmp.Or(c.By, fax.Account{Name: c.Account, Token: c.Token}.By()), c.Node, c.At}
 	next := leaveRecord{Who: deputation{person, deputy}, From: c.Deputy.From, Until: c.Deputy.Until, Arranged: c.By != ""}
 	if old := load[leaveRecord](d, inLeaves, person.prefix()); old != nil && (old.Who != next.Who || next.From > c.At) {
 		d.endLeave(old.Who, s)

@@ -180,9 +180,13 @@ func (d *delta) notifyDestinations(e fax.Event, departments []uint64) {
 	})
 }
 
-// notifyNewDepartments reports f as received to the destinations of its departments that are not among former.
+// notifyNewDepartments reports f as received to the destinations of its departments that are not among former
+// and of the applications that have gained it.
 func (d *delta) notifyNewDepartments(f *receivedRecord, former []uint64, node string, at fax.Millis) {
-	d.notifySelected(f.event(fax.EventReceived, node, at), func(r destinationRecord) bool { return r.covers(f.DepBorn) && !r.covers(former) })
+	d.notifySelected(f.event(fax.EventReceived, node, at), func(r destinationRecord) bool {
+		a := d.owningProgram(r)
+		return r.covers(f.DepBorn) && (!r.covers(former) || a != nil && !d.programSaw(a, f.ID))
+	})
 }
 
 func (d *delta) notifySelected(e fax.Event, selected func(destinationRecord) bool) {
@@ -190,7 +194,7 @@ func (d *delta) notifySelected(e fax.Event, selected func(destinationRecord) boo
 		return
 	}
 	for _, r := range all[destinationRecord](d, inDestinations) {
-		if !r.Callbacks && slices.Contains(r.Events, e.Kind) && selected(r) {
+		if !r.Callbacks && slices.Contains(r.Events, e.Kind) && selected(r) && d.ownerMayGet(r, e) {
 			d.deliver(&r, e)
 		}
 	}

@@ -247,7 +247,7 @@ func (d *delta) grantDepartments(r *accountRecord, g fax.Grants, s stamp) {
 	var former []*departmentRecord
 	for _, dep := range departments {
 		name, i := dep.Department.Name, dep.indexOf(me)
-		m, before := departmentMember{me, fax.Names(g.Supervises, name)}, slices.Clone(dep.People)
+		m, before := departmentMember{Account: me, Supervisor: fax.Names(g.Supervises, name)}, slices.Clone(dep.People)
 		switch {
 		case i >= 0 && !fax.Names(old, name): // added by an administrator
 			continue

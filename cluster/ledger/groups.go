@@ -129,6 +129,9 @@ func (c SetGroups) apply(d *delta) (*fax.Job, error) {
 	if r.Account.Visitor {
 		return nil, errVisitor(r.Account.Name)
 	}
+	if r.Account.Program && len(refs) > 0 {
+		return nil, errProgram(r.Account.Name)
+	}
 	old := *r
 	r.Groups = refs
 	if err := d.keepAdministrator(d.rights(&old), d.rights(r), r.Account.Name); err != nil {
@@ -257,7 +260,7 @@ func (d *delta) publicAccount(r *accountRecord) fax.Account {
 		a.Groups = append(a.Groups, g.Name)
 	}
 	if a.Rights.Has(fax.MayHelpdesk) {
-		a.Helpdesk = d.managedDepartments(r)
+		a.Helpdesk = d.remainingDepartments(r.Manages)
 	}
 	a.SignOnLogin = r.SignOnLogin
 	d.describeTOTP(&a, r)

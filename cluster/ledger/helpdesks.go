@@ -41,22 +41,22 @@ func (c SetHelpdesk) apply(d *delta) (*fax.Job, error) {
 	if len(departments) > fax.MaxHelpdeskDepartments {
 		return nil, fax.Errorf(fax.TooLarge, "a helpdesk can manage at most %d departments", fax.MaxHelpdeskDepartments)
 	}
-	before, rights := d.managedDepartments(r), r.Account.Rights&^fax.MayHelpdesk
+	before, rights := d.remainingDepartments(r.Manages), r.Account.Rights&^fax.MayHelpdesk
 	r.Manages = nil
 	for _, dep := range departments {
 		r.Manages = append(r.Manages, owner{dep.Department.Name, dep.Born})
 		rights |= fax.MayHelpdesk
 	}
-	if after := d.managedDepartments(r); !slices.Equal(before, after) {
+	if after := d.remainingDepartments(r.Manages); !slices.Equal(before, after) {
 		d.store(inAccounts, fax.Fold(c.Name), *r)
 		d.record(fax.Activity{At: c.At, Who: who(c.By, c.Node), Node: c.Node, What: "set-helpdesk", Object: r.Account.Name, Detail: clip(list(after), maxDetail)})
 	}
 	return SetRights{Name: c.Name, Rights: rights, By: c.By, Node: c.Node, At: c.At}.apply(d)
 }
 
-// managedDepartments returns the names of the departments in r.Manages that still exist.
-func (d *delta) managedDepartments(r *accountRecord) (names []string) {
-	for _, ref := range r.Manages {
+// remainingDepartments returns the names of the departments among refs that still exist.
+func (d *delta) remainingDepartments(refs []owner) (names []string) {
+	for _, ref := range refs {
 		if dep := load[departmentRecord](d, inDepartments, fax.Fold(ref.Name)); dep != nil && dep.Born == ref.Born {
 			names = append(names, dep.Department.Name)
 		}

@@ -246,7 +246,8 @@ func (l *Ledger) Submission(account, id, key string) (s Submission, err error) {
 			return err
 		}
 		for _, j := range found {
-			if !j.owner().is(o) || otherKey(j.Request.key(), key) {
+			asAgent := key != "" && j.hasAgent(o.Born)
+			if !j.owner().is(o) && !asAgent || otherKey(j.Request.key(), key) {
 				return errIDTaken(id)
 			}
 			s.Jobs, s.Request = append(s.Jobs, j.Job), j.Request
@@ -399,5 +400,10 @@ func (l *Ledger) IsAgent(a fax.Account, jobID string) bool {
 		return false
 	}
 	j, err := read[jobRecord](l, inJobs, jobID, "job", jobID)
-	return err == nil && j.Request != nil && j.Request.Agent != 0 && j.Request.Agent == a.Born
+	return err == nil && j.hasAgent(a.Born)
+}
+
+// hasAgent reports whether the account with that creation index has submitted j for its owner.
+func (j *jobRecord) hasAgent(born uint64) bool {
+	return j.Request != nil && j.Request.Agent != 0 && j.Request.Agent == born
 }

@@ -155,6 +155,8 @@ func (l *leaver) findSuccessor() (err error) {
 	switch {
 	case err != nil:
 		return err
+	case l.successor.Account.Program:
+		return errProgram(l.successor.Account.Name)
 	case l.is(l.successor.owner()), l.successor.Account.Disabled(), l.successor.Account.Visitor:
 		return fax.Errorf(fax.Conflict, "%s cannot be the successor; choose another account that is enabled and not a visitor's", l.successor.Account.Name)
 	}

@@ -106,7 +106,7 @@ func (l *leaver) webhooks() (found []reference) {
 			continue
 		}
 		found = append(found, reference{fax.Reference{Name: r.Name, Detail: r.Address}, func(to *accountRecord) error {
-			if to == nil {
+			if to == nil || l.d.owningProgram(r) != nil { // with a successor, the program would get every fax
 				_, err := DropDestination{Name: r.Name, By: l.By, Node: l.Node, At: l.At}.apply(l.d)
 				return err
 			}

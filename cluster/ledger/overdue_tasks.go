@@ -121,7 +121,7 @@ func (a attendance) remindedOf(t fax.Task, viewRight fax.Rights) (supervisors, o
 	}
 	homes, _ := a.d.lookupDepartments(t.Homes) // a task names only existing ones
 	for _, r := range homes {
-		present := filter(r.People, func(m departmentMember) bool { return !a.absent(m.Account) })
+		present := filter(r.People, a.staffs)
 		supervised := slices.ContainsFunc(present, func(m departmentMember) bool { return m.Supervisor && a.leaveOf(m.Account) == nil })
 		for _, m := range present {
 			if m.Supervisor {

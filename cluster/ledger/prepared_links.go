@@ -38,6 +38,9 @@ func (c PrepareLink) apply(d *delta) (*fax.Job, error) {
 	if err != nil {
 		return nil, err
 	}
+	if r.Account.Program {
+		return nil, errProgram(r.Account.Name)
+	}
 	d.cancelPreparedLink(r)
 	login := c.Link.Person.Login
 	if login != "" {

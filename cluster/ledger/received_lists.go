@@ -195,6 +195,30 @@ func receivedAmong(st state, nextID idSource, lists []owner, p Page) (faxes []fa
 	return faxes, present.d.fault
 }
 
+// ReadMarks returns Unseen and Unread of a received fax as an account's lists show them. seesAll adds the list of
+// everybody's faxes.
+func (l *Ledger) ReadMarks(account string, seesAll bool, id string) (unseen, unread bool, err error) {
+	err = l.view(func(st state) error {
+		owners, err := visibleOwners(st, account)
+		if err != nil {
+			return err
+		}
+		if !st.has(inReceived, id) {
+			return errNotFound("received fax", id)
+		}
+		if seesAll {
+			owners = append(owners, owner{})
+		}
+		only := func() (string, bool) { return id, true }
+		listed, err := receivedAmong(st, only, receivedLists(owners, trays[:]), Page{Viewer: account, Limit: 1})
+		if len(listed) > 0 {
+			unseen, unread = listed[0].Unseen, listed[0].Unread
+		}
+		return err
+	})
+	return unseen, unread, err
+}
+
 // JobIn returns a job if it belongs to one of the departments, and a NotFound error
 // otherwise.
 func (l *Ledger) JobIn(departments []string, id string) (job fax.Job, err error) {

@@ -15,7 +15,7 @@ func messageOf(a Attempt) (fax.WebhookMessage, error) {
 		data.Reason, data.Text = fax.ChangeReason(e.Text), ""
 	}
 	var err error
-	if a.Job != nil && e.Fax != "" {
+	if a.Job != nil && e.Fax != "" && !a.Hidden {
 		if data.Outgoing, err = unlessDeleted(a.Job()); data.Outgoing == nil && err == nil {
 			data.Received, err = unlessDeleted(a.Received())
 		}

@@ -102,3 +102,8 @@ func (d *Desk) ConnectedBridges() (names []string) {
 	}
 	return names
 }
+
+// PutApplication creates or changes the account of a program; see people.PutApplication.
+func (v *Visit) PutApplication(ctx context.Context, c fax.ApplicationChange) (fax.ApplicationSecrets, error) {
+	return people.PutApplication(ctx, v.People, c, v.desk.rules.Prepare)
+}

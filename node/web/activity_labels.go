@@ -143,6 +143,7 @@ var actionLabels = map[string]string{
 	"line-resume":         msg("Line back in service#history"),
 	"line-up":             msg("Line back in service#history"),
 	"set-helpdesk":        msg("Helpdesk changed"),
+	"limit-senders":       msg("Senders of an application changed"),
 	"prepare-link":        msg("Account prepared for single sign-on"),
 	"link-account":        msg("Account linked#history"),
 	"login":               msg("Signed in#history"),

@@ -94,7 +94,7 @@ func wholeAdminMenu() []adminGroup {
 		{msg("Connections"), []adminEntry{
 			{msg("Mail#menu"), "mail", []link{mailTopic.link()}},
 			entry("clock", link{msg("Deliveries"), deliveriesPath}),
-			{msg("Applications"), "forward", []link{{msg("Webhooks"), webhooksPath}, tokensPanel.link()}},
+			entry("forward", applicationsPanel.link(), link{msg("Webhooks"), webhooksPath}, tokensPanel.link()),
 		}},
 		{msg("System"), []adminEntry{
 			entry("server", sitesPanel.link(), link{msg("Add a site"), joinPath}, webTopic.link()),

@@ -17,7 +17,7 @@ import (
 const loadedField = "loaded"
 
 // listFields are the names that several check boxes of a form share.
-var listFields = []string{"right", "group", "department", "notify"}
+var listFields = []string{"right", "group", "department", "sends-for", "notify"}
 
 var errRemoved = fax.Errorf(fax.NotFound, "Somebody has removed this in the meantime. Nothing was saved.")
 

@@ -33,7 +33,7 @@ type panelAction struct {
 var panels = []panel{
 	settingsPanel, changesPanel, policyPanel, passwordsPanel, retentionPanel, booksPanel, stationsPanel,
 	sitesPanel, activationPanel, alarmsPanel, callsPanel, recordingsPanel,
-	numbersPanel, mailPanel, tokensPanel, messagesPanel,
+	numbersPanel, mailPanel, applicationsPanel, tokensPanel, messagesPanel,
 	ownTokensPanel, deputyPanel,
 }
 

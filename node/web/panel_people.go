@@ -153,19 +153,28 @@ func (r *panelRequest) tokenSections(accounts []fax.Account) ([]section, error) 
 	}}}}, nil
 }
 
+// tokenExpiry returns the expiry of a new token from the field "days", or 0 for none.
+func (r *request) tokenExpiry() (fax.Millis, error) {
+	days, err := r.number("days")
+	if days == 0 {
+		return 0, err
+	}
+	return fax.At(r.Now.AddDate(0, 0, days)), nil
+}
+
+func newTokenSection(secret string) section {
+	return section{Title: msg("New token"), Hint: msg("Copy the token now. It will not be shown again."), Secret: secret}
+}
+
 func (r *panelRequest) createToken() error {
 	scopes, scopesErr := fax.ParseScopes(strings.Join(r.PostForm["scope"], ","))
-	days, daysErr := r.number("days")
+	expires, daysErr := r.tokenExpiry()
 	if err := cmp.Or(scopesErr, daysErr); err != nil {
 		return err
 	}
-	t := fax.APIToken{Name: r.field("name"), Scopes: scopes}
-	if days > 0 {
-		t.Expires = fax.At(r.Now.AddDate(0, 0, days))
-	}
-	secret, err := r.visit.NewAPIToken(r.Context(), t)
+	secret, err := r.visit.NewAPIToken(r.Context(), fax.APIToken{Name: r.field("name"), Scopes: scopes, Expires: expires})
 	if err == nil {
-		r.result = []section{{Title: msg("New token"), Hint: msg("Copy the token now. It will not be shown again."), Secret: secret}}
+		r.result = []section{newTokenSection(secret)}
 	}
 	return err
 }

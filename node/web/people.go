@@ -233,6 +233,8 @@ func accountBadge(a fax.Account, online []fax.Online, l *locale.Locale) badge {
 		return badge{Colour: "warn", Sign: "stop", Text: l.T("Disabled by the identity provider")}
 	case a.MustChange:
 		return badge{Colour: "warn", Sign: "stop", Text: l.T("Password change required")}
+	case a.Program:
+		return badge{Text: l.T("Application"), Sign: "forward"}
 	case a.Visitor:
 		return badge{Text: l.T("Visitor"), Sign: "clock"}
 	case online == nil: // a helpdesk sees no sessions

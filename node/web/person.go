@@ -20,6 +20,7 @@ type personPage struct {
 	Sections []section
 	Sessions []sessionRow
 	Visitor  bool
+	Program  bool
 	External *fax.External // nil for a local account
 	TOTP     bool
 	Blocked  bool
@@ -69,13 +70,14 @@ func (r *request) renderPerson(code int, name string, f form) error {
 		}
 	}
 	var sections []section
-	if beyond == "" && !a.Visitor {
+	if beyond == "" && !a.Visitor && !a.Program {
 		sections = r.personSections(edit, f)
 	}
 	theirs := slices.DeleteFunc(slices.Clone(online), func(o fax.Online) bool { return fax.Fold(o.Account) != fax.Fold(a.Name) })
 	return r.render(code, "person", a.Name, "/admin/people", personPage{
 		Name: a.Name, FullName: r.fullName(a.Name), State: accountBadge(a, online, r.Locale), Last: last.of(a.Name, r.Locale), Made: r.Date(a.Created.Time()), Edit: edit, Beyond: beyond,
 		Sessions: r.sessionRows(theirs, personAddress(a.Name)), Visitor: a.Visitor, External: a.External, TOTP: a.TOTP, Blocked: a.Blocked, Self: r.self(a.Name),
+		Program:  a.Program,
 		Sections: sections,
 	})
 }

@@ -21,7 +21,7 @@ const recentSignIn = 15 * time.Minute
 var grantingPaths = []string{
 	peoplePath, peoplePath + "/import", "/admin/person", "/admin/person/*", groupsPath + "/*",
 	routesPath + "/*", "/admin/numbers/*", webhooksPath + "/*", deliveriesPath + "/*", setupPath + "/mail",
-	"/admin/mail/*", "/admin/tokens/*", "/me/tokens/*", "/me/deputy/set", joinPath + "/*",
+	"/admin/mail/*", "/admin/tokens/*", "/me/tokens/*", "/me/deputy/set", joinPath + "/*", applicationsPath + "/*",
 	settingsPath + "/*", "/admin/changes/*", setupPath + "/directory", setupPath + "/single-sign-on",
 }
 

@@ -163,8 +163,7 @@ func (r *request) openDraft(p *composePage) error {
 	} else if err != nil {
 		return err
 	}
-	// The profile's defaults apply until the form has been saved. A print job sets only its page ranges.
-	if slices.ContainsFunc(saved.Fields, func(f fax.DraftField) bool { return f.Name != "only" }) {
+	if overridesProfile(saved) {
 		p.Draft = draft{Next: p.Draft.Next}
 	}
 	p.Draft.load(saved)
@@ -172,6 +171,12 @@ func (r *request) openDraft(p *composePage) error {
 	p.showRecipients(saved.To)
 	p.Order, p.Wrong, p.Day = id, r.Sentence(saved.Note), cmp.Or(p.Draft.Day, p.Day)
 	return nil
+}
+
+// overridesProfile reports whether the form of a draft has been saved, so that the profile's defaults no longer
+// apply. A print job sets only its page ranges.
+func overridesProfile(saved fax.Draft) bool {
+	return slices.ContainsFunc(saved.Fields, func(f fax.DraftField) bool { return f.Name != "only" })
 }
 
 // discardSent deletes the draft of a fax that has been submitted.

@@ -139,6 +139,7 @@ func (b *browser) checkRuleForms() {
 	b.auditPath("/admin/covers?name=house")
 	write("/admin/groups", "[action$='/group']", map[string]string{"name": "night"})
 	b.auditPath("/admin/groups?group=night")
+	b.auditPath("/admin/applications")
 	b.open("/admin/webhooks")
 	b.script("document.querySelectorAll('main details').forEach(d => d.open = true); ''")
 	b.do("write a webhook", chromedp.SendKeys(chromedp.ID("name"), "archive"), chromedp.SendKeys(chromedp.ID("address"), "https://127.0.0.1:9/faxes"))

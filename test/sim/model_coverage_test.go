@@ -46,6 +46,8 @@ var exempt = map[string]string{
 
 	"it needs an exact oracle; see TestModelTasks": `ActOnTask SplitTask`,
 
+	"it needs an exact oracle; see TestModelApplication": `PutApplication PutApplicationToken`,
+
 	"it needs a limited administrator; see TestModelHelpdesk": `SetHelpdesk AddMember`,
 
 	"only a list of more than 60 faxes uses it; see TestLongListIsOneEntry in package desk": `NoteListing`,

@@ -56,6 +56,16 @@ func (p Person) WhoFor(scope fax.Scopes, rights fax.Rights) (fax.Account, error)
 	return a, nil
 }
 
+// WithScopes is like Person.WhoFor, but an API token needs all of the given scopes.
+func WithScopes(p Person, scopes fax.Scopes, rights fax.Rights) (fax.Account, error) {
+	a, err := p.WhoFor(AnyScope, rights)
+	missing := scopes &^ a.Scopes
+	if err == nil && a.Key != "" && missing != 0 {
+		err = ErrScope(a, missing&-missing) // the first of them
+	}
+	return a, err
+}
+
 // Auditor returns the caller's account if it may read the activity record.
 func (p Person) Auditor() (fax.Account, error) {
 	a, err := p.WhoFor(fax.ScopeAdmin, 0)

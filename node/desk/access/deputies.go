@@ -16,7 +16,7 @@ func (o *Office) CheckDeputy(account string, deputy fax.Deputy) (fax.Deputy, err
 	switch {
 	case err != nil:
 		return deputy, err
-	case fax.Fold(to.Name) == fax.Fold(account) || to.Visitor || to.Disabled():
+	case fax.Fold(to.Name) == fax.Fold(account) || to.Visitor || to.Program || to.Disabled():
 		return deputy, fax.Errorf(fax.Invalid, "the account %s cannot be the deputy; choose another colleague", to.Name)
 	case deputy.Until <= max(deputy.From, Now()):
 		return deputy, fax.Errorf(fax.Invalid, "the last day must not be in the past or before the first day")

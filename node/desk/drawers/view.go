@@ -71,7 +71,11 @@ func (d Drawers) ReceivedFax(ctx context.Context, id string) (fax.ReceivedFax, e
 	if err != nil {
 		return fax.ReceivedFax{}, err
 	}
-	return access.Found(ctx, d.Office, func() (fax.ReceivedFax, error) { return sight.Of(d.Office, a).Received(id) })
+	f, err := access.Found(ctx, d.Office, func() (fax.ReceivedFax, error) { return sight.Of(d.Office, a).Received(id) })
+	if err == nil {
+		f.Unseen, f.Unread, err = d.Ledger.ReadMarks(a.Name, cabinet.SeesAllReceived(a.Rights), f.ID)
+	}
+	return f, err
 }
 
 // OpenFax opens the TIFF-F file of a job or received fax, from any node that has it. It

@@ -38,12 +38,19 @@ func (p People) NewAPIToken(ctx context.Context, t fax.APIToken) (secret string,
 	if err := naming.CheckNew("token", t.Name); err != nil {
 		return "", err
 	}
-	t.Account, t.Created, t.Used, t.Origin = a.Name, access.Now(), 0, p.Session().Origin
-	secret = apiSecret()
-	if _, err := p.Propose(ctx, ledger.PutAPIToken{Hash: HashOf(secret), Token: t, By: a.Name, Node: p.Node}); err != nil {
+	t.Account = a.Name
+	c, secret := p.newToken(a, t)
+	if _, err := p.Propose(ctx, c); err != nil {
 		return "", err
 	}
 	return secret, nil
+}
+
+// newToken returns the command with which the caller a creates t, and the token's secret.
+func (p People) newToken(a fax.Account, t fax.APIToken) (_ ledger.PutAPIToken, secret string) {
+	t.Created, t.Used, t.Origin = access.Now(), 0, p.Session().Origin
+	secret = apiSecret()
+	return ledger.PutAPIToken{Hash: HashOf(secret), Token: t, By: a.Name, Node: p.Node}, secret
 }
 
 // APITokens lists the caller's tokens or, for an administrator, those of another account.

@@ -28,7 +28,7 @@ func (m manager) manages(in fax.Membership) bool { return fax.Names(m.Helpdesk, 
 // checkAccount returns an error unless the helpdesk m may change a, which has the given memberships.
 // Whoever sets a password can use it, so a must reach nothing beyond m's rights and departments.
 func (m manager) checkAccount(a fax.Account, in []fax.Membership) error {
-	if !slices.ContainsFunc(in, m.manages) {
+	if a.Program || !slices.ContainsFunc(in, m.manages) {
 		return errNotManaged(a.Name)
 	}
 	for _, membership := range in {

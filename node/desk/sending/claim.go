@@ -13,7 +13,7 @@ import (
 // ClaimReply gives the caller, who must have the task of a received fax, the reply that a colleague has
 // prepared for it, without any signature; see fax.Reply.Claimable. It needs a quorum. A retry is harmless.
 func (s Sending) ClaimReply(ctx context.Context, faxID string) (draftID string, err error) {
-	a, err := s.WhoFor(access.NoScope, fax.MaySend)
+	a, err := access.WithScopes(s.Person, fax.ScopeSend|fax.ScopeView|fax.ScopeAssign, fax.MaySend)
 	if err != nil {
 		return "", err
 	}

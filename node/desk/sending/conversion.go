@@ -108,9 +108,14 @@ func (s Sending) preview(ctx context.Context, o fax.Order, withCanvas bool) (p f
 	if err != nil {
 		return p, err
 	}
-	if o, err = s.withProfile(ctx, a, o, time.Now()); err != nil {
+	r := &request{Order: o, account: a}
+	if err := s.actFor(r); err != nil {
 		return p, err
 	}
+	if err := s.applyProfile(ctx, r, time.Now()); err != nil {
+		return p, err
+	}
+	o = r.Order
 	o.AllowUnredacted = o.AllowUnredacted || !o.Whole && !o.Review
 	o.Country = s.country()
 	if withCanvas {

@@ -174,7 +174,7 @@ func (s Sending) Colleagues(context.Context) (colleagues []fax.Colleague, err er
 	slices.Sort(names)
 	names = slices.Compact(names)
 	for _, name := range names[:min(len(names), maxColleagues)] {
-		if other, _, err := s.Ledger.Account(name); err == nil && other.Name != a.Name && canSend(other) {
+		if other, _, err := s.Ledger.Account(name); err == nil && other.Name != a.Name && !other.Program && canSend(other) {
 			colleagues = append(colleagues, fax.Colleague{Account: other.Name, FullName: other.PersonName()})
 		}
 	}

@@ -80,14 +80,17 @@ func (s Sending) lookUp(r *request) (prior ledger.Submission, newID string, err 
 		prior, err = s.Ledger.Submission(r.account.Name, r.ID, "")
 		return prior, r.ID, err
 	}
-	candidates := idempotency.For(r.account, r.Key)
+	candidates := idempotency.For(r.caller(), r.Key)
 	for _, candidate := range candidates.All() {
-		prior, err = s.Ledger.Submission(r.account.Name, candidate, r.Key)
+		prior, err = s.Ledger.Submission(r.caller().Name, candidate, r.Key)
+		if fax.KindOf(err) == fax.Exists && r.agent != nil && candidate != candidates.Literal { // a tombstone names only the sender
+			prior, err = s.Ledger.Submission(r.account.Name, candidate, r.Key)
+		}
 		switch {
 		case fax.KindOf(err) == fax.Exists:
 		case err != nil || len(prior.Jobs) > 0:
 			return prior, "", err
-		case candidate == candidates.Literal:
+		case candidate == candidates.Literal && r.agent == nil: // the sender may use the same key
 			return ledger.Submission{}, candidates.Literal, nil
 		}
 	}
@@ -102,7 +105,7 @@ func (s Sending) submitNew(ctx context.Context, r *request, id string, create cr
 	if r.Key == "" {
 		return j, err
 	}
-	candidates := idempotency.For(r.account, r.Key)
+	candidates := idempotency.For(r.caller(), r.Key)
 	if fax.KindOf(err) == fax.Exists && id == candidates.Literal { // another account or key won the race
 		j, err = s.createAs(ctx, r, candidates.Derived, create)
 	}
@@ -144,7 +147,7 @@ func (s Sending) createAs(ctx context.Context, r *request, id string, create cre
 	prepared, deferred := *r, r.record.Fallback != nil
 	prepared.ID = id
 	if r.Key != "" {
-		alone := s.Exclusive || r.source != "" || r.AllowDuplicate && id == idempotency.For(r.account, r.Key).Island
+		alone := s.Exclusive || r.source != "" || r.AllowDuplicate && id == idempotency.For(r.caller(), r.Key).Island
 		prepared.Tell, prepared.Asked = !alone && !deferred, nil
 	}
 	if err := s.prepare(ctx, &prepared); err != nil {

@@ -26,6 +26,9 @@ type request struct {
 	replyTo   string          // the fax that such a reply answers
 	source    string          // the fax to resend; empty for a submission
 
+	refusal     error    // why the agent may send no new fax for the account
+	departments []string // the only ones for which the agent may send, or nil
+
 	documents []*uploads.Document // nil for each upload that could not be opened
 	missing   error               // why the first of those could not be opened
 
@@ -119,6 +122,9 @@ func (r *request) identity() *ledger.Request {
 			}
 		}
 	}
+	if r.agent != nil && r.Key != "" {
+		id.Digest = idempotency.Digest(id.Digest, "for", fax.Fold(r.For))
+	}
 	if r.agent != nil {
 		id.Agent = r.agent.Born
 	}
@@ -157,7 +163,7 @@ func (s Sending) prepare(ctx context.Context, r *request) (err error) {
 	}
 	now := submission.InZone(r.at.Time().Local(), r.Defaults)
 	limited := r.Defaults != nil || r.source != "" // without Defaults, the protocol has always accepted any later date
-	if r.Order, err = s.withProfile(ctx, r.account, r.Order, now); err != nil {
+	if err := s.applyProfile(ctx, r, now); err != nil {
 		return err
 	}
 	if err := s.applyWholeDocuments(&r.Order); err != nil {

@@ -154,7 +154,16 @@ func (Unsupported) APITokens(ctx, string) ([]fax.APIToken, error) {
 }
 func (Unsupported) NewAPIToken(ctx, fax.APIToken) (string, error) { return *new(string), errMissing }
 func (Unsupported) DropAPIToken(ctx, string, string) error        { return errMissing }
-func (Unsupported) Calls(ctx, calls.Filter) (calls.List, error)   { return *new(calls.List), errMissing }
+func (Unsupported) Applications(ctx) ([]fax.Application, error) {
+	return *new([]fax.Application), errMissing
+}
+func (Unsupported) PutApplication(ctx, fax.ApplicationChange) (fax.ApplicationSecrets, error) {
+	return *new(fax.ApplicationSecrets), errMissing
+}
+func (Unsupported) NewApplicationToken(ctx, string, string, fax.Millis) (string, error) {
+	return *new(string), errMissing
+}
+func (Unsupported) Calls(ctx, calls.Filter) (calls.List, error) { return *new(calls.List), errMissing }
 func (Unsupported) Trunks(ctx) ([]trunkstate.Trunk, error) {
 	return *new([]trunkstate.Trunk), errMissing
 }

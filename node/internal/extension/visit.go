@@ -143,6 +143,9 @@ type Visit interface {
 	APITokens(ctx context.Context, account string) ([]fax.APIToken, error)
 	NewAPIToken(ctx context.Context, t fax.APIToken) (secret string, err error)
 	DropAPIToken(ctx context.Context, account, name string) error
+	Applications(ctx context.Context) ([]fax.Application, error)
+	PutApplication(ctx context.Context, c fax.ApplicationChange) (fax.ApplicationSecrets, error)
+	NewApplicationToken(ctx context.Context, application, name string, expires fax.Millis) (string, error)
 
 	// Lines and configuration
 	Calls(ctx context.Context, f calls.Filter) (calls.List, error)

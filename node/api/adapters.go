@@ -97,6 +97,7 @@ func withBody[Q any](fn func(*call, Q) error) func(*call) error {
 // empty body is more likely a mistake than a wish to erase.
 var requiredFields = map[reflect.Type][]string{
 	reflect.TypeFor[Given]():      {"rights"},
+	reflect.TypeFor[fax.Deputy](): {"account"},
 	reflect.TypeFor[HookHeader](): {"header"},
 	reflect.TypeFor[Membership](): {"groups"},
 	reflect.TypeFor[PersonName](): {"full_name"},

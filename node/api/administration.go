@@ -27,6 +27,7 @@ type Person struct {
 	// External is present if an identity provider, such as an LDAP directory, manages the account.
 	External *fax.External `json:"external,omitempty"`
 	FullName string        `json:"full_name,omitempty"` // of the account's person
+	Program  bool          `json:"program,omitempty"`   // the account is that of an application
 }
 
 // PersonName is the request body that sets the full name of an account's person.
@@ -101,7 +102,19 @@ type Secret struct {
 }
 
 func personOf(a fax.Account) Person {
-	return Person{a.Name, a.Rights.String(), a.Own.String(), append([]string{}, a.Groups...), a.Visitor, a.Created, a.MustChange, a.Blocked, a.External, a.PersonName()}
+	return Person{
+		Name:       a.Name,
+		Rights:     a.Rights.String(),
+		OwnRights:  a.Own.String(),
+		Groups:     append([]string{}, a.Groups...),
+		Visitor:    a.Visitor,
+		Created:    a.Created,
+		MustChange: a.MustChange,
+		Blocked:    a.Blocked,
+		External:   a.External,
+		FullName:   a.PersonName(),
+		Program:    a.Program,
+	}
 }
 
 // adminOperations manages accounts, groups, departments, sessions and the activity record.

@@ -171,6 +171,9 @@ type Config struct {
 	// Export writes selected or turned pages of a document to the response. If nil, pages are
 	// served as received and cannot be selected.
 	Export func(ctx context.Context, w http.ResponseWriter, doc fax.Document, open Opener, options ExportOptions) error
+	// SendDraft submits a stored draft under its ID and discards it. Its fields are those of the web client's form,
+	// which therefore supplies this function. If nil, drafts cannot be sent.
+	SendDraft func(r *http.Request, v Visit, d fax.Draft, options DraftSending) (fax.Job, error)
 	// Stopping ends the event streams when it is closed. It may be nil.
 	Stopping <-chan struct{}
 	NewID    func() string
@@ -183,6 +186,7 @@ type call struct {
 	Config
 	w      http.ResponseWriter
 	visit  fullVisit
+	caller Visit // as Who returned it
 	status int
 
 	formUploads []string          // IDs of the documents in a multipart request
@@ -203,7 +207,7 @@ func Handler(cfg Config) http.Handler {
 			defer c.discardFormUploads()
 			v, err := cfg.Who(r)
 			if err == nil {
-				c.visit = complete(v)
+				c.caller, c.visit = v, complete(v)
 				limit := int64(maxJSON)
 				if _, file := o.Body.(binaryBody); file || o.takesForm() && isForm(r) {
 					limit = maxFile

@@ -89,3 +89,38 @@ func TestEveryCommandHasAnOperation(t *testing.T) {
 		}
 	})
 }
+
+// onlyInBrowser lists, by reason, the methods for a clerk's work that only the web client calls.
+var onlyInBrowser = map[string]string{
+	"it fills or labels a control, and the action itself reports a refusal": `AssigneeName Assignees BatchComments CanCorrectCover
+		FindOwnNumbers InternalRecipient LeaveOf MayWithdraw OfferedIn PassesFrom ResolveNumber SendsFor TaskFilters`,
+	"it summarizes the inbox, which programs list":     `CountInbox InboxVersion Reminder DismissReminder PreviewLine`,
+	"it concerns the pages that a browser shows":       `Downloaded Listed Peek PrintedInBrowser Viewed`,
+	"another operation has the same effect or content": `AutosaveDraft CheckVersion Events LookUpFax Unsend`,
+	"tokens may not create credentials":                `PrinterSecret`,
+}
+
+func TestAPICanDoWhatAClerkCan(t *testing.T) {
+	callsIn := func(dir string) map[string]bool {
+		called := map[string]bool{}
+		inspect(t, dir, func(n ast.Node) {
+			if method, ok := n.(*ast.SelectorExpr); ok && strings.HasSuffix(types.ExprString(method.X), ".visit") {
+				called[method.Sel.Name] = true
+			}
+		})
+		return called
+	}
+	browser, covered := callsIn("../web"), callsIn(".")
+	for _, names := range onlyInBrowser {
+		for name := range strings.FieldsSeq(names) {
+			covered[name] = true
+		}
+	}
+	for _, dir := range []string{"../desk/drawers", "../desk/sending", "../desk/reports"} {
+		inspect(t, dir, func(n ast.Node) {
+			if f, ok := n.(*ast.FuncDecl); ok && f.Name.IsExported() && browser[f.Name.Name] && !covered[f.Name.Name] {
+				t.Errorf("the web client calls %s, but no API operation does; add one, or give the reason in onlyInBrowser", f.Name)
+			}
+		})
+	}
+}

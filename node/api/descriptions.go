@@ -34,6 +34,8 @@ var described = sync.OnceValue(func() (d descriptions) {
 // fieldEnums holds the allowed values of fields whose type does not define them, by
 // "package.Type.Field". For a list, they are the values of its items.
 var fieldEnums = map[string]any{
+	"fax.TaskRequest.Action": taskActions,
+
 	"fax.Layout.Resolution": fax.Resolutions(), "fax.Layout.Paper": fax.Papers(), "fax.Layout.Fit": fax.Fits(),
 	"fax.Layout.Turn": fax.Turns(), "fax.Layout.Image": fax.Images(), "fax.Layout.Charset": fax.Charsets(),
 	"api.Sending.Priority": fax.Priorities(), "api.Again.Priority": fax.Priorities(), "api.Change.Priority": fax.Priorities(),
@@ -53,6 +55,7 @@ var examples = []any{
 	Draft{To: []DraftRecipient{{Number: "+45 33 12 34 56"}}, Documents: []DraftDocument{{Upload: "up-01jnb4w6t8e2k7r9m3q5z0c1vd", Name: "letter.pdf"}}, Fields: map[string]string{"subject": "Referral"}},
 	Saying{Text: "Entered in the patient's record."},
 	TriageRequest{Action: "done", IDs: []string{"01jnb4x2c9f5h8s1p6r0y3d7we"}},
+	fax.TaskRequest{Action: fax.ActionSend, Accounts: []string{"joel"}, Text: "Please check the dosage."},
 	SplitRequest{ID: "01jnb4y7a3g6j9t2n5v8z1e4kf", Pages: []int{3, 4}},
 	RotationChange{Pages: []int{2}, Degrees: new(180)},
 	Given{Rights: "send,assign"},

@@ -19,6 +19,8 @@ type Draft struct {
 	Fields  map[string]string `json:"fields,omitempty"`
 	Note    string            `json:"note,omitempty"`    // why a print job was not sent directly
 	Updated fax.Millis        `json:"updated,omitempty"` // time of the last change; ignored in a request
+	// Handover is present if the draft was handed to or by a colleague. It is ignored in a request.
+	Handover *fax.Handover `json:"handover,omitempty"`
 }
 
 // DraftRecipient is a recipient of a draft.
@@ -34,18 +36,14 @@ type DraftDocument struct {
 }
 
 var draftOperations = []operation{
-	{Method: http.MethodGet, Path: "/drafts", ID: "listDrafts", Says: "List the account's drafts, the most recently changed first.", Answer: Page[Draft]{}, handle: fullList(func(c *call) (all []Draft, err error) {
-		stored, err := c.visit.Drafts(c.Context())
-		for _, d := range stored {
-			all = append(all, draftOf(d))
-		}
-		return all, err
+	{Method: http.MethodGet, Path: "/drafts", ID: "listDrafts", Says: "List the account's drafts, the most recently changed first.", Answer: Page[Draft]{}, handle: fullList(func(c *call) ([]Draft, error) {
+		return draftsOf(c.visit.Drafts(c.Context()))
 	})},
 	{Method: http.MethodGet, Path: "/drafts/{id}", ID: "getDraft", Says: "Get a draft.", Answer: Draft{}, handle: jsonResult(func(c *call) (Draft, error) {
 		d, err := c.visit.Draft(c.Context(), c.PathValue("id"))
 		return draftOf(d), err
 	})},
-	{Method: http.MethodPut, Path: "/drafts/{id}", ID: "putDraft", Says: "Create or replace a draft. The client chooses the ID, from lowercase letters, digits and \"-\"; it becomes the fax's ID when the draft is sent in the web client.", Body: Draft{}, handle: withBody(func(c *call, q Draft) error { return c.putDraft(q) })},
+	{Method: http.MethodPut, Path: "/drafts/{id}", ID: "putDraft", Says: "Create or replace a draft. The client chooses the ID, from lowercase letters, digits and \"-\"; it becomes the fax's ID when the draft is sent.", Body: Draft{}, handle: withBody(func(c *call, q Draft) error { return c.putDraft(q) })},
 	{Method: http.MethodDelete, Path: "/drafts/{id}", ID: "deleteDraft", Says: "Discard a draft.", handle: noContent(func(c *call) error {
 		// Unlike DiscardDraft, Draft waits for a draft that was just saved at another node.
 		if _, err := c.visit.Draft(c.Context(), c.PathValue("id")); err != nil {
@@ -55,8 +53,16 @@ var draftOperations = []operation{
 	})},
 }
 
+// draftsOf converts the result of a method that lists drafts.
+func draftsOf(stored []fax.Draft, err error) (all []Draft, _ error) {
+	for _, d := range stored {
+		all = append(all, draftOf(d))
+	}
+	return all, err
+}
+
 func draftOf(stored fax.Draft) Draft {
-	d := Draft{ID: stored.ID, Fields: map[string]string{}, Note: stored.Note, Updated: stored.Updated}
+	d := Draft{ID: stored.ID, Fields: map[string]string{}, Note: stored.Note, Updated: stored.Updated, Handover: stored.Handover}
 	for _, to := range stored.To {
 		d.To = append(d.To, DraftRecipient{to.Number, to.Name})
 	}

@@ -131,9 +131,12 @@ func (c *call) send() error {
 		return err
 	}
 	var j fax.Job
-	if len(to) <= 1 { // without recipients, only a retry succeeds
+	switch {
+	case len(to) == 0 && o.Lookup == nil:
+		j, err = c.visit.SubmitReply(c.Context(), o.InReplyTo, o)
+	case len(to) <= 1: // without recipients, only a retry succeeds
 		j, err = c.visit.SubmitTold(c.Context(), o, nil)
-	} else {
+	default:
 		j, err = c.visit.SubmitOrder(c.Context(), o, to, nil)
 	}
 	if err != nil {
@@ -157,7 +160,23 @@ func (c *call) resend() error {
 	if err := c.read(&q); err != nil {
 		return err
 	}
-	o := fax.Order{Number: q.To, Confirm: q.Confirm, Duplicate: q.Duplicate, NotBefore: q.NotBefore}
+	if q.Colleague != "" && q.To != "" {
+		return fax.Errorf(fax.Invalid, "give either \"to\" or \"colleague\", not both")
+	}
+	if q.Pages != nil && len(q.Pages) == 0 {
+		return fax.Errorf(fax.Invalid, "\"pages\" is empty; omit it to send all pages")
+	}
+	o := fax.Order{
+		Number:    q.To,
+		Colleague: q.Colleague,
+		Joined:    q.Joined,
+		Pages:     q.Pages,
+		Cover:     q.Cover,
+		Version:   q.Version,
+		Confirm:   q.Confirm,
+		Duplicate: q.Duplicate,
+		NotBefore: q.NotBefore,
+	}
 	if q.Priority != "" || q.Tries != 0 || q.Before != 0 {
 		priority, err := fax.ParsePriority(cmp.Or(q.Priority, "normal"))
 		if err != nil {

@@ -65,7 +65,7 @@ func (o operation) describe(s schemas) object {
 	}
 	if _, file := o.Body.(binaryBody); o.Creates && !file { // the server assigns upload IDs
 		parameters = append(parameters, object{"name": "Idempotency-Key", "in": "header", "schema": object{"type": "string"},
-			"description": "Any text of up to 255 characters, scoped to the account. Repeating a request with the same key creates no duplicate; reusing a key for a different request returns status 409."})
+			"description": "Any text of up to 255 characters, scoped to the account. Repeating a request with the same key creates no duplicate; reusing the key of a fax for a different request returns status 409."})
 	}
 	if o.Answer != nil {
 		answer["content"] = s.content(o.Answer)
@@ -102,7 +102,11 @@ func (s schemas) all() object {
 
 func (s schemas) content(v any) object {
 	if file, ok := v.(binaryBody); ok {
-		return object{file.Type: object{"schema": object{"type": "string", "format": "binary"}}}
+		types := object{}
+		for name := range strings.FieldsSeq(file.Type) {
+			types[name] = object{"schema": object{"type": "string", "format": "binary"}}
+		}
+		return types
 	}
 	return object{"application/json": object{"schema": s.of(reflect.TypeOf(v))}}
 }

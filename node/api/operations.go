@@ -22,8 +22,11 @@ type operation struct {
 
 type parameter struct{ Name, Says string }
 
-// binaryBody marks a request or response body as a file of the given media type.
+// binaryBody marks a request or response body as a file of one of the given media types, separated by spaces.
 type binaryBody struct{ Type string }
+
+// pagesBody is a response whose parameter "format" selects TIFF or PDF.
+var pagesBody = binaryBody{"image/tiff application/pdf"}
 
 // Page is one page of a list.
 type Page[T any] struct {
@@ -77,6 +80,13 @@ type Sending struct {
 	// Department is the department for which the fax is sent, or - for none. The default is the profile's
 	// send.department, or else the account's only department, or else none.
 	Department string `json:"department,omitempty"`
+	// For is the account of the person on whose behalf the fax is sent, and who then owns it. It needs the right
+	// send-for-others, one number, and neither marks nor another fax.
+	For *string `json:"for,omitempty"`
+	// ToSender replaces "to" in a reply to an internal fax that has "reply_to", and addresses that account.
+	ToSender bool `json:"to_sender,omitempty"`
+	// Version is that of the original or answered fax. If it is given and somebody else has acted since, the status is 409.
+	Version string `json:"version,omitempty"`
 	// InReplyTo is the ID of the fax that this one answers, and whose department it keeps.
 	InReplyTo string `json:"in_reply_to,omitempty"`
 	// ExpectAnswer prints an answer code on each page, which links a returned page to this fax.
@@ -109,6 +119,13 @@ type Again struct {
 	Confirm []string `json:"confirm,omitempty"` // as in Sending
 	// Duplicate confirms sending all pages although an earlier resend has arrived or is pending.
 	Duplicate bool `json:"duplicate,omitempty"`
+	// Version is that of the fax's work. If it is given and somebody else has acted since, the status is 409.
+	Version string `json:"version,omitempty"`
+
+	Colleague string          `json:"colleague,omitempty"` // instead of "to", an account that gets an outgoing fax as an internal one
+	Joined    []fax.Versioned `json:"joined,omitempty"`    // further received faxes, whose pages follow in the same fax
+	Pages     []int           `json:"pages,omitempty"`     // only these pages, counted from 1
+	Cover     *fax.Cover      `json:"cover,omitempty"`     // adds a cover page to a forwarded fax
 
 	NotBefore fax.Millis `json:"not_before,omitempty"` // earliest time to send; 0 means now
 	Before    fax.Millis `json:"before,omitempty"`     // deadline
@@ -123,7 +140,9 @@ var (
 )
 
 // Operations lists all endpoints of the API.
-var Operations = slices.Concat(faxOperations, answerOperations, coverOperations, previewOperations, markOperations, drawerOperations, triageOperations, pageOperations, draftOperations, bookFileOperations, ruleOperations, nodeSettingOperations, routingOperations, readingOperations, retentionOperations, offboardingOperations, webhookOperations, deliveryOperations, alarmOperations, callOperations, conflictOperations, mailOperations, drainOperations, adminOperations, managementOperations, reportOperations)
+var Operations = slices.Concat(faxOperations, answerOperations, coverOperations, previewOperations, markOperations, drawerOperations, triageOperations,
+	taskOperations, deputyOperations, handoverOperations, disclosureOperations,
+	pageOperations, draftOperations, bookFileOperations, ruleOperations, nodeSettingOperations, routingOperations, readingOperations, retentionOperations, offboardingOperations, webhookOperations, deliveryOperations, alarmOperations, callOperations, conflictOperations, mailOperations, drainOperations, adminOperations, managementOperations, reportOperations)
 
 // faxOperations sends, fetches and monitors faxes.
 var faxOperations = []operation{
@@ -136,7 +155,7 @@ var faxOperations = []operation{
 	{Method: http.MethodPost, Path: "/faxes", ID: "send", Says: "Send documents, uploaded earlier or included as multipart/form-data, to one or more numbers. Returns the new fax or, for several numbers, an order (a group with one fax per number).", Body: Sending{}, Answer: fax.Job{}, Creates: true, handle: (*call).send},
 	{Method: http.MethodGet, Path: "/faxes/{id}", ID: "getSent", Says: "Get an outgoing fax.", Answer: fax.Job{}, handle: (*call).job},
 	{Method: http.MethodGet, Path: "/faxes/{id}/received", ID: "getReceived", Says: "Get a received fax.", Answer: fax.ReceivedFax{}, handle: (*call).receivedFax},
-	{Method: http.MethodGet, Path: "/faxes/{id}/pages", ID: "pages", Says: "Get the pages as TIFF-F or PDF. If a received fax is incomplete or damaged, the Fax-Warning header describes the problem, and a PDF shows the same warning above every page.", Query: []parameter{pagesFormat, {"pages", "only these pages, in this order, such as 1-3,7,12-; default: all"}}, Answer: binaryBody{"image/tiff"}, handle: (*call).pages},
+	{Method: http.MethodGet, Path: "/faxes/{id}/pages", ID: "pages", Says: "Get the pages as TIFF-F or PDF. If a received fax is incomplete or damaged, the Fax-Warning header describes the problem, and a PDF shows the same warning above every page.", Query: []parameter{pagesFormat, {"pages", "only these pages, in this order, such as 1-3,7,12-; default: all"}}, Answer: pagesBody, handle: (*call).pages},
 	{Method: http.MethodGet, Path: "/faxes/{id}/receipt", ID: "receipt", Says: "Get the signed receipt of a finished fax.", Query: []parameter{{"format", "pdf or text"}}, Answer: binaryBody{"application/pdf"}, handle: (*call).receipt},
 	{Method: http.MethodGet, Path: "/faxes/{id}/dialogue", ID: "dialogue", Says: "Get the call log of a fax's last call.", Answer: Said{}, handle: jsonResult(func(c *call) (Said, error) {
 		node, text, err := c.visit.Dialogue(c.Context(), c.PathValue("id"))

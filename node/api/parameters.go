@@ -67,6 +67,11 @@ var parameterTypes = map[string]valueType{
 	"report by":            {enum: []string{"account", "department", "site", "line", "day", "number", "label"}, prefix: "label:"},
 	"searchFaxes label":    selector,
 	"searchFaxes owner":    selector,
+	"listInbox label":      selector,
+	"listInbox oldest":     boolean,
+	"listWaiting label":    selector,
+	"listWaiting oldest":   boolean,
+	"disclosures number":   {phone: true},
 }
 
 // booleans are the values of a boolean parameter, in lower case.

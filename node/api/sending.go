@@ -1,6 +1,7 @@
 package api
 
 import (
+	"cmp"
 	"encoding/json"
 	"strings"
 
@@ -76,7 +77,8 @@ func overridden(body json.RawMessage, q Sending) (settings []string, err error) 
 }
 
 // order parses a send request's JSON or form body into sending options and recipients. If names
-// cannot be resolved, there are no recipients and o.Lookup.Err is set.
+// cannot be resolved, there are no recipients and o.Lookup.Err is set. With to_sender, there are
+// neither recipients nor a lookup.
 func (c *call) order() (o fax.Order, to []fax.Recipient, err error) {
 	body := json.RawMessage("{}")
 	if isForm(c.Request) {
@@ -92,7 +94,11 @@ func (c *call) order() (o fax.Order, to []fax.Recipient, err error) {
 		return o, nil, err
 	}
 	switch {
-	case len(q.To)+len(q.Names) == 0 || len(q.Uploads) == 0 && !q.CoverOnly && q.Original == "":
+	case q.For != nil && *q.For == "": // an unset variable must not make the fax the program's own
+		return o, nil, fax.Errorf(fax.Invalid, "\"for\" is empty; name an account or omit it")
+	case q.ToSender && (q.InReplyTo == "" || len(q.To)+len(q.Names) > 0):
+		return o, nil, fax.Errorf(fax.Invalid, "\"to_sender\" needs \"in_reply_to\" and no other recipient")
+	case len(q.To)+len(q.Names) == 0 && !q.ToSender || len(q.Uploads) == 0 && !q.CoverOnly && q.Original == "":
 		return o, nil, fax.Errorf(fax.Invalid, "give at least one number in \"to\" and one document, in \"uploads\" or as a form part named \"file\"")
 	case q.CoverOnly && (len(q.Uploads) > 0 || q.Cover == nil):
 		return o, nil, fax.Errorf(fax.Invalid, "\"cover_only\" needs a \"cover\" and no documents")
@@ -105,10 +111,11 @@ func (c *call) order() (o fax.Order, to []fax.Recipient, err error) {
 		Effort: &fax.Effort{Tries: q.Tries, Before: q.Before}, Defaults: &fax.Defaults{}, AllowDuplicate: q.AllowDuplicate,
 		Labels: q.Labels, SenderID: q.SenderID, Callback: q.CallbackURL, ExpectAnswer: q.ExpectAnswer, Department: q.Department, InReplyTo: q.InReplyTo,
 		Whole: q.Whole, AllowIncomplete: q.AllowIncomplete, AllowUnredacted: q.AllowUnredacted}
+	o.For, o.ForMustExist, o.Version = *cmp.Or(q.For, new("")), true, q.Version
 	if o.Marks, o.Original, o.Basis = q.Marks, q.Original, q.Basis; len(q.Uploads) > 0 {
 		o.Upload, o.More, o.Names = q.Uploads[0], q.Uploads[1:], c.documentNames(q.Uploads)
 	}
-	if to, err = c.recipients(q); err == nil {
+	if to, err = c.recipients(q); len(to) > 0 {
 		o.Number = to[0].Number
 	}
 	if len(q.Names) > 0 {

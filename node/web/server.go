@@ -154,7 +154,16 @@ func (s *Server) Handler() http.Handler {
 		mux.HandleFunc("GET "+manual.Root+pattern, manual.Serve)
 	}
 	s.registerHealth(mux)
-	mux.Handle(api.Base+"/", api.Handler(api.Config{Who: s.authenticateAPI, PDF: s.pdf, NoticePDF: s.noticePDF, Export: s.export, Stopping: s.stopping, NewID: s.cfg.NewID, Log: s.cfg.Log}))
+	mux.Handle(api.Base+"/", api.Handler(api.Config{
+		Who:       s.authenticateAPI,
+		PDF:       s.pdf,
+		NoticePDF: s.noticePDF,
+		Export:    s.export,
+		SendDraft: s.sendDraft,
+		Stopping:  s.stopping,
+		NewID:     s.cfg.NewID,
+		Log:       s.cfg.Log,
+	}))
 	mux.HandleFunc("GET /sign-in", s.signInPage)
 	mux.HandleFunc("POST /sign-in", s.signIn)
 	mux.HandleFunc("GET "+signOnPath, s.startSignOn)

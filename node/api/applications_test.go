@@ -1,0 +1,158 @@
+package api
+
+import (
+	"encoding/json"
+	"fmt"
+	"log/slog"
+	"net/http"
+	"net/http/httptest"
+	"strings"
+	"testing"
+
+	"github.com/faxmesh/faxmesh/clientlib"
+	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/cluster/ledger"
+	"github.com/faxmesh/faxmesh/node/desk"
+)
+
+// clinic is a testCluster with clerk and doctor in surgery, and doctor and therapist in psychiatry.
+type clinic struct {
+	*testCluster
+	office *desk.Visit // admin's session with a password
+	doctor *desk.Visit
+}
+
+func newClinic(t *testing.T) clinic {
+	c := clinic{testCluster: newCluster(t)}
+	c.doctor = c.tokenSession("doctor", fax.Individual)
+	c.AddPerson("therapist", "right", fax.Individual)
+	c.office = c.login(fax.Login{Account: "admin", Password: "right"})
+	c.Apply(ledger.MergeQueues{})
+	c.call(c.admin, "PUT /departments/surgery", `{"members":["clerk","doctor"]}`, 204)
+	c.call(c.admin, "PUT /departments/psychiatry", `{"members":["doctor","therapist"]}`, 204)
+	return c
+}
+
+func (c clinic) must(err error) {
+	c.t.Helper()
+	if err != nil {
+		c.t.Fatal(err)
+	}
+}
+
+func (c clinic) login(l fax.Login) *desk.Visit {
+	v, err := c.At("north").Real().Login(c.t.Context(), l)
+	c.must(err)
+	return v
+}
+
+func (c clinic) application(a fax.Application) *desk.Visit {
+	secrets, err := c.office.PutApplication(c.t.Context(), fax.ApplicationChange{Application: a, New: true, Webhook: "https://a.example/"})
+	c.must(err)
+	return c.login(fax.Login{Token: secrets.Token})
+}
+
+// expect makes a request with an optional idempotency key. The response must match pattern; see matches.
+func (c clinic) expect(v Visit, line, key, body string, status int, pattern string) map[string]any {
+	c.t.Helper()
+	method, path, _ := strings.Cut(line, " ")
+	w, r := httptest.NewRecorder(), httptest.NewRequest(method, Base+path, strings.NewReader(body))
+	r.Header.Set("Idempotency-Key", key)
+	Handler(Config{Who: func(*http.Request) (Visit, error) { return v, nil }, NewID: clientlib.NewID, Log: slog.Default()}).ServeHTTP(w, r)
+	var got, want map[string]any
+	_ = json.Unmarshal(w.Body.Bytes(), &got) // the body may be empty
+	c.must(json.Unmarshal([]byte(pattern), &want))
+	if w.Code != status || !matches(got, want) {
+		c.t.Fatalf("%s %s: got %d %s, want %d %s", line, body, w.Code, w.Body, status, pattern)
+	}
+	return got
+}
+
+func (c clinic) send(v Visit, key, fields string, status int, pattern string) (id string) {
+	c.t.Helper()
+	body := fmt.Sprintf(`{"to":["0301"],"uploads":[%q],%s}`, c.call(v, "POST /uploads", "a letter", 201)["id"], fields)
+	return fmt.Sprint(c.expect(v, "POST /faxes", key, body, status, pattern)["id"])
+}
+
+func TestSendingForOthers(t *testing.T) {
+	c := newClinic(t)
+	records := c.application(fax.Application{Name: "records", SendsFor: []string{"surgery"}})
+	id := c.send(records, "letter-1", `"for":"doctor"`, 201, `{"owner":"doctor","departments":["surgery"]}`)
+	same := fmt.Sprintf(`{"id":%q}`, id)
+	c.send(records, "letter-1", `"for":"DOCTOR"`, 201, same)
+	c.send(records, "letter-1", `"for":"clerk"`, 409, `{}`)
+	c.send(records, "letter-1", `"title":""`, 409, `{}`)
+	c.send(c.doctor, "letter-1", `"title":""`, 201, `{"id":"letter-1"}`)
+	c.expect(records, "GET /faxes/letter-1", "", "", 200, same)
+	for fields, status := range map[string]int{
+		`"for":"therapist"`:                        403,
+		`"for":"doctor","department":"psychiatry"`: 403,
+		`"for":"doctor","original":"letter-1"`:     422,
+		`"for":"nobody"`:                           422,
+		`"for":""`:                                 422,
+	} {
+		c.send(records, "", fields, status, `{}`)
+		c.send(records, "letter-2", fields, status, `{}`)
+	}
+	c.send(c.clerk, "", `"for":"doctor"`, 403, `{}`)
+	c.send(c.tokenSession("bridge", fax.MaySend|fax.MaySendForOthers), "", `"for":"nobody"`, 422, `{}`)
+
+	deleted := c.send(records, "letter-3", `"for":"clerk"`, 201, `{}`)
+	c.call(records, "POST /faxes/letter-3/cancel", "", 200)
+	c.call(c.admin, "DELETE /faxes/"+deleted+"?all=1", "", 200)
+	c.send(records, "letter-3", `"for":"clerk"`, 409, `{"type":"urn:faxmesh:conflict"}`)
+
+	c.call(c.admin, "DELETE /accounts/doctor", "", 204)
+	c.send(records, "letter-1", `"for":"doctor"`, 201, same)
+
+	c.call(c.admin, "DELETE /departments/surgery", "", 204)
+	c.call(c.admin, "PUT /departments/surgery", `{"members":["clerk"]}`, 204)
+	c.send(records, "", `"for":"clerk"`, 403, `{}`)
+	all, err := c.office.Applications(t.Context())
+	c.must(err)
+	_, err = c.office.PutApplication(t.Context(), fax.ApplicationChange{Application: all[0]})
+	c.must(err)
+	c.send(records, "", `"for":"clerk"`, 403, `{}`) // saving the unchanged form must not lift the limit
+}
+
+func errorOf[T any](_ T, err error) error { return err }
+
+func TestApplicationGainsNoPower(t *testing.T) {
+	c, ctx := newClinic(t), t.Context()
+	records := c.application(fax.Application{Name: "records", Rights: fax.ApplicationRights})
+	put := func(v *desk.Visit, a fax.Application, isNew bool) error {
+		return errorOf(v.PutApplication(ctx, fax.ApplicationChange{Application: a, New: isNew}))
+	}
+	supervisor := fax.DepartmentEdit{Supervisors: []string{"records"}}
+	for want, results := range map[fax.Kind][]error{
+		fax.Conflict: {
+			c.office.SetRights(ctx, "records", fax.MayAdminister),
+			c.office.SetGroups(ctx, "records", []string{"administrator"}),
+			c.office.SetHelpdesk(ctx, "records", []string{"surgery"}),
+			c.office.ResetPassword(ctx, "records", "a long enough phrase", false, false),
+			c.office.PutDepartment(ctx, "surgery", false, supervisor),
+			errorOf(c.office.Offboard(ctx, "clerk", fax.Offboarding{Successor: "records"})),
+			put(c.office, fax.Application{Name: "other", Rights: fax.Administrator}, true),
+		},
+		fax.NotFound: {
+			errorOf(c.office.NewApplicationToken(ctx, "doctor", "stolen", 0)),
+			put(c.office, fax.Application{Name: "doctor"}, false),
+			put(c.office, fax.Application{Name: "other", Departments: []string{"none"}}, true),
+			errorOf(c.office.NewApplicationToken(ctx, "other", "half-made", 0)),
+		},
+		fax.NotAllowed: {
+			put(c.admin, fax.Application{Name: "other"}, true),
+			put(c.login(fax.Login{Account: "clerk", Password: "right"}), fax.Application{Name: "other"}, true),
+			errorOf(c.admin.NewApplicationToken(ctx, "records", "second", 0)),
+			errorOf(records.NewAPIToken(ctx, fax.APIToken{Name: "second", Scopes: fax.KnownScopes})),
+			errorOf(records.Destinations(ctx)),
+		},
+	} {
+		for i, err := range results {
+			if err == nil || fax.KindOf(err) != want {
+				t.Errorf("request %d: got %v, want %v", i, err, want)
+			}
+		}
+	}
+	c.call(records, "GET /activity", "", 200)
+}

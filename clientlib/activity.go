@@ -50,7 +50,7 @@ func (c *Client) FindActivity(ctx context.Context, f fax.ActivityFilter, fn func
 		if f.Newest {
 			f.Before = more
 		} else {
-			f.After = more
+			f.After, f.Chain = more, "" // the chain hash was that of the former cursor
 		}
 	}
 }

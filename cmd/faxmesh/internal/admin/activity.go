@@ -24,6 +24,7 @@ type activityOptions struct {
 	filter      fax.ActivityFilter
 	from, until string
 	export      string
+	follow      string
 	asJSON      bool
 }
 
@@ -38,14 +39,22 @@ so changing or removing one can be detected.
 --export writes the record to a file as JSON lines, signed by the server. Check it
 offline with: faxmesh admin activity verify FILE
 
+--follow appends every entry to a file as a JSON line, for a log collector, and keeps
+running. It continues after a restart from the position in FILE.cursor. The file may
+be rotated at any time. A crash can repeat entries; their "chain" identifies them.
+
 --from and --until take a date, a date and time, or an age such as 90m, 48h or 30d.`,
 		Example: `  faxmesh admin activity --newest --limit 50
   faxmesh admin activity --account reception --from 2026-11-01 --until 2026-12-01
   faxmesh admin activity --kind login-refused --from 24h --json
   faxmesh admin activity --fax 01hq2v
-  faxmesh admin activity --export record.jsonl`,
+  faxmesh admin activity --export record.jsonl
+  faxmesh admin activity --follow /var/log/faxmesh-activity/activity.jsonl`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
+			if cmd.Flags().Changed("follow") {
+				return a.followActivity(cmd, s.follow)
+			}
 			if s.export != "" {
 				return a.exportActivity(cmd, s)
 			}
@@ -64,6 +73,7 @@ offline with: faxmesh admin activity verify FILE
 	f.IntVar(&s.filter.Limit, "limit", 1000, "maximum number of entries, 0 for all")
 	f.BoolVar(&s.asJSON, "json", false, "print JSON")
 	f.StringVar(&s.export, "export", "", "write the record to this file, - for standard output")
+	f.StringVar(&s.follow, "follow", "", "keep appending all entries to this file")
 	cmd.AddCommand(a.verifyCommand())
 	return cmd
 }

@@ -33,7 +33,7 @@ type Destination struct {
 type DestinationEdit struct {
 	Address *string     `msgpack:"a,omitempty" json:"address,omitempty"` // the URL that receives the events, including the pending ones
 	Events  []EventKind `msgpack:"e" json:"events,omitempty"`            // the kinds of event subscribed to from now on
-	Owner   *string     `msgpack:"o,omitempty" json:"owner,omitempty"`   // the administrator by whose right the events are delivered
+	Owner   *string     `msgpack:"o,omitempty" json:"owner,omitempty"`   // the administrator or application whose access applies
 	CA      *string     `msgpack:"c,omitempty" json:"ca,omitempty"`      // certificates as PEM; "" trusts the system's again
 	// Header replaces the authorization header, and "" removes it. A destination with a header needs this field to move to another host.
 	Header *string `msgpack:"h,omitempty" json:"header,omitempty"`

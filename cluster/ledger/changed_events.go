@@ -18,14 +18,20 @@ func (d *delta) applyWhole(c Command) (*fax.Job, error) {
 	}
 	subscribes := func(r destinationRecord) bool { return !r.Callbacks && slices.Contains(r.Events, fax.EventChanged) }
 	if slices.ContainsFunc(all[destinationRecord](d, inDestinations), subscribes) {
-		before := newDelta(d.state, d.index)
-		before.parent = d.parent
+		before := d.before()
 		slices.Sort(d.storedFaxes)
 		for _, id := range slices.Compact(d.storedFaxes) {
 			d.announceChanges(before, id)
 		}
 	}
 	return j, nil
+}
+
+// before returns the state before d's command, which includes the earlier commands of an import.
+func (d *delta) before() *delta {
+	before := newDelta(d.state, d.index)
+	before.parent = d.parent
+	return before
 }
 
 // noteCause supplies the node and time for the command's changes. Every activity entry does so, also on an island, so

@@ -165,6 +165,8 @@ func neededFor(c Command) int {
 		need(Revision6, c.Again)
 	case ImportFax:
 		need(Revision6, c.Job != nil && (c.Job.ReasonCode != nil || c.Job.Layout.Or0().Sheets != ""))
+	case PutApplication:
+		needs = max(needs, neededFor(orZero(c.Webhook)))
 	case AddMember:
 		needs = max(needs, neededFor(c.Add))
 	case DirectOrder:

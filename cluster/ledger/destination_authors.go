@@ -50,7 +50,7 @@ func (d *delta) programSees(a *accountRecord, id string) bool {
 
 // programSaw is programSees for the state before the command.
 func (d *delta) programSaw(a *accountRecord, id string) bool {
-	return newDelta(d.state, d.index).programSees(a, id)
+	return d.before().programSees(a, id)
 }
 
 // ownerMayGet reports whether the owner of a destination may get an event.

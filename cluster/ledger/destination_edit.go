@@ -49,7 +49,7 @@ func (c EditDestination) apply(d *delta) (*fax.Job, error) {
 		o := d.owner(*c.Owner)
 		r.By, r.Born = o.Name, o.Born
 		if !d.has(inAccounts, fax.Fold(*c.Owner)) || d.suspended(*r) {
-			return nil, fax.Errorf(fax.Invalid, "the owner of a webhook must be an enabled account with the right administer")
+			return nil, fax.Errorf(fax.Invalid, "the owner of a webhook must be an enabled administrator or application")
 		}
 	}
 	if r.Callbacks && c.To.Address != r.Address && !slices.Contains(r.FormerAddresses, r.Address) {

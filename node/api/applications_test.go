@@ -156,3 +156,36 @@ func TestApplicationGainsNoPower(t *testing.T) {
 	}
 	c.call(records, "GET /activity", "", 200)
 }
+
+// The manual's recipe for a program without a webhook must leave the clerks their work.
+func TestPollingLeavesTheInboxAlone(t *testing.T) {
+	c := newClinic(t)
+	archive := c.application(fax.Application{Name: "archive", Rights: fax.MaySeeReceived})
+	c.receive("in1")
+	const poll, listed = "GET /search?drawer=received&tray=open", `{"items":[{"received":{"id":"in1","unread":true}}]}`
+	c.expect(archive, poll, "", "", 200, listed)
+	c.expect(archive, "POST /triage", "", `{"action":"done","ids":["in1"]}`, 200, `{"items":[{"changed":true}]}`)
+	c.expect(archive, poll, "", "", 200, `{"items":[]}`)
+	c.expect(c.clerk, "GET /inbox", "", "", 200, listed)
+
+	c.receive("in2")
+	c.call(c.clerk, "POST /faxes/in2/actions", `{"action":"done"}`, 204)
+	c.expect(archive, poll, "", "", 200, `{"items":[{"received":{"id":"in2"}}]}`)
+}
+
+func TestWebhookOfAnApplication(t *testing.T) {
+	c := newClinic(t)
+	c.application(fax.Application{Name: "pager", Rights: fax.MayAudit})
+	c.application(fax.Application{Name: "records", Departments: []string{"surgery"}})
+	for _, name := range []string{"pager", "records"} {
+		c.call(c.admin, "PATCH /webhooks/"+name, `{"events":["alarm","received","withdrawn","comment"],"owner":"`+name+`"}`, 204)
+	}
+	c.must(c.SetAlarm("down", "north", "The node is down."))
+	c.receive("in1")
+	c.call(c.clerk, "POST /faxes/in1/pass-on", `{"to":"psychiatry"}`, 204)
+	c.expect(c.doctor, "POST /faxes/in1/comments", "", `{"text":"confidential"}`, 204, `{}`)
+	c.shows("/webhooks/pager/deliveries", `{"items":[{"event":{"kind":"alarm"}}]}`)
+	c.shows("/webhooks/records/deliveries", `{"items":[{"event":{"kind":"received"}},{"event":{"kind":"withdrawn"}}]}`)
+	c.must(errorOf(c.office.Offboard(t.Context(), "records", fax.Offboarding{Successor: "admin"})))
+	c.shows("/webhooks", `{"items":[{"name":"pager"}]}`)
+}

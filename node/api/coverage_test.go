@@ -98,6 +98,7 @@ var onlyInBrowser = map[string]string{
 	"it concerns the pages that a browser shows":       `Downloaded Listed Peek PrintedInBrowser Viewed`,
 	"another operation has the same effect or content": `AutosaveDraft CheckVersion Events LookUpFax Unsend`,
 	"tokens may not create credentials":                `PrinterSecret`,
+	"it is a diagnosis for an administrator":           `Trunks`,
 }
 
 func TestAPICanDoWhatAClerkCan(t *testing.T) {

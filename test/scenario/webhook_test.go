@@ -51,6 +51,7 @@ func TestWebhookExample(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
 	cmd := exec.CommandContext(ctx, python, "-c", strings.Replace(string(program[1]), "8000", port, 1))
+	cmd.Dir = l.dir
 	cmd.Env = append(os.Environ(), "SECRET="+secret)
 	var output strings.Builder // read after the process exits
 	cmd.Stdout = &output

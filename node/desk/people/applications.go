@@ -16,10 +16,7 @@ const firstToken = "api"
 
 // applicationEvents are the events of an application's new webhook: the results of its outgoing faxes, and the
 // received faxes that it gains or loses.
-var applicationEvents = []fax.EventKind{
-	fax.EventSent, fax.EventFailed, fax.EventHeld, fax.EventCancelled,
-	fax.EventReceived, fax.EventWithdrawn,
-}
+var applicationEvents = append(fax.DefaultEvents(true), fax.EventWithdrawn)
 
 // Applications lists the accounts of programs.
 func (p People) Applications(context.Context) (all []fax.Application, err error) {

@@ -68,7 +68,7 @@ those at once. If it has an authorization header, another host needs --header-fi
 	}
 	cmd.Flags().StringVar(&address, "url", "", "address that receives the events")
 	cmd.Flags().StringSliceVar(&events, "events", nil, eventsUsage)
-	cmd.Flags().StringVar(&owner, "owner", "", "account with the right administer that takes the webhook over")
+	cmd.Flags().StringVar(&owner, "owner", "", "administrator or application that takes the webhook over")
 	cmd.Flags().StringVar(&caFile, "ca-file", "", caFileUsage+`; "" removes it`)
 	cmd.Flags().StringVar(&headerFile, "header-file", "", headerFileUsage)
 	return cmd

@@ -54,4 +54,5 @@ const (
 	ChangedTrash    ChangeReason = "trash"
 	ChangedReopened ChangeReason = "reopened"
 	ChangedResend   ChangeReason = "resend" // Job.Resent
+	ChangedHold     ChangeReason = "hold"   // the job was held or resumed
 )

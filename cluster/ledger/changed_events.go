@@ -91,11 +91,18 @@ func (f *receivedRecord) commonTray() fax.Tray {
 	return f.stateIn(owner{}).tray()
 }
 
-// announceResend reports on an earlier job that its resend has begun or ended. The resend may be another account's, which has
-// neither the labels nor the callback URL.
-func (d *delta) announceResend(earlier, resend *jobRecord) {
-	e := changedEvent(earlier.ID, fax.ChangedResend, stamp{node: resend.Home, at: max(resend.Updated, resend.Submitted)})
-	e.Account = earlier.Owner
-	d.notifyDestinations(e, earlier.DepBorn)
-	d.notifyCallback(earlier.Callback, e)
+// announceJob reports a change of j that the latest update of cause has made. cause is j or its resend, which has no
+// callback URL if it is another account's.
+func (d *delta) announceJob(j *jobRecord, reason fax.ChangeReason, cause *jobRecord) {
+	e := changedEvent(j.ID, reason, stamp{node: cause.Home, at: max(cause.Updated, cause.Submitted)})
+	e.Account = j.Owner
+	d.notifyDestinations(e, j.DepBorn)
+	d.notifyCallback(j.Callback, e)
+}
+
+// announceHold reports that j was held or resumed. fax.EventHeld omits the holds that people make.
+func (d *delta) announceHold(old, j *jobRecord) {
+	if old != nil && !j.State.Ended() && (old.State == fax.Held) != (j.State == fax.Held) {
+		d.announceJob(j, fax.ChangedHold, j)
+	}
 }

@@ -41,7 +41,8 @@ func TestChangeReasons(t *testing.T) {
 	own, shared := receiveFor("a"), receiveFor("b")
 	own.Fax.Assigned, shared.Fax.Departments = []string{"admin"}, []string{"ward", "lab"}
 	act := func(action fax.Action) Command {
-		return ActOnTask{FaxVersion: FaxVersion{Fax: "a"}, ID: string(action), Action: action, Worker: Worker{Account: "admin"}, By: "admin", At: 20}
+		return ActOnTask{FaxVersion: FaxVersion{Fax: "a"}, ID: string(action), Action: action,
+			Worker: Worker{Account: "admin"}, By: "admin", At: 20}
 	}
 	for _, step := range []struct {
 		command Command
@@ -107,7 +108,7 @@ func TestChangedOnIsland(t *testing.T) {
 	queueHas(t, l, "a webhook all at  delivered")
 }
 
-// A callback follows other people's resends, even after its webhook has moved.
+// A callback follows other people's holds and resends, even after its webhook has moved.
 func TestChangedByResends(t *testing.T) {
 	hook := webhook("crm", fax.EventChanged)
 	hook.Destination.Callbacks = true
@@ -126,6 +127,12 @@ func TestChangedByResends(t *testing.T) {
 		}
 	}
 	must(t, l, first)
+	for _, state := range []fax.State{fax.Held, fax.Queued} {
+		must(t, l, Direct{Job: "a", State: state, By: "admin", Node: "north", At: 2})
+		if got := settleEvents(t, l); got != "crm a hold" {
+			t.Errorf("%s raises %q", state, got)
+		}
+	}
 	finish("a", fax.Undone, 0)
 	must(t, l, Resend{Of: "a", Submit: job("b", "admin", 1), Track: true})
 	reported(fax.Queued)

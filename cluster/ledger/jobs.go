@@ -421,6 +421,7 @@ func (d *delta) storeJob(old, j *jobRecord) {
 	d.countOrder(old, j)
 	d.indexAnswerCode(old, j)
 	d.followReply(old, j)
+	d.announceHold(old, j)
 }
 
 // notifyOwner sends a job's owner an event. For a job in a multi-recipient order it sends only

@@ -370,7 +370,7 @@ func (d *delta) updateChain(old, j *jobRecord) {
 		}
 		d.store(inJobs, m.ID, m)
 		if orZero(m.Resent) != former {
-			d.announceResend(m, j)
+			d.announceJob(m, fax.ChangedResend, j)
 		}
 		if viewer, p := m.owner().prefix(), m.location(); m.Resolved() && !resolved && !d.has(inSeen, seenKey(viewer, p.ref)) {
 			d.setSeen(p, viewer, true) // the sender no longer needs to look at the failure

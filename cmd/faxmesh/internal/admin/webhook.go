@@ -60,7 +60,8 @@ also include held, cancelled and changed.`,
 					if kind := fax.KindOf(err); implied && err != nil && (kind == fax.Invalid || kind == fax.Unsupported) {
 						t.Events = slices.DeleteFunc(slices.Clone(t.Events), newer.is)
 						if secret, err = c.AddDestination(cmd.Context(), t); err == nil {
-							a.Warn(fmt.Errorf("the webhook will not receive %s, because a node runs an older release; add them with webhook set after the upgrade", newer.lost))
+							a.Warn(fmt.Errorf("the webhook will not receive %s, because a node runs an older release; "+
+								"add them with webhook set after the upgrade", newer.lost))
 						}
 					}
 				}

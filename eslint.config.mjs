@@ -8,4 +8,5 @@ export default [
   js.configs.recommended,
   { ignores: ["**/*-worker.js"], languageOptions: { globals: globals.browser } },
   { files: ["**/*-worker.js"], languageOptions: { globals: { ...globals.worker, ...globals.sharedWorker } } },
+  { files: ["**/*.cjs"], languageOptions: { globals: globals.node } },
 ];

@@ -258,7 +258,7 @@ func (r *Runner) release(answered ledger.Delivery) {
 	to, own := answered.Receiver(), answered.Key()
 	for key, t := range r.tries {
 		if t.to == to && key != own && t.response == "" && (!t.alone || isTest(answered)) {
-			t.next, t.alone = time.Time{}, t.failed > 0 && answered.Destination.Name != ""
+			t.next, t.alone = time.Time{}, t.failed > 0 && mayUpsetReceiver(answered)
 			r.tries[key] = t
 		}
 	}

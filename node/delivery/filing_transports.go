@@ -66,6 +66,7 @@ func postPaper(ctx context.Context, a Attempt, t ledger.FilingDestination, p fax
 		return "", err
 	}
 	a.Destination, a.Secret, a.SealedHeader = t.Webhook(), t.Secret, t.SealedHeader
+	a.Destination.CA = t.Authority
 	status, response, err := postJSON(ctx, a, t.Address, body, paperTime(len(body)))
 	switch {
 	case status/100 == 4 && !slices.Contains(notAboutPaper, status):
@@ -103,8 +104,10 @@ func sendHL7(ctx context.Context, a Attempt, t fax.FilingDestination, p fax.File
 		return "", Unavailable(excluded{fmt.Errorf("the receiver cannot be reached: %w", err)})
 	}
 	defer conn.Close()
-	defer context.AfterFunc(ctx, func() { conn.Close() })()
-	if err := errors.Join(conn.SetDeadline(time.Now().Add(paperTime(len(message)))), a.Begin()); err != nil {
+	ctx, cancel := context.WithTimeout(ctx, paperTime(len(message)))
+	defer cancel()
+	context.AfterFunc(ctx, func() { _ = conn.SetDeadline(time.Now()) })
+	if err := a.Begin(); err != nil {
 		return "", err
 	}
 	switch ack, err := hl7.Exchange(conn, message, p); {

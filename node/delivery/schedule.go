@@ -58,12 +58,17 @@ func (k Kind) receiverAfter(r receiver, t retryState, attemptErr error, now time
 	return r
 }
 
+// mayUpsetReceiver reports whether d goes to a program, which may fail at one event or paper and handle the others.
+func mayUpsetReceiver(d ledger.Delivery) bool {
+	return d.Destination.Name != "" || d.Kind == fax.KindFiling
+}
+
 // admits returns the time from which the receiver's backoff allows an attempt of d.
 func (r receiver) admits(d ledger.Delivery, t retryState) time.Time {
 	switch {
 	case isTest(d), t.response != "": // an accepted delivery only needs to be recorded
 		return time.Time{}
-	case d.Destination.Name != "" && t.failed == 0 && r.nextProbe.Before(r.next):
+	case mayUpsetReceiver(d) && t.failed == 0 && r.nextProbe.Before(r.next):
 		return r.nextProbe
 	}
 	return r.next
@@ -142,7 +147,7 @@ func (k Kind) choose(waiting []ledger.Delivery, tries map[string]retryState, r r
 			continue
 		}
 		due = append(due, choice{Delivery: d, try: t})
-		if d.Destination.Name == "" {
+		if d.Destination.Name == "" && (r.failed == 0 || !mayUpsetReceiver(d)) {
 			break
 		}
 	}

@@ -1,0 +1,116 @@
+package node
+
+import (
+	"encoding/json"
+	"net/http"
+	"net/http/httptest"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/emersion/go-smtp"
+
+	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/cluster/ledger"
+	"github.com/faxmesh/faxmesh/node/desk"
+	"github.com/faxmesh/faxmesh/node/internal/disclosure"
+	"github.com/faxmesh/faxmesh/test/ground"
+)
+
+// filingClerk has a received fax of three pages, and the destination "records" with the field Name.
+type filingClerk struct {
+	*desk.Visit
+	t  *testing.T
+	id string
+}
+
+func (w *testCluster) newFilingClerk(c fax.FilingDestinationChange) filingClerk {
+	t, admin := w.t, w.login("north", "admin")
+	v := must(w.nodes["north"].Desk().Login(testContext(t), fax.Login{Account: "admin", Password: password}))(t)
+	c.Name, c.Everybody, c.Fields = "records", true, []fax.FilingField{{Name: "Name"}}
+	must(v.PutFilingDestination(testContext(t), c))(t)
+	send(t, admin, "0201", 3)
+	return filingClerk{v, t, awaitOneFax(t, admin).ID}
+}
+
+func (c filingClerk) file(page int, name string) fax.Filing {
+	paper := fax.Paper{Pages: []int{page}, Destination: "records", Fields: map[string]string{"Name": name}}
+	return must(c.File(testContext(c.t), fax.FilingRequest{Fax: c.id, Papers: []fax.Paper{paper}}))(c.t)[0]
+}
+
+func (c filingClerk) await(f fax.Filing, state fax.DeliveryState) {
+	c.t.Helper()
+	waitFor(c.t, "the filing is "+string(state), func() bool { return must(c.Filings(c.t.Context(), f.Fax))(c.t)[0].State == state })
+}
+
+func TestFilingByMail(t *testing.T) {
+	ground.Long(t)
+	onlySouth := func(name string, c *Config) {
+		if name == "south" {
+			withMail(nil).alter(name, c)
+		}
+	}
+	inVirtualTime(t, testCluster{alter: onlySouth}, func(t *testing.T, w *testCluster) {
+		server := &mailServer{}
+		server.hook = func(step, _ string) error {
+			if step == "stored" && len(server.with("Large")) > 0 {
+				return smtp.ErrDataTooLarge
+			}
+			return nil
+		}
+		w.startMailServer(server)
+		c := w.newFilingClerk(fax.FilingDestinationChange{FilingDestination: fax.FilingDestination{Kind: fax.KindMail, Address: evaMail}})
+		if test := must(c.TestFilingDestination(testContext(t), "records", nil))(t); test.Failed || len(server.with("TEST_")) != 1 {
+			t.Errorf("the test gives %+v, want one mail", test)
+		}
+		f := c.file(1, "Müller")
+		c.await(f, fax.DeliveryDone)
+		if raw := server.await(t, "Müller_"+f.Document); !strings.Contains(raw, "application/pdf") || !strings.Contains(raw, "<"+f.ID+"@") {
+			t.Errorf("the mail lacks the PDF or the ID %s:\n%.1500s", f.ID, raw)
+		}
+		report := must(c.Disclosures(testContext(t), disclosure.Query{Faxes: []string{c.id}}))(t)
+		if !slices.ContainsFunc(report.Rows, func(r disclosure.Row) bool { return r.Object == f.Fax && strings.Contains(r.Detail, "records") }) {
+			t.Errorf("the privacy report of the batch lacks the destination of its part: %+v", report.Rows)
+		}
+		must(w.nodes["south"].Cluster().Propose(testContext(t), ledger.BounceMail{ID: f.ID, Node: "south", At: fax.At(time.Now())}))(t)
+		c.await(f, fax.DeliveryFailed)
+		if work := must(c.Work(testContext(t), "", f.Fax, ""))(t); !work.Can(fax.ActionDone) {
+			t.Errorf("after a bounce the work is %+v, want a task", work)
+		}
+		c.await(c.file(2, "Large"), fax.DeliveryFailed)
+		if n := len(server.with("Large")); n != 1 {
+			t.Errorf("%d mails were tried for a paper that is too large, want no second one without the pages", n)
+		}
+	})
+}
+
+// A paper waits for its text, and one that the receiver cannot handle does not hold up the next.
+func TestFilingByWebhook(t *testing.T) {
+	ground.Long(t)
+	receiver := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		var message struct{ Data fax.FiledPaper }
+		err := json.NewDecoder(r.Body).Decode(&message)
+		searchable := strings.Contains(string(message.Data.PDF), "/ToUnicode")
+		if err != nil || !searchable || r.Header.Get("X-Key") != "secret" || r.Header.Get("Webhook-Id") != message.Data.ID {
+			t.Errorf("the request has the header %v, and searchable pages: %t (%v)", r.Header, searchable, err)
+		}
+		if message.Data.Fields["Name"] == "Stuck" {
+			w.WriteHeader(http.StatusBadGateway)
+		}
+	}))
+	t.Cleanup(receiver.Close)
+	reader := &fakeReader{delay: 10 * time.Second}
+	inVirtualTime(t, testCluster{alter: reader.on("west")}, func(t *testing.T, w *testCluster) {
+		awaitReaders(t, w.login("north", "admin"), 1)
+		to := fax.FilingDestination{Kind: fax.KindWebhook, Address: receiver.URL}
+		c := w.newFilingClerk(fax.FilingDestinationChange{FilingDestination: to, Header: new("X-Key: secret")})
+		stuck := c.file(1, "Stuck")
+		waitFor(t, "the clerk sees why the paper waits", func() bool {
+			return strings.Contains(must(c.Filings(t.Context(), stuck.Fax))(t)[0].Reason, "502")
+		})
+		w.stop("south")
+		c.await(c.file(2, "Müller"), fax.DeliveryDone)
+		c.await(stuck, fax.DeliveryPending)
+	})
+}

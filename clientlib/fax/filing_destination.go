@@ -86,7 +86,7 @@ func (t FilingDestination) CheckFields() (err error) {
 	if len(t.Fields) > MaxFilingFields {
 		return Errorf(Invalid, "a destination can have at most %d fields", MaxFilingFields)
 	}
-	names := []string{"id", "date"}
+	names := []string{"id"}
 	for _, f := range t.Fields {
 		if Names(names, f.Name) {
 			return Errorf(Invalid, "the field name %q is used twice, or reserved for file names", f.Name)
@@ -97,7 +97,7 @@ func (t FilingDestination) CheckFields() (err error) {
 		return err
 	}
 	literal := t.ExpandFileName(func(name string) string {
-		if !Names(names, name) {
+		if !Names(names, name) && name != "date" {
 			err = Errorf(Invalid, "the file name contains {%s}, which is no field", name)
 		}
 		return "x"

@@ -72,7 +72,7 @@ func (c FileFax) earlier(d *delta) (timelineEntry, error) {
 	if e.ID != "" && e.Digest != c.Digest {
 		return e, fax.Errorf(fax.Conflict, "this request was already carried out with other pages or values; see the timeline of the fax")
 	}
-	return e, checkID("filing", c.ID)
+	return e, checkID("comment", c.ID)
 }
 
 // FilingsOf reports whether c was applied, and returns its filings, except those of deleted parts. It reads only
@@ -101,8 +101,9 @@ func (c FileFax) countCopies(d *delta, f *receivedRecord) ([]int, error) {
 		}
 		earlier := filter(batch.filedAmong(f.inBatch(p.Pages)), func(x filedPages) bool { return x.Destination == r.Name })
 		if len(earlier) > 0 && !c.Confirm {
-			const format = "%s has already sent some of these pages to %s; if you file them again, the fax stays open for removing the first copy"
-			return nil, fax.Errorf(fax.Duplicate, format, d.personNames(earlier[0].By), r.Name)
+			return nil, fax.Errorf(fax.Duplicate,
+				"%s has already sent some of these pages to %s; if you file them again, the fax stays open for removing the first copy",
+				d.personNames(earlier[0].By), r.Name)
 		}
 		copies[i] = len(earlier)
 	}

@@ -77,8 +77,7 @@ func (d *delta) endFiling(e fax.Delivery, s stamp) {
 		return
 	}
 	r := f.filing(e.ID)
-	v, wasPending := d.viewOf(f, r.Worker), r.pending()
-	v.mine = cabinetsOf(filter(v.turns, func(t turnMark) bool { return t.Filing == r.ID }))
+	v, wasPending := d.viewOfFiling(*r), r.pending()
 	entry := timelineEntry{Action: fax.ActionFilingFailed, By: s.by, At: s.at, Filing: r.ID}
 	r.State, r.Reason = e.State(), e.Text
 	switch {
@@ -95,6 +94,13 @@ func (d *delta) endFiling(e fax.Delivery, s stamp) {
 		v.returnFiling(*r, s)
 	}
 	d.log(refReceived+f.ID, entry)
+}
+
+// viewOfFiling returns the filer's view of the stored fax, in which the tasks that wait for r are its own.
+func (d *delta) viewOfFiling(r filingRecord) taskView {
+	v := d.viewOf(load[receivedRecord](d, inReceived, r.Fax), r.Worker)
+	v.mine = cabinetsOf(filter(v.turns, func(t turnMark) bool { return t.Filing == r.ID }))
+	return v
 }
 
 // confirmFiling is the filer's Done for the tasks in v.mine.
@@ -144,25 +150,32 @@ func (v taskView) returnFiling(r filingRecord, s stamp) {
 	}
 }
 
-// cancellable returns the pending filings of the worker, and of its teams and those whose deputy it is.
-func (v taskView) cancellable() []filingRecord {
+// mayCancel reports whether r is pending, and is a filing of the worker, its teams, or those whose deputy it is.
+func (v taskView) mayCancel(r filingRecord) bool {
 	own := func(o owner) bool {
 		return containsOwner(v.teams, o) || containsOwner(v.people, o) || o == owner{} && v.SeesAll
 	}
-	return filter(v.f.pendingFilings(), func(r filingRecord) bool { return r.Filer.is(v.self) || slices.ContainsFunc(r.From, own) })
+	return r.pending() && (r.Filer.is(v.self) || slices.ContainsFunc(r.From, own))
 }
 
+// cancelFilings gives up the worker's pending filings. At a merge, those that have arrived meanwhile return too.
 func (x receivedAction) cancelFilings() error {
-	filings := filter(x.v.cancellable(), func(r filingRecord) bool { return x.d.saw("filing", r.ID) })
+	var filings []filingRecord
+	for _, r := range x.v.f.Filings {
+		if (x.v.mayCancel(r) || x.d.merging() && r.counts()) && x.d.saw("filing", r.ID) {
+			filings = append(filings, r)
+		}
+	}
 	if len(filings) == 0 {
 		return errNotPossible()
 	}
 	for _, r := range filings {
-		if _, err := (CancelDelivery{ID: r.ID, By: x.By, Node: x.Node, At: x.At}).apply(x.d); err != nil {
-			return err
+		x.entry.Filing, x.undo = r.ID, nil
+		_, err := CancelDelivery{ID: r.ID, By: x.By, Node: x.Node, At: x.At}.apply(x.d)
+		if err != nil { // the paper has arrived
+			x.d.conflict(fax.ConflictChanged, x.Fax)
+			x.d.viewOfFiling(r).returnFiling(r, x.stamp())
 		}
-		x.entry.Filing = r.ID
 	}
-	x.undo = nil
 	return nil
 }

@@ -237,7 +237,7 @@ func (v taskView) work(t *timeline, now fax.Millis) fax.Work {
 	offer(&w, fax.ActionDone, len(v.mine) > 0 || v.oversees())
 	offer(&w, fax.ActionRelease, len(v.returnsOf(v.linksTo(v.mine...))) > 0 || v.SeesAll && containsOwner(v.mine, v.self))
 	offer(&w, fax.ActionReply, w.ReplyTo != "")
-	offer(&w, fax.ActionCancelFiling, len(v.cancellable()) > 0)
+	offer(&w, fax.ActionCancelFiling, slices.ContainsFunc(v.f.Filings, v.mayCancel))
 	offerAside(&w)
 	return w
 }

@@ -25,6 +25,8 @@ type team struct {
 	ward
 	open  string            // the fax on which people act
 	pages map[string]string // by account: the version of a page that stays open
+
+	filings []fax.Filing
 }
 
 var teamStaff = []string{"clerk", "other", "doctor", "locum", "expert", "tech", "reader"}
@@ -67,6 +69,8 @@ func (w *team) step(step string) error {
 	case "open":
 		w.open = words[1]
 		return nil
+	case "records", "billing":
+		return w.answer(words[0], words[1])
 	case "cli":
 		return w.play(w.open, strings.Join(words[1:], " "))
 	case "upgrade":
@@ -91,6 +95,8 @@ func (w *team) step(step string) error {
 		return nil
 	case "away", "back", "blocked", "prepare", "fails", "stops":
 		return w.play(w.open, step)
+	case "file":
+		return w.file(v, r, words[2:])
 	case "away-soon":
 		return v.SetDeputy(ctx, fax.Deputy{Account: words[2], From: now() + hour, Until: now() + oneDay})
 	case "unblocked":

@@ -47,6 +47,8 @@ var exempt = map[string]string{
 	"it needs an exact oracle; see TestModelTasks": `ActOnTask SplitTask`,
 
 	"it needs an exact oracle; see TestModelApplication": `PutApplication PutApplicationToken`,
+	"it needs a records system; see TestModelFilingAtCutOffSite, and TestFilingStories in node/desk": `FileFax
+		PutFilingDestination DropFilingDestination`,
 
 	"it needs a limited administrator; see TestModelHelpdesk": `SetHelpdesk AddMember`,
 

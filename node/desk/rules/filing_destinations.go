@@ -3,7 +3,6 @@ package rules
 import (
 	"cmp"
 	"context"
-	"crypto/x509"
 	"encoding/json"
 	"slices"
 	"strings"
@@ -32,7 +31,7 @@ func (r Rules) FilingDestinations(context.Context) ([]fax.FilingDestination, err
 func (r Rules) PutFilingDestination(ctx context.Context, c fax.FilingDestinationChange) (secret string, err error) {
 	t := ledger.FilingDestination{FilingDestination: composedDestination(c.FilingDestination)}
 	err = r.AdministerIf(ctx, func(a fax.Account) (err error) {
-		err = cmp.Or(checkExport(a, true, false), naming.CheckNew("destination", t.Name), t.CheckFields())
+		err = cmp.Or(checkExport(a, true, false), naming.CheckNew("destination", t.Name), t.CheckFields(), checkCA(t.Authority))
 		if err == nil {
 			err = r.checkFilingAddress(ctx, t.FilingDestination)
 		}
@@ -69,10 +68,6 @@ func composedDestination(t fax.FilingDestination) fax.FilingDestination {
 
 // checkFilingAddress validates what depends on the kind of t, except the URL of a webhook.
 func (r Rules) checkFilingAddress(ctx context.Context, t fax.FilingDestination) error {
-	isPEM := x509.NewCertPool().AppendCertsFromPEM([]byte(t.Authority)) && !strings.Contains(t.Authority, "PRIVATE KEY")
-	if t.Authority != "" && !isPEM {
-		return fax.Errorf(fax.Invalid, "the certificate authority must be certificates in PEM format, without a key")
-	}
 	switch t.Kind {
 	case fax.KindFolder:
 		return r.checkRuleTargets(ctx, fax.RoutingRule{Folders: []string{t.Address}})
@@ -83,7 +78,7 @@ func (r Rules) checkFilingAddress(ctx context.Context, t fax.FilingDestination) 
 	case fax.KindWebhook:
 		return nil
 	}
-	return fax.Errorf(fax.Invalid, "the kind of a destination is one of: %s", "folder, mail, webhook, hl7")
+	return fax.Errorf(fax.Invalid, "the kind of a destination is one of: folder, mail, webhook, hl7")
 }
 
 // addCredentials validates the URL of t, and sets its secret and header. It returns the secret if that is new.
@@ -146,7 +141,7 @@ func (r Rules) TestFilingDestination(ctx context.Context, name string, fields ma
 	})
 	if d.Ended == 0 {
 		_ = r.CancelDelivery(context.WithoutCancel(ctx), d.ID) // it may have ended just now
-		return d, fax.Errorf(fax.Unavailable, "the test had no result: %v", cmp.Or(d.Result(), "the receiver has not answered"))
+		return d, fax.Errorf(fax.Unavailable, "the test had no result in time; check that a running server can deliver there")
 	}
 	return d, nil
 }

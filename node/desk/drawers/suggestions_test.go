@@ -1,0 +1,39 @@
+package drawers
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/faxmesh/faxmesh/clientlib/fax"
+)
+
+func TestValuesOn(t *testing.T) {
+	number := fax.FilingField{Pattern: "[0-9]{7}"}
+	kind := fax.FilingField{Choices: []string{"Lab", "Lab report"}}
+	for _, c := range []struct {
+		field      fax.FilingField
+		text, want string // each value with its first word and its number of words
+	}{
+		{number, "Patient no: 1234567, born", "1234567@2+1;"},
+		{number, "MRN:1234567 (7654321)\n1234567", "1234567@0+1;7654321@1+1;"},
+		{number, "12345678 030-1234567 123456 7", ""},
+		{kind, "Your LAB REPORT.", "Lab report@1+2;"},
+		{kind, "Lab\nreport", "Lab@0+1;"},
+		{fax.FilingField{Pattern: `\w`}, "a b c d e f g h i", ""},
+	} {
+		var words []fax.PageWord
+		for line, text := range strings.Split(c.text, "\n") {
+			for x, word := range strings.Fields(text) {
+				words = append(words, fax.PageWord{Text: word, Line: line, Box: fax.Box{X: x, Y: line, W: 1, H: 1}})
+			}
+		}
+		got := ""
+		for _, s := range valuesOn(words, c.field.Matcher()) {
+			got += fmt.Sprintf("%s@%d+%d;", s.Value, s.Box.X, s.Box.W)
+		}
+		if got != c.want {
+			t.Errorf("%q suggests %q, want %q", c.text, got, c.want)
+		}
+	}
+}

@@ -144,7 +144,7 @@ func formToJSON(values map[string][]string) (json.RawMessage, error) {
 			body[name] = list
 		case len(list) > 1:
 			return nil, fax.Errorf(fax.Invalid, "the form field %q is given %d times; give it once", name, len(list))
-		case t.Kind() == reflect.String:
+		case t.Kind() == reflect.String, t == reflect.TypeFor[*string]():
 			body[name] = list[0]
 		case !json.Valid([]byte(list[0])):
 			return nil, fax.Errorf(fax.Invalid, "the form field %q must be a JSON value, not %.40q", name, list[0])

@@ -49,7 +49,7 @@ func TestManualIntegrations(t *testing.T) {
 	awaitRows := func(table string, want ...string) {
 		t.Helper()
 		slices.Sort(want)
-		waitUntil(t, fmt.Sprint("the records system has ", want), 3*time.Minute, func() bool {
+		waitUntil(t, fmt.Sprint("the records system has ", want), 2*time.Minute, func() bool {
 			const query = `import sqlite3; print(*sorted(r[0] for r in sqlite3.connect("records.db").execute(%q)))`
 			got, _ := run("python3", fmt.Sprintf(query, "select "+table)) // the table may not exist yet
 			return got == strings.Join(want, " ")

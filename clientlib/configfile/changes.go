@@ -16,16 +16,23 @@ import (
 const maxKept = 100
 
 // Read returns the configuration of c, in the stable order in which the cluster lists it.
-func Read(ctx context.Context, c Cluster) (f File, err error) { return readFor(ctx, c, nil) }
+func Read(ctx context.Context, c Cluster) (f File, err error) {
+	f, err = readFor(ctx, c, nil)
+	if len(f[destinationsSection.name]) == 0 { // the previous release can then read the file
+		delete(f, destinationsSection.name)
+	}
+	return f, err
+}
 
-// readFor is like Read, but includes the webhooks if wanted has that section.
+// readFor is like Read, but keeps empty sections, and includes the webhooks if wanted has that section.
 func readFor(ctx context.Context, c Cluster, wanted File) (f File, err error) {
 	f = File{}
 	for _, s := range sections {
 		if _, present := wanted[s.name]; s.name == webhooks && !present {
 			continue
 		}
-		if f[s.name], err = s.list(ctx, c); s.name == NodeSettings && fax.KindOf(err) == fax.Unsupported {
+		f[s.name], err = s.list(ctx, c)
+		if (s == nodeSettingsSection || s == destinationsSection) && fax.KindOf(err) == fax.Unsupported {
 			delete(f, s.name) // an older node
 		} else if err != nil {
 			return nil, fmt.Errorf("read %s: %w", s.name, err)

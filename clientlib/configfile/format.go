@@ -32,6 +32,8 @@ type entry struct {
 	line  int // 0 unless the entry was read from a file
 }
 
+const notList = `%s must be a list: begin each entry with "- ", or write [] for none`
+
 func errorAt(line int, format string, args ...any) error {
 	return fax.Errorf(fax.Invalid, "line %d: %s", line, fmt.Sprintf(format, args...))
 }
@@ -56,7 +58,7 @@ func Parse(raw []byte) (File, error) {
 	f := File{}
 	return f, eachKey(root, sectionNames(), func(name string, list *yaml.Node) error {
 		if list.Kind != yaml.SequenceNode {
-			return errorAt(list.Line, "%s must be a list: begin each entry with \"- \", or write [] for none", name)
+			return errorAt(list.Line, notList, name)
 		}
 		f[name] = nil
 		for _, n := range list.Content {
@@ -160,6 +162,9 @@ func decodeValue(key string, n *yaml.Node, to any) (err error) {
 		}
 		return err
 	}
+	if fields, ok := to.(*[]fax.FilingField); ok {
+		return decodeFilingFields(n, fields)
+	}
 	if rights, ok := to.(*fax.Rights); ok {
 		var names []string
 		if err := decodeValue(key, n, &names); err != nil {
@@ -213,7 +218,7 @@ func (s *section) encode(v any) (text string) {
 			text += key + ": " + value + "\n"
 		}
 	}
-	return text
+	return strings.ReplaceAll(text, ": \n", ":\n") // a nested list starts on the next line
 }
 
 // encodeValue quotes all text, so that no other YAML program takes it for a number.
@@ -228,6 +233,8 @@ func encodeValue(field reflect.Value) string {
 			return "null"
 		}
 		return strconv.Quote(string(*v))
+	case []fax.FilingField:
+		return encodeFilingFields(v)
 	case []string:
 		items := make([]string, len(v))
 		for i := range v {

@@ -15,7 +15,11 @@ func example(t *testing.T) string {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return string(text)
+	destinations, err := os.ReadFile("testdata/destinations.yaml") // the script filing of cmd/faxmesh applies this section
+	if err != nil {
+		t.Fatal(err)
+	}
+	return string(text) + "\n" + string(destinations)
 }
 
 // TestExampleHasEveryField fails for a new field of an exported type. Either add the field to
@@ -67,26 +71,28 @@ func TestOtherNotations(t *testing.T) {
 func TestErrorsNameTheLine(t *testing.T) {
 	const start = "rules:\n  - name: a\n"
 	for text, want := range map[string]string{
-		"":                                   "line 1: expected KEY: VALUE",
-		start + "rule: []":                   `line 3: unknown key "rule"`,
-		start + "rules: []":                  "line 3: rules is already given on line 1",
-		start + "    place: 2":               `line 3: unknown key "place"`,
-		start + "    name: b":                "line 3: name is already given on line 2",
-		start + "    called:\n    junk: yes": "line 3: called has no value",
-		start + "    called: []":             "line 3: called is empty",
-		start + "    hours: [Sat, Sun]":      "line 3: hours takes one value",
-		start + "groups:\n- rights: [sned]":  "line 4: rights: ",
-		start + "    junk: maybe":            `line 3: junk: "maybe" is neither`,
-		start + "    called: *31\n\n":        "line 3: invalid YAML",
-		start + "    hours: !x y":            "line 3: hours needs a plain value",
-		start + "    junk: true\n   zone: x": "line 4: invalid YAML",
-		start + "\tjunk: true\n":             "line 3: invalid YAML",
-		start + "    called: [1\n\n":         "line 3: invalid YAML",
-		start + "  - name: R\xf6ntgen":       "line 3: invalid character",
-		start + "---\nblocked: []":           "line 3: invalid YAML: a second document",
-		start + "routes:\n- accounts: a":     "line 4: the key number is missing",
-		start + "retention:\n- days: 1.5":    `line 4: days: "1.5" is not a whole number`,
-		start + "blocked:\n  number: 1":      "line 4: blocked must be a list",
+		"":                                     "line 1: expected KEY: VALUE",
+		start + "rule: []":                     `line 3: unknown key "rule"`,
+		start + "rules: []":                    "line 3: rules is already given on line 1",
+		start + "    place: 2":                 `line 3: unknown key "place"`,
+		start + "    name: b":                  "line 3: name is already given on line 2",
+		start + "    called:\n    junk: yes":   "line 3: called has no value",
+		start + "    called: []":               "line 3: called is empty",
+		start + "    hours: [Sat, Sun]":        "line 3: hours takes one value",
+		start + "groups:\n- rights: [sned]":    "line 4: rights: ",
+		start + "    junk: maybe":              `line 3: junk: "maybe" is neither`,
+		start + "    called: *31\n\n":          "line 3: invalid YAML",
+		start + "    hours: !x y":              "line 3: hours needs a plain value",
+		start + "    junk: true\n   zone: x":   "line 4: invalid YAML",
+		start + "\tjunk: true\n":               "line 3: invalid YAML",
+		start + "    called: [1\n\n":           "line 3: invalid YAML",
+		start + "  - name: R\xf6ntgen":         "line 3: invalid character",
+		start + "---\nblocked: []":             "line 3: invalid YAML: a second document",
+		start + "routes:\n- accounts: a":       "line 4: the key number is missing",
+		start + "retention:\n- days: 1.5":      `line 4: days: "1.5" is not a whole number`,
+		start + "blocked:\n  number: 1":        "line 4: blocked must be a list",
+		"destinations:\n- fields: Patient":     "line 2: fields must be a list",
+		"destinations:\n- fields:\n  - nme: a": `line 3: unknown key "nme"`,
 	} {
 		if _, err := Parse([]byte(text)); err == nil || !strings.HasPrefix(err.Error(), want) {
 			t.Errorf("%q: got %v, want %s", text, err, want)

@@ -244,6 +244,7 @@ var sections = []*section{
 			return c.ResetClusterSetting(ctx, s.Name)
 		},
 	}),
+	destinationsSection,
 	nodeSettingsSection,
 }
 

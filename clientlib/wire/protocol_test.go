@@ -293,6 +293,8 @@ func wireType(typ reflect.Type) string {
 			return "binary"
 		}
 		return "array of " + wireType(typ.Elem())
+	case reflect.Map:
+		return "map of " + wireType(typ.Key()) + " to " + wireType(typ.Elem())
 	case reflect.Struct:
 		return title(typ)
 	}

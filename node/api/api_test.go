@@ -231,7 +231,7 @@ func TestDocument(t *testing.T) {
 			for _, p := range o.Parameters {
 				keyed = keyed || p.Name == "Idempotency-Key"
 			}
-			if takes := slices.Contains([]string{"send", "resend", "comment", "act"}, o.OperationID); keyed != takes {
+			if takes := slices.Contains([]string{"send", "resend", "comment", "act", "fileFax"}, o.OperationID); keyed != takes {
 				t.Errorf("%s is said to take an Idempotency-Key: %v", o.OperationID, keyed)
 			}
 		}

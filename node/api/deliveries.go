@@ -29,7 +29,7 @@ var deliveryOperations = []operation{
 	{Method: http.MethodGet, Path: "/deliveries", ID: "findDeliveries", Says: "List up to 1000 deliveries of all kinds: the failed ones, the pending ones, then the rest.",
 		Query: []parameter{
 			{"state", "pending, failed, delivered or cancelled"},
-			{"kind", "printer, folder, mail or webhook"},
+			{"kind", "printer, folder, mail, webhook or filing"},
 			{"fax", "the ID of a fax"},
 			{"to", "the name of a webhook, folder or printer, or a mail address"},
 			{"from", "earliest time of the event, in milliseconds since 1970 UTC"},

@@ -57,6 +57,7 @@ var examples = []any{
 	TriageRequest{Action: "done", IDs: []string{"01jnb4x2c9f5h8s1p6r0y3d7we"}},
 	fax.TaskRequest{Action: fax.ActionSend, Accounts: []string{"joel"}, Text: "Please check the dosage."},
 	SplitRequest{ID: "01jnb4y7a3g6j9t2n5v8z1e4kf", Pages: []int{3, 4}},
+	fax.Paper{Pages: []int{2, 3}, Destination: "records", Fields: map[string]string{"Patient": "2047713"}},
 	RotationChange{Pages: []int{2}, Degrees: new(180)},
 	Given{Rights: "send,assign"},
 	PersonName{FullName: "Front desk"},

@@ -141,7 +141,7 @@ var (
 
 // Operations lists all endpoints of the API.
 var Operations = slices.Concat(faxOperations, answerOperations, coverOperations, previewOperations, markOperations, drawerOperations, triageOperations,
-	taskOperations, deputyOperations, handoverOperations, disclosureOperations,
+	taskOperations, deputyOperations, handoverOperations, disclosureOperations, filingOperations,
 	pageOperations, draftOperations, bookFileOperations, ruleOperations, nodeSettingOperations, routingOperations, readingOperations, retentionOperations, offboardingOperations, webhookOperations, deliveryOperations, alarmOperations, callOperations, conflictOperations, mailOperations, drainOperations, adminOperations, managementOperations, reportOperations)
 
 // faxOperations sends, fetches and monitors faxes.

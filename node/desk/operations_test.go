@@ -272,6 +272,14 @@ func (o *fixture) operations() []operation {
 			}
 			return nil
 		}}},
+		{"`file`", map[string]request{wire.AskFile.Name: func(s fax.Session) error {
+			return on(errorOf(d.VisitOf(s).File(ctx, fax.FilingRequest{Fax: own})))
+		}}},
+		{"`filings`, `destinations`, and suggested values", map[string]request{
+			wire.AskFilings.Name:            func(s fax.Session) error { return on(errorOf(d.VisitOf(s).Filings(ctx, own))) },
+			wire.AskUsableDestinations.Name: func(s fax.Session) error { return errorOf(d.VisitOf(s).UsableDestinations(ctx)) },
+			"suggestions":                   func(s fax.Session) error { _, _, err := d.VisitOf(s).SuggestFields(ctx, own, "none"); return err },
+		}},
 		{"`receipt`", map[string]request{wire.CmdReceipt: o.receipt(ownJob)}},
 		{"`comment FAX TEXT`", o.comments(own)},
 		{"`delete`", o.deletes(false, func() string { return o.received("asker", "") })},
@@ -342,6 +350,14 @@ func (o *fixture) operations() []operation {
 			wire.CmdPutBook:  func(s fax.Session) error { return d.VisitOf(s).PutBook(ctx, "office", nil, nil) },
 			wire.CmdDropBook: func(s fax.Session) error { return d.VisitOf(s).DropBook(ctx, "none") },
 		}},
+		{"`admin destination list`, `test`, `remove`", map[string]request{
+			wire.AskFilingDestinations.Name:    func(s fax.Session) error { return errorOf(d.VisitOf(s).FilingDestinations(ctx)) },
+			wire.AskTestFilingDestination.Name: func(s fax.Session) error { return errorOf(d.VisitOf(s).TestFilingDestination(ctx, "none", nil)) },
+			wire.AskDropFilingDestination.Name: func(s fax.Session) error { return d.VisitOf(s).DropFilingDestination(ctx, "none") },
+		}},
+		{"`admin destination add`, `set`, `field`", map[string]request{wire.AskPutFilingDestination.Name: func(s fax.Session) error {
+			return errorOf(d.VisitOf(s).PutFilingDestination(ctx, fax.FilingDestinationChange{}))
+		}}},
 		{"`admin recording start`, `stop`, `list`", map[string]request{
 			wire.AskRecordCalls.Name: func(s fax.Session) error { return errorOf(d.VisitOf(s).RecordCalls(ctx, nil)) },
 			wire.AskRecordings.Name:  func(s fax.Session) error { return errorOf(d.VisitOf(s).Recordings(ctx)) },

@@ -259,6 +259,11 @@ var requests = map[string]request{
 
 	wire.AskPreviewConfiguration.Name: {always(&wire.PreviewConfiguration{File: []byte{3, 0}}), fax.Invalid}, // an empty file
 
+	wire.AskFile.Name: {always(&wire.FileFax{Request: fax.FilingRequest{Fax: "none"}}), fax.NotFound},
+	wire.AskPutFilingDestination.Name: {always(&wire.PutFilingDestination{Change: fax.FilingDestinationChange{
+		FilingDestination: fax.FilingDestination{Name: "none", Kind: fax.KindHL7, Address: "127.0.0.1:9", Departments: []string{"none"}},
+	}}), fax.NotFound},
+
 	wire.AskRetentionHolds.Name:    {always(&wire.Done{}), answered},
 	wire.AskPutRetentionHold.Name:  {always(&wire.PutRetentionHold{Fax: "none"}), fax.NotFound},
 	wire.AskDropRetentionHold.Name: {always(&wire.ByID{ID: "none"}), fax.NotFound},

@@ -1,0 +1,14 @@
+destinations:
+  - name: "Archive"
+    kind: "hl7"
+    address: "127.0.0.1:2575"
+    departments: ["records"]
+    everybody: true
+    fields:
+      - {name: "Patient", pattern: "0\\d{3,6}", example: "0123", hl7: "PID-3"}
+      - {name: "Kind: \"a\"", choices: ["Überweisung", "Report, final"], optional: true}
+    file_name: "{Patient}"
+    sidecar: true
+    tls: true
+    authority: "first: \nsecond\n"
+    constants: ["MSH-5=ARCHIVE"]

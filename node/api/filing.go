@@ -1,0 +1,104 @@
+package api
+
+import (
+	"cmp"
+	"net/http"
+
+	"github.com/faxmesh/faxmesh/clientlib/fax"
+)
+
+// Suggestions holds the texts of a fax that fit a destination's fields.
+type Suggestions struct {
+	Items []fax.FieldSuggestion `json:"items"` // they may be misread, so a person must confirm them
+	State fax.ReadingState      `json:"state"` // while it is pending, there may be more later
+}
+
+// TestPaper is a request to test a destination.
+type TestPaper struct {
+	Fields map[string]string `json:"fields,omitempty"` // by name; an omitted field is TEST, or its first choice
+}
+
+var filingOperations = []operation{
+	{
+		Method: http.MethodGet, Path: "/usable-destinations", ID: "listUsableDestinations",
+		Says:   "List the names and fields of the destinations into which the account may file.",
+		Answer: Page[fax.FilingDestination]{},
+		handle: fullList(func(c *call) ([]fax.FilingDestination, error) { return c.visit.UsableDestinations(c.Context()) }),
+	},
+	{
+		Method: http.MethodGet, Path: "/faxes/{id}/suggestions/{name}", ID: "suggestFields",
+		Says:   "Find values for the fields of the named destination on the pages of a received fax.",
+		Answer: Suggestions{},
+		handle: jsonResult(func(c *call) (Suggestions, error) {
+			found, state, err := c.visit.SuggestFields(c.Context(), c.PathValue("id"), c.PathValue("name"))
+			return Suggestions{append([]fax.FieldSuggestion{}, found...), state}, err
+		}),
+	},
+	{
+		Method: http.MethodPost, Path: "/faxes/{id}/filings", ID: "fileFax",
+		Says:    "Send the papers in a received fax to destinations, all or none. For each outcome, call listFilings with the filing's fax.",
+		Body:    fax.FilingRequest{},
+		Answer:  Page[fax.Filing]{},
+		Creates: true,
+		handle:  fullList((*call).fileFax),
+	},
+	{
+		Method: http.MethodGet, Path: "/faxes/{id}/filings", ID: "listFilings",
+		Says:   "List the filings of a fax with their state. Selected pages are filed as a fax of their own.",
+		Answer: Page[fax.Filing]{},
+		handle: fullList(func(c *call) ([]fax.Filing, error) { return c.visit.Filings(c.Context(), c.PathValue("id")) }),
+	},
+	{
+		Method: http.MethodGet, Path: "/destinations", ID: "listDestinations",
+		Says:   "List all destinations for filing, with their settings.",
+		Answer: Page[fax.FilingDestination]{},
+		handle: fullList(func(c *call) ([]fax.FilingDestination, error) { return c.visit.FilingDestinations(c.Context()) }),
+	},
+	{
+		Method: http.MethodPut, Path: "/destinations/{name}", ID: "putDestination",
+		Says:   "Add or replace a destination. The token is a webhook's signing secret if that is new, and otherwise empty.",
+		Body:   fax.FilingDestinationChange{},
+		Answer: Secret{},
+		handle: jsonResult((*call).putDestination),
+	},
+	{
+		Method: http.MethodDelete, Path: "/destinations/{name}", ID: "deleteDestination",
+		Says:   "Delete a destination. Its pending papers return to their teams.",
+		handle: noContent(func(c *call) error { return c.visit.DropFilingDestination(c.Context(), c.PathValue("name")) }),
+	},
+	{
+		Method: http.MethodPost, Path: "/destinations/{name}/test", ID: "testDestination",
+		Says:   "Send a made-up paper, and wait up to 45 seconds for its delivery. The test has passed unless failed is set.",
+		Body:   TestPaper{},
+		Answer: fax.Delivery{},
+		handle: jsonResult(func(c *call) (fax.Delivery, error) {
+			var q TestPaper
+			if err := c.read(&q); err != nil {
+				return fax.Delivery{}, err
+			}
+			return c.visit.TestFilingDestination(c.Context(), c.PathValue("name"), q.Fields)
+		}),
+	},
+}
+
+func (c *call) fileFax() ([]fax.Filing, error) {
+	key, err := c.key()
+	q := fax.FilingRequest{Fax: c.PathValue("id"), Key: key}
+	if err := cmp.Or(err, c.read(&q)); err != nil {
+		return nil, err
+	}
+	return c.visit.File(c.Context(), q)
+}
+
+func (c *call) putDestination() (Secret, error) {
+	q := fax.FilingDestinationChange{Replace: true}
+	q.Name = c.PathValue("name")
+	if err := c.read(&q); err != nil {
+		return Secret{}, err
+	}
+	if fax.Fold(q.Name) != fax.Fold(c.PathValue("name")) {
+		return Secret{}, fax.Errorf(fax.Invalid, "the name in the body differs from the one in the path; a destination cannot be renamed")
+	}
+	secret, err := c.visit.PutFilingDestination(c.Context(), q)
+	return Secret{secret}, err
+}

@@ -59,6 +59,7 @@ func TestServed(t *testing.T) {
 				Cmds: map[string]func(*testscript.TestScript, bool, []string){
 					"status": cmdStatus, "stop": s.stop, "finish": s.finish, "resubmitted": s.resubmitted, "receive": s.receive, "callback": s.callback, "stranger": s.unauthenticatedPeer, "publish": s.publish, "tokenfrom": tokenFrom, "capture": capture, "visitors": s.visitors, "ship": s.ship, "cutoff": s.cutOff, "indexing": s.indexing, "misread": s.misread, "older": s.older, "alarm": s.alarm, "block": s.block, "clock": s.setClock, "covered": s.covered, "unlocked": s.unlocked, "join": s.join, "jointoken": s.joinToken, "fingerprint": cmdFingerprint, "replace": cmdReplace,
 					"unsupported": s.unsupported,
+					"settle":      s.settle,
 				},
 			})
 		})

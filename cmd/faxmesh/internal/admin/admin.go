@@ -31,7 +31,7 @@ func (a *app) adminCommand() *cobra.Command {
 	admin.AddCommand(a.routeCommand(), a.dialRuleCommand())
 	terminal.HelpSection(admin, "Cluster", a.nodesCommand(), a.drainCommand(), a.resumeLinesCommand(), a.joinTokenCommand(), a.joinTokensCommand(), a.settingCommand(),
 		a.testSettingsCommand(), a.proveCommand(), a.retentionCommand(), a.readingCommand(), a.policyCommand(), a.webhookCommand(),
-		a.exportConfigurationCommand(), a.applyConfigurationCommand(), a.faxImportCommand())
+		a.destinationCommand(), a.exportConfigurationCommand(), a.applyConfigurationCommand(), a.faxImportCommand())
 	terminal.HelpSection(admin, "Monitoring", a.alarmCommand(), a.deliveryCommand(), a.attentionCommand(), a.activityCommand(), a.reportCommand(), a.callsCommand(), a.callLogCommand(), a.recordingCommand())
 	a.AddJSON(admin)
 	return admin

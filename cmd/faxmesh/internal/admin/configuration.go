@@ -23,7 +23,7 @@ func (a *app) exportConfigurationCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "export", Short: "Print the cluster's configuration as YAML", Args: cobra.NoArgs,
 		Long: `Print groups, departments, rules, routes, the dial plan, blocked numbers, retention,
-the policy and cluster settings as a file for "faxmesh admin apply". It omits
+destinations, the policy and cluster settings as a file for "faxmesh admin apply". It omits
 settings that have their default. It contains no secrets, and so no accounts, tokens
 or webhooks; a password among the settings appears as "secret: stored".
 Cover pages and their defaults

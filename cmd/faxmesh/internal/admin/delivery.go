@@ -28,7 +28,8 @@ func (a *app) deliveryCommand() *cobra.Command {
 		Short: "List, repeat and redirect deliveries to printers, folders, mail and webhooks",
 		Long: `List, repeat and redirect deliveries to printers, folders, mail addresses and webhooks.
 A fax that could not be delivered raises an alarm until its delivery is repeated,
-redirected or cancelled.`,
+redirected or cancelled. A failed filing returns to its team instead, and cannot be
+repeated or redirected here.`,
 		Example: `  faxmesh admin delivery list --state failed
   faxmesh admin delivery repeat --failed --to archive --from 7d
   faxmesh admin delivery redirect DELIVERY printer north/hall`,
@@ -62,7 +63,7 @@ func (a *app) deliveryList() *cobra.Command {
 		},
 	}
 	cmd.Flags().StringVar((*string)(&filter.State), "state", "", "list only pending, failed, delivered or cancelled deliveries")
-	cmd.Flags().StringVar(&filter.Kind, "kind", "", "list only one kind, such as printer, folder, mail or webhook")
+	cmd.Flags().StringVar(&filter.Kind, "kind", "", "list only one kind, such as printer, folder, mail, webhook or filing")
 	cmd.Flags().StringVar(&filter.Fax, "fax", "", "list only the deliveries of the fax with this ID")
 	deliveryFilterFlags(cmd, &filter)
 	cmd.Flags().BoolVar(&asJSON, "json", false, "print JSON")
@@ -98,6 +99,7 @@ func (a *app) deliveryAction(name, short, successFormat string, act func(context
 				return terminal.Usagef("specify either the IDs of deliveries or --failed; see: faxmesh admin delivery list")
 			}
 			return a.WithClient(cmd.Context(), func(c *clientlib.Client) error {
+				returned := false
 				if failed {
 					found, err := c.FindDeliveries(cmd.Context(), filter)
 					if err != nil {
@@ -108,12 +110,17 @@ func (a *app) deliveryAction(name, short, successFormat string, act func(context
 					}
 					slices.SortStableFunc(found, func(a, b fax.Delivery) int { return cmp.Compare(a.Event.At, b.Event.At) })
 					for _, d := range found {
-						if d.Event.Kind != fax.EventTest && d.Target.Kind != fax.KindFiling { // a failed filing is back with its team
+						switch {
+						case d.Event.Kind == fax.EventTest:
+						case d.Target.Kind == fax.KindFiling:
+							a.PrintLine("fax %s was not filed, and has returned to its team", terminal.Clean(d.Event.Fax))
+							returned = true
+						default:
 							ids = append(ids, d.ID)
 						}
 					}
 				}
-				if len(ids) == 0 {
+				if len(ids) == 0 && !returned {
 					a.PrintLine("no delivery has failed")
 				}
 				for _, id := range ids {

@@ -14,5 +14,5 @@ func Commands(base *cli.App) []*cobra.Command {
 	a := &app{base}
 	return []*cobra.Command{a.inboxCommand(), a.searchCommand(), a.viewCommand(), a.watchCommand(), a.notificationsCommand(), a.drawersCommand(),
 		a.assignCommand(), a.unassignCommand(), a.markCommand(), a.commentCommand(), a.triageCommand(), a.dismissCommand(), a.titleCommand(), a.labelCommand(), a.rotateCommand(), a.splitCommand(), a.historyCommand(),
-		a.textCommand(), a.junkCommand(), a.deleteCommand()}
+		a.fileCommand(), a.filingsCommand(), a.destinationsCommand(), a.textCommand(), a.junkCommand(), a.deleteCommand()}
 }

@@ -93,6 +93,7 @@ func wholeAdminMenu() []adminGroup {
 		}},
 		{msg("Connections"), []adminEntry{
 			{msg("Mail#menu"), "mail", []link{mailTopic.link()}},
+			entry("file", destinationsPanel.link()),
 			entry("clock", link{msg("Deliveries"), deliveriesPath}),
 			entry("forward", applicationsPanel.link(), link{msg("Webhooks"), webhooksPath}, tokensPanel.link()),
 		}},

@@ -3,6 +3,7 @@ package web
 import (
 	"cmp"
 	"net/http"
+	"net/url"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 )
@@ -28,7 +29,9 @@ type queueRow struct {
 	deliveryRow
 	ID, Fax, To string
 	Pending     bool
-	Open        bool // pending or failed
+	Open        bool   // pending or failed
+	Destination string // for a filing, the address of its destination's panel
+	Returned    bool   // a filing has ended without success
 }
 
 // deliveryLabels holds the display names of delivery states and of the kinds of targets.
@@ -42,6 +45,8 @@ var deliveryLabels = map[string]string{
 	fax.KindFolder:  msg("folder#delivery"),
 	fax.KindMail:    msg("mail#delivery"),
 	fax.KindWebhook: msg("webhook#delivery"),
+	fax.KindFiling:  msg("destination"),
+	fax.KindHL7:     "HL7",
 }
 
 // deliveryOption returns a delivery state or a kind of target with its translated name.
@@ -68,6 +73,10 @@ func (r *request) renderDeliveries(code int, f form) error {
 		}
 		row := queueRow{deliveryRow: r.deliveryRow(d), ID: d.ID, Fax: d.Event.Fax, To: r.deliveryOption(d.Target.Kind).Text + " " + d.Target.Place(),
 			Pending: d.State() == fax.DeliveryPending, Open: d.State() == fax.DeliveryPending || d.State() == fax.DeliveryFailed}
+		if d.Target.Kind == fax.KindFiling {
+			row.Destination = destinationPath + url.PathEscape(d.Target.Address)
+			row.Open, row.Returned = row.Pending, d.Failed && d.Event.Kind != fax.EventTest
+		}
 		if !p.More {
 			p.Rows = append(p.Rows, row)
 		}

@@ -95,3 +95,22 @@ func splitList(text string) (all []string) {
 	}
 	return all
 }
+
+// fieldLines returns the lines of a field that are not blank.
+func (r *request) fieldLines(field string) (lines []string) {
+	for line := range strings.Lines(r.field(field)) {
+		line = strings.TrimSpace(line)
+		if line != "" {
+			lines = append(lines, line)
+		}
+	}
+	return lines
+}
+
+// checkboxValue returns the value that a browser posts for a check box.
+func checkboxValue(checked bool) string {
+	if checked {
+		return "on"
+	}
+	return ""
+}

@@ -16,7 +16,8 @@ import (
 type panel struct {
 	Path, Title string
 	about       string
-	personal    bool // every user may open the panel
+	parent      string // the Path of the list to which the panel of one item belongs; Title is then the item's name
+	personal    bool   // every user may open the panel
 	sections    func(*panelRequest) ([]section, error)
 	actions     map[string]panelAction // posted to Path/NAME
 }
@@ -32,7 +33,7 @@ type panelAction struct {
 // panels lists all panels.
 var panels = []panel{
 	settingsPanel, changesPanel, policyPanel, passwordsPanel, retentionPanel, booksPanel, stationsPanel,
-	sitesPanel, activationPanel, alarmsPanel, callsPanel, recordingsPanel,
+	sitesPanel, destinationsPanel, activationPanel, alarmsPanel, callsPanel, recordingsPanel,
 	numbersPanel, mailPanel, applicationsPanel, tokensPanel, messagesPanel,
 	ownTokensPanel, deputyPanel,
 }
@@ -42,6 +43,8 @@ type panelRequest struct {
 	*request
 	// result is set by an action whose outcome is shown only once, such as a secret.
 	result []section
+	// next may be set by such an action, to show another panel with the outcome.
+	next *panel
 	// picture may be set along with the sections, and is shown above them.
 	picture *networkPicture
 }
@@ -102,11 +105,12 @@ type panelForm struct {
 	EditsValues    bool   // Values are stored settings, not defaults for a new row
 }
 
-// input is a field of a form. Type is "checkboxes", "select" or the type of an HTML input element.
+// input is a field of a form. Type is "checkboxes", "select", "textarea" or the type of an HTML input element.
 type input struct {
 	Name, Label, Type, Hint string
 	Options                 []option // for a text input, these are suggestions
 	Required                bool
+	Verbatim                bool // users have chosen the label, so it is not translated
 	Key                     bool // identifies the row, so it is read-only while editing
 }
 
@@ -133,25 +137,33 @@ type panelPage struct {
 // panelHandlers returns the handlers of all panels by URL pattern.
 func panelHandlers() map[string]handler {
 	all := map[string]handler{"GET " + recordingPath + "{id}": (*request).downloadRecording}
-	for _, p := range panels {
-		all["GET "+p.Path] = p.admit(func(r *panelRequest) error {
-			return r.renderPanel(p, http.StatusOK, form{Done: p.actions[r.URL.Query().Get("done")].done})
-		})
-		all["GET "+p.Path+"/{action}"] = all["GET "+p.Path] // a rejected form has this URL, and live sections are reloaded from it
-		all["POST "+p.Path+"/{action}"] = p.admit(func(r *panelRequest) error {
-			actions := map[string]formAction{}
-			for name, a := range p.actions {
-				actions[name] = formAction{func(*request) error {
-					if err := r.mergePanelEdit(p, name); err != nil {
-						return err
-					}
-					return a.run(r)
-				}, a.done}
-			}
-			return r.runAction(actions, p.Path, func(code int, f form) error { return r.renderPanel(p, code, f) })
-		})
+	add := func(path string, serve handler) {
+		all["GET "+path] = serve
+		all["GET "+path+"/{action}"] = serve // a rejected form has this URL, and live sections are reloaded from it
+		all["POST "+path+"/{action}"] = serve
 	}
+	for _, p := range panels {
+		add(p.Path, p.admit(p.serve))
+	}
+	add(destinationPath+"{name}", (*request).serveDestination)
 	return all
+}
+
+// serve shows p, or runs the action that is posted to it.
+func (p panel) serve(r *panelRequest) error {
+	if r.Method != http.MethodPost {
+		return r.renderPanel(p, http.StatusOK, form{Done: p.actions[r.URL.Query().Get("done")].done})
+	}
+	actions := map[string]formAction{}
+	for name, a := range p.actions {
+		actions[name] = formAction{func(*request) error {
+			if err := r.mergePanelEdit(p, name); err != nil {
+				return err
+			}
+			return a.run(r)
+		}, a.done}
+	}
+	return r.runAction(actions, p.Path, func(code int, f form) error { return r.renderPanel(*cmp.Or(r.next, &p), code, f) })
 }
 
 // mergePanelEdit is mergeEdit for the form of p that posts to action.
@@ -203,6 +215,9 @@ func (r *panelRequest) renderPanel(p panel, code int, f form) error {
 		} else {
 			page.Sections = append(page.Sections, s)
 		}
+	}
+	if p.parent != "" {
+		return r.render(code, "panel", p.Title, p.parent, page)
 	}
 	if p.personal {
 		return r.render(code, "panel", r.T(p.Title), "/me", page)

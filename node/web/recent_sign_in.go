@@ -23,6 +23,7 @@ var grantingPaths = []string{
 	routesPath + "/*", "/admin/numbers/*", webhooksPath + "/*", deliveriesPath + "/*", setupPath + "/mail",
 	"/admin/mail/*", "/admin/tokens/*", "/me/tokens/*", "/me/deputy/set", joinPath + "/*", applicationsPath + "/*",
 	settingsPath + "/*", "/admin/changes/*", setupPath + "/directory", setupPath + "/single-sign-on",
+	destinationsPath + "/*", destinationPath + "*/*",
 }
 
 // identityPage asks the user to sign in again, and then posts the form that was held back.

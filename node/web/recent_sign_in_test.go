@@ -38,7 +38,9 @@ func TestGrantingNeedsRecentSignIn(t *testing.T) {
 	b := signedInAt(t, agedDesk{realDesk{c.At("north").Real()}})
 	c.changes()
 	var held string
-	for _, path := range []string{"/admin/person/rights", "/admin/groups/save", "/admin/routes/rule", "/admin/webhooks/add", "/admin/settings/set", "/me/tokens/add", "/admin/people"} {
+	for _, path := range []string{"/admin/person/rights", "/admin/groups/save", "/admin/routes/rule", "/admin/webhooks/add",
+		"/admin/destinations/add", "/admin/destination/a/settings",
+		"/admin/settings/set", "/me/tokens/add", "/admin/people"} {
 		w := b.post(path, fields("name=omar&password=a+temporary+secret&right=8"))
 		if w.Code != http.StatusPreconditionRequired || strings.Contains(w.Body.String(), "temporary") {
 			t.Fatalf("%s: status %d\n%s", path, w.Code, w.Body)

@@ -145,6 +145,13 @@ func (b *browser) checkRuleForms() {
 	b.do("write a webhook", chromedp.SendKeys(chromedp.ID("name"), "archive"), chromedp.SendKeys(chromedp.ID("address"), "https://127.0.0.1:9/faxes"))
 	b.press("[action$='/add'] .main", "pre code")
 	b.auditPath("/admin/webhooks?of=archive")
+	b.open("/admin/destinations")
+	b.script(`const form = document.querySelector("[action$='/add']").elements;
+		[form.name.value, form.kind.value, form.address.value, form.everybody.checked] = ["records", "hl7", "127.0.0.1:9", true]; ""`)
+	b.press("[action$='/add'] .main", "[action$='/field']")
+	write("/admin/destination/records", "[action$='/field']", map[string]string{"field": "Patient number", "hl7": "PID-3"})
+	b.auditPath("/admin/destination/records")
+	b.auditPath("/admin/destinations")
 	b.open("/admin/join")
 	b.press(".main", "pre code")
 	b.auditPath("/admin/join")

@@ -51,6 +51,7 @@ func (s *env) Panel(server string) (template.HTML, error) {
 		"Tally":      s.tally,
 		"HeadOffice": sites[2],
 		"Branch":     sites[0],
+		"Records":    s.records.url,
 		"Partner":    hospice.name,
 		"Number":     hospice.number,
 	})
@@ -58,9 +59,9 @@ func (s *env) Panel(server string) (template.HTML, error) {
 }
 
 // SignInHint implements web.Demo.
-func (*env) SignInHint() (template.HTML, error) {
+func (s *env) SignInHint() (template.HTML, error) {
 	var out strings.Builder
-	err := panelTemplate().ExecuteTemplate(&out, "accounts", nil)
+	err := panelTemplate().ExecuteTemplate(&out, "accounts", s.records.url)
 	return template.HTML(out.String()), err
 }
 

@@ -40,6 +40,7 @@ type env struct {
 	sites    []*site
 	clerks   []*clerk
 	phones   *exchange.Exchange
+	records  recordsSystem
 
 	ctx    context.Context // ends with the demo
 	cancel context.CancelFunc
@@ -87,7 +88,7 @@ func (s *env) setUp(ctx context.Context) error {
 			return err
 		}
 	}
-	if err := s.openOffices(); err != nil {
+	if err := errors.Join(s.openOffices(), s.openRecords()); err != nil {
 		return err
 	}
 	for i, site := range s.sites {

@@ -17,6 +17,7 @@ Sign in as %s with the password %q
 Three sites are running, with simulated links and telephone lines. That page
 lets you cut them off, and suggests what to try. The accounts records, doctor
 and reception have passwords of the same form, such as %q.
+Papers that records files appear in a simulated records system: %s
 
 To send a fax from another terminal:
 
@@ -25,7 +26,7 @@ To send a fax from another terminal:
   echo "Hello from the demo" | %s send %s - --wait
 
 Press Ctrl-C here to stop the demo.
-`, s.sites[0].url(), admin, passwordOf(admin), passwordOf("records"),
+`, s.sites[0].url(), admin, passwordOf(admin), passwordOf("records"), s.records.url,
 		home, passwordOf("reception"), program, s.clientAddr("south"), program, faxNumber)
 }
 

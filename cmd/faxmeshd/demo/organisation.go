@@ -21,7 +21,7 @@ const (
 	maxReminders     = 600             // limits the data of a forgotten demo
 )
 
-// prepare creates the accounts, the dial plan, the department and the address book as the administrator.
+// prepare creates the accounts, the dial plan, the department, its destination and the address book as the administrator.
 func (s *env) prepare(ctx context.Context, adminClerk *clerk) error {
 	client := adminClerk.client
 	for name, person := range map[string]string{
@@ -45,6 +45,10 @@ func (s *env) prepare(ctx context.Context, adminClerk *clerk) error {
 	}
 	err := client.AddDepartment(ctx, department, fax.DepartmentEdit{Members: []string{"records"}, Numbers: []string{faxNumber}})
 	if err != nil && fax.KindOf(err) != fax.Exists {
+		return err
+	}
+	_, err = client.PutFilingDestination(ctx, fax.FilingDestinationChange{FilingDestination: s.records.destination(), Replace: true})
+	if err != nil {
 		return err
 	}
 	if err := shareAddressBook(ctx, client); err != nil {

@@ -1,0 +1,110 @@
+package demo
+
+import (
+	"context"
+	"encoding/json"
+	"net"
+	"net/http"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/faxmesh/faxmesh/clientlib/fax"
+)
+
+const (
+	recordsPort   = 7470 // preferred
+	patientNumber = "Patient number"
+	maxPaperSize  = 64 << 20
+)
+
+// patients holds the names of the patients in papers.ps, by the number that is printed there.
+var patients = map[string]string{
+	"2047713": "Tomasz Kowalczyk",
+	"3158824": "Greta Mueller",
+	"4269935": "Samuel Adeyemi",
+	"5370046": "Daniel Whitfield",
+}
+
+// recordsSystem simulates a hospital's archive. It receives papers as a webhook, and keeps them in memory.
+type recordsSystem struct {
+	url string
+
+	mu     sync.Mutex
+	papers []fax.FiledPaper // newest first
+}
+
+// openRecords serves the records system until the demo ends.
+func (s *env) openRecords() error {
+	addr, err := freeAddr(recordsPort)
+	if err != nil {
+		return err
+	}
+	listener, err := net.Listen("tcp", addr)
+	if err != nil {
+		return err
+	}
+	s.records.url = "http://" + addr
+	server := &http.Server{Handler: s.records.handler(), ReadHeaderTimeout: time.Minute}
+	context.AfterFunc(s.ctx, func() { server.Close() })
+	s.work.Go(func() { _ = server.Serve(listener) }) // ends with ErrServerClosed
+	return nil
+}
+
+func (rs *recordsSystem) destination() fax.FilingDestination {
+	return fax.FilingDestination{
+		Name:        "Patient records",
+		Kind:        fax.KindWebhook,
+		Address:     rs.url + "/papers",
+		Departments: []string{department},
+		Fields: []fax.FilingField{
+			{Name: patientNumber, Pattern: "[0-9]{7}", Example: "1234567"},
+			{Name: "Kind of paper", Choices: []string{"Laboratory report", "Referral", "Prescription", "Letter"}},
+		},
+	}
+}
+
+func (rs *recordsSystem) handler() http.Handler {
+	mux := http.NewServeMux()
+	mux.HandleFunc("POST /papers", rs.receive)
+	mux.HandleFunc("GET /{$}", func(w http.ResponseWriter, _ *http.Request) {
+		_ = panelTemplate().ExecuteTemplate(w, "records", map[string]any{"Patients": patients, "Papers": rs.list()}) // the browser may be gone
+	})
+	mux.HandleFunc("GET /papers/{document}", func(w http.ResponseWriter, r *http.Request) {
+		for _, p := range rs.list() {
+			if p.Document == r.PathValue("document") {
+				w.Header().Set("Content-Type", "application/pdf")
+				_, _ = w.Write(p.PDF)
+				return
+			}
+		}
+		http.NotFound(w, r)
+	})
+	return http.NewCrossOriginProtection().Handler(mux)
+}
+
+func (rs *recordsSystem) list() []fax.FiledPaper {
+	rs.mu.Lock()
+	defer rs.mu.Unlock()
+	return slices.Clone(rs.papers)
+}
+
+// receive stores a paper once, or refuses it. A real receiver would also verify the signature.
+func (rs *recordsSystem) receive(w http.ResponseWriter, r *http.Request) {
+	var message struct{ Data fax.FiledPaper }
+	if err := json.NewDecoder(http.MaxBytesReader(w, r.Body, maxPaperSize)).Decode(&message); err != nil {
+		http.Error(w, err.Error(), http.StatusBadRequest)
+		return
+	}
+	paper := message.Data
+	number := paper.Fields[patientNumber]
+	if patients[number] == "" && !(paper.Test && number == "TEST") {
+		http.Error(w, "No patient has the number "+number+".", http.StatusUnprocessableEntity)
+		return
+	}
+	rs.mu.Lock()
+	defer rs.mu.Unlock()
+	if !slices.ContainsFunc(rs.papers, func(p fax.FiledPaper) bool { return p.Document == paper.Document }) {
+		rs.papers = slices.Insert(rs.papers, 0, paper)
+	}
+}

@@ -1,0 +1,70 @@
+//go:build linux
+
+package scenario
+
+import (
+	"encoding/json"
+	"net/http"
+	"net/http/cookiejar"
+	"regexp"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/faxmesh/faxmesh/test/ground"
+)
+
+// TestDemoRecords files a paper of the demo under an unknown number, and then under the one that is read from its page.
+func TestDemoRecords(t *testing.T) {
+	ground.Peer(t, "tesseract")
+	base := startDemo(t)
+	signIn := func(name string) webUser {
+		u := webUser{t, &http.Client{Jar: must(cookiejar.New(nil))(t), Transport: &http.Transport{}, Timeout: commandTimeout}, base}
+		u.post("/sign-in", "name="+name+"&password="+name+"+of+the+demo")
+		return u
+	}
+	find := func(pattern string) func(string, bool) string {
+		return func(page string, _ bool) string {
+			t.Helper()
+			found := regexp.MustCompile(pattern).FindStringSubmatch(page)
+			if found == nil {
+				t.Fatalf("no %s in:\n%.9000s", pattern, page)
+			}
+			return found[len(found)-1]
+		}
+	}
+	admin, clerk := signIn("admin"), signIn("records")
+	records := webUser{t, admin.client, find(`href="([^"]*)"[^>]*>simulated records system`)(admin.get("/admin/nodes"))}
+	const test = "/admin/destination/Patient%20records/test"
+	find("The test paper was delivered")(admin.post(test, ""))
+	find("not delivered.*No patient has the number 1111111")(admin.post(test, "value-Patient%2Bnumber=1111111"))
+
+	token := find(`<pre[^>]*><code>(.*?)<`)(clerk.post("/me/tokens/create", "name=t&scope=inbox&scope=view&scope=assign"))
+	call := func(method, path, body string) (string, bool) {
+		return roundTrip(t, clerk.client, method, base+"/api/v1"+path, strings.NewReader(body), "Authorization", "Bearer "+token)
+	}
+	type item struct{ ID, Value, State, Reason string }
+	await := func(path string, index int) item {
+		var list struct{ Items []item }
+		waitUntil(t, path+" has a result", 5*time.Minute, func() bool {
+			text, _ := call("GET", path, "")
+			return json.Unmarshal([]byte(text), &list) == nil && len(list.Items) > index && list.Items[index].State != "pending"
+		})
+		return list.Items[index]
+	}
+	paper := "/faxes/" + await("/faxes/received?department=Medical+records&search=Ashcombe", 0).ID
+	file := func(number string) {
+		fields := `{"Patient number":"` + number + `","Kind of paper":"Letter"}`
+		find(`"state"`)(call("POST", paper+"/filings", `{"papers":[{"destination":"Patient records","fields":`+fields+`}]}`))
+	}
+	printed := await(paper+"/suggestions/Patient%20records", 0).Value
+	file("2222222")
+	refused := await(paper+"/filings", 0)
+	file(printed)
+	accepted := await(paper+"/filings", 1)
+	if !strings.Contains(refused.Reason, "No patient has the number 2222222") || accepted.State != "delivered" {
+		t.Fatalf("the filings are %+v and %+v", refused, accepted)
+	}
+	pdf := find(`(?s)This is a simulation.*Daniel Whitfield\s+<td><a href="(.*?)">Letter`)(records.get("/"))
+	find("^%PDF")(records.get(pdf))
+}

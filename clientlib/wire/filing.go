@@ -7,9 +7,9 @@ var (
 	AskFile    = list[FileFax]("file", (*FilingList).items, Who{Scopes: fax.ScopeAssign}, "sends the papers in a fax to destinations")
 	AskFilings = list[ByID]("filings", (*FilingList).items, Who{Scopes: fax.ScopeView})
 
-	AskUsableDestinations    = list[Done]("usable-destinations", (*FilingDestinationList).items, Who{Scopes: fax.ScopeView})
-	AskFilingDestinations    = list[Done]("filing-destinations", (*FilingDestinationList).items, administrators)
-	AskPutFilingDestination  = once[PutFilingDestination, Token]("put-filing-destination", Who{fax.MayAdminister, fax.ScopeView},
+	AskUsableDestinations   = list[Done]("usable-destinations", (*FilingDestinationList).items, Who{Scopes: fax.ScopeView})
+	AskFilingDestinations   = list[Done]("filing-destinations", (*FilingDestinationList).items, administrators)
+	AskPutFilingDestination = once[PutFilingDestination, Token]("put-filing-destination", Who{fax.MayAdminister, fax.ScopeView},
 		"returns any new signing secret")
 	AskDropFilingDestination = once[DestinationByName, Done]("drop-filing-destination", administrators)
 	AskTestFilingDestination = once[TestFiling, FilingTested]("test-filing-destination", administrators)

@@ -37,7 +37,7 @@ type request struct {
 
 	formID string // identifies a form and its repeats; empty without a form key
 
-	forwardedPages string // names the pages of a Forward form, for its confirmation page
+	forwardedPages string // names the pages of a "Send to" form, for its confirmation page
 }
 
 func (r *request) session() fax.Session { return r.visit.Session() }

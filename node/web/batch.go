@@ -1,7 +1,6 @@
 package web
 
 import (
-	"net/http"
 	"slices"
 	"strconv"
 
@@ -22,33 +21,40 @@ func cutBefore(starts []int, total int) (runs [][]int) {
 	return runs
 }
 
-// splitBatch divides a received fax into several, and redirects to the first. Pages in the field "omit"
-// stay only in the original.
+// splitBatch handles the split dialog of earlier releases. Pages in the field "omit" stay only in the original.
 func (r *request) splitBatch() error {
-	ctx := r.Context()
-	f, err := r.visit.ReceivedFax(ctx, r.PathValue("id"))
+	f, err := r.visit.ReceivedFax(r.Context(), r.PathValue("id"))
 	if err != nil {
 		return err
 	}
-	request := r.taskRequest(f.ID, fax.ActionSplit)
-	var ids []string
-	for i, pages := range cutBefore(r.formPages(), f.Fax.Pages) {
+	var parts []fax.Part
+	for _, pages := range cutBefore(r.formPages(), f.Fax.Pages) {
 		title := r.field("title-" + strconv.Itoa(pages[0]))
 		pages = slices.DeleteFunc(pages, func(page int) bool { return slices.Contains(r.PostForm["omit"], strconv.Itoa(page)) })
-		if len(pages) > 0 && len(pages) < f.Fax.Pages {
-			request.Parts = append(request.Parts, fax.Part{Pages: pages, Title: title})
-			ids = append(ids, formID(request.ID, strconv.Itoa(i), nil))
+		if len(pages) > 0 {
+			parts = append(parts, fax.Part{Pages: pages, Title: title})
 		}
 	}
-	if len(ids) == 0 {
+	return r.splitInto(f, parts)
+}
+
+// splitInto divides a received fax into parts, and leads to the first.
+func (r *request) splitInto(f fax.ReceivedFax, parts []fax.Part) error {
+	if len(parts) == 0 || len(parts[0].Pages) == f.Fax.Pages {
 		return fax.Errorf(fax.Invalid, "Choose each page that starts a new fax.")
+	}
+	request := r.taskRequest(f.ID, fax.ActionSplit)
+	request.Parts = parts
+	var ids []string
+	for i := range parts {
+		ids = append(ids, formID(request.ID, strconv.Itoa(i), nil))
 	}
 	slices.Sort(ids)
 	slices.Reverse(ids) // the order in which lists show faxes of the same time
 	for i, id := range ids {
 		request.Parts[i].ID = id
 	}
-	if err := r.visit.Act(ctx, request); err != nil {
+	if err := r.visit.Act(r.Context(), request); err != nil {
 		return r.refuseSplit(err)
 	}
 	next := "/fax/" + ids[0]
@@ -56,11 +62,8 @@ func (r *request) splitBatch() error {
 		place.filter = listFilter{Oldest: place.filter.Oldest}
 		next = place.faxAddress(ids[0])
 	}
-	if fromScript(r.Request) {
-		return r.json(map[string]string{"next": next, "text": r.T("“%s”: %s", r.subjectOf(f.ID), r.T("Split into separate faxes"))})
-	}
-	http.Redirect(r.w, r.Request, next, http.StatusSeeOther)
-	return nil
+	text := r.T("“%s”: %s", r.subjectOf(f.ID), r.T("Split into separate faxes"))
+	return r.leave(departure{Next: next, Text: text, Undo: fax.ActionUndo})
 }
 
 func (r *request) refuseSplit(err error) error {

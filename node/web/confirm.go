@@ -62,7 +62,7 @@ func containsNumber(numbers []string, number string) bool {
 type confirmPage struct {
 	Questions    questions
 	Duplicate    string         // why the fax would be a duplicate, if it would
-	Receivers    []forwardOffer // those that the text in a Forward form may stand for
+	Receivers    []forwardOffer // those that the text in a "Send to" form may stand for
 	Pages        string         // names the pages that would be forwarded
 	Changes      []faxChange
 	Proceed      string // the label of the button, unless it sends a fax

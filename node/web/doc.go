@@ -17,7 +17,7 @@
 //     quality, sheet_choice, confirm, ownership, orders, reschedule, unsend.
 //   - Lists of faxes: drawers, list_place, rows, batch, triage, junk, print, status_text, conflicts.
 //   - One fax: fax_*, viewer, images, document_cache, downloads, pages, history, answers, forward*, reply*,
-//     fill, signature, titles, holders, found, views, retention_hold.
+//     fill, signature, titles, holders, found, views, retention_hold, filing*, excerpt.
 //   - Address books: book*.
 //   - People: people*, person, person_form, groups, offboarding, panel_people.
 //   - Administration: admin*, overview, setup, join, panel*, setting_*, policy_labels, trunk_cards, dial_plan,

@@ -10,6 +10,11 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/phone"
 )
 
+var (
+	errMessageNeedsNumber = fax.Errorf(fax.Invalid, "A message is only sent to a fax number. For colleagues, write a comment instead.")
+	errNoReceiverChosen   = fax.Errorf(fax.Conflict, "Nothing was sent yet. Choose the receiver, and press its button.")
+)
+
 // forwardResponse tells static/dialogs.js what happened.
 type forwardResponse struct {
 	Text     string     `json:"text"`
@@ -20,7 +25,7 @@ type forwardResponse struct {
 	Left     bool       `json:"left"`   // the fax has left the user's inbox
 }
 
-// forward handles the Forward form. It passes the fax, or its selected pages, to the recipients
+// forward handles the "Send to" form. It passes the fax, or its selected pages, to the recipients
 // entered, and saves the user's comment.
 func (r *request) forward() error {
 	id := r.PathValue("id")
@@ -36,7 +41,10 @@ func (r *request) forward() error {
 	to, err := r.chosenReceiver(id)
 	if unchosen, ok := errors.AsType[unchosenReceiver](err); ok && len(unchosen.offers) > 0 && !fromScript(r.Request) {
 		r.PostForm.Del("enter")
-		return r.confirmation(r.T("Forward this fax"), confirmPage{Receivers: unchosen.offers})
+		return r.confirmation(r.T("Send this fax"), confirmPage{Receivers: unchosen.offers})
+	}
+	if to.destination != "" {
+		return r.openFiling([]string{id}, pages, to.destination)
 	}
 	if err == nil && !f.Received && to.number == "" {
 		return r.forwardInternally(id, to, pages)
@@ -69,12 +77,8 @@ func (r *request) confirmForward(id string, to receiver, partly bool, text strin
 	}
 	text = strings.TrimSpace(text + " " + r.away(to.accounts...))
 	var err error
-	if to.number != "" && r.postedComment() != "" {
-		for _, one := range append(joined, id) {
-			note := r.taskRequest(one, fax.ActionNote)
-			note.ID = formID(note.ID, one, nil)
-			err = cmp.Or(err, r.visit.Act(r.Context(), note))
-		}
+	if to.number != "" {
+		err = r.noteOnEach(append(joined, id))
 	}
 	if err != nil { // the fax has gone all the same
 		text += " " + r.T("The comment “%s” was not saved. %s", r.postedComment(), r.errorText(r.Request, r.Locale, err))
@@ -88,6 +92,19 @@ func (r *request) confirmForward(id string, to receiver, partly bool, text strin
 		return nil
 	}
 	return r.afterAction(nil)
+}
+
+// noteOnEach adds the posted comment, if any, to faxes.
+func (r *request) noteOnEach(ids []string) (err error) {
+	if r.postedComment() == "" {
+		return nil
+	}
+	for _, id := range ids {
+		note := r.taskRequest(id, fax.ActionNote)
+		note.ID = formID(note.ID, id, nil)
+		err = cmp.Or(err, r.visit.Act(r.Context(), note))
+	}
+	return err
 }
 
 // forwardForm is the data of the dialog that gives a fax, or an open draft, to somebody else.
@@ -152,7 +169,10 @@ func (e unchosenReceiver) Unwrap() error { return e.error }
 // chosenReceiver returns the receiver in the posted form. If the user has chosen none, the typed text
 // must have one meaning. A number is dialled only if the user has typed or seen it, and never on Enter.
 func (r *request) chosenReceiver(id string) (receiver, error) {
-	unchosen := unchosenReceiver{error: fax.Errorf(fax.Conflict, "Nothing was forwarded yet. Choose the receiver, and press its button.")}
+	if name := r.field("destination"); name != "" {
+		return receiver{destination: name}, nil
+	}
+	unchosen := unchosenReceiver{error: errNoReceiverChosen}
 	enter, text := r.PostForm.Has("enter"), strings.TrimSpace(r.PostFormValue("who"))
 	if token := r.PostFormValue("receiver"); token != "" || text == "" {
 		to, err := parseReceiver(token)
@@ -185,7 +205,7 @@ func (r *request) forwardTo(id string, to receiver, o fax.Order) error {
 	message := strings.TrimSpace(strings.ReplaceAll(r.PostFormValue("message"), "\r\n", "\n"))
 	if to.number+o.Colleague == "" {
 		if message != "" {
-			return fax.Errorf(fax.Invalid, "A message is only sent to a fax number. For colleagues, write a comment instead.")
+			return errMessageNeedsNumber
 		}
 		return r.assign(id, o.Pages, to)
 	}

@@ -34,7 +34,7 @@ func (r *request) completeInternal(id, text string) (offers []forwardOffer) {
 	return offers
 }
 
-// forwardInternally handles the Forward form for an outgoing fax and a colleague.
+// forwardInternally handles the "Send to" form for an outgoing fax and a colleague.
 func (r *request) forwardInternally(id string, to receiver, pages []int) error {
 	switch {
 	case len(to.accounts) != 1 || len(to.departments) > 0:

@@ -10,15 +10,18 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/phone"
 )
 
-// receiver is where a fax is forwarded: to a number, or to accounts and departments. The text that
+// receiver is where a fax is forwarded: to a number, a destination, or accounts and departments. The text that
 // the user typed may stand for several receivers, so the form returns the chosen one as a token.
 type receiver struct {
 	accounts, departments []string
-	number                string
+	number, destination   string
 	name                  string // of the address book entry that has number
 }
 
 func (to receiver) token() string {
+	if to.destination != "" {
+		return url.Values{"destination": {to.destination}}.Encode()
+	}
 	if to.number != "" {
 		return url.Values{"number": {to.number}, "name": {to.name}}.Encode()
 	}
@@ -27,8 +30,8 @@ func (to receiver) token() string {
 
 func parseReceiver(token string) (receiver, error) {
 	v, err := url.ParseQuery(token)
-	to := receiver{v["account"], v["department"], v.Get("number"), v.Get("name")}
-	if err != nil || (to.number == "") == (len(to.accounts)+len(to.departments) == 0) {
+	to := receiver{v["account"], v["department"], v.Get("number"), v.Get("destination"), v.Get("name")}
+	if err != nil || (to.number+to.destination == "") == (len(to.accounts)+len(to.departments) == 0) {
 		return receiver{}, fax.Errorf(fax.Invalid, "Enter a recipient.")
 	}
 	return to, nil
@@ -57,16 +60,18 @@ type suggestion struct {
 	Value  string `json:"value"` // the text that it puts into the field
 	Name   string `json:"name"`
 	Number string `json:"number,omitempty"`
+	Where  string `json:"where,omitempty"`
 	Away   string `json:"away,omitempty"` // see request.away
 }
 
-// forwardOffer is a receiver that a text in the Forward dialog stands for.
+// forwardOffer is a receiver that a text in the "Send to" dialog stands for.
 type forwardOffer struct {
 	suggestion
 	Label  string `json:"label,omitempty"` // pages of earlier releases show it beside Value
 	Token  string `json:"token"`
 	Action string `json:"action"`          // for the button, as "Hand over to anna"
 	Dials  bool   `json:"dials,omitempty"` // the fax leaves the cluster
+	Files  bool   `json:"files,omitempty"` // the receiver is a destination
 	Typed  bool   `json:"typed,omitempty"` // Value is the typed text, not a completion
 
 	receiver receiver
@@ -122,12 +127,52 @@ func (r *request) offerNumber(text string, to receiver) forwardOffer {
 	return offer
 }
 
+// offerDestinations returns the destinations for fax id whose names contain text.
+func (r *request) offerDestinations(id, text string) (offers []forwardOffer) {
+	if f, _, _ := r.visit.LookUpFax(r.Context(), id); f == nil {
+		return nil
+	}
+	destinations, _ := r.visit.UsableDestinations(r.Context()) // the other receivers report the error
+	for _, d := range destinations {
+		if strings.Contains(fax.Fold(d.Name), fax.Fold(text)) {
+			to := receiver{destination: d.Name}
+			offers = append(offers, forwardOffer{
+				suggestion: suggestion{Value: d.Name, Name: d.Name, Where: r.T("destination")},
+				Token:      to.token(),
+				Action:     r.T("File in %s", d.Name),
+				Files:      true,
+				receiver:   to,
+			})
+		}
+	}
+	return offers
+}
+
+// readDestination returns the destination that is named text, if any, with the department and the people whose
+// name that is too. The user must then choose.
+func (r *request) readDestination(id, text string) []forwardOffer {
+	named := func(name string) bool { return fax.Fold(name) == fax.Fold(text) }
+	offers := slices.DeleteFunc(r.offerDestinations(id, text), func(o forwardOffer) bool { return !named(o.Name) })
+	if len(offers) == 0 {
+		return nil
+	}
+	names, _ := r.visit.Assignees(r.Context(), id, text, fax.MaxAssign) // the user may lack the right to assign
+	for _, name := range names {
+		if !named(name) && (named(strings.TrimPrefix(name, "@")) || named(r.personName(name))) {
+			namesake, _ := r.offerAssignees(id, name) // likewise
+			offers = append(namesake, offers...)
+		}
+	}
+	return offers
+}
+
 // readReceivers returns every receiver of fax id that text may stand for, colleagues first.
 func (r *request) readReceivers(id, text string) ([]forwardOffer, error) {
 	offers, err := r.offerAssignees(id, text)
 	if err != nil {
 		return nil, err
 	}
+	offers = append(offers, r.readDestination(id, text)...)
 	n, unread := phone.Read(text)
 	isNumber := unread == nil && len(n.Digits) > 2
 	if isNumber {
@@ -150,7 +195,7 @@ func (r *request) readReceivers(id, text string) ([]forwardOffer, error) {
 }
 
 // suggestForward responds with the receivers that the typed text stands for, and with completions:
-// colleagues, departments and, unless the URL has the parameter "colleagues", address book entries.
+// colleagues, departments and, unless the URL has the parameter "colleagues", destinations and address book entries.
 func (r *request) suggestForward() error {
 	id, typed, offers := r.PathValue("id"), r.FormValue("words"), []forwardOffer{}
 	text := strings.TrimSpace(typed)
@@ -164,6 +209,7 @@ func (r *request) suggestForward() error {
 	if r.Form.Has("colleagues") {
 		return r.json(offers)
 	}
+	offers = append(r.offerDestinations(id, text), offers...)
 	found, _, err := r.lookUp(text, fax.Contains, maxSuggestions)
 	if err := unlessRefused(err); err != nil {
 		return err

@@ -2,20 +2,29 @@ package web
 
 import (
 	"errors"
+	"slices"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 )
 
-// forwardSelected handles the Forward form of a list. If its text names no colleagues but a number, it
+// forwardSelected handles the "Send to" form of a list. If its text names no colleagues but a number, it
 // joins the faxes into one. It asks first, because Enter submits that form.
 func (r *request) forwardSelected(ids []string) error {
 	if r.PostForm.Has("receiver") {
 		return r.sendJoined(ids)
 	}
 	offers, err := r.readReceivers(ids[0], r.field("who"))
+	if token := r.field("chosen"); token != "" {
+		offers = make([]forwardOffer, 1)
+		offers[0].receiver, err = parseReceiver(token)
+	}
 	switch {
 	case err != nil:
 		return err
+	case len(offers) == 1 && offers[0].receiver.destination != "":
+		return r.openFiling(ids, nil, offers[0].receiver.destination)
+	case slices.ContainsFunc(offers, func(o forwardOffer) bool { return o.Files }):
+		return errNoReceiverChosen
 	case len(offers) == 0 || offers[0].receiver.number == "":
 		return r.triageFaxes(actionAssign, ids)
 	case len(offers) > 1:

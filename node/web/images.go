@@ -74,6 +74,8 @@ func (r *request) servePage(name string, doc fax.Document, open func(context.Con
 			return err
 		case base == "top":
 			return writeTop(&out, b, res)
+		case r.Form.Has("area"):
+			return writeExcerpt(&out, b, res, r.FormValue("area"))
 		case small:
 			return imaging.Thumbnail(&out, b, res, smallWidth, smallHeight)
 		}

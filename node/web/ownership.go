@@ -37,7 +37,7 @@ func (r *request) setDepartment() error {
 	return nil
 }
 
-// passOnForm is the part of the Forward dialog for a misdirected fax; see drawers.Drawers.PassesFrom.
+// passOnForm is the part of the "Send to" dialog for a misdirected fax; see drawers.Drawers.PassesFrom.
 type passOnForm struct {
 	From []string
 	Only bool
@@ -52,7 +52,7 @@ func (r *request) mustPassOn(id string, to receiver) bool {
 	return only && len(from) > 0
 }
 
-// passOn handles the Forward form for a misdirected fax.
+// passOn handles the "Send to" form for a misdirected fax.
 func (r *request) passOn(id string, to receiver, pages []int) error {
 	if len(to.departments) != 1 || len(to.accounts) > 0 || pages != nil {
 		return r.afterAction(fax.Errorf(fax.Invalid, "A misdirected fax is passed on whole, to one department. To pass on some pages, split it first."))

@@ -13,6 +13,11 @@ import (
 // one of these: a problem, a colleague's answer, a reply, a comment. state is that of the fax itself.
 func (r *request) rowStatus(item fax.Item, d *fax.ItemDetails, q fax.Query, state badge) badge {
 	holders, reply := r.holdersBadge(d.Tasks), r.rowReply(item.Place().ID, d)
+	if item.Received != nil {
+		if filing := r.filingRowBadge(item.Received.ID, d.Tasks); state.Text == "" || filing.Colour == "bad" {
+			state = filing
+		}
+	}
 	if state.Text == "" && item.Received != nil {
 		state = r.receivedBadge(*item.Received, d, q)
 	}

@@ -184,6 +184,8 @@ func (s *Server) Handler() http.Handler {
 		"POST /fax/{id}/claim":              (*request).claimReply,
 		"POST /fax/{id}/comment":            (*request).comment,
 		"POST /fax/{id}/forward":            (*request).forward,
+		"GET /fax/{id}/file":                (*request).filing,
+		"POST /fax/{id}/file":               (*request).filing,
 		"GET /fax/{id}/recipients":          (*request).suggestForward,
 		"GET /fax/{id}/text":                (*request).faxText,
 		"GET /fax/{id}/history":             (*request).history,

@@ -15,7 +15,7 @@ import (
 var taskActions = []fax.Action{
 	fax.ActionTake, fax.ActionDone, fax.ActionRelease, fax.ActionReopen, fax.ActionJunk, fax.ActionTrash, fax.ActionUndo,
 	fax.ActionReply, fax.ActionNote, fax.ActionRetract, fax.ActionPutAside, fax.ActionResume, fax.ActionUrgent, fax.ActionNotUrgent,
-	actionAssign,
+	fax.ActionCancelFiling, actionAssign,
 }
 
 // parallelActions limits the requests for selected faxes that share a commit.
@@ -98,7 +98,7 @@ func taskResults(ids []string, errs []error) (results []fax.Triaged, _ error) {
 // undoOf returns the action that undoes one of taskActions, or "". During an upgrade, timelines have only
 // comments, and the opposite action must do.
 func (r *request) undoOf(id string, action fax.Action) fax.Action {
-	if action == fax.ActionUndo || action == fax.ActionRetract {
+	if action == fax.ActionUndo || action == fax.ActionRetract || action == fax.ActionCancelFiling {
 		return ""
 	}
 	work, _ := r.visit.Work(r.Context(), "", id, "") // the user may have lost the fax

@@ -17,11 +17,13 @@ type workView struct {
 	Holders       []badge
 	Older, Latest []timelineRow
 	ReplyName     string
-	Asked         bool // a colleague waits for the user
+	Asked         bool       // a colleague waits for the user
+	Failed        fax.Filing // the newest failed filing that has not been repeated
 }
 
 type timelineRow struct {
 	By, At, What, Text string
+	Detail             string // of a filing
 	Own, New           bool
 	Retract            string // the ID of a comment that the user may withdraw
 }
@@ -36,7 +38,11 @@ func (r *request) viewWork(list fax.List, id string) (workView, error) {
 	if work.Can(fax.ActionReply) {
 		v.ReplyName = r.personName(work.ReplyTo)
 	}
+	r.addFilings(&v, id)
 	for _, task := range work.Tasks {
+		if task.Destination != "" {
+			continue
+		}
 		v.Asked = v.Asked || task.Mine && len(task.Askers) > 0
 		if len(work.Timeline) > 0 || len(work.Tasks) > 1 || !task.Mine || task.Deputy+task.For != "" { // a new fax needs no bar
 			v.Holders = append(v.Holders, r.describeHolder(task))
@@ -102,11 +108,12 @@ func (r *request) partyNames(parties []string) string {
 func (r *request) timelineRows(entries []fax.TimelineEntry) (rows []timelineRow) {
 	for _, e := range entries {
 		row := timelineRow{
-			By:   r.personName(e.By),
-			At:   r.ShortTime(e.At.Time()),
-			What: r.describeEntry(e),
-			Own:  e.By == r.session().Account,
-			New:  e.New,
+			By:     r.personName(e.By),
+			At:     r.ShortTime(e.At.Time()),
+			What:   r.describeEntry(e),
+			Detail: r.filingDetail(e),
+			Own:    e.By == r.session().Account,
+			New:    e.New,
 		}
 		switch {
 		case e.Action == fax.ActionUndo && !e.New: // the entry before it says so
@@ -153,6 +160,11 @@ var entryTexts = map[fax.Action][2]string{
 	fax.ActionFaxReply:    {msg("Replied by fax")},
 	fax.ActionClaimReply:  {msg("Took over the prepared reply")},
 	fax.ActionReplyFailed: {msg("The reply failed")},
+
+	fax.ActionFile:         {msg("File#action"), msg("Sent to %s#destination")},
+	fax.ActionFiled:        {msg("Delivered"), msg("Delivered to %s")},
+	fax.ActionFilingFailed: {msg("Failed"), msg("Not delivered to %s")},
+	fax.ActionCancelFiling: {msg("Filing cancelled")},
 }
 
 func (r *request) describeEntry(e fax.TimelineEntry) string {
@@ -161,6 +173,8 @@ func (r *request) describeEntry(e fax.TimelineEntry) string {
 		object = r.Date(e.Until.Time())
 	} else if e.Number != "" {
 		object = r.InlinePhone(e.Number)
+	} else if len(e.Filings) > 0 {
+		object = destinationNames(e.Filings)
 	}
 	if object == "" || texts[1] == "" {
 		return r.T(texts[0])

@@ -12,24 +12,25 @@ import (
 // viewerPage is the data of the viewer, which shows one fax: beside its list, alone, or for marking.
 type viewerPage struct {
 	*faxView
-	place       listPlace
-	From        string // URL of the list from which the fax was opened
-	ListName    string
-	List        fax.List // in which the actions apply
-	Can         map[string]bool
-	Work        workView
-	Tomorrow    string
-	FailedReply *faxView // the newest reply, if it has failed
-	KeepsCover  bool     // a corrected number would not appear on the cover page
-	MayFill     bool
-	Holders     []holderRow
-	PassOn      passOnForm
-	Parts       []answerLink
-	Answers     []answerLink
-	GivenReply  string // see request.givenReply
-	MayClaim    bool   // see fax.Reply.Claimable
-	Replies     []replyNote
-	Original    string // URL of the fax of which this one is a marked copy, if the user can see it
+	place        listPlace
+	From         string // URL of the list from which the fax was opened
+	ListName     string
+	List         fax.List // in which the actions apply
+	Can          map[string]bool
+	Work         workView
+	Tomorrow     string
+	FailedReply  *faxView // the newest reply, if it has failed
+	KeepsCover   bool     // a corrected number would not appear on the cover page
+	MayFill      bool
+	Destinations []fax.FilingDestination
+	Holders      []holderRow
+	PassOn       passOnForm
+	Parts        []answerLink
+	Answers      []answerLink
+	GivenReply   string // see request.givenReply
+	MayClaim     bool   // see fax.Reply.Claimable
+	Replies      []replyNote
+	Original     string // URL of the fax of which this one is a marked copy, if the user can see it
 
 	Marking *markForm // only for "Fill in and sign"
 }
@@ -67,6 +68,7 @@ func (r *request) newViewer(id string, selected bool, place listPlace) (*viewerP
 		return nil, err
 	}
 	if f.received.ID != "" {
+		p.Destinations, _ = r.visit.UsableDestinations(r.Context()) // after an error, the fax is shown without them
 		p.PassOn.From, p.PassOn.Only = r.visit.PassesFrom(r.Context(), f.ID)
 	}
 	p.Part, p.Parts, p.Can = r.describePart(f), r.partLinks(f), r.offered(p.List, f.ID, p.Work.Work)
@@ -100,6 +102,19 @@ func (p *viewerPage) Correctable() *faxView {
 		return p.FailedReply
 	}
 	return p.faxView
+}
+
+// FilingLabel names the screen that splits and files the fax. It is empty if neither is possible.
+func (p *viewerPage) FilingLabel() string {
+	switch files := len(p.Destinations) > 0 && p.Total > 0; {
+	case files && p.MaySplit():
+		return msg("Split and file")
+	case files:
+		return msg("File#action")
+	case p.MaySplit():
+		return msg("Split into several faxes")
+	}
+	return ""
 }
 
 // Junk reports whether the fax is shown as junk.

@@ -41,12 +41,14 @@ func TestBrowserFilingClicks(t *testing.T) {
 	}
 
 	click("#row-" + whole + " > a")
-	click(".page-tools [commandfor=batch]")
-	click("#batch li:nth-child(4) img")
-	b.keys("\t\tBerg")
-	click("#batch li:nth-child(9) img")
+	click(".page-tools [data-file]")
+	b.awaitText("Pages 1–12")
+	click("#sheets [name=page][value='4']")
+	click("#sheets [name=page][value='9']")
+	b.awaitText("Pages 9–12")
+	b.keys("\r\rBerg")
 	b.checkAccessibility("splitting a batch")
-	click("#batch .main")
+	click("#filing .main")
 	b.awaitText("Pages 1–3 copied from the original")
 	took("splitting", 5)
 	parts, got := w.list(fax.TrayOpen), ""

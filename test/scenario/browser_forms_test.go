@@ -148,7 +148,7 @@ func TestBrowserForms(t *testing.T) {
 	b.script(`for (const key of "jfnurse") document.body.dispatchEvent(new KeyboardEvent("keydown", { key, bubbles: true })); ""`)
 	b.expect(`document.querySelector("dialog[open]")`, "null")
 	b.release()
-	b.awaitText("Forward this fax")
+	b.awaitText("Send this fax")
 	chosen := b.script(`document.querySelector(".row > [aria-current]").parentElement.id.slice(4)`)
 	b.expect(`document.querySelector("#forward form").getAttribute("action") + " " + document.activeElement.value`, "/fax/"+chosen+"/forward nurse")
 

@@ -40,7 +40,7 @@ func TestBrowserForwardsPages(t *testing.T) {
 	click(".actions > [commandfor=forward]")
 	click(".some-pages summary")
 	b.write("#forward-to", "nurse\r\r")
-	b.awaitText("Tick the pages to forward") // instead of forwarding them all
+	b.awaitText("Tick the pages to send") // instead of forwarding them all
 	click(".some-pages [value='1']")
 	click("#forward [formmethod=dialog]")
 	w.awaitScript(b, ticked, "") // or the next Forward would leave out pages

@@ -120,10 +120,11 @@ func TestBrowserTeam(t *testing.T) {
 
 	// A split without the cover page is undone.
 	clerk.keys("b")
-	click(clerk, "#batch [name=omit][value='1']")
-	click(clerk, "#batch [name=page][value='5']")
+	w.awaitScript(clerk, `!!document.querySelector("#parts :focus")`, "true")
+	click(clerk, "#filing [name=omit][value='1']")
+	click(clerk, "#filing [name=page][value='5']")
 	look(clerk, "split")
-	click(clerk, "#batch .main")
+	click(clerk, "#filing .main")
 	clerk.awaitText("Pages 2–4 copied from the original")
 	click(clerk, ".toast button")
 	w.awaitScript(clerk, "document.readyState + "+shownFax+" + "+rowCount, "complete"+id+"1")

@@ -79,7 +79,7 @@ export function autosave(form, onSaved) {
 }
 
 /**
- * offerHandover makes the dialog "Forward" hand over the draft; see dialogs.js.
+ * offerHandover makes the dialog "Send to" hand over the draft; see dialogs.js.
  * @param {HTMLFormElement} form
  * @param {() => Promise<void>} save
  */

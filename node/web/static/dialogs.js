@@ -67,8 +67,7 @@ document.addEventListener("submit", async e => {
   one(".error", form).textContent = "";
   signal(form, "sending");
   try {
-    const outcome = await submit(form, new FormData(form, e.submitter));
-    if (outcome?.next) return leaveWithUndo(outcome.next, outcome.text, "/triage", { do: "undo", fax: form.closest("#pane").dataset.fax });
+    await submit(form, new FormData(form, e.submitter));
     form["form-key"].value = newFormKey();
     form.closest("dialog").close();
     if (e.submitter?.matches("[data-then-download]")) Object.assign(document.createElement("a"), { href: e.submitter.value, download: "" }).click();
@@ -133,31 +132,34 @@ describePages(); // pages can be ticked before this file has loaded
 // The receiver's text can stand for a colleague, an address book entry and a fax number. The form
 // carries the one that is chosen, and its button says what will happen.
 
+const receiverField = ":is(#forward-to, #assign-to)";
+
 // chosenReceiver returns the offer (see forwardOffer in the server) that the form will submit, if any.
-const chosenReceiver = form => one("[name=receiver]:checked", form)?.offer;
+export const chosenReceiver = form => one("[name=receiver]:checked", form)?.offer;
 
 function describeReceiver(form) {
   const offer = chosenReceiver(form);
-  one(".main", form).textContent = offer?.action ?? t("Forward");
+  one(".main", form).textContent = offer?.action ?? t("Send");
   form.classList.toggle("dials", !!offer?.dials);
   form.draft?.parentElement.toggleAttribute("hidden", !!offer?.dials);
   one("[data-away]", form).replaceChildren(offer?.away ?? "");
 }
 
-// leaveWithUndo goes to the page next, which shows text. Its Undo posts fields to action, and comes back.
-export function leaveWithUndo(next, text, action, fields) {
-  keepInput({ text, action, fields, address: location.href }, "undo");
+// leaveWithUndo goes to the page next, which shows text. With an action, its Undo posts fields there and goes to address.
+export function leaveWithUndo(next, text, action, fields, address = location.href) {
+  keepInput({ text, action, fields, address }, "undo");
   go(next);
 }
 const left = keptInput("undo");
 discardInput("undo");
-if (left) say(left.text, () => post(left.action, left.fields).then(() => go(left.address), e => sayFailure(e.message)));
+if (left) say(left.text, left.action && (() => post(left.action, left.fields).then(() => go(left.address), e => sayFailure(e.message))));
 
 // showChoices lists the receivers that the text stands for. A choice survives newer offers for the same
-// text. Otherwise a colleague is preselected, and a number only if the text has no other meaning.
+// text. Otherwise its only meaning is preselected, or else a colleague, unless a destination has the same name.
 function showChoices(form, offers, kept) {
-  const chosen = offers.find(o => o.token === kept?.token) ?? (offers.length === 1 ? offers[0] : offers.find(o => !o.dials));
-  const list = one("#forward-choices", form);
+  const colleague = !offers.some(o => o.files) && offers.find(o => !o.dials);
+  const chosen = offers.find(o => o.token === kept?.token) ?? (offers.length === 1 ? offers[0] : colleague);
+  const list = one("[role=radiogroup]", form);
   list.hidden = offers.length < 2;
   list.replaceChildren(...offers.map(offer => {
     const label = Object.assign(document.createElement("label"), { className: "choice" });
@@ -168,13 +170,19 @@ function showChoices(form, offers, kept) {
 }
 
 document.addEventListener("input", ({ target: field }) => {
-  if (field.matches("#forward [name=receiver]")) describeReceiver(field.form);
-  if (field.id === "forward-to") showChoices(field.form, all("#forward-offers option").filter(option => option.value === field.value).map(option => option.offer));
+  if (field.matches("dialog [name=receiver]")) describeReceiver(field.form);
+  if (field.matches(receiverField)) { // only the server knows the namesakes of a destination
+    const offers = all("datalist option", field.form).map(option => option.offer);
+    showChoices(field.form, offers.some(o => o.files) ? [] : offers.filter(o => o.value === field.value));
+  }
   if (field.name === "who") field.closest("dialog")?.querySelector(".error").replaceChildren();
 });
-document.addEventListener("picked", ({ target: field, detail }) => { if (field.id === "forward-to") showChoices(field.form, [detail]); });
+document.addEventListener("picked", ({ target: field, detail }) => {
+  if (field.matches(receiverField)) showChoices(field.form, [detail]);
+  if (detail.files) one(".main", field.form).click(); // only opens the fields
+});
 document.addEventListener("offered", ({ target: field, detail }) => {
-  if (!field.matches("[open] #forward-to")) return;
+  if (!field.matches("[open] " + receiverField)) return;
   const kept = chosenReceiver(field.form); // a picked entry stays, although its name may also stand for another
   showChoices(field.form, [...new Map([...detail.filter(o => o.typed), ...kept ? [kept] : []].map(o => [o.token, o])).values()], kept);
 });
@@ -182,7 +190,7 @@ document.addEventListener("focusin", ({ target: field }) => {
   if (field.id === "assign-to") field.dataset.find = `/fax/${new FormData(field.form).get("fax")}/recipients`;
 });
 
-document.addEventListener("reset", ({ target: form }) => { if (form.matches("#forward form")) showChoices(form, []); });
+document.addEventListener("reset", ({ target: form }) => { if (one(receiverField, form)) showChoices(form, []); });
 
 // Enter on a name leads to the comment. So does text that is typed outside the fields: its first space would
 // press a button, and the rest would be shortcuts for the next fax.
@@ -195,7 +203,7 @@ let byEnter = false;
 document.addEventListener("keydown", e => {
   if (/^\S$/u.test(e.key) && !e.ctrlKey && !e.metaKey && !e.target.matches(":read-write, select")) focusComment();
   if (e.key !== "Enter" || e.isComposing || !e.target.matches("#forward-to, #forward-say, #assign-to, #assign-say")) return;
-  if (e.target.name === "who" && one("#forward-say, #assign-say", e.target.form) || e.repeat) {
+  if (e.target.name === "who" && !chosenReceiver(e.target.form)?.files && one("#forward-say, #assign-say", e.target.form) || e.repeat) {
     e.preventDefault();
     return focusComment();
   }
@@ -219,14 +227,15 @@ document.addEventListener("submit", async e => {
   form.ariaBusy = "true";
   signal(form, "sending");
   try {
-    if (awaitsTicks()) throw new Error(t("Tick the pages to forward, or close the list of pages to forward them all."));
+    if (awaitsTicks()) throw new Error(t("Tick the pages to send, or close the list of pages to send them all."));
     form["form-key"].value = newFormKey(); // post restores the key for a retry
-    const fields = new FormData(form);
+    const fields = new FormData(form, e.submitter);
     if (byEnter) fields.set("enter", "1");
     await form.prepare?.(fields); // see autosave.js
     const outcome = await submit(form, fields);
     form.closest("dialog").close();
     form.reset();
+    if (outcome?.next) return go(outcome.next);
     clearTicks();
     signal(form, "sent", outcome && { ...outcome, comment: fields.get("text") });
   } catch (error) {

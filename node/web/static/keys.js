@@ -73,6 +73,14 @@ const action = (key, otherwise) => () => {
   say(t("“%s” is selected, but another fax is open. Press Enter for the selected one, or Esc to clear the selection.", one(".name", first).title));
 };
 
+// Keys that are typed while the filing screen loads are meant for its fields, and must not act on the fax.
+let mutedUntil = 0;
+function openFiling() {
+  if (!one("#pane [data-file]")) return;
+  mutedUntil = performance.now() + 5000;
+  one("#pane [data-file]").click();
+}
+
 function showTimeline() {
   one("#work details")?.toggleAttribute("open", true);
   (all("#work [name=retract]").at(-1) ?? one("#work"))?.focus();
@@ -101,7 +109,7 @@ const shortcuts = {
   "+": viewing("in"), "-": viewing("out"), 0: viewing("fit"), r: unmarked(viewing("turn")), i: viewing("invert"),
   j: () => step(1), k: () => step(-1), J: () => step(1, true), K: () => step(-1, true), x: () => chosen() && select(chosen()),
   g: press("[value=release]"), w: press("[value=resume], [commandfor=put-aside]"), "!": press("button[value$=urgent]"), h: inPane(showTimeline),
-  b: press("[commandfor=batch]"), o: press("[commandfor=correct]"), m: ifSelected("[value=junk]", press("button[value=junk]")),
+  b: inPane(openFiling), o: press("[commandfor=correct]"), m: ifSelected("[value=junk]", press("button[value=junk]")),
   e: action("e", press("button[value=done]")), t: action("t", press("#take")), u: action("u"), "#": deleteFaxes, z: undo,
   f: ifSelected("[command=show-modal][commandfor=assign]", inPane(() => one(".actions > [commandfor=forward], #marked .hand-over")?.click())), p: ifSelected("[formaction]", inPane(printPages)),
   l: inPane(() => one(".rename")?.click()), s: inPane(() => one("#fill")?.click()),
@@ -151,7 +159,7 @@ addEventListener("keydown", e => {
 });
 
 addEventListener("keydown", e => {
-  if (e.ctrlKey || e.metaKey || e.altKey || e.defaultPrevented || one("dialog[open]")) return;
+  if (e.ctrlKey || e.metaKey || e.altKey || e.defaultPrevented || one("dialog[open], #filing") || performance.now() < mutedUntil) return;
   if (e.key === "Escape") return escape(e.target);
   if (isField(e.target) || e.target.mark && (e.key !== "f" || "text" in e.target.mark)) return;
   const run = listKey(e) || pageKey(e) || (letters?.checked ?? true) && shortcutOf(e);

@@ -1,10 +1,10 @@
 // Actions on the chosen fax or the selected ones. The list responds at once, so that the next key
 // already applies to the next fax; the requests follow in order.
-import { asking } from "./dialogs.js";
+import { asking, chosenReceiver } from "./dialogs.js";
 import { returnComment, storeComment } from "./kept-input.js";
 import { addOlder, chosen, close, idOf, listHidden, maxPageSize, neighbour, open, remove, returning, rows, selected, selectionLost, stopReading } from "./list.js";
 import { refresh } from "./live.js";
-import { all, expectUnsend, isUndo, newFormKey, one, phone, post, say, sayFailure, setUndo } from "./page.js";
+import { all, expectUnsend, go, isUndo, newFormKey, one, phone, post, say, sayFailure, setUndo } from "./page.js";
 import { t } from "./text.js";
 
 const maxFaxes = 256; // to print or download; see fax.MaxTriage
@@ -130,6 +130,7 @@ async function awaitAction(action, ids, request, onFailure) {
   signal("sending");
   try {
     const detail = await request;
+    if (detail?.next) return go(detail.next); // to the fields of a destination
     if (detail?.assigned === false) return document.dispatchEvent(new CustomEvent("sent", { detail })); // faxed to a number
   } catch (error) {
     onFailure(error);
@@ -198,8 +199,10 @@ document.addEventListener("submit", e => {
 });
 
 function submitDialog(action, form, dialog, ids) {
-  const leaves = action !== "assign" || /(^|[,;])\s*[^@\s,;]/.test(form.who.value); // a department only gets a copy
-  const request = send(action, ids, [listField(), ...all(".field input", dialog).map(input => [input.name, input.value])]).then(outcome => {
+  const fields = new Map(all(".field input:not([type=radio])", dialog).map(input => [input.name, input.value])), offer = chosenReceiver(form);
+  if (offer) fields.set("who", offer.value).set("chosen", offer.token);
+  const leaves = action !== "assign" || /(^|[,;])\s*[^@\s,;]/.test(fields.get("who")); // a department only gets a copy
+  const request = send(action, ids, [listField(), ...fields]).then(outcome => {
     dialog.close();
     form.reset();
     return outcome;
@@ -208,7 +211,7 @@ function submitDialog(action, form, dialog, ids) {
   awaitAction(leaves && action, ids, request, error => { one(".error", dialog).textContent = error.message; });
 }
 
-// The dialog "Forward" has sent the fax in the pane.
+// The dialog "Send to" has sent the fax in the pane.
 document.addEventListener("sent", ({ detail }) => {
   if (!detail) return;
   const refreshed = refresh();

@@ -1,0 +1,130 @@
+package web
+
+import (
+	"errors"
+	"net/http"
+	"net/url"
+	"slices"
+	"strconv"
+
+	"github.com/faxmesh/faxmesh/clientlib/fax"
+)
+
+// filingURL returns the screen for the first of the faxes. The others follow it. in is the URL of their list.
+func filingURL(ids []string, pages []int, destination, in string) string {
+	query := url.Values{"to-1": {destination}, "in": {in}, "then": ids[1:]}
+	for _, page := range pages {
+		query.Add("only", strconv.Itoa(page))
+	}
+	return "/fax/" + url.PathEscape(ids[0]) + "/file?" + query.Encode()
+}
+
+// openFiling handles "Send to" for a destination. It saves the comment, and leads to the fields.
+func (r *request) openFiling(ids []string, pages []int, destination string) error {
+	if r.field("message") != "" {
+		return errMessageNeedsNumber
+	}
+	if len(ids) > fax.MaxTriage {
+		return fax.Errorf(fax.Invalid, "Select at most %d faxes.", fax.MaxTriage)
+	}
+	if err := r.noteOnEach(ids); err != nil {
+		return err
+	}
+	return r.leave(departure{Next: filingURL(ids, pages, destination, r.field("in"))})
+}
+
+// departure is the response to a form that leads to another page.
+type departure struct {
+	Next string     `json:"next"`
+	Text string     `json:"text,omitempty"` // shown on that page
+	Undo fax.Action `json:"undo,omitempty"`
+}
+
+func (r *request) leave(d departure) error {
+	if fromScript(r.Request) {
+		return r.json(d)
+	}
+	http.Redirect(r.w, r.Request, d.Next, http.StatusSeeOther)
+	return nil
+}
+
+// filing shows the screen that splits and files a fax, and handles its form.
+func (r *request) filing() error {
+	p, err := r.loadFilingPage()
+	if err != nil {
+		return err
+	}
+	code := http.StatusOK
+	if r.Method == http.MethodPost {
+		p.Work.Seen = r.PostFormValue(seenField)
+	}
+	if r.Method == http.MethodPost && !r.PostForm.Has("arrange") {
+		err := r.submitFiling(p)
+		if err == nil || fromScript(r.Request) && fax.KindOf(err) != fax.Invalid {
+			return err
+		}
+		code = httpStatus(err)
+		r.placeErrors(p, err)
+	}
+	r.suggestValues(p)
+	return r.render(code, "filing", p.Subject(), "", p)
+}
+
+func (r *request) placeErrors(p *filingPage, err error) {
+	p.Wrong = r.errorText(r.Request, r.Locale, err)
+	refused, _ := errors.AsType[fax.FieldErrors](err)
+	for _, e := range refused {
+		for _, input := range p.Parts[e.Paper].Inputs {
+			if input.Name == e.Field {
+				input.Wrong, p.Wrong = r.ErrorText(e.Err), r.T("Nothing was filed. Correct the marked fields.")
+			}
+		}
+	}
+}
+
+func (r *request) submitFiling(p *filingPage) error {
+	switch {
+	case !slices.EqualFunc(p.Parts, r.PostForm["part"], func(part *filingPart, shown string) bool { return part.Key == shown }):
+		return fax.Errorf(fax.Invalid, "The parts have changed. Check them, and confirm again.")
+	case p.Filed() > 0:
+		return r.fileParts(p)
+	case p.Total == 1 || len(p.Sheets) < p.Total: // a split would finish the pages that are not on the screen
+		return fax.Errorf(fax.Invalid, "choose a destination")
+	}
+	var parts []fax.Part
+	for _, part := range p.Parts {
+		parts = append(parts, fax.Part{Pages: part.Pages, Title: part.Title})
+	}
+	return r.splitInto(p.received, parts)
+}
+
+func (r *request) fileParts(p *filingPage) error {
+	request := fax.FilingRequest{
+		Fax:     p.ID,
+		Key:     r.idFrom(),
+		Version: r.seenVersions()[p.ID],
+		Confirm: r.PostForm.Has("duplicate"),
+		List:    p.List,
+	}
+	for _, part := range p.Parts {
+		request.Papers = append(request.Papers, part.Paper)
+	}
+	for _, s := range p.Sheets {
+		if s.Omitted {
+			request.LeftOut = append(request.LeftOut, s.Number)
+		}
+	}
+	filings, err := r.visit.File(r.Context(), request)
+	if fax.KindOf(err) == fax.Duplicate {
+		return r.askDuplicate(err, r.T("File these pages again?"), r.T("File again"))
+	}
+	if err != nil {
+		return r.afterAction(err)
+	}
+	text := r.T("“%s”: %s", p.Subject(), r.T("Being delivered to %s", destinationNames(filings)))
+	if rest := r.PostForm["then"]; len(rest) > 0 {
+		return r.leave(departure{Next: filingURL(rest, nil, filings[0].Destination, p.place.address()), Text: text})
+	}
+	p.place.filter.advance = true
+	return r.leave(departure{Next: p.place.faxAddress(p.ID), Text: text})
+}

@@ -1,0 +1,205 @@
+package web
+
+import (
+	"cmp"
+	"fmt"
+	"net/url"
+	"slices"
+	"strconv"
+
+	"github.com/faxmesh/faxmesh/clientlib/fax"
+)
+
+// filingPage is the screen on which a received fax is split and filed. These fields of its URL or form define the parts:
+//
+//	only  the pages on the screen; all by default
+//	page  a page that starts a part
+//	omit  a page that is left out
+//	to-N  the destination of the parts from page N on; empty for the inbox
+type filingPage struct {
+	*faxView
+	Form         url.Values
+	Sheets       []filingSheet
+	Parts        []*filingPart
+	Destinations []fax.FilingDestination
+	Work         workView
+	List         fax.List
+	Back         string // URL of the fax in its list
+	Reading      bool   // more suggestions may follow
+	Wrong        string
+	place        listPlace
+}
+
+type filingSheet struct {
+	sheet
+	Cut, Omitted bool
+	Part         string   // see filingPart.Key
+	Values       []string // found on the page for fields with a pattern; they show where to cut
+}
+
+type filingPart struct {
+	fax.Paper
+	// Key is derived from the pages and the destination, and starts the names of the part's inputs. A value
+	// therefore never applies to other pages than those for which it was entered.
+	Key    string
+	Name   string
+	Inputs []*filingInput
+}
+
+type filingInput struct {
+	fax.FilingField
+	Value, Wrong string
+	Suggestions  []valueSuggestion
+}
+
+type valueSuggestion struct {
+	Value, Picture string
+	Page           int
+}
+
+// Filed returns the number of parts that have a destination.
+func (p *filingPage) Filed() (n int) {
+	for _, part := range p.Parts {
+		if part.Destination != "" {
+			n++
+		}
+	}
+	return n
+}
+
+// loadFilingPage returns the screen with the parts and values of the request, but without suggestions.
+func (r *request) loadFilingPage() (*filingPage, error) {
+	place, err := r.listAt(cmp.Or(r.FormValue("in"), inboxEntry.Address))
+	if err != nil {
+		return nil, err
+	}
+	f, err := r.viewFax(r.PathValue("id"), false)
+	if err != nil {
+		return nil, err
+	}
+	if !f.Received {
+		return nil, fax.Errorf(fax.NotFound, "Page not found.")
+	}
+	p := &filingPage{faxView: f, Form: r.Form, List: listOf(r.listQuery(place)), Back: place.faxAddress(f.ID), place: place}
+	p.Work, err = r.viewWork(p.List, f.ID)
+	if err != nil {
+		return nil, err
+	}
+	p.Destinations, err = r.visit.UsableDestinations(r.Context())
+	if err != nil && fax.KindOf(err) != fax.Unsupported {
+		return nil, err
+	}
+	p.divide()
+	for _, part := range p.Parts {
+		part.Name, part.Title, part.Fields = r.namePages(part.Pages), r.field(part.Key), map[string]string{}
+		for _, field := range p.destination(part.Destination).Fields {
+			part.Fields[field.Name] = r.field(part.Key + field.Name)
+			part.Inputs = append(part.Inputs, &filingInput{FilingField: field, Value: part.Fields[field.Name]})
+		}
+	}
+	return p, nil
+}
+
+// destination returns the usable destination of that name, or the zero value.
+func (p *filingPage) destination(name string) fax.FilingDestination {
+	for _, d := range p.Destinations {
+		if d.Name == name {
+			return d
+		}
+	}
+	return fax.FilingDestination{}
+}
+
+// firstDestination returns the name of the destination of the first part.
+func (p *filingPage) firstDestination() string {
+	for _, s := range p.Pages {
+		if field := fmt.Sprint("to-", s.Number); p.Form.Has(field) {
+			return p.Form.Get(field)
+		}
+	}
+	if len(p.Destinations) == 1 {
+		return p.Destinations[0].Name
+	}
+	return p.Work.Failed.Destination
+}
+
+// divide sets Sheets and Parts from Form.
+func (p *filingPage) divide() {
+	to, starts := p.firstDestination(), true
+	for _, s := range p.Pages {
+		number := strconv.Itoa(s.Number)
+		if p.Form.Has("only") && !slices.Contains(p.Form["only"], number) {
+			continue
+		}
+		if p.Form.Has("to-" + number) {
+			to = p.Form.Get("to-" + number)
+		}
+		x := filingSheet{sheet: s, Cut: slices.Contains(p.Form["page"], number), Omitted: slices.Contains(p.Form["omit"], number)}
+		p.Sheets, starts = append(p.Sheets, x), starts || x.Cut
+		if x.Omitted {
+			continue
+		}
+		if starts {
+			p.Parts, starts = append(p.Parts, &filingPart{Paper: fax.Paper{Destination: p.destination(to).Name}}), false
+		}
+		part := p.Parts[len(p.Parts)-1]
+		part.Pages = append(part.Pages, s.Number)
+	}
+	for _, part := range p.Parts {
+		part.Key = "p" + formID(part.Destination, fmt.Sprint(part.Pages), nil)
+		for _, page := range part.Pages {
+			p.sheet(page).Part = part.Key
+		}
+	}
+}
+
+func (p *filingPage) sheet(page int) *filingSheet {
+	return &p.Sheets[slices.IndexFunc(p.Sheets, func(s filingSheet) bool { return s.Number == page })]
+}
+
+// suggestValues adds the values that each part's pages show, and fills in the parts that the user has not seen yet.
+func (r *request) suggestValues(p *filingPage) {
+	if p.Filed() == 0 {
+		return
+	}
+	found, reading := map[string][]fax.FieldSuggestion{}, cmp.Or(r.reading(p.ID), &fax.Reading{})
+	for _, part := range p.Parts {
+		if _, ok := found[part.Destination]; !ok && len(part.Inputs) > 0 {
+			all, state, _ := r.visit.SuggestFields(r.Context(), p.ID, part.Destination) // the user can still type the values
+			found[part.Destination], p.Reading = all, p.Reading || state == fax.ReadingPending
+		}
+		for _, input := range part.Inputs {
+			for _, s := range found[part.Destination] {
+				if s.Field == input.Name && slices.Contains(part.Pages, s.Page) {
+					p.suggest(input, s, reading.Page(s.Page).Turn())
+				}
+			}
+			if !slices.Contains(r.PostForm["part"], part.Key) {
+				input.Value = p.initialValue(part, input)
+			}
+		}
+	}
+}
+
+// suggest adds s to an input and to its page, unless they have its value. degrees turns the text upright.
+func (p *filingPage) suggest(input *filingInput, s fax.FieldSuggestion, degrees int) {
+	if x := p.sheet(s.Page); input.Pattern != "" && !slices.Contains(x.Values, s.Value) {
+		x.Values = append(x.Values, s.Value)
+	}
+	if !slices.ContainsFunc(input.Suggestions, func(other valueSuggestion) bool { return other.Value == s.Value }) {
+		input.Suggestions = append(input.Suggestions, valueSuggestion{s.Value, excerptURL(p.ID, s.Page, s.Box, degrees), s.Page})
+	}
+}
+
+// initialValue returns the value of the failed filing of the same pages, or else the only value that they show.
+func (p *filingPage) initialValue(part *filingPart, input *filingInput) string {
+	for _, earlier := range p.Work.Failed.Fields {
+		if earlier.Name == input.Name && part.Destination == p.Work.Failed.Destination && len(part.Pages) == p.Total {
+			return earlier.Value
+		}
+	}
+	if len(input.Suggestions) == 1 && !p.Reading {
+		return input.Suggestions[0].Value
+	}
+	return ""
+}

@@ -1,0 +1,111 @@
+package web
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/faxmesh/faxmesh/clientlib/fax"
+)
+
+// addFilings adds the pending filings of fax id to its holders, and a failed one that has not been repeated.
+func (r *request) addFilings(v *workView, id string) {
+	filings, _ := r.visit.Filings(r.Context(), id) // after an error, the fax is shown without them
+	for _, f := range filings {
+		if f.State != fax.DeliveryPending {
+			continue
+		}
+		b := r.filingBadge(f)
+		if v.Can(fax.ActionCancelFiling) {
+			b.Button = string(fax.ActionCancelFiling)
+		}
+		v.Holders = append(v.Holders, b)
+	}
+	v.Failed = unrepeatedFailure(filings)
+	if v.Failed.ID != "" && slices.ContainsFunc(v.Tasks, func(t fax.Task) bool { return t.Destination == "" }) {
+		v.Holders = append(v.Holders, r.filingBadge(v.Failed))
+	}
+}
+
+// unrepeatedFailure returns the newest failed filing that is the last one to its destination, or the zero value.
+func unrepeatedFailure(filings []fax.Filing) fax.Filing {
+	repeated := map[string]bool{}
+	for _, f := range slices.Backward(filings) {
+		if undelivered(f) && !repeated[f.Destination] {
+			return f
+		}
+		repeated[f.Destination] = true
+	}
+	return fax.Filing{}
+}
+
+func withDestination(t fax.Task) bool { return t.Destination != "" }
+
+func undelivered(f fax.Filing) bool {
+	return f.State == fax.DeliveryFailed || f.State == fax.DeliveryCancelled
+}
+
+// filingBadge describes the state of a filing, with the reason for a delay or a failure.
+func (r *request) filingBadge(f fax.Filing) badge {
+	b := badge{Sign: "clock", Head: r.T("Being delivered to %s", f.Destination), More: r.Phrase(f.Reason)}
+	switch {
+	case undelivered(f):
+		b.Colour, b.Sign, b.Head = "bad", "alarm", r.T("Not delivered to %s", f.Destination)
+	case f.State == fax.DeliveryDone:
+		b = badge{Colour: "good", Sign: "done", Head: r.T("Delivered to %s", f.Destination)}
+	case f.Reason != "":
+		b.Colour = "warn"
+	}
+	b.Text = strings.TrimSuffix(b.Head+" · "+b.More, " · ")
+	return b
+}
+
+// filingRowBadge returns the state of a fax's filing, unless a person has moved the fax since.
+func (r *request) filingRowBadge(id string, tasks []fax.Task) badge {
+	waits := slices.ContainsFunc(tasks, withDestination)
+	returned := slices.ContainsFunc(tasks, func(t fax.Task) bool { return t.Turn.Reason == fax.TurnReturned && t.Turn.By == "" })
+	if len(tasks) > 0 && !waits && !returned {
+		return badge{}
+	}
+	filings, _ := r.visit.Filings(r.Context(), id) // after an error, the row is shown without them
+	pending := slices.IndexFunc(filings, func(f fax.Filing) bool { return f.State == fax.DeliveryPending })
+	switch failed := unrepeatedFailure(filings); {
+	case returned && !waits && failed.ID != "":
+		return r.filingBadge(failed)
+	case pending >= 0:
+		return r.filingBadge(filings[pending])
+	case len(filings) > 0:
+		return r.filingBadge(filings[len(filings)-1])
+	}
+	return badge{}
+}
+
+func destinationNames(filings []fax.Filing) string {
+	var names []string
+	for _, f := range filings {
+		if !slices.Contains(names, f.Destination) {
+			names = append(names, f.Destination)
+		}
+	}
+	return strings.Join(names, ", ")
+}
+
+// filingDetail returns the values or the reason that belong to a timeline entry, or the states of the parts that it made.
+func (r *request) filingDetail(e fax.TimelineEntry) string {
+	var details []string
+	for _, f := range e.Filings {
+		switch {
+		case len(e.Parts) > 0:
+			details = append(details, r.filingBadge(f).Head)
+			slices.Sort(details)
+		case e.Action == fax.ActionFilingFailed:
+			details = append(details, r.Phrase(f.Reason))
+		case e.Action == fax.ActionFile:
+			for _, field := range f.Fields {
+				if field.Value != "" {
+					details = append(details, field.Name+" "+field.Value)
+				}
+			}
+		}
+	}
+	return strings.Join(slices.Compact(details), " · ")
+}

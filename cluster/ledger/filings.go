@@ -134,7 +134,7 @@ func (d *delta) describeFiling(r filingRecord) fax.Filing {
 	if r.pending() {
 		r.Reason = orZero(d.indexedDelivery(r.ID)).Result()
 	}
-	if r.pending() && r.Reason == "" && d.unread(r.Fax, true) != nil {
+	if r.pending() && r.Reason == "" && d.textPending(r.Fax) {
 		r.Reason = awaitsText.With().String()
 	}
 	return r.Filing

@@ -69,8 +69,8 @@ func placeOf(t ledger.FilingDestination) fax.Target {
 
 // textDeadline returns the time until which d waits for the text that makes its PDF searchable.
 func (f filer) textDeadline(d ledger.Delivery) time.Time {
-	_, queued, _ := f.ledger.ReadingOf(d.Fax())
-	if !queued || d.Event.Requeued != 0 {
+	received, _ := f.ledger.Received(d.Fax()) // the attempt reports an error
+	if !received.TextPending || d.Event.Requeued != 0 {
 		return time.Time{}
 	}
 	return d.Since().Add(filingTextWait)

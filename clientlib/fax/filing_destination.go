@@ -28,8 +28,8 @@ type FilingDestination struct {
 	FileName string `msgpack:"fn,omitempty" json:"file_name,omitempty"`
 	Sidecar  bool   `msgpack:"s,omitempty" json:"sidecar,omitempty"` // a folder also gets a JSON file
 	TLS      bool   `msgpack:"t,omitempty" json:"tls,omitempty"`     // an HL7 receiver is reached over TLS
-	// Authority holds the PEM certificates of a private CA, for a webhook or an HL7 receiver.
-	Authority string `msgpack:"ca,omitempty" json:"authority,omitempty"`
+	// CA holds the PEM certificates of a private CA, for a webhook or an HL7 receiver.
+	CA string `msgpack:"ca,omitempty" json:"ca,omitempty"`
 	// Constants are values of every HL7 message, such as "MSH-5=ARCHIVE".
 	Constants []string `msgpack:"c,omitempty" json:"constants,omitempty"`
 	// HeaderName names the HTTP header that authorizes the requests to a webhook, if there is one; read-only.

@@ -212,7 +212,11 @@ func (d *delta) endDelivery(e fax.Delivery, o Outcome) {
 // oldest entry if that history is full. Events for configured destinations use retainEvent
 // instead.
 func (d *delta) retainDelivery(e fax.Delivery) {
-	if e.State() == fax.DeliveryFailed && e.Target.Kind != fax.KindFiling { // a failed filing is the task of a team
+	failed := e.State() == fax.DeliveryFailed
+	if failed && e.Target.Kind == fax.KindFiling && e.Event.Kind != fax.EventTest {
+		e.Text = "the reason is shown with the fax" // it may name a patient, and an administrator need not see faxes
+	}
+	if failed && e.Target.Kind != fax.KindFiling { // a failed filing is the task of a team
 		d.retainIn(failedLane, failedKept, e)
 	} else {
 		d.retainIn(doneLane, doneKept, e)

@@ -82,7 +82,7 @@ func TestPostPaper(t *testing.T) {
 			fmt.Fprint(w, c.body)
 		}))
 		defer server.Close()
-		to := ledger.FilingDestination{FilingDestination: fax.FilingDestination{Address: server.URL, Authority: certificateOf(server)}}
+		to := ledger.FilingDestination{FilingDestination: fax.FilingDestination{Address: server.URL, CA: certificateOf(server)}}
 		_, err := postPaper(t.Context(), unmarked, to, fax.FiledPaper{PDF: []byte("%PDF")})
 		var log strings.Builder
 		slog.New(slog.NewTextHandler(&log, nil)).Error("failed", "err", err)
@@ -162,10 +162,10 @@ func TestHL7Receivers(t *testing.T) {
 		t.Run(receiver, func(t *testing.T) {
 			nextLine := startHL7Receiver(t, command)
 			to := fax.FilingDestination{
-				Address:   "127.0.0.1:" + nextLine(),
-				Fields:    []fax.FilingField{{Name: "Response", HL7: "PID-3"}, {Name: "Name", HL7: "PID-5"}},
-				TLS:       strings.HasSuffix(receiver, "TLS"),
-				Authority: certificate,
+				Address: "127.0.0.1:" + nextLine(),
+				Fields:  []fax.FilingField{{Name: "Response", HL7: "PID-3"}, {Name: "Name", HL7: "PID-5"}},
+				TLS:     strings.HasSuffix(receiver, "TLS"),
+				CA:      certificate,
 			}
 			for response, want := range map[string]string{"AA": "delivered", "AE": "refused", "AR": "refused", "wrong": "retried", "silent": "retried"} {
 				p := fax.FiledPaper{ID: "msg_" + response, Fields: map[string]string{"Response": response, "Name": name}, PDF: []byte("%PDF")}
@@ -188,7 +188,7 @@ func TestHL7Receivers(t *testing.T) {
 					t.Errorf("%s: the receiver has %q, and the paper is %s (%v); want %q, %s", response, got, verdict(err), err, sent, want)
 				}
 			}
-			to.TLS, to.Authority = true, ""
+			to.TLS, to.CA = true, ""
 			if strings.HasSuffix(receiver, "TLS") {
 				_, err := sendHL7(t.Context(), unmarked, to, fax.FiledPaper{})
 				if !errors.As(err, &x509.UnknownAuthorityError{}) {

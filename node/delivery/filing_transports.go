@@ -66,7 +66,7 @@ func postPaper(ctx context.Context, a Attempt, t ledger.FilingDestination, p fax
 		return "", err
 	}
 	a.Destination, a.Secret, a.SealedHeader = t.Webhook(), t.Secret, t.SealedHeader
-	a.Destination.CA = t.Authority
+	a.Destination.CA = t.CA
 	status, response, err := postJSON(ctx, a, t.Address, body, paperTime(len(body)))
 	switch {
 	case status/100 == 4 && !slices.Contains(notAboutPaper, status):
@@ -124,9 +124,9 @@ func dialHL7(ctx context.Context, t fax.FilingDestination) (net.Conn, error) {
 	if !t.TLS {
 		return dialer.NetDialer.DialContext(ctx, "tcp", t.Address)
 	}
-	if t.Authority != "" {
+	if t.CA != "" {
 		dialer.Config.RootCAs = x509.NewCertPool()
-		dialer.Config.RootCAs.AppendCertsFromPEM([]byte(t.Authority))
+		dialer.Config.RootCAs.AppendCertsFromPEM([]byte(t.CA))
 	}
 	return dialer.DialContext(ctx, "tcp", t.Address)
 }

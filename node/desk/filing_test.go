@@ -239,6 +239,10 @@ func TestRefusalReachesTheTeamButNotTheRecord(t *testing.T) {
 		if last.Action != fax.ActionFilingFailed || last.Filings[0].Reason != "No patient Müller" || work.Tasks[0].For != "Clerk" {
 			t.Errorf("after a refusal the work is %+v, want the reason and the clerk's name", work)
 		}
+		listed, err := w.ledger.FindDeliveries(fax.DeliveryFilter{}, 10)
+		if err != nil || len(listed) != 1 || strings.Contains(listed[0].Text, "Müller") {
+			t.Errorf("administrators see the deliveries %+v, %v; want one without the patient", listed, err)
+		}
 		w.tell("other file records, records confirms")
 		if first, second := w.filings[0], w.filings[1]; first.ID == second.ID || first.Document != second.Document {
 			t.Errorf("the filings are %+v, want two deliveries of one document", w.filings)

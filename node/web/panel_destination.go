@@ -142,7 +142,7 @@ func (d destinationEditor) settingSection(inputs []input) section {
 		"file-name": d.FileName,
 		"sidecar":   checkboxValue(d.Sidecar),
 		"tls":       checkboxValue(d.TLS),
-		"authority": d.Authority,
+		"authority": d.CA,
 		"constants": strings.Join(d.Constants, "\n"),
 	})
 	values["department"] = d.Departments

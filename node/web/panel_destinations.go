@@ -86,7 +86,7 @@ func (r *panelRequest) postedDestination(d fax.FilingDestination) fax.FilingDest
 	d.FileName = r.field("file-name")
 	d.Sidecar = r.field("sidecar") != ""
 	d.TLS = r.field("tls") != ""
-	d.Authority = fieldText(r.PostForm, "authority")
+	d.CA = fieldText(r.PostForm, "authority")
 	d.Constants = r.fieldLines("constants")
 	c := fax.FilingDestinationChange{FilingDestination: d}
 	if r.field("header") != "" || r.field("no-header") != "" {

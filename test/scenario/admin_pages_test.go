@@ -57,7 +57,7 @@ var adminPages = []struct{ page, group, commands string }{
 	{"/admin/setup/mail", "", "test"},
 	{"/admin/setup/fax", "", "prove"},
 	{"/admin/stations", "", "station"},
-	{"/admin/webhooks", "webhook", "list add test rotate header remove"},
+	{"/admin/webhooks", "webhook", "list add set test rotate header remove"},
 	{"", "", "export apply"},   // for scripts and version control
 	{"", "account", "export"},  // likewise
 	{"", "", "import"},         // reads the directories of another server

@@ -10,5 +10,5 @@ destinations:
     file_name: "{Patient}"
     sidecar: true
     tls: true
-    authority: "first: \nsecond\n"
+    ca: "first: \nsecond\n"
     constants: ["MSH-5=ARCHIVE"]

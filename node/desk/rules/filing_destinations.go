@@ -31,7 +31,7 @@ func (r Rules) FilingDestinations(context.Context) ([]fax.FilingDestination, err
 func (r Rules) PutFilingDestination(ctx context.Context, c fax.FilingDestinationChange) (secret string, err error) {
 	t := ledger.FilingDestination{FilingDestination: composedDestination(c.FilingDestination)}
 	err = r.AdministerIf(ctx, func(a fax.Account) (err error) {
-		err = cmp.Or(checkExport(a, true, false), naming.CheckNew("destination", t.Name), t.CheckFields(), checkCA(t.Authority))
+		err = cmp.Or(checkExport(a, true, false), naming.CheckNew("destination", t.Name), t.CheckFields(), checkCA(t.CA))
 		if err == nil {
 			err = r.checkFilingAddress(ctx, t.FilingDestination)
 		}

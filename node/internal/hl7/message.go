@@ -73,7 +73,7 @@ func Check(t fax.FilingDestination) error {
 	if host == "" || number == 0 || err != nil {
 		return fax.Errorf(fax.Invalid, "give the HL7 receiver as host and port, such as archive.example.org:2575")
 	}
-	if t.Authority != "" && !t.TLS {
+	if t.CA != "" && !t.TLS {
 		return fax.Errorf(fax.Invalid, "a certificate authority needs TLS; turn that on")
 	}
 	_, err = mapping(t, nil)

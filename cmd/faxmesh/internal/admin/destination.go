@@ -65,7 +65,7 @@ func (a *app) addDestinationFlags(cmd *cobra.Command, d *fax.FilingDestinationCh
 			return nil
 		}
 		pem, err := os.ReadFile(path)
-		d.Authority = string(pem)
+		d.CA = string(pem)
 		return err
 	})
 	f.Func("header-file", "webhook: `file` with a header such as \"X-API-Key: KEY\"; - is standard input", func(path string) error {
@@ -98,7 +98,7 @@ func (a *app) destinationSet() *cobra.Command {
 				setIfGiven(cmd, "sidecar", &d.Sidecar, given.Sidecar)
 				setIfGiven(cmd, "tls", &d.TLS, given.TLS)
 				setIfGiven(cmd, "constant", &d.Constants, slices.DeleteFunc(given.Constants, func(c string) bool { return c == "" }))
-				setIfGiven(cmd, "ca-file", &d.Authority, given.Authority)
+				setIfGiven(cmd, "ca-file", &d.CA, given.CA)
 				d.Header, d.NewSecret = given.Header, given.NewSecret
 				return nil
 			})

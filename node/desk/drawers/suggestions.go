@@ -10,8 +10,7 @@ import (
 
 const (
 	maxValueWords = 4
-	// maxPageValues is the number of values on one page beyond which a pattern is too general to suggest any.
-	maxPageValues = 8
+	maxPageValues = 8 // for each field
 )
 
 // SuggestFields returns the text in a fax that fits the patterns and choices of a destination's fields, and the
@@ -43,13 +42,10 @@ func (d Drawers) SuggestFields(ctx context.Context, id, destination string) ([]f
 
 // valuesOn returns the first place of each value among the words of a page.
 func valuesOn(words []fax.PageWord, match func(string) string) (found []fax.FieldSuggestion) {
-	for len(words) > 0 {
+	for len(words) > 0 && len(found) < maxPageValues {
 		s, n := valueAt(words, match)
 		if n > 0 && !slices.ContainsFunc(found, func(old fax.FieldSuggestion) bool { return old.Value == s.Value }) {
 			found = append(found, s)
-		}
-		if len(found) > maxPageValues {
-			return nil
 		}
 		words = words[max(n, 1):]
 	}

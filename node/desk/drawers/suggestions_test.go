@@ -20,7 +20,7 @@ func TestValuesOn(t *testing.T) {
 		{number, "12345678 030-1234567 123456 7", ""},
 		{kind, "Your LAB REPORT.", "Lab report@1+2;"},
 		{kind, "Lab\nreport", "Lab@0+1;"},
-		{fax.FilingField{Pattern: `\w`}, "a b c d e f g h i", ""},
+		{fax.FilingField{Pattern: `\w`}, "a b c d e f g h i", "a@0+1;b@1+1;c@2+1;d@3+1;e@4+1;f@5+1;g@6+1;h@7+1;"},
 	} {
 		var words []fax.PageWord
 		for line, text := range strings.Split(c.text, "\n") {

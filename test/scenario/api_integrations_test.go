@@ -60,13 +60,15 @@ func TestManualIntegrations(t *testing.T) {
 	poisoned := send("1", nobody)
 	records.await("/faxes/"+poisoned, `"state":"failed"`)
 	failed, early := send("2", nobody), send("3", ownNumber)
-	faulty := strings.NewReplacer("127.0.0.1", l.ip, "def store(data):", fmt.Sprintf("def store(data):\n    assert data['fax'] != %q", poisoned),
+	faulty := strings.NewReplacer("127.0.0.1", l.ip,
+		"def store(data):", fmt.Sprintf("def store(data):\n    assert data['fax'] != %q", poisoned),
 		"http.server.HTTPServer", "__import__('socketserver').TCPServer") // HTTPServer looks up the name of its address
 	startCommand(t, l.dir, env, exec.Command("python3", "-c", faulty.Replace(manualBlock(t, "reference/api.md", "python"))))
 	awaitRows(results, failed+"=failed", early+"=sent")
 
 	waitUntil(t, "north leads three voters", commandTimeout, func() bool {
-		return !slices.ContainsFunc(must(admin.Cluster(ctx))(t), func(n fax.NodeStatus) bool { return !n.Voter || n.Leader != (n.Node.Name == "north") })
+		unready := func(n fax.NodeStatus) bool { return !n.Voter || n.Leader != (n.Node.Name == "north") }
+		return !slices.ContainsFunc(must(admin.Cluster(ctx))(t), unready)
 	})
 	leader.proc.kill()
 	late := send("4", ownNumber)

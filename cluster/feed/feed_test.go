@@ -13,6 +13,7 @@ import (
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/consensus"
+	"github.com/faxmesh/faxmesh/cluster/internal/pace"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
 	"github.com/faxmesh/faxmesh/cluster/peer"
 )
@@ -212,5 +213,25 @@ func TestMalformedFrames(t *testing.T) {
 	}
 	if err := f.cfg.Agreement.(*consensus.Node).Err(); err != nil {
 		t.Errorf("the node has failed: %v", err)
+	}
+}
+
+// A catch-up is paced to its end, and a follower that is up to date is not.
+func TestBatchClass(t *testing.T) {
+	class := pace.Foreground
+	for i, c := range []struct {
+		lag  uint64
+		size int
+		want pace.Class
+	}{
+		{maxBatch + 1, maxPart, pace.Background},
+		{10, maxPart, pace.Background},
+		{1, 500, pace.Foreground},
+		{10, maxPart, pace.Foreground},
+	} {
+		class = batchClass(class, c.lag, c.size)
+		if class != c.want {
+			t.Errorf("batch %d has class %d, want %d", i, class, c.want)
+		}
 	}
 }

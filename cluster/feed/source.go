@@ -108,16 +108,25 @@ func (f *Feed) sendAfter(conn net.Conn, afterIndex uint64) (uint64, error) {
 			return afterIndex, err
 		}
 		last := entries[len(entries)-1].Index
-		switch applied, _ := f.cfg.Ledger.Applied(); {
-		case applied > afterIndex+maxBatch: // the follower is catching up, until its last batch
-			class = pace.Background
-		case applied <= last:
-			class = pace.Foreground
-		}
+		applied, _ := f.cfg.Ledger.Applied()
+		batch := encodeEntries(entries)
+		class = batchClass(class, applied-min(applied, afterIndex), len(batch))
 		pace.Mark(conn, class)
-		if err := send(conn, kindBatch, encodeEntries(entries)); err != nil {
+		if err := send(conn, kindBatch, batch); err != nil {
 			return afterIndex, err
 		}
 		afterIndex = last
 	}
+}
+
+// maxBurst is the size in bytes of a batch that ends a catch-up. Foreground writes are not paced, so
+// a full batch would delay the calls on a link of 8 Mbit/s by a quarter of a second.
+const maxBurst = 32 << 10
+
+// batchClass returns the priority of a batch of size bytes for a follower that lacks lag entries.
+func batchClass(previous pace.Class, lag uint64, size int) pace.Class {
+	if lag > maxBatch || previous == pace.Background && size > maxBurst {
+		return pace.Background
+	}
+	return pace.Foreground
 }

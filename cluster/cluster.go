@@ -94,6 +94,10 @@ type Options struct {
 
 	CallEnds handover.CallEnds // reads call outcomes left by a retired node on this machine; see package handover
 
+	// BeforeWrite, if not nil, precedes each write to the log or the ledger, and each copy for a peer. A simulation
+	// blocks or fails in it, as a disk does.
+	BeforeWrite func() error
+
 	wrapMachine func(consensus.StateMachine) consensus.StateMachine // wraps the ledger's state machine in tests
 	lookupHost  address.Lookup                                      // replaces DNS in tests
 	inspectHost func([]netip.AddrPort) address.Machine              // replaces the host's interfaces in tests

@@ -32,6 +32,7 @@ func (c *Cluster) Members() []members.Status {
 			Alive:     slices.Contains(alive, n.Name),
 			Running:   n.Name == c.id.Name || c.reach.Of(n.Name).Gossip,
 			Congested: c.reach.Of(n.Name).Congested(),
+			Resting:   c.Resting(n.Name),
 			Voter:     votes,
 			Standby:   known && !votes,
 			Leader:    n.Name == leader,
@@ -215,21 +216,6 @@ func (c *Cluster) otherVoters() (names []string) {
 		}
 	}
 	return names
-}
-
-// A node with a full or stalled disk is suspended from Raft until the disk works again
-// (consensus.Node.Resting). It does not become an island, because its clients can use the
-// other nodes, which still have a quorum. Calls in progress continue, and their results go
-// to the leader, which the feed identifies, or are queued for later. The node rejects new
-// work and starts no calls.
-
-// Resting reports whether node is suspended because its disk is full or stalled.
-func (c *Cluster) Resting(node string) bool {
-	if node == c.id.Name {
-		return c.raft.Resting() != nil
-	}
-	load, _ := c.table.Load(node)
-	return load.Room == presence.NoRoom
 }
 
 // OtherNodes returns the names of the other members, in order.

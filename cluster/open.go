@@ -82,6 +82,7 @@ func open(ctx context.Context, opt Options, id *peer.Identity) (_ *Cluster, err 
 	c.life.work.Go(func() { c.joins.Serve(c.life.ctx, c.port.mux.Listener(peer.Join)) })
 	c.life.work.Go(func() { c.backups().Serve(c.life.ctx, c.port.mux.Listener(peer.Backup)) })
 	c.life.work.Go(c.proposer.Run)
+	c.life.work.Go(func() { c.probeDisks(c.life.ctx) })
 	c.life.work.Go(func() { c.paceRaft(c.life.ctx) })
 	c.life.work.Go(func() { c.reach.Run(c.life.ctx, peerNetwork{c}) })
 	return c, ctx.Err()
@@ -133,6 +134,8 @@ func (c *Cluster) openStores(dir string) (err error) {
 		Resting: func() bool { return c.Resting(c.id.Name) },
 		Changed: c.changes.notify,
 		Logger:  c.opt.Logger,
+
+		Leaderless: c.soleVoterRests,
 	})
 	if err != nil {
 		return err
@@ -177,7 +180,8 @@ func (c *Cluster) openTransports(dir string) (err error) {
 	}
 	c.raft, err = consensus.Open(consensus.Config{
 		Name: c.id.Name, Dir: filepath.Join(dir, datadir.Log), Machine: machine, Stream: raftStream{c.port.mux, c.dialReplica(peer.Raft)}, Timeouts: c.opt.Timeouts, Logger: c.opt.Logger,
-		MayVote: c.positions.MayVote,
+		MayVote:     c.positions.MayVote,
+		BeforeWrite: c.opt.BeforeWrite,
 	})
 	if err != nil {
 		return err
@@ -208,8 +212,11 @@ func (c *Cluster) openTransports(dir string) (err error) {
 	}
 	c.documents, err = documents.Open(documents.Config{
 		Name: c.id.Name, Dir: dir, Storage: c.opt.Storage, Ledger: c.ledger, Island: c.island, Listener: c.listenPaced(peer.Blob), Dial: dial(peer.Blob),
-		Others: c.table.Others, Members: c.roster.Others, Sites: c.sites, Suspended: c.Resting, Propose: c.Propose, Resting: func() bool { return c.Resting(c.id.Name) },
+		Others: c.table.Others, Members: c.roster.Others, Sites: c.sites, Propose: c.Propose, Resting: func() bool { return c.Resting(c.id.Name) },
 		Show: func(l presence.Load) error { return c.publisher.SetLoad(l) }, Traits: c.traits, Logger: c.opt.Logger,
+		Suspended:   func(node string) bool { return !c.canStore(node) },
+		Awaited:     c.reach.Awaited,
+		BeforeWrite: c.opt.BeforeWrite,
 	})
 	if err != nil {
 		return err

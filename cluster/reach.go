@@ -33,9 +33,17 @@ func (c *Cluster) LinkFaults(ctx context.Context) []members.LinkFault {
 // Slack returns the time to add to the limit of a request to node, for its round trip.
 func (c *Cluster) Slack(node string) time.Duration { return c.reach.Slack(node) }
 
-// Detached reports whether this node leads, and node cannot reach it. Such a node is an island although
-// it responds, and takes no work.
-func (c *Cluster) Detached(node string) bool { return c.reach.Of(node).Barred() && c.IsLeader() }
+// CutOff reports whether the leader finds that it and node do not reach each other both ways. Such a
+// node is an island even if it responds.
+func (c *Cluster) CutOff(node string) bool {
+	route := c.reach.Route(c.Leader(), node)
+	return route.Down || route.Barred
+}
+
+// Detached reports whether this node leads, and node is up but CutOff, so that it takes no work.
+func (c *Cluster) Detached(node string) bool {
+	return c.IsLeader() && c.reach.Of(node).Up() && c.CutOff(node)
+}
 
 // gossiped implements gossip.Config.Alive.
 func (c *Cluster) gossiped(node string, alive bool) {

@@ -73,10 +73,10 @@ func (n *Node) hasFreeSpace() bool {
 		return false
 	}
 	trial := diskspace.NewReserve(filepath.Join(n.cfg.Dir, trialFile))
-	return n.disk.guard.do("test for free space", diskspace.IsFull, func() error {
+	return n.disk.guard.do("test for free space", diskspace.IsFull, n.disk.guard.hooked(func() error {
 		defer trial.Release()
 		return trial.Hold()
-	}) == nil
+	})) == nil
 }
 
 // The low-space warning requires both limits, because a twentieth of a large disk is

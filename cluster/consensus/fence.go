@@ -129,6 +129,21 @@ type guard struct {
 	timeout   func() time.Duration // re-evaluated at each step
 	closing   <-chan struct{}      // closed when the node closes
 	abandoned atomic.Int32         // abandoned calls that are still running
+
+	beforeWrite func() error // see Config.BeforeWrite
+}
+
+// hooked returns write, preceded by Config.BeforeWrite.
+func (g *guard) hooked(write func() error) func() error {
+	if g.beforeWrite == nil {
+		return write
+	}
+	return func() error {
+		if err := g.beforeWrite(); err != nil {
+			return err
+		}
+		return write()
+	}
 }
 
 // write runs a disk write with a timeout. It fails while the node is suspended because its
@@ -142,7 +157,7 @@ func (g *guard) writeProbing(probe func() error, op string, call func() error) e
 	if err := g.fence.suspended(); err != nil {
 		return err
 	}
-	return g.doProbing(probe, op, func(error) bool { return false }, call)
+	return g.doProbing(probe, op, func(error) bool { return false }, g.hooked(call))
 }
 
 // do runs a disk operation unless an earlier one has failed. No I/O may follow a failed fsync,
@@ -210,7 +225,7 @@ func (g *guard) await(done <-chan error, probe func() error) (err error, answere
 			if probe != nil && answer == nil && waited >= probeDelay {
 				asked := make(chan error, 1)
 				answer = asked
-				go func() { asked <- probe() }()
+				go func() { asked <- g.hooked(probe)() }()
 			}
 		}
 	}

@@ -52,6 +52,8 @@ type Config struct {
 	// MayVote reports whether this node may exchange votes with the named one. It must not
 	// block. nil allows all.
 	MayVote func(with string) bool
+	// BeforeWrite, if not nil, precedes each write. A simulation blocks or fails in it, as a disk does.
+	BeforeWrite func() error
 
 	openLog func(path string) (logStore, error)              // openStore; replaced in tests
 	space   func(dir string) (free, total uint64, err error) // diskspace.Free; replaced in tests
@@ -130,7 +132,7 @@ func Open(cfg Config) (*Node, error) {
 	n.fence.cut, n.fence.mend = n.transport.streams.cut, n.transport.streams.mend
 	n.transport.catchUpClass = n.catchUpClass
 	n.fence.onStall = n.onStall
-	guard := &guard{fence: n.fence, timeout: n.diskTimeout, closing: n.life.closing}
+	guard := &guard{fence: n.fence, timeout: n.diskTimeout, closing: n.life.closing, beforeWrite: cfg.BeforeWrite}
 	n.disk = newDisk(store, guard)
 	n.disk.onWrite = n.onWrite
 	n.disk.ballot.campaigning = func() bool { r := n.raft(); return r != nil && r.State() == raft.Candidate }

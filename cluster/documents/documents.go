@@ -13,6 +13,7 @@ import (
 	"path/filepath"
 	"slices"
 	"sort"
+	"sync"
 	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
@@ -58,12 +59,15 @@ type Config struct {
 	Others    func() []string          // live peers
 	Members   func() []string          // all other members
 	Sites     func() map[string]string // site of each member
-	Suspended func(node string) bool   // like Resting, for a peer
+	Suspended func(node string) bool   // see replica.Config
+	Awaited   func(node string) bool   // likewise
 	Traits    func(node string) replica.Traits
 	Propose   func(ctx context.Context, c ledger.Command) (ledger.Result, error)
 	Resting   func() bool                 // reports whether this node is suspended (disk full)
 	Show      func(l presence.Load) error // publishes disk usage to peers
 	Logger    *slog.Logger
+
+	BeforeWrite func() error // see cluster.Options
 }
 
 // Documents is this node's part of the replicated document store. It is safe for concurrent
@@ -105,8 +109,8 @@ func Open(cfg Config) (*Documents, error) {
 	}
 	d.Replica = replica.Open(replica.Config{
 		Name: cfg.Name, Store: store, Copies: cfg.Copies, Listener: cfg.Listener, Dial: cfg.Dial, Others: cfg.Others, Members: cfg.Members, Sites: cfg.Sites, Suspended: cfg.Suspended,
-		Cache: cache, CacheLimit: cacheLimit, Archived: cfg.Ledger.Archived, Traits: cfg.Traits,
-		Alone: d.isIsland, Records: records{d}, Admit: d.space.Admit, Alarm: cfg.Island.Note, Ages: filepath.Join(cfg.Dir, datadir.Orphans), Logger: cfg.Logger,
+		Cache: cache, CacheLimit: cacheLimit, Archived: cfg.Ledger.Archived, Traits: cfg.Traits, Awaited: cfg.Awaited,
+		Alone: d.isIsland, Records: records{d}, Admit: d.admitCopy, Alarm: cfg.Island.Note, Ages: filepath.Join(cfg.Dir, datadir.Orphans), Logger: cfg.Logger,
 	})
 	return d, nil
 }
@@ -125,6 +129,13 @@ func (d *Documents) isIsland() bool {
 // Admit returns a fax.Full error if this node has no disk space for size more bytes.
 func (d *Documents) Admit(size int64) error { return d.space.Admit(size) }
 
+func (d *Documents) admitCopy(size int64) error {
+	if d.cfg.BeforeWrite == nil {
+		return d.Admit(size)
+	}
+	return cmp.Or(d.cfg.BeforeWrite(), d.Admit(size))
+}
+
 // CanSpare reports whether size bytes of other files leave enough disk space for new documents.
 func (d *Documents) CanSpare(size int64) bool { return d.space.CanSpare(size) }
 
@@ -133,14 +144,24 @@ const publishInterval = time.Second
 
 // Run publishes this node's disk usage to its peers until ctx is done.
 func (d *Documents) Run(ctx context.Context) {
-	var shown presence.Load
-	for wait := time.Duration(0); pause.For(ctx, wait) == nil; wait = publishInterval {
-		level, u := d.space.Now()
-		now := presence.Load{Disk: d.cfg.Room.Part(u), Room: level.String()}
+	var measuring sync.WaitGroup
+	defer measuring.Wait()
+	loads := make(chan presence.Load, 1)
+	measure := func() { loads <- d.load() } // blocks on a stalled network disk, which must still be published
+	var shown, measured presence.Load
+	for wait, busy := time.Duration(0), false; pause.For(ctx, wait) == nil; wait = publishInterval {
+		if !busy {
+			measuring.Go(measure)
+		}
+		select {
+		case measured = <-loads:
+			busy = false
+		case <-time.After(publishInterval / 4):
+			busy = true
+		}
+		now := measured
 		if d.cfg.Resting() {
 			now.Room = presence.NoRoom
-		} else if u.Total == 0 && d.cfg.Room.Quota == 0 {
-			now = presence.Load{}
 		}
 		if now == shown {
 			continue
@@ -154,6 +175,14 @@ func (d *Documents) Run(ctx context.Context) {
 		}
 		shown = now
 	}
+}
+
+func (d *Documents) load() presence.Load {
+	level, u := d.space.Now()
+	if u.Total == 0 && d.cfg.Room.Quota == 0 {
+		return presence.Load{}
+	}
+	return presence.Load{Disk: d.cfg.Room.Part(u), Room: level.String()}
 }
 
 // crossed logs a change of the disk usage level and adds it to the activity record.

@@ -87,6 +87,9 @@ type Config struct {
 	Resting func() bool                     // reports whether this node is suspended (disk full or stalled)
 	Changed func()                          // called when the node enters or leaves island mode
 	Logger  *slog.Logger
+
+	// Leaderless, if not nil, reports that no node can lead, so that waiting for an election is useless.
+	Leaderless func() bool
 }
 
 // Island holds a node's island state and its uncommitted commands. It is safe for
@@ -116,6 +119,9 @@ func (g gate) Unlock() { <-g }
 func Open(cfg Config) (_ *Island, err error) {
 	if cfg.After <= 0 {
 		cfg.After = DefaultAfter
+	}
+	if cfg.Leaderless == nil {
+		cfg.Leaderless = func() bool { return false }
 	}
 	if cfg.Lost == nil {
 		cfg.judgeByPings()
@@ -219,11 +225,11 @@ func (n *Island) monitor(ctx context.Context) {
 			lastContact = lost
 		}
 		_, alone := n.Alone()
-		switch {
-		case !alone && now.Sub(lastContact) >= n.After():
-			if err := n.enter(fmt.Sprintf("no leader has answered for %v", n.After())); err != nil {
+		switch silence := now.Sub(lastContact); {
+		case !alone && (silence >= n.After() || !leader && now.After(retryAt) && n.cfg.Leaderless()):
+			if err := n.enter(fmt.Sprintf("no leader has answered for %v", silence.Round(time.Second))); err != nil {
 				n.cfg.Logger.Error("no quorum, and this node cannot switch to working alone (island mode); will retry", "err", err)
-				lastContact = now
+				lastContact, retryAt = now, now.Add(n.After())
 			}
 		case alone && leader && now.After(retryAt):
 			if err := n.merge(ctx); err != nil {

@@ -52,5 +52,5 @@ func (n *Island) ReachesLeader() (reaches bool, lost time.Time) {
 		return true, time.Time{}
 	}
 	lost = n.cfg.Lost(leader)
-	return lost.IsZero(), lost
+	return lost.IsZero() && !n.cfg.Leaderless(), lost
 }

@@ -9,6 +9,7 @@ type Route struct {
 	Absent  bool `json:"absent,omitempty"`  // no direct connection has worked since this node started
 	Flaps   bool `json:"flaps,omitempty"`   // the route has failed repeatedly of late
 	Far     bool `json:"far,omitempty"`     // its round trip takes a second or more
+	Barred  bool `json:"barred,omitempty"`  // the other node keeps reporting that it cannot reach this one
 }
 
 // Routes holds the routes of one node, by peer. It omits those that are the zero value.

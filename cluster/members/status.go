@@ -12,6 +12,7 @@ type Status struct {
 	Alive     bool // this node can reach it
 	Running   bool // gossip shows that it runs, even if this node cannot reach it
 	Congested bool // it is not Alive, because its round trip is too long
+	Resting   bool // its disk is full or stalled
 	Voter     bool
 	Standby   bool // a Raft non-voter
 	Leader    bool

@@ -23,6 +23,7 @@ import (
 	"sync"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/cluster/diskspace"
 )
 
 // Limits.
@@ -82,6 +83,9 @@ type Load struct {
 // NoRoom is the Load.Room of a node whose disk is full. Such a node ends its calls and
 // starts no new work.
 const NoRoom = "none"
+
+// Stores reports whether the node's disk takes new documents.
+func (l Load) Stores() bool { return l.Room != NoRoom && l.Room != diskspace.Full.String() }
 
 // kind is the type of a presence entry. The values are part of the wire protocol: only add
 // new ones.

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"io"
 	"net"
+	"strings"
 	"sync"
 	"testing"
 	"testing/synctest"
@@ -93,15 +94,12 @@ func TestRefusalIsNotRetried(t *testing.T) {
 		north, dialled := w.pair(t)
 		putOne(t, north, "before")
 		w.nodes["south"].full.Store(true)
-		time.AfterFunc(copyRetry/2, func() {
-			dialled.mu.Lock()
-			defer dialled.mu.Unlock()
-			if len(dialled.made) != 1 {
-				t.Errorf("%d connections were dialled", len(dialled.made))
-			}
-			w.nodes["south"].full.Store(false)
-		})
-		putOne(t, north, "refused, and asked for later")
+		_, copies, err := north.Put(t.Context(), strings.NewReader("refused"))
+		if copies != 1 || err != nil || len(dialled.made) != 1 {
+			t.Errorf("%d copies over %d connections, %v", copies, len(dialled.made), err)
+		}
+		w.nodes["south"].full.Store(false)
+		putOne(t, north, "after")
 		if len(dialled.made) != 2 {
 			t.Errorf("%d connections were dialled", len(dialled.made))
 		}

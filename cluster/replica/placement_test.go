@@ -150,7 +150,7 @@ func TestPutWaitsForSecondSite(t *testing.T) {
 			if took := time.Since(begun); copies != 2 || err != nil || took < want || took > want+copyRetry {
 				t.Errorf("%d copies after %v, want 2 after %v; %v", copies, took, want, err)
 			}
-			w.suspended.Store(true)
+			w.suspended.Store("east-1")
 		}
 	})
 }

@@ -18,9 +18,8 @@ import (
 
 // Timeouts for replicating a new document.
 const (
-	// CopyTime is how long Put waits for nodes that can store a new document, and how long
-	// a node must see no peers to count as isolated. Transfers already in progress may
-	// continue until they stall for stallTime.
+	// CopyTime is how long Put waits for nodes that can store a new document. Transfers
+	// already in progress may continue until they stall for stallTime.
 	CopyTime = 20 * time.Second
 	// hedgeDelay is how long a transfer may go without progress before the document is also
 	// sent to another node.
@@ -37,30 +36,20 @@ func requiredCopies(configured, peerCount int, noQuorum bool) int {
 	return max(min(configured, 1+peerCount), 1)
 }
 
-func (r *Replica) requiredCopies(p placement, now time.Time) int {
-	cutOff := r.cfg.Alone() || r.isolated(p.willing(r.cfg.Others()), now)
-	return requiredCopies(r.cfg.Copies, len(p.willing(r.cfg.Members())), cutOff)
-}
-
-// isolated reports whether this node has had no live peer for at least CopyTime. Each call
-// records whether livePeers is empty now.
-func (r *Replica) isolated(livePeers []string, now time.Time) bool {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	switch {
-	case len(livePeers) > 0:
-		r.isolatedSince = time.Time{}
-	case r.isolatedSince.IsZero():
-		r.isolatedSince = now
-	}
-	return !r.isolatedSince.IsZero() && now.Sub(r.isolatedSince) >= CopyTime
+// requiredCopies returns how many nodes must store the document. One is enough if no peer can store it,
+// as on a single node.
+func (s *replication) requiredCopies(p placement) int {
+	members := p.willing(s.cfg.Members())
+	able := except(p.willing(s.working(s.cfg.Others())), s.refused...)
+	awaited := s.cfg.Awaited != nil && slices.ContainsFunc(members, s.cfg.Awaited)
+	return requiredCopies(s.cfg.Copies, len(members), s.cfg.Alone() || len(able) == 0 && !awaited)
 }
 
 // Put stores a document locally and on other nodes until there are Config.Copies copies, or
 // one on every member. One of them is at another site, unless no live node there can store it.
 // Put returns the number of durable copies. If there are too few after CopyTime, the error is
-// Unavailable and the document must not be considered safe. A partitioned node stores only
-// its own copy. Repair adds missing copies and sites later, if the ledger references the
+// Unavailable and the document must not be considered safe. A node that is partitioned, or whose peers cannot
+// store, keeps only its own copy. Repair adds missing copies and sites later, if the ledger references the
 // document. If ctx ends first, the transfers in progress continue.
 func (r *Replica) Put(ctx context.Context, content io.Reader) (doc fax.Document, copies int, err error) {
 	head := heads.Get().(*bytes.Buffer)
@@ -70,10 +59,11 @@ func (r *Replica) Put(ctx context.Context, content io.Reader) (doc fax.Document,
 		return doc, 0, r.explain(err)
 	}
 	s := replication{Replica: r, doc: doc, short: short, failed: map[string]bool{}, holders: []string{r.cfg.Name}}
+	s.required = s.requiredCopies(r.placement())
 	s.run(ctx)
 	copies = len(s.holders)
 	r.leaveToRepair(doc.Hash, s.holders)
-	switch want := r.requiredCopies(r.placement(), time.Now()); {
+	switch want := s.required; {
 	case copies >= want:
 		return doc, copies, nil
 	case ctx.Err() != nil:
@@ -123,11 +113,13 @@ func (r *Replica) putLocal(content io.Reader, head *bytes.Buffer) (doc fax.Docum
 // replication tracks the copying of a new document to other nodes.
 type replication struct {
 	*Replica
-	doc     fax.Document
-	short   []byte // the content, if it is sent unasked
-	running []*transfer
-	failed  map[string]bool // in this round
-	holders []string        // including this node
+	doc      fax.Document
+	short    []byte // the content, if it is sent unasked
+	running  []*transfer
+	failed   map[string]bool // in this round
+	holders  []string        // including this node
+	refused  []string        // responded that they cannot store it, for example because it exceeds their quota
+	required int             // copies, as last decided
 }
 
 // run sends the document until it has enough copies and sites, or time runs out.
@@ -140,7 +132,8 @@ func (s *replication) run(ctx context.Context) {
 	until, ended := time.Now().Add(CopyTime), make(chan struct{}, 1)
 	for ; ctx.Err() == nil; s.collect() {
 		now, p := time.Now(), s.placement()
-		p.copies = s.requiredCopies(p, now)
+		s.required = s.requiredCopies(p)
+		p.copies = s.required
 		usable := slices.DeleteFunc(slices.Clone(s.cfg.Others()), func(n string) bool { return s.failed[n] })
 		if len(s.holders) >= p.copies && p.complete(s.doc.Hash, s.holders, s.working(usable)) {
 			for _, surplus := range s.running {
@@ -156,7 +149,7 @@ func (s *replication) run(ctx context.Context) {
 				signal(ended)
 			}()
 		}
-		if len(s.running) == 0 && !now.Before(until) && len(p.willing(s.cfg.Others())) > 0 { // otherwise the node is soon isolated
+		if len(s.running) == 0 && !now.Before(until) {
 			return
 		}
 		select {
@@ -170,8 +163,7 @@ func (s *replication) run(ctx context.Context) {
 	}
 }
 
-// working returns the nodes that are not suspended. Only they are worth waiting for once a
-// document has its copies and lacks only a second site.
+// working returns the nodes that are not suspended. Only they are worth waiting for.
 func (s *replication) working(nodes []string) []string {
 	if s.cfg.Suspended == nil {
 		return nodes
@@ -211,9 +203,12 @@ func (s *replication) collect() {
 			return false
 		}
 		if t.err == nil {
-			s.holders = append(s.holders, t.node)
+			s.holders, s.refused = append(s.holders, t.node), except(s.refused, t.node)
 		} else if !errors.Is(t.err, context.Canceled) {
 			s.failed[t.node] = true
+			if errors.Is(t.err, errRefused) {
+				s.refused = append(s.refused, t.node)
+			}
 			s.cfg.Logger.Warn("cannot copy a document to another node", "peer", t.node, "hash", s.doc.Hash, "err", t.err)
 		}
 		return true

@@ -135,28 +135,44 @@ func TestPutWaitsForRoom(t *testing.T) {
 	})
 }
 
-// A node that has seen no peer for CopyTime counts as isolated even with a quorum, and Put
-// then succeeds with one copy. Until then Put waits rather than fails.
-func TestPutWhenIsolated(t *testing.T) {
-	withCluster(t, func(t *testing.T, w *testCluster) {
-		w.start(t, 2, "north")
-		w.addDownMember("south")
-		if _, copies, err := w.nodes["north"].Put(t.Context(), strings.NewReader("x")); copies != 1 || err != nil {
-			t.Errorf("%d copies, %v", copies, err)
-		}
-		if !w.nodes["north"].isolated(nil, time.Now()) {
-			t.Error("it is not known that no other node is there")
-		}
-		if w.nodes["north"].isolated([]string{"south"}, time.Now()) || w.nodes["north"].isolated(nil, time.Now()) {
-			t.Error("a node that has just gone counts as gone for long")
-		}
-	})
+// One copy is enough as soon as the only peer is known to be unable to store.
+func TestPutWithoutAnAblePeer(t *testing.T) {
+	const known = 4 * time.Second
+	for what, c := range map[string]struct {
+		wait  time.Duration
+		spoil func(*testCluster)
+	}{
+		"down":    {0, func(w *testCluster) { w.remove("south"); w.addDownMember("south") }},
+		"refuses": {0, func(w *testCluster) { w.nodes["south"].full.Store(true) }},
+		"suspended": {known, func(w *testCluster) {
+			w.nodes["south"].Close()
+			time.AfterFunc(known, func() { w.suspended.Store("south") })
+		}},
+		"awaited": {known, func(w *testCluster) {
+			w.remove("south")
+			w.addDownMember("south")
+			begun := time.Now()
+			w.nodes["north"].cfg.Awaited = func(string) bool { return time.Since(begun) < known }
+		}},
+	} {
+		t.Run(what, func(t *testing.T) {
+			withCluster(t, func(t *testing.T, w *testCluster) {
+				w.start(t, 2, "north", "south")
+				c.spoil(w)
+				begun := time.Now()
+				_, copies, err := w.nodes["north"].Put(t.Context(), strings.NewReader("x"))
+				if took := time.Since(begun); copies != 1 || err != nil || took < c.wait || took > c.wait+copyRetry {
+					t.Errorf("%d copies after %v, want 1 after %v; %v", copies, took, c.wait, err)
+				}
+			})
+		})
+	}
 }
 
 func TestPutEndsWithItsContext(t *testing.T) {
 	withCluster(t, func(t *testing.T, w *testCluster) {
 		w.start(t, 2, "north", "south")
-		w.nodes["south"].full.Store(true)
+		w.nodes["south"].Close()
 		ctx, cancel := context.WithCancel(t.Context())
 		done := make(chan error)
 		go func() {

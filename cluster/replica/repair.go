@@ -115,7 +115,6 @@ func (r *Replica) repair(ctx context.Context, now time.Time) (more bool, err err
 	others, members := r.cfg.Others(), r.cfg.Members()
 	away := r.absent(others, now)
 	p := r.placement()
-	r.isolated(p.willing(others), now)
 	severalSites := p.copies > 1 && !p.oneSite(append(slices.Clone(members), r.cfg.Name))
 	// With nothing to copy, a round is needed only for counting or for cached documents.
 	if (len(others) == 0 && !severalSites || p.copies < 2) && (r.cfg.Cache == nil || r.cfg.Cache.Used() == 0) {

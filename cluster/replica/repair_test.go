@@ -9,8 +9,6 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
-
-	"github.com/faxmesh/faxmesh/clientlib/fax"
 )
 
 // A member that is down counts as a holder for AwayTime, then as lost. A removed member
@@ -199,7 +197,7 @@ func TestFullNodeTakesNoCopies(t *testing.T) {
 			}
 		}
 		w.nodes["west"].full.Store(true)
-		if _, copies, err := w.nodes["north"].Put(t.Context(), strings.NewReader("y")); fax.KindOf(err) != fax.Unavailable || copies != 1 {
+		if _, copies, err := w.nodes["north"].Put(t.Context(), strings.NewReader("y")); err != nil || copies != 1 {
 			t.Errorf("all others are full: %d copies, %v", copies, err)
 		}
 		if _, copies, err := w.nodes["north"].Put(t.Context(), strings.NewReader("xxx")); err != nil || copies != 2 {

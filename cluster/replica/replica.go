@@ -44,6 +44,8 @@ type Config struct {
 	Sites func() map[string]string
 	// Suspended, if not nil, reports whether a live node has a full or stalled disk.
 	Suspended func(node string) bool
+	// Awaited, if not nil, reports whether a member may be live although Others does not list it yet.
+	Awaited func(node string) bool
 	// Deprecated: Upgraded and Paced are ignored.
 	Upgraded, Paced func() bool
 	// Traits, if not nil, describes a member or this node.
@@ -101,7 +103,6 @@ type Replica struct {
 	backlog         map[string]bool        // documents that the latest round of repair has not copied yet
 	underReplicated map[string]struct{}    // documents stored by Put with too few copies or sites
 	census          census
-	isolatedSince   time.Time // since when there are no live peers; zero if there are some
 	rounds          rounds
 }
 

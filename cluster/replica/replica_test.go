@@ -38,10 +38,10 @@ type testCluster struct {
 	needed map[string]bool
 	// refused is returned by Confirm to block removals.
 	refused   error
-	cutOff    atomic.Bool // no node has a quorum
-	suspended atomic.Bool // every peer reports a full or stalled disk
-	traits    sync.Map    // Traits by node
-	uplinks   sync.Map    // *uplink by node
+	cutOff    atomic.Bool  // no node has a quorum
+	suspended atomic.Value // the name of a node
+	traits    sync.Map     // Traits by node
+	uplinks   sync.Map     // *uplink by node
 }
 
 type node struct {
@@ -81,7 +81,7 @@ func (w *testCluster) start(t testing.TB, copies int, names ...string) {
 		n.Replica = Open(Config{Name: name, Store: store, Cache: cache, CacheLimit: n.cacheLimit.Load, Copies: copies, Listener: w.uplink(name).listener(n.listen), Dial: w.uplink(name).dialer(w.dial),
 			Traits: w.traitsOf,
 			Others: func() []string { return w.others(name) }, Members: func() []string { return w.members(name) },
-			Sites: w.sites, Suspended: func(string) bool { return w.suspended.Load() }, Alone: w.cutOff.Load, Records: nodeRecords{w, n}, Admit: n.admit, Alarm: n.alarm, Ages: filepath.Join(t.TempDir(), "ages.json"), Logger: logger})
+			Sites: w.sites, Suspended: func(n string) bool { return w.suspended.Load() == n }, Alone: w.cutOff.Load, Records: nodeRecords{w, n}, Admit: n.admit, Alarm: n.alarm, Ages: filepath.Join(t.TempDir(), "ages.json"), Logger: logger})
 		t.Cleanup(func() { n.Close() })
 	}
 }

@@ -105,6 +105,7 @@ func (s State) Lost(bothWays bool) time.Time {
 func (s State) route(now time.Time) members.Route {
 	return members.Route{
 		Down:    !s.Up(),
+		Barred:  s.Barred(),
 		Relayed: s.relayed,
 		Absent:  !s.direct,
 		Flaps:   now.Sub(s.outages[flapCount-1]) < flapWindow,

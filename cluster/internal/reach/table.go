@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/faxmesh/faxmesh/cluster/members"
@@ -17,6 +18,8 @@ const (
 	measureInterval = 30 * time.Second
 	distant         = 100 * time.Millisecond
 	maxRoundTrip    = 6 * time.Second
+
+	startupTime = 6 * time.Second // in which a node finds its running peers
 )
 
 // Network is the access to the peers that Table.Run needs.
@@ -36,6 +39,7 @@ type Table struct {
 	self    string
 	changed func(node string, up bool)
 	wake    chan struct{}
+	settled atomic.Bool // Run has lasted for startupTime
 
 	mu    sync.Mutex
 	peers map[string]*entry
@@ -44,6 +48,7 @@ type Table struct {
 type entry struct {
 	State
 	checking, measuring bool
+	seen                bool      // it has been up
 	measured            time.Time // zero if a measurement is due
 }
 
@@ -61,6 +66,13 @@ func (t *Table) Of(node string) State {
 		return e.State
 	}
 	return State{}
+}
+
+// Awaited reports whether this node has started too recently to know whether a peer is up.
+func (t *Table) Awaited(node string) bool {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return !t.settled.Load() && (t.peers[node] == nil || !t.peers[node].seen)
 }
 
 // Slack returns the time to add to a limit for node, or for any peer if node is "". It covers the
@@ -87,6 +99,14 @@ func (t *Table) Mesh(peers []string) members.Mesh {
 		}
 	}
 	return mesh
+}
+
+// Route returns one route of Mesh.
+func (t *Table) Route(from, to string) members.Route {
+	if from == t.self && to != t.self {
+		return t.Of(to).route(time.Now())
+	}
+	return t.Of(from).routes[to]
 }
 
 // Gossiped records that memberlist has found or lost a peer.
@@ -148,6 +168,7 @@ func (t *Table) update(node string, edit func(e *entry, now time.Time)) {
 	edit(e, now)
 	e.countOutage(now, before)
 	if e.Up() != before.Up() {
+		e.seen = true
 		t.changed(node, e.Up())
 	}
 	if !e.checking && e.needsCheck(now) {
@@ -162,6 +183,7 @@ func (t *Table) update(node string, edit func(e *entry, now time.Time)) {
 func (t *Table) Run(ctx context.Context, network Network) {
 	var work sync.WaitGroup
 	defer work.Wait()
+	defer time.AfterFunc(startupTime, func() { t.settled.Store(true) }).Stop()
 	for tick := time.Tick(checkInterval); ctx.Err() == nil; {
 		detours := network.Detours()
 		for _, node := range t.retain(network.Peers()) {

@@ -83,7 +83,7 @@ func (o *Overview) Sites(ctx context.Context) ([]sitestate.Site, error) {
 			Subject: alarm.TestSubject(fax.TestMail),
 		}) >= 0
 		s := sitestate.Server{NodeStatus: n, RoundTrip: link.RoundTrip, Rate: link.Rate, SendsMail: sendsMail[n.Node.Name] && !mailFails}
-		s.Detached = n.Alive && !mesh.Connected(n.Node.Name, r.Leader)
+		s.Detached = n.Alive && o.Cluster.CutOff(n.Node.Name)
 		s.Failing = members.FailingPeers(n.Node.Name, faults)
 		if i := slices.IndexFunc(r.Members, func(m report.Member) bool { return m.Name == n.Node.Name }); i >= 0 {
 			s.Responded, s.Version, s.Owed = r.Members[i].Answered, r.Members[i].Version, r.Members[i].Owed

@@ -242,8 +242,7 @@ type trunkCluster struct{ *cluster.Cluster }
 func (c trunkCluster) Trunks() ([]ledger.Trunk, error) { return c.Ledger().Trunks() }
 
 func (c trunkCluster) Alive() []string {
-	mesh, leader := c.Mesh(), c.Leader()
-	return slices.DeleteFunc(c.Presence().Alive(), func(node string) bool { return !mesh.Connected(node, leader) })
+	return slices.DeleteFunc(c.Presence().Alive(), c.CutOff)
 }
 
 func (s *Set) lastCallRefused(line string) bool {

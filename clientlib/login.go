@@ -230,6 +230,9 @@ func (c *Client) resumeOn(cn *conn) error {
 	ctx, cancel := context.WithTimeout(c.ctx, loginTimeout)
 	defer cancel()
 	session, err := c.loginAt(ctx, cn, wire.Login{Token: c.Session().Token})
+	if err == nil && session.AloneBecause == fax.AloneDisk && c.Node() != "" { // the present connection is better
+		err = fmt.Errorf("node %s cannot write to its disk", cn.node)
+	}
 	if err != nil {
 		cn.close()
 		return err

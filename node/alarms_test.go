@@ -1,7 +1,9 @@
 package node
 
 import (
+	"context"
 	"net/netip"
+	"os"
 	"slices"
 	"strings"
 	"testing"
@@ -156,6 +158,44 @@ func TestAlarmOfHalfConnectedIsland(t *testing.T) {
 		w.net.Mend()
 		if a := awaitAlarm(t, outside, source, false); a.ID != local.Alarm.ID || a.Count != 1 {
 			t.Errorf("the ended alarm is %+v, want %s", a, local.Alarm.ID)
+		}
+	})
+}
+
+// A webhook gets each start of an island's alarm once, even if the leader's request for that alarm fails.
+func TestReopenedAlarmOfIsland(t *testing.T) {
+	ground.Long(t)
+	pager := newReceiver(t)
+	inVirtualTime(t, testCluster{}, func(t *testing.T, w *testCluster) {
+		time.Sleep(time.Minute)
+		admin := w.login("north", "admin")
+		subscribeToAlarms(t, admin, pager.URL)
+		w.awaitMerge(t)
+		w.nodes["west"].cluster.Handle("active-alarms", func(context.Context, string, []byte) ([]byte, error) { return nil, os.ErrDeadlineExceeded })
+		_, from := w.host("west")
+		for range 2 {
+			for _, name := range []string{"north", "south"} {
+				_, to := w.host(name)
+				w.net.Bar(netip.MustParseAddr(from), netip.MustParseAddr(to))
+			}
+			w.net.Reset(netip.MustParseAddr(from))
+			time.Sleep(2 * time.Minute)
+			w.net.Mend()
+			time.Sleep(2 * time.Minute)
+		}
+		a := awaitAlarm(t, admin, fax.AlarmSource{Kind: fax.AlarmQuorum, Node: "west"}, true)
+		if a.Count != 2 || !strings.HasPrefix(a.Text, "this fault is gone") {
+			t.Errorf("the reopened alarm is %+v", a)
+		}
+		want := 0
+		for _, a := range must(admin.Alarms(t.Context()))(t) {
+			want += 2 * a.Count
+			if a.Active() {
+				want--
+			}
+		}
+		if requests, events := pager.has(); requests != want {
+			t.Errorf("%d requests for the events %q, want %d", requests, events, want)
 		}
 	})
 }

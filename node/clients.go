@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net"
 
+	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/peer"
 	"github.com/faxmesh/faxmesh/node/clientconn"
 	"github.com/faxmesh/faxmesh/node/internal/callbacks"
@@ -37,6 +38,14 @@ func (n *Node) openCallbacks(cfg Config) {
 	n.stopOnClose(n.callbacks.Notifier.Close)
 }
 
+// refuseLogin implements desk.Config.RefuseLogin. A login is recorded on disk, so it would hang.
+func (n *Node) refuseLogin() error {
+	if n.cluster.Sheds() && n.cluster.Health().Stalled {
+		return fax.Errorf(fax.Unavailable, "the disk of node %s is not responding; try again later, or log in at another node", n.Name())
+	}
+	return nil
+}
+
 func (n *Node) openClientServer(cfg Config) error {
 	server, err := clientconn.New(clientconn.Config{
 		Desk:        clientDesk{n.desk},
@@ -45,6 +54,7 @@ func (n *Node) openClientServer(cfg Config) error {
 		Logger:      n.log,
 		Limits:      cfg.ClientLimits,
 		ClientsFrom: n.cluster.Presence().ClientsFrom,
+		Sheds:       n.cluster.Sheds,
 	})
 	if err != nil {
 		return fmt.Errorf("cannot start the server for client connections: %w", err)

@@ -75,6 +75,7 @@ func (n *Node) openDesk(cfg Config) error {
 		Dir:         cfg.Cluster.Dir,
 		Ledger:      n.cluster.Ledger(),
 		Cluster:     members,
+		RefuseLogin: n.refuseLogin,
 		Blobs:       n.faxes.Blobs,
 		Texts:       texts,
 		AddAlarms:   n.monitor.AddUnstored,

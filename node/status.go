@@ -66,6 +66,9 @@ func (h health) Ready() error {
 	if n.stopping.Load() {
 		return errors.New("the node is stopping")
 	}
+	if n.cluster.Sheds() {
+		return errors.New("the disk is full or not responding")
+	}
 	if n.cluster.Leader() == "" && !n.cluster.IsIsland() {
 		return errors.New("no cluster leader is known yet")
 	}

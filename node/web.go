@@ -45,6 +45,7 @@ func (n *Node) openWeb(cfg Config) {
 		Health:         health{n},
 		Visitors:       cfg.Seating.Visitors != nil,
 		Others:         others,
+		Sheds:          n.cluster.Sheds,
 		Demo:           cfg.Demo,
 		Log:            n.log,
 	}

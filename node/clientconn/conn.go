@@ -64,8 +64,10 @@ func (c *conn) serve(raw net.Conn) error {
 	}
 	ctx, cancel := context.WithCancel(c.server.ctx)
 	c.link = wire.NewLink(secure, time.Now().Add(wire.LoginTimeout))
-	stop = context.AfterFunc(c.server.ctx, func() {
-		c.goAway(fax.Errorf(fax.Unavailable, "this node is stopping: reconnect to another node"))
+	stop = context.AfterFunc(*c.server.welcome.Load(), func() {
+		if c.server.ctx.Err() != nil {
+			c.goAway(fax.Errorf(fax.Unavailable, "this node is stopping: reconnect to another node"))
+		}
 		_ = c.link.Drain()
 	})
 	defer stop()

@@ -9,6 +9,7 @@ import (
 	"net"
 	"net/netip"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib/wire"
@@ -35,6 +36,8 @@ type Config struct {
 	// Refuse, if not nil, can reject a command before it reaches the desk. Tests use it to
 	// inject failures.
 	Refuse func(command string) error
+	// Sheds, if not nil, reports whether clients should move to other nodes.
+	Sheds func() bool
 }
 
 // Server serves the client protocol.
@@ -50,6 +53,9 @@ type Server struct {
 	ctx      context.Context      // canceled by Close
 	cancel   context.CancelFunc
 	wg       sync.WaitGroup // connections, listeners
+
+	sheds   func() bool
+	welcome atomic.Pointer[context.Context] // done when the present clients must leave
 
 	mu        sync.Mutex
 	listeners map[net.Listener]bool
@@ -72,7 +78,7 @@ func New(c Config) (*Server, error) {
 		c.ClientsFrom = func(netip.Addr) int { return 0 }
 	}
 	ctx, cancel := context.WithCancel(context.Background())
-	return &Server{
+	s := &Server{
 		desk:     c.Desk,
 		tls:      config,
 		log:      c.Logger,
@@ -83,7 +89,13 @@ func New(c Config) (*Server, error) {
 		ctx:       ctx,
 		cancel:    cancel,
 		listeners: map[net.Listener]bool{},
-	}, nil
+		sheds:     c.Sheds,
+	}
+	dismiss := s.renewWelcome()
+	if s.sheds != nil {
+		s.wg.Go(func() { s.shed(dismiss) })
+	}
+	return s, nil
 }
 
 // Serve accepts connections until Close, and then returns nil. It takes ownership of the
@@ -164,6 +176,9 @@ func (s *Server) handleConn(raw net.Conn) {
 			}
 			_ = raw.Close()
 			return
+		}
+		if s.sheds != nil && s.sheds() {
+			_ = pause.For(s.ctx, shedDelay) // serve notices a shutdown
 		}
 		wire.LimitSocket(raw)
 		c := &conn{server: s, peer: peer, pending: pending, log: s.log.With("peer", peer),

@@ -84,6 +84,7 @@ type Config struct {
 	Drawer      pages.Drawer
 	Notifier    Notifier
 	Log         *slog.Logger
+	RefuseLogin func() error // if not nil, returns why this node takes no logins at present
 
 	// The remaining fields are optional.
 

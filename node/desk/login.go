@@ -29,6 +29,11 @@ var errBlocked = fax.Errorf(fax.BadLogin, "the account is blocked; ask your admi
 // Login opens a session by password, single sign-on or API token, or resumes one by its session
 // token. Wrong passwords cause increasing delays, per account and per address.
 func (d *Desk) Login(ctx context.Context, l fax.Login) (*Visit, error) {
+	if d.cfg.RefuseLogin != nil {
+		if err := d.cfg.RefuseLogin(); err != nil {
+			return nil, err
+		}
+	}
 	locks, err := machineLocks(l.Locks)
 	if err != nil {
 		return nil, err

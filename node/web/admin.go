@@ -8,6 +8,7 @@ import (
 
 	"github.com/faxmesh/faxmesh/clientlib/attention"
 	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/cluster/presence"
 	"github.com/faxmesh/faxmesh/node/api"
 	"github.com/faxmesh/faxmesh/node/web/internal/locale"
 )
@@ -156,6 +157,8 @@ func serverRowOf(n fax.NodeStatus, l *locale.Locale) serverRow {
 		s.State = badge{Colour: "warn", Sign: "cut", Text: l.T("Disconnected from the other servers since %s", l.ShortTime(n.Alone.Time()))}
 	case !n.Alive:
 		s.State = badge{Colour: "bad", Sign: "cut", Text: l.T("Not responding")}
+	case !presence.Load{Room: n.Room}.Stores():
+		s.State = badge{Colour: "bad", Sign: "alarm", Text: l.T("Disk full or not responding")}
 	case n.Node.Leaving:
 		s.State = badge{Colour: "warn", Sign: "clock", Text: l.T("Leaving the cluster")}
 	}
@@ -163,7 +166,11 @@ func serverRowOf(n fax.NodeStatus, l *locale.Locale) serverRow {
 		s.Disk = l.T("Disk %d %% full", n.Disk)
 	}
 	for _, line := range n.Lines {
-		s.Lines = append(s.Lines, lineRowOf(line, l))
+		row := lineRowOf(line, l)
+		if n.Room == presence.NoRoom && row.State.Colour == "good" {
+			row.State = badge{Colour: "bad", Sign: "alarm", Text: l.T("Out of service")}
+		}
+		s.Lines = append(s.Lines, row)
 	}
 	return s
 }

@@ -181,7 +181,9 @@ func (r *request) events() error {
 		case n := <-x.notices:
 			out.message("word", pageEvent{Text: r.Sentence(n.Text)})
 		case <-alive.C:
-			out.printf("event: alive\ndata:\n\n")
+			if !r.sheds() { // otherwise the page probes this server, and moves
+				out.printf("event: alive\ndata:\n\n")
+			}
 			if now := r.inboxVersion(); now != version { // a colleague's action or a due task may cause no event
 				version = now
 				out.refresh()

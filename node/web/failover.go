@@ -46,6 +46,8 @@ func (s *Server) others() []Place {
 	return all[:min(len(all), maxOthers)]
 }
 
+func (s *Server) sheds() bool { return s.cfg.Sheds != nil && s.cfg.Sheds() }
+
 // contentSecurityPolicy restricts a page to its own origin, except that it may probe the
 // other nodes and post forms to them.
 func contentSecurityPolicy(others []Place) string {
@@ -74,13 +76,17 @@ func (s *Server) registerFailover(mux *http.ServeMux) {
 }
 
 // serveProbe tells a browser that is looking for a failover node whether this node is
-// ready.
+// ready, and this node's own pages whether they should move.
 func (s *Server) serveProbe(w http.ResponseWriter, q *http.Request) {
 	h := w.Header()
 	h.Set("Cache-Control", "no-store")
 	h.Set("Vary", "Origin")
 	if origin := q.Header.Get("Origin"); s.isClusterOrigin(origin) {
 		h.Set("Access-Control-Allow-Origin", origin)
+	}
+	if s.sheds() {
+		w.WriteHeader(http.StatusInsufficientStorage)
+		return
 	}
 	if s.cfg.Health != nil && s.cfg.Health.Ready() != nil {
 		w.WriteHeader(http.StatusServiceUnavailable)

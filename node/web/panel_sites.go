@@ -65,11 +65,12 @@ func (r *panelRequest) siteSections() (sections []section, err error) {
 			if !s.Alive {
 				lines.Empty = msg("The lines of a server that is down are not shown.")
 			}
-			for _, l := range s.Lines {
-				lines.Rows = append(lines.Rows, tableRow{Cells: []string{l.Node + "/" + l.Name, r.Phone(l.Number), lineRowOf(l, r.Locale).State.Text}, Button: drainButton(l.Node, l.Name, l.Drained())})
+			shown := serverRowOf(s.NodeStatus, r.Locale)
+			for i, l := range s.Lines {
+				lines.Rows = append(lines.Rows, tableRow{Cells: []string{l.Node + "/" + l.Name, r.Phone(l.Number), shown.Lines[i].State.Text}, Button: drainButton(l.Node, l.Name, l.Drained())})
 			}
 			if s.Node.Name != r.cfg.Node {
-				removable = append(removable, option{s.Node.Name, s.Node.Name + " · " + serverRowOf(s.NodeStatus, r.Locale).State.Text})
+				removable = append(removable, option{s.Node.Name, s.Node.Name + " · " + shown.State.Text})
 			}
 		}
 		sections = append(sections, servers, lines)

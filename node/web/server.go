@@ -51,6 +51,8 @@ type Config struct {
 	Health Health
 	// Others returns the nodes to which a page can fail over. It may be nil.
 	Others func() []Place
+	// Sheds reports whether pages should move to one of them. It may be nil.
+	Sheds func() bool
 	// TLS configures HTTPS. If nil, the server uses plain HTTP, as on a loopback address.
 	TLS *tls.Config
 	// Advertise is the host:port at which browsers reach the server, if it is configured.

@@ -10,6 +10,7 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/clientlib/policy"
 	"github.com/faxmesh/faxmesh/clientlib/table"
+	"github.com/faxmesh/faxmesh/cluster/members"
 	"github.com/faxmesh/faxmesh/cluster/presence"
 	"github.com/faxmesh/faxmesh/modem/trouble"
 	"github.com/faxmesh/faxmesh/node/internal/alarm"
@@ -22,6 +23,13 @@ func TestServerTextsAreTranslated(t *testing.T) {
 	lines := []fax.LineState{{Node: "N1", Name: "L1", State: "down", Fault: trouble.Again, Heard: 5}}
 	faults := alarm.NodeState{Name: "N1", Lines: lines, Disk: presence.Load{Room: presence.NoRoom}, Clock: fax.Clock{Off: 5000}, Certificate: now, NoQuorum: true}.Faults(now)
 	faults = append(faults, alarm.NodeDown(fax.Node{Name: "N1", PeerAddr: "192.0.2.1:7487"}), alarm.QueueFaults(time.Hour, time.Hour)[0])
+	voters := []members.Status{{Node: fax.Node{Name: "N2"}, Voter: true}, {Node: fax.Node{Name: "N3"}, Voter: true, Alive: true, Resting: true}}
+	faults = append(faults, alarm.NodeState{Name: "N1", NoQuorum: true, Members: voters}.Faults(now)...)
+	quiet := alarm.Survey{At: now, Covers: func(fax.AlarmSource) bool { return true }}
+	for _, f := range faults {
+		gone := new(alarm.Tracker).Changes(quiet, []fax.Alarm{{Text: f.Text, Count: 2}}, 0)
+		faults = append(faults, alarm.Condition{Text: gone[0].Text})
+	}
 	texts := []string{fax.ChannelCounts{Total: 2}.String()}
 	for _, f := range faults {
 		texts = append(texts, f.Text)

@@ -23,7 +23,7 @@ func TestTracker(t *testing.T) {
 		{"short faults", "aa.aa.aa.", "         "},
 		{"short recovery", "aaa..a..a", "  +      "},
 		{"node unreachable", "aaa?????...", "  +       -"},
-		{"flapping", "aaa...aaa...aaa...aaa...........", "  +  -  +                      -"},
+		{"flapping", "aaa...aaa...aaa...aaa...........", "  +  -  +  ~~    ~~    ~       -"},
 		{"new number", "1112222222", "  +     ~ "},
 		{"new cause", "aaabbb", "  + ~ "},
 		{"starved for a while", "AAAAa.", "      "},
@@ -41,6 +41,9 @@ func TestTracker(t *testing.T) {
 			for _, change := range tracker.Changes(s, active, 2*time.Minute) {
 				switch {
 				case change.Text == "":
+					if active[0].Text != "a" {
+						t.Errorf("%s: the alarm ends as %q", c.name, active[0].Text)
+					}
 					got[i], active = '-', nil
 				case active == nil:
 					count++

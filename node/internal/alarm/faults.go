@@ -28,6 +28,7 @@ type NodeState struct {
 	Clock       fax.Clock
 	Certificate time.Time // expiry of the node's certificate
 	NoQuorum    bool
+	Members     []members.Status // needed only with NoQuorum
 }
 
 // Faults returns the faults of the node at the given time.
@@ -58,8 +59,22 @@ func (n NodeState) Faults(now time.Time) (faults []Condition) {
 	}
 	if n.NoQuorum {
 		add(fax.AlarmQuorum, "", "node %s has no quorum: it sends and receives faxes on its own, but refuses administrative changes; check the other nodes and the network", n.Name)
+		faults[len(faults)-1].Text += missingVoters(n.Members)
 	}
 	return faults
+}
+
+// missingVoters returns a clause for each voter that cannot vote. Without a leader, no other alarm names it.
+func missingVoters(all []members.Status) (clauses string) {
+	for _, m := range all {
+		switch {
+		case m.Voter && !m.Alive:
+			clauses += "; " + voterSilent.With(m.Name).String()
+		case m.Voter && m.Resting:
+			clauses += "; " + voterResting.With(m.Name).String()
+		}
+	}
+	return clauses
 }
 
 // NodeDown returns the fault of a node that does not respond.
@@ -78,6 +93,8 @@ func NodeCongested(from, node string) Condition {
 }
 
 var (
+	voterSilent   = fax.DeclareMessage("voter-silent", "node %s does not respond")
+	voterResting  = fax.DeclareMessage("voter-resting", "the disk of node %s is full or not responding")
 	nodeCongested = fax.DeclareMessage("node-congested", "a round trip between %s and %s takes more than three seconds")
 	nodeClosed    = fax.DeclareMessage("node-closed",
 		"node %s cannot connect to node %s at %s, which is running; allow new TCP connections to that port in the firewalls")

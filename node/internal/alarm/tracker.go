@@ -24,6 +24,12 @@ const (
 	causeDelay = 30 * time.Second
 )
 
+var (
+	faultGone = fax.DeclareMessage("fault-gone", "this fault is gone, and its alarm ends unless it returns within ten minutes")
+	// gonePrefix starts the text of an alarm during repeatHold.
+	gonePrefix = faultGone.With().String() + ": "
+)
+
 // Survey is the result of one check for faults.
 type Survey struct {
 	At     time.Time
@@ -85,9 +91,20 @@ func (t *Tracker) Changes(s Survey, active []fax.Alarm, delay time.Duration) (ch
 		if a.Count > 1 {
 			hold = max(delay, repeatHold)
 		}
-		if exists && text != a.Text && lasted(a.AlarmSource, reword) >= rewordDelay(a.Text, text) ||
-			!exists && s.Covers(a.AlarmSource) && lasted(a.AlarmSource, end) >= hold {
-			changes = append(changes, Change{a.AlarmSource, text})
+		fault, markedGone := strings.CutPrefix(a.Text, gonePrefix)
+		switch {
+		case exists:
+			if markedGone || text != a.Text && lasted(a.AlarmSource, reword) >= rewordDelay(a.Text, text) {
+				changes = append(changes, Change{a.AlarmSource, text})
+			}
+		case !s.Covers(a.AlarmSource):
+		case lasted(a.AlarmSource, end) >= hold:
+			if markedGone { // the ended alarm and its event describe only the fault
+				changes = append(changes, Change{a.AlarmSource, fault})
+			}
+			changes = append(changes, Change{a.AlarmSource, ""})
+		case !markedGone && lasted(a.AlarmSource, end) >= delay:
+			changes = append(changes, Change{a.AlarmSource, gonePrefix + fault})
 		}
 	}
 	for source, text := range unreported {
@@ -100,7 +117,7 @@ func (t *Tracker) Changes(s Survey, active []fax.Alarm, delay time.Duration) (ch
 		}
 	}
 	t.pending = pending
-	slices.SortFunc(changes, func(a, b Change) int {
+	slices.SortStableFunc(changes, func(a, b Change) int {
 		return cmp.Or(cmp.Compare(a.Source.Name(), b.Source.Name()), cmp.Compare(a.Source.Kind, b.Source.Kind))
 	})
 	return changes

@@ -109,6 +109,9 @@ func (m *Monitor) Faults() []alarm.Condition {
 		state.Disk, _ = c.Presence().Load(c.Name())
 	}
 	state.NoQuorum = c.IsIsland() && m.releaseAlarm() == "" // which is then the reason why the island cannot merge
+	if state.NoQuorum {
+		state.Members = c.Members()
+	}
 	return append(state.Faults(time.Now()), m.Conditions.Current()...)
 }
 
@@ -185,10 +188,10 @@ func (m *Monitor) adopt(ctx context.Context, set *ledger.SetAlarm) bool {
 	if set.Source.Kind != fax.AlarmQuorum || node == m.Cluster.Name() {
 		return true
 	}
-	active, missing := methodAlarms.All(ctx, m.Cluster, []string{node}, rpc.None{}, rpc.SurveyTimeout)
+	active, _ := methodAlarms.All(ctx, m.Cluster, []string{node}, rpc.None{}, rpc.SurveyTimeout)
 	i := alarm.IndexActive(active[node], set.Source)
 	if i < 0 {
-		return missing[node] != nil
+		return false // a silent island announces it too, under another ID
 	}
 	a := active[node][i]
 	set.ID, set.Node, set.At, set.Text = a.ID, node, a.Raised, a.Text

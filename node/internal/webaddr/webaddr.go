@@ -156,7 +156,7 @@ func webPlaces(members []members.Status, localNode string, webAddrOf func(node s
 			continue
 		}
 		if origin, err := web.OriginOf(at); err == nil {
-			all = append(all, web.Place{Node: m.Name, Origin: origin, Alive: m.Alive && !m.Leaving})
+			all = append(all, web.Place{Node: m.Name, Origin: origin, Alive: m.Alive && !m.Leaving && !m.Resting})
 		}
 	}
 	slices.SortFunc(all, func(a, b web.Place) int { return cmp.Compare(a.Node, b.Node) })

@@ -198,7 +198,7 @@ export function roams(news, say) {
         if (answered) return;
         answered = !!response;
         down = !answered;
-        if (answered) onResponse(true);
+        if (answered) onResponse(response);
       });
       return Promise.race([responded, sleep(ms)]);
     };
@@ -213,6 +213,11 @@ export function roams(news, say) {
       }
       if (answered) break;
       offer(ways.others);
+    }
+    const next = (await responded).status === 507 && await firstReady(ways.others); // its disk has failed
+    if (next && !typing()) {
+      news.close();
+      return leave(next.origin, ways.passage);
     }
     checking = false;
     one("#elsewhere")?.remove();

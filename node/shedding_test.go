@@ -1,0 +1,47 @@
+package node
+
+import (
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/faxmesh/faxmesh/test/ground"
+)
+
+// A client leaves an idle node whose disk hangs, and returns afterwards. A pause of four seconds moves nobody.
+func TestClientLeavesHungDisk(t *testing.T) {
+	ground.Long(t)
+	var hangs atomic.Bool
+	inVirtualTime(t, testCluster{alter: func(name string, c *Config) {
+		c.Cluster.BeforeWrite = func() error {
+			for name == "west" && hangs.Load() {
+				time.Sleep(100 * time.Millisecond)
+			}
+			return nil
+		}
+	}}, func(t *testing.T, w *testCluster) {
+		defer hangs.Store(false)
+		client := w.login("west", "admin")
+		for i, step := range []struct {
+			hangs  bool
+			lasts  time.Duration
+			atHome bool
+		}{
+			{false, time.Minute, true},
+			{true, 4 * time.Second, true},
+			{false, 10 * time.Second, true},
+			{true, 15 * time.Second, false},
+			{true, time.Minute, false},
+			{false, time.Minute, true},
+		} {
+			hangs.Store(step.hangs)
+			time.Sleep(step.lasts)
+			if at := client.Node(); at == "" || (at == "west") != step.atHome {
+				t.Fatalf("step %d: the client is at %q", i, at)
+			}
+			if err := (health{w.nodes["west"]}).Ready(); (err == nil) != step.atHome {
+				t.Errorf("step %d: readiness: %v", i, err)
+			}
+		}
+	})
+}

@@ -29,7 +29,7 @@ type disk struct {
 	files map[uint64]sparseFile       // by inode
 	dirs  map[uint64]map[string]entry // by inode
 	hang  chan struct{}               // non-nil while flushes hang; closed to release them
-	fail  bool                        // flushes fail with EIO
+	fail  syscall.Errno               // of each flush, unless it is 0
 
 	flushes int
 }
@@ -79,8 +79,8 @@ func (d *disk) flush(path string) syscall.Errno {
 	}
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	if d.fail {
-		return syscall.EIO
+	if d.fail != 0 {
+		return d.fail
 	}
 	if err := d.recordLocked(path); err != nil {
 		return syscall.EIO
@@ -194,10 +194,10 @@ func (d *disk) setHang(on bool) {
 	}
 }
 
-func (d *disk) setFail(on bool) {
+func (d *disk) setFail(errno syscall.Errno) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	d.fail = on
+	d.fail = errno
 }
 
 // loseUnflushed simulates a power failure: unflushed writes are lost in whole or in part.

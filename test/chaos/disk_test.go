@@ -111,11 +111,11 @@ func TestBadDisk(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	d.setFail(true)
+	d.setFail(syscall.EIO)
 	if errno := d.flush(root); errno != syscall.EIO {
 		t.Errorf("a failing disk answers %v", errno)
 	}
-	d.setFail(false)
+	d.setFail(0)
 	d.setHang(true)
 	answered := make(chan syscall.Errno)
 	go func() { answered <- d.flush(root) }()

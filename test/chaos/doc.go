@@ -3,7 +3,7 @@
 // Command chaos injects faults into a cluster of real faxmeshd processes under client load,
 // heals it, and checks that no fax was lost or sent twice.
 //
-//	go run ./test/chaos [-nodes 3|5] [-duration 60s] [-seed S] [-faults LIST] [-each] [-json]
+//	go run ./test/chaos [-nodes 2|3|5] [-duration 60s] [-seed S] [-faults LIST] [-each] [-json]
 //
 // Each node runs in its own network namespace, on a simulated network that can drop, delay,
 // throttle or cut traffic in each direction. Its file system is small enough to fill, and
@@ -48,6 +48,12 @@
 // Runs of less than a minute include them only on request:
 //
 //	go run ./test/chaos -each -faults long-trip,lasting-one-way,no-new-connections,lasting-flap
+//
+// The faults absent-* take one node out of service for 25 s: its disk hangs, is full or read-only, or it is
+// silent or stopped. The others must accept each fax within 10 s. A cluster of two gets only these, kills,
+// restarts and dropped calls:
+//
+//	go run ./test/chaos -nodes 2 -each
 //
 // With -sites the only fault is the permanent loss of the first site, during calls. Every
 // accepted and every filed fax must then open at every other node; site_loss has the counts:

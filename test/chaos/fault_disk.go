@@ -94,10 +94,10 @@ func (s *injector) hang(n *node) (string, error) {
 // the restart, because the kernel drops it.
 func flushFails(_ context.Context, s *injector) (string, error) {
 	n := s.any()
-	n.disk.setFail(true)
+	n.disk.setFail(syscall.EIO)
 	time.Sleep(s.between(300*time.Millisecond, 3*time.Second))
 	n.kill()
-	n.disk.setFail(false)
+	n.disk.setFail(0)
 	lost, err := n.disk.loseUnflushed(s.fork())
 	return fmt.Sprintf("%s, %d files lost writes", n.name, lost), errors.Join(err, n.start())
 }

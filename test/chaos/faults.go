@@ -49,7 +49,7 @@ var errCannot = errors.New("cannot be injected")
 // allFaults returns every fault.
 func allFaults() []fault {
 	return slices.Concat(processFaults(), networkFaults(), twiceFaults(), diskFaults(), clusterFaults(), memberFaults(), identityFaults(), clockFaults(), upgradeFaults(), divergentLogFaults(),
-		leaderFaults(), siteFaults(), tunnelFaults(), yearsFaults(), readerFaults(), slowFaults(), lastingFaults())
+		leaderFaults(), siteFaults(), tunnelFaults(), yearsFaults(), readerFaults(), slowFaults(), lastingFaults(), absenceFaults())
 }
 
 // uncoveredRows lists the rows that have no fault, with the reason.

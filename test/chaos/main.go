@@ -11,6 +11,7 @@ import (
 	"os"
 	"os/signal"
 	"path/filepath"
+	"slices"
 	"syscall"
 	"time"
 
@@ -54,7 +55,7 @@ func main() {
 func parse(args []string, errs io.Writer) (o options, list bool, err error) {
 	f := flag.NewFlagSet("chaos", flag.ContinueOnError)
 	f.SetOutput(errs)
-	f.IntVar(&o.nodes, "nodes", 3, "number of nodes, 3 or 5")
+	f.IntVar(&o.nodes, "nodes", 3, "number of nodes: 2, 3 or 5")
 	f.StringVar(&o.layout, "sites", "", "nodes per site, such as 2+1+1; the only fault is then the loss of the first site, after -duration")
 	f.DurationVar(&o.duration, "duration", time.Minute, "inject as many faults as typically take this long")
 	f.Uint64Var(&o.seed, "seed", 1, "random seed for faults and workload")
@@ -72,8 +73,8 @@ func parse(args []string, errs io.Writer) (o options, list bool, err error) {
 	if err := f.Parse(args); err != nil {
 		return o, list, err
 	}
-	if f.NArg() > 0 || o.nodes != 3 && o.nodes != 5 || o.duration <= 0 || o.cycles < 0 || o.speed < 1 || o.speed > 100 || o.hangs < time.Second {
-		return o, list, errors.New("usage: chaos [-nodes 3|5] [-duration D] [-seed S] [-faults LIST] [-json]; see -h")
+	if f.NArg() > 0 || !slices.Contains([]int{2, 3, 5}, o.nodes) || o.duration <= 0 || o.cycles < 0 || o.speed < 1 || o.speed > 100 || o.hangs < time.Second {
+		return o, list, errors.New("usage: chaos [-nodes 2|3|5] [-duration D] [-seed S] [-faults LIST] [-json]; see -h")
 	}
 	if o.layout != "" {
 		if o.faults != "" || o.each || o.cycles > 0 {

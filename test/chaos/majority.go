@@ -63,6 +63,10 @@ func (c *cluster) quorumPossible() bool {
 	c.mu.Lock()
 	nodes := c.nodes
 	c.mu.Unlock()
+	if len(nodes) == 2 { // only the leader votes
+		works, _ := c.leads().works()
+		return works
+	}
 	var works []bool
 	var at []netip.Addr
 	for _, n := range nodes {
@@ -90,7 +94,7 @@ func (n *node) ballast() string { return filepath.Join(n.place, "ballast") }
 func (d *disk) healthy() bool {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	return d.hang == nil && !d.fail
+	return d.hang == nil && d.fail == 0
 }
 
 // withMajority returns the parts of o in which a quorum was possible, in order, and the

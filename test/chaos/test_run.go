@@ -79,7 +79,11 @@ func play(ctx context.Context, o options, errs io.Writer) (s *summary, err error
 	if o.cycles > 0 {
 		s.Repeat += fmt.Sprint(" -cycles ", o.cycles)
 	}
-	chosen, err := choose(allFaults(), o.faults)
+	possible := allFaults()
+	if o.nodes == 2 {
+		possible, _ = choose(possible, faultsOfTwo) // the list is valid
+	}
+	chosen, err := choose(possible, o.faults)
 	if err != nil {
 		return s, err
 	}

@@ -64,6 +64,7 @@ type host struct {
 	current         int                             // the last tick at which the node had all committed changes
 
 	ownSite bool // keeps no copies for other sites
+	disk    disk
 }
 
 func (h *host) port(n uint16) string { return netip.AddrPortFrom(h.addr, n).String() }
@@ -160,7 +161,8 @@ func (w *world) options(h *host) cluster.Options {
 		log = slog.NewTextHandler(os.Stderr, nil)
 	}
 	return cluster.Options{Dir: h.dir, Name: h.name, Site: cmp.Or(h.spelling, h.site), PeerListen: h.port(7487), PeerAdvertise: h.port(7487), ClientAddr: h.port(7488),
-		Network: w.net.Host(h.addr), Storage: cluster.Storage{Plain: true, OwnSite: h.ownSite}, Timeouts: slowRaft, Logger: slog.New(log)}
+		Network: w.net.Host(h.addr), Storage: cluster.Storage{Plain: true, OwnSite: h.ownSite}, Timeouts: slowRaft, Logger: slog.New(log),
+		BeforeWrite: h.disk.beforeWrite}
 }
 
 // start creates the cluster and its people.

@@ -74,7 +74,7 @@ var actions = []*action{
 	{2, (*world).changeRights}, {2, (*world).sendUrgently}, {2, (*world).editToken}, {2, (*world).useToken}, {1, (*world).editWebhook},
 	{-2, (*world).revert}, {-3, (*world).damageFiles}, {-7, (*world).loseDocument},
 	{-2, (*world).readCutOff}, {-3, (*world).loseSite}, {-5, (*world).backUpAndRestore}, {-11, (*world).runRetention}, {-3, (*world).planErasure},
-	{-4, (*world).impairLinks}, {-4, (*world).impairDisk},
+	{-4, (*world).impairLinks}, {-6, (*world).impairDisk},
 }
 
 // newStory returns the story with the given seed. Each favours different actions, because rapid

@@ -33,6 +33,7 @@ import (
 const methodFaults rpc.Method[rpc.None, []alarm.Condition] = "faults"
 
 // methodAlarms returns the active alarms in a node's ledger, including those that it raised as an island.
+// Only a leader of release 0.7 calls it.
 const methodAlarms rpc.Method[rpc.None, []fax.Alarm] = "active-alarms"
 
 // Timing of the alarm monitor.
@@ -159,6 +160,9 @@ func (m *Monitor) check(ctx context.Context) error {
 	room := ledger.AlarmsKept - len(active)
 	for _, c := range m.tracker.Changes(s, active, agreed.AlarmDelay.In(settings)) {
 		starts := !slices.ContainsFunc(active, func(a fax.Alarm) bool { return a.AlarmSource == c.Source })
+		if starts && c.Source.Kind == fax.AlarmQuorum && c.Source.Node != m.Cluster.Name() {
+			continue // the island announces it, and webhooks would get it twice
+		}
 		if starts {
 			room--
 			if room < 0 {
@@ -166,9 +170,6 @@ func (m *Monitor) check(ctx context.Context) error {
 			}
 		}
 		set := ledger.SetAlarm{Source: c.Source, Text: c.Text, ID: ids.New(s.At), Node: m.Cluster.Name(), At: fax.At(s.At)}
-		if starts && !m.adopt(ctx, &set) {
-			continue
-		}
 		if _, err := m.Cluster.Propose(ctx, set); err != nil {
 			return err
 		}
@@ -179,23 +180,6 @@ func (m *Monitor) check(ctx context.Context) error {
 		}
 	}
 	return nil
-}
-
-// adopt makes set a copy of the alarm that a half-connected island has raised for itself, so that
-// its clients get one event. It returns false if the island has yet to announce its lack of a quorum.
-func (m *Monitor) adopt(ctx context.Context, set *ledger.SetAlarm) bool {
-	node := set.Source.Node
-	if set.Source.Kind != fax.AlarmQuorum || node == m.Cluster.Name() {
-		return true
-	}
-	active, _ := methodAlarms.All(ctx, m.Cluster, []string{node}, rpc.None{}, rpc.SurveyTimeout)
-	i := alarm.IndexActive(active[node], set.Source)
-	if i < 0 {
-		return false // a silent island announces it too, under another ID
-	}
-	a := active[node][i]
-	set.ID, set.Node, set.At, set.Text = a.ID, node, a.Raised, a.Text
-	return true
 }
 
 // addFaults adds the faults of a node to s. node is "" for faults of the whole cluster.

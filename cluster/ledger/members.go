@@ -204,6 +204,11 @@ type Removed struct {
 	Era uint64 `msgpack:"e" json:"era"`
 	// Merged is the time up to which the node had merged its changes, or 0; see ConfirmMerged.
 	Merged fax.Millis `msgpack:"m,omitempty" json:"-"`
+
+	// For Ledger.Origin; zero before Revision8.
+	Site        string       `msgpack:"s,omitempty" json:"-"`
+	Location    fax.Location `msgpack:"l,omitempty" json:"-"`
+	OwnLocation bool         `msgpack:"o,omitempty" json:"-"` // another server of the site had a different one
 }
 
 func (c DropNode) apply(d *delta) (*fax.Job, error) {
@@ -284,6 +289,10 @@ func (d *delta) revoke(n fax.Node, actor string, at fax.Millis, recovery uint64,
 	d.voidTrust(at)
 	d.revokeTokensOf(n.Name, actor, at)
 	r := Removed{Name: n.Name, PeerAddr: n.PeerAddr, At: at, By: actor, Era: recovery, Merged: d.takeConfirmation(n.Name)}
+	if d.usesRevision8() {
+		r.Site, r.Location = n.Site, n.Location
+		r.OwnLocation = len(locationsAt(n.Site, append(all[fax.Node](d, inNodes), n))) > 1
+	}
 	revoked := []Removed{}
 	for _, fingerprint := range []string{n.Fingerprint, n.Next, n.Was} {
 		r.Fingerprint = fingerprint

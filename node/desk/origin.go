@@ -8,7 +8,7 @@ import (
 	"github.com/faxmesh/faxmesh/node/desk/tokens"
 )
 
-// unknownOrigin is the origin of a client whose own server matches no member.
+// unknownOrigin is the origin of a client whose own server matches no present or former member.
 // No node can have this name.
 const unknownOrigin = "?"
 
@@ -30,7 +30,7 @@ func (d *Desk) originOf(l fax.Login, oldToken *tokens.Token) (string, error) {
 			return n.Name, nil
 		}
 	}
-	return unknownOrigin, err
+	return cmp.Or(d.office.Ledger.Origin(l.Origin).Name, unknownOrigin), err
 }
 
 // officeFor returns a copy of d.office for a user who logged in at the node named origin. The
@@ -41,10 +41,7 @@ func (d *Desk) officeFor(origin string) *access.Office {
 	if origin == "" || origin == d.office.Node || d.cfg.NumbersOf == nil {
 		return &o
 	}
-	o.Numbers = originNumbers{func() access.Numbers {
-		n, _ := d.office.Ledger.Node(origin) // NumbersOf treats the zero Node as unknown
-		return d.cfg.NumbersOf(n)
-	}}
+	o.Numbers = originNumbers{func() access.Numbers { return d.cfg.NumbersOf(d.office.Ledger.Origin(origin)) }}
 	return &o
 }
 

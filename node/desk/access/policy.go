@@ -9,8 +9,8 @@ func (o *Office) Policy() (policy.Rules, error) {
 	if err != nil || len(all) == 0 {
 		return o.MachineLocks, err
 	}
-	n, err := o.Ledger.Node(o.Origin)
-	if err != nil { // no origin, or one that is no longer a member
+	n := o.Ledger.Origin(o.Origin)
+	if n.Name == "" {
 		n, _ = o.Ledger.Node(o.Node) // a node that is not a member has no site
 	}
 	return policy.Merge(policy.AtSite(all, n.Site), o.MachineLocks), nil

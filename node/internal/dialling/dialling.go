@@ -78,8 +78,7 @@ func (s *Service) NumbersOf(origin fax.Node) access.Numbers { return s.telephone
 func (s *Service) At(name string) (numbers access.Numbers, place numbering.Place, known bool) {
 	numbers = s.telephone()
 	if name != "" && name != s.Cluster.Name() {
-		node, _ := s.Cluster.Ledger().Node(name) // the zero Node counts as unknown
-		numbers = s.NumbersOf(node)
+		numbers = s.NumbersOf(s.Cluster.Ledger().Origin(name))
 	}
 	if there, known := numbers.(*telephone); known {
 		return numbers, there.place, true

@@ -188,9 +188,9 @@ func TestOutageHappensAsPredicted(t *testing.T) {
 				time.Sleep(time.Minute)
 				for _, name := range names {
 					if slices.Contains(inside, name) {
-						w.checkSide(name, outage.Inside)
+						w.checkSide(name, outage.Inside, outage.Refusals)
 					} else {
-						w.checkSide(name, outage.Others)
+						w.checkSide(name, outage.Others, outage.Refusals)
 					}
 				}
 			})
@@ -198,7 +198,7 @@ func TestOutageHappensAsPredicted(t *testing.T) {
 	}
 }
 
-func (w *testCluster) checkSide(name string, predicted sitestate.Side) {
+func (w *testCluster) checkSide(name string, predicted sitestate.Side, refusals []string) {
 	t, n := w.t, w.nodes[name]
 	network, _ := w.host(name)
 	client := must(clientlib.Dial(t.Context(), []string{n.ClientAddr().String()}, clientlib.Options{Dial: network.Dial, OnFirstUse: func(string) error { return nil }}))(t)
@@ -210,5 +210,14 @@ func (w *testCluster) checkSide(name string, predicted sitestate.Side) {
 	sends := !slices.Contains(predicted.CannotSend, name)
 	if _, alone := n.cluster.Alone(); alone != predicted.NoQuorum || dialled(plain) != sends || dialled(ruled) != (sends && len(predicted.Rules) == 0) {
 		t.Errorf("%s: island %t, dials %t, dials by the rule %t; predicted %+v", name, alone, dialled(plain), dialled(ruled), predicted)
+	}
+	if !predicted.NoQuorum {
+		return
+	}
+	for _, c := range []ledger.Command{ledger.TryCode{}, ledger.AddAccount{}, ledger.FileFax{}, ledger.Resend{Of: "earlier"}} {
+		_, err := n.cluster.Propose(t.Context(), c)
+		if err == nil || !slices.ContainsFunc(refusals, func(clause string) bool { return strings.HasPrefix(err.Error(), clause) }) {
+			t.Errorf("%s: the forecast lacks the refusal of %T: %v", name, c, err)
+		}
 	}
 }

@@ -18,7 +18,7 @@ var commandTable = [...]*commandType{
 	10: row[DropDialRule](quorumOnly, changingDialPlan, MaxCommand),
 	11: row[PutRoute](quorumOnly, changingRouting, MaxCommand),
 	12: row[Submit](anywhere, resumingFax, MaxCommand), // see checkRerender
-	13: row[Assign](anywhere, otherChange, MaxCommand),
+	13: row[Assign](anywhere, diallingFax, MaxCommand),
 	14: row[Progress](pastEvent, otherChange, MaxCommand),
 	15: row[Finish](pastEvent, otherChange, MaxCommand),
 	16: row[Direct](anywhere, resumingFax, MaxCommand), // needsQuorum also names holding and cancelling
@@ -35,7 +35,7 @@ var commandTable = [...]*commandType{
 	27: row[TakeBack](quorumOnly, otherChange, MaxCommand),
 	28: row[TakeSeat](quorumOnly, otherChange, MaxCommand),
 	29: row[LeaveSeat](anywhere, otherChange, MaxCommand),
-	30: row[Visit](quorumOnly, changingAccounts, MaxCommand),
+	30: row[Visit](quorumOnly, admittingVisitor, MaxCommand),
 	31: row[PutGroup](quorumOnly, changingGroups, MaxCommand),
 	32: row[DropGroup](quorumOnly, changingGroups, MaxCommand),
 	33: row[SetGroups](quorumOnly, changingAccounts, MaxCommand),
@@ -75,7 +75,7 @@ var commandTable = [...]*commandType{
 	65: row[Expire](anywhere, otherChange, MaxCommand),
 	68: row[SubmitOrder](quorumOnly, submittingSeveral, MaxImport),
 	69: row[DirectOrder](quorumOnly, changingFax, MaxCommand),
-	70: row[TellSupervisors](quorumOnly, otherChange, MaxCommand),
+	70: row[TellSupervisors](quorumOnly, reminding, MaxCommand),
 	71: row[Learn](anywhere, otherChange, MaxCommand),
 	75: row[PutProof](pastEvent, otherChange, MaxCommand),
 	90: row[PutDestination](quorumOnly, changingWebhooks, MaxCommand),
@@ -121,8 +121,8 @@ var commandTable = [...]*commandType{
 	169: row[UnlinkAccount](quorumOnly, changingAccounts, MaxCommand),
 	175: row[SetTOTP](quorumOnly, changingCredentials, MaxCommand),
 	176: row[DropTOTP](quorumOnly, changingCredentials, MaxCommand),
-	177: row[TryCode](quorumOnly, otherChange, MaxCommand),
-	178: row[UseCode](quorumOnly, otherChange, MaxCommand),
+	177: row[TryCode](quorumOnly, usingCode, MaxCommand),
+	178: row[UseCode](quorumOnly, usingCode, MaxCommand),
 
 	// Release 0.4
 	200: row[Offline](quorumOnly, otherChange, maxOffline),
@@ -131,7 +131,7 @@ var commandTable = [...]*commandType{
 	203: row[RevokeTokens](quorumOnly, otherChange, MaxCommand),
 	204: row[StageOrder](quorumOnly, submittingSeveral, MaxImport),
 	205: row[TitleFax](quorumOnly, changingFax, MaxCommand),
-	206: row[RecordReading](quorumOnly, otherChange, MaxCommand),
+	206: row[RecordReading](quorumOnly, readingText, MaxCommand),
 	207: row[ClaimReading](quorumOnly, otherChange, MaxCommand),
 	208: row[OfferReading](quorumOnly, otherChange, MaxCommand),
 	209: row[LabelFax](quorumOnly, changingFax, MaxCommand),
@@ -169,7 +169,7 @@ var commandTable = [...]*commandType{
 	// Release 0.6
 	320: row[LearnTrunk](anywhere, otherChange, MaxCommand),
 	330: row[TransferFax](anywhere, otherChange, MaxCommand),
-	331: row[SetDeputy](quorumOnly, otherChange, MaxCommand),
+	331: row[SetDeputy](quorumOnly, namingDeputy, MaxCommand),
 	332: row[EndLeaves](anywhere, otherChange, MaxCommand),
 	340: row[NoteListing](anywhere, otherChange, MaxCommand),
 	345: row[SetHelpdesk](quorumOnly, changingAccounts, MaxCommand),
@@ -186,13 +186,13 @@ var commandTable = [...]*commandType{
 	400: row[FinishUpgrade](quorumOnly, otherChange, MaxCommand),
 	415: row[ConfirmNumber](anywhere, otherChange, MaxCommand),
 	420: row[RecallFax](anywhere, otherChange, MaxCommand),
-	455: row[PutLineProof](quorumOnly, otherChange, MaxCommand),
+	455: row[PutLineProof](quorumOnly, provingLine, MaxCommand),
 
 	// Release 0.8
 	480: row[ActOnTask](anywhere, otherChange, MaxCommand),
 	481: row[SplitTask](quorumOnly, splittingFax, MaxImport),
 	490: row[ClaimReply](quorumOnly, otherChange, MaxImport),
-	491: row[Remind](quorumOnly, otherChange, MaxCommand),
+	491: row[Remind](quorumOnly, reminding, MaxCommand),
 	492: row[DismissReminder](anywhere, otherChange, MaxCommand),
 
 	500: row[PutFilingDestination](quorumOnly, changingDestination, MaxCommand),

@@ -1,6 +1,11 @@
 package ledger
 
-import "github.com/faxmesh/faxmesh/clientlib/fax"
+import (
+	"reflect"
+	"slices"
+
+	"github.com/faxmesh/faxmesh/clientlib/fax"
+)
 
 // errNeedsQuorum returns the error with which node, an island, refuses a kind of command.
 func errNeedsQuorum(node string, c Command) error {
@@ -46,6 +51,14 @@ const (
 	acknowledgingAlarm  quorumClause = "acknowledging an alarm needs a quorum"
 	sendingMessage      quorumClause = "sending a message needs a quorum"
 	changingNodes       quorumClause = "changing the cluster's nodes or keys needs a quorum"
+	diallingFax         quorumClause = "dialling a fax that was already waiting needs a quorum"
+	checkingKey         quorumClause = "accepting a fax with an idempotency key or through a shared mail or printer address needs a quorum"
+	usingCode           quorumClause = "signing in with a one-time code needs a quorum"
+	admittingVisitor    quorumClause = "admitting a new visitor needs a quorum"
+	readingText         quorumClause = "recognizing the text of a fax needs a quorum"
+	reminding           quorumClause = "reminding people of open faxes needs a quorum"
+	namingDeputy        quorumClause = "naming a deputy needs a quorum"
+	provingLine         quorumClause = "proving a line needs a quorum"
 	otherChange         quorumClause = "this change needs a quorum"
 )
 
@@ -61,4 +74,26 @@ func needsQuorum(c Command) string {
 		return string(t.refusal)
 	}
 	return string(otherChange)
+}
+
+// IslandRefusals returns the clauses with which an island refuses people's work: first those of checkIsland for
+// faxes that other nodes may have, then those of the command table. With ownCodes, the island checks one-time codes itself.
+func IslandRefusals(ownCodes bool) []string {
+	refused := []Command{Assign{}, Direct{State: fax.Cancelled}, Direct{State: fax.Held}, Direct{}, ChangeJob{}, Resend{}}
+	for _, t := range commandTable {
+		// An island submits several faxes one by one.
+		if t == nil || t.refusal == otherChange || t.refusal == submittingSeveral || t.refusal == usingCode && ownCodes {
+			continue
+		}
+		if c := reflect.Zero(t.goType).Interface().(Command); !Importable(c) {
+			refused = append(refused, c)
+		}
+	}
+	clauses := []string{string(checkingKey)}
+	for _, c := range refused {
+		if clause := needsQuorum(c); !slices.Contains(clauses, clause) {
+			clauses = append(clauses, clause)
+		}
+	}
+	return clauses
 }

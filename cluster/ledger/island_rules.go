@@ -99,7 +99,7 @@ func checkIslandSubmit(d *delta, c Submit) error {
 		return err
 	}
 	// With an idempotency key, even a job that waits for the merge could collide with a
-	// different fax.
+	// different fax. IslandRefusals lists this as checkingKey.
 	if c.Tell && (c.Job.Alone != "" || c.Request != nil && c.Request.Key != "") {
 		return fax.Errorf(fax.Apart, "node %s is cut off from the other nodes: it can send the fax by itself and report it when it reconnects", d.island)
 	}

@@ -114,3 +114,14 @@ func TestIslandChangesResubmittedJob(t *testing.T) {
 		t.Errorf("the job is %s to %s, with the reports %q; %v", j.State, j.Number, p.reports(), err)
 	}
 }
+
+func TestIslandRefusalsFollowTheSetting(t *testing.T) {
+	for _, ownCodes := range []bool{false, true} {
+		list := strings.Join(IslandRefusals(ownCodes), "; ")
+		for clause, want := range map[quorumClause]bool{usingCode: !ownCodes, diallingFax: true, restoringJunk: true, takingFax: false} {
+			if strings.Contains(list, string(clause)) != want {
+				t.Errorf("with own codes %v, %q is listed: %v", ownCodes, clause, !want)
+			}
+		}
+	}
+}

@@ -22,6 +22,7 @@ func sampleSites(count int) (sites []sitestate.Site) {
 		}
 		sites = append(sites, sitestate.Site{Name: fmt.Sprintf("A&E <%d>", i), Link: link, Servers: []sitestate.Server{server}})
 	}
+	sites[0].Outage.Refusals = []string{"filing a fax needs a quorum"}
 	trunk := fax.LineState{State: "free", Channels: &fax.ChannelCounts{Total: 4, Out: 1}}
 	second := fax.NodeStatus{Node: fax.Node{Name: "second"}, Alive: true, Lines: []fax.LineState{trunk}}
 	sites[0].Servers = append(sites[0].Servers, sitestate.Server{NodeStatus: second})
@@ -31,8 +32,9 @@ func sampleSites(count int) (sites []sitestate.Site) {
 func TestNetworkPicture(t *testing.T) {
 	r := &panelRequest{request: &request{Locale: catalog().Locale(locale.Match("en"), time.Now())}}
 	for count, wants := range map[int]map[string]int{
-		1:  {`<svg class="site`: 1, "wire": 0, "<mark>": 1, "passing out": 1, "If this site is lost": 1},
-		30: {`<svg class="site`: 30, "wire": 30, "site bad": 9, "state warn": 12, "If this site is lost": 1, "A&E": 0, "?site=A%26E": 29},
+		1: {`<svg class="site`: 1, "wire": 0, "<mark>": 1, "passing out": 1, "If this site is lost": 1},
+		30: {`<svg class="site`: 30, "wire": 30, "site bad": 9, "state warn": 12, "If this site is lost": 1,
+			"Filing a fax needs a quorum.": 1, "A&E": 0, "?site=A%26E": 29},
 	} {
 		var out strings.Builder
 		err := pageTemplates(r.Locale)["panel"].ExecuteTemplate(&out, "network", r.drawNetwork(sampleSites(count), "A&E <0>"))

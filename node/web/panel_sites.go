@@ -140,10 +140,15 @@ func (r *panelRequest) outageNotes(site sitestate.Site) []sectionNote {
 	if o.Documents > 0 {
 		lost = append(lost, r.T("%d document may have no copy elsewhere.|%d documents may have no copy elsewhere.", o.Documents))
 	}
+	var refused []string
+	for _, clause := range o.Refusals {
+		refused = append(refused, r.Sentence(clause))
+	}
 	return []sectionNote{
 		{ifLost, append(r.sideEffects(o.Others), lost...)},
 		{r.T("If it is cut off: at this site"), r.sideEffects(o.Inside)},
 		{r.T("If it is cut off: at the other sites"), r.sideEffects(o.Others)},
+		{r.T("What stops without a quorum"), refused},
 	}
 }
 
@@ -151,13 +156,13 @@ func (r *panelRequest) sideEffects(s sitestate.Side) (effects []string) {
 	if len(s.CannotSend) > 0 {
 		effects = append(effects, r.T("Faxes from %s wait, because no line is available.", strings.Join(s.CannotSend, ", ")))
 	} else {
-		effects = append(effects, r.T("Sending continues."))
+		effects = append(effects, r.T("New faxes are sent."))
 	}
 	for _, rule := range s.Rules {
 		effects = append(effects, r.T("Faxes that match the dial plan rule %s wait.", rule))
 	}
 	if s.NoQuorum {
-		effects = append(effects, r.T("There is no quorum: accounts and settings cannot be changed."))
+		effects = append(effects, r.T("There is no quorum: earlier faxes wait, and everything listed below stops."))
 	}
 	if s.NoMail {
 		effects = append(effects, r.T("No mail is sent."))

@@ -11,6 +11,7 @@ import (
 	"github.com/faxmesh/faxmesh/cluster/ledger"
 	"github.com/faxmesh/faxmesh/cluster/members"
 	"github.com/faxmesh/faxmesh/cluster/report"
+	"github.com/faxmesh/faxmesh/node/agreed"
 	"github.com/faxmesh/faxmesh/node/internal/alarm"
 	"github.com/faxmesh/faxmesh/node/internal/gateways"
 	"github.com/faxmesh/faxmesh/node/internal/rpc"
@@ -63,12 +64,14 @@ func (o *Overview) Sites(ctx context.Context) ([]sitestate.Site, error) {
 	trunks, trunksErr := o.Trunks()
 	alarms, alarmsErr := o.Cluster.Ledger().ActiveAlarms()
 	running, runningErr := o.Cluster.Ledger().Jobs(ledger.JobFilter{States: []fax.State{fax.Dialing, fax.Sending}})
+	settings, settingsErr := o.Cluster.Ledger().Settings()
 	calling, err := o.Cluster.Ledger().Calling()
-	if err := cmp.Or(err, reportErr, nodesErr, sitesErr, trunksErr, alarmsErr, runningErr); err != nil {
+	if err := cmp.Or(err, reportErr, nodesErr, sitesErr, trunksErr, alarmsErr, runningErr, settingsErr); err != nil {
 		return nil, err
 	}
 	mesh := o.Cluster.Mesh()
 	c := sitestate.Cluster{Sites: sites, Trunks: trunks, Plan: calling.Plan, Direct: mesh.Direct, Far: mesh.Far}
+	c.Refusals = ledger.IslandRefusals(agreed.TOTPWithoutQuorum.In(settings))
 	for _, j := range running {
 		if j.Last != nil && slices.Contains(o.Cluster.Presence().Alive(), j.Last.Node) {
 			c.Calls = append(c.Calls, sitestate.Call{Accepted: j.Home, Sending: j.Last.Node})

@@ -17,6 +17,8 @@ type Outage struct {
 	Others Side // whether the site is lost or cut off
 	Inside Side // if it is cut off
 
+	Refusals []string // on each side that has no quorum
+
 	// If it is lost:
 	Numbers   []string // are no longer answered; a line without a number is given as NODE/LINE
 	Documents int      // may have no copy elsewhere
@@ -35,6 +37,7 @@ func (c Cluster) Outage(site fax.Site) Outage {
 	inside := filter(c.Servers, func(s Server) bool { return s.Alive && site.HasName(s.Node.Site) })
 	others := filter(c.Servers, func(s Server) bool { return s.Alive && !site.HasName(s.Node.Site) })
 	o := Outage{Total: len(others) == 0, Others: c.side(others, inside), Inside: c.side(inside, others)}
+	o.Refusals = c.Refusals
 	for _, s := range inside {
 		o.Documents += s.Owed
 	}

@@ -11,11 +11,12 @@ import (
 
 // Cluster is one node's view of the cluster. It refers to sites by ID.
 type Cluster struct {
-	Sites   fax.Sites
-	Servers []Server
-	Trunks  []trunkstate.Trunk
-	Plan    []fax.PlanRule
-	Calls   []Call
+	Sites    fax.Sites
+	Servers  []Server
+	Trunks   []trunkstate.Trunk
+	Plan     []fax.PlanRule
+	Calls    []Call
+	Refusals []string // of a server without a quorum
 	// Direct reports whether two servers reach each other without a relay. Nil means that all do.
 	Direct func(a, b string) bool
 	// Far reports whether the round trip between two servers is very long. Nil means that none is.

@@ -140,9 +140,12 @@ func (p *Proposer) commit(ctx context.Context, cmd ledger.Command, allowIsland b
 	if allowIsland { // leave time to detect the partition before the command times out
 		timeout = max(timeout, p.cfg.Island.After()+islandMargin)
 	}
+	q := proposal{cmd: cmd, data: data, allowIsland: allowIsland, due: time.Now().Add(timeout)}
+	if allowIsland && ledger.SendsFax(cmd) {
+		timeout = max(timeout, ledger.FaxTimeout)
+	}
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
-	q := proposal{cmd: cmd, data: data, allowIsland: allowIsland}
 	if res, err := p.awaitFloor(ctx, &q); q.onIsland || err != nil {
 		return res, err
 	}
@@ -150,9 +153,11 @@ func (p *Proposer) commit(ctx context.Context, cmd ledger.Command, allowIsland b
 	if q.onIsland || err != nil {
 		return res, err
 	}
+	ctx, cancel = context.WithDeadline(ctx, q.due)
+	defer cancel()
 	if err := p.waitApplied(ctx, res.Index); err != nil {
 		p.cfg.Island.Remember(cmd)
-		if !sendsFax(cmd) {
+		if !ledger.SendsFax(cmd) {
 			return res, fax.Errorf(fax.Unavailable, "the change was committed, but node %s has not applied it yet", p.cfg.Name)
 		}
 	}
@@ -162,22 +167,13 @@ func (p *Proposer) commit(ctx context.Context, cmd ledger.Command, allowIsland b
 	return res, nil
 }
 
-// sendsFax reports whether cmd queues a fax. Once committed, it must not look like a failure, or its author
-// would send the fax again. A ledger.SubmitOrder does not count, because its caller reads the jobs locally.
-func sendsFax(cmd ledger.Command) bool {
-	switch cmd.(type) {
-	case ledger.Submit, ledger.SubmitAll, ledger.Resend:
-		return true
-	}
-	return false
-}
-
 type proposal struct {
 	cmd         ledger.Command
 	data        []byte
-	allowIsland bool // may be applied on an island
-	unsure      bool // an attempt got no response
-	onIsland    bool // was applied on the island
+	due         time.Time // afterwards, only the outcome of a fax is awaited
+	allowIsland bool      // may be applied on an island
+	unsure      bool      // an attempt got no response
+	onIsland    bool      // was applied on the island
 }
 
 // awaitFloor returns the error of members.MayCommit. Nodes that were upgraded together have their old
@@ -246,12 +242,19 @@ func (p *Proposer) proposeUntil(ctx context.Context, q *proposal, n number) (led
 			if q.unsure {
 				unsure = &once
 			}
-			if res, err := p.cfg.Island.Take(q.cmd, unsure); !errors.Is(err, island.ErrAshore) {
+			res, err := p.cfg.Island.Take(q.cmd, unsure)
+			// The island's refusal of a fax does not show that the leader lacks it.
+			inDoubt := q.unsure && ledger.SendsFax(q.cmd) && err != nil
+			switch {
+			case errors.Is(err, island.ErrAshore), inDoubt && p.cfg.Leader() != "" && time.Now().Before(q.due.Add(ledger.FaxTimeout/2)):
+			case inDoubt && fax.KindOf(err) == fax.Unavailable:
+				return res, p.timeoutError(q, err)
+			default:
 				q.onIsland = true
 				return res, err
 			}
 		}
-		if pause.For(ctx, backoff) != nil {
+		if pause.For(ctx, backoff) != nil || time.Now().After(q.due) && p.cfg.Raft.Resting() != nil {
 			return res, p.timeoutError(q, err)
 		}
 	}

@@ -111,7 +111,7 @@ func unless(ok bool, problem string) error {
 // acceptsPromptly submits a fax at h. The limit of ten seconds grows by the model's longer election.
 func (w *world) acceptsPromptly(h *host) *request {
 	begun := time.Now()
-	r := w.mustAccept(h, false)
+	r := w.mustAccept(h)
 	if took := time.Since(begun); took > 10*time.Second+3*slowRaft.Heartbeat {
 		w.fault(keepsWorking, "%s is healthy, and took %v to accept a fax", h.name, took)
 	}

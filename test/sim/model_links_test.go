@@ -28,7 +28,6 @@ type linkFault struct {
 	lasts    time.Duration // of each minute; 0 means all the time
 	harmless bool          // the cluster must keep its quorum, and raise no alarm
 	yields   bool          // the node must not lead, although it could
-	gradual  bool          // until the fault is measured, a submission may end with an unknown outcome
 }
 
 var linkFaults = []linkFault{
@@ -48,7 +47,7 @@ var linkFaults = []linkFault{
 	}},
 	{name: "is 600 ms away", harmless: true, apply: roundTrip(600 * time.Millisecond)},
 	{name: "is 3 s away", harmless: true, yields: true, apply: roundTrip(3 * time.Second)},
-	{name: "is 5 s away", gradual: true, apply: roundTrip(5 * time.Second)},
+	{name: "is 5 s away", apply: roundTrip(5 * time.Second)},
 }
 
 func roundTrip(d time.Duration) func(*simnet.Network, netip.Addr, netip.Addr) {
@@ -121,10 +120,10 @@ func (w *world) impairLinks(s step) {
 	mend := w.impair(h, others, f)
 	defer mend()
 	begun := time.Now()
-	w.mustAccept(h, f.gradual)
+	w.mustAccept(h)
 	time.Sleep(time.Minute)
 	for _, at := range w.hosts {
-		r := w.mustAccept(at, false)
+		r := w.mustAccept(at)
 		w.await("send a fax at "+at.name, 2*time.Minute, func() error {
 			w.mu.Lock()
 			defer w.mu.Unlock()
@@ -187,8 +186,8 @@ func (w *world) impair(h *host, others []*host, f linkFault) (mend func()) {
 	}
 }
 
-// mustAccept submits a fax at h. If mayTimeOut is set, the leader's response may come too late.
-func (w *world) mustAccept(h *host, mayTimeOut bool) *request {
+// mustAccept submits a fax at h.
+func (w *world) mustAccept(h *host) *request {
 	u, err := w.login(admin, h)
 	w.must("log in at "+h.name, err)
 	r := w.newRequest(u.person, w.newDocument(1), answers)
@@ -199,9 +198,7 @@ func (w *world) mustAccept(h *host, mayTimeOut bool) *request {
 		_, err = u.Submit(ctx, fax.Order{Number: r.number}, bytes.NewReader(file), int64(len(file)), nil)
 		return err
 	})
-	if !mayTimeOut || err == nil || !strings.Contains(err.Error(), "no response from the leader") {
-		w.must("submit a fax at "+h.name, err)
-	}
+	w.must("submit a fax at "+h.name, err)
 	return r
 }
 

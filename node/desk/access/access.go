@@ -104,7 +104,11 @@ func Now() fax.Millis { return fax.At(time.Now()) }
 
 // Propose commits a ledger command. Its errors are suitable for users.
 func (o *Office) Propose(ctx context.Context, c ledger.Command) (ledger.Result, error) {
-	ctx, cancel := context.WithTimeout(ctx, ProposeTimeout)
+	timeout := ProposeTimeout
+	if ledger.SendsFax(c) {
+		timeout = ledger.FaxTimeout
+	}
+	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	r, err := o.Cluster.Propose(ctx, c)
 	var plain *fax.Error

@@ -105,6 +105,5 @@ func (s Sending) resendOrder(ctx context.Context, r *request, orderID string) (f
 	if err := s.proposeOrder(ctx, c); err != nil {
 		return fax.Job{}, err
 	}
-	jobs, err = sight.Of(s.Office, a).OwnOrder(o.ID)
-	return sight.Of(s.Office, a).ShowOrder(jobs, nil), err
+	return s.showAccepted(a, c, nil)
 }

@@ -58,11 +58,19 @@ func (s Sending) createOrder(ctx context.Context, r *request, progress func(done
 	if err != nil {
 		return fax.Job{}, err
 	}
-	jobs, err := sight.Of(s.Office, a).OwnOrder(r.ID)
-	if err == nil && len(jobs) == 0 {
-		err = errors.New("internal error: the cluster accepted a fax to several numbers but created no jobs for it")
-	}
 	s.Log.Info("submitted", "account", a.Name, "order", r.ID, "numbers", len(legs), "pages", c.Submit.Job.Fax.Pages)
+	return s.showAccepted(a, c, notes)
+}
+
+// showAccepted summarizes a committed order. If the local ledger lags behind, the jobs come from the command.
+func (s Sending) showAccepted(a fax.Account, c ledger.SubmitOrder, notes []string) (fax.Job, error) {
+	jobs, err := sight.Of(s.Office, a).OwnOrder(c.Submit.Job.ID)
+	if err == nil && len(jobs) == 0 {
+		for i := range c.To {
+			one, _ := c.Alone(i) // the leader has checked it
+			jobs = append(jobs, one.Job)
+		}
+	}
 	return sight.Of(s.Office, a).ShowOrder(jobs, notes), err
 }
 

@@ -132,6 +132,7 @@ type Cluster struct {
 	services
 	changes  notifier
 	noInodes atomic.Bool // see watchInodes
+	stopping atomic.Bool // see PassVote
 	life     lifetime
 }
 

@@ -74,6 +74,7 @@ func open(ctx context.Context, opt Options, id *peer.Identity) (_ *Cluster, err 
 			Others:  c.table.Others,
 			Ask:     c.positions.Ask,
 			Resting: c.Resting,
+			Paused:  c.stopping.Load,
 			Logger:  opt.Logger,
 		}.Run,
 	} {
@@ -158,6 +159,8 @@ func (c *Cluster) openStores(dir string) (err error) {
 		Health:     c.Health,
 		Observe:    c.observe,
 		RolledBack: c.history.RolledBack,
+		SoleSince:  c.history.SoleSince,
+		Stopping:   c.stopping.Load,
 		Routes:     func() members.Routes { return c.Mesh()[c.id.Name] },
 		Slack:      c.reach.Slack,
 		Doubts:     func() bool { return c.history.Doubt().Scope >= history.Reverted },

@@ -103,7 +103,7 @@ func (n *Node) onClose(f func() error) { n.closers = append(n.closers, f) }
 func (n *Node) stopOnClose(stop func()) { n.onClose(func() error { stop(); return nil }) }
 
 // Close stops the server: it disconnects clients, ends calls and requeues their jobs, and
-// transfers leadership. It may be called more than once.
+// transfers leadership. After Drain, it also passes on the only vote. It may be called more than once.
 func (n *Node) Close() error {
 	n.once.Do(func() {
 		for i := len(n.closers) - 1; i >= 0; i-- {

@@ -136,6 +136,11 @@ func (n *Node) openCluster(ctx context.Context, cfg *Config) (err error) {
 		return fmt.Errorf("open cluster: %w", err)
 	}
 	n.onClose(n.cluster.Close)
+	n.stopOnClose(func() {
+		if n.stopping.Load() {
+			n.cluster.PassVote(context.Background())
+		}
+	})
 	n.log = n.log.With("node", n.Name())
 	n.tasks = task.Runner{
 		Node:       n.Name(),

@@ -43,6 +43,8 @@ type Config struct {
 	Observe    func(node string, p Position)   // receives each position of a peer; must not block
 	RolledBack func(context.Context)           // called when a rollback of this node is detected
 	Doubts     func() bool                     // see Position.Doubts
+	SoleSince  func() uint64                   // see Position.SoleSince
+	Stopping   func() bool                     // see Position.Stopping
 	Routes     func() members.Routes           // see Position.Routes
 	Slack      func(node string) time.Duration // extends the timeout for a distant node
 }
@@ -65,6 +67,9 @@ func Open(cfg Config) (*Exchange, error) {
 	if cfg.Routes == nil {
 		cfg.Routes = func() members.Routes { return nil }
 	}
+	if cfg.SoleSince == nil {
+		cfg.SoleSince = func() uint64 { return 0 }
+	}
 	if cfg.Slack == nil {
 		cfg.Slack = func(string) time.Duration { return 0 }
 	}
@@ -80,6 +85,7 @@ func (x *Exchange) Own() Position {
 	record, _ := x.cfg.Ledger.ActivityMark(0) // zero after an error, which is not compared
 	return Position{Index: index, Chain: hex.EncodeToString(chain[:]), State: x.stateAt(index), Logged: max(logged, index), Term: term, Leader: x.cfg.Leader(), Run: x.history.run, Ring: ring, Trust: trust,
 		Clock: fax.At(time.Now()), Version: x.cfg.Version, Health: x.cfg.Health(), Routes: x.cfg.Routes(),
+		SoleSince: x.cfg.SoleSince(), Stopping: x.cfg.Stopping != nil && x.cfg.Stopping(),
 		Record: record, SoleVoter: x.cfg.Raft().SoleVoter(), Started: x.started, RolledBack: x.history.justRolledBack(), Doubts: x.cfg.Doubts != nil && x.cfg.Doubts()}
 }
 

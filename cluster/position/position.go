@@ -49,6 +49,10 @@ type Position struct {
 	Health Health `json:"health,omitzero"`
 	// Routes says how the node reaches the others. It is nil from a release before 0.7.
 	Routes members.Routes `json:"routes,omitzero"`
+	// SoleSince is the term in which the node became the only voter, or 0. Like Stopping, it is zero from a release before 0.8.
+	SoleSince uint64 `json:"sole_since,omitempty"`
+	// Stopping means that the node is at the end of a planned stop.
+	Stopping bool `json:"stopping,omitempty"`
 
 	Took  time.Duration `json:"-"` // round-trip time
 	Ahead time.Duration `json:"-"` // offset of the node's clock from ours; meaningless without Clock

@@ -39,6 +39,7 @@ type Config struct {
 	Ask     func(ctx context.Context, nodes []string, wait time.Duration) map[string]position.Position
 	Resting func(node string) bool // reports a full or stalled disk; may be nil
 	Mesh    func() members.Mesh    // nil means that all nodes reach each other
+	Paused  func() bool            // reports that the caller changes the voters itself; may be nil
 	Logger  *slog.Logger
 }
 
@@ -54,7 +55,7 @@ func (c Config) Run(ctx context.Context) {
 			continue
 		}
 		change, name := voters.Next(c.nodeStates(ctx, seen, time.Now(), staysUntil))
-		if change == voters.Nothing {
+		if change == voters.Nothing || c.Paused != nil && c.Paused() {
 			continue
 		}
 		err := c.apply(ctx, change, name)

@@ -75,6 +75,7 @@ var actions = []*action{
 	{-2, (*world).revert}, {-3, (*world).damageFiles}, {-7, (*world).loseDocument},
 	{-2, (*world).readCutOff}, {-3, (*world).loseSite}, {-5, (*world).backUpAndRestore}, {-11, (*world).runRetention}, {-3, (*world).planErasure},
 	{-4, (*world).impairLinks}, {-6, (*world).impairDisk},
+	{-2, (*world).maintain}, {-2, (*world).reboot},
 }
 
 // newStory returns the story with the given seed. Each favours different actions, because rapid

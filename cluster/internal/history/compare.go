@@ -33,7 +33,7 @@ type peerState struct {
 // Heard examines the position of a peer. It does not block.
 func (g *Guard) Heard(name string, p position.Position) {
 	logged, _ := g.Raft.Logged()
-	next := peerState{Position: p, suspect: g.Positions.Forked(p) ||
+	next := peerState{Position: p, suspect: g.Positions.Forked(p) || g.contests(name, p) ||
 		g.Raft.Leader() == g.ID.Name && p.Index > logged || g.sole() && g.Positions.LogDiffers(p)}
 	g.mu.Lock()
 	defer g.mu.Unlock()
@@ -110,14 +110,15 @@ func (g *Guard) compare(ctx context.Context, names []string) error {
 		if err != nil {
 			return err
 		}
-		if !g.heard()[name].suspect {
+		contested := g.contests(name, p)
+		if !g.heard()[name].suspect || contested && g.prevails(name, p) {
 			continue
 		}
-		d := g.doubt(All, "node %s was rolled back to an earlier state than node %s", g.ID.Name, name)
+		d := g.behind(name)
 		if p.Record.At != 0 {
 			d.Since = min(d.Since, p.Record.At)
 		}
-		if lacks && g.sole() && !g.hasOutgrown(p) {
+		if contested || lacks && g.sole() && !g.hasOutgrown(p) {
 			return g.adopt(ctx, name, g.running || p.YourRecord != position.Same, d)
 		}
 		if lacks && g.declared[name] != p.Run {

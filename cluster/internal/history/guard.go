@@ -101,7 +101,7 @@ func (g *Guard) Start(ctx context.Context) error {
 	if s.Inactive == "" {
 		s.Original = ""
 	}
-	if err := errors.Join(g.update(func(to *state) { *to = s }), g.collectDamaged()); err != nil {
+	if err := errors.Join(g.update(func(to *state) { *to = s }), g.noteVote(), g.collectDamaged()); err != nil {
 		g.Node.Logger.Warn("cannot record this start", "err", err) // a node must start on a full disk
 	}
 	if g.Raft.LostLog() {
@@ -208,7 +208,7 @@ func (g *Guard) Run(ctx context.Context) {
 		if time.Since(ran) > ranInterval {
 			ran, err = time.Now(), errors.Join(err, g.Ran())
 		}
-		if err = errors.Join(err, g.declare(ctx)); err == nil {
+		if err = errors.Join(err, g.noteVote(), g.declare(ctx)); err == nil {
 			wait = checkInterval
 		} else if wait = min(2*wait, maxBackoff); ctx.Err() == nil {
 			g.Node.Logger.Warn("cannot settle this node's history; will retry", "err", err)
@@ -229,7 +229,7 @@ func (g *Guard) resolve(ctx context.Context) error {
 	if suspects := g.peersThat(func(p peerState) bool { return p.suspect }); suspects != nil && g.Raft.IsLeader() {
 		return g.compare(ctx, suspects)
 	}
-	return nil
+	return g.reclaimVote(ctx)
 }
 
 // declare commits the node's Doubt, if it has one and reaches a leader.

@@ -44,6 +44,8 @@ type state struct {
 	Rival fax.Millis `json:"rival,omitempty"` // when a restored cluster last announced itself
 	Place string     `json:"place,omitempty"` // of the last start; see place
 	Moved fax.Millis `json:"moved,omitempty"` // when Place changed, until AcceptMove
+
+	SoleSince uint64 `json:"sole_since,omitempty"` // see position.Position
 }
 
 // plan is the work of the next Replace.

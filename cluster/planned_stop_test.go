@@ -1,0 +1,220 @@
+package cluster
+
+import (
+	"fmt"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/cluster/consensus"
+	"github.com/faxmesh/faxmesh/cluster/presence"
+	"github.com/faxmesh/faxmesh/test/ground"
+)
+
+var oldJobWaits = map[string]fax.State{"old": fax.Queued}
+
+func withPair(t *testing.T, name string, test func(m machines)) {
+	t.Run(name, func(t *testing.T) { withMachines(t, []string{"south"}, test) })
+}
+
+func (m machines) shutDown(name string) {
+	m.nodes[name].PassVote(m.t.Context())
+	m.stop(name)
+}
+
+func (m machines) reboot(name string) {
+	m.shutDown(name)
+	m.start(name)
+	m.settle()
+}
+
+// crash stops nodes without a word to their peers.
+func (m machines) crash(names ...string) {
+	for _, name := range names {
+		m.nodes[name].raft.Fail(ErrReopen)
+	}
+	for _, name := range names {
+		m.addrs[name] = m.nodes[name].PeerAddr().String()
+		_ = m.partition(name).Close() // its port is closed already
+	}
+}
+
+func (m machines) expectVoter(want string) {
+	m.t.Helper()
+	for name, c := range m.nodes {
+		if got := c.raft.SoleVoter(); got != want {
+			m.t.Errorf("at %s, the only voter is %q, want %s", name, got, want)
+		}
+	}
+}
+
+func TestPassVote(t *testing.T) {
+	for _, order := range [][]string{{"north", "south"}, {"south", "north"}} {
+		withPair(t, order[0]+" returns first", func(m machines) {
+			m.shutDown("north")
+			m.expectVoter("south")
+			m.propose("south", "locum")
+			m.shutDown("south")
+			m.start(order[0])
+			m.settle()
+			if got := m.nodes[order[0]].HasQuorum(); got != (order[0] == "south") {
+				m.t.Errorf("it has a quorum: %v", got)
+			}
+			m.start(order[1])
+			m.expect("", oldJobWaits)
+			m.expectVoter("south")
+		})
+	}
+}
+
+func TestPassVoteCrashes(t *testing.T) {
+	ground.Long(t)
+	for last, step := range []string{"promotion", "transfer", "demotion"} {
+		for _, victims := range [][]string{{"north"}, {"south"}, {"north", "south"}, {"south", "north"}} {
+			for _, unheard := range []bool{false, true} {
+				withPair(t, fmt.Sprint(step, victims, " unheard ", unheard), func(m machines) {
+					north, south, ctx := m.nodes["north"], m.nodes["south"], testContext(m.t)
+					north.stopping.Store(true)
+					south.stopping.Store(true)
+					steps := []func() error{
+						func() error { return north.raft.AddVoter(ctx, "south") },
+						func() error { return north.raft.TransferTo("south") },
+						func() error { return south.raft.Demote(ctx, "north") },
+					}
+					for _, do := range steps[:last] {
+						m.must(do())
+						time.Sleep(time.Second)
+					}
+					if unheard {
+						m.crash(victims[0])
+						_ = steps[last]() // it may fail
+						m.crash(victims[1:]...)
+					} else {
+						m.must(steps[last]())
+						m.crash(victims...)
+					}
+					north.stopping.Store(false)
+					south.stopping.Store(false)
+					for _, name := range victims {
+						time.Sleep(10 * time.Second)
+						m.start(name)
+					}
+					m.expect("", oldJobWaits)
+					m.waitVoters(1)
+				})
+			}
+		}
+	}
+}
+
+// Whenever the second stop begins, one of the nodes can later work without the other.
+func TestPassVoteWhileBothStop(t *testing.T) {
+	ground.Long(t)
+	for _, delay := range []time.Duration{-10, 0, 49, 50, 51, 53, 100, 500, 2000} {
+		withPair(t, fmt.Sprint(delay*time.Millisecond), func(m machines) {
+			var stops sync.WaitGroup
+			north, south := m.nodes["north"], m.nodes["south"]
+			for c, wait := range map[*Cluster]time.Duration{north: -delay, south: delay} {
+				stops.Go(func() {
+					time.Sleep(wait * time.Millisecond)
+					begun := time.Now()
+					c.PassVote(m.t.Context())
+					if err := c.Close(); err != nil || time.Since(begun) > 5*time.Second {
+						m.t.Errorf("%s stops after %v: %v", c.Name(), time.Since(begun), err)
+					}
+				})
+			}
+			stops.Wait()
+			if a, b := north.raft.SoleVoter(), south.raft.SoleVoter(); (a == "north") == (b == "south") {
+				m.t.Errorf("the only voter is %q at north, and %q at south", a, b)
+			}
+			m.stop("north", "south")
+			m.start("north", "south")
+			m.expect("", oldJobWaits)
+		})
+	}
+}
+
+func TestPassVoteNeedsAFitSuccessor(t *testing.T) {
+	ground.Long(t)
+	reopen := func(m machines, alter func(*Options)) {
+		m.stop("south")
+		m.alter = alter
+		m.start("south")
+		m.settle()
+	}
+	for name, impair := range map[string]func(m machines){
+		"has just died":   func(m machines) { m.crash("south") },
+		"may not vote":    func(m machines) { reopen(m, func(o *Options) { o.NoVote = true }) },
+		"stores no entry": func(m machines) { m.nodes["south"].raft.Fail(consensus.ErrStalled) },
+		"is full": func(m machines) {
+			waitFor(m.t, "north knows", func() bool {
+				m.must(m.nodes["south"].Show().SetLoad(presence.Load{Room: presence.NoRoom}))
+				return m.nodes["north"].Resting("south")
+			})
+		},
+		"lags": func(m machines) {
+			slow := &slowLedger{gate: make(gate, 1)}
+			reopen(m, func(o *Options) {
+				o.wrapMachine = func(machine consensus.StateMachine) consensus.StateMachine {
+					slow.StateMachine = machine
+					return slow
+				}
+			})
+			slow.gate.Lock()
+			m.t.Cleanup(slow.gate.Unlock)
+			m.propose("north", "locum")
+		},
+	} {
+		withPair(t, name, func(m machines) {
+			impair(m)
+			begun := time.Now()
+			m.nodes["north"].PassVote(m.t.Context())
+			if took := time.Since(begun); took > 4*time.Second {
+				m.t.Errorf("the stop is delayed by %v", took)
+			}
+			m.expectVoter("north")
+		})
+	}
+}
+
+func TestPassVoteThenRevert(t *testing.T) {
+	ground.Long(t)
+	for _, name := range []string{"north", "south"} { // two nodes then claim the vote, or none
+		withPair(t, name, func(m machines) {
+			m.snapshot(name)
+			m.reboot("north")
+			m.work()
+			m.revert(name)
+			m.expect(name+" was rolled back", map[string]fax.State{"old": fax.Done, "later": fax.Held})
+			m.expectVoter("south")
+		})
+	}
+	withPair(t, "nothing has changed", func(m machines) {
+		m.snapshot("north")
+		m.reboot("north")
+		m.revert("north")
+		m.expect("north was rolled back", nil)
+		m.expectVoter("south")
+	})
+	for reverted, intact := range map[string]string{"north": "south", "south": "north"} {
+		withPair(t, reverted+" forks", func(m machines) {
+			m.reboot(intact)
+			m.snapshot(reverted)
+			m.reboot(reverted)
+			m.work()
+			m.shutDown(reverted)
+			m.shutDown(intact)
+			m.dirs[reverted] = m.images[reverted]
+			m.start(reverted)
+			for range 3 { // its term overtakes the other's
+				m.reboot(reverted)
+			}
+			m.mustPropose(m.nodes[reverted], submitCommand("forked", reverted))
+			m.start(intact)
+			m.expect(reverted+" was rolled back", map[string]fax.State{"old": fax.Done, "later": fax.Held, "forked": fax.Held})
+			m.expectVoter(intact)
+		})
+	}
+}

@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
-	"github.com/faxmesh/faxmesh/cluster/ledger"
 	"github.com/faxmesh/faxmesh/cluster/presence"
 	"github.com/faxmesh/faxmesh/node/desk/access"
 	"github.com/faxmesh/faxmesh/node/desk/budget"
@@ -270,7 +269,8 @@ func (d *Desk) refusedWithin(recorded *budget.Budget, account, remote, why strin
 // if there is no address, or a node could not store it.
 func (d *Desk) clientValues(remote string) *fax.ActivityValues {
 	client, err := netip.ParseAddrPort(remote)
-	if err != nil || !d.office.Ledger.Supports(ledger.Revision8) {
+	upgraded, _ := d.office.Ledger.UpgradeFinished()
+	if err != nil || !upgraded {
 		return nil
 	}
 	return &fax.ActivityValues{Client: client.Addr().Unmap().String()}

@@ -24,6 +24,8 @@ func TestMetrics(t *testing.T) {
 	since.Called("in", "ok")
 	since.Told(70 * time.Millisecond)
 	since.Told(time.Minute)
+	servers := []trunkstate.Server{{Node: "south", State: trunkstate.Down}}
+	up, lines := trunkMetrics([]trunkstate.Trunk{{Name: "pbx", State: trunkstate.Down, Servers: servers}})
 	err := metrics.State{Report: report.Report{
 		At:   100_000,
 		Node: `no"rth`, Leader: "south", Jobs: ledger.Tally{Queued: 7, Held: 1}, Certificate: 1_800_000_000_000, DiskFree: 5,
@@ -34,9 +36,9 @@ func TestMetrics(t *testing.T) {
 		Raft: position.Position{Term: 4, Logged: 12, Index: 11}, LongestDue: 90 * time.Second, WebCertificate: time.Unix(1_900_000_000, 0),
 		Alarms:       []fax.Alarm{{AlarmRef: fax.AlarmRef{AlarmSource: fax.AlarmSource{Kind: fax.AlarmNode}}}},
 		Destinations: []ledger.DestinationQueue{{Destination: fax.Destination{Name: "archive", Kind: fax.KindWebhook, Waiting: 2}, Failed: 3, Oldest: &fax.Delivery{Event: fax.Event{At: 40_000}}}},
-		Trunks: []trunkstate.Trunk{{Name: "pbx", State: trunkstate.Down,
-			Servers: []trunkstate.Server{{Node: "south", State: trunkstate.Down}}}},
-		Reading: fax.ReadingProgress{Pending: 4},
+		TrunksUp:     up,
+		TrunkLines:   lines,
+		Reading:      fax.ReadingProgress{Pending: 4},
 
 		FailedDeliveries: map[string]int{fax.KindMail: 1},
 	}.Write(&b, &since)

@@ -10,6 +10,7 @@ import (
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/node/internal/rpc"
+	"github.com/faxmesh/faxmesh/node/internal/trunkstate"
 	"github.com/faxmesh/faxmesh/node/metrics"
 )
 
@@ -98,10 +99,25 @@ func (h health) Metrics(ctx context.Context, w io.Writer) (err error) {
 	if s.Reading, err = l.ReadingProgress(); err != nil {
 		return err
 	}
-	if s.Trunks, err = n.trunks.List(); err != nil {
+	trunks, err := n.trunks.List()
+	if err != nil {
 		return err
 	}
+	s.TrunksUp, s.TrunkLines = trunkMetrics(trunks)
 	return s.Write(w, &n.counts)
+}
+
+func trunkMetrics(trunks []trunkstate.Trunk) (up map[string]bool, lines []metrics.TrunkLine) {
+	up = map[string]bool{}
+	for _, t := range trunks {
+		if t.State != trunkstate.Unused {
+			up[t.Name] = t.State == trunkstate.Working
+		}
+		for _, server := range t.Servers {
+			lines = append(lines, metrics.TrunkLine{Trunk: t.Name, Node: server.Node, State: string(server.State)})
+		}
+	}
+	return up, lines
 }
 
 func (health) MetricsType() string { return metrics.ContentType }

@@ -15,7 +15,6 @@ import (
 	"github.com/faxmesh/faxmesh/cluster/ledger"
 	"github.com/faxmesh/faxmesh/cluster/position"
 	"github.com/faxmesh/faxmesh/cluster/report"
-	"github.com/faxmesh/faxmesh/node/internal/trunkstate"
 )
 
 // ContentType is the media type of the output.
@@ -31,11 +30,15 @@ type State struct {
 	// WebCertificate is when the web certificate from a file or from ACME expires, if there is one.
 	WebCertificate time.Time
 
-	Trunks  []trunkstate.Trunk
-	Reading fax.ReadingProgress
+	TrunksUp   map[string]bool // by name, for the trunks that are in use
+	TrunkLines []TrunkLine
+	Reading    fax.ReadingProgress
 	// PendingDeliveries and FailedDeliveries are counts by kind, without Destinations.
 	PendingDeliveries, FailedDeliveries map[string]int
 }
+
+// TrunkLine is the line of one node on a trunk.
+type TrunkLine struct{ Trunk, Node, State string }
 
 // Write writes the metrics for a status report and the node's counters. maxQueueWait is the
 // longest time that a queued fax has waited since it became due.
@@ -153,13 +156,11 @@ func (r registry) addSites(s State) {
 	}
 	trunkUp := r.gauge("faxmesh_trunk_up", "1 if the trunk works; 0 if it is down or its calls keep failing.", "trunk")
 	lines := r.gauge("faxmesh_trunk_lines", "Lines on each trunk, by site and state.", "trunk", "site", "state")
-	for _, t := range s.Trunks {
-		if t.State != trunkstate.Unused {
-			trunkUp(boolValue(t.State == trunkstate.Working), t.Name)
-		}
-		for _, server := range t.Servers {
-			lines(1, t.Name, sites[server.Node], string(server.State))
-		}
+	for name, works := range s.TrunksUp {
+		trunkUp(boolValue(works), name)
+	}
+	for _, l := range s.TrunkLines {
+		lines(1, l.Trunk, sites[l.Node], l.State)
 	}
 }
 

@@ -16,6 +16,8 @@ type Destination struct {
 	Waiting int         `msgpack:"w,omitempty" json:"waiting"`      // number of pending deliveries
 	// Suspended is set while the account in By is not an enabled administrator or application. Events then wait.
 	Suspended bool `msgpack:"su,omitempty" json:"suspended,omitempty"`
+	// Program is set inside a node for a suspended destination of an application.
+	Program bool `msgpack:"-" json:"-"`
 	// Callbacks allows faxes to name a callback URL at or below Address. The destination then
 	// receives only the events of those faxes, each at its own URL.
 	Callbacks bool `msgpack:"cb,omitempty" json:"callbacks,omitempty"`

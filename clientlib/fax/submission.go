@@ -117,6 +117,8 @@ type Order struct {
 	// Colleague is set inside a node instead of Number, to resend an outgoing fax to that account as
 	// an internal fax.
 	Colleague string `msgpack:"-" json:"-"`
+	// Copy is set inside a node if a failed fax goes to another number for information only, and so stays failed.
+	Copy bool `msgpack:"-" json:"-"`
 	// Country is set inside a node: the ISO 3166 code of the sender's site. It selects the default
 	// date and number formats of office documents.
 	Country string `msgpack:"-" json:"-"`

@@ -23,7 +23,7 @@ type WebhookData struct {
 
 	AnswerTo string `json:"answer_to,omitempty"` // for the event "answered", the ID of the outgoing fax that Fax answers
 
-	Reason ChangeReason `json:"reason,omitempty"` // for the event "changed", unless the fax has been deleted
+	Reason ChangeReason `json:"reason,omitempty"` // for the event "changed"
 
 	Alarm AlarmRef `json:"alarm,omitzero"` // set if an alarm was raised or has ended
 
@@ -34,6 +34,15 @@ type WebhookData struct {
 	Outgoing *Job `json:"outgoing,omitempty"`
 	// Received is the received fax at the time of the request, unless it has been deleted.
 	Received *ReceivedFax `json:"received,omitempty"`
+	// Deleted replaces Outgoing once the fax has been deleted, for a webhook that subscribes to "changed".
+	Deleted *DeletedJob `json:"deleted,omitempty"`
+}
+
+// DeletedJob is the result of an outgoing fax that has been deleted.
+type DeletedJob struct {
+	State  State   `msgpack:"s" json:"state"`                      // sent, failed or cancelled
+	Number string  `msgpack:"n" json:"number"`                     // as typed
+	Resent *Resent `msgpack:"r,omitempty" json:"resent,omitempty"` // also follows a resend that ends after the deletion
 }
 
 // EventChanged goes only to destinations. Its Text is a ChangeReason.

@@ -31,7 +31,7 @@ func (c BlockAccount) apply(d *delta) (*fax.Job, error) {
 			return nil, err
 		}
 		what = "block-account"
-		d.holdJobsOf(r.owner(), ownerBlocked, c.By, c.Node, c.At)
+		d.holdJobsOf(r, ownerBlocked, c.By, c.Node, c.At)
 	}
 	d.setBlocked(r, c.Blocked)
 	d.store(inAccounts, fax.Fold(r.Account.Name), *r)

@@ -170,7 +170,7 @@ func (c DropAccount) apply(d *delta) (*fax.Job, error) {
 		return nil, err
 	}
 	if c.Hold {
-		d.holdJobsOf(r.owner(), ownerRemoved, c.By, c.Node, c.At)
+		d.holdJobsOf(r, ownerRemoved, c.By, c.Node, c.At)
 		if r.Account.Disabled() {
 			d.removeAddressesFromRules(r)
 		}

@@ -165,3 +165,27 @@ func (l *Ledger) Applications() (found []fax.Application, err error) {
 	})
 	return found, err
 }
+
+// SubmittedFor returns the owner of the job that the application a has submitted, if id is that job or a resend of it.
+// Otherwise it returns "".
+func (l *Ledger) SubmittedFor(a fax.Account, id string) (string, error) {
+	if !a.Program {
+		return "", nil
+	}
+	return query(l.view, func(d *delta) string {
+		j := load[jobRecord](d, inJobs, id)
+		if j == nil {
+			return ""
+		}
+		for _, link := range d.chainOf(j) {
+			m := load[jobRecord](d, inJobs, link.ID)
+			if m != nil && (m.owner().is(d.owner(a.Name)) || a.Rights.Has(fax.MaySendForOthers) && m.hasAgent(a.Born)) {
+				return m.Owner
+			}
+			if link.ID == id {
+				break
+			}
+		}
+		return ""
+	})
+}

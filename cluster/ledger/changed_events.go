@@ -94,11 +94,13 @@ func (f *receivedRecord) commonTray() fax.Tray {
 // announceJob reports a change of j that the latest update of cause has made. cause is j or its resend, which has no
 // callback URL if it is another account's.
 func (d *delta) announceJob(j *jobRecord, reason fax.ChangeReason, cause *jobRecord) {
-	e := changedEvent(j.ID, reason, stamp{node: cause.Home, at: max(cause.Updated, cause.Submitted)})
+	e := changedEvent(j.ID, reason, cause.lastUpdate())
 	e.Account = j.Owner
 	d.notifyDestinations(e, j.DepBorn)
 	d.notifyCallback(j.Callback, e)
 }
+
+func (j *jobRecord) lastUpdate() stamp { return stamp{node: j.Home, at: max(j.Updated, j.Submitted)} }
 
 // announceHold reports that j was held or resumed. fax.EventHeld omits the holds that people make.
 func (d *delta) announceHold(old, j *jobRecord) {

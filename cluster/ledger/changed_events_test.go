@@ -181,3 +181,32 @@ func TestGivenUpEventsStay(t *testing.T) {
 	must(t, l, DropDestination{Name: "crm"})
 	queueHas(t, l)
 }
+
+func TestResultOutlivesItsFax(t *testing.T) {
+	l := hookedLedger(t, webhook("crm", fax.EventChanged))
+	for _, c := range []Command{
+		webhook("older", fax.EventFailed),
+		job("a", "ann", 1),
+		assign("a", 1),
+		Finish{Job: "a", Attempt: 1, Node: "south", State: fax.Undone, At: 2100},
+		Resend{Of: "a", Submit: job("b", "admin", 1), Track: true},
+		DeleteFax{ID: "a", At: 2200},
+		assign("b", 1),
+		Finish{Job: "b", Attempt: 1, Node: "south", State: fax.Done, Confirmed: 1, At: 2300},
+		DeleteFax{ID: "b", At: 2400},
+	} {
+		must(t, l, c)
+	}
+	for erase := range l.Traces() {
+		must(t, l, erase)
+	}
+	found, _ := l.Deliveries("north", 10) // settleEvents reports the error
+	for _, d := range found {
+		if arrived := orZero(orZero(d.Deleted).Resent).State == fax.Done; arrived != (d.To() == "crm") {
+			t.Errorf("%s gets %+v", d.To(), d.Deleted)
+		}
+	}
+	if got := settleEvents(t, l); got != "crm a resend, crm a resend, older a " {
+		t.Errorf("the events are %q", got)
+	}
+}

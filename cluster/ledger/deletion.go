@@ -58,6 +58,8 @@ type deletedRecord struct {
 
 	KeyHash []byte `msgpack:"kh,omitempty"` // replaces Key; see EraseTraces
 
+	Result *deletedResult `msgpack:"rs,omitempty"`
+
 	Imported bool `msgpack:"im,omitempty"` // the tombstone never expires, because an import can be repeated at any time
 }
 
@@ -141,6 +143,7 @@ func (c DeleteFax) remove(d *delta) (loc location, notice deletionNotice, err er
 	for _, o := range j.lists() {
 		d.delete(inQueue, queueKey(o, j.State, j.Submitted, j.ID))
 	}
+	result := d.resultToKeep(j)
 	d.delete(inJobs, j.ID)
 	d.unindexSegments(j.ID)
 	d.dropProofs(j.ID)
@@ -148,7 +151,15 @@ func (c DeleteFax) remove(d *delta) (loc location, notice deletionNotice, err er
 	d.dropAnswerCodes(loc.ref)
 	d.unlistCopy(j)
 	d.uncountOrder(j)
-	d.store(inDeleted, loc.ref, deletedRecord{Owner: j.owner(), State: j.State, At: c.At, Lost: j.Lost, Key: j.Request.key(), Imported: j.Imported != ""})
+	d.store(inDeleted, loc.ref, deletedRecord{
+		Owner:    j.owner(),
+		State:    j.State,
+		At:       c.At,
+		Lost:     j.Lost,
+		Key:      j.Request.key(),
+		Result:   result,
+		Imported: j.Imported != "",
+	})
 	d.refDocuments(documentsOf(j.Job), -1)
 	d.dropReading(j.ID, false, j.Reading)
 	notice.Number, notice.Page, notice.Pages = j.Number, j.Confirmed, j.Fax.Pages

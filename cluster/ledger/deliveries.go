@@ -22,6 +22,7 @@ type Delivery struct {
 	OldUntil     fax.Millis
 	SealedHeader []byte // see PutDestination
 	Hidden       bool   // the destination's owner no longer sees the fax, so the event must not describe it
+	Deleted      *fax.DeletedJob
 	number       uint64
 }
 

@@ -72,6 +72,7 @@ func (d *delta) addressAll(r destinationRecord, events []Delivery) []Delivery {
 	a := d.owningProgram(r)
 	for i, one := range events {
 		one.Hidden = a != nil && !d.programSees(a, one.Event.Event.Fax)
+		one.Deleted = load[deletedRecord](d, inDeleted, refJob+one.Event.Event.Fax).resultFor(r)
 		events[i] = r.address(one)
 	}
 	return events
@@ -100,7 +101,7 @@ func (l *Ledger) OrphanedDestinations() (orphans []fax.Destination, err error) {
 	err = inspect(l.view, func(d *delta) {
 		for _, r := range all[destinationRecord](d, inDestinations) {
 			if d.suspended(r) {
-				r.By = r.Owner()
+				r.By, r.Program = r.Owner(), d.owningProgram(r) != nil
 				orphans = append(orphans, r.Destination)
 			}
 		}

@@ -36,9 +36,13 @@ func (d *delta) pendingJobsOf(o owner) (jobs []*jobRecord) {
 }
 
 // holdJobsOf holds the queued jobs of an account, and notifies the administrators. A job with a
-// call in progress is held instead of being retried.
-func (d *delta) holdJobsOf(o owner, why departure, by, node string, at fax.Millis) {
+// call in progress is held instead of being retried. An application's jobs include those that it has sent for others.
+func (d *delta) holdJobsOf(r *accountRecord, why departure, by, node string, at fax.Millis) {
+	o := r.owner()
 	pending := d.pendingJobsOf(o)
+	if r.Account.Program {
+		pending = append(pending, filter(d.pendingJobsOf(owner{}), func(j *jobRecord) bool { return j.hasAgent(r.Born) })...)
+	}
 	for _, old := range pending {
 		switch j := *old; {
 		case j.State.Running():

@@ -361,6 +361,7 @@ func (d *delta) updateChain(old, j *jobRecord) {
 	}
 	for i, m := range members {
 		if m == nil {
+			d.updateDeletedResult(chain[i].ID, bestResend(chain[i+1:]), j)
 			continue
 		}
 		resolved, former := m.Resolved(), orZero(m.Resent)

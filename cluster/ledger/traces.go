@@ -113,7 +113,9 @@ func (d *delta) eraseDelivery(in bucket, key string) {
 		return
 	}
 	before := e.Event
-	e.Event.Text = ""
+	if e.Event.Kind != fax.EventChanged { // whose text is only the reason
+		e.Event.Text = ""
+	}
 	if e.Ended != 0 {
 		e.Event.Number = ""
 	}

@@ -71,6 +71,15 @@ func (d *delta) notifyCallback(url string, e fax.Event) {
 	if url == "" || d.tentative != 0 && !d.merged() {
 		return
 	}
+	if to, ok := d.callbackDestination(url); ok && slices.Contains(to.Events, e.Kind) {
+		if r, err := d.destination(to.Name); err == nil {
+			d.deliver(r, e)
+		}
+	}
+}
+
+// callbackDestination returns the webhook that allows a callback URL, or did so before it moved.
+func (d *delta) callbackDestination(url string) (fax.Destination, bool) {
 	var destinations, moved []fax.Destination
 	for _, r := range all[destinationRecord](d, inDestinations) {
 		destinations = append(destinations, r.Destination)
@@ -79,9 +88,5 @@ func (d *delta) notifyCallback(url string, e fax.Event) {
 			moved = append(moved, r.Destination)
 		}
 	}
-	if to, ok := fax.CallbackDestination(append(destinations, moved...), url); ok && slices.Contains(to.Events, e.Kind) {
-		if r, err := d.destination(to.Name); err == nil {
-			d.deliver(r, e)
-		}
-	}
+	return fax.CallbackDestination(append(destinations, moved...), url)
 }

@@ -8,6 +8,7 @@ import (
 	"net/http/httptest"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib"
 	"github.com/faxmesh/faxmesh/clientlib/fax"
@@ -157,20 +158,69 @@ func TestApplicationGainsNoPower(t *testing.T) {
 	c.call(records, "GET /activity", "", 200)
 }
 
-// The manual's recipe for a program without a webhook must leave the clerks their work.
+// The manual's recipe for a program without a webhook must leave people their work, and miss nothing that they finish.
 func TestPollingLeavesTheInboxAlone(t *testing.T) {
 	c := newClinic(t)
 	archive := c.application(fax.Application{Name: "archive", Rights: fax.MaySeeReceived})
-	c.receive("in1")
-	const poll, listed = "GET /search?drawer=received&tray=open", `{"items":[{"received":{"id":"in1","unread":true}}]}`
+	c.PutReceived(fax.ReceivedFax{ID: "in1", At: fax.At(time.Now()), Fax: fax.Document{Pages: 1}}, []byte("unassigned"))
+	const poll, listed = "GET /search?drawer=received", `{"items":[{"received":{"id":"in1"}}]}`
+	for _, action := range []string{"done", "junk"} {
+		c.call(archive, "POST /triage", `{"action":"`+action+`","ids":["in1"]}`, 200) // with a refusal for the fax
+		c.call(archive, "POST /faxes/in1/actions", `{"action":"`+action+`"}`, 404)
+	}
+	c.call(archive, "PUT /faxes/in1/title", `{"title":"Mine"}`, 404)
+	c.call(archive, "PUT /faxes/in1/labels", `{"labels":["mine"]}`, 404)
+	c.expect(c.admin, "GET /inbox", "", "", 200, listed)
+	c.call(c.admin, "POST /faxes/in1/actions", `{"action":"done"}`, 204)
 	c.expect(archive, poll, "", "", 200, listed)
-	c.expect(archive, "POST /triage", "", `{"action":"done","ids":["in1"]}`, 200, `{"items":[{"changed":true}]}`)
-	c.expect(archive, poll, "", "", 200, `{"items":[]}`)
-	c.expect(c.clerk, "GET /inbox", "", "", 200, listed)
+	c.call(c.admin, "POST /triage", `{"action":"junk","ids":["in1"]}`, 200)
+	c.expect(archive, poll+"&tray=junk", "", "", 200, listed)
+}
 
-	c.receive("in2")
-	c.call(c.clerk, "POST /faxes/in2/actions", `{"action":"done"}`, 204)
-	c.expect(archive, poll, "", "", 200, `{"items":[{"received":{"id":"in2"}}]}`)
+func TestApplicationIsNoColleague(t *testing.T) {
+	c := newClinic(t)
+	records := c.application(fax.Application{Name: "records", Departments: []string{"surgery"}})
+	c.receive("in1")
+	c.call(c.clerk, "POST /faxes/in1/actions", `{"action":"send","accounts":["records"]}`, 422)
+	c.call(c.clerk, "POST /faxes/"+c.send(c.clerk, "", `"title":""`, 201, `{}`)+"/resend", `{"colleague":"records"}`, 422)
+	if names, err := c.clerk.Assignees(t.Context(), "in1", "records", 5); len(names) > 0 || err != nil {
+		t.Errorf("offered %v, %v", names, err)
+	}
+	c.call(records, "PUT /faxes/in1/title", `{"title":"Referral"}`, 204)
+}
+
+func TestResendsOfAnApplication(t *testing.T) {
+	c := newClinic(t)
+	records := c.application(fax.Application{Name: "records", SendsFor: []string{"surgery"}})
+	end := func(id string, state fax.State, pages int) {
+		at := fax.At(time.Now())
+		c.Apply(ledger.Assign{Job: id, Attempt: 1, Node: "north", Line: "1", At: at, Until: at + 100})
+		c.Apply(ledger.Finish{Job: id, Attempt: 1, Node: "north", State: state, Confirmed: pages, At: at})
+	}
+	resend := func(v Visit, id, key, body, pattern string) string {
+		return fmt.Sprint(c.expect(v, "POST /faxes/"+id+"/resend", key, body, 201, pattern)["id"])
+	}
+	first := c.send(records, "", `"for":"doctor","labels":["letter=1"]`, 201, `{}`)
+	end(first, fax.Undone, 0)
+	copied := resend(c.doctor, first, "", `{"to":"0302","copy":true}`, `{"labels":null}`)
+	c.expect(records, "GET /faxes/"+first, "", "", 200, `{"resent":null}`)
+	c.call(records, "GET /faxes/"+copied, "", 404)
+
+	second := resend(records, first, "again-1", `{}`, `{"owner":"doctor","labels":["letter=1"],"departments":["surgery"]}`)
+	resend(records, first, "again-1", `{}`, `{"id":"`+second+`"}`)
+	end(second, fax.Undone, 0)
+	c.call(c.doctor, "GET /faxes/"+second, "", 200)
+
+	third := resend(c.clerk, second, "", `{"to":"0303"}`, `{"owner":"clerk"}`)
+	c.call(records, "POST /faxes/"+third+"/cancel", "", 403)
+	end(third, fax.Done, 2)
+	c.expect(c.doctor, "GET /inbox", "", "", 200, `{"items":[]}`)
+	c.expect(records, "GET /faxes/"+third, "", "", 200, `{"state":"sent"}`)
+
+	waiting := c.send(records, "", `"for":"doctor"`, 201, `{}`)
+	c.must(c.office.BlockAccount(t.Context(), "records", true))
+	c.shows("/faxes/"+waiting, `{"state":"held"}`)
+	c.shows("/faxes/"+copied, `{"state":"queued"}`)
 }
 
 func TestWebhookOfAnApplication(t *testing.T) {

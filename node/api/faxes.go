@@ -169,6 +169,7 @@ func (c *call) resend() error {
 	o := fax.Order{
 		Number:    q.To,
 		Colleague: q.Colleague,
+		Copy:      q.Copy,
 		Joined:    q.Joined,
 		Pages:     q.Pages,
 		Cover:     q.Cover,

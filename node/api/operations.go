@@ -81,7 +81,8 @@ type Sending struct {
 	// send.department, or else the account's only department, or else none.
 	Department string `json:"department,omitempty"`
 	// For is the account of the person on whose behalf the fax is sent, and who then owns it. It needs the right
-	// send-for-others, one number, and neither marks nor another fax.
+	// send-for-others, or an application that sends for one of the person's departments. It also needs one number,
+	// and neither marks nor another fax.
 	For *string `json:"for,omitempty"`
 	// ToSender replaces "to" in a reply to an internal fax that has "reply_to", and addresses that account.
 	ToSender bool `json:"to_sender,omitempty"`
@@ -121,6 +122,9 @@ type Again struct {
 	Duplicate bool `json:"duplicate,omitempty"`
 	// Version is that of the fax's work. If it is given and somebody else has acted since, the status is 409.
 	Version string `json:"version,omitempty"`
+	// Copy says that another number in "to" is a third party's, so that a failed fax stays failed.
+	// A cover with a recipient or a message implies it.
+	Copy bool `json:"copy,omitempty"`
 
 	Colleague string          `json:"colleague,omitempty"` // instead of "to", an account that gets an outgoing fax as an internal one
 	Joined    []fax.Versioned `json:"joined,omitempty"`    // further received faxes, whose pages follow in the same fax

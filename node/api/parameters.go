@@ -54,7 +54,7 @@ var parameterTypes = map[string]valueType{
 	"listCalls direction":  oneOf(calls.In, calls.Out),
 	"prune":                boolean,
 	"format":               oneOf("tiff", "pdf"),
-	"tray":                 oneOf("open", "done", "trash"),
+	"tray":                 oneOf("open", "done", "trash", "junk"),
 	"exportBook format":    oneOf("vcard", "csv"),
 	"importBook format":    oneOf(bookfile.Formats()...),
 	"importBook charset":   oneOf(codepage.Names()...),

@@ -20,6 +20,7 @@ func messageOf(a Attempt) (fax.WebhookMessage, error) {
 			data.Received, err = unlessDeleted(a.Received())
 		}
 	}
+	data.Deleted = a.Deleted
 	data.Error = errorCode(e.Kind, data)
 	return fax.WebhookMessage{Type: e.Kind, Timestamp: e.At.Time().UTC(), Data: data}, err
 }

@@ -68,6 +68,10 @@ func TestCorrectedNumberIsOnTheCover(t *testing.T) {
 	job(clerk.Direct(ctx, "reply", fax.Cancelled))
 	again := job(clerk.Resend(ctx, "reply", fax.Order{ID: "again"}))
 	job(clerk.Direct(ctx, "again", fax.Cancelled))
+	fyi := job(clerk.Resend(ctx, "again", fax.Order{ID: "fyi", Number: "0305555555", Cover: &fax.Cover{Comments: "FYI copy"}}))
+	if fyi.ResendOf != "" || !reflect.DeepEqual(storedPages(t, w, fyi.Fax)[1:], storedPages(t, w, again.Fax)) {
+		t.Error("a copy for a third party counts as a correction")
+	}
 	check(again, job(admin.Resend(ctx, "again", fax.Order{ID: "colleague", Number: right, Cover: &fax.Cover{}})), "")
 	if job(clerk.Job(ctx, "reply")).Fax != reply.Fax {
 		t.Error("the failed fax has changed")

@@ -209,7 +209,7 @@ func (r *request) suggestForward() error {
 	if r.Form.Has("colleagues") {
 		return r.json(offers)
 	}
-	offers = append(r.offerDestinations(id, text), offers...)
+	offers = slices.Insert(offers, 0, r.offerDestinations(id, text)...) // never nil, which would be null in JSON
 	found, _, err := r.lookUp(text, fax.Contains, maxSuggestions)
 	if err := unlessRefused(err); err != nil {
 		return err

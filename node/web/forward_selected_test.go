@@ -38,6 +38,7 @@ func TestOutgoingFaxIsForwardedToColleague(t *testing.T) {
 	b := c.browser(fax.Individual)
 	c.PutJob(fax.Job{ID: "sent", Owner: "clerk", State: fax.Done, Fax: fax.Document{Pages: 1}}, []byte("page"))
 	equal(t, strings.Contains(b.get("/fax/sent/recipients?words=ana").Body.String(), "Fax to ana"), true)
+	equal(t, strings.TrimSpace(b.get("/fax/sent/recipients?words=nobody").Body.String()), "[]")
 	for _, refused := range []string{"who=ana&text=Please+call", "who=@ward"} {
 		equal(t, b.post("/fax/sent/forward", fields(refused)).Code, http.StatusUnprocessableEntity)
 	}

@@ -43,11 +43,15 @@ func (r *panelRequest) applicationSections() ([]section, error) {
 	if err != nil {
 		return nil, err
 	}
+	hooks, err := r.applicationWebhooks()
+	if err != nil {
+		return nil, err
+	}
 	list := section{Columns: []string{msg("Name"), msg("Rights"), msg("Sends for"), msg("Receives for")}}
 	var names []string
 	for _, a := range applications {
 		names = append(names, a.Name)
-		list.Rows = append(list.Rows, r.applicationRow(a))
+		list.Rows = append(list.Rows, r.applicationRow(a, hooks[a.Name].Address))
 	}
 	edited := func(row tableRow) bool { return row.Key() == r.URL.Query().Get("edit") }
 	list.Form = r.applicationForm(departments)
@@ -67,8 +71,20 @@ func (r *panelRequest) applicationSections() ([]section, error) {
 	return []section{list, {Title: msg("Create another token"), Form: token}}, nil
 }
 
-func (r *request) applicationRow(a fax.Application) tableRow {
-	values := url.Values{"name": {a.Name}, "sends-for": a.SendsFor, "department": a.Departments}
+// applicationWebhooks returns the webhook that the form shows for each owner. Of several, that is the one with its name.
+func (r *request) applicationWebhooks() (map[string]fax.Destination, error) {
+	all, err := r.visit.Destinations(r.Context())
+	hooks := map[string]fax.Destination{}
+	for _, d := range all {
+		if !d.Callbacks && (hooks[d.Owner()].Name == "" || d.Name == d.Owner()) {
+			hooks[d.Owner()] = d
+		}
+	}
+	return hooks, err
+}
+
+func (r *request) applicationRow(a fax.Application, webhook string) tableRow {
+	values := url.Values{"name": {a.Name}, "sends-for": a.SendsFor, "department": a.Departments, "webhook": {webhook}}
 	var rights []string
 	for _, right := range r.applicationRights(a.Rights) {
 		values.Add("right", right.Value)
@@ -92,7 +108,7 @@ func (r *request) applicationForm(departments []fax.Department) *panelForm {
 		{Name: "sends-for", Label: msg("Sends in the name of the members of"), Type: "checkboxes", Options: choices},
 		{Name: "department", Label: msg("Reads and handles faxes as a member of"), Type: "checkboxes", Options: choices},
 		{Name: "right", Label: msg("Rights"), Type: "checkboxes", Options: r.applicationRights(fax.ApplicationRights)},
-		{Name: "webhook", Label: msg("URL of a new webhook (optional)"), Type: "url"},
+		{Name: "webhook", Label: msg("Webhook URL (optional)"), Type: "url"},
 	}
 	inputs = slices.DeleteFunc(inputs, func(in input) bool { return in.Type == "checkboxes" && in.Options == nil })
 	return &panelForm{Action: "save", Button: msg("Save"), Inputs: inputs}
@@ -107,7 +123,11 @@ func (r *panelRequest) saveApplication() error {
 	if err != nil {
 		return err
 	}
-	secrets, err := r.visit.PutApplication(r.Context(), fax.ApplicationChange{
+	hooks, err := r.applicationWebhooks()
+	if err != nil {
+		return err
+	}
+	change := fax.ApplicationChange{
 		Application: fax.Application{
 			Name:        r.field("name"),
 			Rights:      rights,
@@ -117,7 +137,16 @@ func (r *panelRequest) saveApplication() error {
 		New:     r.field("editing") == "",
 		Expires: expires,
 		Webhook: r.field("webhook"),
-	})
+	}
+	hook, address := hooks[change.Name], change.Webhook
+	exists := hook.Name != "" && !change.New
+	if exists {
+		change.Webhook = ""
+	}
+	secrets, err := r.visit.PutApplication(r.Context(), change)
+	if err == nil && exists && address != "" && address != hook.Address {
+		err = r.visit.EditDestination(r.Context(), hook.Name, fax.DestinationEdit{Address: &address})
+	}
 	if err != nil {
 		return err
 	}

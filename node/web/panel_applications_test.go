@@ -27,10 +27,11 @@ func TestApplicationsPage(t *testing.T) {
 	equal(t, b.post(save, fields(form)).Code, http.StatusConflict)
 
 	page = b.get(applicationsPath + regexp.MustCompile(`\?edit=[\w-]+`).FindString(page)).Body.String()
-	if !strings.Contains(page, `name="sends-for" value="ward" checked`) || token.MatchString(page) {
+	if !strings.Contains(page, `name="sends-for" value="ward" checked`) || token.MatchString(page) || !strings.Contains(page, "a.example") {
 		t.Fatal(page)
 	}
-	equal(t, b.post(save, fields("editing=R%26D&name=R%26D&right=audit")).Code, http.StatusOK)
+	equal(t, b.post(save, fields("editing=R%26D&name=R%26D&right=audit&webhook=https://b.example/")).Code, http.StatusOK)
+	equal(t, must(c.admin.Destinations(ctx))(t)[0].Address, "https://b.example/")
 	equal(t, must(c.admin.Applications(ctx))(t), []fax.Application{{Name: markupName, Rights: fax.MayAudit}})
 	second := token.FindString(b.post(applicationsPath+"/token", fields("account=R%26D&token=second")).Body.String())
 	page = b.get(personAddress(markupName)).Body.String()

@@ -52,7 +52,8 @@ func TestActivityReachesRsyslog(t *testing.T) {
 	north := l.initCluster(t, "north")
 	token := l.addApplication(t, "admin", "name=collector&right=audit").Token
 	head := must(north.login(t, "admin", adminPassword).ExportActivity(t.Context(), 0, io.Discard))(t)
-	env := []string{"FAXMESH_TOKEN=" + token, "FAXMESH_SERVER=" + north.clientAddr, "FAXMESH_FINGERPRINT=" + activity.Fingerprint(head)}
+	servers := l.ip + ":1," + north.clientAddr // the first is down
+	env := []string{"FAXMESH_TOKEN=" + token, "FAXMESH_SERVER=" + servers, "FAXMESH_FINGERPRINT=" + activity.Fingerprint(head)}
 
 	listener, collected := must(net.Listen("tcp", l.ip+":5514"))(t), newTranscript()
 	defer listener.Close()

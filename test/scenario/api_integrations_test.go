@@ -61,7 +61,7 @@ func TestManualIntegrations(t *testing.T) {
 	records.await("/faxes/"+poisoned, `"state":"failed"`)
 	failed, early := send("2", nobody), send("3", ownNumber)
 	faulty := strings.NewReplacer("127.0.0.1", l.ip,
-		"def store(data):", fmt.Sprintf("def store(data):\n    assert data['fax'] != %q", poisoned),
+		"def store(kind, data):", fmt.Sprintf("def store(kind, data):\n    assert data['fax'] != %q", poisoned),
 		"http.server.HTTPServer", "__import__('socketserver').TCPServer") // HTTPServer looks up the name of its address
 	startCommand(t, l.dir, env, exec.Command("python3", "-c", faulty.Replace(manualBlock(t, "reference/api.md", "python"))))
 	awaitRows(results, failed+"=failed", early+"=sent")

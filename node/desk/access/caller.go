@@ -41,7 +41,7 @@ func (p Person) Who(rights fax.Rights) (fax.Account, error) {
 }
 
 // WhoFor returns the caller's account, or an error if it lacks the given rights. An API token
-// also needs at least one of the given scopes.
+// also needs at least one of the given scopes. For a change, an application does not see the faxes that it may only read.
 func (p Person) WhoFor(scope fax.Scopes, rights fax.Rights) (fax.Account, error) {
 	a, err := p.Account()
 	if err != nil {
@@ -49,6 +49,9 @@ func (p Person) WhoFor(scope fax.Scopes, rights fax.Rights) (fax.Account, error)
 	}
 	if a.Key != "" && scope != AnyScope && a.Scopes&scope == 0 {
 		return a, ErrScope(a, scope)
+	}
+	if a.Program && scope == fax.ScopeAssign && !a.Rights.Has(fax.MayAssign) {
+		a.Rights &^= fax.MaySeeReceived | fax.MaySeeAll
 	}
 	if !a.Rights.Has(rights) {
 		return a, fax.Errorf(fax.NotAllowed, "the account %s may not do this; it needs the right %s", a.Name, rights)

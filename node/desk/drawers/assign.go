@@ -149,7 +149,11 @@ func (d Drawers) passAs(s standing, accounts, departments []string) (_ ledger.As
 		return c, err
 	}
 	for _, name := range accounts {
-		if to, _, err := d.Ledger.Account(name); err == nil && to.Disabled() {
+		to, _, err := d.Ledger.Account(name)
+		if err == nil && to.Program {
+			return c, fax.Errorf(fax.Invalid, "%q is an application, and this is possible only for the account of a person", to.Name)
+		}
+		if err == nil && to.Disabled() {
 			return c, fax.Errorf(fax.Conflict, "the account %s is disabled, so nobody would read the fax; choose another recipient", to.Name)
 		}
 	}

@@ -115,6 +115,10 @@ func (r Rules) TestDestination(ctx context.Context, name string) (id string, err
 	err = r.AdministerIf(ctx, func(fax.Account) error {
 		orphans, err := r.Ledger.OrphanedDestinations()
 		if i := slices.IndexFunc(orphans, func(t fax.Destination) bool { return fax.Fold(t.Name) == fax.Fold(naming.Composed(name)) }); i >= 0 {
+			if d := orphans[i]; d.Program {
+				return fax.Errorf(fax.Conflict,
+					"the webhook %s is suspended, because the application %s is blocked; unblock it and create a new token", d.Name, d.By)
+			}
 			return fax.Errorf(fax.Conflict, "the webhook %s is suspended, because the account %s is disabled, removed or no administrator; hand it over by offboarding that account, or remove it", orphans[i].Name, orphans[i].By)
 		}
 		return err

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/node/desk/access"
 	"github.com/faxmesh/faxmesh/node/desk/naming"
 	"github.com/faxmesh/faxmesh/node/desk/sight"
 )
@@ -51,6 +52,25 @@ func (s Sending) actFor(r *request) error {
 	return r.refusal
 }
 
+// keepSender is actFor for an application that resends a fax which it has sent for somebody.
+func (s Sending) keepSender(ctx context.Context, r *request) error {
+	if !r.account.Program {
+		return nil
+	}
+	old, err := access.Found(ctx, s.Office, func() (fax.Job, error) { return s.pagesOf(r.account, r.source) })
+	if fax.KindOf(err) == fax.NotFound { // a retry still finds its resend
+		return nil
+	}
+	if err != nil {
+		return err
+	}
+	r.For, err = s.Ledger.SubmittedFor(r.account, old.ID)
+	if err != nil || r.For == r.account.Name {
+		return err
+	}
+	return s.actFor(r)
+}
+
 // allowedDepartments returns the departments of sender for which a program may send, or nil if it has no limit.
 func (s Sending) allowedDepartments(program, sender fax.Account) ([]string, error) {
 	app, err := s.Ledger.Application(program.Name)
@@ -69,7 +89,7 @@ func (s Sending) applyProfile(ctx context.Context, r *request, now time.Time) (e
 	if r.refusal != nil {
 		return r.refusal
 	}
-	if r.Department == "" && len(r.departments) == 1 {
+	if r.Department == "" && r.source == "" && len(r.departments) == 1 {
 		r.Department = r.departments[0]
 	}
 	r.Order, err = s.withProfile(ctx, r.account, r.Order, now)

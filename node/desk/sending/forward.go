@@ -25,6 +25,9 @@ func (s Sending) InternalRecipient(_ context.Context, id, name string) (fax.Coll
 	if a.Visitor || to.Visitor || fax.KindOf(err) == fax.NotFound {
 		return fax.Colleague{}, sight.NotThere("account", name)
 	}
+	if to.Program {
+		return fax.Colleague{}, fax.Errorf(fax.Invalid, "%q is an application, and this is possible only for the account of a person", to.Name)
+	}
 	return fax.Colleague{Account: to.Name, FullName: to.PersonName()}, s.checkStillThere(to.Name, to.Created)
 }
 

@@ -105,6 +105,9 @@ func (r *request) identity() *ledger.Request {
 	if r.Colleague != "" {
 		id.Digest = idempotency.Digest(id.Digest, "colleague", r.Colleague)
 	}
+	if r.Copy && !addressesSomebody(r.Cover) { // the digest has such a cover page already
+		id.Digest = idempotency.Digest(id.Digest, "copy")
+	}
 	if r.ExpectAnswer {
 		id.Digest = idempotency.Digest(id.Digest, "answer code")
 	}
@@ -122,7 +125,7 @@ func (r *request) identity() *ledger.Request {
 			}
 		}
 	}
-	if r.agent != nil && r.Key != "" {
+	if r.agent != nil && r.Key != "" && r.source == "" {
 		id.Digest = idempotency.Digest(id.Digest, "for", fax.Fold(r.For))
 	}
 	if r.agent != nil {

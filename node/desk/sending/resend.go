@@ -28,14 +28,18 @@ func (s Sending) Resend(ctx context.Context, id string, o fax.Order) (fax.Job, e
 	if o.Marked() {
 		return fax.Job{}, fax.Errorf(fax.Invalid, "a resent fax cannot have marks; submit a new fax with this one as its original")
 	}
-	o.InReplyTo = id // for its department
 	r := &request{Order: o, account: a, at: access.Now(), source: id}
+	if err := s.keepSender(ctx, r); err != nil {
+		return fax.Job{}, err
+	}
+	r.InReplyTo = id                              // for its department
+	r.Copy = o.Copy || addressesSomebody(o.Cover) // before the profile adds a cover page
 	return s.submitOnce(ctx, r, func(r *request) (fax.Job, error) { return s.resend(ctx, r, id) })
 }
 
 func (s Sending) resend(ctx context.Context, r *request, id string) (fax.Job, error) {
 	a, o := r.account, r.Order
-	old, err := access.Found(ctx, s.Office, func() (fax.Job, error) { return s.pagesOf(a, id) })
+	old, err := access.Found(ctx, s.Office, func() (fax.Job, error) { return s.pagesOf(r.caller(), id) })
 	if err != nil {
 		return fax.Job{}, err
 	}
@@ -58,6 +62,11 @@ func (s Sending) resend(ctx context.Context, r *request, id string) (fax.Job, er
 	if err := s.addressResend(ctx, a, o, old, &j); err != nil {
 		return fax.Job{}, err
 	}
+	copied := o.Copy && old.State.Drawer() == fax.Failed && !sameNumber(old, j)
+	if copied {
+		j.Labels, j.Callback = nil, "" // a program would take the copy for the fax itself
+	}
+	forwarding := copied || forwards(old, j)
 	c, partial := ledger.Resend{Of: old.ID, Duplicate: o.Duplicate}, false
 	if len(o.Joined) > 0 {
 		c.Joined, err = s.joinPages(ctx, r, old.ID, &j)
@@ -69,12 +78,12 @@ func (s Sending) resend(ctx context.Context, r *request, id string) (fax.Job, er
 	}
 	j.Notes = append(forwarded.Inherited(old.Notes), j.Notes...)
 	j.Notes = j.Notes[:min(len(j.Notes), fax.MaxJobNotes)]
-	if err := s.coverResend(ctx, r, old, &j); err != nil {
+	if err := s.coverResend(ctx, r, old, &j, forwarding); err != nil {
 		return fax.Job{}, err
 	}
-	j.AnswerCode = newAnswerCode(o.ExpectAnswer || old.AnswerCode != "" && !forwards(old, j))
+	j.AnswerCode = newAnswerCode(o.ExpectAnswer || old.AnswerCode != "" && !forwarding)
 	j.NotBefore = sendTime(o, s.dispatchTime())
-	c.Submit, c.Track = r.command(j), !partial && o.Colleague == "" // neither of them replaces a failed fax
+	c.Submit, c.Track = r.command(j), !partial && !copied && o.Colleague == "" // none of them replaces a failed fax
 	return s.proposeJob(ctx, c)
 }
 

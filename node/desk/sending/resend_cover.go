@@ -27,6 +27,11 @@ func forwards(old, j fax.Job) bool {
 	return old.Number == "" || !corrected && !sameNumber(old, j)
 }
 
+// addressesSomebody reports whether c, which may be nil, has a recipient or a message of its own.
+func addressesSomebody(c *fax.Cover) bool {
+	return c != nil && c.ToName+c.ToCompany+c.Subject+c.Comments != ""
+}
+
 // describeCover returns the description of the cover page that o has given to j, or nil if it cannot
 // be drawn again. to holds the recipients of an order.
 func (s Sending) describeCover(o fax.Order, j fax.Job, to []fax.Recipient) *ledger.JobCover {
@@ -56,8 +61,7 @@ func (s Sending) describeCover(o fax.Order, j fax.Job, to []fax.Recipient) *ledg
 
 // coverResend corrects the cover page of job j, a resend of old, and adds that of r. A fax that is not
 // forwarded gets no further cover page, unless that has a message.
-func (s Sending) coverResend(ctx context.Context, r *request, old fax.Job, j *fax.Job) error {
-	forwarded := forwards(old, *j)
+func (s Sending) coverResend(ctx context.Context, r *request, old fax.Job, j *fax.Job, forwarded bool) error {
 	if !forwarded && r.Number != "" && !sameNumber(old, *j) {
 		r.record.Cover = s.correctCover(ctx, old, j)
 	}

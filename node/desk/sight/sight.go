@@ -49,7 +49,11 @@ func (v Sight) jobByRight(id string) (fax.Job, error) {
 	if fax.KindOf(err) != fax.NotFound {
 		return j, err
 	}
-	if v.prepared(id) {
+	sender, err := v.ledger.SubmittedFor(v.account, id)
+	if err != nil {
+		return j, err
+	}
+	if sender != "" || v.prepared(id) {
 		return v.ledger.Job(id)
 	}
 	in, err := v.sentDepartments()

@@ -25,6 +25,11 @@ func RuleFaults(orphans map[string][]string) (faults []Condition) {
 // DestinationFaults returns a fault for each of the destinations, whose authors have left.
 func DestinationFaults(orphans []fax.Destination) (faults []Condition) {
 	for _, d := range orphans {
+		if d.Program {
+			faults = append(faults, Condition{fax.AlarmRule, "webhook/" + d.Name, fmt.Sprintf(
+				"the webhook %s is suspended, because the application %s is blocked; unblock it and create a new token", d.Name, d.By)})
+			continue
+		}
 		faults = append(faults, Condition{fax.AlarmRule, "webhook/" + d.Name, fmt.Sprintf(
 			"the webhook %s is suspended, because the account %s is disabled, removed or no administrator; hand it over by offboarding that account, or remove it", d.Name, d.By)})
 	}

@@ -182,7 +182,8 @@ func (a *App) connectByToken(ctx context.Context, secret string, options clientl
 	if err != nil {
 		return nil, err
 	}
-	server, fingerprint := os.Getenv(serverVariable), os.Getenv(fingerprintVariable)
+	servers := strings.Split(os.Getenv(serverVariable), ",")
+	server, fingerprint := servers[0], os.Getenv(fingerprintVariable)
 	if server == "" {
 		var remembered home.Login
 		if remembered, err = p.Session(time.Now()); err == nil {
@@ -203,7 +204,18 @@ func (a *App) connectByToken(ctx context.Context, secret string, options clientl
 		return nil, terminal.Usagef("unknown cluster at %s: set %s to its fingerprint, or log in once", server, fingerprintVariable)
 	}
 	options.Fingerprint = fingerprint
-	return a.DialWithToken(ctx, p, secret, append([]string{server}, p.FallbackServers(server, fingerprint)...), options)
+	machine, err := home.MachineLocks()
+	if err != nil {
+		return nil, err
+	}
+	servers[0] = server
+	for i := range servers {
+		servers[i] = home.WithPort(strings.TrimSpace(servers[i]), port)
+		if err := home.CheckServerLocks(machine, servers[i]); err != nil {
+			return nil, err
+		}
+	}
+	return a.DialWithToken(ctx, p, secret, append(servers, p.FallbackServers(server, fingerprint)...), options)
 }
 
 // DialWithToken opens a session with an API token at the first server that responds. It fails if

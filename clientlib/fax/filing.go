@@ -9,6 +9,9 @@ import (
 // KindFiling is the Kind of a Target whose address is the name of a FilingDestination.
 const KindFiling = "filing"
 
+// FilingMaxAge is how long the delivery of a paper is retried.
+const FilingMaxAge = 3 * 24 * time.Hour
+
 // Actions that concern a Filing. Only ActionCancelFiling is for a TaskRequest. The values are stored.
 const (
 	ActionFile         Action = "file"          // the fax was sent to a destination
@@ -28,7 +31,7 @@ type FilingRequest struct {
 	LeftOut []int `msgpack:"o,omitempty" json:"left_out,omitempty"`
 	// Version, unless empty, makes the request fail as outdated if somebody else has acted on the fax since.
 	Version string `msgpack:"v,omitempty" json:"version,omitempty"`
-	// Confirm allows filing pages that the destination already has. The task then stays open.
+	// Confirm allows a page to be in two papers for one destination, or to be there already. The latter leaves the task open.
 	Confirm bool `msgpack:"c,omitempty" json:"confirm,omitempty"`
 	List    List `msgpack:"l,omitempty" json:"list,omitempty"` // selects among the caller's departments
 }
@@ -60,6 +63,14 @@ type Filing struct {
 	At          Millis        `msgpack:"t" json:"at"`                         // when the user filed the fax
 	State       DeliveryState `msgpack:"s" json:"state"`                      // pending, delivered, failed or cancelled
 	Reason      string        `msgpack:"r,omitempty" json:"reason,omitempty"` // why the fax is not delivered
+
+	// Unsure is set after a cancellation or expiry: an attempt may have arrived without a confirmation.
+	Unsure bool `msgpack:"u,omitempty" json:"unsure,omitempty"`
+	// Surplus is set if the destination may have a copy of these pages that somebody should remove: an earlier
+	// one, or this one, which has arrived despite its cancellation.
+	Surplus bool `msgpack:"x,omitempty" json:"surplus,omitempty"`
+	// SurplusFields holds the values of that copy, if it was made of the same fax or part.
+	SurplusFields []FieldValue `msgpack:"y,omitempty" json:"surplus_fields,omitempty"`
 }
 
 // FiledPaper is the sidecar of a filed PDF, and the data that a webhook gets with it.

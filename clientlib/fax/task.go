@@ -37,6 +37,8 @@ type Work struct {
 	DoneReturns bool `json:"done_returns,omitempty"`
 	// TakesFrom lists the holders from whom take would take the fax.
 	TakesFrom []string `json:"takes_from,omitempty"`
+	// FiledPages lists the pages that a destination has or is getting, also through another part.
+	FiledPages []int `json:"filed_pages,omitempty"`
 }
 
 // Can reports whether w.Actions has an action.
@@ -119,7 +121,7 @@ type TimelineEntry struct {
 	Undone  bool     `json:"undone,omitempty"`  // its author has undone the action
 	New     bool     `json:"new,omitempty"`     // somebody else has added the entry since the version that the caller gave
 
-	// Filings holds the present state of the filing that the action concerns, or of those of its Parts. The
+	// Filings holds the present state of the filing that the action concerns, or the newest of each of its Parts. The
 	// latter lack their fields and reasons.
 	Filings []Filing `json:"filings,omitempty"`
 }

@@ -41,7 +41,7 @@ func (c FileFax) apply(d *delta) (*fax.Job, error) {
 		return nil, err
 	}
 	v := d.viewOf(f, c.Worker)
-	copies, err := c.countCopies(d, f)
+	filings, err := c.plan(d, f)
 	if err := cmp.Or(c.check(d, c.By), err); err != nil {
 		return nil, err
 	}
@@ -55,7 +55,7 @@ func (c FileFax) apply(d *delta) (*fax.Job, error) {
 		}
 	}
 	for i, p := range c.Papers {
-		if err := c.file(d, p, copies[i], finishes && len(v.mine) > 0); err != nil {
+		if err := c.file(d, p, filings[i], finishes && len(v.mine) > 0); err != nil {
 			return nil, err
 		}
 	}
@@ -87,10 +87,9 @@ func (l *Ledger) FilingsOf(c FileFax) (filings []fax.Filing, applied bool, err e
 	return filings, applied, err
 }
 
-// countCopies checks the destinations. For each paper, it returns the number of filings that have brought
-// some of its pages there, or are doing so.
-func (c FileFax) countCopies(d *delta, f *receivedRecord) ([]int, error) {
-	copies, batch := make([]int, len(c.Papers)), d.batchOf(f)
+// plan checks the destinations and what they already have, and returns the filing for each paper.
+func (c FileFax) plan(d *delta, f *receivedRecord) ([]fax.Filing, error) {
+	filings, batch := make([]fax.Filing, len(c.Papers)), d.batchOf(f)
 	for i, p := range c.Papers {
 		if p.Destination == "" {
 			continue
@@ -99,29 +98,45 @@ func (c FileFax) countCopies(d *delta, f *receivedRecord) ([]int, error) {
 		if err != nil || !d.mayFile(c.Worker.Account, *r) {
 			return nil, errNotFound("destination", p.Destination)
 		}
-		earlier := filter(batch.filedAmong(f.inBatch(p.Pages)), func(x filedPages) bool { return x.Destination == r.Name })
+		pages := f.inBatch(p.Pages)
+		earlier := filter(batch.filedAmong(pages), func(x filedPages) bool { return x.Destination == r.Name })
+		content := fmt.Sprintf("%d %q %d", pages, p.Fields, len(filter(earlier, filedPages.sure)))
+		document := derivedID(cmp.Or(f.Batch, f.ID), r.Name, content)
+		earlier = filter(earlier, func(x filedPages) bool { return x.Unsure != document }) // the receiver can recognize that one
 		if len(earlier) > 0 && !c.Confirm {
 			return nil, fax.Errorf(fax.Duplicate,
 				"%s has already sent some of these pages to %s; if you file them again, the fax stays open for removing the first copy",
 				d.personNames(earlier[0].By), r.Name)
 		}
-		copies[i] = len(earlier)
+		filings[i] = fax.Filing{
+			ID:          hashedID(c.ID + p.ID),
+			Document:    document,
+			Fax:         p.ID,
+			Destination: r.Name,
+			Fields:      p.Fields,
+			By:          c.By,
+			At:          c.At,
+			State:       fax.DeliveryPending,
+			Surplus:     len(earlier) > 0,
+		}
+		if len(earlier) == 1 && p.ID == f.ID {
+			filings[i].SurplusFields = orZero(f.filing(earlier[0].Filing)).Fields
+		}
 	}
-	return copies, nil
+	return filings, nil
 }
 
-// coversAll reports whether every page of f is in a paper, is left out, or was filed before.
+// coversAll reports whether every page of f is in a paper, is left out, or was filed there before.
 func (c FileFax) coversAll(d *delta, f *receivedRecord) bool {
-	covered, batch := slices.Clone(c.LeftOut), d.batchOf(f)
+	covered := d.pagesFiled(f, func(x filedPages) bool {
+		return x.sure() && slices.ContainsFunc(c.Papers, func(p StoredPaper) bool { return p.Destination == x.Destination })
+	})
+	covered = append(covered, c.LeftOut...)
 	for _, p := range c.Papers {
 		covered = append(covered, p.Pages...)
 	}
-	here := func(x filedPages) bool {
-		return slices.ContainsFunc(c.Papers, func(p StoredPaper) bool { return p.Destination == x.Destination })
-	}
-	return !slices.ContainsFunc(f.pageNumbers(), func(page int) bool {
-		return !slices.Contains(covered, page) && !slices.ContainsFunc(batch.filedAmong(f.inBatch([]int{page})), here)
-	})
+	slices.Sort(covered)
+	return len(slices.Compact(covered)) == f.Fax.Pages
 }
 
 // split makes the parts. If finishes is set, they replace the worker's task on the fax.
@@ -146,8 +161,8 @@ func (c FileFax) split(d *delta, finishes bool) error {
 	return err
 }
 
-// file queues the fax of one paper, of whose pages the destination has the given number of copies.
-func (c FileFax) file(d *delta, p StoredPaper, copies int, endsTask bool) error {
+// file queues the fax of one paper.
+func (c FileFax) file(d *delta, p StoredPaper, filing fax.Filing, endsTask bool) error {
 	isPart, s := p.ID != c.Fax, stamp{c.By, c.Node, c.At}
 	if isPart || p.Title != "" { // the title of a batch may name another patient
 		_, err := TitleFax{Fax: p.ID, Title: p.Title, By: c.By, Node: c.Node, At: c.At}.apply(d)
@@ -163,25 +178,9 @@ func (c FileFax) file(d *delta, p StoredPaper, copies int, endsTask bool) error 
 	if isPart {
 		v.mine = cabinetsOf(v.turns)
 	}
-	pages := f.inBatch(f.pageNumbers())
-	r := filingRecord{
-		Filing: fax.Filing{
-			ID:          hashedID(c.ID + f.ID),
-			Document:    derivedID(cmp.Or(f.Batch, f.ID), p.Destination, fmt.Sprintf("%d %q %d", pages, p.Fields, copies)),
-			Fax:         f.ID,
-			Destination: p.Destination,
-			Fields:      p.Fields,
-			By:          c.By,
-			At:          c.At,
-			State:       fax.DeliveryPending,
-		},
-		Worker:   c.Worker,
-		Filer:    v.self,
-		From:     v.origins(),
-		EndsTask: endsTask,
-	}
+	r := filingRecord{Filing: filing, Worker: c.Worker, Filer: v.self, From: v.origins(), EndsTask: endsTask}
 	f.Filings = append(f.Filings, r)
-	v.handToDestination(r, copies > 0)
+	v.handToDestination(r)
 	d.updateFiled(f, r, s)
 	event := f.event(fax.EventReceived, c.Node, c.At)
 	d.queueDelivery(fax.Delivery{ID: r.ID, Event: event, Target: filingTarget(r.Destination), Node: c.Node})

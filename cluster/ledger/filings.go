@@ -23,13 +23,16 @@ func (r filingRecord) pending() bool { return r.State == fax.DeliveryPending }
 // counts reports whether the destination has the pages, or is about to get them.
 func (r filingRecord) counts() bool { return r.pending() || r.State == fax.DeliveryDone }
 
-// filedPages notes that a filing of a batch, or of one of its parts, counts for some pages of the batch.
+// filedPages notes that a filing of a batch, or of one of its parts, has or may have delivered some pages of the batch.
 type filedPages struct {
 	Filing      string `msgpack:"i"`
 	Destination string `msgpack:"d"`
 	By          string `msgpack:"b"`
 	Pages       []int  `msgpack:"p"`
+	Unsure      string `msgpack:"u,omitempty"` // the fax.Filing.Document, if it is unknown whether that has arrived
 }
+
+func (x filedPages) sure() bool { return x.Unsure == "" }
 
 // filing returns the filing of f with the given ID, or nil.
 func (f *receivedRecord) filing(id string) *filingRecord {
@@ -83,7 +86,7 @@ func (f *receivedRecord) inBatch(pages []int) (numbers []int) {
 	return numbers
 }
 
-// filedAmong returns the filings that count for any of the pages, which must be sorted.
+// filedAmong returns the filings that have any of the pages, which must be sorted.
 func (f *receivedRecord) filedAmong(pages []int) []filedPages {
 	return filter(f.Filed, func(x filedPages) bool {
 		return slices.ContainsFunc(x.Pages, func(page int) bool {
@@ -91,6 +94,12 @@ func (f *receivedRecord) filedAmong(pages []int) []filedPages {
 			return found
 		})
 	})
+}
+
+// pagesFiled returns the pages of f that are in a filing which match selects.
+func (d *delta) pagesFiled(f *receivedRecord, match func(filedPages) bool) []int {
+	batch := d.batchOf(f)
+	return filter(f.pageNumbers(), func(page int) bool { return slices.ContainsFunc(batch.filedAmong(f.inBatch([]int{page})), match) })
 }
 
 // labelsWithoutFields returns the labels of f, except those that show values of its filings.
@@ -107,10 +116,14 @@ func (f *receivedRecord) labelsWithoutFields() []string {
 // updateFiled stores f after a change of its filing r. The batch learns whether r counts, and the labels show
 // the newest values that each destination has, as far as there is room.
 func (d *delta) updateFiled(f *receivedRecord, r filingRecord, s stamp) {
+	filed := filedPages{Filing: r.ID, Destination: r.Destination, By: r.By, Pages: f.inBatch(f.pageNumbers())}
+	if r.Unsure {
+		filed.Unsure = r.Document
+	}
 	for _, x := range []*receivedRecord{f, d.batchOf(f)} {
 		x.Filed = filter(x.Filed, func(old filedPages) bool { return old.Filing != r.ID })
-		if r.counts() {
-			x.Filed = append(x.Filed, filedPages{r.ID, r.Destination, r.By, f.inBatch(f.pageNumbers())})
+		if r.counts() || r.Unsure {
+			x.Filed = append(x.Filed, filed)
 		}
 		d.store(inReceived, x.ID, *x)
 	}
@@ -153,6 +166,22 @@ func (d *delta) filingsOf(id string, e timelineEntry) (filings []fax.Filing) {
 	}
 	for _, part := range e.Parts {
 		add(part, hashedID(e.ID+part))
+	}
+	return filings
+}
+
+// shownFilings returns fax.TimelineEntry.Filings. The viewer may be unable to see the parts.
+func (d *delta) shownFilings(id string, e timelineEntry) (filings []fax.Filing) {
+	if len(e.Parts) == 0 {
+		return d.filingsOf(id, e)
+	}
+	for _, part := range e.Parts {
+		all := orZero(load[receivedRecord](d, inReceived, part)).Filings
+		if len(all) > 0 {
+			newest := all[len(all)-1].Filing
+			newest.Fields, newest.SurplusFields, newest.Reason = nil, nil, ""
+			filings = append(filings, newest)
+		}
 	}
 	return filings
 }

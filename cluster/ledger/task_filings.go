@@ -2,6 +2,7 @@ package ledger
 
 import (
 	"slices"
+	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 )
@@ -11,11 +12,8 @@ import (
 // filer saw, while a failure always makes a task.
 
 // handToDestination gives the worker's tasks to the filing r, and stores the graph. If the destination has got the
-// pages before, the tasks stay open instead.
-func (v taskView) handToDestination(r filingRecord, again bool) {
-	if again && len(v.mine) > 0 {
-		return
-	}
+// pages before, the tasks return at once instead.
+func (v taskView) handToDestination(r filingRecord) {
 	for _, o := range filter(r.From, func(o owner) bool { return v.has(o) || v.isUnassigned(o) }) {
 		t := turnMark{Owner: o, Turn: fax.Turn{At: r.At, Reason: fax.TurnReceived}}
 		switch old := v.turn(o); {
@@ -25,7 +23,9 @@ func (v taskView) handToDestination(r filingRecord, again bool) {
 			t = *old
 			t.resume(r.At)
 		}
-		if !again {
+		if r.Surplus {
+			t.Turn, t.For = fax.Turn{At: r.At, Reason: fax.TurnReturned}, r.Filer.Name
+		} else {
 			t.Filing = r.ID
 		}
 		v.give(t)
@@ -79,12 +79,16 @@ func (d *delta) endFiling(e fax.Delivery, s stamp) {
 	r := f.filing(e.ID)
 	v, wasPending := d.viewOfFiling(*r), r.pending()
 	entry := timelineEntry{Action: fax.ActionFilingFailed, By: s.by, At: s.at, Filing: r.ID}
-	r.State, r.Reason = e.State(), e.Text
+	expired := e.Ended.Time().Sub(e.Since().Time()) > fax.FilingMaxAge-24*time.Hour // a receiver may ask for a pause of a day
+	r.State, r.Reason, r.Unsure = e.State(), e.Text, e.Cancelled || e.Failed && expired
 	switch {
+	case e.Cancelled:
+		r.Reason = filingCancelled.With().String()
 	case !e.Failed:
 		r.Reason, entry.Action, entry.By = "", fax.ActionFiled, r.By
-	case e.Text == "":
-		r.Reason = filingCancelled.With().String()
+	}
+	if !wasPending && !e.Failed {
+		r.Surplus, r.SurplusFields = true, r.Fields
 	}
 	d.updateFiled(f, *r, s)
 	v.f = load[receivedRecord](d, inReceived, f.ID)
@@ -174,7 +178,10 @@ func (x receivedAction) cancelFilings() error {
 		_, err := CancelDelivery{ID: r.ID, By: x.By, Node: x.Node, At: x.At}.apply(x.d)
 		if err != nil { // the paper has arrived
 			x.d.conflict(fax.ConflictChanged, x.Fax)
-			x.d.viewOfFiling(r).returnFiling(r, x.stamp())
+			v := x.d.viewOfFiling(r)
+			arrived := v.f.filing(r.ID)
+			arrived.Surplus, arrived.SurplusFields = true, r.Fields
+			v.returnFiling(r, x.stamp())
 		}
 	}
 	return nil

@@ -264,6 +264,7 @@ func (l *Ledger) Work(id string, worker Worker, since string, now fax.Millis) (f
 		switch f, j := d.recordOf(p.ref); {
 		case f != nil:
 			w = d.viewOf(f, worker).work(t, now)
+			w.FiledPages = d.pagesFiled(f, filedPages.sure)
 		case j != nil:
 			w = d.attendance().jobWork(j, t, self, now)
 		}

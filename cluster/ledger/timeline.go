@@ -176,15 +176,10 @@ func (d *delta) describeTimeline(t *timeline, viewer, since string) (entries []f
 			Job:     e.Job,
 			Undone:  e.Undone,
 			New:     i >= unseen && !e.isBy(viewer),
+			Filings: d.shownFilings(t.ref[1:], e),
 		}
 		if j := d.sentOn(e); j != nil {
 			entry.Number = j.Number
-		}
-		for _, filing := range d.filingsOf(t.ref[1:], e) {
-			if filing.ID != e.Filing { // the viewer may not see the part
-				filing.Fields, filing.Reason = nil, ""
-			}
-			entry.Filings = append(entry.Filings, filing)
 		}
 		entries = append(entries, entry)
 	}

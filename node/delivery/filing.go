@@ -38,7 +38,7 @@ func Filings(l *ledger.Ledger, node string, folders []Folder, mail Kind) Kind {
 	f := filer{l, node, newFolderWriter(folders, durable.Rename), mail}
 	return Kind{
 		Backoff:   []time.Duration{5 * time.Second, 15 * time.Second, 30 * time.Second, time.Minute},
-		MaxAge:    3 * 24 * time.Hour,
+		MaxAge:    fax.FilingMaxAge,
 		InOrder:   true,
 		Serves:    f.serves,
 		NotBefore: f.textDeadline,

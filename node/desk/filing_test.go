@@ -51,6 +51,8 @@ func (w *team) file(v *Visit, r fax.TaskRequest, words []string) error {
 	request := fax.FilingRequest{Fax: r.Fax, Version: r.Version, Confirm: r.Confirm, List: r.List}
 	for _, word := range words[1:] {
 		switch page, _ := strconv.Atoi(word); {
+		case word == "corrected":
+			paper.Fields["Patient"] = "7654321"
 		case page > 0:
 			paper.Pages = append(paper.Pages, page)
 		case page < 0:
@@ -84,6 +86,8 @@ func (w *team) answer(destination, verb string) error {
 		return admin.RepeatDelivery(w.t.Context(), last.ID, fax.Target{})
 	case "refuses":
 		outcome.Failed = true
+	case "expires":
+		outcome.Failed, outcome.At = true, now()+3*oneDay
 	case "down":
 		outcome.Next = now() + 1000
 	}
@@ -158,6 +162,10 @@ func TestFilingStories(t *testing.T) {
 		{"clerk done, reader file records, records refuses", "reader"},
 
 		// Filing again
+		{sent + ", records refuses, " + sent + " corrected, records confirms", ""},
+		{sent + ", clerk cancel-filing, " + filed, ""},
+		{sent + ", clerk cancel-filing, " + sent + " corrected !duplicate, " + sent + " corrected anyway, records confirms", unclaimed},
+		{sent + ", records expires, " + sent + " corrected !duplicate, " + filed, ""},
 		{filed + ", other file records !duplicate, other file records anyway, records confirms", unclaimed},
 		{filed + ", other file records anyway, other done, records confirms", ""},
 		{sent + ", clerk file records anyway, records confirms", unclaimed},
@@ -199,6 +207,10 @@ func TestPapersHaveOnlyTheirOwnFields(t *testing.T) {
 		refused, _ := errors.AsType[fax.FieldErrors](err)
 		if fax.KindOf(err) != fax.Invalid || len(refused) != 2 || refused[1].Paper != 1 || refused[1].Field != "Patient" {
 			t.Fatalf("a malformed and a missing value give %v, want a refusal of each", err)
+		}
+		r.Papers = []fax.Paper{paperFor("1111111", 1, 2), paperFor("2222222", 2)}
+		if _, err := clerk.File(t.Context(), r); fax.KindOf(err) != fax.Duplicate {
+			t.Errorf("a page for two patients returns %v, want a question", err)
 		}
 		r.Papers = []fax.Paper{paperFor("1111111", 1), paperFor(" 2222222 ", 2)}
 		filings, err := clerk.File(t.Context(), r)

@@ -27,6 +27,9 @@ func (r *request) openFiling(ids []string, pages []int, destination string) erro
 	if len(ids) > fax.MaxTriage {
 		return fax.Errorf(fax.Invalid, "Select at most %d faxes.", fax.MaxTriage)
 	}
+	if _, j, _ := r.visit.LookUpFax(r.Context(), ids[0]); j != nil && len(ids) == 1 {
+		return r.fileOutgoing(j.ID, pages, destination)
+	}
 	if err := r.noteOnEach(ids); err != nil {
 		return err
 	}
@@ -98,7 +101,45 @@ func (r *request) submitFiling(p *filingPage) error {
 	return r.splitInto(p.received, parts)
 }
 
+// missedCut describes a page that seems to belong to somebody else than the rest of its part, or returns "".
+func (r *request) missedCut(p *filingPage) string {
+	found := map[string][]fax.FieldSuggestion{}
+	for _, part := range p.Parts {
+		for _, input := range part.Inputs {
+			if len(part.Pages) == 1 || input.Pattern == "" || input.Value == "" {
+				continue
+			}
+			if _, ok := found[part.Destination]; !ok {
+				found[part.Destination], _, _ = r.visit.SuggestFields(r.Context(), p.ID, part.Destination) // filing needs no text
+			}
+			if s, ok := otherValue(found[part.Destination], part.Pages, input); ok {
+				return r.T("Page %d shows %s, but would be filed under %s.", s.Page, s.Value, input.Name+" "+input.Value)
+			}
+		}
+	}
+	return ""
+}
+
+// otherValue returns a value on one of the pages that lacks the input's own. A single value that the user has
+// corrected is none.
+func otherValue(all []fax.FieldSuggestion, pages []int, input *filingInput) (fax.FieldSuggestion, bool) {
+	elsewhere := func(s fax.FieldSuggestion) bool { return s.Field != input.Name || !slices.Contains(pages, s.Page) }
+	all = slices.DeleteFunc(slices.Clone(all), elsewhere)
+	for _, s := range all {
+		confirms := func(x fax.FieldSuggestion) bool { return x.Page == s.Page && x.Value == input.Value }
+		differs := func(x fax.FieldSuggestion) bool { return x.Page != s.Page && x.Value != s.Value }
+		if !slices.ContainsFunc(all, confirms) && slices.ContainsFunc(all, differs) {
+			return s, true
+		}
+	}
+	return fax.FieldSuggestion{}, false
+}
+
 func (r *request) fileParts(p *filingPage) error {
+	if doubt := r.missedCut(p); doubt != "" && !r.PostForm.Has("together") {
+		r.PostForm.Set("together", "1")
+		return r.confirmation(r.T("File these pages together?"), confirmPage{Duplicate: doubt, Proceed: r.T("File#action")})
+	}
 	request := fax.FilingRequest{
 		Fax:     p.ID,
 		Key:     r.idFrom(),

@@ -33,6 +33,7 @@ type filingPage struct {
 type filingSheet struct {
 	sheet
 	Cut, Omitted bool
+	Filed        bool     // earlier
 	Part         string   // see filingPart.Key
 	Values       []string // found on the page for fields with a pattern; they show where to cut
 }
@@ -135,6 +136,7 @@ func (p *filingPage) divide() {
 			to = p.Form.Get("to-" + number)
 		}
 		x := filingSheet{sheet: s, Cut: slices.Contains(p.Form["page"], number), Omitted: slices.Contains(p.Form["omit"], number)}
+		x.Filed = slices.Contains(p.Work.FiledPages, s.Number)
 		p.Sheets, starts = append(p.Sheets, x), starts || x.Cut
 		if x.Omitted {
 			continue

@@ -21,9 +21,35 @@ func (r *request) addFilings(v *workView, id string) {
 		v.Holders = append(v.Holders, b)
 	}
 	v.Failed = unrepeatedFailure(filings)
-	if v.Failed.ID != "" && slices.ContainsFunc(v.Tasks, func(t fax.Task) bool { return t.Destination == "" }) {
+	if !slices.ContainsFunc(v.Tasks, func(t fax.Task) bool { return t.Destination == "" }) {
+		return
+	}
+	if v.Failed.ID != "" {
 		v.Holders = append(v.Holders, r.filingBadge(v.Failed))
 	}
+	v.Holders = append(v.Holders, r.surplusBadges(filings)...)
+}
+
+// surplusBadges names the copies that somebody should remove from their destinations.
+func (r *request) surplusBadges(filings []fax.Filing) (badges []badge) {
+	for _, f := range filings {
+		b := badge{Colour: "bad", Sign: "alarm", Head: r.T("Remove the earlier copy from %s", f.Destination), More: valuesText(f.SurplusFields)}
+		b.Text = strings.TrimSuffix(b.Head+" · "+b.More, " · ")
+		if f.Surplus && !slices.ContainsFunc(badges, func(other badge) bool { return other.Text == b.Text }) {
+			badges = append(badges, b)
+		}
+	}
+	return badges
+}
+
+func valuesText(fields []fax.FieldValue) string {
+	var texts []string
+	for _, field := range fields {
+		if field.Value != "" {
+			texts = append(texts, field.Name+" "+field.Value)
+		}
+	}
+	return strings.Join(texts, " · ")
 }
 
 // unrepeatedFailure returns the newest failed filing that is the last one to its destination, or the zero value.
@@ -48,6 +74,8 @@ func undelivered(f fax.Filing) bool {
 func (r *request) filingBadge(f fax.Filing) badge {
 	b := badge{Sign: "clock", Head: r.T("Being delivered to %s", f.Destination), More: r.Phrase(f.Reason)}
 	switch {
+	case f.Unsure:
+		b.Colour, b.Sign, b.Head = "bad", "alarm", r.T("Not confirmed by %s, which may have a copy", f.Destination)
 	case undelivered(f):
 		b.Colour, b.Sign, b.Head = "bad", "alarm", r.T("Not delivered to %s", f.Destination)
 	case f.State == fax.DeliveryDone:
@@ -68,9 +96,11 @@ func (r *request) filingRowBadge(id string, tasks []fax.Task) badge {
 	}
 	filings, _ := r.visit.Filings(r.Context(), id) // after an error, the row is shown without them
 	pending := slices.IndexFunc(filings, func(f fax.Filing) bool { return f.State == fax.DeliveryPending })
-	switch failed := unrepeatedFailure(filings); {
+	switch failed, surplus := unrepeatedFailure(filings), r.surplusBadges(filings); {
 	case returned && !waits && failed.ID != "":
 		return r.filingBadge(failed)
+	case returned && !waits && len(surplus) > 0:
+		return surplus[0]
 	case pending >= 0:
 		return r.filingBadge(filings[pending])
 	case len(filings) > 0:
@@ -100,11 +130,7 @@ func (r *request) filingDetail(e fax.TimelineEntry) string {
 		case e.Action == fax.ActionFilingFailed:
 			details = append(details, r.Phrase(f.Reason))
 		case e.Action == fax.ActionFile:
-			for _, field := range f.Fields {
-				if field.Value != "" {
-					details = append(details, field.Name+" "+field.Value)
-				}
-			}
+			details = append(details, valuesText(f.Fields))
 		}
 	}
 	return strings.Join(slices.Compact(details), " · ")

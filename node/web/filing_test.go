@@ -138,3 +138,25 @@ func TestRefusedFilingIsCorrected(t *testing.T) {
 	equal(t, strings.Contains(b.get("/fax/one/file").Body.String(), `value="Berg"`), true)
 	equal(t, strings.Contains(b.get("/fax/one/file?page=2").Body.String(), `value="Berg"`), false)
 }
+
+func TestOtherValue(t *testing.T) {
+	for _, c := range []struct{ pages, chosen, want string }{ // each letter on a page is a value
+		{"a,,a", "a", ""},
+		{"a,b", "a", "b"},
+		{"ab,ac", "a", ""},
+		{"a,a", "x", ""},
+		{"a,b", "x", "a"},
+		{"a,,,b", "a", ""},
+	} {
+		var all []fax.FieldSuggestion
+		for i, page := range strings.Split(c.pages, ",") {
+			for _, value := range page {
+				all = append(all, fax.FieldSuggestion{Value: string(value), Page: i + 1})
+			}
+		}
+		got, _ := otherValue(all, []int{1, 2, 3}, &filingInput{Value: c.chosen})
+		if got.Value != c.want {
+			t.Errorf("filing pages 1 to 3 of %q under %s asks about %q, want %q", c.pages, c.chosen, got.Value, c.want)
+		}
+	}
+}

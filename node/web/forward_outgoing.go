@@ -2,9 +2,12 @@ package web
 
 import (
 	"cmp"
+	"slices"
 	"strings"
+	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/cluster/pause"
 )
 
 // offerInternal returns the offer to send the outgoing fax id to the named colleague, if that is possible.
@@ -47,4 +50,36 @@ func (r *request) forwardInternally(id string, to receiver, pages []int) error {
 		return r.afterAction(err)
 	}
 	return r.json(forwardResponse{Text: r.T(outcomes[actionAssign].text, 1), Fax: id})
+}
+
+// copyWait is how long fileOutgoing waits for its internal fax.
+const copyWait = 10 * time.Second
+
+// fileOutgoing sends the user a copy of an outgoing fax, and leads to its fields. Only a received fax has a task
+// that can wait for a destination.
+func (r *request) fileOutgoing(id string, pages []int, destination string) error {
+	ctx, order := r.Context(), fax.Order{ID: r.faxID(), Pages: pages, Colleague: r.session().Account}
+	work, err := r.visit.Work(ctx, "", id, "")
+	if err != nil {
+		return err
+	}
+	copied := slices.ContainsFunc(work.Timeline, func(e fax.TimelineEntry) bool { return e.Action == fax.ActionFaxOn && e.Job != order.ID })
+	if copied && !r.PostForm.Has("duplicate") {
+		doubt := fax.Errorf(fax.Duplicate, "A copy of this fax was made earlier, and may have been filed.")
+		return r.askDuplicate(doubt, r.T("File these pages again?"), r.T("File again"))
+	}
+	j, err := r.visit.Resend(ctx, id, order)
+	for end := time.Now().Add(copyWait); err == nil && j.ReceivedAs == "" && time.Now().Before(end); {
+		if err := pause.For(ctx, 100*time.Millisecond); err != nil {
+			return err
+		}
+		j, err = r.visit.Job(ctx, j.ID)
+	}
+	switch {
+	case err != nil:
+		return r.afterAction(err)
+	case j.ReceivedAs == "":
+		return fax.Errorf(fax.Conflict, "A copy is on its way to your inbox. File it from there.")
+	}
+	return r.openFiling([]string{j.ReceivedAs}, nil, destination)
 }

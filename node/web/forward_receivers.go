@@ -129,7 +129,7 @@ func (r *request) offerNumber(text string, to receiver) forwardOffer {
 
 // offerDestinations returns the destinations for fax id whose names contain text.
 func (r *request) offerDestinations(id, text string) (offers []forwardOffer) {
-	if f, _, _ := r.visit.LookUpFax(r.Context(), id); f == nil {
+	if f, j, _ := r.visit.LookUpFax(r.Context(), id); f == nil && j == nil {
 		return nil
 	}
 	destinations, _ := r.visit.UsableDestinations(r.Context()) // the other receivers report the error

@@ -157,6 +157,34 @@ func TestBrowserFilesReportInFiveKeys(t *testing.T) {
 	w.look("returned")
 	b.keys("b")
 	w.awaitValues("5823947,Letter")
+
+	// A reload does not bring back a value that was corrected. The cancelled paper may have arrived.
+	b.keys("5823948")
+	b.open(b.script("location.pathname + location.search"))
+	w.awaitValues(",Letter")
+	b.keys("5823948\r")
+	b.awaitText("File these pages again?")
+	w.click("#question .main")
+	b.awaitText("Remove the earlier copy from Nurse · Patient 5823947")
+}
+
+func TestBrowserFilesSentFax(t *testing.T) {
+	t.Parallel()
+	w := newRecordsWard(t)
+	const text = "Signed form\n\nSheet 21\n"
+	sent := must(w.clerk.Submit(t.Context(), fax.Order{Number: "0305550199"}, strings.NewReader(text), int64(len(text)), nil))(t)
+	sendToRecords := func() {
+		w.b.open("/fax/" + sent.ID)
+		w.b.keys("frecords")
+		w.awaitScript(w.b, `document.querySelector("#offers").textContent.includes("Records")`, "true")
+		w.b.keys("\r")
+	}
+	sendToRecords()
+	w.awaitValues(",")
+	w.b.keys("4729358\rr\r")
+	w.await("4729358 Report 21;", w.filed)
+	sendToRecords()
+	w.b.awaitText("may have been filed")
 }
 
 func TestBrowserFilesBatchOnOneScreen(t *testing.T) {

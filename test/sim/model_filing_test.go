@@ -19,8 +19,8 @@ import (
 
 const filedOnce rule = "a filed paper arrives under one ID, or is the task of its team"
 
-// recordsSystem is a simulated receiver of filed papers. It listens on the real loopback interface.
-type recordsSystem struct {
+// paperArchive is a simulated receiver of filed papers. It listens on the real loopback interface.
+type paperArchive struct {
 	url string
 
 	mu      sync.Mutex
@@ -29,15 +29,15 @@ type recordsSystem struct {
 	stored  map[string]bool     // by patient
 }
 
-func newRecordsSystem(t *testing.T) *recordsSystem {
-	r := &recordsSystem{arrived: map[string][]string{}, stored: map[string]bool{}}
+func newPaperArchive(t *testing.T) *paperArchive {
+	r := &paperArchive{arrived: map[string][]string{}, stored: map[string]bool{}}
 	server := httptest.NewServer(r)
 	t.Cleanup(server.Close)
 	r.url = server.URL
 	return r
 }
 
-func (r *recordsSystem) ServeHTTP(w http.ResponseWriter, request *http.Request) {
+func (r *paperArchive) ServeHTTP(w http.ResponseWriter, request *http.Request) {
 	var message struct{ Data fax.FiledPaper }
 	err := json.NewDecoder(request.Body).Decode(&message)
 	patient := message.Data.Fields["Patient"]
@@ -55,20 +55,20 @@ func (r *recordsSystem) ServeHTTP(w http.ResponseWriter, request *http.Request) 
 	}
 }
 
-func (r *recordsSystem) accept(papers int) {
+func (r *paperArchive) accept(papers int) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.room = papers
 }
 
-func (r *recordsSystem) has(f fax.Filing) bool {
+func (r *paperArchive) has(f fax.Filing) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	patient := f.Fields[0].Value
 	return r.stored[patient] && !slices.ContainsFunc(r.arrived[patient], func(id string) bool { return id != f.ID })
 }
 
-func (r *recordsSystem) missing(filings []fax.Filing) []fax.Filing {
+func (r *paperArchive) missing(filings []fax.Filing) []fax.Filing {
 	return slices.DeleteFunc(slices.Clone(filings), r.has)
 }
 
@@ -118,7 +118,7 @@ const wardHas, wardWaits = "ann bea cem", "(ann) (bea) (cem)"
 func TestModelFilingOutages(t *testing.T) {
 	ground.Long(t)
 	ground.Bulk(t)
-	records := newRecordsSystem(t)
+	records := newPaperArchive(t)
 	playTeam(t, func(c *team) {
 		c.putDestination(fax.KindWebhook, records.url)
 		var filings []fax.Filing
@@ -162,7 +162,7 @@ func TestModelFilingOutages(t *testing.T) {
 func TestModelFilingAtCutOffSite(t *testing.T) {
 	ground.Long(t)
 	ground.Bulk(t)
-	records := newRecordsSystem(t)
+	records := newPaperArchive(t)
 	playTeam(t, func(c *team) {
 		c.putDestination(fax.KindWebhook, records.url)
 		file := func(patient string) fax.Filing { return c.file(1, c.receiveFor(0, "@ward"), patient) }

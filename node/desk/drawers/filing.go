@@ -135,6 +135,23 @@ func (d Drawers) checkPapers(ctx context.Context, c *ledger.FileFax, r fax.Filin
 	if len(refused) > 0 {
 		return refused
 	}
+	if r.Confirm {
+		return nil
+	}
+	return checkNoSharedPage(c.Papers)
+}
+
+// checkNoSharedPage fails with Duplicate if one destination would get a page twice.
+func checkNoSharedPage(papers []ledger.StoredPaper) error {
+	destinations := map[int][]string{} // by page
+	for _, p := range papers {
+		for _, page := range p.Pages {
+			if p.Destination != "" && slices.Contains(destinations[page], p.Destination) {
+				return fax.Errorf(fax.Duplicate, "page %d is in two papers for %s", page, p.Destination)
+			}
+			destinations[page] = append(destinations[page], p.Destination)
+		}
+	}
 	return nil
 }
 

@@ -141,7 +141,7 @@ func (r Rules) TestFilingDestination(ctx context.Context, name string, fields ma
 	})
 	if d.Ended == 0 {
 		_ = r.CancelDelivery(context.WithoutCancel(ctx), d.ID) // it may have ended just now
-		return d, fax.Errorf(fax.Unavailable, "the test had no result in time; check that a running server can deliver there")
+		return d, fax.Errorf(fax.Unavailable, "the test had no result in time; check that a running server has the folder, or a mail server")
 	}
 	return d, nil
 }

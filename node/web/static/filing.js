@@ -1,6 +1,7 @@
 // @ts-check
 // The screen that splits and files a fax. The server lays out the parts and suggests their values; see filing_form.go.
 import { asking, leaveWithUndo } from "./dialogs.js";
+import { discardInput, keepInput, keptInput } from "./kept-input.js";
 import { all, load, one, post, setAddress } from "./page.js";
 import { t } from "./text.js";
 
@@ -28,6 +29,19 @@ function reveal(input) {
   if (input instanceof HTMLInputElement) input.select();
 }
 
+// A suggestion that the user has overwritten is not filled in again, after a reload or for other pages.
+const kept = keptInput("overwritten"), overwritten = new Set(kept?.fax === form.dataset.fax ? kept.values : []);
+const initialValue = (/** @type {HTMLInputElement} */ input) => input.defaultValue ?? one("[selected]", input)?.value;
+
+/** @param {HTMLElement} where */
+function clearOverwritten(where) {
+  for (const input of inputs(where).filter(input => input.value && overwritten.has(input.value))) {
+    input.value = "";
+    input.nextElementSibling?.replaceChildren(t("You had corrected this value. Enter it again."));
+  }
+}
+clearOverwritten(form);
+
 // Parts are kept by their key, so that their input returns when a cut is taken back.
 const parts = new Map(all("fieldset").map(part => [part.id, part]));
 
@@ -39,6 +53,7 @@ function updatePart(fresh) {
   const part = parts.get(fresh.id), names = (/** @type {HTMLElement} */ e) => inputs(e).map(input => input.name).join();
   if (!part || names(part) !== names(fresh)) {
     parts.set(fresh.id, fresh);
+    clearOverwritten(fresh);
     return fresh;
   }
   const destination = one(":scope > select", part), suggestions = all(".suggestions", fresh);
@@ -93,6 +108,7 @@ async function submit() {
     throw new Error(t("Nothing was filed yet. Check these values, and confirm again."));
   }
   const { next, text, undo } = await asking((/** @type {FormData} */ fields) => post(form.action, fields), new FormData(form));
+  discardInput("overwritten");
   leaveWithUndo(next, text, undo && "/triage", { do: undo, fax: form.dataset.fax }, one("#back").href);
 }
 
@@ -109,12 +125,20 @@ form.addEventListener("submit", (/** @type {Event} */ e) => {
 });
 
 let edited = false;
+const chosen = new Set(); // the names of the destinations' lists that the user has changed
 
 /** @param {HTMLInputElement} input */
 function changed(input) {
   edited = true;
   failure.textContent = "";
+  if (input.matches("fieldset > select")) { // the later parts follow, unless the user has chosen for them
+    chosen.add(input.name);
+    const selects = all("fieldset > select").filter(select => select === input || !chosen.has(select.name));
+    selects.slice(selects.indexOf(input)).forEach(select => { select.value ||= input.value; });
+  }
   if (definesParts(input.name)) return arrange();
+  if (input.value === initialValue(input)) overwritten.delete(input.value); else overwritten.add(initialValue(input));
+  keepInput({ fax: form.dataset.fax, values: [...overwritten] }, "overwritten");
   input.classList.add("seen");
   input.ariaInvalid = "false";
   document.getElementById(input.id + "-error")?.replaceChildren();

@@ -123,7 +123,6 @@ type Again struct {
 	// Version is that of the fax's work. If it is given and somebody else has acted since, the status is 409.
 	Version string `json:"version,omitempty"`
 	// Copy says that another number in "to" is a third party's, so that a failed fax stays failed.
-	// A cover with a recipient or a message implies it.
 	Copy bool `json:"copy,omitempty"`
 
 	Colleague string          `json:"colleague,omitempty"` // instead of "to", an account that gets an outgoing fax as an internal one

@@ -68,7 +68,7 @@ func TestCorrectedNumberIsOnTheCover(t *testing.T) {
 	job(clerk.Direct(ctx, "reply", fax.Cancelled))
 	again := job(clerk.Resend(ctx, "reply", fax.Order{ID: "again"}))
 	job(clerk.Direct(ctx, "again", fax.Cancelled))
-	fyi := job(clerk.Resend(ctx, "again", fax.Order{ID: "fyi", Number: "0305555555", Cover: &fax.Cover{Comments: "FYI copy"}}))
+	fyi := job(clerk.Resend(ctx, "again", fax.Order{ID: "fyi", Number: "0305555555", Copy: true, Cover: &fax.Cover{Comments: "FYI copy"}}))
 	if fyi.ResendOf != "" || !reflect.DeepEqual(storedPages(t, w, fyi.Fax)[1:], storedPages(t, w, again.Fax)) {
 		t.Error("a copy for a third party counts as a correction")
 	}

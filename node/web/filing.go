@@ -27,8 +27,13 @@ func (r *request) openFiling(ids []string, pages []int, destination string) erro
 	if len(ids) > fax.MaxTriage {
 		return fax.Errorf(fax.Invalid, "Select at most %d faxes.", fax.MaxTriage)
 	}
-	if _, j, _ := r.visit.LookUpFax(r.Context(), ids[0]); j != nil && len(ids) == 1 {
-		return r.fileOutgoing(j.ID, pages, destination)
+	for _, id := range ids {
+		switch _, j, _ := r.visit.LookUpFax(r.Context(), id); {
+		case j != nil && len(ids) == 1:
+			return r.fileOutgoing(j.ID, pages, destination)
+		case j != nil:
+			return fax.Errorf(fax.Invalid, "File outgoing faxes one at a time.")
+		}
 	}
 	if err := r.noteOnEach(ids); err != nil {
 		return err

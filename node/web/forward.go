@@ -53,7 +53,7 @@ func (r *request) forward() error {
 		return r.passOn(id, to, pages)
 	}
 	if err == nil {
-		err = r.forwardTo(id, to, fax.Order{Pages: pages})
+		err = r.forwardTo(id, to, fax.Order{Pages: pages, Copy: !f.Received})
 	}
 	if err != nil {
 		return r.afterAction(err)

@@ -67,8 +67,8 @@ func (r *request) newViewer(id string, selected bool, place listPlace) (*viewerP
 	if err != nil {
 		return nil, err
 	}
+	p.Destinations, _ = r.visit.UsableDestinations(r.Context()) // after an error, the fax is shown without them
 	if f.received.ID != "" {
-		p.Destinations, _ = r.visit.UsableDestinations(r.Context()) // after an error, the fax is shown without them
 		p.PassOn.From, p.PassOn.Only = r.visit.PassesFrom(r.Context(), f.ID)
 	}
 	p.Part, p.Parts, p.Can = r.describePart(f), r.partLinks(f), r.offered(p.List, f.ID, p.Work.Work)
@@ -106,7 +106,7 @@ func (p *viewerPage) Correctable() *faxView {
 
 // FilingLabel names the screen that splits and files the fax. It is empty if neither is possible.
 func (p *viewerPage) FilingLabel() string {
-	switch files := len(p.Destinations) > 0 && p.Total > 0; {
+	switch files := p.Received && len(p.Destinations) > 0 && p.Total > 0; {
 	case files && p.MaySplit():
 		return msg("Split and file")
 	case files:

@@ -175,9 +175,8 @@ func TestBrowserFilesSentFax(t *testing.T) {
 	sent := must(w.clerk.Submit(t.Context(), fax.Order{Number: "0305550199"}, strings.NewReader(text), int64(len(text)), nil))(t)
 	sendToRecords := func() {
 		w.b.open("/fax/" + sent.ID)
-		w.b.keys("frecords")
-		w.awaitScript(w.b, `document.querySelector("#offers").textContent.includes("Records")`, "true")
-		w.b.keys("\r")
+		w.b.keys("f")
+		w.click("#forward [value=Records]")
 	}
 	sendToRecords()
 	w.awaitValues(",")

@@ -105,7 +105,7 @@ func (r *request) identity() *ledger.Request {
 	if r.Colleague != "" {
 		id.Digest = idempotency.Digest(id.Digest, "colleague", r.Colleague)
 	}
-	if r.Copy && !addressesSomebody(r.Cover) { // the digest has such a cover page already
+	if r.Copy {
 		id.Digest = idempotency.Digest(id.Digest, "copy")
 	}
 	if r.ExpectAnswer {

@@ -32,8 +32,7 @@ func (s Sending) Resend(ctx context.Context, id string, o fax.Order) (fax.Job, e
 	if err := s.keepSender(ctx, r); err != nil {
 		return fax.Job{}, err
 	}
-	r.InReplyTo = id                              // for its department
-	r.Copy = o.Copy || addressesSomebody(o.Cover) // before the profile adds a cover page
+	r.InReplyTo = id // for its department
 	return s.submitOnce(ctx, r, func(r *request) (fax.Job, error) { return s.resend(ctx, r, id) })
 }
 

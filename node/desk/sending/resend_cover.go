@@ -27,11 +27,6 @@ func forwards(old, j fax.Job) bool {
 	return old.Number == "" || !corrected && !sameNumber(old, j)
 }
 
-// addressesSomebody reports whether c, which may be nil, has a recipient or a message of its own.
-func addressesSomebody(c *fax.Cover) bool {
-	return c != nil && c.ToName+c.ToCompany+c.Subject+c.Comments != ""
-}
-
 // describeCover returns the description of the cover page that o has given to j, or nil if it cannot
 // be drawn again. to holds the recipients of an order.
 func (s Sending) describeCover(o fax.Order, j fax.Job, to []fax.Recipient) *ledger.JobCover {

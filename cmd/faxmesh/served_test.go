@@ -60,6 +60,7 @@ func TestServed(t *testing.T) {
 					"status": cmdStatus, "stop": s.stop, "finish": s.finish, "resubmitted": s.resubmitted, "receive": s.receive, "callback": s.callback, "stranger": s.unauthenticatedPeer, "publish": s.publish, "tokenfrom": tokenFrom, "capture": capture, "visitors": s.visitors, "ship": s.ship, "cutoff": s.cutOff, "indexing": s.indexing, "misread": s.misread, "older": s.older, "alarm": s.alarm, "block": s.block, "clock": s.setClock, "covered": s.covered, "unlocked": s.unlocked, "join": s.join, "jointoken": s.joinToken, "fingerprint": cmdFingerprint, "replace": cmdReplace,
 					"unsupported": s.unsupported,
 					"settle":      s.settle,
+					"lagging":     s.lagging,
 				},
 			})
 		})
@@ -110,6 +111,11 @@ func (s *fixture) older(_ *testscript.TestScript, _ bool, args []string) {
 // unsupported makes the next request for a protocol command fail as at an older node: unsupported COMMAND.
 func (s *fixture) unsupported(_ *testscript.TestScript, _ bool, args []string) {
 	s.cluster.Desk.Fail(args[0], fax.Errorf(fax.Unsupported, "this node is too old"))
+}
+
+// lagging makes the next request for a protocol command find nothing: lagging COMMAND.
+func (s *fixture) lagging(_ *testscript.TestScript, _ bool, args []string) {
+	s.cluster.Desk.Fail(args[0], fax.Errorf(fax.NotFound, "there is no such fax"))
 }
 
 // alarm starts an alarm, or ends it if TEXT is empty: alarm ID NODE TEXT.

@@ -73,7 +73,9 @@ func (r *request) fileOutgoing(id string, pages []int, destination string) error
 		if err := pause.For(ctx, 100*time.Millisecond); err != nil {
 			return err
 		}
-		j, err = r.visit.Job(ctx, j.ID)
+		if current, err := r.visit.Job(ctx, j.ID); err == nil { // the copy is accepted even if this fails
+			j = current
+		}
 	}
 	switch {
 	case err != nil:

@@ -65,13 +65,16 @@ func (s Sending) createOrder(ctx context.Context, r *request, progress func(done
 // showAccepted summarizes a committed order. If the local ledger lags behind, the jobs come from the command.
 func (s Sending) showAccepted(a fax.Account, c ledger.SubmitOrder, notes []string) (fax.Job, error) {
 	jobs, err := sight.Of(s.Office, a).OwnOrder(c.Submit.Job.ID)
-	if err == nil && len(jobs) == 0 {
+	if fax.KindOf(err) == fax.Exists {
+		return fax.Job{}, err
+	}
+	if len(jobs) == 0 {
 		for i := range c.To {
 			one, _ := c.Alone(i) // the leader has checked it
 			jobs = append(jobs, one.Job)
 		}
 	}
-	return sight.Of(s.Office, a).ShowOrder(jobs, notes), err
+	return sight.Of(s.Office, a).ShowOrder(jobs, notes), nil
 }
 
 // legs removes duplicate recipients. It returns the remaining ones, their parsed numbers, and

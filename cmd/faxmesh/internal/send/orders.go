@@ -74,15 +74,14 @@ func documentNames(documents []document) string {
 
 // printOrderJobs lists the jobs of a multi-recipient fax, unless their count exceeds the
 // constant fewNumbers.
-func (a *app) printOrderJobs(ctx context.Context, c *clientlib.Client, order fax.Job) error {
+func (a *app) printOrderJobs(ctx context.Context, c *clientlib.Client, order fax.Job) {
 	if order.Order.Of > fewNumbers {
-		return nil
+		return
 	}
-	jobs, err := c.OrderJobs(ctx, order.ID)
+	jobs, _ := c.OrderJobs(ctx, order.ID) // the order is accepted even if this fails
 	for _, j := range jobs {
 		fmt.Fprintf(a.Out, "  fax %s to %s is %s\n", j.ID, terminal.Clean(j.Number)+cli.ResolvedOf(j)+cli.ExtensionOf(j), j.State)
 	}
-	return err
 }
 
 // printOrderOutcome prints each recipient's result for a multi-recipient fax. With more than
@@ -180,8 +179,21 @@ func (a *app) jsonLines(ctx context.Context, c *clientlib.Client, job fax.Job) e
 		return a.JSONLine(job)
 	}
 	jobs, err := c.OrderJobs(ctx, job.ID)
+	for accepted := time.Now(); mayLag(err, accepted); {
+		time.Sleep(time.Second / 4)
+		jobs, err = c.OrderJobs(ctx, job.ID)
+	}
+	if err != nil {
+		fmt.Fprintf(a.Err, "order %s is accepted, but its faxes cannot be listed yet\n", job.ID)
+		return a.JSONLine(job)
+	}
 	for i := 0; i < len(jobs) && err == nil; i++ {
 		err = a.JSONLine(jobs[i])
 	}
 	return err
+}
+
+// mayLag reports whether err may only mean that the server has yet to hear from a distant leader of a fax that it has accepted.
+func mayLag(err error, accepted time.Time) bool {
+	return fax.KindOf(err) == fax.NotFound && time.Since(accepted) < time.Minute
 }

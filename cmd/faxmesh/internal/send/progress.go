@@ -55,10 +55,14 @@ func (a *app) follow(ctx context.Context, c *clientlib.Client, jobs []fax.Job, a
 	defer again.Stop()
 	var unsent []error
 	waits := map[string]string{} // last printed reason for waiting, by job
+	accepted := time.Now()
 	settle := func(id string) error {
 		job, err := c.Job(ctx, id)
+		if mayLag(err, accepted) {
+			return nil
+		}
 		if err != nil {
-			return err
+			return fmt.Errorf("fax %s is accepted, so do not send it again; its result is not known: %w", id, err)
 		}
 		if !job.State.Ended() && job.Stranger == nil { // a fax held for an unexpected station needs the sender's decision
 			if job.Tally != nil {

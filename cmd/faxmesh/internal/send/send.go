@@ -409,7 +409,7 @@ func (a *app) printSubmitted(ctx context.Context, c *clientlib.Client, job fax.J
 	}
 	_, err := fmt.Fprintf(a.Out, "%s to %s is %s at %s, %s%s\n", cli.JobLabel(job), terminal.Clean(job.Number)+cli.ResolvedOf(job)+cli.ExtensionOf(job), state, job.Home, cli.Pages(job.Fax.Pages), when)
 	if err == nil && job.Tally != nil {
-		err = a.printOrderJobs(ctx, c, job)
+		a.printOrderJobs(ctx, c, job)
 	}
 	return err
 }

@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -35,15 +36,22 @@ func (c *Cluster) PassVote(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, passVoteTimeout+4*slack)
 	defer cancel()
 	lastOffer := time.Now().Add(successorTimeout + slack)
+	var cause error // the first failure; later ones follow from it
 	for !c.hasFailed() && !c.Resting(c.Name()) {
 		done, err := c.passVoteStep(ctx, lastOffer)
 		if done && err == nil {
 			return
 		}
+		cause = cmp.Or(cause, err)
 		if done || pause.For(ctx, passVotePoll) != nil {
-			c.opt.Logger.Warn("cannot pass on the vote; there may be no quorum until this node returns", "err", errors.Join(err, ctx.Err()))
-			return
+			break
 		}
+	}
+	if c.Resting(c.Name()) && c.soleVoterRests() && len(c.table.Others()) > 0 {
+		cause = errors.New("this node's disk is full or not responding")
+	}
+	if err := errors.Join(cause, ctx.Err()); err != nil {
+		c.opt.Logger.Warn("cannot pass on the vote; there may be no quorum until this node returns", "err", err)
 	}
 }
 

@@ -2,6 +2,10 @@ package cluster
 
 import (
 	"fmt"
+	"log/slog"
+	"os"
+	"path/filepath"
+	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -217,4 +221,31 @@ func TestPassVoteThenRevert(t *testing.T) {
 			m.expectVoter(intact)
 		})
 	}
+}
+
+func TestPassVoteNamesItsOwnDisk(t *testing.T) {
+	withPair(t, "hung", func(m machines) {
+		disk, log := make(gate, 1), filepath.Join(m.t.TempDir(), "log")
+		file, err := os.Create(log)
+		m.must(err)
+		defer file.Close()
+		m.stop("north")
+		m.alter = func(o *Options) {
+			o.Logger = slog.New(slog.NewTextHandler(file, nil))
+			o.BeforeWrite = func() error {
+				disk.Lock()
+				defer disk.Unlock()
+				return nil
+			}
+		}
+		m.start("north")
+		m.settle()
+		disk.Lock()
+		defer disk.Unlock()
+		time.Sleep(12 * time.Second)
+		m.nodes["north"].PassVote(m.t.Context())
+		if text, _ := os.ReadFile(log); !strings.Contains(string(text), "this node's disk is full or not responding") {
+			m.t.Errorf("the log is:\n%s", text)
+		}
+	})
 }

@@ -157,7 +157,7 @@ func serverRowOf(n fax.NodeStatus, l *locale.Locale) serverRow {
 		s.State = badge{Colour: "warn", Sign: "cut", Text: l.T("Disconnected from the other servers since %s", l.ShortTime(n.Alone.Time()))}
 	case !n.Alive:
 		s.State = badge{Colour: "bad", Sign: "cut", Text: l.T("Not responding")}
-	case !presence.Load{Room: n.Room}.Stores():
+	case cannotStore(n):
 		s.State = badge{Colour: "bad", Sign: "alarm", Text: l.T("Disk full or not responding")}
 	case n.Node.Leaving:
 		s.State = badge{Colour: "warn", Sign: "clock", Text: l.T("Leaving the cluster")}

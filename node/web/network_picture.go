@@ -59,6 +59,7 @@ var linkBadges = map[sitestate.LinkState]badge{
 	sitestate.CutOff:     {Colour: "bad", Sign: "cut", Text: msg("Cut off")},
 	sitestate.Isolated:   {Colour: "bad", Sign: "cut", Text: msg("Sees no other site")},
 	sitestate.Silent:     {Colour: "bad", Sign: "cut", Text: msg("Cut off or down")},
+	sitestate.DiskFault:  {Colour: "bad", Sign: "alarm", Text: msg("Disk fault")},
 	sitestate.Unknown:    {Colour: "unknown", Sign: "ask", Text: msg("Not visible here")},
 }
 
@@ -114,7 +115,9 @@ func (r *panelRequest) drawServer(s sitestate.Server, y int) serverDrawing {
 			d.State = l.State
 		}
 	}
-	if s.Apart() {
+	if cannotStore(s.NodeStatus) {
+		d.State = badBadge(r.T("Disk fault"))
+	} else if s.Apart() {
 		d.State = warnBadge(r.T("Working alone"))
 	} else if s.Alive && len(s.Failing) > 0 {
 		d.State = warnBadge(r.T("Unreliable link"))

@@ -9,6 +9,7 @@ import (
 
 	"github.com/faxmesh/faxmesh/clientlib/calls"
 	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/cluster/presence"
 	"github.com/faxmesh/faxmesh/node/api"
 )
 
@@ -124,9 +125,13 @@ func (r *request) sitesTile(nodes []fax.NodeStatus) tile {
 	t := tile{link{msg("Sites"), "/admin/nodes"}, strconv.Itoa(len(sitesOf(nodes))), goodBadge(r.T("%d server online|%d servers online", len(nodes)))}
 	if down := len(slices.DeleteFunc(slices.Clone(nodes), func(n fax.NodeStatus) bool { return n.Alive })); down > 0 {
 		t.State = badBadge(r.T("%d server is not responding|%d servers are not responding", down))
+	} else if slices.ContainsFunc(nodes, cannotStore) {
+		t.State = badBadge(r.T("Disk fault"))
 	}
 	return t
 }
+
+func cannotStore(n fax.NodeStatus) bool { return n.Alive && !presence.Load{Room: n.Room}.Stores() }
 
 // countLines returns the number of lines of nodes, and how many of them are out of service. A trunk
 // counts once, however many nodes have it on standby.
@@ -138,7 +143,7 @@ func countLines(nodes []fax.NodeStatus) (all, down int) {
 			if held[l.Number] = held[l.Number] || !standby; standby {
 				continue
 			}
-			if all++; l.State == "down" || !n.Alive {
+			if all++; l.State == "down" || !n.Alive || n.Room == presence.NoRoom {
 				down++
 			}
 		}

@@ -30,3 +30,11 @@ func TestProbeOfSickDisk(t *testing.T) {
 		t.Errorf("status %d", w.Code)
 	}
 }
+
+func TestOverviewCountsSickDisk(t *testing.T) {
+	r := request{Locale: localeOf(httptest.NewRequest(http.MethodGet, "/", nil), nil)}
+	nodes := []fax.NodeStatus{{Alive: true, Room: "none", Lines: []fax.LineState{{State: "free"}}}}
+	if got := r.sitesTile(nodes).State.Text + ", " + r.linesTile(nodes).State.Text; got != "Disk fault, 1 out of service" {
+		t.Error(got)
+	}
+}

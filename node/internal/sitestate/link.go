@@ -17,6 +17,7 @@ const (
 	Isolated             // the observer reaches no other site: it is cut off, or they are down
 	Silent               // no server can be reached: the site is either cut off or down
 	Unknown              // the observer works alone
+	DiskFault            // the site responds, but its servers are suspended
 )
 
 // Link describes a site's connection to the other sites.
@@ -54,6 +55,9 @@ func (c Cluster) link(servers []Server) (l Link) {
 		return Link{State: Unknown}
 	case len(live) == 0:
 		return Link{State: Silent}
+	case !slices.ContainsFunc(live, Server.works):
+		return Link{State: DiskFault}
+	case len(beyond) > 0 && !slices.ContainsFunc(beyond, Server.works): // the link is not why this site works alone
 	case !slices.ContainsFunc(live, func(s Server) bool { return !s.Apart() }):
 		if len(beyond) == 0 {
 			return Link{State: Isolated}

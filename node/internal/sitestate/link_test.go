@@ -29,6 +29,13 @@ func TestLinks(t *testing.T) {
 			},
 			[3]Link{{State: Unknown}, {State: Unknown}, {State: Isolated}},
 		},
+		"the others cannot store": {
+			func(c *Cluster) {
+				c.Servers[0].Room, c.Servers[1].Room, c.Servers[3].Room = "none", "none", "none"
+				c.Servers[2].Alone = 1
+			},
+			[3]Link{{State: DiskFault}, {State: DiskFault}, {State: Connected}},
+		},
 		"relayed pair": {
 			func(*Cluster) { mesh["b"] = members.Routes{"c": {Relayed: true}} },
 			[3]Link{1: unreliable("c"), 2: unreliable("b")},

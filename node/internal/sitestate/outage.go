@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/cluster/presence"
 	"github.com/faxmesh/faxmesh/node/dialplan"
 	"github.com/faxmesh/faxmesh/node/internal/trunkstate"
 )
@@ -13,7 +14,7 @@ import (
 // Outage is the effect of separating a site from the others, while the servers and lines that are
 // down stay down. It assumes that each side still reaches its carrier, PBX and mail server.
 type Outage struct {
-	Total  bool // no other site has a live server
+	Total  bool // no other site has a working server
 	Others Side // whether the site is lost or cut off
 	Inside Side // if it is cut off
 
@@ -28,7 +29,7 @@ type Outage struct {
 type Side struct {
 	NoQuorum   bool
 	NoMail     bool     // only the other side can send mail
-	CannotSend []string // servers whose faxes find no line
+	CannotSend []string // servers whose faxes find no line or no disk space
 	Rules      []string // dial plan rules whose faxes wait for lines that this side lacks
 }
 
@@ -36,7 +37,7 @@ type Side struct {
 func (c Cluster) Outage(site fax.Site) Outage {
 	inside := filter(c.Servers, func(s Server) bool { return s.Alive && site.HasName(s.Node.Site) })
 	others := filter(c.Servers, func(s Server) bool { return s.Alive && !site.HasName(s.Node.Site) })
-	o := Outage{Total: len(others) == 0, Others: c.side(others, inside), Inside: c.side(inside, others)}
+	o := Outage{Total: !slices.ContainsFunc(others, Server.works), Others: c.side(others, inside), Inside: c.side(inside, others)}
 	o.Refusals = c.Refusals
 	for _, s := range inside {
 		o.Documents += s.Owed
@@ -57,7 +58,7 @@ func (c Cluster) Outage(site fax.Site) Outage {
 func (c Cluster) side(here, beyond []Server) (side Side) {
 	mails := func(s Server) bool { return s.SendsMail }
 	dials := func(l line) bool { return l.State != "answer-only" }
-	led := c.withQuorum(here)
+	led := c.withQuorum(filter(here, Server.works))
 	side.NoQuorum = len(led) == 0
 	side.NoMail = slices.ContainsFunc(beyond, mails) && !slices.ContainsFunc(here, mails)
 	near := c.lines(led)
@@ -66,7 +67,7 @@ func (c Cluster) side(here, beyond []Server) (side Side) {
 		if !slices.ContainsFunc(led, func(l Server) bool { return l.Node.Name == s.Node.Name }) { // an island has only its own lines
 			usable = c.lines([]Server{s})
 		}
-		if !slices.ContainsFunc(usable, dials) {
+		if !slices.ContainsFunc(usable, dials) || !(presence.Load{Room: s.Room}).Stores() {
 			side.CannotSend = append(side.CannotSend, s.Node.Name)
 		}
 	}
@@ -112,7 +113,7 @@ type line struct {
 
 // lines returns the lines of servers that work, or would work after taking over their trunk.
 func (c Cluster) lines(servers []Server) (lines []line) {
-	for _, s := range servers {
+	for _, s := range filter(servers, Server.works) {
 		for _, state := range s.Lines {
 			l := line{LineState: state}
 			l.Site = s.Node.Site

@@ -28,6 +28,9 @@ func TestOutage(t *testing.T) {
 	c.Servers[1].Alive = false
 	want.Others, want.Numbers = Side{NoQuorum: true, NoMail: true, CannotSend: []string{"c"}}, []string{"a/line1", "20"}
 	check("the standby is down")
+	c.Servers[1].Alive, c.Servers[1].Room = true, "none"
+	want.Others.CannotSend = []string{"b", "c"}
+	check("the standby cannot store")
 }
 
 func TestOutageUsesExistingLinks(t *testing.T) {

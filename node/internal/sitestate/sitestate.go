@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/cluster/presence"
 	"github.com/faxmesh/faxmesh/node/internal/trunkstate"
 )
 
@@ -39,6 +40,9 @@ type Server struct {
 
 // Apart reports whether the server runs without the cluster.
 func (s Server) Apart() bool { return s.Detached || s.Alone != 0 }
+
+// works reports whether the server runs, and is not suspended because of its disk.
+func (s Server) works() bool { return s.Alive && s.Room != presence.NoRoom }
 
 // Site is the state of a site.
 type Site struct {

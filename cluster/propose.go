@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/backup"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
 	"github.com/faxmesh/faxmesh/cluster/members"
@@ -44,6 +45,11 @@ func (c *Cluster) Alone() (since time.Time, alone bool) { return c.island.Alone(
 func (c *Cluster) IsIsland() bool {
 	_, alone := c.Alone()
 	return alone
+}
+
+// MayHaveCommitted reports whether the leader may have a fax or order that this node has proposed and does not know.
+func (c *Cluster) MayHaveCommitted(id string) bool {
+	return c.island.InDoubt(id) || c.island.InDoubt(fax.JobID(id, 0))
 }
 
 // Commit is Propose for background work that needs no result. It waits for at most a minute.

@@ -38,9 +38,9 @@ func (n *Node) openCallbacks(cfg Config) {
 	n.stopOnClose(n.callbacks.Notifier.Close)
 }
 
-// refuseLogin implements desk.Config.RefuseLogin. A login is recorded on disk, so it would hang.
-func (n *Node) refuseLogin() error {
-	if n.cluster.Sheds() && n.cluster.Health().Stalled {
+// checkDiskResponds implements desk.Config.CheckDisk.
+func (n *Node) checkDiskResponds() error {
+	if n.cluster.Resting(n.Name()) && n.cluster.Health().Stalled {
 		return fax.Errorf(fax.Unavailable, "the disk of node %s is not responding; try again later, or log in at another node", n.Name())
 	}
 	return nil

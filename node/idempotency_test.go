@@ -102,3 +102,41 @@ func TestScheduledKeyOnAnIsland(t *testing.T) {
 		}
 	})
 }
+
+// The leader gets a request, and its response is lost.
+func TestKeyInDoubt(t *testing.T) {
+	ground.Long(t)
+	inVirtualTime(t, testCluster{}, func(t *testing.T, w *testCluster) {
+		at := names[slices.IndexFunc(names, func(name string) bool { return !w.nodes[name].cluster.IsLeader() })]
+		admin, leader := w.login(at, "admin"), w.nodes[w.nodes[at].cluster.Leader()].cluster
+		for i, to := range [][]fax.Recipient{{{Number: "0399"}}, {{Number: "0399"}, {Number: "0398"}}} {
+			submit := func() error {
+				order := fax.Order{Key: fmt.Sprint("key-", i)}
+				files := []clientlib.Document{{Content: strings.NewReader("findings"), Size: 8}}
+				_, err := admin.SubmitTo(t.Context(), order, to, files, clientlib.Progress{})
+				return err
+			}
+			time.Sleep(time.Minute)
+			for _, other := range names { // so that the cut precedes the commit
+				w.net.Delay(w.addr(other), w.addr(leader.Name()), 50*time.Millisecond)
+			}
+			go func(before uint64) {
+				for leader.Position().Logged == before && t.Context().Err() == nil {
+					time.Sleep(5 * time.Millisecond)
+				}
+				w.separate(at)
+			}(leader.Position().Logged)
+			for range 2 {
+				if err := submit(); fax.KindOf(err) != fax.Unavailable || !strings.Contains(err.Error(), "may have been accepted") {
+					t.Errorf("to %v: %v", to, err)
+				}
+			}
+			w.net.Mend()
+			time.Sleep(2 * time.Minute)
+			w.succeeds(submit())
+		}
+		if jobs := must(admin.Jobs(t.Context(), fax.JobFilter{}))(t); len(jobs) != 3 {
+			t.Errorf("%d faxes, want 3", len(jobs))
+		}
+	})
+}

@@ -1,10 +1,12 @@
 package node
 
 import (
+	"strings"
 	"sync/atomic"
 	"testing"
 	"time"
 
+	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/test/ground"
 )
 
@@ -12,14 +14,7 @@ import (
 func TestClientLeavesHungDisk(t *testing.T) {
 	ground.Long(t)
 	var hangs atomic.Bool
-	inVirtualTime(t, testCluster{alter: func(name string, c *Config) {
-		c.Cluster.BeforeWrite = func() error {
-			for name == "west" && hangs.Load() {
-				time.Sleep(100 * time.Millisecond)
-			}
-			return nil
-		}
-	}}, func(t *testing.T, w *testCluster) {
+	inVirtualTime(t, testCluster{alter: hangWest(&hangs)}, func(t *testing.T, w *testCluster) {
 		defer hangs.Store(false)
 		client := w.login("west", "admin")
 		for i, step := range []struct {
@@ -44,4 +39,36 @@ func TestClientLeavesHungDisk(t *testing.T) {
 			}
 		}
 	})
+}
+
+func TestHungDiskRefusesAtOnce(t *testing.T) {
+	ground.Long(t)
+	var hangs atomic.Bool
+	inVirtualTime(t, testCluster{alter: hangWest(&hangs)}, func(t *testing.T, w *testCluster) {
+		defer hangs.Store(false)
+		visit := w.adminVisit("west")
+		hangs.Store(true)
+		time.Sleep(12 * time.Second)
+		w.separate("west")
+		time.Sleep(time.Minute)
+		_, upload := visit.BeginUpload(t.Context(), fax.Upload{Size: -1})
+		_, submit := visit.SubmitTold(t.Context(), fax.Order{ID: "one", Number: "0399", Upload: "earlier"}, nil)
+		_, login := w.nodes["west"].desk.Login(t.Context(), fax.Login{Account: "admin", Password: password})
+		for i, err := range []error{upload, submit, login} {
+			if err == nil || !strings.Contains(err.Error(), "disk of node west is not responding") {
+				t.Errorf("request %d: %v", i, err)
+			}
+		}
+	})
+}
+
+func hangWest(hangs *atomic.Bool) func(string, *Config) {
+	return func(name string, c *Config) {
+		c.Cluster.BeforeWrite = func() error {
+			for name == "west" && hangs.Load() {
+				time.Sleep(100 * time.Millisecond)
+			}
+			return nil
+		}
+	}
 }

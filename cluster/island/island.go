@@ -297,7 +297,7 @@ func (n *Island) Take(cmd ledger.Command, earlierProposal *ledger.Once) (ledger.
 // proposed means that s itself was proposed and got no response.
 func (n *Island) reserve(s ledger.Submit, proposed bool) ledger.Submit {
 	s.Job.Alone = n.cfg.Name
-	if proposed || s.Again || n.inDoubt(s.Job.ID) || n.hasJob(s.Job.ID) {
+	if proposed || s.Again || n.InDoubt(s.Job.ID) || n.hasJob(s.Job.ID) {
 		s.Job.Alone = ""
 	}
 	return s
@@ -307,8 +307,8 @@ func (n *Island) reserve(s ledger.Submit, proposed bool) ledger.Submit {
 // requesting a change.
 func Happened(cmd ledger.Command) bool { return ledger.Happened(cmd) }
 
-// inDoubt reports whether an earlier submission of the job got no response.
-func (n *Island) inDoubt(job string) bool {
+// InDoubt reports whether an earlier submission of the job got no response.
+func (n *Island) InDoubt(job string) bool {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	return n.unanswered[job]

@@ -38,7 +38,7 @@ func TestOrderInDoubt(t *testing.T) {
 	order.Submit.Job.ID = "news"
 	n.Remember(order)
 	for job, want := range map[string]bool{"newsx001": true, "newsx002": true, "newsx003": false, "news": false} {
-		if n.inDoubt(job) != want {
+		if n.InDoubt(job) != want {
 			t.Errorf("%s is doubted: %v", job, !want)
 		}
 	}

@@ -32,5 +32,12 @@ func TestOriginOutlastsItsNode(t *testing.T) {
 	put("moved", "Berlin", "40")
 	expect("office", "Berlin", "40")
 	expect("suburb", "Berlin", "3328")
+	must(t, l, DropNode{Name: "moved", At: 2000})
+	namesake := member("moved", 1)
+	namesake.Node.Site, namesake.Node.Knows, namesake.Node.Location = "Munich", Newest, fax.Location{Country: "DE", Area: "89"}
+	must(t, l, namesake)
+	expect(l.OriginName("moved", 1000), "Berlin", "40")
+	expect(l.OriginName(l.OriginName("moved", 1000), 3000), "Berlin", "40") // a new token of an old session
+	expect(l.OriginName("moved", 3000), "Munich", "89")
 	expect("unknown", "", "")
 }

@@ -39,7 +39,7 @@ func (d *Desk) loginByAPIToken(ctx context.Context, l fax.Login) (fax.Session, e
 	if err != nil {
 		return fax.Session{}, err
 	}
-	l.Account, l.Origin = t.Account, cmp.Or(t.Origin, l.Origin)
+	l.Account, l.Origin = t.Account, cmp.Or(d.office.Ledger.OriginName(t.Origin, t.Created), l.Origin)
 	if t.Expires != 0 && t.Expires <= now() {
 		d.refused(l, "the API token "+t.Name+" has expired")
 		return fax.Session{}, fax.Errorf(fax.BadLogin, "the API token %s has expired; create a new one with: faxmesh token create", t.Name)

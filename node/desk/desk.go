@@ -84,7 +84,8 @@ type Config struct {
 	Drawer      pages.Drawer
 	Notifier    Notifier
 	Log         *slog.Logger
-	RefuseLogin func() error // if not nil, returns why this node takes no logins at present
+	CheckDisk   func() error         // see sending.Config; it also refuses logins
+	InDoubt     func(id string) bool // see sending.Config
 
 	// The remaining fields are optional.
 
@@ -196,6 +197,7 @@ func Open(cfg Config) (*Desk, error) {
 		d.books.Fill(cfg.Roaming)
 	}
 	d.sending = sending.Config{Uploads: d.uploads, Pages: d.pages, Books: d.books, Abandon: cfg.Abandon, Headed: cfg.Headed, LeaderAhead: cfg.LeaderAhead}
+	d.sending.InDoubt, d.sending.CheckDisk = cfg.InDoubt, cfg.CheckDisk
 	d.drawers = drawers.Config{Dir: d.uploads.Dir(), Blobs: cfg.Blobs, Pages: d.pages, Books: d.books, Headed: cfg.Headed, Receipt: cfg.Receipt, Dialogues: cfg.Dialogues, Calls: cfg.Calls, Trunks: cfg.Trunks, Recorders: cfg.Recorders}
 	d.people = people.Config{Hashes: d.hashes, Guesses: d.guesses, Books: d.books}
 	d.rules = rules.Config{Reading: d.drawers.LoadReading, Plan: cfg.Plan, OwnNumbers: cfg.OwnNumbers, Prepare: cfg.Prepare, Folders: cfg.Folders, Backups: cfg.Backups, AddAlarms: cfg.AddAlarms, Settings: cfg.Settings, NewToken: cfg.Cluster.NewToken}

@@ -28,8 +28,8 @@ var errBlocked = fax.Errorf(fax.BadLogin, "the account is blocked; ask your admi
 // Login opens a session by password, single sign-on or API token, or resumes one by its session
 // token. Wrong passwords cause increasing delays, per account and per address.
 func (d *Desk) Login(ctx context.Context, l fax.Login) (*Visit, error) {
-	if d.cfg.RefuseLogin != nil {
-		if err := d.cfg.RefuseLogin(); err != nil {
+	if d.cfg.CheckDisk != nil {
+		if err := d.cfg.CheckDisk(); err != nil {
 			return nil, err
 		}
 	}
@@ -297,7 +297,7 @@ func (d *Desk) open(g localSession, l fax.Login, loginMethod string, oldToken *t
 	if err != nil {
 		return fax.Session{}, err
 	}
-	rules, err := d.clientRules(origin)
+	rules, err := d.clientRules(fax.Session{ID: id, Origin: origin})
 	if err != nil {
 		return fax.Session{}, err
 	}

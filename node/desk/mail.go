@@ -89,7 +89,7 @@ func (d *Desk) verifyPassword(ctx context.Context, l fax.Login) (a fax.Account, 
 }
 
 func (d *Desk) gatewayVisit(a fax.Account) (*GatewayVisit, error) {
-	p := access.Person{Office: d.officeFor(""), Caller: gatewayCaller{d, a, ids.New(time.Now())}}
+	p := access.Person{Office: d.officeFor(fax.Session{}), Caller: gatewayCaller{d, a, ids.New(time.Now())}}
 	if _, err := p.Who(fax.MaySend); err != nil {
 		return nil, err
 	}

@@ -6,6 +6,7 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/node/desk/access"
 	"github.com/faxmesh/faxmesh/node/desk/tokens"
+	"github.com/faxmesh/faxmesh/node/ids"
 )
 
 // unknownOrigin is the origin of a client whose own server matches no present or former member.
@@ -33,15 +34,19 @@ func (d *Desk) originOf(l fax.Login, oldToken *tokens.Token) (string, error) {
 	return cmp.Or(d.office.Ledger.Origin(l.Origin).Name, unknownOrigin), err
 }
 
-// officeFor returns a copy of d.office for a user who logged in at the node named origin. The
-// copy uses that node's site policy and parses telephone numbers for its location.
-func (d *Desk) officeFor(origin string) *access.Office {
+// officeFor returns a copy of d.office for a session. The copy uses the site policy of the session's origin,
+// and parses telephone numbers for its location.
+func (d *Desk) officeFor(s fax.Session) *access.Office {
 	o := *d.office
-	o.Origin = origin
+	o.Origin = s.Origin
+	if born, ok := ids.Born(s.ID); ok {
+		o.Began = fax.At(born)
+	}
+	origin := o.OriginName()
 	if origin == "" || origin == d.office.Node || d.cfg.NumbersOf == nil {
 		return &o
 	}
-	o.Numbers = originNumbers{func() access.Numbers { return d.cfg.NumbersOf(d.office.Ledger.Origin(origin)) }}
+	o.Numbers = originNumbers{func() access.Numbers { return d.cfg.NumbersOf(o.Ledger.Origin(o.OriginName())) }}
 	return &o
 }
 

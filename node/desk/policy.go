@@ -131,10 +131,9 @@ func (d *Desk) shippedRules() (rules policy.Rules) {
 	return rules
 }
 
-// clientRules returns the default and locked client settings for a user who logged in at the node
-// named origin.
-func (d *Desk) clientRules(origin string) (policy.Rules, error) {
-	rules, err := d.officeFor(origin).Policy()
+// clientRules returns the default and locked client settings for a session.
+func (d *Desk) clientRules(s fax.Session) (policy.Rules, error) {
+	rules, err := d.officeFor(s).Policy()
 	return policy.Merge(rules, d.shippedRules()), err
 }
 
@@ -158,7 +157,7 @@ func (v *Visit) Shipped(context.Context) ([]fax.Shipped, error) {
 	if _, err := v.Account(); err != nil {
 		return nil, err
 	}
-	rules, err := v.desk.clientRules(v.Session().Origin)
+	rules, err := v.desk.clientRules(v.Session())
 	if err != nil {
 		return nil, err
 	}

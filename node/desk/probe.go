@@ -33,7 +33,7 @@ func (v *Visit) Probe(ctx context.Context, remote netip.AddrPort, node string, t
 	if d.cfg.Probe == nil {
 		return fax.Probe{}, fax.Errorf(fax.Unsupported, "node %s does not support testing a client's notification port", d.office.Node)
 	}
-	rules, err := d.clientRules(v.Session().Origin)
+	rules, err := d.clientRules(v.Session())
 	if err == nil {
 		err = rules.CheckPort(to.Port)
 	}

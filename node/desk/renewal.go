@@ -35,7 +35,7 @@ func (v *Visit) Renew(_ context.Context, caFingerprint string) (fax.Session, err
 	if err != nil {
 		return fax.Session{}, err
 	}
-	rules, err := d.clientRules(s.Origin)
+	rules, err := d.clientRules(s)
 	if err != nil {
 		return fax.Session{}, err
 	}

@@ -45,7 +45,7 @@ func (d *Desk) VisitOf(s fax.Session) *Visit { return d.newVisit(s, nil) }
 
 func (d *Desk) newVisit(s fax.Session, machineLocks policy.Rules) *Visit {
 	v := &Visit{desk: d, session: s}
-	v.person = access.Person{Office: d.officeFor(s.Origin), Caller: v}
+	v.person = access.Person{Office: d.officeFor(s), Caller: v}
 	v.person.MachineLocks = machineLocks
 	v.Sending, v.Drawers, v.Library = d.sending.For(v.person), d.drawers.For(v.person), d.books.For(v.person)
 	v.People, v.Rules, v.Reports = d.people.For(v.person), d.rules.For(v.person), reports.Reports{Person: v.person}

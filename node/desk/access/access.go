@@ -61,8 +61,9 @@ type Office struct {
 	MakesFax    func(address string) bool   // reports whether this node faxes the mail to an address; may be nil
 	Log         *slog.Logger
 
-	// Origin and MachineLocks are set in the copy that serves one session; see Policy.
+	// Origin, Began and MachineLocks are set in the copy that serves one session; see Policy.
 	Origin       string       // the node at which the user logged in
+	Began        fax.Millis   // when that was
 	MachineLocks policy.Rules // profile settings that are locked on the client's machine
 
 	// Exclusive is set in the copy that serves a gateway whose submissions, and their retries,
@@ -98,6 +99,9 @@ func New(o Office) *Office {
 	o.disclosures = NewRecorder(o.Node, o.Cluster).Identifying(o.Ledger.Identify)
 	return &o
 }
+
+// OriginName returns Origin in a form that no later node of that name matches; see ledger.Ledger.OriginName.
+func (o *Office) OriginName() string { return o.Ledger.OriginName(o.Origin, o.Began) }
 
 // Now returns the current time on this node's clock.
 func Now() fax.Millis { return fax.At(time.Now()) }

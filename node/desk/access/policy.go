@@ -9,7 +9,7 @@ func (o *Office) Policy() (policy.Rules, error) {
 	if err != nil || len(all) == 0 {
 		return o.MachineLocks, err
 	}
-	n := o.Ledger.Origin(o.Origin)
+	n := o.Ledger.Origin(o.OriginName())
 	if n.Name == "" {
 		n, _ = o.Ledger.Node(o.Node) // a node that is not a member has no site
 	}

@@ -48,7 +48,7 @@ func (p People) NewAPIToken(ctx context.Context, t fax.APIToken) (secret string,
 
 // newToken returns the command with which the caller a creates t, and the token's secret.
 func (p People) newToken(a fax.Account, t fax.APIToken) (_ ledger.PutAPIToken, secret string) {
-	t.Created, t.Used, t.Origin = access.Now(), 0, p.Session().Origin
+	t.Created, t.Used, t.Origin = access.Now(), 0, p.OriginName()
 	secret = apiSecret()
 	return ledger.PutAPIToken{Hash: HashOf(secret), Token: t, By: a.Name, Node: p.Node}, secret
 }

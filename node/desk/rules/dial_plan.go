@@ -48,7 +48,7 @@ func (r Rules) TestNumber(ctx context.Context, number string) (fax.NumberTest, e
 	if r.cfg.Plan == nil {
 		return fax.NumberTest{}, errNoPlan
 	}
-	return r.cfg.Plan.TestNumberFrom(ctx, r.Session().Origin, number)
+	return r.cfg.Plan.TestNumberFrom(ctx, r.OriginName(), number)
 }
 
 // PutPlanRule adds or changes a dial plan rule. Its numbers are stored in canonical form:

@@ -142,5 +142,5 @@ func (s Sending) preview(ctx context.Context, o fax.Order, withCanvas bool) (p f
 // country returns the country of the node at which the user logged in, or else of this node.
 func (s Sending) country() string {
 	own, _ := s.Ledger.Node(s.Node)
-	return cmp.Or(s.Ledger.Origin(s.Origin).Location.Country, own.Location.Country)
+	return cmp.Or(s.Ledger.Origin(s.OriginName()).Location.Country, own.Location.Country)
 }

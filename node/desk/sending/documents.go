@@ -75,7 +75,7 @@ func (s Sending) BeginUpload(ctx context.Context, w fax.Upload) (interface {
 	Commit(ctx context.Context, sha256hex string) error
 	Leave()
 }, error) {
-	a, err := s.Who(fax.MaySend)
+	a, err := s.submitter()
 	if err != nil {
 		return nil, err
 	}

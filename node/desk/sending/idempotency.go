@@ -119,6 +119,9 @@ func (s Sending) submitNew(ctx context.Context, r *request, id string, create cr
 		record.Fallback = &ledger.Fallback{Derived: candidates.Derived, Unique: ids.New(time.Now())}
 		deferred.record = &record
 		return s.createAs(ctx, &deferred, id, create)
+	case s.cfg.InDoubt != nil && slices.ContainsFunc(candidates.All(), s.cfg.InDoubt):
+		return fax.Job{}, fax.Errorf(fax.Unavailable, "no response from the leader; the fax may have been accepted; "+
+			"repeat the request with the same key, later or at another node")
 	}
 	return fax.Job{}, fax.Errorf(fax.Apart, "node %s has no quorum and cannot check whether the idempotency key was used at another node; "+
 		"retry with the same key at another node or later, or accept that the fax may arrive twice (allow_duplicate, --allow-duplicate)", s.Node)

@@ -21,7 +21,7 @@ import (
 // pages already confirmed. A received fax is sent with its saved rotation. A resend
 // that duplicates an earlier one is refused with fax.Duplicate unless o.Duplicate is set.
 func (s Sending) Resend(ctx context.Context, id string, o fax.Order) (fax.Job, error) {
-	a, err := s.Who(fax.MaySend)
+	a, err := s.submitter()
 	if err != nil {
 		return fax.Job{}, err
 	}

@@ -5,6 +5,7 @@ package sending
 import (
 	"time"
 
+	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/node/desk/access"
 	"github.com/faxmesh/faxmesh/node/desk/books"
 	"github.com/faxmesh/faxmesh/node/desk/pages"
@@ -21,6 +22,10 @@ type Config struct {
 
 	// LeaderAhead returns how far the clock of the leader is ahead of this node's. It may be nil.
 	LeaderAhead func() time.Duration
+	// InDoubt reports whether a submission with this id may have reached the leader. It may be nil.
+	InDoubt func(id string) bool
+	// CheckDisk returns an error while a write to this node's disk would hang. It may be nil.
+	CheckDisk func() error
 }
 
 // Sending provides the operations on outgoing faxes for one caller.
@@ -31,3 +36,13 @@ type Sending struct {
 
 // For returns the operations that submit and control outgoing faxes, authorized as user p.
 func (c *Config) For(p access.Person) Sending { return Sending{p, c} }
+
+// submitter returns the caller's account, if it may send and this node's disk responds.
+func (s Sending) submitter() (fax.Account, error) {
+	if s.cfg.CheckDisk != nil {
+		if err := s.cfg.CheckDisk(); err != nil {
+			return fax.Account{}, err
+		}
+	}
+	return s.Who(fax.MaySend)
+}

@@ -24,7 +24,7 @@ func (s Sending) SubmitTold(ctx context.Context, o fax.Order, progress func(done
 }
 
 func (s Sending) submit(ctx context.Context, o fax.Order, to []fax.Recipient, create creator) (fax.Job, error) {
-	a, err := s.Who(fax.MaySend)
+	a, err := s.submitter()
 	if err != nil {
 		return fax.Job{}, err
 	}

@@ -124,7 +124,9 @@ func TestKeyInDoubt(t *testing.T) {
 				for leader.Position().Logged == before && t.Context().Err() == nil {
 					time.Sleep(5 * time.Millisecond)
 				}
-				w.separate(at)
+				for _, other := range names {
+					w.net.Break(w.addr(other), w.addr(at))
+				}
 			}(leader.Position().Logged)
 			for range 2 {
 				if err := submit(); fax.KindOf(err) != fax.Unavailable || !strings.Contains(err.Error(), "may have been accepted") {

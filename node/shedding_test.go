@@ -45,6 +45,7 @@ func TestHungDiskRefusesAtOnce(t *testing.T) {
 	ground.Long(t)
 	var hangs atomic.Bool
 	inVirtualTime(t, testCluster{alter: hangWest(&hangs)}, func(t *testing.T, w *testCluster) {
+		defer time.Sleep(time.Second) // the disk responds before the node stops
 		defer hangs.Store(false)
 		visit := w.adminVisit("west")
 		hangs.Store(true)

@@ -119,8 +119,10 @@ func (c FileFax) plan(d *delta, f *receivedRecord) ([]fax.Filing, error) {
 			State:       fax.DeliveryPending,
 			Surplus:     len(earlier) > 0,
 		}
-		if len(earlier) == 1 && p.ID == f.ID {
-			filings[i].SurplusFields = orZero(f.filing(earlier[0].Filing)).Fields
+		for _, own := range f.Filings { // the newest, since each names the one before
+			if p.ID == f.ID && slices.ContainsFunc(earlier, func(x filedPages) bool { return x.Filing == own.ID }) {
+				filings[i].SurplusFields = own.Fields
+			}
 		}
 	}
 	return filings, nil

@@ -87,17 +87,26 @@ func (d *delta) endFiling(e fax.Delivery, s stamp) {
 	case !e.Failed:
 		r.Reason, entry.Action, entry.By = "", fax.ActionFiled, r.By
 	}
-	if !wasPending && !e.Failed {
-		r.Surplus, r.SurplusFields = true, r.Fields
-	}
+	unwanted := !wasPending && !e.Failed && f.markSurplus(r)
 	d.updateFiled(f, *r, s)
 	v.f = load[receivedRecord](d, inReceived, f.ID)
-	if wasPending && !e.Failed {
-		v.confirmFiling(*r, s)
-	} else { // a paper that has arrived despite its cancellation needs a person too
+	switch {
+	case e.Failed, unwanted:
 		v.returnFiling(*r, s)
+	case wasPending:
+		v.confirmFiling(*r, s)
 	}
 	d.log(refReceived+f.ID, entry)
+}
+
+// markSurplus notes that r has arrived despite its cancellation. It returns false if the same document was filed again,
+// because the destination may then have kept only this copy.
+func (f *receivedRecord) markSurplus(r *filingRecord) bool {
+	if slices.ContainsFunc(f.Filings, func(x filingRecord) bool { return x.ID != r.ID && x.Document == r.Document && x.counts() }) {
+		return false
+	}
+	r.Surplus, r.SurplusFields = true, r.Fields
+	return true
 }
 
 // viewOfFiling returns the filer's view of the stored fax, in which the tasks that wait for r are its own.
@@ -179,8 +188,7 @@ func (x receivedAction) cancelFilings() error {
 		if err != nil { // the paper has arrived
 			x.d.conflict(fax.ConflictChanged, x.Fax)
 			v := x.d.viewOfFiling(r)
-			arrived := v.f.filing(r.ID)
-			arrived.Surplus, arrived.SurplusFields = true, r.Fields
+			v.f.markSurplus(v.f.filing(r.ID))
 			v.returnFiling(r, x.stamp())
 		}
 	}

@@ -152,6 +152,7 @@ func startHL7Receiver(t *testing.T, command []string) (nextLine func() string) {
 func TestHL7Receivers(t *testing.T) {
 	const python, name = "/usr/bin/python3", `Müller-Lüdenscheidt ^~\&| \F\`
 	ground.Peer(t, python)
+	verdicts := map[string]string{"AA": "delivered", "AE": "refused", "AR": "refused", "wrong": "retried", "silent": "retried"}
 	document := longPDF(t)
 	keyPair, certificate := writeKeyPair(t)
 	for receiver, command := range map[string][]string{
@@ -167,7 +168,7 @@ func TestHL7Receivers(t *testing.T) {
 				TLS:     strings.HasSuffix(receiver, "TLS"),
 				CA:      certificate,
 			}
-			for response, want := range map[string]string{"AA": "delivered", "AE": "refused", "AR": "refused", "wrong": "retried", "silent": "retried"} {
+			for response, want := range verdicts {
 				p := fax.FiledPaper{ID: "msg_" + response, Fields: map[string]string{"Response": response, "Name": name}, PDF: []byte("%PDF")}
 				if response == "AA" {
 					p.PDF = document

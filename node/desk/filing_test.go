@@ -86,6 +86,8 @@ func (w *team) answer(destination, verb string) error {
 		return admin.RepeatDelivery(w.t.Context(), last.ID, fax.Target{})
 	case "refuses":
 		outcome.Failed = true
+	case "confirms-first":
+		last = w.filings[0]
 	case "expires":
 		outcome.Failed, outcome.At = true, now()+3*oneDay
 	case "down":
@@ -162,6 +164,7 @@ func TestFilingStories(t *testing.T) {
 		{"clerk done, reader file records, records refuses", "reader"},
 
 		// Filing again
+		{sent + ", clerk cancel-filing, " + sent + ", records confirms-first, records confirms", ""},
 		{sent + ", records refuses, " + sent + " corrected, records confirms", ""},
 		{sent + ", clerk cancel-filing, " + filed, ""},
 		{sent + ", clerk cancel-filing, " + sent + " corrected !duplicate, " + sent + " corrected anyway, records confirms", unclaimed},

@@ -66,6 +66,8 @@ func unrepeatedFailure(filings []fax.Filing) fax.Filing {
 
 func withDestination(t fax.Task) bool { return t.Destination != "" }
 
+func fromDestination(t fax.Task) bool { return t.Turn.Reason == fax.TurnReturned && t.Turn.By == "" }
+
 func undelivered(f fax.Filing) bool {
 	return f.State == fax.DeliveryFailed || f.State == fax.DeliveryCancelled
 }
@@ -90,7 +92,7 @@ func (r *request) filingBadge(f fax.Filing) badge {
 // filingRowBadge returns the state of a fax's filing, unless a person has moved the fax since.
 func (r *request) filingRowBadge(id string, tasks []fax.Task) badge {
 	waits := slices.ContainsFunc(tasks, withDestination)
-	returned := slices.ContainsFunc(tasks, func(t fax.Task) bool { return t.Turn.Reason == fax.TurnReturned && t.Turn.By == "" })
+	returned := slices.ContainsFunc(tasks, fromDestination)
 	if len(tasks) > 0 && !waits && !returned {
 		return badge{}
 	}

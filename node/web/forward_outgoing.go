@@ -63,6 +63,9 @@ func (r *request) fileOutgoing(id string, pages []int, destination string) error
 	if err != nil {
 		return err
 	}
+	if earlier := r.filedCopy(id, work); earlier != "" { // it knows what the destination has
+		return r.openFiling([]string{earlier}, pages, destination)
+	}
 	copied := slices.ContainsFunc(work.Timeline, func(e fax.TimelineEntry) bool { return e.Action == fax.ActionFaxOn && e.Job != order.ID })
 	if copied && !r.PostForm.Has("duplicate") {
 		doubt := fax.Errorf(fax.Duplicate, "A copy of this fax was made earlier, and may have been filed.")
@@ -84,4 +87,20 @@ func (r *request) fileOutgoing(id string, pages []int, destination string) error
 		return fax.Errorf(fax.Conflict, "A copy is on its way to your inbox. File it from there.")
 	}
 	return r.openFiling([]string{j.ReceivedAs}, nil, destination)
+}
+
+// filedCopy returns the ID of a whole internal copy of the outgoing fax id that the user sees and that was filed, or "".
+func (r *request) filedCopy(id string, work fax.Work) string {
+	_, original, _ := r.visit.LookUpFax(r.Context(), id)
+	for _, e := range work.Timeline {
+		_, j, _ := r.visit.LookUpFax(r.Context(), e.Job)
+		if j == nil || original == nil || j.ReceivedAs == "" || j.Fax.Pages != original.Fax.Pages {
+			continue
+		}
+		copied, _ := r.visit.Work(r.Context(), "", j.ReceivedAs, "") // the user may not see it
+		if slices.ContainsFunc(copied.Timeline, func(e fax.TimelineEntry) bool { return len(e.Filings) > 0 }) {
+			return j.ReceivedAs
+		}
+	}
+	return ""
 }

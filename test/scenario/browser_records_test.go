@@ -183,7 +183,11 @@ func TestBrowserFilesSentFax(t *testing.T) {
 	w.b.keys("4729358\rr\r")
 	w.await("4729358 Report 21;", w.filed)
 	sendToRecords()
-	w.b.awaitText("may have been filed")
+	w.awaitValues(",")
+	w.b.keys("4729359\rr\r")
+	w.b.awaitText("File these pages again?")
+	w.click("#question .main")
+	w.b.awaitText("Remove the earlier copy from Records · Patient 4729358")
 }
 
 func TestBrowserFilesBatchOnOneScreen(t *testing.T) {
@@ -242,4 +246,16 @@ func TestBrowserFilesBatchOnOneScreen(t *testing.T) {
 	b.awaitText("Being delivered to Records")
 	w.await("eeeeee", w.states)
 	w.await(want[1:]+";", w.filed)
+}
+
+func TestBrowserPartsFollowTheDestination(t *testing.T) {
+	t.Parallel()
+	w := newRecordsWard(t)
+	w.addDestination("Billing")
+	w.b.open("/fax/" + w.receive("One", "Two") + "/file?page=2")
+	for _, name := range []string{"Billing", "Records"} {
+		w.b.script(`Object.assign(document.querySelector("[name=to-1]"), { value: "` + name + `" })
+			.dispatchEvent(new Event("input", { bubbles: true }))`)
+		w.awaitScript(w.b, `[...document.querySelectorAll("fieldset:has([required]) > select")].map(e => e.value)`, name+","+name)
+	}
 }

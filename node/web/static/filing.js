@@ -125,7 +125,10 @@ form.addEventListener("submit", (/** @type {Event} */ e) => {
 });
 
 let edited = false;
-const chosen = new Set(); // the names of the destinations' lists that the user has changed
+// The names of the destinations' lists that the user has changed, also before a reload.
+const chosen = new Set(all("fieldset > select")
+  .filter((select, i, lists) => i > 0 && select.value !== lists[i - 1].value)
+  .map(select => select.name));
 
 /** @param {HTMLInputElement} input */
 function changed(input) {
@@ -134,7 +137,7 @@ function changed(input) {
   if (input.matches("fieldset > select")) { // the later parts follow, unless the user has chosen for them
     chosen.add(input.name);
     const selects = all("fieldset > select").filter(select => select === input || !chosen.has(select.name));
-    selects.slice(selects.indexOf(input)).forEach(select => { select.value ||= input.value; });
+    if (input.value) selects.slice(selects.indexOf(input)).forEach(select => { select.value = input.value; });
   }
   if (definesParts(input.name)) return arrange();
   if (input.value === initialValue(input)) overwritten.delete(input.value); else overwritten.add(initialValue(input));

@@ -25,6 +25,8 @@ type recordsWard struct {
 	b      *browser
 }
 
+// newRecordsWard starts a ward that reads its faxes. Its tests must not be parallel, because text recognition
+// yields the processor to all other work.
 func newRecordsWard(t *testing.T) recordsWard {
 	ground.Long(t, "the tests of node/web")
 	tab, folder := startChromium(t), filepath.Join(t.TempDir(), "records")
@@ -92,7 +94,6 @@ func (w recordsWard) awaitValues(want string) {
 }
 
 func TestBrowserFilesReportInFiveKeys(t *testing.T) {
-	t.Parallel()
 	w := newRecordsWard(t)
 	b, next := w.b, w.receive("Letter\n\nPatient number: 5823946\n\nSheet 22\n")
 	report := w.receive("Blood count\n\nPatient number: 4729358\n\nSheet 21\n")
@@ -169,7 +170,6 @@ func TestBrowserFilesReportInFiveKeys(t *testing.T) {
 }
 
 func TestBrowserFilesSentFax(t *testing.T) {
-	t.Parallel()
 	w := newRecordsWard(t)
 	const text = "Signed form\n\nSheet 21\n"
 	sent := must(w.clerk.Submit(t.Context(), fax.Order{Number: "0305550199"}, strings.NewReader(text), int64(len(text)), nil))(t)
@@ -191,7 +191,6 @@ func TestBrowserFilesSentFax(t *testing.T) {
 }
 
 func TestBrowserFilesBatchOnOneScreen(t *testing.T) {
-	t.Parallel()
 	w := newRecordsWard(t)
 	patients := map[int]string{2: "2345678", 8: "3456789", 9: "4567892", 20: "5678923", 26: "6789234"} // by their first page
 	pages, want := []string{"Cover page\n\nSheet 21\n"}, ""
@@ -249,7 +248,6 @@ func TestBrowserFilesBatchOnOneScreen(t *testing.T) {
 }
 
 func TestBrowserPartsFollowTheDestination(t *testing.T) {
-	t.Parallel()
 	w := newRecordsWard(t)
 	w.addDestination("Billing")
 	w.b.open("/fax/" + w.receive("One", "Two") + "/file?page=2")

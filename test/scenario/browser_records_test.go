@@ -253,7 +253,7 @@ func TestBrowserPartsFollowTheDestination(t *testing.T) {
 	w.b.open("/fax/" + w.receive("One", "Two") + "/file?page=2")
 	for _, name := range []string{"Billing", "Records"} {
 		w.b.script(`Object.assign(document.querySelector("[name=to-1]"), { value: "` + name + `" })
-			.dispatchEvent(new Event("input", { bubbles: true }))`)
+			.dispatchEvent(new Event("input", { bubbles: true })).toString()`)
 		w.awaitScript(w.b, `[...document.querySelectorAll("fieldset:has([required]) > select")].map(e => e.value)`, name+","+name)
 	}
 }

@@ -129,7 +129,7 @@ func writeKeyPair(t *testing.T) (path, certificate string) {
 func startHL7Receiver(t *testing.T, command []string) (nextLine func() string) {
 	modules := os.Getenv("FAXMESH_NODE_MODULES")
 	if command[0] == "node" && modules == "" {
-		t.Skip("FAXMESH_NODE_MODULES is not set")
+		t.Skip("needs @medplum/hl7 in the folder FAXMESH_NODE_MODULES; .ci/install puts it there if npm is installed")
 	}
 	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)
 	cmd := exec.CommandContext(ctx, command[0], command[1:]...)

@@ -67,7 +67,10 @@ func (r *panelRequest) siteSections() (sections []section, err error) {
 			}
 			shown := serverRowOf(s.NodeStatus, r.Locale)
 			for i, l := range s.Lines {
-				lines.Rows = append(lines.Rows, tableRow{Cells: []string{l.Node + "/" + l.Name, r.Phone(l.Number), shown.Lines[i].State.Text}, Button: drainButton(l.Node, l.Name, l.Drained())})
+				lines.Rows = append(lines.Rows, tableRow{
+					Cells:  []string{l.Node + "/" + l.Name, r.Phone(l.Number), shown.Lines[i].State.Text},
+					Button: drainButton(l.Node, l.Name, l.Drained()),
+				})
 			}
 			if s.Node.Name != r.cfg.Node {
 				removable = append(removable, option{s.Node.Name, s.Node.Name + " · " + shown.State.Text})

@@ -149,8 +149,9 @@ func (o *organisation) install(t *testing.T) {
 	o.addPerson(b, "ida", "")
 	o.addPerson(b, "ben", "")
 	for _, d := range []struct{ name, number, members string }{{"wards", wardNumber, "desk,ida"}, {"lab", labNumber, "ben"}} {
-		north.administer(t, manualCommand(t, "setup/people.md", "faxmesh admin department add wards --number 0301 --supervisor admin --member reception",
-			"wards", d.name, "0301", d.number, "reception", d.members))
+		north.administer(t, manualCommand(t, "setup/people.md",
+			"faxmesh admin department add wards --number +49305550120 --supervisor admin --member clerk1,clerk2",
+			"wards", d.name, "+49305550120", d.number, "clerk1,clerk2", d.members))
 		o.owners[d.number], o.departments[d.name] = d.name, strings.Split(d.members, ",")
 	}
 	o.startFaxes(t)

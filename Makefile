@@ -5,11 +5,11 @@ GO ?= go
 # that the builds which tests start share the cache. Releases and benchmarks do not use them.
 #
 # Inlining and debug information take over a third of the compiler's time. Only the packages whose
-# loops dominate the tests keep inlining. The compiler and linker collect garbage less often.
+# loops dominate the tests keep inlining. The compiler and linker collect garbage only near 1 GiB.
 # go vet runs in `lint`, and -trimpath lets clones share the cache.
 module := github.com/faxmesh/faxmesh
 inlined := std $(module)/modem/... $(module)/node/imaging/... github.com/tetratelabs/wazero/... honnef.co/go/tools/...
-flags := $(shell $(GO) env GOFLAGS) -trimpath -vet=off -ldflags=-w '-toolexec=env GOGC=400' \
+flags := $(shell $(GO) env GOFLAGS) -trimpath -vet=off -ldflags=-w '-toolexec=env GOGC=off GOMEMLIMIT=1GiB' \
 	'-gcflags=all=-l -dwarf=false' $(inlined:%=-gcflags=%=-dwarf=false)
 test demo lint golden floors goflags: export GOFLAGS := $(flags)
 test demo lint golden floors: export CGO_ENABLED := 0

@@ -2,7 +2,6 @@ package manual
 
 import (
 	"io/fs"
-	"regexp"
 	"strings"
 	"sync"
 
@@ -23,11 +22,15 @@ type section struct {
 	length     int            // in words
 }
 
+func (s *section) has(stem string) bool { return s.counts[stem] > 0 }
+
 // passage is a heading, a paragraph, a list item, a table row or a code block.
 type passage struct {
 	text  string
 	stems string // see phrase
 }
+
+func (p passage) has(stem string) bool { return strings.Contains(p.stems, phrase(stem)) }
 
 // sections returns the sections of all pages except the contents and the developers' pages.
 var sections = sync.OnceValue(func() (all []*section) {
@@ -104,32 +107,3 @@ func plainText(n ast.Node, source []byte) (plain string) {
 	}
 	return plain
 }
-
-// word matches a word, or the name of a standard such as T.38.
-var word = regexp.MustCompile(`\pL\.\d+|[\pL\pN]+`)
-
-func stems(text string) []string {
-	words := word.FindAllString(text, -1)
-	for i, w := range words {
-		words[i] = stem(w)
-	}
-	return words
-}
-
-// stem maps the regular forms of an English word to one string: "deputy" and "deputies" to "deput".
-func stem(w string) string {
-	const shortest = 3
-	w = strings.ToLower(strings.ReplaceAll(w, ".", ""))
-	for _, suffix := range []string{"s", "ing", "ed", "e", "y", "i"} {
-		if len(w)-len(suffix) >= shortest {
-			w = strings.TrimSuffix(w, suffix)
-		}
-	}
-	if n := len(w); n > shortest && w[n-1] == w[n-2] && strings.Contains("glnprs", w[n-1:]) {
-		return w[:n-1]
-	}
-	return w
-}
-
-// phrase puts spaces around stems, so that a substring search matches only whole words.
-func phrase(stems ...string) string { return " " + strings.Join(stems, " ") + " " }

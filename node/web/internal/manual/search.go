@@ -14,14 +14,20 @@ const (
 	maxResults   = 20
 	excerptWords = 40
 	leadingWords = 12 // of an excerpt, before the first match
+
+	// minShare is the weight of a query's terms that a result must contain. Questions often have a word that their answer lacks.
+	minShare = 0.25
 )
 
-// stopWords need not occur in a result, so that a question finds its answer.
-var stopWords = stems("a an and are can do does for how I in is it my of the to what when where why with")
-
 type query struct {
-	terms  []string // distinct stems, without stop words
-	phrase string   // all stems, in order
+	terms  []term
+	phrase string // all stems, in order
+}
+
+// term is a word of a query. Rare words weigh more, and the weights of a query add up to 1.
+type term struct {
+	stem   string
+	weight float64
 }
 
 type result struct {
@@ -39,17 +45,49 @@ func serveSearch(w http.ResponseWriter, r *http.Request) {
 	_ = layout.Execute(w, map[string]any{"Title": "Search", "Query": typed, "Results": results, "More": more}) // the client may be gone
 }
 
-// search returns the best sections that contain all words of typed, and the number of the others.
-func search(all []*section, typed string) (results []result, more int) {
+// parseQuery returns the distinct words of typed, except stop words, weighted by their inverse
+// document frequency in all, as in BM25.
+func parseQuery(all []*section, typed string) query {
 	words := stems(typed)
 	q := query{phrase: phrase(words...)}
+	total := 0.0
 	for _, w := range words {
-		if !slices.Contains(stopWords, w) && !slices.Contains(q.terms, w) {
-			q.terms = append(q.terms, w)
+		if slices.Contains(stopWords, w) || q.has(w) {
+			continue
+		}
+		found := 0.0
+		for _, s := range all {
+			found += float64(min(s.counts[w], 1))
+		}
+		weight := math.Log(1 + (float64(len(all))-found+0.5)/(found+0.5))
+		q.terms = append(q.terms, term{w, weight})
+		total += weight
+	}
+	for i := range q.terms {
+		q.terms[i].weight /= total
+	}
+	return q
+}
+
+func (q query) has(stem string) bool {
+	return slices.ContainsFunc(q.terms, func(t term) bool { return t.stem == stem })
+}
+
+// share returns the weight of the terms that are present.
+func (q query) share(present func(stem string) bool) (weight float64) {
+	for _, t := range q.terms {
+		if present(t.stem) {
+			weight += t.weight
 		}
 	}
+	return weight
+}
+
+// search returns the sections that match typed best, and the number of the other matches.
+func search(all []*section, typed string) (results []result, more int) {
+	q := parseQuery(all, typed)
 	for _, s := range all {
-		if len(q.terms) > 0 && !slices.ContainsFunc(q.terms, func(term string) bool { return s.counts[term] == 0 }) {
+		if q.share(s.has) >= minShare {
 			results = append(results, q.rank(s))
 		}
 	}
@@ -66,7 +104,7 @@ func (q query) rank(s *section) result {
 	r := result{section: s}
 	for _, p := range s.passages {
 		score := q.match(p)
-		if len(q.terms) == 2 && s.heading.stems == phrase(q.terms[0]) && strings.HasPrefix(p.stems, phrase(q.terms[1])) {
+		if len(q.terms) == 2 && s.heading.stems == phrase(q.terms[0].stem) && strings.HasPrefix(p.stems, phrase(q.terms[1].stem)) {
 			score = 5 // the definition of SECTION.KEY
 		}
 		if score > r.score || r.best == "" {
@@ -74,10 +112,10 @@ func (q query) rank(s *section) result {
 		}
 	}
 	r.score += 2 * q.match(s.heading)
-	for _, term := range q.terms {
+	for _, t := range q.terms {
 		// As in BM25, each repetition adds less, and a long section needs more of them.
-		n := float64(s.counts[term])
-		r.score += n / (n + 1 + float64(s.length)/200) / float64(len(q.terms))
+		n := float64(s.counts[t.stem])
+		r.score += 2 * t.weight * n / (n + 1 + float64(s.length)/200)
 	}
 	if strings.HasPrefix(s.URL, Root+"reference/") {
 		r.score *= 0.9 // instructions precede exact rules
@@ -90,26 +128,19 @@ func (q query) rank(s *section) result {
 // match scores a passage from 0 to 2: for its share of the terms, for having them as a phrase, and for
 // starting with the phrase, as the table row that defines a setting does.
 func (q query) match(p passage) float64 {
-	found := 0
-	for _, term := range q.terms {
-		if strings.Contains(p.stems, phrase(term)) {
-			found++
-		}
-	}
 	switch {
 	case strings.HasPrefix(p.stems, q.phrase):
 		return 2
 	case strings.Contains(p.stems, q.phrase):
 		return 1.5
 	}
-	return math.Pow(float64(found)/float64(len(q.terms)), 1.5)
+	return math.Pow(q.share(p.has), 1.5)
 }
 
 // excerpt returns the part of text around the first term, with all terms marked.
 func (q query) excerpt(text string) template.HTML {
-	isTerm := func(stem string) bool { return slices.Contains(q.terms, stem) }
 	fields := strings.Fields(text)
-	first := slices.IndexFunc(fields, func(f string) bool { return slices.ContainsFunc(stems(f), isTerm) })
+	first := slices.IndexFunc(fields, func(f string) bool { return slices.ContainsFunc(stems(f), q.has) })
 	start := max(min(first-leadingWords, len(fields)-excerptWords), 0)
 	end := min(start+excerptWords, len(fields))
 	text = strings.Join(fields[start:end], " ")
@@ -121,7 +152,7 @@ func (q query) excerpt(text string) template.HTML {
 	}
 	html, done := "", 0
 	for _, at := range word.FindAllStringIndex(text, -1) {
-		if w := text[at[0]:at[1]]; isTerm(stem(w)) {
+		if w := text[at[0]:at[1]]; q.has(stem(w)) {
 			html += template.HTMLEscapeString(text[done:at[0]]) + "<mark>" + w + "</mark>"
 			done = at[1]
 		}

@@ -39,16 +39,18 @@ off** still uses [T.38](hidden.md).
 func TestRanking(t *testing.T) {
 	all := split("p", []byte(samplePage))
 	for typed, want := range map[string]string{
-		"deputy":           "p#deputies p",
-		"DEPUTIES":         "p#deputies p",
-		"cut off":          "p#outages p",
-		"T.38":             "p#outages",
-		"t38":              "p#outages",
-		"how do I restore": "p#outages",
-		"quota":            "p#keys p",
-		"deputy disk":      "",
-		"hidden":           "",
-		"(*":               "",
+		"deputy":                       "p#deputies p",
+		"DEPUTIES":                     "p#deputies p",
+		"cut off":                      "p#outages p",
+		"T.38":                         "p#outages",
+		"t38":                          "p#outages",
+		"how do I restore":             "p#outages",
+		"quota":                        "p#keys p",
+		"substitute":                   "p#deputies p",
+		"more disk space":              "p#keys",
+		"a disk of red or green glass": "",
+		"hidden":                       "",
+		"(*":                           "",
 	} {
 		results, _ := search(all, typed)
 		var got []string

@@ -9,7 +9,7 @@ import (
 // outFolderKeys are the keys of [FOLDERn] for writing received faxes.
 var outFolderKeys = []Key{
 	{Section: "FOLDER#", Name: "NAME", Kind: Text, High: fax.MaxName, Help: "Name by which routing rules refer to the folder OUT. Servers that use the same name take over from each other."},
-	{Section: "FOLDER#", Name: "OUT", Kind: Text, High: 1000, Help: "Absolute path of an existing folder to which received faxes are written (docs/setup/routing.md); empty: none."},
+	{Section: "FOLDER#", Name: "OUT", Kind: Text, High: 1000, Help: "Absolute path of an existing folder to which received faxes are written (docs/setup/archive-folder.md); empty: none."},
 	{Section: "FOLDER#", Name: "FORMAT", Kind: Word, Default: "PDF", Words: []string{"PDF", "TIFF"}, Help: "Format of the faxes written to OUT."},
 	{Section: "FOLDER#", Name: "SIDECAR", Kind: Word, Default: "JSON", Words: []string{"JSON", "NONE"},
 		Help: "File with the details and text of each fax that a routing rule writes to OUT."},

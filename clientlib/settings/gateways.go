@@ -20,7 +20,7 @@ var printerKeys = []Key{
 
 // inFolderKeys are the keys of [FOLDERn] for sending faxes.
 var inFolderKeys = []Key{
-	{Section: "FOLDER#", Name: "IN", Kind: Text, High: 1000, Help: "Absolute path of an existing folder whose documents are sent as faxes (docs/setup/print-to-fax.md); empty: none."},
+	{Section: "FOLDER#", Name: "IN", Kind: Text, High: 1000, Help: "Absolute path of an existing folder whose documents are sent as faxes (docs/setup/send-folder.md); empty: none."},
 	{Section: "FOLDER#", Name: "ACCOUNT", Kind: Text, High: 255, Help: "Account that sends the documents in IN. Servers that watch the same folder must use the same account."},
 	{Section: "FOLDER#", Name: "SETTLE", Kind: Number, Default: "10", Low: 2, High: 3600, Help: "Seconds for which a file in IN must stay unchanged before it is sent."},
 }

@@ -151,7 +151,7 @@ func (v *Values) checkMail() (faults []error) {
 		{m.Certificate != "" && m.Key == "", "CERTIFICATE", "needs KEY"},
 		{m.IMAP.Addr != "" && m.Mailbox == "", "IMAPSERVER", "needs MAILBOX, the address of the mailbox"},
 		{m.IMAP.Addr != "" && !v.hasSecret("MAIL", "IMAPPASSWORD") && m.OAuthURL == "", "IMAPSERVER", "needs IMAPPASSWORD, IMAPPASSWORDFILE " + noSecret},
-		{m.IMAP.Addr != "" && m.Verify == "", "IMAPSERVER", "needs IMAPVERIFY, because anybody can write any From address (docs/setup/mail.md)"},
+		{m.IMAP.Addr != "" && m.Verify == "", "IMAPSERVER", "needs IMAPVERIFY, because anybody can write any From address (docs/setup/mail-to-fax.md)"},
 		{m.OAuthURL != "" && !isWebURL(m.OAuthURL, false), "OAUTHURL", "must be an https:// URL"},
 		{m.OAuthURL != "" && (m.OAuthClient == "" || !v.hasSecret("MAIL", "OAUTHSECRET")), "OAUTHURL", "needs OAUTHCLIENT, and OAUTHSECRET or OAUTHSECRETFILE"},
 	} {

@@ -4,7 +4,7 @@ import "strings"
 
 // oidcKeys are the keys of [OIDC].
 var oidcKeys = []Key{
-	{Section: "OIDC", Name: "ISSUER", Kind: Text, High: 255, Scope: OfCluster, Live: true, Help: "Issuer URL of an OpenID Connect provider for single sign-on (docs/setup/sign-on.md); empty: none."},
+	{Section: "OIDC", Name: "ISSUER", Kind: Text, High: 255, Scope: OfCluster, Live: true, Help: "Issuer URL of an OpenID Connect provider for single sign-on (docs/setup/single-sign-on.md); empty: none."},
 	{Section: "OIDC", Name: "CLIENTID", Kind: Text, High: 255, Scope: OfCluster, Live: true, Help: "Client ID under which the cluster is registered at the provider."},
 	{Section: "OIDC", Name: "SECRET", Kind: Text, High: 1000, Secret: true, FileKey: "SECRETFILE", SentTo: []string{"ISSUER", "AUTHORITYPEM"}, Scope: OfCluster, Live: true, Help: "Client secret; empty: a public client."},
 	expiryKey("OIDC", "SECRET"),

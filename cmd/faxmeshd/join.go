@@ -54,7 +54,7 @@ then add --web-listen :7480 to serve browsers on other machines.
 HOST first connects back to this machine's cluster port. If it cannot, the join
 fails with the reason and can be repeated with the same token.
 
-To reuse the data directory of a former server, add --fresh (docs/operate/cluster.md).`,
+To reuse the data directory of a former server, add --fresh (docs/operate/rejoin.md).`,
 		Example: `  faxmeshd join --token fxm1-... north.example
   faxmeshd join --data south --name south --token-file token 127.0.0.1:7487`,
 		Args: cobra.ExactArgs(1),

@@ -184,7 +184,7 @@ export, also verify that it continues the first without changing it.
 
 Anyone can sign with their own CA. To prove that the export comes from your
 cluster, pass the fingerprint shown at first login to --fingerprint. See
-docs/operate/monitoring.md for the limits of this check.`,
+docs/operate/activity.md for the limits of this check.`,
 		Example: `  faxmesh admin activity verify record.jsonl --fingerprint 5f3a...
   faxmesh admin activity verify october.jsonl november.jsonl`,
 		Args: cobra.RangeArgs(1, 2),

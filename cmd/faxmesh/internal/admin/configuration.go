@@ -58,7 +58,7 @@ make them. FILE may be - for standard input. An invalid file changes nothing.
 
 An entry replaces the entry of the same name. Entries and department members that
 the file does not list are removed only with --prune. Sections that the file does
-not have are never changed. See docs/setup/configuration.md.`,
+not have are never changed. See docs/setup/configuration-file.md.`,
 		Example: "  faxmesh admin apply faxmesh.yaml --dry-run\n  faxmesh admin apply faxmesh.yaml --prune",
 		RunE: func(cmd *cobra.Command, args []string) error {
 			in := a.In

@@ -28,7 +28,7 @@ func (a *app) reportCommand() *cobra.Command {
 by account, department, site, line, day, called number or label. --by label:NAME
 groups by the values of the labels NAME=VALUE. The default period is last month.
 
-A fax counts on the day it was submitted or received; see docs/operate/monitoring.md.
+A fax counts on the day it was submitted or received; see docs/operate/reports.md.
 Requires the see-all, audit or administer right.
 
 --from and --until take a date, a date and time, or an age such as 48h.`,

@@ -121,6 +121,7 @@ func newOrganisation(t *testing.T) *organisation {
 	sh(t, "ip address add "+clerksIP+"/24 dev lan; ip route replace 10.9.0.0/24 dev lan src "+clerksIP)
 	o.store.startStore(t)
 	o.pbx, o.carrier = pbxLayout{}.start(t, carrierDialPlan)
+	sh(t, fmt.Sprintf("cd %q; echo A referral >letter.txt; %q/faxmesh preview letter.txt -o letter.tif", o.carrier.dir, binDir))
 	for i, name := range []string{"north", "core", "south", "east", "west", "spare"} {
 		o.hosts[name] = bootHost(t, name, fmt.Sprintf("10.9.0.%d", 11+i), o.deb)
 		o.hosts[name].run(t, fmt.Sprintf("echo %q >admin.pw; echo %q >phrase", adminPassword, backupSecret))

@@ -13,7 +13,7 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 )
 
-// carrierDialPlan receives a fax at any number, and sends the checklist's test fax. It logs each call
+// carrierDialPlan receives a fax at any number, and sends letter.tif. It logs each call
 // with its number at the carrier. The branch's trunk is the carrier's own account 620. Unlike a fax
 // machine, Asterisk needs a time limit to hang up when no media arrives.
 const carrierDialPlan = `[from-fax]
@@ -24,7 +24,7 @@ exten => _X.,1,Set(REMOTE=${EXTEN})
 same => n,Set(TIMEOUT(absolute)=60)
 same => n,ReceiveFAX(/tmp/${EXTEN}.tif,f)
 exten => send,1,Set(TIMEOUT(absolute)=60)
-same => n,SendFAX(/tmp/` + partnerNumber + `.tif,f)
+same => n,SendFAX(/tmp/letter.tif,f)
 exten => h,1,Log(NOTICE,call with ${REMOTE} ended: status=${FAXSTATUS} pages=${FAXPAGES})
 `
 

@@ -16,7 +16,7 @@ const (
 	CutOff               // the site's servers run without the cluster
 	Isolated             // the observer reaches no other site: it is cut off, or they are down
 	Silent               // no server can be reached: the site is either cut off or down
-	Unknown              // the observer works alone
+	Unknown              // the observer works alone, or gets no response from any other site
 	DiskFault            // the site responds, but its servers are suspended
 )
 
@@ -63,6 +63,10 @@ func (c Cluster) link(servers []Server) (l Link) {
 			return Link{State: Isolated}
 		}
 		return Link{State: CutOff}
+	case c.unanswered() && slices.ContainsFunc(live, func(s Server) bool { return s.Responded }):
+		return Link{State: Isolated}
+	case c.unanswered():
+		return Link{State: Unknown}
 	case len(l.Failing) > 0:
 		l.State = Unreliable
 	case !slices.ContainsFunc(live, prompt):
@@ -73,4 +77,17 @@ func (c Cluster) link(servers []Server) (l Link) {
 		l.In = l.In || here(call.Sending) && !here(call.Accepted)
 	}
 	return l
+}
+
+// unanswered reports whether only the observer's site has responded, although several others count as live.
+// The fault is then more likely its own than theirs.
+func (c Cluster) unanswered() bool {
+	live, responded := map[string]bool{}, map[string]bool{}
+	for _, s := range filter(c.Servers, func(s Server) bool { return s.Alive }) {
+		live[s.Node.Site] = true
+		if s.Responded {
+			responded[s.Node.Site] = true
+		}
+	}
+	return len(live) > 2 && len(responded) == 1
 }

@@ -22,6 +22,10 @@ func TestLinks(t *testing.T) {
 		"silent":              {func(c *Cluster) { c.Servers[2].Alive = false }, [3]Link{2: {State: Silent}}},
 		"detached":            {func(c *Cluster) { c.Servers[2].Detached = true }, [3]Link{2: {State: CutOff}}},
 		"late response":       {func(c *Cluster) { c.Servers[2].Responded = false }, [3]Link{2: {State: Slow}}},
+		"the observer's link has just failed": {
+			func(c *Cluster) { c.Servers[1].Responded, c.Servers[2].Responded = false, false },
+			[3]Link{{State: Isolated}, {State: Unknown}, {State: Unknown}},
+		},
 		"seen from an island": {
 			func(c *Cluster) {
 				c.Servers[0].Alive, c.Servers[1].Alive, c.Servers[3].Alive = false, false, false

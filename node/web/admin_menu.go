@@ -47,7 +47,7 @@ func (s pageData) AdminMenu() (menu []adminGroup) {
 		var entries []adminEntry
 		for _, e := range group.Entries {
 			first := e.Pages[0]
-			e.Pages = slices.DeleteFunc(e.Pages, func(p link) bool { return !s.Opens(p.Address) })
+			e.Pages = slices.DeleteFunc(e.Pages, func(p link) bool { return !s.Opens(p.Address) || s.Demo != nil && p.Address == setupPath })
 			if len(e.Pages) == 0 {
 				continue
 			}

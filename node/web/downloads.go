@@ -98,5 +98,6 @@ func (r *request) useFax(id string, use func(*tiff.File) error) error {
 
 // newPDF starts the PDF file of f, with its warning and its recognized text.
 func (r *request) newPDF(w io.Writer, f *faxView) *pdf.Writer {
-	return faxfile.NewPDF(w, pdf.Info{Title: f.Subject(), Subject: "Fax " + f.ID, Notice: f.Warning}, r.reading(f.ID))
+	title := cmp.Or(f.Title, f.preview, f.Name)
+	return faxfile.NewPDF(w, pdf.Info{Title: title, Subject: "Fax " + f.ID, Notice: f.Warning}, r.reading(f.ID))
 }

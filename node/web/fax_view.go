@@ -33,6 +33,7 @@ type faxView struct {
 	FoundAt        string             // query and fragment that open the viewer at a search hit
 	partOf         string
 	preview        string          // see row
+	caption        string          // shown instead of preview, which still names a download
 	received       fax.ReceivedFax // zero for an outgoing fax
 	hadCall        bool
 	callFacts      []fact     // the line and modem settings, for administrators
@@ -42,7 +43,7 @@ type faxView struct {
 }
 
 // Subject returns the heading of the fax, which is the first line of its row.
-func (p *faxView) Subject() string { return cmp.Or(p.Title, p.preview, p.Name) }
+func (p *faxView) Subject() string { return cmp.Or(p.Title, p.caption, p.preview, p.Name) }
 
 // LabelList returns the labels of a received fax as the title form shows them.
 func (p *faxView) LabelList() string { return strings.Join(p.received.Labels, ", ") }
@@ -87,7 +88,11 @@ func (r *request) viewFax(id string, selected bool) (*faxView, error) {
 		p.Name, p.Line = name, appendNumber(p.Line, r.InlinePhone(p.Number))
 	}
 	if p.Received && p.Title == "" {
-		p.preview = r.visit.PreviewLine(r.Context(), p.ID)
+		snippet := r.visit.PreviewSnippet(r.Context(), p.ID)
+		p.preview = snippet.Before
+		if snippet.Heading != "" {
+			p.caption = snippet.Person + " · " + snippet.Heading
+		}
 	}
 	p.Facts = append(facts(r.T("Sent by"), r.personName(p.owner)), p.Facts...)
 	if p.hadCall && r.session().Rights.Has(fax.MayAdminister) {

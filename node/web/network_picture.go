@@ -111,15 +111,15 @@ func (r *panelRequest) drawServer(s sitestate.Server, y int) serverDrawing {
 	d := serverDrawing{Y: y, Name: row.Name, Leader: s.Leader && s.Alive && !s.Apart(), State: row.State}
 	for i, l := range row.Lines {
 		d.Lines = append(d.Lines, lineDrawing{i % linesPerRow * lineWidth, serverHeight + i/linesPerRow*lineHeight, l})
-		if l.Class == "busy" && d.State.Colour == "good" {
+		if l.Class == "busy" && (d.State.Colour == "good" || s.Apart()) {
 			d.State = l.State
 		}
 	}
 	if cannotStore(s.NodeStatus) {
 		d.State = badBadge(r.T("Disk fault"))
-	} else if s.Apart() {
+	} else if s.Apart() && d.State.Colour != "work" {
 		d.State = warnBadge(r.T("Working alone"))
-	} else if s.Alive && len(s.Failing) > 0 {
+	} else if s.Alive && !s.Apart() && len(s.Failing) > 0 {
 		d.State = warnBadge(r.T("Unreliable link"))
 	}
 	return d

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/cluster/ledger"
 	"github.com/faxmesh/faxmesh/node/internal/sitestate"
 	"github.com/faxmesh/faxmesh/node/web/internal/locale"
 )
@@ -34,7 +35,7 @@ func TestNetworkPicture(t *testing.T) {
 	for count, wants := range map[int]map[string]int{
 		1: {`<svg class="site`: 1, "wire": 0, "<mark>": 1, "passing out": 1, "If this site is lost": 1},
 		30: {`<svg class="site`: 30, "wire": 30, "site bad": 9, "state warn": 12, "If this site is lost": 1,
-			"Filing a fax needs a quorum.": 1, "A&E": 0, "?site=A%26E": 29},
+			"Filing a fax<": 1, "A&E": 0, "?site=A%26E": 29},
 	} {
 		var out strings.Builder
 		err := pageTemplates(r.Locale)["panel"].ExecuteTemplate(&out, "network", r.drawNetwork(sampleSites(count), "A&E <0>"))
@@ -55,5 +56,17 @@ func TestControlsExistOnlyInTheDemo(t *testing.T) {
 	r := &panelRequest{request: &request{Server: &Server{}, Request: q}}
 	if err := r.controlDemo(); fax.KindOf(err) != fax.NotFound {
 		t.Errorf("got %v, want NotFound", err)
+	}
+}
+
+// The forecast removes this ending, so each translation must have it.
+func TestRefusalsShareTheirEnding(t *testing.T) {
+	for _, language := range []string{"en", "de", "fr", "es", "ja"} {
+		l := catalog().Locale(locale.Match(language), time.Now())
+		for _, clause := range ledger.IslandRefusals(false) {
+			if !strings.HasSuffix(l.Phrase(clause), l.T("needs a quorum#ending")) {
+				t.Errorf("%s: %q has another ending", language, l.Phrase(clause))
+			}
+		}
 	}
 }

@@ -73,6 +73,9 @@ func (r *request) summarize(p *statusPage, s api.Situation) {
 	active := slices.DeleteFunc(slices.Clone(s.Alarms), func(a fax.Alarm) bool { return !a.Active() })
 	backup := cache.backup.get(r, (*request).lastBackup)
 	p.Tiles = []tile{r.sitesTile(s.Nodes), r.linesTile(s.Nodes), r.queueTile(), r.backupTile(backup, active), r.alarmsTile(len(active), len(p.Warnings))}
+	if r.cfg.Demo != nil { // see setup
+		return
+	}
 	p.Setup = cache.setup.get(r, func(r *request) checklist {
 		if steps, err := r.checklist(); err == nil && steps.lacksEssentials() { // the page Setup reports an error
 			return steps

@@ -9,6 +9,7 @@ import (
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/node/internal/sitestate"
+	"github.com/faxmesh/faxmesh/node/web/internal/locale"
 )
 
 var sitesPanel = panel{
@@ -42,11 +43,18 @@ func (r *panelRequest) drain(resume bool) error {
 // roleLabels holds the display names of the values of fax.NodeStatus.Role.
 var roleLabels = map[string]string{"leader": msg("leader#role"), "voter": msg("voter#role"), "stand-by": msg("stand-by#role"), "follower": msg("follower#role")}
 
+var unseenLines = msg("A server that does not respond may still be faxing. Its lines are not visible here.")
+
 func (r *panelRequest) siteSections() (sections []section, err error) {
 	sites, err := r.visit.SurveySites(r.Context())
 	r.picture = r.drawNetwork(sites, r.URL.Query().Get("site"))
 	if err == nil && r.cfg.Demo != nil {
 		r.picture.Demo, err = r.cfg.Demo.Panel(r.cfg.Node)
+	}
+	if demo, ok := r.cfg.Demo.(guidedDemo); ok {
+		for i := range r.picture.Sites {
+			r.revealSite(&r.picture.Sites[i], demo)
+		}
 	}
 	vacant := section{Title: msg("Sites without a server"), Hint: msg("A server that joins such a site takes over its trunk and location."), Columns: []string{msg("Site")}}
 	var names, removable []option
@@ -63,7 +71,7 @@ func (r *panelRequest) siteSections() (sections []section, err error) {
 		for _, s := range site.Servers {
 			servers.Rows = append(servers.Rows, r.siteServerRow(s))
 			if !s.Alive {
-				lines.Empty = msg("The lines of a server that is down are not shown.")
+				lines.Empty = unseenLines
 			}
 			shown := serverRowOf(s.NodeStatus, r.Locale)
 			for i, l := range s.Lines {
@@ -132,7 +140,7 @@ func drainButton(node, line string, drained bool) *button {
 func (r *panelRequest) outageNotes(site sitestate.Site) []sectionNote {
 	o, ifLost := site.Outage, r.T("If this site is lost")
 	if !slices.ContainsFunc(site.Servers, func(s sitestate.Server) bool { return s.Alive }) {
-		return []sectionNote{{r.T("Not responding"), []string{r.T("The lines of a server that is down are not shown.")}}}
+		return []sectionNote{{r.T("Cut off or down"), []string{r.T(unseenLines)}}}
 	} else if o.Total {
 		return []sectionNote{{ifLost, []string{r.T("Everything stops: no other site has a server online.")}}}
 	}
@@ -145,7 +153,8 @@ func (r *panelRequest) outageNotes(site sitestate.Site) []sectionNote {
 	}
 	var refused []string
 	for _, clause := range o.Refusals {
-		refused = append(refused, r.Sentence(clause))
+		action := strings.TrimSuffix(r.Phrase(clause), r.T("needs a quorum#ending")) // the heading says so
+		refused = append(refused, locale.Capitalize(strings.TrimSpace(action)))
 	}
 	return []sectionNote{
 		{ifLost, append(r.sideEffects(o.Others), lost...)},

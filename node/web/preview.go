@@ -155,7 +155,7 @@ func (r *request) downloadCopy(p preview) error {
 		return err
 	}
 	if p.redacted {
-		original.Title, original.preview = "", ""
+		original.Title, original.caption, original.preview = "", "", ""
 	}
 	pages, err := inRanges(original.Pages, p.only)
 	if err != nil {

@@ -152,8 +152,12 @@ func (r *request) fillReport(p *reportPage) error {
 	if err != nil {
 		return err
 	}
+	unnamed := r.T("None#report")
+	if p.By == fax.ByAccount {
+		unnamed = r.T("Not assigned to a person")
+	}
 	for _, row := range report.Rows {
-		p.Rows = append(p.Rows, bar{Name: cmp.Or(row.Of, r.T("None#report")), Traffic: row.Traffic})
+		p.Rows = append(p.Rows, bar{Name: cmp.Or(row.Of, unnamed), Traffic: row.Traffic})
 	}
 	if p.By != fax.ByDay {
 		slices.SortStableFunc(p.Rows, func(a, b bar) int { return b.faxes() - a.faxes() })

@@ -120,6 +120,10 @@ func (r *request) needsSetup(counts []fax.Count) bool {
 }
 
 func (r *panelRequest) setup() error {
+	if r.cfg.Demo != nil { // it has no carrier or mail server to set up
+		http.Redirect(r.w, r.Request, "/admin/nodes", http.StatusSeeOther)
+		return nil
+	}
 	steps, err := r.checklist()
 	if err != nil {
 		return err

@@ -110,7 +110,11 @@ func (r *request) deliveryRow(d fax.Delivery) deliveryRow {
 	if name := r.faxName(subject); name != "" {
 		subject = "(" + name + ")"
 	}
-	row := deliveryRow{Time: l.ShortTime(d.Event.At.Time()), What: strings.TrimSpace(r.eventLabel(d.Event.Kind) + " " + subject), State: badge{Colour: "good", Sign: "tick", Text: l.T("Delivered")}}
+	event := r.eventLabel(d.Event.Kind)
+	if d.Target.Kind == fax.KindFiling && d.Event.Kind != fax.EventTest {
+		event = r.T("filing#event")
+	}
+	row := deliveryRow{Time: l.ShortTime(d.Event.At.Time()), What: strings.TrimSpace(event + " " + subject), State: goodBadge(l.T("Delivered"))}
 	switch {
 	case d.Cancelled:
 		row.State = badge{Sign: "cut", Text: l.T("Cancelled")}

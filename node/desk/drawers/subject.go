@@ -11,20 +11,25 @@ import (
 
 // PreviewLine returns the line that fax.Query.Preview lists for a received fax, or "" if there is
 // none or the caller may not see it. The line comes from the local index, so no document is fetched.
-func (d Drawers) PreviewLine(_ context.Context, id string) string {
+func (d Drawers) PreviewLine(ctx context.Context, id string) string {
+	return d.PreviewSnippet(ctx, id).Before
+}
+
+// PreviewSnippet is like PreviewLine, but also returns the paper's heading and whom it concerns.
+func (d Drawers) PreviewSnippet(_ context.Context, id string) fax.Snippet {
 	a, err := d.WhoFor(fax.ScopeView, 0)
 	if err != nil {
-		return ""
+		return fax.Snippet{}
 	}
 	f, err := sight.Of(d.Office, a).Received(id)
 	if err != nil {
-		return ""
+		return fax.Snippet{}
 	}
 	items := []fax.Item{{Received: &f}}
 	pages.AddPreviews(d.cfg.Books.Texts, items)
 	d.DiscloseItems(a, disclosure.Listed, items, false)
 	if f.Snippet == nil {
-		return ""
+		return fax.Snippet{}
 	}
-	return f.Snippet.Before
+	return *f.Snippet
 }

@@ -67,6 +67,7 @@ type Visit interface {
 	PrinterSecret(ctx context.Context, replace bool) (string, error)
 
 	// Stored faxes
+	PreviewSnippet(ctx context.Context, id string) fax.Snippet
 	PreviewLine(ctx context.Context, id string) string
 	Await(ctx context.Context, seq uint64)
 	LookUpFax(ctx context.Context, id string) (*fax.ReceivedFax, *fax.Job, error)

@@ -138,7 +138,7 @@ func (a *app) webhookList() *cobra.Command {
 						events += " (with the header " + t.HeaderName + ")"
 					}
 					if t.Suspended {
-						events += " (suspended: its account is no enabled administrator)"
+						events += " (suspended: its account is blocked or removed, or has lost its rights)"
 					}
 					rows = append(rows, []string{t.Name, strconv.Itoa(t.Waiting), t.Address, events})
 				}

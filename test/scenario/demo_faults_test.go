@@ -7,6 +7,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/chromedp/chromedp"
+
 	"github.com/faxmesh/faxmesh/test/ground"
 )
 
@@ -24,7 +26,7 @@ func startDemo(t *testing.T) string {
 	return found[1]
 }
 
-// TestBrowserDemoFaults follows the demo's first two suggestions: a fax from the cut-off branch, and
+// TestBrowserDemoFaults follows the demo's suggested faults: a fax from the cut-off branch, and
 // the loss of the browser's own server.
 func TestBrowserDemoFaults(t *testing.T) {
 	ground.Long(t)
@@ -42,7 +44,8 @@ func TestBrowserDemoFaults(t *testing.T) {
 	const (
 		links = `["Head office", "Data centre", "Branch"].map(name =>
 			[...document.querySelectorAll(".site")].find(s => s.querySelector("strong").textContent == name)?.classList[1])`
-		tally = `[...document.querySelectorAll("#tally dd")].map(e => +e.textContent)`
+		branchSends = `/but has sent [1-9].*Sending a fax/s.test(document.querySelector(".site.warn").textContent)`
+		tally       = `[...document.querySelectorAll("#tally dd")].map(e => +e.textContent)`
 	)
 	rows := func(path string) string {
 		return `new DOMParser().parseFromString(await (await fetch("` + path + `")).text(), "text/html").querySelectorAll(".row").length`
@@ -51,17 +54,26 @@ func TestBrowserDemoFaults(t *testing.T) {
 	b.signIn("admin", "admin of the demo")
 	b.open("/")
 	b.expect("location.pathname", "/admin")
-	b.open("/admin/nodes")
+	b.expect(`/steps done|Setup|No backup/.test(document.body.innerText)`, "false")
+	b.expect(`document.querySelector(".tiles [href*=backup]").className`, "card good")
+	b.open("/admin/setup")
+	b.expect("location.pathname", "/admin/nodes")
 	await(links, "good,good,good")
 	await(`!!document.querySelector(".passing")`, "true")
 	click(".network [href*=Branch]")
 	b.awaitText("Calls to 0401 are not answered.")
 
-	click("#demo-west [value=cut]")
-	await(links, "good,good,bad")
+	click("#demo-branch [value=cut]")
+	await(links, "good,good,warn")
+	await(branchSends, "true")
+	b.awaitText("may still be faxing") // the tables claim only what this server observes
 	b.auditPage()
-	click("#demo-west a")
-	await(links, "unknown,unknown,bad")
+	click("#demo-branch a")
+	await(`!!document.querySelector("#cut")`, "true")
+	await(links, "good,good,warn")
+	b.do("use a phone", chromedp.EmulateViewport(390, 800))
+	await(branchSends, "true")
+	b.do("use a laptop", chromedp.EmulateViewport(1280, 800))
 	click(".demo-steps [href*='/new']")
 	await(`location.pathname + " " + document.readyState`, "/new complete")
 	b.script(`document.querySelector("#message").focus(); ""`) // the notice of an alarm may cover it
@@ -74,27 +86,31 @@ func TestBrowserDemoFaults(t *testing.T) {
 	b.open("/admin/nodes") // at the head office
 	b.expect(rows("/sent"), "0")
 	await(tally+"[1] > "+rows("/all/sent"), "true") // more have arrived than this server knows
+	b.do("use a phone", chromedp.EmulateViewport(390, 800))
+	b.expect(`document.querySelector(".network").getBoundingClientRect().bottom < document.querySelector(".tabs").offsetTop`, "true")
+	b.do("use a laptop", chromedp.EmulateViewport(1280, 800))
 	if *pictures != "" {
-		await(tally+`[1] > 3 && document.querySelector(".passing") && !document.querySelector(".toast p")`, "true")
+		await(branchSends, "false") // the picture needs a call that has just begun
+		await(branchSends+` && !document.querySelector(".toast p")`, "true")
 	}
 	b.screenshot("sites")
-	click("#demo-west [value=reconnect]")
+	click("#demo-branch [value=reconnect]")
 	await(links, "good,good,good")
 	await(rows("/sent"), "1")
 	await(tally+".slice(2).concat("+tally+"[1] - "+rows("/all/sent")+")", "0,0,0,0")
 
-	click("#demo-north [value=cut]")
-	await(links, "bad,unknown,unknown")
+	click("#demo-head-office [value=cut]")
+	await(links, "warn,good,good")
+	await(`document.body.innerText.split("may still be faxing").length - 1`, "2")
 	b.open("/admin/nodes") // this page learns of no live server
 	b.awaitHeartbeat()
-	click("#demo-north [value=off]")
+	click("#demo-head-office [value=off]")
 	await(links, "bad,good,good")
-	click("#demo-north [value=reconnect]")
-	click("#demo-north [value=on]")
+	click("#demo-head-office [value=reconnect]")
+	click("#demo-head-office [value=on]")
 	await(links, "good,good,good")
 	await(tally+".slice(2, 4)", "0,0") // a call that the switch interrupts may repeat a page
 
 	click(".demo-steps button")
-	b.awaitText("records of the demo")
-	b.expect("location.search", "") // the next person does not return to the administration
+	await("document.body.dataset.me", "records")
 }

@@ -66,5 +66,7 @@ func TestDemoRecords(t *testing.T) {
 		t.Fatalf("the filings are %+v and %+v", refused, accepted)
 	}
 	pdf := find(`(?s)This is a simulation.*Daniel Whitfield\s+<td><a href="(.*?)">Letter`)(records.get("/"))
+	find(`>filing \(`)(admin.get("/admin/deliveries"))
+	find("Not assigned to a person")(admin.get("/admin/reports"))
 	find("^%PDF")(records.get(pdf))
 }

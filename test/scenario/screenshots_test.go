@@ -5,6 +5,7 @@ package scenario
 import (
 	"context"
 	"flag"
+	"fmt"
 	"os"
 	"path/filepath"
 	"testing"
@@ -17,7 +18,7 @@ import (
 
 var pictures = flag.String("pictures", "", "directory for the pictures of the manual, as ../../docs/pictures")
 
-// TestBrowserDemo finds a patient among the demo's papers, copies a bar code, fills in a form and answers the sender.
+// TestBrowserDemo finds a patient, follows the referral, copies a bar code, fills in a form and answers the sender.
 // With -pictures it takes the manual's screenshots on the way.
 func TestBrowserDemo(t *testing.T) {
 	if *pictures == "" {
@@ -26,23 +27,26 @@ func TestBrowserDemo(t *testing.T) {
 	withMouse := chromedp.Flag("blink-settings", "primaryHoverType=2,availableHoverTypes=2,primaryPointerType=4,availablePointerTypes=4")
 	tab := startChromium(t, withMouse)
 	b := tab(startDemo(t), 1280, 800)
-	b.signIn("records", "records of the demo")
+	b.open("/")
+	b.auditPage()
+	b.press("#as-records", "#rows")
 	await := func(path, selector, count string) {
 		t.Helper()
 		waitUntil(t, path+" has "+count+" of "+selector, 5*time.Minute, func() bool {
 			return b.poll(`fetch("`+path+`").then(r => r.text()).then(html => "" + new DOMParser().parseFromString(html, "text/html").querySelectorAll("`+selector+`").length)`) == count
 		})
 	}
-	await("/todo", ".row", "6")
+	await("/waiting", ".row", "1") // the other clerk has taken it
+	await("/todo", ".row .urgent", "1")
 	await("/all/faxes?search=Greta+24.03.1961", ".row", "2")
-	await("/todo", ".row .preview", "6")
+	await("/todo", ".row .preview", "5")
 	b.open("/todo")
-	b.press(".row a", ".row:not(.new) > [aria-current]") // the pane has been reloaded, and the fax is marked as read
-	b.screenshot("received")
-	b.awaitText("Greta Mueller · Repeat prescription request")
 	b.awaitText("Greta Mueller · Laboratory report")
+	followReferral(b)
+
+	b.open("/todo")
 	subject := b.script(`document.querySelector(".row .preview").title`)
-	b.expect(`document.querySelector("#fax-h").textContent`, subject)
+	b.expect(`document.querySelector("#fax-h").textContent`, "Greta Mueller · Repeat prescription request")
 	const fileName = `(await fetch(document.querySelector("[data-download]").href)).headers.get("Content-Disposition")`
 	b.expect(fileName, `attachment; filename="`+subject+`.pdf"`)
 
@@ -79,12 +83,53 @@ func TestBrowserDemo(t *testing.T) {
 	b.screenshot("book")
 }
 
+// followReferral takes the steps of the demo's guide: the clerk asks, the doctor answers on a phone, and the next shift files.
+func followReferral(b *browser) {
+	become := func(account string) { b.press("#as-"+account, "[data-me="+account+"] #rows") }
+	awaitHandover := func() { b.do("see the referral leave", chromedp.WaitNotPresent(chromedp.CSS(".row .urgent"))) }
+	b.awaitText("1 of 3")
+	b.auditPage()
+	b.press(".actions > [commandfor=forward]", "#forward-to")
+	b.keys("doctor\r")
+	b.write("#forward-say", "How soon should we book him?\r")
+	b.awaitText("Handed over to Dr Helen Okafor")
+	awaitHandover()
+
+	b.do("use a phone", chromedp.EmulateViewport(390, 800))
+	become("doctor")
+	b.press(".row a", "#comment")
+	b.awaitText("How soon should we book him?")
+	b.write("#comment", "Tomorrow at 9. I have called him.")
+	b.press("#pane [value=done]", ".toast p")
+	awaitHandover()
+	become("evening")
+
+	b.do("use a laptop", chromedp.EmulateViewport(1280, 800))
+	b.open("/todo")
+	b.awaitText("Tomorrow at 9.")
+	b.screenshot("received")
+	records := b.script(`document.querySelector(".guide a").origin`)
+	b.press(".actions > [commandfor=forward]", "#forward-to")
+	b.press("#forward [name=destination]", ".suggestions img")
+	b.write("#parts .field select", "r") // the kind of paper
+	b.screenshot("filing")
+	b.press("#filing .main", "#rows")
+	b.do("open the records system", chromedp.Navigate(records))
+	b.awaitText("Referral (PDF)")
+	b.expect(`document.querySelector("td + td").innerText`, "2047713 Tomasz Kowalczyk")
+	b.open("/todo")
+	become("records")
+}
+
 // screenshot saves a screenshot of the tab once all its images have loaded, if -pictures is set.
 func (b *browser) screenshot(name string) {
 	b.t.Helper()
 	if *pictures == "" {
 		return
 	}
+	const guide = `document.querySelector(".guide")?.style.setProperty("display", %q); ""` // only the demo has it
+	b.script(fmt.Sprintf(guide, "none"))
+	defer b.script(fmt.Sprintf(guide, ""))
 	b.script("Promise.all([...document.images].map(i => (i.loading = 'eager', i.decode()))).then(() => '')")
 	ctx, cancel := context.WithTimeout(b.ctx, readyTimeout)
 	defer cancel()

@@ -14,8 +14,15 @@ import (
 var panelSource string
 
 var panelTemplate = sync.OnceValue(func() *template.Template {
-	return template.Must(template.New("panel").Funcs(template.FuncMap{"password": passwordOf}).Parse(panelSource))
+	return template.Must(template.New("panel").Funcs(template.FuncMap{"password": passwordOf, "cast": cast}).Parse(panelSource))
 })
+
+type castMember struct{ Account, Role string }
+
+// cast returns the people as whom a visitor can sign in with one click.
+func cast() []castMember {
+	return []castMember{{"records", "Clerk"}, {"doctor", "Doctor"}, {"evening", "Next shift"}, {admin, "Admin"}}
+}
 
 // switches holds the faults that the visitor has caused at a site.
 type switches struct {
@@ -28,6 +35,7 @@ type switches struct {
 // siteControls is a row of the panel.
 type siteControls struct {
 	switches
+	output
 	Site, Server string
 	URL          string // "" unless the server runs
 	Here         bool
@@ -39,14 +47,13 @@ func (s *env) Panel(server string) (template.HTML, error) {
 	defer s.mu.Unlock()
 	var sites []siteControls
 	for _, site := range slices.Backward(s.sites) { // by name, as in the picture
-		row := siteControls{switches: site.switches, Site: site.title, Server: site.name, Here: site.name == server}
+		row := siteControls{switches: site.switches, output: site.output, Site: site.title, Server: site.name, Here: site.name == server}
 		if !site.Off && !site.Changing {
 			row.URL = site.url()
 		}
 		sites = append(sites, row)
 	}
-	var out strings.Builder
-	err := panelTemplate().Execute(&out, map[string]any{
+	return render("panel", map[string]any{
 		"Sites":      sites,
 		"Tally":      s.tally,
 		"HeadOffice": sites[2],
@@ -55,13 +62,19 @@ func (s *env) Panel(server string) (template.HTML, error) {
 		"Partner":    hospice.name,
 		"Number":     hospice.number,
 	})
-	return template.HTML(out.String()), err
 }
 
 // SignInHint implements web.Demo.
-func (s *env) SignInHint() (template.HTML, error) {
+func (s *env) SignInHint() (template.HTML, error) { return render("accounts", nil) }
+
+// Guide returns an account's step in the story of the referral, and the buttons that switch to another person.
+func (s *env) Guide(account string) (template.HTML, error) {
+	return render("guide", map[string]string{"Account": account, "Records": s.records.url})
+}
+
+func render(name string, data any) (template.HTML, error) {
 	var out strings.Builder
-	err := panelTemplate().ExecuteTemplate(&out, "accounts", s.records.url)
+	err := panelTemplate().ExecuteTemplate(&out, name, data)
 	return template.HTML(out.String()), err
 }
 
@@ -75,6 +88,9 @@ func (s *env) Control(action, server string) error {
 	}
 	switch action {
 	case "cut", "reconnect":
+		if !x.Cut {
+			x.sentBeforeCut = x.Sent
+		}
 		x.Cut = action == "cut"
 	case "off", "on":
 		serves := func(other *site) bool { return other != x && !other.Off && !other.Changing }

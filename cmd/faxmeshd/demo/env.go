@@ -46,6 +46,7 @@ type env struct {
 	cancel context.CancelFunc
 	work   sync.WaitGroup
 
+	withPapers bool          // the offices send their papers
 	prepared   chan struct{} // closed when the organisation is ready for a visitor
 	papersSent chan struct{} // closed when all offices answer calls
 
@@ -61,7 +62,7 @@ func newEnv(dir string, opt Options, timeline *Timeline) *env {
 	s.ctx, s.cancel = context.WithCancel(context.Background())
 	titles := []string{"Head office", "Data centre", "Branch"}
 	delays := []time.Duration{time.Millisecond / 2, time.Millisecond / 2, 9 * time.Millisecond}
-	for i, name := range []string{"north", "south", "west"} {
+	for i, name := range serverNames(dir, opt) {
 		area := fmt.Sprintf("0%d0", 2+i)
 		s.sites = append(s.sites, &site{
 			title:      titles[i],
@@ -76,6 +77,15 @@ func newEnv(dir string, opt Options, timeline *Timeline) *env {
 		})
 	}
 	return s
+}
+
+// serverNames names the servers after their sites, except in the script, whose output is released, and in its data.
+func serverNames(dir string, opt Options) []string {
+	exists := func(name string) bool { return (&site{dir: filepath.Join(dir, name)}).hasData() }
+	if opt.scripted() || exists("north") && !exists("head-office") {
+		return []string{"north", "south", "west"}
+	}
+	return []string{"head-office", "data-centre", "branch"}
 }
 
 // setUp builds the cluster, as `faxmeshd init` and `faxmeshd join` do, and starts the

@@ -15,8 +15,8 @@ func (s *env) printInstructions() {
 Sign in as %s with the password %q
 
 Three sites are running, with simulated links and telephone lines. That page
-lets you cut them off, and suggests what to try. The accounts records, doctor
-and reception have passwords of the same form, such as %q.
+lets you cut them off, and suggests what to try. The accounts records, doctor,
+evening and reception have passwords of the same form, such as %q.
 Papers that records files appear in a simulated records system: %s
 
 To send a fax from another terminal:
@@ -27,7 +27,7 @@ To send a fax from another terminal:
 
 Press Ctrl-C here to stop the demo.
 `, s.sites[0].url(), admin, passwordOf(admin), passwordOf("records"), s.records.url,
-		home, passwordOf("reception"), program, s.clientAddr("south"), program, faxNumber)
+		home, passwordOf("reception"), program, s.sites[1].clientAddr, program, faxNumber)
 }
 
 // clientProgram returns the command that runs faxmesh: the binary next to this one, or else

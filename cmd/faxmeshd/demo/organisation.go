@@ -4,12 +4,16 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"net"
+	"slices"
 	"strings"
 	"time"
 
 	"github.com/faxmesh/faxmesh/clientlib"
 	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/cluster"
+	"github.com/faxmesh/faxmesh/cluster/backup"
 	"github.com/faxmesh/faxmesh/cluster/pause"
 )
 
@@ -24,12 +28,17 @@ const (
 // prepare creates the accounts, the dial plan, the department, its destination and the address book as the administrator.
 func (s *env) prepare(ctx context.Context, adminClerk *clerk) error {
 	client := adminClerk.client
-	for name, person := range map[string]string{
+	people := map[string]string{
 		"reception": "Priya Nair",
 		"records":   "Tom Becker",
 		"doctor":    "Dr Helen Okafor",
 		scheduler:   "Appointment reminders",
-	} {
+	}
+	clerks := []string{"records"}
+	if !s.opt.scripted() {
+		people["evening"], clerks = "Sofia Marin", append(clerks, "evening")
+	}
+	for name, person := range people {
 		err := client.AddAccount(ctx, name, passwordOf(name), fax.Individual)
 		if err == nil {
 			err = client.SetFullName(ctx, name, person)
@@ -43,15 +52,18 @@ func (s *env) prepare(ctx context.Context, adminClerk *clerk) error {
 			return err
 		}
 	}
-	err := client.AddDepartment(ctx, department, fax.DepartmentEdit{Members: []string{"records"}, Numbers: []string{faxNumber}})
-	if err != nil && fax.KindOf(err) != fax.Exists {
+	err := client.AddDepartment(ctx, department, fax.DepartmentEdit{Members: clerks, Numbers: []string{faxNumber}})
+	if fax.KindOf(err) == fax.Exists {
+		err = client.EditDepartment(ctx, department, fax.DepartmentEdit{Members: clerks})
+	}
+	if err != nil {
 		return err
 	}
 	_, err = client.PutFilingDestination(ctx, fax.FilingDestinationChange{FilingDestination: s.records.destination(), Replace: true})
 	if err != nil {
 		return err
 	}
-	if err := shareAddressBook(ctx, client); err != nil {
+	if err := shareAddressBook(ctx, client, append(slices.Sorted(maps.Keys(people)), admin)); err != nil {
 		return err
 	}
 	s.timeline.print("north", "rules", "admin creates the accounts; numbers starting with 04 are dialled from south, "+
@@ -60,9 +72,9 @@ func (s *env) prepare(ctx context.Context, adminClerk *clerk) error {
 }
 
 func (s *env) dialPlan() []fax.PlanRule {
-	south := []string{"south/LINE1", "south/LINE2"}
+	south := []string{s.sites[1].name + "/LINE1", s.sites[1].name + "/LINE2"}
 	if !s.opt.scripted() { // these faxes cross the network if they can
-		return []fax.PlanRule{{Name: "west", Numbers: "04*", Lines: south}, {Name: "long distance", Numbers: "011*", Lines: south}}
+		return []fax.PlanRule{{Name: s.sites[2].name, Numbers: "04*", Lines: south}, {Name: "long distance", Numbers: "011*", Lines: south}}
 	}
 	only := func(name, numbers string, lines ...string) fax.PlanRule {
 		return fax.PlanRule{Name: name, Numbers: numbers, Lines: lines, Down: fax.Stay, Closed: fax.Stay, Busy: fax.Stay}
@@ -76,7 +88,7 @@ func (s *env) dialPlan() []fax.PlanRule {
 
 // openForVisitor sets up the organisation, prints its address, and starts its daily faxes.
 func (s *env) openForVisitor(ctx context.Context) error {
-	adminClerk, err := logIn(ctx, s, admin, passwordOf(admin), "north")
+	adminClerk, err := logIn(ctx, s, admin, passwordOf(admin), s.sites[0].name)
 	if err != nil {
 		return err
 	}
@@ -85,12 +97,30 @@ func (s *env) openForVisitor(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	if err := s.backUp(ctx); err != nil { // for example, the disk is nearly full
+		s.opt.Log.Warn("the demo has made no backup", "err", err)
+	}
 	s.printInstructions()
 	close(s.prepared)
+	if s.withPapers {
+		s.work.Go(s.startShift)
+	}
 	for i, site := range s.sites {
 		s.work.Go(func() { s.sendReminders(site, i) })
 	}
 	return nil
+}
+
+// backUp replaces the backup in the head office's data directory. The passphrase is the administrator's password.
+func (s *env) backUp(ctx context.Context) error {
+	return s.sites[0].use(func(c *cluster.Cluster) error {
+		series := c.BackupSeries(s.sites[0].dir)
+		saved, err := series.Add(ctx, time.Now(), passwordOf(admin), nil)
+		if err != nil {
+			return err
+		}
+		return series.RotateGenerations(backup.Generations{Last: 1}, saved.Path)
+	})
 }
 
 // sendReminders submits a site's share of the reminders, starting with the one numbered first.
@@ -99,13 +129,15 @@ func (s *env) sendReminders(x *site, first int) {
 		return
 	}
 	interval := s.realTime(reminderInterval)
-	wait := time.Duration(first) * interval
-	for n := first; n < maxReminders && pause.For(s.ctx, wait) == nil; n += len(s.sites) {
+	for n, turn := first, 0; n < maxReminders && pause.For(s.ctx, time.Duration(min(turn, 1))*interval) == nil; turn++ {
+		if turn%len(s.sites) != first && !s.isCut(x) { // the visitor is watching a cut-off site, so it takes every turn
+			continue
+		}
 		to := offices[(n/len(s.sites)+2*first)%len(offices)]
 		if _, err := s.remind(s.ctx, x, to, n+1); err != nil { // for example, the server is switched off
 			s.opt.Log.Info("a reminder of the demo was not accepted", "server", x.name, "err", err)
 		}
-		wait = time.Duration(len(s.sites)) * interval
+		n += len(s.sites)
 	}
 }
 

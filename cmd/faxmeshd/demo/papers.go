@@ -13,6 +13,7 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/pause"
 	"github.com/faxmesh/faxmesh/modem"
+	"github.com/faxmesh/faxmesh/modem/status"
 	"github.com/faxmesh/faxmesh/modem/tiff"
 )
 
@@ -25,14 +26,15 @@ type office struct {
 	pages        []int // of papers.tif; each is sent as a fax of its own
 }
 
-// hospice sends no papers, so it answers from the start.
-var hospice = office{"Thornleigh Hospice", "01214960233", nil}
+var (
+	hospice = office{"Thornleigh Hospice", "01214960233", nil} // sends no papers, so it answers from the start
+	insurer = office{"Ashcombe Insurance", "02079460142", []int{0}}
+	court   = office{"Wexmoor County Court", "01632960402", []int{1}}
+	surgery = office{"Eastfield Surgery", "01134960528", []int{2}}
+)
 
 var offices = []office{
-	hospice,
-	{"Ashcombe Insurance", "02079460142", []int{0}},
-	{"Wexmoor County Court", "01632960402", []int{1}},
-	{"Eastfield Surgery", "01134960528", []int{2}},
+	hospice, insurer, court, surgery,
 	{"Marrowby Laboratory", "01174960311", []int{3, 4}},
 	{"Larkbridge Pharmacy", "01314960670", []int{5}},
 }
@@ -42,9 +44,8 @@ func isOffice(number string) bool {
 }
 
 // shareAddressBook gives the demo's users an address book of the offices.
-func shareAddressBook(ctx context.Context, client *clientlib.Client) error {
+func shareAddressBook(ctx context.Context, client *clientlib.Client, users []string) error {
 	const book = "Partners"
-	users := []string{admin, scheduler, "reception", "records", "doctor"}
 	if err := client.PutBook(ctx, book, users, users); err != nil {
 		return err
 	}
@@ -69,7 +70,7 @@ func (s *env) openOffices() error {
 	if err != nil {
 		return err
 	}
-	withPapers := !s.opt.scripted() && !s.sites[0].hasData()
+	s.withPapers = !s.opt.scripted() && !s.sites[0].hasData()
 	s.papersSent = s.prepared
 	for _, o := range offices {
 		m, _, err := s.plug(s.ctx, o.number)
@@ -79,7 +80,7 @@ func (s *env) openOffices() error {
 		turn, next := s.papersSent, make(chan struct{})
 		s.papersSent = next
 		s.work.Go(func() {
-			if withPapers && s.waitFor(turn) {
+			if s.withPapers && s.waitFor(turn) {
 				s.sendPapers(o, m, file)
 			}
 			close(next)
@@ -131,11 +132,14 @@ func (s *env) answer(o office, m modem.Modem) {
 		return nil
 	}
 	for {
-		_, err := m.WaitRing(s.ctx)
+		ring, err := m.WaitRing(s.ctx)
 		if err != nil || pause.For(s.ctx, s.realTime(ringTime)) != nil {
 			return
 		}
-		m.Receive(s.ctx, modem.Incoming{Station: o.name, Store: store})
+		report := m.Receive(s.ctx, modem.Incoming{Station: o.name, Store: store})
+		if report.Status == status.OK {
+			s.countSent(ring.Caller)
+		}
 	}
 }
 

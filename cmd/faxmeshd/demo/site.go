@@ -30,6 +30,7 @@ type site struct {
 	sipAddr    string
 	uplink     uplink
 	switches   // guarded by env.mu
+	output     // likewise
 
 	mu   sync.Mutex
 	node *node.Node // nil while it is stopped

@@ -114,7 +114,11 @@ func (r *request) deliveryRow(d fax.Delivery) deliveryRow {
 	if d.Target.Kind == fax.KindFiling && d.Event.Kind != fax.EventTest {
 		event = r.T("filing#event")
 	}
-	row := deliveryRow{Time: l.ShortTime(d.Event.At.Time()), What: strings.TrimSpace(event + " " + subject), State: goodBadge(l.T("Delivered"))}
+	row := deliveryRow{
+		Time:  l.ShortTime(d.Event.At.Time()),
+		What:  strings.TrimSpace(event + " " + subject),
+		State: goodBadge(l.T("Delivered")),
+	}
 	switch {
 	case d.Cancelled:
 		row.State = badge{Sign: "cut", Text: l.T("Cancelled")}

@@ -11,7 +11,9 @@ func TestEverydayQuestions(t *testing.T) {
 	for _, c := range []struct{ question, page string }{
 		{"send a fax by email", "use/send.md"},
 		{"How do I send a fax to multiple recipients?", "use/send.md"},
-		{"my fax failed", "use/send.md"},
+		{"did my fax go through", "use/send.md"},
+		{"I sent a fax to the wrong number", "use/send.md"},
+		{"my fax failed", "use/receive.md#when-a-fax-fails"},
 		{"cancel a fax", "use/send.md"},
 		{"proof that a fax was sent", "use/send.md"},
 		{"search for an old fax", "use/receive.md"},

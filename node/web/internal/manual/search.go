@@ -21,7 +21,7 @@ const (
 
 type query struct {
 	terms  []term
-	phrase string // all stems, in order
+	phrase string // all stems from the first term on
 }
 
 // term is a word of a query. Rare words weigh more, and the weights of a query add up to 1.
@@ -49,6 +49,9 @@ func serveSearch(w http.ResponseWriter, r *http.Request) {
 // document frequency in all, as in BM25.
 func parseQuery(all []*section, typed string) query {
 	words := stems(typed)
+	for len(words) > 0 && slices.Contains(stopWords, words[0]) { // such as "how do I"
+		words = words[1:]
+	}
 	q := query{phrase: phrase(words...)}
 	total := 0.0
 	for _, w := range words {

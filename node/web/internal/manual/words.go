@@ -21,6 +21,7 @@ var synonyms = synonymStems(
 	"find search",
 	"forget forgot forgotten",
 	"junk spam",
+	"keep kept",
 	"leave leaver",
 	"mail email e-mail",
 	"notify notification",

@@ -17,6 +17,7 @@ import (
 	"net/url"
 	"os"
 	"os/exec"
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -84,6 +85,9 @@ func Folder(setting, path string) []Finding {
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
 		return finding(setting, "%s does not exist; create or mount it", path)
+	case errors.Is(err, fs.ErrPermission):
+		const remedy = "give the node's user access, for example through that folder's group, and restart the node"
+		return finding(setting, "%s is not writable for the node: it cannot enter %s; %s", path, closedParent(path), remedy)
 	case err == nil && !info.IsDir():
 		return finding(setting, "%s is not a folder", path)
 	case err == nil:
@@ -93,6 +97,16 @@ func Folder(setting, path string) []Finding {
 		return finding(setting, "%s is not writable for the node: %v; check its owner, and ReadWritePaths of the systemd unit", path, err)
 	}
 	return nil
+}
+
+// closedParent returns the folder that denies access to path: the deepest one that is still visible.
+// That may be a symbolic link whose target is out of reach.
+func closedParent(path string) string {
+	_, err := os.Lstat(path)
+	if err == nil || filepath.Dir(path) == path {
+		return path
+	}
+	return closedParent(filepath.Dir(path))
 }
 
 // File checks that a setting names a readable file.

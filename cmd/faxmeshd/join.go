@@ -124,7 +124,8 @@ func (a *app) join(ctx context.Context, j joinFlags, addr string) error {
 		return err
 	}
 	a.printLine("node %s joined the cluster; its data is in %s", server.Name, j.dir)
-	if notice := newSiteNotice(j.sites, j.site); notice != "" {
+	deliberate := a.Asking() && j.site != "" && similarSite(j.sites, j.site) < 0
+	if notice := newSiteNotice(j.sites, j.site); notice != "" && !deliberate {
 		fmt.Fprintf(a.Err, "%s: note: %s in %s\n", program, notice, serverPath(j.dir))
 	}
 	if len(inherited) > 0 {

@@ -22,7 +22,7 @@ func (a *app) chooseSite(s *setup) error {
 	return a.ask(question{"Site: its number, or the name of a new site", &s.site, "", func() error {
 		n, notNumber := strconv.Atoi(s.site)
 		_, known := s.sites.Find(s.site)
-		similar := slices.IndexFunc(s.sites, func(site fax.Site) bool { return nearMiss(site.Name, s.site) })
+		similar := similarSite(s.sites, s.site)
 		switch {
 		case notNumber == nil && n >= 1 && n <= len(s.sites):
 			s.site = s.sites[n-1].Name
@@ -35,6 +35,11 @@ func (a *app) chooseSite(s *setup) error {
 		}
 		return naming.CheckSite(s.site)
 	}})
+}
+
+// similarSite returns the index of a site of which name may be a misspelling, or -1.
+func similarSite(sites fax.Sites, name string) int {
+	return slices.IndexFunc(sites, func(site fax.Site) bool { return nearMiss(site.Name, name) })
 }
 
 // nearMiss reports whether two names differ in at most two adjacent letters, and share at least two.

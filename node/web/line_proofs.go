@@ -57,13 +57,19 @@ func (r *request) viewProof(all []calls.Proof, name string) *proofView {
 	p := all[i]
 	v := &proofView{Proof: p, Badge: r.proofBadge(p.Verdict), When: r.when(p.Started)}
 	callFailed := slices.ContainsFunc(p.Rows, func(row calls.ProofRow) bool { return row.Verdict == calls.Failed })
+	onlySent := p.Claims != nil && p.Claims[calls.ToWorld].State == calls.Proven && p.Claims[calls.FromWorld].State == calls.NotTried
 	switch { // the verdict also follows the claims
 	case p.Verdict == calls.Failed && !callFailed:
 		v.Badge.Text = r.T("Outside calls have failed")
 	case p.Verdict.Transmitted() && callFailed:
 		v.Badge.Text = r.T("A fax has succeeded since this test")
+	case p.Verdict == calls.Partial && onlySent:
+		v.Badge.Text = r.T("A fax went out. Check that it arrived, and have one sent back.")
 	}
 	for i, c := range p.Claims {
+		if onlySent && i == int(calls.ServerAndBack) && c.State == calls.NotTried {
+			continue // the first received fax proves this too
+		}
 		b := claimBadges[c.State]
 		b.Text = r.T(b.Text, r.T(claimNames[i]))
 		if c.At != 0 {
@@ -73,6 +79,9 @@ func (r *request) viewProof(all []calls.Proof, name string) *proofView {
 	}
 	for _, row := range v.Rows {
 		server := proofRowView{ProofRow: row, Badge: r.proofBadge(row.Verdict)}
+		if row.Verdict == calls.Partial && p.Outside != "" && row.CameInAt == "" {
+			server.Badge = goodBadge(r.T("Went out"))
+		}
 		if row.Identical != nil {
 			server.Pixels = r.T("Different")
 			if *row.Identical {

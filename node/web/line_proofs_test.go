@@ -75,6 +75,23 @@ func TestProofPage(t *testing.T) {
 	}
 }
 
+func TestOutsideProofNamesNextStep(t *testing.T) {
+	d := &fakeDesk{rights: fax.MayAdminister}
+	d.proofs.list = []calls.Proof{{
+		ID:      "p1",
+		Outside: "0403",
+		Verdict: calls.Partial,
+		Rows:    []calls.ProofRow{{Verdict: calls.Partial, Dialled: "0403", WentOut: true}},
+		Claims:  []calls.Claim{{State: calls.NotTried}, {State: calls.Proven}, {State: calls.NotTried}},
+	}}
+	page := signedInAt(t, fakeLogin{d}).get(testFaxPath).Body.String()
+	for text, want := range map[string]bool{"have one sent back": true, "in part": false, ">No<": false, "and back: not": false} {
+		if strings.Contains(page, text) != want {
+			t.Errorf("the page has %q: %t", text, !want)
+		}
+	}
+}
+
 func TestChecklistCountsEarlierFaxes(t *testing.T) {
 	c := newCluster(t)
 	b := c.browser(fax.Administrator)

@@ -60,9 +60,10 @@ func (r *panelRequest) destinationInputs() ([]input, error) {
 	for _, d := range departments {
 		users.Options = append(users.Options, option{d.Name, d.Name})
 	}
+	folders, _ := r.visit.FolderNames(r.Context()) // only suggestions
 	hint := msg("The NAME of a [FOLDERn] section in a server's file, a mail address, a URL, or the HOST:PORT of an HL7 receiver.")
 	return []input{
-		{Name: "address", Label: msg("Address"), Hint: hint, Required: true},
+		{Name: "address", Label: msg("Address"), Hint: hint, Options: optionsOf(folders...), Required: true},
 		users,
 		{Name: "everybody", Label: msg("Everybody but visitors"), Type: "checkbox"},
 	}, err

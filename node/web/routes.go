@@ -70,6 +70,9 @@ func (r *request) renderRoutes(code int, f form) error {
 			p.Form = filled("route", routeValues(x))
 		}
 	}
+	if f.Name == "" && q.Has("department") {
+		p.Form.Name = "department" // opens the empty form, unless a department has the name
+	}
 	for _, d := range departments {
 		p.Departments = append(p.Departments, departmentRow{
 			Department: d, People: r.describeMembers(d), Receives: strings.Join(slices.Concat(d.Numbers, d.Lines), ", "),

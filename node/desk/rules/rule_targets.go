@@ -7,6 +7,19 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 )
 
+// FolderNames returns the sorted names of the delivery folders of all nodes that respond.
+func (r Rules) FolderNames(ctx context.Context) ([]string, error) {
+	if _, err := r.Who(fax.MayAdminister); err != nil || r.cfg.Folders == nil {
+		return nil, err
+	}
+	var all []string
+	for _, names := range r.cfg.Folders(ctx) {
+		all = append(all, names...)
+	}
+	slices.Sort(all)
+	return slices.Compact(all), nil
+}
+
 // checkRuleTargets returns an error if a rule names a node or a folder that does not exist, or mails
 // to a fax address.
 func (r Rules) checkRuleTargets(ctx context.Context, rule fax.RoutingRule) error {

@@ -200,6 +200,7 @@ func (Unsupported) RemoveSite(ctx, string) error                { return errMiss
 func (Unsupported) RemoveNode(ctx, string, bool) error          { return errMissing }
 func (Unsupported) MovePlanRule(ctx, string, int) error         { return errMissing }
 func (Unsupported) Station(ctx, string, bool) ([]string, error) { return *new([]string), errMissing }
+func (Unsupported) FolderNames(ctx) ([]string, error)           { return *new([]string), errMissing }
 func (Unsupported) FilingDestinations(ctx) ([]fax.FilingDestination, error) {
 	return *new([]fax.FilingDestination), errMissing
 }

@@ -168,6 +168,7 @@ type Visit interface {
 	RemoveNode(ctx context.Context, node string, force bool) error
 	MovePlanRule(ctx context.Context, name string, place int) error
 	Station(ctx context.Context, number string, forget bool) ([]string, error)
+	FolderNames(ctx context.Context) ([]string, error)
 	FilingDestinations(ctx context.Context) ([]fax.FilingDestination, error)
 	PutFilingDestination(ctx context.Context, c fax.FilingDestinationChange) (secret string, err error)
 	DropFilingDestination(ctx context.Context, name string) error

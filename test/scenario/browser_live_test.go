@@ -3,7 +3,12 @@
 package scenario
 
 import (
+	"net/http"
+	"net/http/httptest"
+	"net/http/httputil"
+	"net/url"
 	"strings"
+	"sync/atomic"
 	"testing"
 
 	"github.com/chromedp/cdproto/page"
@@ -129,4 +134,33 @@ func TestBrowserBehindProxy(t *testing.T) {
 			b.do("wait for the sign-in page", chromedp.WaitVisible(chromedp.ID("pass")))
 		})
 	}
+}
+
+// TestBrowserSilentStream checks that a list stays current while its event stream is silent and its
+// server responds, and that the stream is reopened with the events that it missed.
+func TestBrowserSilentStream(t *testing.T) {
+	t.Parallel()
+	ground.Long(t, "the tests of node/web")
+	w := newWard(t, "NCFX_TELEPHONE_CALLOWNNUMBERS=0")
+	forward := httputil.NewSingleHostReverseProxy(must(url.Parse(w.url))(t))
+	var repaired atomic.Bool
+	proxy := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.URL.Path != "/news" || repaired.Load() {
+			forward.ServeHTTP(w, r)
+			return
+		}
+		w.Header().Set("Content-Type", "text/event-stream")
+		w.(http.Flusher).Flush()
+		<-r.Context().Done()
+	}))
+	t.Cleanup(proxy.Close)
+	b := startChromium(t)(proxy.URL, 1280, 800)
+	b.signIn("clerk", adminPassword)
+	before := b.script("document.body.dataset.last")
+	w.arrive(1)
+	w.awaitScript(b, rowCount, "1")
+	b.expect("document.body.dataset.last", before)
+
+	repaired.Store(true)
+	w.awaitScript(b, "document.body.dataset.last > "+before, "true")
 }

@@ -169,7 +169,7 @@ function offer(others) {
 }
 
 export function roams(news, say) {
-  let ways = { others: [] }, down = false, checking = false, watchdog;
+  let ways = { others: [] }, down = false, checking = false, lastHeartbeat = 0, watchdog;
   if (came && !kept.reloaded) say(t("Your server stopped responding, so you were moved to another one. Your input was kept."));
   if (came && kept.failures) {
     const moved = one(".toast p:last-child");
@@ -221,10 +221,13 @@ export function roams(news, say) {
     }
     checking = false;
     one("#elsewhere")?.remove();
+    // Reloading keeps the list current without events. It also opens a connection for the shared worker,
+    // which cannot open its own if the user has made an exception for the certificate.
+    if (performance.now() - lastHeartbeat >= silence) news.dispatchEvent(new Event("look"));
     expectHeartbeat();
   }
   expectHeartbeat();
-  news.addEventListener("alive", expectHeartbeat);
+  news.addEventListener("alive", () => { lastHeartbeat = performance.now(); expectHeartbeat(); });
   news.addEventListener("ways", e => { ways = JSON.parse(e.data); });
   news.addEventListener("error", check);
   news.addEventListener("over", signInAgain);

@@ -1,7 +1,7 @@
 // A shared worker that relays one event stream to all tabs of a browser. To subscribe, a tab sends
 // {after}, the number of the last event that its page reflects. To unsubscribe, it sends null.
 // A browser without shared workers runs one for each tab.
-const maxRecent = 256, retryDelay = 2000;
+const maxRecent = 256, retryDelay = 2000, maxSilence = 12000;
 const tabs = new Map(); // port -> after
 let stream, recent, failover;
 
@@ -13,11 +13,19 @@ function connect(after) {
   const mine = stream = new EventSource("/news?after=" + after);
   recent = [];
   failover = null;
-  let last = "";
+  let last = "", watchdog;
+  const reopen = () => { // an EventSource does not notice a dead connection
+    if (mine.readyState === EventSource.CLOSED) return;
+    mine.close();
+    connect(last || after);
+  };
+  const expectEvent = () => { clearTimeout(watchdog); watchdog = setTimeout(reopen, maxSilence); };
+  expectEvent();
   for (const type of ["fax", "word", "look", "over", "ways", "alive", "open", "error"]) {
     stream.addEventListener(type, ({ data, lastEventId = last }) => {
       const event = { type, data, lastEventId, numbered: type === "fax" && lastEventId !== last }; // an island's events repeat the last number
       last = lastEventId;
+      expectEvent();
       if (event.numbered) recent = [...recent.slice(1 - maxRecent), event];
       if (type === "ways") failover = event;
       if (type === "over") stream.close();

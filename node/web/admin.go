@@ -34,6 +34,7 @@ type serverRow struct {
 	State badge
 	Disk  string
 	Lines []lineRow
+	Away  bool // its lines are unknown
 }
 
 // attentionRow is a server, line or fax with a problem, prepared for display.
@@ -151,7 +152,7 @@ var attentionTitles = map[string]string{
 }
 
 func serverRowOf(n fax.NodeStatus, l *locale.Locale) serverRow {
-	s := serverRow{Name: n.Node.Name, Site: n.Node.Site, State: badge{Colour: "good", Sign: "tick", Text: l.T("Online")}}
+	s := serverRow{Name: n.Node.Name, Site: n.Node.Site, State: goodBadge(l.T("Online")), Away: !n.Alive}
 	switch {
 	case n.Alone != 0:
 		s.State = badge{Colour: "warn", Sign: "cut", Text: l.T("Disconnected from the other servers since %s", l.ShortTime(n.Alone.Time()))}

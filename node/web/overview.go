@@ -137,20 +137,27 @@ func (r *request) sitesTile(nodes []fax.NodeStatus) tile {
 func cannotStore(n fax.NodeStatus) bool { return n.Alive && !presence.Load{Room: n.Room}.Stores() }
 
 // countLines returns the number of lines of nodes, and how many of them are out of service. A trunk
-// counts once, however many nodes have it on standby.
+// counts once, however many nodes have it.
 func countLines(nodes []fax.NodeStatus) (all, down int) {
+	lines, failed := map[any]bool{}, map[any]bool{}
 	held := map[string]bool{} // by number; false if all of its lines are on standby
-	for _, n := range nodes {
-		for _, l := range n.Lines {
+	for i, n := range nodes {
+		for j, l := range n.Lines {
 			standby := l.Fault == fax.FaultStandby
 			if held[l.Number] = held[l.Number] || !standby; standby {
 				continue
 			}
-			if all++; l.State == "down" || !n.Alive || n.Room == presence.NoRoom {
-				down++
+			var key any = [2]int{i, j}
+			if l.Channels != nil { // during a takeover, neither node is on standby
+				key = [2]string{l.Name, l.Number}
+			}
+			lines[key] = true
+			if l.State == "down" || !n.Alive || n.Room == presence.NoRoom {
+				failed[key] = true
 			}
 		}
 	}
+	all, down = len(lines), len(failed)
 	for _, isHeld := range held {
 		if !isHeld { // a takeover is in progress
 			all, down = all+1, down+1

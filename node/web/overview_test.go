@@ -51,6 +51,7 @@ func TestTiles(t *testing.T) {
 		{r.sitesTile([]fax.NodeStatus{up, up}), "1 good 2 servers online"},
 		{r.sitesTile([]fax.NodeStatus{up, lost}), "2 bad 1 server is not"},
 		{r.linesTile(nil), "0 warn"},
+		{r.linesTile(slices.Repeat([]fax.NodeStatus{{Alive: true, Lines: []fax.LineState{{Channels: &fax.ChannelCounts{}}}}}, 2)), "1 good"},
 		{r.linesTile([]fax.NodeStatus{up, lost}), "2 bad 1 out of service"},
 		{r.linesTile([]fax.NodeStatus{standby, up, standby}), "1 good"},
 		{r.linesTile([]fax.NodeStatus{standby, standby}), "1 bad"},

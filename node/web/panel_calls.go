@@ -40,9 +40,13 @@ func (r *panelRequest) callSections() ([]section, error) {
 		if c.Proof {
 			kind += " (" + r.T("Test fax") + ")"
 		}
+		result := r.Sentence(status.Code(c.Status).Sentence())
+		if c.Direction == calls.In && status.Code(c.Status) == status.NoAnswer {
+			result = r.T("Refused by the server. The call log gives the reason.")
+		}
 		list.Rows = append(list.Rows, tableRow{Link: callLogPath + "?" + url.Values{"call": {c.ID}}.Encode(),
 			Cells: []string{r.when(c.At), c.Node + "/" + c.Line, kind, r.Phone(c.Number), r.Phone(c.Called),
-				strconv.Itoa(c.Pages), r.Sentence(status.Code(c.Status).Sentence())}})
+				strconv.Itoa(c.Pages), result}})
 	}
 	if l.Next != "" {
 		older := r.URL.Query()

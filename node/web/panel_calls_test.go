@@ -24,6 +24,9 @@ func TestCallsPage(t *testing.T) {
 			Status:    int(status.NoMedia),
 			Proof:     true,
 		}
+		if f.Direction == calls.In {
+			call.Status = int(status.NoAnswer)
+		}
 		if f.Matches(&call) {
 			l = calls.List{Calls: []calls.Call{call}, Next: call.ID, Missing: []string{"west"}}
 		}
@@ -36,6 +39,7 @@ func TestCallsPage(t *testing.T) {
 	for address, want := range map[string][]string{
 		"/admin/calls?failed=on": {`href="/admin/call?call=c1"`, "4711", "(Test fax)", "no audio arrived", "older release: west",
 			`name="before" value="c1"`, `name="failed" value="on"`},
+		"/admin/calls?direction=in":  {"Refused by the server."},
 		"/admin/calls?direction=out": {"There are no calls."},
 		"/admin/call?call=c1":        {"&lt; TSI", `href="/admin/calls"`},
 	} {

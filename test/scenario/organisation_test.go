@@ -232,7 +232,8 @@ func (o *organisation) cutHeadOffice(t *testing.T) {
 }
 
 func (o *organisation) cutDataCentre(t *testing.T) {
-	o.cutAndRepair(t, &o.dataCentre, pbxUnreachable, "^storage : .*does not respond") // one alarm for both other servers
+	// The store and the mail server each have one alarm for both other servers.
+	o.cutAndRepair(t, &o.dataCentre, pbxUnreachable, "^storage : .*does not respond", "^gateway (north|south)/test-mail: ")
 }
 
 func (o *organisation) cutBranch(t *testing.T) {

@@ -65,7 +65,7 @@ func (l *line) run(ctx context.Context) {
 		if err := l.Modem.Close(); err != nil {
 			l.log.Warn("the modem did not close properly", "err", err)
 		}
-		l.enter(Down, "")
+		l.enterWithFault(Down, "", cmp.Or(l.drainFault(), fax.FaultStopping))
 	}()
 	faults := 0 // consecutive modem failures
 	for ctx.Err() == nil {

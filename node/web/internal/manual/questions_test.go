@@ -38,6 +38,11 @@ func TestEverydayQuestions(t *testing.T) {
 		{"restore a backup", "operate/backup.md"},
 		{"update to a new version", "operate/upgrades.md"},
 		{"delete old faxes automatically", "operate/retention.md"},
+		{"back up the server", "operate/backup.md"},
+		{"an employee left", "setup/people.md"},
+		{"add a new fax number", "setup/routing.md"},
+		{"block junk faxes", "setup/routing.md"},
+		{"save a fax to the patient's chart", "use/receive.md#file-a-paper"},
 		{"who has seen a fax", "operate/privacy.md"},
 	} {
 		results, _ := search(sections(), c.question)

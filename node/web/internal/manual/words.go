@@ -22,7 +22,7 @@ var synonyms = synonymStems(
 	"forget forgot forgotten",
 	"junk spam",
 	"keep kept",
-	"leave leaver",
+	"leave leaver left",
 	"mail email e-mail",
 	"notify notification",
 	"person people user employee staff",

@@ -102,7 +102,8 @@ func (r *request) newComposePage() (composePage, error) {
 	p.Draft, p.Defaults = newDraft(profile), formDefaultsOf(profile)
 	p.Draft.set("next", r.FormValue("next"))
 	p.Draft.set("reply", r.FormValue("reply"))
-	if p.Draft.InReplyTo != "" && !p.Defaults.Locked("send.cover") {
+	p.Draft.set("message", r.URL.Query().Get("message"))
+	if (p.Draft.InReplyTo != "" || p.Draft.Message != "") && !p.Defaults.Locked("send.cover") {
 		p.Draft.set("cover", "on") // for the message
 	}
 	err = r.openDraft(&p)

@@ -74,6 +74,10 @@ func (r *request) confirmForward(id string, to receiver, partly bool, text strin
 	handed := len(to.accounts) > 0 && !partly && !fax.Names(to.accounts, r.session().Account)
 	if handed && len(to.accounts)+len(to.departments) == 1 {
 		text = r.T("Handed over to %s.", r.personName(to.accounts[0]))
+		subject := r.subjectOf(id)
+		if subject != "" { // the page goes on to the next fax
+			text = r.T("“%s”: %s", subject, text)
+		}
 	}
 	text = strings.TrimSpace(text + " " + r.away(to.accounts...))
 	var err error

@@ -55,6 +55,7 @@ func (s *env) Panel(server string) (template.HTML, error) {
 	}
 	return render("panel", map[string]any{
 		"Sites":      sites,
+		"CutHere":    slices.ContainsFunc(sites, func(c siteControls) bool { return c.Here && c.Cut }),
 		"Tally":      s.tally,
 		"HeadOffice": sites[2],
 		"Branch":     sites[0],
@@ -69,7 +70,20 @@ func (s *env) SignInHint() (template.HTML, error) { return render("accounts", ni
 
 // Guide returns an account's step in the story of the referral, and the buttons that switch to another person.
 func (s *env) Guide(account string) (template.HTML, error) {
-	return render("guide", map[string]string{"Account": account, "Records": s.records.url})
+	filed := slices.ContainsFunc(s.records.list(), func(p fax.FiledPaper) bool { return p.Fields[patientNumber] == referredPatient })
+	return render("guide", map[string]any{"Account": account, "Records": s.records.url, "Filed": filed})
+}
+
+// connectedURL returns the address of a server that runs and is not cut off, or "".
+func (s *env) connectedURL() string {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for _, site := range s.sites {
+		if !site.Cut && !site.Off && !site.Changing {
+			return site.url()
+		}
+	}
+	return ""
 }
 
 func render(name string, data any) (template.HTML, error) {

@@ -16,6 +16,8 @@ const (
 	recordsPort   = 7470 // preferred
 	patientNumber = "Patient number"
 	maxPaperSize  = 64 << 20
+
+	referredPatient = "2047713" // of the urgent referral
 )
 
 // patients holds the names of the patients in papers.ps, by the number that is printed there.
@@ -45,7 +47,7 @@ func (s *env) openRecords() error {
 		return err
 	}
 	s.records.url = "http://" + addr
-	server := &http.Server{Handler: s.records.handler(), ReadHeaderTimeout: time.Minute}
+	server := &http.Server{Handler: s.records.handler(s.connectedURL), ReadHeaderTimeout: time.Minute}
 	context.AfterFunc(s.ctx, func() { server.Close() })
 	s.work.Go(func() { _ = server.Serve(listener) }) // ends with ErrServerClosed
 	return nil
@@ -64,11 +66,12 @@ func (rs *recordsSystem) destination() fax.FilingDestination {
 	}
 }
 
-func (rs *recordsSystem) handler() http.Handler {
+func (rs *recordsSystem) handler(back func() string) http.Handler {
 	mux := http.NewServeMux()
 	mux.HandleFunc("POST /papers", rs.receive)
 	mux.HandleFunc("GET /{$}", func(w http.ResponseWriter, _ *http.Request) {
-		_ = panelTemplate().ExecuteTemplate(w, "records", map[string]any{"Patients": patients, "Papers": rs.list()}) // the browser may be gone
+		page := map[string]any{"Patients": patients, "Papers": rs.list(), "Back": back()}
+		_ = panelTemplate().ExecuteTemplate(w, "records", page) // the browser may be gone
 	})
 	mux.HandleFunc("GET /papers/{document}", func(w http.ResponseWriter, r *http.Request) {
 		for _, p := range rs.list() {

@@ -88,6 +88,12 @@ type Answer struct {
 	Owed      int                `json:"owed_copies,omitempty"` // documents that it has yet to copy to another node or site
 }
 
+const oneVoterWarning = "only one node is a voter: if it fails, the cluster loses its quorum; with three nodes any one may fail"
+
+func awayWarning(node string) string {
+	return fmt.Sprintf("node %s is away; if it will not return, remove it with faxmeshd remove %s. Faxes that it accepted without a quorum are passed to the cluster if its machine joins again. If it is running at a new address: faxmeshd locate NEW-ADDRESS", node, node)
+}
+
 // Advice returns warnings about problems that need an administrator's attention.
 func (r Report) Advice() (warnings []string) {
 	warn := func(format string, args ...any) { warnings = append(warnings, fmt.Sprintf(format, args...)) }
@@ -112,7 +118,7 @@ func (r Report) Advice() (warnings []string) {
 	}
 	for _, name := range away {
 		if !r.Island { // removal needs a quorum
-			warn("node %s is away; if it will not return, remove it with faxmeshd remove %s. Faxes that it accepted without a quorum are passed to the cluster if its machine joins again. If it is running at a new address: faxmeshd locate NEW-ADDRESS", name, name)
+			warnings = append(warnings, awayWarning(name))
 		}
 	}
 	for _, name := range differ {
@@ -120,7 +126,7 @@ func (r Report) Advice() (warnings []string) {
 	}
 	switch {
 	case len(r.Members) > 1 && voters == 1:
-		warn("only one node is a voter: if it fails, the cluster loses its quorum; with three nodes any one may fail")
+		warn(oneVoterWarning)
 	case !r.Island && voters > 1 && up <= voters/2+1 && up < voters:
 		warn("%d of %d voters are up: losing one more loses the quorum", up, voters)
 	}

@@ -94,7 +94,7 @@ func (o *Overview) Warnings(ctx context.Context) []string {
 		r.Warnings = append(r.Warnings, "cannot check the cluster: "+err.Error())
 	}
 	r.Warnings = slices.DeleteFunc(r.Warnings, func(w string) bool { return alarm.IndexActive(alarms, r.Sources[w]) >= 0 })
-	return slices.Concat(pageAdvice(r), differences, faults)
+	return slices.Concat(r.PageWarnings(), differences, faults)
 }
 
 // MethodFileRules returns Overview.FileRules of a node.

@@ -127,7 +127,7 @@ func bootHost(t *testing.T, name, ip, deb string) *debianHost {
 	t.Cleanup(func() {
 		if h.pid != 0 {
 			if t.Failed() {
-				t.Logf("the journal of %s:\n%s", name, h.run(t, "journalctl --no-pager -n 60 -o short-iso -u faxmeshd"))
+				t.Logf("the journal of %s:\n%s", name, h.run(t, "journalctl -o short-iso -u faxmeshd | grep -v raft: | tail -n 100"))
 			}
 			_ = syscall.Kill(h.pid, syscall.SIGKILL) // ends all its processes
 			<-p.ended

@@ -163,6 +163,9 @@ func TestQuiesce(t *testing.T) {
 			t.Errorf("%d calls are unfinished and %d faxes delivered, want 0 and 1", n, len(d.faxes))
 		}
 		l.Close()
+		if got := l.States()[0].Fault; got != fax.FaultStopping {
+			t.Errorf("the closed line has the fault %q", got)
+		}
 		if l, _ = openSlow(t, dir, d); l.Drained("w1") {
 			t.Error("the line is drained after a restart")
 		}

@@ -157,6 +157,23 @@ func TestAlarmOfHalfConnectedIsland(t *testing.T) {
 	})
 }
 
+// An island cannot change another node's alarm, so it raises its own for the same cause.
+func TestIslandRaisesAlarmsBesideSharedFault(t *testing.T) {
+	ground.Long(t)
+	inVirtualTime(t, testCluster{}, func(t *testing.T, w *testCluster) {
+		admin := w.login("west", "admin")
+		fail := func(node string) {
+			w.nodes[node].conditions.TestFailed(node, fax.TestMail, "timeout")
+			awaitAlarm(t, admin, fax.AlarmSource{Kind: fax.AlarmGateway, Node: node, Subject: "test-mail"}, true)
+		}
+		fail("north")
+		w.stop("south")
+		w.stop("north")
+		fail("west")
+		awaitAlarm(t, admin, fax.AlarmSource{Kind: fax.AlarmQuorum, Node: "west"}, true)
+	})
+}
+
 // A webhook gets each start of an island's alarm once, although the leader sees that fault too.
 func TestReopenedAlarmOfIsland(t *testing.T) {
 	ground.Long(t)

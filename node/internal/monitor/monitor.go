@@ -159,9 +159,16 @@ func (m *Monitor) check(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	s.MergeCauses(active)
+	// An island can change only its own alarms. Another node's still stands for an expiry, whose text is the same everywhere.
+	frozen := func(source fax.AlarmSource) bool { return alone && source.Node != m.Cluster.Name() }
+	s.MergeCauses(slices.DeleteFunc(slices.Clone(active), func(a fax.Alarm) bool {
+		return frozen(a.AlarmSource) && a.Kind != fax.AlarmCertificate
+	}))
 	room := ledger.AlarmsKept - len(active)
 	for _, c := range m.tracker.Changes(s, active, agreed.AlarmDelay.In(settings)) {
+		if frozen(c.Source) {
+			continue
+		}
 		starts := !slices.ContainsFunc(active, func(a fax.Alarm) bool { return a.AlarmSource == c.Source })
 		if starts && c.Source.Kind == fax.AlarmQuorum && c.Source.Node != m.Cluster.Name() {
 			continue // the island announces it, and webhooks would get it twice

@@ -84,7 +84,7 @@ func (r *request) admin() error {
 	}
 	slices.SortStableFunc(s.Nodes, func(a, b fax.NodeStatus) int { return cmp.Compare(a.Node.Site, b.Node.Site) })
 	for _, n := range s.Nodes {
-		p.Servers = append(p.Servers, serverRowOf(n, r.Locale))
+		p.Servers = append(p.Servers, r.revealServer(serverRowOf(n, r.Locale)))
 	}
 	for _, j := range s.Pending[:min(len(s.Pending), maxWaitingRows)] {
 		x := r.jobRow(j)

@@ -34,6 +34,20 @@ func (s pageData) Guide() (template.HTML, error) {
 	return "", nil
 }
 
+// revealServer returns the overview's row of a server. In the demo, that of a cut-off server shows its work.
+func (r *request) revealServer(row serverRow) serverRow {
+	demo, ok := r.cfg.Demo.(guidedDemo)
+	if !ok {
+		return row
+	}
+	status, cutOff := demo.Inspect(row.Name)
+	if status.Alive && cutOff != "" {
+		row.Lines, row.Away = serverRowOf(status, r.Locale).Lines, false
+		row.State = warnBadge(r.T("Cut off") + " " + cutOff)
+	}
+	return row
+}
+
 // revealSite redraws a site of the demo, which has one server, with facts that no other server can observe.
 func (r *panelRequest) revealSite(d *siteDrawing, demo guidedDemo) {
 	status, cutOff := demo.Inspect(d.Servers[0].Name)

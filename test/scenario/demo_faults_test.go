@@ -67,6 +67,7 @@ func TestBrowserDemoFaults(t *testing.T) {
 	await(links, "good,good,warn")
 	await(branchSends, "true")
 	b.awaitText("may still be faxing") // the tables claim only what this server observes
+	await(`(await (await fetch("/admin")).text()).includes("Cut off but has sent")`, "true")
 	b.auditPage()
 	click("#demo-branch a")
 	await(`!!document.querySelector("#cut")`, "true")

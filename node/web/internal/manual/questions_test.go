@@ -38,6 +38,7 @@ func TestEverydayQuestions(t *testing.T) {
 		{"restore a backup", "operate/backup.md"},
 		{"update to a new version", "operate/upgrades.md"},
 		{"delete old faxes automatically", "operate/retention.md"},
+		{"make a backup", "operate/backup.md"},
 		{"back up the server", "operate/backup.md"},
 		{"an employee left", "setup/people.md"},
 		{"add a new fax number", "setup/routing.md"},

@@ -7,7 +7,7 @@ import (
 )
 
 // stopWords are the parts of a question that do not name its subject.
-var stopWords = stems(`a am an and are as at be by can did do does for from get has have how I if in is it me my of on or our
+var stopWords = stems(`a am an and are as at be by can did do does for from get has have how I if in is it make me my of on or our
 	s should t that the this to want was we what when where which why with`)
 
 // synonyms maps the stems of everyday words and irregular forms to that of the manual's word.

@@ -47,9 +47,9 @@ func TestBrowserMistakes(t *testing.T) {
 	assignees := func() string { return fmt.Sprint(must(w.clerk.Inbox(t.Context(), 1))(t)[0].Assigned) }
 	b.open("/fax/" + original + "?fill=1")
 	b.script(`document.querySelector("#comment").value = "Allergic to latex"`) // without Add
-	b.script(`document.querySelector(".hand-over").click(); ""`)
+	b.script(`window.left = true; document.querySelector(".hand-over").click(); ""`)
 	b.write("#forward-to", "nurse\r\r")
-	w.awaitScript(b, `!document.querySelector("#forward[open]") && document.readyState`, "complete")
+	w.awaitScript(b, `!window.left && document.readyState`, "complete")
 	w.await("[clerk nurse]", assignees)
 	b.open("/fax/" + original)
 	b.awaitText("Allergic to latex")

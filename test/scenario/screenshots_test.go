@@ -112,6 +112,9 @@ func followReferral(b *browser) {
 	b.press(".actions > [commandfor=forward]", "#forward-to")
 	b.press("#forward [name=destination]", ".suggestions img")
 	b.write("#parts .field select", "r") // the kind of paper
+	waitUntil(b.t, "the values count as read", readyTimeout, func() bool {
+		return b.poll(`String(document.querySelector("#parts .field :is(input, select):not(.seen)"))`) == "null"
+	})
 	b.screenshot("filing")
 	b.press("#filing .main", "#rows")
 	b.do("open the records system", chromedp.Navigate(records))

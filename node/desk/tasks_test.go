@@ -462,3 +462,16 @@ func TestNoMoveLosesATask(t *testing.T) {
 		})
 	}
 }
+
+func TestRecalledFaxReturnsToAdministrator(t *testing.T) {
+	for _, handover := range []string{"admin send doctor", "cli admin hand doctor"} {
+		synctest.Test(t, func(t *testing.T) {
+			w := newTeam(t)
+			w.tell("upgrade, open stray, " + handover + ", cli doctor comment, cli admin recall")
+			inbox, err := w.visits["admin"].SearchFaxes(t.Context(), fax.Query{ToDo: true})
+			if !slices.ContainsFunc(inbox, func(item fax.Item) bool { return item.Place().ID == w.open }) {
+				t.Errorf("after %q, the inbox lacks the fax: %v", handover, err)
+			}
+		})
+	}
+}

@@ -67,6 +67,9 @@ func TestDemoRecords(t *testing.T) {
 	}
 	pdf := find(`(?s)This is a simulation.*Daniel Whitfield\s+<td><a href="(.*?)">Letter`)(records.get("/"))
 	find(`>filing \(`)(admin.get("/admin/deliveries"))
-	find("Not assigned to a person")(admin.get("/admin/reports"))
+	waitUntil(t, "the report counts a later paper, which nobody has taken", 5*time.Minute, func() bool {
+		page, _ := admin.get("/admin/reports")
+		return strings.Contains(page, "Not assigned to a person")
+	})
 	find("^%PDF")(records.get(pdf))
 }

@@ -127,7 +127,7 @@ func (s *injector) awaitSpreadVoters(ctx context.Context) error {
 
 // openAll downloads the pages of the accepted faxes and of all received ones.
 func (l *siteLoss) openAll(ctx context.Context, c *clientlib.Client, accepted []order) error {
-	received, err := c.Inbox(ctx, 0)
+	received, err := allReceived(ctx, c)
 	if err != nil {
 		return err
 	}

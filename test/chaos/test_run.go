@@ -179,7 +179,12 @@ func (t *testRun) perform(ctx context.Context, errs io.Writer) error {
 // judge collects the facts and checks them.
 func (t *testRun) judge(ctx context.Context, errs io.Writer) error {
 	orders := t.history.all()
+	// A backlog causes more events than the ledger retains.
+	draining, drained := context.WithCancel(ctx)
+	t.work.followEvents(draining)
 	t.cluster.drain(ctx, orders)
+	drained()
+	t.work.done.Wait()
 	t.close() // ends the outside machines' calls
 	t.outside.done.Wait()
 	for _, p := range t.work.pollers() { // a fault may have outlasted all earlier polls

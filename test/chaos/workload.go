@@ -101,10 +101,15 @@ func (w *workload) begin(ctx context.Context) error {
 		rng := rand.New(rand.NewPCG(w.seed, 100+uint64(i)))
 		w.done.Go(func() { w.clerk(ctx, w.user(i, clerkName(i), clerkPassword), rng) })
 	}
+	w.followEvents(ctx)
+	return w.rivals.begin(ctx, w)
+}
+
+// followEvents polls the accounts' events in the background until ctx is done.
+func (w *workload) followEvents(ctx context.Context) {
 	for _, p := range w.pollers() {
 		w.done.Go(func() { w.eventLog.follow(ctx, p) })
 	}
-	return w.rivals.begin(ctx, w)
 }
 
 // pollers returns a new user for each account whose events are checked.

@@ -106,7 +106,8 @@ func (s *session) pages(id string) (marks, error) {
 // web makes a request as the script of a page does, and returns the response's body. A POST to
 // /new or /draft is multipart, and its field "file" holds the content of a file.
 func (s *session) web(path string, form url.Values) (string, error) {
-	if s.browser == nil {
+	signedIn := s.browser != nil
+	if !signedIn {
 		jar, _ := cookiejar.New(nil) // never fails
 		s.browser = &http.Client{Jar: jar, CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
 			Transport: &http.Transport{DialContext: func(ctx context.Context, _, addr string) (net.Conn, error) { return s.w.dial(ctx, s.host, addr) }}}
@@ -138,6 +139,11 @@ func (s *session) web(path string, form url.Values) (string, error) {
 	switch code := resp.StatusCode; {
 	case resp.Header.Get("X-Island") != "":
 		return "", fax.Errorf(fax.Apart, "the node is an island")
+	case signedIn && code == http.StatusUnauthorized && bytes.Contains(text, []byte("was removed from the cluster")):
+		// Removing a node ends the sessions of idle browsers, so the person signs in again.
+		s.browser.CloseIdleConnections()
+		s.browser = nil
+		return s.web(path, form)
 	case code >= 500:
 		return "", fax.Errorf(fax.Unavailable, "HTTP status %d: %.200q", code, text)
 	case code >= 400 || strings.HasPrefix(resp.Header.Get("Location"), "/sign-in"):
@@ -166,12 +172,7 @@ var hiddenField = regexp.MustCompile(`<input type="hidden" name="(draft|version|
 
 // openDraft returns the hidden fields of a draft's form, or nil if the node has no such draft.
 func (s *session) openDraft(id string) url.Values {
-	page, err := s.web("/new?draft="+id, nil)
-	if err != nil && s.browser != nil { // removing a node ends the sessions of browsers
-		s.browser.CloseIdleConnections()
-		s.browser = nil
-		page, _ = s.web("/new?draft="+id, nil)
-	}
+	page, _ := s.web("/new?draft="+id, nil) // without a page, the form stays empty
 	form := url.Values{}
 	for _, m := range hiddenField.FindAllStringSubmatch(page, -1) {
 		form.Add(m[1], m[2])

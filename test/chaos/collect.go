@@ -15,7 +15,6 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
-	"slices"
 	"strconv"
 	"syscall"
 	"time"
@@ -28,43 +27,36 @@ import (
 
 // Timeouts of the final phase.
 const (
-	drainTime  = 6 * time.Minute // for another job to end, including retries
+	drainTime  = 6 * time.Minute // for all jobs to end, including retries
+	jobTime    = 2 * time.Second // for each job, if that is longer: the backlog grows with a run
 	settleTime = 45 * time.Second
 	fetchTime  = 20 * time.Second
 )
 
-// drain waits until every acknowledged job has ended, or none has for drainTime. The checks report
-// the remaining jobs. The total time has no limit, because the backlog grows with the length of a run.
+// drain waits until every acknowledged job has ended. On timeout it returns, and the checks
+// report the remaining jobs.
 func (c *cluster) drain(ctx context.Context, orders []order) {
+	ctx, cancel := context.WithTimeout(ctx, max(drainTime, time.Duration(len(orders))*jobTime))
+	defer cancel()
 	p := &user{addrs: c.addrs(), account: adminName, password: adminPassword}
 	defer p.logout()
-	pending := slices.DeleteFunc(slices.Clone(orders), func(o order) bool { return !o.Acked })
-	for deadline := time.Now().Add(drainTime); time.Now().Before(deadline); {
-		before := len(pending)
-		asking, cancel := context.WithDeadline(ctx, deadline)
-		pending = slices.DeleteFunc(pending, func(o order) bool { return p.jobEnded(asking, o.Job) })
-		cancel()
-		if len(pending) < before {
-			deadline = time.Now().Add(drainTime)
+	for _, o := range orders {
+		for o.Acked {
+			client, err := p.session(ctx)
+			if err == nil {
+				var j fax.Job
+				if j, err = client.Job(ctx, o.Job); err == nil && j.State.Ended() {
+					break
+				}
+				if err != nil && fax.KindOf(err) == fax.NotFound {
+					break // the checks report it
+				}
+			}
+			if !pause(ctx, 250*time.Millisecond) {
+				return
+			}
 		}
-		// The pause keeps the polling below 100 requests a second.
-		if len(pending) == 0 || !pause(ctx, time.Duration(max(len(pending), 25))*10*time.Millisecond) {
-			return
-		}
 	}
-}
-
-// jobEnded reports whether a job has ended or is missing. The checks report a missing one.
-func (p *user) jobEnded(ctx context.Context, id string) bool {
-	client, err := p.session(ctx)
-	if err != nil {
-		return false
-	}
-	j, err := client.Job(ctx, id)
-	if err != nil {
-		return fax.KindOf(err) == fax.NotFound
-	}
-	return j.State.Ended()
 }
 
 // collect reads the final state of every node. The workload must have stopped.

@@ -115,6 +115,20 @@ func (b *browser) awaitText(words string) {
 	}
 }
 
+// awaitValue waits until a JavaScript expression, which may use await, has a value.
+func (b *browser) awaitValue(expression, want string, within time.Duration) {
+	b.t.Helper()
+	code := "(async () => String(" + expression + "))()"
+	end := time.Now().Add(within)
+	for got := b.poll(code); got != want; got = b.poll(code) {
+		if time.Now().After(end) {
+			page := b.poll("location.href + '\\n' + document.body.innerText")
+			b.t.Fatalf("after %v, %s is %s, want %s; the page is %s", within, expression, got, want, page)
+		}
+		time.Sleep(50 * time.Millisecond) // poll interval
+	}
+}
+
 func (b *browser) signIn(account, password string) {
 	b.t.Helper()
 	b.open("/")

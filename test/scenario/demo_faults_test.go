@@ -3,7 +3,10 @@
 package scenario
 
 import (
+	"net/http"
+	"net/http/cookiejar"
 	"regexp"
+	"strings"
 	"testing"
 	"time"
 
@@ -26,6 +29,23 @@ func startDemo(t *testing.T) string {
 	return found[1]
 }
 
+// demoUser signs in to the demo at base, without a browser.
+func demoUser(t *testing.T, base, name string) webUser {
+	u := webUser{t, &http.Client{Jar: must(cookiejar.New(nil))(t), Transport: &http.Transport{}, Timeout: commandTimeout}, base}
+	u.post("/sign-in", "name="+name+"&password="+name+"+of+the+demo")
+	return u
+}
+
+// TestDemoStartsWithThreeVoters checks that the demo can lose any site as soon as it has printed its address.
+func TestDemoStartsWithThreeVoters(t *testing.T) {
+	ground.Long(t)
+	admin := demoUser(t, startDemo(t), "admin")
+	page, _ := admin.get("/admin/nodes")
+	if strings.Count(page, "voter") != 2 || strings.Contains(page, "stand-by") {
+		t.Errorf("Sites does not list two voters beside the leader:\n%s", page)
+	}
+}
+
 // TestBrowserDemoFaults follows the demo's suggested faults: a fax from the cut-off branch, and
 // the loss of the browser's own server.
 func TestBrowserDemoFaults(t *testing.T) {
@@ -34,7 +54,7 @@ func TestBrowserDemoFaults(t *testing.T) {
 	b := tab(startDemo(t), 1280, 800)
 	await := func(expression, want string) {
 		t.Helper()
-		waitUntil(t, expression+" is "+want, 3*time.Minute, func() bool { return b.poll("(async () => String("+expression+"))()") == want })
+		b.awaitValue(expression, want, 3*time.Minute)
 	}
 	click := func(selector string) {
 		t.Helper()

@@ -4,8 +4,6 @@ package scenario
 
 import (
 	"encoding/json"
-	"net/http"
-	"net/http/cookiejar"
 	"regexp"
 	"strings"
 	"testing"
@@ -18,11 +16,6 @@ import (
 func TestDemoRecords(t *testing.T) {
 	ground.Peer(t, "tesseract")
 	base := startDemo(t)
-	signIn := func(name string) webUser {
-		u := webUser{t, &http.Client{Jar: must(cookiejar.New(nil))(t), Transport: &http.Transport{}, Timeout: commandTimeout}, base}
-		u.post("/sign-in", "name="+name+"&password="+name+"+of+the+demo")
-		return u
-	}
 	find := func(pattern string) func(string, bool) string {
 		return func(page string, _ bool) string {
 			t.Helper()
@@ -33,7 +26,7 @@ func TestDemoRecords(t *testing.T) {
 			return found[len(found)-1]
 		}
 	}
-	admin, clerk := signIn("admin"), signIn("records")
+	admin, clerk := demoUser(t, base, "admin"), demoUser(t, base, "records")
 	records := webUser{t, admin.client, find(`href="([^"]*)"[^>]*>simulated records system`)(admin.get("/admin/nodes"))}
 	const test = "/admin/destination/Patient%20records/test"
 	find("The test paper was delivered")(admin.post(test, ""))

@@ -5,31 +5,22 @@ import (
 	"fmt"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
-	"github.com/faxmesh/faxmesh/cluster/pause"
 )
 
 // checkCutOff cuts off the branch, sends a fax there, and checks that the head office learns of it
 // only after the link has returned.
 func (s *env) checkCutOff(ctx context.Context) error {
 	branch, headOffice := s.site("west"), s.site("north").node.Cluster().Ledger()
-	await := func(what string, done func() bool) error {
-		for !done() {
-			if err := pause.For(ctx, pollInterval); err != nil {
-				return fmt.Errorf("wait until %s: %w", what, err)
-			}
-		}
-		return nil
-	}
 	branch.uplink.set(false)
 	s.timeline.print("west", "cut-off", "the branch loses its link to the other sites", nil)
-	if err := await("west works alone", branch.node.Cluster().IsIsland); err != nil {
+	if err := await(ctx, "west works alone", branch.node.Cluster().IsIsland); err != nil {
 		return err
 	}
 	job, err := s.remind(ctx, branch, hospice, 1)
 	if err != nil {
 		return fmt.Errorf("submit at the cut-off branch: %w", err)
 	}
-	if err := await("the branch's fax arrives", func() bool { return s.currentTally().Arrived > 0 }); err != nil {
+	if err := await(ctx, "the branch's fax arrives", func() bool { return s.currentTally().Arrived > 0 }); err != nil {
 		return err
 	}
 	s.timeline.print("west", "sent-alone", fmt.Sprintf("west accepts job %s alone, and %s receives its page", short(job.ID), hospice.name),
@@ -38,7 +29,7 @@ func (s *env) checkCutOff(ctx context.Context) error {
 	s.timeline.Check(fax.KindOf(err) == fax.NotFound, "the fax's record has crossed the cut link")
 
 	branch.uplink.set(true)
-	err = await("the branch has merged", func() bool {
+	err = await(ctx, "the branch has merged", func() bool {
 		merged, _ := headOffice.Job(job.ID)
 		return merged.State == fax.Done && !branch.node.Cluster().IsIsland()
 	})

@@ -243,6 +243,23 @@ func (s *env) waitCaughtUp(ctx context.Context, n *node.Node) error {
 	}
 }
 
+// survivesAnyLoss reports whether each node counts at least three voters. The nodes that join become
+// voters a few seconds later, and only while both are connected.
+func (s *env) survivesAnyLoss() bool {
+	for _, site := range s.sites {
+		voters := 0
+		for _, m := range site.node.Cluster().Members() {
+			if m.Voter {
+				voters++
+			}
+		}
+		if voters < 3 {
+			return false
+		}
+	}
+	return true
+}
+
 // checkLedgers checks that nodes at the same Raft index have the same state hash.
 func (s *env) checkLedgers() {
 	index, chain := s.sites[0].node.Cluster().Ledger().Applied()

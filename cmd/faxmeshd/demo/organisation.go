@@ -100,6 +100,9 @@ func (s *env) openForVisitor(ctx context.Context) error {
 	if err := s.backUp(ctx); err != nil { // for example, the disk is nearly full
 		s.opt.Log.Warn("the demo has made no backup", "err", err)
 	}
+	if err := await(ctx, "three servers vote", s.survivesAnyLoss); err != nil {
+		return err
+	}
 	s.printInstructions()
 	close(s.prepared)
 	if s.withPapers {

@@ -11,6 +11,7 @@ import (
 
 	"github.com/faxmesh/faxmesh/clientlib"
 	"github.com/faxmesh/faxmesh/clientlib/fax"
+	"github.com/faxmesh/faxmesh/cluster/pause"
 )
 
 // faxNumber is the number that reception faxes. The dial rule sends the call out from
@@ -19,6 +20,16 @@ const faxNumber = "0401"
 
 // pollInterval is the time between the checks of a step that has no event.
 const pollInterval = 100 * time.Millisecond
+
+// await polls until done returns true. what describes the condition, for the error.
+func await(ctx context.Context, what string, done func() bool) error {
+	for !done() {
+		if err := pause.For(ctx, pollInterval); err != nil {
+			return fmt.Errorf("wait until %s: %w", what, err)
+		}
+	}
+	return nil
+}
 
 // runScenario runs the demo's steps. It returns an error if a step cannot run; failed
 // checks are recorded in the timeline.

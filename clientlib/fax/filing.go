@@ -98,6 +98,8 @@ type FieldSuggestion struct {
 	Value string `json:"value"` // the recognized text, or the choice that equals it
 	Page  int    `json:"page"`  // counted from 1
 	Box   Box    `json:"box"`   // the place on the page as stored, before any rotation
+	// Partial means that more digits precede or follow, so the value may be part of a longer or misread number.
+	Partial bool `json:"partial,omitempty"`
 }
 
 // FieldError is the refusal of a field's value.

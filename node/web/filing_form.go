@@ -54,8 +54,8 @@ type filingInput struct {
 }
 
 type valueSuggestion struct {
-	Value, Picture string
-	Page           int
+	fax.FieldSuggestion
+	Picture string
 }
 
 // Filed returns the number of parts that have a destination.
@@ -189,18 +189,19 @@ func (p *filingPage) suggest(input *filingInput, s fax.FieldSuggestion, degrees 
 		x.Values = append(x.Values, s.Value)
 	}
 	if !slices.ContainsFunc(input.Suggestions, func(other valueSuggestion) bool { return other.Value == s.Value }) {
-		input.Suggestions = append(input.Suggestions, valueSuggestion{s.Value, excerptURL(p.ID, s.Page, s.Box, degrees), s.Page})
+		input.Suggestions = append(input.Suggestions, valueSuggestion{s, excerptURL(p.ID, s.Page, s.Box, degrees)})
 	}
 }
 
-// initialValue returns the value of the failed filing of the same pages, or else the only value that they show.
+// initialValue returns the value of the failed filing of the same pages, or else the only value that they
+// show, unless it is partial.
 func (p *filingPage) initialValue(part *filingPart, input *filingInput) string {
 	for _, earlier := range p.Work.Failed.Fields {
 		if earlier.Name == input.Name && part.Destination == p.Work.Failed.Destination && len(part.Pages) == p.Total {
 			return earlier.Value
 		}
 	}
-	if len(input.Suggestions) == 1 && !p.Reading {
+	if len(input.Suggestions) == 1 && !input.Suggestions[0].Partial && !p.Reading {
 		return input.Suggestions[0].Value
 	}
 	return ""

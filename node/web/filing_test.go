@@ -139,6 +139,27 @@ func TestRefusedFilingIsCorrected(t *testing.T) {
 	equal(t, strings.Contains(b.get("/fax/one/file?page=2").Body.String(), `value="Berg"`), false)
 }
 
+func TestInitialValue(t *testing.T) {
+	whole, partial := fax.FieldSuggestion{Value: "4400011", Page: 1}, fax.FieldSuggestion{Value: "4400071", Page: 1, Partial: true}
+	for _, c := range []struct {
+		found []fax.FieldSuggestion
+		want  string
+	}{
+		{[]fax.FieldSuggestion{whole}, "4400011"},
+		{[]fax.FieldSuggestion{partial}, ""},
+		{[]fax.FieldSuggestion{whole, partial}, ""},
+	} {
+		p, input := &filingPage{faxView: &faxView{}, Sheets: []filingSheet{{sheet: sheet{Number: 1}}}}, &filingInput{}
+		for _, s := range c.found {
+			p.suggest(input, s, 0)
+		}
+		got := p.initialValue(&filingPart{}, input)
+		if got != c.want || len(input.Suggestions) != len(c.found) {
+			t.Errorf("%v fills in %q and offers %d values, want %q and all", c.found, got, len(input.Suggestions), c.want)
+		}
+	}
+}
+
 func TestOtherValue(t *testing.T) {
 	for _, c := range []struct{ pages, chosen, want string }{ // each letter on a page is a value
 		{"a,,a", "a", ""},

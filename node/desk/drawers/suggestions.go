@@ -2,6 +2,7 @@ package drawers
 
 import (
 	"context"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -42,18 +43,30 @@ func (d Drawers) SuggestFields(ctx context.Context, id, destination string) ([]f
 
 // valuesOn returns the first place of each value among the words of a page.
 func valuesOn(words []fax.PageWord, match func(string) string) (found []fax.FieldSuggestion) {
-	for len(words) > 0 && len(found) < maxPageValues {
-		s, n := valueAt(words, match)
+	for i := 0; i < len(words) && len(found) < maxPageValues; {
+		s, n := valueAt(words[i:], match)
 		if n > 0 && !slices.ContainsFunc(found, func(old fax.FieldSuggestion) bool { return old.Value == s.Value }) {
+			s.Partial = splitsNumber(words, i) || splitsNumber(words, i+n)
 			found = append(found, s)
 		}
-		words = words[max(n, 1):]
+		i += max(n, 1)
 	}
 	return found
 }
 
+// spacedDigits matches two words that may be one number, such as "(030) 5550199". A date is no group of digits.
+var spacedDigits = regexp.MustCompile(`(^|[(:#=+\pL])\d+\)? \d+[.,;:)]*$`)
+
+// splitsNumber reports whether the space before words[i] may be inside a number.
+func splitsNumber(words []fax.PageWord, i int) bool {
+	if i == 0 || i == len(words) || words[i-1].Line != words[i].Line {
+		return false
+	}
+	return spacedDigits.MatchString(words[i-1].Text + " " + words[i].Text)
+}
+
 // valueAt returns the longest value at the start of words and its number of words, or 0. A value consists of whole
-// words of one line, without punctuation and without a label such as "No:". So it is never part of a longer number.
+// words of one line, without punctuation and without a label such as "No:".
 func valueAt(words []fax.PageWord, match func(string) string) (s fax.FieldSuggestion, n int) {
 	text, box := "", words[0].Box
 	for i, w := range words[:min(len(words), maxValueWords)] {

@@ -13,11 +13,18 @@ func TestValuesOn(t *testing.T) {
 	kind := fax.FilingField{Choices: []string{"Lab", "Lab report"}}
 	for _, c := range []struct {
 		field      fax.FilingField
-		text, want string // each value with its first word and its number of words
+		text, want string // each value with its first word, its number of words, and "?" if it is partial
 	}{
 		{number, "Patient no: 1234567, born", "1234567@2+1;"},
 		{number, "MRN:1234567 (7654321)\n1234567", "1234567@0+1;7654321@1+1;"},
 		{number, "12345678 030-1234567 123456 7", ""},
+		{number, "Patient 4400071 1", "4400071@1+1?;"},
+		{number, "MRN:4400071 1, born", "4400071@0+1?;"},
+		{number, "Fax 030 5550199\nTel. (030) 5550188.", "5550199@2+1?;5550188@2+1?;"},
+		{number, "03.04.1950 1234567 04/03/1950", "1234567@1+1;"},
+		{number, "bed 12, 1234567, 42 years", "1234567@2+1;"},
+		{number, "12\n1234567\n34", "1234567@0+1;"},
+		{kind, "2 Lab 3", "Lab@1+1;"},
 		{kind, "Your LAB REPORT.", "Lab report@1+2;"},
 		{kind, "Lab\nreport", "Lab@0+1;"},
 		{fax.FilingField{Pattern: `\w`}, "a b c d e f g h i", "a@0+1;b@1+1;c@2+1;d@3+1;e@4+1;f@5+1;g@6+1;h@7+1;"},
@@ -30,7 +37,11 @@ func TestValuesOn(t *testing.T) {
 		}
 		got := ""
 		for _, s := range valuesOn(words, c.field.Matcher()) {
-			got += fmt.Sprintf("%s@%d+%d;", s.Value, s.Box.X, s.Box.W)
+			got += fmt.Sprintf("%s@%d+%d", s.Value, s.Box.X, s.Box.W)
+			if s.Partial {
+				got += "?"
+			}
+			got += ";"
 		}
 		if got != c.want {
 			t.Errorf("%q suggests %q, want %q", c.text, got, c.want)

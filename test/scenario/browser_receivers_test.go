@@ -15,6 +15,29 @@ import (
 	"github.com/faxmesh/faxmesh/test/ground"
 )
 
+// TestBrowserTakesHighlightedColleague types part of a name, and then uses only the mouse.
+func TestBrowserTakesHighlightedColleague(t *testing.T) {
+	t.Parallel()
+	ground.Long(t, "the tests of node/web")
+	w := newWard(t)
+	w.arrive(1)
+	entry := &fax.Entry{ID: "pharmacy", Name: "Pharmacy", Numbers: []fax.Reachable{{Kind: fax.FaxNumber, Number: "0202"}}}
+	must(w.clerk.EditBook(t.Context(), "", fax.EntryChange{Now: entry}))(t)
+	id := w.list(fax.TrayOpen)[0].ID
+	b := startChromium(t)(w.url, 1300, 850)
+	b.signIn("clerk", adminPassword)
+	for _, c := range []struct{ text, button string }{{"phar", "Send"}, {"nur", "Hand over to nurse"}} {
+		b.open("/fax/" + id)
+		b.press(".actions > [commandfor=forward]", "#forward-to")
+		b.write("#forward-to", c.text)
+		w.awaitScript(b, `document.querySelectorAll("#offers [aria-selected=true]").length`, "1")
+		b.expect(`document.querySelector("#forward .main").textContent`, c.button)
+	}
+	b.do("hand it over", chromedp.Click(chromedp.CSS("#forward .main")))
+	nurse := w.north.login(t, "nurse", adminPassword)
+	waitUntil(t, "the nurse has the fax", appearTimeout, func() bool { return len(must(nurse.Inbox(t.Context(), 0))(t)) == 1 })
+}
+
 // TestBrowserNamesReceivers checks that a clerk sees who will get a fax: on the button that forwards
 // it, and in the review of a list.
 func TestBrowserNamesReceivers(t *testing.T) {

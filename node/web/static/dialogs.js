@@ -169,6 +169,12 @@ function showChoices(form, offers, kept) {
   describeReceiver(form);
 }
 
+// highlightedColleague returns the only completion of the text while the picker highlights it, unless it dials or files.
+function highlightedColleague(field, offers) {
+  const highlighted = offers.length === 1 && field.getAttribute("aria-activedescendant");
+  return highlighted && !offers[0].dials && !offers[0].files ? offers[0] : undefined;
+}
+
 document.addEventListener("input", ({ target: field }) => {
   if (field.matches("dialog [name=receiver]")) describeReceiver(field.form);
   if (field.matches(receiverField)) { // only the server knows the namesakes of a destination
@@ -183,7 +189,7 @@ document.addEventListener("picked", ({ target: field, detail }) => {
 });
 document.addEventListener("offered", ({ target: field, detail }) => {
   if (!field.matches("[open] " + receiverField)) return;
-  const kept = chosenReceiver(field.form); // a picked entry stays, although its name may also stand for another
+  const kept = chosenReceiver(field.form) ?? highlightedColleague(field, detail); // a picked entry stays, although its name may also stand for another
   showChoices(field.form, [...new Map([...detail.filter(o => o.typed), ...kept ? [kept] : []].map(o => [o.token, o])).values()], kept);
 });
 document.addEventListener("focusin", ({ target: field }) => {

@@ -27,6 +27,9 @@ func TestAlarmsArePresented(t *testing.T) {
 		if strings.Count(list, `href="/docs/operate/alarms.md#disk"`) != 2 {
 			t.Errorf("the alarms do not link to their remedy:\n%s", list)
 		}
+		if !strings.Contains(list, `data-is="Server">south<`) {
+			t.Errorf("the alarms do not name their server:\n%s", list)
+		}
 	}
 	for _, id := range []string{"a1", "a2"} {
 		if w := b.post("/admin/alarms/acknowledge", fields("id="+id)); w.Code != http.StatusSeeOther {

@@ -44,6 +44,7 @@ func TestEverydayQuestions(t *testing.T) {
 		{"add a new fax number", "setup/routing.md"},
 		{"block junk faxes", "setup/routing.md"},
 		{"save a fax to the patient's chart", "use/receive.md#file-a-paper"},
+		{"I filed a fax under the wrong patient", "use/receive.md#file-a-paper"},
 		{"who has seen a fax", "operate/privacy.md"},
 	} {
 		results, _ := search(sections(), c.question)

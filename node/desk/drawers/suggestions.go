@@ -54,15 +54,31 @@ func valuesOn(words []fax.PageWord, match func(string) string) (found []fax.Fiel
 	return found
 }
 
-// spacedDigits matches two words that may be one number, such as "(030) 5550199". A date is no group of digits.
-var spacedDigits = regexp.MustCompile(`(^|[(:#=+\pL])\d+\)? \d+[.,;:)]*$`)
+// The two sides of a space within a number, such as "(030) 5550199" or "089 / 6623410". A date is no group of digits.
+var (
+	digitsBefore = regexp.MustCompile(`(^|[ (:#=+\pL])\d+\)?( ?[/-])?$`)
+	digitsAfter  = regexp.MustCompile(`^([/-] ?)?\d+[.,;:)]*( |$)`)
+)
 
-// splitsNumber reports whether the space before words[i] may be inside a number.
+// splitsNumber reports whether the space before words[i] may be within a number.
 func splitsNumber(words []fax.PageWord, i int) bool {
-	if i == 0 || i == len(words) || words[i-1].Line != words[i].Line {
+	if i == 0 || i == len(words) {
 		return false
 	}
-	return spacedDigits.MatchString(words[i-1].Text + " " + words[i].Text)
+	line := words[i].Line
+	before, after := textOn(line, words[max(i-2, 0):i]), textOn(line, words[i:min(i+2, len(words))])
+	return digitsBefore.MatchString(before) && digitsAfter.MatchString(after)
+}
+
+// textOn joins those of the words that are on a line.
+func textOn(line int, words []fax.PageWord) string {
+	var texts []string
+	for _, w := range words {
+		if w.Line == line {
+			texts = append(texts, w.Text)
+		}
+	}
+	return strings.Join(texts, " ")
 }
 
 // valueAt returns the longest value at the start of words and its number of words, or 0. A value consists of whole

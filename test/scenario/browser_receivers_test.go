@@ -26,14 +26,22 @@ func TestBrowserTakesHighlightedColleague(t *testing.T) {
 	id := w.list(fax.TrayOpen)[0].ID
 	b := startChromium(t)(w.url, 1300, 850)
 	b.signIn("clerk", adminPassword)
-	for _, c := range []struct{ text, button string }{{"phar", "Send"}, {"nur", "Hand over to nurse"}} {
+	const highlighted = `document.querySelectorAll("#offers [aria-selected=true]").length`
+	send := func(text, button string) {
+		t.Helper()
 		b.open("/fax/" + id)
 		b.press(".actions > [commandfor=forward]", "#forward-to")
-		b.write("#forward-to", c.text)
-		w.awaitScript(b, `document.querySelectorAll("#offers [aria-selected=true]").length`, "1")
-		b.expect(`document.querySelector("#forward .main").textContent`, c.button)
+		b.write("#forward-to", text)
+		w.awaitScript(b, highlighted, "1")
+		b.expect(`document.querySelector("#forward .main").textContent`, button)
+		b.do("press the button", chromedp.Click(chromedp.CSS("#forward .main")))
 	}
-	b.do("hand it over", chromedp.Click(chromedp.CSS("#forward .main")))
+
+	send("phar", "Send") // a number is dialled only after a choice
+	b.awaitText("There is no account")
+	w.awaitScript(b, highlighted, "1")
+
+	send("nur", "Hand over to nurse")
 	nurse := w.north.login(t, "nurse", adminPassword)
 	waitUntil(t, "the nurse has the fax", appearTimeout, func() bool { return len(must(nurse.Inbox(t.Context(), 0))(t)) == 1 })
 }

@@ -248,6 +248,10 @@ document.addEventListener("submit", async e => {
     signal(form, "refused");
     if (error.cause === 428) form.submit(); // nothing was sent; the page that follows asks for confirmation
     else one(".error", form).textContent = error.message;
+    if (error.cause === 404 && !chosenReceiver(form) && one("datalist option", form)) { // the name is incomplete
+      form.who.focus();
+      form.who.click(); // shows the completions again
+    }
   } finally {
     form.ariaBusy = null;
   }

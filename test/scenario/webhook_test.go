@@ -4,6 +4,7 @@ package scenario
 
 import (
 	"context"
+	"net"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -58,6 +59,13 @@ func TestWebhookExample(t *testing.T) {
 	if err := cmd.Start(); err != nil {
 		t.Fatal(err)
 	}
+	waitUntil(t, "the receiver listens", readyTimeout, func() bool {
+		conn, err := net.Dial("tcp", addr)
+		if err == nil {
+			conn.Close()
+		}
+		return err == nil
+	})
 	if _, err := admin.Submit(asked, fax.Order{Number: "0301"}, strings.NewReader("a letter"), 8, nil); err != nil {
 		t.Fatal(err)
 	}

@@ -21,7 +21,7 @@ func startDemo(t *testing.T) string {
 	dir := t.TempDir()
 	demo := start(t, dir, "faxmeshd", "demo", "--speed", "5", "--data", dir)
 	demo.output.await(t, 0, "Press Ctrl-C", 5*time.Minute)
-	t.Cleanup(func() { demo.stop(t) })
+	t.Cleanup(func() { demo.stopWithin(t, 3*stopTimeout) }) // its three servers stop in turn
 	found := regexp.MustCompile(`^Open (http://[\d.:]+)/admin/nodes\nSign in as admin `).FindStringSubmatch(demo.output.String())
 	if found == nil {
 		t.Fatalf("the demo does not begin with its address and sign-in:\n%s", demo.output.String())

@@ -79,14 +79,19 @@ func (p *process) kill() {
 // stop sends SIGTERM. The process must exit with status 0 within stopTimeout.
 func (p *process) stop(t *testing.T) {
 	t.Helper()
+	p.stopWithin(t, stopTimeout)
+}
+
+func (p *process) stopWithin(t *testing.T, limit time.Duration) {
+	t.Helper()
 	begun := time.Now()
 	if err := p.cmd.Process.Signal(syscall.SIGTERM); err != nil {
 		t.Fatalf("%s: %v", p.what, err)
 	}
 	select {
 	case <-p.ended:
-	case <-time.After(stopTimeout):
-		t.Fatalf("%s does not end within %v of SIGTERM", p.what, stopTimeout)
+	case <-time.After(limit):
+		t.Fatalf("%s does not end within %v of SIGTERM", p.what, limit)
 	}
 	if status := p.cmd.ProcessState.ExitCode(); status != 0 {
 		t.Errorf("%s ended with status %d on SIGTERM", p.what, status)

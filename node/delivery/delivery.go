@@ -82,6 +82,9 @@ type Runner struct {
 	results  chan []result
 	failures sync.Map // until when this node declines a target, by fax.Target.String
 
+	// Owned by Handover:
+	stranded map[string]time.Time // since when each delivery has been seen at a node that cannot make it, by ID
+
 	// Owned by the run goroutine:
 	tries      map[string]retryState // by Delivery.Key
 	receivers  map[string]receiver   // by Delivery.Receiver

@@ -1,6 +1,7 @@
 package delivery
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"time"
@@ -22,17 +23,25 @@ type Peer struct {
 // Handover redistributes pending deliveries. It releases those that this node cannot make, and
 // claims those that it can make and that are unassigned or belong to a node that is long down or
 // removed. If several nodes claim one, the first wins. peers must have all members, including
-// this node, by name.
+// this node, by name. It must be called regularly, and not concurrently.
+//
+// A delivery of a member that is down must also have been pending for LostAfter. One that appears
+// during the outage may come from an island that is merging its work through another node. The
+// island then makes the delivery itself, although this node does not yet see that it is back.
 func (r *Runner) Handover(ctx context.Context, l *ledger.Ledger, peers map[string]Peer) error {
 	owners, err := l.DeliveryNodes()
 	if err != nil {
 		return err
 	}
+	now, seenBefore := time.Now(), r.stranded
+	r.stranded = map[string]time.Time{}
 	for _, owner := range owners {
 		move := ledger.MoveDeliveries{From: owner, To: r.cfg.Node}
-		if peer, member := peers[owner]; owner == r.cfg.Node {
-			move.To = ""
-		} else if member && peer.Down < LostAfter {
+		peer, mayReturn := peers[owner]
+		if owner == r.cfg.Node {
+			move.To, mayReturn = "", false
+		}
+		if mayReturn && peer.Down == 0 {
 			continue
 		}
 		waiting, err := l.Deliveries(owner, 0)
@@ -41,7 +50,12 @@ func (r *Runner) Handover(ctx context.Context, l *ledger.Ledger, peers map[strin
 		}
 		var ids []string
 		for _, d := range waiting {
-			if t := d.Event.Target; !t.IsZero() && r.moves(t, owner, peers) {
+			if t := d.Event.Target; t.IsZero() || !r.moves(t, owner, peers) {
+				continue
+			}
+			since := cmp.Or(seenBefore[d.Event.ID], now)
+			r.stranded[d.Event.ID] = since
+			if !mayReturn || min(peer.Down, now.Sub(since)) >= LostAfter {
 				ids = append(ids, d.Event.ID)
 			}
 		}

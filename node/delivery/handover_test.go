@@ -61,6 +61,15 @@ func (s *queueSite) enqueue(node, id, address string) {
 	s.must(ledger.Enqueue{Target: fax.Target{Kind: "test", Address: address}, Event: fax.Event{Kind: fax.EventSent, Fax: id, Node: node, At: fax.At(time.Now())}})
 }
 
+// handOver lets r redistribute the deliveries, and make those that it has claimed.
+func (s *queueSite) handOver(r *Runner, south Peer) {
+	s.t.Helper()
+	if err := r.Handover(s.t.Context(), s.ledger, map[string]Peer{"north": {}, "south": south}); err != nil {
+		s.t.Fatal(err)
+	}
+	synctest.Wait()
+}
+
 func (s *queueSite) of(id string) fax.Delivery {
 	s.t.Helper()
 	found, err := s.ledger.FindDeliveries(fax.DeliveryFilter{Fax: id}, 10)
@@ -165,13 +174,37 @@ func TestHandover(t *testing.T) {
 			s.enqueue(c.owner, "a", c.address)
 			r := s.start()
 			defer r.Close()
-			if err := r.Handover(t.Context(), s.ledger, map[string]Peer{"north": {}, "south": c.south}); err != nil {
-				t.Fatal(err)
+			if c.south.Down > 0 {
+				s.handOver(r, Peer{Site: c.south.Site, Down: 1})
+				time.Sleep(LostAfter)
 			}
-			synctest.Wait()
+			s.handOver(r, c.south)
 			if d := s.of("a"); d.Node != c.want || (d.State() == fax.DeliveryDone) != (c.want == "north") {
 				t.Errorf("%s: %+v", c.name, d)
 			}
 		})
 	}
+}
+
+// An island merges its work through the leader, perhaps before north sees that it is back.
+func TestHandoverLeavesMergedDeliveries(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := newQueueSite(t, (*queueSite).take)
+		r := s.start()
+		defer r.Close()
+		expect := func(when, want string, south Peer) {
+			t.Helper()
+			s.handOver(r, south)
+			if d := s.of("a"); d.Node != want {
+				t.Fatalf("%s, the delivery is at %q, want %s", when, d.Node, want)
+			}
+		}
+		s.handOver(r, Peer{Down: time.Hour})
+		s.enqueue("south", "a", "x")
+		expect("after the merge", "south", Peer{Down: time.Hour})
+		time.Sleep(LostAfter - 1)
+		expect("while south has time to make it", "south", Peer{Down: time.Hour + LostAfter - 1})
+		time.Sleep(1)
+		expect("once south is lost again", "north", Peer{Down: time.Hour + LostAfter})
+	})
 }

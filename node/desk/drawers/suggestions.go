@@ -55,9 +55,10 @@ func valuesOn(words []fax.PageWord, match func(string) string) (found []fax.Fiel
 }
 
 // The two sides of a space within a number, such as "(030) 5550199" or "089 / 6623410". A date is no group of digits.
+// Text recognition may read a hyphen as one or several dashes.
 var (
-	digitsBefore = regexp.MustCompile(`(^|[ (:#=+\pL])\d+\)?( ?[/-])?$`)
-	digitsAfter  = regexp.MustCompile(`^([/-] ?)?\d+[.,;:)]*( |$)`)
+	digitsBefore = regexp.MustCompile(`(^|[ ():#=+\pL])\d+\)?( ?[/\p{Pd}]+)?$`)
+	digitsAfter  = regexp.MustCompile(`^([/\p{Pd}]+ ?)?\d+[.,;:)]*( |$)`)
 )
 
 // splitsNumber reports whether the space before words[i] may be within a number.

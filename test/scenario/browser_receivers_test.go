@@ -40,6 +40,15 @@ func TestBrowserTakesHighlightedColleague(t *testing.T) {
 	send("phar", "Send") // a number is dialled only after a choice
 	b.awaitText("There is no account")
 	w.awaitScript(b, highlighted, "1")
+	b.do("take the completion", chromedp.Click(chromedp.CSS("#offer0")))
+	b.expect(`document.querySelector("#forward .error").textContent`, "")
+
+	b.open("/fax/" + id)
+	b.press(".actions > [commandfor=forward]", "#forward-to")
+	b.write("#forward-to", "nurze") // no lookup has offers
+	b.do("press the button", chromedp.Click(chromedp.CSS("#forward .main")))
+	b.awaitText("There is no account")
+	b.expect(`document.activeElement.id`, "forward-to")
 
 	send("nur", "Hand over to nurse")
 	nurse := w.north.login(t, "nurse", adminPassword)

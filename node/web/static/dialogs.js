@@ -181,6 +181,8 @@ document.addEventListener("input", ({ target: field }) => {
     const offers = all("datalist option", field.form).map(option => option.offer);
     showChoices(field.form, offers.some(o => o.files) ? [] : offers.filter(o => o.value === field.value));
   }
+});
+for (const type of ["input", "picked"]) document.addEventListener(type, ({ target: field }) => {
   if (field.name === "who") field.closest("dialog")?.querySelector(".error").replaceChildren();
 });
 document.addEventListener("picked", ({ target: field, detail }) => {
@@ -248,7 +250,7 @@ document.addEventListener("submit", async e => {
     signal(form, "refused");
     if (error.cause === 428) form.submit(); // nothing was sent; the page that follows asks for confirmation
     else one(".error", form).textContent = error.message;
-    if (error.cause === 404 && !chosenReceiver(form) && one("datalist option", form)) { // the name is incomplete
+    if (error.cause === 404 && !chosenReceiver(form)) { // the name is incomplete or misspelt
       form.who.focus();
       form.who.click(); // shows the completions again
     }

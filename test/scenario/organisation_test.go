@@ -274,6 +274,7 @@ func (o *organisation) replaceServer(t *testing.T) {
 	waitUntil(t, "the head office's fax is being sent", realCallTimeout, func() bool { return o.isReceiving(o.outgoing[len(o.outgoing)-len(o.running())]) })
 	o.lose(t, &o.headOffice)
 	o.startFaxes(t)
+	o.awaitSharedTrunk(t, &o.dataCentre)
 	o.expect(t, "server lost", "^node north:")
 
 	core.run(t, manualCommand(t, "operate/replace-a-server.md", "sudo faxmeshd remove NAME", "NAME", north.name))

@@ -139,6 +139,28 @@ func (o *organisation) startOutgoing(t *testing.T, sites ...*site) {
 	}
 }
 
+// awaitSharedTrunk sends faxes at s, one after the other, until a running server has a sound line on the
+// shared trunk. Calls that failed while a server was cut off from the PBX may have left its line suspect.
+// Only a good call ends that, and a suspect line gets only one new fax a minute.
+func (o *organisation) awaitSharedTrunk(t *testing.T, s *site) {
+	t.Helper()
+	admin := s.server.node().login(t, "admin", adminPassword)
+	isSound := func(l fax.LineState) bool { return fax.OnLine("line1", l.Name) && l.Fault == "" }
+	waitUntil(t, "a server has a sound line on the shared trunk", settleTimeout, func() bool {
+		for _, n := range must(admin.Cluster(t.Context()))(t) {
+			runs := o.reaches(s, n.Node.Name)
+			if runs && slices.ContainsFunc(n.Lines, isSound) {
+				return true
+			}
+		}
+		newest := o.outgoing[len(o.outgoing)-1]
+		if o.callList()[newest.to].succeeded > 0 {
+			o.startOutgoing(t, s)
+		}
+		return false
+	})
+}
+
 // call has the carrier send a fax, and redial until the call is answered.
 func (o *organisation) call(t *testing.T, number string) {
 	t.Helper()

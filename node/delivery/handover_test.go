@@ -202,9 +202,9 @@ func TestHandoverLeavesMergedDeliveries(t *testing.T) {
 		s.handOver(r, Peer{Down: time.Hour})
 		s.enqueue("south", "a", "x")
 		expect("after the merge", "south", Peer{Down: time.Hour})
-		time.Sleep(LostAfter - 1)
-		expect("while south has time to make it", "south", Peer{Down: time.Hour + LostAfter - 1})
-		time.Sleep(1)
+		time.Sleep(LostAfter - time.Nanosecond)
+		expect("while south has time to make it", "south", Peer{Down: time.Hour + LostAfter - time.Nanosecond})
+		time.Sleep(time.Nanosecond)
 		expect("once south is lost again", "north", Peer{Down: time.Hour + LostAfter})
 	})
 }

@@ -173,6 +173,7 @@ func TestBrowserFilesSentFax(t *testing.T) {
 	w := newRecordsWard(t)
 	const text = "Signed form\n\nSheet 21\n"
 	sent := must(w.clerk.Submit(t.Context(), fax.Order{Number: "0305550199"}, strings.NewReader(text), int64(len(text)), nil))(t)
+	waitUntil(t, "the fax has failed", appearTimeout, func() bool { return must(w.clerk.Job(t.Context(), sent.ID))(t).State.Ended() })
 	sendToRecords := func() {
 		w.b.open("/fax/" + sent.ID)
 		w.b.keys("f")
@@ -181,6 +182,7 @@ func TestBrowserFilesSentFax(t *testing.T) {
 	sendToRecords()
 	w.awaitValues(",")
 	w.b.keys("4729358\rr\r")
+	w.awaitScript(w.b, shownFax, sent.ID) // the inbox moves on to its only fax, which could cancel a navigation
 	w.await("4729358 Report 21;", w.filed)
 	sendToRecords()
 	w.awaitValues(",")

@@ -98,8 +98,9 @@ type FieldSuggestion struct {
 	Value string `json:"value"` // the recognized text, or the choice that equals it
 	Page  int    `json:"page"`  // counted from 1
 	Box   Box    `json:"box"`   // the place on the page as stored, before any rotation
-	// Partial means that more digits precede or follow, so the value may be part of a longer or misread number.
-	Partial bool `json:"partial,omitempty"`
+	// Doubtful means that the value may fit by chance: more digits precede or follow it, or it has no letters and
+	// does not follow the field's name.
+	Doubtful bool `json:"doubtful,omitempty"`
 }
 
 // FieldError is the refusal of a field's value.

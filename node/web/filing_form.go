@@ -183,25 +183,30 @@ func (r *request) suggestValues(p *filingPage) {
 	}
 }
 
-// suggest adds s to an input and to its page, unless they have its value. degrees turns the text upright.
+// suggest adds s to an input and to its page, which list each value once, at its least doubtful place.
+// degrees turns the text upright.
 func (p *filingPage) suggest(input *filingInput, s fax.FieldSuggestion, degrees int) {
 	if x := p.sheet(s.Page); input.Pattern != "" && !slices.Contains(x.Values, s.Value) {
 		x.Values = append(x.Values, s.Value)
 	}
-	if !slices.ContainsFunc(input.Suggestions, func(other valueSuggestion) bool { return other.Value == s.Value }) {
-		input.Suggestions = append(input.Suggestions, valueSuggestion{s, excerptURL(p.ID, s.Page, s.Box, degrees)})
+	offer := valueSuggestion{s, excerptURL(p.ID, s.Page, s.Box, degrees)}
+	earlier := slices.IndexFunc(input.Suggestions, func(other valueSuggestion) bool { return other.Value == s.Value })
+	if earlier < 0 {
+		input.Suggestions = append(input.Suggestions, offer)
+	} else if input.Suggestions[earlier].Doubtful && !s.Doubtful {
+		input.Suggestions[earlier] = offer
 	}
 }
 
 // initialValue returns the value of the failed filing of the same pages, or else the only value that they
-// show, unless it is partial.
+// show, unless it is doubtful.
 func (p *filingPage) initialValue(part *filingPart, input *filingInput) string {
 	for _, earlier := range p.Work.Failed.Fields {
 		if earlier.Name == input.Name && part.Destination == p.Work.Failed.Destination && len(part.Pages) == p.Total {
 			return earlier.Value
 		}
 	}
-	if len(input.Suggestions) == 1 && !input.Suggestions[0].Partial && !p.Reading {
+	if len(input.Suggestions) == 1 && !input.Suggestions[0].Doubtful && !p.Reading {
 		return input.Suggestions[0].Value
 	}
 	return ""

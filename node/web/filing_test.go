@@ -140,22 +140,26 @@ func TestRefusedFilingIsCorrected(t *testing.T) {
 }
 
 func TestInitialValue(t *testing.T) {
-	whole, partial := fax.FieldSuggestion{Value: "4400011", Page: 1}, fax.FieldSuggestion{Value: "4400071", Page: 1, Partial: true}
+	named := fax.FieldSuggestion{Value: "4400011", Page: 1}
+	bare := fax.FieldSuggestion{Value: "4400011", Page: 1, Doubtful: true}
+	other := fax.FieldSuggestion{Value: "4400071", Page: 1, Doubtful: true}
 	for _, c := range []struct {
-		found []fax.FieldSuggestion
-		want  string
+		found  []fax.FieldSuggestion
+		want   string
+		offers int
 	}{
-		{[]fax.FieldSuggestion{whole}, "4400011"},
-		{[]fax.FieldSuggestion{partial}, ""},
-		{[]fax.FieldSuggestion{whole, partial}, ""},
+		{[]fax.FieldSuggestion{named}, "4400011", 1},
+		{[]fax.FieldSuggestion{bare}, "", 1},
+		{[]fax.FieldSuggestion{bare, named, bare}, "4400011", 1},
+		{[]fax.FieldSuggestion{named, other}, "", 2},
 	} {
 		p, input := &filingPage{faxView: &faxView{}, Sheets: []filingSheet{{sheet: sheet{Number: 1}}}}, &filingInput{}
 		for _, s := range c.found {
 			p.suggest(input, s, 0)
 		}
 		got := p.initialValue(&filingPart{}, input)
-		if got != c.want || len(input.Suggestions) != len(c.found) {
-			t.Errorf("%v fills in %q and offers %d values, want %q and all", c.found, got, len(input.Suggestions), c.want)
+		if got != c.want || len(input.Suggestions) != c.offers {
+			t.Errorf("%v fills in %q and offers %d values, want %q and %d", c.found, got, len(input.Suggestions), c.want, c.offers)
 		}
 	}
 }

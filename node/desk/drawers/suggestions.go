@@ -5,13 +5,15 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"unicode"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 )
 
 const (
 	maxValueWords = 4
-	maxPageValues = 8 // for each field
+	maxPageValues = 8  // for each field
+	maxPagePlaces = 64 // whose caption is looked up, for each field
 )
 
 // SuggestFields returns the text in a fax that fits the patterns and choices of a destination's fields, and the
@@ -32,7 +34,7 @@ func (d Drawers) SuggestFields(ctx context.Context, id, destination string) ([]f
 		}
 		match := field.Matcher()
 		for i, page := range reading.Pages {
-			for _, s := range valuesOn(page.Words, match) {
+			for _, s := range valuesOn(page, field.Name, match) {
 				s.Field, s.Page = field.Name, i+1
 				found = append(found, s)
 			}
@@ -41,17 +43,34 @@ func (d Drawers) SuggestFields(ctx context.Context, id, destination string) ([]f
 	return found, state, nil
 }
 
-// valuesOn returns the first place of each value among the words of a page.
-func valuesOn(words []fax.PageWord, match func(string) string) (found []fax.FieldSuggestion) {
-	for i := 0; i < len(words) && len(found) < maxPageValues; {
-		s, n := valueAt(words[i:], match)
-		if n > 0 && !slices.ContainsFunc(found, func(old fax.FieldSuggestion) bool { return old.Value == s.Value }) {
-			s.Partial = splitsNumber(words, i) || splitsNumber(words, i+n)
-			found = append(found, s)
+// valuesOn returns one place of each value of a field on a page: the first that is not doubtful, or else the first.
+func valuesOn(page fax.PageReading, field string, match func(string) string) (found []fax.FieldSuggestion) {
+	for i, places := 0, 0; i < len(page.Words) && len(found) < maxPageValues; {
+		s, n := valueAt(page.Words[i:], match)
+		if n == 0 {
+			i++
+			continue
 		}
-		i += max(n, 1)
+		places++
+		s.Doubtful = places > maxPagePlaces || doubtful(page, i, n, field, s.Value)
+		earlier := slices.IndexFunc(found, func(old fax.FieldSuggestion) bool { return old.Value == s.Value })
+		if earlier < 0 {
+			found = append(found, s)
+		} else if found[earlier].Doubtful && !s.Doubtful {
+			found[earlier] = s
+		}
+		i += n
 	}
 	return found
+}
+
+// doubtful reports whether the value in the n words from page.Words[i] may fit the field only by chance. Digits alone
+// could also be a telephone or order number, so they need the field's name as their caption.
+func doubtful(page fax.PageReading, i, n int, field, value string) bool {
+	if splitsNumber(page.Words, i) || splitsNumber(page.Words, i+n) {
+		return true
+	}
+	return !strings.ContainsFunc(value, unicode.IsLetter) && !namesField(captionOf(page.Words, i, page.Turn()), field)
 }
 
 // The two sides of a space within a number, such as "(030) 5550199" or "089 / 6623410". A date is no group of digits.
@@ -83,7 +102,7 @@ func textOn(line int, words []fax.PageWord) string {
 }
 
 // valueAt returns the longest value at the start of words and its number of words, or 0. A value consists of whole
-// words of one line, without punctuation and without a label such as "No:".
+// words of one line, without punctuation and without a caption such as "No:".
 func valueAt(words []fax.PageWord, match func(string) string) (s fax.FieldSuggestion, n int) {
 	text, box := "", words[0].Box
 	for i, w := range words[:min(len(words), maxValueWords)] {
@@ -91,8 +110,8 @@ func valueAt(words []fax.PageWord, match func(string) string) (s fax.FieldSugges
 			break
 		}
 		text, box = strings.TrimSpace(text+" "+w.Text), enclosing(box, w.Box)
-		afterLabel := text[strings.LastIndexAny(words[0].Text, ":#=")+1:]
-		for _, candidate := range []string{afterLabel, text} {
+		afterCaption := text[len(attachedCaption(words[0].Text)):]
+		for _, candidate := range []string{afterCaption, text} {
 			value := match(strings.Trim(candidate, `.,;:()[]"'|`))
 			if value != "" {
 				s, n = fax.FieldSuggestion{Value: value, Box: box}, i+1

@@ -10,13 +10,14 @@ import (
 
 func TestValuesOn(t *testing.T) {
 	number := fax.FilingField{Pattern: "[0-9]{7}"}
+	docket := fax.FilingField{Pattern: `\d+ O \d+/\d\d`}
 	kind := fax.FilingField{Choices: []string{"Lab", "Lab report"}}
 	for _, c := range []struct {
 		field      fax.FilingField
-		text, want string // each value with its first word, its number of words, and "?" if it is partial
+		text, want string // each value with its first word, its number of words, and "?" if it is doubtful
 	}{
 		{number, "Patient no: 1234567, born", "1234567@2+1;"},
-		{number, "MRN:1234567 (7654321)\n1234567", "1234567@0+1;7654321@1+1;"},
+		{number, "MRN:1234567 (7654321)\n1234567", "1234567@0+1;7654321@1+1?;"},
 		{number, "12345678 030-1234567 123456 7", ""},
 		{number, "Patient 4400071 1", "4400071@1+1?;"},
 		{number, "MRN:4400071 1, born", "4400071@0+1?;"},
@@ -24,10 +25,15 @@ func TestValuesOn(t *testing.T) {
 		{number, "089 / 6623410\n089/ 6623411\n6623412 - 20", "6623410@2+1?;6623411@1+1?;6623412@0+1?;"},
 		{number, "+49 (0)89 / 6623410\n(0)89 6623411", "6623410@3+1?;6623411@1+1?;"},
 		{number, "089 — 6623410\n0 89 -— 6623411\n6623412 – 20", "6623410@2+1?;6623411@3+1?;6623412@0+1?;"},
-		{number, "Berg / 1234567 - urgent", "1234567@2+1;"},
-		{number, "03.04.1950 1234567 04/03/1950", "1234567@1+1;"},
-		{number, "bed 12, 1234567, 42 years", "1234567@2+1;"},
-		{number, "12\n1234567\n34", "1234567@0+1;"},
+		{number, "Patient / 1234567 - urgent", "1234567@2+1;"},
+		{number, "03.04.1950 MRN:1234567 04/03/1950", "1234567@1+1;"},
+		{number, "bed 12, MRN:1234567, 42 years", "1234567@2+1;"},
+		{number, "12\nMRN:1234567\n34", "1234567@0+1;"},
+		{number, "Telefon: 6623410\nOrder:7654321\nPatient\n1234567", "6623410@1+1?;7654321@0+1?;1234567@0+1?;"},
+		{number, "1234567\nPatient 1234567\nPatient no 1234567", "1234567@1+1;"},
+		{number, strings.Repeat("1234567\n", maxPagePlaces) + "Patient 7654321", "1234567@0+1?;7654321@1+1?;"},
+		{docket, "Re: 12 O 345/26", "12 O 345/26@1+3;"},
+		{docket, "1 2 O 345/26\n(0)89 – 3 O 345/26", "2 O 345/26@1+3?;3 O 345/26@2+3?;"},
 		{kind, "2 Lab 3", "Lab@1+1;"},
 		{kind, "Your LAB REPORT.", "Lab report@1+2;"},
 		{kind, "Lab\nreport", "Lab@0+1;"},
@@ -40,9 +46,9 @@ func TestValuesOn(t *testing.T) {
 			}
 		}
 		got := ""
-		for _, s := range valuesOn(words, c.field.Matcher()) {
+		for _, s := range valuesOn(fax.PageReading{Words: words}, "Patient/MRN", c.field.Matcher()) {
 			got += fmt.Sprintf("%s@%d+%d", s.Value, s.Box.X, s.Box.W)
-			if s.Partial {
+			if s.Doubtful {
 				got += "?"
 			}
 			got += ";"

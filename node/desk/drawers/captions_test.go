@@ -1,0 +1,49 @@
+package drawers
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/faxmesh/faxmesh/clientlib/fax"
+)
+
+func TestNamesField(t *testing.T) {
+	for _, c := range []struct{ field, own, other string }{ // captions are separated by semicolons
+		{"Patient", "Patient;PATIENT ID #;Patient's number:;Report for patient", ";No:;Order no;MRN;Patient: Berg,;Patient 12;Path no;P"},
+		{"Patient", "Fax 5550199 Patient no", "Telefon:;Patient phone:;Phone number of the patient;Patient ph"},
+		{"Patient", "Pat.-Nr.;Patientennummer;PatID:", "Patiententelefon;Tel. Patient:;Rufnummer des Patienten"},
+		{"Patientennummer", "Patient;Patienten-Nr.", "Auftragsnummer"},
+		{"Numéro de patient", "N° patient :;Numéro du patient", "Téléphone du patient"},
+		{"Paciente", "Número de paciente;Paciente nº", "Móvil del paciente"},
+		{"患者番号", "患者 番号;患者ID", "電話 番号"},
+		{"Patient/MRN", "Patient no;MRN:", "Mr"},
+		{"Patient number (MRN)", "Patient;MRN", "Claim number"},
+		{"Date of birth", "Date of birth:", "Date:;Birth"},
+		{"Phone", "Phone:", "Fax:"},
+	} {
+		for want, captions := range map[bool]string{true: c.own, false: c.other} {
+			for caption := range strings.SplitSeq(captions, ";") {
+				got := namesField(caption, c.field)
+				if got != want {
+					t.Errorf("namesField(%q, %q) = %t, want %t", caption, c.field, got, want)
+				}
+			}
+		}
+	}
+}
+
+func TestCaptionOfFormReadByColumns(t *testing.T) {
+	for degrees := 0; degrees < 360; degrees += 90 {
+		var words []fax.PageWord
+		for i, text := range []string{"Phone", "Patient", "6623410", "No:1234567", "Ward", "Bed"} {
+			upright := fax.Box{X: i / 2 * 2000, Y: i % 2 * 150, W: 800, H: 100}
+			words = append(words, fax.PageWord{Text: text, Line: i, Box: upright.Rotated((360 - degrees) % 360)})
+		}
+		for i, want := range map[int]string{2: "Phone ", 3: "Patient No:"} {
+			got := captionOf(words, i, degrees)
+			if got != want {
+				t.Errorf("at %d degrees, %s has the caption %q, want %q", degrees, words[i].Text, got, want)
+			}
+		}
+	}
+}

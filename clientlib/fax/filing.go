@@ -98,8 +98,8 @@ type FieldSuggestion struct {
 	Value string `json:"value"` // the recognized text, or the choice that equals it
 	Page  int    `json:"page"`  // counted from 1
 	Box   Box    `json:"box"`   // the place on the page as stored, before any rotation
-	// Doubtful means that the value may fit by chance: more digits precede or follow it, or it has no letters and
-	// does not follow the field's name.
+	// Doubtful means that the value may fit by chance, such as part of a longer number, digits that do not follow
+	// the field's name, or a choice within a sentence.
 	Doubtful bool `json:"doubtful,omitempty"`
 }
 

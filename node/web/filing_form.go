@@ -183,19 +183,24 @@ func (r *request) suggestValues(p *filingPage) {
 	}
 }
 
-// suggest adds s to an input and to its page, which list each value once, at its least doubtful place.
+// suggest adds s to an input and to its page, which list each value once. The input lists doubtful values last.
 // degrees turns the text upright.
 func (p *filingPage) suggest(input *filingInput, s fax.FieldSuggestion, degrees int) {
 	if x := p.sheet(s.Page); input.Pattern != "" && !slices.Contains(x.Values, s.Value) {
 		x.Values = append(x.Values, s.Value)
 	}
-	offer := valueSuggestion{s, excerptURL(p.ID, s.Page, s.Box, degrees)}
-	earlier := slices.IndexFunc(input.Suggestions, func(other valueSuggestion) bool { return other.Value == s.Value })
-	if earlier < 0 {
-		input.Suggestions = append(input.Suggestions, offer)
-	} else if input.Suggestions[earlier].Doubtful && !s.Doubtful {
-		input.Suggestions[earlier] = offer
+	offers := input.Suggestions
+	if !s.Doubtful {
+		offers = slices.DeleteFunc(offers, func(old valueSuggestion) bool { return old.Value == s.Value && old.Doubtful })
 	}
+	if slices.ContainsFunc(offers, func(old valueSuggestion) bool { return old.Value == s.Value }) {
+		return
+	}
+	at := slices.IndexFunc(offers, func(old valueSuggestion) bool { return old.Doubtful })
+	if at < 0 || s.Doubtful {
+		at = len(offers)
+	}
+	input.Suggestions = slices.Insert(offers, at, valueSuggestion{s, excerptURL(p.ID, s.Page, s.Box, degrees)})
 }
 
 // initialValue returns the value of the failed filing of the same pages, or else the only value that they

@@ -146,20 +146,25 @@ func TestInitialValue(t *testing.T) {
 	for _, c := range []struct {
 		found  []fax.FieldSuggestion
 		want   string
-		offers int
+		offers string
 	}{
-		{[]fax.FieldSuggestion{named}, "4400011", 1},
-		{[]fax.FieldSuggestion{bare}, "", 1},
-		{[]fax.FieldSuggestion{bare, named, bare}, "4400011", 1},
-		{[]fax.FieldSuggestion{named, other}, "", 2},
+		{[]fax.FieldSuggestion{named}, "4400011", "4400011;"},
+		{[]fax.FieldSuggestion{bare}, "", "4400011;"},
+		{[]fax.FieldSuggestion{bare, named, bare}, "4400011", "4400011;"},
+		{[]fax.FieldSuggestion{named, other}, "", "4400011;4400071;"},
+		{[]fax.FieldSuggestion{other, bare, named}, "", "4400011;4400071;"},
 	} {
 		p, input := &filingPage{faxView: &faxView{}, Sheets: []filingSheet{{sheet: sheet{Number: 1}}}}, &filingInput{}
 		for _, s := range c.found {
 			p.suggest(input, s, 0)
 		}
 		got := p.initialValue(&filingPart{}, input)
-		if got != c.want || len(input.Suggestions) != c.offers {
-			t.Errorf("%v fills in %q and offers %d values, want %q and %d", c.found, got, len(input.Suggestions), c.want, c.offers)
+		offers := ""
+		for _, s := range input.Suggestions {
+			offers += s.Value + ";"
+		}
+		if got != c.want || offers != c.offers {
+			t.Errorf("%v fills in %q and offers %q, want %q and %q", c.found, got, offers, c.want, c.offers)
 		}
 	}
 }

@@ -17,9 +17,8 @@ const (
 
 // Words of captions, in the languages of the web client.
 var (
-	// filler matches text that does not distinguish one number from another.
-	filler    = regexp.MustCompile(`^(n|no|nº|nro|n[uú]m|n[uú]m[eé]ro|s|of|the|de|del|der|des|du|番|号)$|(number|nummer|nr|id|番号)$`)
-	telephone = regexp.MustCompile(`^(t[eé]l|ruf|handy|cell|portable|m[oó][bv]ile?)$|t[eé]l[eé]f|phone|fax|電話`)
+	numberWord = regexp.MustCompile(`^(n|no|nº|nro|n[uú]m|n[uú]m[eé]ro|番|号)$|(number|nummer|nr|id|番号)$`)
+	particle   = regexp.MustCompile(`^(s|of|the|de|del|der|des|du)$`)
 )
 
 // captionOf returns the text to the left of words[i]. It goes by position, because text recognition may read the
@@ -49,33 +48,38 @@ func attachedCaption(word string) string {
 }
 
 // namesField reports whether a caption ends with a field's name, or with one of the alternatives in a name such as
-// "Patient/MRN". The caption "Phone of the patient" does not name the field "Patient".
+// "Patient/MRN". A word before the name may change its meaning, as in "Contact for patient", so it is allowed only if a
+// word such as "number" follows.
 func namesField(caption, field string) bool {
-	terms := captionTerms(caption)
+	terms, numbered := captionTerms(caption)
 	for name := range strings.FieldsFuncSeq(field, func(r rune) bool { return r == '/' || r == '(' }) {
-		want := captionTerms(name)
+		want, _ := captionTerms(name)
 		start := len(terms) - len(want)
 		if len(want) == 0 || start < 0 || !slices.EqualFunc(terms[start:], want, sameTerm) {
 			continue
 		}
-		if start == 0 || !telephone.MatchString(terms[start-1]) {
+		if numbered || start == 0 || !hasLetter(terms[start-1]) {
 			return true
 		}
 	}
 	return false
 }
 
-// captionTerms returns the words and numbers of text in lower case, without fillers.
-func captionTerms(text string) (terms []string) {
+// captionTerms returns the words and numbers of text in lower case, without particles and words such as "number".
+// numbered reports whether text ends with one of the latter.
+func captionTerms(text string) (terms []string, numbered bool) {
 	separator := func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) }
 	for word := range strings.FieldsFuncSeq(strings.ToLower(text), separator) {
-		term := filler.ReplaceAllString(word, "")
-		if term != "" {
+		term := numberWord.ReplaceAllString(word, "")
+		numbered = term != word
+		if term != "" && !particle.MatchString(term) {
 			terms = append(terms, term)
 		}
 	}
-	return terms
+	return terms, numbered
 }
+
+func hasLetter(text string) bool { return strings.ContainsFunc(text, unicode.IsLetter) }
 
 // sameTerm reports whether a printed term is a name, its abbreviation, or the name with an ending.
 func sameTerm(printed, name string) bool {

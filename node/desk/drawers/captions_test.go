@@ -9,9 +9,9 @@ import (
 
 func TestNamesField(t *testing.T) {
 	for _, c := range []struct{ field, own, other string }{ // captions are separated by semicolons
-		{"Patient", "Patient;PATIENT ID #;Patient's number:;Report for patient", ";No:;Order no;MRN;Patient: Berg,;Patient 12;Path no;P"},
-		{"Patient", "Fax 5550199 Patient no", "Telefon:;Patient phone:;Phone number of the patient;Patient ph"},
-		{"Patient", "Pat.-Nr.;Patientennummer;PatID:", "Patiententelefon;Tel. Patient:;Rufnummer des Patienten"},
+		{"Patient", "Patient;PATIENT ID #;Patient's number:;Report for patient no", ";No:;Order no;MRN;Patient: Berg,;Patient 12;Path no;P"},
+		{"Patient", "Fax 5550199 Patient:", "Emergency contact for patient:;Telefon:;Patient phone:;Phone number of the patient;Patient ph"},
+		{"Patient", "Pat.-Nr.;Patientennummer;PatID:", "Patiententelefon;Tel. Patient:;Rickrufnummer der Patientin"},
 		{"Patientennummer", "Patient;Patienten-Nr.", "Auftragsnummer"},
 		{"Numéro de patient", "N° patient :;Numéro du patient", "Téléphone du patient"},
 		{"Paciente", "Número de paciente;Paciente nº", "Móvil del paciente"},

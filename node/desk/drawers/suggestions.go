@@ -5,15 +5,15 @@ import (
 	"regexp"
 	"slices"
 	"strings"
-	"unicode"
 
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 )
 
 const (
-	maxValueWords = 4
-	maxPageValues = 8  // for each field
-	maxPagePlaces = 64 // whose caption is looked up, for each field
+	maxValueWords   = 4
+	maxHeadingWords = 6
+	maxPageValues   = 8  // for each field
+	maxPagePlaces   = 64 // whose caption is looked up, for each field
 )
 
 // SuggestFields returns the text in a fax that fits the patterns and choices of a destination's fields, and the
@@ -34,7 +34,7 @@ func (d Drawers) SuggestFields(ctx context.Context, id, destination string) ([]f
 		}
 		match := field.Matcher()
 		for i, page := range reading.Pages {
-			for _, s := range valuesOn(page, field.Name, match) {
+			for _, s := range valuesOn(page, field, match) {
 				s.Field, s.Page = field.Name, i+1
 				found = append(found, s)
 			}
@@ -44,7 +44,7 @@ func (d Drawers) SuggestFields(ctx context.Context, id, destination string) ([]f
 }
 
 // valuesOn returns one place of each value of a field on a page: the first that is not doubtful, or else the first.
-func valuesOn(page fax.PageReading, field string, match func(string) string) (found []fax.FieldSuggestion) {
+func valuesOn(page fax.PageReading, field fax.FilingField, match func(string) string) (found []fax.FieldSuggestion) {
 	for i, places := 0, 0; i < len(page.Words) && len(found) < maxPageValues; {
 		s, n := valueAt(page.Words[i:], match)
 		if n == 0 {
@@ -65,12 +65,21 @@ func valuesOn(page fax.PageReading, field string, match func(string) string) (fo
 }
 
 // doubtful reports whether the value in the n words from page.Words[i] may fit the field only by chance. Digits alone
-// could also be a telephone or order number, so they need the field's name as their caption.
-func doubtful(page fax.PageReading, i, n int, field, value string) bool {
+// could also be a telephone or order number, so they need the field's name as their caption. A choice could
+// be any word of a sentence, so it needs that caption or a heading.
+func doubtful(page fax.PageReading, i, n int, field fax.FilingField, value string) bool {
 	if splitsNumber(page.Words, i) || splitsNumber(page.Words, i+n) {
 		return true
 	}
-	return !strings.ContainsFunc(value, unicode.IsLetter) && !namesField(captionOf(page.Words, i, page.Turn()), field)
+	if namesField(captionOf(page.Words, i, page.Turn()), field.Name) {
+		return false
+	}
+	return !hasLetter(value) || len(field.Choices) > 0 && !isHeading(textOn(page.Words[i].Line, page.Words))
+}
+
+// isHeading reports whether a line is short and does not end as a sentence or clause does.
+func isHeading(line string) bool {
+	return len(strings.Fields(line)) <= maxHeadingWords && strings.TrimRight(line, ".,;!?。") == line
 }
 
 // The two sides of a space within a number, such as "(030) 5550199" or "089 / 6623410". A date is no group of digits.

@@ -9,9 +9,9 @@ import (
 )
 
 func TestValuesOn(t *testing.T) {
-	number := fax.FilingField{Pattern: "[0-9]{7}"}
+	number := fax.FilingField{Name: "Patient/MRN", Pattern: "[0-9]{7}"}
 	docket := fax.FilingField{Pattern: `\d+ O \d+/\d\d`}
-	kind := fax.FilingField{Choices: []string{"Lab", "Lab report"}}
+	kind := fax.FilingField{Name: "Kind", Choices: []string{"Lab", "Lab report"}}
 	for _, c := range []struct {
 		field      fax.FilingField
 		text, want string // each value with its first word, its number of words, and "?" if it is doubtful
@@ -35,7 +35,10 @@ func TestValuesOn(t *testing.T) {
 		{docket, "Re: 12 O 345/26", "12 O 345/26@1+3;"},
 		{docket, "1 2 O 345/26\n(0)89 – 3 O 345/26", "2 O 345/26@1+3?;3 O 345/26@2+3?;"},
 		{kind, "2 Lab 3", "Lab@1+1;"},
-		{kind, "Your LAB REPORT.", "Lab report@1+2;"},
+		{kind, "Your LAB REPORT:", "Lab report@1+2;"},
+		{kind, "Thank you for your lab report.", "Lab report@4+2?;"},
+		{kind, "We have asked the lab to repeat", "Lab@4+1?;"},
+		{kind, "Kind: Lab.", "Lab@1+1;"},
 		{kind, "Lab\nreport", "Lab@0+1;"},
 		{fax.FilingField{Pattern: `\w`}, "a b c d e f g h i", "a@0+1;b@1+1;c@2+1;d@3+1;e@4+1;f@5+1;g@6+1;h@7+1;"},
 	} {
@@ -46,7 +49,7 @@ func TestValuesOn(t *testing.T) {
 			}
 		}
 		got := ""
-		for _, s := range valuesOn(fax.PageReading{Words: words}, "Patient/MRN", c.field.Matcher()) {
+		for _, s := range valuesOn(fax.PageReading{Words: words}, c.field, c.field.Matcher()) {
 			got += fmt.Sprintf("%s@%d+%d", s.Value, s.Box.X, s.Box.W)
 			if s.Doubtful {
 				got += "?"

@@ -40,7 +40,8 @@ func port(t *testing.T) int {
 func run(t *testing.T, program string, args ...string) {
 	t.Helper()
 	cmd := exec.Command(program, args...)
-	cmd.Env = append(os.Environ(), "PEBBLE_VA_NOSLEEP=1")
+	// By default, Pebble rejects valid nonces at random. The client's backoff can then exceed issueWait.
+	cmd.Env = append(os.Environ(), "PEBBLE_VA_NOSLEEP=1", "PEBBLE_WFE_NONCEREJECT=0")
 	if err := cmd.Start(); err != nil {
 		t.Fatal(err)
 	}

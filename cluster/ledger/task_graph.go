@@ -68,9 +68,11 @@ func (a attendance) graphOf(f *receivedRecord) *taskGraph {
 			}
 		}
 	}
+	// The turn of a deputy is only a copy, which may end with that of the stranded holder.
+	returned := func(l taskLink) bool { return g.turn(l.from) != nil && g.principal(l.from).is(l.from) }
 	for _, t := range g.turns {
 		switch holder := g.principal(t.Owner); {
-		case a.stranded(holder) && slices.ContainsFunc(g.linksTo(holder), func(l taskLink) bool { return g.turn(l.from) != nil }):
+		case a.stranded(holder) && slices.ContainsFunc(g.linksTo(holder), returned):
 			g.away = append(g.away, t.Owner)
 		case !holder.is(t.Owner):
 			copies = append(copies, t.Owner)

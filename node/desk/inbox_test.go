@@ -143,6 +143,7 @@ func TestWhoseTurn(t *testing.T) {
 		{"ours", "doctor away locum, clerk hand doctor", "doctor:handed* locum:handed*"},
 		{"ours", "doctor away locum, clerk hand doctor, locum comment, locum done", "clerk:answered* other:answered* doctor:handed*"},
 		{"ours", "clerk away locum, clerk hand doctor, doctor comment, doctor done", "clerk:answered* other:answered* locum:answered*"},
+		{"ours", "other junk, clerk take, clerk hand doctor, clerk release, clerk away doctor, doctor away clerk", "clerk:handed doctor:handed*"},
 		{"ours", "clerk prepare doctor", "doctor:handed*+"},
 		{"ours", "clerk prepare doctor, clerk recall", "clerk:received other:received*"},
 		{"ours", "doctor away locum, clerk prepare doctor", "doctor:handed* locum:handed*+"},

@@ -19,6 +19,7 @@ const (
 var (
 	numberWord = regexp.MustCompile(`^(n|no|nº|nro|n[uú]m|n[uú]m[eé]ro|番|号)$|(number|nummer|nr|id|番号)$`)
 	particle   = regexp.MustCompile(`^(s|of|the|de|del|der|des|du)$`)
+	acronym    = regexp.MustCompile(`^\p{Lu}{2,4}$`)
 )
 
 // captionOf returns the text to the left of words[i]. It goes by position, because text recognition may read the
@@ -63,6 +64,16 @@ func namesField(caption, field string) bool {
 		}
 	}
 	return false
+}
+
+// namesNumber reports whether a caption announces an identifier, by "#", a word such as "number" or an acronym such as "MRN".
+// It ignores the text up to the last digit, which belongs to another value.
+func namesNumber(caption string) bool {
+	caption = caption[strings.LastIndexAny(caption, "0123456789")+1:]
+	words := strings.FieldsFunc(caption, func(r rune) bool { return !unicode.IsLetter(r) })
+	return strings.Contains(caption, "#") || slices.ContainsFunc(words, func(word string) bool {
+		return acronym.MatchString(word) || numberWord.MatchString(strings.ToLower(word))
+	})
 }
 
 // captionTerms returns the words and numbers of text in lower case, without particles and words such as "number".

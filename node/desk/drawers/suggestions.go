@@ -10,10 +10,9 @@ import (
 )
 
 const (
-	maxValueWords   = 4
-	maxHeadingWords = 6
-	maxPageValues   = 8  // for each field
-	maxPagePlaces   = 64 // whose caption is looked up, for each field
+	maxValueWords = 4
+	maxPageValues = 8  // for each field
+	maxPagePlaces = 64 // whose caption is looked up, for each field
 )
 
 // SuggestFields returns the text in a fax that fits the patterns and choices of a destination's fields, and the
@@ -64,22 +63,20 @@ func valuesOn(page fax.PageReading, field fax.FilingField, match func(string) st
 	return found
 }
 
-// doubtful reports whether the value in the n words from page.Words[i] may fit the field only by chance. Digits alone
-// could also be a telephone or order number, so they need the field's name as their caption. A choice could
-// be any word of a sentence, so it needs that caption or a heading.
+// doubtful reports whether the value in the n words from page.Words[i] may fit the field only by chance. Digits could
+// be a telephone or order number, even after "Patient:". A choice could be any word of a sentence.
 func doubtful(page fax.PageReading, i, n int, field fax.FilingField, value string) bool {
-	if splitsNumber(page.Words, i) || splitsNumber(page.Words, i+n) {
+	caption := captionOf(page.Words, i, page.Turn())
+	named := namesField(caption, field.Name)
+	switch {
+	case splitsNumber(page.Words, i) || splitsNumber(page.Words, i+n):
 		return true
+	case len(field.Choices) > 0:
+		return !named && !strings.EqualFold(textOn(page.Words[i].Line, page.Words), value)
+	case strings.Trim(value, "0123456789 ") == "":
+		return !named || !namesNumber(caption)
 	}
-	if namesField(captionOf(page.Words, i, page.Turn()), field.Name) {
-		return false
-	}
-	return !hasLetter(value) || len(field.Choices) > 0 && !isHeading(textOn(page.Words[i].Line, page.Words))
-}
-
-// isHeading reports whether a line is short and does not end as a sentence or clause does.
-func isHeading(line string) bool {
-	return len(strings.Fields(line)) <= maxHeadingWords && strings.TrimRight(line, ".,;!?。") == line
+	return !named && !hasLetter(value)
 }
 
 // The two sides of a space within a number, such as "(030) 5550199" or "089 / 6623410". A date is no group of digits.

@@ -240,6 +240,36 @@ func TestNextDeputyGetsWaitingFaxes(t *testing.T) {
 	}
 }
 
+func TestUnattended(t *testing.T) {
+	leave := func(person string) Command {
+		return SetDeputy{Account: person, Deputy: fax.Deputy{Account: "porter", From: 2 * retentionDay, Until: 9 * retentionDay}}
+	}
+	edit := func(e fax.DepartmentEdit) Command { return PutDepartment{Name: "psychiatry", Edit: e} }
+	for name, c := range map[string]struct {
+		commands []Command
+		day      fax.Millis
+		want     string
+	}{
+		"one is present":       {[]Command{leave("nurse")}, 4, ""},
+		"both are away":        {[]Command{leave("nurse"), leave("doctor")}, 4, "psychiatry"},
+		"before the absence":   {[]Command{leave("nurse"), leave("doctor")}, 1, ""},
+		"after the absence":    {[]Command{leave("nurse"), leave("doctor")}, 10, ""},
+		"the other is blocked": {[]Command{leave("nurse"), departures["block"]}, 6, "psychiatry"},
+		"the deputy joins":     {[]Command{leave("nurse"), leave("doctor"), edit(fax.DepartmentEdit{Members: []string{"porter"}})}, 4, ""},
+		"faxes are printed":    {[]Command{leave("nurse"), leave("doctor"), edit(fax.DepartmentEdit{Printer: new("ward")})}, 4, ""},
+		"no members":           {[]Command{edit(fax.DepartmentEdit{Out: []string{"nurse", "doctor"}})}, 4, ""},
+	} {
+		l := hospital(t)
+		for _, command := range c.commands {
+			must(t, l, command)
+		}
+		got, err := l.Unattended(c.day * retentionDay)
+		if err != nil || strings.Join(got, " ") != c.want {
+			t.Errorf("%s: got %v, %v; want %q", name, got, err, c.want)
+		}
+	}
+}
+
 // A cut-off site may give a fax to a member who has been blocked meanwhile.
 func TestBlockedMemberLeavesFaxToDepartment(t *testing.T) {
 	l := hospital(t)

@@ -143,6 +143,25 @@ func (l *Ledger) Uncovered(now fax.Millis) (map[string]fax.Deputy, error) {
 	})
 }
 
+// Unattended returns the departments in which everybody who works is away now. Their faxes wait, because
+// a deputy gets no departments.
+func (l *Ledger) Unattended(now fax.Millis) ([]string, error) {
+	return query(l.view, func(d *delta) (names []string) {
+		a := d.attendance()
+		present := func(m departmentMember) bool {
+			r := load[leaveRecord](d, inLeaves, m.Account.prefix())
+			return r == nil || !r.public().Covers(now)
+		}
+		for _, r := range all[departmentRecord](d, inDepartments) {
+			staff := filter(r.People, a.staffs)
+			if r.Department.Printer == "" && len(staff) > 0 && !slices.ContainsFunc(staff, present) {
+				names = append(names, r.Department.Name)
+			}
+		}
+		return names
+	})
+}
+
 func (r *leaveRecord) public() fax.Deputy {
 	return fax.Deputy{Account: r.Who.Deputy.Name, From: r.From, Until: r.Until}
 }

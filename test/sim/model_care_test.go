@@ -209,19 +209,23 @@ func (c *care) checkCover() {
 		}
 	}
 	for _, f := range c.faxes {
-		there := func(name string) bool { return !c.away[name] || c.members[[2]string{name, f.department}] }
-		if !f.unmerged && !slices.ContainsFunc(cared[f.id], there) && !c.alarmed(f.person) {
+		there := func(name string) bool { return !c.away[name] }
+		if !f.unmerged && !slices.ContainsFunc(cared[f.id], there) && !c.alarmed(f) {
 			c.must("follow the manual", fmt.Errorf("%+v waits only for %v", *f, cared[f.id]))
 		}
 	}
 }
 
-// alarmed waits for the alarm that nobody covers a person.
-func (c *care) alarmed(person string) bool {
+// alarmed waits for the alarm that nobody covers the person or the department that has f.
+func (c *care) alarmed(f *caredFax) bool {
+	subject := "deputy/" + f.person
+	if f.department != "" {
+		subject = "away/" + f.department
+	}
 	for range 120 {
 		alarms, err := c.hosts[0].node.Cluster().Ledger().ActiveAlarms()
 		c.must("list the alarms", err)
-		if slices.ContainsFunc(alarms, func(a fax.Alarm) bool { return a.Subject == "deputy/"+person }) {
+		if slices.ContainsFunc(alarms, func(a fax.Alarm) bool { return a.Subject == subject }) {
 			return true
 		}
 		time.Sleep(time.Second)

@@ -57,6 +57,17 @@ func CoverFaults(uncovered map[string]fax.Deputy) (faults []Condition) {
 	return faults
 }
 
+var allAway = fax.DeclareMessage("department-away",
+	"everybody in the department %s is away, and deputies do not get its faxes; add a member who is present")
+
+// AttendanceFaults returns a fault for each of the departments, whose members are all away.
+func AttendanceFaults(unattended []string) (faults []Condition) {
+	for _, department := range unattended {
+		faults = append(faults, Condition{fax.AlarmRule, "away/" + department, allAway.With(department).String()})
+	}
+	return faults
+}
+
 func someOf(names []string) string {
 	if len(names) > maxRulesNamed {
 		return strings.Join(names[:maxRulesNamed], ", ") + ", …"

@@ -324,10 +324,18 @@ func leaverFaults(l *ledger.Ledger) ([]alarm.Condition, error) {
 	orphans, orphansErr := l.OrphanedRules()
 	webhooks, webhooksErr := l.OrphanedDestinations()
 	list, listErr := l.RoutingRules()
-	uncovered, coverErr := l.Uncovered(fax.At(time.Now()))
+	now := fax.At(time.Now())
+	uncovered, coverErr := l.Uncovered(now)
+	unattended, attendanceErr := l.Unattended(now)
 	rules, err := filing.Rules(l)
-	faults := slices.Concat(alarm.RuleFaults(orphans), alarm.DestinationFaults(webhooks), alarm.DeadEndFaults(rules.DeadEnds(list)))
-	return append(faults, alarm.CoverFaults(uncovered)...), cmp.Or(orphansErr, webhooksErr, listErr, coverErr, err)
+	faults := slices.Concat(
+		alarm.RuleFaults(orphans),
+		alarm.DestinationFaults(webhooks),
+		alarm.DeadEndFaults(rules.DeadEnds(list)),
+		alarm.CoverFaults(uncovered),
+		alarm.AttendanceFaults(unattended),
+	)
+	return faults, cmp.Or(orphansErr, webhooksErr, listErr, coverErr, attendanceErr, err)
 }
 
 // releaseAlarm returns the text of fax.AlarmRelease, or "". Without a leader, the releases on record

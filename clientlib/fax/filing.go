@@ -98,8 +98,8 @@ type FieldSuggestion struct {
 	Value string `json:"value"` // the recognized text, or the choice that equals it
 	Page  int    `json:"page"`  // counted from 1
 	Box   Box    `json:"box"`   // the place on the page as stored, before any rotation
-	// Doubtful means that the value may fit by chance, such as part of a longer number, digits that do not follow
-	// the field's name, or a choice within a sentence.
+	// Doubtful means that the value may fit by chance, such as part of a longer number, or digits or a choice
+	// without a clear caption.
 	Doubtful bool `json:"doubtful,omitempty"`
 }
 

@@ -95,8 +95,8 @@ func (w recordsWard) awaitValues(want string) {
 
 func TestBrowserFilesReportInFiveKeys(t *testing.T) {
 	w := newRecordsWard(t)
-	b, next := w.b, w.receive("Letter\n\nPatient number: 5823946\n\nSheet 22\n")
-	report := w.receive("Blood count\n\nPatient number: 4729358\n\nSheet 21\n")
+	b, next := w.b, w.receive("Kind: Letter\n\nPatient number: 5823946\n\nSheet 22\n")
+	report := w.receive("Report\n\nPatient number: 4729358\n\nSheet 21\n")
 	w.addDestination("Nurse")
 	b.open("/todo")
 	b.keys("fo") // no other receiver has an O
@@ -199,7 +199,7 @@ func TestBrowserFilesBatchOnOneScreen(t *testing.T) {
 	for page := 2; page <= 30; page++ {
 		text := "The findings continue here."
 		if patients[page] != "" {
-			text, want = "Report\n\nPatient number: "+patients[page], want+";"+patients[page]+" Report"
+			text, want = "Kind: Report\n\nPatient number: "+patients[page], want+";"+patients[page]+" Report"
 		}
 		pages, want = append(pages, fmt.Sprintf("%s\n\nSheet %d\n", text, 20+page)), fmt.Sprint(want, " ", 20+page)
 	}

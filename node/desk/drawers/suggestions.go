@@ -64,7 +64,7 @@ func valuesOn(page fax.PageReading, field fax.FilingField, match func(string) st
 }
 
 // doubtful reports whether the value in the n words from page.Words[i] may fit the field only by chance. Digits could
-// be a telephone or order number, even after "Patient:". A choice could be any word of a sentence.
+// be a telephone or order number, even after "Patient:". A choice could be any word of a sentence, or head a section.
 func doubtful(page fax.PageReading, i, n int, field fax.FilingField, value string) bool {
 	caption := captionOf(page.Words, i, page.Turn())
 	named := namesField(caption, field.Name)
@@ -72,7 +72,7 @@ func doubtful(page fax.PageReading, i, n int, field fax.FilingField, value strin
 	case splitsNumber(page.Words, i) || splitsNumber(page.Words, i+n):
 		return true
 	case len(field.Choices) > 0:
-		return !named && !strings.EqualFold(textOn(page.Words[i].Line, page.Words), value)
+		return !named
 	case strings.Trim(value, "0123456789 ") == "":
 		return !named || !namesNumber(caption)
 	}

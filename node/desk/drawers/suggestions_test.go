@@ -37,12 +37,12 @@ func TestValuesOn(t *testing.T) {
 		{number, strings.Repeat("1234567\n", maxPagePlaces) + "MRN 7654321", "1234567@0+1?;7654321@1+1?;"},
 		{docket, "Re: 12 O 345/26", "12 O 345/26@1+3;"},
 		{docket, "1 2 O 345/26\n(0)89 – 3 O 345/26", "2 O 345/26@1+3?;3 O 345/26@2+3?;"},
-		{kind, "2\nLAB REPORT\n3", "Lab report@0+2;"},
+		{kind, "Kind: LAB REPORT 3", "Lab report@1+2;"},
+		{kind, "Enclosures:\nLab report", "Lab report@0+2?;"},
 		{kind, "Please bring your lab report", "Lab report@3+2?;"},
-		{kind, "We have asked the\nlab.", "Lab@0+1?;"},
 		{kind, "Thank you for your lab report.", "Lab report@4+2?;"},
 		{kind, "Kind: Lab.", "Lab@1+1;"},
-		{kind, "Lab\nreport", "Lab@0+1;"},
+		{kind, "Lab\nreport", "Lab@0+1?;"},
 		{fax.FilingField{Pattern: `\w`}, "a b c d e f g h i", "a@0+1;b@1+1;c@2+1;d@3+1;e@4+1;f@5+1;g@6+1;h@7+1;"},
 	} {
 		var words []fax.PageWord

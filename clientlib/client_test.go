@@ -127,6 +127,7 @@ func TestListSpansSeveralMessages(t *testing.T) {
 		c.Desk.PutJob(fax.Job{ID: fmt.Sprintf("job%05d", i), Owner: "reception", Number: "1", State: fax.Done,
 			Reason: strings.Repeat("because ", 100), Last: &fax.Attempt{Number: 1, Remote: "far away"}}, nil)
 	}
+	c.Desk.Apply() // or else the login would store the jobs, and exceed its deadline
 	client := login(t, c, "reception", clientlib.Options{})
 	jobs, err := client.Jobs(testContext(t), fax.JobFilter{})
 	if err != nil {

@@ -275,6 +275,8 @@ func TestTeamStories(t *testing.T) {
 		{"clerk send doctor locum, locum done, doctor send expert, doctor away locum", "expert (clerk) (other) (doctor) (locum)"},
 		{"clerk send doctor, doctor send expert, doctor blocked, clerk done", "expert (clerk) (other)"},
 		{"clerk send doctor, doctor send other expert, other leaves", "doctor expert (clerk) (doctor)"},
+		{"clerk send doctor, doctor send other, other send expert, doctor blocked, expert blocked", "clerk other (clerk)"},
+		{"clerk send doctor, doctor send other, other send expert, doctor blocked, expert blocked, other done", unclaimed},
 		{"open both, tech done, clerk send doctor, doctor blocked", unclaimed},
 		{"open both, clerk done, tech send other doctor, other leaves", "doctor tech (tech)"},
 		{"open batch, clerk send doctor, doctor release, doctor blocked, clerk split, open part1ofthebatchx, doctor unblocked", unclaimed},

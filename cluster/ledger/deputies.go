@@ -251,6 +251,16 @@ func (d *delta) assignDeputies(f *receivedRecord, assignees []owner, s stamp) (a
 	return added
 }
 
+// promoteDeputy turns a member who has f only as a deputy into a worker, whose own deputy then gets f too.
+func (d *delta) promoteDeputy(f *receivedRecord, member owner, s stamp) {
+	if !f.isDeputy(member.Name) || !d.inTeam(f, member) {
+		return
+	}
+	f.Deputies = filter(f.Deputies, func(x deputation) bool { return !x.Deputy.is(member) })
+	f.Workers = append(f.Workers, member.Name)
+	d.assignDeputies(f, []owner{member}, s)
+}
+
 // dismissDeputy ends one deputation for f. It returns the deputy if that takes the fax from it.
 func (d *delta) dismissDeputy(f *receivedRecord, who deputation) []owner {
 	i := slices.Index(f.Deputies, who)

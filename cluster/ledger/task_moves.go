@@ -40,7 +40,10 @@ func (x receivedAction) take() error {
 	if waiting := filter(from, owner.isPerson); len(waiting) > 0 { // an asker takes the question back
 		t.Owner, from = waiting[0], nil
 	}
-	if v.f.isFor(t.Owner) && (len(from) == 0 || !x.d.isMemberAndDeputy(v.f, v.self)) {
+	if len(from) > 0 {
+		x.d.promoteDeputy(v.f, v.self, x.stamp())
+	}
+	if v.f.isFor(t.Owner) {
 		x.record(list(namesOf(holders)), holders...)
 	} else if err := x.include(x.claim(v.f)); err != nil || !v.f.isFor(v.self) {
 		return err

@@ -71,8 +71,6 @@ func (c AssignFax) admit(d *delta, f *receivedRecord, accounts []owner) (added [
 			reason = fax.ConflictAccount // the fax has not moved, so only the author can have
 		}
 		switch {
-		case o.is(author) && d.isMemberAndDeputy(f, o): // or else the member's own deputy would not get the fax
-			added, f.Workers = append(added, o), append(f.Workers, o.Name)
 		case f.isFor(o) && (!f.isDeputy(o.Name) || o.is(author)): // only somebody else can give a deputy the fax for good
 		case !d.usesRevision6() || !member && !c.Claim && !(o.is(author) && f.isClaimant(o.Name)):
 			added = append(added, o)
@@ -88,11 +86,6 @@ func (c AssignFax) admit(d *delta, f *receivedRecord, accounts []owner) (added [
 	}
 	f.Deputies = slices.DeleteFunc(f.Deputies, func(x deputation) bool { return fax.Names(namesOf(added), x.Deputy.Name) })
 	return added, nil
-}
-
-// isMemberAndDeputy reports whether a person has f only as a deputy, but may also take it as a member.
-func (d *delta) isMemberAndDeputy(f *receivedRecord, person owner) bool {
-	return d.usesRevision8() && f.isDeputy(person.Name) && d.inTeam(f, person)
 }
 
 // editFaxesOf calls edit for each received fax in some trays of an account, and stores those for which

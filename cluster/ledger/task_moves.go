@@ -124,8 +124,13 @@ func (x receivedAction) send(c *AssignFax, moved []owner) error {
 		}
 	}
 	if len(pass.Accounts)+len(pass.Departments) > 0 {
+		successors := v.f.Successors
 		if err := x.include(PassFax{pass}); err != nil {
 			return err
+		}
+		// Somebody who is only asked succeeds no absent recipient, or the answer would reach nobody once the asker is absent.
+		if len(v.f.Successors) > 0 && len(pass.Departments) == 0 && !containsOwner(from, owner{}) {
+			v.f.Successors = successors
 		}
 	}
 	colleagues, _ := x.d.lookupAccounts(pass.Accounts) // PassFax has checked the names

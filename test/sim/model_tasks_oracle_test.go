@@ -363,7 +363,11 @@ func (p *dossier) lose(name string) {
 		if t.holder != name {
 			t.holder, t.askers = name, t.askers[:len(t.askers)-len(t.waiters())+slices.Index(t.waiters(), name)]
 		}
-		p.add(p.returned(t))
+		back := p.returned(t)
+		if len(t.askers) == 0 && t.answer { // a task that was taken is still the same person's answer
+			back.from, back.answer = t.from, true
+		}
+		p.add(back)
 	}
 	if isDepartment(p.homes[0]) {
 		p.remove(name, func(_ string, t task) bool { return t.holder == name })

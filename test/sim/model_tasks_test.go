@@ -215,7 +215,7 @@ func (s *shift) moves(f *tracked, who string) (moves []move) {
 		_, wasAsked := f.asked[who]
 		twoRoles := slices.ContainsFunc(f.wasAsked, func(name string) bool { return s.deputy[name] == who })
 		offer(wasAsked && !twoRoles, "reply+")
-		bystander := home != "" && !f.busy(who) && !slices.Contains(f.wasAsked, who)
+		bystander := home != "" && !f.busy(who) && !slices.Contains(f.wasAsked, who) && !twoRoles // the others may be replying late
 		offer(bystander && f.sender == "" && s.oneIn(2), s.oneOf("done", "note+", send+free[0]))
 		return moves
 	}

@@ -66,13 +66,15 @@ func namesField(caption, field string) bool {
 	return false
 }
 
-// namesNumber reports whether a caption announces an identifier, by "#", a word such as "number" or an acronym such as "MRN".
-// It ignores the text up to the last digit, which belongs to another value.
-func namesNumber(caption string) bool {
+// namesNumber reports whether a caption announces an identifier, by "#", a word such as "number", or an acronym such as "MRN"
+// from the field's name. It ignores the text up to the last digit, which belongs to another value.
+func namesNumber(caption, field string) bool {
+	names, _ := captionTerms(field)
 	caption = caption[strings.LastIndexAny(caption, "0123456789")+1:]
 	words := strings.FieldsFunc(caption, func(r rune) bool { return !unicode.IsLetter(r) })
 	return strings.Contains(caption, "#") || slices.ContainsFunc(words, func(word string) bool {
-		return acronym.MatchString(word) || numberWord.MatchString(strings.ToLower(word))
+		lower := strings.ToLower(word)
+		return acronym.MatchString(word) && slices.Contains(names, lower) || numberWord.MatchString(lower)
 	})
 }
 

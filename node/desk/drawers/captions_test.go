@@ -35,10 +35,10 @@ func TestNamesField(t *testing.T) {
 func TestNamesNumber(t *testing.T) {
 	for want, captions := range map[bool]string{
 		true:  "Patient ID:;Patient #;Pat.-Nr.;Patientennummer;N° patient :;Número de paciente;患者 番号;MRN:",
-		false: ";Patient:;patient.;PATIENT;Order no 12 Patient:",
+		false: ";Patient:;patient.;PATIENT;PAT:;ICU Patient:;Order no 12 Patient:",
 	} {
 		for caption := range strings.SplitSeq(captions, ";") {
-			got := namesNumber(caption)
+			got := namesNumber(caption, "Patient/MRN")
 			if got != want {
 				t.Errorf("namesNumber(%q) = %t, want %t", caption, got, want)
 			}

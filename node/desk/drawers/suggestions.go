@@ -74,7 +74,7 @@ func doubtful(page fax.PageReading, i, n int, field fax.FilingField, value strin
 	case len(field.Choices) > 0:
 		return !named
 	case strings.Trim(value, "0123456789 ") == "":
-		return !named || !namesNumber(caption)
+		return !named || !namesNumber(caption, field.Name)
 	}
 	return !named && !hasLetter(value)
 }

@@ -260,7 +260,8 @@ func (x receivedAction) discard() error {
 	v.release(v.mine...)
 	x.returnAlong(questions, fax.TurnReturned)
 	x.finishMove(nil)
-	if v.f.isDeputy(v.self.Name) && slices.ContainsFunc(v.people, v.isOpen) { // the deputy still needs the fax
+	asDeputy := v.f.isDeputy(v.self.Name) || !containsOwner(v.mine, v.self)
+	if asDeputy && slices.ContainsFunc(v.people, v.isOpen) { // the deputy still needs the fax
 		x.record("")
 		return nil
 	}

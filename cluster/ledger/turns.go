@@ -169,8 +169,7 @@ func (a attendance) worksFor(f *receivedRecord, person, o owner) bool {
 	if len(took) > 0 {
 		return containsOwner(took, o)
 	}
-	// A member who was asked works for the askers, maybe of another department.
-	if len(a.askersOf(f, person)) > 0 || f.lostAsker(person) {
+	if len(a.askersOf(f, person)) > 0 { // a member who was asked works for the askers, maybe of another department
 		return false
 	}
 	departments := a.d.existingDepartments([]owner{o})
@@ -178,27 +177,23 @@ func (a attendance) worksFor(f *receivedRecord, person, o owner) bool {
 	return len(departments) == 1 && (departments[0].indexOf(person) >= 0 || isTaker && !a.d.inTeam(f, person))
 }
 
-// askersOf returns the open cabinets that wait for a person by the links of a taskGraph.
+// askersOf returns the open cabinets that wait for a person by the links of a taskGraph. Like the graph, it
+// bypasses the askers who have lost f since the links were stored.
 func (a attendance) askersOf(f *receivedRecord, person owner) (cabinets []owner) {
-	for _, h := range f.Handovers {
-		if f.linksTo(h, person) {
+	asked := []owner{person}
+	for i := 0; i < len(asked); i++ {
+		for _, h := range f.Handovers {
+			if !h.Link || len(h.Cabinets) == 0 || !f.actsFor(asked[i], h.To) || f.markOf(asked[i]).Turn.Reason == fax.TurnReceived {
+				continue
+			}
 			cabinets = union(cabinets, filter(h.Cabinets, func(o owner) bool { return a.canAct(f, o) }))
+			asker := h.Cabinets[0] // any other is a deputy
+			if asker.isPerson() && !f.isFor(asker) {
+				asked = union(asked, []owner{asker})
+			}
 		}
 	}
 	return cabinets
-}
-
-// lostAsker reports whether a person was asked by somebody who has lost f since a taskGraph last stored it.
-func (f *receivedRecord) lostAsker(person owner) bool {
-	gone := func(o owner) bool { return o.isPerson() && !f.isFor(o) }
-	return slices.ContainsFunc(f.Handovers, func(h handover) bool {
-		return f.linksTo(h, person) && len(h.Cabinets) > 0 && gone(h.Cabinets[0]) // any other is a deputy
-	})
-}
-
-// linksTo reports whether h is a link of a taskGraph by which a person has f.
-func (f *receivedRecord) linksTo(h handover, person owner) bool {
-	return h.Link && f.actsFor(person, h.To) && f.markOf(person).Turn.Reason != fax.TurnReceived
 }
 
 // cameBack reports whether a person has f only because a question for the department has come back. The

@@ -280,6 +280,8 @@ func TestTeamStories(t *testing.T) {
 		{"clerk send doctor, doctor away other, other release, other done, other send+ clerk", "clerk (other)"},
 		{"clerk send doctor expert, expert send+ clerk, doctor away other, other send+ clerk, other take, other away locum", "other locum (clerk)"},
 		{"open both, tech done, clerk send doctor, doctor blocked", unclaimed},
+		{"open both, clerk done, tech send other, other send locum, other blocked, locum blocked", "tech"},
+		{"locum away other, clerk send other, other send expert, expert send locum, other trash", "expert (clerk) (other)"},
 		{"open both, clerk done, tech send other doctor, other leaves", "doctor tech (tech)"},
 		{"open batch, clerk send doctor, doctor release, doctor blocked, clerk split, open part1ofthebatchx, doctor unblocked", unclaimed},
 		{"open mine, clerk send doctor, doctor blocked, clerk done", ""},

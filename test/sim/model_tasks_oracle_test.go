@@ -300,7 +300,9 @@ func (p *dossier) apply(m move) bool {
 			}
 		case "trash":
 			p.giveBack(t, false)
-			p.bypass(who)
+			if t.holder == who || !slices.ContainsFunc(p.tasks, func(o task) bool { return o.involves(who) }) { // a deputy's own work stays
+				p.bypass(who)
+			}
 		case "put-aside", "resume":
 			t.aside = m.verb == "put-aside"
 			p.add(t)

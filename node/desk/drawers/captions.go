@@ -13,6 +13,7 @@ import (
 const (
 	minAbbreviation = 3 // bytes, as in "Pat."
 	maxEnding       = 2 // bytes that a word may add to a name, as in "Patienten"
+	maxSpace        = 2 // heights of a word; a wider space separates two columns
 )
 
 // Words of captions, in the languages of the web client.
@@ -23,7 +24,7 @@ var (
 )
 
 // captionOf returns the text to the left of words[i]. It goes by position, because text recognition may read the
-// columns of a form as separate lines. degrees turns the page upright.
+// columns of a form as separate lines. A tab separates those columns. degrees turns the page upright.
 func captionOf(words []fax.PageWord, i, degrees int) string {
 	value := words[i].Box.Rotated(degrees)
 	var row []fax.PageWord
@@ -36,11 +37,15 @@ func captionOf(words []fax.PageWord, i, degrees int) string {
 		}
 	}
 	slices.SortFunc(row, func(a, b fax.PageWord) int { return cmp.Compare(a.Box.X, b.Box.X) })
-	var texts []string
-	for _, w := range row {
-		texts = append(texts, w.Text)
+	var caption strings.Builder
+	for k, w := range row {
+		space := " "
+		if k+1 < len(row) && row[k+1].Box.X-w.Box.X-w.Box.W > maxSpace*value.H && hasLetter(row[k+1].Text) {
+			space = "\t"
+		}
+		caption.WriteString(w.Text + space)
 	}
-	return strings.Join(append(texts, attachedCaption(words[i].Text)), " ")
+	return caption.String() + attachedCaption(words[i].Text)
 }
 
 // attachedCaption returns the caption at the start of a word such as "No:1234567", or "".
@@ -49,17 +54,20 @@ func attachedCaption(word string) string {
 }
 
 // namesField reports whether a caption ends with a field's name, or with one of the alternatives in a name such as
-// "Patient/MRN". A word before the name may change its meaning, as in "Contact for patient", so it is allowed only if a
-// word such as "number" follows.
+// "Patient/MRN". A word before the name may change its meaning, as in "Mother's patient ID". It is allowed only in
+// another column or before a comma, and if a word such as "number" follows the name.
 func namesField(caption, field string) bool {
 	terms, numbered := captionTerms(caption)
+	if numbered {
+		terms, _ = captionTerms(caption[strings.LastIndexAny(caption, "\t,;|")+1:])
+	}
 	for name := range strings.FieldsFuncSeq(field, func(r rune) bool { return r == '/' || r == '(' }) {
 		want, _ := captionTerms(name)
 		start := len(terms) - len(want)
 		if len(want) == 0 || start < 0 || !slices.EqualFunc(terms[start:], want, sameTerm) {
 			continue
 		}
-		if numbered || start == 0 || !hasLetter(terms[start-1]) {
+		if start == 0 || !hasLetter(terms[start-1]) {
 			return true
 		}
 	}

@@ -9,8 +9,9 @@ import (
 
 func TestNamesField(t *testing.T) {
 	for _, c := range []struct{ field, own, other string }{ // captions are separated by semicolons
-		{"Patient", "Patient;PATIENT ID #;Patient's number:;Report for patient no", ";No:;Order no;MRN;Patient: Berg,;Patient 12;Path no;P"},
+		{"Patient", "Patient;PATIENT ID #;Patient's number:", ";No:;Order no;MRN;Patient: Berg,;Patient 12;Path no;P"},
 		{"Patient", "Fax 5550199 Patient:", "Emergency contact for patient:;Telefon:;Patient phone:;Phone number of the patient;Patient ph"},
+		{"Patient", "Name: Berg\tPatient ID:;Berg, patient no", "Mother's patient ID:;Name: Berg\tOld patient number"},
 		{"Patient", "Pat.-Nr.;Patientennummer;PatID:", "Patiententelefon;Tel. Patient:;Rickrufnummer der Patientin"},
 		{"Patientennummer", "Patient;Patienten-Nr.", "Auftragsnummer"},
 		{"Numéro de patient", "N° patient :;Numéro du patient", "Téléphone du patient"},
@@ -53,7 +54,7 @@ func TestCaptionOfFormReadByColumns(t *testing.T) {
 			upright := fax.Box{X: i / 2 * 2000, Y: i % 2 * 150, W: 800, H: 100}
 			words = append(words, fax.PageWord{Text: text, Line: i, Box: upright.Rotated((360 - degrees) % 360)})
 		}
-		for i, want := range map[int]string{2: "Phone ", 3: "Patient No:"} {
+		for i, want := range map[int]string{2: "Phone ", 3: "Patient No:", 5: "Patient\tNo:1234567 "} {
 			got := captionOf(words, i, degrees)
 			if got != want {
 				t.Errorf("at %d degrees, %s has the caption %q, want %q", degrees, words[i].Text, got, want)

@@ -64,7 +64,8 @@ func valuesOn(page fax.PageReading, field fax.FilingField, match func(string) st
 }
 
 // doubtful reports whether the value in the n words from page.Words[i] may fit the field only by chance. Digits could
-// be a telephone or order number, even after "Patient:". A choice could be any word of a sentence, or head a section.
+// be a telephone or order number, even after "Patient:". A choice could be any word of a sentence, head a section,
+// or be the first of several check boxes.
 func doubtful(page fax.PageReading, i, n int, field fax.FilingField, value string) bool {
 	caption := captionOf(page.Words, i, page.Turn())
 	named := namesField(caption, field.Name)
@@ -72,7 +73,7 @@ func doubtful(page fax.PageReading, i, n int, field fax.FilingField, value strin
 	case splitsNumber(page.Words, i) || splitsNumber(page.Words, i+n):
 		return true
 	case len(field.Choices) > 0:
-		return !named
+		return !named || i+n < len(page.Words) && page.Words[i+n].Line == page.Words[i].Line
 	case strings.Trim(value, "0123456789 ") == "":
 		return !named || !namesNumber(caption, field.Name)
 	}

@@ -64,7 +64,11 @@ func (a attendance) waitsForAbsent(f *receivedRecord) bool {
 // or has been given it instead.
 func (a attendance) abandoned(f *receivedRecord) bool {
 	return a.waitsForAbsent(f) && !slices.ContainsFunc(f.recipients(), func(o owner) bool {
-		return !a.absent(o) && (f.stateIn(o) == trayState{} || containsOwner(f.Successors, o))
+		open := f.stateIn(o) == trayState{}
+		if a.absent(o) { // a successor has finished f before leaving
+			return !open && containsOwner(f.Successors, o) && a.d.usesRevision8()
+		}
+		return open || containsOwner(f.Successors, o)
 	})
 }
 

@@ -78,7 +78,7 @@ func (d *delta) returnsTo(f *receivedRecord, person owner) []*departmentRecord {
 // askers of the task, or else for the departments. The caller must store f.
 func (d *delta) returnFax(f *receivedRecord, person owner, departments []*departmentRecord, s stamp) {
 	open := f.stateIn(person) == trayState{}
-	askers := d.attendance().askersOf(f, person)
+	askers := slices.DeleteFunc(f.askersOf(person), d.attendance().absent)
 	if open && len(askers) > 0 && !f.isDeputy(person.Name) {
 		d.startTurn(f, fax.Turn{At: s.at, Reason: fax.TurnReturned, By: person.Name}, askers...)
 		d.markUnread(f, askers)

@@ -243,6 +243,8 @@ func (d *delta) assignDeputies(f *receivedRecord, assignees []owner, s stamp) (a
 			added = append(added, deputy)
 		} else if !f.isDeputy(deputy.Name) {
 			continue // an assignee in its own right
+		} else if d.usesRevision8() { // the deputy may have finished f for somebody else
+			d.setTray(f, deputy, trayState{})
 		}
 		f.Deputies = append(f.Deputies, deputation{o, deputy})
 		d.storeMoved(f, before)

@@ -133,6 +133,12 @@ func (x receivedAction) finishMove(homes []owner) {
 	if x.Action != fax.ActionTake {
 		x.entry.To = labelsOf(x.v.given)
 	}
+	// A late reply makes its askers wait again, and passing on may take the fax from a deputy who was a member.
+	uncovered := func(o owner) bool {
+		leave := x.v.leaveOf(o)
+		return leave != nil && leave.AllTasks && x.v.isOpen(o) && !x.v.f.isFor(leave.Who.Deputy) && !x.v.f.isDeputy(o.Name)
+	}
+	x.d.assignDeputies(x.v.f, filter(x.v.f.recipients(), uncovered), x.stamp())
 	x.v.store()
 }
 

@@ -242,6 +242,9 @@ func (g *taskGraph) store() {
 		if g.keeps(o) || g.turn(o) != nil || g.absent(o) && f.stateIn(o) == (trayState{}) && (returned || g.isNew || f.isDeputy(o.Name)) {
 			g.d.setTray(f, o, trayState{Done: !open})
 		}
+		if returned && g.absent(o) { // its cabinet is closed, but the work is not done
+			f.Successors = filter(f.Successors, func(s owner) bool { return !s.is(o) })
+		}
 		marks = append(marks, g.markFor(o))
 	}
 	slices.SortStableFunc(marks, func(a, b turnMark) int { return a.Step - b.Step })

@@ -178,12 +178,7 @@ func (x receivedAction) passOn() error {
 	v.bypassAskers()
 	v.turns = filter(v.turns, func(t turnMark) bool { return v.has(t.Owner) })
 	v.give(v.f.markOf(both[1].owner()))
-	uncovered := func(o owner) bool {
-		leave := v.leaveOf(o)
-		return leave != nil && leave.AllTasks && v.isOpen(o) && !v.f.isFor(leave.Who.Deputy)
-	}
-	x.d.assignDeputies(v.f, filter(v.f.recipients(), uncovered), x.stamp()) // a deputy has lost the fax only as a member
-	x.undo = nil                                                            // its author may no longer see the fax
+	x.undo = nil // its author may no longer see the fax
 	x.finishMove(nil)
 	return nil
 }

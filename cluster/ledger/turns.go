@@ -169,7 +169,7 @@ func (a attendance) worksFor(f *receivedRecord, person, o owner) bool {
 	if len(took) > 0 {
 		return containsOwner(took, o)
 	}
-	if len(a.askersOf(f, person)) > 0 { // a member who was asked works for the askers, maybe of another department
+	if len(f.askersOf(person)) > 0 { // a member who was asked works for the askers, maybe of another department
 		return false
 	}
 	departments := a.d.existingDepartments([]owner{o})
@@ -179,14 +179,19 @@ func (a attendance) worksFor(f *receivedRecord, person, o owner) bool {
 
 // askersOf returns the open cabinets that wait for a person by the links of a taskGraph. Like the graph, it
 // bypasses the askers who have lost f since the links were stored.
-func (a attendance) askersOf(f *receivedRecord, person owner) (cabinets []owner) {
+func (f *receivedRecord) askersOf(person owner) (cabinets []owner) {
+	mark := f.markOf(person)
+	if mark.Turn.Reason == fax.TurnReceived && mark.Step > stepWaiting { // the person has taken f since, or was assigned it
+		return nil
+	}
+	isOpen := func(o owner) bool { return f.stateIn(o) == trayState{} && containsOwner(f.recipients(), o) }
 	asked := []owner{person}
 	for i := 0; i < len(asked); i++ {
 		for _, h := range f.Handovers {
-			if !h.Link || len(h.Cabinets) == 0 || !f.actsFor(asked[i], h.To) || f.markOf(asked[i]).Turn.Reason == fax.TurnReceived {
+			if !h.Link || len(h.Cabinets) == 0 || !f.actsFor(asked[i], h.To) {
 				continue
 			}
-			cabinets = union(cabinets, filter(h.Cabinets, func(o owner) bool { return a.canAct(f, o) }))
+			cabinets = union(cabinets, filter(h.Cabinets, isOpen))
 			asker := h.Cabinets[0] // any other is a deputy
 			if asker.isPerson() && !f.isFor(asker) {
 				asked = union(asked, []owner{asker})

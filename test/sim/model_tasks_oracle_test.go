@@ -295,8 +295,9 @@ func (p *dossier) apply(m move) bool {
 			if wasAsked {
 				p.giveBack(t, false)
 			} else if !p.hasUnclaimed(t.home) {
-				t.holder, t.aside, t.back = "", false, t.back && t.from != who
+				t.holder, t.aside = "", false
 				p.add(t)
+				p.endRepliesTo(who)
 			}
 		case "trash":
 			p.giveBack(t, false)
@@ -375,10 +376,15 @@ func (p *dossier) lose(name string) {
 		p.remove(name, func(_ string, t task) bool { return t.holder == name })
 		p.bypass(name)
 	}
+	p.endRepliesTo(name)
+	p.forget(name)
+}
+
+// endRepliesTo notes that a person no longer has the fax, and so cannot get a reply to a returned task.
+func (p *dossier) endRepliesTo(name string) {
 	for i, t := range p.tasks {
 		p.tasks[i].back = t.back && t.from != name
 	}
-	p.forget(name)
 }
 
 // bypass takes a person out of the askers.

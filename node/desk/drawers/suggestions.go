@@ -63,17 +63,25 @@ func valuesOn(page fax.PageReading, field fax.FilingField, match func(string) st
 	return found
 }
 
+var (
+	remark   = regexp.MustCompile(`^\(\pL`)      // as in "1234567 (mother)"
+	plainEnd = regexp.MustCompile(`\pL[\s.:]*$`) // of a caption without a check box
+)
+
 // doubtful reports whether the value in the n words from page.Words[i] may fit the field only by chance. Digits could
 // be a telephone or order number, even after "Patient:". A choice could be any word of a sentence, head a section,
-// or be the first of several check boxes.
+// or label a check box.
 func doubtful(page fax.PageReading, i, n int, field fax.FilingField, value string) bool {
 	caption := captionOf(page.Words, i, page.Turn())
-	named := namesField(caption, field.Name)
+	named, next := namesField(caption, field.Name), ""
+	if i+n < len(page.Words) && page.Words[i+n].Line == page.Words[i].Line {
+		next = page.Words[i+n].Text
+	}
 	switch {
-	case splitsNumber(page.Words, i) || splitsNumber(page.Words, i+n):
+	case splitsNumber(page.Words, i) || splitsNumber(page.Words, i+n), remark.MatchString(next):
 		return true
 	case len(field.Choices) > 0:
-		return !named || i+n < len(page.Words) && page.Words[i+n].Line == page.Words[i].Line
+		return !named || next != "" || !plainEnd.MatchString(caption)
 	case strings.Trim(value, "0123456789 ") == "":
 		return !named || !namesNumber(caption, field.Name)
 	}

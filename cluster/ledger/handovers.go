@@ -145,7 +145,7 @@ func (d *delta) bringBack(id string, colleague owner, reason fax.TurnReason, s s
 // it is new in their inboxes. Unlike bringBack, it opens no cabinet. f must be as stored.
 func (d *delta) giveBack(f *receivedRecord, colleague owner, reason fax.TurnReason, at fax.Millis) {
 	for _, h := range f.Handovers {
-		waiting := slices.DeleteFunc(slices.Clone(h.Cabinets), func(o owner) bool { return !h.suspends(f, o) })
+		waiting := filter(h.Cabinets, func(o owner) bool { return h.suspends(f, o) || f.markOf(o).Aside })
 		if len(waiting) == 0 || h.From.is(colleague) || !f.actsFor(colleague, h.To) {
 			continue
 		}

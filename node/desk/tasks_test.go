@@ -289,6 +289,7 @@ func TestTeamStories(t *testing.T) {
 		{"open both, clerk done, tech send other doctor, other leaves", "doctor tech (tech)"},
 		{"open batch, clerk send doctor, doctor release, doctor blocked, clerk split, open part1ofthebatchx, doctor unblocked", unclaimed},
 		{"open mine, clerk send doctor, doctor blocked, clerk done", ""},
+		{"open mine, clerk send doctor expert, doctor release, clerk put-aside, expert blocked", "clerk"},
 		{"open mine, clerk send doctor, doctor blocked, clerk send expert, clerk blocked, expert done+", "reader"},
 		{"open mine, clerk send doctor, doctor blocked, clerk send expert, expert done+, clerk blocked", "reader"},
 		{"open mine, clerk blocked, admin send doctor, doctor send expert, expert done", ""},

@@ -36,7 +36,7 @@ type task struct {
 	home, holder string
 	askers       []string
 	from         string
-	back         bool // it has returned
+	back         bool // it has returned from somebody who was asked
 	answer       bool // it has returned with an answer of from
 	aside        bool
 }
@@ -62,7 +62,7 @@ func (p dossier) clone() dossier {
 
 // returned returns t as the last asker who can act gets it, or else its home.
 func (p *dossier) returned(t task) task {
-	back := task{home: t.home, from: t.holder, back: true}
+	back := task{home: t.home, from: t.holder, back: len(t.askers) > 0}
 	for i, asker := range slices.Backward(t.askers) {
 		if i > 0 && !p.blocked[asker] {
 			back.holder, back.askers = asker, t.askers[:i]
@@ -367,9 +367,7 @@ func (p *dossier) lose(name string) {
 			t.holder, t.askers = name, t.askers[:len(t.askers)-len(t.waiters())+slices.Index(t.waiters(), name)]
 		}
 		back := p.returned(t)
-		if len(t.askers) == 0 && t.answer { // a task that was taken is still the same person's answer
-			back.from, back.answer = t.from, true
-		}
+		back.answer = len(t.askers) == 0 && t.answer && t.from == name // a member has taken their own answer
 		p.add(back)
 	}
 	if isDepartment(p.homes[0]) {

@@ -10,9 +10,10 @@ import (
 )
 
 const (
-	maxValueWords = 4
-	maxPageValues = 8  // for each field
-	maxPagePlaces = 64 // whose caption is looked up, for each field
+	maxValueWords   = 4
+	maxCaptionWords = 4  // of the field that follows a value, with the start of its own value
+	maxPageValues   = 8  // for each field
+	maxPagePlaces   = 64 // whose caption is looked up, for each field
 )
 
 // SuggestFields returns the text in a fax that fits the patterns and choices of a destination's fields, and the
@@ -64,28 +65,34 @@ func valuesOn(page fax.PageReading, field fax.FilingField, match func(string) st
 }
 
 var (
-	remark   = regexp.MustCompile(`^\(\pL`)      // as in "1234567 (mother)"
-	plainEnd = regexp.MustCompile(`\pL[\s.:]*$`) // of a caption without a check box
+	bracketed = regexp.MustCompile(`^[(\[{] ?\pL`)                   // as in "1234567 (mother)"
+	nextField = regexp.MustCompile(`^[|/ ]*(\d|\pL[\pL .'-]*[:\d])`) // as in "Born: 03.04.1950" or "42 years"
+	plainEnd  = regexp.MustCompile(`\pL[\s.:]*$`)                    // of a caption without a check box
 )
 
 // doubtful reports whether the value in the n words from page.Words[i] may fit the field only by chance. Digits could
-// be a telephone or order number, even after "Patient:". A choice could be any word of a sentence, head a section,
-// or label a check box.
+// be a telephone or order number, even after "Patient:", and a remark may give them to somebody else. A choice could be
+// any word of a sentence, head a section, or label a check box.
 func doubtful(page fax.PageReading, i, n int, field fax.FilingField, value string) bool {
 	caption := captionOf(page.Words, i, page.Turn())
-	named, next := namesField(caption, field.Name), ""
-	if i+n < len(page.Words) && page.Words[i+n].Line == page.Words[i].Line {
-		next = page.Words[i+n].Text
-	}
+	named := namesField(caption, field.Name)
+	next := textOn(page.Words[i].Line, page.Words[i+n:min(i+n+maxCaptionWords, len(page.Words))])
 	switch {
-	case splitsNumber(page.Words, i) || splitsNumber(page.Words, i+n), remark.MatchString(next):
+	case splitsNumber(page.Words, i) || splitsNumber(page.Words, i+n), bracketed.MatchString(next):
 		return true
 	case len(field.Choices) > 0:
 		return !named || next != "" || !plainEnd.MatchString(caption)
 	case strings.Trim(value, "0123456789 ") == "":
-		return !named || !namesNumber(caption, field.Name)
+		remarked := hasLetter(next) && !nextField.MatchString(next) && !startsColumn(page, i+n)
+		return !named || !namesNumber(caption, field.Name) || remarked
 	}
 	return !named && !hasLetter(value)
+}
+
+// startsColumn reports whether a wide space separates page.Words[i] from the word before it.
+func startsColumn(page fax.PageReading, i int) bool {
+	left, right := page.Words[i-1].Box.Rotated(page.Turn()), page.Words[i].Box.Rotated(page.Turn())
+	return right.X-left.X-left.W > maxSpace*left.H
 }
 
 // The two sides of a space within a number, such as "(030) 5550199" or "089 / 6623410". A date is no group of digits.

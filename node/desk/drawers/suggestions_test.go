@@ -17,7 +17,7 @@ func TestValuesOn(t *testing.T) {
 		field      fax.FilingField
 		text, want string // each value with its first word, its number of words, and "?" if it is doubtful
 	}{
-		{number, "Patient no: 1234567, born", "1234567@2+1;"},
+		{number, "Patient no: 1234567, born 03.04.1950", "1234567@2+1;"},
 		{number, "MRN:1234567 (7654321)\n1234567", "1234567@0+1;7654321@1+1?;"},
 		{number, "12345678 030-1234567 123456 7", ""},
 		{number, "MRN 4400071 1", "4400071@1+1?;"},
@@ -26,7 +26,7 @@ func TestValuesOn(t *testing.T) {
 		{number, "089 / 6623410\n089/ 6623411\n6623412 - 20", "6623410@2+1?;6623411@1+1?;6623412@0+1?;"},
 		{number, "+49 (0)89 / 6623410\n(0)89 6623411", "6623410@3+1?;6623411@1+1?;"},
 		{number, "089 — 6623410\n0 89 -— 6623411\n6623412 – 20", "6623410@2+1?;6623411@3+1?;6623412@0+1?;"},
-		{number, "MRN / 1234567 - urgent", "1234567@2+1;"},
+		{number, "MRN / 1234567", "1234567@2+1;"},
 		{number, "03.04.1950 MRN:1234567 04/03/1950", "1234567@1+1;"},
 		{number, "bed 12, MRN:1234567, 42 years", "1234567@2+1;"},
 		{number, "12\nMRN:1234567\n34", "1234567@0+1;"},
@@ -40,7 +40,10 @@ func TestValuesOn(t *testing.T) {
 		{kind, "Kind: LAB REPORT\n3", "Lab report@1+2;"},
 		{kind, "Kind: [ ] Lab\n[X] Referral", "Lab@3+1?;"},
 		{kind, "Kind: Lab cancelled", "Lab@1+1?;"},
-		{number, "MRN 1234567 (mother)", "1234567@1+1?;"},
+		{number, "MRN 1234567 (mother)\nMRN 1234568 [mother]", "1234567@1+1?;1234568@1+1?;"},
+		{number, "MRN 1234567 - mother, born 1990\nMRN 1234568, mother of the child", "1234567@1+1?;1234568@1+1?;"},
+		{number, "MRN 1234567 Date of birth: 1950\nMRN 1234568 | Ward 4", "1234567@1+1;1234568@1+1;"},
+		{number, "MRN 1234567 _ _ _ City Hospital\nMRN 1234568 _ _ _ (mother)", "1234567@1+1;1234568@1+1?;"},
 		{kind, "Enclosures:\nLab report", "Lab report@0+2?;"},
 		{kind, "Please bring your lab report", "Lab report@3+2?;"},
 		{kind, "Thank you for your lab report.", "Lab report@4+2?;"},
@@ -51,7 +54,9 @@ func TestValuesOn(t *testing.T) {
 		var words []fax.PageWord
 		for line, text := range strings.Split(c.text, "\n") {
 			for x, word := range strings.Fields(text) {
-				words = append(words, fax.PageWord{Text: word, Line: line, Box: fax.Box{X: x, Y: line, W: 1, H: 1}})
+				if word != "_" { // an empty place
+					words = append(words, fax.PageWord{Text: word, Line: line, Box: fax.Box{X: x, Y: line, W: 1, H: 1}})
+				}
 			}
 		}
 		got := ""

@@ -17,6 +17,7 @@ func (w *testCluster) receipt(t *testing.T) {
 	reception, elsewhere, records := w.login("north", "reception"), w.login("west", "reception"), w.login("west", "records")
 	job := send(t, reception, "0301", 3)
 	until(t, reception, job.ID, fax.EventSent)
+	until(t, elsewhere, job.ID, fax.EventSent) // a node catches up only with what the asking client has seen
 	for _, form := range []string{fax.ReceiptPDF, fax.ReceiptText} {
 		file := must(elsewhere.Receipt(testContext(t), job.ID, form))(t)
 		r := must(signed.Check(file))(t)

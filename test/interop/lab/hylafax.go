@@ -10,10 +10,10 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
-	"syscall"
 	"time"
 )
 
@@ -104,10 +104,18 @@ func (h *HylaFAX) PIDs() (pids []int) {
 	return pids
 }
 
-// SchedulerListens reports whether faxq has opened its FIFO. Until then, clients fail.
+// SchedulerListens reports whether faxq has opened its FIFO. Until then, clients fail. That the FIFO
+// has a reader is no proof, because a child of a killed faxq may still have it open.
 func (h *HylaFAX) SchedulerListens() bool {
-	f, err := os.OpenFile(h.spool.path("FIFO"), os.O_WRONLY|syscall.O_NONBLOCK, 0)
-	return err == nil && f.Close() == nil
+	fifo, err := os.Stat(h.spool.path("FIFO"))
+	if err != nil {
+		return false
+	}
+	descriptors, _ := filepath.Glob(fmt.Sprintf("/proc/%d/fd/*", h.daemons[0].cmd.Process.Pid)) // the pattern is valid
+	return slices.ContainsFunc(descriptors, func(name string) bool {
+		file, err := os.Stat(name)
+		return err == nil && os.SameFile(file, fifo)
+	})
 }
 
 // freePort returns a currently unused TCP port for hfaxd. It is below the range of ephemeral

@@ -3,6 +3,7 @@ package sim
 import (
 	"bytes"
 	"context"
+	"encoding/json"
 	"errors"
 	"io"
 	"net/netip"
@@ -193,8 +194,8 @@ func (s storeStory) unreadableCounter() {
 	s.eventually("resume", func() bool { return s.objects() == 0 && !s.alarmed(fax.AlarmStorage, "") })
 }
 
-// lateCounter is a route to a bucket that records the counter's values, and can replay the last two: the
-// last write then seems to arrive just after the first read.
+// lateCounter is a route to a bucket that records the counter's last two values, and can replay values, one
+// for each read. The writes then seem to arrive after the first read.
 type lateCounter struct {
 	*storetest.Bucket
 	mu      sync.Mutex
@@ -209,7 +210,9 @@ func (b *lateCounter) Get(ctx context.Context, name string) (io.ReadCloser, int6
 		return b.Bucket.Get(ctx, name)
 	}
 	value := b.values[0]
-	b.values = b.values[len(b.values)-1:]
+	if len(b.values) > 1 {
+		b.values = b.values[1:]
+	}
 	return io.NopCloser(bytes.NewReader(value)), int64(len(value)), nil
 }
 
@@ -234,7 +237,13 @@ func (s storeStory) lateWrite() {
 	route.mu.Unlock()
 	s.disturb()
 	s.stop(live)
-	route.values, route.replays = beforeResigning, true
+	// A write that has timed out is repeated with the same count, and the store may apply both.
+	var repeated map[string]json.RawMessage
+	s.must("decode the counter", json.Unmarshal(beforeResigning[1], &repeated))
+	repeated["heard"] = json.RawMessage(`"later"`)
+	value, err := json.Marshal(repeated)
+	s.must("encode the counter", err)
+	route.values, route.replays = append(beforeResigning, value), true
 	s.open(restored)
 	active := restored.node.Cluster().Inactive() == ""
 	s.stop(restored)

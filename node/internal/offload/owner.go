@@ -191,10 +191,14 @@ func (s *Service) OtherUser(ctx context.Context) string {
 	if status, _ := s.ledger.ObjectStore(); s.Bucket != nil && status.Folder != "" && (status.Inherited || activation.Inactive != "") {
 		f := s.folder(status.Folder)
 		c, _ := f.Counter(ctx)
-		for range 2 { // as in awaitTurn: the last request of a dead cluster may arrive late
+		// The last write of a dead cluster may arrive late, as may its repetitions, which have the same count.
+		for advances := 0; advances < 2; {
 			next, err := awaitChange(ctx, f, c)
 			if err != nil || next == c || next.Writer == 0 {
 				return ""
+			}
+			if next.Count != c.Count {
+				advances++
 			}
 			c = next
 		}

@@ -94,7 +94,7 @@ func TestBrowserLongList(t *testing.T) {
 	w.awaitScript(other, "document.readyState", "complete")
 	w.arrive(1)
 	other.press(".pane-head .back", ".split:not(.open)")
-	w.awaitScript(other, `Math.abs(`+row+`.getBoundingClientRect().top - 360) < 60`, "true")
+	w.awaitScript(other, `Math.abs(`+row+`.getBoundingClientRect().top - 365) < 5`, "true")
 }
 
 // TestBrowserBehindProxy checks that a list recovers after a proxy has refused its event stream,

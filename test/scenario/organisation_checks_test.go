@@ -263,10 +263,6 @@ func (in *inspection) checkMail() {
 	}
 }
 
-// trunkTakenOver matches the reopened alarm of a line that was checked just as it took over the shared
-// trunk. The line is down until it has registered, which becomes the alarm's text and restarts its quiet minutes.
-const trunkTakenOver = `^line \w+/line1: this fault is gone.*: connecting to the SIP server$`
-
 // checkAlarms checks that each pattern matches an active alarm at some server, and that there is no
 // other. It tolerates the reopened alarms of former faults, which end only after ten quiet minutes.
 func (in *inspection) checkAlarms(patterns []string) {
@@ -283,7 +279,7 @@ func (in *inspection) checkAlarms(patterns []string) {
 				if s == in.cut && s != &in.dataCentre && a.Name() == s.server.name+"/test-mail" {
 					continue // the island cannot reach the mail server, but notices only if it has mail to send
 				}
-				former := slices.ContainsFunc(in.formerAlarms, matches) || !in.atRest && matches(trunkTakenOver)
+				former := slices.ContainsFunc(in.formerAlarms, matches)
 				if !slices.ContainsFunc(patterns, matches) && !(a.Count > 1 && former) {
 					in.differs("%s has the alarm %s", s.server.name, text)
 				}

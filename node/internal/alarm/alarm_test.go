@@ -9,21 +9,29 @@ import (
 	"github.com/faxmesh/faxmesh/clientlib/fax"
 	"github.com/faxmesh/faxmesh/cluster/ledger"
 	"github.com/faxmesh/faxmesh/cluster/presence"
+	"github.com/faxmesh/faxmesh/node/lines"
 )
 
 var epoch = time.Date(2026, 3, 2, 9, 0, 0, 0, time.UTC)
 
 // Each character of surveys is one survey, a minute after the last: '.' finds nothing, '?' cannot
-// check, a letter or digit finds a fault with that text, and 'A' does so while starved. In want, '+' marks
-// the start of an alarm, '-' its end and '~' a new text. The delay is two minutes.
+// check, '*' finds a line that is connecting, a letter or digit finds a fault with that text, and 'A' does so
+// while starved. In want, '+' marks the start of an alarm, '-' its end and '~' a new text. The delay is two minutes.
 func TestTracker(t *testing.T) {
 	source := fax.AlarmSource{Kind: fax.AlarmLine, Node: "west", Subject: "line1"}
+	line := fax.LineState{Node: "west", Name: "line1", State: lines.Down, Fault: lines.FaultConnecting}
+	connecting := NodeState{Name: "west", Lines: []fax.LineState{line}}.Faults(epoch)[0].Text
 	for _, c := range []struct{ name, surveys, want string }{
 		{"lasting fault", "aaaa....", "  +   - "},
 		{"short faults", "aa.aa.aa.", "         "},
 		{"short recovery", "aaa..a..a", "  +      "},
 		{"node unreachable", "aaa?????...", "  +       -"},
 		{"flapping", "aaa...aaa...aaa...aaa...........", "  +  -  +  ~~    ~~    ~       -"},
+		{"brief return in the quiet minutes", "aaa...aaa....a...........", "  +  -  +  ~ ~  ~       -"},
+		{"takeover in the quiet minutes", "aaa...aaa....**.....", "  +  -  +  ~       -"},
+		{"takeover that fails", "aaa...aaa....*a", "  +  -  +  ~  ~"},
+		{"takeover that hangs", "aaa...aaa....***********", "  +  -  +  ~   ~        "},
+		{"line that never connects", "***", "  +"},
 		{"new number", "1112222222", "  +     ~ "},
 		{"new cause", "aaabbb", "  + ~ "},
 		{"starved for a while", "AAAAa.", "      "},
@@ -35,7 +43,11 @@ func TestTracker(t *testing.T) {
 		got, count := []byte(strings.Repeat(" ", len(c.surveys))), 0
 		for i, r := range c.surveys {
 			s := Survey{At: epoch.Add(time.Duration(i) * time.Minute), Starved: r == 'A', Covers: func(fax.AlarmSource) bool { return r != '?' }}
-			if r != '.' && r != '?' {
+			switch r {
+			case '.', '?':
+			case '*':
+				s.Faults = map[fax.AlarmSource]string{source: connecting}
+			default:
 				s.Faults = map[fax.AlarmSource]string{source: strings.ToLower(string(r))}
 			}
 			for _, change := range tracker.Changes(s, active, 2*time.Minute) {

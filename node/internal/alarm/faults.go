@@ -13,6 +13,7 @@ import (
 	"github.com/faxmesh/faxmesh/cluster/members"
 	"github.com/faxmesh/faxmesh/cluster/presence"
 	"github.com/faxmesh/faxmesh/node/internal/expiry"
+	"github.com/faxmesh/faxmesh/node/lines"
 )
 
 // maxClockOffset is above the error of a measurement on an overloaded node, which can reach
@@ -64,6 +65,9 @@ func (n NodeState) Faults(now time.Time) (faults []Condition) {
 	}
 	return faults
 }
+
+// isConnecting reports whether a fault is that of a line which awaits the first response of its SIP server.
+func isConnecting(text string) bool { return strings.HasSuffix(text, lines.FaultConnecting) }
 
 // missingVoters returns a clause for each voter that cannot vote. Without a leader, no other alarm names it.
 func missingVoters(all []members.Status) (clauses string) {

@@ -93,6 +93,11 @@ func (t *Tracker) Changes(s Survey, active []fax.Alarm, delay time.Duration) (ch
 			hold = max(delay, repeatHold)
 		}
 		fault, markedGone := strings.CutPrefix(a.Text, gonePrefix)
+		if markedGone && isConnecting(text) {
+			// A line that takes over a shared trunk is down until it has registered. That is no
+			// return of the fault, unless it lasts long enough to start an alarm.
+			exists = lasted(a.AlarmSource, start) >= delay
+		}
 		switch {
 		case exists:
 			if markedGone || text != a.Text && lasted(a.AlarmSource, reword) >= rewordDelay(a, text) {

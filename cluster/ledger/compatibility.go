@@ -9,11 +9,11 @@ import (
 )
 
 // Newest is the highest command number that this release supports.
-const Newest = max(len(commandTable)-1, Revision8)
+const Newest = max(len(commandTable)-1, Revision9)
 
 // Floor is the level of the previous release, the only one beside which this release works. Callers
 // may assume that every member supports it, because members.MayCommit refuses their commands otherwise.
-const Floor = Revision7
+const Floor = Revision8
 
 // Release levels. A node reports the highest level that it supports in fax.Node.Knows. A command
 // has its number as its level. A field that is added to a command, or a changed rule, takes the
@@ -36,6 +36,8 @@ const (
 	Revision7 = 479
 	// Revision8 is the level of release 0.8, whose commands have the numbers from 480 up to it.
 	Revision8 = 559
+	// Revision9 is the level of release 0.9, whose commands have the numbers from 560 up to it.
+	Revision9 = 639
 )
 
 // Releases 0.2 and 0.3 gave some fields a level of their own. The ledger stores the highest level
@@ -64,12 +66,12 @@ func KnownTo(nodes []fax.Node, c Command) bool {
 	return Supported(nodes, neededFor(c))
 }
 
-// Supported reports whether all nodes support a level, such as Revision8.
+// Supported reports whether all nodes support a level, such as Revision9.
 func Supported(nodes []fax.Node, level int) bool {
 	return !slices.ContainsFunc(nodes, func(n fax.Node) bool { return max(n.Knows, Baseline) < level })
 }
 
-// Supports reports whether all members support a level, such as Revision8. It returns false if the
+// Supports reports whether all members support a level, such as Revision9. It returns false if the
 // members cannot be read.
 func (l *Ledger) Supports(level int) bool {
 	nodes, err := l.cachedNodes()

@@ -132,6 +132,7 @@ const (
 	keyRevision6     = "rev6"     // nothing: see noteLevel
 	keyRevision7     = "rev7"     // likewise
 	keyRevision8     = "rev8"     // likewise
+	keyRevision9     = "rev9"     // likewise
 	keyUpgraded      = "upgraded" // u64: the time of FinishUpgrade
 	keyNeeds         = "needs"    // u64: highest command number in any applied entry
 	keySummarized    = "summary1" // u64: the log index that the search summaries reflect

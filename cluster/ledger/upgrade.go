@@ -28,13 +28,17 @@ func (d *delta) noteLevel(level int) {
 	if level > Revision7 && !d.usesRevision8() {
 		d.mark(inMeta, keyRevision8)
 	}
+	if level > Revision8 && !d.usesRevision9() {
+		d.mark(inMeta, keyRevision9)
+	}
 }
 
 func (d *delta) usesRevision6() bool { return d.has(inMeta, keyRevision6) }
 func (d *delta) usesRevision7() bool { return d.has(inMeta, keyRevision7) }
 func (d *delta) usesRevision8() bool { return d.has(inMeta, keyRevision8) }
+func (d *delta) usesRevision9() bool { return d.has(inMeta, keyRevision9) }
 
 // UpgradeFinished reports whether FinishUpgrade has been applied, and the rules of this release are in force.
 func (l *Ledger) UpgradeFinished() (bool, error) {
-	return query(l.view, func(d *delta) bool { return d.has(inMeta, keyUpgraded) && d.usesRevision8() })
+	return query(l.view, func(d *delta) bool { return d.has(inMeta, keyUpgraded) && d.usesRevision9() })
 }

@@ -39,7 +39,6 @@ func jobOrFatal(t *testing.T) func(fax.Job, error) fax.Job {
 func TestCorrectedNumberIsOnTheCover(t *testing.T) {
 	const wrong, right = "0301111111", "0302222222"
 	d, w := setUp(t)
-	w.must(ledger.FinishUpgrade{At: 1, Level: ledger.Revision8})
 	drawRealPages(t, d)
 	letter := receiveLetter(t, w)
 	session := login(t, d, "clerk")

@@ -38,6 +38,7 @@ func TestReportFollowsEveryKindOfCopy(t *testing.T) {
 
 func testCopies(t *testing.T, upgraded bool) {
 	d, w := setUp(t)
+	w.legacy = !upgraded
 	if upgraded {
 		w.must(ledger.FinishUpgrade{})
 	}

@@ -44,6 +44,7 @@ type testCluster struct {
 	keeping  time.Duration           // delay of Keep after the ledger has the command
 	behind   []ledger.Command        // committed but not applied here yet
 	before   func(ledger.Command)    // called before each command is committed
+	legacy   bool                    // the ledger keeps the rules of release 0.7 or older; see legacyCommand
 }
 
 func (w *testCluster) Propose(_ context.Context, c ledger.Command) (ledger.Result, error) {
@@ -62,6 +63,9 @@ func (w *testCluster) Propose(_ context.Context, c ledger.Command) (ledger.Resul
 }
 
 func (w *testCluster) proposeLocked(c ledger.Command) (ledger.Result, error) {
+	if w.legacy {
+		c = w.legacyCommand(c)
+	}
 	data, err := ledger.Encode(c)
 	if err != nil {
 		return ledger.Result{}, err
@@ -72,6 +76,29 @@ func (w *testCluster) proposeLocked(c ledger.Command) (ledger.Result, error) {
 		return ledger.Result{}, err
 	}
 	return r[0], nil
+}
+
+// legacyCommand returns c as release 0.7 wrote it. Any newer field would put the newer rules into force.
+func (w *testCluster) legacyCommand(c ledger.Command) ledger.Command {
+	switch old := c.(type) {
+	case ledger.Note:
+		old.Activity.Values = nil
+		c = old
+	case ledger.Submit:
+		if old.Request != nil {
+			old.Request.Cover = nil
+		}
+	}
+	if !ledger.KnownTo([]fax.Node{{Knows: ledger.Revision7}}, c) {
+		w.t.Errorf("release 0.7 lacks the command %#v", c)
+	}
+	return c
+}
+
+// upgrade puts the rules of this release into force.
+func (w *testCluster) upgrade() {
+	w.legacy = false
+	w.must(ledger.FinishUpgrade{At: now(), Level: ledger.Newest})
 }
 
 // Fresh applies the commands in behind.

@@ -20,11 +20,11 @@ const oneDay = fax.Millis(24 * time.Hour / time.Millisecond)
 var staff = []string{"clerk", "other", "doctor", "locum", "reader"}
 
 // newClinic is newWard with the accounts doctor and locum, which have the default rights.
-func newClinic(t *testing.T) ward { return newClinicAt(t, ledger.Revision8) }
+func newClinic(t *testing.T) ward { return newClinicAt(t, ledger.Newest) }
 
 // newClinicAt is newClinic with the rules of a release.
 func newClinicAt(t *testing.T, level int) ward {
-	w := newWard(t)
+	w := openWard(t, level <= ledger.Revision7)
 	d := w.visits["admin"].desk
 	for _, name := range []string{"doctor", "locum"} {
 		_, hash, err := w.ledger.Account("clerk")
@@ -221,7 +221,7 @@ func TestInboxHasNoCapAndFollowsTheTurn(t *testing.T) {
 
 func TestInboxAtTheUpgrade(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		w := newWard(t)
+		w := openWard(t, true)
 		for id, days := range map[string]fax.Millis{"old": 32, "old-unread": 32, "recent": 29} {
 			w.must(ledger.Receive{Fax: fax.ReceivedFax{ID: id, Node: "north", At: now() - days*oneDay, Departments: []string{"ward"}}})
 		}
@@ -234,7 +234,7 @@ func TestInboxAtTheUpgrade(t *testing.T) {
 			}
 		}
 		want("old-unread ours recent")
-		w.must(ledger.FinishUpgrade{At: now(), Level: ledger.Revision8})
+		w.upgrade()
 		w.apply("other", fax.ActionRead, "old")
 		w.apply("other", fax.ActionRead, "old-unread")
 		time.Sleep(5 * 24 * time.Hour)

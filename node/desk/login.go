@@ -262,15 +262,14 @@ func (d *Desk) refusedWithin(recorded *budget.Budget, account, remote, why strin
 		return
 	}
 	d.office.Note(fax.Activity{At: now(), Who: account, Node: d.office.Node, What: "login-refused",
-		Detail: fmt.Sprintf("from %s: %s", remote, why), Values: d.clientValues(remote)})
+		Detail: fmt.Sprintf("from %s: %s", remote, why), Values: clientValues(remote)})
 }
 
 // clientValues returns the values of an activity entry about the client at an address and port. It returns nil
-// if there is no address, or a node could not store it.
-func (d *Desk) clientValues(remote string) *fax.ActivityValues {
+// if there is no address.
+func clientValues(remote string) *fax.ActivityValues {
 	client, err := netip.ParseAddrPort(remote)
-	upgraded, _ := d.office.Ledger.UpgradeFinished()
-	if err != nil || !upgraded {
+	if err != nil {
 		return nil
 	}
 	return &fax.ActivityValues{Client: client.Addr().Unmap().String()}
@@ -350,7 +349,7 @@ func (d *Desk) open(g localSession, l fax.Login, loginMethod string, oldToken *t
 	d.office.Log.Info("logged in", "account", a.Name, "session", id, "peer", l.Remote, "by", loginMethod, "callback", callback, "client", l.Client)
 	if id, way, what := describeLogin(g, l, loginMethod); d.limits.logins.update(id, way) {
 		d.office.Note(fax.Activity{At: p.Since, Who: a.By(), Node: d.office.Node, What: what,
-			Detail: fmt.Sprintf("from %s with %.64q by %s", l.Remote, l.Client, loginMethod), Values: d.clientValues(l.Remote.String())})
+			Detail: fmt.Sprintf("from %s with %.64q by %s", l.Remote, l.Client, loginMethod), Values: clientValues(l.Remote.String())})
 	}
 	return fax.Session{ID: id, Run: l.Run, Holder: l.Holder, Account: a.Name, Rights: a.Rights, Visitor: a.Visitor, Home: d.office.Node, Origin: origin, Token: signed,
 		Secret: d.tokens.Secret(id), Expires: t.Expires, Last: last, Newest: newest, Nodes: nodes, Cluster: d.office.ClusterID, Locks: rules.ClientLocks(), PortRefused: portRefused,

@@ -252,9 +252,7 @@ func (d *Desk) findDirectoryAccount(ctx context.Context, who openid.Identity) (*
 // recognize gives who the ID that the same person had under an earlier registration of the application.
 // An account that is linked to the present ID takes precedence.
 func (d *Desk) recognize(who *openid.Identity) {
-	if !d.office.Ledger.Supports(ledger.Revision8) {
-		who.Object = ""
-	} else if !d.isLinked(*who) {
+	if !d.isLinked(*who) {
 		earlier, _ := d.office.Ledger.SignOnAlias(who.Object) // reading the account reports an unreadable ledger
 		who.ID = cmp.Or(earlier, who.ID)
 	}

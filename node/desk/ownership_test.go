@@ -104,7 +104,7 @@ func TestDeputyOfALeave(t *testing.T) {
 	}
 	_, err = w.visits["admin"].Offboard(ctx, "other", fax.Offboarding{Successor: "admin"})
 	w.succeed(err)
-	w.wantAssigned("during", "Clerk")
+	w.wantAssigned("during", "Clerk", "other") // a deputy's successor does not get the absent person's fax
 
 	w.succeed(clerk.SetDeputy(ctx, fax.Deputy{Account: "reader", Until: until}))
 	w.succeed(w.visits["admin"].Assign(ctx, "stray", []string{"clerk"}))

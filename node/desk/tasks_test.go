@@ -74,7 +74,7 @@ func (w *team) step(step string) error {
 	case "cli":
 		return w.play(w.open, strings.Join(words[1:], " "))
 	case "upgrade":
-		w.must(ledger.FinishUpgrade{At: now(), Level: ledger.Revision8})
+		w.upgrade()
 		return nil
 	case "later":
 		time.Sleep(2 * time.Hour)

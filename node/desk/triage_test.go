@@ -19,8 +19,12 @@ type ward struct {
 	visits map[string]*Visit
 }
 
-func newWard(t *testing.T) ward {
+func newWard(t *testing.T) ward { return openWard(t, false) }
+
+// openWard is newWard, optionally with the rules of an old release; see testCluster.legacy.
+func openWard(t *testing.T, legacy bool) ward {
 	d, c, _ := withBooks(t)
+	c.legacy = legacy
 	w := ward{c, map[string]*Visit{}}
 	for _, name := range []string{"admin", "clerk", "other", "reader"} {
 		w.visits[name] = d.VisitOf(login(t, d, name))
@@ -183,7 +187,7 @@ func TestToDo(t *testing.T) {
 				t.Errorf("%s has to do %q, want %q", account, got, ids)
 			}
 		}
-		w.must(ledger.FinishUpgrade{At: now(), Level: ledger.Revision8})
+		w.upgrade()
 		want("reader", "stray")
 		want("clerk", "mine ours")
 		w.apply("clerk", fax.ActionRead, "mine")

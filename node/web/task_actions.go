@@ -95,8 +95,8 @@ func taskResults(ids []string, errs []error) (results []fax.Triaged, _ error) {
 	return results, nil
 }
 
-// undoOf returns the action that undoes one of taskActions, or "". During an upgrade, timelines have only
-// comments, and the opposite action must do.
+// undoOf returns the action that undoes one of taskActions, or "". If the user's timeline lacks the
+// action, the opposite action must do.
 func (r *request) undoOf(id string, action fax.Action) fax.Action {
 	if action == fax.ActionUndo || action == fax.ActionRetract || action == fax.ActionCancelFiling {
 		return ""

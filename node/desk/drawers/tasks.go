@@ -48,11 +48,7 @@ func (d Drawers) Work(ctx context.Context, list fax.List, id, since string) (fax
 	if err != nil {
 		return fax.Work{}, err
 	}
-	w, err := d.Ledger.Work(at.id, at.worker, since, access.Now())
-	if !d.Ledger.Supports(ledger.Revision8) {
-		w = d.workBeforeUpgrade(ctx, list, at.id, w)
-	}
-	return w, err
+	return d.Ledger.Work(at.id, at.worker, since, access.Now())
 }
 
 // CheckVersion fails with Outdated if somebody else has acted on a fax since a fax.Work.Version.
@@ -89,13 +85,10 @@ func (d Drawers) Act(ctx context.Context, r fax.TaskRequest) error {
 		return err
 	}
 	w, err := d.Ledger.Work(at.id, at.worker, "", access.Now())
-	w.ReplyTo = cmp.Or(r.ReplyTo, w.ReplyTo)
-	switch {
-	case err != nil:
+	if err != nil {
 		return err
-	case !d.Ledger.Supports(ledger.Revision8):
-		return d.actBeforeUpgrade(ctx, r, w)
 	}
+	w.ReplyTo = cmp.Or(r.ReplyTo, w.ReplyTo)
 	c, err := d.taskCommand(ctx, at, r, w)
 	if err != nil { // a colleague's action is the better explanation
 		return cmp.Or(d.Ledger.CheckVersion(c.FaxVersion, c.By), err)

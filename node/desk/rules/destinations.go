@@ -31,11 +31,11 @@ func (r Rules) AddDestination(ctx context.Context, t fax.Destination) (secret st
 	t.Name, t.Department, t.Header = naming.Composed(t.Name), naming.Composed(t.Department), ""
 	t.CA = strings.TrimSpace(t.CA)
 	if t.Callbacks && t.Events == nil {
-		t.Events = slices.DeleteFunc(fax.DefaultEvents(true), func(k fax.EventKind) bool { return r.checkEvents(k) != nil })
+		t.Events = fax.DefaultEvents(true)
 	}
 	var sealed []byte
 	err = r.AdministerIf(ctx, func(fax.Account) error {
-		if err := cmp.Or(r.checkEvents(t.Events...), checkCA(t.CA)); err != nil {
+		if err := cmp.Or(fax.CheckEvents(t.Events), checkCA(t.CA)); err != nil {
 			return err
 		}
 		if t.Callbacks && t.Department != "" {
@@ -59,14 +59,6 @@ func (r Rules) AddDestination(ctx context.Context, t fax.Destination) (secret st
 		return "", err
 	}
 	return secret, nil
-}
-
-// checkEvents returns an Unsupported error for events that an older node lacks, so that clients can fall back.
-func (r Rules) checkEvents(events ...fax.EventKind) error {
-	if err := fax.CheckEvents(events); err != nil || !slices.Contains(events, fax.EventChanged) {
-		return err
-	}
-	return r.Ledger.Require(ledger.Revision8, fax.Unsupported)
 }
 
 // secretOverlap is how long a replaced secret still signs events.

@@ -37,9 +37,6 @@ func (s Sending) joinPages(ctx context.Context, r *request, first string, j *fax
 	if len(r.Joined) >= fax.MaxDocuments || len(r.Pages) > 0 {
 		return nil, fax.Errorf(fax.Invalid, "at most %d faxes can be joined, each with all its pages", fax.MaxDocuments)
 	}
-	if err := s.Ledger.Require(ledger.Revision8, fax.Unsupported); err != nil {
-		return nil, err
-	}
 	var faxes []fax.ReceivedFax
 	for i, one := range slices.Concat([]fax.Versioned{{ID: first}}, r.Joined) {
 		old, err := s.pagesOf(r.account, one.ID)

@@ -72,7 +72,7 @@ func HandWithOriginal(ctx context.Context, s Sending, id, colleague, note string
 		if refusal != nil && fax.KindOf(refusal) != fax.NotAllowed { // the colleague may see the fax anyway
 			return refusal
 		}
-		c.Shared = refusal == nil && s.Ledger.Supports(ledger.Revision8)
+		c.Shared = refusal == nil
 	}
 	if sees, err := sight.Of(s.Office, to).Sees(original); original != "" && !sees {
 		return cmp.Or(err, refusal, fax.Errorf(fax.NotAllowed, "the account %s may not see the original fax", to.Name))

@@ -51,7 +51,7 @@ func (s Sending) createOrder(ctx context.Context, r *request, progress func(done
 	if err = s.storePages(ctx, r, &c.Submit.Job, store); err == nil {
 		notes = append(notes, c.Submit.Job.Notes...)
 		c.Submit.Job.NotBefore = sendTime(r.Order, s.dispatchTime())
-		r.record.Cover = s.describeCover(r.Order, c.Submit.Job, to)
+		r.record.Cover = describeCover(r.Order, c.Submit.Job, to)
 		err = s.proposeOrder(ctx, c)
 	}
 	s.finishUploads(r, err)

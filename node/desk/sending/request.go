@@ -161,9 +161,6 @@ const failoverDelay = 15 * time.Minute
 
 // prepare applies the sender's profile and checks the resulting times and priority.
 func (s Sending) prepare(ctx context.Context, r *request) (err error) {
-	if !s.Ledger.Supports(ledger.Revision8) {
-		r.Version = ""
-	}
 	now := submission.InZone(r.at.Time().Local(), r.Defaults)
 	limited := r.Defaults != nil || r.source != "" // without Defaults, the protocol has always accepted any later date
 	if err := s.applyProfile(ctx, r, now); err != nil {

@@ -29,11 +29,8 @@ func forwards(old, j fax.Job) bool {
 
 // describeCover returns the description of the cover page that o has given to j, or nil if it cannot
 // be drawn again. to holds the recipients of an order.
-func (s Sending) describeCover(o fax.Order, j fax.Job, to []fax.Recipient) *ledger.JobCover {
-	upgraded, err := s.Ledger.UpgradeFinished()
+func describeCover(o fax.Order, j fax.Job, to []fax.Recipient) *ledger.JobCover {
 	switch {
-	case err != nil || !upgraded:
-		return nil
 	case o.Cover == nil:
 		return &ledger.JobCover{}
 	case j.Fax.Pages <= j.BodyPages: // the conversion has failed, or the first page was moved onto the cover
@@ -70,7 +67,7 @@ func (s Sending) coverResend(ctx context.Context, r *request, old fax.Job, j *fa
 		}
 	}
 	if forwarded {
-		r.record.Cover = s.describeCover(r.Order, *j, nil)
+		r.record.Cover = describeCover(r.Order, *j, nil)
 	}
 	return nil
 }

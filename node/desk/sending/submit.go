@@ -66,7 +66,7 @@ func (s Sending) createJob(ctx context.Context, r *request, progress func(done, 
 	if err := s.storePages(ctx, r, &job, store); err != nil {
 		return fax.Job{}, err
 	}
-	r.record.DSN, r.record.Cover = r.DSN, s.describeCover(r.Order, job, nil)
+	r.record.DSN, r.record.Cover = r.DSN, describeCover(r.Order, job, nil)
 	// The conversion notes are shared with other submissions of the document and must not
 	// be modified.
 	warnings = append(warnings, r.Notes[:min(len(r.Notes), fax.MaxJobNotes/4)]...)

@@ -68,7 +68,7 @@ func (c Config) NotifySupervisors(ctx context.Context, now time.Time) error {
 func (c Config) Remind(ctx context.Context, now time.Time) error {
 	l := c.Cluster.Ledger()
 	stored, err := l.Settings()
-	if err != nil || !l.SupportsCommand(ledger.Remind{}) {
+	if err != nil {
 		return err
 	}
 	var cutoff fax.Millis

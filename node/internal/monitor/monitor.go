@@ -33,10 +33,6 @@ import (
 // methodFaults returns the current faults of a node.
 const methodFaults rpc.Method[rpc.None, []alarm.Condition] = "faults"
 
-// methodAlarms returns the active alarms in a node's ledger, including those that it raised as an island.
-// Only a leader of release 0.7 calls it.
-const methodAlarms rpc.Method[rpc.None, []fax.Alarm] = "active-alarms"
-
 // Timing of the alarm monitor.
 const (
 	surveyInterval  = 3 * time.Second
@@ -82,9 +78,6 @@ func watchDisk(conditions *alarm.Conditions, node string, health func() position
 func New(cfg Config) *Monitor {
 	m := &Monitor{Config: cfg, documents: newDocumentAudit(cfg.Cluster)}
 	rpc.Provide(m.Cluster, methodFaults, m.Faults)
-	methodAlarms.Handle(m.Cluster, func(context.Context, string, rpc.None) ([]fax.Alarm, error) {
-		return m.Cluster.Ledger().ActiveAlarms()
-	})
 	watchDisk(m.Conditions, m.Cluster.Name(), m.Cluster.Health)
 	m.Conditions.Watch(fax.AlarmLedger, "", m.Cluster.StateFault)
 	m.Conditions.Watch(fax.AlarmRelease, "", m.releaseAlarm)

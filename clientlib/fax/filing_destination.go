@@ -2,8 +2,10 @@ package fax
 
 import (
 	"cmp"
+	"errors"
 	"maps"
 	"regexp"
+	"regexp/syntax"
 	"slices"
 	"strings"
 	"unicode"
@@ -114,11 +116,14 @@ func isLine(text string, limit int) bool {
 
 func (f FilingField) check() error {
 	_, err := regexp.Compile(f.Pattern)
+	syntaxErr, _ := errors.AsType[*syntax.Error](err)
 	switch {
 	case !isLine(f.Name, MaxFieldName) || strings.ContainsAny(f.Name, "={}"):
 		return Errorf(Invalid, "the field name %.60q is invalid; use 1 to %d bytes without = and braces", f.Name, MaxFieldName)
-	case err != nil || len(f.Pattern) > MaxFieldValue:
+	case len(f.Pattern) > MaxFieldValue:
 		return Errorf(Invalid, "%s: the pattern must be a regular expression of at most %d bytes, such as [0-9]{7}", f.Name, MaxFieldValue)
+	case syntaxErr != nil:
+		return Errorf(Invalid, "%s: the pattern is invalid at %q (%s); use RE2 syntax, which has no lookahead, lookbehind or backreferences", f.Name, syntaxErr.Expr, syntaxErr.Code)
 	case f.Pattern != "" && len(f.Choices) > 0:
 		return Errorf(Invalid, "%s: give either a pattern or choices", f.Name)
 	case len(f.Choices) > MaxFieldChoices || slices.ContainsFunc(f.Choices, func(c string) bool { return !isLine(c, MaxFieldValue) }):

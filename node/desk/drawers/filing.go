@@ -77,12 +77,12 @@ func (d Drawers) File(ctx context.Context, r fax.FilingRequest) ([]fax.Filing, e
 	if err := d.checkPapers(ctx, &c, r, f.Pages.Pages); err != nil {
 		return nil, err
 	}
-	for i, p := range c.Papers {
-		if p.ID == c.Fax {
-			continue
+	if c.Papers[0].ID != c.Fax { // otherwise the only paper is the whole fax
+		var parts []*ledger.StoredPart
+		for i := range c.Papers {
+			parts = append(parts, &c.Papers[i].StoredPart)
 		}
-		c.Papers[i].Document, err = d.storePages(ctx, f, p.Pages)
-		if err != nil {
+		if err := d.storePages(ctx, f, parts); err != nil {
 			return nil, err
 		}
 	}

@@ -47,54 +47,83 @@ func (d Drawers) split(ctx context.Context, id, partID string, numbers []int, pa
 	if err != nil {
 		return err
 	}
-	id, part, err := d.storePart(ctx, id, fax.Part{ID: partID, Pages: numbers})
+	id, parts, err := d.storeParts(ctx, id, []fax.Part{{ID: partID, Pages: numbers}})
 	if err != nil {
 		return err
 	}
+	part := parts[0]
 	c := ledger.SplitFax{Fax: id, Pages: part.Pages, Part: partID, Document: part.Document, By: a.By(), Node: d.Node, At: access.Now(),
 		Accounts: pass.Accounts, Departments: pass.Departments, Track: pass.Track, Claim: pass.Claim, Hand: pass.Hand}
 	_, err = d.Propose(ctx, c)
 	return err
 }
 
-// storePart checks a part of the received fax id, and stores its pages.
-func (d Drawers) storePart(ctx context.Context, id string, p fax.Part) (fullID string, stored ledger.StoredPart, err error) {
+// storeParts checks all parts of the received fax id, and then stores their pages.
+func (d Drawers) storeParts(ctx context.Context, id string, parts []fax.Part) (fullID string, stored []ledger.StoredPart, err error) {
 	a, f, err := d.viewable(ctx, id)
 	if err != nil {
-		return "", stored, err
+		return "", nil, err
 	}
 	if _, err := sight.Of(d.Office, a).Received(f.ID); err != nil {
-		return "", stored, err
+		return "", nil, err
 	}
-	if len(p.ID) < minPartID || strings.Trim(p.ID, "abcdefghijklmnopqrstuvwxyz0123456789") != "" {
-		return "", stored, fax.Errorf(fax.Invalid, "the id of the new fax must be at least %d lowercase letters and digits", minPartID)
+	stored = make([]ledger.StoredPart, len(parts))
+	pending := make([]*ledger.StoredPart, len(parts))
+	for i, p := range parts {
+		stored[i].Part, err = checkPart(p, f.Pages.Pages)
+		if err != nil {
+			return "", nil, err
+		}
+		pending[i] = &stored[i]
 	}
-	if p.Pages, err = pages.Choose(p.Pages, f.Pages.Pages); err != nil {
-		return "", stored, err
-	}
-	if len(p.Pages) == 0 || len(p.Pages) == f.Pages.Pages {
-		return "", stored, fax.Errorf(fax.Invalid, "choose some of the pages, but not all")
-	}
-	if p.Title, err = cleanTitle(p.Title); err != nil {
-		return "", stored, err
-	}
-	doc, err := d.storePages(ctx, f, p.Pages)
-	return f.ID, ledger.StoredPart{Part: p, Document: doc}, err
+	return f.ID, stored, d.storePages(ctx, f, pending)
 }
 
-// storePages stores the pages of f that have the given numbers as a document of their own.
-func (d Drawers) storePages(ctx context.Context, f sight.Fax, numbers []int) (doc fax.Document, err error) {
+// checkPart validates a part of a fax of count pages, and returns it with sorted pages and a clean title.
+func checkPart(p fax.Part, count int) (_ fax.Part, err error) {
+	if len(p.ID) < minPartID || strings.Trim(p.ID, "abcdefghijklmnopqrstuvwxyz0123456789") != "" {
+		return p, fax.Errorf(fax.Invalid, "the id of the new fax must be at least %d lowercase letters and digits", minPartID)
+	}
+	p.Pages, err = pages.Choose(p.Pages, count)
+	if err != nil {
+		return p, err
+	}
+	if len(p.Pages) == 0 || len(p.Pages) == count {
+		return p, fax.Errorf(fax.Invalid, "choose some of the pages, but not all")
+	}
+	p.Title, err = cleanTitle(p.Title)
+	return p, err
+}
+
+// storePages stores the pages of each part of f as a document of their own, and sets the part's
+// Document. It opens f only once, because that may draw a header line on every page.
+func (d Drawers) storePages(ctx context.Context, f sight.Fax, parts []*ledger.StoredPart) error {
 	_, r, err := d.openPages(ctx, f)
 	if err != nil {
-		return doc, err
+		return err
 	}
-	defer r.Close()
-	part, err := pages.Excerpt(d.cfg.Dir, r, numbers, nil) // the new fax inherits the rotation
+	whole, err := pages.NewSource(d.cfg.Dir, r)
+	r.Close()
 	if err != nil {
-		return doc, err
+		return err
+	}
+	defer whole.Close()
+	for _, p := range parts {
+		p.Document, err = d.storeExcerpt(ctx, whole, p.Pages)
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (d Drawers) storeExcerpt(ctx context.Context, whole *pages.Source, numbers []int) (fax.Document, error) {
+	part, err := whole.Excerpt(numbers, nil) // the new fax inherits the rotation
+	if err != nil {
+		return fax.Document{}, err
 	}
 	defer part.Close()
-	doc, _, err = d.cfg.Blobs.Put(ctx, part.Reader())
+	doc, _, err := d.cfg.Blobs.Put(ctx, part.Reader())
 	doc.Pages = len(numbers)
 	return doc, err
 }

@@ -174,14 +174,10 @@ func (d Drawers) sendCommand(ctx context.Context, id string, accounts, departmen
 }
 
 func (d Drawers) splitTask(ctx context.Context, c ledger.ActOnTask, parts []fax.Part) error {
-	split := ledger.SplitTask{ActOnTask: c}
-	for _, p := range parts {
-		_, stored, err := d.storePart(ctx, c.Fax, p)
-		if err != nil {
-			return err
-		}
-		split.Parts = append(split.Parts, stored)
+	_, stored, err := d.storeParts(ctx, c.Fax, parts)
+	if err != nil {
+		return err
 	}
-	_, err := d.Propose(ctx, split)
+	_, err = d.Propose(ctx, ledger.SplitTask{ActOnTask: c, Parts: stored})
 	return err
 }

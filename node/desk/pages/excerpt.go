@@ -21,27 +21,57 @@ func Choose(numbers []int, count int) ([]int, error) {
 	return numbers, nil
 }
 
-// Excerpt copies the pages with the given numbers from the TIFF file src to a temporary TIFF file in
-// dir, and rotates them. If numbers is empty, it copies all pages. The caller must close the file.
-func Excerpt(dir string, src io.Reader, numbers []int, rotation fax.Rotation) (*scratch.File, error) {
-	whole, err := scratch.Hidden(dir, "whole-*")
+// Source is a temporary copy of a TIFF file, from which any number of excerpts can be cut.
+type Source struct {
+	dir   string
+	file  *scratch.File
+	pages *tiff.File
+}
+
+// NewSource copies the TIFF file src to a temporary file in dir. The caller must close the Source.
+func NewSource(dir string, src io.Reader) (*Source, error) {
+	file, err := scratch.Hidden(dir, "whole-*")
 	if err != nil {
 		return nil, fmt.Errorf("cannot create a temporary file for the fax pages: %w", err)
 	}
-	defer whole.Close()
-	if _, err := io.Copy(whole, src); err != nil {
+	s := &Source{dir: dir, file: file}
+	_, err = io.Copy(file, src)
+	if err == nil {
+		s.pages, err = tiff.Open(file, file.Size())
+	}
+	if err != nil {
+		file.Close()
 		return nil, fmt.Errorf("cannot read the fax pages: %w", err)
 	}
-	part, err := scratch.Hidden(dir, "excerpt-*")
+	return s, nil
+}
+
+// Close discards the copy. Excerpts stay readable.
+func (s *Source) Close() error { return s.file.Close() }
+
+// Excerpt copies the pages with the given numbers to a temporary TIFF file, and rotates them. If
+// numbers is empty, it copies all pages. The caller must close the file.
+func (s *Source) Excerpt(numbers []int, rotation fax.Rotation) (*scratch.File, error) {
+	part, err := scratch.Hidden(s.dir, "excerpt-*")
 	if err != nil {
 		return nil, fmt.Errorf("cannot create a temporary file for the fax pages: %w", err)
 	}
 	out := tiff.NewWriter(part, tiff.Options{})
-	if err := cmp.Or(copyPages(out, whole, whole.Size(), numbers, rotation), out.Close()); err != nil {
+	if err := cmp.Or(writePages(out, s.pages, numbers, rotation), out.Close()); err != nil {
 		part.Close()
 		return nil, err
 	}
 	return part, nil
+}
+
+// Excerpt cuts a single excerpt from the TIFF file src; see Source.Excerpt.
+func Excerpt(dir string, src io.Reader, numbers []int, rotation fax.Rotation) (*scratch.File, error) {
+	whole, err := NewSource(dir, src)
+	if err != nil {
+		return nil, err
+	}
+	defer whole.Close()
+	return whole.Excerpt(numbers, rotation)
 }
 
 func copyPages(out *tiff.Writer, from io.ReaderAt, size int64, numbers []int, rotation fax.Rotation) error {
@@ -49,6 +79,10 @@ func copyPages(out *tiff.Writer, from io.ReaderAt, size int64, numbers []int, ro
 	if err != nil {
 		return err
 	}
+	return writePages(out, in, numbers, rotation)
+}
+
+func writePages(out *tiff.Writer, in *tiff.File, numbers []int, rotation fax.Rotation) error {
 	for n := 1; n <= in.Len(); n++ {
 		if len(numbers) > 0 && !slices.Contains(numbers, n) {
 			continue

@@ -98,7 +98,7 @@ func (d *Documents) Excuse(ctx context.Context, missing []string, allResponded b
 func (d *Documents) HandleAdmin(handle func(string, func(context.Context, []byte) ([]byte, error)), fresh func(context.Context) error) {
 	handle(methodScan, jsonHandler(func(ctx context.Context, cursor string) (Scan, error) {
 		if err := fresh(ctx); err != nil { // an outdated ledger lists deleted faxes
-			return Scan{}, fax.Errorf(fax.Unavailable, "node %s has no quorum, so it cannot tell which documents are missing; start the other nodes, or use faxmeshd recover", d.cfg.Name)
+			return Scan{}, fax.Errorf(fax.Unavailable, "node %s cannot tell which documents are missing (%v); retry later; if it has no quorum, start the other nodes, or use faxmeshd recover", d.cfg.Name, err)
 		}
 		return d.Scan(ctx, cursor)
 	}))

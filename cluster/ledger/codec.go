@@ -8,11 +8,12 @@ import (
 	"sync"
 
 	"github.com/vmihailenco/msgpack/v5"
+
+	"github.com/faxmesh/faxmesh/clientlib/fax"
 )
 
 // MaxCommand is the maximum length of an encoded command in bytes, which keeps Raft entries
-// small. The largest command that a user can cause, an assignment to fax.MaxAssign
-// accounts, is far smaller.
+// small. The command table allows a few commands more.
 const MaxCommand = 32 << 10
 
 // ErrUnknownCommand is returned for an unknown command number, which means that a newer
@@ -20,7 +21,8 @@ const MaxCommand = 32 << 10
 var ErrUnknownCommand = errors.New("the log holds a command that this program does not know; upgrade it")
 
 // Encode encodes a command as its number (two bytes, big-endian) followed by its fields as
-// a msgpack map.
+// a msgpack map. It returns a fax.TooLarge error if Decode would refuse the command's length
+// or its number of values.
 func Encode(c Command) ([]byte, error) {
 	n := commandNumber(c)
 	if n == 0 {
@@ -31,7 +33,10 @@ func Encode(c Command) ([]byte, error) {
 		return nil, fmt.Errorf("cannot encode ledger command %d: %w", n, err)
 	}
 	if limit := sizeLimit(n); 2+len(body) > limit {
-		return nil, fmt.Errorf("command %d is %d bytes long; at most %d are allowed", n, 2+len(body), limit)
+		return nil, fax.Errorf(fax.TooLarge, "the request is too large: %d bytes, limit %d; use fewer or shorter values, or make several requests", 2+len(body), limit)
+	}
+	if checkShape(body) != nil {
+		return nil, fax.Errorf(fax.TooLarge, "the request has too many values; use fewer, or make several requests")
 	}
 	return append(binary.BigEndian.AppendUint16(nil, n), body...), nil
 }

@@ -20,7 +20,7 @@ const FreshTime = 2 * time.Second
 const MethodFresh = "fresh"
 
 // ErrStale means that this node's ledger may lack committed entries.
-var ErrStale = errors.New("no quorum: this node's data may be out of date")
+var ErrStale = errors.New("this node's data may be out of date")
 
 // rounds lets concurrent Fresh calls share one request to the leader, so that a thousand
 // simultaneous logins need only two requests.
@@ -93,7 +93,7 @@ func (p *Proposer) barrier() error {
 	for backoff := minBackoff; ; backoff = min(2*backoff, maxBackoff) {
 		_, alone := p.cfg.Island.Alone()
 		if reaches, _ := p.cfg.Island.ReachesLeader(); alone && !reaches {
-			return fmt.Errorf("%w: node %s cannot reach the other nodes", ErrStale, p.cfg.Name)
+			return fmt.Errorf("%w: node %s has no quorum", ErrStale, p.cfg.Name)
 		}
 		index, err := p.readIndex(ctx)
 		if err == nil {

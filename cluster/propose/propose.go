@@ -76,13 +76,13 @@ func New(ctx context.Context, cfg Config) (*Proposer, error) {
 //
 // An Unavailable error means no quorum, no response before ctx or Time expired, or a member
 // too old for the command; its text says which. A timed-out command may still take effect
-// until this node's next command is applied.
+// until this node's next command is applied. A TooLarge error means that cmd can never be stored.
 //
 // Without a quorum, the node applies permitted commands locally and rejects the rest. With a
 // full disk, it accepts only commands that record past events.
 func (p *Proposer) Propose(ctx context.Context, cmd ledger.Command) (ledger.Result, error) {
 	if ctx.Err() != nil {
-		return ledger.Result{}, fax.Errorf(fax.Unavailable, "change canceled by the caller: %v", ctx.Err())
+		return ledger.Result{}, canceledError(ctx)
 	}
 	if err := p.checkDiskFull(cmd); err != nil {
 		return ledger.Result{}, err
@@ -132,9 +132,6 @@ func (p *Proposer) commit(ctx context.Context, cmd ledger.Command, allowIsland b
 	data, err := ledger.Encode(cmd)
 	if err != nil {
 		return ledger.Result{}, err
-	}
-	if len(data) > consensus.MaxCommand {
-		return ledger.Result{}, fax.Errorf(fax.TooLarge, "change too large: %d bytes, limit %d", len(data), consensus.MaxCommand)
 	}
 	timeout := p.extended(Time)
 	if allowIsland { // leave time to detect the partition before the command times out
@@ -248,23 +245,35 @@ func (p *Proposer) proposeUntil(ctx context.Context, q *proposal, n number) (led
 			switch {
 			case errors.Is(err, island.ErrAshore), inDoubt && p.cfg.Leader() != "" && time.Now().Before(q.due.Add(ledger.FaxTimeout/2)):
 			case inDoubt && fax.KindOf(err) == fax.Unavailable:
-				return res, p.timeoutError(q, err)
+				return res, p.timeoutError(ctx, q, err)
 			default:
 				q.onIsland = true
 				return res, err
 			}
 		}
 		if pause.For(ctx, backoff) != nil || time.Now().After(q.due) && p.cfg.Raft.Resting() != nil {
-			return res, p.timeoutError(q, err)
+			return res, p.timeoutError(ctx, q, err)
 		}
 	}
 }
 
-func (p *Proposer) timeoutError(q *proposal, err error) error {
-	if q.unsure {
+// timeoutError explains why q was given up after an attempt that failed with err. An attempt also
+// fails while the leader is busy or this node's disk stalls, and neither is a lost quorum.
+func (p *Proposer) timeoutError(ctx context.Context, q *proposal, err error) error {
+	_, alone := p.cfg.Island.Alone()
+	switch {
+	case q.unsure:
 		return fax.Errorf(fax.Unavailable, "no response from the leader; check whether the change was made before you retry")
+	case errors.Is(ctx.Err(), context.Canceled):
+		return canceledError(ctx)
+	case alone, p.cfg.Leader() == "" && p.cfg.Raft.Resting() == nil:
+		return fax.Errorf(fax.Unavailable, "no quorum: node %s cannot reach a majority of nodes and goes on alone: %v", p.cfg.Name, err)
 	}
-	return fax.Errorf(fax.Unavailable, "no quorum: node %s cannot reach a majority of nodes and goes on alone: %v", p.cfg.Name, err)
+	return fax.Errorf(fax.Unavailable, "node %s could not commit the change in time; retry later or use another node", p.cfg.Name)
+}
+
+func canceledError(ctx context.Context) error {
+	return fax.Errorf(fax.Unavailable, "change canceled by the caller: %v", ctx.Err())
 }
 
 // ErrNoLeader means that the command has not been and will not be applied.
@@ -297,7 +306,7 @@ func (p *Proposer) proposeOnce(ctx context.Context, data []byte, hint string) (r
 	}
 	switch text := answer[1:]; answer[0] {
 	case Done:
-		res, err = ledger.DecodeResult(text)
+		res, err = decodeResult(text)
 		return res, leader, err
 	case NotLeader:
 		return res, string(text), ErrNoLeader
@@ -315,16 +324,25 @@ func (p *Proposer) proposeLocal(ctx context.Context, data []byte) (res ledger.Re
 	var notLeader consensus.ErrNotLeader
 	switch {
 	case err == nil:
-		res, err = ledger.DecodeResult(answer)
+		res, err = decodeResult(answer)
 		return res, p.cfg.Name, err
 	case errors.As(err, &notLeader):
 		return res, notLeader.Leader, ErrNoLeader
-	case errors.Is(err, consensus.ErrBusy), errors.Is(err, consensus.ErrClosed):
-		return res, "", fmt.Errorf("%w: %w", ErrNoLeader, err)
 	case errors.Is(err, consensus.ErrUnknown):
 		return res, "", fmt.Errorf("%w: %w", errUnknownOutcome, err)
+	case errors.Is(err, consensus.ErrBusy), errors.Is(err, consensus.ErrClosed), ctx.Err() != nil:
+		return res, "", fmt.Errorf("%w: %w", ErrNoLeader, err)
 	}
 	return res, "", err
+}
+
+// decodeResult decodes the result of a committed command. Without it, the outcome is unknown.
+func decodeResult(data []byte) (ledger.Result, error) {
+	res, err := ledger.DecodeResult(data)
+	if err != nil {
+		return res, fmt.Errorf("%w: %w", errUnknownOutcome, err)
+	}
+	return res, nil
 }
 
 // Answer serves the RPC with which another node forwards an encoded command to the leader. The

@@ -54,7 +54,7 @@ func (w *testCluster) Propose(_ context.Context, c ledger.Command) (ledger.Resul
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if w.down {
-		return ledger.Result{}, errors.New("no leader")
+		return ledger.Result{}, fax.Errorf(fax.Unavailable, "no quorum")
 	}
 	if err := w.ledger.RequireCommand(c, fax.Unavailable); err != nil {
 		return ledger.Result{}, err

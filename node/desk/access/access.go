@@ -106,7 +106,8 @@ func (o *Office) OriginName() string { return o.Ledger.OriginName(o.Origin, o.Be
 // Now returns the current time on this node's clock.
 func Now() fax.Millis { return fax.At(time.Now()) }
 
-// Propose commits a ledger command. Its errors are suitable for users.
+// Propose commits a ledger command. Only the cluster can tell that a quorum is lost, so its
+// *fax.Error is returned unchanged. Any other error is internal, unless a retry may succeed.
 func (o *Office) Propose(ctx context.Context, c ledger.Command) (ledger.Result, error) {
 	timeout := ProposeTimeout
 	if ledger.SendsFax(c) {
@@ -115,12 +116,16 @@ func (o *Office) Propose(ctx context.Context, c ledger.Command) (ledger.Result, 
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	r, err := o.Cluster.Propose(ctx, c)
-	var plain *fax.Error
+	_, classified := errors.AsType[*fax.Error](err)
 	switch {
-	case err != nil && errors.As(err, &plain):
+	case classified:
 		return r, err
+	case err != nil && ctx.Err() != nil:
+		return r, fmt.Errorf("%w (%w)", fax.Errorf(fax.Unavailable, "node %s has not confirmed the change in time; check whether the change was made before you retry", o.Node), err)
+	case err != nil && o.Alone(): // an island stores changes on its own disk only
+		return r, fmt.Errorf("%w (%w)", fax.Errorf(fax.Unavailable, "node %s cannot store the change; retry later or use another node", o.Node), err)
 	case err != nil:
-		return r, fmt.Errorf("%w (%w)", fax.Errorf(fax.Unavailable, "node %s has no quorum: it cannot reach a majority of the nodes; retry later", o.Node), err)
+		return r, fmt.Errorf("cannot commit a change: %w", err)
 	case r.Err != nil:
 		return r, r.Err
 	}
@@ -169,7 +174,7 @@ func (o *Office) Freshen(ctx context.Context, loginMethod string) (string, error
 	case ctx.Err() != nil:
 		return loginMethod, ctx.Err()
 	}
-	o.stale.Warn(o.Log, "no quorum; using this node's copy of the accounts and rights, which may be out of date", "by", loginMethod, "err", err)
+	o.stale.Warn(o.Log, "cannot update the ledger; using this node's copy of the accounts and rights, which may be out of date", "by", loginMethod, "err", err)
 	return loginMethod + KnownAlone, nil
 }
 

@@ -127,7 +127,7 @@ func checkBounded(v *verdict, all []share, slow []slowness) (worst worstOutage) 
 		if !ok {
 			continue
 		}
-		l := worstOutage{s.Fault, s.What, s.lasted().Milliseconds(), int64(float64(limit.Milliseconds()) * factor(slow, s.outage))}
+		l := worstOutage{s.Fault, s.What, s.lasted().Milliseconds(), scaled(limit, slow, s.outage).Milliseconds()}
 		if worst.Fair == 0 || l.MS*worst.Fair > worst.MS*l.Fair {
 			worst = l
 		}
@@ -141,7 +141,7 @@ func checkBounded(v *verdict, all []share, slow []slowness) (worst worstOutage) 
 // checkOutages checks that long outages happen only while no quorum is possible.
 func (s *service) checkOutages(v *verdict, slow []slowness) {
 	for _, g := range s.gaps {
-		fair := time.Duration(float64(anyMajority) * factor(slow, g))
+		fair := scaled(anyMajority, slow, g)
 		if g.lasted() <= fair {
 			continue
 		}
@@ -156,10 +156,11 @@ func (s *service) checkOutages(v *verdict, slow []slowness) {
 }
 
 // checkHealed checks that writes resume soon after a fault is healed.
-func checkHealed(v *verdict, unavailable map[string]downtime) {
-	for name, a := range unavailable {
-		if a.AfterHeal > healTime.Milliseconds() {
-			v.violate("no write committed for %d ms after %s was healed; the limit is %v", a.AfterHeal, name, healTime)
+func checkHealed(v *verdict, all []share, slow []slowness) {
+	for _, s := range all {
+		fair := scaled(healTime, slow, outage{s.to - s.afterHeal, s.to})
+		if s.afterHeal > fair {
+			v.violate("no write committed for %v at %v, after %s (%s) was healed; the limit is %v", s.afterHeal, s.to-s.afterHeal, s.Fault, s.What, fair)
 		}
 	}
 }

@@ -46,7 +46,8 @@ func TestOutages(t *testing.T) {
 			t.Errorf("%s: %+v, want %+v", c.name, s.Unavailable, c.want)
 		}
 		v := &verdict{}
-		if checkHealed(v, s.Unavailable); len(v.Violations) != c.bad {
+		checkHealed(v, s.shares, nil)
+		if len(v.Violations) != c.bad {
 			t.Errorf("%s: %v", c.name, v.Violations)
 		}
 	}
@@ -77,6 +78,29 @@ func TestBounded(t *testing.T) {
 	for name := range bounded {
 		if _, err := choose(allFaults(), name); err != nil {
 			t.Error(err)
+		}
+	}
+}
+
+// TestHealed checks that only a slowdown after the healing extends the limit, and only in proportion.
+func TestHealed(t *testing.T) {
+	faults := []event{{Fault: "kill-all", From: 10 * second, To: 20 * second}}
+	for _, c := range []struct {
+		name    string
+		resumed time.Duration
+		slow    []slowness
+		bad     int
+	}{
+		{"in time", 35 * second, nil, 0},
+		{"too late", 36 * second, nil, 1},
+		{"in time for a slow machine", 50 * second, []slowness{{25 * second, 1}, {30 * second, 3}}, 0},
+		{"too late for a slow machine", 51 * second, []slowness{{25 * second, 1}, {30 * second, 3}}, 1},
+		{"slow only at other times", 36 * second, []slowness{{15 * second, 9}, {25 * second, 1}, {40 * second, 9}}, 1},
+	} {
+		v := &verdict{}
+		checkHealed(v, shares([]outage{{10 * second, c.resumed}}, faults), c.slow)
+		if len(v.Violations) != c.bad {
+			t.Errorf("%s: got the violations %q, want %d", c.name, v.Violations, c.bad)
 		}
 	}
 }

@@ -56,7 +56,7 @@ func (s *injector) keepFaxing(ctx context.Context, nodes []*node) (time.Duration
 		n, begun := nodes[len(waits)%len(nodes)], s.history.now()
 		accepted := s.acceptsFax(ctx, n, takenWithin)
 		wait, limit := outage{begun, s.history.now()}, takenWithin
-		s.history.add(func(h *history) { limit = time.Duration(float64(limit) * factor(h.slow, wait)) })
+		s.history.add(func(h *history) { limit = scaled(limit, h.slow, wait) })
 		if !accepted || wait.lasted() > limit {
 			return wait.lasted(), fmt.Errorf("%s is healthy, but accepted no fax within %v", n.name, limit)
 		}

@@ -60,7 +60,8 @@ func (s *injector) acceptsFax(ctx context.Context, n *node, within time.Duration
 	for !s.work.submit(ctx, p, o, &req, document) {
 		taking, most := outage{begun, s.history.now()}, within
 		s.history.add(func(h *history) {
-			if most = time.Duration(float64(most) * factor(h.slow, taking)); taking.lasted() > most {
+			most = scaled(most, h.slow, taking)
+			if taking.lasted() > most {
 				h.shut = append(h.shut, submitOutage{n.name, s.playing, taking.lasted(), o.Answer})
 			}
 		})

@@ -214,7 +214,7 @@ func (s *injector) awaitWarnings(ctx context.Context, fits func(n *node, output 
 				break
 			}
 			most := warnWithin
-			s.history.add(func(h *history) { most = time.Duration(float64(most) * factor(h.slow, outage{begun, h.now()})) })
+			s.history.add(func(h *history) { most = scaled(most, h.slow, outage{begun, h.now()}) })
 			if s.history.now()-begun > most || !pause(ctx, time.Second/2) {
 				return fmt.Errorf("after %v, the warnings of %s are %q (%v)", most, n.name, output, err)
 			}

@@ -75,7 +75,7 @@ func (s *injector) awaitService(ctx context.Context) (took time.Duration, err er
 	err = s.everyNodeCommits(ctx)
 	recovery, limit := outage{healed, s.history.now()}, backWithin
 	s.recoveries[s.playing] = append(s.recoveries[s.playing], recovery.lasted().Milliseconds())
-	s.history.add(func(h *history) { limit = time.Duration(float64(limit) * factor(h.slow, recovery)) })
+	s.history.add(func(h *history) { limit = scaled(limit, h.slow, recovery) })
 	if err == nil && recovery.lasted() > limit {
 		err = fmt.Errorf("not every node was back in service within %v", limit)
 	}
@@ -85,8 +85,6 @@ func (s *injector) awaitService(ctx context.Context) (took time.Duration, err er
 // slowDisks delays every flush of nodes for a while.
 func (s *injector) slowDisks(nodes []*node) (string, error) {
 	each, lasted := s.between(slowFlushLeast, slowFlushMost), s.between(slowLeast, slowMost)
-	s.work.slowDisks.Store(true)
-	defer s.work.slowDisks.Store(false)
 	for _, n := range nodes {
 		n.disk.delay.Store(int64(each))
 		defer n.disk.delay.Store(0)

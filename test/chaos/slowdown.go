@@ -55,8 +55,9 @@ func threadTime() time.Duration {
 	return time.Duration(t.Nano())
 }
 
-// factor returns the mean slowdown during an outage, or 1 if there are no samples.
-func factor(all []slowness, during outage) float64 {
+// scaled returns limit multiplied by the mean slowdown during an outage, or limit itself if there
+// are no samples.
+func scaled(limit time.Duration, all []slowness, during outage) time.Duration {
 	sum, count := 0.0, 0
 	for _, s := range all {
 		if s.At >= during.from && s.At <= during.to+slowLook {
@@ -64,9 +65,9 @@ func factor(all []slowness, during outage) float64 {
 		}
 	}
 	if count == 0 {
-		return 1
+		return limit
 	}
-	return sum / float64(count)
+	return time.Duration(float64(limit) * sum / float64(count))
 }
 
 // A telephone line runs in real time: a sender that listens too late misses the

@@ -213,8 +213,8 @@ func (t *testRun) judge(ctx context.Context, errs io.Writer) error {
 	t.facts.nodes = nodes
 	t.history.add(func(h *history) { t.facts.ended = h.ended })
 	t.verdict = judge(t.facts)
-	checkHealed(&t.verdict, t.Unavailable)
 	t.history.add(func(h *history) {
+		checkHealed(&t.verdict, t.shares, h.slow)
 		t.Worst = checkBounded(&t.verdict, t.shares, h.slow)
 		t.checkOutages(&t.verdict, h.slow)
 	})

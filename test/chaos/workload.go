@@ -20,9 +20,7 @@ import (
 const (
 	clerks         = 3
 	maxPages       = 4
-	requestTimeout = 15 * time.Second // timeout of one request
-	probeEvery     = 200 * time.Millisecond
-	probeTime      = 2 * time.Second
+	requestTimeout = 15 * time.Second       // timeout of one request
 	submitFirst    = 400 * time.Millisecond // minimum pause between a clerk's submissions
 	submitSpread   = 2600                   // maximum random addition, in ms
 	orderTries     = 4                      // attempts per submission
@@ -38,8 +36,6 @@ type workload struct {
 	seed     uint64
 	numbers  atomic.Int64
 	done     sync.WaitGroup
-
-	slowDisks atomic.Bool // flushes are being delayed
 }
 
 // user is a client that logs in again when its session ends.
@@ -93,7 +89,10 @@ func (w *workload) begin(ctx context.Context) error {
 		defer admin.Close()
 		w.cluster.followLeader(ctx, admin)
 	})
-	w.cluster.joined = func(n *node) { w.done.Go(func() { w.probe(ctx, n) }) }
+	w.cluster.joined = func(n *node) {
+		p := newProbe(n, w.history)
+		w.done.Go(func() { p.run(ctx) })
+	}
 	for _, n := range w.cluster.nodes {
 		w.cluster.joined(n)
 	}
@@ -191,50 +190,6 @@ func (w *workload) submit(ctx context.Context, p *user, o *order, req *fax.Order
 		}
 	})
 	return err == nil
-}
-
-// probe repeatedly writes a dial rule at n to measure write availability.
-func (w *workload) probe(ctx context.Context, n *node) {
-	p := &user{addrs: []string{n.at(clientPort)}, account: adminName, password: adminPassword}
-	defer p.logout()
-	rule := fax.DialRule{Prefix: fmt.Sprintf("07%02d", n.number), Node: n.name}
-	for i := 0; pause(ctx, probeEvery); i++ {
-		asked := w.history.now()
-		asking, cancel := probeContext(ctx, &w.slowDisks)
-		c, err := p.session(asking)
-		if err == nil {
-			numbered := rule
-			numbered.Prefix += fmt.Sprint(i % 10)
-			err = c.PutDialRule(asking, numbered)
-		}
-		cancel()
-		switch {
-		case err == nil:
-			at := c.Node()
-			w.history.add(func(h *history) {
-				h.writes = append(h.writes, h.now())
-				if now := h.now(); now-asked <= probeTime {
-					h.wrote = append(h.wrote, committedWrite{at, now})
-				}
-			})
-		case ctx.Err() == nil:
-			p.logout()
-		}
-	}
-}
-
-// probeContext returns the context of one probe. It ends after probeTime, so that the next probe
-// can see a failover. On slow disks it lasts as long as the limit on outages: a commit waits for
-// at least five flushes in turn, and a probe that gave up sooner would report an outage that is none.
-func probeContext(parent context.Context, slowDisks *atomic.Bool) (context.Context, context.CancelFunc) {
-	ctx, cancel := context.WithTimeout(parent, anyMajority)
-	wasSlow := slowDisks.Load()
-	time.AfterFunc(probeTime, func() {
-		if !wasSlow && !slowDisks.Load() {
-			cancel()
-		}
-	})
-	return ctx, cancel
 }
 
 // pause sleeps for d. It returns false if ctx is done first.

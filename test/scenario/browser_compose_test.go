@@ -35,12 +35,7 @@ func (b *browser) doubleClick(selector string) {
 // newTab opens another tab in the same session.
 func (b *browser) newTab() *browser {
 	b.t.Helper()
-	ctx, closeTab := chromedp.NewContext(b.ctx)
-	b.t.Cleanup(closeTab)
-	if err := chromedp.Do(ctx, chromedp.EmulateViewport(1280, 800)); err != nil { // starts the tab, so it must have no timeout
-		b.t.Fatal(err)
-	}
-	return &browser{b.t, ctx, b.url}
+	return openTab(b.ctx, b.t, b.url, 1280, 800)
 }
 
 // arriveAt waits for an element of the next page and for that page's scripts, slows its network

@@ -22,9 +22,10 @@ const appearTimeout = 40 * time.Second
 
 // browser is a browser tab.
 type browser struct {
-	t   *testing.T
-	ctx context.Context
-	url string
+	t       *testing.T
+	ctx     context.Context
+	url     string
+	pending *pendingRequests
 }
 
 // startChromium starts Chromium for the duration of the test and returns a function that
@@ -43,14 +44,20 @@ func startChromium(t *testing.T, extra ...chromedp.ExecAllocatorOption) func(url
 	started, stop := chromedp.NewExecAllocator(context.Background(), append(options, extra...)...)
 	t.Cleanup(stop)
 	return func(url string, width, height int) *browser {
-		ctx, closeTab := chromedp.NewContext(started)
-		t.Cleanup(closeTab)
-		b := &browser{t, ctx, url}
-		if err := chromedp.Do(ctx, chromedp.EmulateViewport(int64(width), int64(height))); err != nil { // starts the tab, so it must have no timeout
-			t.Fatal(err)
-		}
-		return b
+		return openTab(started, t, url, width, height)
 	}
+}
+
+// openTab opens a tab in the browser of parent. If parent is an allocator, it starts a new browser.
+func openTab(parent context.Context, t *testing.T, url string, width, height int) *browser {
+	t.Helper()
+	pending := newPendingRequests()
+	ctx, closeTab := chromedp.NewContext(parent, chromedp.WithListener(pending.observe))
+	t.Cleanup(closeTab)
+	if err := chromedp.Do(ctx, chromedp.EmulateViewport(int64(width), int64(height))); err != nil { // starts the tab, so it must have no timeout
+		t.Fatal(err)
+	}
+	return &browser{t, ctx, url, pending}
 }
 
 // interrupted reports whether an action had no effect because the page was replaced meanwhile. A
@@ -75,8 +82,6 @@ func (b *browser) do(what string, actions ...chromedp.Action[chromedp.Void]) {
 		}
 	}
 }
-
-func (b *browser) open(path string) { b.t.Helper(); b.do("open "+path, chromedp.Navigate(b.url+path)) }
 
 func (b *browser) evaluate(code string) (string, error) {
 	ctx, cancel := context.WithTimeout(b.ctx, readyTimeout)

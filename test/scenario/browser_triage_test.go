@@ -261,12 +261,7 @@ func TestBrowserTabs(t *testing.T) {
 	tabs := []*browser{tab(w.url, 1280, 800)}
 	tabs[0].signIn("clerk", adminPassword)
 	for range 7 {
-		ctx, closeTab := chromedp.NewContext(tabs[0].ctx) // in the same browser
-		t.Cleanup(closeTab)
-		if err := chromedp.Do(ctx); err != nil {
-			t.Fatal(err)
-		}
-		tabs = append(tabs, &browser{t, ctx, w.url})
+		tabs = append(tabs, tabs[0].newTab())
 		tabs[len(tabs)-1].open("/received")
 	}
 	w.arrive(1)

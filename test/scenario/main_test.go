@@ -39,7 +39,7 @@ func withBinaries(run func() int) int {
 		return 1
 	}
 	binDir = dir
-	ground.Most(ground.Size(16, 8)) // the short tests mostly wait; browsers do not
+	ground.Most(ground.Size(16, 8)) // the tests mostly wait; the gate runs fewer of those with a browser
 	ground.InMemory()               // after the build: tmpfs may forbid executables
 	return ground.WithoutPeers(run)
 }

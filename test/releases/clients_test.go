@@ -11,6 +11,7 @@ import (
 	"net/http/cookiejar"
 	"net/url"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 )
@@ -20,6 +21,7 @@ type result struct {
 	values  object
 	failed  bool
 	message string // the wording of an error, which is not compared
+	secret  string // the first one that a web page shows
 }
 
 func (r result) json() any { return r.values["json"] }
@@ -53,7 +55,7 @@ func (d *day) run(who, program string, args ...string) result {
 	if values["json"] == nil {
 		values["text"] = string(out)
 	}
-	return result{values, err != nil, stderr.String()}
+	return result{values: values, failed: err != nil, message: stderr.String()}
 }
 
 // request sends a request to the HTTP API.
@@ -82,6 +84,8 @@ func (d *day) browse(who, path, form string) result {
 	return d.response(browser.Post(base+path, "application/x-www-form-urlencoded", strings.NewReader(form)))
 }
 
+var secretOnPage = regexp.MustCompile(`<pre[^>]*><code>([^<]+)</code>`)
+
 func (d *day) response(resp *http.Response, err error) result {
 	must(d.t, err)
 	defer resp.Body.Close()
@@ -90,6 +94,10 @@ func (d *day) response(resp *http.Response, err error) result {
 	r := result{
 		values: object{"status": resp.StatusCode, "type": resp.Header.Get("Content-Type"), "json": decode(body)},
 		failed: resp.StatusCode >= 400,
+	}
+	match := secretOnPage.FindSubmatch(body)
+	if match != nil {
+		r.secret = string(match[1])
 	}
 	r.message = text(r.json(), "detail")
 	if r.failed && r.message != "" {

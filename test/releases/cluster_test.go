@@ -16,9 +16,10 @@ import (
 )
 
 const (
-	password   = "correct horse"
-	busyNumber = "0305550666"
-	timeout    = 2 * time.Minute // of one command, request or wait
+	password      = "correct horse"
+	busyNumber    = "0305550666"
+	unknownNumber = "0305550999"    // no line of the exchange has it
+	timeout       = 2 * time.Minute // of one command, request or wait
 )
 
 // cluster is two nodes and a simulated exchange. All clients use north, so they read their own writes.

@@ -12,12 +12,16 @@ import (
 // Only values that differ between two runs of one release belong in these lists.
 var (
 	// variableFields are compared by their type, and by whether they are zero.
-	variableFields = []string{"seq", "size", "secret"}
+	variableFields = []string{"seq", "size", "secret", "pdf"}
 
 	variableTexts = []struct {
 		pattern     *regexp.Regexp
 		replacement string
 	}{
+		{regexp.MustCompile(`whsec_\S+`), "SECRET"},
+		{regexp.MustCompile(`^msg_[0-9a-f]{24}$`), "DELIVERY"},
+		{regexp.MustCompile(`(^|_)[0-9a-f]{20}\b`), "${1}DOCUMENT"}, // of a filing, also in its file name
+		{regexp.MustCompile(`^\d+-[0-9a-f]{12}$`), "VERSION"},
 		{regexp.MustCompile(`\b[0-9a-f]{64}\b`), "HASH"},
 		{regexp.MustCompile(`\b([0-9a-z]{26}|\d[0-9a-z]{15})\b`), "ID"},
 		{regexp.MustCompile(`\b\d{13}\b`), "MILLIS"},

@@ -15,6 +15,7 @@ import (
 var (
 	fromCommit = flag.String("from", "", "the older commit (default: previous in .ci/stages)")
 	toCommit   = flag.String("to", "", "the newer commit (default: the work tree)")
+	stories    = flag.String("stories", "", "a regular expression that selects the stories to run after the setup")
 	showSteps  = flag.Bool("show", false, "log the results of the older commit")
 )
 
@@ -36,7 +37,7 @@ func TestSameResults(t *testing.T) {
 	}
 
 	var corrections corrections
-	if *fromCommit == "" {
+	if *fromCommit == "" && *stories == "" {
 		corrections = readCorrections(t)
 	}
 	reported := map[string]bool{}

@@ -17,11 +17,11 @@ import (
 // day is one run of the script.
 type day struct {
 	cluster
-	clients string // directory of faxmesh and testdata/program
-	people  map[string]*person
-	vars    map[string]string
-	faxes   []string // the variables that hold the faxes of the current story
-	webhook webhook
+	clients  string // directory of faxmesh and testdata/program
+	people   map[string]*person
+	vars     map[string]string
+	faxes    []string // the variables that hold the faxes of the current story
+	webhooks map[string]*webhook
 
 	steps     []step
 	schemas   schemas
@@ -40,14 +40,15 @@ type step struct {
 
 func runDay(t *testing.T, servers, clients string) *day {
 	d := &day{
-		cluster: startCluster(t, servers),
-		clients: clients,
-		people:  map[string]*person{},
+		cluster:  startCluster(t, servers),
+		clients:  clients,
+		people:   map[string]*person{},
+		webhooks: map[string]*webhook{},
 	}
 	d.vars = map[string]string{
 		"busy":     busyNumber,
+		"unknown":  unknownNumber,
 		"manual":   "/docs",
-		"webhook":  d.webhook.start(t),
 		"later":    fmt.Sprint(time.Now().Add(24 * time.Hour).UnixMilli()),
 		"today":    time.Now().UTC().Format(time.DateOnly),
 		"nextweek": time.Now().UTC().AddDate(0, 0, 7).Format(time.DateOnly),
@@ -55,10 +56,14 @@ func runDay(t *testing.T, servers, clients string) *day {
 	d.logIn("admin")
 	d.schemas = field(d.get("/openapi.json"), "components", "schemas").(object)
 	d.await("both lines are free", func() bool { return strings.Count(encode(d.get("/nodes")), `"state":"free"`) == 2 })
-	stories, err := os.ReadDir("testdata/day")
+	files, err := os.ReadDir("testdata/day")
 	must(t, err)
-	for _, story := range stories {
-		d.runStory(story.Name())
+	selected, err := regexp.Compile(*stories)
+	must(t, err)
+	for i, file := range files {
+		if i == 0 || selected.MatchString(file.Name()) {
+			d.runStory(file.Name())
+		}
 	}
 	return d
 }
@@ -106,6 +111,9 @@ func (d *day) runLine(words []string) result {
 		return r
 	case "receive":
 		return d.receive(words[1], words[2], words[3:])
+	case "listen":
+		d.listen(words[1], words[2:])
+		return result{}
 	case "await":
 		d.await(words[2]+" has "+words[3], func() bool {
 			return strings.Contains(encode(d.request(words[1], "GET", words[2], "").json()), words[3])
@@ -129,10 +137,15 @@ func (d *day) runLine(words []string) result {
 	}
 }
 
-// store sets a variable to the secret or the fax ID in r, which may be a list of one fax.
+// store sets a variable to the secret or the fax ID in r, which may be a list of one fax or filing.
 func (d *day) store(name string, r result) result {
-	secret := text(r.json(), "secret")
-	d.vars[name] = cmp.Or(secret, text(r.json(), "id"), strings.Join(idsOf(list(r.json())), ","), "no-"+name)
+	item := r.json()
+	if len(list(item)) == 1 {
+		item = list(item)[0]
+	}
+	secret := cmp.Or(text(item, "secret"), r.secret)
+	filedFax, _ := field(item, "fax").(string) // a filing's own ID is that of its delivery
+	d.vars[name] = cmp.Or(secret, filedFax, text(faxOf(item), "id"), "no-"+name)
 	if secret == "" {
 		d.faxes = append(d.faxes, name)
 	}

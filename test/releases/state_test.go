@@ -8,13 +8,14 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"slices"
+	"strconv"
+	"strings"
 	"sync"
-	"testing"
 )
 
 // look returns the state of the story's faxes, everybody's inbox, and the new events.
 func (d *day) look() result {
-	faxes, inboxes, events := object{}, object{}, object{}
+	faxes, inboxes, events, webhooks := object{}, object{}, object{}, object{}
 	for _, name := range d.faxes {
 		r := d.request("admin", "GET", "/faxes/"+d.vars[name]+"/received", "")
 		if r.failed {
@@ -31,11 +32,14 @@ func (d *day) look() result {
 		}
 		events[name] = d.byFax(d.newEvents(name), "fax")
 	}
+	for name, h := range d.webhooks {
+		webhooks[name] = d.byFax(h.take(), "data", "fax")
+	}
 	return result{values: object{
 		"fax":     faxes,
 		"inbox":   inboxes,
 		"events":  events,
-		"webhook": d.byFax(d.webhook.take(), "data", "fax"),
+		"webhook": webhooks,
 	}}
 }
 
@@ -69,16 +73,21 @@ func (d *day) awaitDeliveries() {
 
 // webhook collects the events that a cluster posts.
 type webhook struct {
+	status int // of every response
+
 	mu     sync.Mutex
 	ids    []string // delivery is at least once
 	events []any
 }
 
-// start returns the URL.
-func (h *webhook) start(t *testing.T) string {
-	server := httptest.NewServer(h)
-	t.Cleanup(server.Close)
-	return server.URL
+// listen starts the receiver name, and stores its URL in $name. args may hold the status of its responses.
+func (d *day) listen(name string, args []string) {
+	status, err := strconv.Atoi(cmp.Or(strings.Join(args, ""), "200"))
+	must(d.t, err)
+	d.webhooks[name] = &webhook{status: status}
+	server := httptest.NewServer(d.webhooks[name])
+	d.t.Cleanup(server.Close)
+	d.vars[name] = server.URL
 }
 
 func (h *webhook) ServeHTTP(w http.ResponseWriter, r *http.Request) {
@@ -89,7 +98,7 @@ func (h *webhook) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 	event, id := decode(body), r.Header.Get("Webhook-Id")
 	data, _ := field(event, "data").(object)
-	if slices.Contains([]string{"queued", "dialing", "page"}, text(event, "type")) {
+	if slices.Contains([]string{"queued", "dialing", "page"}, text(event, "type")) || text(data, "reason") == "resend" {
 		delete(data, "outgoing") // the call goes on during the delivery
 	}
 	h.mu.Lock()
@@ -97,6 +106,7 @@ func (h *webhook) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if !slices.Contains(h.ids, id) {
 		h.ids, h.events = append(h.ids, id), append(h.events, event)
 	}
+	w.WriteHeader(h.status)
 }
 
 // take returns the events since its last call.

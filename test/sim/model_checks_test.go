@@ -262,19 +262,12 @@ func (a audit) checkArrivals() {
 	}
 }
 
-// inAdminsInbox reports whether it is the administrator's turn, as when a fax that they handed over has come back.
-func (a audit) inAdminsInbox(id string) bool {
-	inbox, err := a.admin.SearchFaxes(a.within(), fax.Query{ToDo: true, Limit: 200})
-	a.must("list the administrator's inbox", err)
-	return slices.ContainsFunc(inbox, func(i fax.Item) bool { return i.Received != nil && i.Received.ID == id })
-}
-
 func (a audit) checkArrival(in *arrival, f fax.ReceivedFax, cabinets map[*person][]fax.ReceivedFax) {
 	if pages, err := a.admin.pages(f.ID); !in.lost && (err != nil || !slices.Equal(pages, in.pages)) {
 		a.fault(staysOpen, "%s opens as %v instead of %v: %v", in.name, pages, in.pages, err)
 	}
 	a.checkDescription(in, f)
-	hasReader := slices.Contains(f.Assigned, admin.name) && a.inAdminsInbox(f.ID)
+	hasReader := slices.Contains(f.Assigned, admin.name) && in.returnedToAdmin
 	for p, list := range cabinets {
 		is := a.stateIn(list, in)
 		a.expect(takesEffect, fmt.Sprintf("%s in the cabinet of %v", in.name, p), in.in(p), is, f.ID)

@@ -44,7 +44,7 @@ var exempt = map[string]string{
 
 	"it needs two people who work in turn; see TestModelTurns": `RecallFax`,
 
-	"it needs an exact oracle; see TestModelTasks": `ActOnTask SplitTask`,
+	"it needs an exact oracle; see TestModelTasks": `SplitTask`,
 
 	"it needs an exact oracle; see TestModelApplication": `PutApplication PutApplicationToken`,
 	"it needs a records system; see TestModelFilingAtCutOffSite, and TestFilingStories in node/desk": `FileFax

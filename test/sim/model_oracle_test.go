@@ -200,6 +200,8 @@ type arrival struct {
 	closed       bool // a person has closed it, or tried to
 	given        []gift
 	handovers    []gift // to accounts; unlike given, also those that may have failed
+
+	returnedToAdmin bool // the administrator has handed it over, and it may have come back
 }
 
 // A gift is an assignment of a fax.

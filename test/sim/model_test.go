@@ -66,7 +66,7 @@ var actions = []*action{
 	{2, (*world).sendByMail}, {1, (*world).sendByPrinter}, {1, (*world).sendByFolder},
 	{2, (*world).change}, {2, (*world).resend}, {3, (*world).direct}, {1, (*world).deleteSent},
 	{8, (*world).receive}, {1, (*world).sendInside}, {6, (*world).forward}, {1, (*world).faxOn}, {1, (*world).sendMarked}, {2, (*world).take}, {1, (*world).withdraw},
-	{5, (*world).putAway}, {3, (*world).putAwayForAll}, {1, (*world).split}, {1, (*world).rotate},
+	{6, (*world).actOnTask}, {5, (*world).putAway}, {3, (*world).putAwayForAll}, {1, (*world).split}, {1, (*world).rotate},
 	{3, (*world).comment}, {2, (*world).read}, {1, (*world).deleteReceived}, {2, (*world).pry}, {2, (*world).searchText}, {1, (*world).pryText},
 	{3, (*world).editBook}, {1, (*world).editRule}, {1, (*world).editMembers},
 	{3, (*world).replaceAccount}, {1, (*world).replaceDepartment}, {3, (*world).leave},

@@ -324,6 +324,7 @@ func (w *world) split(s step) {
 		return
 	}
 	w.arrivals, w.documents = append(w.arrivals, part), append(w.documents, &part.document)
+	part.returnedToAdmin = h.returnedToAdmin // an excerpt has the recipients of its original
 	for p, f := range h.cabinets {
 		if p != admin && len(f.all) == 0 { // never given the fax, though it may list a leaver of the same name
 			continue
@@ -352,10 +353,16 @@ func (w *world) faxOn(s step) {
 	})
 }
 
+// newComment returns the text of a comment that has yet to be written.
+func (h *handle) newComment() string {
+	text := fmt.Sprintf("Comment%s%04d-on-%s", textMarker, h.view.w.tick, strings.ReplaceAll(h.name, " ", "-"))
+	h.comments[text] = &fact{}
+	return text
+}
+
 func (w *world) comment(s step) {
 	if h := w.findFax(s); h != nil {
-		text := fmt.Sprintf("Comment%s%04d-on-%s", textMarker, w.tick, strings.ReplaceAll(h.name, " ", "-"))
-		h.comments[text] = &fact{}
+		text := h.newComment()
 		c := h.user.act("comments on "+h.name, func(ctx context.Context) error { return h.user.Comment(ctx, h.fax.ID, text) })
 		h.comments[text].change(c, "add", false)
 		h.bringBack(c)

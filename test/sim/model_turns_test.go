@@ -41,6 +41,10 @@ func (h *handle) waitingFor(p *person, chain bool) map[*person]bool {
 
 // bringBack notes that c, a comment or a failed reply, may return the fax to those who handed it over.
 func (h *handle) bringBack(c *write) {
+	fromAdmin := func(g gift) bool { return g.by == admin && g.to.name == h.user.person.name }
+	if c != nil && slices.ContainsFunc(h.handovers, fromAdmin) {
+		h.returnedToAdmin = true
+	}
 	for in, waits := range h.waitingFor(h.user.person, false) {
 		if waits && in.department {
 			h.in(in).change(c, fax.ActionReopen, true)

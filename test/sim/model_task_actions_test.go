@@ -1,0 +1,93 @@
+package sim
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/faxmesh/faxmesh/clientlib/fax"
+)
+
+// actOnTask lets a person press Take, Send or Done, as in the web client, so that tasks meet crashes, restores
+// and retention. The oracle does not predict whose turn it is afterwards, as that of TestModelTasks does. It
+// requires somebodysTurn until a Done has ended a task.
+func (w *world) actOnTask(s step) {
+	h := w.findFax(s)
+	if h == nil {
+		return
+	}
+	p := h.user.person
+	visit, err := h.view.host.node.Desk().Login(w.within(), fax.Login{Account: p.name, Password: p.password()})
+	if err != nil {
+		w.tell("%v cannot log in at %s: %v", p, h.view.host.name, err)
+		return
+	}
+	defer visit.Close(true)
+	work, err := visit.Work(w.within(), fax.ListVisible, h.fax.ID, "")
+	if err != nil {
+		w.tell("%v cannot open %s at %s: %v", p, h.name, h.view.host.name, err)
+		return
+	}
+
+	r := fax.TaskRequest{Fax: h.fax.ID, Action: fax.ActionSend, List: fax.ListVisible, Version: work.Version, Confirm: true}
+	switch {
+	case s.how%3 == 0 && work.Can(fax.ActionTake) && p != admin:
+		r.Action = fax.ActionTake
+	case s.how%3 == 1 && work.Can(fax.ActionDone), work.DoneReturns:
+		r.Action = fax.ActionDone
+	}
+	what, receiver := fmt.Sprintf("presses %s on the task of %s", r.Action, h.name), p
+	if r.Action == fax.ActionSend {
+		receiver = pick(h.view.people, s.who+s.how)
+		what, r.Accounts = fmt.Sprintf("sends the task of %s to %v", h.name, receiver), []string{receiver.name}
+	}
+	if s.who%2 == 0 {
+		what, r.Text = what+" with a comment", h.newComment()
+	}
+	c := h.user.act(what, func(ctx context.Context) error { return visit.Act(ctx, r) })
+	if c == nil {
+		return
+	}
+
+	if r.Text != "" {
+		h.comments[r.Text].change(c, "add", false)
+	}
+	if r.Action == fax.ActionDone {
+		h.closed = h.closed || !work.DoneReturns && (r.Text == "" || !isAsked(work))
+	} else {
+		h.noteHolder(c, receiver)
+	}
+	h.noteTaskMoved(c)
+}
+
+// isAsked reports whether somebody waits for one of the user's tasks, so that a comment is an answer.
+func isAsked(work fax.Work) bool {
+	return slices.ContainsFunc(work.Tasks, func(t fax.Task) bool { return t.Mine && len(t.Askers) > 0 })
+}
+
+// noteHolder records that c may have assigned the fax to p, or to a namesake of whom the node learned meanwhile.
+// A task that is sent to its asker may go to the asker's department instead.
+func (h *handle) noteHolder(c *write, p *person) {
+	for _, namesake := range h.view.w.people {
+		if namesake.name == p.name && namesake.serial >= p.serial {
+			h.in(namesake).change(c, "give", true)
+		}
+	}
+	if p != c.by {
+		h.handovers = append(h.handovers, gift{c, p})
+	}
+}
+
+// noteTaskMoved records that c may have opened or closed the fax in any cabinet that has had it.
+func (h *handle) noteTaskMoved(c *write) {
+	for _, f := range h.cabinets {
+		for _, action := range []fax.Action{fax.ActionRestore, fax.ActionReopen, fax.ActionDone} {
+			if len(f.all) > 0 {
+				f.change(c, action, true)
+			}
+		}
+	}
+	if slices.ContainsFunc(h.handovers, func(g gift) bool { return g.by == admin && g.write != c }) {
+		h.returnedToAdmin = true
+	}
+}
